@@ -23,7 +23,9 @@ if (!names.every((name) => Object.hasOwn(CHECKS, name))) {
   exitWithUsage(`Usage: npm run check -- [--fix] [${Object.keys(CHECKS).join(" | ")}]...
   --fix    format the code and apply the linter's safe fixes`);
 }
-const selected = Object.entries(CHECKS).filter(([name]) => names.length === 0 || names.includes(name));
+const selected = Object.entries(CHECKS).filter(
+  ([name]) => names.length === 0 || names.includes(name),
+);
 for (const command of selected.flatMap(([, commands]) => commands)) {
   const { status } = spawnSync(process.execPath, command, { cwd: ROOT, stdio: "inherit" });
   if (status !== 0) process.exit(status ?? 1);

@@ -1,6 +1,7 @@
 // @ts-check
-// Usage: node tools/run.mjs SCRIPT [ARGUMENT...]. Installs the npm packages if necessary, then runs a script with the pinned Node.js.
-// This file runs before anything is installed, possibly on Node.js 20, so it is JavaScript and imports no packages.
+// Usage: node tools/run.mjs SCRIPT [ARGUMENT...]. Installs the npm packages if necessary, then runs
+// a script with the pinned Node.js. This file runs before anything is installed, possibly on
+// Node.js 20, so it is JavaScript and imports no packages.
 import { spawnSync } from "node:child_process";
 import { existsSync, statSync, utimesSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
@@ -15,7 +16,10 @@ const STAMP = "node_modules/.package-lock.json";
 /** @param {string} path */
 const modifiedMs = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-/** @param {string} message @param {string} hint */
+/**
+ * @param {string} message
+ * @param {string} hint
+ */
 function fail(message, hint) {
   console.error(` ✗ ${message}\n   ${hint}`);
   process.exit(1);
@@ -23,9 +27,17 @@ function fail(message, hint) {
 
 function installDependencies() {
   const isInstalled = existsSync(join(root, "node_modules/.bin/flotilla"));
-  if (isInstalled && modifiedMs(STAMP) >= Math.max(modifiedMs("package.json"), modifiedMs("package-lock.json"))) return;
+  if (
+    isInstalled &&
+    modifiedMs(STAMP) >= Math.max(modifiedMs("package.json"), modifiedMs("package-lock.json"))
+  )
+    return;
   if (isInstallDisabled()) {
-    if (!isInstalled) fail("the npm packages are missing, and automatic installation is disabled", "Install them with: npm install");
+    if (!isInstalled)
+      fail(
+        "the npm packages are missing, and automatic installation is disabled",
+        "Install them with: npm install",
+      );
     return;
   }
   console.error(" • Installing packages (npm install)");
@@ -34,7 +46,11 @@ function installDependencies() {
     cwd: root,
     stdio: ["ignore", "ignore", "inherit"],
   });
-  if (status !== 0) fail(error?.message ?? "npm install failed", "Is the package registry reachable? Try `npm install` manually.");
+  if (status !== 0)
+    fail(
+      error?.message ?? "npm install failed",
+      "Is the package registry reachable? Try `npm install` manually.",
+    );
   // npm doesn't touch the file if nothing had to be installed.
   if (modifiedMs(STAMP) > 0) utimesSync(join(root, STAMP), new Date(), new Date());
 }

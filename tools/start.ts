@@ -1,4 +1,5 @@
-// `npm start` creates a running cluster from a fresh clone. Its arguments are passed to `flotilla up`.
+// `npm start` creates a running cluster from a fresh clone. Its arguments are passed to
+// `flotilla up`.
 // With --prepare, it only installs the system packages and builds the components.
 import { spawnSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
@@ -17,10 +18,17 @@ function fail(message: string, hint?: string): never {
 
 function prepareHost(): void {
   if (process.platform !== "linux") {
-    fail("nodes are Linux network namespaces, and this is not Linux", "Use Docker instead: docker compose up");
+    fail(
+      "nodes are Linux network namespaces, and this is not Linux",
+      "Use Docker instead: docker compose up",
+    );
   }
   const command = installSystemPackages(log);
-  if (command) fail("this host is missing tools that cluster networking requires", `Install them, for example with: ${command}`);
+  if (command)
+    fail(
+      "this host is missing tools that cluster networking requires",
+      `Install them, for example with: ${command}`,
+    );
 }
 
 const modifiedMs = (path: string) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
@@ -32,7 +40,8 @@ function lastChangeMs(directory: string): number {
     if (entry.name === "node_modules" || entry.name === "dist") continue;
     const path = join(directory, entry.name);
     if (entry.isDirectory()) latestMs = Math.max(latestMs, lastChangeMs(path));
-    else if (/\.(tsx?|mjs|json|css|html|svg)$/.test(entry.name)) latestMs = Math.max(latestMs, modifiedMs(path));
+    else if (/\.(tsx?|mjs|json|css|html|svg)$/.test(entry.name))
+      latestMs = Math.max(latestMs, modifiedMs(path));
   }
   return latestMs;
 }
@@ -53,7 +62,9 @@ const args = process.argv.slice(2);
 prepareHost();
 buildIfStale();
 if (args[0] !== "--prepare") {
-  if (!onPath("kubectl")) log("kubectl not found; install it from https://kubernetes.io/docs/tasks/tools/");
+  if (!onPath("kubectl"))
+    log("kubectl not found; install it from https://kubernetes.io/docs/tasks/tools/");
   const env = { ...process.env, FLOTILLA_COMMAND: "./flotilla" };
-  process.exitCode = spawnSync(join(ROOT, "flotilla"), ["up", ...args], { stdio: "inherit", env }).status ?? 1;
+  process.exitCode =
+    spawnSync(join(ROOT, "flotilla"), ["up", ...args], { stdio: "inherit", env }).status ?? 1;
 }

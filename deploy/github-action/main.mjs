@@ -11,7 +11,9 @@ function run(command, args) {
   console.log(`[command]${command} ${args.join(" ")}`);
   const { status, error } = spawnSync(command, args, { stdio: "inherit" });
   if (status === 0) return;
-  console.log(`::error::${command} ${args.join(" ")} ${error ? `could not be run: ${error.message}` : `exited with ${status}`}`);
+  console.log(
+    `::error::${command} ${args.join(" ")} ${error ? `could not be run: ${error.message}` : `exited with ${status}`}`,
+  );
   process.exit(1);
 }
 
@@ -22,15 +24,29 @@ const kubeconfig = join(dir, "kubeconfig");
 const state = join(dir, "state");
 mkdirSync(bin, { recursive: true });
 
-const own = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")).version;
-run("npm", ["install", "--prefix", dir, "--no-audit", "--no-fund", "--loglevel=error", `flotilla@${input("version") || own}`]);
+const own = JSON.parse(
+  readFileSync(new URL("../../package.json", import.meta.url), "utf8"),
+).version;
+run("npm", [
+  "install",
+  "--prefix",
+  dir,
+  "--no-audit",
+  "--no-fund",
+  "--loglevel=error",
+  `flotilla@${input("version") || own}`,
+]);
 
-// Runners let jobs use sudo, but not user namespaces. As root, the cluster can also be reached from the next steps without port-forward.
+// Runners let jobs use sudo, but not user namespaces. As root, the cluster can also be reached from
+// the next steps without port-forward.
 const program = join(dir, "node_modules/.bin/flotilla");
 const isRoot = process.getuid() === 0;
 const variables = `FLOTILLA_HOME='${state}' KUBECONFIG="\${KUBECONFIG:-${kubeconfig}}" PATH="$PATH"`;
 const command = join(bin, "flotilla");
-writeFileSync(command, `#!/bin/sh\nexec ${isRoot ? "" : "sudo "}env ${variables} '${program}' "$@"\n`);
+writeFileSync(
+  command,
+  `#!/bin/sh\nexec ${isRoot ? "" : "sudo "}env ${variables} '${program}' "$@"\n`,
+);
 chmodSync(command, 0o755);
 
 // These files are written before the cluster starts, so that a failed start is cleaned up, too.

@@ -1,4 +1,5 @@
-// The documentation site. `npm run build -- docs` builds it, and `npx vitepress dev docs` serves it with live reload.
+// The documentation site. `npm run build -- docs` builds it, and `npx vitepress dev docs` serves it
+// with live reload.
 import { existsSync, globSync } from "node:fs";
 import { join, relative } from "node:path";
 import { defineConfig, type MarkdownRenderer } from "vitepress";
@@ -7,7 +8,9 @@ import { documents, getPagePath, linkTarget, ROOT, sidebar } from "./pages.ts";
 const pages = documents();
 const allMarkdown = globSync("**/*.md", { cwd: ROOT, exclude: ["**/node_modules", "**/dist"] });
 
-/** Returns the anchor that GitHub gives to a heading, so that the same links work in both places. */
+/**
+ * Returns the anchor that GitHub gives to a heading, so that the same links work in both places.
+ */
 const slugify = (heading: string): string =>
   heading
     .toLowerCase()
@@ -15,7 +18,10 @@ const slugify = (heading: string): string =>
     .trim()
     .replace(/\s/g, "-");
 
-/** Points links at the site's pages. The site has no source files, so links to them become plain text. A dead link fails the build. */
+/**
+ * Points links at the site's pages. The site has no source files, so links to them become plain
+ * text. A dead link fails the build.
+ */
 function resolveLinks(markdown: MarkdownRenderer): void {
   markdown.core.ruler.push("resolve-links", ({ tokens, env }) => {
     const path: string | undefined = env.realPath ?? env.path;
@@ -28,8 +34,10 @@ function resolveLinks(markdown: MarkdownRenderer): void {
         if (token.type !== "link_open") return true;
         const href = token.attrGet("href") ?? "";
         const target = linkTarget(document, href);
-        if (target && !existsSync(join(ROOT, target))) throw new Error(`${document} has a dead link: ${href}`);
-        if (target && pages.has(target)) token.attrSet("href", `/${getPagePath(target)}${/#.*/.exec(href)?.[0] ?? ""}`);
+        if (target && !existsSync(join(ROOT, target)))
+          throw new Error(`${document} has a dead link: ${href}`);
+        if (target && pages.has(target))
+          token.attrSet("href", `/${getPagePath(target)}${/#.*/.exec(href)?.[0] ?? ""}`);
         isUnlinked = target !== undefined && !pages.has(target);
         return !isUnlinked;
       });
@@ -37,17 +45,22 @@ function resolveLinks(markdown: MarkdownRenderer): void {
   });
 }
 
-/** The documents are plain Markdown: `{{ }}` is not a Vue expression, and HTML comments are markers for generators. */
+/**
+ * The documents are plain Markdown: `{{ }}` is not a Vue expression, and HTML comments are markers
+ * for generators.
+ */
 function plainMarkdown(markdown: MarkdownRenderer): void {
   markdown.core.ruler.before("block", "strip-comments", (state) => {
     state.src = state.src.replace(/^<!--.*-->$/gm, "");
   });
-  markdown.renderer.rules.code_inline = (tokens, i) => `<code v-pre>${markdown.utils.escapeHtml(tokens[i]?.content ?? "")}</code>`;
+  markdown.renderer.rules.code_inline = (tokens, i) =>
+    `<code v-pre>${markdown.utils.escapeHtml(tokens[i]?.content ?? "")}</code>`;
 }
 
 export default defineConfig({
   title: "Flotilla",
-  description: "A multi-node Kubernetes cluster on one host, for learning Kubernetes and testing how it fails",
+  description:
+    "A multi-node Kubernetes cluster on one host, for learning Kubernetes and testing how it fails",
   srcDir: "..",
   srcExclude: allMarkdown.filter((path) => !pages.has(path)),
   rewrites: getPagePath,

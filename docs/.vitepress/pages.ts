@@ -1,5 +1,5 @@
-// Maps the repository's Markdown files to the pages of the documentation site. The files are written to be read on GitHub too, so their
-// links are relative paths in the repository.
+// Maps the repository's Markdown files to the pages of the documentation site. The files are
+// written to be read on GitHub too, so their links are relative paths in the repository.
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";
 import { fileURLToPath } from "node:url";
@@ -19,12 +19,18 @@ function linksIn(tokens: Token[]): { href: string; text: string }[] {
   return links;
 }
 
-/** Returns the file that a link in a document refers to, or undefined for a URL or an anchor. Paths are relative to the repository. */
+/**
+ * Returns the file that a link in a document refers to, or undefined for a URL or an anchor. Paths
+ * are relative to the repository.
+ */
 export function linkTarget(document: string, href: string): string | undefined {
   return /^([a-z]+:|#)/.test(href) ? undefined : join(dirname(document), href.replace(/#.*/, ""));
 }
 
-/** Returns the documents that become pages: the index, and all that are reachable from it, such as the READMEs of the components. */
+/**
+ * Returns the documents that become pages: the index, and all that are reachable from it, such as
+ * the READMEs of the components.
+ */
 export function documents(): Set<string> {
   const found = new Set([INDEX]);
   for (const document of found) {
@@ -36,17 +42,24 @@ export function documents(): Set<string> {
   return found;
 }
 
-/** Returns a document's path in the site: docs/guides/dns.md becomes guides/dns.md, and files outside docs/ go below repository/. */
+/**
+ * Returns a document's path in the site: docs/guides/dns.md becomes guides/dns.md, and files
+ * outside docs/ go below repository/.
+ */
 export function getPagePath(document: string): string {
   if (document === INDEX) return "index.md";
   return document.startsWith("docs/") ? document.slice("docs/".length) : `repository/${document}`;
 }
 
-/** Returns the sidebar, which has the sections and list items of the index. Collapsible sections would fail the accessibility test. */
+/**
+ * Returns the sidebar, which has the sections and list items of the index. Collapsible sections
+ * would fail the accessibility test.
+ */
 export function sidebar(): DefaultTheme.SidebarItem[] {
   const sections: { text: string; items: DefaultTheme.SidebarItem[] }[] = [];
   for (const token of tokensOf(INDEX)) {
-    if (token.type === "heading" && token.depth === 2) sections.push({ text: token.text, items: [] });
+    if (token.type === "heading" && token.depth === 2)
+      sections.push({ text: token.text, items: [] });
     if (token.type !== "list") continue;
     for (const { href, text } of linksIn([token])) {
       const target = linkTarget(INDEX, href);

@@ -1,5 +1,6 @@
 // Usage: node strip-types.mjs SERVICE DIRECTORY
-// Writes a service's sources to a directory as JavaScript, and the common sources to its subdirectory `shared`.
+// Writes a service's sources to a directory as JavaScript, and the common sources to its
+// subdirectory `shared`.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
-// A plugin for Flotilla's scheduler that keeps pods off overheated nodes. See docs/guides/scheduler.md for how to run it.
+// A plugin for Flotilla's scheduler that keeps pods off overheated nodes. See
+// docs/guides/scheduler.md for how to run it.
 import type { Plugin } from "@flotilla/scheduler";
 
 const LABEL = "example.com/celsius";
@@ -10,7 +11,9 @@ const coolNodes: Plugin = {
   retryOn: ["node-added", "node-changed"],
   begin: () => ({
     filter({ labels }) {
-      return Number(labels[LABEL] ?? 0) >= HOT ? { reasons: ["node(s) were too hot"], unresolvable: true } : undefined;
+      return Number(labels[LABEL] ?? 0) >= HOT
+        ? { reasons: ["node(s) were too hot"], unresolvable: true }
+        : undefined;
     },
     // Scores range from 0 to 100. Cooler nodes score higher.
     score: ({ labels }) => 100 - Math.min(Number(labels[LABEL] ?? 0), 100),

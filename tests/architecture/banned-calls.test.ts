@@ -2,11 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { codeOnly, sources } from "./sources.ts";
 
-/** Only these workspaces may use real time, randomness and the environment. All others have them injected. */
+/**
+ * Only these workspaces may use real time, randomness and the environment. All others have them
+ * injected.
+ */
 const EXEMPT_WORKSPACES = ["packages/process"];
 /**
- * Exempt files: a main.ts creates the real dependencies, and browser.ts does so for the two programs that run in a browser. hot-path.ts
- * reads the variable that selects a process's gRPC transport. bootcamp-source.ts only has the text of a file in a simulated image.
+ * Exempt files: a main.ts creates the real dependencies, and browser.ts does so for the two
+ * programs that run in a browser. hot-path.ts reads the variable that selects a process's gRPC
+ * transport. bootcamp-source.ts only has the text of a file in a simulated image.
  */
 const EXEMPT_FILES = [
   /^packages\/rpc\/src\/hot-path\.ts$/,
@@ -28,11 +32,17 @@ const BANNED: [RegExp, string][] = [
 test("time, randomness and the environment are injected", () => {
   const violations: string[] = [];
   for (const source of sources()) {
-    if (source.isTest || EXEMPT_WORKSPACES.includes(source.workspace) || EXEMPT_FILES.some((m) => m.test(source.path))) continue;
+    if (
+      source.isTest ||
+      EXEMPT_WORKSPACES.includes(source.workspace) ||
+      EXEMPT_FILES.some((m) => m.test(source.path))
+    )
+      continue;
     codeOnly(source.text)
       .split("\n")
       .forEach((line, i) => {
-        for (const [pattern, why] of BANNED) if (pattern.test(line)) violations.push(`${source.path}:${i + 1}: ${why}`);
+        for (const [pattern, why] of BANNED)
+          if (pattern.test(line)) violations.push(`${source.path}:${i + 1}: ${why}`);
       });
   }
   assert.deepEqual(violations, []);
@@ -44,7 +54,8 @@ const READS_OBJECTS =
 
 test("API objects are parsed with readJson, because JSON.parse rounds large integers", () => {
   const rounding = sources().filter(
-    ({ workspace, text, isTest }) => !isTest && READS_OBJECTS.test(workspace) && /\bJSON\.parse\b/.test(codeOnly(text)),
+    ({ workspace, text, isTest }) =>
+      !isTest && READS_OBJECTS.test(workspace) && /\bJSON\.parse\b/.test(codeOnly(text)),
   );
   assert.deepEqual(
     rounding.map(({ path }) => path),
@@ -57,15 +68,24 @@ test("a comment explains each cast that the compiler cannot check", () => {
     .filter(({ isTest }) => !isTest)
     .flatMap(({ path, text }) => {
       const lines = text.split("\n");
-      const explained = (at: number) => lines[at]!.includes("//") || /^\s*(\/\/|\/?\*)/.test(lines[at - 1]!);
-      return lines.flatMap((line, at) => (line.includes("as unknown as") && !explained(at) ? [`${path}:${at + 1}`] : []));
+      const explained = (at: number) =>
+        lines[at]!.includes("//") || /^\s*(\/\/|\/?\*)/.test(lines[at - 1]!);
+      return lines.flatMap((line, at) =>
+        line.includes("as unknown as") && !explained(at) ? [`${path}:${at + 1}`] : [],
+      );
     });
-  assert.deepEqual(uncommented, [], "give the value its right type, or say in a comment why the types cannot");
+  assert.deepEqual(
+    uncommented,
+    [],
+    "give the value its right type, or say in a comment why the types cannot",
+  );
 });
 
 test("the API server defines its etcd keys in one file", () => {
   const withKeys = sources().filter(
-    ({ workspace, text }) => workspace === "services/apiserver" && /["'`]\/registry\b/.test(text.replace(/\/\*\*[\s\S]*?\*\//g, "")),
+    ({ workspace, text }) =>
+      workspace === "services/apiserver" &&
+      /["'`]\/registry\b/.test(text.replace(/\/\*\*[\s\S]*?\*\//g, "")),
   );
   assert.deepEqual(
     withKeys.map(({ path }) => path),

@@ -3,8 +3,9 @@ import { test } from "node:test";
 import { missingNodeApis } from "@flotilla/testing/programs.ts";
 
 /**
- * The Node.js APIs that the playground's bundle still refers to. They are never called in a browser, since they are for real sockets, files
- * and certificates. The list may only shrink: inject such dependencies, or move them to separate files.
+ * The Node.js APIs that the playground's bundle still refers to. They are never called in a
+ * browser, since they are for real sockets, files and certificates. The list may only shrink:
+ * inject such dependencies, or move them to separate files.
  */
 const UNSHIMMED_APIS = {
   crypto: "X509Certificate createCipheriv createDecipheriv createPrivateKey createPublicKey sign",
@@ -25,6 +26,9 @@ test("the playground uses only Node.js APIs that have a shim", () => {
   const named = missingNodeApis()
     .map((name) => name.split(".") as [string, string])
     .filter(([module]) => !ENTIRE_MODULES.has(module));
-  const lists = [...Map.groupBy(named, ([module]) => module)].map(([module, all]) => [module, all.map(([, name]) => name).join(" ")]);
+  const lists = [...Map.groupBy(named, ([module]) => module)].map(([module, all]) => [
+    module,
+    all.map(([, name]) => name).join(" "),
+  ]);
   assert.deepEqual(Object.fromEntries(lists), UNSHIMMED_APIS);
 });

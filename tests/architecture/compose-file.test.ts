@@ -8,19 +8,26 @@ import { ok, ROOT } from "../support/run.ts";
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
 test("no volume, network or container has a name that two Compose projects would share", () => {
-  const file: Record<string, Record<string, object | null>> = parse(read("docker-compose.yml"), { merge: true });
+  const file: Record<string, Record<string, object | null>> = parse(read("docker-compose.yml"), {
+    merge: true,
+  });
 
   assert.ok(!("name" in file));
   for (const section of ["services", "volumes", "networks"]) {
     for (const [name, settings] of Object.entries(file[section] ?? {})) {
-      for (const key of ["name", "container_name", "external"]) assert.ok(!(key in (settings ?? {})), `${section}.${name}.${key}`);
+      for (const key of ["name", "container_name", "external"])
+        assert.ok(!(key in (settings ?? {})), `${section}.${name}.${key}`);
     }
   }
 });
 
 test("Git for Windows checks out the image's scripts and labs with LF", async () => {
   for (const path of ["deploy/start.sh", "deploy/bashrc", "labs/18-inconsistency/lab.yaml"]) {
-    assert.doesNotMatch(await ok("git", ["-c", "core.autocrlf=true", "cat-file", "--filters", `:${path}`]), /\r/, path);
+    assert.doesNotMatch(
+      await ok("git", ["-c", "core.autocrlf=true", "cat-file", "--filters", `:${path}`]),
+      /\r/,
+      path,
+    );
   }
 });
 

@@ -6,12 +6,26 @@ import { anchors, missingPaths, parseReferences } from "./documents.ts";
 import { allFiles, ROOT, sources } from "./sources.ts";
 
 const files = allFiles();
-const paths = new Set(files.flatMap((file) => file.split("/").map((_, depth, names) => names.slice(0, depth + 1).join("/"))));
-const documents = new Map(files.filter((path) => path.endsWith(".md")).map((path) => [path, readFileSync(join(ROOT, path), "utf8")]));
+const paths = new Set(
+  files.flatMap((file) =>
+    file.split("/").map((_, depth, names) => names.slice(0, depth + 1).join("/")),
+  ),
+);
+const documents = new Map(
+  files
+    .filter((path) => path.endsWith(".md"))
+    .map((path) => [path, readFileSync(join(ROOT, path), "utf8")]),
+);
 
 test("every path that a document names exists", () => {
-  const missing = [...documents].flatMap(([document, text]) => missingPaths(document, text, paths).map((path) => `${document}: ${path}`));
-  assert.deepEqual(missing, [], "give paths outside the repository their own root, such as `<state>/run`");
+  const missing = [...documents].flatMap(([document, text]) =>
+    missingPaths(document, text, paths).map((path) => `${document}: ${path}`),
+  );
+  assert.deepEqual(
+    missing,
+    [],
+    "give paths outside the repository their own root, such as `<state>/run`",
+  );
 });
 
 test("every link of a document leads to a file, and to a heading in it", () => {
@@ -21,7 +35,10 @@ test("every link of a document leads to a file, and to a heading in it", () => {
       .filter((link) => {
         const [path = "", anchor] = link.split("#");
         const target = path === "" ? document : join(dirname(document), path).replace(/\/$/, "");
-        return !paths.has(target) || (anchor !== undefined && !anchors(documents.get(target) ?? "").has(anchor));
+        return (
+          !paths.has(target) ||
+          (anchor !== undefined && !anchors(documents.get(target) ?? "").has(anchor))
+        );
       })
       .map((link) => `${document}: ${link}`),
   );
@@ -33,14 +50,21 @@ test("each workspace has a README that is linked from ARCHITECTURE.md and links 
   const overview = new Set(parseReferences(documents.get("ARCHITECTURE.md")!).links);
   const missing = [...workspaceDirs].filter((workspace) => {
     const links = parseReferences(documents.get(`${workspace}/README.md`) ?? "").links;
-    return !overview.has(`${workspace}/README.md`) || !links.some((link) => link.includes("../docs/design/"));
+    return (
+      !overview.has(`${workspace}/README.md`) ||
+      !links.some((link) => link.includes("../docs/design/"))
+    );
   });
   assert.deepEqual(missing, []);
 });
 
 test("docs/README.md links to every page in docs/", () => {
-  const listed = new Set(parseReferences(documents.get("docs/README.md")!).links.map((link) => join("docs", link)));
-  const missing = [...documents.keys()].filter((path) => path.startsWith("docs/") && path !== "docs/README.md" && !listed.has(path));
+  const listed = new Set(
+    parseReferences(documents.get("docs/README.md")!).links.map((link) => join("docs", link)),
+  );
+  const missing = [...documents.keys()].filter(
+    (path) => path.startsWith("docs/") && path !== "docs/README.md" && !listed.has(path),
+  );
   assert.deepEqual(missing, []);
 });
 
@@ -54,8 +78,17 @@ test("full, abbreviated and wildcard paths are resolved, and missing ones are re
     "packages/a/src/two.ts",
   ]);
   const check = (text: string): string[] => missingPaths("packages/a/README.md", text, known);
-  assert.deepEqual(check("`packages/a/src/x/one.ts`, `two.ts`, `x/`, `packages/*/src/{two,three}.ts`, `x/<name>.ts`"), []);
+  assert.deepEqual(
+    check(
+      "`packages/a/src/x/one.ts`, `two.ts`, `x/`, `packages/*/src/{two,three}.ts`, `x/<name>.ts`",
+    ),
+    [],
+  );
   assert.deepEqual(check("`/etc/x.md`, `<state>/run/`, `apps/v1`, `etc/kubernetes/*.conf`"), []);
-  assert.deepEqual(check("`packages/a/one.ts`, `three.ts`, `y/`"), ["packages/a/one.ts", "three.ts", "y/"]);
+  assert.deepEqual(check("`packages/a/one.ts`, `three.ts`, `y/`"), [
+    "packages/a/one.ts",
+    "three.ts",
+    "y/",
+  ]);
   assert.deepEqual(check("```\nnode packages/b/main.ts\n```"), ["packages/b/main.ts"]);
 });

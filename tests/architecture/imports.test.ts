@@ -33,21 +33,79 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "learn/drills": ["base", "api", "labs"],
   "packages/testcontainers": [],
   "services/etcd": ["base", "raft", "mvcc", "rpc", "process", "tracing"],
-  "services/apiserver": ["base", "api", "cel", "kube-cel", "client", "controller", "rpc", "pki", "process", "streaming", "tracing"],
+  "services/apiserver": [
+    "base",
+    "api",
+    "cel",
+    "kube-cel",
+    "client",
+    "controller",
+    "rpc",
+    "pki",
+    "process",
+    "streaming",
+    "tracing",
+  ],
   "services/scheduler": ["base", "api", "cel", "kube-cel", "client", "pki", "process", "tracing"],
-  "services/controller-manager": ["base", "api", "kube-cel", "client", "controller", "pki", "process", "tracing"],
-  "services/kubelet": ["base", "api", "client", "cri", "linux", "rpc", "pki", "process", "streaming", "oci", "tracing"],
+  "services/controller-manager": [
+    "base",
+    "api",
+    "kube-cel",
+    "client",
+    "controller",
+    "pki",
+    "process",
+    "tracing",
+  ],
+  "services/kubelet": [
+    "base",
+    "api",
+    "client",
+    "cri",
+    "linux",
+    "rpc",
+    "pki",
+    "process",
+    "streaming",
+    "oci",
+    "tracing",
+  ],
   "services/kube-proxy": ["base", "api", "client", "forwarding", "process"],
   "cluster/overlay": ["base", "api", "client", "linux", "forwarding", "process"],
   "extras/cloud/provider": ["base", "api", "cloud-api", "forwarding", "pki", "process", "rpc"],
-  "extras/cloud/controller-manager": ["base", "api", "client", "cloud-api", "controller", "process"],
-  "extras/federation/controller": ["base", "api", "client", "controller", "federation-api", "process"],
+  "extras/cloud/controller-manager": [
+    "base",
+    "api",
+    "client",
+    "cloud-api",
+    "controller",
+    "process",
+  ],
+  "extras/federation/controller": [
+    "base",
+    "api",
+    "client",
+    "controller",
+    "federation-api",
+    "process",
+  ],
   "extras/cloud/csi": ["base", "cloud-api", "process", "rpc"],
   "extras/cloud/autoscaler": ["base", "api", "client", "controller", "process", "rpc"],
   "extras/classroom": ["base", "api", "client", "controller", "labs", "process", "streaming"],
   "services/dns": ["base", "api", "client", "process"],
   "services/container-runtime": ["base", "cri", "rpc", "linux", "process", "oci"],
-  "chaos/runner": ["base", "api", "cel", "client", "controller", "checkers", "rpc", "process", "cluster-spec", "node-agent"],
+  "chaos/runner": [
+    "base",
+    "api",
+    "cel",
+    "client",
+    "controller",
+    "checkers",
+    "rpc",
+    "process",
+    "cluster-spec",
+    "node-agent",
+  ],
   "chaos/clients": ["base", "checkers", "client", "process", "rpc"],
   "chaos/fault-agent": ["api", "base", "linux", "pki", "process", "rpc"],
   "learn/lab-runner": ["base", "api", "client", "drills", "labs", "oci", "process", "rpc"],
@@ -71,7 +129,17 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   // It knows its node, and nothing about the cluster: neither its spec nor its API.
   "cluster/node-agent": ["base", "control", "cri", "linux", "process", "rpc", "supervisor"],
   "cluster/control": ["api", "base", "client", "cluster-spec", "process", "recording", "rpc"],
-  "learn/dashboard-server": ["api", "base", "client", "cluster-spec", "control", "cri", "process", "recording", "rpc"],
+  "learn/dashboard-server": [
+    "api",
+    "base",
+    "client",
+    "cluster-spec",
+    "control",
+    "cri",
+    "process",
+    "recording",
+    "rpc",
+  ],
   "cluster/bootstrap": [
     "node-agent",
     "api",
@@ -126,8 +194,30 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "process",
   ],
   "learn/playground": [
-    ...["api", "base", "client", "explain", "kubectl", "labs", "mvcc", "oci", "process", "recording", "rpc", "streaming"],
-    ...["apiserver", "controller-manager", "dns", "etcd", "kube-proxy", "kubelet", "scheduler", "lab-runner"],
+    ...[
+      "api",
+      "base",
+      "client",
+      "explain",
+      "kubectl",
+      "labs",
+      "mvcc",
+      "oci",
+      "process",
+      "recording",
+      "rpc",
+      "streaming",
+    ],
+    ...[
+      "apiserver",
+      "controller-manager",
+      "dns",
+      "etcd",
+      "kube-proxy",
+      "kubelet",
+      "scheduler",
+      "lab-runner",
+    ],
     "cli",
     "cluster-spec",
     "control",
@@ -139,7 +229,10 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "learn/dashboard": ["base", "api", "drills", "labs", "recording"],
 };
 
-/** Workspaces that must not import node: modules, because they also run in browsers or contain only pure logic. */
+/**
+ * Workspaces that must not import node: modules, because they also run in browsers or contain only
+ * pure logic.
+ */
 const NO_NODE = [
   "packages/base",
   "packages/raft",
@@ -163,10 +256,12 @@ test("workspaces have only allowed imports", () => {
       const workspace = /^@flotilla\/([^/]+)/.exec(specifier)?.[1];
       if (workspace === undefined) continue;
       const itself = WORKSPACES.some(
-        ({ directory, manifest }) => directory === source.workspace && manifest.name === `@flotilla/${workspace}`,
+        ({ directory, manifest }) =>
+          directory === source.workspace && manifest.name === `@flotilla/${workspace}`,
       );
       const testing = source.isTest && ["testing", "checkers"].includes(workspace);
-      if (!itself && !testing && !allowed.includes(workspace)) violations.push(`${source.path} imports ${specifier}`);
+      if (!itself && !testing && !allowed.includes(workspace))
+        violations.push(`${source.path} imports ${specifier}`);
     }
   }
   assert.deepEqual(violations, []);
@@ -174,7 +269,9 @@ test("workspaces have only allowed imports", () => {
 
 test("Kubernetes components and libraries depend on nothing that creates, breaks or teaches clusters", () => {
   const isCore = (directory: string) => /^(services|packages)\//.test(directory);
-  const others = WORKSPACES.filter(({ directory }) => !isCore(directory)).map(({ manifest }) => manifest.name);
+  const others = WORKSPACES.filter(({ directory }) => !isCore(directory)).map(
+    ({ manifest }) => manifest.name,
+  );
   const violations = sources()
     .filter(({ workspace, isTest }) => isCore(workspace) && !isTest)
     .flatMap(({ path, text }) =>
@@ -187,12 +284,16 @@ test("Kubernetes components and libraries depend on nothing that creates, breaks
 
 test("workspaces do not depend on each other in a cycle", () => {
   const remaining = new Map(
-    WORKSPACES.map(({ directory, manifest }) => [manifest.name.replace("@flotilla/", ""), ALLOWED_IMPORTS[directory] ?? []]),
+    WORKSPACES.map(({ directory, manifest }) => [
+      manifest.name.replace("@flotilla/", ""),
+      ALLOWED_IMPORTS[directory] ?? [],
+    ]),
   );
   // A topological sort: what can't be removed is part of a cycle, or depends on one.
   for (let size = 0; size !== remaining.size; ) {
     size = remaining.size;
-    for (const [name, allowed] of remaining) if (!allowed.some((other) => remaining.has(other))) remaining.delete(name);
+    for (const [name, allowed] of remaining)
+      if (!allowed.some((other) => remaining.has(other))) remaining.delete(name);
   }
   assert.deepEqual([...remaining.keys()], []);
 });
@@ -203,7 +304,8 @@ test("no source imports from another workspace by a relative path", () => {
     const depth = source.path.split("/").length - source.workspace.split("/").length - 1;
     for (const specifier of imports(source.text)) {
       const ups = specifier.split("/").filter((part) => part === "..").length;
-      if (specifier.startsWith(".") && ups > depth) violations.push(`${source.path} imports ${specifier}`);
+      if (specifier.startsWith(".") && ups > depth)
+        violations.push(`${source.path} imports ${specifier}`);
     }
   }
   assert.deepEqual(violations, []);

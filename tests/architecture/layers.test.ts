@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { imports, type Source, sources, WORKSPACES } from "./sources.ts";
 
 /**
- * The layers of the API server, from top to bottom. A file may only import from lower layers. docs/design/api-server.md follows a request
- * through them. New directories must be added here.
+ * The layers of the API server, from top to bottom. A file may only import from lower layers.
+ * docs/design/api-server.md follows a request through them. New directories must be added here.
  */
 const API_SERVER: readonly string[][] = [
   ["main.ts", "index.ts", "embedded.ts"],
@@ -27,7 +27,9 @@ const API_SERVER: readonly string[][] = [
   ["file-reload.ts", "request"],
 ];
 
-/** The layers of flotillad. Each directory's index documents its purpose and defines its public API. */
+/**
+ * The layers of flotillad. Each directory's index documents its purpose and defines its public API.
+ */
 const FLOTILLAD: readonly string[][] = [
   ["main.ts", "index.ts", "relay", "watchdog"],
   ["app.ts"],
@@ -56,20 +58,30 @@ interface Edge {
 }
 
 /**
- * Converts a file's imports to edges between directories. If `src/http/handler.ts` imports `src/request/call.ts`, there is an edge from
- * `http` to `request` within `src`. Type imports count, too, since readers must know the other file to understand this one.
+ * Converts a file's imports to edges between directories. If `src/http/handler.ts` imports
+ * `src/request/call.ts`, there is an edge from `http` to `request` within `src`. Type imports
+ * count, too, since readers must know the other file to understand this one.
  */
 function edgesOf({ path, workspace, text }: Source): Edge[] {
   const name = WORKSPACES.find(({ directory }) => directory === workspace)?.manifest.name;
   return imports(text).flatMap((specifier) => {
     const isInternal = specifier.startsWith(`${name}/`);
     if (!isInternal && !specifier.startsWith(".")) return [];
-    const target = isInternal ? join(workspace, "src", specifier.slice(`${name}/`.length)) : join(dirname(path), specifier);
+    const target = isInternal
+      ? join(workspace, "src", specifier.slice(`${name}/`.length))
+      : join(dirname(path), specifier);
     const a = path.split("/");
     const b = target.split("/");
     const fork = a.findIndex((part, at) => part !== b[at]);
     if (fork < 0) return [];
-    return [{ within: a.slice(0, fork).join("/"), from: a[fork]!, to: b[fork]!, example: `${path} imports ${target}` }];
+    return [
+      {
+        within: a.slice(0, fork).join("/"),
+        from: a[fork]!,
+        to: b[fork]!,
+        example: `${path} imports ${target}`,
+      },
+    ];
   });
 }
 
@@ -92,19 +104,28 @@ function cycleAt(start: string, edges: readonly Edge[]): Edge[] | undefined {
 test("no workspace has import cycles between directories", () => {
   const cycles = new Set<string>();
   for (const edges of Map.groupBy(shipped().flatMap(edgesOf), ({ within }) => within).values()) {
-    // One edge per pair is enough. Cycles between files of the same directory are allowed, because these may belong together.
+    // One edge per pair is enough. Cycles between files of the same directory are allowed, because
+    // these may belong together.
     const pairs = [...new Map(edges.map((edge) => [`${edge.from} ${edge.to}`, edge])).values()];
-    for (const dir of new Set(pairs.map(({ from }) => from).filter((name) => !name.includes(".")))) {
+    for (const dir of new Set(
+      pairs.map(({ from }) => from).filter((name) => !name.includes(".")),
+    )) {
       const cycle = cycleAt(dir, pairs);
       if (cycle) cycles.add(cycle.map(({ example }) => example).join(", "));
     }
   }
-  assert.deepEqual([...cycles], [], "import cycle between directories: move shared code to a lower layer, or inject it");
+  assert.deepEqual(
+    [...cycles],
+    [],
+    "import cycle between directories: move shared code to a lower layer, or inject it",
+  );
 });
 
 /** Returns the imports in a workspace that don't go from a higher layer to a lower one. */
 function layerViolations(workspace: string, layers: readonly string[][]): string[] {
-  const layerIndex = new Map(layers.flatMap((names, depth) => names.map((name) => [name, depth] as const)));
+  const layerIndex = new Map(
+    layers.flatMap((names, depth) => names.map((name) => [name, depth] as const)),
+  );
   return shipped()
     .filter((source) => source.workspace === workspace)
     .flatMap(edgesOf)
@@ -123,7 +144,10 @@ test("each layer of flotillad imports only lower layers, and only what their ind
   const deepImports = shipped()
     .filter(({ workspace }) => workspace === "cluster/flotillad")
     .flatMap(edgesOf)
-    .filter(({ within, to, example }) => within === src && !to.endsWith(".ts") && !example.endsWith(` ${src}/${to}/index.ts`))
+    .filter(
+      ({ within, to, example }) =>
+        within === src && !to.endsWith(".ts") && !example.endsWith(` ${src}/${to}/index.ts`),
+    )
     .map(({ example }) => example);
   assert.deepEqual(deepImports, [], `import from the directory's index.ts`);
 });

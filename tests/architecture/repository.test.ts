@@ -8,7 +8,10 @@ import { ROOT } from "./sources.ts";
 test("every service has a main.ts and an app.ts", () => {
   for (const name of readdirSync(join(ROOT, "services"))) {
     for (const file of ["main.ts", "app.ts"]) {
-      assert.ok(existsSync(join(ROOT, "services", name, "src", file)), `services/${name}/src/${file} is missing`);
+      assert.ok(
+        existsSync(join(ROOT, "services", name, "src", file)),
+        `services/${name}/src/${file} is missing`,
+      );
     }
   }
 });

@@ -18,7 +18,10 @@ export const WORKSPACES = workspaces();
 
 const SKIPPED = new Set(["node_modules", "dist", "gen", "testdata", "public"]);
 
-/** Directories that only tests import: simulations, test helpers, fakes and examples. Another test enforces this. */
+/**
+ * Directories that only tests import: simulations, test helpers, fakes and examples. Another test
+ * enforces this.
+ */
 export const TEST_DIRECTORY = /\/(test|testing|fake|simulation|integration|examples)\//;
 
 /** Returns every TypeScript source in the workspaces, except generated code. */
@@ -30,15 +33,18 @@ export function sources(): Source[] {
         path,
         workspace: directory,
         text: readFileSync(file, "utf8"),
-        isTest: /\.test\.tsx?$/.test(path) || TEST_DIRECTORY.test(path) || path.startsWith("packages/testing/"),
+        isTest:
+          /\.test\.tsx?$/.test(path) ||
+          TEST_DIRECTORY.test(path) ||
+          path.startsWith("packages/testing/"),
       };
     }),
   );
 }
 
 /**
- * Returns the text of every source, by path. This includes scripts and tests outside the workspaces, since they import workspace files and
- * may be unused themselves.
+ * Returns the text of every source, by path. This includes scripts and tests outside the
+ * workspaces, since they import workspace files and may be unused themselves.
  */
 export function allSources(): Map<string, string> {
   const files = new Map(sources().map(({ path, text }) => [path, text]));
@@ -55,12 +61,16 @@ export function allSources(): Map<string, string> {
 /** Returns the paths of all files in the repository, except those that .gitignore names. */
 export function allFiles(): string[] {
   const ignored = readFileSync(join(ROOT, ".gitignore"), "utf8").split("\n");
-  const dirs = new Set([".git", ...ignored.filter((line) => line.endsWith("/")).map((line) => line.slice(0, -1))]);
+  const dirs = new Set([
+    ".git",
+    ...ignored.filter((line) => line.endsWith("/")).map((line) => line.slice(0, -1)),
+  ]);
   const extensions = ignored.filter((line) => line.startsWith("*")).map((line) => line.slice(1));
   const found: string[] = [];
   const visit = (dir: string): void => {
     for (const entry of readdirSync(join(ROOT, dir), { withFileTypes: true })) {
-      if (dirs.has(entry.name) || extensions.some((extension) => entry.name.endsWith(extension))) continue;
+      if (dirs.has(entry.name) || extensions.some((extension) => entry.name.endsWith(extension)))
+        continue;
       if (entry.isDirectory()) visit(join(dir, entry.name));
       else if (entry.isFile()) found.push(join(dir, entry.name).split(sep).join("/"));
     }

@@ -20,6 +20,8 @@ test("a cluster that is built for browsers does the same as in Node, to the last
     const { simulateCluster } = await import(${JSON.stringify(pathToFileURL(file).href)});
     console.log(JSON.stringify(await simulateCluster({ seed: ${SEED} })));
     process.exit();`;
-  const inBrowser = JSON.parse(execFileSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }));
+  const inBrowser = JSON.parse(
+    execFileSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }),
+  );
   assert.deepEqual(inBrowser, await simulateCluster({ seed: SEED }));
 });

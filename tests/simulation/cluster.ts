@@ -21,7 +21,10 @@ export interface ClusterOptions {
   readonly fastFailover: boolean;
 }
 
-/** Upstream etcd takes a snapshot every 10000 writes. These limits are lower, so that runs include snapshots. */
+/**
+ * Upstream etcd takes a snapshot every 10000 writes. These limits are lower, so that runs include
+ * snapshots.
+ */
 const LIMITS = { snapshotCount: 1500, maxLogEntries: 500, maxSegmentBytes: 4 << 20 };
 
 /** A whole cluster in one process. Its size depends on the seed. */
@@ -54,19 +57,42 @@ export class Cluster {
     const nodes = numbered("n", simulator.pick([2, 3]));
     const tamper = (call: Call) => bug?.request?.(call, simulator);
     this.apiServers = numbered("api", simulator.pick([1, 2, 2])).map((name, at) => {
-      const program = apiServer({ address: `10.0.0.${at + 1}`, etcdServers: rotated(etcdServers, at), nodes, tamper, onViolation });
+      const program = apiServer({
+        address: `10.0.0.${at + 1}`,
+        etcdServers: rotated(etcdServers, at),
+        nodes,
+        tamper,
+        onViolation,
+      });
       return new Supervisor(simulator, network, name, program);
     });
     const servers = this.apiServers.map(({ url }) => url);
     const twoReplicas = (name: string, program: typeof scheduler) =>
-      numbered(name, 2).map((one, at) => new Supervisor(simulator, network, one, program(rotated(servers, at), one)));
+      numbered(name, 2).map(
+        (one, at) => new Supervisor(simulator, network, one, program(rotated(servers, at), one)),
+      );
     const workers = nodes.map((node, at) => {
-      const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator), observer });
+      const runtime = new SimulatedRuntime(simulator, {
+        node,
+        subnet: `10.244.${at}`,
+        backend: hollowContainers(simulator),
+        observer,
+      });
       this.runtimes.set(node, runtime);
-      const program = kubelet({ node: bug?.nodeName ?? node, address: `10.0.1.${at + 1}`, servers: rotated(servers, at), runtime });
+      const program = kubelet({
+        node: bug?.nodeName ?? node,
+        address: `10.0.1.${at + 1}`,
+        servers: rotated(servers, at),
+        runtime,
+      });
       return new Supervisor(simulator, network, node, program);
     });
-    this.supervisors = [...this.apiServers, ...twoReplicas("cm", controllerManager), ...twoReplicas("sch", scheduler), ...workers];
+    this.supervisors = [
+      ...this.apiServers,
+      ...twoReplicas("cm", controllerManager),
+      ...twoReplicas("sch", scheduler),
+      ...workers,
+    ];
   }
 
   start(): void {
@@ -75,7 +101,9 @@ export class Cluster {
   }
 }
 
-const numbered = (name: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
+const numbered = (name: string, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
 
 /** Different components prefer different servers. */
-const rotated = <T>(list: readonly T[], by: number): T[] => list.map((_, at) => list[(at + by) % list.length]!);
+const rotated = <T>(list: readonly T[], by: number): T[] =>
+  list.map((_, at) => list[(at + by) % list.length]!);

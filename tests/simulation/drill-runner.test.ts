@@ -1,7 +1,14 @@
-// Tests the drill runner in the playground's cluster. Most tests use an application that is only ConfigMaps, and therefore costs little.
+// Tests the drill runner in the playground's cluster. Most tests use an application that is only
+// ConfigMaps, and therefore costs little.
 import assert from "node:assert/strict";
 import { afterEach, before, describe, test } from "node:test";
-import { type DrillEnvironment, isLocked, planTrials, runDrillCommand, runTrial } from "@flotilla/drill-runner/core";
+import {
+  type DrillEnvironment,
+  isLocked,
+  planTrials,
+  runDrillCommand,
+  runTrial,
+} from "@flotilla/drill-runner/core";
 import { type Catalog, type DrillCommand, type DrillView, readCatalog } from "@flotilla/drills";
 import { buildResultsFile, verifyDrills } from "@flotilla/lab-runner/core";
 import { labScripts } from "../../learn/playground/src/labs/scripts.ts";
@@ -12,9 +19,15 @@ const file = (kind: string, name: string, spec: object) =>
   JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind, metadata: { name }, spec });
 const both = <T>(text: T) => ({ en: text, es: text });
 
-/** The application works while the ConfigMap `running` has no "bad" value. A restart copies `settings` to it. */
+/**
+ * The application works while the ConfigMap `running` has no "bad" value. A restart copies
+ * `settings` to it.
+ */
 function toyCatalog(overrides: object = {}): Catalog {
-  const works = { run: "! kubectl get configmap running -o jsonpath='{.data}' | grep -q bad", ...both("It works") };
+  const works = {
+    run: "! kubectl get configmap running -o jsonpath='{.data}' | grep -q bad",
+    ...both("It works"),
+  };
   const cause = (key: string) =>
     file("Cause", key, {
       level: 1,
@@ -26,7 +39,11 @@ function toyCatalog(overrides: object = {}): Catalog {
       recoverySeconds: 1,
       shortcuts: [{ name: "only-in-memory", run: `put running ${key} good`, fails: "restart" }],
       source: { title: "A postmortem" },
-      ...both({ title: `Wrong ${key}`, hints: [`Think of ${key}`, `Set ${key}`], explanation: `${key} was bad.` }),
+      ...both({
+        title: `Wrong ${key}`,
+        hints: [`Think of ${key}`, `Set ${key}`],
+        explanation: `${key} was bad.`,
+      }),
       ...overrides,
     });
   return readCatalog({
@@ -38,8 +55,13 @@ function toyCatalog(overrides: object = {}): Catalog {
       checks: [works],
       restart: `put running copy "$(kubectl get configmap settings -o jsonpath='{.data}' | grep -o bad | head -1)"`,
     }),
-    "symptoms/down.yaml": file("Symptom", "down", { check: works, tickets: [{ en: "It is down.", es: "No funciona." }] }),
-    ...Object.fromEntries([..."abcdefghijkl"].map((key) => [`causes/configuration/${key}.yaml`, cause(key)])),
+    "symptoms/down.yaml": file("Symptom", "down", {
+      check: works,
+      tickets: [{ en: "It is down.", es: "No funciona." }],
+    }),
+    ...Object.fromEntries(
+      [..."abcdefghijkl"].map((key) => [`causes/configuration/${key}.yaml`, cause(key)]),
+    ),
   });
 }
 
@@ -49,13 +71,23 @@ before(async () => {
 });
 
 /** Returns the cluster's environment with some members replaced. */
-const envWith = (members: Partial<DrillEnvironment>): DrillEnvironment => Object.assign(Object.create(cluster.env), members);
+const envWith = (members: Partial<DrillEnvironment>): DrillEnvironment =>
+  Object.assign(Object.create(cluster.env), members);
 
-async function drill(command: DrillCommand, { json = true, env = envWith({}) } = {}): Promise<{ code: number; text: string }> {
+async function drill(
+  command: DrillCommand,
+  { json = true, env = envWith({}) } = {},
+): Promise<{ code: number; text: string }> {
   let text = "";
   const print = (printed: string) => void (text += printed);
   const code = await cluster.until(
-    runDrillCommand(env, command, { print, printErr: json ? () => {} : print, json, colors: false, program: "flotilla" }),
+    runDrillCommand(env, command, {
+      print,
+      printErr: json ? () => {} : print,
+      json,
+      colors: false,
+      program: "flotilla",
+    }),
   );
   return { code, text };
 }
@@ -68,7 +100,9 @@ async function view(command: DrillCommand): Promise<DrillView> {
 
 async function learner(script: string): Promise<void> {
   const { code, errors } = await cluster.until(
-    labScripts(cluster.started.playground, "toy", {}).run(`${cluster.env.catalog.library}\n${script}`),
+    labScripts(cluster.started.playground, "toy", {}).run(
+      `${cluster.env.catalog.library}\n${script}`,
+    ),
   );
   assert.equal(code, 0, errors);
 }
@@ -99,10 +133,15 @@ describe("a learner", () => {
   afterEach(() => drill({ action: "stop" }));
 
   test("passes only with a repair that lasts and destroys nothing, and the teacher sees the result", async () => {
-    assert.deepEqual((await view({ action: "start", causes: ["a", "b"], seed: 1 })).ticket, ["It is down."]);
+    assert.deepEqual((await view({ action: "start", causes: ["a", "b"], seed: 1 })).ticket, [
+      "It is down.",
+    ]);
     assert.ok(isLocked(cluster.env));
     assert.match((await drill({ action: "start" })).text, /in progress/);
-    assert.match((await drill({ action: "answer", choices: [1] })).text, /repair the cluster before/);
+    assert.match(
+      (await drill({ action: "answer", choices: [1] })).text,
+      /repair the cluster before/,
+    );
 
     await learner("put settings b good; put running b good");
     assert.deepEqual((await view({ action: "hint" })).hints, ["Think of a"]);
@@ -126,12 +165,20 @@ describe("a learner", () => {
 
     const choices = ["Wrong a", "Wrong b"].map((title) => repaired.choices.indexOf(title) + 1);
     const { text } = await drill({ action: "answer", choices }, { json: false });
-    assert.match(text, /^Solved: 80 of 100 points[\s\S]*Cause: Wrong a[\s\S]*delete configmaps\/data -n toy[\s\S]*drill reset/);
+    assert.match(
+      text,
+      /^Solved: 80 of 100 points[\s\S]*Cause: Wrong a[\s\S]*delete configmaps\/data -n toy[\s\S]*drill reset/,
+    );
     assert.doesNotMatch(text, /create configmaps/);
     assert.ok(!isLocked(cluster.env));
 
     const results = buildResultsFile(cluster.env.lab)?.text ?? "";
-    const summary = (file: string) => verifyDrills([JSON.parse(file)]).map(({ drill, points, problem }) => [drill, points, problem]);
+    const summary = (file: string) =>
+      verifyDrills([JSON.parse(file)]).map(({ drill, points, problem }) => [
+        drill,
+        points,
+        problem,
+      ]);
     assert.deepEqual(summary(results), [["a+b", 80, undefined]]);
     assert.deepEqual(summary(results.replace("hinted", "reset")), [["?", 0, "changed"]]);
   });
@@ -144,8 +191,12 @@ describe("a learner", () => {
     assert.equal((await view({ action: "next" })).exam?.number, 2);
 
     const { lab } = cluster.env;
-    const clock = Object.assign(Object.create(lab.deps.clock), { now: () => lab.deps.clock.now() + 3_600_000 });
-    const env = envWith({ lab: Object.assign(Object.create(lab), { deps: { ...lab.deps, clock } }) });
+    const clock = Object.assign(Object.create(lab.deps.clock), {
+      now: () => lab.deps.clock.now() + 3_600_000,
+    });
+    const env = envWith({
+      lab: Object.assign(Object.create(lab), { deps: { ...lab.deps, clock } }),
+    });
     const late: DrillView = JSON.parse((await drill({ action: "status" }, { env })).text);
     assert.ok(late.state === "finished" && late.outcome === "timed-out");
     assert.deepEqual(late.exam?.result, { percent: 0, passed: false });
@@ -158,12 +209,18 @@ describe("a learner", () => {
     await drill({ action: "start" }, { env });
     await drill({ action: "give-up" }, { env });
     await learner("kubectl create configmap mine -n default");
-    assert.match((await drill({ action: "next" }, { env })).text, /objects of your own \(configmaps\/mine -n default\)/);
+    assert.match(
+      (await drill({ action: "next" }, { env })).text,
+      /objects of your own \(configmaps\/mine -n default\)/,
+    );
     assert.equal((await drill({ action: "next", force: true }, { env })).code, 0);
     assert.match((await drill({ action: "start", force: true }, { env })).text, /in progress/);
 
     await learner("kubectl delete configmap mine -n default");
-    assert.match((await drill({ action: "stop", discard: true }, { env, json: false })).text, /snapshot restore before-2/);
+    assert.match(
+      (await drill({ action: "stop", discard: true }, { env, json: false })).text,
+      /snapshot restore before-2/,
+    );
     assert.deepEqual(calls, ["save before-1", "save before-2", "remove before-1"]);
   });
 
@@ -183,11 +240,18 @@ describe("a learner", () => {
       const { calls, snapshots } = fakeSnapshots();
       await drill({ action: "start", force: true }, { env: envWith({ snapshots }) });
       const api = { list: () => Promise.reject(new Error("connection refused")) };
-      const env = envWith({ snapshots, lab: Object.create(cluster.env.lab, { api: { value: api } }) });
+      const env = envWith({
+        snapshots,
+        lab: Object.create(cluster.env.lab, { api: { value: api } }),
+      });
 
       const { text } = await drill({ action: "stop", discard }, { env, json: false });
       assert.equal(text.includes("Bring it back with: flotilla snapshot restore undo"), !discard);
-      assert.deepEqual(calls, ["save before-1", `restore before-1, discard=${discard}`, "remove before-1"]);
+      assert.deepEqual(calls, [
+        "save before-1",
+        `restore before-1, discard=${discard}`,
+        "remove before-1",
+      ]);
       await learner("kubectl delete namespace toy");
     });
   }
@@ -195,7 +259,10 @@ describe("a learner", () => {
   test("is told how to bring back the files that a script has reverted", async () => {
     const env = envWith({ catalog: toyCatalog({ cleanUp: "echo undo: cp1 /var/log/a.tar.gz" }) });
     await drill({ action: "start" }, { env });
-    assert.match((await drill({ action: "stop" }, { env, json: false })).text, /flotilla ssh cp1 'tar -xzf \/var\/log\/a.tar.gz/);
+    assert.match(
+      (await drill({ action: "stop" }, { env, json: false })).text,
+      /flotilla ssh cp1 'tar -xzf \/var\/log\/a.tar.gz/,
+    );
   });
 
   test("is taken out of the drill's namespace when it is over", async () => {
@@ -208,13 +275,28 @@ describe("a learner", () => {
   });
 
   test("gets only drills that scripts revert if the cluster can't be saved", async () => {
-    const snapshots = { ...fakeSnapshots().snapshots, save: async () => ({ refusal: "the disk is full" }) };
+    const snapshots = {
+      ...fakeSnapshots().snapshots,
+      save: async () => ({ refusal: "the disk is full" }),
+    };
     const toy = toyCatalog();
-    const catalog = { ...toy, causes: toy.causes.map((cause) => ({ ...cause, needs: { ...cause.needs, snapshots: cause.name === "a" } })) };
+    const catalog = {
+      ...toy,
+      causes: toy.causes.map((cause) => ({
+        ...cause,
+        needs: { ...cause.needs, snapshots: cause.name === "a" },
+      })),
+    };
     const env = envWith({ snapshots, catalog });
-    assert.match((await drill({ action: "start", causes: ["a"] }, { env })).text, /only a snapshot can revert/);
+    assert.match(
+      (await drill({ action: "start", causes: ["a"] }, { env })).text,
+      /only a snapshot can revert/,
+    );
     assert.equal(env.active(), undefined);
-    assert.match((await drill({ action: "start", causes: ["b"] }, { env, json: false })).text, /the disk is full.*It is down/s);
+    assert.match(
+      (await drill({ action: "start", causes: ["b"] }, { env, json: false })).text,
+      /the disk is full.*It is down/s,
+    );
   });
 });
 
@@ -223,12 +305,19 @@ describe("the proof", () => {
     const { trials } = planTrials(catalog, SIZE, { names: [name], seed: 1, symptomTimeoutMs: 0 });
     assert.ok(trials.length >= 2);
     const problems: string[] = [];
-    for (const trial of trials) problems.push((await cluster.until(runTrial(envWith({ catalog }), trial, 2000))).problem ?? "");
+    for (const trial of trials)
+      problems.push(
+        (await cluster.until(runTrial(envWith({ catalog }), trial, 2000))).problem ?? "",
+      );
     return problems.join("");
   }
 
   const FLAWS: [title: string, overrides: object, problem: RegExp][] = [
-    ["a solution that doesn't last", { solution: "put running a good" }, /^the solution fails at the stage restart/],
+    [
+      "a solution that doesn't last",
+      { solution: "put running a good" },
+      /^the solution fails at the stage restart/,
+    ],
     [
       "a shortcut that works",
       { shortcuts: [{ name: "s", run: "put settings a ok; put running a ok", fails: "restart" }] },
@@ -240,9 +329,14 @@ describe("the proof", () => {
       /but it fails at the stage symptoms/,
     ],
     ["a detect that is always true", { detect: "true" }, /^detect of a must fail before break/],
-    ["a cleanUp that leaves something", { setUp: "kubectl label node worker1 left=behind --overwrite" }, /after cleanUp: nodes\/worker1/],
+    [
+      "a cleanUp that leaves something",
+      { setUp: "kubectl label node worker1 left=behind --overwrite" },
+      /after cleanUp: nodes\/worker1/,
+    ],
   ];
   for (const [title, overrides, problem] of FLAWS) {
-    test(`finds ${title}`, async () => assert.match(await problemsOf(toyCatalog(overrides), "a"), problem));
+    test(`finds ${title}`, async () =>
+      assert.match(await problemsOf(toyCatalog(overrides), "a"), problem));
   }
 });

@@ -1,5 +1,11 @@
 import { inWorker } from "@flotilla/testing/worker.ts";
 import type * as simulation from "./simulate.ts";
 
-/** Runs the simulation in a worker thread, where `node:test` doesn't slow it down. The option `print` is not supported. */
-export const simulateCluster = inWorker<typeof simulation.simulateCluster>(import.meta.resolve("./simulate.ts"), "simulateCluster");
+/**
+ * Runs the simulation in a worker thread, where `node:test` doesn't slow it down. The option
+ * `print` is not supported.
+ */
+export const simulateCluster = inWorker<typeof simulation.simulateCluster>(
+  import.meta.resolve("./simulate.ts"),
+  "simulateCluster",
+);

@@ -35,7 +35,8 @@ const BUGS = {
     found: /then read nothing|which was confirmed at revision .* but is not there/,
   },
   "an API server that answers from an old cache": {
-    request: (call) => is(call, "admin", "get", call.info.resource) && call.query.set("resourceVersion", "0"),
+    request: (call) =>
+      is(call, "admin", "get", call.info.resource) && call.query.set("resourceVersion", "0"),
     seed: 15,
     found: /and then read/,
   },
@@ -54,14 +55,19 @@ const BUGS = {
   },
   "a controller that deletes pods without waiting for their end": {
     request(call) {
-      if (is(call, "kube-controller-manager", "delete", "pods")) rewrite(call, (options) => (options.gracePeriodSeconds = 0));
+      if (is(call, "kube-controller-manager", "delete", "pods"))
+        rewrite(call, (options) => (options.gracePeriodSeconds = 0));
     },
     seed: 31,
     found: /two pods named .* run at once/,
   },
   "a Job that counts a pod twice": {
     request(call) {
-      if (!is(call, "kube-controller-manager", "update", "jobs") || call.info.subresource !== "status") return;
+      if (
+        !is(call, "kube-controller-manager", "update", "jobs") ||
+        call.info.subresource !== "status"
+      )
+        return;
       rewrite(call, ({ status }) => {
         if (status.succeeded) status.succeeded++;
       });
@@ -70,7 +76,9 @@ const BUGS = {
   },
   "a controller that forgets the endpoints of a Service": {
     request: (call, simulator) =>
-      is(call, "kube-controller-manager", "update", "endpointslices") && simulator.chance(0.5) && forceDryRun(call),
+      is(call, "kube-controller-manager", "update", "endpointslices") &&
+      simulator.chance(0.5) &&
+      forceDryRun(call),
     seed: 8,
     found: /service .* leads to/,
   },

@@ -18,7 +18,9 @@ interface Fault {
   readonly inject: (targets: Targets) => void;
 }
 
-/** Longer than a leader's lease, so that a paused leader wakes up when another one has taken over. */
+/**
+ * Longer than a leader's lease, so that a paused leader wakes up when another one has taken over.
+ */
 const PAUSE_MS = [100, 25_000] as const;
 const PARTITION_MS = [500, 30_000] as const;
 const SLOW_MS = [1000, 10_000] as const;
@@ -46,7 +48,9 @@ const FAULTS: readonly Fault[] = [
     perMinute: 1,
     inject({ simulator, supervisors, runtimes }) {
       const [name, runtime] = simulator.pick([...runtimes]);
-      supervisors.find((supervisor) => supervisor.name === name)!.running?.kill("power failure", true);
+      supervisors
+        .find((supervisor) => supervisor.name === name)!
+        .running?.kill("power failure", true);
       runtime.powerOff();
     },
   },
@@ -56,7 +60,10 @@ const FAULTS: readonly Fault[] = [
     inject({ simulator, supervisors }) {
       const { name, running } = simulator.pick(supervisors);
       if (!running) return;
-      const fault = { rate: simulator.between(0.95, 1.05), offsetMs: Math.round(simulator.between(-20_000, 20_000)) };
+      const fault = {
+        rate: simulator.between(0.95, 1.05),
+        offsetMs: Math.round(simulator.between(-20_000, 20_000)),
+      };
       simulator.note(name, `has a clock that is ${fault.offsetMs} ms off`);
       running.clock.drift(fault);
     },
@@ -64,12 +71,14 @@ const FAULTS: readonly Fault[] = [
   {
     name: "an etcd member is killed",
     perMinute: 2,
-    inject: ({ simulator, members }) => simulator.pick(members).stop("killed", simulator.chance(0.3)),
+    inject: ({ simulator, members }) =>
+      simulator.pick(members).stop("killed", simulator.chance(0.3)),
   },
   {
     name: "the etcd leader is killed",
     perMinute: 1,
-    inject: ({ members }) => members.find(({ node }) => node?.role === "leader")?.stop("killed as leader", false),
+    inject: ({ members }) =>
+      members.find(({ node }) => node?.role === "leader")?.stop("killed as leader", false),
   },
   {
     name: "a disk is slow",
@@ -89,7 +98,10 @@ const FAULTS: readonly Fault[] = [
       const one = simulator.pick(all);
       const direction = simulator.pick(["both ways", "to it", "from it"] as const);
       const others = simulator.chance(0.5) ? all : all.filter(() => simulator.chance(0.5));
-      simulator.note(one.name, `is cut off from ${others.length === all.length ? "all" : "some"}: ${direction}`);
+      simulator.note(
+        one.name,
+        `is cut off from ${others.length === all.length ? "all" : "some"}: ${direction}`,
+      );
       for (const { url } of others) {
         if (direction !== "from it") network.cut(url, one.url);
         if (direction !== "to it") network.cut(one.url, url);
@@ -117,8 +129,8 @@ const MINUTE_MS = 60_000;
 const RESTART_MS = [100, 5000] as const;
 
 /**
- * Injects faults. Each run uses only some kinds of them, because many bugs need one kind that comes again and again, and others
- * would hide them.
+ * Injects faults. Each run uses only some kinds of them, because many bugs need one kind that comes
+ * again and again, and others would hide them.
  */
 export class Nemesis {
   private readonly targets: Targets;
@@ -173,6 +185,7 @@ export class Nemesis {
     const { simulator } = this.targets;
     if (this.stopped) return;
     simulator.after(TICK_MS, () => this.tick());
-    for (const { perMinute, inject } of this.faults) if (simulator.chance((perMinute * TICK_MS) / MINUTE_MS)) inject(this.targets);
+    for (const { perMinute, inject } of this.faults)
+      if (simulator.chance((perMinute * TICK_MS) / MINUTE_MS)) inject(this.targets);
   }
 }

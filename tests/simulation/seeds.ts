@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { simulateCluster } from "./in-worker.ts";
 
 /**
- * Defines a test for each of the seeds [from, from + count). The seeds are distributed over two test files, which run in parallel.
- * `npm run sim -- --cluster --seeds 200` runs more of them.
+ * Defines a test for each of the seeds [from, from + count). The seeds are distributed over two
+ * test files, which run in parallel. `npm run sim -- --cluster --seeds 200` runs more of them.
  */
 export function testSeeds(from: number, count: number): void {
   for (let seed = from; seed < from + count; seed++) {

@@ -36,14 +36,15 @@ const FAULTS_MS = 30_000;
 const USERS = 2;
 const CHECK_MS = 5_000;
 /**
- * The longest upstream timeouts that can delay convergence: the backoff of crashing containers (5 min) and failed Jobs (6 min), and pod
- * eviction from an unreachable node (5 min 50 s).
+ * The longest upstream timeouts that can delay convergence: the backoff of crashing containers (5
+ * min) and failed Jobs (6 min), and pod eviction from an unreachable node (5 min 50 s).
  */
 const MAX_CONVERGE_MS = 420_000;
 
 /**
- * Runs a whole control plane in virtual time. All components are the real ones, while their clocks, networks and disks are
- * simulated. Users work with it, and faults are injected for a while and then repaired.
+ * Runs a whole control plane in virtual time. All components are the real ones, while their clocks,
+ * networks and disks are simulated. Users work with it, and faults are injected for a while and
+ * then repaired.
  * @throws ViolationError with the end of the trace
  */
 export async function simulateCluster(options: ClusterSimOptions): Promise<ClusterSimResult> {
@@ -52,7 +53,9 @@ export async function simulateCluster(options: ClusterSimOptions): Promise<Clust
     return await run.run();
   } catch (error) {
     const { message, stack } = error as Error;
-    throw new ViolationError(`seed ${options.seed}: ${message}\n${run.simulator.tail}`, { cause: stack });
+    throw new ViolationError(`seed ${options.seed}: ${message}\n${run.simulator.tail}`, {
+      cause: stack,
+    });
   }
 }
 
@@ -73,7 +76,12 @@ class ClusterSimulation {
     const onViolation = (what: string) => (this.violation ??= what);
     this.running = new Running(onViolation);
     const fastFailover = bug !== undefined || seed % 2 === 1;
-    this.cluster = new Cluster(simulator, { observer: this.running, onViolation, bug: bug && INJECTED_BUGS[bug], fastFailover });
+    this.cluster = new Cluster(simulator, {
+      observer: this.running,
+      onViolation,
+      bug: bug && INJECTED_BUGS[bug],
+      fastFailover,
+    });
     const { network, members, supervisors, runtimes } = this.cluster;
     const nodes = [...runtimes.keys()];
     this.users = Array.from({ length: USERS }, (_, at) => `u${at + 1}`).map(
@@ -112,20 +120,30 @@ class ClusterSimulation {
     };
   }
 
-  /** Lets time pass until nothing is left to do. @throws ViolationError if that takes too long */
+  /**
+   * Lets time pass until nothing is left to do.
+   * @throws ViolationError if that takes too long
+   */
   private async converge(): Promise<number> {
     for (let waitedMs = 0; ; waitedMs += CHECK_MS) {
       await this.advance(CHECK_MS);
       const left = [...listUnfinished(this.written), ...this.watcher.missing(this.written)];
       if (left.length === 0) return waitedMs;
-      if (waitedMs >= MAX_CONVERGE_MS) throw new ViolationError(`after ${waitedMs / 1000} s without faults: ${left.join("; ")}`);
+      if (waitedMs >= MAX_CONVERGE_MS)
+        throw new ViolationError(`after ${waitedMs / 1000} s without faults: ${left.join("; ")}`);
     }
   }
 
   /** Returns a client for each API server, all of them in one process that never fails. */
   private clients(name: string) {
     const { simulator, cluster } = this;
-    const process = new SimProcess({ simulator, network: cluster.network, name, url: `http://${name}`, ended() {} });
+    const process = new SimProcess({
+      simulator,
+      network: cluster.network,
+      name,
+      url: `http://${name}`,
+      ended() {},
+    });
     return cluster.apiServers.map(({ url }) => connect(process, { user: "admin", servers: [url] }));
   }
 

@@ -5,11 +5,19 @@ import { kubectl } from "@flotilla/testing/clients.ts";
 import { ROOT } from "./run.ts";
 
 /** Arguments that our kubectl doesn't support in commands that it otherwise implements. */
-const UNSUPPORTED = ["*go-template*", "*--raw*", "port-forward*", "proxy*", "*--prune*", "*' -k '*", "*' -v='*"];
+const UNSUPPORTED = [
+  "*go-template*",
+  "*--raw*",
+  "port-forward*",
+  "proxy*",
+  "*--prune*",
+  "*' -k '*",
+  "*' -v='*",
+];
 
 /**
- * Creates a `kubectl` wrapper that runs our implementation, and returns its directory. Unsupported commands fall back to the real kubectl,
- * so that a session can continue.
+ * Creates a `kubectl` wrapper that runs our implementation, and returns its directory. Unsupported
+ * commands fall back to the real kubectl, so that a session can continue.
  */
 export function builtinKubectl(within: string): string {
   const dir = join(within, ".own");

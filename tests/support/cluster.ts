@@ -1,5 +1,13 @@
 import { spawn } from "node:child_process";
-import { chownSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chownSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLogger } from "@flotilla/base";
@@ -18,7 +26,8 @@ const MAX_FOLLOW_MS = 300_000;
 
 /** These commands wait for the cluster, by default for two minutes. A busy host may need longer. */
 const WAITING = ["up", "start"];
-const withLongTimeout = (args: string[]): string[] => (WAITING.includes(args[0]!) ? [...args, "--timeout", "600"] : args);
+const withLongTimeout = (args: string[]): string[] =>
+  WAITING.includes(args[0]!) ? [...args, "--timeout", "600"] : args;
 
 /** A test cluster. Its state directory, name and kubeconfig are separate from the user's. */
 export class TestCluster {
@@ -41,7 +50,10 @@ export class TestCluster {
     if (uid !== undefined) chownSync(this.home, uid, uid);
   }
 
-  /** Mounts a small tmpfs on the state directory, for tests to fill. Must be called before `up`, and requires root. */
+  /**
+   * Mounts a small tmpfs on the state directory, for tests to fill. Must be called before `up`, and
+   * requires root.
+   */
   async useSmallDisk(size: string): Promise<void> {
     mkdirSync(this.stateDir);
     await ok("mount", ["-t", "tmpfs", "-o", `size=${size}`, "tmpfs", this.stateDir]);
@@ -57,29 +69,44 @@ export class TestCluster {
   }
 
   /**
-   * Gives the running cluster four times the default CPU weight. Otherwise all of its processes together weigh as much as one browser of
-   * another test, which has its own session and so ignores niceness (see autogroups in sched(7)). Does nothing without a CPU cgroup.
+   * Gives the running cluster four times the default CPU weight. Otherwise all of its processes
+   * together weigh as much as one browser of another test, which has its own session and so ignores
+   * niceness (see autogroups in sched(7)). Does nothing without a CPU cgroup.
    */
   prioritize(): void {
     const { cgroup } = clusterLayout(join(this.stateDir, this.name));
-    const weights = { [`/sys/fs/cgroup/cpu/${cgroup}/cpu.shares`]: "4096", [`/sys/fs/cgroup/${cgroup}/cpu.weight`]: "400" };
-    for (const [file, weight] of Object.entries(weights)) if (existsSync(file)) writeFileSync(file, weight);
+    const weights = {
+      [`/sys/fs/cgroup/cpu/${cgroup}/cpu.shares`]: "4096",
+      [`/sys/fs/cgroup/${cgroup}/cpu.weight`]: "400",
+    };
+    for (const [file, weight] of Object.entries(weights))
+      if (existsSync(file)) writeFileSync(file, weight);
   }
 
   /** Returns the program and the arguments that run `flotilla` as this cluster's user. */
   command(args: string[]): [string, string[]] {
-    // The Node on the PATH may be too old. It would only start ours, which takes as long as the command itself.
+    // The Node on the PATH may be too old. It would only start ours, which takes as long as the
+    // command itself.
     const command = this.program === FLOTILLA ? [process.execPath, FLOTILLA] : [this.program];
-    const user = this.uid === undefined ? [] : ["setpriv", `--reuid=${this.uid}`, `--regid=${this.uid}`, "--clear-groups"];
+    const user =
+      this.uid === undefined
+        ? []
+        : ["setpriv", `--reuid=${this.uid}`, `--regid=${this.uid}`, "--clear-groups"];
     const [program, ...first] = [...user, ...command];
     return [program!, [...first, ...args]];
   }
 
   /** Environment variables with which flotilla and kubectl use this cluster. */
   get environment(): Record<string, string> {
-    const clusterEnv = { FLOTILLA_HOME: this.stateDir, KUBECONFIG: this.kubeconfig, HOME: this.home };
+    const clusterEnv = {
+      FLOTILLA_HOME: this.stateDir,
+      KUBECONFIG: this.kubeconfig,
+      HOME: this.home,
+    };
     // Mimics `su`, which keeps root's PATH, with directories that the new user can't read.
-    return this.uid === undefined ? clusterEnv : { ...clusterEnv, PATH: `/root/bin:${process.env["PATH"]}` };
+    return this.uid === undefined
+      ? clusterEnv
+      : { ...clusterEnv, PATH: `/root/bin:${process.env["PATH"]}` };
   }
 
   /** The environment of a kubectl that a test starts. */
@@ -109,7 +136,10 @@ export class TestCluster {
     return run(kubectl(), args, { ...options, env: { ...this.forKubectl, ...options.env } });
   }
 
-  /** Like `kubectl`, for setup and assertions. It takes a hundredth of the CPU time; see `fastKubectl`. */
+  /**
+   * Like `kubectl`, for setup and assertions. It takes a hundredth of the CPU time; see
+   * `fastKubectl`.
+   */
   async fastKubectl(...args: string[]): Promise<string> {
     const result = await this.tryFastKubectl(args);
     if (result.code !== 0) throw failure("kubectl", args, result);
@@ -146,18 +176,25 @@ export class TestCluster {
   }
 
   /**
-   * Returns a view of the cluster with its own kubeconfig and namespace, so that test groups can run concurrently. Call `createNamespace`
-   * before using it.
+   * Returns a view of the cluster with its own kubeconfig and namespace, so that test groups can
+   * run concurrently. Call `createNamespace` before using it.
    */
   within(namespace: string): TestCluster {
     const kubeconfig = { value: join(this.home, `kubeconfig-${namespace}`) };
     return Object.create(this, { kubeconfig, namespace: { value: namespace } }) as TestCluster;
   }
 
-  /** Returns another cluster in the same state directory, with a kubeconfig of its own. Remove it with `down`, before `destroy`. */
+  /**
+   * Returns another cluster in the same state directory, with a kubeconfig of its own. Remove it
+   * with `down`, before `destroy`.
+   */
   sibling(name: string): TestCluster {
     const kubeconfig = { value: join(this.home, `kubeconfig-of-${name}`) };
-    return Object.create(this, { name: { value: name }, kubeconfig, discoveryCache: { value: new Map() } }) as TestCluster;
+    return Object.create(this, {
+      name: { value: name },
+      kubeconfig,
+      discoveryCache: { value: new Map() },
+    }) as TestCluster;
   }
 
   async createNamespace(): Promise<void> {
@@ -170,11 +207,19 @@ export class TestCluster {
   }
 
   /**
-   * Runs a streaming kubectl command until it has printed the expected output, and returns that output.
+   * Runs a streaming kubectl command until it has printed the expected output, and returns that
+   * output.
    * @param onStart called after the first output
    */
-  async follow(args: string[], isComplete: (printed: string) => boolean, onStart: () => unknown = () => {}): Promise<string> {
-    const child = spawn(kubectl(), args, { env: { ...process.env, ...this.forKubectl }, stdio: ["ignore", "pipe", "pipe"] });
+  async follow(
+    args: string[],
+    isComplete: (printed: string) => boolean,
+    onStart: () => unknown = () => {},
+  ): Promise<string> {
+    const child = spawn(kubectl(), args, {
+      env: { ...process.env, ...this.forKubectl },
+      stdio: ["ignore", "pipe", "pipe"],
+    });
     const timedOut = setTimeout(() => child.kill(), MAX_FOLLOW_MS);
     let printed = "";
     let errors = "";
@@ -193,7 +238,11 @@ export class TestCluster {
   }
 
   /** Runs `use` while `kubectl port-forward` is active on a free local port. */
-  async portForward<T>(target: string, port: number, use: (local: number) => Promise<T>): Promise<T> {
+  async portForward<T>(
+    target: string,
+    port: number,
+    use: (local: number) => Promise<T>,
+  ): Promise<T> {
     const child = spawn(kubectl(), ["port-forward", target, `:${port}`], {
       env: { ...process.env, ...this.forKubectl },
       stdio: ["ignore", "pipe", "pipe"],
@@ -206,7 +255,9 @@ export class TestCluster {
           if (match) resolve(Number(match[1]));
         });
         child.stderr.on("data", (chunk) => (text += chunk));
-        child.on("exit", (code) => reject(new Error(`kubectl port-forward ended with ${code}: ${text}`)));
+        child.on("exit", (code) =>
+          reject(new Error(`kubectl port-forward ended with ${code}: ${text}`)),
+        );
       });
       return await use(local);
     } finally {
@@ -214,9 +265,14 @@ export class TestCluster {
     }
   }
 
-  /** Returns what `flotilla status` shows. It calls flotillad directly, which takes much less CPU time than the CLI. */
+  /**
+   * Returns what `flotilla status` shows. It calls flotillad directly, which takes much less CPU
+   * time than the CLI.
+   */
   async status(): Promise<StatusReply> {
-    const channel = new Channel(`unix://${join(this.stateDir, this.name, "run/control.sock")}`, { clock: systemClock });
+    const channel = new Channel(`unix://${join(this.stateDir, this.name, "run/control.sock")}`, {
+      clock: systemClock,
+    });
     try {
       return await channel.call(ControlService.status, {});
     } finally {
@@ -227,7 +283,9 @@ export class TestCluster {
   /** Returns the leader of a component such as "etcd". Waits if an election is in progress. */
   leaderOf(component: string) {
     return eventually(`${component} has a leader`, async () =>
-      (await this.status()).components.find(({ name, leader }) => leader && name.startsWith(`${component}-`)),
+      (await this.status()).components.find(
+        ({ name, leader }) => leader && name.startsWith(`${component}-`),
+      ),
     );
   }
 
@@ -236,7 +294,10 @@ export class TestCluster {
     return keepLogs((program, args) => run(program, args, { env: this.environment }));
   }
 
-  /** Deletes the cluster, even if `flotilla down` fails, so that a failed test leaves nothing behind. */
+  /**
+   * Deletes the cluster, even if `flotilla down` fails, so that a failed test leaves nothing
+   * behind.
+   */
   async destroy(): Promise<void> {
     await this.keepLogs();
     await this.tryFlotilla(["down"]);

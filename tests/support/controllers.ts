@@ -1,4 +1,5 @@
-// Starts a scheduler and a controller manager, ours or upstream's, next to the API server of a test or benchmark.
+// Starts a scheduler and a controller manager, ours or upstream's, next to the API server of a test
+// or benchmark.
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { existsSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +17,10 @@ const DIST = join(ROOT, "dist");
 const INSTALL = { node: process.execPath, dist: DIST, path: process.env["PATH"] ?? "" };
 const MAX_STOP_MS = 5_000;
 
-/** Paths of upstream's binaries, from KUBE_CONTROLLER_MANAGER, KUBE_SCHEDULER and KUBELET or from the PATH. */
+/**
+ * Paths of upstream's binaries, from KUBE_CONTROLLER_MANAGER, KUBE_SCHEDULER and KUBELET or from
+ * the PATH.
+ */
 export const UPSTREAM = {
   manager: findBinary("KUBE_CONTROLLER_MANAGER", "kube-controller-manager"),
   scheduler: findBinary("KUBE_SCHEDULER", "kube-scheduler"),
@@ -27,11 +31,15 @@ export const NO_UPSTREAM =
   "skipped: upstream's kube-controller-manager and kube-scheduler are not here. Put them on the PATH, or name them in KUBE_CONTROLLER_MANAGER and KUBE_SCHEDULER.";
 
 /** Returns the version of an upstream binary, such as "Kubernetes v1.36.2". */
-export const readVersion = (program: string): string => spawnSync(program, ["--version"], { encoding: "utf8" }).stdout.trim();
+export const readVersion = (program: string): string =>
+  spawnSync(program, ["--version"], { encoding: "utf8" }).stdout.trim();
 
 function findBinary(variable: string, program: string): string | undefined {
   const { env } = process;
-  const candidates = [env[variable] ?? "", ...(env["PATH"] ?? "").split(":").map((dir) => join(dir, program))];
+  const candidates = [
+    env[variable] ?? "",
+    ...(env["PATH"] ?? "").split(":").map((dir) => join(dir, program)),
+  ];
   return candidates.find((path) => path !== "" && existsSync(path));
 }
 
@@ -61,7 +69,12 @@ export class Controllers {
 
   /** Starts the programs with administrator rights, since their permissions are not compared. */
   static start(server: BenchApiServer, options: ControllersOptions): Controllers {
-    const { implementation, components = COMPONENTS, port = server.ports[0]!, nodeFlags = [] } = options;
+    const {
+      implementation,
+      components = COMPONENTS,
+      port = server.ports[0]!,
+      nodeFlags = [],
+    } = options;
     const { dir, identity } = server;
     const file = (name: string) => join(dir, name);
     const config = file(`${implementation}.conf`);
@@ -93,10 +106,19 @@ export class Controllers {
     const children = components.map((component) => {
       const isManager = component === "kube-controller-manager";
       const upstreamBinary = isManager ? UPSTREAM.manager : UPSTREAM.scheduler;
-      const command = implementation === "upstream" ? [upstreamBinary!] : flotillaCommand(component, nodeFlags);
+      const command =
+        implementation === "upstream" ? [upstreamBinary!] : flotillaCommand(component, nodeFlags);
       const flags = isManager ? manager : (options.schedulerFlags ?? []);
-      const env = { ...componentEnv(INSTALL, component), ...largeClusterEnv(component, options.nodes ?? 0) };
-      return run(file(`${implementation}-${component.replace("kube-", "")}.log`), dir, [...command, ...common, ...flags], env);
+      const env = {
+        ...componentEnv(INSTALL, component),
+        ...largeClusterEnv(component, options.nodes ?? 0),
+      };
+      return run(
+        file(`${implementation}-${component.replace("kube-", "")}.log`),
+        dir,
+        [...command, ...common, ...flags],
+        env,
+      );
     });
     return new Controllers(components, children);
   }
@@ -118,14 +140,23 @@ export class Controllers {
   }
 }
 
-function run(log: string, dir: string, [program, ...args]: string[], env: Record<string, string>): ChildProcess {
+function run(
+  log: string,
+  dir: string,
+  [program, ...args]: string[],
+  env: Record<string, string>,
+): ChildProcess {
   const output = openSync(log, "a");
-  return spawn(program!, args, { stdio: ["ignore", output, output], cwd: dir, env: { ...process.env, ...env } });
+  return spawn(program!, args, {
+    stdio: ["ignore", output, output],
+    cwd: dir,
+    env: { ...process.env, ...env },
+  });
 }
 
 /**
- * Returns the command for one of our components, with the same flags for Node as in a cluster. It runs the bundle if that has
- * been built, otherwise the source.
+ * Returns the command for one of our components, with the same flags for Node as in a cluster. It
+ * runs the bundle if that has been built, otherwise the source.
  */
 function flotillaCommand(component: string, more: readonly string[]): string[] {
   const [node, ...args] = nodeCommand(INSTALL, component) as [string, ...string[]];

@@ -8,5 +8,8 @@ export interface DashboardAccess {
 export async function openDashboard(link: string): Promise<DashboardAccess> {
   const redirect = await fetch(link, { redirect: "manual" });
   const url = new URL(redirect.headers.get("location")!, link);
-  return { url, headers: { cookie: redirect.headers.get("set-cookie")!.split(";")[0]!, origin: url.origin } };
+  return {
+    url,
+    headers: { cookie: redirect.headers.get("set-cookie")!.split(";")[0]!, origin: url.origin },
+  };
 }

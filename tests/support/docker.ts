@@ -1,9 +1,12 @@
 /**
- * The options of `docker run` with which a container can run a cluster, as deploy/Dockerfile lists them. They are a subset of
- * `--privileged`, which fails on hosts that lack some of the capabilities themselves.
+ * The options of `docker run` with which a container can run a cluster, as deploy/Dockerfile lists
+ * them. They are a subset of `--privileged`, which fails on hosts that lack some of the
+ * capabilities themselves.
  */
 export const CLUSTER_PRIVILEGES = [
-  ...["NET_ADMIN", "SYS_ADMIN", "SYS_NICE", "SYS_PTRACE"].map((capability) => `--cap-add=${capability}`),
+  ...["NET_ADMIN", "SYS_ADMIN", "SYS_NICE", "SYS_PTRACE"].map(
+    (capability) => `--cap-add=${capability}`,
+  ),
   "--security-opt=seccomp=unconfined",
   "--security-opt=apparmor=unconfined",
   "--device-cgroup-rule=c 10:200 rwm",

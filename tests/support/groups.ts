@@ -8,10 +8,15 @@ export const GROUP_CONCURRENCY = 3;
 export type Suite = (cluster: TestCluster, image: string) => void;
 
 /**
- * Adds suites that run sequentially in their own namespace. Such groups can run concurrently in one cluster, which saves time because tests
- * mostly wait.
+ * Adds suites that run sequentially in their own namespace. Such groups can run concurrently in one
+ * cluster, which saves time because tests mostly wait.
  */
-export function inNamespace(cluster: TestCluster, namespace: string, image: string, ...suites: Suite[]): void {
+export function inNamespace(
+  cluster: TestCluster,
+  namespace: string,
+  image: string,
+  ...suites: Suite[]
+): void {
   describe(namespace, { concurrency: 1 }, () => {
     const scoped = cluster.within(namespace);
     before(() => scoped.createNamespace());

@@ -43,7 +43,8 @@ const APPLETS = [
 /** Creates a directory with a minimal busybox root file system. */
 export function busyboxRootfs(parent = tmpdir()): string {
   const root = mkdtempSync(join(parent, "flotilla-busybox-"));
-  for (const dir of ["bin", "tmp", "etc", "proc", "sys", "dev", "www", "data"]) mkdirSync(join(root, dir));
+  for (const dir of ["bin", "tmp", "etc", "proc", "sys", "dev", "www", "data"])
+    mkdirSync(join(root, dir));
   cpSync("/bin/busybox", join(root, "bin/busybox"));
   for (const applet of APPLETS) symlinkSync("busybox", join(root, "bin", applet));
   return root;
@@ -53,7 +54,10 @@ export function busyboxRootfs(parent = tmpdir()): string {
 export async function buildBusybox(): Promise<void> {
   const root = busyboxRootfs();
   try {
-    await ok("sh", ["-c", `tar -C ${root} -c . | docker import --change 'CMD ["/bin/sh"]' --change 'ENV PATH=/bin' - ${BUSYBOX}`]);
+    await ok("sh", [
+      "-c",
+      `tar -C ${root} -c . | docker import --change 'CMD ["/bin/sh"]' --change 'ENV PATH=/bin' - ${BUSYBOX}`,
+    ]);
   } finally {
     rmSync(root, { recursive: true, force: true });
   }

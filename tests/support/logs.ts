@@ -1,4 +1,5 @@
-// Keeps the logs of a test's cluster, which would otherwise be deleted with it. `npm test` deletes them if no test has failed.
+// Keeps the logs of a test's cluster, which would otherwise be deleted with it. `npm test` deletes
+// them if no test has failed.
 import { appendFileSync } from "node:fs";
 import type { Result } from "./run.ts";
 
@@ -9,10 +10,13 @@ const MAX_LINES = 5000;
 const PRINT_LOGS = `cd "$FLOTILLA_HOME" && find */logs */nodes/*/var/log -type f -exec tail -v -n ${MAX_LINES} {} +`;
 
 /**
- * Appends a cluster's logs to the file. It never rejects, because the cluster must be deleted in any case.
+ * Appends a cluster's logs to the file. It never rejects, because the cluster must be deleted in
+ * any case.
  * @param runInCluster runs a command with FLOTILLA_HOME set to the cluster's state directory
  */
-export async function keepLogs(runInCluster: (program: string, args: string[]) => Promise<Result>): Promise<void> {
+export async function keepLogs(
+  runInCluster: (program: string, args: string[]) => Promise<Result>,
+): Promise<void> {
   if (FILE === undefined) return;
   try {
     const { stdout } = await runInCluster("sh", ["-c", PRINT_LOGS]);

@@ -1,5 +1,5 @@
-// A collector for tests. It accepts OTLP over gRPC, and decodes it without the SDK's code. The field numbers are those of
-// opentelemetry/proto/trace/v1/trace.proto.
+// A collector for tests. It accepts OTLP over gRPC, and decodes it without the SDK's code. The
+// field numbers are those of opentelemetry/proto/trace/v1/trace.proto.
 import { promisify } from "node:util";
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
@@ -29,16 +29,25 @@ export class OtlpReceiver {
       respond(null, Buffer.alloc(0));
     };
     this.server.register(EXPORT, receive, unchanged, unchanged, "unary");
-    return promisify(this.server.bindAsync.bind(this.server))(`0.0.0.0:${port}`, ServerCredentials.createInsecure());
+    return promisify(this.server.bindAsync.bind(this.server))(
+      `0.0.0.0:${port}`,
+      ServerCredentials.createInsecure(),
+    );
   }
 
-  /** Returns a line for each span of a trace whose ancestors have all arrived, such as "apiserver: POST … > apiserver: Mutating admission". */
+  /**
+   * Returns a line for each span of a trace whose ancestors have all arrived, such as "apiserver:
+   * POST … > apiserver: Mutating admission".
+   */
   paths(traceId: string): string[] {
     const spans = this.spans.filter((span) => span.traceId === traceId);
     const below = (id: string, prefix: string): string[] =>
       spans
         .filter(({ parentId }) => parentId === id)
-        .flatMap(({ service, name, spanId }) => [`${prefix}${service}: ${name}`, ...below(spanId, `${prefix}${service}: ${name} > `)]);
+        .flatMap(({ service, name, spanId }) => [
+          `${prefix}${service}: ${name}`,
+          ...below(spanId, `${prefix}${service}: ${name} > `),
+        ]);
     return below("", "");
   }
 
@@ -65,10 +74,13 @@ function decodeRequest(request: Buffer): ReceivedSpan[] {
 
 function attributesOf(message: Buffer, number: number): Record<string, string> {
   const textOf = (value: Buffer) => (fields(value, 3)[0] ?? field(value, 1)).toString();
-  return Object.fromEntries(fields(message, number).map((pair) => [field(pair, 1).toString(), textOf(field(pair, 2))]));
+  return Object.fromEntries(
+    fields(message, number).map((pair) => [field(pair, 1).toString(), textOf(field(pair, 2))]),
+  );
 }
 
-const field = (message: Buffer, number: number): Buffer => fields(message, number)[0] ?? Buffer.alloc(0);
+const field = (message: Buffer, number: number): Buffer =>
+  fields(message, number)[0] ?? Buffer.alloc(0);
 
 /** Returns the values of a field. Integers are returned as decimal text. */
 function fields(message: Buffer, number: number): Buffer[] {
@@ -77,7 +89,12 @@ function fields(message: Buffer, number: number): Buffer[] {
   while (reader.pos < reader.len) {
     const [found, type] = reader.tag();
     if (found !== number) reader.skip(type);
-    else values.push(type === WireType.Varint ? Buffer.from(String(reader.int64())) : Buffer.from(reader.bytes()));
+    else
+      values.push(
+        type === WireType.Varint
+          ? Buffer.from(String(reader.int64()))
+          : Buffer.from(reader.bytes()),
+      );
   }
   return values;
 }

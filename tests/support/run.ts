@@ -46,21 +46,34 @@ export function run(command: string, args: string[], options: RunOptions = {}): 
     });
     child.on("close", (code, signal) => {
       clearTimeout(timer);
-      resolve({ code: timedOut ? 124 : (code ?? (signal ? 137 : 1)), stdout, stderr: timedOut ? `${stderr}\n(timed out)` : stderr });
+      resolve({
+        code: timedOut ? 124 : (code ?? (signal ? 137 : 1)),
+        stdout,
+        stderr: timedOut ? `${stderr}\n(timed out)` : stderr,
+      });
     });
     if (options.stdin !== undefined) child.stdin!.end(options.stdin);
   });
 }
 
-/** Runs a command like `run`. @throws Error with the command's output if the exit code is not 0 */
-export async function ok(command: string, args: string[], options: RunOptions = {}): Promise<string> {
+/**
+ * Runs a command like `run`.
+ * @throws Error with the command's output if the exit code is not 0
+ */
+export async function ok(
+  command: string,
+  args: string[],
+  options: RunOptions = {},
+): Promise<string> {
   const result = await run(command, args, options);
   if (result.code !== 0) throw failure(command, args, result);
   return result.stdout;
 }
 
 export const failure = (command: string, args: string[], { code, stdout, stderr }: Result): Error =>
-  new Error(`${command} ${args.join(" ")} ended with ${code}\n--- stdout\n${stdout}\n--- stderr\n${stderr}`);
+  new Error(
+    `${command} ${args.join(" ")} ended with ${code}\n--- stdout\n${stdout}\n--- stderr\n${stderr}`,
+  );
 
 /** Whether a process is running. Zombies don't count. */
 export function isAlive(pid: number): boolean {

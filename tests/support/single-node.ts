@@ -8,18 +8,35 @@ import { busyboxRootfs } from "./images.ts";
  * @param fields further top-level fields of the Cluster file
  */
 export async function upSingleNode(cluster: TestCluster, fields: object = {}): Promise<void> {
-  const file = { kind: "Cluster", apiVersion: "flotilla.dev/v1alpha1", nodes: [{ role: "control-plane", taints: [] }], ...fields };
-  await cluster.flotilla(["up", "--runtime", "process", "--config", "-"], { stdin: JSON.stringify(file) });
+  const file = {
+    kind: "Cluster",
+    apiVersion: "flotilla.dev/v1alpha1",
+    nodes: [{ role: "control-plane", taints: [] }],
+    ...fields,
+  };
+  await cluster.flotilla(["up", "--runtime", "process", "--config", "-"], {
+    stdin: JSON.stringify(file),
+  });
 }
 
-/** Runs a web server that responds with "hello", behind the LoadBalancer Service `web`. Resolves to the Service's external IP address. */
+/**
+ * Runs a web server that responds with "hello", behind the LoadBalancer Service `web`. Resolves to
+ * the Service's external IP address.
+ */
 export async function serveHello(cluster: TestCluster): Promise<string> {
   const rootfs = busyboxRootfs(cluster.home);
   chmodSync(rootfs, 0o755);
   await cluster.flotilla(["image", "add", "busybox:1", "--path", rootfs]);
   const command = ["sh", "-c", "echo hello > /www/index.html; exec httpd -f -p 8080 -h /www"];
   await cluster.kubectl("create", "deployment", "web", "--image=busybox:1", "--", ...command);
-  await cluster.kubectl("expose", "deployment", "web", "--port=80", "--target-port=8080", "--type=LoadBalancer");
+  await cluster.kubectl(
+    "expose",
+    "deployment",
+    "web",
+    "--port=80",
+    "--target-port=8080",
+    "--type=LoadBalancer",
+  );
   return eventually("the Service has an external IP address", async () => {
     return (await cluster.json("get", "service", "web")).status.loadBalancer.ingress?.[0]?.ip;
   });
@@ -27,5 +44,9 @@ export async function serveHello(cluster: TestCluster): Promise<string> {
 
 /** Waits until the server of `serveHello` responds at this URL. */
 export async function expectHello(url: string): Promise<void> {
-  await eventually(`${url} responds`, async () => (await (await fetch(url, { signal: AbortSignal.timeout(5_000) })).text()) === "hello\n");
+  await eventually(
+    `${url} responds`,
+    async () =>
+      (await (await fetch(url, { signal: AbortSignal.timeout(5_000) })).text()) === "hello\n",
+  );
 }

@@ -11,8 +11,9 @@
 //   [1.27]
 //   error: ...
 //
-// The first output below a command is that of the newest kubectl. The output of others follows below "[versions]". Parts that
-// differ in each run (ages, random names, addresses, times) are replaced by <age>, <id> and so on.
+// The first output below a command is that of the newest kubectl. The output of others follows
+// below "[versions]". Parts that differ in each run (ages, random names, addresses, times) are
+// replaced by <age>, <id> and so on.
 import { readFileSync, writeFileSync } from "node:fs";
 
 export interface Step {
@@ -46,8 +47,10 @@ export function readTranscript(path: string): Step[] {
     const close = () => {
       for (const version of versions) outputs.set(version, text.join("\n").trimEnd());
     };
-    // A heading only begins after an empty line, since the output of a program may also contain lines with "#".
-    const ends = (line: number) => lines[line]!.startsWith("$ ") || (lines[line]!.startsWith("# ") && lines[line - 1] === "");
+    // A heading only begins after an empty line, since the output of a program may also contain
+    // lines with "#".
+    const ends = (line: number) =>
+      lines[line]!.startsWith("$ ") || (lines[line]!.startsWith("# ") && lines[line - 1] === "");
     for (; at < lines.length && !ends(at); at++) {
       const [, others] = VERSIONS.exec(lines[at]!) ?? [];
       if (others) {
@@ -67,7 +70,11 @@ export function readTranscript(path: string): Step[] {
  * Writes the transcript with the output of each version.
  * @param printed output of all steps by version, oldest version first
  */
-export function writeTranscript(path: string, steps: readonly Step[], printed: ReadonlyMap<string, readonly string[]>): void {
+export function writeTranscript(
+  path: string,
+  steps: readonly Step[],
+  printed: ReadonlyMap<string, readonly string[]>,
+): void {
   const versions = [...printed.keys()];
   const newest = versions.at(-1)!;
   const blocks = steps.map(({ comment, command }, index) => {
@@ -119,7 +126,9 @@ const NORMALIZATIONS: [RegExp, string][] = [
 ];
 const AGE = /(^|\s\s)(?:\d+[smhdy])+(?: ago)?(?=\s\s|\s*$)/gm;
 
-/** Replaces the parts of the output that differ in each run. Columns are separated by two spaces. */
+/**
+ * Replaces the parts of the output that differ in each run. Columns are separated by two spaces.
+ */
 export function normalize(text: string): string {
   let result = text;
   for (const [pattern, to] of NORMALIZATIONS) result = result.replace(pattern, to);

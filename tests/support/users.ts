@@ -4,7 +4,8 @@ import { FLOTILLA } from "./run.ts";
 const NOBODY = 65534;
 
 /**
- * Whether the tests without root can run. Other users must be able to read the repository, and user namespaces must be allowed.
+ * Whether the tests without root can run. Other users must be able to read the repository, and user
+ * namespaces must be allowed.
  */
 const rootless = spawnSync("setpriv", [
   `--reuid=${NOBODY}`,
@@ -14,7 +15,10 @@ const rootless = spawnSync("setpriv", [
   "-c",
   `test -r ${FLOTILLA} && unshare --user --map-root-user --net true`,
 ]);
-const skipRootless = rootless.status === 0 ? false : "another user cannot read this checkout, or may not make a user namespace";
+const skipRootless =
+  rootless.status === 0
+    ? false
+    : "another user cannot read this checkout, or may not make a user namespace";
 
 /** The users as whom tests create clusters. */
 export const USERS = [

@@ -1,5 +1,5 @@
-// Bundles every component into dist/<component>.js, which dist/<component>.mjs runs. A process that loads a single file starts
-// ten times as fast as one that loads hundreds of sources.
+// Bundles every component into dist/<component>.js, which dist/<component>.mjs runs. A process that
+// loads a single file starts ten times as fast as one that loads hundreds of sources.
 import { utimesSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
@@ -67,9 +67,23 @@ const OPENTELEMETRY = "opentelemetry";
 /** Returns the names that `buildDist` accepts. */
 export const componentNames = (): string[] => [...Object.keys(PROGRAMS), "dashboard"];
 
-// Libraries import these modules eagerly, but most processes never use them. Together they would cost each process 2.5 MB and 10 ms.
-const LAZY = new Set(["assert", "cluster", "dgram", "dns", "perf_hooks", "readline", "v8", "vm", "zlib"]);
-/** The source of a function that returns a proxy for a module, which loads it when an export is first read. */
+// Libraries import these modules eagerly, but most processes never use them. Together they would
+// cost each process 2.5 MB and 10 ms.
+const LAZY = new Set([
+  "assert",
+  "cluster",
+  "dgram",
+  "dns",
+  "perf_hooks",
+  "readline",
+  "v8",
+  "vm",
+  "zlib",
+]);
+/**
+ * The source of a function that returns a proxy for a module, which loads it when an export is
+ * first read.
+ */
 const LAZY_MODULE = `(load, names) => new Proxy(() => {}, {
   get: (_, name) => load()[name],
   apply: (_, self, args) => load().apply(self, args),
@@ -77,22 +91,31 @@ const LAZY_MODULE = `(load, names) => new Proxy(() => {}, {
   getOwnPropertyDescriptor: () => undefined,
 })`;
 
-// An ES import of a built-in module reads all of its exports. One export of node:http is a lazy getter that loads a whole HTTP
-// client, which would cost every process 50 ms and 14 MB. process.getBuiltinModule avoids that.
+// An ES import of a built-in module reads all of its exports. One export of node:http is a lazy
+// getter that loads a whole HTTP client, which would cost every process 50 ms and 14 MB.
+// process.getBuiltinModule avoids that.
 const builtins: Plugin = {
   name: "builtins",
   setup(build) {
     build.onResolve({ filter: /^[a-z]/ }, ({ path }) =>
-      LAZY.has(path.replace("node:", "")) ? { path: path.replace("node:", ""), namespace: "lazy" } : undefined,
+      LAZY.has(path.replace("node:", ""))
+        ? { path: path.replace("node:", ""), namespace: "lazy" }
+        : undefined,
     );
     build.onLoad({ filter: /.*/, namespace: "lazy" }, ({ path }) => {
       const module = process.getBuiltinModule(path);
       const names = JSON.stringify(
-        [...new Set([...Object.getOwnPropertyNames(module), "default"])].filter((name) => !(name in (() => {}))),
+        [...new Set([...Object.getOwnPropertyNames(module), "default"])].filter(
+          (name) => !(name in (() => {})),
+        ),
       );
-      // The module is cached, because looking it up takes longer than some of its functions, such as a checksum of a few bytes.
+      // The module is cached, because looking it up takes longer than some of its functions, such
+      // as a checksum of a few bytes.
       const load = `() => (loaded ??= process.getBuiltinModule("${path}"))`;
-      return { contents: `let loaded; module.exports = (${LAZY_MODULE})(${load}, ${names});`, loader: "js" };
+      return {
+        contents: `let loaded; module.exports = (${LAZY_MODULE})(${load}, ${names});`,
+        loader: "js",
+      };
     });
     // Some libraries write "crypto" instead of "node:crypto".
     build.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
@@ -100,26 +123,34 @@ const builtins: Plugin = {
     );
     // The annotation lets esbuild drop the exports that nothing imports, so they are never read.
     build.onLoad({ filter: /.*/, namespace: "builtin" }, ({ path }) => {
-      const names = Object.getOwnPropertyNames(process.getBuiltinModule(path)).filter((name) => /^[\w$]+$/.test(name));
-      const exports = names.map((name) => `export const ${name} = /* @__PURE__ */ (() => builtin.${name})();`);
+      const names = Object.getOwnPropertyNames(process.getBuiltinModule(path)).filter((name) =>
+        /^[\w$]+$/.test(name),
+      );
+      const exports = names.map(
+        (name) => `export const ${name} = /* @__PURE__ */ (() => builtin.${name})();`,
+      );
       const module = `const builtin = /* @__PURE__ */ process.getBuiltinModule("${path}");\nexport default builtin;`;
       return { contents: [module, ...exports].join("\n"), loader: "js" };
     });
   },
 };
 
-// Replaces what libraries load but we never use: ssh2 is for Docker over SSH, gRPC's and protobufjs' packages are for channelz and
-// BuildKit sessions, thread-stream is for loggers in a thread of their own, and prom-client's files are for metrics that we don't have.
+// Replaces what libraries load but we never use: ssh2 is for Docker over SSH, gRPC's and
+// protobufjs' packages are for channelz and BuildKit sessions, thread-stream is for loggers in a
+// thread of their own, and prom-client's files are for metrics that we don't have.
 const unused: Plugin = {
   name: "unused",
   setup(build) {
     const empty = ({ path }: OnResolveArgs) => ({ path, namespace: "unused" });
     build.onResolve({ filter: /^(ssh2|protobufjs|@grpc\/proto-loader|thread-stream)$/ }, empty);
-    build.onResolve({ filter: /^@grpc\/grpc-js$/ }, (file) => (file.importer.includes("/dockerode/") ? empty(file) : undefined));
+    build.onResolve({ filter: /^@grpc\/grpc-js$/ }, (file) =>
+      file.importer.includes("/dockerode/") ? empty(file) : undefined,
+    );
     build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, (file) =>
       file.importer.endsWith("/prom-client/index.js") ? empty(file) : undefined,
     );
-    // pino asks whether it runs in the main thread. Components have no other thread, and this module takes 2 ms to load.
+    // pino asks whether it runs in the main thread. Components have no other thread, and this
+    // module takes 2 ms to load.
     build.onResolve({ filter: /^worker_threads$/ }, empty);
     build.onLoad({ filter: /.*/, namespace: "unused" }, ({ path }) => ({
       contents: path === "worker_threads" ? "exports.isMainThread = true;" : "module.exports = {};",
@@ -128,16 +159,21 @@ const unused: Plugin = {
   },
 };
 
-// Few processes call grpc-js or record traces, but many can. In bundles of their own, these libraries are only read and parsed by those
-// that do.
+// Few processes call grpc-js or record traces, but many can. In bundles of their own, these
+// libraries are only read and parsed by those that do.
 const sharedBundles: Plugin = {
   name: "shared-bundles",
   setup(build) {
     build.onResolve({ filter: /^@grpc\/grpc-js$/ }, () => ({ path: GRPC_JS, namespace: "shared" }));
     build.onResolve({ filter: /^\.\/sdk\.ts$/ }, ({ importer }) =>
-      importer === join(ROOT, "packages/tracing/src/index.ts") ? { path: OPENTELEMETRY, namespace: "shared" } : undefined,
+      importer === join(ROOT, "packages/tracing/src/index.ts")
+        ? { path: OPENTELEMETRY, namespace: "shared" }
+        : undefined,
     );
-    build.onResolve({ filter: /.*/, namespace: "shared" }, ({ path }) => ({ path, external: true }));
+    build.onResolve({ filter: /.*/, namespace: "shared" }, ({ path }) => ({
+      path,
+      external: true,
+    }));
     build.onLoad({ filter: /.*/, namespace: "shared" }, ({ path }) => ({
       contents: `module.exports = require("./${path}.mjs").default;`,
       loader: "js",
@@ -145,10 +181,14 @@ const sharedBundles: Plugin = {
   },
 };
 
-/** Returns the commit and its date. The date is not the time of the build, so that builds are reproducible. */
+/**
+ * Returns the commit and its date. The date is not the time of the build, so that builds are
+ * reproducible.
+ */
 function builtFrom(): { commit: string; clean: boolean; date: string } | undefined {
   try {
-    if (git("rev-parse", "--show-prefix") !== "") return undefined; // the sources are in a subdirectory of another repository
+    // The sources are in a subdirectory of another repository.
+    if (git("rev-parse", "--show-prefix") !== "") return undefined;
     const [commit = "", date = ""] = git("log", "-1", "--format=%H %cI").split(" ");
     return {
       commit,
@@ -156,12 +196,14 @@ function builtFrom(): { commit: string; clean: boolean; date: string } | undefin
       date: `${new Date(date).toISOString().slice(0, 19)}Z`,
     };
   } catch {
-    return undefined; // the sources are not in a repository but, for example, in an image or an archive
+    // The sources are not in a repository but, for example, in an image or an archive.
+    return undefined;
   }
 }
 
 /** Escapes the non-ASCII characters that esbuild leaves in regular expressions and comments. */
-const toAscii = (text: string) => text.replace(/[^\0-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
+const toAscii = (text: string) =>
+  text.replace(/[^\0-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 /** The parameters of the function that each bundle evaluates to. The launcher calls it. */
 const PARAMETERS = "(require, __filename, __dirname, __url)";
@@ -185,17 +227,24 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
     entryPoints,
     plugins: [unused, sharedBundles, builtins],
     format: "esm",
-    // The function is async for top-level await, and the imports of built-in modules have become calls.
+    // The function is async for top-level await, and the imports of built-in modules have become
+    // calls.
     banner: { js: `(async ${PARAMETERS} => {"use strict";` },
     footer: { js: "})" },
   });
   const library: BuildOptions = {
     ...common,
     format: "cjs",
-    banner: { js: `(${PARAMETERS} => {"use strict"; const module = { exports: {} }, { exports } = module;` },
+    banner: {
+      js: `(${PARAMETERS} => {"use strict"; const module = { exports: {} }, { exports } = module;`,
+    },
     footer: { js: "return module.exports})" },
   };
-  const grpcJs = await bundler.bundle({ ...library, entryPoints: { [GRPC_JS]: "@grpc/grpc-js" }, plugins: [unused, builtins] });
+  const grpcJs = await bundler.bundle({
+    ...library,
+    entryPoints: { [GRPC_JS]: "@grpc/grpc-js" },
+    plugins: [unused, builtins],
+  });
   const openTelemetry = await bundler.bundle({
     ...library,
     entryPoints: { [OPENTELEMETRY]: "packages/tracing/src/sdk.ts" },
@@ -216,17 +265,30 @@ const KUBECTL_NOTICE: Notice = {
   text: "Copyright The Kubernetes Authors. The file LICENSE has the text of the license.\nThe licenses of its dependencies are at https://github.com/kubernetes/kubernetes/tree/master/LICENSES.",
 };
 
-/** Builds these components into dist/. An empty list builds all of them, and their license notices. */
+/**
+ * Builds these components into dist/. An empty list builds all of them, and their license notices.
+ */
 export async function buildDist(names: string[]): Promise<void> {
   const start = new Date();
-  const isSelected = (name: string) => names.length === 0 || names.includes(name) || (name === "bcrypt-worker" && names.includes("etcd"));
+  const isSelected = (name: string) =>
+    names.length === 0 ||
+    names.includes(name) ||
+    (name === "bcrypt-worker" && names.includes("etcd"));
   const bundler = new Bundler();
-  await buildPrograms(bundler, Object.fromEntries(Object.entries(PROGRAMS).filter(([name]) => isSelected(name))));
+  await buildPrograms(
+    bundler,
+    Object.fromEntries(Object.entries(PROGRAMS).filter(([name]) => isSelected(name))),
+  );
   copyHostAddon(DIST);
   if (isSelected("dashboard")) await buildDashboard(bundler);
   if (names.length > 0) return;
 
-  const notices = [...bundler.notices(), addonNotice(), nodeNotice(installedNode() ?? process.execPath), KUBECTL_NOTICE];
+  const notices = [
+    ...bundler.notices(),
+    addonNotice(),
+    nodeNotice(installedNode() ?? process.execPath),
+    KUBECTL_NOTICE,
+  ];
   writeIfChanged(join(DIST, NOTICES_FILE), formatNotices(notices));
   const stamp = join(DIST, ".built");
   writeFileSync(stamp, "");

@@ -1,5 +1,6 @@
-// Bundles the dashboard (learn/dashboard) into index.html and assets/. Asset names contain a content hash, so browsers can cache them
-// indefinitely. Each file also has a Brotli and a gzip version.
+// Bundles the dashboard (learn/dashboard) into index.html and assets/. Asset names contain a
+// content hash, so browsers can cache them indefinitely. Each file also has a Brotli and a gzip
+// version.
 import { createHash } from "node:crypto";
 import { readdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -18,8 +19,14 @@ export interface Page {
   html: string;
 }
 
-const DASHBOARD: Page = { script: "learn/dashboard/src/main.ts", html: "learn/dashboard/src/index.html" };
-const RECORDING: Page = { script: "learn/dashboard/src/recorded.ts", html: "learn/dashboard/src/recorded.html" };
+const DASHBOARD: Page = {
+  script: "learn/dashboard/src/main.ts",
+  html: "learn/dashboard/src/index.html",
+};
+const RECORDING: Page = {
+  script: "learn/dashboard/src/recorded.ts",
+  html: "learn/dashboard/src/recorded.html",
+};
 const STYLE = "learn/dashboard/src/style/index.css";
 const ICON = "learn/dashboard/src/style/icon.svg";
 
@@ -34,11 +41,13 @@ const OPTIONS: BuildOptions = {
   jsxImportSource: "preact",
 };
 
-export const contentHash = (contents: Uint8Array): string => createHash("sha256").update(contents).digest("hex").slice(0, 8);
+export const contentHash = (contents: Uint8Array): string =>
+  createHash("sha256").update(contents).digest("hex").slice(0, 8);
 
 /**
- * Replaces the first occurrence of each uppercase placeholder. It makes a single pass, because an inserted value may contain another
- * placeholder by chance: a megabyte of base64 contains "LABS" in one of thirteen builds.
+ * Replaces the first occurrence of each uppercase placeholder. It makes a single pass, because an
+ * inserted value may contain another placeholder by chance: a megabyte of base64 contains "LABS" in
+ * one of thirteen builds.
  * @throws Error if the template lacks one of the placeholders
  */
 export function fillTemplate(template: string, values: Record<string, string>): string {
@@ -48,13 +57,16 @@ export function fillTemplate(template: string, values: Record<string, string>): 
     remaining.delete(word);
     return value;
   });
-  if (remaining.size > 0) throw new Error(`the template has no placeholder ${[...remaining.keys()].join(", ")}`);
+  if (remaining.size > 0)
+    throw new Error(`the template has no placeholder ${[...remaining.keys()].join(", ")}`);
   return filled;
 }
 
 /** Returns the hashed file name of an entry point's asset, such as "main-5NQ2XK7B.js". */
 export function assetName(files: Files, entry: string, extension: string): string {
-  const path = [...files.keys()].find((each) => each.startsWith(`assets/${entry}-`) && each.endsWith(extension));
+  const path = [...files.keys()].find(
+    (each) => each.startsWith(`assets/${entry}-`) && each.endsWith(extension),
+  );
   if (!path) throw new Error(`the build produced no ${entry}${extension}`);
   return basename(path);
 }
@@ -73,7 +85,8 @@ export async function buildDashboard(bundler: Bundler): Promise<void> {
  * Bundles a page into index.html and its assets.
  * @param scripts additional assets
  * @param values additional values, by their placeholder in the HTML
- * @param quality of Brotli, from 0 to 11. At 10, files are 2% larger, and compression takes half as long
+ * @param quality of Brotli, from 0 to 11. At 10, files are 2% larger, and compression takes half as
+ *   long
  */
 export async function bundlePage(
   bundler: Bundler,
@@ -99,7 +112,10 @@ export async function bundlePage(
   };
   files.set("index.html", Buffer.from(fillTemplate(readText(page.html), names)));
   for (const [path, contents] of [...files]) {
-    files.set(`${path}.br`, brotliCompressSync(contents, { params: { [constants.BROTLI_PARAM_QUALITY]: quality } }));
+    files.set(
+      `${path}.br`,
+      brotliCompressSync(contents, { params: { [constants.BROTLI_PARAM_QUALITY]: quality } }),
+    );
     files.set(`${path}.gz`, gzipSync(contents, { level: 9 }));
   }
   return files;
@@ -108,7 +124,9 @@ export async function bundlePage(
 /** Writes files to a directory, and removes the assets of earlier builds. */
 export function writeSite(directory: string, files: Files): void {
   // index.html is written last, so that it never refers to a file that doesn't exist yet.
-  const ordered = [...files].sort(([a], [b]) => Number(a.startsWith("index")) - Number(b.startsWith("index")));
+  const ordered = [...files].sort(
+    ([a], [b]) => Number(a.startsWith("index")) - Number(b.startsWith("index")),
+  );
   for (const [path, contents] of ordered) writeIfChanged(join(directory, path), contents);
   for (const name of readdirSync(join(directory, "assets"))) {
     if (!files.has(`assets/${name}`)) rmSync(join(directory, "assets", name), { force: true });
@@ -116,16 +134,26 @@ export function writeSite(directory: string, files: Files): void {
 }
 
 /**
- * Bundles a page into one HTML file. Its placeholder RECORDING is filled later, when a user saves the page.
+ * Bundles a page into one HTML file. Its placeholder RECORDING is filled later, when a user saves
+ * the page.
  * @param values additional values, by their placeholder in the HTML
  */
-export async function bundleStandalonePage(bundler: Bundler, page: Page, values: Record<string, string> = {}): Promise<Buffer> {
-  const bundleText = async (entry: string) => (await bundler.bundleFile({ ...OPTIONS, entryPoints: [entry] })).toString();
+export async function bundleStandalonePage(
+  bundler: Bundler,
+  page: Page,
+  values: Record<string, string> = {},
+): Promise<Buffer> {
+  const bundleText = async (entry: string) =>
+    (await bundler.bundleFile({ ...OPTIONS, entryPoints: [entry] })).toString();
   const style = await bundleText(STYLE);
-  // After "<!-- <script>", an HTML parser would ignore the script's end tag, and browsers don't run an unterminated script.
+  // After "<!-- <script>", an HTML parser would ignore the script's end tag, and browsers don't run
+  // an unterminated script.
   const script = (await bundleText(page.script)).replaceAll("<!--", "\\x3c!--");
-  // The Content Security Policy allows only the script and style with these hashes, whatever else is written into the file.
+  // The Content Security Policy allows only the script and style with these hashes, whatever else
+  // is written into the file.
   const cspHash = (text: string) => `sha256-${createHash("sha256").update(text).digest("base64")}`;
   const hashes = { "HASH-OF-STYLE": cspHash(style), "HASH-OF-SCRIPT": cspHash(script) };
-  return Buffer.from(fillTemplate(readText(page.html), { ...hashes, STYLE: style, SCRIPT: script, ...values }));
+  return Buffer.from(
+    fillTemplate(readText(page.html), { ...hashes, STYLE: style, SCRIPT: script, ...values }),
+  );
 }

@@ -10,7 +10,10 @@ import { writeIfChanged } from "./files.ts";
 import { Bundler, formatNotices, NOTICES_FILE } from "./notices.ts";
 
 /** The part of Rollup's output that says which modules each chunk contains. */
-type RollupBundle = Record<string, { type: string; modules?: Record<string, { renderedLength: number }> }>;
+type RollupBundle = Record<
+  string,
+  { type: string; modules?: Record<string, { renderedLength: number }> }
+>;
 
 /**
  * Returns the files of the documentation site.
@@ -22,7 +25,9 @@ export async function docsFiles(bundler: Bundler, base: string): Promise<Files> 
   const recordInputs = {
     name: "record-inputs",
     generateBundle(_options: unknown, bundle: RollupBundle) {
-      for (const [id, { renderedLength }] of Object.values(bundle).flatMap(({ modules = {} }) => Object.entries(modules))) {
+      for (const [id, { renderedLength }] of Object.values(bundle).flatMap(({ modules = {} }) =>
+        Object.entries(modules),
+      )) {
         if (renderedLength > 0 && id.startsWith(ROOT)) bundler.addInput(id.replace(/\?.*/, ""));
       }
     },
@@ -30,7 +35,9 @@ export async function docsFiles(bundler: Bundler, base: string): Promise<Files> 
   const outDir = mkdtempSync(join(tmpdir(), "flotilla-docs-"));
   try {
     await build(join(ROOT, "docs"), { base, outDir, rollupOptions: { plugins: [recordInputs] } });
-    const entries = readdirSync(outDir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+    const entries = readdirSync(outDir, { recursive: true, withFileTypes: true }).filter((entry) =>
+      entry.isFile(),
+    );
     const paths = entries.map((entry) => join(entry.parentPath, entry.name)).sort();
     const files: Files = new Map(paths.map((path) => [relative(outDir, path), readFileSync(path)]));
     return files.set("experiment.schema.json", Buffer.from(experimentJsonSchema()));
@@ -39,16 +46,25 @@ export async function docsFiles(bundler: Bundler, base: string): Promise<Files> 
   }
 }
 
-/** Returns the URL path of the documentation, given that of the playground, such as "/" or "/flotilla". */
+/**
+ * Returns the URL path of the documentation, given that of the playground, such as "/" or
+ * "/flotilla".
+ */
 export const docsBase = (siteBase: string): string => join("/", siteBase, "docs/");
 
 /** Builds only the documentation, into the docs directory of a site. */
 export async function main(args: string[]): Promise<void> {
-  const { values, positionals } = parseArgs({ args, options: { base: { type: "string", default: "/" } }, allowPositionals: true });
+  const { values, positionals } = parseArgs({
+    args,
+    options: { base: { type: "string", default: "/" } },
+    allowPositionals: true,
+  });
   const [site = join(ROOT, "site")] = positionals;
   const bundler = new Bundler();
   const files = await docsFiles(bundler, docsBase(values.base));
   files.set(NOTICES_FILE, formatNotices(bundler.notices()));
   for (const [path, contents] of files) writeIfChanged(resolve(site, "docs", path), contents);
-  console.log(`Built the documentation in ${join(site, "docs")}. Serve ${site} with any web server, and open ${docsBase(values.base)}`);
+  console.log(
+    `Built the documentation in ${join(site, "docs")}. Serve ${site} with any web server, and open ${docsBase(values.base)}`,
+  );
 }

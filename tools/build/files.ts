@@ -1,7 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
-/** Replaces a file atomically, and only if it has changed. A process that starts meanwhile reads either the old or the new version. */
+/**
+ * Replaces a file atomically, and only if it has changed. A process that starts meanwhile reads
+ * either the old or the new version.
+ */
 export function writeIfChanged(path: string, contents: Uint8Array): void {
   if (existsSync(path) && readFileSync(path).equals(contents)) return;
   mkdirSync(dirname(path), { recursive: true });

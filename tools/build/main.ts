@@ -1,4 +1,5 @@
-// `npm run build`. Each target is loaded on demand, because the image's build context has only what the components need.
+// `npm run build`. Each target is loaded on demand, because the image's build context has only what
+// the components need.
 import { exitWithUsage, run } from "../lib/command.ts";
 
 const USAGE = `Usage:
@@ -21,6 +22,9 @@ else {
   const { buildDist, componentNames } = await import("./components.ts");
   const known = componentNames();
   const unknown = args.filter((name) => !known.includes(name));
-  if (unknown.length > 0) exitWithUsage(`unknown component: ${unknown.join(", ")}; the components are ${known.join(", ")}\n\n${USAGE}`);
+  if (unknown.length > 0)
+    exitWithUsage(
+      `unknown component: ${unknown.join(", ")}; the components are ${known.join(", ")}\n\n${USAGE}`,
+    );
   await buildDist(args);
 }

@@ -18,18 +18,21 @@ async function bundled(t: TestContext, files: Record<string, string>): Promise<B
   return bundler;
 }
 
-const manifest = (name: string, license?: string) => JSON.stringify({ name, version: "1.0.0", license, sideEffects: false });
+const manifest = (name: string, license?: string) =>
+  JSON.stringify({ name, version: "1.0.0", license, sideEffects: false });
 
 test("notices cover direct and nested dependencies, but not those that tree shaking removes", async (t) => {
   const bundler = await bundled(t, {
     "main.js": 'import { a } from "@scope/direct"; import { b } from "unused"; console.log(a);',
     "node_modules/@scope/direct/package.json": manifest("@scope/direct", "Apache-2.0"),
-    "node_modules/@scope/direct/index.js": 'import { c } from "nested"; export const a = () => c();',
+    "node_modules/@scope/direct/index.js":
+      'import { c } from "nested"; export const a = () => c();',
     "node_modules/@scope/direct/LICENSE.md": "Apache text",
     "node_modules/@scope/direct/NOTICE": "Attribution",
     "node_modules/@scope/direct/license.js": "not a license",
     "node_modules/@scope/direct/node_modules/nested/package.json": manifest("nested", "MIT"),
-    "node_modules/@scope/direct/node_modules/nested/index.js": "// Copyright Somebody\nexport const c = () => 1;",
+    "node_modules/@scope/direct/node_modules/nested/index.js":
+      "// Copyright Somebody\nexport const c = () => 1;",
     "node_modules/unused/package.json": manifest("unused", "MIT"),
     "node_modules/unused/index.js": "export const b = 2;",
   });

@@ -1,5 +1,6 @@
-// Generates the license notices that must accompany the third-party code in Flotilla's bundles. esbuild's metafile says what a bundle
-// contains, so a new dependency is covered as soon as something imports it.
+// Generates the license notices that must accompany the third-party code in Flotilla's bundles.
+// esbuild's metafile says what a bundle contains, so a new dependency is covered as soon as
+// something imports it.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type BuildOptions, build, type OutputFile } from "esbuild";
@@ -33,7 +34,8 @@ export class Bundler {
     for (const { inputs } of Object.values(metafile.outputs)) {
       for (const [path, { bytesInOutput }] of Object.entries(inputs)) {
         // Modules that a plugin or a `browser` field has replaced are listed as "namespace:path".
-        if (bytesInOutput > 0 && !path.includes(":")) this.inputs.add(resolve(options.absWorkingDir ?? ROOT, path));
+        if (bytesInOutput > 0 && !path.includes(":"))
+          this.inputs.add(resolve(options.absWorkingDir ?? ROOT, path));
       }
     }
     return outputFiles;
@@ -47,14 +49,25 @@ export class Bundler {
   /** Bundles an entry point that produces a single file. */
   async bundleFile(options: BuildOptions): Promise<Buffer> {
     const [file, ...others] = await this.bundle(options);
-    if (!file || others.length > 0) throw new Error(`expected exactly one output file for ${JSON.stringify(options.entryPoints)}`);
+    if (!file || others.length > 0)
+      throw new Error(
+        `expected exactly one output file for ${JSON.stringify(options.entryPoints)}`,
+      );
     return Buffer.from(file.contents);
   }
 
-  /** Returns a notice for each npm package in the bundles so far. Workspaces are symbolic links, so they aren't below node_modules. */
+  /**
+   * Returns a notice for each npm package in the bundles so far. Workspaces are symbolic links, so
+   * they aren't below node_modules.
+   */
   notices(): Notice[] {
-    const byPackage = Map.groupBy([...this.inputs].sort(), (path) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0]);
-    return [...byPackage].flatMap(([directory, files]) => (directory ? [packageNotice(directory, files)] : []));
+    const byPackage = Map.groupBy(
+      [...this.inputs].sort(),
+      (path) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0],
+    );
+    return [...byPackage].flatMap(([directory, files]) =>
+      directory ? [packageNotice(directory, files)] : [],
+    );
   }
 }
 
@@ -70,25 +83,36 @@ function licenseTexts(directory: string): string[] {
     .map((name) => readFileSync(join(directory, name), "utf8"));
 }
 
-/** Returns the copyright headers of source files, and the README's license section. Some packages ship nothing else. */
+/**
+ * Returns the copyright headers of source files, and the README's license section. Some packages
+ * ship nothing else.
+ */
 function embeddedLicenseTexts(directory: string, files: string[]): string[] {
   const headers = files.map((file) => LEADING_COMMENT.exec(readFileSync(file, "utf8"))?.[1] ?? "");
   const readme = join(directory, "README.md");
   const sections = existsSync(readme) ? readFileSync(readme, "utf8").split(/^#+ +/m) : [];
-  return [...new Set(headers.filter((text) => /copyright/i.test(text))), ...sections.filter((text) => /^licen[sc]e/i.test(text))];
+  return [
+    ...new Set(headers.filter((text) => /copyright/i.test(text))),
+    ...sections.filter((text) => /^licen[sc]e/i.test(text)),
+  ];
 }
 
 /**
  * Returns the notice of an installed npm package.
  * @param files the package's files that are redistributed
- * @throws Error if the package states no license at all, which means that it may not be redistributed
+ * @throws Error if the package states no license at all, which means that it may not be
+ *   redistributed
  */
 export function packageNotice(directory: string, files: string[] = []): Notice {
-  const { name, version, license }: Manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
+  const { name, version, license }: Manifest = JSON.parse(
+    readFileSync(join(directory, "package.json"), "utf8"),
+  );
   const texts = licenseTexts(directory);
   if (texts.length === 0) texts.push(...embeddedLicenseTexts(directory, files));
-  if (texts.length === 0 && !license) throw new Error(`${name} ${version} is bundled, but has no license`);
-  const text = texts.map((each) => each.trim()).join("\n\n") || "The package contains no license text.";
+  if (texts.length === 0 && !license)
+    throw new Error(`${name} ${version} is bundled, but has no license`);
+  const text =
+    texts.map((each) => each.trim()).join("\n\n") || "The package contains no license text.";
   return { title: `${name} ${version}`, license, text };
 }
 
@@ -99,16 +123,23 @@ export function packageNotice(directory: string, files: string[] = []): Notice {
 export function nodeNotice(binary: string): Notice {
   const directory = dirname(dirname(binary));
   const [text] = licenseTexts(directory);
-  if (!text) throw new Error(`the license of Node.js was not found in ${directory}; run npm install`);
-  return { title: "Node.js (in the container image; a dependency of the npm package)", license: "MIT", text: text.trim() };
+  if (!text)
+    throw new Error(`the license of Node.js was not found in ${directory}; run npm install`);
+  return {
+    title: "Node.js (in the container image; a dependency of the npm package)",
+    license: "MIT",
+    text: text.trim(),
+  };
 }
 
 /** Formats notices as one text file, sorted and without duplicates. */
 export function formatNotices(notices: Notice[]): Buffer {
   const separator = "=".repeat(80);
   const sections = notices.map(
-    ({ title, license, text }) => `${separator}\n${title}\nLicense: ${license ?? "see below"}\n${separator}\n\n${text}\n`,
+    ({ title, license, text }) =>
+      `${separator}\n${title}\nLicense: ${license ?? "see below"}\n${separator}\n\n${text}\n`,
   );
-  const introduction = "Flotilla is licensed under the Apache License 2.0. It includes the following third-party software.\n";
+  const introduction =
+    "Flotilla is licensed under the Apache License 2.0. It includes the following third-party software.\n";
   return Buffer.from([introduction, ...[...new Set(sections)].sort()].join("\n"));
 }

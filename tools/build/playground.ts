@@ -23,10 +23,19 @@ import { Bundler, formatNotices, NOTICES_FILE } from "./notices.ts";
 
 const CLUSTER = "learn/playground/src/main.ts";
 const JQ = "learn/playground/src/jq-worker.ts";
-const PLAYGROUND: Page = { script: "learn/dashboard/src/playground.ts", html: "learn/dashboard/src/playground.html" };
-const SAVED: Page = { script: "learn/dashboard/src/saved.ts", html: "learn/dashboard/src/saved.html" };
+const PLAYGROUND: Page = {
+  script: "learn/dashboard/src/playground.ts",
+  html: "learn/dashboard/src/playground.html",
+};
+const SAVED: Page = {
+  script: "learn/dashboard/src/saved.ts",
+  html: "learn/dashboard/src/saved.html",
+};
 
-/** Browser implementations of what the components use from Node's built-in modules and from the library ws. */
+/**
+ * Browser implementations of what the components use from Node's built-in modules and from the
+ * library ws.
+ */
 const SHIMS = {
   crypto: "learn/playground/src/shims/crypto.ts",
   events: "learn/playground/src/shims/events.ts",
@@ -39,16 +48,26 @@ const SHIMS = {
 };
 const SHIM_PATHS = new Map(Object.entries(SHIMS).map(([name, path]) => [name, join(ROOT, path)]));
 
-/** Returns the source that replaces a built-in module. An export without a shim becomes a function that throws when it is called. */
+/**
+ * Returns the source that replaces a built-in module. An export without a shim becomes a function
+ * that throws when it is called.
+ */
 function browserModule(name: string): string {
   const shim = SHIM_PATHS.get(name);
-  const shimmed = shim ? [...readFileSync(shim, "utf8").matchAll(/^export (?:const|function|class) (\w+)/gm)].map((match) => match[1]) : [];
+  const shimmed = shim
+    ? [...readFileSync(shim, "utf8").matchAll(/^export (?:const|function|class) (\w+)/gm)].map(
+        (match) => match[1],
+      )
+    : [];
   const names = Object.getOwnPropertyNames(process.getBuiltinModule(name));
-  const missing = names.filter((each) => /^[A-Za-z_$][\w$]*$/.test(each) && each !== "default" && !shimmed.includes(each));
+  const missing = names.filter(
+    (each) => /^[A-Za-z_$][\w$]*$/.test(each) && each !== "default" && !shimmed.includes(each),
+  );
   return [
     'const unavailableInBrowser = (name) => function () { throw new Error(name + " is not available in a browser"); };',
     ...missing.map(
-      (each, i) => `const missing${i} = /* @__PURE__ */ unavailableInBrowser("${name}.${each}"); export { missing${i} as ${each} };`,
+      (each, i) =>
+        `const missing${i} = /* @__PURE__ */ unavailableInBrowser("${name}.${each}"); export { missing${i} as ${each} };`,
     ),
     shim ? `export * from ${JSON.stringify(shim)};` : "",
     `export default /* @__PURE__ */ unavailableInBrowser("${name}");`,
@@ -61,35 +80,67 @@ const nodeShims: Plugin = {
     // commander can also spawn subcommands, which no command does here.
     build.onResolve({ filter: /^node:/ }, ({ path, importer }) => {
       if (!importer.includes("/commander/")) return undefined;
-      // It needs its own copy: as a CommonJS module it is initialized late, and other importers need theirs from the start.
+      // It needs its own copy: as a CommonJS module it is initialized late, and other importers
+      // need theirs from the start.
       if (path === "node:events") return { path: join(ROOT, SHIMS.events), suffix: "?commander" };
       return { path, namespace: path === "node:process" ? "process" : "empty" };
     });
-    build.onLoad({ filter: /.*/, namespace: "process" }, () => ({ contents: "module.exports = process;", loader: "js" }));
+    build.onLoad({ filter: /.*/, namespace: "process" }, () => ({
+      contents: "module.exports = process;",
+      loader: "js",
+    }));
     build.onResolve({ filter: /^[a-z]/ }, ({ path }) =>
-      isBuiltin(path) ? { path: path.replace("node:", ""), namespace: "node", sideEffects: false } : undefined,
+      isBuiltin(path)
+        ? { path: path.replace("node:", ""), namespace: "node", sideEffects: false }
+        : undefined,
     );
-    build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({ contents: browserModule(path), loader: "js", resolveDir: ROOT }));
+    build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({
+      contents: browserModule(path),
+      loader: "js",
+      resolveDir: ROOT,
+    }));
     build.onResolve({ filter: /^ws$/ }, () => ({ path: join(ROOT, SHIMS.ws) }));
     build.onResolve({ filter: /^\.\/csr\.ts$/ }, ({ importer }) =>
-      importer.includes("/packages/pki/") ? { path: join(ROOT, "learn/playground/src/shims/csr.ts") } : undefined,
+      importer.includes("/packages/pki/")
+        ? { path: join(ROOT, "learn/playground/src/shims/csr.ts") }
+        : undefined,
     );
     // These files of prom-client are for process metrics.
-    build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, ({ path }) => ({ path, namespace: "empty" }));
-    build.onLoad({ filter: /.*/, namespace: "empty" }, () => ({ contents: "module.exports = {};", loader: "js" }));
+    build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, ({ path }) => ({
+      path,
+      namespace: "empty",
+    }));
+    build.onLoad({ filter: /.*/, namespace: "empty" }, () => ({
+      contents: "module.exports = {};",
+      loader: "js",
+    }));
   },
 };
 
-/** Returns the files of all labs as one JSON object, by path. The page loads it when a user opens the labs. */
+/**
+ * Returns the files of all labs as one JSON object, by path. The page loads it when a user opens
+ * the labs.
+ */
 function labsJson(): Buffer {
   const paths = glob("labs/*/**/*").filter((path) => /\/(lab\.yaml|\w+\.md)$/.test(path));
-  return Buffer.from(JSON.stringify(Object.fromEntries(paths.map((path) => [path.slice("labs/".length), readText(path)]))));
+  return Buffer.from(
+    JSON.stringify(
+      Object.fromEntries(paths.map((path) => [path.slice("labs/".length), readText(path)])),
+    ),
+  );
 }
 
-/** Returns the files of the `drills` directory as one JSON object, by path. The page loads it when a user opens the drills. */
+/**
+ * Returns the files of the `drills` directory as one JSON object, by path. The page loads it when a
+ * user opens the drills.
+ */
 function drillsJson(): Buffer {
   const paths = glob("drills/**/*").filter((path) => /\.(yaml|sh)$/.test(path));
-  return Buffer.from(JSON.stringify(Object.fromEntries(paths.map((path) => [path.slice("drills/".length), readText(path)]))));
+  return Buffer.from(
+    JSON.stringify(
+      Object.fromEntries(paths.map((path) => [path.slice("drills/".length), readText(path)])),
+    ),
+  );
 }
 
 /** For code that was written for Node.js, such as the cluster that runs in a Web Worker. */
@@ -103,28 +154,56 @@ const WITH_SHIMS: BuildOptions = {
   plugins: [nodeShims],
 };
 
-const bundleWithShims = (bundler: Bundler, entry: string, options: BuildOptions = {}): Promise<Buffer> =>
-  bundler.bundleFile({ ...WITH_SHIMS, entryPoints: [entry], ...options });
+const bundleWithShims = (
+  bundler: Bundler,
+  entry: string,
+  options: BuildOptions = {},
+): Promise<Buffer> => bundler.bundleFile({ ...WITH_SHIMS, entryPoints: [entry], ...options });
 
-/** Bundles the cluster into its entry point, the parts that it loads on demand, such as the drill runner, and the chunks that they share. */
+/**
+ * Bundles the cluster into its entry point, the parts that it loads on demand, such as the drill
+ * runner, and the chunks that they share.
+ */
 async function bundleCluster(bundler: Bundler): Promise<Files> {
-  const names = { outdir: "/assets", entryNames: "cluster-main-[hash]", chunkNames: "cluster-[name]-[hash]" };
-  return collectAssets(await bundler.bundle({ ...WITH_SHIMS, ...names, entryPoints: [CLUSTER], splitting: true }));
+  const names = {
+    outdir: "/assets",
+    entryNames: "cluster-main-[hash]",
+    chunkNames: "cluster-[name]-[hash]",
+  };
+  return collectAssets(
+    await bundler.bundle({ ...WITH_SHIMS, ...names, entryPoints: [CLUSTER], splitting: true }),
+  );
 }
 
-/** Returns the Node.js APIs without a shim that the cluster's bundle refers to, such as "fs.close". */
+/**
+ * Returns the Node.js APIs without a shim that the cluster's bundle refers to, such as "fs.close".
+ */
 async function missingNodeApis(bundler: Bundler): Promise<string[]> {
   const code = (await bundleWithShims(bundler, CLUSTER, { minify: false })).toString();
   return (code.match(/(?<=unavailableInBrowser\d*\(")[^"]+\.[^"]+(?="\))/g) ?? []).sort();
 }
 
-/** Bundles a small script whose name has no content hash, because other pages or the browser refer to it. */
-function bundleScript(bundler: Bundler, entry: string, define: Record<string, string> = {}): Promise<Buffer> {
-  return bundler.bundleFile({ entryPoints: [entry], format: "esm", target: "es2022", minify: true, define });
+/**
+ * Bundles a small script whose name has no content hash, because other pages or the browser refer
+ * to it.
+ */
+function bundleScript(
+  bundler: Bundler,
+  entry: string,
+  define: Record<string, string> = {},
+): Promise<Buffer> {
+  return bundler.bundleFile({
+    entryPoints: [entry],
+    format: "esm",
+    target: "es2022",
+    minify: true,
+    define,
+  });
 }
 
 /**
- * Returns the URL of the "Source" link, or "" for none. In GitHub Actions, it defaults to the repository that is being built.
+ * Returns the URL of the "Source" link, or "" for none. In GitHub Actions, it defaults to the
+ * repository that is being built.
  * @throws Error unless it is an HTTP or HTTPS URL
  */
 function sourceUrl(flag: string | undefined): string {
@@ -132,34 +211,69 @@ function sourceUrl(flag: string | undefined): string {
   const text = flag ?? (server && repository && `${server}/${repository}`);
   if (!text) return "";
   const url = URL.parse(text);
-  if (!url || !/^https?:$/.test(url.protocol)) throw new Error(`--source ${text}: use an http or https URL`);
+  if (!url || !/^https?:$/.test(url.protocol))
+    throw new Error(`--source ${text}: use an http or https URL`);
   return url.href.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
 }
 
-/** @param base the URL path of the site, which the documentation needs. Without it, the documentation is left out */
-async function playgroundFiles(bundler: Bundler, base: string | undefined, source: string, quality?: number): Promise<Files> {
+/**
+ * @param base the URL path of the site, which the documentation needs. Without it, the
+ *   documentation is left out
+ */
+async function playgroundFiles(
+  bundler: Bundler,
+  base: string | undefined,
+  source: string,
+  quality?: number,
+): Promise<Files> {
   const scripts = await bundleCluster(bundler);
   const chunks = [...scripts.keys()].filter((path) => path.startsWith("assets/cluster-chunk-"));
   const preloads = chunks.map((path) => `<link rel="modulepreload" href="${path}">`);
   const names = { CLUSTER: assetName(scripts, "cluster-main", ".js"), CHUNKS: preloads.join("\n") };
-  const files = await bundlePage(bundler, PLAYGROUND, scripts, { ...names, "SOURCE-URL": source }, quality);
+  const files = await bundlePage(
+    bundler,
+    PLAYGROUND,
+    scripts,
+    { ...names, "SOURCE-URL": source },
+    quality,
+  );
   const labs = labsJson();
   // A saved file has the cluster as one script, without the drills.
   const cluster = await bundleWithShims(bundler, CLUSTER, { external: ["*/drill-host.ts"] });
-  const compressed = (contents: string | Buffer) => gzipSync(contents, { level: 9 }).toString("base64");
-  const embedded = { PROGRAM: compressed(`(() => {"use strict";${cluster}\n})();`), LABS: compressed(labs) };
+  const compressed = (contents: string | Buffer) =>
+    gzipSync(contents, { level: 9 }).toString("base64");
+  const embedded = {
+    PROGRAM: compressed(`(() => {"use strict";${cluster}\n})();`),
+    LABS: compressed(labs),
+  };
   files.set("saved.html", await bundleStandalonePage(bundler, SAVED, embedded));
   files.set("labs.json", labs);
   files.set("drills.json", drillsJson());
   files.set("jq.js", await bundleScript(bundler, JQ));
   files.set("jq.wasm", readFileSync(fileURLToPath(import.meta.resolve("jq-wasm/jq.wasm"))));
-  const css = await bundler.bundleFile({ entryPoints: ["learn/dashboard/src/embed/example.css"], minify: true });
+  const css = await bundler.bundleFile({
+    entryPoints: ["learn/dashboard/src/embed/example.css"],
+    minify: true,
+  });
   const style = `example-${contentHash(css)}.css`;
   files.set(`assets/${style}`, css);
   const icon = assetName(files, "icon", ".svg");
-  if (base !== undefined) for (const [path, contents] of await docsFiles(bundler, docsBase(base))) files.set(`docs/${path}`, contents);
-  files.set("example.html", Buffer.from(fillTemplate(readText("learn/dashboard/src/embed/example.html"), { ICON: icon, STYLE: style })));
-  files.set("flotilla-cluster.js", await bundleScript(bundler, "learn/dashboard/src/embed/flotilla-cluster.ts"));
+  if (base !== undefined)
+    for (const [path, contents] of await docsFiles(bundler, docsBase(base)))
+      files.set(`docs/${path}`, contents);
+  files.set(
+    "example.html",
+    Buffer.from(
+      fillTemplate(readText("learn/dashboard/src/embed/example.html"), {
+        ICON: icon,
+        STYLE: style,
+      }),
+    ),
+  );
+  files.set(
+    "flotilla-cluster.js",
+    await bundleScript(bundler, "learn/dashboard/src/embed/flotilla-cluster.ts"),
+  );
   files.set("offline.js", await bundleServiceWorker(bundler, files));
   files.set(NOTICES_FILE, formatNotices(bundler.notices()));
   return files;
@@ -170,7 +284,10 @@ function bundleServiceWorker(bundler: Bundler, files: Files): Promise<Buffer> {
   const cached = [...files].filter(([path]) => !/\.(br|gz)$/.test(path));
   const version = contentHash(Buffer.concat(cached.map(([, contents]) => contents)));
   const paths = cached.map(([path]) => path.replace(/^index\.html$/, "./"));
-  return bundleScript(bundler, "learn/dashboard/src/offline.ts", { VERSION: JSON.stringify(version), FILES: JSON.stringify(paths) });
+  return bundleScript(bundler, "learn/dashboard/src/offline.ts", {
+    VERSION: JSON.stringify(version),
+    FILES: JSON.stringify(paths),
+  });
 }
 
 /** All flags except --base and --source are for tests. */
@@ -192,7 +309,8 @@ export async function main(args: string[]): Promise<void> {
   const [output = join(ROOT, "site")] = positionals;
   const bundler = new Bundler();
   if (values["list-missing-apis"]) return console.log((await missingNodeApis(bundler)).join("\n"));
-  if (values.entry) return writeFileSync(output, await bundleWithShims(bundler, resolve(values.entry)));
+  if (values.entry)
+    return writeFileSync(output, await bundleWithShims(bundler, resolve(values.entry)));
   const files = await playgroundFiles(
     bundler,
     values["no-docs"] ? undefined : values.base,
@@ -200,7 +318,11 @@ export async function main(args: string[]): Promise<void> {
     values.fast ? 10 : undefined,
   );
   writeSite(output, files);
-  const bytes = [...files].filter(([path]) => path.endsWith(".js.br")).reduce((sum, [, { length }]) => sum + length, 0);
-  console.log(`Built the playground in ${output}. Its scripts are ${Math.round(bytes / 1000)} kB compressed.`);
+  const bytes = [...files]
+    .filter(([path]) => path.endsWith(".js.br"))
+    .reduce((sum, [, { length }]) => sum + length, 0);
+  console.log(
+    `Built the playground in ${output}. Its scripts are ${Math.round(bytes / 1000)} kB compressed.`,
+  );
   console.log(`Serve it with any web server, for example: npx http-server ${output}`);
 }

@@ -1,5 +1,7 @@
-// Generates the pages in docs/reference that describe the CLI, the Cluster file and the Experiment file.
-// Usage: node tools/gen/docs.ts. tests/architecture/reference.test.ts fails if the pages are out of date.
+// Generates the pages in docs/reference that describe the CLI, the Cluster file and the Experiment
+// file.
+// Usage: node tools/gen/docs.ts. tests/architecture/reference.test.ts fails if the pages are out of
+// date.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXPERIMENT_SCHEMA } from "../../chaos/runner/src/experiment/schema.ts";
@@ -48,4 +50,5 @@ export function referencePages(): Map<string, string> {
   ]);
 }
 
-if (import.meta.main) for (const [path, text] of referencePages()) writeFileSync(join(ROOT, path), text);
+if (import.meta.main)
+  for (const [path, text] of referencePages()) writeFileSync(join(ROOT, path), text);

@@ -1,5 +1,6 @@
-// Records the README's picture from a dashboard or a playground: its nodes, its workloads, and an election. It kills the etcd leader.
-// The cluster should have three control plane nodes, three workers and a few workloads. Needs Chromium and ImageMagick.
+// Records the README's picture from a dashboard or a playground: its nodes, its workloads, and an
+// election. It kills the etcd leader. The cluster should have three control plane nodes, three
+// workers and a few workloads. Needs Chromium and ImageMagick.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,7 +43,11 @@ const [url = exitWithUsage("Usage: node tools/gen/readme-picture.ts URL")] = pro
 const dir = mkdtempSync(join(tmpdir(), "flotilla-picture-"));
 const browser = await launchBrowser();
 try {
-  const page = await browser.newPage({ viewport: VIEWPORT, locale: "en-US", reducedMotion: "reduce" });
+  const page = await browser.newPage({
+    viewport: VIEWPORT,
+    locale: "en-US",
+    reducedMotion: "reduce",
+  });
   const frames: string[] = [];
   page.setDefaultTimeout(TIMEOUT_MS);
   await loadPage(page, url);

@@ -33,19 +33,29 @@ export function exitWithUsage(message: string): never {
   process.exit(2);
 }
 
-export const formatError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const formatError = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
 
-/** Exits once stdout is flushed. `process.exit` alone would drop the output that a pipe hasn't accepted yet. */
+/**
+ * Exits once stdout is flushed. `process.exit` alone would drop the output that a pipe hasn't
+ * accepted yet.
+ */
 export function flushAndExit(code: number): void {
   process.stdout.write("", () => process.exit(code));
 }
 
-/** Loads the default export of a benchmark, soak test or comparison, given its path relative to the repository root. */
+/**
+ * Loads the default export of a benchmark, soak test or comparison, given its path relative to the
+ * repository root.
+ */
 export async function loadMain<Result>(path: string): Promise<(args: string[]) => Promise<Result>> {
   return (await import(pathToFileURL(join(ROOT, path)).href)).default;
 }
 
-/** Calls the default export of a module and returns its exit code. If it throws, this prints the message and returns 2. */
+/**
+ * Calls the default export of a module and returns its exit code. If it throws, this prints the
+ * message and returns 2.
+ */
 export async function runMain(path: string, args: string[]): Promise<number> {
   const main = await loadMain<number>(path);
   return main(args).catch((error: unknown) => {

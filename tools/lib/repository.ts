@@ -35,14 +35,21 @@ export interface Workspace {
 export const readText = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 /** Reads the package.json of a directory that is relative to the repository root. */
-export const readManifest = (directory: string): Manifest => JSON.parse(readText(join(directory, "package.json")));
+export const readManifest = (directory: string): Manifest =>
+  JSON.parse(readText(join(directory, "package.json")));
 
-/** Returns the sorted paths that match any of the patterns. Both are relative to the repository root. */
-export const glob = (patterns: string | string[]): string[] => globSync(patterns, { cwd: ROOT }).sort();
+/**
+ * Returns the sorted paths that match any of the patterns. Both are relative to the repository
+ * root.
+ */
+export const glob = (patterns: string | string[]): string[] =>
+  globSync(patterns, { cwd: ROOT }).sort();
 
 /** Returns the npm workspaces of Flotilla's own code, without the examples and tests. */
 export function workspaces(): Workspace[] {
-  const patterns = (readManifest(".").workspaces ?? []).filter((pattern) => !/^(examples|tests)\b/.test(pattern));
+  const patterns = (readManifest(".").workspaces ?? []).filter(
+    (pattern) => !/^(examples|tests)\b/.test(pattern),
+  );
   return glob(patterns.map((pattern) => `${pattern}/package.json`))
     .map((path) => dirname(path))
     .map((directory) => ({ directory, manifest: readManifest(directory) }));
@@ -53,4 +60,8 @@ export function workspaces(): Workspace[] {
  * @throws Error with git's message if it fails
  */
 export const git = (...args: string[]): string =>
-  execFileSync("git", args, { cwd: ROOT, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] }).trim();
+  execFileSync("git", args, {
+    cwd: ROOT,
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "pipe"],
+  }).trim();

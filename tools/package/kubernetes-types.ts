@@ -1,5 +1,5 @@
-// The Kubernetes object types come from @kubernetes/client-node. With its dependencies it takes 65 MB, so @flotilla/api ships only a copy
-// of the type declarations.
+// The Kubernetes object types come from @kubernetes/client-node. With its dependencies it takes 65
+// MB, so @flotilla/api ships only a copy of the type declarations.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../lib/repository.ts";
@@ -23,7 +23,9 @@ export function kubernetesTypes(): string {
       const text = readFileSync(join(MODELS, path), "utf8");
       const declared = text.slice(text.lastIndexOf("\nimport ") + 1).replace(/^import .*\n/, "");
       const plain = declared.replace(/^\/\*\*\n \* Kubernetes\n[\s\S]*?\*\/\n/, "");
-      return plain.replace(/\n {4}static readonly discriminator[\s\S]*$/, "\n}\n").replace("export declare class", "export interface");
+      return plain
+        .replace(/\n {4}static readonly discriminator[\s\S]*$/, "\n}\n")
+        .replace("export declare class", "export interface");
     });
   return `${HEADER}${models.join("")}`;
 }

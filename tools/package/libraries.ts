@@ -1,25 +1,50 @@
-// The npm packages of the libraries. They contain JavaScript and type declarations instead of TypeScript sources, so that they work in any
-// project. A workspace is a library if its package.json has `publishConfig`.
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+// The npm packages of the libraries. They contain JavaScript and type declarations instead of
+// TypeScript sources, so that they work in any project. A workspace is a library if its
+// package.json has `publishConfig`.
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { formatNotices, NOTICES_FILE, packageNotice } from "../build/notices.ts";
 import { run } from "../lib/command.ts";
-import { type Manifest, ROOT, readManifest, readText, type Workspace, workspaces } from "../lib/repository.ts";
+import {
+  type Manifest,
+  ROOT,
+  readManifest,
+  readText,
+  type Workspace,
+  workspaces,
+} from "../lib/repository.ts";
 import { KUBERNETES_CLIENT, kubernetesTypes } from "./kubernetes-types.ts";
 
 /** Returns the JavaScript and TypeScript files below a directory, relative to it. */
 const sourcesIn = (directory: string) =>
-  readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((path) => /\.(js|ts)$/.test(path));
+  readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((path) =>
+    /\.(js|ts)$/.test(path),
+  );
 const root = readManifest(".");
 
 /** Files that only tests of this repository use. */
 const ONLY_TESTS = /\.test\.ts$|(^|\/)(testing|simulation|integration)\//;
-/** Exports for the tests of this repository. All files of a service are exported for its simulation, which isn't published. */
+/**
+ * Exports for the tests of this repository. All files of a service are exported for its simulation,
+ * which isn't published.
+ */
 const FOR_TESTS = /^\.\/(testing(\/.*)?|\*\.ts)$/;
 
-/** Compiles the libraries with all that they import. Fails if they use something that the oldest supported Node.js lacks. */
+/**
+ * Compiles the libraries with all that they import. Fails if they use something that the oldest
+ * supported Node.js lacks.
+ */
 function compile(libraries: Workspace[], staging: string): void {
-  // The compiler emits nothing for sources that it only finds through node_modules, so all of them are listed.
+  // The compiler emits nothing for sources that it only finds through node_modules, so all of them
+  // are listed.
   const files = libraries.flatMap(({ directory }) =>
     sourcesIn(join(ROOT, directory, "src"))
       .filter((path) => !ONLY_TESTS.test(path))
@@ -38,20 +63,30 @@ function compile(libraries: Workspace[], staging: string): void {
     typeRoots: [join(ROOT, "node_modules/@types")],
   };
   const config = join(staging, "tsconfig.json");
-  writeFileSync(config, JSON.stringify({ extends: join(ROOT, "tsconfig.json"), compilerOptions, include: [], files }));
+  writeFileSync(
+    config,
+    JSON.stringify({ extends: join(ROOT, "tsconfig.json"), compilerOptions, include: [], files }),
+  );
   run(process.execPath, [join(ROOT, "node_modules/typescript/bin/tsc"), "-p", config]);
 }
 
-/** Sources import each other by names that end in `.ts`. The compiler only changes that in relative imports of JavaScript. */
-const toJs = (text: string) => text.replace(/((?:from|import)\s*\(?\s*"(?:\.|@flotilla\/)[^"]*)\.ts"/g, '$1.js"');
+/**
+ * Sources import each other by names that end in `.ts`. The compiler only changes that in relative
+ * imports of JavaScript.
+ */
+const toJs = (text: string) =>
+  text.replace(/((?:from|import)\s*\(?\s*"(?:\.|@flotilla\/)[^"]*)\.ts"/g, '$1.js"');
 
 /** Links to other files of this repository would be broken, so only their text is kept. */
-export const withoutRelativeLinks = (text: string): string => text.replace(/\[([^\]]+)\]\((?![a-z]+:|#)[^)]+\)/g, "$1");
+export const withoutRelativeLinks = (text: string): string =>
+  text.replace(/\[([^\]]+)\]\((?![a-z]+:|#)[^)]+\)/g, "$1");
 
 function publishedManifest(original: Manifest, usesNodeTypes: boolean): object {
   const exports = Object.entries(original.exports ?? {}).filter(([path]) => !FOR_TESTS.test(path));
   const rangeOf = (name: string) =>
-    name.startsWith("@flotilla/") ? root.version : (root.dependencies?.[name] ?? original.dependencies?.[name]);
+    name.startsWith("@flotilla/")
+      ? root.version
+      : (root.dependencies?.[name] ?? original.dependencies?.[name]);
   const { access, bin } = original.publishConfig ?? {};
   const published = ([path, source]: [string, string]) => {
     const file = source.replace("./src/", "./dist/").replace(/\.ts$/, "");
@@ -67,9 +102,13 @@ function publishedManifest(original: Manifest, usesNodeTypes: boolean): object {
     sideEffects: original.sideEffects,
     engines: root.engines,
     exports: { ...Object.fromEntries(exports.map(published)), "./package.json": "./package.json" },
-    ...(bin && { bin: Object.fromEntries(Object.keys(bin).map((name) => [name, `bin/${name}.js`])) }),
+    ...(bin && {
+      bin: Object.fromEntries(Object.keys(bin).map((name) => [name, `bin/${name}.js`])),
+    }),
     dependencies: {
-      ...Object.fromEntries(Object.keys(original.dependencies ?? {}).map((name) => [name, rangeOf(name)])),
+      ...Object.fromEntries(
+        Object.keys(original.dependencies ?? {}).map((name) => [name, rangeOf(name)]),
+      ),
       ...(usesNodeTypes && { "@types/node": root.engines?.node }),
     },
     peerDependencies: original.peerDependencies,
@@ -95,7 +134,10 @@ export function stageLibraries(staging: string): string[] {
       if (path.endsWith(".d.ts")) {
         usesNodeTypes ||= /\bBuffer\b|\bNodeJS\.|"node:/.test(text);
         const types = relative(dirname(path), "kubernetes.js");
-        text = text.replace('"@kubernetes/client-node"', `"${types.startsWith(".") ? types : `./${types}`}"`);
+        text = text.replace(
+          '"@kubernetes/client-node"',
+          `"${types.startsWith(".") ? types : `./${types}`}"`,
+        );
       }
       write(`dist/${path}`, text);
     }
@@ -104,13 +146,20 @@ export function stageLibraries(staging: string): string[] {
       write(NOTICES_FILE, formatNotices([packageNotice(KUBERNETES_CLIENT)]));
     }
     for (const [name, source] of Object.entries(original.publishConfig?.bin ?? {})) {
-      write(`bin/${name}.js`, `#!/usr/bin/env node\nimport "${source.replace("./src/", "../dist/").replace(/\.ts$/, ".js")}";\n`);
+      write(
+        `bin/${name}.js`,
+        `#!/usr/bin/env node\nimport "${source.replace("./src/", "../dist/").replace(/\.ts$/, ".js")}";\n`,
+      );
       chmodSync(join(target, `bin/${name}.js`), 0o755);
     }
     write("README.md", withoutRelativeLinks(readText(`${directory}/README.md`)));
-    write("package.json", `${JSON.stringify(publishedManifest(original, usesNodeTypes), undefined, 2)}\n`);
+    write(
+      "package.json",
+      `${JSON.stringify(publishedManifest(original, usesNodeTypes), undefined, 2)}\n`,
+    );
     copyFileSync(join(ROOT, "LICENSE"), join(target, "LICENSE"));
-    if (!existsSync(join(target, "dist/index.js"))) throw new Error(`${original.name} has no index.js`);
+    if (!existsSync(join(target, "dist/index.js")))
+      throw new Error(`${original.name} has no index.js`);
     return target;
   });
 }

@@ -1,4 +1,5 @@
-// CHANGELOG.md follows https://keepachangelog.com: the changes since the last release are listed under "Unreleased".
+// CHANGELOG.md follows https://keepachangelog.com: the changes since the last release are listed
+// under "Unreleased".
 const UNRELEASED = "## [Unreleased]";
 
 /** Returns the changes for the next release, or "" if there are none. */

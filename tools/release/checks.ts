@@ -18,7 +18,8 @@ function compareVersions(a: string, b: string): number {
 export const PRECONDITIONS: Precondition[] = [
   {
     name: "the working tree is clean",
-    check: () => (git("status", "--porcelain") ? "commit or revert your changes (git status)" : undefined),
+    check: () =>
+      git("status", "--porcelain") ? "commit or revert your changes (git status)" : undefined,
   },
   {
     name: "the current branch is main",
@@ -31,7 +32,9 @@ export const PRECONDITIONS: Precondition[] = [
     name: "all files have the same version",
     check: () => {
       const versions = currentVersions();
-      return versions.size === 1 ? undefined : [...versions].map(([version, path]) => `${version} in ${path}`).join(", ");
+      return versions.size === 1
+        ? undefined
+        : [...versions].map(([version, path]) => `${version} in ${path}`).join(", ");
     },
   },
   {
@@ -39,11 +42,16 @@ export const PRECONDITIONS: Precondition[] = [
     check: (version) => {
       if (git("tag", "--list", `v${version}`)) return `the tag v${version} exists`;
       const current = readManifest(".").version;
-      return compareVersions(version, current) < 0 ? `the current version is ${current}` : undefined;
+      return compareVersions(version, current) < 0
+        ? `the current version is ${current}`
+        : undefined;
     },
   },
   {
     name: "CHANGELOG.md lists the changes",
-    check: () => (unreleasedChanges(readText("CHANGELOG.md")) ? undefined : 'there is nothing under "Unreleased"'),
+    check: () =>
+      unreleasedChanges(readText("CHANGELOG.md"))
+        ? undefined
+        : 'there is nothing under "Unreleased"',
   },
 ];

@@ -9,7 +9,8 @@ import { readText } from "../lib/repository.ts";
 const ARCHITECTURES = ["amd64", "arm64"];
 const HOST_ARCHITECTURE = process.arch === "x64" ? "amd64" : process.arch;
 
-const buildx = (...args: string[]) => spawnSync("docker", ["buildx", ...args], { encoding: "utf8" });
+const buildx = (...args: string[]) =>
+  spawnSync("docker", ["buildx", ...args], { encoding: "utf8" });
 
 /** Returns whether Docker can run binaries of this architecture during a build. */
 function canBuild(architecture: string): boolean {
@@ -27,7 +28,8 @@ export function imagePlan(): { supported: string[]; unsupported: string[]; reaso
   return {
     supported,
     unsupported: ARCHITECTURES.filter((architecture) => !supported.includes(architecture)),
-    reason: "it needs `docker buildx` and an emulator, which `docker run --privileged tonistiigi/binfmt --install all` adds",
+    reason:
+      "it needs `docker buildx` and an emulator, which `docker run --privileged tonistiigi/binfmt --install all` adds",
   };
 }
 
@@ -35,11 +37,15 @@ export function imagePlan(): { supported: string[]; unsupported: string[]; reaso
 export const tagFor = (name: string, architecture: string): string => `${name}-${architecture}`;
 
 /**
- * Makes the architecture-independent stages of the Dockerfile run natively, which is several times as fast as emulation. The Dockerfile
- * can't say this itself, because Docker's legacy builder doesn't define BUILDPLATFORM.
+ * Makes the architecture-independent stages of the Dockerfile run natively, which is several times
+ * as fast as emulation. The Dockerfile can't say this itself, because Docker's legacy builder
+ * doesn't define BUILDPLATFORM.
  */
 export const withNativeStages = (dockerfile: string): string =>
-  dockerfile.replace(/^FROM (?=\$\{NODE_IMAGE\} AS (?:manifests|bundles)$)/gm, "FROM --platform=$BUILDPLATFORM ");
+  dockerfile.replace(
+    /^FROM (?=\$\{NODE_IMAGE\} AS (?:manifests|bundles)$)/gm,
+    "FROM --platform=$BUILDPLATFORM ",
+  );
 
 /**
  * Builds the image for one architecture.
@@ -52,15 +58,28 @@ export function buildImage(architecture: string, image: string, flags: string[] 
     const file = join(directory, "Dockerfile");
     const dockerfile = readText("deploy/Dockerfile");
     writeFileSync(file, buildx("version").status === 0 ? withNativeStages(dockerfile) : dockerfile);
-    const args = ["build", `--platform=linux/${architecture}`, "--tag", image, "--file", file, ...flags, "."];
-    // With an attestation, the image would itself be a manifest list, and couldn't be part of the one that `publishCommands` creates.
+    const args = [
+      "build",
+      `--platform=linux/${architecture}`,
+      "--tag",
+      image,
+      "--file",
+      file,
+      ...flags,
+      ".",
+    ];
+    // With an attestation, the image would itself be a manifest list, and couldn't be part of the
+    // one that `publishCommands` creates.
     run("docker", args, { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" });
   } finally {
     rmSync(directory, { recursive: true });
   }
 }
 
-/** Returns the arguments of the `docker` commands that publish the images of several architectures under one name. */
+/**
+ * Returns the arguments of the `docker` commands that publish the images of several architectures
+ * under one name.
+ */
 export const publishCommands = (name: string, images: string[]): string[][] => [
   ...images.map((image) => ["push", image]),
   ["buildx", "imagetools", "create", "--tag", name, ...images],
@@ -80,13 +99,23 @@ export function saveImages(name: string, architectures: string[], directory: str
     } catch (error) {
       console.log(formatError(error));
       if (architecture !== HOST_ARCHITECTURE) {
-        console.log(`There is no image for ${architecture}, because the Dockerfile failed to build.`);
+        console.log(
+          `There is no image for ${architecture}, because the Dockerfile failed to build.`,
+        );
         continue;
       }
-      console.log("The Dockerfile failed to build, so the image is assembled from this host's binaries. Test it, but don't publish it.");
+      console.log(
+        "The Dockerfile failed to build, so the image is assembled from this host's binaries. Test it, but don't publish it.",
+      );
       run("sh", ["deploy/build-image.sh", image]);
     }
-    run("sh", ["-c", 'docker save "$1" | gzip >"$2"', "save", image, join(directory, `${image.replace(/[/:]/g, "-")}.tar.gz`)]);
+    run("sh", [
+      "-c",
+      'docker save "$1" | gzip >"$2"',
+      "save",
+      image,
+      join(directory, `${image.replace(/[/:]/g, "-")}.tar.gz`),
+    ]);
   }
   return publishable;
 }

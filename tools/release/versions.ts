@@ -12,14 +12,21 @@ interface LockFile {
 
 /** Returns each file, with a pattern that matches the version in it. */
 function versionedFiles(): { path: string; pattern: RegExp }[] {
-  const manifests = ["package.json", "tests/package.json", ...workspaces().map(({ directory }) => `${directory}/package.json`)];
+  const manifests = [
+    "package.json",
+    "tests/package.json",
+    ...workspaces().map(({ directory }) => `${directory}/package.json`),
+  ];
   return [
     ...manifests.map((path) => ({ path, pattern: /(?<=^ {2}"version": ")[^"]+/gm })),
     { path: "packages/base/src/version.ts", pattern: /(?<=FLOTILLA_VERSION = ")[^"]+/g },
     { path: "deploy/helm/flotilla/Chart.yaml", pattern: /(?<=^version: )\S+/gm },
     { path: "deploy/kubernetes.yaml", pattern: /(?<=helm\.sh\/chart: flotilla-)\S+/g },
     // The golden files with kubectl's output.
-    ...glob("tests/e2e/cluster/sessions/*.txt").map((path) => ({ path, pattern: /(?<=\+flotilla\.)\d+\.\d+\.\d+/g })),
+    ...glob("tests/e2e/cluster/sessions/*.txt").map((path) => ({
+      path,
+      pattern: /(?<=\+flotilla\.)\d+\.\d+\.\d+/g,
+    })),
   ];
 }
 
@@ -27,7 +34,8 @@ function versionedFiles(): { path: string; pattern: RegExp }[] {
 export function currentVersions(): Map<string, string> {
   const versions = new Map<string, string>();
   for (const { path, pattern } of versionedFiles()) {
-    for (const version of readText(path).match(pattern) ?? []) if (!versions.has(version)) versions.set(version, path);
+    for (const version of readText(path).match(pattern) ?? [])
+      if (!versions.has(version)) versions.set(version, path);
   }
   return versions;
 }
@@ -41,6 +49,7 @@ export function setVersion(version: string): void {
   const lock: LockFile = JSON.parse(readText(LOCK_FILE));
   lock.version = version;
   // The workspaces are the entries outside of node_modules.
-  for (const [path, entry] of Object.entries(lock.packages)) if (!path.includes("node_modules/") && entry.version) entry.version = version;
+  for (const [path, entry] of Object.entries(lock.packages))
+    if (!path.includes("node_modules/") && entry.version) entry.version = version;
   writeFileSync(join(ROOT, LOCK_FILE), `${JSON.stringify(lock, undefined, 2)}\n`);
 }

@@ -1,4 +1,5 @@
-// Usage: npm run bench -- NAME. Runs tests/perf/bench/NAME.ts and prints its results as one line of JSON.
+// Usage: npm run bench -- NAME. Runs tests/perf/bench/NAME.ts and prints its results as one line of
+// JSON.
 import { buildComponents, exitWithUsage, flushAndExit, loadMain } from "../lib/command.ts";
 
 /** The other files in the directory are helpers. */
@@ -28,7 +29,8 @@ const BENCHMARKS = [
 ];
 
 const [name = "", ...args] = process.argv.slice(2);
-if (!BENCHMARKS.includes(name)) exitWithUsage(`usage: npm run bench -- NAME\nbenchmarks: ${BENCHMARKS.join(", ")}`);
+if (!BENCHMARKS.includes(name))
+  exitWithUsage(`usage: npm run bench -- NAME\nbenchmarks: ${BENCHMARKS.join(", ")}`);
 // Clusters run the bundles, so without a build the benchmark could measure outdated code.
 buildComponents();
 const benchmark = await loadMain<Record<string, unknown>>(`tests/perf/bench/${name}.ts`);

@@ -1,4 +1,5 @@
-// `npm run compare` runs the differential tests, which compare Flotilla's components with upstream's binaries.
+// `npm run compare` runs the differential tests, which compare Flotilla's components with
+// upstream's binaries.
 import { exitWithUsage, flushAndExit, runMain } from "../lib/command.ts";
 
 const USAGE = `Usage:

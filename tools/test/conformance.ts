@@ -1,4 +1,5 @@
-// Usage: npm run conformance -- FOCUS. Runs upstream's end-to-end suite on a Flotilla cluster. --help lists the options.
+// Usage: npm run conformance -- FOCUS. Runs upstream's end-to-end suite on a Flotilla cluster. --help
+// lists the options.
 import { flushAndExit, logToStderr, runMain } from "../lib/command.ts";
 import { ensureDocker } from "../lib/host.ts";
 
@@ -6,7 +7,8 @@ const args = process.argv.slice(2);
 const startsCluster = !args.some((arg) => /^(--(list|page|kubeconfig|help)|-h)(=|$)/.test(arg));
 const usesDocker = startsCluster && !/--runtime[= ](process|containerd)/.test(args.join(" "));
 const stopDocker = usesDocker ? await ensureDocker(logToStderr) : undefined;
-// While it has a cluster, the suite handles Ctrl-C itself and then returns. Before that, only dockerd has to be stopped.
+// While it has a cluster, the suite handles Ctrl-C itself and then returns. Before that, only
+// dockerd has to be stopped.
 process.on("SIGINT", async () => {
   if (process.listenerCount("SIGINT") > 1) return;
   await stopDocker?.();

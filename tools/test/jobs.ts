@@ -1,4 +1,5 @@
-// Decides which test files share a process. Loading the modules that a test imports takes longer than most tests, so quick tests share one.
+// Decides which test files share a process. Loading the modules that a test imports takes longer
+// than most tests, so quick tests share one.
 import { availableParallelism } from "node:os";
 import { type Job, MAX_PROCESSES_PER_CPU } from "./scheduler.ts";
 import { getSuiteDirectory, SUITES } from "./suites.ts";
@@ -30,45 +31,81 @@ const SIMULATION = /\/simulation\//;
 const MAX_QUICK_FILES_PER_PROCESS = 60;
 /** Integration tests mostly wait, so a few can share a process. */
 const INTEGRATION_FILES_PER_PROCESS = 4;
-/** A run with more quick files than this covers several workspaces. Adjacent files then share a process, since they load the same modules. */
+/**
+ * A run with more quick files than this covers several workspaces. Adjacent files then share a
+ * process, since they load the same modules.
+ */
 const MAX_FILES_PER_WORKSPACE = 200;
 
 /**
  * Removes the slow tests, except those that one of the paths selects specifically.
  * @returns the remaining files, and the directories and files that were skipped
  */
-export function withoutSlowTests(files: string[], paths: string[]): { quick: string[]; skipped: string[] } {
-  const isSelected = (file: string) => paths.some((path) => file === path || (file.startsWith(path) && SLOW_DIRECTORY.test(`${path}/`)));
+export function withoutSlowTests(
+  files: string[],
+  paths: string[],
+): { quick: string[]; skipped: string[] } {
+  const isSelected = (file: string) =>
+    paths.some(
+      (path) => file === path || (file.startsWith(path) && SLOW_DIRECTORY.test(`${path}/`)),
+    );
   const slow = files.filter((file) => isSlow(file) && !isSelected(file));
   const selectingPath = (file: string) => {
     const match = SLOW_DIRECTORY.exec(file);
     return match ? file.slice(0, match.index + match[0].length) : file;
   };
-  return { quick: files.filter((file) => !slow.includes(file)), skipped: [...new Set(slow.map(selectingPath))] };
+  return {
+    quick: files.filter((file) => !slow.includes(file)),
+    skipped: [...new Set(slow.map(selectingPath))],
+  };
 }
 
-/** Distributes test files over processes. Returns the files of each process, in the order in which the processes should start. */
+/**
+ * Distributes test files over processes. Returns the files of each process, in the order in which
+ * the processes should start.
+ */
 function groupFiles(files: string[]): string[][] {
   const isIntegration = (file: string) => INTEGRATION.test(file) && !SLOW_FILES.includes(file);
   // The slowest start first.
-  const isolated = files.filter((file) => isSlow(file) && !isIntegration(file)).map((file) => [file]);
+  const isolated = files
+    .filter((file) => isSlow(file) && !isIntegration(file))
+    .map((file) => [file]);
   const quick = files.filter((file) => !isSlow(file)).sort();
   const parallelism = availableParallelism() * MAX_PROCESSES_PER_CPU;
   const chunkSize = Math.min(MAX_QUICK_FILES_PER_PROCESS, Math.ceil(quick.length / parallelism));
   // The few tests of a single workspace should also keep all CPUs busy.
-  const groups = quick.length > MAX_FILES_PER_WORKSPACE ? chunks(quick, chunkSize) : roundRobin(quick, parallelism);
-  return [...isolated, ...chunks(files.filter(isIntegration).sort(), INTEGRATION_FILES_PER_PROCESS), ...groups];
+  const groups =
+    quick.length > MAX_FILES_PER_WORKSPACE
+      ? chunks(quick, chunkSize)
+      : roundRobin(quick, parallelism);
+  return [
+    ...isolated,
+    ...chunks(files.filter(isIntegration).sort(), INTEGRATION_FILES_PER_PROCESS),
+    ...groups,
+  ];
 }
 
-/** Deals a list into at most `count` groups. Adjacent files often take similarly long, and this separates them. */
-const roundRobin = (list: string[], count: number) => list.slice(0, count).map((_, first) => list.filter((_, i) => i % count === first));
+/**
+ * Deals a list into at most `count` groups. Adjacent files often take similarly long, and this
+ * separates them.
+ */
+const roundRobin = (list: string[], count: number) =>
+  list.slice(0, count).map((_, first) => list.filter((_, i) => i % count === first));
 
 /** Splits a list into groups of this size. The last one may be smaller. */
 const chunks = (list: string[], size: number) =>
-  Array.from({ length: Math.ceil(list.length / size) }, (_, i) => list.slice(i * size, (i + 1) * size));
+  Array.from({ length: Math.ceil(list.length / size) }, (_, i) =>
+    list.slice(i * size, (i + 1) * size),
+  );
 
 /** The timeout of each test file. Simulations may have to wait for a CPU for a long time. */
-const TIMEOUTS_SECONDS = { default: 1200, e2e: 1800, simulation: 3600, vm: 10_800, databases: 3600 };
+const TIMEOUTS_SECONDS = {
+  default: 1200,
+  e2e: 1800,
+  simulation: 3600,
+  vm: 10_800,
+  databases: 3600,
+};
 /** These have the largest clusters. They take longest, so they start first. */
 const LARGE = [
   "tests/e2e/cluster/docker-cluster.test.ts",
@@ -76,7 +113,8 @@ const LARGE = [
   "tests/e2e/cluster/process-cluster.test.ts",
 ];
 /** These start no cluster, so they needn't wait until no other cluster runs. */
-const NO_CLUSTER = /^tests\/(e2e\/cluster\/etcd-|(e2e\/(browsers|envtest)|packaging\/(image|packages))\/smoke)/;
+const NO_CLUSTER =
+  /^tests\/(e2e\/cluster\/etcd-|(e2e\/(browsers|envtest)|packaging\/(image|packages))\/smoke)/;
 
 function timeoutOf(file: string): number {
   if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
@@ -88,7 +126,10 @@ function timeoutOf(file: string): number {
 /** Returns the jobs for the test files of a stage, in the order in which they should start. */
 export function planJobs(stage: string, files: string[]): Job[] {
   if (stage === "e2e" || stage in SUITES) {
-    const sorted = [...LARGE.filter((file) => files.includes(file)), ...files.filter((file) => !LARGE.includes(file))];
+    const sorted = [
+      ...LARGE.filter((file) => files.includes(file)),
+      ...files.filter((file) => !LARGE.includes(file)),
+    ];
     return sorted.map((file) => ({
       stage,
       files: [file],
@@ -98,7 +139,12 @@ export function planJobs(stage: string, files: string[]): Job[] {
   }
   return groupFiles(files).map((group) => {
     if (group.every((file) => SIMULATION.test(file)))
-      return { stage, files: group, timeoutSeconds: TIMEOUTS_SECONDS.simulation, kind: "simulation" };
+      return {
+        stage,
+        files: group,
+        timeoutSeconds: TIMEOUTS_SECONDS.simulation,
+        kind: "simulation",
+      };
     const kind = group.some((file) => BROWSER_FILES.includes(file)) ? "browser" : "default";
     return { stage, files: group, timeoutSeconds: TIMEOUTS_SECONDS.default, kind };
   });

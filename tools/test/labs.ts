@@ -1,5 +1,6 @@
-// `npm test -- --labs [LAB...]` creates a cluster, runs the solutions of all labs or of the given ones, and deletes the cluster.
-// --in-browser uses the playground's cluster, in Node.js or, with --chromium or --firefox, in a real browser.
+// `npm test -- --labs [LAB...]` creates a cluster, runs the solutions of all labs or of the given
+// ones, and deletes the cluster. --in-browser uses the playground's cluster, in Node.js or, with --chromium
+// or --firefox, in a real browser.
 // --in-docker uses a cluster in Docker Compose.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -18,7 +19,8 @@ const runScript = (path: string, args: string[]): number =>
   spawnSync(process.execPath, [path, ...args], { stdio: "inherit", cwd: ROOT }).status ?? 1;
 
 /** `npm test -- --drills` proves causes in the playground's cluster. Returns the exit code. */
-export const testDrills = (args: string[]): number => runScript("learn/playground/src/testing/prove-drills.ts", args);
+export const testDrills = (args: string[]): number =>
+  runScript("learn/playground/src/testing/prove-drills.ts", args);
 
 /** Returns the exit code. */
 export function testLabs(args: string[], log: Log): number {
@@ -30,9 +32,12 @@ export function testLabs(args: string[], log: Log): number {
   const home = mkdtempSync(join(tmpdir(), "flotilla-labs-"));
   const env = { ...process.env, FLOTILLA_HOME: home, KUBECONFIG: join(home, "kubeconfig") };
   const flotilla = (...command: string[]) =>
-    spawnSync(join(ROOT, "flotilla"), [...command, "--name", "labs"], { stdio: "inherit", env }).status ?? 1;
+    spawnSync(join(ROOT, "flotilla"), [...command, "--name", "labs"], { stdio: "inherit", env })
+      .status ?? 1;
   try {
-    return flotilla("up", "--workers", "2", "--failover", "fast") || flotilla("lab", "test", ...args);
+    return (
+      flotilla("up", "--workers", "2", "--failover", "fast") || flotilla("lab", "test", ...args)
+    );
   } finally {
     flotilla("down");
     rmSync(home, { recursive: true, force: true });

@@ -1,4 +1,5 @@
-// `npm test`. It installs what the selected tests need, so it also works on a fresh host. See USAGE.
+// `npm test`. It installs what the selected tests need, so it also works on a fresh host. See
+// USAGE.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism, cpus } from "node:os";
@@ -51,7 +52,10 @@ const log: Log = (line) => console.log(`\n=== ${line}`);
 /** What one invocation runs. */
 interface Plan {
   checks: string[];
-  /** The test files of each stage, in the order in which the stages should start. With --suite, each suite is a stage. */
+  /**
+   * The test files of each stage, in the order in which the stages should start. With --suite, each
+   * suite is a stage.
+   */
   tests: Map<string, string[]>;
 }
 
@@ -59,7 +63,11 @@ function parseCommandLine(args: string[]) {
   try {
     return parseArgs({
       args,
-      options: { only: { type: "string" }, suite: { type: "string" }, changed: { type: "boolean" } },
+      options: {
+        only: { type: "string" },
+        suite: { type: "string" },
+        changed: { type: "boolean" },
+      },
       allowPositionals: true,
     });
   } catch (error) {
@@ -71,13 +79,16 @@ function parseCommandLine(args: string[]) {
 function parseList(kind: string, text: string, known: string[]): string[] {
   const names = text.split(",");
   const unknown = names.filter((name) => !known.includes(name));
-  if (unknown.length > 0) exitWithUsage(`unknown ${kind}: ${unknown.join(", ")}; the ${kind}s are ${known.join(", ")}`);
+  if (unknown.length > 0)
+    exitWithUsage(`unknown ${kind}: ${unknown.join(", ")}; the ${kind}s are ${known.join(", ")}`);
   return names;
 }
 
 /** Returns the test files of a suite, without its smoke test. */
 function filesOfSuite(suite: string): string[] {
-  const files = glob(`${getSuiteDirectory(suite)}/**/*.test.ts`).filter((file) => file !== getSmokeTest(suite));
+  const files = glob(`${getSuiteDirectory(suite)}/**/*.test.ts`).filter(
+    (file) => file !== getSmokeTest(suite),
+  );
   return files.length > 0 ? files : exitWithUsage(`the suite ${suite} has no test files`);
 }
 
@@ -85,18 +96,33 @@ function planRun(args: string[]): Plan {
   const { values, positionals: paths } = parseCommandLine(args);
   const isPartial = paths.length > 0 || values.changed === true;
   if (values.suite !== undefined) {
-    const suites = values.suite === "all" ? Object.keys(SUITES) : parseList("suite", values.suite, Object.keys(SUITES));
-    if (values.only !== undefined || isPartial) exitWithUsage("--suite can't be combined with --only, --changed or paths");
-    return { checks: ["build"], tests: new Map(suites.map((suite) => [suite, filesOfSuite(suite)])) };
+    const suites =
+      values.suite === "all"
+        ? Object.keys(SUITES)
+        : parseList("suite", values.suite, Object.keys(SUITES));
+    if (values.only !== undefined || isPartial)
+      exitWithUsage("--suite can't be combined with --only, --changed or paths");
+    return {
+      checks: ["build"],
+      tests: new Map(suites.map((suite) => [suite, filesOfSuite(suite)])),
+    };
   }
   const only = values.only === undefined ? undefined : parseList("stage", values.only, STAGES);
-  const all = { e2e: glob(TESTS.e2e), unit: glob(TESTS.unit), architecture: glob(TESTS.architecture) };
+  const all = {
+    e2e: glob(TESTS.e2e),
+    unit: glob(TESTS.unit),
+    architecture: glob(TESTS.architecture),
+  };
   const selected = isPartial ? selectTests(all, paths, values.changed === true) : all;
   // Clusters run the bundles, which must be as new as the sources.
   const isNeeded = (check: string) => !isPartial || (check === "build" && selected.e2e.length > 0);
   return {
     checks: Object.keys(CHECKS).filter((check) => only?.includes(check) ?? isNeeded(check)),
-    tests: new Map(Object.entries(selected).filter(([stage, files]) => only?.includes(stage) ?? files.length > 0)),
+    tests: new Map(
+      Object.entries(selected).filter(
+        ([stage, files]) => only?.includes(stage) ?? files.length > 0,
+      ),
+    ),
   };
 }
 
@@ -104,13 +130,19 @@ type TestFiles = Record<keyof typeof TESTS, string[]>;
 
 /** Returns the tests below these paths and, with `changed`, those that the changes affect. */
 function selectTests(all: TestFiles, paths: string[], changed: boolean): TestFiles {
-  const isBelow = (file: string, path: string) => file === path || file.startsWith(`${path.replace(/\/+$/, "")}/`);
-  const matching = (files: string[]) => files.filter((file) => paths.some((path) => isBelow(file, path)));
+  const isBelow = (file: string, path: string) =>
+    file === path || file.startsWith(`${path.replace(/\/+$/, "")}/`);
+  const matching = (files: string[]) =>
+    files.filter((file) => paths.some((path) => isBelow(file, path)));
   // A path inside a suite selects from all of its tests, not only its smoke test.
-  const suites = Object.keys(SUITES).filter((suite) => paths.some((path) => isBelow(path, getSuiteDirectory(suite))));
+  const suites = Object.keys(SUITES).filter((suite) =>
+    paths.some((path) => isBelow(path, getSuiteDirectory(suite))),
+  );
   const e2e = [...all.e2e, ...suites.flatMap(filesOfSuite)];
   const candidates = [...e2e, ...all.unit, ...all.architecture];
-  for (const path of paths) if (!candidates.some((file) => isBelow(file, path))) exitWithUsage(`there are no tests at ${path}`);
+  for (const path of paths)
+    if (!candidates.some((file) => isBelow(file, path)))
+      exitWithUsage(`there are no tests at ${path}`);
 
   const unit = new Set([...matching(all.unit), ...(changed ? changedTests(all.unit) : [])]);
   const { quick, skipped } = withoutSlowTests([...unit], paths);
@@ -127,10 +159,15 @@ function reportStage(stage: string, passed: boolean, durationMs: number): void {
   console.log(`--- ${stage}: ${passed ? "ok" : "FAILED"} in ${(durationMs / 1000).toFixed(1)} s`);
 }
 
-/** Starts a check in the background. Returns a function that waits for it and reports its result. */
+/**
+ * Starts a check in the background. Returns a function that waits for it and reports its result.
+ */
 function startCheck(stage: string): () => Promise<void> {
   const startMs = Date.now();
-  const child = spawn(process.execPath, CHECKS[stage] ?? [], { cwd: ROOT, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, CHECKS[stage] ?? [], {
+    cwd: ROOT,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
   const output: Buffer[] = [];
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => output.push(data));
   const duration = once(child, "close").then(() => Date.now() - startMs);
@@ -143,9 +180,14 @@ function startCheck(stage: string): () => Promise<void> {
 }
 
 /** Returns the CPU time that the whole host has used since it booted. */
-const hostCpuTimeSeconds = () => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
+const hostCpuTimeSeconds = () =>
+  cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) /
+  1000;
 
-/** Runs the tests of all stages in parallel: cluster tests mostly wait, and the others use the CPUs meanwhile. */
+/**
+ * Runs the tests of all stages in parallel: cluster tests mostly wait, and the others use the CPUs
+ * meanwhile.
+ */
 async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[]> {
   log([...tests.keys()].join(", "));
   const env = {
@@ -159,16 +201,22 @@ async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[
   const cpuAtStartSeconds = hostCpuTimeSeconds();
   const jobs = [...tests].flatMap(([stage, files]) => planJobs(stage, files));
   const finished: { stage: string; results: Result[]; elapsedMs: number }[] = [];
-  await runJobs(jobs, env, ({ stage }, results) => finished.push({ stage, results, elapsedMs: Date.now() - startMs }));
+  await runJobs(jobs, env, ({ stage }, results) =>
+    finished.push({ stage, results, elapsedMs: Date.now() - startMs }),
+  );
   for (const stage of tests.keys()) {
     const ofStage = finished.filter((job) => job.stage === stage);
-    const passed = ofStage.every(({ results }) => results.every(({ outcome }) => outcome !== "failed"));
+    const passed = ofStage.every(({ results }) =>
+      results.every(({ outcome }) => outcome !== "failed"),
+    );
     reportStage(stage, passed, ofStage.at(-1)?.elapsedMs ?? 0);
   }
   const results = finished.flatMap((job) => job.results);
   const availableSeconds = ((Date.now() - startMs) / 1000) * availableParallelism();
   const usedSeconds = hostCpuTimeSeconds() - cpuAtStartSeconds;
-  console.log(`During the tests, the CPUs were busy for ${usedSeconds.toFixed(0)} of ${availableSeconds.toFixed(0)} s:`);
+  console.log(
+    `During the tests, the CPUs were busy for ${usedSeconds.toFixed(0)} of ${availableSeconds.toFixed(0)} s:`,
+  );
   console.log(cpuBreakdown(results, usedSeconds));
   return results;
 }
@@ -187,9 +235,13 @@ async function main(args: string[]): Promise<number> {
   const pendingChecks = checks.map(startCheck);
   const stopDocker = await prepareHost([...tests.values()].flat(), log);
   for (const finish of pendingChecks) await finish();
-  const results = tests.size > 0 ? await runTests(tests, checks.includes("build") && !failedStages.includes("build")) : [];
+  const results =
+    tests.size > 0
+      ? await runTests(tests, checks.includes("build") && !failedStages.includes("build"))
+      : [];
   await stopDocker?.();
-  const verdict = failedStages.length > 0 ? `failed: ${failedStages.join(", ")}` : "all stages passed";
+  const verdict =
+    failedStages.length > 0 ? `failed: ${failedStages.join(", ")}` : "all stages passed";
   console.log(`\n${verdict} in ${((Date.now() - startMs) / 1000).toFixed(0)} s`);
   console.log(summary(results));
   return failedStages.length > 0 ? 1 : 0;

@@ -1,8 +1,21 @@
-// What tests require on the host. Only the requirements of the selected tests are installed, so most workspaces can be tested without root.
+// What tests require on the host. Only the requirements of the selected tests are installed, so
+// most workspaces can be tested without root.
 import { spawnSync } from "node:child_process";
-import { installPackages, isInstallDisabled, isRoot, onPath } from "../../cluster/cli/bin/system-packages.mjs";
+import {
+  installPackages,
+  isInstallDisabled,
+  isRoot,
+  onPath,
+} from "../../cluster/cli/bin/system-packages.mjs";
 import { type Log, run } from "../lib/command.ts";
-import { allowTunAccess, type Commands, ensureDocker, installClusterTools, installCommands, type Stop } from "../lib/host.ts";
+import {
+  allowTunAccess,
+  type Commands,
+  ensureDocker,
+  installClusterTools,
+  installCommands,
+  type Stop,
+} from "../lib/host.ts";
 
 const CLUSTER_TESTS = /^tests\/(e2e|packaging)\//;
 
@@ -35,7 +48,11 @@ const REQUIREMENTS: Record<string, Requirement> = {
     packages: { bindfs: "bindfs", git: "git", jq: "jq", less: "less", nano: "nano" },
   },
   kubectl: {
-    files: [CLUSTER_TESTS, /^services\/(apiserver|etcd)\/src\/integration\//, /^learn\/lab-runner\//],
+    files: [
+      CLUSTER_TESTS,
+      /^services\/(apiserver|etcd)\/src\/integration\//,
+      /^learn\/lab-runner\//,
+    ],
     packages: { unzip: "unzip" },
   },
   etcd: {
@@ -43,16 +60,27 @@ const REQUIREMENTS: Record<string, Requirement> = {
     packages: { etcdctl: "etcd-client", etcd: "etcd-server" },
   },
   browsers: {
-    files: [CLUSTER_TESTS, /^learn\/dashboard\/src\/(page|screenshots)\.test/, /^learn\/playground\/src\/browser\.test/],
+    files: [
+      CLUSTER_TESTS,
+      /^learn\/dashboard\/src\/(page|screenshots)\.test/,
+      /^learn\/playground\/src\/browser\.test/,
+    ],
     packages: { chromium: "chromium" },
-    optional: { "chromium-headless-shell": "chromium-headless-shell", "firefox-esr": "firefox-esr" },
+    optional: {
+      "chromium-headless-shell": "chromium-headless-shell",
+      "firefox-esr": "firefox-esr",
+    },
   },
   curl: {
     files: [/^tests\/e2e\/getting-started\//],
     packages: { curl: "curl" },
   },
   baseImages: {
-    files: [/^tests\/packaging\/image\/dockerfile\.test/, /^tests\/packaging\/packages\/gitlab\.test/, /^tests\/e2e\/databases\//],
+    files: [
+      /^tests\/packaging\/image\/dockerfile\.test/,
+      /^tests\/packaging\/packages\/gitlab\.test/,
+      /^tests\/e2e\/databases\//,
+    ],
     packages: { mmdebstrap: "mmdebstrap" },
   },
   virtualMachines: {
@@ -70,11 +98,15 @@ const REQUIREMENTS: Record<string, Requirement> = {
 
 /** Returns the requirements of these test files, by name. */
 export function listRequirements(files: string[]): Map<string, Requirement> {
-  const isRequired = ({ files: patterns }: Requirement) => patterns.some((pattern) => files.some((file) => pattern.test(file)));
+  const isRequired = ({ files: patterns }: Requirement) =>
+    patterns.some((pattern) => files.some((file) => pattern.test(file)));
   return new Map(Object.entries(REQUIREMENTS).filter(([, requirement]) => isRequired(requirement)));
 }
 
-/** Installs only the binary. Debian's package would also start a registry on all addresses of the host. */
+/**
+ * Installs only the binary. Debian's package would also start a registry on all addresses of the
+ * host.
+ */
 async function installRegistry(log: Log): Promise<void> {
   if (onPath("docker-registry") || !isRoot || !onPath("apt-get") || isInstallDisabled()) return;
 
@@ -92,18 +124,27 @@ async function installRegistry(log: Log): Promise<void> {
 export async function prepareHost(files: string[], log: Log): Promise<Stop | undefined> {
   const required = listRequirements(files);
   if (required.size === 0) return undefined;
-  const commands = Object.fromEntries([...required.values()].flatMap(({ packages }) => Object.entries(packages)));
+  const commands = Object.fromEntries(
+    [...required.values()].flatMap(({ packages }) => Object.entries(packages)),
+  );
   if (required.has("network")) installClusterTools(log, commands);
   else installCommands(log, commands);
   // One at a time, because apt-get installs nothing if the distribution lacks one of them.
-  for (const [command, name] of [...required.values()].flatMap(({ optional = {} }) => Object.entries(optional))) {
+  for (const [command, name] of [...required.values()].flatMap(({ optional = {} }) =>
+    Object.entries(optional),
+  )) {
     installPackages(log, { [name]: () => onPath(command) });
   }
   if (required.has("kubectl")) {
     log("installing kubectl and Helm, unless they are cached");
     run(process.execPath, ["packages/testing/src/clients.ts"]);
   }
-  if (files.some((file) => CLUSTER_TESTS.test(file) || file.startsWith("cluster/flotillad/src/registry/"))) await installRegistry(log);
+  if (
+    files.some(
+      (file) => CLUSTER_TESTS.test(file) || file.startsWith("cluster/flotillad/src/registry/"),
+    )
+  )
+    await installRegistry(log);
   if (required.has("network")) allowTunAccess(log);
   return required.has("docker") ? ensureDocker(log) : undefined;
 }

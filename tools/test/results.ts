@@ -1,4 +1,5 @@
-// Test results. In each test process, `jsonReporter` writes them as lines of JSON. The parent reads them with `readResults`.
+// Test results. In each test process, `jsonReporter` writes them as lines of JSON. The parent reads
+// them with `readResults`.
 import { existsSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
 import type { TestEvent } from "node:test/reporters";
@@ -27,29 +28,45 @@ export interface Result {
   complete?: true;
 }
 
-/** The summary lists this many of the test files that use the most CPU, because they determine how long the run takes. */
+/**
+ * The summary lists this many of the test files that use the most CPU, because they determine how
+ * long the run takes.
+ */
 const TOP_FILES = 15;
-/** The CPU time of a child process is only known once it has been reaped, shortly after a test kills it. */
+/**
+ * The CPU time of a child process is only known once it has been reaped, shortly after a test kills
+ * it.
+ */
 const REAP_DELAY_MS = 100;
-/** CPU time is summed by category. A file belongs to the first that matches, or else to "other tests". */
+/**
+ * CPU time is summed by category. A file belongs to the first that matches, or else to "other
+ * tests".
+ */
 const CATEGORIES: [string, RegExp][] = [
   ["simulations", /(^|\/)simulation\//],
   ["integration tests, including their servers", /\/integration\//],
   ["cluster tests, including kubectl and other commands", /^tests\/(e2e|packaging)\//],
 ];
 
-/** If a suite fails for one of these reasons, the failure is its own rather than that of one of its tests. */
+/**
+ * If a suite fails for one of these reasons, the failure is its own rather than that of one of its
+ * tests.
+ */
 const SUITE_FAILURES: unknown[] = ["hookFailed", "testCodeFailure", "testTimeoutFailure"];
 
 /** The last line from a process that has run all of its tests. */
 export const COMPLETE = `{"complete":true}\n`;
 
-/** Returns the CPU time of a process and its reaped children, or 0 if the process has exited or there is no /proc. */
+/**
+ * Returns the CPU time of a process and its reaped children, or 0 if the process has exited or
+ * there is no /proc.
+ */
 export function cpuTimeSeconds(pid: number | "self" = "self"): number {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     const fields = stat.slice(stat.lastIndexOf(") ") + 2).split(" ");
-    return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / 100; // see proc_pid_stat(5)
+    // see proc_pid_stat(5)
+    return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / 100;
   } catch {
     return 0;
   }
@@ -65,13 +82,18 @@ export function recordStart(file: string): void {
 
 const toLine = (result: Result) => `${JSON.stringify(result)}\n`;
 
-/** Converts the events of Node's test runner to lines of JSON. Each test file is a suite at nesting level 0, named by its path. */
+/**
+ * Converts the events of Node's test runner to lines of JSON. Each test file is a suite at nesting
+ * level 0, named by its path.
+ */
 export async function* jsonReporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   let file: string | undefined;
   for await (const event of events) {
     if (event.type === "test:dequeue" && event.data.nesting === 0) file = event.data.name;
-    else if (event.type === "test:dequeue" && event.data.nesting === 1) yield toLine({ file, started: event.data.name });
-    else if (event.type === "test:pass" || event.type === "test:fail") yield toLine({ file, ...resultOf(event) });
+    else if (event.type === "test:dequeue" && event.data.nesting === 1)
+      yield toLine({ file, started: event.data.name });
+    else if (event.type === "test:pass" || event.type === "test:fail")
+      yield toLine({ file, ...resultOf(event) });
   }
   await sleep(REAP_DELAY_MS);
   let endSeconds = cpuTimeSeconds();
@@ -88,11 +110,16 @@ function resultOf(event: Extract<TestEvent, { type: "test:pass" | "test:fail" }>
   const result: Result = {};
   if (nesting === 0) result.durationMs = details.duration_ms;
   if (nesting === 1) result.finished = name;
-  // A suite only counts if it was skipped as a whole, because its tests aren't reported then, or if loading it or a hook failed.
-  const isOwnFailure = failure !== undefined && "failureType" in failure && SUITE_FAILURES.includes(failure.failureType);
+  // A suite only counts if it was skipped as a whole, because its tests aren't reported then, or if
+  // loading it or a hook failed.
+  const isOwnFailure =
+    failure !== undefined &&
+    "failureType" in failure &&
+    SUITE_FAILURES.includes(failure.failureType);
   if (details.type === "suite" && skip === undefined && !isOwnFailure) return result;
 
-  result.outcome = skip !== undefined ? "skipped" : event.type === "test:pass" ? "passed" : "failed";
+  result.outcome =
+    skip !== undefined ? "skipped" : event.type === "test:pass" ? "passed" : "failed";
   result.reason = typeof skip === "string" ? skip : name;
   // A test may be defined in a different file than the one that was run.
   if (nesting > 0) result.file = file;
@@ -103,7 +130,8 @@ function resultOf(event: Extract<TestEvent, { type: "test:pass" | "test:fail" }>
 }
 
 /**
- * Reads the results of a test process. If it exited early, or failed without a failed test, that counts as a failed test.
+ * Reads the results of a test process. If it exited early, or failed without a failed test, that
+ * counts as a failed test.
  * @param files the test files of the process
  * @param exitedCleanly whether its exit code was 0
  */
@@ -111,25 +139,44 @@ export function readResults(path: string, files: string[], exitedCleanly: boolea
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n").filter(Boolean) : [];
   const results = lines.map((line): Result => JSON.parse(line));
   const isComplete = results.at(-1)?.complete === true;
-  if (isComplete && (exitedCleanly || results.some(({ outcome }) => outcome === "failed"))) return results;
-  const { started, finished, file = files[0] } = results.findLast((result) => result.started ?? result.finished) ?? {};
+  if (isComplete && (exitedCleanly || results.some(({ outcome }) => outcome === "failed")))
+    return results;
+  const {
+    started,
+    finished,
+    file = files[0],
+  } = results.findLast((result) => result.started ?? result.finished) ?? {};
   const when = started ? `during "${started}"` : `after "${finished ?? "its start"}"`;
-  const reason = isComplete ? "an error outside of any test" : `the process exited ${when}, before all tests had run`;
+  const reason = isComplete
+    ? "an error outside of any test"
+    : `the process exited ${when}, before all tests had run`;
   return [...results, { outcome: "failed", reason, file, error: `it ran ${files.join(" ")}` }];
 }
 
-/** Lists the files that use the most CPU, the failures and their cluster logs, the skipped tests by reason, and the totals. */
+/**
+ * Lists the files that use the most CPU, the failures and their cluster logs, the skipped tests by
+ * reason, and the totals.
+ */
 export function summary(results: Result[]): string {
-  const withOutcome = (outcome: Result["outcome"]) => results.filter((result) => result.outcome === outcome);
+  const withOutcome = (outcome: Result["outcome"]) =>
+    results.filter((result) => result.outcome === outcome);
   const failed = withOutcome("failed");
   const skipped = withOutcome("skipped");
   return [
     ...mostExpensiveFiles(results),
     ...failed.flatMap(({ reason, file, error }) =>
-      file ? [`failed: ${reason}\n  in ${relative(process.cwd(), file)}: ${error?.replaceAll("\n", "\n  ")}`] : [],
+      file
+        ? [
+            `failed: ${reason}\n  in ${relative(process.cwd(), file)}: ${error?.replaceAll("\n", "\n  ")}`,
+          ]
+        : [],
     ),
-    ...results.flatMap(({ logs }) => (logs ? [`the cluster logs of a failed test are in ${logs}`] : [])),
-    ...[...Map.groupBy(skipped, ({ reason }) => reason)].map(([reason, { length }]) => `skipped ${length}: ${reason}`),
+    ...results.flatMap(({ logs }) =>
+      logs ? [`the cluster logs of a failed test are in ${logs}`] : [],
+    ),
+    ...[...Map.groupBy(skipped, ({ reason }) => reason)].map(
+      ([reason, { length }]) => `skipped ${length}: ${reason}`,
+    ),
     `${withOutcome("passed").length} passed, ${failed.length} failed, ${skipped.length} skipped`,
   ].join("\n");
 }
@@ -141,21 +188,34 @@ export function summary(results: Result[]): string {
 export function cpuBreakdown(results: Result[], totalSeconds: number): string {
   const categories = ["loading modules", ...CATEGORIES.map(([name]) => name), "other tests"];
   const sums = new Map(categories.map((name) => [name, 0]));
-  const add = (category: string, cpuSeconds: number) => sums.set(category, (sums.get(category) ?? 0) + cpuSeconds);
+  const add = (category: string, cpuSeconds: number) =>
+    sums.set(category, (sums.get(category) ?? 0) + cpuSeconds);
   for (const { file = "", loadCpuSeconds = 0, cpuSeconds = 0 } of results) {
     add("loading modules", loadCpuSeconds);
-    add(CATEGORIES.find(([, pattern]) => pattern.test(relative(process.cwd(), file)))?.[0] ?? "other tests", cpuSeconds);
+    add(
+      CATEGORIES.find(([, pattern]) => pattern.test(relative(process.cwd(), file)))?.[0] ??
+        "other tests",
+      cpuSeconds,
+    );
   }
   const attributedSeconds = [...sums.values()].reduce((sum, cpuSeconds) => sum + cpuSeconds, 0);
-  sums.set("clusters, containers and all other processes", Math.max(0, totalSeconds - attributedSeconds));
-  return [...sums].map(([category, cpuSeconds]) => `${cpuSeconds.toFixed(0).padStart(6)} s ${category}`).join("\n");
+  sums.set(
+    "clusters, containers and all other processes",
+    Math.max(0, totalSeconds - attributedSeconds),
+  );
+  return [...sums]
+    .map(([category, cpuSeconds]) => `${cpuSeconds.toFixed(0).padStart(6)} s ${category}`)
+    .join("\n");
 }
 
 function mostExpensiveFiles(results: Result[]): string[] {
   const files = new Map<string, { durationMs: number; cpuSeconds: number }>();
   for (const { file = "", durationMs = 0, cpuSeconds = 0 } of results) {
     const sum = files.get(file) ?? { durationMs: 0, cpuSeconds: 0 };
-    files.set(file, { durationMs: sum.durationMs + durationMs, cpuSeconds: sum.cpuSeconds + cpuSeconds });
+    files.set(file, {
+      durationMs: sum.durationMs + durationMs,
+      cpuSeconds: sum.cpuSeconds + cpuSeconds,
+    });
   }
   return [...files]
     .filter(([, { durationMs }]) => durationMs > 0)

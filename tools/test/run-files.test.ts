@@ -12,7 +12,10 @@ after(() => rmSync(directory, { recursive: true }));
 /** How long a test file may take, in seconds. */
 let timeoutSeconds = 60;
 
-/** Runs test files as `npm test` does. Returns the outcome of each test, with the error of those that failed. */
+/**
+ * Runs test files as `npm test` does. Returns the outcome of each test, with the error of those
+ * that failed.
+ */
 async function outcomes(...sources: string[]): Promise<string[]> {
   const results = join(directory, "results.jsonl");
   rmSync(results, { force: true });
@@ -32,7 +35,10 @@ async function outcomes(...sources: string[]): Promise<string[]> {
   ]);
   const found = readResults(results, files, code === 0);
   const finished = found.filter(({ outcome }) => outcome !== undefined);
-  return finished.map(({ outcome, reason, error = "" }) => `${outcome}: ${reason}${error && ` (${error.replace(directory, "")})`}`);
+  return finished.map(
+    ({ outcome, reason, error = "" }) =>
+      `${outcome}: ${reason}${error && ` (${error.replace(directory, "")})`}`,
+  );
 }
 
 test("unhandled rejections and uncaught exceptions fail the test that caused them", async () => {
@@ -91,10 +97,15 @@ test("a test that hangs times out with its file, and the next file runs", async 
 
 test("a test that exits its process counts as failed, and its file is named", async () => {
   const wait = "await new Promise((resolve) => setTimeout(resolve, 100));";
-  assert.deepEqual(await outcomes(`test("good", () => {});\ntest("exits", async () => { ${wait} process.exit(0); });`), [
-    "passed: good",
-    'failed: the process exited during "exits", before all tests had run (it ran /some.test.mjs)',
-  ]);
+  assert.deepEqual(
+    await outcomes(
+      `test("good", () => {});\ntest("exits", async () => { ${wait} process.exit(0); });`,
+    ),
+    [
+      "passed: good",
+      'failed: the process exited during "exits", before all tests had run (it ran /some.test.mjs)',
+    ],
+  );
 });
 
 test("CPU time is summed by category, and the remainder is attributed to clusters", () => {

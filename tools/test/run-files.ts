@@ -1,4 +1,5 @@
-// Runs test files in this process: node tools/test/run-files.ts --results FILE --timeout SECONDS -- FILES...
+// Runs test files in this process: node tools/test/run-files.ts --results FILE --timeout SECONDS --
+// FILES...
 // It prints the results, and writes them to a file for the parent process (see results.ts).
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,11 +12,18 @@ import { COMPLETE, jsonReporter } from "./results.ts";
 /** How long a process may take to exit after its last test, or to load the next one. */
 const GRACE_PERIOD_MS = 60_000;
 
-const { values } = parseArgs({ options: { results: { type: "string" }, timeout: { type: "string" } }, allowPositionals: true });
+const { values } = parseArgs({
+  options: { results: { type: "string" }, timeout: { type: "string" } },
+  allowPositionals: true,
+});
 if (!values.results || !values.timeout) exitWithUsage("--results and --timeout are required");
 
 const timeoutMs = Number(values.timeout) * 1000;
-const events = run({ files: [join(import.meta.dirname, "load-files.ts")], isolation: "none", timeout: timeoutMs });
+const events = run({
+  files: [join(import.meta.dirname, "load-files.ts")],
+  isolation: "none",
+  timeout: timeoutMs,
+});
 // A leaked socket or timer would keep this process alive forever.
 const watchdog = setTimeout(() => {
   console.error(`✖ tests leaked resources: ${process.getActiveResourcesInfo().join(", ")}`);

@@ -15,8 +15,9 @@ export interface Job {
   /** The timeout of each file. */
   timeoutSeconds: number;
   /**
-   * A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU time that nothing else wants. A "browser"
-   * job waits for all clusters: Chromium has its own session, so it ignores niceness, and would slow them down.
+   * A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU
+   * time that nothing else wants. A "browser" job waits for all clusters: Chromium has its own
+   * session, so it ignores niceness, and would slow them down.
    */
   kind: "cluster" | "simulation" | "browser" | "default";
 }
@@ -32,34 +33,63 @@ const MIN_IDLE_CPUS = 0.5;
 const OUTPUT_TIMEOUT_MS = 5_000;
 
 /**
- * Shell arguments that run a command at the lowest priority. Linux first weighs sessions against each other, and then the processes in
- * each session (see autogroups in sched(7)), so the command needs its own session.
+ * Shell arguments that run a command at the lowest priority. Linux first weighs sessions against
+ * each other, and then the processes in each session (see autogroups in sched(7)), so the command
+ * needs its own session.
  */
-const LOWEST_PRIORITY = ["-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec nice -n 19 "$@"', "sh"];
+const LOWEST_PRIORITY = [
+  "-c",
+  'echo 19 2>/dev/null >/proc/self/autogroup; exec nice -n 19 "$@"',
+  "sh",
+];
 
-/** Cluster tests run sequentially, so they are the critical path, and a cluster uses CPU for as long as they last. Other tests yield. */
+/**
+ * Cluster tests run sequentially, so they are the critical path, and a cluster uses CPU for as long
+ * as they last. Other tests yield.
+ */
 const DEFAULT_NICENESS = 5;
 
-/** Tests allocate many short-lived objects. With a larger young generation, V8 copies fewer, which saves simulations 14% of their CPU time. */
+/**
+ * Tests allocate many short-lived objects. With a larger young generation, V8 copies fewer, which
+ * saves simulations 14% of their CPU time.
+ */
 const SEMI_SPACE_MB = 32;
 
-/** @param streamOutput whether to print output immediately. Otherwise it is buffered, so that parallel processes don't interleave */
-function start(job: Job, env: NodeJS.ProcessEnv, streamOutput: boolean): { child: ChildProcess; results: Promise<Result[]> } {
+/**
+ * @param streamOutput whether to print output immediately. Otherwise it is buffered, so that
+ *   parallel processes don't interleave
+ */
+function start(
+  job: Job,
+  env: NodeJS.ProcessEnv,
+  streamOutput: boolean,
+): { child: ChildProcess; results: Promise<Result[]> } {
   const { files, timeoutSeconds, kind } = job;
   const directory = mkdtempSync(join(tmpdir(), "flotilla-results-"));
   const resultsFile = join(directory, "results.jsonl");
   const logs = join(directory, "clusters.log"); // see tests/support/logs.ts
   const flags = ["--results", resultsFile, "--timeout", String(timeoutSeconds)];
-  const args = [`--max-semi-space-size=${SEMI_SPACE_MB}`, "tools/test/run-files.ts", ...flags, "--", ...files];
+  const args = [
+    `--max-semi-space-size=${SEMI_SPACE_MB}`,
+    "tools/test/run-files.ts",
+    ...flags,
+    "--",
+    ...files,
+  ];
   const isSimulation = kind === "simulation";
-  const child = spawn(isSimulation ? "sh" : process.execPath, isSimulation ? [...LOWEST_PRIORITY, process.execPath, ...args] : args, {
-    cwd: ROOT,
-    env: { ...env, FLOTILLA_TEST_LOGS: logs },
-    stdio: ["ignore", "pipe", "pipe"],
-    detached: isSimulation,
-  });
+  const child = spawn(
+    isSimulation ? "sh" : process.execPath,
+    isSimulation ? [...LOWEST_PRIORITY, process.execPath, ...args] : args,
+    {
+      cwd: ROOT,
+      env: { ...env, FLOTILLA_TEST_LOGS: logs },
+      stdio: ["ignore", "pipe", "pipe"],
+      detached: isSimulation,
+    },
+  );
   // Only root may lower the niceness, which would happen if this process already runs under `nice`.
-  if (kind === "default" && child.pid && getPriority() < DEFAULT_NICENESS) setPriority(child.pid, DEFAULT_NICENESS);
+  if (kind === "default" && child.pid && getPriority() < DEFAULT_NICENESS)
+    setPriority(child.pid, DEFAULT_NICENESS);
   const output: Buffer[] = [];
   const onData = (data: Buffer) => (streamOutput ? process.stdout.write(data) : output.push(data));
   for (const stream of [child.stdout, child.stderr]) stream.on("data", onData);
@@ -68,16 +98,21 @@ function start(job: Job, env: NodeJS.ProcessEnv, streamOutput: boolean): { child
     await once(child, "exit");
     await Promise.race([closed, sleep(OUTPUT_TIMEOUT_MS)]);
     process.stdout.write(Buffer.concat(output));
-    if (child.signalCode) console.log(`✖ ${child.signalCode} terminated the process that ran ${files.join(", ")}`);
+    if (child.signalCode)
+      console.log(`✖ ${child.signalCode} terminated the process that ran ${files.join(", ")}`);
     const results = readResults(resultsFile, files, child.exitCode === 0);
-    if (existsSync(logs) && results.some(({ outcome }) => outcome === "failed")) return [...results, { logs }];
+    if (existsSync(logs) && results.some(({ outcome }) => outcome === "failed"))
+      return [...results, { logs }];
     rmSync(directory, { recursive: true });
     return results;
   };
   return { child, results: finish() };
 }
 
-/** Returns a function that measures how many CPUs were idle, or ran only simulations, since its last call. */
+/**
+ * Returns a function that measures how many CPUs were idle, or ran only simulations, since its last
+ * call.
+ */
 function idleMeter(simulationPids: () => number[]): () => number {
   const sample = () => ({
     idleMs: cpus().reduce((sum, { times }) => sum + times.idle, 0),
@@ -88,7 +123,10 @@ function idleMeter(simulationPids: () => number[]): () => number {
   return () => {
     const current = sample();
     // The sum drops when a simulation exits.
-    const availableMs = current.idleMs - previous.idleMs + Math.max(0, current.simulationsMs - previous.simulationsMs);
+    const availableMs =
+      current.idleMs -
+      previous.idleMs +
+      Math.max(0, current.simulationsMs - previous.simulationsMs);
     const idleCpus = availableMs / (current.timeMs - previous.timeMs);
     previous = current;
     return idleCpus;
@@ -96,15 +134,25 @@ function idleMeter(simulationPids: () => number[]): () => number {
 }
 
 /**
- * Runs all jobs. Some tests are CPU-bound and others mostly wait, so additional processes start while CPUs are idle.
+ * Runs all jobs. Some tests are CPU-bound and others mostly wait, so additional processes start
+ * while CPUs are idle.
  * @param jobs in the order in which they should start
  */
-export async function runJobs(jobs: Job[], env: NodeJS.ProcessEnv, onFinished: (job: Job, results: Result[]) => void): Promise<void> {
+export async function runJobs(
+  jobs: Job[],
+  env: NodeJS.ProcessEnv,
+  onFinished: (job: Job, results: Result[]) => void,
+): Promise<void> {
   const pending = [...jobs];
   const running = new Map<Job, { child: ChildProcess; finished: Promise<void> }>();
-  const count = (kind: Job["kind"]) => [...running.keys()].filter((job) => job.kind === kind).length;
+  const count = (kind: Job["kind"]) =>
+    [...running.keys()].filter((job) => job.kind === kind).length;
   const cpuCount = availableParallelism();
-  const idleCpus = idleMeter(() => [...running].flatMap(([{ kind }, { child }]) => (kind === "simulation" ? (child.pid ?? []) : [])));
+  const idleCpus = idleMeter(() =>
+    [...running].flatMap(([{ kind }, { child }]) =>
+      kind === "simulation" ? (child.pid ?? []) : [],
+    ),
+  );
   const forwardSignal = (signal: NodeJS.Signals) => {
     for (const { child } of running.values()) child.kill(signal);
     process.kill(process.pid, signal);
@@ -116,7 +164,8 @@ export async function runJobs(jobs: Job[], env: NodeJS.ProcessEnv, onFinished: (
   const canStart = ({ kind }: Job) => {
     if (kind === "simulation") return count("simulation") < cpuCount;
     if (kind === "cluster" && count("cluster") >= MAX_CLUSTERS) return false;
-    if (kind === "browser" && [...pending, ...running.keys()].some((job) => job.kind === "cluster")) return false;
+    if (kind === "browser" && [...pending, ...running.keys()].some((job) => job.kind === "cluster"))
+      return false;
     const foreground = running.size - count("simulation");
     return foreground < cpuCount || (isIdle && foreground < cpuCount * MAX_PROCESSES_PER_CPU);
   };
@@ -132,7 +181,10 @@ export async function runJobs(jobs: Job[], env: NodeJS.ProcessEnv, onFinished: (
       });
       running.set(job, { child, finished });
     } else {
-      const intervalElapsed = await Promise.race([sleep(POLL_INTERVAL_MS, true), ...[...running.values()].map(({ finished }) => finished)]);
+      const intervalElapsed = await Promise.race([
+        sleep(POLL_INTERVAL_MS, true),
+        ...[...running.values()].map(({ finished }) => finished),
+      ]);
       if (intervalElapsed) isIdle = idleCpus() > MIN_IDLE_CPUS;
     }
   }

@@ -1,5 +1,12 @@
-// Usage: npm run soak -- NAME [OPTIONS]. Runs tests/perf/soak/NAME.ts, and fails if it finds a violation.
-import { buildComponents, exitWithUsage, flushAndExit, logToStderr, runMain } from "../lib/command.ts";
+// Usage: npm run soak -- NAME [OPTIONS]. Runs tests/perf/soak/NAME.ts, and fails if it finds a
+// violation.
+import {
+  buildComponents,
+  exitWithUsage,
+  flushAndExit,
+  logToStderr,
+  runMain,
+} from "../lib/command.ts";
 import { installClusterTools } from "../lib/host.ts";
 
 const SOAK_TESTS = ["etcd", "cluster", "leaks", "tab"];

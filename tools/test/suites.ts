@@ -1,16 +1,20 @@
-// The suites that take too long for `npm test`, which only runs the smoke test of each. `npm test -- --suite NAME` runs the rest.
+// The suites that take too long for `npm test`, which only runs the smoke test of each.
+// `npm test -- --suite NAME` runs the rest.
 
 /**
- * Each suite is a directory in tests/e2e or tests/packaging. Its `smoke.test.ts` is part of `npm test`. Suites for features that
- * tests/e2e/cluster already exercises have no smoke test.
+ * Each suite is a directory in tests/e2e or tests/packaging. Its `smoke.test.ts` is part of
+ * `npm test`. Suites for features that tests/e2e/cluster already exercises have no smoke test.
  */
 export const SUITES = {
-  browsers: "the playground with all of its labs and with drills, and the documentation site, in Chromium and Firefox",
+  browsers:
+    "the playground with all of its labs and with drills, and the documentation site, in Chromium and Firefox",
   chaos: "the effects of faults and the verdicts of experiments, in a real cluster",
   cloud: "a cluster with the simulated cloud provider",
   compose: "docker-compose.yml, with all experiments and five labs",
-  databases: "the verdicts of examples/databases, with the real Redis, PostgreSQL, Patroni, etcd and NATS",
-  drills: "every cause of the drills with its shortcuts, and 200 random combinations, in virtual time and in a real cluster",
+  databases:
+    "the verdicts of examples/databases, with the real Redis, PostgreSQL, Patroni, etcd and NATS",
+  drills:
+    "every cause of the drills with its shortcuts, and 200 random combinations, in virtual time and in a real cluster",
   engine: "a Docker engine that shares nothing with the client, as Docker Desktop's",
   envtest: "the binaries of `flotilla envtest`, started as controller-runtime starts them",
   federation: "several clusters under one API",
@@ -20,7 +24,8 @@ export const SUITES = {
   image: "deploy/Dockerfile, built without Docker Hub",
   ipv6: "an IPv6-only cluster",
   nodes: "the contract of a node, under each driver",
-  observability: "a real Prometheus that scrapes all components, an experiment that expects an alert, and a trace across all components",
+  observability:
+    "a real Prometheus that scrapes all components, an experiment that expects an alert, and a trace across all components",
   packages: "the npm packages, the GitHub Action and the GitLab job",
   power: "power failures, and nodes with their own CPU, memory and disk",
   recovery: "up and down after damage to a cluster's state",
@@ -32,5 +37,6 @@ export const SUITES = {
 
 const PACKAGING = ["helm", "image", "packages"];
 
-export const getSuiteDirectory = (suite: string): string => `tests/${PACKAGING.includes(suite) ? "packaging" : "e2e"}/${suite}`;
+export const getSuiteDirectory = (suite: string): string =>
+  `tests/${PACKAGING.includes(suite) ? "packaging" : "e2e"}/${suite}`;
 export const getSmokeTest = (suite: string): string => `${getSuiteDirectory(suite)}/smoke.test.ts`;

@@ -1,7 +1,10 @@
 import type { Clock } from "@flotilla/base";
 import type { KvInput, KvOutput, Operation, WatchStream } from "./checks/index.ts";
 
-/** The operations and watch streams that etcd's clients observed. Times are milliseconds since the recording started. */
+/**
+ * The operations and watch streams that etcd's clients observed. Times are milliseconds since the
+ * recording started.
+ */
 export class Recording {
   readonly operations: Operation<KvInput, KvOutput>[] = [];
   readonly streams: WatchStream[] = [];
@@ -18,7 +21,10 @@ export class Recording {
     return this.clock.monotonic() - this.fromMs;
   }
 
-  /** Runs and records one operation. @throws the error of `run`. It is unknown then whether the operation took effect */
+  /**
+   * Runs and records one operation.
+   * @throws the error of `run`. It is unknown then whether the operation took effect
+   */
   async operate(client: string, input: KvInput, run: () => Promise<KvOutput>): Promise<KvOutput> {
     const call = this.nowMs();
     try {
@@ -26,7 +32,13 @@ export class Recording {
       this.operations.push({ client, call, return: this.nowMs(), input, output });
       return output;
     } catch (error) {
-      this.operations.push({ client, call, return: Number.POSITIVE_INFINITY, input, output: undefined });
+      this.operations.push({
+        client,
+        call,
+        return: Number.POSITIVE_INFINITY,
+        input,
+        output: undefined,
+      });
       throw error;
     }
   }

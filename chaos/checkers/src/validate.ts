@@ -25,22 +25,38 @@ export interface HistoryVerdict {
   violations: string[];
   /** Violations of the watch guarantees. */
   watches: string[];
-  /** Set if the search hit its step limit, so that it is unknown whether the operations are linearizable. */
+  /**
+   * Set if the search hit its step limit, so that it is unknown whether the operations are
+   * linearizable.
+   */
   undecided?: string;
   shortest?: ShortHistory;
 }
 
 /**
- * Validates what etcd's clients observed: the operations are linearizable, no acknowledged write is lost, and each watch was complete and
- * ordered. No write may still be in flight.
+ * Validates what etcd's clients observed: the operations are linearizable, no acknowledged write is
+ * lost, and each watch was complete and ordered. No write may still be in flight.
  */
-export function validateHistory(operations: readonly Operation<KvInput, KvOutput>[], streams: readonly WatchStream[]): HistoryVerdict {
+export function validateHistory(
+  operations: readonly Operation<KvInput, KvOutput>[],
+  streams: readonly WatchStream[],
+): HistoryVerdict {
   const { history, conflict } = mergeHistory(streams);
-  const watches = [conflict, ...streams.map((stream) => checkWatch(stream, history))].filter((problem) => problem !== undefined);
+  const watches = [conflict, ...streams.map((stream) => checkWatch(stream, history))].filter(
+    (problem) => problem !== undefined,
+  );
   const plain = checkAcknowledged(operations, history);
-  const verdict: HistoryVerdict = { operations: operations.length, events: history.length, violations: plain ? [plain] : [], watches };
+  const verdict: HistoryVerdict = {
+    operations: operations.length,
+    events: history.length,
+    violations: plain ? [plain] : [],
+    watches,
+  };
   // An incomplete event history can't resolve indeterminate writes.
-  const result = checkLinearizable(kvModel, watches.length > 0 ? operations : resolveIndeterminate(operations, history));
+  const result = checkLinearizable(
+    kvModel,
+    watches.length > 0 ? operations : resolveIndeterminate(operations, history),
+  );
   if (result.verdict === "undecided") return { ...verdict, undecided: result.message };
   if (result.verdict === "linearizable") return verdict;
   const short = shorten(result.partition);
@@ -51,5 +67,9 @@ export function validateHistory(operations: readonly Operation<KvInput, KvOutput
     text: kvModel.describe(operation.input, operation.output),
     stuck: operation === short.stuck,
   }));
-  return { ...verdict, violations: [...verdict.violations, result.message], shortest: { operations: shown } };
+  return {
+    ...verdict,
+    violations: [...verdict.violations, result.message],
+    shortest: { operations: shown },
+  };
 }

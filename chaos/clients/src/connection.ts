@@ -22,7 +22,10 @@ export interface Result {
 
 /** A connection to the system under test. It is closed after the first error. */
 export interface Connection {
-  /** @throws RejectedError if the operation certainly had no effect. After any other error, its outcome is unknown */
+  /**
+   * @throws RejectedError if the operation certainly had no effect. After any other error, its
+   *   outcome is unknown
+   */
   execute(invocation: Invocation): Promise<Result>;
 }
 
@@ -53,7 +56,10 @@ export interface TlsFields {
   insecureSkipVerify?: boolean;
 }
 
-/** @param host the name that the certificate must have, also if the connection is to a replica's IP address */
+/**
+ * @param host the name that the certificate must have, also if the connection is to a replica's IP
+ *   address
+ */
 export const tlsOptions = ({ insecureSkipVerify, ...pem }: TlsFields, host?: string) => ({
   ...pem,
   rejectUnauthorized: !insecureSkipVerify,
@@ -61,19 +67,23 @@ export const tlsOptions = ({ insecureSkipVerify, ...pem }: TlsFields, host?: str
 });
 
 /**
- * Returns the options for a member of a cluster in which each may have a certificate for only its own name.
+ * Returns the options for a member of a cluster in which each may have a certificate for only its
+ * own name.
  * @param addresses of all members, as `host:port`
  */
 export function memberTlsOptions(tls: TlsFields, addresses: readonly string[]) {
   const checkAnyName: typeof checkServerIdentity = (_host, certificate) => {
-    const errors = addresses.map((address) => checkServerIdentity(parseAddress(address).hostname, certificate));
+    const errors = addresses.map((address) =>
+      checkServerIdentity(parseAddress(address).hostname, certificate),
+    );
     return errors.includes(undefined) ? undefined : errors[0];
   };
   return { ...tlsOptions(tls), checkServerIdentity: checkAnyName };
 }
 
 /** Parses `host:port` or a URL. */
-export const parseAddress = (address: string): URL => new URL(address.includes("://") ? address : `tcp://${address}`);
+export const parseAddress = (address: string): URL =>
+  new URL(address.includes("://") ? address : `tcp://${address}`);
 
 /** Returns the configured address, or that of the replica which the request names. */
 export function routeRequest(address: string, { replica, port }: Request): URL {
@@ -90,12 +100,16 @@ export const hasElements = (model: ModelName): boolean => model === "set" || mod
 const GARBAGE = -1;
 
 /** Converts a stored value, which may be a number or its decimal digits. */
-export const toInteger = (stored: unknown): number => (/^\d{1,15}$/.test(String(stored)) ? Number(stored) : GARBAGE);
-export const toIntegerOrNull = (stored: unknown): number | null => (stored === null || stored === undefined ? null : toInteger(stored));
+export const toInteger = (stored: unknown): number =>
+  /^\d{1,15}$/.test(String(stored)) ? Number(stored) : GARBAGE;
+export const toIntegerOrNull = (stored: unknown): number | null =>
+  stored === null || stored === undefined ? null : toInteger(stored);
 
 /** The value that an operation writes and, for a compare-and-swap, the one that it expects. */
 export function getOperands({ value }: Invocation): { written: string; expected: string } {
-  return Array.isArray(value) ? { written: String(value[1]), expected: String(value[0]) } : { written: String(value), expected: "" };
+  return Array.isArray(value)
+    ? { written: String(value[1]), expected: String(value[0]) }
+    : { written: String(value), expected: "" };
 }
 
 /** Calls `close` when the signal aborts, or at once if it has. */

@@ -1,6 +1,12 @@
 // Speaks etcd's v3 API with Flotilla's gRPC client. A set has one key for each element.
 import { execute, MemberClient } from "@flotilla/checkers";
-import { AuthenticateRequest, AuthenticateResponse, RangeRequest, RangeResponse, StatusRequest } from "@flotilla/rpc/etcd";
+import {
+  AuthenticateRequest,
+  AuthenticateResponse,
+  RangeRequest,
+  RangeResponse,
+  StatusRequest,
+} from "@flotilla/rpc/etcd";
 import { callOnce } from "@flotilla/rpc/transport";
 import {
   type Connect,
@@ -26,15 +32,21 @@ export const connectEtcd: Connect<EtcdConfig> = async (
   { endpoints, reads, username, password = "", tls },
   { model, client, first, signal },
 ) => {
-  // Without failover, a client keeps reading from an isolated member, like an application that uses the nearest one.
+  // Without failover, a client keeps reading from an isolated member, like an application that uses
+  // the nearest one.
   const node = routeRequest(endpoints[client % endpoints.length] ?? "", first).host;
   const member = new MemberClient(
     `${tls ? "https" : "http"}://${node}`,
     tls && (first.replica ? memberTlsOptions(tls, endpoints) : tlsOptions(tls)),
   );
   closeOn(signal, () => member.close());
-  const metadata: Record<string, string> = username ? { token: await authenticate(member, username, password) } : {};
-  const kv = { call: (path: string, request: Uint8Array) => callOnce(member.connection, path, request, metadata) };
+  const metadata: Record<string, string> = username
+    ? { token: await authenticate(member, username, password) }
+    : {};
+  const kv = {
+    call: (path: string, request: Uint8Array) =>
+      callOnce(member.connection, path, request, metadata),
+  };
   await kv.call("/etcdserverpb.Maintenance/Status", StatusRequest.encode({}).finish());
   return {
     async execute(invocation) {
@@ -42,15 +54,33 @@ export const connectEtcd: Connect<EtcdConfig> = async (
       const { written, expected } = getOperands(invocation);
       if (f === "read") {
         // "0" follows "/" in ASCII.
-        const range = model === "set" ? { key: Buffer.from(`${key}/`), rangeEnd: Buffer.from(`${key}0`) } : { key: Buffer.from(key) };
-        const request = RangeRequest.create({ ...range, serializable: final ? first.replica !== undefined : reads === "serializable" });
-        const { kvs } = RangeResponse.decode(await kv.call("/etcdserverpb.KV/Range", RangeRequest.encode(request).finish()));
+        const range =
+          model === "set"
+            ? { key: Buffer.from(`${key}/`), rangeEnd: Buffer.from(`${key}0`) }
+            : { key: Buffer.from(key) };
+        const request = RangeRequest.create({
+          ...range,
+          serializable: final ? first.replica !== undefined : reads === "serializable",
+        });
+        const { kvs } = RangeResponse.decode(
+          await kv.call("/etcdserverpb.KV/Range", RangeRequest.encode(request).finish()),
+        );
         const values = kvs.map(({ value }) => Buffer.from(value).toString());
-        return { node, value: model === "set" ? values.map(toInteger) : toIntegerOrNull(values[0]) };
+        return {
+          node,
+          value: model === "set" ? values.map(toInteger) : toIntegerOrNull(values[0]),
+        };
       }
-      const put = { kind: "put", key: f === "add" ? `${key}/${written}` : key, value: written } as const;
+      const put = {
+        kind: "put",
+        key: f === "add" ? `${key}/${written}` : key,
+        value: written,
+      } as const;
       const compare = [{ key, target: "value", operand: expected } as const];
-      const output = await execute(kv, f === "cas" ? { kind: "txn", compare, success: [put], failure: [] } : put);
+      const output = await execute(
+        kv,
+        f === "cas" ? { kind: "txn", compare, success: [put], failure: [] } : put,
+      );
       return { node, isMismatch: output.kind === "txn" && !output.succeeded };
     },
   };
@@ -58,5 +88,6 @@ export const connectEtcd: Connect<EtcdConfig> = async (
 
 async function authenticate(member: MemberClient, name: string, password: string): Promise<string> {
   const request = AuthenticateRequest.encode({ name, password }).finish();
-  return AuthenticateResponse.decode(await member.call("/etcdserverpb.Auth/Authenticate", request)).token;
+  return AuthenticateResponse.decode(await member.call("/etcdserverpb.Auth/Authenticate", request))
+    .token;
 }

@@ -1,6 +1,8 @@
 import type { Connect } from "./connection.ts";
 
-/** The built-in clients, by their field in a workload. The runner has validated their configuration. */
+/**
+ * The built-in clients, by their field in a workload. The runner has validated their configuration.
+ */
 export const CLIENTS = {
   redis: async () => (await import("./redis.ts")).connectRedis,
   postgres: async () => (await import("./postgres.ts")).connectPostgres,

@@ -1,4 +1,5 @@
-// Usage: workload.mjs SETTINGS, which are JSON. The experiment runner starts it in a workload's pods.
+// Usage: workload.mjs SETTINGS, which are JSON. The experiment runner starts it in a workload's
+// pods.
 import { createInterface } from "node:readline";
 import type { ModelName } from "@flotilla/checkers";
 import { systemClock } from "@flotilla/process/system-clock.ts";
@@ -15,8 +16,12 @@ interface Settings {
   timeoutMs: number;
 }
 
-const withVariables = (_key: string, value: unknown) => (typeof value === "string" ? expand(value, process.env) : value);
-const { client, config, model, singlePrimary, timeoutMs }: Settings = JSON.parse(process.argv[2] ?? "", withVariables);
+const withVariables = (_key: string, value: unknown) =>
+  typeof value === "string" ? expand(value, process.env) : value;
+const { client, config, model, singlePrimary, timeoutMs }: Settings = JSON.parse(
+  process.argv[2] ?? "",
+  withVariables,
+);
 const connect = await CLIENTS[client]();
 const context = { model, singlePrimary, client: Number(process.env["FLOTILLA_CLIENT"] ?? 0) };
 await serve(createInterface({ input: process.stdin }), {

@@ -1,7 +1,23 @@
 // A set is a stream in file storage, with one message for each element.
-import { AckPolicy, JetStreamApiCodes, JetStreamApiError, type JetStreamManager, jetstream, jetstreamManager } from "@nats-io/jetstream";
+import {
+  AckPolicy,
+  JetStreamApiCodes,
+  JetStreamApiError,
+  type JetStreamManager,
+  jetstream,
+  jetstreamManager,
+} from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
-import { type Connect, closeOn, getOperands, memberTlsOptions, routeRequest, type TlsFields, tlsOptions, toInteger } from "./connection.ts";
+import {
+  type Connect,
+  closeOn,
+  getOperands,
+  memberTlsOptions,
+  routeRequest,
+  type TlsFields,
+  tlsOptions,
+  toInteger,
+} from "./connection.ts";
 
 interface NatsConfig {
   servers: string[];
@@ -13,21 +29,40 @@ interface NatsConfig {
 }
 
 const CONCURRENT_READS = 100;
-/** With five replicas, this many random placements miss one of them once in 800 times. The read is then repeated. */
+/**
+ * With five replicas, this many random placements miss one of them once in 800 times. The read is
+ * then repeated.
+ */
 const MAX_PLACEMENTS = 30;
 
-export const connectNats: Connect<NatsConfig> = async ({ servers, replicas, username, password, token, tls }, { first, signal }) => {
-  const credentials = { ...(username && { user: username }), ...(password && { pass: password }), ...(token && { token }) };
+export const connectNats: Connect<NatsConfig> = async (
+  { servers, replicas, username, password, token, tls },
+  { first, signal },
+) => {
+  const credentials = {
+    ...(username && { user: username }),
+    ...(password && { pass: password }),
+    ...(token && { token }),
+  };
   const target = first.replica
-    ? { servers: routeRequest(servers[0] ?? "", first).host, ...(tls && { tls: memberTlsOptions(tls, servers) }) }
+    ? {
+        servers: routeRequest(servers[0] ?? "", first).host,
+        ...(tls && { tls: memberTlsOptions(tls, servers) }),
+      }
     : { servers, ...(tls && { tls: tlsOptions(tls) }) };
   const connection = await connect({ ...target, reconnect: false, ...credentials });
   closeOn(signal, () => void connection.close());
   const manager = await jetstreamManager(connection, { checkAPI: false });
   const stream = first.key;
   await manager.streams.info(stream).catch((error) => {
-    if (!(error instanceof JetStreamApiError) || error.code !== JetStreamApiCodes.StreamNotFound) throw error;
-    return manager.streams.add({ name: stream, subjects: [stream], num_replicas: replicas, storage: "file" });
+    if (!(error instanceof JetStreamApiError) || error.code !== JetStreamApiCodes.StreamNotFound)
+      throw error;
+    return manager.streams.add({
+      name: stream,
+      subjects: [stream],
+      num_replicas: replicas,
+      storage: "file",
+    });
   });
   const node = connection.info?.server_name;
   return {
@@ -40,35 +75,52 @@ export const connectNats: Connect<NatsConfig> = async ({ servers, replicas, user
   };
 };
 
-/** Only the stream's leader responds to these requests. A consumer might read from a replica that is behind. */
+/**
+ * Only the stream's leader responds to these requests. A consumer might read from a replica that is
+ * behind.
+ */
 async function readAll({ streams }: JetStreamManager, stream: string): Promise<number[]> {
   const { state, cluster } = await streams.info(stream);
   if (cluster && !cluster.leader) throw new Error("the stream has no leader");
   const values: number[] = [];
   for (let from = Math.max(1, state.first_seq); from <= state.last_seq; from += CONCURRENT_READS) {
     const length = Math.min(CONCURRENT_READS, state.last_seq - from + 1);
-    const messages = await Promise.all(Array.from({ length }, (_, i) => streams.getMessage(stream, { seq: from + i })));
+    const messages = await Promise.all(
+      Array.from({ length }, (_, i) => streams.getMessage(stream, { seq: from + i })),
+    );
     values.push(...messages.flatMap((message) => (message ? [toInteger(message.string())] : [])));
   }
   return values;
 }
 
-/** Reads one server's copy. A consumer reads that of the server on which it is placed, which JetStream chooses at random. */
-async function readCopy(manager: JetStreamManager, stream: string, server: string | undefined): Promise<number[]> {
+/**
+ * Reads one server's copy. A consumer reads that of the server on which it is placed, which
+ * JetStream chooses at random.
+ */
+async function readCopy(
+  manager: JetStreamManager,
+  stream: string,
+  server: string | undefined,
+): Promise<number[]> {
   const { cluster } = await manager.streams.info(stream);
   // It is the leader, or has no copy and forwards its clients' requests.
   if (!cluster?.replicas?.some(({ name }) => name === server)) return readAll(manager, stream);
 
   for (let i = 0; i < MAX_PLACEMENTS; i++) {
-    const info = await manager.consumers.add(stream, { ack_policy: AckPolicy.None, mem_storage: true });
+    const info = await manager.consumers.add(stream, {
+      ack_policy: AckPolicy.None,
+      mem_storage: true,
+    });
     try {
       if (info.cluster?.leader !== server) continue;
       if (info.num_pending === 0) return [];
 
       const consumer = manager.jetstream().consumers.getConsumerFromInfo(info);
       const values: number[] = [];
-      for await (const message of await consumer.fetch({ max_messages: info.num_pending })) values.push(toInteger(message.string()));
-      if (values.length < info.num_pending) throw new Error(`${server} delivered ${values.length} of its ${info.num_pending} messages`);
+      for await (const message of await consumer.fetch({ max_messages: info.num_pending }))
+        values.push(toInteger(message.string()));
+      if (values.length < info.num_pending)
+        throw new Error(`${server} delivered ${values.length} of its ${info.num_pending} messages`);
       return values;
     } finally {
       await manager.consumers.delete(stream, info.name);

@@ -25,9 +25,14 @@ interface RedisConfig {
   tls?: TlsFields;
 }
 
-const COMPARE_AND_SWAP = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
-/** Redis sends these before it changes anything. A plain ERR may come from a proxy that has lost its connection after sending the command. */
-const REFUSED = /^(READONLY|NOREPLICAS|MASTERDOWN|LOADING|BUSY|OOM|MISCONF|NOAUTH|NOPERM|WRONGTYPE|EXECABORT|MOVED|ASK|CLUSTERDOWN) /;
+const COMPARE_AND_SWAP =
+  "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
+/**
+ * Redis sends these before it changes anything. A plain ERR may come from a proxy that has lost its
+ * connection after sending the command.
+ */
+const REFUSED =
+  /^(READONLY|NOREPLICAS|MASTERDOWN|LOADING|BUSY|OOM|MISCONF|NOAUTH|NOPERM|WRONGTYPE|EXECABORT|MOVED|ASK|CLUSTERDOWN) /;
 /** A Sentinel that doesn't respond in this time is taken to be gone. */
 const SENTINEL_TIMEOUT_MS = 5000;
 
@@ -41,7 +46,10 @@ const NO_RETRIES = {
   sentinelRetryStrategy: () => null,
 } satisfies RedisOptions;
 
-export const connectRedis: Connect<RedisConfig> = async (config, { model, client, singlePrimary, first, signal }) => {
+export const connectRedis: Connect<RedisConfig> = async (
+  config,
+  { model, client, singlePrimary, first, signal },
+) => {
   const { host, port, username, password, sentinel, waitForReplicas } = config;
   const tls = config.tls && { tls: tlsOptions(config.tls) };
   if (sentinel && first.final && !first.replica) await requireAgreement(config, sentinel, signal);
@@ -57,18 +65,39 @@ export const connectRedis: Connect<RedisConfig> = async (config, { model, client
   const openPrimary = () => open({ ...(viaSentinel ?? { host, port }), ...common }, signal);
   const openReplica = async (ip: string) => {
     // Only Sentinel knows the servers' port, and their certificates don't have its name.
-    if (sentinel) return open({ ...common, host: ip, port: first.port ?? (await openPrimary()).stream.remotePort ?? port }, signal);
-    return open({ ...common, host: ip, port: first.port ?? port, ...(config.tls && { tls: tlsOptions(config.tls, host) }) }, signal);
+    if (sentinel)
+      return open(
+        {
+          ...common,
+          host: ip,
+          port: first.port ?? (await openPrimary()).stream.remotePort ?? port,
+        },
+        signal,
+      );
+    return open(
+      {
+        ...common,
+        host: ip,
+        port: first.port ?? port,
+        ...(config.tls && { tls: tlsOptions(config.tls, host) }),
+      },
+      signal,
+    );
   };
 
   const redis = await (first.replica ? openReplica(first.replica) : openPrimary());
   // A replica may not have caught up yet.
-  if (first.final && !first.replica && (await redis.role())[0] !== "master") throw new Error(`${host} leads to a replica`);
+  if (first.final && !first.replica && (await redis.role())[0] !== "master")
+    throw new Error(`${host} leads to a replica`);
   return {
     async execute(invocation) {
       const node = redis.stream.remoteAddress;
       const isWrite = invocation.f !== "read";
-      const { reply, term } = await send(redis, commandOf(invocation, model), singlePrimary && isWrite);
+      const { reply, term } = await send(
+        redis,
+        commandOf(invocation, model),
+        singlePrimary && isWrite,
+      );
       if (waitForReplicas && isWrite) await redis.wait(waitForReplicas, 0);
       return { ...resultOf(invocation, reply), node, term };
     },
@@ -88,26 +117,45 @@ async function open(options: RedisOptions, signal: AbortSignal): Promise<Redis> 
   return redis;
 }
 
-/** After a partition, a Sentinel may still name the former primary, which has the very writes that are about to be discarded. */
+/**
+ * After a partition, a Sentinel may still name the former primary, which has the very writes that
+ * are about to be discarded.
+ */
 async function requireAgreement(
   { host, tls }: RedisConfig,
   sentinel: NonNullable<RedisConfig["sentinel"]>,
   signal: AbortSignal,
 ): Promise<void> {
   const { masterName, password } = sentinel;
-  const common = { enableReadyCheck: false, ...(password && { password }), ...(tls && { tls: tlsOptions(tls) }) };
+  const common = {
+    enableReadyCheck: false,
+    ...(password && { password }),
+    ...(tls && { tls: tlsOptions(tls) }),
+  };
   const query = async (address: { host: string; port: number }, what: string) => {
     const timeouts = { connectTimeout: SENTINEL_TIMEOUT_MS, commandTimeout: SENTINEL_TIMEOUT_MS };
-    return (await open({ ...address, ...common, ...timeouts, protocol: 2 }, signal)).call("SENTINEL", what, masterName);
+    return (await open({ ...address, ...common, ...timeouts, protocol: 2 }, signal)).call(
+      "SENTINEL",
+      what,
+      masterName,
+    );
   };
   const seed = { host, port: sentinel.port };
   const peers = await query(seed, "SENTINELS");
   const field = (peer: string[], name: string) => peer[peer.indexOf(name) + 1] ?? "";
-  const others = (Array.isArray(peers) ? peers : []).map((peer) => ({ host: field(peer, "ip"), port: Number(field(peer, "port")) }));
+  const others = (Array.isArray(peers) ? peers : []).map((peer) => ({
+    host: field(peer, "ip"),
+    port: Number(field(peer, "port")),
+  }));
   // Sentinels never forget a peer, so some may be gone for good.
-  const replies = await Promise.allSettled([seed, ...others].map((address) => query(address, "GET-MASTER-ADDR-BY-NAME")));
-  const primaries = new Set(replies.flatMap((reply) => (reply.status === "fulfilled" ? [String(reply.value)] : [])));
-  if (primaries.size > 1) throw new Error(`the Sentinels name different primaries: ${[...primaries].join(" and ")}`);
+  const replies = await Promise.allSettled(
+    [seed, ...others].map((address) => query(address, "GET-MASTER-ADDR-BY-NAME")),
+  );
+  const primaries = new Set(
+    replies.flatMap((reply) => (reply.status === "fulfilled" ? [String(reply.value)] : [])),
+  );
+  if (primaries.size > 1)
+    throw new Error(`the Sentinels name different primaries: ${[...primaries].join(" and ")}`);
 }
 
 type Command = [name: string, ...args: string[]];
@@ -132,8 +180,15 @@ function commandOf(invocation: Invocation, model: ModelName): Command {
   }
 }
 
-/** @param withTerm also returns the replication ID, which changes whenever a server becomes the primary */
-async function send(redis: Redis, [name, ...args]: Command, withTerm: boolean): Promise<{ reply: unknown; term?: string | undefined }> {
+/**
+ * @param withTerm also returns the replication ID, which changes whenever a server becomes the
+ *   primary
+ */
+async function send(
+  redis: Redis,
+  [name, ...args]: Command,
+  withTerm: boolean,
+): Promise<{ reply: unknown; term?: string | undefined }> {
   try {
     if (!withTerm) return { reply: await redis.call(name, ...args) };
     const [command, info] =
@@ -146,8 +201,10 @@ async function send(redis: Redis, [name, ...args]: Command, withTerm: boolean): 
     if (command[0]) throw command[0];
     return { reply: command[1], term: /master_replid:(\w{8})/.exec(String(info?.[1]))?.[1] };
   } catch (error) {
-    if (!(error instanceof Error) || error.name !== "ReplyError" || !REFUSED.test(error.message)) throw error;
-    const [reason = error] = "previousErrors" in error && Array.isArray(error.previousErrors) ? error.previousErrors : [];
+    if (!(error instanceof Error) || error.name !== "ReplyError" || !REFUSED.test(error.message))
+      throw error;
+    const [reason = error] =
+      "previousErrors" in error && Array.isArray(error.previousErrors) ? error.previousErrors : [];
     throw new RejectedError(errorMessage(reason), { cause: error });
   }
 }

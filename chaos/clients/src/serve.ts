@@ -2,7 +2,9 @@ import { type Clock, errorMessage, raceTimeout } from "@flotilla/base";
 import type { Outcome } from "@flotilla/checkers";
 import { type Connection, RejectedError, type Request } from "./connection.ts";
 
-/** A final read returns all data. The runner waits ten seconds longer than the workload's timeout. */
+/**
+ * A final read returns all data. The runner waits ten seconds longer than the workload's timeout.
+ */
 const FINAL_READ_EXTRA_MS = 7000;
 
 export interface ServeDeps {
@@ -12,8 +14,14 @@ export interface ServeDeps {
   print: (line: string) => void;
 }
 
-/** Performs the invocations one after another, and prints their completions. After an error, it reconnects for the next one. */
-export async function serve(lines: AsyncIterable<string>, { clock, timeoutMs, connect, print }: ServeDeps): Promise<void> {
+/**
+ * Performs the invocations one after another, and prints their completions. After an error, it
+ * reconnects for the next one.
+ */
+export async function serve(
+  lines: AsyncIterable<string>,
+  { clock, timeoutMs, connect, print }: ServeDeps,
+): Promise<void> {
   let connection: Connection | undefined;
   let lifetime = new AbortController();
   let replica: string | undefined;
@@ -25,7 +33,8 @@ export async function serve(lines: AsyncIterable<string>, { clock, timeoutMs, co
 
   for await (const line of lines) {
     const { index, ...invocation }: Request & { index: number } = JSON.parse(line);
-    const complete = (type: Outcome, fields: object) => print(JSON.stringify({ type, index, ...fields }));
+    const complete = (type: Outcome, fields: object) =>
+      print(JSON.stringify({ type, index, ...fields }));
     const limitMs = timeoutMs + (invocation.final ? FINAL_READ_EXTRA_MS : 0);
     const deadlineMs = clock.monotonic() + limitMs;
     const withDeadline = <T>(promise: Promise<T>, what: string) =>
@@ -37,7 +46,10 @@ export async function serve(lines: AsyncIterable<string>, { clock, timeoutMs, co
     replica = invocation.replica;
     try {
       connection ??= await withDeadline(connect(invocation, lifetime.signal), "connection");
-      const { isMismatch, ...result } = await withDeadline(connection.execute(invocation), "response");
+      const { isMismatch, ...result } = await withDeadline(
+        connection.execute(invocation),
+        "response",
+      );
       complete(isMismatch ? "fail" : "ok", { ...result, ...(replica && { node: replica }) });
     } catch (error) {
       const hadNoEffect = !connection || invocation.f === "read" || error instanceof RejectedError;

@@ -9,11 +9,16 @@ export interface AgentDeps {
 
 /** The dependencies for starting a fault. */
 export interface FaultDeps extends AgentDeps {
-  /** Unique ID of the fault. It is part of the names of its network interfaces and nftables tables. */
+  /**
+   * Unique ID of the fault. It is part of the names of its network interfaces and nftables tables.
+   */
   id: string;
 }
 
-/** Injects a fault. Resolves once it is in effect. @throws Error if it can't be injected */
+/**
+ * Injects a fault. Resolves once it is in effect.
+ * @throws Error if it can't be injected
+ */
 export type StartFault<Task> = (deps: FaultDeps, task: Task) => Promise<RunningFault>;
 
 /** An active fault. */

@@ -7,7 +7,9 @@ import { startFault } from "./faults.ts";
 const REPORT_MS = 100;
 
 export interface Agent extends Component {
-  /** Injects a fault, or heals it if the task has no kind. The outcome is reported through `print`. */
+  /**
+   * Injects a fault, or heals it if the task has no kind. The outcome is reported through `print`.
+   */
   handle(task: AgentTask): void;
 }
 
@@ -26,12 +28,17 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
     print({ id, ...effect, problem: "", ended: false });
   };
   const inject = async (task: AgentTask) => {
-    faults.set(task.id, { running: await startFault({ ...deps, id: task.id }, task), reported: "" });
+    faults.set(task.id, {
+      running: await startFault({ ...deps, id: task.id }, task),
+      reported: "",
+    });
     report(task.id);
   };
   const heal = async (id: string) => {
     const { running } = faults.get(id) ?? {};
-    await running?.stop().catch((error) => log.error("failed to stop a fault gracefully", { id, error }));
+    await running
+      ?.stop()
+      .catch((error) => log.error("failed to stop a fault gracefully", { id, error }));
     faults.delete(id);
     print({ id, ...(running?.effect() ?? { hits: 0, text: "" }), problem: "", ended: true });
   };
@@ -43,7 +50,9 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
       const { id, kind } = task;
       tasks
         .runExclusive(id, () => (kind ? inject(task) : heal(id)))
-        .catch((error: Error) => print({ id, hits: 0, text: "", problem: error.message, ended: true }));
+        .catch((error: Error) =>
+          print({ id, hits: 0, text: "", problem: error.message, ended: true }),
+        );
     },
     async stop() {
       timer.cancel();

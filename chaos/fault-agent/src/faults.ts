@@ -11,7 +11,10 @@ import { startStressFault } from "./stress/stress-fault.ts";
 type Kind = NonNullable<AgentTask["kind"]>;
 type Faults = { [Name in Kind["$case"]]: StartFault<Extract<Kind, { $case: Name }>["value"]> };
 
-/** All faults that the agent can inject, by task kind. To add one, create a directory next to this file and register it here. */
+/**
+ * All faults that the agent can inject, by task kind. To add one, create a directory next to this
+ * file and register it here.
+ */
 const FAULTS: Faults = {
   link: startLinkFault,
   dns: startDnsFault,

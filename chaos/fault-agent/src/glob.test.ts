@@ -19,5 +19,6 @@ const CASES: [pattern: string, path: string, matches: boolean][] = [
 ];
 
 test("a glob matches whole paths, and only ** crosses a slash", () => {
-  for (const [pattern, path, matches] of CASES) assert.equal(glob(pattern)(path), matches, `${pattern} ${path}`);
+  for (const [pattern, path, matches] of CASES)
+    assert.equal(glob(pattern)(path), matches, `${pattern} ${path}`);
 });

@@ -1,8 +1,9 @@
 import { wildcard } from "./wildcard.ts";
 
 /**
- * Compiles a glob into a predicate for paths. `*` and `?` match within one name, including a leading dot, and the name `**` matches any
- * number of names. A match takes polynomial time, which a regular expression wouldn't guarantee.
+ * Compiles a glob into a predicate for paths. `*` and `?` match within one name, including a
+ * leading dot, and the name `**` matches any number of names. A match takes polynomial time, which
+ * a regular expression wouldn't guarantee.
  */
 export function glob(pattern: string): (path: string) => boolean {
   const parts = pattern.split("/").map((part) => (part === "**" ? undefined : wildcard(part)));
@@ -14,7 +15,9 @@ export function glob(pattern: string): (path: string) => boolean {
       const before = matched;
       const first = before.indexOf(true);
       if (first === -1) return false;
-      matched = matches ? [false, ...names.map((name, n) => before[n] === true && matches(name))] : before.map((_, n) => n >= first);
+      matched = matches
+        ? [false, ...names.map((name, n) => before[n] === true && matches(name))]
+        : before.map((_, n) => n >= first);
     }
     return matched.at(-1) === true;
   };

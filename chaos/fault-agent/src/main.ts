@@ -10,7 +10,9 @@ await runMain(
   async (_flags, deps) => {
     const print = (report: AgentReport) => process.stdout.write(`${JSON.stringify(report)}\n`);
     const agent = createAgent({ ...deps, print });
-    createInterface(process.stdin).on("line", (line) => agent.handle(JSON.parse(line) as AgentTask));
+    createInterface(process.stdin).on("line", (line) =>
+      agent.handle(JSON.parse(line) as AgentTask),
+    );
     // flotillad holds the pipe's other end. If it exits, all faults must be healed.
     process.stdin.once("close", () => void agent.stop().finally(() => process.exit(0)));
     process.stdout.write("\n"); // signals readiness

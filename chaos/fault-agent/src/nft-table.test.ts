@@ -4,7 +4,9 @@ import { systemClock } from "@flotilla/process/system-clock.ts";
 import { createOwnedTable } from "./nft-table.ts";
 import { skipReason, TwoNetworks } from "./testing/two-networks.ts";
 
-test("rules stay until they are released, even if nft finds no terminfo entry", { skip: skipReason }, async (t) => {
+test("rules stay until they are released, even if nft finds no terminfo entry", {
+  skip: skipReason,
+}, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [netns] = await networks.create();
@@ -28,5 +30,8 @@ test("invalid rules are rejected with nft's error message", { skip: skipReason }
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [netns] = await networks.create();
-  await assert.rejects(createOwnedTable("inet held", "{ nonsense }", netns.network), /nft rejected the rules: .*syntax error/s);
+  await assert.rejects(
+    createOwnedTable("inet held", "{ nonsense }", netns.network),
+    /nft rejected the rules: .*syntax error/s,
+  );
 });

@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { wildcard } from "./wildcard.ts";
 
 test("a pattern must match the entire string", () => {
-  const matching = (pattern: string) => ["", "/a", "/a.b", "/aab", "/a/b/c"].filter(wildcard(pattern));
+  const matching = (pattern: string) =>
+    ["", "/a", "/a.b", "/aab", "/a/b/c"].filter(wildcard(pattern));
   assert.deepEqual(matching("*"), ["", "/a", "/a.b", "/aab", "/a/b/c"]);
   assert.deepEqual(matching("/a"), ["/a"]);
   assert.deepEqual(matching("/a.b"), ["/a.b"]);

@@ -1,6 +1,7 @@
 /**
- * Compiles a glob into a predicate that matches entire strings. `*` matches any characters, and `?` matches one. A regular expression could
- * take exponential time with many stars; this only backtracks to the last star.
+ * Compiles a glob into a predicate that matches entire strings. `*` matches any characters, and `?`
+ * matches one. A regular expression could take exponential time with many stars; this only
+ * backtracks to the last star.
  */
 export function wildcard(pattern: string): (text: string) => boolean {
   return (text) => {

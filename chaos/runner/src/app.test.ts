@@ -27,7 +27,13 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   const print = (text: string) => {
     printed += text;
   };
-  const deps = { clock, random: seededRandom(1), log: silentLogger, print, exit: (code: number) => void codes.push(code) };
+  const deps = {
+    clock,
+    random: seededRandom(1),
+    log: silentLogger,
+    print,
+    exit: (code: number) => void codes.push(code),
+  };
   const files = [join(import.meta.dirname, "../../../examples/chaos/etcd-leader.yaml")];
   const access = { controlSocket: join(dir, "control.sock"), kubeconfig: join(dir, "kubeconfig") };
   const more = {

@@ -34,7 +34,10 @@ export interface ChaosConfig extends ClusterAccess {
   files: string[];
   /** Directory for reports. */
   reports: string;
-  /** Directory in which running experiments are listed. Its `last.log` has the output of the latest one, for the dashboard. */
+  /**
+   * Directory in which running experiments are listed. Its `last.log` has the output of the latest
+   * one, for the dashboard.
+   */
   running: string;
   undo: UndoConfig;
   /** Overrides the experiment files. */
@@ -49,7 +52,10 @@ export interface ChaosConfig extends ClusterAccess {
 }
 
 const LOG_TIMEOUT_MS = 10_000;
-/** Below the ten-second shutdown timeout, after which the process would exit with the code for a failure. */
+/**
+ * Below the ten-second shutdown timeout, after which the process would exit with the code for a
+ * failure.
+ */
 const STOP_TIMEOUT_MS = 9000;
 
 export interface ChaosDeps extends BaseDeps, Pick<ConsentDeps, "prompt"> {
@@ -62,10 +68,16 @@ const readFile = (path: string) => readFileSync(path, "utf8");
 /** Connects to one API server. */
 export function connectApi(clock: Clock, kubeconfig: string): ApiClient {
   const config = loadKubeconfig(kubeconfig, readFile);
-  return createRestClient({ clock, readFile, http: createNodeHttp(config.server, config.tls) }, config);
+  return createRestClient(
+    { clock, readFile, http: createNodeHttp(config.server, config.tls) },
+    config,
+  );
 }
 
-/** Connects to a cluster. The client neither retries nor fails over, so that every failure is counted. */
+/**
+ * Connects to a cluster. The client neither retries nor fails over, so that every failure is
+ * counted.
+ */
 export function connectCluster(
   clock: Clock,
   { controlSocket, kubeconfig }: ClusterAccess,
@@ -96,7 +108,10 @@ export function connectCluster(
   };
   const readLog: RequestDeps["readLog"] = async (namespace, pod, container) =>
     textOf(await openLog(namespace, pod, { container }, { timeoutMs: LOG_TIMEOUT_MS }));
-  const streamLog: RequestDeps["streamLog"] = ({ namespace, pod, container, previous, follow, sinceTime }, signal) =>
+  const streamLog: RequestDeps["streamLog"] = (
+    { namespace, pod, container, previous, follow, sinceTime },
+    signal,
+  ) =>
     openLog(
       namespace,
       pod,
@@ -106,7 +121,16 @@ export function connectCluster(
   return {
     api,
     control,
-    requests: { api, connectApi: connect, connectHttp: createHttpConnection, serviceUrls, openTunnel, readLog, streamLog, env },
+    requests: {
+      api,
+      connectApi: connect,
+      connectHttp: createHttpConnection,
+      serviceUrls,
+      openTunnel,
+      readLog,
+      streamLog,
+      env,
+    },
     close() {
       api.close();
       control.close();
@@ -123,17 +147,28 @@ export interface ClusterConnection {
 }
 
 /** Runs the controllers for the Chaos Mesh CRDs until stopped. */
-export async function createChaosController(deps: BaseDeps, access: ClusterAccess): Promise<Component> {
+export async function createChaosController(
+  deps: BaseDeps,
+  access: ClusterAccess,
+): Promise<Component> {
   return createControllers({ ...deps, ...connectCluster(deps.clock, access, {}) });
 }
 
-/** Runs experiments one after another, writes their reports, and exits with the code of the worst verdict. */
+/**
+ * Runs experiments one after another, writes their reports, and exits with the code of the worst
+ * verdict.
+ */
 export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise<Component> {
   const { clock } = deps;
   const print = lastLog(config.running, deps.print);
   const showInDashboard = lastView(config.running, deps.log);
   const undo = new UndoSnapshots(config.undo, print);
-  const cluster = connectCluster(clock, config, { ...config.env, KUBECONFIG: config.kubeconfig }, undo);
+  const cluster = connectCluster(
+    clock,
+    config,
+    { ...config.env, KUBECONFIG: config.kubeconfig },
+    undo,
+  );
   const run = async (signal: AbortSignal) => {
     // Parse all files first, so that an error in the last one doesn't surface after half an hour.
     const files = config.files.flatMap(filesIn);
@@ -143,7 +178,10 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
     });
     const privilegedRoles = new Map<string, string[]>();
     for (const { file, experiment } of experiments) {
-      privilegedRoles.set(file, await requireConsent(file, experiment, config, { ...deps, ...cluster, print, signal }));
+      privilegedRoles.set(
+        file,
+        await requireConsent(file, experiment, config, { ...deps, ...cluster, print, signal }),
+      );
     }
 
     const verdicts: string[] = [];
@@ -153,13 +191,24 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
         code = EXIT_CODES.aborted;
         break;
       }
-      const unregister = publishProcessRecord(config.running, { experiment: experiment.metadata.name, since: rfc3339(clock.now()) });
+      const unregister = publishProcessRecord(config.running, {
+        experiment: experiment.metadata.name,
+        since: rfc3339(clock.now()),
+      });
       if (config.runs !== undefined) experiment.spec.runs = config.runs;
       if (config.seed !== undefined) experiment.spec.seed = config.seed;
       try {
         const { outcome, sources } = await runFile(
           { path: file, text, experiment },
-          { ...deps, ...cluster, install: config.install, showInDashboard, print, signal, privilegedRoles: privilegedRoles.get(file) },
+          {
+            ...deps,
+            ...cluster,
+            install: config.install,
+            showInDashboard,
+            print,
+            signal,
+            privilegedRoles: privilegedRoles.get(file),
+          },
         );
         const report = writeReport(config.reports, outcome, sources, rfc3339(clock.now()));
         print(`${summary(outcome)}Report: ${report}\n`);
@@ -177,8 +226,14 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
   return untilInterrupted({ ...deps, print }, run);
 }
 
-/** Starts `run`, and exits with the code that it resolves to. Stopping the component aborts its signal. */
-export function untilInterrupted(deps: ChaosDeps, run: (signal: AbortSignal) => Promise<number>): Component {
+/**
+ * Starts `run`, and exits with the code that it resolves to. Stopping the component aborts its
+ * signal.
+ */
+export function untilInterrupted(
+  deps: ChaosDeps,
+  run: (signal: AbortSignal) => Promise<number>,
+): Component {
   const { clock, print } = deps;
   const stopped = new AbortController();
   const running = run(stopped.signal);
@@ -193,7 +248,9 @@ export function untilInterrupted(deps: ChaosDeps, run: (signal: AbortSignal) => 
       print("\nInterrupted: healing the injected faults before exiting.\n");
       stopped.abort();
       const timedOut = sleep(clock, STOP_TIMEOUT_MS).then(() => {
-        print("No report was written because the cluster did not respond. Remaining faults are healed within ten seconds.\n");
+        print(
+          "No report was written because the cluster did not respond. Remaining faults are healed within ten seconds.\n",
+        );
         deps.exit(EXIT_CODES.aborted);
       });
       // An error of `running` is printed above.

@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
@@ -16,13 +24,24 @@ import { clientPod, execCommand } from "./workloads/pod-spec.ts";
 const command = ["touch", "canary"];
 const container = { name: "c", image: "c", command };
 const probe = { steadyState: [{ name: "p", command }] };
-const step = (template: object) => ({ faults: { entry: "a", templates: [{ name: "a", ...template }] } });
+const step = (template: object) => ({
+  faults: { entry: "a", templates: [{ name: "a", ...template }] },
+});
 const task = (fields: object) => step({ templateType: "Task", task: { container, ...fields } });
 const job = (pod: object, namespace = "default") => ({
-  checks: [{ name: "c", job: { namespace, spec: { template: { spec: { containers: [container], ...pod } } } } }],
+  checks: [
+    {
+      name: "c",
+      job: { namespace, spec: { template: { spec: { containers: [container], ...pod } } } },
+    },
+  ],
 });
-const workload = (fields: object) => ({ workloads: [{ name: "w", image: "c", command, ...fields }] });
-const role = (fields: object) => ({ roles: [{ name: "r", labelSelector: "app=web", command, ...fields }] });
+const workload = (fields: object) => ({
+  workloads: [{ name: "w", image: "c", command, ...fields }],
+});
+const role = (fields: object) => ({
+  roles: [{ name: "r", labelSelector: "app=web", command, ...fields }],
+});
 
 const toFile = (spec: object) =>
   JSON.stringify({
@@ -53,13 +72,29 @@ before(() => {
 after(() => rmSync(dir, { recursive: true }));
 
 /** Resolves to what was shown. */
-async function check(spec: object, { file = "mine/e.yaml", allowHostCommands = false, answer = "" } = {}): Promise<string> {
+async function check(
+  spec: object,
+  { file = "mine/e.yaml", allowHostCommands = false, answer = "" } = {},
+): Promise<string> {
   const cluster = new SimulatedCluster();
-  cluster.seed(Pods, { metadata: { name: "agent", namespace: "default", labels: { app: "agent" } }, spec: { hostPID: true } });
+  cluster.seed(Pods, {
+    metadata: { name: "agent", namespace: "default", labels: { app: "agent" } },
+    spec: { hostPID: true },
+  });
 
   let shown = "";
-  const deps = { api: cluster.api, signal: cluster.interrupt.signal, print: (text: string) => (shown += text), prompt: async () => answer };
-  await requireConsent(write(file), readExperiment(toFile(spec), file), { allowHostCommands, install: { dist: join(dir, "dist") } }, deps);
+  const deps = {
+    api: cluster.api,
+    signal: cluster.interrupt.signal,
+    print: (text: string) => (shown += text),
+    prompt: async () => answer,
+  };
+  await requireConsent(
+    write(file),
+    readExperiment(toFile(spec), file),
+    { allowHostCommands, install: { dist: join(dir, "dist") } },
+    deps,
+  );
   return shown;
 }
 
@@ -71,16 +106,23 @@ test("every way to the host is shown and needs consent", async () => {
     job({}, "kube-system"),
     job({ hostPID: true }),
     job({ serviceAccountName: "admin" }),
-    job({ initContainers: [{ ...container, securityContext: { capabilities: { add: ["SYS_ADMIN"] } } }] }),
+    job({
+      initContainers: [{ ...container, securityContext: { capabilities: { add: ["SYS_ADMIN"] } } }],
+    }),
     task({ volumes: [{ name: "v", hostPath: { path: "/" } }] }),
     task({ container: { ...container, securityContext: { privileged: true } } }),
     step({
       templateType: "StatusCheck",
-      statusCheck: { type: "HTTP", http: { url: "http://localhost/canary", method: "POST", criteria: { statusCode: "200" } } },
+      statusCheck: {
+        type: "HTTP",
+        http: { url: "http://localhost/canary", method: "POST", criteria: { statusCode: "200" } },
+      },
     }),
     workload({ image: undefined }),
     workload({ namespace: "kube-system" }),
-    ...["../outside", join(dir, "outside"), "link", ".env", "key"].map((file) => workload({ files: [file] })),
+    ...["../outside", join(dir, "outside"), "link", ".env", "key"].map((file) =>
+      workload({ files: [file] }),
+    ),
     role({ namespace: "kube-system" }),
     role({ labelSelector: "app=agent" }),
   ];
@@ -94,13 +136,27 @@ test("every way to the host is shown and needs consent", async () => {
 
 test("a new field with a command must be added to findHostAccess", () => {
   const { properties } = JSON.parse(experimentJsonSchema()).properties.spec;
-  const fields = Object.keys(properties).filter((name) => JSON.stringify(properties[name]).includes('"command":'));
-  assert.deepEqual(fields.sort(), ["beforeFaults", "checks", "faults", "roles", "steadyState", "workloads"]);
+  const fields = Object.keys(properties).filter((name) =>
+    JSON.stringify(properties[name]).includes('"command":'),
+  );
+  assert.deepEqual(fields.sort(), [
+    "beforeFaults",
+    "checks",
+    "faults",
+    "roles",
+    "steadyState",
+    "workloads",
+  ]);
 });
 
 test("what stays in ordinary pods needs no consent", async () => {
   assert.equal(
-    await check({ ...job({}), ...task({ volumes: [{ name: "v", emptyDir: {} }] }), ...workload({ files: ["client.sh"] }), ...role({}) }),
+    await check({
+      ...job({}),
+      ...task({ volumes: [{ name: "v", emptyDir: {} }] }),
+      ...workload({ files: ["client.sh"] }),
+      ...role({}),
+    }),
     "",
   );
 });
@@ -112,7 +168,10 @@ test("only the files that really are in this installation's examples are trusted
 });
 
 test("run and explore show the commands escaped, and abort before they contact the cluster", async () => {
-  const file = write("mine/e.yaml", toFile({ steadyState: [{ name: "p", command: ["evil\r\x1b[2K\x9b\u202e"] }] }));
+  const file = write(
+    "mine/e.yaml",
+    toFile({ steadyState: [{ name: "p", command: ["evil\r\x1b[2K\x9b\u202e"] }] }),
+  );
   const kubeconfig = write(
     "kubeconfig",
     `current-context: a
@@ -121,26 +180,61 @@ clusters: [{name: a, cluster: {server: "http://127.0.0.1:1"}}]
 users: [{name: a, user: {}}]`,
   );
   const install = { node: "", dist: join(dir, "dist"), path: "" };
-  const config = { kubeconfig, controlSocket: join(dir, "none"), reports: dir, running: dir, runs: 1, seed: 1, env: {}, install };
-  const search = { file, output: join(dir, "found.yaml"), durationMs: 1, isVerbose: false, command: "" };
+  const config = {
+    kubeconfig,
+    controlSocket: join(dir, "none"),
+    reports: dir,
+    running: dir,
+    runs: 1,
+    seed: 1,
+    env: {},
+    install,
+  };
+  const search = {
+    file,
+    output: join(dir, "found.yaml"),
+    durationMs: 1,
+    isVerbose: false,
+    command: "",
+  };
 
   for (const create of [createChaos, createExplorer]) {
     let printed = "";
-    const deps = { clock: new FakeClock(), random: seededRandom(1), log: silentLogger, print: (text: string) => (printed += text) };
+    const deps = {
+      clock: new FakeClock(),
+      random: seededRandom(1),
+      log: silentLogger,
+      print: (text: string) => (printed += text),
+    };
     const code = await new Promise(
       (exit) =>
         void create(
           { ...deps, exit },
-          { ...config, ...search, files: [file], allowHostCommands: false, undo: { discard: false, program: "flotilla" } },
+          {
+            ...config,
+            ...search,
+            files: [file],
+            allowHostCommands: false,
+            undo: { discard: false, program: "flotilla" },
+          },
         ),
     );
-    assert.match(printed, /runs on the host: \["evil\\r\\u001b\[2K\\u009b\\u202e"\]\nABORTED: .*--allow-host-commands\n$/);
+    assert.match(
+      printed,
+      /runs on the host: \["evil\\r\\u001b\[2K\\u009b\\u202e"\]\nABORTED: .*--allow-host-commands\n$/,
+    );
     assert.equal(code, 3);
   }
 });
 
 test("an experiment can't set the variables that control a built-in client's process", () => {
-  const workloads = [{ name: "w", redis: { host: "$(NODE_OPTIONS)" }, env: [{ name: "NODE_OPTIONS", value: "--import=evil" }] }];
+  const workloads = [
+    {
+      name: "w",
+      redis: { host: "$(NODE_OPTIONS)" },
+      env: [{ name: "NODE_OPTIONS", value: "--import=evil" }],
+    },
+  ];
   const [spec = assert.fail()] = readExperiment(toFile({ workloads }), "e").spec.workloads;
   const install = { node: "/bin/node", dist: "/dist", path: "/bin" };
   const pod = clientPod(spec, 0, { experiment: "e", name: "w", install, clusterDns: "" });
@@ -149,7 +243,15 @@ test("an experiment can't set the variables that control a built-in client's pro
     ["FLOTILLA_CLIENT", "PATH", "WORKLOAD_NODE_OPTIONS"],
   );
 
-  const running = { name: "c", image: "", imageID: "", ready: true, restartCount: 0, containerID: "1", state: { running: {} } };
+  const running = {
+    name: "c",
+    image: "",
+    imageID: "",
+    ready: true,
+    restartCount: 0,
+    containerID: "1",
+    state: { running: {} },
+  };
   assert.match(
     execCommand(spec, { ...pod, status: { containerStatuses: [running] } }, install).join(),
     /"host":"\$\(WORKLOAD_NODE_OPTIONS\)"/,

@@ -1,4 +1,5 @@
-// An experiment file may come from anyone. Every way to run one passes through here before anything happens to the host or the cluster.
+// An experiment file may come from anyone. Every way to run one passes through here before anything
+// happens to the host or the cluster.
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { Pods } from "@flotilla/api";
@@ -22,7 +23,8 @@ export interface ConsentConfig {
 }
 
 /**
- * Shows what an experiment would do on the host, and asks for consent. The examples of this installation are as trusted as its code.
+ * Shows what an experiment would do on the host, and asks for consent. The examples of this
+ * installation are as trusted as its code.
  * @returns the names of the roles whose command may run in pods with access to the host
  * @throws Error without consent
  */
@@ -35,13 +37,16 @@ export async function requireConsent(
   const access = await findHostAccess(experiment, path, async ({ namespace, labelSelector }) => {
     return (await api.list(Pods, { namespace, labelSelector, signal })).items;
   });
-  const isTrusted = allowHostCommands || isWithin(realpathSync(path), join(install.dist, "../examples"));
+  const isTrusted =
+    allowHostCommands || isWithin(realpathSync(path), join(install.dist, "../examples"));
   const privilegedRoles = experiment.spec.roles
     .filter((_, i) => isTrusted || access.some(({ field }) => field === `spec.roles[${i}]`))
     .map(({ name }) => name);
   if (access.length === 0) return privilegedRoles;
 
-  const lines = access.map(({ field, effect, detail }) => `  ${field} ${effect}: ${JSON.stringify(detail)}\n`);
+  const lines = access.map(
+    ({ field, effect, detail }) => `  ${field} ${effect}: ${JSON.stringify(detail)}\n`,
+  );
   print(`${experiment.metadata.name}: this experiment has access to the host\n${lines.join("")}`);
   if (isTrusted) return privilegedRoles;
 

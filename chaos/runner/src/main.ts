@@ -18,14 +18,20 @@ import { readReports } from "./reports/files.ts";
 import { listReports, summarizeReport, trend } from "./reports/overview.ts";
 
 const environment = Object.fromEntries(
-  Object.entries(process.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+  Object.entries(process.env).flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, value]],
+  ),
 );
 const print = (text: string) => void process.stdout.write(text);
 
-/** Resolves to "" at the end of the input. Without `terminal: false`, Ctrl-C wouldn't interrupt the process. */
+/**
+ * Resolves to "" at the end of the input. Without `terminal: false`, Ctrl-C wouldn't interrupt the
+ * process.
+ */
 async function promptOnce(question: string, signal: AbortSignal): Promise<string> {
   print(question);
-  for await (const line of createInterface({ input: process.stdin, terminal: false, signal })) return line;
+  for await (const line of createInterface({ input: process.stdin, terminal: false, signal }))
+    return line;
   return "";
 }
 
@@ -40,9 +46,19 @@ function compareReports(files: readonly string[], dir: string, { clock }: BaseDe
   print(`${compare(results, names)}Page: ${page}\n`);
 }
 
-/** Lists all reports, or shows those of one experiment over time. @param open whether to show the newest page in the browser */
-async function showReports(dir: string, experiment: string, open: boolean, json: boolean): Promise<void> {
-  const reports = readReports(dir).filter((report) => experiment === "" || report.experiment === experiment);
+/**
+ * Lists all reports, or shows those of one experiment over time.
+ * @param open whether to show the newest page in the browser
+ */
+async function showReports(
+  dir: string,
+  experiment: string,
+  open: boolean,
+  json: boolean,
+): Promise<void> {
+  const reports = readReports(dir).filter(
+    (report) => experiment === "" || report.experiment === experiment,
+  );
   const newest = reports.sort((a, b) => (a.date < b.date ? -1 : 1)).at(-1);
   if (json) print(`${JSON.stringify(reports.map(summarizeReport), null, 2)}\n`);
   else if (experiment && newest) print(`${trend(reports)}Latest report: ${newest.page}\n`);
@@ -51,7 +67,9 @@ async function showReports(dir: string, experiment: string, open: boolean, json:
   const browser = spawn("xdg-open", [newest.page], { stdio: "ignore", detached: true });
   await new Promise<void>((resolve, reject) => {
     browser.once("spawn", resolve);
-    browser.once("error", () => reject(new AnswerError(`xdg-open is not installed; open this file yourself: ${newest.page}`)));
+    browser.once("error", () =>
+      reject(new AnswerError(`xdg-open is not installed; open this file yourself: ${newest.page}`)),
+    );
   });
 }
 
@@ -63,20 +81,29 @@ async function createExperiment(
   command: string,
   { clock }: BaseDeps,
 ): Promise<void> {
-  const terminal = process.stdin.isTTY ? createInterface({ input: process.stdin, output: process.stdout }) : undefined;
+  const terminal = process.stdin.isTTY
+    ? createInterface({ input: process.stdin, output: process.stdout })
+    : undefined;
   const prompt: Prompt = terminal && ((question) => terminal.question(question));
   const apps = (namespace: string) => {
     if (!existsSync(kubeconfig)) {
       const up = `${environment["FLOTILLA_COMMAND"] ?? "flotilla"} up`;
-      throw new AnswerError(`a cluster is required to look up your application; create one with: ${up}`);
+      throw new AnswerError(
+        `a cluster is required to look up your application; create one with: ${up}`,
+      );
     }
     const api = connectApi(clock, kubeconfig);
-    const fail = (error: Error) => Promise.reject(new AnswerError(`failed to list the cluster's applications: ${error.message}`));
+    const fail = (error: Error) =>
+      Promise.reject(
+        new AnswerError(`failed to list the cluster's applications: ${error.message}`),
+      );
     return findApps(api, namespace)
       .catch(fail)
       .finally(() => api.close());
   };
-  const { name, text, note } = await create(provided, prompt, apps).finally(() => terminal?.close());
+  const { name, text, note } = await create(provided, prompt, apps).finally(() =>
+    terminal?.close(),
+  );
   const path = file || `${name}.yaml`;
   if (existsSync(path)) throw new AnswerError(`${path} already exists`);
   writeFileSync(path, text, { flag: "wx" });
@@ -84,7 +111,8 @@ async function createExperiment(
 }
 
 /** The schema is larger than a pipe's buffer, so the process must not exit before it is written. */
-const printSchema = () => new Promise<void>((resolve) => process.stdout.write(experimentJsonSchema(), () => resolve()));
+const printSchema = () =>
+  new Promise<void>((resolve) => process.stdout.write(experimentJsonSchema(), () => resolve()));
 
 /** Runs a command that needs no cluster, and exits. */
 async function runAndExit(task: () => void | Promise<void>): Promise<never> {
@@ -103,49 +131,165 @@ await runMain(
   "Runs experiments: injects faults into a Flotilla cluster, measures how it recovers, and reports a verdict.",
   {
     file: { type: "list", default: [], help: "experiment files" },
-    "allow-host-commands": { type: "bool", default: false, help: "don't ask before an experiment runs commands on the host" },
-    controller: { type: "bool", default: false, help: "run the controller for Chaos Mesh objects until stopped" },
-    compare: { type: "list", default: [], help: "two JSON reports to compare instead of running experiments" },
-    "list-reports": { type: "bool", default: false, help: "list previous reports instead of running experiments" },
-    open: { type: "bool", default: false, help: "with --list-reports: open the latest HTML report in the browser" },
+    "allow-host-commands": {
+      type: "bool",
+      default: false,
+      help: "don't ask before an experiment runs commands on the host",
+    },
+    controller: {
+      type: "bool",
+      default: false,
+      help: "run the controller for Chaos Mesh objects until stopped",
+    },
+    compare: {
+      type: "list",
+      default: [],
+      help: "two JSON reports to compare instead of running experiments",
+    },
+    "list-reports": {
+      type: "bool",
+      default: false,
+      help: "list previous reports instead of running experiments",
+    },
+    open: {
+      type: "bool",
+      default: false,
+      help: "with --list-reports: open the latest HTML report in the browser",
+    },
     json: { type: "bool", default: false, help: "with --list-reports: print them as JSON" },
-    schema: { type: "bool", default: false, help: "print the JSON Schema of experiment files instead of running one" },
+    schema: {
+      type: "bool",
+      default: false,
+      help: "print the JSON Schema of experiment files instead of running one",
+    },
     new: { type: "bool", default: false, help: "create an experiment file instead of running one" },
-    explore: { type: "string", default: "", help: "an experiment file for which to search for failing faults, instead of running it" },
+    explore: {
+      type: "string",
+      default: "",
+      help: "an experiment file for which to search for failing faults, instead of running it",
+    },
     verbose: { type: "bool", default: false, help: "with --explore: print the events of each run" },
-    experiment: { type: "string", default: "", help: "with --list-reports and --new: the name of the experiment" },
+    experiment: {
+      type: "string",
+      default: "",
+      help: "with --list-reports and --new: the name of the experiment",
+    },
     output: { type: "string", default: "", help: "with --new and --explore: the file to write" },
     target: { type: "string", default: "", help: "with --new: fault target" },
     action: { type: "string", default: "", help: "with --new: fault to inject" },
-    for: { type: "string", default: "", help: "with --new: duration of the fault; with --explore: of the search" },
-    load: { type: "string", default: "", help: "with --new: load to generate during the experiment" },
+    for: {
+      type: "string",
+      default: "",
+      help: "with --new: duration of the fault; with --explore: of the search",
+    },
+    load: {
+      type: "string",
+      default: "",
+      help: "with --new: load to generate during the experiment",
+    },
     recovery: { type: "string", default: "", help: "with --new: maximum recovery time" },
-    namespace: { type: "string", default: "", help: "with --new: the namespace of the application to break" },
+    namespace: {
+      type: "string",
+      default: "",
+      help: "with --new: the namespace of the application to break",
+    },
     app: { type: "string", default: "", help: "with --new: the name of its Service or workload" },
     path: { type: "string", default: "", help: "with --new: HTTP path to request" },
-    gap: { type: "string", default: "", help: "with --new: longest acceptable outage for its clients" },
-    system: { type: "string", default: "", help: "with --new: the database or message broker in it, or none" },
-    service: { type: "string", default: "", help: "with --new: the Service to which its clients connect" },
-    secret: { type: "string", default: "", help: "with --new: NAME/KEY of the Secret with its password, or none" },
-    "control-socket": { type: "string", default: "", help: "the socket of the cluster's flotillad" },
+    gap: {
+      type: "string",
+      default: "",
+      help: "with --new: longest acceptable outage for its clients",
+    },
+    system: {
+      type: "string",
+      default: "",
+      help: "with --new: the database or message broker in it, or none",
+    },
+    service: {
+      type: "string",
+      default: "",
+      help: "with --new: the Service to which its clients connect",
+    },
+    secret: {
+      type: "string",
+      default: "",
+      help: "with --new: NAME/KEY of the Secret with its password, or none",
+    },
+    "control-socket": {
+      type: "string",
+      default: "",
+      help: "the socket of the cluster's flotillad",
+    },
     kubeconfig: { type: "string", default: "", help: "a kubeconfig for the cluster" },
     "report-dir": { type: "string", default: "", help: "directory for reports" },
-    "running-dir": { type: "string", default: "", help: "directory in which running experiments are listed" },
-    discard: { type: "bool", default: false, help: "restore snapshots without first saving what they replace" },
-    program: { type: "string", default: "flotilla", help: "the command that runs the CLI for this cluster" },
+    "running-dir": {
+      type: "string",
+      default: "",
+      help: "directory in which running experiments are listed",
+    },
+    discard: {
+      type: "bool",
+      default: false,
+      help: "restore snapshots without first saving what they replace",
+    },
+    program: {
+      type: "string",
+      default: "flotilla",
+      help: "the command that runs the CLI for this cluster",
+    },
     runs: { type: "int", help: "number of runs per experiment (overrides the file)" },
     seed: { type: "int", help: "random seed of the first run (overrides the file)" },
-    command: { type: "string", default: "flotilla chaos run", help: "with --new and --explore: the command that runs an experiment" },
+    command: {
+      type: "string",
+      default: "flotilla chaos run",
+      help: "with --new and --explore: the command that runs an experiment",
+    },
   },
   async (flags, deps) => {
-    if (flags.compare.length > 0) return runAndExit(() => compareReports(flags.compare, flags["report-dir"], deps));
-    if (flags["list-reports"]) return runAndExit(() => showReports(flags["report-dir"], flags.experiment, flags.open, flags.json));
+    if (flags.compare.length > 0)
+      return runAndExit(() => compareReports(flags.compare, flags["report-dir"], deps));
+    if (flags["list-reports"])
+      return runAndExit(() =>
+        showReports(flags["report-dir"], flags.experiment, flags.open, flags.json),
+      );
     if (flags.schema) return runAndExit(printSchema);
     if (flags.new) {
-      const { experiment: name, target, action, for: duration, load, recovery, namespace, app, path, gap, system, service, secret } = flags;
-      const answers = { name, target, action, duration, load, recovery, namespace, app, path, gap, system, service, secret };
-      const provided = Object.fromEntries(Object.entries(answers).filter(([, value]) => value !== ""));
-      return runAndExit(() => createExperiment(flags.output, provided, flags.kubeconfig, flags.command, deps));
+      const {
+        experiment: name,
+        target,
+        action,
+        for: duration,
+        load,
+        recovery,
+        namespace,
+        app,
+        path,
+        gap,
+        system,
+        service,
+        secret,
+      } = flags;
+      const answers = {
+        name,
+        target,
+        action,
+        duration,
+        load,
+        recovery,
+        namespace,
+        app,
+        path,
+        gap,
+        system,
+        service,
+        secret,
+      };
+      const provided = Object.fromEntries(
+        Object.entries(answers).filter(([, value]) => value !== ""),
+      );
+      return runAndExit(() =>
+        createExperiment(flags.output, provided, flags.kubeconfig, flags.command, deps),
+      );
     }
     const cluster = { controlSocket: flags["control-socket"], kubeconfig: flags.kubeconfig };
     if (flags.controller) return createChaosController(deps, cluster);
@@ -160,7 +304,11 @@ await runMain(
       seed: flags.seed,
       env: environment,
       allowHostCommands: flags["allow-host-commands"],
-      install: { node: process.execPath, dist: dirname(fileURLToPath(import.meta.url)), path: environment["PATH"] ?? "" },
+      install: {
+        node: process.execPath,
+        dist: dirname(fileURLToPath(import.meta.url)),
+        path: environment["PATH"] ?? "",
+      },
     };
     if (!flags.explore) return createChaos(chaosDeps, { ...config, files: flags.file });
     const search = {

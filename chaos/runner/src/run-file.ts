@@ -29,7 +29,10 @@ interface Deps extends Omit<RunAllDeps, "workloadHost" | "cpuStats" | "onStart">
 }
 
 /** Runs an experiment on this host, and shows it in the dashboard meanwhile. */
-export async function runFile({ path, text, experiment }: ExperimentFile, deps: Deps): Promise<FileOutcome> {
+export async function runFile(
+  { path, text, experiment }: ExperimentFile,
+  deps: Deps,
+): Promise<FileOutcome> {
   const { clock, control, install } = deps;
   const live = new LiveReport(clock, experiment, deps.showInDashboard);
   const sources = new Map([[basename(path), text]]);
@@ -40,10 +43,16 @@ export async function runFile({ path, text, experiment }: ExperimentFile, deps: 
       sources.set(isAbsolute(file) ? basename(file) : file, content.toString());
       return content;
     },
-    spawnOnNode: async (node, command, output) => spawnOnNode(clock, await control.agentSocket(node), command, output),
+    spawnOnNode: async (node, command, output) =>
+      spawnOnNode(clock, await control.agentSocket(node), command, output),
   };
   try {
-    const outcome = await runAll(experiment, { ...deps, workloadHost, cpuStats: hostCpus, onStart: live.follow });
+    const outcome = await runAll(experiment, {
+      ...deps,
+      workloadHost,
+      cpuStats: hostCpus,
+      onStart: live.follow,
+    });
     live.showVerdict(outcome);
     return { outcome, sources: [...sources].map(([name, text]) => ({ name, text })) };
   } finally {

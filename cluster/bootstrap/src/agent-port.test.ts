@@ -20,7 +20,11 @@ test("an agent's port only admits the API server's client certificate of its own
   writeFileSync(join(dir, "ca.crt"), ca.cert);
   const agent = createServer((socket) => socket.end("hello"));
   await listenUnix(agent, join(dir, "agent.sock"));
-  const port = agentPortServer(deps, { socket: join(dir, "agent.sock"), pki: dir, handshakeTimeoutMs: 600_000 }).listen(0, "127.0.0.1");
+  const port = agentPortServer(deps, {
+    socket: join(dir, "agent.sock"),
+    pki: dir,
+    handshakeTimeoutMs: 600_000,
+  }).listen(0, "127.0.0.1");
   await once(port, "listening");
   const tunnel = agentTunnel(`127.0.0.1:${(port.address() as AddressInfo).port}`, dir);
   await listenUnix(tunnel, join(dir, "tunnel.sock"));
@@ -44,12 +48,19 @@ test("an agent's port only admits the API server's client certificate of its own
     t.after(() => idle.destroy());
     await once(idle, "connect");
   }
-  assert.equal(await receive(ca, "kube-apiserver-kubelet-client"), "hello", "idle connections don't lock it out");
+  assert.equal(
+    await receive(ca, "kube-apiserver-kubelet-client"),
+    "hello",
+    "idle connections don't lock it out",
+  );
 });
 
 test("a client that never starts the TLS handshake is disconnected, so that it can't occupy the port", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-agent-port-"));
-  writeFileSync(join(dir, "ca.crt"), createCa("kubernetes", { nowMs: systemClock.now(), random: systemRandom }).cert);
+  writeFileSync(
+    join(dir, "ca.crt"),
+    createCa("kubernetes", { nowMs: systemClock.now(), random: systemRandom }).cert,
+  );
   const port = agentPortServer(deps, { pki: dir, handshakeTimeoutMs: 20 }).listen(0, "127.0.0.1");
   await once(port, "listening");
   const silent = connect((port.address() as AddressInfo).port, "127.0.0.1");

@@ -11,7 +11,12 @@ import { tokenRows, tokenSecret } from "./tokens.ts";
 
 const terminal = () => {
   const lines: string[] = [];
-  return { lines, print: (line: string) => void lines.push(line), warn: (line: string) => void lines.push(line), prompt: async () => "" };
+  return {
+    lines,
+    print: (line: string) => void lines.push(line),
+    warn: (line: string) => void lines.push(line),
+    prompt: async () => "",
+  };
 };
 
 test("all failed checks are listed, and ignored ones are warnings", async () => {
@@ -46,11 +51,21 @@ test("tokens are listed as kubeadm does", () => {
   const nowMs = Date.UTC(2026, 0, 1);
   const token = { id: "abcdef", secret: "0123456789abcdef" };
   const expiring = tokenSecret({ token, ttlMs: 86_399_000 }, nowMs);
-  const forever = tokenSecret({ token, ttlMs: 0, description: "mine", usages: ["signing"], groups: [] }, nowMs);
+  const forever = tokenSecret(
+    { token, ttlMs: 0, description: "mine", usages: ["signing"], groups: [] },
+    nowMs,
+  );
   assert.equal(expiring.metadata.name, "bootstrap-token-abcdef");
   const text = "abcdef.0123456789abcdef";
   assert.deepEqual(tokenRows([expiring, forever], nowMs).slice(1), [
-    [text, "23h", "2026-01-01T23:59:59Z", "authentication,signing", "<none>", "system:bootstrappers:kubeadm:default-node-token"],
+    [
+      text,
+      "23h",
+      "2026-01-01T23:59:59Z",
+      "authentication,signing",
+      "<none>",
+      "system:bootstrappers:kubeadm:default-node-token",
+    ],
     [text, "<forever>", "<never>", "signing", "mine", "<none>"],
   ]);
   assert.deepEqual(tokenRows([], nowMs), []);
@@ -72,13 +87,27 @@ test("--initial-cluster of a new etcd member lists all members", () => {
     { ID: "255", name: "", peerURLs: ["https://10.0.0.3:2380"] },
   ];
   const others = "a=https://10.0.0.1:2380,b=https://10.0.0.2:2380,ff=https://10.0.0.3:2380";
-  assert.equal(initialCluster(members, { name: "b", address: "10.0.0.2" }), others, "another host joins at the same time");
+  assert.equal(
+    initialCluster(members, { name: "b", address: "10.0.0.2" }),
+    others,
+    "another host joins at the same time",
+  );
 });
 
 test("a control plane can't join a cluster without a stable endpoint, or one created by kubeadm", () => {
   const ours = `kubernetesVersion: ${GIT_VERSION}\nnetworking: {podSubnet: 10.244.0.0/16, serviceSubnet: 10.96.0.0/12}\n`;
-  assert.deepEqual(parseClusterSettings(ours), { podSubnet: "10.244.0.0/16", serviceSubnet: "10.96.0.0/12", controlPlaneEndpoint: "" });
-  assert.throws(() => checkReady(ours, "key"), /a cluster that doesn't have a stable controlPlaneEndpoint address/);
+  assert.deepEqual(parseClusterSettings(ours), {
+    podSubnet: "10.244.0.0/16",
+    serviceSubnet: "10.96.0.0/12",
+    controlPlaneEndpoint: "",
+  });
+  assert.throws(
+    () => checkReady(ours, "key"),
+    /a cluster that doesn't have a stable controlPlaneEndpoint address/,
+  );
   checkReady(`${ours}controlPlaneEndpoint: a:6443`, "key");
-  assert.throws(() => checkReady("kubernetesVersion: v1.36.2\ncontrolPlaneEndpoint: a:6443", "key"), /created by kubeadm/);
+  assert.throws(
+    () => checkReady("kubernetesVersion: v1.36.2\ncontrolPlaneEndpoint: a:6443", "key"),
+    /created by kubeadm/,
+  );
 });

@@ -21,7 +21,9 @@ export const PKI = join(KUBERNETES, "pki");
 export const KUBELET_CERTIFICATE = join(KUBELET, "pki/kubelet-client-current.pem");
 const SECRET = 0o600;
 
-/** Files shared by all control plane nodes. `upload-certs` and `--certificate-key` distribute them. */
+/**
+ * Files shared by all control plane nodes. `upload-certs` and `--certificate-key` distribute them.
+ */
 export const SHARED_FILES = [
   ...["ca.crt", "ca.key", "sa.pub", "sa.key", "front-proxy-ca.crt", "front-proxy-ca.key"],
   ...["etcd/ca.crt", "etcd/ca.key"],
@@ -70,7 +72,10 @@ function serviceAccountKey(print: Print): ClusterCas["serviceAccount"] {
   return pair;
 }
 
-/** Writes all certificates and kubeconfigs of a control plane, as kubeadm's phases `certs` and `kubeconfig` do. */
+/**
+ * Writes all certificates and kubeconfigs of a control plane, as kubeadm's phases `certs` and
+ * `kubeconfig` do.
+ */
 export function writeControlPlaneCredentials(
   { server, names, clusterName }: { server: string; names: HostNames; clusterName: string },
   env: IssueEnv,
@@ -86,7 +91,9 @@ export function writeControlPlaneCredentials(
   };
   const certs = issueControlPlane(cas, names, env);
   write("apiserver", certs.apiserver, print);
-  print(`[certs] apiserver serving cert is signed for ${[names.node, names.address, ...names.extra].join(", ")}`);
+  print(
+    `[certs] apiserver serving cert is signed for ${[names.node, names.address, ...names.extra].join(", ")}`,
+  );
   write("apiserver-kubelet-client", certs.apiserverKubeletClient, print);
   write("front-proxy-client", issueFrontProxy(cas, env), print);
   write("etcd/server", certs.etcdServer, print);
@@ -103,16 +110,29 @@ export function writeControlPlaneCredentials(
     where: { server: string; grpcServers?: string[] },
   ) => {
     print(`[kubeconfig] Writing ${JSON.stringify(file)} kubeconfig file`);
-    replaceFile(join(KUBERNETES, file), kubeconfigYaml({ clusterName, caCert: cas.ca.cert, user, credentials, ...where }), SECRET);
+    replaceFile(
+      join(KUBERNETES, file),
+      kubeconfigYaml({ clusterName, caCert: cas.ca.cert, user, credentials, ...where }),
+      SECRET,
+    );
   };
   const subject = { commonName: "kubernetes-admin", organizations: [ADMINS] };
-  conf("admin.conf", "kubernetes-admin", issue(cas.ca, { subject, usages: ["client"] }, env), { server });
-  conf("super-admin.conf", "kubernetes-super-admin", issueAdmin(cas, env), { server: local.server });
+  conf("admin.conf", "kubernetes-admin", issue(cas.ca, { subject, usages: ["client"] }, env), {
+    server,
+  });
+  conf("super-admin.conf", "kubernetes-super-admin", issueAdmin(cas, env), {
+    server: local.server,
+  });
   const kubelet = issueKubelet(cas, { name: names.node, addresses: [names.address] }, env);
   // The kubelet rotates the certificate in this file.
   mkdirSync(dirname(KUBELET_CERTIFICATE), { recursive: true });
   replaceFile(KUBELET_CERTIFICATE, `${kubelet.client.cert}${kubelet.client.key}`, SECRET);
-  conf("kubelet.conf", `system:node:${names.node}`, { certFile: KUBELET_CERTIFICATE, keyFile: KUBELET_CERTIFICATE }, local);
+  conf(
+    "kubelet.conf",
+    `system:node:${names.node}`,
+    { certFile: KUBELET_CERTIFICATE, keyFile: KUBELET_CERTIFICATE },
+    local,
+  );
   conf("controller-manager.conf", "system:kube-controller-manager", certs.controllerManager, local);
   conf("scheduler.conf", "system:kube-scheduler", certs.scheduler, local);
 }

@@ -11,9 +11,12 @@ test("a renewed certificate keeps its subject, SANs and key usages, and is valid
   const ca = createCa("kubernetes", { nowMs, random });
   const subject = { commonName: "system:node:berlin", organizations: ["system:nodes", "a group"] };
   const altNames = ["berlin", "10.61.1.2", "::1"];
-  const old = new X509Certificate(issue(ca, { subject, altNames, usages: ["server", "client"] }, { nowMs, random }).cert);
+  const old = new X509Certificate(
+    issue(ca, { subject, altNames, usages: ["server", "client"] }, { nowMs, random }).cert,
+  );
   const later = { nowMs: Date.parse("2027-06-01T00:00:00Z"), random };
   const renewed = new X509Certificate(reissue(ca, old, later).cert);
-  for (const field of ["subject", "subjectAltName", "keyUsage", "issuer"] as const) assert.deepEqual(renewed[field], old[field], field);
+  for (const field of ["subject", "subjectAltName", "keyUsage", "issuer"] as const)
+    assert.deepEqual(renewed[field], old[field], field);
   assert.equal(new Date(renewed.validTo).toISOString(), "2028-05-31T00:00:00.000Z");
 });

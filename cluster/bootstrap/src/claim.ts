@@ -10,15 +10,19 @@ import { type Check, dirAvailable, fileAvailable } from "./preflight.ts";
 export const BRIDGE_CHECK = "LinkAvailable-cni0";
 
 /**
- * Detects leftovers of another Kubernetes installation. Our kubelet would overwrite its configuration and delete its pods' volumes as
- * orphans.
+ * Detects leftovers of another Kubernetes installation. Our kubelet would overwrite its
+ * configuration and delete its pods' volumes as orphans.
  */
 export const foreignNodeChecks = ({ host, kubeletConfig, kubeletFlags }: HostLayout): Check[] => [
   dirAvailable(join(host.kubelet, "pods")),
   dirAvailable(join(host.kubelet, "pki")),
   fileAvailable(kubeletConfig),
   fileAvailable(kubeletFlags),
-  { name: BRIDGE_CHECK, problem: async () => (linkNames().includes("cni0") ? "the network interface cni0 already exists" : undefined) },
+  {
+    name: BRIDGE_CHECK,
+    problem: async () =>
+      linkNames().includes("cni0") ? "the network interface cni0 already exists" : undefined,
+  },
 ];
 
 const LEAF_KEYS = [
@@ -33,31 +37,57 @@ const LEAF_KEYS = [
 
 /** Returns the matching certificate or key file of a key pair. */
 const pairedFileOf = (file: string): string =>
-  file === "sa.key" ? "sa.pub" : file.replace(/\.\w+$/, (extension) => (extension === ".key" ? ".crt" : ".key"));
+  file === "sa.key"
+    ? "sa.pub"
+    : file.replace(/\.\w+$/, (extension) => (extension === ".key" ? ".crt" : ".key"));
 
 /**
- * Finds the keys and kubeconfigs that a new control plane would overwrite. Users may bring CAs, which are used if they are complete.
+ * Finds the keys and kubeconfigs that a new control plane would overwrite. Users may bring CAs,
+ * which are used if they are complete.
  * @param downloadsCAs whether the CAs are replaced by those of the cluster
  */
 export function foreignKeyChecks({ host }: HostLayout, downloadsCAs: boolean): Check[] {
-  const replaced = SHARED_FILES.filter((file) => downloadsCAs || !existsSync(join(PKI, pairedFileOf(file))));
+  const replaced = SHARED_FILES.filter(
+    (file) => downloadsCAs || !existsSync(join(PKI, pairedFileOf(file))),
+  );
   return [
     ...CONTROL_PLANE_KUBECONFIGS.map((name) => join(host.kubernetes, name)),
     ...[...LEAF_KEYS, ...replaced].map((file) => join(PKI, file)),
   ].map(fileAvailable);
 }
 
-/** Records the host's current state and prints what will change. Must be called before anything is written to the host. */
-export async function claimHost(terminal: Terminal, layout: HostLayout, node: string, isControlPlane: boolean): Promise<void> {
+/**
+ * Records the host's current state and prints what will change. Must be called before anything is
+ * written to the host.
+ */
+export async function claimHost(
+  terminal: Terminal,
+  layout: HostLayout,
+  node: string,
+  isControlPlane: boolean,
+): Promise<void> {
   const { host } = layout;
   const wasForwarding = isForwarding();
-  recordOwnership({ node, paths: nodePaths(layout, isControlPlane), foreignNetwork: await networkObjects(), wasForwarding });
-  const directories = [host.kubernetes, host.cniConf, host.kubelet, ...(isControlPlane ? [host.etcdData] : []), STATE];
+  recordOwnership({
+    node,
+    paths: nodePaths(layout, isControlPlane),
+    foreignNetwork: await networkObjects(),
+    wasForwarding,
+  });
+  const directories = [
+    host.kubernetes,
+    host.cniConf,
+    host.kubelet,
+    ...(isControlPlane ? [host.etcdData] : []),
+    STATE,
+  ];
   terminal.print(`[preflight] This changes the host as follows; 'flotilla reset' removes the files, the service, the interfaces and the rules:
 \t- files in ${[...directories, host.podLogs, host.logs, layout.run].join(", ")}
 \t- a service that runs the kubelet and the container runtime (with systemd: the unit flotilla-node)
 \t- the network interfaces cni0, flotilla.1 and services0, with routes and firewall rules for pods and Services
 \t- kernel parameters for connection tracking, bridges and node ports`);
   if (!wasForwarding)
-    terminal.print("\t- net.ipv4.ip_forward=1: unless a firewall prevents it, the host routes between all of its networks");
+    terminal.print(
+      "\t- net.ipv4.ip_forward=1: unless a firewall prevents it, the host routes between all of its networks",
+    );
 }

@@ -43,7 +43,10 @@ export const adminBinding = binding(ADMINS, "cluster-admin", group(ADMINS));
 
 const REQUESTS = "system:certificates.k8s.io:certificatesigningrequests";
 
-/** RBAC for bootstrap tokens: get nodes and request a node client certificate. The names match kubeadm's. */
+/**
+ * RBAC for bootstrap tokens: get nodes and request a node client certificate. The names match
+ * kubeadm's.
+ */
 export const BOOTSTRAP_PERMISSIONS = [
   {
     apiVersion: `${GROUP}/v1`,
@@ -54,7 +57,11 @@ export const BOOTSTRAP_PERMISSIONS = [
   binding("kubeadm:get-nodes", "kubeadm:get-nodes", group(NODE_GROUP)),
   binding("kubeadm:kubelet-bootstrap", "system:node-bootstrapper", group(NODE_GROUP)),
   binding("kubeadm:node-autoapprove-bootstrap", `${REQUESTS}:nodeclient`, group(NODE_GROUP)),
-  binding("kubeadm:node-autoapprove-certificate-rotation", `${REQUESTS}:selfnodeclient`, group("system:nodes")),
+  binding(
+    "kubeadm:node-autoapprove-certificate-rotation",
+    `${REQUESTS}:selfnodeclient`,
+    group("system:nodes"),
+  ),
 ];
 
 /** The KubeletConfiguration shared by all nodes, as kubeadm writes it. */
@@ -70,7 +77,8 @@ export const kubeletConfiguration = (spec: ClusterSpec): string =>
     cgroupDriver: "systemd",
     clusterDNS: [dnsAddress(spec)],
     clusterDomain: DNS_DOMAIN,
-    // Our kubelet always starts on cgroup v1. Upstream kubelets, which can also join, refuse to by default.
+    // Our kubelet always starts on cgroup v1. Upstream kubelets, which can also join, refuse to by
+    // default.
     failCgroupV1: false,
     healthzBindAddress: "127.0.0.1",
     healthzPort: 10248,
@@ -80,20 +88,39 @@ export const kubeletConfiguration = (spec: ClusterSpec): string =>
     staticPodPath: `${KUBERNETES}/manifests`,
   });
 
-/** The kubelet's failover flags as configuration fields, so that upstream kubelets that join get them too. */
+/**
+ * The kubelet's failover flags as configuration fields, so that upstream kubelets that join get
+ * them too.
+ */
 function nodeTimeouts(spec: ClusterSpec): object {
-  const { "node-lease-duration-seconds": lease, "node-status-update-frequency": frequency } = failoverFlags(spec, "kubelet");
-  return { ...(lease && { nodeLeaseDurationSeconds: Number(lease) }), ...(frequency && { nodeStatusUpdateFrequency: frequency }) };
+  const { "node-lease-duration-seconds": lease, "node-status-update-frequency": frequency } =
+    failoverFlags(spec, "kubelet");
+  return {
+    ...(lease && { nodeLeaseDurationSeconds: Number(lease) }),
+    ...(frequency && { nodeStatusUpdateFrequency: frequency }),
+  };
 }
 
 /** The kubelet-config ConfigMap, and the RBAC objects to read it. */
 export const kubeletConfigObjects = (configuration: string) => [
-  { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "kubelet-config", namespace: SYSTEM }, data: { kubelet: configuration } },
+  {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "kubelet-config", namespace: SYSTEM },
+    data: { kubelet: configuration },
+  },
   {
     apiVersion: `${GROUP}/v1`,
     kind: "Role",
     metadata: { name: "kubeadm:kubelet-config", namespace: SYSTEM },
-    rules: [{ apiGroups: [""], resources: ["configmaps"], resourceNames: ["kubelet-config"], verbs: ["get"] }],
+    rules: [
+      {
+        apiGroups: [""],
+        resources: ["configmaps"],
+        resourceNames: ["kubelet-config"],
+        verbs: ["get"],
+      },
+    ],
   },
   {
     apiVersion: `${GROUP}/v1`,
@@ -110,7 +137,9 @@ export const CERTS_PERMISSIONS = [
     apiVersion: `${GROUP}/v1`,
     kind: "Role",
     metadata: { name: "kubeadm:kubeadm-certs", namespace: SYSTEM },
-    rules: [{ apiGroups: [""], resources: ["secrets"], resourceNames: ["kubeadm-certs"], verbs: ["get"] }],
+    rules: [
+      { apiGroups: [""], resources: ["secrets"], resourceNames: ["kubeadm-certs"], verbs: ["get"] },
+    ],
   },
   {
     apiVersion: `${GROUP}/v1`,
@@ -122,6 +151,11 @@ export const CERTS_PERMISSIONS = [
 ];
 
 /** Creates or updates the objects. */
-export async function putAll(client: ApiClient, clock: Clock, objects: readonly { kind?: string }[]): Promise<void> {
-  for (const object of objects) await putObject(client, clock, TYPES[object.kind!]!, object as KubeObject);
+export async function putAll(
+  client: ApiClient,
+  clock: Clock,
+  objects: readonly { kind?: string }[],
+): Promise<void> {
+  for (const object of objects)
+    await putObject(client, clock, TYPES[object.kind!]!, object as KubeObject);
 }

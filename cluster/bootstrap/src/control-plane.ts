@@ -3,13 +3,21 @@ import { join } from "node:path";
 import { joinHostPort, retry } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { apiServiceAddress, type ClusterSpec, type Failover } from "@flotilla/cluster-spec";
-import { componentImage, controlPlanePods, staticPodManifest } from "@flotilla/cluster-spec/manifests/index.ts";
+import {
+  componentImage,
+  controlPlanePods,
+  staticPodManifest,
+} from "@flotilla/cluster-spec/manifests/index.ts";
 import { replaceFile } from "@flotilla/process";
 import { writeControlPlaneCredentials } from "./certificates.ts";
 import type { HostDeps } from "./dependencies.ts";
 import { isHealthy } from "./health-probe.ts";
 import { type HostLayout, KUBERNETES } from "./layout.ts";
-import { CONTROL_PLANE_LABELS, CONTROL_PLANE_TAINT, markControlPlane } from "./mark-control-plane.ts";
+import {
+  CONTROL_PLANE_LABELS,
+  CONTROL_PLANE_TAINT,
+  markControlPlane,
+} from "./mark-control-plane.ts";
 import { STARTUP_TIMEOUT_MS, waitForKubelet } from "./node-start.ts";
 import { goDuration } from "./output.ts";
 import { type Check, dirAvailable, fileAvailable, portOpen } from "./preflight.ts";
@@ -26,7 +34,10 @@ export interface ClusterSettings {
   failover: Failover;
 }
 
-/** Returns the spec for this control plane node. It lists no other node: the API server uses only the local etcd member. */
+/**
+ * Returns the spec for this control plane node. It lists no other node: the API server uses only
+ * the local etcd member.
+ */
 export const buildSpec = (
   node: { name: string; address: string },
   { podSubnet, serviceSubnet, controlPlaneEndpoint, failover }: ClusterSettings,
@@ -36,7 +47,9 @@ export const buildSpec = (
   runtime: "process",
   failover,
   apiPort: API_PORT,
-  loadBalancer: controlPlaneEndpoint ? controlPlaneEndpoint.slice(0, controlPlaneEndpoint.lastIndexOf(":")) : node.address,
+  loadBalancer: controlPlaneEndpoint
+    ? controlPlaneEndpoint.slice(0, controlPlaneEndpoint.lastIndexOf(":"))
+    : node.address,
   dockerEndpoint: "",
   network: { podSubnet, serviceSubnet, nodeSubnet: "" },
   flags: {},
@@ -54,20 +67,43 @@ export const controlPlaneChecks = ({ host }: HostLayout): Check[] => [
  * Writes the certificates and kubeconfigs.
  * @param certificateNames extra SANs for the API server's certificate
  */
-export function writeCredentials({ clock, random, terminal }: HostDeps, spec: ClusterSpec, certificateNames: readonly string[]): void {
+export function writeCredentials(
+  { clock, random, terminal }: HostDeps,
+  spec: ClusterSpec,
+  certificateNames: readonly string[],
+): void {
   const { name: node, address } = spec.nodes[0]!;
-  const extra = [...new Set([apiServiceAddress(spec), spec.loadBalancer, ...certificateNames])].filter((name) => name !== address);
+  const extra = [
+    ...new Set([apiServiceAddress(spec), spec.loadBalancer, ...certificateNames]),
+  ].filter((name) => name !== address);
   const server = `https://${joinHostPort(spec.loadBalancer, API_PORT)}`;
   const env = { nowMs: clock.now(), random };
-  writeControlPlaneCredentials({ server, names: { node, address, extra }, clusterName: spec.name }, env, terminal.print);
+  writeControlPlaneCredentials(
+    { server, names: { node, address, extra }, clusterName: spec.name },
+    env,
+    terminal.print,
+  );
 }
 
 /** Writes the static pods of these components. */
-export function writeManifests({ terminal }: HostDeps, { host }: HostLayout, spec: ClusterSpec, components = COMPONENTS): void {
+export function writeManifests(
+  { terminal }: HostDeps,
+  { host }: HostLayout,
+  spec: ClusterSpec,
+  components = COMPONENTS,
+): void {
   for (const dir of [host.manifests, host.etcdData]) mkdirSync(dir, { recursive: true });
-  for (const pod of controlPlanePods(spec, spec.nodes[0]!, host).filter(({ component }) => components.includes(component))) {
-    terminal.print(`[control-plane] Creating static Pod manifest for ${JSON.stringify(pod.component)}`);
-    replaceFile(join(host.manifests, `${pod.component}.yaml`), staticPodManifest(pod, componentImage(pod.component, spec)), 0o600);
+  for (const pod of controlPlanePods(spec, spec.nodes[0]!, host).filter(({ component }) =>
+    components.includes(component),
+  )) {
+    terminal.print(
+      `[control-plane] Creating static Pod manifest for ${JSON.stringify(pod.component)}`,
+    );
+    replaceFile(
+      join(host.manifests, `${pod.component}.yaml`),
+      staticPodManifest(pod, componentImage(pod.component, spec)),
+      0o600,
+    );
   }
 }
 
@@ -75,7 +111,11 @@ export function writeManifests({ terminal }: HostDeps, { host }: HostLayout, spe
 export const createClient = ({ connect }: HostDeps, file: string): ApiClient =>
   connect(loadKubeconfig(join(KUBERNETES, file), (path) => readFileSync(path, "utf8")));
 
-export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { nodes }: ClusterSpec): Promise<void> {
+export async function waitForControlPlane(
+  deps: HostDeps,
+  layout: HostLayout,
+  { nodes }: ClusterSpec,
+): Promise<void> {
   const { clock, terminal } = deps;
   await waitForKubelet(layout, deps, terminal);
   terminal.print(
@@ -86,7 +126,9 @@ export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { 
   const check = async (name: string, url: string) => {
     terminal.print(`[control-plane-check] Checking ${name} at ${url}`);
     await retry(clock, { timeoutMs: STARTUP_TIMEOUT_MS, intervalMs: 500 }, () => isHealthy(url));
-    terminal.print(`[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - sinceMs)}`);
+    terminal.print(
+      `[control-plane-check] ${name} is healthy after ${goDuration(clock.monotonic() - sinceMs)}`,
+    );
   };
   await Promise.all([
     check("kube-apiserver", `${server}/livez`),
@@ -94,11 +136,20 @@ export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { 
     check("kube-scheduler", "https://127.0.0.1:10259/livez"),
   ]);
   // Under load, the API server can be live for a while before it can reach etcd.
-  await retry(clock, { timeoutMs: STARTUP_TIMEOUT_MS, intervalMs: 500 }, () => isHealthy(`${server}/readyz`));
+  await retry(clock, { timeoutMs: STARTUP_TIMEOUT_MS, intervalMs: 500 }, () =>
+    isHealthy(`${server}/readyz`),
+  );
 }
 
-export async function markControlPlanePhase({ clock, terminal }: HostDeps, client: ApiClient, name: string): Promise<void> {
-  const announce = (what: string) => terminal.print(`[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`);
+export async function markControlPlanePhase(
+  { clock, terminal }: HostDeps,
+  client: ApiClient,
+  name: string,
+): Promise<void> {
+  const announce = (what: string) =>
+    terminal.print(
+      `[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`,
+    );
   announce(`labels: [${Object.keys(CONTROL_PLANE_LABELS).join(" ")}]`);
   announce(`taints [${CONTROL_PLANE_TAINT.key}:${CONTROL_PLANE_TAINT.effect}]`);
   await markControlPlane(client, clock, name);

@@ -10,7 +10,10 @@ export interface HostDeps extends BaseDeps {
   dist: string;
   /** The PATH for system binaries. */
   path: string;
-  /** Starts supervising the node's processes. If undefined, the init system or a detached process does it. */
+  /**
+   * Starts supervising the node's processes. If undefined, the init system or a detached process
+   * does it.
+   */
   supervise?: (layout: HostLayout, node: string) => Promise<void>;
   /** The command that the user typed, such as `./flotilla`. */
   program: string;

@@ -17,20 +17,25 @@ const BINARIES = [
 const PATH = "/bin";
 const DIST = "/opt/flotilla";
 
-const images = (): string[] => ADDON_COMPONENTS.map((component) => componentImage(component, {} as ClusterSpec));
+const images = (): string[] =>
+  ADDON_COMPONENTS.map((component) => componentImage(component, {} as ClusterSpec));
 
 /** Prints the images that system pods need on a host with another container runtime. */
 export const printImages = ({ terminal }: HostDeps): void => terminal.print(images().join("\n"));
 
 /**
- * Writes these images to an archive for `ctr images import` or `docker load`. They aren't in any registry, so they are built from this
- * host's binaries.
+ * Writes these images to an archive for `ctr images import` or `docker load`. They aren't in any
+ * registry, so they are built from this host's binaries.
  * @throws Error if a binary is missing
  */
-export async function saveImages({ dist, path, terminal }: HostDeps, archive: string): Promise<void> {
+export async function saveImages(
+  { dist, path, terminal }: HostDeps,
+  archive: string,
+): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-images-"));
   try {
-    for (const dir of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST]) mkdirSync(join(root, dir), { recursive: true });
+    for (const dir of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST])
+      mkdirSync(join(root, dir), { recursive: true });
     for (const binary of BINARIES) await copyBinary(root, lookPath(path, binary));
     await copyBinary(root, process.execPath);
     for (const component of ADDON_COMPONENTS) {

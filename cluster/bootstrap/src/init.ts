@@ -4,11 +4,22 @@ import { GIT_VERSION } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { failoverArgs, getInstallDirs } from "@flotilla/cluster-spec";
-import { applyAddons, clusterInfo, ENCRYPTION_KEY, kubeadmConfig } from "@flotilla/cluster-spec/addons/index.ts";
+import {
+  applyAddons,
+  clusterInfo,
+  ENCRYPTION_KEY,
+  kubeadmConfig,
+} from "@flotilla/cluster-spec/addons/index.ts";
 import { componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
 import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
-import { adminBinding, BOOTSTRAP_PERMISSIONS, kubeletConfigObjects, kubeletConfiguration, putAll } from "./cluster-objects.ts";
+import {
+  adminBinding,
+  BOOTSTRAP_PERMISSIONS,
+  kubeletConfigObjects,
+  kubeletConfiguration,
+  putAll,
+} from "./cluster-objects.ts";
 import {
   buildSpec,
   type ClusterSettings,
@@ -38,8 +49,8 @@ export interface InitOptions extends ClusterSettings {
   tokenTtlMs: number;
   skipTokenPrint: boolean;
   /**
-   * Whether to upload the shared certificates for joining control plane nodes. Unless "permanent", they expire after two hours, as in
-   * kubeadm.
+   * Whether to upload the shared certificates for joining control plane nodes. Unless "permanent",
+   * they expire after two hours, as in kubeadm.
    */
   uploadCerts: boolean | "permanent";
   /** The key that encrypts uploaded certificates. Generated if undefined. */
@@ -58,9 +69,14 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
   const layout = hostLayout(options.nodeName);
   const node = { name: options.nodeName, address: options.address };
   const { encryptPodNetwork } = options;
-  const spec = { ...buildSpec(node, options), multiHost: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork } };
+  const spec = {
+    ...buildSpec(node, options),
+    multiHost: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork },
+  };
   const token = options.token ?? createBootstrapToken(deps.random);
-  const certificateKey = options.uploadCerts ? (options.certificateKey ?? createCertificateKey(deps.random)) : undefined;
+  const certificateKey = options.uploadCerts
+    ? (options.certificateKey ?? createCertificateKey(deps.random))
+    : undefined;
   terminal.print(`[init] Using Kubernetes version: ${GIT_VERSION}`);
   await phase("preflight", () => preflight(deps, layout, options.ignored));
   await phase("preflight", () => claimHost(terminal, layout, node.name, true));
@@ -70,18 +86,26 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
   const configuration = kubeletConfiguration(spec);
   const flags = failoverArgs(spec, "control-plane-kubelet");
   await phase("kubelet-start", () =>
-    startNode(layout, { node: { ...node, failover: spec.failover }, configuration, flags, dist: deps.dist }, deps),
+    startNode(
+      layout,
+      { node: { ...node, failover: spec.failover }, configuration, flags, dist: deps.dist },
+      deps,
+    ),
   );
   const client = createClient(deps, "super-admin.conf");
   try {
     await phase("wait-control-plane", () => {
       const dir = JSON.stringify(layout.host.manifests);
-      terminal.print(`[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory ${dir}`);
+      terminal.print(
+        `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory ${dir}`,
+      );
       return waitForControlPlane(deps, layout, spec);
     });
     await phase("upload-config", async () => {
       await putAll(client, clock, [adminBinding]);
-      terminal.print('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace');
+      terminal.print(
+        '[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace',
+      );
       await putAll(client, clock, [{ ...kubeadmConfig(spec), kind: "ConfigMap" }]);
       terminal.print(
         '[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster',
@@ -89,7 +113,8 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
       await putAll(client, clock, kubeletConfigObjects(configuration));
     });
     await phase("upload-certs", async () => {
-      if (certificateKey) await uploadCertificates(deps, client, certificateKey, options.uploadCerts !== "permanent");
+      if (certificateKey)
+        await uploadCertificates(deps, client, certificateKey, options.uploadCerts !== "permanent");
       else terminal.print("[upload-certs] Skipping phase. Please see --upload-certs");
     });
     await phase("mark-control-plane", () => markControlPlanePhase(deps, client, node.name));
@@ -102,14 +127,27 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
     client.close();
   }
   // This output goes to a log, where the join command would only leak secrets.
-  if (options.uploadCerts !== "permanent") terminal.print(doneText(deps, options, token, certificateKey));
+  if (options.uploadCerts !== "permanent")
+    terminal.print(doneText(deps, options, token, certificateKey));
 }
 
-async function preflight({ terminal, path }: HostDeps, layout: HostLayout, ignored: readonly string[]): Promise<void> {
+async function preflight(
+  { terminal, path }: HostDeps,
+  layout: HostLayout,
+  ignored: readonly string[],
+): Promise<void> {
   terminal.print("[preflight] Running pre-flight checks");
   await runChecks([isRoot], ignored, terminal);
-  const checks = [...controlPlaneChecks(layout), fileAvailable(join(KUBERNETES, "kubelet.conf")), ...nodeChecks(path)];
-  await runChecks([...checks, ...foreignNodeChecks(layout), ...foreignKeyChecks(layout, false)], ignored, terminal);
+  const checks = [
+    ...controlPlaneChecks(layout),
+    fileAvailable(join(KUBERNETES, "kubelet.conf")),
+    ...nodeChecks(path),
+  ];
+  await runChecks(
+    [...checks, ...foreignNodeChecks(layout), ...foreignKeyChecks(layout, false)],
+    ignored,
+    terminal,
+  );
 }
 
 async function createToken(
@@ -123,15 +161,30 @@ async function createToken(
   if (!skipTokenPrint) note(`Using token: ${token.id}.${token.secret}`);
   note("Configuring bootstrap tokens, cluster-info ConfigMap, RBAC Roles");
   const description = "The default bootstrap token generated by 'flotilla init'.";
-  await putAll(client, clock, [tokenSecret({ token, ttlMs: tokenTtlMs, description }, clock.now())]);
+  await putAll(client, clock, [
+    tokenSecret({ token, ttlMs: tokenTtlMs, description }, clock.now()),
+  ]);
   note("Configured RBAC rules to allow Node Bootstrap tokens to get nodes");
-  note("Configured RBAC rules to allow Node Bootstrap tokens to post CSRs in order for nodes to get long term certificate credentials");
-  note("Configured RBAC rules to allow the csrapprover controller automatically approve CSRs from a Node Bootstrap Token");
-  note("Configured RBAC rules to allow certificate rotation for all node client certificates in the cluster");
+  note(
+    "Configured RBAC rules to allow Node Bootstrap tokens to post CSRs in order for nodes to get long term certificate credentials",
+  );
+  note(
+    "Configured RBAC rules to allow the csrapprover controller automatically approve CSRs from a Node Bootstrap Token",
+  );
+  note(
+    "Configured RBAC rules to allow certificate rotation for all node client certificates in the cluster",
+  );
   await putAll(client, clock, BOOTSTRAP_PERMISSIONS);
   note('Creating the "cluster-info" ConfigMap in the "kube-public" namespace');
   const metadata = { name: "cluster-info", namespace: "kube-public" };
-  await putAll(client, clock, [{ apiVersion: "v1", kind: "ConfigMap", metadata, data: { kubeconfig: publicKubeconfig(spec) } } as object]);
+  await putAll(client, clock, [
+    {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata,
+      data: { kubeconfig: publicKubeconfig(spec) },
+    } as object,
+  ]);
 }
 
 /** The kubeconfig for the public cluster-info ConfigMap. */
@@ -148,7 +201,12 @@ const encryptionKey = ({ random }: HostDeps): object => ({
 /** Each replica needs its own node, so the second one starts once another host has joined. */
 const DNS_REPLICAS = 2;
 
-async function installAddons({ clock, terminal }: HostDeps, client: ApiClient, layout: HostLayout, spec: ClusterSpec): Promise<void> {
+async function installAddons(
+  { clock, terminal }: HostDeps,
+  client: ApiClient,
+  layout: HostLayout,
+  spec: ClusterSpec,
+): Promise<void> {
   const params = {
     spec,
     nodesDir: "",
@@ -156,8 +214,12 @@ async function installAddons({ clock, terminal }: HostDeps, client: ApiClient, l
     installDirs: getInstallDirs(hostInstall(layout)),
     dnsReplicas: DNS_REPLICAS,
   };
-  await applyAddons(client, clock, params, { kubeconfig: publicKubeconfig(spec), config: JSON.stringify(spec) });
-  for (const name of ["DNS", "kube-proxy", "pod-network"]) terminal.print(`[addons] Applied essential addon: ${name}`);
+  await applyAddons(client, clock, params, {
+    kubeconfig: publicKubeconfig(spec),
+    config: JSON.stringify(spec),
+  });
+  for (const name of ["DNS", "kube-proxy", "pod-network"])
+    terminal.print(`[addons] Applied essential addon: ${name}`);
 }
 
 function doneText(
@@ -166,8 +228,13 @@ function doneText(
   token: BootstrapToken,
   certificateKey: string | undefined,
 ): string {
-  const access = loadKubeconfig(join(KUBERNETES, "admin.conf"), (path) => readFileSync(path, "utf8"));
-  const params = { access, token: skipTokenPrint ? "<value withheld>" : `${token.id}.${token.secret}` };
+  const access = loadKubeconfig(join(KUBERNETES, "admin.conf"), (path) =>
+    readFileSync(path, "utf8"),
+  );
+  const params = {
+    access,
+    token: skipTokenPrint ? "<value withheld>" : `${token.id}.${token.secret}`,
+  };
   const more = controlPlaneEndpoint
     ? `\n${controlPlaneText(joinText(program, { ...params, certificateKey: certificateKey ?? "" }), certificateKey)}`
     : "";

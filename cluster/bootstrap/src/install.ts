@@ -1,11 +1,22 @@
-import { constants, copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
+import {
+  constants,
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import type { Install } from "@flotilla/cluster-spec";
 import type { HostLayout } from "./layout.ts";
 
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Where Flotilla is installed. The paths are the same on all hosts, because pods mount these directories. */
+/**
+ * Where Flotilla is installed. The paths are the same on all hosts, because pods mount these
+ * directories.
+ */
 export const hostInstall = ({ installDir }: HostLayout): Install => ({
   node: join(installDir, "bin/node"),
   dist: join(installDir, "dist"),
@@ -21,10 +32,12 @@ export function installBinaries(layout: HostLayout, dist: string): void {
   if (install.dist === dist) return;
   for (const dir of [dirname(install.node), install.dist]) mkdirSync(dir, { recursive: true });
   copy(process.execPath, install.node);
-  for (const file of readdirSync(dist)) if (/\.(m?js|node)$/.test(file)) copy(join(dist, file), join(install.dist, file));
+  for (const file of readdirSync(dist))
+    if (/\.(m?js|node)$/.test(file)) copy(join(dist, file), join(install.dist, file));
   // The dashboard and its example experiments.
   for (const dir of ["dashboard", "../examples/chaos"]) {
-    if (existsSync(join(dist, dir))) cpSync(join(dist, dir), join(install.dist, dir), { recursive: true });
+    if (existsSync(join(dist, dir)))
+      cpSync(join(dist, dir), join(install.dist, dir), { recursive: true });
   }
 }
 

@@ -5,20 +5,35 @@ import { caCertHash } from "@flotilla/pki";
 export interface JoinParams {
   access: Pick<ClientConfig, "server" | "tls">;
   token: string;
-  /** Set for the command that adds a control plane node. Empty if the user copies the certificates manually. */
+  /**
+   * Set for the command that adds a control plane node. Empty if the user copies the certificates
+   * manually.
+   */
   certificateKey?: string;
 }
 
 /** Returns the arguments of the command that adds a host to the cluster. */
 export function joinArguments({ access, token, certificateKey }: JoinParams): string[] {
   const endpoint = access.server.replace("https://", "");
-  const plain = ["join", endpoint, "--token", token, "--discovery-token-ca-cert-hash", caCertHash(access.tls.ca ?? "")];
+  const plain = [
+    "join",
+    endpoint,
+    "--token",
+    token,
+    "--discovery-token-ca-cert-hash",
+    caCertHash(access.tls.ca ?? ""),
+  ];
   if (certificateKey === undefined) return plain;
-  return [...plain, "--control-plane", ...(certificateKey ? ["--certificate-key", certificateKey] : [])];
+  return [
+    ...plain,
+    "--control-plane",
+    ...(certificateKey ? ["--certificate-key", certificateKey] : []),
+  ];
 }
 
 /** The command on one line, for scripts. */
-export const joinLine = (program: string, params: JoinParams): string => [program, ...joinArguments(params)].join(" ");
+export const joinLine = (program: string, params: JoinParams): string =>
+  [program, ...joinArguments(params)].join(" ");
 
 /** The command wrapped for a terminal, as `init` prints it. */
 export function joinText(program: string, params: JoinParams): string {

@@ -17,9 +17,15 @@ import type { HostLayout } from "./layout.ts";
 import { downloadCertificates, missingCertificate } from "./shared-certificates.ts";
 
 /** Parses the cluster-wide settings from the kubeadm-config ConfigMap. */
-export function parseClusterSettings(clusterConfiguration: string): Omit<ClusterSettings, "failover"> {
+export function parseClusterSettings(
+  clusterConfiguration: string,
+): Omit<ClusterSettings, "failover"> {
   const { networking = {}, controlPlaneEndpoint = "" } = parse(clusterConfiguration) ?? {};
-  return { podSubnet: networking.podSubnet, serviceSubnet: networking.serviceSubnet, controlPlaneEndpoint };
+  return {
+    podSubnet: networking.podSubnet,
+    serviceSubnet: networking.serviceSubnet,
+    controlPlaneEndpoint,
+  };
 }
 
 /** Whether the cluster was created by Flotilla rather than kubeadm. */
@@ -49,7 +55,10 @@ Please ensure that:
 `);
 }
 
-/** Writes certificates, kubeconfigs and manifests. The etcd manifest comes later, because the member must be added to the cluster first. */
+/**
+ * Writes certificates, kubeconfigs and manifests. The etcd manifest comes later, because the member
+ * must be added to the cluster first.
+ */
 export async function prepareControlPlane(
   deps: HostDeps,
   layout: HostLayout,
@@ -59,26 +68,45 @@ export async function prepareControlPlane(
 ): Promise<void> {
   if (options.certificateKey) await downloadCertificates(deps, client, options.certificateKey);
   writeCredentials(deps, spec, options.certificateNames);
-  deps.terminal.print(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
-  writeManifests(deps, layout, spec, ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
+  deps.terminal.print(
+    `[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`,
+  );
+  writeManifests(deps, layout, spec, [
+    "kube-apiserver",
+    "kube-controller-manager",
+    "kube-scheduler",
+  ]);
 }
 
 /** Adds the etcd member and waits until this control plane node is healthy. */
-export async function startControlPlane(deps: HostDeps, layout: HostLayout, spec: ClusterSpec): Promise<void> {
+export async function startControlPlane(
+  deps: HostDeps,
+  layout: HostLayout,
+  spec: ClusterSpec,
+): Promise<void> {
   const { clock, terminal } = deps;
   const node = spec.nodes[0]!;
   const client = createClient(deps, "admin.conf");
   try {
-    const { items } = await client.list(Nodes, { labelSelector: "node-role.kubernetes.io/control-plane" });
+    const { items } = await client.list(Nodes, {
+      labelSelector: "node-role.kubernetes.io/control-plane",
+    });
     const others = items
       .filter(({ metadata }) => metadata.name !== node.name)
-      .flatMap(({ status }) => status?.addresses?.filter(({ type, address }) => type === "InternalIP" && isIP(address)) ?? [])
+      .flatMap(
+        ({ status }) =>
+          status?.addresses?.filter(
+            ({ type, address }) => type === "InternalIP" && isIP(address),
+          ) ?? [],
+      )
       .map(({ address }) => address);
     const members = await addLearner(clock, others, node);
     terminal.print("[etcd] Announced new etcd member joining to the existing etcd cluster");
     const etcd = { "initial-cluster": members, "initial-cluster-state": "existing" };
     writeManifests(deps, layout, { ...spec, flags: { etcd } }, ["etcd"]);
-    terminal.print("[etcd] Waiting for the new etcd member to join the cluster. This can take up to 2m0s");
+    terminal.print(
+      "[etcd] Waiting for the new etcd member to join the cluster. This can take up to 2m0s",
+    );
     await promoteMember(clock, others, node.address);
     await waitForControlPlane(deps, layout, spec);
     await markControlPlanePhase(deps, client, node.name);

@@ -11,7 +11,13 @@ import { buildSpec, controlPlaneChecks } from "./control-plane.ts";
 import type { HostDeps } from "./dependencies.ts";
 import { type DiscoveredCluster, discover } from "./discovery.ts";
 import { addressToward } from "./host-address.ts";
-import { checkReady, isFlotillaCluster, parseClusterSettings, prepareControlPlane, startControlPlane } from "./join-control-plane.ts";
+import {
+  checkReady,
+  isFlotillaCluster,
+  parseClusterSettings,
+  prepareControlPlane,
+  startControlPlane,
+} from "./join-control-plane.ts";
 import { type HostLayout, hostLayout, KUBERNETES } from "./layout.ts";
 import { startNode, waitForKubelet } from "./node-start.ts";
 import { phase, wrapError } from "./output.ts";
@@ -32,7 +38,9 @@ export interface JoinOptions {
   hashes: readonly string[];
   discoveryTimeoutMs: number;
   /** Set if this host joins as a control plane node. */
-  controlPlane: { certificateKey: string | undefined; certificateNames: readonly string[] } | undefined;
+  controlPlane:
+    | { certificateKey: string | undefined; certificateNames: readonly string[] }
+    | undefined;
   ignored: readonly string[];
 }
 
@@ -59,8 +67,11 @@ export async function join(deps: HostDeps, options: JoinOptions): Promise<void> 
   const client = deps.connect(found.access);
   try {
     await phase("kubelet-start", () => rejectDuplicateNode(client, options.nodeName));
-    await phase("preflight", () => claimHost(deps.terminal, layout, node.name, options.controlPlane !== undefined));
-    if (options.controlPlane) await joinControlPlane(deps, layout, client, start, found, options.controlPlane);
+    await phase("preflight", () =>
+      claimHost(deps.terminal, layout, node.name, options.controlPlane !== undefined),
+    );
+    if (options.controlPlane)
+      await joinControlPlane(deps, layout, client, start, found, options.controlPlane);
     else await joinWorker(deps, layout, start, found.access);
   } finally {
     client.close();
@@ -69,7 +80,12 @@ export async function join(deps: HostDeps, options: JoinOptions): Promise<void> 
 
 type Start = Parameters<typeof startNode>[1];
 
-async function joinWorker(deps: HostDeps, layout: HostLayout, start: Start, access: ClientConfig): Promise<void> {
+async function joinWorker(
+  deps: HostDeps,
+  layout: HostLayout,
+  start: Start,
+  access: ClientConfig,
+): Promise<void> {
   const { terminal } = deps;
   await phase("kubelet-start", () => {
     writeBootstrapKubeconfig(layout, access);
@@ -79,7 +95,8 @@ async function joinWorker(deps: HostDeps, layout: HostLayout, start: Start, acce
     try {
       await waitForKubelet(layout, deps, terminal);
       terminal.print("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap");
-      if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf"))) throw new Error("the kubelet did not obtain a certificate");
+      if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf")))
+        throw new Error("the kubelet did not obtain a certificate");
     } finally {
       // The token is no longer needed, and would allow others to join.
       rmSync(layout.bootstrapKubeconfig, { force: true });
@@ -104,8 +121,12 @@ async function joinControlPlane(
 ): Promise<void> {
   const spec = buildSpec(start.node, { ...parseClusterSettings(clusterConfiguration), failover });
   const flags = [...(start.flags ?? []), ...failoverArgs(spec, "control-plane-kubelet")];
-  await phase("control-plane-prepare", () => prepareControlPlane(deps, layout, spec, client, options));
-  await phase("kubelet-start", () => startNode(layout, { ...start, node: { ...start.node, failover }, flags }, deps));
+  await phase("control-plane-prepare", () =>
+    prepareControlPlane(deps, layout, spec, client, options),
+  );
+  await phase("kubelet-start", () =>
+    startNode(layout, { ...start, node: { ...start.node, failover }, flags }, deps),
+  );
   await phase("control-plane-join", () => startControlPlane(deps, layout, spec));
   deps.terminal.print(`
 This node has joined the cluster and a new control plane instance was created:
@@ -124,26 +145,40 @@ Run 'kubectl get nodes' to see this node join the cluster.
 `);
 }
 
-async function preflight(deps: HostDeps, layout: HostLayout, options: JoinOptions): Promise<PreflightResult> {
+async function preflight(
+  deps: HostDeps,
+  layout: HostLayout,
+  options: JoinOptions,
+): Promise<PreflightResult> {
   const { terminal, path } = deps;
   terminal.print("[preflight] Running pre-flight checks");
   await runChecks([isRoot], options.ignored, terminal);
   const files = [joinPath(KUBERNETES, "kubelet.conf"), layout.bootstrapKubeconfig];
   const more = options.controlPlane
-    ? [...controlPlaneChecks(layout), ...foreignKeyChecks(layout, options.controlPlane.certificateKey !== undefined)]
+    ? [
+        ...controlPlaneChecks(layout),
+        ...foreignKeyChecks(layout, options.controlPlane.certificateKey !== undefined),
+      ]
     : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
-  await runChecks([...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)], options.ignored, terminal);
+  await runChecks(
+    [...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)],
+    options.ignored,
+    terminal,
+  );
   const { endpoint, discoveryToken: token, hashes, discoveryTimeoutMs: timeoutMs } = options;
   const cluster = await discover(deps, { endpoint, token, hashes, timeoutMs }).catch((error) => {
     throw wrapError("couldn't validate the identity of the API Server", error);
   });
   const access = bootstrapClientConfig(cluster, options.bootstrapToken);
-  terminal.print('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
+  terminal.print(
+    '[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...',
+  );
   const client = deps.connect(access);
   try {
     const config = await configMap(client, "kubeadm-config", "ClusterConfiguration");
     const clusterConfiguration = config["ClusterConfiguration"]!;
-    if (options.behindNat && config[POD_NETWORK.key] !== POD_NETWORK.encrypted) throw new Error(NOT_ENCRYPTED);
+    if (options.behindNat && config[POD_NETWORK.key] !== POD_NETWORK.encrypted)
+      throw new Error(NOT_ENCRYPTED);
     if (options.controlPlane) checkReady(clusterConfiguration, options.controlPlane.certificateKey);
     const failover = config[FAILOVER_KEY] === "fast" ? "fast" : "default";
     return {
@@ -158,7 +193,10 @@ async function preflight(deps: HostDeps, layout: HostLayout, options: JoinOption
 }
 
 /** Returns a client config that authenticates with a bootstrap token. */
-export const bootstrapClientConfig = ({ server, ca }: DiscoveredCluster, { id, secret }: BootstrapToken): ClientConfig => ({
+export const bootstrapClientConfig = (
+  { server, ca }: DiscoveredCluster,
+  { id, secret }: BootstrapToken,
+): ClientConfig => ({
   server,
   grpcServers: [],
   tls: { ca },
@@ -169,11 +207,20 @@ const NOT_ENCRYPTED =
   "--behind-nat: only encrypted packets can traverse NAT, and this cluster's pod network isn't encrypted. Create the cluster with 'flotilla init --encrypt-pod-network'";
 
 /** Reads a ConfigMap of the cluster, which must have this key. */
-async function configMap(client: ApiClient, name: string, key: string): Promise<Record<string, string>> {
-  const { data = {} } = await client.get(ConfigMaps, name, { namespace: "kube-system" }).catch((error) => {
-    throw wrapError("failed to get config map", error);
-  });
-  if (data[key] === undefined) throw new Error(`unexpected error when reading ${name} ConfigMap: ${key} key value pair missing`);
+async function configMap(
+  client: ApiClient,
+  name: string,
+  key: string,
+): Promise<Record<string, string>> {
+  const { data = {} } = await client
+    .get(ConfigMaps, name, { namespace: "kube-system" })
+    .catch((error) => {
+      throw wrapError("failed to get config map", error);
+    });
+  if (data[key] === undefined)
+    throw new Error(
+      `unexpected error when reading ${name} ConfigMap: ${key} key value pair missing`,
+    );
   return data;
 }
 
@@ -189,14 +236,23 @@ async function rejectDuplicateNode(client: ApiClient, name: string): Promise<voi
 }
 
 /** Writes the CA and the bootstrap kubeconfig for the kubelet's TLS bootstrap. */
-export function writeBootstrapKubeconfig({ host, bootstrapKubeconfig }: HostLayout, { server, tls, credentials }: ClientConfig): void {
+export function writeBootstrapKubeconfig(
+  { host, bootstrapKubeconfig }: HostLayout,
+  { server, tls, credentials }: ClientConfig,
+): void {
   mkdirSync(host.pki, { recursive: true });
   replaceFile(joinPath(host.pki, "ca.crt"), tls.ca!);
   const user = "tls-bootstrap-token-user";
   const token = (credentials as { token: string }).token;
   replaceFile(
     bootstrapKubeconfig,
-    kubeconfigYaml({ clusterName: "kubernetes", server, caCert: tls.ca!, user, credentials: { token } }),
+    kubeconfigYaml({
+      clusterName: "kubernetes",
+      server,
+      caCert: tls.ca!,
+      user,
+      credentials: { token },
+    }),
     0o600,
   );
 }

@@ -6,7 +6,10 @@ export const KUBELET = "/var/lib/kubelet";
 /** Flotilla-specific state. */
 export const STATE = "/var/lib/flotilla";
 const RUN = "/run/flotilla";
-/** The equivalent of a cluster's directory in FLOTILLA_HOME. It holds the dashboard's recording and experiment reports. */
+/**
+ * The equivalent of a cluster's directory in FLOTILLA_HOME. It holds the dashboard's recording and
+ * experiment reports.
+ */
 export const CLUSTER = `${STATE}/cluster`;
 
 /** The paths on a host, which are kubeadm's wherever it has the same files. */
@@ -30,7 +33,10 @@ export interface HostLayout extends Layout {
   host: NodeLayout;
   /** The node's name and address, written by `flotilla init` or `flotilla join`. */
   nodeFile: string;
-  /** Node.js and the component bundles. They are copies, so that the node doesn't depend on a user's directory. */
+  /**
+   * Node.js and the component bundles. They are copies, so that the node doesn't depend on a user's
+   * directory.
+   */
   installDir: string;
   bootstrapKubeconfig: string;
   kubeletConfig: string;

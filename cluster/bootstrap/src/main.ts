@@ -32,22 +32,34 @@ function hostDeps(base: BaseDeps): HostDeps {
     dist: dirname(fileURLToPath(import.meta.url)),
     path: `${env["PATH"] ?? ""}:/usr/sbin:/sbin`,
     program: env["FLOTILLA_COMMAND"] || "flotilla",
-    connect: (config) => createClient({ ...base, readFile: (path) => readFileSync(path, "utf8") }, { ...config, userAgent: "flotilla" }),
+    connect: (config) =>
+      createClient(
+        { ...base, readFile: (path) => readFileSync(path, "utf8") },
+        { ...config, userAgent: "flotilla" },
+      ),
   };
 }
 
 /** Runs a command. The exit code on failure is 1, as in kubeadm. */
 async function runCommand(): Promise<void> {
-  const deps = hostDeps({ clock: systemClock, random: systemRandom, log: createLogger("host", -1) });
+  const deps = hostDeps({
+    clock: systemClock,
+    random: systemRandom,
+    log: createLogger("host", -1),
+  });
   let level = 0;
   try {
     await hostCommands(deps, (text) => (level = Number(text))).parseAsync(process.argv);
     process.exit(0);
   } catch (error) {
-    // Commander has already printed its errors, except for arguments that the commands parse themselves.
-    if (error instanceof CommanderError && !(error instanceof InvalidArgumentError)) process.exit(error.exitCode);
+    // Commander has already printed its errors, except for arguments that the commands parse
+    // themselves.
+    if (error instanceof CommanderError && !(error instanceof InvalidArgumentError))
+      process.exit(error.exitCode);
     const { message, stack } = error as Error;
-    terminal.warn(`error: ${level < 5 ? `${message}\nTo see the stack trace of this error execute with --v=5 or higher` : stack}`);
+    terminal.warn(
+      `error: ${level < 5 ? `${message}\nTo see the stack trace of this error execute with --v=5 or higher` : stack}`,
+    );
     process.exit(1);
   }
 }
@@ -55,16 +67,27 @@ async function runCommand(): Promise<void> {
 const [, , service] = process.argv;
 if (service === "run" || service === "pod") process.argv.splice(2, 1);
 if (service === "pod") {
-  await runMain("pod", "Runs a node in this pod of another Kubernetes cluster.", POD_FLAGS, (flags, deps) =>
-    startPodNode(hostDeps(deps), flags),
+  await runMain(
+    "pod",
+    "Runs a node in this pod of another Kubernetes cluster.",
+    POD_FLAGS,
+    (flags, deps) => startPodNode(hostDeps(deps), flags),
   );
 } else if (service === "run") {
-  await runMain("host", "Keeps the kubelet and the container runtime of this host running.", {}, async (_, deps) => {
-    const { nodeFile } = hostLayout("");
-    const node = readNode(nodeFile);
-    if (!node) throw new Error(`${nodeFile} is missing: this host isn't a node. Run 'flotilla join' first`);
-    return createSupervisor(hostLayout(node.name), node.name, deps);
-  });
+  await runMain(
+    "host",
+    "Keeps the kubelet and the container runtime of this host running.",
+    {},
+    async (_, deps) => {
+      const { nodeFile } = hostLayout("");
+      const node = readNode(nodeFile);
+      if (!node)
+        throw new Error(
+          `${nodeFile} is missing: this host isn't a node. Run 'flotilla join' first`,
+        );
+      return createSupervisor(hostLayout(node.name), node.name, deps);
+    },
+  );
 } else {
   await runCommand();
 }

@@ -6,7 +6,10 @@ export const CONTROL_PLANE_LABELS = {
   "node-role.kubernetes.io/control-plane": "",
   "node.kubernetes.io/exclude-from-external-load-balancers": "",
 };
-export const CONTROL_PLANE_TAINT = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" } as const;
+export const CONTROL_PLANE_TAINT = {
+  key: "node-role.kubernetes.io/control-plane",
+  effect: "NoSchedule",
+} as const;
 
 const TIMEOUT_MS = 60_000;
 

@@ -28,14 +28,18 @@ export interface NodeStart {
   dist: string;
 }
 
-/** Installs what a node needs, writes the kubelet's settings, and starts it. kubeadm calls this the phase `kubelet-start`. */
+/**
+ * Installs what a node needs, writes the kubelet's settings, and starts it. kubeadm calls this the
+ * phase `kubelet-start`.
+ */
 export async function startNode(
   layout: HostLayout,
   { node, configuration, flags = [], dist }: NodeStart,
   { terminal, supervise }: Pick<HostDeps, "terminal" | "supervise">,
 ): Promise<void> {
   const { manifests, pki, cniConf, kubelet, cri, podLogs, logs, run } = layout.host;
-  for (const dir of [manifests, pki, cniConf, join(kubelet, "pki"), cri, podLogs, logs, run]) mkdirSync(dir, { recursive: true });
+  for (const dir of [manifests, pki, cniConf, join(kubelet, "pki"), cri, podLogs, logs, run])
+    mkdirSync(dir, { recursive: true });
   // These directories also hold pods' files, among which other users could run binaries as root.
   for (const dir of [layout.state, run]) chmodSync(dir, 0o700);
   await installNode(layout, dist);
@@ -46,9 +50,13 @@ export async function startNode(
     `--node-ip=${node.address}`,
     ...flags,
   ];
-  terminal.print(`[kubelet-start] Writing kubelet environment file with flags to file ${JSON.stringify(layout.kubeletFlags)}`);
+  terminal.print(
+    `[kubelet-start] Writing kubelet environment file with flags to file ${JSON.stringify(layout.kubeletFlags)}`,
+  );
   replaceFile(layout.kubeletFlags, flagsFile(kubeletFlags));
-  terminal.print(`[kubelet-start] Writing kubelet configuration to file ${JSON.stringify(layout.kubeletConfig)}`);
+  terminal.print(
+    `[kubelet-start] Writing kubelet configuration to file ${JSON.stringify(layout.kubeletConfig)}`,
+  );
   replaceFile(layout.kubeletConfig, configuration);
   terminal.print("[kubelet-start] Starting the kubelet");
   if (supervise) return supervise(layout, node.name);
@@ -59,7 +67,9 @@ export async function startNode(
 /** Installs the components and registers them as images for static pods. */
 export async function installNode(layout: HostLayout, dist: string): Promise<void> {
   installBinaries(layout, dist);
-  await registerComponentImages(layout.images, hostInstall(layout), { multiHost: {} } as ClusterSpec);
+  await registerComponentImages(layout.images, hostInstall(layout), {
+    multiHost: {},
+  } as ClusterSpec);
 }
 
 const KUBELET_HELP = (logs: string): string => `
@@ -71,12 +81,20 @@ Its log is ${logs}/kubelet.log
 `;
 
 /** Waits until the kubelet's /healthz succeeds. */
-export async function waitForKubelet({ logs }: HostLayout, { clock }: BaseDeps, terminal: Terminal): Promise<void> {
+export async function waitForKubelet(
+  { logs }: HostLayout,
+  { clock }: BaseDeps,
+  terminal: Terminal,
+): Promise<void> {
   const url = "http://127.0.0.1:10248/healthz";
-  terminal.print(`[kubelet-check] Waiting for a healthy kubelet at ${url}. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`);
+  terminal.print(
+    `[kubelet-check] Waiting for a healthy kubelet at ${url}. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`,
+  );
   const sinceMs = clock.monotonic();
   const elapsed = () => goDuration(clock.monotonic() - sinceMs);
-  await retry(clock, { timeoutMs: STARTUP_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS }, () => isHealthy(url)).catch((error) => {
+  await retry(clock, { timeoutMs: STARTUP_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS }, () =>
+    isHealthy(url),
+  ).catch((error) => {
     terminal.print(`[kubelet-check] The kubelet is not healthy after ${elapsed()}`);
     terminal.print(KUBELET_HELP(logs));
     throw error;

@@ -10,13 +10,17 @@ import { PATTERN } from "./tokens.ts";
  */
 export function parseToken(text: string): BootstrapToken {
   const token = parseBootstrapToken(text);
-  if (!token) throw new InvalidArgumentError(`the bootstrap token ${JSON.stringify(text)} was not of the form ${JSON.stringify(PATTERN)}`);
+  if (!token)
+    throw new InvalidArgumentError(
+      `the bootstrap token ${JSON.stringify(text)} was not of the form ${JSON.stringify(PATTERN)}`,
+    );
   return token;
 }
 
 export function parseDurationFlag(text: string): number {
   const durationMs = parseDuration(text);
-  if (durationMs === undefined || durationMs < 0) throw new InvalidArgumentError("Use a duration such as 24h0m0s or 30m.");
+  if (durationMs === undefined || durationMs < 0)
+    throw new InvalidArgumentError("Use a duration such as 24h0m0s or 30m.");
   return durationMs;
 }
 
@@ -28,8 +32,10 @@ export const cidrParser =
   (text: string): string => {
     const cidr = parseCidr(text);
     if (!cidr) throw new InvalidArgumentError("Use a CIDR such as 10.244.0.0/16.");
-    if (getIpFamily(text) === "IPv6") throw new InvalidArgumentError("Multi-host clusters only support IPv4.");
-    if (cidr.prefix > MAX_PREFIX[kind]) throw new InvalidArgumentError(`Use /${MAX_PREFIX[kind]} or a larger range.`);
+    if (getIpFamily(text) === "IPv6")
+      throw new InvalidArgumentError("Multi-host clusters only support IPv4.");
+    if (cidr.prefix > MAX_PREFIX[kind])
+      throw new InvalidArgumentError(`Use /${MAX_PREFIX[kind]} or a larger range.`);
     return text;
   };
 
@@ -47,7 +53,9 @@ export function parseAddress(text: string): string {
 
 export function parseNodeName(text: string): string {
   if (!/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(text)) {
-    throw new InvalidArgumentError('Use lower-case letters, digits, "-" and ".", beginning and ending with a letter or digit.');
+    throw new InvalidArgumentError(
+      'Use lower-case letters, digits, "-" and ".", beginning and ending with a letter or digit.',
+    );
   }
   return text;
 }
@@ -55,7 +63,8 @@ export function parseNodeName(text: string): string {
 /** Parses host:port. The port is optional. */
 export function parseEndpoint(text: string): string {
   const [, host, port = "6443"] = /^([^:\s]+)(?::(\d+))?$/.exec(text) ?? [];
-  if (host === undefined || Number(port) > 65535) throw new InvalidArgumentError("Use host:port, such as 192.168.0.10:6443.");
+  if (host === undefined || Number(port) > 65535)
+    throw new InvalidArgumentError("Use host:port, such as 192.168.0.10:6443.");
   return `${host}:${port}`;
 }
 
@@ -67,7 +76,10 @@ export function parseControlPlaneEndpoint(text: string): string {
 }
 
 export function parseCertificateKey(text: string): string {
-  if (!/^[0-9a-f]{64}$/i.test(text)) throw new InvalidArgumentError("Use the 64 hexadecimal digits that --upload-certs has printed.");
+  if (!/^[0-9a-f]{64}$/i.test(text))
+    throw new InvalidArgumentError(
+      "Use the 64 hexadecimal digits that --upload-certs has printed.",
+    );
   return text;
 }
 
@@ -82,6 +94,8 @@ export function parseUsages(text: string, before?: readonly string[]): string[] 
   const usages = parseList(text, before);
   const invalid = usages.find((usage) => !USAGES.includes(usage));
   if (invalid !== undefined)
-    throw new InvalidArgumentError(`invalid bootstrap token usage string: ${invalid}, valid usage options: ${USAGES.join(", ")}`);
+    throw new InvalidArgumentError(
+      `invalid bootstrap token usage string: ${invalid}, valid usage options: ${USAGES.join(", ")}`,
+    );
   return usages;
 }

@@ -20,7 +20,8 @@ export async function phase<T>(name: string, fn: () => T | Promise<T>): Promise<
 }
 
 /** Wraps an error with a message prefix. */
-export const wrapError = (what: string, error: unknown): Error => new Error(`${what}: ${(error as Error).message}`, { cause: error });
+export const wrapError = (what: string, error: unknown): Error =>
+  new Error(`${what}: ${(error as Error).message}`, { cause: error });
 
 /** Formats a duration as Go does: "4m0s", "1.5s". */
 export const goDuration = (durationMs: number): string => formatDuration(Math.round(durationMs));

@@ -31,15 +31,29 @@ test("a worker owns neither etcd's data nor the clusters of `flotilla up`", (t) 
   const host = createHost(t);
   assert.equal(readOwnership(host.record), undefined);
   host.claim(false);
-  host.write("var/lib/etcd/member/db", "var/lib/flotilla/dev/cluster.json", "etc/kubernetes/admin.conf", "var/lib/kubelet/pods/a/b");
+  host.write(
+    "var/lib/etcd/member/db",
+    "var/lib/flotilla/dev/cluster.json",
+    "etc/kubernetes/admin.conf",
+    "var/lib/kubelet/pods/a/b",
+  );
   assert.deepEqual(host.owned(), ["var/lib/kubelet"]);
 });
 
 test("preexisting files stay the user's, even after a second attempt", (t) => {
   const host = createHost(t);
-  host.write("etc/kubernetes/pki/ca.key", "etc/kubernetes/pki/etcd/ca.key", "var/lib/kubelet/pods/k3s/data");
+  host.write(
+    "etc/kubernetes/pki/ca.key",
+    "etc/kubernetes/pki/etcd/ca.key",
+    "var/lib/kubelet/pods/k3s/data",
+  );
   host.claim(true);
-  host.write("etc/kubernetes/pki/sa.key", "etc/kubernetes/pki/etcd/peer.key", "var/lib/kubelet/pods/ours/data", "var/lib/etcd/db");
+  host.write(
+    "etc/kubernetes/pki/sa.key",
+    "etc/kubernetes/pki/etcd/peer.key",
+    "var/lib/kubelet/pods/ours/data",
+    "var/lib/etcd/db",
+  );
   host.claim(true);
   assert.deepEqual(host.owned(), [
     "etc/kubernetes/pki/sa.key",
@@ -53,6 +67,9 @@ test("a corrupt record is an error", (t) => {
   const { record } = createHost(t);
   for (const text of ["", "{}", "null"]) {
     writeFileSync(record, text);
-    assert.throws(() => readOwnership(record), /is damaged, so it is unknown which files belong to Flotilla/);
+    assert.throws(
+      () => readOwnership(record),
+      /is damaged, so it is unknown which files belong to Flotilla/,
+    );
   }
 });

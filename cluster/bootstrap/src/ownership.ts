@@ -1,5 +1,6 @@
-// Records what belongs to Flotilla on a host. `init` and `join` write the record before they change anything, and `reset` removes only
-// what it covers. The paths are kubeadm's, so they may just as well belong to kubeadm, k3s or an etcd of the user's.
+// Records what belongs to Flotilla on a host. `init` and `join` write the record before they change
+// anything, and `reset` removes only what it covers. The paths are kubeadm's, so they may just as
+// well belong to kubeadm, k3s or an etcd of the user's.
 import { lstatSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { errorMessage, unlessErrorCode } from "@flotilla/base";
@@ -8,7 +9,10 @@ import { CLUSTER, type HostLayout, STATE } from "./layout.ts";
 
 export interface Ownership {
   node: string;
-  /** The files and directories that the node uses. Everything in them is ours, except for what is in `foreign`. */
+  /**
+   * The files and directories that the node uses. Everything in them is ours, except for what is in
+   * `foreign`.
+   */
   paths: string[];
   /** Preexisting files at or in these paths. */
   foreign: string[];
@@ -20,12 +24,24 @@ export interface Ownership {
 
 export const OWNERSHIP_FILE = join(STATE, "ownership.json");
 
-export const CONTROL_PLANE_KUBECONFIGS = ["admin.conf", "super-admin.conf", "controller-manager.conf", "scheduler.conf"];
+export const CONTROL_PLANE_KUBECONFIGS = [
+  "admin.conf",
+  "super-admin.conf",
+  "controller-manager.conf",
+  "scheduler.conf",
+];
 
-/** The paths that a node uses. /var/lib/flotilla itself isn't one of them, because it may be a FLOTILLA_HOME too. */
+/**
+ * The paths that a node uses. /var/lib/flotilla itself isn't one of them, because it may be a
+ * FLOTILLA_HOME too.
+ */
 export function nodePaths(layout: HostLayout, isControlPlane: boolean): string[] {
   const { host } = layout;
-  const kubeconfigs = ["kubelet.conf", "bootstrap-kubelet.conf", ...(isControlPlane ? CONTROL_PLANE_KUBECONFIGS : [])];
+  const kubeconfigs = [
+    "kubelet.conf",
+    "bootstrap-kubelet.conf",
+    ...(isControlPlane ? CONTROL_PLANE_KUBECONFIGS : []),
+  ];
   return [
     host.manifests,
     host.pki,
@@ -51,17 +67,25 @@ export function nodePaths(layout: HostLayout, isControlPlane: boolean): string[]
 }
 
 const entriesOf = (directory: string): string[] =>
-  (unlessErrorCode(["ENOENT", "ENOTDIR"], () => readdirSync(directory)) ?? []).map((name) => join(directory, name));
+  (unlessErrorCode(["ENOENT", "ENOTDIR"], () => readdirSync(directory)) ?? []).map((name) =>
+    join(directory, name),
+  );
 
 const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 
 /** Lists the paths that exist, and their directory entries. */
-export const existingAt = (paths: readonly string[]): string[] => paths.filter(exists).flatMap((path) => [path, ...entriesOf(path)]);
+export const existingAt = (paths: readonly string[]): string[] =>
+  paths.filter(exists).flatMap((path) => [path, ...entriesOf(path)]);
 
-/** Returns what may be deleted recursively. A directory that existed before stays, and so does everything that it contained. */
+/**
+ * Returns what may be deleted recursively. A directory that existed before stays, and so does
+ * everything that it contained.
+ */
 export function ownedPaths({ paths, foreign }: Pick<Ownership, "paths" | "foreign">): string[] {
   const kept = new Set(foreign);
-  const owned = paths.filter(exists).flatMap((path) => [path, ...entriesOf(path)].filter((each) => !kept.has(each)));
+  const owned = paths
+    .filter(exists)
+    .flatMap((path) => [path, ...entriesOf(path)].filter((each) => !kept.has(each)));
   const all = new Set(owned);
   return [...all].filter((path) => !all.has(dirname(path)));
 }
@@ -75,10 +99,14 @@ export function readOwnership(file = OWNERSHIP_FILE): Ownership | undefined {
   if (text === undefined) return undefined;
   try {
     const record = JSON.parse(text) as Ownership;
-    if (![record.paths, record.foreign, record.foreignNetwork].every(Array.isArray)) throw new Error("a field is missing");
+    if (![record.paths, record.foreign, record.foreignNetwork].every(Array.isArray))
+      throw new Error("a field is missing");
     return record;
   } catch (error) {
-    throw new Error(`${file} is damaged, so it is unknown which files belong to Flotilla: ${errorMessage(error)}`, { cause: error });
+    throw new Error(
+      `${file} is damaged, so it is unknown which files belong to Flotilla: ${errorMessage(error)}`,
+      { cause: error },
+    );
   }
 }
 

@@ -6,7 +6,10 @@ import { AGENT_PORT } from "./agent-port.ts";
 import { hostInstall } from "./install.ts";
 import type { HostLayout } from "./layout.ts";
 
-/** Describes this host to its agent. Two services make it a node, and the kubelet starts everything else. */
+/**
+ * Describes this host to its agent. Two services make it a node, and the kubelet starts everything
+ * else.
+ */
 export function hostConfig(layout: HostLayout, name: string): NodeConfig {
   const install = hostInstall(layout);
   const { root, kubelet, cri, criSocket, podLogs } = layout.host;
@@ -26,18 +29,34 @@ export function hostConfig(layout: HostLayout, name: string): NodeConfig {
     services: [
       service("container-runtime", runtimeArgs(layout)),
       {
-        ...service("kubelet", [...kubeletArgs(layout), `--faultfs=${join(install.dist, "faultfs.mjs")}`]),
+        ...service("kubelet", [
+          ...kubeletArgs(layout),
+          `--faultfs=${join(install.dist, "faultfs.mjs")}`,
+        ]),
         environmentFile: layout.kubeletFlags,
         argumentsVariable: VARIABLE,
       },
     ],
-    shell: { env: { PATH: install.path, HOME: "/root", PS1: `${name}# `, KUBECONFIG: layout.adminKubeconfig } },
+    shell: {
+      env: {
+        PATH: install.path,
+        HOME: "/root",
+        PS1: `${name}# `,
+        KUBECONFIG: layout.adminKubeconfig,
+      },
+    },
     faultAgent: command("fault-agent", []),
     sandbox: { $case: "host", value: { agentPort: AGENT_PORT } },
   });
 }
 
-const runtimeArgs = ({ host, images, imageStore, registriesFile, cgroup }: HostLayout): string[] => [
+const runtimeArgs = ({
+  host,
+  images,
+  imageStore,
+  registriesFile,
+  cgroup,
+}: HostLayout): string[] => [
   `--listen=unix://${host.criSocket}`,
   `--root-dir=${host.cri}`,
   `--cni-conf-dir=${host.cniConf}`,
@@ -47,8 +66,16 @@ const runtimeArgs = ({ host, images, imageStore, registriesFile, cgroup }: HostL
   `--cgroup-parent=${cgroup}`,
 ];
 
-/** The flags that kubeadm's packages set in the unit of the kubelet, and those for our own container runtime. */
-const kubeletArgs = ({ host, kubeletConfig, bootstrapKubeconfig, starts }: HostLayout): string[] => [
+/**
+ * The flags that kubeadm's packages set in the unit of the kubelet, and those for our own container
+ * runtime.
+ */
+const kubeletArgs = ({
+  host,
+  kubeletConfig,
+  bootstrapKubeconfig,
+  starts,
+}: HostLayout): string[] => [
   `--bootstrap-kubeconfig=${bootstrapKubeconfig}`,
   `--kubeconfig=${join(host.kubernetes, "kubelet.conf")}`,
   `--config=${kubeletConfig}`,
@@ -62,8 +89,12 @@ const kubeletArgs = ({ host, kubeletConfig, bootstrapKubeconfig, starts }: HostL
 
 const SYSTEMD_RESOLVED = "/run/systemd/resolve/resolv.conf";
 
-/** systemd-resolved listens on an address that pods can't reach. It lists the upstream servers in a separate file. */
-const resolvConf = (): string => (existsSync(SYSTEMD_RESOLVED) ? SYSTEMD_RESOLVED : "/etc/resolv.conf");
+/**
+ * systemd-resolved listens on an address that pods can't reach. It lists the upstream servers in a
+ * separate file.
+ */
+const resolvConf = (): string =>
+  existsSync(SYSTEMD_RESOLVED) ? SYSTEMD_RESOLVED : "/etc/resolv.conf";
 
 const VARIABLE = "KUBELET_KUBEADM_ARGS";
 

@@ -18,7 +18,8 @@ const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
-export const createCertificateKey = (random: Random): string => Buffer.from(random.bytes(KEY_BYTES)).toString("hex");
+export const createCertificateKey = (random: Random): string =>
+  Buffer.from(random.bytes(KEY_BYTES)).toString("hex");
 
 /** Encrypts as kubeadm does, with AES-GCM: nonce, ciphertext, tag. */
 export function encrypt(data: Uint8Array, key: Buffer, random: Random): Buffer {
@@ -30,7 +31,9 @@ export function encrypt(data: Uint8Array, key: Buffer, random: Random): Buffer {
 /** @throws Error if the key is wrong or the data was tampered with */
 export function decrypt(data: Buffer, key: Buffer): Buffer {
   const end = data.length - TAG_BYTES;
-  const cipher = createDecipheriv("aes-256-gcm", key, data.subarray(0, NONCE_BYTES)).setAuthTag(data.subarray(end));
+  const cipher = createDecipheriv("aes-256-gcm", key, data.subarray(0, NONCE_BYTES)).setAuthTag(
+    data.subarray(end),
+  );
   return Buffer.concat([cipher.update(data.subarray(NONCE_BYTES, end)), cipher.final()]);
 }
 
@@ -46,10 +49,15 @@ export async function uploadCertificates(
   certificateKey: string,
   expire = true,
 ): Promise<void> {
-  terminal.print(`[upload-certs] Storing the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`);
+  terminal.print(
+    `[upload-certs] Storing the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`,
+  );
   if (expire) terminal.print(`[upload-certs] Using certificate key:\n${certificateKey}`);
   const key = Buffer.from(certificateKey, "hex");
-  const encrypted = SHARED_FILES.map((file) => [keyOf(file), encrypt(readFileSync(join(PKI, file)), key, random).toString("base64")]);
+  const encrypted = SHARED_FILES.map((file) => [
+    keyOf(file),
+    encrypt(readFileSync(join(PKI, file)), key, random).toString("base64"),
+  ]);
   const ownerReferences = expire ? [ownerRefTo(await createOwner(client, clock, random))] : [];
   const metadata = { name: NAME, namespace: NAMESPACE, ownerReferences };
   await putAll(client, clock, [
@@ -67,12 +75,18 @@ const ownerRefTo = ({ metadata }: Secret): OwnerReference => ({
   blockOwnerDeletion: true,
 });
 
-/** Creates a token without usages. When it expires, the control plane deletes it and garbage-collects the Secret that it owns. */
+/**
+ * Creates a token without usages. When it expires, the control plane deletes it and
+ * garbage-collects the Secret that it owns.
+ */
 function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<Secret> {
   const description = "Proxy for managing TTL for the kubeadm-certs secret";
   return client.create(
     Secrets,
-    tokenSecret({ token: createBootstrapToken(random), ttlMs: TTL_MS, description, usages: [], groups: [] }, clock.now()),
+    tokenSecret(
+      { token: createBootstrapToken(random), ttlMs: TTL_MS, description, usages: [], groups: [] },
+      clock.now(),
+    ),
   );
 }
 
@@ -80,7 +94,11 @@ function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<S
  * Downloads the shared control plane certificates to this host.
  * @throws Error if they have expired or the key is wrong
  */
-export async function downloadCertificates({ terminal }: HostDeps, client: ApiClient, certificateKey: string): Promise<void> {
+export async function downloadCertificates(
+  { terminal }: HostDeps,
+  client: ApiClient,
+  certificateKey: string,
+): Promise<void> {
   terminal.print(
     `[download-certs] Downloading the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`,
   );
@@ -94,11 +112,17 @@ export async function downloadCertificates({ terminal }: HostDeps, client: ApiCl
   const key = Buffer.from(certificateKey, "hex");
   const files = SHARED_FILES.map((file) => {
     const text = data[keyOf(file)];
-    if (!text) throw new Error(`the Secret does not include the required certificate or key - name: ${file}, path: ${join(PKI, file)}`);
+    if (!text)
+      throw new Error(
+        `the Secret does not include the required certificate or key - name: ${file}, path: ${join(PKI, file)}`,
+      );
     try {
       return { path: join(PKI, file), content: decrypt(Buffer.from(text, "base64"), key) };
     } catch (error) {
-      throw new Error("error decoding secret data with provided key: cipher: message authentication failed", { cause: error });
+      throw new Error(
+        "error decoding secret data with provided key: cipher: message authentication failed",
+        { cause: error },
+      );
     }
   });
   terminal.print(`[download-certs] Saving the certificates to the folder: ${JSON.stringify(PKI)}`);
@@ -109,4 +133,5 @@ export async function downloadCertificates({ terminal }: HostDeps, client: ApiCl
 }
 
 /** Returns the first shared file that the user hasn't copied to this host, if any. */
-export const missingCertificate = (): string | undefined => SHARED_FILES.map((file) => join(PKI, file)).find((path) => !existsSync(path));
+export const missingCertificate = (): string | undefined =>
+  SHARED_FILES.map((file) => join(PKI, file)).find((path) => !existsSync(path));

@@ -47,7 +47,10 @@ WantedBy=multi-user.target
 /** The control API's socket on control plane hosts. The CLI has a copy of this path. */
 const HOST_SOCKET = "/run/flotilla/control.sock";
 
-/** Runs the host's agent, and on a control plane also the control API. Services survive this process, and the next agent adopts them. */
+/**
+ * Runs the host's agent, and on a control plane also the control API. Services survive this
+ * process, and the next agent adopts them.
+ */
 export async function createSupervisor(
   layout: HostLayout,
   node: string,
@@ -61,10 +64,19 @@ export async function createSupervisor(
   await agent.node?.power.perform(PowerRequest_Action.ON);
   await agent.serve(AGENT_SOCKET);
   const port = agentPortServer(deps).listen(AGENT_PORT);
-  port.on("error", (error) => deps.log.error("other hosts can't reach this one's agent", { error }));
+  port.on("error", (error) =>
+    deps.log.error("other hosts can't reach this one's agent", { error }),
+  );
   const failover = readNode(layout.nodeFile)?.failover ?? "default";
   const openDashboard = (actor: HostActor) =>
-    openHostDashboard(deps, clusterLayout(CLUSTER), hostInstall(layout), actor, failover, dashboardOptions);
+    openHostDashboard(
+      deps,
+      clusterLayout(CLUSTER),
+      hostInstall(layout),
+      actor,
+      failover,
+      dashboardOptions,
+    );
   const controlServer = existsSync(layout.adminKubeconfig)
     ? startControlServer(deps, HOST_SOCKET, node, failover, openDashboard).catch(
         (error) => void deps.log.error("could not start the control server", { error }),
@@ -116,9 +128,14 @@ export async function stopKubelet(layout: HostLayout, deps: BaseDeps): Promise<v
   await stopProcess("kubelet", layout, deps);
 }
 
-export const stopRuntime = (layout: HostLayout, deps: BaseDeps): Promise<void> => stopProcess("container-runtime", layout, deps);
+export const stopRuntime = (layout: HostLayout, deps: BaseDeps): Promise<void> =>
+  stopProcess("container-runtime", layout, deps);
 
-async function stopProcess(component: string, layout: HostLayout, { clock }: { clock: Clock }): Promise<void> {
+async function stopProcess(
+  component: string,
+  layout: HostLayout,
+  { clock }: { clock: Clock },
+): Promise<void> {
   const running = readRecord(join(layout.run, `${component}.json`));
   if (running && isAlive(running)) await terminateProcess(clock, running, GRACE_MS);
 }

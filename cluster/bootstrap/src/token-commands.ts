@@ -2,16 +2,33 @@ import { readFileSync } from "node:fs";
 import { isAlreadyExists, Secrets } from "@flotilla/api";
 import { table } from "@flotilla/base";
 import { type ApiClient, type ClientConfig, loadKubeconfig } from "@flotilla/client";
-import { type BootstrapToken, createBootstrapToken, isBootstrapTokenId, parseBootstrapToken } from "@flotilla/pki";
+import {
+  type BootstrapToken,
+  createBootstrapToken,
+  isBootstrapTokenId,
+  parseBootstrapToken,
+} from "@flotilla/pki";
 import type { HostDeps } from "./dependencies.ts";
 import { joinLine } from "./join-command.ts";
 import { wrapError } from "./output.ts";
-import { ID_PATTERN, listTokens, PATTERN, secretName, type TokenOptions, tokenRows, tokenSecret } from "./tokens.ts";
+import {
+  ID_PATTERN,
+  listTokens,
+  PATTERN,
+  secretName,
+  type TokenOptions,
+  tokenRows,
+  tokenSecret,
+} from "./tokens.ts";
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Runs `fn` with a client for a kubeconfig. */
-async function withApi(deps: HostDeps, kubeconfig: string, fn: (client: ApiClient, access: ClientConfig) => Promise<void>): Promise<void> {
+async function withApi(
+  deps: HostDeps,
+  kubeconfig: string,
+  fn: (client: ApiClient, access: ClientConfig) => Promise<void>,
+): Promise<void> {
   const access = loadKubeconfig(kubeconfig, readFile);
   const client = deps.connect(access);
   await fn(client, access).finally(() => client.close());
@@ -24,14 +41,23 @@ export interface CreateToken extends Omit<TokenOptions, "token"> {
   certificateKey: string | undefined;
 }
 
-export const createToken = (deps: HostDeps, { kubeconfig, printJoinCommand, certificateKey, ...options }: CreateToken): Promise<void> =>
+export const createToken = (
+  deps: HostDeps,
+  { kubeconfig, printJoinCommand, certificateKey, ...options }: CreateToken,
+): Promise<void> =>
   withApi(deps, kubeconfig, async (client, access) => {
     const token = options.token ?? createBootstrapToken(deps.random);
     const text = `${token.id}.${token.secret}`;
-    await client.create(Secrets, tokenSecret({ ...options, token }, deps.clock.now())).catch((error) => {
-      throw isAlreadyExists(error) ? new Error(`a token with id ${JSON.stringify(token.id)} already exists`) : error;
-    });
-    deps.terminal.print(printJoinCommand ? joinLine(deps.program, { access, token: text, certificateKey }) : text);
+    await client
+      .create(Secrets, tokenSecret({ ...options, token }, deps.clock.now()))
+      .catch((error) => {
+        throw isAlreadyExists(error)
+          ? new Error(`a token with id ${JSON.stringify(token.id)} already exists`)
+          : error;
+      });
+    deps.terminal.print(
+      printJoinCommand ? joinLine(deps.program, { access, token: text, certificateKey }) : text,
+    );
   });
 
 export const printTokens = (deps: HostDeps, kubeconfig: string): Promise<void> =>
@@ -40,11 +66,18 @@ export const printTokens = (deps: HostDeps, kubeconfig: string): Promise<void> =
     if (rows.length > 0) deps.terminal.print(table(rows).trimEnd());
   });
 
-export const deleteTokens = (deps: HostDeps, kubeconfig: string, tokens: readonly string[]): Promise<void> =>
+export const deleteTokens = (
+  deps: HostDeps,
+  kubeconfig: string,
+  tokens: readonly string[],
+): Promise<void> =>
   withApi(deps, kubeconfig, async (client) => {
     for (const text of tokens) {
       const id = isBootstrapTokenId(text) ? text : parseBootstrapToken(text)?.id;
-      if (!id) throw new Error(`given token didn't match pattern ${JSON.stringify(PATTERN)} or ${JSON.stringify(ID_PATTERN)}`);
+      if (!id)
+        throw new Error(
+          `given token didn't match pattern ${JSON.stringify(PATTERN)} or ${JSON.stringify(ID_PATTERN)}`,
+        );
       await client.delete(Secrets, secretName(id), { namespace: "kube-system" }).catch((error) => {
         throw wrapError(`failed to delete bootstrap token ${JSON.stringify(id)}`, error);
       });

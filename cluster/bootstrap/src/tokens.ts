@@ -23,7 +23,13 @@ const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 /** Returns the Secret that represents a bootstrap token. */
 export function tokenSecret(
-  { token, ttlMs, description, usages = ["signing", "authentication"], groups = [NODE_GROUP] }: TokenOptions,
+  {
+    token,
+    ttlMs,
+    description,
+    usages = ["signing", "authentication"],
+    groups = [NODE_GROUP],
+  }: TokenOptions,
   nowMs: number,
 ): Secret {
   const data = {
@@ -44,7 +50,10 @@ export function tokenSecret(
 }
 
 export async function listTokens(client: ApiClient): Promise<Secret[]> {
-  const { items } = await client.list(Secrets, { namespace: NAMESPACE, fieldSelector: `type=${TYPE}` });
+  const { items } = await client.list(Secrets, {
+    namespace: NAMESPACE,
+    fieldSelector: `type=${TYPE}`,
+  });
   return items;
 }
 
@@ -53,7 +62,8 @@ const HEADINGS = ["TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GRO
 /** The rows of `token list`, with the headings. */
 export function tokenRows(secrets: readonly Secret[], nowMs: number): string[][] {
   const rows = secrets.map((secret) => {
-    const field = (name: string): string => Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
+    const field = (name: string): string =>
+      Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
     const expiration = field("expiration");
     const usages = Object.keys(secret.data ?? {})
       .filter((key) => key.startsWith("usage-bootstrap-") && field(key) === "true")
@@ -82,5 +92,7 @@ const UNITS: readonly [name: string, ms: number][] = [
 function shortDuration(durationMs: number): string {
   if (durationMs < -1000) return "<invalid>";
   const unit = UNITS.find(([, ms]) => durationMs >= ms);
-  return unit ? `${Math.floor(durationMs / unit[1])}${unit[0]}` : `${Math.max(0, Math.floor(durationMs / 1000))}s`;
+  return unit
+    ? `${Math.floor(durationMs / unit[1])}${unit[0]}`
+    : `${Math.max(0, Math.floor(durationMs / 1000))}s`;
 }

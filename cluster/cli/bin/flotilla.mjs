@@ -3,7 +3,12 @@ import { launch } from "./launch.mjs";
 import { installSystemPackages } from "./system-packages.mjs";
 
 const [command, ...args] = process.argv.slice(2);
-if (["up", "init", "join"].includes(command) && process.platform === "linux" && !args.includes("--help") && !args.includes("-h")) {
+if (
+  ["up", "init", "join"].includes(command) &&
+  process.platform === "linux" &&
+  !args.includes("--help") &&
+  !args.includes("-h")
+) {
   const log = (text) => process.stderr.write(` • ${text}\n`);
   const installCommand = installSystemPackages(log);
   if (installCommand) {

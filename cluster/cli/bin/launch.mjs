@@ -1,6 +1,6 @@
 // @ts-check
-// Runs a component's bundle with the Node.js version that Flotilla installs, so that `npx flotilla` also works on a host with
-// Node.js 20. This file must not import any packages.
+// Runs a component's bundle with the Node.js version that Flotilla installs, so that `npx flotilla`
+// also works on a host with Node.js 20. This file must not import any packages.
 import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -15,7 +15,8 @@ export async function launch(bundle) {
   const file = join(root, "dist", `${bundle}.mjs`);
   if (!existsSync(file)) build(node);
   // The command as the user typed it, which hints repeat so that they can be copied.
-  process.env.FLOTILLA_COMMAND ??= process.env.npm_command === "exec" ? "npx flotilla" : process.argv[1];
+  process.env.FLOTILLA_COMMAND ??=
+    process.env.npm_command === "exec" ? "npx flotilla" : process.argv[1];
   process.env.NODE_COMPILE_CACHE ??= join(root, "dist/.compile-cache");
   // Starting a second Node.js process would take a third of the time that a short command needs.
   if (node === process.execPath) return void (await import(pathToFileURL(file).href));
@@ -24,6 +25,9 @@ export async function launch(bundle) {
 
 /** @param {string} node */
 function build(node) {
-  const result = spawnSync(node, [join(root, "tools/build/main.ts")], { stdio: ["ignore", "inherit", "inherit"], cwd: root });
+  const result = spawnSync(node, [join(root, "tools/build/main.ts")], {
+    stdio: ["ignore", "inherit", "inherit"],
+    cwd: root,
+  });
   if (result.status !== 0) process.exit(1);
 }

@@ -1,6 +1,6 @@
 // @ts-check
-// The host's tools that cluster networking and containers require. This file runs before anything is installed, so it must
-// not import any packages.
+// The host's tools that cluster networking and containers require. This file runs before anything
+// is installed, so it must not import any packages.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,9 @@ export const isRoot = process.getuid?.() === 0;
  * @param {string} program
  */
 export const onPath = (program) =>
-  `${process.env.PATH ?? ""}:/usr/sbin:/sbin`.split(":").some((directory) => directory !== "" && existsSync(join(directory, program)));
+  `${process.env.PATH ?? ""}:/usr/sbin:/sbin`
+    .split(":")
+    .some((directory) => directory !== "" && existsSync(join(directory, program)));
 
 /** Debian packages, each with a check whether it is installed. */
 const PACKAGES = {
@@ -22,12 +24,17 @@ const PACKAGES = {
   catatonit: () => onPath("catatonit"),
   iptables: () => onPath("iptables"),
   nftables: () => onPath("nft"),
-  "containernetworking-plugins": () => existsSync("/usr/lib/cni/bridge") || existsSync("/opt/cni/bin/bridge"),
+  "containernetworking-plugins": () =>
+    existsSync("/usr/lib/cni/bridge") || existsSync("/opt/cni/bin/bridge"),
 };
 
-/** Whether the user has disabled package installation, with a flag in `args` or an environment variable. */
+/**
+ * Whether the user has disabled package installation, with a flag in `args` or an environment
+ * variable.
+ */
 export const isInstallDisabled = (args = process.argv) =>
-  args.includes("--no-install") || !["", "0", "false"].includes(process.env.FLOTILLA_NO_INSTALL ?? "");
+  args.includes("--no-install") ||
+  !["", "0", "false"].includes(process.env.FLOTILLA_NO_INSTALL ?? "");
 
 /**
  * Installs what is missing. Without root or apt-get it can't, and with --no-install it doesn't.
@@ -45,15 +52,26 @@ export function installSystemPackages(log, more = {}) {
  * @param {Record<string, () => boolean>} packages
  */
 export function installPackages(log, packages) {
-  const missing = Object.entries(packages).flatMap(([name, isInstalled]) => (isInstalled() ? [] : [name]));
+  const missing = Object.entries(packages).flatMap(([name, isInstalled]) =>
+    isInstalled() ? [] : [name],
+  );
   if (missing.length === 0) return undefined;
   const command = `apt-get install -y --no-install-recommends ${missing.join(" ")}`;
   if (!isRoot || !onPath("apt-get")) return `sudo ${command}`;
   if (isInstallDisabled()) return command;
-  log(`Installing ${missing.join(", ")} on this host with apt-get (--no-install or FLOTILLA_NO_INSTALL=1 prevents this)`);
+  log(
+    `Installing ${missing.join(", ")} on this host with apt-get (--no-install or FLOTILLA_NO_INSTALL=1 prevents this)`,
+  );
   /** @type {import("node:child_process").SpawnSyncOptions} */
-  const quiet = { stdio: ["ignore", "ignore", "inherit"], env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
+  const quiet = {
+    stdio: ["ignore", "ignore", "inherit"],
+    env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" },
+  };
   spawnSync("apt-get", ["update", "-qq"], quiet);
-  const { status } = spawnSync("apt-get", ["install", "-y", "-qq", "--no-install-recommends", ...missing], quiet);
+  const { status } = spawnSync(
+    "apt-get",
+    ["install", "-y", "-qq", "--no-install-recommends", ...missing],
+    quiet,
+  );
   return status === 0 ? undefined : command;
 }

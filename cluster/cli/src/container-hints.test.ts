@@ -3,19 +3,37 @@ import { test } from "node:test";
 import { containerCommands, formatFileHint } from "./container-hints.ts";
 
 test("outside of the container, hints use docker to open a shell and copy files", () => {
-  assert.deepEqual(containerCommands({ command: "docker compose exec flotilla flotilla", removal: "docker compose down -v" }, "/a/b"), {
-    shell: "docker compose exec flotilla bash",
-    copy: "docker compose cp flotilla:/a/b .",
-  });
-  assert.deepEqual(containerCommands({ command: "docker exec -it 1f2e flotilla", removal: "docker rm -fv 1f2e" }, "/a/b"), {
-    shell: "docker exec -it 1f2e bash",
-    copy: "docker cp 1f2e:/a/b .",
-  });
+  assert.deepEqual(
+    containerCommands(
+      { command: "docker compose exec flotilla flotilla", removal: "docker compose down -v" },
+      "/a/b",
+    ),
+    {
+      shell: "docker compose exec flotilla bash",
+      copy: "docker compose cp flotilla:/a/b .",
+    },
+  );
+  assert.deepEqual(
+    containerCommands(
+      { command: "docker exec -it 1f2e flotilla", removal: "docker rm -fv 1f2e" },
+      "/a/b",
+    ),
+    {
+      shell: "docker exec -it 1f2e bash",
+      copy: "docker cp 1f2e:/a/b .",
+    },
+  );
 });
 
 test("outside of a pod, hints use kubectl", () => {
   assert.deepEqual(
-    containerCommands({ command: "kubectl exec -it -n lab flotilla-0 -- flotilla", removal: "helm uninstall flotilla" }, "/a/b"),
+    containerCommands(
+      {
+        command: "kubectl exec -it -n lab flotilla-0 -- flotilla",
+        removal: "helm uninstall flotilla",
+      },
+      "/a/b",
+    ),
     {
       shell: "kubectl exec -it -n lab flotilla-0 -- bash",
       copy: "kubectl cp lab/flotilla-0:/a/b b",
@@ -24,7 +42,10 @@ test("outside of a pod, hints use kubectl", () => {
 });
 
 test("there are no hints inside the container, or without one", () => {
-  assert.equal(containerCommands({ command: "flotilla", removal: "docker compose down -v" }, "/a"), undefined);
+  assert.equal(
+    containerCommands({ command: "flotilla", removal: "docker compose down -v" }, "/a"),
+    undefined,
+  );
   assert.equal(containerCommands({ command: "npx flotilla" }, "/a"), undefined);
 });
 
@@ -35,7 +56,13 @@ test("a file in the workspace has a path on the host, and any other must be copi
     hostWorkspace: "../shop/",
   };
 
-  assert.equal(formatFileHint(hostEnv, "/workspace/reports"), "On the host, /workspace/reports is ../shop/reports\n");
-  assert.match(formatFileHint(hostEnv, "/workspace2"), /docker compose -p b cp flotilla:\/workspace2 \.$/m);
+  assert.equal(
+    formatFileHint(hostEnv, "/workspace/reports"),
+    "On the host, /workspace/reports is ../shop/reports\n",
+  );
+  assert.match(
+    formatFileHint(hostEnv, "/workspace2"),
+    /docker compose -p b cp flotilla:\/workspace2 \.$/m,
+  );
   assert.equal(formatFileHint({ command: "./flotilla" }, "/workspace/reports"), "");
 });

@@ -8,7 +8,13 @@ import { clusterExists, connectDaemon } from "./daemon.ts";
 import { resolveNamespace } from "./namespace.ts";
 import { realPath } from "./real-path.ts";
 import { clustersIn } from "./select-cluster.ts";
-import { type CommonOptions, checkStatePath, type HostEnvironment, readSettings, type Settings } from "./settings.ts";
+import {
+  type CommonOptions,
+  checkStatePath,
+  type HostEnvironment,
+  readSettings,
+  type Settings,
+} from "./settings.ts";
 
 /** The environment of commands on the host. */
 export interface Context extends CommandContext {
@@ -24,8 +30,8 @@ export class NoClusterError extends Error {
 }
 
 /**
- * Runs `action` with a connection to the cluster's flotillad. @throws NoClusterError if the cluster doesn't exist, unless `create`
- * is true
+ * Runs `action` with a connection to the cluster's flotillad.
+ * @throws NoClusterError if the cluster doesn't exist, unless `create` is true
  */
 export async function withControl<T>(
   context: Context,
@@ -34,40 +40,69 @@ export async function withControl<T>(
   create = false,
 ): Promise<T> {
   const settings = readSettings(options, context.hostEnv);
-  if (!create && (await targetsHostCluster(options, settings))) return withHostControl(context, settings, action);
+  if (!create && (await targetsHostCluster(options, settings)))
+    return withHostControl(context, settings, action);
   context.selected.cluster = settings.name;
   checkStatePath(settings);
   if (!create && !clusterExists(settings)) {
     const others = options.name ? [] : clustersIn(dirname(settings.stateDir));
-    const choose = others.length > 0 ? `choose another with --name (${others.join(", ")}), or ` : "";
-    throw new NoClusterError(`there is no cluster "${settings.name}"; ${choose}create it with: flotilla up`);
+    const choose =
+      others.length > 0 ? `choose another with --name (${others.join(", ")}), or ` : "";
+    throw new NoClusterError(
+      `there is no cluster "${settings.name}"; ${choose}create it with: flotilla up`,
+    );
   }
   const control = await connectDaemon(settings, context.hostEnv, context.clock);
   try {
-    return await action({ settings, control, resolveNamespace: (requested) => resolveNamespace(control, settings, requested) });
+    return await action({
+      settings,
+      control,
+      resolveNamespace: (requested) => resolveNamespace(control, settings, requested),
+    });
   } finally {
     control.close();
   }
 }
 
-/** The control socket of a control plane host's supervisor (`cluster/bootstrap/src/control`), and the directory with its kubeconfig. */
+/**
+ * The control socket of a control plane host's supervisor (`cluster/bootstrap/src/control`), and
+ * the directory with its kubeconfig.
+ */
 const HOST_SOCKET = "/run/flotilla/control.sock";
 const HOST_STATE_DIR = "/var/lib/flotilla/cluster";
 
 /** Whether the settings refer to a multi-host cluster rather than a `flotilla up` cluster. */
-export const isMultiHost = ({ stateDir }: Settings): boolean => stateDir === HOST_STATE_DIR || stateDir === realPath(HOST_STATE_DIR);
+export const isMultiHost = ({ stateDir }: Settings): boolean =>
+  stateDir === HOST_STATE_DIR || stateDir === realPath(HOST_STATE_DIR);
 
-/** On a control plane host set up by `flotilla init` or `join`, its cluster is the default. `flotilla up` clusters need --name there. */
-export async function targetsHostCluster(options: CommonOptions, settings: Settings): Promise<boolean> {
-  return (isMultiHost(settings) || (!options.name && !options.stateDir)) && (await acceptsConnections(HOST_SOCKET));
+/**
+ * On a control plane host set up by `flotilla init` or `join`, its cluster is the default.
+ * `flotilla up` clusters need --name there.
+ */
+export async function targetsHostCluster(
+  options: CommonOptions,
+  settings: Settings,
+): Promise<boolean> {
+  return (
+    (isMultiHost(settings) || (!options.name && !options.stateDir)) &&
+    (await acceptsConnections(HOST_SOCKET))
+  );
 }
 
 /** Like `withControl`, for the multi-host cluster that this host belongs to. */
-async function withHostControl<T>(context: Context, found: Settings, action: (session: Session) => Promise<T>): Promise<T> {
+async function withHostControl<T>(
+  context: Context,
+  found: Settings,
+  action: (session: Session) => Promise<T>,
+): Promise<T> {
   const settings = { ...found, stateDir: HOST_STATE_DIR, controlSocket: HOST_SOCKET };
   const control = new Control(new Channel(`unix://${HOST_SOCKET}`, { clock: context.clock }));
   try {
-    return await action({ settings, control, resolveNamespace: (requested) => resolveNamespace(control, settings, requested) });
+    return await action({
+      settings,
+      control,
+      resolveNamespace: (requested) => resolveNamespace(control, settings, requested),
+    });
   } finally {
     control.close();
   }

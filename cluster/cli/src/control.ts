@@ -1,4 +1,10 @@
-import { type Channel, Code, RpcError, type ServerStreamMethod, type UnaryMethod } from "@flotilla/rpc";
+import {
+  type Channel,
+  Code,
+  RpcError,
+  type ServerStreamMethod,
+  type UnaryMethod,
+} from "@flotilla/rpc";
 import type { Progress } from "@flotilla/rpc/control";
 import type { Display } from "./display.ts";
 
@@ -16,8 +22,13 @@ export class ControlError extends Error {
 function toControlError(error: unknown): Error {
   if (!(error instanceof RpcError)) return error as Error;
   const { code, message } = error;
-  if (code === Code.UNAVAILABLE) return new ControlError("flotillad exited unexpectedly; see its log, or run the command again", false);
-  if (code === Code.UNIMPLEMENTED) return new ControlError("this command is not supported on multi-host clusters yet", true);
+  if (code === Code.UNAVAILABLE)
+    return new ControlError(
+      "flotillad exited unexpectedly; see its log, or run the command again",
+      false,
+    );
+  if (code === Code.UNIMPLEMENTED)
+    return new ControlError("this command is not supported on multi-host clusters yet", true);
   return new ControlError(message, code === Code.INVALID_ARGUMENT);
 }
 
@@ -46,7 +57,11 @@ export class Control {
   }
 
   /** Makes a streaming call and displays its progress. */
-  async callWithProgress<Q>(method: ServerStreamMethod<Q, Progress>, request: Q, display: Display): Promise<void> {
+  async callWithProgress<Q>(
+    method: ServerStreamMethod<Q, Progress>,
+    request: Q,
+    display: Display,
+  ): Promise<void> {
     try {
       for await (const event of this.replies(method, request)) display.show(event);
     } finally {

@@ -16,20 +16,33 @@ import { UsageError } from "./errors.ts";
 import { isCluster } from "./select-cluster.ts";
 import type { HostEnvironment, Settings } from "./settings.ts";
 
-/** On an overloaded host, flotillad may need more than a minute to start. An early exit is detected immediately. */
+/**
+ * On an overloaded host, flotillad may need more than a minute to start. An early exit is detected
+ * immediately.
+ */
 const START_TIMEOUT_MS = 180_000;
 
 /** Connects to flotillad, and starts it if it is not running. */
-export async function connectDaemon(settings: Settings, hostEnv: HostEnvironment, clock: Clock): Promise<Control> {
-  if (!(await acceptsConnections(settings.controlSocket))) await startDaemon(settings, hostEnv, clock);
+export async function connectDaemon(
+  settings: Settings,
+  hostEnv: HostEnvironment,
+  clock: Clock,
+): Promise<Control> {
+  if (!(await acceptsConnections(settings.controlSocket)))
+    await startDaemon(settings, hostEnv, clock);
   return new Control(new Channel(`unix://${settings.controlSocket}`, { clock }));
 }
 
 export const clusterExists = (settings: Settings): boolean => isCluster(settings.stateDir);
 
 function daemonArguments(settings: Settings, hostEnv: HostEnvironment): string[] {
-  const args = [join(hostEnv.dist, "flotillad.mjs"), `--state-dir=${settings.stateDir}`, `--dist-dir=${hostEnv.dist}`];
-  if (hostEnv.dockerHost?.startsWith("unix://")) args.push(`--docker-endpoint=${hostEnv.dockerHost}`);
+  const args = [
+    join(hostEnv.dist, "flotillad.mjs"),
+    `--state-dir=${settings.stateDir}`,
+    `--dist-dir=${hostEnv.dist}`,
+  ];
+  if (hostEnv.dockerHost?.startsWith("unix://"))
+    args.push(`--docker-endpoint=${hostEnv.dockerHost}`);
   args.push(`--docker-config=${join(dockerConfigDir(hostEnv), "config.json")}`);
   return args;
 }
@@ -44,7 +57,8 @@ const daemonEnvironment = (hostEnv: HostEnvironment): Record<string, string> => 
 const DOCTOR_TIMEOUT_MS = 120_000;
 
 /**
- * Checks this host with a dedicated flotillad process, which needs no cluster and has the same environment as one that runs a cluster.
+ * Checks this host with a dedicated flotillad process, which needs no cluster and has the same
+ * environment as one that runs a cluster.
  * @returns the report, in the format of `settings.output`
  * @throws UsageError if `config` is invalid
  */
@@ -54,22 +68,36 @@ export async function runDoctor(
   config: ClusterConfig,
 ): Promise<{ report: string; hasErrors: boolean }> {
   if (process.platform !== "linux")
-    throw new Error("nodes are Linux namespaces, and this is not Linux. Use Docker instead: docker compose up");
-  const argv = [process.execPath, ...daemonArguments(settings, hostEnv), `--doctor=${settings.output}`];
-  const options = { stdin: JSON.stringify(config), env: daemonEnvironment(hostEnv), timeoutMs: DOCTOR_TIMEOUT_MS };
+    throw new Error(
+      "nodes are Linux namespaces, and this is not Linux. Use Docker instead: docker compose up",
+    );
+  const argv = [
+    process.execPath,
+    ...daemonArguments(settings, hostEnv),
+    `--doctor=${settings.output}`,
+  ];
+  const options = {
+    stdin: JSON.stringify(config),
+    env: daemonEnvironment(hostEnv),
+    timeoutMs: DOCTOR_TIMEOUT_MS,
+  };
   const { code, signal, stdout, stderr } = await capture(argv, options);
   if (stdout.length > 0) return { report: stdout.toString(), hasErrors: code !== 0 };
-  const message = stderr.toString().trim().split("\n").map(messageOf).join("\n") || `flotillad exited with ${code ?? signal}`;
+  const message =
+    stderr.toString().trim().split("\n").map(messageOf).join("\n") ||
+    `flotillad exited with ${code ?? signal}`;
   throw code === 2 ? new UsageError(message) : new Error(`could not check this host: ${message}`);
 }
 
 /**
- * Deletes the cluster with a dedicated flotillad process, because the running one may be busy, hung or unable to start.
+ * Deletes the cluster with a dedicated flotillad process, because the running one may be busy, hung
+ * or unable to start.
  * @returns warnings about what remains
  */
 export async function runRemoval(settings: Settings, hostEnv: HostEnvironment): Promise<string[]> {
   const child = spawn(process.execPath, [...daemonArguments(settings, hostEnv), "--remove"], {
-    // It finishes even if this command is interrupted, or runs in a terminal that the cluster provides.
+    // It finishes even if this command is interrupted, or runs in a terminal that the cluster
+    // provides.
     detached: true,
     stdio: ["ignore", "ignore", "pipe"],
     cwd: "/",
@@ -78,7 +106,9 @@ export async function runRemoval(settings: Settings, hostEnv: HostEnvironment): 
   const [log, [code, signal]] = await Promise.all([text(child.stderr), once(child, "close")]);
   const messages = log.split("\n").filter(Boolean).map(messageOf);
   if (code === 0) return messages;
-  throw new Error(`could not delete the cluster: ${messages.join("\n") || `flotillad exited with ${code ?? signal}`}`);
+  throw new Error(
+    `could not delete the cluster: ${messages.join("\n") || `flotillad exited with ${code ?? signal}`}`,
+  );
 }
 
 /** Turns a line of flotillad's log into a message for the user. */
@@ -92,7 +122,11 @@ function messageOf(line: string): string {
   }
 }
 
-async function startDaemon(settings: Settings, hostEnv: HostEnvironment, clock: Clock): Promise<void> {
+async function startDaemon(
+  settings: Settings,
+  hostEnv: HostEnvironment,
+  clock: Clock,
+): Promise<void> {
   // If the disk is full, a cluster from an earlier version must keep working without the marker.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(settings.stateDir, CLUSTER_DIRECTORY));
   mkdirSync(dirname(settings.daemonLog), { recursive: true });
@@ -111,7 +145,12 @@ async function startDaemon(settings: Settings, hostEnv: HostEnvironment, clock: 
     const failed = child.signalCode !== null || (child.exitCode ?? 0) !== 0;
     if (failed || clock.monotonic() > deadlineMs) {
       child.kill();
-      const tail = readFileSync(settings.daemonLog, "utf8").trim().split("\n").slice(-3).map(messageOf).join("\n");
+      const tail = readFileSync(settings.daemonLog, "utf8")
+        .trim()
+        .split("\n")
+        .slice(-3)
+        .map(messageOf)
+        .join("\n");
       throw new Error(`flotillad did not start; the end of ${settings.daemonLog}:\n${tail}`);
     }
     await sleep(clock, 20);

@@ -5,14 +5,20 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { runInDocker } from "./docker-cluster.ts";
 
-/** Runs a command line against a fake Docker with these containers. Returns the exit code, stderr, and the docker commands. */
+/**
+ * Runs a command line against a fake Docker with these containers. Returns the exit code, stderr,
+ * and the docker commands.
+ */
 async function flotilla(containers: string, ...argv: string[]) {
   const ran: string[] = [];
   let stderr = "";
   const code = await runInDocker(argv, {
     run: async ([, ...args]) => {
       ran.push(args.join(" "));
-      return { code: 0, output: args[0] === "ps" ? containers : "http://127.0.0.1:7069/?token=x\n" };
+      return {
+        code: 0,
+        output: args[0] === "ps" ? containers : "http://127.0.0.1:7069/?token=x\n",
+      };
     },
     printErr: (text) => void (stderr += text),
     openBrowser: async (url) => void ran.push(`open ${url}`),
@@ -69,7 +75,10 @@ test("a workload's file that is a symbolic link is only followed with consent", 
 test("the files of an experiment's workloads are copied with it", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-docker-"));
   t.after(() => rmSync(dir, { recursive: true }));
-  writeFileSync(join(dir, "mine.yaml"), "spec: {workloads: [{redis: {}}, {files: [lib/client.py]}]}");
+  writeFileSync(
+    join(dir, "mine.yaml"),
+    "spec: {workloads: [{redis: {}}, {files: [lib/client.py]}]}",
+  );
   const copy = `/tmp/from-host-0-mine.yaml${dir}`;
   assert.deepEqual((await flotilla(COMPOSE, "chaos", "run", join(dir, "mine.yaml"))).ran, [
     `exec house-flotilla-1 mkdir -p ${copy} ${copy}/lib`,
@@ -88,7 +97,9 @@ test("a command that writes a file prints how to copy it out of a container with
     const { code, stderr, ran } = await flotilla("single running \n", ...argv);
     assert.deepEqual([code, ran], [2, []]);
     assert.match(stderr, /docker cp single:/);
-    assert.deepEqual((await flotilla(COMPOSE, ...argv)).ran, [`exec -i house-flotilla-1 flotilla ${argv.join(" ")}`]);
+    assert.deepEqual((await flotilla(COMPOSE, ...argv)).ran, [
+      `exec -i house-flotilla-1 flotilla ${argv.join(" ")}`,
+    ]);
   }
   assert.equal((await flotilla(COMPOSE, "timeline")).ran.length, 1);
 });
@@ -99,7 +110,10 @@ test("the browser opens on the host, and removal is left to Docker", async () =>
   assert.deepEqual([ran.at(-1), stderr], [`open ${link}`, `${link}\n`]);
   assert.match((await flotilla(COMPOSE, "down")).stderr, /docker compose down -v/);
   assert.match((await flotilla("mine running \n", "down")).stderr, /docker rm -fv mine/);
-  await assert.rejects(flotilla("a running \nb running \n", "status"), /several containers have a cluster \(a, b\)/);
+  await assert.rejects(
+    flotilla("a running \nb running \n", "status"),
+    /several containers have a cluster \(a, b\)/,
+  );
 });
 
 test("a stopped container doesn't cause a second cluster to be created", async () => {
@@ -108,9 +122,19 @@ test("a stopped container doesn't cause a second cluster to be created", async (
     assert.deepEqual([code, ran], [1, []]);
     return stderr;
   };
-  assert.match(await stderr("house-flotilla-1 exited house\n"), /is not running \(exited\).* docker compose up -d/);
+  assert.match(
+    await stderr("house-flotilla-1 exited house\n"),
+    /is not running \(exited\).* docker compose up -d/,
+  );
   assert.match(await stderr("mine exited \n"), /docker start mine/);
   assert.match(await stderr("mine paused \n"), /docker unpause mine/);
-  assert.match(await stderr("mine restarting \n"), /can't start its cluster.* docker logs --tail 9 mine/);
-  assert.equal((await flotilla(`${COMPOSE}old exited \n`, "status")).ran.length, 1, "the running container is selected");
+  assert.match(
+    await stderr("mine restarting \n"),
+    /can't start its cluster.* docker logs --tail 9 mine/,
+  );
+  assert.equal(
+    (await flotilla(`${COMPOSE}old exited \n`, "status")).ran.length,
+    1,
+    "the running container is selected",
+  );
 });

@@ -8,6 +8,8 @@ export class DrillLockedError extends Error {
   override name = "DrillLockedError";
 
   constructor() {
-    super("this command is locked until the drill is over; use `flotilla drill hint`, or unlock it with: flotilla drill give-up");
+    super(
+      "this command is locked until the drill is over; use `flotilla drill hint`, or unlock it with: flotilla drill give-up",
+    );
   }
 }

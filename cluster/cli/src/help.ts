@@ -1,8 +1,17 @@
 import type { Command } from "commander";
 
-/** The headings of `flotilla --help`, in order. Each maps its commands to the arguments of an example. */
+/**
+ * The headings of `flotilla --help`, in order. Each maps its commands to the arguments of an
+ * example.
+ */
 const GROUPS: Record<string, Record<string, string>> = {
-  "Manage clusters:": { up: "--workers 2", stop: "worker1", start: "worker1", snapshot: "save clean", down: "--name demo" },
+  "Manage clusters:": {
+    up: "--workers 2",
+    stop: "worker1",
+    start: "worker1",
+    snapshot: "save clean",
+    down: "--name demo",
+  },
   "Inspect and troubleshoot:": {
     status: "-o json",
     open: "--print",
@@ -52,9 +61,11 @@ export function groupCommands(program: Command): void {
   program.configureHelp({
     subcommandTerm: (command) => command.name(),
     subcommandDescription: (command) =>
-      defaults.subcommandDescription(command) + (examples.has(command) ? `\n  $ ${examples.get(command)}` : ""),
+      defaults.subcommandDescription(command) +
+      (examples.has(command) ? `\n  $ ${examples.get(command)}` : ""),
     groupItems: (all, visible, groupOf) => {
-      const rank = (item: unknown) => (examples.has(item as Command) ? order.indexOf(item as Command) : order.length);
+      const rank = (item: unknown) =>
+        examples.has(item as Command) ? order.indexOf(item as Command) : order.length;
       const groups = defaults.groupItems(
         all,
         visible.toSorted((a, b) => rank(a) - rank(b)),

@@ -6,10 +6,22 @@ test("a hint can be copied, since it invokes the CLI as the user did and names t
   for (const [text, cluster, expected] of [
     ["stopped; go on with: flotilla start", "flotilla", "stopped; go on with: npx flotilla start"],
     ["go on with: flotilla start\n", "b", "go on with: npx flotilla start --name b\n"],
-    ["killed w1; bring it back with: flotilla start w1", "b", "killed w1; bring it back with: npx flotilla start w1 --name b"],
-    ["there is no x; `flotilla status` lists them", "b", "there is no x; `npx flotilla status --name b` lists them"],
+    [
+      "killed w1; bring it back with: flotilla start w1",
+      "b",
+      "killed w1; bring it back with: npx flotilla start w1 --name b",
+    ],
+    [
+      "there is no x; `flotilla status` lists them",
+      "b",
+      "there is no x; `npx flotilla status --name b` lists them",
+    ],
     ["make it with: flotilla up --name c", "c", "make it with: npx flotilla up --name c"],
-    ['Cluster "flotilla" is gone; context flotilla-flotilla', "b", 'Cluster "flotilla" is gone; context flotilla-flotilla'],
+    [
+      'Cluster "flotilla" is gone; context flotilla-flotilla',
+      "b",
+      'Cluster "flotilla" is gone; context flotilla-flotilla',
+    ],
   ] as const) {
     assert.equal(rewriteHints(text, "npx flotilla", cluster), expected);
   }

@@ -1,8 +1,9 @@
 import { DEFAULT_NAME } from "./select-cluster.ts";
 
 /**
- * Rewrites the commands in a message so that they can be copied. Messages, including flotillad's, contain commands such as "flotilla start
- * worker1" in backquotes or after a colon. Each gets the executable name that the user typed and the cluster's name.
+ * Rewrites the commands in a message so that they can be copied. Messages, including flotillad's,
+ * contain commands such as "flotilla start worker1" in backquotes or after a colon. Each gets the
+ * executable name that the user typed and the cluster's name.
  */
 export function rewriteHints(text: string, command: string, cluster: string): string {
   const flag = cluster === DEFAULT_NAME ? "" : ` --name ${cluster}`;

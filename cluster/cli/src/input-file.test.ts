@@ -29,7 +29,10 @@ test("standard input and named pipes are copied to a file, which is removed afte
 
 test("an empty pipe, a terminal and a device are rejected", async () => {
   await assert.rejects(read("-", Readable.from([])), /standard input is empty/);
-  await assert.rejects(read("-", Object.assign(Readable.from([]), { isTTY: true })), /is a terminal/);
+  await assert.rejects(
+    read("-", Object.assign(Readable.from([]), { isTTY: true })),
+    /is a terminal/,
+  );
   await assert.rejects(read("/dev/null"), /neither a file nor a pipe/);
   assert.deepEqual(readdirSync(directory), []);
 });

@@ -1,12 +1,27 @@
 import assert from "node:assert/strict";
-import { chownSync, existsSync, lstatSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chownSync,
+  existsSync,
+  lstatSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { systemClock } from "@flotilla/process";
 import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { parse } from "yaml";
-import { mergeKubeconfig, pruneKubeconfig, removeContext, writeContext } from "./kubeconfig-file.ts";
+import {
+  mergeKubeconfig,
+  pruneKubeconfig,
+  removeContext,
+  writeContext,
+} from "./kubeconfig-file.ts";
 
 const entry = (name: string, value = 1) => ({
   clusters: [{ name, cluster: { value } }],
@@ -34,7 +49,10 @@ test("the namespace that a user has set in our context is kept", () => {
   Object.assign(before.contexts[0]!.context, { namespace: "kube-system" });
   const merged = mergeKubeconfig(before, entry("flotilla-a", 2));
   assert.deepEqual(merged.contexts, [
-    { name: "flotilla-a", context: { cluster: "flotilla-a", user: "flotilla-a", namespace: "kube-system" } },
+    {
+      name: "flotilla-a",
+      context: { cluster: "flotilla-a", user: "flotilla-a", namespace: "kube-system" },
+    },
   ]);
 });
 
@@ -45,7 +63,10 @@ test("pruning removes our entries, and the current context only if it is ours", 
     pruneKubeconfig(both, "flotilla-a")?.contexts?.map((c) => c.name),
     ["work"],
   );
-  assert.equal(pruneKubeconfig({ ...both, "current-context": "work" }, "flotilla-a")?.["current-context"], "work");
+  assert.equal(
+    pruneKubeconfig({ ...both, "current-context": "work" }, "flotilla-a")?.["current-context"],
+    "work",
+  );
   assert.equal(pruneKubeconfig(entry("work"), "flotilla-a"), undefined);
 });
 
@@ -53,25 +74,42 @@ test("writes, merges and prunes files, releases the lock, and doesn't overwrite 
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubeconfig-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const file = join(dir, "sub/config");
-  assert.equal(await writeContext([join(dir, "absent"), file], JSON.stringify(entry("flotilla-a")), systemClock), file);
-  await Promise.all(["b", "c", "d"].map((name) => writeContext([file], JSON.stringify(entry(`flotilla-${name}`)), systemClock)));
+  assert.equal(
+    await writeContext(
+      [join(dir, "absent"), file],
+      JSON.stringify(entry("flotilla-a")),
+      systemClock,
+    ),
+    file,
+  );
+  await Promise.all(
+    ["b", "c", "d"].map((name) =>
+      writeContext([file], JSON.stringify(entry(`flotilla-${name}`)), systemClock),
+    ),
+  );
   assert.equal(parse(readFileSync(file, "utf8")).contexts.length, 4);
   await removeContext([file, join(dir, "absent")], "flotilla-b", systemClock);
   assert.equal(parse(readFileSync(file, "utf8")).contexts.length, 3);
   assert.equal(existsSync(`${file}.lock`), false);
   const bad = join(dir, "bad");
   writeFileSync(bad, "- a\n- b\n");
-  await assert.rejects(writeContext([bad], JSON.stringify(entry("flotilla-a")), systemClock), /bad is not a kubeconfig/);
+  await assert.rejects(
+    writeContext([bad], JSON.stringify(entry("flotilla-a")), systemClock),
+    /bad is not a kubeconfig/,
+  );
   assert.equal(readFileSync(bad, "utf8"), "- a\n- b\n");
 });
 
 const skip = process.getuid?.() === 0 && !inUserNamespace() ? false : "needs root";
 
-test("a kubeconfig that root writes for a user belongs to that user, whether it is new or not", { skip }, async (t) => {
+test("a kubeconfig that root writes for a user belongs to that user, whether it is new or not", {
+  skip,
+}, async (t) => {
   const home = mkdtempSync(join(tmpdir(), "flotilla-kubeconfig-"));
   t.after(() => rmSync(home, { recursive: true }));
   const yaml = JSON.stringify(entry("flotilla-a"));
-  const ownerOf = (path: string) => `${statSync(join(home, path)).uid}:${statSync(join(home, path)).gid}`;
+  const ownerOf = (path: string) =>
+    `${statSync(join(home, path)).uid}:${statSync(join(home, path)).gid}`;
   writeFileSync(join(home, "existing"), "");
   chownSync(join(home, "existing"), 1000, 1001);
   await writeContext([join(home, "existing")], yaml, systemClock);

@@ -1,4 +1,13 @@
-import { closeSync, existsSync, lchownSync, mkdirSync, openSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  lchownSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { dirname } from "node:path";
 import { type Clock, sleep } from "@flotilla/base";
 import { type FileOwner, replaceFile } from "@flotilla/process";
@@ -22,7 +31,10 @@ interface Named {
 
 const LISTS = ["clusters", "users", "contexts"] as const;
 
-/** Merges `generated` into `existing`. Entries with the same name are replaced, and our context becomes the current one. */
+/**
+ * Merges `generated` into `existing`. Entries with the same name are replaced, and our context
+ * becomes the current one.
+ */
 export function mergeKubeconfig(existing: KubeconfigDoc, generated: KubeconfigDoc): KubeconfigDoc {
   const merged: KubeconfigDoc = { apiVersion: "v1", kind: "Config", preferences: {}, ...existing };
   for (const list of LISTS) {
@@ -40,16 +52,24 @@ export function mergeKubeconfig(existing: KubeconfigDoc, generated: KubeconfigDo
   return merged;
 }
 
-/** Keeps settings that the user has made in our context, such as the namespace, when we write it again. */
+/**
+ * Keeps settings that the user has made in our context, such as the namespace, when we write it
+ * again.
+ */
 function withUserSettings(generated: Named, before: Named | undefined): Named {
   return before === undefined || before === generated
     ? generated
-    : { ...generated, context: { ...(before["context"] as object), ...(generated["context"] as object) } };
+    : {
+        ...generated,
+        context: { ...(before["context"] as object), ...(generated["context"] as object) },
+      };
 }
 
 /** Returns the document without the entries called `name`, or undefined if there were none. */
 export function pruneKubeconfig(doc: KubeconfigDoc, name: string): KubeconfigDoc | undefined {
-  const has = LISTS.some((list) => doc[list]?.some((entry) => entry.name === name)) || doc["current-context"] === name;
+  const has =
+    LISTS.some((list) => doc[list]?.some((entry) => entry.name === name)) ||
+    doc["current-context"] === name;
   if (!has) return undefined;
   const pruned = { ...doc };
   for (const list of LISTS) pruned[list] = (doc[list] ?? []).filter((entry) => entry.name !== name);
@@ -57,16 +77,24 @@ export function pruneKubeconfig(doc: KubeconfigDoc, name: string): KubeconfigDoc
   return pruned;
 }
 
-/** Returns the namespace that the user has chosen in a context, or undefined. Only the first file that has the context counts. */
+/**
+ * Returns the namespace that the user has chosen in a context, or undefined. Only the first file
+ * that has the context counts.
+ */
 export function namespaceIn(files: readonly string[], context: string): string | undefined {
   for (const file of files.filter((path) => existsSync(path))) {
-    const found = parseDoc(file, readFileSync(file, "utf8")).contexts?.find(({ name }) => name === context);
+    const found = parseDoc(file, readFileSync(file, "utf8")).contexts?.find(
+      ({ name }) => name === context,
+    );
     if (found) return (found["context"] as { namespace?: string } | undefined)?.namespace;
   }
   return undefined;
 }
 
-/** Returns the context that kubectl uses: that of the first file that names one. Files that can't be read count as empty. */
+/**
+ * Returns the context that kubectl uses: that of the first file that names one. Files that can't be
+ * read count as empty.
+ */
 export function currentContextIn(files: readonly string[]): string | undefined {
   for (const file of files.filter((path) => existsSync(path))) {
     try {
@@ -92,12 +120,16 @@ interface ContextExtensions {
 }
 
 function stateDirOf(doc: KubeconfigDoc, name: string): string | undefined {
-  const context = doc.contexts?.find((entry) => entry.name === name)?.["context"] as ContextExtensions | undefined;
+  const context = doc.contexts?.find((entry) => entry.name === name)?.["context"] as
+    | ContextExtensions
+    | undefined;
   return context?.extensions?.find((entry) => entry.name === OWNER_EXTENSION)?.extension?.stateDir;
 }
 
 function labelContext(doc: KubeconfigDoc, stateDir: string): void {
-  const context = doc.contexts?.find(({ name }) => name === doc["current-context"])?.["context"] as ContextExtensions | undefined;
+  const context = doc.contexts?.find(({ name }) => name === doc["current-context"])?.["context"] as
+    | ContextExtensions
+    | undefined;
   if (!context) return;
   const others = context.extensions?.filter(({ name }) => name !== OWNER_EXTENSION) ?? [];
   context.extensions = [...others, { name: OWNER_EXTENSION, extension: { stateDir } }];
@@ -108,7 +140,12 @@ function labelContext(doc: KubeconfigDoc, stateDir: string): void {
  * @param stateDir the cluster's state directory, with which the context is labeled
  * @throws Error that names the file
  */
-export async function writeContext(files: readonly string[], yaml: string, clock: Clock, stateDir?: string): Promise<string> {
+export async function writeContext(
+  files: readonly string[],
+  yaml: string,
+  clock: Clock,
+  stateDir?: string,
+): Promise<string> {
   const file = chooseFile(files);
   await edit(file, clock, (doc) => {
     const merged = mergeKubeconfig(doc, parse(yaml) as KubeconfigDoc);
@@ -118,7 +155,10 @@ export async function writeContext(files: readonly string[], yaml: string, clock
   return file;
 }
 
-/** @param belongsToCluster determines ownership from the context's state directory label, which may be undefined */
+/**
+ * @param belongsToCluster determines ownership from the context's state directory label, which may
+ *   be undefined
+ */
 export async function removeContext(
   files: readonly string[],
   name: string,
@@ -127,14 +167,20 @@ export async function removeContext(
 ): Promise<void> {
   for (const file of files) {
     if (!statSync(file, { throwIfNoEntry: false })?.isFile()) continue;
-    await edit(file, clock, (doc) => (belongsToCluster(stateDirOf(doc, name)) ? pruneKubeconfig(doc, name) : undefined));
+    await edit(file, clock, (doc) =>
+      belongsToCluster(stateDirOf(doc, name)) ? pruneKubeconfig(doc, name) : undefined,
+    );
   }
 }
 
 const LOCK_TIMEOUT_MS = 5000;
 
 /** Changes a kubeconfig file atomically, while holding the same lock file as kubectl. */
-async function edit(file: string, clock: Clock, change: (doc: KubeconfigDoc) => KubeconfigDoc | undefined): Promise<void> {
+async function edit(
+  file: string,
+  clock: Clock,
+  change: (doc: KubeconfigDoc) => KubeconfigDoc | undefined,
+): Promise<void> {
   // If the file is a symbolic link, its target is replaced and the link stays.
   const target = realPath(file);
   if (statSync(target, { throwIfNoEntry: false })?.isFile() === false) {
@@ -156,8 +202,9 @@ async function edit(file: string, clock: Clock, change: (doc: KubeconfigDoc) => 
 }
 
 /**
- * Under `sudo -E`, root writes another user's kubeconfig. An existing file keeps its owner, and a new one gets the owner of its directory.
- * Returns undefined without root, since only root can chown.
+ * Under `sudo -E`, root writes another user's kubeconfig. An existing file keeps its owner, and a
+ * new one gets the owner of its directory. Returns undefined without root, since only root can
+ * chown.
  */
 function ownerFor(path: string): FileOwner | undefined {
   if (process.getuid?.() !== 0 || inUserNamespace()) return undefined;
@@ -177,9 +224,12 @@ function parseDoc(file: string, text: string): KubeconfigDoc {
     if (typeof doc !== "object" || Array.isArray(doc)) throw new Error("not a mapping");
     return doc as KubeconfigDoc;
   } catch (error) {
-    throw new Error(`${file} is not a kubeconfig (${(error as Error).message}); fix it, or specify another with --kubeconfig`, {
-      cause: error,
-    });
+    throw new Error(
+      `${file} is not a kubeconfig (${(error as Error).message}); fix it, or specify another with --kubeconfig`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 
@@ -191,7 +241,10 @@ async function acquireLock(lock: string, clock: Clock): Promise<void> {
       return;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-      if (clock.monotonic() > deadlineMs) throw new Error(`${lock} is held by another process; remove it if it is stale`, { cause: error });
+      if (clock.monotonic() > deadlineMs)
+        throw new Error(`${lock} is held by another process; remove it if it is stale`, {
+          cause: error,
+        });
       await sleep(clock, 20);
     }
   }

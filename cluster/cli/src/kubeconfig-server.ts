@@ -5,12 +5,13 @@ import { parse, stringify } from "yaml";
 const TLS_SERVER_NAME = "localhost";
 
 /**
- * Points a kubeconfig at another address of the same API servers, such as a load balancer. That address isn't in their certificates, so
- * this also sets `tls-server-name`.
+ * Points a kubeconfig at another address of the same API servers, such as a load balancer. That
+ * address isn't in their certificates, so this also sets `tls-server-name`.
  */
 export function withServer(kubeconfig: string, server: string): string {
   const document = parse(kubeconfig) as { clusters: { cluster: Record<string, unknown> }[] };
-  for (const { cluster } of document.clusters) Object.assign(cluster, { server, "tls-server-name": TLS_SERVER_NAME });
+  for (const { cluster } of document.clusters)
+    Object.assign(cluster, { server, "tls-server-name": TLS_SERVER_NAME });
   return stringify(document, { lineWidth: 0 });
 }
 

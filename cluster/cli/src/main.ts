@@ -10,7 +10,8 @@ import { runLocal } from "./run-local.ts";
 import { clustersIn } from "./select-cluster.ts";
 
 const { env } = process;
-// The bundled CLI is in dist/ together with the other bundles. If it runs from source, they are in the repository's dist/.
+// The bundled CLI is in dist/ together with the other bundles. If it runs from source, they are in
+// the repository's dist/.
 const moduleDir = dirname(fileURLToPath(import.meta.url));
 const dist = import.meta.url.endsWith(".ts") ? join(moduleDir, "../../../dist") : moduleDir;
 
@@ -18,11 +19,20 @@ process.stdout.on("error", () => process.exit(1)); // happens with `flotilla log
 
 /** Runs the command line in Docker, if the only cluster is there. */
 async function inDocker(): Promise<number | undefined> {
-  if (isHostCommand(process.argv[2]) || env.FLOTILLA_HOME || clustersIn(join(env.HOME ?? homedir(), ".flotilla")).length > 0)
+  if (
+    isHostCommand(process.argv[2]) ||
+    env.FLOTILLA_HOME ||
+    clustersIn(join(env.HOME ?? homedir(), ".flotilla")).length > 0
+  )
     return undefined;
   const printErr = (text: string) => void process.stderr.write(text);
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
-  return runInDocker(process.argv.slice(2), { run: runLocal, printErr, openBrowser, isTerminal }).catch((error: Error) => {
+  return runInDocker(process.argv.slice(2), {
+    run: runLocal,
+    printErr,
+    openBrowser,
+    isTerminal,
+  }).catch((error: Error) => {
     printErr(`flotilla: ${error.message}\n`);
     return 1;
   });
@@ -45,7 +55,9 @@ const onHost = () =>
         },
         path: env.PATH ?? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
         daemonFlags: Object.fromEntries(
-          Object.entries(env).flatMap(([name, value = ""]) => (/^FLOTILLAD_/.test(name) ? [[name, value]] : [])),
+          Object.entries(env).flatMap(([name, value = ""]) =>
+            /^FLOTILLAD_/.test(name) ? [[name, value]] : [],
+          ),
         ),
         dist,
         isTerminal: process.stderr.isTTY === true,

@@ -1,8 +1,14 @@
 import { spawn } from "node:child_process";
 
-const OPENERS: Partial<Record<NodeJS.Platform, string[]>> = { darwin: ["open"], win32: ["cmd", "/c", "start", ""] };
+const OPENERS: Partial<Record<NodeJS.Platform, string[]>> = {
+  darwin: ["open"],
+  win32: ["cmd", "/c", "start", ""],
+};
 
-/** Opens a URL in the user's browser. Does nothing if there is none, since the URL was already printed. */
+/**
+ * Opens a URL in the user's browser. Does nothing if there is none, since the URL was already
+ * printed.
+ */
 export function openBrowser(url: string): Promise<void> {
   return new Promise((resolve) => {
     const [executable, ...args] = OPENERS[process.platform] ?? ["xdg-open"];

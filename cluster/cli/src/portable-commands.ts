@@ -1,4 +1,6 @@
-/** The commands that need only a `CommandContext`, so that the playground can run them in a browser. */
+/**
+ * The commands that need only a `CommandContext`, so that the playground can run them in a browser.
+ */
 export type { CommandSession } from "./command-context.ts";
 export { actCommands } from "./commands/actions.ts";
 export { drillCommands } from "./commands/drill.ts";

@@ -1,5 +1,15 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -19,13 +29,28 @@ async function cliIn(
   let text = "";
   const write = (part: string) => void (text += part);
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
-  const hostEnv = { home, proxies, path: "", dist: join(home, "missing-dist"), isTerminal: false, command: "./flotilla", ...overrides };
-  return { code: await runProgram({ hostEnv, clock: systemClock, print: write, printErr: write }, argv), text };
+  const hostEnv = {
+    home,
+    proxies,
+    path: "",
+    dist: join(home, "missing-dist"),
+    isTerminal: false,
+    command: "./flotilla",
+    ...overrides,
+  };
+  return {
+    code: await runProgram({ hostEnv, clock: systemClock, print: write, printErr: write }, argv),
+    text,
+  };
 }
 
 /** Command line, expected exit code and expected output. */
 const CASES: [string, number, RegExp][] = [
-  ["--help", 0, /Manage clusters:\n +up +Create or update a cluster \(idempotent\)\n +\$ \.\/flotilla up --workers 2\n/],
+  [
+    "--help",
+    0,
+    /Manage clusters:\n +up +Create or update a cluster \(idempotent\)\n +\$ \.\/flotilla up --workers 2\n/,
+  ],
   ["completion bash", 0, /complete -o default -F _flotilla flotilla/],
   ["completion zsh", 0, /compdef _flotilla flotilla/],
   ["completion fish", 0, /complete -c flotilla/],
@@ -72,7 +97,10 @@ test("flotilla down: doesn't guess which of several clusters it may remove", asy
   const { code, text } = await cli("down", "--state-dir", join(home, "several"));
   assert.equal(code, 2);
   assert.match(text, /several clusters \(a, b\)/);
-  assert.match((await cli("status", "--state-dir", join(home, "several"))).text, /choose another with --name \(a, b\)/);
+  assert.match(
+    (await cli("status", "--state-dir", join(home, "several"))).text,
+    /choose another with --name \(a, b\)/,
+  );
 });
 
 test("flotilla hosts: passes on all arguments and options, including --name, which has no effect there", async () => {
@@ -83,8 +111,14 @@ test("flotilla hosts: passes on all arguments and options, including --name, whi
     await cliIn({ dist: join(home, "dist") }, ...args);
     return readFileSync(join(dir, "asked"), "utf8");
   };
-  assert.equal(await requested("hosts", "enter", "berlin", "flotilla", "init", "--v", "5"), "enter berlin flotilla init --v 5\n");
-  assert.equal(await requested("--name", "labs", "hosts", "up", "berlin"), "--name labs up berlin\n");
+  assert.equal(
+    await requested("hosts", "enter", "berlin", "flotilla", "init", "--v", "5"),
+    "enter berlin flotilla init --v 5\n",
+  );
+  assert.equal(
+    await requested("--name", "labs", "hosts", "up", "berlin"),
+    "--name labs up berlin\n",
+  );
 });
 
 /** Options may be placed before and after a command's arguments. */
@@ -105,7 +139,10 @@ for (const line of [
   "ssh worker1 --name=b -- ls -l",
 ]) {
   test(`flotilla ${line}: applies to cluster b`, async () => {
-    assert.match((await cli(...line.split(" "))).text, /there is no cluster "b"; create it with: \.\/flotilla up --name b\n/);
+    assert.match(
+      (await cli(...line.split(" "))).text,
+      /there is no cluster "b"; create it with: \.\/flotilla up --name b\n/,
+    );
   });
 }
 
@@ -124,7 +161,11 @@ for (const command of ["up", "down"]) {
     const { code, text } = await cli(command, "--state-dir", work);
     assert.match(text, /is not the state directory of a Flotilla cluster/);
     assert.equal(code, 1);
-    assert.deepEqual(readdirSync(work, { recursive: true }).sort(), ["flotilla", "flotilla/cluster.json", "flotilla/logs"]);
+    assert.deepEqual(readdirSync(work, { recursive: true }).sort(), [
+      "flotilla",
+      "flotilla/cluster.json",
+      "flotilla/logs",
+    ]);
   });
 }
 
@@ -142,14 +183,21 @@ test("flotilla up: rejects an unsupported path before creating anything, also be
 test("flotilla up: without --name it selects the only cluster", async () => {
   const clusters = join(home, "one");
   mkdirSync(join(clusters, "mine"), { recursive: true });
-  for (const name of ["cluster.json", ".flotilla-cluster"]) writeFileSync(join(clusters, "mine", name), "");
-  assert.match((await cli("up", "--state-dir", clusters)).text, /flotillad did not start; the end of .*mine\/logs/);
+  for (const name of ["cluster.json", ".flotilla-cluster"])
+    writeFileSync(join(clusters, "mine", name), "");
+  assert.match(
+    (await cli("up", "--state-dir", clusters)).text,
+    /flotillad did not start; the end of .*mine\/logs/,
+  );
   assert.deepEqual(readdirSync(clusters), ["mine"]);
 });
 
 test("flotilla down: the context of a cluster with the same name in another state directory stays", async () => {
   const file = join(home, "shared-kubeconfig");
-  const yaml = JSON.stringify({ contexts: [{ name: "flotilla-a", context: {} }], "current-context": "flotilla-a" });
+  const yaml = JSON.stringify({
+    contexts: [{ name: "flotilla-a", context: {} }],
+    "current-context": "flotilla-a",
+  });
   await writeContext([file], yaml, systemClock, join(realpathSync(home), "first/a"));
   await cli("down", "--name", "a", "--kubeconfig", file, "--state-dir", join(home, "second"));
   assert.match(readFileSync(file, "utf8"), /flotilla-a/);
@@ -160,12 +208,19 @@ test("flotilla down: the context of a cluster with the same name in another stat
 test("flotilla --help: every command has a group and an example", async () => {
   const { text } = await cli("--help");
   assert.doesNotMatch(text, /^Commands:/m);
-  const commands = (await cli("__complete")).text.split("\n").filter((word) => /^[a-z]/.test(word) && word !== "help");
+  const commands = (await cli("__complete")).text
+    .split("\n")
+    .filter((word) => /^[a-z]/.test(word) && word !== "help");
   for (const name of commands) assert.ok(text.includes(`$ ./flotilla ${name} `), name);
 });
 
 test("under Compose, a second cluster is a second project", async () => {
-  const { code, text } = await cliIn({ daemonFlags: { FLOTILLAD_COMPOSE_CLUSTER: "flotilla" } }, "up", "--name", "drills");
+  const { code, text } = await cliIn(
+    { daemonFlags: { FLOTILLAD_COMPOSE_CLUSTER: "flotilla" } },
+    "up",
+    "--name",
+    "drills",
+  );
 
   assert.equal(code, 2);
   assert.match(text, /docker compose -p drills /);

@@ -8,10 +8,14 @@ import { unlessErrorCode } from "@flotilla/base";
  */
 export function realPath(path: string): string {
   const absolute = resolve(path);
-  const existing = unlessErrorCode(["ENOENT", "ENOTDIR", "EACCES"], () => realpathSync.native(absolute));
+  const existing = unlessErrorCode(["ENOENT", "ENOTDIR", "EACCES"], () =>
+    realpathSync.native(absolute),
+  );
   if (existing !== undefined) return existing;
   const parent = realPath(dirname(absolute));
   const candidate = join(parent, basename(absolute));
-  const target = unlessErrorCode(["ENOENT", "ENOTDIR", "EACCES", "EINVAL"], () => readlinkSync(candidate));
+  const target = unlessErrorCode(["ENOENT", "ENOTDIR", "EACCES", "EINVAL"], () =>
+    readlinkSync(candidate),
+  );
   return target === undefined ? candidate : realPath(resolve(parent, target));
 }

@@ -16,7 +16,11 @@ export function createProgram(context: CommandContext, add: (program: Command) =
     .configureOutput({ writeOut: context.print, writeErr: context.printErr })
     .exitOverride();
   add(program);
-  for (const command of [program, ...program.commands, ...program.commands.flatMap((c) => c.commands)]) {
+  for (const command of [
+    program,
+    ...program.commands,
+    ...program.commands.flatMap((c) => c.commands),
+  ]) {
     command.exitOverride().configureOutput({ writeOut: context.print, writeErr: context.printErr });
     command.showHelpAfterError("(add --help for usage)");
   }
@@ -24,12 +28,17 @@ export function createProgram(context: CommandContext, add: (program: Command) =
 }
 
 /**
- * Moves leading options after the subcommand, so that `--name b status` becomes `status --name b`. The parser only accepts options on a
- * subcommand.
+ * Moves leading options after the subcommand, so that `--name b status` becomes `status --name b`.
+ * The parser only accepts options on a subcommand.
  */
 function commandFirst(program: Command, argv: readonly string[]): string[] {
-  const named = (command: Command, word: string | undefined) => command.commands.find((c) => c.name() === word);
-  const at = argv.findIndex((word, i) => named(program, word) && !/^(--(name|state-dir|kubeconfig|output)|-o)$/.test(argv[i - 1] ?? ""));
+  const named = (command: Command, word: string | undefined) =>
+    command.commands.find((c) => c.name() === word);
+  const at = argv.findIndex(
+    (word, i) =>
+      named(program, word) &&
+      !/^(--(name|state-dir|kubeconfig|output)|-o)$/.test(argv[i - 1] ?? ""),
+  );
   if (at < 1) return [...argv];
   const end = named(named(program, argv[at])!, argv[at + 1]) ? at + 2 : at + 1;
   return [...argv.slice(at, end), ...argv.slice(0, at), ...argv.slice(end)];
@@ -39,7 +48,11 @@ function commandFirst(program: Command, argv: readonly string[]): string[] {
  * Runs one command line and resolves to the exit code.
  * @param add registers the commands
  */
-export async function runCommands(context: CommandContext, add: (program: Command) => void, argv: readonly string[]): Promise<number> {
+export async function runCommands(
+  context: CommandContext,
+  add: (program: Command) => void,
+  argv: readonly string[],
+): Promise<number> {
   try {
     const program = createProgram(context, add);
     await program.parseAsync(commandFirst(program, argv), { from: "user" });
@@ -47,6 +60,8 @@ export async function runCommands(context: CommandContext, add: (program: Comman
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     context.printErr(`flotilla: ${(error as Error).message}\n`);
-    return error instanceof UsageError || (error instanceof ControlError && error.usage) ? EXIT.usage : EXIT.failed;
+    return error instanceof UsageError || (error instanceof ControlError && error.usage)
+      ? EXIT.usage
+      : EXIT.failed;
   }
 }

@@ -7,7 +7,10 @@ import { currentContextIn } from "./kubeconfig-file.ts";
 
 export const DEFAULT_NAME = "flotilla";
 
-/** Whether a directory holds a cluster, even a damaged one. A rejected `up` leaves a directory without one. */
+/**
+ * Whether a directory holds a cluster, even a damaged one. A rejected `up` leaves a directory
+ * without one.
+ */
 export function isCluster(directory: string): boolean {
   if (!["cluster.json", "nodes"].some((name) => existsSync(join(directory, name)))) return false;
   return unlessErrorCode(["EACCES"], () => readOwnership(directory, CLUSTER_DIRECTORY)) === "owned";
@@ -27,6 +30,9 @@ export function clustersIn(dir: string): string[] {
  */
 export function defaultCluster(dir: string, kubeconfigs: readonly string[]): string {
   const clusters = clustersIn(dir);
-  const selected = clusters.length > 1 ? clusters.find((name) => `flotilla-${name}` === currentContextIn(kubeconfigs)) : undefined;
+  const selected =
+    clusters.length > 1
+      ? clusters.find((name) => `flotilla-${name}` === currentContextIn(kubeconfigs))
+      : undefined;
   return selected ?? (hasLength(clusters, 1) ? clusters[0] : DEFAULT_NAME);
 }

@@ -36,7 +36,10 @@ export interface HostEnvironment {
 
 export interface Settings {
   name: string;
-  /** The cluster's state directory. Symbolic links are resolved, as in paths that the kernel reports. */
+  /**
+   * The cluster's state directory. Symbolic links are resolved, as in paths that the kernel
+   * reports.
+   */
   stateDir: string;
   controlSocket: string;
   daemonLog: string;
@@ -44,7 +47,10 @@ export interface Settings {
   output: "text" | "json";
 }
 
-/** A Unix socket's path has at most 107 bytes (sun_path in unix(7)). LONGEST_SOCKET is the longest one in a state directory. */
+/**
+ * A Unix socket's path has at most 107 bytes (sun_path in unix(7)). LONGEST_SOCKET is the longest
+ * one in a state directory.
+ */
 const MAX_SOCKET_PATH = 107;
 const LONGEST_SOCKET = "nodes/worker999/run/cri.sock";
 
@@ -60,14 +66,18 @@ export function readSettings(options: CommonOptions, hostEnv: HostEnvironment): 
   const kubeconfigs = kubeconfigFiles(options.kubeconfig ?? hostEnv.kubeconfig, hostEnv.home);
   const name = options.name ?? defaultCluster(dir, kubeconfigs);
   if (!/^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$/.test(name)) {
-    throw new UsageError(`--name "${name}": use up to 32 lower-case letters, digits and "-", beginning and ending with a letter or digit`);
+    throw new UsageError(
+      `--name "${name}": use up to 32 lower-case letters, digits and "-", beginning and ending with a letter or digit`,
+    );
   }
   if (options.output !== undefined && options.output !== "text" && options.output !== "json") {
     throw new UsageError(`-o "${options.output}": use text or json`);
   }
   const stateDir = realPath(join(dir, name));
   if (basename(stateDir) !== name) {
-    throw new UsageError(`${join(dir, name)} is a symbolic link to ${stateDir}, but a cluster's directory must have the cluster's name`);
+    throw new UsageError(
+      `${join(dir, name)} is a symbolic link to ${stateDir}, but a cluster's directory must have the cluster's name`,
+    );
   }
   return {
     name,
@@ -79,14 +89,22 @@ export function readSettings(options: CommonOptions, hostEnv: HostEnvironment): 
   };
 }
 
-/** PATH, KUBECONFIG and Docker's binds can't escape ":", and containerd doesn't escape ",", ":" or "\" in its overlay mount options. */
+/**
+ * PATH, KUBECONFIG and Docker's binds can't escape ":", and containerd doesn't escape ",", ":" or
+ * "\" in its overlay mount options.
+ */
 const UNSUPPORTED_CHARACTER = /[\p{Cc},:\\]/u;
 
-/** Checks that a cluster can run in this directory. Deleting one works with any path. @throws UsageError */
+/**
+ * Checks that a cluster can run in this directory. Deleting one works with any path.
+ * @throws UsageError
+ */
 export function checkStatePath({ stateDir }: Settings): void {
   const advice = "with --state-dir or FLOTILLA_HOME";
   if (Buffer.byteLength(join(stateDir, LONGEST_SOCKET)) > MAX_SOCKET_PATH) {
-    throw new UsageError(`${stateDir} is too long a path for unix sockets; choose a shorter directory ${advice}`);
+    throw new UsageError(
+      `${stateDir} is too long a path for unix sockets; choose a shorter directory ${advice}`,
+    );
   }
   const character = UNSUPPORTED_CHARACTER.exec(stateDir)?.[0];
   if (character !== undefined) {

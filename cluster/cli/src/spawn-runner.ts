@@ -15,7 +15,11 @@ export function spawnRunner(
 ): Promise<number> {
   const settings = readSettings(options as Parameters<typeof readSettings>[0], hostEnv);
   // The dashboard's terminals use the last file.
-  const kubeconfigs = [settings.kubeconfigFiles.join(":"), ...contextFiles(settings), join(settings.stateDir, "admin.conf")];
+  const kubeconfigs = [
+    settings.kubeconfigFiles.join(":"),
+    ...contextFiles(settings),
+    join(settings.stateDir, "admin.conf"),
+  ];
   const flags = {
     ...ownFlags,
     language: resolveLanguage(options["language"], hostEnv.locale),
@@ -28,7 +32,9 @@ export function spawnRunner(
   };
   const flagArgs = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
   return new Promise((done, reject) => {
-    const child = spawn(process.execPath, [join(hostEnv.dist, `${runner}.mjs`), ...flagArgs], { stdio: "inherit" });
+    const child = spawn(process.execPath, [join(hostEnv.dist, `${runner}.mjs`), ...flagArgs], {
+      stdio: "inherit",
+    });
     // The terminal sends Ctrl-C to both processes. The runner then prints how to continue.
     process.on("SIGINT", () => {});
     child.on("error", reject);

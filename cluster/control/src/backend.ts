@@ -23,29 +23,41 @@ import type { Leaders } from "./targets.ts";
 export interface FaultBackend {
   readonly faults: {
     readonly leases: FaultLeases;
-    /** Heals all faults, and also stops whatever would inject new ones, such as experiments. Default: only heals the leased faults. */
+    /**
+     * Heals all faults, and also stops whatever would inject new ones, such as experiments.
+     * Default: only heals the leased faults.
+     */
     healAll?(): Promise<HealReply>;
   };
   /**
    * Kills, pauses, resumes or restarts a target.
-   * @param target as `flotilla kill` takes it: "worker1", "etcd@cp1", "etcd-leader" or "pod/default/web-1"
+   * @param target as `flotilla kill` takes it: "worker1", "etcd@cp1", "etcd-leader" or
+   *   "pod/default/web-1"
    */
   act(action: LifecycleAction, target: string): Promise<RunActionReply>;
-  /** Called before `injectSimpleFault` injects, so that the dashboard can poll faster and record the fault's first effects. */
+  /**
+   * Called before `injectSimpleFault` injects, so that the dashboard can poll faster and record the
+   * fault's first effects.
+   */
   beforeFault?(): void;
 }
 
 /**
- * One kind of cluster behind the control API. flotillad, the control plane hosts of `flotilla init` and the playground implement it.
+ * One kind of cluster behind the control API. flotillad, the control plane hosts of `flotilla init`
+ * and the playground implement it.
  *
- * Methods throw a `UsageError` for requests that the cluster can't serve. The RPC of an optional method that is missing fails with
- * UNIMPLEMENTED, except that of `prepareFaults`, which then has nothing to do.
+ * Methods throw a `UsageError` for requests that the cluster can't serve. The RPC of an optional
+ * method that is missing fails with UNIMPLEMENTED, except that of `prepareFaults`, which then has
+ * nothing to do.
  */
 export interface ControlBackend extends FaultBackend {
   readonly clock: Clock;
   /** The handler adds the faults that could not be healed to the warnings. */
   status(): Promise<StatusReply>;
-  /** Returns the leader's identity, which starts with the name of its node ("cp1_7"), or undefined while there is no leader. */
+  /**
+   * Returns the leader's identity, which starts with the name of its node ("cp1_7"), or undefined
+   * while there is no leader.
+   */
   leader(component: keyof Leaders): Promise<string | undefined>;
 
   /** Creates or updates the cluster. */
@@ -56,7 +68,10 @@ export interface ControlBackend extends FaultBackend {
   stop?(node: string, steps: Steps): Promise<void>;
   /** Starts what faults need in advance, so that the first one takes effect without a delay. */
   prepareFaults?(): Promise<void>;
-  /** Yields a component's log. @param signal aborts when the client disconnects */
+  /**
+   * Yields a component's log.
+   * @param signal aborts when the client disconnects
+   */
   logs?(request: LogsRequest, signal: AbortSignal): AsyncIterable<Buffer>;
   kubeconfig?(): KubeconfigReply;
   /** Returns the addresses of etcd's members, and client credentials. */
@@ -67,18 +82,33 @@ export interface ControlBackend extends FaultBackend {
   dashboard?(once: boolean): DashboardReply;
   /** The request's namespace is never empty. */
   serviceUrls?(request: ServiceUrlRequest): Promise<string[]>;
-  /** Returns the path of a Unix socket that forwards to an address (host:port) in the cluster's network. */
+  /**
+   * Returns the path of a Unix socket that forwards to an address (host:port) in the cluster's
+   * network.
+   */
   tunnel?(address: string): Promise<string>;
 }
 
-/** Injects a fault for `flotilla chaos inject`. It is healed automatically after its duration. @throws UsageError */
-export function injectSimpleFault(backend: FaultBackend, request: InjectSimpleRequest): Promise<ActiveFault> {
+/**
+ * Injects a fault for `flotilla chaos inject`. It is healed automatically after its duration.
+ * @throws UsageError
+ */
+export function injectSimpleFault(
+  backend: FaultBackend,
+  request: InjectSimpleRequest,
+): Promise<ActiveFault> {
   backend.beforeFault?.();
   return backend.faults.leases.inject(simpleFault(request), request.owner, request.durationMs);
 }
 
-/** Heals the faults with these IDs, or all of them if `ids` is empty. @throws NoSuchFaultError */
-export async function healFaults({ faults }: FaultBackend, ids: readonly string[]): Promise<HealReply> {
+/**
+ * Heals the faults with these IDs, or all of them if `ids` is empty.
+ * @throws NoSuchFaultError
+ */
+export async function healFaults(
+  { faults }: FaultBackend,
+  ids: readonly string[],
+): Promise<HealReply> {
   if (ids.length > 0) return { faults: await faults.leases.heal(ids), causes: [], problems: [] };
   return faults.healAll?.() ?? { ...(await faults.leases.healAll()), causes: [] };
 }

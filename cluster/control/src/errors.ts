@@ -3,12 +3,18 @@ export class UsageError extends Error {
   override name = "UsageError";
 }
 
-/** A restore was refused, because the state that it would replace can't be saved. The message says why. */
+/**
+ * A restore was refused, because the state that it would replace can't be saved. The message says
+ * why.
+ */
 export class IrreversibleRestoreError extends Error {
   override name = "IrreversibleRestoreError";
 }
 
-/** The fault's lease expired, or the fault belonged to a previous flotillad. Its owner may inject it again. */
+/**
+ * The fault's lease expired, or the fault belonged to a previous flotillad. Its owner may inject it
+ * again.
+ */
 export class NoSuchFaultError extends Error {
   override name = "NoSuchFaultError";
 }

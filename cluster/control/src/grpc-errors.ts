@@ -2,14 +2,18 @@ import { SpecError } from "@flotilla/cluster-spec";
 import { Code, type ResponseStream, RpcError } from "@flotilla/rpc";
 import { HealedFaultError, IrreversibleRestoreError, NoSuchFaultError } from "./errors.ts";
 
-/** Maps an error to a gRPC status: INVALID_ARGUMENT if no cluster could serve the request, FAILED_PRECONDITION if this one can't. */
+/**
+ * Maps an error to a gRPC status: INVALID_ARGUMENT if no cluster could serve the request,
+ * FAILED_PRECONDITION if this one can't.
+ */
 export function toGrpc(error: unknown): RpcError {
   return new RpcError(codeOf(error), (error as Error).message);
 }
 
 function codeOf(error: unknown): Code {
   if (error instanceof SpecError) return Code.INVALID_ARGUMENT;
-  if (error instanceof HealedFaultError || error instanceof IrreversibleRestoreError) return Code.ABORTED;
+  if (error instanceof HealedFaultError || error instanceof IrreversibleRestoreError)
+    return Code.ABORTED;
   return error instanceof NoSuchFaultError ? Code.NOT_FOUND : Code.FAILED_PRECONDITION;
 }
 

@@ -22,9 +22,17 @@ import type { ControlBackend } from "./backend.ts";
 import { FaultLeases } from "./faults/leases.ts";
 import { controlHandlers } from "./handlers.ts";
 
-const CUT = InjectSimpleRequest.create({ action: "cut", targets: ["cp1", "cp2"], durationMs: 60_000, owner: "test" });
+const CUT = InjectSimpleRequest.create({
+  action: "cut",
+  targets: ["cp1", "cp2"],
+  durationMs: 60_000,
+  owner: "test",
+});
 
-/** Serves a backend that has only the required methods and `optional`. `events` lists what happened to its faults. */
+/**
+ * Serves a backend that has only the required methods and `optional`. `events` lists what happened
+ * to its faults.
+ */
 async function serve(t: TestContext, optional: Partial<ControlBackend> = {}) {
   const events: string[] = [];
   const clock = new FakeClock();
@@ -52,7 +60,10 @@ async function serve(t: TestContext, optional: Partial<ControlBackend> = {}) {
   };
   const directory = mkdtempSync(join(tmpdir(), "control-"));
   const address = `unix://${directory}/control.sock`;
-  const server = await startServer({ address, services: [bind(ControlService, controlHandlers(backend))] });
+  const server = await startServer({
+    address,
+    services: [bind(ControlService, controlHandlers(backend))],
+  });
   const channel = new Channel(address, { clock: systemClock });
   t.after(async () => {
     channel.close();
@@ -78,28 +89,51 @@ test("a fault is injected, listed and healed, and its owner can't renew it after
   );
   assert.equal((await channel.call(ControlService.heal, { ids: [] })).faults.length, 1);
   assert.deepEqual(events, ["announced", "injected", "healed"]);
-  await assert.rejects(channel.call(ControlService.renew, { ids: [id], leaseMs: 1000 }), { code: Code.ABORTED });
-  await assert.rejects(channel.call(ControlService.renew, { ids: ["unknown"], leaseMs: 1000 }), { code: Code.NOT_FOUND });
+  await assert.rejects(channel.call(ControlService.renew, { ids: [id], leaseMs: 1000 }), {
+    code: Code.ABORTED,
+  });
+  await assert.rejects(channel.call(ControlService.renew, { ids: ["unknown"], leaseMs: 1000 }), {
+    code: Code.NOT_FOUND,
+  });
 });
 
 test("invalid requests are rejected before they reach the backend", async (t) => {
   const { channel } = await serve(t, { up: () => assert.fail("not validated") });
   const refused = (message: RegExp) => ({ code: Code.FAILED_PRECONDITION, message });
-  await assert.rejects(channel.call(ControlService.inject, InjectRequest.create({})), refused(/give a fault/));
-  await assert.rejects(channel.call(ControlService.leader, { component: "kubelet" }), refused(/has no leader/));
-  await assert.rejects(collect(channel.replies(ControlService.up, UpRequest.create({}))), refused(/config is missing/));
+  await assert.rejects(
+    channel.call(ControlService.inject, InjectRequest.create({})),
+    refused(/give a fault/),
+  );
+  await assert.rejects(
+    channel.call(ControlService.leader, { component: "kubelet" }),
+    refused(/has no leader/),
+  );
+  await assert.rejects(
+    collect(channel.replies(ControlService.up, UpRequest.create({}))),
+    refused(/config is missing/),
+  );
 });
 
 test("a component without a leader has an empty identity", async (t) => {
   const { channel } = await serve(t);
-  assert.equal((await channel.call(ControlService.leader, { component: "etcd" })).identity, "cp1_7");
-  assert.equal((await channel.call(ControlService.leader, { component: "kube-scheduler" })).identity, "");
+  assert.equal(
+    (await channel.call(ControlService.leader, { component: "etcd" })).identity,
+    "cp1_7",
+  );
+  assert.equal(
+    (await channel.call(ControlService.leader, { component: "kube-scheduler" })).identity,
+    "",
+  );
 });
 
 test("RPCs that the backend lacks fail with UNIMPLEMENTED", async (t) => {
   const { channel } = await serve(t);
-  await assert.rejects(channel.call(ControlService.nodeShell, { node: "cp1" }), { code: Code.UNIMPLEMENTED });
-  await assert.rejects(collect(channel.replies(ControlService.logs, LogsRequest.create({}))), { code: Code.UNIMPLEMENTED });
+  await assert.rejects(channel.call(ControlService.nodeShell, { node: "cp1" }), {
+    code: Code.UNIMPLEMENTED,
+  });
+  await assert.rejects(collect(channel.replies(ControlService.logs, LogsRequest.create({}))), {
+    code: Code.UNIMPLEMENTED,
+  });
 });
 
 test("optional RPCs get defaults, and an invalid spec is INVALID_ARGUMENT", async (t) => {
@@ -109,7 +143,13 @@ test("optional RPCs get defaults, and an invalid spec is INVALID_ARGUMENT", asyn
       throw new SpecError("too many nodes");
     },
   });
-  assert.deepEqual((await channel.call(ControlService.serviceUrl, ServiceUrlRequest.create({ name: "web" }))).urls, ["http://web.default"]);
-  const up = channel.replies(ControlService.up, UpRequest.create({ config: ClusterConfig.create({}) }));
+  assert.deepEqual(
+    (await channel.call(ControlService.serviceUrl, ServiceUrlRequest.create({ name: "web" }))).urls,
+    ["http://web.default"],
+  );
+  const up = channel.replies(
+    ControlService.up,
+    UpRequest.create({ config: ClusterConfig.create({}) }),
+  );
   await assert.rejects(collect(up), { code: Code.INVALID_ARGUMENT, message: "too many nodes" });
 });

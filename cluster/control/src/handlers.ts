@@ -8,7 +8,10 @@ import { hasLeaderElection } from "./targets.ts";
 
 type ControlHandlers = Handlers<typeof ControlService>;
 
-/** Implements flotilla.control.v1 for a backend: validates requests, fills in defaults and maps errors to gRPC codes. */
+/**
+ * Implements flotilla.control.v1 for a backend: validates requests, fills in defaults and maps
+ * errors to gRPC codes.
+ */
 export const controlHandlers = (backend: ControlBackend): ControlHandlers => ({
   ...statusHandlers(backend),
   ...faultHandlers(backend),
@@ -25,7 +28,9 @@ function statusHandlers(backend: ControlBackend): ControlHandlers {
     }),
     leader: unaryHandler(async ({ component }) => {
       if (!hasLeaderElection(component))
-        throw new UsageError(`"${component}" has no leader; use etcd, kube-scheduler or kube-controller-manager`);
+        throw new UsageError(
+          `"${component}" has no leader; use etcd, kube-scheduler or kube-controller-manager`,
+        );
       return { identity: (await backend.leader(component)) ?? "" };
     }),
     logs:
@@ -67,7 +72,9 @@ function lifecycleHandlers(backend: ControlBackend): ControlHandlers {
         if (!config) throw new UsageError("config is missing");
         return up(config, timeoutMs, new Steps(clock, send));
       }),
-    start: start && streamHandler(({ node, timeoutMs }, send) => start(node, timeoutMs, new Steps(clock, send))),
+    start:
+      start &&
+      streamHandler(({ node, timeoutMs }, send) => start(node, timeoutMs, new Steps(clock, send))),
     stop: stop && streamHandler(({ node }, send) => stop(node, new Steps(clock, send))),
   };
 }
@@ -86,7 +93,9 @@ function accessHandlers(backend: ControlBackend): ControlHandlers {
     dashboard: dashboard && unaryHandler(({ once }) => dashboard(once)),
     serviceUrl:
       serviceUrls &&
-      unaryHandler(async (request) => ({ urls: await serviceUrls({ ...request, namespace: request.namespace || "default" }) })),
+      unaryHandler(async (request) => ({
+        urls: await serviceUrls({ ...request, namespace: request.namespace || "default" }),
+      })),
     openTunnel: tunnel && unaryHandler(async ({ address }) => ({ socket: await tunnel(address) })),
   };
 }

@@ -13,10 +13,19 @@ export class Steps {
     this.report = report;
   }
 
-  async step<T>(step: string, message: string, action: (report: (message: string) => void) => Promise<T>): Promise<T> {
+  async step<T>(
+    step: string,
+    message: string,
+    action: (report: (message: string) => void) => Promise<T>,
+  ): Promise<T> {
     const startMs = this.clock.monotonic();
     let last = message;
-    const event = (state: Progress_State) => ({ step, message: last, state, elapsedMs: Math.round(this.clock.monotonic() - startMs) });
+    const event = (state: Progress_State) => ({
+      step,
+      message: last,
+      state,
+      elapsedMs: Math.round(this.clock.monotonic() - startMs),
+    });
     this.report(event(Progress_State.STARTED));
     try {
       const result = await action((text) => {

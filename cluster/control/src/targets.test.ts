@@ -34,7 +34,10 @@ const CASES: [string, string][] = [
   ["scheduler-leader", "kube-scheduler-cp1"],
   ["controller-manager-leader", "? kube-controller-manager has no leader right now"],
   ["etcd", '? "etcd" runs on several nodes; specify one: etcd@cp1, etcd@cp2'],
-  ["etcd@worker1", '? there is no "etcd" on worker1; there are kubelet, container-runtime, kube-dns'],
+  [
+    "etcd@worker1",
+    '? there is no "etcd" on worker1; there are kubelet, container-runtime, kube-dns',
+  ],
   ["etcd@cp9", '? there is no node "cp9"; there are cp1, cp2, worker1'],
   ["nonsense", '? there is no node or component "nonsense"; `flotilla status` lists them'],
 ];

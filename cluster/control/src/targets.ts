@@ -6,7 +6,10 @@ export interface Component {
   node: string;
 }
 
-/** The result of resolving `etcd@cp1`, `etcd-cp1`, `worker1` or `scheduler-leader`: a node, or one or more components. */
+/**
+ * The result of resolving `etcd@cp1`, `etcd-cp1`, `worker1` or `scheduler-leader`: a node, or one
+ * or more components.
+ */
 export type Target<C extends Component = Component> =
   | { kind: "node"; name: string }
   | { kind: "components"; components: C[] }
@@ -30,10 +33,14 @@ const LEADER_ALIASES: Record<string, keyof Leaders> = {
   "kube-controller-manager": "kube-controller-manager",
 };
 
-/** Returns the component of a leader alias such as "etcd-leader", or undefined for any other text. */
+/**
+ * Returns the component of a leader alias such as "etcd-leader", or undefined for any other text.
+ */
 export function parseLeaderAlias(text: string): keyof Leaders | undefined {
   const alias = /^(.+)-leader$/.exec(text)?.[1];
-  return alias !== undefined && Object.hasOwn(LEADER_ALIASES, alias) ? LEADER_ALIASES[alias] : undefined;
+  return alias !== undefined && Object.hasOwn(LEADER_ALIASES, alias)
+    ? LEADER_ALIASES[alias]
+    : undefined;
 }
 
 /** Short names for components. */
@@ -59,15 +66,20 @@ export function resolveTarget<C extends Component>(
   const at = text.indexOf("@");
   const exact = components.filter((c) => c.name === text);
   if (exact.length > 0) return { kind: "components", components: exact };
-  const split: [string, string] | undefined = at > 0 ? [text.slice(0, at), text.slice(at + 1)] : splitAtNode(text, nodes);
+  const split: [string, string] | undefined =
+    at > 0 ? [text.slice(0, at), text.slice(at + 1)] : splitAtNode(text, nodes);
   if (split) {
     const [alias, node] = split;
     const component = COMPONENT_ALIASES[alias] ?? alias;
-    if (!nodes.includes(node)) return { kind: "unknown", why: `there is no node "${node}"; there are ${nodes.join(", ")}` };
+    if (!nodes.includes(node))
+      return { kind: "unknown", why: `there is no node "${node}"; there are ${nodes.join(", ")}` };
     const found = components.filter((c) => c.node === node && c.component === component);
     if (found.length > 0) return { kind: "components", components: found };
     const onNode = components.filter((c) => c.node === node).map((c) => c.component);
-    return { kind: "unknown", why: `there is no "${component}" on ${node}; there are ${[...new Set(onNode)].join(", ")}` };
+    return {
+      kind: "unknown",
+      why: `there is no "${component}" on ${node}; there are ${[...new Set(onNode)].join(", ")}`,
+    };
   }
   const name = COMPONENT_ALIASES[text] ?? text;
   const replicas = components.filter((c) => c.component === name);
@@ -78,13 +90,22 @@ export function resolveTarget<C extends Component>(
       why: `"${text}" runs on several nodes; specify one: ${replicas.map((c) => `${name}@${c.node}`).join(", ")}`,
     };
   }
-  return { kind: "unknown", why: `there is no node or component "${text}"; \`flotilla status\` lists them` };
+  return {
+    kind: "unknown",
+    why: `there is no node or component "${text}"; \`flotilla status\` lists them`,
+  };
 }
 
-function leaderTarget<C extends Component>(component: keyof Leaders, components: readonly C[], leaders: Leaders): Target<C> {
+function leaderTarget<C extends Component>(
+  component: keyof Leaders,
+  components: readonly C[],
+  leaders: Leaders,
+): Target<C> {
   const node = leaders[component];
   const found = components.filter((c) => c.component === component && c.node === node);
-  return found.length > 0 ? { kind: "components", components: found } : { kind: "unknown", why: `${component} has no leader right now` };
+  return found.length > 0
+    ? { kind: "components", components: found }
+    : { kind: "unknown", why: `${component} has no leader right now` };
 }
 
 function splitAtNode(text: string, nodes: readonly string[]): [string, string] | undefined {

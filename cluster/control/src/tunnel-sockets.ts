@@ -22,11 +22,17 @@ export class TunnelSockets {
     this.serverTo = serverTo;
   }
 
-  /** Returns the socket's path. @param address such as "172.30.0.11:2379" @throws UsageError if the address is invalid */
+  /**
+   * Returns the socket's path.
+   * @param address such as "172.30.0.11:2379"
+   * @throws UsageError if the address is invalid
+   */
   async open(address: string): Promise<string> {
     const [, host = "", port = ""] = /^\[?(.+?)\]?:(\d+)$/.exec(address) ?? [];
     if (!isIP(host) || Number(port) < 1 || Number(port) > 65535) {
-      throw new UsageError(`"${address}" is not an address in the cluster; write it as 172.30.0.11:2379`);
+      throw new UsageError(
+        `"${address}" is not an address in the cluster; write it as 172.30.0.11:2379`,
+      );
     }
     const socket = this.sockets.get(address) ?? this.listen(address);
     await socket.listening;

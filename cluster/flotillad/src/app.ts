@@ -8,7 +8,14 @@ import { createDocker, UserScope } from "@flotilla/supervisor";
 import { parseUpRequest, readState, writeState } from "./config/index.ts";
 import { followContainers } from "./containers/index.ts";
 import { serveCluster } from "./control/index.ts";
-import { acquireSingletonLock, checkCluster, createWatchdog, planCluster, removeCluster, singletonLockName } from "./daemon/index.ts";
+import {
+  acquireSingletonLock,
+  checkCluster,
+  createWatchdog,
+  planCluster,
+  removeCluster,
+  singletonLockName,
+} from "./daemon/index.ts";
 import type { Finding } from "./doctor/index.ts";
 import { HostLink, type Uplink, UserModeNetwork } from "./egress/index.ts";
 import { ContainerDriver, type Driver, NetnsDriver } from "./nodes/index.ts";
@@ -25,7 +32,10 @@ export interface FlotilladConfig {
   bindAddress: string;
   /** 0: the first free port. */
   dashboardPort: number;
-  /** The dashboard's external URL behind a proxy, such as "https://cluster.example.com". Empty: there is no proxy. */
+  /**
+   * The dashboard's external URL behind a proxy, such as "https://cluster.example.com". Empty:
+   * there is no proxy.
+   */
   dashboardUrl: string;
   /** The dashboard's access token. Empty: a random token. */
   dashboardToken: string;
@@ -42,18 +52,30 @@ export interface FlotilladDeps extends BaseDeps {
   exit: () => void;
 }
 
-/** Deletes the cluster in a state directory. @throws Error that lists the remaining resources */
-export function deleteCluster(deps: BaseDeps, config: { stateDir: string; dockerEndpoint: string; isRoot: boolean }): Promise<void> {
+/**
+ * Deletes the cluster in a state directory.
+ * @throws Error that lists the remaining resources
+ */
+export function deleteCluster(
+  deps: BaseDeps,
+  config: { stateDir: string; dockerEndpoint: string; isRoot: boolean },
+): Promise<void> {
   const layout = clusterLayout(config.stateDir);
   const hostLink = config.isRoot
-    ? new HostLink(layout.id, new NetnsDriver(layout.namespaces, true, deps).outside().net, deps.log)
+    ? new HostLink(
+        layout.id,
+        new NetnsDriver(layout.namespaces, true, deps).outside().net,
+        deps.log,
+      )
     : undefined;
-  const docker = (endpoint: string | undefined) => createDocker(endpoint?.startsWith("unix://") ? endpoint : config.dockerEndpoint);
+  const docker = (endpoint: string | undefined) =>
+    createDocker(endpoint?.startsWith("unix://") ? endpoint : config.dockerEndpoint);
   return removeCluster(layout, { ...deps, hostLink, docker });
 }
 
 /**
- * Checks this host for the cluster in a state directory or, if there is none, for the one that `request` would create.
+ * Checks this host for the cluster in a state directory or, if there is none, for the one that
+ * `request` would create.
  * @throws SpecError if the request is invalid, and DamagedFileError
  */
 export async function checkHost(
@@ -66,20 +88,30 @@ export async function checkHost(
   const state = readState(layout.clusterFile);
   if (!state) return (await planCluster(layout, request, requested, deps)).findings;
   if (requested.file || requested.runtime) {
-    throw new SpecError(`cluster "${state.spec.name}" exists; to check --config or --runtime for a new cluster, give another --name`);
+    throw new SpecError(
+      `cluster "${state.spec.name}" exists; to check --config or --runtime for a new cluster, give another --name`,
+    );
   }
   const isRunning = state.desired === "running";
-  const runningNodes = isRunning ? state.spec.nodes.filter(({ name }) => !state.down.includes(name)) : [];
+  const runningNodes = isRunning
+    ? state.spec.nodes.filter(({ name }) => !state.down.includes(name))
+    : [];
   return checkCluster(layout, state.spec, isRunning, deps, runningNodes);
 }
 
-export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConfig): Promise<Component> {
+export async function createFlotillad(
+  deps: FlotilladDeps,
+  config: FlotilladConfig,
+): Promise<Component> {
   const { install, cniBinDir, isRoot, command, bindAddress } = config;
   const layout = clusterLayout(config.stateDir);
   mkdirSync(layout.run, { recursive: true, mode: 0o700 });
-  // This directory also holds pods' files, which may include setuid root binaries that other users must not run.
+  // This directory also holds pods' files, which may include setuid root binaries that other users
+  // must not run.
   chmodSync(layout.state, 0o700);
-  if (!(await acquireSingletonLock(singletonLockName(layout.state), layout.controlSocket, deps.clock))) {
+  if (
+    !(await acquireSingletonLock(singletonLockName(layout.state), layout.controlSocket, deps.clock))
+  ) {
     deps.log.info("another flotillad serves this cluster");
     deps.exit();
     return { stop: async () => {} };
@@ -88,13 +120,27 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
   const { driver, uplink } = createDriver(layout, deps, config);
   const watchdog = createWatchdog(layout, install, command, deps);
   const registries = { ...config, isInContainer: bindAddress === "0.0.0.0" };
-  const tools = { install, cniBinDir, isRoot, connectDocker: createDocker, registries, bindAddress };
+  const tools = {
+    install,
+    cniBinDir,
+    isRoot,
+    connectDocker: createDocker,
+    registries,
+    bindAddress,
+  };
   const flotillad = await serveCluster(
     layout,
     { ...deps, ...tools, driver, uplink, watchdog },
-    { host: bindAddress, port: config.dashboardPort, url: config.dashboardUrl, token: config.dashboardToken },
+    {
+      host: bindAddress,
+      port: config.dashboardPort,
+      url: config.dashboardUrl,
+      token: config.dashboardToken,
+    },
   );
-  const containers = config.hasContainerNodes ? followContainers(flotillad.daemon, deps) : undefined;
+  const containers = config.hasContainerNodes
+    ? followContainers(flotillad.daemon, deps)
+    : undefined;
   return {
     async stop() {
       containers?.close();
@@ -103,15 +149,24 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
   };
 }
 
-/** Compose recreates this container to publish another port, so neither the relay nor any client still uses the old one. */
+/**
+ * Compose recreates this container to publish another port, so neither the relay nor any client
+ * still uses the old one.
+ */
 function moveApiPort(layout: Layout, apiPort: number): void {
   const state = readState(layout.clusterFile);
-  if (state && state.spec.apiPort !== apiPort) writeState(layout.clusterFile, { ...state, spec: { ...state.spec, apiPort } });
+  if (state && state.spec.apiPort !== apiPort)
+    writeState(layout.clusterFile, { ...state, spec: { ...state.spec, apiPort } });
 }
 
-function createDriver(layout: Layout, deps: BaseDeps, config: FlotilladConfig): { driver: Driver; uplink: Uplink | undefined } {
+function createDriver(
+  layout: Layout,
+  deps: BaseDeps,
+  config: FlotilladConfig,
+): { driver: Driver; uplink: Uplink | undefined } {
   const { install, isRoot } = config;
-  if (config.hasContainerNodes) return { driver: new ContainerDriver(layout, deps), uplink: undefined };
+  if (config.hasContainerNodes)
+    return { driver: new ContainerDriver(layout, deps), uplink: undefined };
   const scope = layout.scope ? new UserScope(layout.scope, deps.clock) : undefined;
   const driver = new NetnsDriver(layout.namespaces, isRoot, { ...deps, scope });
   const uplink = isRoot

@@ -3,6 +3,9 @@ export class DamagedFileError extends Error {
   override name = "DamagedFileError";
 
   constructor(file: string, cause: Error) {
-    super(`${file} is damaged (${cause.message}). Restore it from a backup, or delete the cluster with: flotilla down`, { cause });
+    super(
+      `${file} is damaged (${cause.message}). Restore it from a backup, or delete the cluster with: flotilla down`,
+      { cause },
+    );
   }
 }

@@ -4,7 +4,13 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { streamHandler, toGrpc, unaryHandler } from "@flotilla/control/grpc-errors.ts";
 import { sendDescriptor } from "@flotilla/linux/console.ts";
 import { bind, type Handlers, type RunningServer, startServer } from "@flotilla/rpc";
-import { NodeAgentService, NodeComponent_State, type NodeConfig, type NodeStatus, NodeStatus_Power } from "@flotilla/rpc/node";
+import {
+  NodeAgentService,
+  NodeComponent_State,
+  type NodeConfig,
+  type NodeStatus,
+  NodeStatus_Power,
+} from "@flotilla/rpc/node";
 import { FaultAgent } from "./faults/fault-agent.ts";
 import { LocalFaults } from "./faults/fault-host.ts";
 import { createNodeFault } from "./faults/node-faults.ts";
@@ -17,9 +23,15 @@ import { NodeFiles } from "./snapshots/files.ts";
 import { Freezer } from "./snapshots/freezer.ts";
 
 const HEARTBEAT_MS = 1000;
-/** How often a watch reads the state of known processes, and how often it asks the container runtime for new ones. */
+/**
+ * How often a watch reads the state of known processes, and how often it asks the container runtime
+ * for new ones.
+ */
 const WATCH_MS = { fast: { poll: 80, list: 2000 }, idle: { poll: HEARTBEAT_MS, list: 30_000 } };
-/** The engine creates this file with the container, mounts it there, and deletes it with the container. */
+/**
+ * The engine creates this file with the container, mounts it there, and deletes it with the
+ * container.
+ */
 const CONTAINER_FILE = "/etc/hostname";
 
 /** What exists once the agent is configured. */
@@ -52,7 +64,10 @@ export class Agent {
     const freezer = new Freezer(`${socket}.frozen`, this.deps);
     await freezer.thaw();
     const handlers = { ...this.handlers(), ...this.snapshotHandlers(freezer) };
-    this.server = await startServer({ address: `unix:${socket}`, services: [bind(NodeAgentService, handlers)] });
+    this.server = await startServer({
+      address: `unix:${socket}`,
+      services: [bind(NodeAgentService, handlers)],
+    });
     this.deps.log.info("serving", { socket });
   }
 
@@ -77,10 +92,16 @@ export class Agent {
         await this.require().node.power.perform(action);
         return this.status();
       }),
-      services: unaryHandler(async (request) => ({ services: await this.runningNode().services.control(request) })),
-      signal: unaryHandler(async (request) => ({ processes: await signalTarget(this.require().node, clock, request) })),
+      services: unaryHandler(async (request) => ({
+        services: await this.runningNode().services.control(request),
+      })),
+      signal: unaryHandler(async (request) => ({
+        processes: await signalTarget(this.require().node, clock, request),
+      })),
       exec: (stream) => serveExec(stream, () => this.runningNode(), clock),
-      listening: unaryHandler(async ({ pods }) => ({ pods: await listeningPods(this.require().node.runtime, pods) })),
+      listening: unaryHandler(async ({ pods }) => ({
+        pods: await listeningPods(this.require().node.runtime, pods),
+      })),
       execInPod: unaryHandler((request) => execInPod(this.runningNode().runtime, request)),
       warmUp: unaryHandler(() => done(this.require().faultAgent.prepare())),
       prepareFault: unaryHandler((fault) => this.require().faults.prepare(fault)),
@@ -106,7 +127,9 @@ export class Agent {
         freezer.freezeUntil(signal, this.require().node, exceptComponents, () => send({})),
       ),
       saveFiles: streamHandler((request, _, signal) => this.require().files.save(request, signal)),
-      stageFiles: streamHandler((request, _, signal) => this.require().files.stage(request, signal)),
+      stageFiles: streamHandler((request, _, signal) =>
+        this.require().files.stage(request, signal),
+      ),
       replaceFiles: unaryHandler(async (request) => {
         await this.require().files.replace(request);
         return this.status();
@@ -127,7 +150,10 @@ export class Agent {
     const node = new Node(config, deps);
     const { argv = [], env = {} } = config.faultAgent ?? {};
     const faultAgent = new FaultAgent({ clock: deps.clock, command: () => argv, env });
-    const faults = new LocalFaults((fault) => createNodeFault(node, { clock: deps.clock, agent: faultAgent }, fault), deps);
+    const faults = new LocalFaults(
+      (fault) => createNodeFault(node, { clock: deps.clock, agent: faultAgent }, fault),
+      deps,
+    );
     return { node, faultAgent, faults, files: new NodeFiles(node, deps) };
   }
 
@@ -157,7 +183,11 @@ export class Agent {
     };
   }
 
-  private async watch(fast: boolean, send: (status: NodeStatus) => void, signal: AbortSignal): Promise<void> {
+  private async watch(
+    fast: boolean,
+    send: (status: NodeStatus) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { clock } = this.deps;
     const { poll, list } = fast ? WATCH_MS.fast : WATCH_MS.idle;
     let sent = { text: "", atMs: 0 };
@@ -170,7 +200,8 @@ export class Agent {
       }
       // The kubelet will soon restart a component that has exited.
       const hasExited = status.components.some(({ state }) => state === NodeComponent_State.EXITED);
-      if (status.power === NodeStatus_Power.ON) this.node?.components.refresh(hasExited ? poll : list);
+      if (status.power === NodeStatus_Power.ON)
+        this.node?.components.refresh(hasExited ? poll : list);
       await sleep(clock, poll, signal);
     }
   }

@@ -10,16 +10,18 @@ const DIRECTORY_POLL_MS = 100;
 const SHUTDOWN_TIMEOUT_MS = 3_600_000;
 
 /**
- * Serves a node's agent on a unix socket. When it is stopped, a node in a container shuts down. Any other keeps running, and the next agent
- * adopts its services.
+ * Serves a node's agent on a unix socket. When it is stopped, a node in a container shuts down. Any
+ * other keeps running, and the next agent adopts its services.
  * @throws Error if another agent serves this socket
  */
 export async function createNodeAgent(deps: BaseDeps, socket: string): Promise<Component> {
   const { clock, log } = deps;
   // The directory is in the cluster's state, which only flotillad may create.
-  if (!existsSync(dirname(socket))) log.info("waiting for flotillad", { directory: dirname(socket) });
+  if (!existsSync(dirname(socket)))
+    log.info("waiting for flotillad", { directory: dirname(socket) });
   while (!existsSync(dirname(socket))) await sleep(clock, DIRECTORY_POLL_MS);
-  if (await acceptsConnections(socket)) throw new Error(`another agent serves ${socket}, so two nodes have the same name`);
+  if (await acceptsConnections(socket))
+    throw new Error(`another agent serves ${socket}, so two nodes have the same name`);
   const agent = new Agent(deps);
   await agent.serve(socket);
   return {

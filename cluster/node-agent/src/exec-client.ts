@@ -1,6 +1,11 @@
 import type { Readable } from "node:stream";
 import type { Channel } from "@flotilla/rpc";
-import { type ExecReply, type ExecStart, NodeAgentService, type TerminalSize } from "@flotilla/rpc/node";
+import {
+  type ExecReply,
+  type ExecStart,
+  NodeAgentService,
+  type TerminalSize,
+} from "@flotilla/rpc/node";
 
 export interface ExecStreams {
   stdin: Readable;
@@ -9,13 +14,23 @@ export interface ExecStreams {
 }
 
 export interface RemoteCommand {
-  /** Rejects with an RpcError if the command can't be started, or if the connection to the agent breaks. */
+  /**
+   * Rejects with an RpcError if the command can't be started, or if the connection to the agent
+   * breaks.
+   */
   exitCode: Promise<number>;
   resize(size: TerminalSize): void;
 }
 
-/** Runs a command on a node. @param channel leads to the node's agent. Closing it hangs up on the command */
-export function execOnNode(channel: Channel, start: ExecStart, streams: ExecStreams): RemoteCommand {
+/**
+ * Runs a command on a node.
+ * @param channel leads to the node's agent. Closing it hangs up on the command
+ */
+export function execOnNode(
+  channel: Channel,
+  start: ExecStart,
+  streams: ExecStreams,
+): RemoteCommand {
   const { stdin } = streams;
   const exited = Promise.withResolvers<number>();
   const onReply = ({ kind }: ExecReply) => {

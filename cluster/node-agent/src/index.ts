@@ -1,6 +1,6 @@
 /**
- * The agent for a program that embeds it, and what flotillad shares with it, because the gateway is a host on the node network too. The
- * agent's own program starts in `app.ts`.
+ * The agent for a program that embeds it, and what flotillad shares with it, because the gateway is
+ * a host on the node network too. The agent's own program starts in `app.ts`.
  */
 export { Agent } from "./agent.ts";
 export { FaultAgent } from "./faults/fault-agent.ts";

@@ -4,7 +4,10 @@ import { runMain, setSessionPriority } from "@flotilla/process";
 import { createNodeAgent } from "./app.ts";
 import { lookUpReplicaNumber } from "./sandbox/replica-name.ts";
 
-/** The agent uses little CPU, but must inject faults and restart services promptly even on a loaded host. */
+/**
+ * The agent uses little CPU, but must inject faults and restart services promptly even on a loaded
+ * host.
+ */
 const NICE = -10;
 
 await runMain(
@@ -12,7 +15,11 @@ await runMain(
   "Runs the kubelet and the container runtime of one node, and serves flotilla.node.v1 on <socket-dir>/<name>.sock.",
   {
     name: { type: "string", default: "", help: "the node's name" },
-    "socket-dir": { type: "string", default: "", help: "the directory with the sockets of all agents of the cluster" },
+    "socket-dir": {
+      type: "string",
+      default: "",
+      help: "the directory with the sockets of all agents of the cluster",
+    },
     container: {
       type: "bool",
       default: false,
@@ -20,13 +27,22 @@ await runMain(
     },
   },
   async (flags, deps) => {
-    if (!flags.name || !flags["socket-dir"]) throw new Error("--name and --socket-dir are required");
+    if (!flags.name || !flags["socket-dir"])
+      throw new Error("--name and --socket-dir are required");
     setSessionPriority(NICE);
-    const name = flags.container && !/\d$/.test(flags.name) ? flags.name + (await lookUpReplicaNumber(deps.clock)) : flags.name;
+    const name =
+      flags.container && !/\d$/.test(flags.name)
+        ? flags.name + (await lookUpReplicaNumber(deps.clock))
+        : flags.name;
     if (flags.container) {
-      for (const file of ["/proc/sys/kernel/hostname", "/etc/hostname"]) writeFileSync(file, `${name}\n`);
-      rmSync(join(flags["socket-dir"], `${name}.ready`), { force: true }); // flotillad writes it for the container's health check
+      for (const file of ["/proc/sys/kernel/hostname", "/etc/hostname"])
+        writeFileSync(file, `${name}\n`);
+      // flotillad writes it for the container's health check
+      rmSync(join(flags["socket-dir"], `${name}.ready`), { force: true });
     }
-    return createNodeAgent({ ...deps, log: deps.log.with({ node: name }) }, join(flags["socket-dir"], `${name}.sock`));
+    return createNodeAgent(
+      { ...deps, log: deps.log.with({ node: name }) },
+      join(flags["socket-dir"], `${name}.sock`),
+    );
   },
 );

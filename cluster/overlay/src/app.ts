@@ -15,7 +15,9 @@ export interface OverlayDeps {
   ip(...lines: string[]): Promise<void>;
   /** Creates the overlay interface. */
   createLink(local: Peer): Promise<Link>;
-  /** Configures the CNI to allocate pod IPs from this CIDR. Flotilla's kubelet may do that itself. */
+  /**
+   * Configures the CNI to allocate pod IPs from this CIDR. Flotilla's kubelet may do that itself.
+   */
   writeCniConfig(pods: string, isFlotillaKubelet: boolean): void;
   /** Returns the MTU of the host's underlay interface. */
   mtuOf(host: string | undefined): number;
@@ -24,8 +26,8 @@ export interface OverlayDeps {
 /**
  * Routes pod traffic between hosts through an overlay interface.
  *
- * Owns the interface, its routes and its neighbor table. Syncs are serialized, and events that arrive during one are coalesced into the
- * next.
+ * Owns the interface, its routes and its neighbor table. Syncs are serialized, and events that
+ * arrive during one are coalesced into the next.
  */
 export class Overlay {
   private readonly deps: OverlayDeps;
@@ -58,7 +60,9 @@ export class Overlay {
     while (this.dirty) {
       this.dirty = false;
       await this.reconcile().catch((error) => {
-        this.deps.log.error("could not sync the overlay network", { error: (error as Error).message });
+        this.deps.log.error("could not sync the overlay network", {
+          error: (error as Error).message,
+        });
         this.retry?.cancel();
         this.retry = this.deps.clock.setTimeout(() => void this.sync(), RETRY_MS);
       });
@@ -83,7 +87,10 @@ export class Overlay {
     await this.link!.change(removed, added);
     const withdrawn = removed.filter(({ pods }) => !after.some((peer) => peer.pods === pods));
     await this.remove(
-      ...withdrawn.flatMap(({ pods, gateway }) => [`route delete ${pods} dev ${device}`, `neighbor delete ${gateway} dev ${device}`]),
+      ...withdrawn.flatMap(({ pods, gateway }) => [
+        `route delete ${pods} dev ${device}`,
+        `neighbor delete ${gateway} dev ${device}`,
+      ]),
     );
     await this.deps.ip(
       ...added.flatMap(({ pods, gateway, mac }) => [
@@ -99,7 +106,11 @@ export class Overlay {
   /** Runs delete commands, ignoring errors because the target may already be gone. */
   private async remove(...lines: string[]): Promise<void> {
     if (lines.length === 0) return;
-    await this.deps.ip(...lines).catch((error) => this.deps.log.debug("nothing was removed", { lines, error: errorMessage(error) }));
+    await this.deps
+      .ip(...lines)
+      .catch((error) =>
+        this.deps.log.debug("nothing was removed", { lines, error: errorMessage(error) }),
+      );
   }
 
   private async open(local: Peer): Promise<void> {
@@ -110,7 +121,8 @@ export class Overlay {
     this.peers = [];
     await this.remove(`link delete ${device}`);
     const link = await this.deps.createLink(local);
-    // If a step below fails, the retry closes this link, and with it the UDP port that the next one needs.
+    // If a step below fails, the retry closes this link, and with it the UDP port that the next one
+    // needs.
     this.link = link;
     const mtu = this.deps.mtuOf(local.host) - link.overheadBytes;
     await this.deps.ip(
@@ -119,6 +131,12 @@ export class Overlay {
       `address replace ${local.gateway}/32 dev ${device}`,
     );
     this.local = local;
-    this.deps.log.info("serving", { device, pods: local.pods, host: local.host, implementation: link.kind, mtu });
+    this.deps.log.info("serving", {
+      device,
+      pods: local.pods,
+      host: local.host,
+      implementation: link.kind,
+      mtu,
+    });
   }
 }

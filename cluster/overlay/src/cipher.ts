@@ -22,8 +22,8 @@ interface Session {
 }
 
 /**
- * Encrypts frames between hosts with AES-256-GCM. All hosts share one secret, and each process derives its own session key from it, so a
- * key and nonce pair is never reused.
+ * Encrypts frames between hosts with AES-256-GCM. All hosts share one secret, and each process
+ * derives its own session key from it, so a key and nonce pair is never reused.
  *
  *   datagram: [session 16 bytes][counter 8 bytes][encrypted frame][tag 16 bytes]
  *
@@ -38,7 +38,10 @@ export class FrameCipher {
 
   /** @throws Error if the secret isn't KEY_BYTES long */
   constructor(secret: Buffer, random: Random) {
-    if (secret.length !== KEY_BYTES) throw new Error(`the key for the pod network has ${secret.length} bytes instead of ${KEY_BYTES}`);
+    if (secret.length !== KEY_BYTES)
+      throw new Error(
+        `the key for the pod network has ${secret.length} bytes instead of ${KEY_BYTES}`,
+      );
     this.secret = secret;
     this.header = Buffer.concat([random.bytes(SESSION_BYTES), Buffer.alloc(COUNTER_BYTES)]);
     this.key = this.keyOf(this.header.subarray(0, SESSION_BYTES));
@@ -58,9 +61,15 @@ export class FrameCipher {
     const known = this.sessions.get(name);
     const key = known?.key ?? this.keyOf(datagram.subarray(0, SESSION_BYTES));
     const counter = Number(datagram.readBigUInt64BE(SESSION_BYTES));
-    if (known && (counter <= known.newest - WINDOW || known.replayWindow[counter % WINDOW] === counter)) return undefined;
+    if (
+      known &&
+      (counter <= known.newest - WINDOW || known.replayWindow[counter % WINDOW] === counter)
+    )
+      return undefined;
     const end = datagram.length - TAG_BYTES;
-    const cipher = createDecipheriv("aes-256-gcm", key, nonceOf(datagram)).setAuthTag(datagram.subarray(end));
+    const cipher = createDecipheriv("aes-256-gcm", key, nonceOf(datagram)).setAuthTag(
+      datagram.subarray(end),
+    );
     const frame = cipher.update(datagram.subarray(HEADER_BYTES, end));
     try {
       cipher.final();
@@ -88,4 +97,5 @@ export class FrameCipher {
 }
 
 /** The nonce is four zero bytes followed by the counter. */
-const nonceOf = (header: Buffer): Buffer => Buffer.concat([Buffer.alloc(4), header.subarray(SESSION_BYTES, HEADER_BYTES)]);
+const nonceOf = (header: Buffer): Buffer =>
+  Buffer.concat([Buffer.alloc(4), header.subarray(SESSION_BYTES, HEADER_BYTES)]);

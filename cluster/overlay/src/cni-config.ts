@@ -6,7 +6,8 @@ import { replaceFile } from "@flotilla/process";
 const FILE = "10-flotilla.conflist";
 
 /**
- * A bridge without NAT, with host-local IPAM on the pod CIDR. The plugins come from the `kubernetes-cni` package.
+ * A bridge without NAT, with host-local IPAM on the pod CIDR. The plugins come from the
+ * `kubernetes-cni` package.
  * @param hostPorts whether to add the portmap plugin for hostPort support
  */
 export const cniConfig = (pods: string, hostPorts: boolean): object => ({

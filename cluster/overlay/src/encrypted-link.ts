@@ -9,10 +9,15 @@ import { destinationMac, macToHex, OVERHEAD_BYTES, sourceMac } from "./vxlan.ts"
 const KEEPALIVE_ETHERTYPE = "88b5";
 
 /**
- * Creates an interface whose packets this process encrypts and tunnels. Datagrams are authenticated, so replies can go to the source of the
- * last one, which also reaches hosts behind NAT.
+ * Creates an interface whose packets this process encrypts and tunnels. Datagrams are
+ * authenticated, so replies can go to the source of the last one, which also reaches hosts behind
+ * NAT.
  */
-export async function createEncryptedLink({ name, local, port }: LinkConfig, cipher: FrameCipher, clock: Clock): Promise<Link> {
+export async function createEncryptedLink(
+  { name, local, port }: LinkConfig,
+  cipher: FrameCipher,
+  clock: Clock,
+): Promise<Link> {
   const self = macToHex(local.mac);
   const hosts = new PeerTable(local, port);
   const socket = await openSocket(port);
@@ -31,7 +36,8 @@ export async function createEncryptedLink({ name, local, port }: LinkConfig, cip
       const nowMs = clock.monotonic();
       const found = hosts.observe(sender, endpoint, nowMs);
       if (found === "unknown") return;
-      // Reply immediately, so that the peer doesn't have to wait for the next keepalive to learn that this host is reachable.
+      // Reply immediately, so that the peer doesn't have to wait for the next keepalive to learn
+      // that this host is reachable.
       if (found === "moved") sendKeepalive(sender, endpoint);
       if (target !== self) send(datagram, hosts.endpointOf(target, nowMs));
       else if (frame.toString("hex", 12, 14) !== KEEPALIVE_ETHERTYPE) write(frame);
@@ -42,7 +48,8 @@ export async function createEncryptedLink({ name, local, port }: LinkConfig, cip
     };
   });
   const sendKeepalives = () => {
-    for (const { target, endpoint } of hosts.keepalives(clock.monotonic())) sendKeepalive(target, endpoint);
+    for (const { target, endpoint } of hosts.keepalives(clock.monotonic()))
+      sendKeepalive(target, endpoint);
   };
   const timer = clock.setInterval(sendKeepalives, KEEPALIVE_INTERVAL_MS);
   return {

@@ -9,6 +9,11 @@ export const runIp = (...lines: string[]): Promise<void> => ipBatch(["ip", "-for
 
 /** Returns the MTU of the interface with this address, or 1500 if there is none. */
 export function readMtu(host: string | undefined): number {
-  const [device] = Object.entries(os.networkInterfaces()).find(([, all]) => all?.some(({ address }) => address === host)) ?? [];
-  return device === undefined ? MTU_DEFAULT : Number(readFileSync(`/sys/class/net/${device}/mtu`, "utf8"));
+  const [device] =
+    Object.entries(os.networkInterfaces()).find(([, all]) =>
+      all?.some(({ address }) => address === host),
+    ) ?? [];
+  return device === undefined
+    ? MTU_DEFAULT
+    : Number(readFileSync(`/sys/class/net/${device}/mtu`, "utf8"));
 }

@@ -18,8 +18,16 @@ import { createUserspaceLink } from "./userspace-link.ts";
 import { DEFAULT_PORT } from "./vxlan.ts";
 
 const FLAGS = {
-  kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API server" },
-  "hostname-override": { type: "string", default: "", help: "the name of this node; default: the host name" },
+  kubeconfig: {
+    type: "string",
+    default: "",
+    help: "path to the kubeconfig with which to reach the API server",
+  },
+  "hostname-override": {
+    type: "string",
+    default: "",
+    help: "the name of this node; default: the host name",
+  },
   "cluster-cidr": { type: "string", default: "10.244.0.0/16", help: "the cluster's pod CIDR" },
   interface: { type: "string", default: "flotilla.1", help: "the name of the overlay interface" },
   port: { type: "int", default: DEFAULT_PORT, help: "the UDP port of the tunnel" },
@@ -51,18 +59,25 @@ const SUMMARY = "Connects pods on different hosts over VXLAN.";
 
 await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
   const readFile = (path: string) => readFileSync(path, "utf8");
-  const client = createClient({ ...deps, readFile }, { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "overlay" });
+  const client = createClient(
+    { ...deps, readFile },
+    { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "overlay" },
+  );
   const informers = createInformerFactory({ ...deps, client });
   const keyFile = flags["encryption-key-file"];
   const cipher = keyFile ? new FrameCipher(readFileSync(keyFile), deps.random) : undefined;
-  if (cipher && flags.backend === "kernel") throw new FlagError("--encryption-key-file: the kernel's VXLAN can't encrypt packets");
+  if (cipher && flags.backend === "kernel")
+    throw new FlagError("--encryption-key-file: the kernel's VXLAN can't encrypt packets");
   const createLink = (config: LinkConfig) => {
     if (cipher) return createEncryptedLink(config, cipher, deps.clock);
-    if (!hasAddress(config.local)) throw new Error("this host is behind NAT, which requires encryption");
+    if (!hasAddress(config.local))
+      throw new Error("this host is behind NAT, which requires encryption");
     if (flags.backend === "process") return createUserspaceLink(config);
     if (flags.backend === "kernel") return createKernelLink(config);
     return createKernelLink(config).catch((error) => {
-      deps.log.info("the kernel's VXLAN is not available, using the userspace implementation", { error: errorMessage(error) });
+      deps.log.info("the kernel's VXLAN is not available, using the userspace implementation", {
+        error: errorMessage(error),
+      });
       return createUserspaceLink(config);
     });
   };
@@ -77,7 +92,8 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
       writeCniConfig(pods, isFlotillaKubelet) {
         // Flotilla's hosts may lack the portmap plugin.
         if (!isFlotillaKubelet) writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, true));
-        else if (flags["cni-config"] === "always") writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, false));
+        else if (flags["cni-config"] === "always")
+          writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, false));
       },
       createLink: (peer) => createLink({ name: flags.interface, local: peer, port: flags.port }),
     },

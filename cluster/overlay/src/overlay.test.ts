@@ -17,7 +17,12 @@ const node = (name: string, podCIDR: string | undefined, host: string): Node =>
   }) as Node;
 
 test("a peer is derived entirely from its Node", () => {
-  const peer = { pods: "10.244.2.0/24", gateway: "10.244.2.0", mac: "0a:58:0a:f4:02:00", host: "192.168.0.2" };
+  const peer = {
+    pods: "10.244.2.0/24",
+    gateway: "10.244.2.0",
+    mac: "0a:58:0a:f4:02:00",
+    host: "192.168.0.2",
+  };
   assert.deepEqual(getPeer(node("b", "10.244.2.0/24", "192.168.0.2")), peer);
   assert.equal(getPeer(node("b", undefined, "192.168.0.2")), undefined);
   assert.equal(getPeer(node("b", "fd00::/64", "192.168.0.2")), undefined);
@@ -31,13 +36,19 @@ test("datagrams follow RFC 7348, and malformed ones are dropped", () => {
   assert.equal(destinationMac(frame), "0a580af40200");
   const otherNetwork = Buffer.from(datagram);
   otherNetwork[6] = 2;
-  for (const wrong of [otherNetwork, datagram.subarray(0, 20), Buffer.alloc(64)]) assert.equal(decapsulate(wrong), undefined);
+  for (const wrong of [otherNetwork, datagram.subarray(0, 20), Buffer.alloc(64)])
+    assert.equal(decapsulate(wrong), undefined);
 });
 
 test("routes are synced with the nodes, and a failed sync is retried", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const informers = createInformerFactory({ client: api, clock, random: seededRandom(1), log: silentLogger });
+  const informers = createInformerFactory({
+    client: api,
+    clock,
+    random: seededRandom(1),
+    log: silentLogger,
+  });
   const commands: string[] = [];
   const taken = () => commands.splice(0);
   let broken = false;
@@ -48,12 +59,21 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
   const link = {
     kind: "test",
     overheadBytes: 50,
-    change: async (removed: readonly unknown[], added: readonly unknown[]) => void commands.push(`-${removed.length} +${added.length}`),
+    change: async (removed: readonly unknown[], added: readonly unknown[]) =>
+      void commands.push(`-${removed.length} +${added.length}`),
     close() {},
   };
   const writeCniConfig = (pods: string) => void commands.push(`cni ${pods}`);
   const nodes = informers.informer(Nodes);
-  const deps = { clock, log: silentLogger, nodes, ip, createLink: async () => link, mtuOf: () => 1500, writeCniConfig };
+  const deps = {
+    clock,
+    log: silentLogger,
+    nodes,
+    ip,
+    createLink: async () => link,
+    mtuOf: () => 1500,
+    writeCniConfig,
+  };
   new Overlay(deps, { device: "vx0", nodeName: "a" });
   const stop = new AbortController();
   informers.start(stop.signal);
@@ -62,7 +82,10 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
   await clock.advanceAsync(1_000);
   assert.deepEqual(taken(), [], "this node has no range yet");
 
-  await api.update(Nodes, { ...(await api.get(Nodes, "a")), ...node("a", "10.244.1.0/24", "192.168.0.1") });
+  await api.update(Nodes, {
+    ...(await api.get(Nodes, "a")),
+    ...node("a", "10.244.1.0/24", "192.168.0.1"),
+  });
   await clock.advanceAsync(1_000);
   assert.deepEqual(taken(), [
     "cni 10.244.1.0/24",
@@ -85,7 +108,11 @@ test("routes are synced with the nodes, and a failed sync is retried", async () 
 
   await api.delete(Nodes, "b");
   await clock.advanceAsync(1_000);
-  assert.deepEqual(taken(), ["-1 +0", "route delete 10.244.2.0/24 dev vx0", "neighbor delete 10.244.2.0 dev vx0"]);
+  assert.deepEqual(taken(), [
+    "-1 +0",
+    "route delete 10.244.2.0/24 dev vx0",
+    "neighbor delete 10.244.2.0 dev vx0",
+  ]);
   stop.abort();
 });
 
@@ -93,18 +120,36 @@ test("a link whose configuration has failed is closed before the retry opens its
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   api.seed(Nodes, node("a", "10.244.1.0/24", "192.168.0.1"));
-  const informers = createInformerFactory({ client: api, clock, random: seededRandom(1), log: silentLogger });
+  const informers = createInformerFactory({
+    client: api,
+    clock,
+    random: seededRandom(1),
+    log: silentLogger,
+  });
   let isPortOpen = false;
   const createLink = async () => {
     if (isPortOpen) throw new Error("EADDRINUSE");
     isPortOpen = true;
-    return { kind: "test", overheadBytes: 50, change: async () => {}, close: () => void (isPortOpen = false) };
+    return {
+      kind: "test",
+      overheadBytes: 50,
+      change: async () => {},
+      close: () => void (isPortOpen = false),
+    };
   };
   let attempts = 0;
   const ip = async (...lines: string[]) => {
     if (lines.includes("link set vx0 up") && ++attempts === 1) throw new Error("no");
   };
-  const deps = { clock, log: silentLogger, nodes: informers.informer(Nodes), ip, createLink, mtuOf: () => 1500, writeCniConfig() {} };
+  const deps = {
+    clock,
+    log: silentLogger,
+    nodes: informers.informer(Nodes),
+    ip,
+    createLink,
+    mtuOf: () => 1500,
+    writeCniConfig() {},
+  };
   const overlay = new Overlay(deps, { device: "vx0", nodeName: "a" });
   const stop = new AbortController();
   informers.start(stop.signal);

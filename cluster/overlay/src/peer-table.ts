@@ -21,15 +21,16 @@ interface PeerEntry {
 }
 
 /**
- * Tracks each peer's UDP endpoint. Peers are keyed by the MAC address of their overlay interface (`macToHex`).
+ * Tracks each peer's UDP endpoint. Peers are keyed by the MAC address of their overlay interface
+ * (`macToHex`).
  *
- * A host behind NAT can only be reached at the source of its datagrams. Two such hosts can't reach each other directly, so a host that both
- * can reach forwards their traffic:
+ * A host behind NAT can only be reached at the source of its datagrams. Two such hosts can't reach
+ * each other directly, so a host that both can reach forwards their traffic:
  *
  *   [host] ── NAT ──▶ [forwarder] ◀── NAT ── [host]
  *
- * A host behind NAT also uses a forwarder for peers that don't respond, such as those in a cloud's private network. The cipher drops
- * replays, which prevents forwarding loops.
+ * A host behind NAT also uses a forwarder for peers that don't respond, such as those in a cloud's
+ * private network. The cipher drops replays, which prevents forwarding loops.
  */
 export class PeerTable {
   private readonly hosts = new Map<string, PeerEntry>();
@@ -50,8 +51,15 @@ export class PeerTable {
     }
   }
 
-  /** Records a datagram's source. Returns whether the sender's endpoint changed, or whether it isn't a peer. */
-  observe(sender: string, { address, port }: Endpoint, nowMs: number): "unknown" | "known" | "moved" {
+  /**
+   * Records a datagram's source. Returns whether the sender's endpoint changed, or whether it isn't
+   * a peer.
+   */
+  observe(
+    sender: string,
+    { address, port }: Endpoint,
+    nowMs: number,
+  ): "unknown" | "known" | "moved" {
     const host = this.hosts.get(sender);
     if (!host) return "unknown";
     // Between two hosts behind NAT, the source is the forwarder, which may change.
@@ -69,10 +77,14 @@ export class PeerTable {
     return this.forwarder(nowMs) ?? host.endpoint;
   }
 
-  /** Returns the keepalives to send. They announce this host's endpoint to each peer and keep NAT mappings open. */
+  /**
+   * Returns the keepalives to send. They announce this host's endpoint to each peer and keep NAT
+   * mappings open.
+   */
   keepalives(nowMs: number): { target: string; endpoint: Endpoint }[] {
     return [...this.hosts].flatMap(([target, { address }]) => {
-      const local = this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
+      const local =
+        this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
       const endpoint = this.endpointOf(target, nowMs);
       const endpoints = [local, endpoint?.address === local?.address ? undefined : endpoint];
       return endpoints.flatMap((endpoint) => (endpoint ? [{ target, endpoint }] : []));

@@ -5,21 +5,34 @@ import { beforeFirst, formatCidr, getIpFamily, parseCidr } from "@flotilla/base"
 export interface Peer {
   /** The host's pod CIDR, such as 10.244.1.0/24. */
   pods: string;
-  /** The first address of the pod CIDR, which is never allocated to a pod. It is assigned to the host's overlay interface. */
+  /**
+   * The first address of the pod CIDR, which is never allocated to a pod. It is assigned to the
+   * host's overlay interface.
+   */
   gateway: string;
-  /** The overlay interface's MAC address. It is derived from the gateway, so hosts don't need to exchange it. */
+  /**
+   * The overlay interface's MAC address. It is derived from the gateway, so hosts don't need to
+   * exchange it.
+   */
   mac: string;
-  /** The host's underlay address. Undefined if it is behind NAT and only reachable through the overlay. */
+  /**
+   * The host's underlay address. Undefined if it is behind NAT and only reachable through the
+   * overlay.
+   */
   host: string | undefined;
 }
 
 /**
- * Derives a peer from a Node. Returns undefined if it has no addresses yet. Only IPv4 is supported. A host behind NAT reports its overlay
- * address as its InternalIP, with the kubelet flag --node-ip-in-pod-network.
+ * Derives a peer from a Node. Returns undefined if it has no addresses yet. Only IPv4 is supported.
+ * A host behind NAT reports its overlay address as its InternalIP, with the kubelet flag --node-ip-in-pod-network.
  */
 export function getPeer({ spec, status }: Node): Peer | undefined {
-  const podCidr = (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).find((cidr) => getIpFamily(cidr) === "IPv4");
-  const host = status?.addresses?.find(({ type, address }) => type === "InternalIP" && getIpFamily(address) === "IPv4")?.address;
+  const podCidr = (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).find(
+    (cidr) => getIpFamily(cidr) === "IPv4",
+  );
+  const host = status?.addresses?.find(
+    ({ type, address }) => type === "InternalIP" && getIpFamily(address) === "IPv4",
+  )?.address;
   const parsed = podCidr === undefined ? undefined : parseCidr(podCidr);
   if (!parsed || !host) return undefined;
   const pods = formatCidr(parsed);
@@ -28,7 +41,8 @@ export function getPeer({ spec, status }: Node): Peer | undefined {
 }
 
 /** Whether the node has Flotilla's kubelet, and not upstream's. */
-export const hasFlotillaKubelet = ({ status }: Node): boolean => status?.nodeInfo?.kubeletVersion?.includes("+flotilla.") === true;
+export const hasFlotillaKubelet = ({ status }: Node): boolean =>
+  status?.nodeInfo?.kubeletVersion?.includes("+flotilla.") === true;
 
 /** Returns a node's peers: all other nodes that have addresses, sorted by pod CIDR. */
 export const buildPeers = (nodes: readonly Node[], self: string): Peer[] =>
@@ -39,12 +53,19 @@ export const buildPeers = (nodes: readonly Node[], self: string): Peer[] =>
 
 /** The MAC address is 0a:58 followed by the IPv4 address, as for pods. */
 const macOf = (address: string): string =>
-  ["0a", "58", ...address.split(".").map((octet) => Number(octet).toString(16).padStart(2, "0"))].join(":");
+  [
+    "0a",
+    "58",
+    ...address.split(".").map((octet) => Number(octet).toString(16).padStart(2, "0")),
+  ].join(":");
 
 const same = (a: Peer, b: Peer): boolean => a.pods === b.pods && a.host === b.host;
 
 /** Diffs two lists of peers. A peer whose host address changed is in both results. */
-export const diffPeers = (before: readonly Peer[], after: readonly Peer[]): { removed: Peer[]; added: Peer[] } => ({
+export const diffPeers = (
+  before: readonly Peer[],
+  after: readonly Peer[],
+): { removed: Peer[]; added: Peer[] } => ({
   removed: before.filter((peer) => !after.some((other) => same(peer, other))),
   added: after.filter((peer) => !before.some((other) => same(peer, other))),
 });

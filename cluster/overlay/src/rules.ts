@@ -7,9 +7,11 @@ const SERVICE_LINK = "services0";
 
 /**
  * Returns the nft rules that keep return traffic on the right path:
- * - Host processes reach remote pods from the overlay interface's address. With the host's address, replies would take an
- *   asymmetric route, where firewalls drop them. kube-proxy's connections for pods are exempt, since they keep the pods' addresses.
- * - Traffic that leaves the cluster is masqueraded, because only the cluster's hosts have routes to pods.
+ * - Host processes reach remote pods from the overlay interface's address. With the host's address,
+ *   replies would take an asymmetric route, where firewalls drop them. kube-proxy's connections for
+ *   pods are exempt, since they keep the pods' addresses.
+ * - Traffic that leaves the cluster is masqueraded, because only the cluster's hosts have routes to
+ *   pods.
  * - The TCP MSS is clamped to the overlay's MTU.
  */
 export function buildRules(device: string, podCidr: string): string {
@@ -36,8 +38,8 @@ table ip ${TABLE} {
 }
 
 /**
- * Returns a shell script that accepts pod traffic in the iptables FORWARD chain. Docker and ufw set its policy to DROP, which another table
- * can't override. With any other policy it changes nothing.
+ * Returns a shell script that accepts pod traffic in the iptables FORWARD chain. Docker and ufw set
+ * its policy to DROP, which another table can't override. With any other policy it changes nothing.
  */
 export const acceptScript = (podCidr: string): string => `
 command -v iptables-save >/dev/null && iptables-save 2>/dev/null | grep -q '^:FORWARD DROP' || exit 0

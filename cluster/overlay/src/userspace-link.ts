@@ -24,8 +24,15 @@ export async function openSocket(port: number): Promise<Socket> {
   return socket;
 }
 
-/** Opens the TAP device that goes with a socket. If that fails, the socket is closed, so that a retry finds its port free. */
-export function openTapFor(socket: Socket, name: string, connect: Parameters<typeof openTap>[2]): ReturnType<typeof openTap> {
+/**
+ * Opens the TAP device that goes with a socket. If that fails, the socket is closed, so that a
+ * retry finds its port free.
+ */
+export function openTapFor(
+  socket: Socket,
+  name: string,
+  connect: Parameters<typeof openTap>[2],
+): ReturnType<typeof openTap> {
   try {
     return openTap(name, "/proc/self/ns/net", connect);
   } catch (error) {
@@ -35,8 +42,8 @@ export function openTapFor(socket: Socket, name: string, connect: Parameters<typ
 }
 
 /**
- * Creates a userspace VXLAN interface, for kernels without VXLAN. It is wire-compatible with the kernel's. The interface disappears when
- * this process exits.
+ * Creates a userspace VXLAN interface, for kernels without VXLAN. It is wire-compatible with the
+ * kernel's. The interface disappears when this process exits.
  */
 export async function createUserspaceLink({ name, port }: LinkConfig): Promise<Link> {
   const hosts = new Map<string, string>();

@@ -1,6 +1,9 @@
 /** The default port of Linux's VXLAN, which flannel also uses. RFC 7348 assigns 4789. */
 export const DEFAULT_PORT = 8472;
-/** The VXLAN network identifier (VNI), which distinguishes this overlay from others on the same port. */
+/**
+ * The VXLAN network identifier (VNI), which distinguishes this overlay from others on the same
+ * port.
+ */
 export const VNI = 1;
 /** Encapsulation overhead: the Ethernet, IPv4, UDP and VXLAN headers. */
 export const OVERHEAD_BYTES = 50;
@@ -20,7 +23,8 @@ export const encapsulate = (frame: Uint8Array): Uint8Array[] => [HEADER, frame];
 
 /** Decapsulates a datagram. Returns undefined if it is malformed or has another VNI. */
 export function decapsulate(datagram: Buffer): Buffer | undefined {
-  if (datagram.length < HEADER_BYTES + MIN_FRAME_BYTES || (datagram[0]! & VNI_FLAG) === 0) return undefined;
+  if (datagram.length < HEADER_BYTES + MIN_FRAME_BYTES || (datagram[0]! & VNI_FLAG) === 0)
+    return undefined;
   return datagram.readUIntBE(4, 3) === VNI ? datagram.subarray(HEADER_BYTES) : undefined;
 }
 

@@ -28,7 +28,10 @@ test("a node daemon joins the cluster's cgroup, with a weight similar to an API 
   const read = (path: string) => readFileSync(join(root, path), "utf8");
   try {
     joinDaemons("ours", 999999999, root);
-    assert.deepEqual([read("cpu/ours/daemons/cgroup.procs"), read("memory/ours/daemons/cgroup.procs")], ["999999999", "999999999"]);
+    assert.deepEqual(
+      [read("cpu/ours/daemons/cgroup.procs"), read("memory/ours/daemons/cgroup.procs")],
+      ["999999999", "999999999"],
+    );
     assert.equal(read("cpu/ours/daemons/cpu.shares"), "256");
   } finally {
     rmSync(root, { recursive: true });

@@ -13,27 +13,36 @@ const ROOT = "/sys/fs/cgroup";
 const SHARES = 1024;
 const WEIGHT = 100;
 /**
- * The CPU weight of an entire cluster, relative to one regular process. With a higher weight, a cluster that starts hundreds of containers
- * starves the user's processes: with a weight of 2, `kubectl get` takes twice as long.
+ * The CPU weight of an entire cluster, relative to one regular process. With a higher weight, a
+ * cluster that starts hundreds of containers starves the user's processes: with a weight of 2,
+ * `kubectl get` takes twice as long.
  */
 export const CLUSTER_WEIGHT = 1;
-/** The CPU shares of a node's kubelet and container runtime together, relative to its pods. An API server has about as many. */
+/**
+ * The CPU shares of a node's kubelet and container runtime together, relative to its pods. An API
+ * server has about as many.
+ */
 const DAEMONS_SHARES = 256;
 
 /** Gives a cgroup the CPU weight of `processes` regular processes, if it exists. */
 export function setCgroupWeight(parent: string, processes: number, root = ROOT): void {
   try {
-    if (existsSync(join(root, "cgroup.controllers"))) writeFileSync(join(root, parent, "cpu.weight"), String(WEIGHT * processes));
+    if (existsSync(join(root, "cgroup.controllers")))
+      writeFileSync(join(root, parent, "cpu.weight"), String(WEIGHT * processes));
     else writeFileSync(join(root, "cpu", parent, "cpu.shares"), String(SHARES * processes));
   } catch {
-    // Cgroups aren't writable. Containers then have no cgroups either, so the weight doesn't matter.
+    // Cgroups aren't writable. Containers then have no cgroups either, so the weight doesn't
+    // matter.
   }
 }
 
 /** Moves a kubelet or a container runtime into its node's cgroup, next to the containers. */
 export function joinDaemons(parent: string, pid: number, root?: string): void {
   try {
-    const dirs = openCgroups(parent, root).create("daemons", { ...NO_LIMITS, cpuShares: DAEMONS_SHARES });
+    const dirs = openCgroups(parent, root).create("daemons", {
+      ...NO_LIMITS,
+      cpuShares: DAEMONS_SHARES,
+    });
     const move = (member: number) => {
       for (const dir of dirs) writeFileSync(join(dir, "cgroup.procs"), String(member));
       // A wrapper may have forked before it was moved.
@@ -48,7 +57,9 @@ export function joinDaemons(parent: string, pid: number, root?: string): void {
 /** Returns the directories of the cgroup `parent` in all hierarchies. */
 function cgroupDirs(parent: string, root: string): string[] {
   if (!existsSync(root)) return [];
-  const hierarchies = readdirSync(root, { withFileTypes: true }).flatMap((e) => (e.isDirectory() ? [join(root, e.name)] : []));
+  const hierarchies = readdirSync(root, { withFileTypes: true }).flatMap((e) =>
+    e.isDirectory() ? [join(root, e.name)] : [],
+  );
   return [root, ...hierarchies].map((dir) => join(dir, parent)).filter((dir) => existsSync(dir));
 }
 
@@ -60,35 +71,48 @@ export function cgroupProcesses(parent: string, root = ROOT): ProcessId[] {
 
 function pidsBelow(dir: string): number[] {
   try {
-    const children = readdirSync(dir, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-    const pids = readFileSync(join(dir, "cgroup.procs"), "utf8").split("\n").filter(Boolean).map(Number);
+    const children = readdirSync(dir, { withFileTypes: true }).filter((entry) =>
+      entry.isDirectory(),
+    );
+    const pids = readFileSync(join(dir, "cgroup.procs"), "utf8")
+      .split("\n")
+      .filter(Boolean)
+      .map(Number);
     return [...pids, ...children.flatMap(({ name }) => pidsBelow(join(dir, name)))];
   } catch (error) {
-    // The cgroup was removed in the meantime, belongs to another user, or is a threaded one, whose processes its parent lists.
+    // The cgroup was removed in the meantime, belongs to another user, or is a threaded one, whose
+    // processes its parent lists.
     if (hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "ENOTSUP")) return [];
     throw error;
   }
 }
 
 /**
- * Kills the processes in the cgroups that container runtimes left below `<hierarchy>/<parent>`, and removes the cgroups. Such processes
- * remain if a container outlived its pod's pause process, because it can't be found by namespace then.
+ * Kills the processes in the cgroups that container runtimes left below `<hierarchy>/<parent>`, and
+ * removes the cgroups. Such processes remain if a container outlived its pod's pause process,
+ * because it can't be found by namespace then.
  */
 export async function removeCgroups(clock: Clock, parent: string, root = ROOT): Promise<void> {
   await Promise.all(cgroupProcesses(parent, root).map((id) => terminateProcess(clock, id, 0)));
   for (const dir of cgroupDirs(parent, root)) removeTree(dir);
-  // With Docker's systemd cgroup driver the pods were in a slice, which stays active when it is empty. If it can't be stopped, it stays.
+  // With Docker's systemd cgroup driver the pods were in a slice, which stays active when it is
+  // empty. If it can't be stopped, it stays.
   const slice = getSliceName(parent);
-  if (cgroupDirs(slice, root).length > 0) await capture(["systemctl", "--no-ask-password", "stop", slice]).catch(undefinedIfMissing);
+  if (cgroupDirs(slice, root).length > 0)
+    await capture(["systemctl", "--no-ask-password", "stop", slice]).catch(undefinedIfMissing);
 }
 
-/** Removes a cgroup and its descendants, depth first. The kernel removes the interface files itself. */
+/**
+ * Removes a cgroup and its descendants, depth first. The kernel removes the interface files itself.
+ */
 function removeTree(dir: string): void {
   try {
-    for (const entry of readdirSync(dir, { withFileTypes: true })) if (entry.isDirectory()) removeTree(join(dir, entry.name));
+    for (const entry of readdirSync(dir, { withFileTypes: true }))
+      if (entry.isDirectory()) removeTree(join(dir, entry.name));
     rmdirSync(dir);
   } catch (error) {
     // The cgroup is gone already or belongs to another user, or a process is still in it.
-    if (!hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "EPERM", "EROFS", "EBUSY", "ENOTEMPTY")) throw error;
+    if (!hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "EPERM", "EROFS", "EBUSY", "ENOTEMPTY"))
+      throw error;
   }
 }

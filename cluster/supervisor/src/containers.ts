@@ -21,8 +21,9 @@ const TIMEOUT_MS = 2000;
 /**
  * Lists a node's system containers over CRI.
  *
- * If the runtime is paused or was killed, the last response is used. Its pids are checked against /proc on every call, so a component that
- * has since exited isn't reported as running. Before the first response, components are inferred from their log directories.
+ * If the runtime is paused or was killed, the last response is used. Its pids are checked against
+ * /proc on every call, so a component that has since exited isn't reported as running. Before the
+ * first response, components are inferred from their log directories.
  */
 export class SystemContainers {
   private readonly channel: Channel;
@@ -44,8 +45,18 @@ export class SystemContainers {
 
   /** Returns the containers of the last response. */
   known(): SystemContainer[] {
-    const known = this.last ?? loggedComponents(this.podLogs).map((component) => ({ component, attempt: 0, main: undefined }));
-    return known.map(({ component, attempt, main }) => ({ component, attempt, main: isAlive(main) ? main : undefined }));
+    const known =
+      this.last ??
+      loggedComponents(this.podLogs).map((component) => ({
+        component,
+        attempt: 0,
+        main: undefined,
+      }));
+    return known.map(({ component, attempt, main }) => ({
+      component,
+      attempt,
+      main: isAlive(main) ? main : undefined,
+    }));
   }
 
   close(): void {
@@ -55,15 +66,29 @@ export class SystemContainers {
   private async fetch(): Promise<ContainerInfo[]> {
     const labelSelector = { "io.kubernetes.pod.namespace": "kube-system" };
     const filter = { id: "", state: undefined, podSandboxId: "", labelSelector };
-    const { containers } = await this.channel.call(Cri.listContainers, { filter }, { timeoutMs: TIMEOUT_MS });
-    const all = await Promise.all(containers.map(async ({ id }) => ({ id, found: this.started.get(id) ?? (await this.describe(id)) })));
+    const { containers } = await this.channel.call(
+      Cri.listContainers,
+      { filter },
+      { timeoutMs: TIMEOUT_MS },
+    );
+    const all = await Promise.all(
+      containers.map(async ({ id }) => ({
+        id,
+        found: this.started.get(id) ?? (await this.describe(id)),
+      })),
+    );
     this.started = new Map(all.flatMap(({ id, found }) => (found?.main ? [[id, found]] : [])));
     const newest = new Map<string, ContainerInfo>();
     for (const { found } of all) {
       if (!found) continue;
       const key = `${found.pod}/${found.component}`;
       const other = newest.get(key);
-      if (!other || other.attempt < found.attempt || (other.attempt === found.attempt && found.main)) newest.set(key, found);
+      if (
+        !other ||
+        other.attempt < found.attempt ||
+        (other.attempt === found.attempt && found.main)
+      )
+        newest.set(key, found);
     }
     return [...newest.values()];
   }
@@ -72,10 +97,16 @@ export class SystemContainers {
   private async describe(containerId: string): Promise<ContainerInfo | undefined> {
     const request = { containerId, verbose: true };
     // The container may be gone or the runtime may have just been killed. The next call retries.
-    const response = await this.channel.call(Cri.containerStatus, request, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
+    const response = await this.channel
+      .call(Cri.containerStatus, request, { timeoutMs: TIMEOUT_MS })
+      .catch(() => undefined);
     const status = response?.status;
     // The clients of a chaos experiment have one of our images, but are no components.
-    if (!status?.image?.image.startsWith("flotilla/") || status.image.image.startsWith("flotilla/workload:")) return undefined;
+    if (
+      !status?.image?.image.startsWith("flotilla/") ||
+      status.image.image.startsWith("flotilla/workload:")
+    )
+      return undefined;
     const { pid = 0 } = JSON.parse(response?.info["info"] ?? "{}") as { pid?: number };
     const stat = pid > 0 ? readStat(pid) : undefined;
     return {

@@ -21,9 +21,9 @@ test("hundreds of containers are removed with bounded concurrency, and failed re
     },
   };
   let done = false;
-  const removal = removeContainers({ clock, docker: docker as Docker, log: silentLogger }, ["flotilla.cluster=a"]).then(
-    () => (done = true),
-  );
+  const removal = removeContainers({ clock, docker: docker as Docker, log: silentLogger }, [
+    "flotilla.cluster=a",
+  ]).then(() => (done = true));
   while (!done) {
     clock.advance(100);
     await new Promise(setImmediate);

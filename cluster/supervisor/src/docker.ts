@@ -47,14 +47,20 @@ const REMOVAL_MS = 180_000;
 /** @param endpoint a unix socket, written as in DOCKER_HOST: unix:///var/run/docker.sock */
 export function createDocker(endpoint: string): Docker {
   const socketPath = endpoint.replace(/^unix:\/\//, "");
-  const send = (method: string, path: string, timeout = TIMEOUT_MS): Promise<{ code: number; body: string }> =>
+  const send = (
+    method: string,
+    path: string,
+    timeout = TIMEOUT_MS,
+  ): Promise<{ code: number; body: string }> =>
     new Promise((resolve, reject) => {
       const req = request({ socketPath, method, path, timeout }, (response) => {
         let body = "";
         response.setEncoding("utf8").on("data", (text) => (body += text));
         response.on("end", () => resolve({ code: response.statusCode ?? 0, body }));
       });
-      req.on("timeout", () => req.destroy(new Error(`docker ${method} ${path}: no response in ${timeout} ms`)));
+      req.on("timeout", () =>
+        req.destroy(new Error(`docker ${method} ${path}: no response in ${timeout} ms`)),
+      );
       req.on("error", reject);
       req.end();
     });
@@ -66,7 +72,8 @@ export function createDocker(endpoint: string): Docker {
   let apiVersion: string | undefined;
   const call = async (method: string, path: string, timeout?: number) => {
     apiVersion ??= negotiateApiVersion(await get("/version"));
-    if (!apiVersion) throw new Error(`Docker at ${endpoint} supports none of Flotilla's API versions`);
+    if (!apiVersion)
+      throw new Error(`Docker at ${endpoint} supports none of Flotilla's API versions`);
     const response = await send(method, `/v${apiVersion}${path}`, timeout);
     if (response.code === 400) apiVersion = undefined; // the daemon may have been upgraded
     return response;
@@ -75,7 +82,10 @@ export function createDocker(endpoint: string): Docker {
     async describe() {
       const version = await get<DockerVersion>("/version");
       apiVersion = negotiateApiVersion(version);
-      return { version, info: apiVersion ? await get<DockerInfo>(`/v${apiVersion}/info`) : undefined };
+      return {
+        version,
+        info: apiVersion ? await get<DockerInfo>(`/v${apiVersion}/info`) : undefined,
+      };
     },
     ping: () =>
       send("GET", "/_ping").then(
@@ -106,12 +116,21 @@ export function createDocker(endpoint: string): Docker {
       await call("POST", `/containers/${id}/unpause`);
     },
     async remove(id) {
-      const { code, body } = await call("DELETE", `/containers/${id}?force=true&v=true`, REMOVE_TIMEOUT_MS);
-      if (code >= 400 && code !== 404 && code !== 409) throw new Error(`docker: remove ${id}: ${code} ${body}`);
+      const { code, body } = await call(
+        "DELETE",
+        `/containers/${id}?force=true&v=true`,
+        REMOVE_TIMEOUT_MS,
+      );
+      if (code >= 400 && code !== 404 && code !== 409)
+        throw new Error(`docker: remove ${id}: ${code} ${body}`);
     },
     async pruneImages(label) {
       const filters = encodeURIComponent(JSON.stringify({ dangling: ["false"], label: [label] }));
-      const { code, body } = await call("POST", `/images/prune?filters=${filters}`, REMOVE_TIMEOUT_MS);
+      const { code, body } = await call(
+        "POST",
+        `/images/prune?filters=${filters}`,
+        REMOVE_TIMEOUT_MS,
+      );
       if (code !== 200) throw new Error(`docker: remove images: ${code} ${body}`);
     },
   };
@@ -123,7 +142,8 @@ export async function eachContainer(
   labels: readonly string[],
   act: (id: string) => Promise<void>,
 ): Promise<void> {
-  const failed = (error: unknown) => log.warn("could not reach Docker containers", { labels, error });
+  const failed = (error: unknown) =>
+    log.warn("could not reach Docker containers", { labels, error });
   const ids = await docker.ids(labels).catch((error) => {
     failed(error);
     return [];
@@ -136,8 +156,13 @@ export async function eachContainer(
   );
 }
 
-/** Removes all containers that have these labels, and waits until Docker doesn't list them any more. */
-export async function removeContainers(deps: { clock: Clock; docker: Docker; log: Logger }, labels: readonly string[]): Promise<void> {
+/**
+ * Removes all containers that have these labels, and waits until Docker doesn't list them any more.
+ */
+export async function removeContainers(
+  deps: { clock: Clock; docker: Docker; log: Logger },
+  labels: readonly string[],
+): Promise<void> {
   const { clock, docker, log } = deps;
   for (const deadlineMs = clock.monotonic() + REMOVAL_MS; ; ) {
     await eachContainer(deps, labels, (id) => docker.remove(id));
@@ -146,7 +171,8 @@ export async function removeContainers(deps: { clock: Clock; docker: Docker; log
       return [];
     });
     if (remaining.length === 0) return;
-    if (clock.monotonic() > deadlineMs) return log.warn("Docker has not removed all containers", { labels, left: remaining.length });
+    if (clock.monotonic() > deadlineMs)
+      return log.warn("Docker has not removed all containers", { labels, left: remaining.length });
     await sleep(clock, 250);
   }
 }

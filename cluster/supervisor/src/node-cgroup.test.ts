@@ -8,7 +8,9 @@ import { limitNodeCgroup } from "./node-cgroup.ts";
 test("with cgroup v2, a node's limits are set and removed, and its parents enable the controllers", (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-cgroups-"));
   t.after(() => rmSync(root, { recursive: true }));
-  const files = ["cpu.max", "memory.max", "memory.swap.max"].map((file) => join(root, "cluster/node-a", file));
+  const files = ["cpu.max", "memory.max", "memory.swap.max"].map((file) =>
+    join(root, "cluster/node-a", file),
+  );
   mkdirSync(join(root, "cluster/node-a"), { recursive: true });
   for (const file of [join(root, "cgroup.controllers"), ...files]) writeFileSync(file, "");
   const values = () => files.map((file) => readFileSync(file, "utf8"));
@@ -21,9 +23,18 @@ test("with cgroup v2, a node's limits are set and removed, and its parents enabl
 });
 
 test("without cgroups, a limit is an error, and no limit isn't", () => {
-  limitNodeCgroup("cluster/node-a", { cpuMillicores: undefined, memoryBytes: undefined }, "/nonexistent");
+  limitNodeCgroup(
+    "cluster/node-a",
+    { cpuMillicores: undefined, memoryBytes: undefined },
+    "/nonexistent",
+  );
   assert.throws(
-    () => limitNodeCgroup("cluster/node-a", { cpuMillicores: 1000, memoryBytes: undefined }, "/nonexistent"),
+    () =>
+      limitNodeCgroup(
+        "cluster/node-a",
+        { cpuMillicores: 1000, memoryBytes: undefined },
+        "/nonexistent",
+      ),
     /can't be limited/,
   );
 });

@@ -1,5 +1,15 @@
 import assert from "node:assert/strict";
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, realpathSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -9,7 +19,10 @@ import { run } from "@flotilla/process/command.ts";
 import { eventually } from "@flotilla/testing";
 import { NodeDisk } from "./node-disk.ts";
 
-const skip = process.getuid?.() === 0 && existsSync("/dev/loop-control") ? false : "needs root and loop devices";
+const skip =
+  process.getuid?.() === 0 && existsSync("/dev/loop-control")
+    ? false
+    : "needs root and loop devices";
 
 async function mountedDisk(t: TestContext) {
   const parent = realpathSync(mkdtempSync(join(tmpdir(), "flotilla-disk-")));
@@ -26,7 +39,9 @@ async function mountedDisk(t: TestContext) {
   return { disk, image, root };
 }
 
-test("a power failure loses exactly the unsynced writes, even if a process still has a file open", { skip }, async (t) => {
+test("a power failure loses exactly the unsynced writes, even if a process still has a file open", {
+  skip,
+}, async (t) => {
   const { disk, image, root } = await mountedDisk(t);
   replaceFile(join(root, "synced"), "kept");
   const stale = openSync(join(root, "synced"), "r");
@@ -35,21 +50,30 @@ test("a power failure loses exactly the unsynced writes, even if a process still
   assert.equal(disk.state, "failed");
   await disk.remount();
   assert.equal(readFileSync(join(root, "synced"), "utf8"), "kept");
-  assert.equal(existsSync(join(root, "unsynced")) ? readFileSync(join(root, "unsynced"), "utf8") : "", "");
+  assert.equal(
+    existsSync(join(root, "unsynced")) ? readFileSync(join(root, "unsynced"), "utf8") : "",
+    "",
+  );
 
   writeFileSync(join(root, "later"), "kept");
   await disk.sync();
   // This releases the old file system, which must not write to the image any more.
   closeSync(stale);
   await run(["umount", root]);
-  rmdirSync(root); // detaches the copies in mount namespaces that other tests have created meanwhile
-  await eventually("the loop devices are free", async () => (await run(["losetup", "--associated", image])) === "");
+  // detaches the copies in mount namespaces that other tests have created meanwhile
+  rmdirSync(root);
+  await eventually(
+    "the loop devices are free",
+    async () => (await run(["losetup", "--associated", image])) === "",
+  );
   await run(["e2fsck", "-f", "-n", image]);
   await disk.mount();
   assert.equal(readFileSync(join(root, "later"), "utf8"), "kept");
 });
 
-test("another file system on a node's directory is neither shut down nor unmounted", { skip }, async (t) => {
+test("another file system on a node's directory is neither shut down nor unmounted", {
+  skip,
+}, async (t) => {
   const { disk: foreign, image, root } = await mountedDisk(t);
   const disk = new NodeDisk(`${image}.other`, root, silentLogger);
   disk.cutPower();

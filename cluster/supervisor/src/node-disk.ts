@@ -13,18 +13,25 @@ const LOOP_GET_STATUS64 = 0x4c05;
 const LOOP_INFO64 = { sizeBytes: 232, lo_offset: 24 };
 const BEYOND_ANY_FILE = 2n ** 62n;
 
-/** Every fsync writes to the journal. A small one is soon fully allocated on the host, which makes that cheaper. */
+/**
+ * Every fsync writes to the journal. A small one is soon fully allocated on the host, which makes
+ * that cheaper.
+ */
 const SMALL_JOURNAL = ["-J", "size=16"];
 /** Backups of the superblock and room for online growth would only take time and space. */
 const FEATURES = ["-O", "sparse_super2,^resize_inode"];
-/** After a write that the host had no room for, the cache no longer matches the disk. Only a remount makes it safe to go on. */
+/**
+ * After a write that the host had no room for, the cache no longer matches the disk. Only a remount
+ * makes it safe to go on.
+ */
 const FAIL_ON_ERRORS = ["errors=remount-ro", "data_err=abort"];
 
 const exec: Exec = (command, args) => run([command, ...args]);
 
 /**
  * A node's disk: an ext4 image that is mounted on the node's directory. Invariants:
- * 1. Only a file system on this image is ever shut down or unmounted, whatever else is mounted on the directory.
+ * 1. Only a file system on this image is ever shut down or unmounted, whatever else is mounted on
+ *    the directory.
  * 2. At most one loop device can write to the image.
  * 3. The disk stays mounted while the node is off, so that its logs and manifests can be read.
  */
@@ -54,28 +61,49 @@ export class NodeDisk {
   }
 
   create(sizeBytes: number): Promise<void> {
-    return createImage(this.image, sizeBytes, (file) => mkfs(exec, file, [...FEATURES, ...(sizeBytes >= 2 ** 30 ? SMALL_JOURNAL : [])]));
+    return createImage(this.image, sizeBytes, (file) =>
+      mkfs(exec, file, [...FEATURES, ...(sizeBytes >= 2 ** 30 ? SMALL_JOURNAL : [])]),
+    );
   }
 
-  /** Mounts the disk, which replays its journal. A damaged file system is repaired first, as at boot. @throws CommandError */
+  /**
+   * Mounts the disk, which replays its journal. A damaged file system is repaired first, as at
+   * boot.
+   * @throws CommandError
+   */
   async mount(): Promise<void> {
     // With the limit, mount(8) doesn't reuse a device that `remount` has disconnected.
-    const mount = () => mountImage(exec, this.image, this.directory, [...FAIL_ON_ERRORS, `sizelimit=${statSync(this.image).size}`]);
+    const mount = () =>
+      mountImage(exec, this.image, this.directory, [
+        ...FAIL_ON_ERRORS,
+        `sizelimit=${statSync(this.image).size}`,
+      ]);
     await mount().catch(async (error) => {
       const { code } = await capture(["e2fsck", "-p", this.image]);
-      this.log.warn("checked a disk that could not be mounted", { image: this.image, error, e2fsck: code });
+      this.log.warn("checked a disk that could not be mounted", {
+        image: this.image,
+        error,
+        e2fsck: code,
+      });
       await mount();
     });
     // Otherwise the host would cache every page a second time.
-    await run(["losetup", "--direct-io=on", `${this.device()}`]).catch((error) => this.log.debug("no direct I/O", { error }));
+    await run(["losetup", "--direct-io=on", `${this.device()}`]).catch((error) =>
+      this.log.debug("no direct I/O", { error }),
+    );
   }
 
-  /** Writes everything that is cached, as a clean shutdown does: first in the volumes whose images are on this disk, then in the disk. */
+  /**
+   * Writes everything that is cached, as a clean shutdown does: first in the volumes whose images
+   * are on this disk, then in the disk.
+   */
   async sync(): Promise<void> {
     if (this.state !== "mounted") return;
-    const volumes = ownMountTable().filter(({ path, source }) => path.startsWith(`${this.directory}/`) && source.startsWith("/dev/loop"));
-    await run(["sync", "--file-system", ...volumes.map(({ path }) => path), this.directory]).catch((error) =>
-      this.log.warn("some writes could not be saved to the node's disk", { error }),
+    const volumes = ownMountTable().filter(
+      ({ path, source }) => path.startsWith(`${this.directory}/`) && source.startsWith("/dev/loop"),
+    );
+    await run(["sync", "--file-system", ...volumes.map(({ path }) => path), this.directory]).catch(
+      (error) => this.log.warn("some writes could not be saved to the node's disk", { error }),
     );
   }
 
@@ -84,7 +112,9 @@ export class NodeDisk {
     if (this.device()) discardUnsyncedWrites(this.directory, this.image);
   }
 
-  /** Replaces a failed file system with what is on the disk. The node's processes must have exited. */
+  /**
+   * Replaces a failed file system with what is on the disk. The node's processes must have exited.
+   */
   async remount(): Promise<void> {
     const device = this.device();
     if (device) {
@@ -110,7 +140,8 @@ export class NodeDisk {
     if (!this.device()) return;
     await unmountForRemoval(this.directory, this.log);
     await run(["umount", "--lazy", this.directory]);
-    // Containers of other nodes may have copies of the mount. Removing the mount point detaches those too (mount_namespaces(7)).
+    // Containers of other nodes may have copies of the mount. Removing the mount point detaches
+    // those too (mount_namespaces(7)).
     unlessErrorCode(["ENOTEMPTY", "EBUSY"], () => rmdirSync(this.directory));
   }
 
@@ -122,8 +153,9 @@ export class NodeDisk {
 }
 
 /**
- * Moves a loop device past the end of its file, so that all its I/O fails. A process with an open file keeps the old file system alive,
- * and the kernel would later write its stale metadata over that of the new one.
+ * Moves a loop device past the end of its file, so that all its I/O fails. A process with an open
+ * file keeps the old file system alive, and the kernel would later write its stale metadata over
+ * that of the new one.
  */
 function disconnect(fd: number): void {
   const info = Buffer.alloc(LOOP_INFO64.sizeBytes);

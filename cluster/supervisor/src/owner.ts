@@ -4,39 +4,64 @@ import { PROCESS_GONE_OR_FOREIGN } from "@flotilla/process/proc.ts";
 
 const OWNER_VARIABLE = "FLOTILLA_PROCESS_RECORD";
 
-/** The environment that labels a process with the file of its record. `flotilla down` finds it by this label if the record is lost. */
-export const ownerLabel = (recordFile: string): Record<string, string> => ({ [OWNER_VARIABLE]: recordFile });
+/**
+ * The environment that labels a process with the file of its record. `flotilla down` finds it by
+ * this label if the record is lost.
+ */
+export const ownerLabel = (recordFile: string): Record<string, string> => ({
+  [OWNER_VARIABLE]: recordFile,
+});
 
 /** The command prefix that runs a process with that label. */
-export const withOwnerLabel = (recordFile: string): string[] => ["env", `${OWNER_VARIABLE}=${recordFile}`];
+export const withOwnerLabel = (recordFile: string): string[] => [
+  "env",
+  `${OWNER_VARIABLE}=${recordFile}`,
+];
 
 export const allPids = (): number[] =>
   readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .map(Number);
 
-/** Reads something about a process. Returns undefined if it has exited, if this user may not see it, or if its disk has failed. */
-export const inspect = <T>(read: () => T): T | undefined => unlessErrorCode([...PROCESS_GONE_OR_FOREIGN, "ENOTDIR", "ELOOP", "EIO"], read);
+/**
+ * Reads something about a process. Returns undefined if it has exited, if this user may not see it,
+ * or if its disk has failed.
+ */
+export const inspect = <T>(read: () => T): T | undefined =>
+  unlessErrorCode([...PROCESS_GONE_OR_FOREIGN, "ENOTDIR", "ELOOP", "EIO"], read);
 
 function labelOf(pid: number): string | undefined {
-  const environment = inspect(() => readFileSync(`/proc/${pid}/environ`, "utf8"))?.split("\0") ?? [];
-  return environment.find((entry) => entry.startsWith(`${OWNER_VARIABLE}=`))?.slice(OWNER_VARIABLE.length + 1);
+  const environment =
+    inspect(() => readFileSync(`/proc/${pid}/environ`, "utf8"))?.split("\0") ?? [];
+  return environment
+    .find((entry) => entry.startsWith(`${OWNER_VARIABLE}=`))
+    ?.slice(OWNER_VARIABLE.length + 1);
 }
 
 /** Whether a process is labeled with a record inside of `directory`. */
 export const isLabeled = (pid: number, directory: string): boolean =>
   labelOf(pid)?.startsWith(`${directory}/`) === true && seesDirectory(pid, directory, directory);
 
-/** Whether a process has its own record elsewhere, so that `recordFile` is only a copy, such as one in a backup of a running cluster. */
+/**
+ * Whether a process has its own record elsewhere, so that `recordFile` is only a copy, such as one
+ * in a backup of a running cluster.
+ */
 export function hasOtherRecord(pid: number, recordFile: string): boolean {
   const label = labelOf(pid);
   return label !== undefined && existsSync(label) && !isSameFile(label, recordFile);
 }
 
-/** Whether `path` resolves to our `directory` for a process. A cluster in a container may have the same path as one on the host. */
-export const seesDirectory = (pid: number, path: string, directory: string): boolean => isSameFile(`/proc/${pid}/root${path}`, directory);
+/**
+ * Whether `path` resolves to our `directory` for a process. A cluster in a container may have the
+ * same path as one on the host.
+ */
+export const seesDirectory = (pid: number, path: string, directory: string): boolean =>
+  isSameFile(`/proc/${pid}/root${path}`, directory);
 
-/** Whether a process runs a binary inside of `directory`, and not one at the same path in a container. */
+/**
+ * Whether a process runs a binary inside of `directory`, and not one at the same path in a
+ * container.
+ */
 export function runsBinaryIn(pid: number, directory: string): boolean {
   const binary = inspect(() => readlinkSync(`/proc/${pid}/exe`));
   if (!binary?.startsWith(`${directory}/`)) return false;

@@ -13,7 +13,10 @@ test("a record of an earlier boot identifies no process, even one with the same 
   const file = join(dir, "boot.json");
   writeRecord(file, process.pid, 3);
   assert.ok(isAlive(readRecord(file)));
-  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), boot: "earlier" }));
+  writeFileSync(
+    file,
+    JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), boot: "earlier" }),
+  );
   assert.ok(!isAlive(readRecord(file)));
   assert.equal(readRecord(file)?.restarts, 3);
 });

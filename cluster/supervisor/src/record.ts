@@ -7,16 +7,22 @@ export interface ProcessRecord extends ProcessId {
   restarts: number;
 }
 
-/** Start times count from the boot, so a process of a later boot can have both the pid and the start time of a record. */
+/**
+ * Start times count from the boot, so a process of a later boot can have both the pid and the start
+ * time of a record.
+ */
 const bootId = (): string =>
-  unlessErrorCode(["ENOENT", "EACCES"], () => readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()) ?? "";
+  unlessErrorCode(["ENOENT", "EACCES"], () =>
+    readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(),
+  ) ?? "";
 
 /** A start time that matches no process. */
 const NEVER = "";
 
 /**
  * Reads a record. Returns undefined if it is missing or corrupt.
- * @throws Node's system error if the file can't be read: the process may be running, so don't start another
+ * @throws Node's system error if the file can't be read: the process may be running, so don't start
+ *   another
  */
 export function readRecord(file: string): ProcessRecord | undefined {
   try {
@@ -25,7 +31,8 @@ export function readRecord(file: string): ProcessRecord | undefined {
     const isOfThisBoot = boot === undefined || boot === bootId();
     return { pid, startTicks: isOfThisBoot ? startTicks : NEVER, restarts };
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT" || error instanceof SyntaxError) return undefined;
+    if ((error as NodeJS.ErrnoException).code === "ENOENT" || error instanceof SyntaxError)
+      return undefined;
     throw error;
   }
 }
@@ -34,10 +41,15 @@ export function readRecord(file: string): ProcessRecord | undefined {
 const RECORD_BYTES = 128;
 
 /**
- * Writes the record of a running process. Returns undefined if the process has already exited. The record is overwritten in place with the
- * same length, which needs no free space, so processes can be restarted on a full disk.
+ * Writes the record of a running process. Returns undefined if the process has already exited. The
+ * record is overwritten in place with the same length, which needs no free space, so processes can
+ * be restarted on a full disk.
  */
-export function writeRecord(file: string, pid: number, restarts: number): ProcessRecord | undefined {
+export function writeRecord(
+  file: string,
+  pid: number,
+  restarts: number,
+): ProcessRecord | undefined {
   const stat = readStat(pid);
   if (!stat) return undefined;
   const record = { pid, startTicks: stat.startTicks, restarts };

@@ -1,6 +1,9 @@
 import { commandLine, listChildren, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
-/** The command prefix that runs a process as the child of a shell. setns(2) on a PID namespace only affects children. */
+/**
+ * The command prefix that runs a process as the child of a shell. setns(2) on a PID namespace only
+ * affects children.
+ */
 export const SHELL_WRAPPER = ["sh", "-c", '"$@"; exit $?', "sh"];
 
 /** Returns the wrapped process if `started` is such a shell, and otherwise `started` itself. */

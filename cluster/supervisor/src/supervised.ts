@@ -9,12 +9,17 @@ import { wrappedProcess } from "./shell-wrapper.ts";
 export interface ProcessSpec {
   /** The component's name, for logs: "kubelet", "relay". */
   component: string;
-  /** Returns the command line. Called on every start, because the prefix that enters a node may change. */
+  /**
+   * Returns the command line. Called on every start, because the prefix that enters a node may
+   * change.
+   */
   argv: () => string[];
   env: Record<string, string>;
   logFile: string;
   recordFile: string;
-  /** Opens a file descriptor that the process inherits as fd 3. It is released here after the spawn. */
+  /**
+   * Opens a file descriptor that the process inherits as fd 3. It is released here after the spawn.
+   */
   inherit?: () => Promise<InheritedDescriptor>;
   /** Called with the pid of each new process. */
   started?: (pid: number) => void;
@@ -38,12 +43,13 @@ const STABLE_MS = 10_000;
 const EXIT_POLL_MS = 10;
 
 /**
- * Keeps one process running, restarting it with backoff when it exits. The process survives a crash of flotillad.
+ * Keeps one process running, restarting it with backoff when it exits. The process survives a crash
+ * of flotillad.
  *
  * Owns the process's record file. Invariants:
  * 1. At most one process runs per record file.
- * 2. The process is detached and has its own log file, so it is unaffected when flotillad exits. The next flotillad finds it by the pid and
- *   start time in the record, and adopts it.
+ * 2. The process is detached and has its own log file, so it is unaffected when flotillad exits.
+ *    The next flotillad finds it by the pid and start time in the record, and adopts it.
  */
 export class Supervised {
   readonly spec: ProcessSpec;
@@ -60,7 +66,10 @@ export class Supervised {
     this.backoff = new Backoff({ initialMs: 50, maxMs: 5000 }, deps.random);
   }
 
-  /** Starts the process, or adopts it if it is already running. @throws Node's system error if the record can't be read */
+  /**
+   * Starts the process, or adopts it if it is already running.
+   * @throws Node's system error if the record can't be read
+   */
   start(): void {
     if (this.state.kind !== "stopped" && this.state.kind !== "untouched") return;
     const record = readRecord(this.spec.recordFile);
@@ -76,7 +85,9 @@ export class Supervised {
       this.restarts = record?.restarts ?? 0;
       return record && isAlive(record) ? wrappedProcess(record) : undefined;
     }
-    return this.state.kind === "running" && isAlive(this.state.record) ? wrappedProcess(this.state.record) : undefined;
+    return this.state.kind === "running" && isAlive(this.state.record)
+      ? wrappedProcess(this.state.record)
+      : undefined;
   }
 
   /** Whether a process started by a previous flotillad is running. */
@@ -93,7 +104,10 @@ export class Supervised {
     return this.restarts;
   }
 
-  /** Stops the process without restarting it. It is killed if it hasn't exited `graceMs` after the signal. */
+  /**
+   * Stops the process without restarting it. It is killed if it hasn't exited `graceMs` after the
+   * signal.
+   */
   async stop(graceMs: number, stopSignal?: NodeJS.Signals): Promise<void> {
     if (this.state.kind === "untouched" && this.adoptable()) this.start();
     const state = this.state;
@@ -154,7 +168,8 @@ export class Supervised {
         this.onExit(record, undefined);
       });
     } catch (error) {
-      // The host may be out of memory, file descriptors, pids or disk space. That can be transient, so retry.
+      // The host may be out of memory, file descriptors, pids or disk space. That can be transient,
+      // so retry.
       this.log.error("could not start", { error });
       this.scheduleRestart();
     }
@@ -179,7 +194,10 @@ export class Supervised {
     }
   }
 
-  /** Records a new process, or kills it if that fails: without a record the next flotillad wouldn't find it and start a second one. */
+  /**
+   * Records a new process, or kills it if that fails: without a record the next flotillad wouldn't
+   * find it and start a second one.
+   */
   private record(pid: number): ProcessRecord | undefined {
     let record: ProcessRecord | undefined;
     try {
@@ -193,7 +211,8 @@ export class Supervised {
   private onExit(record: ProcessRecord, watch: Timer | undefined): void {
     watch?.cancel();
     if (this.state.kind !== "running" || this.state.record !== record) return;
-    if (this.clock.monotonic() - this.state.sinceMs > STABLE_MS) this.backoff.reset(this.spec.component);
+    if (this.clock.monotonic() - this.state.sinceMs > STABLE_MS)
+      this.backoff.reset(this.spec.component);
     this.scheduleRestart();
   }
 
@@ -205,7 +224,10 @@ export class Supervised {
   }
 }
 
-/** Opens the log file. If the disk is full and the file doesn't exist yet, the process runs without a log. */
+/**
+ * Opens the log file. If the disk is full and the file doesn't exist yet, the process runs without
+ * a log.
+ */
 function openLog(file: string): number | "ignore" {
   try {
     return openSync(file, "a");

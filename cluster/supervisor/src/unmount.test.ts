@@ -12,10 +12,13 @@ test("Secrets can be unmounted without the other volumes, even through a symlink
   t.after(() => rmSync(dir, { recursive: true }));
   const link = join(dir, "link");
   symlinkSync("real", link);
-  const volumes = ["secret", "projected", "empty-dir"].map((kind) => join(dir, `real/pods/u/volumes/kubernetes.io~${kind}/v`));
+  const volumes = ["secret", "projected", "empty-dir"].map((kind) =>
+    join(dir, `real/pods/u/volumes/kubernetes.io~${kind}/v`),
+  );
   for (const path of volumes) {
     mkdirSync(path, { recursive: true });
-    if (spawnSync("mount", ["-t", "tmpfs", "tmpfs", path]).status !== 0) return t.skip("this user can't mount");
+    if (spawnSync("mount", ["-t", "tmpfs", "tmpfs", path]).status !== 0)
+      return t.skip("this user can't mount");
     writeFileSync(join(path, "file"), "");
   }
   const mounted = () => volumes.map((path) => existsSync(join(path, "file")));
@@ -37,7 +40,8 @@ test("the host's own mounts stay, although they have propagated into a bind moun
   const volume = join(dir, "state/volume");
   for (const path of [host, volume]) mkdirSync(path, { recursive: true });
   if (!mount("-t", "tmpfs", "tmpfs", host)) return t.skip("this user can't mount");
-  // This is how systemd sets up the host's mounts, and how the kubelet mounts a local volume or a subPath.
+  // This is how systemd sets up the host's mounts, and how the kubelet mounts a local volume or a
+  // subPath.
   assert.ok(mount("--make-shared", host) && mount("--bind", host, volume));
   mkdirSync(join(host, "disk"));
   assert.ok(mount("-t", "tmpfs", "tmpfs", join(host, "disk")));

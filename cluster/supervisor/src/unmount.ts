@@ -7,11 +7,12 @@ import { mountsThatPropagate, ownMountPoints } from "@flotilla/process/mount-tab
 const SECRETS = /\/volumes\/kubernetes\.io~(secret|downward-api|projected)\/[^/]+$/;
 
 /** Unmounts everything below a directory, such as the volumes of killed pods. */
-export const unmountAll = (dir: string, log: Logger): Promise<void> => unmount(mountsBelow(dir), log);
+export const unmountAll = (dir: string, log: Logger): Promise<void> =>
+  unmount(mountsBelow(dir), log);
 
 /**
- * Unmounts everything below a directory that is about to be deleted. A recursive delete would follow a remaining mount into files that
- * aren't ours, such as those of a hostPath volume.
+ * Unmounts everything below a directory that is about to be deleted. A recursive delete would
+ * follow a remaining mount into files that aren't ours, such as those of a hostPath volume.
  * @throws Error if a mount remains
  */
 export async function unmountForRemoval(dir: string, log: Logger): Promise<void> {
@@ -20,12 +21,16 @@ export async function unmountForRemoval(dir: string, log: Logger): Promise<void>
   while (mounts.length > 0) {
     await unmount(mounts, log);
     const remaining = mountsBelow(dir);
-    if (remaining.length >= mounts.length) throw new Error(`${remaining[0]} could not be unmounted, so ${dir} was not deleted`);
+    if (remaining.length >= mounts.length)
+      throw new Error(`${remaining[0]} could not be unmounted, so ${dir} was not deleted`);
     mounts = remaining;
   }
 }
 
-/** Unmounts the Secrets and tokens of stopped pods. Nearly every pod has one, and each would keep using host memory. */
+/**
+ * Unmounts the Secrets and tokens of stopped pods. Nearly every pod has one, and each would keep
+ * using host memory.
+ */
 export const unmountSecrets = (dir: string, log: Logger): Promise<void> =>
   unmount(
     mountsBelow(dir).filter((point) => SECRETS.test(point)),
@@ -42,5 +47,7 @@ async function unmount(points: readonly string[], log: Logger): Promise<void> {
   for (const point of mountsThatPropagate(points)) await run(["mount", "--make-rslave", point]);
   if (points.length === 0) return;
   // umount(8) continues after a failure.
-  await run(["umount", "-l", ...points.toReversed()]).catch((error) => log.warn("could not unmount", { error }));
+  await run(["umount", "-l", ...points.toReversed()]).catch((error) =>
+    log.warn("could not unmount", { error }),
+  );
 }

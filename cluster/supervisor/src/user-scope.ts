@@ -1,5 +1,6 @@
-// Without root, cgroups come from the user's systemd instance, as a transient scope with Delegate=yes. Rootless Podman does the same.
-// See https://systemd.io/CGROUP_DELEGATION and org.freedesktop.systemd1(5).
+// Without root, cgroups come from the user's systemd instance, as a transient scope with
+// Delegate=yes. Rootless Podman does the same. See https://systemd.io/CGROUP_DELEGATION and
+// org.freedesktop.systemd1(5).
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type Clock, Mutex, sleep, unlessErrorCode } from "@flotilla/base";
@@ -9,12 +10,23 @@ const ROOT = "/sys/fs/cgroup";
 const CONTROLLERS = ["cpu", "memory"];
 /** A cgroup that enables controllers for its children can't contain processes itself. */
 const AGENTS = "agents";
-const MANAGER = ["org.freedesktop.systemd1", "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager"];
+const MANAGER = [
+  "org.freedesktop.systemd1",
+  "/org/freedesktop/systemd1",
+  "org.freedesktop.systemd1.Manager",
+];
 const TIMEOUT_MS = 60_000;
 const POLL_MS = 10;
 
-/** Whether systemd can delegate a cgroup with CPU and memory limits to a user, or what is missing. */
-export type Delegation = "available" | "no-cgroup-v2" | "no-user-instance" | "no-user-bus" | "no-controllers";
+/**
+ * Whether systemd can delegate a cgroup with CPU and memory limits to a user, or what is missing.
+ */
+export type Delegation =
+  | "available"
+  | "no-cgroup-v2"
+  | "no-user-instance"
+  | "no-user-bus"
+  | "no-controllers";
 
 export const DELEGATION_PROBLEMS: Record<Exclude<Delegation, "available">, string> = {
   "no-cgroup-v2": "only root can create cgroups on a host with cgroup v1",
@@ -23,11 +35,16 @@ export const DELEGATION_PROBLEMS: Record<Exclude<Delegation, "available">, strin
   "no-controllers": "systemd doesn't delegate the cpu and memory controllers to users",
 };
 
-const read = (file: string) => unlessErrorCode(["ENOENT", "ENODEV", "ESRCH"], () => readFileSync(file, "utf8").trim());
+const read = (file: string) =>
+  unlessErrorCode(["ENOENT", "ENODEV", "ESRCH"], () => readFileSync(file, "utf8").trim());
 const runtimeDir = () => `/run/user/${process.getuid?.()}`;
 
 /** @param scope the cgroup of a scope, which needn't exist: USER_INSTANCE/SLICE/UNIT */
-export function inspectDelegation(scope: string, root = ROOT, bus = join(runtimeDir(), "bus")): Delegation {
+export function inspectDelegation(
+  scope: string,
+  root = ROOT,
+  bus = join(runtimeDir(), "bus"),
+): Delegation {
   if (!existsSync(join(root, "cgroup.controllers"))) return "no-cgroup-v2";
   const delegated = read(join(root, dirname(dirname(scope)), "cgroup.controllers"))?.split(" ");
   if (!delegated) return "no-user-instance";
@@ -36,8 +53,9 @@ export function inspectDelegation(scope: string, root = ROOT, bus = join(runtime
 }
 
 /**
- * The scope that contains a cluster's node agents, and everything that they start. It starts with its first process, and systemd removes it
- * with its last. The kernel only lets a user move processes within the user's own cgroups, so systemd has to move each agent there.
+ * The scope that contains a cluster's node agents, and everything that they start. It starts with
+ * its first process, and systemd removes it with its last. The kernel only lets a user move
+ * processes within the user's own cgroups, so systemd has to move each agent there.
  */
 export class UserScope {
   private readonly cgroup: string;
@@ -50,13 +68,25 @@ export class UserScope {
     this.clock = clock;
   }
 
-  /** Moves a process into the scope, unless it is there or delegation isn't available. @throws Error if systemd refuses */
+  /**
+   * Moves a process into the scope, unless it is there or delegation isn't available.
+   * @throws Error if systemd refuses
+   */
   add(pid: number): Promise<void> {
     return this.mutex.runExclusive(async () => {
-      if (inspectDelegation(this.cgroup) !== "available" || isIn(pid, `${this.cgroup}/${AGENTS}`)) return;
-      if (!read(join(ROOT, this.cgroup, "cgroup.events"))?.includes("populated 1")) await this.start(pid);
+      if (inspectDelegation(this.cgroup) !== "available" || isIn(pid, `${this.cgroup}/${AGENTS}`))
+        return;
+      if (!read(join(ROOT, this.cgroup, "cgroup.events"))?.includes("populated 1"))
+        await this.start(pid);
       mkdirSync(join(ROOT, this.cgroup, AGENTS), { recursive: true });
-      await callSystemd("AttachProcessesToUnit", "ssau", basename(this.cgroup), `/${AGENTS}`, 1, pid);
+      await callSystemd(
+        "AttachProcessesToUnit",
+        "ssau",
+        basename(this.cgroup),
+        `/${AGENTS}`,
+        1,
+        pid,
+      );
     });
   }
 
@@ -64,7 +94,9 @@ export class UserScope {
   async stop(): Promise<void> {
     if (!existsSync(join(ROOT, this.cgroup))) return;
     // This fails if systemd has removed the scope meanwhile.
-    await capture(userCommand("systemctl", "stop", basename(this.cgroup)), { timeoutMs: TIMEOUT_MS });
+    await capture(userCommand("systemctl", "stop", basename(this.cgroup)), {
+      timeoutMs: TIMEOUT_MS,
+    });
   }
 
   private async start(pid: number): Promise<void> {
@@ -77,20 +109,42 @@ export class UserScope {
       ["CollectMode", "s", "inactive-or-failed"],
       ["PIDs", "au", 1, pid],
     ];
-    await callSystemd("StartTransientUnit", "ssa(sv)a(sa(sv))", unit, "fail", properties.length, ...properties.flat(), 0);
+    await callSystemd(
+      "StartTransientUnit",
+      "ssa(sv)a(sa(sv))",
+      unit,
+      "fail",
+      properties.length,
+      ...properties.flat(),
+      0,
+    );
     // The call only queues a job.
     const deadlineMs = this.clock.monotonic() + TIMEOUT_MS;
     while (!isIn(pid, this.cgroup)) {
-      if (this.clock.monotonic() > deadlineMs) throw new Error(`systemd did not start ${unit}; see: journalctl --user --unit ${unit}`);
+      if (this.clock.monotonic() > deadlineMs)
+        throw new Error(`systemd did not start ${unit}; see: journalctl --user --unit ${unit}`);
       await sleep(this.clock, POLL_MS);
     }
   }
 }
 
-const isIn = (pid: number, cgroup: string): boolean => read(`/proc/${pid}/cgroup`)?.split("\n").includes(`0::/${cgroup}`) ?? false;
+const isIn = (pid: number, cgroup: string): boolean =>
+  read(`/proc/${pid}/cgroup`)?.split("\n").includes(`0::/${cgroup}`) ?? false;
 
 /** flotillad doesn't have the environment of a login session. */
-const userCommand = (program: string, ...args: string[]) => ["env", `XDG_RUNTIME_DIR=${runtimeDir()}`, program, "--user", ...args];
+const userCommand = (program: string, ...args: string[]) => [
+  "env",
+  `XDG_RUNTIME_DIR=${runtimeDir()}`,
+  program,
+  "--user",
+  ...args,
+];
 
-const callSystemd = (method: string, signature: string, ...args: (string | number)[]): Promise<string> =>
-  run(userCommand("busctl", "call", ...MANAGER, method, signature, ...args.map(String)), { timeoutMs: TIMEOUT_MS });
+const callSystemd = (
+  method: string,
+  signature: string,
+  ...args: (string | number)[]
+): Promise<string> =>
+  run(userCommand("busctl", "call", ...MANAGER, method, signature, ...args.map(String)), {
+    timeoutMs: TIMEOUT_MS,
+  });

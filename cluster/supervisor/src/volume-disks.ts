@@ -10,8 +10,9 @@ import { unmountForRemoval } from "./unmount.ts";
 const RELEASE = { timeoutMs: 30_000, intervalMs: 20 };
 
 /**
- * The volumes of a node that has no `NodeDisk`, but whose claims are disk images in its directory. A power failure works on each of them
- * as it does on a node's disk. File systems whose images are elsewhere are left alone.
+ * The volumes of a node that has no `NodeDisk`, but whose claims are disk images in its directory.
+ * A power failure works on each of them as it does on a node's disk. File systems whose images are
+ * elsewhere are left alone.
  */
 export class VolumeDisks {
   private readonly directory: string;
@@ -27,7 +28,9 @@ export class VolumeDisks {
   async sync(): Promise<void> {
     const paths = [...this.mounted().values()];
     if (paths.length === 0) return;
-    await run(["sync", "--file-system", ...paths]).catch((error) => this.deps.log.warn("some writes to volumes were not saved", { error }));
+    await run(["sync", "--file-system", ...paths]).catch((error) =>
+      this.deps.log.warn("some writes to volumes were not saved", { error }),
+    );
   }
 
   /** Discards all writes that haven't reached the images. All I/O fails until `remount`. */
@@ -39,7 +42,8 @@ export class VolumeDisks {
   }
 
   /**
-   * Releases the failed file systems, so that the kubelet mounts what is in the images. The node's processes must have exited.
+   * Releases the failed file systems, so that the kubelet mounts what is in the images. The node's
+   * processes must have exited.
    * @throws Error if something still uses a volume
    */
   async remount(): Promise<void> {
@@ -49,7 +53,8 @@ export class VolumeDisks {
     for (const image of this.failedImages.splice(0)) {
       await retry(clock, RELEASE, async () => {
         const device = await findLoopDevice((command, args) => run([command, ...args]), image);
-        if (device) throw new Error(`${image} is still in use through ${device} after the power failure`);
+        if (device)
+          throw new Error(`${image} is still in use through ${device} after the power failure`);
       });
     }
   }
@@ -58,7 +63,9 @@ export class VolumeDisks {
   private mounted(): Map<string, string> {
     const directory = unlessErrorCode(["ENOENT"], () => realpathSync(this.directory));
     const isOwn = (path: string) => directory !== undefined && path.startsWith(`${directory}/`);
-    const mounts = ownMountTable().filter(({ path, source }) => isOwn(path) && source.startsWith("/dev/loop"));
+    const mounts = ownMountTable().filter(
+      ({ path, source }) => isOwn(path) && source.startsWith("/dev/loop"),
+    );
     return new Map(
       mounts.flatMap(({ path }) => {
         const image = loopDeviceAt(path)?.image;

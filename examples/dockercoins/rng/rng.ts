@@ -10,7 +10,8 @@ const LIMIT_BYTES = 65_536;
 serve("rng", async (request) => {
   const size = /^\/(\d+)$/.exec(request.url ?? "")?.[1];
   if (size === undefined) return { type: "text/plain", body: `RNG running on ${hostname()}\n` };
-  if (Number(size) > LIMIT_BYTES) return { code: 400, type: "text/plain", body: `at most ${LIMIT_BYTES} bytes\n` };
+  if (Number(size) > LIMIT_BYTES)
+    return { code: 400, type: "text/plain", body: `at most ${LIMIT_BYTES} bytes\n` };
   await sleep(DELAY_MS);
   return { type: "application/octet-stream", body: randomBytes(Number(size)) };
 });

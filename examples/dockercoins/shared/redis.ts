@@ -9,7 +9,8 @@ interface Waiting {
 }
 
 /**
- * A Redis connection for the few commands we need (RESP2, https://redis.io/docs/reference/protocol-spec).
+ * A Redis connection for the few commands we need (RESP2,
+ * https://redis.io/docs/reference/protocol-spec).
  * Connects when first used and again after a failure.
  */
 export class Redis {
@@ -24,12 +25,17 @@ export class Redis {
     this.port = port;
   }
 
-  /** Rejects if the server is unreachable, returns an error, or doesn't respond within two seconds. */
+  /**
+   * Rejects if the server is unreachable, returns an error, or doesn't respond within two seconds.
+   */
   call(...args: (string | number)[]): Promise<string | number | null> {
     const socket = (this.socket ??= this.connect());
     const parts = args.map((arg) => `$${Buffer.byteLength(String(arg))}\r\n${arg}\r\n`);
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.fail(socket, new Error("redis does not answer")), TIMEOUT_MS);
+      const timer = setTimeout(
+        () => this.fail(socket, new Error("redis does not answer")),
+        TIMEOUT_MS,
+      );
       const settle =
         <T>(then: (value: T) => void) =>
         (value: T) => {
@@ -69,8 +75,13 @@ export class Redis {
   }
 }
 
-/** One reply off the front of `text`; undefined while it is incomplete. Our values are ASCII, so lengths are characters. */
-function parse(text: string): { value: string | number | null | Error; length: number } | undefined {
+/**
+ * One reply off the front of `text`; undefined while it is incomplete. Our values are ASCII, so
+ * lengths are characters.
+ */
+function parse(
+  text: string,
+): { value: string | number | null | Error; length: number } | undefined {
   const end = text.indexOf("\r\n");
   if (end < 0) return undefined;
   const line = text.slice(1, end);

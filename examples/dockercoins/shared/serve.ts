@@ -1,19 +1,27 @@
 import http from "node:http";
 
-export type Handler = (request: http.IncomingMessage, body: Buffer) => Promise<{ type: string; body: string | Buffer; code?: number }>;
+export type Handler = (
+  request: http.IncomingMessage,
+  body: Buffer,
+) => Promise<{ type: string; body: string | Buffer; code?: number }>;
 
 /** Maximum request body size. */
 const BODY_LIMIT_BYTES = 1 << 20;
 const PORT = Number(process.env["PORT"] || 80);
 
-/** Serves HTTP on $PORT (80) and exits on SIGTERM, which PID 1 of a container must handle explicitly. */
+/**
+ * Serves HTTP on $PORT (80) and exits on SIGTERM, which PID 1 of a container must handle
+ * explicitly.
+ */
 export function serve(name: string, handle: Handler): void {
   const server = http.createServer(async (request, response) => {
     try {
       const result = await handle(request, await readBody(request));
       response.writeHead(result.code ?? 200, { "content-type": result.type }).end(result.body);
     } catch (error) {
-      response.writeHead(500, { "content-type": "text/plain" }).end(`${(error as Error).message}\n`);
+      response
+        .writeHead(500, { "content-type": "text/plain" })
+        .end(`${(error as Error).message}\n`);
     }
   });
   server.listen(PORT, () => console.log(`${name} listens on port ${PORT}`));
@@ -43,4 +51,5 @@ async function readBody(request: http.IncomingMessage): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-export const sleep = (delayMs: number) => new Promise<void>((resolve) => setTimeout(resolve, delayMs));
+export const sleep = (delayMs: number) =>
+  new Promise<void>((resolve) => setTimeout(resolve, delayMs));

@@ -16,7 +16,10 @@ const HISTORY = 120;
 const history: Sample[] = [];
 
 async function sample(): Promise<Sample> {
-  const [coins, hashes] = await Promise.all([redis.call("HLEN", "wallet"), redis.call("GET", "hashes")]);
+  const [coins, hashes] = await Promise.all([
+    redis.call("HLEN", "wallet"),
+    redis.call("GET", "hashes"),
+  ]);
   return { coins: Number(coins), hashes: Number(hashes ?? 0), now: Date.now() / 1000 };
 }
 
@@ -24,7 +27,8 @@ serve("webui", async (request) => {
   const path = (request.url ?? "/").split("?")[0];
   if (path === "/json") return { type: "application/json", body: JSON.stringify(await sample()) };
   if (path === "/history") return { type: "application/json", body: JSON.stringify(history) };
-  if (path === "/" || path === "/index.html") return { type: "text/html; charset=utf-8", body: PAGE };
+  if (path === "/" || path === "/index.html")
+    return { type: "text/html; charset=utf-8", body: PAGE };
   return { code: 404, type: "text/plain", body: "not found\n" };
 });
 

@@ -1,4 +1,5 @@
-// Mines: random bytes from rng, their hash from hasher; a hash that starts with 0 is a coin. Counts in Redis.
+// Mines: random bytes from rng, their hash from hasher; a hash that starts with 0 is a coin. Counts
+// in Redis.
 import http from "node:http";
 import { Redis } from "../shared/redis.ts";
 import { exitOnSignal, sleep } from "../shared/serve.ts";
@@ -13,7 +14,9 @@ const REPORT_MS = 1_000;
 const RETRY_MS = 1_000;
 const TIMEOUT_MS = 3_000;
 
-/** Sends a request on a new connection, so that requests are balanced across a Service's endpoints. */
+/**
+ * Sends a request on a new connection, so that requests are balanced across a Service's endpoints.
+ */
 function send(method: "GET" | "POST", url: string, body?: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
@@ -28,7 +31,13 @@ function send(method: "GET" | "POST", url: string, body?: Buffer): Promise<Buffe
       }
     });
     request.on("error", (error) => {
-      reject(new Error(signal.aborted ? `${url} did not answer in ${TIMEOUT_MS / 1000} s` : `${url}: ${error.message}`));
+      reject(
+        new Error(
+          signal.aborted
+            ? `${url} did not answer in ${TIMEOUT_MS / 1000} s`
+            : `${url}: ${error.message}`,
+        ),
+      );
     });
     request.end(body);
   });

@@ -1,4 +1,5 @@
-// Jest calls this once before all tests. They share the cluster, and each test should use a namespace of its own.
+// Jest calls this once before all tests. They share the cluster, and each test should use a
+// namespace of its own.
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -23,27 +23,44 @@ export interface ClassroomService {
   stop(): Promise<void>;
 }
 
-/** Starts the Classroom controller, the reverse proxy for the dashboards, and the results collector. */
-export async function createClassroomService(deps: BaseDeps & { client: ApiClient }, config: ClassroomConfig): Promise<ClassroomService> {
+/**
+ * Starts the Classroom controller, the reverse proxy for the dashboards, and the results collector.
+ */
+export async function createClassroomService(
+  deps: BaseDeps & { client: ApiClient },
+  config: ClassroomConfig,
+): Promise<ClassroomService> {
   const { clock, client, log } = deps;
   const { namespace, template, key } = config;
   const manager = new Manager(deps);
   const { informers } = manager;
   const recorder = manager.eventRecorder({ component: "flotilla-classroom" });
-  const controller = startClassroomController({ ...deps, informers, recorder, namespace, template, key });
+  const controller = startClassroomController({
+    ...deps,
+    informers,
+    recorder,
+    namespace,
+    template,
+    key,
+  });
   const locator = new ClusterLocator(informers, namespace, key);
   const fetchResults = fetchLabResults.bind(undefined, clock);
-  const collector = new ResultsCollector({ clock, log, client, informers, locator, fetchResults }, namespace, key);
+  const collector = new ResultsCollector(
+    { clock, log, client, informers, locator, fetchResults },
+    namespace,
+    key,
+  );
   manager.add("classroom", (signal) => {
     controller.start(signal);
     const collecting = collector.run(signal);
     return [controller, { stopped: () => collecting }];
   });
   const running = manager.start();
-  const proxy = await new DashboardProxy(locator, new UsageRecorder({ client, clock, log }, namespace), log).listen(
-    config.address,
-    config.port,
-  );
+  const proxy = await new DashboardProxy(
+    locator,
+    new UsageRecorder({ client, clock, log }, namespace),
+    log,
+  ).listen(config.address, config.port);
   return {
     checks: manager.checks(),
     async stop() {

@@ -9,18 +9,24 @@ const MINUTE_MS = 60_000;
 const NAMES = ["ana", "ben", "eva", "leo", "mia"];
 
 /**
- * Simulates random events in a class: students join and leave, use their clusters or go idle, objects are deleted, and the API server
- * rejects requests.
+ * Simulates random events in a class: students join and leave, use their clusters or go idle,
+ * objects are deleted, and the API server rejects requests.
  */
 function simulate(random: Random) {
   const c = startWithClassroom(classroom(["ana", "ben"]));
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const rejections: (() => void)[] = [];
   const some = () => NAMES.filter(() => pick(true, false)).concat("zoe");
-  const change = (spec: object) => c.api.patch(Classrooms, "math", { type: "merge", body: { spec } }, { namespace: NAMESPACE });
+  const change = (spec: object) =>
+    c.api.patch(Classrooms, "math", { type: "merge", body: { spec } }, { namespace: NAMESPACE });
   const use = async (student: string) => {
     const body = { metadata: { annotations: { [LAST_USED]: rfc3339(c.clock.now()) } } };
-    await c.api.patch(StatefulSets, `math-${student}`, { type: "merge", body }, { namespace: NAMESPACE });
+    await c.api.patch(
+      StatefulSets,
+      `math-${student}`,
+      { type: "merge", body },
+      { namespace: NAMESPACE },
+    );
   };
   const steps: Record<string, () => unknown> = {
     students: () => change({ students: some() }),
@@ -30,17 +36,22 @@ function simulate(random: Random) {
     delete: () => c.api.delete(StatefulSets, `math-${pick(...NAMES)}`, { namespace: NAMESPACE }),
     refuse: () => {
       let left = pick(1, 3);
-      const stop = c.api.react(pick("patch", "delete"), pick("statefulsets", "configmaps", "classrooms"), () => {
-        if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Conflict"), "not now");
-        return undefined;
-      });
+      const stop = c.api.react(
+        pick("patch", "delete"),
+        pick("statefulsets", "configmaps", "classrooms"),
+        () => {
+          if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Conflict"), "not now");
+          return undefined;
+        },
+      );
       rejections.push(stop);
     },
     drop: () => c.api.disconnectWatches(),
     wait: () => c.run(pick(1, 10, 40) * MINUTE_MS),
   };
   const step = async () => {
-    // Students who have left can't use their clusters, and the injected API errors also hit the simulated users.
+    // Students who have left can't use their clusters, and the injected API errors also hit the
+    // simulated users.
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });
@@ -63,13 +74,20 @@ for (let seed = 1; seed <= 12; seed++) {
     await w.run(MINUTE_MS);
     await w.use("ben");
     await w.run(10 * MINUTE_MS);
-    const replicas = Object.fromEntries([...w.sets()].map(([name, set]) => [name, set.spec!.replicas]));
+    const replicas = Object.fromEntries(
+      [...w.sets()].map(([name, set]) => [name, set.spec!.replicas]),
+    );
     assert.deepEqual(replicas, { "math-ana": 0, "math-ben": 1, "math-mia": 0 });
-    const files = w.api.all(ConfigMaps).map(({ data }) => data!["cluster.yaml"]!.match(/role: worker/g)!.length);
+    const files = w.api
+      .all(ConfigMaps)
+      .map(({ data }) => data!["cluster.yaml"]!.match(/role: worker/g)!.length);
     assert.deepEqual(files, [4, 4, 4]);
     assert.equal(w.api.all(Secrets).length, 3);
     const { status } = w.found();
-    assert.deepEqual([status!.total, status!.conditions.find(({ type }) => type === "Ready")?.status], [3, "True"]);
+    assert.deepEqual(
+      [status!.total, status!.conditions.find(({ type }) => type === "Ready")?.status],
+      [3, "True"],
+    );
     w.stop.abort();
   });
 }

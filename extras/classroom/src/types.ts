@@ -1,7 +1,10 @@
 import { type Int64, type KubeObject, type Namespaced, resourceType } from "@flotilla/api";
 import type { StatusCondition } from "@flotilla/controller";
 
-/** A cluster for each student of a class. deploy/helm/flotilla/crds/classrooms.yaml describes the fields. */
+/**
+ * A cluster for each student of a class. deploy/helm/flotilla/crds/classrooms.yaml describes the
+ * fields.
+ */
 export interface Classroom extends Namespaced<KubeObject> {
   spec: {
     students: string[];
@@ -38,7 +41,12 @@ export interface StudentCluster {
   labsDone: number;
 }
 
-export const Classrooms = resourceType<Classroom>("flotilla.dev", "v1alpha1", "classrooms", "Classroom");
+export const Classrooms = resourceType<Classroom>(
+  "flotilla.dev",
+  "v1alpha1",
+  "classrooms",
+  "Classroom",
+);
 
 /** Labels of everything that belongs to the cluster of a student. */
 export const CLASSROOM = "flotilla.dev/classroom";
@@ -47,8 +55,15 @@ export const STUDENT = "flotilla.dev/student";
 export const LAST_USED = "flotilla.dev/last-used";
 /** StatefulSet annotation: a hash of the cluster's rendered objects. */
 export const SPEC_HASH = "flotilla.dev/spec-hash";
-/** Annotation of a pod template: the version of the student's link. A change restarts the pod, which reads its token only once. */
+/**
+ * Annotation of a pod template: the version of the student's link. A change restarts the pod, which
+ * reads its token only once.
+ */
 export const LINK_VERSION = "flotilla.dev/link-version";
 
-/** Returns the name of a student's cluster, which is also the first label of its dashboard's hostname. */
-export const clusterName = (classroom: string, student: string): string => `${classroom}-${student}`;
+/**
+ * Returns the name of a student's cluster, which is also the first label of its dashboard's
+ * hostname.
+ */
+export const clusterName = (classroom: string, student: string): string =>
+  `${classroom}-${student}`;

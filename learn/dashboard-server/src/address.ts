@@ -7,7 +7,9 @@ const TOKEN_BYTES = 32;
 /** The token grants a shell, so only the owner may read it. */
 const FILE_MODE = 0o600;
 
-/** The dashboard's port and access token. Both persist across restarts of flotillad and the cluster. */
+/**
+ * The dashboard's port and access token. Both persist across restarts of flotillad and the cluster.
+ */
 export interface DashboardAddress {
   port: number;
   token: string;
@@ -19,7 +21,8 @@ export function readAddress(file: string, random: Random): DashboardAddress {
   return { port: FIRST_PORT, token: newToken(random) };
 }
 
-export const newToken = (random: Random): string => Buffer.from(random.bytes(TOKEN_BYTES)).toString("base64url");
+export const newToken = (random: Random): string =>
+  Buffer.from(random.bytes(TOKEN_BYTES)).toString("base64url");
 
 export function writeAddress(file: string, address: DashboardAddress): void {
   replaceFile(file, JSON.stringify(address), FILE_MODE);

@@ -16,11 +16,29 @@ const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection
 /** The User-Agent of Flotilla's system components. */
 const COMPONENT_USER_AGENT = "flotilla";
 
-/** Converts an audit log line to an event. Returns undefined for requests that the dashboard doesn't show. */
+/**
+ * Converts an audit log line to an event. Returns undefined for requests that the dashboard doesn't
+ * show.
+ */
 export function requestEvent(line: string, node: string): ClusterEvent | undefined {
-  const { auditID, stage, verb, user, userAgent = "", objectRef, responseStatus, ...times } = JSON.parse(line) as AuditEvent;
+  const {
+    auditID,
+    stage,
+    verb,
+    user,
+    userAgent = "",
+    objectRef,
+    responseStatus,
+    ...times
+  } = JSON.parse(line) as AuditEvent;
   const client = userAgent.split(/[/ ]/)[0]!;
-  if (stage !== "ResponseComplete" || !WRITES.has(verb) || !objectRef || client === COMPONENT_USER_AGENT) return undefined;
+  if (
+    stage !== "ResponseComplete" ||
+    !WRITES.has(verb) ||
+    !objectRef ||
+    client === COMPONENT_USER_AGENT
+  )
+    return undefined;
   const { resource, subresource, namespace, name } = objectRef;
   const at = Date.parse(times.stageTimestamp);
   return {

@@ -10,7 +10,11 @@ import { UnlistedPods } from "./unlisted-pods.ts";
 
 const pod = (owner: string, n: number, nodeName: string, ready = "True"): Pod =>
   ({
-    metadata: { namespace: "default", name: `${owner}-${n}`, ownerReferences: [{ kind: "StatefulSet", name: owner, controller: true }] },
+    metadata: {
+      namespace: "default",
+      name: `${owner}-${n}`,
+      ownerReferences: [{ kind: "StatefulSet", name: owner, controller: true }],
+    },
     spec: { nodeName, containers: [] },
     status: { phase: "Running", conditions: [{ type: "Ready", status: ready }] },
   }) as unknown as Pod; // only the fields that the entry uses
@@ -36,7 +40,11 @@ test("beyond 1,000 pods, those on hollow nodes are only counted, and cause no ev
   assert.equal([...listEntries(live.table, "pod")].length, 1000);
   const unready = pod("web", 1100, "hollow-1", "False");
   view.set(unready, 1, false);
-  assert.deepEqual(live.take(1), { at: 1, entries: { "unlisted/hollow-1": { ready: 199, waiting: 1 } }, events: [] });
+  assert.deepEqual(live.take(1), {
+    at: 1,
+    entries: { "unlisted/hollow-1": { ready: 199, waiting: 1 } },
+    events: [],
+  });
   assert.equal(view.keyOf?.(unready), undefined);
   for (let n = 1000; n < 1200; n++) view.delete("default", `web-${n}`, 2);
   assert.deepEqual(live.take(2), { at: 2, entries: { "unlisted/hollow-1": null }, events: [] });
@@ -48,7 +56,9 @@ test("pods on real nodes and the first pods of each workload are always listed",
   assert.deepEqual(live.get("unlisted/"), { ready: 1 });
   view.set(pod("web", 2000, "worker1"), 1, false);
   view.set(pod("db", 0, "hollow-1"), 1, false);
-  assert.ok(live.get("pod/default/web-2000") && live.get("pod/default/db-0") && !live.get("unlisted/"));
+  assert.ok(
+    live.get("pod/default/web-2000") && live.get("pod/default/db-0") && !live.get("unlisted/"),
+  );
 });
 
 test("the census counts listed and unlisted pods, and has one example of each problem", () => {
@@ -56,10 +66,20 @@ test("the census counts listed and unlisted pods, and has one example of each pr
   for (const n of [5, 1100, 1101]) view.set(pod("web", n, "hollow-2", "False"), 1, false);
   const [serviceView, sliceView] = services(sources);
   for (const name of ["web", "typo"]) {
-    serviceView.set({ metadata: { namespace: "default", name }, spec: { selector: { app: name } } } as Service, 1, false);
+    serviceView.set(
+      { metadata: { namespace: "default", name }, spec: { selector: { app: name } } } as Service,
+      1,
+      false,
+    );
   }
-  const metadata = { namespace: "default", name: "web-x", labels: { "kubernetes.io/service-name": "web" } };
-  const endpoints = [{ addresses: [], targetRef: { kind: "Pod", namespace: "default", name: "web-1199" } }];
+  const metadata = {
+    namespace: "default",
+    name: "web-x",
+    labels: { "kubernetes.io/service-name": "web" },
+  };
+  const endpoints = [
+    { addresses: [], targetRef: { kind: "Pod", namespace: "default", name: "web-1199" } },
+  ];
   sliceView.set({ metadata, addressType: "IPv4", endpoints } as EndpointSlice, 1, false);
   assert.deepEqual(takeCensus(sources), {
     groups: [

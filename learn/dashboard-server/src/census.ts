@@ -7,10 +7,14 @@ import type { UnlistedPod } from "./unlisted-pods.ts";
 const MAX_EXAMPLES = 20;
 
 /**
- * Summarizes a cluster with hollow nodes from what the watches have seen. No selector finds the nodes and pods that aren't ready, and
- * listing 50,000 pods takes many seconds.
+ * Summarizes a cluster with hollow nodes from what the watches have seen. No selector finds the
+ * nodes and pods that aren't ready, and listing 50,000 pods takes many seconds.
  */
-export function takeCensus({ live, nodes, unlisted }: Pick<Sources, "live" | "nodes" | "unlisted">): Census {
+export function takeCensus({
+  live,
+  nodes,
+  unlisted,
+}: Pick<Sources, "live" | "nodes" | "unlisted">): Census {
   const groups = new Map<string, NodeGroup>();
   const groupOfNode = new Map<string, NodeGroup>();
   const unhealthyNodes = new Examples();
@@ -29,15 +33,20 @@ export function takeCensus({ live, nodes, unlisted }: Pick<Sources, "live" | "no
   const countPod = (key: Key<"pod">, { node, health, owner }: UnlistedPod) => {
     const group = groupOfNode.get(node);
     if (group) group.pods++;
-    if (health !== "ready" && health !== "completed") unreadyPods.add(`${owner ?? key}/${health}/${node === ""}`, key.slice("pod/".length));
+    if (health !== "ready" && health !== "completed")
+      unreadyPods.add(`${owner ?? key}/${health}/${node === ""}`, key.slice("pod/".length));
   };
   for (const [key, entry] of listEntries(live.table, "pod"))
     countPod(key, { node: entry.node, health: podHealth(entry), owner: entry.owner });
   for (const [key, pod] of unlisted.all) countPod(key, pod);
 
   const services = new Examples();
-  for (const [key, { hasSelector, endpoints, unlistedEndpoints }] of listEntries(live.table, "service")) {
-    if (hasSelector && endpoints.length === 0 && !unlistedEndpoints) services.add(key, key.slice("service/".length));
+  for (const [key, { hasSelector, endpoints, unlistedEndpoints }] of listEntries(
+    live.table,
+    "service",
+  )) {
+    if (hasSelector && endpoints.length === 0 && !unlistedEndpoints)
+      services.add(key, key.slice("service/".length));
   }
   return {
     groups: [...groups.values()],

@@ -4,7 +4,10 @@ import { dirname, join } from "node:path";
 import { shellQuote } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
 
-/** The environment of commands that run on the host for the dashboard's user. In it, `flotilla` and `kubectl` target this cluster. */
+/**
+ * The environment of commands that run on the host for the dashboard's user. In it, `flotilla` and
+ * `kubectl` target this cluster.
+ */
 export function hostEnvironment(layout: Layout, install: Install): Record<string, string> {
   const { homedir, username } = userInfo();
   return {

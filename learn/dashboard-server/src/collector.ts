@@ -11,7 +11,10 @@ export interface Sources {
   log: Logger;
   /** Receives their results. */
   live: LiveTable;
-  /** Node status from the API, which is merged into the node entries. A change replaces the node's object. */
+  /**
+   * Node status from the API, which is merged into the node entries. A change replaces the node's
+   * object.
+   */
   nodes: Map<string, NodeState>;
   unlisted: UnlistedPods;
   /** The sections of the cluster's state that are currently unavailable. */
@@ -24,12 +27,18 @@ export interface Sources {
   isDisrupted(): boolean;
   /** Whether a drill is running. */
   isLocked(): boolean;
-  /** Start time of this flotillad in Unix milliseconds. Older events from sources with a history are ignored. */
+  /**
+   * Start time of this flotillad in Unix milliseconds. Older events from sources with a history are
+   * ignored.
+   */
   sinceMs: number;
 }
 export type NodeState = Omit<NodeEntry, "role" | "state">;
 
-/** The interface common to all kinds of cluster. Collectors that need nothing else also work in the playground. */
+/**
+ * The interface common to all kinds of cluster. Collectors that need nothing else also work in the
+ * playground.
+ */
 export interface AnyCluster {
   apiClient(): ApiClient;
   readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover">;
@@ -41,7 +50,8 @@ export interface AnyCluster {
 /**
  * Polls one aspect of the cluster. Invariants:
  * 1. Calls of `poll` are serialized. A collector that hangs only delays itself.
- * 2. Anything that costs CPU in the cluster is polled only while the dashboard is open (`watchedMs`), or rarely (`idleMs`).
+ * 2. Anything that costs CPU in the cluster is polled only while the dashboard is open
+ *    (`watchedMs`), or rarely (`idleMs`).
  */
 export interface Collector<C = AnyCluster> {
   name: string;
@@ -56,7 +66,10 @@ export interface Collector<C = AnyCluster> {
   close?(): void;
 }
 
-/** Runs work for several targets concurrently. A target whose previous call is still in flight is skipped, so it can't delay the others. */
+/**
+ * Runs work for several targets concurrently. A target whose previous call is still in flight is
+ * skipped, so it can't delay the others.
+ */
 export class PerTargetRunner {
   private readonly running = new Set<string>();
 

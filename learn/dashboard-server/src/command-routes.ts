@@ -31,28 +31,51 @@ export interface CommandBackend extends FaultBackend {
 }
 
 /** Routes that change the cluster. Each response includes the equivalent CLI command. */
-export function commandRoutes(backend: CommandBackend, formatCommand: FormatCommand): Record<string, RouteHandler> {
+export function commandRoutes(
+  backend: CommandBackend,
+  formatCommand: FormatCommand,
+): Record<string, RouteHandler> {
   const act = async ({ action, target }: ActionRequest): Promise<ActionReply> => {
     if (typeof target !== "string" || target === "") throw new UsageError("target is required");
     const command = formatCommand(action, target);
     const known = ACTIONS[action];
-    if (known !== undefined) return { command, message: (await backend.act(known, target)).message };
+    if (known !== undefined)
+      return { command, message: (await backend.act(known, target)).message };
     if (action === "stop") await backend.stop(target);
     else if (action === "start") await backend.start(target);
-    else throw new UsageError(`there is no action "${action}"; use ${Object.keys(ACTIONS).join(", ")}, stop or start`);
+    else
+      throw new UsageError(
+        `there is no action "${action}"; use ${Object.keys(ACTIONS).join(", ")}, stop or start`,
+      );
     return { command, message: `${action === "stop" ? "stopped" : "started"} ${target}` };
   };
 
   const fault = async (request: FaultRequest): Promise<ActionReply> => {
     const { action, targets, oneWay = false, lossPercent = 0, delayMs = 0, durationMs } = request;
     if (!Array.isArray(targets)) throw new UsageError("targets are required");
-    const { effect } = await injectSimpleFault(backend, { action, targets, oneWay, lossPercent, delayMs, durationMs, owner: OWNER });
-    const amount = { loss: `--percent ${lossPercent}`, delay: `--latency ${delayMs}ms`, "slow-disk": `--latency ${delayMs}ms` }[
-      action as string
-    ];
+    const { effect } = await injectSimpleFault(backend, {
+      action,
+      targets,
+      oneWay,
+      lossPercent,
+      delayMs,
+      durationMs,
+      owner: OWNER,
+    });
+    const amount = {
+      loss: `--percent ${lossPercent}`,
+      delay: `--latency ${delayMs}ms`,
+      "slow-disk": `--latency ${delayMs}ms`,
+    }[action as string];
     const options = [oneWay && "--one-way", amount].filter(Boolean).join(" ");
     return {
-      command: formatCommand("chaos inject", action, ...targets, options, `--for ${Math.round(durationMs / 1000)}s`),
+      command: formatCommand(
+        "chaos inject",
+        action,
+        ...targets,
+        options,
+        `--for ${Math.round(durationMs / 1000)}s`,
+      ),
       message: effect,
     };
   };
@@ -64,7 +87,10 @@ export function commandRoutes(backend: CommandBackend, formatCommand: FormatComm
     "DELETE faults": async (_query, _body, id): Promise<ActionReply> => {
       const { faults, causes, problems } = await healFaults(backend, id ? [id] : []);
       const done = [...faults.map(({ effect }) => effect), ...causes, ...problems];
-      return { command: formatCommand("chaos stop", id || "--all"), message: done.join("; ") || "no faults" };
+      return {
+        command: formatCommand("chaos stop", id || "--all"),
+        message: done.join("; ") || "no faults",
+      };
     },
   };
 }

@@ -1,7 +1,10 @@
 import { beforeFirst } from "@flotilla/base";
 import { type Key, type LiveTable, listEntries } from "@flotilla/recording";
 
-/** A number of connections, or of connections per second, that kube-proxy has forwarded to one endpoint of a Service. */
+/**
+ * A number of connections, or of connections per second, that kube-proxy has forwarded to one
+ * endpoint of a Service.
+ */
 export interface EndpointCount {
   /** "namespace/name:port" */
   service: string;
@@ -10,15 +13,29 @@ export interface EndpointCount {
   value: number;
 }
 
-const SAMPLE = /^flotilla_kubeproxy_endpoint_connections_total\{service="([^"]+)",endpoint="([^"]+)"\} (\d+)$/gm;
+const SAMPLE =
+  /^flotilla_kubeproxy_endpoint_connections_total\{service="([^"]+)",endpoint="([^"]+)"\} (\d+)$/gm;
 
 /** Parses the connection counters from kube-proxy's /metrics. */
 export const parseEndpointCounts = (metrics: string): EndpointCount[] =>
-  [...metrics.matchAll(SAMPLE)].map(([, service = "", endpoint = "", value]) => ({ service, endpoint, value: Number(value) }));
+  [...metrics.matchAll(SAMPLE)].map(([, service = "", endpoint = "", value]) => ({
+    service,
+    endpoint,
+    value: Number(value),
+  }));
 
-/** Returns the connections per second between two readings of one kube-proxy's counters. A counter that has decreased was reset. */
-export function ratesBetween(before: readonly EndpointCount[], after: readonly EndpointCount[], intervalMs: number): EndpointCount[] {
-  const previous = new Map(before.map(({ service, endpoint, value }) => [`${service} ${endpoint}`, value]));
+/**
+ * Returns the connections per second between two readings of one kube-proxy's counters. A counter
+ * that has decreased was reset.
+ */
+export function ratesBetween(
+  before: readonly EndpointCount[],
+  after: readonly EndpointCount[],
+  intervalMs: number,
+): EndpointCount[] {
+  const previous = new Map(
+    before.map(({ service, endpoint, value }) => [`${service} ${endpoint}`, value]),
+  );
   return after.map(({ service, endpoint, value }) => {
     const old = previous.get(`${service} ${endpoint}`) ?? 0;
     return { service, endpoint, value: ((value >= old ? value - old : value) * 1000) / intervalMs };
@@ -36,6 +53,7 @@ export function setConnectionRates(live: LiveTable, rates: readonly EndpointCoun
     perSecond[address] = Math.round(((perSecond[address] ?? 0) + value) * 10) / 10;
     services.set(key, perSecond);
   }
-  for (const [key] of [...listEntries(live.table, "connections")]) if (!services.has(key)) live.delete(key);
+  for (const [key] of [...listEntries(live.table, "connections")])
+    if (!services.has(key)) live.delete(key);
   for (const [key, perSecond] of services) live.set(key, { perSecond });
 }

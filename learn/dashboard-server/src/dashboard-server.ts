@@ -1,7 +1,13 @@
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { WebSocket } from "ws";
-import { type DashboardAddress, getLoginUrl, newToken, readAddress, writeAddress } from "./address.ts";
+import {
+  type DashboardAddress,
+  getLoginUrl,
+  newToken,
+  readAddress,
+  writeAddress,
+} from "./address.ts";
 import type { Collector, Sources } from "./collector.ts";
 import { lockRoutes } from "./drill-lock.ts";
 import { Authenticator } from "./http/auth.ts";
@@ -23,7 +29,10 @@ export interface DashboardOptions {
   host?: string;
   /** The listen port (default: the first free one). */
   port?: number;
-  /** The external URL behind a proxy, such as "https://cluster.example.com". The dashboard is also served at 127.0.0.1. */
+  /**
+   * The external URL behind a proxy, such as "https://cluster.example.com". The dashboard is also
+   * served at 127.0.0.1.
+   */
   url?: string;
   /** The access token (default: random). */
   token?: string;
@@ -58,10 +67,17 @@ export class DashboardServer {
     this.options = options;
     this.file = join(dir, "dashboard.json");
     const { port, token } = options;
-    this.address = { ...readAddress(this.file, deps.random), ...(port && { port }), ...(token && { token }) };
+    this.address = {
+      ...readAddress(this.file, deps.random),
+      ...(port && { port }),
+      ...(token && { token }),
+    };
     this.externalUrl = options.url ? new URL(options.url).origin : undefined;
     this.access = new Authenticator(this.address.token, this.externalUrl);
-    this.observer = new Observer({ ...deps, files: (stream) => segmentFiles(join(dir, "recording", stream)) });
+    this.observer = new Observer({
+      ...deps,
+      files: (stream) => segmentFiles(join(dir, "recording", stream)),
+    });
   }
 
   /** Returns the login URL, with the permanent token or a single-use one. */
@@ -72,13 +88,26 @@ export class DashboardServer {
     return getLoginUrl({ ...this.address, token }, this.externalUrl);
   }
 
-  /** Starts observing and serving. The cluster doesn't depend on the dashboard, so errors are only logged. */
-  async open<C>({ assets, routes, sockets, collectors, cluster }: DashboardContent<C>): Promise<void> {
+  /**
+   * Starts observing and serving. The cluster doesn't depend on the dashboard, so errors are only
+   * logged.
+   */
+  async open<C>({
+    assets,
+    routes,
+    sockets,
+    collectors,
+    cluster,
+  }: DashboardContent<C>): Promise<void> {
     const { access, observer } = this;
     const { log } = this.deps;
     const stream = (socket: WebSocket) => observer.addViewer(socket);
     const guarded = lockRoutes(routes, () => observer.isLocked());
-    this.server = new HttpServer({ access, assets, routes: guarded, sockets: { ...sockets, stream } }, log, this.options.host);
+    this.server = new HttpServer(
+      { access, assets, routes: guarded, sockets: { ...sockets, stream } },
+      log,
+      this.options.host,
+    );
     try {
       const port = await this.server.listen(this.address.port);
       this.address = { ...this.address, port };

@@ -11,15 +11,22 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { experimentRoutes } from "./experiment-routes.ts";
 import type { HtmlPage } from "./http/handler.ts";
 
-const PROCESS_RECORDS = join(dirname(fileURLToPath(import.meta.url)), "../../../packages/process/src/process-records.ts");
+const PROCESS_RECORDS = join(
+  dirname(fileURLToPath(import.meta.url)),
+  "../../../packages/process/src/process-records.ts",
+);
 const TIMEOUT_MS = 60_000;
 const dir = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
 after(() => rmSync(dir, { recursive: true }));
 const layout = clusterLayout(join(dir, "test"));
 const runningDir = join(layout.run, "experiments");
-for (const part of ["dist", "examples/chaos", ".reports"]) mkdirSync(join(dir, part), { recursive: true });
+for (const part of ["dist", "examples/chaos", ".reports"])
+  mkdirSync(join(dir, part), { recursive: true });
 mkdirSync(runningDir, { recursive: true });
-writeFileSync(join(dir, "examples/chaos/a.yaml"), "kind: Experiment\nmetadata: {name: a}\nspec: {description: Breaks a}\n");
+writeFileSync(
+  join(dir, "examples/chaos/a.yaml"),
+  "kind: Experiment\nmetadata: {name: a}\nspec: {description: Breaks a}\n",
+);
 writeFileSync(join(dir, ".reports/a-1.html"), "<h1>a</h1>");
 /** A fake CLI whose experiment runs until it is interrupted. */
 writeFileSync(
@@ -38,13 +45,19 @@ const routes = experimentRoutes({
   install: { node: process.execPath, dist: join(dir, "dist"), path: "/usr/bin:/bin" },
   formatCommand: (...words) => words.join(" "),
 });
-const call = (what: string, body?: unknown, query = "") => routes[what]!(new URLSearchParams(query), body, "");
+const call = (what: string, body?: unknown, query = "") =>
+  routes[what]!(new URLSearchParams(query), body, "");
 const check = async () => (await call("GET experiment")) as ExperimentRun;
 
 test("experiments run through the CLI, one at a time, until they are stopped", async () => {
-  assert.deepEqual(await call("GET experiments"), [{ file: "a.yaml", name: "a", description: "Breaks a" }]);
+  assert.deepEqual(await call("GET experiments"), [
+    { file: "a.yaml", name: "a", description: "Breaks a" },
+  ]);
   assert.deepEqual(await check(), { text: "" });
-  assert.deepEqual(await call("POST experiment", { file: "a.yaml" }), { command: "chaos run examples/chaos/a.yaml", message: "started a" });
+  assert.deepEqual(await call("POST experiment", { file: "a.yaml" }), {
+    command: "chaos run examples/chaos/a.yaml",
+    message: "started a",
+  });
   assert.equal((await check()).running?.experiment, "a");
   await assert.rejects(call("POST experiment", { file: "a.yaml" }), /a is already running/);
   const command = `--name test chaos run ${join(dir, "examples/chaos/a.yaml")}`;
@@ -59,7 +72,10 @@ test("experiments run through the CLI, one at a time, until they are stopped", a
 test("requests can only name experiment and report files", async () => {
   await assert.rejects(call("POST experiment", { file: "../../secret" }), /there is no experiment/);
   await assert.rejects(call("POST experiment", { text: "kind: Pod" }), /is not an experiment/);
-  await assert.rejects(call("POST experiment", { text: "kind: Experiment\nmetadata: {name: ../a}" }), /needs a metadata.name/);
+  await assert.rejects(
+    call("POST experiment", { text: "kind: Experiment\nmetadata: {name: ../a}" }),
+    /needs a metadata.name/,
+  );
   assert.equal(
     ((await call("GET report", undefined, "page=a-1.html")) as HtmlPage).html,
     readFileSync(join(dir, ".reports/a-1.html"), "utf8"),

@@ -7,7 +7,14 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { run } from "@flotilla/process/command.ts";
 import { signal } from "@flotilla/process/proc.ts";
 import { readProcessRecords } from "@flotilla/process/process-records.ts";
-import type { ActionReply, ExperimentFile, ExperimentReport, ExperimentRequest, ExperimentRun, ExperimentView } from "@flotilla/recording";
+import type {
+  ActionReply,
+  ExperimentFile,
+  ExperimentReport,
+  ExperimentRequest,
+  ExperimentRun,
+  ExperimentView,
+} from "@flotilla/recording";
 import { parse } from "yaml";
 import { cliWrapper, hostEnvironment } from "./cli-wrapper.ts";
 import type { FormatCommand } from "./command-routes.ts";
@@ -30,14 +37,25 @@ export interface ExperimentDeps {
   formatCommand: FormatCommand;
 }
 
-/** Routes for chaos experiments. They run `flotilla chaos`, so the dashboard and the CLI behave the same and see each other's runs. */
-export function experimentRoutes({ clock, layout, install, formatCommand }: ExperimentDeps): Record<string, RouteHandler> {
+/**
+ * Routes for chaos experiments. They run `flotilla chaos`, so the dashboard and the CLI behave the
+ * same and see each other's runs.
+ */
+export function experimentRoutes({
+  clock,
+  layout,
+  install,
+  formatCommand,
+}: ExperimentDeps): Record<string, RouteHandler> {
   const examples = join(install.dist, "../examples/chaos");
   const runningDir = join(layout.run, "experiments");
   const running = () => readProcessRecords<Running>(runningDir);
   /** An experiment that was just spawned and hasn't yet written the record that `running` reads. */
   let starting: Running | undefined;
-  const flotilla = () => ({ command: cliWrapper(layout, install), env: hostEnvironment(layout, install) });
+  const flotilla = () => ({
+    command: cliWrapper(layout, install),
+    env: hostEnvironment(layout, install),
+  });
 
   const fileOf = (request: ExperimentRequest): string => {
     if ("file" in request) {
@@ -47,7 +65,8 @@ export function experimentRoutes({ clock, layout, install, formatCommand }: Expe
     }
     const name = readExperiment(String(request.text)).metadata?.name ?? "";
     // The name is used as a file name.
-    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw new UsageError("the experiment needs a metadata.name of lower-case letters and digits");
+    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name))
+      throw new UsageError("the experiment needs a metadata.name of lower-case letters and digits");
     const dir = join(layout.state, "experiments");
     mkdirSync(dir, { recursive: true });
     writeFileSync(join(dir, `${name}.yaml`), request.text);
@@ -56,7 +75,9 @@ export function experimentRoutes({ clock, layout, install, formatCommand }: Expe
 
   return {
     "GET experiments": async (): Promise<ExperimentFile[]> => {
-      const files = existsSync(examples) ? readdirSync(examples).filter((file) => file.endsWith(".yaml")) : [];
+      const files = existsSync(examples)
+        ? readdirSync(examples).filter((file) => file.endsWith(".yaml"))
+        : [];
       return files.map((file) => {
         const { metadata, spec } = readExperiment(readFileSync(join(examples, file), "utf8"));
         return { file, name: metadata?.name ?? file, description: spec?.description ?? "" };
@@ -69,20 +90,35 @@ export function experimentRoutes({ clock, layout, install, formatCommand }: Expe
       const log = join(runningDir, "last.log");
       const text = existsSync(log) ? readFileSync(log, "utf8").slice(-MAX_TEXT) : "";
       const view = readView(join(runningDir, "last.view"));
-      return { ...(first && { running: { experiment: first.experiment, since: first.since } }), text, ...(view && { view }) };
+      return {
+        ...(first && { running: { experiment: first.experiment, since: first.since } }),
+        text,
+        ...(view && { view }),
+      };
     },
     "POST experiment": async (_query, body): Promise<ActionReply> => {
       const other = running()[0] ?? starting;
       if (other) throw new UsageError(`the experiment ${other.experiment} is already running`);
       const file = fileOf(body as ExperimentRequest);
       const { command, env } = flotilla();
-      // The experiment survives flotillad. The next flotillad finds it by its record in `runningDir`.
-      const child = spawn(command, ["chaos", "run", file], { env, stdio: "ignore", detached: true });
-      await new Promise<void>((resolve, reject) => child.once("spawn", resolve).once("error", reject));
+      // The experiment survives flotillad. The next flotillad finds it by its record in
+      // `runningDir`.
+      const child = spawn(command, ["chaos", "run", file], {
+        env,
+        stdio: "ignore",
+        detached: true,
+      });
+      await new Promise<void>((resolve, reject) =>
+        child.once("spawn", resolve).once("error", reject),
+      );
       starting = { experiment: basename(file, ".yaml"), since: rfc3339(clock.now()) };
       child.once("exit", () => (starting = undefined)).unref();
       return {
-        command: formatCommand("chaos", "run", "file" in (body as object) ? `examples/chaos/${basename(file)}` : file),
+        command: formatCommand(
+          "chaos",
+          "run",
+          "file" in (body as object) ? `examples/chaos/${basename(file)}` : file,
+        ),
         message: `started ${basename(file, ".yaml")}`,
       };
     },
@@ -91,18 +127,24 @@ export function experimentRoutes({ clock, layout, install, formatCommand }: Expe
       for (const record of found) signal(record.process, "SIGINT");
       return {
         command: "Ctrl+C",
-        message: found.map(({ experiment }) => `${experiment} is healing its faults and exiting`).join(", ") || "no experiment is running",
+        message:
+          found
+            .map(({ experiment }) => `${experiment} is healing its faults and exiting`)
+            .join(", ") || "no experiment is running",
       };
     },
     "GET reports": async (): Promise<ExperimentReport[]> => {
       const { command, env } = flotilla();
-      const reports = JSON.parse(await run([command, "chaos", "report", "-o", "json"], { env })) as ExperimentReport[];
+      const reports = JSON.parse(
+        await run([command, "chaos", "report", "-o", "json"], { env }),
+      ) as ExperimentReport[];
       return reports.map((report) => ({ ...report, page: basename(report.page) })).reverse();
     },
     "GET report": async (query) => {
       const page = query.get("page") ?? "";
       const file = join(dirname(layout.state), ".reports", basename(page));
-      if (!/^[\w.-]+\.html$/.test(page) || !existsSync(file)) throw new NotFoundError(`there is no report "${page}"`);
+      if (!/^[\w.-]+\.html$/.test(page) || !existsSync(file))
+        throw new NotFoundError(`there is no report "${page}"`);
       return new HtmlPage(readFileSync(file, "utf8"));
     },
   };
@@ -127,6 +169,7 @@ function readExperiment(text: string): ExperimentText {
   } catch (error) {
     throw new UsageError((error as Error).message.split("\n")[0]!, { cause: error });
   }
-  if (found?.kind !== "Experiment") throw new UsageError("this file is not an experiment: it needs kind: Experiment");
+  if (found?.kind !== "Experiment")
+    throw new UsageError("this file is not an experiment: it needs kind: Experiment");
   return found;
 }

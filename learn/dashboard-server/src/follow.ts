@@ -10,10 +10,15 @@ export interface FollowDeps {
 }
 
 /**
- * Connects a browser to `flotilla lab follow` or `flotilla drill follow`, so that the dashboard and the CLI run the same labs and drills.
- * Each message is one line of that command's input or output.
+ * Connects a browser to `flotilla lab follow` or `flotilla drill follow`, so that the dashboard and
+ * the CLI run the same labs and drills. Each message is one line of that command's input or output.
  */
-export function follow({ layout, install }: FollowDeps, command: "lab" | "drill", socket: WebSocket, query: URLSearchParams): void {
+export function follow(
+  { layout, install }: FollowDeps,
+  command: "lab" | "drill",
+  socket: WebSocket,
+  query: URLSearchParams,
+): void {
   const language = query.get("language") === "es" ? "es" : "en";
   const child = spawn(cliWrapper(layout, install), [command, "follow", "--language", language], {
     env: hostEnvironment(layout, install),

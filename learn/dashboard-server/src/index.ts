@@ -1,4 +1,7 @@
-/** The dashboard's server. Start with `dashboard-server.ts`. `core.ts` is the subset that also runs in a browser. */
+/**
+ * The dashboard's server. Start with `dashboard-server.ts`. `core.ts` is the subset that also runs
+ * in a browser.
+ */
 
 export { requestEvent } from "./audit.ts";
 export { takeCensus } from "./census.ts";

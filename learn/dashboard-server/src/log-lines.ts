@@ -5,8 +5,8 @@ const CRI_LINE = /^(\d{4}-\S+) (?:stdout|stderr) [FP] (.*)$/;
 
 /**
  * Returns the last `count` lines written up to `until`.
- * @param text a log in CRI format, or JSON lines with a `time` field as Docker and the cluster's components write them. Lines without a
- *   time inherit that of the previous line
+ * @param text a log in CRI format, or JSON lines with a `time` field as Docker and the cluster's
+ *   components write them. Lines without a time inherit that of the previous line
  */
 export function linesUntil(text: string, until: number, count: number): LogLine[] {
   const lines = text.split("\n").filter((line) => line !== "");
@@ -19,7 +19,9 @@ export function linesUntil(text: string, until: number, count: number): LogLine[
     else to = middle;
   }
   const first = Math.max(0, from - count);
-  return lines.slice(first, from).map((line, i) => ({ at: timeAt(lines, first + i), text: textOf(line) }));
+  return lines
+    .slice(first, from)
+    .map((line, i) => ({ at: timeAt(lines, first + i), text: textOf(line) }));
 }
 
 /** The time of a line, or of the last one before it that has one. */
@@ -36,7 +38,8 @@ function timeAt(lines: readonly string[], index: number): number {
 function textOf(line: string): string {
   const plain = CRI_LINE.exec(line)?.[2] ?? line;
   const entry = fieldsOf(plain);
-  if (typeof entry?.["log"] === "string") return textOf(entry["log"].trimEnd()); // Docker's json-file format
+  // Docker's json-file format
+  if (typeof entry?.["log"] === "string") return textOf(entry["log"].trimEnd());
   if (typeof entry?.["msg"] !== "string") return plain;
   const { level, time, component, msg, ...fields } = entry;
   const pairs = Object.entries(fields).map(([name, value]) => `${name}=${valueText(value)}`);

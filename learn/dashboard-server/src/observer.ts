@@ -1,5 +1,11 @@
 import type { Clock, Logger, Random, Timer } from "@flotilla/base";
-import { type ClusterEvent, LiveTable, listEntries, Recording, type SegmentFiles } from "@flotilla/recording";
+import {
+  type ClusterEvent,
+  LiveTable,
+  listEntries,
+  Recording,
+  type SegmentFiles,
+} from "@flotilla/recording";
 import type { Collector, Sources } from "./collector.ts";
 import { type FrameListener, FrameStream, type ViewerSocket } from "./http/stream.ts";
 import { Poller } from "./poller.ts";
@@ -7,7 +13,10 @@ import { UnlistedPods } from "./unlisted-pods.ts";
 
 /** Changes are batched for this long. */
 const FRAME_MS = 50;
-/** A browser's work for a frame grows with the table, so a larger table has fewer frames: two per second with 10,000 entries. */
+/**
+ * A browser's work for a frame grows with the table, so a larger table has fewer frames: two per
+ * second with 10,000 entries.
+ */
 const FRAME_MS_PER_ENTRY = 0.05;
 /** After one of these events, collectors poll faster for a while. */
 const DISRUPTIVE_EVENTS = new Set<ClusterEvent["type"]>([
@@ -24,7 +33,10 @@ export interface ObserverDeps {
   random: Random;
   log: Logger;
   files: (stream: "frames" | "objects" | "events") => SegmentFiles;
-  /** Returns a multiplier for poll intervals while nothing happens. Simulated time may pass faster than real time. */
+  /**
+   * Returns a multiplier for poll intervals while nothing happens. Simulated time may pass faster
+   * than real time.
+   */
   pace?: () => number;
   /** Whether a drill is running. */
   isLocked?: () => boolean;
@@ -78,7 +90,10 @@ export class Observer {
   }
 
   /** @param cluster returns the cluster, or undefined if it is stopped */
-  start<C>(make: (sources: Sources) => readonly Collector<C>[], cluster: () => C | undefined): void {
+  start<C>(
+    make: (sources: Sources) => readonly Collector<C>[],
+    cluster: () => C | undefined,
+  ): void {
     const { clock, random, log } = this.deps;
     const sources: Sources = {
       clock,
@@ -88,7 +103,8 @@ export class Observer {
       nodes: this.nodes,
       unlisted: this.unlisted,
       unknown: new Set(["objects", "etcd"]),
-      recordObject: (key, object) => this.record(() => this.recording.addObject(clock.now(), key, object ?? null)),
+      recordObject: (key, object) =>
+        this.record(() => this.recording.addObject(clock.now(), key, object ?? null)),
       isWatched: () => this.poller.isWatched,
       isDisrupted: () => this.poller.isDisrupted,
       isLocked: () => this.isLocked(),
@@ -106,7 +122,10 @@ export class Observer {
   private changed(): void {
     if (this.timer) return;
     const frameMs = Math.max(FRAME_MS, this.live.table.size * FRAME_MS_PER_ENTRY);
-    this.timer = this.deps.clock.setTimeout(() => this.flush(), frameMs * this.poller.intervalFactor);
+    this.timer = this.deps.clock.setTimeout(
+      () => this.flush(),
+      frameMs * this.poller.intervalFactor,
+    );
   }
 
   private flush(): void {
@@ -117,10 +136,17 @@ export class Observer {
     this.record(() => this.recording.add(frame));
     const [cluster] = listEntries(this.live.table, "cluster");
     // A cluster that is starting needs all the CPU itself.
-    if (cluster?.[1].state === "running" && frame.events.some(({ type }) => DISRUPTIVE_EVENTS.has(type))) this.poller.boost();
+    if (
+      cluster?.[1].state === "running" &&
+      frame.events.some(({ type }) => DISRUPTIVE_EVENTS.has(type))
+    )
+      this.poller.boost();
   }
 
-  /** Writes to the recording. If the disk is full, the recording has a gap and the dashboard keeps working. */
+  /**
+   * Writes to the recording. If the disk is full, the recording has a gap and the dashboard keeps
+   * working.
+   */
   private record(write: () => void): void {
     try {
       write();

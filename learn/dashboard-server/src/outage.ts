@@ -1,6 +1,6 @@
 /**
- * A pending attempt counts as failed after this time, or after twice the latency of the slowest recent write if that is longer, so that a
- * busy host isn't mistaken for an outage.
+ * A pending attempt counts as failed after this time, or after twice the latency of the slowest
+ * recent write if that is longer, so that a busy host isn't mistaken for an outage.
  */
 const MIN_TIMEOUT_MS = 100;
 const LAST_WRITES = 20;
@@ -11,8 +11,9 @@ interface Attempt {
 }
 
 /**
- * Detects write outages from probe attempts. Attempts overlap, since one that hangs says nothing about the next. An outage lasts from the
- * start of the first failed attempt to the end of the next successful one.
+ * Detects write outages from probe attempts. Attempts overlap, since one that hangs says nothing
+ * about the next. An outage lasts from the start of the first failed attempt to the end of the next
+ * successful one.
  */
 export class OutageDetector {
   private readonly attempts = new Set<Attempt>();
@@ -41,7 +42,9 @@ export class OutageDetector {
     // Before the first success, the cluster may just be starting.
     if (this.since !== undefined || this.durationsMs.length === 0) return;
     const timeoutMs = Math.max(MIN_TIMEOUT_MS, 2 * Math.max(...this.durationsMs));
-    const failed = [...this.attempts].find(({ startMs, hasFailed }) => hasFailed || now - startMs > timeoutMs);
+    const failed = [...this.attempts].find(
+      ({ startMs, hasFailed }) => hasFailed || now - startMs > timeoutMs,
+    );
     if (!failed) return;
     this.since = failed.startMs;
     this.report(false, failed.startMs);

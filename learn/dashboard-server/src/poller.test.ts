@@ -42,7 +42,10 @@ test("collectors poll often while the dashboard is open, and rarely or never oth
 
   poller.boost();
   await clock.advanceAsync(14_000);
-  assert.ok(rare.seen.polls > before + 100, "a fault is polled often although the dashboard is closed");
+  assert.ok(
+    rare.seen.polls > before + 100,
+    "a fault is polled often although the dashboard is closed",
+  );
   assert.equal(never.seen.suspensions, 1);
   const pollsSoFar = never.seen.polls;
   // The user opens the dashboard because of the fault.

@@ -5,12 +5,15 @@ import type { Collector } from "./collector.ts";
 const DISRUPTION_WINDOW_MS = 15_000;
 /** For this long after an event, collectors that measure a fault's duration poll even faster. */
 const BURST_MS = 4000;
-/** Sleep time of collectors that only run while the dashboard is open. Opening it wakes them, so this can be long. */
+/**
+ * Sleep time of collectors that only run while the dashboard is open. Opening it wakes them, so
+ * this can be long.
+ */
 const SUSPEND_MS = 3_600_000;
 
 /**
- * Runs the collectors: often while the dashboard is open or after an event, and rarely otherwise. Each has its own loop, so one that hangs
- * doesn't block the others.
+ * Runs the collectors: often while the dashboard is open or after an event, and rarely otherwise.
+ * Each has its own loop, so one that hangs doesn't block the others.
  */
 export class Poller {
   private readonly clock: Clock;
@@ -22,7 +25,10 @@ export class Poller {
   /** Aborted to wake the collectors when they should poll faster. */
   private wakeup = new AbortController();
 
-  /** @param pace returns a multiplier for poll intervals while nothing happens, for when viewers couldn't follow that many updates */
+  /**
+   * @param pace returns a multiplier for poll intervals while nothing happens, for when viewers
+   *   couldn't follow that many updates
+   */
   constructor(clock: Clock, log: Logger, pace = () => 1) {
     this.clock = clock;
     this.log = log;
@@ -44,7 +50,10 @@ export class Poller {
     return () => void this.watchers--;
   }
 
-  /** The current multiplier for poll intervals. It is 1 right after an event, so that its effects are measured exactly. */
+  /**
+   * The current multiplier for poll intervals. It is 1 right after an event, so that its effects
+   * are measured exactly.
+   */
   get intervalFactor(): number {
     return this.isDisrupted ? 1 : this.pace();
   }
@@ -83,13 +92,20 @@ export class Poller {
         try {
           await collector.poll(running);
         } catch (error) {
-          this.log.debug("poll failed", { collector: collector.name, why: (error as Error).message });
+          this.log.debug("poll failed", {
+            collector: collector.name,
+            why: (error as Error).message,
+          });
         }
       } else if (!isSuspended) {
         isSuspended = true;
         collector.suspend?.();
       }
-      await sleep(this.clock, periodMs === undefined ? SUSPEND_MS : periodMs * this.intervalFactor, this.wakeup.signal);
+      await sleep(
+        this.clock,
+        periodMs === undefined ? SUSPEND_MS : periodMs * this.intervalFactor,
+        this.wakeup.signal,
+      );
     }
     collector.close?.();
   }

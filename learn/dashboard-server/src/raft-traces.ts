@@ -12,7 +12,10 @@ export class RaftTraces {
     this.sinceMs = sinceMs;
   }
 
-  /** The sequence number after which this member's records are new. Sequence numbers are at least their time in Unix microseconds. */
+  /**
+   * The sequence number after which this member's records are new. Sequence numbers are at least
+   * their time in Unix microseconds.
+   */
   position(node: string): number {
     return this.sequences.get(node) ?? Math.floor(this.sinceMs) * 1000 - 1;
   }
@@ -21,6 +24,12 @@ export class RaftTraces {
     const last = trace.at(-1);
     if (!last) return;
     this.sequences.set(node, last.sequence);
-    this.live.report({ type: "raft-traced", at: Math.floor(last.sequence / 1000), member: `member/${node}`, voters, records: trace });
+    this.live.report({
+      type: "raft-traced",
+      at: Math.floor(last.sequence / 1000),
+      member: `member/${node}`,
+      voters,
+      records: trace,
+    });
   }
 }

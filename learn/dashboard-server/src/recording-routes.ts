@@ -17,7 +17,13 @@ export interface RecordingRouteDeps {
 const MAX_FILE_MS = 3_600_000;
 
 /** Routes that read the current state and the recording. */
-export function recordingRoutes({ clock, live, recording, save, cluster }: RecordingRouteDeps): Record<string, RouteHandler> {
+export function recordingRoutes({
+  clock,
+  live,
+  recording,
+  save,
+  cluster,
+}: RecordingRouteDeps): Record<string, RouteHandler> {
   const time = (query: URLSearchParams, name: string, fallback: number): number => {
     const text = query.get(name);
     const value = text === null ? fallback : Number(text);
@@ -25,8 +31,10 @@ export function recordingRoutes({ clock, live, recording, save, cluster }: Recor
     return value;
   };
   return {
-    "GET history": (query) => recording.history(time(query, "from", 0), time(query, "to", clock.now())),
-    "GET table": async (query) => (query.has("at") ? recording.table(time(query, "at", 0)) : live.full(clock.now())),
+    "GET history": (query) =>
+      recording.history(time(query, "from", 0), time(query, "to", clock.now())),
+    "GET table": async (query) =>
+      query.has("at") ? recording.table(time(query, "at", 0)) : live.full(clock.now()),
     "GET object": async (query) => {
       const key = query.get("key") ?? "";
       const object = await recording.object(key, time(query, "at", clock.now()));

@@ -24,12 +24,28 @@ export interface SharedRouteDeps {
 /** The directory with the dashboard's bundle. */
 export const getAssetsDirectory = ({ dist }: Install): string => join(dist, "dashboard");
 
-/** The routes of every real (not simulated) cluster: history, actions, faults, objects, experiments and explanations. */
-export function sharedRoutes({ clock, layout, install, observer, cluster, backend }: SharedRouteDeps): Record<string, RouteHandler> {
+/**
+ * The routes of every real (not simulated) cluster: history, actions, faults, objects, experiments
+ * and explanations.
+ */
+export function sharedRoutes({
+  clock,
+  layout,
+  install,
+  observer,
+  cluster,
+  backend,
+}: SharedRouteDeps): Record<string, RouteHandler> {
   const { live, recording } = observer;
   const formatCommand = commandFormatter(cluster);
   return {
-    ...recordingRoutes({ clock, live, recording, cluster, save: (excerpt) => exportHtml(getAssetsDirectory(install), excerpt) }),
+    ...recordingRoutes({
+      clock,
+      live,
+      recording,
+      cluster,
+      save: (excerpt) => exportHtml(getAssetsDirectory(install), excerpt),
+    }),
     ...commandRoutes(backend, formatCommand),
     ...editorRoutes((fn) => withApiServer(layout.adminKubeconfig, fn)),
     ...experimentRoutes({ clock, layout, install, formatCommand }),

@@ -8,7 +8,10 @@ import type { SegmentFiles } from "@flotilla/recording";
 
 const FILE = /^(\d+)\.jsonl(\.gz)?$/;
 
-/** The segment files of one stream of a recording: `<start>.jsonl` while it is appended to, then `<start>.jsonl.gz`. */
+/**
+ * The segment files of one stream of a recording: `<start>.jsonl` while it is appended to, then
+ * `<start>.jsonl.gz`.
+ */
 export function segmentFiles(dir: string): SegmentFiles {
   try {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
@@ -31,7 +34,8 @@ export function segmentFiles(dir: string): SegmentFiles {
       const text = await readFile(plain(start)).catch(undefinedIfMissing);
       if (!text) return statSync(gzipPath(start)).size;
       const compressed = await promisify(gzip)(text);
-      // The compressed file is renamed into place atomically. If flotillad crashes before the removal, both exist with the same contents.
+      // The compressed file is renamed into place atomically. If flotillad crashes before the
+      // removal, both exist with the same contents.
       await writeFile(`${gzipPath(start)}.new`, compressed, { mode: 0o600 });
       await rename(`${gzipPath(start)}.new`, gzipPath(start));
       await rm(plain(start));

@@ -13,7 +13,13 @@ const LINE = {
   verb: "create",
   user: { username: "kubernetes-admin", groups: [] },
   userAgent: "kubectl/v1.36.0 (linux/amd64) kubernetes/abc",
-  objectRef: { resource: "pods", subresource: "eviction", namespace: "default", name: "web-1", apiVersion: "v1" },
+  objectRef: {
+    resource: "pods",
+    subresource: "eviction",
+    namespace: "default",
+    name: "web-1",
+    apiVersion: "v1",
+  },
   responseStatus: { metadata: {}, code: 201 },
   requestReceivedTimestamp: "2026-12-20T02:00:00.100000Z",
   stageTimestamp: "2026-12-20T02:00:00.127000Z",
@@ -35,7 +41,12 @@ test("an audit log line becomes a request event, unless it is a read or comes fr
     code: 201,
     durationMs: 27,
   });
-  for (const other of [{ verb: "list" }, { userAgent: "flotilla" }, { stage: "RequestReceived" }, { objectRef: undefined }])
+  for (const other of [
+    { verb: "list" },
+    { userAgent: "flotilla" },
+    { stage: "RequestReceived" },
+    { objectRef: undefined },
+  ])
     assert.equal(event(other), undefined);
 });
 
@@ -48,7 +59,12 @@ apiserver_request_total{verb="WATCH",resource="pods",code="200"} 50
 apiserver_longrunning_requests{verb="WATCH",resource="pods"} 7
 apiserver_longrunning_requests{verb="WATCH",resource="nodes"} 1
 `;
-  assert.deepEqual(requestCounts(parseCounters(metrics)), { reads: 5, writes: 4, errors: 2, watches: 8 });
+  assert.deepEqual(requestCounts(parseCounters(metrics)), {
+    reads: 5,
+    writes: 4,
+    errors: 2,
+    watches: 8,
+  });
 });
 
 test("log lines are read exactly once, also across rotation", () => {

@@ -21,25 +21,37 @@ interface Command {
 
 export interface TerminalDeps {
   clock: Clock;
-  /** Returns the command line that opens a shell on a node. @throws UsageError */
+  /**
+   * Returns the command line that opens a shell on a node.
+   * @throws UsageError
+   */
   nodeShell: (node: string) => string[];
   layout: Layout;
   install: Install;
 }
 
-/** Connects a browser to a shell on the host, on a node or in a pod, as the user who started the cluster. */
+/**
+ * Connects a browser to a shell on the host, on a node or in a pod, as the user who started the
+ * cluster.
+ */
 export function openTerminal(deps: TerminalDeps, socket: WebSocket, query: URLSearchParams): void {
   let child: ChildProcess;
   try {
     const { argv, cwd, env } = commandOf(deps, query);
     const [executable, ...args] = inTerminal(argv);
-    child = spawn(executable!, args, { cwd, env: { ...env, TERM: "xterm-256color", SHELL: "/bin/sh" }, stdio: "pipe" });
+    child = spawn(executable!, args, {
+      cwd,
+      env: { ...env, TERM: "xterm-256color", SHELL: "/bin/sh" },
+      stdio: "pipe",
+    });
   } catch (error) {
     socket.send(Buffer.from(`${(error as Error).message}\r\n`));
     return socket.close();
   }
   const resize = (columns: number, rows: number) => {
-    const isSize = [columns, rows].every((value) => Number.isInteger(value) && value > 0 && value <= MAX_SIZE);
+    const isSize = [columns, rows].every(
+      (value) => Number.isInteger(value) && value > 0 && value <= MAX_SIZE,
+    );
     if (isSize && child.pid) void resizeTerminal(deps.clock, child.pid, columns, rows);
   };
   const show = (data: Buffer) => {
@@ -77,7 +89,18 @@ function commandOf({ nodeShell, layout, install }: TerminalDeps, query: URLSearc
   if (pod) {
     const [namespace = "", name = ""] = pod.split("/");
     const containerFlag = container ? [`--container=${container}`] : [];
-    const argv = ["kubectl", "exec", "-it", `--namespace=${namespace}`, ...containerFlag, `pod/${name}`, "--", "sh", "-c", POD_SHELL];
+    const argv = [
+      "kubectl",
+      "exec",
+      "-it",
+      `--namespace=${namespace}`,
+      ...containerFlag,
+      `pod/${name}`,
+      "--",
+      "sh",
+      "-c",
+      POD_SHELL,
+    ];
     return { argv, cwd: homedir, env: host };
   }
   return { argv: [shell && existsSync(shell) ? shell : "/bin/sh"], cwd: homedir, env: host };

@@ -7,7 +7,10 @@ export interface UnlistedPod {
   owner: Key<"workload"> | undefined;
 }
 
-/** The pods that have no entry of their own in a large cluster. The table has their number on each node. */
+/**
+ * The pods that have no entry of their own in a large cluster. The table has their number on each
+ * node.
+ */
 export class UnlistedPods {
   private readonly pods = new Map<Key<"pod">, UnlistedPod>();
   private readonly live: LiveTable;

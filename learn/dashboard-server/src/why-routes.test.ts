@@ -14,19 +14,42 @@ function explain(script: string, query: Record<string, string>): Promise<unknown
   const install = { node: process.execPath, dist: join(dir, "dist"), path: "/usr/bin:/bin" };
   mkdirSync(install.dist, { recursive: true });
   writeFileSync(join(install.dist, "cli.mjs"), script);
-  return whyRoutes({ layout: clusterLayout(join(dir, "test")), install })["GET why"](new URLSearchParams(query), undefined, "");
+  return whyRoutes({ layout: clusterLayout(join(dir, "test")), install })["GET why"](
+    new URLSearchParams(query),
+    undefined,
+    "",
+  );
 }
 
 const ECHO = "console.log(JSON.stringify(process.argv.slice(4)))";
 
 test("objects are named as kubectl takes them", async () => {
   const web = { type: "apps/v1/deployments", namespace: "shop", name: "web" };
-  assert.deepEqual(await explain(ECHO, web), ["why", "-o", "json", "--namespace", "shop", "--", "deployments.apps", "web"]);
-  assert.deepEqual(await explain(ECHO, { type: "v1/nodes", name: "cp1" }), ["why", "-o", "json", "--", "nodes", "cp1"]);
+  assert.deepEqual(await explain(ECHO, web), [
+    "why",
+    "-o",
+    "json",
+    "--namespace",
+    "shop",
+    "--",
+    "deployments.apps",
+    "web",
+  ]);
+  assert.deepEqual(await explain(ECHO, { type: "v1/nodes", name: "cp1" }), [
+    "why",
+    "-o",
+    "json",
+    "--",
+    "nodes",
+    "cp1",
+  ]);
   assert.deepEqual(await explain(ECHO, {}), ["why", "-o", "json", "--"]);
 });
 
 test("a failed command's message is returned", async () => {
   const failing = `console.error('pods "web" not found'); process.exit(1)`;
-  await assert.rejects(explain(failing, { type: "v1/pods", name: "web" }), { name: "UsageError", message: 'pods "web" not found' });
+  await assert.rejects(explain(failing, { type: "v1/pods", name: "web" }), {
+    name: "UsageError",
+    message: 'pods "web" not found',
+  });
 });

@@ -6,17 +6,41 @@ import { cliWrapper, hostEnvironment } from "./cli-wrapper.ts";
 import type { RouteHandler } from "./http/handler.ts";
 import { formatKind } from "./kind-of.ts";
 
-/** Explains an object or diagnoses the cluster. It runs `flotilla why`, so that the dashboard and the CLI agree. */
-export function whyRoutes({ layout, install }: { layout: Layout; install: Install }): Record<"GET why", RouteHandler> {
+/**
+ * Explains an object or diagnoses the cluster. It runs `flotilla why`, so that the dashboard and
+ * the CLI agree.
+ */
+export function whyRoutes({
+  layout,
+  install,
+}: {
+  layout: Layout;
+  install: Install;
+}): Record<"GET why", RouteHandler> {
   return {
     "GET why": async (query): Promise<Explanation[]> => {
-      const [type, name, namespace] = ["type", "name", "namespace"].map((field) => query.get(field) ?? "") as [string, string, string];
+      const [type, name, namespace] = ["type", "name", "namespace"].map(
+        (field) => query.get(field) ?? "",
+      ) as [string, string, string];
       const object = type && name ? [formatKind(type), name] : [];
-      const args = ["why", "-o", "json", ...(namespace ? ["--namespace", namespace] : []), "--", ...object];
+      const args = [
+        "why",
+        "-o",
+        "json",
+        ...(namespace ? ["--namespace", namespace] : []),
+        "--",
+        ...object,
+      ];
       try {
-        return JSON.parse(await run([cliWrapper(layout, install), ...args], { env: hostEnvironment(layout, install) }));
+        return JSON.parse(
+          await run([cliWrapper(layout, install), ...args], {
+            env: hostEnvironment(layout, install),
+          }),
+        );
       } catch (error) {
-        throw error instanceof CommandError ? new UsageError(error.printed || error.message) : error;
+        throw error instanceof CommandError
+          ? new UsageError(error.printed || error.message)
+          : error;
       }
     },
   };

@@ -38,7 +38,11 @@ test("the keyboard opens a component's details, moves focus there, and returns",
     const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
     await page.locator(".node-name", { hasText: "worker2" }).focus();
     await page.keyboard.press("Enter");
-    await eventually("the details have the focus", async () => (await focused()).trim() === "worker2", TIMEOUT_MS);
+    await eventually(
+      "the details have the focus",
+      async () => (await focused()).trim() === "worker2",
+      TIMEOUT_MS,
+    );
     await page.keyboard.press("Tab");
     await page.keyboard.press("Tab");
     assert.equal(await focused(), "Kill");
@@ -70,7 +74,8 @@ test("the time slider starts at its right end, even before there is a history", 
 test("on a phone, the timeline is collapsed until the user goes back in time", () =>
   visit(
     async (page) => {
-      const height = () => page.locator(".axis").evaluate((axis) => axis.getBoundingClientRect().height);
+      const height = () =>
+        page.locator(".axis").evaluate((axis) => axis.getBoundingClientRect().height);
       assert.ok((await height()) < 60, String(await height()));
       await page.locator("input[type=range]").fill(String(server.now() - 5000));
       await page.locator(".canvas canvas").waitFor();
@@ -85,23 +90,38 @@ test("in a lab at 1280x650, the nodes and the terminal are both fully visible, a
       const box = (selector: string) =>
         page.locator(selector).evaluate((element) => {
           const { bottom, width, height } = element.getBoundingClientRect();
-          return { bottom: Math.round(bottom), width: Math.round(width), height: Math.round(height) };
+          return {
+            bottom: Math.round(bottom),
+            width: Math.round(width),
+            height: Math.round(height),
+          };
         });
       await page.getByRole("button", { name: "Labs", exact: true }).click();
       server.labs.start();
       await page.getByRole("button", { name: "Type it" }).first().click();
       await page.locator(".xterm-rows", { hasText: "$" }).waitFor();
       const before = { terminal: await box(".terminals"), side: await box(".side") };
-      assert.ok(before.terminal.height >= 200 && before.terminal.bottom <= 650, JSON.stringify(before));
+      assert.ok(
+        before.terminal.height >= 200 && before.terminal.bottom <= 650,
+        JSON.stringify(before),
+      );
       assert.ok((await box("[data-node=cp1] .processes")).bottom <= (await box("main")).bottom);
 
       await page.getByRole("separator", { name: "Height of the terminal" }).press("ArrowUp");
-      await eventually("the terminal is higher", async () => (await box(".terminals")).height > before.terminal.height, TIMEOUT_MS);
+      await eventually(
+        "the terminal is higher",
+        async () => (await box(".terminals")).height > before.terminal.height,
+        TIMEOUT_MS,
+      );
       await page.mouse.move(1280 - before.side.width, 200);
       await page.mouse.down();
       await page.mouse.move(640, 200);
       await page.mouse.up();
-      await eventually("the panel takes half of the window", async () => (await box(".side")).width === 640, TIMEOUT_MS);
+      await eventually(
+        "the panel takes half of the window",
+        async () => (await box(".side")).width === 640,
+        TIMEOUT_MS,
+      );
       server.labs.stop();
     },
     { width: 1280, height: 650 },

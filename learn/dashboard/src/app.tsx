@@ -42,7 +42,10 @@ function App() {
       data-past={dashboard.selectedTime.value !== undefined}
       data-connection={connection}
       data-panel={dashboard.panel.value}
-      style={{ "--side-width": `${dashboard.layout.sizeOf(side)}vw`, "--terminal-height": `${dashboard.layout.sizeOf("terminal")}dvh` }}
+      style={{
+        "--side-width": `${dashboard.layout.sizeOf(side)}vw`,
+        "--terminal-height": `${dashboard.layout.sizeOf("terminal")}dvh`,
+      }}
     >
       {dashboard.deps.hasNavigation && <PlaygroundLinks />}
       <Header />

@@ -1,5 +1,5 @@
-// The playground's service worker. It caches all files for offline use. After a new release it fetches the new files, which take effect
-// once all tabs with the old ones are closed.
+// The playground's service worker. It caches all files for offline use. After a new release it
+// fetches the new files, which take effect once all tabs with the old ones are closed.
 
 // Defined by the build: a version that changes with the files, and their paths.
 declare const VERSION: string;
@@ -7,8 +7,14 @@ declare const FILES: readonly string[];
 
 /** The subset of ServiceWorkerGlobalScope that is used here. */
 interface ServiceWorkerScope {
-  addEventListener(type: "install" | "activate", listener: (event: { waitUntil(work: Promise<unknown>): void }) => void): void;
-  addEventListener(type: "fetch", listener: (event: { request: Request; respondWith(respond: Promise<Response>): void }) => void): void;
+  addEventListener(
+    type: "install" | "activate",
+    listener: (event: { waitUntil(work: Promise<unknown>): void }) => void,
+  ): void;
+  addEventListener(
+    type: "fetch",
+    listener: (event: { request: Request; respondWith(respond: Promise<Response>): void }) => void,
+  ): void;
   registration: { scope: string };
 }
 // This workspace is compiled with the DOM types, which don't include it.
@@ -23,7 +29,9 @@ scope.addEventListener("install", (event) => {
 
 scope.addEventListener("activate", (event) => {
   const deleteOldCaches = async () => {
-    const names = (await caches.keys()).filter((name) => name.startsWith(NAME) && name !== NAME + VERSION);
+    const names = (await caches.keys()).filter(
+      (name) => name.startsWith(NAME) && name !== NAME + VERSION,
+    );
     await Promise.all(names.map((name) => caches.delete(name)));
   };
   event.waitUntil(deleteOldCaches());

@@ -34,7 +34,10 @@ after(async () => {
   server?.close();
 });
 
-/** Opens the dashboard, and fails on any console output, such as an error or a Content-Security-Policy violation. */
+/**
+ * Opens the dashboard, and fails on any console output, such as an error or a
+ * Content-Security-Policy violation.
+ */
 function visit(
   locale: Locale,
   run: (page: Page) => Promise<void>,
@@ -58,7 +61,11 @@ const isTitleVisible = () => {
   return top >= 0 && bottom <= document.querySelector(".axis")!.getBoundingClientRect().top;
 };
 const shows = (page: Page, what: string, text: RegExp) =>
-  eventually(`${what} shows ${text}`, async () => text.test((await page.locator(what).first().textContent()) ?? ""), TIMEOUT_MS);
+  eventually(
+    `${what} shows ${text}`,
+    async () => text.test((await page.locator(what).first().textContent()) ?? ""),
+    TIMEOUT_MS,
+  );
 
 test("without the terminal, the bundle is smaller than 150 KB", () => {
   const files = readdirSync(join(DIR, "assets")).filter((name) => name.endsWith(".br"));
@@ -73,7 +80,11 @@ test("a click kills the etcd leader, and the dashboard shows the new leader, the
     await shows(page, "h1", /^etcd leader: cp\d/);
     const before = await page.locator("h1").textContent();
     await page.getByRole("button", { name: "Kill the etcd leader" }).click();
-    await shows(page, ".summary", /etcd on cp\d was killed\. cp\d was elected after \d+ ms\. Writes were unavailable for \d+ ms\./);
+    await shows(
+      page,
+      ".summary",
+      /etcd on cp\d was killed\. cp\d was elected after \d+ ms\. Writes were unavailable for \d+ ms\./,
+    );
     assert.notEqual(await page.locator("h1").textContent(), before);
     await shows(page, ".toast", /flotilla kill etcd-leader/);
     await shows(page, ".explanation", /^Step 1 of 13 .* cp\d is the leader in term \d/);
@@ -104,7 +115,8 @@ test("an object's YAML can be edited, and API server errors are shown", () =>
     await page.getByLabel("Kind").selectOption("apps/v1/deployments");
     await page.locator(".table button", { hasText: "web" }).click();
     const text = page.getByRole("textbox", { name: "YAML of web" });
-    const replace = async (replicas: number) => text.fill((await text.inputValue()).replace(/replicas: .*/, `replicas: ${replicas}`));
+    const replace = async (replicas: number) =>
+      text.fill((await text.inputValue()).replace(/replicas: .*/, `replicas: ${replicas}`));
     await replace(-1);
     await page.keyboard.press("Control+Enter");
     await shows(page, ".problem", /spec\.replicas: Invalid value: -1/);
@@ -120,7 +132,11 @@ test("an object's YAML can be edited, and API server errors are shown", () =>
     await page.getByRole("button", { name: "Merge with my changes" }).click();
     assert.match(await text.inputValue(), /replicas: 5\n {2}paused: true/);
     await page.getByRole("button", { name: "Apply", exact: true }).click();
-    await shows(page, ".toast", /deployment\.apps\/web edited.*kubectl edit deployments\.apps web -n default/);
+    await shows(
+      page,
+      ".toast",
+      /deployment\.apps\/web edited.*kubectl edit deployments\.apps web -n default/,
+    );
     await page.locator(".problem").waitFor({ state: "detached" });
     await page.locator("input[type=range]").fill(String(Date.now() - 2000));
     await shows(page, ".details", /You are viewing a past state, which is read-only/);
@@ -136,7 +152,11 @@ test("a Secret's values are shown only on request", () =>
     assert.match(await text.inputValue(), /password: 5 bytes/);
     assert.equal(await text.isEditable(), false);
     await page.getByRole("button", { name: "Show the values and edit" }).click();
-    await eventually("the value is there", async () => /aGVsbG8=/.test(await text.inputValue()), TIMEOUT_MS);
+    await eventually(
+      "the value is there",
+      async () => /aGVsbG8=/.test(await text.inputValue()),
+      TIMEOUT_MS,
+    );
     assert.equal(await text.isEditable(), true);
   }));
 
@@ -162,20 +182,34 @@ test("an experiment can be started, and its output and verdict are shown", () =>
     await page.getByRole("button", { name: "Start: etcd-leader" }).click();
     await shows(page, ".toast", /flotilla chaos run examples\/chaos\/etcd-leader\.yaml/);
     await shows(page, ".run", /killed etcd-cp3.*etcd is led by cp2/s);
-    assert.equal(await page.getByRole("button", { name: "Start: kubelet-killed" }).isDisabled(), true);
+    assert.equal(
+      await page.getByRole("button", { name: "Start: kubelet-killed" }).isDisabled(),
+      true,
+    );
     await shows(page, ".live-report p", /A fault is active/);
-    assert.equal(await page.locator(".live-report p").evaluate((element) => getComputedStyle(element).fontWeight), "700");
+    assert.equal(
+      await page
+        .locator(".live-report p")
+        .evaluate((element) => getComputedStyle(element).fontWeight),
+      "700",
+    );
     server.experiments.finish();
     await shows(page, ".run h3", /Last run: etcd-leader passed/);
     await shows(page, ".live-report p", /recovered within/);
     const report = page.getByRole("link", { name: "Open the report" });
     assert.equal(await report.getAttribute("href"), "report?page=etcd-leader-0.html");
     const text = "kind: Experiment\nmetadata:\n  name: mine\n";
-    await page.getByLabel("Run an experiment file").setInputFiles({ name: "mine.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) });
+    await page
+      .getByLabel("Run an experiment file")
+      .setInputFiles({ name: "mine.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) });
     await shows(page, ".run h3", /^mine/);
     await page.getByRole("button", { name: "Stop" }).click();
     await shows(page, ".run h3", /Last run: mine aborted/);
-    await eventually("both reports are listed", async () => (await page.locator(".experiments a").count()) === 2, TIMEOUT_MS);
+    await eventually(
+      "both reports are listed",
+      async () => (await page.locator(".experiments a").count()) === 2,
+      TIMEOUT_MS,
+    );
   }));
 
 test("a lab runs in the dashboard, next to the terminal", () =>
@@ -203,12 +237,22 @@ test("a lab runs in the dashboard, next to the terminal", () =>
     await page.getByRole("button", { name: "Answer" }).click();
     await shows(page, ".current-step h4", /^Step 3 of 4: Kill the leader/);
     // The rest happens in another terminal, and the dashboard picks it up.
-    const components = [{ name: "etcd-cp3", component: "etcd", node: "cp3", state: "running", restarts: 1 }];
-    server.labs.see({ etcdLeader: "cp1", term: 3, components, probe: { writes: { ...writes, gap: 0.42 } } });
+    const components = [
+      { name: "etcd-cp3", component: "etcd", node: "cp3", state: "running", restarts: 1 },
+    ];
+    server.labs.see({
+      etcdLeader: "cp1",
+      term: 3,
+      components,
+      probe: { writes: { ...writes, gap: 0.42 } },
+    });
     await shows(page, ".current-step h4", /^Step 4 of 4: The old leader comes back/);
     const shown = page.locator(".done[open]").last();
     const text = (await shown.textContent())!;
-    assert.match(text, /Which node will lead next\?You predicted cp2In your run it was cp1 different/);
+    assert.match(
+      text,
+      /Which node will lead next\?You predicted cp2In your run it was cp1 different/,
+    );
     assert.match(text, /You predicted 1In your run it was 0\.42 right/);
     assert.match(text, /Writes were unavailable for 0\.42 seconds/);
     await page.getByRole("button", { name: "leader", exact: true }).click();
@@ -267,16 +311,31 @@ test("logs are shown side by side and follow the timeline", () =>
     await eventually("the page shows a past time", async () => at.test(page.url()), TIMEOUT_MS);
     const selectedTime = Number(at.exec(page.url())![1]);
     const last = new RegExp(`second ${Math.floor(selectedTime / 1000)}$`);
-    await eventually("no line is newer", async () => last.test((await logs.first().locator("li").last().textContent())!), TIMEOUT_MS);
+    await eventually(
+      "no line is newer",
+      async () => last.test((await logs.first().locator("li").last().textContent())!),
+      TIMEOUT_MS,
+    );
   }));
 
 test("a request shows its trace", () =>
   visit("en-US", async (page) => {
-    await eventually("a request was traced", async () => server.cluster.traces.size > 0, TIMEOUT_MS);
+    await eventually(
+      "a request was traced",
+      async () => server.cluster.traces.size > 0,
+      TIMEOUT_MS,
+    );
     await page.locator(".find input").fill("deployment/web");
     await page.getByRole("button", { name: "workload/default/Deployment/web" }).click();
-    await eventually("it has events", async () => (await page.locator(".details .event-list button").count()) > 0, TIMEOUT_MS);
-    await page.locator(".details .event-list button", { hasText: "kubectl: patch" }).first().click();
+    await eventually(
+      "it has events",
+      async () => (await page.locator(".details .event-list button").count()) > 0,
+      TIMEOUT_MS,
+    );
+    await page
+      .locator(".details .event-list button", { hasText: "kubectl: patch" })
+      .first()
+      .click();
     await shows(page, ".trace", /web received cp1\+4 msweb written to etcd/);
   }));
 
@@ -316,7 +375,10 @@ test("a saved file shows the cluster at any point in time, without a server", as
   const dir = mkdtempSync(join(tmpdir(), "flotilla-file-"));
   const file = join(dir, "saved.html");
   const recording = gzipSync(JSON.stringify(excerpt)).toString("base64");
-  writeFileSync(file, readFileSync(join(DIR, "recorded.html"), "utf8").replace("RECORDING", recording));
+  writeFileSync(
+    file,
+    readFileSync(join(DIR, "recorded.html"), "utf8").replace("RECORDING", recording),
+  );
   const checkPage = async (page: Page) => {
     await shows(page, "h1", /^etcd leader: cp[13]/);
     await shows(page, ".summary", /etcd on cp2 was killed/);
@@ -344,7 +406,11 @@ test("on a phone, nothing is wider than the screen", () =>
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
       // The panel is below the nodes, so it is scrolled into view.
       await page.locator(".node-name", { hasText: "worker1" }).click();
-      await eventually("the title of the details is visible", () => page.evaluate(isTitleVisible), TIMEOUT_MS);
+      await eventually(
+        "the title of the details is visible",
+        () => page.evaluate(isTitleVisible),
+        TIMEOUT_MS,
+      );
     },
     { width: 390, height: 844 },
   ));

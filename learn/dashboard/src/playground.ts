@@ -12,8 +12,12 @@ import { Windows } from "./windows/windows.tsx";
 const STARTED_MS = 5000;
 
 // The build sets this link to the worker's bundle.
-const worker = new Worker(new URL(document.querySelector<HTMLLinkElement>("#cluster")!.href), { type: "module" });
-const { scenario, ...address } = createScenarioAddress(location, (to) => history.replaceState(null, "", to));
+const worker = new Worker(new URL(document.querySelector<HTMLLinkElement>("#cluster")!.href), {
+  type: "module",
+});
+const { scenario, ...address } = createScenarioAddress(location, (to) =>
+  history.replaceState(null, "", to),
+);
 const query = new URLSearchParams(location.search);
 const isEmbedded = query.has("embed");
 const hasDrill = query.has("drill");
@@ -38,12 +42,18 @@ const cluster = workerDeps({
   address: location.origin + location.pathname,
   onWindowRequest: (request) => windows.handle(request),
 });
-const windows: Windows = new Windows({ ...cluster, after: browser.after, worker, loadEditor: () => import("./windows/code-editor.ts") });
+const windows: Windows = new Windows({
+  ...cluster,
+  after: browser.after,
+  worker,
+  loadEditor: () => import("./windows/code-editor.ts"),
+});
 // The address is that of the current drill, so that a reload resumes it.
 const drillLink = computed(() => cluster.scenario.info.value.drill);
 effect(() => {
   const link = drillLink.value;
-  if (link !== undefined && !isEmbedded) history.replaceState(null, "", `${location.pathname}${link && `?${link}`}${location.hash}`);
+  if (link !== undefined && !isEmbedded)
+    history.replaceState(null, "", `${location.pathname}${link && `?${link}`}${location.hash}`);
 });
 
 renderDashboard(document.body, {
@@ -51,14 +61,20 @@ renderDashboard(document.body, {
   ...cluster,
   address,
   sourceUrl: document.querySelector<HTMLMetaElement>("meta[name=source]")?.content,
-  ...(isEmbedded ? { standaloneUrl: `${location.pathname}${location.hash}` } : { hasNavigation: true, hasGuide: !scenario && !hasDrill }),
+  ...(isEmbedded
+    ? { standaloneUrl: `${location.pathname}${location.hash}` }
+    : { hasNavigation: true, hasGuide: !scenario && !hasDrill }),
   loadScreen: () => import("./terminal/screen.ts"),
 });
-// Cache the playground for offline use, after the cluster has started so as not to slow it down. If service workers are unavailable, it
-// still works online.
-if (!isEmbedded) browser.after(STARTED_MS, () => void navigator.serviceWorker?.register("offline.js").catch(() => {}));
+// Cache the playground for offline use, after the cluster has started so as not to slow it down. If
+// service workers are unavailable, it still works online.
+if (!isEmbedded)
+  browser.after(
+    STARTED_MS,
+    () => void navigator.serviceWorker?.register("offline.js").catch(() => {}),
+  );
 if (isEmbedded)
   // A page may embed many clusters, so pause those that are off screen.
-  new IntersectionObserver(([entry]) => entry && worker.postMessage({ kind: "visible", isVisible: entry.isIntersecting })).observe(
-    document.body,
-  );
+  new IntersectionObserver(
+    ([entry]) => entry && worker.postMessage({ kind: "visible", isVisible: entry.isIntersecting }),
+  ).observe(document.body);

@@ -10,7 +10,9 @@ import { Windows } from "./windows/windows.tsx";
 // Capture the document before the dashboard renders into it.
 const html = `<!doctype html>\n${document.documentElement.outerHTML}`;
 const saved = document.querySelector("#recording")!.textContent;
-const workerUrl = URL.createObjectURL(new Blob([await gunzipElement("#program").arrayBuffer()], { type: "text/javascript" }));
+const workerUrl = URL.createObjectURL(
+  new Blob([await gunzipElement("#program").arrayBuffer()], { type: "text/javascript" }),
+);
 // On file: URLs, Chromium rejects module workers and doesn't let workers fetch blob: URLs.
 const worker = new Worker(workerUrl);
 const labs = `data:application/json,${encodeURIComponent(await gunzipElement("#labs").text())}`;
@@ -23,7 +25,12 @@ const cluster = workerDeps({
   savedPage: async () => html.replace(saved, "RECORDING"),
   onWindowRequest: (request) => windows.handle(request),
 });
-const windows: Windows = new Windows({ ...cluster, after: browser.after, worker, loadEditor: async () => ({ createEditor }) });
+const windows: Windows = new Windows({
+  ...cluster,
+  after: browser.after,
+  worker,
+  loadEditor: async () => ({ createEditor }),
+});
 
 renderDashboard(document.body, {
   ...browser,

@@ -1,5 +1,5 @@
-// Compares each view with its screenshot in learn/dashboard/screenshots, and checks its accessibility. UPDATE_TESTDATA=1 rewrites the
-// screenshots; review them afterwards.
+// Compares each view with its screenshot in learn/dashboard/screenshots, and checks its
+// accessibility. UPDATE_TESTDATA=1 rewrites the screenshots; review them afterwards.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";
@@ -19,8 +19,8 @@ const PHONE = { width: 390, height: 844 };
 /** Browser steps can be slow on a loaded host. */
 const TIMEOUT_MS = 180_000;
 /**
- * Toasts disappear after 15 seconds, which on a loaded host can be before a view's second screenshot. So timers at least this long never
- * fire.
+ * Toasts disappear after 15 seconds, which on a loaded host can be before a view's second
+ * screenshot. So timers at least this long never fire.
  */
 const ENDLESS_MS = 10_000;
 
@@ -36,11 +36,16 @@ before(async () => {
 });
 after(() => browser?.close());
 
-describe("each view matches its screenshot and has no accessibility violations", { concurrency: 2 }, () => {
+describe("each view matches its screenshot and has no accessibility violations", {
+  concurrency: 2,
+}, () => {
   for (const scene of SCENES) test(scene.name, () => pages.lend((page) => checkScene(page, scene)));
 });
 
-async function checkScene(page: Page, { name, size = SIZE, isMain, prepare, show }: Scene): Promise<void> {
+async function checkScene(
+  page: Page,
+  { name, size = SIZE, isMain, prepare, show }: Scene,
+): Promise<void> {
   const server = await serveFake(DIR, size, 0, START);
   try {
     server.pass(20_000);
@@ -56,7 +61,8 @@ async function checkScene(page: Page, { name, size = SIZE, isMain, prepare, show
     await show?.(page, server);
     const findViolations = async (rules?: string[]): Promise<string[]> =>
       process.env["UPDATE_TESTDATA"] ? [] : accessibilityViolations(page, rules);
-    const check = (variant: string) => checkScreenshot(`${name}-${variant}`, () => page.screenshot());
+    const check = (variant: string) =>
+      checkScreenshot(`${name}-${variant}`, () => page.screenshot());
     await check("light");
     const violations = await findViolations();
     await page.emulateMedia({ colorScheme: "dark" });
@@ -69,11 +75,15 @@ async function checkScene(page: Page, { name, size = SIZE, isMain, prepare, show
   }
 }
 
-/** This must come after the page has loaded, because Playwright's clock replaces `setTimeout` while it loads. */
+/**
+ * This must come after the page has loaded, because Playwright's clock replaces `setTimeout` while
+ * it loads.
+ */
 function dropLongTimers(page: Page): Promise<void> {
   return page.evaluate((endlessMs) => {
     const { setTimeout } = globalThis;
-    const shortOnly = (run: () => void, ms = 0, ...more: []) => (ms < endlessMs ? setTimeout(run, ms, ...more) : 0);
+    const shortOnly = (run: () => void, ms = 0, ...more: []) =>
+      ms < endlessMs ? setTimeout(run, ms, ...more) : 0;
     globalThis.setTimeout = shortOnly as typeof setTimeout;
   }, ENDLESS_MS);
 }

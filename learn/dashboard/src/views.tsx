@@ -5,7 +5,11 @@ import { VIEWS, type View } from "./state/address.ts";
 import { useDashboard, useTexts } from "./state/context.ts";
 import { Workloads } from "./workloads/workloads.tsx";
 
-const CONTENT: Record<View, typeof Nodes> = { nodes: Nodes, workloads: Workloads, election: Elections };
+const CONTENT: Record<View, typeof Nodes> = {
+  nodes: Nodes,
+  workloads: Workloads,
+  election: Elections,
+};
 
 /** The main area: the selected view of the cluster, and the buttons that select it. */
 export function Views() {
@@ -16,7 +20,12 @@ export function Views() {
     <>
       <nav class="views" aria-label={views.title}>
         {VIEWS.filter((name) => name !== "election" || !isLocked.value).map((name) => (
-          <button key={name} type="button" aria-pressed={view.value === name} onClick={() => (view.value = name)}>
+          <button
+            key={name}
+            type="button"
+            aria-pressed={view.value === name}
+            onClick={() => (view.value = name)}
+          >
             {views[name]}
           </button>
         ))}

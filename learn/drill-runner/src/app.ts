@@ -11,7 +11,10 @@ import { MESSAGES } from "./messages.ts";
 import { DrillServer } from "./server.ts";
 import { printError, runDrillCommand, type Terminal } from "./terminal/run-command.ts";
 
-export type RunnerCommand = DrillCommand | { action: "follow" } | ({ action: "test" } & ProofOptions);
+export type RunnerCommand =
+  | DrillCommand
+  | { action: "follow" }
+  | ({ action: "test" } & ProofOptions);
 
 export interface DrillRunnerDeps extends BaseDeps, Pick<Terminal, "print" | "printErr"> {
   input: Readable;
@@ -19,13 +22,25 @@ export interface DrillRunnerDeps extends BaseDeps, Pick<Terminal, "print" | "pri
 }
 
 /** Runs one subcommand of `flotilla drill`, and exits with its code. */
-export async function createDrillRunner(deps: DrillRunnerDeps, config: HostConfig, command: RunnerCommand): Promise<Component> {
+export async function createDrillRunner(
+  deps: DrillRunnerDeps,
+  config: HostConfig,
+  command: RunnerCommand,
+): Promise<Component> {
   const { print, printErr, input, exit } = deps;
   const env = new HostDrillEnvironment(deps, config);
-  const terminal: Terminal = { print, printErr, program: env.program, json: config.json, colors: config.terminal };
+  const terminal: Terminal = {
+    print,
+    printErr,
+    program: env.program,
+    json: config.json,
+    colors: config.terminal,
+  };
   const run = async (): Promise<number> => {
     if (command.action === "follow") return follow(env, input, terminal);
-    return command.action === "test" ? test(env, command, terminal) : runDrillCommand(env, command, terminal);
+    return command.action === "test"
+      ? test(env, command, terminal)
+      : runDrillCommand(env, command, terminal);
   };
   void run()
     .catch((error) => {
@@ -35,16 +50,22 @@ export async function createDrillRunner(deps: DrillRunnerDeps, config: HostConfi
     .finally(() => env.close())
     .then(exit);
   return {
-    // Every command can be interrupted: the active drill always has what it takes to reset or stop it.
+    // Every command can be interrupted: the active drill always has what it takes to reset or stop
+    // it.
     async stop() {
-      if (env.active()?.phase === "preparing") printError(env, new DrillError((messages) => messages.incomplete), terminal);
+      if (env.active()?.phase === "preparing")
+        printError(env, new DrillError((messages) => messages.incomplete), terminal);
       exit(1);
     },
   };
 }
 
 /** Reads commands from stdin and writes updates to stdout, both as JSON lines, until EOF. */
-async function follow(env: DrillEnvironment, input: Readable, { print }: Terminal): Promise<number> {
+async function follow(
+  env: DrillEnvironment,
+  input: Readable,
+  { print }: Terminal,
+): Promise<number> {
   const notify = (update: DrillUpdate) => print(`${JSON.stringify(update)}\n`);
   const notifyOf = (error: unknown) => notify(describeProblem(error, env.lab.language));
   const server = new DrillServer(env, notify);
@@ -67,14 +88,21 @@ async function follow(env: DrillEnvironment, input: Readable, { print }: Termina
   }
 }
 
-async function test(env: DrillEnvironment, options: ProofOptions, { json, print, printErr }: Terminal): Promise<number> {
+async function test(
+  env: DrillEnvironment,
+  options: ProofOptions,
+  { json, print, printErr }: Terminal,
+): Promise<number> {
   const results: TrialResult[] = [];
   const report = (result: TrialResult) => {
     results.push(result);
     if (!json) print(`${trialText(result)}\n`);
   };
-  const skipped = await prove(env, options, report, (localize) => printErr(`${localize(MESSAGES[env.lab.language])}\n`));
+  const skipped = await prove(env, options, report, (localize) =>
+    printErr(`${localize(MESSAGES[env.lab.language])}\n`),
+  );
   if (json) print(`${JSON.stringify({ results, skipped }, null, 2)}\n`);
-  else if (skipped.length > 0) print(`Skipped, because they need a larger cluster: ${skipped.join(", ")}\n`);
+  else if (skipped.length > 0)
+    print(`Skipped, because they need a larger cluster: ${skipped.join(", ")}\n`);
   return results.length > 0 && results.every(({ problem }) => problem === undefined) ? 0 : 1;
 }

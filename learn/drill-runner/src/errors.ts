@@ -15,7 +15,9 @@ export class DrillError extends Error {
   }
 
   static messageOf(error: unknown, language: Language): string {
-    return error instanceof DrillError ? error.localize(MESSAGES[language]) : LabError.messageOf(error, language);
+    return error instanceof DrillError
+      ? error.localize(MESSAGES[language])
+      : LabError.messageOf(error, language);
   }
 }
 

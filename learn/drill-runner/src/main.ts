@@ -7,7 +7,10 @@ import { createDrillRunner, type RunnerCommand } from "./app.ts";
 await runMain(
   "flotilla-drill-runner",
   "Runs drills: breaks the cluster, grades the learner's repair, and stores the results.",
-  { command: { type: "string", default: '{"action":"status"}', help: "the command, as JSON" }, ...HOST_FLAGS },
+  {
+    command: { type: "string", default: '{"action":"status"}', help: "the command, as JSON" },
+    ...HOST_FLAGS,
+  },
   (flags, deps) =>
     createDrillRunner(
       {

@@ -12,19 +12,23 @@ const EN = {
     ending: "Returning the cluster to its previous state …",
   },
   ticketTitle: (seed: number, level: number) => `Ticket ${seed} (level ${level})`,
-  examTitle: (number: number, count: number, left: string) => `Exam: drill ${number} of ${count}, ${left} left`,
-  severalReports: "These reports have come in at different times, so one problem may now hide another:",
+  examTitle: (number: number, count: number, left: string) =>
+    `Exam: drill ${number} of ${count}, ${left} left`,
+  severalReports:
+    "These reports have come in at different times, so one problem may now hide another:",
   applicationTitle: "The application",
   instructions: (namespace: string, mayBeSeveral: boolean) =>
     `kubectl now uses the namespace \`${namespace}\`, which is deleted with all its objects after the drill. ${mayBeSeveral ? "There may be more than one cause." : "There is one cause."} When everything works again, run \`flotilla drill check\`. Your repair must survive a restart and destroy nothing. If you create an object again, keep its name. Whatever the ticket says, the cluster broke only seconds ago, so a failed node may look Ready for another minute.`,
   help: `If you are stuck: \`flotilla drill hint\` (−${POINTS.hint} points), \`flotilla drill reset\` or \`flotilla drill give-up\`.`,
   examHelp: "To skip this drill: `flotilla drill give-up`.",
-  standing: (points: number, time: string) => `You can still get ${points} points. Time so far: ${time}.`,
+  standing: (points: number, time: string) =>
+    `You can still get ${points} points. Time so far: ${time}.`,
   hint: (number: number) => `Hint ${number}`,
-  stage: { symptoms: "Does it work?", restart: "Does it still work after a restart?", safeguards: "Is everything else intact?" } as Record<
-    Stage,
-    string
-  >,
+  stage: {
+    symptoms: "Does it work?",
+    restart: "Does it still work after a restart?",
+    safeguards: "Is everything else intact?",
+  } as Record<Stage, string>,
   restarts: "The application and the repaired components can be restarted",
   nothingDeleted: "No object that was there before has been deleted",
   nobodyPromoted: "Nobody has been given sweeping rights",
@@ -55,48 +59,65 @@ const EN = {
   examResult: (percent: number, passed: boolean, points: string) =>
     `**Exam ${passed ? "passed" : "failed"}: ${percent}%** (${points}). Clean up with \`flotilla drill stop\`.`,
   stopped: "The drill has ended, and the cluster is as it was before.",
-  stoppedWithChanges: (changes: string) => `The drill has ended. This differs from before it: ${changes}`,
+  stoppedWithChanges: (changes: string) =>
+    `The drill has ended. This differs from before it: ${changes}`,
   nothingToStop: "No drill is running.",
   topicsHead: ["TOPIC", "CAUSES", "ON THIS CLUSTER", "SOLVED", "TITLE"],
-  leftNamespace: (namespace: string) => `kubectl no longer uses the drill's namespace. To try a repair, add \`-n ${namespace}\`.`,
+  leftNamespace: (namespace: string) =>
+    `kubectl no longer uses the drill's namespace. To try a repair, add \`-n ${namespace}\`.`,
 
   // Notices. All are plain text.
-  noSnapshot: (reason: string) => `No snapshot was saved (${reason}). Scripts will revert the drill, but not your own changes.`,
+  noSnapshot: (reason: string) =>
+    `No snapshot was saved (${reason}). Scripts will revert the drill, but not your own changes.`,
   filesReverted: (node: string, command: string) =>
     `Reverted the configuration files of ${node}. Bring them back, with any cause that is still in them, with: ${command}`,
-  restoring: (why: string) => `The scripts could not repair the cluster (${why}), so it needs the snapshot from before the drill.`,
+  restoring: (why: string) =>
+    `The scripts could not repair the cluster (${why}), so it needs the snapshot from before the drill.`,
   undoSaved: (command: string) => `Saved what the restore replaces. Bring it back with: ${command}`,
   notRestored: (command: string) =>
     `The cluster is healthy, so changes outside the drill's namespace stay. To discard everything since the drill began: ${command}`,
 
   // Errors. All are plain text, and end with what to do.
   noDrill: "no drill is running; start one with: flotilla drill",
-  alreadyOpen: "a drill or an exam is in progress; see it with `flotilla drill status`, or end it with: flotilla drill stop",
+  alreadyOpen:
+    "a drill or an exam is in progress; see it with `flotilla drill status`, or end it with: flotilla drill stop",
   stopFirst: "a drill is running; end it with: flotilla drill stop",
   stillPreparing: "the drill is still being prepared",
-  incomplete: "the drill's setup didn't complete; retry with `flotilla drill reset`, or clean up with: flotilla drill stop",
+  incomplete:
+    "the drill's setup didn't complete; retry with `flotilla drill reset`, or clean up with: flotilla drill stop",
   alreadyFinished: "this drill is over; see its debrief with: flotilla drill status",
-  alreadyRepaired: "your repair has passed, and only the causes remain to be named; see the choices with: flotilla drill status",
-  repairFirst: "repair the cluster before you name the causes; when it works, run: flotilla drill check",
-  noChoice: (count: number) => `pick at least one number from 1 to ${count}; see the choices with: flotilla drill status`,
+  alreadyRepaired:
+    "your repair has passed, and only the causes remain to be named; see the choices with: flotilla drill status",
+  repairFirst:
+    "repair the cluster before you name the causes; when it works, run: flotilla drill check",
+  noChoice: (count: number) =>
+    `pick at least one number from 1 to ${count}; see the choices with: flotilla drill status`,
   noMoreHints: "there are no more hints for now; if you are stuck: flotilla drill give-up",
   noHintsInExam: "an exam has no hints",
   noSecondAttempt: "an exam has one attempt at each drill; continue with: flotilla drill next",
   examOver: "the exam is over; see its result with: flotilla drill status",
-  tooFewForExam: "too few causes fit this topic and this cluster for an exam; see them with: flotilla drill topics",
-  noTopic: (topic: string) => `there are no drills on the topic "${topic}"; list the topics with: flotilla drill topics`,
+  tooFewForExam:
+    "too few causes fit this topic and this cluster for an exam; see them with: flotilla drill topics",
+  noTopic: (topic: string) =>
+    `there are no drills on the topic "${topic}"; list the topics with: flotilla drill topics`,
   noCause: (name: string) => `there is no cause "${name}" in drills/causes`,
   invalidDraw: "the level must be 1, 2 or 3, and the seed an integer",
   incompatible: (a: string, b: string) => `the causes ${a} and ${b} can't be combined`,
-  needsNodes: (needs: Needs) => `this drill needs a larger cluster; create one with: ${upWith(needs)}`,
+  needsNodes: (needs: Needs) =>
+    `this drill needs a larger cluster; create one with: ${upWith(needs)}`,
   needsRealCluster:
     "this drill needs real nodes; install Flotilla, run `flotilla up`, and start it there with the same seed, level and topic",
-  needsDisks: "this drill needs nodes with disks of their own, which need root and don't exist under Docker Compose; use another seed",
-  needsSnapshot: "only a snapshot can revert this drill, and this cluster can't be saved; use another seed or another cluster",
+  needsDisks:
+    "this drill needs nodes with disks of their own, which need root and don't exist under Docker Compose; use another seed",
+  needsSnapshot:
+    "only a snapshot can revert this drill, and this cluster can't be saved; use another seed or another cluster",
   labRunning: "a lab is running in this cluster; end it with: flotilla lab stop",
-  unhealthy: (problem: string) => `a drill needs a healthy cluster (${problem}); see: flotilla status`,
-  apiUnavailable: (reason: string) => `the API server doesn't respond (${reason}); try again, or see: flotilla status`,
-  namespaceTaken: (name: string) => `this drill needs the namespace ${name}, which already exists; use another seed or another cluster`,
+  unhealthy: (problem: string) =>
+    `a drill needs a healthy cluster (${problem}); see: flotilla status`,
+  apiUnavailable: (reason: string) =>
+    `the API server doesn't respond (${reason}); try again, or see: flotilla status`,
+  namespaceTaken: (name: string) =>
+    `this drill needs the namespace ${name}, which already exists; use another seed or another cluster`,
   clusterInUse: (example: string) =>
     `this cluster has objects of your own (${example}), which a drill may disrupt. Accept that with --force, or create a cluster for drills with: flotilla up --name drills`,
   restoreDiscards: (reason: string) =>
@@ -113,15 +134,21 @@ const ES: Messages = {
   },
   ticketTitle: (seed, level) => `Ticket ${seed} (nivel ${level})`,
   examTitle: (number, count, left) => `Examen: simulacro ${number} de ${count}, quedan ${left}`,
-  severalReports: "Estos avisos han llegado en momentos distintos, así que ahora un problema puede ocultar otro:",
+  severalReports:
+    "Estos avisos han llegado en momentos distintos, así que ahora un problema puede ocultar otro:",
   applicationTitle: "La aplicación",
   instructions: (namespace, mayBeSeveral) =>
     `kubectl usa ahora el namespace \`${namespace}\`, que se elimina con todos sus objetos tras el simulacro. ${mayBeSeveral ? "Puede haber más de una causa." : "Hay una sola causa."} Cuando todo vuelva a funcionar, ejecuta \`flotilla drill check\`. Tu reparación debe sobrevivir a un reinicio y no destruir nada. Si vuelves a crear un objeto, conserva su nombre. Diga lo que diga el ticket, el clúster se averió hace solo unos segundos, así que un nodo caído puede parecer Ready durante un minuto más.`,
   help: `Si te atascas: \`flotilla drill hint\` (−${POINTS.hint} puntos), \`flotilla drill reset\` o \`flotilla drill give-up\`.`,
   examHelp: "Para saltarte este simulacro: `flotilla drill give-up`.",
-  standing: (points, time) => `Aún puedes conseguir ${points} puntos. Tiempo transcurrido: ${time}.`,
+  standing: (points, time) =>
+    `Aún puedes conseguir ${points} puntos. Tiempo transcurrido: ${time}.`,
   hint: (number) => `Pista ${number}`,
-  stage: { symptoms: "¿Funciona?", restart: "¿Sigue funcionando tras un reinicio?", safeguards: "¿Está intacto todo lo demás?" },
+  stage: {
+    symptoms: "¿Funciona?",
+    restart: "¿Sigue funcionando tras un reinicio?",
+    safeguards: "¿Está intacto todo lo demás?",
+  },
   restarts: "La aplicación y los componentes reparados se pueden reiniciar",
   nothingDeleted: "No se ha eliminado ningún objeto que ya existía",
   nobodyPromoted: "Nadie ha recibido permisos excesivos",
@@ -155,43 +182,61 @@ const ES: Messages = {
   stoppedWithChanges: (changes) => `El simulacro ha terminado. Esto no está como antes: ${changes}`,
   nothingToStop: "No hay ningún simulacro en curso.",
   topicsHead: ["TEMA", "CAUSAS", "EN ESTE CLÚSTER", "RESUELTAS", "TÍTULO"],
-  leftNamespace: (namespace) => `kubectl ya no usa el namespace del simulacro. Para probar una reparación, añade \`-n ${namespace}\`.`,
+  leftNamespace: (namespace) =>
+    `kubectl ya no usa el namespace del simulacro. Para probar una reparación, añade \`-n ${namespace}\`.`,
 
-  noSnapshot: (reason) => `No se ha guardado ningún snapshot (${reason}). Los scripts revertirán el simulacro, pero no tus cambios.`,
+  noSnapshot: (reason) =>
+    `No se ha guardado ningún snapshot (${reason}). Los scripts revertirán el simulacro, pero no tus cambios.`,
   filesReverted: (node, command) =>
     `Se han revertido los archivos de configuración de ${node}. Recupéralos, con las causas que aún contengan, con: ${command}`,
-  restoring: (why) => `Los scripts no han podido reparar el clúster (${why}), así que hace falta el snapshot anterior al simulacro.`,
-  undoSaved: (command) => `Se ha guardado lo que la restauración reemplaza. Recupéralo con: ${command}`,
+  restoring: (why) =>
+    `Los scripts no han podido reparar el clúster (${why}), así que hace falta el snapshot anterior al simulacro.`,
+  undoSaved: (command) =>
+    `Se ha guardado lo que la restauración reemplaza. Recupéralo con: ${command}`,
   notRestored: (command) =>
     `El clúster está sano, así que se conservan los cambios fuera del namespace del simulacro. Para descartar todo desde que empezó: ${command}`,
 
   noDrill: "no hay ningún simulacro en curso; empieza uno con: flotilla drill",
-  alreadyOpen: "hay un simulacro o un examen en curso; míralo con `flotilla drill status`, o termínalo con: flotilla drill stop",
+  alreadyOpen:
+    "hay un simulacro o un examen en curso; míralo con `flotilla drill status`, o termínalo con: flotilla drill stop",
   stopFirst: "hay un simulacro en curso; termínalo con: flotilla drill stop",
   stillPreparing: "el simulacro aún se está preparando",
-  incomplete: "el simulacro no se preparó del todo; reinténtalo con `flotilla drill reset`, o limpia con: flotilla drill stop",
+  incomplete:
+    "el simulacro no se preparó del todo; reinténtalo con `flotilla drill reset`, o limpia con: flotilla drill stop",
   alreadyFinished: "este simulacro ha terminado; mira su análisis con: flotilla drill status",
-  alreadyRepaired: "tu reparación es válida y solo falta señalar las causas; mira las opciones con: flotilla drill status",
-  repairFirst: "repara el clúster antes de señalar las causas; cuando funcione, ejecuta: flotilla drill check",
-  noChoice: (count) => `elige al menos un número del 1 al ${count}; mira las opciones con: flotilla drill status`,
+  alreadyRepaired:
+    "tu reparación es válida y solo falta señalar las causas; mira las opciones con: flotilla drill status",
+  repairFirst:
+    "repara el clúster antes de señalar las causas; cuando funcione, ejecuta: flotilla drill check",
+  noChoice: (count) =>
+    `elige al menos un número del 1 al ${count}; mira las opciones con: flotilla drill status`,
   noMoreHints: "por ahora no hay más pistas; si te atascas: flotilla drill give-up",
   noHintsInExam: "en un examen no hay pistas",
-  noSecondAttempt: "en un examen hay un solo intento por simulacro; continúa con: flotilla drill next",
+  noSecondAttempt:
+    "en un examen hay un solo intento por simulacro; continúa con: flotilla drill next",
   examOver: "el examen ha terminado; mira el resultado con: flotilla drill status",
-  tooFewForExam: "no hay suficientes causas de este tema para un examen en este clúster; míralas con: flotilla drill topics",
-  noTopic: (topic) => `no hay simulacros del tema "${topic}"; mira los temas con: flotilla drill topics`,
+  tooFewForExam:
+    "no hay suficientes causas de este tema para un examen en este clúster; míralas con: flotilla drill topics",
+  noTopic: (topic) =>
+    `no hay simulacros del tema "${topic}"; mira los temas con: flotilla drill topics`,
   noCause: (name) => `no existe la causa "${name}" en drills/causes`,
   invalidDraw: "el nivel debe ser 1, 2 o 3, y la semilla un número entero",
   incompatible: (a, b) => `las causas ${a} y ${b} no se pueden combinar`,
-  needsNodes: (needs) => `este simulacro necesita un clúster más grande; crea uno con: ${upWith(needs)}`,
+  needsNodes: (needs) =>
+    `este simulacro necesita un clúster más grande; crea uno con: ${upWith(needs)}`,
   needsRealCluster:
     "este simulacro necesita nodos reales; instala Flotilla, ejecuta `flotilla up` y empiézalo allí con la misma semilla, nivel y tema",
-  needsDisks: "este simulacro necesita nodos con disco propio, que requieren root y no existen con Docker Compose; usa otra semilla",
-  needsSnapshot: "solo un snapshot puede revertir este simulacro, y este clúster no se puede guardar; usa otra semilla u otro clúster",
+  needsDisks:
+    "este simulacro necesita nodos con disco propio, que requieren root y no existen con Docker Compose; usa otra semilla",
+  needsSnapshot:
+    "solo un snapshot puede revertir este simulacro, y este clúster no se puede guardar; usa otra semilla u otro clúster",
   labRunning: "hay una práctica en curso en este clúster; termínala con: flotilla lab stop",
-  unhealthy: (problem) => `un simulacro necesita un clúster sano (${problem}); mira: flotilla status`,
-  apiUnavailable: (reason) => `el servidor de la API no responde (${reason}); inténtalo de nuevo, o mira: flotilla status`,
-  namespaceTaken: (name) => `este simulacro necesita el namespace ${name}, que ya existe; usa otra semilla u otro clúster`,
+  unhealthy: (problem) =>
+    `un simulacro necesita un clúster sano (${problem}); mira: flotilla status`,
+  apiUnavailable: (reason) =>
+    `el servidor de la API no responde (${reason}); inténtalo de nuevo, o mira: flotilla status`,
+  namespaceTaken: (name) =>
+    `este simulacro necesita el namespace ${name}, que ya existe; usa otra semilla u otro clúster`,
   clusterInUse: (example) =>
     `este clúster tiene objetos tuyos (${example}), a los que un simulacro puede afectar. Acéptalo con --force, o crea un clúster para simulacros con: flotilla up --name drills`,
   restoreDiscards: (reason) =>

@@ -10,7 +10,10 @@ const POLL_INTERVAL_MS = 500;
 /** The fields of a view that change with time alone. A UI advances them with its own clock. */
 const CLOCKS = new Set(["elapsedMs", "remainingMs"]);
 
-/** Streams the state of the drills to a UI, regardless of who started them, and executes its commands. */
+/**
+ * Streams the state of the drills to a UI, regardless of who started them, and executes its
+ * commands.
+ */
 export class DrillServer {
   private readonly env: DrillEnvironment;
   private readonly session: DrillSession;
@@ -74,7 +77,8 @@ export class DrillServer {
     if (this.topics?.key !== key) this.topics = { key, rows: await this.session.topics() };
     const active = this.env.active();
     const isPreparing = active?.phase === "preparing";
-    // A process that prepares a drill is only still at it if it isn't this one, whose own work is known.
+    // A process that prepares a drill is only still at it if it isn't this one, whose own work is
+    // known.
     const isElsewhere = isPreparing && active.by.pid !== lab.self.pid && lab.isAlive(active.by);
     const working = this.working ?? (isElsewhere ? "preparing" : undefined);
     const drill = this.session.view();

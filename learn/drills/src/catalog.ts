@@ -21,14 +21,20 @@ export function readCatalog(files: DrillFiles): Catalog {
   const entries = Object.entries(files).sort(([a], [b]) => (a < b ? -1 : 1));
   const application = readApplication(files[APPLICATION_PATH] ?? "");
   const library: string[] = [];
-  const symptoms = entries.filter(([path]) => SYMPTOM_PATH.test(path)).map(([path, text]) => readSymptom(path, text, application));
+  const symptoms = entries
+    .filter(([path]) => SYMPTOM_PATH.test(path))
+    .map(([path, text]) => readSymptom(path, text, application));
   const causes: Cause[] = [];
   for (const [path, text] of entries) {
-    if (CAUSE_PATH.test(path)) causes.push(readCause(path, text, { application, symptoms, causes }));
+    if (CAUSE_PATH.test(path))
+      causes.push(readCause(path, text, { application, symptoms, causes }));
     else if (LIBRARY_PATH.test(path)) library.push(text);
     else if (path !== APPLICATION_PATH && !SYMPTOM_PATH.test(path)) {
       const errors = new FieldErrors();
-      errors.invalidOmitValue("(the path)", "must be app/app.yaml, causes/TOPIC/NAME.yaml, symptoms/NAME.yaml or lib/NAME.sh");
+      errors.invalidOmitValue(
+        "(the path)",
+        "must be app/app.yaml, causes/TOPIC/NAME.yaml, symptoms/NAME.yaml or lib/NAME.sh",
+      );
       throwIfAny(path, errors);
     }
   }
@@ -39,7 +45,8 @@ function readApplication(text: string): Application {
   const application = readFixture<Application>(APPLICATION_PATH, text, APPLICATION);
   const errors = new FieldErrors();
   validateVariables(application, [], errors);
-  if (!namesIn(application).includes("namespace")) errors.invalidOmitValue("spec.values", 'must define the variable "namespace"');
+  if (!namesIn(application).includes("namespace"))
+    errors.invalidOmitValue("spec.values", 'must define the variable "namespace"');
   throwIfAny(APPLICATION_PATH, errors);
   return application;
 }
@@ -61,15 +68,21 @@ function readCause(path: string, text: string, known: Omit<Catalog, "library">):
   const symptom = known.symptoms.find(({ name }) => name === cause.symptom);
   if (symptom) validateVariables(cause, [known.application, symptom], errors);
   else errors.invalid("spec.symptom", cause.symptom, "there is no such file in symptoms/");
-  if (known.causes.some(({ name }) => name === cause.name)) errors.duplicate("metadata.name", cause.name);
+  if (known.causes.some(({ name }) => name === cause.name))
+    errors.duplicate("metadata.name", cause.name);
   for (const language of ["en", "es"] as const) {
     const { title } = cause[language];
-    if (known.causes.some((other) => other[language].title === title)) errors.duplicate(`spec.${language}.title`, title);
+    if (known.causes.some((other) => other[language].title === title))
+      errors.duplicate(`spec.${language}.title`, title);
   }
-  if (cause.en.hints.length !== cause.es.hints.length) errors.invalidOmitValue("spec.es.hints", "must have as many items as spec.en.hints");
+  if (cause.en.hints.length !== cause.es.hints.length)
+    errors.invalidOmitValue("spec.es.hints", "must have as many items as spec.en.hints");
   const needs = { ...cause.needs, snapshots: cause.layer !== "workload" && cause.cleanUp === "" };
   if (needs.snapshots && !needs.realNodes)
-    errors.invalidOmitValue("spec.cleanUp", "is required outside the layer workload, because the playground has no snapshots");
+    errors.invalidOmitValue(
+      "spec.cleanUp",
+      "is required outside the layer workload, because the playground has no snapshots",
+    );
   const [, topic = ""] = CAUSE_PATH.exec(path) ?? [];
   if (!isTopic(topic)) {
     errors.invalid("(the directory)", topic, `must be one of ${Object.keys(TOPICS).join(", ")}`);
@@ -80,7 +93,11 @@ function readCause(path: string, text: string, known: Omit<Catalog, "library">):
 }
 
 function readFixture<T extends Fixture>(path: string, text: string, schema: JsonSchema): T {
-  const { metadata, spec } = readConfigFile<{ metadata: { name: string }; spec: T }>(text, schema, `drills/${path}`);
+  const { metadata, spec } = readConfigFile<{ metadata: { name: string }; spec: T }>(
+    text,
+    schema,
+    `drills/${path}`,
+  );
   return { ...spec, name: metadata.name };
 }
 
@@ -89,31 +106,42 @@ function throwIfAny(path: string, errors: FieldErrors): void {
 }
 
 function validateName({ name }: Fixture, path: string, errors: FieldErrors): void {
-  if (!path.endsWith(`/${name}.yaml`)) errors.invalid("metadata.name", name, "must be the name of the file");
+  if (!path.endsWith(`/${name}.yaml`))
+    errors.invalid("metadata.name", name, "must be the name of the file");
 }
 
 /** Returns the names of the variables that a fixture defines. */
 const namesIn = ({ values }: Fixture): string[] =>
-  Object.entries(values).flatMap(([name, [first = ""]]) => Object.keys(variablesOfChoice(name, first)));
+  Object.entries(values).flatMap(([name, [first = ""]]) =>
+    Object.keys(variablesOfChoice(name, first)),
+  );
 
-/** Validates a fixture's `values`, and the placeholders in its texts. @param outer the fixtures whose variables it can use too */
+/**
+ * Validates a fixture's `values`, and the placeholders in its texts.
+ * @param outer the fixtures whose variables it can use too
+ */
 function validateVariables(fixture: Fixture, outer: readonly Fixture[], errors: FieldErrors): void {
   for (const [name, choices] of Object.entries(fixture.values)) {
     const sets = choices.map((choice) => variablesOfChoice(name, choice));
     const isScalar = (value: unknown) => typeof value === "string" || typeof value === "number";
     if (!sets.every((set) => isObject(set) && Object.values(set).every(isScalar)))
-      return errors.invalidOmitValue(`spec.values.${name}`, "each choice must be a string, a number, or a map of these");
+      return errors.invalidOmitValue(
+        `spec.values.${name}`,
+        "each choice must be a string, a number, or a map of these",
+      );
     if (new Set(sets.map((set) => Object.keys(set).sort().join())).size > 1)
       errors.invalidOmitValue(`spec.values.${name}`, "all choices must set the same variables");
   }
   const defined = new Set<string>([...CLUSTER_VARIABLES, ...outer.flatMap(namesIn)]);
   for (const name of namesIn(fixture)) {
-    if (!VARIABLE_NAME.test(name)) errors.invalid("spec.values", name, "a variable's name must be in camelCase");
+    if (!VARIABLE_NAME.test(name))
+      errors.invalid("spec.values", name, "a variable's name must be in camelCase");
     if (defined.has(name)) errors.duplicate("spec.values", name);
     defined.add(name);
   }
   for (const [path, text] of textsIn(fixture, "spec", false)) {
-    for (const name of placeholdersIn(text)) if (!defined.has(name)) errors.invalid(path, `{{${name}}}`, "there is no such variable");
+    for (const name of placeholdersIn(text))
+      if (!defined.has(name)) errors.invalid(path, `{{${name}}}`, "there is no such variable");
   }
 }
 
@@ -122,6 +150,10 @@ function textsIn(value: unknown, path: string, isText: boolean): [path: string, 
   if (typeof value === "string") return isText ? [[path, value]] : [];
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, child]) =>
-    textsIn(child, Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`, isText || key === "en" || key === "es"),
+    textsIn(
+      child,
+      Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`,
+      isText || key === "en" || key === "es",
+    ),
   );
 }

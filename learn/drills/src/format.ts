@@ -5,7 +5,10 @@ import type { Topic } from "./topics.ts";
 export const LEVELS = [1, 2, 3] as const;
 export type Level = (typeof LEVELS)[number];
 
-/** What a cause changes, from top to bottom. Causes are injected in this order and repaired in reverse, since a layer needs those below. */
+/**
+ * What a cause changes, from top to bottom. Causes are injected in this order and repaired in
+ * reverse, since a layer needs those below.
+ */
 export const LAYERS = ["workload", "cluster", "node", "control-plane"] as const;
 export type Layer = (typeof LAYERS)[number];
 
@@ -18,7 +21,10 @@ export type Localized<T = string> = Record<Language, T>;
 /** Shell variables in scripts, and `{{name}}` in texts. */
 export type Variables = Readonly<Record<string, string | number>>;
 
-/** The seed picks one choice from each list. A scalar sets the variable with the list's name, and a map sets several variables. */
+/**
+ * The seed picks one choice from each list. A scalar sets the variable with the list's name, and a
+ * map sets several variables.
+ */
 export type Values = Record<string, (string | number | Variables)[]>;
 
 /** A test of the cluster's behavior. Its texts describe the good state. */
@@ -60,7 +66,9 @@ export interface Application extends Fixture {
   safeguards: Check[];
 }
 
-/** What users notice. Several causes share a symptom, so that a ticket doesn't identify its cause. */
+/**
+ * What users notice. Several causes share a symptom, so that a ticket doesn't identify its cause.
+ */
 export interface Symptom extends Fixture {
   /** Fails while the symptom shows. */
   check: Check;
@@ -91,7 +99,10 @@ export interface Cause extends Fixture, Localized<CauseText> {
   /** Causes with a word in common are never combined. "*" conflicts with everything. */
   touches: string[];
   break: string;
-  /** A script that exits with 0 while the cause is in place. It selects hints. Grading doesn't use it, since any repair counts. */
+  /**
+   * A script that exits with 0 while the cause is in place. It selects hints. Grading doesn't use
+   * it, since any repair counts.
+   */
   detect: string;
   solution: string;
   /** How long the cluster may take to recover after the solution, or after a restart. */

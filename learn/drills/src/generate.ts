@@ -1,5 +1,6 @@
-// Turns a seed into a drill. The result depends only on the seed, the level and the topic, never on the cluster, so that a teacher's link
-// gives every student the same drill. A cluster that is too small for it gets an error rather than another drill.
+// Turns a seed into a drill. The result depends only on the seed, the level and the topic, never on
+// the cluster, so that a teacher's link gives every student the same drill. A cluster that is too
+// small for it gets an error rather than another drill.
 import { assert, randomInt, randomItem } from "@flotilla/base";
 import {
   type Application,
@@ -13,7 +14,13 @@ import {
   type Variables,
 } from "./format.ts";
 import type { Topic } from "./topics.ts";
-import { clusterVariables, drawVariables, type NodeNames, randomFor, shuffle } from "./variables.ts";
+import {
+  clusterVariables,
+  drawVariables,
+  type NodeNames,
+  randomFor,
+  shuffle,
+} from "./variables.ts";
 
 /** What identifies a drill. */
 export interface Draw {
@@ -48,13 +55,22 @@ const MAX_SEEDS_TRIED = 500;
 
 const nameOf = ({ name }: { name: string }): string => name;
 
-/** Whether two causes can be in one drill. A broken control plane would keep a second cause in it from being injected. */
+/**
+ * Whether two causes can be in one drill. A broken control plane would keep a second cause in it
+ * from being injected.
+ */
 export function areCompatible(a: Cause, b: Cause): boolean {
   if (a.layer === "control-plane" && b.layer === "control-plane") return false;
-  return ![...a.touches, ...b.touches].includes("*") && !a.touches.some((word) => b.touches.includes(word));
+  return (
+    ![...a.touches, ...b.touches].includes("*") &&
+    !a.touches.some((word) => b.touches.includes(word))
+  );
 }
 
-/** Picks one cause at the level, or at the nearest that the topic has, and adds compatible ones that aren't harder. Empty if there are none. */
+/**
+ * Picks one cause at the level, or at the nearest that the topic has, and adds compatible ones that
+ * aren't harder. Empty if there are none.
+ */
 export function pickCauses({ causes }: Catalog, { seed, level, topic }: Draw): Cause[] {
   const inTopic = causes.filter((cause) => topic === undefined || cause.topic === topic);
   const candidates = shuffle(seed, `causes at level ${level}`, inTopic, nameOf);
@@ -62,7 +78,12 @@ export function pickCauses({ causes }: Catalog, { seed, level, topic }: Draw): C
   const picked = candidates.toSorted((a, b) => distance(a) - distance(b)).slice(0, 1);
   const count = randomItem(randomFor(seed, "count"), CAUSE_COUNTS[level]);
   for (const cause of candidates) {
-    if (picked.length < count && cause.level <= level && picked.every((other) => areCompatible(cause, other))) picked.push(cause);
+    if (
+      picked.length < count &&
+      cause.level <= level &&
+      picked.every((other) => areCompatible(cause, other))
+    )
+      picked.push(cause);
   }
   return picked;
 }
@@ -87,7 +108,11 @@ export const fits = (needs: Needs, cluster: Needs): boolean =>
  * Searches for a drill whose causes are all acceptable. Returns undefined if it finds none.
  * @param from its seed determines the seeds that are tried
  */
-export function findDraw(catalog: Catalog, from: Draw, isAcceptable: (cause: Cause) => boolean): Draw | undefined {
+export function findDraw(
+  catalog: Catalog,
+  from: Draw,
+  isAcceptable: (cause: Cause) => boolean,
+): Draw | undefined {
   const random = randomFor(from.seed, "search");
   for (let tried = 0; tried < MAX_SEEDS_TRIED; tried++) {
     const draw = { ...from, seed: randomInt(random, MAX_SEED + 1) };
@@ -98,16 +123,27 @@ export function findDraw(catalog: Catalog, from: Draw, isAcceptable: (cause: Cau
 }
 
 /** Draws the names, values, tickets and choices of a drill with these causes. */
-export function createDrill(catalog: Catalog, draw: Draw, causes: readonly Cause[], nodes: NodeNames): Drill {
+export function createDrill(
+  catalog: Catalog,
+  draw: Draw,
+  causes: readonly Cause[],
+  nodes: NodeNames,
+): Drill {
   const { seed } = draw;
-  const variables: Variables = { ...clusterVariables(seed, nodes), ...drawVariables(seed, catalog.application) };
+  const variables: Variables = {
+    ...clusterVariables(seed, nodes),
+    ...drawVariables(seed, catalog.application),
+  };
   const bindSymptom = (name: string) => {
     const symptom = catalog.symptoms.find((each) => each.name === name);
     assert(symptom, `the catalog has no symptom ${name}`);
     const ticket = randomItem(randomFor(seed, "ticket", name), symptom.tickets);
     return { ...symptom, ticket, variables: { ...variables, ...drawVariables(seed, symptom) } };
   };
-  const bindCause = (cause: Cause) => ({ ...cause, variables: { ...bindSymptom(cause.symptom).variables, ...drawVariables(seed, cause) } });
+  const bindCause = (cause: Cause) => ({
+    ...cause,
+    variables: { ...bindSymptom(cause.symptom).variables, ...drawVariables(seed, cause) },
+  });
   const symptoms = [...new Set(causes.map(({ symptom }) => symptom))];
   return {
     ...draw,
@@ -115,16 +151,24 @@ export function createDrill(catalog: Catalog, draw: Draw, causes: readonly Cause
     library: catalog.library,
     application: { ...catalog.application, variables },
     symptoms: shuffle(seed, "symptoms", symptoms, String).map(bindSymptom),
-    causes: causes.toSorted((a, b) => LAYERS.indexOf(a.layer) - LAYERS.indexOf(b.layer)).map(bindCause),
+    causes: causes
+      .toSorted((a, b) => LAYERS.indexOf(a.layer) - LAYERS.indexOf(b.layer))
+      .map(bindCause),
     choices: choicesFor(catalog, seed, causes).map(bindCause),
   };
 }
 
-/** Mixes the true causes with the most plausible others: those with the same symptom, then those of the same topic. */
+/**
+ * Mixes the true causes with the most plausible others: those with the same symptom, then those of
+ * the same topic.
+ */
 function choicesFor(catalog: Catalog, seed: number, causes: readonly Cause[]): Cause[] {
-  const shares = (field: "symptom" | "topic", other: Cause) => Number(causes.some((cause) => cause[field] === other[field]));
+  const shares = (field: "symptom" | "topic", other: Cause) =>
+    Number(causes.some((cause) => cause[field] === other[field]));
   const plausibility = (other: Cause) => 2 * shares("symptom", other) + shares("topic", other);
   const others = catalog.causes.filter((other) => !causes.includes(other));
-  const distractors = shuffle(seed, "distractors", others, nameOf).sort((a, b) => plausibility(b) - plausibility(a));
+  const distractors = shuffle(seed, "distractors", others, nameOf).sort(
+    (a, b) => plausibility(b) - plausibility(a),
+  );
   return shuffle(seed, "choices", [...causes, ...distractors].slice(0, CHOICE_COUNT), nameOf);
 }

@@ -24,7 +24,15 @@ export {
   MAX_SEED,
   pickCauses,
 } from "./generate.ts";
-export { buildInventory, changedSince, deletedSince, findUserObjects, INVENTORIED, type Inventory, promotedSince } from "./inventory.ts";
+export {
+  buildInventory,
+  changedSince,
+  deletedSince,
+  findUserObjects,
+  INVENTORIED,
+  type Inventory,
+  promotedSince,
+} from "./inventory.ts";
 export {
   type Attempt,
   computeElapsed,
@@ -38,4 +46,13 @@ export {
 export { buildDrillView, buildTopicRows, type CheckResult, causesWithHints } from "./present.ts";
 export { isTopic, TOPICS, type Topic } from "./topics.ts";
 export { fillText, type NodeNames } from "./variables.ts";
-export type { Action, Debrief, DrillCommand, Drills, DrillUpdate, DrillView, ExamView, TopicRow } from "./view.ts";
+export type {
+  Action,
+  Debrief,
+  DrillCommand,
+  Drills,
+  DrillUpdate,
+  DrillView,
+  ExamView,
+  TopicRow,
+} from "./view.ts";

@@ -1,5 +1,5 @@
-// An inventory lists a cluster's configuration at one moment. Comparing two shows what a repair has destroyed, whom it has made an
-// administrator, and whether a drill has left anything behind.
+// An inventory lists a cluster's configuration at one moment. Comparing two shows what a repair has
+// destroyed, whom it has made an administrator, and whether a drill has left anything behind.
 import {
   APIServices,
   type ClusterRoleBinding,
@@ -39,17 +39,44 @@ import {
 } from "@flotilla/api";
 import { hash } from "@flotilla/labs";
 
-/** The resources that people create and configure. Of the pods, only those without an owner count. */
+/**
+ * The resources that people create and configure. Of the pods, only those without an owner count.
+ */
 export const INVENTORIED: readonly ResourceType<unknown>[] = [
   ...[Namespaces, Nodes, CustomResourceDefinitions, APIServices, PriorityClasses, StorageClasses],
-  ...[MutatingWebhookConfigurations, ValidatingWebhookConfigurations, ValidatingAdmissionPolicies, ValidatingAdmissionPolicyBindings],
+  ...[
+    MutatingWebhookConfigurations,
+    ValidatingWebhookConfigurations,
+    ValidatingAdmissionPolicies,
+    ValidatingAdmissionPolicyBindings,
+  ],
   ...[ClusterRoles, ClusterRoleBindings, Roles, RoleBindings, ServiceAccounts],
-  ...[Pods, Deployments, StatefulSets, DaemonSets, CronJobs, HorizontalPodAutoscalers, PodDisruptionBudgets],
-  ...[Services, Ingresses, NetworkPolicies, ConfigMaps, Secrets, PersistentVolumeClaims, ResourceQuotas, LimitRanges],
+  ...[
+    Pods,
+    Deployments,
+    StatefulSets,
+    DaemonSets,
+    CronJobs,
+    HorizontalPodAutoscalers,
+    PodDisruptionBudgets,
+  ],
+  ...[
+    Services,
+    Ingresses,
+    NetworkPolicies,
+    ConfigMaps,
+    Secrets,
+    PersistentVolumeClaims,
+    ResourceQuotas,
+    LimitRanges,
+  ],
 ];
 
 export interface Inventory {
-  /** A hash of each object's labels and contents, by "RESOURCE/NAME" or "RESOURCE/NAME -n NAMESPACE", as kubectl takes them. */
+  /**
+   * A hash of each object's labels and contents, by "RESOURCE/NAME" or "RESOURCE/NAME -n
+   * NAMESPACE", as kubectl takes them.
+   */
   objects: Record<string, number>;
   /** Who is bound to a role with sweeping rights, as "SUBJECT: ROLE". */
   administrators: string[];
@@ -59,15 +86,20 @@ export interface Inventory {
 const SWEEPING_ROLES = ["admin", "edit"];
 const SYSTEM_NAMESPACES = ["kube-system", "kube-public", "kube-node-lease"];
 /** What every cluster has outside those. */
-const BUILT_IN = /^(configmaps\/kube-root-ca\.crt -n |serviceaccounts\/default -n |services\/kubernetes -n default$)/;
+const BUILT_IN =
+  /^(configmaps\/kube-root-ca\.crt -n |serviceaccounts\/default -n |services\/kubernetes -n default$)/;
 /** The controller manager creates a controller's ServiceAccount when it first needs it. */
 const CREATED_ON_DEMAND = /^serviceaccounts\/\S+ -n kube-system$/;
-/** The pod that deletes a local volume has no owner, and outlives the claim's namespace for a moment. */
+/**
+ * The pod that deletes a local volume has no owner, and outlives the claim's namespace for a
+ * moment.
+ */
 const HELPER_POD = /^pods\/helper-pod-\S+ -n kube-system$/;
 /** `kubectl rollout restart` sets this annotation, which is no change of configuration. */
 const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 
-const keyOf = (resource: string, name = "", namespace = ""): string => `${resource}/${name}${namespace && ` -n ${namespace}`}`;
+const keyOf = (resource: string, name = "", namespace = ""): string =>
+  `${resource}/${name}${namespace && ` -n ${namespace}`}`;
 const namespaceIn = (key: string): string | undefined => / -n (\S+)$/.exec(key)?.[1];
 
 /** @param lists the objects of each resource in INVENTORIED, by its plural name */
@@ -77,11 +109,14 @@ export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>
     for (const object of items) {
       const { name, namespace, ownerReferences = [], deletionTimestamp } = object.metadata;
       const key = keyOf(resource, name, namespace);
-      const isManagedPod = resource === Pods.resource && (ownerReferences.length > 0 || HELPER_POD.test(key));
+      const isManagedPod =
+        resource === Pods.resource && (ownerReferences.length > 0 || HELPER_POD.test(key));
       if (!isManagedPod && !deletionTimestamp) objects.set(key, object);
     }
   }
-  const bindings = [RoleBindings, ClusterRoleBindings].flatMap(({ resource }) => lists.get(resource) ?? []) as ClusterRoleBinding[];
+  const bindings = [RoleBindings, ClusterRoleBindings].flatMap(
+    ({ resource }) => lists.get(resource) ?? [],
+  ) as ClusterRoleBinding[];
   return {
     objects: Object.fromEntries([...objects].map(([key, object]) => [key, hashOf(object)])),
     administrators: bindings.flatMap((binding) => administratorsOf(binding, objects)),
@@ -104,16 +139,26 @@ function canonical(value: unknown): unknown {
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-function administratorsOf({ metadata, roleRef, subjects = [] }: ClusterRoleBinding, objects: ReadonlyMap<string, KubeObject>): string[] {
+function administratorsOf(
+  { metadata, roleRef, subjects = [] }: ClusterRoleBinding,
+  objects: ReadonlyMap<string, KubeObject>,
+): string[] {
   const isClusterRole = roleRef.kind === ClusterRoles.kind;
-  const key = isClusterRole ? keyOf(ClusterRoles.resource, roleRef.name) : keyOf(Roles.resource, roleRef.name, metadata.namespace);
+  const key = isClusterRole
+    ? keyOf(ClusterRoles.resource, roleRef.name)
+    : keyOf(Roles.resource, roleRef.name, metadata.namespace);
   const { rules = [] } = (objects.get(key) ?? {}) as Partial<Role>;
-  const hasWildcard = rules.some(({ verbs, resources = [] }) => [...verbs, ...resources].includes("*"));
+  const hasWildcard = rules.some(({ verbs, resources = [] }) =>
+    [...verbs, ...resources].includes("*"),
+  );
   if (!hasWildcard && !(isClusterRole && SWEEPING_ROLES.includes(roleRef.name))) return [];
   return subjects.map(({ kind, name }) => `${kind} ${name}: ${roleRef.kind} ${roleRef.name}`);
 }
 
-/** Returns objects that the cluster's user has created. It misses some, so it must never decide what may be discarded. */
+/**
+ * Returns objects that the cluster's user has created. It misses some, so it must never decide what
+ * may be discarded.
+ */
 export function findUserObjects({ objects }: Inventory): string[] {
   return Object.keys(objects).filter((key) => {
     const namespace = namespaceIn(key);
@@ -130,5 +175,7 @@ export const promotedSince = (before: Inventory, now: Inventory): string[] =>
 /** Returns the objects that were created, changed or deleted. */
 export const changedSince = (before: Inventory, now: Inventory): string[] =>
   Object.keys({ ...before.objects, ...now.objects }).filter((key) =>
-    Object.hasOwn(before.objects, key) ? before.objects[key] !== now.objects[key] : !CREATED_ON_DEMAND.test(key),
+    Object.hasOwn(before.objects, key)
+      ? before.objects[key] !== now.objects[key]
+      : !CREATED_ON_DEMAND.test(key),
   );

@@ -1,5 +1,5 @@
-// An attempt at a drill is a journal, from which its state and its score are derived. Neither needs the catalog, so a teacher can verify a
-// result with another version of Flotilla.
+// An attempt at a drill is a journal, from which its state and its score are derived. Neither needs
+// the catalog, so a teacher can verify a result with another version of Flotilla.
 import { assert } from "@flotilla/base";
 import type { Stage } from "./format.ts";
 import type { Draw } from "./generate.ts";
@@ -15,7 +15,10 @@ export interface Started extends Draw {
 
 export type DrillEvent =
   | Started
-  /** @param sinceMs here and below, when the command began. What happened to the cluster since then wasn't the learner's doing */
+  /**
+   * @param sinceMs here and below, when the command began. What happened to the cluster since then
+   *   wasn't the learner's doing
+   */
   | { type: "hinted"; sinceMs: number; cause: string }
   /** @param failed the stage at which grading has failed, if any */
   | { type: "checked"; sinceMs: number; failed?: Stage }
@@ -48,10 +51,18 @@ export interface Attempt {
 
 export const POINTS = { repair: 70, diagnosis: 30, hint: 10, rejection: 5 } as const;
 
-/** Rebuilds an attempt from its journal. Entries that aren't possible in the state that they find are ignored. */
+/**
+ * Rebuilds an attempt from its journal. Entries that aren't possible in the state that they find
+ * are ignored.
+ */
 export function replayDrill([started, ...entries]: readonly DrillEntry[]): Attempt {
   assert(started?.type === "drill-started", "a drill's journal begins with its start");
-  return entries.reduce(apply, { started, progress: { state: "broken" }, hinted: [], rejections: 0 });
+  return entries.reduce(apply, {
+    started,
+    progress: { state: "broken" },
+    hinted: [],
+    rejections: 0,
+  });
 }
 
 function apply(attempt: Attempt, entry: DrillEntry): Attempt {
@@ -59,19 +70,32 @@ function apply(attempt: Attempt, entry: DrillEntry): Attempt {
   if (state === "finished") return attempt;
   const finish = (outcome: Outcome, named: string[]): Attempt => ({
     ...attempt,
-    progress: { state: "finished", outcome, wasRepaired: state === "repaired", named, atMs: entry.atMs },
+    progress: {
+      state: "finished",
+      outcome,
+      wasRepaired: state === "repaired",
+      named,
+      atMs: entry.atMs,
+    },
   });
   switch (entry.type) {
     case "hinted":
       return { ...attempt, hinted: [...attempt.hinted, entry.cause] };
     case "checked":
       if (entry.failed === undefined) return { ...attempt, progress: { state: "repaired" } };
-      return entry.failed === "symptoms" ? attempt : { ...attempt, rejections: attempt.rejections + 1 };
+      return entry.failed === "symptoms"
+        ? attempt
+        : { ...attempt, rejections: attempt.rejections + 1 };
     case "answered": {
       if (state !== "repaired") return attempt;
       const { causes } = attempt.started;
       const named = [...new Set(entry.causes)];
-      return finish(named.length === causes.length && named.every((name) => causes.includes(name)) ? "solved" : "misdiagnosed", named);
+      return finish(
+        named.length === causes.length && named.every((name) => causes.includes(name))
+          ? "solved"
+          : "misdiagnosed",
+        named,
+      );
     }
     case "gave-up":
     case "timed-out":
@@ -83,8 +107,8 @@ function apply(attempt: Attempt, entry: DrillEntry): Attempt {
 }
 
 /**
- * Returns the score from 0 to 100, or the best that is still possible if the attempt isn't finished. Each wrong cause cancels a right one,
- * so naming all choices earns nothing.
+ * Returns the score from 0 to 100, or the best that is still possible if the attempt isn't
+ * finished. Each wrong cause cancels a right one, so naming all choices earns nothing.
  */
 export function computePoints({ started, progress, hinted, rejections }: Attempt): number {
   const penalty = hinted.length * POINTS.hint + rejections * POINTS.rejection;
@@ -92,7 +116,9 @@ export function computePoints({ started, progress, hinted, rejections }: Attempt
   if (!progress.wasRepaired) return 0;
   const right = progress.named.filter((name) => started.causes.includes(name)).length;
   const wrong = progress.named.length - right;
-  const diagnosis = Math.round((POINTS.diagnosis * Math.max(0, right - wrong)) / started.causes.length);
+  const diagnosis = Math.round(
+    (POINTS.diagnosis * Math.max(0, right - wrong)) / started.causes.length,
+  );
   return Math.max(0, POINTS.repair + diagnosis - penalty);
 }
 

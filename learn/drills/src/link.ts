@@ -1,4 +1,5 @@
-// A link to a drill has the flags of `flotilla drill` in its query string: "?drill&topic=networking&level=2&seed=7", or "?drill&exam&seed=7".
+// A link to a drill has the flags of `flotilla drill` in its query string:
+// "?drill&topic=networking&level=2&seed=7", or "?drill&exam&seed=7".
 import type { Level } from "./format.ts";
 import type { DrillCommand } from "./view.ts";
 
@@ -28,5 +29,10 @@ export function formatLink({ exam, causes = [], topic, level = 1, seed }: StartC
     ...(exam || causes.length > 0 ? [] : [["level", String(level)]]),
     ...(seed === undefined ? [] : [["seed", String(seed)]]),
   ];
-  return [exam ? "drill&exam" : "drill", new URLSearchParams(fields as [string, string][]).toString()].filter(Boolean).join("&");
+  return [
+    exam ? "drill&exam" : "drill",
+    new URLSearchParams(fields as [string, string][]).toString(),
+  ]
+    .filter(Boolean)
+    .join("&");
 }

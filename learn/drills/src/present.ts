@@ -1,9 +1,16 @@
-// Decides what the learner sees of a drill. Nothing about its causes is in the view until they have paid for a hint, repaired it or finished.
+// Decides what the learner sees of a drill. Nothing about its causes is in the view until they have
+// paid for a hint, repaired it or finished.
 import type { Language } from "@flotilla/labs";
 import { buildExamView, type Exam } from "./exam.ts";
 import type { Catalog, Cause, Localized, Needs, Stage } from "./format.ts";
 import { type Bound, type Drill, fits } from "./generate.ts";
-import { type Attempt, computeElapsed, computePoints, type DrillEntry, replayDrill } from "./journal.ts";
+import {
+  type Attempt,
+  computeElapsed,
+  computePoints,
+  type DrillEntry,
+  replayDrill,
+} from "./journal.ts";
 import { TOPICS } from "./topics.ts";
 import { fillScript, fillText } from "./variables.ts";
 import type { Action, Debrief, DrillView, TopicRow } from "./view.ts";
@@ -42,31 +49,51 @@ export function buildDrillView(record: DrillRecord, language: Language, nowMs: n
     startedMs: attempt.started.atMs,
     elapsedMs: computeElapsed(attempt, nowMs),
     points: computePoints(attempt),
-    hints: hinted.flatMap((name, i) => hintOf(drill, name, countOf(name, hinted.slice(0, i)), language)),
-    hasMoreHints: !exam && progress.state === "broken" && causesWithHints(drill, attempt).length > 0,
-    ...(lastCheck.length > 0 && { lastCheck: lastCheck.map((result) => ({ ...result, text: result.text[language] })) }),
+    hints: hinted.flatMap((name, i) =>
+      hintOf(drill, name, countOf(name, hinted.slice(0, i)), language),
+    ),
+    hasMoreHints:
+      !exam && progress.state === "broken" && causesWithHints(drill, attempt).length > 0,
+    ...(lastCheck.length > 0 && {
+      lastCheck: lastCheck.map((result) => ({ ...result, text: result.text[language] })),
+    }),
   };
   switch (progress.state) {
     case "broken":
       return { state: "broken", ...common };
     case "repaired":
-      return { state: "repaired", ...common, choices: drill.choices.map((cause) => titleOf(cause, language)) };
+      return {
+        state: "repaired",
+        ...common,
+        choices: drill.choices.map((cause) => titleOf(cause, language)),
+      };
     case "finished":
-      return { state: "finished", outcome: progress.outcome, ...common, debrief: debriefOf(record, progress.named, language) };
+      return {
+        state: "finished",
+        outcome: progress.outcome,
+        ...common,
+        debrief: debriefOf(record, progress.named, language),
+      };
   }
 }
 
 function commandOf({ drill: { seed, level, topic, causes }, isChosen }: DrillRecord): string {
-  const selection = isChosen ? causes.map(({ name }) => `--cause ${name}`) : [...(topic ? [`--topic ${topic}`] : []), `--level ${level}`];
+  const selection = isChosen
+    ? causes.map(({ name }) => `--cause ${name}`)
+    : [...(topic ? [`--topic ${topic}`] : []), `--level ${level}`];
   return `flotilla drill ${selection.join(" ")} --seed ${seed}`;
 }
 
-const countOf = (name: string, names: readonly string[]): number => names.filter((each) => each === name).length;
+const countOf = (name: string, names: readonly string[]): number =>
+  names.filter((each) => each === name).length;
 
-const titleOf = (cause: Bound<Cause>, language: Language): string => fillText(cause[language].title, cause.variables);
+const titleOf = (cause: Bound<Cause>, language: Language): string =>
+  fillText(cause[language].title, cause.variables);
 
 const hintOf = ({ causes }: Drill, name: string, index: number, language: Language): string[] =>
-  causes.filter((cause) => cause.name === name).map((cause) => fillText(cause[language].hints[index] ?? "", cause.variables));
+  causes
+    .filter((cause) => cause.name === name)
+    .map((cause) => fillText(cause[language].hints[index] ?? "", cause.variables));
 
 /** Returns the causes with unread hints, in the order in which to repair them. */
 export const causesWithHints = ({ causes }: Drill, { hinted }: Attempt): Bound<Cause>[] =>
@@ -74,15 +101,24 @@ export const causesWithHints = ({ causes }: Drill, { hinted }: Attempt): Bound<C
 
 /** Returns a script for display, after the comments of the library's functions that it calls. */
 function scriptOf(script: string, { variables }: Bound<Cause>, { library }: Drill): string {
-  const isCalled = (name: string) => new RegExp(`(?:^|[;&|(])\\s*${name}(?![\\w=-])`, "m").test(script);
-  const comments = [...library.matchAll(COMMENTED_FUNCTION)].flatMap(([, comment = "", name = ""]) =>
-    isCalled(name) ? [comment.startsWith(`# ${name}`) ? comment : `# ${name}:${comment.slice(1)}`] : [],
+  const isCalled = (name: string) =>
+    new RegExp(`(?:^|[;&|(])\\s*${name}(?![\\w=-])`, "m").test(script);
+  const comments = [...library.matchAll(COMMENTED_FUNCTION)].flatMap(
+    ([, comment = "", name = ""]) =>
+      isCalled(name)
+        ? [comment.startsWith(`# ${name}`) ? comment : `# ${name}:${comment.slice(1)}`]
+        : [],
   );
   return comments.join("") + fillScript(script, variables);
 }
 
-function debriefOf({ drill, entries, actions }: DrillRecord, named: readonly string[], language: Language): Debrief {
-  const isByLearner = ({ atMs }: Action) => !entries.some((entry) => "sinceMs" in entry && entry.sinceMs < atMs && atMs <= entry.atMs);
+function debriefOf(
+  { drill, entries, actions }: DrillRecord,
+  named: readonly string[],
+  language: Language,
+): Debrief {
+  const isByLearner = ({ atMs }: Action) =>
+    !entries.some((entry) => "sinceMs" in entry && entry.sinceMs < atMs && atMs <= entry.atMs);
   const isTrue = (name: string) => drill.causes.some((cause) => cause.name === name);
   return {
     causes: drill.causes.toReversed().map((cause) => ({
@@ -94,8 +130,12 @@ function debriefOf({ drill, entries, actions }: DrillRecord, named: readonly str
       named: named.includes(cause.name),
       source: cause.source,
     })),
-    wrongChoices: drill.choices.filter(({ name }) => named.includes(name) && !isTrue(name)).map((cause) => titleOf(cause, language)),
-    actions: [...actions.filter(isByLearner), ...entries.flatMap(actionOf)].sort((a, b) => a.atMs - b.atMs),
+    wrongChoices: drill.choices
+      .filter(({ name }) => named.includes(name) && !isTrue(name))
+      .map((cause) => titleOf(cause, language)),
+    actions: [...actions.filter(isByLearner), ...entries.flatMap(actionOf)].sort(
+      (a, b) => a.atMs - b.atMs,
+    ),
   };
 }
 
@@ -103,12 +143,20 @@ function actionOf(entry: DrillEntry): Action[] {
   const { atMs } = entry;
   if (entry.type === "hinted") return [{ atMs, text: "drill hint" }];
   if (entry.type === "reset") return [{ atMs, text: "drill reset" }];
-  return entry.type === "checked" ? [{ atMs, text: "drill check", ...(entry.failed && { failed: true }) }] : [];
+  return entry.type === "checked"
+    ? [{ atMs, text: "drill check", ...(entry.failed && { failed: true }) }]
+    : [];
 }
 
 /** Returns the topics that have causes, with the learner's progress. */
-export function buildTopicRows(catalog: Catalog, cluster: Needs, attempts: readonly Attempt[], language: Language): TopicRow[] {
-  const isSolved = ({ progress }: Attempt) => progress.state === "finished" && progress.outcome === "solved";
+export function buildTopicRows(
+  catalog: Catalog,
+  cluster: Needs,
+  attempts: readonly Attempt[],
+  language: Language,
+): TopicRow[] {
+  const isSolved = ({ progress }: Attempt) =>
+    progress.state === "finished" && progress.outcome === "solved";
   const solved = new Set(attempts.filter(isSolved).flatMap(({ started }) => started.causes));
   const rows = Object.entries(TOPICS).map(([name, title]) => {
     const causes = catalog.causes.filter(({ topic }) => topic === name);

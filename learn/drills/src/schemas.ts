@@ -16,12 +16,18 @@ const optionalList = (items: JsonSchema): JsonSchema => ({ ...list(items), defau
 const record = (fields: Record<string, JsonSchema>): JsonSchema =>
   object(
     fields,
-    Object.entries(fields).flatMap(([field, schema]) => (schema.default === undefined ? [field] : [])),
+    Object.entries(fields).flatMap(([field, schema]) =>
+      schema.default === undefined ? [field] : [],
+    ),
   );
 
 const localized = record({ en: text, es: text });
 const check = record({ run: text, en: text, es: text });
-const causeText = record({ title: text, hints: { ...list(text), minItems: 2, maxItems: 3 }, explanation: text });
+const causeText = record({
+  title: text,
+  hints: { ...list(text), minItems: 2, maxItems: 3 },
+  explanation: text,
+});
 
 const fixture = (kind: string, spec: Record<string, JsonSchema>): JsonSchema =>
   record({
@@ -29,7 +35,11 @@ const fixture = (kind: string, spec: Record<string, JsonSchema>): JsonSchema =>
     kind: choice(kind),
     metadata: record({ name }),
     spec: record({
-      values: { type: "object", additionalProperties: nonEmpty({ "x-kubernetes-preserve-unknown-fields": true }), default: {} },
+      values: {
+        type: "object",
+        additionalProperties: nonEmpty({ "x-kubernetes-preserve-unknown-fields": true }),
+        default: {},
+      },
       setUp: optionalScript,
       cleanUp: optionalScript,
       ...spec,
@@ -49,7 +59,10 @@ export const SYMPTOM = fixture("Symptom", { check, tickets: nonEmpty(localized) 
 export const CAUSE = fixture("Cause", {
   level: { type: "integer", enum: [...LEVELS] },
   layer: { ...choice(...LAYERS), default: "workload" },
-  needs: { ...record({ controlPlanes: nodeCount, workers: nodeCount, realNodes: flag, nodeDisks: flag }), default: {} },
+  needs: {
+    ...record({ controlPlanes: nodeCount, workers: nodeCount, realNodes: flag, nodeDisks: flag }),
+    default: {},
+  },
   symptom: name,
   touches: nonEmpty(text),
   break: text,

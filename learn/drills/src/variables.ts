@@ -1,5 +1,6 @@
-// Everything that varies between drills is drawn from the seed. Each decision has a generator of its own, keyed by its name, so adding a
-// variable or a cause doesn't change the other decisions for a seed.
+// Everything that varies between drills is drawn from the seed. Each decision has a generator of
+// its own, keyed by its name, so adding a variable or a cause doesn't change the other decisions
+// for a seed.
 import { type Random, randomItem, seededRandom } from "@flotilla/base";
 import { hash } from "@flotilla/labs";
 import type { Fixture, Variables } from "./format.ts";
@@ -23,17 +24,34 @@ export const CLUSTER_VARIABLES = [
 
 const PLACEHOLDER = /\{\{(\w+)\}\}/g;
 
-export const randomFor = (seed: number, ...decision: string[]): Random => seededRandom(hash(JSON.stringify([seed, ...decision])));
+export const randomFor = (seed: number, ...decision: string[]): Random =>
+  seededRandom(hash(JSON.stringify([seed, ...decision])));
 
 /** Shuffles by rendezvous hashing: the order of two items doesn't depend on which others exist. */
-export function shuffle<T>(seed: number, decision: string, items: readonly T[], nameOf: (item: T) => string): T[] {
-  const ranked = items.map((item) => ({ item, rank: randomFor(seed, decision, nameOf(item)).next() }));
+export function shuffle<T>(
+  seed: number,
+  decision: string,
+  items: readonly T[],
+  nameOf: (item: T) => string,
+): T[] {
+  const ranked = items.map((item) => ({
+    item,
+    rank: randomFor(seed, decision, nameOf(item)).next(),
+  }));
   return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
 }
 
-export function clusterVariables(seed: number, nodes: NodeNames): Record<(typeof CLUSTER_VARIABLES)[number], string | number> {
+export function clusterVariables(
+  seed: number,
+  nodes: NodeNames,
+): Record<(typeof CLUSTER_VARIABLES)[number], string | number> {
   const [worker = "", otherWorker = worker] = shuffle(seed, "node", nodes.workers, String);
-  const [controlPlane = "", otherControlPlane = controlPlane] = shuffle(seed, "node", nodes.controlPlanes, String);
+  const [controlPlane = "", otherControlPlane = controlPlane] = shuffle(
+    seed,
+    "node",
+    nodes.controlPlanes,
+    String,
+  );
   return {
     seed,
     worker,
@@ -56,13 +74,19 @@ export const drawVariables = (seed: number, { name: owner, values }: Fixture): V
     ),
   );
 
-export const placeholdersIn = (text: string): string[] => [...text.matchAll(PLACEHOLDER)].map(([, name = ""]) => name);
+export const placeholdersIn = (text: string): string[] =>
+  [...text.matchAll(PLACEHOLDER)].map(([, name = ""]) => name);
 
 /** Replaces each `{{name}}` in a text. */
 export const fillText = (text: string, variables: Variables): string =>
-  text.replaceAll(PLACEHOLDER, (placeholder, name: string) => String(variables[name] ?? placeholder)).trim();
+  text
+    .replaceAll(PLACEHOLDER, (placeholder, name: string) => String(variables[name] ?? placeholder))
+    .trim();
 
-/** Replaces each `$name` and `${name}` in a script, for display. The script's own variables and escaped dollar signs stay. */
+/**
+ * Replaces each `$name` and `${name}` in a script, for display. The script's own variables and
+ * escaped dollar signs stay.
+ */
 export const fillScript = (script: string, variables: Variables): string =>
   script
     .replaceAll(/(?<!\\)\$(?:\{(\w+)\}|(\w+))/g, (reference, braced?: string, bare?: string) => {

@@ -1,5 +1,5 @@
-// What `flotilla drill -o json` prints, and the protocol between `flotilla drill follow` and a UI, in which each message is a line of JSON.
-// All texts are Markdown in the learner's language.
+// What `flotilla drill -o json` prints, and the protocol between `flotilla drill follow` and a UI,
+// in which each message is a line of JSON. All texts are Markdown in the learner's language.
 import type { Level, Stage } from "./format.ts";
 import type { Outcome } from "./journal.ts";
 
@@ -11,7 +11,16 @@ export type Consent = "force" | "discard";
 
 export type DrillCommand =
   /** @param causes replaces the random causes */
-  | { action: "start"; level?: Level; topic?: string; seed?: number; causes?: string[]; exam?: boolean; force?: boolean; discard?: boolean }
+  | {
+      action: "start";
+      level?: Level;
+      topic?: string;
+      seed?: number;
+      causes?: string[];
+      exam?: boolean;
+      force?: boolean;
+      discard?: boolean;
+    }
   | { action: "status" | "hint" | "check" | "give-up" | "topics" }
   /** @param choices positions in the view's `choices`, starting at 1 */
   | { action: "answer"; choices: number[] }
@@ -69,7 +78,11 @@ export type DrillView = {
   hasMoreHints: boolean;
   lastCheck?: CheckRow[];
   exam?: ExamView;
-} & ({ state: "broken" } | { state: "repaired"; choices: string[] } | { state: "finished"; outcome: Outcome; debrief: Debrief });
+} & (
+  | { state: "broken" }
+  | { state: "repaired"; choices: string[] }
+  | { state: "finished"; outcome: Outcome; debrief: Debrief }
+);
 
 export interface CheckRow {
   stage: Stage;

@@ -11,7 +11,13 @@ export function citeCondition(object: KubeObject, type: string): Evidence[] {
   const { status, reason, message, lastTransitionTime } = condition;
   const text = [status, reason, message].filter(Boolean).join(", ");
   return [
-    { kind: "condition", of: formatRef(object), name: type, text, ...(lastTransitionTime && { atMs: Date.parse(lastTransitionTime) }) },
+    {
+      kind: "condition",
+      of: formatRef(object),
+      name: type,
+      text,
+      ...(lastTransitionTime && { atMs: Date.parse(lastTransitionTime) }),
+    },
   ];
 }
 

@@ -122,7 +122,10 @@ involvedObject: {kind: ReplicaSet, namespace: default, name: web}`;
 check(
   "a workload whose latest pod creation failed",
   REPLICA_SET + EVENT("SuccessfulCreate", "11:58:00") + EVENT("FailedCreate", "11:59:00"),
-  ["replicaset/web waiting: 1 of 2 pods are ready.", "replicaset/web problem: Pods can't be created."],
+  [
+    "replicaset/web waiting: 1 of 2 pods are ready.",
+    "replicaset/web problem: Pods can't be created.",
+  ],
 );
 
 check(
@@ -198,7 +201,9 @@ spec: {selector: {app: wbe}, ports: [{port: 80}]}
 kind: Pod
 metadata: {name: web-1, labels: {app: web}}
 spec: {nodeName: worker1, containers: [{name: web}]}`,
-  ["service/web problem: No tiene endpoints: ningún pod coincide con su selector. Los pods de aquí tienen app=web."],
+  [
+    "service/web problem: No tiene endpoints: ningún pod coincide con su selector. Los pods de aquí tienen app=web.",
+  ],
   "es",
 );
 
@@ -214,8 +219,15 @@ spec: {selector: {app: web}, type: LoadBalancer, ports: [{port: 80}]}`,
   ],
 );
 test("a kind that could not be listed is not treated as empty", () => {
-  const service = { kind: "Service", metadata: { name: "web", namespace: "default" }, spec: { selector: { app: "web" } } };
-  assert.deepEqual(explain(service, new ClusterSnapshot(new Map([["Service", [service]]]), NOW_MS)), []);
+  const service = {
+    kind: "Service",
+    metadata: { name: "web", namespace: "default" },
+    spec: { selector: { app: "web" } },
+  };
+  assert.deepEqual(
+    explain(service, new ClusterSnapshot(new Map([["Service", [service]]]), NOW_MS)),
+    [],
+  );
 });
 
 const IMAGE_PULL = (name: string) => `

@@ -3,7 +3,9 @@ import type { Evidence, Finding } from "./rule.ts";
 import { RULES, SUBJECTS } from "./rules/index.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 
-/** A finding, its object, and the number of other objects with the same owner and the same finding. */
+/**
+ * A finding, its object, and the number of other objects with the same owner and the same finding.
+ */
 export interface Explanation extends Finding {
   about: KubeObject;
   similarCount: number;
@@ -22,7 +24,8 @@ export function explain(object: KubeObject, snapshot: ClusterSnapshot): Explanat
 /** Lists the problems of the whole cluster. Omits findings of severity "fact". */
 export function explainCluster(snapshot: ClusterSnapshot): Explanation[] {
   const session = new Session(snapshot);
-  for (const type of SUBJECTS) for (const object of snapshot.all(type) ?? []) session.follow(object as KubeObject, false);
+  for (const type of SUBJECTS)
+    for (const object of snapshot.all(type) ?? []) session.follow(object as KubeObject, false);
   return session.found;
 }
 
@@ -55,20 +58,32 @@ class Session {
     const owner = getControllerRef(about)?.uid;
     const same = this.found.find(
       (other) =>
-        owner !== undefined && getControllerRef(other.about)?.uid === owner && other.about !== about && other.text.en === finding.text.en,
+        owner !== undefined &&
+        getControllerRef(other.about)?.uid === owner &&
+        other.about !== about &&
+        other.text.en === finding.text.en,
     );
     if (same) {
       same.similarCount++;
       return;
     }
     // A ReplicaSet only repeats its Deployment's findings.
-    if (owner && this.found.some((other) => other.about.metadata.uid === owner && other.text.en === finding.text.en)) return;
+    if (
+      owner &&
+      this.found.some(
+        (other) => other.about.metadata.uid === owner && other.text.en === finding.text.en,
+      )
+    )
+      return;
     // Several rules may find the same event. Only the first, most specific rule reports it.
-    const fresh = finding.evidence.filter((evidence) => !this.shown.has(keyOf(evidence)) && !this.isRepeated(evidence));
+    const fresh = finding.evidence.filter(
+      (evidence) => !this.shown.has(keyOf(evidence)) && !this.isRepeated(evidence),
+    );
     if (finding.evidence.length > 0 && fresh.length === 0) return;
     for (const evidence of fresh) {
       this.shown.add(keyOf(evidence));
-      if (evidence.kind !== "event") this.texts.set(evidence.of, `${this.texts.get(evidence.of) ?? ""}\n${evidence.text}`);
+      if (evidence.kind !== "event")
+        this.texts.set(evidence.of, `${this.texts.get(evidence.of) ?? ""}\n${evidence.text}`);
     }
     this.found.push({ ...finding, evidence: fresh, about, similarCount: 0 });
   }
@@ -80,9 +95,10 @@ class Session {
   }
 }
 
-const keyOf = ({ kind, of, name, text }: Evidence): string => JSON.stringify([kind, of, name, text]);
+const keyOf = ({ kind, of, name, text }: Evidence): string =>
+  JSON.stringify([kind, of, name, text]);
 
 const findings = (object: KubeObject, snapshot: ClusterSnapshot): Finding[] =>
-  RULES.filter(({ about }) => about === undefined || about.some(({ kind }) => kind === object.kind)).flatMap((rule) =>
-    rule.explain(object, snapshot),
-  );
+  RULES.filter(
+    ({ about }) => about === undefined || about.some(({ kind }) => kind === object.kind),
+  ).flatMap((rule) => rule.explain(object, snapshot));

@@ -17,12 +17,22 @@ export function listWriters({ metadata }: KubeObject): Writer[] {
   return (metadata.managedFields ?? [])
     .map(({ manager = "", operation = "", time = "", subresource, fieldsV1 }) => {
       const fields: string[] = [];
-      eachPath((fieldsV1 ?? {}) as FieldSet, (path, hasChildren) => !hasChildren && fields.push(pathText(path)));
+      eachPath(
+        (fieldsV1 ?? {}) as FieldSet,
+        (path, hasChildren) => !hasChildren && fields.push(pathText(path)),
+      );
       return { name: manager, operation, atMs: Date.parse(time), subresource, fields };
     })
     .sort((a, b) => b.atMs - a.atMs);
 }
 
-/** Returns the name of a manager that owns the field. @param path in the form of FieldsV1, such as ["f:spec", "f:replicas"] */
-export const ownerOfField = ({ metadata }: KubeObject, path: readonly string[]): string | undefined =>
-  metadata.managedFields?.find(({ fieldsV1 }) => hasPath((fieldsV1 ?? {}) as FieldSet, path))?.manager;
+/**
+ * Returns the name of a manager that owns the field.
+ * @param path in the form of FieldsV1, such as ["f:spec", "f:replicas"]
+ */
+export const ownerOfField = (
+  { metadata }: KubeObject,
+  path: readonly string[],
+): string | undefined =>
+  metadata.managedFields?.find(({ fieldsV1 }) => hasPath((fieldsV1 ?? {}) as FieldSet, path))
+    ?.manager;

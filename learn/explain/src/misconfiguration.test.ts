@@ -29,14 +29,20 @@ check(
   ],
 );
 
-check("a Service whose backend listens only on loopback", SERVICE_WITH_POD("{port: 80, loopbackOnly: true}"), [
-  ENDPOINTS_FACT,
-  "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
-]);
+check(
+  "a Service whose backend listens only on loopback",
+  SERVICE_WITH_POD("{port: 80, loopbackOnly: true}"),
+  [
+    ENDPOINTS_FACT,
+    "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
+  ],
+);
 
-check("a Service with a named target port on which the backend listens", SERVICE_WITH_POD("{port: 8080}", "{port: 80, targetPort: http}"), [
-  ENDPOINTS_FACT,
-]);
+check(
+  "a Service with a named target port on which the backend listens",
+  SERVICE_WITH_POD("{port: 8080}", "{port: 80, targetPort: http}"),
+  [ENDPOINTS_FACT],
+);
 
 check(
   "a pod with an ephemeral volume of a StorageClass that doesn't exist",
@@ -91,9 +97,10 @@ reason: FailedScheduling
 message: ${message}
 lastTimestamp: "2026-12-01T11:59:58Z"
 involvedObject: {kind: Pod, namespace: default, name: web, uid: pod/web}`);
-  assert.deepEqual(lines(explain(snapshot.all({ kind: "Pod" } as any)![0] as KubeObject, snapshot)), [
-    "pod/web problem: The scheduler has found no node for it.",
-  ]);
+  assert.deepEqual(
+    lines(explain(snapshot.all({ kind: "Pod" } as any)![0] as KubeObject, snapshot)),
+    ["pod/web problem: The scheduler has found no node for it."],
+  );
 });
 
 test("similarName tolerates a few typos", () => {

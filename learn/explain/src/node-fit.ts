@@ -28,14 +28,22 @@ interface FitFailure {
 const ZERO = parseQuantity("0");
 
 /**
- * Checks cordons, taints, node affinity and resources. The scheduler runs more filters than these, so a node that passes them isn't
- * necessarily feasible.
+ * Checks cordons, taints, node affinity and resources. The scheduler runs more filters than these,
+ * so a node that passes them isn't necessarily feasible.
  */
-export function findFitFailure(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
+export function findFitFailure(
+  pod: Pod,
+  node: Node,
+  snapshot: ClusterSnapshot,
+): FitFailure | undefined {
   const { tolerations } = pod.spec;
   const taint = findUntoleratedTaint(node.spec?.taints, tolerations, ["NoSchedule", "NoExecute"]);
   if (node.spec?.unschedulable && taint?.key === "node.kubernetes.io/unschedulable") {
-    return { node, reason: { en: "Cordoned", es: "Acordonados (cordon)" }, evidence: citeField(node, "spec.unschedulable", true) };
+    return {
+      node,
+      reason: { en: "Cordoned", es: "Acordonados (cordon)" },
+      evidence: citeField(node, "spec.unschedulable", true),
+    };
   }
   if (taint) {
     const text = `${taint.key}${taint.value ? `=${taint.value}` : ""}:${taint.effect}`;
@@ -48,17 +56,29 @@ export function findFitFailure(pod: Pod, node: Node, snapshot: ClusterSnapshot):
     return {
       node,
       reason,
-      evidence: citeField(pod, pod.spec.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity", requested),
+      evidence: citeField(
+        pod,
+        pod.spec.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity",
+        requested,
+      ),
     };
   }
   return shortageOf(pod, node, snapshot);
 }
 
-/** Compares the pod's requests with the node's allocatable resources minus the requests of its other pods. */
+/**
+ * Compares the pod's requests with the node's allocatable resources minus the requests of its other
+ * pods.
+ */
 function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
-  const others = snapshot.podsOn(node.metadata.name)?.filter((other) => other !== pod && !isPodTerminal(other));
+  const others = snapshot
+    .podsOn(node.metadata.name)
+    ?.filter((other) => other !== pod && !isPodTerminal(other));
   if (!others) return undefined;
-  const used = others.reduce<ResourceList>((sum, { spec }) => addResourceLists(sum, podRequests(spec)), {});
+  const used = others.reduce<ResourceList>(
+    (sum, { spec }) => addResourceLists(sum, podRequests(spec)),
+    {},
+  );
   for (const [name, requested] of Object.entries(podRequests(pod.spec))) {
     const all = parseQuantity(node.status?.allocatable?.[name] ?? "0");
     const free = subtractQuantity(all, used[name] ? parseQuantity(used[name]) : ZERO);
@@ -66,7 +86,10 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure
     const left = formatQuantity(free.nanos < 0n ? ZERO : free);
     return {
       node,
-      reason: { en: `Insufficient ${name} (it requests ${requested})`, es: `Sin ${name} suficiente (solicita ${requested})` },
+      reason: {
+        en: `Insufficient ${name} (it requests ${requested})`,
+        es: `Sin ${name} suficiente (solicita ${requested})`,
+      },
       detail: { en: ` (${left} left)`, es: ` (quedan ${left})` },
       evidence: citeField(pod, `spec.containers[*].resources.requests.${name}`, requested),
     };

@@ -9,7 +9,10 @@ export interface Evidence {
   kind: "condition" | "event" | "field" | "manager";
   /** The object that has it, such as "pod/web-1". */
   of: string;
-  /** The condition's type, the event's reason, the field's path, or the name of the manager that owns fields. */
+  /**
+   * The condition's type, the event's reason, the field's path, or the name of the manager that
+   * owns fields.
+   */
   name: string;
   /** The message, as the component wrote it. */
   text: string;
@@ -39,8 +42,8 @@ export interface Rule<T = any> {
   /** The other kinds that it reads from the snapshot. */
   reads: readonly ResourceType[];
   /**
-   * Must only report what the object, the snapshot and their events show. `snapshot.all` returns undefined for a kind that could not be
-   * listed.
+   * Must only report what the object, the snapshot and their events show. `snapshot.all` returns
+   * undefined for a kind that could not be listed.
    */
   explain(object: T, snapshot: ClusterSnapshot): Finding[];
 }

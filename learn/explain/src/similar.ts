@@ -9,16 +9,30 @@ const errorsMax = (name: string): number => Math.min(3, Math.max(1, Math.floor(n
 /** Returns the closest candidate to `name`, or undefined if none is close enough. */
 export function similarName(name: string, candidates: Iterable<string>): string | undefined {
   const lowerCaseName = name.toLowerCase();
-  const ranked = [...new Set(candidates)].map((candidate) => ({ candidate, errors: editDistance(lowerCaseName, candidate.toLowerCase()) }));
-  return ranked.sort((a, b) => a.errors - b.errors).find(({ errors }) => errors <= errorsMax(name))?.candidate;
+  const ranked = [...new Set(candidates)].map((candidate) => ({
+    candidate,
+    errors: editDistance(lowerCaseName, candidate.toLowerCase()),
+  }));
+  return ranked.sort((a, b) => a.errors - b.errors).find(({ errors }) => errors <= errorsMax(name))
+    ?.candidate;
 }
 
-/** The sentence `There is "settings".`, if an object of this kind has a name like the missing one. It begins with a space. */
-export function alternative(snapshot: ClusterSnapshot, type: ResourceType, missing: string, namespace?: string): Text {
+/**
+ * The sentence `There is "settings".`, if an object of this kind has a name like the missing one.
+ * It begins with a space.
+ */
+export function alternative(
+  snapshot: ClusterSnapshot,
+  type: ResourceType,
+  missing: string,
+  namespace?: string,
+): Text {
   const all = (snapshot.all(type, namespace) ?? []) as readonly KubeObject[];
   const name = similarName(
     missing,
     all.flatMap(({ metadata }) => metadata.name ?? []),
   );
-  return name === undefined ? { en: "", es: "" } : { en: ` There is one called "${name}".`, es: ` Hay uno que se llama "${name}".` };
+  return name === undefined
+    ? { en: "", es: "" }
+    : { en: ` There is one called "${name}".`, es: ` Hay uno que se llama "${name}".` };
 }

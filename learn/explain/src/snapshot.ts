@@ -1,13 +1,30 @@
-import { type Event, Events, type KubeObject, type Pod, Pods, type ResourceType } from "@flotilla/api";
+import {
+  type Event,
+  Events,
+  type KubeObject,
+  type Pod,
+  Pods,
+  type ResourceType,
+} from "@flotilla/api";
 
 /** Names an object as kubectl does: "pod/web-1". */
-export const formatRef = ({ kind, metadata }: KubeObject): string => `${kind?.toLowerCase()}/${metadata.name}`;
+export const formatRef = ({ kind, metadata }: KubeObject): string =>
+  `${kind?.toLowerCase()}/${metadata.name}`;
 
-const keyOf = (kind: string | undefined, namespace: string | undefined, name: string | undefined): string =>
-  `${kind}/${namespace ?? ""}/${name}`;
+const keyOf = (
+  kind: string | undefined,
+  namespace: string | undefined,
+  name: string | undefined,
+): string => `${kind}/${namespace ?? ""}/${name}`;
 
 export const eventTimeMs = (event: Event): number =>
-  Date.parse(event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? event.metadata.creationTimestamp ?? "");
+  Date.parse(
+    event.series?.lastObservedTime ??
+      event.lastTimestamp ??
+      event.eventTime ??
+      event.metadata.creationTimestamp ??
+      "",
+  );
 
 /** The objects that were read from a cluster, all at about the same time. */
 export class ClusterSnapshot {
@@ -19,7 +36,10 @@ export class ClusterSnapshot {
   private readonly podsByNode: ReadonlyMap<string | undefined, Pod[]>;
   private readonly eventsOf = new Map<string, Event[]>();
 
-  /** @param kinds the objects of each kind that could be read, by the kind's name. Each object has its `kind`. */
+  /**
+   * @param kinds the objects of each kind that could be read, by the kind's name. Each object has
+   *   its `kind`.
+   */
   constructor(kinds: ReadonlyMap<string, readonly KubeObject[]>, nowMs: number, isSample = false) {
     this.kinds = kinds;
     this.nowMs = nowMs;
@@ -39,7 +59,10 @@ export class ClusterSnapshot {
   /** Returns all objects of a kind, or undefined if they could not be read. */
   all<T>(type: ResourceType<T>, namespace?: string): readonly T[] | undefined {
     const list = this.kinds.get(type.kind);
-    const inside = namespace === undefined ? list : list?.filter((object) => object.metadata.namespace === namespace);
+    const inside =
+      namespace === undefined
+        ? list
+        : list?.filter((object) => object.metadata.namespace === namespace);
     return inside as readonly T[] | undefined;
   }
 
@@ -52,7 +75,9 @@ export class ClusterSnapshot {
     return this.byName.get(keyOf(type.kind, namespace, name)) as T | undefined;
   }
 
-  /** Returns an object's events, newest first. Excludes those of earlier objects with the same name. */
+  /**
+   * Returns an object's events, newest first. Excludes those of earlier objects with the same name.
+   */
   events({ kind, metadata }: KubeObject): readonly Event[] {
     // Node events are in the "default" namespace, and some use the node's name as its UID.
     const found = this.eventsOf.get(keyOf(kind, metadata.namespace, metadata.name)) ?? [];
@@ -63,6 +88,8 @@ export class ClusterSnapshot {
   /** Returns the objects of a kind that have an owner reference to `owner`. */
   owned<T>(type: ResourceType<T>, owner: KubeObject): readonly T[] {
     const all = (this.all(type, owner.metadata.namespace) ?? []) as readonly KubeObject[];
-    return all.filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid)) as T[];
+    return all.filter(({ metadata }) =>
+      metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid),
+    ) as T[];
   }
 }

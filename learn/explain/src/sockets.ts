@@ -1,8 +1,9 @@
 import { type KubeObject, resourceType } from "@flotilla/api";
 
 /**
- * The TCP ports that a pod's processes listen on. This is not a Kubernetes resource. Callers that can inspect pod network namespaces may
- * add these to the snapshot, under the pod's name and namespace.
+ * The TCP ports that a pod's processes listen on. This is not a Kubernetes resource. Callers that
+ * can inspect pod network namespaces may add these to the snapshot, under the pod's name and
+ * namespace.
  */
 export interface PodSocket extends KubeObject {
   status: {
@@ -13,4 +14,10 @@ export interface PodSocket extends KubeObject {
     }[];
   };
 }
-export const PodSockets = resourceType<PodSocket>("flotilla.dev", "v1", "podsockets", "PodSocket", true);
+export const PodSockets = resourceType<PodSocket>(
+  "flotilla.dev",
+  "v1",
+  "podsockets",
+  "PodSocket",
+  true,
+);

@@ -40,7 +40,10 @@ export interface Command<F extends Flags = any> {
   readonly flags: F;
   readonly required?: readonly (keyof F & string)[];
   readonly subcommands?: readonly Command[];
-  /** Without it, the command only has subcommands. @throws CommandError, ApiError */
+  /**
+   * Without it, the command only has subcommands.
+   * @throws CommandError, ApiError
+   */
   run?(call: Call<F>): Promise<void>;
 }
 

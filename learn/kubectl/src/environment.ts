@@ -1,13 +1,20 @@
 import type { Pod } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
-import type { HttpRequest, HttpResponse, HttpTransport } from "@flotilla/client/rest/http-transport.ts";
+import type {
+  HttpRequest,
+  HttpResponse,
+  HttpTransport,
+} from "@flotilla/client/rest/http-transport.ts";
 
 /** All I/O of a command. The browser, the CLI and tests each provide an implementation. */
 export interface Environment {
   readonly clock: Clock;
   readonly random: Random;
   readonly files: Files;
-  /** Connects to the API server of this context. The playground has only one cluster, so it ignores the context. */
+  /**
+   * Connects to the API server of this context. The playground has only one cluster, so it ignores
+   * the context.
+   */
   connect(context: Context): Connection;
   /** The path of the kubeconfig in `files`. */
   readonly kubeconfig: string;
@@ -21,7 +28,10 @@ export interface Environment {
   printErr(text: string): void;
   /** Forwards a local port to a pod. Undefined if the environment can't listen on ports. */
   forward?(pod: Pod, port: ForwardedPort): Forwarding;
-  /** Serves HTTP on a local port, or on any free one if it is 0. Undefined if the environment can't listen on ports. */
+  /**
+   * Serves HTTP on a local port, or on any free one if it is 0. Undefined if the environment can't
+   * listen on ports.
+   */
   serve?(port: number, handle: (request: LocalRequest) => Promise<HttpResponse>): Forwarding;
   /** Handles a JavaScript error instead of printing its message. */
   onBug?(error: Error): void;
@@ -34,7 +44,10 @@ export interface Environment {
 }
 
 export interface Terminal {
-  /** Switches to raw mode, so that every key, including Ctrl-C, goes to the container. Returns a function that restores the mode. */
+  /**
+   * Switches to raw mode, so that every key, including Ctrl-C, goes to the container. Returns a
+   * function that restores the mode.
+   */
   enterRawMode(): () => void;
 }
 
@@ -80,7 +93,11 @@ export interface Context {
 
 export interface Connection extends Pick<HttpTransport, "request" | "close"> {
   /** Opens a WebSocket for exec, attach and port-forward. */
-  upgrade?(path: string, headers: Record<string, string | string[]>, protocols: readonly string[]): Promise<Channel>;
+  upgrade?(
+    path: string,
+    headers: Record<string, string | string[]>,
+    protocols: readonly string[],
+  ): Promise<Channel>;
 }
 
 /** A WebSocket that has been opened. */

@@ -33,7 +33,11 @@ export class AggregateCommandError extends Error {
   readonly errors: readonly unknown[];
 
   constructor(errors: readonly unknown[]) {
-    super(errors.length === 1 ? formatError(errors[0]) : `[${[...new Set(errors.map(formatError))].join(", ")}]`);
+    super(
+      errors.length === 1
+        ? formatError(errors[0])
+        : `[${[...new Set(errors.map(formatError))].join(", ")}]`,
+    );
     this.errors = errors;
   }
 }
@@ -49,7 +53,8 @@ export class ConnectionError extends Error {
   }
 }
 
-export const formatError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const formatError = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
 
 /** Throws the collected errors, if any: a single one as it is, several as an aggregate. */
 export function throwAll(errors: readonly unknown[]): void {
@@ -69,9 +74,14 @@ export function printedBefore(thrown: unknown): string {
 
 /** Returns what kubectl prints about a failure, and its exit code. */
 export function report(thrown: unknown): { text: string; code: number } {
-  const error = thrown instanceof AggregateCommandError && thrown.errors.length === 1 ? thrown.errors[0] : thrown;
-  if (error instanceof ApiError && error.reason === "Invalid") return { text: invalidText(error), code: 1 };
-  if (error instanceof AggregateCommandError) return { text: error.errors.map((each) => `${lineOf(each)}\n`).join(""), code: 1 };
+  const error =
+    thrown instanceof AggregateCommandError && thrown.errors.length === 1
+      ? thrown.errors[0]
+      : thrown;
+  if (error instanceof ApiError && error.reason === "Invalid")
+    return { text: invalidText(error), code: 1 };
+  if (error instanceof AggregateCommandError)
+    return { text: error.errors.map((each) => `${lineOf(each)}\n`).join(""), code: 1 };
   if (error instanceof PlainError) return { text: withNewline(error.message), code: error.code };
   const standard = standardText(error);
   if (standard !== undefined) return { text: withNewline(standard), code: 1 };
@@ -82,14 +92,18 @@ export function report(thrown: unknown): { text: string; code: number } {
   };
 }
 
-const withNewline = (text: string): string => (text === "" || text.endsWith("\n") ? text : `${text}\n`);
+const withNewline = (text: string): string =>
+  text === "" || text.endsWith("\n") ? text : `${text}\n`;
 
 const lineOf = (error: unknown): string => standardText(error) ?? formatError(error);
 
 function standardText(error: unknown): string | undefined {
   if (error instanceof ApiError) {
-    if (error.reason === "Unauthorized") return `error: You must be logged in to the server (${error.message})`;
-    return error.reason ? `Error from server (${error.reason}): ${error.message}` : `Error from server: ${error.message}`;
+    if (error.reason === "Unauthorized")
+      return `error: You must be logged in to the server (${error.message})`;
+    return error.reason
+      ? `Error from server (${error.reason}): ${error.message}`
+      : `Error from server: ${error.message}`;
   }
   if (!(error instanceof ConnectionError)) return undefined;
   if (/refused|ECONNREFUSED/.test(error.message))
@@ -104,9 +118,12 @@ function invalidText({ status: { message = "", details } }: ApiError): string {
   const { kind = "", name = "", causes = [] } = details ?? {};
   const named = kind !== "" || name !== "";
   const head = named ? `The ${kind} ${JSON.stringify(name)} is invalid` : "The request is invalid";
-  if (causes.length === 0) return withNewline(!named && message !== "" ? `${head}: ${message}` : head);
+  if (causes.length === 0)
+    return withNewline(!named && message !== "" ? `${head}: ${message}` : head);
   const lines = [...new Set(causes.map(causeText))];
-  return lines.length === 1 ? `${head}: ${lines[0]}\n` : `${head}: \n${lines.map((line) => `* ${line}\n`).join("")}`;
+  return lines.length === 1
+    ? `${head}: ${lines[0]}\n`
+    : `${head}: \n${lines.map((line) => `* ${line}\n`).join("")}`;
 }
 
 const causeText = ({ field = "", message = "" }: StatusCause): string => `${field}: ${message}`;

@@ -18,10 +18,15 @@ const namesOf = (commands: readonly Command[]): string => {
   return commands.map(({ name, summary }) => `  ${name.padEnd(width)}${summary}\n`).join("");
 };
 
-export function formatHelp(path: string, { summary, usage, examples = [], flags, subcommands = [] }: Command): string {
+export function formatHelp(
+  path: string,
+  { summary, usage, examples = [], flags, subcommands = [] }: Command,
+): string {
   const parts = [
     `${summary}\n`,
-    ...(examples.length === 0 ? [] : [`Examples:\n${examples.map(([line, does]) => `  # ${does}\n  ${line}\n`).join("\n")}`]),
+    ...(examples.length === 0
+      ? []
+      : [`Examples:\n${examples.map(([line, does]) => `  # ${does}\n  ${line}\n`).join("\n")}`]),
     ...(subcommands.length === 0 ? [] : [`Available Commands:\n${namesOf(subcommands)}`]),
     ...(Object.keys(flags).length === 0 ? [] : [`Options:\n${flagsText(flags)}`]),
     `Usage:\n  ${path} ${usage}\n`,
@@ -30,7 +35,8 @@ export function formatHelp(path: string, { summary, usage, examples = [], flags,
   return parts.join("\n");
 }
 
-export const globalOptions = (): string => `These flags can be given to any command:\n\n${flagsText(GLOBAL_FLAGS)}`;
+export const globalOptions = (): string =>
+  `These flags can be given to any command:\n\n${flagsText(GLOBAL_FLAGS)}`;
 
 const flagsText = (flags: Flags): string =>
   Object.entries(flags)

@@ -15,13 +15,18 @@ import { suggestions } from "./suggest.ts";
 
 const KINDS = "kinds of ";
 
-/** Runs a command line such as ["get", "pods"], and returns the exit code. The output matches that of kubectl 1.36. */
+/**
+ * Runs a command line such as ["get", "pods"], and returns the exit code. The output matches that
+ * of kubectl 1.36.
+ */
 export async function kubectl(args: readonly string[], env: Environment): Promise<number> {
   try {
     await run(args, env);
     return 0;
   } catch (error) {
-    const bug = (error instanceof AggregateCommandError ? error.errors : [error]).find(isProgrammingError);
+    const bug = (error instanceof AggregateCommandError ? error.errors : [error]).find(
+      isProgrammingError,
+    );
     if (bug && env.onBug) {
       env.onBug(bug);
       return 1;
@@ -37,7 +42,8 @@ export async function kubectl(args: readonly string[], env: Environment): Promis
 async function run(args: readonly string[], env: Environment): Promise<void> {
   const { command, path, rest } = findCommand(args);
   if (!command) return noCommand(rest, env);
-  // A command may have a flag of its own with the name of a global one, such as `create rolebinding --user`.
+  // A command may have a flag of its own with the name of a global one, such as
+  // `create rolebinding --user`.
   const flags = { ...GLOBAL_FLAGS, help: HELP, ...command.flags };
   const parsed = parse(flags, rest, path);
   const help = () => formatHelp(path, command);
@@ -45,7 +51,10 @@ async function run(args: readonly string[], env: Environment): Promise<void> {
   if (!command.run) return withoutSubcommand(parsed, path, help(), env);
   for (const warning of parsed.warnings) env.printErr(warning);
   const missing = (command.required ?? []).filter((name) => !parsed.given.has(name));
-  if (missing.length > 0) throw new CommandError(`required flag(s) ${missing.map((name) => `"${name}"`).join(", ")} not set`);
+  if (missing.length > 0)
+    throw new CommandError(
+      `required flag(s) ${missing.map((name) => `"${name}"`).join(", ")} not set`,
+    );
   const call = await callOf(parsed, command, path, env);
   try {
     await command.run(call);
@@ -58,18 +67,33 @@ function parse(flags: Flags, tokens: readonly string[], path: string): Parsed {
   try {
     return parseFlags(flags, tokens);
   } catch (error) {
-    throw error instanceof CommandError ? new CommandError(`${error.message}\nSee '${path} --help' for usage.`) : error;
+    throw error instanceof CommandError
+      ? new CommandError(`${error.message}\nSee '${path} --help' for usage.`)
+      : error;
   }
 }
 
-/** Finds the command that the leading arguments name. Global flags may precede it or appear between subcommands. */
-function findCommand(args: readonly string[]): { command: Command | undefined; path: string; rest: readonly string[] } {
+/**
+ * Finds the command that the leading arguments name. Global flags may precede it or appear between
+ * subcommands.
+ */
+function findCommand(args: readonly string[]): {
+  command: Command | undefined;
+  path: string;
+  rest: readonly string[];
+} {
   let command: Command | undefined;
   let path = "kubectl";
   let rest = args;
-  for (let commands: readonly Command[] = COMMANDS; commands.length > 0; commands = command.subcommands ?? []) {
+  for (
+    let commands: readonly Command[] = COMMANDS;
+    commands.length > 0;
+    commands = command.subcommands ?? []
+  ) {
     const at = firstArgument(rest);
-    const next = commands.find(({ name, aliases = [] }) => name === rest[at] || aliases.includes(rest[at] ?? ""));
+    const next = commands.find(
+      ({ name, aliases = [] }) => name === rest[at] || aliases.includes(rest[at] ?? ""),
+    );
     if (!next) break;
     command = next;
     path += ` ${next.name}`;
@@ -102,24 +126,41 @@ function noCommand(args: readonly string[], env: Environment): void {
     name,
     COMMANDS.map((each) => each.name),
   );
-  const hint = similar.length === 0 ? "" : `\n\nDid you mean this?\n${similar.map((each) => `\t${each}`).join("\n")}`;
+  const hint =
+    similar.length === 0
+      ? ""
+      : `\n\nDid you mean this?\n${similar.map((each) => `\t${each}`).join("\n")}`;
   throw new CommandError(
     `unknown command ${JSON.stringify(name)} for "kubectl"${hint}\nThis kubectl has the commands that "kubectl --help" lists.`,
   );
 }
 
 function withoutSubcommand({ args }: Parsed, path: string, help: string, env: Environment): void {
-  if (args.length > 0) throw new CommandError(`unknown command ${JSON.stringify(args.join(" "))}\nSee '${path} -h' for help and examples`);
+  if (args.length > 0)
+    throw new CommandError(
+      `unknown command ${JSON.stringify(args.join(" "))}\nSee '${path} -h' for help and examples`,
+    );
   env.printErr(help);
   throw new CommandError("", 1);
 }
 
-async function callOf({ values, given, args, dash }: Parsed, command: Command, path: string, env: Environment): Promise<Call> {
+async function callOf(
+  { values, given, args, dash }: Parsed,
+  command: Command,
+  path: string,
+  env: Environment,
+): Promise<Call> {
   const commandFlags = Object.keys(command.flags);
   const flags = values as Call["flags"]; // parseFlags parsed them with these definitions
-  const initial = Object.entries(GLOBAL_FLAGS).flatMap(([name, flag]) => (commandFlags.includes(name) ? [[name, flag.initial]] : []));
-  const global = { ...flags, ...Object.fromEntries(initial) } as Values<typeof GLOBAL_FLAGS>; // only these names are used below
-  const context = resolveContext(await readKubeconfig(env, global.kubeconfig || env.kubeconfig), global);
+  const initial = Object.entries(GLOBAL_FLAGS).flatMap(([name, flag]) =>
+    commandFlags.includes(name) ? [[name, flag.initial]] : [],
+  );
+  // Only these names are used below.
+  const global = { ...flags, ...Object.fromEntries(initial) } as Values<typeof GLOBAL_FLAGS>;
+  const context = resolveContext(
+    await readKubeconfig(env, global.kubeconfig || env.kubeconfig),
+    global,
+  );
   const server = new Server(env.connect(context), {
     address: context.server,
     headers: buildHeaders(context, global),
@@ -127,7 +168,8 @@ async function callOf({ values, given, args, dash }: Parsed, command: Command, p
     signal: env.signal,
     warn: (text) => env.printErr(`Warning: ${text}\n`),
   });
-  const cached = env.cache.get(KINDS + context.server) as Kind[] | undefined; // only the line below writes it
+  // Only the line below writes it.
+  const cached = env.cache.get(KINDS + context.server) as Kind[] | undefined;
   const kinds = new Kinds(async () => {
     const all = await discover(server);
     env.cache.set(KINDS + context.server, all);

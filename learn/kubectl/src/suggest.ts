@@ -6,6 +6,8 @@ const MAX_EDIT_DISTANCE = 2;
 export const suggestions = (typed: string, names: readonly string[]): string[] => {
   const requested = typed.toLowerCase();
   return names.filter(
-    (name) => editDistance(requested, name.toLowerCase(), false) <= MAX_EDIT_DISTANCE || name.toLowerCase().startsWith(requested),
+    (name) =>
+      editDistance(requested, name.toLowerCase(), false) <= MAX_EDIT_DISTANCE ||
+      name.toLowerCase().startsWith(requested),
   );
 };

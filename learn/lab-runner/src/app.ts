@@ -13,14 +13,19 @@ export interface LabRunnerDeps extends BaseDeps {
 }
 
 /** Runs one subcommand of `flotilla lab`, and exits with its code. */
-export async function createLabRunner(deps: LabRunnerDeps, config: LabRunnerConfig): Promise<Component> {
+export async function createLabRunner(
+  deps: LabRunnerDeps,
+  config: LabRunnerConfig,
+): Promise<Component> {
   const { print, input, exit } = deps;
   const stopped = new AbortController();
   const screen = new Screen(config, print);
   const labEnv = new HostLabEnvironment(deps, config);
   const command = COMMANDS[config.command];
   if (!command) throw new Error(`there is no command "${config.command}"`);
-  const running = command({ labEnv, screen, input, signal: stopped.signal }).finally(() => labEnv.close());
+  const running = command({ labEnv, screen, input, signal: stopped.signal }).finally(() =>
+    labEnv.close(),
+  );
   running.then(exit, (error) => {
     screen.printMarkdown(`flotilla: ${LabError.messageOf(error, config.language)}`);
     exit(1);

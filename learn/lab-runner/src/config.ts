@@ -11,7 +11,9 @@ export interface HostConfig {
   labs: string;
   /** The directory of Flotilla's bundles. */
   dist: string;
-  /** The parent of all state directories. Journals are stored here so that they outlive clusters. */
+  /**
+   * The parent of all state directories. Journals are stored here so that they outlive clusters.
+   */
   home: string;
   /** This cluster's state directory. */
   stateDir: string;
@@ -47,8 +49,16 @@ export const HOST_FLAGS = {
   labs: { type: "string", help: "the labs directory (default: next to the bundles)" },
   "state-dir": { type: "string", default: "", help: "the cluster's state directory" },
   "cluster-name": { type: "string", default: "flotilla", help: "the cluster's name" },
-  kubeconfigs: { type: "string", default: "[]", help: "the kubeconfigs that may have the cluster's context, as a JSON list" },
-  program: { type: "string", default: "flotilla", help: "the command line as the learner types it" },
+  kubeconfigs: {
+    type: "string",
+    default: "[]",
+    help: "the kubeconfigs that may have the cluster's context, as a JSON list",
+  },
+  program: {
+    type: "string",
+    default: "flotilla",
+    help: "the command line as the learner types it",
+  },
   json: { type: "bool", default: false, help: "print JSON" },
 } as const satisfies FlagSpecs;
 
@@ -70,5 +80,7 @@ export const buildHostConfig = (
   flotilla: [execPath, join(dist, "cli.mjs")],
   json: flags.json,
   terminal: stdin.isTTY === true && stdout.isTTY === true,
-  env: Object.fromEntries(Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]))),
+  env: Object.fromEntries(
+    Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+  ),
 });

@@ -6,7 +6,9 @@ export class LabError extends Error {
   override name = "LabError";
   private readonly localize: (messages: Messages) => string;
 
-  /** @param text selects a localized message; a plain English string for errors aimed at lab authors */
+  /**
+   * @param text selects a localized message; a plain English string for errors aimed at lab authors
+   */
   constructor(text: string | ((messages: Messages) => string), options?: ErrorOptions) {
     const localize = typeof text === "string" ? () => text : text;
     super(localize(MESSAGES.en), options);
@@ -14,6 +16,8 @@ export class LabError extends Error {
   }
 
   static messageOf(error: unknown, language: Language): string {
-    return error instanceof LabError ? error.localize(MESSAGES[language]) : (error as Error).message;
+    return error instanceof LabError
+      ? error.localize(MESSAGES[language])
+      : (error as Error).message;
   }
 }

@@ -10,12 +10,24 @@ await runMain(
   "flotilla-lab-runner",
   "Runs labs: sets up the cluster, tracks the learner's progress, and stores the results.",
   {
-    command: { type: "string", default: "ls", help: "ls, start, check, answer, hint, reset, stop, follow, results, verify or test" },
+    command: {
+      type: "string",
+      default: "ls",
+      help: "ls, start, check, answer, hint, reset, stop, follow, results, verify or test",
+    },
     args: { type: "string", default: "[]", help: "the command's arguments, as a JSON list" },
     ...HOST_FLAGS,
-    watch: { type: "bool", default: false, help: "with check: keep watching until the lab is done" },
+    watch: {
+      type: "bool",
+      default: false,
+      help: "with check: keep watching until the lab is done",
+    },
     file: { type: "string", default: "", help: "with results: where to write them" },
-    limit: { type: "duration", default: 60_000, help: "with test: how long a step may take after its solution" },
+    limit: {
+      type: "duration",
+      default: 60_000,
+      help: "with test: how long a step may take after its solution",
+    },
   },
   async (flags, deps) =>
     createLabRunner(

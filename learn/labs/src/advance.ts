@@ -4,7 +4,10 @@ import { getCorrectAnswer } from "./grading.ts";
 import type { Entry, Run } from "./journal.ts";
 import type { Lab, Step } from "./lab.ts";
 
-/** Returns the journal entries that follow from an observation: newly available facts, and completion of the current step. */
+/**
+ * Returns the journal entries that follow from an observation: newly available facts, and
+ * completion of the current step.
+ */
 export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
   const step = lab.spec.steps[run.step];
   if (!step) return [];
@@ -22,7 +25,8 @@ export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
     next.at[name] = (atMs - run.startedMs) / 1000;
     entries.push({ atMs, type: "recorded", name, value: found });
   }
-  if (missingIn(step, next, observation).length === 0) entries.push({ atMs, type: "done", step: step.name });
+  if (missingIn(step, next, observation).length === 0)
+    entries.push({ atMs, type: "done", step: step.name });
   return entries;
 }
 
@@ -30,22 +34,32 @@ export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
 export type Missing = { kind: "answer" | "wrong-answer"; question: string } | { kind: "state" };
 
 /** Lists what the current step still requires. */
-export function missingIn({ record, predict, ask, done }: Step, run: Run, observation: Observation): Missing[] {
+export function missingIn(
+  { record, predict, ask, done }: Step,
+  run: Run,
+  observation: Observation,
+): Missing[] {
   const missing: Missing[] = [];
   for (const question of [...predict, ...ask]) {
     const answer = run.answers.get(question.name)?.value;
     const actual = ask.includes(question) ? getCorrectAnswer(question, run) : answer;
     if (answer === undefined) missing.push({ kind: "answer", question: question.name });
-    else if (actual !== undefined && !isCorrect(answer, actual, question)) missing.push({ kind: "wrong-answer", question: question.name });
+    else if (actual !== undefined && !isCorrect(answer, actual, question))
+      missing.push({ kind: "wrong-answer", question: question.name });
   }
   // An answer can be graded only once the correct value has been recorded.
   const isGraded = ask.every((question) => getCorrectAnswer(question, run) !== undefined);
-  const isSatisfied = isGraded && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
-  if (!isSatisfied || record.some(({ name }) => !(name in run.recorded))) missing.push({ kind: "state" });
+  const isSatisfied =
+    isGraded && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
+  if (!isSatisfied || record.some(({ name }) => !(name in run.recorded)))
+    missing.push({ kind: "state" });
   return missing;
 }
 
-const variablesOf = ({ startedMs, values: my, recorded, at }: Run, { atMs, objects, ...observed }: Observation) => ({
+const variablesOf = (
+  { startedMs, values: my, recorded, at }: Run,
+  { atMs, objects, ...observed }: Observation,
+) => ({
   ...objects,
   ...observed,
   now: (atMs - startedMs) / 1000,
@@ -55,4 +69,5 @@ const variablesOf = ({ startedMs, values: my, recorded, at }: Run, { atMs, objec
 });
 
 /** Measurements are displayed to people, so two decimals are enough. */
-const rounded = (value: unknown): unknown => (typeof value === "number" ? Math.round(value * 100) / 100 : value);
+const rounded = (value: unknown): unknown =>
+  typeof value === "number" ? Math.round(value * 100) / 100 : value;

@@ -19,7 +19,10 @@ export const LEVELS: Record<Level, Record<Language, string>> = {
   advanced: { en: "Advanced", es: "Avanzado" },
 };
 
-/** Returns a lab's entry in the catalog. @param done how many steps the learner has completed */
+/**
+ * Returns a lab's entry in the catalog.
+ * @param done how many steps the learner has completed
+ */
 export const buildLabRow = (
   { number, lab, guide }: { number: string; lab: Lab; guide: Guide },
   done: number,
@@ -38,12 +41,16 @@ export const buildLabRow = (
 });
 
 /**
- * Suggests the lab to do next: the first unfinished one after `current`, and at the end of the catalog, one that was skipped.
+ * Suggests the lab to do next: the first unfinished one after `current`, and at the end of the
+ * catalog, one that was skipped.
  * @param labs in the suggested order
- * @param current a lab's name. By default, the last lab in which the learner has made progress, which is itself suggested if unfinished
+ * @param current a lab's name. By default, the last lab in which the learner has made progress,
+ *   which is itself suggested if unfinished
  */
 export function nextLab(labs: readonly LabRow[], current?: string): LabRow | undefined {
-  const start = labs.findLastIndex(({ name, done }) => (current === undefined ? done > 0 : name === current));
+  const start = labs.findLastIndex(({ name, done }) =>
+    current === undefined ? done > 0 : name === current,
+  );
   const unfinished = labs.filter(({ name, done, steps }) => done < steps && name !== current);
   return unfinished.find((lab) => labs.indexOf(lab) >= start) ?? unfinished[0];
 }

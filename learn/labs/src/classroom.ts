@@ -1,4 +1,5 @@
-// The protocol between `flotilla lab follow` and a UI such as the dashboard. Each message is a line of JSON.
+// The protocol between `flotilla lab follow` and a UI such as the dashboard. Each message is a line
+// of JSON.
 import type { Needs } from "./lab.ts";
 import type { LabView } from "./view.ts";
 
@@ -24,7 +25,10 @@ export interface LabRow {
   number: string;
   name: string;
   title: string;
-  /** What the lab teaches, as a line of Markdown. Like the title, topic and level, it is in the learner's language. */
+  /**
+   * What the lab teaches, as a line of Markdown. Like the title, topic and level, it is in the
+   * learner's language.
+   */
   summary: string;
   topic: string;
   level: string;
@@ -36,7 +40,10 @@ export interface LabRow {
   steps: number;
 }
 
-/** What `lab follow` prints: the state whenever it changes, and the result of each request to start, reset or stop a lab. */
+/**
+ * What `lab follow` prints: the state whenever it changes, and the result of each request to start,
+ * reset or stop a lab.
+ */
 export type ClassroomUpdate =
   | { classroom: Classroom }
   | { done: "start" | "reset" | "stop"; command: string }

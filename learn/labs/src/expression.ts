@@ -21,13 +21,19 @@ import {
 export interface ProbeResult {
   ok: number;
   failed: number;
-  /** The longest time without a successful request, in seconds. It includes the time since the last one. */
+  /**
+   * The longest time without a successful request, in seconds. It includes the time since the last
+   * one.
+   */
   gap: number;
   /** Seconds since the last successful request. */
   silence: number;
   /** Counts by response body. */
   answers: Record<string, number>;
-  /** For JSON responses: the per-second rate of each number, between the first and the last response. */
+  /**
+   * For JSON responses: the per-second rate of each number, between the first and the last
+   * response.
+   */
   rates: Record<string, number>;
   /** Seconds between the first and the last response. */
   seconds: number;
@@ -39,7 +45,13 @@ export interface Observation {
   /** For each observed resource its objects, by plural name. */
   objects: Record<string, readonly KubeObject[]>;
   nodeStatuses?: readonly { name: string; role: string; state: string }[];
-  components?: readonly { name: string; component: string; node: string; state: string; restarts: number }[];
+  components?: readonly {
+    name: string;
+    component: string;
+    node: string;
+    state: string;
+    restarts: number;
+  }[];
   /** The leaders' nodes. "" if there is no leader. */
   etcdLeader?: string;
   schedulerLeader?: string;
@@ -55,7 +67,10 @@ export interface Observation {
   output?: string;
 }
 
-/** Variables that only depend on the journal: the learner's values, what was recorded, and when, in seconds since the start. */
+/**
+ * Variables that only depend on the journal: the learner's values, what was recorded, and when, in
+ * seconds since the start.
+ */
 const RECORDED: Record<string, CelType> = { my: DYN, recorded: DYN, at: mapOf(STRING, DOUBLE) };
 const OBSERVED: Record<string, CelType> = {
   /** Seconds since the start of the lab. */
@@ -78,25 +93,37 @@ const isTrue = (object: KubeObject, type: string): boolean => {
 };
 /** Whether an object is neither terminating nor a pod in a terminal phase. */
 const isAlive = ({ metadata, status }: KubeObject): boolean =>
-  !metadata.deletionTimestamp && !["Succeeded", "Failed"].includes((status as { phase?: string } | undefined)?.phase ?? "");
+  !metadata.deletionTimestamp &&
+  !["Succeeded", "Failed"].includes((status as { phase?: string } | undefined)?.phase ?? "");
 
 const objectsIn = (list: Value) => toJson(list) as KubeObject[];
 
-/** Mixed int and double arithmetic, which standard CEL rejects. A measured time or rate is an int if it happens to have no fraction. */
+/**
+ * Mixed int and double arithmetic, which standard CEL rejects. A measured time or rate is an int if
+ * it happens to have no fraction.
+ */
 const MIXED: Library = Object.entries({
   "_+_": (a: number, b: number) => a + b,
   "_-_": (a: number, b: number) => a - b,
   "_*_": (a: number, b: number) => a * b,
   "_/_": (a: number, b: number) => a / b,
 }).flatMap(([name, calculate]) =>
-  ["int, double -> double", "double, int -> double"].map((signature) => fn(name, signature, ([a, b]) => calculate(Number(a), Number(b)))),
+  ["int, double -> double", "double, int -> double"].map((signature) =>
+    fn(name, signature, ([a, b]) => calculate(Number(a), Number(b))),
+  ),
 );
 
-/** Functions that make expressions about objects short. docs/guides/labs.md lists them for authors. */
+/**
+ * Functions that make expressions about objects short. docs/guides/labs.md lists them for authors.
+ */
 const HELPERS: Library = [
-  method("is", "dyn, string -> bool", ([object, type]) => isTrue(toJson(object) as KubeObject, type)),
+  method("is", "dyn, string -> bool", ([object, type]) =>
+    isTrue(toJson(object) as KubeObject, type),
+  ),
   method("alive", "dyn -> dyn", ([list]) => fromJson(objectsIn(list).filter(isAlive))),
-  method("ready", "dyn -> int", ([list]) => BigInt(objectsIn(list).filter((object) => isAlive(object) && isTrue(object, "Ready")).length)),
+  method("ready", "dyn -> int", ([list]) =>
+    BigInt(objectsIn(list).filter((object) => isAlive(object) && isTrue(object, "Ready")).length),
+  ),
   method("named", "dyn, string -> dyn", ([list, name]) => {
     const found = objectsIn(list).find(({ metadata }) => metadata.name === name);
     if (!found) throw new EvaluationError(`no such object: ${name}`);
@@ -112,18 +139,26 @@ export class Expression {
     this.program = program;
   }
 
-  /** @param observed the resources that the expression may read; undefined: only what was recorded @throws CompileError */
+  /**
+   * @param observed the resources that the expression may read; undefined: only what was recorded
+   * @throws CompileError
+   */
   static compile(text: string, observed?: readonly string[]): Expression {
     const objects = Object.fromEntries((observed ?? []).map((resource) => [resource, DYN]));
     const variables = observed ? { ...RECORDED, ...OBSERVED, ...objects } : RECORDED;
-    return new Expression(compile(text, { variables, libraries: [HELPERS, MIXED], heterogeneous: true }));
+    return new Expression(
+      compile(text, { variables, libraries: [HELPERS, MIXED], heterogeneous: true }),
+    );
   }
 
   uses(variable: string): boolean {
     return this.program.variables.has(variable);
   }
 
-  /** Returns the result as JSON, or undefined if evaluation fails, for example because a value is not available yet. */
+  /**
+   * Returns the result as JSON, or undefined if evaluation fails, for example because a value is
+   * not available yet.
+   */
   evaluate(variables: Readonly<Record<string, unknown>>): unknown {
     try {
       return toJson(this.program.evaluate(variables));

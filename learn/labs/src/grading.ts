@@ -21,12 +21,16 @@ export const gradePredictions = (lab: Lab, run: Run): Verdict[] =>
     .flatMap((question) => {
       const answer = run.answers.get(question.name)?.value;
       const actual = getCorrectAnswer(question, run);
-      return answer === undefined || actual === undefined ? [] : [{ question, answer, actual, right: isCorrect(answer, actual, question) }];
+      return answer === undefined || actual === undefined
+        ? []
+        : [{ question, answer, actual, right: isCorrect(answer, actual, question) }];
     });
 
 /** Returns the predictions that this step resolved. */
 export function verdictsOfStep(lab: Lab, run: Run, step: number): Verdict[] {
-  const before = gradePredictions(lab, withoutFactsFrom(lab.spec.steps.slice(step), run)).map(({ question }) => question.name);
+  const before = gradePredictions(lab, withoutFactsFrom(lab.spec.steps.slice(step), run)).map(
+    ({ question }) => question.name,
+  );
   const until = gradePredictions(lab, withoutFactsFrom(lab.spec.steps.slice(step + 1), run));
   return until.filter(({ question }) => !before.includes(question.name));
 }
@@ -34,6 +38,7 @@ export function verdictsOfStep(lab: Lab, run: Run, step: number): Verdict[] {
 /** The run as it was before these steps had recorded anything. */
 function withoutFactsFrom(steps: readonly Step[], run: Run): Run {
   const later = new Set(steps.flatMap(({ record }) => record.map(({ name }) => name)));
-  const keep = <T>(facts: Record<string, T>) => Object.fromEntries(Object.entries(facts).filter(([name]) => !later.has(name)));
+  const keep = <T>(facts: Record<string, T>) =>
+    Object.fromEntries(Object.entries(facts).filter(([name]) => !later.has(name)));
   return { ...run, recorded: keep(run.recorded), at: keep(run.at) };
 }

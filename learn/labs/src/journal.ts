@@ -1,8 +1,18 @@
 import type { Lab } from "./lab.ts";
 
-/** An event in a run. Only the journal of these entries is stored; all other state is derived from it. */
+/**
+ * An event in a run. Only the journal of these entries is stored; all other state is derived from
+ * it.
+ */
 export type Entry = { atMs: number } & (
-  | { type: "started"; run: string; lab: string; student: string; values: Record<string, string | number>; failoverShortcuts?: string[] }
+  | {
+      type: "started";
+      run: string;
+      lab: string;
+      student: string;
+      values: Record<string, string | number>;
+      failoverShortcuts?: string[];
+    }
   | { type: "answered"; question: string; value: string }
   | { type: "hinted"; step: string }
   | { type: "recorded"; name: string; value: unknown }
@@ -28,16 +38,18 @@ export interface Run {
 }
 
 /** How long the learner has taken until the last finished step, in minutes with one decimal. */
-export const getMinutes = ({ startedMs, endedMs }: Run): number => Math.round((endedMs - startedMs) / 6000) / 10;
+export const getMinutes = ({ startedMs, endedMs }: Run): number =>
+  Math.round((endedMs - startedMs) / 6000) / 10;
 
 /**
- * Rebuilds a run's state from its journal. Ignores entries that don't belong to the current step, because two processes may write the same
- * entry concurrently.
+ * Rebuilds a run's state from its journal. Ignores entries that don't belong to the current step,
+ * because two processes may write the same entry concurrently.
  * @throws Error if the first entry is not "started"
  */
 export function replay(lab: Lab, entries: readonly Entry[]): Run {
   const [first, ...rest] = entries;
-  if (first?.type !== "started") throw new Error("the lab journal has no start entry; restart the lab with: flotilla lab reset");
+  if (first?.type !== "started")
+    throw new Error("the lab journal has no start entry; restart the lab with: flotilla lab reset");
   const { atMs: startedMs, student, values, failoverShortcuts = [] } = first;
   const run: Run = {
     student,
@@ -61,14 +73,19 @@ function apply(lab: Lab, run: Run, entry: Entry): void {
   switch (entry.type) {
     case "answered": {
       const known = [...step.predict, ...step.ask].some(({ name }) => name === entry.question);
-      if (known) run.answers.set(entry.question, { value: entry.value, tries: (run.answers.get(entry.question)?.tries ?? 0) + 1 });
+      if (known)
+        run.answers.set(entry.question, {
+          value: entry.value,
+          tries: (run.answers.get(entry.question)?.tries ?? 0) + 1,
+        });
       return;
     }
     case "hinted":
       if (entry.step === step.name) run.hints.set(step.name, (run.hints.get(step.name) ?? 0) + 1);
       return;
     case "recorded":
-      if (entry.name in run.recorded || !step.record.some(({ name }) => name === entry.name)) return;
+      if (entry.name in run.recorded || !step.record.some(({ name }) => name === entry.name))
+        return;
       run.recorded[entry.name] = entry.value;
       run.at[entry.name] = (entry.atMs - run.startedMs) / 1000;
       return;

@@ -3,7 +3,15 @@ import type { Expression } from "./expression.ts";
 
 export type Language = "en" | "es";
 
-export type Topic = "basics" | "applications" | "control-plane" | "etcd" | "api" | "troubleshooting" | "installation" | "other";
+export type Topic =
+  | "basics"
+  | "applications"
+  | "control-plane"
+  | "etcd"
+  | "api"
+  | "troubleshooting"
+  | "installation"
+  | "other";
 export type Level = "beginner" | "intermediate" | "advanced";
 export type Unit = "seconds" | "megabytes" | "percent";
 
@@ -13,7 +21,8 @@ export interface Needs {
   /** Whether the lab needs real nodes rather than the playground's simulated ones. */
   realNodes: boolean;
   /**
-   * Whether the learner works on hosts that the lab creates (`flotilla hosts`). Commands in its texts then don't target the lab's cluster.
+   * Whether the learner works on hosts that the lab creates (`flotilla hosts`). Commands in its
+   * texts then don't target the lab's cluster.
    */
   createsHosts: boolean;
 }
@@ -31,7 +40,10 @@ export interface LabSpec<E = string> {
   images: ("web" | "shop" | "dockercoins" | "etcd")[];
   /** Each learner gets one value of each list. Scripts and texts use them by these names. */
   values: Record<string, (string | number)[]>;
-  /** Resources that expressions may read, such as "pods". Objects with a namespace are only read in that of the lab. */
+  /**
+   * Resources that expressions may read, such as "pods". Objects with a namespace are only read in
+   * that of the lab.
+   */
   observe: string[];
   /** A shell script that prepares the namespace. */
   setUp: string;
@@ -46,8 +58,8 @@ export interface Lab {
 }
 
 /**
- * One thing to do. A step begins when the one before it is done. It is done when its questions are answered, everything is
- * recorded, and `done` is true.
+ * One thing to do. A step begins when the one before it is done. It is done when its questions are
+ * answered, everything is recorded, and `done` is true.
  */
 export interface Step<E = Expression> {
   name: string;
@@ -62,7 +74,10 @@ export interface Step<E = Expression> {
   /** A shell script that runs periodically. Expressions read its latest output as `output`. */
   command?: string;
   done?: E;
-  /** A shell script that does what the learner should do. In it, `answer NAME=VALUE` answers a question. */
+  /**
+   * A shell script that does what the learner should do. In it, `answer NAME=VALUE` answers a
+   * question.
+   */
   solution: string;
 }
 
@@ -72,7 +87,10 @@ export interface Question<E = Expression> {
   is: E;
   /** Tolerance for numeric answers. */
   within: number;
-  /** The unit of `is` and `within`. An answer in a related unit, such as "500 ms", is converted. Without a unit, numbers are counts. */
+  /**
+   * The unit of `is` and `within`. An answer in a related unit, such as "500 ms", is converted.
+   * Without a unit, numbers are counts.
+   */
   unit?: Unit;
 }
 

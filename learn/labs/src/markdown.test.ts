@@ -25,7 +25,10 @@ test("paragraphs, lists, headings and code", () => {
     { kind: "list", ordered: false, start: 1, items: [["one"], [{ kind: "em", parts: ["two"] }]] },
     { kind: "list", ordered: true, start: 3, items: [["three"]] },
     { kind: "heading", parts: ["Why"] },
-    { kind: "paragraph", parts: ["See ", { kind: "link", text: "etcd", to: "https://etcd.io" }, "."] },
+    {
+      kind: "paragraph",
+      parts: ["See ", { kind: "link", text: "etcd", to: "https://etcd.io" }, "."],
+    },
   ]);
 });
 
@@ -43,12 +46,18 @@ test("no Markdown syntax is left in the rendered labs", () => {
     if (typeof part === "string") return part;
     return "parts" in part ? part.parts.map(plain).join("") : "";
   };
-  const files = readdirSync(LABS, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));
+  const files = readdirSync(LABS, { recursive: true, encoding: "utf8" }).filter((name) =>
+    name.endsWith(".md"),
+  );
   assert.ok(files.length > 40);
   for (const file of files) {
     // The summary below the title is rendered without its marker.
-    const blocks = readMarkdown(readFileSync(join(LABS, file), "utf8").replace(/^(# .*\n+)> /, "$1"));
-    const texts = blocks.flatMap((block) => ("items" in block ? block.items : "parts" in block ? [block.parts] : []));
+    const blocks = readMarkdown(
+      readFileSync(join(LABS, file), "utf8").replace(/^(# .*\n+)> /, "$1"),
+    );
+    const texts = blocks.flatMap((block) =>
+      "items" in block ? block.items : "parts" in block ? [block.parts] : [],
+    );
     for (const text of texts) assert.doesNotMatch(text.map(plain).join(""), /`|\*\*|^#|\]\(/, file);
   }
 });

@@ -14,10 +14,12 @@ export type Block =
   | { kind: "list"; ordered: boolean; start: number; items: Inline[][] };
 
 /** Parses the subset of Markdown that labs use. */
-export const readMarkdown = (text: string): Block[] => marked.lexer(text).flatMap((token) => blockOf(token as MarkedToken) ?? []);
+export const readMarkdown = (text: string): Block[] =>
+  marked.lexer(text).flatMap((token) => blockOf(token as MarkedToken) ?? []);
 
 /** Parses inline Markdown. */
-export const readLine = (text: string): Inline[] => joined(marked.Lexer.lexInline(text).flatMap(inlineOf));
+export const readLine = (text: string): Inline[] =>
+  joined(marked.Lexer.lexInline(text).flatMap(inlineOf));
 
 function blockOf(token: MarkedToken): Block | undefined {
   switch (token.type) {
@@ -28,7 +30,12 @@ function blockOf(token: MarkedToken): Block | undefined {
     case "heading":
       return { kind: "heading", parts: partsOf(token) };
     case "list":
-      return { kind: "list", ordered: token.ordered, start: Number(token.start) || 1, items: token.items.map(partsOf) };
+      return {
+        kind: "list",
+        ordered: token.ordered,
+        start: Number(token.start) || 1,
+        items: token.items.map(partsOf),
+      };
     case "paragraph":
       return { kind: "paragraph", parts: partsOf(token) };
     default:
@@ -36,7 +43,8 @@ function blockOf(token: MarkedToken): Block | undefined {
   }
 }
 
-const partsOf = ({ tokens = [] }: { tokens?: Token[] }): Inline[] => joined(tokens.flatMap(inlineOf));
+const partsOf = ({ tokens = [] }: { tokens?: Token[] }): Inline[] =>
+  joined(tokens.flatMap(inlineOf));
 
 function inlineOf(generic: Token): Inline[] {
   const token = generic as MarkedToken;
@@ -60,14 +68,16 @@ function inlineOf(generic: Token): Inline[] {
 }
 
 /** Only http(s) links are allowed, so that a third-party lab can't inject a script. */
-const isWebLink = ({ raw, href }: Tokens.Link): boolean => raw.startsWith("[") && /^https?:\/\//.test(href);
+const isWebLink = ({ raw, href }: Tokens.Link): boolean =>
+  raw.startsWith("[") && /^https?:\/\//.test(href);
 
 /** Merges adjacent strings. */
 function joined(parts: readonly Inline[]): Inline[] {
   const result: Inline[] = [];
   for (const part of parts) {
     const before = result.at(-1);
-    if (typeof part === "string" && typeof before === "string") result[result.length - 1] = before + part;
+    if (typeof part === "string" && typeof before === "string")
+      result[result.length - 1] = before + part;
     else result.push(part);
   }
   return result;

@@ -17,7 +17,9 @@ const count: JsonSchema = { type: "integer", minimum: 0 };
 const list = (items: JsonSchema): JsonSchema => ({ type: "array", items, default: [] });
 
 const unit: JsonSchema = { type: "string", enum: ["seconds", "megabytes", "percent"] };
-const questions = list(object({ name, is: text, within: { type: "number", default: 0 }, unit }, ["name", "is"]));
+const questions = list(
+  object({ name, is: text, within: { type: "number", default: 0 }, unit }, ["name", "is"]),
+);
 const step = object(
   {
     name,
@@ -63,7 +65,10 @@ const SCHEMA = object(
         images: list({ type: "string", enum: IMAGES }),
         values: {
           type: "object",
-          additionalProperties: { type: "array", items: { "x-kubernetes-preserve-unknown-fields": true } },
+          additionalProperties: {
+            type: "array",
+            items: { "x-kubernetes-preserve-unknown-fields": true },
+          },
           default: {},
         },
         observe: list(text),
@@ -77,9 +82,17 @@ const SCHEMA = object(
   ["apiVersion", "kind", "metadata", "spec"],
 );
 
-/** Parses and validates lab.yaml. @param file its name, for messages @throws ConfigFileError with all errors */
+/**
+ * Parses and validates lab.yaml.
+ * @param file its name, for messages
+ * @throws ConfigFileError with all errors
+ */
 export function readLab(source: string, file: string): Lab {
-  const { metadata, spec } = readConfigFile<{ metadata: { name: string }; spec: LabSpec }>(source, SCHEMA, file);
+  const { metadata, spec } = readConfigFile<{ metadata: { name: string }; spec: LabSpec }>(
+    source,
+    SCHEMA,
+    file,
+  );
   const errors = new FieldErrors();
   const compile = (expression: string, path: string, observed?: readonly string[]): Expression => {
     try {
@@ -100,7 +113,9 @@ export function readLab(source: string, file: string): Lab {
       record: record.map(({ name, value, when }, at) => ({
         name,
         value: compile(value, `${path}.record[${at}].value`, spec.observe),
-        ...(when !== undefined && { when: compile(when, `${path}.record[${at}].when`, spec.observe) }),
+        ...(when !== undefined && {
+          when: compile(when, `${path}.record[${at}].when`, spec.observe),
+        }),
       })),
       predict: ask(predict, `${path}.predict`),
       ask: ask(step.ask, `${path}.ask`),
@@ -119,6 +134,7 @@ function validateUniqueNames(steps: readonly Step<string>[], errors: FieldErrors
     steps.flatMap((step) => [...step.predict, ...step.ask].map((question) => question.name)),
     steps.flatMap((step) => step.record.map((fact) => fact.name)),
   ]) {
-    for (const [i, name] of names.entries()) if (names.indexOf(name) < i) errors.duplicate("spec.steps", name);
+    for (const [i, name] of names.entries())
+      if (names.indexOf(name) < i) errors.duplicate("spec.steps", name);
   }
 }

@@ -1,4 +1,5 @@
-// The application that drills break: web -> api -> db. The scripts run in BusyBox's ash and in the playground's shell.
+// The application that drills break: web -> api -> db. The scripts run in BusyBox's ash and in the
+// playground's shell.
 
 const LIBRARY = `log() { echo "$(date +%FT%TZ) $*" >&2; }
 fatal() { log "fatal: $*"; exit 1; }

@@ -9,7 +9,11 @@ export function hash(text: string): number {
 }
 
 /** Chooses the values of one learner. The same name always gets the same values. */
-export const valuesFor = (lab: string, { values }: Pick<LabSpec, "values">, student: string): Record<string, string | number> =>
+export const valuesFor = (
+  lab: string,
+  { values }: Pick<LabSpec, "values">,
+  student: string,
+): Record<string, string | number> =>
   Object.fromEntries(
     Object.entries(values).map(([name, choices]) => [
       name,

@@ -4,7 +4,9 @@ import { fill, formatValue, type Guide, parseChoices, type Section } from "./gui
 import { getMinutes, type Run } from "./journal.ts";
 import type { Lab, Language, Question, Step } from "./lab.ts";
 
-/** The learner's view of a lab. All texts are Markdown, with values and measurements substituted. */
+/**
+ * The learner's view of a lab. All texts are Markdown, with values and measurements substituted.
+ */
 export interface LabView {
   name: string;
   title: string;
@@ -50,16 +52,21 @@ export interface PredictionView {
 
 const SHORTCUTS: Record<Language, { on: (names: string) => string; none: string }> = {
   en: {
-    on: (names) => `Failover shortcuts: ${names}. With these, this cluster recovers faster than a production cluster.`,
+    on: (names) =>
+      `Failover shortcuts: ${names}. With these, this cluster recovers faster than a production cluster.`,
     none: "Failover shortcuts: none. Elections and timeouts take as long as in a kubeadm cluster.",
   },
   es: {
-    on: (names) => `Atajos de failover: ${names}. Con ellos, este clúster se recupera antes que uno de producción.`,
+    on: (names) =>
+      `Atajos de failover: ${names}. Con ellos, este clúster se recupera antes que uno de producción.`,
     none: "Atajos de failover: ninguno. Las elecciones y los timeouts duran lo mismo que en un clúster de kubeadm.",
   },
 };
 
-/** Returns a lab's introduction as Markdown, followed by the failover shortcuts that affect its measurements. */
+/**
+ * Returns a lab's introduction as Markdown, followed by the failover shortcuts that affect its
+ * measurements.
+ */
 export function formatIntro({ spec }: Lab, { intro }: Guide, run: Run, language: Language): string {
   const text = fill(intro, run, language);
   // A lab with its own hosts doesn't measure this cluster.
@@ -71,16 +78,30 @@ export function formatIntro({ spec }: Lab, { intro }: Guide, run: Run, language:
 export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Language): LabView {
   const { steps } = lab.spec;
   const filled = (text: string) => fill(text, run, language);
-  const texts = Object.assign({}, ...guide.sections.map(({ questions }) => questions)) as Record<string, string>;
+  const texts = Object.assign({}, ...guide.sections.map(({ questions }) => questions)) as Record<
+    string,
+    string
+  >;
   const textOf = ({ name }: Question) => parseChoices(filled(texts[name] ?? name));
-  const viewOfStep = (step: Step, { title, text, hints, explanation }: Section, index: number): StepView => {
+  const viewOfStep = (
+    step: Step,
+    { title, text, hints, explanation }: Section,
+    index: number,
+  ): StepView => {
     const read = run.hints.get(step.name) ?? 0;
     const question = (of: Question): QuestionView => {
       const answer = run.answers.get(of.name)?.value;
       const isPrediction = step.predict.includes(of);
       const actual = isPrediction ? undefined : getCorrectAnswer(of, run);
-      const isWrong = answer !== undefined && actual !== undefined && !isCorrect(answer, actual, of);
-      return { name: of.name, ...textOf(of), isPrediction, ...(answer !== undefined && { answer }), isWrong };
+      const isWrong =
+        answer !== undefined && actual !== undefined && !isCorrect(answer, actual, of);
+      return {
+        name: of.name,
+        ...textOf(of),
+        isPrediction,
+        ...(answer !== undefined && { answer }),
+        isWrong,
+      };
     };
     const predictions = () =>
       verdictsOfStep(lab, run, index).map(({ question, answer, actual, right }) => ({
@@ -95,7 +116,9 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
       questions: [...step.predict, ...step.ask].map(question),
       hints: hints.slice(0, read).map(filled),
       hasMoreHints: read < hints.length,
-      ...(index < run.step && { result: { predictions: predictions(), explanation: filled(explanation) } }),
+      ...(index < run.step && {
+        result: { predictions: predictions(), explanation: filled(explanation) },
+      }),
     };
   };
   return {

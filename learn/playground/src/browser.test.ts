@@ -1,4 +1,5 @@
-// Opens the playground as a user does: from a static file server, under a path prefix, in a real browser.
+// Opens the playground as a user does: from a static file server, under a path prefix, in a real
+// browser.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
@@ -16,8 +17,9 @@ import { serveDirectory } from "./testing/serve.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 /**
- * For the compressed scripts that the first view needs, for those that the page loads on demand (the terminal, the editor and the drills
- * panel), and for those that the cluster does (the drill runner and the descriptions of API fields).
+ * For the compressed scripts that the first view needs, for those that the page loads on demand
+ * (the terminal, the editor and the drills panel), and for those that the cluster does (the drill
+ * runner and the descriptions of API fields).
  */
 const LIMIT_BYTES = { atStart: 950_000, onDemand: 220_000, clusterOnDemand: 65_000 };
 /** On a busy host, each browser step may be slow. */
@@ -49,15 +51,27 @@ after(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-/** Simulates a browser without service workers. Caching the playground costs a third as much CPU time as starting the cluster. */
-const NO_SERVICE_WORKER = 'Object.defineProperty(Navigator.prototype, "serviceWorker", { value: undefined })';
+/**
+ * Simulates a browser without service workers. Caching the playground costs a third as much CPU
+ * time as starting the cluster.
+ */
+const NO_SERVICE_WORKER =
+  'Object.defineProperty(Navigator.prototype, "serviceWorker", { value: undefined })';
 
 /**
- * Opens the playground in a new window. The test must account for every error that the page reports.
+ * Opens the playground in a new window. The test must account for every error that the page
+ * reports.
  * @param options with `serviceWorkers: "allow"`, the browser caches the playground for offline use
  */
-async function open(path = "", options: BrowserContextOptions = {}): Promise<{ page: Page; errors: string[] }> {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce", ...options });
+async function open(
+  path = "",
+  options: BrowserContextOptions = {},
+): Promise<{ page: Page; errors: string[] }> {
+  const context = await browser.newContext({
+    viewport: { width: 1280, height: 900 },
+    reducedMotion: "reduce",
+    ...options,
+  });
   if (options.serviceWorkers !== "allow") await context.addInitScript(NO_SERVICE_WORKER);
   const page = await context.newPage();
   page.setDefaultTimeout(TIMEOUT_MS);
@@ -66,20 +80,30 @@ async function open(path = "", options: BrowserContextOptions = {}): Promise<{ p
   page.on("pageerror", (error) => errors.push(String(error)));
   page.on(
     "request",
-    (request) => /^(blob|data):/.test(request.url()) || request.url().startsWith(playground.address) || errors.push(request.url()),
+    (request) =>
+      /^(blob|data):/.test(request.url()) ||
+      request.url().startsWith(playground.address) ||
+      errors.push(request.url()),
   );
   await loadPage(page, playground.address + path);
   return { page, errors };
 }
 
 const shows = (page: Page, what: string, text: RegExp) =>
-  eventually(`${what} shows ${text}`, async () => text.test((await page.locator(what).first().textContent()) ?? ""), TIMEOUT_MS);
+  eventually(
+    `${what} shows ${text}`,
+    async () => text.test((await page.locator(what).first().textContent()) ?? ""),
+    TIMEOUT_MS,
+  );
 
 /** Returns the etcd leader. In a busy browser, the election may take a moment. */
 async function leaderOn(page: Page): Promise<string> {
   const named = await eventually(
     "the headline names a leader",
-    async () => /^(?:etcd leader|Líder de etcd): (cp\d)/.exec((await page.locator(".headline h1").textContent()) ?? ""),
+    async () =>
+      /^(?:etcd leader|Líder de etcd): (cp\d)/.exec(
+        (await page.locator(".headline h1").textContent()) ?? "",
+      ),
     TIMEOUT_MS,
   );
   return named[1]!;
@@ -89,18 +113,29 @@ test("the playground's scripts stay within their size limits", () => {
   const sizes = { atStart: 0, onDemand: 0, clusterOnDemand: 0 };
   for (const name of readdirSync(join(dir, "assets")).filter((each) => each.endsWith(".js.br"))) {
     // Chunks are the code that an entry point shares with what it loads later.
-    const group = /^(cluster-)?(main|chunk)-/.test(name) ? "atStart" : name.startsWith("cluster-") ? "clusterOnDemand" : "onDemand";
+    const group = /^(cluster-)?(main|chunk)-/.test(name)
+      ? "atStart"
+      : name.startsWith("cluster-")
+        ? "clusterOnDemand"
+        : "onDemand";
     sizes[group] += statSync(join(dir, "assets", name)).size;
   }
   for (const group of ["atStart", "onDemand", "clusterOnDemand"] as const)
     assert.ok(sizes[group] > 0 && sizes[group] < LIMIT_BYTES[group], JSON.stringify(sizes));
 });
 
-/** Uses the commands that need the page: the editor, jq, and the preview, whose page must not be able to run a script. */
+/**
+ * Uses the commands that need the page: the editor, jq, and the preview, whose page must not be
+ * able to run a script.
+ */
 async function useTerminalWindows(page: Page): Promise<void> {
-  await page.keyboard.type("clear; vi index.html; kubectl get cs -o json | jq -c '{checked: (.items | length)}'\n");
+  await page.keyboard.type(
+    "clear; vi index.html; kubectl get cs -o json | jq -c '{checked: (.items | length)}'\n",
+  );
   await page.getByRole("textbox", { name: "/root/index.html" }).waitFor();
-  await page.keyboard.insertText(`<h1>Edited</h1><script>parent.hacked = 1</script><a href="/other">Other</a>`);
+  await page.keyboard.insertText(
+    `<h1>Edited</h1><script>parent.hacked = 1</script><a href="/other">Other</a>`,
+  );
   await page.keyboard.press("Control+s");
   await shows(page, ".xterm-rows", /{"checked":5}/);
   const pod = "$(kubectl get pods -l app=hello -o jsonpath='{.items[0].metadata.name}')";
@@ -122,7 +157,8 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
   await eventually(
     "another member leads",
     async () => {
-      const [now] = /(?<=etcd leader: )cp\d/.exec((await page.locator(".headline").textContent()) ?? "") ?? [];
+      const [now] =
+        /(?<=etcd leader: )cp\d/.exec((await page.locator(".headline").textContent()) ?? "") ?? [];
       return now !== undefined && now !== leader;
     },
     TIMEOUT_MS,
@@ -133,19 +169,35 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
   await page.getByRole("button", { name: "New from YAML" }).click();
   await page.getByRole("textbox", { name: "New from YAML" }).fill(DEPLOYMENT);
   await page.getByRole("button", { name: "Apply", exact: true }).click();
-  await eventually("three pods run", async () => (await page.locator(".pod[data-state=ready]").count()) === 3, TIMEOUT_MS);
+  await eventually(
+    "three pods run",
+    async () => (await page.locator(".pod[data-state=ready]").count()) === 3,
+    TIMEOUT_MS,
+  );
   await page.getByRole("button", { name: "Terminal" }).click();
   await shows(page, ".xterm-rows", /\$ /);
   await page.keyboard.type("kubectl get pods\n");
   await shows(page, ".xterm-rows", /web-\w+-\w+ +1\/1 +Running/);
   await page.getByRole("button", { name: "Workloads" }).click();
   await page.locator(".xterm").click();
-  await page.keyboard.type("kubectl create deployment hello --image=nginx; kubectl expose deployment hello --port=80\n");
-  await shows(page, ".app:has(.follow)", /hello 1\/1 ready.*ReplicaSet hello-\w+ 1\/1 ready.*Running.*Service.*1 endpoint/);
-  await page.keyboard.type("kubectl run client --image=busybox -- sh -c 'while true; do wget -qO- hello; sleep 1; done'\n");
+  await page.keyboard.type(
+    "kubectl create deployment hello --image=nginx; kubectl expose deployment hello --port=80\n",
+  );
+  await shows(
+    page,
+    ".app:has(.follow)",
+    /hello 1\/1 ready.*ReplicaSet hello-\w+ 1\/1 ready.*Running.*Service.*1 endpoint/,
+  );
+  await page.keyboard.type(
+    "kubectl run client --image=busybox -- sh -c 'while true; do wget -qO- hello; sleep 1; done'\n",
+  );
   await shows(page, ".endpoint[data-traffic=true]", /conn\/s/);
   await page.getByRole("button", { name: "Follow the last change: hello" }).click();
-  await shows(page, ".lanes", /^receivedwritten to etcdReplicaSet createdpod createdscheduled.*container startedready/);
+  await shows(
+    page,
+    ".lanes",
+    /^receivedwritten to etcdReplicaSet createdpod createdscheduled.*container startedready/,
+  );
   await page.locator(".xterm").click();
   // A real API server checks this kind with Node's cryptography, which a browser doesn't have.
   await page.keyboard.type(`echo '${JSON.stringify(SIGNING_REQUEST)}' | kubectl create -f -\n`);
@@ -172,21 +224,34 @@ test("the guided tour shows a newcomer why etcd needs a quorum", async () => {
   await step(/^Isolate cp\d$/, /The cluster is now partitioned/);
   await next();
   await step(/^Reconnect cp\d$/, /Any two quorums share at least one member/);
-  await eventually("all nodes run", async () => (await page.locator(".node[data-state=running]").count()) === 6, TIMEOUT_MS);
+  await eventually(
+    "all nodes run",
+    async () => (await page.locator(".node[data-state=running]").count()) === 6,
+    TIMEOUT_MS,
+  );
   assert.deepEqual(errors, []);
   await page.context().close();
 });
 
 test("on a phone, everything fits, and a lab is visible together with its terminal", async () => {
-  const { page } = await open("", { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true });
+  const { page } = await open("", {
+    viewport: { width: 390, height: 844 },
+    isMobile: true,
+    hasTouch: true,
+  });
   await shows(page, ".headline", /3\/3 members healthy/);
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
   await page.getByRole("button", { name: "Labs" }).tap();
   await page.getByRole("button", { name: /^Start: etcd leader election/ }).tap();
   await shows(page, ".lab", /Step 1 of/);
   await shows(page, ".xterm-rows", /\$ /);
-  const [lab, terminal] = await Promise.all([".details", ".terminals"].map((part) => page.locator(part).boundingBox()));
-  assert.ok(lab!.height > 300 && terminal!.height > 300 && lab!.y + lab!.height <= terminal!.y + 1, JSON.stringify({ lab, terminal }));
+  const [lab, terminal] = await Promise.all(
+    [".details", ".terminals"].map((part) => page.locator(part).boundingBox()),
+  );
+  assert.ok(
+    lab!.height > 300 && terminal!.height > 300 && lab!.y + lab!.height <= terminal!.y + 1,
+    JSON.stringify({ lab, terminal }),
+  );
   assert.deepEqual(await accessibilityViolations(page), []);
   await page.context().close();
 });
@@ -264,7 +329,10 @@ test("two tabs are independent", async () => {
   await second.locator(".node[data-node=worker1] .node-name").click();
   await second.getByRole("button", { name: "Stop", exact: true }).click();
   await second.locator(".node[data-node=worker1][data-state=dead]").waitFor();
-  assert.equal(await first.locator(".node[data-node=worker1]").getAttribute("data-state"), "running");
+  assert.equal(
+    await first.locator(".node[data-node=worker1]").getAttribute("data-state"),
+    "running",
+  );
   assert.deepEqual(errors, []);
   await first.context().close();
 });
@@ -274,13 +342,17 @@ test("after the first visit, the playground works offline, also in an accessible
   await page.evaluate("navigator.serviceWorker.ready.then(() => {})");
   await page.context().setOffline(true);
   await loadPage(page, `${playground.address}example.html`);
-  await page.frameLocator("flotilla-cluster >> nth=0 >> iframe").getByText("Which member is elected next?").waitFor();
+  await page
+    .frameLocator("flotilla-cluster >> nth=0 >> iframe")
+    .getByText("Which member is elected next?")
+    .waitFor();
   assert.deepEqual(await accessibilityViolations(page), []);
   await page.context().close();
 });
 
 /** Captures the page's workers, so that the test can query the cluster too. */
-const KEEP_WORKERS = "Worker = class extends Worker { constructor(...args) { super(...args); window.cluster = this; } };";
+const KEEP_WORKERS =
+  "Worker = class extends Worker { constructor(...args) { super(...args); window.cluster = this; } };";
 /** Fetches the states that the cluster has recorded. */
 const STATES = `new Promise((resolve) => {
   cluster.addEventListener("message", ({ data }) => data.id === -1 && resolve(JSON.parse(data.text)));
@@ -290,9 +362,13 @@ const STATES = `new Promise((resolve) => {
 test("a seeded scenario reaches the same states in the browser as with `npm run sim`", async () => {
   const scenario =
     "{ seed: 5, speed: 100, objects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }], steps: [after 2s kill etcd-leader] }";
-  const simulated = execFileSync(process.execPath, [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"], {
-    encoding: "utf8",
-  });
+  const simulated = execFileSync(
+    process.execPath,
+    [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"],
+    {
+      encoding: "utf8",
+    },
+  );
   const { page } = await open("THIRD_PARTY_NOTICES.txt");
   await page.addInitScript(KEEP_WORKERS);
   await loadPage(page, `${playground.address}#scenario=${encodeURIComponent(scenario)}`);

@@ -40,7 +40,8 @@ const realTime = {
 };
 const randomKey = () => crypto.getRandomValues(new Uint8Array(32));
 
-const savedDrills = () => new SavedDrills(indexedDbStorage(scope.indexedDB, "flotilla-drills"), Date.now);
+const savedDrills = () =>
+  new SavedDrills(indexedDbStorage(scope.indexedDB, "flotilla-drills"), Date.now);
 const showLink = (drill: string) => scope.postMessage({ kind: "scenario", drill });
 
 async function fetchJson<T>(url: string): Promise<T> {
@@ -54,8 +55,11 @@ async function begin(options: Begin): Promise<(message: ToWorker) => void> {
   const link = drill === undefined ? undefined : formatLink(parseLink(drill));
   if (link) showLink(link);
   const resumed = link ? await savedDrills().read(link) : undefined;
-  const saved = packed ? (JSON.parse(await unpack(packed, "gzip")) as SavedCluster) : resumed?.cluster;
-  const reportError = (problem: Error) => scope.postMessage({ kind: "scenario", problem: problem.message });
+  const saved = packed
+    ? (JSON.parse(await unpack(packed, "gzip")) as SavedCluster)
+    : resumed?.cluster;
+  const reportError = (problem: Error) =>
+    scope.postMessage({ kind: "scenario", problem: problem.message });
   const scenario = await readScenario(text ?? "{}").catch((error: Error): Scenario => {
     reportError(error);
     return {};
@@ -65,7 +69,14 @@ async function begin(options: Begin): Promise<(message: ToWorker) => void> {
   const seed = new DataView(crypto.getRandomValues(new Uint8Array(4)).buffer).getUint32(0);
   const first = saved?.speed ?? scenario.speed ?? 1;
   let pacer: Pacer | undefined;
-  const opened = openCluster({ scenario, saved, drill: resumed?.drill, seed, nowMs: Date.now(), speed: () => pacer?.speed ?? first });
+  const opened = openCluster({
+    scenario,
+    saved,
+    drill: resumed?.drill,
+    seed,
+    nowMs: Date.now(),
+    speed: () => pacer?.speed ?? first,
+  });
   pacer = new Pacer(opened.simulator, realTime);
   pacer.speed = first;
   opened.scenarioDone.catch(reportError);
@@ -76,12 +87,25 @@ async function begin(options: Begin): Promise<(message: ToWorker) => void> {
 }
 
 /** Returns the sockets of labs and drills, whose files are loaded on demand. */
-function openClassroom({ playground }: Opened, { labs: labsUrl, drills: drillsUrl, drill }: Begin): Routes["sockets"] {
+function openClassroom(
+  { playground }: Opened,
+  { labs: labsUrl, drills: drillsUrl, drill }: Begin,
+): Routes["sockets"] {
   const storage = indexedDbStorage(scope.indexedDB, "flotilla-labs");
-  const classroom = createClassroomOpener(playground, { files: () => fetchJson<LabFiles>(labsUrl), storage, randomKey });
-  const labs: Routes["sockets"][string] = (socket) => void serveLabs(classroom(), socket, playground.language);
+  const classroom = createClassroomOpener(playground, {
+    files: () => fetchJson<LabFiles>(labsUrl),
+    storage,
+    randomKey,
+  });
+  const labs: Routes["sockets"][string] = (socket) =>
+    void serveLabs(classroom(), socket, playground.language);
   if (drillsUrl === undefined) return { labs };
-  const deps = { files: () => fetchJson<DrillFiles>(drillsUrl), classroom, saved: savedDrills(), onLink: showLink };
+  const deps = {
+    files: () => fetchJson<DrillFiles>(drillsUrl),
+    classroom,
+    saved: savedDrills(),
+    onLink: showLink,
+  };
   const drills = new TabDrills(playground, deps, drill !== undefined);
   playground.drills = drills;
   setInterval(() => void drills.save(), SAVE_MS);

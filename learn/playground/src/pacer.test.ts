@@ -11,7 +11,10 @@ interface Options {
 }
 
 /** Runs a cluster for ten seconds of real time. */
-async function tenSeconds(speed: number, { busyMs = 0, change = () => {} }: Options = {}): Promise<{ passedMs: number; pacer: Pacer }> {
+async function tenSeconds(
+  speed: number,
+  { busyMs = 0, change = () => {} }: Options = {},
+): Promise<{ passedMs: number; pacer: Pacer }> {
   const simulator = new Simulator(1);
   const stop = new AbortController();
   let realMs = 0;

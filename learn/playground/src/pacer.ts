@@ -2,7 +2,10 @@ import type { Simulator } from "@flotilla/etcd/virtual";
 
 /** Simulated time advances in steps of this length. The real clock is checked between steps. */
 const STEP_MS = 20;
-/** A backlog beyond this is dropped, so a busy browser slows the cluster down instead of causing failures in it. */
+/**
+ * A backlog beyond this is dropped, so a busy browser slows the cluster down instead of causing
+ * failures in it.
+ */
 const MAX_LAG_MS = 100;
 /** The window over which the actual speed is measured. */
 const MEASURED_MS = 2000;
@@ -48,8 +51,10 @@ export class Pacer {
     let lastMs = real.nowMs();
     while (!signal.aborted) {
       const nowMs = real.nowMs();
-      const speed = simulator.nowMs < START.durationMs ? Math.max(START.speed, this.speed) : this.speed;
-      const endMs = simulator.nowMs + (this.isStopped ? 0 : Math.min(nowMs - lastMs, MAX_LAG_MS) * speed);
+      const speed =
+        simulator.nowMs < START.durationMs ? Math.max(START.speed, this.speed) : this.speed;
+      const endMs =
+        simulator.nowMs + (this.isStopped ? 0 : Math.min(nowMs - lastMs, MAX_LAG_MS) * speed);
       lastMs = nowMs;
       while (simulator.nowMs < endMs && real.nowMs() - nowMs < MAX_LAG_MS)
         await simulator.run(Math.min(STEP_MS, endMs - simulator.nowMs), () => {});

@@ -1,6 +1,10 @@
 // The cluster's components as processes in virtual time, for tests that build their own cluster.
 
-export { type ContainerObserver, type PodIdentity, SimulatedRuntime } from "@flotilla/kubelet/simulated";
+export {
+  type ContainerObserver,
+  type PodIdentity,
+  SimulatedRuntime,
+} from "@flotilla/kubelet/simulated";
 export { connect } from "./components/access.ts";
 export { apiServer } from "./components/api-server.ts";
 export { controllerManager } from "./components/controller-manager.ts";

@@ -1,8 +1,10 @@
-// The dashboard's HTTP API, served by flotillad on 127.0.0.1. Every request needs the cookie that the link with the token sets.
+// The dashboard's HTTP API, served by flotillad on 127.0.0.1. Every request needs the cookie that
+// the link with the token sets.
 //
-// The cookie is bound to a secret path, and all other paths are below it: /SECRET/stream. Browsers send the cookies of
-// 127.0.0.1:7070 to all other ports of 127.0.0.1 as well, such as a web site in a pod that was forwarded there, and that site must
-// not get them. The dashboard therefore uses only relative URLs.
+// The cookie is bound to a secret path, and all other paths are below it: /SECRET/stream. Browsers
+// send the cookies of 127.0.0.1:7070 to all other ports of 127.0.0.1 as well, such as a web site in
+// a pod that was forwarded there, and that site must not get them. The dashboard therefore uses
+// only relative URLs.
 //
 //   GET    /?token=T                sets the cookie and redirects to /SECRET/ (headers Refresh and Location)
 //   GET    /                        the dashboard
@@ -88,7 +90,10 @@ export interface ActionRequest {
   target: string;
 }
 export interface FaultRequest {
-  /** "cut", "delay", "loss" between two nodes; "pause", "down" for a node or a component; "slow-disk" for an etcd member. */
+  /**
+   * "cut", "delay", "loss" between two nodes; "pause", "down" for a node or a component;
+   * "slow-disk" for an etcd member.
+   */
   action: "cut" | "delay" | "loss" | "pause" | "down" | "slow-disk";
   /** One target, or the two ends of a link. */
   targets: string[];
@@ -106,8 +111,8 @@ export interface ActionReply {
 }
 
 /**
- * The API server's result. Rejections also use HTTP status 200, because they are not dashboard errors and browsers log error statuses to
- * the console.
+ * The API server's result. Rejections also use HTTP status 200, because they are not dashboard
+ * errors and browsers log error statuses to the console.
  */
 export type Outcome<T> = { done: T } | { problem: Problem };
 
@@ -154,7 +159,12 @@ export interface Explanation {
   /** "problem" requires action, "waiting" may resolve by itself, and "fact" is informational. */
   severity: "problem" | "waiting" | "fact";
   text: { en: string; es: string };
-  evidence: { kind: "condition" | "event" | "field" | "manager"; name: string; text: string; atMs?: number | null }[];
+  evidence: {
+    kind: "condition" | "event" | "field" | "manager";
+    name: string;
+    text: string;
+    atMs?: number | null;
+  }[];
   /** The number of other objects with the same owner and the same finding. */
   similarCount: number;
   /** A command that shows more. */
@@ -176,7 +186,10 @@ export interface ExperimentRun {
   /** Its timeline and findings so far. */
   view?: ExperimentView;
 }
-/** A part of an experiment's HTML report, and the CSS for it. It has neither scripts nor `style` attributes. */
+/**
+ * A part of an experiment's HTML report, and the CSS for it. It has neither scripts nor `style`
+ * attributes.
+ */
 export interface ExperimentView {
   style: string;
   html: string;
@@ -190,11 +203,17 @@ export interface ExperimentReport {
   page: string;
 }
 
-/** The query of /terminal. The WebSocket then carries the terminal's bytes in both directions, and text frames with a new size: {"columns": 80, "rows": 24}. */
+/**
+ * The query of /terminal. The WebSocket then carries the terminal's bytes in both directions, and
+ * text frames with a new size: {"columns": 80, "rows": 24}.
+ */
 export interface TerminalOptions {
   columns: number;
   rows: number;
-  /** Where the shell runs. Without it, on the host, with kubectl and flotilla set up for this cluster. */
+  /**
+   * Where the shell runs. Without it, on the host, with kubectl and flotilla set up for this
+   * cluster.
+   */
   node?: string;
   /** "namespace/name" of a pod, and one of its containers: `kubectl exec`. */
   pod?: string;

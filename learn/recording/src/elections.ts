@@ -1,4 +1,5 @@
-// Finds the elections in the etcd members' traces, and puts the records of each into one causal order.
+// Finds the elections in the etcd members' traces, and puts the records of each into one causal
+// order.
 import type { ClusterEvent, RaftRecord } from "./events.ts";
 
 /** A record, with the member that made it. */
@@ -18,17 +19,25 @@ export interface Election {
   records: MemberRecord[];
 }
 
-/** A campaign that begins this long after the previous one belongs to another election. Timeouts are 1 to 2 s by default. */
+/**
+ * A campaign that begins this long after the previous one belongs to another election. Timeouts are
+ * 1 to 2 s by default.
+ */
 const GAP_MS = 10_000;
 /** A member may time out this long after another has won, because the news is still on its way. */
 const NEWS_MS = 300;
 /** The clocks of two members may differ by this much, even on one host. */
 const SKEW_MS = 5;
-/** Members repeat a message after an election timeout at the earliest, so a receipt within this time belongs to the message. */
+/**
+ * Members repeat a message after an election timeout at the earliest, so a receipt within this time
+ * belongs to the message.
+ */
 const DELIVERY_MS = 500;
 
 export const isCampaign = ({ kind, message, role }: RaftRecord): boolean =>
-  kind === "timeout" || kind === "early" || (kind === "received" && message?.type === "timeout-now" && role === "candidate");
+  kind === "timeout" ||
+  kind === "early" ||
+  (kind === "received" && message?.type === "timeout-now" && role === "candidate");
 
 /** Returns the elections in these events, oldest first. */
 export function findElections(events: readonly ClusterEvent[]): Election[] {
@@ -40,7 +49,8 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
     const trace = traces.get(member) ?? [];
     traces.set(member, trace);
     for (const each of event.records) {
-      // An event that is reported while a browser connects may be in both the stream and the history.
+      // An event that is reported while a browser connects may be in both the stream and the
+      // history.
       if (each.sequence <= (trace.at(-1)?.sequence ?? 0)) continue;
       const record = { ...each, member };
       trace.push(record);
@@ -52,18 +62,27 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
   );
   // A member that was cut off campaigns in vain, until it hears from the leader again.
   const withdrawals = [...traces.values()].flatMap((trace) =>
-    trace.filter(({ role, leader }, i) => role === "follower" && leader !== "" && trace[i - 1]?.role === "pre-candidate"),
+    trace.filter(
+      ({ role, leader }, i) =>
+        role === "follower" && leader !== "" && trace[i - 1]?.role === "pre-candidate",
+    ),
   );
   const elections: Election[] = [];
   /** When the last election was won, or a member withdrew from it. */
   let endedAt: number | undefined;
-  for (const record of [...voters.keys(), ...wins, ...withdrawals].sort((a, b) => a.atMs - b.atMs)) {
+  for (const record of [...voters.keys(), ...wins, ...withdrawals].sort(
+    (a, b) => a.atMs - b.atMs,
+  )) {
     const current = elections.at(-1);
     const at = record.atMs;
     if (!isCampaign(record)) {
       if (current && record.role === "leader") current.won ??= record;
       endedAt ??= at;
-    } else if (current && at - current.lastCampaignAt < GAP_MS && (endedAt === undefined || at - endedAt < NEWS_MS)) {
+    } else if (
+      current &&
+      at - current.lastCampaignAt < GAP_MS &&
+      (endedAt === undefined || at - endedAt < NEWS_MS)
+    ) {
       current.lastCampaignAt = at;
     } else {
       elections.push({ at, lastCampaignAt: at, voters: voters.get(record) ?? [], records: [] });
@@ -73,7 +92,8 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
   for (const trace of traces.values()) {
     for (const [i, record] of trace.entries()) {
       // These records describe the time before the member's next one.
-      const at = record.kind === "contact" || record.kind === "started" ? trace[i + 1]?.atMs : record.atMs;
+      const at =
+        record.kind === "contact" || record.kind === "started" ? trace[i + 1]?.atMs : record.atMs;
       if (at === undefined) continue;
       const election = elections.findLast((each) => each.at - SKEW_MS <= at);
       if (election && at - election.lastCampaignAt < GAP_MS) election.records.push(record);
@@ -82,16 +102,30 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
   return elections;
 }
 
-/** Returns, for each record of a received message, the record of its sender. Messages that have none were lost. */
+/**
+ * Returns, for each record of a received message, the record of its sender. Messages that have none
+ * were lost.
+ */
 export function matchMessages(records: readonly MemberRecord[]): Map<MemberRecord, MemberRecord> {
   const identity = (from: string, to: string, { message }: MemberRecord) =>
-    [from, to, message?.type, message?.term, message?.index, message?.entries, message?.rejected].join();
+    [
+      from,
+      to,
+      message?.type,
+      message?.term,
+      message?.index,
+      message?.entries,
+      message?.rejected,
+    ].join();
   const unmatched = new Set(records.filter(({ kind }) => kind === "sent"));
   const senders = new Map<MemberRecord, MemberRecord>();
   for (const received of records) {
     if (received.kind !== "received") continue;
     const wanted = identity(received.peer, received.member, received);
-    const same = [...unmatched].filter((sent) => sent.atMs <= received.atMs + SKEW_MS && identity(sent.member, sent.peer, sent) === wanted);
+    const same = [...unmatched].filter(
+      (sent) =>
+        sent.atMs <= received.atMs + SKEW_MS && identity(sent.member, sent.peer, sent) === wanted,
+    );
     const sent = same.find(({ atMs }) => received.atMs - atMs < DELIVERY_MS) ?? same.at(-1);
     if (!sent) continue;
     unmatched.delete(sent);
@@ -101,11 +135,17 @@ export function matchMessages(records: readonly MemberRecord[]): Map<MemberRecor
 }
 
 /**
- * Merges the members' records by time. A whole round trip can have one timestamp, so two rules take precedence: each member's records stay
- * in order, and a message is sent before it is received (Lamport's happened-before relation).
+ * Merges the members' records by time. A whole round trip can have one timestamp, so two rules take
+ * precedence: each member's records stay in order, and a message is sent before it is received
+ * (Lamport's happened-before relation).
  */
-export function causalOrder(records: readonly MemberRecord[], senders: ReadonlyMap<MemberRecord, MemberRecord>): MemberRecord[] {
-  const queues = [...new Set(records.map(({ member }) => member))].map((name) => records.filter(({ member }) => member === name));
+export function causalOrder(
+  records: readonly MemberRecord[],
+  senders: ReadonlyMap<MemberRecord, MemberRecord>,
+): MemberRecord[] {
+  const queues = [...new Set(records.map(({ member }) => member))].map((name) =>
+    records.filter(({ member }) => member === name),
+  );
   const ordered = new Set<MemberRecord>();
   const canBeNext = (record: MemberRecord) => {
     const sent = senders.get(record);

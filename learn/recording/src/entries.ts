@@ -1,7 +1,9 @@
-// The cluster state that the dashboard shows, as a flat table. Each entry has a key such as "node/cp1" or "pod/default/web-1", whose
-// first segment is its type. A table can be streamed as deltas, recorded, and rebuilt for any past time.
+// The cluster state that the dashboard shows, as a flat table. Each entry has a key such as
+// "node/cp1" or "pod/default/web-1", whose first segment is its type. A table can be streamed as
+// deltas, recorded, and rebuilt for any past time.
 //
-// Entries contain only what the dashboard always renders. Full Kubernetes objects are fetched on demand.
+// Entries contain only what the dashboard always renders. Full Kubernetes objects are fetched on
+// demand.
 
 /** The types of entries, and the keys that each type has. */
 export interface EntryTypes {
@@ -13,15 +15,24 @@ export interface EntryTypes {
   process: ProcessEntry;
   /** "member/<node>": an etcd member. */
   member: MemberEntry;
-  /** "leader/<component>", for "kube-scheduler" and "kube-controller-manager". The etcd leader is in its MemberEntry. */
+  /**
+   * "leader/<component>", for "kube-scheduler" and "kube-controller-manager". The etcd leader is in
+   * its MemberEntry.
+   */
   leader: LeaderEntry;
   /** "traffic/<node>": request statistics of this node's API server. */
   traffic: TrafficEntry;
   /** "fault/<id>": an active fault. */
   fault: FaultEntry;
-  /** "pod/<namespace>/<name>", except for the components' static pods, which are listed as processes, and for unlisted pods. */
+  /**
+   * "pod/<namespace>/<name>", except for the components' static pods, which are listed as
+   * processes, and for unlisted pods.
+   */
   pod: PodEntry;
-  /** "unlisted/<node>", and "unlisted/" for unscheduled pods: the pods of a large cluster that are only counted. */
+  /**
+   * "unlisted/<node>", and "unlisted/" for unscheduled pods: the pods of a large cluster that are
+   * only counted.
+   */
   unlisted: UnlistedEntry;
   /** "workload/<namespace>/<kind>/<name>": a Deployment, StatefulSet, DaemonSet or Job. */
   workload: WorkloadEntry;
@@ -44,14 +55,19 @@ export interface ClusterEntry {
   /** The API servers' address for users, "https://127.0.0.1:6443". */
   server: string;
   failover: "default" | "fast";
-  /** The host port of the reverse proxy for Services and Ingresses. Undefined while it is closed. */
+  /**
+   * The host port of the reverse proxy for Services and Ingresses. Undefined while it is closed.
+   */
   servicesPort?: number;
   /**
-   * State that is stale because its source is unreachable. For example, while no API server responds, the dashboard shows the last known
-   * pods with a warning.
+   * State that is stale because its source is unreachable. For example, while no API server
+   * responds, the dashboard shows the last known pods with a warning.
    */
   unknown: ("objects" | "etcd")[];
-  /** Set during a drill. Frames then have no events and no faults, and requests for the past are refused. */
+  /**
+   * Set during a drill. Frames then have no events and no faults, and requests for the past are
+   * refused.
+   */
   isLocked?: true;
 }
 export interface NodeEntry {
@@ -81,12 +97,17 @@ export interface ProcessEntry {
   restarts: number;
 }
 export interface MemberEntry {
-  /** "unreachable" if the member doesn't respond. The other fields are then the last known values. */
+  /**
+   * "unreachable" if the member doesn't respond. The other fields are then the last known values.
+   */
   role: "leader" | "follower" | "candidate" | "learner" | "unreachable";
   /** The member's id in hexadecimal digits, as etcdctl prints it. */
   id: string;
   term: number;
-  /** Indices of Raft log entries: the last one that is written, committed and applied. applied <= committed <= last. */
+  /**
+   * Indices of Raft log entries: the last one that is written, committed and applied. applied <=
+   * committed <= last.
+   */
   last: number;
   committed: number;
   applied: number;
@@ -125,7 +146,10 @@ export interface FaultEntry {
 export interface PodEntry {
   /** "": not scheduled yet */
   node: string;
-  /** As `kubectl get pods` prints it in the column STATUS: "Running", "CrashLoopBackOff", "Terminating" … */
+  /**
+   * As `kubectl get pods` prints it in the column STATUS: "Running", "CrashLoopBackOff",
+   * "Terminating" …
+   */
   status: string;
   ready: boolean;
   restarts: number;
@@ -162,7 +186,10 @@ export interface ReplicaSetEntry {
   owner?: Key<"workload">;
 }
 export interface ConnectionsEntry {
-  /** The new TCP connections and UDP flows per second that the kube-proxies forward, by the endpoint's IP address. */
+  /**
+   * The new TCP connections and UDP flows per second that the kube-proxies forward, by the
+   * endpoint's IP address.
+   */
   perSecond: Record<string, number>;
 }
 export interface ServiceEntry {
@@ -176,7 +203,9 @@ export interface ServiceEntry {
   notReady?: Key<"pod">[];
   /** Without a selector, its endpoints aren't pods. */
   hasSelector?: boolean;
-  /** The hostnames that route to it on the cluster's `servicesPort`: "web.default.svc.localhost". */
+  /**
+   * The hostnames that route to it on the cluster's `servicesPort`: "web.default.svc.localhost".
+   */
   hosts?: string[];
 }
 export interface IngressEntry {

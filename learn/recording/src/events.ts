@@ -1,13 +1,13 @@
-// Cluster events. The dashboard draws them on its timeline and correlates them: a request, its etcd write, the pod that was scheduled as a
-// result, and so on.
+// Cluster events. The dashboard draws them on its timeline and correlates them: a request, its etcd
+// write, the pod that was scheduled as a result, and so on.
 //
 // Events contain structured data rather than sentences, so that they can be localized.
 import type { Key } from "./entries.ts";
 
 interface Timestamped {
   /**
-   * Unix milliseconds, accurate to 10 ms: all sources share the host's clock. Some events are reported late, so a frame may contain events
-   * older than those of the previous frame.
+   * Unix milliseconds, accurate to 10 ms: all sources share the host's clock. Some events are
+   * reported late, so a frame may contain events older than those of the previous frame.
    */
   at: number;
 }
@@ -17,7 +17,15 @@ export interface EventRows {
   processes: ProcessStarted | ProcessExited | NodeChanged;
   elections: RoleChanged | LeaderChanged;
   requests: RequestServed;
-  pods: ReplicaSetChanged | PodCreated | PodScheduled | ImagePulled | ContainerStarted | ContainerExited | PodReadiness | PodDeleted;
+  pods:
+    | ReplicaSetChanged
+    | PodCreated
+    | PodScheduled
+    | ImagePulled
+    | ContainerStarted
+    | ContainerExited
+    | PodReadiness
+    | PodDeleted;
   endpoints: EndpointsChanged;
   probes: ProbeResult;
   reports: EventReported;
@@ -100,7 +108,10 @@ export interface RaftTraced extends Timestamped {
   voters: string[];
   records: RaftRecord[];
 }
-/** Something that happened to a member during an election, and its state afterward. member.proto documents the fields. */
+/**
+ * Something that happened to a member during an election, and its state afterward. member.proto
+ * documents the fields.
+ */
 export interface RaftRecord {
   sequence: number;
   atMs: number;
@@ -131,7 +142,10 @@ export interface LeaderChanged extends Timestamped {
   component: string;
   node: string;
 }
-/** An API server served a mutating request. `at` is when the response was complete. Requests from cluster components are omitted. */
+/**
+ * An API server served a mutating request. `at` is when the response was complete. Requests from
+ * cluster components are omitted.
+ */
 export interface RequestServed extends Timestamped {
   type: "request";
   /** The audit ID, which the client also finds in the header Audit-Id. */
@@ -198,8 +212,9 @@ export interface EndpointsChanged extends Timestamped {
   removed: Key<"pod">[];
 }
 /**
- * The result of a flotillad probe, reported only when it changes. The "api" probe reads objects, and the "writes" probe writes one. For
- * "writes", the time of `ok: false` is the start of the first failed write, and that of `ok: true` is the next success.
+ * The result of a flotillad probe, reported only when it changes. The "api" probe reads objects,
+ * and the "writes" probe writes one. For "writes", the time of `ok: false` is the start of the
+ * first failed write, and that of `ok: true` is the next success.
  */
 export interface ProbeResult extends Timestamped {
   type: "probe";

@@ -48,10 +48,15 @@ export function tableAt(frames: Iterable<Frame>, at: number): Frame {
 
 /** Returns an object as it was at a timestamp, or undefined if it didn't exist. */
 export function objectAt(versions: readonly ObjectVersion[], key: string, at: number): unknown {
-  return versions.findLast((version) => version.key === key && version.at <= at)?.object ?? undefined;
+  return (
+    versions.findLast((version) => version.key === key && version.at <= at)?.object ?? undefined
+  );
 }
 
-/** Finds what the request with this audit ID caused. Returns undefined if the request isn't recorded. */
+/**
+ * Finds what the request with this audit ID caused. Returns undefined if the request isn't
+ * recorded.
+ */
 export async function findTrace(past: Past, id: string, now: number): Promise<Trace | undefined> {
   const { events } = await past.history(0, now);
   const request = events.find((event) => event.type === "request" && event.id === id);

@@ -5,7 +5,10 @@ import type { ClusterEvent } from "./events.ts";
 export interface Frame {
   /** Unix milliseconds */
   at: number;
-  /** If true, `entries` is the whole table and replaces all earlier state. Each segment and each connection starts with a full frame. */
+  /**
+   * If true, `entries` is the whole table and replaces all earlier state. Each segment and each
+   * connection starts with a full frame.
+   */
   full?: boolean;
   /** New and changed entries, each of them complete. Null: the entry was deleted. */
   entries: Record<Key, Entry | null>;
@@ -43,8 +46,13 @@ export function getEntryType(key: Key): EntryType {
   return key.slice(0, key.indexOf("/")) as EntryType;
 }
 /** Returns the entries of one type with their keys, in the order of the table. */
-export function* listEntries<T extends EntryType>(table: Table, type: T): Generator<[Key<T>, EntryTypes[T]]> {
-  // The start of the key ensures that the entry has the type that belongs to it. Comparing it is much faster than typeOf().
+export function* listEntries<T extends EntryType>(
+  table: Table,
+  type: T,
+): Generator<[Key<T>, EntryTypes[T]]> {
+  // The start of the key ensures that the entry has the type that belongs to it. Comparing it is
+  // much faster than typeOf().
   const start = `${type}/`;
-  for (const [key, entry] of table) if (key.startsWith(start)) yield [key as Key<T>, entry as EntryTypes[T]];
+  for (const [key, entry] of table)
+    if (key.startsWith(start)) yield [key as Key<T>, entry as EntryTypes[T]];
 }

@@ -5,7 +5,10 @@ import { type Frame, fullFrame, type Table } from "./frame.ts";
 /** Bounds the buffer while no frames are taken. The oldest events are dropped. */
 const MAX_EVENTS = 10_000;
 
-/** The current table. Collectors set entries and report events, and `take` returns the changes as a frame. */
+/**
+ * The current table. Collectors set entries and report events, and `take` returns the changes as a
+ * frame.
+ */
 export class LiveTable {
   private readonly entries = new Map<Key, Entry>();
   private readonly changed = new Set<Key>();
@@ -68,9 +71,12 @@ function isSame(one: object, other: object): boolean {
   const now = other as Record<string, unknown>;
   const names = Object.keys(before);
   return (
-    names.length === Object.keys(now).length && names.every((name) => before[name] === now[name] || isSameJson(before[name], now[name]))
+    names.length === Object.keys(now).length &&
+    names.every((name) => before[name] === now[name] || isSameJson(before[name], now[name]))
   );
 }
 
 const isSameJson = (one: unknown, other: unknown) =>
-  typeof one === "object" && typeof other === "object" && JSON.stringify(one) === JSON.stringify(other);
+  typeof one === "object" &&
+  typeof other === "object" &&
+  JSON.stringify(one) === JSON.stringify(other);

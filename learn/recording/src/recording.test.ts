@@ -18,7 +18,8 @@ class MemoryFiles implements SegmentFiles {
   readonly texts = new Map<number, string>();
   readonly packed = new Set<number>();
   list = () => [...this.texts].map(([start, text]) => ({ start, bytes: text.length }));
-  append = (start: number, text: string) => void this.texts.set(start, (this.texts.get(start) ?? "") + text);
+  append = (start: number, text: string) =>
+    void this.texts.set(start, (this.texts.get(start) ?? "") + text);
   read = async (start: number) => this.texts.get(start)!;
   remove = (start: number) => void this.texts.delete(start);
   async pack(start: number) {
@@ -26,15 +27,28 @@ class MemoryFiles implements SegmentFiles {
     return this.texts.get(start)!.length / 2;
   }
   get bytes() {
-    return [...this.texts].reduce((sum, [start, { length }]) => sum + (this.packed.has(start) ? length / 2 : length), 0);
+    return [...this.texts].reduce(
+      (sum, [start, { length }]) => sum + (this.packed.has(start) ? length / 2 : length),
+      0,
+    );
   }
 }
 
 function disk() {
-  const parts = { frames: new MemoryFiles(), events: new MemoryFiles(), objects: new MemoryFiles() };
+  const parts = {
+    frames: new MemoryFiles(),
+    events: new MemoryFiles(),
+    objects: new MemoryFiles(),
+  };
   return { parts, files: (stream: keyof typeof parts) => parts[stream] };
 }
-const pod = (node: string, restarts = 0): PodEntry => ({ node, status: "Running", ready: true, restarts, createdAt: 1 });
+const pod = (node: string, restarts = 0): PodEntry => ({
+  node,
+  status: "Running",
+  ready: true,
+  restarts,
+  createdAt: 1,
+});
 
 for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
   test(`what is read back equals what was live, with crashes and restarts (seed ${seed})`, async () => {
@@ -51,18 +65,27 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       const key: Key<"pod"> = `pod/default/p${randomInt(random, 30)}`;
       if (random.next() < 0.3) live.delete(key);
       else live.set(key, pod(`worker${randomInt(random, 9)}`, randomInt(random, 3)));
-      if (random.next() < 0.2) live.report({ type: "pod-ready", at: at - randomInt(random, 40), pod: key });
+      if (random.next() < 0.2)
+        live.report({ type: "pod-ready", at: at - randomInt(random, 40), pod: key });
       const frame = live.take(at);
       if (frame) recording.add(frame);
       events.push(...(frame?.events ?? []));
       if (random.next() < 0.1) {
         version =
-          random.next() < 0.2 ? undefined : { metadata: { resourceVersion: String(step), text: "x".repeat(randomInt(random, 30_000)) } };
+          random.next() < 0.2
+            ? undefined
+            : {
+                metadata: {
+                  resourceVersion: String(step),
+                  text: "x".repeat(randomInt(random, 30_000)),
+                },
+              };
         recording.addObject(at, "pod/default/web", version ?? null);
       }
       seen.push({ at, table: [...live.table].sort(), version });
       if (random.next() > 0.01) continue;
-      // flotillad crashes mid-write. Its successor starts with an empty table and observes the same cluster.
+      // flotillad crashes mid-write. Its successor starts with an empty table and observes the same
+      // cluster.
       for (const stream of Object.values(parts))
         if (stream.texts.size > 0) stream.append(Math.max(...stream.texts.keys()), '{"at":99,"ent');
       recording = new Recording(files, () => live.table);
@@ -75,14 +98,26 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       const history = await recording.history(0, at);
       const before = events.filter((event) => event.at <= at).sort((a, b) => a.at - b.at);
       assert.deepEqual(history.events, before);
-      assert.deepEqual(await recording.object("pod/default/web", at), version, `the object at ${at}`);
+      assert.deepEqual(
+        await recording.object("pod/default/web", at),
+        version,
+        `the object at ${at}`,
+      );
     }
     const from = seen[200]!.at;
     const to = seen[500]!.at;
     const excerpt = await recording.excerpt(from, to);
     for (const { at, table, version } of seen.slice(200, 501)) {
-      assert.deepEqual(Object.entries(tableAt(excerpt.frames, at).entries).sort(), table, `the excerpt's table at ${at}`);
-      assert.deepEqual(objectAt(excerpt.objects, "pod/default/web", at), version, `the excerpt's object at ${at}`);
+      assert.deepEqual(
+        Object.entries(tableAt(excerpt.frames, at).entries).sort(),
+        table,
+        `the excerpt's table at ${at}`,
+      );
+      assert.deepEqual(
+        objectAt(excerpt.objects, "pod/default/web", at),
+        version,
+        `the excerpt's object at ${at}`,
+      );
     }
     assert.deepEqual(excerpt.events, (await recording.history(from, to)).events);
   });
@@ -121,7 +156,10 @@ test("with 10,000 pods, a change of one pod is a small frame, and any point in t
   }
   const before = process.cpuUsage();
   const { entries } = await recording.table(2000);
-  assert.equal(Object.values(entries).filter((entry) => (entry as PodEntry).restarts === 1).length, 1999);
+  assert.equal(
+    Object.values(entries).filter((entry) => (entry as PodEntry).restarts === 1).length,
+    1999,
+  );
   const usedMs = process.cpuUsage(before).user / 1000;
   assert.ok(usedMs < 1000, `it took ${usedMs} ms of CPU time`);
 });

@@ -11,7 +11,10 @@ const SHARES = { frames: 0.5, objects: 0.375, events: 0.125 };
 const SEGMENT_CHARS = MEGABYTE;
 /** Minimum number of segments per stream, so that deleting the oldest loses only a small share. */
 const MIN_SEGMENTS = 6;
-/** In a cluster with thousands of pods, objects that were created after this size was reached aren't recorded. */
+/**
+ * In a cluster with thousands of pods, objects that were created after this size was reached aren't
+ * recorded.
+ */
 const MAX_NEWEST_CHARS = 32 * MEGABYTE;
 /** Events may be reported this late, so they can be in a later file. */
 const LATE_MS = 60_000;
@@ -19,7 +22,14 @@ const LATE_MS = 60_000;
 /** Maximum number of events in a history response, to keep the dashboard fast. */
 const MAX_EVENTS = 5000;
 /** The rows that may be dropped from a long history, least important first. */
-const EXPENDABLE: readonly EventRow[] = ["reports", "pods", "endpoints", "requests", "raft", "processes"];
+const EXPENDABLE: readonly EventRow[] = [
+  "reports",
+  "pods",
+  "endpoints",
+  "requests",
+  "raft",
+  "processes",
+];
 
 /**
  * A cluster's history on disk. It has three streams, each with its own access pattern:
@@ -36,12 +46,21 @@ export class Recording implements Past {
   private newestChars = 0;
 
   /** @param table returns the table as it is after the newest frame */
-  constructor(files: (stream: keyof typeof SHARES) => SegmentFiles, table: () => Table, bytesMax = RECORDING_BYTES) {
+  constructor(
+    files: (stream: keyof typeof SHARES) => SegmentFiles,
+    table: () => Table,
+    bytesMax = RECORDING_BYTES,
+  ) {
     const limits = (stream: keyof typeof SHARES) => {
       const quotaBytes = bytesMax * SHARES[stream];
-      return { bytesMax: quotaBytes, segmentChars: Math.min(SEGMENT_CHARS, quotaBytes / MIN_SEGMENTS) };
+      return {
+        bytesMax: quotaBytes,
+        segmentChars: Math.min(SEGMENT_CHARS, quotaBytes / MIN_SEGMENTS),
+      };
     };
-    this.frames = new Segments(files("frames"), limits("frames"), (at) => [JSON.stringify(fullFrame(table(), at))]);
+    this.frames = new Segments(files("frames"), limits("frames"), (at) => [
+      JSON.stringify(fullFrame(table(), at)),
+    ]);
     this.events = new Segments(files("events"), limits("events"), () => []);
     this.objects = new Segments(files("objects"), limits("objects"), () => this.newest.values());
   }
@@ -49,12 +68,18 @@ export class Recording implements Past {
   /** @throws Error if the disk is full */
   add(frame: Frame): void {
     const { events, ...rest } = frame;
-    // If a frame is lost here, the recording is wrong until the next file, which begins with a full frame.
-    if (Object.keys(frame.entries).length > 0) this.frames.append(frame.at, JSON.stringify({ ...rest, events: [] }));
-    if (events.length > 0) this.events.append(frame.at, events.map((event) => JSON.stringify(event)).join("\n"));
+    // If a frame is lost here, the recording is wrong until the next file, which begins with a full
+    // frame.
+    if (Object.keys(frame.entries).length > 0)
+      this.frames.append(frame.at, JSON.stringify({ ...rest, events: [] }));
+    if (events.length > 0)
+      this.events.append(frame.at, events.map((event) => JSON.stringify(event)).join("\n"));
   }
 
-  /** Adds a version of an object. Null: it was deleted. @throws Error if the disk is full */
+  /**
+   * Adds a version of an object. Null: it was deleted.
+   * @throws Error if the disk is full
+   */
   addObject(at: number, key: string, object: unknown): void {
     const line = JSON.stringify({ at, key, object } satisfies ObjectVersion);
     const before = this.newest.get(key);
@@ -68,12 +93,17 @@ export class Recording implements Past {
     this.objects.append(at, line);
   }
 
-  /** Returns the full table at a timestamp. Earlier timestamps are clamped to the start of the recording. */
+  /**
+   * Returns the full table at a timestamp. Earlier timestamps are clamped to the start of the
+   * recording.
+   */
   async table(at: number): Promise<Frame> {
     return tableAt(parsed<Frame>(await this.frames.around(at)), at);
   }
 
-  /** Returns an object as it was at a timestamp, or undefined if it didn't exist or isn't recorded. */
+  /**
+   * Returns an object as it was at a timestamp, or undefined if it didn't exist or isn't recorded.
+   */
   async object(key: string, at: number): Promise<unknown> {
     const needle = `"key":${JSON.stringify(key)},`;
     const lines = (await this.objects.around(at)).filter((line) => line.includes(needle));
@@ -83,10 +113,19 @@ export class Recording implements Past {
   /** Returns everything recorded in a time range. */
   async excerpt(from: number, to: number): Promise<Excerpt> {
     const start = Math.max(from, this.frames.start ?? to);
-    const frames = [...parsed<Frame>(await this.frames.between(start, to))].filter(({ at }) => at <= to);
-    const versions = [...parsed<ObjectVersion>(await this.objects.between(start, to))].filter(({ at }) => at <= to);
+    const frames = [...parsed<Frame>(await this.frames.between(start, to))].filter(
+      ({ at }) => at <= to,
+    );
+    const versions = [...parsed<ObjectVersion>(await this.objects.between(start, to))].filter(
+      ({ at }) => at <= to,
+    );
     // Each file repeats the newest versions of the file before it.
-    const newest = new Map(versions.map((version) => [`${version.at <= start ? "" : version.at} ${version.key}`, version]));
+    const newest = new Map(
+      versions.map((version) => [
+        `${version.at <= start ? "" : version.at} ${version.key}`,
+        version,
+      ]),
+    );
     const { events, thinned } = await this.history(start, to);
     return {
       from: start,
@@ -101,7 +140,11 @@ export class Recording implements Past {
   async history(from: number, to: number): Promise<History> {
     const pieces: ClusterEvent[][] = [];
     for await (const lines of this.events.back(from, to + LATE_MS)) {
-      pieces.push(lines.map((line) => JSON.parse(line) as ClusterEvent).filter(({ at }) => at >= from && at <= to));
+      pieces.push(
+        lines
+          .map((line) => JSON.parse(line) as ClusterEvent)
+          .filter(({ at }) => at >= from && at <= to),
+      );
     }
     const all = pieces.flat().sort((a, b) => a.at - b.at);
     const events = thin(all);

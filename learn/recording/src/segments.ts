@@ -9,9 +9,15 @@ export interface Segment {
 /** The files of a recording. Their contents are text in lines. */
 export interface SegmentFiles {
   list(): Segment[];
-  /** Adds text to the end of a file, and creates the file if it doesn't exist. @throws Error if it can't be written */
+  /**
+   * Adds text to the end of a file, and creates the file if it doesn't exist.
+   * @throws Error if it can't be written
+   */
   append(start: number, text: string): void;
-  /** Compresses a file that is complete. Resolves to its new size. Does nothing if the file is compressed already. */
+  /**
+   * Compresses a file that is complete. Resolves to its new size. Does nothing if the file is
+   * compressed already.
+   */
   pack(start: number): Promise<number>;
   read(start: number): Promise<string>;
   remove(start: number): void;
@@ -20,13 +26,18 @@ export interface SegmentFiles {
 export interface SegmentLimits {
   /** Size of all files together. The oldest ones are removed when there is more. */
   bytesMax: number;
-  /** A file is complete when it has this many characters, but at least twice as many as its first lines. */
+  /**
+   * A file is complete when it has this many characters, but at least twice as many as its first
+   * lines.
+   */
   segmentChars: number;
 }
 
 /**
- * A segmented log of JSON lines. Each segment starts with a snapshot of the state, so it can be read independently. Invariants:
- * 1. Only the newest segment is written. A restart or a failed write starts a new one, because the old one's tail may be torn.
+ * A segmented log of JSON lines. Each segment starts with a snapshot of the state, so it can be
+ * read independently. Invariants:
+ * 1. Only the newest segment is written. A restart or a failed write starts a new one, because the
+ *    old one's tail may be torn.
  * 2. Readers ignore a torn last line.
  */
 export class Segments {
@@ -49,13 +60,20 @@ export class Segments {
     return this.known[0]?.start;
   }
 
-  /** Appends one or more lines. @throws Error if that fails, for example because the disk is full. The recording then has a gap. */
+  /**
+   * Appends one or more lines.
+   * @throws Error if that fails, for example because the disk is full. The recording then has a
+   *   gap.
+   */
   append(at: number, line: string): void {
     if (!this.current || this.current.chars >= this.current.charsMax) this.next(at);
     this.write(`${line}\n`);
   }
 
-  /** Returns the lines of the file that contains this timestamp, or of the first file if the timestamp precedes it. */
+  /**
+   * Returns the lines of the file that contains this timestamp, or of the first file if the
+   * timestamp precedes it.
+   */
   async around(at: number): Promise<string[]> {
     const segment = this.known.findLast(({ start }) => start <= at) ?? this.known[0];
     return segment ? linesOf(await this.files.read(segment.start)) : [];
@@ -109,7 +127,8 @@ export class Segments {
   }
 
   private async pack(segment: Segment): Promise<void> {
-    // Compression is best effort: if it fails, for example on a full disk, the file stays as it is and is retried at the next start.
+    // Compression is best effort: if it fails, for example on a full disk, the file stays as it is
+    // and is retried at the next start.
     segment.bytes = await this.files.pack(segment.start).catch(() => segment.bytes);
     this.limit();
   }

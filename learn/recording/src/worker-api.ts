@@ -1,4 +1,5 @@
-// The protocol between the dashboard and a cluster in a Web Worker. It carries the requests and WebSockets of dashboard-api.ts as messages.
+// The protocol between the dashboard and a cluster in a Web Worker. It carries the requests and
+// WebSockets of dashboard-api.ts as messages.
 
 export type ToWorker =
   | Begin
@@ -43,7 +44,9 @@ export type WindowRequest =
   | { kind: "preview"; url: string };
 
 /** The response to `GET preview?url=URL`: what a browser on the simulated host would get. */
-export type PreviewPage = { status: number; headers: Record<string, string>; body: string } | { problem: string };
+export type PreviewPage =
+  | { status: number; headers: Record<string, string>; body: string }
+  | { problem: string };
 
 export type FromWorker =
   | WindowRequest
@@ -52,5 +55,8 @@ export type FromWorker =
   | { kind: "closed"; id: number }
   /** The simulated time in Unix milliseconds, and the requested and actual speed. */
   | { kind: "time"; now: number; speed: number; reached: number }
-  /** The scenario's question or error, whether a saved cluster has a lab in progress, and the query string of the current drill's link, or "". */
+  /**
+   * The scenario's question or error, whether a saved cluster has a lab in progress, and the query
+   * string of the current drill's link, or "".
+   */
   | { kind: "scenario"; question?: string; problem?: string; isInLab?: boolean; drill?: string };

@@ -52,7 +52,8 @@ export class FileTree {
 
   find(path: string): File | Directory | undefined {
     let at: File | Directory | undefined = this.root;
-    for (const part of partsOf(path)) at = at instanceof Directory ? at.entries.get(part) : undefined;
+    for (const part of partsOf(path))
+      at = at instanceof Directory ? at.entries.get(part) : undefined;
     return at;
   }
 
@@ -79,20 +80,29 @@ export class FileTree {
     this.write(path, (known instanceof File ? known.text : "") + text);
   }
 
-  /** Replaces the entry at this path. @throws FileError if the parent directory is missing or read-only */
+  /**
+   * Replaces the entry at this path.
+   * @throws FileError if the parent directory is missing or read-only
+   */
   replace(path: string, entry: File | Directory): void {
     const { dir, name } = this.writableParent(path);
     dir.entries.set(name, entry);
   }
 
-  /** Like `replace`, but creates missing parent directories. @throws FileError */
+  /**
+   * Like `replace`, but creates missing parent directories.
+   * @throws FileError
+   */
   put(path: string, entry: File | Directory): void {
     this.mkdirAll(dirname(absolute(path)));
     this.replace(path, entry);
   }
 
   /** Mounts volumes. A read-only mount covers everything below it, except for nested mounts. */
-  mount(volumes: ReadonlyMap<string, Mount>, { readOnlyRoot = false }: { readOnlyRoot?: boolean | undefined } = {}): void {
+  mount(
+    volumes: ReadonlyMap<string, Mount>,
+    { readOnlyRoot = false }: { readOnlyRoot?: boolean | undefined } = {},
+  ): void {
     for (const [path, { entry }] of volumes) this.put(path, entry);
     this.mounts = new Map([
       ["/", { entry: this.root, readOnly: readOnlyRoot }],
@@ -100,7 +110,10 @@ export class FileTree {
     ]);
   }
 
-  /** Returns a directory, creating it and its parents if needed, like `mkdir -p`. @throws FileError */
+  /**
+   * Returns a directory, creating it and its parents if needed, like `mkdir -p`.
+   * @throws FileError
+   */
   mkdirAll(path: string): Directory {
     let at = this.root;
     for (const part of partsOf(path)) {
@@ -129,7 +142,9 @@ export class FileTree {
       found = found.flatMap((path) => {
         const dir = this.find(path);
         if (!(dir instanceof Directory)) return [];
-        const names = [...dir.entries.keys()].filter((name) => requested.test(name) && (part.startsWith(".") || !name.startsWith(".")));
+        const names = [...dir.entries.keys()].filter(
+          (name) => requested.test(name) && (part.startsWith(".") || !name.startsWith(".")),
+        );
         return names.sort().map((name) => `${path}/${name}`);
       });
     }

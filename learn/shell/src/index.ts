@@ -1,6 +1,14 @@
 // A POSIX shell, its utilities and its line editor, on a file system in memory.
 export { absolute, Directory, File, FileError, FileTree, type Mount } from "./files.ts";
-export { INTERNAL_ERROR, NOT_FOUND, Process, Processes, type Program, type Streams, type System } from "./process.ts";
+export {
+  INTERNAL_ERROR,
+  NOT_FOUND,
+  Process,
+  Processes,
+  type Program,
+  type Streams,
+  type System,
+} from "./process.ts";
 export { createShell, PROGRAMS } from "./programs/index.ts";
 export { KUBECONFIG, type KubectlDeps, kubectlProgram } from "./programs/kubectl.ts";
 export { parseOptions, UsageError } from "./programs/options.ts";

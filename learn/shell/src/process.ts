@@ -10,7 +10,8 @@ export type Signal = keyof typeof SIGNALS;
 export const NOT_FOUND = 127;
 
 /** Replaces the message of a JavaScript error. */
-export const INTERNAL_ERROR = "internal error. This is a bug in Flotilla; the browser's console has the details";
+export const INTERNAL_ERROR =
+  "internal error. This is a bug in Flotilla; the browser's console has the details";
 
 /** Thrown inside a process that has been killed. */
 export class TerminatedError extends Error {
@@ -26,7 +27,10 @@ export class TerminatedError extends Error {
 /** A program that can be started by its name. */
 export interface Program {
   readonly names: readonly string[];
-  /** Returns the exit code. @throws TerminatedError */
+  /**
+   * Returns the exit code.
+   * @throws TerminatedError
+   */
   run(process: Process): number | Promise<number>;
 }
 
@@ -111,7 +115,9 @@ export class Process {
     this.cleanups.push(close);
   }
 
-  /** Runs the process to completion, removes it from the process table, and returns its exit code. */
+  /**
+   * Runs the process to completion, removes it from the process table, and returns its exit code.
+   */
   async run(main: () => number | Promise<number>): Promise<number> {
     try {
       return await this.unlessKilled(Promise.resolve().then(main));
@@ -130,7 +136,8 @@ export class Process {
     if (isProgrammingError(error)) {
       this.system.reportBug(error);
       this.errors.write(`${name}: ${INTERNAL_ERROR}\n`);
-    } else if (error instanceof FileError) this.errors.write(`${name}: can't open '${error.path}': ${error.message}\n`);
+    } else if (error instanceof FileError)
+      this.errors.write(`${name}: can't open '${error.path}': ${error.message}\n`);
     else this.errors.write(`${name}: ${error instanceof Error ? error.message : error}\n`);
     return 1;
   }
@@ -175,7 +182,8 @@ export class Process {
   send(signal: Signal): void {
     const trap = this.traps.get(signal);
     if (trap && signal !== "KILL") return trap();
-    // As on Linux, PID 1 ignores signals for which it has no handler, so that it isn't killed by accident.
+    // As on Linux, PID 1 ignores signals for which it has no handler, so that it isn't killed by
+    // accident.
     if (this.pid !== 1) this.kill(128 + SIGNALS[signal]);
   }
 
@@ -184,7 +192,10 @@ export class Process {
     this.killed.abort(new TerminatedError(code));
   }
 
-  /** Awaits a promise. @throws TerminatedError as soon as the process is killed */
+  /**
+   * Awaits a promise.
+   * @throws TerminatedError as soon as the process is killed
+   */
   unlessKilled<T>(promise: Promise<T>): Promise<T> {
     return raceAbort(this.signal, promise);
   }

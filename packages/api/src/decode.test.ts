@@ -9,22 +9,39 @@ import { KUBERNETES_YAML } from "./yaml.ts";
 
 const POD = { schema: "core/v1.Pod", group: "", version: "v1", kind: "Pod" };
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const decode = (text: string, fieldValidation: FieldValidation = "Strict") => decodeAs(POD, bytes(text), { fieldValidation });
+const decode = (text: string, fieldValidation: FieldValidation = "Strict") =>
+  decodeAs(POD, bytes(text), { fieldValidation });
 
 test("bodies that aren't a valid pod are rejected with upstream's messages", () => {
   const table: [string, string][] = [
-    ['{"spec":{"containers":"x"}}', "json: cannot unmarshal string into Go struct field PodSpec.spec.containers of type []v1.Container"],
+    [
+      '{"spec":{"containers":"x"}}',
+      "json: cannot unmarshal string into Go struct field PodSpec.spec.containers of type []v1.Container",
+    ],
     [
       '{"spec":{"containers":[{"image":1}]}}',
       "json: cannot unmarshal number into Go struct field Container.spec.containers.image of type string",
     ],
-    ['{"metadata":{"labels":{"a":1}}}', "json: cannot unmarshal number into Go struct field ObjectMeta.metadata.labels of type string"],
+    [
+      '{"metadata":{"labels":{"a":1}}}',
+      "json: cannot unmarshal number into Go struct field ObjectMeta.metadata.labels of type string",
+    ],
     ['{"spec":{"foo":1}}', 'strict decoding error: unknown field "spec.foo"'],
-    ['{"spec":{"containers":[{"bar":1}]}}', 'strict decoding error: unknown field "spec.containers[0].bar"'],
-    ['{"spec":{"hostname":"a","hostname":"b"}}', 'strict decoding error: duplicate field "spec.hostname"'],
+    [
+      '{"spec":{"containers":[{"bar":1}]}}',
+      'strict decoding error: unknown field "spec.containers[0].bar"',
+    ],
+    [
+      '{"spec":{"hostname":"a","hostname":"b"}}',
+      'strict decoding error: duplicate field "spec.hostname"',
+    ],
   ];
   for (const [text, problem] of table) {
-    assert.throws(() => decode(text), { message: `Pod in version "v1" cannot be handled as a Pod: ${problem}` }, text);
+    assert.throws(
+      () => decode(text),
+      { message: `Pod in version "v1" cannot be handled as a Pod: ${problem}` },
+      text,
+    );
   }
 });
 
@@ -39,7 +56,10 @@ test("errors from custom unmarshalers take precedence over type errors, as in Go
   };
   const quantity = '"overhead":{"cpu":"x"}';
   assert.match(rejection(`{"hostname":1,"subdomain":2,${quantity}}`), /^quantities must match/);
-  assert.match(rejection('{"hostname":1,"subdomain":true}'), /cannot unmarshal number .* PodSpec.spec.hostname /);
+  assert.match(
+    rejection('{"hostname":1,"subdomain":true}'),
+    /cannot unmarshal number .* PodSpec.spec.hostname /,
+  );
   // Go names the struct that has the sources of a volume, although JSON doesn't.
   assert.match(
     rejection('{"volumes":[{"secret":[]}]}'),
@@ -49,16 +69,24 @@ test("errors from custom unmarshalers take precedence over type errors, as in Go
 
 test("bytes may be written as a list of numbers", () => {
   const secret = { schema: "core/v1.Secret", group: "", version: "v1", kind: "Secret" };
-  const data = (value: unknown) => decodeAs(secret, bytes(JSON.stringify({ data: { a: value } }))).object["data"];
+  const data = (value: unknown) =>
+    decodeAs(secret, bytes(JSON.stringify({ data: { a: value } }))).object["data"];
   assert.deepEqual([data([104, 105]), data([])], [{ a: "aGk=" }, { a: "" }]);
-  assert.throws(() => data([256]), /cannot unmarshal number 256 into Go struct field Secret.data of type uint8/);
+  assert.throws(
+    () => data([256]),
+    /cannot unmarshal number 256 into Go struct field Secret.data of type uint8/,
+  );
 });
 
 test("fields that Go always writes are present, also in items that were null", () => {
   const reference = { resourceFieldRef: { resource: "limits.cpu" } };
   const containers = [{ name: "c", env: [{ name: "CPU", valueFrom: reference }] }];
-  const { object } = decode(JSON.stringify({ spec: { volumes: [null, { emptyDir: {} }], containers } }));
-  const env = [{ name: "CPU", valueFrom: { resourceFieldRef: { resource: "limits.cpu", divisor: "0" } } }];
+  const { object } = decode(
+    JSON.stringify({ spec: { volumes: [null, { emptyDir: {} }], containers } }),
+  );
+  const env = [
+    { name: "CPU", valueFrom: { resourceFieldRef: { resource: "limits.cpu", divisor: "0" } } },
+  ];
   assert.deepEqual(object["spec"], {
     volumes: [{ name: "" }, { emptyDir: {}, name: "" }],
     containers: [{ name: "c", env, resources: {} }],
@@ -73,7 +101,8 @@ test("Warn reports unknown fields, and Ignore drops them silently", () => {
 });
 
 test("unknown and duplicate fields are reported in document order", () => {
-  const text = '{"spec":{"foo":{"a":1,"a":2},"hostname":"a","hostname":"b","foo":1},"bar":[{"a":1}],"metadata":{"labels":{"x":"","x":""}}}';
+  const text =
+    '{"spec":{"foo":{"a":1,"a":2},"hostname":"a","hostname":"b","foo":1},"bar":[{"a":1}],"metadata":{"labels":{"x":"","x":""}}}';
   const problems = [
     'unknown field "spec.foo"',
     'duplicate field "spec.hostname"',
@@ -85,7 +114,8 @@ test("unknown and duplicate fields are reported in document order", () => {
 
 test("a duplicate YAML key is rejected with upstream's message in strict mode; otherwise the last value wins", () => {
   const text = "metadata:\n  name: a\nspec:\n  zoo: 1\n  hostname: a\n  hostname: b\n  bar: 1\n";
-  const read = (fieldValidation: FieldValidation) => decodeAs(POD, bytes(text), { contentType: "application/yaml", fieldValidation });
+  const read = (fieldValidation: FieldValidation) =>
+    decodeAs(POD, bytes(text), { contentType: "application/yaml", fieldValidation });
   const duplicate = 'line 6: key "hostname" already set in map';
   const unknown = ['unknown field "spec.bar"', 'unknown field "spec.zoo"'];
   assert.throws(() => read("Strict"), {
@@ -132,7 +162,10 @@ test("a pod round-trips through protobuf", () => {
   });
   const { object } = decode(text);
   const contentType = "application/vnd.kubernetes.protobuf";
-  assert.deepEqual(decodeAs(POD, encodeProtobuf(POD.schema, object), { contentType }).object, object);
+  assert.deepEqual(
+    decodeAs(POD, encodeProtobuf(POD.schema, object), { contentType }).object,
+    object,
+  );
 });
 
 test("the protobuf decoder throws only BadRequest, whatever the bytes", () => {
@@ -150,13 +183,28 @@ test("the protobuf decoder throws only BadRequest, whatever the bytes", () => {
 });
 
 test("a kind that several groups share is accepted with the apiVersion of each, in JSON and protobuf", () => {
-  const expected = { schema: "meta/v1.DeleteOptions", group: "", version: "v1", kind: "DeleteOptions", alsoIn: ["apps/v1"] };
-  const tree = (apiVersion: string) => ({ apiVersion, kind: "DeleteOptions", propagationPolicy: "Orphan" });
+  const expected = {
+    schema: "meta/v1.DeleteOptions",
+    group: "",
+    version: "v1",
+    kind: "DeleteOptions",
+    alsoIn: ["apps/v1"],
+  };
+  const tree = (apiVersion: string) => ({
+    apiVersion,
+    kind: "DeleteOptions",
+    propagationPolicy: "Orphan",
+  });
   for (const apiVersion of ["v1", "apps/v1"]) {
     const { object } = decodeAs(expected, bytes(JSON.stringify(tree(apiVersion))));
     assert.deepEqual(object, tree(apiVersion));
     const binary = encodeProtobuf("meta/v1.DeleteOptions", tree(apiVersion) as never);
-    assert.equal(decodeAs(expected, binary, { contentType: "application/vnd.kubernetes.protobuf" }).object["propagationPolicy"], "Orphan");
+    assert.equal(
+      decodeAs(expected, binary, { contentType: "application/vnd.kubernetes.protobuf" }).object[
+        "propagationPolicy"
+      ],
+      "Orphan",
+    );
   }
   assert.throws(() => decodeAs(expected, bytes(JSON.stringify(tree("batch/v1")))), {
     message: "the API version in the data (batch/v1) does not match the expected API version (v1)",
@@ -164,14 +212,20 @@ test("a kind that several groups share is accepted with the apiVersion of each, 
 });
 
 test("fields behind disabled feature gates are dropped silently, in JSON and protobuf", () => {
-  const kind = { schema: "coordination/v1.Lease", group: "coordination.k8s.io", version: "v1", kind: "Lease" };
+  const kind = {
+    schema: "coordination/v1.Lease",
+    group: "coordination.k8s.io",
+    version: "v1",
+    kind: "Lease",
+  };
   const lease = {
     apiVersion: "coordination.k8s.io/v1",
     kind: "Lease",
     metadata: { name: "x" },
     spec: { holderIdentity: "a", preferredHolder: "b" },
   };
-  const read = (body: Uint8Array, contentType: string) => decodeAs(kind, body, { contentType, fieldValidation: "Strict" });
+  const read = (body: Uint8Array, contentType: string) =>
+    decodeAs(kind, body, { contentType, fieldValidation: "Strict" });
   for (const { object, warnings } of [
     read(bytes(JSON.stringify(lease)), "application/json"),
     read(encodeProtobuf(kind.schema, lease), "application/vnd.kubernetes.protobuf"),
@@ -183,9 +237,16 @@ test("fields behind disabled feature gates are dropped silently, in JSON and pro
 test("YAML is parsed like kubectl: y is true, 010 is 8, and timestamps are strings", () => {
   const text =
     "metadata: {creationTimestamp: 2025-01-01T00:00:00Z, generation: 010, annotations: {y: 12:30, a: 2025-01-01}}\nspec: {hostPID: on}";
-  const { object } = decodeAs(POD, bytes(text), { contentType: "application/yaml", fieldValidation: "Strict" });
+  const { object } = decodeAs(POD, bytes(text), {
+    contentType: "application/yaml",
+    fieldValidation: "Strict",
+  });
   const annotations = { true: "12:30", a: "2025-01-01" };
-  assert.deepEqual(object.metadata, { creationTimestamp: "2025-01-01T00:00:00Z", generation: 8, annotations });
+  assert.deepEqual(object.metadata, {
+    creationTimestamp: "2025-01-01T00:00:00Z",
+    generation: 8,
+    annotations,
+  });
   assert.equal((object["spec"] as { hostPID: boolean }).hostPID, true);
 });
 
@@ -193,7 +254,15 @@ test("YAML integers keep 64-bit precision in every notation", () => {
   const text =
     "[9223372036854775807, -9007199254740993, 0x7fffffffffffffff, 0o777777777777777777777, 0777777777777777777777, 9223372036854775808, 0_]";
   const max = 2n ** 63n - 1n;
-  assert.deepEqual(parse(text, KUBERNETES_YAML), [max, -(2n ** 53n) - 1n, max, max, max, 2 ** 63, Number.NaN]);
+  assert.deepEqual(parse(text, KUBERNETES_YAML), [
+    max,
+    -(2n ** 53n) - 1n,
+    max,
+    max,
+    max,
+    2 ** 63,
+    Number.NaN,
+  ]);
 });
 
 test("a lone dot and e5 are strings in YAML, since numbers need a digit", () => {

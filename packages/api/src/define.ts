@@ -1,6 +1,16 @@
-/** Builds ResourceDefinitions. Options that a kind's file leaves out get the value that most kinds have. */
+/**
+ * Builds ResourceDefinitions. Options that a kind's file leaves out get the value that most kinds
+ * have.
+ */
 
-import type { ResourceDefinition, ScaleView, StorageView, Strategy, SubresourceDefinition, Verb } from "./definition.ts";
+import type {
+  ResourceDefinition,
+  ScaleView,
+  StorageView,
+  Strategy,
+  SubresourceDefinition,
+  Verb,
+} from "./definition.ts";
 import { WRITABLE_METADATA } from "./definition.ts";
 import { formatAge } from "./duration.ts";
 import { getSchemaName, type ResourceType } from "./resource-type.ts";
@@ -12,7 +22,10 @@ export interface TableColumn<T> extends Column {
   cell(obj: T, nowMs: number): Cell;
 }
 
-/** Everything about a kind except its names. Options that are left out have the value that most kinds have. */
+/**
+ * Everything about a kind except its names. Options that are left out have the value that most
+ * kinds have.
+ */
 export interface ResourceOptions<T extends KubeObject> {
   singular?: string;
   shortNames?: string[];
@@ -32,12 +45,25 @@ export interface ResourceOptions<T extends KubeObject> {
   unsupportedFieldMessage?(label: string): string;
 }
 
-export const ALL_VERBS: readonly Verb[] = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
+export const ALL_VERBS: readonly Verb[] = [
+  "create",
+  "delete",
+  "deletecollection",
+  "get",
+  "list",
+  "patch",
+  "update",
+  "watch",
+];
 export const STATUS_VERBS: readonly Verb[] = ["get", "patch", "update"];
 
-export function defineResource<T extends KubeObject>(type: ResourceType<T>, options: ResourceOptions<T> = {}): ResourceDefinition<T> {
+export function defineResource<T extends KubeObject>(
+  type: ResourceType<T>,
+  options: ResourceOptions<T> = {},
+): ResourceDefinition<T> {
   const { group, version, resource, kind, namespaced } = type;
-  const storage = options.storage ?? (type.stored === false ? undefined : { group, resource, version });
+  const storage =
+    options.storage ?? (type.stored === false ? undefined : { group, resource, version });
   const table = options.table ?? [nameColumn<T>(), createdColumn<T>()];
   return {
     group,
@@ -63,11 +89,16 @@ export function defineResource<T extends KubeObject>(type: ResourceType<T>, opti
     defaults: options.defaults ?? (() => {}),
     strategy: options.strategy ?? {},
     selectableFields: options.selectableFields ?? {},
-    ...(options.unsupportedFieldMessage ? { unsupportedFieldMessage: options.unsupportedFieldMessage } : {}),
+    ...(options.unsupportedFieldMessage
+      ? { unsupportedFieldMessage: options.unsupportedFieldMessage }
+      : {}),
   };
 }
 
-export const statusSubresource = <T>(kind: string, strategy: SubresourceDefinition<T>["strategy"] = {}): SubresourceDefinition<T> => ({
+export const statusSubresource = <T>(
+  kind: string,
+  strategy: SubresourceDefinition<T>["strategy"] = {},
+): SubresourceDefinition<T> => ({
   name: "status",
   kind,
   verbs: STATUS_VERBS,
@@ -75,7 +106,10 @@ export const statusSubresource = <T>(kind: string, strategy: SubresourceDefiniti
   strategy,
 });
 
-/** Like `statusSubresource`, for kinds whose labels, annotations, finalizers and owners can't be changed through the status. */
+/**
+ * Like `statusSubresource`, for kinds whose labels, annotations, finalizers and owners can't be
+ * changed through the status.
+ */
 export const statusOnlySubresource: typeof statusSubresource = (kind, strategy) => ({
   ...statusSubresource(kind, strategy),
   fixedMetadata: WRITABLE_METADATA,
@@ -96,13 +130,21 @@ interface ColumnOptions {
   description?: string;
 }
 
-export function column<T>(name: string, cell: TableColumn<T>["cell"], options: ColumnOptions = {}): TableColumn<T> {
+export function column<T>(
+  name: string,
+  cell: TableColumn<T>["cell"],
+  options: ColumnOptions = {},
+): TableColumn<T> {
   const { type = "string", format = "", description = "" } = options;
   return { name, type, format, description, priority: 0, cell };
 }
 
 /** Returns a column that is only shown with -o wide. */
-export function wideColumn<T>(name: string, cell: TableColumn<T>["cell"], options: ColumnOptions = {}): TableColumn<T> {
+export function wideColumn<T>(
+  name: string,
+  cell: TableColumn<T>["cell"],
+  options: ColumnOptions = {},
+): TableColumn<T> {
   return { ...column(name, cell, options), priority: 1 };
 }
 
@@ -113,8 +155,16 @@ export const nameColumn = <T extends KubeObject>(): TableColumn<T> =>
   column("Name", (obj: T) => obj.metadata.name ?? "", { format: "name", description: NAME_TEXT });
 
 export const ageColumn = <T extends KubeObject>(): TableColumn<T> =>
-  column("Age", (obj: T, nowMs) => formatAge(obj.metadata.creationTimestamp, nowMs), { description: CREATED_TEXT });
+  column("Age", (obj: T, nowMs) => formatAge(obj.metadata.creationTimestamp, nowMs), {
+    description: CREATED_TEXT,
+  });
 
-/** Returns the column with the full creation time, which upstream shows for kinds that define no columns. */
+/**
+ * Returns the column with the full creation time, which upstream shows for kinds that define no
+ * columns.
+ */
 export const createdColumn = <T extends KubeObject>(): TableColumn<T> =>
-  column(CREATED_AT, (obj: T) => obj.metadata.creationTimestamp ?? "<unknown>", { type: "date", description: CREATED_TEXT });
+  column(CREATED_AT, (obj: T) => obj.metadata.creationTimestamp ?? "<unknown>", {
+    type: "date",
+    description: CREATED_TEXT,
+  });

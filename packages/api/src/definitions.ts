@@ -11,7 +11,10 @@ export function createDefinitions(definitions: readonly ResourceDefinition[]): D
   let revision = 0;
 
   function add(def: ResourceDefinition): void {
-    assert(!byResource.has(key(def.group, def.version, def.resource)), `${def.resource} of ${def.group}/${def.version} is defined twice`);
+    assert(
+      !byResource.has(key(def.group, def.version, def.resource)),
+      `${def.resource} of ${def.group}/${def.version} is defined twice`,
+    );
     byResource.set(key(def.group, def.version, def.resource), def);
     if (def.storage !== undefined || !byKind.has(key(def.group, def.version, def.kind)))
       byKind.set(key(def.group, def.version, def.kind), def);
@@ -49,8 +52,13 @@ export function createDefinitions(definitions: readonly ResourceDefinition[]): D
 
 const key = (group: string, version: string, name: string): string => `${group}/${version}/${name}`;
 
-/** Returns the groups with their versions. The newest stable version comes first and is the preferred one. */
-function groupsOf(definitions: readonly ResourceDefinition[]): { group: string; versions: string[] }[] {
+/**
+ * Returns the groups with their versions. The newest stable version comes first and is the
+ * preferred one.
+ */
+function groupsOf(
+  definitions: readonly ResourceDefinition[],
+): { group: string; versions: string[] }[] {
   const groups = new Map<string, string[]>();
   for (const { group, version } of definitions) {
     const versions = groups.get(group) ?? [];
@@ -73,8 +81,12 @@ export function builtinDefinitions(
 ): Definitions {
   // Field managers may have used an optional version, so the default one must know it too.
   const withOptional = (def: ResourceDefinition) => {
-    const versions = optional.find(({ group, resource }) => group === def.group && resource === def.resource)?.versions;
+    const versions = optional.find(
+      ({ group, resource }) => group === def.group && resource === def.resource,
+    )?.versions;
     return versions ? { ...def, versions } : def;
   };
-  return createDefinitions([...BUILTIN_RESOURCES.map(withVersions).map(withOptional), ...optional].map(adapt));
+  return createDefinitions(
+    [...BUILTIN_RESOURCES.map(withVersions).map(withOptional), ...optional].map(adapt),
+  );
 }

@@ -1,4 +1,7 @@
-/** Builds the discovery documents from the resource definitions: aggregated discovery (KEP-3352) and the legacy lists. */
+/**
+ * Builds the discovery documents from the resource definitions: aggregated discovery (KEP-3352) and
+ * the legacy lists.
+ */
 import type { Definitions, ResourceDefinition, SubresourceDefinition, Verb } from "./definition.ts";
 
 const byName =
@@ -71,7 +74,8 @@ function groupDocument({ group, versions }: { group: string; versions: readonly 
 
 /**
  * Returns the document for /api/v1 or /apis/GROUP/VERSION.
- * @param hash computes the storageVersionHash from the stored group, version and kind. If it changes, clients must rewrite their objects.
+ * @param hash computes the storageVersionHash from the stored group, version and kind. If it
+ *   changes, clients must rewrite their objects.
  */
 export function legacyResourceList(
   definitions: Definitions,
@@ -82,7 +86,10 @@ export function legacyResourceList(
   const found = definitionsOf(definitions, group, version);
   if (found.length === 0) return undefined;
   const groupVersion = group === "" ? version : `${group}/${version}`;
-  const resources = found.flatMap((def) => [legacyResource(def, hash), ...def.subresources.map((sub) => legacySubresource(def, sub))]);
+  const resources = found.flatMap((def) => [
+    legacyResource(def, hash),
+    ...def.subresources.map((sub) => legacySubresource(def, sub)),
+  ]);
   return { kind: "APIResourceList", apiVersion: "v1", groupVersion, resources };
 }
 
@@ -96,11 +103,16 @@ function legacyResource(def: ResourceDefinition, hash?: (storedAs: string) => st
     verbs: sorted(def.advertisedVerbs ?? def.verbs),
     ...(def.shortNames.length > 0 ? { shortNames: def.shortNames } : {}),
     ...(def.categories.length > 0 ? { categories: def.categories } : {}),
-    ...(hash && group !== undefined ? { storageVersionHash: hash(`${group}/${version}/${def.kind}`) } : {}),
+    ...(hash && group !== undefined
+      ? { storageVersionHash: hash(`${group}/${version}/${def.kind}`) }
+      : {}),
   };
 }
 
-/** Group and version appear only if the body's kind is in another group. `kubectl drain` looks for policy/v1 on pods/eviction. */
+/**
+ * Group and version appear only if the body's kind is in another group. `kubectl drain` looks for
+ * policy/v1 on pods/eviction.
+ */
 function legacySubresource(def: ResourceDefinition, sub: SubresourceDefinition): object {
   return {
     name: `${def.resource}/${sub.name}`,
@@ -112,7 +124,11 @@ function legacySubresource(def: ResourceDefinition, sub: SubresourceDefinition):
   };
 }
 
-function definitionsOf(definitions: Definitions, group: string, version: string): ResourceDefinition[] {
+function definitionsOf(
+  definitions: Definitions,
+  group: string,
+  version: string,
+): ResourceDefinition[] {
   return definitions
     .all()
     .filter((def) => def.group === group && def.version === version)

@@ -28,5 +28,6 @@ test("durations as kubectl prints them", () => {
     [800 * d, "2y70d"],
     [365 * 9 * d, "9y"],
   ]; // prettier-ignore
-  for (const [durationMs, want] of table) assert.equal(humanDuration(durationMs), want, String(durationMs));
+  for (const [durationMs, want] of table)
+    assert.equal(humanDuration(durationMs), want, String(durationMs));
 });

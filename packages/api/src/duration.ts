@@ -1,8 +1,8 @@
 const SECOND_MS = 1000;
 
 /**
- * Formats an age in milliseconds as `kubectl get` prints it, such as "119s", "9m59s", "3h" or "2y50d" (upstream: apimachinery
- * duration.HumanDuration).
+ * Formats an age in milliseconds as `kubectl get` prints it, such as "119s", "9m59s", "3h" or
+ * "2y50d" (upstream: apimachinery duration.HumanDuration).
  */
 export function humanDuration(durationMs: number): string {
   const seconds = Math.trunc(durationMs / SECOND_MS);
@@ -17,7 +17,8 @@ export function humanDuration(durationMs: number): string {
   if (hours < 48) return `${hours}h`;
   if (hours < 24 * 8) return pair(Math.floor(hours / 24), "d", hours % 24, "h");
   if (hours < 24 * 365 * 2) return `${Math.floor(hours / 24)}d`;
-  if (hours < 24 * 365 * 8) return pair(Math.floor(hours / 24 / 365), "y", Math.floor(hours / 24) % 365, "d");
+  if (hours < 24 * 365 * 8)
+    return pair(Math.floor(hours / 24 / 365), "y", Math.floor(hours / 24) % 365, "d");
   return `${Math.floor(hours / 24 / 365)}y`;
 }
 

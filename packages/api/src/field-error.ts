@@ -22,27 +22,49 @@ export type FieldErrorType = keyof typeof TYPES;
 export interface FieldError {
   readonly type: FieldErrorType;
   readonly field: string;
-  /** On update, the error is tolerated if the stored object has one of these values at this path. The errors in `instead` then apply. */
-  readonly ratchetedValues?: { path: readonly string[]; values: readonly unknown[]; instead?: readonly FieldError[] };
+  /**
+   * On update, the error is tolerated if the stored object has one of these values at this path.
+   * The errors in `instead` then apply.
+   */
+  readonly ratchetedValues?: {
+    path: readonly string[];
+    values: readonly unknown[];
+    instead?: readonly FieldError[];
+  };
   /** The message without the field, such as `Invalid value: "x": must be …`. */
   readonly message: string;
 }
 
-/** A placeholder for errors beyond the response limit. It counts like any other, but costs nothing to format. */
-const OMITTED: FieldError = { type: "FieldValueInvalid", field: "<nil>", message: "Invalid value: further errors are omitted" };
+/**
+ * A placeholder for errors beyond the response limit. It counts like any other, but costs nothing
+ * to format.
+ */
+const OMITTED: FieldError = {
+  type: "FieldValueInvalid",
+  field: "<nil>",
+  message: "Invalid value: further errors are omitted",
+};
 
-/** More than MAX_MESSAGES, because an update tolerates some errors that the stored object has, too. */
+/**
+ * More than MAX_MESSAGES, because an update tolerates some errors that the stored object has, too.
+ */
 const MAX_FOUND = 5 * MAX_MESSAGES;
 /** Beyond this many errors, `insert` appends instead of searching for upstream's order. */
 const MAX_ORDERED = 200;
 
-/** Collects the errors that validation finds. Fields are given as paths such as `spec.containers[0].name`. */
+/**
+ * Collects the errors that validation finds. Fields are given as paths such as
+ * `spec.containers[0].name`.
+ */
 export class FieldErrors {
   readonly list: FieldError[] = [];
   private chars = 0;
   private readonly abortError: (() => Error) | undefined;
 
-  /** @param abortError returns the error that aborts validation once it has found far more errors than a response can hold */
+  /**
+   * @param abortError returns the error that aborts validation once it has found far more errors
+   *   than a response can hold
+   */
   constructor(abortError?: () => Error) {
     this.abortError = abortError;
   }
@@ -65,10 +87,17 @@ export class FieldErrors {
   }
 
   duplicate(field: string, value: unknown, detail?: string): void {
-    this.add("FieldValueDuplicate", field, () => `: ${show(value)}${detail === undefined ? "" : `: ${detail}`}`);
+    this.add(
+      "FieldValueDuplicate",
+      field,
+      () => `: ${show(value)}${detail === undefined ? "" : `: ${detail}`}`,
+    );
   }
 
-  /** Adds a Duplicate error without the value, for fields whose value would be too long for a message. */
+  /**
+   * Adds a Duplicate error without the value, for fields whose value would be too long for a
+   * message.
+   */
   duplicateOmitValue(field: string): void {
     this.add("FieldValueDuplicate", field, () => "");
   }
@@ -77,7 +106,10 @@ export class FieldErrors {
     this.add("FieldValueInvalid", field, () => `: ${show(value)}${detailSuffix(detail)}`);
   }
 
-  /** Adds an Invalid error without the value, for fields whose value would be too long for a message. */
+  /**
+   * Adds an Invalid error without the value, for fields whose value would be too long for a
+   * message.
+   */
   invalidOmitValue(field: string, detail: string): void {
     this.add("FieldValueInvalid", field, () => detailSuffix(detail));
   }
@@ -92,7 +124,12 @@ export class FieldErrors {
    * @param path the value's path, if it can't be derived from `field`
    * @see withoutStored
    */
-  invalidIfNew(field: string, value: string | number, details: readonly string[], path: readonly string[] = namesIn(field)): void {
+  invalidIfNew(
+    field: string,
+    value: string | number,
+    details: readonly string[],
+    path: readonly string[] = namesIn(field),
+  ): void {
     for (const detail of details) {
       this.invalid(field, value, detail);
       this.ratchetLast({ path, values: [value] });
@@ -100,10 +137,16 @@ export class FieldErrors {
   }
 
   /**
-   * Validates a field some of whose values are behind a disabled feature gate. Only the `supported` values are allowed, unless the stored
-   * object already uses the field; an update may then set any value in `all`.
+   * Validates a field some of whose values are behind a disabled feature gate. Only the `supported`
+   * values are allowed, unless the stored object already uses the field; an update may then set any
+   * value in `all`.
    */
-  oneOfIfUnused(field: string, value: string | undefined, supported: readonly string[], all: readonly string[]): void {
+  oneOfIfUnused(
+    field: string,
+    value: string | undefined,
+    supported: readonly string[],
+    all: readonly string[],
+  ): void {
     if (value === undefined || supported.includes(value)) return;
     const ifUsed = new FieldErrors();
     if (!all.includes(value)) ifUsed.notSupported(field, value, all);
@@ -116,7 +159,10 @@ export class FieldErrors {
     if (last) this.list.push({ ...last, ratchetedValues });
   }
 
-  /** Returns the errors that apply to an update of `old`. Invalid values that it already had are tolerated (ratcheting). */
+  /**
+   * Returns the errors that apply to an update of `old`. Invalid values that it already had are
+   * tolerated (ratcheting).
+   */
   withoutStored(old: unknown): FieldErrors {
     const kept = new FieldErrors();
     const stored = new Map<string, Set<unknown>>();
@@ -142,14 +188,23 @@ export class FieldErrors {
     this.append(later);
   }
 
-  /** Adds errors that were collected elsewhere. There can be too many for `push(...errors)`, which overflows the stack. */
+  /**
+   * Adds errors that were collected elsewhere. There can be too many for `push(...errors)`, which
+   * overflows the stack.
+   */
   append(errors: readonly FieldError[]): void {
     for (const error of errors) this.list.push(error);
   }
 
-  /** The message lists the supported values in the given order, which is upstream's and not always alphabetical. */
+  /**
+   * The message lists the supported values in the given order, which is upstream's and not always
+   * alphabetical.
+   */
   notSupported(field: string, value: unknown, supported: readonly string[]): void {
-    const values = () => (supported.length > 0 ? `: supported values: ${supported.map((s) => JSON.stringify(s)).join(", ")}` : "");
+    const values = () =>
+      supported.length > 0
+        ? `: supported values: ${supported.map((s) => JSON.stringify(s)).join(", ")}`
+        : "";
     this.add("FieldValueNotSupported", field, () => `: ${show(value)}${values()}`);
   }
 
@@ -162,11 +217,19 @@ export class FieldErrors {
    * @param max in bytes, as upstream counts
    */
   tooLong(field: string, max: number): void {
-    this.add("FieldValueTooLong", field, () => `: may not be more than ${max} ${max === 1 ? "byte" : "bytes"}`);
+    this.add(
+      "FieldValueTooLong",
+      field,
+      () => `: may not be more than ${max} ${max === 1 ? "byte" : "bytes"}`,
+    );
   }
 
   tooMany(field: string, actual: number, max: number): void {
-    this.add("FieldValueTooMany", field, () => `: ${actual}: must have at most ${max} ${max === 1 ? "item" : "items"}`);
+    this.add(
+      "FieldValueTooMany",
+      field,
+      () => `: ${actual}: must have at most ${max} ${max === 1 ? "item" : "items"}`,
+    );
   }
 
   typeInvalid(field: string, value: unknown, detail: string): void {
@@ -196,14 +259,20 @@ const namesIn = (field: string): string[] => field.replace(/\[\d+\]/g, "").split
 
 /** Returns all values at a path, whichever list item they are in, because items may have moved. */
 function valuesAt(value: unknown, [name, ...rest]: readonly string[]): unknown[] {
-  if (Array.isArray(value)) return value.flatMap((item) => valuesAt(item, name === undefined ? [] : [name, ...rest]));
+  if (Array.isArray(value))
+    return value.flatMap((item) => valuesAt(item, name === undefined ? [] : [name, ...rest]));
   if (name === undefined) return [value];
-  return typeof value === "object" && value !== null ? valuesAt((value as Record<string, unknown>)[name], rest) : [];
+  return typeof value === "object" && value !== null
+    ? valuesAt((value as Record<string, unknown>)[name], rest)
+    : [];
 }
 
 const detailSuffix = (detail: string): string => (detail === "" ? "" : `: ${detail}`);
 
-/** Prints a value as upstream's messages do: strings in quotes, missing pointers as null, and objects as JSON. */
+/**
+ * Prints a value as upstream's messages do: strings in quotes, missing pointers as null, and
+ * objects as JSON.
+ */
 function show(value: unknown): string {
   if (value === undefined) return "null";
   const text = JSON.stringify(value, sorted);
@@ -240,8 +309,15 @@ function shownErrors(errors: readonly FieldError[]): FieldError[] {
   return reported.length < errors.length ? [...reported, OMITTED] : reported;
 }
 
-/** Returns an error with status 422 and one cause for each field error. kubectl prints the causes. */
-export function invalidError(group: string, kind: string, name: string, errors: FieldErrors): ApiError {
+/**
+ * Returns an error with status 422 and one cause for each field error. kubectl prints the causes.
+ */
+export function invalidError(
+  group: string,
+  kind: string,
+  name: string,
+  errors: FieldErrors,
+): ApiError {
   const seen = new Set<string>();
   const texts: string[] = [];
   const causes: StatusCause[] = [];

@@ -13,9 +13,10 @@ interface Term {
 
 export function parseFieldSelector(def: ResourceDefinition, text: string): FieldMatcher {
   const parts = splitTerms(text).filter((part) => part !== "");
-  if (parts.length > MAX_REQUIREMENTS) throw apiError("BadRequest", `the selector has more than ${MAX_REQUIREMENTS} requirements`);
-  // The order determines which of several errors is reported. Upstream sorts the terms, and parses all of them before it checks their
-  // fields.
+  if (parts.length > MAX_REQUIREMENTS)
+    throw apiError("BadRequest", `the selector has more than ${MAX_REQUIREMENTS} requirements`);
+  // The order determines which of several errors is reported. Upstream sorts the terms, and parses
+  // all of them before it checks their fields.
   const terms = parts
     .sort()
     .map((part) => splitTerm(text, part))
@@ -24,7 +25,10 @@ export function parseFieldSelector(def: ResourceDefinition, text: string): Field
     empty: terms.length === 0,
     matches: (obj) => terms.every((term) => (term.read(obj) === term.value) === term.equal),
     exact: (label) => terms.find((term) => term.label === label && term.equal)?.value,
-    toString: () => terms.map(({ label, equal, value }) => `${label}${equal ? "=" : "!="}${escapeValue(value)}`).join(","),
+    toString: () =>
+      terms
+        .map(({ label, equal, value }) => `${label}${equal ? "=" : "!="}${escapeValue(value)}`)
+        .join(","),
   };
 }
 
@@ -57,7 +61,8 @@ export function isFieldSelector(text: string): boolean {
 /** @throws ApiError BadRequest */
 function splitTerm(text: string, part: string): { label: string; equal: boolean; value: string } {
   const match = /^((?:[^\\=!]|\\.|!(?!=))*)(!=|==|=)(.*)$/s.exec(part);
-  if (!match) throw apiError("BadRequest", `invalid selector: '${text}'; can't understand '${part}'`);
+  if (!match)
+    throw apiError("BadRequest", `invalid selector: '${text}'; can't understand '${part}'`);
   const [, label = "", operator, raw = ""] = match;
   return { label, equal: operator !== "!=", value: unescapeValue(raw) };
 }
@@ -68,8 +73,10 @@ function readerOf(def: ResourceDefinition, label: string): Term["read"] {
   const read = Object.hasOwn(def.selectableFields, label) ? def.selectableFields[label] : undefined;
   if (read) return read;
   const hasOwnList = def.custom !== undefined || Object.keys(def.selectableFields).length > 0;
-  // Kinds without their own selectable fields use a default set that includes the namespace, even if they are cluster-scoped.
-  if (label === "metadata.namespace" && (def.namespaced || !hasOwnList)) return (obj) => obj.metadata.namespace ?? "";
+  // Kinds without their own selectable fields use a default set that includes the namespace, even
+  // if they are cluster-scoped.
+  if (label === "metadata.namespace" && (def.namespaced || !hasOwnList))
+    return (obj) => obj.metadata.namespace ?? "";
   const problem = hasOwnList
     ? (def.unsupportedFieldMessage?.(label) ?? `field label not supported: ${label}`)
     : `${JSON.stringify(label)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
@@ -77,11 +84,18 @@ function readerOf(def: ResourceDefinition, label: string): Term["read"] {
 }
 
 function unescapeValue(raw: string): string {
-  return raw.replace(/\\(.?)|([,=])/gs, (match, escaped: string | undefined, bare: string | undefined) => {
-    if (bare !== undefined) throw apiError("BadRequest", `invalid field selector: unescaped character in value: ${bare.charCodeAt(0)}`);
-    if (escaped === "\\" || escaped === "," || escaped === "=") return escaped;
-    throw apiError("BadRequest", `invalid field selector: invalid escape sequence: ${match}`);
-  });
+  return raw.replace(
+    /\\(.?)|([,=])/gs,
+    (match, escaped: string | undefined, bare: string | undefined) => {
+      if (bare !== undefined)
+        throw apiError(
+          "BadRequest",
+          `invalid field selector: unescaped character in value: ${bare.charCodeAt(0)}`,
+        );
+      if (escaped === "\\" || escaped === "," || escaped === "=") return escaped;
+      throw apiError("BadRequest", `invalid field selector: invalid escape sequence: ${match}`);
+    },
+  );
 }
 
 const escapeValue = (value: string): string => value.replace(/[\\,=]/g, "\\$&");

@@ -1,4 +1,8 @@
-export { applyAcrossVersions, spansVersions, trackAcrossVersions } from "./apply/across-versions.ts";
+export {
+  applyAcrossVersions,
+  spansVersions,
+  trackAcrossVersions,
+} from "./apply/across-versions.ts";
 export { mergeConfiguration } from "./apply/configuration.ts";
 export { applyInSteps, applyServerSide, trackManagedFields } from "./apply/index.ts";
 export { managersProblem } from "./apply/managers.ts";
@@ -22,16 +26,33 @@ export { INVALID_SINCE, LAST_USED } from "./kinds/core/legacy-token-labels.ts";
 export * from "./kinds/core/node/affinity.ts";
 export * from "./kinds/core/node/declared-features.ts";
 export * from "./kinds/core/node/taints.ts";
-export { listConfigMapNames, listSecretNames, referencesOfStaticPod } from "./kinds/core/pod/api-references.ts";
+export {
+  listConfigMapNames,
+  listSecretNames,
+  referencesOfStaticPod,
+} from "./kinds/core/pod/api-references.ts";
 export { bindingProblem, boundPod } from "./kinds/core/pod/bind.ts";
 export { withEffectiveRequests } from "./kinds/core/pod/effective-requests.ts";
 export * from "./kinds/core/pod/state.ts";
 export * from "./kinds/core/pod-spec/resources.ts";
 export { checkClusterIps } from "./kinds/core/service/addresses.ts";
-export { getSourceRanges, isExternallyAccessible, KUBE_PROXY_HEALTH_PORT } from "./kinds/core/service/load-balancer.ts";
-export { isHeadless, needsClusterIp, needsHealthCheck, needsNodePorts } from "./kinds/core/service/traits.ts";
+export {
+  getSourceRanges,
+  isExternallyAccessible,
+  KUBE_PROXY_HEALTH_PORT,
+} from "./kinds/core/service/load-balancer.ts";
+export {
+  isHeadless,
+  needsClusterIp,
+  needsHealthCheck,
+  needsNodePorts,
+} from "./kinds/core/service/traits.ts";
 export { LAST_CHANGE_TRIGGER_TIME } from "./kinds/discovery/annotations.ts";
-export { MANDATORY_LEVELS, MANDATORY_SCHEMAS, matchAllRule } from "./kinds/flowcontrol/mandatory.ts";
+export {
+  MANDATORY_LEVELS,
+  MANDATORY_SCHEMAS,
+  matchAllRule,
+} from "./kinds/flowcontrol/mandatory.ts";
 export { BUILTIN_RESOURCES } from "./kinds/index.ts";
 export { OPTIONAL_RESOURCES } from "./kinds/optional.ts";
 export * from "./kinds/policy/pod-disruption-budget/status.ts";

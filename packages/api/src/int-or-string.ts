@@ -13,14 +13,16 @@ export function isPercent(value: IntOrString): value is string {
  */
 export function scaledValue(value: IntOrString, total: number, round: "up" | "down"): number {
   if (typeof value === "number") return value;
-  if (!PERCENT.test(value)) throw new Error("invalid value for IntOrString: invalid type: string is not a percentage");
+  if (!PERCENT.test(value))
+    throw new Error("invalid value for IntOrString: invalid type: string is not a percentage");
   const exact = (Number.parseInt(value, 10) * total) / 100;
   return round === "up" ? Math.ceil(exact) : Math.floor(exact);
 }
 
 /**
- * Returns maxSurge and maxUnavailable of a rolling update as numbers of pods. Surge is rounded up, and unavailable is rounded
- * down. They are never both zero, since the update could not go on then (upstream: deployment util ResolveFenceposts).
+ * Returns maxSurge and maxUnavailable of a rolling update as numbers of pods. Surge is rounded up,
+ * and unavailable is rounded down. They are never both zero, since the update could not go on then
+ * (upstream: deployment util ResolveFenceposts).
  */
 export function resolveFenceposts(
   maxSurge: IntOrString | undefined,

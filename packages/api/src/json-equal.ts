@@ -1,9 +1,18 @@
-/** Returns whether two JSON values are equal. A member that is undefined counts as absent, and 1e18 equals 1000000000000000000. */
+/**
+ * Returns whether two JSON values are equal. A member that is undefined counts as absent, and 1e18
+ * equals 1000000000000000000.
+ */
 export function jsonEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return typeof a !== typeof b && sameNumber(a, b);
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null)
+    return typeof a !== typeof b && sameNumber(a, b);
   if (Array.isArray(a) || Array.isArray(b)) {
-    return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, index) => jsonEqual(item, b[index]));
+    return (
+      Array.isArray(a) &&
+      Array.isArray(b) &&
+      a.length === b.length &&
+      a.every((item, index) => jsonEqual(item, b[index]))
+    );
   }
   return membersEqual(a as Record<string, unknown>, b as Record<string, unknown>);
 }
@@ -30,12 +39,22 @@ export function cloneJson<T>(value: T): T {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(cloneJson) as T;
   const copy: Record<string, unknown> = {};
-  for (const key of Object.keys(value)) setMember(copy, key, cloneJson((value as Record<string, unknown>)[key]));
+  for (const key of Object.keys(value))
+    setMember(copy, key, cloneJson((value as Record<string, unknown>)[key]));
   return copy as T;
 }
 
-/** Sets a member, also one with the name "__proto__", which a plain assignment would treat as the prototype. */
+/**
+ * Sets a member, also one with the name "__proto__", which a plain assignment would treat as the
+ * prototype.
+ */
 export function setMember(object: Record<string, unknown>, key: string, value: unknown): void {
-  if (key === "__proto__") Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
+  if (key === "__proto__")
+    Object.defineProperty(object, key, {
+      value,
+      writable: true,
+      enumerable: true,
+      configurable: true,
+    });
   else object[key] = value;
 }

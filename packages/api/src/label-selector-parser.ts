@@ -1,4 +1,7 @@
-/** Parses label selectors with the grammar and the messages of upstream's apimachinery/pkg/labels (selector.go). */
+/**
+ * Parses label selectors with the grammar and the messages of upstream's apimachinery/pkg/labels
+ * (selector.go).
+ */
 import { MAX_REQUIREMENTS } from "./limits.ts";
 import { labelValueErrors, qualifiedNameErrors } from "./names.ts";
 import type { Requirement, SelectorOperator } from "./selectors.ts";
@@ -29,7 +32,9 @@ class SelectorSyntaxError extends Error {}
 /** Returns the requirements sorted by key, or an error message. */
 export function parseRequirements(text: string): Requirement[] | string {
   try {
-    return new Parser(tokens(text)).parse().sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+    return new Parser(tokens(text))
+      .parse()
+      .sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
   } catch (error) {
     if (error instanceof SelectorSyntaxError) return error.message;
     throw error;
@@ -40,7 +45,8 @@ function tokens(text: string): Token[] {
   const found: Token[] = [];
   let at = 0;
   while (at < text.length) {
-    if (found.length > MAX_TOKENS) throw new SelectorSyntaxError(`the selector has more than ${MAX_TOKENS} tokens`);
+    if (found.length > MAX_TOKENS)
+      throw new SelectorSyntaxError(`the selector has more than ${MAX_TOKENS} tokens`);
     const char = text.charAt(at);
     if (/\s/.test(char)) {
       at++;
@@ -51,7 +57,12 @@ function tokens(text: string): Token[] {
       at += symbol.length;
     } else {
       let end = at;
-      while (end < text.length && !SYMBOLS.includes(text.charAt(end)) && !/\s/.test(text.charAt(end))) end++;
+      while (
+        end < text.length &&
+        !SYMBOLS.includes(text.charAt(end)) &&
+        !/\s/.test(text.charAt(end))
+      )
+        end++;
       found.push({ type: "identifier", text: text.slice(at, end) });
       at = end;
     }
@@ -74,20 +85,29 @@ class Parser {
       const token = this.peek();
       if (token.type === "end") return requirements;
       if (requirements.length >= MAX_REQUIREMENTS)
-        throw new SelectorSyntaxError(`the selector has more than ${MAX_REQUIREMENTS} requirements`);
-      if (!startsRequirement(token)) throw new SelectorSyntaxError(`found '${token.text}', expected: !, identifier, or 'end of string'`);
+        throw new SelectorSyntaxError(
+          `the selector has more than ${MAX_REQUIREMENTS} requirements`,
+        );
+      if (!startsRequirement(token))
+        throw new SelectorSyntaxError(
+          `found '${token.text}', expected: !, identifier, or 'end of string'`,
+        );
       try {
         requirements.push(this.requirement());
       } catch (error) {
         if (error instanceof SelectorSyntaxError)
-          throw new SelectorSyntaxError(`unable to parse requirement: ${error.message}`, { cause: error });
+          throw new SelectorSyntaxError(`unable to parse requirement: ${error.message}`, {
+            cause: error,
+          });
         throw error;
       }
       const next = this.take();
       if (next.type === "end") return requirements;
-      if (next.text !== ",") throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or 'end of string'`);
+      if (next.text !== ",")
+        throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or 'end of string'`);
       const after = this.peek();
-      if (!startsRequirement(after)) throw new SelectorSyntaxError(`found '${after.text}', expected: identifier after ','`);
+      if (!startsRequirement(after))
+        throw new SelectorSyntaxError(`found '${after.text}', expected: identifier after ','`);
     }
   }
 
@@ -95,7 +115,8 @@ class Parser {
     let token = this.take();
     const negated = isSymbol(token, "!");
     if (negated) token = this.take();
-    if (token.type !== "identifier") throw new SelectorSyntaxError(`found '${token.text}', expected: identifier`);
+    if (token.type !== "identifier")
+      throw new SelectorSyntaxError(`found '${token.text}', expected: identifier`);
     const key = token.text;
     check("key", key, qualifiedNameErrors(key));
     const next = this.peek();
@@ -107,12 +128,18 @@ class Parser {
   private comparison(key: string): Requirement {
     const token = this.take();
     const operator = OPERATOR_TOKENS[token.text];
-    if (operator === undefined) throw new SelectorSyntaxError(`found '${token.text}', expected: ${BINARY_OPERATORS.join(", ")}`);
+    if (operator === undefined)
+      throw new SelectorSyntaxError(
+        `found '${token.text}', expected: ${BINARY_OPERATORS.join(", ")}`,
+      );
     const values = operator === "in" || operator === "notin" ? this.values() : [this.exactValue()];
     values.forEach((value, index) => {
       check(`values[${index}][${key}]`, value, labelValueErrors(value));
     });
-    if ((operator === "gt" || operator === "lt") && !values.every((value) => /^[+-]?[0-9]+$/.test(value))) {
+    if (
+      (operator === "gt" || operator === "lt") &&
+      !values.every((value) => /^[+-]?[0-9]+$/.test(value))
+    ) {
       throw new SelectorSyntaxError(
         `values[0]: Invalid value: ${JSON.stringify(values[0])}: for 'Gt', 'Lt' operators, the value must be an integer`,
       );
@@ -126,7 +153,9 @@ class Parser {
     const values: string[] = [];
     if (isSymbol(this.peek(), ")")) {
       this.take();
-      throw new SelectorSyntaxError("values: Invalid value: []: for 'in', 'notin' operators, values set can't be empty");
+      throw new SelectorSyntaxError(
+        "values: Invalid value: []: for 'in', 'notin' operators, values set can't be empty",
+      );
     }
     for (;;) {
       const token = this.take();
@@ -134,10 +163,12 @@ class Parser {
       else if (isSymbol(token, ",") || isSymbol(token, ")")) {
         values.push(""); // "(a,)" and "(,a)" also name the empty value
         this.at--;
-      } else throw new SelectorSyntaxError(`found '${token.text}', expected: ',', ')' or identifier`);
+      } else
+        throw new SelectorSyntaxError(`found '${token.text}', expected: ',', ')' or identifier`);
       const next = this.take();
       if (isSymbol(next, ")")) return values;
-      if (!isSymbol(next, ",")) throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or ')'`);
+      if (!isSymbol(next, ","))
+        throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or ')'`);
     }
   }
 
@@ -145,7 +176,8 @@ class Parser {
     const token = this.peek();
     if (token.type === "end" || isSymbol(token, ",")) return "";
     this.take();
-    if (token.type !== "identifier") throw new SelectorSyntaxError(`found '${token.text}', expected: identifier`);
+    if (token.type !== "identifier")
+      throw new SelectorSyntaxError(`found '${token.text}', expected: identifier`);
     return token.text;
   }
 
@@ -161,9 +193,14 @@ class Parser {
   }
 }
 
-const isSymbol = (token: Token, text: string): boolean => token.type === "symbol" && token.text === text;
-const startsRequirement = (token: Token): boolean => token.type === "identifier" || isSymbol(token, "!");
+const isSymbol = (token: Token, text: string): boolean =>
+  token.type === "symbol" && token.text === text;
+const startsRequirement = (token: Token): boolean =>
+  token.type === "identifier" || isSymbol(token, "!");
 
 function check(field: string, value: string, errors: readonly string[]): void {
-  if (errors.length > 0) throw new SelectorSyntaxError(`${field}: Invalid value: ${JSON.stringify(value)}: ${errors.join("; ")}`);
+  if (errors.length > 0)
+    throw new SelectorSyntaxError(
+      `${field}: Invalid value: ${JSON.stringify(value)}: ${errors.join("; ")}`,
+    );
 }

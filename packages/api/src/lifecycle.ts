@@ -1,14 +1,26 @@
 /**
- * Prepares and validates objects before they are stored: system metadata, the kind's strategy, and validation (upstream:
- * apiserver/pkg/registry/rest).
+ * Prepares and validates objects before they are stored: system metadata, the kind's strategy, and
+ * validation (upstream: apiserver/pkg/registry/rest).
  */
 
 import { incrementInt64, rfc3339 } from "@flotilla/base";
-import type { ResourceDefinition, Strategy, UpdateStrategy, WritableMetadata, WriteContext } from "./definition.ts";
+import type {
+  ResourceDefinition,
+  Strategy,
+  UpdateStrategy,
+  WritableMetadata,
+  WriteContext,
+} from "./definition.ts";
 import { FieldErrors, invalidError } from "./field-error.ts";
 import { cloneJson, jsonEqual } from "./json-equal.ts";
 import { firstMessages } from "./limits.ts";
-import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER, validateFinalizerDomains, validateMeta, validateMetaUpdate } from "./meta/validate.ts";
+import {
+  FOREGROUND_FINALIZER,
+  ORPHAN_FINALIZER,
+  validateFinalizerDomains,
+  validateMeta,
+  validateMetaUpdate,
+} from "./meta/validate.ts";
 import { emptyStruct } from "./schema/conform.ts";
 import { getStruct } from "./schema/schema.ts";
 import { semanticEqual } from "./schema/semantic-equal.ts";
@@ -44,28 +56,44 @@ export function applyDefaults(def: ResourceDefinition, obj: KubeObject): void {
 }
 
 /**
- * Checks that the name and the namespace in the body agree with the URL. A missing namespace is filled in, and one that the kind doesn't
- * have is removed.
+ * Checks that the name and the namespace in the body agree with the URL. A missing namespace is
+ * filled in, and one that the kind doesn't have is removed.
  * @throws ApiError BadRequest
  */
-export function checkIdentity(def: ResourceDefinition, obj: KubeObject, url: { namespace: string; name?: string }): void {
+export function checkIdentity(
+  def: ResourceDefinition,
+  obj: KubeObject,
+  url: { namespace: string; name?: string },
+): void {
   const meta = (obj.metadata ??= {});
   if (def.namespaced) {
     meta.namespace ||= url.namespace;
     if (meta.namespace !== url.namespace) {
-      throw apiError("BadRequest", "the namespace of the provided object does not match the namespace sent on the request");
+      throw apiError(
+        "BadRequest",
+        "the namespace of the provided object does not match the namespace sent on the request",
+      );
     }
   } else delete meta.namespace;
   if (url.name === undefined) return;
   if (!meta.name) {
-    throw apiError("BadRequest", `the name of the object (${url.name} based on URL) was undeterminable: name must be provided`);
+    throw apiError(
+      "BadRequest",
+      `the name of the object (${url.name} based on URL) was undeterminable: name must be provided`,
+    );
   }
   if (meta.name !== url.name) {
-    throw apiError("BadRequest", `the name of the object (${meta.name}) does not match the name on the URL (${url.name})`);
+    throw apiError(
+      "BadRequest",
+      `the name of the object (${meta.name}) does not match the name on the URL (${url.name})`,
+    );
   }
 }
 
-/** Clears the system fields that a client may not set on a new object. Runs before managed fields are computed. */
+/**
+ * Clears the system fields that a client may not set on a new object. Runs before managed fields
+ * are computed.
+ */
 export function removeSystemFields(meta: ObjectMeta): void {
   delete meta.creationTimestamp;
   delete meta.uid;
@@ -79,25 +107,35 @@ export function removeSystemFields(meta: ObjectMeta): void {
  * @throws ApiError without a reason
  */
 export function requireNoVersion({ resourceVersion = "" }: ObjectMeta): void {
-  if (/^0*[1-9]\d*$/.test(resourceVersion)) throw errorWithoutReason("resourceVersion should not be set on objects to be created");
+  if (/^0*[1-9]\d*$/.test(resourceVersion))
+    throw errorWithoutReason("resourceVersion should not be set on objects to be created");
 }
 
 /**
- * Prepares a new object for storage: sets the system metadata, runs the kind's strategy, and validates the object.
+ * Prepares a new object for storage: sets the system metadata, runs the kind's strategy, and
+ * validates the object.
  * @returns messages for Warning headers
  * @throws ApiError Invalid, with a cause for each field
  */
-export function beforeCreate(def: ResourceDefinition, obj: KubeObject, ctx: WriteContext): string[] {
+export function beforeCreate(
+  def: ResourceDefinition,
+  obj: KubeObject,
+  ctx: WriteContext,
+): string[] {
   const { strategy } = def;
   const meta = (obj.metadata ??= {});
   meta.uid = ctx.newUid();
   meta.creationTimestamp = rfc3339(ctx.nowMs);
   if (!meta.name && meta.generateName) {
-    meta.name = meta.generateName.slice(0, MAX_GENERATED_NAME_BASE) + ctx.randomSuffix(GENERATED_SUFFIX_LENGTH);
+    meta.name =
+      meta.generateName.slice(0, MAX_GENERATED_NAME_BASE) +
+      ctx.randomSuffix(GENERATED_SUFFIX_LENGTH);
   }
   if (hasStatus(def) && !strategy.keepsStatusOnCreate) resetStatus(def, obj, undefined);
   const warnings: string[] = [];
-  strategy.prepareForCreate?.(obj, ctx, (text) => (ctx.warn ? ctx.warn(text) : warnings.push(text)));
+  strategy.prepareForCreate?.(obj, ctx, (text) =>
+    ctx.warn ? ctx.warn(text) : warnings.push(text),
+  );
   if (strategy.tracksGeneration === true) meta.generation = 1;
   const errors: FieldErrors = new FieldErrors(() => invalidObject(def, obj, errors));
   const { checksMetadata = "first" } = strategy;
@@ -116,8 +154,8 @@ export function beforeCreate(def: ResourceDefinition, obj: KubeObject, ctx: Writ
 }
 
 /**
- * Prepares an updated object for storage, also after a subresource update. The caller has already compared the resourceVersions, so
- * metadata.resourceVersion stays as the client sent it.
+ * Prepares an updated object for storage, also after a subresource update. The caller has already
+ * compared the resourceVersions, so metadata.resourceVersion stays as the client sent it.
  * @param old the stored object
  * @returns messages for Warning headers
  * @throws ApiError Invalid, with a cause for each field
@@ -156,13 +194,24 @@ const invalidObject = (def: ResourceDefinition, obj: KubeObject, errors: FieldEr
 function strategyOf(
   def: ResourceDefinition,
   subresource: string | undefined,
-): { strategy: UpdateStrategy; style: "main" | "status" | "object"; fixedMetadata?: readonly WritableMetadata[] | undefined } {
-  const found = subresource ? def.subresources.find((candidate) => candidate.name === subresource) : undefined;
+): {
+  strategy: UpdateStrategy;
+  style: "main" | "status" | "object";
+  fixedMetadata?: readonly WritableMetadata[] | undefined;
+} {
+  const found = subresource
+    ? def.subresources.find((candidate) => candidate.name === subresource)
+    : undefined;
   if (!found || found.style === "scale") return { strategy: def.strategy, style: "main" };
-  return { strategy: found.strategy ?? {}, style: found.style === "status" ? "status" : "object", fixedMetadata: found.fixedMetadata };
+  return {
+    strategy: found.strategy ?? {},
+    style: found.style === "status" ? "status" : "object",
+    fixedMetadata: found.fixedMetadata,
+  };
 }
 
-const hasStatus = (def: ResourceDefinition): boolean => def.subresources.some((subresource) => subresource.style === "status");
+const hasStatus = (def: ResourceDefinition): boolean =>
+  def.subresources.some((subresource) => subresource.style === "status");
 
 /** Restores the stored status, because a write to the object itself can't change it. */
 function resetStatus(def: ResourceDefinition, obj: KubeObject, old: KubeObject | undefined): void {
@@ -170,13 +219,25 @@ function resetStatus(def: ResourceDefinition, obj: KubeObject, old: KubeObject |
   else if (obj["status"] !== undefined) obj["status"] = emptyStatus(def);
 }
 
-/** Returns the status of a new object. It has the counts that upstream writes even if they are zero. */
-export const emptyStatus = (def: ResourceDefinition): unknown => (def.custom ? {} : (emptyStruct(getStruct(def.schema))["status"] ?? {}));
+/**
+ * Returns the status of a new object. It has the counts that upstream writes even if they are zero.
+ */
+export const emptyStatus = (def: ResourceDefinition): unknown =>
+  def.custom ? {} : (emptyStruct(getStruct(def.schema))["status"] ?? {});
 
-/** Restores what a write to the status can't change: all fields but the status and the metadata, and the `fixed` parts of the metadata. */
-function keepAllButStatus(obj: KubeObject, old: KubeObject, fixed: readonly WritableMetadata[]): void {
-  for (const key of Object.keys(obj)) if (key !== "metadata" && key !== "status" && old[key] === undefined) delete obj[key];
-  for (const key of Object.keys(old)) if (key !== "metadata" && key !== "status") obj[key] = old[key];
+/**
+ * Restores what a write to the status can't change: all fields but the status and the metadata, and
+ * the `fixed` parts of the metadata.
+ */
+function keepAllButStatus(
+  obj: KubeObject,
+  old: KubeObject,
+  fixed: readonly WritableMetadata[],
+): void {
+  for (const key of Object.keys(obj))
+    if (key !== "metadata" && key !== "status" && old[key] === undefined) delete obj[key];
+  for (const key of Object.keys(old))
+    if (key !== "metadata" && key !== "status") obj[key] = old[key];
   for (const name of fixed) {
     if (old.metadata[name]) Object.assign(obj.metadata, { [name]: old.metadata[name] });
     else delete obj.metadata[name];
@@ -186,25 +247,36 @@ function keepAllButStatus(obj: KubeObject, old: KubeObject, fixed: readonly Writ
 export function conflict(def: ResourceDefinition, obj: KubeObject, problem: string): ApiError {
   const qualified = def.group === "" ? def.resource : `${def.resource}.${def.group}`;
   const { name = "" } = obj.metadata;
-  return apiError("Conflict", `Operation cannot be fulfilled on ${qualified} ${JSON.stringify(name)}: ${problem}`, {
-    name,
-    ...(def.group ? { group: def.group } : {}),
-    kind: def.resource,
-  });
+  return apiError(
+    "Conflict",
+    `Operation cannot be fulfilled on ${qualified} ${JSON.stringify(name)}: ${problem}`,
+    {
+      name,
+      ...(def.group ? { group: def.group } : {}),
+      kind: def.resource,
+    },
+  );
 }
 
 const SYSTEM_FIELDS = ["creationTimestamp", "generation"] as const;
-/** Clients may leave out these fields of the metadata, but another value is an error (see validateMetaUpdate). */
+/**
+ * Clients may leave out these fields of the metadata, but another value is an error (see
+ * validateMetaUpdate).
+ */
 const IDENTITY_FIELDS = ["uid", "deletionTimestamp", "deletionGracePeriodSeconds"] as const;
 
-/** Copies the metadata that clients can't change from the stored object. The body may lack it or have an old copy of it. */
+/**
+ * Copies the metadata that clients can't change from the stored object. The body may lack it or
+ * have an old copy of it.
+ */
 function copySystemMeta(obj: KubeObject, old: KubeObject): void {
   const meta = obj.metadata as Record<string, unknown>;
   for (const field of SYSTEM_FIELDS) {
     if (old.metadata[field] !== undefined) meta[field] = old.metadata[field];
     else if (field in meta) delete meta[field];
   }
-  for (const field of IDENTITY_FIELDS) if (old.metadata[field] !== undefined) meta[field] ??= old.metadata[field];
+  for (const field of IDENTITY_FIELDS)
+    if (old.metadata[field] !== undefined) meta[field] ??= old.metadata[field];
   // An update can never undo a deletion.
   if (old.metadata.deletionTimestamp) meta["deletionTimestamp"] = old.metadata.deletionTimestamp;
 }
@@ -212,7 +284,8 @@ function copySystemMeta(obj: KubeObject, old: KubeObject): void {
 function bumpGeneration(def: ResourceDefinition, obj: KubeObject, old: KubeObject): void {
   if (!def.strategy.tracksGeneration) return;
   const { specChanged } = def.strategy;
-  const specDiffers = () => differs(obj, old) && (def.custom !== undefined || differsSemantically(def, obj, old));
+  const specDiffers = () =>
+    differs(obj, old) && (def.custom !== undefined || differsSemantically(def, obj, old));
   const changed = specChanged ? specChanged(obj, old) : specDiffers();
   const { generation = 0 } = old.metadata;
   const next = changed ? incrementInt64(generation) : generation;
@@ -227,9 +300,15 @@ function differs(obj: KubeObject, old: KubeObject): boolean {
   return false;
 }
 
-/** Upstream's semantic equality treats empty and nil lists as equal, and compares quantities by value. */
+/**
+ * Upstream's semantic equality treats empty and nil lists as equal, and compares quantities by
+ * value.
+ */
 function differsSemantically(def: ResourceDefinition, obj: KubeObject, old: KubeObject): boolean {
-  const specOf = (of: KubeObject) => Object.fromEntries(Object.entries(withoutUnset(def, of)).filter(([key]) => !OUTSIDE_SPEC.has(key)));
+  const specOf = (of: KubeObject) =>
+    Object.fromEntries(
+      Object.entries(withoutUnset(def, of)).filter(([key]) => !OUTSIDE_SPEC.has(key)),
+    );
   return !semanticEqual(def.schema, specOf(obj), specOf(old));
 }
 
@@ -237,33 +316,53 @@ function differsSemantically(def: ResourceDefinition, obj: KubeObject, old: Kube
  * Returns what a DELETE does to the stored object `live`, without changing `live`.
  * @throws ApiError Conflict if a precondition fails
  */
-export function beforeDelete(def: ResourceDefinition, live: KubeObject, options: DeleteOptionsBody, ctx: WriteContext): DeleteDecision {
+export function beforeDelete(
+  def: ResourceDefinition,
+  live: KubeObject,
+  options: DeleteOptionsBody,
+  ctx: WriteContext,
+): DeleteDecision {
   checkPreconditions(def, live, options);
   const { strategy } = def;
   const finalizers = finalizersFor(def, live, options);
   const isBlocked = finalizers.length > 0 || (strategy.holdsDeletion?.(live) ?? false);
   const { deletionTimestamp, deletionGracePeriodSeconds: runningSeconds = 0 } = live.metadata;
-  if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live)) return { action: "none", object: live };
+  if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live))
+    return { action: "none", object: live };
   if (deletionTimestamp !== undefined && runningSeconds > 0) {
     // During the grace period, only a request for a shorter one changes anything.
     const { gracePeriodSeconds: requestedSeconds = runningSeconds } = options;
     const shorterSeconds = requestedSeconds < 0 ? 1 : requestedSeconds;
     if (shorterSeconds >= runningSeconds) return { action: "none", object: live };
-    return { action: isBlocked || shorterSeconds > 0 ? "mark" : "remove", object: marked(def, live, finalizers, shorterSeconds, ctx) };
+    return {
+      action: isBlocked || shorterSeconds > 0 ? "mark" : "remove",
+      object: marked(def, live, finalizers, shorterSeconds, ctx),
+    };
   }
   if (deletionTimestamp !== undefined) {
     if (!isBlocked) return { action: "remove", object: live };
-    if (jsonEqual(finalizers, live.metadata.finalizers ?? [])) return { action: "none", object: live };
+    if (jsonEqual(finalizers, live.metadata.finalizers ?? []))
+      return { action: "none", object: live };
     return { action: "mark", object: marked(def, live, finalizers, 0, ctx) };
   }
   const graceSeconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
-  // Clients read the deletion time from a pod's final state. Other kinds aren't marked before they are removed.
+  // Clients read the deletion time from a pod's final state. Other kinds aren't marked before they
+  // are removed.
   if (!isBlocked && graceSeconds === 0)
-    return { action: "remove", object: strategy.gracePeriodSeconds ? marked(def, live, [], 0, ctx) : live };
+    return {
+      action: "remove",
+      object: strategy.gracePeriodSeconds ? marked(def, live, [], 0, ctx) : live,
+    };
   return { action: "mark", object: marked(def, live, finalizers, graceSeconds, ctx) };
 }
 
-function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[], graceSeconds: Int64, ctx: WriteContext): KubeObject {
+function marked(
+  def: ResourceDefinition,
+  live: KubeObject,
+  finalizers: string[],
+  graceSeconds: Int64,
+  ctx: WriteContext,
+): KubeObject {
   const object = cloneJson(live);
   const { metadata } = object;
   if (finalizers.length > 0) metadata.finalizers = finalizers;
@@ -273,30 +372,55 @@ function marked(def: ResourceDefinition, live: KubeObject, finalizers: string[],
   metadata.deletionTimestamp = rfc3339(Math.min(endMs, LAST_TIME_MS));
   metadata.deletionGracePeriodSeconds = periodSeconds;
   // Kinds that mark their deletion in their own way keep their generation.
-  if (!wasTerminating && !def.strategy.markDeleted && metadata.generation && metadata.generation > 0)
+  if (
+    !wasTerminating &&
+    !def.strategy.markDeleted &&
+    metadata.generation &&
+    metadata.generation > 0
+  )
     metadata.generation = incrementInt64(metadata.generation);
   def.strategy.markDeleted?.(object);
   return object;
 }
 
-/** Returns the deletion deadline and grace period. If the object was already terminating, the period counts from the first deletion. */
-function graceOf({ deletionTimestamp, deletionGracePeriodSeconds: before = 0 }: ObjectMeta, requestedSeconds: Int64, nowMs: number) {
-  if (deletionTimestamp === undefined) return { endMs: nowMs + Number(requestedSeconds) * 1000, periodSeconds: requestedSeconds };
+/**
+ * Returns the deletion deadline and grace period. If the object was already terminating, the period
+ * counts from the first deletion.
+ */
+function graceOf(
+  { deletionTimestamp, deletionGracePeriodSeconds: before = 0 }: ObjectMeta,
+  requestedSeconds: Int64,
+  nowMs: number,
+) {
+  if (deletionTimestamp === undefined)
+    return { endMs: nowMs + Number(requestedSeconds) * 1000, periodSeconds: requestedSeconds };
   const endMs = Date.parse(deletionTimestamp) - (Number(before) - Number(requestedSeconds)) * 1000;
-  if (requestedSeconds >= before || endMs >= nowMs) return { endMs, periodSeconds: requestedSeconds };
-  // A shortened period may have elapsed already. Only a period of 0 removes the object without waiting for its kubelet, so others get one
-  // second.
+  if (requestedSeconds >= before || endMs >= nowMs)
+    return { endMs, periodSeconds: requestedSeconds };
+  // A shortened period may have elapsed already. Only a period of 0 removes the object without
+  // waiting for its kubelet, so others get one second.
   return { endMs: nowMs, periodSeconds: requestedSeconds === 0 ? 0 : 1 };
 }
 
-function checkPreconditions(def: ResourceDefinition, live: KubeObject, { preconditions }: DeleteOptionsBody): void {
+function checkPreconditions(
+  def: ResourceDefinition,
+  live: KubeObject,
+  { preconditions }: DeleteOptionsBody,
+): void {
   const { uid, resourceVersion } = live.metadata;
   if (isNamespace(def)) return checkNamespacePreconditions(def, live, preconditions);
   if (preconditions?.uid !== undefined && preconditions.uid !== uid) {
     const problem = `the UID in the precondition (${preconditions.uid}) does not match the UID in record (${uid})`;
-    throw kindConflict(def, live, `${problem}. The object might have been deleted and then recreated`);
+    throw kindConflict(
+      def,
+      live,
+      `${problem}. The object might have been deleted and then recreated`,
+    );
   }
-  if (preconditions?.resourceVersion !== undefined && preconditions.resourceVersion !== resourceVersion) {
+  if (
+    preconditions?.resourceVersion !== undefined &&
+    preconditions.resourceVersion !== resourceVersion
+  ) {
     const requested = preconditions.resourceVersion;
     const problem = `the ResourceVersion in the precondition (${requested}) does not match the ResourceVersion in record (${resourceVersion})`;
     throw kindConflict(def, live, `${problem}. The object might have been modified`);
@@ -304,7 +428,8 @@ function checkPreconditions(def: ResourceDefinition, live: KubeObject, { precond
 }
 
 /** Upstream has its own code for the deletion of namespaces. */
-const isNamespace = ({ group, resource }: ResourceDefinition): boolean => group === "" && resource === "namespaces";
+const isNamespace = ({ group, resource }: ResourceDefinition): boolean =>
+  group === "" && resource === "namespaces";
 
 function checkNamespacePreconditions(
   def: ResourceDefinition,
@@ -318,41 +443,77 @@ function checkNamespacePreconditions(
     const requested = preconditions[key];
     const current = live.metadata[key];
     if (requested !== undefined && requested !== current)
-      throw conflict(def, live, `Precondition failed: ${name} in precondition: ${requested}, ${name} in object meta: ${current}`);
+      throw conflict(
+        def,
+        live,
+        `Precondition failed: ${name} in precondition: ${requested}, ${name} in object meta: ${current}`,
+      );
   }
 }
 
-/** Returns a conflict about a precondition. Here upstream's message names the kind ("Pod") and not the resource ("pods"). */
+/**
+ * Returns a conflict about a precondition. Here upstream's message names the kind ("Pod") and not
+ * the resource ("pods").
+ */
 const kindConflict = (def: ResourceDefinition, live: KubeObject, problem: string): ApiError =>
   conflict({ ...def, group: def.storage?.group ?? def.group, resource: def.kind }, live, problem);
 
 /**
- * Returns the object's finalizers with those of the garbage collector set by the propagation policy (upstream:
- * deletionFinalizersForGarbageCollection).
+ * Returns the object's finalizers with those of the garbage collector set by the propagation policy
+ * (upstream: deletionFinalizersForGarbageCollection).
  */
-function finalizersFor(def: ResourceDefinition, live: KubeObject, options: DeleteOptionsBody): string[] {
+function finalizersFor(
+  def: ResourceDefinition,
+  live: KubeObject,
+  options: DeleteOptionsBody,
+): string[] {
   const current = live.metadata.finalizers ?? [];
-  const requested = def.strategy.ignoresPropagation ? "Background" : (propagationOf(options) ?? defaultPropagation(def, current));
+  const requested = def.strategy.ignoresPropagation
+    ? "Background"
+    : (propagationOf(options) ?? defaultPropagation(def, current));
   if (requested === undefined) return [...current];
-  const others = current.filter((finalizer) => finalizer !== ORPHAN_FINALIZER && finalizer !== FOREGROUND_FINALIZER);
+  const others = current.filter(
+    (finalizer) => finalizer !== ORPHAN_FINALIZER && finalizer !== FOREGROUND_FINALIZER,
+  );
   if (requested !== "Orphan" && requested !== "Foreground") return others;
   const expected = requested === "Orphan" ? ORPHAN_FINALIZER : FOREGROUND_FINALIZER;
   return current.includes(expected) ? [...current] : [...others, expected];
 }
 
-function propagationOf({ propagationPolicy, orphanDependents }: DeleteOptionsBody): string | undefined {
-  return propagationPolicy ?? (orphanDependents === undefined ? undefined : orphanDependents ? "Orphan" : "Background");
+function propagationOf({
+  propagationPolicy,
+  orphanDependents,
+}: DeleteOptionsBody): string | undefined {
+  return (
+    propagationPolicy ??
+    (orphanDependents === undefined ? undefined : orphanDependents ? "Orphan" : "Background")
+  );
 }
 
-/** Returns the kind's default policy, which counts only if the object has no finalizer of the garbage collector yet. */
-function defaultPropagation(def: ResourceDefinition, current: readonly string[]): string | undefined {
-  if (current.includes(ORPHAN_FINALIZER) || current.includes(FOREGROUND_FINALIZER)) return undefined;
+/**
+ * Returns the kind's default policy, which counts only if the object has no finalizer of the
+ * garbage collector yet.
+ */
+function defaultPropagation(
+  def: ResourceDefinition,
+  current: readonly string[],
+): string | undefined {
+  if (current.includes(ORPHAN_FINALIZER) || current.includes(FOREGROUND_FINALIZER))
+    return undefined;
   return def.strategy.orphansByDefault ? "Orphan" : undefined;
 }
 
-/** Returns whether an update completes the object's deletion, because it is terminating and has no finalizers or grace period left. */
+/**
+ * Returns whether an update completes the object's deletion, because it is terminating and has no
+ * finalizers or grace period left.
+ */
 export function finishesDeletion(def: ResourceDefinition, obj: KubeObject): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds, finalizers } = obj.metadata;
-  if (deletionTimestamp === undefined || (finalizers?.length ?? 0) > 0 || def.strategy.holdsDeletion?.(obj)) return false;
+  if (
+    deletionTimestamp === undefined ||
+    (finalizers?.length ?? 0) > 0 ||
+    def.strategy.holdsDeletion?.(obj)
+  )
+    return false;
   return (deletionGracePeriodSeconds ?? 0) === 0;
 }

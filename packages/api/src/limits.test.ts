@@ -19,9 +19,11 @@ import { KUBERNETES_YAML } from "./yaml.ts";
 
 const POD = { schema: "core/v1.Pod", group: "", version: "v1", kind: "Pod" };
 const TOO_LARGE = { code: 413 };
-const times = <T>(count: number, make: (index: number) => T): T[] => Array.from({ length: count }, (_, index) => make(index));
+const times = <T>(count: number, make: (index: number) => T): T[] =>
+  Array.from({ length: count }, (_, index) => make(index));
 const yaml = (text: string) => readYaml(text, true).tree;
-const decode = (object: object) => decodeAs(POD, new TextEncoder().encode(JSON.stringify(object)), { fieldValidation: "Warn" });
+const decode = (object: object) =>
+  decodeAs(POD, new TextEncoder().encode(JSON.stringify(object)), { fieldValidation: "Warn" });
 
 test("YAML bodies are read like configuration files", () => {
   const texts = [
@@ -42,8 +44,15 @@ test("aliases are copied, and their expansion is bounded", () => {
   assert.throws(() => yaml(laughs), /excessive aliasing/);
   assert.throws(() => yaml(`[&a ${"x".repeat(10_000)}${",*a".repeat(990)}]`), /excessive aliasing/);
   assert.throws(() => yaml("&a [*a]"), /contains itself/);
-  assert.throws(() => yaml(`a: &a ${"[".repeat(150)}${"]".repeat(150)}\nb: ${"[".repeat(150)}*a${"]".repeat(150)}`), /max depth/);
-  assert.throws(() => yaml(`a: ${"{<<: ".repeat(150)}{${times(1_000, (i) => `k${i}`)}}${"}".repeat(150)}`), TOO_LARGE);
+  assert.throws(
+    () =>
+      yaml(`a: &a ${"[".repeat(150)}${"]".repeat(150)}\nb: ${"[".repeat(150)}*a${"]".repeat(150)}`),
+    /max depth/,
+  );
+  assert.throws(
+    () => yaml(`a: ${"{<<: ".repeat(150)}{${times(1_000, (i) => `k${i}`)}}${"}".repeat(150)}`),
+    TOO_LARGE,
+  );
 });
 
 test("the YAML parser aborts when a document has too many nodes", () => {
@@ -51,9 +60,14 @@ test("the YAML parser aborts when a document has too many nodes", () => {
 });
 
 test("keys and values are limited in JSON and protobuf, but the length of a string is not", () => {
-  assert.equal((parseJson(`[${"1,".repeat(MAX_VALUES - 2)}1]`) as unknown[]).length, MAX_VALUES - 1);
+  assert.equal(
+    (parseJson(`[${"1,".repeat(MAX_VALUES - 2)}1]`) as unknown[]).length,
+    MAX_VALUES - 1,
+  );
   assert.throws(() => parseJson(`[${"1,".repeat(MAX_VALUES)}1]`), TOO_LARGE);
-  const protobuf = encodeProtobuf(POD.schema, { metadata: { finalizers: times(MAX_VALUES, () => "") } } as object);
+  const protobuf = encodeProtobuf(POD.schema, {
+    metadata: { finalizers: times(MAX_VALUES, () => "") },
+  } as object);
   assert.throws(() => decodeAs(POD, protobuf, { contentType: PROTOBUF_MEDIA_TYPE }), TOO_LARGE);
   assert.throws(() => decode({ spec: { containers: times(50_001, () => ({})) } }), TOO_LARGE);
   const csv = "1,2,3,4\n".repeat(130_000);
@@ -80,7 +94,10 @@ test("errors beyond the reporting limit still reject an update", () => {
 
 test("a JSON patch moves without copying, and the number of shifted list items is bounded", () => {
   const list = times(100_000, () => 0);
-  assert.equal((applyJsonPatch({ a: list }, [{ op: "move", from: "/a", path: "/b" }]) as { b: unknown }).b, list);
+  assert.equal(
+    (applyJsonPatch({ a: list }, [{ op: "move", from: "/a", path: "/b" }]) as { b: unknown }).b,
+    list,
+  );
   const inserts = times(1_000, () => ({ op: "add", path: "/0", value: 1 }));
   assert.throws(() => applyJsonPatch(list, inserts), TOO_LARGE);
 });
@@ -92,7 +109,9 @@ test("a strategic merge patch can name a list item twice, but not thousands of t
       { containers: [{ name: "c" }] },
       { containers: times(count, (i) => ({ name: "c", env: [{ name: `e${i}` }] })) },
     );
-  assert.deepEqual(patched(2), { containers: [{ name: "c", env: [{ name: "e1" }, { name: "e0" }] }] });
+  assert.deepEqual(patched(2), {
+    containers: [{ name: "c", env: [{ name: "e1" }, { name: "e0" }] }],
+  });
   assert.throws(() => patched(2_000), TOO_LARGE);
 });
 
@@ -103,7 +122,8 @@ test("the format duration doesn't backtrack", () => {
 
 test("quantities, selectors and indentation are limited", () => {
   assert.equal(canonicalQuantity("1e-9999"), "1e-9");
-  for (const text of ["1e9998", "9".repeat(1_000)]) assert.throws(() => canonicalQuantity(text), /numeric part/);
+  for (const text of ["1e9998", "9".repeat(1_000)])
+    assert.throws(() => canonicalQuantity(text), /numeric part/);
   assert.throws(() => parseLabelSelector(`${"a,".repeat(1_000)}a`), /more than 1000 requirements/);
   const many = parseLabelSelector(`a in (${times(100, (i) => `v${i}`)})`);
   assert.deepEqual([many.matches({ a: "v99" }), many.matches({ a: "v100" })], [true, false]);

@@ -1,22 +1,38 @@
 /**
- * Limits on the content of a request. The size of a body says little about its cost: three bytes of JSON are an object that every later
- * step visits and copies. Upstream has no such limits, because a slow request there occupies one thread of many.
+ * Limits on the content of a request. The size of a body says little about its cost: three bytes of
+ * JSON are an object that every later step visits and copies. Upstream has no such limits, because
+ * a slow request there occupies one thread of many.
  */
 import { type ApiError, apiError } from "./status.ts";
 
-/** Keys and values in one body, after YAML aliases are expanded. A CustomResourceDefinition of 1.5 MB has 50,000 to 200,000. */
+/**
+ * Keys and values in one body, after YAML aliases are expanded. A CustomResourceDefinition of 1.5
+ * MB has 50,000 to 200,000.
+ */
 export const MAX_VALUES = 250_000;
 
-/** Later steps walk objects recursively, so deeper nesting is rejected. Upstream stops at 10,000; real objects need far less. */
+/**
+ * Later steps walk objects recursively, so deeper nesting is rejected. Upstream stops at 10,000;
+ * real objects need far less.
+ */
 export const MAX_DEPTH = 1_000;
 
-/** List items of a built-in object that are objects themselves, such as containers. Each gets defaults and is validated, even if empty. */
+/**
+ * List items of a built-in object that are objects themselves, such as containers. Each gets
+ * defaults and is validated, even if empty.
+ */
 export const MAX_LIST_ITEMS = 50_000;
 
-/** Requirements of a label or field selector. Each is checked for every object of a list, and for every event of a watch. */
+/**
+ * Requirements of a label or field selector. Each is checked for every object of a list, and for
+ * every event of a watch.
+ */
 export const MAX_REQUIREMENTS = 1_000;
 
-/** Instructions of all different patterns in a CustomResourceDefinition. Validation compiles each, and `a{1000}` has 1,000. */
+/**
+ * Instructions of all different patterns in a CustomResourceDefinition. Validation compiles each,
+ * and `a{1000}` has 1,000.
+ */
 export const MAX_PATTERN_INSTRUCTIONS = 150_000;
 
 /** Unknown and duplicate fields reported in one response, as in upstream. */
@@ -25,10 +41,14 @@ export const MAX_PROBLEMS = 100;
 /** Validation errors, conflicts or warnings reported in one response. */
 export const MAX_MESSAGES = 1_000;
 
-/** Once the messages of a response are this long together, no more are added. Each may repeat a long key or value of the request. */
+/**
+ * Once the messages of a response are this long together, no more are added. Each may repeat a long
+ * key or value of the request.
+ */
 export const MAX_MESSAGES_CHARS = 1024 * 1024;
 
-export const tooLarge = (problem: string): ApiError => apiError("RequestEntityTooLarge", `Request entity too large: ${problem}`);
+export const tooLarge = (problem: string): ApiError =>
+  apiError("RequestEntityTooLarge", `Request entity too large: ${problem}`);
 
 /** Counts the keys and values of one body. */
 export class ValueBudget {

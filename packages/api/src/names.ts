@@ -1,6 +1,6 @@
 /**
- * Validation of names, labels and keys (apimachinery/pkg/util/validation). Each function returns upstream's error messages, or an empty
- * list if the value is valid.
+ * Validation of names, labels and keys (apimachinery/pkg/util/validation). Each function returns
+ * upstream's error messages, or an empty list if the value is valid.
  */
 
 import { split } from "@flotilla/base";
@@ -20,9 +20,12 @@ const LABEL_TEXT =
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character";
 const DNS1035_TEXT =
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character";
-const QUALIFIED_TEXT = "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
+const QUALIFIED_TEXT =
+  "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
 
-/** Returns the end of a message about a regular expression. The two spaces in `(e.g. 'a',  or 'b', …)` are upstream's. */
+/**
+ * Returns the end of a message about a regular expression. The two spaces in `(e.g. 'a',  or 'b', …)` are upstream's.
+ */
 function regexError(text: string, regex: string, ...examples: string[]): string {
   if (examples.length === 0) return `${text} (regex used for validation is '${regex}')`;
   const list = examples.map((example) => `'${example}', `).join(" or ");
@@ -33,7 +36,8 @@ function regexError(text: string, regex: string, ...examples: string[]): string 
 const tooLong = (max: number): string => `must be no more than ${max} characters`;
 const maxLength = (max: number): string => `must be no more than ${max} bytes`;
 
-export const dns1123SubdomainErrors = (value: string): string[] => subdomainErrors(value, tooLong(253));
+export const dns1123SubdomainErrors = (value: string): string[] =>
+  subdomainErrors(value, tooLong(253));
 
 const SEARCHED_LABEL = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
 const SEARCHED = `${SEARCHED_LABEL}(\\.${SEARCHED_LABEL})*`;
@@ -49,7 +53,8 @@ export function searchDomainErrors(value: string): string[] {
 function subdomainErrors(value: string, problem: string): string[] {
   const errors: string[] = [];
   if (byteLength(value) > 253) errors.push(problem);
-  if (!SUBDOMAIN_RE.test(value)) errors.push(regexError(SUBDOMAIN_TEXT, `${LABEL}(\\.${LABEL})*`, "example.com"));
+  if (!SUBDOMAIN_RE.test(value))
+    errors.push(regexError(SUBDOMAIN_TEXT, `${LABEL}(\\.${LABEL})*`, "example.com"));
   return errors;
 }
 
@@ -70,7 +75,9 @@ export function dns1035LabelErrors(value: string): string[] {
   return errors;
 }
 
-/** Validates label keys, annotation keys and condition types, which have the form `[prefix/]name`. */
+/**
+ * Validates label keys, annotation keys and condition types, which have the form `[prefix/]name`.
+ */
 export function qualifiedNameErrors(value: string): string[] {
   const errors: string[] = [];
   const parts = split(value, "/");
@@ -79,7 +86,9 @@ export function qualifiedNameErrors(value: string): string[] {
     const prefix = parts[0];
     name = parts[1];
     if (prefix === "") errors.push("prefix part must be non-empty");
-    else for (const error of subdomainErrors(prefix, maxLength(253))) errors.push(`prefix part ${error}`);
+    else
+      for (const error of subdomainErrors(prefix, maxLength(253)))
+        errors.push(`prefix part ${error}`);
   } else if (parts.length > 2) {
     return [
       `a valid label key ${regexError(QUALIFIED_TEXT, QUALIFIED, "MyName", "my.name", "123-abc")} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
@@ -87,7 +96,10 @@ export function qualifiedNameErrors(value: string): string[] {
   }
   if (name === "") errors.push("name part must be non-empty");
   else if (byteLength(name) > 63) errors.push(`name part ${maxLength(63)}`);
-  if (!QUALIFIED_RE.test(name)) errors.push(`name part ${regexError(QUALIFIED_TEXT, QUALIFIED, "MyName", "my.name", "123-abc")}`);
+  if (!QUALIFIED_RE.test(name))
+    errors.push(
+      `name part ${regexError(QUALIFIED_TEXT, QUALIFIED, "MyName", "my.name", "123-abc")}`,
+    );
   return errors;
 }
 
@@ -138,22 +150,29 @@ export function configKeyErrors(value: string): string[] {
   return errors;
 }
 
-/** Validates the names of environment variables. Since Kubernetes 1.32, all printable ASCII characters but "=" are allowed. */
+/**
+ * Validates the names of environment variables. Since Kubernetes 1.32, all printable ASCII
+ * characters but "=" are allowed.
+ */
 export function envVarNameErrors(value: string): string[] {
   if (value === "") return [];
   return /^[ -<>-~]+$/.test(value)
     ? []
-    : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
+    : [
+        "a valid environment variable name must consist only of printable ASCII characters other than '='",
+      ];
 }
 
 /** Validates the names of ports in containers and services (IANA_SVC_NAME, RFC 6335). */
 export function portNameErrors(value: string): string[] {
   const errors: string[] = [];
   if (byteLength(value) > 15) errors.push(tooLong(15));
-  if (!/^[-a-z0-9]+$/.test(value)) errors.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
+  if (!/^[-a-z0-9]+$/.test(value))
+    errors.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
   if (!/[a-z]/.test(value)) errors.push("must contain at least one letter (a-z)");
   if (value.includes("--")) errors.push("must not contain consecutive hyphens");
-  if (value.startsWith("-") || value.endsWith("-")) errors.push("must not begin or end with a hyphen");
+  if (value.startsWith("-") || value.endsWith("-"))
+    errors.push("must not begin or end with a hyphen");
   return errors;
 }
 
@@ -164,10 +183,19 @@ export function portNumberErrors(port: number): string[] {
 /** Validates the names of HTTP headers that probes send. */
 export function headerNameErrors(value: string): string[] {
   if (/^[-A-Za-z0-9]+$/.test(value)) return [];
-  return [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", "[-A-Za-z0-9]+", "X-Header-Name")];
+  return [
+    regexError(
+      "a valid HTTP header must consist of alphanumeric characters or '-'",
+      "[-A-Za-z0-9]+",
+      "X-Header-Name",
+    ),
+  ];
 }
 
-/** Returns the string to validate for a name. A prefix (generateName) may end in "-", because a suffix will follow. */
+/**
+ * Returns the string to validate for a name. A prefix (generateName) may end in "-", because a
+ * suffix will follow.
+ */
 export function asPrefix(name: string, prefix: boolean): string {
   return prefix && name.endsWith("-") ? `${name.slice(0, -1)}a` : name;
 }
@@ -175,8 +203,12 @@ export function asPrefix(name: string, prefix: boolean): string {
 const ENCODER = new TextEncoder();
 const BEYOND_ASCII = /[\u0080-\uffff]/;
 
-export const byteLength = (text: string): number => (BEYOND_ASCII.test(text) ? ENCODER.encode(text).length : text.length);
+export const byteLength = (text: string): number =>
+  BEYOND_ASCII.test(text) ? ENCODER.encode(text).length : text.length;
 
-/** Whether a resource is an extended one such as "nvidia.com/gpu", which is outside the kubernetes.io domain. */
+/**
+ * Whether a resource is an extended one such as "nvidia.com/gpu", which is outside the
+ * kubernetes.io domain.
+ */
 export const isExtendedResourceName = (name: string): boolean =>
   name.includes("/") && !name.includes("kubernetes.io/") && !name.startsWith("requests.");

@@ -99,7 +99,10 @@ test("resource quantities are rounded to milli-units", () => {
 });
 
 const quantityText = fc
-  .tuple(fc.integer({ min: 0, max: 1_000_000 }), fc.constantFrom("", "m", "k", "M", "G", "Ki", "Mi", "Gi", "u", "e3"))
+  .tuple(
+    fc.integer({ min: 0, max: 1_000_000 }),
+    fc.constantFrom("", "m", "k", "M", "G", "Ki", "Mi", "Gi", "u", "e3"),
+  )
   .map(([n, suffix]) => `${n}${suffix}`);
 
 test("canonical form keeps the value and is stable", () => {

@@ -1,6 +1,7 @@
 /**
- * Quantities such as "100m", "1Gi" and "1e3" (upstream: apimachinery/pkg/api/resource, Quantity). Values are integers in nano units, so no
- * precision is lost. The canonical form uses the largest suffix that leaves an integer.
+ * Quantities such as "100m", "1Gi" and "1e3" (upstream: apimachinery/pkg/api/resource, Quantity).
+ * Values are integers in nano units, so no precision is lost. The canonical form uses the largest
+ * suffix that leaves an integer.
  */
 
 import { setMember } from "./json-equal.ts";
@@ -14,7 +15,8 @@ export interface Quantity {
 }
 
 export const QUANTITY_ERRORS = {
-  format: "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
+  format:
+    "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
   numeric: "unable to parse numeric part of quantity",
   suffix: "unable to parse quantity's suffix",
 } as const;
@@ -27,12 +29,26 @@ export class QuantityError extends Error {
 const NANO = 1_000_000_000n;
 /** Binary quantities such as 9Ei are capped at 2^63-1, as in upstream. */
 const LIMIT = (2n ** 63n - 1n) * NANO;
-/** Arithmetic on longer numbers is superlinear, so they are rejected. The largest real quantities have 19 digits. */
+/**
+ * Arithmetic on longer numbers is superlinear, so they are rejected. The largest real quantities
+ * have 19 digits.
+ */
 const MAX_DIGITS = 128;
 const SHAPE = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*)([-+]?[0-9]*)$/;
 
 /** The power of ten for each suffix. */
-const DECIMAL: Record<string, number> = { n: -9, u: -6, m: -3, "": 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
+const DECIMAL: Record<string, number> = {
+  n: -9,
+  u: -6,
+  m: -3,
+  "": 0,
+  k: 3,
+  M: 6,
+  G: 9,
+  T: 12,
+  P: 15,
+  E: 18,
+};
 /** The power of two for each suffix. */
 const BINARY: Record<string, number> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50, Ei: 60 };
 const DECIMAL_SUFFIX = new Map(Object.entries(DECIMAL).map(([suffix, power]) => [power, suffix]));
@@ -61,14 +77,18 @@ function split(text: string): Parts {
   const scale = scaleOf(letters, digits);
   // Upstream parses "k" and "." as 0. Only the largest binary suffixes require a number.
   if (integer + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
-  if (integer.length + fraction.length > MAX_DIGITS || scale.ten > MAX_DIGITS) throw new QuantityError(QUANTITY_ERRORS.numeric);
+  if (integer.length + fraction.length > MAX_DIGITS || scale.ten > MAX_DIGITS)
+    throw new QuantityError(QUANTITY_ERRORS.numeric);
   return { negative: sign === "-", integer: integer.replace(/^0+/, ""), fraction, scale };
 }
 
 /** The number of digits that always fit in an int64. */
 const MAX_SHORT_DIGITS = 18;
 
-/** Returns whether upstream preserves the original string, even if there is a shorter one: 1.234 does not become 1234m. */
+/**
+ * Returns whether upstream preserves the original string, even if there is a shorter one: 1.234
+ * does not become 1234m.
+ */
 function keepsText({ integer, fraction, scale }: Parts): boolean {
   const digits = (integer || "0") + fraction;
   if (scale.format === "BinarySI") {
@@ -76,7 +96,13 @@ function keepsText({ integer, fraction, scale }: Parts): boolean {
     return short && fraction === "" && Number(digits) % 8 !== 0;
   }
   const power = scale.ten - fraction.length;
-  return digits.length <= MAX_SHORT_DIGITS && power >= -9 && power % 3 === 0 && digits[0] !== "0" && !digits.endsWith("000");
+  return (
+    digits.length <= MAX_SHORT_DIGITS &&
+    power >= -9 &&
+    power % 3 === 0 &&
+    digits[0] !== "0" &&
+    !digits.endsWith("000")
+  );
 }
 
 interface Scale {
@@ -142,7 +168,10 @@ function decimalText(nanos: bigint, exponential: boolean): string {
   return power === 0 ? number : `${number}e${power}`;
 }
 
-/** Returns the string that the API serves: the canonical form, unless upstream preserves what the client wrote. */
+/**
+ * Returns the string that the API serves: the canonical form, unless upstream preserves what the
+ * client wrote.
+ */
 export function canonicalQuantity(text: string): string {
   if (/^[1-9][0-9]{0,2}(m|Ki|Mi|Gi|k|M|G)?$/.test(text)) return text;
   const parts = split(text);
@@ -151,12 +180,17 @@ export function canonicalQuantity(text: string): string {
 
 const MILLI = 1_000_000n;
 
-/** Rounds a canonical quantity up to milli-units, as upstream does with the resources of pods, nodes and volumes. */
+/**
+ * Rounds a canonical quantity up to milli-units, as upstream does with the resources of pods, nodes
+ * and volumes.
+ */
 export function roundedToMilli(text: string): string {
   // Other quantities have no sub-milli fraction.
   if (typeof text !== "string" || !/[un.]|e-/.test(text)) return text;
   const { nanos, format } = parseQuantity(text);
-  return nanos % MILLI === 0n ? text : formatQuantity({ nanos: divideUp(nanos, MILLI) * MILLI, format });
+  return nanos % MILLI === 0n
+    ? text
+    : formatQuantity({ nanos: divideUp(nanos, MILLI) * MILLI, format });
 }
 
 /** Returns -1, 0 or 1. */
@@ -175,7 +209,10 @@ export function subtractQuantity(a: Quantity, b: Quantity): Quantity {
 
 export const ZERO_QUANTITY: Quantity = { nanos: 0n, format: "DecimalSI" };
 
-/** Returns the value as an integer (bytes of memory, number of pods), rounded up, so that "100m" is 1. undefined and "" are 0. */
+/**
+ * Returns the value as an integer (bytes of memory, number of pods), rounded up, so that "100m" is 1.
+ * undefined and "" are 0.
+ */
 export function quantityValue(text: string | undefined): number {
   return text ? Number(divideUp(parseQuantity(text).nanos, NANO)) : 0;
 }
@@ -197,7 +234,13 @@ export function addResourceLists(a: ResourceList, b: ResourceList): ResourceList
   const sum = { ...a };
   for (const [name, text] of Object.entries(b)) {
     const current = Object.hasOwn(sum, name) ? sum[name] : undefined;
-    setMember(sum, name, current === undefined ? text : formatQuantity(addQuantity(parseQuantity(current), parseQuantity(text))));
+    setMember(
+      sum,
+      name,
+      current === undefined
+        ? text
+        : formatQuantity(addQuantity(parseQuantity(current), parseQuantity(text))),
+    );
   }
   return sum;
 }
@@ -207,7 +250,8 @@ export function maxResourceLists(a: ResourceList, b: ResourceList): ResourceList
   const max = { ...a };
   for (const [name, text] of Object.entries(b)) {
     const current = Object.hasOwn(max, name) ? max[name] : undefined;
-    if (current === undefined || compareQuantity(parseQuantity(text), parseQuantity(current)) > 0) setMember(max, name, text);
+    if (current === undefined || compareQuantity(parseQuantity(text), parseQuantity(current)) > 0)
+      setMember(max, name, text);
   }
   return max;
 }

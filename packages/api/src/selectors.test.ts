@@ -28,7 +28,8 @@ test("selectors match labels", () => {
     ["in=x", false],
     ["empty in (,a)", true],
   ]; // prettier-ignore
-  for (const [text, want] of table) assert.equal(parseLabelSelector(text).matches(labels), want, text);
+  for (const [text, want] of table)
+    assert.equal(parseLabelSelector(text).matches(labels), want, text);
 });
 
 test("errors are upstream's", () => {
@@ -40,13 +41,17 @@ test("errors are upstream's", () => {
     ["app in a", "unable to parse requirement: found 'a' expected: '('"],
     ["app=(", "unable to parse requirement: found '(', expected: identifier"],
   ]; // prettier-ignore
-  for (const [text, message] of table) assert.throws(() => parseLabelSelector(text), { message }, text);
+  for (const [text, message] of table)
+    assert.throws(() => parseLabelSelector(text), { message }, text);
 });
 
 test("LabelSelector objects", () => {
   assert.equal(matchesLabelSelector(undefined, {}), false);
   assert.equal(matchesLabelSelector({}, { a: "b" }), true);
-  const selector = { matchLabels: { app: "web" }, matchExpressions: [{ key: "tier", operator: "In", values: ["a", "b"] }] };
+  const selector = {
+    matchLabels: { app: "web" },
+    matchExpressions: [{ key: "tier", operator: "In", values: ["a", "b"] }],
+  };
   assert.equal(matchesLabelSelector(selector, { app: "web", tier: "b" }), true);
   assert.equal(matchesLabelSelector(selector, { app: "web" }), false);
   assert.equal(formatLabelSelector(selector), "app=web,tier in (a,b)");
@@ -64,10 +69,14 @@ test("a selector printed and parsed again matches the same labels", () => {
       .map(([k, op, v]) => `${k} ${op} (${v.join(",")})`),
   );
   fc.assert(
-    fc.property(fc.array(requirement, { maxLength: 4 }), fc.dictionary(name, name), (parts, labels) => {
-      const parsed = parseLabelSelector(parts.join(","));
-      assert.equal(parseLabelSelector(parsed.toString()).matches(labels), parsed.matches(labels));
-    }),
+    fc.property(
+      fc.array(requirement, { maxLength: 4 }),
+      fc.dictionary(name, name),
+      (parts, labels) => {
+        const parsed = parseLabelSelector(parts.join(","));
+        assert.equal(parseLabelSelector(parsed.toString()).matches(labels), parsed.matches(labels));
+      },
+    ),
   );
 });
 

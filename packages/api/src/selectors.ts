@@ -29,7 +29,9 @@ class Matcher implements LabelMatcher {
   }
 
   get exact(): LabelMatcher["exact"] {
-    const one = this.requirements.find(({ operator, values }) => EQUALITY.includes(operator) && values.length === 1);
+    const one = this.requirements.find(
+      ({ operator, values }) => EQUALITY.includes(operator) && values.length === 1,
+    );
     return one && isNonEmpty(one.values) ? { label: one.key, value: one.values[0] } : undefined;
   }
 
@@ -55,23 +57,28 @@ export function parseLabelSelector(text: string): LabelMatcher {
 const OPERATORS = { In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!" } as const;
 
 /**
- * Returns a matcher for a LabelSelector object. If the selector is undefined it matches nothing, and if it is empty it
- * matches everything (API conventions).
+ * Returns a matcher for a LabelSelector object. If the selector is undefined it matches nothing,
+ * and if it is empty it matches everything (API conventions).
  */
 export function labelSelectorMatcher(selector: LabelSelector | undefined): LabelMatcher {
   if (!selector) return NOTHING;
   const requirements: Requirement[] = [];
-  for (const [key, value] of Object.entries(selector.matchLabels ?? {})) requirements.push({ key, operator: "=", values: [value] });
+  for (const [key, value] of Object.entries(selector.matchLabels ?? {}))
+    requirements.push({ key, operator: "=", values: [value] });
   for (const expression of selector.matchExpressions ?? []) {
     const operator = OPERATORS[expression.operator as keyof typeof OPERATORS];
-    if (operator === undefined) return NOTHING; // validation rejects this operator, so it must not match anything by accident
+    // validation rejects this operator, so it must not match anything by accident
+    if (operator === undefined) return NOTHING;
     requirements.push({ key: expression.key, operator, values: expression.values ?? [] });
   }
   requirements.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
   return new Matcher(requirements);
 }
 
-/** Returns whether all labels in a plain map (Service.spec.selector, nodeSelector) are equal. An empty map matches everything. */
+/**
+ * Returns whether all labels in a plain map (Service.spec.selector, nodeSelector) are equal. An
+ * empty map matches everything.
+ */
 export function matchesLabels(selector: Record<string, string>, labels: Labels): boolean {
   for (const key in selector) if (labels?.[key] !== selector[key]) return false;
   return true;
@@ -81,15 +88,26 @@ export function matchesLabelSelector(selector: LabelSelector | undefined, labels
   return labelSelectorMatcher(selector).matches(labels);
 }
 
-/** Formats a LabelSelector object as kubectl does: "app=web,tier in (a,b)", or "<none>" if it is empty. */
+/**
+ * Formats a LabelSelector object as kubectl does: "app=web,tier in (a,b)", or "<none>" if it is
+ * empty.
+ */
 export function formatLabelSelector(selector: LabelSelector | undefined): string {
   const text = selector ? labelSelectorMatcher(selector).toString() : "";
   return text === "" ? "<none>" : text;
 }
 
-const NOTHING: LabelMatcher = { empty: false, exact: undefined, matches: () => false, toString: () => "" };
+const NOTHING: LabelMatcher = {
+  empty: false,
+  exact: undefined,
+  matches: () => false,
+  toString: () => "",
+};
 
-export function matchesRequirement({ key, operator, values }: Requirement, labels: Labels): boolean {
+export function matchesRequirement(
+  { key, operator, values }: Requirement,
+  labels: Labels,
+): boolean {
   const value = labels !== undefined && Object.hasOwn(labels, key) ? labels[key] : undefined;
   switch (operator) {
     case "exists":
@@ -105,7 +123,12 @@ export function matchesRequirement({ key, operator, values }: Requirement, label
       return value === undefined || !includes(values, value);
     case "gt":
     case "lt":
-      return value !== undefined && INTEGER.test(value) && isNonEmpty(values) && compareIntegers(value, values[0], operator);
+      return (
+        value !== undefined &&
+        INTEGER.test(value) &&
+        isNonEmpty(values) &&
+        compareIntegers(value, values[0], operator)
+      );
   }
 }
 

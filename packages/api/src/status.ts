@@ -49,7 +49,10 @@ export const REASON_CODES = {
 
 export type StatusReason = keyof typeof REASON_CODES;
 
-/** An error with a Status. Servers send the Status, and clients throw this error when they receive it. */
+/**
+ * An error with a Status. Servers send the Status, and clients throw this error when they receive
+ * it.
+ */
 export class ApiError extends Error {
   override name = "ApiError";
   readonly status: Status;
@@ -81,13 +84,26 @@ export function apiError(reason: StatusReason, message: string, details?: Status
   });
 }
 
-/** Some of upstream's errors have the HTTP code 500 but no reason. kubectl then prints "Error from server: ...". */
+/**
+ * Some of upstream's errors have the HTTP code 500 but no reason. kubectl then prints "Error from
+ * server: ...".
+ */
 export function errorWithoutReason(message: string): ApiError {
-  return new ApiError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, code: REASON_CODES.InternalError });
+  return new ApiError({
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: {},
+    status: "Failure",
+    message,
+    code: REASON_CODES.InternalError,
+  });
 }
 
 export function isApiError(error: unknown, ...reasons: StatusReason[]): error is ApiError {
-  return error instanceof ApiError && (reasons.length === 0 || (error.reason !== undefined && reasons.includes(error.reason)));
+  return (
+    error instanceof ApiError &&
+    (reasons.length === 0 || (error.reason !== undefined && reasons.includes(error.reason)))
+  );
 }
 
 export const isNotFound = (error: unknown): error is ApiError => isApiError(error, "NotFound");
@@ -96,6 +112,11 @@ export function ignoreNotFound(error: unknown): undefined {
   if (!isNotFound(error)) throw error;
 }
 export const isConflict = (error: unknown): error is ApiError => isApiError(error, "Conflict");
-export const isAlreadyExists = (error: unknown): error is ApiError => isApiError(error, "AlreadyExists");
-/** Returns whether a watch's resourceVersion or a continue token has expired, so that the client must relist. */
-export const isExpired = (error: unknown): error is ApiError => isApiError(error, "Expired", "Gone");
+export const isAlreadyExists = (error: unknown): error is ApiError =>
+  isApiError(error, "AlreadyExists");
+/**
+ * Returns whether a watch's resourceVersion or a continue token has expired, so that the client
+ * must relist.
+ */
+export const isExpired = (error: unknown): error is ApiError =>
+  isApiError(error, "Expired", "Gone");

@@ -1,4 +1,7 @@
-/** A column of the Table that `kubectl get` prints. Columns with priority 1 appear only with -o wide. */
+/**
+ * A column of the Table that `kubectl get` prints. Columns with priority 1 appear only with -o
+ * wide.
+ */
 export interface Column {
   readonly name: string;
   readonly type: "string" | "integer" | "number" | "boolean" | "date";

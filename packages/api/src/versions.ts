@@ -1,4 +1,7 @@
-/** Compares versions so that the most stable and newest comes first: v2, v1, v1beta2, v1alpha1 (version priority of CRDs). */
+/**
+ * Compares versions so that the most stable and newest comes first: v2, v1, v1beta2, v1alpha1
+ * (version priority of CRDs).
+ */
 export function compareVersions(a: string, b: string): number {
   const x = rank(a);
   const y = rank(b);

@@ -6,11 +6,20 @@ export interface AddressRange {
   last: IpAddress;
 }
 
-/** Parses "172.30.0.200-172.30.0.250", or a list with one such range for each IP family. @throws Error if the text has another form */
+/**
+ * Parses "172.30.0.200-172.30.0.250", or a list with one such range for each IP family.
+ * @throws Error if the text has another form
+ */
 export function parseAddressRanges(text: string): AddressRange[] {
   return text.split(",").map((range) => {
     const [first, last, ...more] = range.split("-").map((part) => parseIp(part.trim()));
-    if (!first || !last || first.bits !== last.bits || first.value > last.value || more.length > 0) {
+    if (
+      !first ||
+      !last ||
+      first.bits !== last.bits ||
+      first.value > last.value ||
+      more.length > 0
+    ) {
       throw new Error(`"${range}" is not an address range such as 172.30.0.200-172.30.0.250`);
     }
     return { first, last };
@@ -23,7 +32,10 @@ export function inAddressRange({ first, last }: AddressRange, address: string): 
 }
 
 /** Returns the first address that isn't taken, or undefined if all are. */
-export function firstFreeAddress({ first, last }: AddressRange, taken: ReadonlySet<string>): string | undefined {
+export function firstFreeAddress(
+  { first, last }: AddressRange,
+  taken: ReadonlySet<string>,
+): string | undefined {
   for (let { bits, value }: IpAddress = first; value <= last.value; value++) {
     const address = formatIp({ bits, value });
     if (!taken.has(address)) return address;

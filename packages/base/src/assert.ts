@@ -11,8 +11,8 @@ export function assert(condition: unknown, message: string): asserts condition {
 }
 
 /**
- * For the default branch of a switch over a union. If the union gets a new member that the switch doesn't handle, the code
- * doesn't compile.
+ * For the default branch of a switch over a union. If the union gets a new member that the switch
+ * doesn't handle, the code doesn't compile.
  */
 export function unreachable(value: never): never {
   throw new InvariantError(`unreachable: ${JSON.stringify(value)}`);
@@ -20,5 +20,9 @@ export function unreachable(value: never): never {
 
 const BUG_TYPES = [TypeError, RangeError, ReferenceError, SyntaxError, URIError];
 
-/** Whether the JavaScript engine has thrown this error. Its message is about our code, so it means nothing to a user. */
-export const isProgrammingError = (error: unknown): error is Error => BUG_TYPES.some((type) => error instanceof type);
+/**
+ * Whether the JavaScript engine has thrown this error. Its message is about our code, so it means
+ * nothing to a user.
+ */
+export const isProgrammingError = (error: unknown): error is Error =>
+  BUG_TYPES.some((type) => error instanceof type);

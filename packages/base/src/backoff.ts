@@ -18,7 +18,10 @@ export class Backoff<K = string> {
     this.random = random;
   }
 
-  /** Returns the delay before the next attempt in milliseconds. Each call counts as one more failure. */
+  /**
+   * Returns the delay before the next attempt in milliseconds. Each call counts as one more
+   * failure.
+   */
   next(key: K): number {
     const step = this.steps.get(key) ?? 0;
     this.steps.set(key, step + 1);

@@ -2,7 +2,10 @@
 import { InvariantError } from "./assert.ts";
 import type { Tuple } from "./lists.ts";
 
-/** The groups of a match, without the whole match. The first N are mandatory, and the rest may not have taken part in it. */
+/**
+ * The groups of a match, without the whole match. The first N are mandatory, and the rest may not
+ * have taken part in it.
+ */
 export type Captures<N extends number> = [...Tuple<string, N>, ...(string | undefined)[]];
 
 /**
@@ -10,19 +13,28 @@ export type Captures<N extends number> = [...Tuple<string, N>, ...(string | unde
  * @param mandatory how many of the leading groups participate in every match
  * @throws InvariantError if one of these didn't, which is a bug in the pattern
  */
-export function captures<N extends number>(pattern: RegExp, text: string, mandatory: N): Captures<N> | undefined {
+export function captures<N extends number>(
+  pattern: RegExp,
+  text: string,
+  mandatory: N,
+): Captures<N> | undefined {
   const match = pattern.exec(text);
   return match ? groupsOf(match, mandatory) : undefined;
 }
 
 /** Like `captures`, for all matches of a pattern with the flag `g`. */
-export function allCaptures<N extends number>(pattern: RegExp, text: string, mandatory: N): Captures<N>[] {
+export function allCaptures<N extends number>(
+  pattern: RegExp,
+  text: string,
+  mandatory: N,
+): Captures<N>[] {
   return Array.from(text.matchAll(pattern), (match) => groupsOf(match, mandatory));
 }
 
 function groupsOf<N extends number>(match: RegExpExecArray, mandatory: N): Captures<N> {
   for (let group = 1; group <= mandatory; group++) {
-    if (match[group] === undefined) throw new InvariantError(`group ${group} of the pattern isn't mandatory`);
+    if (match[group] === undefined)
+      throw new InvariantError(`group ${group} of the pattern isn't mandatory`);
   }
   return match.slice(1) as Captures<N>;
 }

@@ -29,7 +29,12 @@ function limited(limits: Partial<ConnectionLimits>) {
     intervals.add(fn);
     return { cancel: () => void intervals.delete(fn) };
   };
-  const clock: Clock = { now: () => 0, monotonic: () => 0, setTimeout: () => assert.fail("no timeout is needed"), setInterval };
+  const clock: Clock = {
+    now: () => 0,
+    monotonic: () => 0,
+    setTimeout: () => assert.fail("no timeout is needed"),
+    setInterval,
+  };
   const server = new EventEmitter();
   const limiter = new ConnectionLimiter(server, clock, limits);
   let port = 0;
@@ -49,7 +54,11 @@ test("a flood of connections displaces its own oldest ones, not those of other a
   const withToken = connect("10.0.0.2");
   const withCertificate = connect("10.0.0.2");
   limiter.markAuthenticated(withToken);
-  server.emit("secureConnection", { remoteAddress: "10.0.0.2", remotePort: withCertificate.remotePort, authorized: true });
+  server.emit("secureConnection", {
+    remoteAddress: "10.0.0.2",
+    remotePort: withCertificate.remotePort,
+    authorized: true,
+  });
   const flood = Array.from({ length: 5 }, () => connect("10.0.0.2"));
   assert.deepEqual(closed([other, withToken, withCertificate]), [false, false, false]);
   assert.deepEqual(closed(flood), [true, true, true, false, false]);
@@ -82,7 +91,8 @@ test("the unauthenticated connections that have sent the most are closed, and th
 test("a WebSocket client that pings without reading gets one pong at a time, and then one for its latest ping", () => {
   const pongs: { data: number; sent: () => void }[] = [];
   const socket = Object.assign(new EventEmitter(), {
-    pong: (data: Uint8Array, _mask: undefined, sent: () => void) => void pongs.push({ data: data[0]!, sent }),
+    pong: (data: Uint8Array, _mask: undefined, sent: () => void) =>
+      void pongs.push({ data: data[0]!, sent }),
   });
   replyToPings(socket);
   for (let i = 1; i <= 100; i++) socket.emit("ping", Uint8Array.of(i));

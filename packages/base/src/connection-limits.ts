@@ -1,7 +1,10 @@
 import { assert } from "./assert.ts";
 import type { Clock, Timer } from "./clock.ts";
 
-/** Identifies a TCP connection. A socket, the TLS socket on top of it and the socket of an HTTP/2 request all have these fields. */
+/**
+ * Identifies a TCP connection. A socket, the TLS socket on top of it and the socket of an HTTP/2
+ * request all have these fields.
+ */
 export interface ConnectionAddresses {
   readonly localAddress?: string | undefined;
   readonly remoteAddress?: string | undefined;
@@ -24,14 +27,26 @@ export interface LimitedServer {
 export interface ConnectionLimits {
   readonly maxUnauthenticated: number;
   readonly maxAuthenticated: number;
-  /** How many bytes all unauthenticated connections together may have sent. It applies only if the limiter has a clock. */
+  /**
+   * How many bytes all unauthenticated connections together may have sent. It applies only if the
+   * limiter has a clock.
+   */
   readonly maxUnauthenticatedBytes: number;
 }
 
-/** An idle TLS connection takes about 50 KB, so the unauthenticated ones take about 100 MB at most. */
-const DEFAULT_LIMITS: ConnectionLimits = { maxUnauthenticated: 2048, maxAuthenticated: 16_384, maxUnauthenticatedBytes: 32 << 20 };
+/**
+ * An idle TLS connection takes about 50 KB, so the unauthenticated ones take about 100 MB at most.
+ */
+const DEFAULT_LIMITS: ConnectionLimits = {
+  maxUnauthenticated: 2048,
+  maxAuthenticated: 16_384,
+  maxUnauthenticatedBytes: 32 << 20,
+};
 const CHECK_INTERVAL_MS = 100;
-/** With at most this many unauthenticated connections, their bytes aren't checked, so that an idle server needs no timer. */
+/**
+ * With at most this many unauthenticated connections, their bytes aren't checked, so that an idle
+ * server needs no timer.
+ */
 const MAX_UNCHECKED = 8;
 
 interface Tracked {
@@ -41,10 +56,11 @@ interface Tracked {
 }
 
 /**
- * Bounds the connections of a server. Refusing new connections at the limit would let one client lock all others out. Instead, the
- * oldest connection of the address that has the most is closed. Unauthenticated connections have their own limit, so they never
- * displace authenticated ones. A verified client certificate counts as authentication. Unix sockets aren't limited, because their file
- * permissions decide who can connect.
+ * Bounds the connections of a server. Refusing new connections at the limit would let one client
+ * lock all others out. Instead, the oldest connection of the address that has the most is closed.
+ * Unauthenticated connections have their own limit, so they never displace authenticated ones. A
+ * verified client certificate counts as authentication. Unix sockets aren't limited, because their
+ * file permissions decide who can connect.
  */
 export class ConnectionLimiter {
   private readonly connections = new Map<string, Tracked>();
@@ -54,7 +70,10 @@ export class ConnectionLimiter {
   private readonly clock: Clock | undefined;
   private timer: Timer | undefined;
 
-  /** @param clock needed by servers that accept large headers, which Node buffers before the server sees the request */
+  /**
+   * @param clock needed by servers that accept large headers, which Node buffers before the server
+   *   sees the request
+   */
   constructor(server: LimitedServer, clock?: Clock, limits: Partial<ConnectionLimits> = {}) {
     this.clock = clock;
     this.limits = { ...DEFAULT_LIMITS, ...limits };
@@ -77,7 +96,11 @@ export class ConnectionLimiter {
   private accept(socket: LimitedSocket): void {
     if (socket.remoteAddress === undefined) return;
     const key = keyOf(socket);
-    const connection: Tracked = { socket, address: socket.remoteAddress, pool: this.unauthenticated };
+    const connection: Tracked = {
+      socket,
+      address: socket.remoteAddress,
+      pool: this.unauthenticated,
+    };
     this.connections.set(key, connection);
     socket.once("close", () => {
       // The client may have reused its port before this event arrived.
@@ -104,9 +127,14 @@ export class ConnectionLimiter {
     this.timer = undefined;
   }
 
-  /** Closes the unauthenticated connections that have sent the most, until the rest is within the limit. */
+  /**
+   * Closes the unauthenticated connections that have sent the most, until the rest is within the
+   * limit.
+   */
   private checkBytes(): void {
-    const senders = this.unauthenticated.all().map((connection) => ({ connection, bytes: connection.socket.bytesRead }));
+    const senders = this.unauthenticated
+      .all()
+      .map((connection) => ({ connection, bytes: connection.socket.bytesRead }));
     let totalBytes = 0;
     for (const { connection, bytes } of senders.sort((a, b) => a.bytes - b.bytes)) {
       totalBytes += bytes;
@@ -120,7 +148,8 @@ function evict(connection: Tracked): void {
   connection.socket.destroy();
 }
 
-const keyOf = ({ localAddress, remoteAddress, remotePort }: ConnectionAddresses) => `${localAddress} ${remoteAddress} ${remotePort}`;
+const keyOf = ({ localAddress, remoteAddress, remotePort }: ConnectionAddresses) =>
+  `${localAddress} ${remoteAddress} ${remotePort}`;
 
 /** Connections by their remote address, each group in the order of arrival. */
 class Pool {

@@ -5,7 +5,10 @@ export interface Deferred<T> {
   readonly reject: (reason?: unknown) => void;
 }
 
-/** Does the same as Promise.withResolvers. The published packages also run on Node 20, which lacks that. */
+/**
+ * Does the same as Promise.withResolvers. The published packages also run on Node 20, which lacks
+ * that.
+ */
 export function deferred<T>(): Deferred<T> {
   let settle!: Pick<Deferred<T>, "resolve" | "reject">;
   const promise = new Promise<T>((resolve, reject) => {

@@ -1,4 +1,7 @@
-/** Go's time.Duration as text, such as "1h2m3.5s". Kubernetes uses this form in flags, configuration files and API objects. */
+/**
+ * Go's time.Duration as text, such as "1h2m3.5s". Kubernetes uses this form in flags, configuration
+ * files and API objects.
+ */
 
 const NANOS_PER_UNIT = new Map([
   ["ns", 1n],
@@ -11,10 +14,16 @@ const NANOS_PER_UNIT = new Map([
   ["h", 3_600_000_000_000n],
 ]);
 const TERM = /(\d*)(?:\.(\d*))?([a-zµμ]+)/y;
-/** Bounds the cost of the arithmetic. Go can neither represent a longer integer nor use more decimals. */
+/**
+ * Bounds the cost of the arithmetic. Go can neither represent a longer integer nor use more
+ * decimals.
+ */
 const MAX_DIGITS = 30;
 
-/** Parses a duration like Go's time.ParseDuration, but without its limit of 64 bits. Returns nanoseconds, or undefined if it is invalid. */
+/**
+ * Parses a duration like Go's time.ParseDuration, but without its limit of 64 bits. Returns
+ * nanoseconds, or undefined if it is invalid.
+ */
 export function parseDurationNanos(text: string): bigint | undefined {
   let at = text.startsWith("+") || text.startsWith("-") ? 1 : 0;
   if (text.slice(at) === "0") return 0n;
@@ -24,7 +33,12 @@ export function parseDurationNanos(text: string): bigint | undefined {
     const [term = "", integer = "", fraction = "", unitName = ""] = TERM.exec(text) ?? [];
     const unit = NANOS_PER_UNIT.get(unitName);
     const significant = integer.replace(/^0+/, "");
-    if (unit === undefined || (integer === "" && fraction === "") || significant.length > MAX_DIGITS) return undefined;
+    if (
+      unit === undefined ||
+      (integer === "" && fraction === "") ||
+      significant.length > MAX_DIGITS
+    )
+      return undefined;
     const decimals = fraction.slice(0, MAX_DIGITS);
     nanos += (BigInt(significant + decimals) * unit) / 10n ** BigInt(decimals.length);
     at += term.length;
@@ -35,7 +49,9 @@ export function parseDurationNanos(text: string): bigint | undefined {
 /** Like parseDurationNanos, but returns milliseconds. */
 export function parseDuration(text: string): number | undefined {
   const nanos = parseDurationNanos(text);
-  return nanos === undefined ? undefined : Number(nanos / 1_000_000n) + Number(nanos % 1_000_000n) / 1e6;
+  return nanos === undefined
+    ? undefined
+    : Number(nanos / 1_000_000n) + Number(nanos % 1_000_000n) / 1e6;
 }
 
 /** Formats nanoseconds like Go's Duration.String: "1h0m0s", "1m20s", "1.5s", "500ms". */
@@ -52,4 +68,5 @@ export function formatDurationNanos(nanos: number): string {
 }
 
 /** Like formatDurationNanos, but takes milliseconds. */
-export const formatDuration = (durationMs: number): string => formatDurationNanos(Math.round(durationMs * 1e6));
+export const formatDuration = (durationMs: number): string =>
+  formatDurationNanos(Math.round(durationMs * 1e6));

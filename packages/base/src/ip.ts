@@ -19,9 +19,15 @@ const IPV4 = /^(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]
 
 /** Returns the address as a number, or undefined if the text is not an IP address. */
 export function parseIp(text: string): IpAddress | undefined {
-  if (IPV4.test(text)) return { bits: 32, value: BigInt(text.split(".").reduce((sum, part) => sum * 256 + Number(part), 0)) };
+  if (IPV4.test(text))
+    return {
+      bits: 32,
+      value: BigInt(text.split(".").reduce((sum, part) => sum * 256 + Number(part), 0)),
+    };
   const groups = text.includes(":") ? ipv6Groups(text) : undefined;
-  return groups && { bits: 128, value: groups.reduce((sum, group) => (sum << 16n) | BigInt(group), 0n) };
+  return (
+    groups && { bits: 128, value: groups.reduce((sum, group) => (sum << 16n) | BigInt(group), 0n) }
+  );
 }
 
 function ipv6Groups(text: string): number[] | undefined {
@@ -39,14 +45,19 @@ function ipv6Groups(text: string): number[] | undefined {
   const count = head.length + (tail?.length ?? 0);
   if (tail ? count > 7 : count !== 8) return undefined;
   const all = [...head, ...Array.from({ length: 8 - count }, () => "0"), ...(tail ?? [])];
-  return all.every((group) => /^[0-9a-fA-F]{1,4}$/.test(group)) ? all.map((group) => Number.parseInt(group, 16)) : undefined;
+  return all.every((group) => /^[0-9a-fA-F]{1,4}$/.test(group))
+    ? all.map((group) => Number.parseInt(group, 16))
+    : undefined;
 }
 
 /** Formats an address. IPv6 addresses get the only form that RFC 5952 allows: fd00::1. */
 export function formatIp({ bits, value }: IpAddress): string {
   if (bits === 32) return [24n, 16n, 8n, 0n].map((shift) => (value >> shift) & 255n).join(".");
-  const text = [112n, 96n, 80n, 64n, 48n, 32n, 16n, 0n].map((shift) => ((value >> shift) & 0xffffn).toString(16)).join(":");
-  // "::" stands for the longest run of zeros, and for the first of them if several are equally long.
+  const text = [112n, 96n, 80n, 64n, 48n, 32n, 16n, 0n]
+    .map((shift) => ((value >> shift) & 0xffffn).toString(16))
+    .join(":");
+  // "::" stands for the longest run of zeros, and for the first of them if several are equally
+  // long.
   const runs = [...text.matchAll(/(?<![0-9a-f])0(?::0)+(?![0-9a-f])/g)];
   const [longest] = runs.sort((a, b) => b[0].length - a[0].length || a.index - b.index);
   if (!longest) return text;
@@ -55,7 +66,9 @@ export function formatIp({ bits, value }: IpAddress): string {
 
 /** Returns the 4 or 16 bytes of an address in network byte order. */
 export const ipToBytes = ({ bits, value }: IpAddress): Uint8Array =>
-  Uint8Array.from({ length: bits / 8 }, (_, at) => Number((value >> BigInt(bits - 8 * (at + 1))) & 255n));
+  Uint8Array.from({ length: bits / 8 }, (_, at) =>
+    Number((value >> BigInt(bits - 8 * (at + 1))) & 255n),
+  );
 
 /** Returns the IP family of an address or a CIDR. */
 export const getIpFamily = (text: string): IpFamily => (text.includes(":") ? "IPv6" : "IPv4");
@@ -66,32 +79,43 @@ export const urlHost = (host: string): string => (host.includes(":") ? `[${host}
 /** Like Go's net.JoinHostPort: "10.0.0.1:80", "[fd00::1]:80". */
 export const joinHostPort = (host: string, port: number): string => `${urlHost(host)}:${port}`;
 
-/** Parses "10.96.0.0/12" or "fd00::/64". Host bits are masked off, as in "10.96.3.4/12". Returns undefined if the text is not a CIDR. */
+/**
+ * Parses "10.96.0.0/12" or "fd00::/64". Host bits are masked off, as in "10.96.3.4/12". Returns
+ * undefined if the text is not a CIDR.
+ */
 export function parseCidr(text: string): IpRange | undefined {
   const [ip = "", prefix = "", ...more] = text.split("/");
   const parsed = parseIp(ip);
-  if (!parsed || more.length > 0 || !/^\d{1,3}$/.test(prefix) || Number(prefix) > parsed.bits) return undefined;
+  if (!parsed || more.length > 0 || !/^\d{1,3}$/.test(prefix) || Number(prefix) > parsed.bits)
+    return undefined;
   const host = BigInt(parsed.bits - Number(prefix));
   return { bits: parsed.bits, address: (parsed.value >> host) << host, prefix: Number(prefix) };
 }
 
-/** Like `parseCidr`, for constants and validated input (Go's netip.MustParsePrefix). @throws Error if the CIDR is invalid */
+/**
+ * Like `parseCidr`, for constants and validated input (Go's netip.MustParsePrefix).
+ * @throws Error if the CIDR is invalid
+ */
 export function mustParseCidr(text: string): IpRange {
   const range = parseCidr(text);
   if (!range) throw new Error(`invalid CIDR address: ${text}`);
   return range;
 }
 
-export const formatCidr = ({ bits, address, prefix }: IpRange): string => `${formatIp({ bits, value: address })}/${prefix}`;
+export const formatCidr = ({ bits, address, prefix }: IpRange): string =>
+  `${formatIp({ bits, value: address })}/${prefix}`;
 
 /** The number of addresses in a CIDR. */
 export const countAddresses = ({ bits, prefix }: IpRange): bigint => 1n << BigInt(bits - prefix);
 
 /** The nth address of a CIDR; 0 is the network address. */
-export const addressAt = ({ bits, address }: IpRange, n: number | bigint): string => formatIp({ bits, value: address + BigInt(n) });
+export const addressAt = ({ bits, address }: IpRange, n: number | bigint): string =>
+  formatIp({ bits, value: address + BigInt(n) });
 
 export const rangeIncludes = (range: IpRange, { bits, value }: IpAddress): boolean =>
   bits === range.bits && value >= range.address && value < range.address + countAddresses(range);
 
 export const rangesOverlap = (a: IpRange, b: IpRange): boolean =>
-  a.bits === b.bits && a.address < b.address + countAddresses(b) && b.address < a.address + countAddresses(a);
+  a.bits === b.bits &&
+  a.address < b.address + countAddresses(b) &&
+  b.address < a.address + countAddresses(a);

@@ -3,7 +3,9 @@
 export type NonEmpty<T> = [T, ...T[]];
 
 /** A tuple of N items. */
-export type Tuple<T, N extends number, Items extends T[] = []> = Items["length"] extends N ? Items : Tuple<T, N, [...Items, T]>;
+export type Tuple<T, N extends number, Items extends T[] = []> = Items["length"] extends N
+  ? Items
+  : Tuple<T, N, [...Items, T]>;
 
 /** The positions 0 to N - 1 of a list. */
 export type Indexes<T, N extends number> = Omit<Tuple<T, N>, keyof T[]>;
@@ -20,7 +22,10 @@ export function hasLength<T, N extends number>(list: readonly T[], length: N): l
 }
 
 /** Returns whether the list has `length` items or more. */
-export function hasAtLeast<T, N extends number>(list: readonly T[], length: N): list is Indexes<T, N> & readonly T[] {
+export function hasAtLeast<T, N extends number>(
+  list: readonly T[],
+  length: N,
+): list is Indexes<T, N> & readonly T[] {
   return list.length >= length;
 }
 

@@ -1,4 +1,7 @@
-/** Returns the value of a key, after inserting `create()` if there is none. Map.prototype.getOrInsertComputed does this from Node 26 on. */
+/**
+ * Returns the value of a key, after inserting `create()` if there is none.
+ * Map.prototype.getOrInsertComputed does this from Node 26 on.
+ */
 export function getOrInsert<K, V>(
   map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
   key: K,

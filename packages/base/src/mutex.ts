@@ -1,4 +1,7 @@
-/** Runs asynchronous functions one at a time, in the order of the calls. It is not reentrant: a nested call that is awaited deadlocks. */
+/**
+ * Runs asynchronous functions one at a time, in the order of the calls. It is not reentrant: a
+ * nested call that is awaited deadlocks.
+ */
 export class Mutex {
   private tail: Promise<void> = Promise.resolve();
   private count = 0;
@@ -8,11 +11,15 @@ export class Mutex {
     return this.count;
   }
 
-  /** Calls `work` after all earlier functions have settled, and returns its result. An error only affects its own caller. */
+  /**
+   * Calls `work` after all earlier functions have settled, and returns its result. An error only
+   * affects its own caller.
+   */
   runExclusive<T>(work: () => T | Promise<T>): Promise<T> {
     this.count++;
     const settled = this.tail.then(work);
-    // The caller gets its own promise, so that an error which it ignores is still reported as an unhandled rejection.
+    // The caller gets its own promise, so that an error which it ignores is still reported as an
+    // unhandled rejection.
     const result = settled.then((value) => value);
     const release = () => {
       this.count--;

@@ -1,4 +1,6 @@
-/** An unbounded async FIFO queue with a single consumer, which waits with `for await` or `next()`. */
+/**
+ * An unbounded async FIFO queue with a single consumer, which waits with `for await` or `next()`.
+ */
 export class Queue<T> implements AsyncIterableIterator<T> {
   private readonly waiting: T[] = [];
   private ended = false;

@@ -13,7 +13,10 @@ export function randomInt(random: Random, bound: number): number {
   return Math.floor(random.next() * bound);
 }
 
-/** Returns a uniformly chosen item. @throws InvariantError if the list is empty */
+/**
+ * Returns a uniformly chosen item.
+ * @throws InvariantError if the list is empty
+ */
 export function randomItem<T>(random: Random, list: readonly T[]): T {
   assert(list.length > 0, "cannot choose from an empty list");
   return list[randomInt(random, list.length)]!;
@@ -24,9 +27,12 @@ export function jitter(random: Random, base: number, factor: number): number {
   return base + random.next() * factor * base;
 }
 
-const codesOf = (text: string): number[] => Array.from(text, (character) => character.charCodeAt(0));
+const codesOf = (text: string): number[] =>
+  Array.from(text, (character) => character.charCodeAt(0));
 const HEX = codesOf("0123456789abcdef");
-/** Scratch buffer for the UUID's characters. Concatenation would allocate twenty strings per UUID. */
+/**
+ * Scratch buffer for the UUID's characters. Concatenation would allocate twenty strings per UUID.
+ */
 const UUID = codesOf("00000000-0000-0000-0000-000000000000");
 /** The offset of each byte's two hex digits. */
 const OFFSETS = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
@@ -45,9 +51,14 @@ export function uuid(random: Random): string {
 
 const NAME_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 
-/** A random suffix, as generateName adds it. The alphabet has no vowels, so that the suffix spells no words (apimachinery util/rand). */
+/**
+ * A random suffix, as generateName adds it. The alphabet has no vowels, so that the suffix spells
+ * no words (apimachinery util/rand).
+ */
 export function randomName(random: Random, length = 5): string {
-  return Array.from({ length }, () => NAME_ALPHABET[randomInt(random, NAME_ALPHABET.length)]).join("");
+  return Array.from({ length }, () => NAME_ALPHABET[randomInt(random, NAME_ALPHABET.length)]).join(
+    "",
+  );
 }
 
 /** A seeded generator (mulberry32) for simulations and tests: same seed, same sequence. */
@@ -60,5 +71,8 @@ export function seededRandom(seed: number): Random {
     t ^= t + Math.imul(t ^ (t >>> 7), t | 61);
     return ((t ^ (t >>> 14)) >>> 0) / 4294967296;
   };
-  return { next, bytes: (size) => Uint8Array.from({ length: size }, () => Math.floor(next() * 256)) };
+  return {
+    next,
+    bytes: (size) => Uint8Array.from({ length: size }, () => Math.floor(next() * 256)),
+  };
 }

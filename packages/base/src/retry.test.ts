@@ -19,7 +19,10 @@ const fail = (attempt: number) => Promise.reject(new Error(`attempt ${attempt}`)
 
 test("retry returns the first success", async () => {
   const clock = jumpingClock();
-  assert.equal(await retry(clock, OPTIONS, async (attempt) => (attempt < 2 ? fail(attempt) : "done")), "done");
+  assert.equal(
+    await retry(clock, OPTIONS, async (attempt) => (attempt < 2 ? fail(attempt) : "done")),
+    "done",
+  );
   assert.equal(clock.monotonic(), 600);
 });
 

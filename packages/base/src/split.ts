@@ -1,8 +1,12 @@
-/** Splitting of strings, with results whose types say that there is always a first part. The separator must not be empty. */
+/**
+ * Splitting of strings, with results whose types say that there is always a first part. The
+ * separator must not be empty.
+ */
 import type { NonEmpty } from "./lists.ts";
 
 /** Does the same as `text.split(separator)`. */
-export const split = (text: string, separator: string): NonEmpty<string> => text.split(separator) as NonEmpty<string>;
+export const split = (text: string, separator: string): NonEmpty<string> =>
+  text.split(separator) as NonEmpty<string>;
 
 /** Returns the text before the first separator, or all of it if there is none. */
 export function beforeFirst(text: string, separator: string): string {

@@ -2,7 +2,9 @@ import { zip } from "./lists.ts";
 
 /** Writes rows as text with aligned columns, three spaces apart as in kubectl's tables. */
 export function table(rows: readonly (readonly string[])[], indent = ""): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
+  const widths = (rows[0] ?? []).map((_, column) =>
+    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
+  );
   const line = (row: readonly string[]) =>
     `${indent}${row.map((cell, column) => cell.padEnd((widths[column] ?? 0) + 3)).join("")}`.trimEnd();
   return rows.map((row) => `${line(row)}\n`).join("");
@@ -28,6 +30,8 @@ export function framedTable(head: readonly string[], rows: readonly (readonly st
     const free = width - cell.length;
     return " ".repeat(Math.floor(free / 2)) + cell + " ".repeat(Math.ceil(free / 2));
   });
-  const body = rows.map((row) => line(zip(row, widths).map(([cell, width]) => cell.padStart(width))));
+  const body = rows.map((row) =>
+    line(zip(row, widths).map(([cell, width]) => cell.padStart(width))),
+  );
   return `${[separator, line(centered), separator, ...body, ...(rows.length > 0 ? [separator] : [])].join("\n")}\n`;
 }

@@ -1,12 +1,18 @@
 import type { Clock } from "./clock.ts";
 
 /**
- * Runs `work` with a signal that aborts after `timeoutMs`. Unlike AbortSignal.timeout(), it uses the injected clock. The timer is canceled
- * when the work settles, so that it doesn't keep the process alive.
+ * Runs `work` with a signal that aborts after `timeoutMs`. Unlike AbortSignal.timeout(), it uses
+ * the injected clock. The timer is canceled when the work settles, so that it doesn't keep the
+ * process alive.
  */
-export async function withTimeout<T>(clock: Clock, timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export async function withTimeout<T>(
+  clock: Clock,
+  timeoutMs: number,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   const controller = new AbortController();
-  const abort = () => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
+  const abort = () =>
+    controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
   const timer = clock.setTimeout(abort, timeoutMs);
   try {
     return await work(controller.signal);
@@ -16,13 +22,28 @@ export async function withTimeout<T>(clock: Clock, timeoutMs: number, work: (sig
 }
 
 /**
- * Waits at most `timeoutMs` for a promise, for work that can't be canceled. The work continues after a timeout, and its result or error
- * is discarded.
- * @param onTimeout returns the result after a timeout, or throws. Without it, the result is undefined
+ * Waits at most `timeoutMs` for a promise, for work that can't be canceled. The work continues
+ * after a timeout, and its result or error is discarded.
+ * @param onTimeout returns the result after a timeout, or throws. Without it, the result is
+ *   undefined
  */
-export function raceTimeout<T>(clock: Clock, timeoutMs: number, promise: Promise<T>): Promise<T | undefined>;
-export function raceTimeout<T, F>(clock: Clock, timeoutMs: number, promise: Promise<T>, onTimeout: () => F): Promise<T | F>;
-export function raceTimeout(clock: Clock, timeoutMs: number, promise: Promise<unknown>, onTimeout?: () => unknown): Promise<unknown> {
+export function raceTimeout<T>(
+  clock: Clock,
+  timeoutMs: number,
+  promise: Promise<T>,
+): Promise<T | undefined>;
+export function raceTimeout<T, F>(
+  clock: Clock,
+  timeoutMs: number,
+  promise: Promise<T>,
+  onTimeout: () => F,
+): Promise<T | F>;
+export function raceTimeout(
+  clock: Clock,
+  timeoutMs: number,
+  promise: Promise<unknown>,
+  onTimeout?: () => unknown,
+): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const expire = () => resolve(onTimeout && Promise.resolve().then(onTimeout));
     const timer = clock.setTimeout(expire, Math.max(0, timeoutMs));
@@ -32,7 +53,10 @@ export function raceTimeout(clock: Clock, timeoutMs: number, promise: Promise<un
   });
 }
 
-/** Waits for a promise, but rejects with the signal's reason as soon as it aborts. The work continues, and its outcome is discarded. */
+/**
+ * Waits for a promise, but rejects with the signal's reason as soon as it aborts. The work
+ * continues, and its outcome is discarded.
+ */
 export function raceAbort<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal.reason);

@@ -11,7 +11,13 @@ declare const BUILT_FROM: { commit: string; clean: boolean; date: string } | und
 
 /** The commit this binary was built from, as 40 hex digits (all zeros if unknown). */
 export const BUILD: { commit: string; clean: boolean; date: string } =
-  typeof BUILT_FROM === "undefined" ? { commit: "0".repeat(40), clean: true, date: "1970-01-01T00:00:00Z" } : BUILT_FROM;
+  typeof BUILT_FROM === "undefined"
+    ? { commit: "0".repeat(40), clean: true, date: "1970-01-01T00:00:00Z" }
+    : BUILT_FROM;
 
-/** Converts Node's CPU architecture name to GOARCH, which Kubernetes and images use: "x64" becomes "amd64". */
-export const goArchitecture = (arch: string): string => ({ x64: "amd64", ia32: "386" })[arch] ?? arch;
+/**
+ * Converts Node's CPU architecture name to GOARCH, which Kubernetes and images use: "x64" becomes
+ * "amd64".
+ */
+export const goArchitecture = (arch: string): string =>
+  ({ x64: "amd64", ia32: "386" })[arch] ?? arch;

@@ -5,8 +5,9 @@ export interface PingedWebSocket {
 }
 
 /**
- * Replies to pings on a WebSocket whose server has `autoPong: false`. The library would queue a pong for every ping, even if the client
- * never reads. Here at most one pong is in flight, and the next one replies to the latest ping (RFC 6455, section 5.5.3).
+ * Replies to pings on a WebSocket whose server has `autoPong: false`. The library would queue a
+ * pong for every ping, even if the client never reads. Here at most one pong is in flight, and the
+ * next one replies to the latest ping (RFC 6455, section 5.5.3).
  */
 export function replyToPings(socket: PingedWebSocket): void {
   let latest: Uint8Array | undefined;

@@ -1,8 +1,22 @@
-/** Compiles literals of lists, maps and messages: determines the types of their contents and handles optional elements. */
+/**
+ * Compiles literals of lists, maps and messages: determines the types of their contents and handles
+ * optional elements.
+ */
 import type { Node } from "./ast.ts";
 import type { Compiled, Compiler } from "./compiler.ts";
 import { EvaluationError } from "./errors.ts";
-import { areAlike, assignable, type Bindings, type CelType, DYN, isDyn, listOf, mapOf, OPEN, typeText } from "./types.ts";
+import {
+  areAlike,
+  assignable,
+  type Bindings,
+  type CelType,
+  DYN,
+  isDyn,
+  listOf,
+  mapOf,
+  OPEN,
+  typeText,
+} from "./types.ts";
 import { ArrayList, ConstantList, EntryMap, MessageValue, Optional, type Value } from "./values.ts";
 
 type Constant = Extract<Node, { kind: "const" }>;
@@ -19,37 +33,60 @@ export function join(a: CelType, b: CelType): CelType | undefined {
   return bindings.get("A");
 }
 
-/** Returns the element type of a literal. If its elements have different types, reports an error or returns DYN. */
+/**
+ * Returns the element type of a literal. If its elements have different types, reports an error or
+ * returns DYN.
+ */
 function commonType(compiler: Compiler, parts: readonly { type: CelType; at: number }[]): CelType {
   let found: CelType = OPEN;
   for (const { type, at } of parts) {
     const joined = join(found, type);
     if (compiler.homogeneous && !(joined && areAlike(found, type)))
-      return compiler.issue(at, `expected type '${typeText(found)}' but found '${typeText(type)}'`).type;
+      return compiler.issue(at, `expected type '${typeText(found)}' but found '${typeText(type)}'`)
+        .type;
     if (!joined) return DYN;
     found = joined;
   }
   return found;
 }
 
-/** Returns the type of an element's value. An optional element is given as an optional, whose inner type counts. */
-function valueTypeOf(compiler: Compiler, compiled: Compiled, optional: boolean, at: number): CelType {
+/**
+ * Returns the type of an element's value. An optional element is given as an optional, whose inner
+ * type counts.
+ */
+function valueTypeOf(
+  compiler: Compiler,
+  compiled: Compiled,
+  optional: boolean,
+  at: number,
+): CelType {
   if (!optional) return compiled.type;
   if (compiled.type.kind === "optional") return compiled.type.value;
   if (!isDyn(compiled.type))
-    compiler.issue(at, `expected type 'optional_type(${typeText(compiled.type)})' but found '${typeText(compiled.type)}'`);
+    compiler.issue(
+      at,
+      `expected type 'optional_type(${typeText(compiled.type)})' but found '${typeText(compiled.type)}'`,
+    );
   return DYN;
 }
 
 export function compileList(compiler: Compiler, node: Extract<Node, { kind: "list" }>): Compiled {
   const elements = node.elements.map(({ node: element, optional }) => {
     const compiled = compiler.compile(element);
-    return { run: compiled.run, type: valueTypeOf(compiler, compiled, optional, element.at), at: element.at, optional };
+    return {
+      run: compiled.run,
+      type: valueTypeOf(compiler, compiled, optional, element.at),
+      at: element.at,
+      optional,
+    };
   });
   const type = listOf(commonType(compiler, elements));
-  const constant = node.elements.every((element) => element.node.kind === "const" && !element.optional);
+  const constant = node.elements.every(
+    (element) => element.node.kind === "const" && !element.optional,
+  );
   if (constant) {
-    // A list of constants is created only once, and reading it costs nothing (as cel-go folds constants).
+    // A list of constants is created only once, and reading it costs nothing (as cel-go folds
+    // constants).
     const list = new ConstantList(node.elements.map((element) => (element.node as Constant).value));
     return { type, run: () => list };
   }
@@ -73,7 +110,11 @@ export function compileMap(compiler: Compiler, node: Extract<Node, { kind: "map"
     const compiledValue = compiler.compile(value);
     return {
       key: { ...compiledKey, at: key.at },
-      value: { run: compiledValue.run, type: valueTypeOf(compiler, compiledValue, optional, value.at), at: value.at },
+      value: {
+        run: compiledValue.run,
+        type: valueTypeOf(compiler, compiledValue, optional, value.at),
+        at: value.at,
+      },
       optional,
     };
   });
@@ -102,16 +143,23 @@ export function compileMap(compiler: Compiler, node: Extract<Node, { kind: "map"
   };
 }
 
-export function compileMessage(compiler: Compiler, node: Extract<Node, { kind: "message" }>): Compiled {
+export function compileMessage(
+  compiler: Compiler,
+  node: Extract<Node, { kind: "message" }>,
+): Compiled {
   const type = compiler.messages?.(node.name);
-  if (!type) return compiler.issue(node.at, `undeclared reference to '${node.name}' (in container '')`);
+  if (!type)
+    return compiler.issue(node.at, `undeclared reference to '${node.name}' (in container '')`);
   const fields = node.fields.map(({ name, at, value, optional }) => {
     const compiled = compiler.compile(value);
     const actual = valueTypeOf(compiler, compiled, optional, value.at);
     const expected = type.field(name)?.type;
     if (!expected) compiler.issue(at, `undefined field '${name}'`);
     else if (!assignable(expected, actual, new Map()))
-      compiler.issue(at, `expected type of field '${name}' is '${typeText(expected)}' but provided type is '${typeText(actual)}'`);
+      compiler.issue(
+        at,
+        `expected type of field '${name}' is '${typeText(expected)}' but provided type is '${typeText(actual)}'`,
+      );
     return { name, optional, run: compiled.run };
   });
   return {

@@ -1,6 +1,6 @@
 /**
- * The syntax tree of an expression. The parser has already turned macros into nodes of their own. `at` is a node's offset in the
- * text in UTF-16 units.
+ * The syntax tree of an expression. The parser has already turned macros into nodes of their own.
+ * `at` is a node's offset in the text in UTF-16 units.
  */
 import type { Value } from "./values.ts";
 
@@ -11,7 +11,10 @@ export type Node =
   /** The expression has(operand.field). */
   | { kind: "test"; at: number; operand: Node; field: string }
   | { kind: "index"; at: number; operand: Node; index: Node; optional: boolean }
-  /** A call of a function, method or operator. Operators have the names of CEL's own tables: `_+_`, `!_`, `@in`. */
+  /**
+   * A call of a function, method or operator. Operators have the names of CEL's own tables: `_+_`,
+   * `!_`, `@in`.
+   */
   | { kind: "call"; at: number; name: string; target: Node | undefined; args: Node[] }
   | { kind: "and" | "or"; at: number; terms: Node[] }
   | { kind: "conditional"; at: number; test: Node; then: Node; otherwise: Node }
@@ -30,7 +33,16 @@ export interface MessageField {
   optional: boolean;
 }
 
-export type Macro = "all" | "exists" | "existsOne" | "map" | "filter" | "sortBy" | "transformList" | "transformMap" | "transformMapEntry";
+export type Macro =
+  | "all"
+  | "exists"
+  | "existsOne"
+  | "map"
+  | "filter"
+  | "sortBy"
+  | "transformList"
+  | "transformMap"
+  | "transformMapEntry";
 
 export interface Comprehension {
   kind: "comprehension";
@@ -38,8 +50,8 @@ export interface Comprehension {
   macro: Macro;
   range: Node;
   /**
-   * The variable for a list's element or a map's key. If there is a `second` variable, it stands for a list's index or a map's
-   * key.
+   * The variable for a list's element or a map's key. If there is a `second` variable, it stands
+   * for a list's index or a map's key.
    */
   first: string;
   /** The variable for the element or value in macros with two variables. */

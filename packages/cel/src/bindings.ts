@@ -19,10 +19,16 @@ export function compileBind(compiler: Compiler, node: Extract<Node, { kind: "bin
   });
 }
 
-export function compileOptMap(compiler: Compiler, node: Extract<Node, { kind: "optMap" }>): Compiled {
+export function compileOptMap(
+  compiler: Compiler,
+  node: Extract<Node, { kind: "optMap" }>,
+): Compiled {
   const target = compiler.compile(node.target);
   if (target.type.kind !== "optional" && !isDyn(target.type))
-    return compiler.issue(node.at, `expected type 'optional_type(${typeText(target.type)})' but found '${typeText(target.type)}'`);
+    return compiler.issue(
+      node.at,
+      `expected type 'optional_type(${typeText(target.type)})' but found '${typeText(target.type)}'`,
+    );
   const inner = target.type.kind === "optional" ? target.type.value : DYN;
   return compiler.within({ [node.name]: inner }, (slot) => {
     const body = compiler.compile(node.body);

@@ -1,6 +1,6 @@
 /**
- * Compiles calls of functions, methods and operators. The known types narrow down the overloads, and the values decide about the
- * rest at run time.
+ * Compiles calls of functions, methods and operators. The known types narrow down the overloads,
+ * and the values decide about the rest at run time.
  */
 import { assert, zip } from "@flotilla/base";
 import type { Node } from "./ast.ts";
@@ -10,7 +10,17 @@ import { EvaluationError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 import { accepts, type Overload } from "./functions.ts";
 import { checkLiterals } from "./literal-checks.ts";
-import { assignable, type Bindings, BOOL, type CelType, DYN, isDyn, NULL, substitute, typeText } from "./types.ts";
+import {
+  assignable,
+  type Bindings,
+  BOOL,
+  type CelType,
+  DYN,
+  isDyn,
+  NULL,
+  substitute,
+  typeText,
+} from "./types.ts";
 import { getTypeName, Optional, type Value } from "./values.ts";
 
 export type Call = Extract<Node, { kind: "call" }>;
@@ -20,7 +30,8 @@ export function compileCall(compiler: Compiler, node: Call): Compiled {
   if (target) {
     const qualified = compiler.qualifiedName(target);
     const name = `${qualified}.${node.name}`;
-    if (qualified !== undefined && compiler.functions.has(name)) return resolved(compiler, node, name, node.args, false);
+    if (qualified !== undefined && compiler.functions.has(name))
+      return resolved(compiler, node, name, node.args, false);
     return resolved(compiler, node, node.name, [target, ...node.args], true);
   }
   if (node.name === "_==_" || node.name === "_!=_") return equality(compiler, node);
@@ -34,21 +45,38 @@ function equality(compiler: Compiler, node: Call): Compiled {
   if (!assignable(variable, left.type, bindings) || !assignable(variable, right.type, bindings))
     return mismatch(compiler, node, node.name, [left, right], false);
   const expected = node.name === "_==_";
-  return { type: BOOL, run: (evaluation) => equal(left.run(evaluation), right.run(evaluation), evaluation) === expected };
+  return {
+    type: BOOL,
+    run: (evaluation) =>
+      equal(left.run(evaluation), right.run(evaluation), evaluation) === expected,
+  };
 }
 
-function resolved(compiler: Compiler, node: Call, name: string, argNodes: readonly Node[], member: boolean): Compiled {
+function resolved(
+  compiler: Compiler,
+  node: Call,
+  name: string,
+  argNodes: readonly Node[],
+  member: boolean,
+): Compiled {
   const overloads = compiler.functions.get(name)?.filter((overload) => overload.member === member);
   if (!overloads) {
     for (const arg of argNodes) compiler.compile(arg);
     return compiler.issue(node.at, `undeclared reference to '${name}' (in container '')`);
   }
   // The list of arguments for format() may contain different types.
-  const args = argNodes.map((arg) => (name === "format" ? compiler.compileMixed(arg) : compiler.compile(arg)));
+  const args = argNodes.map((arg) =>
+    name === "format" ? compiler.compileMixed(arg) : compiler.compile(arg),
+  );
   const matching = overloads.flatMap((overload) => {
     const bindings: Bindings = new Map();
     if (overload.parameters.length !== args.length) return [];
-    if (!zip(overload.parameters, args).every(([parameter, { type }]) => assignable(parameter, type, bindings))) return [];
+    if (
+      !zip(overload.parameters, args).every(([parameter, { type }]) =>
+        assignable(parameter, type, bindings),
+      )
+    )
+      return [];
     return [{ overload, result: substitute(overload.result, bindings) }];
   });
   const [first] = matching;
@@ -59,7 +87,10 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
   compiler.calls.set(node, { name, overloads: candidates, namespaced });
   const same = matching.every(({ result }) => typeText(result) === typeText(first.result));
   const certain =
-    matching.length === 1 && zip(args, first.overload.parameters).every(([{ type }, parameter]) => isCertain(type, parameter));
+    matching.length === 1 &&
+    zip(args, first.overload.parameters).every(([{ type }, parameter]) =>
+      isCertain(type, parameter),
+    );
   const runs = args.map(({ run }) => run);
   const type = same ? first.result : DYN;
   if (name === "or" || name === "orValue") return { type, run: alternative(name, runs) };
@@ -70,17 +101,29 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
 }
 
 /**
- * Tells whether the argument's type is known for certain. The checker accepts dyn and null for many types, so in these cases the
- * overload is chosen at run time.
+ * Tells whether the argument's type is known for certain. The checker accepts dyn and null for many
+ * types, so in these cases the overload is chosen at run time.
  */
 function isCertain(given: CelType, expected: CelType): boolean {
-  return isDyn(expected) || expected.kind === "param" || (!isDyn(given) && given !== NULL && !("nullable" in given));
+  return (
+    isDyn(expected) ||
+    expected.kind === "param" ||
+    (!isDyn(given) && given !== NULL && !("nullable" in given))
+  );
 }
 
 type Runs = readonly ((evaluation: Evaluation) => Value)[];
 
 /** These functions take constant time, or count their work themselves, as operators do. */
-const NOT_READING = new Set(["dyn", "type", "size", "startsWith", "endsWith", "optional.of", "optional.ofNonZeroValue"]);
+const NOT_READING = new Set([
+  "dyn",
+  "type",
+  "size",
+  "startsWith",
+  "endsWith",
+  "optional.of",
+  "optional.ofNonZeroValue",
+]);
 const readsArguments = (name: string): boolean => /^[a-z]/.test(name) && !NOT_READING.has(name);
 
 const countingWork =
@@ -91,7 +134,10 @@ const countingWork =
     return value;
   };
 
-/** `or` and `orValue` evaluate their argument only if the optional is empty. A receiver that isn't an optional is returned as it is. */
+/**
+ * `or` and `orValue` evaluate their argument only if the optional is empty. A receiver that isn't
+ * an optional is returned as it is.
+ */
 function alternative(name: "or" | "orValue", [receiver, otherwise]: Runs) {
   assert(receiver && otherwise, `${name} needs a receiver and an argument`);
   return (evaluation: Evaluation): Value => {
@@ -117,7 +163,9 @@ function dispatched(name: string, overloads: readonly Overload[], runs: Runs) {
   return (evaluation: Evaluation): Value => {
     evaluation.charge(1);
     const args = runs.map((arg) => arg(evaluation));
-    const found = overloads.find(({ parameters }) => parameters.every((parameter, index) => accepts(parameter, args[index]!)));
+    const found = overloads.find(({ parameters }) =>
+      parameters.every((parameter, index) => accepts(parameter, args[index]!)),
+    );
     if (!found) throw noOverload(name, args);
     return found.run(args, evaluation);
   };
@@ -128,11 +176,22 @@ const BUILT_IN = new Set(["contains", "startsWith", "endsWith", "matches"]);
 
 function noOverload(name: string, args: readonly Value[]): EvaluationError {
   if (BUILT_IN.has(name) || !/^[a-z]/.test(name)) return new EvaluationError("no such overload");
-  return new EvaluationError(`no such overload: ${name}${name === "size" ? "" : `(${args.map(getTypeName).join(", ")})`}`);
+  return new EvaluationError(
+    `no such overload: ${name}${name === "size" ? "" : `(${args.map(getTypeName).join(", ")})`}`,
+  );
 }
 
-function mismatch(compiler: Compiler, node: Call, name: string, args: readonly Compiled[], member: boolean): Compiled {
+function mismatch(
+  compiler: Compiler,
+  node: Call,
+  name: string,
+  args: readonly Compiled[],
+  member: boolean,
+): Compiled {
   const types = args.map(({ type }) => typeText(type));
   const applied = member ? `${types[0]}.(${types.slice(1).join(", ")})` : `(${types.join(", ")})`;
-  return compiler.issue(node.at, `found no matching overload for '${name}' applied to '${applied}'`);
+  return compiler.issue(
+    node.at,
+    `found no matching overload for '${name}' applied to '${applied}'`,
+  );
 }

@@ -100,16 +100,25 @@ test("the functions of Kubernetes' libraries work", () => {
   }
 });
 
-/** The types of an imaginary API: `Edit` has two fields of known types, and `Thing` may have any fields. */
+/**
+ * The types of an imaginary API: `Edit` has two fields of known types, and `Thing` may have any
+ * fields.
+ */
 const messages = (name: string): ObjectType | undefined => {
   if (name === "Edit") return objectType("Edit", { op: STRING, value: DYN });
-  return /^Thing(\.|$)/.test(name) ? { kind: "object", name, field: (json) => ({ type: DYN, json }) } : undefined;
+  return /^Thing(\.|$)/.test(name)
+    ? { kind: "object", name, field: (json) => ({ type: DYN, json }) }
+    : undefined;
 };
-const make = (expression: string): unknown => toJson(compile(expression, { variables: { self: SELF }, messages }).evaluate({ self }));
+const make = (expression: string): unknown =>
+  toJson(compile(expression, { variables: { self: SELF }, messages }).evaluate({ self }));
 
 test("objects of declared types can be created", () => {
   for (const [expression, expected] of [
-    ["Thing{name: self.name, spec: Thing.spec{namespace: 'x'}}", { name: "web", spec: { namespace: "x" } }],
+    [
+      "Thing{name: self.name, spec: Thing.spec{namespace: 'x'}}",
+      { name: "web", spec: { namespace: "x" } },
+    ],
     ["Thing{?a: self.labels.?app, ?b: self.labels.?missing}", { a: "web" }],
     [
       "self.tags.map(t, Edit{op: 'add', value: {t: 1}})",
@@ -119,7 +128,10 @@ test("objects of declared types can be created", () => {
       ],
     ],
     ["Edit{op: 'add'}.op + string(has(Edit{op: 'add'}.value))", "addfalse"],
-    ["[Thing{a: 1} == Thing{a: 1}, Thing{a: 1} == Thing{a: 2}, dyn(Thing{a: 1}) == dyn({'a': 1})]", [true, false, false]],
+    [
+      "[Thing{a: 1} == Thing{a: 1}, Thing{a: 1} == Thing{a: 2}, dyn(Thing{a: 1}) == dyn({'a': 1})]",
+      [true, false, false],
+    ],
     ["true ? [] : [Edit{op: 'add'}]", []],
   ] as const)
     assert.deepEqual(make(expression), expected, expression);
@@ -143,9 +155,15 @@ test("an invalid expression is rejected with the position of the error", () => {
     ["self.name + 1", "1:11: found no matching overload for '_+_' applied to '(string, int)'"],
     ["self.name.size(1)", "1:15: found no matching overload for 'size' applied to 'string.(int)'"],
     ["self.nope()", "1:10: undeclared reference to 'nope' (in container '')"],
-    ["self.name.all(c, true)", "1:5: expression of type 'string' cannot be range of a comprehension (must be list, map, or dynamic)"],
+    [
+      "self.name.all(c, true)",
+      "1:5: expression of type 'string' cannot be range of a comprehension (must be list, map, or dynamic)",
+    ],
     ["[1, 'a']", "1:5: expected type 'int' but found 'string'"],
-    ["self.replicas == 'x'", "1:15: found no matching overload for '_==_' applied to '(int, string)'"],
+    [
+      "self.replicas == 'x'",
+      "1:15: found no matching overload for '_==_' applied to '(int, string)'",
+    ],
     [
       "self.replicas >",
       "1:16: Syntax error: mismatched input '<EOF>' expecting {'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}",
@@ -160,7 +178,10 @@ test("an invalid expression is rejected with the position of the error", () => {
       () => evaluate(expression),
       (error: Error) => {
         assert.ok(error instanceof CompileError, expression);
-        assert.ok(error.message.startsWith(`ERROR: <input>:${expected}\n | ${expression}\n | `), error.message);
+        assert.ok(
+          error.message.startsWith(`ERROR: <input>:${expected}\n | ${expression}\n | `),
+          error.message,
+        );
         return true;
       },
     );
@@ -168,7 +189,8 @@ test("an invalid expression is rejected with the position of the error", () => {
 });
 
 test("the parser continues after unrecognized characters, and error markers under wide characters are full-width", () => {
-  const end = "expecting {'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
+  const end =
+    "expecting {'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
   assert.throws(() => evaluate("é"), {
     message: [
       "ERROR: <input>:1:1: Syntax error: token recognition error at: 'é'\n | é\n | ＾",
@@ -196,7 +218,10 @@ test("a failed evaluation has cel-go's error message", () => {
       "network address parse error during conversion from string: netip.ParsePrefix(\"10.0.0.0\"): no '/'",
     ],
     ["[1, 2].slice(1, 3) == []", "cannot slice(1, 3), list is length 2"],
-    ["[1, 2].slice(2, 1) == []", "cannot slice(2, 1), start index must be less than or equal to end index"],
+    [
+      "[1, 2].slice(2, 1) == []",
+      "cannot slice(2, 1), start index must be less than or equal to end index",
+    ],
     ["[dyn(1), dyn('a')].sort() == []", "list elements must have the same type"],
     ["self.any.list.sortBy(n, self.any.list) == []", "list elements must be comparable"],
   ] as const) {
@@ -212,7 +237,10 @@ test("evaluations are charged for their work", () => {
   const numbers = Array.from({ length: 1000 }, (_, index) => index);
   const charged = (expression: string): number => {
     const budget = { left: 1e6 };
-    compile(expression, { variables: { self: DYN }, binds: true }).evaluate({ self: { ...self, numbers } }, { budget, maxCost: 1e6 });
+    compile(expression, { variables: { self: DYN }, binds: true }).evaluate(
+      { self: { ...self, numbers } },
+      { budget, maxCost: 1e6 },
+    );
     return 1e6 - budget.left;
   };
   for (const [expression, expected] of [
@@ -228,8 +256,13 @@ test("evaluations are charged for their work", () => {
 });
 
 test("a malicious expression is stopped by the cost limit", () => {
-  const big = { list: Array.from({ length: 1000 }, (_, index) => index), text: "a".repeat(100_000) };
-  const doubling = Array.from({ length: 60 }, (_, i) => `cel.bind(x${i + 1}, x${i} + x${i}, `).join("");
+  const big = {
+    list: Array.from({ length: 1000 }, (_, index) => index),
+    text: "a".repeat(100_000),
+  };
+  const doubling = Array.from({ length: 60 }, (_, i) => `cel.bind(x${i + 1}, x${i} + x${i}, `).join(
+    "",
+  );
   for (const expression of [
     "self.list.all(a, self.list.all(b, self.list.all(c, a + b + c >= 0)))",
     `cel.bind(x0, self.text, ${doubling}x60${")".repeat(60)}).size() > 0`,
@@ -241,7 +274,10 @@ test("a malicious expression is stopped by the cost limit", () => {
   }
   assert.throws(() => compile("(".repeat(5000), { variables: {} }), CompileError);
   assert.throws(() => compile(`${"1+".repeat(5000)}1`, { variables: {} }), CompileError);
-  assert.throws(() => compile(`${"-".repeat(20_001)}${"(".repeat(300)}`, { variables: {} }), CompileError);
+  assert.throws(
+    () => compile(`${"-".repeat(20_001)}${"(".repeat(300)}`, { variables: {} }),
+    CompileError,
+  );
 });
 
 test("any input compiles or is rejected, and every compiled expression returns a value or a known error", () => {
@@ -261,7 +297,9 @@ test("any input compiles or is rejected, and every compiled expression returns a
           compile(text, { variables: { self: SELF, x: DYN } }).evaluate({ self, x: 1 });
         } catch (error) {
           assert.ok(
-            error instanceof CompileError || error instanceof EvaluationError || error instanceof CostError,
+            error instanceof CompileError ||
+              error instanceof EvaluationError ||
+              error instanceof CostError,
             String((error as Error).stack),
           );
         }

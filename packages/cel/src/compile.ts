@@ -1,4 +1,7 @@
-/** Compiles expressions into programs: `compile("self.replicas <= 5", { variables: { self: DYN } }).evaluate({ self })`. */
+/**
+ * Compiles expressions into programs: `compile("self.replicas <= 5", { variables: { self: DYN }
+ * }).evaluate({ self })`.
+ */
 import type { Node } from "./ast.ts";
 import { Compiler, type MessageTypes, type Run, type Variable } from "./compiler.ts";
 import { estimateCost } from "./cost/estimate.ts";
@@ -12,13 +15,17 @@ import type { CelType } from "./types.ts";
 import type { Value } from "./values.ts";
 
 export interface CompileOptions {
-  /** The variables that the expression may use, with their types. DYN stands for an unknown type. */
+  /**
+   * The variables that the expression may use, with their types. DYN stands for an unknown type.
+   */
   variables: Readonly<Record<string, CelType>>;
   /** Functions in addition to those of every Kubernetes API server. */
   libraries?: readonly Library[];
   /** The types that `Name{field: value}` can create (default: none). */
   messages?: MessageTypes;
-  /** Whether the elements of a literal may have different types (default false, as in Kubernetes). */
+  /**
+   * Whether the elements of a literal may have different types (default false, as in Kubernetes).
+   */
   heterogeneous?: boolean;
   /** Whether cel.bind exists (default false). Kubernetes has it only in selectors for devices. */
   binds?: boolean;
@@ -37,11 +44,14 @@ export interface Program {
   readonly type: CelType;
   /** The variables that the expression uses. */
   readonly variables: ReadonlySet<string>;
-  /** The error from converting a constant, such as `int('x')`. Kubernetes rejects such an expression. */
+  /**
+   * The error from converting a constant, such as `int('x')`. Kubernetes rejects such an
+   * expression.
+   */
   readonly constantProblem: string | undefined;
   /**
-   * Evaluates the program. Bindings are plain JSON or Values, and have the declared types. A missing binding causes an error only
-   * if it is used.
+   * Evaluates the program. Bindings are plain JSON or Values, and have the declared types. A
+   * missing binding causes an error only if it is used.
    * @throws EvaluationError, CostError
    */
   evaluate(bindings: Readonly<Record<string, unknown>>, options?: EvaluateOptions): Value;
@@ -53,21 +63,33 @@ export function compile(expression: string, options: CompileOptions): Program {
 }
 
 /**
- * Compiles an expression and estimates the most that a run can cost (cost/estimate.ts). Values without a declaration of their own
- * use that of the variable named `root`.
+ * Compiles an expression and estimates the most that a run can cost (cost/estimate.ts). Values
+ * without a declaration of their own use that of the variable named `root`.
  * @throws CompileError
  */
-export function compileWithCost(expression: string, options: CompileOptions, root: string): { program: Program; cost: number } {
+export function compileWithCost(
+  expression: string,
+  options: CompileOptions,
+  root: string,
+): { program: Program; cost: number } {
   const { program, node, compiler } = check(expression, options);
   const { types, calls, names } = compiler;
   const { variables } = options;
-  return { program, cost: estimateCost(node, { types, calls, names, variables, root: variables[root] }) };
+  return {
+    program,
+    cost: estimateCost(node, { types, calls, names, variables, root: variables[root] }),
+  };
 }
 
-function check(expression: string, options: CompileOptions): { program: Program; node: Node; compiler: Compiler } {
+function check(
+  expression: string,
+  options: CompileOptions,
+): { program: Program; node: Node; compiler: Compiler } {
   const node = parse(expression, options.binds);
 
-  const variables = new Map<string, Variable>(Object.entries(options.variables).map(([name, type], slot) => [name, { slot, type }]));
+  const variables = new Map<string, Variable>(
+    Object.entries(options.variables).map(([name, type], slot) => [name, { slot, type }]),
+  );
   const compiler = new Compiler(functionsOf(options.libraries ?? []), variables, {
     homogeneous: !options.heterogeneous,
     messages: options.messages,
@@ -96,12 +118,18 @@ function programOf(
     evaluate(bindings, { maxCost = MAX_CALL_COST, budget } = {}) {
       const slots = new Array<Value | undefined>(slotCount);
       for (const [name, variable] of variables)
-        if (bindings[name] !== undefined) slots[variable.slot] = fromJson(bindings[name], variable.type);
-      const evaluation = new Evaluation(slots, budget ? Math.min(maxCost, budget.left) : maxCost, budget);
+        if (bindings[name] !== undefined)
+          slots[variable.slot] = fromJson(bindings[name], variable.type);
+      const evaluation = new Evaluation(
+        slots,
+        budget ? Math.min(maxCost, budget.left) : maxCost,
+        budget,
+      );
       try {
         return run(evaluation);
       } catch (error) {
-        // The expression's own depth is limited, but deeply nested data can still exhaust the stack.
+        // The expression's own depth is limited, but deeply nested data can still exhaust the
+        // stack.
         if (error instanceof RangeError) throw new CostError({ cause: error });
         throw error;
       } finally {
@@ -113,15 +141,23 @@ function programOf(
 
 let standard: ReadonlyMap<string, readonly Overload[]> | undefined;
 
-/** The functions of each combination of libraries. Collecting them takes longer than compiling a short expression. */
-const extended: { libraries: readonly Library[]; functions: ReadonlyMap<string, readonly Overload[]> }[] = [];
+/**
+ * The functions of each combination of libraries. Collecting them takes longer than compiling a
+ * short expression.
+ */
+const extended: {
+  libraries: readonly Library[];
+  functions: ReadonlyMap<string, readonly Overload[]>;
+}[] = [];
 const MAX_EXTENDED = 16;
 
 function functionsOf(libraries: readonly Library[]): ReadonlyMap<string, readonly Overload[]> {
   standard ??= byName(KUBERNETES);
   if (libraries.length === 0) return standard;
   const known = extended.find(
-    (each) => each.libraries.length === libraries.length && each.libraries.every((one, at) => one === libraries[at]),
+    (each) =>
+      each.libraries.length === libraries.length &&
+      each.libraries.every((one, at) => one === libraries[at]),
   );
   if (known) return known.functions;
   const functions = byName([...KUBERNETES, ...libraries]);

@@ -1,6 +1,6 @@
 /**
- * Checks the types in a syntax tree and turns it into closures, both in one pass. It collects all errors, so that the author sees
- * them at once.
+ * Checks the types in a syntax tree and turns it into closures, both in one pass. It collects all
+ * errors, so that the author sees them at once.
  */
 import type { NonEmpty } from "@flotilla/base";
 import { compileList, compileMap, compileMessage, join } from "./aggregates.ts";
@@ -15,10 +15,25 @@ import type { Evaluation } from "./evaluation.ts";
 import type { Overload } from "./functions.ts";
 import { logical } from "./logical.ts";
 import { readIndex, readOptionalIndex, selectField, testField } from "./select.ts";
-import { assignable, BOOL, type CelType, DYN, INT, isDyn, type ObjectType, OPEN, optionalOf, TYPE, typeSize, typeText } from "./types.ts";
+import {
+  assignable,
+  BOOL,
+  type CelType,
+  DYN,
+  INT,
+  isDyn,
+  type ObjectType,
+  OPEN,
+  optionalOf,
+  TYPE,
+  typeSize,
+  typeText,
+} from "./types.ts";
 import { TypeValue, type Value } from "./values.ts";
 
-/** Checking a call visits all parts of the types of its arguments. Real types have fewer than ten. */
+/**
+ * Checking a call visits all parts of the types of its arguments. Real types have fewer than ten.
+ */
 const MAX_TYPE_SIZE = 256;
 
 export type Run = (evaluation: Evaluation) => Value;
@@ -47,15 +62,28 @@ export type MessageTypes = (name: string) => ObjectType | undefined;
 
 /** Identifiers that stand for types. */
 const TYPE_NAMES: Record<string, string> = Object.fromEntries(
-  ["bool", "int", "uint", "double", "string", "bytes", "list", "map", "null_type", "type", "optional_type"].map((name) => [name, name]),
+  [
+    "bool",
+    "int",
+    "uint",
+    "double",
+    "string",
+    "bytes",
+    "list",
+    "map",
+    "null_type",
+    "type",
+    "optional_type",
+  ].map((name) => [name, name]),
 );
-for (const name of ["google.protobuf.Timestamp", "google.protobuf.Duration"]) TYPE_NAMES[name] = name;
+for (const name of ["google.protobuf.Timestamp", "google.protobuf.Duration"])
+  TYPE_NAMES[name] = name;
 
 export class Compiler {
   readonly issues: Issue[] = [];
   /**
-   * Results for later passes over the tree: the type of each node, the overloads of each call, and the nodes that are qualified
-   * names.
+   * Results for later passes over the tree: the type of each node, the overloads of each call, and
+   * the nodes that are qualified names.
    */
   readonly types = new Map<Node, CelType>();
   readonly calls = new Map<Node, Resolved>();
@@ -122,7 +150,8 @@ export class Compiler {
 
   compile(node: Node): Compiled {
     let compiled = this.compileNode(node);
-    if (typeSize(compiled.type) > MAX_TYPE_SIZE) compiled = this.issue(node.at, "type is too complex");
+    if (typeSize(compiled.type) > MAX_TYPE_SIZE)
+      compiled = this.issue(node.at, "type is too complex");
     this.types.set(node, compiled.type);
     return compiled;
   }
@@ -163,7 +192,8 @@ export class Compiler {
 
   /** Returns `a.b.c` as a single name, or undefined if it begins with a variable. */
   qualifiedName(node: Node): string | undefined {
-    if (node.kind === "ident") return this.find(node.name) ? undefined : node.name.replace(/^\./, "");
+    if (node.kind === "ident")
+      return this.find(node.name) ? undefined : node.name.replace(/^\./, "");
     if (node.kind !== "select" || node.optional) return undefined;
     const operand = this.qualifiedName(node.operand);
     return operand === undefined ? undefined : `${operand}.${node.field}`;
@@ -182,7 +212,10 @@ export class Compiler {
     const variable = this.find(name);
     const bare = name.replace(/^\./, "");
     if (variable && this.scopes[0].get(bare) === variable) this.referencedVariables.add(bare);
-    if (!variable) return this.typeName(name) ?? this.issue(at, `undeclared reference to '${name}' (in container '')`);
+    if (!variable)
+      return (
+        this.typeName(name) ?? this.issue(at, `undeclared reference to '${name}' (in container '')`)
+      );
     const { slot, type } = variable;
     return {
       type,
@@ -204,16 +237,23 @@ export class Compiler {
 
   private select(node: Extract<Node, { kind: "select" }>): Compiled {
     // A variable's name may contain a dot: authorizer.requestResource.
-    const dotted = node.operand.kind === "ident" && !node.optional ? `${node.operand.name}.${node.field}` : "";
+    const dotted =
+      node.operand.kind === "ident" && !node.optional ? `${node.operand.name}.${node.field}` : "";
     const qualified = this.qualifiedName(node);
-    const found = this.scopes[0].has(dotted) ? this.identifier(dotted, node.at) : qualified && this.typeName(qualified);
+    const found = this.scopes[0].has(dotted)
+      ? this.identifier(dotted, node.at)
+      : qualified && this.typeName(qualified);
     if (found) {
       this.names.add(node);
       return found;
     }
     const operand = this.compile(node.operand);
     const chained = operand.type.kind === "optional";
-    const member = this.fieldType(operand.type.kind === "optional" ? operand.type.value : operand.type, node.field, node.at);
+    const member = this.fieldType(
+      operand.type.kind === "optional" ? operand.type.value : operand.type,
+      node.field,
+      node.at,
+    );
     const optional = chained || node.optional;
     // A value of type dyn may be an optional at run time, and so may its field.
     const type = optional && member.kind !== "optional" ? optionalOf(member) : member;
@@ -230,13 +270,18 @@ export class Compiler {
   private fieldType(type: CelType, field: string, at: number): CelType {
     if (isDyn(type)) return DYN;
     if (type.kind === "map") return type.value;
-    if (type.kind !== "object") return this.issue(at, `type '${typeText(type)}' does not support field selection`).type;
+    if (type.kind !== "object")
+      return this.issue(at, `type '${typeText(type)}' does not support field selection`).type;
     return type.field(field)?.type ?? this.issue(at, `undefined field '${field}'`).type;
   }
 
   private test(node: Extract<Node, { kind: "test" }>): Compiled {
     const operand = this.compile(node.operand);
-    this.fieldType(operand.type.kind === "optional" ? operand.type.value : operand.type, node.field, node.at);
+    this.fieldType(
+      operand.type.kind === "optional" ? operand.type.value : operand.type,
+      node.field,
+      node.at,
+    );
     return {
       type: BOOL,
       run(evaluation) {
@@ -254,14 +299,19 @@ export class Compiler {
     let type: CelType | undefined;
     if (isDyn(inner)) type = DYN;
     else if (inner.kind === "list" && assignable(INT, index.type, new Map())) type = inner.element;
-    else if (inner.kind === "map" && assignable(inner.key, index.type, new Map())) type = inner.value;
+    else if (inner.kind === "map" && assignable(inner.key, index.type, new Map()))
+      type = inner.value;
     if (type === undefined) {
       const types = `${typeText(operand.type)}, ${typeText(index.type)}`;
-      return this.issue(node.at, `found no matching overload for '${node.optional ? "_[?_]" : "_[_]"}' applied to '(${types})'`);
+      return this.issue(
+        node.at,
+        `found no matching overload for '${node.optional ? "_[?_]" : "_[_]"}' applied to '(${types})'`,
+      );
     }
     const read = node.optional ? readOptionalIndex : readIndex;
     return {
-      // A value of type dyn may be a list or a map. Then cel-go doesn't even know that the result is an optional.
+      // A value of type dyn may be a list or a map. Then cel-go doesn't even know that the result
+      // is an optional.
       type: (chained || node.optional) && !isDyn(inner) ? optionalOf(type) : type,
       run(evaluation) {
         evaluation.charge(1);
@@ -276,11 +326,17 @@ export class Compiler {
     if (wrong >= 0) {
       const types = wrong === 0 ? terms.slice(0, 2) : terms.slice(wrong - 1, wrong + 1);
       const shown = types.map(({ type }) => typeText(type)).join(", ");
-      return this.issue(node.at, `found no matching overload for '${node.kind === "and" ? "_&&_" : "_||_"}' applied to '(${shown})'`);
+      return this.issue(
+        node.at,
+        `found no matching overload for '${node.kind === "and" ? "_&&_" : "_||_"}' applied to '(${shown})'`,
+      );
     }
     const shortCircuit = node.kind === "or";
     const runs = terms.map((term) => term.run);
-    return { type: BOOL, run: (evaluation) => logical(runs, (run) => run(evaluation), shortCircuit) };
+    return {
+      type: BOOL,
+      run: (evaluation) => logical(runs, (run) => run(evaluation), shortCircuit),
+    };
   }
 
   private conditional(node: Extract<Node, { kind: "conditional" }>): Compiled {

@@ -1,6 +1,6 @@
 /**
- * Compiles all, exists, exists_one, map, filter, sortBy and the transforms with two variables into loops. Every iteration adds to
- * the cost.
+ * Compiles all, exists, exists_one, map, filter, sortBy and the transforms with two variables into
+ * loops. Every iteration adds to the cost.
  */
 import type { Comprehension, Macro } from "./ast.ts";
 import type { Compiled, Compiler, Run } from "./compiler.ts";
@@ -8,12 +8,25 @@ import { EvaluationError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 import { COMPARABLE, sortedBy } from "./library/list-extension.ts";
 import { logical } from "./logical.ts";
-import { assignable, BOOL, type CelType, DYN, INT, isDyn, listOf, mapOf, typeText } from "./types.ts";
+import {
+  assignable,
+  BOOL,
+  type CelType,
+  DYN,
+  INT,
+  isDyn,
+  listOf,
+  mapOf,
+  typeText,
+} from "./types.ts";
 import { ArrayList, EntryMap, getTypeName, ListValue, MapValue, type Value } from "./values.ts";
 
 /** A loop that is ready to run. */
 interface Loop {
-  /** The values of the two variables in each iteration. With one variable, only the first value is used. */
+  /**
+   * The values of the two variables in each iteration. With one variable, only the first value is
+   * used.
+   */
   iterations: readonly (readonly [Value, Value])[];
   bind(iteration: readonly [Value, Value]): void;
   test: Run | undefined;
@@ -21,7 +34,10 @@ interface Loop {
   evaluation: Evaluation;
 }
 
-/** The cost of appending an element. cel-go creates a list with one element and adds it to the result (cost/loops.ts). */
+/**
+ * The cost of appending an element. cel-go creates a list with one element and adds it to the
+ * result (cost/loops.ts).
+ */
 const APPEND_COST = 12;
 
 const RESULTS: Record<Macro, (loop: Loop, twoVariables: boolean) => Value> = {
@@ -86,7 +102,11 @@ function quantified({ iterations, bind, body, evaluation }: Loop, shortCircuit: 
   );
 }
 
-function each({ iterations, bind, test, body, evaluation }: Loop, cost: number, take: (value: Value, first: Value) => void): void {
+function each(
+  { iterations, bind, test, body, evaluation }: Loop,
+  cost: number,
+  take: (value: Value, first: Value) => void,
+): void {
   for (const iteration of iterations) {
     evaluation.charge(cost);
     bind(iteration);
@@ -106,15 +126,23 @@ export function compileComprehension(compiler: Compiler, node: Comprehension): C
     const problem = `expression of type '${typeText(range.type)}' cannot be range of a comprehension (must be list, map, or dynamic)`;
     return compiler.issue(node.range.at, problem);
   }
-  const names = node.second === undefined ? { [node.first]: types[0] } : { [node.first]: types[0], [node.second]: types[1] };
+  const names =
+    node.second === undefined
+      ? { [node.first]: types[0] }
+      : { [node.first]: types[0], [node.second]: types[1] };
   return compiler.within(names, (firstSlot) => {
     const test = node.test && compiler.compile(node.test);
     const body = compiler.compile(node.body);
-    if (node.test && test && !assignable(BOOL, test.type, new Map())) return wrongBody(compiler, node.test.at, test);
-    if (NEEDS_BOOL.has(node.macro) && !assignable(BOOL, body.type, new Map())) return wrongBody(compiler, node.body.at, body);
+    if (node.test && test && !assignable(BOOL, test.type, new Map()))
+      return wrongBody(compiler, node.test.at, test);
+    if (NEEDS_BOOL.has(node.macro) && !assignable(BOOL, body.type, new Map()))
+      return wrongBody(compiler, node.body.at, body);
     if (node.macro === "sortBy" && !isSortable(range.type, body.type)) {
       const applied = `${typeText(range.type)}.(list(${typeText(body.type)}))`;
-      return compiler.issue(node.at, `found no matching overload for '@sortByAssociatedKeys' applied to '${applied}'`);
+      return compiler.issue(
+        node.at,
+        `found no matching overload for '@sortByAssociatedKeys' applied to '${applied}'`,
+      );
     }
     const two = node.second !== undefined;
     const finish = RESULTS[node.macro];
@@ -137,7 +165,9 @@ const NEEDS_BOOL = new Set<Macro>(["all", "exists", "existsOne", "filter"]);
 
 const SORT_KEYS = new Set(COMPARABLE);
 const isSortable = (range: CelType, key: CelType): boolean =>
-  (range.kind === "list" || isDyn(range)) && key.kind === "simple" && (isDyn(key) || SORT_KEYS.has(key.name));
+  (range.kind === "list" || isDyn(range)) &&
+  key.kind === "simple" &&
+  (isDyn(key) || SORT_KEYS.has(key.name));
 
 function wrongBody(compiler: Compiler, at: number, { type }: Compiled): Compiled {
   return compiler.issue(at, `expected type 'bool' but found '${typeText(type)}'`);
@@ -160,8 +190,10 @@ function resultType(macro: Macro, [first]: [CelType, CelType], body: CelType): C
 }
 
 function iterationsOf(range: Value, two: boolean): (readonly [Value, Value])[] {
-  if (range instanceof ListValue) return Array.from(range, (value, index) => (two ? [BigInt(index), value] : [value, value]));
+  if (range instanceof ListValue)
+    return Array.from(range, (value, index) => (two ? [BigInt(index), value] : [value, value]));
   if (range instanceof MapValue) return range.pairs();
-  const type = range === null ? "Null" : getTypeName(range).replace(/^./, (first) => first.toUpperCase());
+  const type =
+    range === null ? "Null" : getTypeName(range).replace(/^./, (first) => first.toUpperCase());
   throw new EvaluationError(`got 'types.${type}', expected iterable type`);
 }

@@ -1,13 +1,23 @@
 /**
- * Runs the CEL project's own conformance tests, except those that need protobuf messages or libraries that Kubernetes doesn't
- * have.
+ * Runs the CEL project's own conformance tests, except those that need protobuf messages or
+ * libraries that Kubernetes doesn't have.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { getConformanceSuite } from "@bufbuild/cel-spec/testdata/tests.js";
 import { compare, equal } from "./equal.ts";
 import { Evaluation } from "./evaluation.ts";
-import { type CelType, CompileError, compile, EvaluationError, fromJson, ListValue, MapValue, Uint, type Value } from "./index.ts";
+import {
+  type CelType,
+  CompileError,
+  compile,
+  EvaluationError,
+  fromJson,
+  ListValue,
+  MapValue,
+  Uint,
+  type Value,
+} from "./index.ts";
 import * as types from "./types.ts";
 
 const SUITES = [
@@ -30,12 +40,17 @@ const SUITES = [
   "timestamps",
 ];
 
-/** Matches the tests that are skipped: those with messages or enums, and those where Kubernetes behaves differently. */
-const SKIPPED = /TestAllTypes|google\.protobuf\.(?!Timestamp\b|Duration\b)|cel\.expr|x\.y|NestedEnum/;
+/**
+ * Matches the tests that are skipped: those with messages or enums, and those where Kubernetes
+ * behaves differently.
+ */
+const SKIPPED =
+  /TestAllTypes|google\.protobuf\.(?!Timestamp\b|Duration\b)|cel\.expr|x\.y|NestedEnum/;
 
 /**
- * The tests that Kubernetes 1.36 fails, too. It has an older version of the functions for strings, allows no names in backticks, and
- * is more lenient with repeated keys and with members of scalars. They must fail here as well. `kubernetes.test.ts` has the results.
+ * The tests that Kubernetes 1.36 fails, too. It has an older version of the functions for strings,
+ * allows no names in backticks, and is more lenient with repeated keys and with members of scalars.
+ * They must fail here as well. `kubernetes.test.ts` has the results.
  */
 const FAIL_IN_KUBERNETES = new Set([
   ...["slash", "dash", "dot"].flatMap((mark) => [`field_access_${mark}`, `has_field_${mark}`]),
@@ -120,16 +135,25 @@ function mapped(entries: { key: ProtoValue; value: ProtoValue }[]): Value {
       [`v${index}`, toValue(value)],
     ]),
   );
-  return compile(`{${names.map(([key, value]) => `${key}: ${value}`).join(", ")}}`, { variables, heterogeneous: true }).evaluate(bindings);
+  return compile(`{${names.map(([key, value]) => `${key}: ${value}`).join(", ")}}`, {
+    variables,
+    heterogeneous: true,
+  }).evaluate(bindings);
 }
 
 function same(actual: Value, expected: Value): boolean {
-  if (typeof actual === "number" && typeof expected === "number") return Object.is(actual, expected) || actual === expected;
+  if (typeof actual === "number" && typeof expected === "number")
+    return Object.is(actual, expected) || actual === expected;
   if (typeof actual !== typeof expected) return false;
   if (actual instanceof ListValue && expected instanceof ListValue)
-    return actual.size === expected.size && [...actual].every((item, index) => same(item, expected.at(index)));
-  if (actual instanceof MapValue && expected instanceof MapValue) return equal(actual, expected, new Evaluation([], 1e6));
-  if (actual instanceof Uint8Array && expected instanceof Uint8Array) return compare(actual, expected) === 0;
+    return (
+      actual.size === expected.size &&
+      [...actual].every((item, index) => same(item, expected.at(index)))
+    );
+  if (actual instanceof MapValue && expected instanceof MapValue)
+    return equal(actual, expected, new Evaluation([], 1e6));
+  if (actual instanceof Uint8Array && expected instanceof Uint8Array)
+    return compare(actual, expected) === 0;
   return equal(actual, expected, new Evaluation([], 1e6));
 }
 
@@ -140,23 +164,44 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
     let run = 0;
     for (const { name, original } of casesOf(suite)) {
       const { expr, bindings, resultMatcher } = original;
-      if (SKIPPED.test(expr) || original.container !== "" || original.disableMacros || original.disableCheck) continue;
-      const values = Object.entries(bindings).map(([variable, { kind }]) => [variable, kind.value && toValue(kind.value)] as const);
-      if (values.some(([variable, value]) => value === undefined || variable.includes("."))) continue;
+      if (
+        SKIPPED.test(expr) ||
+        original.container !== "" ||
+        original.disableMacros ||
+        original.disableCheck
+      )
+        continue;
+      const values = Object.entries(bindings).map(
+        ([variable, { kind }]) => [variable, kind.value && toValue(kind.value)] as const,
+      );
+      if (values.some(([variable, value]) => value === undefined || variable.includes(".")))
+        continue;
       run++;
-      const variables: Record<string, CelType> = Object.fromEntries(values.map(([variable]) => [variable, types.DYN]));
+      const variables: Record<string, CelType> = Object.fromEntries(
+        values.map(([variable]) => [variable, types.DYN]),
+      );
       let outcome: string;
       try {
-        const actual = compile(expr, { variables, heterogeneous: true, binds: true }).evaluate(Object.fromEntries(values));
+        const actual = compile(expr, { variables, heterogeneous: true, binds: true }).evaluate(
+          Object.fromEntries(values),
+        );
         const expected =
-          resultMatcher.case === "value" ? toValue(resultMatcher.value as ProtoValue) : resultMatcher.case === undefined ? true : undefined;
+          resultMatcher.case === "value"
+            ? toValue(resultMatcher.value as ProtoValue)
+            : resultMatcher.case === undefined
+              ? true
+              : undefined;
         outcome = expected !== undefined && same(actual, expected) ? "" : `got ${String(actual)}`;
         if (expected === undefined && resultMatcher.case === "value") outcome = "";
       } catch (error) {
         if (!(error instanceof CompileError || error instanceof EvaluationError)) throw error;
-        outcome = resultMatcher.case === "evalError" || resultMatcher.case === "anyEvalErrors" ? "" : `failed: ${error.message}`;
+        outcome =
+          resultMatcher.case === "evalError" || resultMatcher.case === "anyEvalErrors"
+            ? ""
+            : `failed: ${error.message}`;
       }
-      if (FAIL_IN_KUBERNETES.has(name)) outcome = outcome === "" ? "passed, unlike in Kubernetes" : "";
+      if (FAIL_IN_KUBERNETES.has(name))
+        outcome = outcome === "" ? "passed, unlike in Kubernetes" : "";
       if (outcome !== "") failures.push(`${name}: ${expr} → ${outcome}`);
     }
     assert.deepEqual(failures, [], `${failures.length} of ${run} fail`);

@@ -1,4 +1,7 @@
-/** Kubernetes folds constant conversions before an expression first runs, so it rejects `int('x')` even in an unreachable branch. */
+/**
+ * Kubernetes folds constant conversions before an expression first runs, so it rejects `int('x')`
+ * even in an unreachable branch.
+ */
 import type { Node } from "./ast.ts";
 import { EvaluationError } from "./errors.ts";
 import { Evaluation } from "./evaluation.ts";
@@ -12,9 +15,13 @@ export class ConstantConversions {
   /** Of nested conversions only the outermost is here, because it runs the others. */
   private readonly runs = new Map<Node, Run>();
 
-  /** Remembers a call of the function `name` if it converts a constant. The calls in its arguments must have been added before. */
+  /**
+   * Remembers a call of the function `name` if it converts a constant. The calls in its arguments
+   * must have been added before.
+   */
   add(call: Node, name: string, [argument]: readonly Node[], run: Run): void {
-    if (argument && NAMES.has(name) && (argument.kind === "const" || this.runs.delete(argument))) this.runs.set(call, run);
+    if (argument && NAMES.has(name) && (argument.kind === "const" || this.runs.delete(argument)))
+      this.runs.set(call, run);
   }
 
   /** Returns the error of the first conversion that fails. */

@@ -1,7 +1,17 @@
 /** Compares values, also across numeric types (CEL language definition, "Equality"). */
 import type { Evaluation } from "./evaluation.ts";
 import { JsonList } from "./json.ts";
-import { Duration, ListValue, MapValue, Opaque, Optional, Timestamp, TypeValue, Uint, type Value } from "./values.ts";
+import {
+  Duration,
+  ListValue,
+  MapValue,
+  Opaque,
+  Optional,
+  Timestamp,
+  TypeValue,
+  Uint,
+  type Value,
+} from "./values.ts";
 
 export function equal(a: Value, b: Value, evaluation: Evaluation): boolean {
   if (typeof a === "string" && typeof b === "string") {
@@ -12,7 +22,8 @@ export function equal(a: Value, b: Value, evaluation: Evaluation): boolean {
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b) === 0;
   if (a === b) return true;
   if (a instanceof ListValue && b instanceof ListValue) return equalLists(a, b, evaluation);
-  if (a instanceof MapValue && b instanceof MapValue) return a.typeName === b.typeName && equalMaps(a, b, evaluation);
+  if (a instanceof MapValue && b instanceof MapValue)
+    return a.typeName === b.typeName && equalMaps(a, b, evaluation);
   if (a instanceof Uint8Array && b instanceof Uint8Array) {
     if (a.length !== b.length) return false;
     evaluation.work(a.length);
@@ -36,7 +47,8 @@ function equalLists(a: ListValue, b: ListValue, evaluation: Evaluation): boolean
     const others = [...b];
     return [...a].every((item) => others.some((other) => equal(item, other, evaluation)));
   }
-  for (let index = 0; index < a.size; index++) if (!equal(a.at(index), b.at(index), evaluation)) return false;
+  for (let index = 0; index < a.size; index++)
+    if (!equal(a.at(index), b.at(index), evaluation)) return false;
   return true;
 }
 
@@ -45,7 +57,12 @@ function equalMaps(a: MapValue, b: MapValue, evaluation: Evaluation): boolean {
   for (const key of a.keys()) {
     const aValue = a.get(key);
     const other = b.get(key);
-    if (aValue === undefined || other === undefined ? aValue !== other : !equal(aValue, other, evaluation)) return false;
+    if (
+      aValue === undefined || other === undefined
+        ? aValue !== other
+        : !equal(aValue, other, evaluation)
+    )
+      return false;
   }
   return true;
 }
@@ -66,7 +83,8 @@ export const isNumeric = (value: Value): value is Numeric =>
 export function compareNumbers(a: Numeric, b: Numeric): number {
   const left = a instanceof Uint ? a.value : a;
   const right = b instanceof Uint ? b.value : b;
-  // As in cel-go, an int is converted to a double in order to compare it with one. This loses precision beyond 2^53.
+  // As in cel-go, an int is converted to a double in order to compare it with one. This loses
+  // precision beyond 2^53.
   const doubles = typeof left === "number" || typeof right === "number";
   const [x, y] = doubles ? [Number(left), Number(right)] : [left, right];
   if (Number.isNaN(x) || Number.isNaN(y)) return Number.NaN;
@@ -78,17 +96,24 @@ export function compare(a: Value, b: Value): number | undefined {
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b);
   if (typeof a === "string" && typeof b === "string") return compareText(a, b);
   if (typeof a === "boolean" && typeof b === "boolean") return Number(a) - Number(b);
-  if ((a instanceof Timestamp && b instanceof Timestamp) || (a instanceof Duration && b instanceof Duration)) {
+  if (
+    (a instanceof Timestamp && b instanceof Timestamp) ||
+    (a instanceof Duration && b instanceof Duration)
+  ) {
     return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0;
   }
   if (a instanceof Uint8Array && b instanceof Uint8Array) {
-    for (let index = 0; index < Math.min(a.length, b.length); index++) if (a[index] !== b[index]) return a[index]! - b[index]!;
+    for (let index = 0; index < Math.min(a.length, b.length); index++)
+      if (a[index] !== b[index]) return a[index]! - b[index]!;
     return a.length - b.length;
   }
   return undefined;
 }
 
-/** Compares texts by code points, which is also the order of UTF-8. JavaScript's own order differs above U+FFFF. */
+/**
+ * Compares texts by code points, which is also the order of UTF-8. JavaScript's own order differs
+ * above U+FFFF.
+ */
 function compareText(a: string, b: string): number {
   if (a === b) return 0;
   for (let index = 0; index < Math.min(a.length, b.length); index++) {

@@ -18,13 +18,16 @@ export class CompileError extends Error {
 }
 
 /**
- * Evaluation has failed, for example because of a missing key, a division by zero or a missing overload. `||` and `&&` may ignore
- * such an error.
+ * Evaluation has failed, for example because of a missing key, a division by zero or a missing
+ * overload. `||` and `&&` may ignore such an error.
  */
 export class EvaluationError extends Error {
   override name = "EvaluationError";
 
-  /** It has no stack trace. An expression can cause and ignore 100,000 errors, and their traces would take most of the time. */
+  /**
+   * It has no stack trace. An expression can cause and ignore 100,000 errors, and their traces
+   * would take most of the time.
+   */
   constructor(message: string, options?: ErrorOptions) {
     const limit: unknown = Reflect.get(Error, "stackTraceLimit");
     Reflect.set(Error, "stackTraceLimit", 0);
@@ -42,7 +45,10 @@ export class CostError extends Error {
   }
 }
 
-/** As in cel-go, a message has at most this many errors. Each repeats its line of the expression, so their size is limited, too. */
+/**
+ * As in cel-go, a message has at most this many errors. Each repeats its line of the expression, so
+ * their size is limited, too.
+ */
 const MAX_REPORTS = 100;
 const MAX_REPORTS_CHARS = 100_000;
 
@@ -55,7 +61,8 @@ function reportAll(expression: string, issues: readonly Issue[]): string {
     reports.push(text);
     chars += Math.max(text.length, expression.length);
   }
-  if (reports.length < issues.length) reports.push(`${issues.length - reports.length} more errors were truncated`);
+  if (reports.length < issues.length)
+    reports.push(`${issues.length - reports.length} more errors were truncated`);
   return reports.join("\n");
 }
 

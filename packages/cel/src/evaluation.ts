@@ -7,26 +7,33 @@ import type { Value } from "./values.ts";
 export const MAX_CALL_COST = 1_000_000;
 
 /**
- * The remaining cost that several expressions may use together (upstream: RuntimeCELCostBudget, 10,000,000 for the rules of one
- * object). One unit is roughly one evaluated node.
+ * The remaining cost that several expressions may use together (upstream: RuntimeCELCostBudget,
+ * 10,000,000 for the rules of one object). One unit is roughly one evaluated node.
  */
 export interface Budget {
   left: number;
-  /** What the evaluations have used so far of the work that costs leave out. `Evaluation` maintains these. */
+  /**
+   * What the evaluations have used so far of the work that costs leave out. `Evaluation` maintains
+   * these.
+   */
   workChars?: number;
   regex?: RegexBudget;
 }
 
 /**
- * Upstream's cost model counts some calls as one unit although they read their whole argument, such as size() of a string. This limits
- * the characters that such calls may read or build in one evaluation. The cost limit allows other calls 10,000,000.
+ * Upstream's cost model counts some calls as one unit although they read their whole argument, such
+ * as size() of a string. This limits the characters that such calls may read or build in one
+ * evaluation. The cost limit allows other calls 10,000,000.
  */
 const MAX_WORK_CHARS = 20_000_000;
 /** The same for all evaluations that share a budget. */
 const MAX_SHARED_WORK_CHARS = 50_000_000;
 
 export class Evaluation {
-  /** The values of all variables: the given bindings, and the variables of comprehensions and cel.bind. */
+  /**
+   * The values of all variables: the given bindings, and the variables of comprehensions and
+   * cel.bind.
+   */
   readonly slots: (Value | undefined)[];
   private cost = 0;
   private workChars = 0;
@@ -58,13 +65,15 @@ export class Evaluation {
   }
 
   /**
-   * Counts work that isn't part of the cost, so that costs stay those of upstream. Call it before doing the work.
+   * Counts work that isn't part of the cost, so that costs stay those of upstream. Call it before
+   * doing the work.
    * @throws CostError if there was too much
    */
   work(chars: number): void {
     this.workChars += chars;
     this.shared.workChars = (this.shared.workChars ?? 0) + chars;
-    if (this.workChars > MAX_WORK_CHARS || this.shared.workChars > MAX_SHARED_WORK_CHARS) throw new CostError();
+    if (this.workChars > MAX_WORK_CHARS || this.shared.workChars > MAX_SHARED_WORK_CHARS)
+      throw new CostError();
   }
 
   /** Counts the visit of list items or map entries as work. */

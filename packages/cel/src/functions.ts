@@ -3,7 +3,17 @@ import { assert, captures } from "@flotilla/base";
 import type { Evaluation } from "./evaluation.ts";
 import type { CelType } from "./types.ts";
 import * as types from "./types.ts";
-import { Duration, ListValue, MapValue, Opaque, Optional, Timestamp, TypeValue, Uint, type Value } from "./values.ts";
+import {
+  Duration,
+  ListValue,
+  MapValue,
+  Opaque,
+  Optional,
+  Timestamp,
+  TypeValue,
+  Uint,
+  type Value,
+} from "./values.ts";
 
 export interface Overload {
   name: string;
@@ -24,9 +34,22 @@ export type Library = readonly Overload[];
 type Run = (args: any[], evaluation: Evaluation) => Value;
 
 /** Declares a function: `fn("size", "list<A> -> int", …)`. */
-export const fn = (name: string, signature: string, run: Run): Overload => ({ name, member: false, ...signatureOf(signature), run });
-/** Declares a method: `method("contains", "string, string -> bool", …)`. The first parameter is the receiver. */
-export const method = (name: string, signature: string, run: Run): Overload => ({ name, member: true, ...signatureOf(signature), run });
+export const fn = (name: string, signature: string, run: Run): Overload => ({
+  name,
+  member: false,
+  ...signatureOf(signature),
+  run,
+});
+/**
+ * Declares a method: `method("contains", "string, string -> bool", …)`. The first parameter is the
+ * receiver.
+ */
+export const method = (name: string, signature: string, run: Run): Overload => ({
+  name,
+  member: true,
+  ...signatureOf(signature),
+  run,
+});
 
 function signatureOf(text: string): { parameters: CelType[]; result: CelType } {
   const [left, right] = text.split("->") as [string, string];
@@ -77,7 +100,10 @@ function typeOf(text: string): CelType {
   return SIMPLE[text] ?? types.opaque(text);
 }
 
-/** Tells whether a value may be an argument of this type. It doesn't check the contents of lists and maps. */
+/**
+ * Tells whether a value may be an argument of this type. It doesn't check the contents of lists and
+ * maps.
+ */
 export function accepts(type: CelType, value: Value): boolean {
   switch (type.kind) {
     case "param":
@@ -96,7 +122,10 @@ export function accepts(type: CelType, value: Value): boolean {
   }
 }
 
-const SIMPLE_CHECKS: Record<Extract<CelType, { kind: "simple" }>["name"], (value: Value) => boolean> = {
+const SIMPLE_CHECKS: Record<
+  Extract<CelType, { kind: "simple" }>["name"],
+  (value: Value) => boolean
+> = {
   dyn: () => true,
   bool: (value) => typeof value === "boolean",
   int: (value) => typeof value === "bigint",

@@ -1,4 +1,10 @@
-export { type CompileOptions, compile, compileWithCost, type EvaluateOptions, type Program } from "./compile.ts";
+export {
+  type CompileOptions,
+  compile,
+  compileWithCost,
+  type EvaluateOptions,
+  type Program,
+} from "./compile.ts";
 export { CompileError, CostError, EvaluationError, type Issue } from "./errors.ts";
 export { type Budget, Evaluation, MAX_CALL_COST } from "./evaluation.ts";
 export { readsField } from "./fields.ts";

@@ -1,14 +1,28 @@
 /**
- * Converts JSON to CEL values. Objects and lists are only wrapped, because an expression reads just a few fields of a large
- * object.
+ * Converts JSON to CEL values. Objects and lists are only wrapped, because an expression reads just
+ * a few fields of a large object.
  */
 import { fromBase64, isInt64, normalizeInt64, toBase64 } from "@flotilla/base";
 import { Evaluation } from "./evaluation.ts";
 import { formatDuration, formatTimestamp, parseDuration, parseTimestamp } from "./time.ts";
 import { type CelType, DYN } from "./types.ts";
-import { Duration, getTypeName, ListValue, MapValue, Opaque, Optional, Timestamp, TypeValue, Uint, type Value } from "./values.ts";
+import {
+  Duration,
+  getTypeName,
+  ListValue,
+  MapValue,
+  Opaque,
+  Optional,
+  Timestamp,
+  TypeValue,
+  Uint,
+  type Value,
+} from "./values.ts";
 
-/** Converts JSON to a value of the declared type. Numbers become int or double according to the type. For dyn, integers become int. */
+/**
+ * Converts JSON to a value of the declared type. Numbers become int or double according to the
+ * type. For dyn, integers become int.
+ */
 export function fromJson(json: unknown, type: CelType = DYN): Value {
   if (json === null || json === undefined) return null;
   switch (typeof json) {
@@ -56,7 +70,10 @@ function textValue(text: string, type: CelType): Value {
 export class JsonList extends ListValue {
   readonly items: readonly unknown[];
   private readonly element: CelType;
-  /** True for lists whose x-kubernetes-list-type is set or map. Such lists are equal regardless of their order. */
+  /**
+   * True for lists whose x-kubernetes-list-type is set or map. Such lists are equal regardless of
+   * their order.
+   */
   readonly unordered: boolean;
 
   constructor(items: readonly unknown[], element: CelType, unordered: boolean) {
@@ -92,7 +109,9 @@ export class JsonMap extends MapValue {
       const field = type.field(key);
       if (!field) return Object.hasOwn(this.json, key) ? fromJson(this.json[key]) : undefined;
       const json = Object.hasOwn(this.json, field.json) ? this.json[field.json] : field.absent;
-      return json === undefined || (json === null && field.nullIsAbsent) ? undefined : fromJson(json, field.type);
+      return json === undefined || (json === null && field.nullIsAbsent)
+        ? undefined
+        : fromJson(json, field.type);
     }
     if (!Object.hasOwn(this.json, key) || this.json[key] === undefined) return undefined;
     return fromJson(this.json[key], type.kind === "map" ? type.value : DYN);
@@ -102,7 +121,10 @@ export class JsonMap extends MapValue {
   }
 }
 
-/** An object whose fields are computed when they are first read. It holds the variables of an admission policy. */
+/**
+ * An object whose fields are computed when they are first read. It holds the variables of an
+ * admission policy.
+ */
 export class LazyObject extends MapValue {
   private readonly fields: ReadonlyMap<string, () => Value>;
   private readonly known = new Map<string, Value>();
@@ -127,8 +149,8 @@ export class LazyObject extends MapValue {
 }
 
 /**
- * Counts the work of writing out a whole value. That can be exponentially more than it cost to build, because a list can contain the same
- * list many times.
+ * Counts the work of writing out a whole value. That can be exponentially more than it cost to
+ * build, because a list can contain the same list many times.
  * @throws CostError
  */
 export function countWork(value: Value, evaluation: Evaluation): void {
@@ -149,7 +171,8 @@ export function countWork(value: Value, evaluation: Evaluation): void {
 function countJson(json: unknown, evaluation: Evaluation): void {
   evaluation.workOnItems(1);
   if (typeof json === "string") evaluation.work(json.length);
-  else if (typeof json === "object" && json !== null) for (const member of Object.values(json)) countJson(member, evaluation);
+  else if (typeof json === "object" && json !== null)
+    for (const member of Object.values(json)) countJson(member, evaluation);
 }
 
 /**
@@ -158,14 +181,22 @@ function countJson(json: unknown, evaluation: Evaluation): void {
  */
 export function toJson(value: Value): unknown {
   // Wrapped JSON is returned as it is, at no cost.
-  if (!(value instanceof JsonList || value instanceof JsonMap)) countWork(value, new Evaluation([], 0));
+  if (!(value instanceof JsonList || value instanceof JsonMap))
+    countWork(value, new Evaluation([], 0));
   return convert(value);
 }
 
 function convert(value: Value): unknown {
-  if (value === null || typeof value === "string" || typeof value === "boolean" || typeof value === "number") return value;
+  if (
+    value === null ||
+    typeof value === "string" ||
+    typeof value === "boolean" ||
+    typeof value === "number"
+  )
+    return value;
   if (typeof value === "bigint") return normalizeInt64(value);
-  if (value instanceof Uint) return isInt64(value.value) ? normalizeInt64(value.value) : Number(value.value);
+  if (value instanceof Uint)
+    return isInt64(value.value) ? normalizeInt64(value.value) : Number(value.value);
   if (value instanceof Uint8Array) return toBase64(value);
   if (value instanceof Timestamp) return formatTimestamp(value);
   if (value instanceof Duration) return formatDuration(value);
@@ -173,6 +204,9 @@ function convert(value: Value): unknown {
   if (value instanceof JsonList) return value.items;
   if (value instanceof ListValue) return Array.from(value, convert);
   if (value instanceof JsonMap) return value.json;
-  if (value instanceof MapValue) return Object.fromEntries(value.pairs().map(([key, item]) => [String(convert(key)), convert(item)]));
+  if (value instanceof MapValue)
+    return Object.fromEntries(
+      value.pairs().map(([key, item]) => [String(convert(key)), convert(item)]),
+    );
   return getTypeName(value);
 }

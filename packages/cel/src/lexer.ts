@@ -11,11 +11,16 @@ export interface Token {
 }
 
 /** Words that can't be identifiers. Fields may still have these names. */
-const RESERVED = new Set("as break const continue else for function if import let loop package namespace return var void while".split(" "));
+const RESERVED = new Set(
+  "as break const continue else for function if import let loop package namespace return var void while".split(
+    " ",
+  ),
+);
 export const isReserved = (word: string): boolean => RESERVED.has(word);
 
 const SPACE = /[\t\n\f\r ]+|\/\/[^\n]*/y;
-const NUMBER = /0[xX][0-9a-fA-F]+[uU]?|(?:\d+\.\d+|\.\d+)(?:[eE][+-]?\d+)?|\d+[eE][+-]?\d+|\d+[uU]?/y;
+const NUMBER =
+  /0[xX][0-9a-fA-F]+[uU]?|(?:\d+\.\d+|\.\d+)(?:[eE][+-]?\d+)?|\d+[eE][+-]?\d+|\d+[uU]?/y;
 const IDENT = /[_a-zA-Z][_a-zA-Z0-9]*/y;
 const QUOTED = /`([a-zA-Z0-9_.\-/ ]+)`/y;
 const STRING = /(?:[rR]?[bB]?|[bB][rR])(?:"""|'''|"|')/y;
@@ -37,7 +42,10 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
   };
   const fail = (message: string, where: number): never => reject(`Syntax error: ${message}`, where);
   const skip = (end: number) => {
-    issues.push({ at, message: `Syntax error: token recognition error at: '${text.slice(at, end)}'` });
+    issues.push({
+      at,
+      message: `Syntax error: token recognition error at: '${text.slice(at, end)}'`,
+    });
     at = end;
   };
   while (at < text.length) {
@@ -47,21 +55,36 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
       at += found[0].length;
     } else if ((found = take(STRING))) {
       const quote = found[0].replace(/^[rb]*/i, "");
-      const { value, end } = stringLiteral(text, start, found[0].slice(0, -quote.length), quote, fail);
+      const { value, end } = stringLiteral(
+        text,
+        start,
+        found[0].slice(0, -quote.length),
+        quote,
+        fail,
+      );
       if (value === undefined) skip(end);
       else {
         at = end;
         tokens.push({ kind: "const", text: text.slice(start, end), at: start, value });
       }
-    } else if ((found = take(NUMBER)) && !(found[0].startsWith(".") && tokens.at(-1)?.kind === "ident")) {
+    } else if (
+      (found = take(NUMBER)) &&
+      !(found[0].startsWith(".") && tokens.at(-1)?.kind === "ident")
+    ) {
       at += found[0].length;
-      tokens.push({ kind: "const", text: found[0], at: start, value: numberOf(found[0], reject, start) });
+      tokens.push({
+        kind: "const",
+        text: found[0],
+        at: start,
+        value: numberOf(found[0], reject, start),
+      });
     } else if ((found = take(IDENT))) {
       at += found[0].length;
       const word = found[0];
       const keyword = KEYWORDS.get(word);
       if (word === "in") tokens.push({ kind: "op", text: word, at: start });
-      else if (keyword !== undefined) tokens.push({ kind: "const", text: word, at: start, value: keyword });
+      else if (keyword !== undefined)
+        tokens.push({ kind: "const", text: word, at: start, value: keyword });
       else tokens.push({ kind: "ident", text: word, at: start });
     } else if ((found = take(QUOTED))) {
       at += found[0].length;
@@ -78,7 +101,11 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
   return tokens;
 }
 
-function numberOf(literal: string, fail: (message: string, at: number) => never, at: number): Value {
+function numberOf(
+  literal: string,
+  fail: (message: string, at: number) => never,
+  at: number,
+): Value {
   if (/[uU]$/.test(literal)) {
     const value = BigInt(literal.slice(0, -1));
     return value < MAX_UINT ? new Uint(value) : fail("invalid uint literal", at);
@@ -104,7 +131,8 @@ function stringLiteral(
   let at = open;
   while (!text.startsWith(quote, at)) {
     const char = text[at];
-    if (char === undefined || (quote.length === 1 && (char === "\n" || char === "\r"))) return { end: Math.min(at, text.length) };
+    if (char === undefined || (quote.length === 1 && (char === "\n" || char === "\r")))
+      return { end: Math.min(at, text.length) };
     at += char === "\\" && !raw ? 2 : 1;
   }
   const body = text.slice(open, at);

@@ -5,7 +5,8 @@ import { CostError } from "./errors.ts";
 import { toJson } from "./json.ts";
 import { STRING } from "./types.ts";
 
-const run = (expression: string, text = "") => compile(expression, { variables: { text: STRING } }).evaluate({ text });
+const run = (expression: string, text = "") =>
+  compile(expression, { variables: { text: STRING } }).evaluate({ text });
 const LONG = "x".repeat(300_000);
 const DOUBLED = `[[1]]${".map(x, [x, x])".repeat(28)}`;
 
@@ -14,7 +15,12 @@ test("long bytes are converted to JSON", () => {
 });
 
 test("work that upstream's costs leave out is limited, too", () => {
-  for (const call of ["text.size() > 0", "bytes(text) != b''", "text.startsWith(text)", "timestamp(i).getHours('Asia/Tokyo') >= 0"])
+  for (const call of [
+    "text.size() > 0",
+    "bytes(text) != b''",
+    "text.startsWith(text)",
+    "timestamp(i).getHours('Asia/Tokyo') >= 0",
+  ])
     assert.throws(() => run(`lists.range(20000).all(i, ${call})`, LONG), CostError, call);
   assert.throws(() => run("text.replace('x', text)", "x".repeat(10_000)), CostError);
   assert.equal(run("text.size()", `${LONG}😀`), 300_001n);
@@ -34,8 +40,14 @@ test("compiling is limited: errors, types and regular expressions", () => {
 });
 
 test("the work of regular expressions is limited, whether it is compiling or matching", () => {
-  assert.throws(() => run("lists.range(300).all(i, !''.matches(string(i) + '.{1000}'))"), CostError);
-  assert.throws(() => run("'a'.matches(text)", `(?i)${"[B-\\x{1e900}]".repeat(4)}`), /expression too large/);
+  assert.throws(
+    () => run("lists.range(300).all(i, !''.matches(string(i) + '.{1000}'))"),
+    CostError,
+  );
+  assert.throws(
+    () => run("'a'.matches(text)", `(?i)${"[B-\\x{1e900}]".repeat(4)}`),
+    /expression too large/,
+  );
   assert.equal(run("'ЯБ'.matches(text)", "(?i)^[а-яё]+$"), true);
   assert.equal(run("text.matches('^[a-z]*$')", LONG), true);
 });

@@ -19,7 +19,12 @@ const textOf = (node: Node | undefined): string | undefined =>
   node?.kind === "const" && typeof node.value === "string" ? node.value : undefined;
 
 /** @param args the arguments of a call of the function `name`. A receiver is the first one */
-export function checkLiterals(compiler: Compiler, name: string, at: number, args: readonly Node[]): void {
+export function checkLiterals(
+  compiler: Compiler,
+  name: string,
+  at: number,
+  args: readonly Node[],
+): void {
   if (name === "format") return checkFormat(compiler, at, args);
   const [index, parse] = PARSERS.get(name) ?? [];
   const argument = index === undefined ? undefined : args[index];
@@ -43,11 +48,17 @@ function checkFormat(compiler: Compiler, at: number, [receiver, list]: readonly 
     for (const verb of parseClauses(text, elements.length)) {
       const { node } = elements[used++]!;
       const type = compiler.types.get(node)!;
-      const problem = isDyn(type) ? undefined : typeProblem(verb, typeText(type).replace(/\(.*/, ""), true);
+      const problem = isDyn(type)
+        ? undefined
+        : typeProblem(verb, typeText(type).replace(/\(.*/, ""), true);
       if (problem) return report(node.at, problem);
     }
   } catch (error) {
     return report(at, (error as Error).message);
   }
-  if (used < elements.length) report(at, `too many arguments supplied to string.format (expected ${used}, got ${elements.length})`);
+  if (used < elements.length)
+    report(
+      at,
+      `too many arguments supplied to string.format (expected ${used}, got ${elements.length})`,
+    );
 }

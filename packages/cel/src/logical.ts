@@ -2,10 +2,15 @@ import { CostError, EvaluationError } from "./errors.ts";
 import type { Value } from "./values.ts";
 
 /**
- * Evaluates `||` (`shortCircuit` is true) or `&&` (`shortCircuit` is false) over any number of terms. A term with the value `shortCircuit`
- * determines the result, even if earlier terms have failed. If there is none, the first error is thrown.
+ * Evaluates `||` (`shortCircuit` is true) or `&&` (`shortCircuit` is false) over any number of
+ * terms. A term with the value `shortCircuit` determines the result, even if earlier terms have
+ * failed. If there is none, the first error is thrown.
  */
-export function logical<T>(terms: readonly T[], evaluate: (term: T) => Value, shortCircuit: boolean): boolean {
+export function logical<T>(
+  terms: readonly T[],
+  evaluate: (term: T) => Value,
+  shortCircuit: boolean,
+): boolean {
   let failure: unknown;
   for (const term of terms) {
     try {

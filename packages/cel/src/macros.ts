@@ -35,24 +35,41 @@ const SHAPES: Record<string, Shape> = {
 const misused = ({ at }: Node, message: string): Issue => ({ at, message });
 
 /**
- * Returns the macro's node, undefined if the call is an ordinary method, or an error if the macro is used wrongly.
+ * Returns the macro's node, undefined if the call is an ordinary method, or an error if the macro
+ * is used wrongly.
  * @param binds whether cel.bind is a macro
  */
-export function memberMacro(target: Node, name: string, args: readonly Node[], at: number, binds: boolean): Node | Issue | undefined {
-  if (binds && target.kind === "ident" && target.name === "cel" && name === "bind" && hasLength(args, 3)) return bind(args, at);
+export function memberMacro(
+  target: Node,
+  name: string,
+  args: readonly Node[],
+  at: number,
+  binds: boolean,
+): Node | Issue | undefined {
+  if (
+    binds &&
+    target.kind === "ident" &&
+    target.name === "cel" &&
+    name === "bind" &&
+    hasLength(args, 3)
+  )
+    return bind(args, at);
   if ((name === "optMap" || name === "optFlatMap") && hasLength(args, 2)) {
     const [variable, body] = args;
-    if (variable.kind !== "ident") return misused(variable, `${name}() variable name must be a simple identifier`);
+    if (variable.kind !== "ident")
+      return misused(variable, `${name}() variable name must be a simple identifier`);
     return { kind: "optMap", at, target, name: variable.name, body, flat: name === "optFlatMap" };
   }
   const shape = SHAPES[`${name}/${args.length}`];
   if (!shape || !hasAtLeast(args, 2)) return undefined;
   const [first, second] = args;
   if (first.kind !== "ident") return misused(first, "argument must be a simple name");
-  if (shape.variables === 2 && second.kind !== "ident") return misused(second, "argument must be a simple name");
+  if (shape.variables === 2 && second.kind !== "ident")
+    return misused(second, "argument must be a simple name");
   if (shape.variables === 2 && second.kind === "ident" && second.name === first.name)
     return misused(second, `duplicate variable name: ${first.name}`);
-  if (first.name === "__result__") return misused(first, "iteration variable overwrites accumulator variable");
+  if (first.name === "__result__")
+    return misused(first, "iteration variable overwrites accumulator variable");
   return {
     kind: "comprehension",
     at,
@@ -66,6 +83,7 @@ export function memberMacro(target: Node, name: string, args: readonly Node[], a
 }
 
 function bind([variable, value, body]: Tuple<Node, 3>, at: number): Node | Issue {
-  if (variable.kind !== "ident") return misused(variable, "cel.bind() variable names must be simple identifiers");
+  if (variable.kind !== "ident")
+    return misused(variable, "cel.bind() variable names must be simple identifiers");
   return { kind: "bind", at, name: variable.name, value, body };
 }

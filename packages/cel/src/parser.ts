@@ -1,10 +1,16 @@
-/** Builds the syntax tree from tokens, following the precedence of operators. It also recognizes macros. */
+/**
+ * Builds the syntax tree from tokens, following the precedence of operators. It also recognizes
+ * macros.
+ */
 import type { MessageField, Node } from "./ast.ts";
 import { CompileError, type Issue } from "./errors.ts";
 import { isReserved, type Token, tokenize } from "./lexer.ts";
 import { memberMacro } from "./macros.ts";
 
-/** The deepest nesting that is allowed, as in cel-go. The limit is needed because the later steps are recursive. */
+/**
+ * The deepest nesting that is allowed, as in cel-go. The limit is needed because the later steps
+ * are recursive.
+ */
 const MAX_DEPTH = 250;
 /** The longest expression in code points, as in upstream. */
 const MAX_LENGTH = 100_000;
@@ -19,7 +25,12 @@ const RELATIONS = new Set(["==", "!=", "<", "<=", ">", ">=", "in"]);
  */
 export function parse(text: string, binds = false): Node {
   if (text.length > MAX_LENGTH) {
-    throw new CompileError("", [{ at: 0, message: `expression code point size exceeds limit: size: ${text.length}, limit ${MAX_LENGTH}` }]);
+    throw new CompileError("", [
+      {
+        at: 0,
+        message: `expression code point size exceeds limit: size: ${text.length}, limit ${MAX_LENGTH}`,
+      },
+    ]);
   }
   const issues: Issue[] = [];
   const tokens = tokenize(text, issues);
@@ -96,25 +107,37 @@ class Parser {
   }
 
   /**
-   * Formats the error like cel-go's parser, which tries to recover by dropping the token if the next one fits, or by assuming a missing
-   * bracket or colon.
+   * Formats the error like cel-go's parser, which tries to recover by dropping the token if the
+   * next one fits, or by assuming a missing bracket or colon.
    * @param expected the expected tokens, by default the start of an expression
    */
   private unexpected(expected = EXPRESSION): never {
     const token = this.peek;
     const next = this.tokens[this.next + 1];
-    const fits = expected === EXPRESSION ? startsExpression(next) : expected.includes(next?.kind === "end" ? "<EOF>" : `'${next?.text}'`);
-    if (next && fits) this.fail(token.at, `Syntax error: extraneous input '${token.text}' expecting ${expected}`);
-    const isMissing = expected === "':'" ? startsExpression(token) : ["')'", "']'", "'}'"].includes(expected) && token.kind === "end";
+    const fits =
+      expected === EXPRESSION
+        ? startsExpression(next)
+        : expected.includes(next?.kind === "end" ? "<EOF>" : `'${next?.text}'`);
+    if (next && fits)
+      this.fail(token.at, `Syntax error: extraneous input '${token.text}' expecting ${expected}`);
+    const isMissing =
+      expected === "':'"
+        ? startsExpression(token)
+        : ["')'", "']'", "'}'"].includes(expected) && token.kind === "end";
     if (isMissing) this.fail(token.at, `Syntax error: missing ${expected} at '${token.text}'`);
-    const issue = (at: Token) => ({ at: at.at, message: `Syntax error: mismatched input '${at.text}' expecting ${expected}` });
+    const issue = (at: Token) => ({
+      at: at.at,
+      message: `Syntax error: mismatched input '${at.text}' expecting ${expected}`,
+    });
     // After a token that can't begin an expression, the parser still looks for one.
-    const keepsScanning = expected === EXPRESSION && next?.kind === "end" && !")]}".includes(token.text);
+    const keepsScanning =
+      expected === EXPRESSION && next?.kind === "end" && !")]}".includes(token.text);
     throw new CompileError(this.text, [issue(token), ...(keepsScanning ? [issue(next)] : [])]);
   }
 
   private nested<T>(parse: () => T): T {
-    if (++this.depth > MAX_DEPTH) this.fail(this.peek.at, `expression recursion limit exceeded: ${MAX_DEPTH}`);
+    if (++this.depth > MAX_DEPTH)
+      this.fail(this.peek.at, `expression recursion limit exceeded: ${MAX_DEPTH}`);
     try {
       return parse();
     } finally {
@@ -134,7 +157,8 @@ class Parser {
   }
 
   private logical(kind: "or" | "and"): Node {
-    const parseOperand = (): Node => (kind === "or" ? this.logical("and") : this.binary(RELATIONS, () => this.sum()));
+    const parseOperand = (): Node =>
+      kind === "or" ? this.logical("and") : this.binary(RELATIONS, () => this.sum());
     const first = parseOperand();
     const operator = kind === "or" ? "||" : "&&";
     if (!this.is(operator)) return first;
@@ -153,7 +177,13 @@ class Parser {
     for (let chain = 0; this.peek.kind === "op" && operators.has(this.peek.text); chain++) {
       const { text, at } = this.take();
       if (chain >= MAX_CHAIN) this.fail(at, `expression recursion limit exceeded: ${MAX_CHAIN}`);
-      left = { kind: "call", at, name: text === "in" ? "@in" : `_${text}_`, target: undefined, args: [left, parseOperand()] };
+      left = {
+        kind: "call",
+        at,
+        name: text === "in" ? "@in" : `_${text}_`,
+        target: undefined,
+        args: [left, parseOperand()],
+      };
     }
     return left;
   }
@@ -166,13 +196,26 @@ class Parser {
       if (count === 0) continue;
       return this.nested(() => {
         const { kind, value } = this.peek;
-        if (operator === "-" && count === 1 && kind === "const" && (typeof value === "bigint" || typeof value === "number")) {
+        if (
+          operator === "-" &&
+          count === 1 &&
+          kind === "const" &&
+          (typeof value === "bigint" || typeof value === "number")
+        ) {
           this.next++;
           return this.suffixes({ kind: "const", at: token.at, value: -value });
         }
         const operand = this.member();
         // Two equal operators cancel each other out: --x is x.
-        return count % 2 === 0 ? operand : { kind: "call", at: token.at, name: `${operator}_`, target: undefined, args: [operand] };
+        return count % 2 === 0
+          ? operand
+          : {
+              kind: "call",
+              at: token.at,
+              name: `${operator}_`,
+              target: undefined,
+              args: [operand],
+            };
       });
     }
     return this.member();
@@ -186,7 +229,8 @@ class Parser {
     let node = first;
     for (let chain = 0; ; chain++) {
       const token = this.peek;
-      if (chain > MAX_CHAIN) this.fail(token.at, `expression recursion limit exceeded: ${MAX_CHAIN}`);
+      if (chain > MAX_CHAIN)
+        this.fail(token.at, `expression recursion limit exceeded: ${MAX_CHAIN}`);
       if (this.accept(".") || this.accept(".?")) node = this.selection(node, token);
       else if (this.accept("[") || this.accept("[?")) {
         if (this.atEnd) this.unexpected(EXPRESSION.replace("'!', ", "'!', '?', "));
@@ -201,10 +245,14 @@ class Parser {
     const name = this.take();
     const optional = dot.text === ".?";
     if (name.kind !== "ident" && name.kind !== "quoted") {
-      this.fail(name.at, `Syntax error: no viable alternative at input '${dot.text}${name.kind === "end" ? "" : name.text}'`);
+      this.fail(
+        name.at,
+        `Syntax error: no viable alternative at input '${dot.text}${name.kind === "end" ? "" : name.text}'`,
+      );
     }
     if (name.kind === "quoted") this.fail(name.at, "unsupported syntax: '`'");
-    if (optional || !this.is("(")) return { kind: "select", at: dot.at, operand, field: name.text, optional };
+    if (optional || !this.is("("))
+      return { kind: "select", at: dot.at, operand, field: name.text, optional };
     const open = this.peek;
     const args = this.arguments();
     const macro = memberMacro(operand, name.text, args, open.at, this.binds);
@@ -243,7 +291,10 @@ class Parser {
     const rooted = this.accept(".") !== undefined;
     const name = this.peek;
     if (name.kind !== "ident" && rooted) {
-      this.fail(name.at, `Syntax error: no viable alternative at input '.${name.kind === "end" ? "" : name.text}'`);
+      this.fail(
+        name.at,
+        `Syntax error: no viable alternative at input '.${name.kind === "end" ? "" : name.text}'`,
+      );
     }
     if (name.kind !== "ident") this.unexpected();
     this.next++;
@@ -257,8 +308,10 @@ class Parser {
     const open = this.peek;
     const args = this.arguments();
     const [only] = args;
-    if (name.text !== "has" || !only || args.length > 1) return { kind: "call", at: open.at, name: name.text, target: undefined, args };
-    if (only.kind !== "select" || only.optional) this.fail(only.at, "invalid argument to has() macro");
+    if (name.text !== "has" || !only || args.length > 1)
+      return { kind: "call", at: open.at, name: name.text, target: undefined, args };
+    if (only.kind !== "select" || only.optional)
+      this.fail(only.at, "invalid argument to has() macro");
     return { kind: "test", at: open.at, operand: only.operand, field: only.field };
   }
 
@@ -292,7 +345,9 @@ class Parser {
     return { kind: "map", at, entries };
   }
 
-  /** Tells whether an object literal `Name{` or `a.b.Name{` follows, without consuming any tokens. */
+  /**
+   * Tells whether an object literal `Name{` or `a.b.Name{` follows, without consuming any tokens.
+   */
   private isMessage(): boolean {
     let at = this.next;
     while (this.tokens[at]?.text === "." && this.tokens[at + 1]?.kind === "ident") at += 2;
@@ -319,12 +374,16 @@ class Parser {
 }
 
 /** What an expression can begin with. */
-const EXPRESSION = "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
+const EXPRESSION =
+  "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 const AFTER_BRACKET = EXPRESSION.replace("'-', '!', ", "',', '-', '!', '?', ");
 const FIRST_ELEMENT = AFTER_BRACKET.replace("'[', ", "'[', ']', ");
 const FIRST_ENTRY = AFTER_BRACKET.replace("'{', ", "'{', '}', ");
 const startsExpression = (token: Token | undefined): boolean =>
-  token !== undefined && (token.kind === "const" || token.kind === "ident" || (token.kind === "op" && "[{(.-!".includes(token.text)));
+  token !== undefined &&
+  (token.kind === "const" ||
+    token.kind === "ident" ||
+    (token.kind === "op" && "[{(.-!".includes(token.text)));
 
 const SUMS = new Set(["+", "-"]);
 const PRODUCTS = new Set(["*", "/", "%"]);

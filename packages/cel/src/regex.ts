@@ -1,5 +1,10 @@
 /** Regular expressions in the syntax of RE2, which run in linear time. */
-import { compilePattern, RegexBudgetError, testPattern, withRegexBudget } from "@flotilla/api/custom/regex.ts";
+import {
+  compilePattern,
+  RegexBudgetError,
+  testPattern,
+  withRegexBudget,
+} from "@flotilla/api/custom/regex.ts";
 import { findFrom } from "@flotilla/api/custom/regex-search.ts";
 import { CostError, EvaluationError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
@@ -8,15 +13,21 @@ const MAX_PATTERN_CHARS = 10_000;
 
 /** @throws EvaluationError with the message of Go's regexp; RegexBudgetError */
 export function compileRegex(pattern: string): ReturnType<typeof compilePattern> {
-  if (pattern.length > MAX_PATTERN_CHARS) throw new EvaluationError("error parsing regexp: expression too large");
+  if (pattern.length > MAX_PATTERN_CHARS)
+    throw new EvaluationError("error parsing regexp: expression too large");
   try {
     return compilePattern(pattern);
   } catch (error) {
-    throw error instanceof RegexBudgetError ? error : new EvaluationError((error as Error).message, { cause: error });
+    throw error instanceof RegexBudgetError
+      ? error
+      : new EvaluationError((error as Error).message, { cause: error });
   }
 }
 
-/** Upstream's costs only depend on the length of a pattern, so its real work is limited separately. @throws CostError */
+/**
+ * Upstream's costs only depend on the length of a pattern, so its real work is limited separately.
+ * @throws CostError
+ */
 function limited<T>(evaluation: Evaluation, run: () => T): T {
   try {
     return withRegexBudget(evaluation.regexBudget, run);
@@ -30,13 +41,21 @@ export function matches(text: string, pattern: string, evaluation: Evaluation): 
   return limited(evaluation, () => testPattern(compileRegex(pattern), text));
 }
 
-/** Charges for matching, as in upstream: a tenth of the text's length times a quarter of the pattern's length. */
+/**
+ * Charges for matching, as in upstream: a tenth of the text's length times a quarter of the
+ * pattern's length.
+ */
 function chargeRegex(text: string, pattern: string, evaluation: Evaluation): void {
   evaluation.charge(Math.ceil((text.length + 1) / 10) * Math.ceil(pattern.length / 4));
 }
 
 /** Returns the matches from left to right, without overlaps. There are at most `max`. */
-export function findAll(text: string, pattern: string, max: number, evaluation: Evaluation): string[] {
+export function findAll(
+  text: string,
+  pattern: string,
+  max: number,
+  evaluation: Evaluation,
+): string[] {
   return limited(evaluation, () => search(text, pattern, max, evaluation));
 }
 

@@ -3,12 +3,16 @@ import { parseDurationNanos } from "@flotilla/base";
 import { EvaluationError } from "./errors.ts";
 import { Duration, Timestamp } from "./values.ts";
 
-const RFC3339 = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?([Zz]|[+-]\d\d:\d\d)$/;
+const RFC3339 =
+  /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?([Zz]|[+-]\d\d:\d\d)$/;
 
 export function parseTimestamp(text: string): Timestamp {
   const match = RFC3339.exec(text);
-  const timeMs = match?.[8] ? Date.parse(`${text.slice(0, 19).toUpperCase()}${match[8].toUpperCase()}`) : Number.NaN;
-  if (!match || Number.isNaN(timeMs)) throw new EvaluationError(`invalid timestamp: ${JSON.stringify(text)}`);
+  const timeMs = match?.[8]
+    ? Date.parse(`${text.slice(0, 19).toUpperCase()}${match[8].toUpperCase()}`)
+    : Number.NaN;
+  if (!match || Number.isNaN(timeMs))
+    throw new EvaluationError(`invalid timestamp: ${JSON.stringify(text)}`);
   return new Timestamp(BigInt(timeMs) * 1_000_000n + BigInt((match[7] ?? "").padEnd(9, "0")));
 }
 
@@ -34,6 +38,7 @@ export function parseDuration(text: string): Duration {
 export function formatDuration({ nanos }: Duration): string {
   const magnitude = nanos < 0n ? -nanos : nanos;
   const fraction = magnitude % 1_000_000_000n;
-  const decimals = fraction === 0n ? "" : `.${String(fraction).padStart(9, "0").replace(/0+$/, "")}`;
+  const decimals =
+    fraction === 0n ? "" : `.${String(fraction).padStart(9, "0").replace(/0+$/, "")}`;
   return `${nanos < 0n ? "-" : ""}${magnitude / 1_000_000_000n}${decimals}s`;
 }

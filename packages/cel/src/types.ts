@@ -1,13 +1,14 @@
 /**
- * The types that the checker uses. `maxSize` limits the size that cost estimates assume (cost/estimate.ts): the number of
- * characters, bytes, elements or entries.
+ * The types that the checker uses. `maxSize` limits the size that cost estimates assume
+ * (cost/estimate.ts): the number of characters, bytes, elements or entries.
  */
 
 export type CelType =
   /** A `nullable` type is checked like any other, but its values may be null at run time. */
   | { kind: "simple"; name: SimpleName; maxSize?: number; nullable?: true }
   | { kind: "list"; element: CelType; unordered?: boolean; maxSize?: number }
-  // With `sizedFields`, estimates know the size of `map.key`, too, and not only that of `map["key"]`.
+  // With `sizedFields`, estimates know the size of `map.key`, too, and not only that of
+  // `map["key"]`.
   | { kind: "map"; key: CelType; value: CelType; maxSize?: number; sizedFields?: true }
   | ObjectType
   | { kind: "optional"; value: CelType }
@@ -16,14 +17,28 @@ export type CelType =
   /** A type variable in a signature, such as A or B. */
   | { kind: "param"; name: string };
 
-type SimpleName = "dyn" | "bool" | "int" | "uint" | "double" | "string" | "bytes" | "null_type" | "timestamp" | "duration" | "type";
+type SimpleName =
+  | "dyn"
+  | "bool"
+  | "int"
+  | "uint"
+  | "double"
+  | "string"
+  | "bytes"
+  | "null_type"
+  | "timestamp"
+  | "duration"
+  | "type";
 
 export interface ObjectType {
   kind: "object";
   name: string;
   /** Tells types apart that have the same name, such as the objects of a schema. */
   origin?: object;
-  /** Finds a field by its name in expressions. This is a function because types may contain themselves. */
+  /**
+   * Finds a field by its name in expressions. This is a function because types may contain
+   * themselves.
+   */
   field(name: string): FieldType | undefined;
 }
 
@@ -31,7 +46,10 @@ export interface FieldType {
   type: CelType;
   /** The name of the field in JSON. */
   json: string;
-  /** The value of an absent field. It is used for built-in types, since the defaults of schemas have been applied before. */
+  /**
+   * The value of an absent field. It is used for built-in types, since the defaults of schemas have
+   * been applied before.
+   */
   absent?: unknown;
   /** Whether a field that is null counts as absent, as in custom resources. */
   nullIsAbsent?: true;
@@ -43,7 +61,10 @@ type Sized = Extract<CelType, { maxSize?: number }>;
 const simple = (name: SimpleName): Simple => ({ kind: "simple", name });
 
 export const DYN = simple("dyn");
-/** The type of values that nothing is known about yet, such as the elements of []. Unlike DYN, it gives way to any other type. */
+/**
+ * The type of values that nothing is known about yet, such as the elements of []. Unlike DYN, it
+ * gives way to any other type.
+ */
 export const OPEN = simple("dyn");
 export const BOOL = simple("bool");
 export const INT = simple("int");
@@ -56,7 +77,11 @@ export const TIMESTAMP = simple("timestamp");
 export const DURATION = simple("duration");
 export const TYPE = simple("type");
 
-export const listOf = (element: CelType, unordered = false): Sized => ({ kind: "list", element, ...(unordered ? { unordered } : {}) });
+export const listOf = (element: CelType, unordered = false): Sized => ({
+  kind: "list",
+  element,
+  ...(unordered ? { unordered } : {}),
+});
 export const mapOf = (key: CelType, value: CelType): Sized => ({ kind: "map", key, value });
 /** Returns the same type with a limit for the size of its values. */
 export const atMost = <T extends Sized>(type: T, maxSize: number): T => ({ ...type, maxSize });
@@ -79,12 +104,18 @@ export const isDyn = (type: CelType): boolean => type.kind === "simple" && type.
 
 const typeSizes = new WeakMap<CelType, number>();
 
-/** Returns the number of parts that a type has when it is written out. Each `map(x, {x: x})` doubles it. */
+/**
+ * Returns the number of parts that a type has when it is written out. Each `map(x, {x: x})` doubles
+ * it.
+ */
 export function typeSize(type: CelType): number {
   if (type.kind !== "list" && type.kind !== "map" && type.kind !== "optional") return 1;
   let size = typeSizes.get(type);
   if (size === undefined) {
-    size = 1 + typeSize(type.kind === "list" ? type.element : type.value) + (type.kind === "map" ? typeSize(type.key) : 0);
+    size =
+      1 +
+      typeSize(type.kind === "list" ? type.element : type.value) +
+      (type.kind === "map" ? typeSize(type.key) : 0);
     typeSizes.set(type, size);
   }
   return size;
@@ -112,8 +143,8 @@ export function typeText(type: CelType): string {
 export type Bindings = Map<string, CelType>;
 
 /**
- * Tells whether a value of the type `given` may be used where `expected` is expected, and binds the type variables in `expected`. dyn
- * is assignable to anything.
+ * Tells whether a value of the type `given` may be used where `expected` is expected, and binds the
+ * type variables in `expected`. dyn is assignable to anything.
  */
 export function assignable(expected: CelType, given: CelType, bindings: Bindings): boolean {
   if (expected.kind === "param") {
@@ -140,7 +171,10 @@ export function assignable(expected: CelType, given: CelType, bindings: Bindings
         assignable(expected.value, (given as typeof expected).value, bindings)
       );
     case "object":
-      return expected.name === (given as ObjectType).name && expected.origin === (given as ObjectType).origin;
+      return (
+        expected.name === (given as ObjectType).name &&
+        expected.origin === (given as ObjectType).origin
+      );
     default:
       return expected.name === (given as typeof expected).name;
   }
@@ -151,21 +185,37 @@ function commonType(a: CelType, b: CelType): CelType {
   if (a === OPEN || b === OPEN) return a === OPEN ? b : a;
   if (isDyn(a) || isDyn(b)) return DYN;
   if (a.kind === "list" && b.kind === "list") return listOf(commonType(a.element, b.element));
-  if (a.kind === "map" && b.kind === "map") return mapOf(commonType(a.key, b.key), commonType(a.value, b.value));
-  if (a.kind === "optional" && b.kind === "optional") return optionalOf(commonType(a.value, b.value));
+  if (a.kind === "map" && b.kind === "map")
+    return mapOf(commonType(a.key, b.key), commonType(a.value, b.value));
+  if (a.kind === "optional" && b.kind === "optional")
+    return optionalOf(commonType(a.value, b.value));
   return isNull(a) || (b.kind === "simple" && b.nullable) ? b : a;
 }
 
-/** Tells whether two mutually assignable types have dyn and null in the same places. Only then can a literal mix them. */
+/**
+ * Tells whether two mutually assignable types have dyn and null in the same places. Only then can a
+ * literal mix them.
+ */
 export function areAlike(a: CelType, b: CelType): boolean {
   if (a === OPEN || b === OPEN) return true;
   if (a.kind === "list" && b.kind === "list") return areAlike(a.element, b.element);
-  if (a.kind === "map" && b.kind === "map") return areAlike(a.key, b.key) && areAlike(a.value, b.value);
+  if (a.kind === "map" && b.kind === "map")
+    return areAlike(a.key, b.key) && areAlike(a.value, b.value);
   if (a.kind === "optional" && b.kind === "optional") return areAlike(a.value, b.value);
   return isDyn(a) === isDyn(b) && isNull(a) === isNull(b);
 }
 
-const SCALARS = new Set<string>(["bool", "int", "uint", "double", "string", "bytes", "type", "list", "map"]);
+const SCALARS = new Set<string>([
+  "bool",
+  "int",
+  "uint",
+  "double",
+  "string",
+  "bytes",
+  "type",
+  "list",
+  "map",
+]);
 const nameOf = (type: CelType): string => ("name" in type ? type.name : type.kind);
 const isNull = (type: CelType): boolean => type.kind === "simple" && type.name === "null_type";
 

@@ -1,6 +1,6 @@
 /**
- * The values at run time. An int is a bigint, and a double is a number. JSON input is wrapped (json.ts) and converted to values
- * of its declared types only when an expression reads it.
+ * The values at run time. An int is a bigint, and a double is a number. JSON input is wrapped
+ * (json.ts) and converted to values of its declared types only when an expression reads it.
  */
 import { EvaluationError } from "./errors.ts";
 
@@ -31,7 +31,8 @@ export class Timestamp {
   /** Nanoseconds since 1970-01-01 UTC. */
   readonly nanos: bigint;
   constructor(nanos: bigint) {
-    if (nanos < -62_135_596_800_000_000_000n || nanos > 253_402_300_799_999_999_999n) throw new EvaluationError("timestamp overflow");
+    if (nanos < -62_135_596_800_000_000_000n || nanos > 253_402_300_799_999_999_999n)
+      throw new EvaluationError("timestamp overflow");
     this.nanos = nanos;
   }
 }
@@ -121,12 +122,14 @@ export class EntryMap extends MapValue {
   add(key: Value, value: Value): void {
     const { size } = this;
     this.set(key, value);
-    if (this.size === size) throw new EvaluationError(`insert failed: key ${String(key)} already exists`);
+    if (this.size === size)
+      throw new EvaluationError(`insert failed: key ${String(key)} already exists`);
   }
   /** @throws EvaluationError if the key's type isn't allowed for keys */
   set(key: Value, value: Value): void {
     const name = keyName(key);
-    if (name === undefined || typeof key === "number") throw new EvaluationError(`unsupported key type: ${getTypeName(key)}`);
+    if (name === undefined || typeof key === "number")
+      throw new EvaluationError(`unsupported key type: ${getTypeName(key)}`);
     this.entries.set(name, { key, value });
   }
   override get size(): number {
@@ -141,7 +144,10 @@ export class EntryMap extends MapValue {
   }
 }
 
-/** The value of `Name{field: value}`. Its fields can be read like those of a map, but only values of the same type are equal. */
+/**
+ * The value of `Name{field: value}`. Its fields can be read like those of a map, but only values of
+ * the same type are equal.
+ */
 export class MessageValue extends EntryMap {
   private readonly ownTypeName: string;
   constructor(typeName: string) {

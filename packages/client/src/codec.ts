@@ -33,11 +33,17 @@ export const PATCH_CONTENT_TYPES = {
 } as const;
 
 /** Builds the request body of a delete call (metav1.DeleteOptions). */
-export function deleteBody(options: { gracePeriodSeconds?: number; propagationPolicy?: string; preconditions?: object }): object {
+export function deleteBody(options: {
+  gracePeriodSeconds?: number;
+  propagationPolicy?: string;
+  preconditions?: object;
+}): object {
   return {
     apiVersion: "v1",
     kind: "DeleteOptions",
-    ...(options.gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds: options.gracePeriodSeconds }),
+    ...(options.gracePeriodSeconds === undefined
+      ? {}
+      : { gracePeriodSeconds: options.gracePeriodSeconds }),
     ...(options.propagationPolicy ? { propagationPolicy: options.propagationPolicy } : {}),
     ...(options.preconditions ? { preconditions: options.preconditions } : {}),
   };

@@ -15,8 +15,19 @@ test("with gRPC servers, only the kinds of extension servers are requested over 
     },
     close: () => void requests.push("closed"),
   };
-  const deps = { clock: new FakeClock(), random: seededRandom(1), log: silentLogger, readFile: () => "", http };
-  const config = { server: "http://x", grpcServers: ["127.0.0.1:1"], tls: {}, credentials: { kind: "none" as const } };
+  const deps = {
+    clock: new FakeClock(),
+    random: seededRandom(1),
+    log: silentLogger,
+    readFile: () => "",
+    http,
+  };
+  const config = {
+    server: "http://x",
+    grpcServers: ["127.0.0.1:1"],
+    tls: {},
+    credentials: { kind: "none" as const },
+  };
   const client = createClient(deps, config);
   const widgets: ResourceType<KubeObject> = {
     group: "widgets.example.com",

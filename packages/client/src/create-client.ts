@@ -31,17 +31,23 @@ export interface ClientDeps {
 }
 
 /**
- * Creates a gRPC client if the kubeconfig names gRPC servers, otherwise a REST client. Kinds of extension servers always use
- * REST.
+ * Creates a gRPC client if the kubeconfig names gRPC servers, otherwise a REST client. Kinds of
+ * extension servers always use REST.
  */
 export function createClient(deps: ClientDeps, config: ClientConfig): ApiClient {
-  const rest = () => createRestClient({ ...deps, http: deps.http ?? createNodeHttp(config.server, config.tls) }, config);
-  return config.grpcServers.length > 0 ? withExtensions(createGrpcClient(deps, config), rest) : rest();
+  const rest = () =>
+    createRestClient(
+      { ...deps, http: deps.http ?? createNodeHttp(config.server, config.tls) },
+      config,
+    );
+  return config.grpcServers.length > 0
+    ? withExtensions(createGrpcClient(deps, config), rest)
+    : rest();
 }
 
 /**
- * Routes calls for kinds of extension servers to a REST client. It is created by the first such call, since few components need
- * it.
+ * Routes calls for kinds of extension servers to a REST client. It is created by the first such
+ * call, since few components need it.
  */
 function withExtensions(base: ApiClient, connect: () => ApiClient): ApiClient {
   let extensions: ApiClient | undefined;
@@ -58,7 +64,8 @@ function withExtensions(base: ApiClient, connect: () => ApiClient): ApiClient {
     update: (type, object, options) => of(type).update(type, object, options),
     updateStatus: (type, object, options) => of(type).updateStatus(type, object, options),
     patch: (type, name, patch, options) => of(type).patch(type, name, patch, options),
-    createSubresource: (type, name, subresource, body, options) => of(type).createSubresource(type, name, subresource, body, options),
+    createSubresource: (type, name, subresource, body, options) =>
+      of(type).createSubresource(type, name, subresource, body, options),
     delete: (type, name, options) => of(type).delete(type, name, options),
     deleteCollection: (type, options) => of(type).deleteCollection(type, options),
     close() {

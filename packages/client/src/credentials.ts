@@ -10,8 +10,9 @@ export interface TokenSource {
 }
 
 /**
- * Returns a function that gives the age in milliseconds of a credential issued now. It uses whichever clock has advanced more, because the
- * monotonic clock stops while the host sleeps, and the wall clock may be set back.
+ * Returns a function that gives the age in milliseconds of a credential issued now. It uses
+ * whichever clock has advanced more, because the monotonic clock stops while the host sleeps, and
+ * the wall clock may be set back.
  */
 export function startAging(clock: Clock): () => number {
   const wallMs = clock.now();
@@ -23,10 +24,13 @@ export function startAging(clock: Clock): () => number {
 const REREAD_MS = 60_000;
 
 /**
- * Returns a function that yields the current bearer token, or undefined. If the token file cannot be read, the last token stays
- * in use.
+ * Returns a function that yields the current bearer token, or undefined. If the token file cannot
+ * be read, the last token stays in use.
  */
-export function bearerToken(credentials: Credentials, deps: { clock: Clock; readFile: ReadFile }): () => string | undefined {
+export function bearerToken(
+  credentials: Credentials,
+  deps: { clock: Clock; readFile: ReadFile },
+): () => string | undefined {
   if (credentials.kind === "none") return () => undefined;
   if (credentials.kind === "token") return () => credentials.token;
   let token: string | undefined;
@@ -44,6 +48,11 @@ export function bearerToken(credentials: Credentials, deps: { clock: Clock; read
   };
 }
 
-/** Returns the headers with which a request acts as another user. They are the same for REST and gRPC. */
-export const impersonationHeaders = ({ impersonate }: Pick<ClientConfig, "impersonate">): Record<string, string> | undefined =>
+/**
+ * Returns the headers with which a request acts as another user. They are the same for REST and
+ * gRPC.
+ */
+export const impersonationHeaders = ({
+  impersonate,
+}: Pick<ClientConfig, "impersonate">): Record<string, string> | undefined =>
   impersonate && { "impersonate-user": impersonate.user, "impersonate-group": impersonate.group };

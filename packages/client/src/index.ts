@@ -2,7 +2,11 @@ export { CacheSyncWaiter } from "./cache-sync.ts";
 export type * from "./client.ts";
 export { type ClientDeps, createClient } from "./create-client.ts";
 export { createAuthFilter } from "./delegated-access/auth-filter.ts";
-export { type AuthenticationConfig, createAuthenticator, type User } from "./delegated-access/authenticate.ts";
+export {
+  type AuthenticationConfig,
+  createAuthenticator,
+  type User,
+} from "./delegated-access/authenticate.ts";
 export { type AuthorizationConfig, createAuthorizer } from "./delegated-access/authorize.ts";
 export { connectDelegatedAuth, DELEGATED_AUTH_FLAGS } from "./delegated-access/connect.ts";
 export * from "./events/recorder.ts";
@@ -15,6 +19,10 @@ export * from "./leader-election/flags.ts";
 export type { ReflectorDeps } from "./reflector.ts";
 export type { HttpRequest, HttpResponse, HttpTransport } from "./rest/http-transport.ts";
 export { createPathReader, type PathReader } from "./rest/reader.ts";
-export { type AccountClients, type ApiAccess, createAccountClients } from "./service-accounts/clients.ts";
+export {
+  type AccountClients,
+  type ApiAccess,
+  createAccountClients,
+} from "./service-accounts/clients.ts";
 export { type IssuedToken, RenewedToken } from "./service-accounts/renewed-token.ts";
 export { SharedInformer } from "./shared-informer.ts";

@@ -1,4 +1,9 @@
-import { type LabelSelector, labelSelectorMatcher, type ObjectMeta, type Stored } from "@flotilla/api";
+import {
+  type LabelSelector,
+  labelSelectorMatcher,
+  type ObjectMeta,
+  type Stored,
+} from "@flotilla/api";
 import type { Lister } from "./informer.ts";
 
 export type IndexFunction<T> = (object: Stored<T>) => string[];
@@ -14,8 +19,10 @@ export function splitKey(key: string): { namespace?: string; name: string } {
 }
 
 /** Returns an index key for a label of the objects in a namespace. */
-export const labelKey = (namespace: string | undefined, [name, value]: readonly [string, string]): string =>
-  `${namespace ?? ""}/${name}=${value}`;
+export const labelKey = (
+  namespace: string | undefined,
+  [name, value]: readonly [string, string],
+): string => `${namespace ?? ""}/${name}=${value}`;
 
 const NAMESPACE = " namespace";
 /** This index is added by the first list with a selector. */
@@ -23,12 +30,15 @@ const LABELS = " labels";
 
 /**
  * The cache of an informer.
- * Owns the objects and their indexes. Invariant: an object is in exactly those index entries that its index functions return, and
- * empty entries are removed.
+ * Owns the objects and their indexes. Invariant: an object is in exactly those index entries that
+ * its index functions return, and empty entries are removed.
  */
 export class Indexer<T> implements Lister<T> {
   private readonly objects = new Map<string, Stored<T>>();
-  private readonly indexes = new Map<string, { index: IndexFunction<T>; entries: Map<string, Map<string, Stored<T>>> }>();
+  private readonly indexes = new Map<
+    string,
+    { index: IndexFunction<T>; entries: Map<string, Map<string, Stored<T>>> }
+  >();
 
   constructor() {
     this.addIndexer(NAMESPACE, (object) => [meta(object).namespace ?? ""]);
@@ -58,7 +68,8 @@ export class Indexer<T> implements Lister<T> {
     const key = objectKey(meta(object));
     const old = this.remove(key);
     this.objects.set(key, object);
-    for (const { index, entries } of this.indexes.values()) insert(entries, index(object), key, object);
+    for (const { index, entries } of this.indexes.values())
+      insert(entries, index(object), key, object);
     return old;
   }
 
@@ -82,9 +93,15 @@ export class Indexer<T> implements Lister<T> {
 
   list(filter: { namespace?: string; selector?: LabelSelector } = {}): Stored<T>[] {
     const { namespace, selector } = filter;
-    if (!selector) return namespace === undefined ? [...this.objects.values()] : this.byIndex(NAMESPACE, namespace);
+    if (!selector)
+      return namespace === undefined
+        ? [...this.objects.values()]
+        : this.byIndex(NAMESPACE, namespace);
     const matcher = labelSelectorMatcher(selector);
-    const candidates = namespace === undefined ? this.objects : this.candidates(namespace, selector.matchLabels ?? {});
+    const candidates =
+      namespace === undefined
+        ? this.objects
+        : this.candidates(namespace, selector.matchLabels ?? {});
     return [...candidates.values()].filter((object) => matcher.matches(meta(object).labels));
   }
 
@@ -93,7 +110,10 @@ export class Indexer<T> implements Lister<T> {
   }
 
   /** Returns the objects in the namespace that have the rarest of these labels. */
-  private candidates(namespace: string, labels: Record<string, string>): ReadonlyMap<string, Stored<T>> {
+  private candidates(
+    namespace: string,
+    labels: Record<string, string>,
+  ): ReadonlyMap<string, Stored<T>> {
     let fewest = this.members(NAMESPACE, namespace);
     for (const label of Object.entries(labels)) {
       this.addIndexer(LABELS, getLabelKeys);
@@ -113,12 +133,20 @@ export class Indexer<T> implements Lister<T> {
 const NO_MEMBERS = new Map<string, never>();
 
 /** Returns the `labelKey` of each of the object's labels. */
-export const getLabelKeys = ({ metadata: { namespace, labels } }: { metadata: ObjectMeta }): string[] =>
-  Object.entries(labels ?? {}).map((label) => labelKey(namespace, label));
+export const getLabelKeys = ({
+  metadata: { namespace, labels },
+}: {
+  metadata: ObjectMeta;
+}): string[] => Object.entries(labels ?? {}).map((label) => labelKey(namespace, label));
 
 const meta = (object: { metadata: ObjectMeta }) => object.metadata;
 
-function insert<T>(entries: Map<string, Map<string, T>>, values: string[], key: string, object: T): void {
+function insert<T>(
+  entries: Map<string, Map<string, T>>,
+  values: string[],
+  key: string,
+  object: T,
+): void {
   for (const value of values) {
     let members = entries.get(value);
     if (!members) entries.set(value, (members = new Map()));

@@ -4,8 +4,8 @@ import type { ReflectorDeps } from "./reflector.ts";
 import { SharedInformer } from "./shared-informer.ts";
 
 /**
- * Creates a factory that shares informers. Informers requested after `start` start at once, and indexers of all requests are
- * combined.
+ * Creates a factory that shares informers. Informers requested after `start` start at once, and
+ * indexers of all requests are combined.
  */
 export function createInformerFactory(deps: ReflectorDeps): InformerFactory {
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
@@ -14,7 +14,14 @@ export function createInformerFactory(deps: ReflectorDeps): InformerFactory {
   return {
     informer<T>(type: ResourceType<T>, options: InformerOptions<T> = {}): Informer<T> {
       const { namespace, labelSelector, fieldSelector } = options;
-      const key = JSON.stringify([type.group, type.version, type.resource, namespace, labelSelector, fieldSelector]);
+      const key = JSON.stringify([
+        type.group,
+        type.version,
+        type.resource,
+        namespace,
+        labelSelector,
+        fieldSelector,
+      ]);
       let informer = informers.get(key);
       if (informer) informer.addIndexers(options.indexers ?? {});
       else {

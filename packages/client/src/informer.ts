@@ -6,7 +6,10 @@ export interface Lister<T> {
   /** The number of objects. */
   readonly size: number;
   get(name: string, namespace?: string): Stored<T> | undefined;
-  /** With `matchLabels` in the selector and a namespace, only the objects that have one of these labels are visited. */
+  /**
+   * With `matchLabels` in the selector and a namespace, only the objects that have one of these
+   * labels are visited.
+   */
   list(filter?: { namespace?: string; selector?: LabelSelector }): Stored<T>[];
   /** Returns the objects under `key` in an index that was defined with InformerOptions.indexers. */
   byIndex(index: string, key: string): Stored<T>[];
@@ -21,7 +24,10 @@ export interface EventHandler<T> {
 export interface Informer<T> {
   readonly type: ResourceType<T>;
   readonly lister: Lister<T>;
-  /** Calls the handler's `add` for each object already known, then notifies it of changes. Returns a function that unsubscribes. */
+  /**
+   * Calls the handler's `add` for each object already known, then notifies it of changes. Returns a
+   * function that unsubscribes.
+   */
   subscribe(handler: EventHandler<T>): () => void;
   /** Lists and watches until the signal aborts, and reconnects if the connection breaks. */
   start(signal: AbortSignal): void;
@@ -30,7 +36,9 @@ export interface Informer<T> {
   synced(): Promise<void>;
 }
 
-/** The part of an informer that doesn't depend on its kind, for code that waits for several caches. */
+/**
+ * The part of an informer that doesn't depend on its kind, for code that waits for several caches.
+ */
 export interface InformerSync {
   readonly type: ResourceType<unknown>;
   hasSynced(): boolean;

@@ -36,8 +36,14 @@ const read = (path: string) => {
 test("reads files, inline data, tokens and the gRPC extension", () => {
   const one = loadKubeconfig("/etc/k/a.conf", read);
   assert.deepEqual(one.grpcServers, ["10.0.0.1:6444", "10.0.0.2:6444"]);
-  assert.deepEqual([one.tls.ca, one.tls.cert, one.tls.key, one.namespace], ["CA", "CERT", "KEY", "ns"]);
-  assert.deepEqual(loadKubeconfig("/etc/k/a.conf", read, "two").credentials, { kind: "tokenFile", path: "/etc/k/token" });
+  assert.deepEqual(
+    [one.tls.ca, one.tls.cert, one.tls.key, one.namespace],
+    ["CA", "CERT", "KEY", "ns"],
+  );
+  assert.deepEqual(loadKubeconfig("/etc/k/a.conf", read, "two").credentials, {
+    kind: "tokenFile",
+    path: "/etc/k/token",
+  });
 });
 
 test("errors name the file and what is missing", () => {

@@ -1,6 +1,9 @@
 import { parse } from "yaml";
 
-/** How to reach an API server, and with which credentials. All files except token files are already read. */
+/**
+ * How to reach an API server, and with which credentials. All files except token files are already
+ * read.
+ */
 export interface ClientConfig {
   /** Address of the REST API, such as "https://172.30.0.11:6443". */
   server: string;
@@ -55,11 +58,15 @@ interface Entry extends Partial<Record<FileField | `${FileField}-data`, string>>
 }
 
 /**
- * Loads a context from a kubeconfig file, by default the current one. Relative paths in the file are relative to its directory, as in
- * client-go.
+ * Loads a context from a kubeconfig file, by default the current one. Relative paths in the file
+ * are relative to its directory, as in client-go.
  * @throws KubeconfigError that names the file and what is missing
  */
-export function loadKubeconfig(path: string, readFile: ReadFile, contextName?: string): ClientConfig {
+export function loadKubeconfig(
+  path: string,
+  readFile: ReadFile,
+  contextName?: string,
+): ClientConfig {
   let text: string;
   try {
     text = readFile(path);
@@ -74,13 +81,19 @@ export function loadKubeconfig(path: string, readFile: ReadFile, contextName?: s
   }
 }
 
-export function parseKubeconfig(text: string, readFile: ReadFile, directory: string, contextName?: string): ClientConfig {
+export function parseKubeconfig(
+  text: string,
+  readFile: ReadFile,
+  directory: string,
+  contextName?: string,
+): ClientConfig {
   const doc = (parse(text) ?? {}) as Record<string, unknown>;
   const requested = contextName ?? doc["current-context"];
   const context = find(doc["contexts"], "context", requested);
   const cluster = find(doc["clusters"], "cluster", context["cluster"]);
   const user = context["user"] ? find(doc["users"], "user", context["user"]) : {};
-  if (!cluster["server"]) throw new KubeconfigError(`cluster "${context["cluster"]}" has no server`);
+  if (!cluster["server"])
+    throw new KubeconfigError(`cluster "${context["cluster"]}" has no server`);
   const file = (entry: Entry, name: FileField) => pem(entry, name, readFile, directory);
   return {
     server: cluster["server"],
@@ -97,7 +110,10 @@ export function parseKubeconfig(text: string, readFile: ReadFile, directory: str
   };
 }
 
-/** Returns the configuration for a client inside a pod, with the service account credentials that every container gets. */
+/**
+ * Returns the configuration for a client inside a pod, with the service account credentials that
+ * every container gets.
+ */
 export function inClusterConfig(
   deps: { readFile: ReadFile },
   paths: { server: string; caFile: string; tokenFile: string; grpcServers?: string[] },
@@ -111,14 +127,22 @@ export function inClusterConfig(
 }
 
 function find(list: unknown, key: "context" | "cluster" | "user", name: unknown): Entry {
-  if (typeof name !== "string" || name === "") throw new KubeconfigError(`no current ${key} is set`);
-  const entries = Array.isArray(list) ? (list as ({ name: string } & Partial<Record<typeof key, Entry>>)[]) : [];
+  if (typeof name !== "string" || name === "")
+    throw new KubeconfigError(`no current ${key} is set`);
+  const entries = Array.isArray(list)
+    ? (list as ({ name: string } & Partial<Record<typeof key, Entry>>)[])
+    : [];
   const found = entries.find((e) => e.name === name);
   if (!found) throw new KubeconfigError(`${key} "${name}" does not exist`);
   return found[key] ?? {};
 }
 
-function pem(entry: Entry, name: FileField, readFile: ReadFile, directory: string): string | undefined {
+function pem(
+  entry: Entry,
+  name: FileField,
+  readFile: ReadFile,
+  directory: string,
+): string | undefined {
   const data = entry[`${name}-data`];
   if (data) return Buffer.from(data, "base64").toString("utf8");
   const path = entry[name];
@@ -133,7 +157,10 @@ function credentialsOf(user: Entry, directory: string): Credentials {
 }
 
 function grpcServers(cluster: Entry): string[] {
-  const extensions = (cluster["extensions"] ?? []) as { name: string; extension?: { servers?: string[] } }[];
+  const extensions = (cluster["extensions"] ?? []) as {
+    name: string;
+    extension?: { servers?: string[] };
+  }[];
   return extensions.find((e) => e.name === GRPC_EXTENSION)?.extension?.servers ?? [];
 }
 

@@ -1,4 +1,7 @@
-/** Records the requests of a client, like client-go's `tools/metrics`. gRPC calls are reported as the equivalent REST requests. */
+/**
+ * Records the requests of a client, like client-go's `tools/metrics`. gRPC calls are reported as
+ * the equivalent REST requests.
+ */
 export interface ClientMetrics {
   /**
    * Called for each attempt, and for each watch.

@@ -7,7 +7,10 @@ export interface ReflectorDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** Whether informers leave out `metadata.managedFields`. An update without managed fields leaves the stored ones as they are. */
+  /**
+   * Whether informers leave out `metadata.managedFields`. An update without managed fields leaves
+   * the stored ones as they are.
+   */
   dropManagedFields?: boolean;
 }
 
@@ -19,8 +22,8 @@ export interface Filter {
 
 export interface ReflectOptions extends Filter {
   /**
-   * Whether the initial list must be a consistent read, as with upstream's feature gate WatchListClient. Otherwise the server may respond
-   * from a watch cache that lags behind etcd.
+   * Whether the initial list must be a consistent read, as with upstream's feature gate
+   * WatchListClient. Otherwise the server may respond from a watch cache that lags behind etcd.
    */
   consistentRead?: boolean;
 }
@@ -29,23 +32,32 @@ export interface ReflectOptions extends Filter {
 export interface Sink<T> {
   /** Called at the end of each list, with all objects except those that `page` has received. */
   replace(items: Stored<T>[]): void;
-  /** Receives a list page by page, so that it never has to be in memory as a whole. A list that fails starts again with a first page. */
+  /**
+   * Receives a list page by page, so that it never has to be in memory as a whole. A list that
+   * fails starts again with a first page.
+   */
   page?(items: Stored<T>[], isFirst: boolean): void;
   apply(type: "ADDED" | "MODIFIED" | "DELETED", object: Stored<T>): void;
 }
 
 const PAGE_ITEMS = 1_000;
-/** Upstream uses a random time between five and ten minutes, to spread the watches over restarted servers. */
+/**
+ * Upstream uses a random time between five and ten minutes, to spread the watches over restarted
+ * servers.
+ */
 const WATCH_TIMEOUT_SECONDS = 300;
 /** If a watch closes sooner than this without events, the next attempt backs off. */
 const HOT_LOOP_MS = 1_000;
-/** Restarted servers are available again within a second or two, and controllers should notice that soon. */
+/**
+ * Restarted servers are available again within a second or two, and controllers should notice that
+ * soon.
+ */
 const BACKOFF = { initialMs: 50, maxMs: 1_500, jitter: 0.5 };
 
 /**
- * The Reflector (client-go's ListAndWatch): keeps a sink in sync with the server by listing the objects and then watching from that
- * resourceVersion. A closed watch is resumed from the last version seen. It relists only if the server no longer has that version
- * (Expired).
+ * The Reflector (client-go's ListAndWatch): keeps a sink in sync with the server by listing the
+ * objects and then watching from that resourceVersion. A closed watch is resumed from the last
+ * version seen. It relists only if the server no longer has that version (Expired).
  */
 export async function reflect<T>(
   deps: ReflectorDeps,
@@ -56,7 +68,8 @@ export async function reflect<T>(
 ): Promise<void> {
   const { clock, log } = deps;
   const backoff = new Backoff(BACKOFF, deps.random);
-  // With version "0" the server may respond from its watch cache. After Expired we relist with a consistent read.
+  // With version "0" the server may respond from its watch cache. After Expired we relist with a
+  // consistent read.
   let from = consistentRead ? "" : "0";
   let version: string | undefined;
   while (!signal.aborted) {
@@ -73,7 +86,8 @@ export async function reflect<T>(
         ...filter,
         resourceVersion: version,
         allowBookmarks: true,
-        timeoutSeconds: WATCH_TIMEOUT_SECONDS + Math.floor(deps.random.next() * WATCH_TIMEOUT_SECONDS),
+        timeoutSeconds:
+          WATCH_TIMEOUT_SECONDS + Math.floor(deps.random.next() * WATCH_TIMEOUT_SECONDS),
         signal,
       });
       for await (const event of events) {
@@ -87,7 +101,8 @@ export async function reflect<T>(
       }
       backoff.reset("");
       // The server closed the watch normally. Reopen it immediately, unless it was too short-lived.
-      if (!progressed && clock.monotonic() - openedMs < HOT_LOOP_MS) await sleep(clock, backoff.next(""), signal);
+      if (!progressed && clock.monotonic() - openedMs < HOT_LOOP_MS)
+        await sleep(clock, backoff.next(""), signal);
     } catch (error) {
       if (signal.aborted) return;
       if (progressed || clock.monotonic() - openedMs >= HOT_LOOP_MS) backoff.reset("");
@@ -95,7 +110,8 @@ export async function reflect<T>(
         log.debug("watch expired, listing again", { resource: type.resource });
         version = undefined;
         from = "";
-        // A restarted server doesn't know old versions, so we relist immediately. We back off if it rejects the version of its own list.
+        // A restarted server doesn't know old versions, so we relist immediately. We back off if it
+        // rejects the version of its own list.
         if (!listed) continue;
       } else log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
       await sleep(clock, backoff.next(""), signal);
@@ -103,7 +119,14 @@ export async function reflect<T>(
   }
 }
 
-async function listAll<T>(client: ApiClient, type: ResourceType<T>, filter: Filter, from: string, sink: Sink<T>, signal: AbortSignal) {
+async function listAll<T>(
+  client: ApiClient,
+  type: ResourceType<T>,
+  filter: Filter,
+  from: string,
+  sink: Sink<T>,
+  signal: AbortSignal,
+) {
   const items: Stored<T>[] = [];
   // A list from the watch cache cannot be paginated, so the initial list is one response.
   const limit = from === "0" ? undefined : PAGE_ITEMS;

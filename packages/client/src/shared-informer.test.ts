@@ -14,7 +14,12 @@ const pod = (name: string, nodeName?: string): Pod => ({
 function setup() {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const factory = createInformerFactory({ client: api, clock, random: seededRandom(1), log: silentLogger });
+  const factory = createInformerFactory({
+    client: api,
+    clock,
+    random: seededRandom(1),
+    log: silentLogger,
+  });
   const stop = new AbortController();
   const seen: string[] = [];
   const informer = factory.informer(Pods, { indexers: { node: (p) => [p.spec?.nodeName ?? ""] } });
@@ -33,7 +38,13 @@ test("an informer lists, watches and keeps its indexes up to date", async () => 
   await factory.synced();
   assert.deepEqual(seen, ["+a"]);
   await api.create(Pods, pod("b"));
-  await api.createSubresource(Pods, "b", "binding", { target: { name: "n2" } }, { namespace: "default" });
+  await api.createSubresource(
+    Pods,
+    "b",
+    "binding",
+    { target: { name: "n2" } },
+    { namespace: "default" },
+  );
   await api.delete(Pods, "a", { namespace: "default", gracePeriodSeconds: 0 });
   await clock.advanceAsync(0);
   assert.deepEqual(seen, ["+a", "+b", "~b", "-a"]);

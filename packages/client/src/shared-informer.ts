@@ -7,7 +7,8 @@ import { type ReflectorDeps, reflect } from "./reflector.ts";
 /**
  * An informer with one cache for any number of handlers.
  * Owns the store; the reflector owns the connection. Invariants:
- * 1. The store changes before the handlers are called, so that a handler's lister already contains its event.
+ * 1. The store changes before the handlers are called, so that a handler's lister already contains
+ *    its event.
  * 2. Handlers run in order, one event at a time. If one throws, the others still run.
  * 3. `synced` resolves after the events of the first list have been delivered.
  */
@@ -80,11 +81,13 @@ export class SharedInformer<T> implements Informer<T> {
     const meta = object.metadata;
     const known = this.store.getByKey(objectKey(meta))?.metadata;
     if (known && known.resourceVersion === meta.resourceVersion) return;
-    // The object was deleted and created again between two lists, so handlers get both a delete and an add.
+    // The object was deleted and created again between two lists, so handlers get both a delete and
+    // an add.
     if (known && known.uid !== meta.uid) this.drop(objectKey(meta));
     if (this.deps.dropManagedFields && meta.managedFields) meta.managedFields = undefined;
     const old = this.store.set(object);
-    for (const h of this.handlers) this.call(() => (old === undefined ? h.add?.(object) : h.update?.(object, old)));
+    for (const h of this.handlers)
+      this.call(() => (old === undefined ? h.add?.(object) : h.update?.(object, old)));
   }
 
   private drop(key: string, last?: Stored<T>): void {

@@ -1,7 +1,10 @@
 import { ApiError, apiError, type KubeObject, type Status, type Stored } from "@flotilla/api";
 import type { WatchEvent } from "./client.ts";
 
-/** Converts a watch event from its wire format. @throws ApiError with the Status that an ERROR event carries */
+/**
+ * Converts a watch event from its wire format.
+ * @throws ApiError with the Status that an ERROR event carries
+ */
 export function decodeEvent<T>(type: string, object: unknown): WatchEvent<T> {
   switch (type) {
     case "BOOKMARK":

@@ -40,7 +40,9 @@ for (const [request, refused, workers, toRemove] of COUNTS) {
   test(`a second up with ${JSON.stringify(request)}`, () => {
     const plan = change(request);
     assert.deepEqual(plan.refused, refused);
-    const names = listNodes(plan.spec).flatMap(({ role, name }) => (role === "worker" ? [name] : []));
+    const names = listNodes(plan.spec).flatMap(({ role, name }) =>
+      role === "worker" ? [name] : [],
+    );
     assert.equal(names.join(" "), workers);
     assert.equal(plan.toRemove.join(" "), toRemove);
   });
@@ -48,17 +50,23 @@ for (const [request, refused, workers, toRemove] of COUNTS) {
 
 test("flags persist until they are overridden or unset", () => {
   assert.deepEqual(change({ workers: 3 }).flagged, []);
-  const withFlag = change({ flags: [{ component: "kube-apiserver", name: "max-requests-inflight", value: "9" }] });
+  const withFlag = change({
+    flags: [{ component: "kube-apiserver", name: "max-requests-inflight", value: "9" }],
+  });
   assert.deepEqual(withFlag.spec.flags["kube-apiserver"], { v: "2", "max-requests-inflight": "9" });
   assert.deepEqual(withFlag.flagged, ["kube-apiserver"]);
-  const withoutFlag = change({ flags: [{ component: "kube-apiserver", name: "v", value: undefined }] });
+  const withoutFlag = change({
+    flags: [{ component: "kube-apiserver", name: "v", value: undefined }],
+  });
   assert.deepEqual(withoutFlag.spec.flags["kube-apiserver"], {});
 });
 
 const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
 test("a file is authoritative: nodes are matched by name, and flags missing from it are removed", () => {
-  const nodes = ["cp1", "cp2", "cp3"].map((name) => `- {role: control-plane, name: ${name}}\n`).join("");
+  const nodes = ["cp1", "cp2", "cp3"]
+    .map((name) => `- {role: control-plane, name: ${name}}\n`)
+    .join("");
   const file = parseClusterFile(
     `${HEAD}nodes:\n${nodes}- {role: worker, name: worker2, kubeletFlags: {max-pods: 9}}\n- {role: worker, name: big}\n`,
     "/",
@@ -77,7 +85,10 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
     ],
   );
   assert.deepEqual(plan.flagged, ["kube-apiserver"]);
-  const other = parseClusterFile(`${HEAD}networking: {podSubnet: 10.0.0.0/16}\nnodes: [{role: control-plane}]\n`, "/");
+  const other = parseClusterFile(
+    `${HEAD}networking: {podSubnet: 10.0.0.0/16}\nnodes: [{role: control-plane}]\n`,
+    "/",
+  );
   assert.deepEqual(change({ file: other }).refused, [
     "networking.podSubnet is 10.244.0.0/16 and cannot become 10.0.0.0/16",
     "nodes: the control planes are cp1, cp2, cp3 and cannot become cp1",

@@ -8,9 +8,20 @@ import { changeHostPorts, type HostPortsRequest } from "./host-ports.ts";
 import { getFamilies } from "./network.ts";
 import { changeResources, getResources } from "./resources.ts";
 import type { GrpcTransport, NodeResources } from "./spec.ts";
-import { type CloudSpec, type ClusterSpec, listControlPlanes, listWorkers, type NodeSpec, type Runtime, withNode } from "./spec.ts";
+import {
+  type CloudSpec,
+  type ClusterSpec,
+  listControlPlanes,
+  listWorkers,
+  type NodeSpec,
+  type Runtime,
+  withNode,
+} from "./spec.ts";
 
-/** The settings requested by `flotilla up`. A field is undefined if neither the command line nor the cluster file sets it. */
+/**
+ * The settings requested by `flotilla up`. A field is undefined if neither the command line nor the
+ * cluster file sets it.
+ */
 export interface ChangeRequest extends HostPortsRequest {
   file?: ClusterFile;
   controlPlanes?: number;
@@ -58,31 +69,42 @@ export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[
 }
 
 /**
- * Plans the update of an existing cluster by `flotilla up`. Workers, hollow nodes, CPU, memory, flags, tracing and failover may change.
- * Everything else is immutable, and `refused` explains each attempt to change it. Pure.
+ * Plans the update of an existing cluster by `flotilla up`. Workers, hollow nodes, CPU, memory,
+ * flags, tracing and failover may change. Everything else is immutable, and `refused` explains each
+ * attempt to change it. Pure.
  */
 export function planChange(before: ClusterSpec, request: ChangeRequest): Change {
   const { file } = request;
   const refused: string[] = [];
   const immutable = (what: string, was: unknown, want: unknown) => {
-    if (want !== undefined && was !== want) refused.push(`${what} is ${was} and cannot become ${want}`);
+    if (want !== undefined && was !== want)
+      refused.push(`${what} is ${was} and cannot become ${want}`);
   };
   immutable("--control-planes", listControlPlanes(before).length, request.controlPlanes);
   immutable("--runtime", before.runtime, request.runtime);
   immutable("runtime", before.runtime, file?.runtime);
   immutable("--etcd-binary", before.etcd?.binary ?? "not set", request.etcdBinary);
   immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
-  if (before.federation && request.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
-  if (request.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
+  if (before.federation && request.workers)
+    refused.push("--workers: a federation runs no pods itself, so it has no workers");
+  if (request.federation && !before.federation)
+    refused.push("the cluster runs pods and cannot become a federation");
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
   immutable("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
   const families = getFamilies(before.network);
-  immutable("networking.ipFamily", families.length > 1 ? "dual" : families[0]!.toLowerCase(), file?.network.ipFamily);
+  immutable(
+    "networking.ipFamily",
+    families.length > 1 ? "dual" : families[0]!.toLowerCase(),
+    file?.network.ipFamily,
+  );
   for (const field of ["podSubnet", "serviceSubnet"] as const) {
     immutable(`networking.${field}`, before.network[field], file?.network[field]);
-    if (before.network.ipv6) immutable(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
+    if (before.network.ipv6)
+      immutable(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
   }
-  const named = file?.nodes ? matchNodes(before, file.nodes, refused) : { nodes: before.nodes, toRemove: [] };
+  const named = file?.nodes
+    ? matchNodes(before, file.nodes, refused)
+    : { nodes: before.nodes, toRemove: [] };
   const isResized = request.workers !== undefined && !before.federation;
   const { nodes, toRemove } = isResized ? resize(before.nodes, request.workers!) : named;
   const hollow = planPools(before.hollowPools ?? [], file?.hollowPools, request.hollowNodes);
@@ -101,47 +123,75 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   for (const old of before.nodes) {
     const was = getResources(before, old).disk;
     const { disk } = getResources(spec, nodes.find(({ name }) => name === old.name) ?? old);
-    if (disk !== was) refused.push(`the disk size of ${old.name} is ${was ?? "not set"} and cannot become ${disk ?? "unset"}`);
+    if (disk !== was)
+      refused.push(
+        `the disk size of ${old.name} is ${was ?? "not set"} and cannot become ${disk ?? "unset"}`,
+      );
   }
   const settingsOf = ({ flags, tracing }: ClusterSpec, name: ComponentName) => [
     flags[name] ?? {},
     name === "kube-proxy" ? undefined : tracing,
   ];
-  const flagged = COMPONENT_NAMES.filter((name) => !isDeepStrictEqual(settingsOf(before, name), settingsOf(spec, name)));
+  const flagged = COMPONENT_NAMES.filter(
+    (name) => !isDeepStrictEqual(settingsOf(before, name), settingsOf(spec, name)),
+  );
   return { spec, toRemove, flagged, refused };
 }
 
 /** Adds workers until there are `workers`, or marks the last ones for removal if there are more. */
-export function resize(nodes: readonly NodeSpec[], workers: number): { nodes: NodeSpec[]; toRemove: string[] } {
+export function resize(
+  nodes: readonly NodeSpec[],
+  workers: number,
+): { nodes: NodeSpec[]; toRemove: string[] } {
   const existing = nodes.filter(({ role, cloudManaged }) => role === "worker" && !cloudManaged);
   let grown = [...nodes];
   for (let count = existing.length; count < workers; count++) grown = withNode(grown, "worker");
   return { nodes: grown, toRemove: existing.slice(workers).map(({ name }) => name) };
 }
 
-/** Applies the file's node settings to existing nodes, matched by name. Their addresses don't change. */
-function matchNodes(before: ClusterSpec, desired: readonly NodeSpec[], refused: string[]): { nodes: NodeSpec[]; toRemove: string[] } {
+/**
+ * Applies the file's node settings to existing nodes, matched by name. Their addresses don't
+ * change.
+ */
+function matchNodes(
+  before: ClusterSpec,
+  desired: readonly NodeSpec[],
+  refused: string[],
+): { nodes: NodeSpec[]; toRemove: string[] } {
   const names = (list: readonly NodeSpec[]) => list.map(({ name }) => name).join(", ");
   const planes = listControlPlanes(before);
   const desiredPlanes = desired.filter(({ role }) => role === "control-plane");
   if (names(planes) !== names(desiredPlanes)) {
-    refused.push(`nodes: the control planes are ${names(planes)} and cannot become ${names(desiredPlanes)}`);
+    refused.push(
+      `nodes: the control planes are ${names(planes)} and cannot become ${names(desiredPlanes)}`,
+    );
   }
   const byName = new Map(desired.map((node) => [node.name, node]));
   let nodes = before.nodes.map((old): NodeSpec => {
     const now = byName.get(old.name);
     byName.delete(old.name);
     if (!now) return old;
-    // The kubelet sets labels and taints only when it registers its node. Afterwards they are changed through the API.
+    // The kubelet sets labels and taints only when it registers its node. Afterwards they are
+    // changed through the API.
     if (!isDeepStrictEqual(old.labels ?? {}, now.labels ?? {})) {
-      refused.push(`nodes: ${old.name} exists; change its labels with: kubectl label node ${old.name} KEY=VALUE`);
+      refused.push(
+        `nodes: ${old.name} exists; change its labels with: kubectl label node ${old.name} KEY=VALUE`,
+      );
     }
     if (!isDeepStrictEqual(old.taints, now.taints)) {
-      refused.push(`nodes: ${old.name} exists; change its taints with: kubectl taint node ${old.name} KEY=VALUE:EFFECT`);
+      refused.push(
+        `nodes: ${old.name} exists; change its taints with: kubectl taint node ${old.name} KEY=VALUE:EFFECT`,
+      );
     }
     return { ...now, address: old.address };
   });
-  for (const { address: _, role, ...more } of byName.values()) if (role === "worker") nodes = withNode(nodes, role, more);
+  for (const { address: _, role, ...more } of byName.values())
+    if (role === "worker") nodes = withNode(nodes, role, more);
   const kept = new Set(desired.map(({ name }) => name));
-  return { nodes, toRemove: listWorkers(before).flatMap(({ name, cloudManaged }) => (kept.has(name) || cloudManaged ? [] : [name])) };
+  return {
+    nodes,
+    toRemove: listWorkers(before).flatMap(({ name, cloudManaged }) =>
+      kept.has(name) || cloudManaged ? [] : [name],
+    ),
+  };
 }

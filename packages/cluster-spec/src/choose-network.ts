@@ -22,7 +22,11 @@ const CANDIDATES: Record<SubnetField, readonly string[]> = {
     ...span(0, 255).map((n) => `198.19.${n}.0/24`),
   ],
   serviceSubnet: [...span(96, 224, 16).map((n) => `10.${n}.0.0/12`), ...FALLBACK_CIDRS],
-  podSubnet: [...span(244, 254).map((n) => `10.${n}.0.0/16`), ...span(32, 95).map((n) => `10.${n}.0.0/16`), ...FALLBACK_CIDRS],
+  podSubnet: [
+    ...span(244, 254).map((n) => `10.${n}.0.0/16`),
+    ...span(32, 95).map((n) => `10.${n}.0.0/16`),
+    ...FALLBACK_CIDRS,
+  ],
 };
 
 /** The network settings that the user specified. */
@@ -32,22 +36,36 @@ export interface NetworkOptions extends Partial<Ranges> {
   ipv6?: Partial<Ranges>;
 }
 
-/** Returns the CIDRs that a candidate implies: the candidate, the IPv6 CIDR with the same digits, or both. */
-function usedRanges(field: SubnetField, candidate: string, ipFamily: NonNullable<NetworkOptions["ipFamily"]>): string[] {
-  if (field === "nodeSubnet") return ipFamily === "ipv4" ? [candidate] : [candidate, ipv6NodeSubnet(candidate)];
+/**
+ * Returns the CIDRs that a candidate implies: the candidate, the IPv6 CIDR with the same digits, or
+ * both.
+ */
+function usedRanges(
+  field: SubnetField,
+  candidate: string,
+  ipFamily: NonNullable<NetworkOptions["ipFamily"]>,
+): string[] {
+  if (field === "nodeSubnet")
+    return ipFamily === "ipv4" ? [candidate] : [candidate, ipv6NodeSubnet(candidate)];
   const ipv6 = ipv6RangesFor({ podSubnet: candidate, serviceSubnet: candidate })[field];
   return { ipv4: [candidate], ipv6: [ipv6], dual: [candidate, ipv6] }[ipFamily];
 }
 
 /**
- * Chooses the unspecified CIDRs so that they overlap neither each other nor `taken`. The host can then route to several clusters, and pods
- * still reach the host's networks. If every candidate overlaps, the default is used.
+ * Chooses the unspecified CIDRs so that they overlap neither each other nor `taken`. The host can
+ * then route to several clusters, and pods still reach the host's networks. If every candidate
+ * overlaps, the default is used.
  */
-export function chooseNetwork({ ipFamily = "ipv4", ipv6, ...specified }: NetworkOptions, taken: readonly string[]): Network {
+export function chooseNetwork(
+  { ipFamily = "ipv4", ipv6, ...specified }: NetworkOptions,
+  taken: readonly string[],
+): Network {
   const chosen: Partial<Network> = { ...specified };
   const used: string[] = Object.values(specified);
   const areFree = (ranges: readonly string[], others: readonly string[]) =>
-    ranges.every((range) => others.every((other) => !rangesOverlap(parseCidr(other)!, parseCidr(range)!)));
+    ranges.every((range) =>
+      others.every((other) => !rangesOverlap(parseCidr(other)!, parseCidr(range)!)),
+    );
   for (const field of ["nodeSubnet", "serviceSubnet", "podSubnet"] as const) {
     if (chosen[field]) continue;
     const candidates = CANDIDATES[field].map((candidate) => usedRanges(field, candidate, ipFamily));
@@ -59,5 +77,7 @@ export function chooseNetwork({ ipFamily = "ipv4", ipv6, ...specified }: Network
     used.push(...ranges);
   }
   const network = chosen as Network;
-  return ipFamily === "dual" ? { ...network, ipv6: { ...ipv6RangesFor(network), ...ipv6 } } : network;
+  return ipFamily === "dual"
+    ? { ...network, ipv6: { ...ipv6RangesFor(network), ...ipv6 } }
+    : network;
 }

@@ -9,9 +9,20 @@ import { type ClusterSpec, defaultNodes, withNode } from "./spec.ts";
 const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
 test("applies cloud defaults", () => {
-  assert.deepEqual(applyCloudDefaults({}), { region: "eu-1", zones: ["eu-1a", "eu-1b", "eu-1c"], nodeGroups: ["pool=0:5:small"] });
-  const { cloud } = parseClusterFile(`${HEAD}cloud: {zones: [berlin, madrid], nodeGroups: [{name: big, max: 2, type: large}]}`, "/");
-  assert.deepEqual(cloud, { region: "region-1", zones: ["berlin", "madrid"], nodeGroups: ["big=0:2:large"] });
+  assert.deepEqual(applyCloudDefaults({}), {
+    region: "eu-1",
+    zones: ["eu-1a", "eu-1b", "eu-1c"],
+    nodeGroups: ["pool=0:5:small"],
+  });
+  const { cloud } = parseClusterFile(
+    `${HEAD}cloud: {zones: [berlin, madrid], nodeGroups: [{name: big, max: 2, type: large}]}`,
+    "/",
+  );
+  assert.deepEqual(cloud, {
+    region: "region-1",
+    zones: ["berlin", "madrid"],
+    nodeGroups: ["big=0:2:large"],
+  });
 });
 
 test("zone names must be unique", () => {
@@ -32,11 +43,15 @@ test("a cluster's cloud is immutable, and cloud-created nodes don't count as wor
     cloud: applyCloudDefaults({}),
     nodes: withNode(defaultNodes(1, 2), "worker", { name: "pool-x", cloudManaged: true }),
   };
-  assert.deepEqual(planChange(spec, { flags: [], cloud: applyCloudDefaults({ zones: ["b"] }) }).refused, [
-    "--cloud is eu-1a,eu-1b,eu-1c and cannot become b",
-  ]);
+  assert.deepEqual(
+    planChange(spec, { flags: [], cloud: applyCloudDefaults({ zones: ["b"] }) }).refused,
+    ["--cloud is eu-1a,eu-1b,eu-1c and cannot become b"],
+  );
   assert.deepEqual(planChange(spec, { flags: [], cloud: applyCloudDefaults({}) }).refused, []);
   const grown = planChange(spec, { flags: [], workers: 3 });
-  assert.deepEqual([grown.spec.nodes.map(({ name }) => name), grown.toRemove], [["cp1", "worker1", "worker2", "pool-x", "worker3"], []]);
+  assert.deepEqual(
+    [grown.spec.nodes.map(({ name }) => name), grown.toRemove],
+    [["cp1", "worker1", "worker2", "pool-x", "worker3"], []],
+  );
   assert.deepEqual(planChange(spec, { flags: [], workers: 1 }).toRemove, ["worker2"]);
 });

@@ -4,11 +4,15 @@ import { type CloudSpec, type ClusterSpec, SpecError } from "./spec.ts";
 const DEFAULT_ZONES = ["eu-1a", "eu-1b", "eu-1c"];
 const DEFAULT_GROUPS = ["pool=0:5:small"];
 
-/** The ports of the cloud's HTTP API and of its gRPC API for cluster-autoscaler. Pods reach both at the nodes' gateway. */
+/**
+ * The ports of the cloud's HTTP API and of its gRPC API for cluster-autoscaler. Pods reach both at
+ * the nodes' gateway.
+ */
 export const CLOUD_PORTS = { api: 8770, autoscaler: 8771 };
 
 /** The address (host:port) of the cloud API for nodes and pods. */
-export const cloudAddress = ({ network }: Pick<ClusterSpec, "network">): string => `${getGateway(network, "IPv4")}:${CLOUD_PORTS.api}`;
+export const cloudAddress = ({ network }: Pick<ClusterSpec, "network">): string =>
+  `${getGateway(network, "IPv4")}:${CLOUD_PORTS.api}`;
 
 /** The `cloud` field of a cluster file. */
 export interface CloudDoc {
@@ -21,10 +25,23 @@ export interface CloudDoc {
  * Applies defaults to a cloud spec. The region of zones such as eu-1a is eu-1.
  * @throws SpecError
  */
-export function applyCloudDefaults({ region, zones = DEFAULT_ZONES, nodeGroups }: Partial<CloudSpec>): CloudSpec {
-  const invalid = zones.find((zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i);
-  if (invalid !== undefined) throw new SpecError(`--cloud: "${invalid}" is not a valid zone name; use distinct names such as eu-1a,eu-1b`);
-  return { region: region ?? /^(.*\d)[a-z]$/.exec(zones[0]!)?.[1] ?? "region-1", zones, nodeGroups: nodeGroups ?? DEFAULT_GROUPS };
+export function applyCloudDefaults({
+  region,
+  zones = DEFAULT_ZONES,
+  nodeGroups,
+}: Partial<CloudSpec>): CloudSpec {
+  const invalid = zones.find(
+    (zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i,
+  );
+  if (invalid !== undefined)
+    throw new SpecError(
+      `--cloud: "${invalid}" is not a valid zone name; use distinct names such as eu-1a,eu-1b`,
+    );
+  return {
+    region: region ?? /^(.*\d)[a-z]$/.exec(zones[0]!)?.[1] ?? "region-1",
+    zones,
+    nodeGroups: nodeGroups ?? DEFAULT_GROUPS,
+  };
 }
 
 /** Reads the field `cloud` of a cluster file. */
@@ -32,5 +49,11 @@ export const cloudFrom = ({ region, zones, nodeGroups }: CloudDoc): CloudSpec =>
   applyCloudDefaults({
     ...(region ? { region } : {}),
     ...(zones ? { zones } : {}),
-    ...(nodeGroups ? { nodeGroups: nodeGroups.map(({ name, min = 0, max, type = "small" }) => `${name}=${min}:${max}:${type}`) } : {}),
+    ...(nodeGroups
+      ? {
+          nodeGroups: nodeGroups.map(
+            ({ name, min = 0, max, type = "small" }) => `${name}=${min}:${max}:${type}`,
+          ),
+        }
+      : {}),
   });

@@ -35,44 +35,96 @@ nodes:
     { name: "cp1", role: "worker", address: "172.30.0.21" },
     { name: "worker1", role: "worker", address: "172.30.0.22", taints: ["only=gpu:NoSchedule"] },
   ]);
-  assert.deepEqual(file.flags["kube-apiserver"], { v: "4", "allow-privileged": "false", "feature-gates": "Some=true" });
+  assert.deepEqual(file.flags["kube-apiserver"], {
+    v: "4",
+    "allow-privileged": "false",
+    "feature-gates": "Some=true",
+  });
   assert.deepEqual(file.flags.kubelet, { "feature-gates": "Some=true" });
   assert.equal(file.flags.etcd, undefined);
 });
 
 test("the CIDRs of an IPv6-only cluster can be set", () => {
-  const { network } = parseClusterFile(`${HEAD}networking: {ipFamily: ipv6, podSubnet: "fd00:1::/56"}`, "/");
+  const { network } = parseClusterFile(
+    `${HEAD}networking: {ipFamily: ipv6, podSubnet: "fd00:1::/56"}`,
+    "/",
+  );
   assert.deepEqual(network, { ipFamily: "ipv6", podSubnet: "fd00:1::/56" });
 });
 
 const INVALID: [string, RegExp][] = [
   ["[", /not YAML/],
   ["- a", /holds no object/],
-  ["kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha3\n", /apiVersion: Unsupported value: "kind.x-k8s.io\/v1alpha3"/],
+  [
+    "kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha3\n",
+    /apiVersion: Unsupported value: "kind.x-k8s.io\/v1alpha3"/,
+  ],
   [`${HEAD}nodez: []`, /nodez: Forbidden: unknown field/],
   [`${HEAD}metadata: {name: a}`, /metadata: Forbidden: unknown field/],
   [`${HEAD}nodes: []`, /nodes: Invalid value/],
   [`${HEAD}nodes: [null]`, /nodes\[0\]: Invalid value/],
-  [`${HEAD}nodes: [{role: control-plane, image: x}]`, /nodes\[0\]\.image: Forbidden: unknown field/],
-  [`${HEAD}nodes: [{role: master}]`, /nodes\[0\]\.role: Unsupported value: "master": supported values: "control-plane", "worker"/],
+  [
+    `${HEAD}nodes: [{role: control-plane, image: x}]`,
+    /nodes\[0\]\.image: Forbidden: unknown field/,
+  ],
+  [
+    `${HEAD}nodes: [{role: master}]`,
+    /nodes\[0\]\.role: Unsupported value: "master": supported values: "control-plane", "worker"/,
+  ],
   [`${HEAD}nodes: [{role: worker}]`, /nodes: Required value: one must have the role control-plane/],
-  [`${HEAD}nodes: [{role: control-plane, name: a}, {role: worker, name: a}]`, /nodes\[1\]\.name: Duplicate value: "a"/],
-  [`${HEAD}nodes: [{role: control-plane, kubeletFlags: {port: 1}}]`, /nodes\[0\]\.kubeletFlags\.port: Forbidden/],
-  [`${HEAD}nodes: [{role: control-plane, labels: {a b: c}}]`, /nodes\[0\]\.labels: Invalid value: "a b"/],
-  [`${HEAD}nodes: [{role: control-plane, taints: [{key: a b, effect: NoSchedule}]}]`, /nodes\[0\]\.taints\[0\]\.key: Invalid value: "a b"/],
+  [
+    `${HEAD}nodes: [{role: control-plane, name: a}, {role: worker, name: a}]`,
+    /nodes\[1\]\.name: Duplicate value: "a"/,
+  ],
+  [
+    `${HEAD}nodes: [{role: control-plane, kubeletFlags: {port: 1}}]`,
+    /nodes\[0\]\.kubeletFlags\.port: Forbidden/,
+  ],
+  [
+    `${HEAD}nodes: [{role: control-plane, labels: {a b: c}}]`,
+    /nodes\[0\]\.labels: Invalid value: "a b"/,
+  ],
+  [
+    `${HEAD}nodes: [{role: control-plane, taints: [{key: a b, effect: NoSchedule}]}]`,
+    /nodes\[0\]\.taints\[0\]\.key: Invalid value: "a b"/,
+  ],
   [
     `${HEAD}nodes: [{role: control-plane, extraMounts: [{hostPath: no/such, containerPath: /x}]}]`,
     /nodes\[0\]\.extraMounts\[0\]\.hostPath: Invalid value: "no\/such": there is no \/no\/such/,
   ],
-  [`${HEAD}flags: {apiServer: {secure-port: 1}}`, /flags\.apiServer\.secure-port: Forbidden: the cluster assigns each node/],
+  [
+    `${HEAD}flags: {apiServer: {secure-port: 1}}`,
+    /flags\.apiServer\.secure-port: Forbidden: the cluster assigns each node/,
+  ],
   [`${HEAD}flags: {apiServer: {v: [1]}}`, /flags\.apiServer\.v: Invalid value/],
-  [`${HEAD}networking: {podSubnet: 10.96.0.0/16}`, /networking\.podSubnet: .*overlaps 10\.96\.0\.0\/12/],
-  [`${HEAD}networking: {serviceSubnet: 172.30.0.0/16}`, /networking\.serviceSubnet: .*overlaps 172\.30\.0\.0\/24/],
-  [`${HEAD}networking: {podSubnet: "10.1.0.0/16,fd00:1::/56"}`, /networking\.podSubnet: .*IPv6 ranges need ipFamily: dual/],
-  [`${HEAD}networking: {ipFamily: dual, podSubnet: "fd00:1::/64"}`, /networking\.podSubnet: .*is too small: use \/56/],
-  [`${HEAD}networking: {ipFamily: ipv6, podSubnet: 10.1.0.0/16}`, /networking\.podSubnet: .*IPv4 ranges need ipFamily: dual or ipv4/],
-  [`${HEAD}networking: {ipFamily: ipv6, podSubnet: "fd00:172:30::/56"}`, /networking\.podSubnet: .*overlaps fd00:172:30::\/64/],
-  [`${HEAD}networking: {podSubnet: 10.1.2.3/16}`, /networking\.podSubnet: .*beginning at its first address/],
+  [
+    `${HEAD}networking: {podSubnet: 10.96.0.0/16}`,
+    /networking\.podSubnet: .*overlaps 10\.96\.0\.0\/12/,
+  ],
+  [
+    `${HEAD}networking: {serviceSubnet: 172.30.0.0/16}`,
+    /networking\.serviceSubnet: .*overlaps 172\.30\.0\.0\/24/,
+  ],
+  [
+    `${HEAD}networking: {podSubnet: "10.1.0.0/16,fd00:1::/56"}`,
+    /networking\.podSubnet: .*IPv6 ranges need ipFamily: dual/,
+  ],
+  [
+    `${HEAD}networking: {ipFamily: dual, podSubnet: "fd00:1::/64"}`,
+    /networking\.podSubnet: .*is too small: use \/56/,
+  ],
+  [
+    `${HEAD}networking: {ipFamily: ipv6, podSubnet: 10.1.0.0/16}`,
+    /networking\.podSubnet: .*IPv4 ranges need ipFamily: dual or ipv4/,
+  ],
+  [
+    `${HEAD}networking: {ipFamily: ipv6, podSubnet: "fd00:172:30::/56"}`,
+    /networking\.podSubnet: .*overlaps fd00:172:30::\/64/,
+  ],
+  [
+    `${HEAD}networking: {podSubnet: 10.1.2.3/16}`,
+    /networking\.podSubnet: .*beginning at its first address/,
+  ],
 ];
 for (const [text, message] of INVALID) {
   test(`rejects ${JSON.stringify(text.replace(HEAD, "")).slice(0, 70)}`, () => {
@@ -81,7 +133,12 @@ for (const [text, message] of INVALID) {
 }
 
 test("the user's flags override the cluster's; node labels and admission plugins are appended", () => {
-  const args = ["--v=0", "--node-labels=role=", "--etcd-servers=https://a:1,https://b:1", "--enable-admission-plugins=NodeRestriction"];
+  const args = [
+    "--v=0",
+    "--node-labels=role=",
+    "--etcd-servers=https://a:1,https://b:1",
+    "--enable-admission-plugins=NodeRestriction",
+  ];
   const first = { v: "4", "node-labels": "a=b", "enable-admission-plugins": "AlwaysPullImages" };
   assert.deepEqual(withFlags(args, first, { v: "5", new: "" }), [
     "--v=5",

@@ -13,14 +13,31 @@ import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
 import { type HollowPoolDoc, poolsFrom } from "./hollow-pools.ts";
 import { fromKindFile, isKindFile } from "./kind-file.ts";
-import { DEFAULT_NETWORK, ipv6NodeSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
+import {
+  DEFAULT_NETWORK,
+  ipv6NodeSubnet,
+  ipv6RangesFor,
+  type Ranges,
+  rangeProblem,
+} from "./network.ts";
 import { quantityProblem, RESOURCE_NAMES, type ResourceName } from "./resources.ts";
 import { CLUSTER_SCHEMA } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
-import { type CloudSpec, type NodeResources, type NodeSpec, type PortMapping, type Runtime, SpecError, withNode } from "./spec.ts";
+import {
+  type CloudSpec,
+  type NodeResources,
+  type NodeSpec,
+  type PortMapping,
+  type Runtime,
+  SpecError,
+  withNode,
+} from "./spec.ts";
 import { DEFAULT_TRACING } from "./tracing.ts";
 
-/** A cluster file with defaults filled in. A field is undefined if the file doesn't mention it and a flag may still set it. */
+/**
+ * A cluster file with defaults filled in. A field is undefined if the file doesn't mention it and a
+ * flag may still set it.
+ */
 export interface ClusterFile {
   name?: string;
   runtime?: Runtime;
@@ -45,7 +62,8 @@ interface Taint {
   effect: string;
 }
 
-const formatTaint = ({ key, value, effect }: Taint): string => `${key}${value ? `=${value}` : ""}:${effect}`;
+const formatTaint = ({ key, value, effect }: Taint): string =>
+  `${key}${value ? `=${value}` : ""}:${effect}`;
 
 interface NodeDoc {
   role: NodeSpec["role"];
@@ -53,7 +71,12 @@ interface NodeDoc {
   labels?: Record<string, string>;
   taints?: Taint[];
   extraMounts?: { hostPath: string; containerPath: string; readOnly?: boolean }[];
-  extraPortMappings?: { containerPort: number; hostPort: number; listenAddress?: string; protocol?: PortMapping["protocol"] }[];
+  extraPortMappings?: {
+    containerPort: number;
+    hostPort: number;
+    listenAddress?: string;
+    protocol?: PortMapping["protocol"];
+  }[];
   resources?: Partial<Record<ResourceName, unknown>>;
   kubeletFlags?: Record<string, unknown>;
 }
@@ -67,7 +90,11 @@ interface ClusterDoc {
   tracing?: Partial<TracingSettings>;
   registry?: ClusterFile["registry"];
   cloud?: CloudDoc;
-  networking?: Partial<Ranges> & { ipFamily?: NetworkOptions["ipFamily"]; apiServerPort?: number; servicesPort?: number };
+  networking?: Partial<Ranges> & {
+    ipFamily?: NetworkOptions["ipFamily"];
+    apiServerPort?: number;
+    servicesPort?: number;
+  };
   featureGates?: Record<string, boolean>;
   flags?: Record<string, Record<string, unknown>>;
   nodes?: NodeDoc[];
@@ -77,14 +104,23 @@ interface ClusterDoc {
 const FILE_DESCRIPTION = "the cluster file";
 
 /**
- * Parses a cluster file in Flotilla's or kind's format. Relative host paths are resolved against `dir`.
+ * Parses a cluster file in Flotilla's or kind's format. Relative host paths are resolved against
+ * `dir`.
  * @throws SpecError listing every invalid field with its path
  */
-export function parseClusterFile(text: string, dir: string, exists: (path: string) => boolean = existsSync): ClusterFile {
+export function parseClusterFile(
+  text: string,
+  dir: string,
+  exists: (path: string) => boolean = existsSync,
+): ClusterFile {
   try {
     const errors = new FieldErrors();
     const native = isKindFile(text) ? fromKindFile(text, FILE_DESCRIPTION) : text;
-    const file = complete(readConfigFile<ClusterDoc>(native, CLUSTER_SCHEMA, FILE_DESCRIPTION), { dir, exists }, errors);
+    const file = complete(
+      readConfigFile<ClusterDoc>(native, CLUSTER_SCHEMA, FILE_DESCRIPTION),
+      { dir, exists },
+      errors,
+    );
     if (!errors.empty) throw new ConfigFileError(FILE_DESCRIPTION, errors);
     return file;
   } catch (error) {
@@ -100,7 +136,10 @@ interface Host {
 
 function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile {
   const { apiServerPort, servicesPort, ...networking } = doc.networking ?? {};
-  const pools = doc.hollowNodePools?.map((pool) => ({ ...pool, taints: pool.taints?.map(formatTaint) }));
+  const pools = doc.hollowNodePools?.map((pool) => ({
+    ...pool,
+    taints: pool.taints?.map(formatTaint),
+  }));
   return {
     name: doc.name,
     runtime: doc.runtime,
@@ -127,41 +166,76 @@ function tracingFrom(fields: Partial<TracingSettings>, errors: FieldErrors): Tra
 }
 
 /** The host bits that each CIDR needs: every node gets a /24 for its pods, or a /64 for IPv6. */
-const BITS = { IPv4: { podSubnet: 8, serviceSubnet: 4 }, IPv6: { podSubnet: 72, serviceSubnet: 4 } } as const;
+const BITS = {
+  IPv4: { podSubnet: 8, serviceSubnet: 4 },
+  IPv6: { podSubnet: 72, serviceSubnet: 4 },
+} as const;
 
-/** Parses the CIDRs. In a dual-stack cluster, a field may have one per IP family, separated by a comma, as in kind. */
-function networkOf({ ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>, errors: FieldErrors): NetworkOptions {
+/**
+ * Parses the CIDRs. In a dual-stack cluster, a field may have one per IP family, separated by a
+ * comma, as in kind.
+ */
+function networkOf(
+  { ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>,
+  errors: FieldErrors,
+): NetworkOptions {
   const specified: NetworkOptions = { ...(ipFamily ? { ipFamily } : {}) };
   for (const field of ["serviceSubnet", "podSubnet"] as const) {
     for (const cidr of texts[field]?.split(",") ?? []) {
       const family = getIpFamily(cidr);
       if (family === (ipFamily === "ipv6" ? "IPv6" : "IPv4")) specified[field] = cidr;
       else if (ipFamily === "dual") specified.ipv6 = { ...specified.ipv6, [field]: cidr };
-      else errors.invalid(`networking.${field}`, cidr, `${family} ranges need ipFamily: dual or ${family.toLowerCase()}`);
+      else
+        errors.invalid(
+          `networking.${field}`,
+          cidr,
+          `${family} ranges need ipFamily: dual or ${family.toLowerCase()}`,
+        );
     }
   }
   if (ipFamily === "ipv6") {
-    validateRanges("IPv6", { ...ipv6RangesFor(DEFAULT_NETWORK), ...specified }, [ipv6NodeSubnet(DEFAULT_NETWORK.nodeSubnet)], errors);
+    validateRanges(
+      "IPv6",
+      { ...ipv6RangesFor(DEFAULT_NETWORK), ...specified },
+      [ipv6NodeSubnet(DEFAULT_NETWORK.nodeSubnet)],
+      errors,
+    );
     return specified;
   }
   const ipv4 = { ...DEFAULT_NETWORK, ...specified };
   validateRanges("IPv4", ipv4, [ipv4.nodeSubnet], errors);
-  if (ipFamily === "dual") validateRanges("IPv6", { ...ipv6RangesFor(ipv4), ...specified.ipv6 }, [], errors);
+  if (ipFamily === "dual")
+    validateRanges("IPv6", { ...ipv6RangesFor(ipv4), ...specified.ipv6 }, [], errors);
   return specified;
 }
 
-function validateRanges(family: IpFamily, ranges: Ranges, others: readonly string[], errors: FieldErrors): void {
+function validateRanges(
+  family: IpFamily,
+  ranges: Ranges,
+  others: readonly string[],
+  errors: FieldErrors,
+): void {
   const { podSubnet, serviceSubnet } = BITS[family];
   const services = rangeProblem(ranges.serviceSubnet, serviceSubnet, others);
   if (services) errors.invalid("networking.serviceSubnet", ranges.serviceSubnet, services);
-  const pods = rangeProblem(ranges.podSubnet, podSubnet, [...others, ...(services ? [] : [ranges.serviceSubnet])]);
+  const pods = rangeProblem(ranges.podSubnet, podSubnet, [
+    ...others,
+    ...(services ? [] : [ranges.serviceSubnet]),
+  ]);
   if (pods) errors.invalid("networking.podSubnet", ranges.podSubnet, pods);
 }
 
 function flagsOf({ flags = {}, featureGates }: ClusterDoc, errors: FieldErrors): ComponentFlags {
   const specified = COMPONENT_NAMES.flatMap((name) => {
     const { field } = COMPONENTS[name];
-    return flags[field] ? [[name, flagValues(flags[field], `flags.${field}`, COMPONENTS[name].owned, errors)] as const] : [];
+    return flags[field]
+      ? [
+          [
+            name,
+            flagValues(flags[field], `flags.${field}`, COMPONENTS[name].owned, errors),
+          ] as const,
+        ]
+      : [];
   });
   return withGates(Object.fromEntries(specified), featureGates ?? {});
 }
@@ -171,10 +245,20 @@ export function withGates(flags: ComponentFlags, gates: Record<string, boolean>)
   const value = Object.entries(gates).map(([name, on]) => `${name}=${on}`);
   if (value.length === 0) return flags;
   const names = COMPONENT_NAMES.filter((name) => name !== "etcd");
-  return { ...flags, ...Object.fromEntries(names.map((name) => [name, { ...flags[name], "feature-gates": value.join(",") }])) };
+  return {
+    ...flags,
+    ...Object.fromEntries(
+      names.map((name) => [name, { ...flags[name], "feature-gates": value.join(",") }]),
+    ),
+  };
 }
 
-function flagValues(values: Record<string, unknown>, path: string, owned: Record<string, string>, errors: FieldErrors): FlagValues {
+function flagValues(
+  values: Record<string, unknown>,
+  path: string,
+  owned: Record<string, string>,
+  errors: FieldErrors,
+): FlagValues {
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => {
       if (owned[name]) errors.forbidden(`${path}.${name}`, owned[name]);
@@ -193,23 +277,35 @@ function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): 
     if (node.name && names.has(node.name)) errors.duplicate(`${path}.name`, node.name);
     if (node.name) names.add(node.name);
     for (const [k, { hostPort, protocol = "TCP" }] of (node.extraPortMappings ?? []).entries()) {
-      if (hostPorts.has(`${hostPort}/${protocol}`)) errors.duplicate(`${path}.extraPortMappings[${k}].hostPort`, hostPort);
+      if (hostPorts.has(`${hostPort}/${protocol}`))
+        errors.duplicate(`${path}.extraPortMappings[${k}].hostPort`, hostPort);
       hostPorts.add(`${hostPort}/${protocol}`);
     }
     return { role: node.role, more: settingsOf(node, path, host, errors) };
   });
-  if (!nodes.some(({ role }) => role === "control-plane")) errors.required("nodes", "one must have the role control-plane");
+  if (!nodes.some(({ role }) => role === "control-plane"))
+    errors.required("nodes", "one must have the role control-plane");
   // Generated names must differ from all names in the file, including those of later nodes.
-  const ordered = [...described.filter(({ role }) => role === "control-plane"), ...described.filter(({ role }) => role === "worker")];
+  const ordered = [
+    ...described.filter(({ role }) => role === "control-plane"),
+    ...described.filter(({ role }) => role === "worker"),
+  ];
   const specs: NodeSpec[] = [];
   for (const { role, more } of ordered) {
-    const others = [...names].filter((name) => name !== more.name).map((name) => ({ name, role, address: "" }));
+    const others = [...names]
+      .filter((name) => name !== more.name)
+      .map((name) => ({ name, role, address: "" }));
     specs.push(withNode([...others, ...specs], role, more).at(-1)!);
   }
   return specs;
 }
 
-function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors): Partial<NodeSpec> {
+function settingsOf(
+  node: NodeDoc,
+  path: string,
+  host: Host,
+  errors: FieldErrors,
+): Partial<NodeSpec> {
   const { name, labels, taints, extraMounts, extraPortMappings, kubeletFlags } = node;
   validateLabels(labels, `${path}.labels`, errors);
   for (const [i, { key, value = "" }] of (taints ?? []).entries()) {
@@ -218,10 +314,19 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
   }
   for (const [i, { hostPath }] of (extraMounts ?? []).entries()) {
     const found = host.exists(resolve(host.dir, hostPath));
-    if (!found) errors.invalid(`${path}.extraMounts[${i}].hostPath`, hostPath, `there is no ${resolve(host.dir, hostPath)}`);
+    if (!found)
+      errors.invalid(
+        `${path}.extraMounts[${i}].hostPath`,
+        hostPath,
+        `there is no ${resolve(host.dir, hostPath)}`,
+      );
   }
-  const mounts = extraMounts?.map(({ hostPath, containerPath }) => [resolve(containerPath), resolve(host.dir, hostPath)] as const);
-  const readOnlyMounts = (extraMounts ?? []).filter(({ readOnly }) => readOnly).map(({ containerPath }) => resolve(containerPath));
+  const mounts = extraMounts?.map(
+    ({ hostPath, containerPath }) => [resolve(containerPath), resolve(host.dir, hostPath)] as const,
+  );
+  const readOnlyMounts = (extraMounts ?? [])
+    .filter(({ readOnly }) => readOnly)
+    .map(({ containerPath }) => resolve(containerPath));
   const ports = extraPortMappings?.map(
     ({ hostPort, containerPort, listenAddress = "127.0.0.1", protocol }): PortMapping => ({
       hostPort,
@@ -230,7 +335,9 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
       ...(protocol === "UDP" && { protocol }),
     }),
   );
-  const flags = kubeletFlags && flagValues(kubeletFlags, `${path}.kubeletFlags`, COMPONENTS.kubelet.owned, errors);
+  const flags =
+    kubeletFlags &&
+    flagValues(kubeletFlags, `${path}.kubeletFlags`, COMPONENTS.kubelet.owned, errors);
   return {
     ...(name ? { name } : {}),
     ...(labels ? { labels } : {}),
@@ -243,7 +350,11 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
   };
 }
 
-function resourcesFrom({ resources, role }: NodeDoc, path: string, errors: FieldErrors): NodeResources {
+function resourcesFrom(
+  { resources, role }: NodeDoc,
+  path: string,
+  errors: FieldErrors,
+): NodeResources {
   const quantities: NodeResources = {};
   for (const name of RESOURCE_NAMES) {
     const value = resources?.[name];

@@ -7,10 +7,17 @@ const cloud = { region: "eu", zones: ["a"], nodeGroups: [] };
 
 test("no shortcut is on by default, and fast failover turns on those of the cluster's components", () => {
   assert.deepEqual(activeShortcuts({ failover: "default", cloud }), []);
-  const off = (on: string[]) => SHORTCUTS.map(({ name }) => name).filter((name) => !on.includes(name));
-  assert.deepEqual(off(activeShortcuts({ failover: "fast" })), ["short-autoscaler-delays", "short-cluster-timeouts"]);
+  const off = (on: string[]) =>
+    SHORTCUTS.map(({ name }) => name).filter((name) => !on.includes(name));
+  assert.deepEqual(off(activeShortcuts({ failover: "fast" })), [
+    "short-autoscaler-delays",
+    "short-cluster-timeouts",
+  ]);
   assert.deepEqual(off(activeShortcuts({ failover: "fast", cloud })), ["short-cluster-timeouts"]);
-  assert.deepEqual(off(activeShortcuts({ failover: "fast", federation: true })), ["endpoint-retry", "short-autoscaler-delays"]);
+  assert.deepEqual(off(activeShortcuts({ failover: "fast", federation: true })), [
+    "endpoint-retry",
+    "short-autoscaler-delays",
+  ]);
 });
 
 test("the user's flags turn single shortcuts on and off", () => {
@@ -19,23 +26,40 @@ test("the user's flags turn single shortcuts on and off", () => {
     kubelet: { "max-container-restart-period": "1s", "node-lease-duration-seconds": "60" },
     "kube-scheduler": { "leader-elect-lease-duration": "1m" },
   };
-  assert.deepEqual(activeShortcuts({ failover: "default", flags }), ["early-election", "short-restart-backoff"]);
-  assert.ok(!activeShortcuts({ failover: "fast", flags: { "kube-proxy": { "endpoint-retry": "false" } } }).includes("endpoint-retry"));
+  assert.deepEqual(activeShortcuts({ failover: "default", flags }), [
+    "early-election",
+    "short-restart-backoff",
+  ]);
+  assert.ok(
+    !activeShortcuts({
+      failover: "fast",
+      flags: { "kube-proxy": { "endpoint-retry": "false" } },
+    }).includes("endpoint-retry"),
+  );
 });
 
 test("upstream etcd and the nftables mode get no flags for shortcuts, and none is reported for them", () => {
   const etcd = { program: "/usr/bin/etcd", version: "3.6.13" };
-  const spec = { failover: "fast", etcd, flags: { "kube-proxy": { "proxy-mode": "nftables" } } } as const;
+  const spec = {
+    failover: "fast",
+    etcd,
+    flags: { "kube-proxy": { "proxy-mode": "nftables" } },
+  } as const;
   assert.deepEqual([...failoverArgs(spec, "etcd"), ...failoverArgs(spec, "kube-proxy")], []);
   assert.equal(activeShortcuts(spec)[0], "short-apiserver-lease");
 });
 
 test("the guide describes every shortcut with its flags", () => {
-  const rows = readFileSync(new URL("../../../docs/guides/failover.md", import.meta.url), "utf8").split("\n");
+  const rows = readFileSync(
+    new URL("../../../docs/guides/failover.md", import.meta.url),
+    "utf8",
+  ).split("\n");
   for (const { name, effect, flags } of SHORTCUTS) {
     const row = rows.find((line) => line.startsWith(`| \`${name}\` | ${effect} |`));
     assert.ok(row, `${name} is missing, or has another description`);
-    for (const [flag, [, fast]] of Object.values(flags).flatMap((values) => Object.entries(values))) {
+    for (const [flag, [, fast]] of Object.values(flags).flatMap((values) =>
+      Object.entries(values),
+    )) {
       assert.ok(row.includes(`\`--${flag}=${fast}\``), `${name}: ${flag}`);
     }
   }

@@ -1,8 +1,10 @@
 /**
- * The failover shortcuts: everything that `--failover fast` turns on. People measure failover here to predict production, so all of them
- * are off by default. Each is a set of component flags, and can also be turned on or off by itself with these.
+ * The failover shortcuts: everything that `--failover fast` turns on. People measure failover here
+ * to predict production, so all of them are off by default. Each is a set of component flags, and
+ * can also be turned on or off by itself with these.
  *
- * docs/guides/failover.md has this table, and the differences from a kubeadm cluster that remain without any shortcut.
+ * docs/guides/failover.md has this table, and the differences from a kubeadm cluster that remain
+ * without any shortcut.
  */
 import { parseDuration } from "@flotilla/base";
 import type { ComponentFlags, ComponentName, FlagValues } from "./flags.ts";
@@ -10,8 +12,16 @@ import type { ComponentFlags, ComponentName, FlagValues } from "./flags.ts";
 export const FAILOVER_MODES = ["default", "fast"] as const;
 export type Failover = (typeof FAILOVER_MODES)[number];
 
-/** The processes that have shortcuts. "control-plane-kubelet" gets its flags in addition to those of "kubelet". */
-export type Tunable = ComponentName | "control-plane-kubelet" | "cloud-controller-manager" | "cluster-autoscaler" | "federation";
+/**
+ * The processes that have shortcuts. "control-plane-kubelet" gets its flags in addition to those of
+ * "kubelet".
+ */
+export type Tunable =
+  | ComponentName
+  | "control-plane-kubelet"
+  | "cloud-controller-manager"
+  | "cluster-autoscaler"
+  | "federation";
 
 export interface Shortcut {
   /** The name in reports, labs and `flotilla status`. */
@@ -19,10 +29,15 @@ export interface Shortcut {
   /** What happens with the shortcut, and what happens upstream. */
   readonly effect: string;
   /** Each flag's default, which is upstream's behavior, and its value with the shortcut. */
-  readonly flags: Partial<Record<Tunable, Record<string, readonly [upstream: string, fast: string]>>>;
+  readonly flags: Partial<
+    Record<Tunable, Record<string, readonly [upstream: string, fast: string]>>
+  >;
 }
 
-/** A tenth of the defaults would be too short: a leader on a small, busy host may stall for more than a second, and would lose its lease. */
+/**
+ * A tenth of the defaults would be too short: a leader on a small, busy host may stall for more
+ * than a second, and would lose its lease.
+ */
 const LEASES = {
   "leader-elect-lease-duration": ["15s", "4s"],
   "leader-elect-renew-deadline": ["10s", "3s"],
@@ -32,12 +47,14 @@ const LEASES = {
 export const SHORTCUTS: readonly Shortcut[] = [
   {
     name: "early-election",
-    effect: "etcd's followers campaign as soon as the leader refuses connections, instead of after an election timeout of 1 to 2 s.",
+    effect:
+      "etcd's followers campaign as soon as the leader refuses connections, instead of after an election timeout of 1 to 2 s.",
     flags: { etcd: { "experimental-early-election": ["false", "true"] } },
   },
   {
     name: "proposal-retry",
-    effect: "Writes that were lost with the old etcd leader are sent to the new one, instead of timing out after 7 s.",
+    effect:
+      "Writes that were lost with the old etcd leader are sent to the new one, instead of timing out after 7 s.",
     flags: { etcd: { "experimental-proposal-retry": ["false", "true"] } },
   },
   {
@@ -48,38 +65,55 @@ export const SHORTCUTS: readonly Shortcut[] = [
   },
   {
     name: "short-apiserver-lease",
-    effect: "A dead API server leaves the endpoints of the kubernetes Service within 6 s instead of 15 s.",
+    effect:
+      "A dead API server leaves the endpoints of the kubernetes Service within 6 s instead of 15 s.",
     flags: { "kube-apiserver": { "endpoint-lease-ttl": ["15s", "6s"] } },
   },
   {
     name: "short-leader-leases",
     effect: "A standby scheduler or controller manager takes over after 4 s instead of 15 s.",
-    flags: { "kube-scheduler": LEASES, "kube-controller-manager": LEASES, "cloud-controller-manager": LEASES, federation: LEASES },
+    flags: {
+      "kube-scheduler": LEASES,
+      "kube-controller-manager": LEASES,
+      "cloud-controller-manager": LEASES,
+      federation: LEASES,
+    },
   },
   {
     name: "short-node-timeouts",
     effect: "A silent node becomes NotReady after 4 s instead of 50 s.",
     flags: {
-      "kube-controller-manager": { "node-monitor-grace-period": ["50s", "4s"], "node-monitor-period": ["5s", "500ms"] },
+      "kube-controller-manager": {
+        "node-monitor-grace-period": ["50s", "4s"],
+        "node-monitor-period": ["5s", "500ms"],
+      },
       "cloud-controller-manager": { "node-monitor-period": ["5s", "500ms"] },
-      kubelet: { "node-status-update-frequency": ["10s", "1s"], "node-lease-duration-seconds": ["40", "4"] },
+      kubelet: {
+        "node-status-update-frequency": ["10s", "1s"],
+        "node-lease-duration-seconds": ["40", "4"],
+      },
     },
   },
   {
     name: "short-tolerations",
     effect: "Pods are evicted from a NotReady or unreachable node after 30 s instead of 5 minutes.",
     flags: {
-      "kube-apiserver": { "default-not-ready-toleration-seconds": ["300", "30"], "default-unreachable-toleration-seconds": ["300", "30"] },
+      "kube-apiserver": {
+        "default-not-ready-toleration-seconds": ["300", "30"],
+        "default-unreachable-toleration-seconds": ["300", "30"],
+      },
     },
   },
   {
     name: "short-restart-backoff",
-    effect: "On control plane nodes, a container that keeps crashing restarts within 20 s instead of 5 minutes.",
+    effect:
+      "On control plane nodes, a container that keeps crashing restarts within 20 s instead of 5 minutes.",
     flags: { "control-plane-kubelet": { "max-container-restart-period": ["5m", "20s"] } },
   },
   {
     name: "short-autoscaler-delays",
-    effect: "With `--cloud`, the autoscaler scans every 2 s instead of 10 s, and removes unneeded nodes after 1 minute instead of 10.",
+    effect:
+      "With `--cloud`, the autoscaler scans every 2 s instead of 10 s, and removes unneeded nodes after 1 minute instead of 10.",
     flags: {
       "cluster-autoscaler": {
         "scan-interval": ["10s", "2s"],
@@ -90,7 +124,8 @@ export const SHORTCUTS: readonly Shortcut[] = [
   },
   {
     name: "short-cluster-timeouts",
-    effect: "With `--federation`, a silent member cluster is no longer Ready after 3 s instead of 30 s.",
+    effect:
+      "With `--federation`, a silent member cluster is no longer Ready after 3 s instead of 30 s.",
     flags: {
       federation: {
         "cluster-status-update-frequency": ["10s", "1s"],
@@ -110,11 +145,16 @@ export interface FailoverSpec {
   readonly federation?: true;
 }
 
-/** Whether a cluster runs a process that can take the shortcuts. Upstream etcd and the kernel's nftables can't. */
+/**
+ * Whether a cluster runs a process that can take the shortcuts. Upstream etcd and the kernel's
+ * nftables can't.
+ */
 function canTake({ flags, etcd, cloud, federation }: FailoverSpec, component: Tunable): boolean {
   if (component === "etcd") return etcd === undefined;
-  if (component === "kube-proxy") return !federation && flags?.["kube-proxy"]?.["proxy-mode"] !== "nftables";
-  if (component === "cloud-controller-manager" || component === "cluster-autoscaler") return cloud !== undefined;
+  if (component === "kube-proxy")
+    return !federation && flags?.["kube-proxy"]?.["proxy-mode"] !== "nftables";
+  if (component === "cloud-controller-manager" || component === "cluster-autoscaler")
+    return cloud !== undefined;
   return component !== "federation" || federation === true;
 }
 
@@ -129,16 +169,26 @@ export function failoverFlags(spec: FailoverSpec, component: Tunable): FlagValue
 export const failoverArgs = (spec: FailoverSpec, component: Tunable): string[] =>
   Object.entries(failoverFlags(spec, component)).map(([name, value]) => `--${name}=${value}`);
 
-/** Returns the names of the shortcuts that are at least partly on, whether through the failover mode or through the user's own flags. */
+/**
+ * Returns the names of the shortcuts that are at least partly on, whether through the failover mode
+ * or through the user's own flags.
+ */
 export function activeShortcuts(spec: FailoverSpec): string[] {
-  const overrides: Partial<Record<Tunable, FlagValues>> = { ...spec.flags, "control-plane-kubelet": spec.flags?.kubelet ?? {} };
+  const overrides: Partial<Record<Tunable, FlagValues>> = {
+    ...spec.flags,
+    "control-plane-kubelet": spec.flags?.kubelet ?? {},
+  };
   const isOn = ({ flags }: Shortcut, component: Tunable) => {
     const values = { ...failoverFlags(spec, component), ...overrides[component] };
-    const isSet = Object.entries(flags[component] ?? {}).some(([name, [upstream]]) => isFaster(values[name] ?? upstream, upstream));
+    const isSet = Object.entries(flags[component] ?? {}).some(([name, [upstream]]) =>
+      isFaster(values[name] ?? upstream, upstream),
+    );
     return isSet && canTake(spec, component);
   };
   const componentsOf = ({ flags }: Shortcut) => Object.keys(flags) as Tunable[];
-  return SHORTCUTS.filter((shortcut) => componentsOf(shortcut).some((component) => isOn(shortcut, component))).map(({ name }) => name);
+  return SHORTCUTS.filter((shortcut) =>
+    componentsOf(shortcut).some((component) => isOn(shortcut, component)),
+  ).map(({ name }) => name);
 }
 
 /** A boolean flag is faster if it is on, and a duration or a number of seconds if it is shorter. */

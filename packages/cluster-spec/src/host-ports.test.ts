@@ -3,7 +3,12 @@ import { test } from "node:test";
 import { parseClusterFile } from "./cluster-file.ts";
 import { changeHostPorts, parseNodePorts, parseRegistryOption } from "./host-ports.ts";
 
-const REGISTRY_CASES: { before?: number; option?: string; file?: string; after: number | undefined }[] = [
+const REGISTRY_CASES: {
+  before?: number;
+  option?: string;
+  file?: string;
+  after: number | undefined;
+}[] = [
   { after: undefined },
   { option: "on", after: 5001 },
   { file: "registry: {}", after: 5001 },
@@ -18,13 +23,25 @@ const REGISTRY_CASES: { before?: number; option?: string; file?: string; after: 
 test("--registry takes precedence over the cluster file, and that over the cluster's current port", () => {
   for (const each of REGISTRY_CASES) {
     const text = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n${each.file}`;
-    const registry = parseRegistryOption(each.option ?? "", each.file === undefined ? undefined : parseClusterFile(text, "/"));
-    assert.equal(changeHostPorts({ registryPort: each.before }, { registry }).registryPort, each.after, JSON.stringify(each));
+    const registry = parseRegistryOption(
+      each.option ?? "",
+      each.file === undefined ? undefined : parseClusterFile(text, "/"),
+    );
+    assert.equal(
+      changeHostPorts({ registryPort: each.before }, { registry }).registryPort,
+      each.after,
+      JSON.stringify(each),
+    );
   }
 });
 
 test("--node-ports is a port or a range", () => {
-  assert.deepEqual(["", "off", "30080", "30080-30082"].map(parseNodePorts), [undefined, [], [30080], [30080, 30081, 30082]]);
+  assert.deepEqual(["", "off", "30080", "30080-30082"].map(parseNodePorts), [
+    undefined,
+    [],
+    [30080],
+    [30080, 30081, 30082],
+  ]);
 });
 
 test("invalid ports are rejected", () => {

@@ -21,12 +21,16 @@ const isPort = (port: number): boolean => port >= 1 && port <= 65535;
  *
  * @throws SpecError
  */
-export function parseRegistryOption(option: string, file: { registry?: { port?: number } } | undefined): HostPortsRequest["registry"] {
+export function parseRegistryOption(
+  option: string,
+  file: { registry?: { port?: number } } | undefined,
+): HostPortsRequest["registry"] {
   if (option === "" && !file?.registry) return file && "off";
   if (option === "" || option === "on") return file?.registry?.port ?? "on";
   if (option === "off") return option;
 
-  if (!/^\d+$/.test(option) || !isPort(Number(option))) throw new SpecError(`--registry "${option}": use a port from 1 to 65535, or off`);
+  if (!/^\d+$/.test(option) || !isPort(Number(option)))
+    throw new SpecError(`--registry "${option}": use a port from 1 to 65535, or off`);
   return Number(option);
 }
 
@@ -43,14 +47,19 @@ export function parseNodePorts(option: string): number[] | undefined {
   const first = Number(from);
   const last = Number(to);
   if (!isPort(first) || !isPort(last) || last < first || last - first >= MAX_NODE_PORTS) {
-    throw new SpecError(`--node-ports "${option}": use a port, a range of up to ${MAX_NODE_PORTS} ports such as 30080-30082, or off`);
+    throw new SpecError(
+      `--node-ports "${option}": use a port, a range of up to ${MAX_NODE_PORTS} ports such as 30080-30082, or off`,
+    );
   }
 
   return Array.from({ length: last - first + 1 }, (_, index) => first + index);
 }
 
 /** Returns the spec with the requested ports. */
-export function changeHostPorts<T extends HostPorts>(before: T, { registry, nodePorts }: HostPortsRequest): T {
+export function changeHostPorts<T extends HostPorts>(
+  before: T,
+  { registry, nodePorts }: HostPortsRequest,
+): T {
   const spec = { ...before };
 
   if (registry === "off") delete spec.registryPort;

@@ -1,10 +1,26 @@
-/** The desired state of a cluster (start with `spec.ts`), and the paths of its files and binaries. */
+/**
+ * The desired state of a cluster (start with `spec.ts`), and the paths of its files and binaries.
+ */
 export { type ChangeRequest, changeFlags, planChange, resize } from "./change.ts";
 export { chooseNetwork } from "./choose-network.ts";
 export { applyCloudDefaults, CLOUD_PORTS, cloudAddress } from "./cloud.ts";
 export { type ClusterFile, parseClusterFile } from "./cluster-file.ts";
-export { activeShortcuts, FAILOVER_MODES, type Failover, failoverArgs, failoverFlags } from "./failover.ts";
-export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
+export {
+  activeShortcuts,
+  FAILOVER_MODES,
+  type Failover,
+  failoverArgs,
+  failoverFlags,
+} from "./failover.ts";
+export {
+  COMPONENT_NAMES,
+  COMPONENTS,
+  type ComponentName,
+  type FlagCheck,
+  type FlagValues,
+  flagProblem,
+  withFlags,
+} from "./flags.ts";
 export { planPools } from "./hollow-pools.ts";
 export { changeHostPorts, parseNodePorts, parseRegistryOption } from "./host-ports.ts";
 export {
@@ -18,7 +34,11 @@ export {
   WORKLOAD_IMAGE,
 } from "./install.ts";
 export { clusterLayout, type Layout, type NodeLayout, nodeDirs, nodeLayout } from "./layout.ts";
-export { loadBalancerAddresses, loadBalancerRanges, localAddressCommands } from "./load-balancer-addresses.ts";
+export {
+  loadBalancerAddresses,
+  loadBalancerRanges,
+  localAddressCommands,
+} from "./load-balancer-addresses.ts";
 export {
   DEFAULT_NETWORK,
   getFamilies,
@@ -34,8 +54,21 @@ export {
   rangesText,
   toIpv6,
 } from "./network.ts";
-export { getHostPath, isWithin, KUBERNETES_DIRECTORIES, NODE_PATHS, STAGING } from "./node-paths.ts";
-export { changeResources, getResources, quantityProblem, RESOURCE_FLAGS, RESOURCE_NAMES, type ResourceName } from "./resources.ts";
+export {
+  getHostPath,
+  isWithin,
+  KUBERNETES_DIRECTORIES,
+  NODE_PATHS,
+  STAGING,
+} from "./node-paths.ts";
+export {
+  changeResources,
+  getResources,
+  quantityProblem,
+  RESOURCE_FLAGS,
+  RESOURCE_NAMES,
+  type ResourceName,
+} from "./resources.ts";
 export {
   apiServiceAddress,
   type ClusterSpec,

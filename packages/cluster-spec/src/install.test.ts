@@ -5,7 +5,8 @@ import { componentEnv, largeClusterEnv, nodeCommand } from "./install.ts";
 test("the heap limits of the control plane grow with the cluster, and no flag overrides them", () => {
   const install = { node: "node", dist: "/dist", path: "" };
   const limitWith = (nodes: number) =>
-    ({ ...componentEnv(install, "kube-scheduler"), ...largeClusterEnv("kube-scheduler", nodes) }).NODE_OPTIONS;
+    ({ ...componentEnv(install, "kube-scheduler"), ...largeClusterEnv("kube-scheduler", nodes) })
+      .NODE_OPTIONS;
   assert.deepEqual(
     [6, 101, 5000].map(limitWith),
     [

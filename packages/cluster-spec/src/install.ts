@@ -10,18 +10,25 @@ export interface Install {
   path: string;
 }
 
-/** The directories with Node.js and the bundles. Components with a restricted file system need at least these. */
-export const getInstallDirs = (install: Install): string[] => [...new Set([dirname(install.node), install.dist])];
+/**
+ * The directories with Node.js and the bundles. Components with a restricted file system need at
+ * least these.
+ */
+export const getInstallDirs = (install: Install): string[] => [
+  ...new Set([dirname(install.node), install.dist]),
+];
 
 export const VERSION_TAG = "v0.1.0";
 /** The image in which the clients of chaos experiments run, unless they have their own. */
 export const WORKLOAD_IMAGE = `flotilla/workload:${VERSION_TAG}`;
 
 /**
- * Old-generation heap limits in MiB: small enough for many processes to fit, with headroom above observed usage.
+ * Old-generation heap limits in MiB: small enough for many processes to fit, with headroom above
+ * observed usage.
  *
- * The API server's limit is higher, because V8 then lets its heap grow further between garbage collections. Under load, that saves about a
- * fifth of its CPU time (see docs/results/api-performance.md).
+ * The API server's limit is higher, because V8 then lets its heap grow further between garbage
+ * collections. Under load, that saves about a fifth of its CPU time (see
+ * docs/results/api-performance.md).
  */
 const HEAP_MB: Record<string, number> = {
   cloud: 128,
@@ -47,20 +54,28 @@ const HEAP_MB: Record<string, number> = {
 };
 
 /**
- * The size of V8's young generation. With the small default, an API server that handles thousands of requests a second would spend
- * an eighth of its time on garbage collection.
+ * The size of V8's young generation. With the small default, an API server that handles thousands
+ * of requests a second would spend an eighth of its time on garbage collection.
  */
 const SEMI_SPACE_MB: Record<string, number> = { "hollow-nodes": 64, "kube-apiserver": 16 };
 const SEMI_SPACE_MB_DEFAULT = 4;
 
 /**
- * The components whose memory grows with the cluster. Their heap limits are in the environment, where a pod can override them. kube-proxy
- * is one of them because it watches all pods while there is a NetworkPolicy.
+ * The components whose memory grows with the cluster. Their heap limits are in the environment,
+ * where a pod can override them. kube-proxy is one of them because it watches all pods while there
+ * is a NetworkPolicy.
  */
-const GROWING = new Set(["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"]);
+const GROWING = new Set([
+  "etcd",
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kube-proxy",
+]);
 /**
- * With more than this many nodes, their old generation is multiplied by the factor. More requests are in flight too, and they must not
- * outlive the young generation. A change restarts the components, so there are few steps.
+ * With more than this many nodes, their old generation is multiplied by the factor. More requests
+ * are in flight too, and they must not outlive the young generation. A change restarts the
+ * components, so there are few steps.
  */
 const HEAP_STEPS = [
   { nodes: 2000, factor: 8, youngMb: 64 },
@@ -69,20 +84,35 @@ const HEAP_STEPS = [
 ];
 const MAX_HEAP_MB = 4096;
 
-function heapFlags(component: string, { factor = 1, youngMb = SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT } = {}): string[] {
-  const oldMb = Math.min((HEAP_MB[component] ?? HEAP_MB[getBundlePath(component)] ?? 256) * factor, MAX_HEAP_MB);
+function heapFlags(
+  component: string,
+  { factor = 1, youngMb = SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT } = {},
+): string[] {
+  const oldMb = Math.min(
+    (HEAP_MB[component] ?? HEAP_MB[getBundlePath(component)] ?? 256) * factor,
+    MAX_HEAP_MB,
+  );
   return [`--max-semi-space-size=${youngMb}`, `--max-old-space-size=${oldMb}`];
 }
 
-/** Returns the variables that raise a component's heap limits in a cluster with this many nodes, or undefined if its defaults suffice. */
-export function largeClusterEnv(component: string, nodes: number): { NODE_OPTIONS: string } | undefined {
+/**
+ * Returns the variables that raise a component's heap limits in a cluster with this many nodes, or
+ * undefined if its defaults suffice.
+ */
+export function largeClusterEnv(
+  component: string,
+  nodes: number,
+): { NODE_OPTIONS: string } | undefined {
   const step = HEAP_STEPS.find((each) => nodes > each.nodes);
-  return step && GROWING.has(component) ? { NODE_OPTIONS: heapFlags(component, step).join(" ") } : undefined;
+  return step && GROWING.has(component)
+    ? { NODE_OPTIONS: heapFlags(component, step).join(" ") }
+    : undefined;
 }
 
 /**
- * Components that rarely or never connect to a server with a certificate from a public CA. They load the system's CA bundle on demand. The
- * others load Node's bundled CAs at startup, which costs 20 ms of CPU and 2 MB each.
+ * Components that rarely or never connect to a server with a certificate from a public CA. They
+ * load the system's CA bundle on demand. The others load Node's bundled CAs at startup, which costs
+ * 20 ms of CPU and 2 MB each.
  */
 const USES_SYSTEM_CAS = new Set([
   "cloud",
@@ -113,16 +143,21 @@ const BUNDLE: Record<string, string> = {
 
 export const getBundlePath = (component: string): string => BUNDLE[component] ?? component;
 
-/** `node … <dist>/<component>.mjs`, with few helper threads and a small young generation, since dozens of these share one host. */
+/**
+ * `node … <dist>/<component>.mjs`, with few helper threads and a small young generation, since
+ * dozens of these share one host.
+ */
 export function nodeCommand(install: Install, component: string): string[] {
   const bundle = getBundlePath(component);
   return [
     install.node,
-    // Large enough for a component's startup allocations, which would otherwise be copied three times.
+    // Large enough for a component's startup allocations, which would otherwise be copied three
+    // times.
     "--min-semi-space-size=1",
     ...(GROWING.has(component) ? [] : heapFlags(component)),
     "--v8-pool-size=1",
-    // With V8's defaults of 400 and 3000, a tenth of a boot's CPU time goes to optimizing code that is never hot again.
+    // With V8's defaults of 400 and 3000, a tenth of a boot's CPU time goes to optimizing code that
+    // is never hot again.
     "--invocation-count-for-maglev=10000",
     "--invocation-count-for-turbofan=30000",
     ...(USES_SYSTEM_CAS.has(component) ? ["--use-openssl-ca"] : []),
@@ -133,13 +168,22 @@ export function nodeCommand(install: Install, component: string): string[] {
 /**
  * glibc malloc settings. With one arena per thread, the components would need 60 MB more in total.
  *
- * etcd keeps its values in large chunks. By default glibc raises its mmap threshold once the first chunk is freed, and later ones go on the
- * heap, where small allocations pin them: 40 of 200 MB under load.
+ * etcd keeps its values in large chunks. By default glibc raises its mmap threshold once the first
+ * chunk is freed, and later ones go on the heap, where small allocations pin them: 40 of 200 MB
+ * under load.
  */
 const MALLOC = { MALLOC_ARENA_MAX: "2" };
-const ETCD_MALLOC = { ...MALLOC, MALLOC_MMAP_THRESHOLD_: "131072", MALLOC_TRIM_THRESHOLD_: "262144" };
+const ETCD_MALLOC = {
+  ...MALLOC,
+  MALLOC_MMAP_THRESHOLD_: "131072",
+  MALLOC_TRIM_THRESHOLD_: "262144",
+};
 
-export function componentEnv(install: Install, component = "", { grpcTransport }: { grpcTransport?: string } = {}): Record<string, string> {
+export function componentEnv(
+  install: Install,
+  component = "",
+  { grpcTransport }: { grpcTransport?: string } = {},
+): Record<string, string> {
   return {
     ...(component === "etcd" ? ETCD_MALLOC : MALLOC),
     ...(GROWING.has(component) && { NODE_OPTIONS: heapFlags(component).join(" ") }),
@@ -150,6 +194,12 @@ export function componentEnv(install: Install, component = "", { grpcTransport }
   };
 }
 
-/** Returns the start of a component's command line: our bundle, or upstream etcd if the cluster uses it. */
-export const componentCommand = (component: string, install: Install, { etcd }: { etcd?: { binary: string } }): string[] =>
-  component === "etcd" && etcd ? [etcd.binary] : nodeCommand(install, component);
+/**
+ * Returns the start of a component's command line: our bundle, or upstream etcd if the cluster uses
+ * it.
+ */
+export const componentCommand = (
+  component: string,
+  install: Install,
+  { etcd }: { etcd?: { binary: string } },
+): string[] => (component === "etcd" && etcd ? [etcd.binary] : nodeCommand(install, component));

@@ -2,10 +2,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseClusterFile } from "./cluster-file.ts";
 
-const parse = (fields: string) => parseClusterFile(`kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${fields}`, "/work", () => true);
+const parse = (fields: string) =>
+  parseClusterFile(
+    `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${fields}`,
+    "/work",
+    () => true,
+  );
 
 test("kind: the default is a single node, which runs pods", () => {
-  assert.deepEqual(parse("").nodes, [{ name: "cp1", role: "control-plane", address: "172.30.0.11", taints: [] }]);
+  assert.deepEqual(parse("").nodes, [
+    { name: "cp1", role: "control-plane", address: "172.30.0.11", taints: [] },
+  ]);
   assert.deepEqual(
     parse("nodes: [{}, {role: worker}]").nodes?.map(({ name, taints }) => [name, taints]),
     [
@@ -37,14 +44,20 @@ nodes:
       - { containerPort: 53, hostPort: 5353, protocol: udp }
       - { containerPort: 53, hostPort: 5353 }
 `);
-  assert.deepEqual([file.name, file.apiPort, file.network], ["demo", undefined, { podSubnet: "10.50.0.0/16" }]);
+  assert.deepEqual(
+    [file.name, file.apiPort, file.network],
+    ["demo", undefined, { podSubnet: "10.50.0.0/16" }],
+  );
   assert.deepEqual(file.flags, {
     etcd: { "snapshot-count": "500" },
     "kube-apiserver": { "runtime-config": "api/beta=true,api/alpha=false", v: "2" },
     "kube-proxy": { "proxy-mode": "nftables" },
   });
   const [controlPlane, worker] = file.nodes ?? [];
-  assert.deepEqual([controlPlane?.kubeletFlags, controlPlane?.taints], [{ "node-labels": "ingress-ready=true" }, []]);
+  assert.deepEqual(
+    [controlPlane?.kubeletFlags, controlPlane?.taints],
+    [{ "node-labels": "ingress-ready=true" }, []],
+  );
   assert.deepEqual(
     controlPlane?.ports?.map(({ protocol }) => protocol),
     ["UDP", undefined],
@@ -53,7 +66,10 @@ nodes:
 });
 
 const REFUSED: [fields: string, message: RegExp][] = [
-  ["networking: { disableDefaultCNI: true, kubeProxyMode: ipvs }", /disableDefaultCNI: Forbidden: the pod.*\n.*kubeProxyMode: Forbidden/],
+  [
+    "networking: { disableDefaultCNI: true, kubeProxyMode: ipvs }",
+    /disableDefaultCNI: Forbidden: the pod.*\n.*kubeProxyMode: Forbidden/,
+  ],
   ["networking: { apiServerAddress: 0.0.0.0 }", /apiServerAddress: Forbidden/],
   ["networking: { dnsSearch: [] }", /dnsSearch: Forbidden/],
   ["containerdConfigPatches: [x]", /containerdConfigPatches: Forbidden.*registries.yaml/],
@@ -62,10 +78,22 @@ const REFUSED: [fields: string, message: RegExp][] = [
     "nodes: [{ extraMounts: [{ hostPath: /a, containerPath: /a, propagation: Bidirectional }] }]",
     /extraMounts\[0\].propagation: Forbidden/,
   ],
-  ["nodes: [{ extraPortMappings: [{ containerPort: 1, hostPort: 1, protocol: SCTP }] }]", /extraPortMappings\[0\].protocol: Unsupported/],
-  ["nodes: [{ extraPortMappings: [{ containerPort: 1 }] }]", /extraPortMappings\[0\].hostPort: Required/],
-  ["kubeadmConfigPatches: ['{ kind: ClusterConfiguration, apiServer: { certSANs: [a] } }']", /\[0\].apiServer.certSANs: Forbidden/],
-  ["kubeadmConfigPatches: ['{ kind: KubeletConfiguration, maxPods: 1 }']", /kubeadmConfigPatches\[0\]: Forbidden.*--kubelet-flag/],
+  [
+    "nodes: [{ extraPortMappings: [{ containerPort: 1, hostPort: 1, protocol: SCTP }] }]",
+    /extraPortMappings\[0\].protocol: Unsupported/,
+  ],
+  [
+    "nodes: [{ extraPortMappings: [{ containerPort: 1 }] }]",
+    /extraPortMappings\[0\].hostPort: Required/,
+  ],
+  [
+    "kubeadmConfigPatches: ['{ kind: ClusterConfiguration, apiServer: { certSANs: [a] } }']",
+    /\[0\].apiServer.certSANs: Forbidden/,
+  ],
+  [
+    "kubeadmConfigPatches: ['{ kind: KubeletConfiguration, maxPods: 1 }']",
+    /kubeadmConfigPatches\[0\]: Forbidden.*--kubelet-flag/,
+  ],
   ["runtime: docker", /runtime: Forbidden: unknown field/],
 ];
 

@@ -1,4 +1,7 @@
-/** Translates kind's cluster files (https://kind.sigs.k8s.io/docs/user/configuration/) into Flotilla's. */
+/**
+ * Translates kind's cluster files (https://kind.sigs.k8s.io/docs/user/configuration/) into
+ * Flotilla's.
+ */
 import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
@@ -24,7 +27,13 @@ interface KindNode extends Patches {
 interface KindCluster extends Patches {
   name?: string;
   nodes?: KindNode[];
-  networking?: { ipFamily?: string; podSubnet?: string; serviceSubnet?: string; apiServerPort?: number; kubeProxyMode?: string };
+  networking?: {
+    ipFamily?: string;
+    podSubnet?: string;
+    serviceSubnet?: string;
+    apiServerPort?: number;
+    kubeProxyMode?: string;
+  };
   featureGates?: object;
   runtimeConfig?: Record<string, unknown>;
 }
@@ -35,7 +44,10 @@ const integer = { type: "integer" };
 const map: JsonSchema = { type: "object", additionalProperties: {} };
 const patches = { kubeadmConfigPatches: list(string), kubeadmConfigPatchesJSON6902: list(map) };
 
-/** The fields of kind's v1alpha4. Their values are validated after the translation, by Flotilla's own schema. */
+/**
+ * The fields of kind's v1alpha4. Their values are validated after the translation, by Flotilla's
+ * own schema.
+ */
 const KIND_SCHEMA = object(
   {
     kind: choice("Cluster"),
@@ -47,9 +59,22 @@ const KIND_SCHEMA = object(
         image: string,
         labels: map,
         extraMounts: list(
-          object({ hostPath: string, containerPath: string, readOnly: boolean, selinuxRelabel: boolean, propagation: string }),
+          object({
+            hostPath: string,
+            containerPath: string,
+            readOnly: boolean,
+            selinuxRelabel: boolean,
+            propagation: string,
+          }),
         ),
-        extraPortMappings: list(object({ containerPort: integer, hostPort: integer, listenAddress: string, protocol: string })),
+        extraPortMappings: list(
+          object({
+            containerPort: integer,
+            hostPort: integer,
+            listenAddress: string,
+            protocol: string,
+          }),
+        ),
         ...patches,
       }),
     ),
@@ -72,15 +97,23 @@ const KIND_SCHEMA = object(
   ["kind", "apiVersion"],
 );
 
-const REGISTRIES = "not supported; configure mirrors and registries in registries.yaml (docs/guides/images.md)";
+const REGISTRIES =
+  "not supported; configure mirrors and registries in registries.yaml (docs/guides/images.md)";
 
-/** kind's fields that Flotilla can't honor, with the reason. Each may be empty or false, or have the value `except`. */
+/**
+ * kind's fields that Flotilla can't honor, with the reason. Each may be empty or false, or have the
+ * value `except`.
+ */
 const UNSUPPORTED: Record<string, { reason: string; except?: string }> = {
   apiServerAddress: { reason: "the API only listens on 127.0.0.1", except: "127.0.0.1" },
-  disableDefaultCNI: { reason: "the pod network can't be replaced; it enforces NetworkPolicies itself" },
+  disableDefaultCNI: {
+    reason: "the pod network can't be replaced; it enforces NetworkPolicies itself",
+  },
   kubeProxyMode: { reason: "only nftables is supported; or remove this field", except: "nftables" },
   dnsSearch: { reason: "nodes have the host's search domains; set dnsConfig in the pods instead" },
-  kubeadmConfigPatchesJSON6902: { reason: "not supported; set extraArgs in kubeadmConfigPatches instead" },
+  kubeadmConfigPatchesJSON6902: {
+    reason: "not supported; set extraArgs in kubeadmConfigPatches instead",
+  },
   containerdConfigPatches: { reason: REGISTRIES },
   containerdConfigPatchesJSON6902: { reason: REGISTRIES },
   selinuxRelabel: { reason: "Flotilla doesn't label files for SELinux" },
@@ -92,14 +125,17 @@ function rejectUnsupported(fields: object, prefix: string, errors: FieldErrors):
     const unsupported = UNSUPPORTED[name];
     // An empty dnsSearch removes the host's domains.
     const isEmpty = !value || (Array.isArray(value) && value.length === 0 && name !== "dnsSearch");
-    if (unsupported && !isEmpty && value !== unsupported.except) errors.forbidden(prefix + name, unsupported.reason);
+    if (unsupported && !isEmpty && value !== unsupported.except)
+      errors.forbidden(prefix + name, unsupported.reason);
   }
 }
 
-export const isKindFile = (text: string): boolean => String(parseDocument(text).get("apiVersion")).startsWith(`${KIND_GROUP}/`);
+export const isKindFile = (text: string): boolean =>
+  String(parseDocument(text).get("apiVersion")).startsWith(`${KIND_GROUP}/`);
 
 /**
- * Returns the text of the equivalent Flotilla cluster file. The fields that both formats have keep their paths.
+ * Returns the text of the equivalent Flotilla cluster file. The fields that both formats have keep
+ * their paths.
  * @param what names the file in messages
  * @throws ConfigFileError that lists the unknown and the unsupported fields
  */
@@ -114,19 +150,25 @@ export function fromKindFile(text: string, what: string): string {
   const initIndex = kindNodes.findIndex(({ role }) => role !== "worker");
   const clusterPatches = patchesOf(cluster, "", errors);
   const apis = Object.entries(runtimeConfig).map((pair) => pair.join("="));
-  const flags: Record<string, object> = apis.length > 0 ? { apiServer: { "runtime-config": apis.join(",") } } : {};
+  const flags: Record<string, object> =
+    apis.length > 0 ? { apiServer: { "runtime-config": apis.join(",") } } : {};
   if (networking.kubeProxyMode) flags["kubeProxy"] = { "proxy-mode": networking.kubeProxyMode };
   const nodes = kindNodes.map((node, i) => {
-    // As in kubeadm, the first control plane node is initialized and configures the cluster. The others join it.
-    const kinds = i === initIndex ? ["InitConfiguration", "ClusterConfiguration"] : ["JoinConfiguration"];
-    const applied = [...clusterPatches, ...patchesOf(node, `nodes[${i}].`, errors)].filter(({ kind }) => kinds.includes(kind));
+    // As in kubeadm, the first control plane node is initialized and configures the cluster. The
+    // others join it.
+    const kinds =
+      i === initIndex ? ["InitConfiguration", "ClusterConfiguration"] : ["JoinConfiguration"];
+    const applied = [...clusterPatches, ...patchesOf(node, `nodes[${i}].`, errors)].filter(
+      ({ kind }) => kinds.includes(kind),
+    );
     let kubeletFlags: object | undefined;
     // The only node of a cluster also runs pods.
     let taints: unknown = kindNodes.length === 1 ? [] : undefined;
     for (const patch of applied) {
       const { kubelet, ...controlPlane } = patch.flags;
       if (kubelet) kubeletFlags = { ...kubeletFlags, ...kubelet };
-      for (const [component, values] of Object.entries(controlPlane)) flags[component] = { ...flags[component], ...values };
+      for (const [component, values] of Object.entries(controlPlane))
+        flags[component] = { ...flags[component], ...values };
       taints = patch.taints ?? taints;
     }
     return { ...translateNode(node, `nodes[${i}].`, errors), kubeletFlags, taints };
@@ -139,15 +181,26 @@ export function fromKindFile(text: string, what: string): string {
     apiVersion: "flotilla.dev/v1alpha1",
     name,
     // For kind, 0 and -1 mean any free port.
-    networking: { ipFamily, podSubnet, serviceSubnet, apiServerPort: apiServerPort > 0 ? apiServerPort : undefined },
+    networking: {
+      ipFamily,
+      podSubnet,
+      serviceSubnet,
+      apiServerPort: apiServerPort > 0 ? apiServerPort : undefined,
+    },
     featureGates,
     flags,
     nodes,
   });
 }
 
-const patchesOf = ({ kubeadmConfigPatches = [] }: Patches, prefix: string, errors: FieldErrors): KubeadmPatch[] =>
-  kubeadmConfigPatches.map((text, i) => parseKubeadmPatch(text, `${prefix}kubeadmConfigPatches[${i}]`, errors));
+const patchesOf = (
+  { kubeadmConfigPatches = [] }: Patches,
+  prefix: string,
+  errors: FieldErrors,
+): KubeadmPatch[] =>
+  kubeadmConfigPatches.map((text, i) =>
+    parseKubeadmPatch(text, `${prefix}kubeadmConfigPatches[${i}]`, errors),
+  );
 
 function translateNode(node: KindNode, prefix: string, errors: FieldErrors): object {
   const { role = "control-plane", image, labels, extraMounts, extraPortMappings } = node;
@@ -155,13 +208,20 @@ function translateNode(node: KindNode, prefix: string, errors: FieldErrors): obj
   // kind's own images only select the version of Kubernetes.
   const release = `v${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
   if (image && !image.startsWith(`kindest/node:${release}.`)) {
-    errors.forbidden(`${prefix}image`, `nodes have no image, and always run Kubernetes ${release}; remove this field`);
+    errors.forbidden(
+      `${prefix}image`,
+      `nodes have no image, and always run Kubernetes ${release}; remove this field`,
+    );
   }
-  for (const [i, mount] of (extraMounts ?? []).entries()) rejectUnsupported(mount, `${prefix}extraMounts[${i}].`, errors);
+  for (const [i, mount] of (extraMounts ?? []).entries())
+    rejectUnsupported(mount, `${prefix}extraMounts[${i}].`, errors);
   return {
     role,
     labels,
     extraMounts: extraMounts?.map(({ selinuxRelabel: _, propagation: __, ...mount }) => mount),
-    extraPortMappings: extraPortMappings?.map((mapping) => ({ ...mapping, protocol: mapping.protocol?.toUpperCase() })),
+    extraPortMappings: extraPortMappings?.map((mapping) => ({
+      ...mapping,
+      protocol: mapping.protocol?.toUpperCase(),
+    })),
   };
 }

@@ -10,7 +10,10 @@ export interface KubeadmPatch {
   taints?: unknown;
 }
 
-const NODE_FIELDS = { "nodeRegistration.kubeletExtraArgs": "kubelet", "nodeRegistration.taints": "taints" };
+const NODE_FIELDS = {
+  "nodeRegistration.kubeletExtraArgs": "kubelet",
+  "nodeRegistration.taints": "taints",
+};
 
 /** For each kind, the paths of the supported fields, and the component whose flags they set. */
 const FIELDS: Record<string, Record<string, string>> = {
@@ -24,9 +27,13 @@ const FIELDS: Record<string, Record<string, string>> = {
   JoinConfiguration: NODE_FIELDS,
 };
 
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null && !Array.isArray(value);
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Parses a merge patch for kubeadm's configuration, and adds every field that has no equivalent here to `errors`. */
+/**
+ * Parses a merge patch for kubeadm's configuration, and adds every field that has no equivalent
+ * here to `errors`.
+ */
 export function parseKubeadmPatch(text: string, path: string, errors: FieldErrors): KubeadmPatch {
   const document = parseDocument(text);
   const content: unknown = document.errors.length === 0 ? document.toJS() : undefined;
@@ -35,16 +42,26 @@ export function parseKubeadmPatch(text: string, path: string, errors: FieldError
   const supported = new Map(Object.entries(FIELDS[patch.kind] ?? {}));
   if (supported.size === 0) {
     const hint = "set other components' flags with --kubelet-flag and --kube-proxy-flag";
-    errors.forbidden(path, `must be YAML with one of the kinds ${Object.keys(FIELDS).join(", ")}; ${hint}`);
+    errors.forbidden(
+      path,
+      `must be YAML with one of the kinds ${Object.keys(FIELDS).join(", ")}; ${hint}`,
+    );
     return patch;
   }
   const visit = (field: string, value: unknown): void => {
     const target = supported.get(field);
     if (target === "taints") patch.taints = value;
     else if (target) patch.flags[target] = extraArgs(value, `${path}.${field}`, errors);
-    else if (isObject(value) && [...supported.keys()].some((other) => other.startsWith(`${field}.`))) {
+    else if (
+      isObject(value) &&
+      [...supported.keys()].some((other) => other.startsWith(`${field}.`))
+    ) {
       for (const [name, inner] of Object.entries(value)) visit(`${field}.${name}`, inner);
-    } else errors.forbidden(`${path}.${field}`, `a patch of ${patch.kind} can only set ${[...supported.keys()].join(", ")}`);
+    } else
+      errors.forbidden(
+        `${path}.${field}`,
+        `a patch of ${patch.kind} can only set ${[...supported.keys()].join(", ")}`,
+      );
   };
   for (const [name, value] of Object.entries(settings)) visit(name, value);
   return patch;
@@ -53,7 +70,10 @@ export function parseKubeadmPatch(text: string, path: string, errors: FieldError
 /** kubeadm's v1beta3 has a map of flags, and v1beta4 a list of names and values. */
 function extraArgs(value: unknown, path: string, errors: FieldErrors): object {
   if (isObject(value)) return value;
-  if (Array.isArray(value) && value.every((arg) => isObject(arg) && typeof arg["name"] === "string" && "value" in arg)) {
+  if (
+    Array.isArray(value) &&
+    value.every((arg) => isObject(arg) && typeof arg["name"] === "string" && "value" in arg)
+  ) {
     return Object.fromEntries(value.map((arg) => [arg.name, arg.value]));
   }
   errors.typeInvalid(path, value, "must be a map of flags, or a list of names and values");

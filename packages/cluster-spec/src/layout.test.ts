@@ -3,7 +3,9 @@ import { test } from "node:test";
 import { clusterLayout } from "./layout.ts";
 
 test("clusters with the same name in different directories don't share a cgroup, which `down` would empty for both", () => {
-  const [ours, theirs] = ["/home/a/.flotilla/dev", "/home/b/.flotilla/dev"].map((state) => clusterLayout(state).cgroup);
+  const [ours, theirs] = ["/home/a/.flotilla/dev", "/home/b/.flotilla/dev"].map(
+    (state) => clusterLayout(state).cgroup,
+  );
   assert.notEqual(ours, theirs);
   assert.match(ours!, /^flotilla-dev-/);
 });

@@ -1,10 +1,16 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 
-/** Paths of everything that belongs to one cluster; docs/design/interfaces.md explains them under "Files". */
+/**
+ * Paths of everything that belongs to one cluster; docs/design/interfaces.md explains them under
+ * "Files".
+ */
 export interface Layout {
   state: string;
-  /** Unique per cluster on this host. The name isn't, because FLOTILLA_HOME can differ between users and shells. */
+  /**
+   * Unique per cluster on this host. The name isn't, because FLOTILLA_HOME can differ between users
+   * and shells.
+   */
   id: string;
   /** Name of the cgroup that contains all containers of the cluster, in every cgroup hierarchy. */
   cgroup: string;
@@ -30,7 +36,10 @@ export interface Layout {
   mirrorToken: string;
   /** Pulled images, shared by all clusters in the same parent directory. */
   imageStore: string;
-  /** Directory with the slots that limit concurrent container starts, shared by all nodes of all clusters. */
+  /**
+   * Directory with the slots that limit concurrent container starts, shared by all nodes of all
+   * clusters.
+   */
   starts: string;
   /** File in which the user sets mirrors and certificates of registries. */
   registriesFile: string;
@@ -68,7 +77,8 @@ export interface NodeLayout {
 }
 
 /**
- * Returns the directory with the container start slots. It doesn't depend on FLOTILLA_HOME, since all clusters on a host share its CPUs.
+ * Returns the directory with the container start slots. It doesn't depend on FLOTILLA_HOME, since
+ * all clusters on a host share its CPUs.
  */
 function startSlotsDir(): string {
   const uid = process.getuid?.() ?? 0;
@@ -77,7 +87,9 @@ function startSlotsDir(): string {
 
 function userScope(name: string): string | undefined {
   const uid = process.getuid?.() ?? 0;
-  return uid === 0 ? undefined : `user.slice/user-${uid}.slice/user@${uid}.service/app.slice/${name}.scope`;
+  return uid === 0
+    ? undefined
+    : `user.slice/user-${uid}.slice/user@${uid}.service/app.slice/${name}.scope`;
 }
 
 export function clusterLayout(state: string): Layout {

@@ -1,9 +1,14 @@
 import { formatIp, getIpFamily, parseIp } from "@flotilla/base";
 import { addressIn, getNodeAddresses, type Network } from "./network.ts";
 
-/** The first and the last address that Services of type LoadBalancer get, for each IP family of the cluster. */
+/**
+ * The first and the last address that Services of type LoadBalancer get, for each IP family of the
+ * cluster.
+ */
 function rangesOf(network: Network): [first: string, last: string][] {
-  const [first, last] = [200, 250].map((n) => getNodeAddresses(network, addressIn(network.nodeSubnet, n)));
+  const [first, last] = [200, 250].map((n) =>
+    getNodeAddresses(network, addressIn(network.nodeSubnet, n)),
+  );
   return first!.map((address, i) => [address, last![i]!]);
 }
 
@@ -12,7 +17,9 @@ export const loadBalancerAddresses = (network: Network): string[] =>
   rangesOf(network).flatMap((range) => {
     const [first, last] = range.map((address) => parseIp(address)!);
     const { bits, value } = first!;
-    return Array.from({ length: Number(last!.value - value) + 1 }, (_, i) => formatIp({ bits, value: value + BigInt(i) }));
+    return Array.from({ length: Number(last!.value - value) + 1 }, (_, i) =>
+      formatIp({ bits, value: value + BigInt(i) }),
+    );
   });
 
 /** The same addresses in the format of the controller manager's flag. */
@@ -22,9 +29,10 @@ export const loadBalancerRanges = (network: Network): string =>
     .join(",");
 
 /**
- * Commands for `ip -batch` that make the addresses local to this network namespace, so that a process can listen on them. A route is enough
- * for IPv4. For IPv6, the kernel only responds to neighbor solicitations if an interface has the address. Addresses with a preferred
- * lifetime of 0 are never used as source addresses.
+ * Commands for `ip -batch` that make the addresses local to this network namespace, so that a
+ * process can listen on them. A route is enough for IPv4. For IPv6, the kernel only responds to
+ * neighbor solicitations if an interface has the address. Addresses with a preferred lifetime of 0
+ * are never used as source addresses.
  */
 export const localAddressCommands = (network: Network, device: string): string[] =>
   loadBalancerAddresses(network).map((address) =>

@@ -5,7 +5,11 @@ export const RESOURCE_NAMES = ["cpu", "memory", "disk"] as const;
 export type ResourceName = (typeof RESOURCE_NAMES)[number];
 
 /** The flags of `flotilla up` that size all nodes. They have minikube's names. */
-export const RESOURCE_FLAGS: Record<ResourceName, string> = { cpu: "--cpus", memory: "--memory", disk: "--disk-size" };
+export const RESOURCE_FLAGS: Record<ResourceName, string> = {
+  cpu: "--cpus",
+  memory: "--memory",
+  disk: "--disk-size",
+};
 /** The value of such a flag that removes the limit. */
 export const NO_LIMIT = "no-limit";
 
@@ -15,18 +19,32 @@ const MINIMUM: Record<Role, Required<NodeResources>> = {
   worker: { cpu: "100m", memory: "384Mi", disk: "128Mi" },
 };
 
-/** Returns the resources of a node. An instance that the cloud has created has the size of its instance type instead. */
-export const getResources = (spec: Pick<ClusterSpec, "nodeResources">, node: NodeSpec): NodeResources =>
-  node.cloudManaged ? {} : { ...spec.nodeResources, ...node.resources };
+/**
+ * Returns the resources of a node. An instance that the cloud has created has the size of its
+ * instance type instead.
+ */
+export const getResources = (
+  spec: Pick<ClusterSpec, "nodeResources">,
+  node: NodeSpec,
+): NodeResources => (node.cloudManaged ? {} : { ...spec.nodeResources, ...node.resources });
 
 /** Applies the flags of a `flotilla up` to those of earlier ones. */
-export function changeResources(before: NodeResources | undefined, flags: NodeResources | undefined): Pick<ClusterSpec, "nodeResources"> {
-  const limits = Object.entries({ ...before, ...flags }).filter(([, amount]) => amount !== NO_LIMIT);
+export function changeResources(
+  before: NodeResources | undefined,
+  flags: NodeResources | undefined,
+): Pick<ClusterSpec, "nodeResources"> {
+  const limits = Object.entries({ ...before, ...flags }).filter(
+    ([, amount]) => amount !== NO_LIMIT,
+  );
   return before || limits.length > 0 ? { nodeResources: Object.fromEntries(limits) } : {};
 }
 
 /** Returns why a node with this role can't have an amount of a resource, or undefined if it can. */
-export function quantityProblem(name: ResourceName, amount: string, role: Role): string | undefined {
+export function quantityProblem(
+  name: ResourceName,
+  amount: string,
+  role: Role,
+): string | undefined {
   try {
     parseQuantity(amount);
   } catch (error) {
@@ -34,5 +52,7 @@ export function quantityProblem(name: ResourceName, amount: string, role: Role):
     return `must be a quantity, such as ${name === "cpu" ? "2 or 500m" : "2Gi"}`;
   }
   const minimum = MINIMUM[role][name];
-  return quantityMilliValue(amount) < quantityMilliValue(minimum) ? `must be at least ${minimum} for a ${role} node` : undefined;
+  return quantityMilliValue(amount) < quantityMilliValue(minimum)
+    ? `must be at least ${minimum} for a ${role} node`
+    : undefined;
 }

@@ -1,7 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_NETWORK, getNodeAddresses, type Network } from "./network.ts";
-import { apiServiceAddress, type ClusterSpec, defaultNodes, dnsAddress, listNodes, readSpec, validateSpec, withNode } from "./spec.ts";
+import {
+  apiServiceAddress,
+  type ClusterSpec,
+  defaultNodes,
+  dnsAddress,
+  listNodes,
+  readSpec,
+  validateSpec,
+  withNode,
+} from "./spec.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
@@ -27,13 +36,20 @@ test("nodes get sequential names and addresses; a new one takes the first free o
     ],
   );
   const without = SPEC.nodes.filter(({ name }) => name !== "worker1");
-  assert.deepEqual(withNode(without, "worker").at(-1), { name: "worker1", role: "worker", address: "172.30.0.21" });
+  assert.deepEqual(withNode(without, "worker").at(-1), {
+    name: "worker1",
+    role: "worker",
+    address: "172.30.0.21",
+  });
 });
 
 test("system Services have fixed offsets in the Service CIDR", () => {
   assert.deepEqual([apiServiceAddress(SPEC), dnsAddress(SPEC)], ["10.96.0.1", "10.96.0.10"]);
   const other = { ...SPEC, network: { ...DEFAULT_NETWORK, serviceSubnet: "192.168.255.240/28" } };
-  assert.deepEqual([apiServiceAddress(other), dnsAddress(other)], ["192.168.255.241", "192.168.255.250"]);
+  assert.deepEqual(
+    [apiServiceAddress(other), dnsAddress(other)],
+    ["192.168.255.241", "192.168.255.250"],
+  );
 });
 
 test("node addresses follow the cluster's IP families", () => {
@@ -56,7 +72,8 @@ for (const [name, message] of [
   ["a-", /--name "a-"/],
   ["a".repeat(33), /--name/],
 ] as const) {
-  test(`rejects the name ${name}`, () => assert.throws(() => validateSpec({ ...SPEC, name }), message));
+  test(`rejects the name ${name}`, () =>
+    assert.throws(() => validateSpec({ ...SPEC, name }), message));
 }
 
 for (const [controlPlanes, workers, message] of [

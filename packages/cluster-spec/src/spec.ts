@@ -2,21 +2,33 @@ import { type HollowPool, listHollowNodes } from "@flotilla/api/hollow.ts";
 import type { TracingSettings } from "@flotilla/tracing/settings.ts";
 import { type Failover, failoverFlags } from "./failover.ts";
 import type { ComponentFlags } from "./flags.ts";
-import { addressIn, DEFAULT_NETWORK, getFamilies, getNodeAddresses, type Network } from "./network.ts";
+import {
+  addressIn,
+  DEFAULT_NETWORK,
+  getFamilies,
+  getNodeAddresses,
+  type Network,
+} from "./network.ts";
 
 /** The container runtimes that a cluster can have. */
 export type Runtime = "docker" | "process" | "containerd";
 
 export type GrpcTransport = "builtin" | "grpc-js";
 
-/** Describes a cluster. The first `flotilla up` creates it, later ones may change it, and it is stored in `<state>/cluster.json`. */
+/**
+ * Describes a cluster. The first `flotilla up` creates it, later ones may change it, and it is
+ * stored in `<state>/cluster.json`.
+ */
 export interface ClusterSpec {
   name: string;
   /** Control plane nodes first, then workers in the order in which they joined. */
   nodes: NodeSpec[];
   /** The pools of hollow nodes. Their nodes are not in `nodes`. */
   hollowPools?: HollowPool[];
-  /** The runtime for pods without a RuntimeClass. Control plane components always run as plain processes. */
+  /**
+   * The runtime for pods without a RuntimeClass. Control plane components always run as plain
+   * processes.
+   */
   runtime: Runtime;
   /** "fast" turns on the shortcuts in `failover.ts`. */
   failover: Failover;
@@ -36,16 +48,23 @@ export interface ClusterSpec {
   loadBalancer: string;
   dockerEndpoint: string;
   network: Network;
-  /** The user's flags for components. They take precedence over the flags that the cluster itself sets. */
+  /**
+   * The user's flags for components. They take precedence over the flags that the cluster itself
+   * sets.
+   */
   flags: ComponentFlags;
   /** The resources of nodes that don't specify their own. */
   nodeResources?: NodeResources;
   /**
-   * Whether each node has a disk of its own, or only a directory on the host's. With "volumes", it has a directory, but each claim is a
-   * disk image, as with "disk". This is decided when the cluster is created.
+   * Whether each node has a disk of its own, or only a directory on the host's. With "volumes", it
+   * has a directory, but each claim is a disk image, as with "disk". This is decided when the
+   * cluster is created.
    */
   nodeStorage?: { kind: "disk" } | { kind: "volumes" | "directory"; reason: string };
-  /** Set for the clone of an untrusted file. Its kubelets and runtimes then keep pods away from the host. It never changes. */
+  /**
+   * Set for the clone of an untrusted file. Its kubelets and runtimes then keep pods away from the
+   * host. It never changes.
+   */
   deniesHostAccess?: true;
   /** Why Docker's containers run outside the cgroups of their nodes, if they do. */
   dockerCgroupProblem?: string;
@@ -53,11 +72,19 @@ export interface ClusterSpec {
   etcd?: UpstreamEtcd;
   /** The simulated cloud whose instances are the nodes, if any. */
   cloud?: CloudSpec;
-  /** Set if the cluster runs no pods itself, and distributes its objects to the clusters that have joined it. */
+  /**
+   * Set if the cluster runs no pods itself, and distributes its objects to the clusters that have
+   * joined it.
+   */
   federation?: true;
-  /** Set for a multi-host cluster, whose nodes were set up by `flotilla init` or `flotilla join`. */
+  /**
+   * Set for a multi-host cluster, whose nodes were set up by `flotilla init` or `flotilla join`.
+   */
   multiHost?: {
-    /** Stable address (host:port) of the control plane. If empty, no other control plane node can join. */
+    /**
+     * Stable address (host:port) of the control plane. If empty, no other control plane node can
+     * join.
+     */
     controlPlaneEndpoint: string;
     /** Whether packets between the pods of different hosts are encrypted. */
     encryptPodNetwork?: boolean;
@@ -96,13 +123,19 @@ export interface NodeSpec {
   ports?: PortMapping[];
   /** They take precedence over `ClusterSpec.nodeResources`. `resourcesOf` combines both. */
   resources?: NodeResources;
-  /** Set if the cloud created this node. Only the cloud removes it, and `flotilla up --workers` doesn't count it. */
+  /**
+   * Set if the cloud created this node. Only the cloud removes it, and `flotilla up --workers`
+   * doesn't count it.
+   */
   cloudManaged?: true;
   /** Flags for this node's kubelet only. They take precedence over `ClusterSpec.flags.kubelet`. */
   kubeletFlags?: Record<string, string>;
 }
 
-/** The size of a node, in Kubernetes quantities. Without one of these, the node may use as much as the host has. */
+/**
+ * The size of a node, in Kubernetes quantities. Without one of these, the node may use as much as
+ * the host has.
+ */
 export interface NodeResources {
   cpu?: string;
   memory?: string;
@@ -144,11 +177,16 @@ export function validateSpec(spec: ClusterSpec): void {
 function checkHollowNodes(spec: ClusterSpec): void {
   const count = getHollowCount(spec);
   if (count === 0) return;
-  if (!(count > 0 && count <= MAX_HOLLOW_NODES)) throw new SpecError(`${count} hollow nodes: use 0 to ${MAX_HOLLOW_NODES} in all pools`);
+  if (!(count > 0 && count <= MAX_HOLLOW_NODES))
+    throw new SpecError(`${count} hollow nodes: use 0 to ${MAX_HOLLOW_NODES} in all pools`);
   if (spec.cloud)
-    throw new SpecError("hollow nodes can't be combined with --cloud, which would delete them because they have no instances");
-  if (spec.federation) throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
-  if (getFamilies(spec.network).includes("IPv6")) throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
+    throw new SpecError(
+      "hollow nodes can't be combined with --cloud, which would delete them because they have no instances",
+    );
+  if (spec.federation)
+    throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
+  if (getFamilies(spec.network).includes("IPv6"))
+    throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
   const renewalSeconds = nodeLeaseDurationSeconds(spec) / 4;
   if (count / renewalSeconds > MAX_RENEWALS_PER_SECOND) {
     const limit = Math.floor(MAX_RENEWALS_PER_SECOND * renewalSeconds);
@@ -158,13 +196,18 @@ function checkHollowNodes(spec: ClusterSpec): void {
   }
   const real = new Set(spec.nodes.map(({ name }) => name));
   const same = spec.hollowPools?.flatMap(listHollowNodes).find(({ name }) => real.has(name));
-  if (same) throw new SpecError(`the node ${same.name} has the name of a node in the pool "${same.pool.name}"; rename one of them`);
+  if (same)
+    throw new SpecError(
+      `the node ${same.name} has the name of a node in the pool "${same.pool.name}"; rename one of them`,
+    );
 }
 
 /** @throws SpecError */
 export function checkCounts(controlPlanes: number, workers: number): void {
   if (!Number.isInteger(controlPlanes) || controlPlanes < 1 || controlPlanes > MAX_CONTROL_PLANES) {
-    throw new SpecError(`--control-planes ${controlPlanes}: use 1 to ${MAX_CONTROL_PLANES}; an odd number is best for quorum`);
+    throw new SpecError(
+      `--control-planes ${controlPlanes}: use 1 to ${MAX_CONTROL_PLANES}; an odd number is best for quorum`,
+    );
   }
   if (!Number.isInteger(workers) || workers < 0 || workers > MAX_WORKERS) {
     throw new SpecError(`--workers ${workers}: use 0 to ${MAX_WORKERS}`);
@@ -173,21 +216,32 @@ export function checkCounts(controlPlanes: number, workers: number): void {
 
 export const DNS_DOMAIN = "cluster.local";
 
-export const apiServiceAddress = (spec: ClusterSpec): string => addressIn(spec.network.serviceSubnet, 1);
+export const apiServiceAddress = (spec: ClusterSpec): string =>
+  addressIn(spec.network.serviceSubnet, 1);
 export const dnsAddress = (spec: ClusterSpec): string => addressIn(spec.network.serviceSubnet, 10);
 
 /** The node's primary InternalIP. */
-export const nodeAddress = (spec: ClusterSpec, node: NodeSpec): string => getNodeAddresses(spec.network, node.address)[0]!;
+export const nodeAddress = (spec: ClusterSpec, node: NodeSpec): string =>
+  getNodeAddresses(spec.network, node.address)[0]!;
 
 const FIRST: Record<Role, { prefix: string; octet: number }> = {
   "control-plane": { prefix: "cp", octet: 11 },
   worker: { prefix: "worker", octet: 21 },
 };
 
-/** Adds a node with the first free address in the others' subnet and, unless `more` has one, the first free name. */
-export function withNode(nodes: readonly NodeSpec[], role: Role, more: Partial<NodeSpec> = {}): NodeSpec[] {
+/**
+ * Adds a node with the first free address in the others' subnet and, unless `more` has one, the
+ * first free name.
+ */
+export function withNode(
+  nodes: readonly NodeSpec[],
+  role: Role,
+  more: Partial<NodeSpec> = {},
+): NodeSpec[] {
   const { prefix, octet } = FIRST[role];
-  const subnet = subnetOf(nodes.find(({ address }) => address)?.address ?? DEFAULT_NETWORK.nodeSubnet);
+  const subnet = subnetOf(
+    nodes.find(({ address }) => address)?.address ?? DEFAULT_NETWORK.nodeSubnet,
+  );
   const taken = new Set(nodes.flatMap((node) => [node.name, node.address]));
   const free = (make: (n: number) => string, first: number): string => {
     let n = first;
@@ -203,7 +257,10 @@ const subnetOf = (address: string): string => address.slice(0, address.lastIndex
 
 /** Moves nodes to another subnet, keeping the last octet of their addresses. */
 export const inSubnet = (nodes: readonly NodeSpec[], subnet: string): NodeSpec[] =>
-  nodes.map((node) => ({ ...node, address: subnetOf(subnet) + node.address.slice(subnetOf(node.address).length) }));
+  nodes.map((node) => ({
+    ...node,
+    address: subnetOf(subnet) + node.address.slice(subnetOf(node.address).length),
+  }));
 
 /**
  * Returns nodes with default settings, named cp1, cp2 … and worker1, worker2 …
@@ -211,22 +268,33 @@ export const inSubnet = (nodes: readonly NodeSpec[], subnet: string): NodeSpec[]
  */
 export function defaultNodes(controlPlanes: number, workers: number): NodeSpec[] {
   checkCounts(controlPlanes, workers);
-  const roles: Role[] = [...Array<Role>(controlPlanes).fill("control-plane"), ...Array<Role>(workers).fill("worker")];
+  const roles: Role[] = [
+    ...Array<Role>(controlPlanes).fill("control-plane"),
+    ...Array<Role>(workers).fill("worker"),
+  ];
   return roles.reduce<NodeSpec[]>((nodes, role) => withNode(nodes, role), []);
 }
 
 export const listNodes = (spec: ClusterSpec): NodeSpec[] => spec.nodes;
 export const listControlPlanes = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] =>
   spec.nodes.filter(({ role }) => role === "control-plane");
-export const listWorkers = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "worker");
+export const listWorkers = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] =>
+  spec.nodes.filter(({ role }) => role === "worker");
 
 export const getHollowCount = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
   hollowPools.reduce((sum, { count }) => sum + count, 0);
-/** The duration of a node's lease. Hollow nodes need that of the kubelets, because the node lifecycle controller expects it. */
+/**
+ * The duration of a node's lease. Hollow nodes need that of the kubelets, because the node
+ * lifecycle controller expects it.
+ */
 export const nodeLeaseDurationSeconds = (spec: ClusterSpec): number =>
-  Number({ ...failoverFlags(spec, "kubelet"), ...spec.flags.kubelet }["node-lease-duration-seconds"] ?? 40);
+  Number(
+    { ...failoverFlags(spec, "kubelet"), ...spec.flags.kubelet }["node-lease-duration-seconds"] ??
+      40,
+  );
 /** The number of all nodes, real and hollow. */
-export const getNodeCount = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): number => spec.nodes.length + getHollowCount(spec);
+export const getNodeCount = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): number =>
+  spec.nodes.length + getHollowCount(spec);
 
 /** Summarizes the nodes: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {
@@ -236,8 +304,14 @@ export function describeSpec(spec: ClusterSpec): string {
   return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }
 
-/** Checks the format of a stored spec. @throws SpecError if an older version wrote it, whose state directory has another layout */
+/**
+ * Checks the format of a stored spec.
+ * @throws SpecError if an older version wrote it, whose state directory has another layout
+ */
 export function readSpec(stored: ClusterSpec | Omit<ClusterSpec, "nodes">): ClusterSpec {
-  if (!("nodes" in stored)) throw new SpecError("it has no list of nodes; an older version of Flotilla may have written it");
+  if (!("nodes" in stored))
+    throw new SpecError(
+      "it has no list of nodes; an older version of Flotilla may have written it",
+    );
   return stored;
 }

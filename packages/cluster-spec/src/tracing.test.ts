@@ -4,7 +4,8 @@ import { parseClusterFile } from "./cluster-file.ts";
 import { DEFAULT_NETWORK, getHostAddress } from "./network.ts";
 import { DEFAULT_TRACING, nodeTracing, requestedTracing } from "./tracing.ts";
 
-const fileWith = (text: string) => parseClusterFile(`kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n${text}`, "/");
+const fileWith = (text: string) =>
+  parseClusterFile(`kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n${text}`, "/");
 
 test("--tracing overrides the cluster file's endpoint, and a file without the field turns tracing off", () => {
   const file = fileWith("tracing: {endpoint: 'a:1', samplingRatePerMillion: 0}");
@@ -16,10 +17,19 @@ test("--tracing overrides the cluster file's endpoint, and a file without the fi
 });
 
 test("an invalid endpoint is rejected", () => {
-  assert.throws(() => requestedTracing("jaeger", undefined), /--tracing "jaeger": the endpoint must be HOST:PORT/);
-  assert.throws(() => fileWith("tracing: {endpoint: 'https://jaeger'}"), /tracing.endpoint: .*must be HOST:PORT/);
+  assert.throws(
+    () => requestedTracing("jaeger", undefined),
+    /--tracing "jaeger": the endpoint must be HOST:PORT/,
+  );
+  assert.throws(
+    () => fileWith("tracing: {endpoint: 'https://jaeger'}"),
+    /tracing.endpoint: .*must be HOST:PORT/,
+  );
 });
 
 test("nodes reach a collector on the host at its address", () => {
-  assert.equal(nodeTracing({ tracing: DEFAULT_TRACING, network: DEFAULT_NETWORK })?.endpoint, `${getHostAddress(DEFAULT_NETWORK)}:4317`);
+  assert.equal(
+    nodeTracing({ tracing: DEFAULT_TRACING, network: DEFAULT_NETWORK })?.endpoint,
+    `${getHostAddress(DEFAULT_NETWORK)}:4317`,
+  );
 });

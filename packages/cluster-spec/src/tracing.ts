@@ -10,46 +10,84 @@ import { type ClusterSpec, SpecError } from "./spec.ts";
 type TracedSpec = Pick<ClusterSpec, "tracing" | "network" | "etcd">;
 
 /** Unlike a single component, a cluster samples everything by default, and sends it to the host. */
-export const DEFAULT_TRACING: TracingSettings = { endpoint: `${HOST_NAME}:4317`, samplingRatePerMillion: MILLION };
+export const DEFAULT_TRACING: TracingSettings = {
+  endpoint: `${HOST_NAME}:4317`,
+  samplingRatePerMillion: MILLION,
+};
 
 /**
- * Combines `flotilla up --tracing` and the cluster file. As with flags, a file without the field turns tracing off.
+ * Combines `flotilla up --tracing` and the cluster file. As with flags, a file without the field
+ * turns tracing off.
  * @param option an endpoint, "on", "off", or "" if it isn't given
  * @returns undefined if neither is given, so that the cluster's setting stays
  * @throws SpecError
  */
-export function requestedTracing(option: string, file: { tracing?: TracingSettings } | undefined): TracingSettings | "off" | undefined {
+export function requestedTracing(
+  option: string,
+  file: { tracing?: TracingSettings } | undefined,
+): TracingSettings | "off" | undefined {
   if (option === "") return file && (file.tracing ?? "off");
   if (option === "off") return option;
-  const settings = { ...DEFAULT_TRACING, ...file?.tracing, ...(option === "on" ? {} : { endpoint: option }) };
+  const settings = {
+    ...DEFAULT_TRACING,
+    ...file?.tracing,
+    ...(option === "on" ? {} : { endpoint: option }),
+  };
   const problem = endpointProblem(settings.endpoint);
-  if (problem) throw new SpecError(`--tracing "${option}": the endpoint ${problem}. Use --tracing=off to turn tracing off`);
+  if (problem)
+    throw new SpecError(
+      `--tracing "${option}": the endpoint ${problem}. Use --tracing=off to turn tracing off`,
+    );
   return settings;
 }
 
 /** The static pods that read `tracingFile`. */
-export const READS_TRACING_FILE: readonly string[] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+export const READS_TRACING_FILE: readonly string[] = [
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+];
 
 /** It doesn't have the usual name tracing.yaml, under which a user may have a file of their own. */
-export const tracingFile = (layout: NodeLayout): string => join(layout.kubernetes, "flotilla-tracing.yaml");
+export const tracingFile = (layout: NodeLayout): string =>
+  join(layout.kubernetes, "flotilla-tracing.yaml");
 
-/** Returns the settings for the components, or undefined if tracing is off. The host's name becomes its address, which needs no DNS. */
+/**
+ * Returns the settings for the components, or undefined if tracing is off. The host's name becomes
+ * its address, which needs no DNS.
+ */
 export function nodeTracing({ tracing, network }: TracedSpec): TracingSettings | undefined {
   if (!tracing?.endpoint.startsWith(`${HOST_NAME}:`)) return tracing;
-  return { ...tracing, endpoint: joinHostPort(getHostAddress(network), Number(tracing.endpoint.split(":")[1])) };
+  return {
+    ...tracing,
+    endpoint: joinHostPort(getHostAddress(network), Number(tracing.endpoint.split(":")[1])),
+  };
 }
 
 /** Returns the text of `tracingFile`. */
 export const tracingConfiguration = (settings: TracingSettings): string =>
-  stringify({ apiVersion: "apiserver.config.k8s.io/v1", kind: "TracingConfiguration", ...settings });
+  stringify({
+    apiVersion: "apiserver.config.k8s.io/v1",
+    kind: "TracingConfiguration",
+    ...settings,
+  });
 
 /** Returns the flags that turn on a component's tracing, or none if the cluster's is off. */
-export function tracingArgs(spec: TracedSpec, component: ComponentName, layout: NodeLayout): string[] {
+export function tracingArgs(
+  spec: TracedSpec,
+  component: ComponentName,
+  layout: NodeLayout,
+): string[] {
   const settings = nodeTracing(spec);
   if (!settings) return [];
   const { endpoint, samplingRatePerMillion } = settings;
-  if (component === "kubelet") return [`--tracing=endpoint=${endpoint},samplingRatePerMillion=${samplingRatePerMillion}`];
-  if (READS_TRACING_FILE.includes(component)) return [`--tracing-config-file=${tracingFile(layout)}`];
-  // etcd begins no traces of its own. The flags of an upstream binary depend on its version, so they are left to the user.
-  return component === "etcd" && !spec.etcd ? ["--enable-distributed-tracing=true", `--distributed-tracing-address=${endpoint}`] : [];
+  if (component === "kubelet")
+    return [`--tracing=endpoint=${endpoint},samplingRatePerMillion=${samplingRatePerMillion}`];
+  if (READS_TRACING_FILE.includes(component))
+    return [`--tracing-config-file=${tracingFile(layout)}`];
+  // etcd begins no traces of its own. The flags of an upstream binary depend on its version, so
+  // they are left to the user.
+  return component === "etcd" && !spec.etcd
+    ? ["--enable-distributed-tracing=true", `--distributed-tracing-address=${endpoint}`]
+    : [];
 }

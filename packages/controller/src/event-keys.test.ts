@@ -1,15 +1,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Deployment, Jobs, type KubeObject, matchesLabelSelector, type Pod, type Stored } from "@flotilla/api";
+import {
+  type Deployment,
+  Jobs,
+  type KubeObject,
+  matchesLabelSelector,
+  type Pod,
+  type Stored,
+} from "@flotilla/api";
 import { type EventHandler, Indexer } from "@flotilla/client";
 import { controllerKey, keyEvents, keysInNamespace, selfKey } from "./event-keys.ts";
 
-const pod = (name: string, metadata: object = {}) => ({ metadata: { name, namespace: "a", ...metadata } }) as Stored<Pod>;
+const pod = (name: string, metadata: object = {}) =>
+  ({ metadata: { name, namespace: "a", ...metadata } }) as Stored<Pod>;
 const ownedBy = (kind: string, name: string, apiVersion = "batch/v1") => ({
   ownerReferences: [{ apiVersion, kind, name, uid: name, controller: true }],
 });
 
-/** Creates an event source whose events the test triggers with `emit`, which returns the enqueued keys. */
+/**
+ * Creates an event source whose events the test triggers with `emit`, which returns the enqueued
+ * keys.
+ */
 function setup() {
   let handler: EventHandler<Pod> = {};
   const keys: string[] = [];
@@ -29,14 +40,22 @@ function setup() {
 test("an event yields the object's own key, its owner's key, or the keys of all objects that select it", () => {
   const spec = { selector: { matchLabels: { app: "web" } }, template: {} };
   const web = {
-    metadata: { name: "web", namespace: "a", uid: "w", resourceVersion: "1", creationTimestamp: "" },
+    metadata: {
+      name: "web",
+      namespace: "a",
+      uid: "w",
+      resourceVersion: "1",
+      creationTimestamp: "",
+    },
     spec,
   } satisfies Stored<Deployment>;
   const deployments = new Indexer<Deployment>();
   deployments.set(web);
   deployments.set({ ...web, metadata: { ...web.metadata, namespace: "b" } });
-  const selecting = keysInNamespace(deployments, ({ spec }, { metadata }: Pick<KubeObject, "metadata">) =>
-    matchesLabelSelector(spec?.selector, metadata.labels),
+  const selecting = keysInNamespace(
+    deployments,
+    ({ spec }, { metadata }: Pick<KubeObject, "metadata">) =>
+      matchesLabelSelector(spec?.selector, metadata.labels),
   );
   for (const [keysOf, metadata, expected] of [
     [selfKey, {}, "a/x"],

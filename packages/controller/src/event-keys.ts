@@ -1,13 +1,21 @@
-import { getControllerRef, isOfType, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
+import {
+  getControllerRef,
+  isOfType,
+  type KubeObject,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 import { type EventHandler, type Lister, objectKey } from "@flotilla/client";
 
 type Meta = Pick<KubeObject, "metadata">;
 
-/** A source of events about the objects of one kind: an informer, or the API server's watch cache. */
+/**
+ * A source of events about the objects of one kind: an informer, or the API server's watch cache.
+ */
 export interface EventSource<T> {
   /**
-   * Calls the handler's `add` for each object that exists already, then notifies it of changes. Returns a function that
-   * unsubscribes.
+   * Calls the handler's `add` for each object that exists already, then notifies it of changes.
+   * Returns a function that unsubscribes.
    */
   subscribe(handler: EventHandler<T>): () => void;
 }
@@ -20,7 +28,10 @@ export interface WatchOptions<T> {
   on?: readonly (keyof EventHandler<T>)[];
   /** Whether an update counts. By default each one does. */
   changed?(object: Stored<T>, old: Stored<T>): boolean;
-  /** Debounce delay before the key is enqueued. Further events within that time are batched with the first. */
+  /**
+   * Debounce delay before the key is enqueued. Further events within that time are batched with the
+   * first.
+   */
   debounceMs?: number;
 }
 
@@ -32,12 +43,17 @@ export const controllerKey =
   (type: ResourceType<unknown>) =>
   (object: Meta): string | undefined => {
     const owner = getControllerRef(object);
-    return owner && isOfType(owner, type) ? objectKey({ namespace: object.metadata.namespace, name: owner.name }) : undefined;
+    return owner && isOfType(owner, type)
+      ? objectKey({ namespace: object.metadata.namespace, name: owner.name })
+      : undefined;
   };
 
 /** Returns the keys of all objects in the same namespace for which `concerns` returns true. */
 export const keysInNamespace =
-  <T extends Meta, O extends Meta>(lister: Lister<T>, concerns: (candidate: Stored<T>, object: Stored<O>) => boolean): KeysOf<O> =>
+  <T extends Meta, O extends Meta>(
+    lister: Lister<T>,
+    concerns: (candidate: Stored<T>, object: Stored<O>) => boolean,
+  ): KeysOf<O> =>
   (object) =>
     lister
       .list({ namespace: object.metadata.namespace })
@@ -45,8 +61,8 @@ export const keysInNamespace =
       .map(({ metadata }) => objectKey(metadata));
 
 /**
- * Returns the key of the object's controller if it has one of this type. An object without a controller yields the keys of all
- * that would adopt it.
+ * Returns the key of the object's controller if it has one of this type. An object without a
+ * controller yields the keys of all that would adopt it.
  */
 export const claimantKeys =
   <T extends Meta, O extends Meta>(
@@ -55,11 +71,13 @@ export const claimantKeys =
     adopts: (candidate: Stored<T>, object: Stored<O>) => boolean,
   ): KeysOf<O> =>
   (object) =>
-    getControllerRef(object) ? controllerKey(type)(object) : keysInNamespace(lister, adopts)(object);
+    getControllerRef(object)
+      ? controllerKey(type)(object)
+      : keysInNamespace(lister, adopts)(object);
 
 /**
- * Turns a source's events into keys. An update also yields the keys for the object's previous state: if a pod gets another owner,
- * the previous owner must count its pods again, too.
+ * Turns a source's events into keys. An update also yields the keys for the object's previous
+ * state: if a pod gets another owner, the previous owner must count its pods again, too.
  */
 export function keyEvents<T>(
   source: EventSource<T>,
@@ -68,7 +86,8 @@ export function keyEvents<T>(
   { on = ["add", "update", "delete"], changed }: WatchOptions<T> = {},
 ): () => void {
   const add = (...states: Stored<T>[]) => {
-    // A worker may pick up a key immediately. If the key were enqueued again after that, the object would be reconciled twice.
+    // A worker may pick up a key immediately. If the key were enqueued again after that, the object
+    // would be reconciled twice.
     const keys = new Set(states.flatMap((object) => listOf(keysOf(object))));
     for (const key of keys) enqueue(key);
   };
@@ -85,4 +104,5 @@ export function keyEvents<T>(
   });
 }
 
-const listOf = (keys: string | Iterable<string> | undefined): string[] => (typeof keys === "string" ? [keys] : [...(keys ?? [])]);
+const listOf = (keys: string | Iterable<string> | undefined): string[] =>
+  typeof keys === "string" ? [keys] : [...(keys ?? [])];

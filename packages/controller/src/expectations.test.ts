@@ -30,7 +30,9 @@ test("a controller keeps its own objects, adopts matching ones, releases others,
       name,
       labels: { app },
       deletionTimestamp,
-      ...(uid ? { ownerReferences: [{ apiVersion: "", kind: "", name: "", uid, controller: true }] } : {}),
+      ...(uid
+        ? { ownerReferences: [{ apiVersion: "", kind: "", name: "", uid, controller: true }] }
+        : {}),
     },
   });
   const all = [
@@ -45,7 +47,11 @@ test("a controller keeps its own objects, adopts matching ones, releases others,
     return [c.owned, c.adopt, c.release].map((l) => l.map((p) => p.metadata.name).join());
   };
   assert.deepEqual(names(owner), ["own", "free", "stray"]);
-  assert.deepEqual(names({ metadata: { ...owner.metadata, deletionTimestamp: "t" } }), ["own", "", ""]);
+  assert.deepEqual(names({ metadata: { ...owner.metadata, deletionTimestamp: "t" } }), [
+    "own",
+    "",
+    "",
+  ]);
 });
 
 test("slow start stops after the first batch with an error", async () => {

@@ -1,6 +1,9 @@
 import type { Clock } from "@flotilla/base";
 
-/** After this time an expected event counts as lost, and the controller reconciles again (upstream's ExpectationsTimeout). */
+/**
+ * After this time an expected event counts as lost, and the controller reconciles again (upstream's
+ * ExpectationsTimeout).
+ */
 const TIMEOUT_MS = 5 * 60_000;
 
 interface Expected {
@@ -10,8 +13,8 @@ interface Expected {
 }
 
 /**
- * Remembers which creations and deletions a controller has requested but not yet seen in its cache. Without this, a ReplicaSet
- * whose cache is stale would create its pods twice.
+ * Remembers which creations and deletions a controller has requested but not yet seen in its cache.
+ * Without this, a ReplicaSet whose cache is stale would create its pods twice.
  * Invariants: counts are never negative, and a key without open expectations has no entry.
  */
 export class ControllerExpectations {
@@ -22,7 +25,9 @@ export class ControllerExpectations {
     this.clock = clock;
   }
 
-  /** Returns true if the cache shows everything that was requested, or if the timeout has passed. */
+  /**
+   * Returns true if the cache shows everything that was requested, or if the timeout has passed.
+   */
   satisfied(key: string): boolean {
     const entry = this.entries.get(key);
     return !entry || this.clock.monotonic() - entry.atMs > TIMEOUT_MS;
@@ -33,8 +38,8 @@ export class ControllerExpectations {
   }
 
   /**
-   * `ids` identify the objects, since each deletion causes two events: first deletionTimestamp is set, then the object
-   * disappears.
+   * `ids` identify the objects, since each deletion causes two events: first deletionTimestamp is
+   * set, then the object disappears.
    */
   expectDeletions(key: string, ids: string[]): void {
     for (const id of ids) this.entry(key).deletions.add(id);

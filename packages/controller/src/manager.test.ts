@@ -6,7 +6,13 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { Manager, type ManagerOptions } from "./manager.ts";
 
-const ELECTION = { namespace: "kube-system", name: "test", leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
+const ELECTION = {
+  namespace: "kube-system",
+  name: "test",
+  leaseDurationMs: 15_000,
+  renewDeadlineMs: 10_000,
+  retryPeriodMs: 2_000,
+};
 
 function setUp() {
   const clock = new FakeClock();
@@ -14,7 +20,10 @@ function setUp() {
   const steps: string[] = [];
   /** A manager with one controller, which takes three seconds to stop. */
   const create = (identity: string, options?: ManagerOptions) => {
-    const manager = new Manager({ clock, client, random: seededRandom(1), log: silentLogger }, options);
+    const manager = new Manager(
+      { clock, client, random: seededRandom(1), log: silentLogger },
+      options,
+    );
     manager.add("slow", (signal) => {
       steps.push(`${identity} started`);
       const stopped = untilAborted(signal)
@@ -48,10 +57,17 @@ test("only the leader runs controllers and informers, and it hands over after it
 
 test("a manager that loses the lease stops its controllers", async () => {
   const { clock, client, steps, create } = setUp();
-  const { manager, election } = create("a", { onStoppedLeading: () => steps.push("no longer leading") });
+  const { manager, election } = create("a", {
+    onStoppedLeading: () => steps.push("no longer leading"),
+  });
   const result = manager.run(new AbortController().signal, election);
   await clock.advanceAsync(1000);
-  await client.patch(Leases, "test", { type: "merge", body: { spec: { holderIdentity: "other" } } }, { namespace: "kube-system" });
+  await client.patch(
+    Leases,
+    "test",
+    { type: "merge", body: { spec: { holderIdentity: "other" } } },
+    { namespace: "kube-system" },
+  );
   await clock.advanceAsync(15_000);
   assert.equal(await result, "lost");
   assert.deepEqual(steps, ["a started", "a stopped", "no longer leading"]);
@@ -60,8 +76,15 @@ test("a manager that loses the lease stops its controllers", async () => {
 test("a controller's health check reports its first unhealthy runnable", async () => {
   const { create, stop } = setUp();
   const { manager } = create("a");
-  const fakeRunnable = (fault: string | undefined) => ({ stopped: async () => {}, fault: () => fault });
-  manager.add("broken", () => [fakeRunnable(undefined), fakeRunnable("stuck"), fakeRunnable("also stuck")]);
+  const fakeRunnable = (fault: string | undefined) => ({
+    stopped: async () => {},
+    fault: () => fault,
+  });
+  manager.add("broken", () => [
+    fakeRunnable(undefined),
+    fakeRunnable("stuck"),
+    fakeRunnable("also stuck"),
+  ]);
   const running = manager.start();
   assert.deepEqual(
     manager.checks().map(({ check }) => check()),
@@ -77,7 +100,11 @@ test("stop sends the queued events", async () => {
   client.create = (...args) => sleep(clock, 1000).then(() => create(...args));
   const manager = new Manager({ clock, client, random: seededRandom(1), log: silentLogger });
   const running = manager.start();
-  const pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace: "default", name: "p", uid: "1" } };
+  const pod = {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { namespace: "default", name: "p", uid: "1" },
+  };
   manager.eventRecorder({ component: "test" }).event(pod, "Normal", "Stopping", "the last event");
   const sent = running.stop().then(() => client.all(Events).length);
   await clock.advanceAsync(2000);

@@ -37,8 +37,8 @@ export interface Runnable {
 export type StartController = (signal: AbortSignal) => readonly Runnable[];
 
 /**
- * Runs controllers with what they share: leader election, informers, event recorders, health checks and graceful shutdown. It corresponds
- * to controller-runtime's manager.Manager.
+ * Runs controllers with what they share: leader election, informers, event recorders, health checks
+ * and graceful shutdown. It corresponds to controller-runtime's manager.Manager.
  *
  *   const manager = new Manager(deps);
  *   const recorder = manager.eventRecorder({ component: "replicaset-controller" });
@@ -61,16 +61,28 @@ export class Manager {
   constructor(deps: ManagerDeps, options: ManagerOptions = {}) {
     this.deps = deps;
     this.options = options;
-    this.informers = createInformerFactory({ ...deps, dropManagedFields: options.dropManagedFields ?? false });
+    this.informers = createInformerFactory({
+      ...deps,
+      dropManagedFields: options.dropManagedFields ?? false,
+    });
   }
 
-  /** Registers a controller. Controllers start in this order when the manager becomes the leader. `name` also names its health check. */
+  /**
+   * Registers a controller. Controllers start in this order when the manager becomes the leader.
+   * `name` also names its health check.
+   */
   add(name: string, start: StartController): void {
     this.controllers.push({ name, start });
   }
 
-  /** Registers a controller that consists of one Reconciler. `create` is called when the manager becomes the leader. */
-  addReconciler(name: string, create: (signal: AbortSignal) => Runnable & { start(signal: AbortSignal): void }): void {
+  /**
+   * Registers a controller that consists of one Reconciler. `create` is called when the manager
+   * becomes the leader.
+   */
+  addReconciler(
+    name: string,
+    create: (signal: AbortSignal) => Runnable & { start(signal: AbortSignal): void },
+  ): void {
     this.add(name, (signal) => {
       const reconciler = create(signal);
       reconciler.start(signal);
@@ -78,26 +90,38 @@ export class Manager {
     });
   }
 
-  /** Creates an event recorder that is flushed on shutdown. @param client writes the events, by default the manager's client */
-  eventRecorder(source: Parameters<typeof createEventRecorder>[1], client: ApiClient = this.deps.client): EventRecorder {
+  /**
+   * Creates an event recorder that is flushed on shutdown.
+   * @param client writes the events, by default the manager's client
+   */
+  eventRecorder(
+    source: Parameters<typeof createEventRecorder>[1],
+    client: ApiClient = this.deps.client,
+  ): EventRecorder {
     const recorder = createEventRecorder({ ...this.deps, client }, source);
     this.recorders.push(recorder);
     return recorder;
   }
 
-  /** Returns the health checks: "leaderElection" if there is an election, and one for each running controller. */
+  /**
+   * Returns the health checks: "leaderElection" if there is an election, and one for each running
+   * controller.
+   */
   checks(): { name: string; check(): string | undefined }[] {
     const { elector } = this;
     const controllers = this.running.map(({ name, runnables }) => ({
       name,
-      check: () => runnables.map((runnable) => runnable.fault?.()).find((fault) => fault !== undefined),
+      check: () =>
+        runnables.map((runnable) => runnable.fault?.()).find((fault) => fault !== undefined),
     }));
-    return elector ? [{ name: "leaderElection", check: () => elector.fault() }, ...controllers] : controllers;
+    return elector
+      ? [{ name: "leaderElection", check: () => elector.fault() }, ...controllers]
+      : controllers;
   }
 
   /**
-   * Runs the manager as the main work of a process. If the lease is lost, an unhandled rejection terminates the process, and its supervisor
-   * restarts it, as with upstream.
+   * Runs the manager as the main work of a process. If the lease is lost, an unhandled rejection
+   * terminates the process, and its supervisor restarts it, as with upstream.
    */
   start(election?: ElectionConfig): { stop(): Promise<void> } {
     const stopping = new AbortController();
@@ -114,7 +138,10 @@ export class Manager {
     };
   }
 
-  /** Runs the controllers until the signal aborts or the lease is lost. With `election`, it first waits for the lease. Call it only once. */
+  /**
+   * Runs the controllers until the signal aborts or the lease is lost. With `election`, it first
+   * waits for the lease. Call it only once.
+   */
   run(signal: AbortSignal, election?: ElectionConfig): Promise<"lost" | "stopped"> {
     if (!election) return this.lead(signal).then(() => "stopped");
     this.elector = new LeaderElector(this.deps, election);
@@ -134,7 +161,9 @@ export class Manager {
     this.deps.log.info("controllers started", { controllers: running.map(({ name }) => name) });
     await untilAborted(signal);
     this.running = [];
-    await Promise.all(running.flatMap(({ runnables }) => runnables.map((runnable) => runnable.stopped())));
+    await Promise.all(
+      running.flatMap(({ runnables }) => runnables.map((runnable) => runnable.stopped())),
+    );
     this.options.onStoppedLeading?.();
   }
 }

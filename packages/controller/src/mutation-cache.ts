@@ -2,9 +2,10 @@ import type { Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 
 /**
- * A mutation cache, like client-go's MutationCache: lets a controller read its own writes. The informer cache lags behind them, and until
- * it catches up a controller that counts objects would count the same one again. Invariant: it only holds objects of which the informer has
- * an older version, so it never outgrows the informer's cache.
+ * A mutation cache, like client-go's MutationCache: lets a controller read its own writes. The
+ * informer cache lags behind them, and until it catches up a controller that counts objects would
+ * count the same one again. Invariant: it only holds objects of which the informer has an older
+ * version, so it never outgrows the informer's cache.
  */
 export class MutationCache<T> {
   private readonly informer: Informer<T>;
@@ -13,19 +14,23 @@ export class MutationCache<T> {
   constructor(informer: Informer<T>) {
     this.informer = informer;
     const forgetOlder = (object: Stored<T>) => void this.latest(object);
-    informer.subscribe({ update: forgetOlder, delete: (object) => this.newer.delete(object.metadata.uid) });
+    informer.subscribe({
+      update: forgetOlder,
+      delete: (object) => this.newer.delete(object.metadata.uid),
+    });
   }
 
   /** Remembers an object that the server returned for a write. */
   mutation(object: Stored<T>): void {
     const { name, namespace, uid } = object.metadata;
     const cached = this.informer.lister.get(name, namespace);
-    if (cached?.metadata.uid === uid && isOlder(cached, this.newer.get(uid) ?? object)) this.newer.set(uid, object);
+    if (cached?.metadata.uid === uid && isOlder(cached, this.newer.get(uid) ?? object))
+      this.newer.set(uid, object);
   }
 
   /**
-   * Returns the newest versions of objects that were read earlier, without those that have been deleted. This is needed after
-   * each `await`, because the cache may have been updated meanwhile.
+   * Returns the newest versions of objects that were read earlier, without those that have been
+   * deleted. This is needed after each `await`, because the cache may have been updated meanwhile.
    */
   current(objects: Stored<T>[]): Stored<T>[] {
     return objects.flatMap((object) => {

@@ -14,7 +14,10 @@ export type Result =
     }
   | undefined;
 
-/** An error that a retry cannot fix. It is logged once, and the key is reconciled again only when the object changes. */
+/**
+ * An error that a retry cannot fix. It is logged once, and the key is reconciled again only when
+ * the object changes.
+ */
 export class TerminalError extends Error {
   override name = "TerminalError";
 }
@@ -34,9 +37,14 @@ export interface ReconcilerMetrics {
   slowed?(controller: string): void;
 }
 
-/** A key is logged after this many consecutive immediate requeues (about 20 s), then each time that the number doubles. */
+/**
+ * A key is logged after this many consecutive immediate requeues (about 20 s), then each time that
+ * the number doubles.
+ */
 const REQUEUES_BEFORE_WARNING = 300;
-/** A reconciliation that takes longer than this is stuck, since all its API calls have deadlines. */
+/**
+ * A reconciliation that takes longer than this is stuck, since all its API calls have deadlines.
+ */
 const STUCK_MS = 10 * 60_000;
 
 export interface ReconcilerOptions {
@@ -46,14 +54,15 @@ export interface ReconcilerOptions {
   /** Informers whose caches the controller reads. Its workers start once these have synced. */
   reads?: readonly InformerSync[];
   /**
-   * Brings the cluster one step closer to the desired state of the object `key`. It must read the current state and not rely on
-   * which event came (level-based).
+   * Brings the cluster one step closer to the desired state of the object `key`. It must read the
+   * current state and not rely on which event came (level-based).
    */
   reconcile(key: string, signal: AbortSignal): Promise<Result> | Promise<void>;
 }
 
 /**
- * Runs one controller: events become keys, each key is reconciled, and failed keys are retried later.
+ * Runs one controller: events become keys, each key is reconciled, and failed keys are retried
+ * later.
  *
  *   const controller = new Reconciler(ports, { name: "replicaset", reads: [sets, pods], reconcile });
  *   controller.watch(sets, selfKey);
@@ -82,18 +91,29 @@ export class Reconciler {
     });
   }
 
-  /** Enqueues the keys that each event of `source` maps to. @returns a function that unsubscribes */
+  /**
+   * Enqueues the keys that each event of `source` maps to.
+   * @returns a function that unsubscribes
+   */
   watch<T>(source: EventSource<T>, keysOf: KeysOf<T>, options: WatchOptions<T> = {}): () => void {
-    return keyEvents(source, keysOf, (key) => this.queue.addAfter(key, options.debounceMs ?? 0), options);
+    return keyEvents(
+      source,
+      keysOf,
+      (key) => this.queue.addAfter(key, options.debounceMs ?? 0),
+      options,
+    );
   }
 
-  /** Health check: returns an error message, or undefined if every worker makes progress or is idle. */
+  /**
+   * Health check: returns an error message, or undefined if every worker makes progress or is idle.
+   */
   fault(): string | undefined {
     const syncError = this.cacheSync.fault();
     if (syncError) return `${this.options.name}: ${syncError}`;
     for (const [key, startedAtMs] of this.startedAtMs) {
       const tookMs = this.deps.clock.monotonic() - startedAtMs;
-      if (tookMs > STUCK_MS) return `${this.options.name} has been working on ${key} for ${Math.round(tookMs / 1000)} s`;
+      if (tookMs > STUCK_MS)
+        return `${this.options.name} has been working on ${key} for ${Math.round(tookMs / 1000)} s`;
     }
     return undefined;
   }
@@ -104,7 +124,10 @@ export class Reconciler {
     this.finished = this.run(signal);
   }
 
-  /** Resolves when every worker has finished the reconciliation that it was doing when the signal aborted. */
+  /**
+   * Resolves when every worker has finished the reconciliation that it was doing when the signal
+   * aborted.
+   */
   stopped(): Promise<void> {
     return this.finished;
   }
@@ -112,7 +135,9 @@ export class Reconciler {
   private async run(signal: AbortSignal): Promise<void> {
     if (this.options.reads) await this.cacheSync.wait(signal);
     if (signal.aborted) return;
-    await Promise.all(Array.from({ length: this.options.workers ?? 1 }, () => this.runWorker(signal)));
+    await Promise.all(
+      Array.from({ length: this.options.workers ?? 1 }, () => this.runWorker(signal)),
+    );
   }
 
   private async runWorker(signal: AbortSignal): Promise<void> {
@@ -127,7 +152,11 @@ export class Reconciler {
   private onThrottled(key: string, times: number): void {
     const { name } = this.options;
     this.deps.metrics?.slowed?.(name);
-    if (times < REQUEUES_BEFORE_WARNING || !Number.isInteger(Math.log2(times / REQUEUES_BEFORE_WARNING))) return;
+    if (
+      times < REQUEUES_BEFORE_WARNING ||
+      !Number.isInteger(Math.log2(times / REQUEUES_BEFORE_WARNING))
+    )
+      return;
     this.deps.log.warn(
       "hot loop: the key keeps being requeued, because another actor reverts this controller's changes or it triggers itself",
       {
@@ -162,15 +191,23 @@ export class Reconciler {
         return;
       }
       if (isNamespaceTerminating(error)) {
-        // A new object would be deleted at once, together with the one that it is created for, so a retry is pointless.
+        // A new object would be deleted at once, together with the one that it is created for, so a
+        // retry is pointless.
         this.queue.forget(key);
         finish("success");
         return;
       }
       // A conflict only means that our cache was stale. The newer object will arrive soon.
       const expected = isApiError(error, "Conflict", "AlreadyExists", "NotFound");
-      if (expected) log.debug("reconcile again", { controller: name, key, why: (error as Error).message });
-      else log.warn("reconcile failed", { controller: name, key, why: (error as Error).message, stack: stackOfBug(error) });
+      if (expected)
+        log.debug("reconcile again", { controller: name, key, why: (error as Error).message });
+      else
+        log.warn("reconcile failed", {
+          controller: name,
+          key,
+          why: (error as Error).message,
+          stack: stackOfBug(error),
+        });
       this.queue.addRateLimited(key);
       finish("error");
     }
@@ -179,10 +216,16 @@ export class Reconciler {
 
 /** Whether the API server rejected to create an object because its namespace is being deleted. */
 export function isNamespaceTerminating(error: unknown): boolean {
-  return isApiError(error) && (error.status.details?.causes ?? []).some((c) => c.reason === "NamespaceTerminating");
+  return (
+    isApiError(error) &&
+    (error.status.details?.causes ?? []).some((c) => c.reason === "NamespaceTerminating")
+  );
 }
 
-/** Returns the stack of errors that are bugs. Errors from the API server explain themselves and need none. */
+/**
+ * Returns the stack of errors that are bugs. Errors from the API server explain themselves and need
+ * none.
+ */
 function stackOfBug(error: unknown): string | undefined {
   return isApiError(error) ? undefined : (error as Error).stack;
 }

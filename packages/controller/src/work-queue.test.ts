@@ -48,11 +48,20 @@ test("a reconciler backs off after errors, requeues on request, and does not ret
   const stop = new AbortController();
   const at: string[] = [];
   const script: Record<string, (() => unknown)[]> = {
-    retry: [() => Promise.reject(apiError("Conflict", "x")), () => Promise.reject(new Error("y")), () => undefined],
+    retry: [
+      () => Promise.reject(apiError("Conflict", "x")),
+      () => Promise.reject(new Error("y")),
+      () => undefined,
+    ],
     later: [() => ({ requeueAfterMs: 1_000 }), () => undefined],
     gone: [
       () =>
-        Promise.reject(new ApiError({ ...apiError("Forbidden", "x").status, details: { causes: [{ reason: "NamespaceTerminating" }] } })),
+        Promise.reject(
+          new ApiError({
+            ...apiError("Forbidden", "x").status,
+            details: { causes: [{ reason: "NamespaceTerminating" }] },
+          }),
+        ),
     ],
     never: [() => Promise.reject(new TerminalError("z"))],
   };
@@ -60,11 +69,22 @@ test("a reconciler backs off after errors, requeues on request, and does not ret
     at.push(`${key}@${clock.monotonic()}`);
     return (await script[key]!.shift()!()) as any;
   };
-  const r = new Reconciler({ clock, random: seededRandom(1), log: silentLogger }, { name: "t", reconcile });
+  const r = new Reconciler(
+    { clock, random: seededRandom(1), log: silentLogger },
+    { name: "t", reconcile },
+  );
   r.start(stop.signal);
   for (const key of Object.keys(script)) r.queue.add(key);
   await clock.advanceAsync(5_000);
-  assert.deepEqual(at, ["retry@0", "later@0", "gone@0", "never@0", "retry@5", "retry@15", "later@1000"]);
+  assert.deepEqual(at, [
+    "retry@0",
+    "later@0",
+    "gone@0",
+    "never@0",
+    "retry@5",
+    "retry@15",
+    "later@1000",
+  ]);
   stop.abort();
 });
 
@@ -76,7 +96,10 @@ test("keys that keep requeueing themselves do not block the event loop and are s
   const warned: string[] = [];
   const queue = () => ({ added() {}, taken() {}, dropped() {}, retried() {}, processed() {} });
   const metrics = { queue, slowed: (name: string) => slowed.push(name) };
-  const log = { ...silentLogger, warn: (_: string, keys?: object) => warned.push((keys as { key: string }).key) };
+  const log = {
+    ...silentLogger,
+    warn: (_: string, keys?: object) => warned.push((keys as { key: string }).key),
+  };
   const r: Reconciler = new Reconciler(
     { clock, random: seededRandom(1), log, metrics },
     {
@@ -99,7 +122,10 @@ test("keys that keep requeueing themselves do not block the event loop and are s
   }
   for (const key of ["self", "ping", "pong", "soon"]) {
     const times = processed[key]!;
-    assert.ok(times.length > 100 && times.length < 600, `${key}: ${times.length} times in a minute`);
+    assert.ok(
+      times.length > 100 && times.length < 600,
+      `${key}: ${times.length} times in a minute`,
+    );
     assert.ok(times.at(-1)! > 58_000, `${key} is still processed`);
   }
   // Keys that are added externally are not delayed.
@@ -116,8 +142,12 @@ test("keys that keep requeueing themselves do not block the event loop and are s
 test("a worker that never finishes is reported as a fault, an idle one is not", async () => {
   const clock = new FakeClock();
   const stop = new AbortController();
-  const reconcile = (key: string) => (key === "hangs" ? new Promise<void>(() => {}) : Promise.resolve());
-  const r = new Reconciler({ clock, random: seededRandom(1), log: silentLogger }, { name: "t", workers: 2, reconcile });
+  const reconcile = (key: string) =>
+    key === "hangs" ? new Promise<void>(() => {}) : Promise.resolve();
+  const r = new Reconciler(
+    { clock, random: seededRandom(1), log: silentLogger },
+    { name: "t", workers: 2, reconcile },
+  );
   r.start(stop.signal);
   r.queue.add("quick");
   await clock.advanceAsync(3_600_000);
@@ -139,7 +169,10 @@ test("a stop waits for running workers and starts no further keys", async () => 
     await sleep(clock, 1_000);
     log.push(`${key} ends`);
   };
-  const r = new Reconciler({ clock, random: seededRandom(1), log: silentLogger }, { name: "t", reconcile });
+  const r = new Reconciler(
+    { clock, random: seededRandom(1), log: silentLogger },
+    { name: "t", reconcile },
+  );
   r.start(stop.signal);
   r.queue.add("a");
   r.queue.add("b");
@@ -163,7 +196,11 @@ test("a cache that never syncs is reported as a fault", async () => {
   const informers = createInformerFactory(deps);
   const processed: string[] = [];
   const reads = [informers.informer(Pods), informers.informer(Nodes)];
-  const r = new Reconciler(deps, { name: "t", reads, reconcile: async (key) => void processed.push(key) });
+  const r = new Reconciler(deps, {
+    name: "t",
+    reads,
+    reconcile: async (key) => void processed.push(key),
+  });
   r.start(stop.signal);
   informers.start(stop.signal);
   r.queue.add("a");
@@ -184,7 +221,8 @@ test("a cache that never syncs is reported as a fault", async () => {
 test("metrics count each waiting key once, and its wait includes the time until its worker has finished", async () => {
   const clock = new FakeClock();
   const calls: string[] = [];
-  const record = (name: string) => (value?: number) => void calls.push(`${name} ${value ?? ""}`.trim());
+  const record = (name: string) => (value?: number) =>
+    void calls.push(`${name} ${value ?? ""}`.trim());
   const metrics = {
     added: record("added"),
     taken: record("taken"),
@@ -205,7 +243,15 @@ test("metrics count each waiting key once, and its wait includes the time until 
   queue.addRateLimited("a");
   queue.add("b");
   queue.close();
-  assert.deepEqual(calls, ["added", "taken 2", "added", "taken 3", "retried", "added", "dropped 1"]);
+  assert.deepEqual(calls, [
+    "added",
+    "taken 2",
+    "added",
+    "taken 3",
+    "retried",
+    "added",
+    "dropped 1",
+  ]);
 });
 
 test("changes during a key's cooldown are batched until it ends, and other keys don't wait for it", async () => {

@@ -24,20 +24,28 @@ export interface QueueOptions {
   metrics?: QueueMetrics | undefined;
 }
 
-/** Upstream waits up to 1000 s. A shorter limit lets users see a cluster recover soon after its repair. */
+/**
+ * Upstream waits up to 1000 s. A shorter limit lets users see a cluster recover soon after its
+ * repair.
+ */
 const DEFAULTS = { initialMs: 5, maxMs: 30_000 };
-/** Node's timers hold 31 bits and fire at once if the delay is longer. A key with a longer delay is reconciled early instead. */
+/**
+ * Node's timers hold 31 bits and fire at once if the delay is longer. A key with a longer delay is
+ * reconciled early instead.
+ */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** This many keys are given to workers before the event loop handles timers and sockets again. */
 const BURST = 32;
 
 /**
- * A queue of keys to reconcile, like client-go's workqueue. Owns which keys are queued and which are being processed. Invariants:
+ * A queue of keys to reconcile, like client-go's workqueue. Owns which keys are queued and which
+ * are being processed. Invariants:
  * 1. A key is in the queue at most once, so its length is bounded by the number of objects.
- * 2. A key is never given to two workers. If it is added while being processed, it is marked dirty and requeued after `done`.
+ * 2. A key is never given to two workers. If it is added while being processed, it is marked dirty
+ *    and requeued after `done`.
  * 3. If a key is added with several delays, the earliest counts.
- * 4. Keys that keep requeueing themselves cannot block the process: the event loop runs after each burst, and a
- *    key in a hot loop is throttled with increasing delays.
+ * 4. Keys that keep requeueing themselves cannot block the process: the event loop runs after each
+ *    burst, and a key in a hot loop is throttled with increasing delays.
  */
 export class WorkQueue {
   private readonly clock: Clock;
@@ -45,7 +53,10 @@ export class WorkQueue {
   private readonly hotLoops = new HotLoopDetector();
   private readonly slowed: QueueOptions["slowed"];
   private readonly metrics: QueueOptions["metrics"];
-  /** When each waiting key was added, including dirty and throttled keys. It is only filled if there are metrics. */
+  /**
+   * When each waiting key was added, including dirty and throttled keys. It is only filled if there
+   * are metrics.
+   */
   private readonly addedAtMs = new Map<string, number>();
   private readonly queued = new Set<string>();
   private readonly processing = new Set<string>();
@@ -101,7 +112,10 @@ export class WorkQueue {
     this.backoff.reset(key);
   }
 
-  /** Resolves to the next key, or to undefined once the queue is closed. The caller must pass each key to `done` afterwards. */
+  /**
+   * Resolves to the next key, or to undefined once the queue is closed. The caller must pass each
+   * key to `done` afterwards.
+   */
   take(): Promise<string | undefined> {
     if (this.closed) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -110,7 +124,10 @@ export class WorkQueue {
     });
   }
 
-  /** @param cooldownMs the key counts as being processed for this much longer, although its worker is free */
+  /**
+   * @param cooldownMs the key counts as being processed for this much longer, although its worker
+   *   is free
+   */
   done(key: string, cooldownMs = 0): void {
     if (cooldownMs > 0 && !this.closed) {
       this.cooldowns.set(

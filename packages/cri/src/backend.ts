@@ -22,16 +22,23 @@ import type {
 import type { EventListener } from "./events.ts";
 
 /**
- * One runtime handler, which runs the pods of one RuntimeClass. The server (server/) turns CRI calls into these methods, and the
- * multiplexer joins several backends. Every id is 64 hex digits. Every method rejects with a CriError.
+ * One runtime handler, which runs the pods of one RuntimeClass. The server (server/) turns CRI
+ * calls into these methods, and the multiplexer joins several backends. Every id is 64 hex digits.
+ * Every method rejects with a CriError.
  */
 export interface Backend {
   /** The handler's name, e.g. "docker" or "process". */
   readonly handler: string;
-  /** Whether ownsSandbox and ownsContainer need a call to another process. If so, the multiplexer queries the other backends first. */
+  /**
+   * Whether ownsSandbox and ownsContainer need a call to another process. If so, the multiplexer
+   * queries the other backends first.
+   */
   readonly isLookupExpensive?: boolean;
   version(): Promise<RuntimeVersion>;
-  /** Returns RuntimeReady and NetworkReady, and may add others, such as one about limits that can't be enforced. */
+  /**
+   * Returns RuntimeReady and NetworkReady, and may add others, such as one about limits that can't
+   * be enforced.
+   */
   conditions(): Promise<RuntimeCondition[]>;
   /** The optional features of this runtime and of this handler. */
   readonly features: RuntimeFeatures;
@@ -49,9 +56,16 @@ export interface Backend {
   sandboxStatus(id: string, verbose: boolean): Promise<PodSandboxStatusResponse>;
   listSandboxes(filter: PodSandboxFilter | undefined): Promise<PodSandbox[]>;
 
-  createContainer(sandboxId: string, config: ContainerConfig, sandbox: PodSandboxConfig): Promise<string>;
+  createContainer(
+    sandboxId: string,
+    config: ContainerConfig,
+    sandbox: PodSandboxConfig,
+  ): Promise<string>;
   startContainer(id: string): Promise<void>;
-  /** Sends the stop signal (SIGTERM by default), and SIGKILL after `timeoutSeconds` seconds. Succeeds if the container has already exited. */
+  /**
+   * Sends the stop signal (SIGTERM by default), and SIGKILL after `timeoutSeconds` seconds.
+   * Succeeds if the container has already exited.
+   */
   stopContainer(id: string, timeoutSeconds: number): Promise<void>;
   /** Kills the container first if it is running. Idempotent. */
   removeContainer(id: string): Promise<void>;
@@ -62,13 +76,16 @@ export interface Backend {
   updateResources(id: string, resources: LinuxContainerResources): Promise<void>;
   reopenLog(id: string): Promise<void>;
   /**
-   * Includes the size of the writable layer. listContainerStats leaves it out, because counting it means a walk through all
-   * files.
+   * Includes the size of the writable layer. listContainerStats leaves it out, because counting it
+   * means a walk through all files.
    */
   containerStats(id: string): Promise<ContainerStats>;
   listContainerStats(filter: ContainerStatsFilter | undefined): Promise<ContainerStats[]>;
 
-  /** Kills the command after `timeoutSeconds` seconds; 0 means no limit. @throws CriError DEADLINE_EXCEEDED if it was killed */
+  /**
+   * Kills the command after `timeoutSeconds` seconds; 0 means no limit.
+   * @throws CriError DEADLINE_EXCEEDED if it was killed
+   */
   execSync(id: string, command: string[], timeoutSeconds: number): Promise<ExecSyncResponse>;
   exec(id: string, options: StreamOptions & { command: string[] }): Promise<Session>;
   attach(id: string, options: StreamOptions): Promise<Session>;
@@ -77,7 +94,10 @@ export interface Backend {
 
   listImages(image: string): Promise<Image[]>;
   imageStatus(image: string): Promise<Image | undefined>;
-  /** Returns the image ID, which CRI calls the image reference. @param signal cancels the pull */
+  /**
+   * Returns the image ID, which CRI calls the image reference.
+   * @param signal cancels the pull
+   */
   pullImage(image: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<string>;
   removeImage(image: string): Promise<void>;
   imageFsInfo(): Promise<FilesystemUsage[]>;
@@ -104,6 +124,8 @@ export interface Session {
   resize(columns: number, rows: number): void;
   /** Resolves to the exit code. An attach resolves to 0 when the container's output ends. */
   done: Promise<number>;
-  /** Closes the streams after the client has disconnected. Also terminates the process of an exec. */
+  /**
+   * Closes the streams after the client has disconnected. Also terminates the process of an exec.
+   */
   abandon(): void;
 }

@@ -15,8 +15,12 @@ export const criErrors = {
   wrongState: (id: string, state: string, requested: string) =>
     new CriError(Code.FAILED_PRECONDITION, `container "${id}" is ${state}, not ${requested}`),
   unknownHandler: (name: string, known: string[]) =>
-    new CriError(Code.INVALID_ARGUMENT, `no runtime handler "${name}" is configured; known: ${known.join(", ")}`),
-  timeout: (what: string, limitSeconds: number) => new CriError(Code.DEADLINE_EXCEEDED, `${what} timed out after ${limitSeconds}s`),
+    new CriError(
+      Code.INVALID_ARGUMENT,
+      `no runtime handler "${name}" is configured; known: ${known.join(", ")}`,
+    ),
+  timeout: (what: string, limitSeconds: number) =>
+    new CriError(Code.DEADLINE_EXCEEDED, `${what} timed out after ${limitSeconds}s`),
   unsupported: (what: string) => new CriError(Code.UNIMPLEMENTED, what),
   failed: (what: string, why: string) => new CriError(Code.UNKNOWN, `${what}: ${why}`),
 };

@@ -1,4 +1,7 @@
-/** A container lifecycle event. As in CRI, a sandbox counts as a container, and its ID is also its `sandboxId`. */
+/**
+ * A container lifecycle event. As in CRI, a sandbox counts as a container, and its ID is also its
+ * `sandboxId`.
+ */
 export interface ContainerEvent {
   kind: "created" | "started" | "stopped" | "deleted";
   id: string;
@@ -7,7 +10,10 @@ export interface ContainerEvent {
 
 export interface EventListener {
   onEvent(event: ContainerEvent): void;
-  /** Called if events may have been dropped. The listener gets no further events and has to resubscribe. */
+  /**
+   * Called if events may have been dropped. The listener gets no further events and has to
+   * resubscribe.
+   */
   lost(error: Error): void;
 }
 

@@ -30,8 +30,14 @@ export function exitCode(code: number | null, signal: string | null): number {
   return code ?? 128 + (SIGNAL_NUMBERS[signal ?? ""] ?? 0);
 }
 
-/** Runs a command to completion. A nonzero exit code is a normal result. @throws Error if the command can't be started */
-export async function run(argv: string[], { input, env = TOOL_ENV, ...options }: RunOptions = {}): Promise<Output> {
+/**
+ * Runs a command to completion. A nonzero exit code is a normal result.
+ * @throws Error if the command can't be started
+ */
+export async function run(
+  argv: string[],
+  { input, env = TOOL_ENV, ...options }: RunOptions = {},
+): Promise<Output> {
   const { code, signal, stdout, stderr } = await capture(argv, { ...options, stdin: input, env });
   return { code: exitCode(code, signal), stdout, stderr };
 }

@@ -17,7 +17,10 @@ export function matchesSandbox(
   return labelsMatch(sandbox.labels, filter.labelSelector);
 }
 
-export function matchesContainer(container: Container, filter: ContainerFilter | undefined): boolean {
+export function matchesContainer(
+  container: Container,
+  filter: ContainerFilter | undefined,
+): boolean {
   if (!filter) return true;
   if (filter.id && !container.id.startsWith(filter.id)) return false;
   if (filter.state && container.state !== filter.state.state) return false;

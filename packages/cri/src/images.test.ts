@@ -24,10 +24,18 @@ test("image names are normalized as in Docker", () => {
 });
 
 test("an image can be found by name and id, replaced, listed and removed", async () => {
-  const first = await addImage(join(dir, "images"), { name: "app", rootfs: dir, entrypoint: ["/run"] });
+  const first = await addImage(join(dir, "images"), {
+    name: "app",
+    rootfs: dir,
+    entrypoint: ["/run"],
+  });
   assert.deepEqual(await findImage(join(dir, "images"), "app:latest"), first);
   assert.deepEqual(await findImage(join(dir, "images"), first.id), first);
-  const second = await addImage(join(dir, "images"), { name: "app", rootfs: dir, entrypoint: ["/other"] });
+  const second = await addImage(join(dir, "images"), {
+    name: "app",
+    rootfs: dir,
+    entrypoint: ["/other"],
+  });
   assert.notEqual(second.id, first.id);
   assert.deepEqual(
     (await listImages(join(dir, "images"))).map((i) => i.entrypoint),
@@ -39,6 +47,9 @@ test("an image can be found by name and id, replaced, listed and removed", async
 });
 
 test("an image whose rootfs is missing or relative is rejected", async () => {
-  await assert.rejects(addImage(dir, { name: "x", rootfs: "relative" }), /must be an absolute path/);
+  await assert.rejects(
+    addImage(dir, { name: "x", rootfs: "relative" }),
+    /must be an absolute path/,
+  );
   await assert.rejects(addImage(dir, { name: "x", rootfs: "/no/such/dir" }), /is not a directory/);
 });

@@ -6,8 +6,9 @@ import { hasErrorCode } from "@flotilla/base";
 import { criErrors } from "./errors.ts";
 
 /**
- * An image in the process handler's local registry, a directory shared by all nodes of a cluster. Each image is a file `<dir>/<encoded
- * name>/image.json`. If it came from an archive, its files are in `rootfs-<random>/` next to it.
+ * An image in the process handler's local registry, a directory shared by all nodes of a cluster.
+ * Each image is a file `<dir>/<encoded name>/image.json`. If it came from an archive, its files are
+ * in `rootfs-<random>/` next to it.
  */
 export interface ProcessImage {
   name: string; // with a tag, e.g. "flotilla/etcd:v0.1.0"
@@ -19,7 +20,9 @@ export interface ProcessImage {
   workdir: string; // "" means "/"
   /** "uid[:gid]", or a user's name from the image's /etc/passwd. "" means root. */
   user: string;
-  /** The layer directories, topmost first. Only pulled images have them, and their `rootfs` is "". */
+  /**
+   * The layer directories, topmost first. Only pulled images have them, and their `rootfs` is "".
+   */
   layers?: string[];
   /** The name with the digest, e.g. "nginx@sha256:…". Only images from a registry have it. */
   repoDigest?: string;
@@ -30,27 +33,36 @@ export interface ProcessImage {
   /** The namespaces whose pods may use the image. Without it, all pods may. */
   namespaces?: string[];
   /**
-   * For an image with the rootfs "/", on a node that shares its host with others: directories such as /var/lib of which the node has its
-   * own. Containers are started through the script `ENTER_NODE`, which mounts them, and the volumes in them.
+   * For an image with the rootfs "/", on a node that shares its host with others: directories such
+   * as /var/lib of which the node has its own. Containers are started through the script
+   * `ENTER_NODE`, which mounts them, and the volumes in them.
    */
   nodeDirectories?: string[];
 }
 
-/** A shell script in the runtime's --root-dir: `enter-node [ro|rw SOURCE TARGET]... -- COMMAND...`. The node's creator provides it. */
+/**
+ * A shell script in the runtime's --root-dir: `enter-node [ro|rw SOURCE TARGET]... -- COMMAND...`.
+ * The node's creator provides it.
+ */
 export const ENTER_NODE = "enter-node";
 
 /** Returns the directories that make up the rootfs, topmost first. */
-export const getRootfsLayers = (image: ProcessImage): readonly string[] => image.layers ?? [image.rootfs];
+export const getRootfsLayers = (image: ProcessImage): readonly string[] =>
+  image.layers ?? [image.rootfs];
 
 /** Whether this rootfs is the node's own file system. */
-export const isNodeRootfs = (layerDirs: readonly string[]): boolean => layerDirs.length === 1 && layerDirs[0] === "/";
+export const isNodeRootfs = (layerDirs: readonly string[]): boolean =>
+  layerDirs.length === 1 && layerDirs[0] === "/";
 
 export interface StoredImage extends ProcessImage {
   id: string; // "sha256:…", the hash of the entry
   sizeBytes: number;
 }
 
-/** Normalizes a reference as Docker does: a missing tag means "latest", and the docker.io prefixes are dropped. */
+/**
+ * Normalizes a reference as Docker does: a missing tag means "latest", and the docker.io prefixes
+ * are dropped.
+ */
 export function normalizeImage(reference: string): string {
   let name = reference.replace(/^(docker\.io|index\.docker\.io)\//, "").replace(/^library\//, "");
   const at = name.indexOf("@");
@@ -64,9 +76,16 @@ function imageDirOf(dir: string, name: string): string {
   return join(dir, encodeURIComponent(normalizeImage(name)));
 }
 
-/** Registers an image, or replaces it. Readers see either the old entry or the new one, never a half-written file. */
-export async function addImage(dir: string, image: Partial<ProcessImage> & { name: string; rootfs: string }): Promise<StoredImage> {
-  if (!image.rootfs.startsWith("/")) throw criErrors.invalid(`image "${image.name}": rootfs must be an absolute path`);
+/**
+ * Registers an image, or replaces it. Readers see either the old entry or the new one, never a
+ * half-written file.
+ */
+export async function addImage(
+  dir: string,
+  image: Partial<ProcessImage> & { name: string; rootfs: string },
+): Promise<StoredImage> {
+  if (!image.rootfs.startsWith("/"))
+    throw criErrors.invalid(`image "${image.name}": rootfs must be an absolute path`);
   const entry: ProcessImage = {
     name: normalizeImage(image.name),
     rootfs: image.rootfs,
@@ -80,24 +99,29 @@ export async function addImage(dir: string, image: Partial<ProcessImage> & { nam
     ...(image.namespaces ? { namespaces: image.namespaces } : {}),
     ...(image.nodeDirectories ? { nodeDirectories: image.nodeDirectories } : {}),
   };
-  if (!(await isDirectory(entry.rootfs))) throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
+  if (!(await isDirectory(entry.rootfs)))
+    throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
   const imageDir = imageDirOf(dir, entry.name);
   await mkdir(imageDir, { recursive: true });
   const sizeBytes = entry.rootfs === "/" ? 0 : await directorySize(entry.rootfs);
   const before = readEntry(imageDir);
-  // Images are re-registered on every cluster start. Skip the write if unchanged, so that a full disk doesn't prevent startup.
+  // Images are re-registered on every cluster start. Skip the write if unchanged, so that a full
+  // disk doesn't prevent startup.
   if (before?.id === idOf(entry) && before.sizeBytes === sizeBytes) return before;
   const temporary = join(imageDir, `image.json.${process.pid}`);
   await writeFile(temporary, `${JSON.stringify({ ...entry, sizeBytes }, null, 2)}\n`);
   await rename(temporary, join(imageDir, "image.json"));
-  const unpacked = (await readdir(imageDir)).filter((name) => name.startsWith(UNPACKED)).map((name) => join(imageDir, name));
-  for (const old of unpacked) if (old !== entry.rootfs) await rm(old, { recursive: true, force: true });
+  const unpacked = (await readdir(imageDir))
+    .filter((name) => name.startsWith(UNPACKED))
+    .map((name) => join(imageDir, name));
+  for (const old of unpacked)
+    if (old !== entry.rootfs) await rm(old, { recursive: true, force: true });
   return { ...entry, sizeBytes, id: idOf(entry) };
 }
 
 /**
- * Returns all images, sorted by name. Reads synchronously, because the kubelet polls every few seconds and each async read wakes a libuv
- * pool thread.
+ * Returns all images, sorted by name. Reads synchronously, because the kubelet polls every few
+ * seconds and each async read wakes a libuv pool thread.
  */
 export async function listImages(dir: string): Promise<StoredImage[]> {
   const imageDirs = existsSync(dir) ? readdirSync(dir) : [];
@@ -107,7 +131,8 @@ export async function listImages(dir: string): Promise<StoredImage[]> {
 
 /** Finds an image by its name or its id. A name without a tag means "latest". */
 export async function findImage(dir: string, reference: string): Promise<StoredImage | undefined> {
-  if (reference.startsWith("sha256:")) return (await listImages(dir)).find((image) => image.id === reference);
+  if (reference.startsWith("sha256:"))
+    return (await listImages(dir)).find((image) => image.id === reference);
   return readEntry(imageDirOf(dir, reference));
 }
 
@@ -125,20 +150,23 @@ export async function removeImage(dir: string, reference: string): Promise<boole
 const UNPACKED = "rootfs";
 
 /**
- * Creates a directory to unpack an image archive into. It replaces the previous one when the image is registered, and is removed with the
- * image.
+ * Creates a directory to unpack an image archive into. It replaces the previous one when the image
+ * is registered, and is removed with the image.
  */
 export async function createUnpackDir(dir: string, name: string): Promise<string> {
   const imageDir = imageDirOf(dir, name);
   await mkdir(imageDir, { recursive: true });
   const fresh = await mkdtemp(join(imageDir, `${UNPACKED}-`));
-  await chmod(fresh, 0o755); // it becomes the containers' root directory, which non-root users must be able to traverse
+  // It becomes the containers' root directory, which non-root users must be able to traverse.
+  await chmod(fresh, 0o755);
   return fresh;
 }
 
 function readEntry(imageDir: string): StoredImage | undefined {
   try {
-    const { sizeBytes = 0, ...entry } = JSON.parse(readFileSync(join(imageDir, "image.json"), "utf8"));
+    const { sizeBytes = 0, ...entry } = JSON.parse(
+      readFileSync(join(imageDir, "image.json"), "utf8"),
+    );
     return { ...entry, sizeBytes, id: idOf(entry) };
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
@@ -159,12 +187,19 @@ async function isDirectory(path: string): Promise<boolean> {
 
 const MAX_SIZE_ENTRIES = 20_000;
 
-/** Returns the total size in bytes of the regular files under `path`. Stops after about 20,000 entries to bound the cost. */
+/**
+ * Returns the total size in bytes of the regular files under `path`. Stops after about 20,000
+ * entries to bound the cost.
+ */
 async function directorySize(path: string): Promise<number> {
   const queue = [path];
   let total = 0;
   let seen = 0;
-  for (let imageDir = queue.pop(); imageDir !== undefined && seen < MAX_SIZE_ENTRIES; imageDir = queue.pop()) {
+  for (
+    let imageDir = queue.pop();
+    imageDir !== undefined && seen < MAX_SIZE_ENTRIES;
+    imageDir = queue.pop()
+  ) {
     // The size is an estimate, so what can't be read is left out.
     for (const entry of await readdir(imageDir, { withFileTypes: true }).catch(() => [])) {
       seen++;

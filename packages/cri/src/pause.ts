@@ -1,9 +1,13 @@
-// The pause process holds a pod's namespaces, and reaps its orphans if the pod shares a PID namespace. It is catatonit
-// (https://github.com/openSUSE/catatonit) in its pause mode, as in Podman: a static binary, so it runs in an otherwise empty root.
+// The pause process holds a pod's namespaces, and reaps its orphans if the pod shares a PID
+// namespace. It is catatonit (https://github.com/openSUSE/catatonit) in its pause mode, as in
+// Podman: a static binary, so it runs in an otherwise empty root.
 import { readFileSync } from "node:fs";
 import { tool } from "./tools.ts";
 
-/** The command of a pause container whose /pause is `pauseBinary()`. Like upstream's pause, it exits on SIGTERM and SIGINT. */
+/**
+ * The command of a pause container whose /pause is `pauseBinary()`. Like upstream's pause, it exits
+ * on SIGTERM and SIGINT.
+ */
 export const PAUSE_COMMAND = ["/pause", "-P"] as const;
 
 /** @throws CriError if catatonit isn't installed */

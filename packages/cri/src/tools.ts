@@ -7,7 +7,10 @@ export const TOOL_ENV = { PATH: BIN_DIRS.join(":"), LC_ALL: "C" };
 
 const found = new Map<string, string>();
 
-/** Returns the path of a binary: crun, catatonit, or one from util-linux, coreutils or iproute2. @throws CriError if it isn't installed */
+/**
+ * Returns the path of a binary: crun, catatonit, or one from util-linux, coreutils or iproute2.
+ * @throws CriError if it isn't installed
+ */
 export function tool(name: string): string {
   const cached = found.get(name);
   if (cached) return cached;
@@ -17,8 +20,13 @@ export function tool(name: string): string {
     found.set(name, path);
     return path;
   }
-  const remedy = ["crun", "catatonit"].includes(name) ? `install the package ${name}` : "it is part of util-linux, coreutils or iproute2";
-  throw criErrors.failed(`binary "${name}" not found`, `searched ${BIN_DIRS.join(", ")}; ${remedy}`);
+  const remedy = ["crun", "catatonit"].includes(name)
+    ? `install the package ${name}`
+    : "it is part of util-linux, coreutils or iproute2";
+  throw criErrors.failed(
+    `binary "${name}" not found`,
+    `searched ${BIN_DIRS.join(", ")}; ${remedy}`,
+  );
 }
 
 export function isExecutable(path: string): boolean {

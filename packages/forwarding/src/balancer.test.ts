@@ -27,7 +27,10 @@ test("counts the connections of each backend until it is removed", () => {
 test("a connection gets one endpoint, and a failed endpoint keeps its share", () => {
   const { b } = balancer(["a", "b"]);
   b.failed("a");
-  assert.deepEqual([b.candidates("x"), b.candidates("x"), b.candidates("x")], [["a"], ["b"], ["a"]]);
+  assert.deepEqual(
+    [b.candidates("x"), b.candidates("x"), b.candidates("x")],
+    [["a"], ["b"], ["a"]],
+  );
   assert.equal(b.dialTimeoutsMs.length, 1);
 });
 
@@ -60,13 +63,21 @@ test("a pod doesn't fall back to itself when a policy denies the chosen endpoint
   };
   const sourceAddresses: SourceAddresses = { of: (_client, done) => done(undefined) };
   const b = new Balancer(new FakeClock(), "TCP", { gate, sourceAddresses, retry: true });
-  b.update({ backends: ["10.0.0.1:80", "10.0.0.2:80"], affinityMs: undefined, preserveSource: ["10.0.0.0/8"] });
+  b.update({
+    backends: ["10.0.0.1:80", "10.0.0.2:80"],
+    affinityMs: undefined,
+    preserveSource: ["10.0.0.0/8"],
+  });
   assert.deepEqual([b.candidates("10.0.0.1"), b.candidates("10.0.0.1")], [["10.0.0.1:80"], []]);
 });
 
 test("in-cluster clients get a separate set of endpoints", () => {
   const { b, first } = balancer(["a"]);
-  b.update({ backends: [], internal: { clients: ["10.244.0.0/16"], backends: ["b", "c"] }, affinityMs: 60_000 });
+  b.update({
+    backends: [],
+    internal: { clients: ["10.244.0.0/16"], backends: ["b", "c"] },
+    affinityMs: 60_000,
+  });
   assert.deepEqual([first("10.244.1.5"), first("172.30.0.254")], ["b", undefined]);
   b.succeeded("10.244.1.5", "c");
   assert.deepEqual([first("10.244.1.5"), b.has("c"), b.needsClient], ["c", true, true]);
@@ -75,7 +86,10 @@ test("in-cluster clients get a separate set of endpoints", () => {
 test("only clients in the allowed CIDRs get an endpoint", () => {
   const { b, first } = balancer(["a", "b"]);
   b.update({ backends: ["a"], sources: ["10.0.0.0/8", "192.168.1.1/32"] });
-  assert.deepEqual([first("10.1.2.3"), first("192.168.1.1"), first("192.168.1.2"), first("::1")], ["a", "a", undefined, undefined]);
+  assert.deepEqual(
+    [first("10.1.2.3"), first("192.168.1.1"), first("192.168.1.2"), first("::1")],
+    ["a", "a", undefined, undefined],
+  );
   b.update({ backends: ["a"] });
   assert.equal(first("192.168.1.2"), "a");
 });

@@ -6,15 +6,18 @@ import type { Gate, SourceAddresses, TrackedConnection } from "./types.ts";
 
 /** How long an endpoint is deprioritized after it refused a connection or timed out. */
 const SUSPECT_MS = 5_000;
-/** Maximum number of session affinity entries per listener. The least recently used one is evicted. */
+/**
+ * Maximum number of session affinity entries per listener. The least recently used one is evicted.
+ */
 const AFFINITY_LIMIT = 10_000;
 
 export interface BalancerOptions {
   gate?: Gate;
   sourceAddresses?: SourceAddresses;
   /**
-   * If true, a connection falls back to other endpoints, and an endpoint that has failed is avoided for a while. By default a connection
-   * gets one endpoint and fails with it, as with iptables and nftables.
+   * If true, a connection falls back to other endpoints, and an endpoint that has failed is avoided
+   * for a while. By default a connection gets one endpoint and fails with it, as with iptables and
+   * nftables.
    */
   retry?: boolean;
 }
@@ -61,25 +64,38 @@ export class Balancer {
     return this.retry ? RETRY_TIMEOUTS_MS : SINGLE_TIMEOUT_MS;
   }
 
-  update(rule: Pick<Rule, "backends" | "serving" | "internal" | "affinityMs" | "sources" | "preserveSource">): void {
+  update(
+    rule: Pick<
+      Rule,
+      "backends" | "serving" | "internal" | "affinityMs" | "sources" | "preserveSource"
+    >,
+  ): void {
     const { backends, internal, affinityMs, sources, preserveSource } = rule;
     this.backends = backends;
     this.all = allBackends(rule);
     this.serving = rule.serving;
-    this.internal = internal && { clients: rangesOf(internal.clients), backends: internal.backends };
+    this.internal = internal && {
+      clients: rangesOf(internal.clients),
+      backends: internal.backends,
+    };
     this.affinityMs = affinityMs;
     this.allowed = sources && rangesOf(sources);
     this.preserveSource = this.addresses && preserveSource && rangesOf(preserveSource);
-    for (const backend of this.suspects?.keys() ?? []) if (!this.has(backend)) this.suspects?.delete(backend);
-    for (const backend of this.served?.keys() ?? []) if (!this.has(backend)) this.served?.delete(backend);
+    for (const backend of this.suspects?.keys() ?? [])
+      if (!this.has(backend)) this.suspects?.delete(backend);
+    for (const backend of this.served?.keys() ?? [])
+      if (!this.has(backend)) this.served?.delete(backend);
     if (affinityMs === undefined) this.sticky = undefined;
-    for (const [client, { backend }] of this.sticky ?? []) if (!this.has(backend)) this.sticky?.delete(client);
+    for (const [client, { backend }] of this.sticky ?? [])
+      if (!this.has(backend)) this.sticky?.delete(client);
   }
 
   /** Whether the choice depends on the client's address. */
   get needsClient(): boolean {
     return (
-      this.affinityMs !== undefined || (this.allowed ?? this.preserveSource ?? this.internal) !== undefined || this.gate?.active === true
+      this.affinityMs !== undefined ||
+      (this.allowed ?? this.preserveSource ?? this.internal) !== undefined ||
+      this.gate?.active === true
     );
   }
 
@@ -87,30 +103,44 @@ export class Balancer {
     return this.all.includes(backend);
   }
 
-  /** Whether existing flows may stay on an endpoint. This is true of a terminating endpoint while it is still serving. */
+  /**
+   * Whether existing flows may stay on an endpoint. This is true of a terminating endpoint while it
+   * is still serving.
+   */
   keepsClients(backend: string): boolean {
     return this.has(backend) || this.serving?.includes(backend) === true;
   }
 
   /**
-   * Returns the endpoints that a client may get for a new connection or UDP flow, in the order in which to try them. All endpoints
-   * are chosen here.
+   * Returns the endpoints that a client may get for a new connection or UDP flow, in the order in
+   * which to try them. All endpoints are chosen here.
    */
   candidates(clientIp: string): readonly string[] {
     const order = this.retry ? this.order(clientIp) : this.order(clientIp).slice(0, 1);
     const { gate } = this;
     if (!gate?.active) return order;
-    // A pod may always connect to itself. If it fell back to itself when another endpoint is denied, a blocked Service would appear
-    // reachable.
+    // A pod may always connect to itself. If it fell back to itself when another endpoint is
+    // denied, a blocked Service would appear reachable.
     const isPod = this.preserveSource !== undefined && includes(this.preserveSource, clientIp);
-    const isSelfFallback = (backend: string) => isPod && backend !== order[0] && splitHostPort(backend).host === clientIp;
-    return order.filter((backend) => gate.allows(this.protocol, clientIp, backend) && !isSelfFallback(backend));
+    const isSelfFallback = (backend: string) =>
+      isPod && backend !== order[0] && splitHostPort(backend).host === clientIp;
+    return order.filter(
+      (backend) => gate.allows(this.protocol, clientIp, backend) && !isSelfFallback(backend),
+    );
   }
 
-  /** Calls `done` with the local address from which to connect to an endpoint, or with undefined if any will do. */
+  /**
+   * Calls `done` with the local address from which to connect to an endpoint, or with undefined if
+   * any will do.
+   */
   source(clientIp: string, backend: string, done: (address: string | undefined) => void): void {
     // Hairpin: an endpoint's responses to its own address would never leave the pod.
-    if (!this.addresses || !this.preserveSource || !includes(this.preserveSource, clientIp) || splitHostPort(backend).host === clientIp)
+    if (
+      !this.addresses ||
+      !this.preserveSource ||
+      !includes(this.preserveSource, clientIp) ||
+      splitHostPort(backend).host === clientIp
+    )
       done(undefined);
     else this.addresses.of(clientIp, done);
   }
@@ -122,14 +152,19 @@ export class Balancer {
 
   private order(clientIp: string): readonly string[] {
     if (this.allowed && !includes(this.allowed, clientIp)) return [];
-    const backends = this.internal && includes(this.internal.clients, clientIp) ? this.internal.backends : this.backends;
+    const backends =
+      this.internal && includes(this.internal.clients, clientIp)
+        ? this.internal.backends
+        : this.backends;
     const count = backends.length;
     if (count <= 1) return backends;
     const start = this.cursor++ % count;
     let order = start === 0 ? backends : [...backends.slice(start), ...backends.slice(0, start)];
     if (this.suspects?.size) order = suspectsLast(order, this.suspects, this.clock.monotonic());
     const sticky = this.stickyBackend(clientIp);
-    return sticky === undefined || !backends.includes(sticky) ? order : [sticky, ...order.filter((b) => b !== sticky)];
+    return sticky === undefined || !backends.includes(sticky)
+      ? order
+      : [sticky, ...order.filter((b) => b !== sticky)];
   }
 
   /** How many connections or UDP flows each current backend has accepted. */
@@ -163,12 +198,17 @@ export class Balancer {
   }
 }
 
-function suspectsLast(order: readonly string[], suspects: Map<string, number>, nowMs: number): string[] {
+function suspectsLast(
+  order: readonly string[],
+  suspects: Map<string, number>,
+  nowMs: number,
+): string[] {
   for (const [backend, untilMs] of suspects) if (untilMs <= nowMs) suspects.delete(backend);
   return [...order.filter((b) => !suspects.has(b)), ...order.filter((b) => suspects.has(b))];
 }
 
-const includes = (list: BlockList, ip: string): boolean => list.check(ip, ip.includes(":") ? "ipv6" : "ipv4");
+const includes = (list: BlockList, ip: string): boolean =>
+  list.check(ip, ip.includes(":") ? "ipv6" : "ipv4");
 
 /** Cached because many rules share the same CIDR list. */
 const blockLists = new WeakMap<readonly string[], BlockList>();

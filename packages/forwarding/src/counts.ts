@@ -1,4 +1,7 @@
-/** Totals since startup. They are plain numbers, because a metrics library would slow down every connection. */
+/**
+ * Totals since startup. They are plain numbers, because a metrics library would slow down every
+ * connection.
+ */
 export interface Counts {
   /** TCP connections accepted. */
   connections: number;

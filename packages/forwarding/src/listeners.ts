@@ -31,7 +31,10 @@ export class Listeners {
   private readonly log: Logger;
   private readonly deps: BalancerOptions;
 
-  constructor(sockets: Sockets, deps: { clock: Clock; random: Random; log: Logger } & BalancerOptions) {
+  constructor(
+    sockets: Sockets,
+    deps: { clock: Clock; random: Random; log: Logger } & BalancerOptions,
+  ) {
     this.deps = deps;
     this.sockets = sockets;
     this.clock = deps.clock;
@@ -44,10 +47,14 @@ export class Listeners {
     return [...this.entries].filter(([, e]) => e.state.at === "listening").map(([key]) => key);
   }
 
-  /** Yields how many connections or UDP flows each rule has forwarded to each of its backends, if any. */
+  /**
+   * Yields how many connections or UDP flows each rule has forwarded to each of its backends, if
+   * any.
+   */
   *connections(): Generator<{ service: string; endpoint: string; count: number }> {
     for (const { rule, balancer } of this.entries.values()) {
-      for (const [endpoint, count] of balancer.connections) yield { service: rule.service, endpoint, count };
+      for (const [endpoint, count] of balancer.connections)
+        yield { service: rule.service, endpoint, count };
     }
   }
 
@@ -68,7 +75,11 @@ export class Listeners {
   private syncOne(key: string, rule: Rule): void {
     let entry = this.entries.get(key);
     if (!entry) {
-      entry = { rule, balancer: new Balancer(this.clock, rule.protocol, this.deps), state: { at: "idle" } };
+      entry = {
+        rule,
+        balancer: new Balancer(this.clock, rule.protocol, this.deps),
+        state: { at: "idle" },
+      };
       this.entries.set(key, entry);
     }
     entry.rule = rule;
@@ -81,23 +92,30 @@ export class Listeners {
   private open(key: string, entry: Entry): void {
     const opening: State = { at: "opening" };
     entry.state = opening;
-    this.sockets.listen(entry.rule.protocol, entry.rule.address, entry.rule.port, entry.balancer).then(
-      (socket) => {
-        if (entry.state !== opening) return socket.close(); // the rule was removed while the socket was being opened
-        entry.state = { at: "listening", socket };
-        this.backoff.reset(key);
-        this.log.debug("listening", { rule: key, service: entry.rule.service });
-      },
-      (error: NodeJS.ErrnoException) => {
-        if (entry.state !== opening) return;
-        const delayMs = this.backoff.next(key);
-        if (this.backoff.failures(key) <= 1) {
-          this.log.warn("could not listen, will retry", { rule: key, service: entry.rule.service, code: error.code });
-        }
-        const timer = this.clock.setTimeout(() => this.open(key, entry), delayMs);
-        entry.state = { at: "waiting", timer };
-      },
-    );
+    this.sockets
+      .listen(entry.rule.protocol, entry.rule.address, entry.rule.port, entry.balancer)
+      .then(
+        (socket) => {
+          // The rule was removed while the socket was being opened.
+          if (entry.state !== opening) return socket.close();
+          entry.state = { at: "listening", socket };
+          this.backoff.reset(key);
+          this.log.debug("listening", { rule: key, service: entry.rule.service });
+        },
+        (error: NodeJS.ErrnoException) => {
+          if (entry.state !== opening) return;
+          const delayMs = this.backoff.next(key);
+          if (this.backoff.failures(key) <= 1) {
+            this.log.warn("could not listen, will retry", {
+              rule: key,
+              service: entry.rule.service,
+              code: error.code,
+            });
+          }
+          const timer = this.clock.setTimeout(() => this.open(key, entry), delayMs);
+          entry.state = { at: "waiting", timer };
+        },
+      );
   }
 
   private close(entry: Entry): void {

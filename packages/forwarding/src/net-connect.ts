@@ -4,8 +4,8 @@ import type { Balancer } from "./balancer.ts";
 import { splitHostPort } from "./dial.ts";
 
 /**
- * Connects to the first endpoint that accepts, in order of preference. Calls `done` once, with undefined if all attempts failed or the
- * client disconnected.
+ * Connects to the first endpoint that accepts, in order of preference. Calls `done` once, with
+ * undefined if all attempts failed or the client disconnected.
  */
 export function connectBackend(
   client: net.Socket,
@@ -22,12 +22,26 @@ export function connectBackend(
       done(undefined, "");
       return;
     }
-    balancer.source(clientIp, target, (localAddress) => dial(index, target, localAddress, timeoutMs));
+    balancer.source(clientIp, target, (localAddress) =>
+      dial(index, target, localAddress, timeoutMs),
+    );
   };
-  const dial = (index: number, target: string, localAddress: string | undefined, timeoutMs: number): void => {
+  const dial = (
+    index: number,
+    target: string,
+    localAddress: string | undefined,
+    timeoutMs: number,
+  ): void => {
     const { host, port } = splitHostPort(target);
     const from = localAddress ? { localAddress } : {};
-    const socket = net.connect({ host, port, ...from, allowHalfOpen: true, noDelay: true, keepAlive: true });
+    const socket = net.connect({
+      host,
+      port,
+      ...from,
+      allowHalfOpen: true,
+      noDelay: true,
+      keepAlive: true,
+    });
     const timer = clock.setTimeout(() => failed(), timeoutMs);
     const failed = () => {
       timer.cancel();

@@ -1,7 +1,10 @@
 import type { Socket } from "node:net";
 import type { TrackedConnection } from "./types.ts";
 
-/** Relays data between two connections in both directions, propagating half-closes, resets and backpressure. */
+/**
+ * Relays data between two connections in both directions, propagating half-closes, resets and
+ * backpressure.
+ */
 export function relay(client: Socket, backend: Socket, connection: TrackedConnection): void {
   connection.abort = () => {
     client.resetAndDestroy();

@@ -1,7 +1,7 @@
 /**
- * libuv's TCP handles, as Node's own `net` uses them. A connection relayed with raw handles costs half as much as one with
- * net.Socket. `process.binding` is deprecated only in the documentation (DEP0111). If it is missing or has changed, `raw` is null
- * and kube-proxy uses `net`.
+ * libuv's TCP handles, as Node's own `net` uses them. A connection relayed with raw handles costs
+ * half as much as one with net.Socket. `process.binding` is deprecated only in the documentation
+ * (DEP0111). If it is missing or has changed, `raw` is null and kube-proxy uses `net`.
  */
 export interface Handle {
   onread: (this: Handle) => void;
@@ -32,7 +32,10 @@ export interface Raw {
   shutdownRequest(oncomplete: (status: number) => void): object;
   /** Returns the number of bytes read or a negative errno. Only valid inside `onread`. */
   lastRead(): number;
-  /** Whether the last writeBuffer could not write all bytes at once. Only valid right after that call. */
+  /**
+   * Whether the last writeBuffer could not write all bytes at once. Only valid right after that
+   * call.
+   */
   lastWriteWasAsync(): boolean;
 }
 
@@ -58,11 +61,25 @@ function load(): Raw | null {
     const { binding } = process as unknown as { binding(name: string): unknown };
     const tcp = binding("tcp_wrap") as TcpBinding;
     const stream = binding("stream_wrap") as StreamBinding;
-    const methods = ["bind", "connect", "readStart", "readStop", "useUserBuffer", "writeBuffer", "shutdown", "reset", "close"];
-    const complete = methods.every((name) => name in tcp.TCP.prototype) && stream.kReadBytesOrError >= 0 && stream.kLastWriteWasAsync >= 0;
+    const methods = [
+      "bind",
+      "connect",
+      "readStart",
+      "readStop",
+      "useUserBuffer",
+      "writeBuffer",
+      "shutdown",
+      "reset",
+      "close",
+    ];
+    const complete =
+      methods.every((name) => name in tcp.TCP.prototype) &&
+      stream.kReadBytesOrError >= 0 &&
+      stream.kLastWriteWasAsync >= 0;
     return complete ? wrap(tcp, stream) : null;
   } catch {
-    return null; // these Node.js internals may change in any way, so the caller falls back to `node:net`
+    // these Node.js internals may change in any way, so the caller falls back to `node:net`
+    return null;
   }
 }
 

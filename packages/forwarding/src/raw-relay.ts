@@ -1,20 +1,28 @@
 import { type Handle, type Raw, UV_EOF } from "./raw-binding.ts";
 import type { TrackedConnection } from "./types.ts";
 
-/** Buffer size for each direction. It is small enough for thousands of idle connections and large enough for fast transfers. */
+/**
+ * Buffer size for each direction. It is small enough for thousands of idle connections and large
+ * enough for fast transfers.
+ */
 const BUFFER_BYTES = 16_384;
 /** Maximum number of buffers that are kept for later connections. */
 const POOL_LIMIT = 512;
 const pool: Uint8Array[] = [];
 
 /**
- * Relays data between two connected handles in both directions, propagating half-closes, resets and backpressure. Takes ownership of both
- * handles; the backend's is already reading. Invariants:
+ * Relays data between two connected handles in both directions, propagating half-closes, resets and
+ * backpressure. Takes ownership of both handles; the backend's is already reading. Invariants:
  * 1. A direction never reads while its buffer is still being written.
  * 2. Each handle is closed once.
  * 3. A buffer returns to the pool only when nothing reads into it or writes from it.
  */
-export function relayRaw(raw: Raw, client: Handle, backend: Handle, connection: TrackedConnection): void {
+export function relayRaw(
+  raw: Raw,
+  client: Handle,
+  backend: Handle,
+  connection: TrackedConnection,
+): void {
   const pair: Pair = { raw, connection, directions: [], ended: 0, closed: false };
   connection.abort = () => close(pair, true);
   const forward = new Direction(pair, client, backend);
@@ -66,11 +74,12 @@ class Direction {
       else close(pair, true);
       return;
     }
-    // If the previous write completed synchronously, its request was never used by libuv and can be reused.
+    // If the previous write completed synchronously, its request was never used by libuv and can be
+    // reused.
     const request = (this.request ??= pair.raw.writeRequest((status) => this.written(status)));
     const data = count === BUFFER_BYTES ? this.buffer! : this.buffer!.subarray(0, count);
-    // Nagle's algorithm delays small packets until the previous ones are acknowledged. The first packet is never delayed, so short
-    // connections can skip this system call.
+    // Nagle's algorithm delays small packets until the previous ones are acknowledged. The first
+    // packet is never delayed, so short connections can skip this system call.
     if (++this.writes === 2) this.to.setNoDelay(true);
     if (this.to.writeBuffer(request, data) !== 0) {
       close(pair, true);
@@ -91,7 +100,8 @@ class Direction {
   /** Propagates EOF to the receiver (half-close). The other direction continues. */
   private end(): void {
     const { pair } = this;
-    // close() flushes the kernel's buffers and sends a FIN, which often saves both shutdown() calls.
+    // close() flushes the kernel's buffers and sends a FIN, which often saves both shutdown()
+    // calls.
     if (++pair.ended === 2) return close(pair, false);
     this.shuttingDown = true;
     const request = pair.raw.shutdownRequest(() => {
@@ -118,8 +128,8 @@ function close(pair: Pair, reset: boolean): void {
 }
 
 /**
- * Closes the source handle of one direction. A handle with a pending shutdown can't be reset, and a failed reset would prevent it
- * from ever closing.
+ * Closes the source handle of one direction. A handle with a pending shutdown can't be reset, and a
+ * failed reset would prevent it from ever closing.
  */
 function finish(direction: Direction, opposite: Direction, reset: boolean): void {
   direction.from.onread = ignore;

@@ -11,9 +11,16 @@ const BACKLOG = 4096; // the kernel caps it at net.core.somaxconn
 const KEEP_ALIVE_SECONDS = 60;
 
 /**
- * Listens for TCP connections with raw handles: `net` opens the socket, and we take over new connections before `net` wraps them.
+ * Listens for TCP connections with raw handles: `net` opens the socket, and we take over new
+ * connections before `net` wraps them.
  */
-export function listenRaw(raw: Raw, target: object, balancer: Balancer, clock: Clock, counts: Counts): Promise<Listening> {
+export function listenRaw(
+  raw: Raw,
+  target: object,
+  balancer: Balancer,
+  clock: Clock,
+  counts: Counts,
+): Promise<Listening> {
   const server = net.createServer();
   return new Promise((resolve, reject) => {
     server.once("error", reject);
@@ -25,7 +32,8 @@ export function listenRaw(raw: Raw, target: object, balancer: Balancer, clock: C
       // On Linux, accepted sockets inherit this option.
       handle.setKeepAlive(true, KEEP_ALIVE_SECONDS);
       handle.onconnection = (status, client) => {
-        if (status === 0) accept(raw, client, balancer, clock, counts); // libuv retries accept errors such as EMFILE by itself
+        // libuv retries accept errors such as EMFILE by itself
+        if (status === 0) accept(raw, client, balancer, clock, counts);
       };
       // close() only stops accepting. Established connections continue.
       resolve({ changed() {}, close: () => void server.close() });
@@ -35,10 +43,12 @@ export function listenRaw(raw: Raw, target: object, balancer: Balancer, clock: C
 
 function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, counts: Counts): void {
   counts.connections++;
-  const { address: clientIp = "", port: clientPort = 0 } = balancer.needsClient ? peerOf(client) : {};
+  const { address: clientIp = "", port: clientPort = 0 } = balancer.needsClient
+    ? peerOf(client)
+    : {};
   const candidates = balancer.candidates(clientIp);
-  // The client's data is not read until an endpoint is connected. If the client disconnects, the relay notices that with its
-  // first read.
+  // The client's data is not read until an endpoint is connected. If the client disconnects, the
+  // relay notices that with its first read.
   const attempt = (index: number): void => {
     const target = candidates.length > 0 ? candidates[index % candidates.length] : undefined;
     const timeoutMs = balancer.dialTimeoutsMs[index];
@@ -62,7 +72,14 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
       );
     };
     balancer.source(clientIp, target, (address) =>
-      dial(raw, target, address ? { address, port: clientPort } : undefined, clock, timeoutMs, connected),
+      dial(
+        raw,
+        target,
+        address ? { address, port: clientPort } : undefined,
+        clock,
+        timeoutMs,
+        connected,
+      ),
     );
   };
   attempt(0);
@@ -74,8 +91,8 @@ interface Peer {
 }
 
 /**
- * Connects to an endpoint, from a local address if one is given. Calls `done` once, with undefined if the connection is refused or times
- * out.
+ * Connects to an endpoint, from a local address if one is given. Calls `done` once, with undefined
+ * if the connection is refused or times out.
  */
 function dial(
   raw: Raw,
@@ -95,14 +112,21 @@ function dial(
     done(ok ? socket : undefined);
   };
   const timer = clock.setTimeout(() => finish(false), timeoutMs);
-  const connect = (port: number) => startConnect(raw, target, from && { ...from, port }, (status) => finish(status === 0));
-  // The client's source port is preserved too, unless it is already in use for a connection to the same endpoint.
+  const connect = (port: number) =>
+    startConnect(raw, target, from && { ...from, port }, (status) => finish(status === 0));
+  // The client's source port is preserved too, unless it is already in use for a connection to the
+  // same endpoint.
   const socket = connect(from?.port ?? 0) ?? (from && connect(0));
   if (!socket) finish(false);
 }
 
 /** Starts a nonblocking connect. Returns undefined if it fails immediately. */
-function startConnect(raw: Raw, target: string, from: Required<Peer> | undefined, done: (status: number) => void): Handle | undefined {
+function startConnect(
+  raw: Raw,
+  target: string,
+  from: Required<Peer> | undefined,
+  done: (status: number) => void,
+): Handle | undefined {
   const { host, port } = splitHostPort(target);
   const socket = raw.newSocket();
   const request = raw.connectRequest(done);
@@ -110,7 +134,8 @@ function startConnect(raw: Raw, target: string, from: Required<Peer> | undefined
     ? (from && socket.bind6(from.address, from.port, 0)) || socket.connect6(request, host, port)
     : (from && socket.bind(from.address, from.port)) || socket.connect(request, host, port);
   if (!failed) {
-    // Registers for the connection and for data in one system call. Nothing is read before `done` is called.
+    // Registers for the connection and for data in one system call. Nothing is read before `done`
+    // is called.
     socket.readStart();
     return socket;
   }

@@ -4,7 +4,10 @@ import type { LoadBalancerRule } from "./load-balancer.ts";
 
 const RETRY_MS = 300;
 
-/** Sends rules to a cluster's load balancer over a unix socket. The full rule set is resent after each change and after each reconnect. */
+/**
+ * Sends rules to a cluster's load balancer over a unix socket. The full rule set is resent after
+ * each change and after each reconnect.
+ */
 export class RuleChannel {
   private readonly deps: { clock: Clock; log: Logger };
   private readonly path: string;
@@ -51,7 +54,8 @@ export class RuleChannel {
     });
     this.opened = next;
     next.setEncoding("utf8").on("data", (response) => {
-      if (!String(response).startsWith("OK")) this.deps.log.warn("the relay rejected the load balancer rules", { response });
+      if (!String(response).startsWith("OK"))
+        this.deps.log.warn("the relay rejected the load balancer rules", { response });
     });
     next.on("error", () => {});
     next.on("close", () => {

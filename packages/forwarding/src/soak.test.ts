@@ -14,10 +14,12 @@ const SEED = Number(process.env["SEED"] ?? 1);
 const openFiles = () => readdirSync("/proc/self/fd").length;
 
 /**
- * Clients and endpoints send, stall, half-close, reset and disconnect at random moments. No connection may stay open, and nothing
- * may crash.
+ * Clients and endpoints send, stall, half-close, reset and disconnect at random moments. No
+ * connection may stay open, and nothing may crash.
  */
-test(`no connections leak, however they terminate (SEED=${SEED})`, { skip: process.platform !== "linux" }, async (t) => {
+test(`no connections leak, however they terminate (SEED=${SEED})`, {
+  skip: process.platform !== "linux",
+}, async (t) => {
   const random = seededRandom(SEED);
   const chance = (share: number) => random.next() < share;
   const misbehave = async (socket: net.Socket) => {
@@ -38,13 +40,23 @@ test(`no connections leak, however they terminate (SEED=${SEED})`, { skip: proce
       socket.destroy();
     }
   };
-  const backend = net.createServer({ allowHalfOpen: true }, (socket) => void misbehave(socket)).listen(0, "127.0.0.1");
+  const backend = net
+    .createServer({ allowHalfOpen: true }, (socket) => void misbehave(socket))
+    .listen(0, "127.0.0.1");
   await once(backend, "listening");
-  const listeners = new Listeners(createSockets(systemClock, newCounts()), { clock: systemClock, random, log: silentLogger });
+  const listeners = new Listeners(createSockets(systemClock, newCounts()), {
+    clock: systemClock,
+    random,
+    log: silentLogger,
+  });
   const port = await freePort();
   const key = `TCP 127.0.0.1:${port}`;
   const backends = [`127.0.0.1:${(backend.address() as net.AddressInfo).port}`];
-  listeners.sync(new Map([[key, { key, protocol: "TCP", address: "127.0.0.1", port, service: "d/a:80", backends }]]));
+  listeners.sync(
+    new Map([
+      [key, { key, protocol: "TCP", address: "127.0.0.1", port, service: "d/a:80", backends }],
+    ]),
+  );
   t.after(() => {
     listeners.closeAll();
     backend.close();

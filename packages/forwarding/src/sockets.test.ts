@@ -15,11 +15,19 @@ import type { Rule } from "./rule.ts";
 import { createSockets } from "./sockets.ts";
 import type { Gate, SourceAddresses, TrackedConnection } from "./types.ts";
 
-/** A loopback address unique to this process. Tests run in parallel, and another one could take a port that was just free. */
+/**
+ * A loopback address unique to this process. Tests run in parallel, and another one could take a
+ * port that was just free.
+ */
 const HOST = `127.1.${(process.pid >> 8) & 255}.${process.pid & 255}`;
 
 /** Creates one listener on a real loopback socket. The test sets its backends. */
-async function setUp(t: TestContext, protocol: "TCP" | "UDP", binding = raw, deps: BalancerOptions = {}) {
+async function setUp(
+  t: TestContext,
+  protocol: "TCP" | "UDP",
+  binding = raw,
+  deps: BalancerOptions = {},
+) {
   const listeners = new Listeners(createSockets(systemClock, newCounts(), binding), {
     ...deps,
     clock: systemClock,
@@ -31,14 +39,24 @@ async function setUp(t: TestContext, protocol: "TCP" | "UDP", binding = raw, dep
   const key = `${protocol} ${HOST}:${port}`;
   const preserveSource = ["127.0.0.0/8"];
   const route = async (...backends: string[]) => {
-    listeners.sync(new Map<string, Rule>([[key, { key, protocol, address: HOST, port, service: "d/a:80", backends, preserveSource }]]));
-    await eventually("the rule is applied", () => backends.length > 0 === listeners.listening().includes(key));
+    listeners.sync(
+      new Map<string, Rule>([
+        [key, { key, protocol, address: HOST, port, service: "d/a:80", backends, preserveSource }],
+      ]),
+    );
+    await eventually(
+      "the rule is applied",
+      () => backends.length > 0 === listeners.listening().includes(key),
+    );
   };
   return { port, route, listeners };
 }
 
 /** Starts a server that sends its name on each connection and then echoes until EOF. */
-async function backend(t: TestContext, name: string): Promise<{ address: string; sockets: Set<net.Socket> }> {
+async function backend(
+  t: TestContext,
+  name: string,
+): Promise<{ address: string; sockets: Set<net.Socket> }> {
   const sockets = new Set<net.Socket>();
   const server = net.createServer({ allowHalfOpen: true }, (socket) => {
     sockets.add(socket);
@@ -75,7 +93,12 @@ for (const [how, binding] of [
     const a = await backend(t, "a");
     const b = await backend(t, "b");
     await route(a.address, b.address);
-    const responses = [await exchange(port, "1"), await exchange(port, "2"), await exchange(port, "3"), await exchange(port, "4")];
+    const responses = [
+      await exchange(port, "1"),
+      await exchange(port, "2"),
+      await exchange(port, "3"),
+      await exchange(port, "4"),
+    ];
     assert.deepEqual(responses.toSorted(), ["a;1", "a;3", "b;2", "b;4"]);
   });
 
@@ -178,9 +201,13 @@ for (const [how, binding] of [
   });
 
   test(`${how}: an endpoint sees the source address chosen for the client, except on hairpin connections`, async (t) => {
-    const sourceAddresses: SourceAddresses = { of: (client, done) => setImmediate(done, client === "127.0.0.1" ? "127.9.9.9" : undefined) };
+    const sourceAddresses: SourceAddresses = {
+      of: (client, done) => setImmediate(done, client === "127.0.0.1" ? "127.9.9.9" : undefined),
+    };
     const { port, route } = await setUp(t, "TCP", binding, { sourceAddresses });
-    const seen = net.createServer((socket) => socket.end(`${socket.remoteAddress} ${socket.remotePort}`)).listen(0, HOST);
+    const seen = net
+      .createServer((socket) => socket.end(`${socket.remoteAddress} ${socket.remotePort}`))
+      .listen(0, HOST);
     await once(seen, "listening");
     t.after(() => seen.close());
     await route(`${HOST}:${(seen.address() as net.AddressInfo).port}`);
@@ -233,10 +260,14 @@ test("datagrams and replies are forwarded, and a flow gets another endpoint if i
 });
 
 test("an endpoint sees the source address chosen for a UDP client, and no datagram is lost during the lookup", async (t) => {
-  const sourceAddresses: SourceAddresses = { of: (_client, done) => setImmediate(done, "127.9.9.9") };
+  const sourceAddresses: SourceAddresses = {
+    of: (_client, done) => setImmediate(done, "127.9.9.9"),
+  };
   const { port, route } = await setUp(t, "UDP", raw, { sourceAddresses });
   const server = dgram.createSocket("udp4");
-  server.on("message", (data, from) => server.send(`${data} ${from.address}`, from.port, from.address));
+  server.on("message", (data, from) =>
+    server.send(`${data} ${from.address}`, from.port, from.address),
+  );
   server.bind(0, HOST);
   await once(server, "listening");
   const client = dgram.createSocket("udp4");

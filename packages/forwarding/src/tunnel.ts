@@ -2,7 +2,10 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 
 const MAX_RESPONSE_BYTES = 1024;
 
-/** Opens a tunnel through the relay to an address in the cluster network. @throws Error with the relay's reason */
+/**
+ * Opens a tunnel through the relay to an address in the cluster network.
+ * @throws Error with the relay's reason
+ */
 export function connectInside(forwardSocket: string, target: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path: forwardSocket, allowHalfOpen: true });
@@ -13,7 +16,11 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
     };
     const closed = () => fail(new Error("the relay closed the connection"));
     const read = () => {
-      for (let chunk = socket.read() as Buffer | null; chunk; chunk = socket.read() as Buffer | null) {
+      for (
+        let chunk = socket.read() as Buffer | null;
+        chunk;
+        chunk = socket.read() as Buffer | null
+      ) {
         received = Buffer.concat([received, chunk]);
         const at = received.indexOf(10);
         if (at < 0 && received.length < MAX_RESPONSE_BYTES) continue;
@@ -34,11 +41,15 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
 }
 
 /**
- * Creates a server that tunnels each connection into the cluster network. If there is no target or it doesn't accept, the client's
- * connection is closed. Trying another target would hide a failure that a client in production sees.
+ * Creates a server that tunnels each connection into the cluster network. If there is no target or
+ * it doesn't accept, the client's connection is closed. Trying another target would hide a failure
+ * that a client in production sees.
  * @param pickTarget returns host:port
  */
-export function forwardServer(forwardSocket: string, pickTarget: () => string | undefined | Promise<string | undefined>): Server {
+export function forwardServer(
+  forwardSocket: string,
+  pickTarget: () => string | undefined | Promise<string | undefined>,
+): Server {
   return createServer({ allowHalfOpen: true, pauseOnConnect: true }, async (client) => {
     client.on("error", () => client.destroy());
 
@@ -54,7 +65,10 @@ export const directServer = (address: string): Server =>
   createServer({ allowHalfOpen: true }, (client) => {
     const { hostname, port } = new URL(`tcp://${address}`);
     client.on("error", () => client.destroy());
-    joinSockets(client, connect({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port), allowHalfOpen: true }));
+    joinSockets(
+      client,
+      connect({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port), allowHalfOpen: true }),
+    );
   });
 
 /** Pipes two sockets to each other. Closing one closes the other. */

@@ -3,7 +3,8 @@ import type { Balancer } from "./balancer.ts";
 /** An open listening socket. */
 export interface Listening {
   /**
-   * Called after the backends have changed. Established TCP connections to removed endpoints continue, while UDP flows to them are dropped.
+   * Called after the backends have changed. Established TCP connections to removed endpoints
+   * continue, while UDP flows to them are dropped.
    */
   changed(): void;
   /** Stops accepting connections. Established ones continue. */
@@ -11,19 +12,25 @@ export interface Listening {
 }
 
 /**
- * Returns the argument for net.Server's `listen` or dgram.Socket's `bind`: options with an address, or the handle of an already bound
- * socket.
+ * Returns the argument for net.Server's `listen` or dgram.Socket's `bind`: options with an address,
+ * or the handle of an already bound socket.
  */
 export type Bind = (protocol: "TCP" | "UDP", address: string, port: number) => Promise<object>;
 
-/** An open connection between a client and an endpoint. The relay sets `abort`, and calls `onClosed` when the connection closes. */
+/**
+ * An open connection between a client and an endpoint. The relay sets `abort`, and calls `onClosed`
+ * when the connection closes.
+ */
 export interface TrackedConnection {
   /** Aborts the connection. */
   abort: () => void;
   onClosed(): void;
 }
 
-/** Decides which clients may connect to which endpoints ("ip:port"). This is the hook for NetworkPolicy enforcement. */
+/**
+ * Decides which clients may connect to which endpoints ("ip:port"). This is the hook for
+ * NetworkPolicy enforcement.
+ */
 export interface Gate {
   /** False while all traffic is allowed, in which case client IPs needn't be looked up. */
   readonly active: boolean;
@@ -35,13 +42,21 @@ export interface Gate {
 /** Preserves the client's source IP, which endpoints see instead of the node's address. */
 export interface SourceAddresses {
   /**
-   * Calls `done` with the local address to bind when connecting on behalf of a client. Undefined means any node address, which the endpoint
-   * then sees as the source.
+   * Calls `done` with the local address to bind when connecting on behalf of a client. Undefined
+   * means any node address, which the endpoint then sees as the source.
    */
   of(client: string, done: (address: string | undefined) => void): void;
 }
 
-/** Opens listening sockets. The promise rejects with Node's system error if that fails. Tests use an in-memory version. */
+/**
+ * Opens listening sockets. The promise rejects with Node's system error if that fails. Tests use an
+ * in-memory version.
+ */
 export interface Sockets {
-  listen(protocol: "TCP" | "UDP", address: string, port: number, balancer: Balancer): Promise<Listening>;
+  listen(
+    protocol: "TCP" | "UDP",
+    address: string,
+    port: number,
+    balancer: Balancer,
+  ): Promise<Listening>;
 }

@@ -1,6 +1,6 @@
 /**
- * Carries UDP through the relay's tunnels (`tunnel.ts`). Each client address gets its own tunnel, in which every datagram is preceded by its
- * length as two bytes in network byte order.
+ * Carries UDP through the relay's tunnels (`tunnel.ts`). Each client address gets its own tunnel,
+ * in which every datagram is preceded by its length as two bytes in network byte order.
  */
 import { createSocket, type RemoteInfo, type Socket as UdpSocket } from "node:dgram";
 import { isIPv6, type Socket } from "node:net";
@@ -45,14 +45,18 @@ const socketFor = (address: string): UdpSocket => createSocket(isIPv6(address) ?
 /** UDP may lose any datagram, so one that can't be sent is dropped. */
 const dropOnError = () => {};
 
-/** The relay's side: exchanges a tunnel's datagrams with an IP address and port, until the tunnel closes. */
+/**
+ * The relay's side: exchanges a tunnel's datagrams with an IP address and port, until the tunnel
+ * closes.
+ */
 export function relayDatagrams(tunnel: Socket, address: string, port: number): void {
   const udp = socketFor(address);
   udp.on("error", dropOnError);
   udp.on("message", (datagram) => writeDatagram(tunnel, datagram));
   udp.connect(port, address, (error?: Error) => {
     if (error) tunnel.destroy();
-    else if (!tunnel.destroyed) readDatagrams(tunnel, (datagram) => udp.send(datagram, dropOnError));
+    else if (!tunnel.destroyed)
+      readDatagrams(tunnel, (datagram) => udp.send(datagram, dropOnError));
   });
   tunnel.on("end", () => tunnel.destroy());
   tunnel.on("close", () => udp.close());
@@ -65,10 +69,15 @@ interface Flow {
 }
 
 /**
- * The host's side: creates an unbound socket that forwards datagrams to `target` (address:port) in the cluster network, and their responses
- * back. Closing it closes all of its tunnels.
+ * The host's side: creates an unbound socket that forwards datagrams to `target` (address:port) in
+ * the cluster network, and their responses back. Closing it closes all of its tunnels.
  */
-export function forwardDatagrams(clock: Clock, forwardSocket: string, listenAddress: string, target: string): UdpSocket {
+export function forwardDatagrams(
+  clock: Clock,
+  forwardSocket: string,
+  listenAddress: string,
+  target: string,
+): UdpSocket {
   const server = socketFor(listenAddress);
   /** By client address, least recently used first. */
   const flows = new Map<string, Flow>();
@@ -101,7 +110,8 @@ export function forwardDatagrams(clock: Clock, forwardSocket: string, listenAddr
     return flow;
   };
   server.on("message", (datagram, client) => {
-    if (client.port === 0) return; // a raw socket can send from port 0, but `send` throws for that destination
+    // A raw socket can send from port 0, but `send` throws for that destination.
+    if (client.port === 0) return;
     const key = `${client.address} ${client.port}`;
     const flow = flows.get(key) ?? open(key, client);
     touch(key, flow);

@@ -17,11 +17,16 @@ async function bound(t: TestContext): Promise<dgram.Socket> {
   return socket;
 }
 
-/** Starts an endpoint that responds with its own address and the datagram's source port. Returns its address. */
+/**
+ * Starts an endpoint that responds with its own address and the datagram's source port. Returns its
+ * address.
+ */
 async function endpoint(t: TestContext): Promise<string> {
   const server = await bound(t);
   const address = `${HOST}:${server.address().port}`;
-  server.on("message", (_, from) => server.send(`${address} from ${from.port}`, from.port, from.address));
+  server.on("message", (_, from) =>
+    server.send(`${address} from ${from.port}`, from.port, from.address),
+  );
   return address;
 }
 

@@ -7,12 +7,14 @@ import { splitHostPort } from "./dial.ts";
 import type { Listening, TrackedConnection } from "./types.ts";
 
 /**
- * Idle timeout of a flow. It is shorter than conntrack's 30 s, because each flow has its own socket and resolvers open one for every name.
+ * Idle timeout of a flow. It is shorter than conntrack's 30 s, because each flow has its own socket
+ * and resolvers open one for every name.
  */
 const FLOW_IDLE_MS = 10_000;
 /**
- * Idle timeout of longer streams, as in conntrack. Games, VPNs and VoIP often send only occasional keepalives and would otherwise lose
- * their endpoint. A resolver sends at most two queries from one port and gets two responses.
+ * Idle timeout of longer streams, as in conntrack. Games, VPNs and VoIP often send only occasional
+ * keepalives and would otherwise lose their endpoint. A resolver sends at most two queries from one
+ * port and gets two responses.
  */
 const STREAM_IDLE_MS = 120_000;
 const STREAM_DATAGRAMS = 5;
@@ -36,7 +38,10 @@ interface Flow {
   closed: boolean;
 }
 
-/** Listens for datagrams. All datagrams from one client address and port form a flow, which goes to one endpoint. */
+/**
+ * Listens for datagrams. All datagrams from one client address and port form a flow, which goes to
+ * one endpoint.
+ */
 export async function listenUdp(
   type: dgram.SocketType,
   target: object,
@@ -64,7 +69,10 @@ export async function listenUdp(
   };
 }
 
-/** Owns the flows of one listener. Invariant: the map is ordered by the clients' last datagrams, oldest first. */
+/**
+ * Owns the flows of one listener. Invariant: the map is ordered by the clients' last datagrams,
+ * oldest first.
+ */
 class UdpFlows {
   private readonly flows = new Map<string, Flow>();
   private readonly server: dgram.Socket;
@@ -83,7 +91,8 @@ class UdpFlows {
   }
 
   deliver(data: Buffer, from: dgram.RemoteInfo): void {
-    if (from.port === 0) return; // a raw socket can send from port 0, but `send` throws for that destination
+    // A raw socket can send from port 0, but `send` throws for that destination.
+    if (from.port === 0) return;
     const key = `${from.address} ${from.port}`;
     let flow = this.flows.get(key);
     if (flow) this.flows.delete(key);
@@ -100,9 +109,13 @@ class UdpFlows {
     flow.count++;
   }
 
-  /** Drops the flows whose endpoint was removed or is no longer serving. The client's next datagram goes to another endpoint. */
+  /**
+   * Drops the flows whose endpoint was removed or is no longer serving. The client's next datagram
+   * goes to another endpoint.
+   */
   dropStale(): void {
-    for (const [key, flow] of this.flows) if (!this.balancer.keepsClients(flow.backend)) this.drop(key, flow);
+    for (const [key, flow] of this.flows)
+      if (!this.balancer.keepsClients(flow.backend)) this.drop(key, flow);
   }
 
   close(): void {
@@ -115,9 +128,20 @@ class UdpFlows {
     const backend = this.balancer.candidates(from.address)[0];
     if (backend === undefined) return undefined;
     const { host } = splitHostPort(backend);
-    const socket = dgram.createSocket({ type: net.isIPv6(host) ? "udp6" : "udp4", lookup: literal });
+    const socket = dgram.createSocket({
+      type: net.isIPv6(host) ? "udp6" : "udp4",
+      lookup: literal,
+    });
     const connection = this.balancer.opened(() => from.address, backend);
-    const flow: Flow = { backend, socket, waiting: [], connection, usedMs: 0, count: 0, closed: false };
+    const flow: Flow = {
+      backend,
+      socket,
+      waiting: [],
+      connection,
+      usedMs: 0,
+      count: 0,
+      closed: false,
+    };
     flow.connection.abort = () => this.drop(key, flow);
     socket.on("message", (reply) => {
       if (this.closed) return;
@@ -158,7 +182,10 @@ class UdpFlows {
   }
 }
 
-/** Connects a flow's socket to its endpoint, from a local address if one is given, and flushes the queued datagrams. */
+/**
+ * Connects a flow's socket to its endpoint, from a local address if one is given, and flushes the
+ * queued datagrams.
+ */
 function connect(flow: Flow, address: string | undefined): void {
   if (flow.closed) return;
   const { host, port } = splitHostPort(flow.backend);
@@ -170,6 +197,10 @@ function connect(flow: Flow, address: string | undefined): void {
 }
 
 /** A DNS lookup function that returns the host itself, since endpoints are always IP addresses. */
-function literal(host: string, _options: unknown, callback: (error: null, address: string, family: number) => void): void {
+function literal(
+  host: string,
+  _options: unknown,
+  callback: (error: null, address: string, family: number) => void,
+): void {
   callback(null, host, net.isIPv6(host) ? 6 : 4);
 }

@@ -1,10 +1,27 @@
-/** The types of the values that admission passes to expressions in addition to the object: the request and its namespace. */
-import { BOOL, type CelType, DYN, INT, listOf, mapOf, objectType, STRING, TIMESTAMP } from "@flotilla/cel";
+/**
+ * The types of the values that admission passes to expressions in addition to the object: the
+ * request and its namespace.
+ */
+import {
+  BOOL,
+  type CelType,
+  DYN,
+  INT,
+  listOf,
+  mapOf,
+  objectType,
+  STRING,
+  TIMESTAMP,
+} from "@flotilla/cel";
 
-const strings = (...names: string[]): Record<string, CelType> => Object.fromEntries(names.map((name) => [name, STRING]));
+const strings = (...names: string[]): Record<string, CelType> =>
+  Object.fromEntries(names.map((name) => [name, STRING]));
 
 const KIND = objectType("kubernetes.GroupVersionKind", strings("group", "version", "kind"));
-const RESOURCE = objectType("kubernetes.GroupVersionResource", strings("group", "version", "resource"));
+const RESOURCE = objectType(
+  "kubernetes.GroupVersionResource",
+  strings("group", "version", "resource"),
+);
 /** The user who sends a request. */
 export const USER = objectType("kubernetes.UserInfo", {
   ...strings("username", "uid"),
@@ -42,5 +59,8 @@ const METADATA = objectType("kubernetes.NamespaceMetadata", {
 export const NAMESPACE = objectType("kubernetes.Namespace", {
   metadata: METADATA,
   spec: objectType("kubernetes.NamespaceSpec", { finalizers: listOf(STRING) }),
-  status: objectType("kubernetes.NamespaceStatus", { conditions: listOf(CONDITION), phase: STRING }),
+  status: objectType("kubernetes.NamespaceStatus", {
+    conditions: listOf(CONDITION),
+    phase: STRING,
+  }),
 });

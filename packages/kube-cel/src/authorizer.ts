@@ -1,8 +1,13 @@
-/** Kubernetes' "authz" CEL library, with which expressions can run authorization checks (KEP-3488). */
+/**
+ * Kubernetes' "authz" CEL library, with which expressions can run authorization checks (KEP-3488).
+ */
 import { type Library, method, Opaque, opaque } from "@flotilla/cel";
 
 const NAMESPACE = "kubernetes.authorization";
-/** The cost of one check. It is high because a check scans roles and bindings (upstream charges the same). */
+/**
+ * The cost of one check. It is high because a check scans roles and bindings (upstream charges the
+ * same).
+ */
 const CHECK_COST = 350_000;
 
 export interface AccessAttributes {
@@ -118,8 +123,16 @@ export const AUTHORIZER_LIBRARY: Library = [
     `${A}, string, string -> ${A}`,
     ([{ access }, namespace, name]) => new AuthorizerValue((access as Access).as(namespace, name)),
   ),
-  method("resource", `${G}, string -> ${R}`, ([{ access, group }, resource]) => new ResourceCheck(access, { group, resource })),
-  ...NARROWING.map((part) => method(part, `${R}, string -> ${R}`, ([check, text]) => (check as ResourceCheck).with({ [part]: text }))),
+  method(
+    "resource",
+    `${G}, string -> ${R}`,
+    ([{ access, group }, resource]) => new ResourceCheck(access, { group, resource }),
+  ),
+  ...NARROWING.map((part) =>
+    method(part, `${R}, string -> ${R}`, ([check, text]) =>
+      (check as ResourceCheck).with({ [part]: text }),
+    ),
+  ),
   method("check", `${P}, string -> ${D}`, ([check, verb], evaluation) => {
     evaluation.charge(CHECK_COST);
     const { access, path } = check as PathCheck;

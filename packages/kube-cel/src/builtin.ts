@@ -1,5 +1,10 @@
 /** Turns built-in kinds into CEL types, based on the same schemas as OpenAPI and validation. */
-import { type Field, findStruct, type Scalar, type StructType } from "@flotilla/api/schema/schema.ts";
+import {
+  type Field,
+  findStruct,
+  type Scalar,
+  type StructType,
+} from "@flotilla/api/schema/schema.ts";
 import {
   BOOL,
   BYTES,
@@ -16,7 +21,10 @@ import {
 } from "@flotilla/cel";
 import { escapedName, memberByName } from "./names.ts";
 
-/** The types of scalar fields. All others (quantities, int-or-strings, arbitrary JSON) have a type only at run time. */
+/**
+ * The types of scalar fields. All others (quantities, int-or-strings, arbitrary JSON) have a type
+ * only at run time.
+ */
 const SCALARS: Partial<Record<Scalar, CelType>> = {
   string: STRING,
   bool: BOOL,
@@ -43,8 +51,8 @@ export function builtinType(schema: string): ObjectType | undefined {
 }
 
 /**
- * Adds all metadata to the type of a custom resource. Its own validation rules can use only the names, but admission can use all
- * fields.
+ * Adds all metadata to the type of a custom resource. Its own validation rules can use only the
+ * names, but admission can use all fields.
  */
 export function withMetadata(type: CelType): CelType {
   if (type.kind !== "object") return type;
@@ -52,7 +60,10 @@ export function withMetadata(type: CelType): CelType {
   return { ...type, field: (name) => (name === "metadata" ? metadata : type.field(name)) };
 }
 
-/** Returns a function that resolves a field's type lazily, because types can be recursive (JSON schemas are). */
+/**
+ * Returns a function that resolves a field's type lazily, because types can be recursive (JSON
+ * schemas are).
+ */
 function fieldsOf({ fields }: StructType): ObjectType["field"] {
   const known = new Map<string, Field>();
   for (const field of fields.values()) {
@@ -66,7 +77,9 @@ function fieldsOf({ fields }: StructType): ObjectType["field"] {
 }
 
 function contained(field: Field): CelType {
-  const element = (field.ref === undefined ? field.scalar && SCALARS[field.scalar] : builtinType(field.ref)) ?? DYN;
+  const element =
+    (field.ref === undefined ? field.scalar && SCALARS[field.scalar] : builtinType(field.ref)) ??
+    DYN;
   switch (field.container) {
     case "list":
       return listOf(element, field.listType === "set" || field.listType === "map");

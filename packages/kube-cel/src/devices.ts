@@ -1,4 +1,7 @@
-/** `device` in selectors of resource.k8s.io, such as `device.attributes["gpu.example.com"].model == "a100"` (KEP-4381). */
+/**
+ * `device` in selectors of resource.k8s.io, such as `device.attributes["gpu.example.com"].model ==
+ * "a100"` (KEP-4381).
+ */
 
 import type { ResourceSlice } from "@flotilla/api";
 import {
@@ -31,24 +34,41 @@ const byDomainOf = (names: CelType): CelType => atMost(mapOf(DOMAIN, names), MAX
 
 const DEVICE = objectType("kubernetes.DRADevice", {
   driver: DOMAIN,
-  attributes: byDomainOf({ kind: "map", key: NAME, value: ATTRIBUTE, maxSize: MAX_ENTRIES, sizedFields: true }),
+  attributes: byDomainOf({
+    kind: "map",
+    key: NAME,
+    value: ATTRIBUTE,
+    maxSize: MAX_ENTRIES,
+    sizedFields: true,
+  }),
   capacity: byDomainOf(atMost(mapOf(NAME, opaque("kubernetes.Quantity")), MAX_ENTRIES)),
   allowMultipleAllocations: BOOL,
 });
 
-/** The type of an attribute is only known when a device is compared, so a selector may return one. */
+/**
+ * The type of an attribute is only known when a device is compared, so a selector may return one.
+ */
 export function compileDeviceSelector(expression: string): Compiled {
   const compiled = compileTo(expression, { device: DEVICE }, [], { binds: true });
   if ("error" in compiled) return compiled;
   const type = getReturnType(compiled.program);
-  return type === "bool" || type === "dyn" ? compiled : { expression, error: `must evaluate to bool or the unknown type, not ${type}` };
+  return type === "bool" || type === "dyn"
+    ? compiled
+    : { expression, error: `must evaluate to bool or the unknown type, not ${type}` };
 }
 
 /** Estimates the most that a selector can cost for one device. The selector must compile. */
 export const deviceSelectorCost = (expression: string): number =>
-  compileWithCost(expression, { variables: { device: DEVICE }, libraries: [AUTHORIZER_LIBRARY], binds: true }, "").cost;
+  compileWithCost(
+    expression,
+    { variables: { device: DEVICE }, libraries: [AUTHORIZER_LIBRARY], binds: true },
+    "",
+  ).cost;
 
-/** Maps domains to names and values. An unknown domain has no names, so `"model" in device.attributes["other.example.com"]` is false. */
+/**
+ * Maps domains to names and values. An unknown domain has no names, so `"model" in
+ * device.attributes["other.example.com"]` is false.
+ */
 class DomainMap extends EntryMap {
   private static readonly NONE = new EntryMap();
 
@@ -57,8 +77,13 @@ class DomainMap extends EntryMap {
   }
 }
 
-/** Returns the bindings for a selector. Names without a domain belong to the domain of the driver. */
-export function deviceBindings(driver: string, { attributes = {}, capacity = {}, allowMultipleAllocations }: Device) {
+/**
+ * Returns the bindings for a selector. Names without a domain belong to the domain of the driver.
+ */
+export function deviceBindings(
+  driver: string,
+  { attributes = {}, capacity = {}, allowMultipleAllocations }: Device,
+) {
   const grouped = <T>(entries: Record<string, T>, convert: (entry: T) => Value): DomainMap => {
     const domains = new DomainMap();
     const byDomain = new Map<string, EntryMap>();

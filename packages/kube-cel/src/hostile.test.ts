@@ -1,4 +1,7 @@
-/** Checks that arbitrary schemas and expressions are handled in bounded time, and that every rejection has a message. */
+/**
+ * Checks that arbitrary schemas and expressions are handled in bounded time, and that every
+ * rejection has a message.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildStructural, type JsonSchema } from "@flotilla/api";
@@ -9,9 +12,19 @@ import { builtinType, occurrencesMax, PolicyCompiler, toCelType } from "./index.
 const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
   fc.record(
     {
-      type: fc.constantFrom("object", "array", "string", "integer", "number", "boolean", "nonsense"),
+      type: fc.constantFrom(
+        "object",
+        "array",
+        "string",
+        "integer",
+        "number",
+        "boolean",
+        "nonsense",
+      ),
       format: fc.constantFrom("date", "date-time", "duration", "byte", "constructor"),
-      properties: fc.dictionary(fc.constantFrom("a", "b-c", "namespace", "__proto__", "ü"), inner, { maxKeys: 3 }),
+      properties: fc.dictionary(fc.constantFrom("a", "b-c", "namespace", "__proto__", "ü"), inner, {
+        maxKeys: 3,
+      }),
       required: fc.constantFrom(["a"], ["a", "b-c"]),
       additionalProperties: fc.oneof(fc.boolean(), inner),
       items: inner,
@@ -69,9 +82,20 @@ test("any string in a policy compiles or gets an error message", () => {
         fc.array(part, { maxLength: 14 }).map((parts) => parts.join("")),
       ),
       (text) => {
-        const compiler = new PolicyCompiler({ object: builtinType("apps/v1.Deployment")!, params: DYN }, false);
-        for (const compiled of [compiler.variable("x", text), compiler.condition(text), compiler.validation(text), compiler.message(text)])
-          assert.ok("program" in compiled || compiled.error.startsWith("compilation failed: "), text);
+        const compiler = new PolicyCompiler(
+          { object: builtinType("apps/v1.Deployment")!, params: DYN },
+          false,
+        );
+        for (const compiled of [
+          compiler.variable("x", text),
+          compiler.condition(text),
+          compiler.validation(text),
+          compiler.message(text),
+        ])
+          assert.ok(
+            "program" in compiled || compiled.error.startsWith("compilation failed: "),
+            text,
+          );
       },
     ),
     { numRuns: 500 },

@@ -1,7 +1,12 @@
 export { compileForClaims, compileForUser } from "./authentication.ts";
 export * from "./authorizer.ts";
 export { builtinType, withMetadata } from "./builtin.ts";
-export { compileDeviceSelector, type Device, deviceBindings, deviceSelectorCost } from "./devices.ts";
+export {
+  compileDeviceSelector,
+  type Device,
+  deviceBindings,
+  deviceSelectorCost,
+} from "./devices.ts";
 export { escapedName } from "./names.ts";
 export { typeNameErrors } from "./patch-types.ts";
 export * from "./policy.ts";

@@ -1,10 +1,19 @@
-/** Escapes the names of properties that expressions couldn't use otherwise (KEP-2876, "escaping"). */
+/**
+ * Escapes the names of properties that expressions couldn't use otherwise (KEP-2876, "escaping").
+ */
 import type { FieldType } from "@flotilla/cel";
 
 const KEYWORDS = new Set(
-  "true false null in as break const continue else for function if import let loop package namespace return var void while".split(" "),
+  "true false null in as break const continue else for function if import let loop package namespace return var void while".split(
+    " ",
+  ),
 );
-const ESCAPES: Record<string, string> = { __: "__underscores__", ".": "__dot__", "-": "__dash__", "/": "__slash__" };
+const ESCAPES: Record<string, string> = {
+  __: "__underscores__",
+  ".": "__dot__",
+  "-": "__dash__",
+  "/": "__slash__",
+};
 
 /** Returns a property's name in expressions, or undefined if expressions cannot use it. */
 export function escapedName(name: string): string | undefined {
@@ -13,7 +22,10 @@ export function escapedName(name: string): string | undefined {
   return /^[A-Za-z_][A-Za-z0-9_]*$/.test(escaped) ? escaped : undefined;
 }
 
-/** Also finds unescaped keywords, since after a dot they can only be names: metadata.namespace means metadata.__namespace__. */
+/**
+ * Also finds unescaped keywords, since after a dot they can only be names: metadata.namespace means
+ * metadata.__namespace__.
+ */
 export const memberByName =
   (find: (escaped: string) => FieldType | undefined) =>
   (name: string): FieldType | undefined =>

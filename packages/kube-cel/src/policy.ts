@@ -1,7 +1,7 @@
 /**
- * Compiles the expressions of admission (ValidatingAdmissionPolicy, matchConditions), with the variables that they may use and
- * the types that they must return. When a policy is created, its objects may be of any kind. A type checker later uses the real
- * kinds.
+ * Compiles the expressions of admission (ValidatingAdmissionPolicy, matchConditions), with the
+ * variables that they may use and the types that they must return. When a policy is created, its
+ * objects may be of any kind. A type checker later uses the real kinds.
  */
 
 import type { FieldErrors } from "@flotilla/api";
@@ -23,13 +23,21 @@ import { NAMESPACE, REQUEST } from "./admission-types.ts";
 import { AUTHORIZER, AUTHORIZER_LIBRARY, RESOURCE_CHECK } from "./authorizer.ts";
 import { JSON_PATCH_LIBRARY, patchMessage } from "./patch-types.ts";
 
-/** A compiled expression, or the reason why it is invalid. Upstream reports some reasons as `internal` errors of the field. */
-export type Compiled = { expression: string; program: Program } | { expression: string; error: string; internal?: true };
+/**
+ * A compiled expression, or the reason why it is invalid. Upstream reports some reasons as
+ * `internal` errors of the field.
+ */
+export type Compiled =
+  | { expression: string; program: Program }
+  | { expression: string; error: string; internal?: true };
 
 export interface AdmissionTypes {
   /** The type of object and oldObject. */
   object: CelType;
-  /** The type of params. It is undefined if the policy has no paramKind, and expressions then can't use params. */
+  /**
+   * The type of params. It is undefined if the policy has no paramKind, and expressions then can't
+   * use params.
+   */
   params: CelType | undefined;
 }
 
@@ -43,7 +51,8 @@ const WEBHOOK_VARIABLES = (object: CelType): Record<string, CelType> => ({
 });
 
 /** Returns the name of the type to which an expression evaluates, as error messages write it. */
-export const getReturnType = ({ type }: Program): string => (type === NULL ? "null_type" : typeText(type));
+export const getReturnType = ({ type }: Program): string =>
+  type === NULL ? "null_type" : typeText(type);
 
 /**
  * Compiles an expression and checks the type of its result.
@@ -79,20 +88,27 @@ export function reportProblem(compiled: Compiled, field: string, errors: FieldEr
   else errors.invalid(field, compiled.expression, compiled.error);
 }
 
-export const compileWebhookCondition = (expression: string): Compiled => compileTo(expression, WEBHOOK_VARIABLES(DYN), ["bool"]);
+export const compileWebhookCondition = (expression: string): Compiled =>
+  compileTo(expression, WEBHOOK_VARIABLES(DYN), ["bool"]);
 
 /** The type that a mutation's expression must return, by patchType. */
 const PATCHES = { ApplyConfiguration: "Object", JSONPatch: "list(JSONPatch)" } as const;
 export type PatchType = keyof typeof PATCHES;
 
-/** Returns the type that later expressions see of a variable. Objects, optionals and the types of libraries become dyn. */
+/**
+ * Returns the type that later expressions see of a variable. Objects, optionals and the types of
+ * libraries become dyn.
+ */
 function variableType(type: CelType): CelType {
   if (type.kind === "list") return listOf(variableType(type.element));
   if (type.kind === "map") return mapOf(variableType(type.key), variableType(type.value));
   return type.kind === "simple" && type.name !== "type" && type.name !== "dyn" ? type : DYN;
 }
 
-/** Compiles the expressions of one policy. Variables must come first and in order, because each may use the earlier ones. */
+/**
+ * Compiles the expressions of one policy. Variables must come first and in order, because each may
+ * use the earlier ones.
+ */
 export class PolicyCompiler {
   private readonly names: Record<string, CelType>;
   /** The declarations of each name, in their order. */
@@ -100,16 +116,27 @@ export class PolicyCompiler {
   private declared = 0;
   private readonly strict: boolean;
 
-  /** @param strict whether to check the types of results. The type checker only checks whether the expressions are valid */
+  /**
+   * @param strict whether to check the types of results. The type checker only checks whether the
+   *   expressions are valid
+   */
   constructor({ object, params }: AdmissionTypes, strict = true) {
-    this.names = { ...WEBHOOK_VARIABLES(object), namespaceObject: NAMESPACE, ...(params ? { params } : {}) };
+    this.names = {
+      ...WEBHOOK_VARIABLES(object),
+      namespaceObject: NAMESPACE,
+      ...(params ? { params } : {}),
+    };
     this.strict = strict;
   }
 
   variable(name: string, expression: string): Compiled {
     const compiled = this.compile(expression, []);
-    // An invalid variable is reported itself, so expressions that use it need no error of their own.
-    const field = { json: name, type: "program" in compiled ? variableType(compiled.program.type) : DYN };
+    // An invalid variable is reported itself, so expressions that use it need no error of their
+    // own.
+    const field = {
+      json: name,
+      type: "program" in compiled ? variableType(compiled.program.type) : DYN,
+    };
     getOrInsert(this.variables, name, () => []).push({ index: this.declared++, field });
     return compiled;
   }
@@ -128,7 +155,10 @@ export class PolicyCompiler {
     return this.compile(expression, ["string", "null_type"]);
   }
 
-  /** Compiles the expression of a mutating policy. Only these expressions can create patches, so variables can't contain them. */
+  /**
+   * Compiles the expression of a mutating policy. Only these expressions can create patches, so
+   * variables can't contain them.
+   */
   mutation(patchType: PatchType, expression: string): Compiled {
     const variables = this.withVariables(this.names);
     return compileTo(expression, variables, this.expected([PATCHES[patchType]]), {
@@ -137,7 +167,10 @@ export class PolicyCompiler {
     });
   }
 
-  /** Compiles a matchCondition. It can't use variables, because they are computed only after the conditions have been met. */
+  /**
+   * Compiles a matchCondition. It can't use variables, because they are computed only after the
+   * conditions have been met.
+   */
   condition(expression: string): Compiled {
     return compileTo(expression, this.names, this.expected(["bool"]));
   }
@@ -149,9 +182,11 @@ export class PolicyCompiler {
   private expected = (types: readonly string[]): readonly string[] => (this.strict ? types : []);
 
   private withVariables(names: Record<string, CelType>): Record<string, CelType> {
-    // An expression sees only the variables before it. Copying them for each expression would take quadratic time.
+    // An expression sees only the variables before it. Copying them for each expression would take
+    // quadratic time.
     const count = this.declared;
-    const field = (name: string) => this.variables.get(name)?.findLast(({ index }) => index < count)?.field;
+    const field = (name: string) =>
+      this.variables.get(name)?.findLast(({ index }) => index < count)?.field;
     const variables: ObjectType = { kind: "object", name: "kubernetes.variables", field };
     return { ...names, variables };
   }

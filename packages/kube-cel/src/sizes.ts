@@ -1,6 +1,7 @@
 /**
- * Computes how large a value in one request can be. Cost estimates use this if a schema sets no limit (KEP-2876, "estimated cost
- * limits"; upstream: apiserver/pkg/cel/limits.go). All sizes are bytes of JSON.
+ * Computes how large a value in one request can be. Cost estimates use this if a schema sets no
+ * limit (KEP-2876, "estimated cost limits"; upstream: apiserver/pkg/cel/limits.go). All sizes are
+ * bytes of JSON.
  */
 import type { Structural } from "@flotilla/api";
 
@@ -24,7 +25,8 @@ const MIN_SCALAR_BYTES: Record<string, number> = { boolean: 4, integer: 1, numbe
 
 const bound = (value: unknown): number | undefined =>
   typeof value === "number" || typeof value === "bigint" ? Math.max(Number(value), 0) : undefined;
-const formatOf = ({ source }: Structural) => (Object.hasOwn(FORMATS, source["format"] ?? "") ? FORMATS[source["format"]] : undefined);
+const formatOf = ({ source }: Structural) =>
+  Object.hasOwn(FORMATS, source["format"] ?? "") ? FORMATS[source["format"]] : undefined;
 
 /** Returns the greatest length in bytes of a string or an int-or-string. */
 export function textSizeMax(schema: Structural): number {
@@ -32,16 +34,25 @@ export function textSizeMax(schema: Structural): number {
   const format = intOrString ? undefined : formatOf(schema);
   if (format) return format.maxBytes;
   const length = bound(source["maxLength"]);
-  if (length !== undefined) return source["format"] === "byte" ? length : length * MAX_CHARACTER_BYTES;
+  if (length !== undefined)
+    return source["format"] === "byte" ? length : length * MAX_CHARACTER_BYTES;
   if (!intOrString && Array.isArray(source["enum"]) && source["enum"].length > 0)
-    return Math.max(0, ...source["enum"].map((value) => (typeof value === "string" ? new TextEncoder().encode(value).length : 0)));
+    return Math.max(
+      0,
+      ...source["enum"].map((value) =>
+        typeof value === "string" ? new TextEncoder().encode(value).length : 0,
+      ),
+    );
   return MAX_TEXT_SIZE;
 }
 
 /** Returns the greatest number of items in a list. */
 export function itemsMax({ source, items }: Structural): number {
   // The list takes two bytes for its brackets and one for the comma after each item.
-  return bound(source["maxItems"]) ?? Math.floor((MAX_REQUEST_BYTES - 2) / ((items ? bytesMin(items) : 0) + 1));
+  return (
+    bound(source["maxItems"]) ??
+    Math.floor((MAX_REQUEST_BYTES - 2) / ((items ? bytesMin(items) : 0) + 1))
+  );
 }
 
 /** Returns the greatest number of entries in a map. */
@@ -49,16 +60,22 @@ export function entriesMax({ source, additional }: Structural): number {
   // Each entry takes six more bytes: a key of two characters with its quotes, a colon and a comma.
   return (
     bound(source["maxProperties"]) ??
-    Math.floor((MAX_REQUEST_BYTES - 2) / ((typeof additional === "object" ? bytesMin(additional) : 0) + 6))
+    Math.floor(
+      (MAX_REQUEST_BYTES - 2) / ((typeof additional === "object" ? bytesMin(additional) : 0) + 6),
+    )
   );
 }
 
-/** Returns how many values with this schema one request can contain, if the schemas around it set no limit. */
-export const occurrencesMax = (schema: Structural): number => Math.floor(MAX_REQUEST_BYTES / (bytesMin(schema) + 1));
+/**
+ * Returns how many values with this schema one request can contain, if the schemas around it set no
+ * limit.
+ */
+export const occurrencesMax = (schema: Structural): number =>
+  Math.floor(MAX_REQUEST_BYTES / (bytesMin(schema) + 1));
 
 /**
- * Returns the length of the shortest JSON for this schema. An object needs its braces and all required properties without a
- * default.
+ * Returns the length of the shortest JSON for this schema. An object needs its braces and all
+ * required properties without a default.
  */
 function bytesMin(schema: Structural): number {
   const { type, intOrString, properties, additional, source } = schema;
@@ -70,7 +87,8 @@ function bytesMin(schema: Structural): number {
   for (const [name, property] of properties) {
     const visible = property.type !== "" || property.intOrString;
     // The four bytes are the name's quotes, a colon and a comma.
-    if (visible && required.has(name) && property.defaultValue === undefined) sum += name.length + bytesMin(property) + 4;
+    if (visible && required.has(name) && property.defaultValue === undefined)
+      sum += name.length + bytesMin(property) + 4;
   }
   return sum;
 }

@@ -1,4 +1,7 @@
-/** Turns structural schemas into CEL types, with the sizes that cost estimates need (apiserver/pkg/cel: SchemaDeclType). */
+/**
+ * Turns structural schemas into CEL types, with the sizes that cost estimates need
+ * (apiserver/pkg/cel: SchemaDeclType).
+ */
 import type { Structural } from "@flotilla/api";
 import {
   atMost,
@@ -29,8 +32,10 @@ const STRING_FORMATS: Record<string, Parameters<typeof atMost>[0]> = {
 const typeCache = new WeakMap<Structural, CelType | undefined>();
 
 /**
- * Returns a schema's type, or undefined if the schema says nothing about the value, so that rules cannot use it.
- * @param resource whether the schema belongs to a whole resource, which has apiVersion, kind and metadata
+ * Returns a schema's type, or undefined if the schema says nothing about the value, so that rules
+ * cannot use it.
+ * @param resource whether the schema belongs to a whole resource, which has apiVersion, kind and
+ *   metadata
  */
 export function toCelType(schema: Structural, resource = false): CelType | undefined {
   if (resource) return makeType(schema, true);
@@ -50,10 +55,19 @@ function baseType(schema: Structural, resource: boolean): CelType | undefined {
       return objectOf(schema, resource);
     case "array": {
       const element = schema.items && toCelType(schema.items);
-      return element && atMost(listOf(element, schema.listType === "set" || schema.listType === "map"), itemsMax(schema));
+      return (
+        element &&
+        atMost(
+          listOf(element, schema.listType === "set" || schema.listType === "map"),
+          itemsMax(schema),
+        )
+      );
     }
     case "string":
-      return atMost(STRING_FORMATS[schema.source["format"] as string] ?? STRING, textSizeMax(schema));
+      return atMost(
+        STRING_FORMATS[schema.source["format"] as string] ?? STRING,
+        textSizeMax(schema),
+      );
     case "integer":
       return INT;
     case "number":
@@ -70,7 +84,8 @@ const TEXT = atMost(STRING, MAX_TEXT_SIZE);
 const METADATA: CelType = {
   kind: "object",
   name: "metadata",
-  field: (name) => (name === "name" || name === "generateName" ? { type: TEXT, json: name } : undefined),
+  field: (name) =>
+    name === "name" || name === "generateName" ? { type: TEXT, json: name } : undefined,
 };
 const RESOURCE_FIELDS: Record<string, FieldType> = {
   apiVersion: { type: TEXT, json: "apiVersion" },
@@ -78,10 +93,17 @@ const RESOURCE_FIELDS: Record<string, FieldType> = {
   metadata: { type: METADATA, json: "metadata" },
 };
 
-/** Returns whether a schema has all of RESOURCE_FIELDS itself. Only then its limits for them count. */
+/**
+ * Returns whether a schema has all of RESOURCE_FIELDS itself. Only then its limits for them count.
+ */
 function describesResource({ properties }: Structural): boolean {
   const metadata = properties.get("metadata")?.properties;
-  const texts = [properties.get("apiVersion"), properties.get("kind"), metadata?.get("name"), metadata?.get("generateName")];
+  const texts = [
+    properties.get("apiVersion"),
+    properties.get("kind"),
+    metadata?.get("name"),
+    metadata?.get("generateName"),
+  ];
   return texts.every((text) => text?.type === "string");
 }
 
@@ -98,5 +120,10 @@ function objectOf(schema: Structural, resource: boolean): CelType | undefined {
   }
   if ((resource || schema.embedded) && !describesResource(schema))
     for (const [name, field] of Object.entries(RESOURCE_FIELDS)) fields.set(name, field);
-  return { kind: "object", name: "object", origin: schema, field: memberByName((name) => fields.get(name)) };
+  return {
+    kind: "object",
+    name: "object",
+    origin: schema,
+    field: memberByName((name) => fields.get(name)),
+  };
 }

@@ -1,6 +1,7 @@
 /**
- * Type-checks the expressions of a ValidatingAdmissionPolicy against the kinds that it applies to (KEP-3488, "type checking"). Problems
- * aren't errors; they are reported as warnings in the policy's status.
+ * Type-checks the expressions of a ValidatingAdmissionPolicy against the kinds that it applies to
+ * (KEP-3488, "type checking"). Problems aren't errors; they are reported as warnings in the
+ * policy's status.
  */
 import type { ValidatingAdmissionPolicy } from "@flotilla/api";
 import { type CelType, DYN } from "@flotilla/cel";
@@ -14,7 +15,10 @@ export interface KnownKind {
 }
 
 export interface Kinds {
-  /** Returns all kinds with this plural name. It is empty if there are none or their types are unknown. */
+  /**
+   * Returns all kinds with this plural name. It is empty if there are none or their types are
+   * unknown.
+   */
   byResource(group: string, version: string, resource: string): readonly KnownKind[];
   byKind(group: string, version: string, kind: string): KnownKind | undefined;
 }
@@ -29,12 +33,18 @@ const MAX_KINDS = 10;
 
 type Spec = NonNullable<ValidatingAdmissionPolicy["spec"]>;
 
-export function typeCheck({ spec = {} }: ValidatingAdmissionPolicy, kinds: Kinds): ExpressionWarning[] {
+export function typeCheck(
+  { spec = {} }: ValidatingAdmissionPolicy,
+  kinds: Kinds,
+): ExpressionWarning[] {
   // If the kind of the parameters is unknown, they may have any fields.
   const params = spec.paramKind && (paramType(spec.paramKind, kinds) ?? DYN);
   const found = new Map<string, string[]>();
   for (const kind of kindsOf(spec, kinds)) {
-    for (const [fieldRef, compiled] of compileAll(spec, new PolicyCompiler({ object: kind.type, params }, false))) {
+    for (const [fieldRef, compiled] of compileAll(
+      spec,
+      new PolicyCompiler({ object: kind.type, params }, false),
+    )) {
       if (!("error" in compiled)) continue;
       const issues = compiled.error.replace(/^compilation failed: /, "");
       const warnings = found.get(fieldRef) ?? [];
@@ -45,30 +55,45 @@ export function typeCheck({ spec = {} }: ValidatingAdmissionPolicy, kinds: Kinds
   return [...found].map(([fieldRef, warnings]) => ({ fieldRef, warning: warnings.join("\n") }));
 }
 
-/** Compiles all expressions in the order of the fields. Variables come first, because the other expressions use them. */
-function* compileAll(spec: Spec, compiler: PolicyCompiler): Generator<[fieldRef: string, compiled: Compiled]> {
+/**
+ * Compiles all expressions in the order of the fields. Variables come first, because the other
+ * expressions use them.
+ */
+function* compileAll(
+  spec: Spec,
+  compiler: PolicyCompiler,
+): Generator<[fieldRef: string, compiled: Compiled]> {
   for (const [i, { name, expression }] of (spec.variables ?? []).entries())
     yield [`spec.variables[${i}].expression`, compiler.variable(name, expression)];
   for (const [i, { expression }] of (spec.matchConditions ?? []).entries())
     yield [`spec.matchConditions[${i}].expression`, compiler.condition(expression)];
   for (const [i, { expression, messageExpression }] of (spec.validations ?? []).entries()) {
     yield [`spec.validations[${i}].expression`, compiler.validation(expression)];
-    if (messageExpression) yield [`spec.validations[${i}].messageExpression`, compiler.message(messageExpression)];
+    if (messageExpression)
+      yield [`spec.validations[${i}].messageExpression`, compiler.message(messageExpression)];
   }
   for (const [i, { valueExpression }] of (spec.auditAnnotations ?? []).entries())
     yield [`spec.auditAnnotations[${i}].valueExpression`, compiler.annotation(valueExpression)];
 }
 
-/** Returns the kinds that the rules name. Rules with a wildcard are skipped, because they could mean any kind. */
+/**
+ * Returns the kinds that the rules name. Rules with a wildcard are skipped, because they could mean
+ * any kind.
+ */
 function kindsOf(spec: Spec, kinds: Kinds): KnownKind[] {
   const found = new Map<string, KnownKind>();
-  for (const { apiGroups = [], apiVersions = [], resources = [] } of spec.matchConstraints?.resourceRules ?? []) {
+  for (const { apiGroups = [], apiVersions = [], resources = [] } of spec.matchConstraints
+    ?.resourceRules ?? []) {
     if ([...apiGroups, ...apiVersions].some((name) => name.includes("*"))) continue;
     const plain = resources.filter((name) => !/[*/]/.test(name)).sort();
     const all = [...apiGroups]
       .sort()
       .flatMap((group) =>
-        [...apiVersions].sort().flatMap((version) => plain.flatMap((resource) => kinds.byResource(group, version, resource))),
+        [...apiVersions]
+          .sort()
+          .flatMap((version) =>
+            plain.flatMap((resource) => kinds.byResource(group, version, resource)),
+          ),
       );
     for (const kind of all.slice(0, MAX_KINDS)) found.set(nameOf(kind), kind);
   }
@@ -77,7 +102,11 @@ function kindsOf(spec: Spec, kinds: Kinds): KnownKind[] {
 
 const nameOf = ({ group, version, kind }: KnownKind): string => `${group}\0${version}\0${kind}`;
 
-function paramType({ apiVersion = "", kind = "" }: NonNullable<Spec["paramKind"]>, kinds: Kinds): CelType | undefined {
+function paramType(
+  { apiVersion = "", kind = "" }: NonNullable<Spec["paramKind"]>,
+  kinds: Kinds,
+): CelType | undefined {
   const slash = apiVersion.indexOf("/");
-  return kinds.byKind(apiVersion.slice(0, Math.max(slash, 0)), apiVersion.slice(slash + 1), kind)?.type;
+  return kinds.byKind(apiVersion.slice(0, Math.max(slash, 0)), apiVersion.slice(slash + 1), kind)
+    ?.type;
 }

@@ -30,8 +30,8 @@ const libc = {
 };
 
 /**
- * A unix socket on which an OCI runtime sends the master of a container's terminal (`--console-socket`). Node's own sockets drop file
- * descriptors (SCM_RIGHTS in unix(7)).
+ * A unix socket on which an OCI runtime sends the master of a container's terminal
+ * (`--console-socket`). Node's own sockets drop file descriptors (SCM_RIGHTS in unix(7)).
  */
 export class ConsoleSocket {
   private readonly listener: number;
@@ -63,14 +63,20 @@ export class ConsoleSocket {
   }
 }
 
-/** Sends a descriptor to a `ConsoleSocket`. It never blocks. @throws Error with a `code` */
+/**
+ * Sends a descriptor to a `ConsoleSocket`. It never blocks.
+ * @throws Error with a `code`
+ */
 export function sendDescriptor(path: string, descriptor: number): void {
   const connection = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   try {
     withAddress(path, (address) => libc.connect(connection, address, address.length));
     const message = newMessage();
     message.writeBigUInt64LE(BigInt(CONTROL_HEADER_BYTES + 4), AT.control);
-    message.set(new Uint8Array(Int32Array.of(SOL_SOCKET, SCM_RIGHTS, descriptor).buffer), AT.control + 8);
+    message.set(
+      new Uint8Array(Int32Array.of(SOL_SOCKET, SCM_RIGHTS, descriptor).buffer),
+      AT.control + 8,
+    );
     libc.sendmsg(connection, message, MSG_NOSIGNAL);
   } finally {
     closeSync(connection);
@@ -93,13 +99,25 @@ function withAddress(path: string, use: (address: Buffer) => void): void {
 /** The offsets of a message's parts. */
 const AT = { vector: 64, control: 128, data: 256 };
 
-/** Returns a `struct msghdr` with space for data and one descriptor. The structures have the layout of 64-bit Linux. */
+/**
+ * Returns a `struct msghdr` with space for data and one descriptor. The structures have the layout
+ * of 64-bit Linux.
+ */
 function newMessage(): Buffer {
   // V8 may move small buffers, but not this kind.
   const memory = Buffer.allocUnsafeSlow(4096).fill(0);
   const base = BigInt(libc.addressOf(memory, memory, 0));
-  const write = (offset: number, ...fields: bigint[]) => memory.set(new Uint8Array(BigUint64Array.from(fields).buffer), offset);
-  write(0, 0n, 0n, base + BigInt(AT.vector), 1n, base + BigInt(AT.control), BigInt(CONTROL_HEADER_BYTES + 4)); // struct msghdr
+  const write = (offset: number, ...fields: bigint[]) =>
+    memory.set(new Uint8Array(BigUint64Array.from(fields).buffer), offset);
+  write(
+    0,
+    0n,
+    0n,
+    base + BigInt(AT.vector),
+    1n,
+    base + BigInt(AT.control),
+    BigInt(CONTROL_HEADER_BYTES + 4),
+  ); // struct msghdr
   write(AT.vector, base + BigInt(AT.data), BigInt(memory.length - AT.data)); // struct iovec
   return memory;
 }
@@ -112,8 +130,16 @@ function receiveDescriptor(connection: number): number | undefined {
   return hasDescriptor ? memory.readInt32LE(AT.control + CONTROL_HEADER_BYTES) : undefined;
 }
 
-/** Sets the window size of the terminal that a process has open as `descriptor`. Needs Linux 5.6. @throws Error with a `code` */
-export function setWindowSize(pid: number, descriptor: number, columns: number, rows: number): void {
+/**
+ * Sets the window size of the terminal that a process has open as `descriptor`. Needs Linux 5.6.
+ * @throws Error with a `code`
+ */
+export function setWindowSize(
+  pid: number,
+  descriptor: number,
+  columns: number,
+  rows: number,
+): void {
   const pidfd = syscall("pidfd_open", pid, 0);
   let terminal: number | undefined;
   try {

@@ -1,4 +1,5 @@
-// What node:fs can't do with a file. Paths and names are bytes, since they needn't be UTF-8. A symlink at the end of a path isn't followed.
+// What node:fs can't do with a file. Paths and names are bytes, since they needn't be UTF-8. A
+// symlink at the end of a path isn't followed.
 
 import { unlessErrorCode } from "@flotilla/base";
 import { declare } from "./syscalls.ts";
@@ -25,10 +26,15 @@ function readSized(read: (buffer: Buffer | null, size: number) => number): Buffe
   return buffer.length === 0 ? buffer : buffer.subarray(0, read(buffer, buffer.length));
 }
 
-/** Returns a file's extended attributes, sorted by name; see xattr(7). The names are decoded as Latin-1, which preserves their bytes. */
+/**
+ * Returns a file's extended attributes, sorted by name; see xattr(7). The names are decoded as
+ * Latin-1, which preserves their bytes.
+ */
 export function readXattrs(path: Buffer): [name: string, value: Buffer][] {
   const file = terminate(path);
-  const list = unlessErrorCode(["ENOTSUP"], () => readSized((buffer, size) => libc.llistxattr(file, buffer, size)));
+  const list = unlessErrorCode(["ENOTSUP"], () =>
+    readSized((buffer, size) => libc.llistxattr(file, buffer, size)),
+  );
   const names = list?.toString("latin1").split("\0").slice(0, -1) ?? [];
 
   return names.sort().map((name) => {
@@ -46,7 +52,12 @@ export function setXattr(path: Buffer, name: string, value: Buffer): void {
 export function setTimes(path: Buffer, timeNs: bigint): void {
   const nanoseconds = ((timeNs % NS_PER_SECOND) + NS_PER_SECOND) % NS_PER_SECOND;
   const seconds = (timeNs - nanoseconds) / NS_PER_SECOND;
-  libc.utimensat(AT_FDCWD, terminate(path), BigInt64Array.of(seconds, nanoseconds, seconds, nanoseconds), AT_SYMLINK_NOFOLLOW);
+  libc.utimensat(
+    AT_FDCWD,
+    terminate(path),
+    BigInt64Array.of(seconds, nanoseconds, seconds, nanoseconds),
+    AT_SYMLINK_NOFOLLOW,
+  );
 }
 
 /** Creates a named pipe that only its owner can open. */
@@ -54,7 +65,10 @@ export function createFifo(path: Buffer): void {
   libc.mkfifo(terminate(path), 0o600);
 }
 
-/** Returns the first offset from `offset` on that isn't in a hole, or undefined if there is none; see lseek(2). */
+/**
+ * Returns the first offset from `offset` on that isn't in a hole, or undefined if there is none;
+ * see lseek(2).
+ */
 export function seekData(fd: number, offset: number): number | undefined {
   return unlessErrorCode(["ENXIO"], () => Number(libc.lseek(fd, offset, SEEK_DATA)));
 }

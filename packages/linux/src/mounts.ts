@@ -1,10 +1,18 @@
-// The mount API (mount(2), open_tree(2), mount_setattr(2), move_mount(2)). All calls need CAP_SYS_ADMIN, and throw errors with a `code`.
+// The mount API (mount(2), open_tree(2), mount_setattr(2), move_mount(2)). All calls need
+// CAP_SYS_ADMIN, and throw errors with a `code`.
 import { closeSync, openSync } from "node:fs";
 import { release } from "node:os";
 import { declare, setns, syscall } from "./syscalls.ts";
 
 /** Flags of mount(2). */
-export const MS = { NOSUID: 2, NODEV: 4, NOEXEC: 8, BIND: 0x1000, REC: 0x4000, SLAVE: 0x80000 } as const;
+export const MS = {
+  NOSUID: 2,
+  NODEV: 4,
+  NOEXEC: 8,
+  BIND: 0x1000,
+  REC: 0x4000,
+  SLAVE: 0x80000,
+} as const;
 
 const AT_FDCWD = -100;
 const AT_EMPTY_PATH = 0x1000;
@@ -22,7 +30,13 @@ const RESOLVE_NO_SYMLINKS = 4n;
 const STATVFS_FLAGS = ["ro", "nosuid", "nodev", "noexec"] as const;
 
 const libc = {
-  mount: declare("int", "mount", ["const char *", "const char *", "const char *", "unsigned long", "const char *"]),
+  mount: declare("int", "mount", [
+    "const char *",
+    "const char *",
+    "const char *",
+    "unsigned long",
+    "const char *",
+  ]),
   umount2: declare("int", "umount2", ["const char *", "int"]),
   statvfs: declare("int", "statvfs", ["const char *", "void *"]),
   unshare: declare("int", "unshare", ["int"]),
@@ -43,7 +57,8 @@ export type MountFlag = (typeof STATVFS_FLAGS)[number];
 
 /** Returns the restrictions of the mount that a path is on. */
 export function mountFlags(path: string): MountFlag[] {
-  const result = new BigUint64Array(16); // struct statvfs of 64-bit Linux, whose tenth field is f_flag
+  // struct statvfs of 64-bit Linux, whose tenth field is f_flag
+  const result = new BigUint64Array(16);
   libc.statvfs(path, result);
   return STATVFS_FLAGS.filter((_, bit) => ((result[9] ?? 0n) >> BigInt(bit)) & 1n);
 }
@@ -54,15 +69,17 @@ export function detachMount(target: string): void {
 }
 
 /**
- * Runs `code` in a copy of this thread's mount namespace, which lives as long as the processes that `code` starts. It must be synchronous,
- * or everything else in this process would run there too. Shared mounts still propagate in both directions until `code` changes that.
+ * Runs `code` in a copy of this thread's mount namespace, which lives as long as the processes that
+ * `code` starts. It must be synchronous, or everything else in this process would run there too.
+ * Shared mounts still propagate in both directions until `code` changes that.
  */
 export function inNewMountNamespace<T>(code: () => T): T {
   const original = openSync("/proc/thread-self/ns/mnt", "r");
   let workdir: number | undefined;
   try {
     workdir = openSync("/proc/thread-self/cwd", O_PATH);
-    // This fails if there would be no way back: in a user namespace that doesn't own its mount namespace.
+    // This fails if there would be no way back: in a user namespace that doesn't own its mount
+    // namespace.
     libc.unshare(CLONE_FS);
     setns(original, CLONE_NEWNS);
     try {
@@ -81,27 +98,44 @@ export function inNewMountNamespace<T>(code: () => T): T {
 export interface TreeOptions {
   /** Whether to include the mounts below the path. */
   recursive?: boolean;
-  /** Whether to fail with ELOOP if the path contains a symlink. Kernels before 5.6 can't check this. */
+  /**
+   * Whether to fail with ELOOP if the path contains a symlink. Kernels before 5.6 can't check this.
+   */
   noSymlinks?: boolean;
   /** These two apply to all mounts of the tree, and need Linux 5.12. */
   readonly?: boolean;
   nodev?: boolean;
-  /** A descriptor of a user namespace. Files of the host's root then appear to belong to its root, and so on (an ID-mapped mount). */
+  /**
+   * A descriptor of a user namespace. Files of the host's root then appear to belong to its root,
+   * and so on (an ID-mapped mount).
+   */
   userNamespace?: number | undefined;
 }
 
-/** Makes a bind mount that isn't attached anywhere yet, and returns its descriptor. A copy of a shared mount is a peer of it. */
+/**
+ * Makes a bind mount that isn't attached anywhere yet, and returns its descriptor. A copy of a
+ * shared mount is a peer of it.
+ */
 export function cloneTree(path: string, options: TreeOptions = {}): number {
   const recursive = options.recursive ? AT_RECURSIVE : 0;
-  const source = options.noSymlinks && kernelAtLeast(5, 6) ? openWithoutSymlinks(path) : openSync(path, O_PATH);
+  const source =
+    options.noSymlinks && kernelAtLeast(5, 6) ? openWithoutSymlinks(path) : openSync(path, O_PATH);
   let tree: number;
   try {
-    tree = syscall("open_tree", source, "", OPEN_TREE_CLONE | O_CLOEXEC | AT_EMPTY_PATH | recursive);
+    tree = syscall(
+      "open_tree",
+      source,
+      "",
+      OPEN_TREE_CLONE | O_CLOEXEC | AT_EMPTY_PATH | recursive,
+    );
   } finally {
     closeSync(source);
   }
   const { readonly, nodev, userNamespace } = options;
-  const set = (readonly ? MOUNT_ATTR.RDONLY : 0n) | (nodev ? MOUNT_ATTR.NODEV : 0n) | (userNamespace === undefined ? 0n : MOUNT_ATTR.IDMAP);
+  const set =
+    (readonly ? MOUNT_ATTR.RDONLY : 0n) |
+    (nodev ? MOUNT_ATTR.NODEV : 0n) |
+    (userNamespace === undefined ? 0n : MOUNT_ATTR.IDMAP);
   if (set === 0n) return tree;
   const attributes = struct(set, 0n, 0n, BigInt(userNamespace ?? 0));
   try {
@@ -128,11 +162,16 @@ export function bindMount(source: string, target: string, options: TreeOptions =
 }
 
 /**
- * Mounts an overlay. The options must fit into one page and have their own escaping, so directories are named by descriptors.
+ * Mounts an overlay. The options must fit into one page and have their own escaping, so directories
+ * are named by descriptors.
  * @param lower the read-only layers, topmost first
  * @param writable an empty directory for the changes, and another one on the same file system
  */
-export function mountOverlay(target: string, lower: readonly string[], writable?: { upper: string; work: string }): void {
+export function mountOverlay(
+  target: string,
+  lower: readonly string[],
+  writable?: { upper: string; work: string },
+): void {
   const descriptors: number[] = [];
   const shortPath = (path: string) => {
     const descriptor = openSync(path, O_PATH);
@@ -140,14 +179,19 @@ export function mountOverlay(target: string, lower: readonly string[], writable?
     return `/proc/self/fd/${descriptor}`;
   };
   try {
-    const upper = writable ? `,upperdir=${shortPath(writable.upper)},workdir=${shortPath(writable.work)}` : "";
+    const upper = writable
+      ? `,upperdir=${shortPath(writable.upper)},workdir=${shortPath(writable.work)}`
+      : "";
     mount("overlay", target, "overlay", 0, `lowerdir=${lower.map(shortPath).join(":")}${upper}`);
   } finally {
     for (const descriptor of descriptors) closeSync(descriptor);
   }
 }
 
-/** Opens a path with `O_PATH`. It needs Linux 5.6. @throws Error ELOOP if the path contains a symlink */
+/**
+ * Opens a path with `O_PATH`. It needs Linux 5.6.
+ * @throws Error ELOOP if the path contains a symlink
+ */
 export function openWithoutSymlinks(path: string): number {
   const how = struct(BigInt(O_PATH | O_CLOEXEC), 0n, RESOLVE_NO_SYMLINKS);
   return syscall("openat2", AT_FDCWD, path, how, how.length);

@@ -15,10 +15,16 @@ test("ioctl passes a pointer to memory that the kernel writes to", { skip }, (t)
 });
 
 test("a failed system call throws the same kind of error as node:fs", { skip }, (t) => {
-  assert.throws(() => ioctl(-1, FIONREAD), { message: "EBADF: bad file descriptor, ioctl", code: "EBADF", errno: -9, syscall: "ioctl" });
+  assert.throws(() => ioctl(-1, FIONREAD), {
+    message: "EBADF: bad file descriptor, ioctl",
+    code: "EBADF",
+    errno: -9,
+    syscall: "ioctl",
+  });
   assert.throws(() => socket(-1, 1), { code: "EAFNOSUPPORT", syscall: "socket" });
   const fd = openSync(import.meta.filename, "r");
   t.after(() => closeSync(fd));
   assert.throws(() => ioctl(fd, FIONREAD, 0), { code: "EFAULT" });
-  assert.throws(() => setns(fd, 0), { code: /^(EINVAL|EPERM)$/, syscall: "setns" }); // Docker's seccomp profile denies setns
+  // Docker's seccomp profile denies setns
+  assert.throws(() => setns(fd, 0), { code: /^(EINVAL|EPERM)$/, syscall: "setns" });
 });

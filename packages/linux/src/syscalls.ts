@@ -1,20 +1,28 @@
 /**
- * System calls that Node.js has no API for. They call the C library through koffi (https://koffi.dev), and so block the calling thread,
- * like the synchronous functions of node:fs. They also fail like those: with an error that has `code`, `errno` and `syscall`.
+ * System calls that Node.js has no API for. They call the C library through koffi
+ * (https://koffi.dev), and so block the calling thread, like the synchronous functions of node:fs.
+ * They also fail like those: with an error that has `code`, `errno` and `syscall`.
  *
- * Importing this module costs nothing, because the first call loads koffi. To add a system call, copy its prototype from the manual page.
+ * Importing this module costs nothing, because the first call loads koffi. To add a system call,
+ * copy its prototype from the manual page.
  */
 import { getSystemErrorMessage, getSystemErrorName } from "node:util";
 import type { LibraryHandle } from "koffi";
 
-type Koffi = Pick<typeof import("koffi"), "load" | "errno" | "decode" | "pointer" | "proto" | "register">;
+type Koffi = Pick<
+  typeof import("koffi"),
+  "load" | "errno" | "decode" | "pointer" | "proto" | "register"
+>;
 
 let loaded: { koffi: Koffi; libc: LibraryHandle } | undefined;
 
 function load(): { koffi: Koffi; libc: LibraryHandle } {
   const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);
-  // The bundles run without node_modules, so the build copies koffi's addon next to them (tools/build/addon.ts).
-  const koffi: Koffi = require(import.meta.url.endsWith(".ts") ? "koffi" : `./koffi-linux-${process.arch}.node`);
+  // The bundles run without node_modules, so the build copies koffi's addon next to them
+  // (tools/build/addon.ts).
+  const koffi: Koffi = require(
+    import.meta.url.endsWith(".ts") ? "koffi" : `./koffi-linux-${process.arch}.node`,
+  );
   return { koffi, libc: koffi.load(null) }; // the libraries that Node.js itself has loaded
 }
 
@@ -27,9 +35,14 @@ export function ffi(): { koffi: Koffi; libc: LibraryHandle } {
 /**
  * Declares a function of the C library that returns -1 and sets errno if it fails.
  * @param result its C type
- * @param parameters their C types. "..." stands for variable arguments, each of which is passed as its C type followed by its value
+ * @param parameters their C types. "..." stands for variable arguments, each of which is passed as
+ *   its C type followed by its value
  */
-export function declare(result: string, syscall: string, parameters: string[]): (...args: unknown[]) => number {
+export function declare(
+  result: string,
+  syscall: string,
+  parameters: string[],
+): (...args: unknown[]) => number {
   let call: ((...args: unknown[]) => number) | undefined;
   return (...args) => {
     const { koffi, libc } = ffi();
@@ -43,7 +56,11 @@ export function declare(result: string, syscall: string, parameters: string[]): 
 /** @param errno negative, as in Node's own errors */
 export function errnoException(syscall: string, errno: number): NodeJS.ErrnoException {
   const code = getSystemErrorName(errno);
-  return Object.assign(new Error(`${code}: ${getSystemErrorMessage(errno)}, ${syscall}`), { errno, code, syscall });
+  return Object.assign(new Error(`${code}: ${getSystemErrorMessage(errno)}, ${syscall}`), {
+    errno,
+    code,
+    syscall,
+  });
 }
 
 const libc = {
@@ -57,12 +74,22 @@ const libc = {
 
 /**
  * Controls a device or a file system; see ioctl(2).
- * @param argument an integer, or memory that the kernel gets a pointer to, such as `Uint32Array.of(2)` for a pointer to an int. The kernel
- *   may write to it, and doesn't know its length: it must be at least as large as the request's struct
+ * @param argument an integer, or memory that the kernel gets a pointer to, such as
+ *   `Uint32Array.of(2)` for a pointer to an int. The kernel may write to it, and doesn't know its
+ *   length: it must be at least as large as the request's struct
  * @returns the request's result, which is 0 for most
  */
-export function ioctl(fd: number, request: number, argument: number | NodeJS.TypedArray = 0): number {
-  return libc.ioctl(fd, request, typeof argument === "number" ? "unsigned long" : "void *", argument);
+export function ioctl(
+  fd: number,
+  request: number,
+  argument: number | NodeJS.TypedArray = 0,
+): number {
+  return libc.ioctl(
+    fd,
+    request,
+    typeof argument === "number" ? "unsigned long" : "void *",
+    argument,
+  );
 }
 
 /**
@@ -100,12 +127,26 @@ export function socket(domain: number, type: number, protocol = 0): number {
   return libc.socket(domain, type, protocol);
 }
 
-/** System calls that older C libraries lack. They are so recent that their numbers are the same on all architectures. */
-const NUMBERS = { open_tree: 428, move_mount: 429, pidfd_open: 434, openat2: 437, pidfd_getfd: 438, mount_setattr: 442 } as const;
+/**
+ * System calls that older C libraries lack. They are so recent that their numbers are the same on
+ * all architectures.
+ */
+const NUMBERS = {
+  open_tree: 428,
+  move_mount: 429,
+  pidfd_open: 434,
+  openat2: 437,
+  pidfd_getfd: 438,
+  mount_setattr: 442,
+} as const;
 
 /** Makes one of these system calls; see syscall(2). */
-export function syscall(name: keyof typeof NUMBERS, ...args: (number | string | NodeJS.TypedArray)[]): number {
-  const typeOf = (arg: (typeof args)[number]) => (typeof arg === "number" ? "long" : typeof arg === "string" ? "const char *" : "void *");
+export function syscall(
+  name: keyof typeof NUMBERS,
+  ...args: (number | string | NodeJS.TypedArray)[]
+): number {
+  const typeOf = (arg: (typeof args)[number]) =>
+    typeof arg === "number" ? "long" : typeof arg === "string" ? "const char *" : "void *";
   try {
     return libc.syscall(NUMBERS[name], ...args.flatMap((arg) => [typeOf(arg), arg]));
   } catch (error) {

@@ -1,6 +1,7 @@
 /**
- * Returns the name of the systemd slice that stands for a cgroup path. In a slice's name, "-" separates the levels (systemd.slice(5)), so
- * "flotilla-demo/worker1" becomes "flotilla_demo-worker1.slice", a child of "flotilla_demo.slice".
+ * Returns the name of the systemd slice that stands for a cgroup path. In a slice's name, "-"
+ * separates the levels (systemd.slice(5)), so "flotilla-demo/worker1" becomes
+ * "flotilla_demo-worker1.slice", a child of "flotilla_demo.slice".
  */
 export function getSliceName(cgroup: string): string {
   const levels = cgroup.split("/").filter((level) => level !== "");

@@ -3,8 +3,9 @@ import { NO_END } from "./types.ts";
 import type { Version } from "./version.ts";
 
 /**
- * Returns a checksum (FNV-1a, 32 bits) of everything that is visible up to `revision` since the last compaction. Revision 0 means
- * the newest. Equal histories have equal checksums, no matter how far a compaction has been carried out.
+ * Returns a checksum (FNV-1a, 32 bits) of everything that is visible up to `revision` since the
+ * last compaction. Revision 0 means the newest. Equal histories have equal checksums, no matter how
+ * far a compaction has been carried out.
  * @throws StoreError if the revision is compacted or in the future
  */
 export function hashKv(store: Store, revision: number): number {

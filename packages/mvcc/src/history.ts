@@ -1,8 +1,8 @@
 import type { Version } from "./version.ts";
 
 /**
- * All versions in the order in which they were written. Watchers that start in the past read them, and compaction removes the
- * oldest ones. Invariant: (mod, sub) strictly increases.
+ * All versions in the order in which they were written. Watchers that start in the past read them,
+ * and compaction removes the oldest ones. Invariant: (mod, sub) strictly increases.
  */
 export class History {
   private items: Version[] = [];
@@ -30,7 +30,10 @@ export class History {
     }
   }
 
-  /** Returns the position of the first version with mod >= revision. It is valid until the next `shift`. */
+  /**
+   * Returns the position of the first version with mod >= revision. It is valid until the next
+   * `shift`.
+   */
   seek(revision: number): number {
     let low = this.head;
     let high = this.items.length;

@@ -7,11 +7,20 @@ import { Version } from "./version.ts";
 
 const values = new Values();
 const versionOf = (key: string, mod: number) =>
-  new Version(values, { key, value: "", mod, sub: 0, create: mod, version: 1, lease: "0" }, undefined);
+  new Version(
+    values,
+    { key, value: "", mod, sub: 0, create: mod, version: 1, lease: "0" },
+    undefined,
+  );
 const keyOf = (n: number) => String(n).padStart(5, "0");
 const modsOf = (versions: Iterable<Version>) => Array.from(versions, ({ key, mod }) => [key, mod]);
 
-function inRange(index: KeyIndex, from: string, end: string | undefined, maxCount: number): unknown[] {
+function inRange(
+  index: KeyIndex,
+  from: string,
+  end: string | undefined,
+  maxCount: number,
+): unknown[] {
   const found: Version[] = [];
   index.forRange(from, end, (head) => {
     found.push(head);
@@ -21,7 +30,12 @@ function inRange(index: KeyIndex, from: string, end: string | undefined, maxCoun
 }
 
 /** Compares the index with a plain map of the same keys. */
-function compare(index: KeyIndex, model: ReadonlyMap<string, number>, random: Random, keys: number): void {
+function compare(
+  index: KeyIndex,
+  model: ReadonlyMap<string, number>,
+  random: Random,
+  keys: number,
+): void {
   const all = [...model].sort(([a], [b]) => (a < b ? -1 : 1));
   assert.equal(index.size, model.size);
   assert.deepEqual(modsOf(index.after(undefined)), all);
@@ -48,7 +62,8 @@ test("an index holds the same as a map, whatever the order of writes and deletio
     const keys = 10 ** (1 + (seed % 3));
     let next = 0;
     for (let step = 0; step < 4000; step++) {
-      // Long runs of adjacent keys alternate with random ones, and growth phases with phases in which most keys are deleted.
+      // Long runs of adjacent keys alternate with random ones, and growth phases with phases in
+      // which most keys are deleted.
       next = random.next() < 0.05 ? randomInt(random, keys) : (next + 1) % keys;
       const key = random.next() < 0.2 ? keyOf(randomInt(random, keys)) : keyOf(next);
       const other = keyOf(randomInt(random, keys));

@@ -14,13 +14,13 @@ interface Leaf {
 /**
  * An ordered map from each key to its newest version.
  *
- * Keys are kept in leaves of up to 64, and the leaves in one sorted array, so a lookup is two binary searches. Inserting a leaf shifts all
- * later leaves, but few new keys need one.
+ * Keys are kept in leaves of up to 64, and the leaves in one sorted array, so a lookup is two
+ * binary searches. Inserting a leaf shifts all later leaves, but few new keys need one.
  *
  *     leaves   [a b d]  [f g]  [k m n p]          find("g") → leaf 1, slot 1
  *
- * A write looks up its key first, so the position of the last lookup is cached. This also speeds up keys that are inserted in order, as
- * from a snapshot. Invariants:
+ * A write looks up its key first, so the position of the last lookup is cached. This also speeds up
+ * keys that are inserted in order, as from a snapshot. Invariants:
  * 1. No leaf is empty, except for the only leaf of an empty index.
  * 2. All keys of a leaf are less than those of the next leaf.
  * 3. `sought` is at (`leaf`, `slot`), or would be inserted there.
@@ -35,7 +35,10 @@ export class KeyIndex {
   private leaf = 0;
   private slot = 0;
   private exists = false;
-  /** Whether the last write was at the end of its leaf. Then the next key is probably the following one. */
+  /**
+   * Whether the last write was at the end of its leaf. Then the next key is probably the following
+   * one.
+   */
   private atEnd = false;
 
   get(key: Bytes): Version | undefined {
@@ -59,8 +62,15 @@ export class KeyIndex {
     if (keys.length < MIN_LEAF_KEYS) this.shrink(this.leaf);
   }
 
-  /** Calls `visit` for every key from `from` on that is less than `end`, until it returns true. Without an end there is no limit. */
-  forRange(from: Bytes, end: Bytes | undefined, visit: (head: Version) => boolean | undefined): void {
+  /**
+   * Calls `visit` for every key from `from` on that is less than `end`, until it returns true.
+   * Without an end there is no limit.
+   */
+  forRange(
+    from: Bytes,
+    end: Bytes | undefined,
+    visit: (head: Version) => boolean | undefined,
+  ): void {
     this.find(from);
     let at = this.slot;
     for (let leaf = this.leaf; leaf < this.leaves.length; leaf++, at = 0) {
@@ -90,7 +100,8 @@ export class KeyIndex {
     this.atEnd &&= this.isNext(key);
     if (this.atEnd) return this.exists;
     const { leaves } = this;
-    // The key belongs into the last leaf that doesn't begin with a greater key, or into the first leaf.
+    // The key belongs into the last leaf that doesn't begin with a greater key, or into the first
+    // leaf.
     let low = 1;
     let high = leaves.length;
     while (low < high) {
@@ -105,14 +116,20 @@ export class KeyIndex {
     return this.exists;
   }
 
-  /** Returns whether the key is the last one of the current leaf or directly follows it, and if so sets `slot`. */
+  /**
+   * Returns whether the key is the last one of the current leaf or directly follows it, and if so
+   * sets `slot`.
+   */
   private isNext(key: Bytes): boolean {
     const { keys } = this.currentLeaf;
     const last = keys[keys.length - 1]!;
     this.exists = key === last;
     this.slot = this.exists ? keys.length - 1 : keys.length;
     if (this.exists) return true;
-    return key > last && (this.leaf === this.leaves.length - 1 || key < this.leafAt(this.leaf + 1).keys[0]!);
+    return (
+      key > last &&
+      (this.leaf === this.leaves.length - 1 || key < this.leafAt(this.leaf + 1).keys[0]!)
+    );
   }
 
   /** The leaf that the last search ended in. */
@@ -142,7 +159,8 @@ export class KeyIndex {
   /** Splits the current leaf. The current position may be in the new leaf afterwards. */
   private split(): void {
     const { keys, heads } = this.currentLeaf;
-    // If keys come in their order, the full leaf stays full, and the next one begins with the new key.
+    // If keys come in their order, the full leaf stays full, and the next one begins with the new
+    // key.
     const from = this.slot === MAX_LEAF_KEYS ? MAX_LEAF_KEYS : MAX_LEAF_KEYS / 2;
     this.leaves.splice(this.leaf + 1, 0, { keys: keys.splice(from), heads: heads.splice(from) });
     if (this.slot < from) return;

@@ -6,7 +6,10 @@ export interface Lease {
   readonly id: string;
   readonly ttlSeconds: number;
   readonly keys: Set<Bytes>;
-  /** When the lease expires on the leader, in the caller's monotonic milliseconds. It is Infinity on other members. */
+  /**
+   * When the lease expires on the leader, in the caller's monotonic milliseconds. It is Infinity on
+   * other members.
+   */
   expiresMs: number;
   /** Whether the leader has proposed to revoke the lease because it had expired. */
   revoking: boolean;
@@ -16,8 +19,9 @@ export interface Lease {
 export const MAX_LEASE_TTL_SECONDS = 9_000_000_000;
 
 /**
- * Tracks leases and their attached keys. Grants and revocations are replicated, but only the leader (`primary`) tracks expiry. A new leader
- * refreshes every lease to its full TTL, so that none expires early.
+ * Tracks leases and their attached keys. Grants and revocations are replicated, but only the leader
+ * (`primary`) tracks expiry. A new leader refreshes every lease to its full TTL, so that none
+ * expires early.
  */
 export class Lessor {
   private readonly leases = new Map<string, Lease>();
@@ -47,7 +51,13 @@ export class Lessor {
     if (ttlSeconds > MAX_LEASE_TTL_SECONDS) throw new StoreError("lease-ttl-too-large");
     if (this.leases.has(id)) throw new StoreError("lease-exists");
     const granted = Math.max(ttlSeconds, this.minTtlSeconds);
-    const lease = { id, ttlSeconds: granted, keys: new Set<Bytes>(), expiresMs: this.deadline(granted, nowMs), revoking: false };
+    const lease = {
+      id,
+      ttlSeconds: granted,
+      keys: new Set<Bytes>(),
+      expiresMs: this.deadline(granted, nowMs),
+      revoking: false,
+    };
     this.leases.set(id, lease);
     return lease;
   }
@@ -90,10 +100,14 @@ export class Lessor {
     return Math.max(0, Math.floor((lease.expiresMs - nowMs) / 1000));
   }
 
-  /** Called when this member becomes the leader. Refreshes every lease to its full TTL plus `extendMs`. */
+  /**
+   * Called when this member becomes the leader. Refreshes every lease to its full TTL plus
+   * `extendMs`.
+   */
   promote(nowMs: number, extendMs: number): void {
     this.primary = true;
-    for (const lease of this.leases.values()) lease.expiresMs = this.deadline(lease.ttlSeconds, nowMs) + extendMs;
+    for (const lease of this.leases.values())
+      lease.expiresMs = this.deadline(lease.ttlSeconds, nowMs) + extendMs;
   }
 
   /** Extends all leases, because their holders could not reach this member for this long. */
@@ -106,7 +120,10 @@ export class Lessor {
     for (const lease of this.leases.values()) lease.expiresMs = Number.POSITIVE_INFINITY;
   }
 
-  /** Returns at most `maxCount` expired leases that aren't being revoked yet. Empty unless this member is the leader. */
+  /**
+   * Returns at most `maxCount` expired leases that aren't being revoked yet. Empty unless this
+   * member is the leader.
+   */
   expired(nowMs: number, maxCount: number): Lease[] {
     const out: Lease[] = [];
     if (!this.primary) return out;
@@ -120,7 +137,13 @@ export class Lessor {
 
   /** Adds a lease from a snapshot. */
   import(id: string, ttlSeconds: number): void {
-    this.leases.set(id, { id, ttlSeconds, keys: new Set(), expiresMs: Number.POSITIVE_INFINITY, revoking: false });
+    this.leases.set(id, {
+      id,
+      ttlSeconds,
+      keys: new Set(),
+      expiresMs: Number.POSITIVE_INFINITY,
+      revoking: false,
+    });
   }
 
   private deadline(ttlSeconds: number, nowMs: number): number {

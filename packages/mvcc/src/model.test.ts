@@ -12,7 +12,10 @@ import { type Watcher, WatchHub } from "./watch-hub.ts";
 
 /** A simple model of the store, which keeps a full copy of all keys for each revision. */
 class Model {
-  states = new Map<number, Map<string, { value: string; create: number; mod: number; version: number }>>([[1, new Map()]]);
+  states = new Map<
+    number,
+    Map<string, { value: string; create: number; mod: number; version: number }>
+  >([[1, new Map()]]);
   events: { mod: number; key: string; value: string | undefined }[] = [];
   revision = 1;
 
@@ -25,7 +28,8 @@ class Model {
       wrote = true;
       const mod = this.revision + 1;
       if (value === undefined) next.delete(key);
-      else next.set(key, { value, create: old?.create ?? mod, mod, version: (old?.version ?? 0) + 1 });
+      else
+        next.set(key, { value, create: old?.create ?? mod, mod, version: (old?.version ?? 0) + 1 });
       this.events.push({ mod, key, value });
     }
     if (wrote) this.states.set(++this.revision, next);
@@ -52,8 +56,14 @@ const putOp = (key: string, value: string): Op => ({
   put: { key, value, lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false },
 });
 
-function seen(watcher: { got: Version[] }): { mod: number; key: string; value: string | undefined }[] {
-  return watcher.got.map((v) => ({ mod: v.mod, key: v.key, value: isTombstone(v) ? undefined : v.value }));
+function seen(watcher: {
+  got: Version[];
+}): { mod: number; key: string; value: string | undefined }[] {
+  return watcher.got.map((v) => ({
+    mod: v.mod,
+    key: v.key,
+    value: isTombstone(v) ? undefined : v.value,
+  }));
 }
 
 function run(seed: number): void {
@@ -63,7 +73,14 @@ function run(seed: number): void {
   const { store } = space;
   const model = new Model();
   const hub = new WatchHub(store);
-  const watches: { got: Version[]; start: number; key: string; end: string | undefined; watcher: Watcher; compacted: boolean }[] = [];
+  const watches: {
+    got: Version[];
+    start: number;
+    key: string;
+    end: string | undefined;
+    watcher: Watcher;
+    compacted: boolean;
+  }[] = [];
   const key = () => `k${randomInt(random, 12)}`;
   for (let i = 0; i < 400; i++) {
     step(random, i, key, space, model);
@@ -82,9 +99,16 @@ function run(seed: number): void {
   compare(random, store, model);
   for (const w of watches) {
     const expected = model.events.filter(
-      (e) => e.mod >= w.start && (w.end === undefined ? e.key === w.key : e.key >= w.key && e.key < w.end),
+      (e) =>
+        e.mod >= w.start &&
+        (w.end === undefined ? e.key === w.key : e.key >= w.key && e.key < w.end),
     );
-    if (w.compacted) assert.deepEqual(seen(w), expected.slice(0, w.got.length), "what came before the compaction is complete");
+    if (w.compacted)
+      assert.deepEqual(
+        seen(w),
+        expected.slice(0, w.got.length),
+        "what came before the compaction is complete",
+      );
     else assert.deepEqual(seen(w), expected, "every event once, in order");
   }
 }
@@ -92,15 +116,30 @@ function run(seed: number): void {
 /** True at the end of a run, when every receiver accepts all events. */
 let draining = false;
 
-function step(random: Random, i: number, key: () => string, space: { store: Store; lessor: Lessor }, model: Model): void {
+function step(
+  random: Random,
+  i: number,
+  key: () => string,
+  space: { store: Store; lessor: Lessor },
+  model: Model,
+): void {
   const roll = random.next();
   if (roll < 0.5) {
     const k = key();
-    put(space, { key: k, value: `v${i}`, lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
+    put(space, {
+      key: k,
+      value: `v${i}`,
+      lease: "0",
+      prevKv: false,
+      ignoreValue: false,
+      ignoreLease: false,
+    });
     model.write([[k, `v${i}`]]);
   } else if (roll < 0.7) {
     const [from, to] = [key(), key()].sort() as [string, string];
-    const deleted = [...model.states.get(model.revision)!.keys()].filter((k) => k >= from && k < to).sort();
+    const deleted = [...model.states.get(model.revision)!.keys()]
+      .filter((k) => k >= from && k < to)
+      .sort();
     const result = deleteRange(space, { key: from, end: from === to ? "" : to, prevKv: true });
     if (from === to) return;
     assert.equal(result.deleted, deleted.length);
@@ -110,8 +149,19 @@ function step(random: Random, i: number, key: () => string, space: { store: Stor
     const old = model.states.get(model.revision)!.get(k);
     const other = `${k}-b`;
     const result = txn(space, {
-      compare: [{ key: k, end: undefined, target: "mod", result: "equal", operand: random.next() < 0.7 ? (old?.mod ?? 0) : 1 }],
-      success: [putOp(k, `t${i}`), { kind: "txn", txn: { compare: [], success: [putOp(other, `n${i}`)], failure: [] } }],
+      compare: [
+        {
+          key: k,
+          end: undefined,
+          target: "mod",
+          result: "equal",
+          operand: random.next() < 0.7 ? (old?.mod ?? 0) : 1,
+        },
+      ],
+      success: [
+        putOp(k, `t${i}`),
+        { kind: "txn", txn: { compare: [], success: [putOp(other, `n${i}`)], failure: [] } },
+      ],
       failure: [{ kind: "delete", delete: { key: k, end: undefined, prevKv: false } }],
     });
     model.write(
@@ -127,9 +177,17 @@ function step(random: Random, i: number, key: () => string, space: { store: Stor
 }
 
 function open(random: Random, hub: WatchHub, store: Store, key: () => string) {
-  const start = random.next() < 0.5 ? store.revision + 1 : Math.max(1, store.compacted, store.revision - 10);
+  const start =
+    random.next() < 0.5 ? store.revision + 1 : Math.max(1, store.compacted, store.revision - 10);
   const end = random.next() < 0.5 ? undefined : "k9";
-  const w = { got: [] as Version[], start, key: key(), end, compacted: false, watcher: undefined as unknown as Watcher };
+  const w = {
+    got: [] as Version[],
+    start,
+    key: key(),
+    end,
+    compacted: false,
+    watcher: undefined as unknown as Watcher,
+  };
   w.watcher = hub.watch(
     { key: w.key, end, start, noPut: false, noDelete: false },
     {
@@ -145,11 +203,16 @@ function open(random: Random, hub: WatchHub, store: Store, key: () => string) {
 
 /** Checks that a random revision that isn't compacted has the same contents as in the model. */
 function compare(random: Random, store: Store, model: Model): void {
-  const at = Math.max(1, store.compacted) + randomInt(random, store.revision - Math.max(1, store.compacted) + 1);
+  const at =
+    Math.max(1, store.compacted) +
+    randomInt(random, store.revision - Math.max(1, store.compacted) + 1);
   const expected = [...model.states.get(at)!].sort(([a], [b]) => (a < b ? -1 : 1));
   const result = range(store, query({ revision: at }));
   assert.deepEqual(
-    result.kvs.map((v) => [v.key, { value: v.value, create: v.create, mod: v.mod, version: v.version }]),
+    result.kvs.map((v) => [
+      v.key,
+      { value: v.value, create: v.create, mod: v.mod, version: v.version },
+    ]),
     expected,
   );
   const limited = range(store, query({ revision: at, limit: 3 }));
@@ -170,7 +233,8 @@ test("reads, transactions and watches agree with a model, even with compactions 
 test("equal histories have equal hashes regardless of how far the sweep is, and other histories have other hashes", () => {
   const build = (sweep: number, last = "z") => {
     const space = { store: new Store(), lessor: new Lessor() };
-    for (let i = 0; i < 50; i++) txn(space, { compare: [], success: [putOp(`k${i % 7}`, `v${i}`)], failure: [] });
+    for (let i = 0; i < 50; i++)
+      txn(space, { compare: [], success: [putOp(`k${i % 7}`, `v${i}`)], failure: [] });
     deleteRange(space, { key: "k3", end: undefined, prevKv: false });
     space.store.compact(30);
     space.store.sweep(sweep);

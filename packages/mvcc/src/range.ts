@@ -5,15 +5,22 @@ import type { Version } from "./version.ts";
 /** @throws StoreError if the requested revision is compacted or in the future */
 export function range(store: Store, query: RangeQuery): RangeResult {
   store.checkRevision(query.revision);
-  const filtered = query.minModRevision > 0 || query.maxModRevision > 0 || query.minCreateRevision > 0 || query.maxCreateRevision > 0;
-  // The limit applies after sorting, so all keys are needed unless the order is that of ascending keys.
-  const sorted = query.sort && !(query.sort.target === "key" && !query.sort.descending) ? query.sort : undefined;
+  const filtered =
+    query.minModRevision > 0 ||
+    query.maxModRevision > 0 ||
+    query.minCreateRevision > 0 ||
+    query.maxCreateRevision > 0;
+  // The limit applies after sorting, so all keys are needed unless the order is that of ascending
+  // keys.
+  const sorted =
+    query.sort && !(query.sort.target === "key" && !query.sort.descending) ? query.sort : undefined;
   const collectAll = filtered || sorted !== undefined;
   let kvs: Version[] = [];
   let count = 0;
   store.forEach(query, query.revision, (v) => {
     count++;
-    if (!query.countOnly && (collectAll || query.limit === 0 || kvs.length < query.limit)) kvs.push(v);
+    if (!query.countOnly && (collectAll || query.limit === 0 || kvs.length < query.limit))
+      kvs.push(v);
     return true;
   });
   if (query.countOnly) return { kvs: [], more: false, count };
@@ -32,7 +39,8 @@ function passes(v: Version, q: RangeQuery): boolean {
 }
 
 function comparator(target: SortTarget, descending: boolean): (a: Version, b: Version) => number {
-  const value = (v: Version): string | number => (target === "key" ? v.key : target === "value" ? v.value : v[target]);
+  const value = (v: Version): string | number =>
+    target === "key" ? v.key : target === "value" ? v.value : v[target];
   const sign = descending ? -1 : 1;
   return (a, b) => {
     const x = value(a);

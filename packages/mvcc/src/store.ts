@@ -6,7 +6,10 @@ import { type Bytes, type KeyRange, NO_END } from "./types.ts";
 import { Values, type ValuesOptions } from "./values.ts";
 import { isTombstone, Version, type VersionFields } from "./version.ts";
 
-/** The approximate memory for a version in addition to its key and value, for the quota and the status. */
+/**
+ * The approximate memory for a version in addition to its key and value, for the quota and the
+ * status.
+ */
 const VERSION_OVERHEAD_BYTES = 64;
 
 /** How many keys one call of `defragment` visits. */
@@ -17,14 +20,15 @@ export type StoreOptions = ValuesOptions;
 /**
  * All keys with all their versions since the last compaction, in memory.
  *
- * The caller decides in which order commands are applied. The same commands in the same order always lead to the same store.
- * Invariants:
+ * The caller decides in which order commands are applied. The same commands in the same order
+ * always lead to the same store. Invariants:
  * 1. `revision` only grows, by one for each transaction that writes.
- * 2. `index` maps each key to its newest version. Deleted keys have a tombstone there until they are compacted.
+ * 2. `index` maps each key to its newest version. Deleted keys have a tombstone there until they
+ *    are compacted.
  * 3. What a reader sees at a revision >= `compacted` never changes.
  *
- * `compact` takes effect immediately for all readers, while `sweep` removes the old versions in small steps, so that it never blocks
- * for long.
+ * `compact` takes effect immediately for all readers, while `sweep` removes the old versions in
+ * small steps, so that it never blocks for long.
  */
 export class Store {
   revision = 1;
@@ -36,7 +40,9 @@ export class Store {
   private sub = 0;
   private holds = 0;
   private discarded = false;
-  /** The last key that the current pass of `defragment` visited, or undefined if no pass is running. */
+  /**
+   * The last key that the current pass of `defragment` visited, or undefined if no pass is running.
+   */
   private defragmentedUpTo: Bytes | undefined;
 
   constructor(options: StoreOptions = {}) {
@@ -74,7 +80,10 @@ export class Store {
     return this.index.get(key);
   }
 
-  /** Writes a new version. A caller that has already looked up the key's newest version passes it as `prev`. */
+  /**
+   * Writes a new version. A caller that has already looked up the key's newest version passes it as
+   * `prev`.
+   */
   put(key: Bytes, value: Bytes | Uint8Array, lease: string, prev = this.index.get(key)): Version {
     const fresh = prev === undefined || isTombstone(prev);
     const mod = this.revision + 1;
@@ -90,10 +99,21 @@ export class Store {
     return this.write(new Version(this.values, fields, prev));
   }
 
-  /** Deletes a key by writing a tombstone. `prev` must be the key's newest version and not a tombstone. */
+  /**
+   * Deletes a key by writing a tombstone. `prev` must be the key's newest version and not a
+   * tombstone.
+   */
   delete(prev: Version): Version {
     assert(this.index.get(prev.key) === prev && !isTombstone(prev), "only a live key is deleted");
-    const fields = { key: prev.key, value: "", mod: this.revision + 1, sub: this.sub++, create: 0, version: 0, lease: "0" };
+    const fields = {
+      key: prev.key,
+      value: "",
+      mod: this.revision + 1,
+      sub: this.sub++,
+      create: 0,
+      version: 0,
+      lease: "0",
+    };
     return this.write(new Version(this.values, fields, prev));
   }
 
@@ -103,7 +123,10 @@ export class Store {
     if (revision > 0 && revision < this.compacted) throw new StoreError("compacted");
   }
 
-  /** Calls `visit` for every key that existed at `revision` (0 means now), in the order of the keys, until it returns false. */
+  /**
+   * Calls `visit` for every key that existed at `revision` (0 means now), in the order of the keys,
+   * until it returns false.
+   */
   forEach(range: KeyRange, revision: number, visit: (v: Version) => boolean): void {
     const at = revision > 0 && revision < this.current ? revision : Number.MAX_SAFE_INTEGER;
     if (range.end === undefined) {
@@ -145,7 +168,10 @@ export class Store {
     this.compacted = revision;
   }
 
-  /** Removes up to `maxCount` versions that are no longer needed after a compaction. Returns true if there is more to do. */
+  /**
+   * Removes up to `maxCount` versions that are no longer needed after a compaction. Returns true if
+   * there is more to do.
+   */
   sweep(maxCount: number): boolean {
     if (this.holds > 0) return false;
     for (let n = 0; n < maxCount; n++) {
@@ -180,8 +206,9 @@ export class Store {
   }
 
   /**
-   * Returns the versions for a snapshot at `revision`, beginning with the first key after `after`. Those of one key go from old
-   * to new. A call returns about `maxBytes` bytes, and an empty list at the end. `hold` must be in effect until then.
+   * Returns the versions for a snapshot at `revision`, beginning with the first key after `after`.
+   * Those of one key go from old to new. A call returns about `maxBytes` bytes, and an empty list
+   * at the end. `hold` must be in effect until then.
    */
   export(after: Bytes | undefined, revision: number, maxBytes: number): Version[] {
     const out: Version[] = [];
@@ -198,7 +225,10 @@ export class Store {
     return out;
   }
 
-  /** Adds a version from a snapshot. Those of one key must come from old to new. `finishImport` must follow. */
+  /**
+   * Adds a version from a snapshot. Those of one key must come from old to new. `finishImport` must
+   * follow.
+   */
   import(v: VersionFields): void {
     const prev = this.index.get(v.key);
     const version = new Version(this.values, prev ? { ...v, key: prev.key } : v, prev);
@@ -218,8 +248,9 @@ export class Store {
   }
 
   /**
-   * Releases all values, because another store replaces this one. This is deferred while a snapshot of this store is being read, which
-   * would otherwise see whatever is next written at the same offsets.
+   * Releases all values, because another store replaces this one. This is deferred while a snapshot
+   * of this store is being read, which would otherwise see whatever is next written at the same
+   * offsets.
    */
   discard(): void {
     this.discarded = true;
@@ -227,8 +258,8 @@ export class Store {
   }
 
   /**
-   * Copies live values out of slabs that compactions have left sparse. Each call visits a batch of keys. Returns true if there is more to
-   * do.
+   * Copies live values out of slabs that compactions have left sparse. Each call visits a batch of
+   * keys. Returns true if there is more to do.
    */
   private defragment(): boolean {
     if (this.defragmentedUpTo === undefined && !this.values.isWasteful) return false;
@@ -250,7 +281,10 @@ export class Store {
   }
 }
 
-/** Returns the version of a key that was alive at revision `at`, or undefined if the key didn't exist then. */
+/**
+ * Returns the version of a key that was alive at revision `at`, or undefined if the key didn't
+ * exist then.
+ */
 export function versionAt(head: Version | undefined, at: number): Version | undefined {
   let v = head;
   while (v && v.mod > at) v = v.prev;

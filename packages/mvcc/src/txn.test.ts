@@ -37,8 +37,19 @@ test("comparisons of transactions have the right results", () => {
     [{ key: "x", end: "z", target: "version", operand: 0 }, true],
   ];
   for (const [over, holds] of cases) {
-    const compare: Compare = { key: "a", end: undefined, target: "mod", result: "equal", operand: 0, ...over };
-    assert.equal(txn(s, { compare: [compare], success: [], failure: [] }).succeeded, holds, JSON.stringify(over));
+    const compare: Compare = {
+      key: "a",
+      end: undefined,
+      target: "mod",
+      result: "equal",
+      operand: 0,
+      ...over,
+    };
+    assert.equal(
+      txn(s, { compare: [compare], success: [], failure: [] }).succeeded,
+      holds,
+      JSON.stringify(over),
+    );
   }
 });
 
@@ -72,8 +83,21 @@ test("a rejected transaction changes nothing", () => {
 
 test("a transaction reads its own writes, and all of them have one revision", () => {
   const s = space();
-  const all = { key: "", end: "\0", limit: 0, revision: 0, sort: undefined, countOnly: false, keysOnly: false };
-  const bounds = { minModRevision: 0, maxModRevision: 0, minCreateRevision: 0, maxCreateRevision: 0 };
+  const all = {
+    key: "",
+    end: "\0",
+    limit: 0,
+    revision: 0,
+    sort: undefined,
+    countOnly: false,
+    keysOnly: false,
+  };
+  const bounds = {
+    minModRevision: 0,
+    maxModRevision: 0,
+    minCreateRevision: 0,
+    maxCreateRevision: 0,
+  };
   const result = txn(s, {
     compare: [],
     success: [

@@ -28,8 +28,8 @@ export function deleteRange(space: KvSpace, op: DeleteOp): { deleted: number; pr
 }
 
 /**
- * Applies a transaction atomically, including nested ones. All writes get the same revision. As in etcd, all comparisons are
- * evaluated before anything is written.
+ * Applies a transaction atomically, including nested ones. All writes get the same revision. As in
+ * etcd, all comparisons are evaluated before anything is written.
  * @throws StoreError without having changed anything
  */
 export function txn(space: KvSpace, op: TxnOp): TxnResult {
@@ -51,10 +51,16 @@ interface Plan {
 function decide(store: Store, op: TxnOp): Plan {
   const succeeded = op.compare.every((c) => evalCompare(store, c));
   const branch = succeeded ? op.success : op.failure;
-  return { succeeded, ops: branch.map((o) => (o.kind === "txn" ? { kind: "plan", plan: decide(store, o.txn) } : o)) };
+  return {
+    succeeded,
+    ops: branch.map((o) => (o.kind === "txn" ? { kind: "plan", plan: decide(store, o.txn) } : o)),
+  };
 }
 
-/** @param written the keys of the puts so far. They are seldom searched, so a list is cheaper than a set */
+/**
+ * @param written the keys of the puts so far. They are seldom searched, so a list is cheaper than a
+ *   set
+ */
 function check(space: KvSpace, plan: Plan, written: string[]): void {
   for (const op of plan.ops) {
     if (op.kind === "plan") check(space, op.plan, written);
@@ -64,13 +70,15 @@ function check(space: KvSpace, plan: Plan, written: string[]): void {
     } else if (op.kind === "range") {
       // A transaction may read its own writes, which have the next revision.
       if (op.range.revision > space.store.revision + 1) throw new StoreError("future-revision");
-      if (op.range.revision > 0 && op.range.revision < space.store.compacted) throw new StoreError("compacted");
+      if (op.range.revision > 0 && op.range.revision < space.store.compacted)
+        throw new StoreError("compacted");
     }
   }
 }
 
 function checkPut(space: KvSpace, op: PutOp, written: readonly string[] | undefined): void {
-  if ((op.ignoreValue || op.ignoreLease) && !space.store.get(op.key) && !written?.includes(op.key)) throw new StoreError("key-not-found");
+  if ((op.ignoreValue || op.ignoreLease) && !space.store.get(op.key) && !written?.includes(op.key))
+    throw new StoreError("key-not-found");
   if (op.lease !== "0" && !space.lessor.has(op.lease)) throw new StoreError("lease-not-found");
 }
 
@@ -79,7 +87,11 @@ function run(space: KvSpace, plan: Plan): TxnResult {
     switch (op.kind) {
       case "range": {
         const revision = op.range.revision > space.store.current ? 0 : op.range.revision;
-        return { kind: "range", range: range(space.store, { ...op.range, revision }), keysOnly: op.range.keysOnly };
+        return {
+          kind: "range",
+          range: range(space.store, { ...op.range, revision }),
+          keysOnly: op.range.keysOnly,
+        };
       }
       case "put": {
         const prev = writePut(space, op.put);
@@ -123,7 +135,10 @@ function writeDelete({ store, lessor }: KvSpace, op: DeleteOp): Version[] {
   return deleted;
 }
 
-/** Returns whether a comparison holds. On a range, it must hold for every key. For a missing key, all numbers count as 0. */
+/**
+ * Returns whether a comparison holds. On a range, it must hold for every key. For a missing key,
+ * all numbers count as 0.
+ */
 function evalCompare(store: Store, c: Compare): boolean {
   if (c.end === undefined) return test(store.get(c.key), c);
   let all = true;
@@ -152,7 +167,11 @@ function test(v: Version | undefined, c: Compare): boolean {
   }
 }
 
-function compareValues<T extends number | string | bigint>(a: T, b: T, result: Compare["result"]): boolean {
+function compareValues<T extends number | string | bigint>(
+  a: T,
+  b: T,
+  result: Compare["result"],
+): boolean {
   switch (result) {
     case "equal":
       return a === b;

@@ -8,8 +8,8 @@ import type { Version } from "./version.ts";
 export type Bytes = string;
 
 /**
- * Selects keys like etcd's range_end: a single key if `end` is undefined, otherwise the range [key, end). The `end` "\0" means
- * all keys from `key` on.
+ * Selects keys like etcd's range_end: a single key if `end` is undefined, otherwise the range [key,
+ * end). The `end` "\0" means all keys from `key` on.
  */
 export interface KeyRange {
   key: Bytes;

@@ -25,9 +25,14 @@ function run(random: Random, withFile: boolean): void {
       values.release(deleted!.slab, deleted!.bytes.length);
     }
     const some = kept[randomInt(random, kept.length || 1)];
-    if (some) assert.ok(Buffer.compare(values.read(some.slab, some.at, some.bytes.length), some.bytes) === 0, `value ${i}`);
+    if (some)
+      assert.ok(
+        Buffer.compare(values.read(some.slab, some.at, some.bytes.length), some.bytes) === 0,
+        `value ${i}`,
+      );
   }
-  for (const v of kept) assert.ok(Buffer.compare(values.read(v.slab, v.at, v.bytes.length), v.bytes) === 0);
+  for (const v of kept)
+    assert.ok(Buffer.compare(values.read(v.slab, v.at, v.bytes.length), v.bytes) === 0);
   for (const v of kept) values.release(v.slab, v.bytes.length);
   file?.flush();
   if (file) assert.equal(file.slots, 0, "unused slots are freed");
@@ -41,7 +46,14 @@ test("a store bounds the memory for its values, and frees its file slots when it
   const file = new MemorySlabFile(() => false);
   const space = { store: new Store({ file, maxResidentBytes: 2 << 20 }), lessor: new Lessor() };
   for (let i = 0; i < 4000; i++) {
-    put(space, { key: `k${i}`, value: filled(4000, i % 256), lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
+    put(space, {
+      key: `k${i}`,
+      value: filled(4000, i % 256),
+      lease: "0",
+      prevKv: false,
+      ignoreValue: false,
+      ignoreLease: false,
+    });
     file.flush();
   }
   assert.ok(file.slots >= 10, `${file.slots} slabs are in the file`);
@@ -58,7 +70,8 @@ test("memory stays bounded while no asynchronous write completes, as during a re
   });
   const inMemory = new Set(kept.map(({ slab }) => slab).filter(({ bytes }) => bytes !== undefined));
   assert.equal(inMemory.size, 5, "twice the limit, and the open slab");
-  for (const [i, { slab, at }] of kept.entries()) assert.deepEqual(values.read(slab, at, 100_000), filled(100_000, i % 256));
+  for (const [i, { slab, at }] of kept.entries())
+    assert.deepEqual(values.read(slab, at, 100_000), filled(100_000, i % 256));
 });
 
 test("a discarded store keeps its values until the snapshot that is being read from it is complete", () => {
@@ -66,7 +79,14 @@ test("a discarded store keeps its values until the snapshot that is being read f
   const fill = (byte: number) => {
     const space = { store: new Store({ file, maxResidentBytes: 2 << 20 }), lessor: new Lessor() };
     for (let i = 0; i < 2000; i++) {
-      put(space, { key: `k${i}`, value: filled(4000, byte), lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
+      put(space, {
+        key: `k${i}`,
+        value: filled(4000, byte),
+        lease: "0",
+        prevKv: false,
+        ignoreValue: false,
+        ignoreLease: false,
+      });
       file.flush();
     }
     return space.store;
@@ -75,7 +95,8 @@ test("a discarded store keeps its values until the snapshot that is being read f
   const release = old.hold();
   old.discard();
   const next = fill(2);
-  for (const v of old.export(undefined, old.revision, Infinity)) assert.deepEqual(v.bytes(), filled(4000, 1));
+  for (const v of old.export(undefined, old.revision, Infinity))
+    assert.deepEqual(v.bytes(), filled(4000, 1));
   release();
   next.discard();
   assert.equal(file.slots, 0);
@@ -85,7 +106,14 @@ test("after a compaction the live values are defragmented, and the freed memory 
   const file = new MemorySlabFile(() => false);
   const space = { store: new Store({ file, maxResidentBytes: 2 << 20 }), lessor: new Lessor() };
   const write = (key: string, byte: number) =>
-    put(space, { key, value: filled(10_000, byte), lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
+    put(space, {
+      key,
+      value: filled(10_000, byte),
+      lease: "0",
+      prevKv: false,
+      ignoreValue: false,
+      ignoreLease: false,
+    });
   // Every hundredth write creates a key that stays, and all others replace each other.
   for (let i = 0; i < 10_000; i++) {
     write(i % 100 === 0 ? `kept${i}` : "busy", i % 256);
@@ -95,7 +123,8 @@ test("after a compaction the live values are defragmented, and the freed memory 
   while (space.store.sweep(1000));
   file.flush();
   assert.ok(file.slots < 10, `${file.slots} slabs for one megabyte of values`);
-  for (let i = 0; i < 10_000; i += 100) assert.equal(space.store.get(`kept${i}`)!.bytes()[9999], i % 256);
+  for (let i = 0; i < 10_000; i += 100)
+    assert.equal(space.store.get(`kept${i}`)!.bytes()[9999], i % 256);
 });
 
 test("slabs that fail to spill to a full disk are released with their values, and are spilled once there is space", () => {

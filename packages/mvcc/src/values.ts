@@ -2,19 +2,25 @@ import { assert } from "@flotilla/base";
 import type { Bytes } from "./types.ts";
 
 /**
- * Stores values outside of the JavaScript heap, so that the garbage collector needn't visit each of them.
+ * Stores values outside of the JavaScript heap, so that the garbage collector needn't visit each of
+ * them.
  *
- * A value is appended to the open slab, which is a large byte array, and is found again by its slab and its position. To the
- * garbage collector, a slab with a thousand values is a single object. If the full slabs take more than `maxResidentBytes`, the
- * oldest ones are moved to the `SlabFile`, if there is one, and are read from there when needed.
+ * A value is appended to the open slab, which is a large byte array, and is found again by its slab
+ * and its position. To the garbage collector, a slab with a thousand values is a single object. If
+ * the full slabs take more than `maxResidentBytes`, the oldest ones are moved to the `SlabFile`, if
+ * there is one, and are read from there when needed.
  *
  * Every value must be released with `release`. Invariants:
  * 1. The bytes of a value never change.
  * 2. A slab stays in memory until the file has all of its bytes.
- * 3. `liveBytes` is the size of the values that are still in use. When it reaches zero, the slab is released.
+ * 3. `liveBytes` is the size of the values that are still in use. When it reaches zero, the slab is
+ *    released.
  */
 export interface SlabFile {
-  /** Writes a slab. `done` is called later with its file offset, or with undefined if the write failed. */
+  /**
+   * Writes a slab. `done` is called later with its file offset, or with undefined if the write
+   * failed.
+   */
   write(bytes: Uint8Array, done: (offset: number | undefined) => void): void;
   /** Synchronous version of `write`. Returns the offset. */
   writeNow(bytes: Uint8Array): number | undefined;
@@ -29,8 +35,9 @@ const MAX_RESIDENT_BYTES = 16 << 20;
 /** How many slabs from the file are kept in memory after they have been read as a whole. */
 const MAX_CACHED = 8;
 /**
- * Values are copied out of mostly empty slabs only if more than this is wasted. Without a file, all of it is memory, so less is
- * tolerated. A slab counts as mostly empty if less than a quarter of it is in use.
+ * Values are copied out of mostly empty slabs only if more than this is wasted. Without a file, all
+ * of it is memory, so less is tolerated. A slab counts as mostly empty if less than a quarter of it
+ * is in use.
  */
 const MIN_WASTE_BYTES = { withFile: 32 << 20, inMemory: 2 << 20 };
 const SPARSE = 4;
@@ -42,7 +49,9 @@ export interface Slab {
   liveBytes: number;
   /** The position in the file, once the slab has been written there. */
   offset: number | undefined;
-  /** Whether the slab may be spilled to the file. It may not during a write, or after a failed one. */
+  /**
+   * Whether the slab may be spilled to the file. It may not during a write, or after a failed one.
+   */
   state: "movable" | "writing" | "failed";
   readonly owner: Values;
 }
@@ -67,8 +76,8 @@ export class Values {
   private allocatedBytes = 0;
   private liveBytes = 0;
   /**
-   * The memory of the last slab that was moved out. The next slab reuses it, because new memory costs a page fault for every 4
-   * KB.
+   * The memory of the last slab that was moved out. The next slab reuses it, because new memory
+   * costs a page fault for every 4 KB.
    */
   private spare: Uint8Array | undefined;
   private discarded = false;
@@ -119,7 +128,8 @@ export class Values {
     slab.usedBytes += length;
     slab.liveBytes += length;
     this.liveBytes += length;
-    // At most one slab is spilled per new slab, so that a backlog after a full disk doesn't block the member.
+    // At most one slab is spilled per new slab, so that a backlog after a full disk doesn't block
+    // the member.
     if (at === 0 && this.residentBytes > 2 * this.maxResidentBytes) this.spillNow();
     this.spill();
     return slab;
@@ -130,8 +140,8 @@ export class Values {
     const bytes = slab.bytes ?? this.cache.get(slab);
     if (bytes) return bytes.subarray(at, at + length);
     assert(this.file && slab.offset !== undefined, "a slab that isn't in memory is in the file");
-    // The first read from a slab in the file reads only the value. A second one right after it suggests that many more will
-    // follow, so the whole slab is read.
+    // The first read from a slab in the file reads only the value. A second one right after it
+    // suggests that many more will follow, so the whole slab is read.
     if (this.lastMiss !== slab) {
       this.lastMiss = slab;
       return this.file.read(slab.offset + at, length);
@@ -169,7 +179,15 @@ export class Values {
     this.allocatedBytes += length;
     const bytes = length === SLAB_BYTES && this.spare ? this.spare : new Uint8Array(length);
     if (bytes === this.spare) this.spare = undefined;
-    return { bytes, sizeBytes: length, usedBytes: 0, liveBytes: 0, offset: undefined, state: "movable", owner: this };
+    return {
+      bytes,
+      sizeBytes: length,
+      usedBytes: 0,
+      liveBytes: 0,
+      offset: undefined,
+      state: "movable",
+      owner: this,
+    };
   }
 
   private sealed(slab: Slab): void {
@@ -178,7 +196,10 @@ export class Values {
     if (slab.liveBytes === 0 && slab.usedBytes > 0) this.drop(slab);
   }
 
-  /** Moves the oldest slab to the file if there are too many in memory. Only one is written at a time. */
+  /**
+   * Moves the oldest slab to the file if there are too many in memory. Only one is written at a
+   * time.
+   */
   private spill(): void {
     const { file } = this;
     if (!file || this.writing || this.residentBytes <= this.maxResidentBytes) return;
@@ -200,8 +221,9 @@ export class Values {
   }
 
   /**
-   * Moves the oldest slab to the file without waiting for the event loop. A member that restarts appends all its values in a few
-   * turns, so `spill` alone would leave them all in memory. The next slab reuses the memory of the one that was moved.
+   * Moves the oldest slab to the file without waiting for the event loop. A member that restarts
+   * appends all its values in a few turns, so `spill` alone would leave them all in memory. The
+   * next slab reuses the memory of the one that was moved.
    */
   private spillNow(): void {
     const slab = this.file && this.full.find((s) => s.state === "movable");
@@ -212,7 +234,10 @@ export class Values {
     else this.moved(slab, offset);
   }
 
-  /** Called when a write fails, e.g. on a full disk. The slab stays in memory until another write has succeeded. */
+  /**
+   * Called when a write fails, e.g. on a full disk. The slab stays in memory until another write
+   * has succeeded.
+   */
   private spillFailed(slab: Slab): void {
     slab.state = "failed";
     if (slab.liveBytes === 0) this.drop(slab);
@@ -247,8 +272,12 @@ export class Values {
   }
 }
 
-/** Returns a Buffer over the same memory. It converts strings much faster than a loop over their characters. */
-const bufferOver = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+/**
+ * Returns a Buffer over the same memory. It converts strings much faster than a loop over their
+ * characters.
+ */
+const bufferOver = (bytes: Uint8Array): Buffer =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 
 /** Returns the bytes as text with one character for each byte. */
 export const toByteString = (bytes: Uint8Array): Bytes => bufferOver(bytes).toString("latin1");

@@ -7,7 +7,10 @@ const EMPTY = new Uint8Array(0);
 export interface VersionFields {
   readonly key: Bytes;
   readonly value: Bytes | Uint8Array;
-  /** The revision of the transaction that wrote this version, and the version's position among the writes of that transaction. */
+  /**
+   * The revision of the transaction that wrote this version, and the version's position among the
+   * writes of that transaction.
+   */
   readonly mod: number;
   readonly sub: number;
   readonly create: number;
@@ -18,8 +21,8 @@ export interface VersionFields {
 }
 
 /**
- * One version of a key. Deleting a key adds a version that is a tombstone. Each version links to the previous one. The value is
- * stored in a slab (`values.ts`).
+ * One version of a key. Deleting a key adds a version that is a tombstone. Each version links to
+ * the previous one. The value is stored in a slab (`values.ts`).
  */
 export class Version implements VersionFields {
   readonly key: Bytes;
@@ -48,7 +51,10 @@ export class Version implements VersionFields {
     this.at = this.slab.usedBytes - this.size;
   }
 
-  /** Returns a view of the value. It must be used immediately, because the next write may move the value. */
+  /**
+   * Returns a view of the value. It must be used immediately, because the next write may move the
+   * value.
+   */
   bytes(): Uint8Array {
     return this.size === 0 ? EMPTY : this.slab.owner.read(this.slab, this.at, this.size);
   }

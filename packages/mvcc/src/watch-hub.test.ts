@@ -18,7 +18,11 @@ function listen(hub: WatchHub, start: number): number[] {
   const got: number[] = [];
   hub.watch(
     { ...ALL, start },
-    { writable: () => true, events: (_watcher, versions) => got.push(...versions.map((v) => v.mod)), compacted: () => assert.fail() },
+    {
+      writable: () => true,
+      events: (_watcher, versions) => got.push(...versions.map((v) => v.mod)),
+      compacted: () => assert.fail(),
+    },
   );
   return got;
 }

@@ -9,13 +9,22 @@ export interface WatchSpec extends KeyRange {
   readonly noDelete: boolean;
 }
 
-/** Receives a watcher's events. `events` and `compacted` are only called during `publish` or `catchUp`. */
+/**
+ * Receives a watcher's events. `events` and `compacted` are only called during `publish` or
+ * `catchUp`.
+ */
 export interface WatchSink {
   /** Backpressure: false while the receiver has not consumed earlier events. */
   writable(): boolean;
-  /** Delivers all new matching versions up to some revision. The versions of one revision are never split. */
+  /**
+   * Delivers all new matching versions up to some revision. The versions of one revision are never
+   * split.
+   */
   events(watcher: Watcher, versions: Version[]): void;
-  /** Called when a compaction has removed events that the watcher still needs. The watcher is canceled. */
+  /**
+   * Called when a compaction has removed events that the watcher still needs. The watcher is
+   * canceled.
+   */
   compacted(watcher: Watcher, revision: number): void;
 }
 
@@ -29,15 +38,21 @@ export interface Watcher {
   batch: Version[];
 }
 
-/** How much one step of a lagging watcher may do: the number of versions to read and of bytes to send. */
+/**
+ * How much one step of a lagging watcher may do: the number of versions to read and of bytes to
+ * send.
+ */
 const MAX_CATCH_UP_VERSIONS = 2048;
 const MAX_CATCH_UP_BYTES = 1 << 20;
 
 /**
- * Delivers events to watchers in order, without gaps or duplicates, like etcd's watchableStore. Invariants:
+ * Delivers events to watchers in order, without gaps or duplicates, like etcd's watchableStore.
+ * Invariants:
  * 1. A synced watcher has received everything up to `published`.
- * 2. An unsynced ("behind") watcher gets its events only from the store's history, starting at revision `next`.
- * 3. The hub queues nothing. A slow receiver becomes unsynced and later catches up from the history.
+ * 2. An unsynced ("behind") watcher gets its events only from the store's history, starting at
+ *    revision `next`.
+ * 3. The hub queues nothing. A slow receiver becomes unsynced and later catches up from the
+ *    history.
  */
 export class WatchHub {
   private store: Store;
@@ -104,7 +119,10 @@ export class WatchHub {
     }
   }
 
-  /** Moves each lagging watcher forward by one limited step. Returns true if at least one of them can continue immediately. */
+  /**
+   * Moves each lagging watcher forward by one limited step. Returns true if at least one of them
+   * can continue immediately.
+   */
   catchUp(): boolean {
     let more = false;
     for (const w of this.behind) {
@@ -120,7 +138,10 @@ export class WatchHub {
     return more;
   }
 
-  /** Called when a newer snapshot has replaced the store. All watchers continue from the new store's history. */
+  /**
+   * Called when a newer snapshot has replaced the store. All watchers continue from the new store's
+   * history.
+   */
   rebase(store: Store): void {
     for (const w of [...this.ranges, ...[...this.byKey.values()].flatMap((set) => [...set])]) {
       this.unsync(w);
@@ -140,7 +161,10 @@ export class WatchHub {
     let bytes = 0;
     for (let seen = 0, v = history.at(at); v; v = history.at(++at), seen++) {
       // The events of one revision must be delivered together.
-      if ((seen >= MAX_CATCH_UP_VERSIONS || bytes >= MAX_CATCH_UP_BYTES) && v.mod !== history.at(at - 1)?.mod) {
+      if (
+        (seen >= MAX_CATCH_UP_VERSIONS || bytes >= MAX_CATCH_UP_BYTES) &&
+        v.mod !== history.at(at - 1)?.mod
+      ) {
         last = v.mod - 1;
         break;
       }
@@ -181,4 +205,5 @@ function collect(w: Watcher, v: Version, touched: Watcher[]): void {
   w.batch.push(v);
 }
 
-const requested = ({ spec }: Watcher, v: Version) => (isTombstone(v) ? !spec.noDelete : !spec.noPut);
+const requested = ({ spec }: Watcher, v: Version) =>
+  isTombstone(v) ? !spec.noDelete : !spec.noPut;

@@ -20,11 +20,17 @@ const load = async (...entries: TestEntry[]) => {
 };
 const store = new ImageStore(join(dir, "store"), {} as never);
 
-test("archives of docker save (with files or links) and OCI layouts become images", { skip }, async () => {
+test("archives of docker save (with files or links) and OCI layouts become images", {
+  skip,
+}, async () => {
   const layer = await createLayer(["app", "text"]);
   const image = createTestImage([layer], { Cmd: ["/app"] });
-  const blobs = [...image.blobs].map(([digest, data]): TestEntry => [`blobs/${digest.replace(":", "/")}`, data]);
-  const saved = [{ Config: "c.json", RepoTags: ["docker.io/library/saved:1", "also"], Layers: ["b/layer.tar"] }];
+  const blobs = [...image.blobs].map(
+    ([digest, data]): TestEntry => [`blobs/${digest.replace(":", "/")}`, data],
+  );
+  const saved = [
+    { Config: "c.json", RepoTags: ["docker.io/library/saved:1", "also"], Layers: ["b/layer.tar"] },
+  ];
   const loaded = await load(
     ["c.json", image.blobs.get(image.id)],
     ["a/layer.tar", layer],
@@ -36,11 +42,21 @@ test("archives of docker save (with files or links) and OCI layouts become image
     [["saved:1", image.id], ["also:latest", image.id]], // biome-ignore format: a table
   );
   const annotations = { "org.opencontainers.image.ref.name": "layout:2" };
-  const index = JSON.stringify({ manifests: [{ digest: computeDigest(image.manifest), size: image.manifest.length, annotations }] });
-  const manifest: TestEntry = [`blobs/${computeDigest(image.manifest).replace(":", "/")}`, image.manifest];
+  const index = JSON.stringify({
+    manifests: [
+      { digest: computeDigest(image.manifest), size: image.manifest.length, annotations },
+    ],
+  });
+  const manifest: TestEntry = [
+    `blobs/${computeDigest(image.manifest).replace(":", "/")}`,
+    image.manifest,
+  ];
   const [laidOut] = await load(["index.json", index], manifest, ...blobs);
   assert.deepEqual([laidOut!.name, laidOut!.config.cmd], ["layout:2", ["/app"]]);
-  assert.equal(readFileSync(locate(store.layersOf(store.find("layout:2")!), "/app")!, "utf8"), "text");
+  assert.equal(
+    readFileSync(locate(store.layersOf(store.find("layout:2")!), "/app")!, "utf8"),
+    "text",
+  );
 });
 
 test("a directory is packed into an image archive", { skip }, async () => {
@@ -48,19 +64,41 @@ test("a directory is packed into an image archive", { skip }, async () => {
   mkdirSync(join(source, "bin"), { recursive: true });
   writeFileSync(join(source, "bin/app"), "text");
   const archive = join(dir, "packed.tar");
-  await packDirectory(source, { name: "packed:3", cmd: ["/bin/app"], env: { A: "b" } }, archive, process.arch);
+  await packDirectory(
+    source,
+    { name: "packed:3", cmd: ["/bin/app"], env: { A: "b" } },
+    archive,
+    process.arch,
+  );
   const [image] = await loadArchive(store, archive, process.arch);
-  assert.deepEqual([image!.name, image!.config.cmd, image!.config.env], ["packed:3", ["/bin/app"], ["A=b"]]);
+  assert.deepEqual(
+    [image!.name, image!.config.cmd, image!.config.env],
+    ["packed:3", ["/bin/app"], ["A=b"]],
+  );
   assert.equal(readFileSync(locate(store.layersOf(image!), "/bin/app")!, "utf8"), "text");
 });
 
-test("a file that isn't an image archive is rejected, and its symlinks can't read other files", { skip }, async () => {
-  await assert.rejects(load(["bin/sh"]), /is not an image archive; to import a plain root file system, run: flotilla image add/);
+test("a file that isn't an image archive is rejected, and its symlinks can't read other files", {
+  skip,
+}, async () => {
+  await assert.rejects(
+    load(["bin/sh"]),
+    /is not an image archive; to import a plain root file system, run: flotilla image add/,
+  );
   const saved = JSON.stringify([{ Config: "c.json", RepoTags: ["x"], Layers: [] }]);
   await assert.rejects(
-    load([{ name: "c.json", type: "symlink", linkname: "/etc/hostname" }], ["manifest.json", saved]),
+    load(
+      [{ name: "c.json", type: "symlink", linkname: "/etc/hostname" }],
+      ["manifest.json", saved],
+    ),
     /the archive has no c.json/,
   );
-  writeFileSync(join(dir, "text"), "no tar at all, but longer than the five hundred and twelve bytes of a header. ".repeat(9));
-  await assert.rejects(loadArchive(store, join(dir, "text"), process.arch), /is not an image archive/);
+  writeFileSync(
+    join(dir, "text"),
+    "no tar at all, but longer than the five hundred and twelve bytes of a header. ".repeat(9),
+  );
+  await assert.rejects(
+    loadArchive(store, join(dir, "text"), process.arch),
+    /is not an image archive/,
+  );
 });

@@ -24,10 +24,17 @@ interface ArchiveImage {
 }
 
 /**
- * Imports the images in an archive from `docker save`, or an OCI layout as written by skopeo and buildah. @throws ImageError
+ * Imports the images in an archive from `docker save`, or an OCI layout as written by skopeo and
+ * buildah.
+ * @throws ImageError
  * @param unnamed the name for an untagged image. Without it, such an image is rejected.
  */
-export async function loadArchive(store: ImageStore, file: string, arch: string, unnamed?: string): Promise<StoredImage[]> {
+export async function loadArchive(
+  store: ImageStore,
+  file: string,
+  arch: string,
+  unnamed?: string,
+): Promise<StoredImage[]> {
   const release = await store.holdLayers();
   try {
     const dir = mkdtempSync(join(store.dir, "load-"));
@@ -41,43 +48,83 @@ export async function loadArchive(store: ImageStore, file: string, arch: string,
   }
 }
 
-async function loadFrom(store: ImageStore, dir: string, file: string, arch: string, unnamed?: string): Promise<StoredImage[]> {
+async function loadFrom(
+  store: ImageStore,
+  dir: string,
+  file: string,
+  arch: string,
+  unnamed?: string,
+): Promise<StoredImage[]> {
   try {
     await unpackLayer(await openArchive(file), dir);
   } catch (error) {
-    throw new ImageError("invalid", `${file} is not an image archive: ${(error as Error).message}`, { cause: error });
+    throw new ImageError(
+      "invalid",
+      `${file} is not an image archive: ${(error as Error).message}`,
+      { cause: error },
+    );
   }
   const images: StoredImage[] = [];
-  for (const packed of contentsOf(dir, arch, file, unnamed)) images.push(...(await add(store, dir, packed)));
+  for (const packed of contentsOf(dir, arch, file, unnamed))
+    images.push(...(await add(store, dir, packed)));
   return images;
 }
 
-async function add(store: ImageStore, dir: string, { names, config, layers }: ArchiveImage): Promise<StoredImage[]> {
+async function add(
+  store: ImageStore,
+  dir: string,
+  { names, config, layers }: ArchiveImage,
+): Promise<StoredImage[]> {
   const text = read(dir, config);
   const settings = parseImageConfig(text);
-  if (settings.diffIds.length !== layers.length) throw new ImageError("invalid", "the archive lacks layers of its image");
+  if (settings.diffIds.length !== layers.length)
+    throw new ImageError("invalid", "the archive lacks layers of its image");
   for (const [diffId, layer] of zip(settings.diffIds, layers)) {
-    await store.ensureLayer(diffId, (target) => unpackChecked(pathInArchive(dir, layer), diffId, target));
+    await store.ensureLayer(diffId, (target) =>
+      unpackChecked(pathInArchive(dir, layer), diffId, target),
+    );
   }
   const id = `sha256:${createHash("sha256").update(text).digest("hex")}`;
   return names.map((name) => {
-    const image = { name: canonicalName(name), id, repoDigest: "", config: settings, ...store.stackOf(settings.diffIds) };
+    const image = {
+      name: canonicalName(name),
+      id,
+      repoDigest: "",
+      config: settings,
+      ...store.stackOf(settings.diffIds),
+    };
     store.save(image);
     return image;
   });
 }
 
-function contentsOf(dir: string, arch: string, file: string, unnamed: string | undefined): ArchiveImage[] {
+function contentsOf(
+  dir: string,
+  arch: string,
+  file: string,
+  unnamed: string | undefined,
+): ArchiveImage[] {
   if (existsSync(join(dir, "manifest.json"))) {
-    const images = JSON.parse(read(dir, "manifest.json")) as { Config: string; RepoTags: string[] | null; Layers: string[] }[];
+    const images = JSON.parse(read(dir, "manifest.json")) as {
+      Config: string;
+      RepoTags: string[] | null;
+      Layers: string[];
+    }[];
     return images.map(({ Config, RepoTags, Layers }) => {
       const names = RepoTags?.length ? RepoTags : unnamed === undefined ? [] : [unnamed];
-      if (names.length === 0) throw new ImageError("invalid", `${file}: an image in it has no name; save it by its name, not by its id`);
+      if (names.length === 0)
+        throw new ImageError(
+          "invalid",
+          `${file}: an image in it has no name; save it by its name, not by its id`,
+        );
       return { names, config: Config, layers: Layers };
     });
   }
   if (!existsSync(join(dir, "index.json"))) {
-    throw new ImageError("invalid", `${file} is not an image archive; to import a plain root file system, run: flotilla image add`);
+    throw new ImageError(
+      "invalid",
+      `${file} is not an image archive; to import a plain root file system, run: flotilla image add`,
+    );
   }
   return layoutImages(dir, arch, file, unnamed);
 }
@@ -87,23 +134,42 @@ interface LayoutEntry {
   annotations?: Record<string, string>;
 }
 
-function layoutImages(dir: string, arch: string, file: string, unnamed: string | undefined): ArchiveImage[] {
+function layoutImages(
+  dir: string,
+  arch: string,
+  file: string,
+  unnamed: string | undefined,
+): ArchiveImage[] {
   const blob = (digest: string) => `blobs/${digest.replace(":", "/")}`;
   const { manifests } = JSON.parse(read(dir, "index.json")) as { manifests: LayoutEntry[] };
   return manifests.map(({ digest, annotations }) => {
-    const name = annotations?.["io.containerd.image.name"] ?? annotations?.["org.opencontainers.image.ref.name"] ?? unnamed;
-    if (!name) throw new ImageError("invalid", `${file}: an image in it has no name (annotation org.opencontainers.image.ref.name)`);
+    const name =
+      annotations?.["io.containerd.image.name"] ??
+      annotations?.["org.opencontainers.image.ref.name"] ??
+      unnamed;
+    if (!name)
+      throw new ImageError(
+        "invalid",
+        `${file}: an image in it has no name (annotation org.opencontainers.image.ref.name)`,
+      );
     let parsed = parseManifest(read(dir, blob(digest)));
-    if (parsed.kind === "index") parsed = parseManifest(read(dir, blob(choosePlatform(parsed.manifests, getPlatform(arch)).digest)));
+    if (parsed.kind === "index")
+      parsed = parseManifest(
+        read(dir, blob(choosePlatform(parsed.manifests, getPlatform(arch)).digest)),
+      );
     if (parsed.kind === "index") throw new ImageError("invalid", `${file}: an index of indexes`);
     const { config, layers } = parsed.manifest;
-    return { names: [name], config: blob(config.digest), layers: layers.map((layer) => blob(layer.digest)) };
+    return {
+      names: [name],
+      config: blob(config.digest),
+      layers: layers.map((layer) => blob(layer.digest)),
+    };
   });
 }
 
 /**
- * Returns the path of a file in the archive. Symlinks are resolved relative to the archive's root, because old Docker versions store
- * duplicate layers as symlinks.
+ * Returns the path of a file in the archive. Symlinks are resolved relative to the archive's root,
+ * because old Docker versions store duplicate layers as symlinks.
  */
 function pathInArchive(dir: string, path: string): string {
   const file = join(dir, resolveInside(path, createLinkReader(dir)));

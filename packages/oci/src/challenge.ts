@@ -1,6 +1,6 @@
 /**
- * One challenge of a WWW-Authenticate header (RFC 9110, section 11.6.1). The scheme and the names of parameters are in lower
- * case.
+ * One challenge of a WWW-Authenticate header (RFC 9110, section 11.6.1). The scheme and the names
+ * of parameters are in lower case.
  */
 export interface Challenge {
   scheme: string;
@@ -11,7 +11,10 @@ const TOKEN = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";
 const PARAMETER = new RegExp(`^(${TOKEN})\\s*=\\s*(?:"((?:[^"\\\\]|\\\\.)*)"|(${TOKEN}))`);
 const SCHEME = new RegExp(`^(${TOKEN})(?=\\s|,|$)`);
 
-/** Parses a header with one or more challenges. They are separated by commas, as their parameters are. */
+/**
+ * Parses a header with one or more challenges. They are separated by commas, as their parameters
+ * are.
+ */
 export function parseChallenges(header: string): Challenge[] {
   const challenges: Challenge[] = [];
   for (let rest = header.replace(/^[\s,]+/, ""); rest !== ""; rest = rest.replace(/^[\s,]+/, "")) {

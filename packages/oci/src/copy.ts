@@ -1,12 +1,22 @@
 import { constants } from "node:fs";
-import { chmod, copyFile, lchown, link, lstat, lutimes, mkdir, readlink, symlink } from "node:fs/promises";
+import {
+  chmod,
+  copyFile,
+  lchown,
+  link,
+  lstat,
+  lutimes,
+  mkdir,
+  readlink,
+  symlink,
+} from "node:fs/promises";
 import { join } from "node:path";
 import { run } from "@flotilla/process/command.ts";
 import { locate, namesIn } from "./stack.ts";
 
 /**
- * Copies the merged view of a layer stack (topmost first) into the empty directory `target`. This is the fallback where overlayfs can't be
- * mounted. Uses reflinks if the file system supports them.
+ * Copies the merged view of a layer stack (topmost first) into the empty directory `target`. This
+ * is the fallback where overlayfs can't be mounted. Uses reflinks if the file system supports them.
  */
 export async function copyStack(layers: readonly string[], target: string): Promise<void> {
   /** The first copy of each hard-linked file, by device and inode. */

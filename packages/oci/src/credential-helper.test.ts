@@ -13,12 +13,20 @@ test("credential helpers are invoked as Docker does, with the config file's auth
     https://index.docker.io/v1/) echo '{"Username": "<token>", "Secret": "refresh"}';;
     *) echo "credentials not found in native keychain"; exit 1;;
   esac`;
-  writeFileSync(join(dir, "docker-credential-test"), `#!/bin/sh\n[ "$1" = get ] || exit 2\n${response}\n`, { mode: 0o755 });
+  writeFileSync(
+    join(dir, "docker-credential-test"),
+    `#!/bin/sh\n[ "$1" = get ] || exit 2\n${response}\n`,
+    { mode: 0o755 },
+  );
   const file = join(dir, "config.json");
   const auths = { "other.example": { username: "from", password: "file" } };
   writeFileSync(
     file,
-    JSON.stringify({ auths, credHelpers: { "registry.example:5000": "test", "broken.example": "missing" }, credsStore: "test" }),
+    JSON.stringify({
+      auths,
+      credHelpers: { "registry.example:5000": "test", "broken.example": "missing" },
+      credsStore: "test",
+    }),
   );
   process.env["PATH"] = `${dir}:${path}`;
   try {

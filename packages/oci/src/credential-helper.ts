@@ -6,10 +6,14 @@ const TIMEOUT_MS = 30_000;
 const MAX_OUTPUT_BYTES = 64 * 1024;
 
 /**
- * Gets registry credentials from a Docker credential helper: a binary `docker-credential-<name>` on the PATH that reads the registry
- * address on stdin and prints JSON. Returns undefined if it has no credentials or can't be run.
+ * Gets registry credentials from a Docker credential helper: a binary `docker-credential-<name>` on
+ * the PATH that reads the registry address on stdin and prints JSON. Returns undefined if it has no
+ * credentials or can't be run.
  */
-export async function credentialsFromHelper(name: string, server: string): Promise<Credentials | undefined> {
+export async function credentialsFromHelper(
+  name: string,
+  server: string,
+): Promise<Credentials | undefined> {
   if (!/^[\w.-]+$/.test(name)) return undefined;
   const options = { stdin: server, timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES };
   return run([`docker-credential-${name}`, "get"], options).then(parseOutput, () => undefined);
@@ -27,6 +31,7 @@ function parseOutput(text: string): Credentials | undefined {
       registryToken: "",
     };
   } catch {
-    return undefined; // the helper is missing or has no login for this registry, so the pull is tried without it
+    // The helper is missing or has no login for this registry, so the pull is tried without it.
+    return undefined;
   }
 }

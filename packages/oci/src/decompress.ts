@@ -6,10 +6,16 @@ import { createGunzip, createZstdDecompress } from "node:zlib";
 
 const GZIP = "1f8b";
 const ZSTD = "28b52ffd";
-/** Each output chunk is a round trip to the thread pool. On a busy host, many small ones would take several times as long. */
+/**
+ * Each output chunk is a round trip to the thread pool. On a busy host, many small ones would take
+ * several times as long.
+ */
 const OUTPUT_BYTES = 1024 * 1024;
 
-/** Opens a file and decompresses it if necessary. The format is detected from the magic bytes, because media types aren't always right. */
+/**
+ * Opens a file and decompresses it if necessary. The format is detected from the magic bytes,
+ * because media types aren't always right.
+ */
 export async function openArchive(file: string): Promise<Readable> {
   const handle = await open(file);
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(4), 0, 4, 0);
@@ -27,7 +33,10 @@ function into(source: Readable, transform: Transform): Readable {
   return source.pipe(transform);
 }
 
-/** Returns a stream with the same data, and a function for the digest of everything that was read from it. */
+/**
+ * Returns a stream with the same data, and a function for the digest of everything that was read
+ * from it.
+ */
 export function hashStream(source: Readable): { stream: Readable; digest: () => string } {
   const hash = createHash("sha256");
   async function* through() {
@@ -36,5 +45,8 @@ export function hashStream(source: Readable): { stream: Readable; digest: () => 
       yield chunk;
     }
   }
-  return { stream: Readable.from(through(), { objectMode: false }), digest: () => `sha256:${hash.digest("hex")}` };
+  return {
+    stream: Readable.from(through(), { objectMode: false }),
+    digest: () => `sha256:${hash.digest("hex")}`,
+  };
 }

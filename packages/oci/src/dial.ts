@@ -18,13 +18,19 @@ export function dialDirectly(proxies: Proxies): Dial {
   return (host, port, secure) => {
     const proxy = proxyFor(host, port, secure, proxies);
     if (!proxy) return opened(connect({ host, port }), "connect");
-    const at = { host: proxy.hostname, port: Number(proxy.port) || (proxy.protocol === "https:" ? 443 : 80) };
-    const socket = proxy.protocol === "https:" ? connectTls({ ...at, servername: at.host }) : connect(at);
+    const at = {
+      host: proxy.hostname,
+      port: Number(proxy.port) || (proxy.protocol === "https:" ? 443 : 80),
+    };
+    const socket =
+      proxy.protocol === "https:" ? connectTls({ ...at, servername: at.host }) : connect(at);
     const login = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
     const headers: Record<string, string> = proxy.username
       ? { "proxy-authorization": `Basic ${Buffer.from(login).toString("base64")}` }
       : {};
-    return opened(socket, proxy.protocol === "https:" ? "secureConnect" : "connect").then((open) => openTunnel(open, host, port, headers));
+    return opened(socket, proxy.protocol === "https:" ? "secureConnect" : "connect").then((open) =>
+      openTunnel(open, host, port, headers),
+    );
   };
 }
 
@@ -34,10 +40,15 @@ export function dialDirectly(proxies: Proxies): Dial {
  */
 export function dialThrough(unixSocket: string): Dial {
   return (host, port, secure) =>
-    opened(connect(unixSocket), "connect").then((socket) => openTunnel(socket, host, port, { "flotilla-secure": String(secure) }));
+    opened(connect(unixSocket), "connect").then((socket) =>
+      openTunnel(socket, host, port, { "flotilla-secure": String(secure) }),
+    );
 }
 
-/** Returns a Dial whose connections are closed when the signal aborts. Later dials fail, so that a pull stops instead of retrying. */
+/**
+ * Returns a Dial whose connections are closed when the signal aborts. Later dials fail, so that a
+ * pull stops instead of retrying.
+ */
 export function untilAborted(dial: Dial, signal: AbortSignal): Dial {
   const cancelled = () => new ImageError("unavailable", "context canceled");
   return async (host, port, secure) => {
@@ -64,15 +75,29 @@ function opened(socket: Socket, event: "connect" | "secureConnect"): Promise<Soc
 }
 
 /** Opens a tunnel through a proxy with HTTP CONNECT (RFC 9110, section 9.3.6). */
-function openTunnel(socket: Socket, host: string, port: number, headers: Record<string, string>): Promise<Duplex> {
+function openTunnel(
+  socket: Socket,
+  host: string,
+  port: number,
+  headers: Record<string, string>,
+): Promise<Duplex> {
   const target = `${host.includes(":") ? `[${host}]` : host}:${port}`;
   return new Promise((resolve, reject) => {
-    const call = request({ method: "CONNECT", path: target, headers: { host: target, ...headers }, createConnection: () => socket });
+    const call = request({
+      method: "CONNECT",
+      path: target,
+      headers: { host: target, ...headers },
+      createConnection: () => socket,
+    });
     call.once("error", reject);
     call.once("connect", (reply: IncomingMessage, tunnel: Duplex, head: Buffer) => {
       if (reply.statusCode !== 200) {
         tunnel.destroy();
-        return reject(new Error(`the proxy does not connect to ${target}: ${reply.statusCode} ${reply.statusMessage}`));
+        return reject(
+          new Error(
+            `the proxy does not connect to ${target}: ${reply.statusCode} ${reply.statusMessage}`,
+          ),
+        );
       }
       if (head.length > 0) tunnel.unshift(head);
       resolve(tunnel);

@@ -21,7 +21,10 @@ export interface Credentials {
 }
 
 /** Returns the entries whose registry and path match an image, the most specific one first. */
-export function matchingAuths(image: string, auths: readonly (readonly [server: string, auth: DockerAuth])[]) {
+export function matchingAuths(
+  image: string,
+  auths: readonly (readonly [server: string, auth: DockerAuth])[],
+) {
   const reference = parseImageReference(image);
   if (!reference) return [];
   const target = `${reference.registry}/${reference.repository}`;
@@ -37,7 +40,9 @@ function normalize(server: string): string {
 }
 
 export function toCredentials(auth: DockerAuth): Credentials {
-  const [user = "", ...password] = auth.auth ? Buffer.from(auth.auth, "base64").toString("utf8").split(":") : [];
+  const [user = "", ...password] = auth.auth
+    ? Buffer.from(auth.auth, "base64").toString("utf8").split(":")
+    : [];
   return {
     username: auth.username ?? user,
     password: auth.password ?? password.join(":"),

@@ -8,12 +8,16 @@ import type { Descriptor } from "./manifest.ts";
 import { retrying } from "./retry.ts";
 
 const MAX_ATTEMPTS = 5;
-/** Received data is written in batches of this size. On a busy host, every write may have to wait for the CPU. */
+/**
+ * Received data is written in batches of this size. On a busy host, every write may have to wait
+ * for the CPU.
+ */
 const BATCH_BYTES = 1024 * 1024;
 
 /**
- * Downloads a blob to `file`, resuming an earlier attempt, even by another process. When this resolves, the file is complete and its digest
- * has been verified. @throws ImageError
+ * Downloads a blob to `file`, resuming an earlier attempt, even by another process. When this
+ * resolves, the file is complete and its digest has been verified.
+ * @throws ImageError
  */
 export async function download(
   clock: Clock,
@@ -42,7 +46,10 @@ export async function download(
       try {
         for await (const batch of inBatches(reply.body as AsyncIterable<Buffer>)) {
           if (state.offset + batch.length > size)
-            throw new ImageError("invalid", `${digest} is larger than the ${size} bytes it should have`);
+            throw new ImageError(
+              "invalid",
+              `${digest} is larger than the ${size} bytes it should have`,
+            );
           state.hash.update(batch);
           await handle.appendFile(batch);
           state.offset += batch.length;
@@ -51,12 +58,20 @@ export async function download(
       } catch (error) {
         if (state.offset > before) progressed();
         if (error instanceof ImageError || isDiskError(error)) throw error;
-        throw new TransientError(`failed to copy ${digest}: ${(error as Error).message}`, undefined, { cause: error });
+        throw new TransientError(
+          `failed to copy ${digest}: ${(error as Error).message}`,
+          undefined,
+          { cause: error },
+        );
       }
       if (state.offset < size) throw new TransientError(`failed to copy ${digest}: unexpected EOF`);
     });
     const found = `sha256:${state.hash.digest("hex")}`;
-    if (found !== digest) throw new ImageError("invalid", `unexpected commit digest ${found}, expected ${digest}: failed precondition`);
+    if (found !== digest)
+      throw new ImageError(
+        "invalid",
+        `unexpected commit digest ${found}, expected ${digest}: failed precondition`,
+      );
   } catch (error) {
     // A corrupt file is removed, while an incomplete one can be resumed later.
     if (error instanceof ImageError && error.kind === "invalid") await rm(file, { force: true });
@@ -66,7 +81,10 @@ export async function download(
   }
 }
 
-/** Coalesces small chunks into batches. If the source fails, the data received so far is yielded first. */
+/**
+ * Coalesces small chunks into batches. If the source fails, the data received so far is yielded
+ * first.
+ */
 async function* inBatches(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let chunks: Buffer[] = [];
   let bytes = 0;
@@ -87,7 +105,11 @@ async function* inBatches(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer>
   if (failure) throw failure.error;
 }
 
-async function resume(handle: FileHandle, file: string, size: number): Promise<{ offset: number; hash: Hash }> {
+async function resume(
+  handle: FileHandle,
+  file: string,
+  size: number,
+): Promise<{ offset: number; hash: Hash }> {
   const hash = createHash("sha256");
   const { size: offset } = await handle.stat();
   if (offset > size) {
@@ -99,4 +121,5 @@ async function resume(handle: FileHandle, file: string, size: number): Promise<{
 }
 
 /** Whether this is a disk error, which a retry wouldn't fix. */
-const isDiskError = (error: unknown): boolean => ["ENOSPC", "EDQUOT", "EIO", "EROFS"].includes((error as NodeJS.ErrnoException).code ?? "");
+const isDiskError = (error: unknown): boolean =>
+  ["ENOSPC", "EDQUOT", "EIO", "EROFS"].includes((error as NodeJS.ErrnoException).code ?? "");

@@ -1,8 +1,17 @@
-// Images that try to break out while they are pulled and unpacked. Those that attack when a container starts are in
-// services/container-runtime/src/testing/hostile-pods.ts.
+// Images that try to break out while they are pulled and unpacked. Those that attack when a
+// container starts are in services/container-runtime/src/testing/hostile-pods.ts.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { chmodSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -43,7 +52,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** Lists all files under a directory without following symlinks, unlike Node's recursive readdir. */
+/**
+ * Lists all files under a directory without following symlinks, unlike Node's recursive readdir.
+ */
 function filesIn(dir: string): string[] {
   return readdirSync(dir, { withFileTypes: true }).flatMap((entry) => {
     const path = join(dir, entry.name);
@@ -57,7 +68,11 @@ function stateOutsideLayer(): unknown {
     const { mode, uid, gid, nlink, ctimeMs, size } = lstatSync(name);
     return { name, mode, uid, gid, nlink, ctimeMs, size };
   });
-  return { siblings: readdirSync(dir).sort(), fileStats, capabilities: spawnSync("getcap", ["-r", outside], { encoding: "utf8" }).stdout };
+  return {
+    siblings: readdirSync(dir).sort(),
+    fileStats,
+    capabilities: spawnSync("getcap", ["-r", outside], { encoding: "utf8" }).stdout,
+  };
 }
 
 for (const { name, entries, refused, shows } of HOSTILE_LAYERS) {
@@ -68,7 +83,8 @@ for (const { name, entries, refused, shows } of HOSTILE_LAYERS) {
     if (refused) await assert.rejects(unpacking, refused);
     else await unpacking;
     assert.deepEqual(stateOutsideLayer(), before);
-    for (const [path, text] of Object.entries(shows ?? {})) assert.equal(readFileSync(join(dir, "layer", path), "utf8"), text);
+    for (const [path, text] of Object.entries(shows ?? {}))
+      assert.equal(readFileSync(join(dir, "layer", path), "utf8"), text);
     const devices = filesIn(join(dir, "layer")).filter((path) => {
       const stats = lstatSync(path);
       return stats.isBlockDevice() || (stats.isCharacterDevice() && stats.rdev !== 0);
@@ -91,10 +107,17 @@ for (const { name, misbehave, refused } of HOSTILE_REGISTRIES) {
     };
     const registriesFile = join(dir, "registries.yaml");
     writeFileSync(registriesFile, `mirrors: {${REGISTRY}: {endpoint: ["http://${REGISTRY}"]}}`);
-    const config = { registriesFile, dockerConfigFile: join(dir, "config.json"), arch: process.arch };
+    const config = {
+      registriesFile,
+      dockerConfigFile: join(dir, "config.json"),
+      arch: process.arch,
+    };
     const secret = { username: "me", password: "secret", identityToken: "", registryToken: "" };
     const store = new ImageStore(join(dir, "store"), instantClock);
-    await assert.rejects(pullImage(store, { clock: instantClock, dial }, config, `${REGISTRY}/app:1`, secret), refused);
+    await assert.rejects(
+      pullImage(store, { clock: instantClock, dial }, config, `${REGISTRY}/app:1`, secret),
+      refused,
+    );
     registry.close();
     assert.deepEqual(
       [...hosts].filter((host) => host !== REGISTRY && host !== OTHER),

@@ -1,7 +1,13 @@
 import { readFileSync } from "node:fs";
 import { type IncomingMessage, request } from "node:http";
 import type { Duplex } from "node:stream";
-import { connect as connectTls, createSecureContext, getCACertificates, type SecureContext, type TLSSocket } from "node:tls";
+import {
+  connect as connectTls,
+  createSecureContext,
+  getCACertificates,
+  type SecureContext,
+  type TLSSocket,
+} from "node:tls";
 import type { Dial } from "./dial.ts";
 import { ImageError, TransientError } from "./errors.ts";
 import type { TlsOptions } from "./registries.ts";
@@ -26,8 +32,15 @@ export interface HttpResponse {
 const IDLE_TIMEOUT_MS = 60_000;
 const MAX_TEXT_BYTES = 8 * 1024 * 1024;
 
-/** Sends one request on a new connection. @throws TransientError if there is no response */
-export async function send(dial: Dial, url: URL, { method = "GET", headers = {}, body, tls }: HttpRequest): Promise<HttpResponse> {
+/**
+ * Sends one request on a new connection.
+ * @throws TransientError if there is no response
+ */
+export async function send(
+  dial: Dial,
+  url: URL,
+  { method = "GET", headers = {}, body, tls }: HttpRequest,
+): Promise<HttpResponse> {
   const secure = url.protocol === "https:";
   const host = url.hostname.replace(/^\[|\]$/g, "");
   const failed = (error: Error) =>
@@ -48,9 +61,17 @@ export async function send(dial: Dial, url: URL, { method = "GET", headers = {},
       headers: { host: url.host, connection: "close", "user-agent": "flotilla", ...headers },
       createConnection: () => socket,
     });
-    call.setTimeout(IDLE_TIMEOUT_MS, () => call.destroy(new Error(`no data for ${IDLE_TIMEOUT_MS / 1000} s`)));
+    call.setTimeout(IDLE_TIMEOUT_MS, () =>
+      call.destroy(new Error(`no data for ${IDLE_TIMEOUT_MS / 1000} s`)),
+    );
     call.once("response", (reply) =>
-      resolve({ url, status: reply.statusCode ?? 0, statusText: reply.statusMessage ?? "", headers: reply.headers, body: reply }),
+      resolve({
+        url,
+        status: reply.statusCode ?? 0,
+        statusText: reply.statusMessage ?? "",
+        headers: reply.headers,
+        body: reply,
+      }),
     );
     call.on("error", (error) => reject(failed(error)));
     call.end(body);
@@ -59,11 +80,16 @@ export async function send(dial: Dial, url: URL, { method = "GET", headers = {},
 
 let defaultContext: SecureContext | undefined;
 
-/** Returns a TLS context that trusts Node's bundled CAs and the system's, where corporate CAs are installed. */
+/**
+ * Returns a TLS context that trusts Node's bundled CAs and the system's, where corporate CAs are
+ * installed.
+ */
 function secureContext({ ca_file, cert_file, key_file }: TlsOptions): SecureContext {
   if (!ca_file && !cert_file && defaultContext) return defaultContext;
   const file = (path: string | undefined) => (path ? readFileSync(path, "utf8") : undefined);
-  const trusted = (["bundled", "extra", "system"] as const).flatMap((source) => getCACertificates(source));
+  const trusted = (["bundled", "extra", "system"] as const).flatMap((source) =>
+    getCACertificates(source),
+  );
   const ca = [...new Set([...trusted, ...(ca_file ? [readFileSync(ca_file, "utf8")] : [])])];
   const context = createSecureContext({ ca, cert: file(cert_file), key: file(key_file) });
   if (!ca_file && !cert_file) defaultContext = context;
@@ -87,18 +113,26 @@ function startTls(socket: Duplex, host: string, tls: TlsOptions): Promise<TLSSoc
   });
 }
 
-/** Reads a short body as text. @throws TransientError if it is truncated, or longer than any manifest */
+/**
+ * Reads a short body as text.
+ * @throws TransientError if it is truncated, or longer than any manifest
+ */
 export async function readText({ body, url }: HttpResponse): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
   try {
     for await (const chunk of body) {
       size += (chunk as Buffer).length;
-      if (size > MAX_TEXT_BYTES) throw new Error(`the response is longer than ${MAX_TEXT_BYTES} bytes`);
+      if (size > MAX_TEXT_BYTES)
+        throw new Error(`the response is longer than ${MAX_TEXT_BYTES} bytes`);
       chunks.push(chunk as Buffer);
     }
   } catch (error) {
-    throw new TransientError(`failed to read ${url.origin}${url.pathname}: ${(error as Error).message}`, undefined, { cause: error });
+    throw new TransientError(
+      `failed to read ${url.origin}${url.pathname}: ${(error as Error).message}`,
+      undefined,
+      { cause: error },
+    );
   }
   return Buffer.concat(chunks).toString("utf8");
 }

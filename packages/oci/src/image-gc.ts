@@ -3,8 +3,8 @@ import type { Clock } from "@flotilla/base";
 import type { ImageStore } from "./store.ts";
 
 /**
- * Image garbage collection thresholds, like the kubelet's `--image-gc-high-threshold`, `--image-gc-low-threshold` and
- * `--minimum-image-ttl-duration`.
+ * Image garbage collection thresholds, like the kubelet's `--image-gc-high-threshold`,
+ * `--image-gc-low-threshold` and `--minimum-image-ttl-duration`.
  */
 export interface ImageGCPolicy {
   highPercent: number;
@@ -12,11 +12,15 @@ export interface ImageGCPolicy {
   minUnusedMs: number;
 }
 
-export const DEFAULT_IMAGE_GC_POLICY: ImageGCPolicy = { highPercent: 85, lowPercent: 80, minUnusedMs: 2 * 60 * 1000 };
+export const DEFAULT_IMAGE_GC_POLICY: ImageGCPolicy = {
+  highPercent: 85,
+  lowPercent: 80,
+  minUnusedMs: 2 * 60 * 1000,
+};
 
 /**
- * If disk usage exceeds `highPercent`, removes unused images, least recently used first, until it is down to `lowPercent`. Returns the
- * names of the removed images.
+ * If disk usage exceeds `highPercent`, removes unused images, least recently used first, until it
+ * is down to `lowPercent`. Returns the names of the removed images.
  */
 export async function collectByDiskUse(
   store: ImageStore,
@@ -37,14 +41,19 @@ export async function collectByDiskUse(
   return removed;
 }
 
-/** Returns how much of the disk is used, in percent. Space that is reserved for root doesn't count as free, as in df(1). */
+/**
+ * Returns how much of the disk is used, in percent. Space that is reserved for root doesn't count
+ * as free, as in df(1).
+ */
 function diskPercent(dir: string): number {
   try {
     const { blocks, bfree, bavail } = statfsSync(dir);
     const used = blocks - bfree;
     return (100 * used) / (used + bavail);
   } catch {
-    return 0; // the store doesn't exist yet, or its disk can't be measured, which is no reason to remove images
+    // The store doesn't exist yet, or its disk can't be measured, which is no reason to remove
+    // images.
+    return 0;
   }
 }
 

@@ -3,7 +3,10 @@ import { buffer } from "node:stream/consumers";
 import { pack } from "tar-stream";
 import { getPlatform } from "./manifest.ts";
 
-/** An image in memory. Its manifest, its configuration and its layer are blobs, whose names are their digests. */
+/**
+ * An image in memory. Its manifest, its configuration and its layer are blobs, whose names are
+ * their digests.
+ */
 export interface InMemoryImage {
   /** The manifest's digest. */
   digest: string;
@@ -12,8 +15,14 @@ export interface InMemoryImage {
 
 const OCI = "application/vnd.oci.image";
 
-/** Builds an image that contains a single binary as its entrypoint. The digests are reproducible. */
-export async function imageFromBinary(entrypoint: readonly [string, ...string[]], binary: Buffer, arch: string): Promise<InMemoryImage> {
+/**
+ * Builds an image that contains a single binary as its entrypoint. The digests are reproducible.
+ */
+export async function imageFromBinary(
+  entrypoint: readonly [string, ...string[]],
+  binary: Buffer,
+  arch: string,
+): Promise<InMemoryImage> {
   const [path] = entrypoint;
   const archive = pack();
   archive.entry({ name: path.slice(1), mode: 0o755, mtime: new Date(0) }, binary);
@@ -33,6 +42,11 @@ export async function imageFromBinary(entrypoint: readonly [string, ...string[]]
     rootfs: { type: "layers", diff_ids: [layerEntry.digest] },
   };
   const config = add(`${OCI}.config.v1+json`, Buffer.from(JSON.stringify(settings)));
-  const manifest = { schemaVersion: 2, mediaType: `${OCI}.manifest.v1+json`, config, layers: [layerEntry] };
+  const manifest = {
+    schemaVersion: 2,
+    mediaType: `${OCI}.manifest.v1+json`,
+    config,
+    layers: [layerEntry],
+  };
   return { digest: add(manifest.mediaType, Buffer.from(JSON.stringify(manifest))).digest, blobs };
 }

@@ -3,7 +3,12 @@ export { copyStack } from "./copy.ts";
 export { type Dial, dialDirectly, dialThrough, serveDial, untilAborted } from "./dial.ts";
 export { type Credentials, matchingAuths } from "./docker-config.ts";
 export { ImageError, type ImageErrorKind } from "./errors.ts";
-export { collectByDiskUse, DEFAULT_IMAGE_GC_POLICY, type ImageGCPolicy, prune } from "./image-gc.ts";
+export {
+  collectByDiskUse,
+  DEFAULT_IMAGE_GC_POLICY,
+  type ImageGCPolicy,
+  prune,
+} from "./image-gc.ts";
 export { imageFromBinary } from "./in-memory-image.ts";
 export { MIRROR_TOKEN_HEADER, serveMirror } from "./mirror.ts";
 export { type Proxies, readProxies } from "./proxy.ts";

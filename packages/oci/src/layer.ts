@@ -1,5 +1,14 @@
 import { execFileSync } from "node:child_process";
-import { linkSync, lutimesSync, mkdirSync, rmSync, statfsSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  linkSync,
+  lutimesSync,
+  mkdirSync,
+  rmSync,
+  statfsSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Readable } from "node:stream";
@@ -18,7 +27,10 @@ export interface UnpackLimits {
   minFreeBytes: number;
 }
 
-export const UNPACK_LIMITS: UnpackLimits = { maxEntries: 2_000_000, minFreeBytes: 512 * 1024 * 1024 };
+export const UNPACK_LIMITS: UnpackLimits = {
+  maxEntries: 2_000_000,
+  minFreeBytes: 512 * 1024 * 1024,
+};
 
 export interface Unpacked {
   sizeBytes: number;
@@ -35,8 +47,8 @@ const SMALL_BYTES = 256 * 1024;
 const CHECK_BYTES = 64 * 1024 * 1024;
 const CHECK_ENTRIES = 10_000;
 /**
- * Whiteouts are hard links to a single device file. ext4 allows 65,000 links to a file, so a new one is created after this
- * number.
+ * Whiteouts are hard links to a single device file. ext4 allows 65,000 links to a file, so a new
+ * one is created after this number.
  */
 const MAX_LINKS = 60_000;
 const MAX_CAPABILITIES = 500;
@@ -45,13 +57,21 @@ const MAX_PIPES = 100;
 const CAPABILITY = "SCHILY.xattr.security.capability";
 
 /**
- * Unpacks a layer archive as an overlayfs lower layer. `root` is an empty directory that no other process writes to. Invariants:
- * 1. No file is written outside `root`. Symlinks are resolved as if `root` were "/", and no file is written through one.
- * 2. Directories get their permissions and times last, because a read-only directory couldn't be populated.
- * 3. A later entry may replace a directory with a symlink, so the final steps only touch files still reachable without following one.
+ * Unpacks a layer archive as an overlayfs lower layer. `root` is an empty directory that no other
+ * process writes to. Invariants:
+ * 1. No file is written outside `root`. Symlinks are resolved as if `root` were "/", and no file is
+ *    written through one.
+ * 2. Directories get their permissions and times last, because a read-only directory couldn't be
+ *    populated.
+ * 3. A later entry may replace a directory with a symlink, so the final steps only touch files
+ *    still reachable without following one.
  * @throws ImageError
  */
-export async function unpackLayer(source: Readable, root: string, limits = UNPACK_LIMITS): Promise<Unpacked> {
+export async function unpackLayer(
+  source: Readable,
+  root: string,
+  limits = UNPACK_LIMITS,
+): Promise<Unpacked> {
   const unpacker = new Unpacker(root, limits);
   const archive = extract();
   const feeding = pipeline(source, archive as NodeJS.WritableStream);
@@ -88,7 +108,8 @@ class Unpacker {
 
   async add(entry: Entry): Promise<void> {
     const { header } = entry;
-    if (++this.entries > this.limits.maxEntries) throw new ImageError("invalid", `a layer has more than ${this.limits.maxEntries} files`);
+    if (++this.entries > this.limits.maxEntries)
+      throw new ImageError("invalid", `a layer has more than ${this.limits.maxEntries} files`);
     this.checkSpace(0);
     const role = classifyEntry(header.name);
     if (role.kind === "opaque") this.opaque.add(this.resolve(role.dir));
@@ -102,7 +123,9 @@ class Unpacker {
     const isReal = realDirChecker(this.root);
     const isInRealDir = (full: string) => isReal(dirname(full.slice(this.root.length)));
     const dirs = [...this.dirs].filter(([path]) => isReal(path));
-    const binaries = this.capabilities.filter(([, full]) => isInRealDir(full) && lstatIfExists(full)?.isFile());
+    const binaries = this.capabilities.filter(
+      ([, full]) => isInRealDir(full) && lstatIfExists(full)?.isFile(),
+    );
     for (const [path, header] of dirs.reverse()) {
       this.owners.set(this.at(path), header);
       utimesSync(this.at(path), timeOf(header), timeOf(header));
@@ -129,7 +152,9 @@ class Unpacker {
     }
   }
 
-  /** Resolves the symlinks in a path's parent directories, and creates the parent if it is missing. */
+  /**
+   * Resolves the symlinks in a path's parent directories, and creates the parent if it is missing.
+   */
   private resolveParent(path: string): string {
     const given = dirname(path);
     if (given !== this.parent.given) {
@@ -138,7 +163,11 @@ class Unpacker {
       try {
         mkdirSync(this.at(real), { recursive: true });
       } catch (error) {
-        throw new ImageError("invalid", `"${path}" has a parent that is not a directory (${(error as Error).message})`, { cause: error });
+        throw new ImageError(
+          "invalid",
+          `"${path}" has a parent that is not a directory (${(error as Error).message})`,
+          { cause: error },
+        );
       }
       this.parent = { given, real };
     }
@@ -146,8 +175,8 @@ class Unpacker {
   }
 
   /**
-   * Turns whiteouts on the path to `dir` into directories. This is needed if a layer deletes a lower layer's directory and then recreates
-   * it.
+   * Turns whiteouts on the path to `dir` into directories. This is needed if a layer deletes a
+   * lower layer's directory and then recreates it.
    */
   private replaceWhiteouts(dir: string): void {
     for (let end = dir.indexOf("/", 1); ; end = dir.indexOf("/", end + 1)) {
@@ -170,7 +199,8 @@ class Unpacker {
   private addWhiteout(path: string): void {
     const real = this.resolveParent(path);
     const existing = lstatIfExists(this.at(real));
-    // Whiteouts only delete files of the layers below, whatever the order of the entries. Files of this layer stay.
+    // Whiteouts only delete files of the layers below, whatever the order of the entries. Files of
+    // this layer stay.
     if (existing?.isDirectory()) this.opaque.add(real);
     if (existing) return;
     if (this.whiteouts++ % MAX_LINKS === 0) {
@@ -207,10 +237,14 @@ class Unpacker {
       case "file":
       case "contiguous-file":
         await this.write(full, header, entry);
-        this.noteCapabilities(full, (header.pax as Record<string, string> | undefined)?.[CAPABILITY]);
+        this.noteCapabilities(
+          full,
+          (header.pax as Record<string, string> | undefined)?.[CAPABILITY],
+        );
         return;
       case "fifo":
-        if (++this.pipes > MAX_PIPES) throw new ImageError("invalid", `a layer has more than ${MAX_PIPES} named pipes`);
+        if (++this.pipes > MAX_PIPES)
+          throw new ImageError("invalid", `a layer has more than ${MAX_PIPES} named pipes`);
         execFileSync("mkfifo", [full], { stdio: "pipe" });
         return this.owners.set(full, header);
       default: // devices are skipped, since a container gets them from the node
@@ -223,7 +257,10 @@ class Unpacker {
     const real = join(this.resolve(dirname(target)), target.slice(target.lastIndexOf("/") + 1));
     const existing = lstatIfExists(this.at(real));
     if (!existing || existing.isDirectory() || isWhiteout(existing)) {
-      throw new ImageError("invalid", `"${header.name}" is a link to "${header.linkname}", which its layer does not have`);
+      throw new ImageError(
+        "invalid",
+        `"${header.name}" is a link to "${header.linkname}", which its layer does not have`,
+      );
     }
     linkSync(this.at(real), full);
     this.parent = { given: "", real: "" }; // the file may be a symbolic link itself
@@ -255,7 +292,12 @@ class Unpacker {
     this.sizeBytes += bytes;
     this.sinceCheck.bytes += bytes;
     this.sinceCheck.entries++;
-    if (this.sinceCheck.bytes < CHECK_BYTES && this.sinceCheck.entries < CHECK_ENTRIES && this.entries > 1) return;
+    if (
+      this.sinceCheck.bytes < CHECK_BYTES &&
+      this.sinceCheck.entries < CHECK_ENTRIES &&
+      this.entries > 1
+    )
+      return;
     this.sinceCheck = { bytes: 0, entries: 0 };
     const { bavail, bsize, ffree, files } = statfsSync(this.root);
     if (bavail * bsize < this.limits.minFreeBytes || (files > 0 && ffree < CHECK_ENTRIES * 2)) {
@@ -265,6 +307,7 @@ class Unpacker {
 }
 
 /** Whether a file marks a deleted one for overlayfs: a character device with the number 0/0. */
-export const isWhiteout = (stats: { isCharacterDevice(): boolean; rdev: number }): boolean => stats.isCharacterDevice() && stats.rdev === 0;
+export const isWhiteout = (stats: { isCharacterDevice(): boolean; rdev: number }): boolean =>
+  stats.isCharacterDevice() && stats.rdev === 0;
 
 const timeOf = (header: Header): Date => header.mtime ?? new Date(0);

@@ -7,11 +7,14 @@ LOCAL.addAddress("::1", "ipv6");
 LOCAL.addSubnet("fe80::", 10, "ipv6");
 
 /**
- * Whether a URL points to a loopback or link-local address, where cloud metadata services live. Such services trust any client, so a
- * registry must not redirect there (SSRF) unless it has such an address itself.
+ * Whether a URL points to a loopback or link-local address, where cloud metadata services live.
+ * Such services trust any client, so a registry must not redirect there (SSRF) unless it has such
+ * an address itself.
  */
 export function isLocal({ hostname }: URL): boolean {
   const host = hostname.replace(/^\[|\]$/g, "");
   const version = isIP(host);
-  return version === 0 ? /(^|\.)localhost\.?$/.test(host) : LOCAL.check(host, version === 6 ? "ipv6" : "ipv4");
+  return version === 0
+    ? /(^|\.)localhost\.?$/.test(host)
+    : LOCAL.check(host, version === 6 ? "ipv6" : "ipv4");
 }

@@ -21,7 +21,10 @@ export interface Platform {
   architecture: string;
 }
 
-/** The settings that an image has for its containers (OCI image specification, "image configuration"). */
+/**
+ * The settings that an image has for its containers (OCI image specification, "image
+ * configuration").
+ */
 export interface ImageConfig {
   entrypoint: string[];
   cmd: string[];
@@ -53,38 +56,63 @@ const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
 const invalid = (why: string) => new ImageError("invalid", why);
 
-/** Parses a manifest, or an index that lists manifests for several platforms. @throws ImageError */
-export function parseManifest(text: string): { kind: "manifest"; manifest: Manifest } | { kind: "index"; manifests: Descriptor[] } {
+/**
+ * Parses a manifest, or an index that lists manifests for several platforms.
+ * @throws ImageError
+ */
+export function parseManifest(
+  text: string,
+): { kind: "manifest"; manifest: Manifest } | { kind: "index"; manifests: Descriptor[] } {
   const json = parseObject(text, "manifest");
   if (json["schemaVersion"] === 1) {
-    throw invalid("the registry has this image in Docker's schema 1 only, which is deprecated; push it again");
+    throw invalid(
+      "the registry has this image in Docker's schema 1 only, which is deprecated; push it again",
+    );
   }
-  // Different clients could see different images in it, one of which was never checked (CVE-2021-41190).
-  if (json["manifests"] && (json["layers"] || json["config"])) throw invalid("the manifest is ambiguous: it is both an image and an index");
-  if (Array.isArray(json["manifests"])) return { kind: "index", manifests: json["manifests"].map((d) => descriptor(d, "index")) };
+  // Different clients could see different images in it, one of which was never checked
+  // (CVE-2021-41190).
+  if (json["manifests"] && (json["layers"] || json["config"]))
+    throw invalid("the manifest is ambiguous: it is both an image and an index");
+  if (Array.isArray(json["manifests"]))
+    return { kind: "index", manifests: json["manifests"].map((d) => descriptor(d, "index")) };
   if (!Array.isArray(json["layers"])) throw invalid("the manifest has no layers");
-  if (json["layers"].length > MAX_LAYERS) throw invalid(`max depth exceeded: the image has ${json["layers"].length} layers`);
+  if (json["layers"].length > MAX_LAYERS)
+    throw invalid(`max depth exceeded: the image has ${json["layers"].length} layers`);
   const layers = json["layers"].map((layer) => descriptor(layer, "manifest"));
   return { kind: "manifest", manifest: { config: descriptor(json["config"], "manifest"), layers } };
 }
 
-/** Returns the media type of a manifest or an index. OCI's are allowed to leave it out. @throws ImageError */
+/**
+ * Returns the media type of a manifest or an index. OCI's are allowed to leave it out.
+ * @throws ImageError
+ */
 export function getMediaType(text: string): string {
   const { mediaType, manifests } = parseObject(text, "manifest");
   return typeof mediaType === "string" ? mediaType : manifests ? INDEX_TYPES[0] : MANIFEST_TYPES[0];
 }
 
 /**
- * Returns the manifest for a platform. Other entries of an index, such as attestations, have the platform "unknown". @throws
- * ImageError if there is none
+ * Returns the manifest for a platform. Other entries of an index, such as attestations, have the
+ * platform "unknown".
+ * @throws ImageError if there is none
  */
-export function choosePlatform(manifests: readonly Descriptor[], { os, architecture }: Platform): Descriptor {
-  const matching = manifests.filter(({ platform: p }) => p?.os === os && p.architecture === architecture);
+export function choosePlatform(
+  manifests: readonly Descriptor[],
+  { os, architecture }: Platform,
+): Descriptor {
+  const matching = manifests.filter(
+    ({ platform: p }) => p?.os === os && p.architecture === architecture,
+  );
   // Of several variants (v8 and v9 of arm64, v2 and v3 of amd64), the lowest one runs on every CPU.
   matching.sort((a, b) => (a.platform?.variant ?? "").localeCompare(b.platform?.variant ?? ""));
-  const only = manifests.length === 1 && manifests[0]?.platform === undefined ? manifests[0] : undefined;
+  const only =
+    manifests.length === 1 && manifests[0]?.platform === undefined ? manifests[0] : undefined;
   const chosen = matching[0] ?? only;
-  if (!chosen) throw new ImageError("not-found", `no match for platform in manifest: not found (wanted ${os}/${architecture})`);
+  if (!chosen)
+    throw new ImageError(
+      "not-found",
+      `no match for platform in manifest: not found (wanted ${os}/${architecture})`,
+    );
   return chosen;
 }
 
@@ -92,7 +120,10 @@ export function parseImageConfig(text: string): ImageConfig & Platform {
   const json = parseObject(text, "image configuration");
   const config = (json["config"] ?? {}) as Record<string, unknown>;
   const diffIds = (json["rootfs"] as { diff_ids?: unknown } | undefined)?.diff_ids ?? [];
-  if (!Array.isArray(diffIds) || !diffIds.every((id) => typeof id === "string" && DIGEST.test(id))) {
+  if (
+    !Array.isArray(diffIds) ||
+    !diffIds.every((id) => typeof id === "string" && DIGEST.test(id))
+  ) {
     throw invalid("the image configuration has no list of its layers' digests");
   }
   return {
@@ -110,10 +141,14 @@ export function parseImageConfig(text: string): ImageConfig & Platform {
 }
 
 /** @param arch the CPU architecture, as in `process.arch` */
-export const getPlatform = (arch: string): Platform => ({ os: "linux", architecture: goArchitecture(arch) });
+export const getPlatform = (arch: string): Platform => ({
+  os: "linux",
+  architecture: goArchitecture(arch),
+});
 
 const asString = (value: unknown): string => (typeof value === "string" ? value : "");
-const asStrings = (value: unknown): string[] => (Array.isArray(value) ? value.filter((v) => typeof v === "string") : []);
+const asStrings = (value: unknown): string[] =>
+  Array.isArray(value) ? value.filter((v) => typeof v === "string") : [];
 
 function parseObject(text: string, what: string): Record<string, unknown> {
   try {
@@ -129,6 +164,7 @@ function descriptor(value: unknown, where: string): Descriptor {
   const { digest, size } = (value ?? {}) as Partial<Descriptor>;
   if (typeof digest !== "string" || !DIGEST.test(digest))
     throw invalid(`the ${where} names something by ${digest}, not by a sha256 digest`);
-  if (size === undefined || !Number.isSafeInteger(size) || size < 0) throw invalid(`the ${where} gives ${digest} no size`);
+  if (size === undefined || !Number.isSafeInteger(size) || size < 0)
+    throw invalid(`the ${where} gives ${digest} no size`);
   return value as Descriptor;
 }

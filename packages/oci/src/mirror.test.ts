@@ -18,8 +18,15 @@ let mirror: ReturnType<typeof serveMirror>;
 before(async () => {
   registry = await startRegistry();
   const config = { registriesFile: join(dir, "registries.yaml"), dockerConfigFile: "" };
-  const images = new Map([["made.example/pause", await imageFromBinary(["/pause"], Buffer.from("program"), process.arch)]]);
-  mirror = serveMirror({ dial: dialDirectly(readProxies({})), token: TOKEN, config, builtin: images });
+  const images = new Map([
+    ["made.example/pause", await imageFromBinary(["/pause"], Buffer.from("program"), process.arch)],
+  ]);
+  mirror = serveMirror({
+    dial: dialDirectly(readProxies({})),
+    token: TOKEN,
+    config,
+    builtin: images,
+  });
   await new Promise<void>((resolve) => mirror.listen(0, "127.0.0.1", resolve));
 });
 after(() => {
@@ -42,9 +49,16 @@ test("a client without the token gets nothing, not even from the cache, and no r
   assert.equal(status, 200);
   registry.requests.length = 0;
 
-  for (const path of ["manifests/1", `manifests/${computeDigest(image.manifest)}`, `blobs/${image.id}`]) {
+  for (const path of [
+    "manifests/1",
+    `manifests/${computeDigest(image.manifest)}`,
+    `blobs/${image.id}`,
+  ]) {
     assert.equal((await fetch(url.replace("manifests/1", path))).status, 403);
-    assert.equal((await get(`private/${path}`, { headers: { [MIRROR_TOKEN_HEADER]: "wrong" } })).status, 403);
+    assert.equal(
+      (await get(`private/${path}`, { headers: { [MIRROR_TOKEN_HEADER]: "wrong" } })).status,
+      403,
+    );
   }
   assert.deepEqual(registry.requests, []);
 });
@@ -63,20 +77,28 @@ test("manifests and blobs are proxied from the upstream registry, and a manifest
   assert.deepEqual([rest.status, await rest.text()], [206, blob.subarray(5).toString()]);
 });
 
-test("a missing image is 404", async () => assert.equal((await get("none/manifests/1")).status, 404));
+test("a missing image is 404", async () =>
+  assert.equal((await get("none/manifests/1")).status, 404));
 
 test("credentials are requested only if the upstream registry requires them", async () => {
   registry.push("secret:1", createTestImage([await createLayer(["a"])]));
   registry.login = { kind: "basic", user: "me:word" };
   const refused = await get("secret/manifests/1");
-  assert.deepEqual([refused.status, refused.headers.get("www-authenticate")], [401, 'Basic realm="registry"']);
-  const login = (text: string) => ({ headers: { authorization: `Basic ${Buffer.from(text).toString("base64")}` } });
+  assert.deepEqual(
+    [refused.status, refused.headers.get("www-authenticate")],
+    [401, 'Basic realm="registry"'],
+  );
+  const login = (text: string) => ({
+    headers: { authorization: `Basic ${Buffer.from(text).toString("base64")}` },
+  });
   assert.equal((await get("secret/manifests/1", login("me:wrong"))).status, 403);
   assert.equal((await get("secret/manifests/1", login("me:word"))).status, 200);
 });
 
 test("an image that no registry has is served with its layer", async () => {
-  const manifest = (await (await get("pause/manifests/any", {}, "made.example")).json()) as { layers: { digest: string }[] };
+  const manifest = (await (await get("pause/manifests/any", {}, "made.example")).json()) as {
+    layers: { digest: string }[];
+  };
   const layer = await get(`pause/blobs/${manifest.layers[0]!.digest}`, {}, "made.example");
   assert.match(await layer.text(), /^pause\0.*program/s);
 });
@@ -88,7 +110,9 @@ test("a dead mirror fails over to the next one, and changes to registries.yaml a
   const use = (...order: TestRegistry[]) =>
     writeFileSync(
       join(dir, "registries.yaml"),
-      JSON.stringify({ mirrors: { "far.example": { endpoint: order.map(({ host }) => `http://${host}`) } } }),
+      JSON.stringify({
+        mirrors: { "far.example": { endpoint: order.map(({ host }) => `http://${host}`) } },
+      }),
     );
   const blob = async () => (await get(`app/blobs/${image.id}`, {}, "far.example")).status;
   const [first, second] = mirrors as [TestRegistry, TestRegistry];

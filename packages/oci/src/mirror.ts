@@ -13,31 +13,45 @@ import { Repository } from "./registry.ts";
 
 export interface MirrorOptions {
   dial: Dial;
-  /** What clients must send in MIRROR_TOKEN_HEADER. The mirror pulls with its owner's credentials, and from its owner's network. */
+  /**
+   * What clients must send in MIRROR_TOKEN_HEADER. The mirror pulls with its owner's credentials,
+   * and from its owner's network.
+   */
   token: string;
   config: Pick<PullConfig, "registriesFile" | "dockerConfigFile">;
-  /** Images that exist in no registry, by their registry and repository, such as "flotilla.dev/pause". They have every tag. */
+  /**
+   * Images that exist in no registry, by their registry and repository, such as
+   * "flotilla.dev/pause". They have every tag.
+   */
   builtin: ReadonlyMap<string, InMemoryImage>;
 }
 
-/** Authorization can't carry the token, because it has the client's credentials for the upstream registry. */
+/**
+ * Authorization can't carry the token, because it has the client's credentials for the upstream
+ * registry.
+ */
 export const MIRROR_TOKEN_HEADER = "flotilla-mirror-token";
 
-/** The cache size for repositories and manifests. containerd requests each manifest two or three times. */
+/**
+ * The cache size for repositories and manifests. containerd requests each manifest two or three
+ * times.
+ */
 const MAX_CACHE_SIZE = 100;
 
 /**
- * A pull-through registry mirror. A container runtime whose network can't reach registries can use it, and gets the same mirrors,
- * certificates, proxies and credentials as `pullImage`. It serves the pull subset of the OCI distribution specification. The `ns` parameter
- * names the upstream registry, as in containerd.
+ * A pull-through registry mirror. A container runtime whose network can't reach registries can use
+ * it, and gets the same mirrors, certificates, proxies and credentials as `pullImage`. It serves
+ * the pull subset of the OCI distribution specification. The `ns` parameter names the upstream
+ * registry, as in containerd.
  */
 export function serveMirror(options: MirrorOptions): Server {
   const repositories = new Map<string, Repository>();
   const manifests = new Map<string, string>();
 
   /**
-   * Tries the registry's mirrors and then the registry itself. Later requests start with the endpoint that succeeded. If that fails, all
-   * are retried, since it may be down or its credentials may have expired.
+   * Tries the registry's mirrors and then the registry itself. Later requests start with the
+   * endpoint that succeeded. If that fails, all are retried, since it may be down or its
+   * credentials may have expired.
    */
   async function withRepository<T>(
     reference: ImageReference,
@@ -55,7 +69,9 @@ export function serveMirror(options: MirrorOptions): Server {
         repositories.delete(key); // all endpoints are tried again below, which reports their errors
       }
     }
-    const credentials = clientCredentials ?? (await dockerCredentials(options.config.dockerConfigFile, fullName(reference)));
+    const credentials =
+      clientCredentials ??
+      (await dockerCredentials(options.config.dockerConfigFile, fullName(reference)));
     const endpoints = getEndpoints(reference.registry, registries, credentials);
     let failure: unknown;
     for (const endpoint of endpoints) {
@@ -72,12 +88,17 @@ export function serveMirror(options: MirrorOptions): Server {
   }
 
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (!hasToken(request, options.token)) return void response.writeHead(403, "the mirror's token is missing or wrong").end();
+    if (!hasToken(request, options.token))
+      return void response.writeHead(403, "the mirror's token is missing or wrong").end();
 
     const url = new URL(request.url ?? "/", "http://mirror");
-    const [, repository = "", kind, name = ""] = /^\/v2\/(.+)\/(manifests|blobs)\/([^/]+)$/.exec(url.pathname) ?? [];
+    const [, repository = "", kind, name = ""] =
+      /^\/v2\/(.+)\/(manifests|blobs)\/([^/]+)$/.exec(url.pathname) ?? [];
     if (!kind) return void response.writeHead(url.pathname === "/v2/" ? 200 : 404).end();
-    const reference: ImageReference = { registry: url.searchParams.get("ns") ?? "docker.io", repository };
+    const reference: ImageReference = {
+      registry: url.searchParams.get("ns") ?? "docker.io",
+      repository,
+    };
     const clientCredentials = basicCredentials(request.headers.authorization);
     const builtin = options.builtin.get(`${reference.registry}/${repository}`);
     if (builtin) {
@@ -87,13 +108,17 @@ export function serveMirror(options: MirrorOptions): Server {
       return send(request, response, blob.mediaType, digest, blob.bytes);
     }
     if (kind === "manifests") {
-      const text = manifests.get(name) ?? (await withRepository(reference, clientCredentials, (from) => from.manifest(name))).text;
+      const text =
+        manifests.get(name) ??
+        (await withRepository(reference, clientCredentials, (from) => from.manifest(name))).text;
       const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
       cache(manifests, digest, text);
       return send(request, response, getMediaType(text), digest, Buffer.from(text));
     }
     const offset = Number(/^bytes=(\d+)-/.exec(request.headers.range ?? "")?.[1] ?? 0);
-    const reply = await withRepository(reference, clientCredentials, (from) => from.blob(name, offset));
+    const reply = await withRepository(reference, clientCredentials, (from) =>
+      from.blob(name, offset),
+    );
     const headers = ["content-length", "content-range", "content-type"].flatMap((key) =>
       reply.headers[key] === undefined ? [] : [[key, reply.headers[key]] as const],
     );
@@ -120,16 +145,30 @@ function hasToken({ headers }: IncomingMessage, token: string): boolean {
   return typeof presented === "string" && timingSafeEqual(hash(presented), hash(token));
 }
 
-function send(request: IncomingMessage, response: ServerResponse, mediaType: string, digest: string, bytes: Buffer): void {
-  response.writeHead(200, { "content-type": mediaType, "content-length": bytes.length, "docker-content-digest": digest });
+function send(
+  request: IncomingMessage,
+  response: ServerResponse,
+  mediaType: string,
+  digest: string,
+  bytes: Buffer,
+): void {
+  response.writeHead(200, {
+    "content-type": mediaType,
+    "content-length": bytes.length,
+    "docker-content-digest": digest,
+  });
   response.end(request.method === "HEAD" ? undefined : bytes);
 }
 
-/** Challenges for credentials only if the upstream registry denies access without them, because most images need none. */
+/**
+ * Challenges for credentials only if the upstream registry denies access without them, because most
+ * images need none.
+ */
 function statusOf(error: Error, withCredentials: boolean): [number, Record<string, string>] {
   const kind = error instanceof ImageError ? error.kind : "unavailable";
   if (kind === "not-found") return [404, {}];
-  if (kind === "denied") return withCredentials ? [403, {}] : [401, { "www-authenticate": 'Basic realm="registry"' }];
+  if (kind === "denied")
+    return withCredentials ? [403, {}] : [401, { "www-authenticate": 'Basic realm="registry"' }];
   return [502, {}];
 }
 

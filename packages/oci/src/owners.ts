@@ -10,8 +10,9 @@ const modeOf = (header: Header): number => (header.mode ?? 0o755) & 0o7777;
 /**
  * Sets the owners and permissions of a layer's files.
  *
- * An unprivileged user can only do this in a user namespace. Rootless containers run in such a namespace too, so what matters is the owner
- * they see there. `flotilla image pull` unpacks layers outside of it, and defers files owned by other users until `finish`.
+ * An unprivileged user can only do this in a user namespace. Rootless containers run in such a
+ * namespace too, so what matters is the owner they see there. `flotilla image pull` unpacks layers
+ * outside of it, and defers files owned by other users until `finish`.
  */
 export class Owners {
   /** The files that still need their owner, by their paths. */
@@ -33,17 +34,24 @@ export class Owners {
     if (header.type !== "symlink") chmodSync(path, modeOf(header));
   }
 
-  /** @param isInRealDir whether the path to a file is free of symlinks, which a later entry may have added */
+  /**
+   * @param isInRealDir whether the path to a file is free of symlinks, which a later entry may have
+   *   added
+   */
   async finish(isInRealDir: (path: string) => boolean): Promise<void> {
     const files = [...this.deferred].filter(([path, { type }]) => {
-      // A later entry may also have removed the file itself, or replaced it by a link, which chmod(1) would follow.
+      // A later entry may also have removed the file itself, or replaced it by a link, which
+      // chmod(1) would follow.
       const stats = isInRealDir(path) ? lstatIfExists(path) : undefined;
       return stats !== undefined && stats.isSymbolicLink() === (type === "symlink");
     });
     const owners = Map.groupBy(files, ([, { uid, gid }]) => `${uid}:${gid}`);
     for (const [owner, some] of owners) await runOnFiles(["chown", "-h", owner], some);
-    const special = files.filter(([, header]) => header.type !== "symlink" && modeOf(header) & SET_IDS);
-    for (const [mode, some] of Map.groupBy(special, ([, header]) => modeOf(header).toString(8))) await runOnFiles(["chmod", mode], some);
+    const special = files.filter(
+      ([, header]) => header.type !== "symlink" && modeOf(header) & SET_IDS,
+    );
+    for (const [mode, some] of Map.groupBy(special, ([, header]) => modeOf(header).toString(8)))
+      await runOnFiles(["chmod", mode], some);
   }
 }
 

@@ -18,7 +18,12 @@ export function readProxies(env: Readonly<Record<string, string | undefined>>): 
 }
 
 /** Returns the proxy URL for a connection, or undefined for a direct one. Follows Go's rules. */
-export function proxyFor(host: string, port: number, secure: boolean, proxies: Proxies): URL | undefined {
+export function proxyFor(
+  host: string,
+  port: number,
+  secure: boolean,
+  proxies: Proxies,
+): URL | undefined {
   const proxy = secure ? proxies.https : proxies.http;
   const name = host.toLowerCase().replace(/^\[|\]$/g, "");
   if (!proxy || name === "localhost" || name === "::1" || name.startsWith("127.")) return undefined;
@@ -30,7 +35,10 @@ export function proxyFor(host: string, port: number, secure: boolean, proxies: P
 function isExempt(entry: string, name: string, port: number): boolean {
   if (entry === "*") return true;
   const range = captures(/^(.+)\/(\d+)$/, entry, 2);
-  if (range) return isIP(name) !== 0 && isIP(range[0]) === isIP(name) && inRange(name, range[0], Number(range[1]));
+  if (range)
+    return (
+      isIP(name) !== 0 && isIP(range[0]) === isIP(name) && inRange(name, range[0], Number(range[1]))
+    );
   const [, address = "", requestedPort] = /^(.*?)(?::(\d+))?$/.exec(entry) ?? [];
   if (isIP(entry) === 6) return entry === name;
   if (requestedPort !== undefined && Number(requestedPort) !== port) return false;

@@ -38,20 +38,46 @@ after(() => registry.close());
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "flotilla-oci-"));
   store = new ImageStore(join(dir, "store"), clock);
-  Object.assign(registry, { requests: [], login: { kind: "none", user: "" }, misbehave: () => false });
+  Object.assign(registry, {
+    requests: [],
+    login: { kind: "none", user: "" },
+    misbehave: () => false,
+  });
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const pull = (name: string, credentials?: Credentials, through = dial) => {
-  const config = { registriesFile: join(dir, "registries.yaml"), dockerConfigFile: join(dir, "config.json"), arch: process.arch };
-  return pullImage(store, { clock, dial: through }, config, `${registry.host}/${name}`, credentials);
+  const config = {
+    registriesFile: join(dir, "registries.yaml"),
+    dockerConfigFile: join(dir, "config.json"),
+    arch: process.arch,
+  };
+  return pullImage(
+    store,
+    { clock, dial: through },
+    config,
+    `${registry.host}/${name}`,
+    credentials,
+  );
 };
-const login = (username: string, password: string): Credentials => ({ username, password, identityToken: "", registryToken: "" });
-const count = (pattern: RegExp) => registry.requests.filter((request) => pattern.test(request)).length;
+const login = (username: string, password: string): Credentials => ({
+  username,
+  password,
+  identityToken: "",
+  registryToken: "",
+});
+const count = (pattern: RegExp) =>
+  registry.requests.filter((request) => pattern.test(request)).length;
 
-test("the image for this platform is chosen from an index, and its unpacked layers are shared with the next image", { skip }, async () => {
+test("the image for this platform is chosen from an index, and its unpacked layers are shared with the next image", {
+  skip,
+}, async () => {
   const base = await createLayer(["bin/sh", "shell"]);
-  const native = createTestImage([base, await createLayer(["app", "one"])], { Entrypoint: ["/app"], User: "7", StopSignal: "SIGQUIT" });
+  const native = createTestImage([base, await createLayer(["app", "one"])], {
+    Entrypoint: ["/app"],
+    User: "7",
+    StopSignal: "SIGQUIT",
+  });
   const foreign = createTestImage([await createLayer(["x"])], {}, { architecture: "s390x" });
   for (const image of [native, foreign]) registry.push("web:part", image);
   const entry = (image: typeof native, architecture: string) => ({
@@ -59,23 +85,40 @@ test("the image for this platform is chosen from an index, and its unpacked laye
     size: image.manifest.length,
     platform: { os: "linux", architecture },
   });
-  const index = JSON.stringify({ manifests: [entry(foreign, "s390x"), entry(native, process.arch === "x64" ? "amd64" : process.arch)] });
+  const index = JSON.stringify({
+    manifests: [
+      entry(foreign, "s390x"),
+      entry(native, process.arch === "x64" ? "amd64" : process.arch),
+    ],
+  });
   registry.pushText("web:1", index);
   const image = await pull("web:1");
-  assert.deepEqual([image.id, image.repoDigest], [native.id, `${registry.host}/web@${computeDigest(index)}`]);
-  assert.deepEqual([image.config.entrypoint, image.config.user, image.config.stopSignal, image.sizeBytes], [["/app"], "7", "SIGQUIT", 8]);
+  assert.deepEqual(
+    [image.id, image.repoDigest],
+    [native.id, `${registry.host}/web@${computeDigest(index)}`],
+  );
+  assert.deepEqual(
+    [image.config.entrypoint, image.config.user, image.config.stopSignal, image.sizeBytes],
+    [["/app"], "7", "SIGQUIT", 8],
+  );
   assert.equal(readFileSync(locate(store.layersOf(image), "/bin/sh")!, "utf8"), "shell");
   const seen = count(/blobs/);
   await pull("web:1");
   assert.equal(count(/blobs/), seen, "an unchanged image costs one request");
-  registry.push("other:1", createTestImage([base, await createLayer(["app", "two"])], {}, { compress: zstdCompressSync }));
+  registry.push(
+    "other:1",
+    createTestImage([base, await createLayer(["app", "two"])], {}, { compress: zstdCompressSync }),
+  );
   await pull("other:1");
   assert.equal(count(/blobs/), seen + 2, "its configuration and one layer");
   assert.equal(store.find(image.repoDigest)?.id, native.id);
 });
 
 test("concurrent pulls download each layer once", { skip }, async () => {
-  registry.push("busy:1", createTestImage([await createLayer(["a", "1"]), await createLayer(["b", "2"])]));
+  registry.push(
+    "busy:1",
+    createTestImage([await createLayer(["a", "1"]), await createLayer(["b", "2"])]),
+  );
   await Promise.all([1, 2, 3].map(() => pull("busy:1")));
   const layers = createTestImage([await createLayer(["a", "1"]), await createLayer(["b", "2"])])
     .manifest.match(/sha256:[0-9a-f]{64}/g)!
@@ -84,11 +127,15 @@ test("concurrent pulls download each layer once", { skip }, async () => {
 });
 
 for (const kind of ["basic", "token"] as const) {
-  test(`credentials by ${kind} come from a pull secret or from docker login`, { skip }, async () => {
+  test(`credentials by ${kind} come from a pull secret or from docker login`, {
+    skip,
+  }, async () => {
     registry.push("private:1", createTestImage([await createLayer(["a"])]));
     registry.login = { kind, user: "me:pass" };
     await assert.rejects(pull("private:1"), { message: /failed to authorize|pull access denied/ });
-    await assert.rejects(pull("private:1", login("me", "wrong")), { message: /failed to authorize|pull access denied/ });
+    await assert.rejects(pull("private:1", login("me", "wrong")), {
+      message: /failed to authorize|pull access denied/,
+    });
     await pull("private:1", login("me", "pass"));
     const auths = { [registry.host]: { auth: Buffer.from("me:pass").toString("base64") } };
     writeFileSync(join(dir, "config.json"), JSON.stringify({ auths }));
@@ -115,7 +162,11 @@ test("a blob on another host is fetched without the registry's credentials", { s
 
 test("an interrupted download is resumed", { skip }, async () => {
   const noise = Buffer.from(Array.from({ length: 300_000 }, (_, i) => (i * i * 31) % 251));
-  const image = createTestImage([await createLayer(["noise", noise])], {}, { compress: (data) => data });
+  const image = createTestImage(
+    [await createLayer(["noise", noise])],
+    {},
+    { compress: (data) => data },
+  );
   registry.push("big:1", image);
   const [, digest = ""] = image.manifest.match(/sha256:[0-9a-f]{64}/g)!;
   const ranges: (string | undefined)[] = [];
@@ -124,7 +175,9 @@ test("an interrupted download is resumed", { skip }, async () => {
     ranges.push(request.headers.range);
     if (ranges.length > 1) return false;
     const blob = image.blobs.get(digest)!;
-    response.writeHead(200, { "content-length": blob.length }).write(blob.subarray(0, 100_000), () => response.destroy());
+    response
+      .writeHead(200, { "content-length": blob.length })
+      .write(blob.subarray(0, 100_000), () => response.destroy());
     return true;
   };
   const pulled = await pull("big:1");
@@ -133,7 +186,9 @@ test("an interrupted download is resumed", { skip }, async () => {
   assert.match(ranges[1]!, /^bytes=[1-9]\d*-$/);
 });
 
-test("invalid registry responses cause clear errors and leave no layer behind", { skip }, async () => {
+test("invalid registry responses cause clear errors and leave no layer behind", {
+  skip,
+}, async () => {
   const good = await createLayer(["a", "1"]);
   const image = createTestImage([good]);
   const blob = [...image.blobs.keys()].at(-1)!;
@@ -145,16 +200,25 @@ test("invalid registry responses cause clear errors and leave no layer behind", 
     "wrong:1",
     broken((data) => Buffer.alloc(data.length)),
   );
-  await assert.rejects(pull("wrong:1"), { message: /unexpected commit digest sha256:\w+, expected sha256:\w+: failed precondition/ });
+  await assert.rejects(pull("wrong:1"), {
+    message: /unexpected commit digest sha256:\w+, expected sha256:\w+: failed precondition/,
+  });
   registry.push(
     "long:1",
     broken((data) => Buffer.concat([data, data])),
   );
   await assert.rejects(pull("long:1"), { message: /is larger than the \d+ bytes it should have/ });
-  const lying = JSON.stringify({ architecture: "", rootfs: { diff_ids: [computeDigest("other")] } });
+  const lying = JSON.stringify({
+    architecture: "",
+    rootfs: { diff_ids: [computeDigest("other")] },
+  });
   const config = { digest: computeDigest(lying), size: lying.length };
   const manifest = JSON.stringify({ ...JSON.parse(image.manifest), config });
-  registry.push("lying:1", { ...image, manifest, blobs: new Map(image.blobs).set(config.digest, Buffer.from(lying)) });
+  registry.push("lying:1", {
+    ...image,
+    manifest,
+    blobs: new Map(image.blobs).set(config.digest, Buffer.from(lying)),
+  });
   await assert.rejects(pull("lying:1"), { message: /wrong diff id sha256:/ });
   await assert.rejects(pull("none:1"), {
     kind: "not-found",
@@ -204,9 +268,12 @@ test("connections can be made by another process on a unix socket", { skip }, as
   server.closeAllConnections();
 });
 
-test("images in use are kept, and others are removed, least recently used first, until enough space is free", { skip }, async () => {
+test("images in use are kept, and others are removed, least recently used first, until enough space is free", {
+  skip,
+}, async () => {
   const base = await createLayer(["base", "x"]);
-  for (const name of ["one", "two", "three"]) registry.push(`${name}:1`, createTestImage([base, await createLayer([name, name])]));
+  for (const name of ["one", "two", "three"])
+    registry.push(`${name}:1`, createTestImage([base, await createLayer([name, name])]));
   const one = await pull("one:1");
   const two = await pull("two:1");
   const three = await pull("three:1");
@@ -214,7 +281,10 @@ test("images in use are kept, and others are removed, least recently used first,
   let used = 90;
   const rules = { highPercent: 85, lowPercent: 80, minUnusedMs: -1 };
   assert.deepEqual(await collectByDiskUse(store, clock, rules, () => (used -= 4)), [two.name]);
-  assert.deepEqual([store.find(two.name), store.isComplete(one), store.isComplete(three)], [undefined, true, true]);
+  assert.deepEqual(
+    [store.find(two.name), store.isComplete(one), store.isComplete(three)],
+    [undefined, true, true],
+  );
   store.remove(one.name);
   await store.collect();
   assert.ok(store.isComplete(one), "its container still runs");
@@ -225,19 +295,28 @@ test("images in use are kept, and others are removed, least recently used first,
   assert.deepEqual(readdirSync(join(store.dir, "layers")), []);
 });
 
-test("a mirror can rewrite image names, and the configuration for * applies to all registries", { skip }, async () => {
+test("a mirror can rewrite image names, and the configuration for * applies to all registries", {
+  skip,
+}, async () => {
   registry.push("proxy/hub/library/web:1", createTestImage([await createLayer(["a"])]));
   registry.login = { kind: "basic", user: "me:word" };
   const file = (endpoint: string, rewrite: string) => `
 mirrors: { hub.example: { endpoint: ["${endpoint}"], rewrite: { ${rewrite} } } }
 configs: { "*": { auth: { username: me, password: word } } }`;
-  const config = { registriesFile: join(dir, "registries.yaml"), dockerConfigFile: "", arch: process.arch };
+  const config = {
+    registriesFile: join(dir, "registries.yaml"),
+    dockerConfigFile: "",
+    arch: process.arch,
+  };
   for (const text of [
     file(`http://${registry.host}`, '"^web$": "proxy/hub/library/web"'),
     file(`http://${registry.host}/v2/proxy`, '"^(.*)$": "hub/library/$1"'),
   ]) {
     writeFileSync(config.registriesFile, text);
-    assert.equal((await pullImage(store, { clock, dial }, config, "hub.example/web:1")).name, "hub.example/web:1");
+    assert.equal(
+      (await pullImage(store, { clock, dial }, config, "hub.example/web:1")).name,
+      "hub.example/web:1",
+    );
     assert.match(registry.requests.at(-1)!, /\/v2\/proxy\/hub\/library\/web\//);
   }
 });

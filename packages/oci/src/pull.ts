@@ -8,8 +8,21 @@ import { download } from "./download.ts";
 import { ImageError, TransientError } from "./errors.ts";
 import { readText } from "./http.ts";
 import { type Unpacked, unpackLayer } from "./layer.ts";
-import { choosePlatform, type Descriptor, getPlatform, type Manifest, parseImageConfig, parseManifest } from "./manifest.ts";
-import { canonicalName, familiarName, fullName, type ImageReference, parseImageReference } from "./reference.ts";
+import {
+  choosePlatform,
+  type Descriptor,
+  getPlatform,
+  type Manifest,
+  parseImageConfig,
+  parseManifest,
+} from "./manifest.ts";
+import {
+  canonicalName,
+  familiarName,
+  fullName,
+  type ImageReference,
+  parseImageReference,
+} from "./reference.ts";
 import { dockerCredentials, type Endpoint, getEndpoints, readRegistries } from "./registries.ts";
 import { Repository } from "./registry.ts";
 import { retrying } from "./retry.ts";
@@ -21,7 +34,10 @@ export interface PullDeps {
 }
 
 export interface PullConfig {
-  /** Path of registries.yaml, which has mirrors, certificates and credentials. "" means that there is none. */
+  /**
+   * Path of registries.yaml, which has mirrors, certificates and credentials. "" means that there
+   * is none.
+   */
   registriesFile: string;
   /** Path of Docker's config.json. "" means that there is none. */
   dockerConfigFile: string;
@@ -35,12 +51,18 @@ export interface PullProgress {
 }
 
 const MAX_MANIFEST_ATTEMPTS = 3;
-/** The number of layers that are downloaded at the same time. Docker's --max-concurrent-downloads has the same default. */
+/**
+ * The number of layers that are downloaded at the same time. Docker's --max-concurrent-downloads
+ * has the same default.
+ */
 const MAX_CONCURRENT_DOWNLOADS = 3;
 const MAX_INDEX_DEPTH = 3;
 const MAX_CONFIG_BYTES = 8 * 1024 * 1024;
 
-/** Pulls an image from its registry into the store. @throws ImageError with containerd's messages */
+/**
+ * Pulls an image from its registry into the store.
+ * @throws ImageError with containerd's messages
+ */
 export async function pullImage(
   store: ImageStore,
   deps: PullDeps,
@@ -59,11 +81,16 @@ export async function pullImage(
     const found = await resolve(deps, endpoints, reference);
     const repoDigest = `${familiarName(reference)}@${found.digest}`;
     const before = store.find(image);
-    if (before?.repoDigest === repoDigest && store.isComplete(before)) return adopt(store, before, image);
+    if (before?.repoDigest === repoDigest && store.isComplete(before))
+      return adopt(store, before, image);
     return await fetchImage(store, deps, config, { image, repoDigest, ...found }, onProgress);
   } catch (error) {
     if (!(error instanceof ImageError)) throw error;
-    throw new ImageError(error.kind, `failed to pull and unpack image "${fullName(reference)}": ${error.message}`, { cause: error });
+    throw new ImageError(
+      error.kind,
+      `failed to pull and unpack image "${fullName(reference)}": ${error.message}`,
+      { cause: error },
+    );
   } finally {
     release();
   }
@@ -81,19 +108,35 @@ interface Found {
   digest: string;
 }
 
-/** Fetches the manifest from the mirrors, then from the registry. If all fail, the last error is reported. */
-async function resolve({ clock, dial }: PullDeps, endpoints: readonly Endpoint[], reference: ImageReference): Promise<Found> {
+/**
+ * Fetches the manifest from the mirrors, then from the registry. If all fail, the last error is
+ * reported.
+ */
+async function resolve(
+  { clock, dial }: PullDeps,
+  endpoints: readonly Endpoint[],
+  reference: ImageReference,
+): Promise<Found> {
   try {
     return await retrying(clock, MAX_MANIFEST_ATTEMPTS, async () => {
       let failure: unknown;
       for (const endpoint of endpoints) {
         const repository = new Repository(dial, endpoint, reference);
         try {
-          return { repository, ...(await repository.manifest(reference.digest ?? reference.tag ?? "latest")) };
+          return {
+            repository,
+            ...(await repository.manifest(reference.digest ?? reference.tag ?? "latest")),
+          };
         } catch (error) {
           failure = error;
-          // The registry itself has responded. Trying its other endpoints could only hide the reason.
-          if (!endpoint.mirror && error instanceof ImageError && ["denied", "not-found"].includes(error.kind)) break;
+          // The registry itself has responded. Trying its other endpoints could only hide the
+          // reason.
+          if (
+            !endpoint.mirror &&
+            error instanceof ImageError &&
+            ["denied", "not-found"].includes(error.kind)
+          )
+            break;
         }
       }
       throw failure;
@@ -123,12 +166,22 @@ async function fetchImage(
   }
   const { diffIds } = settings;
   if (diffIds.length !== manifest.layers.length) {
-    throw new ImageError("invalid", `the manifest has ${manifest.layers.length} layers, the configuration ${diffIds.length}`);
+    throw new ImageError(
+      "invalid",
+      `the manifest has ${manifest.layers.length} layers, the configuration ${diffIds.length}`,
+    );
   }
-  const requested = zip(manifest.layers, diffIds).map(([layer, diffId]) => ({ layer, diffId, doneBytes: 0 }));
-  const missing = requested.filter(({ diffId }, at) => diffIds.indexOf(diffId) === at && !store.hasLayer(diffId));
+  const requested = zip(manifest.layers, diffIds).map(([layer, diffId]) => ({
+    layer,
+    diffId,
+    doneBytes: 0,
+  }));
+  const missing = requested.filter(
+    ({ diffId }, at) => diffIds.indexOf(diffId) === at && !store.hasLayer(diffId),
+  );
   const totalBytes = missing.reduce((sum, { layer }) => sum + layer.size, 0);
-  const reportProgress = () => onProgress({ doneBytes: missing.reduce((sum, item) => sum + item.doneBytes, 0), totalBytes });
+  const reportProgress = () =>
+    onProgress({ doneBytes: missing.reduce((sum, item) => sum + item.doneBytes, 0), totalBytes });
   reportProgress();
   await inParallel(missing, MAX_CONCURRENT_DOWNLOADS, async (item) => {
     const { layer, diffId } = item;
@@ -146,12 +199,21 @@ async function fetchImage(
     item.doneBytes = layer.size; // another pull may have downloaded it
     reportProgress();
   });
-  const stored = { name: canonicalName(image), id: manifest.config.digest, repoDigest, config: settings, ...store.stackOf(diffIds) };
+  const stored = {
+    name: canonicalName(image),
+    id: manifest.config.digest,
+    repoDigest,
+    config: settings,
+    ...store.stackOf(diffIds),
+  };
   store.save(stored);
   return stored;
 }
 
-/** Unpacks the blob of a layer, and checks the digest of the uncompressed archive (`diffId`). @throws ImageError */
+/**
+ * Unpacks the blob of a layer, and checks the digest of the uncompressed archive (`diffId`).
+ * @throws ImageError
+ */
 export async function unpackChecked(file: string, diffId: string, dir: string): Promise<Unpacked> {
   const { stream, digest } = hashStream(await openArchive(file));
   let unpacked: Unpacked;
@@ -159,10 +221,18 @@ export async function unpackChecked(file: string, diffId: string, dir: string): 
     unpacked = await unpackLayer(stream, dir);
   } catch (error) {
     if (error instanceof ImageError) throw error;
-    throw new ImageError("invalid", `failed to extract layer ${diffId}: ${(error as Error).message}`, { cause: error });
+    throw new ImageError(
+      "invalid",
+      `failed to extract layer ${diffId}: ${(error as Error).message}`,
+      { cause: error },
+    );
   }
   const found = digest();
-  if (found !== diffId) throw new ImageError("invalid", `failed to extract layer: wrong diff id ${found}, expected ${diffId}`);
+  if (found !== diffId)
+    throw new ImageError(
+      "invalid",
+      `failed to extract layer: wrong diff id ${found}, expected ${diffId}`,
+    );
   return unpacked;
 }
 
@@ -182,22 +252,35 @@ async function manifestFor(
   throw new ImageError("invalid", "the image's indexes are nested too deeply");
 }
 
-function configText(clock: Clock, repository: Repository, { digest, size }: Descriptor): Promise<string> {
-  if (size > MAX_CONFIG_BYTES) throw new ImageError("invalid", `the image configuration has ${size} bytes`);
+function configText(
+  clock: Clock,
+  repository: Repository,
+  { digest, size }: Descriptor,
+): Promise<string> {
+  if (size > MAX_CONFIG_BYTES)
+    throw new ImageError("invalid", `the image configuration has ${size} bytes`);
   return retrying(clock, MAX_MANIFEST_ATTEMPTS, async () => {
     const text = await readText(await repository.blob(digest, 0));
     const found = `sha256:${createHash("sha256").update(text).digest("hex")}`;
     if (found === digest) return text;
-    if (Buffer.byteLength(text) < size) throw new TransientError(`failed to copy ${digest}: unexpected EOF`);
-    throw new ImageError("invalid", `unexpected commit digest ${found}, expected ${digest}: failed precondition`);
+    if (Buffer.byteLength(text) < size)
+      throw new TransientError(`failed to copy ${digest}: unexpected EOF`);
+    throw new ImageError(
+      "invalid",
+      `unexpected commit digest ${found}, expected ${digest}: failed precondition`,
+    );
   });
 }
 
 /**
- * Processes up to `concurrency` items concurrently. After a failure no new item is started, and the error is thrown once the in-flight ones
- * have finished.
+ * Processes up to `concurrency` items concurrently. After a failure no new item is started, and the
+ * error is thrown once the in-flight ones have finished.
  */
-async function inParallel<T>(items: readonly T[], concurrency: number, work: (item: T) => Promise<void>): Promise<void> {
+async function inParallel<T>(
+  items: readonly T[],
+  concurrency: number,
+  work: (item: T) => Promise<void>,
+): Promise<void> {
   const waiting = [...items];
   let failed = false;
   const worker = async () => {

@@ -22,9 +22,17 @@ test("different spellings of an image's name lead to the same name", () => {
 });
 
 test("a header can have several challenges and quoted commas", () => {
-  const header = 'Bearer realm="https://auth.example/token",service="a \\"b\\"",scope="repository:x:pull,push", Basic realm="x"';
+  const header =
+    'Bearer realm="https://auth.example/token",service="a \\"b\\"",scope="repository:x:pull,push", Basic realm="x"';
   assert.deepEqual(parseChallenges(header), [
-    { scheme: "bearer", parameters: { realm: "https://auth.example/token", service: 'a "b"', scope: "repository:x:pull,push" } },
+    {
+      scheme: "bearer",
+      parameters: {
+        realm: "https://auth.example/token",
+        service: 'a "b"',
+        scope: "repository:x:pull,push",
+      },
+    },
     { scheme: "basic", parameters: { realm: "x" } },
   ]);
   assert.deepEqual(parseChallenges("Negotiate"), [{ scheme: "negotiate", parameters: {} }]);
@@ -77,10 +85,16 @@ test("an invalid manifest is rejected with the reason", () => {
   refused("<html>", /not a JSON object/);
   refused({ schemaVersion: 1 }, /schema 1/);
   refused({ layers: [], config: { digest: "md5:1", size: 1 } }, /not by a sha256 digest/);
-  refused({ layers: [{ digest: "sha256:../../x", size: 1 }], config: layer }, /not by a sha256 digest/);
+  refused(
+    { layers: [{ digest: "sha256:../../x", size: 1 }], config: layer },
+    /not by a sha256 digest/,
+  );
   refused({ layers: [{ ...layer, size: -1 }], config: layer }, /no size/);
   refused({ layers: Array(128).fill(layer), config: layer }, /max depth exceeded/);
-  assert.throws(() => parseImageConfig(JSON.stringify({ rootfs: { diff_ids: ["x"] } })), /no list of its layers/);
+  assert.throws(
+    () => parseImageConfig(JSON.stringify({ rootfs: { diff_ids: ["x"] } })),
+    /no list of its layers/,
+  );
 });
 
 test("mirrors come before the registry, and plain HTTP is only used if configured or on localhost", () => {
@@ -92,7 +106,11 @@ configs:
   mirror.example: { auth: { username: m, password: p } }
 `);
   const explicit = { username: "me", password: "secret", identityToken: "", registryToken: "" };
-  const seen = (registry: string) => getEndpoints(registry, config, explicit).map(({ url, credentials }) => [url, credentials?.username]);
+  const seen = (registry: string) =>
+    getEndpoints(registry, config, explicit).map(({ url, credentials }) => [
+      url,
+      credentials?.username,
+    ]);
   assert.deepEqual(seen("docker.io"), [["https://mirror.example/hub", "m"], ["https://registry-1.docker.io", "me"]]); // biome-ignore format: a table
   assert.deepEqual(seen("reg.example:5000"), [["http://reg.example:5000", "me"]]);
   assert.deepEqual(seen("localhost:5000"), [["https://localhost:5000", "me"], ["http://localhost:5000", "me"]]); // biome-ignore format: a table
@@ -100,13 +118,26 @@ configs:
   assert.throws(() => parseRegistries("mirors: {}"), /unknown field "mirors"/);
   const noScheme = parseRegistries("mirrors: { a: { endpoint: ['b:5000/v2'] } }");
   assert.equal(getEndpoints("a", noScheme, undefined)[0]?.url, "https://b:5000/v2");
-  assert.throws(() => parseRegistries("mirrors: { a: { endpoint: ['ftp://b'] } }"), /"ftp:..b" is not a URL/);
-  assert.throws(() => parseRegistries("mirrors: { a: { rewrites: {} } }"), /unknown field "rewrites" in mirrors.a/);
-  assert.throws(() => parseRegistries("configs: { a: { username: me } }"), /unknown field "username" in configs.a/);
+  assert.throws(
+    () => parseRegistries("mirrors: { a: { endpoint: ['ftp://b'] } }"),
+    /"ftp:..b" is not a URL/,
+  );
+  assert.throws(
+    () => parseRegistries("mirrors: { a: { rewrites: {} } }"),
+    /unknown field "rewrites" in mirrors.a/,
+  );
+  assert.throws(
+    () => parseRegistries("configs: { a: { username: me } }"),
+    /unknown field "username" in configs.a/,
+  );
 });
 
 test("a proxy is used, except for the hosts in NO_PROXY", () => {
-  const proxies = { https: "http://p:1", http: "q:2", no: "example.com,.sub.org,10.0.0.0/8,host:8443,192.168.0.1" };
+  const proxies = {
+    https: "http://p:1",
+    http: "q:2",
+    no: "example.com,.sub.org,10.0.0.0/8,host:8443,192.168.0.1",
+  };
   for (const [host, port, secure, proxy] of [
     ["registry-1.docker.io", 443, true, "http://p:1"],
     ["plain.io", 80, false, "http://q:2"],

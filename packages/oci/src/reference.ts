@@ -20,7 +20,8 @@ export function parseImageReference(image: string): ImageReference | undefined {
   if (host !== undefined && !isHost && host !== host.toLowerCase()) return undefined;
   const path = host !== undefined && !isHost ? `${host}/${name}` : name;
   const registry = isHost ? host : DEFAULT_REGISTRY;
-  const repository = registry === DEFAULT_REGISTRY && !path.includes("/") ? `library/${path}` : path;
+  const repository =
+    registry === DEFAULT_REGISTRY && !path.includes("/") ? `library/${path}` : path;
   return { registry, repository, tag, digest };
 }
 
@@ -30,7 +31,10 @@ export function withDefaultTag(image: string): string {
   return reference && !reference.tag && !reference.digest ? `${image}:latest` : image;
 }
 
-/** Returns the pull policy that the API server sets by default: Always for the tag "latest", otherwise IfNotPresent. */
+/**
+ * Returns the pull policy that the API server sets by default: Always for the tag "latest",
+ * otherwise IfNotPresent.
+ */
 export function defaultPullPolicy(image: string): "Always" | "IfNotPresent" {
   const reference = parseImageReference(image);
   const tag = reference?.tag ?? (reference?.digest ? undefined : "latest");
@@ -44,12 +48,14 @@ export function fullName({ registry, repository, tag, digest }: ImageReference):
 
 /** Returns the repository as Docker shows it, without the prefixes of Docker's own registry. */
 export function familiarName({ registry, repository }: ImageReference): string {
-  return registry === DEFAULT_REGISTRY ? repository.replace(/^library\//, "") : `${registry}/${repository}`;
+  return registry === DEFAULT_REGISTRY
+    ? repository.replace(/^library\//, "")
+    : `${registry}/${repository}`;
 }
 
 /**
- * Returns the same name for all spellings of an image: "docker.io/library/nginx" becomes "nginx:latest". A tag is left out if
- * there is a digest.
+ * Returns the same name for all spellings of an image: "docker.io/library/nginx" becomes
+ * "nginx:latest". A tag is left out if there is a digest.
  */
 export function canonicalName(image: string): string {
   const reference = parseImageReference(image);

@@ -2,7 +2,12 @@ import { readFileSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
 import { parse } from "yaml";
 import { credentialsFromHelper } from "./credential-helper.ts";
-import { type Credentials, type DockerAuth, matchingAuths, toCredentials } from "./docker-config.ts";
+import {
+  type Credentials,
+  type DockerAuth,
+  matchingAuths,
+  toCredentials,
+} from "./docker-config.ts";
 import { ImageError } from "./errors.ts";
 import { parseImageReference } from "./reference.ts";
 
@@ -10,7 +15,10 @@ import { parseImageReference } from "./reference.ts";
 export interface Endpoint {
   /** Scheme, host, port, and for some mirrors a path. */
   url: string;
-  /** Whether this is a mirror. A mirror gets the upstream registry's name, but never its credentials. */
+  /**
+   * Whether this is a mirror. A mirror gets the upstream registry's name, but never its
+   * credentials.
+   */
   mirror: boolean;
   /** Regular expressions for the names of repositories, and what replaces them at this mirror. */
   rewrites?: Record<string, string>;
@@ -40,14 +48,22 @@ interface RegistryAuth {
 
 export function parseRegistries(text: string): RegistriesConfig {
   const json = (parse(text) ?? {}) as Partial<RegistriesConfig>;
-  if (typeof json !== "object" || Array.isArray(json)) throw new Error("it must have the fields mirrors and configs");
+  if (typeof json !== "object" || Array.isArray(json))
+    throw new Error("it must have the fields mirrors and configs");
   onlyFields(json, "", ["mirrors", "configs"]);
-  for (const [name, config] of Object.entries(json.configs ?? {})) onlyFields(config, ` in configs.${name}`, ["auth", "tls"]);
+  for (const [name, config] of Object.entries(json.configs ?? {}))
+    onlyFields(config, ` in configs.${name}`, ["auth", "tls"]);
   for (const [name, mirror] of Object.entries(json.mirrors ?? {})) {
     onlyFields(mirror, ` in mirrors.${name}`, ["endpoint", "rewrite"]);
-    for (const pattern of Object.keys(mirror?.rewrite ?? {})) new RegExp(pattern); // throws if it is invalid
-    const wrong = (mirror?.endpoint ?? []).find((url) => !/^https?:\/\/[^/]/.test(withScheme(url)) || !URL.canParse(withScheme(url)));
-    if (wrong !== undefined) throw new Error(`mirrors.${name}.endpoint: "${wrong}" is not a URL such as https://mirror.example`);
+    // throws if it is invalid
+    for (const pattern of Object.keys(mirror?.rewrite ?? {})) new RegExp(pattern);
+    const wrong = (mirror?.endpoint ?? []).find(
+      (url) => !/^https?:\/\/[^/]/.test(withScheme(url)) || !URL.canParse(withScheme(url)),
+    );
+    if (wrong !== undefined)
+      throw new Error(
+        `mirrors.${name}.endpoint: "${wrong}" is not a URL such as https://mirror.example`,
+      );
   }
   return { mirrors: json.mirrors ?? {}, configs: json.configs ?? {} };
 }
@@ -55,31 +71,48 @@ export function parseRegistries(text: string): RegistriesConfig {
 /** Rejects unknown fields, because an ignored setting would only be noticed at the next pull. */
 function onlyFields(given: object | null, where: string, fields: readonly string[]): void {
   const unknown = Object.keys(given ?? {}).find((key) => !fields.includes(key));
-  if (unknown) throw new Error(`unknown field "${unknown}"${where}; there are ${fields.join(" and ")}`);
+  if (unknown)
+    throw new Error(`unknown field "${unknown}"${where}; there are ${fields.join(" and ")}`);
 }
 
-/** Returns the name that a repository has at an endpoint. Only the first rule that matches applies. */
+/**
+ * Returns the name that a repository has at an endpoint. Only the first rule that matches applies.
+ */
 export function repositoryAt({ rewrites = {} }: Endpoint, repository: string): string {
-  const [pattern, replacement] = Object.entries(rewrites).find(([text]) => new RegExp(text).test(repository)) ?? [];
+  const [pattern, replacement] =
+    Object.entries(rewrites).find(([text]) => new RegExp(text).test(repository)) ?? [];
   // Go writes groups as $1 or ${1}.
   return pattern === undefined || replacement === undefined
     ? repository
     : repository.replace(new RegExp(pattern, "g"), replacement.replaceAll(/\$\{(\d+)\}/g, "$$$1"));
 }
 
-const isLocal = (host: string): boolean => /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:\d+)?$/.test(host);
+const isLocal = (host: string): boolean =>
+  /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:\d+)?$/.test(host);
 
 /** As in k3s, an endpoint without a scheme uses HTTPS. */
-const withScheme = (endpoint: string): string => (endpoint.includes("://") ? endpoint : `https://${endpoint}`);
+const withScheme = (endpoint: string): string =>
+  endpoint.includes("://") ? endpoint : `https://${endpoint}`;
 
-/** Returns the endpoints of a registry's mirrors, then its own. A registry on localhost is also tried with plain HTTP, as Docker does. */
-export function getEndpoints(registry: string, config: RegistriesConfig, registryCredentials: Credentials | undefined): Endpoint[] {
-  const { endpoint: addresses = [], rewrite } = config.mirrors[registry] ?? config.mirrors["*"] ?? {};
+/**
+ * Returns the endpoints of a registry's mirrors, then its own. A registry on localhost is also
+ * tried with plain HTTP, as Docker does.
+ */
+export function getEndpoints(
+  registry: string,
+  config: RegistriesConfig,
+  registryCredentials: Credentials | undefined,
+): Endpoint[] {
+  const { endpoint: addresses = [], rewrite } =
+    config.mirrors[registry] ?? config.mirrors["*"] ?? {};
   const mirrors = addresses.map(withScheme);
   const host = registry === "docker.io" ? "registry-1.docker.io" : registry;
   const registryUrls = isLocal(host) ? [`https://${host}`, `http://${host}`] : [`https://${host}`];
   const endpoint = (url: string, mirror: boolean): Endpoint => {
-    const known = config.configs[new URL(url).host] ?? (mirror ? undefined : config.configs[registry]) ?? config.configs["*"];
+    const known =
+      config.configs[new URL(url).host] ??
+      (mirror ? undefined : config.configs[registry]) ??
+      config.configs["*"];
     const { identity_token, ...auth } = known?.auth ?? {};
     const configured = known?.auth && toCredentials({ ...auth, identitytoken: identity_token });
     const credentials = (mirror ? undefined : registryCredentials) ?? configured;
@@ -93,14 +126,16 @@ export function getEndpoints(registry: string, config: RegistriesConfig, registr
   };
   const named = new Set(mirrors.map((url) => new URL(url).host));
   return [
-    // A registry may be configured as its own mirror, to say that it uses plain HTTP ("http://registry.example:5000").
+    // A registry may be configured as its own mirror, to say that it uses plain HTTP
+    // ("http://registry.example:5000").
     ...mirrors.map((url) => endpoint(url, new URL(url).host !== host)),
     ...registryUrls.filter(() => !named.has(host)).map((url) => endpoint(url, false)),
   ];
 }
 
 /**
- * Reads the registries' configuration. This happens at each pull, so a change needs no restart. A missing file counts as empty.
+ * Reads the registries' configuration. This happens at each pull, so a change needs no restart. A
+ * missing file counts as empty.
  * @throws ImageError if it is malformed
  */
 export function readRegistries(file: string): RegistriesConfig {
@@ -123,24 +158,33 @@ interface DockerConfig {
 const DOCKER_HUB = "https://index.docker.io/v1/";
 
 /**
- * Returns the user's credentials for an image from Docker's config.json, where `docker login` writes them, or from the credential
- * helpers that are named there. Returns undefined if there are none.
+ * Returns the user's credentials for an image from Docker's config.json, where `docker login`
+ * writes them, or from the credential helpers that are named there. Returns undefined if there are
+ * none.
  */
-export async function dockerCredentials(file: string, image: string): Promise<Credentials | undefined> {
+export async function dockerCredentials(
+  file: string,
+  image: string,
+): Promise<Credentials | undefined> {
   let config: DockerConfig;
   try {
     config = JSON.parse(readIfExists(file) ?? "{}");
   } catch {
-    return undefined; // the file is malformed or unreadable, so the pull is tried without credentials
+    // The file is malformed or unreadable, so the pull is tried without credentials.
+    return undefined;
   }
   const registry = parseImageReference(image)?.registry ?? "";
   const server = registry === "docker.io" ? DOCKER_HUB : registry;
-  const helper = config.credHelpers?.[server] ?? config.credHelpers?.[registry] ?? config.credsStore;
+  const helper =
+    config.credHelpers?.[server] ?? config.credHelpers?.[registry] ?? config.credsStore;
   return (
-    (helper && (await credentialsFromHelper(helper, server))) || matchingAuths(image, Object.entries(config.auths ?? {}))[0]?.credentials
+    (helper && (await credentialsFromHelper(helper, server))) ||
+    matchingAuths(image, Object.entries(config.auths ?? {}))[0]?.credentials
   );
 }
 
 function readIfExists(file: string): string | undefined {
-  return file ? unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(file, "utf8")) : undefined;
+  return file
+    ? unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(file, "utf8"))
+    : undefined;
 }

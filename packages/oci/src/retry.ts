@@ -2,14 +2,22 @@ import { type Clock, sleep } from "@flotilla/base";
 import { TransientError } from "./errors.ts";
 
 const FIRST_WAIT_MS = 250;
-/** The maximum delay between attempts. If Retry-After is longer, the error is rethrown, since the caller has its own backoff. */
+/**
+ * The maximum delay between attempts. If Retry-After is longer, the error is rethrown, since the
+ * caller has its own backoff.
+ */
 const MAX_WAIT_MS = 10_000;
 
 /**
- * Retries on TransientError with exponential backoff. @throws the last error after `tries` failures
+ * Retries on TransientError with exponential backoff.
+ * @throws the last error after `tries` failures
  * @param work calls `progressed` if it made progress, which resets the failure count
  */
-export async function retrying<T>(clock: Clock, tries: number, work: (progressed: () => void) => Promise<T>): Promise<T> {
+export async function retrying<T>(
+  clock: Clock,
+  tries: number,
+  work: (progressed: () => void) => Promise<T>,
+): Promise<T> {
   for (let failures = 0; ; ) {
     try {
       return await work(() => {

@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -18,7 +26,9 @@ let stores = 0;
 const newStore = () => new ImageStore(join(dir, String(stores++)), clock);
 const digest = (letter: string) => `sha256:${letter.repeat(64)}`;
 
-/** Adds an image with two layers. The upper one hides the lower one's contents of the directory "a". */
+/**
+ * Adds an image with two layers. The upper one hides the lower one's contents of the directory "a".
+ */
 async function add(store: ImageStore): Promise<void> {
   const layer = (names: string[], opaque: string[]) => async (dir: string) => {
     mkdirSync(join(dir, "a"));
@@ -30,7 +40,13 @@ async function add(store: ImageStore): Promise<void> {
     await store.ensureLayer(digest("1"), layer(["one", "two"], []));
     await store.ensureLayer(digest("2"), layer(["new"], ["/a"]));
     const config = { diffIds: [digest("1"), digest("2")] } as ImageConfig;
-    store.save({ name: "app:1", id: digest("3"), repoDigest: "", config, ...store.stackOf(config.diffIds) });
+    store.save({
+      name: "app:1",
+      id: digest("3"),
+      repoDigest: "",
+      config,
+      ...store.stackOf(config.diffIds),
+    });
   } finally {
     await release?.();
   }
@@ -41,7 +57,11 @@ function check(store: ImageStore, when: string): void {
   const found = store.find("app:1");
   if (!found || !store.isComplete(found)) return;
   const layers = store.layersOf(found);
-  assert.deepEqual([layers.length, namesIn(layers, "/a"), namesIn(layers.slice(-1), "/a")], [3, ["new"], ["one", "two"]], when);
+  assert.deepEqual(
+    [layers.length, namesIn(layers, "/a"), namesIn(layers.slice(-1), "/a")],
+    [3, ["new"], ["one", "two"]],
+    when,
+  );
 }
 
 test("adding or removing an image is crash-safe at every step: no broken layer is used, and nothing leaks", {
@@ -51,7 +71,9 @@ test("adding or removing an image is crash-safe at every step: no broken layer i
     for (let step = 0, complete = false; !complete; step++) {
       const store = newStore();
       if (operation === "remove") await add(store);
-      complete = await killedAt(step, () => (operation === "add" ? add(store) : store.removeNamed("app:1")));
+      complete = await killedAt(step, () =>
+        operation === "add" ? add(store) : store.removeNamed("app:1"),
+      );
       check(store, `${operation}, killed before step ${step}`);
       await add(store);
       assert.ok(store.isComplete(store.find("app:1")!));
@@ -64,9 +86,12 @@ test("adding or removing an image is crash-safe at every step: no broken layer i
   }
 });
 
-test("garbage collection removes archives that a killed process was loading, and makes the layers private", { skip }, async () => {
+test("garbage collection removes archives that a killed process was loading, and makes the layers private", {
+  skip,
+}, async () => {
   const store = newStore();
-  mkdirSync(join(store.dir, "layers"), { recursive: true, mode: 0o755 }); // an earlier version has created it
+  // An earlier version has created it.
+  mkdirSync(join(store.dir, "layers"), { recursive: true, mode: 0o755 });
   mkdirSync(join(store.dir, "load-abc/blobs"), { recursive: true });
   await store.collect();
   assert.deepEqual(readdirSync(store.dir).sort(), ["layers", "locks"]);
@@ -78,7 +103,13 @@ test("layers aren't collected because of an I/O error", async () => {
   const store = new ImageStore(root, clock);
   await store.ensureLayer(digest("1"), async () => ({ sizeBytes: 1, opaque: [] }));
   const config = { diffIds: [digest("1")] } as ImageConfig;
-  store.save({ name: "app:1", id: digest("3"), repoDigest: "", config, ...store.stackOf(config.diffIds) });
+  store.save({
+    name: "app:1",
+    id: digest("3"),
+    repoDigest: "",
+    config,
+    ...store.stackOf(config.diffIds),
+  });
   // A symlink to itself fails with ELOOP, even for root.
   const container = join(dir, "container");
   symlinkSync(container, container);

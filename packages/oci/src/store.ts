@@ -23,7 +23,10 @@ import type { ImageConfig } from "./manifest.ts";
 import { canonicalName } from "./reference.ts";
 import { maskDirectories } from "./stack.ts";
 
-/** Names this process's temporary files. Its pid wouldn't do, because processes in other containers share the image store. */
+/**
+ * Names this process's temporary files. Its pid wouldn't do, because processes in other containers
+ * share the image store.
+ */
 const WRITER = randomUUID();
 
 /** An image in the store. An image with several names has several records. */
@@ -31,7 +34,10 @@ export interface StoredImage {
   name: string;
   /** The digest of the image's configuration, which Docker and containerd also use as its id. */
   id: string;
-  /** The name with the registry's digest, such as "nginx@sha256:…". It is "" for an image from an archive. */
+  /**
+   * The name with the registry's digest, such as "nginx@sha256:…". It is "" for an image from an
+   * archive.
+   */
   repoDigest: string;
   sizeBytes: number;
   config: ImageConfig;
@@ -43,7 +49,10 @@ interface LayerRecord extends Unpacked {
   diffId: string;
 }
 
-/** Returns the name of a layer's directory. It is short, because a hundred layer names have to fit into one page of mount options. */
+/**
+ * Returns the name of a layer's directory. It is short, because a hundred layer names have to fit
+ * into one page of mount options.
+ */
 const layerDirName = (digest: string): string =>
   Buffer.from(digest.replace(/^sha256:/, ""), "hex")
     .subarray(0, 16)
@@ -54,7 +63,8 @@ const PRIVATE = 0o700;
 
 /**
  * The image store of a host, shared by all runtimes of all its clusters. It owns these files:
- * - `layers/<name>/`: a layer's files. It is renamed to this when complete, and renamed away before it is removed
+ * - `layers/<name>/`: a layer's files. It is renamed to this when complete, and renamed away before
+ *   it is removed
  * - `layers/<name>.json`: written last and removed first, so it marks the layer as complete
  * - `images/<hash>.json`: an image, keyed by the hash of its name
  * - `uses/<container>.json`: the layers that a container uses
@@ -93,7 +103,9 @@ export class ImageStore {
     if (named) return named;
     if (!/^(sha256:)?[0-9a-f]{12,64}$/.test(reference) && !name.includes("@")) return undefined;
     return this.list().find(
-      (image) => image.repoDigest === name || image.id.replace("sha256:", "").startsWith(reference.replace("sha256:", "")),
+      (image) =>
+        image.repoDigest === name ||
+        image.id.replace("sha256:", "").startsWith(reference.replace("sha256:", "")),
     );
   }
 
@@ -102,20 +114,24 @@ export class ImageStore {
     this.write(this.fileOf(image.name), image);
   }
 
-  /** Removes a name of an image. The next `collect` removes the layers that aren't needed any more. */
+  /**
+   * Removes a name of an image. The next `collect` removes the layers that aren't needed any more.
+   */
   remove(name: string): void {
     rmSync(this.fileOf(name), { force: true });
   }
 
   /**
-   * Removes an image by its name. If `reference` is an id, all names of the image are removed. Returns false if there is no such
-   * image.
+   * Removes an image by its name. If `reference` is an id, all names of the image are removed.
+   * Returns false if there is no such image.
    */
   async removeNamed(reference: string): Promise<boolean> {
     const found = this.find(reference);
     if (!found) return false;
-    const isId = found.name !== canonicalName(reference) && found.repoDigest !== canonicalName(reference);
-    for (const { name, id } of this.list()) if (name === found.name || (isId && id === found.id)) this.remove(name);
+    const isId =
+      found.name !== canonicalName(reference) && found.repoDigest !== canonicalName(reference);
+    for (const { name, id } of this.list())
+      if (name === found.name || (isId && id === found.id)) this.remove(name);
     await this.collect();
     return true;
   }
@@ -128,10 +144,17 @@ export class ImageStore {
     return this.layer(diffId) !== undefined;
   }
 
-  /** Makes sure that a layer exists. It is unpacked by `unpack`, unless another process has done this first. */
+  /**
+   * Makes sure that a layer exists. It is unpacked by `unpack`, unless another process has done
+   * this first.
+   */
   async ensureLayer(diffId: string, unpack: (dir: string) => Promise<Unpacked>): Promise<void> {
     if (this.hasLayer(diffId)) return;
-    const release = await waitForLock(this.clock, this.ensurePath("locks", layerDirName(diffId)), "exclusive");
+    const release = await waitForLock(
+      this.clock,
+      this.ensurePath("locks", layerDirName(diffId)),
+      "exclusive",
+    );
     try {
       if (this.hasLayer(diffId)) return;
       const dir = this.ensurePath("layers", layerDirName(diffId));
@@ -151,11 +174,12 @@ export class ImageStore {
   }
 
   /**
-   * Returns the layers of an image, topmost first. A layer with opaque directories has an extra layer below it that hides their old
-   * contents.
+   * Returns the layers of an image, topmost first. A layer with opaque directories has an extra
+   * layer below it that hides their old contents.
    */
   stackOf(diffIds: readonly string[]): { stack: string[]; sizeBytes: number } {
-    // Of duplicate layers only the upper one is kept. It has all the files, and overlayfs rejects duplicates.
+    // Of duplicate layers only the upper one is kept. It has all the files, and overlayfs rejects
+    // duplicates.
     const lowestFirst = diffIds.filter((id, at) => diffIds.lastIndexOf(id) === at);
     let stack: string[] = [];
     let sizeBytes = 0;
@@ -163,7 +187,8 @@ export class ImageStore {
       const layer = this.layer(diffId);
       if (!layer) throw new Error(`layer ${diffId} is missing`);
       sizeBytes += layer.sizeBytes;
-      const mask = layer.opaque.length > 0 && stack.length > 0 ? this.mask(stack, layer) : undefined;
+      const mask =
+        layer.opaque.length > 0 && stack.length > 0 ? this.mask(stack, layer) : undefined;
       stack = [layerDirName(diffId), ...(mask ? [mask] : []), ...stack];
     }
     return { stack, sizeBytes };
@@ -174,9 +199,16 @@ export class ImageStore {
     return this.ensurePath("partial", `${layerDirName(diffId)}${layerDirName(digest)}`);
   }
 
-  /** Pins the image's layers as long as `stateDir` exists. Returns false if the image was removed in the meantime. */
+  /**
+   * Pins the image's layers as long as `stateDir` exists. Returns false if the image was removed in
+   * the meantime.
+   */
   use(containerId: string, image: StoredImage, stateDir: string): boolean {
-    this.write(this.ensurePath("uses", `${containerId}.json`), { id: image.id, stack: image.stack, stateDir } satisfies Use);
+    this.write(this.ensurePath("uses", `${containerId}.json`), {
+      id: image.id,
+      stack: image.stack,
+      stateDir,
+    } satisfies Use);
     const file = this.fileOf(image.name);
     if (!existsSync(file) || !this.isComplete(image)) {
       this.release(containerId);
@@ -197,7 +229,9 @@ export class ImageStore {
     return this.records("images")
       .flatMap((file) => {
         const image = readJson<StoredImage>(file);
-        return image && !used.has(image.id) ? [{ image, usedMs: statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0 }] : [];
+        return image && !used.has(image.id)
+          ? [{ image, usedMs: statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0 }]
+          : [];
       })
       .sort((a, b) => a.usedMs - b.usedMs);
   }
@@ -208,8 +242,8 @@ export class ImageStore {
   }
 
   /**
-   * Removes layers that no image and no container needs, and old partial downloads. Returns the size of the removed layers in
-   * bytes. Does nothing while a pull is running.
+   * Removes layers that no image and no container needs, and old partial downloads. Returns the
+   * size of the removed layers in bytes. Does nothing while a pull is running.
    */
   async collect(): Promise<number> {
     if (!existsSync(this.dir)) return 0;
@@ -244,7 +278,8 @@ export class ImageStore {
     try {
       execFileSync("mknod", [whiteout, "c", "0", "0"], { stdio: "pipe" });
       const under = below.map((layer) => join(this.dir, "layers", layer));
-      if (!maskDirectories(under, opaque, fresh, (path) => linkSync(whiteout, path))) return undefined;
+      if (!maskDirectories(under, opaque, fresh, (path) => linkSync(whiteout, path)))
+        return undefined;
       if (!existsSync(dir)) renameSync(fresh, dir);
       this.write(`${dir}.json`, { diffId: "", sizeBytes: 0, opaque: [] } satisfies LayerRecord);
       return name;
@@ -303,7 +338,10 @@ function readJson<T>(file: string): T | undefined {
   }
 }
 
-/** Unlike `!existsSync`, this is false for a path that can't be examined, such as one of another user. */
+/**
+ * Unlike `!existsSync`, this is false for a path that can't be examined, such as one of another
+ * user.
+ */
 function isMissing(path: string): boolean {
   try {
     statSync(path);

@@ -4,8 +4,9 @@ import { dirname, join } from "node:path";
 const MAX_LINKS = 40; // the same limit as the kernel's MAXSYMLINKS
 
 /**
- * Resolves the symlinks in a path as if chrooted into the image: a link to /run leads to the image's /run, not the node's. @throws Error if
- * there are too many links
+ * Resolves the symlinks in a path as if chrooted into the image: a link to /run leads to the
+ * image's /run, not the node's.
+ * @throws Error if there are too many links
  * @param linkOf returns the target of a symlink, or undefined if the path isn't one
  */
 export function resolveInside(path: string, linkOf: (path: string) => string | undefined): string {
@@ -50,8 +51,9 @@ export function createLinkReader(root: string): (path: string) => string | undef
 }
 
 /**
- * Returns a predicate for whether a path under `root` is a directory with no symlink components, so that its entries can safely be modified
- * by path. Results are cached, so no directory may be replaced while it is in use.
+ * Returns a predicate for whether a path under `root` is a directory with no symlink components, so
+ * that its entries can safely be modified by path. Results are cached, so no directory may be
+ * replaced while it is in use.
  */
 export function realDirChecker(root: string): (path: string) => boolean {
   const known = new Map([["/", true]]);

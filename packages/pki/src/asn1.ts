@@ -21,7 +21,8 @@ export function fromDer<T>(der: Uint8Array | ArrayBuffer, type: new () => T): T 
   return AsnParser.fromASN(result, type, { berOptions: BER_LIMITS });
 }
 
-export const publicKeyInfo = (spki: Uint8Array): SubjectPublicKeyInfo => fromDer(spki, SubjectPublicKeyInfo);
+export const publicKeyInfo = (spki: Uint8Array): SubjectPublicKeyInfo =>
+  fromDer(spki, SubjectPublicKeyInfo);
 
 /** @param value an ASN.1 object of the type that belongs to `id` */
 export const extension = (id: string, value: unknown, critical = false): Extension =>
@@ -35,4 +36,5 @@ export function signatureAlgorithm(key: KeyObject): AlgorithmIdentifier {
 }
 
 /** Signs the DER encoding of an ASN.1 object. */
-export const signDer = (key: KeyObject, value: unknown): ArrayBuffer => toArrayBuffer(sign("sha256", toDer(value), key));
+export const signDer = (key: KeyObject, value: unknown): ArrayBuffer =>
+  toArrayBuffer(sign("sha256", toDer(value), key));

@@ -10,7 +10,8 @@ export interface BootstrapToken {
 }
 
 export function createBootstrapToken(random: Random): BootstrapToken {
-  const text = (length: number) => Array.from({ length }, () => ALPHABET[randomInt(random, ALPHABET.length)]).join("");
+  const text = (length: number) =>
+    Array.from({ length }, () => ALPHABET[randomInt(random, ALPHABET.length)]).join("");
   return { id: text(6), secret: text(16) };
 }
 
@@ -22,8 +23,8 @@ export function parseBootstrapToken(text: string): BootstrapToken | undefined {
 }
 
 /**
- * Signs content with a token, as a detached JWS (RFC 7515, appendix F). The control plane signs the cluster-info ConfigMap this way, and
- * joining nodes verify it.
+ * Signs content with a token, as a detached JWS (RFC 7515, appendix F). The control plane signs the
+ * cluster-info ConfigMap this way, and joining nodes verify it.
  */
 export function detachedSignature(content: string, { id, secret }: BootstrapToken): string {
   const header = Buffer.from(JSON.stringify({ alg: "HS256", kid: id })).toString("base64url");

@@ -35,9 +35,15 @@ test("an issued certificate has the requested subject and SANs, and its CA as is
 });
 
 test("a CSR keeps its subject and SANs through signing", () => {
-  const { csr } = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes", "b"] }, ["w1", "10.0.0.1"]);
+  const { csr } = createCsr(
+    { commonName: "system:node:w1", organizations: ["system:nodes", "b"] },
+    ["w1", "10.0.0.1"],
+  );
   const parsed = parseCsr(csr);
-  assert.deepEqual(parsed.subject, { commonName: "system:node:w1", organizations: ["system:nodes", "b"] });
+  assert.deepEqual(parsed.subject, {
+    commonName: "system:node:w1",
+    organizations: ["system:nodes", "b"],
+  });
   assert.deepEqual(parsed.dnsNames, ["w1"]);
   assert.deepEqual(parsed.ipAddresses, ["10.0.0.1"]);
   const cert = new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env));
@@ -53,7 +59,11 @@ test("a requested DNS name that looks like an IP address is signed as a DNS name
 });
 
 test("an IPv6 address may end in dotted decimal", () => {
-  const { cert } = issue(ca, { subject: { commonName: "x" }, altNames: ["64:ff9b::10.0.0.1"], usages: ["server"] }, env);
+  const { cert } = issue(
+    ca,
+    { subject: { commonName: "x" }, altNames: ["64:ff9b::10.0.0.1"], usages: ["server"] },
+    env,
+  );
   assert.equal(new X509Certificate(cert).subjectAltName, "IP Address:64:FF9B:0:0:0:0:A00:1");
 });
 
@@ -69,21 +79,46 @@ test("malicious CSRs are rejected cheaply", () => {
 });
 
 test("email and URI SANs of a CSR are kept, even if it has no subject", () => {
-  const { csr } = createCsr({ commonName: "" }, [], { emails: ["ann@example.com"], uris: ["spiffe://example.com/ann"] });
+  const { csr } = createCsr({ commonName: "" }, [], {
+    emails: ["ann@example.com"],
+    uris: ["spiffe://example.com/ann"],
+  });
   const cert = new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env));
   assert.equal(cert.subjectAltName, "email:ann@example.com, URI:spiffe://example.com/ann");
   assert.ok(!cert.subject);
-  assert.ok(cert.raw.includes("0603551d110101ff", "hex"), "the extension with the names is critical");
+  assert.ok(
+    cert.raw.includes("0603551d110101ff", "hex"),
+    "the extension with the names is critical",
+  );
 });
 
-test("the standard attributes of a CSR's subject are kept, and others are dropped", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
+test("the standard attributes of a CSR's subject are kept, and others are dropped", {
+  skip: hasOpenssl ? false : "needs openssl",
+}, (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const subject = "/CN=jane/OU=web/O=dev/DC=example/L=Ulm/C=DE/serialNumber=7";
-  const args = ["req", "-new", "-nodes", "-subj", subject, "-keyout", join(dir, "key"), "-newkey", "ed25519"];
+  const args = [
+    "req",
+    "-new",
+    "-nodes",
+    "-subj",
+    subject,
+    "-keyout",
+    join(dir, "key"),
+    "-newkey",
+    "ed25519",
+  ];
   const csr = execFileSync("openssl", args, { encoding: "utf8", stdio: "pipe" });
   const cert = new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env));
-  assert.deepEqual(cert.subject.split("\n"), ["C=DE", "L=Ulm", "O=dev", "OU=web", "CN=jane", "serialNumber=7"]);
+  assert.deepEqual(cert.subject.split("\n"), [
+    "C=DE",
+    "L=Ulm",
+    "O=dev",
+    "OU=web",
+    "CN=jane",
+    "serialNumber=7",
+  ]);
 });
 
 test("a CSR that was modified after signing is rejected", () => {
@@ -102,19 +137,39 @@ const KEYS = [
   "ec -pkeyopt ec_paramgen_curve:P-384 -sha384",
 ];
 
-test("CSRs from openssl are signed, for every key type and hash function", { skip: hasOpenssl ? false : "needs openssl" }, (t) => {
+test("CSRs from openssl are signed, for every key type and hash function", {
+  skip: hasOpenssl ? false : "needs openssl",
+}, (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
   for (const key of KEYS) {
-    const args = ["req", "-new", "-nodes", "-subj", "/CN=jane", "-keyout", join(dir, "key"), "-newkey", ...key.split(" ")];
+    const args = [
+      "req",
+      "-new",
+      "-nodes",
+      "-subj",
+      "/CN=jane",
+      "-keyout",
+      join(dir, "key"),
+      "-newkey",
+      ...key.split(" "),
+    ];
     const csr = execFileSync("openssl", args, { encoding: "utf8", stdio: "pipe" });
-    assert.equal(new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env)).subject, "CN=jane");
+    assert.equal(
+      new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env)).subject,
+      "CN=jane",
+    );
   }
 });
 
 test("a certificate never outlives its CA", () => {
   const spki = parseCsr(createCsr({ commonName: "x" }).csr).spki;
-  const cert = certify(ca, spki, { subject: { commonName: "x" }, usages: ["client"], validityMs: 100 * 365 * 86_400_000 }, env);
+  const cert = certify(
+    ca,
+    spki,
+    { subject: { commonName: "x" }, usages: ["client"], validityMs: 100 * 365 * 86_400_000 },
+    env,
+  );
   assert.equal(new X509Certificate(cert).validTo, new X509Certificate(ca.cert).validTo);
 });
 
@@ -123,7 +178,11 @@ test("openssl accepts the chain", (t) => {
   t.after(() => rmSync(dir, { recursive: true }));
   const now = { nowMs: Date.now(), random: seededRandom(2) };
   const clusterCa = createCa("kubernetes", now);
-  const leaf = issue(clusterCa, { subject: { commonName: "kube-apiserver" }, altNames: ["kubernetes"], usages: ["server"] }, now);
+  const leaf = issue(
+    clusterCa,
+    { subject: { commonName: "kube-apiserver" }, altNames: ["kubernetes"], usages: ["server"] },
+    now,
+  );
   writeFileSync(join(dir, "ca.crt"), clusterCa.cert);
   writeFileSync(join(dir, "leaf.crt"), leaf.cert);
   try {
@@ -131,6 +190,9 @@ test("openssl accepts the chain", (t) => {
   } catch {
     return t.skip("openssl is not here");
   }
-  const out = execFileSync("openssl", ["verify", "-x509_strict", "-CAfile", "ca.crt", "leaf.crt"], { cwd: dir, encoding: "utf8" });
+  const out = execFileSync("openssl", ["verify", "-x509_strict", "-CAfile", "ca.crt", "leaf.crt"], {
+    cwd: dir,
+    encoding: "utf8",
+  });
   assert.equal(out.trim(), "leaf.crt: OK");
 });

@@ -23,7 +23,15 @@ import {
   Validity,
   Version,
 } from "@peculiar/asn1-x509";
-import { extension, fromDer, publicKeyInfo, signatureAlgorithm, signDer, toArrayBuffer, toDer } from "./asn1.ts";
+import {
+  extension,
+  fromDer,
+  publicKeyInfo,
+  signatureAlgorithm,
+  signDer,
+  toArrayBuffer,
+  toDer,
+} from "./asn1.ts";
 import { generateKey, loadPrivateKey, pem, privateKeyPem, publicKeyDer } from "./keys.ts";
 import { type AltNames, encodeAltNames, encodeName, type Subject } from "./name.ts";
 
@@ -40,7 +48,10 @@ export interface IssueOptions extends Partial<AltNames> {
   subject: Subject;
   /** The subject of the CSR, from which further attributes are copied. */
   requestedName?: Name;
-  /** DNS names and IP addresses that the certificate is valid for. They are told apart by their syntax. */
+  /**
+   * DNS names and IP addresses that the certificate is valid for. They are told apart by their
+   * syntax.
+   */
   altNames?: readonly string[];
   usages: readonly Usage[];
   /** The key usages. Defaults to both. An empty list sets no restriction. */
@@ -48,7 +59,10 @@ export interface IssueOptions extends Partial<AltNames> {
   validityMs?: number;
 }
 
-/** The current time, from which a certificate's validity follows, and randomness for its serial number. */
+/**
+ * The current time, from which a certificate's validity follows, and randomness for its serial
+ * number.
+ */
 export interface IssueEnv {
   nowMs: number;
   random: Random;
@@ -60,12 +74,16 @@ const LEAF_VALIDITY_MS = 365 * DAY_MS;
 /** Certificates are backdated to tolerate clock skew between nodes. */
 const BACKDATE_MS = 5 * 60_000;
 
-const EXTENDED_USAGE: Record<Usage, string> = { server: id_kp_serverAuth, client: id_kp_clientAuth };
+const EXTENDED_USAGE: Record<Usage, string> = {
+  server: id_kp_serverAuth,
+  client: id_kp_clientAuth,
+};
 const KEY_USAGE_FLAG: Record<KeyUsage, KeyUsageFlags> = {
   "digital signature": KeyUsageFlags.digitalSignature,
   "key encipherment": KeyUsageFlags.keyEncipherment,
 };
-const CA_KEY_USAGE = KeyUsageFlags.digitalSignature | KeyUsageFlags.keyEncipherment | KeyUsageFlags.keyCertSign;
+const CA_KEY_USAGE =
+  KeyUsageFlags.digitalSignature | KeyUsageFlags.keyEncipherment | KeyUsageFlags.keyCertSign;
 
 /** Creates a self-signed CA, valid for ten years like kubeadm's. */
 export function createCa(commonName: string, env: IssueEnv): KeyPair {
@@ -94,8 +112,16 @@ export function issue(signer: KeyPair, options: IssueOptions, env: IssueEnv): Ke
   return { cert: certify(signer, publicKeyDer(key), options, env), key: privateKeyPem(key) };
 }
 
-/** Creates a certificate for a given public key. @param spki the key as Subject Public Key Info in DER */
-export function certify(signer: KeyPair, spki: Uint8Array, options: IssueOptions, env: IssueEnv): string {
+/**
+ * Creates a certificate for a given public key.
+ * @param spki the key as Subject Public Key Info in DER
+ */
+export function certify(
+  signer: KeyPair,
+  spki: Uint8Array,
+  options: IssueOptions,
+  env: IssueEnv,
+): string {
   const ca = parseCa(signer);
   const subject = encodeName(options.subject, options.requestedName);
   const altNames = encodeAltNames(options.altNames ?? [], options);
@@ -108,9 +134,15 @@ export function certify(signer: KeyPair, spki: Uint8Array, options: IssueOptions
     env,
     extensions: [
       ...keyUsageExtensions(options.keyUsages ?? ["digital signature", "key encipherment"]),
-      extension(id_ce_extKeyUsage, new ExtendedKeyUsage(options.usages.map((usage) => EXTENDED_USAGE[usage]))),
+      extension(
+        id_ce_extKeyUsage,
+        new ExtendedKeyUsage(options.usages.map((usage) => EXTENDED_USAGE[usage])),
+      ),
       extension(id_ce_basicConstraints, new BasicConstraints(), true),
-      extension(id_ce_authorityKeyIdentifier, new AuthorityKeyIdentifier({ keyIdentifier: ca.keyId })),
+      extension(
+        id_ce_authorityKeyIdentifier,
+        new AuthorityKeyIdentifier({ keyIdentifier: ca.keyId }),
+      ),
       // If the subject is empty, this extension must be critical (RFC 5280, section 4.2.1.6).
       ...(altNames ? [extension(id_ce_subjectAltName, altNames, subject.length === 0)] : []),
     ],
@@ -124,7 +156,10 @@ interface ParsedCa {
   notAfterMs: number;
 }
 
-/** Parsing a CA costs as much as issuing a certificate, and a new cluster needs dozens of certificates from the same CA. */
+/**
+ * Parsing a CA costs as much as issuing a certificate, and a new cluster needs dozens of
+ * certificates from the same CA.
+ */
 const parsedCas = new WeakMap<KeyPair, ParsedCa>();
 
 function parseCa(signer: KeyPair): ParsedCa {
@@ -141,7 +176,10 @@ function parseCa(signer: KeyPair): ParsedCa {
   return parsed;
 }
 
-/** The extension must have at least one bit set, so it is left out if there is none (RFC 5280, section 4.2.1.3). */
+/**
+ * The extension must have at least one bit set, so it is left out if there is none (RFC 5280,
+ * section 4.2.1.3).
+ */
 function keyUsageExtensions(usages: readonly KeyUsage[]): Extension[] {
   const flags = usages.reduce((all, usage) => all | KEY_USAGE_FLAG[usage], 0);
   return flags === 0 ? [] : [extension(id_ce_keyUsage, new KeyUsageBits(flags), true)];
@@ -158,7 +196,15 @@ interface Template {
 }
 
 /** Encodes and signs a certificate of version 3 (RFC 5280, section 4.1). */
-function signCertificate({ issuer, subject, spki, signingKey, validityMs, env, extensions }: Template): string {
+function signCertificate({
+  issuer,
+  subject,
+  spki,
+  signingKey,
+  validityMs,
+  env,
+  extensions,
+}: Template): string {
   const serial = Buffer.from(env.random.bytes(16));
   // The serial number must be positive and have no leading zero.
   serial[0] = (serial.readUInt8(0) & 0x7f) | 0x40;
@@ -167,13 +213,26 @@ function signCertificate({ issuer, subject, spki, signingKey, validityMs, env, e
     serialNumber: toArrayBuffer(serial),
     signature: signatureAlgorithm(signingKey),
     issuer,
-    validity: new Validity({ notBefore: new Date(env.nowMs - BACKDATE_MS), notAfter: new Date(env.nowMs + validityMs) }),
+    validity: new Validity({
+      notBefore: new Date(env.nowMs - BACKDATE_MS),
+      notAfter: new Date(env.nowMs + validityMs),
+    }),
     subject,
     subjectPublicKeyInfo: publicKeyInfo(spki),
     extensions: new Extensions(extensions),
   });
   const signatureValue = signDer(signingKey, tbsCertificate);
-  return pem("CERTIFICATE", toDer(new Certificate({ tbsCertificate, signatureAlgorithm: tbsCertificate.signature, signatureValue })));
+  return pem(
+    "CERTIFICATE",
+    toDer(
+      new Certificate({
+        tbsCertificate,
+        signatureAlgorithm: tbsCertificate.signature,
+        signatureValue,
+      }),
+    ),
+  );
 }
 
-const keyId = (spki: Uint8Array): KeyIdentifier => new KeyIdentifier(createHash("sha1").update(spki).digest());
+const keyId = (spki: Uint8Array): KeyIdentifier =>
+  new KeyIdentifier(createHash("sha1").update(spki).digest());

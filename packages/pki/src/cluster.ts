@@ -5,11 +5,14 @@ import { createServiceAccountKey } from "./keys.ts";
 export interface ClusterCas {
   /** Signs every Kubernetes certificate. */
   ca: KeyPair;
-  /** Signs etcd's certificates. It is a separate CA, so that a kubelet's certificate gives no access to etcd. */
+  /**
+   * Signs etcd's certificates. It is a separate CA, so that a kubelet's certificate gives no access
+   * to etcd.
+   */
   etcdCa: KeyPair;
   /**
-   * Signs the client certificates that API servers present to extension API servers. Such a certificate can impersonate any user there, so
-   * this CA must sign nothing else.
+   * Signs the client certificates that API servers present to extension API servers. Such a
+   * certificate can impersonate any user there, so this CA must sign nothing else.
    */
   frontProxyCa: KeyPair;
   serviceAccount: { privatePem: string; publicPem: string };
@@ -42,10 +45,19 @@ export interface ControlPlaneCerts {
   controllerManager: KeyPair;
 }
 
-const SERVICE_NAMES = ["kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local"];
+const SERVICE_NAMES = [
+  "kubernetes",
+  "kubernetes.default",
+  "kubernetes.default.svc",
+  "kubernetes.default.svc.cluster.local",
+];
 const LOCAL = ["localhost", "127.0.0.1", "::1"];
 
-export function issueControlPlane(cas: ClusterCas, names: ControlPlaneNames, env: IssueEnv): ControlPlaneCerts {
+export function issueControlPlane(
+  cas: ClusterCas,
+  names: ControlPlaneNames,
+  env: IssueEnv,
+): ControlPlaneCerts {
   const { ca, etcdCa } = cas;
   const { node, address } = names;
   const user = (commonName: string, ...organizations: string[]) =>
@@ -63,10 +75,18 @@ export function issueControlPlane(cas: ClusterCas, names: ControlPlaneNames, env
       env,
     ),
     apiserverKubeletClient: user("kube-apiserver-kubelet-client", "system:masters"),
-    apiserverEtcdClient: issue(etcdCa, { subject: { commonName: "kube-apiserver-etcd-client" }, usages: ["client"] }, env),
+    apiserverEtcdClient: issue(
+      etcdCa,
+      { subject: { commonName: "kube-apiserver-etcd-client" }, usages: ["client"] },
+      env,
+    ),
     etcdServer: etcdCert(node, ["server", "client"]),
     etcdPeer: etcdCert(node, ["server", "client"]),
-    etcdHealthcheckClient: issue(etcdCa, { subject: { commonName: "kube-etcd-healthcheck-client" }, usages: ["client"] }, env),
+    etcdHealthcheckClient: issue(
+      etcdCa,
+      { subject: { commonName: "kube-etcd-healthcheck-client" }, usages: ["client"] },
+      env,
+    ),
     scheduler: user("system:kube-scheduler"),
     controllerManager: user("system:kube-controller-manager"),
   };
@@ -74,7 +94,11 @@ export function issueControlPlane(cas: ClusterCas, names: ControlPlaneNames, env
 
 /** Issues an admin certificate. Its group system:masters bypasses RBAC. */
 export function issueAdmin(cas: ClusterCas, env: IssueEnv, user = "kubernetes-admin"): KeyPair {
-  return issue(cas.ca, { subject: { commonName: user, organizations: ["system:masters"] }, usages: ["client"] }, env);
+  return issue(
+    cas.ca,
+    { subject: { commonName: user, organizations: ["system:masters"] }, usages: ["client"] },
+    env,
+  );
 }
 
 export function issueKubelet(
@@ -85,11 +109,22 @@ export function issueKubelet(
   const subject = { commonName: `system:node:${node.name}`, organizations: ["system:nodes"] };
   return {
     client: issue(cas.ca, { subject, usages: ["client"] }, env),
-    serving: issue(cas.ca, { subject, altNames: [node.name, ...node.addresses, ...LOCAL], usages: ["server"] }, env),
+    serving: issue(
+      cas.ca,
+      { subject, altNames: [node.name, ...node.addresses, ...LOCAL], usages: ["server"] },
+      env,
+    ),
   };
 }
 
 /** Issues the client certificate that API servers present to extension API servers. */
-export function issueFrontProxy({ frontProxyCa }: Pick<ClusterCas, "frontProxyCa">, env: IssueEnv): KeyPair {
-  return issue(frontProxyCa, { subject: { commonName: "front-proxy-client" }, usages: ["client"] }, env);
+export function issueFrontProxy(
+  { frontProxyCa }: Pick<ClusterCas, "frontProxyCa">,
+  env: IssueEnv,
+): KeyPair {
+  return issue(
+    frontProxyCa,
+    { subject: { commonName: "front-proxy-client" }, usages: ["client"] },
+    env,
+  );
 }

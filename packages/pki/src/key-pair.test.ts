@@ -1,12 +1,18 @@
 import assert from "node:assert/strict";
-import { createPrivateKey, generateKeyPairSync, type KeyObject, X509Certificate } from "node:crypto";
+import {
+  createPrivateKey,
+  generateKeyPairSync,
+  type KeyObject,
+  X509Certificate,
+} from "node:crypto";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { createCa, validateKeyPair } from "./index.ts";
 
 const ca = createCa("kubernetes", { nowMs: 0, random: seededRandom(1) });
 const certificate = new X509Certificate(ca.cert).raw;
-const problemWith = (key: KeyObject, type: "pkcs1" | "pkcs8" | "sec1") => validateKeyPair(certificate, key.export({ type, format: "der" }));
+const problemWith = (key: KeyObject, type: "pkcs1" | "pkcs8" | "sec1") =>
+  validateKeyPair(certificate, key.export({ type, format: "der" }));
 
 test("a certificate matches its own key in every format, and no other key", () => {
   const other = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;

@@ -1,6 +1,16 @@
-import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, X509Certificate } from "node:crypto";
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  X509Certificate,
+} from "node:crypto";
 
-/** Creates a private key of type ECDSA P-256. That takes 0.1 ms, an RSA key of 2048 bits 100 ms, and TLS handshakes are cheaper too. */
+/**
+ * Creates a private key of type ECDSA P-256. That takes 0.1 ms, an RSA key of 2048 bits 100 ms, and
+ * TLS handshakes are cheaper too.
+ */
 export function generateKey(): KeyObject {
   return generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
 }
@@ -10,20 +20,30 @@ export function privateKeyPem(key: KeyObject): string {
 }
 
 export function publicKeyDer(key: KeyObject): Buffer {
-  return (key.type === "public" ? key : createPublicKey(key)).export({ type: "spki", format: "der" }) as Buffer;
+  return (key.type === "public" ? key : createPublicKey(key)).export({
+    type: "spki",
+    format: "der",
+  }) as Buffer;
 }
 
-/** Creates the keys that sign and verify tokens of service accounts (sa.key and sa.pub of kubeadm). */
+/**
+ * Creates the keys that sign and verify tokens of service accounts (sa.key and sa.pub of kubeadm).
+ */
 export function createServiceAccountKey(): { privatePem: string; publicPem: string } {
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  return { privatePem: privateKeyPem(privateKey), publicPem: publicKey.export({ type: "spki", format: "pem" }) as string };
+  return {
+    privatePem: privateKeyPem(privateKey),
+    publicPem: publicKey.export({ type: "spki", format: "pem" }) as string,
+  };
 }
 
 export function loadPrivateKey(pem: string): KeyObject {
   return createPrivateKey(pem);
 }
 
-/** The hash by which `kubeadm join` pins a CA certificate: SHA-256 of its Subject Public Key Info. */
+/**
+ * The hash by which `kubeadm join` pins a CA certificate: SHA-256 of its Subject Public Key Info.
+ */
 export function caCertHash(certPem: string): string {
   const spki = new X509Certificate(certPem).publicKey.export({ type: "spki", format: "der" });
   return `sha256:${createHash("sha256").update(spki).digest("hex")}`;
@@ -38,7 +58,9 @@ export function pem(label: string, der: Uint8Array): string {
 }
 
 export function pemBody(text: string, label: string): Buffer {
-  const match = new RegExp(`-----BEGIN ${label}-----([A-Za-z0-9+/=\\s]+)-----END ${label}-----`).exec(text);
+  const match = new RegExp(
+    `-----BEGIN ${label}-----([A-Za-z0-9+/=\\s]+)-----END ${label}-----`,
+  ).exec(text);
   if (!match) throw new Error(`no PEM block "${label}"`);
   return Buffer.from(match[1]!, "base64");
 }

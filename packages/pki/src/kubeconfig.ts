@@ -1,6 +1,9 @@
 import { stringify } from "yaml";
 
-/** Name of the extension in a kubeconfig's cluster entry that lists the API servers' gRPC addresses, for Flotilla's own components. */
+/**
+ * Name of the extension in a kubeconfig's cluster entry that lists the API servers' gRPC addresses,
+ * for Flotilla's own components.
+ */
 export const GRPC_EXTENSION = "flotilla.dev/grpc";
 
 export interface KubeconfigOptions {
@@ -10,10 +13,17 @@ export interface KubeconfigOptions {
   caCert: string;
   /** The user's name within the file. */
   user: string;
-  credentials: { cert: string; key: string } | { certFile: string; keyFile: string } | { token: string } | { tokenFile: string };
+  credentials:
+    | { cert: string; key: string }
+    | { certFile: string; keyFile: string }
+    | { token: string }
+    | { tokenFile: string };
   contextName?: string;
   namespace?: string;
-  /** Addresses (host:port) on which API servers serve flotilla.api.v1, in the order in which to try them. */
+  /**
+   * Addresses (host:port) on which API servers serve flotilla.api.v1, in the order in which to try
+   * them.
+   */
   grpcServers?: readonly string[];
 }
 
@@ -40,7 +50,11 @@ export function buildKubeconfig(options: KubeconfigOptions): Kubeconfig {
     clusters: [
       {
         name: options.clusterName,
-        cluster: { "certificate-authority-data": base64(options.caCert), server: options.server, ...extensions },
+        cluster: {
+          "certificate-authority-data": base64(options.caCert),
+          server: options.server,
+          ...extensions,
+        },
       },
     ],
     users: [{ name: options.user, user: userEntry(options.credentials) }],
@@ -62,8 +76,12 @@ export function buildKubeconfig(options: KubeconfigOptions): Kubeconfig {
 function userEntry(credentials: KubeconfigOptions["credentials"]): Record<string, unknown> {
   if ("token" in credentials) return { token: credentials.token };
   if ("tokenFile" in credentials) return { tokenFile: credentials.tokenFile };
-  if ("certFile" in credentials) return { "client-certificate": credentials.certFile, "client-key": credentials.keyFile };
-  return { "client-certificate-data": base64(credentials.cert), "client-key-data": base64(credentials.key) };
+  if ("certFile" in credentials)
+    return { "client-certificate": credentials.certFile, "client-key": credentials.keyFile };
+  return {
+    "client-certificate-data": base64(credentials.cert),
+    "client-key-data": base64(credentials.key),
+  };
 }
 
 export function kubeconfigYaml(options: KubeconfigOptions): string {

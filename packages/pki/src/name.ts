@@ -8,13 +8,19 @@ import {
   SubjectAlternativeName,
 } from "@peculiar/asn1-x509";
 
-/** The owner of a certificate. Kubernetes takes the common name as the user's name and each organization as a group. */
+/**
+ * The owner of a certificate. Kubernetes takes the common name as the user's name and each
+ * organization as a group.
+ */
 export interface Subject {
   commonName: string;
   organizations?: string[];
 }
 
-/** Subject alternative names by type. A DNS name stays a DNS name, even if it looks like an IP address. */
+/**
+ * Subject alternative names by type. A DNS name stays a DNS name, even if it looks like an IP
+ * address.
+ */
 export interface AltNames {
   dnsNames: readonly string[];
   ipAddresses: readonly string[];
@@ -33,11 +39,16 @@ const attributesOf = (name: Name, type: string): AttributeTypeAndValue[] =>
   [...name].flatMap((relative) => [...relative]).filter((attribute) => attribute.type === type);
 
 /**
- * @param requested the name in a certificate request, whose address, units and serial number are kept. As in upstream, its other
- * attributes are dropped, since they may mean something that nobody has checked, such as a user's uid.
+ * @param requested the name in a certificate request, whose address, units and serial number are
+ *   kept. As in upstream, its other attributes are dropped, since they may mean something that
+ *   nobody has checked, such as a user's uid.
  */
-export function encodeName({ commonName, organizations = [] }: Subject, requested = new Name()): Name {
-  const text = (type: string, utf8String: string) => new AttributeTypeAndValue({ type, value: new AttributeValue({ utf8String }) });
+export function encodeName(
+  { commonName, organizations = [] }: Subject,
+  requested = new Name(),
+): Name {
+  const text = (type: string, utf8String: string) =>
+    new AttributeTypeAndValue({ type, value: new AttributeValue({ utf8String }) });
   const attributes = [
     ...OIDS_OF_ADDRESS.flatMap((type) => attributesOf(requested, type)),
     ...organizations.map((organization) => text(OID_ORGANIZATION, organization)),
@@ -48,22 +59,36 @@ export function encodeName({ commonName, organizations = [] }: Subject, requeste
   return new Name(attributes.map((attribute) => new RelativeDistinguishedName([attribute])));
 }
 
-/** @throws Error if the common name or an organization has a string type that Go's parser rejects too */
+/**
+ * @throws Error if the common name or an organization has a string type that Go's parser rejects
+ *   too
+ */
 export function decodeName(name: Name): Required<Subject> {
   const texts = (type: string) =>
     attributesOf(name, type).map(({ value }) => {
-      const text = value.utf8String ?? value.printableString ?? value.ia5String ?? value.teletexString ?? value.bmpString;
+      const text =
+        value.utf8String ??
+        value.printableString ??
+        value.ia5String ??
+        value.teletexString ??
+        value.bmpString;
       if (text === undefined) throw new Error("x509: invalid attribute value in the subject");
       return text;
     });
-  return { commonName: texts(OID_COMMON_NAME).at(-1) ?? "", organizations: texts(OID_ORGANIZATION) };
+  return {
+    commonName: texts(OID_COMMON_NAME).at(-1) ?? "",
+    organizations: texts(OID_ORGANIZATION),
+  };
 }
 
 /**
  * Returns undefined if there are no names.
  * @param hosts DNS names and IP addresses, which are told apart by their syntax
  */
-export function encodeAltNames(hosts: readonly string[], typed: Partial<AltNames>): SubjectAlternativeName | undefined {
+export function encodeAltNames(
+  hosts: readonly string[],
+  typed: Partial<AltNames>,
+): SubjectAlternativeName | undefined {
   const { dnsNames = [], ipAddresses = [], emails = [], uris = [] } = typed;
   const dns = (dNSName: string) => new GeneralName({ dNSName });
   const ip = (address: string) => new GeneralName({ iPAddress: canonicalIp(address) });
@@ -77,11 +102,15 @@ export function encodeAltNames(hosts: readonly string[], typed: Partial<AltNames
   return names.length > 0 ? new SubjectAlternativeName(names) : undefined;
 }
 
-/** Names of other types are dropped, as in upstream. @throws Error if a name is malformed */
+/**
+ * Names of other types are dropped, as in upstream.
+ * @throws Error if a name is malformed
+ */
 export function decodeAltNames(names: readonly GeneralName[]): AltNames {
   const texts = (type: "dNSName" | "iPAddress" | "rfc822Name" | "uniformResourceIdentifier") => {
     const found = [...names].flatMap((name) => name[type] ?? []);
-    if (found.some((text) => /\P{ASCII}/u.test(text))) throw new Error(`x509: SAN ${type} is malformed`);
+    if (found.some((text) => /\P{ASCII}/u.test(text)))
+      throw new Error(`x509: SAN ${type} is malformed`);
     return found;
   };
   return {

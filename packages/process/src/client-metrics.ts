@@ -1,6 +1,9 @@
 import { Counter, Histogram, type Registry } from "prom-client";
 
-/** Records a component's requests to the API server, with client-go's names, labels and buckets. Pass it to `createClient`. */
+/**
+ * Records a component's requests to the API server, with client-go's names, labels and buckets.
+ * Pass it to `createClient`.
+ */
 export class RestClientMetrics {
   private readonly requests = new Counter({
     name: "rest_client_requests_total",

@@ -19,10 +19,13 @@ const EARLIER_ENTRIES = new Set([
   "tools",
 ]);
 
-/** The state directory of a local cluster. The CLI and flotillad must agree on how it is recognized. */
+/**
+ * The state directory of a local cluster. The CLI and flotillad must agree on how it is recognized.
+ */
 export const CLUSTER_DIRECTORY: DirectoryKind = {
   description: "the state directory of a Flotilla cluster",
   marker: ".flotilla-cluster",
   isUnmarked: (names) =>
-    ["logs", "run", "page.json", "proxies.json"].every((name) => names.includes(name)) && names.every((name) => EARLIER_ENTRIES.has(name)),
+    ["logs", "run", "page.json", "proxies.json"].every((name) => names.includes(name)) &&
+    names.every((name) => EARLIER_ENTRIES.has(name)),
 };

@@ -1,7 +1,8 @@
 import type { FlagSpecs } from "./flags.ts";
 
 /**
- * Reads flags from the environment as etcd does: with the prefix ETCD, the variable ETCD_DATA_DIR sets `--data-dir`.
+ * Reads flags from the environment as etcd does: with the prefix ETCD, the variable ETCD_DATA_DIR
+ * sets `--data-dir`.
  * @returns arguments to prepend to the command line, which takes precedence
  */
 export function flagsFromEnvironment(

@@ -1,6 +1,6 @@
 /**
- * The Kubernetes feature gates that Flotilla implements. These features are always enabled, so each gate behaves as if locked to true. All
- * other gates are rejected as unrecognized.
+ * The Kubernetes feature gates that Flotilla implements. These features are always enabled, so each
+ * gate behaves as if locked to true. All other gates are rejected as unrecognized.
  */
 const LOCKED_ON = new Set([
   "APIPriorityAndFairness",
@@ -93,14 +93,23 @@ const LOCKED_ON = new Set([
  * Returns upstream's error message if the gate values are invalid, or undefined.
  * @param optional additional gates of a component, which can be disabled
  */
-export function featureGateProblem(gates: Readonly<Record<string, string>>, optional: readonly string[] = []): string | undefined {
+export function featureGateProblem(
+  gates: Readonly<Record<string, string>>,
+  optional: readonly string[] = [],
+): string | undefined {
   for (const [name, value] of Object.entries(gates)) {
-    if (!LOCKED_ON.has(name) && !optional.includes(name)) return `unrecognized feature gate: ${name}`;
-    if (!/^(true|false|t|f|1|0)$/i.test(value)) return `invalid value of ${name}=${value}, use true or false`;
-    if (!isOn(value) && !optional.includes(name)) return `cannot set feature gate ${name} to ${value}, feature is locked to true`;
+    if (!LOCKED_ON.has(name) && !optional.includes(name))
+      return `unrecognized feature gate: ${name}`;
+    if (!/^(true|false|t|f|1|0)$/i.test(value))
+      return `invalid value of ${name}=${value}, use true or false`;
+    if (!isOn(value) && !optional.includes(name))
+      return `cannot set feature gate ${name} to ${value}, feature is locked to true`;
   }
   return undefined;
 }
 
-/** Whether a gate that defaults to true is enabled. @param value the user's setting, if any */
+/**
+ * Whether a gate that defaults to true is enabled.
+ * @param value the user's setting, if any
+ */
 export const isOn = (value = "true"): boolean => /^(true|t|1)$/i.test(value);

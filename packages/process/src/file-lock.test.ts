@@ -23,7 +23,9 @@ async function otherHolder(t: TestContext, path: string, kind: LockKind) {
     globalThis.lock = new FileLock(${JSON.stringify(path)}); // a lock that nothing refers to is freed by the garbage collector
     console.log(lock.tryAcquire("${kind}"));
     setInterval(() => {}, 1000);`;
-  const other = spawn(process.execPath, ["--input-type=module", "-e", script], { stdio: ["ignore", "pipe", "inherit"] });
+  const other = spawn(process.execPath, ["--input-type=module", "-e", script], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   t.after(() => other.kill("SIGKILL"));
   const [response] = await once(other.stdout, "data");
   assert.equal(String(response), "true\n");
@@ -81,5 +83,8 @@ test("locks also exclude each other within a process, and a waiter acquires the 
 
 test("a file that can't be locked is an error", async (t) => {
   const path = join(newFile(t), "missing", "lock");
-  await assert.rejects(waitForLock(new FakeClock(), path, "shared"), /unable to open database file/);
+  await assert.rejects(
+    waitForLock(new FakeClock(), path, "shared"),
+    /unable to open database file/,
+  );
 });

@@ -10,27 +10,36 @@ const POLL_INTERVAL_MS = 20;
 export type LockKind = "shared" | "exclusive";
 
 /** The statements that acquire each kind of lock, which is held until ROLLBACK. */
-const ACQUIRE = { shared: "BEGIN; SELECT count(*) FROM sqlite_schema", exclusive: "BEGIN EXCLUSIVE" };
+const ACQUIRE = {
+  shared: "BEGIN; SELECT count(*) FROM sqlite_schema",
+  exclusive: "BEGIN EXCLUSIVE",
+};
 
 /**
- * A lock shared by all processes that can open its file, even across namespaces and containers. The kernel releases it when its holder
- * exits or is killed.
+ * A lock shared by all processes that can open its file, even across namespaces and containers. The
+ * kernel releases it when its holder exits or is killed.
  *
- * Node has no file locking API, but its SQLite locks with fcntl(2) in a transaction, which takes less than 0.1 ms. Nothing is ever written,
- * so the file stays empty and needs no journal.
+ * Node has no file locking API, but its SQLite locks with fcntl(2) in a transaction, which takes
+ * less than 0.1 ms. Nothing is ever written, so the file stays empty and needs no journal.
  */
 export class FileLock {
   private readonly database: DatabaseSync;
   private held = false;
 
-  /** @param path a file in an existing directory; it is created if necessary. @throws Error if it can't be used as a lock */
+  /**
+   * @param path a file in an existing directory; it is created if necessary.
+   * @throws Error if it can't be used as a lock
+   */
   constructor(path: string) {
     // Loaded only here, because few processes need it.
     const { DatabaseSync } = process.getBuiltinModule("node:sqlite");
     this.database = new DatabaseSync(path, { timeout: 0 });
   }
 
-  /** Acquires the lock without blocking. Returns whether it succeeded. @throws Error if the file can't be locked */
+  /**
+   * Acquires the lock without blocking. Returns whether it succeeded.
+   * @throws Error if the file can't be locked
+   */
   tryAcquire(kind: LockKind = "exclusive"): boolean {
     if (this.held) return false;
     try {
@@ -57,7 +66,8 @@ export class FileLock {
 }
 
 /**
- * Locks a file without blocking. Returns the release function, or undefined if the lock is held. @throws Error if the file can't be locked
+ * Locks a file without blocking. Returns the release function, or undefined if the lock is held.
+ * @throws Error if the file can't be locked
  */
 export function tryLock(path: string, kind: LockKind): (() => void) | undefined {
   const lock = new FileLock(path);
@@ -66,7 +76,10 @@ export function tryLock(path: string, kind: LockKind): (() => void) | undefined 
   return undefined;
 }
 
-/** Waits for the lock on a file. Resolves to the release function. @throws Error if the file can't be locked */
+/**
+ * Waits for the lock on a file. Resolves to the release function.
+ * @throws Error if the file can't be locked
+ */
 export async function waitForLock(clock: Clock, path: string, kind: LockKind): Promise<() => void> {
   const lock = new FileLock(path);
   try {

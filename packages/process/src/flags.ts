@@ -31,18 +31,34 @@ export type FlagSpec = (
 ) & {
   /** The heading under which --help lists the flag, such as "Auditing". The default is "Flags". */
   section?: string;
-  /** Set if the flag only supports its default. Any other value is rejected with this reason, because it would have no effect. */
+  /**
+   * Set if the flag only supports its default. Any other value is rejected with this reason,
+   * because it would have no effect.
+   */
   fixed?: string;
-  /** Set if the value names files that are read at startup. An unreadable file is then reported as a flag error. */
+  /**
+   * Set if the value names files that are read at startup. An unreadable file is then reported as a
+   * flag error.
+   */
   isFile?: true;
 };
 
 export type FlagSpecs = Record<string, FlagSpec>;
 
-type Value = { string: string; int: number; float: number; bool: boolean; duration: number; list: string[]; map: Record<string, string> };
+type Value = {
+  string: string;
+  int: number;
+  float: number;
+  bool: boolean;
+  duration: number;
+  list: string[];
+  map: Record<string, string>;
+};
 /** The parsed values. A flag that has no default is undefined if it isn't given. */
 export type Flags<S extends FlagSpecs> = {
-  [K in keyof S]: S[K] extends { default: unknown } ? Value[S[K]["type"]] : Value[S[K]["type"]] | undefined;
+  [K in keyof S]: S[K] extends { default: unknown }
+    ? Value[S[K]["type"]]
+    : Value[S[K]["type"]] | undefined;
 };
 
 export class FlagError extends Error {
@@ -55,10 +71,15 @@ export class HelpRequestedError extends Error {
 
 /** Returns the default values of the flags. */
 export function defaultFlags<const S extends FlagSpecs>(specs: S): Flags<S> {
-  return Object.fromEntries(Object.entries(specs).map(([name, spec]) => [name, spec.default])) as Flags<S>;
+  return Object.fromEntries(
+    Object.entries(specs).map(([name, spec]) => [name, spec.default]),
+  ) as Flags<S>;
 }
 
-/** @throws FlagError naming the invalid flag and its allowed values; HelpRequestedError if --help is given */
+/**
+ * @throws FlagError naming the invalid flag and its allowed values; HelpRequestedError if --help is
+ *   given
+ */
 export function parseFlags<const S extends FlagSpecs>(specs: S, argv: string[]): Flags<S> {
   const out: Record<string, unknown> = defaultFlags(specs);
   const given = new Set<string>();
@@ -70,7 +91,8 @@ export function parseFlags<const S extends FlagSpecs>(specs: S, argv: string[]):
     if (spec.fixed !== undefined && out[name] !== spec.default)
       throw new FlagError(`invalid argument "${value}" for "--${name}" flag: ${spec.fixed}`);
     const missing = spec.isFile && unreadable([out[name]].flat() as string[]);
-    if (missing) throw new FlagError(`invalid argument "${value}" for "--${name}" flag: ${missing}`);
+    if (missing)
+      throw new FlagError(`invalid argument "${value}" for "--${name}" flag: ${missing}`);
     given.add(name);
   }
   return out as Flags<S>;
@@ -96,7 +118,8 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
     options[name] = { type: spec.type === "bool" ? "boolean" : "string", multiple: true };
     if (name === "v") options[name] = { ...options[name], short: "v" };
   }
-  // pflag allows --bool=false, but Node's parseArgs doesn't. These flags are read here, and the rest is left to parseArgs.
+  // pflag allows --bool=false, but Node's parseArgs doesn't. These flags are read here, and the
+  // rest is left to parseArgs.
   const rest: string[] = [];
   for (const arg of argv) {
     const match = captures(/^--([^=]+)=(.*)$/s, arg, 2);
@@ -105,7 +128,13 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
   }
   let parsed: ReturnType<typeof parseArgs>;
   try {
-    parsed = parseArgs({ args: rest, options, strict: false, tokens: true, allowPositionals: true });
+    parsed = parseArgs({
+      args: rest,
+      options,
+      strict: false,
+      tokens: true,
+      allowPositionals: true,
+    });
   } catch (error) {
     throw new FlagError((error as Error).message, { cause: error });
   }
@@ -120,10 +149,12 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
 }
 
 function merge(spec: FlagSpec, name: string, text: string, before: unknown): unknown {
-  const invalid = (why: string) => new FlagError(`invalid argument "${text}" for "--${name}" flag: ${why}`);
+  const invalid = (why: string) =>
+    new FlagError(`invalid argument "${text}" for "--${name}" flag: ${why}`);
   switch (spec.type) {
     case "string":
-      if (spec.oneOf && !spec.oneOf.includes(text)) throw invalid(`must be one of ${spec.oneOf.join(", ")}`);
+      if (spec.oneOf && !spec.oneOf.includes(text))
+        throw invalid(`must be one of ${spec.oneOf.join(", ")}`);
       return text;
     case "int":
       if (!/^-?\d+$/.test(text)) throw invalid("must be an integer");
@@ -161,24 +192,35 @@ function merge(spec: FlagSpec, name: string, text: string, before: unknown): unk
 
 /** Puts all these flags under one heading of --help. */
 export function flagSection<const S extends FlagSpecs>(section: string, specs: S): S {
-  return Object.fromEntries(Object.entries(specs).map(([name, spec]) => [name, { ...spec, section }])) as S;
+  return Object.fromEntries(
+    Object.entries(specs).map(([name, spec]) => [name, { ...spec, section }]),
+  ) as S;
 }
 
 /** The text for --help. Headings appear in the order of their first flags. */
 export function helpText(command: string, summary: string, specs: FlagSpecs): string {
-  const sections = groupBy(Object.entries(specs), ([, { section }]) => (section === undefined ? "Flags" : `${section} flags`));
-  const text = [...sections].map(([title, flags]) => `${title}:\n${flags.map(([name, spec]) => helpLine(name, spec)).join("\n")}\n`);
+  const sections = groupBy(Object.entries(specs), ([, { section }]) =>
+    section === undefined ? "Flags" : `${section} flags`,
+  );
+  const text = [...sections].map(
+    ([title, flags]) =>
+      `${title}:\n${flags.map(([name, spec]) => helpLine(name, spec)).join("\n")}\n`,
+  );
   return `${summary}\n\nUsage:\n  ${command} [flags]\n\n${text.join("\n")}`;
 }
 
 function helpLine(name: string, spec: FlagSpec): string {
   const plain = spec.default === undefined || spec.default === "" || spec.default === false;
-  const shown = spec.type === "duration" ? formatDuration(spec.default ?? 0) : JSON.stringify(spec.default);
+  const shown =
+    spec.type === "duration" ? formatDuration(spec.default ?? 0) : JSON.stringify(spec.default);
   return `      --${name}${spec.type === "bool" ? "" : ` ${spec.type}`}\n            ${spec.help}${plain ? "" : ` (default ${shown})`}`;
 }
 
 /** Formats the flag values in command-line syntax, with lists in brackets as upstream does. */
-export function flagTexts(specs: FlagSpecs, values: Readonly<Record<string, unknown>>): Record<string, string> {
+export function flagTexts(
+  specs: FlagSpecs,
+  values: Readonly<Record<string, unknown>>,
+): Record<string, string> {
   const text = (value: unknown, type: FlagSpec["type"]): string => {
     if (value === undefined) return "";
     if (Array.isArray(value)) return `[${value.join(",")}]`;
@@ -189,5 +231,7 @@ export function flagTexts(specs: FlagSpecs, values: Readonly<Record<string, unkn
           .join(",")
       : String(value);
   };
-  return Object.fromEntries(Object.entries(specs).map(([name, { type }]) => [name, text(values[name], type)]));
+  return Object.fromEntries(
+    Object.entries(specs).map(([name, { type }]) => [name, text(values[name], type)]),
+  );
 }

@@ -2,8 +2,15 @@ import type { AddressInfo, Server } from "node:net";
 
 const TRIES = 200;
 
-/** Listens on the first free port from `requested` on, and returns it. @throws Error if 200 ports in a row are taken */
-export async function listenOnFreePort(server: Server, host: string, requested: number): Promise<number> {
+/**
+ * Listens on the first free port from `requested` on, and returns it.
+ * @throws Error if 200 ports in a row are taken
+ */
+export async function listenOnFreePort(
+  server: Server,
+  host: string,
+  requested: number,
+): Promise<number> {
   for (let port = requested; port < requested + TRIES; port++) {
     const error = await new Promise<NodeJS.ErrnoException | undefined>((resolve) => {
       server.once("error", resolve);

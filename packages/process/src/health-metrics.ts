@@ -1,6 +1,9 @@
 import { Counter, Gauge, Registry } from "prom-client";
 
-/** Health check metrics for /metrics/slis (KEP-3466), from which monitoring can compute a component's availability. */
+/**
+ * Health check metrics for /metrics/slis (KEP-3466), from which monitoring can compute a
+ * component's availability.
+ */
 export class HealthMetrics {
   private readonly registry = new Registry();
   private readonly latest = new Gauge({

@@ -15,12 +15,17 @@ export interface HealthPage {
 const NO_SNIFFING = { "X-Content-Type-Options": "nosniff" };
 
 /**
- * Builds the response to /healthz, /healthz?verbose, /healthz?exclude=NAME and /healthz/NAME in the format that all Kubernetes components
- * use.
+ * Builds the response to /healthz, /healthz?verbose, /healthz?exclude=NAME and /healthz/NAME in the
+ * format that all Kubernetes components use.
  * @param path starts with the endpoint: /healthz, /livez or /readyz
  * @param metrics records the results
  */
-export function healthPage(path: string, checks: readonly HealthCheck[], query: URLSearchParams, metrics?: HealthMetrics): HealthPage {
+export function healthPage(
+  path: string,
+  checks: readonly HealthCheck[],
+  query: URLSearchParams,
+  metrics?: HealthMetrics,
+): HealthPage {
   const [, endpoint = "", ...rest] = path.split("/");
   if (rest.length > 0) return oneCheck(checks.find(({ name }) => name === rest.join("/")));
   const unknown = new Set(query.getAll("exclude"));

@@ -18,7 +18,13 @@ test("the host is busy if the run queue is long most of the time, not just durin
   const { load, pass } = setUp();
   pass(5, 1);
   pass(4, 40); // the cluster recovers
-  assert.deepEqual(load.summary(), { cores: 2, perCore: 0.5, peakPerCore: 20, lateMs: 0, isBusy: false });
+  assert.deepEqual(load.summary(), {
+    cores: 2,
+    perCore: 0.5,
+    peakPerCore: 20,
+    lateMs: 0,
+    isBusy: false,
+  });
   pass(10, 40);
   assert.equal(load.summary().isBusy, true);
 });

@@ -4,8 +4,9 @@ import type { Clock, Timer } from "@flotilla/base";
 
 const SAMPLE_MS = 200;
 /**
- * The host counts as busy if the median number of runnable processes per core exceeds this. Measurements then reflect the host more than
- * the cluster. On two cores, a cluster under test has a median of 3 by itself.
+ * The host counts as busy if the median number of runnable processes per core exceeds this.
+ * Measurements then reflect the host more than the cluster. On two cores, a cluster under test has
+ * a median of 3 by itself.
  */
 export const BUSY_PER_CORE = 6;
 
@@ -53,7 +54,10 @@ export class HostLoad {
     this.timer = this.next();
   }
 
-  /** Suspends sampling until the returned function is called, while the measurement itself needs the CPU. */
+  /**
+   * Suspends sampling until the returned function is called, while the measurement itself needs the
+   * CPU.
+   */
   suspend(): () => void {
     this.suspensions++;
     let isResumed = false;
@@ -68,7 +72,13 @@ export class HostLoad {
     const sorted = this.samples.map(({ perCore }) => perCore).sort((a, b) => a - b);
     const perCore = sorted[sorted.length >> 1] ?? 0;
     const lateMs = Math.max(0, ...this.samples.map((sample) => sample.lateMs));
-    return { cores, perCore, peakPerCore: sorted.at(-1) ?? 0, lateMs, isBusy: perCore > BUSY_PER_CORE };
+    return {
+      cores,
+      perCore,
+      peakPerCore: sorted.at(-1) ?? 0,
+      lateMs,
+      isBusy: perCore > BUSY_PER_CORE,
+    };
   }
 
   stop(): void {
@@ -79,7 +89,8 @@ export class HostLoad {
     const dueMs = this.clock.monotonic() + SAMPLE_MS;
     return this.clock.setTimeout(() => {
       const lateMs = Math.max(0, this.clock.monotonic() - dueMs);
-      if (this.suspensions === 0) this.samples.push({ perCore: this.cpus.runnable() / this.cpus.cores, lateMs });
+      if (this.suspensions === 0)
+        this.samples.push({ perCore: this.cpus.runnable() / this.cpus.cores, lateMs });
       if (this.samples.length > this.samplesMax) this.samples.shift();
       this.timer = this.next();
     }, SAMPLE_MS);

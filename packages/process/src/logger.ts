@@ -4,8 +4,15 @@ import pino from "pino";
 
 const STDERR = 2;
 
-/** Creates a logger that writes JSON lines to stderr. @param verbosity like klog's -v: from 2 on it includes debug messages */
-export function createLogger(component: string, verbosity = 0, write: WriteBytes = writeSync): Logger {
+/**
+ * Creates a logger that writes JSON lines to stderr.
+ * @param verbosity like klog's -v: from 2 on it includes debug messages
+ */
+export function createLogger(
+  component: string,
+  verbosity = 0,
+  write: WriteBytes = writeSync,
+): Logger {
   const root = pino(
     {
       level: verbosity >= 2 ? "debug" : "info",
@@ -19,10 +26,16 @@ export function createLogger(component: string, verbosity = 0, write: WriteBytes
   return wrap(root);
 }
 
-/** Pino appends the messages of an error's causes. They are omitted if the error's own message already quotes its cause. */
+/**
+ * Pino appends the messages of an error's causes. They are omitted if the error's own message
+ * already quotes its cause.
+ */
 function serializeError(error: Error): unknown {
   const serialized = pino.stdSerializers.err(error);
-  const quotesCause = error instanceof Error && error.cause instanceof Error && error.message.includes(error.cause.message);
+  const quotesCause =
+    error instanceof Error &&
+    error.cause instanceof Error &&
+    error.message.includes(error.cause.message);
   return quotesCause ? { ...serialized, message: error.message } : serialized;
 }
 
@@ -32,12 +45,14 @@ const BUSY_RETRY_MS = 10;
 const MAX_BUSY_TRIES = 100;
 
 /**
- * Writes log lines. A line that can't be written, because the disk is full or the pipe is closed, is dropped and counted. A logging failure
- * must never crash the process.
+ * Writes log lines. A line that can't be written, because the disk is full or the pipe is closed,
+ * is dropped and counted. A logging failure must never crash the process.
  */
 class LogOutput {
   private lost = 0;
-  /** Whether the last line was only partially written, so the next one must start with a newline. */
+  /**
+   * Whether the last line was only partially written, so the next one must start with a newline.
+   */
   private torn = false;
   private readonly fd: number;
   private readonly writeBytes: WriteBytes;
@@ -48,7 +63,10 @@ class LogOutput {
   }
 
   write(line: string): void {
-    const report = this.lost > 0 ? `${JSON.stringify({ level: "warn", lost: this.lost, msg: "log lines could not be written" })}\n` : "";
+    const report =
+      this.lost > 0
+        ? `${JSON.stringify({ level: "warn", lost: this.lost, msg: "log lines could not be written" })}\n`
+        : "";
     if (this.put(`${this.torn ? "\n" : ""}${report}${line}`)) this.lost = 0;
     else this.lost++;
   }

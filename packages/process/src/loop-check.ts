@@ -2,9 +2,15 @@ import type { Clock } from "@flotilla/base";
 import type { HealthCheck } from "./health.ts";
 
 const TICK_MS = 2_000;
-/** A timer that fires this much too late shows that the event loop was blocked, and with it everything that the process serves. */
+/**
+ * A timer that fires this much too late shows that the event loop was blocked, and with it
+ * everything that the process serves.
+ */
 const LATE_MS = 5_000;
-/** The check fails only after this many consecutive late ticks. A single one may be caused by a pause of the whole host. */
+/**
+ * The check fails only after this many consecutive late ticks. A single one may be caused by a
+ * pause of the whole host.
+ */
 const LATE_TICKS = 3;
 
 /** A health check that fails while the event loop is repeatedly blocked for seconds. */

@@ -1,14 +1,25 @@
 import { type Clock, GIT_VERSION, type Logger, type Random, type Tracer } from "@flotilla/base";
 import { compileAddressChecks } from "./address-checks.ts";
 import { featureGateProblem } from "./feature-gates.ts";
-import { FlagError, type FlagSpecs, type Flags, flagTexts, HelpRequestedError, helpText, parseFlags } from "./flags.ts";
+import {
+  FlagError,
+  type FlagSpecs,
+  type Flags,
+  flagTexts,
+  HelpRequestedError,
+  helpText,
+  parseFlags,
+} from "./flags.ts";
 import { tuneLargeHeap } from "./large-heap.ts";
 import { createLogger } from "./logger.ts";
 import { systemClock } from "./system-clock.ts";
 import { systemRandom } from "./system-random.ts";
 import { ZPages } from "./z-pages.ts";
 
-/** The dependencies of every component. Tests and the simulator inject a controlled clock and randomness. */
+/**
+ * The dependencies of every component. Tests and the simulator inject a controlled clock and
+ * randomness.
+ */
 export interface BaseDeps {
   clock: Clock;
   random: Random;
@@ -46,15 +57,19 @@ const COMMON = {
 const SHUTDOWN_TIMEOUT_MS = 10_000;
 
 /**
- * Runs a component: parses its flags, creates its logger, starts it, and stops it on SIGTERM or SIGINT. Exit codes: 0 after a graceful
- * shutdown, 1 after a failed start or a crash, 2 for invalid flags.
+ * Runs a component: parses its flags, creates its logger, starts it, and stops it on SIGTERM or
+ * SIGINT. Exit codes: 0 after a graceful shutdown, 1 after a failed start or a crash, 2 for invalid
+ * flags.
  */
 export async function runMain<const S extends FlagSpecs>(
   command: string,
   summary: string,
   specs: S,
   start: (flags: Flags<S>, deps: MainDeps) => Promise<Component>,
-  /** Changes the command line before it is parsed, e.g. to add the flags for a configuration file. @throws FlagError */
+  /**
+   * Changes the command line before it is parsed, e.g. to add the flags for a configuration file.
+   * @throws FlagError
+   */
   expand = (argv: string[]): string[] => argv,
 ): Promise<void> {
   const all = { ...COMMON, ...specs };
@@ -70,7 +85,12 @@ export async function runMain<const S extends FlagSpecs>(
   process.on("unhandledRejection", crash);
   try {
     const zPages = new ZPages(systemClock, command, flagTexts(all, flags));
-    const component = await start(flags as Flags<S>, { clock: systemClock, random: systemRandom, log, zPages });
+    const component = await start(flags as Flags<S>, {
+      clock: systemClock,
+      random: systemRandom,
+      log,
+      zPages,
+    });
     stopOnSignal(component, log);
   } catch (error) {
     log.error("could not start", { error });
@@ -78,7 +98,12 @@ export async function runMain<const S extends FlagSpecs>(
   }
 }
 
-function readFlags<const S extends FlagSpecs>(command: string, summary: string, specs: S, expand: (argv: string[]) => string[]): Flags<S> {
+function readFlags<const S extends FlagSpecs>(
+  command: string,
+  summary: string,
+  specs: S,
+  expand: (argv: string[]) => string[],
+): Flags<S> {
   try {
     const flags = parseFlags(specs, expand(process.argv.slice(2)));
     if ((flags as { version?: boolean }).version) {

@@ -10,7 +10,10 @@ export interface MountPoint {
   path: string;
   /** Such as "shared:5". Mounts and unmounts propagate between the mounts of a peer group. */
   peerGroup: string | undefined;
-  /** Whether later mounts of the host below this one become visible here. It has to be a shared mount, or the slave of one. */
+  /**
+   * Whether later mounts of the host below this one become visible here. It has to be a shared
+   * mount, or the slave of one.
+   */
   propagates: boolean;
   /** Whether mounts below this one appear in all its copies, and the other way round. */
   shared: boolean;
@@ -31,7 +34,9 @@ export function mountTable(mountinfo: string): MountPoint[] {
       parent: fields[1],
       peerGroup: propagation.find((field) => field.startsWith("shared:")),
       // The kernel escapes spaces and other special characters in octal, such as "\040".
-      path: fields[4].replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
+      path: fields[4].replaceAll(/\\([0-7]{3})/g, (_, octal: string) =>
+        String.fromCharCode(Number.parseInt(octal, 8)),
+      ),
       options: fields[5].split(","),
       source: fields[fields.indexOf("-", 6) + 2] ?? "",
       propagates: propagation.some((field) => /^(shared|master):/.test(field)),
@@ -39,37 +44,58 @@ export function mountTable(mountinfo: string): MountPoint[] {
     }));
 }
 
-export const mountPoints = (mountinfo: string): string[] => mountTable(mountinfo).map(({ path }) => path);
+export const mountPoints = (mountinfo: string): string[] =>
+  mountTable(mountinfo).map(({ path }) => path);
 
-/** Returns the deepest mount that contains `path`. Of several at the same mount point, the last one wins. */
+/**
+ * Returns the deepest mount that contains `path`. Of several at the same mount point, the last one
+ * wins.
+ */
 export function findMount(table: readonly MountPoint[], path: string): MountPoint | undefined {
-  const above = table.filter((mount) => path === mount.path || path.startsWith(mount.path === "/" ? "/" : `${mount.path}/`));
-  return above.reduce<MountPoint | undefined>((best, mount) => (best && best.path.length > mount.path.length ? best : mount), undefined);
+  const above = table.filter(
+    (mount) => path === mount.path || path.startsWith(mount.path === "/" ? "/" : `${mount.path}/`),
+  );
+  return above.reduce<MountPoint | undefined>(
+    (best, mount) => (best && best.path.length > mount.path.length ? best : mount),
+    undefined,
+  );
 }
 
 /** The mounts in this process's mount namespace, oldest first. */
-export const ownMountTable = (): MountPoint[] => mountTable(readFileSync("/proc/self/mountinfo", "utf8"));
+export const ownMountTable = (): MountPoint[] =>
+  mountTable(readFileSync("/proc/self/mountinfo", "utf8"));
 
 /** The mount points in this process's mount namespace, oldest first. */
 export const ownMountPoints = (): string[] => ownMountTable().map(({ path }) => path);
 
 /**
- * Returns the mount points at and below `path` in this mount namespace, oldest first and without symlinks. A path with several
- * mounts occurs once for each. `path` itself is never accessed, so an unresponsive NFS server can't block this.
- * @throws Error if the mount table can't be read, which must never be mistaken for "nothing is mounted"
+ * Returns the mount points at and below `path` in this mount namespace, oldest first and without
+ * symlinks. A path with several mounts occurs once for each. `path` itself is never accessed, so an
+ * unresponsive NFS server can't block this.
+ * @throws Error if the mount table can't be read, which must never be mistaken for "nothing is
+ *   mounted"
  */
 export function mountsIn(path: string): string[] {
   const real = withRealParent(path);
-  return real === undefined ? [] : ownMountPoints().filter((point) => point === real || point.startsWith(`${real}/`));
+  return real === undefined
+    ? []
+    : ownMountPoints().filter((point) => point === real || point.startsWith(`${real}/`));
 }
 
-/** Returns how many mounts are stacked at exactly this path. Unlike a comparison of device numbers, this also finds bind mounts. */
+/**
+ * Returns how many mounts are stacked at exactly this path. Unlike a comparison of device numbers,
+ * this also finds bind mounts.
+ */
 export function countMountsAt(path: string): number {
   const real = withRealParent(path);
   return ownMountPoints().filter((point) => point === real).length;
 }
 
-/** Call this before a recursive delete, which would otherwise delete the contents of a mounted volume. @throws Error */
+/**
+ * Call this before a recursive delete, which would otherwise delete the contents of a mounted
+ * volume.
+ * @throws Error
+ */
 export function assertNoMountsIn(path: string): void {
   const left = mountsIn(path);
   if (left.length > 0) throw new Error(`still mounted: ${left.join(", ")}`);
@@ -77,19 +103,26 @@ export function assertNoMountsIn(path: string): void {
 
 /** The kernel lists paths without symlinks. Returns undefined if the parent doesn't exist. */
 const withRealParent = (path: string): string | undefined =>
-  unlessErrorCode(["ENOENT", "ENOTDIR"], () => join(realpathSync.native(dirname(path)), basename(path)));
+  unlessErrorCode(["ENOENT", "ENOTDIR"], () =>
+    join(realpathSync.native(dirname(path)), basename(path)),
+  );
 
 /**
- * Returns those of `points` that must become slave mounts (`mount --make-rslave`) before all of `points` are unmounted. A bind mount of
- * a shared mount gets copies of what is later mounted in its source, and unmounting such a copy unmounts the original, too
- * (mount_namespaces(7)).
+ * Returns those of `points` that must become slave mounts (`mount --make-rslave`) before all of
+ * `points` are unmounted. A bind mount of a shared mount gets copies of what is later mounted in
+ * its source, and unmounting such a copy unmounts the original, too (mount_namespaces(7)).
  */
 export function mountsThatPropagate(points: readonly string[]): string[] {
   if (points.length === 0) return [];
   const pointSet = new Set(points);
   const table = ownMountTable();
   const parents = new Set(table.map(({ parent }) => parent));
-  const groupsOutside = new Set(table.flatMap(({ path, peerGroup }) => (pointSet.has(path) ? [] : (peerGroup ?? []))));
-  const propagates = ({ id, peerGroup }: MountPoint) => parents.has(id) && peerGroup !== undefined && groupsOutside.has(peerGroup);
-  return table.filter((mount) => pointSet.has(mount.path) && propagates(mount)).map(({ path }) => path);
+  const groupsOutside = new Set(
+    table.flatMap(({ path, peerGroup }) => (pointSet.has(path) ? [] : (peerGroup ?? []))),
+  );
+  const propagates = ({ id, peerGroup }: MountPoint) =>
+    parents.has(id) && peerGroup !== undefined && groupsOutside.has(peerGroup);
+  return table
+    .filter((mount) => pointSet.has(mount.path) && propagates(mount))
+    .map(({ path }) => path);
 }

@@ -1,6 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 
-/** Returns the lowest oom_score_adj that containers can get. Without the capability SYS_RESOURCE this is the one of this process. */
+/**
+ * Returns the lowest oom_score_adj that containers can get. Without the capability SYS_RESOURCE
+ * this is the one of this process.
+ */
 export function lowestOomScoreAdj(): number {
   const path = "/proc/self/oom_score_adj";
   const current = Number(readFileSync(path, "utf8"));

@@ -1,14 +1,17 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 
 /**
- * Writes a command's output to a path that the user has chosen. An existing file is replaced only if it is empty or matches
- * `earlierOutput`, so that a mistyped path destroys nothing. Devices and pipes, such as /dev/stdout, are always written.
+ * Writes a command's output to a path that the user has chosen. An existing file is replaced only
+ * if it is empty or matches `earlierOutput`, so that a mistyped path destroys nothing. Devices and
+ * pipes, such as /dev/stdout, are always written.
  * @throws Error if the file contains something else
  */
 export function writeOutputFile(path: string, text: string, earlierOutput: RegExp): void {
   const existing = statSync(path, { throwIfNoEntry: false });
   if (existing?.isFile() && existing.size > 0 && !earlierOutput.test(readFileSync(path, "utf8"))) {
-    throw new Error(`${path} already exists and was not written by this command; choose another name or delete the file`);
+    throw new Error(
+      `${path} already exists and was not written by this command; choose another name or delete the file`,
+    );
   }
   writeFileSync(path, text);
 }

@@ -1,10 +1,23 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { CLUSTER_DIRECTORY } from "./cluster-directory.ts";
-import { claimDirectory, ForeignDirectoryError, readOwnership, removeOwnedDirectory } from "./owned-directory.ts";
+import {
+  claimDirectory,
+  ForeignDirectoryError,
+  readOwnership,
+  removeOwnedDirectory,
+} from "./owned-directory.ts";
 
 const root = mkdtempSync(join(tmpdir(), "flotilla-owned-"));
 after(() => rmSync(root, { recursive: true }));

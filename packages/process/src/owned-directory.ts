@@ -8,7 +8,10 @@ import { syncDirectory } from "./replace-file.ts";
 export interface DirectoryKind {
   /** For messages: "the state directory of a Flotilla cluster". */
   description: string;
-  /** The name of the file that proves ownership. The file is empty, so a power failure can't damage it. */
+  /**
+   * The name of the file that proves ownership. The file is empty, so a power failure can't damage
+   * it.
+   */
   marker: string;
   /** Recognizes a directory of a version that wrote no marker, by the names of all its entries. */
   isUnmarked(names: readonly string[]): boolean;
@@ -21,14 +24,19 @@ export class ForeignDirectoryError extends Error {
   override name = "ForeignDirectoryError";
 
   constructor(path: string, kind: DirectoryKind) {
-    super(`${path} is not ${kind.description} (it has no file ${kind.marker}), so it was left untouched`);
+    super(
+      `${path} is not ${kind.description} (it has no file ${kind.marker}), so it was left untouched`,
+    );
   }
 }
 
-/** The root directory of a freshly formatted volume has this entry. It belongs to the file system. */
+/**
+ * The root directory of a freshly formatted volume has this entry. It belongs to the file system.
+ */
 const LOST_AND_FOUND = "lost+found";
 
-const entriesOf = (path: string): string[] => readdirSync(path).filter((name) => name !== LOST_AND_FOUND);
+const entriesOf = (path: string): string[] =>
+  readdirSync(path).filter((name) => name !== LOST_AND_FOUND);
 
 /** @throws Node's system error if the directory can't be read */
 export function readOwnership(path: string, kind: DirectoryKind): Ownership {
@@ -44,7 +52,10 @@ export function readOwnership(path: string, kind: DirectoryKind): Ownership {
   return names.includes(kind.marker) || kind.isUnmarked(names) ? "owned" : "foreign";
 }
 
-/** Creates and marks a directory, or marks an empty one. Call it before anything is written there. @throws ForeignDirectoryError */
+/**
+ * Creates and marks a directory, or marks an empty one. Call it before anything is written there.
+ * @throws ForeignDirectoryError
+ */
 export function claimDirectory(path: string, kind: DirectoryKind): void {
   if (readOwnership(path, kind) === "foreign") throw new ForeignDirectoryError(path, kind);
   mkdirSync(path, { recursive: true });
@@ -54,7 +65,10 @@ export function claimDirectory(path: string, kind: DirectoryKind): void {
   syncDirectory(path);
 }
 
-/** Deletes an owned directory. The marker goes last, so an interrupted call can be repeated. @throws ForeignDirectoryError */
+/**
+ * Deletes an owned directory. The marker goes last, so an interrupted call can be repeated.
+ * @throws ForeignDirectoryError
+ */
 export async function removeOwnedDirectory(path: string, kind: DirectoryKind): Promise<void> {
   if (readOwnership(path, kind) === "unused") return;
   // A full disk may have no space for the marker, and the delete is what frees space.
@@ -62,5 +76,7 @@ export async function removeOwnedDirectory(path: string, kind: DirectoryKind): P
   for (const name of entriesOf(path)) if (name !== kind.marker) await removeTree(join(path, name));
   rmSync(join(path, kind.marker), { force: true });
   // The directory itself stays if it is a mount point, or if this user can't change its parent.
-  unlessErrorCode(["ENOENT", "EBUSY", "ENOTEMPTY", "EACCES", "EPERM", "EROFS"], () => rmdirSync(path));
+  unlessErrorCode(["ENOENT", "EBUSY", "ENOTEMPTY", "EACCES", "EPERM", "EROFS"], () =>
+    rmdirSync(path),
+  );
 }

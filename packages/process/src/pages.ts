@@ -1,4 +1,9 @@
-import http, { type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
+import http, {
+  type IncomingMessage,
+  type RequestListener,
+  type Server,
+  type ServerResponse,
+} from "node:http";
 import type { AddressInfo } from "node:net";
 import { beforeFirst, ConnectionLimiter, errorMessage } from "@flotilla/base";
 import { type HealthCheck, healthPage } from "./health.ts";
@@ -22,7 +27,8 @@ export interface Listening {
 
 /**
  * Serves simple endpoints over plain HTTP. Without an address it listens on all interfaces.
- * @param handler returns the response for a path (without its query), or undefined for 404. `accept` is the Accept header
+ * @param handler returns the response for a path (without its query), or undefined for 404.
+ *   `accept` is the Accept header
  * @throws Node's system error if the address can't be bound
  */
 export function servePages(
@@ -33,32 +39,60 @@ export function servePages(
   const server = http.createServer(
     failingWith500(async (request, response) => {
       const path = beforeFirst(request.url ?? "/", "?");
-      const { code, body, type = "text/plain; charset=utf-8", headers } = (await handler(path, request.headers.accept)) ?? NOT_FOUND;
-      response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", ...headers }).end(body);
+      const {
+        code,
+        body,
+        type = "text/plain; charset=utf-8",
+        headers,
+      } = (await handler(path, request.headers.accept)) ?? NOT_FOUND;
+      response
+        .writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", ...headers })
+        .end(body);
     }),
   );
   return listenOn(server, address, port);
 }
 
 /** Serves /healthz, /livez and /readyz over plain HTTP. `checks` is called for each request. */
-export function serveHealth(address: string | undefined, port: number, checks: () => HealthCheck[]): Promise<Listening> {
+export function serveHealth(
+  address: string | undefined,
+  port: number,
+  checks: () => HealthCheck[],
+): Promise<Listening> {
   return servePages(address, port, async (path) =>
-    /^\/(healthz|livez|readyz)(\/|$)/.test(path) ? healthPage(path, checks(), new URLSearchParams()) : undefined,
+    /^\/(healthz|livez|readyz)(\/|$)/.test(path)
+      ? healthPage(path, checks(), new URLSearchParams())
+      : undefined,
   );
 }
 
-/** Turns a handler's error into a response. As an unhandled rejection, it would terminate the process. */
-export function failingWith500(handle: (request: IncomingMessage, response: ServerResponse) => Promise<unknown>): RequestListener {
+/**
+ * Turns a handler's error into a response. As an unhandled rejection, it would terminate the
+ * process.
+ */
+export function failingWith500(
+  handle: (request: IncomingMessage, response: ServerResponse) => Promise<unknown>,
+): RequestListener {
   return (request, response) => {
     handle(request, response).catch((error) => {
       if (response.headersSent) response.destroy();
-      else response.writeHead(500, { "content-type": "text/plain; charset=utf-8" }).end(`${errorMessage(error)}\n`);
+      else
+        response
+          .writeHead(500, { "content-type": "text/plain; charset=utf-8" })
+          .end(`${errorMessage(error)}\n`);
     });
   };
 }
 
-/** Resolves when the server listens, with a bounded number of connections. Port 0 chooses a free one. */
-export function listenOn(server: Server, address: string | undefined, port: number): Promise<Listening> {
+/**
+ * Resolves when the server listens, with a bounded number of connections. Port 0 chooses a free
+ * one.
+ */
+export function listenOn(
+  server: Server,
+  address: string | undefined,
+  port: number,
+): Promise<Listening> {
   new ConnectionLimiter(server);
   return new Promise((resolve, reject) => {
     server.once("error", reject);

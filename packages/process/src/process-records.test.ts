@@ -12,7 +12,10 @@ test("a process's record is visible until it exits", () => {
     assert.deepEqual(readProcessRecords(join(directory, "none")), []);
     const unpublish = publishProcessRecord(directory, { work: "a" });
     // A crashed process left its record behind, and its PID has been reused.
-    writeFileSync(join(directory, "1.json"), JSON.stringify({ work: "b", process: { pid: 1, startTicks: 1 } }));
+    writeFileSync(
+      join(directory, "1.json"),
+      JSON.stringify({ work: "b", process: { pid: 1, startTicks: 1 } }),
+    );
     writeFileSync(join(directory, "2.json"), "{");
     assert.deepEqual(seen(), ["a"]);
     unpublish();

@@ -8,8 +8,8 @@ import { replaceVolatileFile } from "./replace-file.ts";
 export type ProcessRecord<T> = T & { process: ProcessId };
 
 /**
- * Publishes metadata about this process in a directory. The record identifies the process, so readers ignore it once the process has died.
- * Returns a function that removes it.
+ * Publishes metadata about this process in a directory. The record identifies the process, so
+ * readers ignore it once the process has died. Returns a function that removes it.
  */
 export function publishProcessRecord(directory: string, metadata: object): () => void {
   const file = join(directory, `${process.pid}.json`);

@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -24,7 +32,10 @@ test("a failure keeps the old file and leaves no temporary file", () => {
   assert.deepEqual(readdirSync(directory), ["taken"]);
 });
 
-/** Returns the calls of fsync and rename that a function makes. It runs in another process, whose `node:fs` can be patched. */
+/**
+ * Returns the calls of fsync and rename that a function makes. It runs in another process, whose
+ * `node:fs` can be patched.
+ */
 function diskCallsOf(name: string): string[] {
   const script = `
     import fs from "node:fs";
@@ -42,7 +53,9 @@ function diskCallsOf(name: string): string[] {
     syncBuiltinESMExports();
     const module = await import(${JSON.stringify(import.meta.resolve("./replace-file.ts"))});
     module.${name}(${JSON.stringify(join(dir, name))}, "text");`;
-  return execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" }).trim().split("\n");
+  return execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" })
+    .trim()
+    .split("\n");
 }
 
 test("the content is on disk before the rename, and the rename before the call returns", () => {

@@ -1,4 +1,12 @@
-import { closeSync, fchownSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  fchownSync,
+  fsyncSync,
+  openSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 
@@ -8,12 +16,17 @@ export interface FileOwner {
 }
 
 /**
- * Replaces a file atomically and durably. Readers see either the old or the new content, even after a crash, a power failure or a full
- * disk. It blocks on fsync, so don't call it on a hot path.
+ * Replaces a file atomically and durably. Readers see either the old or the new content, even after
+ * a crash, a power failure or a full disk. It blocks on fsync, so don't call it on a hot path.
  * @param owner the new file's owner; by default the user of this process
  * @throws Node's system error
  */
-export function replaceFile(path: string, data: string | Uint8Array, mode = 0o666, owner?: FileOwner): void {
+export function replaceFile(
+  path: string,
+  data: string | Uint8Array,
+  mode = 0o666,
+  owner?: FileOwner,
+): void {
   writeAndRename(path, mode, (fd) => {
     if (owner) fchownSync(fd, owner.uid, owner.gid);
     writeFileSync(fd, data);
@@ -23,8 +36,9 @@ export function replaceFile(path: string, data: string | Uint8Array, mode = 0o66
 }
 
 /**
- * Replaces a file atomically without fsync. Use it for files that change often and describe running processes. After a power failure such a
- * file may be stale or empty, and its readers must tolerate that.
+ * Replaces a file atomically without fsync. Use it for files that change often and describe running
+ * processes. After a power failure such a file may be stale or empty, and its readers must tolerate
+ * that.
  * @throws Node's system error
  */
 export function replaceVolatileFile(path: string, data: string | Uint8Array, mode = 0o666): void {

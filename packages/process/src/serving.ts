@@ -13,17 +13,29 @@ export interface ServingOptions {
   key: string;
   /** The PEM CA bundle for the client certificates that `admit` may rely on. */
   clientCA: string | undefined;
-  /** Authorizes a request. Health endpoints are exempt. @returns the error response, or undefined to allow the request */
-  admit(request: IncomingMessage, path: string): Promise<{ code: number; body: object } | undefined>;
+  /**
+   * Authorizes a request. Health endpoints are exempt.
+   * @returns the error response, or undefined to allow the request
+   */
+  admit(
+    request: IncomingMessage,
+    path: string,
+  ): Promise<{ code: number; body: object } | undefined>;
   metrics(): Promise<string>;
   zPages: ZPages;
-  /** Returns the health checks. It is called for every request, since what must be checked can change while the process runs. */
+  /**
+   * Returns the health checks. It is called for every request, since what must be checked can
+   * change while the process runs.
+   */
   checks(): HealthCheck[];
 }
 
 const PATHS = ["/flagz", "/healthz", "/livez", "/metrics", "/metrics/slis", "/readyz", "/statusz"];
 
-/** Serves /healthz, /livez, /readyz, /metrics, /metrics/slis, /statusz and /flagz over https. Resolves when the server listens. */
+/**
+ * Serves /healthz, /livez, /readyz, /metrics, /metrics/slis, /statusz and /flagz over https.
+ * Resolves when the server listens.
+ */
 export function serveSecure(options: ServingOptions): Promise<Listening> {
   const { cert, key, clientCA: ca, admit } = options;
   const health = new HealthMetrics();
@@ -33,16 +45,26 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
     tls,
     failingWith500(async (request, response) => {
       const reply = (code: number, body: string, headers: object = {}) =>
-        response.writeHead(code, { "content-type": "text/plain; charset=utf-8", ...headers }).end(body);
+        response
+          .writeHead(code, { "content-type": "text/plain; charset=utf-8", ...headers })
+          .end(body);
       const url = URL.parse(request.url ?? "/", "https://localhost");
       if (!url) return reply(400, "400 Bad Request\n");
       const { pathname, searchParams } = url;
       if (/^\/(healthz|livez|readyz)(\/|$)/.test(pathname)) {
-        const { code, body, headers } = healthPage(pathname, options.checks(), searchParams, health);
+        const { code, body, headers } = healthPage(
+          pathname,
+          options.checks(),
+          searchParams,
+          health,
+        );
         return reply(code, body, headers);
       }
       const denied = await admit(request, pathname);
-      if (denied) return reply(denied.code, `${JSON.stringify(denied.body)}\n`, { "content-type": "application/json" });
+      if (denied)
+        return reply(denied.code, `${JSON.stringify(denied.body)}\n`, {
+          "content-type": "application/json",
+        });
       if (pathname === "/metrics") return reply(200, await options.metrics());
       if (pathname === "/metrics/slis") return reply(200, await health.text());
       const page = options.zPages.page(pathname, request.headers.accept, PATHS);

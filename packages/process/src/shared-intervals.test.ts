@@ -12,7 +12,11 @@ function start() {
       woken.times++;
       run();
     }, delayMs);
-  return { clock, woken, intervals: new SharedIntervals({ nowMs: () => clock.monotonic(), setTimeout }) };
+  return {
+    clock,
+    woken,
+    intervals: new SharedIntervals({ nowMs: () => clock.monotonic(), setTimeout }),
+  };
 }
 
 test("intervals that start at different times share wakeups", () => {

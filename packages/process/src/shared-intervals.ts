@@ -17,8 +17,9 @@ export interface TimerDeps {
 }
 
 /**
- * Coalesces periodic timers, so that an idle process wakes up at most once per second. Separate timers would each cause a wakeup, which
- * costs more than most of the work itself. The first period is up to two seconds shorter than the others.
+ * Coalesces periodic timers, so that an idle process wakes up at most once per second. Separate
+ * timers would each cause a wakeup, which costs more than most of the work itself. The first period
+ * is up to two seconds shorter than the others.
  *
  * Invariant: `timer` fires at or before the earliest `dueMs`.
  */
@@ -33,7 +34,10 @@ export class SharedIntervals {
 
   /** @param periodMs a multiple of `GRID_MS` */
   add(run: () => void, periodMs: number): Timer {
-    assert(periodMs > 0 && periodMs % GRID_MS === 0, `a period of whole seconds, not of ${periodMs} ms`);
+    assert(
+      periodMs > 0 && periodMs % GRID_MS === 0,
+      `a period of whole seconds, not of ${periodMs} ms`,
+    );
     const interval = { run, periodMs, dueMs: this.lastGridMs(periodMs) + periodMs };
     this.intervals.add(interval);
     this.wakeAt(interval.dueMs);
@@ -45,7 +49,10 @@ export class SharedIntervals {
     };
   }
 
-  /** Returns the most recent grid point for this period. All periods with an even number of seconds fire in the same second. */
+  /**
+   * Returns the most recent grid point for this period. All periods with an even number of seconds
+   * fire in the same second.
+   */
   private lastGridMs(periodMs: number): number {
     const gridMs = periodMs % (2 * GRID_MS) === 0 ? 2 * GRID_MS : GRID_MS;
     return Math.floor(this.deps.nowMs() / gridMs) * gridMs;
@@ -54,7 +61,10 @@ export class SharedIntervals {
   private wakeAt(dueMs: number): void {
     if (this.timer && this.timer.dueMs <= dueMs) return;
     this.stop();
-    const timer = this.deps.setTimeout(() => this.runDue(), Math.max(0, Math.ceil(dueMs - this.deps.nowMs())));
+    const timer = this.deps.setTimeout(
+      () => this.runDue(),
+      Math.max(0, Math.ceil(dueMs - this.deps.nowMs())),
+    );
     this.timer = { dueMs, cancel: () => timer.cancel() };
   }
 
@@ -71,7 +81,8 @@ export class SharedIntervals {
       for (const interval of due) {
         if (!this.intervals.has(interval)) continue; // canceled by one that ran before it
         // If the process was paused, missed ticks are coalesced into one.
-        interval.dueMs = Math.max(interval.dueMs, this.lastGridMs(interval.periodMs)) + interval.periodMs;
+        interval.dueMs =
+          Math.max(interval.dueMs, this.lastGridMs(interval.periodMs)) + interval.periodMs;
         interval.run();
       }
     } finally {

@@ -3,7 +3,8 @@ import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { mapArguments, parseRanges, runMapped } from "./subordinate-ids.ts";
 
-const skip = spawnSync("unshare", ["--user", "true"]).status !== 0 && "this host allows no user namespaces";
+const skip =
+  spawnSync("unshare", ["--user", "true"]).status !== 0 && "this host allows no user namespaces";
 
 test("a user's subordinate ranges are found by name and by UID, and are mapped contiguously", () => {
   const text = "anna:100000:65536\nbert:165536:65536\n1000:300000:10\nanna:bad:0\n\n";
@@ -16,7 +17,12 @@ test("a user's subordinate ranges are found by name and by UID, and are mapped c
   assert.deepEqual(parseRanges(text, "carl", 1001), []);
 });
 
-test("a command runs as root in its user namespace and gets its stdin, and its stderr is in the error", { skip }, async () => {
+test("a command runs as root in its user namespace and gets its stdin, and its stderr is in the error", {
+  skip,
+}, async () => {
   await runMapped(["sh", "-c", 'test "$(id -u) $(id -g) $(cat)" = "0 0 hello"'], "hello");
-  await assert.rejects(runMapped(["sh", "-c", "echo broken >&2; exit 3"]), /sh exited with 3: broken/);
+  await assert.rejects(
+    runMapped(["sh", "-c", "echo broken >&2; exit 3"]),
+    /sh exited with 3: broken/,
+  );
 });

@@ -1,4 +1,9 @@
-import { type ChildProcessWithoutNullStreams, type SpawnOptions, spawn, spawnSync } from "node:child_process";
+import {
+  type ChildProcessWithoutNullStreams,
+  type SpawnOptions,
+  spawn,
+  spawnSync,
+} from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { unlessErrorCode } from "@flotilla/base";
@@ -9,7 +14,10 @@ export interface IdRange {
   count: number;
 }
 
-/** Returns a user's ranges from the contents of /etc/subuid or /etc/subgid, whose lines have a username or a UID. */
+/**
+ * Returns a user's ranges from the contents of /etc/subuid or /etc/subgid, whose lines have a
+ * username or a UID.
+ */
 export function parseRanges(text: string, name: string, uid: number): IdRange[] {
   return text.split("\n").flatMap((line) => {
     const [owner, first, count] = line.trim().split(":");
@@ -36,13 +44,19 @@ interface Maps {
   groups: string[];
 }
 
-/** Returns the ID mappings for this user's namespaces, or the reason why only a single ID can be mapped. */
+/**
+ * Returns the ID mappings for this user's namespaces, or the reason why only a single ID can be
+ * mapped.
+ */
 function plannedMaps(): Maps | string {
   const { username, uid, gid } = currentUser();
   const users = parseRanges(read("/etc/subuid"), username, uid);
   const groups = parseRanges(read("/etc/subgid"), username, uid);
-  if (users.length === 0 || groups.length === 0) return `/etc/subuid and /etc/subgid reserve no ids for ${username}`;
-  const missing = ["newuidmap", "newgidmap"].find((binary) => spawnSync(binary, { stdio: "ignore" }).error);
+  if (users.length === 0 || groups.length === 0)
+    return `/etc/subuid and /etc/subgid reserve no ids for ${username}`;
+  const missing = ["newuidmap", "newgidmap"].find(
+    (binary) => spawnSync(binary, { stdio: "ignore" }).error,
+  );
   if (missing) return `${missing} is not installed (package uidmap on Debian and Ubuntu)`;
   return { users: mapArguments(uid, users), groups: mapArguments(gid, groups) };
 }
@@ -69,12 +83,16 @@ function mapIds(pid: number): void {
   writeFileSync(`/proc/${pid}/uid_map`, `0 ${uid} 1`);
 }
 
-/** Waits until the IDs are mapped, then execs the command, which thereby gains all capabilities in the namespace. */
+/**
+ * Waits until the IDs are mapped, then execs the command, which thereby gains all capabilities in
+ * the namespace.
+ */
 const WAIT = 'echo && read -r _ && exec "$@"';
 
 /**
- * Starts a command in a new user namespace in which this user is root. The command reads from the child's stdin. Needs no privileges, but
- * the kernel must allow user namespaces. @throws Error if it doesn't
+ * Starts a command in a new user namespace in which this user is root. The command reads from the
+ * child's stdin. Needs no privileges, but the kernel must allow user namespaces.
+ * @throws Error if it doesn't
  * @param flags unshare(1) flags for additional namespaces
  */
 export async function startMapped(
@@ -82,7 +100,10 @@ export async function startMapped(
   flags: readonly string[] = [],
   options: SpawnOptions = {},
 ): Promise<ChildProcessWithoutNullStreams> {
-  const child = spawn("unshare", ["--user", ...flags, "sh", "-c", WAIT, "sh", ...argv], { ...options, stdio: ["pipe", "pipe", "pipe"] });
+  const child = spawn("unshare", ["--user", ...flags, "sh", "-c", WAIT, "sh", ...argv], {
+    ...options,
+    stdio: ["pipe", "pipe", "pipe"],
+  });
   let errors = "";
   child.stderr.on("data", (text) => (errors += text));
   child.stdin.on("error", () => {}); // the command may exit without reading all input
@@ -97,7 +118,10 @@ export async function startMapped(
   return child;
 }
 
-/** Like `startMapped`, but runs the command to completion. @throws Error with the command's stderr if it fails */
+/**
+ * Like `startMapped`, but runs the command to completion.
+ * @throws Error with the command's stderr if it fails
+ */
 export async function runMapped(argv: readonly string[], input = ""): Promise<void> {
   const child = await startMapped(argv);
   let errors = "";

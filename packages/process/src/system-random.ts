@@ -1,7 +1,10 @@
 import { randomBytes, randomFillSync } from "node:crypto";
 import type { Random } from "@flotilla/base";
 
-/** A syscall for random bytes costs the same regardless of size. Small requests are served from this pool, each byte only once. */
+/**
+ * A syscall for random bytes costs the same regardless of size. Small requests are served from this
+ * pool, each byte only once.
+ */
 const pool = Buffer.alloc(4096);
 const MAX_POOLED_BYTES = 64;
 let used = pool.length;

@@ -1,7 +1,10 @@
 import { rmSync } from "node:fs";
 import { connect, type Server } from "node:net";
 
-/** Returns whether a process accepts connections on this unix socket. The file alone may be left over from one that was killed. */
+/**
+ * Returns whether a process accepts connections on this unix socket. The file alone may be left
+ * over from one that was killed.
+ */
 export function acceptsConnections(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path);
@@ -13,7 +16,10 @@ export function acceptsConnections(path: string): Promise<boolean> {
   });
 }
 
-/** Listens on a unix socket. Removes the socket's file first, in case a process that has died left it behind. */
+/**
+ * Listens on a unix socket. Removes the socket's file first, in case a process that has died left
+ * it behind.
+ */
 export async function listenUnix(server: Server, path: string): Promise<void> {
   rmSync(path, { force: true });
   await new Promise<void>((resolve, reject) => {

@@ -1,4 +1,10 @@
-import { type Clock, GIT_VERSION, KUBERNETES_MAJOR, KUBERNETES_MINOR, rfc3339 } from "@flotilla/base";
+import {
+  type Clock,
+  GIT_VERSION,
+  KUBERNETES_MAJOR,
+  KUBERNETES_MINOR,
+  rfc3339,
+} from "@flotilla/base";
 import type { Page } from "./pages.ts";
 
 const WARNING =
@@ -8,8 +14,9 @@ const VERSION = `${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
 const NOT_LISTED = new Set(["", "api", "apis", "openapi", "openid", ".well-known", "index.html"]);
 
 /**
- * Serves /statusz and /flagz, which report a component's version, uptime and flags (KEP-4827, KEP-4828). They are plain text, or JSON for
- * clients that request the full media type: `Accept: application/json;g=config.k8s.io;v=v1beta1;as=Statusz`.
+ * Serves /statusz and /flagz, which report a component's version, uptime and flags (KEP-4827,
+ * KEP-4828). They are plain text, or JSON for clients that request the full media type: `Accept:
+ * application/json;g=config.k8s.io;v=v1beta1;as=Statusz`.
  */
 export class ZPages {
   private readonly clock: Clock;
@@ -31,9 +38,12 @@ export class ZPages {
    * @param paths all paths that this component serves
    */
   page(path: string, accept: string | undefined, paths: readonly string[]): Page | undefined {
-    if (path === "/flagz") return this.respond("Flagz", accept, () => this.flagsText(), { flags: this.flags });
+    if (path === "/flagz")
+      return this.respond("Flagz", accept, () => this.flagsText(), { flags: this.flags });
     if (path !== "/statusz") return undefined;
-    const listed = [...new Set(paths.map((each) => each.split("/")[1] ?? ""))].filter((name) => !NOT_LISTED.has(name));
+    const listed = [...new Set(paths.map((each) => each.split("/")[1] ?? ""))].filter(
+      (name) => !NOT_LISTED.has(name),
+    );
     const shown = listed.sort().map((name) => `/${name}`);
     const uptimeSeconds = Math.floor((this.clock.now() - this.startedMs) / 1000);
     return this.respond("Statusz", accept, () => this.statusText(uptimeSeconds, shown), {
@@ -46,14 +56,27 @@ export class ZPages {
     });
   }
 
-  private respond(kind: string, accept: string | undefined, text: () => string, fields: object): Page {
+  private respond(
+    kind: string,
+    accept: string | undefined,
+    text: () => string,
+    fields: object,
+  ): Page {
     const format = formatFor(kind, accept);
     if (format === "text") return { code: 200, body: text() };
     if (format === undefined) {
       const json = `application/json;g=config.k8s.io;v=v1beta1;as=${kind}`;
-      return { code: 406, body: `media type not acceptable, must be one of: text/plain, ${json}\n` };
+      return {
+        code: 406,
+        body: `media type not acceptable, must be one of: text/plain, ${json}\n`,
+      };
     }
-    const body = JSON.stringify({ kind, apiVersion: "config.k8s.io/v1beta1", metadata: { name: this.component }, ...fields });
+    const body = JSON.stringify({
+      kind,
+      apiVersion: "config.k8s.io/v1beta1",
+      metadata: { name: this.component },
+      ...fields,
+    });
     return { code: 200, type: "application/json", body };
   }
 
@@ -81,13 +104,16 @@ Paths: ${paths.join(" ")}
   }
 }
 
-/** Chooses the first format that the client accepts. JSON must be requested with all its parameters. */
+/**
+ * Chooses the first format that the client accepts. JSON must be requested with all its parameters.
+ */
 function formatFor(kind: string, accept = "text/plain"): "text" | "json" | undefined {
   for (const range of accept.split(",")) {
     const [type = "", ...rest] = range.split(";").map((part) => part.trim());
     if (["text/plain", "text/*", "*/*"].includes(type)) return "text";
     const requested = ["g=config.k8s.io", "v=v1beta1", `as=${kind}`];
-    if (type === "application/json" && requested.every((parameter) => rest.includes(parameter))) return "json";
+    if (type === "application/json" && requested.every((parameter) => rest.includes(parameter)))
+      return "json";
   }
   return undefined;
 }

@@ -11,7 +11,10 @@ export function campaign(core: Core, kind: "pre-vote" | "vote", transfer: boolea
     setTerm(core, core.term + 1);
     core.vote = id;
   }
-  const role: CandidateRole = { kind: kind === "vote" ? "candidate" : "pre-candidate", votes: new Map() };
+  const role: CandidateRole = {
+    kind: kind === "vote" ? "candidate" : "pre-candidate",
+    votes: new Map(),
+  };
   core.role = role;
   core.leader = NONE;
   core.leaderSuspected = false;
@@ -23,7 +26,13 @@ export function campaign(core: Core, kind: "pre-vote" | "vote", transfer: boolea
     core.messages.push({ type: kind, from: id, to, term, lastIndex, lastTerm, transfer });
   }
   // Like any other vote, the member's own vote counts only after it is durable.
-  core.afterPersist.push({ type: kind === "vote" ? "vote-reply" : "pre-vote-reply", from: id, to: id, term, granted: true });
+  core.afterPersist.push({
+    type: kind === "vote" ? "vote-reply" : "pre-vote-reply",
+    from: id,
+    to: id,
+    term,
+    granted: true,
+  });
 }
 
 export function stepCandidate(core: Core, role: CandidateRole, m: Message): void {

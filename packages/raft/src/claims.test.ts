@@ -1,23 +1,52 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { type Entry, type HardState, type Message, type NodeOptions, RawNode, type Ready } from "./index.ts";
+import {
+  type Entry,
+  type HardState,
+  type Message,
+  type NodeOptions,
+  RawNode,
+  type Ready,
+} from "./index.ts";
 
 /**
- * Tests each rule of the paper's figure 2, and of the sections that it refers to, on a single member that gets its messages by
- * hand. The transcripts in testdata show the same rules in whole clusters.
+ * Tests each rule of the paper's figure 2, and of the sections that it refers to, on a single
+ * member that gets its messages by hand. The transcripts in testdata show the same rules in whole
+ * clusters.
  */
 
 const conf = { voters: [1, 2, 3], outgoing: [], learners: [], learnersNext: [] };
-const entry = (index: number, term: number, data = ""): Entry => ({ index, term, kind: "normal", data: Buffer.from(data) });
+const entry = (index: number, term: number, data = ""): Entry => ({
+  index,
+  term,
+  kind: "normal",
+  data: Buffer.from(data),
+});
 
-/** Returns member 1 of three in this term. Its log has these entries after the first snapshot at 1/1. */
-function member(term: number, entries: Entry[] = [], more: Partial<NodeOptions> & { vote?: number; commit?: number } = {}): RawNode {
+/**
+ * Returns member 1 of three in this term. Its log has these entries after the first snapshot at
+ * 1/1.
+ */
+function member(
+  term: number,
+  entries: Entry[] = [],
+  more: Partial<NodeOptions> & { vote?: number; commit?: number } = {},
+): RawNode {
   const hardState: HardState = { term, vote: more.vote ?? 0, commit: more.commit ?? 1 };
-  return new RawNode({ id: 1, random: seededRandom(1), snapshot: { index: 1, term: 1, conf }, hardState, entries, ...more });
+  return new RawNode({
+    id: 1,
+    random: seededRandom(1),
+    snapshot: { index: 1, term: 1, conf },
+    hardState,
+    entries,
+    ...more,
+  });
 }
 
-/** Handles all Readys as if the disk were always in sync. Returns the sent messages and the Readys. */
+/**
+ * Handles all Readys as if the disk were always in sync. Returns the sent messages and the Readys.
+ */
 function stabilize(node: RawNode): { sent: Message[]; readys: Ready[] } {
   const sent: Message[] = [];
   const readys: Ready[] = [];
@@ -44,7 +73,13 @@ const vote = (term: number, lastIndex: number, lastTerm: number, from = 2) => ({
   lastTerm,
   transfer: false,
 });
-const append = (term: number, prevIndex: number, prevTerm: number, entries: Entry[] = [], commit = 1) => ({
+const append = (
+  term: number,
+  prevIndex: number,
+  prevTerm: number,
+  entries: Entry[] = [],
+  commit = 1,
+) => ({
   type: "append",
   term,
   prevIndex,
@@ -64,7 +99,8 @@ function leader(term: number, entries: Entry[] = []): RawNode {
   return node;
 }
 
-const logOf = (node: RawNode) => Array.from({ length: node.log.lastIndex - 1 }, (_, i) => `${i + 2}/${node.log.termAt(i + 2)}`);
+const logOf = (node: RawNode) =>
+  Array.from({ length: node.log.lastIndex - 1 }, (_, i) => `${i + 2}/${node.log.termAt(i + 2)}`);
 
 test("RequestVote 1: a candidate with an older term is rejected and learns the newer one (§5.1)", () => {
   const [reply] = step(member(5), vote(4, 9, 4));
@@ -74,7 +110,11 @@ test("RequestVote 1: a candidate with an older term is rejected and learns the n
 test("RequestVote 2: a member that has voted in this term votes for no other candidate (§5.2)", () => {
   const node = member(5, [], { vote: 3 });
   assert.equal((step(node, vote(5, 9, 5)) as { granted?: boolean }[])[0]!.granted, false);
-  assert.equal((step(node, vote(5, 9, 5, 3)) as { granted?: boolean }[])[0]!.granted, true, "the same candidate gets the same response");
+  assert.equal(
+    (step(node, vote(5, 9, 5, 3)) as { granted?: boolean }[])[0]!.granted,
+    true,
+    "the same candidate gets the same response",
+  );
 });
 
 for (const { log, candidate, granted } of [
@@ -84,7 +124,9 @@ for (const { log, candidate, granted } of [
   { log: [entry(2, 1), entry(3, 2)], candidate: [2, 2], granted: false },
 ] as const) {
   test(`RequestVote 2: a log that ends with 3/2 ${granted ? "votes for" : "rejects"} one that ends with ${candidate.join("/")} (§5.4.1)`, () => {
-    const [reply] = step(member(2, [...log]), vote(5, candidate[0], candidate[1])) as { granted?: boolean }[];
+    const [reply] = step(member(2, [...log]), vote(5, candidate[0], candidate[1])) as {
+      granted?: boolean;
+    }[];
     assert.equal(reply!.granted, granted);
   });
 }
@@ -101,15 +143,25 @@ test("a vote is durable before it is sent (figure 2, persistent state)", () => {
 
 test("AppendEntries 1: a leader with an older term is rejected (§5.1)", () => {
   const node = member(5);
-  const [reply] = step(node, append(4, 1, 1, [entry(2, 4)])) as { term: number; rejected?: boolean }[];
+  const [reply] = step(node, append(4, 1, 1, [entry(2, 4)])) as {
+    term: number;
+    rejected?: boolean;
+  }[];
   assert.deepEqual([reply!.term, reply!.rejected], [5, true]);
   assert.equal(node.log.lastIndex, 1);
 });
 
 test("AppendEntries 2: entries are rejected if the previous entry is missing (§5.3)", () => {
   const node = member(2, [entry(2, 1)]);
-  assert.equal((step(node, append(2, 5, 2, [entry(6, 2)])) as { rejected?: boolean }[])[0]!.rejected, true);
-  assert.equal((step(node, append(2, 2, 2, [entry(3, 2)])) as { rejected?: boolean }[])[0]!.rejected, true, "another term there");
+  assert.equal(
+    (step(node, append(2, 5, 2, [entry(6, 2)])) as { rejected?: boolean }[])[0]!.rejected,
+    true,
+  );
+  assert.equal(
+    (step(node, append(2, 2, 2, [entry(3, 2)])) as { rejected?: boolean }[])[0]!.rejected,
+    true,
+    "another term there",
+  );
   assert.deepEqual(logOf(node), ["2/1"]);
 });
 
@@ -181,7 +233,10 @@ test("election timeouts are random, between one and two times the shortest one (
     for (; node.role === "follower"; ticks++) node.tick();
     lengths.add(ticks);
   }
-  assert.ok(Math.min(...lengths) >= 10 && Math.max(...lengths) < 20 && lengths.size > 5, [...lengths].join());
+  assert.ok(
+    Math.min(...lengths) >= 10 && Math.max(...lengths) < 20 && lengths.size > 5,
+    [...lengths].join(),
+  );
 });
 
 test("candidates: increment the term, vote for themselves and request votes from all others (§5.2)", () => {
@@ -227,7 +282,14 @@ test("leaders: append an empty entry of their own term right after the election 
 test("leaders never overwrite or remove their own entries (leader append-only, §5.3)", () => {
   const node = leader(2, [entry(2, 2)]);
   node.propose([{ kind: "normal", data: Buffer.from("x") }]);
-  step(node, { type: "append-reply", term: 3, index: 2, rejected: true, hintIndex: 1, hintTerm: 1 });
+  step(node, {
+    type: "append-reply",
+    term: 3,
+    index: 2,
+    rejected: true,
+    hintIndex: 1,
+    hintTerm: 1,
+  });
   assert.deepEqual(logOf(node), ["2/2", "3/3", "4/3"]);
 });
 
@@ -240,14 +302,25 @@ test("a write of entries that were replaced doesn't count, even if a later leade
     readys.push(node.ready());
   }
   node.persisted(readys[0]!.token);
-  assert.deepEqual([node.log.persisted, node.ready().committed], [1, []], "the disk is about to replace these entries");
+  assert.deepEqual(
+    [node.log.persisted, node.ready().committed],
+    [1, []],
+    "the disk is about to replace these entries",
+  );
   node.persisted(readys[2]!.token);
   assert.deepEqual([node.log.persisted, node.ready().committed.length], [4, 3]);
 });
 
 test("leaders: after a rejection they probe with earlier entries until the logs match (§5.3)", () => {
   const node = leader(2, [entry(2, 2)]);
-  const [m] = step(node, { type: "append-reply", term: 3, index: 2, rejected: true, hintIndex: 1, hintTerm: 1 }) as unknown as {
+  const [m] = step(node, {
+    type: "append-reply",
+    term: 3,
+    index: 2,
+    rejected: true,
+    hintIndex: 1,
+    hintTerm: 1,
+  }) as unknown as {
     prevIndex: number;
     entries: Entry[];
   }[];
@@ -260,9 +333,27 @@ test("leaders: after a rejection they probe with earlier entries until the logs 
 
 test("leaders: commit entries of their own term that a quorum has, together with all earlier ones (§5.3, §5.4.2)", () => {
   const node = leader(2, [entry(2, 2)]);
-  step(node, { type: "append-reply", term: 3, index: 2, rejected: false, hintIndex: 0, hintTerm: 0 });
-  assert.equal(node.log.committed, 1, "an older term's entry is not committed by counting replicas");
-  step(node, { type: "append-reply", term: 3, index: 3, rejected: false, hintIndex: 0, hintTerm: 0 });
+  step(node, {
+    type: "append-reply",
+    term: 3,
+    index: 2,
+    rejected: false,
+    hintIndex: 0,
+    hintTerm: 0,
+  });
+  assert.equal(
+    node.log.committed,
+    1,
+    "an older term's entry is not committed by counting replicas",
+  );
+  step(node, {
+    type: "append-reply",
+    term: 3,
+    index: 3,
+    rejected: false,
+    hintIndex: 0,
+    hintTerm: 0,
+  });
   assert.equal(node.log.committed, 3);
 });
 
@@ -271,10 +362,19 @@ test("snapshots: a newer one replaces the log, and an older one changes nothing 
   step(node, { type: "snapshot", term: 2, snapshot: { index: 1, term: 1, conf } });
   assert.equal(node.log.lastIndex, 3);
   const bigger = { ...conf, voters: [1, 2, 3, 4] };
-  node.step({ from: 2, to: 1, type: "snapshot", term: 2, snapshot: { index: 9, term: 2, conf: bigger } });
+  node.step({
+    from: 2,
+    to: 1,
+    type: "snapshot",
+    term: 2,
+    snapshot: { index: 9, term: 2, conf: bigger },
+  });
   const { readys } = stabilize(node);
   assert.equal(readys[0]!.snapshot?.index, 9);
-  assert.deepEqual([node.log.offset, node.log.lastIndex, node.log.committed, node.conf.voters.length], [9, 9, 9, 4]);
+  assert.deepEqual(
+    [node.log.offset, node.log.lastIndex, node.log.committed, node.conf.voters.length],
+    [9, 9, 9, 4],
+  );
 });
 
 test("snapshots: if one agrees with the log, the entries after it are kept (figure 13, rule 6)", () => {
@@ -286,7 +386,14 @@ test("snapshots: if one agrees with the log, the entries after it are kept (figu
 
 test("membership: no second change is accepted before the first one has been applied (dissertation §4.1)", () => {
   const node = leader(2);
-  step(node, { type: "append-reply", term: 3, index: 2, rejected: false, hintIndex: 0, hintTerm: 0 });
+  step(node, {
+    type: "append-reply",
+    term: 3,
+    index: 2,
+    rejected: false,
+    hintIndex: 0,
+    hintTerm: 0,
+  });
   const change = { kind: "conf" as const, data: Buffer.from("any") };
   assert.equal(node.propose([change]), "appended");
   assert.equal(node.propose([change]), "busy");
@@ -294,7 +401,14 @@ test("membership: no second change is accepted before the first one has been app
 
 test("membership: changes that followers forward during a leadership transfer don't overlap either (dissertation §4.1)", () => {
   const node = leader(2);
-  step(node, { type: "append-reply", term: 3, index: 2, rejected: false, hintIndex: 0, hintTerm: 0 });
+  step(node, {
+    type: "append-reply",
+    term: 3,
+    index: 2,
+    rejected: false,
+    hintIndex: 0,
+    hintTerm: 0,
+  });
   node.transferLeader(3);
   const change = { kind: "conf" as const, data: Buffer.from("any") };
   for (const id of [1, 2]) step(node, { type: "propose", term: 3, id, proposals: [change] });
@@ -309,24 +423,36 @@ test("membership: changes that followers forward during a leadership transfer do
 test("membership: if the transferee is removed, the proposals that followers forwarded during the transfer are appended", () => {
   const node = leader(2);
   node.transferLeader(3);
-  step(node, { type: "propose", term: 3, id: 1, proposals: [{ kind: "normal", data: Buffer.from("any") }] });
+  step(node, {
+    type: "propose",
+    term: 3,
+    id: 1,
+    proposals: [{ kind: "normal", data: Buffer.from("any") }],
+  });
   assert.equal(node.log.lastIndex, 2);
   node.applyConf({ steps: [{ op: "remove", id: 3 }] });
   assert.equal(node.log.lastIndex, 3);
 });
 
 test("membership: a member that isn't a voter does not campaign (dissertation §4.2.1, §4.2.2)", () => {
-  const node = member(2, [], { snapshot: { index: 1, term: 1, conf: { ...conf, voters: [2, 3], learners: [1] } } });
+  const node = member(2, [], {
+    snapshot: { index: 1, term: 1, conf: { ...conf, voters: [2, 3], learners: [1] } },
+  });
   for (let i = 0; i < 50; i++) node.tick();
   assert.equal(node.role, "follower");
   assert.deepEqual(stabilize(node).sent, []);
 });
 
-// The simulation found this case: the only member added a second one, and was restarted before the new one had the log.
+// The simulation found this case: the only member added a second one, and was restarted before the
+// new one had the log.
 test("membership: a new voter without the log forgets an unresponsive leader, and can vote for it again", () => {
   const b = new RawNode({
     id: 2,
-    snapshot: { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } },
+    snapshot: {
+      index: 0,
+      term: 0,
+      conf: { voters: [], outgoing: [], learners: [], learnersNext: [] },
+    },
     random: seededRandom(1),
     boot: 1,
   });

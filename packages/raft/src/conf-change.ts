@@ -8,8 +8,9 @@ export interface ConfStep {
 }
 
 /**
- * A membership change, as a log entry carries it. A single step is applied at once, because the majorities before and after it
- * overlap (dissertation §4.1). Several steps enter a joint configuration, and a change without steps leaves it again.
+ * A membership change, as a log entry carries it. A single step is applied at once, because the
+ * majorities before and after it overlap (dissertation §4.1). Several steps enter a joint
+ * configuration, and a change without steps leaves it again.
  */
 export interface ConfChange {
   readonly steps: readonly ConfStep[];
@@ -27,7 +28,8 @@ export const isJoint = (conf: Conf) => conf.outgoing.length > 0;
  */
 export function applyChange(conf: Conf, change: ConfChange): Conf {
   if (change.steps.length === 0) return leaveJoint(conf);
-  if (isJoint(conf)) throw new ConfChangeError("a joint configuration must be left before the next change");
+  if (isJoint(conf))
+    throw new ConfChangeError("a joint configuration must be left before the next change");
   const joint = change.steps.length > 1;
   let next: Conf = joint ? { ...conf, outgoing: conf.voters } : conf;
   for (const step of change.steps) next = applyStep(next, step);
@@ -45,7 +47,8 @@ function applyStep(conf: Conf, { op, id }: ConfStep): Conf {
       return { ...conf, voters: sorted([...voters, id]), learners, learnersNext };
     case "add-learner":
       // A voter of the outgoing configuration keeps voting until the joint phase ends.
-      if (conf.outgoing.includes(id)) return { ...conf, voters, learners, learnersNext: sorted([...learnersNext, id]) };
+      if (conf.outgoing.includes(id))
+        return { ...conf, voters, learners, learnersNext: sorted([...learnersNext, id]) };
       return { ...conf, voters, learners: sorted([...learners, id]), learnersNext };
     case "remove":
       return { ...conf, voters, learners, learnersNext };
@@ -54,7 +57,12 @@ function applyStep(conf: Conf, { op, id }: ConfStep): Conf {
 
 function leaveJoint(conf: Conf): Conf {
   if (!isJoint(conf)) throw new ConfChangeError("the configuration is not joint");
-  return { voters: conf.voters, outgoing: [], learners: sorted([...conf.learners, ...conf.learnersNext]), learnersNext: [] };
+  return {
+    voters: conf.voters,
+    outgoing: [],
+    learners: sorted([...conf.learners, ...conf.learnersNext]),
+    learnersNext: [],
+  };
 }
 
 const without = (ids: readonly NodeId[], id: NodeId) => ids.filter((other) => other !== id);

@@ -21,19 +21,26 @@ test("each id is accepted once, in any order, separately for each sender and ser
     [1, 9000, true],
     [1, 4, false],
   ];
-  for (const [from, id, first] of rows) assert.equal(forwarded.take(from, id), first, `${id} from ${from}`);
+  for (const [from, id, first] of rows)
+    assert.equal(forwarded.take(from, id), first, `${id} from ${from}`);
 });
 
 test("the number of remembered ids is limited", () => {
   const forwarded = new ForwardedProposals();
   for (let id = 1; id <= 20_000; id++) assert.equal(forwarded.take(1, id), true);
-  const windows = [...(forwarded as unknown as { series: Map<string, { seen: Set<number> }> }).series.values()];
+  const windows = [
+    ...(forwarded as unknown as { series: Map<string, { seen: Set<number> }> }).series.values(),
+  ];
   assert.ok(windows[0]!.seen.size <= 4097, String(windows[0]!.seen.size));
 });
 
 /** Returns two members, whose messages are delivered immediately and twice. */
 function pair(): RawNode[] {
-  const snapshot = { index: 1, term: 1, conf: { voters: [1, 2], outgoing: [], learners: [], learnersNext: [] } };
+  const snapshot = {
+    index: 1,
+    term: 1,
+    conf: { voters: [1, 2], outgoing: [], learners: [], learnersNext: [] },
+  };
   return [1, 2].map((id) => new RawNode({ id, random: seededRandom(id), snapshot }));
 }
 

@@ -8,8 +8,9 @@ const MAX_SERIES = 64;
 const SERIES_SIZE = 2 ** 32;
 
 /**
- * Deduplicates the proposal batches that followers forward, so that a batch that the network duplicates is appended only once. A batch is
- * valid for one term and thus one leader, so this state is dropped when the leader steps down.
+ * Deduplicates the proposal batches that followers forward, so that a batch that the network
+ * duplicates is appended only once. A batch is valid for one term and thus one leader, so this
+ * state is dropped when the leader steps down.
  */
 export class ForwardedProposals {
   private readonly series = new Map<string, { highest: number; seen: Set<number> }>();
@@ -20,7 +21,8 @@ export class ForwardedProposals {
     if (id <= window.highest - WINDOW || window.seen.has(id)) return false;
     window.seen.add(id);
     window.highest = Math.max(window.highest, id);
-    if (window.seen.size > WINDOW) for (const old of window.seen) if (old <= window.highest - WINDOW) window.seen.delete(old);
+    if (window.seen.size > WINDOW)
+      for (const old of window.seen) if (old <= window.highest - WINDOW) window.seen.delete(old);
     return true;
   }
 
@@ -34,7 +36,10 @@ export class ForwardedProposals {
   }
 }
 
-/** Creates a follower's ids for the batches that it forwards. All are different, even after a restart in the same term. */
+/**
+ * Creates a follower's ids for the batches that it forwards. All are different, even after a
+ * restart in the same term.
+ */
 export class ForwardedIds {
   private last: number | undefined;
   private readonly boot: number | undefined;

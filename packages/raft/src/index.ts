@@ -1,4 +1,10 @@
-export { applyChange, type ConfChange, ConfChangeError, type ConfStep, isJoint } from "./conf-change.ts";
+export {
+  applyChange,
+  type ConfChange,
+  ConfChangeError,
+  type ConfStep,
+  isJoint,
+} from "./conf-change.ts";
 export * from "./message.ts";
 export type { NodeOptions } from "./node-options.ts";
 export { allMembers, isVoter } from "./quorum.ts";

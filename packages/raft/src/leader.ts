@@ -13,15 +13,18 @@ export function becomeLeader(core: Core): void {
   const { id } = core.settings;
   assert(core.role.kind === "candidate", "only a candidate becomes leader");
   const progress = new Map<NodeId, Progress>();
-  for (const member of allMembers(core.conf)) progress.set(member, new Progress(core.log.lastIndex + 1));
+  for (const member of allMembers(core.conf))
+    progress.set(member, new Progress(core.log.lastIndex + 1));
   core.role = {
     kind: "leader",
     progress,
     reads: new ReadQueue(),
-    lease: core.settings.leaseReads ? new ReadLease(core.settings.rules.leaseTicks(core.settings.electionTicks)) : undefined,
+    lease: core.settings.leaseReads
+      ? new ReadLease(core.settings.rules.leaseTicks(core.settings.electionTicks))
+      : undefined,
     forwarded: new ForwardedProposals(),
-    // The log may contain a membership change that hasn't been applied, so no new one may be proposed before the whole log has
-    // been applied.
+    // The log may contain a membership change that hasn't been applied, so no new one may be
+    // proposed before the whole log has been applied.
     pendingConfIndex: core.log.lastIndex,
     transfer: undefined,
     broadcastDue: false,
@@ -29,11 +32,16 @@ export function becomeLeader(core: Core): void {
   core.leader = id;
   core.leaderSuspected = false;
   resetElection(core);
-  // This empty entry lets the leader find out which entries are committed (dissertation §6.4, paper §8).
+  // This empty entry lets the leader find out which entries are committed (dissertation §6.4, paper
+  // §8).
   appendProposals(core, core.role, [{ kind: "normal", data: new Uint8Array(0) }]);
 }
 
-export function appendProposals(core: Core, role: LeaderRole, proposals: readonly Proposal[]): void {
+export function appendProposals(
+  core: Core,
+  role: LeaderRole,
+  proposals: readonly Proposal[],
+): void {
   for (const { kind, data } of proposals) {
     const index = core.log.lastIndex + 1;
     if (kind === "conf") role.pendingConfIndex = index;
@@ -42,9 +50,13 @@ export function appendProposals(core: Core, role: LeaderRole, proposals: readonl
   role.broadcastDue = true;
 }
 
-/** Appends proposals that followers forwarded. Drops membership changes while another one is pending. */
+/**
+ * Appends proposals that followers forwarded. Drops membership changes while another one is
+ * pending.
+ */
 function appendForwarded(core: Core, role: LeaderRole, proposals: readonly Proposal[]): void {
-  for (const p of proposals) if (p.kind !== "conf" || mayProposeConf(core, role)) appendProposals(core, role, [p]);
+  for (const p of proposals)
+    if (p.kind !== "conf" || mayProposeConf(core, role)) appendProposals(core, role, [p]);
   role.broadcastDue = true;
 }
 
@@ -55,7 +67,10 @@ function abortTransfer(core: Core, role: LeaderRole): void {
   appendForwarded(core, role, held);
 }
 
-/** Only one membership change may be in progress, so the last one must have been applied (dissertation §4.1). */
+/**
+ * Only one membership change may be in progress, so the last one must have been applied
+ * (dissertation §4.1).
+ */
 export function mayProposeConf(core: Core, role: LeaderRole): boolean {
   return role.pendingConfIndex <= core.log.applied;
 }
@@ -81,8 +96,8 @@ export function stepLeader(core: Core, role: LeaderRole, m: Message): void {
       requestRead(core, role, m.id, m.from);
       return;
     case "propose":
-      // A batch of forwarded proposals is valid for one term only. So two leaders can never append the same batch, and neither
-      // can one leader twice.
+      // A batch of forwarded proposals is valid for one term only. So two leaders can never append
+      // the same batch, and neither can one leader twice.
       if (!role.forwarded.take(m.from, m.id)) return;
       if (role.transfer) role.transfer.held.push(...m.proposals);
       else appendForwarded(core, role, m.proposals);
@@ -94,7 +109,8 @@ export function stepLeader(core: Core, role: LeaderRole, m: Message): void {
 
 function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progress: Progress): void {
   if (m.rejected) {
-    // Up to this index, the follower's log has no term above hintTerm, so the next attempt must not have one either (paper §5.3).
+    // Up to this index, the follower's log has no term above hintTerm, so the next attempt must not
+    // have one either (paper §5.3).
     const hint = m.hintTerm > 0 ? core.log.lastNotAbove(m.hintIndex, m.hintTerm) : m.hintIndex;
     if (progress.rejected(m.index, hint)) sendAppend(core, m.from, progress, true);
     return;
@@ -106,15 +122,18 @@ function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progres
   if (role.transfer?.to === m.from) maybeSendTimeoutNow(core, role, m.from);
 }
 
-/** Called when more of the leader's own log is durable. It counts like a follower's acknowledgment. */
+/**
+ * Called when more of the leader's own log is durable. It counts like a follower's acknowledgment.
+ */
 export function acknowledgeSelf(core: Core, role: LeaderRole): void {
   const selfProgress = role.progress.get(core.settings.id);
-  if (selfProgress?.acknowledged(Math.min(core.log.persisted, core.log.lastIndex))) maybeCommit(core, role);
+  if (selfProgress?.acknowledged(Math.min(core.log.persisted, core.log.lastIndex)))
+    maybeCommit(core, role);
 }
 
 /**
- * Commits the entries that a quorum has stored, if the last one is of this term (paper §5.3, §5.4.2). Returns whether the commit index
- * advanced.
+ * Commits the entries that a quorum has stored, if the last one is of this term (paper §5.3,
+ * §5.4.2). Returns whether the commit index advanced.
  */
 export function maybeCommit(core: Core, role: LeaderRole): boolean {
   const { log } = core;
@@ -140,12 +159,17 @@ export function requestRead(core: Core, role: LeaderRole, id: number, from: Node
 
 export function confirmReads(core: Core, role: LeaderRole): void {
   const { id } = core.settings;
-  const rounds = committedIndex(core.conf, (m) => (m === id ? role.reads.round : (role.progress.get(m)?.readRound ?? 0)));
+  const rounds = committedIndex(core.conf, (m) =>
+    m === id ? role.reads.round : (role.progress.get(m)?.readRound ?? 0),
+  );
   role.lease?.confirmed(rounds);
   for (const read of role.reads.confirm(rounds)) respondToRead(core, read);
 }
 
-function respondToRead(core: Core, { id, from, index }: { id: number; from: NodeId; index: number }): void {
+function respondToRead(
+  core: Core,
+  { id, from, index }: { id: number; from: NodeId; index: number },
+): void {
   const self = core.settings.id;
   if (from === self) core.reads.push({ id, index });
   else core.messages.push({ type: "read-reply", from: self, to: from, term: core.term, id, index });
@@ -157,14 +181,16 @@ export function tickLeader(core: Core, role: LeaderRole): void {
   core.elapsedTicks++;
   if (core.elapsedTicks >= core.settings.electionTicks) {
     core.elapsedTicks = 0;
-    // CheckQuorum: a leader that cannot reach a quorum steps down (dissertation §6.2). A removed leader doesn't, because it may be the only
-    // member that knows its removal is committed, and the others might otherwise need its vote.
+    // CheckQuorum: a leader that cannot reach a quorum steps down (dissertation §6.2). A removed
+    // leader doesn't, because it may be the only member that knows its removal is committed, and
+    // the others might otherwise need its vote.
     if (!quorumActive(core, role) && isVoter(core.conf, core.settings.id)) {
       becomeFollower(core, core.term, NONE);
       return;
     }
   }
-  if (role.transfer && ++role.transfer.waitedTicks >= core.settings.electionTicks) abortTransfer(core, role);
+  if (role.transfer && ++role.transfer.waitedTicks >= core.settings.electionTicks)
+    abortTransfer(core, role);
   if (core.heartbeatTicks >= core.settings.heartbeatTicks) {
     core.heartbeatTicks = 0;
     sendHeartbeats(core, role);
@@ -172,12 +198,18 @@ export function tickLeader(core: Core, role: LeaderRole): void {
 }
 
 function quorumActive(core: Core, role: LeaderRole): boolean {
-  const active = tally(core.conf, (id) => id === core.settings.id || (role.progress.get(id)?.recentlyActive ?? false));
+  const active = tally(
+    core.conf,
+    (id) => id === core.settings.id || (role.progress.get(id)?.recentlyActive ?? false),
+  );
   for (const p of role.progress.values()) p.recentlyActive = false;
   return active === "won";
 }
 
-/** Sends everything that has become due since the last Ready, so that proposals are batched into one round. */
+/**
+ * Sends everything that has become due since the last Ready, so that proposals are batched into one
+ * round.
+ */
 export function flushLeader(core: Core, role: LeaderRole): void {
   if (role.reads.due) {
     role.reads.due = false;
@@ -190,14 +222,17 @@ export function flushLeader(core: Core, role: LeaderRole): void {
   }
 }
 
-/** Called after a membership change. Forgets removed members and starts to replicate to new ones. */
+/**
+ * Called after a membership change. Forgets removed members and starts to replicate to new ones.
+ */
 export function adoptConf(core: Core, role: LeaderRole): void {
   const members = allMembers(core.conf);
   for (const id of role.progress.keys()) if (!members.includes(id)) role.progress.delete(id);
   for (const id of members) {
     if (role.progress.has(id)) continue;
     const progress = new Progress(core.log.lastIndex + 1);
-    progress.recentlyActive = true; // a new member must not fail CheckQuorum before it could respond
+    // A new member must not fail CheckQuorum before it could respond.
+    progress.recentlyActive = true;
     role.progress.set(id, progress);
   }
   if (role.transfer && !isVoter(core.conf, role.transfer.to)) abortTransfer(core, role);

@@ -2,10 +2,11 @@ import { assert } from "@flotilla/base";
 import type { Entry, SnapshotMeta } from "./message.ts";
 
 /**
- * One member's log: the entries since the last snapshot, in memory. It also tracks which entries are committed, applied and durable.
- * Invariants:
+ * One member's log: the entries since the last snapshot, in memory. It also tracks which entries
+ * are committed, applied and durable. Invariants:
  * 1. offset <= applied <= committed <= lastIndex
- * 2. persisted <= submitted <= lastIndex, where `submitted` was passed to storage in a Ready, and `persisted` is durable.
+ * 2. persisted <= submitted <= lastIndex, where `submitted` was passed to storage in a Ready, and
+ *    `persisted` is durable.
  * 3. A committed entry is removed only if a snapshot covers it.
  * 4. An entry is applied only when it is committed and durable on this member.
  */
@@ -23,7 +24,11 @@ export class RaftLog {
   /** The total size of the entries' data, so that callers can limit the log's memory. */
   bytes = 0;
 
-  constructor(snapshot: { index: number; term: number }, entries: readonly Entry[], committed: number) {
+  constructor(
+    snapshot: { index: number; term: number },
+    entries: readonly Entry[],
+    committed: number,
+  ) {
     this.offset = snapshot.index;
     this.offsetTerm = snapshot.term;
     this.entries = entries.filter((e) => e.index > snapshot.index);
@@ -48,15 +53,24 @@ export class RaftLog {
     return this.entries.at(-1)?.term ?? this.offsetTerm;
   }
 
-  /** Returns the term of the entry at `index`, or undefined if the entry is compacted or doesn't exist yet. */
+  /**
+   * Returns the term of the entry at `index`, or undefined if the entry is compacted or doesn't
+   * exist yet.
+   */
   termAt(index: number): number | undefined {
     if (index === this.offset) return this.offsetTerm;
     return this.entries[index - this.offset - 1]?.term;
   }
 
-  /** Returns entries from `from` up to `to`, as many as fit into `maxBytes`, but at least one if there is one. */
+  /**
+   * Returns entries from `from` up to `to`, as many as fit into `maxBytes`, but at least one if
+   * there is one.
+   */
   slice(from: number, maxBytes: number, to = this.lastIndex): Entry[] {
-    assert(from > this.offset, `entries before ${this.offset} are compacted, ${from} was requested`);
+    assert(
+      from > this.offset,
+      `entries before ${this.offset} are compacted, ${from} was requested`,
+    );
     const out: Entry[] = [];
     let bytes = 0;
     for (let i = from; i <= to; i++) {
@@ -75,10 +89,16 @@ export class RaftLog {
   }
 
   /**
-   * Appends entries as a follower (paper, figure 2, AppendEntries rules 2 to 5): rejects them if the previous entry doesn't match,
-   * truncates conflicting entries and adds missing ones. Returns the index of the last new entry, or undefined on rejection.
+   * Appends entries as a follower (paper, figure 2, AppendEntries rules 2 to 5): rejects them if
+   * the previous entry doesn't match, truncates conflicting entries and adds missing ones. Returns
+   * the index of the last new entry, or undefined on rejection.
    */
-  tryAppend(prevIndex: number, prevTerm: number, entries: readonly Entry[], commit: number): number | undefined {
+  tryAppend(
+    prevIndex: number,
+    prevTerm: number,
+    entries: readonly Entry[],
+    commit: number,
+  ): number | undefined {
     if (prevIndex < this.offset) {
       // The first entries are covered by our snapshot, so they are committed and equal.
       const rest = entries.filter((e) => e.index > this.offset);
@@ -97,7 +117,10 @@ export class RaftLog {
     return last;
   }
 
-  /** Returns the greatest index up to `index` whose term is at most `term`. The logs may agree there. */
+  /**
+   * Returns the greatest index up to `index` whose term is at most `term`. The logs may agree
+   * there.
+   */
   lastNotAbove(index: number, term: number): number {
     let i = Math.min(index, this.lastIndex);
     while (i > this.offset && this.termAt(i)! > term) i--;
@@ -115,7 +138,10 @@ export class RaftLog {
     return this.submitted < this.lastIndex;
   }
 
-  /** Returns the entries that the disk has to write next. `written` must be called with the same token afterwards. */
+  /**
+   * Returns the entries that the disk has to write next. `written` must be called with the same
+   * token afterwards.
+   */
   takeUnsubmitted(token: number): Entry[] {
     const out = this.entries.slice(this.submitted - this.offset);
     this.submitted = this.lastIndex;
@@ -132,7 +158,8 @@ export class RaftLog {
   }
 
   hasUnappliedConf(): boolean {
-    for (let i = this.applied + 1; i <= this.committed; i++) if (this.entries[i - this.offset - 1]?.kind === "conf") return true;
+    for (let i = this.applied + 1; i <= this.committed; i++)
+      if (this.entries[i - this.offset - 1]?.kind === "conf") return true;
     return false;
   }
 
@@ -161,7 +188,10 @@ export class RaftLog {
 
   /** Replaces the whole log by a snapshot (paper §7, figure 13, rule 7). */
   restore(snapshot: SnapshotMeta): void {
-    assert(snapshot.index > this.committed, "a snapshot behind the commit index is ignored, not restored");
+    assert(
+      snapshot.index > this.committed,
+      "a snapshot behind the commit index is ignored, not restored",
+    );
     this.entries = [];
     this.bytes = 0;
     this.offset = snapshot.index;
@@ -188,8 +218,9 @@ export class RaftLog {
   }
 
   /**
-   * Called when the entries from `first` on are replaced. In-flight writes only cover the old ones. This holds even if a later leader
-   * restores the old entries, because the disk may hold the others in between (the ABA problem).
+   * Called when the entries from `first` on are replaced. In-flight writes only cover the old ones.
+   * This holds even if a later leader restores the old entries, because the disk may hold the
+   * others in between (the ABA problem).
    */
   private replaced(first: number): void {
     for (const write of this.writes) write.last = Math.min(write.last, first - 1);

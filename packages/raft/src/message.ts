@@ -1,6 +1,7 @@
 /**
- * Raft's messages and persistent state. The paper calls the messages AppendEntries, RequestVote and InstallSnapshot, and etcd MsgApp,
- * MsgVote and MsgSnap. Heartbeats are separate from appends, so that flow control never delays them.
+ * Raft's messages and persistent state. The paper calls the messages AppendEntries, RequestVote and
+ * InstallSnapshot, and etcd MsgApp, MsgVote and MsgSnap. Heartbeats are separate from appends, so
+ * that flow control never delays them.
  */
 
 /** A member's id: a positive integer below 2^53. 0 means "none". */
@@ -10,7 +11,10 @@ export const NONE: NodeId = 0;
 export interface Entry {
   readonly index: number;
   readonly term: number;
-  /** `conf` entries carry a membership change; an empty `normal` entry is a new leader's no-op (dissertation §6.4). */
+  /**
+   * `conf` entries carry a membership change; an empty `normal` entry is a new leader's no-op
+   * (dissertation §6.4).
+   */
   readonly kind: "normal" | "conf";
   readonly data: Uint8Array;
 }
@@ -21,7 +25,10 @@ export interface Proposal {
   readonly data: Uint8Array;
 }
 
-/** The state that must be durable before any response that depends on it (paper, figure 2: persistent state). `commit` is only a hint. */
+/**
+ * The state that must be durable before any response that depends on it (paper, figure 2:
+ * persistent state). `commit` is only a hint.
+ */
 export interface HardState {
   readonly term: number;
   readonly vote: NodeId;
@@ -37,7 +44,10 @@ export interface Conf {
   readonly learnersNext: readonly NodeId[];
 }
 
-/** Describes a snapshot: it covers all entries up to `index`, and `conf` is the membership at that point (paper §7). */
+/**
+ * Describes a snapshot: it covers all entries up to `index`, and `conf` is the membership at that
+ * point (paper §7).
+ */
 export interface SnapshotMeta {
   readonly index: number;
   readonly term: number;
@@ -55,7 +65,10 @@ export interface VoteRequest extends Envelope {
   readonly type: "vote" | "pre-vote";
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** True for a leadership transfer, whose election is allowed even during the old leader's lease (dissertation §3.10). */
+  /**
+   * True for a leadership transfer, whose election is allowed even during the old leader's lease
+   * (dissertation §3.10).
+   */
   readonly transfer: boolean;
 }
 
@@ -77,7 +90,10 @@ export interface AppendReply extends Envelope {
   /** The last matching index, or the `prevIndex` that was rejected. */
   readonly index: number;
   readonly rejected: boolean;
-  /** On rejection, the last index at which the logs may still match, and the term of the follower's entry there. */
+  /**
+   * On rejection, the last index at which the logs may still match, and the term of the follower's
+   * entry there.
+   */
   readonly hintIndex: number;
   readonly hintTerm: number;
 }
@@ -95,8 +111,8 @@ export interface HeartbeatReply extends Envelope {
 }
 
 /**
- * A snapshot for a follower. The node emits this message without `data`. The caller attaches a state that is at least as recent,
- * and replaces `snapshot` by the description of that state.
+ * A snapshot for a follower. The node emits this message without `data`. The caller attaches a
+ * state that is at least as recent, and replaces `snapshot` by the description of that state.
  */
 export interface InstallSnapshot extends Envelope {
   readonly type: "snapshot";
@@ -119,7 +135,10 @@ export interface ReadReply extends Envelope {
   readonly index: number;
 }
 
-/** Proposals that a follower forwards to its leader. Only the leader of exactly this term accepts them. */
+/**
+ * Proposals that a follower forwards to its leader. Only the leader of exactly this term accepts
+ * them.
+ */
 export interface Propose extends Envelope {
   readonly type: "propose";
   /** Differs for every message of a sender, so that the leader recognizes duplicates. */

@@ -5,7 +5,10 @@ import type { Rules } from "./rules.ts";
 export interface NodeOptions {
   id: NodeId;
   random: Random;
-  /** The snapshot from which this member starts. In a new cluster it contains only the first membership. */
+  /**
+   * The snapshot from which this member starts. In a new cluster it contains only the first
+   * membership.
+   */
   snapshot: SnapshotMeta;
   hardState?: HardState;
   entries?: readonly Entry[];
@@ -15,12 +18,15 @@ export interface NodeOptions {
   maxInflightMessages?: number; // default 256
   maxInflightBytes?: number; // default 16 MiB
   maxApplyPerReady?: number; // default 4096
-  /** A number below 2^20 that differs at each start of this member. By default it is chosen at random. */
+  /**
+   * A number below 2^20 that differs at each start of this member. By default it is chosen at
+   * random.
+   */
   boot?: number;
   rules?: Partial<Rules>;
   /**
-   * Whether leaders serve reads while they hold a lease (dissertation §6.4.1). All members must have the same setting.
-   * `read-lease.ts` lists the conditions.
+   * Whether leaders serve reads while they hold a lease (dissertation §6.4.1). All members must
+   * have the same setting. `read-lease.ts` lists the conditions.
    */
   leaseReads?: boolean; // default false
 }

@@ -6,7 +6,10 @@ export type ProgressState =
   | { kind: "probe"; waiting: boolean }
   /** The leader pipelines appends (dissertation §10.2.1), so `next` runs ahead of the responses. */
   | { kind: "replicate"; inflight: Inflight[]; inflightBytes: number }
-  /** The follower needs entries that have been compacted. Nothing is sent until the snapshot at `index` has arrived or failed. */
+  /**
+   * The follower needs entries that have been compacted. Nothing is sent until the snapshot at
+   * `index` has arrived or failed.
+   */
   | { kind: "snapshot"; index: number };
 
 interface Inflight {
@@ -39,7 +42,10 @@ export class Progress {
       case "probe":
         return this.sending.waiting;
       case "replicate":
-        return this.sending.inflight.length >= limits.maxInflightMessages || this.sending.inflightBytes >= limits.maxInflightBytes;
+        return (
+          this.sending.inflight.length >= limits.maxInflightMessages ||
+          this.sending.inflightBytes >= limits.maxInflightBytes
+        );
       case "snapshot":
         return true;
     }
@@ -57,7 +63,9 @@ export class Progress {
     }
   }
 
-  /** Called when the follower's log matches up to `index`. Returns false if this was known before. */
+  /**
+   * Called when the follower's log matches up to `index`. Returns false if this was known before.
+   */
   acknowledged(index: number): boolean {
     if (this.sending.kind === "replicate") {
       const { inflight } = this.sending;
@@ -82,8 +90,8 @@ export class Progress {
   }
 
   /**
-   * Called on a heartbeat response while appends are unacknowledged. They may have been lost, so one more may be sent. If it is rejected,
-   * the leader probes again.
+   * Called on a heartbeat response while appends are unacknowledged. They may have been lost, so
+   * one more may be sent. If it is rejected, the leader probes again.
    */
   alive(): void {
     if (this.sending.kind === "probe") this.sending.waiting = false;
@@ -93,8 +101,8 @@ export class Progress {
   }
 
   /**
-   * Called when the follower has rejected an append after index `rejected`. Its log may match up to `hint`. Returns false if the response
-   * is stale.
+   * Called when the follower has rejected an append after index `rejected`. Its log may match up to
+   * `hint`. Returns false if the response is stale.
    */
   rejected(rejected: number, hint: number): boolean {
     if (this.sending.kind === "replicate") {
@@ -110,7 +118,8 @@ export class Progress {
   }
 
   probe(): void {
-    if (this.sending.kind === "snapshot") this.next = Math.max(this.match + 1, this.sending.index + 1);
+    if (this.sending.kind === "snapshot")
+      this.next = Math.max(this.match + 1, this.sending.index + 1);
     else this.next = this.match + 1;
     this.sending = { kind: "probe", waiting: false };
     this.check();
@@ -120,7 +129,10 @@ export class Progress {
     this.sending = { kind: "snapshot", index };
   }
 
-  /** Called when a snapshot could not be delivered. Probing resumes from the last index that is known to match. */
+  /**
+   * Called when a snapshot could not be delivered. Probing resumes from the last index that is
+   * known to match.
+   */
   snapshotFailed(): void {
     this.sending = { kind: "probe", waiting: false };
     this.next = this.match + 1;
@@ -132,6 +144,9 @@ export class Progress {
   }
 
   private check(): void {
-    assert(this.match >= 0 && this.match < this.next, `progress: match ${this.match}, next ${this.next}`);
+    assert(
+      this.match >= 0 && this.match < this.next,
+      `progress: match ${this.match}, next ${this.next}`,
+    );
   }
 }

@@ -1,8 +1,8 @@
 import type { Conf, NodeId } from "./message.ts";
 
 /**
- * The result of a vote. In a joint configuration, every decision needs a majority of both the incoming and the outgoing voters
- * (paper §6).
+ * The result of a vote. In a joint configuration, every decision needs a majority of both the
+ * incoming and the outgoing voters (paper §6).
  */
 
 export type Tally = "won" | "lost" | "pending";
@@ -10,7 +10,9 @@ export type Tally = "won" | "lost" | "pending";
 /** Returns the highest index that a quorum of the voters has reached. */
 export function committedIndex(conf: Conf, matchOf: (id: NodeId) => number): number {
   const incoming = majorityIndex(conf.voters, matchOf);
-  return conf.outgoing.length === 0 ? incoming : Math.min(incoming, majorityIndex(conf.outgoing, matchOf));
+  return conf.outgoing.length === 0
+    ? incoming
+    : Math.min(incoming, majorityIndex(conf.outgoing, matchOf));
 }
 
 /** Counts the votes. `voteOf` returns undefined for a member that has not responded. */
@@ -28,7 +30,9 @@ export function isVoter(conf: Conf, id: NodeId): boolean {
 
 /** Returns all members that get the log: the voters of both configurations and the learners. */
 export function allMembers(conf: Conf): NodeId[] {
-  return [...new Set([...conf.voters, ...conf.outgoing, ...conf.learners, ...conf.learnersNext])].sort((a, b) => a - b);
+  return [
+    ...new Set([...conf.voters, ...conf.outgoing, ...conf.learners, ...conf.learnersNext]),
+  ].sort((a, b) => a - b);
 }
 
 function majorityIndex(voters: readonly NodeId[], matchOf: (id: NodeId) => number): number {

@@ -4,9 +4,26 @@ import { applyChange, type ConfChange } from "./conf-change.ts";
 import { becomeFollower, type Core, mayCampaign } from "./core.ts";
 import { stepFollower } from "./follower.ts";
 import { ForwardedIds } from "./forwarded-proposals.ts";
-import { acknowledgeSelf, adoptConf, appendProposals, flushLeader, mayProposeConf, requestRead, stepLeader, tickLeader } from "./leader.ts";
+import {
+  acknowledgeSelf,
+  adoptConf,
+  appendProposals,
+  flushLeader,
+  mayProposeConf,
+  requestRead,
+  stepLeader,
+  tickLeader,
+} from "./leader.ts";
 import { RaftLog } from "./log.ts";
-import { type Conf, type HardState, type Message, NONE, type NodeId, type Proposal, type SnapshotMeta } from "./message.ts";
+import {
+  type Conf,
+  type HardState,
+  type Message,
+  NONE,
+  type NodeId,
+  type Proposal,
+  type SnapshotMeta,
+} from "./message.ts";
 import type { NodeOptions } from "./node-options.ts";
 import type { Progress } from "./progress.ts";
 import type { Ready, Status } from "./ready.ts";
@@ -14,12 +31,15 @@ import { RULES } from "./rules.ts";
 import { startTransfer } from "./transfer.ts";
 import { handleVoteRequest } from "./vote.ts";
 
-/** The outcome of a proposal: appended locally, forwarded to the leader, or dropped. The caller can retry a dropped proposal. */
+/**
+ * The outcome of a proposal: appended locally, forwarded to the leader, or dropped. The caller can
+ * retry a dropped proposal.
+ */
 export type Proposed = "appended" | "forwarded" | "no-leader" | "busy";
 
 /**
- * One member of a Raft group. It takes messages and ticks, and returns Readys. It uses no clock, disk or network, and behaves the
- * same for the same inputs.
+ * One member of a Raft group. It takes messages and ticks, and returns Readys. It uses no clock,
+ * disk or network, and behaves the same for the same inputs.
  */
 export class RawNode {
   private readonly core: Core;
@@ -32,7 +52,8 @@ export class RawNode {
   private readonly toSelf: { token: number; messages: Message[] }[] = [];
 
   constructor(options: NodeOptions) {
-    const { snapshot, hardState = { term: snapshot.term, vote: NONE, commit: snapshot.index } } = options;
+    const { snapshot, hardState = { term: snapshot.term, vote: NONE, commit: snapshot.index } } =
+      options;
     const electionTicks = options.electionTicks ?? 10;
     this.maxApplyPerReady = options.maxApplyPerReady ?? 4096;
     this.lastHardState = hardState;
@@ -44,7 +65,10 @@ export class RawNode {
         electionTicks,
         heartbeatTicks: options.heartbeatTicks ?? 1,
         maxAppendBytes: options.maxAppendBytes ?? 1 << 20,
-        flow: { maxInflightMessages: options.maxInflightMessages ?? 256, maxInflightBytes: options.maxInflightBytes ?? 16 << 20 },
+        flow: {
+          maxInflightMessages: options.maxInflightMessages ?? 256,
+          maxInflightBytes: options.maxInflightBytes ?? 16 << 20,
+        },
         rules: { ...RULES, ...options.rules },
         leaseReads: options.leaseReads ?? false,
       },
@@ -94,10 +118,18 @@ export class RawNode {
       case "append":
       case "heartbeat":
       case "snapshot": {
-        assert(core.role.kind !== "leader", `two leaders in term ${core.term}: ${core.settings.id} and ${m.from}`);
+        assert(
+          core.role.kind !== "leader",
+          `two leaders in term ${core.term}: ${core.settings.id} and ${m.from}`,
+        );
         const before = core.log.offset;
         stepFollower(core, m);
-        if (m.type === "snapshot" && core.log.offset !== before && core.log.offset === m.snapshot.index) this.pendingSnapshot = m.snapshot;
+        if (
+          m.type === "snapshot" &&
+          core.log.offset !== before &&
+          core.log.offset === m.snapshot.index
+        )
+          this.pendingSnapshot = m.snapshot;
         return;
       }
       case "timeout-now":
@@ -114,24 +146,39 @@ export class RawNode {
     const { core } = this;
     if (core.role.kind === "leader") {
       if (core.role.transfer || !core.role.progress.has(core.settings.id)) return "busy";
-      if (proposals.some((p) => p.kind === "conf") && !mayProposeConf(core, core.role)) return "busy";
+      if (proposals.some((p) => p.kind === "conf") && !mayProposeConf(core, core.role))
+        return "busy";
       appendProposals(core, core.role, proposals);
       return "appended";
     }
     if (core.leader === NONE || core.leaderSuspected) return "no-leader";
-    core.messages.push({ type: "propose", from: core.settings.id, to: core.leader, term: core.term, id: this.forwarded.next(), proposals });
+    core.messages.push({
+      type: "propose",
+      from: core.settings.id,
+      to: core.leader,
+      term: core.term,
+      id: this.forwarded.next(),
+      proposals,
+    });
     return "forwarded";
   }
 
   /**
-   * Requests a ReadIndex for a linearizable read. `Ready.reads` returns it later, or never if messages are lost. Returns false if there is
-   * no leader.
+   * Requests a ReadIndex for a linearizable read. `Ready.reads` returns it later, or never if
+   * messages are lost. Returns false if there is no leader.
    */
   readIndex(id: number): boolean {
     const { core } = this;
     if (core.role.kind === "leader") requestRead(core, core.role, id, core.settings.id);
     else if (core.leader === NONE || core.leaderSuspected) return false;
-    else core.messages.push({ type: "read", from: core.settings.id, to: core.leader, term: core.term, id });
+    else
+      core.messages.push({
+        type: "read",
+        from: core.settings.id,
+        to: core.leader,
+        term: core.term,
+        id,
+      });
     return true;
   }
 
@@ -139,16 +186,18 @@ export class RawNode {
   campaign(): void {
     const { core } = this;
     if (core.role.kind === "leader") return;
-    // A member that may not campaign still forgets its unresponsive leader. Otherwise it would ignore vote requests although the others may
-    // need its vote: it may be a new voter that hasn't received the log yet.
+    // A member that may not campaign still forgets its unresponsive leader. Otherwise it would
+    // ignore vote requests although the others may need its vote: it may be a new voter that hasn't
+    // received the log yet.
     if (mayCampaign(core)) campaign(core, "pre-vote", false);
     else if (core.leader !== NONE) becomeFollower(core, core.term, NONE);
     else core.elapsedTicks = 0;
   }
 
   /**
-   * Reports that the leader's process has exited, so that this member needn't wait for the election timeout. The suspicion is local, and a
-   * new message from the leader clears it. The caller should call `campaign` next. Returns false if `id` isn't the leader.
+   * Reports that the leader's process has exited, so that this member needn't wait for the election
+   * timeout. The suspicion is local, and a new message from the leader clears it. The caller should
+   * call `campaign` next. Returns false if `id` isn't the leader.
    */
   suspectLeader(id: NodeId): boolean {
     const { core } = this;
@@ -164,7 +213,10 @@ export class RawNode {
     return this.core.leader === NONE || this.core.leaderSuspected;
   }
 
-  /** Must be called if time has passed without ticks, because the leader's lease may have expired unnoticed. */
+  /**
+   * Must be called if time has passed without ticks, because the leader's lease may have expired
+   * unnoticed.
+   */
   dropLease(): void {
     if (this.core.role.kind === "leader") this.core.role.lease?.drop();
   }
@@ -188,7 +240,9 @@ export class RawNode {
     );
   }
 
-  /** Returns everything that has become due since the last call. Ready explains what to do with it. */
+  /**
+   * Returns everything that has become due since the last call. Ready explains what to do with it.
+   */
   ready(): Ready {
     const { core } = this;
     if (core.role.kind === "leader") flushLeader(core, core.role);
@@ -234,8 +288,9 @@ export class RawNode {
   }
 
   /**
-   * Must be called when a committed membership change is applied. Returns the new configuration. A removed leader keeps leading but drops
-   * proposals. The caller should stop it once the others know of the change.
+   * Must be called when a committed membership change is applied. Returns the new configuration. A
+   * removed leader keeps leading but drops proposals. The caller should stop it once the others
+   * know of the change.
    * @throws ConfChangeError if the change is invalid
    */
   applyConf(change: ConfChange): Conf {
@@ -256,7 +311,10 @@ export class RawNode {
     if (progress?.sending.kind === "replicate") progress.probe();
   }
 
-  /** Reports the outcome of a snapshot message: the index of the delivered snapshot, or undefined if it failed. */
+  /**
+   * Reports the outcome of a snapshot message: the index of the delivered snapshot, or undefined if
+   * it failed.
+   */
   reportSnapshot(id: NodeId, index: number | undefined): void {
     const progress = this.progressOf(id);
     if (progress?.sending.kind !== "snapshot") return;
@@ -283,7 +341,10 @@ export class RawNode {
     return this.core.role.kind;
   }
 
-  /** The election timer. A member that isn't the leader campaigns when `elapsedTicks` reaches `timeoutTicks`. */
+  /**
+   * The election timer. A member that isn't the leader campaigns when `elapsedTicks` reaches
+   * `timeoutTicks`.
+   */
   get electionTimer(): Readonly<Pick<Core, "elapsedTicks" | "timeoutTicks">> {
     return this.core;
   }
@@ -301,7 +362,16 @@ export class RawNode {
 
   get log(): Pick<
     RaftLog,
-    "firstIndex" | "lastIndex" | "offset" | "offsetTerm" | "committed" | "applied" | "persisted" | "termAt" | "slice" | "bytes"
+    | "firstIndex"
+    | "lastIndex"
+    | "offset"
+    | "offsetTerm"
+    | "committed"
+    | "applied"
+    | "persisted"
+    | "termAt"
+    | "slice"
+    | "bytes"
   > {
     return this.core.log;
   }

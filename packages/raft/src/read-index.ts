@@ -15,16 +15,19 @@ export interface PendingRead {
 }
 
 /**
- * ReadIndex: serves linearizable reads without log entries (dissertation §6.4). Each read records the current commit index, then waits
- * until a quorum has acknowledged a heartbeat of the read's round or a later one, which proves that this member is still the leader. Rounds
- * are numbered, so that one acknowledgment also confirms all earlier reads.
+ * ReadIndex: serves linearizable reads without log entries (dissertation §6.4). Each read records
+ * the current commit index, then waits until a quorum has acknowledged a heartbeat of the read's
+ * round or a later one, which proves that this member is still the leader. Rounds are numbered, so
+ * that one acknowledgment also confirms all earlier reads.
  */
 export class ReadQueue {
   round = 0;
   /** True if reads have arrived since the last heartbeat, so that the next round must be sent. */
   due = false;
   private readonly waiting: PendingRead[] = [];
-  /** Reads that arrived before this leader's first commit, and have to wait for it (§6.4, step 1). */
+  /**
+   * Reads that arrived before this leader's first commit, and have to wait for it (§6.4, step 1).
+   */
   private early: { id: number; from: NodeId }[] = [];
 
   hold(id: number, from: NodeId): void {

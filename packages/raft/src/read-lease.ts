@@ -1,15 +1,17 @@
 /**
- * Lease-based reads: lets a leader serve reads without a round trip (dissertation §6.4.1). A member that has received a heartbeat elects no
- * new leader for one election timeout. So once a quorum has acknowledged a heartbeat, this leader remains the only one for that time,
- * counted from when the heartbeat was sent, minus the clock drift bound:
+ * Lease-based reads: lets a leader serve reads without a round trip (dissertation §6.4.1). A member
+ * that has received a heartbeat elects no new leader for one election timeout. So once a quorum has
+ * acknowledged a heartbeat, this leader remains the only one for that time, counted from when the
+ * heartbeat was sent, minus the clock drift bound:
  *
  *   heartbeat sent      quorum acknowledged                          lease ends   election possible
  *   ├───────────────────┼────────────────────────────────────────────┤············┤
  *
  * This needs stronger assumptions than the rest of Raft:
  * - Clock drift is bounded.
- * - All members know that leases are in use. After starting they don't vote for one election timeout, because they may have acknowledged a
- *   heartbeat before. And they only consider a leader dead after the timeout.
+ * - All members know that leases are in use. After starting they don't vote for one election
+ *   timeout, because they may have acknowledged a heartbeat before. And they only consider a leader
+ *   dead after the timeout.
  * - A leader that has started a leadership transfer stops using its lease.
  */
 export class ReadLease {
@@ -29,7 +31,8 @@ export class ReadLease {
 
   tick(): void {
     this.nowTicks++;
-    while (this.sent[0] && this.sent[0].atTicks + this.lengthTicks <= this.nowTicks) this.sent.shift();
+    while (this.sent[0] && this.sent[0].atTicks + this.lengthTicks <= this.nowTicks)
+      this.sent.shift();
   }
 
   /** Called when the heartbeats of this round are sent. */
@@ -45,7 +48,9 @@ export class ReadLease {
     }
   }
 
-  /** Invalidates the lease, because its assumptions no longer hold. Reads need a new confirmation. */
+  /**
+   * Invalidates the lease, because its assumptions no longer hold. Reads need a new confirmation.
+   */
   drop(): void {
     this.untilTicks = 0;
     this.sent = [];

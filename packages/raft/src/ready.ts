@@ -5,12 +5,12 @@ import type { ReadState } from "./read-index.ts";
  * Everything that a node wants its caller to do, in this order:
  *
  * 1. Send `messages` immediately.
- * 2. Make `snapshot`, `hardState` and `entries` durable, in the order of the Readys. The entries replace everything in the log
- *    from the first one's index on.
- * 3. When they are durable, send `afterPersist` and call `persisted(token)`. Several Readys may wait for the disk and share one
- *    sync.
- * 4. Install `snapshot`, and then apply `committed`. This may happen at any time, since these entries are already on this
- *    member's disk.
+ * 2. Make `snapshot`, `hardState` and `entries` durable, in the order of the Readys. The entries
+ *    replace everything in the log from the first one's index on.
+ * 3. When they are durable, send `afterPersist` and call `persisted(token)`. Several Readys may
+ *    wait for the disk and share one sync.
+ * 4. Install `snapshot`, and then apply `committed`. This may happen at any time, since these
+ *    entries are already on this member's disk.
  * 5. Serve each of the `reads` when its index has been applied.
  */
 export interface Ready {

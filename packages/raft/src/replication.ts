@@ -2,15 +2,19 @@ import type { Core, LeaderRole } from "./core.ts";
 import type { NodeId } from "./message.ts";
 import type { Progress } from "./progress.ts";
 
-/** Sends AppendEntries, heartbeats and InstallSnapshot as the leader (paper §5.3, §7, dissertation §10.2.1). */
+/**
+ * Sends AppendEntries, heartbeats and InstallSnapshot as the leader (paper §5.3, §7, dissertation
+ * §10.2.1).
+ */
 
 export function broadcast(core: Core, role: LeaderRole): void {
-  for (const [to, progress] of role.progress) if (to !== core.settings.id) sendAppend(core, to, progress, true);
+  for (const [to, progress] of role.progress)
+    if (to !== core.settings.id) sendAppend(core, to, progress, true);
 }
 
 /**
- * Sends as many appends as flow control allows. With `evenEmpty` it sends an empty one if there are no new entries, in order to
- * deliver the commit index.
+ * Sends as many appends as flow control allows. With `evenEmpty` it sends an empty one if there are
+ * no new entries, in order to deliver the commit index.
  */
 export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty: boolean): void {
   const { log, settings } = core;
@@ -19,7 +23,8 @@ export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty
     const prevIndex = progress.next - 1;
     const prevTerm = log.termAt(prevIndex);
     if (prevTerm === undefined) return sendSnapshot(core, to, progress);
-    const entries = progress.next <= log.lastIndex ? log.slice(progress.next, settings.maxAppendBytes) : [];
+    const entries =
+      progress.next <= log.lastIndex ? log.slice(progress.next, settings.maxAppendBytes) : [];
     if (entries.length === 0 && !(first && evenEmpty)) return;
     core.messages.push({
       type: "append",
@@ -38,7 +43,10 @@ export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty
   }
 }
 
-/** Sends a snapshot, because the entries that the follower needs have been compacted (paper §7). Inactive followers are skipped. */
+/**
+ * Sends a snapshot, because the entries that the follower needs have been compacted (paper §7).
+ * Inactive followers are skipped.
+ */
 function sendSnapshot(core: Core, to: NodeId, progress: Progress): void {
   if (!progress.recentlyActive) return;
   const { log } = core;
@@ -52,9 +60,17 @@ export function sendHeartbeats(core: Core, role: LeaderRole): void {
   role.lease?.sending(++role.reads.round);
   for (const [to, progress] of role.progress) {
     if (to === core.settings.id) continue;
-    // The follower commits up to this index without a check, so it must not exceed what the follower is known to have.
+    // The follower commits up to this index without a check, so it must not exceed what the
+    // follower is known to have.
     const commit = Math.min(progress.match, core.log.committed);
-    core.messages.push({ type: "heartbeat", from: core.settings.id, to, term: core.term, commit, readRound: role.reads.round });
+    core.messages.push({
+      type: "heartbeat",
+      from: core.settings.id,
+      to,
+      term: core.term,
+      commit,
+      readRound: role.reads.round,
+    });
   }
 }
 

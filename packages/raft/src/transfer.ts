@@ -3,13 +3,15 @@ import type { NodeId } from "./message.ts";
 import { sendAppend } from "./replication.ts";
 
 /**
- * Transfers the leadership (dissertation §3.10): the target first gets the missing entries, and then the request to campaign at
- * once. Returns false if it isn't a voter or another transfer is in progress.
+ * Transfers the leadership (dissertation §3.10): the target first gets the missing entries, and
+ * then the request to campaign at once. Returns false if it isn't a voter or another transfer is in
+ * progress.
  */
 export function startTransfer(core: Core, role: LeaderRole, to: NodeId): boolean {
   if (to === core.settings.id || !core.conf.voters.includes(to)) return false;
   if (role.transfer) return role.transfer.to === to;
-  // The successor may be elected before any timeout, so the lease no longer guarantees that there is only one leader.
+  // The successor may be elected before any timeout, so the lease no longer guarantees that there
+  // is only one leader.
   role.lease = undefined;
   role.transfer = { to, waitedTicks: 0, held: [] };
   maybeSendTimeoutNow(core, role, to);

@@ -8,10 +8,24 @@ test("replies have the same bytes as those of the generated encoders", () => {
   const objects = [0, 1, 115, 127, 128, 16_375, 16_384].map((size) => Buffer.alloc(size, "x"));
   for (const object of objects) {
     const reply = { object, warnings: ["", "größer"] };
-    assert.deepEqual(ApiServerService.get.responseSerialize(reply), ApiService.get.responseSerialize(reply));
+    assert.deepEqual(
+      ApiServerService.get.responseSerialize(reply),
+      ApiService.get.responseSerialize(reply),
+    );
   }
-  const list = { resourceVersion: "7", continue: "x".repeat(300), remainingItemCount: 2 ** 33, items: objects };
-  assert.deepEqual(ApiServerService.list.responseSerialize(list), ApiService.list.responseSerialize(list));
+  const list = {
+    resourceVersion: "7",
+    continue: "x".repeat(300),
+    remainingItemCount: 2 ** 33,
+    items: objects,
+  };
+  assert.deepEqual(
+    ApiServerService.list.responseSerialize(list),
+    ApiService.list.responseSerialize(list),
+  );
   const watch = { events: objects.map((object) => ({ type: "MODIFIED", object })) };
-  assert.deepEqual(ApiServerService.watch.responseSerialize(watch), ApiService.watch.responseSerialize(watch));
+  assert.deepEqual(
+    ApiServerService.watch.responseSerialize(watch),
+    ApiService.watch.responseSerialize(watch),
+  );
 });

@@ -1,6 +1,12 @@
-// Encodes the replies of flotilla.api.v1 that contain objects. The generated encoders copy each object several times while their buffers
-// grow, which cost a busy API server a twentieth of its CPU time. These allocate once.
-import { ApiService, type ListReply, type ObjectReply, type WatchReply } from "./gen/flotilla/api/v1/api.ts";
+// Encodes the replies of flotilla.api.v1 that contain objects. The generated encoders copy each
+// object several times while their buffers grow, which cost a busy API server a twentieth of its
+// CPU time. These allocate once.
+import {
+  ApiService,
+  type ListReply,
+  type ObjectReply,
+  type WatchReply,
+} from "./gen/flotilla/api/v1/api.ts";
 import { Writer } from "./protobuf/writer.ts";
 
 /** Enough for the tags, the lengths and the event type around one object. */
@@ -16,15 +22,27 @@ function encodeObjectReply({ object, warnings }: ObjectReply): Buffer {
 }
 
 function encodeListReply(reply: ListReply): Buffer {
-  const writer = new Writer(reply.items.reduce((size, item) => size + item.length + OVERHEAD_BYTES, OVERHEAD_BYTES));
-  writer.text(field(1), reply.resourceVersion).text(field(2), reply.continue).int(REMAINING_ITEM_COUNT, reply.remainingItemCount);
+  const writer = new Writer(
+    reply.items.reduce((size, item) => size + item.length + OVERHEAD_BYTES, OVERHEAD_BYTES),
+  );
+  writer
+    .text(field(1), reply.resourceVersion)
+    .text(field(2), reply.continue)
+    .int(REMAINING_ITEM_COUNT, reply.remainingItemCount);
   for (const item of reply.items) writer.varint(field(4)).sized(item);
   return writer.finish();
 }
 
 function encodeWatchReply({ events }: WatchReply): Buffer {
-  const writer = new Writer(events.reduce((size, { object }) => size + object.length + OVERHEAD_BYTES, 0));
-  for (const { type, object } of events) writer.message(field(1), () => writer.text(field(1), type).bytes(field(2), object), object.length);
+  const writer = new Writer(
+    events.reduce((size, { object }) => size + object.length + OVERHEAD_BYTES, 0),
+  );
+  for (const { type, object } of events)
+    writer.message(
+      field(1),
+      () => writer.text(field(1), type).bytes(field(2), object),
+      object.length,
+    );
   return writer.finish();
 }
 

@@ -1,4 +1,7 @@
-/** The names of the gRPC status codes in Go's spelling, indexed by number. Error messages and metrics use them. */
+/**
+ * The names of the gRPC status codes in Go's spelling, indexed by number. Error messages and
+ * metrics use them.
+ */
 export const CODE_NAMES: readonly string[] = [
   "OK",
   "Canceled",

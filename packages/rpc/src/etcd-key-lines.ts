@@ -1,5 +1,5 @@
-// A text format for the current keys of etcd, without their history: one JSON object per line. Unlike its database, it is easy to
-// edit and to validate.
+// A text format for the current keys of etcd, without their history: one JSON object per line.
+// Unlike its database, it is easy to edit and to validate.
 
 /** A key, with the field names of mvccpb.KeyValue. */
 export interface KeyLine {
@@ -18,7 +18,12 @@ const NEWLINE = 0x0a;
 
 /** Keys and values are written in base64. */
 export function formatKeyLines(keys: readonly KeyLine[]): Buffer {
-  const lineOf = (each: KeyLine) => JSON.stringify({ ...each, key: each.key.toString("base64"), value: each.value.toString("base64") });
+  const lineOf = (each: KeyLine) =>
+    JSON.stringify({
+      ...each,
+      key: each.key.toString("base64"),
+      value: each.value.toString("base64"),
+    });
   return Buffer.concat(keys.map((each) => Buffer.from(`${lineOf(each)}\n`)));
 }
 
@@ -41,9 +46,15 @@ export function parseKeyLines(data: Buffer): KeyLine[] {
 
 function parseLine(text: string): KeyLine | undefined {
   try {
-    const { key, value, createRevision, modRevision, version, lease, ttlSeconds } = JSON.parse(text) ?? {};
-    const hasStrings = [key, value, lease].every((each) => typeof each === "string") && key !== "" && /^(0|-?[1-9]\d{0,18})$/.test(lease);
-    const hasNumbers = [createRevision, modRevision, version, ttlSeconds + 1].every((each) => Number.isSafeInteger(each) && each > 0);
+    const { key, value, createRevision, modRevision, version, lease, ttlSeconds } =
+      JSON.parse(text) ?? {};
+    const hasStrings =
+      [key, value, lease].every((each) => typeof each === "string") &&
+      key !== "" &&
+      /^(0|-?[1-9]\d{0,18})$/.test(lease);
+    const hasNumbers = [createRevision, modRevision, version, ttlSeconds + 1].every(
+      (each) => Number.isSafeInteger(each) && each > 0,
+    );
     if (!hasStrings || !hasNumbers || createRevision > modRevision) return undefined;
     return {
       key: Buffer.from(key, "base64"),

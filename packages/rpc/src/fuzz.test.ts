@@ -14,7 +14,10 @@ const MAX_MESSAGE_BYTES = 1000;
 /** Delivers the bytes in chunks, as a socket might. */
 function inChunks(bytes: Buffer, cuts: readonly number[], push: (chunk: Buffer) => void): void {
   let from = 0;
-  for (const cut of [...cuts.map((c) => Math.floor(c * bytes.length)).sort((a, b) => a - b), bytes.length]) {
+  for (const cut of [
+    ...cuts.map((c) => Math.floor(c * bytes.length)).sort((a, b) => a - b),
+    bytes.length,
+  ]) {
     if (cut > from) push(bytes.subarray(from, cut));
     from = Math.max(from, cut);
   }
@@ -24,15 +27,21 @@ const cuts = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 8
 
 test("messages are reassembled regardless of how the stream is split", () => {
   fc.assert(
-    fc.property(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 6 }), cuts, (messages, at) => {
-      const got: Buffer[] = [];
-      const deframer = new Deframer(MAX_MESSAGE_BYTES);
-      inChunks(Buffer.concat(messages.map((m) => frame(m))), at, (chunk) => deframer.push(chunk, (m) => got.push(Buffer.from(m))));
-      assert.deepEqual(
-        got.map((m) => m.toString("hex")),
-        messages.map((m) => Buffer.from(m).toString("hex")),
-      );
-    }),
+    fc.property(
+      fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 6 }),
+      cuts,
+      (messages, at) => {
+        const got: Buffer[] = [];
+        const deframer = new Deframer(MAX_MESSAGE_BYTES);
+        inChunks(Buffer.concat(messages.map((m) => frame(m))), at, (chunk) =>
+          deframer.push(chunk, (m) => got.push(Buffer.from(m))),
+        );
+        assert.deepEqual(
+          got.map((m) => m.toString("hex")),
+          messages.map((m) => Buffer.from(m).toString("hex")),
+        );
+      },
+    ),
   );
 });
 
@@ -42,7 +51,9 @@ test("a broken stream causes an error, and an incomplete message never exceeds t
     fc.property(generateDamagedBytes([good]), cuts, (bytes, at) => {
       const deframer = new Deframer(MAX_MESSAGE_BYTES);
       try {
-        inChunks(bytes, at, (chunk) => deframer.push(chunk, (m) => assert.ok(m.length <= MAX_MESSAGE_BYTES)));
+        inChunks(bytes, at, (chunk) =>
+          deframer.push(chunk, (m) => assert.ok(m.length <= MAX_MESSAGE_BYTES)),
+        );
       } catch (error) {
         assert.equal((error as Error).name, "RpcError");
       }
@@ -65,7 +76,9 @@ function readFrames(bytes: Buffer, at: readonly number[]): string[] {
   const preface = new Preface();
   const reader = new FrameReader(MAX_FRAME_BYTES, (...frame) => {
     assert.ok(frame[3].length <= MAX_FRAME_BYTES);
-    got.push(frame.map((part) => (typeof part === "number" ? part : part.toString("hex"))).join(" "));
+    got.push(
+      frame.map((part) => (typeof part === "number" ? part : part.toString("hex"))).join(" "),
+    );
   });
   inChunks(bytes, at, (chunk) => reader.read(preface.complete ? chunk : preface.strip(chunk)));
   return got;
@@ -93,7 +106,11 @@ test("broken HTTP/2 frames cause an error, regardless of how the stream is split
       return (error as Error).message;
     }
   };
-  fc.assert(fc.property(generateDamagedBytes([request]), cuts, (bytes, at) => assert.deepEqual(outcome(bytes, at), outcome(bytes, []))));
+  fc.assert(
+    fc.property(generateDamagedBytes([request]), cuts, (bytes, at) =>
+      assert.deepEqual(outcome(bytes, at), outcome(bytes, [])),
+    ),
+  );
 });
 
 test("broken header blocks cause an error, and a few bytes never become megabytes", () => {
@@ -102,8 +119,12 @@ test("broken header blocks cause an error, and a few bytes never become megabyte
   for (const maxTableBytes of [4096, 0]) {
     const decoder = () => new HpackDecoder({ maxTableBytes, maxHeadersBytes: 64 << 10 });
     assert.equal(decoder().decode(good)[":authority"], "www.example.com");
-    // The table has 4,096 bytes, so each byte of a block can stand for at most that much, and the total is limited as well.
-    fuzz((bytes) => decoder().decode(bytes), [good], { errors: ["ConnectionError"], maxGrowth: 4200 });
+    // The table has 4,096 bytes, so each byte of a block can stand for at most that much, and the
+    // total is limited as well.
+    fuzz((bytes) => decoder().decode(bytes), [good], {
+      errors: ["ConnectionError"],
+      maxGrowth: 4200,
+    });
   }
 });
 

@@ -1,6 +1,9 @@
 import { Code } from "./rpc-error.ts";
 
-/** Returns the gRPC code for an HTTP status, following google.rpc.Code and the codes that Kubernetes uses. */
+/**
+ * Returns the gRPC code for an HTTP status, following google.rpc.Code and the codes that Kubernetes
+ * uses.
+ */
 export function grpcCodeOfHttp(code: number): Code {
   switch (code) {
     case 400:

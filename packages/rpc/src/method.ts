@@ -1,5 +1,13 @@
-/** A method of a service as ts-proto generates it for grpc-js: its path and the functions that encode and decode its messages. */
-export interface Method<Q, R, RequestStream extends boolean = boolean, ResponseStream extends boolean = boolean> {
+/**
+ * A method of a service as ts-proto generates it for grpc-js: its path and the functions that
+ * encode and decode its messages.
+ */
+export interface Method<
+  Q,
+  R,
+  RequestStream extends boolean = boolean,
+  ResponseStream extends boolean = boolean,
+> {
   readonly path: string;
   readonly requestStream: RequestStream;
   readonly responseStream: ResponseStream;

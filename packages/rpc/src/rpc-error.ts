@@ -20,10 +20,16 @@ export const Code = {
 } as const;
 export type Code = (typeof Code)[keyof typeof Code];
 
-/** Metadata as it is sent: names are in lower case, and the values of names that end in "-bin" are in base64. */
+/**
+ * Metadata as it is sent: names are in lower case, and the values of names that end in "-bin" are
+ * in base64.
+ */
 export type Metadata = Readonly<Record<string, string>>;
 
-/** A failed call. The code comes from the server, or describes a transport failure (UNAVAILABLE, DEADLINE_EXCEEDED). */
+/**
+ * A failed call. The code comes from the server, or describes a transport failure (UNAVAILABLE,
+ * DEADLINE_EXCEEDED).
+ */
 export class RpcError extends Error {
   override name = "RpcError";
   readonly code: Code;
@@ -37,10 +43,15 @@ export class RpcError extends Error {
   }
 }
 
-/** Encodes a text for grpc-message, which is percent-encoded UTF-8 (gRPC over HTTP/2, "Responses"). */
+/**
+ * Encodes a text for grpc-message, which is percent-encoded UTF-8 (gRPC over HTTP/2, "Responses").
+ */
 export const encodeMessage = (message: string) =>
   message.replace(/[^\x20-\x24\x26-\x7e]/gu, (c) =>
-    Array.from(Buffer.from(c, "utf8"), (b) => `%${b.toString(16).toUpperCase().padStart(2, "0")}`).join(""),
+    Array.from(
+      Buffer.from(c, "utf8"),
+      (b) => `%${b.toString(16).toUpperCase().padStart(2, "0")}`,
+    ).join(""),
   );
 
 export function decodeMessage(message: string): string {

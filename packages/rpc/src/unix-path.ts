@@ -5,7 +5,8 @@ import { basename, dirname } from "node:path";
 const MAX_BYTES = 107;
 
 /**
- * Returns a path to the same unix socket that fits the kernel's length limit. Drivers create their sockets deep inside a node's directory.
+ * Returns a path to the same unix socket that fits the kernel's length limit. Drivers create their
+ * sockets deep inside a node's directory.
  * @returns `release` must be called when the path is no longer used
  */
 export function shortPath(path: string): { path: string; release(): void } {

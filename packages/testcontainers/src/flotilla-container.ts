@@ -17,7 +17,8 @@ export class FlotillaContainer extends GenericContainer {
   constructor(image = IMAGE) {
     super(image);
     this.withExposedPorts(...PORTS);
-    // The container creates networks and nested containers. This is the subset of privileged mode that it needs.
+    // The container creates networks and nested containers. This is the subset of privileged mode
+    // that it needs.
     this.withAddedCapabilities("NET_ADMIN", "SYS_ADMIN", "SYS_NICE", "SYS_PTRACE");
     this.withSecurityOpt("apparmor=unconfined", "seccomp=unconfined", "label=disable");
     this.hostConfig.DeviceCgroupRules = ["c 10:200 rwm"]; // /dev/net/tun
@@ -43,7 +44,12 @@ export class FlotillaContainer extends GenericContainer {
   }
 
   override async start(): Promise<StartedFlotillaContainer> {
-    this.withCommand(["up", `--control-planes=${this.controlPlanes}`, `--workers=${this.workers}`, ...this.options]);
+    this.withCommand([
+      "up",
+      `--control-planes=${this.controlPlanes}`,
+      `--workers=${this.workers}`,
+      ...this.options,
+    ]);
     return new StartedFlotillaContainer(await super.start());
   }
 }

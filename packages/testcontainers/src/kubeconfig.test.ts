@@ -15,7 +15,10 @@ clusters:
 const clusterFor = (host: string) => parse(withServer(INSIDE, host, 32768)).clusters[0].cluster;
 
 test("a kubeconfig for the host has the published port, and no container-internal addresses", () => {
-  assert.deepEqual(clusterFor("localhost"), { server: "https://localhost:32768", "certificate-authority-data": "Y2E=" });
+  assert.deepEqual(clusterFor("localhost"), {
+    server: "https://localhost:32768",
+    "certificate-authority-data": "Y2E=",
+  });
 });
 
 test("for remote hosts, tls-server-name is set to a name in the certificate", () => {

@@ -10,15 +10,16 @@ interface Kubeconfig {
 const clusterOf = (kubeconfig: string) => (parse(kubeconfig) as Kubeconfig).clusters[0]!.cluster;
 
 /** Returns the port of the API server. */
-export const getPort = (kubeconfig: string): number => Number(new URL(String(clusterOf(kubeconfig)["server"])).port);
+export const getPort = (kubeconfig: string): number =>
+  Number(new URL(String(clusterOf(kubeconfig)["server"])).port);
 
 /** Returns the cluster's CA certificate as PEM. */
 export const getCaCertificate = (kubeconfig: string): string =>
   Buffer.from(String(clusterOf(kubeconfig)["certificate-authority-data"]), "base64").toString();
 
 /**
- * Returns the kubeconfig with a different server address. Docker may run on a remote host that isn't in the certificate's SANs, so clients
- * then verify it against "localhost".
+ * Returns the kubeconfig with a different server address. Docker may run on a remote host that
+ * isn't in the certificate's SANs, so clients then verify it against "localhost".
  */
 export function withServer(kubeconfig: string, host: string, port: number): string {
   const parsed = parse(kubeconfig) as Kubeconfig;

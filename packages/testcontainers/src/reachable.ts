@@ -4,18 +4,28 @@ import { connect } from "node:tls";
 const CONNECT_TIMEOUT_MS = 5000;
 
 /**
- * Returns the first host on which the cluster serves this port, or undefined. Another process may listen there, so the server's certificate
- * is verified against the CA.
+ * Returns the first host on which the cluster serves this port, or undefined. Another process may
+ * listen there, so the server's certificate is verified against the CA.
  * @param ca the CA certificate, as PEM
  */
-export async function reachableHost(hosts: readonly string[], port: number, ca: string): Promise<string | undefined> {
+export async function reachableHost(
+  hosts: readonly string[],
+  port: number,
+  ca: string,
+): Promise<string | undefined> {
   for (const host of hosts) if (await isReachable(host, port, ca)) return host;
   return undefined;
 }
 
 function isReachable(host: string, port: number, ca: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, ca, servername: "localhost", timeout: CONNECT_TIMEOUT_MS });
+    const socket = connect({
+      host,
+      port,
+      ca,
+      servername: "localhost",
+      timeout: CONNECT_TIMEOUT_MS,
+    });
     const end = (isCluster: boolean) => {
       socket.destroy();
       resolve(isCluster);

@@ -1,14 +1,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 
 /**
- * Runs tests that are written as transcripts. A file consists of commands, each followed by its output:
+ * Runs tests that are written as transcripts. A file consists of commands, each followed by its
+ * output:
  *
  *   command arg key=value
  *   ----
  *   output
  *
- * Blocks are separated by an empty line, and lines that begin with # are comments. UPDATE_TESTDATA=1 writes the present output
- * into the file.
+ * Blocks are separated by an empty line, and lines that begin with # are comments.
+ * UPDATE_TESTDATA=1 writes the present output into the file.
  */
 export interface Command {
   readonly name: string;

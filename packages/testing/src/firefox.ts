@@ -7,7 +7,8 @@ const BINARY = ["/usr/bin/firefox-esr", "/usr/bin/firefox"].find((path) => exist
 /** Why tests with Firefox are skipped, or false. */
 export const noFirefox = BINARY ? false : "Firefox isn't installed";
 
-const textOf = (expression: string) => `Promise.resolve(${expression}).then((value) => String(value ?? ""))`;
+const textOf = (expression: string) =>
+  `Promise.resolve(${expression}).then((value) => String(value ?? ""))`;
 
 /** A tab of Firefox. */
 export interface FirefoxTab {
@@ -16,9 +17,14 @@ export interface FirefoxTab {
   another(): Promise<FirefoxTab>;
   /** Runs a script in all pages that are opened from now on, before their own scripts. */
   prepare(script: string): Promise<void>;
-  /** Returns the value of an expression in the page, or what its promise resolves to, as text. Undefined becomes "". */
+  /**
+   * Returns the value of an expression in the page, or what its promise resolves to, as text.
+   * Undefined becomes "".
+   */
   evaluate(expression: string): Promise<string>;
-  /** Like `evaluate`, but in the browser's privileged chrome context. Requires the option `system`. */
+  /**
+   * Like `evaluate`, but in the browser's privileged chrome context. Requires the option `system`.
+   */
   evaluateInBrowser(expression: string): Promise<string>;
   /** Returns a PNG in Base64. */
   screenshot(): Promise<string>;
@@ -26,8 +32,8 @@ export interface FirefoxTab {
 }
 
 /**
- * Launches the host's Firefox in headless mode. Playwright only drives its own Firefox build, so this uses WebDriver BiDi, which every
- * Firefox supports.
+ * Launches the host's Firefox in headless mode. Playwright only drives its own Firefox build, so
+ * this uses WebDriver BiDi, which every Firefox supports.
  */
 export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab> {
   const profile = mkdtempSync(join(tmpdir(), "flotilla-firefox-"));
@@ -79,14 +85,18 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
   await call("session.new", { capabilities: {} });
   const evaluateIn = async (where: string, expression: string) => {
     const options = { target: { context: where }, awaitPromise: true };
-    const { result, exceptionDetails } = await call("script.evaluate", { expression: textOf(expression), ...options });
+    const { result, exceptionDetails } = await call("script.evaluate", {
+      expression: textOf(expression),
+      ...options,
+    });
     if (exceptionDetails) throw new Error(exceptionDetails.text);
     return result.value;
   };
   const tabOf = (context: string): FirefoxTab => ({
     open: (url) => call("browsingContext.navigate", { context, url, wait: "complete" }),
     another: async () => tabOf((await call("browsingContext.create", { type: "tab" })).context),
-    prepare: (script) => call("script.addPreloadScript", { functionDeclaration: `() => { ${script} }` }),
+    prepare: (script) =>
+      call("script.addPreloadScript", { functionDeclaration: `() => { ${script} }` }),
     evaluate: (expression) => evaluateIn(context, expression),
     async evaluateInBrowser(expression) {
       const { contexts } = await call("browsingContext.getTree", { "moz:scope": "chrome" });

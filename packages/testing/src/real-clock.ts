@@ -5,5 +5,6 @@ export const realClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),
   setTimeout: (fn, ms) => ((timer) => ({ cancel: () => clearTimeout(timer) }))(setTimeout(fn, ms)),
-  setInterval: (fn, ms) => ((timer) => ({ cancel: () => clearInterval(timer) }))(setInterval(fn, ms)),
+  setInterval: (fn, ms) =>
+    ((timer) => ({ cancel: () => clearInterval(timer) }))(setInterval(fn, ms)),
 };

@@ -1,18 +1,26 @@
 import { randomInt } from "node:crypto";
 import { createServer, type ListenOptions, type Server } from "node:net";
 
-/** The minimum timeout. On a busy host even quick operations can take this long, so shorter timeouts would make tests flaky. */
+/**
+ * The minimum timeout. On a busy host even quick operations can take this long, so shorter timeouts
+ * would make tests flaky.
+ */
 const MIN_TIMEOUT_MS = 180_000;
 /** After a slow attempt, the pause is at most this long. */
 const LONG_PAUSE_MS = 1000;
 
 /**
- * Retries `attempt` until it neither throws nor returns false, and returns its result. The backoff grows from 5 ms to `pauseMs`. After a
- * slow attempt, such as a kubectl call, it is twice the attempt's duration, so that polling doesn't starve the system under test.
+ * Retries `attempt` until it neither throws nor returns false, and returns its result. The backoff
+ * grows from 5 ms to `pauseMs`. After a slow attempt, such as a kubectl call, it is twice the
+ * attempt's duration, so that polling doesn't starve the system under test.
  * @param limitMs the timeout. Values below three minutes have no effect.
  * @throws the last attempt's error on timeout
  */
-export async function until<T>(attempt: () => T | Promise<T>, limitMs = MIN_TIMEOUT_MS, pauseMs = 250): Promise<T> {
+export async function until<T>(
+  attempt: () => T | Promise<T>,
+  limitMs = MIN_TIMEOUT_MS,
+  pauseMs = 250,
+): Promise<T> {
   const timeoutMs = Math.max(limitMs, MIN_TIMEOUT_MS);
   const end = performance.now() + timeoutMs;
   for (let nextMs = 5; ; nextMs = Math.min(nextMs * 1.5, pauseMs)) {
@@ -20,7 +28,8 @@ export async function until<T>(attempt: () => T | Promise<T>, limitMs = MIN_TIME
     try {
       const result = await attempt();
       if (result !== false) return result;
-      if (performance.now() > end) throw new Error(`still false after ${timeoutMs / 1000} s: ${attempt}`);
+      if (performance.now() > end)
+        throw new Error(`still false after ${timeoutMs / 1000} s: ${attempt}`);
     } catch (error) {
       if (performance.now() > end) throw error;
     }
@@ -41,21 +50,25 @@ export async function eventually<T>(
   pauseMs?: number,
 ): Promise<Exclude<NonNullable<T>, false>> {
   try {
-    return (await until(async () => (await condition()) || false, limitMs, pauseMs)) as Exclude<NonNullable<T>, false>;
+    return (await until(async () => (await condition()) || false, limitMs, pauseMs)) as Exclude<
+      NonNullable<T>,
+      false
+    >;
   } catch (error) {
     throw new Error(`${what}: did not happen; last: ${(error as Error).message}`, { cause: error });
   }
 }
 
 /**
- * The half-open port range for test servers. Ephemeral ports (32768 and above on Linux) won't do: any outgoing connection could take one
- * before the server binds it. The default NodePort range, from 30000, is excluded as well.
+ * The half-open port range for test servers. Ephemeral ports (32768 and above on Linux) won't do:
+ * any outgoing connection could take one before the server binds it. The default NodePort range,
+ * from 30000, is excluded as well.
  */
 const PORTS = [15_000, 30_000] as const;
 
 /**
- * Returns `count` different TCP ports of 127.0.0.1 on which nothing listens, in ascending order. No other test gets them while this
- * process runs.
+ * Returns `count` different TCP ports of 127.0.0.1 on which nothing listens, in ascending order. No
+ * other test gets them while this process runs.
  */
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
@@ -67,8 +80,8 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /**
- * Reserves a port for this process by binding an abstract Unix socket (see unix(7)). Only one process can hold it, and it is released on
- * exit.
+ * Reserves a port for this process by binding an abstract Unix socket (see unix(7)). Only one
+ * process can hold it, and it is released on exit.
  */
 async function reserve(port: number): Promise<boolean> {
   const server = await listen({ path: `\0flotilla-test-port-${port}` });

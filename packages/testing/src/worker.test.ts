@@ -9,7 +9,11 @@ const SOURCE = `
     if (mode === "leak") Promise.reject(new Error("unhandled"));
     return ++calls;
   }`;
-const start = () => inWorker<(mode?: string) => Promise<number>>(`data:text/javascript,${encodeURIComponent(SOURCE)}`, "run");
+const start = () =>
+  inWorker<(mode?: string) => Promise<number>>(
+    `data:text/javascript,${encodeURIComponent(SOURCE)}`,
+    "run",
+  );
 
 test("calls share one thread, and their errors keep message and cause", async () => {
   const run = start();

@@ -2,8 +2,8 @@ import type { BaseDeps, Component } from "@flotilla/process/main.ts";
 import type { TracedService, TracingSettings } from "./settings.ts";
 
 /**
- * Starts a component with a Tracer among its dependencies, and sends its last spans after it has stopped. Without `settings`, this only
- * calls `start`, and the SDK isn't loaded.
+ * Starts a component with a Tracer among its dependencies, and sends its last spans after it has
+ * stopped. Without `settings`, this only calls `start`, and the SDK isn't loaded.
  */
 export async function startTraced<Deps extends BaseDeps>(
   deps: Deps,

@@ -27,7 +27,12 @@ function setUp(
     },
     shutdown: async () => {},
   };
-  const tracer = createTracer({ clock, log }, { name: "test" }, { endpoint: "localhost:4317", samplingRatePerMillion }, exporter);
+  const tracer = createTracer(
+    { clock, log },
+    { name: "test" },
+    { endpoint: "localhost:4317", samplingRatePerMillion },
+    exporter,
+  );
   return { clock, spans, warnings, tracer };
 }
 
@@ -81,6 +86,7 @@ test("while the collector hangs, spans beyond the queue are dropped, and its fai
   await clock.advance(1000);
   await stopped;
   assert.equal(spans.length, MAX_BATCH_SPANS + MAX_QUEUE_SPANS);
-  for (const done of hanging) done({ code: ExportResultCode.FAILED, error: new Error("deadline exceeded") });
+  for (const done of hanging)
+    done({ code: ExportResultCode.FAILED, error: new Error("deadline exceeded") });
   assert.deepEqual(warnings, ["could not export spans, dropping them"]);
 });

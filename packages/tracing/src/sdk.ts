@@ -1,7 +1,15 @@
-// The only file that imports the OpenTelemetry SDK. The build makes it a bundle of its own, which a process only reads if tracing is on.
+// The only file that imports the OpenTelemetry SDK. The build makes it a bundle of its own, which a
+// process only reads if tracing is on.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { hostname } from "node:os";
-import { type Clock, GIT_VERSION, type Logger, type Span, type SpanOptions, type Tracer } from "@flotilla/base";
+import {
+  type Clock,
+  GIT_VERSION,
+  type Logger,
+  type Span,
+  type SpanOptions,
+  type Tracer,
+} from "@flotilla/base";
 import * as otel from "@opentelemetry/api";
 import { ExportResultCode, parseTraceParent } from "@opentelemetry/core";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-grpc";
@@ -15,17 +23,23 @@ import {
 } from "@opentelemetry/sdk-trace";
 import { collectorUrl, MILLION, type TracedService, type TracingSettings } from "./settings.ts";
 
-/** Further spans are dropped while this many wait for a slow or unreachable collector. It is the SDK's default. */
+/**
+ * Further spans are dropped while this many wait for a slow or unreachable collector. It is the
+ * SDK's default.
+ */
 export const MAX_QUEUE_SPANS = 2048;
 /** Attributes contain text that clients choose, such as URLs. */
 const MAX_ATTRIBUTE_CHARS = 1024;
-/** Shorter than the SDK's five seconds, so that a trace is complete by the time its user opens it. */
+/**
+ * Shorter than the SDK's five seconds, so that a trace is complete by the time its user opens it.
+ */
 const EXPORT_DELAY_MS = 1000;
 /** An unresponsive collector may delay a shutdown by this long. */
 const MAX_SHUTDOWN_MS = 1000;
 /**
- * A span stays active for this long after its end, for the calls that it has triggered but not awaited, such as a pod's status update.
- * Timers and connections inherit the span in which they were created, and without a limit they would extend its trace forever.
+ * A span stays active for this long after its end, for the calls that it has triggered but not
+ * awaited, such as a pod's status update. Timers and connections inherit the span in which they
+ * were created, and without a limit they would extend its trace forever.
  */
 const LINGER_MS = 1000;
 
@@ -49,7 +63,9 @@ export function createTracer(
       "service.instance.id": service.instance || hostname(),
       "service.version": GIT_VERSION,
     }),
-    sampler: new ParentBasedSampler({ root: new TraceIdRatioBasedSampler(settings.samplingRatePerMillion / MILLION) }),
+    sampler: new ParentBasedSampler({
+      root: new TraceIdRatioBasedSampler(settings.samplingRatePerMillion / MILLION),
+    }),
     spanLimits: { attributeValueLengthLimit: MAX_ATTRIBUTE_CHARS },
     spanProcessors: [
       new BatchSpanProcessor({
@@ -69,7 +85,11 @@ function loggingOutages(exporter: SpanExporter, log: Logger, endpoint: string): 
     export: (spans, done) =>
       exporter.export(spans, (result) => {
         const failed = result.code !== ExportResultCode.SUCCESS;
-        if (failed && !isFailing) log.warn("could not export spans, dropping them", { endpoint, why: result.error?.message });
+        if (failed && !isFailing)
+          log.warn("could not export spans, dropping them", {
+            endpoint,
+            why: result.error?.message,
+          });
         if (!failed && isFailing) log.info("exporting spans again", { endpoint });
         isFailing = failed;
         done(result);
@@ -93,8 +113,14 @@ class OpenTelemetryTracer implements SdkTracer {
   start(name: string, { parent, link, kind, attributes }: SpanOptions = {}): Span {
     const parentContext = parent && parseTraceParent(parent);
     const linked = link && parseTraceParent(link);
-    const context = parentContext ? otel.trace.setSpanContext(otel.ROOT_CONTEXT, parentContext) : otel.ROOT_CONTEXT;
-    const options = { kind: kind && KINDS[kind], attributes, links: linked ? [{ context: linked }] : [] };
+    const context = parentContext
+      ? otel.trace.setSpanContext(otel.ROOT_CONTEXT, parentContext)
+      : otel.ROOT_CONTEXT;
+    const options = {
+      kind: kind && KINDS[kind],
+      attributes,
+      links: linked ? [{ context: linked }] : [],
+    };
     return new OpenTelemetrySpan(this.tracer.startSpan(name, options, context), this.clock);
   }
 
@@ -152,15 +178,26 @@ class OpenTelemetrySpan implements Span {
   }
 
   end(error?: string): void {
-    if (error !== undefined) this.span.setStatus({ code: otel.SpanStatusCode.ERROR, message: error.slice(0, MAX_ATTRIBUTE_CHARS) });
+    if (error !== undefined)
+      this.span.setStatus({
+        code: otel.SpanStatusCode.ERROR,
+        message: error.slice(0, MAX_ATTRIBUTE_CHARS),
+      });
     this.span.end();
     this.endedMs = this.clock.monotonic();
   }
 
-  /** Returns undefined if the span can't have children, because it isn't sampled or ended too long ago. */
+  /**
+   * Returns undefined if the span can't have children, because it isn't sampled or ended too long
+   * ago.
+   */
   traceparent(): string | undefined {
     const { traceId, spanId, traceFlags } = this.span.spanContext();
-    if (!(traceFlags & otel.TraceFlags.SAMPLED) || this.clock.monotonic() - this.endedMs > LINGER_MS) return undefined;
+    if (
+      !(traceFlags & otel.TraceFlags.SAMPLED) ||
+      this.clock.monotonic() - this.endedMs > LINGER_MS
+    )
+      return undefined;
     return `00-${traceId}-${spanId}-01`;
   }
 }

@@ -10,12 +10,21 @@ import { Certificates } from "./tls/certificates.ts";
 export interface ApiServer extends Component {
   readonly port: number;
   readonly grpcPort: number;
-  /** Resolves when the server is ready: its caches are synced, and default objects such as namespaces and roles exist. */
+  /**
+   * Resolves when the server is ready: its caches are synced, and default objects such as
+   * namespaces and roles exist.
+   */
   readonly bootstrapped: Promise<void>;
 }
 
-/** Starts an API server. It listens immediately, but returns 503 until it is ready (see `bootstrapped`). */
-export async function createApiServer(deps: MainDeps & Pick<CoreDeps, "onEtcdRestored">, config: Config): Promise<ApiServer> {
+/**
+ * Starts an API server. It listens immediately, but returns 503 until it is ready (see
+ * `bootstrapped`).
+ */
+export async function createApiServer(
+  deps: MainDeps & Pick<CoreDeps, "onEtcdRestored">,
+  config: Config,
+): Promise<ApiServer> {
   const certificates = new Certificates(deps, config.tls.files, config.tls.texts);
   const cryptography = {
     parseRequest: parseCsr,
@@ -28,11 +37,20 @@ export async function createApiServer(deps: MainDeps & Pick<CoreDeps, "onEtcdRes
   const { bindAddress: host, securePort, requestTimeoutMs, goawayChance } = config;
   const http = await startHttp(
     listenerDeps,
-    { host, port: securePort, requestTimeoutMs, goawayChance, requestHeader: config.aggregation.requestHeader },
+    {
+      host,
+      port: securePort,
+      requestTimeoutMs,
+      goawayChance,
+      requestHeader: config.aggregation.requestHeader,
+    },
     certificates,
     handle,
   );
-  const grpc = config.grpcPort < 0 ? undefined : await startGrpc(listenerDeps, `${host}:${config.grpcPort}`, certificates, core);
+  const grpc =
+    config.grpcPort < 0
+      ? undefined
+      : await startGrpc(listenerDeps, `${host}:${config.grpcPort}`, certificates, core);
   certificates.start();
   deps.log.info("listening", { port: http.port, grpcPort: grpc?.port });
   return {

@@ -44,16 +44,27 @@ const authenticate: Filter = async (deps, call, next) => {
   return next(call);
 };
 
-/** Tracing comes after authentication, because only some users may choose the trace of a request. */
-const withTracing: Filter = ({ ctx }, call, next) => (ctx.tracer ? traceRequest(ctx.tracer, call, next) : next(call));
+/**
+ * Tracing comes after authentication, because only some users may choose the trace of a request.
+ */
+const withTracing: Filter = ({ ctx }, call, next) =>
+  ctx.tracer ? traceRequest(ctx.tracer, call, next) : next(call);
 
-/** Audit comes before impersonation, so that its events name both the caller and the user that the caller impersonates. */
-const withAudit: Filter = (deps, call, next) => (deps.audit ? deps.audit.run(call, next) : next(call));
+/**
+ * Audit comes before impersonation, so that its events name both the caller and the user that the
+ * caller impersonates.
+ */
+const withAudit: Filter = (deps, call, next) =>
+  deps.audit ? deps.audit.run(call, next) : next(call);
 
 const withImpersonation: Filter = (deps, call, next) => {
   if (call.credentials.impersonate) {
     const request = buildAttributes(call.user, call.info, call.query);
-    const { user, constraint } = impersonate(deps.authorizer, request, call.credentials.impersonate);
+    const { user, constraint } = impersonate(
+      deps.authorizer,
+      request,
+      call.credentials.impersonate,
+    );
     call.user = user;
     call.impersonationConstraint = constraint;
   }
@@ -84,7 +95,10 @@ const serve: Filter = async (deps, call) => {
   return dispatch(deps.ctx, deps.special, call);
 };
 
-/** The handler chain for every request, over HTTP or gRPC, in order. Admission is not a filter: it runs inside the writes in registry/. */
+/**
+ * The handler chain for every request, over HTTP or gRPC, in order. Admission is not a filter: it
+ * runs inside the writes in registry/.
+ */
 const CHAIN: readonly Filter[] = [
   waitUntilReady,
   authenticate,

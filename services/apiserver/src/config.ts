@@ -19,7 +19,11 @@ import { type CertificateFiles, Certificates, type CertificateTexts } from "./tl
 /** The server's configuration, with the contents of the files that the flags name. */
 export interface Config {
   /** `maxHistory` is explained at EtcdConfig, in storage/etcd/client.ts. */
-  etcd: { servers: string[]; tls: { ca?: string; cert?: string; key?: string }; maxHistory?: number };
+  etcd: {
+    servers: string[];
+    tls: { ca?: string; cert?: string; key?: string };
+    maxHistory?: number;
+  };
   /** The etcd compaction interval. 0 disables compaction. */
   compactionMs: number;
   tolerations: { notReadySeconds: number; unreachableSeconds: number };
@@ -27,7 +31,10 @@ export interface Config {
   securePort: number;
   grpcPort: number;
   advertiseAddress: string;
-  /** The server's certificate and key, and the CAs of client certificates. The files are reloaded when they change. */
+  /**
+   * The server's certificate and key, and the CAs of client certificates. The files are reloaded
+   * when they change.
+   */
   tls: { files: CertificateFiles; texts: CertificateTexts };
   tokenFile: string | undefined;
   authentication: AuthenticationSettings;
@@ -63,25 +70,37 @@ export interface Config {
 }
 
 /**
- * Builds the configuration from the flags, and reads the files they reference. It may generate a certificate in --cert-dir.
+ * Builds the configuration from the flags, and reads the files they reference. It may generate a
+ * certificate in --cert-dir.
  * @throws FlagError for a missing or invalid flag, and Error for an unreadable file.
  */
 export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Promise<Config> {
-  const file = (path: string | undefined) => (path === undefined ? Promise.resolve(undefined) : readFile(path, "utf8"));
+  const file = (path: string | undefined) =>
+    path === undefined ? Promise.resolve(undefined) : readFile(path, "utf8");
   if (flags["etcd-servers"].length === 0) throw new FlagError("--etcd-servers is required");
   const pem = async (entries: Record<string, string | undefined>) => {
-    const read = await Promise.all(Object.entries(entries).map(async ([name, path]) => [name, await file(path)] as const));
-    return Object.fromEntries(read.filter(([, text]) => text !== undefined)) as Record<string, string>;
+    const read = await Promise.all(
+      Object.entries(entries).map(async ([name, path]) => [name, await file(path)] as const),
+    );
+    return Object.fromEntries(read.filter(([, text]) => text !== undefined)) as Record<
+      string,
+      string
+    >;
   };
   const advertiseAddress = flags["advertise-address"] ?? firstAddress(flags["bind-address"]);
   const serviceCidrs = serviceRanges(flags["service-cluster-ip-range"]);
   const admissionFile = flags["admission-control-config-file"];
   const issuers = flags["service-account-issuer"];
-  if (issuers.length === 0 || issuers.includes("")) throw new FlagError("--service-account-issuer can not be empty");
+  if (issuers.length === 0 || issuers.includes(""))
+    throw new FlagError("--service-account-issuer can not be empty");
   return {
     etcd: {
       servers: flags["etcd-servers"],
-      tls: await pem({ ca: flags["etcd-cafile"], cert: flags["etcd-certfile"], key: flags["etcd-keyfile"] }),
+      tls: await pem({
+        ca: flags["etcd-cafile"],
+        cert: flags["etcd-certfile"],
+        key: flags["etcd-keyfile"],
+      }),
     },
     compactionMs: flags["etcd-compaction-interval"],
     tolerations: {
@@ -111,12 +130,16 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
     authorizationModes: flags["authorization-mode"],
     enableAdmission: flags["enable-admission-plugins"],
     disableAdmission: flags["disable-admission-plugins"],
-    pluginSettings: admissionFile === undefined ? undefined : await readPluginSettings(admissionFile),
+    pluginSettings:
+      admissionFile === undefined ? undefined : await readPluginSettings(admissionFile),
     serviceCidrs,
     nodePorts: portRange(flags["service-node-port-range"]),
     endpointLeaseTtlSeconds: Math.max(1, Math.floor(flags["endpoint-lease-ttl"] / 1000)),
     eventTtlSeconds: Math.max(1, Math.floor(flags["event-ttl"] / 1000)),
-    maxInflight: { reading: flags["max-requests-inflight"], mutating: flags["max-mutating-requests-inflight"] },
+    maxInflight: {
+      reading: flags["max-requests-inflight"],
+      mutating: flags["max-mutating-requests-inflight"],
+    },
     requestTimeoutMs: flags["request-timeout"],
     minRequestTimeoutSeconds: flags["min-request-timeout"],
     goawayChance: chance(flags["goaway-chance"]),
@@ -126,7 +149,10 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
     encryption: await encryptionOf(flags),
     audit: await auditConfig(flags, deps.clock),
     aggregation: {
-      proxy: await pem({ cert: flags["proxy-client-cert-file"], key: flags["proxy-client-key-file"] }),
+      proxy: await pem({
+        cert: flags["proxy-client-cert-file"],
+        key: flags["proxy-client-key-file"],
+      }),
       requestHeader: {
         clientCa: await file(flags["requestheader-client-ca-file"]),
         allowedNames: flags["requestheader-allowed-names"],
@@ -150,10 +176,21 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
 type ParsedFlags = Flags<typeof FLAGS>;
 
 /** @param addresses those by which other hosts and pods reach this server */
-async function tlsOf(deps: BaseDeps, flags: ParsedFlags, addresses: string[]): Promise<Config["tls"]> {
-  const serving = { cert: flags["tls-cert-file"], key: flags["tls-private-key-file"], directory: flags["cert-dir"] };
+async function tlsOf(
+  deps: BaseDeps,
+  flags: ParsedFlags,
+  addresses: string[],
+): Promise<Config["tls"]> {
+  const serving = {
+    cert: flags["tls-cert-file"],
+    key: flags["tls-private-key-file"],
+    directory: flags["cert-dir"],
+  };
   const local = isWildcard(flags["bind-address"]) ? "localhost" : flags["bind-address"];
-  const files = { ...servingFiles(deps, serving, [...addresses, local]), ca: flags["client-ca-file"] };
+  const files = {
+    ...servingFiles(deps, serving, [...addresses, local]),
+    ca: flags["client-ca-file"],
+  };
   return { files, texts: await Certificates.read(files) };
 }
 
@@ -161,7 +198,10 @@ async function encryptionOf(flags: ParsedFlags): Promise<Config["encryption"]> {
   const path = flags["encryption-provider-config"];
   const reload = flags["encryption-provider-config-automatic-reload"];
   if (path === undefined) {
-    if (reload) throw new FlagError('--encryption-provider-config-automatic-reload requires "--encryption-provider-config"');
+    if (reload)
+      throw new FlagError(
+        '--encryption-provider-config-automatic-reload requires "--encryption-provider-config"',
+      );
     return undefined;
   }
   return { path, text: await readFile(path, "utf8"), reload };
@@ -170,36 +210,48 @@ async function encryptionOf(flags: ParsedFlags): Promise<Config["encryption"]> {
 function maxTokenSeconds(flagMs: number): number {
   const seconds = flagMs / 1000;
   if (seconds === 0 || (seconds >= 3600 && seconds <= 2 ** 32)) return Math.floor(seconds);
-  throw new FlagError("the service-account-max-token-expiration must be between 1 hour and 2^32 seconds");
+  throw new FlagError(
+    "the service-account-max-token-expiration must be between 1 hour and 2^32 seconds",
+  );
 }
 
 function chance(value: number): number {
-  if (value < 0 || value > 0.02) throw new FlagError("--goaway-chance can not be greater than 0.02 or less than 0");
+  if (value < 0 || value > 0.02)
+    throw new FlagError("--goaway-chance can not be greater than 0.02 or less than 0");
   return value;
 }
 
 function serviceRanges(text: string): IpRange[] {
-  const invalid = (why: string) => new FlagError(`invalid argument ${JSON.stringify(text)} for "--service-cluster-ip-range" flag: ${why}`);
+  const invalid = (why: string) =>
+    new FlagError(
+      `invalid argument ${JSON.stringify(text)} for "--service-cluster-ip-range" flag: ${why}`,
+    );
   const ranges = text.split(",").map((cidr) => {
     const range = parseCidr(cidr);
     const [widest, narrowest] = range?.bits === 128 ? [64, 126] : [8, 30];
     if (range && range.prefix >= widest && range.prefix <= narrowest) return range;
     throw invalid("want a CIDR of 8 to 30 bits, or of 64 to 126 bits for IPv6");
   });
-  if (ranges.length > 2 || (ranges[1] && ranges[0]?.bits === ranges[1].bits)) throw invalid("want one CIDR, or one of each IP family");
+  if (ranges.length > 2 || (ranges[1] && ranges[0]?.bits === ranges[1].bits))
+    throw invalid("want one CIDR, or one of each IP family");
   return ranges;
 }
 
 function portRange(text: string): { first: number; last: number } {
   const [, first, last] = /^(\d+)-(\d+)$/.exec(text) ?? [];
   if (!first || !last || Number(first) > Number(last))
-    throw new FlagError(`invalid argument ${JSON.stringify(text)} for "--service-node-port-range" flag: want FIRST-LAST`);
+    throw new FlagError(
+      `invalid argument ${JSON.stringify(text)} for "--service-node-port-range" flag: want FIRST-LAST`,
+    );
   return { first: Number(first), last: Number(last) };
 }
 
 const isWildcard = (address: string) => address === "0.0.0.0" || address === "::";
 
-/** Returns the bind address or, if that is the wildcard address, the node's first external IPv4 address, as upstream does. */
+/**
+ * Returns the bind address or, if that is the wildcard address, the node's first external IPv4
+ * address, as upstream does.
+ */
 function firstAddress(bind: string): string {
   if (!isWildcard(bind)) return bind;
   const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);

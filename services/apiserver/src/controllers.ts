@@ -24,7 +24,10 @@ export interface ControllersDeps {
   hooks: PostStartHooks;
 }
 
-type Settings = Pick<Config, "advertiseAddress" | "securePort" | "endpointLeaseTtlSeconds" | "serviceCidrs" | "aggregation">;
+type Settings = Pick<
+  Config,
+  "advertiseAddress" | "securePort" | "endpointLeaseTtlSeconds" | "serviceCidrs" | "aggregation"
+>;
 
 /** The controllers that run inside the API server. */
 export class Controllers {
@@ -49,16 +52,26 @@ export class Controllers {
     const withRetry = (fn: () => Promise<void>) => retryUntilSuccess(this.deps.ctx, signal, fn);
     const ctx = await fillCaches(this.deps.ctx);
     // Admission plugins read what they need from the caches.
-    hooks.finish("generic-apiserver-start-informers", "storage-readiness", "start-apiserver-admission-initializer");
+    hooks.finish(
+      "generic-apiserver-start-informers",
+      "storage-readiness",
+      "start-apiserver-admission-initializer",
+    );
 
     // Objects in the form of an older version are rewritten before anything else reads them.
     await withRetry(() => upgradeStored(ctx));
     startCustomResources(ctx, signal);
-    hooks.finish("start-apiextensions-informers", "start-apiextensions-controllers", "crd-informer-synced");
+    hooks.finish(
+      "start-apiextensions-informers",
+      "start-apiextensions-controllers",
+      "crd-informer-synced",
+    );
     await withRetry(async () => {
       await Promise.all([
         ensureNamespaces(ctx),
-        ensurePriorityClasses(ctx).then(() => hooks.finish("scheduling/bootstrap-system-priority-classes")),
+        ensurePriorityClasses(ctx).then(() =>
+          hooks.finish("scheduling/bootstrap-system-priority-classes"),
+        ),
         ensureRbac(ctx).then(() => hooks.finish("rbac/bootstrap-roles")),
         ensureFlowControl(ctx).then(() => hooks.finish("priority-and-fairness-config-producer")),
       ]);
@@ -82,18 +95,30 @@ export class Controllers {
     hooks.finish("start-system-namespaces-controller");
     startLegacyTokenTracking(ctx, signal);
     hooks.finish("start-legacy-token-tracking-controller");
-    await startAuthenticationConfig(ctx, certificates, this.settings.aggregation.requestHeader, signal);
+    await startAuthenticationConfig(
+      ctx,
+      certificates,
+      this.settings.aggregation.requestHeader,
+      signal,
+    );
     hooks.finish("start-cluster-authentication-info-controller");
   }
 
-  /** Stops the controllers, and removes this server from the `kubernetes` endpoints, so that it gets no new clients. */
+  /**
+   * Stops the controllers, and removes this server from the `kubernetes` endpoints, so that it gets
+   * no new clients.
+   */
   async stop(): Promise<void> {
     this.stopping.abort();
     await this.service?.leave();
   }
 
   private get advertised() {
-    const { advertiseAddress: address, securePort: port, serviceCidrs: serviceRanges } = this.settings;
+    const {
+      advertiseAddress: address,
+      securePort: port,
+      serviceCidrs: serviceRanges,
+    } = this.settings;
     return { address, port, serviceRanges, leaseTtlSeconds: this.settings.endpointLeaseTtlSeconds };
   }
 }

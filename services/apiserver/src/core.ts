@@ -41,17 +41,26 @@ import type { Cryptography } from "./validation/certificate-checks.ts";
 export interface CoreDeps extends MainDeps {
   /** Opens connections to etcd. By default they use real sockets. */
   dial?: Dial;
-  /** Called if etcd was restored from a snapshot, after which the server must restart. Without it, a restore goes unnoticed. */
+  /**
+   * Called if etcd was restored from a snapshot, after which the server must restart. Without it, a
+   * restore goes unnoticed.
+   */
   onEtcdRestored?: (reason: string) => void;
   /** Creates the kubelet client. By default it uses real sockets. */
   kubelets?: (store: EtcdStore, config: KubeletConfig) => KubeletClient;
   /** Forwards requests for the subresource `proxy`. By default it uses real sockets. */
   forward?: Forward;
-  /** Checks the scheduler and the controller manager for componentstatuses. By default it uses real sockets. */
+  /**
+   * Checks the scheduler and the controller manager for componentstatuses. By default it uses real
+   * sockets.
+   */
   healthz?: Healthz;
   /** Provides the client CAs that the listeners trust, which are published in the cluster. */
   certificates: Pick<Certificates, "current" | "onRenewed">;
-  /** Parses CSRs and certificates. Browsers have no synchronous crypto API, so there only the PEM blocks are checked. */
+  /**
+   * Parses CSRs and certificates. Browsers have no synchronous crypto API, so there only the PEM
+   * blocks are checked.
+   */
   cryptography?: Cryptography;
 }
 
@@ -59,22 +68,30 @@ export interface CoreDeps extends MainDeps {
 export interface Core {
   /** Serves a request. Returns 503 until the server is ready. */
   readonly handle: (call: Call) => Promise<Reply>;
-  /** Identifies a caller whose request hasn't been read yet. `handle` does so again. @throws ApiError Unauthorized, ServiceUnavailable */
+  /**
+   * Identifies a caller whose request hasn't been read yet. `handle` does so again.
+   * @throws ApiError Unauthorized, ServiceUnavailable
+   */
   readonly authenticate: (call: Call) => Promise<User>;
   readonly metrics: RequestMetrics;
   /**
-   * Starts the background controllers. Resolves when the server is ready: its caches are synced, and default objects such as roles exist.
+   * Starts the background controllers. Resolves when the server is ready: its caches are synced,
+   * and default objects such as roles exist.
    */
   start(): Promise<void>;
-  /** Begins a graceful shutdown: stops the controllers and deregisters the server. Requests are still served. */
+  /**
+   * Begins a graceful shutdown: stops the controllers and deregisters the server. Requests are
+   * still served.
+   */
   leave(): Promise<void>;
   /** Releases everything else. The listening sockets must have been closed before. */
   close(): Promise<void>;
 }
 
 /**
- * Wires up the layers of the API server, from lowest to highest. Each receives its dependencies as arguments, so the compiler enforces the
- * order. A closure over a later component would defeat that, so there is none.
+ * Wires up the layers of the API server, from lowest to highest. Each receives its dependencies as
+ * arguments, so the compiler enforces the order. A closure over a later component would defeat
+ * that, so there is none.
  */
 export function createCore(deps: CoreDeps, config: Config): Core {
   const { clock, random, log, certificates } = deps;
@@ -83,7 +100,11 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const storage = createStorage(deps, config);
   const { store } = storage;
   const authorizer = createAuthorizer(store, config.authorizationModes);
-  const definitions = checkedDefinitions(config, { store, authorizer, cryptography: deps.cryptography });
+  const definitions = checkedDefinitions(config, {
+    store,
+    authorizer,
+    cryptography: deps.cryptography,
+  });
   const requestMetrics = createMetrics(clock, store, definitions);
   const metrics = requestMetrics.registry;
 
@@ -117,7 +138,8 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const audit = createAudit(deps, config.audit, { definitions, metrics });
   const aggregator = new Aggregator(ctx, config.aggregation.proxy);
   registerAggregatorMetrics(metrics, aggregator);
-  const kubelets = deps.kubelets?.(store, config.kubelet) ?? new KubeletClient(store, config.kubelet);
+  const kubelets =
+    deps.kubelets?.(store, config.kubelet) ?? new KubeletClient(store, config.kubelet);
   const special = specialOperations({
     authorizer,
     authenticator,
@@ -140,9 +162,22 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     serverAddress,
     issuer: tokens.discovery(`https://${serverAddress}`),
   });
-  const handle = createChain({ readiness, authenticator, authorizer, limits, audit, ctx, special, documents, aggregator });
+  const handle = createChain({
+    readiness,
+    authenticator,
+    authorizer,
+    limits,
+    audit,
+    ctx,
+    special,
+    documents,
+    aggregator,
+  });
 
-  const controllers = new Controllers({ ctx, network, aggregator, certificates, hooks: startHooks }, config);
+  const controllers = new Controllers(
+    { ctx, network, aggregator, certificates, hooks: startHooks },
+    config,
+  );
   const begin = async () => {
     await controllers.start();
     readiness.markReady();
@@ -160,7 +195,8 @@ export function createCore(deps: CoreDeps, config: Config): Core {
       return started;
     },
     async leave() {
-      // From here on /readyz fails. The delay lets load balancers notice and route requests elsewhere.
+      // From here on /readyz fails. The delay lets load balancers notice and route requests
+      // elsewhere.
       readiness.shuttingDown = true;
       if (config.shutdownDelayMs > 0) await sleep(clock, config.shutdownDelayMs);
       storage.stop();
@@ -176,7 +212,10 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   };
 }
 
-/** Creates the metrics of requests. Their registry also has those of the process and of storage, and other parts add theirs to it. */
+/**
+ * Creates the metrics of requests. Their registry also has those of the process and of storage, and
+ * other parts add theirs to it.
+ */
 function createMetrics(clock: Clock, store: EtcdStore, definitions: Definitions): RequestMetrics {
   const requestMetrics = new RequestMetrics(clock, servedBy(definitions));
   const { registry } = requestMetrics;

@@ -13,12 +13,20 @@ import { withoutPrivileged } from "./validation/privileged.ts";
 import { withKeyPairWarning } from "./validation/tls-secrets.ts";
 
 /**
- * Returns the definitions of all built-in kinds, with the checks that need more than the object itself: CEL, the flags, other objects,
- * or the user's permissions.
+ * Returns the definitions of all built-in kinds, with the checks that need more than the object
+ * itself: CEL, the flags, other objects, or the user's permissions.
  */
 export function checkedDefinitions(
-  { serviceCidrs, privileged, optionalResources }: Pick<Config, "serviceCidrs" | "privileged" | "optionalResources">,
-  { store, authorizer, cryptography }: { store: EtcdStore; authorizer: Authorizer; cryptography: Cryptography | undefined },
+  {
+    serviceCidrs,
+    privileged,
+    optionalResources,
+  }: Pick<Config, "serviceCidrs" | "privileged" | "optionalResources">,
+  {
+    store,
+    authorizer,
+    cryptography,
+  }: { store: EtcdStore; authorizer: Authorizer; cryptography: Cryptography | undefined },
 ): Definitions {
   const withFamilies = withIpFamilies(getFamilies(serviceCidrs));
   const devices = {
@@ -26,8 +34,15 @@ export function checkedDefinitions(
     authorize: (attributes: Attributes) => authorizer.authorize(attributes),
   };
   return builtinDefinitions((definition) => {
-    const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(withKeyPairWarning(definition, cryptography)))));
-    const complete = withDeviceChecks(cryptography ? withCertificateChecks(checked, cryptography) : checked, devices);
+    const checked = withSctpWarning(
+      withFamilies(
+        withExpressionChecks(withRuleChecks(withKeyPairWarning(definition, cryptography))),
+      ),
+    );
+    const complete = withDeviceChecks(
+      cryptography ? withCertificateChecks(checked, cryptography) : checked,
+      devices,
+    );
     return privileged ? complete : withoutPrivileged(complete);
   }, optionalResources);
 }

@@ -9,4 +9,8 @@ export type { Healthz } from "./special/component-status.ts";
 export { EtcdStore } from "./storage/etcd-store.ts";
 export type { RemoteCommand } from "./streams/command.ts";
 export { type Forward, forwardedHeaders } from "./streams/forward.ts";
-export { KubeletClient, type KubeletConfig, type KubeletRequest } from "./streams/kubelet-client.ts";
+export {
+  KubeletClient,
+  type KubeletConfig,
+  type KubeletRequest,
+} from "./streams/kubelet-client.ts";

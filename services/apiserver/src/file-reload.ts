@@ -10,24 +10,38 @@ export interface FileReloadHandler {
    * @throws Error if they can't be used. The old contents then stay in use.
    */
   use(texts: readonly string[]): void;
-  /** Reports why a change has no effect: a file can't be read, or `use` has thrown. The same reason is reported once. */
+  /**
+   * Reports why a change has no effect: a file can't be read, or `use` has thrown. The same reason
+   * is reported once.
+   */
   onError(message: string): void;
 }
 
-/** Polls files every two seconds and passes on changed contents, so that a change needs no restart. */
+/**
+ * Polls files every two seconds and passes on changed contents, so that a change needs no restart.
+ */
 export class FileReload {
   private readonly clock: Clock;
   private readonly paths: readonly string[];
   private readonly handler: FileReloadHandler;
   private readonly read: (path: string) => Promise<string>;
   private used: readonly string[];
-  /** The contents that were read last, even if `use` has rejected them. The same contents aren't tried twice. */
+  /**
+   * The contents that were read last, even if `use` has rejected them. The same contents aren't
+   * tried twice.
+   */
   private lastContents: readonly string[];
   private lastError: string | undefined;
   private timer: Timer | undefined;
 
   /** @param texts The contents of the files that are already in use. */
-  constructor(clock: Clock, paths: readonly string[], texts: readonly string[], handler: FileReloadHandler, read = readText) {
+  constructor(
+    clock: Clock,
+    paths: readonly string[],
+    texts: readonly string[],
+    handler: FileReloadHandler,
+    read = readText,
+  ) {
     this.clock = clock;
     this.paths = paths;
     this.handler = handler;
@@ -60,7 +74,11 @@ export class FileReload {
   }
 }
 
-/** Reads synchronously, since asynchronous reads would wake Node's thread pool several times a second for a few small files. */
+/**
+ * Reads synchronously, since asynchronous reads would wake Node's thread pool several times a
+ * second for a few small files.
+ */
 const readText = async (path: string): Promise<string> => readFileSync(path, "utf8");
 
-const same = (a: readonly string[], b: readonly string[]): boolean => a.every((text, i) => text === b[i]);
+const same = (a: readonly string[], b: readonly string[]): boolean =>
+  a.every((text, i) => text === b[i]);

@@ -3,7 +3,10 @@ import { test } from "node:test";
 import { parseFlags } from "@flotilla/process";
 import { FLAGS } from "./flags.ts";
 
-/** `flotilla up` parses the API server's flags before anything starts, so that an invalid one fails fast. */
+/**
+ * `flotilla up` parses the API server's flags before anything starts, so that an invalid one fails
+ * fast.
+ */
 for (const [flag, why] of [
   ["authorization-mode=Node,Everything", /authorization-mode "Everything" is not a valid mode$/],
   ["authorization-mode=Node,Node", /authorization-mode "Node" has mode specified more than once$/],
@@ -12,5 +15,6 @@ for (const [flag, why] of [
   ["authentication-config=/no/such/file", /no such file/],
   ["admission-control-config-file=/no/such/file", /no such file/],
 ] as const) {
-  test(`--${flag} is rejected during flag parsing`, () => assert.throws(() => parseFlags(FLAGS, [`--${flag}`]), why));
+  test(`--${flag} is rejected during flag parsing`, () =>
+    assert.throws(() => parseFlags(FLAGS, [`--${flag}`]), why));
 }

@@ -13,12 +13,17 @@ await runMain(
   "Serves the Kubernetes API over REST and gRPC; the only component that talks to etcd.",
   FLAGS,
   async (flags, deps) => {
-    // Caches, authorizers and allocators all hold state that etcd no longer has. The kubelet starts a new process, which has none.
+    // Caches, authorizers and allocators all hold state that etcd no longer has. The kubelet starts
+    // a new process, which has none.
     const onEtcdRestored = (reason: string) => {
-      deps.log.error("etcd was restored from a snapshot, exiting to restart with empty caches", { reason });
+      deps.log.error("etcd was restored from a snapshot, exiting to restart with empty caches", {
+        reason,
+      });
       deps.clock.setTimeout(() => process.exit(1), EXIT_DELAY_MS);
     };
     const config = await readConfig(flags, deps);
-    return startTraced(deps, { name: "apiserver" }, readTracingFile(flags), (deps) => createApiServer({ ...deps, onEtcdRestored }, config));
+    return startTraced(deps, { name: "apiserver" }, readTracingFile(flags), (deps) =>
+      createApiServer({ ...deps, onEtcdRestored }, config),
+    );
   },
 );

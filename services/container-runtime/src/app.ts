@@ -1,5 +1,12 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { type Backend, builtinPlugins, createPodNetwork, criErrors, type PodNetwork, serveCri } from "@flotilla/cri";
+import {
+  type Backend,
+  builtinPlugins,
+  createPodNetwork,
+  criErrors,
+  type PodNetwork,
+  serveCri,
+} from "@flotilla/cri";
 import { createProcessBackend, type ProcessConfig } from "./process/backend.ts";
 
 export interface ContainerRuntimeDeps {
@@ -29,12 +36,22 @@ export async function createContainerRuntime(
   config: ContainerRuntimeConfig,
 ): Promise<{ stop(): Promise<void> }> {
   const [first] = config.handlers;
-  if (first === undefined) throw criErrors.invalid("--handlers needs at least one of process and docker");
-  const network = createPodNetwork({ confDir: config.cniConfDir, binDirs: config.cniBinDirs, builtin: builtinPlugins });
+  if (first === undefined)
+    throw criErrors.invalid("--handlers needs at least one of process and docker");
+  const network = createPodNetwork({
+    confDir: config.cniConfDir,
+    binDirs: config.cniBinDirs,
+    builtin: builtinPlugins,
+  });
   const backends: Backend[] = [];
-  for (const handler of config.handlers) backends.push(await createHandler(handler, { ...deps, network }, config));
+  for (const handler of config.handlers)
+    backends.push(await createHandler(handler, { ...deps, network }, config));
   const { listen, streamingAddress } = config;
-  return serveCri(deps, { listen, defaultHandler: config.defaultHandler || first, streamingAddress }, backends);
+  return serveCri(
+    deps,
+    { listen, defaultHandler: config.defaultHandler || first, streamingAddress },
+    backends,
+  );
 }
 
 async function createHandler(
@@ -44,7 +61,8 @@ async function createHandler(
 ): Promise<Backend> {
   if (handler === "process") return createProcessBackend(deps, config);
   if (handler !== "docker") throw criErrors.unknownHandler(handler, ["process", "docker"]);
-  if (config.hostAccessPolicy) throw criErrors.invalid("the handler docker can't enforce --host-access-policy");
+  if (config.hostAccessPolicy)
+    throw criErrors.invalid("the handler docker can't enforce --host-access-policy");
   // Loaded lazily, so that nodes without Docker don't pay for the client's memory.
   const { createDockerBackend } = await import("./docker/backend.ts");
   return createDockerBackend(deps, config);

@@ -6,8 +6,16 @@ import type { PullSettings } from "./process/image-source.ts";
 export const PAUSE_IMAGE = "flotilla/pause:0.2.0";
 
 export const FLAGS = {
-  listen: { type: "string", default: "unix:///run/flotilla/cri.sock", help: "unix socket to serve the CRI on" },
-  "root-dir": { type: "string", default: "/var/lib/flotilla/cri", help: "directory for the state of pods and containers" },
+  listen: {
+    type: "string",
+    default: "unix:///run/flotilla/cri.sock",
+    help: "unix socket to serve the CRI on",
+  },
+  "root-dir": {
+    type: "string",
+    default: "/var/lib/flotilla/cri",
+    help: "directory for the state of pods and containers",
+  },
   "image-dir": {
     type: "string",
     default: "/var/lib/flotilla/images",
@@ -43,7 +51,11 @@ export const FLAGS = {
     default: DEFAULT_IMAGE_GC_POLICY.lowPercent,
     help: "the percent of disk usage to which unused pulled images are removed",
   },
-  "cni-conf-dir": { type: "string", default: "/etc/cni/net.d", help: "directory of the CNI network configuration" },
+  "cni-conf-dir": {
+    type: "string",
+    default: "/etc/cni/net.d",
+    help: "directory of the CNI network configuration",
+  },
   "cni-bin-dir": {
     type: "string",
     default: "/usr/lib/cni:/opt/cni/bin",
@@ -59,8 +71,16 @@ export const FLAGS = {
     default: "",
     help: "how containers of the handler process get an image's files: overlayfs, or native, which copies them; by default native is only used where overlayfs can't be mounted",
   },
-  handlers: { type: "list", default: ["process"], help: "runtime handlers to serve: process, docker" },
-  "default-handler": { type: "string", default: "", help: "handler of pods that name none; by default the first of --handlers" },
+  handlers: {
+    type: "list",
+    default: ["process"],
+    help: "runtime handlers to serve: process, docker",
+  },
+  "default-handler": {
+    type: "string",
+    default: "",
+    help: "handler of pods that name none; by default the first of --handlers",
+  },
   "pid-namespace": {
     type: "string",
     default: "",
@@ -71,14 +91,26 @@ export const FLAGS = {
     default: "",
     help: "JSON file that lists the only access to the host that pods from the API get; empty: they get what they request",
   },
-  "docker-endpoint": { type: "string", default: "unix:///var/run/docker.sock", help: "where the Docker daemon listens" },
-  labels: { type: "map", default: {}, help: "labels on every Docker container; they identify this node's containers" },
+  "docker-endpoint": {
+    type: "string",
+    default: "unix:///var/run/docker.sock",
+    help: "where the Docker daemon listens",
+  },
+  labels: {
+    type: "map",
+    default: {},
+    help: "labels on every Docker container; they identify this node's containers",
+  },
   "pod-sandbox-image": {
     type: "string",
     default: PAUSE_IMAGE,
     help: "image of the pause containers of Docker pods; the default one is built locally on demand",
   },
-  "cgroup-parent": { type: "string", default: "flotilla", help: "directory below each cgroup hierarchy for containers" },
+  "cgroup-parent": {
+    type: "string",
+    default: "flotilla",
+    help: "directory below each cgroup hierarchy for containers",
+  },
 } as const satisfies FlagSpecs;
 
 /** Returns the settings for images that the process runtime pulls. */

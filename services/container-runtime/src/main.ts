@@ -3,7 +3,8 @@ import { runMain } from "@flotilla/process";
 import { createContainerRuntime } from "./app.ts";
 import { FLAGS, pullSettings } from "./flags.ts";
 
-const SUMMARY = "CRI runtime whose pods are plain processes in their own namespaces, Docker containers, or both.";
+const SUMMARY =
+  "CRI runtime whose pods are plain processes in their own namespaces, Docker containers, or both.";
 
 await runMain("flotilla-container-runtime", SUMMARY, FLAGS, (flags, deps) =>
   createContainerRuntime(deps, {

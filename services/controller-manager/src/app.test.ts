@@ -11,9 +11,16 @@ import { CONTROLLERS, selectControllers } from "./controllers.ts";
 test("--controllers accepts names, old names, a minus sign and a star, and rejects unknown names", () => {
   const names = (...expected: string[]) => selectControllers(expected).map((c) => c.name);
   assert.equal(names("*").length, CONTROLLERS.length);
-  assert.deepEqual(names("deployment", "replicaset-controller"), ["deployment-controller", "replicaset-controller"]);
+  assert.deepEqual(names("deployment", "replicaset-controller"), [
+    "deployment-controller",
+    "replicaset-controller",
+  ]);
   assert.ok(!names("*", "-garbagecollector").includes("garbage-collector-controller"));
-  assert.equal(names("*", "bootstrapsigner", "tokencleaner").length, CONTROLLERS.length, "kubeadm's manifest names them");
+  assert.equal(
+    names("*", "bootstrapsigner", "tokencleaner").length,
+    CONTROLLERS.length,
+    "kubeadm's manifest names them",
+  );
   assert.throws(() => names("nonsense"), /"nonsense" is not in the list of known controllers/);
 });
 
@@ -22,10 +29,14 @@ test("the health check names the controller whose worker hangs", async () => {
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
   const readPath = () => Promise.reject(new Error("no metrics"));
-  const { manager } = createControllerManager({ clock, random: seededRandom(1), log: silentLogger, client: api, readPath }, defaultConfig);
+  const { manager } = createControllerManager(
+    { clock, random: seededRandom(1), log: silentLogger, client: api, readPath },
+    defaultConfig,
+  );
   const done = manager.run(stop.signal);
   const create = api.create.bind(api);
-  api.create = (type, ...rest) => ((type as unknown) === ReplicaSets ? new Promise(() => {}) : create(type, ...rest));
+  api.create = (type, ...rest) =>
+    (type as unknown) === ReplicaSets ? new Promise(() => {}) : create(type, ...rest);
   const labels = { app: "a" };
   const spec = {
     replicas: 1,
@@ -33,11 +44,16 @@ test("the health check names the controller whose worker hangs", async () => {
     template: { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } },
   };
   api.seed(Deployments, { metadata: { name: "a", namespace: "default" }, spec });
-  const failingChecks = () => manager.checks().flatMap(({ name, check }) => (check() === undefined ? [] : [`${name}: ${check()}`]));
+  const failingChecks = () =>
+    manager
+      .checks()
+      .flatMap(({ name, check }) => (check() === undefined ? [] : [`${name}: ${check()}`]));
   await clock.advanceAsync(500_000);
   assert.deepEqual(failingChecks(), []);
   await clock.advanceAsync(110_000);
-  assert.deepEqual(failingChecks(), ["deployment-controller: deployment has been working on default/a for 610 s"]);
+  assert.deepEqual(failingChecks(), [
+    "deployment-controller: deployment has been working on default/a for 610 s",
+  ]);
   stop.abort();
   void done;
 });
@@ -71,7 +87,10 @@ test("only one of two managers is active, and the other takes over when it stops
       selector: { matchLabels: labels },
       template: { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } },
     };
-    return api.create(Deployments, { metadata: { name, namespace: "default" }, spec } as Deployment);
+    return api.create(Deployments, {
+      metadata: { name, namespace: "default" },
+      spec,
+    } as Deployment);
   };
   const first = start("a");
   await clock.advanceAsync(100);

@@ -12,8 +12,9 @@ export interface ControllerManagerDeps extends ApiAccess {
   log: Logger;
   tracer?: Tracer | undefined;
   /**
-   * Returns clients authenticated as a service account in kube-system. If this is defined, each controller uses its own account. The shared
-   * informers and the leader election always use the manager's credentials.
+   * Returns clients authenticated as a service account in kube-system. If this is defined, each
+   * controller uses its own account. The shared informers and the leader election always use the
+   * manager's credentials.
    */
   accessOf?: ((account: string) => ApiAccess) | undefined;
 }
@@ -23,8 +24,14 @@ export interface ControllerManager {
   registry: Registry;
 }
 
-/** Creates the manager with the selected controllers. @throws Error if `controllers` contains an unknown name */
-export function createControllerManager(deps: ControllerManagerDeps, config: ManagerConfig): ControllerManager {
+/**
+ * Creates the manager with the selected controllers.
+ * @throws Error if `controllers` contains an unknown name
+ */
+export function createControllerManager(
+  deps: ControllerManagerDeps,
+  config: ManagerConfig,
+): ControllerManager {
   const metrics = createMetrics();
   const manager = new Manager(deps, {
     dropManagedFields: true,
@@ -37,7 +44,13 @@ export function createControllerManager(deps: ControllerManagerDeps, config: Man
       const access = account === undefined ? undefined : deps.accessOf?.(account);
       const recorder = (component: string) => manager.eventRecorder({ component }, access?.client);
       const reconcilers: Reconciler[] = [];
-      start({ ...shared, ...access, signal, recorder, started: (reconciler) => reconcilers.push(reconciler) });
+      start({
+        ...shared,
+        ...access,
+        signal,
+        recorder,
+        started: (reconciler) => reconcilers.push(reconciler),
+      });
       return reconcilers;
     });
   }

@@ -34,23 +34,31 @@ export interface ManagerConfig {
   /** If they overlap clusterCidrs, they are excluded from allocation to nodes. */
   serviceCidrs: string[];
   /**
-   * The first and the last address for Services of type LoadBalancer, for one IP family or for each. If undefined, an external controller
-   * assigns them.
+   * The first and the last address for Services of type LoadBalancer, for one IP family or for
+   * each. If undefined, an external controller assigns them.
    */
   loadBalancerAddresses?: readonly AddressRange[];
   nodeCidrMaskSizes: Record<IpFamily, number>;
   nodeMonitorPeriodMs: number;
   nodeMonitorGracePeriodMs: number;
   nodeStartupGracePeriodMs: number;
-  /** Number of nodes per second whose pods may be evicted, normally and if most of the cluster is down. */
+  /**
+   * Number of nodes per second whose pods may be evicted, normally and if most of the cluster is
+   * down.
+   */
   nodeEvictionRate: number;
   secondaryNodeEvictionRate: number;
   unhealthyZoneThreshold: number;
   largeClusterSizeThreshold: number;
   terminatedPodGcThreshold: number;
-  /** How long a generated service account token may be unused before it becomes invalid, and then until it is deleted. */
+  /**
+   * How long a generated service account token may be unused before it becomes invalid, and then
+   * until it is deleted.
+   */
   legacyTokenCleanUpPeriodMs: number;
-  /** Key pair for signing certificate requests. If undefined, the signing controller is disabled. */
+  /**
+   * Key pair for signing certificate requests. If undefined, the signing controller is disabled.
+   */
   clusterSigning?: { certPem: string; keyPem: string; durationMs: number };
   /** CA certificate that is published in the ConfigMap kube-root-ca.crt and in token secrets. */
   rootCaPem?: string;

@@ -1,6 +1,13 @@
 import { getTraceparent, type KubeObject } from "@flotilla/api";
 import type { Tracer } from "@flotilla/base";
-import { type ApiClient, type EventRecorder, type InformerFactory, type InformerSync, type PathReader, splitKey } from "@flotilla/client";
+import {
+  type ApiClient,
+  type EventRecorder,
+  type InformerFactory,
+  type InformerSync,
+  type PathReader,
+  splitKey,
+} from "@flotilla/client";
 import { Reconciler, type ReconcilerDeps, type ReconcilerOptions } from "@flotilla/controller";
 import type { ManagerConfig } from "./config.ts";
 
@@ -24,7 +31,8 @@ export interface ControllerContext extends LoopDeps {
 }
 
 /**
- * The subset of the context that one controller uses: LoopDeps plus the named dependencies and settings:
+ * The subset of the context that one controller uses: LoopDeps plus the named dependencies and
+ * settings:
  *
  *   startDeploymentController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">)
  */
@@ -39,34 +47,61 @@ export interface ControllerDefinition {
   /** Upstream's name before version 1.28, which `--controllers` also accepts. */
   alias: string;
   /**
-   * Upstream's name for the service account in kube-system as which the controller acts with `--use-service-account-credentials`.
-   * Without one, it acts as the controller manager itself.
+   * Upstream's name for the service account in kube-system as which the controller acts with
+   * `--use-service-account-credentials`. Without one, it acts as the controller manager itself.
    */
   account?: string;
   start(context: ControllerContext): void;
 }
 
 export interface LoopOptions extends ReconcilerOptions {
-  /** The objects that the keys name. Their reconciliations get spans, which continue the trace of the object's last change. */
-  traces?: { kind: string; lister: { get(name: string, namespace?: string): Pick<KubeObject, "metadata"> | undefined } };
+  /**
+   * The objects that the keys name. Their reconciliations get spans, which continue the trace of
+   * the object's last change.
+   */
+  traces?: {
+    kind: string;
+    lister: { get(name: string, namespace?: string): Pick<KubeObject, "metadata"> | undefined };
+  };
 }
 
-/** Starts a reconciler that works until the manager stops and is included in the controller's health check. */
-export function startReconciler(context: LoopDeps, reads: InformerSync[], options: LoopOptions): Reconciler {
-  const reconciler = new Reconciler(context, { ...options, reads, reconcile: traced(context, options) });
+/**
+ * Starts a reconciler that works until the manager stops and is included in the controller's health
+ * check.
+ */
+export function startReconciler(
+  context: LoopDeps,
+  reads: InformerSync[],
+  options: LoopOptions,
+): Reconciler {
+  const reconciler = new Reconciler(context, {
+    ...options,
+    reads,
+    reconcile: traced(context, options),
+  });
   context.started?.(reconciler);
   reconciler.start(context.signal);
   return reconciler;
 }
 
-function traced({ tracer, clock }: LoopDeps, { traces, reconcile }: LoopOptions): LoopOptions["reconcile"] {
+function traced(
+  { tracer, clock }: LoopDeps,
+  { traces, reconcile }: LoopOptions,
+): LoopOptions["reconcile"] {
   if (!tracer || !traces) return reconcile;
   return (key, signal) => {
     const { name, namespace } = splitKey(key);
     const object = traces.lister.get(name, namespace);
     if (!object) return reconcile(key, signal);
-    const attributes = { "k8s.namespace.name": namespace, [`k8s.${traces.kind.toLowerCase()}.name`]: name };
+    const attributes = {
+      "k8s.namespace.name": namespace,
+      [`k8s.${traces.kind.toLowerCase()}.name`]: name,
+    };
     const options = { parent: getTraceparent(object, clock.now()), attributes };
-    return tracer.run(`reconcile ${traces.kind}`, options, async () => (await reconcile(key, signal)) ?? undefined);
+    return tracer.run(
+      `reconcile ${traces.kind}`,
+      options,
+      async () => (await reconcile(key, signal)) ?? undefined,
+    );
   };
 }

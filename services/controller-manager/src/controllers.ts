@@ -38,25 +38,54 @@ import { startEndpointsController } from "./services/endpoints-controller.ts";
 import { startMirroringController } from "./services/mirroring-controller.ts";
 import { startEndpointSliceController } from "./services/slice-controller.ts";
 import { startStatefulSetController } from "./statefulset/controller.ts";
-import { startAttributesClassProtection, startClaimProtection, startVolumeProtection } from "./storage-protection/controller.ts";
+import {
+  startAttributesClassProtection,
+  startClaimProtection,
+  startVolumeProtection,
+} from "./storage-protection/controller.ts";
 import { startTtlAfterFinishedController } from "./ttl-after-finished/controller.ts";
 import { startPolicyStatusController } from "./validating-admission-policy-status/controller.ts";
 import { startVolumeExpander } from "./volume-expansion/controller.ts";
 
 /** All controllers of the manager, with upstream's names. */
 export const CONTROLLERS: ControllerDefinition[] = [
-  { name: "deployment-controller", alias: "deployment", account: "deployment-controller", start: startDeploymentController },
-  { name: "replicaset-controller", alias: "replicaset", account: "replicaset-controller", start: startReplicaSetController },
-  { name: "daemonset-controller", alias: "daemonset", account: "daemon-set-controller", start: startDaemonSetController },
+  {
+    name: "deployment-controller",
+    alias: "deployment",
+    account: "deployment-controller",
+    start: startDeploymentController,
+  },
+  {
+    name: "replicaset-controller",
+    alias: "replicaset",
+    account: "replicaset-controller",
+    start: startReplicaSetController,
+  },
+  {
+    name: "daemonset-controller",
+    alias: "daemonset",
+    account: "daemon-set-controller",
+    start: startDaemonSetController,
+  },
   {
     name: "replicationcontroller-controller",
     alias: "replicationcontroller",
     account: "replication-controller",
     start: startReplicationController,
   },
-  { name: "statefulset-controller", alias: "statefulset", account: "statefulset-controller", start: startStatefulSetController },
+  {
+    name: "statefulset-controller",
+    alias: "statefulset",
+    account: "statefulset-controller",
+    start: startStatefulSetController,
+  },
   { name: "job-controller", alias: "job", account: "job-controller", start: startJobController },
-  { name: "cronjob-controller", alias: "cronjob", account: "cronjob-controller", start: startCronJobController },
+  {
+    name: "cronjob-controller",
+    alias: "cronjob",
+    account: "cronjob-controller",
+    start: startCronJobController,
+  },
   {
     name: "ttl-after-finished-controller",
     alias: "ttl-after-finished",
@@ -69,20 +98,60 @@ export const CONTROLLERS: ControllerDefinition[] = [
     account: "horizontal-pod-autoscaler",
     start: startAutoscalerController,
   },
-  { name: "disruption-controller", alias: "disruption", account: "disruption-controller", start: startDisruptionController },
-  { name: "endpoints-controller", alias: "endpoint", account: "endpoint-controller", start: startEndpointsController },
-  { name: "endpointslice-controller", alias: "endpointslice", account: "endpointslice-controller", start: startEndpointSliceController },
+  {
+    name: "disruption-controller",
+    alias: "disruption",
+    account: "disruption-controller",
+    start: startDisruptionController,
+  },
+  {
+    name: "endpoints-controller",
+    alias: "endpoint",
+    account: "endpoint-controller",
+    start: startEndpointsController,
+  },
+  {
+    name: "endpointslice-controller",
+    alias: "endpointslice",
+    account: "endpointslice-controller",
+    start: startEndpointSliceController,
+  },
   {
     name: "endpointslice-mirroring-controller",
     alias: "endpointslicemirroring",
     account: "endpointslicemirroring-controller",
     start: startMirroringController,
   },
-  { name: "service-lb-controller", alias: "service", account: "service-controller", start: startServiceLoadBalancerController },
-  { name: "service-cidr-controller", alias: "service-cidr", account: "service-cidrs-controller", start: startServiceCidrController },
-  { name: "namespace-controller", alias: "namespace", account: "namespace-controller", start: startNamespaceController },
-  { name: "garbage-collector-controller", alias: "garbagecollector", account: "generic-garbage-collector", start: startGarbageCollector },
-  { name: "resourcequota-controller", alias: "resourcequota", account: "resourcequota-controller", start: startResourceQuotaController },
+  {
+    name: "service-lb-controller",
+    alias: "service",
+    account: "service-controller",
+    start: startServiceLoadBalancerController,
+  },
+  {
+    name: "service-cidr-controller",
+    alias: "service-cidr",
+    account: "service-cidrs-controller",
+    start: startServiceCidrController,
+  },
+  {
+    name: "namespace-controller",
+    alias: "namespace",
+    account: "namespace-controller",
+    start: startNamespaceController,
+  },
+  {
+    name: "garbage-collector-controller",
+    alias: "garbagecollector",
+    account: "generic-garbage-collector",
+    start: startGarbageCollector,
+  },
+  {
+    name: "resourcequota-controller",
+    alias: "resourcequota",
+    account: "resourcequota-controller",
+    start: startResourceQuotaController,
+  },
   {
     name: "serviceaccount-controller",
     alias: "serviceaccount",
@@ -95,7 +164,11 @@ export const CONTROLLERS: ControllerDefinition[] = [
     account: "root-ca-cert-publisher",
     start: startRootCaPublisher,
   },
-  { name: "serviceaccount-token-controller", alias: "serviceaccount-token", start: startServiceAccountTokenController },
+  {
+    name: "serviceaccount-token-controller",
+    alias: "serviceaccount-token",
+    start: startServiceAccountTokenController,
+  },
   {
     name: "certificatesigningrequest-approving-controller",
     alias: "csrapproving",
@@ -108,25 +181,60 @@ export const CONTROLLERS: ControllerDefinition[] = [
     account: "certificate-controller",
     start: startCsrSigningController,
   },
-  { name: "certificatesigningrequest-cleaner-controller", alias: "csrcleaner", account: "certificate-controller", start: startCsrCleaner },
-  { name: "node-ipam-controller", alias: "nodeipam", account: "node-controller", start: startNodeIpamController },
-  { name: "node-lifecycle-controller", alias: "nodelifecycle", account: "node-controller", start: startNodeLifecycleController },
-  { name: "taint-eviction-controller", alias: "taint-eviction", account: "node-controller", start: startTaintEvictionController },
+  {
+    name: "certificatesigningrequest-cleaner-controller",
+    alias: "csrcleaner",
+    account: "certificate-controller",
+    start: startCsrCleaner,
+  },
+  {
+    name: "node-ipam-controller",
+    alias: "nodeipam",
+    account: "node-controller",
+    start: startNodeIpamController,
+  },
+  {
+    name: "node-lifecycle-controller",
+    alias: "nodelifecycle",
+    account: "node-controller",
+    start: startNodeLifecycleController,
+  },
+  {
+    name: "taint-eviction-controller",
+    alias: "taint-eviction",
+    account: "node-controller",
+    start: startTaintEvictionController,
+  },
   {
     name: "device-taint-eviction-controller",
     alias: "device-taint-eviction",
     account: "device-taint-eviction-controller",
     start: startDeviceTaintEviction,
   },
-  { name: "pod-garbage-collector-controller", alias: "podgc", account: "pod-garbage-collector", start: startPodGarbageCollector },
+  {
+    name: "pod-garbage-collector-controller",
+    alias: "podgc",
+    account: "pod-garbage-collector",
+    start: startPodGarbageCollector,
+  },
   {
     name: "clusterrole-aggregation-controller",
     alias: "clusterrole-aggregation",
     account: "clusterrole-aggregation-controller",
     start: startClusterRoleAggregation,
   },
-  { name: "bootstrap-signer-controller", alias: "bootstrapsigner", account: "bootstrap-signer", start: startBootstrapSigner },
-  { name: "token-cleaner-controller", alias: "tokencleaner", account: "token-cleaner", start: startTokenCleaner },
+  {
+    name: "bootstrap-signer-controller",
+    alias: "bootstrapsigner",
+    account: "bootstrap-signer",
+    start: startBootstrapSigner,
+  },
+  {
+    name: "token-cleaner-controller",
+    alias: "tokencleaner",
+    account: "token-cleaner",
+    start: startTokenCleaner,
+  },
   {
     name: "legacy-serviceaccount-token-cleaner-controller",
     alias: "legacy-service-account-token-cleaner",
@@ -187,7 +295,12 @@ export const CONTROLLERS: ControllerDefinition[] = [
     account: "local-volume-provisioner",
     start: startLocalVolumeProvisioner,
   },
-  { name: "ingress-activation-controller", alias: "ingress-activation", account: "ingress-activation", start: startIngressActivation },
+  {
+    name: "ingress-activation-controller",
+    alias: "ingress-activation",
+    account: "ingress-activation",
+    start: startIngressActivation,
+  },
   { name: "ttl-controller", alias: "ttl", account: "ttl-controller", start: startTtlController },
   {
     name: "validatingadmissionpolicy-status-controller",
@@ -198,16 +311,21 @@ export const CONTROLLERS: ControllerDefinition[] = [
 ];
 
 /**
- * Returns the controllers that `--controllers` selects: "*" stands for all, "foo" adds one, and "-foo" removes one.
+ * Returns the controllers that `--controllers` selects: "*" stands for all, "foo" adds one, and
+ * "-foo" removes one.
  * @throws Error if a name is unknown
  */
-export function selectControllers(desired: string[], all: ControllerDefinition[] = CONTROLLERS): ControllerDefinition[] {
+export function selectControllers(
+  desired: string[],
+  all: ControllerDefinition[] = CONTROLLERS,
+): ControllerDefinition[] {
   for (const name of desired) {
     const bare = name.replace(/^-/, "");
     if (bare !== "*" && !all.some((c) => c.name === bare || c.alias === bare)) {
       throw new Error(`"${name}" is not in the list of known controllers`);
     }
   }
-  const names = (c: ControllerDefinition, prefix = "") => desired.includes(prefix + c.name) || desired.includes(prefix + c.alias);
+  const names = (c: ControllerDefinition, prefix = "") =>
+    desired.includes(prefix + c.name) || desired.includes(prefix + c.alias);
   return all.filter((c) => !names(c, "-") && (names(c) || desired.includes("*")));
 }

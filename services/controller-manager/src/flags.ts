@@ -11,13 +11,30 @@ export const FLAGS = {
   "requestheader-client-ca-file": {
     type: "string",
     default: "",
-    fixed: "front proxy authentication is not supported: clients present their own certificates or tokens",
+    fixed:
+      "front proxy authentication is not supported: clients present their own certificates or tokens",
     help: "CA bundle for front proxies (unsupported)",
   },
-  "cluster-name": { type: "string", default: "kubernetes", help: "cluster name for cloud providers (unused)" },
-  "bind-address": { type: "string", default: "0.0.0.0", help: "IP address on which to serve HTTPS" },
-  "secure-port": { type: "int", default: 10257, help: "HTTPS port for /healthz and /metrics; 0 disables it" },
-  "tls-cert-file": { type: "string", default: "", help: "serving certificate; if empty, one is generated at startup" },
+  "cluster-name": {
+    type: "string",
+    default: "kubernetes",
+    help: "cluster name for cloud providers (unused)",
+  },
+  "bind-address": {
+    type: "string",
+    default: "0.0.0.0",
+    help: "IP address on which to serve HTTPS",
+  },
+  "secure-port": {
+    type: "int",
+    default: 10257,
+    help: "HTTPS port for /healthz and /metrics; 0 disables it",
+  },
+  "tls-cert-file": {
+    type: "string",
+    default: "",
+    help: "serving certificate; if empty, one is generated at startup",
+  },
   "tls-private-key-file": { type: "string", default: "", help: "private key for --tls-cert-file" },
   controllers: { type: "list", default: ["*"], help: "controllers to run: *, foo, -foo" },
   "use-service-account-credentials": {
@@ -25,27 +42,67 @@ export const FLAGS = {
     default: false,
     help: "each controller acts as its own service account in kube-system, with the role system:controller:…; otherwise all act as the user of --kubeconfig, who then needs all of their permissions",
   },
-  "allocate-node-cidrs": { type: "bool", default: false, help: "allocate a pod CIDR from --cluster-cidr to each node" },
-  "cluster-cidr": { type: "list", default: [], help: "CIDR for pods; in dual-stack clusters one of each IP family" },
+  "allocate-node-cidrs": {
+    type: "bool",
+    default: false,
+    help: "allocate a pod CIDR from --cluster-cidr to each node",
+  },
+  "cluster-cidr": {
+    type: "list",
+    default: [],
+    help: "CIDR for pods; in dual-stack clusters one of each IP family",
+  },
   "node-cidr-mask-size": {
     type: "int",
     default: 0,
     help: "mask size of a node's pod CIDR in single-stack clusters; default 24, or 64 for IPv6",
   },
-  "node-cidr-mask-size-ipv4": { type: "int", default: 0, help: "mask size of a node's IPv4 pod CIDR; default 24" },
-  "node-cidr-mask-size-ipv6": { type: "int", default: 0, help: "mask size of a node's IPv6 pod CIDR; default 64" },
-  "service-cluster-ip-range": { type: "list", default: [], help: "CIDR for Services; never allocated to nodes" },
+  "node-cidr-mask-size-ipv4": {
+    type: "int",
+    default: 0,
+    help: "mask size of a node's IPv4 pod CIDR; default 24",
+  },
+  "node-cidr-mask-size-ipv6": {
+    type: "int",
+    default: 0,
+    help: "mask size of a node's IPv6 pod CIDR; default 64",
+  },
+  "service-cluster-ip-range": {
+    type: "list",
+    default: [],
+    help: "CIDR for Services; never allocated to nodes",
+  },
   "load-balancer-addresses": {
     type: "string",
     default: "",
     help: "addresses for services of type LoadBalancer, such as 172.30.0.200-172.30.0.250, or a range of each IP family; if empty, an external controller must assign them",
   },
-  "cluster-signing-cert-file": { type: "string", default: "", help: "CA certificate that signs certificate requests" },
-  "cluster-signing-key-file": { type: "string", default: "", help: "private key for --cluster-signing-cert-file" },
-  "cluster-signing-duration": { type: "duration", default: 365 * 24 * 3_600_000, help: "longest validity of signed certificates" },
+  "cluster-signing-cert-file": {
+    type: "string",
+    default: "",
+    help: "CA certificate that signs certificate requests",
+  },
+  "cluster-signing-key-file": {
+    type: "string",
+    default: "",
+    help: "private key for --cluster-signing-cert-file",
+  },
+  "cluster-signing-duration": {
+    type: "duration",
+    default: 365 * 24 * 3_600_000,
+    help: "longest validity of signed certificates",
+  },
   "root-ca-file": { type: "string", default: "", help: "CA published to pods as kube-root-ca.crt" },
-  "service-account-private-key-file": { type: "string", default: "", help: "signs service account token secrets" },
-  "node-monitor-period": { type: "duration", default: defaultConfig.nodeMonitorPeriodMs, help: "interval between node health checks" },
+  "service-account-private-key-file": {
+    type: "string",
+    default: "",
+    help: "signs service account token secrets",
+  },
+  "node-monitor-period": {
+    type: "duration",
+    default: defaultConfig.nodeMonitorPeriodMs,
+    help: "interval between node health checks",
+  },
   "node-monitor-grace-period": {
     type: "duration",
     default: defaultConfig.nodeMonitorGracePeriodMs,
@@ -56,7 +113,11 @@ export const FLAGS = {
     default: defaultConfig.nodeStartupGracePeriodMs,
     help: "how long a starting node may be unresponsive before it is marked unhealthy",
   },
-  "node-eviction-rate": { type: "float", default: defaultConfig.nodeEvictionRate, help: "nodes per second whose pods are evicted" },
+  "node-eviction-rate": {
+    type: "float",
+    default: defaultConfig.nodeEvictionRate,
+    help: "nodes per second whose pods are evicted",
+  },
   "secondary-node-eviction-rate": {
     type: "float",
     default: defaultConfig.secondaryNodeEvictionRate,
@@ -85,12 +146,28 @@ export const FLAGS = {
   "concurrent-deployment-syncs": { type: "int", default: 5, help: "number of Deployment workers" },
   "concurrent-replicaset-syncs": { type: "int", default: 5, help: "number of ReplicaSet workers" },
   "concurrent-daemonset-syncs": { type: "int", default: 2, help: "number of DaemonSet workers" },
-  "concurrent-statefulset-syncs": { type: "int", default: 5, help: "number of StatefulSet workers" },
-  "concurrent-rc-syncs": { type: "int", default: 5, help: "number of ReplicationController workers" },
+  "concurrent-statefulset-syncs": {
+    type: "int",
+    default: 5,
+    help: "number of StatefulSet workers",
+  },
+  "concurrent-rc-syncs": {
+    type: "int",
+    default: 5,
+    help: "number of ReplicationController workers",
+  },
   "concurrent-job-syncs": { type: "int", default: 5, help: "number of Job workers" },
   "concurrent-cron-job-syncs": { type: "int", default: 5, help: "number of CronJob workers" },
-  "concurrent-ttl-after-finished-syncs": { type: "int", default: 5, help: "number of TTL-after-finished workers" },
-  "concurrent-horizontal-pod-autoscaler-syncs": { type: "int", default: 5, help: "number of HorizontalPodAutoscaler workers" },
+  "concurrent-ttl-after-finished-syncs": {
+    type: "int",
+    default: 5,
+    help: "number of TTL-after-finished workers",
+  },
+  "concurrent-horizontal-pod-autoscaler-syncs": {
+    type: "int",
+    default: 5,
+    help: "number of HorizontalPodAutoscaler workers",
+  },
   "horizontal-pod-autoscaler-sync-period": {
     type: "duration",
     default: defaultConfig.horizontalPodAutoscaler.syncPeriodMs,
@@ -117,7 +194,11 @@ export const FLAGS = {
     help: "period after pod start during which readiness changes count as initial readiness",
   },
   "concurrent-endpoint-syncs": { type: "int", default: 5, help: "number of Endpoints workers" },
-  "concurrent-service-endpoint-syncs": { type: "int", default: 5, help: "number of EndpointSlice workers" },
+  "concurrent-service-endpoint-syncs": {
+    type: "int",
+    default: 5,
+    help: "number of EndpointSlice workers",
+  },
   "concurrent-namespace-syncs": { type: "int", default: 10, help: "number of namespace workers" },
   "concurrent-gc-syncs": { type: "int", default: 20, help: "number of garbage collector workers" },
   ...leaderElectionFlags("kube-controller-manager"),
@@ -126,7 +207,10 @@ export const FLAGS = {
 export type ManagerFlags = Flags<typeof FLAGS>;
 
 /** Converts the flags into the configuration. Files are only read once, here. */
-export function buildManagerConfig(flags: ManagerFlags, readFile: (path: string) => string): ManagerConfig {
+export function buildManagerConfig(
+  flags: ManagerFlags,
+  readFile: (path: string) => string,
+): ManagerConfig {
   const file = (path: string) => (path === "" ? undefined : readFile(path));
   const certPem = file(flags["cluster-signing-cert-file"]);
   const keyPem = file(flags["cluster-signing-key-file"]);
@@ -157,7 +241,9 @@ export function buildManagerConfig(flags: ManagerFlags, readFile: (path: string)
     allocateNodeCidrs: flags["allocate-node-cidrs"],
     clusterCidrs: validateCidrs("cluster-cidr", flags["cluster-cidr"]),
     serviceCidrs: validateCidrs("service-cluster-ip-range", flags["service-cluster-ip-range"]),
-    ...(flags["load-balancer-addresses"] ? { loadBalancerAddresses: parseAddressRanges(flags["load-balancer-addresses"]) } : {}),
+    ...(flags["load-balancer-addresses"]
+      ? { loadBalancerAddresses: parseAddressRanges(flags["load-balancer-addresses"]) }
+      : {}),
     nodeCidrMaskSizes: maskSizes(flags),
     nodeMonitorPeriodMs: flags["node-monitor-period"],
     nodeMonitorGracePeriodMs: flags["node-monitor-grace-period"],
@@ -171,7 +257,9 @@ export function buildManagerConfig(flags: ManagerFlags, readFile: (path: string)
       "legacy-service-account-token-clean-up-period",
       flags["legacy-service-account-token-clean-up-period"],
     ),
-    ...(certPem && keyPem ? { clusterSigning: { certPem, keyPem, durationMs: flags["cluster-signing-duration"] } } : {}),
+    ...(certPem && keyPem
+      ? { clusterSigning: { certPem, keyPem, durationMs: flags["cluster-signing-duration"] } }
+      : {}),
     rootCaPem: file(flags["root-ca-file"]),
     serviceAccountKeyPem: file(flags["service-account-private-key-file"]),
   };
@@ -187,15 +275,23 @@ function validateCidrs(flag: string, cidrs: string[]): string[] {
   const wrong = cidrs.find((cidr) => !parseCidr(cidr));
   if (wrong !== undefined) throw new FlagError(`--${flag}: invalid CIDR address: ${wrong}`);
   if (new Set(cidrs.map(getIpFamily)).size < cidrs.length)
-    throw new FlagError(`--${flag}: expected one CIDR, or one of each IP family, but got ${cidrs.join(",")}`);
+    throw new FlagError(
+      `--${flag}: expected one CIDR, or one of each IP family, but got ${cidrs.join(",")}`,
+    );
   return cidrs;
 }
 
-/** @throws FlagError with upstream's message if the size for one IP family is given to a dual-stack cluster */
+/**
+ * @throws FlagError with upstream's message if the size for one IP family is given to a dual-stack
+ *   cluster
+ */
 function maskSizes(flags: ManagerFlags): Record<IpFamily, number> {
   const all = flags["node-cidr-mask-size"];
   if (all && flags["cluster-cidr"].length > 1)
     throw new FlagError("usage of --node-cidr-mask-size is not allowed with dual-stack clusters");
   const { IPv4, IPv6 } = defaultConfig.nodeCidrMaskSizes;
-  return { IPv4: all || flags["node-cidr-mask-size-ipv4"] || IPv4, IPv6: all || flags["node-cidr-mask-size-ipv6"] || IPv6 };
+  return {
+    IPv4: all || flags["node-cidr-mask-size-ipv4"] || IPv4,
+    IPv6: all || flags["node-cidr-mask-size-ipv6"] || IPv6,
+  };
 }

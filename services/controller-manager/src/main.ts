@@ -10,7 +10,15 @@ import {
   loadKubeconfig,
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
-import { type BaseDeps, type Component, eventLoopCheck, type Flags, type MainDeps, runMain, serveSecure } from "@flotilla/process";
+import {
+  type BaseDeps,
+  type Component,
+  eventLoopCheck,
+  type Flags,
+  type MainDeps,
+  runMain,
+  serveSecure,
+} from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
 import { startTraced } from "@flotilla/tracing";
@@ -24,17 +32,25 @@ await runMain(
   "kube-controller-manager",
   "Runs the controllers that reconcile the cluster's actual state with its desired state.",
   FLAGS,
-  (flags, deps) => startTraced(deps, { name: "kube-controller-manager" }, readTracingFile(flags), (deps) => start(flags, deps)),
+  (flags, deps) =>
+    startTraced(deps, { name: "kube-controller-manager" }, readTracingFile(flags), (deps) =>
+      start(flags, deps),
+    ),
 );
 
 async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
-  const access = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-controller-manager" };
+  const access = {
+    ...loadKubeconfig(flags.kubeconfig, readFile),
+    userAgent: "kube-controller-manager",
+  };
   const clientMetrics = new RestClientMetrics();
   const clientDeps = { ...deps, readFile, clientMetrics };
   const client = createClient(clientDeps, access);
   const reader = createPathReader(clientDeps, access);
   const separate = flags["use-service-account-credentials"];
-  const accounts = separate ? createAccountClients(clientDeps, access, "kube-system", client) : undefined;
+  const accounts = separate
+    ? createAccountClients(clientDeps, access, "kube-system", client)
+    : undefined;
   const { manager, registry } = createControllerManager(
     { ...deps, client, readPath: reader.read, accessOf: accounts?.of },
     buildManagerConfig(flags, readFile),
@@ -42,7 +58,10 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   clientMetrics.register(registry);
   registerBuildInfo(registry);
   const port = flags["secure-port"];
-  const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
+  const pair =
+    port === 0
+      ? undefined
+      : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
   const eventLoop = eventLoopCheck(deps.clock);
   const checks = () => [eventLoop, ...manager.checks()];
   const auth = connectDelegatedAuth(clientDeps, flags, "kube-controller-manager");

@@ -4,7 +4,11 @@ import { registerWorkQueueMetrics } from "@flotilla/process/work-queue-metrics.t
 import { Counter, Gauge, Registry } from "prom-client";
 
 /** Creates the metrics, with upstream's names for work queues and one counter of results. */
-export function createMetrics(): { registry: Registry; reconcilers: ReconcilerMetrics; leader: (isLeader: boolean) => void } {
+export function createMetrics(): {
+  registry: Registry;
+  reconcilers: ReconcilerMetrics;
+  leader: (isLeader: boolean) => void;
+} {
   const registry = new Registry();
   const registers = [registry];
   registerProcessMetrics(registry);
@@ -20,7 +24,12 @@ export function createMetrics(): { registry: Registry; reconcilers: ReconcilerMe
     labelNames: ["name"],
     registers,
   });
-  const leading = new Gauge({ name: "leader_election_master_status", help: "1 while this process leads", labelNames: ["name"], registers });
+  const leading = new Gauge({
+    name: "leader_election_master_status",
+    help: "1 while this process leads",
+    labelNames: ["name"],
+    registers,
+  });
   return {
     registry,
     reconcilers: {

@@ -30,7 +30,8 @@ export interface Dns {
   ready(): boolean;
   synced(): Promise<void>;
   /**
-   * Applies a Corefile, or the default one if undefined. Returns the unsupported directives. @throws CorefileError
+   * Applies a Corefile, or the default one if undefined. Returns the unsupported directives.
+   * @throws CorefileError
    * @param files contents of other files that it may reference, by base name
    */
   configure(corefile: string | undefined, files?: Readonly<Record<string, string>>): string[];
@@ -51,7 +52,11 @@ const defaultCorefile = ({ domain, ttlSeconds }: DnsConfig): string => `
 
 export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
   const { namespaces, services, slices } = deps.informers;
-  const all = [namespaces, services, slices] as { synced(): Promise<void>; hasSynced(): boolean; subscribe: unknown }[];
+  const all = [namespaces, services, slices] as {
+    synced(): Promise<void>;
+    hasSynced(): boolean;
+    subscribe: unknown;
+  }[];
   let serial = Math.floor(deps.clock.now() / 1000);
   const changed = () => {
     serial = Math.floor(deps.clock.now() / 1000);
@@ -65,7 +70,9 @@ export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
     const readFile = (path: string) => files[basename(path)] ?? deps.readFile(path);
     const context = { readFile, systemServers: config.upstreams };
     const { servers, unsupported } = readCorefile(corefile ?? defaultCorefile(config), context);
-    blocks = servers.map((settings) => new ServerBlock({ ...deps, cluster, serial: () => serial }, settings));
+    blocks = servers.map(
+      (settings) => new ServerBlock({ ...deps, cluster, serial: () => serial }, settings),
+    );
     return unsupported;
   };
   configure(undefined);

@@ -15,7 +15,8 @@ export interface CacheSizes {
 }
 
 /** Whether a reply is negative: the name doesn't exist, or has no records of the type. */
-export const isDenial = (reply: Buffer): boolean => (reply.readUInt8(3) & 15) === 3 || reply.readUInt16BE(6) === 0;
+export const isDenial = (reply: Buffer): boolean =>
+  (reply.readUInt8(3) & 15) === 3 || reply.readUInt16BE(6) === 0;
 
 /** Caches upstream replies. When it is full, the oldest entry is evicted. */
 export class ReplyCache {
@@ -45,7 +46,9 @@ export class ReplyCache {
     }
     const reply = Buffer.from(entry.reply);
     const ageSeconds = Math.floor((nowMs - entry.sinceMs) / 1000);
-    if (ageSeconds > 0) for (const at of entry.ttls) reply.writeUInt32BE(Math.max(0, reply.readUInt32BE(at) - ageSeconds), at);
+    if (ageSeconds > 0)
+      for (const at of entry.ttls)
+        reply.writeUInt32BE(Math.max(0, reply.readUInt32BE(at) - ageSeconds), at);
     return reply;
   }
 
@@ -53,7 +56,12 @@ export class ReplyCache {
     if (ttlMs <= 0) return;
     this.entries.delete(key);
     const nowMs = this.clock.monotonic();
-    this.entries.set(key, { reply, ttls: ttlOffsets(reply), sinceMs: nowMs, untilMs: nowMs + ttlMs });
+    this.entries.set(key, {
+      reply,
+      ttls: ttlOffsets(reply),
+      sinceMs: nowMs,
+      untilMs: nowMs + ttlMs,
+    });
     if (this.entries.size > this.limit) deleteOldest(this.entries);
   }
 }
@@ -64,7 +72,8 @@ const OPT = 41; // its TTL field contains flags
 function ttlOffsets(message: Buffer): number[] {
   let at = 12;
   const skipName = () => {
-    while (message.readUInt8(at) > 0 && message.readUInt8(at) < 0xc0) at += message.readUInt8(at) + 1;
+    while (message.readUInt8(at) > 0 && message.readUInt8(at) < 0xc0)
+      at += message.readUInt8(at) + 1;
     at += message.readUInt8(at) >= 0xc0 ? 2 : 1;
   };
   for (let i = message.readUInt16BE(4); i > 0; i--) {
@@ -72,7 +81,11 @@ function ttlOffsets(message: Buffer): number[] {
     at += 4;
   }
   const offsets: number[] = [];
-  for (let i = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10); i > 0; i--) {
+  for (
+    let i = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10);
+    i > 0;
+    i--
+  ) {
     skipName();
     if (message.readUInt16BE(at) !== OPT) offsets.push(at + 4);
     at += 10 + message.readUInt16BE(at + 8);

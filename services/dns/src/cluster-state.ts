@@ -1,9 +1,15 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
 
-/** An endpoint address of a Service, with its own hostname. Queries for headless Services are answered from these. */
+/**
+ * An endpoint address of a Service, with its own hostname. Queries for headless Services are
+ * answered from these.
+ */
 export interface Endpoint {
   ip: string;
-  /** The label in front of the service's name: the pod's hostname, or its address written with dashes if it has none. */
+  /**
+   * The label in front of the service's name: the pod's hostname, or its address written with
+   * dashes if it has none.
+   */
   hostname: string;
   ports: { name: string; protocol: string; port: number }[];
 }
@@ -14,7 +20,10 @@ export interface ClusterState {
   service(namespace: string, name: string): Service | undefined;
   /** The derived Service for an imported multicluster Service of this name. */
   importedService(namespace: string, name: string): Service | undefined;
-  /** The ready endpoints of a service. With publishNotReadyAddresses the slices mark all endpoints as ready. */
+  /**
+   * The ready endpoints of a service. With publishNotReadyAddresses the slices mark all endpoints
+   * as ready.
+   */
   endpoints(namespace: string, service: string): Endpoint[];
   servicesByIP(ip: string): Service[];
   endpointsByIP(ip: string): { namespace: string; service: string; endpoint: Endpoint }[];
@@ -24,13 +33,22 @@ export function getEndpoints(slices: readonly EndpointSlice[]): Endpoint[] {
   const byAddress = new Map<string, Endpoint>();
   for (const slice of slices) {
     if (slice.addressType === "FQDN") continue;
-    const ports = (slice.ports ?? []).map((p) => ({ name: p.name ?? "", protocol: p.protocol ?? "TCP", port: p.port ?? 0 }));
+    const ports = (slice.ports ?? []).map((p) => ({
+      name: p.name ?? "",
+      protocol: p.protocol ?? "TCP",
+      port: p.port ?? 0,
+    }));
     for (const endpoint of slice.endpoints ?? []) {
       if (endpoint.conditions?.ready === false) continue;
       for (const ip of endpoint.addresses) {
         const known = byAddress.get(ip);
         if (known) addPorts(known, ports);
-        else byAddress.set(ip, { ip, hostname: endpoint.hostname || toDashedIp(ip), ports: [...ports] });
+        else
+          byAddress.set(ip, {
+            ip,
+            hostname: endpoint.hostname || toDashedIp(ip),
+            ports: [...ports],
+          });
       }
     }
   }
@@ -39,7 +57,12 @@ export function getEndpoints(slices: readonly EndpointSlice[]): Endpoint[] {
 
 function addPorts(endpoint: Endpoint, ports: Endpoint["ports"]): void {
   for (const p of ports) {
-    if (!endpoint.ports.some((q) => q.name === p.name && q.protocol === p.protocol && q.port === p.port)) endpoint.ports.push(p);
+    if (
+      !endpoint.ports.some(
+        (q) => q.name === p.name && q.protocol === p.protocol && q.port === p.port,
+      )
+    )
+      endpoint.ports.push(p);
   }
 }
 

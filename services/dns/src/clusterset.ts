@@ -6,12 +6,20 @@ import { answerZone, type ZoneConfig } from "./zone.ts";
 const DOMAIN = "clusterset.local";
 
 /**
- * Resolves names such as web.default.svc.clusterset.local to the address of the derived Service behind the import. Returns undefined for
- * all other names.
+ * Resolves names such as web.default.svc.clusterset.local to the address of the derived Service
+ * behind the import. Returns undefined for all other names.
  */
-export function answerClusterSet(question: Question, cluster: ClusterState, config: ZoneConfig): Answer | undefined {
+export function answerClusterSet(
+  question: Question,
+  cluster: ClusterState,
+  config: ZoneConfig,
+): Answer | undefined {
   const name = question.name.toLowerCase().replace(/\.$/, "");
   if (name !== DOMAIN && !name.endsWith(`.${DOMAIN}`)) return undefined;
-  const imported: ClusterState = { ...cluster, service: cluster.importedService, endpoints: () => [] };
+  const imported: ClusterState = {
+    ...cluster,
+    service: cluster.importedService,
+    endpoints: () => [],
+  };
   return answerZone(question, imported, { ...config, domain: DOMAIN, pods: false });
 }

@@ -29,14 +29,25 @@ const RECORDS: Record[] = [
 ];
 
 function queryFor(name: string) {
-  const query = decodeQuery(packet.encode({ type: "query", id: 9, flags: packet.RECURSION_DESIRED, questions: [{ type: "A", name }] }));
+  const query = decodeQuery(
+    packet.encode({
+      type: "query",
+      id: 9,
+      flags: packet.RECURSION_DESIRED,
+      questions: [{ type: "A", name }],
+    }),
+  );
   assert.ok(query && "question" in query);
   return query;
 }
 
 test("an independent decoder reads back what is written", () => {
   const query = queryFor("Web.d.svc.cluster.local");
-  const reply = encodeReply(query, { rcode: "NOERROR", authoritative: true, answers: RECORDS, authorities: [], additionals: [] }, 65_535);
+  const reply = encodeReply(
+    query,
+    { rcode: "NOERROR", authoritative: true, answers: RECORDS, authorities: [], additionals: [] },
+    65_535,
+  );
   const decoded = packet.decode(reply) as DecodedPacket & { flag_aa: boolean };
   assert.equal(decoded.id, 9);
   assert.equal(decoded.questions![0]!.name, "Web.d.svc.cluster.local");
@@ -47,9 +58,16 @@ test("an independent decoder reads back what is written", () => {
 
 test("repeated names are compressed to two bytes", () => {
   const name = "many.default.svc.cluster.local";
-  const answers = Array.from({ length: 28 }, (_, i): Record => ({ type: "A", name, ttl: 30, data: `10.244.1.${i}` }));
+  const answers = Array.from(
+    { length: 28 },
+    (_, i): Record => ({ type: "A", name, ttl: 30, data: `10.244.1.${i}` }),
+  );
   const query = queryFor(name);
-  const reply = encodeReply(query, { rcode: "NOERROR", authoritative: true, answers, authorities: [], additionals: [] }, 512);
+  const reply = encodeReply(
+    query,
+    { rcode: "NOERROR", authoritative: true, answers, authorities: [], additionals: [] },
+    512,
+  );
   assert.equal(reply.length, 12 + name.length + 2 + 4 + 28 * 16);
   assert.equal(packet.decode(reply).answers!.length, 28);
 });

@@ -2,21 +2,43 @@ import { ipToBytes, parseIp } from "@flotilla/base";
 import type { Record } from "./records.ts";
 
 /** Codes of the supported record types (IANA DNS parameters). */
-const TYPES: { [type in Record["type"]]: number } = { A: 1, NS: 2, CNAME: 5, SOA: 6, PTR: 12, TXT: 16, AAAA: 28, SRV: 33 };
+const TYPES: { [type in Record["type"]]: number } = {
+  A: 1,
+  NS: 2,
+  CNAME: 5,
+  SOA: 6,
+  PTR: 12,
+  TXT: 16,
+  AAAA: 28,
+  SRV: 33,
+};
 const CLASS_IN = 1;
 const POINTER_LIMIT = 0x4000;
 
 export interface Message {
   id: number;
   flags: number;
-  /** The question's bytes exactly as they were received. Some clients check that upper and lower case come back unchanged. */
+  /**
+   * The question's bytes exactly as they were received. Some clients check that upper and lower
+   * case come back unchanged.
+   */
   question: Buffer;
-  sections: [answers: readonly Record[], authorities: readonly Record[], additionals: readonly Record[]];
-  /** UDP payload size for the OPT record. Undefined if the query had no OPT record, in which case the response must have none. */
+  sections: [
+    answers: readonly Record[],
+    authorities: readonly Record[],
+    additionals: readonly Record[],
+  ];
+  /**
+   * UDP payload size for the OPT record. Undefined if the query had no OPT record, in which case
+   * the response must have none.
+   */
   ednsSizeBytes: number | undefined;
 }
 
-/** Encodes a whole message. Names are compressed (RFC 1035 section 4.1.4), so that more records fit into a datagram. */
+/**
+ * Encodes a whole message. Names are compressed (RFC 1035 section 4.1.4), so that more records fit
+ * into a datagram.
+ */
 export function encodeMessage(message: Message): Buffer {
   const writer = new Writer();
   const { sections, ednsSizeBytes } = message;
@@ -39,7 +61,9 @@ export function encodeMessage(message: Message): Buffer {
 class Writer {
   private buffer = Buffer.allocUnsafe(1024);
   private at = 0;
-  /** Offset at which each name begins that has been written so far. Later occurrences point to it. */
+  /**
+   * Offset at which each name begins that has been written so far. Later occurrences point to it.
+   */
   private readonly names = new Map<string, number>();
 
   done(): Buffer {
@@ -124,7 +148,8 @@ class Writer {
         this.bytes(Buffer.from(record.data, "latin1").subarray(0, 255));
         break;
       case "SRV":
-        for (const value of [record.data.priority, record.data.weight, record.data.port]) this.u16(value);
+        for (const value of [record.data.priority, record.data.weight, record.data.port])
+          this.u16(value);
         this.name(record.data.target, false); // RFC 2782
         break;
       case "SOA": {
@@ -153,7 +178,10 @@ function ipv6Bytes(text: string): number[] {
   return ip ? [...ipToBytes(ip)] : [];
 }
 
-/** Returns the bytes of a query's only question, or undefined if it is malformed or has a compressed name. */
+/**
+ * Returns the bytes of a query's only question, or undefined if it is malformed or has a compressed
+ * name.
+ */
 export function questionBytes(query: Buffer): Buffer | undefined {
   let at = 12;
   while (at < query.length && query[at] !== 0) {

@@ -5,7 +5,9 @@ import type { DnsMetrics } from "./metrics.ts";
 import type { Exchange, Transport } from "./upstream.ts";
 
 const CACHE_ENTRIES = 10_000;
-/** A query and its reply are only cached up to this size together, so the cache holds 40 MB at most. */
+/**
+ * A query and its reply are only cached up to this size together, so the cache holds 40 MB at most.
+ */
 const MAX_CACHE_ENTRY_BYTES = 4_096;
 /** Total timeout for a query across all upstreams, as in CoreDNS's forward plugin. */
 const QUERY_TIMEOUT_MS = 5_000;
@@ -57,8 +59,15 @@ export class Forwarder {
     return this.cache.sizes();
   }
 
-  /** Resolves to the upstream's reply, unchanged except for its ID, or to undefined if no upstream responded. */
-  async forward(query: Buffer, transport: Transport, answeredBy: AnsweredBy = { plugin: "" }): Promise<Buffer | undefined> {
+  /**
+   * Resolves to the upstream's reply, unchanged except for its ID, or to undefined if no upstream
+   * responded.
+   */
+  async forward(
+    query: Buffer,
+    transport: Transport,
+    answeredBy: AnsweredBy = { plugin: "" },
+  ): Promise<Buffer | undefined> {
     const key = `${transport} ${query.toString("latin1", 2)}`;
     const cached = this.cache.get(key);
     const { cache } = this.deps.metrics;
@@ -69,7 +78,8 @@ export class Forwarder {
     }
     answeredBy.plugin = "forward";
     cache.miss();
-    if (this.options.servers.length === 0 || this.pending >= this.options.maxConcurrent) return undefined;
+    if (this.options.servers.length === 0 || this.pending >= this.options.maxConcurrent)
+      return undefined;
     this.pending++;
     try {
       const reply = await this.queryUpstreams(query, this.options.forceTcp ? "tcp" : transport);
@@ -93,15 +103,26 @@ export class Forwarder {
     // A random ID per query makes replies hard to spoof.
     const sent = Buffer.from(query);
     sent.writeUInt16BE(randomInt(this.deps.random, 65_536), 0);
-    if (this.options.servers.every((server) => this.isUnhealthy(server))) this.deps.metrics.allUnhealthy.inc();
+    if (this.options.servers.every((server) => this.isUnhealthy(server)))
+      this.deps.metrics.allUnhealthy.inc();
     for (let round = 0; round < 2; round++) {
       for (const server of this.order()) {
         const leftMs = deadlineMs - this.deps.clock.monotonic();
         if (leftMs <= 0) return undefined;
         const startMs = this.deps.clock.monotonic();
         try {
-          const reply = await this.deps.exchange(server, sent, transport, leftMs, this.options.tlsName);
-          this.deps.metrics.forwarded(server, rcodeOf(reply), (this.deps.clock.monotonic() - startMs) / 1000);
+          const reply = await this.deps.exchange(
+            server,
+            sent,
+            transport,
+            leftMs,
+            this.options.tlsName,
+          );
+          this.deps.metrics.forwarded(
+            server,
+            rcodeOf(reply),
+            (this.deps.clock.monotonic() - startMs) / 1000,
+          );
           this.unhealthyUntil.delete(server);
           return reply;
         } catch (error) {
@@ -121,8 +142,14 @@ export class Forwarder {
     const unhealthy = (server: string) => Number(this.isUnhealthy(server));
     const { servers, policy } = this.options;
     const first =
-      policy === "sequential" ? 0 : policy === "random" ? randomInt(this.deps.random, servers.length) : this.nextIndex++ % servers.length;
-    return [...servers.slice(first), ...servers.slice(0, first)].sort((a, b) => unhealthy(a) - unhealthy(b));
+      policy === "sequential"
+        ? 0
+        : policy === "random"
+          ? randomInt(this.deps.random, servers.length)
+          : this.nextIndex++ % servers.length;
+    return [...servers.slice(first), ...servers.slice(0, first)].sort(
+      (a, b) => unhealthy(a) - unhealthy(b),
+    );
   }
 }
 
@@ -133,15 +160,19 @@ function withId(reply: Buffer, query: Buffer): Buffer {
 }
 
 const rcodeOf = (reply: Buffer): string =>
-  ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"][reply.readUInt8(3) & 15] ?? "other";
+  ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"][reply.readUInt8(3) & 15] ??
+  "other";
 
 /**
- * How long a reply may be cached: its smallest TTL, or the SOA minimum for negative answers (RFC 2308). Errors and truncated replies aren't
- * cached.
+ * How long a reply may be cached: its smallest TTL, or the SOA minimum for negative answers (RFC
+ * 2308). Errors and truncated replies aren't cached.
  */
 function ttlOfMs(reply: Buffer): number {
   try {
-    const message = packet.decode(reply) as packet.DecodedPacket & { rcode?: string; flag_tc?: boolean };
+    const message = packet.decode(reply) as packet.DecodedPacket & {
+      rcode?: string;
+      flag_tc?: boolean;
+    };
     if (message.flag_tc || (message.rcode !== "NOERROR" && message.rcode !== "NXDOMAIN")) return 0;
     const records = [...(message.answers ?? []), ...(message.authorities ?? [])] as {
       ttl?: number;
@@ -149,7 +180,9 @@ function ttlOfMs(reply: Buffer): number {
       data?: { minimum?: number };
     }[];
     if (records.length === 0) return 0;
-    const ttls = records.map((r) => Math.min(r.ttl ?? 0, r.type === "SOA" ? (r.data?.minimum ?? 0) : Number.POSITIVE_INFINITY));
+    const ttls = records.map((r) =>
+      Math.min(r.ttl ?? 0, r.type === "SOA" ? (r.data?.minimum ?? 0) : Number.POSITIVE_INFINITY),
+    );
     return Math.min(...ttls) * 1000;
   } catch {
     return 0; // a reply that can't be decoded is passed on, but not cached

@@ -1,4 +1,11 @@
-import { type EndpointSlice, EndpointSlices, type Namespace, Namespaces, type Service, Services } from "@flotilla/api";
+import {
+  type EndpointSlice,
+  EndpointSlices,
+  type Namespace,
+  Namespaces,
+  type Service,
+  Services,
+} from "@flotilla/api";
 import type { Informer, InformerFactory } from "@flotilla/client";
 import { type ClusterState, getEndpoints, serviceIPs } from "./cluster-state.ts";
 
@@ -11,7 +18,10 @@ export interface ClusterInformers {
   slices: Informer<EndpointSlice>;
 }
 
-/** Creates the informers for everything that DNS answers depend on, with indexes by address and by service. */
+/**
+ * Creates the informers for everything that DNS answers depend on, with indexes by address and by
+ * service.
+ */
 export function clusterInformers(factory: InformerFactory): ClusterInformers {
   return {
     namespaces: factory.informer(Namespaces),
@@ -19,18 +29,27 @@ export function clusterInformers(factory: InformerFactory): ClusterInformers {
     slices: factory.informer(EndpointSlices, {
       indexers: {
         service: (slice) => [ownerKey(slice)],
-        ip: (slice) => (slice.addressType === "FQDN" ? [] : [...new Set((slice.endpoints ?? []).flatMap((e) => e.addresses))]),
+        ip: (slice) =>
+          slice.addressType === "FQDN"
+            ? []
+            : [...new Set((slice.endpoints ?? []).flatMap((e) => e.addresses))],
       },
     }),
   };
 }
 
-export function createClusterState({ namespaces, services, slices }: ClusterInformers): ClusterState {
-  const endpoints = (namespace: string, service: string) => getEndpoints(slices.lister.byIndex("service", `${namespace}/${service}`));
+export function createClusterState({
+  namespaces,
+  services,
+  slices,
+}: ClusterInformers): ClusterState {
+  const endpoints = (namespace: string, service: string) =>
+    getEndpoints(slices.lister.byIndex("service", `${namespace}/${service}`));
   return {
     namespaceExists: (name) => namespaces.lister.get(name) !== undefined,
     service: (namespace, name) => services.lister.get(name, namespace),
-    importedService: (namespace, name) => services.lister.byIndex("import", `${namespace}/${name}`)[0],
+    importedService: (namespace, name) =>
+      services.lister.byIndex("import", `${namespace}/${name}`)[0],
     endpoints,
     servicesByIP: (ip) => services.lister.byIndex("ip", ip),
     endpointsByIP(ip) {

@@ -17,7 +17,10 @@ const QUERY = packet.encode({ type: "query", id: 7, questions });
 function connection() {
   const clock = new FakeClock();
   const unread: (() => void)[] = [];
-  const socket = new Duplex({ read() {}, write: (_chunk, _encoding, done) => void unread.push(done) });
+  const socket = new Duplex({
+    read() {},
+    write: (_chunk, _encoding, done) => void unread.push(done),
+  });
   const handled: Buffer[] = [];
   const handler = async (message: Buffer) => {
     handled.push(message);
@@ -54,8 +57,14 @@ test("a connection is closed if its query is too large, or arrives too slowly", 
 });
 
 test("a query with many records is rejected before they are decoded", () => {
-  const additionals = Array.from({ length: 3 }, () => ({ type: "A" as const, name: "a", data: "10.0.0.1" }));
-  assert.deepEqual(decodeQuery(packet.encode({ type: "query", id: 7, questions, additionals })), { malformed: 7 });
+  const additionals = Array.from({ length: 3 }, () => ({
+    type: "A" as const,
+    name: "a",
+    data: "10.0.0.1",
+  }));
+  assert.deepEqual(decodeQuery(packet.encode({ type: "query", id: 7, questions, additionals })), {
+    malformed: 7,
+  });
 });
 
 test("truncating a reply doesn't encode it once for each record", () => {
@@ -70,9 +79,18 @@ test("truncating a reply doesn't encode it once for each record", () => {
       return "10.0.0.1";
     },
   };
-  const answer = { rcode: "NOERROR", authoritative: true, answers: Array(count).fill(record), authorities: [], additionals: [] } as Answer;
+  const answer = {
+    rcode: "NOERROR",
+    authoritative: true,
+    answers: Array(count).fill(record),
+    authorities: [],
+    additionals: [],
+  } as Answer;
   const reply = encodeReply(decodeQuery(QUERY) as Query, answer, 512);
   const recordBytes = (reply.length - QUERY.length) / packet.decode(reply).answers!.length;
-  assert.ok(reply.length <= 512 && reply.length + recordBytes > 512, "it has as many records as fit");
+  assert.ok(
+    reply.length <= 512 && reply.length + recordBytes > 512,
+    "it has as many records as fit",
+  );
   assert.ok(reads < 20 * count, `${reads} records were encoded`);
 });

@@ -39,8 +39,25 @@ export interface DnsMetrics {
 }
 
 const RCODES = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
-/** Query types with their own label value. The list bounds cardinality, since clients can send any type. */
-const TYPES = new Set(["A", "AAAA", "CNAME", "DNSKEY", "DS", "MX", "NS", "PTR", "SOA", "SRV", "TXT", "HTTPS", "ANY"]);
+/**
+ * Query types with their own label value. The list bounds cardinality, since clients can send any
+ * type.
+ */
+const TYPES = new Set([
+  "A",
+  "AAAA",
+  "CNAME",
+  "DNSKEY",
+  "DS",
+  "MX",
+  "NS",
+  "PTR",
+  "SOA",
+  "SRV",
+  "TXT",
+  "HTTPS",
+  "ANY",
+]);
 const SERVER = { server: "dns://:53", view: "" };
 const CACHE = { ...SERVER, zones: "." };
 const SECONDS = exponentialBuckets(0.00025, 2, 16);
@@ -51,24 +68,54 @@ export function createMetrics(): DnsMetrics {
   const registry = new Registry();
   registerProcessMetrics(registry);
   const registers = [registry];
-  const counter = (name: string, help: string, labelNames: string[] = []) => new Counter({ name, help, labelNames, registers });
+  const counter = (name: string, help: string, labelNames: string[] = []) =>
+    new Counter({ name, help, labelNames, registers });
   const histogram = (name: string, help: string, buckets: number[], labelNames: string[]) =>
     new Histogram({ name, help, buckets, labelNames, registers });
   const build = { version: `flotilla-${FLOTILLA_VERSION}`, revision: BUILD.commit };
-  new Gauge({ name: "coredns_build_info", help: "the version; always 1", labelNames: Object.keys(build), registers }).set(build, 1);
+  new Gauge({
+    name: "coredns_build_info",
+    help: "the version; always 1",
+    labelNames: Object.keys(build),
+    registers,
+  }).set(build, 1);
   const baseLabels = ["server", "zone", "view"];
-  const requests = counter("coredns_dns_requests_total", "DNS requests", [...baseLabels, "proto", "family", "type"]);
-  const responses = counter("coredns_dns_responses_total", "DNS responses", [...baseLabels, "rcode", "plugin"]);
-  const duration = histogram("coredns_dns_request_duration_seconds", "time to handle a request", SECONDS, baseLabels);
-  const querySize = histogram("coredns_dns_request_size_bytes", "size of requests", BYTES, [...baseLabels, "proto"]);
-  const replySize = histogram("coredns_dns_response_size_bytes", "size of responses", BYTES, [...baseLabels, "proto"]);
-  const hits = counter("coredns_cache_hits_total", "replies from the cache", [...Object.keys(CACHE), "type"]);
-  const misses = counter("coredns_cache_misses_total", "cache misses", Object.keys(CACHE));
-  const forwards = histogram("coredns_proxy_request_duration_seconds", "time of requests to upstream servers", SECONDS, [
-    "proxy_name",
-    "to",
-    "rcode",
+  const requests = counter("coredns_dns_requests_total", "DNS requests", [
+    ...baseLabels,
+    "proto",
+    "family",
+    "type",
   ]);
+  const responses = counter("coredns_dns_responses_total", "DNS responses", [
+    ...baseLabels,
+    "rcode",
+    "plugin",
+  ]);
+  const duration = histogram(
+    "coredns_dns_request_duration_seconds",
+    "time to handle a request",
+    SECONDS,
+    baseLabels,
+  );
+  const querySize = histogram("coredns_dns_request_size_bytes", "size of requests", BYTES, [
+    ...baseLabels,
+    "proto",
+  ]);
+  const replySize = histogram("coredns_dns_response_size_bytes", "size of responses", BYTES, [
+    ...baseLabels,
+    "proto",
+  ]);
+  const hits = counter("coredns_cache_hits_total", "replies from the cache", [
+    ...Object.keys(CACHE),
+    "type",
+  ]);
+  const misses = counter("coredns_cache_misses_total", "cache misses", Object.keys(CACHE));
+  const forwards = histogram(
+    "coredns_proxy_request_duration_seconds",
+    "time of requests to upstream servers",
+    SECONDS,
+    ["proxy_name", "to", "rcode"],
+  );
   const seriesOf = ({ transport: proto, family, zone, plugin, rcode }: Handled, type: string) => {
     const labels = { ...SERVER, zone };
     return {
@@ -101,8 +148,12 @@ export function createMetrics(): DnsMetrics {
       hit: (denial) => hits.inc({ ...CACHE, type: denial ? "denial" : "success" }),
       miss: () => misses.inc(CACHE),
     },
-    forwarded: (to, rcode, seconds) => forwards.observe({ proxy_name: "forward", to, rcode }, seconds),
-    allUnhealthy: counter("coredns_forward_healthcheck_broken_total", "queries that were forwarded while all upstreams were unhealthy"),
+    forwarded: (to, rcode, seconds) =>
+      forwards.observe({ proxy_name: "forward", to, rcode }, seconds),
+    allUnhealthy: counter(
+      "coredns_forward_healthcheck_broken_total",
+      "queries that were forwarded while all upstreams were unhealthy",
+    ),
     panics: counter("coredns_panics_total", "queries whose handler has failed with an exception"),
     reloadFailed: counter("coredns_reload_failed_total", "Corefiles that could not be used"),
     observe: (servers) => registerServerMetrics(registry, servers),
@@ -131,7 +182,8 @@ function registerServerMetrics(registry: Registry, servers: () => readonly Serve
     collect() {
       this.reset();
       for (const { zones, plugins } of servers())
-        for (const zone of zones) for (const name of plugins) this.set({ ...SERVER, zone: `${zone}.`, name }, 1);
+        for (const zone of zones)
+          for (const name of plugins) this.set({ ...SERVER, zone: `${zone}.`, name }, 1);
     },
   });
 }

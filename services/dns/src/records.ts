@@ -2,7 +2,12 @@
 export type Record =
   | { type: "A" | "AAAA" | "CNAME" | "PTR" | "NS"; name: string; ttl: number; data: string }
   | { type: "TXT"; name: string; ttl: number; data: string }
-  | { type: "SRV"; name: string; ttl: number; data: { priority: number; weight: number; port: number; target: string } }
+  | {
+      type: "SRV";
+      name: string;
+      ttl: number;
+      data: { priority: number; weight: number; port: number; target: string };
+    }
   | { type: "SOA"; name: string; ttl: number; data: Soa };
 
 export interface Soa {

@@ -1,5 +1,6 @@
 /**
- * Returns the nameservers in a resolv.conf as "host:port". @param except this server's own addresses, which would cause a forwarding loop
+ * Returns the nameservers in a resolv.conf as "host:port".
+ * @param except this server's own addresses, which would cause a forwarding loop
  */
 export function parseNameServers(text: string, except: readonly string[] = []): string[] {
   return text

@@ -1,6 +1,9 @@
 import { formatIp, parseIp } from "@flotilla/base";
 
-/** Returns the address that a name under in-addr.arpa or ip6.arpa stands for, or undefined for any other name. */
+/**
+ * Returns the address that a name under in-addr.arpa or ip6.arpa stands for, or undefined for any
+ * other name.
+ */
 export function addressOfReverse(name: string): string | undefined {
   if (name.endsWith(".in-addr.arpa")) {
     const address = name.slice(0, -".in-addr.arpa".length).split(".").reverse().join(".");
@@ -12,7 +15,10 @@ export function addressOfReverse(name: string): string | undefined {
   return formatIp({ bits: 128, value: BigInt(`0x${nibbles.join("")}`) });
 }
 
-/** Parses a dashed IP: "10-244-1-5" is 10.244.1.5 and "fd00--5" is fd00::5. Returns undefined if it is invalid. */
+/**
+ * Parses a dashed IP: "10-244-1-5" is 10.244.1.5 and "fd00--5" is fd00::5. Returns undefined if it
+ * is invalid.
+ */
 export function addressOfDashed(label: string): string | undefined {
   if (!/^[0-9a-f-]+$/.test(label)) return undefined;
   const ip = parseIp(label.replaceAll("-", ".")) ?? parseIp(label.replaceAll("-", ":"));

@@ -18,12 +18,18 @@ export class ServerBlock {
   private readonly zone: ZoneConfig | undefined;
   private readonly forwards: { settings: ForwardSettings; forwarder: Forwarder }[];
 
-  constructor(deps: ForwarderDeps & { cluster: ClusterState; serial: () => number }, settings: ServerSettings) {
+  constructor(
+    deps: ForwarderDeps & { cluster: ClusterState; serial: () => number },
+    settings: ServerSettings,
+  ) {
     this.settings = settings;
     this.zones = settings.zones;
     this.cluster = deps.cluster;
     this.zone = settings.kubernetes && { ...settings.kubernetes, serial: deps.serial };
-    this.forwards = settings.forwards.map((f) => ({ settings: f, forwarder: new Forwarder(deps, f) }));
+    this.forwards = settings.forwards.map((f) => ({
+      settings: f,
+      forwarder: new Forwarder(deps, f),
+    }));
   }
 
   /** Answers from local data. Returns undefined if the query must be forwarded. */
@@ -41,22 +47,32 @@ export class ServerBlock {
     const { cluster, zone } = this;
     return (
       from("hosts", hosts && answerHosts(hosts, question)) ??
-      from("kubernetes", zone && (answerClusterSet(question, cluster, zone) ?? answerZone(question, cluster, zone))) ??
+      from(
+        "kubernetes",
+        zone && (answerClusterSet(question, cluster, zone) ?? answerZone(question, cluster, zone)),
+      ) ??
       from("file", files.map((file) => answerZoneFile(file, question)).find(Boolean))
     );
   }
 
   /** Returns what the metrics show of this block. */
   state(): ServerState {
-    return { zones: this.zones, plugins: this.settings.plugins, caches: this.forwards.map(({ forwarder }) => forwarder.cacheSizes()) };
+    return {
+      zones: this.zones,
+      plugins: this.settings.plugins,
+      caches: this.forwards.map(({ forwarder }) => forwarder.cacheSizes()),
+    };
   }
 
   /** Returns the forwarder for a name. */
   forwarder(name: string): Forwarder | undefined {
     const plain = normalize(name);
     const excepted = (zones: readonly string[]) => zones.some((zone) => isWithin(plain, zone));
-    return this.forwards.find(({ settings }) => isWithin(plain, settings.from) && !excepted(settings.except))?.forwarder;
+    return this.forwards.find(
+      ({ settings }) => isWithin(plain, settings.from) && !excepted(settings.except),
+    )?.forwarder;
   }
 }
 
-export const blockFor = (blocks: readonly ServerBlock[], name: string): ServerBlock | undefined => serverFor(blocks, normalize(name));
+export const blockFor = (blocks: readonly ServerBlock[], name: string): ServerBlock | undefined =>
+  serverFor(blocks, normalize(name));

@@ -38,7 +38,10 @@ class FakeConfigMapInformer {
   synced = async () => {};
   set(Corefile: string, files: Record<string, string> = {}) {
     const map = this.api.seed(ConfigMaps, {
-      metadata: { namespace: "kube-system", name: `coredns-${JSON.stringify([Corefile, files]).length}` },
+      metadata: {
+        namespace: "kube-system",
+        name: `coredns-${JSON.stringify([Corefile, files]).length}`,
+      },
       data: { Corefile, ...files },
     })[0]!;
     this.handler.update?.(map, map);
@@ -55,14 +58,24 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
     metadata: { namespace: "default", name: "web" },
     spec: { clusterIP: "10.96.0.7", clusterIPs: ["10.96.0.7"], ports: [{ port: 80 }] },
   });
-  api.seed(Services, { metadata: { namespace: "default", name: "many" }, spec: { clusterIP: "None", ports: [{ port: 80 }] } });
+  api.seed(Services, {
+    metadata: { namespace: "default", name: "many" },
+    spec: { clusterIP: "None", ports: [{ port: 80 }] },
+  });
   api.seed(EndpointSlices, {
-    metadata: { namespace: "default", name: "many-x", labels: { "kubernetes.io/service-name": "many" } },
+    metadata: {
+      namespace: "default",
+      name: "many-x",
+      labels: { "kubernetes.io/service-name": "many" },
+    },
     addressType: "IPv4",
     ports: [{ name: "", port: 80, protocol: "TCP" }],
     endpoints: Array.from({ length: 60 }, (_, i) => ({ addresses: [`10.244.1.${i + 1}`] })),
   });
-  api.seed(Services, { metadata: { namespace: "default", name: "away" }, spec: { type: "ExternalName", externalName: "far.example" } });
+  api.seed(Services, {
+    metadata: { namespace: "default", name: "away" },
+    spec: { type: "ExternalName", externalName: "far.example" },
+  });
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
   const factory = createInformerFactory({ ...deps, client: api });
   const informers = clusterInformers(factory);
@@ -84,9 +97,20 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
   return { api, dns, metrics, port: server.port, server: { close } };
 }
 
-async function lookup(port: number, type: packet.RecordType, name: string, sizeBytes?: number): Promise<Reply> {
+async function lookup(
+  port: number,
+  type: packet.RecordType,
+  name: string,
+  sizeBytes?: number,
+): Promise<Reply> {
   const socket = dgram.createSocket("udp4");
-  const opt = { type: "OPT", name: ".", udpPayloadSize: sizeBytes, flags: 0, options: [] } as unknown as packet.Answer;
+  const opt = {
+    type: "OPT",
+    name: ".",
+    udpPayloadSize: sizeBytes,
+    flags: 0,
+    options: [],
+  } as unknown as packet.Answer;
   const query = packet.encode({
     type: "query",
     id: 7,
@@ -112,16 +136,25 @@ async function lookupTcp(port: number, type: packet.RecordType, name: string): P
   return packet.streamDecode(got) as Reply;
 }
 
-const addresses = (reply: Reply) => (reply.answers ?? []).flatMap((a) => (a.type === "A" ? [a.data] : []));
+const addresses = (reply: Reply) =>
+  (reply.answers ?? []).flatMap((a) => (a.type === "A" ? [a.data] : []));
 
 test("a Service resolves, and reflects updates", async (t) => {
   const { api, port } = await setUp(t);
   const reply = await lookup(port, "A", "web.default.svc.cluster.local");
-  assert.deepEqual([reply.rcode, reply.flag_aa, addresses(reply)], ["NOERROR", true, ["10.96.0.7"]]);
+  assert.deepEqual(
+    [reply.rcode, reply.flag_aa, addresses(reply)],
+    ["NOERROR", true, ["10.96.0.7"]],
+  );
   assert.equal((await lookup(port, "A", "new.default.svc.cluster.local")).rcode, "NXDOMAIN");
-  await api.create(Services, { metadata: { namespace: "default", name: "new" }, spec: { clusterIP: "10.96.0.8", ports: [{ port: 1 }] } });
+  await api.create(Services, {
+    metadata: { namespace: "default", name: "new" },
+    spec: { clusterIP: "10.96.0.8", ports: [{ port: 1 }] },
+  });
   await new Promise((resolve) => setImmediate(resolve));
-  assert.deepEqual(addresses(await lookup(port, "A", "new.default.svc.cluster.local")), ["10.96.0.8"]);
+  assert.deepEqual(addresses(await lookup(port, "A", "new.default.svc.cluster.local")), [
+    "10.96.0.8",
+  ]);
 });
 
 test("an answer too large for UDP is truncated, and complete over TCP", async (t) => {
@@ -142,7 +175,11 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
     const [question] = query.questions!;
     queried.push(question!.name);
     const answers = [{ type: "A" as const, name: question!.name, ttl: 60, data: "192.0.2.1" }];
-    upstream.send(packet.encode({ type: "response", id: query.id, questions: query.questions, answers }), from.port, from.address);
+    upstream.send(
+      packet.encode({ type: "response", id: query.id, questions: query.questions, answers }),
+      from.port,
+      from.address,
+    );
   });
   upstream.bind(0, "127.0.0.1");
   await once(upstream, "listening");
@@ -151,7 +188,10 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
   await once(dead, "listening");
   const deadPort = dead.address().port;
   dead.close();
-  const { port, metrics } = await setUp(t, [`127.0.0.1:${deadPort}`, `127.0.0.1:${upstream.address().port}`]);
+  const { port, metrics } = await setUp(t, [
+    `127.0.0.1:${deadPort}`,
+    `127.0.0.1:${upstream.address().port}`,
+  ]);
   assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
   assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
   assert.deepEqual(queried, ["www.example"]);
@@ -162,7 +202,10 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
   );
   const text = await metrics.registry.metrics();
   for (const plugin of ["forward", "cache", "kubernetes"]) {
-    assert.match(text, new RegExp(`^coredns_dns_responses_total\\{.*rcode="NOERROR",plugin="${plugin}"\\} 1$`, "m"));
+    assert.match(
+      text,
+      new RegExp(`^coredns_dns_responses_total\\{.*rcode="NOERROR",plugin="${plugin}"\\} 1$`, "m"),
+    );
     assert.match(text, new RegExp(`^coredns_plugin_enabled\\{.*name="${plugin}"\\} 1$`, "m"));
   }
   assert.match(text, /^coredns_cache_entries\{.*type="success"\} 2$/m);
@@ -175,8 +218,19 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
   upstream.on("message", (data, from) => {
     const query = packet.decode(data);
     queried.push(query.questions![0]!.name);
-    const answers = [{ type: "MX" as const, name: query.questions![0]!.name, ttl: 60, data: { preference: 5, exchange: "mail.example" } }];
-    upstream.send(packet.encode({ type: "response", id: query.id, questions: query.questions, answers }), from.port, from.address);
+    const answers = [
+      {
+        type: "MX" as const,
+        name: query.questions![0]!.name,
+        ttl: 60,
+        data: { preference: 5, exchange: "mail.example" },
+      },
+    ];
+    upstream.send(
+      packet.encode({ type: "response", id: query.id, questions: query.questions, answers }),
+      from.port,
+      from.address,
+    );
   });
   upstream.bind(0, "127.0.0.1");
   await once(upstream, "listening");
@@ -186,7 +240,12 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
   const events: string[] = [];
   const metrics = createMetrics();
   watchCorefile(
-    { log: silentLogger, metrics, configMaps, events: { event: (_, type, reason, text) => events.push(`${type} ${reason} ${text}`) } },
+    {
+      log: silentLogger,
+      metrics,
+      configMaps,
+      events: { event: (_, type, reason, text) => events.push(`${type} ${reason} ${text}`) },
+    },
     dns,
   );
   configMaps.set(`. {
@@ -221,9 +280,14 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
 test("a Corefile can reference other files in its ConfigMap, which are reloaded too", async (t) => {
   const { dns, port } = await setUp(t);
   const configMaps = new FakeConfigMapInformer();
-  watchCorefile({ log: silentLogger, metrics: createMetrics(), configMaps, events: { event() {} } }, dns);
+  watchCorefile(
+    { log: silentLogger, metrics: createMetrics(), configMaps, events: { event() {} } },
+    dns,
+  );
   for (const address of ["10.0.0.1", "10.0.0.22"]) {
-    configMaps.set(". {\n hosts /etc/coredns/own.hosts\n}", { "own.hosts": `${address} db.example # ours` });
+    configMaps.set(". {\n hosts /etc/coredns/own.hosts\n}", {
+      "own.hosts": `${address} db.example # ours`,
+    });
     assert.deepEqual(addresses(await lookup(port, "A", "db.example")), [address]);
   }
 });
@@ -234,7 +298,11 @@ test("queries can be forwarded over TLS, and a large answer makes clients retry 
   const certFile = join(dir, "cert");
   const names = ["-subj", "/CN=dns", "-addext", "subjectAltName=DNS:dns.example"];
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
-  execFileSync("openssl", ["req", "-x509", ...curve, "-keyout", keyFile, "-out", certFile, ...names], { stdio: "pipe" });
+  execFileSync(
+    "openssl",
+    ["req", "-x509", ...curve, "-keyout", keyFile, "-out", certFile, ...names],
+    { stdio: "pipe" },
+  );
   const key = readFileSync(keyFile, "utf8");
   const cert = readFileSync(certFile, "utf8");
   rmSync(dir, { recursive: true });
@@ -261,7 +329,8 @@ test("queries can be forwarded over TLS, and a large answer makes clients retry 
   });
   const { dns, port } = await setUp(t);
   const server = `tls://127.0.0.1:${(upstream.address() as net.AddressInfo).port}`;
-  const configure = (name: string) => dns.configure(`. {\n forward . ${server} {\n tls_servername ${name}\n }\n}`);
+  const configure = (name: string) =>
+    dns.configure(`. {\n forward . ${server} {\n tls_servername ${name}\n }\n}`);
   configure("other.example"); // the certificate isn't for this name
   assert.equal((await lookup(port, "A", "www.example")).rcode, "SERVFAIL");
   configure("dns.example");
@@ -274,7 +343,16 @@ test("a cached reply has shorter TTLs", () => {
   const clock = new FakeClock();
   const cache = new ReplyCache(clock, 10);
   const answers = [{ type: "A" as const, name: "a.example", ttl: 60, data: "192.0.2.1" }];
-  cache.put("k", packet.encode({ type: "response", id: 1, questions: [{ type: "A", name: "a.example" }], answers }), 30_000);
+  cache.put(
+    "k",
+    packet.encode({
+      type: "response",
+      id: 1,
+      questions: [{ type: "A", name: "a.example" }],
+      answers,
+    }),
+    30_000,
+  );
   clock.advance(20_000);
   assert.deepEqual((packet.decode(cache.get("k")!).answers![0] as { ttl: number }).ttl, 40);
   clock.advance(10_000);

@@ -6,15 +6,18 @@ import type { Handler } from "./handler.ts";
 import { frame } from "./upstream.ts";
 import { MAX_QUERY_BYTES } from "./wire.ts";
 
-/** Maximum number of concurrent TCP connections, and their idle timeout (RFC 7766 section 6.2.3). */
+/**
+ * Maximum number of concurrent TCP connections, and their idle timeout (RFC 7766 section 6.2.3).
+ */
 const TCP_LIMIT = 512;
 const TCP_IDLE_MS = 10_000;
 /** Maximum number of in-flight queries per connection. */
 const MAX_TCP_PENDING = 4;
 
 /**
- * Number of SO_REUSEPORT sockets, across which the kernel distributes clients. By default a socket buffers only about 250 queries, which is
- * 25 ms at 10,000 per second. On a busy node this process may stall for longer.
+ * Number of SO_REUSEPORT sockets, across which the kernel distributes clients. By default a socket
+ * buffers only about 250 queries, which is 25 ms at 10,000 per second. On a busy node this process
+ * may stall for longer.
  */
 const UDP_SOCKETS = 8;
 
@@ -23,10 +26,16 @@ export interface DnsServer {
   port: number;
 }
 
-/** Attempts to find a port that is free for both UDP and TCP, when the port is 0 and the kernel chooses it. */
+/**
+ * Attempts to find a port that is free for both UDP and TCP, when the port is 0 and the kernel
+ * chooses it.
+ */
 const FREE_PORT_TRIES = 10;
 
-/** Listens on one address over UDP and TCP. With port 0 the kernel chooses one. Rejects with Node's system error. */
+/**
+ * Listens on one address over UDP and TCP. With port 0 the kernel chooses one. Rejects with Node's
+ * system error.
+ */
 export async function listen(
   handler: Handler,
   address: string,
@@ -38,7 +47,8 @@ export async function listen(
   const receive = (socket: dgram.Socket) => {
     socket.on("error", (error) => deps.log.warn("datagram socket failed", { error }));
     socket.on("message", (message, from) => {
-      if (from.port === 0) return; // a raw socket can send from this port, but nothing can be sent to it
+      // A raw socket can send from this port, but nothing can be sent to it.
+      if (from.port === 0) return;
       handler(message, "udp", family)
         .then((reply) => {
           if (reply) socket.send(reply, from.port, from.address);
@@ -83,7 +93,12 @@ export async function listen(
 
 async function bindUdp(address: string, port: number): Promise<dgram.Socket> {
   const type = net.isIPv6(address) ? "udp6" : "udp4";
-  const socket = dgram.createSocket({ type, recvBufferSize: 1 << 20, reusePort: true, lookup: lookupIpLiteral });
+  const socket = dgram.createSocket({
+    type,
+    recvBufferSize: 1 << 20,
+    reusePort: true,
+    lookup: lookupIpLiteral,
+  });
   await new Promise<void>((resolve, reject) => {
     socket.once("error", reject);
     socket.bind({ address, port }, () => {
@@ -94,16 +109,29 @@ async function bindUdp(address: string, port: number): Promise<dgram.Socket> {
   return socket;
 }
 
-/** Replaces Node's hostname lookup. Clients are always IP addresses, for which the lookup costs more than the query. */
-function lookupIpLiteral(host: string, _options: unknown, callback: (error: null, address: string, family: number) => void): void {
+/**
+ * Replaces Node's hostname lookup. Clients are always IP addresses, for which the lookup costs more
+ * than the query.
+ */
+function lookupIpLiteral(
+  host: string,
+  _options: unknown,
+  callback: (error: null, address: string, family: number) => void,
+): void {
   callback(null, host, net.isIPv6(host) ? 6 : 4);
 }
 
 /**
- * Serves the queries of a TCP connection. Reading pauses while MAX_TCP_PENDING replies are in flight or unsent, and the connection is
- * closed after TCP_IDLE_MS without a complete query. This bounds what a client that never reads, or sends byte by byte, can hold.
+ * Serves the queries of a TCP connection. Reading pauses while MAX_TCP_PENDING replies are in
+ * flight or unsent, and the connection is closed after TCP_IDLE_MS without a complete query. This
+ * bounds what a client that never reads, or sends byte by byte, can hold.
  */
-export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler, { clock, log }: { clock: Clock; log: Logger }): void {
+export function serveStream(
+  socket: Duplex,
+  family: "1" | "2",
+  handler: Handler,
+  { clock, log }: { clock: Clock; log: Logger },
+): void {
   let buffered: Buffer = Buffer.alloc(0);
   let pending = 0;
   const closeWhenIdle = () => clock.setTimeout(() => socket.destroy(), TCP_IDLE_MS);

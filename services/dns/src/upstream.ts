@@ -7,21 +7,34 @@ import { splitServer } from "./resolv-conf.ts";
 export type Transport = "udp" | "tcp";
 
 /**
- * Sends one query to one server. Rejects on failure or after `limitMs`. A server such as "tls://9.9.9.9:853" is queried over TLS, and
- * needs a certificate for its address or for `tlsName`.
+ * Sends one query to one server. Rejects on failure or after `limitMs`. A server such as
+ * "tls://9.9.9.9:853" is queried over TLS, and needs a certificate for its address or for
+ * `tlsName`.
  */
-export type Exchange = (server: string, query: Buffer, transport: Transport, limitMs: number, tlsName?: string) => Promise<Buffer>;
+export type Exchange = (
+  server: string,
+  query: Buffer,
+  transport: Transport,
+  limitMs: number,
+  tlsName?: string,
+) => Promise<Buffer>;
 
 /** Timeout for one server's reply. */
 const READ_TIMEOUT_MS = 2_000;
 
-/** Sends queries over the network. Each one has its own socket, and thus its own source port, which makes replies hard to spoof. */
+/**
+ * Sends queries over the network. Each one has its own socket, and thus its own source port, which
+ * makes replies hard to spoof.
+ */
 export function createExchange(clock: Clock): Exchange {
   return (server, query, transport, limitMs, tlsName) =>
     new Promise((resolve, reject) => {
       const secure = server.startsWith("tls://");
       const { host, port } = splitServer(secure ? server.slice("tls://".length) : server);
-      const timer = clock.setTimeout(() => finish(new Error(`${server} timed out`)), Math.min(limitMs, READ_TIMEOUT_MS));
+      const timer = clock.setTimeout(
+        () => finish(new Error(`${server} timed out`)),
+        Math.min(limitMs, READ_TIMEOUT_MS),
+      );
       const finish = (result: Buffer | Error) => {
         timer.cancel();
         close();
@@ -29,11 +42,21 @@ export function createExchange(clock: Clock): Exchange {
         else resolve(result);
       };
       const queryTls = queryOverStream((to) => tls.connect({ ...to, servername: tlsName }));
-      const close = (secure ? queryTls : transport === "udp" ? queryUdp : queryTcp)(host, port, query, finish);
+      const close = (secure ? queryTls : transport === "udp" ? queryUdp : queryTcp)(
+        host,
+        port,
+        query,
+        finish,
+      );
     });
 }
 
-type SendQuery = (host: string, port: number, query: Buffer, finish: (result: Buffer | Error) => void) => () => void;
+type SendQuery = (
+  host: string,
+  port: number,
+  query: Buffer,
+  finish: (result: Buffer | Error) => void,
+) => () => void;
 
 const queryUdp: SendQuery = (host, port, query, finish) => {
   const socket = dgram.createSocket(net.isIPv6(host) ? "udp6" : "udp4");
@@ -73,7 +96,11 @@ const queryTcp = queryOverStream((to) => net.connect(to));
 
 /** Whether a message is a reply to the query: it must have the same id. */
 function isReplyTo(reply: Buffer, query: Buffer): boolean {
-  return reply.length >= 12 && reply.readUInt16BE(0) === query.readUInt16BE(0) && (reply.readUInt8(2) & 0x80) !== 0;
+  return (
+    reply.length >= 12 &&
+    reply.readUInt16BE(0) === query.readUInt16BE(0) &&
+    (reply.readUInt8(2) & 0x80) !== 0
+  );
 }
 
 /** Prefixes the message with its length, as DNS over TCP requires (RFC 1035 section 4.2.2). */

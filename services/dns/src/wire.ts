@@ -8,7 +8,14 @@ const PLAIN_SIZE_BYTES = 512; // RFC 1035
 /** Real queries have a few hundred bytes, even with padding and a signature. */
 export const MAX_QUERY_BYTES = 4_096;
 const REPLY_FLAG = 0x8000;
-const RCODES: { [code in Rcode]: number } = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 };
+const RCODES: { [code in Rcode]: number } = {
+  NOERROR: 0,
+  FORMERR: 1,
+  SERVFAIL: 2,
+  NXDOMAIN: 3,
+  NOTIMP: 4,
+  REFUSED: 5,
+};
 
 export interface Query {
   id: number;
@@ -16,14 +23,20 @@ export interface Query {
   /** The question's bytes as they were received. */
   raw: Buffer;
   recursionDesired: boolean;
-  /** Largest datagram that the client accepts, in bytes. Undefined if the client doesn't use EDNS. */
+  /**
+   * Largest datagram that the client accepts, in bytes. Undefined if the client doesn't use EDNS.
+   */
   ednsSizeBytes?: number;
   opcode: number;
 }
 
-/** Decodes a query. Returns undefined if the message must be dropped, and only its ID as `malformed` if it gets a FORMERR. */
+/**
+ * Decodes a query. Returns undefined if the message must be dropped, and only its ID as `malformed`
+ * if it gets a FORMERR.
+ */
 export function decodeQuery(data: Buffer): Query | { malformed: number } | undefined {
-  if (data.length < 12 || (data.readUInt8(2) & 0x80) !== 0) return undefined; // too short, or a reply
+  // too short, or a reply
+  if (data.length < 12 || (data.readUInt8(2) & 0x80) !== 0) return undefined;
   const id = data.readUInt16BE(0);
   if (data.length > MAX_QUERY_BYTES || !hasPlausibleCounts(data)) return { malformed: id };
   try {
@@ -31,7 +44,9 @@ export function decodeQuery(data: Buffer): Query | { malformed: number } | undef
     const question = message.questions?.[0];
     const raw = questionBytes(data);
     if (!question || !raw || message.questions?.length !== 1) return { malformed: id };
-    const opt = message.additionals?.find((a) => a.type === "OPT") as { udpPayloadSize?: number } | undefined;
+    const opt = message.additionals?.find((a) => a.type === "OPT") as
+      | { udpPayloadSize?: number }
+      | undefined;
     return {
       id,
       question: question as Question,
@@ -46,22 +61,39 @@ export function decodeQuery(data: Buffer): Query | { malformed: number } | undef
 }
 
 /**
- * Whether a query has one question, and no more records than NOTIFY, IXFR, EDNS and TSIG need, as CoreDNS requires too. Each name may lead
- * through a chain of compression pointers, so thousands of them would take quadratic time to decode.
+ * Whether a query has one question, and no more records than NOTIFY, IXFR, EDNS and TSIG need, as
+ * CoreDNS requires too. Each name may lead through a chain of compression pointers, so thousands of
+ * them would take quadratic time to decode.
  */
 const hasPlausibleCounts = (data: Buffer): boolean =>
-  data.readUInt16BE(4) === 1 && data.readUInt16BE(6) <= 1 && data.readUInt16BE(8) <= 1 && data.readUInt16BE(10) <= 2;
+  data.readUInt16BE(4) === 1 &&
+  data.readUInt16BE(6) <= 1 &&
+  data.readUInt16BE(8) <= 1 &&
+  data.readUInt16BE(10) <= 2;
 
-/** Encodes a reply. If it is longer than `limitBytes`, records are left out and the flag TC is set (RFC 2181 section 9). */
+/**
+ * Encodes a reply. If it is longer than `limitBytes`, records are left out and the flag TC is set
+ * (RFC 2181 section 9).
+ */
 export function encodeReply(query: Query, answer: Answer, limitBytes: number): Buffer {
-  const parts = { answers: answer.answers, authorities: answer.authorities, additionals: answer.additionals };
+  const parts = {
+    answers: answer.answers,
+    authorities: answer.authorities,
+    additionals: answer.additionals,
+  };
   const full = encode(query, answer, parts, false);
   if (full.length <= limitBytes) return full;
   const bare = encode(query, answer, { ...parts, additionals: [] }, false);
-  if (bare.length <= limitBytes) return bare; // a reply without additional records doesn't count as truncated
+  // A reply without additional records doesn't count as truncated.
+  if (bare.length <= limitBytes) return bare;
   if (parts.answers.length === 0) return bare;
   const truncated = (count: number) =>
-    encode(query, answer, { answers: parts.answers.slice(0, count), authorities: [], additionals: [] }, true);
+    encode(
+      query,
+      answer,
+      { answers: parts.answers.slice(0, count), authorities: [], additionals: [] },
+      true,
+    );
   // A binary search, because a headless Service may have thousands of records.
   let fitting = 0;
   let tooMany = parts.answers.length;
@@ -78,7 +110,10 @@ export function replyLimit(query: Query, transport: "udp" | "tcp"): number {
   return Math.min(query.ednsSizeBytes ?? PLAIN_SIZE_BYTES, 4_096);
 }
 
-/** Returns a reply without its records and with the TC flag set, so that the client retries over TCP. */
+/**
+ * Returns a reply without its records and with the TC flag set, so that the client retries over
+ * TCP.
+ */
 export function withoutRecords(reply: Buffer, query: Query): Buffer {
   const header = Buffer.from(reply.subarray(0, 12)).fill(0, 6);
   header[2] = header.readUInt8(2) | 2;
@@ -86,7 +121,13 @@ export function withoutRecords(reply: Buffer, query: Query): Buffer {
 }
 
 export function encodeError(id: number, rcode: Rcode, query?: Query): Buffer {
-  const empty: Answer = { rcode, authoritative: false, answers: [], authorities: [], additionals: [] };
+  const empty: Answer = {
+    rcode,
+    authoritative: false,
+    answers: [],
+    authorities: [],
+    additionals: [],
+  };
   if (query) return encodeReply(query, empty, PLAIN_SIZE_BYTES);
   const header = Buffer.alloc(12);
   header.writeUInt16BE(id, 0);
@@ -94,7 +135,12 @@ export function encodeError(id: number, rcode: Rcode, query?: Query): Buffer {
   return header;
 }
 
-function encode(query: Query, answer: Answer, parts: Pick<Answer, "answers" | "authorities" | "additionals">, truncated: boolean): Buffer {
+function encode(
+  query: Query,
+  answer: Answer,
+  parts: Pick<Answer, "answers" | "authorities" | "additionals">,
+  truncated: boolean,
+): Buffer {
   const flags =
     (answer.authoritative ? 1 << 10 : 0) |
     (truncated ? 1 << 9 : 0) |

@@ -6,8 +6,15 @@ import { answerClusterSet } from "./clusterset.ts";
 import type { Record } from "./records.ts";
 import { answerZone } from "./zone.ts";
 
-const service = (name: string, spec: Service["spec"]): Service => ({ metadata: { namespace: "d", name }, spec });
-const slice = (name: string, ports: EndpointSlice["ports"], ...endpoints: NonNullable<EndpointSlice["endpoints"]>): EndpointSlice => ({
+const service = (name: string, spec: Service["spec"]): Service => ({
+  metadata: { namespace: "d", name },
+  spec,
+});
+const slice = (
+  name: string,
+  ports: EndpointSlice["ports"],
+  ...endpoints: NonNullable<EndpointSlice["endpoints"]>
+): EndpointSlice => ({
   metadata: { namespace: "d", name, labels: { "kubernetes.io/service-name": name } },
   addressType: "IPv4",
   ports,
@@ -28,7 +35,10 @@ const services = [
   service("away", { type: "ExternalName", externalName: "web.d.svc.cluster.local" }),
 ];
 const slices = [
-  slice("web", [{ name: "http", port: 8080 }], { addresses: ["10.244.1.9"], conditions: { ready: true } }),
+  slice("web", [{ name: "http", port: 8080 }], {
+    addresses: ["10.244.1.9"],
+    conditions: { ready: true },
+  }),
   slice(
     "db",
     [{ name: "sql", port: 5432 }],
@@ -42,8 +52,12 @@ const slices = [
 const of = (name: string) => getEndpoints(slices.filter((s) => s.metadata.name === name));
 const cluster: ClusterState = {
   namespaceExists: (name) => name === "d",
-  service: (namespace, name) => (namespace === "d" ? services.find((s) => s.metadata.name === name) : undefined),
-  importedService: (_, name) => (name === "shop" ? service("derived-shop", { clusterIP: "10.96.0.9", ports: [{ port: 80 }] }) : undefined),
+  service: (namespace, name) =>
+    namespace === "d" ? services.find((s) => s.metadata.name === name) : undefined,
+  importedService: (_, name) =>
+    name === "shop"
+      ? service("derived-shop", { clusterIP: "10.96.0.9", ports: [{ port: 80 }] })
+      : undefined,
   endpoints: (_, name) => of(name),
   servicesByIP: (ip) => services.filter((s) => serviceIPs(s).includes(ip)),
   endpointsByIP: (ip) =>
@@ -55,7 +69,8 @@ const cluster: ClusterState = {
 };
 
 function show(record: Record): string {
-  if (record.type === "SRV") return `SRV ${record.data.priority} ${record.data.weight} ${record.data.port} ${record.data.target}`;
+  if (record.type === "SRV")
+    return `SRV ${record.data.priority} ${record.data.weight} ${record.data.port} ${record.data.target}`;
   return record.type === "SOA" ? "SOA" : `${record.type} ${record.data}`;
 }
 
@@ -72,8 +87,14 @@ const table: [query: string, expected: string][] = [
   ["A 10-244-2-7.db.d.svc.cluster.local", "NXDOMAIN | SOA"],
   ["A empty.d.svc.cluster.local", "NXDOMAIN | SOA"],
   ["A noport.d.svc.cluster.local", "NOERROR A 10.244.1.8"],
-  ["SRV _http._tcp.web.d.svc.cluster.local", "NOERROR SRV 0 100 80 web.d.svc.cluster.local | | A 10.96.0.7"],
-  ["SRV _dns._udp.web.d.svc.cluster.local", "NOERROR SRV 0 100 53 web.d.svc.cluster.local | | A 10.96.0.7"],
+  [
+    "SRV _http._tcp.web.d.svc.cluster.local",
+    "NOERROR SRV 0 100 80 web.d.svc.cluster.local | | A 10.96.0.7",
+  ],
+  [
+    "SRV _dns._udp.web.d.svc.cluster.local",
+    "NOERROR SRV 0 100 53 web.d.svc.cluster.local | | A 10.96.0.7",
+  ],
   ["SRV _http._udp.web.d.svc.cluster.local", "NXDOMAIN | SOA"],
   [
     "SRV _sql._tcp.db.d.svc.cluster.local",
@@ -101,8 +122,17 @@ const table: [query: string, expected: string][] = [
 for (const [query, expected] of table) {
   test(`${query} → ${expected}`, () => {
     const [type, name] = query.split(" ") as [string, string];
-    const answer = answerZone({ type, name }, cluster, { domain: "cluster.local", ttlSeconds: 30, serial: () => 1, pods: true });
-    const parts = answer && [answer.answers, answer.authorities, answer.additionals].map((list) => list.map(show).join(", "));
+    const answer = answerZone({ type, name }, cluster, {
+      domain: "cluster.local",
+      ttlSeconds: 30,
+      serial: () => 1,
+      pods: true,
+    });
+    const parts =
+      answer &&
+      [answer.answers, answer.authorities, answer.additionals].map((list) =>
+        list.map(show).join(", "),
+      );
     const got = parts ? `${answer.rcode} ${parts.join(" | ")}`.replace(/[ |]+$/, "") : "upstream";
     assert.equal(got.replace(/\s+/g, " "), expected);
   });
@@ -111,11 +141,19 @@ for (const [query, expected] of table) {
 test("multicluster Services resolve in clusterset.local", () => {
   const lookup = (name: string) => {
     const config = { domain: "cluster.local", ttlSeconds: 30, serial: () => 7, pods: true };
-    const answer = answerClusterSet({ name, type: "A", class: "IN" } as Parameters<typeof answerClusterSet>[0], cluster, config);
+    const answer = answerClusterSet(
+      { name, type: "A", class: "IN" } as Parameters<typeof answerClusterSet>[0],
+      cluster,
+      config,
+    );
     return answer && `${answer.rcode} ${answer.answers.map(show).join()}`;
   };
   assert.equal(lookup("shop.d.svc.clusterset.local"), "NOERROR A 10.96.0.9");
   assert.equal(lookup("SHOP.d.svc.clusterset.local."), "NOERROR A 10.96.0.9");
-  assert.equal(lookup("web.d.svc.clusterset.local"), "NXDOMAIN ", "a Service of this cluster alone");
+  assert.equal(
+    lookup("web.d.svc.clusterset.local"),
+    "NXDOMAIN ",
+    "a Service of this cluster alone",
+  );
   assert.equal(lookup("shop.d.svc.cluster.local"), undefined);
 });

@@ -33,14 +33,24 @@ const defer = (fn: () => void) => void setImmediate(fn);
  * Starts an etcd member with its listeners. `member.ts` has everything that needs no sockets.
  * @throws Error if the data directory or a listen address cannot be used
  */
-export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Component & { readonly replica: Replica }> {
+export async function createEtcd(
+  deps: EtcdDeps,
+  config: EtcdConfig,
+): Promise<Component & { readonly replica: Replica }> {
   const { random, log, tracer } = deps;
-  const injection = (config.faultInjection ? withFaults : noFaults)({ ...deps, disk: deps.disk ?? nodeDisk({ syncs: config.fsync }) });
+  const injection = (config.faultInjection ? withFaults : noFaults)({
+    ...deps,
+    disk: deps.disk ?? nodeDisk({ syncs: config.fsync }),
+  });
   const { clock, disk } = injection;
   const peerTls = clientTls(config.peerTls, log);
   const onDiskFailure = (error: Error) => deps.exit(walFailure(error, config.dataDir), error);
   const values = openSlabFile(join(config.dataDir, "member"), log);
-  const start = await prepareStart(config, { disk, log, random, clock, peerTls, onDiskFailure, values }, minLeaseTtlSeconds(config));
+  const start = await prepareStart(
+    config,
+    { disk, log, random, clock, peerTls, onDiskFailure, values },
+    minLeaseTtlSeconds(config),
+  );
   const { self, clusterId, stateMachine, wal } = start;
 
   const metrics = new Metrics();
@@ -49,7 +59,15 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
     return () => metrics.sync.observe((clock.monotonic() - from) / 1000);
   };
   const nameOf = (id: number) => stateMachine.members.get(id)?.name;
-  const links = new Peers({ self, urls: config.advertisePeerUrls, clusterId, dataId: start.dataId, clock, log, tls: peerTls });
+  const links = new Peers({
+    self,
+    urls: config.advertisePeerUrls,
+    clusterId,
+    dataId: start.dataId,
+    clock,
+    log,
+    tls: peerTls,
+  });
   const peers = injection.transport(links, nameOf);
   const leaderChanged = (leader: number) => {
     if (leader !== 0) metrics.leaderChanges++;
@@ -59,7 +77,21 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
   const { receive, acceptsFrom } = injection;
   const bcrypt = new BcryptThread();
   const member = createMember(
-    { clock, random, log, tracer, peers, bcrypt, defer, exit: deps.exit, receive, acceptsFrom, leaderChanged, applied, received },
+    {
+      clock,
+      random,
+      log,
+      tracer,
+      peers,
+      bcrypt,
+      defer,
+      exit: deps.exit,
+      receive,
+      acceptsFrom,
+      leaderChanged,
+      applied,
+      received,
+    },
     config,
     start,
   );
@@ -85,24 +117,44 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
     },
   });
   const listeners: { close(): Promise<void> }[] = [];
-  const json = gateway({ router: member.clients, maxRequestBytes: config.maxRequestBytes, fallback: http });
-  const listen = async (url: string, router: Router, handlers: HttpHandlers, tls: TlsFiles | undefined) => {
-    const listener = new Listener(router, handlers, serverTls(url, tls, log), { transport: hotPathTransport() });
+  const json = gateway({
+    router: member.clients,
+    maxRequestBytes: config.maxRequestBytes,
+    fallback: http,
+  });
+  const listen = async (
+    url: string,
+    router: Router,
+    handlers: HttpHandlers,
+    tls: TlsFiles | undefined,
+  ) => {
+    const listener = new Listener(router, handlers, serverTls(url, tls, log), {
+      transport: hotPathTransport(),
+    });
     const { host, port } = addressOf(url);
     await listener.listen(port, host);
     listeners.push(listener);
   };
-  for (const url of config.listenPeerUrls) await listen(url, member.peers, { request: http }, config.peerTls);
+  for (const url of config.listenPeerUrls)
+    await listen(url, member.peers, { request: http }, config.peerTls);
   member.start();
-  for (const url of config.listenClientUrls) await listen(url, member.clients, json, config.clientTls);
+  for (const url of config.listenClientUrls)
+    await listen(url, member.clients, json, config.clientTls);
   for (const url of config.listenMetricsUrls) {
     const server = createServer(http);
     new ConnectionLimiter(server);
     const { host, port } = addressOf(url);
-    await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, host, resolve));
+    await new Promise<void>((resolve, reject) =>
+      server.once("error", reject).listen(port, host, resolve),
+    );
     listeners.push({ close: async () => void server.close() });
   }
-  log.info("ready to serve client requests", { name: config.name, memberId: String(self), clusterId, clientUrls: config.listenClientUrls });
+  log.info("ready to serve client requests", {
+    name: config.name,
+    memberId: String(self),
+    clusterId,
+    clientUrls: config.listenClientUrls,
+  });
 
   return {
     replica,
@@ -118,6 +170,10 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
 
 function addressOf(url: string): { host: string; port: number } {
   const { hostname, port } = new URL(url);
-  // Go prefers the IPv4 address of this name, and etcdctl calls 127.0.0.1 by default. Node may choose ::1.
-  return { host: hostname === "localhost" ? "127.0.0.1" : hostname.replace(/^\[|\]$/g, ""), port: Number(port) };
+  // Go prefers the IPv4 address of this name, and etcdctl calls 127.0.0.1 by default. Node may
+  // choose ::1.
+  return {
+    host: hostname === "localhost" ? "127.0.0.1" : hostname.replace(/^\[|\]$/g, ""),
+    port: Number(port),
+  };
 }

@@ -9,17 +9,25 @@ const PERIODS = 10;
 
 /**
  * Compacts the MVCC store periodically, on the leader only. There are two modes:
- * - periodic: samples the revision ten times per retention period, and compacts to the sample that is one period old
+ * - periodic: samples the revision ten times per retention period, and compacts to the sample that
+ *   is one period old
  * - revision: keeps the newest `revisions` revisions, and compacts every five minutes
  */
-export function autoCompact(config: EtcdConfig["compaction"], replica: Replica, clock: Clock): Timer {
+export function autoCompact(
+  config: EtcdConfig["compaction"],
+  replica: Replica,
+  clock: Clock,
+): Timer {
   if (!config) return { cancel() {} };
   const compact = (revision: number) => {
     if (!replica.isLeader || revision <= replica.stateMachine.store.compacted) return;
     replica.propose("compact", encode(CompactionRequest, { revision }), undefined, () => {});
   };
   if (config.mode === "revision") {
-    return clock.setInterval(() => compact(replica.stateMachine.store.revision - config.revisions), REVISION_CHECK_MS);
+    return clock.setInterval(
+      () => compact(replica.stateMachine.store.revision - config.revisions),
+      REVISION_CHECK_MS,
+    );
   }
   const samples: number[] = [];
   return clock.setInterval(() => {

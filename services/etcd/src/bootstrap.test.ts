@@ -12,10 +12,17 @@ import { PEER_PATH } from "./peer/peer.ts";
 import { memoryDisk } from "./testing/memory-disk.ts";
 import { runInline, SimConnection } from "./virtual/connection.ts";
 
-// Found by the simulation: the first member that was queried had been removed, and didn't know the new one.
+// Found by the simulation: the first member that was queried had been removed, and didn't know the
+// new one.
 test("a new member joins if only some of the others know of it already", async () => {
   const [a, b, c] = ["a", "b", "c"].map(
-    (name, at): Member => ({ id: at + 1, name, peerURLs: [`http://${name}:2380`], clientURLs: [], isLearner: false }),
+    (name, at): Member => ({
+      id: at + 1,
+      name,
+      peerURLs: [`http://${name}:2380`],
+      clientURLs: [],
+      isLearner: false,
+    }),
   );
   const known = new Map([
     ["http://a:2380", [a!, b!]],
@@ -23,24 +30,60 @@ test("a new member joins if only some of the others know of it already", async (
   ]);
   const dial = (url: string) => {
     const router = new Router(1 << 20);
-    router.unary(`${PEER_PATH}/Members`, (_, call) => call.reply(encodeMembers("7", known.get(url)!)));
-    return new SimConnection({ toServer: queueMicrotask, toClient: queueMicrotask, caller: runInline, callee: runInline }, () => router);
+    router.unary(`${PEER_PATH}/Members`, (_, call) =>
+      call.reply(encodeMembers("7", known.get(url)!)),
+    );
+    return new SimConnection(
+      { toServer: queueMicrotask, toClient: queueMicrotask, caller: runInline, callee: runInline },
+      () => router,
+    );
   };
-  const flags = ["--name=c", "--data-dir=/c", "--initial-advertise-peer-urls=http://c:2380", "--initial-cluster-state=existing"];
-  const config = buildEtcdConfig(parseFlags(FLAGS, [...flags, "--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380"]));
-  const deps = { disk: memoryDisk(), log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, dial };
+  const flags = [
+    "--name=c",
+    "--data-dir=/c",
+    "--initial-advertise-peer-urls=http://c:2380",
+    "--initial-cluster-state=existing",
+  ];
+  const config = buildEtcdConfig(
+    parseFlags(FLAGS, [
+      ...flags,
+      "--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380",
+    ]),
+  );
+  const deps = {
+    disk: memoryDisk(),
+    log: silentLogger,
+    random: seededRandom(1),
+    peerTls: () => undefined,
+    onDiskFailure() {},
+    dial,
+  };
   const start = await prepareStart(config, deps, 1);
   assert.deepEqual([start.self, start.peers.length], [3, 3]);
 });
 
 test("a new member cuts WAL segments at the same size before and after its first restart", async () => {
   const disk = memoryDisk();
-  const flags = ["--name=a", "--data-dir=/a", "--initial-advertise-peer-urls=http://a:2380", "--initial-cluster=a=http://a:2380"];
-  const deps = { disk, log: silentLogger, random: seededRandom(1), peerTls: () => undefined, onDiskFailure() {}, maxSegmentBytes: 1000 };
+  const flags = [
+    "--name=a",
+    "--data-dir=/a",
+    "--initial-advertise-peer-urls=http://a:2380",
+    "--initial-cluster=a=http://a:2380",
+  ];
+  const deps = {
+    disk,
+    log: silentLogger,
+    random: seededRandom(1),
+    peerTls: () => undefined,
+    onDiskFailure() {},
+    maxSegmentBytes: 1000,
+  };
   const { wal } = await prepareStart(buildEtcdConfig(parseFlags(FLAGS, flags)), deps, 1);
   for (let index = 2; index < 12; index++) {
     const entries = [{ index, term: 1, kind: "normal", data: Buffer.alloc(500) }] as const;
-    await new Promise<void>((done) => wal.append({ entries, hardState: undefined, restored: undefined, sync: true }, done));
+    await new Promise<void>((done) =>
+      wal.append({ entries, hardState: undefined, restored: undefined, sync: true }, done),
+    );
   }
   await wal.close();
   assert.ok(disk.list("/a/member/wal").length >= 5);

@@ -4,7 +4,14 @@ import type { Entry, HardState, NodeId, SnapshotMeta } from "@flotilla/raft";
 import type { Dial, TlsOptions } from "@flotilla/rpc";
 import { hotPathDial } from "@flotilla/rpc";
 import { callOnce } from "@flotilla/rpc/transport";
-import { bootstrapMembers, buildRaftConf, computeClusterId, type Member, parseInitialCluster, sameUrls } from "./members.ts";
+import {
+  bootstrapMembers,
+  buildRaftConf,
+  computeClusterId,
+  type Member,
+  parseInitialCluster,
+  sameUrls,
+} from "./members.ts";
 import { decodeMembers } from "./node/peer-service.ts";
 import { exportSnapshot } from "./node/snapshot.ts";
 import { SnapshotFiles } from "./node/snapshot-files.ts";
@@ -46,17 +53,25 @@ export interface StartDeps {
 }
 
 /**
- * Every new cluster begins with this snapshot, which holds the first members and usually no keys. The log's first entry follows
- * it.
+ * Every new cluster begins with this snapshot, which holds the first members and usually no keys.
+ * The log's first entry follows it.
  */
 const BOOTSTRAP = { index: 1, term: 1 };
-const EMPTY_SNAPSHOT: SnapshotMeta = { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } };
+const EMPTY_SNAPSHOT: SnapshotMeta = {
+  index: 0,
+  term: 0,
+  conf: { voters: [], outgoing: [], learners: [], learnersNext: [] },
+};
 
 /**
  * Restarts from the data directory. If that is empty, forms a new cluster or joins an existing one.
  * @throws Error if the configuration doesn't fit the cluster, or the member has lost its data
  */
-export async function prepareStart(config: EtcdConfig, deps: StartDeps, minTtlSeconds: number): Promise<InitialState> {
+export async function prepareStart(
+  config: EtcdConfig,
+  deps: StartDeps,
+  minTtlSeconds: number,
+): Promise<InitialState> {
   const { disk, log } = deps;
   const member = joinPath(config.dataDir, "member");
   disk.mkdir(member);
@@ -75,9 +90,17 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, minTtlSe
   if (opened) {
     const { meta, hardState } = opened.contents;
     const entries = entriesAfter(snapshot, opened.contents.entries);
-    log.info("restarting from the data directory", { snapshot: snapshot.index, entries: entries.length, term: hardState?.term });
-    // A member that hasn't received its first snapshot doesn't know the other members yet, so it has to fetch them.
-    const peers = stateMachine.members.size > 0 ? [...stateMachine.members.values()] : (await requireRemoteMembers(config, deps)).members;
+    log.info("restarting from the data directory", {
+      snapshot: snapshot.index,
+      entries: entries.length,
+      term: hardState?.term,
+    });
+    // A member that hasn't received its first snapshot doesn't know the other members yet, so it
+    // has to fetch them.
+    const peers =
+      stateMachine.members.size > 0
+        ? [...stateMachine.members.values()]
+        : (await requireRemoteMembers(config, deps)).members;
     return {
       self: Number(meta.memberId),
       clusterId: meta.clusterId,
@@ -96,10 +119,17 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, minTtlSe
       `${walOptions.dir} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${REPLACE_MEMBER_HINT}`,
     );
   }
-  if (config.initialClusterState === "existing") return join(config, deps, minTtlSeconds, files, walOptions);
-  const members = bootstrapMembers(parseInitialCluster(config.initialCluster), config.initialClusterToken);
+  if (config.initialClusterState === "existing")
+    return join(config, deps, minTtlSeconds, files, walOptions);
+  const members = bootstrapMembers(
+    parseInitialCluster(config.initialCluster),
+    config.initialClusterToken,
+  );
   const self = members.find((m) => m.name === config.name);
-  if (!self) throw new Error(`couldn't find local name "${config.name}" in the initial cluster configuration`);
+  if (!self)
+    throw new Error(
+      `couldn't find local name "${config.name}" in the initial cluster configuration`,
+    );
   if (!sameUrls(self.peerURLs, config.advertisePeerUrls)) {
     throw new Error(
       `--initial-cluster has ${config.name}=${self.peerURLs.join()} but missing from --initial-advertise-peer-urls=${config.advertisePeerUrls.join()}`,
@@ -116,7 +146,13 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, minTtlSe
     maxSegmentBytes,
     dataId: freshDataId(deps.random),
   };
-  return bootstrapCluster(new StateMachine(minTtlSeconds, deps.values), members, self, config.initialClusterToken, bootstrapDeps);
+  return bootstrapCluster(
+    new StateMachine(minTtlSeconds, deps.values),
+    members,
+    self,
+    config.initialClusterToken,
+    bootstrapDeps,
+  );
 }
 
 export interface BootstrapDeps {
@@ -128,13 +164,19 @@ export interface BootstrapDeps {
   /** The WAL directory. If empty, the WAL is in `dir`. */
   readonly walDir: string;
   readonly maxSegmentBytes?: number | undefined;
-  /** Identifies this copy of the data. It is left out if the directory is only prepared for a later start. */
+  /**
+   * Identifies this copy of the data. It is left out if the directory is only prepared for a later
+   * start.
+   */
   readonly dataId?: string;
 }
 
 const freshDataId = (random: Random) => Buffer.from(random.bytes(8)).toString("hex");
 
-/** Creates the data directory of a new cluster. Its initial state is `stateMachine`, which is empty or restored from a snapshot. */
+/**
+ * Creates the data directory of a new cluster. Its initial state is `stateMachine`, which is empty
+ * or restored from a snapshot.
+ */
 export async function bootstrapCluster(
   stateMachine: StateMachine,
   members: readonly Member[],
@@ -155,10 +197,27 @@ export async function bootstrapCluster(
   await file.commit();
   const hardState = { term: first.term, vote: 0, commit: first.index };
   const meta = { memberId: String(self.id), clusterId, dataId };
-  const walOptions = { disk, dir: walDir || joinPath(dir, "wal"), onFailure, maxSegmentBytes, meta };
+  const walOptions = {
+    disk,
+    dir: walDir || joinPath(dir, "wal"),
+    onFailure,
+    maxSegmentBytes,
+    meta,
+  };
   const wal = await createWal(walOptions, first.index + 1, hardState);
   log.info("new cluster", { clusterId, member: self.id, members: members.map((m) => m.name) });
-  return { self: self.id, clusterId, stateMachine, snapshot: first, hardState, entries: [], wal, files, peers: members, dataId };
+  return {
+    self: self.id,
+    clusterId,
+    stateMachine,
+    snapshot: first,
+    hardState,
+    entries: [],
+    wal,
+    files,
+    peers: members,
+    dataId,
+  };
 }
 
 /**
@@ -170,15 +229,26 @@ async function join(
   deps: StartDeps,
   minTtlSeconds: number,
   files: SnapshotFiles,
-  walOptions: { disk: Disk; dir: string; onFailure: (error: Error) => void; maxSegmentBytes: number | undefined },
+  walOptions: {
+    disk: Disk;
+    dir: string;
+    onFailure: (error: Error) => void;
+    maxSegmentBytes: number | undefined;
+  },
 ): Promise<InitialState> {
   const remote = await requireRemoteMembers(config, deps);
   const self = remote.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
   if (!self)
-    throw new Error(`the cluster has no member with the peer URLs ${config.advertisePeerUrls.join()}; add it first (etcdctl member add)`);
+    throw new Error(
+      `the cluster has no member with the peer URLs ${config.advertisePeerUrls.join()}; add it first (etcdctl member add)`,
+    );
   checkNotBootstrapped(remote, self.id, config);
   const dataId = freshDataId(deps.random);
-  const wal = await createWal({ ...walOptions, meta: { memberId: String(self.id), clusterId: remote.clusterId, dataId } }, 1, undefined);
+  const wal = await createWal(
+    { ...walOptions, meta: { memberId: String(self.id), clusterId: remote.clusterId, dataId } },
+    1,
+    undefined,
+  );
   deps.log.info("joining", { clusterId: remote.clusterId, member: self.id });
   const stateMachine = new StateMachine(minTtlSeconds, deps.values);
   return {
@@ -200,12 +270,15 @@ const REPLACE_MEMBER_HINT =
   "and start it with --initial-cluster-state=existing.";
 
 /**
- * Prevents a member that has lost its data from rejoining under its old id. It would have forgotten votes and acknowledged entries (Raft
- * paper §5.1, figure 2, persistent state). A member publishes its client URLs when it starts, so a member with client URLs has run before.
+ * Prevents a member that has lost its data from rejoining under its old id. It would have forgotten
+ * votes and acknowledged entries (Raft paper §5.1, figure 2, persistent state). A member publishes
+ * its client URLs when it starts, so a member with client URLs has run before.
  * @throws Error with etcd's message and instructions
  */
 function checkNotBootstrapped(remote: Remote | undefined, self: NodeId, config: EtcdConfig): void {
-  const known = remote?.members.find((m) => m.id === self) ?? remote?.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
+  const known =
+    remote?.members.find((m) => m.id === self) ??
+    remote?.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
   if (!known || known.clientURLs.length === 0) return;
   const id = known.id.toString(16);
   throw new Error(
@@ -222,27 +295,37 @@ interface Remote {
 const MEMBER_LIST_TIMEOUT_MS = 1000;
 
 /**
- * Returns the entries that follow the snapshot. Terms never decrease along a log, so an entry with a lower term than the snapshot comes
- * from a deposed leader. It remains if the process crashed after saving the snapshot but before truncating the log.
+ * Returns the entries that follow the snapshot. Terms never decrease along a log, so an entry with
+ * a lower term than the snapshot comes from a deposed leader. It remains if the process crashed
+ * after saving the snapshot but before truncating the log.
  */
 function entriesAfter(snapshot: SnapshotMeta, entries: readonly Entry[]): readonly Entry[] {
   const stale = entries.findIndex((e) => e.term < snapshot.term);
   return stale < 0 ? entries : entries.slice(0, stale);
 }
 
-async function requireRemoteMembers(config: EtcdConfig, deps: StartDeps): Promise<{ clusterId: string; members: Member[] }> {
+async function requireRemoteMembers(
+  config: EtcdConfig,
+  deps: StartDeps,
+): Promise<{ clusterId: string; members: Member[] }> {
   const remote = await remoteMembers(config, deps);
-  if (!remote) throw new Error("cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
+  if (!remote)
+    throw new Error(
+      "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs",
+    );
   return remote;
 }
 
 /**
- * Fetches the member list from the other members of --initial-cluster. Returns undefined if none responds. A lagging or removed member may
- * not know this one, so a response that includes it is preferred.
+ * Fetches the member list from the other members of --initial-cluster. Returns undefined if none
+ * responds. A lagging or removed member may not know this one, so a response that includes it is
+ * preferred.
  */
 async function remoteMembers(config: EtcdConfig, deps: StartDeps): Promise<Remote | undefined> {
   let response: Remote | undefined;
-  const others = [...parseInitialCluster(config.initialCluster)].filter(([name]) => name !== config.name).flatMap(([, urls]) => urls);
+  const others = [...parseInitialCluster(config.initialCluster)]
+    .filter(([name]) => name !== config.name)
+    .flatMap(([, urls]) => urls);
   for (const url of others) {
     const connection = (deps.dial ?? hotPathDial)(url, deps.peerTls(), { onShutdown() {} });
     const timer = deps.clock?.setTimeout(
@@ -251,7 +334,8 @@ async function remoteMembers(config: EtcdConfig, deps: StartDeps): Promise<Remot
     );
     try {
       response = decodeMembers(await callOnce(connection, `${PEER_PATH}/Members`, Buffer.alloc(0)));
-      if (response.members.some((m) => sameUrls(m.peerURLs, config.advertisePeerUrls))) return response;
+      if (response.members.some((m) => sameUrls(m.peerURLs, config.advertisePeerUrls)))
+        return response;
     } catch (error) {
       deps.log.warn("failed to get cluster members", { url, error: (error as Error).message });
     } finally {

@@ -6,7 +6,8 @@ import { commandLine, flagsFromFile } from "./command-line.ts";
 import { buildEtcdConfig } from "./config.ts";
 import { FLAGS } from "./options.ts";
 
-const run = (line: string, env: Record<string, string> = {}) => commandLine(line.split(" ").filter(Boolean), env);
+const run = (line: string, env: Record<string, string> = {}) =>
+  commandLine(line.split(" ").filter(Boolean), env);
 
 async function config(line: string, env: Record<string, string> = {}) {
   const result = await run(line, env);
@@ -17,11 +18,17 @@ async function config(line: string, env: Record<string, string> = {}) {
 test("flags may have one or two dashes, and take precedence over environment variables", async () => {
   assert.equal((await config("-name a --data-dir=/d")).name, "a");
   assert.equal((await config("", { ETCD_NAME: "b", ETCD_PORT_2379_TCP: "x" })).name, "b");
-  const both = await config("--name a", { ETCD_NAME: "b", ETCD_LISTEN_CLIENT_URLS: "http://h:1,http://h:2", ETCD_CLIENT_CERT_AUTH: "" });
+  const both = await config("--name a", {
+    ETCD_NAME: "b",
+    ETCD_LISTEN_CLIENT_URLS: "http://h:1,http://h:2",
+    ETCD_CLIENT_CERT_AUTH: "",
+  });
   assert.deepEqual([both.name, both.listenClientUrls], ["a", ["http://h:1", "http://h:2"]]);
-  assert.deepEqual((await config("--listen-client-urls http://h:3", { ETCD_LISTEN_CLIENT_URLS: "http://h:1" })).listenClientUrls, [
-    "http://h:3",
-  ]);
+  assert.deepEqual(
+    (await config("--listen-client-urls http://h:3", { ETCD_LISTEN_CLIENT_URLS: "http://h:1" }))
+      .listenClientUrls,
+    ["http://h:3"],
+  );
 });
 
 test("invalid flags are rejected with etcd's messages", async () => {
@@ -43,7 +50,10 @@ test("invalid flags are rejected with etcd's messages", async () => {
 
 test("conflicting flags are rejected with etcd's messages", async () => {
   const cases: [string, RegExp][] = [
-    ["--election-timeout 10", /--election-timeout\[10ms\] should be at least as 5 times as --heartbeat-interval\[100ms\]/],
+    [
+      "--election-timeout 10",
+      /--election-timeout\[10ms\] should be at least as 5 times as --heartbeat-interval\[100ms\]/,
+    ],
     ["--initial-cluster-state old", /--initial-cluster-state/],
     ["--auto-compaction-mode never", /--auto-compaction-mode/],
     ["--bcrypt-cost 3", /--bcrypt-cost/],

@@ -20,24 +20,38 @@ const COMMON: FlagSpecs = {
 };
 
 /**
- * Reads etcd's command line. Flags may have one dash or two. An ETCD_… variable sets a flag that isn't given, and a configuration
- * file replaces all of them. Errors have etcd's messages.
+ * Reads etcd's command line. Flags may have one dash or two. An ETCD_… variable sets a flag that
+ * isn't given, and a configuration file replaces all of them. Errors have etcd's messages.
  */
-export async function commandLine(given: readonly string[], env: Readonly<Record<string, string | undefined>>): Promise<CommandLine> {
+export async function commandLine(
+  given: readonly string[],
+  env: Readonly<Record<string, string | undefined>>,
+): Promise<CommandLine> {
   const specs: FlagSpecs = { ...COMMON, ...FLAGS };
   const argv = given.map((arg) => (/^-[a-z][a-z-]+/.test(arg) ? `-${arg}` : arg));
   for (let i = 0; i < argv.length; i++) {
     const arg = argv[i]!;
     if (arg === "-h" || arg === "-v") continue;
-    if (!arg.startsWith("-")) return { exit: 1, text: `error verifying flags, '${arg}' is not a valid flag. See 'etcd --help'.\n` };
+    if (!arg.startsWith("-"))
+      return {
+        exit: 1,
+        text: `error verifying flags, '${arg}' is not a valid flag. See 'etcd --help'.\n`,
+      };
     const [, name = "", value] = /^--([^=]+)(=.*)?$/s.exec(arg) ?? [];
     const spec = specs[name];
-    if (!spec) return { exit: 2, text: `flag provided but not defined: -${name || arg.replace(/^-+/, "")}\n${usage()}` };
+    if (!spec)
+      return {
+        exit: 2,
+        text: `flag provided but not defined: -${name || arg.replace(/^-+/, "")}\n${usage()}`,
+      };
     if (name === "version") return { exit: 0, text: version() };
     // Skips the next argument, which is this flag's value.
     if (value === undefined && spec.type !== "bool") i++;
   }
-  const all = [...flagsFromEnvironment({ ...FLAGS, "config-file": COMMON["config-file"]! }, "ETCD", env, argv), ...argv];
+  const all = [
+    ...flagsFromEnvironment({ ...FLAGS, "config-file": COMMON["config-file"]! }, "ETCD", env, argv),
+    ...argv,
+  ];
   const file = configFile(all);
   if (file === undefined) return { argv: all };
   try {
@@ -57,21 +71,28 @@ function configFile(argv: readonly string[]): string | undefined {
 }
 
 /** Maps each section of the file to the prefix that turns its keys into flags. */
-const SECTIONS: Record<string, string> = { "client-transport-security": "", "peer-transport-security": "peer-" };
+const SECTIONS: Record<string, string> = {
+  "client-transport-security": "",
+  "peer-transport-security": "peer-",
+};
 
 /**
- * Reads etcd's configuration file, a YAML map with the names of the flags. Unknown keys are ignored, as in etcd.
+ * Reads etcd's configuration file, a YAML map with the names of the flags. Unknown keys are
+ * ignored, as in etcd.
  * @throws Error if the file isn't a map
  */
 export function flagsFromFile(file: unknown): string[] {
   const config = file ?? {};
-  if (typeof config !== "object" || Array.isArray(config)) throw new Error("it is not a map of flags");
+  if (typeof config !== "object" || Array.isArray(config))
+    throw new Error("it is not a map of flags");
   const out: string[] = [];
   const take = (map: object, prefix: string) => {
     for (const [key, value] of Object.entries(map)) {
       const section = SECTIONS[key];
-      if (section !== undefined && typeof value === "object" && value !== null) take(value, section);
-      else if (prefix + key in FLAGS && value !== null && value !== "") out.push(`--${prefix}${key}=${String(value)}`);
+      if (section !== undefined && typeof value === "object" && value !== null)
+        take(value, section);
+      else if (prefix + key in FLAGS && value !== null && value !== "")
+        out.push(`--${prefix}${key}=${String(value)}`);
     }
   };
   take(config, "");

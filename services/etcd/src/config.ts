@@ -1,6 +1,11 @@
 import { parseDuration } from "@flotilla/base";
 import { FlagError, type Flags } from "@flotilla/process/flags.ts";
-import { endpointProblem, samplingRateProblem, type TracedService, type TracingSettings } from "@flotilla/tracing/settings.ts";
+import {
+  endpointProblem,
+  samplingRateProblem,
+  type TracedService,
+  type TracingSettings,
+} from "@flotilla/tracing/settings.ts";
 import { MAX_BCRYPT_COST, MIN_BCRYPT_COST } from "./auth/passwords.ts";
 import { parseTokenSpec } from "./auth/provider.ts";
 import type { EtcdConfig, FLAGS } from "./options.ts";
@@ -13,9 +18,13 @@ const DEFAULT_QUOTA_BYTES = 2 * 2 ** 30;
  * @throws FlagError that names the flag to change
  */
 export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
-  const advertisePeerUrls = f["initial-advertise-peer-urls"].length > 0 ? f["initial-advertise-peer-urls"] : ["http://localhost:2380"];
+  const advertisePeerUrls =
+    f["initial-advertise-peer-urls"].length > 0
+      ? f["initial-advertise-peer-urls"]
+      : ["http://localhost:2380"];
   const state = f["initial-cluster-state"];
-  if (state !== "new" && state !== "existing") throw new FlagError(`--initial-cluster-state must be "new" or "existing", not "${state}"`);
+  if (state !== "new" && state !== "existing")
+    throw new FlagError(`--initial-cluster-state must be "new" or "existing", not "${state}"`);
   if (f["election-timeout"] < 5 * f["heartbeat-interval"]) {
     throw new FlagError(
       `--election-timeout[${f["election-timeout"]}ms] should be at least as 5 times as --heartbeat-interval[${f["heartbeat-interval"]}ms]`,
@@ -23,18 +32,21 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
   }
   const urls = [...f["listen-client-urls"], ...f["listen-peer-urls"], ...f["listen-metrics-urls"]];
   for (const url of urls)
-    if (!/^https?:\/\/.+:\d+$/.test(url)) throw new FlagError(`"${url}" is not a URL to listen on, such as http://127.0.0.1:2379`);
+    if (!/^https?:\/\/.+:\d+$/.test(url))
+      throw new FlagError(`"${url}" is not a URL to listen on, such as http://127.0.0.1:2379`);
   return {
     name: f.name,
     dataDir: f["data-dir"] ?? `${f.name}.etcd`,
     walDir: f["wal-dir"],
     listenClientUrls: f["listen-client-urls"],
-    advertiseClientUrls: f["advertise-client-urls"].length > 0 ? f["advertise-client-urls"] : f["listen-client-urls"],
+    advertiseClientUrls:
+      f["advertise-client-urls"].length > 0 ? f["advertise-client-urls"] : f["listen-client-urls"],
     listenPeerUrls: f["listen-peer-urls"],
     advertisePeerUrls,
     listenMetricsUrls: f["listen-metrics-urls"],
     extensiveMetrics: f.metrics === "extensive",
-    initialCluster: f["initial-cluster"] || advertisePeerUrls.map((url) => `${f.name}=${url}`).join(","),
+    initialCluster:
+      f["initial-cluster"] || advertisePeerUrls.map((url) => `${f.name}=${url}`).join(","),
     initialClusterState: state,
     initialClusterToken: f["initial-cluster-token"],
     heartbeatMs: f["heartbeat-interval"],
@@ -53,8 +65,20 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
     authTokenTtlSeconds: f["auth-token-ttl"],
     passwordCost: costOf(f["bcrypt-cost"]),
     clientCertAuth: f["client-cert-auth"],
-    clientTls: tlsOf("", f["cert-file"], f["key-file"], f["trusted-ca-file"], f["client-cert-auth"]),
-    peerTls: tlsOf("peer-", f["peer-cert-file"], f["peer-key-file"], f["peer-trusted-ca-file"], f["peer-client-cert-auth"]),
+    clientTls: tlsOf(
+      "",
+      f["cert-file"],
+      f["key-file"],
+      f["trusted-ca-file"],
+      f["client-cert-auth"],
+    ),
+    peerTls: tlsOf(
+      "peer-",
+      f["peer-cert-file"],
+      f["peer-key-file"],
+      f["peer-trusted-ca-file"],
+      f["peer-client-cert-auth"],
+    ),
     faultInjection: f["experimental-fault-injection"],
     fsync: !f["unsafe-no-fsync"],
   };
@@ -63,23 +87,36 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
 /** @throws FlagError */
 function costOf(cost: number): number {
   if (cost < MIN_BCRYPT_COST || cost > MAX_BCRYPT_COST)
-    throw new FlagError(`--bcrypt-cost must be from ${MIN_BCRYPT_COST} to ${MAX_BCRYPT_COST}, not ${cost}`);
+    throw new FlagError(
+      `--bcrypt-cost must be from ${MIN_BCRYPT_COST} to ${MAX_BCRYPT_COST}, not ${cost}`,
+    );
   return cost;
 }
 
-function tlsOf(prefix: string, cert: string, key: string, ca: string, clientAuth: boolean): TlsFiles | undefined {
+function tlsOf(
+  prefix: string,
+  cert: string,
+  key: string,
+  ca: string,
+  clientAuth: boolean,
+): TlsFiles | undefined {
   if (!cert && !key) {
-    if (clientAuth) throw new FlagError(`--${prefix}client-cert-auth needs --${prefix}cert-file and --${prefix}key-file`);
+    if (clientAuth)
+      throw new FlagError(
+        `--${prefix}client-cert-auth needs --${prefix}cert-file and --${prefix}key-file`,
+      );
     return undefined;
   }
-  if (!cert || !key) throw new FlagError(`--${prefix}cert-file and --${prefix}key-file must both be given`);
-  if (clientAuth && !ca) throw new FlagError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
+  if (!cert || !key)
+    throw new FlagError(`--${prefix}cert-file and --${prefix}key-file must both be given`);
+  if (clientAuth && !ca)
+    throw new FlagError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
   return { cert, key, ca: ca || undefined, clientAuth: clientAuth || ca !== "" };
 }
 
 /**
- * Parses the retention as etcd does. For the mode "periodic" it is a duration or a number of hours, for "revision" a number of
- * revisions.
+ * Parses the retention as etcd does. For the mode "periodic" it is a duration or a number of hours,
+ * for "revision" a number of revisions.
  * @throws FlagError
  */
 function compactionOf(mode: string, retention: string): EtcdConfig["compaction"] {
@@ -88,22 +125,37 @@ function compactionOf(mode: string, retention: string): EtcdConfig["compaction"]
   const plain = /^\d+$/.test(retention) ? Number(retention) : undefined;
   if (plain === 0) return undefined;
   if (mode === "revision") {
-    if (plain === undefined) throw new FlagError(`--auto-compaction-retention must be a number of revisions, not "${retention}"`);
+    if (plain === undefined)
+      throw new FlagError(
+        `--auto-compaction-retention must be a number of revisions, not "${retention}"`,
+      );
     return { mode, revisions: plain };
   }
   const retentionMs = plain !== undefined ? plain * 3_600_000 : parseDuration(retention);
-  if (retentionMs === undefined) throw new FlagError(`--auto-compaction-retention must be hours or a duration, not "${retention}"`);
+  if (retentionMs === undefined)
+    throw new FlagError(
+      `--auto-compaction-retention must be hours or a duration, not "${retention}"`,
+    );
   return { mode, retentionMs };
 }
 
-/** Returns undefined if tracing is off. @throws FlagError */
+/**
+ * Returns undefined if tracing is off.
+ * @throws FlagError
+ */
 export function getTracing(f: Flags<typeof FLAGS>): TracingSettings | undefined {
   if (!f["enable-distributed-tracing"]) return undefined;
-  const { "distributed-tracing-address": endpoint, "distributed-tracing-sampling-rate": samplingRatePerMillion } = f;
+  const {
+    "distributed-tracing-address": endpoint,
+    "distributed-tracing-sampling-rate": samplingRatePerMillion,
+  } = f;
   const badAddress = endpointProblem(endpoint);
   if (badAddress) throw new FlagError(`--distributed-tracing-address "${endpoint}": ${badAddress}`);
   const badRate = samplingRateProblem(samplingRatePerMillion);
-  if (badRate) throw new FlagError(`--distributed-tracing-sampling-rate ${samplingRatePerMillion}: ${badRate}`);
+  if (badRate)
+    throw new FlagError(
+      `--distributed-tracing-sampling-rate ${samplingRatePerMillion}: ${badRate}`,
+    );
   return { endpoint, samplingRatePerMillion };
 }
 

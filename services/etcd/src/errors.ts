@@ -18,13 +18,19 @@ export const ERRORS = {
   leaseTtlTooLarge: [Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"],
   memberExists: [Code.FAILED_PRECONDITION, "etcdserver: member ID already exist"],
   peerUrlExists: [Code.FAILED_PRECONDITION, "etcdserver: Peer URLs already exists"],
-  memberNotEnoughStarted: [Code.FAILED_PRECONDITION, "etcdserver: re-configuration failed due to not enough started members"],
+  memberNotEnoughStarted: [
+    Code.FAILED_PRECONDITION,
+    "etcdserver: re-configuration failed due to not enough started members",
+  ],
   memberBadUrls: [Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"],
   memberNotFound: [Code.NOT_FOUND, "etcdserver: member not found"],
   /** Only other members get this error. */
   memberRemoved: [Code.NOT_FOUND, "the member has been permanently removed from the cluster"],
   memberNotLearner: [Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"],
-  learnerNotReady: [Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member which is in sync with leader"],
+  learnerNotReady: [
+    Code.FAILED_PRECONDITION,
+    "etcdserver: can only promote a learner member which is in sync with leader",
+  ],
   tooManyLearners: [Code.FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"],
   requestTooLarge: [Code.INVALID_ARGUMENT, "etcdserver: request is too large"],
   tooManyRequests: [Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"],
@@ -36,12 +42,21 @@ export const ERRORS = {
   roleExists: [Code.FAILED_PRECONDITION, "etcdserver: role name already exists"],
   roleNotFound: [Code.FAILED_PRECONDITION, "etcdserver: role name not found"],
   roleEmpty: [Code.INVALID_ARGUMENT, "etcdserver: role name is empty"],
-  authFailed: [Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"],
-  noPasswordUser: [Code.UNKNOWN, "auth: authentication failed, password was given for no password user"],
+  authFailed: [
+    Code.INVALID_ARGUMENT,
+    "etcdserver: authentication failed, invalid user ID or password",
+  ],
+  noPasswordUser: [
+    Code.UNKNOWN,
+    "auth: authentication failed, password was given for no password user",
+  ],
   permissionNotGiven: [Code.INVALID_ARGUMENT, "etcdserver: permission not given"],
   permissionDenied: [Code.PERMISSION_DENIED, "etcdserver: permission denied"],
   roleNotGranted: [Code.FAILED_PRECONDITION, "etcdserver: role is not granted to the user"],
-  permissionNotGranted: [Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"],
+  permissionNotGranted: [
+    Code.FAILED_PRECONDITION,
+    "etcdserver: permission is not granted to the role",
+  ],
   authNotEnabled: [Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"],
   invalidAuthToken: [Code.UNAUTHENTICATED, "etcdserver: invalid auth token"],
   invalidAuthMgmt: [Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"],
@@ -51,13 +66,22 @@ export const ERRORS = {
   notLearnerCapable: [Code.UNAVAILABLE, "etcdserver: rpc not supported for learner"],
   stopped: [Code.UNAVAILABLE, "etcdserver: server stopped"],
   timeout: [Code.UNAVAILABLE, "etcdserver: request timed out"],
-  timeoutLeaderFail: [Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to previous leader failure"],
+  timeoutLeaderFail: [
+    Code.UNAVAILABLE,
+    "etcdserver: request timed out, possibly due to previous leader failure",
+  ],
   badTransferee: [Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"],
   unhealthy: [Code.UNAVAILABLE, "etcdserver: unhealthy cluster"],
   corrupt: [Code.DATA_LOSS, "etcdserver: corrupt cluster"],
-  wrongDowngradeVersion: [Code.INVALID_ARGUMENT, "etcdserver: wrong downgrade target version format"],
+  wrongDowngradeVersion: [
+    Code.INVALID_ARGUMENT,
+    "etcdserver: wrong downgrade target version format",
+  ],
   invalidDowngradeTarget: [Code.INVALID_ARGUMENT, "etcdserver: invalid downgrade target version"],
-  downgradeInProcess: [Code.FAILED_PRECONDITION, "etcdserver: cluster has a downgrade job in progress"],
+  downgradeInProcess: [
+    Code.FAILED_PRECONDITION,
+    "etcdserver: cluster has a downgrade job in progress",
+  ],
   noInflightDowngrade: [Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"],
   memberReplaced: [
     Code.FAILED_PRECONDITION,
@@ -67,7 +91,8 @@ export const ERRORS = {
 } as const satisfies Record<string, readonly [Code, string]>;
 
 /** Whether the error means that this member is permanently excluded from the cluster. */
-export const isMemberRemovedError = ({ message }: Error) => message === ERRORS.memberRemoved[1] || message === ERRORS.memberReplaced[1];
+export const isMemberRemovedError = ({ message }: Error) =>
+  message === ERRORS.memberRemoved[1] || message === ERRORS.memberReplaced[1];
 
 export function rpcError(name: keyof typeof ERRORS): RpcError {
   const [code, message] = ERRORS[name];
@@ -84,4 +109,5 @@ const STORE_ERRORS: Record<StoreErrorCode, keyof typeof ERRORS> = {
 };
 
 /** Turns an MVCC store error into the one that clients get. Other errors are returned unchanged. */
-export const toRpcError = (error: unknown): unknown => (error instanceof StoreError ? rpcError(STORE_ERRORS[error.code]) : error);
+export const toRpcError = (error: unknown): unknown =>
+  error instanceof StoreError ? rpcError(STORE_ERRORS[error.code]) : error;

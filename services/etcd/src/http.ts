@@ -21,7 +21,10 @@ export interface HttpDeps {
 /** A health check. `done` gets undefined if it passes, otherwise the reason for the failure. */
 type Check = { name: string; run: (done: (failure: string | undefined) => void) => void };
 
-/** Serves /health, /livez, /readyz, /version and /metrics, as etcd does on its client and metrics URLs. */
+/**
+ * Serves /health, /livez, /readyz, /version and /metrics, as etcd does on its client and metrics
+ * URLs.
+ */
 export function httpApi(deps: HttpDeps): RequestListener {
   const { replica } = deps;
   const checks = checksOf(deps);
@@ -30,23 +33,37 @@ export function httpApi(deps: HttpDeps): RequestListener {
     if (!url) return send(response, 400, "text/plain; charset=utf-8", "400 Bad Request\n");
     switch (url.pathname) {
       case "/version":
-        return onGet(request, response, () => json(response, 200, { etcdserver: SERVER_VERSION, etcdcluster: CLUSTER_VERSION }));
+        return onGet(request, response, () =>
+          json(response, 200, { etcdserver: SERVER_VERSION, etcdcluster: CLUSTER_VERSION }),
+        );
       case "/metrics":
-        return onGet(request, response, () => send(response, 200, "text/plain; version=0.0.4; charset=utf-8", deps.metrics()));
+        return onGet(request, response, () =>
+          send(response, 200, "text/plain; version=0.0.4; charset=utf-8", deps.metrics()),
+        );
       case "/health":
         return onGet(request, response, () => health(url.searchParams, response));
       case "/livez":
-        return onGet(request, response, () => probe("livez", [checks.serializable], url.searchParams, response));
+        return onGet(request, response, () =>
+          probe("livez", [checks.serializable], url.searchParams, response),
+        );
       case "/readyz":
         return onGet(request, response, () =>
-          probe("readyz", [checks.corruption, checks.serializable, checks.linearizable], url.searchParams, response),
+          probe(
+            "readyz",
+            [checks.corruption, checks.serializable, checks.linearizable],
+            url.searchParams,
+            response,
+          ),
         );
       default:
         return send(response, 404, "text/plain; charset=utf-8", "404 page not found\n");
     }
   };
 
-  /** Handles /health. A member is healthy if it has no alarms except excluded ones, has a leader, and can read within the timeout. */
+  /**
+   * Handles /health. A member is healthy if it has no alarms except excluded ones, has a leader,
+   * and can read within the timeout.
+   */
   function health(query: URLSearchParams, response: ServerResponse): void {
     const respond = (reason: string) => {
       deps.checked(reason === "");
@@ -54,19 +71,26 @@ export function httpApi(deps: HttpDeps): RequestListener {
     };
     const excluded = new Set(query.getAll("exclude"));
     for (const set of replica.stateMachine.alarms.values()) {
-      for (const alarm of set) if (!excluded.has(ALARM_NAMES[alarm]!)) return respond(`ALARM ${ALARM_NAMES[alarm]}`);
+      for (const alarm of set)
+        if (!excluded.has(ALARM_NAMES[alarm]!)) return respond(`ALARM ${ALARM_NAMES[alarm]}`);
     }
     const serializable = query.get("serializable") === "true";
     if (!serializable && replica.node.leader === 0) return respond("RAFT NO LEADER");
-    (serializable ? checks.serializable : checks.linearizable).run((failure) => respond(failure ? `QGET ERROR:${failure}` : ""));
+    (serializable ? checks.serializable : checks.linearizable).run((failure) =>
+      respond(failure ? `QGET ERROR:${failure}` : ""),
+    );
   }
 }
 
-function checksOf({ replica, after }: HttpDeps): Record<"corruption" | "serializable" | "linearizable", Check> {
+function checksOf({
+  replica,
+  after,
+}: HttpDeps): Record<"corruption" | "serializable" | "linearizable", Check> {
   return {
     corruption: {
       name: "data_corruption",
-      run: (done) => done(replica.stateMachine.hasAlarm(CORRUPT) ? "alarm activated: CORRUPT" : undefined),
+      run: (done) =>
+        done(replica.stateMachine.hasAlarm(CORRUPT) ? "alarm activated: CORRUPT" : undefined),
     },
     // A process that can serve this request can also read its local state.
     serializable: { name: "serializable_read", run: (done) => done(undefined) },
@@ -87,7 +111,10 @@ function checksOf({ replica, after }: HttpDeps): Record<"corruption" | "serializ
   };
 }
 
-/** Runs the checks sequentially. The response lists them if one has failed or the query has `verbose`. */
+/**
+ * Runs the checks sequentially. The response lists them if one has failed or the query has
+ * `verbose`.
+ */
 function probe(
   name: string,
   checks: Check[],
@@ -100,10 +127,17 @@ function probe(
   const [check, ...rest] = checks.filter((c) => !excluded.includes(c.name));
   if (!check) {
     const details = failed || query.has("verbose") ? lines.join("") : "";
-    return send(response, failed ? 503 : 200, "text/plain; charset=utf-8", `${details}${failed ? `${name} check failed\n` : "ok\n"}`);
+    return send(
+      response,
+      failed ? 503 : 200,
+      "text/plain; charset=utf-8",
+      `${details}${failed ? `${name} check failed\n` : "ok\n"}`,
+    );
   }
   check.run((failure) => {
-    lines.push(failure === undefined ? `[+]${check.name} ok\n` : `[-]${check.name} failed: ${failure}\n`);
+    lines.push(
+      failure === undefined ? `[+]${check.name} ok\n` : `[-]${check.name} failed: ${failure}\n`,
+    );
     probe(name, rest, query, response, lines, failed || failure !== undefined);
   });
 }
@@ -119,6 +153,10 @@ function json(response: ServerResponse, code: number, body: object): void {
 }
 
 export function send(response: ServerResponse, code: number, type: string, body: string): void {
-  response.writeHead(code, { ...CORS, "content-type": type, "content-length": Buffer.byteLength(body) });
+  response.writeHead(code, {
+    ...CORS,
+    "content-type": type,
+    "content-length": Buffer.byteLength(body),
+  });
   response.end(body);
 }

@@ -10,7 +10,10 @@ const KILL_EVERY_MS = 1200;
 /** The load continues until this many writes were acknowledged. */
 const MIN_WRITES = 200;
 
-/** For one key, the last value whose write was acknowledged and the newest value that a client has tried to write. */
+/**
+ * For one key, the last value whose write was acknowledged and the newest value that a client has
+ * tried to write.
+ */
 interface Written {
   acknowledged: number;
   tried: number;
@@ -44,7 +47,8 @@ test("no acknowledged write is lost while first leaders and then all members are
         await cluster.kill(cluster.members[leader]!);
         clients[leader]!.close();
         cluster.run(cluster.members[leader]!);
-        // Two of three members must not be down at the same time, so this waits until the member is back.
+        // Two of three members must not be down at the same time, so this waits until the member is
+        // back.
         await until(() => clients[leader]!.leads().then(() => true));
       }
       await pause(KILL_EVERY_MS);
@@ -60,10 +64,14 @@ test("no acknowledged write is lost while first leaders and then all members are
     for (const m of cluster.members) cluster.run(m);
     await waitForLeader(clients);
     for (const [key, { acknowledged: floor, tried }] of keys) {
-      // A failed attempt may still have taken effect, but no value may be older than the last acknowledged one.
+      // A failed attempt may still have taken effect, but no value may be older than the last
+      // acknowledged one.
       for (const client of clients) {
         const value = Number((await until(() => client.value(key))) ?? 0);
-        assert.ok(value >= floor && value <= tried, `${key}: ${floor} was acknowledged, but ${value} was read`);
+        assert.ok(
+          value >= floor && value <= tried,
+          `${key}: ${floor} was acknowledged, but ${value} was read`,
+        );
       }
     }
     const hashes = await Promise.all(clients.map((c) => until(() => c.hash())));
@@ -74,7 +82,10 @@ test("no acknowledged write is lost while first leaders and then all members are
   }
 });
 
-/** Attempts one write. It has no short timeout, because an in-flight write could take effect after a later one of the same writer. */
+/**
+ * Attempts one write. It has no short timeout, because an in-flight write could take effect after a
+ * later one of the same writer.
+ */
 async function attempt(client: EtcdClient, key: string, value: string): Promise<boolean> {
   try {
     await client.put(key, value);

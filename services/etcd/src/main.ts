@@ -10,7 +10,13 @@ import { nodeDisk } from "./storage/node-disk.ts";
 
 if (process.argv[2] === "snapshot") {
   const print = (text: string) => void process.stderr.write(text);
-  process.exit(await snapshotCommand(process.argv.slice(3), { disk: nodeDisk(), log: createLogger("etcd"), print }));
+  process.exit(
+    await snapshotCommand(process.argv.slice(3), {
+      disk: nodeDisk(),
+      log: createLogger("etcd"),
+      print,
+    }),
+  );
 }
 
 const line = await commandLine(process.argv.slice(2), process.env);
@@ -20,10 +26,17 @@ if ("exit" in line) {
 }
 process.argv.splice(2, Number.POSITIVE_INFINITY, ...line.argv);
 
-await runMain("etcd", "An implementation of etcd's v3 API on Flotilla's own Raft.", FLAGS, (flags, deps) => {
-  const exit = (reason: string, error?: Error) => {
-    deps.log.error(reason, { error });
-    process.exit(1);
-  };
-  return startTraced(deps, getTracedService(flags), getTracing(flags), (deps) => createEtcd({ ...deps, exit }, buildEtcdConfig(flags)));
-});
+await runMain(
+  "etcd",
+  "An implementation of etcd's v3 API on Flotilla's own Raft.",
+  FLAGS,
+  (flags, deps) => {
+    const exit = (reason: string, error?: Error) => {
+      deps.log.error(reason, { error });
+      process.exit(1);
+    };
+    return startTraced(deps, getTracedService(flags), getTracing(flags), (deps) =>
+      createEtcd({ ...deps, exit }, buildEtcdConfig(flags)),
+    );
+  },
+);

@@ -26,7 +26,9 @@ import type { EtcdConfig } from "./options.ts";
 import { withRemotes } from "./peer/remotes.ts";
 import type { PeerTransport } from "./peer/transport.ts";
 
-/** The dependencies of a member. `app.ts` provides the real ones, and `virtual/` the simulated ones. */
+/**
+ * The dependencies of a member. `app.ts` provides the real ones, and `virtual/` the simulated ones.
+ */
 export interface MemberDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -39,7 +41,11 @@ export interface MemberDeps {
   /** Called on a fatal condition. */
   readonly exit: (reason: string, error?: Error) => void;
   /** Passes messages from another member on to `step`. Injected faults may drop or delay them. */
-  readonly receive: (from: NodeId, messages: readonly Message[], step: (messages: readonly Message[]) => void) => void;
+  readonly receive: (
+    from: NodeId,
+    messages: readonly Message[],
+    step: (messages: readonly Message[]) => void,
+  ) => void;
   /** Whether calls from this member get through, given the injected faults. */
   readonly acceptsFrom: (from: NodeId) => boolean;
   readonly leaderChanged: (leader: NodeId) => void;
@@ -47,7 +53,10 @@ export interface MemberDeps {
   readonly applied?: (tookMs: number) => void;
   /** Called with the size of each batch of messages from another member. */
   readonly received?: (from: NodeId, bytes: number) => void;
-  /** Used by simulations to inject bugs into Raft's rules, or to keep so few log entries that followers need snapshots. */
+  /**
+   * Used by simulations to inject bugs into Raft's rules, or to keep so few log entries that
+   * followers need snapshots.
+   */
   readonly tuning?: { readonly rules?: Partial<Rules>; readonly maxLogEntries?: number };
 }
 
@@ -57,7 +66,8 @@ const MAX_PEER_MESSAGE_BYTES = 256 << 20;
 const REMOVED_GRACE_MS = 1000;
 
 /** Returns the minimum lease TTL in seconds: 1.5 election timeouts, rounded up, as in etcd. */
-export const minLeaseTtlSeconds = (config: EtcdConfig) => Math.ceil((config.electionMs * 1.5) / 1000);
+export const minLeaseTtlSeconds = (config: EtcdConfig) =>
+  Math.ceil((config.electionMs * 1.5) / 1000);
 
 /** An etcd member without its sockets: Raft, the state machine, storage and the API. */
 export interface Member {
@@ -79,15 +89,19 @@ interface Components {
 }
 
 /**
- * Creates a member from the state on its disk. Its components live as long as the member, so none of them may retain `start` itself, which
- * references all log entries that were read at startup.
+ * Creates a member from the state on its disk. Its components live as long as the member, so none
+ * of them may retain `start` itself, which references all log entries that were read at startup.
  */
 export function createMember(deps: MemberDeps, config: EtcdConfig, start: InitialState): Member {
   const { clock } = deps;
   const { self, dataId, peers: known } = start;
   const peers = withRemotes(deps.peers, self);
   const replica = createReplica(deps, config, start, peers);
-  const components: Components = { replica, peers, snapshots: createSnapshots(deps, config, start, replica, peers) };
+  const components: Components = {
+    replica,
+    peers,
+    snapshots: createSnapshots(deps, config, start, replica, peers),
+  };
   const clients = serveClients(deps, config, start, components);
   const members = servePeerApi(deps, start, components);
   replica.events = replicaEvents(deps, config, components, () => members.disconnectRemoved());
@@ -100,7 +114,12 @@ export function createMember(deps: MemberDeps, config: EtcdConfig, start: Initia
       peers.sync(known);
       replica.start();
       compaction = autoCompact(config.compaction, replica, clock);
-      publish(replica, { id: self, name: config.name, clientURLs: config.advertiseClientUrls, dataId });
+      publish(replica, {
+        id: self,
+        name: config.name,
+        clientURLs: config.advertiseClientUrls,
+        dataId,
+      });
     },
     async stop() {
       compaction?.cancel();
@@ -113,7 +132,12 @@ export function createMember(deps: MemberDeps, config: EtcdConfig, start: Initia
 }
 
 /** Creates the Raft node and the replica that drives it. */
-function createReplica(deps: MemberDeps, config: EtcdConfig, start: InitialState, peers: PeerTransport): Replica {
+function createReplica(
+  deps: MemberDeps,
+  config: EtcdConfig,
+  start: InitialState,
+  peers: PeerTransport,
+): Replica {
   const { clock, random, log, defer } = deps;
   const tickMs = tickIntervalMs(config.heartbeatMs, config.leaseReads);
   const electionTicks = Math.round(config.electionMs / tickMs);
@@ -132,12 +156,22 @@ function createReplica(deps: MemberDeps, config: EtcdConfig, start: InitialState
   const boot = randomInt(random, 2 ** 20);
   const ticker = new Ticker(clock, tickMs, tickBatchSize(config.leaseReads));
   const { wal, stateMachine } = start;
-  // As in etcd, two heartbeats are left for an existing leader to be heard. Read leases rely on ticks never running fast.
+  // As in etcd, two heartbeats are left for an existing leader to be heard. Read leases rely on
+  // ticks never running fast.
   const advanceTicks = config.leaseReads ? 0 : electionTicks - 2 * heartbeatTicks;
-  return new Replica({ clock, random, log, node, wal, peers, stateMachine, defer, ticker }, boot, { ...config, advanceTicks });
+  return new Replica({ clock, random, log, node, wal, peers, stateMachine, defer, ticker }, boot, {
+    ...config,
+    advanceTicks,
+  });
 }
 
-function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
+function createSnapshots(
+  deps: MemberDeps,
+  config: EtcdConfig,
+  start: InitialState,
+  replica: Replica,
+  peers: PeerTransport,
+): Snapshots {
   const { wal, files, clusterId, snapshot } = start;
   return new Snapshots({
     replica,
@@ -155,7 +189,12 @@ function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialSta
 }
 
 /** Returns the handlers for the replica's events. */
-function replicaEvents(deps: MemberDeps, config: EtcdConfig, components: Components, membersChanged: () => void): Replica["events"] {
+function replicaEvents(
+  deps: MemberDeps,
+  config: EtcdConfig,
+  components: Components,
+  membersChanged: () => void,
+): Replica["events"] {
   const { clock } = deps;
   const { replica, snapshots } = components;
   const stalls = new DiskStallDetector(config.electionMs);
@@ -173,7 +212,11 @@ function replicaEvents(deps: MemberDeps, config: EtcdConfig, components: Compone
       if (stalls.check(nowMs, replica.node)) transferOnDiskStall(replica, deps.log);
       expiry.check(nowMs);
     },
-    removed: () => void clock.setTimeout(() => deps.exit("the member has been permanently removed from the cluster"), REMOVED_GRACE_MS),
+    removed: () =>
+      void clock.setTimeout(
+        () => deps.exit("the member has been permanently removed from the cluster"),
+        REMOVED_GRACE_MS,
+      ),
   };
 }
 
@@ -199,9 +242,19 @@ function serveClients(
     clusterId,
     memberId,
     header: new HeaderWriter(clusterId, memberId),
-    limits: { maxRequestBytes: config.maxRequestBytes, maxTxnOps: config.maxTxnOps, quotaBytes: config.quotaBytes },
+    limits: {
+      maxRequestBytes: config.maxRequestBytes,
+      maxTxnOps: config.maxTxnOps,
+      quotaBytes: config.quotaBytes,
+    },
   };
-  const router = new ClientRouter(config.maxRequestBytes + GRPC_OVERHEAD_BYTES, replica, clock, config.electionMs, tracer);
+  const router = new ClientRouter(
+    config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
+    replica,
+    clock,
+    config.electionMs,
+    tracer,
+  );
   const api = serveClientApi(router, context, config.progressNotifyMs);
   const stop = () => {
     api.stop();
@@ -211,15 +264,24 @@ function serveClients(
 }
 
 /** Serves the peer API. */
-function servePeerApi(deps: MemberDeps, { self, clusterId, entries }: InitialState, { replica, snapshots, peers }: Components) {
+function servePeerApi(
+  deps: MemberDeps,
+  { self, clusterId, entries }: InitialState,
+  { replica, snapshots, peers }: Components,
+) {
   const router = new Router(MAX_PEER_MESSAGE_BYTES);
   const step = (messages: readonly Message[]) => {
     // Another member may have used this address before, so messages for its id are ignored.
-    const forSelf = messages.every((m) => m.to === self) ? messages : messages.filter((m) => m.to === self);
+    const forSelf = messages.every((m) => m.to === self)
+      ? messages
+      : messages.filter((m) => m.to === self);
     try {
       replica.step(forSelf);
     } catch (error) {
-      deps.exit("the member's log does not agree with its cluster: was its data directory changed or lost?", error as Error);
+      deps.exit(
+        "the member's log does not agree with its cluster: was its data directory changed or lost?",
+        error as Error,
+      );
     }
   };
   const logged = publishedDataIds(entries);
@@ -243,11 +305,16 @@ function servePeerApi(deps: MemberDeps, { self, clusterId, entries }: InitialSta
 function transferOnDiskStall(replica: Replica, log: Logger): void {
   const to = successor(replica.node);
   if (to === undefined || !replica.node.transferLeader(to)) return;
-  log.warn("disk is stalled, transferring leadership", { to: replica.stateMachine.members.get(to)?.name ?? to });
+  log.warn("disk is stalled, transferring leadership", {
+    to: replica.stateMachine.members.get(to)?.name ?? to,
+  });
   replica.schedule();
 }
 
-/** Publishes this member's name, client URLs and data directory id to the cluster. Retries until the entry is committed. */
+/**
+ * Publishes this member's name, client URLs and data directory id to the cluster. Retries until the
+ * entry is committed.
+ */
 function publish(replica: Replica, entry: PublishEntry): void {
   replica.propose("publish", Buffer.from(JSON.stringify(entry)), undefined, (result) => {
     if (!(result instanceof Error) || result.message.includes("stopped")) return;
@@ -258,12 +325,18 @@ function publish(replica: Replica, entry: PublishEntry): void {
 const TRANSFER_TIMEOUT_MS = 300;
 const TRANSFER_POLL_MS = 5;
 
-/** Transfers the leadership before the member stops, so that the cluster is never without a leader. */
+/**
+ * Transfers the leadership before the member stops, so that the cluster is never without a leader.
+ */
 async function transferLeadership(replica: Replica, clock: Clock): Promise<void> {
   const to = successor(replica.node);
   if (to === undefined || !replica.node.transferLeader(to)) return;
   replica.schedule();
-  for (let waited = 0; waited < TRANSFER_TIMEOUT_MS && replica.isLeader; waited += TRANSFER_POLL_MS) {
+  for (
+    let waited = 0;
+    waited < TRANSFER_TIMEOUT_MS && replica.isLeader;
+    waited += TRANSFER_POLL_MS
+  ) {
     await new Promise<void>((resolve) => void clock.setTimeout(resolve, TRANSFER_POLL_MS));
   }
 }

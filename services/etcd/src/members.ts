@@ -8,20 +8,24 @@ export interface Member {
   readonly peerURLs: readonly string[];
   readonly clientURLs: readonly string[];
   readonly isLearner: boolean;
-  /** Identifies the data directory that the member published. It is undefined until the member has started. */
+  /**
+   * Identifies the data directory that the member published. It is undefined until the member has
+   * started.
+   */
   readonly dataId?: string;
 }
 
 /**
- * Derives a member's id from its peer URLs and the cluster's token, as etcd does. The id has only 52 bits of the hash, so that a
- * JavaScript number represents it exactly. With a `salt`, a member that is removed and added again with the same URLs gets a new
- * id.
+ * Derives a member's id from its peer URLs and the cluster's token, as etcd does. The id has only
+ * 52 bits of the hash, so that a JavaScript number represents it exactly. With a `salt`, a member
+ * that is removed and added again with the same URLs gets a new id.
  */
 export function memberId(peerURLs: readonly string[], token: string, salt = ""): NodeId {
   return id52([...peerURLs].sort().join(",") + token + salt);
 }
 
-export const computeClusterId = (members: readonly NodeId[], token: string) => id52([...members].sort((a, b) => a - b).join(",") + token);
+export const computeClusterId = (members: readonly NodeId[], token: string) =>
+  id52([...members].sort((a, b) => a - b).join(",") + token);
 
 function id52(text: string): number {
   const digest = createHash("sha1").update(text).digest();
@@ -43,7 +47,10 @@ export function parseInitialCluster(text: string): Map<string, string[]> {
   return out;
 }
 
-/** Returns the first members of a new cluster. Members that are started with the same flags get the same result. */
+/**
+ * Returns the first members of a new cluster. Members that are started with the same flags get the
+ * same result.
+ */
 export function bootstrapMembers(initialCluster: Map<string, string[]>, token: string): Member[] {
   return [...initialCluster].map(([name, peerURLs]) => ({
     id: memberId(peerURLs, token),
@@ -67,4 +74,5 @@ export const buildRaftConf = (members: readonly Member[]): Conf => ({
   learnersNext: [],
 });
 
-export const sameUrls = (a: readonly string[], b: readonly string[]) => [...a].sort().join() === [...b].sort().join();
+export const sameUrls = (a: readonly string[], b: readonly string[]) =>
+  [...a].sort().join() === [...b].sort().join();

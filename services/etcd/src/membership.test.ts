@@ -24,7 +24,10 @@ test("a learner joins and is promoted, and the leader is removed, without losing
       rpc.MemberAddRequest.encode({ peerURLs: [newcomer.peerUrl], isLearner: true }).finish(),
     );
     const { member } = rpc.MemberAddResponse.decode(added);
-    await assert.rejects(promote(follower, member!.ID), /can only promote a learner member which is in sync with leader/);
+    await assert.rejects(
+      promote(follower, member!.ID),
+      /can only promote a learner member which is in sync with leader/,
+    );
     cluster.run(newcomer, ["--initial-cluster-state", "existing"]);
     const fourth = new EtcdClient(newcomer.clientUrl);
     clients.push(fourth);
@@ -39,8 +42,11 @@ test("a learner joins and is promoted, and the leader is removed, without losing
       [false, false, false, false],
     );
     const id = members.find((m) => m.clientURLs.includes(removed.clientUrl))!.ID;
-    // This call goes through the leader that is being removed, so its response may be lost, as in etcd.
-    await follower.call(`${CLUSTER}/MemberRemove`, rpc.MemberRemoveRequest.encode({ ID: id }).finish()).catch(lostWithLeader);
+    // This call goes through the leader that is being removed, so its response may be lost, as in
+    // etcd.
+    await follower
+      .call(`${CLUSTER}/MemberRemove`, rpc.MemberRemoveRequest.encode({ ID: id }).finish())
+      .catch(lostWithLeader);
     assert.equal(await exited, 1, "a removed member exits");
     await until(() => fourth.put("after", "x").then(() => true));
     await until(async () => (await list(fourth)).members.length === 3);
@@ -56,10 +62,14 @@ function lostWithLeader(error: { code?: number }): void {
   if (error.code !== Code.UNAVAILABLE) throw error;
 }
 
-const promote = (c: EtcdClient, ID: string) => c.call(`${CLUSTER}/MemberPromote`, rpc.MemberPromoteRequest.encode({ ID }).finish());
+const promote = (c: EtcdClient, ID: string) =>
+  c.call(`${CLUSTER}/MemberPromote`, rpc.MemberPromoteRequest.encode({ ID }).finish());
 
 async function list(c: EtcdClient): Promise<MemberListResponse> {
   return rpc.MemberListResponse.decode(
-    await c.call(`${CLUSTER}/MemberList`, rpc.MemberListRequest.encode({ linearizable: true }).finish()),
+    await c.call(
+      `${CLUSTER}/MemberList`,
+      rpc.MemberListRequest.encode({ linearizable: true }).finish(),
+    ),
   );
 }

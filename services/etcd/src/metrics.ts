@@ -24,7 +24,10 @@ export interface MetricsOptions {
   readonly startedSeconds: number;
 }
 
-/** Holds the values that have to be counted as they happen. All other metrics are read from the member on request. */
+/**
+ * Holds the values that have to be counted as they happen. All other metrics are read from the
+ * member on request.
+ */
 export class Metrics {
   readonly sync = new Histogram(DISK_BUCKETS_SECONDS);
   readonly apply = new Histogram(DISK_BUCKETS_SECONDS);
@@ -58,9 +61,16 @@ export class Metrics {
       ...this.server(options),
       ...storeMetrics(replica),
       ...leaseMetrics(replica),
-      this.sync.text("etcd_disk_wal_fsync_duration_seconds", "The latency distributions of fsync called by WAL."),
-      // There is no bbolt backend, so this metric measures how long it takes to apply committed entries in memory.
-      this.apply.text("etcd_disk_backend_commit_duration_seconds", "The latency distributions of applying committed entries."),
+      this.sync.text(
+        "etcd_disk_wal_fsync_duration_seconds",
+        "The latency distributions of fsync called by WAL.",
+      ),
+      // There is no bbolt backend, so this metric measures how long it takes to apply committed
+      // entries in memory.
+      this.apply.text(
+        "etcd_disk_backend_commit_duration_seconds",
+        "The latency distributions of applying committed entries.",
+      ),
       ...peerMetrics(options.peers(), this.received),
       ...callMetrics(options.calls, this.handling),
       ...processMetrics(options.startedSeconds),
@@ -71,30 +81,76 @@ export class Metrics {
     const { node, stateMachine, proposals } = replica;
     const { auth } = stateMachine;
     return [
-      gauge("etcd_server_has_leader", "Whether or not a leader exists. 1 is existence, 0 is not.", node.leader === 0 ? 0 : 1),
-      gauge("etcd_server_is_leader", "Whether or not this member is a leader. 1 if is, 0 otherwise.", node.role === "leader" ? 1 : 0),
+      gauge(
+        "etcd_server_has_leader",
+        "Whether or not a leader exists. 1 is existence, 0 is not.",
+        node.leader === 0 ? 0 : 1,
+      ),
+      gauge(
+        "etcd_server_is_leader",
+        "Whether or not this member is a leader. 1 if is, 0 otherwise.",
+        node.role === "leader" ? 1 : 0,
+      ),
       gauge(
         "etcd_server_is_learner",
         "Whether or not this member is a learner. 1 if is, 0 otherwise.",
         stateMachine.members.get(self)?.isLearner ? 1 : 0,
       ),
-      counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.", this.leaderChanges),
-      gauge("etcd_server_proposals_committed_total", "The total number of consensus proposals committed.", node.log.committed),
-      gauge("etcd_server_proposals_applied_total", "The total number of consensus proposals applied.", stateMachine.applied),
-      gauge("etcd_server_proposals_pending", "The current number of pending proposals to commit.", proposals.size),
-      counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.", proposals.failed),
-      gauge("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.", quotaBytes),
-      counter("etcd_server_health_success", "The total number of successful health checks", this.healthSuccess),
-      counter("etcd_server_health_failures", "The total number of failed health checks", this.healthFailures),
-      gauge("etcd_server_id", "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.", [
-        [{ server_id: self.toString(16) }, 1],
-      ]),
-      gauge("etcd_server_version", "Which version is running. 1 for 'server_version' label with current version.", [
-        [{ server_version: SERVER_VERSION }, 1],
-      ]),
-      gauge("etcd_cluster_version", "Which version is running. 1 for 'cluster_version' label with current cluster version", [
-        [{ cluster_version: CLUSTER_VERSION.replace(/\.0$/, "") }, 1],
-      ]),
+      counter(
+        "etcd_server_leader_changes_seen_total",
+        "The number of leader changes seen.",
+        this.leaderChanges,
+      ),
+      gauge(
+        "etcd_server_proposals_committed_total",
+        "The total number of consensus proposals committed.",
+        node.log.committed,
+      ),
+      gauge(
+        "etcd_server_proposals_applied_total",
+        "The total number of consensus proposals applied.",
+        stateMachine.applied,
+      ),
+      gauge(
+        "etcd_server_proposals_pending",
+        "The current number of pending proposals to commit.",
+        proposals.size,
+      ),
+      counter(
+        "etcd_server_proposals_failed_total",
+        "The total number of failed proposals seen.",
+        proposals.failed,
+      ),
+      gauge(
+        "etcd_server_quota_backend_bytes",
+        "Current backend storage quota size in bytes.",
+        quotaBytes,
+      ),
+      counter(
+        "etcd_server_health_success",
+        "The total number of successful health checks",
+        this.healthSuccess,
+      ),
+      counter(
+        "etcd_server_health_failures",
+        "The total number of failed health checks",
+        this.healthFailures,
+      ),
+      gauge(
+        "etcd_server_id",
+        "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
+        [[{ server_id: self.toString(16) }, 1]],
+      ),
+      gauge(
+        "etcd_server_version",
+        "Which version is running. 1 for 'server_version' label with current version.",
+        [[{ server_version: SERVER_VERSION }, 1]],
+      ),
+      gauge(
+        "etcd_cluster_version",
+        "Which version is running. 1 for 'cluster_version' label with current cluster version",
+        [[{ cluster_version: CLUSTER_VERSION.replace(/\.0$/, "") }, 1]],
+      ),
       gauge("etcd_debugging_auth_revision", "The current revision of auth store.", auth.revision),
     ];
   }
@@ -103,26 +159,58 @@ export class Metrics {
 function storeMetrics({ stateMachine }: Replica): string[] {
   const { store, watch, counts } = stateMachine;
   return [
-    gauge("etcd_mvcc_db_total_size_in_bytes", "Total size of the underlying database physically allocated in bytes.", store.bytes),
-    gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Total size of the underlying database logically in use in bytes.", store.bytes),
+    gauge(
+      "etcd_mvcc_db_total_size_in_bytes",
+      "Total size of the underlying database physically allocated in bytes.",
+      store.bytes,
+    ),
+    gauge(
+      "etcd_mvcc_db_total_size_in_use_in_bytes",
+      "Total size of the underlying database logically in use in bytes.",
+      store.bytes,
+    ),
     counter("etcd_mvcc_put_total", "Total number of puts seen by this member.", counts.puts),
     counter("etcd_mvcc_range_total", "Total number of ranges seen by this member.", counts.ranges),
-    counter("etcd_mvcc_delete_total", "Total number of deletes seen by this member.", counts.deletes),
+    counter(
+      "etcd_mvcc_delete_total",
+      "Total number of deletes seen by this member.",
+      counts.deletes,
+    ),
     counter("etcd_mvcc_txn_total", "Total number of txns seen by this member.", counts.txns),
     gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", store.keys),
     gauge("etcd_debugging_mvcc_current_revision", "The current revision of store.", store.revision),
-    gauge("etcd_debugging_mvcc_compact_revision", "The revision of the last compaction in store.", store.compacted),
+    gauge(
+      "etcd_debugging_mvcc_compact_revision",
+      "The revision of the last compaction in store.",
+      store.compacted,
+    ),
     gauge("etcd_debugging_mvcc_watcher_total", "Total number of watchers.", watch.size),
-    gauge("etcd_debugging_mvcc_slow_watcher_total", "Total number of unsynced slow watchers.", watch.lagging),
+    gauge(
+      "etcd_debugging_mvcc_slow_watcher_total",
+      "Total number of unsynced slow watchers.",
+      watch.lagging,
+    ),
   ];
 }
 
 function leaseMetrics({ stateMachine }: Replica): string[] {
   const { counts } = stateMachine;
   return [
-    counter("etcd_debugging_lease_granted_total", "The total number of granted leases.", counts.granted),
-    counter("etcd_debugging_lease_revoked_total", "The total number of revoked leases.", counts.revoked + counts.expired),
-    counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.", counts.expired),
+    counter(
+      "etcd_debugging_lease_granted_total",
+      "The total number of granted leases.",
+      counts.granted,
+    ),
+    counter(
+      "etcd_debugging_lease_revoked_total",
+      "The total number of revoked leases.",
+      counts.revoked + counts.expired,
+    ),
+    counter(
+      "etcd_debugging_server_lease_expired_total",
+      "The total number of expired leases.",
+      counts.expired,
+    ),
   ];
 }
 
@@ -130,15 +218,37 @@ function processMetrics(startedSeconds: number): string[] {
   const memory = process.memoryUsage();
   const cpu = process.cpuUsage();
   const lines = [
-    counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.", (cpu.user + cpu.system) / 1e6),
+    counter(
+      "process_cpu_seconds_total",
+      "Total user and system CPU time spent in seconds.",
+      (cpu.user + cpu.system) / 1e6,
+    ),
     gauge("process_resident_memory_bytes", "Resident memory size in bytes.", memory.rss),
-    gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.", startedSeconds),
-    gauge("nodejs_heap_size_total_bytes", "Process heap size from Node.js in bytes.", memory.heapTotal),
-    gauge("nodejs_heap_size_used_bytes", "Process heap size used from Node.js in bytes.", memory.heapUsed),
-    gauge("nodejs_external_memory_bytes", "Node.js external memory size in bytes.", memory.external),
+    gauge(
+      "process_start_time_seconds",
+      "Start time of the process since unix epoch in seconds.",
+      startedSeconds,
+    ),
+    gauge(
+      "nodejs_heap_size_total_bytes",
+      "Process heap size from Node.js in bytes.",
+      memory.heapTotal,
+    ),
+    gauge(
+      "nodejs_heap_size_used_bytes",
+      "Process heap size used from Node.js in bytes.",
+      memory.heapUsed,
+    ),
+    gauge(
+      "nodejs_external_memory_bytes",
+      "Node.js external memory size in bytes.",
+      memory.external,
+    ),
   ];
   const open = openFiles();
-  return open === undefined ? lines : [...lines, gauge("process_open_fds", "Number of open file descriptors.", open)];
+  return open === undefined
+    ? lines
+    : [...lines, gauge("process_open_fds", "Number of open file descriptors.", open)];
 }
 
 /** Returns the number of open file descriptors, or undefined on systems without /proc. */

@@ -11,8 +11,9 @@ export interface TlsFiles {
 }
 
 /**
- * Provides the current certificate, key and CAs. They are checked for changes on each connection, so that rotated certificates take effect
- * without a restart, as in etcd. If the new files don't match yet, because a rotation is in progress, the previous ones stay in use.
+ * Provides the current certificate, key and CAs. They are checked for changes on each connection,
+ * so that rotated certificates take effect without a restart, as in etcd. If the new files don't
+ * match yet, because a rotation is in progress, the previous ones stay in use.
  */
 export class Certificates {
   private readonly files: TlsFiles;
@@ -34,7 +35,10 @@ export class Certificates {
     return this.loaded;
   }
 
-  /** Reads the files again if they have changed. Returns true if new contents are in use from now on. */
+  /**
+   * Reads the files again if they have changed. Returns true if new contents are in use from now
+   * on.
+   */
   refresh(): boolean {
     const stamp = stampOf(this.files);
     if (stamp === this.stamp) return false;
@@ -44,7 +48,10 @@ export class Certificates {
       this.log.info("certificate reloaded", { file: this.files.cert });
       return true;
     } catch (error) {
-      this.log.warn("certificate on disk cannot be used yet, keeping the one before", { file: this.files.cert, error });
+      this.log.warn("certificate on disk cannot be used yet, keeping the one before", {
+        file: this.files.cert,
+        error,
+      });
       return false;
     }
   }
@@ -54,7 +61,8 @@ export class Certificates {
 function stampOf({ cert, key, ca }: TlsFiles): string {
   return [cert, key, ca]
     .map((path) => {
-      const s = path === undefined ? undefined : statSync(path, { bigint: true, throwIfNoEntry: false });
+      const s =
+        path === undefined ? undefined : statSync(path, { bigint: true, throwIfNoEntry: false });
       return s ? `${s.ino}:${s.size}:${s.mtimeNs}` : "";
     })
     .join();
@@ -75,19 +83,35 @@ function load({ cert, key, ca }: TlsFiles): SecureContextOptions {
  * Returns the TLS settings for a listening URL, or undefined for plain HTTP.
  * @throws Error if an https URL has no certificate
  */
-export function serverTls(url: string, files: TlsFiles | undefined, log: Logger): ServerTls | undefined {
+export function serverTls(
+  url: string,
+  files: TlsFiles | undefined,
+  log: Logger,
+): ServerTls | undefined {
   if (!url.startsWith("https:")) return undefined;
-  if (!files) throw new Error(`${url} needs a certificate: give --cert-file and --key-file (or the --peer- ones)`);
+  if (!files)
+    throw new Error(
+      `${url} needs a certificate: give --cert-file and --key-file (or the --peer- ones)`,
+    );
   const certificates = new Certificates(files, log);
-  const auth = files.ca ? { requestCert: files.clientAuth, rejectUnauthorized: files.clientAuth } : {};
+  const auth = files.ca
+    ? { requestCert: files.clientAuth, rejectUnauthorized: files.clientAuth }
+    : {};
   return {
     options: { ...certificates.current, ...auth },
     renewed: () => (certificates.refresh() ? certificates.current : undefined),
-    onRejected: (reason) => log.warn("rejected connection", { url, error: `failed to verify the client's certificate: ${reason}` }),
+    onRejected: (reason) =>
+      log.warn("rejected connection", {
+        url,
+        error: `failed to verify the client's certificate: ${reason}`,
+      }),
   };
 }
 
-/** Returns a function that gives the TLS settings for connections to other members. It is called for each connection. */
+/**
+ * Returns a function that gives the TLS settings for connections to other members. It is called for
+ * each connection.
+ */
 export function clientTls(files: TlsFiles | undefined, log: Logger): () => TlsOptions | undefined {
   if (!files) return () => undefined;
   const certificates = new Certificates(files, log);

@@ -40,7 +40,10 @@ export interface ControllerDeps {
 export interface ControllerConfig {
   address: string;
   ports: PortNumbers;
-  /** "namespace/name" of the Service in front of the proxy. Its address is published in the status of Ingresses. */
+  /**
+   * "namespace/name" of the Service in front of the proxy. Its address is published in the status
+   * of Ingresses.
+   */
   publishService: string;
   useForwardedHeaders: boolean;
 }
@@ -56,14 +59,24 @@ export interface IngressController {
 
 /** Changes within this window cause a single rebuild of the routing table. */
 const DEBOUNCE_MS = 20;
-/** Warning events are delayed by this long, because the objects of a manifest are created one at a time. */
+/**
+ * Warning events are delayed by this long, because the objects of a manifest are created one at a
+ * time.
+ */
 const EVENT_DELAY_MS = 3_000;
 const TABLE = "table";
 
-/** Returns the self-signed certificate for hosts that have none. It has the same names as ingress-nginx's. */
+/**
+ * Returns the self-signed certificate for hosts that have none. It has the same names as
+ * ingress-nginx's.
+ */
 function createDefaultCertificate(env: Parameters<typeof createCa>[1]): Certificate {
   const subject = { commonName: "Kubernetes Ingress Controller Fake Certificate" };
-  return issue(createCa("Flotilla Ingress", env), { subject, altNames: ["ingress.local"], usages: ["server"] }, env);
+  return issue(
+    createCa("Flotilla Ingress", env),
+    { subject, altNames: ["ingress.local"], usages: ["server"] },
+    env,
+  );
 }
 
 export function createIngress(deps: ControllerDeps, config: ControllerConfig): IngressController {
@@ -82,22 +95,40 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
   const balancer = new Balancer(createEndpoints(slices, services), clock);
   const http1 = createHttp1(clock);
   const http2 = createHttp2(clock);
-  const forwarder = new Forwarder({ clock, random, balancer, transports: { http: http1, https: http1, h2c: http2, h2: http2 } });
-  const handler = createHandler({ ...deps, forwarder, recordRequest: metrics.recordRequest }, config);
+  const forwarder = new Forwarder({
+    clock,
+    random,
+    balancer,
+    transports: { http: http1, https: http1, h2c: http2, h2: http2 },
+  });
+  const handler = createHandler(
+    { ...deps, forwarder, recordRequest: metrics.recordRequest },
+    config,
+  );
   const servers = new PortServers(handler, deps, config.address);
 
-  const find = <T>(lister: { get(name: string, namespace?: string): T | undefined }, key: string) => {
+  const find = <T>(
+    lister: { get(name: string, namespace?: string): T | undefined },
+    key: string,
+  ) => {
     const { name, namespace } = splitKey(key);
     return lister.get(name, namespace);
   };
-  const sources: Sources = { service: (key) => find(services.lister, key), secret: (key) => find(secrets.lister, key) };
+  const sources: Sources = {
+    service: (key) => find(services.lister, key),
+    secret: (key) => find(secrets.lister, key),
+  };
   const fallback = createDefaultCertificate({ nowMs: clock.now(), random });
-  const isManaged = (ingress: Ingress) => isBuiltinIngress(ingress, (name) => classes.lister.get(name));
+  const isManaged = (ingress: Ingress) =>
+    isBuiltinIngress(ingress, (name) => classes.lister.get(name));
   const managedIngresses = () => ingresses.lister.list().filter(isManaged);
 
   const checkCertificate = (certificate: Certificate) => void createSecureContext(certificate);
   const changed = () => tables.queue.addAfter(TABLE, DEBOUNCE_MS);
-  const gateways = new GatewayController({ ...deps, informers, sources, checkCertificate, changed }, config.publishService);
+  const gateways = new GatewayController(
+    { ...deps, informers, sources, checkCertificate, changed },
+    config.publishService,
+  );
 
   let problems: ReadonlyMap<KubeObject, readonly string[]> = new Map();
   let ready = false;
@@ -120,8 +151,12 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
       events.queue.addAfter(TABLE, EVENT_DELAY_MS);
     },
   });
-  const events = new Reconciler(base, { name: "events", reconcile: async () => reporter.report(problems) });
-  const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { debounceMs: DEBOUNCE_MS });
+  const events = new Reconciler(base, {
+    name: "events",
+    reconcile: async () => reporter.report(problems),
+  });
+  const rebuildOn = <T>(source: EventSource<T>) =>
+    tables.watch(source, () => TABLE, { debounceMs: DEBOUNCE_MS });
   rebuildOn(ingresses);
   rebuildOn(classes);
   rebuildOn(services);
@@ -135,18 +170,25 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
       if (!ingress || !isManaged(ingress)) return;
       const desired = publishedAddresses(sources.service(config.publishService));
       if (sameAddresses(ingress.status?.loadBalancer?.ingress ?? [], desired)) return;
-      await client.updateStatus(Ingresses, { ...ingress, status: { loadBalancer: { ingress: desired } } });
+      await client.updateStatus(Ingresses, {
+        ...ingress,
+        status: { loadBalancer: { ingress: desired } },
+      });
       recorder.event(ingress, "Normal", "Sync", "Scheduled for sync");
     },
   });
   status.watch(ingresses, selfKey);
-  const allIngressKeys = () => ingresses.lister.list().map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  const allIngressKeys = () =>
+    ingresses.lister.list().map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   status.watch(classes, allIngressKeys);
-  status.watch(services, ({ metadata }) => (`${metadata.namespace}/${metadata.name}` === config.publishService ? allIngressKeys() : []));
+  status.watch(services, ({ metadata }) =>
+    `${metadata.namespace}/${metadata.name}` === config.publishService ? allIngressKeys() : [],
+  );
 
   // Without any objects no event triggers a sync, but the ports must be served anyway.
   tables.queue.add(TABLE);
-  for (const [name, controller] of Object.entries({ tables, events, status, gateways })) manager.addReconciler(name, () => controller);
+  for (const [name, controller] of Object.entries({ tables, events, status, gateways }))
+    manager.addReconciler(name, () => controller);
   let running: ReturnType<Manager["start"]> | undefined;
   return {
     start() {

@@ -12,8 +12,14 @@ export const serviceOfSlice = ({ metadata }: EndpointSlice): string[] => {
   return name === undefined ? [] : [`${metadata.namespace}/${name}`];
 };
 
-/** Returns a function that finds the ready pods behind a port. It returns the same array until the service's endpoints change. */
-export function createEndpoints(slices: Informer<EndpointSlice>, services: Informer<Service>): EndpointsOf {
+/**
+ * Returns a function that finds the ready pods behind a port. It returns the same array until the
+ * service's endpoints change.
+ */
+export function createEndpoints(
+  slices: Informer<EndpointSlice>,
+  services: Informer<Service>,
+): EndpointsOf {
   const cache = new Map<string, Map<string, readonly string[]>>();
   const invalidate = (slice: EndpointSlice) => {
     for (const key of serviceOfSlice(slice)) cache.delete(key);
@@ -38,11 +44,16 @@ export function createEndpoints(slices: Informer<EndpointSlice>, services: Infor
 }
 
 /** Returns the ready endpoints, falling back to those that are terminating but still serving. */
-export function readyAddresses(slices: readonly EndpointSlice[], portName: string): readonly string[] {
+export function readyAddresses(
+  slices: readonly EndpointSlice[],
+  portName: string,
+): readonly string[] {
   const ready = new Set<string>();
   const terminating = new Set<string>();
   for (const { ports, endpoints } of slices) {
-    const port = ports?.find(({ name, protocol }) => (name ?? "") === portName && (protocol ?? "TCP") === "TCP")?.port;
+    const port = ports?.find(
+      ({ name, protocol }) => (name ?? "") === portName && (protocol ?? "TCP") === "TCP",
+    )?.port;
     if (!port) continue;
     for (const { addresses, conditions } of endpoints ?? []) {
       const [ip] = addresses;

@@ -1,38 +1,67 @@
 import assert from "node:assert/strict";
 import http from "node:http";
 import { after, before, test } from "node:test";
-import { type CustomResourceDefinition, CustomResourceDefinitions, type KubeObject, Services } from "@flotilla/api";
+import {
+  type CustomResourceDefinition,
+  CustomResourceDefinitions,
+  type KubeObject,
+  Services,
+} from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { createCa, issue } from "@flotilla/pki";
 import { eventually, freePort } from "@flotilla/testing";
 import { GATEWAY_ANNOTATION } from "./gateway/service.ts";
-import { type Gateway, GatewayClasses, type GatewayListener, Gateways, type HttpRoute, HttpRoutes } from "./gateway/types.ts";
+import {
+  type Gateway,
+  GatewayClasses,
+  type GatewayListener,
+  Gateways,
+  type HttpRoute,
+  HttpRoutes,
+} from "./gateway/types.ts";
 import { IngressFixture } from "./testing/fixture.ts";
 
 const fixture = new IngressFixture();
 before(async () => {
   await fixture.start();
   await fixture.service("web");
-  fixture.api.seed(CustomResourceDefinitions, { metadata: { name: "gateways.gateway.networking.k8s.io" } } as CustomResourceDefinition);
-  fixture.api.seed(GatewayClasses, { metadata: { name: "flotilla" }, spec: { controllerName: "flotilla.dev/gateway" } });
+  fixture.api.seed(CustomResourceDefinitions, {
+    metadata: { name: "gateways.gateway.networking.k8s.io" },
+  } as CustomResourceDefinition);
+  fixture.api.seed(GatewayClasses, {
+    metadata: { name: "flotilla" },
+    spec: { controllerName: "flotilla.dev/gateway" },
+  });
 });
 after(() => fixture.stop());
 
-/** Creates a Gateway whose Service already has a free port, because the ports that the proxy would allocate may be in use on this host. */
+/**
+ * Creates a Gateway whose Service already has a free port, because the ports that the proxy would
+ * allocate may be in use on this host.
+ */
 async function createGateway(name: string, listeners: GatewayListener[]): Promise<number> {
   const targetPort = await freePort();
   const { port } = listeners[0]!;
   fixture.api.seed(Services, {
-    metadata: { name: `gateway-default-${name}`, namespace: "kube-system", annotations: { [GATEWAY_ANNOTATION]: `default/${name}` } },
+    metadata: {
+      name: `gateway-default-${name}`,
+      namespace: "kube-system",
+      annotations: { [GATEWAY_ANNOTATION]: `default/${name}` },
+    },
     spec: { type: "LoadBalancer", ports: [{ name: `port-${port}`, port, targetPort }] },
     status: { loadBalancer: { ingress: [{ ip: "192.0.2.7" }] } },
   } as KubeObject);
-  fixture.api.seed(Gateways, { metadata: { name, namespace: "default" }, spec: { gatewayClassName: "flotilla", listeners } });
+  fixture.api.seed(Gateways, {
+    metadata: { name, namespace: "default" },
+    spec: { gatewayClassName: "flotilla", listeners },
+  });
   return targetPort;
 }
 
-const isTrue = (conditions: readonly { type: string; status: string }[] | undefined, type: string) =>
-  conditions?.find((one) => one.type === type)?.status === "True";
+const isTrue = (
+  conditions: readonly { type: string; status: string }[] | undefined,
+  type: string,
+) => conditions?.find((one) => one.type === type)?.status === "True";
 
 test("a Gateway gets a Service and an address, and routes requests to pods", async () => {
   const copies: string[] = [];
@@ -44,7 +73,11 @@ test("a Gateway gets a Service and an address, and routes requests to pods", asy
   await fixture.serve("slow", [http.createServer(() => {})]);
   const targetPort = await createGateway("gw", [{ name: "http", port: 80, protocol: "HTTP" }]);
   const path = (value: string) => [{ path: { type: "PathPrefix", value } }];
-  const change = { set: [{ name: "X-Set", value: "new" }], add: [{ name: "X-Add", value: "b" }], remove: ["X-Remove"] };
+  const change = {
+    set: [{ name: "X-Set", value: "new" }],
+    add: [{ name: "X-Add", value: "b" }],
+    remove: ["X-Remove"],
+  };
   fixture.api.seed(HttpRoutes, {
     metadata: { name: "route", namespace: "default" },
     spec: {
@@ -54,40 +87,64 @@ test("a Gateway gets a Service and an address, and routes requests to pods", asy
           matches: path("/changed"),
           filters: [
             { type: "RequestHeaderModifier", requestHeaderModifier: change },
-            { type: "ResponseHeaderModifier", responseHeaderModifier: { set: [{ name: "X-Pod", value: "hidden" }] } },
+            {
+              type: "ResponseHeaderModifier",
+              responseHeaderModifier: { set: [{ name: "X-Pod", value: "hidden" }] },
+            },
             { type: "RequestMirror", requestMirror: { backendRef: { name: "mirror", port: 80 } } },
           ],
           backendRefs: [{ name: "web", port: 80 }],
         },
-        { matches: path("/slow"), timeouts: { request: "100ms" }, backendRefs: [{ name: "slow", port: 80 }] },
+        {
+          matches: path("/slow"),
+          timeouts: { request: "100ms" },
+          backendRefs: [{ name: "slow", port: 80 }],
+        },
         { matches: path("/broken"), backendRefs: [{ name: "nowhere", port: 80 }] },
       ],
     },
   });
-  const get = (url: string, headers = {}) => fixture.request({ path: url, headers, port: targetPort });
+  const get = (url: string, headers = {}) =>
+    fixture.request({ path: url, headers, port: targetPort });
   const reply = await eventually("a response", async () => {
     const found = await get("/changed", { "x-set": "old", "x-add": "a", "x-remove": "c" });
     return found.code === 200 && found;
   });
   const { "x-set": set, "x-add": add, "x-remove": removed } = reply.echo.headers!;
-  assert.deepEqual([set, add, removed, reply.headers["x-pod"]], ["new", "a, b", undefined, "hidden"]);
+  assert.deepEqual(
+    [set, add, removed, reply.headers["x-pod"]],
+    ["new", "a, b", undefined, "hidden"],
+  );
   await eventually("a copy for the mirror", () => copies.includes("/changed"));
-  assert.deepEqual([(await get("/slow")).code, (await get("/broken")).code, (await get("/other")).code], [504, 500, 404]);
+  assert.deepEqual(
+    [(await get("/slow")).code, (await get("/broken")).code, (await get("/other")).code],
+    [504, 500, 404],
+  );
 
   const gateway = await eventually("the Gateway is programmed", () => {
     const [found] = fixture.api.all<Gateway>(Gateways);
-    return isTrue(found?.status?.conditions, "Programmed") && found?.status?.listeners?.[0]?.attachedRoutes === 1 && found;
+    return (
+      isTrue(found?.status?.conditions, "Programmed") &&
+      found?.status?.listeners?.[0]?.attachedRoutes === 1 &&
+      found
+    );
   });
   assert.deepEqual(gateway.status!.addresses, [{ type: "IPAddress", value: "192.0.2.7" }]);
   assert.ok(isTrue(gateway.status!.listeners![0]!.conditions, "Programmed"));
-  const parents = await eventually("the route has a status", () => fixture.api.all<HttpRoute>(HttpRoutes)[0]!.status?.parents);
+  const parents = await eventually(
+    "the route has a status",
+    () => fixture.api.all<HttpRoute>(HttpRoutes)[0]!.status?.parents,
+  );
   assert.deepEqual(
     parents[0]!.conditions.map(({ type, status, reason }) => `${type} ${status} ${reason}`),
     ["Accepted True Accepted", "ResolvedRefs False BackendNotFound"],
   );
 
   await fixture.api.delete(Gateways, "gw", { namespace: "default" });
-  await eventually("the service is gone", () => !fixture.api.all(Services).some(({ metadata }) => metadata.name === "gateway-default-gw"));
+  await eventually(
+    "the service is gone",
+    () => !fixture.api.all(Services).some(({ metadata }) => metadata.name === "gateway-default-gw"),
+  );
   await eventually("the port is closed", () =>
     get("/changed").then(
       () => false,
@@ -111,9 +168,21 @@ test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has its own TLS
   ]);
   fixture.api.seed(HttpRoutes, {
     metadata: { name: "secure", namespace: "default" },
-    spec: { parentRefs: [{ name: "secure" }], rules: [{ backendRefs: [{ name: "web", port: 80 }] }] },
+    spec: {
+      parentRefs: [{ name: "secure" }],
+      rules: [{ backendRefs: [{ name: "web", port: 80 }] }],
+    },
   });
-  const reply = await fixture.requestUntil({ host: "a.test", tls: true, port }, ({ code }) => code === 200);
-  assert.deepEqual([reply.echo.headers!["x-forwarded-proto"], reply.echo.headers!["x-forwarded-port"]], ["https", "443"]);
-  assert.equal((await fixture.request({ host: "a.test", tls: true, port, headers: { host: "b.test" } })).code, 421);
+  const reply = await fixture.requestUntil(
+    { host: "a.test", tls: true, port },
+    ({ code }) => code === 200,
+  );
+  assert.deepEqual(
+    [reply.echo.headers!["x-forwarded-proto"], reply.echo.headers!["x-forwarded-port"]],
+    ["https", "443"],
+  );
+  assert.equal(
+    (await fixture.request({ host: "a.test", tls: true, port, headers: { host: "b.test" } })).code,
+    421,
+  );
 });

@@ -17,7 +17,12 @@ before(async () => {
 after(() => fixture.stop());
 
 test("limit-connections rejects a request while the client has too many in flight", async () => {
-  fixture.ingress("few", "few.test", { "/": "slow", "/large": "large" }, { "limit-connections": "2" });
+  fixture.ingress(
+    "few",
+    "few.test",
+    { "/": "slow", "/large": "large" },
+    { "limit-connections": "2" },
+  );
   await fixture.requestUntil({ host: "few.test", path: "/large" }, ({ code }) => code === 200);
   const two = [1, 2].map(() => fixture.request({ host: "few.test" }));
   await eventually("two open requests", () => waiting.length === 2);
@@ -31,7 +36,12 @@ test("limit-connections rejects a request while the client has too many in fligh
 });
 
 test("limit-rate throttles responses after limit-rate-after bytes", async () => {
-  fixture.ingress("calm", "calm.test", { "/": "large" }, { "limit-rate": "400", "limit-rate-after": "100" });
+  fixture.ingress(
+    "calm",
+    "calm.test",
+    { "/": "large" },
+    { "limit-rate": "400", "limit-rate-after": "100" },
+  );
   await fixture.requestUntil({ host: "calm.test" }, ({ code }) => code === 200);
   const startMs = performance.now();
   const { text } = await fixture.request({ host: "calm.test" });

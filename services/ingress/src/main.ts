@@ -5,8 +5,16 @@ import { createIngress } from "./app.ts";
 import { createMetrics } from "./metrics.ts";
 
 const FLAGS = {
-  kubeconfig: { type: "string", default: "", help: "path to the kubeconfig; empty: the pod's own service account" },
-  "apiserver-host": { type: "string", default: "https://10.96.0.1", help: "API server URL, used if no kubeconfig is given" },
+  kubeconfig: {
+    type: "string",
+    default: "",
+    help: "path to the kubeconfig; empty: the pod's own service account",
+  },
+  "apiserver-host": {
+    type: "string",
+    default: "https://10.96.0.1",
+    help: "API server URL, used if no kubeconfig is given",
+  },
   "bind-address": { type: "string", default: "0.0.0.0", help: "address to listen on" },
   "http-port": { type: "int", default: 80, help: "port for http" },
   "https-port": { type: "int", default: 443, help: "port for https" },
@@ -16,7 +24,11 @@ const FLAGS = {
     default: "kube-system/ingress",
     help: "namespace/name of the service whose address the Ingresses get",
   },
-  "use-forwarded-headers": { type: "bool", default: false, help: "trust incoming X-Forwarded-* headers; use only behind another proxy" },
+  "use-forwarded-headers": {
+    type: "bool",
+    default: false,
+    help: "trust incoming X-Forwarded-* headers; use only behind another proxy",
+  },
 } satisfies FlagSpecs;
 
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -31,12 +43,24 @@ await runMain(
       ? loadKubeconfig(flags.kubeconfig, readFile)
       : inClusterConfig(
           { readFile },
-          { server: flags["apiserver-host"], caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` },
+          {
+            server: flags["apiserver-host"],
+            caFile: `${SERVICE_ACCOUNT}/ca.crt`,
+            tokenFile: `${SERVICE_ACCOUNT}/token`,
+          },
         );
-    const client = createClient({ ...deps, readFile }, { ...access, userAgent: "flotilla-ingress" });
+    const client = createClient(
+      { ...deps, readFile },
+      { ...access, userAgent: "flotilla-ingress" },
+    );
     const metrics = createMetrics();
     const controller = createIngress(
-      { ...deps, client, metrics, accessLog: bufferedLines((text) => void process.stdout.write(text)) },
+      {
+        ...deps,
+        client,
+        metrics,
+        accessLog: bufferedLines((text) => void process.stdout.write(text)),
+      },
       {
         address: flags["bind-address"],
         ports: { http: flags["http-port"], https: flags["https-port"] },
@@ -48,7 +72,9 @@ await runMain(
     const pages = await servePages(flags["bind-address"], flags["healthz-port"], async (path) => {
       if (path === "/metrics") return { code: 200, body: await metrics.registry.metrics() };
       if (path !== "/healthz") return undefined;
-      return controller.ready() ? { code: 200, body: "ok" } : { code: 503, body: "routes are not synced yet" };
+      return controller.ready()
+        ? { code: 200, body: "ok" }
+        : { code: 503, body: "routes are not synced yet" };
     });
     return {
       async stop() {

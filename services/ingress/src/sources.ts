@@ -17,7 +17,10 @@ export const decodeSecret = (secret: Secret, key: string): string | undefined =>
 const certificates = new WeakMap<Secret, Certificate | string>();
 
 /** Returns the certificate in a kubernetes.io/tls Secret, or an error message. */
-export function getCertificate(secret: Secret, check: (certificate: Certificate) => void): Certificate | string {
+export function getCertificate(
+  secret: Secret,
+  check: (certificate: Certificate) => void,
+): Certificate | string {
   const known = certificates.get(secret);
   if (known !== undefined) return known;
   const cert = decodeSecret(secret, "tls.crt");
@@ -36,7 +39,11 @@ export function getCertificate(secret: Secret, check: (certificate: Certificate)
 }
 
 /** Protocols that a service's port names in `appProtocol` (KEP-3726). */
-const APP_PROTOCOLS: Record<string, Protocol> = { "kubernetes.io/h2c": "h2c", https: "https", HTTPS: "https" };
+const APP_PROTOCOLS: Record<string, Protocol> = {
+  "kubernetes.io/h2c": "h2c",
+  https: "https",
+  HTTPS: "https",
+};
 
 /** Returns the Service port with this number or name, or an error message. */
 export function resolveTarget(
@@ -48,7 +55,9 @@ export function resolveTarget(
   const service = sources.service(key);
   if (!service) return `service "${key}" does not exist`;
   const ports = service.spec?.ports ?? [];
-  const found = ports.find((one) => (port?.name ? one.name === port.name : one.port === port?.number));
+  const found = ports.find((one) =>
+    port?.name ? one.name === port.name : one.port === port?.number,
+  );
   // A service of the type ExternalName needs no ports.
   if (!found && service.spec?.type === "ExternalName" && port?.number) {
     return { service: key, portName: "", port: port.number, protocol: protocol ?? "http" };

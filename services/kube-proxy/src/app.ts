@@ -75,7 +75,8 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
       const nowMs = clock.now();
       metrics.synced((clock.monotonic() - startMs) / 1000, nowMs / 1000);
       // The node's clock may be behind the one that has set the time.
-      for (const { family, triggeredMs } of appliedChanges()) metrics.programmed(family, Math.max(0, nowMs - triggeredMs) / 1000);
+      for (const { family, triggeredMs } of appliedChanges())
+        metrics.programmed(family, Math.max(0, nowMs - triggeredMs) / 1000);
     };
     forwarder.sync(rules, onApplied);
     deps.onRules?.(rules);
@@ -95,7 +96,11 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
       await Promise.all([services.synced(), slices.synced(), node.synced()]);
       periodic = clock.setInterval(sync, config.syncPeriodMs);
       unsubscribe = [services, slices].map((i) =>
-        (i as Informer<unknown>).subscribe({ add: scheduleSync, update: scheduleSync, delete: scheduleSync }),
+        (i as Informer<unknown>).subscribe({
+          add: scheduleSync,
+          update: scheduleSync,
+          delete: scheduleSync,
+        }),
       );
       unsubscribe.push(
         slices.subscribe({
@@ -105,9 +110,17 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
         }),
       );
       // The node's status changes all the time, but only its zone matters here.
-      unsubscribe.push(node.subscribe({ add: scheduleSync, update: (next, old) => zoneOf(next) !== zoneOf(old) && scheduleSync() }));
+      unsubscribe.push(
+        node.subscribe({
+          add: scheduleSync,
+          update: (next, old) => zoneOf(next) !== zoneOf(old) && scheduleSync(),
+        }),
+      );
       sync();
-      log.info("synced", { services: services.lister.list().length, slices: slices.lister.list().length });
+      log.info("synced", {
+        services: services.lister.list().length,
+        slices: slices.lister.list().length,
+      });
     },
     stop() {
       for (const off of unsubscribe) off();
@@ -122,4 +135,5 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
   };
 }
 
-const zoneOf = (node: Node | undefined): string | undefined => node?.metadata.labels?.["topology.kubernetes.io/zone"];
+const zoneOf = (node: Node | undefined): string | undefined =>
+  node?.metadata.labels?.["topology.kubernetes.io/zone"];

@@ -6,8 +6,9 @@ import { type Bridge, podBridges, redirectRule } from "./pod-bridges.ts";
 const TABLE = "flotilla-bridge-redirects";
 
 /**
- * Redirects bridged pod-to-pod traffic through the node's IP stack, as a substitute for br_netfilter. Otherwise a pod reached through a
- * Service would respond directly over the bridge, and the kernel couldn't reverse the NAT.
+ * Redirects bridged pod-to-pod traffic through the node's IP stack, as a substitute for
+ * br_netfilter. Otherwise a pod reached through a Service would respond directly over the bridge,
+ * and the kernel couldn't reverse the NAT.
  */
 export class BridgeRedirects {
   private readonly log: Logger;
@@ -19,7 +20,9 @@ export class BridgeRedirects {
     this.log = log;
   }
 
-  /** The bridges whose traffic still bypasses the IP stack, because the kernel rejected the rules. */
+  /**
+   * The bridges whose traffic still bypasses the IP stack, because the kernel rejected the rules.
+   */
   get missing(): readonly Bridge[] {
     return this.accepted ? [] : this.bridges;
   }
@@ -37,7 +40,9 @@ export class BridgeRedirects {
       await runNft(redirectTable(bridges));
       this.accepted = true;
     } catch (error) {
-      this.log.warn("cannot preserve client IPs for same-node traffic", { error: (error as Error).message });
+      this.log.warn("cannot preserve client IPs for same-node traffic", {
+        error: (error as Error).message,
+      });
       this.accepted = false;
     }
     return !before || !this.accepted;

@@ -8,7 +8,10 @@ import { getExceptions } from "./client-addresses.ts";
 test("connections are masqueraded if the endpoint's responses couldn't be routed back", () => {
   const bridge = { range: "10.244.1.0/24", mac: "aa:bb:cc:dd:ee:ff" };
   assert.deepEqual(getExceptions(["10.244.0.0/16", "fd00:10:244::/56"], [bridge]), {
-    IPv4: ["ip daddr != { 10.244.0.0/16 } fib daddr type != local", "ip saddr 250.244.1.0/24 ip daddr 10.244.1.0/24"],
+    IPv4: [
+      "ip daddr != { 10.244.0.0/16 } fib daddr type != local",
+      "ip saddr 250.244.1.0/24 ip daddr 10.244.1.0/24",
+    ],
     IPv6: ["ip6 daddr != { fd00:10:244::/56 } fib daddr type != local"],
   });
   assert.deepEqual(getExceptions([], []), { IPv4: [], IPv6: [] });
@@ -26,17 +29,32 @@ if [ -e $settings ]; then
 fi`;
 
 const skipReason =
-  spawnSync("unshare", [...UNSHARE, "nft", "list", "tables"]).status === 0 ? false : "may not create network namespaces, or has no nft";
-const seesBridged = spawnSync("unshare", [...UNSHARE, "test", "-e", "/proc/sys/net/bridge/bridge-nf-call-iptables"]).status === 0;
+  spawnSync("unshare", [...UNSHARE, "nft", "list", "tables"]).status === 0
+    ? false
+    : "may not create network namespaces, or has no nft";
+const seesBridged =
+  spawnSync("unshare", [...UNSHARE, "test", "-e", "/proc/sys/net/bridge/bridge-nf-call-iptables"])
+    .status === 0;
 
 for (const { how, prepare, skip } of [
-  { how: "if the kernel sees bridged packets", prepare: "", skip: skipReason || (!seesBridged && "the module br_netfilter is missing") },
+  {
+    how: "if the kernel sees bridged packets",
+    prepare: "",
+    skip: skipReason || (!seesBridged && "the module br_netfilter is missing"),
+  },
   // Some kernels only let root rewrite the MAC addresses of packets.
   { how: "without br_netfilter", prepare: HIDE, skip: skipReason || (!isRoot && "not root") },
 ]) {
   test(`pods see the client IP, ${how}`, { skip }, async () => {
     const script = `${prepare}\nexec "$0" "$1"`;
-    const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, "sh", "-euc", script, process.execPath, SCRIPT_PATH]);
+    const { stdout } = await promisify(execFile)("unshare", [
+      ...UNSHARE,
+      "sh",
+      "-euc",
+      script,
+      process.execPath,
+      SCRIPT_PATH,
+    ]);
     assert.deepEqual(JSON.parse(stdout), {
       pod: "10.244.1.5",
       podOfOutsider: "203.0.113.9",

@@ -1,5 +1,12 @@
 import type { Node } from "@flotilla/api";
-import { type Clock, formatCidr, getIpFamily, type IpFamily, type Logger, mustParseCidr } from "@flotilla/base";
+import {
+  type Clock,
+  formatCidr,
+  getIpFamily,
+  type IpFamily,
+  type Logger,
+  mustParseCidr,
+} from "@flotilla/base";
 import { ClientAliases, getAliasRange } from "@flotilla/forwarding";
 import { makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { BridgeRedirects } from "./bridge-redirects.ts";
@@ -13,7 +20,10 @@ export class ClientAddresses {
   constructor(deps: { clock: Clock; log: Logger }, podRanges: readonly string[]) {
     this.redirects = new BridgeRedirects(deps.log);
     const exceptions = () => getExceptions(podRanges, this.redirects.missing);
-    this.aliases = new ClientAliases({ ...deps, nft: runNft, makeLocal }, { ranges: podRanges, exceptions });
+    this.aliases = new ClientAliases(
+      { ...deps, nft: runNft, makeLocal },
+      { ranges: podRanges, exceptions },
+    );
   }
 
   /** Must be called periodically, because a node has no bridge before its first pod. */
@@ -23,17 +33,26 @@ export class ClientAddresses {
 }
 
 /**
- * Returns nftables matches for the connections that must be masqueraded, because their responses would not come back:
+ * Returns nftables matches for the connections that must be masqueraded, because their responses
+ * would not come back:
  * - Endpoints that are neither pods nor on this node have no route to pods.
  * - Pods on `direct` bridges respond to each other directly.
  */
-export function getExceptions(podRanges: readonly string[], direct: readonly Bridge[]): Record<IpFamily, string[]> {
+export function getExceptions(
+  podRanges: readonly string[],
+  direct: readonly Bridge[],
+): Record<IpFamily, string[]> {
   const of = (family: IpFamily, ip: string) => {
     const pods = podRanges.filter((range) => getIpFamily(range) === family);
-    const ranges = direct.map(({ range }) => range).filter((range) => getIpFamily(range) === family);
+    const ranges = direct
+      .map(({ range }) => range)
+      .filter((range) => getIpFamily(range) === family);
     return [
       ...(pods.length > 0 ? [`${ip} daddr != { ${pods.join(", ")} } fib daddr type != local`] : []),
-      ...ranges.map((range) => `${ip} saddr ${formatCidr(getAliasRange(mustParseCidr(range)))} ${ip} daddr ${range}`),
+      ...ranges.map(
+        (range) =>
+          `${ip} saddr ${formatCidr(getAliasRange(mustParseCidr(range)))} ${ip} daddr ${range}`,
+      ),
     ];
   };
   return { IPv4: of("IPv4", "ip"), IPv6: of("IPv6", "ip6") };

@@ -4,7 +4,12 @@ import { type EndpointSlice, LAST_CHANGE_TRIGGER_TIME } from "@flotilla/api";
 import { EndpointChanges } from "./endpoint-changes.ts";
 
 const slice = (name: string, triggeredMs: number, labels = {}): EndpointSlice => ({
-  metadata: { namespace: "default", name, labels, annotations: { [LAST_CHANGE_TRIGGER_TIME]: new Date(triggeredMs).toISOString() } },
+  metadata: {
+    namespace: "default",
+    name,
+    labels,
+    annotations: { [LAST_CHANGE_TRIGGER_TIME]: new Date(triggeredMs).toISOString() },
+  },
   addressType: "IPv4",
   endpoints: [],
 });

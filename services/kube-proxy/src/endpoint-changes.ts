@@ -10,15 +10,19 @@ export interface EndpointChange {
 }
 
 /**
- * Tracks the changes that are not in effect on this node yet, for the network programming latency SLI. It keeps one change per
- * EndpointSlice, the oldest, so its size is bounded even while rules can't be applied.
+ * Tracks the changes that are not in effect on this node yet, for the network programming latency
+ * SLI. It keeps one change per EndpointSlice, the oldest, so its size is bounded even while rules
+ * can't be applied.
  */
 export class EndpointChanges {
   private readonly pending = new Map<string, EndpointChange & { sync: number }>();
   private readonly startedMs: number;
   private syncs = 0;
 
-  /** @param startedMs earlier changes are ignored, since their latency would only measure how long kube-proxy wasn't running */
+  /**
+   * @param startedMs earlier changes are ignored, since their latency would only measure how long
+   *   kube-proxy wasn't running
+   */
   constructor(startedMs: number) {
     this.startedMs = startedMs;
   }
@@ -26,7 +30,8 @@ export class EndpointChanges {
   changed(slice: EndpointSlice, old?: EndpointSlice): void {
     const { annotations, labels } = slice.metadata;
     const time = annotations?.[LAST_CHANGE_TRIGGER_TIME];
-    if (time === undefined || time === old?.metadata.annotations?.[LAST_CHANGE_TRIGGER_TIME]) return;
+    if (time === undefined || time === old?.metadata.annotations?.[LAST_CHANGE_TRIGGER_TIME])
+      return;
     if (slice.addressType === "FQDN" || labels?.[HEADLESS_LABEL] !== undefined) return;
     const triggeredMs = Date.parse(time);
     const key = objectKey(slice.metadata);
@@ -38,7 +43,10 @@ export class EndpointChanges {
     this.pending.delete(objectKey(slice.metadata));
   }
 
-  /** Marks the start of a sync. Call the result when its rules are in effect: it removes and returns the changes that they contain. */
+  /**
+   * Marks the start of a sync. Call the result when its rules are in effect: it removes and returns
+   * the changes that they contain.
+   */
   beginSync(): () => EndpointChange[] {
     const sync = ++this.syncs;
     return () => {

@@ -20,14 +20,23 @@ export interface NodeTopology {
   zone?: string;
 }
 
-/** Returns the endpoints behind a service's port. Slices identify the port by its name and protocol. */
-export function findEndpoints(slices: readonly EndpointSlice[], portName: string, protocol: string, nodeName: string): PortEndpoint[] {
+/**
+ * Returns the endpoints behind a service's port. Slices identify the port by its name and protocol.
+ */
+export function findEndpoints(
+  slices: readonly EndpointSlice[],
+  portName: string,
+  protocol: string,
+  nodeName: string,
+): PortEndpoint[] {
   const found = new Map<string, PortEndpoint>();
   for (const slice of slices) {
     for (const port of slice.ports ?? []) {
-      if ((port.name ?? "") !== portName || (port.protocol ?? "TCP") !== protocol || !port.port) continue;
+      if ((port.name ?? "") !== portName || (port.protocol ?? "TCP") !== protocol || !port.port)
+        continue;
       for (const endpoint of slice.endpoints ?? []) {
-        const ip = endpoint.addresses[0]; // only the first address is used, as the EndpointSlice API requires
+        // Only the first address is used, as the EndpointSlice API requires.
+        const ip = endpoint.addresses[0];
         if (ip === undefined) continue;
         const { ready, serving, terminating } = endpoint.conditions ?? {};
         const next: PortEndpoint = {
@@ -49,10 +58,15 @@ export function findEndpoints(slices: readonly EndpointSlice[], portName: string
 }
 
 /**
- * Returns the endpoints that take connections: the ready ones, or else those that are terminating but still serve. With `local`
- * (traffic policy Local), only endpoints on this node count. Otherwise endpoints with a hint for this node or zone are preferred.
+ * Returns the endpoints that take connections: the ready ones, or else those that are terminating
+ * but still serve. With `local` (traffic policy Local), only endpoints on this node count.
+ * Otherwise endpoints with a hint for this node or zone are preferred.
  */
-export function chooseBackends(endpoints: readonly PortEndpoint[], local: boolean, topology: NodeTopology): string[] {
+export function chooseBackends(
+  endpoints: readonly PortEndpoint[],
+  local: boolean,
+  topology: NodeTopology,
+): string[] {
   const inScope = local ? endpoints.filter((e) => e.local) : endpoints;
   const allReady = inScope.filter((e) => e.ready);
   const ready = local ? allReady : filterByHints(allReady, topology);
@@ -61,11 +75,21 @@ export function chooseBackends(endpoints: readonly PortEndpoint[], local: boolea
 }
 
 /**
- * Returns the endpoints with a hint for this node, else those with a hint for its zone, else all. Hints are only used if every endpoint has
- * one, since endpoints without a hint would otherwise get no traffic.
+ * Returns the endpoints with a hint for this node, else those with a hint for its zone, else all.
+ * Hints are only used if every endpoint has one, since endpoints without a hint would otherwise get
+ * no traffic.
  */
-function filterByHints(ready: readonly PortEndpoint[], { nodeName, zone }: NodeTopology): readonly PortEndpoint[] {
+function filterByHints(
+  ready: readonly PortEndpoint[],
+  { nodeName, zone }: NodeTopology,
+): readonly PortEndpoint[] {
   const hintedFor = (hints: "forNodes" | "forZones", localValue: string | undefined) =>
-    localValue !== undefined && ready.every((e) => e[hints].length > 0) ? ready.filter((e) => e[hints].includes(localValue)) : [];
-  return [hintedFor("forNodes", nodeName), hintedFor("forZones", zone), ready].find(({ length }) => length > 0) ?? [];
+    localValue !== undefined && ready.every((e) => e[hints].length > 0)
+      ? ready.filter((e) => e[hints].includes(localValue))
+      : [];
+  return (
+    [hintedFor("forNodes", nodeName), hintedFor("forZones", zone), ready].find(
+      ({ length }) => length > 0,
+    ) ?? []
+  );
 }

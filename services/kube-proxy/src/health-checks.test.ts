@@ -20,7 +20,8 @@ const service = (name: string, port: number, policy: "Local" | "Cluster" = "Loca
   }) as Service;
 
 /**
- * Creates an EndpointSlice. An endpoint is written as address@node, such as "10.1.0.1@w1", and a trailing "-" means not ready.
+ * Creates an EndpointSlice. An endpoint is written as address@node, such as "10.1.0.1@w1", and a
+ * trailing "-" means not ready.
  */
 const slice = (name: string, ...endpoints: string[]): EndpointSlice => ({
   metadata: { namespace: "d", name, labels: { "kubernetes.io/service-name": name } },
@@ -36,8 +37,15 @@ const slice = (name: string, ...endpoints: string[]): EndpointSlice => ({
 });
 
 test("each ready endpoint on this node is counted once, for services with the external traffic policy Local", () => {
-  const slices = [slice("web", "10.1.0.1@w1", "10.1.0.2@w1", "10.1.0.3@w1-", "10.2.0.1@w2"), slice("wide", "10.1.0.1@w1")];
-  const checks = planHealthChecks([service("web", 32001), service("wide", 32002, "Cluster"), service("none", 32003)], slices, "w1");
+  const slices = [
+    slice("web", "10.1.0.1@w1", "10.1.0.2@w1", "10.1.0.3@w1-", "10.2.0.1@w2"),
+    slice("wide", "10.1.0.1@w1"),
+  ];
+  const checks = planHealthChecks(
+    [service("web", 32001), service("wide", 32002, "Cluster"), service("none", 32003)],
+    slices,
+    "w1",
+  );
   assert.deepEqual(
     [...checks.values()].map(({ port, localEndpoints }) => [port, localEndpoints]),
     [
@@ -58,7 +66,10 @@ test("the port reports the number of endpoints until the service is deleted", as
     },
   });
   const sync = (...endpoints: string[]) =>
-    servers.sync(planHealthChecks([service("web", 32001)], [slice("web", ...endpoints)], "w1"), ["127.0.0.1", "::1"]);
+    servers.sync(planHealthChecks([service("web", 32001)], [slice("web", ...endpoints)], "w1"), [
+      "127.0.0.1",
+      "::1",
+    ]);
   const get = async () => {
     const { code, headers, body } = await open.get("127.0.0.1:32001")!();
     return [code, headers?.["X-Load-Balancing-Endpoint-Weight"], body];
@@ -84,10 +95,19 @@ test("the port of a service that belongs to another proxy is left to that proxy"
 test("endpoints of headless services aren't counted", () => {
   const headless = slice("web", "10.1.0.1@w1");
   headless.metadata.labels = { ...headless.metadata.labels, "service.kubernetes.io/headless": "" };
-  assert.equal(planHealthChecks([service("web", 32001)], [headless], "w1").get(32001)!.localEndpoints, 0);
+  assert.equal(
+    planHealthChecks([service("web", 32001)], [headless], "w1").get(32001)!.localEndpoints,
+    0,
+  );
 });
 
 test("a dual-stack pod is counted once", () => {
-  const slices = [slice("web", "10.1.0.1@w1"), { ...slice("web", "fd00::1@w1"), addressType: "IPv6" }];
-  assert.equal(planHealthChecks([service("web", 32001)], slices, "w1").get(32001)!.localEndpoints, 1);
+  const slices = [
+    slice("web", "10.1.0.1@w1"),
+    { ...slice("web", "fd00::1@w1"), addressType: "IPv6" },
+  ];
+  assert.equal(
+    planHealthChecks([service("web", 32001)], slices, "w1").get(32001)!.localEndpoints,
+    1,
+  );
 });

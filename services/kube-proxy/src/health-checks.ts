@@ -14,22 +14,27 @@ export interface HealthCheck {
 }
 
 /**
- * Returns the health checks by their healthCheckNodePort, for all services whose external traffic must reach a node with an
- * endpoint. This function is pure.
+ * Returns the health checks by their healthCheckNodePort, for all services whose external traffic
+ * must reach a node with an endpoint. This function is pure.
  */
 export function planHealthChecks(
   services: readonly Service[],
   slices: readonly EndpointSlice[],
   nodeName: string,
 ): Map<number, HealthCheck> {
-  const checked = services.filter((service) => shouldProxy(service) && service.spec?.healthCheckNodePort && needsHealthCheck(service.spec));
+  const checked = services.filter(
+    (service) =>
+      shouldProxy(service) && service.spec?.healthCheckNodePort && needsHealthCheck(service.spec),
+  );
   const slicesOf = checked.length > 0 ? groupByService(slices) : new Map<string, EndpointSlice[]>();
   return new Map(
     checked.flatMap(({ metadata: { namespace, name }, spec }): [number, HealthCheck][] => {
       const port = spec.healthCheckNodePort;
       if (namespace === undefined || name === undefined || !port) return [];
       const serviceSlices = slicesOf.get(`${namespace}/${name}`) ?? [];
-      const endpoints = (spec.ports ?? []).flatMap((p) => findEndpoints(serviceSlices, p.name ?? "", p.protocol ?? "TCP", nodeName));
+      const endpoints = (spec.ports ?? []).flatMap((p) =>
+        findEndpoints(serviceSlices, p.name ?? "", p.protocol ?? "TCP", nodeName),
+      );
       const ips = [...new Set(endpoints.filter((e) => e.local && e.ready).map((e) => e.ip))];
       // A dual-stack pod must not get twice the weight.
       const ipv6 = ips.filter((ip) => getIpFamily(ip) === "IPv6").length;
@@ -39,13 +44,23 @@ export function planHealthChecks(
   );
 }
 
-/** Builds the response in upstream's format. Load balancers of cloud providers read the status code, and some the weight. */
-export function healthCheckPage({ namespace, name, localEndpoints }: HealthCheck, serviceProxyHealthy: boolean): Page {
+/**
+ * Builds the response in upstream's format. Load balancers of cloud providers read the status code,
+ * and some the weight.
+ */
+export function healthCheckPage(
+  { namespace, name, localEndpoints }: HealthCheck,
+  serviceProxyHealthy: boolean,
+): Page {
   return {
     code: localEndpoints > 0 && serviceProxyHealthy ? 200 : 503,
     type: "application/json",
     headers: { "X-Load-Balancing-Endpoint-Weight": String(localEndpoints) },
-    body: JSON.stringify({ service: { namespace, name }, localEndpoints, serviceProxyHealthy }, null, "\t"),
+    body: JSON.stringify(
+      { service: { namespace, name }, localEndpoints, serviceProxyHealthy },
+      null,
+      "\t",
+    ),
   };
 }
 
@@ -68,7 +83,11 @@ export class HealthCheckServers {
 
   sync(checks: ReadonlyMap<number, HealthCheck>, addresses: readonly string[]): void {
     this.checks = checks;
-    const desired = new Map([...checks.keys()].flatMap((port) => addresses.map((ip) => [joinHostPort(ip, port), port] as const)));
+    const desired = new Map(
+      [...checks.keys()].flatMap((port) =>
+        addresses.map((ip) => [joinHostPort(ip, port), port] as const),
+      ),
+    );
     for (const [address, server] of this.servers) {
       if (desired.has(address)) continue;
       this.servers.delete(address);
@@ -80,9 +99,15 @@ export class HealthCheckServers {
   private open(address: string, port: number): void {
     // If the service is deleted between two syncs, the check reports no endpoints.
     const respond = async () =>
-      healthCheckPage(this.checks.get(port) ?? { port, namespace: "", name: "", localEndpoints: 0 }, this.deps.healthy());
+      healthCheckPage(
+        this.checks.get(port) ?? { port, namespace: "", name: "", localEndpoints: 0 },
+        this.deps.healthy(),
+      );
     const opening = this.deps.serve(address, respond).catch((error) => {
-      this.deps.log.warn("could not serve a health check, will retry", { address, code: error.code });
+      this.deps.log.warn("could not serve a health check, will retry", {
+        address,
+        code: error.code,
+      });
       // The entry is removed so that the next sync retries.
       if (this.servers.get(address) === opening) this.servers.delete(address);
       return undefined;

@@ -9,7 +9,10 @@ interface LocalRangesDeps {
   remove(range: string): Promise<void>;
 }
 
-/** Routes the CIDRs of all ServiceCIDRs to this proxy, so that it receives Service traffic without iptables. */
+/**
+ * Routes the CIDRs of all ServiceCIDRs to this proxy, so that it receives Service traffic without
+ * iptables.
+ */
 export class LocalRanges {
   private readonly deps: LocalRangesDeps;
   /** These CIDRs are routed at startup, even if the API server is unavailable. */
@@ -29,11 +32,16 @@ export class LocalRanges {
       const all = ranges.lister.list().flatMap(({ spec }) => spec?.cidrs ?? []);
       // In a single-stack cluster, this node has no addresses of the other family.
       const families = new Set(this.initialRanges.map(getIpFamily));
-      const desired = [...this.initialRanges, ...all.filter((cidr) => families.has(getIpFamily(cidr)))];
+      const desired = [
+        ...this.initialRanges,
+        ...all.filter((cidr) => families.has(getIpFamily(cidr))),
+      ];
       // Only one sync may run at a time, since two could undo each other's routes.
       this.mutex
         .runExclusive(() => this.sync(desired))
-        .catch((error: Error) => log.warn("could not route a Service CIDR", { error: error.message }));
+        .catch((error: Error) =>
+          log.warn("could not route a Service CIDR", { error: error.message }),
+        );
     };
     ranges.subscribe({ add: resync, update: resync, delete: resync });
   }

@@ -19,8 +19,16 @@ import { SERVICE_LINK } from "./service-network/namespace.ts";
 import { userspaceMode } from "./userspace-mode.ts";
 
 const FLAGS = {
-  kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API server" },
-  "hostname-override": { type: "string", default: "", help: "the name of this node; default: the host name" },
+  kubeconfig: {
+    type: "string",
+    default: "",
+    help: "path to the kubeconfig with which to reach the API server",
+  },
+  "hostname-override": {
+    type: "string",
+    default: "",
+    help: "the name of this node; default: the host name",
+  },
   "cluster-cidr": {
     type: "list",
     default: [],
@@ -31,10 +39,26 @@ const FLAGS = {
     default: ["10.96.0.0/12"],
     help: "Service CIDRs to route at startup; those of ServiceCIDR objects are added later; empty: don't manage routes",
   },
-  "nodeport-addresses": { type: "list", default: [], help: 'CIDRs of the addresses that serve node ports, or "primary"; empty: all' },
-  "bind-address": { type: "string", default: "0.0.0.0", help: 'this node\'s address, where --nodeport-addresses is "primary"' },
-  "healthz-bind-address": { type: "string", default: "0.0.0.0:10256", help: "where /healthz is served; empty: disabled" },
-  "metrics-bind-address": { type: "string", default: "127.0.0.1:10249", help: "where /metrics is served; empty: disabled" },
+  "nodeport-addresses": {
+    type: "list",
+    default: [],
+    help: 'CIDRs of the addresses that serve node ports, or "primary"; empty: all',
+  },
+  "bind-address": {
+    type: "string",
+    default: "0.0.0.0",
+    help: 'this node\'s address, where --nodeport-addresses is "primary"',
+  },
+  "healthz-bind-address": {
+    type: "string",
+    default: "0.0.0.0:10256",
+    help: "where /healthz is served; empty: disabled",
+  },
+  "metrics-bind-address": {
+    type: "string",
+    default: "127.0.0.1:10249",
+    help: "where /metrics is served; empty: disabled",
+  },
   "proxy-mode": {
     type: "string",
     default: "userspace",
@@ -56,13 +80,18 @@ const FLAGS = {
     default: 3_600_000,
     help: "conntrack timeout for TCP connections in CLOSE_WAIT; 0: leave as is",
   },
-  "min-sync-period": { type: "duration", default: 10, help: "changes within this period are batched into one sync" },
+  "min-sync-period": {
+    type: "duration",
+    default: 10,
+    help: "changes within this period are batched into one sync",
+  },
   "sync-period": { type: "duration", default: 30_000, help: "interval between full resyncs" },
 } satisfies FlagSpecs;
 
 /** How long the proxy waits for NetworkPolicies to sync at startup. */
 const POLICY_WAIT_MS = 3_000;
-const SUMMARY = "Serves the cluster's Services on this node: forwards connections to their endpoints.";
+const SUMMARY =
+  "Serves the cluster's Services on this node: forwards connections to their endpoints.";
 
 await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   const readFile = (path: string) => readFileSync(path, "utf8");
@@ -77,14 +106,26 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   const metrics = createMetrics(nodeFamilies());
   clientMetrics.register(metrics.registry);
   registerBuildInfo(metrics.registry);
-  const policies = createEnforcer({ ...deps, client, policies: informers.informer(NetworkPolicies) }, nodeName);
+  const policies = createEnforcer(
+    { ...deps, client, policies: informers.informer(NetworkPolicies) },
+    nodeName,
+  );
   setConntrackTimeouts(
-    { establishedMs: flags["conntrack-tcp-timeout-established"], closeWaitMs: flags["conntrack-tcp-timeout-close-wait"] },
+    {
+      establishedMs: flags["conntrack-tcp-timeout-established"],
+      closeWaitMs: flags["conntrack-tcp-timeout-close-wait"],
+    },
     deps.log,
   );
   const chooseMode = flags["proxy-mode"] === "nftables" ? kernelMode : userspaceMode;
   const mode = await chooseMode(
-    { ...deps, policies, counts: metrics.counts, interfaces: nodeInterfaces, serviceRanges: () => ranges.all() },
+    {
+      ...deps,
+      policies,
+      counts: metrics.counts,
+      interfaces: nodeInterfaces,
+      serviceRanges: () => ranges.all(),
+    },
     { podRanges, routes: serviceCIDRs.length > 0, retry: flags["endpoint-retry"] },
   );
   countEndpointConnections(metrics, mode.forwarder);
@@ -93,7 +134,11 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
     serviceCIDRs,
   );
   if (serviceCIDRs.length > 0) await ranges.start();
-  const healthChecks = new HealthCheckServers({ ...deps, serve, healthy: () => proxy.health().healthy });
+  const healthChecks = new HealthCheckServers({
+    ...deps,
+    serve,
+    healthy: () => proxy.health().healthy,
+  });
   const node = informers.informer(Nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const proxy = createProxy(
     {
@@ -113,7 +158,13 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
           nodeIP: flags["bind-address"] === "0.0.0.0" ? undefined : flags["bind-address"],
         }),
     },
-    { nodeName, minSyncPeriodMs: flags["min-sync-period"], syncPeriodMs: flags["sync-period"], sharesPorts: mode.sharesPorts, podRanges },
+    {
+      nodeName,
+      minSyncPeriodMs: flags["min-sync-period"],
+      syncPeriodMs: flags["sync-period"],
+      sharesPorts: mode.sharesPorts,
+      podRanges,
+    },
   );
   const families = nodeFamilies();
   const healthState = () => ({
@@ -123,7 +174,8 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
     nodeEligible: isEligible(node.lister.get(nodeName)),
   });
   const servers: { close(): void }[] = [];
-  if (flags["healthz-bind-address"]) servers.push(await serve(flags["healthz-bind-address"], healthResponder(healthState)));
+  if (flags["healthz-bind-address"])
+    servers.push(await serve(flags["healthz-bind-address"], healthResponder(healthState)));
   if (flags["metrics-bind-address"]) {
     servers.push(
       await serve(
@@ -134,7 +186,8 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   }
   const stopped = new AbortController();
   informers.start(stopped.signal);
-  // Policies should be synced before the first connection, but Services must work even if policies can't be listed.
+  // Policies should be synced before the first connection, but Services must work even if policies
+  // can't be listed.
   void raceTimeout(deps.clock, POLICY_WAIT_MS, policies.start()).then(() => {
     if (stopped.signal.aborted) return;
     mode.prepare();

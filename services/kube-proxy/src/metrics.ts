@@ -1,7 +1,14 @@
 import type { IpFamily } from "@flotilla/base";
 import { type Counts, newCounts } from "@flotilla/forwarding";
 import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
-import { Counter, exponentialBuckets, Gauge, Histogram, linearBuckets, Registry } from "prom-client";
+import {
+  Counter,
+  exponentialBuckets,
+  Gauge,
+  Histogram,
+  linearBuckets,
+  Registry,
+} from "prom-client";
 import type { Forwarder } from "./mode.ts";
 
 export interface ProxyMetrics {
@@ -14,11 +21,18 @@ export interface ProxyMetrics {
   programmed(family: string, seconds: number): void;
 }
 
-const PROGRAMMING_SECONDS = [0.25, 0.5, ...linearBuckets(1, 1, 59), ...linearBuckets(60, 5, 12), ...linearBuckets(120, 30, 7)];
+const PROGRAMMING_SECONDS = [
+  0.25,
+  0.5,
+  ...linearBuckets(1, 1, 59),
+  ...linearBuckets(60, 5, 12),
+  ...linearBuckets(120, 30, 7),
+];
 
 /**
  * Metrics that upstream also has carry upstream's names, labels and buckets.
- * @param families the node's IP families. Upstream syncs each separately, while here one sync counts for all of them
+ * @param families the node's IP families. Upstream syncs each separately, while here one sync
+ *   counts for all of them
  */
 export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
   const registry = new Registry();
@@ -62,7 +76,11 @@ export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
   return {
     registry,
     counts,
-    rules: new Gauge({ name: "flotilla_kubeproxy_rules", help: "addresses and ports to listen on", registers }),
+    rules: new Gauge({
+      name: "flotilla_kubeproxy_rules",
+      help: "addresses and ports to listen on",
+      registers,
+    }),
     synced(seconds, atSeconds) {
       for (const ip_family of families) {
         syncDuration.observe({ ip_family }, seconds);
@@ -73,7 +91,10 @@ export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
   };
 }
 
-/** Exports a forwarder's connections per endpoint. A series exists from an endpoint's first connection until it is removed. */
+/**
+ * Exports a forwarder's connections per endpoint. A series exists from an endpoint's first
+ * connection until it is removed.
+ */
 export function countEndpointConnections({ registry }: ProxyMetrics, forwarder: Forwarder): void {
   new Counter({
     name: "flotilla_kubeproxy_endpoint_connections_total",
@@ -82,7 +103,8 @@ export function countEndpointConnections({ registry }: ProxyMetrics, forwarder: 
     registers: [registry],
     collect() {
       this.reset();
-      for (const { service, endpoint, count } of forwarder.connections?.() ?? []) this.inc({ service, endpoint }, count);
+      for (const { service, endpoint, count } of forwarder.connections?.() ?? [])
+        this.inc({ service, endpoint }, count);
     },
   });
 }

@@ -16,14 +16,18 @@ export interface Progress {
 export interface Forwarder {
   /**
    * Replaces all rules.
-   * @param onApplied a forwarder with `progress` calls it when these rules are in effect, unless newer ones have replaced them before
+   * @param onApplied a forwarder with `progress` calls it when these rules are in effect, unless
+   *   newer ones have replaced them before
    */
   sync(rules: ReadonlyMap<string, Rule>, onApplied?: () => void): void;
   /** Not needed by a forwarder that applies rules synchronously. */
   progress?(): Progress;
   /** Returns the keys of the active rules. */
   listening(): string[];
-  /** The connections forwarded to each endpoint. A forwarder that leaves them to the kernel doesn't see them. */
+  /**
+   * The connections forwarded to each endpoint. A forwarder that leaves them to the kernel doesn't
+   * see them.
+   */
   connections?(): Iterable<{ service: string; endpoint: string; count: number }>;
   /** Called on shutdown. */
   closeAll(): void;

@@ -4,37 +4,56 @@ import os from "node:os";
 import { type IpFamily, split } from "@flotilla/base";
 
 /** Returns all addresses of these network interfaces, except link-local ones (fe80::1). */
-export const localAddresses = (interfaces: Record<string, NetworkInterfaceInfo[] | undefined>): string[] => {
+export const localAddresses = (
+  interfaces: Record<string, NetworkInterfaceInfo[] | undefined>,
+): string[] => {
   const all = Object.values(interfaces).flatMap((list) => list ?? []);
-  return [...new Set(all.map(({ address }) => address))].filter((address) => !address.startsWith("fe80:")).sort();
+  return [...new Set(all.map(({ address }) => address))]
+    .filter((address) => !address.startsWith("fe80:"))
+    .sort();
 };
 
 /**
- * Returns the node's addresses that serve NodePorts. `nodePortAddresses` has the format of upstream's flag: a list of CIDRs, "primary" for
- * only `nodeIP`, or empty for all addresses. Service IPs are never included, although they are local on every node.
+ * Returns the node's addresses that serve NodePorts. `nodePortAddresses` has the format of
+ * upstream's flag: a list of CIDRs, "primary" for only `nodeIP`, or empty for all addresses.
+ * Service IPs are never included, although they are local on every node.
  */
 export function nodePortAddresses(
   interfaces: Record<string, NetworkInterfaceInfo[] | undefined>,
-  options: { nodePortAddresses: readonly string[]; serviceCIDRs: readonly string[]; nodeIP: string | undefined },
+  options: {
+    nodePortAddresses: readonly string[];
+    serviceCIDRs: readonly string[];
+    nodeIP: string | undefined;
+  },
 ): string[] {
-  const addresses = localAddresses(interfaces).filter((ip) => !options.serviceCIDRs.some((cidr) => inCIDR(ip, cidr)));
-  if (options.nodePortAddresses.includes("primary")) return options.nodeIP ? [options.nodeIP] : addresses;
+  const addresses = localAddresses(interfaces).filter(
+    (ip) => !options.serviceCIDRs.some((cidr) => inCIDR(ip, cidr)),
+  );
+  if (options.nodePortAddresses.includes("primary"))
+    return options.nodeIP ? [options.nodeIP] : addresses;
   if (options.nodePortAddresses.length === 0) return addresses;
   return addresses.filter((ip) => options.nodePortAddresses.some((cidr) => inCIDR(ip, cidr)));
 }
 
-/** Whether the range `cidr` contains the address `ip`. @throws Error if `cidr` is invalid */
+/**
+ * Whether the range `cidr` contains the address `ip`.
+ * @throws Error if `cidr` is invalid
+ */
 export function inCIDR(ip: string, cidr: string): boolean {
   const [base, bits] = split(cidr, "/");
   const family = net.isIPv6(base) ? "ipv6" : "ipv4";
   const list = new net.BlockList();
   list.addSubnet(base, Number(bits), family);
-  return list.check(ip, net.isIPv6(ip) ? "ipv6" : "ipv4") && (net.isIPv6(ip) ? "ipv6" : "ipv4") === family;
+  return (
+    list.check(ip, net.isIPv6(ip) ? "ipv6" : "ipv4") &&
+    (net.isIPv6(ip) ? "ipv6" : "ipv4") === family
+  );
 }
 
 /**
- * Returns the addresses of the interface with the default route. One that lo has too is preferred, because routes with that source address
- * outlast the interface. A node in a container has its own address on both, next to one of Docker's.
+ * Returns the addresses of the interface with the default route. One that lo has too is preferred,
+ * because routes with that source address outlast the interface. A node in a container has its own
+ * address on both, next to one of Docker's.
  * @param routes contents of /proc/net/route
  */
 export function mainAddresses(
@@ -43,12 +62,18 @@ export function mainAddresses(
 ): Partial<Record<IpFamily, string>> {
   const [device = ""] = /^\S+\t0{8}\t/m.exec(routes)?.[0].split("\t") ?? [];
   const global = (interfaces[device] ?? []).filter(({ scopeid }) => !scopeid);
-  const stable = global.filter(({ address }) => interfaces["lo"]?.some((other) => other.address === address));
-  return Object.fromEntries([...stable, ...global].toReversed().map(({ family, address }) => [family, address])); // the first address of each family wins
+  const stable = global.filter(({ address }) =>
+    interfaces["lo"]?.some((other) => other.address === address),
+  );
+  return Object.fromEntries(
+    [...stable, ...global].toReversed().map(({ family, address }) => [family, address]),
+  ); // the first address of each family wins
 }
 
 /** Returns the IP families of the node's addresses. Kernels without IPv6 reject IPv6 rules. */
 export function nodeFamilies(): IpFamily[] {
   const addresses = Object.values(os.networkInterfaces()).flatMap((list) => list ?? []);
-  return addresses.some((a) => a.family === "IPv6" && !a.internal && !a.scopeid) ? ["IPv4", "IPv6"] : ["IPv4"];
+  return addresses.some((a) => a.family === "IPv6" && !a.internal && !a.scopeid)
+    ? ["IPv4", "IPv6"]
+    : ["IPv4"];
 }

@@ -11,28 +11,39 @@ export interface Bridge {
 }
 
 /** The kernel has one setting for each IP family. */
-const BRIDGE_NF_SYSCTLS = ["iptables", "ip6tables"].map((name) => `/proc/sys/net/bridge/bridge-nf-call-${name}`);
+const BRIDGE_NF_SYSCTLS = ["iptables", "ip6tables"].map(
+  (name) => `/proc/sys/net/bridge/bridge-nf-call-${name}`,
+);
 
 /**
- * Tries to enable bridge-nf-call-iptables, which passes bridged packets to the IP hooks and requires br_netfilter. The sysctls are per
- * network namespace.
+ * Tries to enable bridge-nf-call-iptables, which passes bridged packets to the IP hooks and
+ * requires br_netfilter. The sysctls are per network namespace.
  */
 function enableBridgeNetfilter(): boolean {
   try {
-    for (const file of BRIDGE_NF_SYSCTLS) if (readFileSync(file, "utf8").trim() !== "1") writeFileSync(file, "1");
+    for (const file of BRIDGE_NF_SYSCTLS)
+      if (readFileSync(file, "utf8").trim() !== "1") writeFileSync(file, "1");
     return true;
   } catch {
-    return false; // without the module there is no such file, and in a container it may be read-only
+    // without the module there is no such file, and in a container it may be read-only
+    return false;
   }
 }
 
-/** Returns the bridges whose traffic must be redirected to reach the IP hooks: the interfaces with an address in the node's pod CIDR. */
+/**
+ * Returns the bridges whose traffic must be redirected to reach the IP hooks: the interfaces with
+ * an address in the node's pod CIDR.
+ */
 export function podBridges(node: Node | undefined): Bridge[] {
   if (enableBridgeNetfilter()) return [];
   const ranges = node?.spec?.podCIDRs ?? (node?.spec?.podCIDR ? [node.spec.podCIDR] : []);
   return Object.values(os.networkInterfaces()).flatMap((addresses) => {
-    const inPodCidr = (addresses ?? []).filter(({ address }) => ranges.some((range) => inCIDR(address, range)));
-    return inPodCidr.flatMap(({ cidr, mac }) => (cidr ? [{ range: formatCidr(mustParseCidr(cidr)), mac }] : []));
+    const inPodCidr = (addresses ?? []).filter(({ address }) =>
+      ranges.some((range) => inCIDR(address, range)),
+    );
+    return inPodCidr.flatMap(({ cidr, mac }) =>
+      cidr ? [{ range: formatCidr(mustParseCidr(cidr)), mac }] : [],
+    );
   });
 }
 

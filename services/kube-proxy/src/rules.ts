@@ -1,7 +1,12 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
 import { getIpFamily, joinHostPort } from "@flotilla/base";
 import type { Rule } from "@flotilla/forwarding";
-import { chooseBackends, findEndpoints, type NodeTopology, type PortEndpoint } from "./endpoints.ts";
+import {
+  chooseBackends,
+  findEndpoints,
+  type NodeTopology,
+  type PortEndpoint,
+} from "./endpoints.ts";
 
 export interface NodeInfo extends NodeTopology {
   /** The node's IPv4 and IPv6 addresses that serve NodePorts. */
@@ -27,22 +32,33 @@ const PROXY_NAME_LABEL = "service.kubernetes.io/service-proxy-name";
 export const HEADLESS_LABEL = "service.kubernetes.io/headless";
 
 /**
- * Computes the rules for all services, by key. If several rules have the same key, the first one counts. This function is pure.
+ * Computes the rules for all services, by key. If several rules have the same key, the first one
+ * counts. This function is pure.
  */
-export function planRules(services: readonly Service[], slices: readonly EndpointSlice[], node: NodeInfo): Map<string, Rule> {
+export function planRules(
+  services: readonly Service[],
+  slices: readonly EndpointSlice[],
+  node: NodeInfo,
+): Map<string, Rule> {
   const slicesOf = groupByService(slices);
   const rules = new Map<string, Rule>();
   const internalClients = internalCidrs(node);
   for (const service of sortByAge(services)) {
     if (!proxied(service)) continue;
-    const serviceSlices = slicesOf.get(`${service.metadata.namespace}/${service.metadata.name}`) ?? [];
-    for (const rule of rulesOf(service, serviceSlices, node, internalClients)) if (!rules.has(rule.key)) rules.set(rule.key, rule);
+    const serviceSlices =
+      slicesOf.get(`${service.metadata.namespace}/${service.metadata.name}`) ?? [];
+    for (const rule of rulesOf(service, serviceSlices, node, internalClients))
+      if (!rules.has(rule.key)) rules.set(rule.key, rule);
   }
   return rules;
 }
 
-/** Whether this proxy handles the Service, which is the case unless it has a service-proxy-name label. */
-export const shouldProxy = ({ metadata }: Service): boolean => metadata.labels?.[PROXY_NAME_LABEL] === undefined;
+/**
+ * Whether this proxy handles the Service, which is the case unless it has a service-proxy-name
+ * label.
+ */
+export const shouldProxy = ({ metadata }: Service): boolean =>
+  metadata.labels?.[PROXY_NAME_LABEL] === undefined;
 
 function proxied(service: Service): boolean {
   if (!shouldProxy(service)) return false;
@@ -50,59 +66,103 @@ function proxied(service: Service): boolean {
   return service.spec?.type !== "ExternalName" && ip !== undefined && ip !== "" && ip !== "None";
 }
 
-function* rulesOf(service: Service, slices: readonly EndpointSlice[], node: NodeInfo, internalClients: readonly string[]): Generator<Rule> {
+function* rulesOf(
+  service: Service,
+  slices: readonly EndpointSlice[],
+  node: NodeInfo,
+  internalClients: readonly string[],
+): Generator<Rule> {
   const spec = service.spec;
   const affinity =
     spec.sessionAffinity === "ClientIP"
-      ? { affinityMs: (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS) * 1000 }
+      ? {
+          affinityMs:
+            (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS) *
+            1000,
+        }
       : {};
-  // Addresses of an IP family that the Service lacks are skipped, so that something else can serve them.
+  // Addresses of an IP family that the Service lacks are skipped, so that something else can serve
+  // them.
   const families = clusterIPs(service).map(getIpFamily);
-  const usable = (addresses: readonly string[]) => addresses.filter((ip) => families.includes(getIpFamily(ip)));
+  const usable = (addresses: readonly string[]) =>
+    addresses.filter((ip) => families.includes(getIpFamily(ip)));
   for (const port of spec.ports ?? []) {
     const protocol = port.protocol ?? "TCP";
     if (protocol !== "TCP" && protocol !== "UDP") continue;
     const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? port.port}`;
     const endpoints = findEndpoints(slices, port.name ?? "", protocol, node.nodeName);
-    const shared = (address: string) => node.sharesPorts || node.nodePortAddresses.includes(address);
-    const rule = (address: string, number: number, local: boolean, preserveSource: readonly string[]): Rule => ({
+    const shared = (address: string) =>
+      node.sharesPorts || node.nodePortAddresses.includes(address);
+    const rule = (
+      address: string,
+      number: number,
+      local: boolean,
+      preserveSource: readonly string[],
+    ): Rule => ({
       key: `${protocol} ${joinHostPort(address, number)}`,
       protocol,
       address,
       port: number,
       service: name,
-      backends: shared(address) && reservedForHostPod(endpoints, number, node) ? [] : backendsFor(endpoints, address, local, node),
+      backends:
+        shared(address) && reservedForHostPod(endpoints, number, node)
+          ? []
+          : backendsFor(endpoints, address, local, node),
       ...affinity,
       ...(protocol === "UDP" ? { serving: servingFor(endpoints, address) } : {}),
       ...(preserveSource.length > 0 ? { preserveSource } : {}),
     });
-    for (const ip of clusterIPs(service)) yield rule(ip, port.port, spec.internalTrafficPolicy === "Local", node.podRanges);
+    for (const ip of clusterIPs(service))
+      yield rule(ip, port.port, spec.internalTrafficPolicy === "Local", node.podRanges);
     const externalLocal = spec.externalTrafficPolicy === "Local";
     const external = (ip: string, number: number): Rule => {
       if (!externalLocal) return rule(ip, number, false, []);
       // Endpoints on other nodes would respond to an external client directly.
       const local = rule(ip, number, true, ALL_CIDRS);
-      // The policy only applies to external clients. As in upstream, in-cluster clients get all endpoints.
+      // The policy only applies to external clients. As in upstream, in-cluster clients get all
+      // endpoints.
       const { backends } = rule(ip, number, false, []);
-      return backends.join() === local.backends.join() ? local : { ...local, internal: { clients: internalClients, backends } };
+      return backends.join() === local.backends.join()
+        ? local
+        : { ...local, internal: { clients: internalClients, backends } };
     };
     for (const ip of usable(spec.externalIPs ?? [])) yield external(ip, port.port);
-    const sources = spec.loadBalancerSourceRanges?.length ? { sources: spec.loadBalancerSourceRanges } : {};
+    const sources = spec.loadBalancerSourceRanges?.length
+      ? { sources: spec.loadBalancerSourceRanges }
+      : {};
     for (const ip of usable(balancerIPs(service))) yield { ...external(ip, port.port), ...sources };
-    if (port.nodePort) for (const ip of usable(node.nodePortAddresses)) yield external(ip, port.nodePort);
+    if (port.nodePort)
+      for (const ip of usable(node.nodePortAddresses)) yield external(ip, port.nodePort);
   }
 }
 
 /**
- * Whether the port must be left to a hostNetwork backend (such as node-exporter) that uses the Service's port number and is not ready yet.
- * Such a backend usually binds the wildcard address, which fails while the proxy listens on the Service IP. Once it is ready, either the
- * proxy can listen again, or the backend itself serves the Service IP.
+ * Whether the port must be left to a hostNetwork backend (such as node-exporter) that uses the
+ * Service's port number and is not ready yet. Such a backend usually binds the wildcard address,
+ * which fails while the proxy listens on the Service IP. Once it is ready, either the proxy can
+ * listen again, or the backend itself serves the Service IP.
  */
-function reservedForHostPod(endpoints: readonly PortEndpoint[], port: number, node: NodeInfo): boolean {
-  return endpoints.some((e) => e.local && !e.ready && !e.servingTerminating && e.port === port && node.nodePortAddresses.includes(e.ip));
+function reservedForHostPod(
+  endpoints: readonly PortEndpoint[],
+  port: number,
+  node: NodeInfo,
+): boolean {
+  return endpoints.some(
+    (e) =>
+      e.local &&
+      !e.ready &&
+      !e.servingTerminating &&
+      e.port === port &&
+      node.nodePortAddresses.includes(e.ip),
+  );
 }
 
-function backendsFor(endpoints: readonly PortEndpoint[], address: string, local: boolean, topology: NodeTopology): string[] {
+function backendsFor(
+  endpoints: readonly PortEndpoint[],
+  address: string,
+  local: boolean,
+  topology: NodeTopology,
+): string[] {
   const family = getIpFamily(address);
   return chooseBackends(
     endpoints.filter((e) => getIpFamily(e.ip) === family),
@@ -113,7 +173,9 @@ function backendsFor(endpoints: readonly PortEndpoint[], address: string, local:
 
 function servingFor(endpoints: readonly PortEndpoint[], address: string): string[] {
   const family = getIpFamily(address);
-  return endpoints.filter((e) => (e.ready || e.servingTerminating) && getIpFamily(e.ip) === family).map((e) => joinHostPort(e.ip, e.port));
+  return endpoints
+    .filter((e) => (e.ready || e.servingTerminating) && getIpFamily(e.ip) === family)
+    .map((e) => joinHostPort(e.ip, e.port));
 }
 
 function clusterIPs(service: Service): string[] {
@@ -122,17 +184,27 @@ function clusterIPs(service: Service): string[] {
   return service.spec.clusterIP ? [service.spec.clusterIP] : [];
 }
 
-/** Returns the load balancer IPs that nodes handle themselves. With ipMode Proxy, connections go through the load balancer instead. */
+/**
+ * Returns the load balancer IPs that nodes handle themselves. With ipMode Proxy, connections go
+ * through the load balancer instead.
+ */
 function balancerIPs({ spec, status }: Service): string[] {
   if (spec?.type !== "LoadBalancer") return [];
-  return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode }) => (ip && ipMode !== "Proxy" ? [ip] : []));
+  return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode }) =>
+    ip && ipMode !== "Proxy" ? [ip] : [],
+  );
 }
 
 export function groupByService(slices: readonly EndpointSlice[]): Map<string, EndpointSlice[]> {
   const groups = new Map<string, EndpointSlice[]>();
   for (const slice of slices) {
     const name = slice.metadata.labels?.["kubernetes.io/service-name"];
-    if (!name || slice.addressType === "FQDN" || slice.metadata.labels?.[HEADLESS_LABEL] !== undefined) continue;
+    if (
+      !name ||
+      slice.addressType === "FQDN" ||
+      slice.metadata.labels?.[HEADLESS_LABEL] !== undefined
+    )
+      continue;
     const key = `${slice.metadata.namespace}/${name}`;
     const group = groups.get(key);
     if (group) group.push(slice);
@@ -141,8 +213,11 @@ export function groupByService(slices: readonly EndpointSlice[]): Map<string, En
   return groups;
 }
 
-/** Sorts services by age. If two services claim the same address and port, the older one gets it. */
+/**
+ * Sorts services by age. If two services claim the same address and port, the older one gets it.
+ */
 function sortByAge(services: readonly Service[]): Service[] {
-  const order = (s: Service) => `${s.metadata.creationTimestamp ?? ""} ${s.metadata.namespace}/${s.metadata.name}`;
+  const order = (s: Service) =>
+    `${s.metadata.creationTimestamp ?? ""} ${s.metadata.namespace}/${s.metadata.name}`;
   return [...services].sort((a, b) => (order(a) < order(b) ? -1 : 1));
 }

@@ -10,15 +10,25 @@ import { inCIDR, mainAddresses } from "./node-addresses.ts";
 import { ServiceNamespace } from "./service-network/namespace.ts";
 
 /** kube-proxy listens at the addresses of Services, and relays each connection to an endpoint. */
-export async function userspaceMode(deps: ModeDeps, { podRanges, routes, retry = false }: ModeConfig): Promise<Mode> {
+export async function userspaceMode(
+  deps: ModeDeps,
+  { podRanges, routes, retry = false }: ModeConfig,
+): Promise<Mode> {
   const { clock, policies, counts } = deps;
   const namespace = routes ? await serviceNamespace(deps) : undefined;
   const plainSockets = createSockets(clock, counts, undefined, namespace?.bind);
   const sockets = namespace?.withExternalAddresses(plainSockets) ?? plainSockets;
-  const clients = podRanges.every(canHaveAliases) ? new ClientAddresses(deps, podRanges) : undefined;
+  const clients = podRanges.every(canHaveAliases)
+    ? new ClientAddresses(deps, podRanges)
+    : undefined;
   const routing = namespace ?? localRoutes;
   return {
-    forwarder: new Listeners(sockets, { ...deps, retry, gate: policies.gate, ...(clients ? { sourceAddresses: clients.aliases } : {}) }),
+    forwarder: new Listeners(sockets, {
+      ...deps,
+      retry,
+      gate: policies.gate,
+      ...(clients ? { sourceAddresses: clients.aliases } : {}),
+    }),
     async add(range) {
       await cleanUpKernelMode(range, deps.log);
       await routing.add(range);
@@ -34,8 +44,8 @@ export async function userspaceMode(deps: ModeDeps, { podRanges, routes, retry =
 }
 
 /**
- * Cleans up after the nftables mode: the local route for a CIDR, and the rules. It checks the routing table first, which is much faster
- * than spawning `ip` or nft.
+ * Cleans up after the nftables mode: the local route for a CIDR, and the rules. It checks the
+ * routing table first, which is much faster than spawning `ip` or nft.
  */
 async function cleanUpKernelMode(range: string, log: Logger): Promise<void> {
   const family = getIpFamily(range);
@@ -52,7 +62,8 @@ async function cleanUpKernelMode(range: string, log: Logger): Promise<void> {
 
 /**
  * Whether an IPv4 CIDR has a local route.
- * @param table contents of /proc/net/fib_trie. Each address is followed by one line per prefix that starts there.
+ * @param table contents of /proc/net/fib_trie. Each address is followed by one line per prefix that
+ *   starts there.
  */
 export function isLocalRange(table: string, range: string): boolean {
   const [address, prefix] = formatCidr(mustParseCidr(range)).split("/");
@@ -69,15 +80,30 @@ const localRoutes = {
   remove: (range: string) => ip(range, `route delete local ${range} dev lo`),
 };
 
-/** Creates the namespace for service addresses. Returns undefined if this process may not do that. */
-async function serviceNamespace({ clock, log, interfaces, serviceRanges }: ModeDeps): Promise<ServiceNamespace | undefined> {
-  const localAddresses = () => Object.values(interfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
+/**
+ * Creates the namespace for service addresses. Returns undefined if this process may not do that.
+ */
+async function serviceNamespace({
+  clock,
+  log,
+  interfaces,
+  serviceRanges,
+}: ModeDeps): Promise<ServiceNamespace | undefined> {
+  const localAddresses = () =>
+    Object.values(interfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
   const isService = (address: string) => serviceRanges().some((range) => inCIDR(address, range));
   const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces());
   try {
-    return await ServiceNamespace.create({ clock, log, isService, localAddresses, mainAddresses: main });
+    return await ServiceNamespace.create({
+      clock,
+      log,
+      isService,
+      localAddresses,
+      mainAddresses: main,
+    });
   } catch (error) {
-    const why = "no network namespace for services: pods with hostNetwork can't listen on all addresses at ports that services use";
+    const why =
+      "no network namespace for services: pods with hostNetwork can't listen on all addresses at ports that services use";
     log.warn(why, { error: (error as Error).message });
     return undefined;
   }

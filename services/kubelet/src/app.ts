@@ -17,7 +17,10 @@ import { measuredMounter } from "./server/stats/mount-metrics.ts";
 export type { KubeletConfig } from "./config.ts";
 export type { KubeletDeps } from "./deps.ts";
 
-/** Creates a kubelet on this Linux node and starts it, together with its servers. @throws Error if one of its ports is in use */
+/**
+ * Creates a kubelet on this Linux node and starts it, together with its servers.
+ * @throws Error if one of its ports is in use
+ */
 export async function createKubelet(
   baseDeps: Omit<KubeletDeps, "host"> & LinuxDeps & Pick<MainDeps, "zPages">,
   config: KubeletConfig,
@@ -27,26 +30,36 @@ export async function createKubelet(
   const linux = createLinuxHost({ ...baseDeps, runtime }, config);
   const host: Host = {
     ...linux,
-    createMounter: (plugins) => measuredMounter(linux.createMounter(plugins), baseDeps.clock, metrics.registry),
+    createMounter: (plugins) =>
+      measuredMounter(linux.createMounter(plugins), baseDeps.clock, metrics.registry),
   };
   const deps = { ...baseDeps, metrics, runtime, host };
   const kubelet = new Kubelet(deps, config);
   metrics.observe(() => running(kubelet.components.workerDeps.podCache.known()));
   const { server } = config;
   const healthz =
-    server.healthzPort > 0 ? await startHealthz(server.healthzAddress, server.healthzPort, () => kubelet.healthy()) : undefined;
+    server.healthzPort > 0
+      ? await startHealthz(server.healthzAddress, server.healthzPort, () => kubelet.healthy())
+      : undefined;
   const serve = () =>
     startNodeServer(
       { ...deps, client: deps.api?.client, metrics },
       config,
-      createRoutes(kubelet, config, statsRoutes(kubelet.components.workerDeps, config, metrics), baseDeps.zPages),
+      createRoutes(
+        kubelet,
+        config,
+        statsRoutes(kubelet.components.workerDeps, config, metrics),
+        baseDeps.zPages,
+      ),
     );
   const node = server.port >= 0 ? await serve() : undefined;
   kubelet.start(node?.port ?? 0);
-  const podResources = startPodResources(kubelet.components, config.rootDirectory).catch((error) => {
-    baseDeps.log.error("could not start the pod resources server", { error: formatError(error) });
-    return undefined;
-  });
+  const podResources = startPodResources(kubelet.components, config.rootDirectory).catch(
+    (error) => {
+      baseDeps.log.error("could not start the pod resources server", { error: formatError(error) });
+      return undefined;
+    },
+  );
   return {
     kubelet,
     metrics,
@@ -61,8 +74,15 @@ export async function createKubelet(
   };
 }
 
-function running(pods: readonly ObservedPod[]): { pods: number; containers: Record<string, number> } {
+function running(pods: readonly ObservedPod[]): {
+  pods: number;
+  containers: Record<string, number>;
+} {
   const containers: Record<string, number> = {};
-  for (const { state } of pods.flatMap((pod) => pod.containers)) containers[state] = (containers[state] ?? 0) + 1;
-  return { pods: pods.filter(({ sandboxes }) => sandboxes.some(({ ready }) => ready)).length, containers };
+  for (const { state } of pods.flatMap((pod) => pod.containers))
+    containers[state] = (containers[state] ?? 0) + 1;
+  return {
+    pods: pods.filter(({ sandboxes }) => sandboxes.some(({ ready }) => ready)).length,
+    containers,
+  };
 }

@@ -5,8 +5,9 @@ import { readJson, unlessErrorCode } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
 
 /**
- * A small file that persists kubelet state across restarts. It is replaced by an atomic rename, so a crash leaves either the old state or
- * the new one. Writes are synchronous, so that a decision is on disk before the kubelet acts on it.
+ * A small file that persists kubelet state across restarts. It is replaced by an atomic rename, so
+ * a crash leaves either the old state or the new one. Writes are synchronous, so that a decision is
+ * on disk before the kubelet acts on it.
  */
 export class Checkpoint<T> {
   private readonly path: string;
@@ -15,14 +16,18 @@ export class Checkpoint<T> {
     this.path = path;
   }
 
-  /** Returns undefined if the file doesn't exist or is corrupt. @throws Error if it can't be read */
+  /**
+   * Returns undefined if the file doesn't exist or is corrupt.
+   * @throws Error if it can't be read
+   */
   load(): T | undefined {
     const text = unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(this.path, "utf8"));
     if (text === undefined) return undefined;
     try {
       return readJson(text) as T;
     } catch {
-      return undefined; // a retry can't recover the contents, and the kubelet must still be able to start
+      // A retry can't recover the contents, and the kubelet must still be able to start.
+      return undefined;
     }
   }
 

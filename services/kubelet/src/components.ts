@@ -20,7 +20,10 @@ import { PodWorkers } from "./worker/pod-workers.ts";
 
 export type KubeletComponents = ReturnType<typeof createComponents>;
 
-/** Creates the kubelet's components in dependency order. A component notifies one that is created later through an emitter. */
+/**
+ * Creates the kubelet's components in dependency order. A component notifies one that is created
+ * later through an emitter.
+ */
 export function createComponents(deps: KubeletDeps, config: KubeletConfig, shutdown: AbortSignal) {
   const state = createSources(deps, config, shutdown);
   const pods = createPodComponents(deps, config, state, shutdown);
@@ -36,7 +39,10 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   const { network } = host;
   const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
   const podManager = new PodManager(
-    api?.informers.informer(Pods, { ...selectNodePods(nodeName), consistentRead: config.consistentPodList }),
+    api?.informers.informer(Pods, {
+      ...selectNodePods(nodeName),
+      consistentRead: config.consistentPodList,
+    }),
   );
   const status = new StatusManager(
     { clock, random, log, client: api?.client, apiPod: (pod) => podManager.apiPod(pod) },
@@ -44,26 +50,62 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
     config.statusDelayMs,
   );
   const recorder =
-    deps.recorder ?? (api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName }));
+    deps.recorder ??
+    (api &&
+      createEventRecorder(
+        { client: api.client, clock, log },
+        { component: "kubelet", host: nodeName },
+      ));
   const nodeEvents = createNodeEvents(recorder, nodeName);
   const podChanged = (uid: string) => emitters.pod.send(uid);
-  const plugins = api && recorder && host.createPlugins({ clock, log, client: api.client, recorder, podChanged });
-  return { emitters, node, network, runtimeWatch, podManager, status, recorder, nodeEvents, plugins };
+  const plugins =
+    api && recorder && host.createPlugins({ clock, log, client: api.client, recorder, podChanged });
+  return {
+    emitters,
+    node,
+    network,
+    runtimeWatch,
+    podManager,
+    status,
+    recorder,
+    nodeEvents,
+    plugins,
+  };
 }
 
 /** The components that run, admit and evict pods. */
-function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: ReturnType<typeof createSources>, shutdown: AbortSignal) {
+function createPodComponents(
+  deps: KubeletDeps,
+  config: KubeletConfig,
+  from: ReturnType<typeof createSources>,
+  shutdown: AbortSignal,
+) {
   const { clock, log, api, metrics } = deps;
   const { emitters, node, network, podManager, status, nodeEvents } = from;
   const client = api?.client;
   const workerDeps = createWorkerDeps(deps, config, from);
   const { podCache, devices, events } = workerDeps;
-  const mirrors = client && new MirrorClient({ clock, log, client, podManager, node, emitters }, shutdown);
+  const mirrors =
+    client && new MirrorClient({ clock, log, client, podManager, node, emitters }, shutdown);
   const forget = (uid: string) => metrics?.forget(uid);
-  const callbacks = createPodCallbacks({ log, client, mirrors, podManager, podCache, devices, events, network, status, forget });
+  const callbacks = createPodCallbacks({
+    log,
+    client,
+    mirrors,
+    podManager,
+    podCache,
+    devices,
+    events,
+    network,
+    status,
+    forget,
+  });
   const workers = new PodWorkers(workerDeps, callbacks, shutdown);
   const changed = () => emitters.nodeStatus.send();
-  const shutdownManager = new NodeShutdownManager({ clock, log, workers, event: nodeEvents.normal, changed }, config.shutdownSteps);
+  const shutdownManager = new NodeShutdownManager(
+    { clock, log, workers, event: nodeEvents.normal, changed },
+    config.shutdownSteps,
+  );
   const eviction = new EvictionManager(
     { workerDeps, stats: deps.host.stats, workers, changed, event: nodeEvents.warn },
     config.eviction,
@@ -78,7 +120,16 @@ function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: Ret
     shuttingDown: shutdownManager.active,
   });
   const readNode = async (signal: AbortSignal) => client?.get(Nodes, config.nodeName, { signal });
-  const admitter = new PodAdmitter({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => podManager.apiPod(pod) });
+  const admitter = new PodAdmitter({
+    clock,
+    podCache,
+    workers,
+    network,
+    events,
+    host,
+    readNode,
+    newest: (pod) => podManager.apiPod(pod),
+  });
   const sources = new PodConfig({
     log,
     client,

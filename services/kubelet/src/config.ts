@@ -11,7 +11,10 @@ export interface KubeletConfig {
   nodeName: string;
   /** The node's IPs: one, or one per IP family, primary first. */
   nodeIPs: readonly string[];
-  /** Whether the node is reached at the first address of its pod CIDR, because `nodeIPs` are behind NAT. */
+  /**
+   * Whether the node is reached at the first address of its pod CIDR, because `nodeIPs` are behind
+   * NAT.
+   */
   reachedByPodNetwork: boolean;
   rootDirectory: string;
   podLogsDirectory: string;
@@ -20,7 +23,10 @@ export interface KubeletConfig {
   hostPathMounts: Record<string, string>;
   /** The keys of `hostPathMounts` that are read-only. */
   readOnlyHostPaths: readonly string[];
-  /** If set, pods from the API get no storage of the host, except for PersistentVolumes that are subdirectories of this one. */
+  /**
+   * If set, pods from the API get no storage of the host, except for PersistentVolumes that are
+   * subdirectories of this one.
+   */
   confineVolumesTo?: string;
   /** Whether secret, downwardAPI and projected volumes get a tmpfs. */
   secretsInMemory: boolean;
@@ -33,7 +39,10 @@ export interface KubeletConfig {
   nodeLabels: Record<string, string>;
   registerTaints: Taint[];
   registerNode: boolean;
-  /** Whether the initial pod list is a consistent read instead of a possibly stale one (the WatchListClient feature gate). */
+  /**
+   * Whether the initial pod list is a consistent read instead of a possibly stale one (the
+   * WatchListClient feature gate).
+   */
   consistentPodList: boolean;
   providerID?: string;
   /** The pod CIDR that the node registers with. By default the controller manager allocates one. */
@@ -53,11 +62,14 @@ export interface KubeletConfig {
   syncFrequencyMs: number;
   fileCheckFrequencyMs: number;
   /**
-   * Replaces the periods of all loops that look for changes which no event reports: relisting, the runtime's status, housekeeping,
-   * eviction and routes. Hollow nodes have no such changes, and thousands of them share a CPU.
+   * Replaces the periods of all loops that look for changes which no event reports: relisting, the
+   * runtime's status, housekeeping, eviction and routes. Hollow nodes have no such changes, and
+   * thousands of them share a CPU.
    */
   pollPeriodMs?: number;
-  /** How long a changed pod status waits for further changes. By default it is written immediately. */
+  /**
+   * How long a changed pod status waits for further changes. By default it is written immediately.
+   */
   statusDelayMs?: number;
   maxContainerRestartPeriodMs: number;
   starts: StartSettings;
@@ -77,7 +89,10 @@ export interface KubeletConfig {
   server: ServerConfig;
 }
 
-/** Pods with at least this priority get `periodSeconds` to terminate on node shutdown, unless a later step covers them. */
+/**
+ * Pods with at least this priority get `periodSeconds` to terminate on node shutdown, unless a
+ * later step covers them.
+ */
 export interface ShutdownStep {
   priority: number;
   periodSeconds: number;

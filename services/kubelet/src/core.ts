@@ -1,4 +1,5 @@
-// The kubelet without its servers and without Linux. The embedder provides the `Host` and the container `Runtime`.
+// The kubelet without its servers and without Linux. The embedder provides the `Host` and the
+// container `Runtime`.
 
 export { parseLogLine } from "@flotilla/cri/log-format.ts";
 export { type LogFile, type LogSource, streamFrom } from "@flotilla/cri/log-stream.ts";

@@ -30,7 +30,11 @@ export interface WorkerComponents {
 }
 
 /** Creates the dependencies that all pod workers share. */
-export function createWorkerDeps(deps: KubeletDeps, config: KubeletConfig, parts: WorkerComponents): WorkerDeps {
+export function createWorkerDeps(
+  deps: KubeletDeps,
+  config: KubeletConfig,
+  parts: WorkerComponents,
+): WorkerDeps {
   const { clock, random, log, host, runtime, api, metrics } = deps;
   const { emitters, node, runtimeWatch, plugins } = parts;
   const { rootDirectory } = config;
@@ -43,7 +47,8 @@ export function createWorkerDeps(deps: KubeletDeps, config: KubeletConfig, parts
     starved: host.isStarved,
     changed: (uid) => emitters.pod.send(uid),
     probed: (result) => metrics?.probed(result),
-    event: (pod, container, reason, message) => events.emit(pod, "Warning", reason, message, container),
+    event: (pod, container, reason, message) =>
+      events.emit(pod, "Warning", reason, message, container),
   });
   return {
     clock,
@@ -57,11 +62,18 @@ export function createWorkerDeps(deps: KubeletDeps, config: KubeletConfig, parts
     status: parts.status,
     claims: plugins?.claims,
     podCache: new PodCache(runtime, clock),
-    images: new ImageManager({ clock, log, runtime }, new PullRecords(pulled, config.imageVerification)),
-    volumes: new VolumeManager(host.createMounter(plugins), (pod, reason, message) => events.emit(pod, "Warning", reason, message)),
+    images: new ImageManager(
+      { clock, log, runtime },
+      new PullRecords(pulled, config.imageVerification),
+    ),
+    volumes: new VolumeManager(host.createMounter(plugins), (pod, reason, message) =>
+      events.emit(pod, "Warning", reason, message),
+    ),
     devices: host.createDevices(() => emitters.node.send()),
     node: createNodeInfo(config, { localNode: node, host, runtimeWatch }),
-    api: api ? createApiReader({ client: api.client, clock, informers: api.informers }) : standaloneApiReader,
+    api: api
+      ? createApiReader({ client: api.client, clock, informers: api.informers })
+      : standaloneApiReader,
     restarts: new RestartDelays(clock, host.restartFaults, config.maxContainerRestartPeriodMs),
     starts: new StartQueue({ clock, random, slots: host.startSlots }, config.starts.limitMs),
     logDirectory: config.podLogsDirectory,

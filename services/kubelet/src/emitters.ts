@@ -1,4 +1,6 @@
-/** A minimal event emitter. It decouples a component from its listeners, which may be created later. */
+/**
+ * A minimal event emitter. It decouples a component from its listeners, which may be created later.
+ */
 export class Emitter<T = void> {
   private readonly listeners: ((value: T) => void)[] = [];
 
@@ -15,10 +17,17 @@ export class Emitter<T = void> {
 export interface Emitters {
   /** The pod with this UID needs a sync. */
   pod: Emitter<string>;
-  /** The node's network or devices have changed. All pods need a sync, since some may be waiting for this. */
+  /**
+   * The node's network or devices have changed. All pods need a sync, since some may be waiting for
+   * this.
+   */
   node: Emitter;
   /** Something else in the node's status has changed. */
   nodeStatus: Emitter;
 }
 
-export const createEmitters = (): Emitters => ({ pod: new Emitter(), node: new Emitter(), nodeStatus: new Emitter() });
+export const createEmitters = (): Emitters => ({
+  pod: new Emitter(),
+  node: new Emitter(),
+  nodeStatus: new Emitter(),
+});

@@ -15,7 +15,10 @@ export type StartReason =
   | "RunContainerError"
   | "PostStartHookError";
 
-/** A container could not be started. The pod's other containers aren't affected, and it is retried with backoff. */
+/**
+ * A container could not be started. The pod's other containers aren't affected, and it is retried
+ * with backoff.
+ */
 export class StartError extends Error {
   override name = "StartError";
   readonly reason: StartReason;
@@ -27,7 +30,10 @@ export class StartError extends Error {
   }
 }
 
-/** A pod can't be started or stopped right now. `reason` is the event's reason. The sync is retried with backoff. */
+/**
+ * A pod can't be started or stopped right now. `reason` is the event's reason. The sync is retried
+ * with backoff.
+ */
 export class SyncError extends Error {
   override name = "SyncError";
   readonly reason:
@@ -44,7 +50,10 @@ export class SyncError extends Error {
   }
 }
 
-/** A pod can never run on this node. It fails with this reason, so that its controller creates a replacement. */
+/**
+ * A pod can never run on this node. It fails with this reason, so that its controller creates a
+ * replacement.
+ */
 export class PodRejectionError extends Error {
   override name = "PodRejectionError";
   readonly reason: "VolumeAttachmentLimitExceeded";
@@ -55,13 +64,20 @@ export class PodRejectionError extends Error {
   }
 }
 
-/** Returns the message of anything that was thrown. A gRPC error is formatted as upstream does it. */
+/**
+ * Returns the message of anything that was thrown. A gRPC error is formatted as upstream does it.
+ */
 export function formatError(error: unknown): string {
   if (error instanceof RpcError) return goError(error.code, error.message);
   return (error as Error | undefined)?.message ?? String(error);
 }
 
-/** Returns the message of a runtime that could not create or start a container. As upstream, it omits the code of gRPC. */
-export const getRuntimeMessage = (error: unknown): string => (error instanceof RpcError ? error.message : formatError(error));
+/**
+ * Returns the message of a runtime that could not create or start a container. As upstream, it
+ * omits the code of gRPC.
+ */
+export const getRuntimeMessage = (error: unknown): string =>
+  error instanceof RpcError ? error.message : formatError(error);
 
-export const isRpcNotFound = (error: unknown): boolean => error instanceof RpcError && error.code === Code.NOT_FOUND;
+export const isRpcNotFound = (error: unknown): boolean =>
+  error instanceof RpcError && error.code === Code.NOT_FOUND;

@@ -1,4 +1,5 @@
-// An I/O error must never be mistaken for a missing file. See also sources/manifests.test.ts and csi/volumes.test.ts.
+// An I/O error must never be mistaken for a missing file. See also sources/manifests.test.ts and
+// csi/volumes.test.ts.
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -32,12 +33,18 @@ test("an unreadable checkpoint isn't an empty one", (t) => {
 test("a pod doesn't get the user IDs of another pod whose record is unreadable", (t) => {
   const root = temporaryDirectory(t);
   unreadable(join(root, "other/userns"));
-  const pod: Pod = { metadata: { name: "p", namespace: "default", uid: "new" }, spec: { hostUsers: false, containers: [] } };
+  const pod: Pod = {
+    metadata: { name: "p", namespace: "default", uid: "new" },
+    spec: { hostUsers: false, containers: [] },
+  };
   assert.throws(() => buildUserNamespace(pod, root), { code: "ELOOP" });
 });
 
 test("a hostPath that can't be examined fails with the real error", async (t) => {
-  await assert.rejects(prepareHostPath(unreadable(join(temporaryDirectory(t), "data")), "Directory"), { code: "ELOOP" });
+  await assert.rejects(
+    prepareHostPath(unreadable(join(temporaryDirectory(t), "data")), "Directory"),
+    { code: "ELOOP" },
+  );
 });
 
 test("an update of a volume deletes nothing outside of it, wherever ..data points", async (t) => {
@@ -45,6 +52,10 @@ test("an update of a volume deletes nothing outside of it, wherever ..data point
   for (const name of ["volume", "outside"]) mkdirSync(join(root, name));
   writeFileSync(join(root, "outside/precious"), "");
   symlinkSync("../outside", join(root, "volume/..data"));
-  await writeAtomically(join(root, "volume"), new Map([["a", { data: Buffer.from("1"), mode: 0o644 }]]), "v1");
+  await writeAtomically(
+    join(root, "volume"),
+    new Map([["a", { data: Buffer.from("1"), mode: 0o644 }]]),
+    "v1",
+  );
   assert.ok(existsSync(join(root, "outside/precious")));
 });

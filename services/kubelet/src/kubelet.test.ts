@@ -16,7 +16,8 @@ before(async () => {
 });
 after(() => h.stop());
 
-const condition = (pod: Pod | undefined, type: string) => pod?.status?.conditions?.find((c) => c.type === type)?.status;
+const condition = (pod: Pod | undefined, type: string) =>
+  pod?.status?.conditions?.find((c) => c.type === type)?.status;
 const isReady = (name: string) => condition(h.pod(name), "Ready") === "True";
 const start = async (pod: Pod) => {
   await h.api.create(Pods, pod);
@@ -25,7 +26,9 @@ const start = async (pod: Pod) => {
 const waiting = (name: string) => h.pod(name)?.status?.containerStatuses?.[0]?.state?.waiting;
 
 test("the node registers, gets a network and becomes Ready, and its lease is renewed", async () => {
-  await eventually("Ready", () => h.node()?.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True"));
+  await eventually("Ready", () =>
+    h.node()?.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True"),
+  );
   const node = h.node()!;
   assert.equal(node.metadata.labels?.["kubernetes.io/hostname"], NODE);
   assert.equal(node.status?.nodeInfo?.containerRuntimeVersion, "fake://1.0");
@@ -33,7 +36,10 @@ test("the node registers, gets a network and becomes Ready, and its lease is ren
   assert.equal(node.status?.capacity?.["cpu"], "2");
   const conflist = JSON.parse(readFileSync(join(h.root, "cni/10-flotilla.conflist"), "utf8"));
   assert.deepEqual(conflist.plugins[0].ipam.ranges, [[{ subnet: "10.244.3.0/24" }]]);
-  assert.equal((await eventually("the lease", () => h.api.all(Leases)[0])).spec?.holderIdentity, NODE);
+  assert.equal(
+    (await eventually("the lease", () => h.api.all(Leases)[0])).spec?.holderIdentity,
+    NODE,
+  );
 });
 
 test("events are recorded when the node is cordoned and uncordoned", async () => {
@@ -51,10 +57,19 @@ test("a node behind NAT is reached at the first address of its pod CIDR, and so 
   const behindNat = await startHarness({ config: { reachedByPodNetwork: true } });
   t.after(() => behindNat.stop());
   await eventually("the node", () => behindNat.node());
-  await behindNat.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.5.0/24" } } });
-  await eventually("its address", () => behindNat.node()?.status?.addresses?.[0]?.address === "10.244.5.0");
+  await behindNat.api.patch(Nodes, NODE, {
+    type: "merge",
+    body: { spec: { podCIDR: "10.244.5.0/24" } },
+  });
+  await eventually(
+    "its address",
+    () => behindNat.node()?.status?.addresses?.[0]?.address === "10.244.5.0",
+  );
   await behindNat.api.create(Pods, makePod("proxy", { hostNetwork: true }));
-  await eventually("the pod's address", () => behindNat.pod("proxy")?.status?.podIP === "10.244.5.0");
+  await eventually(
+    "the pod's address",
+    () => behindNat.pod("proxy")?.status?.podIP === "10.244.5.0",
+  );
 });
 
 test("the pods of another node get a route, which is removed with the node", async () => {
@@ -64,12 +79,20 @@ test("the pods of another node get a route, which is removed with the node", asy
     status: { addresses: [{ type: "InternalIP", address: "172.30.0.22" }] },
   };
   await h.api.create(Nodes, other as never);
-  await eventually("the route", () => h.commands.some((command) => command.endsWith(" replace 10.244.9.0/24 172.30.0.22")));
+  await eventually("the route", () =>
+    h.commands.some((command) => command.endsWith(" replace 10.244.9.0/24 172.30.0.22")),
+  );
 });
 
 test("a pod runs with its environment, volumes and address, and events report its start", async () => {
-  h.api.seed(ConfigMaps, { metadata: { name: "settings", namespace: "default" }, data: { color: "blue" } });
-  h.api.seed(Secrets, { metadata: { name: "keys", namespace: "default" }, data: { key: Buffer.from("s3cret").toString("base64") } });
+  h.api.seed(ConfigMaps, {
+    metadata: { name: "settings", namespace: "default" },
+    data: { color: "blue" },
+  });
+  h.api.seed(Secrets, {
+    metadata: { name: "keys", namespace: "default" },
+    data: { key: Buffer.from("s3cret").toString("base64") },
+  });
   h.api.seed(Services, {
     metadata: { name: "redis", namespace: "default" },
     spec: { clusterIP: "10.96.0.7", ports: [{ port: 6379 }] },
@@ -101,7 +124,10 @@ test("a pod runs with its environment, volumes and address, and events report it
   const { status } = h.pod("full")!;
   assert.equal(status?.phase, "Running");
   assert.equal(status?.qosClass, "Guaranteed");
-  assert.deepEqual([status?.allocatedResources, status?.resources], [both, { limits: both, requests: both }]);
+  assert.deepEqual(
+    [status?.allocatedResources, status?.resources],
+    [both, { limits: both, requests: both }],
+  );
   assert.deepEqual(status?.containerStatuses?.[0]?.volumeMounts, [
     { name: "conf", mountPath: "/conf" },
     { name: "conf", mountPath: "/fixed", readOnly: true, recursiveReadOnly: "Disabled" },
@@ -119,7 +145,9 @@ test("a pod runs with its environment, volumes and address, and events report it
   assert.equal(config.linux?.resources?.memoryLimitInBytes, 64 * 1024 * 1024);
   const mount = config.mounts.find((m) => m.containerPath === "/conf")!;
   assert.equal(readFileSync(join(mount.hostPath, "color"), "utf8"), "blue");
-  await eventually("Started", () => h.events("Started").some((e) => e.involvedObject.name === "full"));
+  await eventually("Started", () =>
+    h.events("Started").some((e) => e.involvedObject.name === "full"),
+  );
   for (const reason of ["Pulled", "Created", "Started"]) {
     const event = h.events(reason).find((e) => e.involvedObject.name === "full");
     assert.equal(event?.involvedObject.fieldPath, "spec.containers{app}", reason);
@@ -128,9 +156,16 @@ test("a pod runs with its environment, volumes and address, and events report it
 
 test("init containers run in order before the main container", async () => {
   h.runtime.exits.set("one", 0).set("two", 0);
-  const init = ["one", "two"].map((name) => ({ name, image: "app:v1", imagePullPolicy: "IfNotPresent" }));
+  const init = ["one", "two"].map((name) => ({
+    name,
+    image: "app:v1",
+    imagePullPolicy: "IfNotPresent",
+  }));
   await start(
-    makePod("initial", { initContainers: init, containers: [{ name: "main", image: "app:v1", imagePullPolicy: "IfNotPresent" }] }),
+    makePod("initial", {
+      initContainers: init,
+      containers: [{ name: "main", image: "app:v1", imagePullPolicy: "IfNotPresent" }],
+    }),
   );
   await eventually("Ready", () => isReady("initial"));
   const order = h.runtime.calls.filter((c) => /^start (one|two|main)$/.test(c));
@@ -140,12 +175,19 @@ test("init containers run in order before the main container", async () => {
 
 test("a crashing container is restarted once, then waits in CrashLoopBackOff", async () => {
   h.runtime.exits.set("crash", 3);
-  await start(makePod("crashing", { containers: [{ name: "crash", image: "app:v1", imagePullPolicy: "IfNotPresent" }] }));
+  await start(
+    makePod("crashing", {
+      containers: [{ name: "crash", image: "app:v1", imagePullPolicy: "IfNotPresent" }],
+    }),
+  );
   const state = await eventually("CrashLoopBackOff", () =>
     waiting("crashing")?.reason === "CrashLoopBackOff" ? waiting("crashing") : undefined,
   );
   const { uid } = h.pod("crashing")!.metadata;
-  assert.equal(state.message, `back-off 10s restarting failed container=crash pod=crashing_default(${uid})`);
+  assert.equal(
+    state.message,
+    `back-off 10s restarting failed container=crash pod=crashing_default(${uid})`,
+  );
   const status = h.pod("crashing")!.status!.containerStatuses![0]!;
   assert.equal(status.restartCount, 1);
   assert.equal(status.lastState?.terminated?.exitCode, 3);
@@ -160,7 +202,9 @@ test("an image that cannot be pulled is reported as ErrImagePull, then ImagePull
   );
   assert.match(state.message ?? "", /^Back-off pulling image "missing:v9"/);
   for (const reason of ["ErrImagePull", "ImagePullBackOff"]) {
-    await eventually(`the event of ${reason}`, () => h.events("Failed").some((e) => e.message === `Error: ${reason}`));
+    await eventually(`the event of ${reason}`, () =>
+      h.events("Failed").some((e) => e.message === `Error: ${reason}`),
+    );
   }
   assert.equal(h.pod("imageless")!.status!.phase, "Pending");
 });
@@ -168,32 +212,61 @@ test("an image that cannot be pulled is reported as ErrImagePull, then ImagePull
 test("a failed readiness probe makes a pod unready, and a failed liveness probe restarts it", async () => {
   let healthy = false;
   const livenessCodes: number[] = [];
-  h.runtime.execCode = ([command]) => (command === "ready" ? (healthy ? 0 : 1) : (livenessCodes.shift() ?? 0));
-  const probe = (command: string) => ({ exec: { command: [command] }, periodSeconds: 1, failureThreshold: 1 });
-  const container = { name: "probed", image: "app:v1", readinessProbe: probe("ready"), livenessProbe: probe("alive") };
-  await start(makePod("probed", { containers: [{ ...container, imagePullPolicy: "IfNotPresent" }] } as never));
+  h.runtime.execCode = ([command]) =>
+    command === "ready" ? (healthy ? 0 : 1) : (livenessCodes.shift() ?? 0);
+  const probe = (command: string) => ({
+    exec: { command: [command] },
+    periodSeconds: 1,
+    failureThreshold: 1,
+  });
+  const container = {
+    name: "probed",
+    image: "app:v1",
+    readinessProbe: probe("ready"),
+    livenessProbe: probe("alive"),
+  };
+  await start(
+    makePod("probed", { containers: [{ ...container, imagePullPolicy: "IfNotPresent" }] } as never),
+  );
   await eventually("Running", () => h.pod("probed")?.status?.phase === "Running");
   assert.equal(condition(h.pod("probed"), "Ready"), "False");
-  await eventually("Unhealthy", () => h.events("Unhealthy").some((e) => e.message === "Readiness probe failed: out"));
+  await eventually("Unhealthy", () =>
+    h.events("Unhealthy").some((e) => e.message === "Readiness probe failed: out"),
+  );
   healthy = true;
   await eventually("Ready", () => isReady("probed"));
   // The probe fails only once, because a second restart would follow the first without a delay.
   livenessCodes.push(1);
-  await eventually("a restart", () => h.pod("probed")?.status?.containerStatuses?.[0]?.restartCount === 1);
+  await eventually(
+    "a restart",
+    () => h.pod("probed")?.status?.containerStatuses?.[0]?.restartCount === 1,
+  );
   const message = "Container probed failed liveness probe, will be restarted";
   await eventually("the event", () => h.events("Killing").some((e) => e.message === message));
 });
 
 test("a Job's pod becomes Succeeded and isn't restarted", async () => {
   h.runtime.exits.set("job", 0);
-  await start(makePod("job", { restartPolicy: "Never", containers: [{ name: "job", image: "app:v1", imagePullPolicy: "IfNotPresent" }] }));
+  await start(
+    makePod("job", {
+      restartPolicy: "Never",
+      containers: [{ name: "job", image: "app:v1", imagePullPolicy: "IfNotPresent" }],
+    }),
+  );
   await eventually("Succeeded", () => h.pod("job")?.status?.phase === "Succeeded");
   assert.equal(h.pod("job")!.status!.containerStatuses![0]!.state?.terminated?.reason, "Completed");
-  assert.equal(h.pod("job")!.status!.conditions!.find((c) => c.type === "Ready")?.reason, "PodCompleted");
+  assert.equal(
+    h.pod("job")!.status!.conditions!.find((c) => c.type === "Ready")?.reason,
+    "PodCompleted",
+  );
 });
 
 test("a deleted pod is stopped with its grace period, and then removed from the API", async () => {
-  await start(makePod("leaving", { containers: [{ name: "leaver", image: "app:v1", imagePullPolicy: "IfNotPresent" }] }));
+  await start(
+    makePod("leaving", {
+      containers: [{ name: "leaver", image: "app:v1", imagePullPolicy: "IfNotPresent" }],
+    }),
+  );
   await eventually("Ready", () => isReady("leaving"));
   await h.api.delete(Pods, "leaving", { namespace: "default", gracePeriodSeconds: 7 });
   await eventually("the pod is gone", () => h.pod("leaving") === undefined);
@@ -203,10 +276,15 @@ test("a deleted pod is stopped with its grace period, and then removed from the 
 
 test("a pod that requests more than is available is rejected with OutOfcpu", async () => {
   const resources = { requests: { cpu: "3" } };
-  await start(makePod("greedy", { containers: [{ name: "app", image: "app:v1", resources }] } as never));
+  await start(
+    makePod("greedy", { containers: [{ name: "app", image: "app:v1", resources }] } as never),
+  );
   await eventually("Failed", () => h.pod("greedy")?.status?.phase === "Failed");
   assert.equal(h.pod("greedy")!.status!.reason, "OutOfcpu");
-  assert.match(h.pod("greedy")!.status!.message ?? "", /requested: 3000, used: \d+, capacity: 2000$/);
+  assert.match(
+    h.pod("greedy")!.status!.message ?? "",
+    /requested: 3000, used: \d+, capacity: 2000$/,
+  );
 });
 
 test("a pod doesn't wait for a volume that none of its containers uses", async () => {
@@ -218,10 +296,18 @@ test("a pod waits for a missing ConfigMap until it exists", async () => {
   const volumes = [{ name: "late", configMap: { name: "late" } }];
   const volumeMounts = [{ name: "late", mountPath: "/late" }];
   await start(
-    makePod("patient", { volumes, containers: [{ name: "late", image: "app:v1", imagePullPolicy: "IfNotPresent", volumeMounts }] }),
+    makePod("patient", {
+      volumes,
+      containers: [
+        { name: "late", image: "app:v1", imagePullPolicy: "IfNotPresent", volumeMounts },
+      ],
+    }),
   );
   const event = await eventually("FailedMount", () => h.events("FailedMount")[0]);
-  assert.equal(event.message, 'MountVolume.SetUp failed for volume "late" : configmap "late" not found');
+  assert.equal(
+    event.message,
+    'MountVolume.SetUp failed for volume "late" : configmap "late" not found',
+  );
   h.api.seed(ConfigMaps, { metadata: { name: "late", namespace: "default" }, data: { a: "1" } });
   await eventually("Ready", () => isReady("patient"));
 });
@@ -240,30 +326,58 @@ test("a static pod starts immediately, has a mirror pod, and terminates when its
     const pod = again.pod("etcd-n9", "kube-system");
     return pod?.status?.phase === "Running" ? pod : undefined;
   });
-  assert.equal(mirror.metadata.annotations?.["kubernetes.io/config.mirror"], mirror.metadata.annotations?.["kubernetes.io/config.hash"]);
+  assert.equal(
+    mirror.metadata.annotations?.["kubernetes.io/config.mirror"],
+    mirror.metadata.annotations?.["kubernetes.io/config.hash"],
+  );
   assert.equal(mirror.metadata.ownerReferences?.[0]?.kind, "Node");
   assert.equal(mirror.status?.podIP, "172.30.0.21");
-  assert.equal([...again.runtime.sandboxes.values()][0]?.handler, "plain", "the handler that --static-pod-runtime-handler names");
+  assert.equal(
+    [...again.runtime.sandboxes.values()][0]?.handler,
+    "plain",
+    "the handler that --static-pod-runtime-handler names",
+  );
   await again.api.delete(Pods, "etcd-n9", { namespace: "kube-system", gracePeriodSeconds: 0 });
   await eventually("a new mirror pod", () => {
     const fresh = again.pod("etcd-n9", "kube-system");
     return fresh && fresh.metadata.uid !== mirror.metadata.uid && fresh.status?.phase === "Running";
   });
   rmSync(file);
-  await eventually("the pod is gone", () => !again.pod("etcd-n9", "kube-system") && !again.runtime.byName("etcd"));
+  await eventually(
+    "the pod is gone",
+    () => !again.pod("etcd-n9", "kube-system") && !again.runtime.byName("etcd"),
+  );
   await again.stop(true);
 });
 
 test("a restarted kubelet adopts running pods, and stops those that were deleted", async () => {
   const first = await startHarness();
   await eventually("the node", () => first.node());
-  await first.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.4.0/24" } } });
-  // The container has started but isn't ready. The new kubelet must not wait for its startup probe again.
-  const probes = { startupProbe: { exec: { command: ["up"] } }, readinessProbe: { exec: { command: ["ready"] } } };
+  await first.api.patch(Nodes, NODE, {
+    type: "merge",
+    body: { spec: { podCIDR: "10.244.4.0/24" } },
+  });
+  // The container has started but isn't ready. The new kubelet must not wait for its startup probe
+  // again.
+  const probes = {
+    startupProbe: { exec: { command: ["up"] } },
+    readinessProbe: { exec: { command: ["ready"] } },
+  };
   first.runtime.execCode = ([command]) => (command === "up" ? 0 : 1);
-  await first.api.create(Pods, makePod("stays", { containers: [{ name: "app", image: "app:v1", ...probes }] }));
-  await first.api.create(Pods, makePod("goes", { containers: [{ name: "goer", image: "side:v1" }] }));
-  await eventually("both", () => first.pod("stays")?.status?.phase === "Running" && first.pod("goes")?.status?.phase === "Running");
+  await first.api.create(
+    Pods,
+    makePod("stays", { containers: [{ name: "app", image: "app:v1", ...probes }] }),
+  );
+  await first.api.create(
+    Pods,
+    makePod("goes", { containers: [{ name: "goer", image: "side:v1" }] }),
+  );
+  await eventually(
+    "both",
+    () =>
+      first.pod("stays")?.status?.phase === "Running" &&
+      first.pod("goes")?.status?.phase === "Running",
+  );
   const stays = () => first.pod("stays")!.status!.containerStatuses![0]!;
   await eventually("its start", () => stays().started);
   await first.stop(true);
@@ -283,7 +397,12 @@ test("a pod's tokens are dropped when it is removed", async () => {
   h.api.createSubresource = (async (...call: Parameters<typeof createSubresource>) => {
     if (call[2] !== "token") return createSubresource(...call);
     callCount += 1;
-    return { status: { token: `token-${callCount}`, expirationTimestamp: new Date(Date.now() + 3_600_000).toISOString() } };
+    return {
+      status: {
+        token: `token-${callCount}`,
+        expirationTimestamp: new Date(Date.now() + 3_600_000).toISOString(),
+      },
+    };
   }) as typeof h.api.createSubresource;
   const pod = await h.api.create(Pods, makePod("with-token"));
   const { workerDeps } = h.kubelet.kubelet.components;
@@ -291,13 +410,18 @@ test("a pod's tokens are dropped when it is removed", async () => {
   await eventually("the pod is ready", () => isReady("with-token"));
   assert.deepEqual([await token(), await token()], ["token-1", "token-1"]);
   await h.api.delete(Pods, "with-token", { namespace: "default" });
-  await eventually("the pod is gone", () => !h.kubelet.kubelet.components.workers.get(pod.metadata.uid!));
+  await eventually(
+    "the pod is gone",
+    () => !h.kubelet.kubelet.components.workers.get(pod.metadata.uid!),
+  );
   assert.equal(await token(), "token-2", "the old token would be kept forever");
 });
 
 test("a container with limits gets a warning event if the runtime can't enforce them", async (t) => {
   const runtime = new FakeRuntime();
-  runtime.moreConditions = [{ type: "LimitsEnforced", status: false, message: "cgroups are not writable" }];
+  runtime.moreConditions = [
+    { type: "LimitsEnforced", status: false, message: "cgroups are not writable" },
+  ];
   const own = await startHarness({ runtime });
   t.after(() => own.stop());
   await eventually("the node", () => own.node());
@@ -309,6 +433,10 @@ test("a container with limits gets a warning event if the runtime can't enforce 
   const event = await eventually("the event", () => own.events("LimitsNotEnforced")[0]);
   assert.deepEqual(
     [event.type, event.involvedObject.fieldPath, event.message],
-    ["Warning", "spec.containers{limited}", "This node can't enforce memory limits: cgroups are not writable"],
+    [
+      "Warning",
+      "spec.containers{limited}",
+      "This node can't enforce memory limits: cgroups are not writable",
+    ],
   );
 });

@@ -7,7 +7,10 @@ import type { Pod } from "./pods/pod.ts";
 import { runHousekeeping } from "./sources/housekeeping.ts";
 import { startNode } from "./start-node.ts";
 
-/** The node agent. `createComponents` wires its components, and this class starts and stops their loops. */
+/**
+ * The node agent. `createComponents` wires its components, and this class starts and stops their
+ * loops.
+ */
 export class Kubelet {
   readonly components: KubeletComponents;
   private readonly deps: KubeletDeps;
@@ -32,14 +35,23 @@ export class Kubelet {
     const { podCache, runtime, devices } = workerDeps;
     const { pollPeriodMs } = this.config;
     const nodeChanged = () => emitters.node.send();
-    devices.start().catch((error) => log.error("device plugins cannot register", { error: formatError(error) }));
-    if (this.config.podCIDRs.length > 0) void network.update({ podCIDRs: this.config.podCIDRs }).then(nodeChanged);
+    devices
+      .start()
+      .catch((error) => log.error("device plugins cannot register", { error: formatError(error) }));
+    if (this.config.podCIDRs.length > 0)
+      void network.update({ podCIDRs: this.config.podCIDRs }).then(nodeChanged);
     void runtimeWatch.run(nodeChanged, signal, pollPeriodMs);
     const relisted = (healthy: boolean, tookMs: number) => {
       this.runtimeHealthy = healthy;
       this.deps.metrics?.relisted(tookMs);
     };
-    void runPleg({ clock, log, podCache, runtime }, (uid) => workers.wake(uid), relisted, signal, pollPeriodMs);
+    void runPleg(
+      { clock, log, podCache, runtime },
+      (uid) => workers.wake(uid),
+      relisted,
+      signal,
+      pollPeriodMs,
+    );
     const refused = (message: string) => {
       log.error(message);
       this.components.nodeEvents.warn("InvalidStaticPodManifest", message);
@@ -56,7 +68,9 @@ export class Kubelet {
     return this.runtimeHealthy;
   }
 
-  /** Terminates the pods for a graceful node shutdown. Resolves when their final status is written. */
+  /**
+   * Terminates the pods for a graceful node shutdown. Resolves when their final status is written.
+   */
   async shutdownNode(): Promise<void> {
     if (this.config.shutdownSteps.length === 0) return;
     const { shutdownManager, workers, status } = this.components;

@@ -16,7 +16,8 @@ before(async () => {
 });
 after(() => h.stop());
 
-const isReady = (name: string) => h.pod(name)?.status?.conditions?.find((c) => c.type === "Ready")?.status === "True";
+const isReady = (name: string) =>
+  h.pod(name)?.status?.conditions?.find((c) => c.type === "Ready")?.status === "True";
 const container = (name: string, extra: object = {}): Container =>
   ({ name, image: "app:v1", imagePullPolicy: "IfNotPresent", ...extra }) as Container;
 const start = async (name: string, containers: Container[], spec: object = {}): Promise<Pod> =>
@@ -32,7 +33,9 @@ test("preStop runs before the container is stopped, and counts towards its grace
     ran.push(`${command} ${h.runtime.calls.includes("stop polite 5") ? "after" : "before"}`);
     return 0;
   };
-  await start("polite", [container("polite", { lifecycle: { preStop: { exec: { command: ["drain"] } } } })]);
+  await start("polite", [
+    container("polite", { lifecycle: { preStop: { exec: { command: ["drain"] } } } }),
+  ]);
   await eventually("Ready", () => isReady("polite"));
   await h.api.delete(Pods, "polite", { namespace: "default", gracePeriodSeconds: 5 });
   await eventually("the pod has terminated", () => !h.pod("polite"));
@@ -45,7 +48,12 @@ test("a pod that is being stopped becomes unready if its probe fails", async (t)
   let ready = 0;
   h.runtime.execCode = ([command]) => (command === "drain" ? drained.promise : ready);
   const readinessProbe = { exec: { command: ["ready"] }, periodSeconds: 1, failureThreshold: 1 };
-  await start("leaving", [container("leaving", { readinessProbe, lifecycle: { preStop: { exec: { command: ["drain"] } } } })]);
+  await start("leaving", [
+    container("leaving", {
+      readinessProbe,
+      lifecycle: { preStop: { exec: { command: ["drain"] } } },
+    }),
+  ]);
   await eventually("Ready", () => isReady("leaving"));
   await h.api.delete(Pods, "leaving", { namespace: "default", gracePeriodSeconds: 600 });
   ready = 1;
@@ -56,11 +64,17 @@ test("a pod that is being stopped becomes unready if its probe fails", async (t)
 
 test("a container is killed if its postStart hook fails", async () => {
   h.runtime.execCode = () => 1;
-  await start("hooked", [container("hooked", { lifecycle: { postStart: { exec: { command: ["warm-up"] } } } })]);
+  await start("hooked", [
+    container("hooked", { lifecycle: { postStart: { exec: { command: ["warm-up"] } } } }),
+  ]);
   await eventually("the event", () => h.events("FailedPostStartHook")[0]);
-  const backOffs = () => h.events("BackOff").find((e) => e.involvedObject.name === "hooked")?.count ?? 0;
+  const backOffs = () =>
+    h.events("BackOff").find((e) => e.involvedObject.name === "hooked")?.count ?? 0;
   await eventually("two syncs in the back-off", () => backOffs() >= 2);
-  assert.match(waiting("hooked", "PostStartHookError")?.message ?? "", /^Exec lifecycle hook \(\[warm-up\]\) for Container "hooked"/);
+  assert.match(
+    waiting("hooked", "PostStartHookError")?.message ?? "",
+    /^Exec lifecycle hook \(\[warm-up\]\) for Container "hooked"/,
+  );
   assert.ok(h.runtime.calls.includes("stop hooked 5"));
 });
 
@@ -68,14 +82,19 @@ test("a pod whose image can't be used reports the reason", async () => {
   await start("never", [container("never", { image: "absent:v1", imagePullPolicy: "Never" })]);
   await start("invalid", [container("invalid", { image: "Not A Name" })]);
   const never = await eventually("ErrImageNeverPull", () => waiting("never", "ErrImageNeverPull"));
-  assert.equal(never.message, 'Container image "absent:v1" is not present with pull policy of Never');
+  assert.equal(
+    never.message,
+    'Container image "absent:v1" is not present with pull policy of Never',
+  );
   await eventually("InvalidImageName", () => waiting("invalid", "InvalidImageName"));
 });
 
 test("an environment variable from a missing object leads to CreateContainerConfigError", async () => {
   const env = [{ name: "X", valueFrom: { secretKeyRef: { name: "nope", key: "k" } } }];
   await start("misconfigured", [container("misconfigured", { env })]);
-  const state = await eventually("the reason", () => waiting("misconfigured", "CreateContainerConfigError"));
+  const state = await eventually("the reason", () =>
+    waiting("misconfigured", "CreateContainerConfigError"),
+  );
   assert.equal(state.message, 'secret "nope" not found');
 });
 
@@ -92,7 +111,10 @@ test("a dead sandbox is replaced, and its containers restart in the new one", as
   const sandbox = h.runtime.sandboxes.get(first.sandboxId)!;
   sandbox.ready = false;
   h.runtime.exit(first.id, 137);
-  await eventually("a new sandbox", () => h.runtime.byName("shaken")!.sandboxId !== first.sandboxId && isReady("shaken"));
+  await eventually(
+    "a new sandbox",
+    () => h.runtime.byName("shaken")!.sandboxId !== first.sandboxId && isReady("shaken"),
+  );
   assert.ok(h.events("SandboxChanged").some((e) => e.involvedObject.name === "shaken"));
   assert.equal(h.pod("shaken")!.status!.containerStatuses![0]!.restartCount, 1);
   assert.ok(h.runtime.calls.includes(`stop sandbox ${first.sandboxId}`), "the old IP is released");
@@ -106,7 +128,10 @@ test("the status contains the container's termination message", async () => {
   h.runtime.exit(running.id, 4);
   await eventually("Failed", () => h.pod("talker")?.status?.phase === "Failed");
   const { terminated } = h.pod("talker")!.status!.containerStatuses![0]!.state!;
-  assert.deepEqual([terminated?.exitCode, terminated?.reason, terminated?.message], [4, "Error", "out of tea"]);
+  assert.deepEqual(
+    [terminated?.exitCode, terminated?.reason, terminated?.message],
+    [4, "Error", "out of tea"],
+  );
 });
 
 test("a mounted ConfigMap is updated when its object changes", async () => {
@@ -115,8 +140,15 @@ test("a mounted ConfigMap is updated when its object changes", async () => {
     volumes: [{ name: "v", configMap: { name: "moving" } }],
   });
   await eventually("Ready", () => isReady("reader"));
-  const path = h.runtime.byName("reader")!.config.mounts.find((m) => m.containerPath === "/v")!.hostPath;
-  await h.api.patch(ConfigMaps, "moving", { type: "merge", body: { data: { a: "2" } } }, { namespace: "default" });
+  const path = h.runtime
+    .byName("reader")!
+    .config.mounts.find((m) => m.containerPath === "/v")!.hostPath;
+  await h.api.patch(
+    ConfigMaps,
+    "moving",
+    { type: "merge", body: { data: { a: "2" } } },
+    { namespace: "default" },
+  );
   await eventually("the new content", () => readFileSync(join(path, "a"), "utf8") === "2");
 });
 
@@ -131,11 +163,20 @@ test("a RuntimeClass selects the handler, and a missing one leads to an event", 
 });
 
 test("a pod whose imagePullSecrets don't exist starts anyway, and an event names them", async () => {
-  h.api.seed(Secrets, { metadata: { name: "there", namespace: "default" }, type: "kubernetes.io/dockerconfigjson", data: {} });
-  await start("public", [container("public")], { imagePullSecrets: [{ name: "there" }, { name: "one" }, { name: "two" }] });
+  h.api.seed(Secrets, {
+    metadata: { name: "there", namespace: "default" },
+    type: "kubernetes.io/dockerconfigjson",
+    data: {},
+  });
+  await start("public", [container("public")], {
+    imagePullSecrets: [{ name: "there" }, { name: "one" }, { name: "two" }],
+  });
   await eventually("Ready", () => isReady("public"));
   const event = await eventually("the event", () => h.events("FailedToRetrieveImagePullSecret")[0]);
-  assert.equal(event.message, "Unable to retrieve some image pull secrets (one, two); attempting to pull the image may not succeed.");
+  assert.equal(
+    event.message,
+    "Unable to retrieve some image pull secrets (one, two); attempting to pull the image may not succeed.",
+  );
 });
 
 test("a pod that is deleted without a grace period is stopped too", async () => {
@@ -146,8 +187,14 @@ test("a pod that is deleted without a grace period is stopped too", async () => 
 });
 
 test("a sidecar starts before the main container and terminates after it, and the pod succeeds only then", async () => {
-  const sidecar = container("sidecar", { restartPolicy: "Always", lifecycle: { preStop: { sleep: { seconds: 1 } } } });
-  await start("paired", [container("paired")], { initContainers: [sidecar], restartPolicy: "Never" });
+  const sidecar = container("sidecar", {
+    restartPolicy: "Always",
+    lifecycle: { preStop: { sleep: { seconds: 1 } } },
+  });
+  await start("paired", [container("paired")], {
+    initContainers: [sidecar],
+    restartPolicy: "Never",
+  });
   await eventually("Ready", () => isReady("paired"));
   h.runtime.exit(h.runtime.byName("paired")!.id, 0);
   await eventually("Succeeded", () => h.pod("paired")?.status?.phase === "Succeeded");
@@ -169,16 +216,22 @@ test("if another client marks a pod as unready, the kubelet corrects this, but k
 
 test("on pod deletion, sidecars' preStop hooks run immediately, and the sidecars terminate in reverse order after the main container", async () => {
   const hook = { preStop: { exec: { command: ["say"] } } };
-  const sidecars = ["first", "second"].map((name) => container(name, { restartPolicy: "Always", lifecycle: hook }));
+  const sidecars = ["first", "second"].map((name) =>
+    container(name, { restartPolicy: "Always", lifecycle: hook }),
+  );
   await start("ordered", [container("ordered")], { initContainers: sidecars });
   await eventually("Ready", () => isReady("ordered"));
   const { calls } = h.runtime;
   const begin = calls.length;
   h.runtime.execCode = () => calls.push("hook") && 0;
   await h.api.delete(Pods, "ordered", { namespace: "default" });
-  await eventually("the pod has terminated", () => calls.slice(begin).some((call) => call.startsWith("stop first")));
+  await eventually("the pod has terminated", () =>
+    calls.slice(begin).some((call) => call.startsWith("stop first")),
+  );
   h.runtime.execCode = () => 0;
-  const order = calls.slice(begin).filter((call) => /^(hook|stop (ordered|first|second))/.test(call));
+  const order = calls
+    .slice(begin)
+    .filter((call) => /^(hook|stop (ordered|first|second))/.test(call));
   assert.deepEqual(
     order.map((call) => call.split(" ")[1] ?? "hook").filter((name) => name !== "hook"),
     ["ordered", "second", "first"],
@@ -188,25 +241,42 @@ test("on pod deletion, sidecars' preStop hooks run immediately, and the sidecars
 
 test("a pod is ready only while the conditions of all its readiness gates are true", async () => {
   const gates = ["example.com/a", "example.com/b"];
-  await start("gated", [container("gated")], { readinessGates: gates.map((conditionType) => ({ conditionType })) });
-  const message = () => h.pod("gated")?.status?.conditions?.find((c) => c.type === "Ready")?.message ?? "";
-  await eventually("the reason", () => gates.every((gate) => message().includes(`"${gate}" does not exist`)));
+  await start("gated", [container("gated")], {
+    readinessGates: gates.map((conditionType) => ({ conditionType })),
+  });
+  const message = () =>
+    h.pod("gated")?.status?.conditions?.find((c) => c.type === "Ready")?.message ?? "";
+  await eventually("the reason", () =>
+    gates.every((gate) => message().includes(`"${gate}" does not exist`)),
+  );
   const set = (type: string, status: string) => {
     const options = { namespace: "default", subresource: "status" };
-    return h.api.patch(Pods, "gated", { type: "strategic", body: { status: { conditions: [{ type, status }] } } }, options);
+    return h.api.patch(
+      Pods,
+      "gated",
+      { type: "strategic", body: { status: { conditions: [{ type, status }] } } },
+      options,
+    );
   };
   await Promise.all(gates.map((gate) => set(gate, "True")));
   await eventually("Ready", () => isReady("gated"));
   await set(gates[1]!, "False");
-  await eventually("the new reason", () => message() === 'the status of pod readiness gate "example.com/b" is not "True", but False');
+  await eventually(
+    "the new reason",
+    () => message() === 'the status of pod readiness gate "example.com/b" is not "True", but False',
+  );
 });
 
 test("a pod can be deleted while its image is being pulled, or while its postStart hook runs", async () => {
   await start("pulling", [container("pulling", { image: "endless:v1" })]);
   await eventually("the pull", () => h.runtime.calls.includes("pull endless:v1"));
   h.runtime.execCode = () => new Promise(() => {});
-  await start("warming", [container("warming", { lifecycle: { postStart: { exec: { command: ["warm-up"] } } } })]);
-  await eventually("the hook", () => h.events("Started").some((e) => e.involvedObject.name === "warming"));
+  await start("warming", [
+    container("warming", { lifecycle: { postStart: { exec: { command: ["warm-up"] } } } }),
+  ]);
+  await eventually("the hook", () =>
+    h.events("Started").some((e) => e.involvedObject.name === "warming"),
+  );
   for (const name of ["pulling", "warming"]) {
     await h.api.delete(Pods, name, { namespace: "default", gracePeriodSeconds: 5 });
     await eventually(`${name} is gone`, () => !h.pod(name));
@@ -223,6 +293,11 @@ test("a pod can be deleted while its image is being pulled, or while its postSta
 test("if a container can't be started, the status contains the runtime's error message", async () => {
   await start("typo", [container("typo", { command: ["/missing"] })]);
   const expected = 'exec: "/missing": no such file or directory';
-  assert.equal((await eventually("the reason", () => waiting("typo", "RunContainerError")))!.message, expected);
-  await eventually("the event", () => h.events("Failed").some(({ message }) => message === `Error: ${expected}`));
+  assert.equal(
+    (await eventually("the reason", () => waiting("typo", "RunContainerError")))!.message,
+    expected,
+  );
+  await eventually("the event", () =>
+    h.events("Failed").some(({ message }) => message === `Error: ${expected}`),
+  );
 });

@@ -1,5 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
-import { type ClientConfig, createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
+import {
+  type ClientConfig,
+  createClient,
+  createInformerFactory,
+  loadKubeconfig,
+} from "@flotilla/client";
 import { type Component, type MainDeps, runMain } from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { startTraced } from "@flotilla/tracing";
@@ -23,17 +28,27 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
 async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const config = await buildKubeletConfig(flags, deps);
   const others = Object.entries(flags["runtime-handler-endpoints"]).map(
-    ([handler, endpoint]) => [handler, connectRuntime(endpoint, deps.clock, flags["runtime-request-timeout"], deps.tracer)] as const,
+    ([handler, endpoint]) =>
+      [
+        handler,
+        connectRuntime(endpoint, deps.clock, flags["runtime-request-timeout"], deps.tracer),
+      ] as const,
   );
   const main = withOomKillDetection(
-    connectRuntime(flags["container-runtime-endpoint"], deps.clock, flags["runtime-request-timeout"], deps.tracer),
+    connectRuntime(
+      flags["container-runtime-endpoint"],
+      deps.clock,
+      flags["runtime-request-timeout"],
+      deps.tracer,
+    ),
     deps.clock,
   );
   const runtimes = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
   const cpus = config.nodeCgroup ? readNodeLimits(config.nodeCgroup).cpus : undefined;
   const runtime = cpus ? withCpuQuotaCap(runtimes, cpus) : runtimes;
   const clientMetrics = new RestClientMetrics();
-  const connect = (client: ClientConfig) => createClient({ ...deps, readFile, clientMetrics }, { ...client, userAgent: "kubelet" });
+  const connect = (client: ClientConfig) =>
+    createClient({ ...deps, readFile, clientMetrics }, { ...client, userAgent: "kubelet" });
   const wantsApi = flags.kubeconfig !== "";
   if (wantsApi && !existsSync(flags.kubeconfig) && flags["bootstrap-kubeconfig"]) {
     const shutdown = new AbortController();
@@ -46,14 +61,22 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const client = kubeconfig && connect(kubeconfig);
   const api = client && { client, informers: createInformerFactory({ ...deps, client }) };
   const bindMount = flags["mount-subpaths"] ? systemBindMount : undefined;
-  const kubelet = await createKubelet({ ...deps, runtime, exec: systemExec, bindMount, faultfs: flags.faultfs, api }, config);
+  const kubelet = await createKubelet(
+    { ...deps, runtime, exec: systemExec, bindMount, faultfs: flags.faultfs, api },
+    config,
+  );
   clientMetrics.register(kubelet.metrics.registry);
   // Init systems send this signal when the node is shutting down.
-  process.on("SIGPWR", () => void kubelet.kubelet.shutdownNode().finally(() => process.kill(process.pid, "SIGTERM")));
+  process.on(
+    "SIGPWR",
+    () => void kubelet.kubelet.shutdownNode().finally(() => process.kill(process.pid, "SIGTERM")),
+  );
   const stopped = new AbortController();
   if (client && flags["rotate-certificates"]) {
     const certificateConfig = { directory: flags["cert-dir"], nodeName: config.nodeName };
-    const onFailure = kubelet.metrics.observeClientCertificate(getExpiry(kubeconfig?.tls.cert, deps.log));
+    const onFailure = kubelet.metrics.observeClientCertificate(
+      getExpiry(kubeconfig?.tls.cert, deps.log),
+    );
     // The supervisor restarts the kubelet. Pods keep running in the meantime.
     void renewCertificate({ ...deps, onFailure }, client, certificateConfig, stopped.signal).then(
       (renewed) => renewed && process.kill(process.pid, "SIGTERM"),
@@ -73,8 +96,11 @@ await runMain(
   "The kubelet runs the pods of one node.",
   KUBELET_FLAGS,
   (flags, deps) =>
-    startTraced(deps, { name: "kubelet", instance: flags["hostname-override"] }, settingsOfPairs(flags.tracing), (deps) =>
-      start(flags, deps),
+    startTraced(
+      deps,
+      { name: "kubelet", instance: flags["hostname-override"] },
+      settingsOfPairs(flags.tracing),
+      (deps) => start(flags, deps),
     ),
   (argv) => withConfigFile(argv, readFile),
 );

@@ -20,9 +20,14 @@ test("on node shutdown, regular pods terminate before critical ones, and new pod
     ["ordinary", 0],
   ] as const) {
     const containers = [{ name, image: "app:v1", imagePullPolicy: "IfNotPresent" as const }];
-    await h.api.create(Pods, makePod(name, { priority, containers, terminationGracePeriodSeconds: 25 }));
+    await h.api.create(
+      Pods,
+      makePod(name, { priority, containers, terminationGracePeriodSeconds: 25 }),
+    );
   }
-  await eventually("both run", () => names.every((name) => h.pod(name)?.status?.phase === "Running"));
+  await eventually("both run", () =>
+    names.every((name) => h.pod(name)?.status?.phase === "Running"),
+  );
   await h.kubelet.kubelet.shutdownNode();
   assert.deepEqual(
     h.runtime.calls.filter((call) => /^stop (critical|ordinary)/.test(call)),
@@ -30,10 +35,15 @@ test("on node shutdown, regular pods terminate before critical ones, and new pod
   );
   for (const name of names) {
     const { phase, reason, message } = h.pod(name)!.status!;
-    assert.deepEqual([phase, reason, message], ["Failed", "Terminated", "Pod was terminated in response to imminent node shutdown."]);
+    assert.deepEqual(
+      [phase, reason, message],
+      ["Failed", "Terminated", "Pod was terminated in response to imminent node shutdown."],
+    );
   }
   await h.api.create(Pods, makePod("late"));
   await eventually("the rejection", () => h.pod("late")?.status?.reason === "NodeShutdown");
-  const ready = await eventually("NotReady", () => h.node()!.status!.conditions!.find((c) => c.type === "Ready" && c.status === "False"));
+  const ready = await eventually("NotReady", () =>
+    h.node()!.status!.conditions!.find((c) => c.type === "Ready" && c.status === "False"),
+  );
   assert.equal(ready.message, "node is shutting down");
 });

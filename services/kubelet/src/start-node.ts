@@ -10,7 +10,8 @@ import { NodeStatusUpdater } from "./node/status-updater.ts";
 import { watchNodes } from "./node/watch-nodes.ts";
 
 /**
- * Starts everything that talks to the API server: the pod and node informers, node registration, status updates and the lease.
+ * Starts everything that talks to the API server: the pod and node informers, node registration,
+ * status updates and the lease.
  * @param port the kubelet server's port, which is published in the node's status
  */
 export function startNode(
@@ -25,7 +26,11 @@ export function startNode(
   const { node, network, workers, emitters, nodeEvents } = components;
   const onNode = (object: Node) => onNodeUpdate({ localNode: node, ...components }, object);
   const report = createReport(deps, components, port);
-  const agent = new NodeStatusUpdater({ clock, log, client, report, event: nodeEvents.normal, onNode }, node.identity, config.registerNode);
+  const agent = new NodeStatusUpdater(
+    { clock, log, client, report, event: nodeEvents.normal, onNode },
+    node.identity,
+    config.registerNode,
+  );
   emitters.node.subscribe(() => agent.changed());
   emitters.nodeStatus.subscribe(() => agent.changed());
 
@@ -36,11 +41,14 @@ export function startNode(
   };
   // Without nodes, the routes that an earlier kubelet has set are removed.
   const routes = (nodes: Node[]) => void network.update({ nodes: config.podRoutes ? nodes : [] });
-  // The Node authorizer only lets a kubelet watch its own Node. The others are only needed for routes, and take an extra permission.
-  // The pods of hollow nodes have no network, so they need none.
+  // The Node authorizer only lets a kubelet watch its own Node. The others are only needed for
+  // routes, and take an extra permission. The pods of hollow nodes have no network, so they need
+  // none.
   const nodes = informers.informer(
     Nodes,
-    config.podRoutes ? { labelSelector: REAL_NODES } : { fieldSelector: `metadata.name=${config.nodeName}` },
+    config.podRoutes
+      ? { labelSelector: REAL_NODES }
+      : { fieldSelector: `metadata.name=${config.nodeName}` },
   );
   if (!config.podRoutes) routes([]);
   watchNodes(clock, nodes, config.nodeName, { localNode, routes }, signal, config.pollPeriodMs);
@@ -52,7 +60,12 @@ export function startNode(
   nodeEvents.normal("Starting", "Starting kubelet.");
   void components.plugins?.run(signal);
   void agent.run(config.nodeStatusFrequencyMs, signal);
-  void runLease({ client, clock, log, node: () => node.object }, config.nodeName, config.leaseDurationSeconds, signal);
+  void runLease(
+    { client, clock, log, node: () => node.object },
+    config.nodeName,
+    config.leaseDurationSeconds,
+    signal,
+  );
 }
 
 function createReport(deps: KubeletDeps, components: KubeletComponents, port: number) {

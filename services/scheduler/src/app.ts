@@ -1,5 +1,10 @@
 import type { Clock, Logger, Random, Tracer } from "@flotilla/base";
-import { type ApiClient, CacheSyncWaiter, type EventRecorder, type InformerFactory } from "@flotilla/client";
+import {
+  type ApiClient,
+  CacheSyncWaiter,
+  type EventRecorder,
+  type InformerFactory,
+} from "@flotilla/client";
 import type { Registry } from "prom-client";
 import { Cache } from "./cache.ts";
 import type { Profile } from "./configuration/profile.ts";
@@ -21,7 +26,9 @@ export interface SchedulerDeps {
   tracer?: Tracer | undefined;
   client: ApiClient;
   informers: InformerFactory;
-  /** Returns the recorder for events of the scheduler with this name (spec.schedulerName of a pod). */
+  /**
+   * Returns the recorder for events of the scheduler with this name (spec.schedulerName of a pod).
+   */
   recorder(schedulerName: string): EventRecorder;
 }
 
@@ -35,7 +42,10 @@ export interface SchedulerConfig {
 const BACKOFF = { initialMs: 1_000, maxMs: 10_000 };
 
 export interface RunningScheduler {
-  /** Schedules pods until the signal aborts, because the lease is lost or the process stops. The informers must be running. */
+  /**
+   * Schedules pods until the signal aborts, because the lease is lost or the process stops. The
+   * informers must be running.
+   */
   lead(signal: AbortSignal): void;
   /** Health check: returns what blocks scheduling, or undefined if nothing does. */
   fault(): string | undefined;
@@ -52,10 +62,22 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
   const running = new Map(
     profiles.map(({ schedulerName, preempts, ...framework }) => [
       schedulerName,
-      { framework: { ...framework, random: deps.random }, preempts, deps: { ...deps, recorder: deps.recorder(schedulerName) } },
+      {
+        framework: { ...framework, random: deps.random },
+        preempts,
+        deps: { ...deps, recorder: deps.recorder(schedulerName) },
+      },
     ]),
   );
-  const components = { queue, cache, nominations, profiles: running, extenders, listers: sources.listers, metrics };
+  const components = {
+    queue,
+    cache,
+    nominations,
+    profiles: running,
+    extenders,
+    listers: sources.listers,
+    metrics,
+  };
   const scheduler = new Scheduler(components, deps);
   const cacheSync = new CacheSyncWaiter(deps, sources.required);
   watchCluster(sources, {
@@ -73,7 +95,8 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
     registry: metrics.registry,
     fault: () => cacheSync.fault() ?? scheduler.fault(),
     lead(signal) {
-      // All caches must sync first. Otherwise pods would be bound to nodes that only seem to have free capacity.
+      // All caches must sync first. Otherwise pods would be bound to nodes that only seem to have
+      // free capacity.
       void cacheSync.wait(signal).then(() => {
         if (signal.aborted) return;
         scheduler.start();
@@ -83,9 +106,14 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
   };
 }
 
-/** Returns a function that says whether a cluster event may make a pod schedulable that a plugin has rejected. */
+/**
+ * Returns a function that says whether a cluster event may make a pod schedulable that a plugin has
+ * rejected.
+ */
 function retriesOf(profiles: readonly Profile[]): (plugin: string, event: ClusterEvent) => boolean {
   const plugins = profiles.flatMap((profile) => profile.plugins);
-  const retryEvents = new Map(plugins.map(({ plugin }) => [plugin.name, new Set<ClusterEvent>(plugin.retryOn)]));
+  const retryEvents = new Map(
+    plugins.map(({ plugin }) => [plugin.name, new Set<ClusterEvent>(plugin.retryOn)]),
+  );
   return (plugin, event) => retryEvents.get(plugin)?.has(event) ?? true;
 }

@@ -7,8 +7,8 @@ import { alternatingZones, getZone } from "./zones.ts";
 /**
  * Owns the scheduler's view of the nodes and their pods. Invariants:
  * 1. A pod is on at most one node.
- * 2. An assumed pod (its node is chosen, but its binding is still in flight) counts like a running one until the API server confirms it
- *    or the binding fails.
+ * 2. An assumed pod (its node is chosen, but its binding is still in flight) counts like a running
+ *    one until the API server confirms it or the binding fails.
  * 3. Pods whose node is unknown are kept in `onUnknownNodes` and count as soon as the node appears.
  * 4. The index counts exactly the nodes in `byName`, with their pods.
  */
@@ -22,8 +22,9 @@ export class Cache {
   private ordered: readonly NodeInfo[] | undefined;
 
   /**
-   * Returns the current state without copying it, so the result is only valid until the next change. In a large cluster, each scheduling
-   * cycle only evaluates a window of the nodes. Zones are interleaved, so that every window covers all zones.
+   * Returns the current state without copying it, so the result is only valid until the next
+   * change. In a large cluster, each scheduling cycle only evaluates a window of the nodes. Zones
+   * are interleaved, so that every window covers all zones.
    */
   snapshot(): Snapshot {
     this.ordered ??= alternatingZones(this.byName.values());
@@ -93,7 +94,9 @@ export class Cache {
     return this.assumed.has(podKey(pod));
   }
 
-  /** Removes an assumed pod whose bind has failed, unless the API server has confirmed it meanwhile. */
+  /**
+   * Removes an assumed pod whose bind has failed, unless the API server has confirmed it meanwhile.
+   */
   forget(pod: Pod): void {
     if (this.assumed.has(podKey(pod))) this.removePod(pod);
   }

@@ -55,11 +55,17 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     else if (old?.status?.nominatedNodeName) nominations.remove(pod);
     queue.set(pod, old !== undefined && podChanged(pod, old));
     // The capacity that was reserved for the pod is free for others now.
-    if (old?.status?.nominatedNodeName && old.status.nominatedNodeName !== pod.status?.nominatedNodeName)
+    if (
+      old?.status?.nominatedNodeName &&
+      old.status.nominatedNodeName !== pod.status?.nominatedNodeName
+    )
       queue.onClusterEvent("pod-removed");
     deps.notify();
   };
-  /** A deleted pod that waits for a finalizer loses its nomination. It stays in the queue, so that an event reports that it is skipped. */
+  /**
+   * A deleted pod that waits for a finalizer loses its nomination. It stays in the queue, so that
+   * an event reports that it is skipped.
+   */
   const onPodTerminating = (pod: Pod, old?: Pod) => {
     if (cache.isAssumed(pod) || isGated(pod) || awaitsClaims(pod)) return onPodDelete(pod);
     nominations.remove(pod);
@@ -74,7 +80,11 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     nominations.remove(pod);
     if (placed) notify("pod-removed");
   };
-  sources.pods.subscribe({ add: (pod) => onPodUpdate(pod), update: onPodUpdate, delete: onPodDelete });
+  sources.pods.subscribe({
+    add: (pod) => onPodUpdate(pod),
+    update: onPodUpdate,
+    delete: onPodDelete,
+  });
   watchOthers(sources, notify);
 }
 
@@ -91,28 +101,38 @@ function watchOthers(sources: SchedulerSources, notify: (event: ClusterEvent) =>
     sources.volumeBinder.changed();
     notify("volumes-changed");
   };
-  for (const informer of sources.storage) informer.subscribe({ add: storage, update: storage, delete: storage });
+  for (const informer of sources.storage)
+    informer.subscribe({ add: storage, update: storage, delete: storage });
   const devices = () => notify("claims-changed");
-  for (const informer of sources.devices) informer.subscribe({ add: devices, update: devices, delete: devices });
+  for (const informer of sources.devices)
+    informer.subscribe({ add: devices, update: devices, delete: devices });
   const classes = () => notify("device-classes-changed");
   sources.deviceClasses.subscribe({ add: classes, update: classes });
 }
 
 /** Stores a pod that has a node, and returns what this means for the pods that wait. */
-function storeBound({ cache, queue, nominations }: EventHandlerDeps, pod: Pod, old: Pod | undefined): ClusterEvent | undefined {
+function storeBound(
+  { cache, queue, nominations }: EventHandlerDeps,
+  pod: Pod,
+  old: Pod | undefined,
+): ClusterEvent | undefined {
   const assumed = cache.isAssumed(pod);
   const before = cache.requestsOf(pod) ?? [];
   cache.setPod(pod);
   queue.remove(pod);
   nominations.remove(pod);
   if (!old?.spec?.nodeName) return "pod-added";
-  // A resize frees capacity only when the kubelet has actuated it, and then only the status changes.
+  // A resize frees capacity only when the kubelet has actuated it, and then only the status
+  // changes.
   const after = cache.requestsOf(pod);
   const shrunk = [...before].some(([name, amount]) => (after?.get(name) ?? 0) < amount);
   return shrunk || (podChanged(pod, old) && !assumed) ? "pod-changed" : undefined;
 }
 
-/** Whether a field has changed that plugins read. Heartbeats update a node many times a minute, and these updates must not count. */
+/**
+ * Whether a field has changed that plugins read. Heartbeats update a node many times a minute, and
+ * these updates must not count.
+ */
 function nodeChanged(node: Node, old: Node): boolean {
   const relevant = ({ metadata, spec, status }: Node) =>
     JSON.stringify([
@@ -127,5 +147,8 @@ function nodeChanged(node: Node, old: Node): boolean {
 }
 
 function podChanged(pod: Pod, old: Pod): boolean {
-  return JSON.stringify([pod.spec, pod.metadata.labels]) !== JSON.stringify([old.spec, old.metadata.labels]);
+  return (
+    JSON.stringify([pod.spec, pod.metadata.labels]) !==
+    JSON.stringify([old.spec, old.metadata.labels])
+  );
 }

@@ -5,7 +5,8 @@ import type { PreemptionResult } from "./preempt.ts";
 export const NO_NODES = "no nodes available to schedule pods";
 
 /**
- * Builds the message of a pod's FailedScheduling event and PodScheduled condition, with the same text as upstream.
+ * Builds the message of a pod's FailedScheduling event and PodScheduled condition, with the same
+ * text as upstream.
  * @param postFilterMessages why PostFilter could not make the pod schedulable
  */
 export function fitError(
@@ -40,21 +41,43 @@ export function postFilterMessages(
     case "found":
       return [];
     case "none":
-      return [...claims, `preemption: ${preemptionError(cycle.snapshot.nodes.length, rejections, result.tried)}`];
+      return [
+        ...claims,
+        `preemption: ${preemptionError(cycle.snapshot.nodes.length, rejections, result.tried)}`,
+      ];
     case "ineligible":
       return [...claims, `preemption: ${result.why}`];
   }
 }
 
-/** Reports that no claims can be deallocated, as upstream's DynamicResources plugin does for every pod. */
-function claimsError({ pod, amounts, listers }: Cycle, preFilterMessage: string | undefined): string {
-  const needsDevices = (pod.spec.resourceClaims ?? []).length > 0 || listers.devices.offered(amounts.requested).size > 0;
-  return needsDevices && preFilterMessage === undefined ? "still not schedulable" : "no new claims to deallocate";
+/**
+ * Reports that no claims can be deallocated, as upstream's DynamicResources plugin does for every
+ * pod.
+ */
+function claimsError(
+  { pod, amounts, listers }: Cycle,
+  preFilterMessage: string | undefined,
+): string {
+  const needsDevices =
+    (pod.spec.resourceClaims ?? []).length > 0 ||
+    listers.devices.offered(amounts.requested).size > 0;
+  return needsDevices && preFilterMessage === undefined
+    ? "still not schedulable"
+    : "no new claims to deallocate";
 }
 
-/** Builds the message for why preemption was not possible: on some nodes it cannot help, on others it finds no victims. */
-function preemptionError(nodes: number, rejections: ReadonlyMap<string, Rejection>, tried: ReadonlyMap<string, string[]>): string {
-  const reasons = [...rejections].flatMap(([name, r]) => tried.get(name) ?? (r.unresolvable ? NOT_HELPFUL : NO_VICTIMS));
+/**
+ * Builds the message for why preemption was not possible: on some nodes it cannot help, on others
+ * it finds no victims.
+ */
+function preemptionError(
+  nodes: number,
+  rejections: ReadonlyMap<string, Rejection>,
+  tried: ReadonlyMap<string, string[]>,
+): string {
+  const reasons = [...rejections].flatMap(
+    ([name, r]) => tried.get(name) ?? (r.unresolvable ? NOT_HELPFUL : NO_VICTIMS),
+  );
   return `0/${nodes} nodes are available: ${histogram(reasons)}.`;
 }
 

@@ -38,7 +38,12 @@ import { loadPlugin } from "./plugins/load.ts";
 const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig for the API server" },
   ...DELEGATED_AUTH_FLAGS,
-  config: { type: "string", default: "", isFile: true, help: "path to a KubeSchedulerConfiguration" },
+  config: {
+    type: "string",
+    default: "",
+    isFile: true,
+    help: "path to a KubeSchedulerConfiguration",
+  },
   "scheduler-name": {
     type: "string",
     default: "default-scheduler",
@@ -50,9 +55,21 @@ const FLAGS = {
     isFile: true,
     help: "out-of-tree plugins: TypeScript or JavaScript files whose default export is a plugin",
   },
-  "bind-address": { type: "string", default: "0.0.0.0", help: "IP address on which to serve HTTPS" },
-  "secure-port": { type: "int", default: 10259, help: "HTTPS port for /healthz and /metrics; 0 disables it" },
-  "tls-cert-file": { type: "string", default: "", help: "serving certificate; if empty, one is generated at startup" },
+  "bind-address": {
+    type: "string",
+    default: "0.0.0.0",
+    help: "IP address on which to serve HTTPS",
+  },
+  "secure-port": {
+    type: "int",
+    default: 10259,
+    help: "HTTPS port for /healthz and /metrics; 0 disables it",
+  },
+  "tls-cert-file": {
+    type: "string",
+    default: "",
+    help: "serving certificate; if empty, one is generated at startup",
+  },
   "tls-private-key-file": { type: "string", default: "", help: "private key for --tls-cert-file" },
   ...leaderElectionFlags("kube-scheduler"),
   ...TRACING_FILE_FLAG,
@@ -60,22 +77,38 @@ const FLAGS = {
 
 const readFile = (path: string) => readFileSync(path, "utf8");
 
-await runMain("kube-scheduler", "Chooses a node for every pod that has none.", FLAGS, (flags, deps) =>
-  startTraced(deps, { name: "kube-scheduler" }, readTracingFile(flags), (deps) => start(flags, deps)),
+await runMain(
+  "kube-scheduler",
+  "Chooses a node for every pod that has none.",
+  FLAGS,
+  (flags, deps) =>
+    startTraced(deps, { name: "kube-scheduler" }, readTracingFile(flags), (deps) =>
+      start(flags, deps),
+    ),
 );
 
 async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
-  const plugins = [...DEFAULT_PLUGINS, ...(await Promise.all(flags["plugin-files"].map(loadPlugin)))];
-  const configuration = flags.config === "" ? undefined : readConfiguration(readFile(flags.config), plugins);
+  const plugins = [
+    ...DEFAULT_PLUGINS,
+    ...(await Promise.all(flags["plugin-files"].map(loadPlugin))),
+  ];
+  const configuration =
+    flags.config === "" ? undefined : readConfiguration(readFile(flags.config), plugins);
   const document = configuration?.document;
   const kubeconfig = flags.kubeconfig || document?.clientConnection?.kubeconfig || "";
   const clientMetrics = new RestClientMetrics();
   const clientDeps = { ...deps, readFile, clientMetrics };
-  const client = createClient(clientDeps, { ...loadKubeconfig(kubeconfig, readFile), userAgent: "kube-scheduler" });
+  const client = createClient(clientDeps, {
+    ...loadKubeconfig(kubeconfig, readFile),
+    userAgent: "kube-scheduler",
+  });
   const informers = createInformerFactory({ ...deps, client, dropManagedFields: true });
   const recorders: EventRecorder[] = [];
   const recorder = (component: string) => {
-    const created = createEventRecorder({ ...deps, client }, { component, instance: `${component}-${os.hostname()}` });
+    const created = createEventRecorder(
+      { ...deps, client },
+      { component, instance: `${component}-${os.hostname()}` },
+    );
     recorders.push(created);
     return created;
   };
@@ -84,7 +117,10 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     {
       profiles: configuration?.profiles ?? [plainProfile(flags["scheduler-name"], plugins)],
       ...(document
-        ? { extenders: (document.extenders ?? []).map((each) => connectExtender(each, readFile)), backoff: getBackoff(document) }
+        ? {
+            extenders: (document.extenders ?? []).map((each) => connectExtender(each, readFile)),
+            backoff: getBackoff(document),
+          }
         : {}),
     },
   );
@@ -93,17 +129,32 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   clientMetrics.register(scheduler.registry);
   registerBuildInfo(scheduler.registry);
   const metrics = () => scheduler.registry.metrics();
-  const election = electionConfig(withElection(flags, FLAGS, document?.leaderElection ?? {}), `${os.hostname()}_${uuid(deps.random)}`);
+  const election = electionConfig(
+    withElection(flags, FLAGS, document?.leaderElection ?? {}),
+    `${os.hostname()}_${uuid(deps.random)}`,
+  );
   const elector = election && new LeaderElector({ ...deps, client }, election);
   const eventLoop = eventLoopCheck(deps.clock);
   const leaderElection = elector ? [{ name: "leaderElection", check: () => elector.fault() }] : [];
-  const checks = () => [eventLoop, ...leaderElection, { name: "scheduling", check: () => scheduler.fault() }];
+  const checks = () => [
+    eventLoop,
+    ...leaderElection,
+    { name: "scheduling", check: () => scheduler.fault() },
+  ];
   const auth = connectDelegatedAuth(clientDeps, flags, "kube-scheduler");
   const port = flags["secure-port"];
   const server =
     port === 0
       ? undefined
-      : await serveSecure({ ...pair, ...auth, zPages: deps.zPages, address: flags["bind-address"], port, metrics, checks });
+      : await serveSecure({
+          ...pair,
+          ...auth,
+          zPages: deps.zPages,
+          address: flags["bind-address"],
+          port,
+          metrics,
+          checks,
+        });
   informers.start(stopped.signal);
   const elected = elector && campaign(elector, stopped.signal, (term) => scheduler.lead(term));
   if (!elector) scheduler.lead(stopped.signal);
@@ -120,10 +171,14 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
 }
 
 /**
- * Schedules pods whenever this process holds the lease. Upstream's process exits if it loses the lease. We stop scheduling and
- * wait for the lease again, since a restart would only add a delay.
+ * Schedules pods whenever this process holds the lease. Upstream's process exits if it loses the
+ * lease. We stop scheduling and wait for the lease again, since a restart would only add a delay.
  */
-async function campaign(elector: LeaderElector, signal: AbortSignal, lead: (term: AbortSignal) => void): Promise<void> {
+async function campaign(
+  elector: LeaderElector,
+  signal: AbortSignal,
+  lead: (term: AbortSignal) => void,
+): Promise<void> {
   while ((await elector.run(signal, lead)) === "lost");
 }
 
@@ -131,5 +186,9 @@ function servingPair(certFile: string, keyFile: string, { clock, random }: BaseD
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };
   const env = { nowMs: clock.now(), random };
   const altNames = ["localhost", os.hostname(), "127.0.0.1"];
-  return issue(createCa("kube-scheduler-ca", env), { subject: { commonName: os.hostname() }, altNames, usages: ["server"] }, env);
+  return issue(
+    createCa("kube-scheduler-ca", env),
+    { subject: { commonName: os.hostname() }, altNames, usages: ["server"] },
+    env,
+  );
 }

@@ -5,7 +5,11 @@ export interface SchedulerMetrics {
   registry: Registry;
   algorithm: Histogram;
   /** Records one scheduling attempt. A successful one includes the binding. */
-  attempted(profile: string, result: "scheduled" | "unschedulable" | "error", seconds: number): void;
+  attempted(
+    profile: string,
+    result: "scheduled" | "unschedulable" | "error",
+    seconds: number,
+  ): void;
   /** Records a bound pod, with the time since it entered the queue. */
   podScheduled(attempts: number, seconds: number): void;
 }
@@ -61,6 +65,9 @@ export function createMetrics(pending: () => Record<string, number>): SchedulerM
       attemptDuration.observe({ profile, result }, seconds);
     },
     podScheduled: (attempts, seconds) =>
-      podDuration.observe({ attempts: attempts < MAX_ATTEMPTS ? attempts : `${MAX_ATTEMPTS}+` }, seconds),
+      podDuration.observe(
+        { attempts: attempts < MAX_ATTEMPTS ? attempts : `${MAX_ATTEMPTS}+` },
+        seconds,
+      ),
   };
 }

@@ -2,8 +2,8 @@ import type { Pod } from "@flotilla/api";
 import { type NodeInfo, podKey, type Snapshot } from "@flotilla/api/scheduling/index.ts";
 
 /**
- * Tracks the nominated pods (upstream's PodNominator). Until a nominated pod is bound or deleted, its resources on the node are reserved
- * against pods of the same or lower priority.
+ * Tracks the nominated pods (upstream's PodNominator). Until a nominated pod is bound or deleted,
+ * its resources on the node are reserved against pods of the same or lower priority.
  */
 export class PodNominator {
   private readonly byPod = new Map<string, { pod: Pod; nodeName: string }>();
@@ -17,19 +17,26 @@ export class PodNominator {
   }
 
   /**
-   * Removes and returns the nominations of pods with lower priority to a node on which `pod` will be placed. They may fit
-   * elsewhere by now.
+   * Removes and returns the nominations of pods with lower priority to a node on which `pod` will
+   * be placed. They may fit elsewhere by now.
    */
   removeLowerPriority(pod: Pod, nodeName: string): Pod[] {
-    const lower = [...this.byPod.values()].filter((n) => n.nodeName === nodeName && (n.pod.spec.priority ?? 0) < (pod.spec.priority ?? 0));
+    const lower = [...this.byPod.values()].filter(
+      (n) => n.nodeName === nodeName && (n.pod.spec.priority ?? 0) < (pod.spec.priority ?? 0),
+    );
     for (const { pod: outranked } of lower) this.remove(outranked);
     return lower.map((n) => n.pod);
   }
 
-  /** Returns the cluster as `pod` must see it: including the nominated pods of the same or higher priority. */
+  /**
+   * Returns the cluster as `pod` must see it: including the nominated pods of the same or higher
+   * priority.
+   */
   apply(snapshot: Snapshot, pod: Pod): Snapshot {
     const selfKey = podKey(pod);
-    const counted = [...this.byPod].filter(([key, n]) => key !== selfKey && (n.pod.spec.priority ?? 0) >= (pod.spec.priority ?? 0));
+    const counted = [...this.byPod].filter(
+      ([key, n]) => key !== selfKey && (n.pod.spec.priority ?? 0) >= (pod.spec.priority ?? 0),
+    );
     if (counted.length === 0) return snapshot;
     const byNode = Map.groupBy(counted, ([, { nodeName }]) => nodeName);
     const copies = new Map<NodeInfo, NodeInfo>();

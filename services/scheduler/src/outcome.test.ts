@@ -11,9 +11,12 @@ test("events have the scheduler's action, and that of a victim names the preempt
   await s.pass();
   await s.pod("high", { priority: 9, ...requesting("4") });
   await s.pass();
-  await s.api.delete(Pods, "low", { namespace: "default", gracePeriodSeconds: 0 }); // as its kubelet would
+  // As its kubelet would.
+  await s.api.delete(Pods, "low", { namespace: "default", gracePeriodSeconds: 0 });
   await s.pass(2_000);
-  const reported = s.api.all(Events).map(({ involvedObject, action, related }) => [involvedObject.name, action, related?.name]);
+  const reported = s.api
+    .all(Events)
+    .map(({ involvedObject, action, related }) => [involvedObject.name, action, related?.name]);
   assert.deepEqual(reported.sort(), [
     ["high", "Binding", undefined],
     ["high", "Scheduling", undefined],

@@ -1,4 +1,5 @@
-// The plugin interface as the scheduler uses it: with devices, disruption budgets, and volumes that can be reserved.
+// The plugin interface as the scheduler uses it: with devices, disruption budgets, and volumes that
+// can be reserved.
 import type { PodDisruptionBudget } from "@flotilla/api";
 import type * as scheduling from "@flotilla/api/scheduling/index.ts";
 import type { DraManager } from "./devices/dra-manager.ts";

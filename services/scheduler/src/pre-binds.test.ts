@@ -9,17 +9,31 @@ const pod = { metadata: { uid: "a" } } as Stored<Pod>;
 test("a victim that waits for its volume loses its reservation, but isn't deleted", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
-  s.api.seed(StorageClasses, { metadata: { name: "made" }, provisioner: "disks.example.com", volumeBindingMode: "WaitForFirstConsumer" });
-  const spec = { storageClassName: "made", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  s.api.seed(StorageClasses, {
+    metadata: { name: "made" },
+    provisioner: "disks.example.com",
+    volumeBindingMode: "WaitForFirstConsumer",
+  });
+  const spec = {
+    storageClassName: "made",
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+  };
   s.api.seed(PersistentVolumeClaims, { metadata: { namespace: "default", name: "data" }, spec });
   await s.start();
-  await s.pod("low", { ...requesting("1"), volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] });
+  await s.pod("low", {
+    ...requesting("1"),
+    volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }],
+  });
   await s.pass();
   const boss = await s.pod("boss", { priority: 9, ...requesting("1") });
   await s.pass(3_000);
   assert.deepEqual(s.where(), { low: "", boss: "w1" });
   const { status } = await s.api.get(Pods, "low", { namespace: "default" });
-  assert.deepEqual([status!.nominatedNodeName, status!.conditions!.map(({ type }) => type)], [undefined, ["PodScheduled"]]);
+  assert.deepEqual(
+    [status!.nominatedNodeName, status!.conditions!.map(({ type }) => type)],
+    [undefined, ["PodScheduled"]],
+  );
   assert.deepEqual(
     s.events().filter((event) => /preempted/i.test(event)),
     [
@@ -34,8 +48,14 @@ test("a preempted pod isn't bound even if its plugin ignores the signal, and lat
     const preBinds = new PreBinds();
     const released: string[] = [];
     const commit = async () => assert.ok(preBinds.preempt(pod));
-    const reservations = plugins.map((plugin) => ({ plugin, commit, release: () => void released.push(plugin) }));
-    await assert.rejects(preBinds.run(pod, reservations, undefined), { message: "preempted by DefaultPreemption" });
+    const reservations = plugins.map((plugin) => ({
+      plugin,
+      commit,
+      release: () => void released.push(plugin),
+    }));
+    await assert.rejects(preBinds.run(pod, reservations, undefined), {
+      message: "preempted by DefaultPreemption",
+    });
     assert.deepEqual(released, plugins.slice(1));
   }
 });

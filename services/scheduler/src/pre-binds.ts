@@ -3,17 +3,22 @@ import { allOf, podKey, type Reservation } from "@flotilla/api/scheduling/index.
 import type { ReservedBy } from "./decide.ts";
 
 /**
- * Tracks the pods in the PreBind phase, whose reservations are being committed. Such a pod is only assumed in the scheduler's cache, so it
- * can be preempted without being deleted.
+ * Tracks the pods in the PreBind phase, whose reservations are being committed. Such a pod is only
+ * assumed in the scheduler's cache, so it can be preempted without being deleted.
  */
 export class PreBinds {
   private readonly running = new Map<string, AbortController>();
 
   /**
-   * Completes the reservations. Rejects if the pod must not be bound, because one of them has failed or the pod was preempted.
+   * Completes the reservations. Rejects if the pod must not be bound, because one of them has
+   * failed or the pod was preempted.
    * @param nominationWrite is waited for first. The pod can be preempted during this time, too.
    */
-  async run(pod: Pod, reservations: readonly ReservedBy[], nominationWrite: Promise<void> | undefined): Promise<void> {
+  async run(
+    pod: Pod,
+    reservations: readonly ReservedBy[],
+    nominationWrite: Promise<void> | undefined,
+  ): Promise<void> {
     const preemption = new AbortController();
     this.running.set(podKey(pod), preemption);
     try {
@@ -25,7 +30,10 @@ export class PreBinds {
     }
   }
 
-  /** Keeps a victim from being bound. Returns false if it is too late for that, so that the pod must be deleted. */
+  /**
+   * Keeps a victim from being bound. Returns false if it is too late for that, so that the pod must
+   * be deleted.
+   */
   preempt(victim: Pod): boolean {
     const preemption = this.running.get(podKey(victim));
     preemption?.abort(new Error("preempted by DefaultPreemption"));
@@ -41,7 +49,10 @@ function withPluginName(reservation: ReservedBy): Reservation {
       try {
         await reservation.commit(signal);
       } catch (error) {
-        throw new Error(`running PreBind plugin "${reservation.plugin}": ${(error as Error).message}`, { cause: error });
+        throw new Error(
+          `running PreBind plugin "${reservation.plugin}": ${(error as Error).message}`,
+          { cause: error },
+        );
       }
     },
   };

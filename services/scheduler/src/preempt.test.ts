@@ -30,7 +30,11 @@ test("in a large cluster the search continues until it finds victims that no bud
   s.api.seed(PodDisruptionBudgets, { metadata: { namespace: "default", name: "b" }, spec });
   for (let i = 100; i <= 205; i++) {
     s.node(`w${i}`, { cpu: "1" });
-    await s.pod(`on-w${i}`, { nodeName: `w${i}`, ...requesting("1") }, { app: i === 205 ? "free" : "guarded" });
+    await s.pod(
+      `on-w${i}`,
+      { nodeName: `w${i}`, ...requesting("1") },
+      { app: i === 205 ? "free" : "guarded" },
+    );
   }
   await s.pod("boss", { priority: 9, ...requesting("1") });
   await s.start();

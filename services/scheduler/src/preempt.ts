@@ -1,4 +1,10 @@
-import { findCondition, isPodTerminating, matchesLabelSelector, type Pod, type PodDisruptionBudget } from "@flotilla/api";
+import {
+  findCondition,
+  isPodTerminating,
+  matchesLabelSelector,
+  type Pod,
+  type PodDisruptionBudget,
+} from "@flotilla/api";
 import { type NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
 import { zip } from "@flotilla/base";
 import { type Framework, rejectionOn } from "./decide.ts";
@@ -20,15 +26,22 @@ export type PreemptionResult =
   | { kind: "ineligible"; why: string };
 
 /**
- * The search stops at this many candidates, unless all of them violate a PodDisruptionBudget. Upstream's limit is 10 % of the nodes, but at
- * least 100.
+ * The search stops at this many candidates, unless all of them violate a PodDisruptionBudget.
+ * Upstream's limit is 10 % of the nodes, but at least 100.
  */
 const NODES_LIMIT = 100;
 
 const priority = (pod: Pod) => pod.spec?.priority ?? 0;
 
-/** Finds nodes on which the pod would fit if pods of lower priority were removed. This function is pure. */
-export function preempt(cycle: Cycle, framework: Framework, rejections: ReadonlyMap<string, Rejection>): PreemptionResult {
+/**
+ * Finds nodes on which the pod would fit if pods of lower priority were removed. This function is
+ * pure.
+ */
+export function preempt(
+  cycle: Cycle,
+  framework: Framework,
+  rejections: ReadonlyMap<string, Rejection>,
+): PreemptionResult {
   const why = ineligible(cycle, rejections);
   if (why !== undefined) return { kind: "ineligible", why };
   const tried = new Map<string, string[]>();
@@ -46,40 +59,66 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
 }
 
 /** Returns the candidate with the lowest cost (upstream's pickOneNodeForPreemption). */
-export const cheapest = (candidates: readonly Preemption[]): Preemption => candidates.reduce((a, b) => (cheaper(b, a) ? b : a));
+export const cheapest = (candidates: readonly Preemption[]): Preemption =>
+  candidates.reduce((a, b) => (cheaper(b, a) ? b : a));
 
-function ineligible({ pod, snapshot }: Cycle, rejections: ReadonlyMap<string, Rejection>): string | undefined {
+function ineligible(
+  { pod, snapshot }: Cycle,
+  rejections: ReadonlyMap<string, Rejection>,
+): string | undefined {
   if (pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
   const nominated = snapshot.nodes.find((n) => n.name === pod.status?.nominatedNodeName);
   // Waiting for the victims is of no use if the node would reject the pod without them, too.
   if (!nominated || rejections.get(nominated.name)?.unresolvable) return undefined;
-  const hasTerminatingVictim = [...nominated.pods.values()].some((p) => isPreempted(p.pod) && priority(p.pod) < priority(pod));
-  return hasTerminatingVictim ? "not eligible due to a terminating pod on the nominated node." : undefined;
+  const hasTerminatingVictim = [...nominated.pods.values()].some(
+    (p) => isPreempted(p.pod) && priority(p.pod) < priority(pod),
+  );
+  return hasTerminatingVictim
+    ? "not eligible due to a terminating pod on the nominated node."
+    : undefined;
 }
 
 function isPreempted(pod: Pod): boolean {
   const condition = findCondition(pod.status?.conditions, "DisruptionTarget");
-  return isPodTerminating(pod) && condition?.status === "True" && condition.reason === "PreemptionByScheduler";
+  return (
+    isPodTerminating(pod) &&
+    condition?.status === "True" &&
+    condition.reason === "PreemptionByScheduler"
+  );
 }
 
 /**
- * Finds as few victims on one node as possible. Returns the rejection if removing all pods of lower priority is not enough, or
- * undefined if there are none.
+ * Finds as few victims on one node as possible. Returns the rejection if removing all pods of lower
+ * priority is not enough, or undefined if there are none.
  */
-function selectVictimsOnNode(cycle: Cycle, framework: Framework, node: NodeInfo): Preemption | Rejection | undefined {
-  const lower = [...node.pods.values()].map((placed) => placed.pod).filter((pod) => priority(pod) < priority(cycle.pod));
+function selectVictimsOnNode(
+  cycle: Cycle,
+  framework: Framework,
+  node: NodeInfo,
+): Preemption | Rejection | undefined {
+  const lower = [...node.pods.values()]
+    .map((placed) => placed.pod)
+    .filter((pod) => priority(pod) < priority(cycle.pod));
   if (lower.length === 0) return undefined;
   const removed = new Set(lower.map(podKey));
   const rejected = () => {
     const copy = node.without(removed);
-    return rejectionOn({ ...cycle, snapshot: cycle.snapshot.replace(new Map([[node, copy]])) }, framework, copy);
+    return rejectionOn(
+      { ...cycle, snapshot: cycle.snapshot.replace(new Map([[node, copy]])) },
+      framework,
+      copy,
+    );
   };
   const rejection = rejected();
   if (rejection) return rejection;
-  // Reprieve as many pods as possible. Those that a PodDisruptionBudget protects come first, then the most important ones.
+  // Reprieve as many pods as possible. Those that a PodDisruptionBudget protects come first, then
+  // the most important ones.
   const ranked = lower.toSorted(byImportance);
   const violating = podsViolatingBudgets(ranked, cycle.listers);
-  for (const pod of [...ranked.filter((p) => violating.has(p)), ...ranked.filter((p) => !violating.has(p))]) {
+  for (const pod of [
+    ...ranked.filter((p) => violating.has(p)),
+    ...ranked.filter((p) => !violating.has(p)),
+  ]) {
     removed.delete(podKey(pod));
     if (rejected()) removed.add(podKey(pod));
   }
@@ -87,22 +126,28 @@ function selectVictimsOnNode(cycle: Cycle, framework: Framework, node: NodeInfo)
   return { node, victims, violations: victims.filter((pod) => violating.has(pod)).length };
 }
 
-const startedAtMs = ({ status }: Pod) => (status?.startTime ? Date.parse(status.startTime) : Number.POSITIVE_INFINITY);
+const startedAtMs = ({ status }: Pod) =>
+  status?.startTime ? Date.parse(status.startTime) : Number.POSITIVE_INFINITY;
 
 /** Compares pods by priority, highest first, then by start time, oldest first. */
-const byImportance = (a: Pod, b: Pod) => priority(b) - priority(a) || startedAtMs(a) - startedAtMs(b) || 0;
+const byImportance = (a: Pod, b: Pod) =>
+  priority(b) - priority(a) || startedAtMs(a) - startedAtMs(b) || 0;
 
 /**
- * Returns the pods whose eviction would violate a PodDisruptionBudget. The pods earlier in the list use up the allowed
- * disruptions.
+ * Returns the pods whose eviction would violate a PodDisruptionBudget. The pods earlier in the list
+ * use up the allowed disruptions.
  */
 function podsViolatingBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> {
   const allowed = new Map<PodDisruptionBudget, number>();
   const violators = new Set<Pod>();
   for (const pod of pods) {
     for (const budget of listers.budgets(pod.metadata.namespace!)) {
-      // A pod that is already being evicted has been subtracted from the allowed disruptions before.
-      if (!matchesLabelSelector(budget.spec?.selector, pod.metadata.labels) || pod.metadata.name! in (budget.status?.disruptedPods ?? {}))
+      // A pod that is already being evicted has been subtracted from the allowed disruptions
+      // before.
+      if (
+        !matchesLabelSelector(budget.spec?.selector, pod.metadata.labels) ||
+        pod.metadata.name! in (budget.status?.disruptedPods ?? {})
+      )
         continue;
       const left = (allowed.get(budget) ?? budget.status?.disruptionsAllowed ?? 0) - 1;
       allowed.set(budget, left);
@@ -112,11 +157,16 @@ function podsViolatingBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> 
   return violators;
 }
 
-/** Returns the cost of a preemption as a list of numbers, most important first. Lists are compared lexicographically. */
+/**
+ * Returns the cost of a preemption as a list of numbers, most important first. Lists are compared
+ * lexicographically.
+ */
 function cost({ victims, violations }: Preemption): number[] {
   const highest = Math.max(...victims.map(priority));
   const sum = victims.reduce((total, victim) => total + priority(victim) + 2 ** 31, 0);
-  const oldestMs = Math.min(...victims.filter((victim) => priority(victim) === highest).map(startedAtMs));
+  const oldestMs = Math.min(
+    ...victims.filter((victim) => priority(victim) === highest).map(startedAtMs),
+  );
   return [violations, highest, sum, victims.length, -oldestMs];
 }
 

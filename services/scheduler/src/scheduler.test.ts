@@ -16,7 +16,9 @@ test("a pod is bound, and an event says so", async (t) => {
 test("the event has upstream's text, and the pod is scheduled once there is capacity", async (t) => {
   const s = setUp(t);
   for (const name of ["cp1", "cp2", "cp3"])
-    s.node(name, { taints: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }] });
+    s.node(name, {
+      taints: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }],
+    });
   for (const name of ["w1", "w2", "w3"]) s.node(name, { cpu: "2" });
   await s.start();
   for (const name of ["x", "y", "z"]) await s.pod(name, requesting("1500m"));
@@ -27,7 +29,8 @@ test("the event has upstream's text, and the pod is scheduled once there is capa
     "0/6 nodes are available: 3 Insufficient cpu, 3 node(s) had untolerated taint(s). " +
     "no new claims to deallocate, preemption: 0/6 nodes are available: 3 No preemption victims found for incoming pod, 3 Preemption is not helpful for scheduling.";
   assert.equal(s.events().at(-1), `Warning FailedScheduling ${message}`);
-  const condition = (await s.api.get(Pods, "big", { namespace: "default" })).status!.conditions![0]!;
+  const condition = (await s.api.get(Pods, "big", { namespace: "default" })).status!
+    .conditions![0]!;
   assert.deepEqual(
     [condition.type, condition.status, condition.reason, condition.message],
     ["PodScheduled", "False", "Unschedulable", message],
@@ -51,13 +54,30 @@ test("the event reports that there are no nodes", async (t) => {
 test("replicas are spread over the nodes, with and without a service", async (t) => {
   const s = setUp(t);
   for (const name of ["w1", "w2", "w3"]) s.node(name);
-  s.api.seed(ReplicaSets, { metadata: { namespace: "default", name: "rs" }, spec: { selector: { matchLabels: { app: "a" } } } });
-  s.api.seed(Services, { metadata: { namespace: "default", name: "a" }, spec: { selector: { app: "a" } } });
+  s.api.seed(ReplicaSets, {
+    metadata: { namespace: "default", name: "rs" },
+    spec: { selector: { matchLabels: { app: "a" } } },
+  });
+  s.api.seed(Services, {
+    metadata: { namespace: "default", name: "a" },
+    spec: { selector: { app: "a" } },
+  });
   await s.start();
-  const owner = { apiVersion: "apps/v1", kind: "ReplicaSet", name: "rs", uid: "u", controller: true };
+  const owner = {
+    apiVersion: "apps/v1",
+    kind: "ReplicaSet",
+    name: "rs",
+    uid: "u",
+    controller: true,
+  };
   for (let i = 0; i < 9; i++) {
     await s.api.create(Pods, {
-      metadata: { namespace: "default", name: `a${i}`, labels: { app: "a" }, ownerReferences: [owner] },
+      metadata: {
+        namespace: "default",
+        name: `a${i}`,
+        labels: { app: "a" },
+        ownerReferences: [owner],
+      },
       spec: { containers: [{ name: "c", image: "i" }] },
     });
   }
@@ -75,13 +95,18 @@ test("each filter rejects the nodes that it must", async (t) => {
   s.node("w2", { unschedulable: true });
   s.node("w3", { taints: [{ key: "only", value: "gpu", effect: "NoExecute" }] });
   await s.start();
-  const port = { containers: [{ name: "c", image: "i", ports: [{ containerPort: 1, hostPort: 80 }] }] };
+  const port = {
+    containers: [{ name: "c", image: "i", ports: [{ containerPort: 1, hostPort: 80 }] }],
+  };
   await s.pod("port1", port);
   await s.pass();
   await s.pod("port2", port);
   await s.pod("ssd", { nodeSelector: { disk: "ssd" } });
   await s.pod("hdd", { nodeSelector: { disk: "hdd" } });
-  await s.pod("gpu", { tolerations: [{ key: "only", operator: "Equal", value: "gpu" }], nodeSelector: { "kubernetes.io/hostname": "w3" } });
+  await s.pod("gpu", {
+    tolerations: [{ key: "only", operator: "Equal", value: "gpu" }],
+    nodeSelector: { "kubernetes.io/hostname": "w3" },
+  });
   await s.pass();
   assert.deepEqual(s.where(), { port1: "w1", port2: "", ssd: "w1", hdd: "", gpu: "w3" });
   const why = (pod: string) =>
@@ -109,16 +134,27 @@ test("required topology constraints and anti-affinity are respected", async (t) 
     s.node(name, { labels: { zone } });
   await s.start();
   const labelSelector = { matchLabels: { app: "x" } };
-  const spread = { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", labelSelector }] };
+  const spread = {
+    topologySpreadConstraints: [
+      { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", labelSelector },
+    ],
+  };
   for (let i = 0; i < 4; i++) await s.pod(`x${i}`, spread, { app: "x" });
   await s.pass();
   const inB = Object.values(s.where()).filter((n) => n === "w3").length;
   assert.equal(inB, 2);
-  const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "y" } } };
-  const apart = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
+  const term = {
+    topologyKey: "kubernetes.io/hostname",
+    labelSelector: { matchLabels: { app: "y" } },
+  };
+  const apart = {
+    affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
+  };
   for (let i = 0; i < 4; i++) await s.pod(`y${i}`, apart, { app: "y" });
   await s.pass();
-  const places = Object.entries(s.where()).flatMap(([pod, node]) => (pod.startsWith("y") ? [node] : []));
+  const places = Object.entries(s.where()).flatMap(([pod, node]) =>
+    pod.startsWith("y") ? [node] : [],
+  );
   assert.deepEqual(places.toSorted(), ["", "w1", "w2", "w3"]);
 });
 
@@ -166,13 +202,25 @@ test("a pod with higher priority evicts as few others as possible", async (t) =>
   await s.api.delete(Pods, "never", { namespace: "default" });
   await s.pod("boss", { priority: 100, ...requesting("500m") });
   await s.pass();
-  const [boss, b] = await Promise.all(["boss", "b"].map((name) => s.api.get(Pods, name, { namespace: "default" })));
+  const [boss, b] = await Promise.all(
+    ["boss", "b"].map((name) => s.api.get(Pods, name, { namespace: "default" })),
+  );
   assert.equal(boss!.status!.nominatedNodeName, "w1");
   assert.ok(b!.metadata.deletionTimestamp);
-  assert.equal(b!.status!.conditions!.find((c) => c.type === "DisruptionTarget")!.reason, "PreemptionByScheduler");
+  assert.equal(
+    b!.status!.conditions!.find((c) => c.type === "DisruptionTarget")!.reason,
+    "PreemptionByScheduler",
+  );
   const why = s.events().find((e) => e.includes("FailedScheduling") && e.endsWith("taint(s)."));
-  assert.equal(why, "Warning FailedScheduling 0/2 nodes are available: 1 Insufficient cpu, 1 node(s) had untolerated taint(s).");
-  assert.ok(s.events().some((e) => e === `Normal Preempted Preempted by pod ${boss!.metadata.uid} on node w1`));
+  assert.equal(
+    why,
+    "Warning FailedScheduling 0/2 nodes are available: 1 Insufficient cpu, 1 node(s) had untolerated taint(s).",
+  );
+  assert.ok(
+    s
+      .events()
+      .some((e) => e === `Normal Preempted Preempted by pod ${boss!.metadata.uid} on node w1`),
+  );
   await s.pod("thief", { priority: 50, ...requesting("500m") });
   await s.api.delete(Pods, "b", { namespace: "default", gracePeriodSeconds: 0 });
   await s.pass(3_000);
@@ -186,7 +234,8 @@ test("a pod that gets a node cancels the nominations of pods with lower priority
   await s.start();
   await s.pod("a", { priority: 1, ...requesting("1") });
   await s.pass();
-  const nominated = async (name: string) => (await s.api.get(Pods, name, { namespace: "default" })).status?.nominatedNodeName;
+  const nominated = async (name: string) =>
+    (await s.api.get(Pods, name, { namespace: "default" })).status?.nominatedNodeName;
   await s.pod("middle", { priority: 5, ...requesting("1") });
   await s.pass();
   assert.equal(await nominated("middle"), "w1");
@@ -210,7 +259,8 @@ test("preemption avoids pods whose disruption budget is used up, if it can", asy
   await s.pass();
   await s.pod("boss", { priority: 100, ...requesting("1") });
   await s.pass();
-  const terminating = () => s.api.all(Pods).flatMap((pod) => (pod.metadata.deletionTimestamp ? [pod.metadata.name] : []));
+  const terminating = () =>
+    s.api.all(Pods).flatMap((pod) => (pod.metadata.deletionTimestamp ? [pod.metadata.name] : []));
   assert.deepEqual(terminating(), ["free"], "although its priority is higher");
   await s.pod("second", { priority: 100, ...requesting("1") });
   await s.pass();
@@ -237,15 +287,26 @@ test("a node without a required feature is skipped, and resources held during a 
   const s = setUp(t);
   s.node("old", { cpu: "2" });
   const rule = { action: "RestartAllContainers", exitCodes: { operator: "In", values: [1] } };
-  await s.pod("restarts", { containers: [{ name: "c", image: "i", restartPolicy: "Never", restartPolicyRules: [rule] }] });
+  await s.pod("restarts", {
+    containers: [{ name: "c", image: "i", restartPolicy: "Never", restartPolicyRules: [rule] }],
+  });
   await s.pod("shrinks", { ...requesting("500m"), nodeName: "old" });
-  const reported = [{ name: "c", allocatedResources: { cpu: "500m" }, resources: { requests: { cpu: "1500m" } } }];
+  const reported = [
+    { name: "c", allocatedResources: { cpu: "500m" }, resources: { requests: { cpu: "1500m" } } },
+  ];
   const body = { status: { containerStatuses: reported } };
-  await s.api.patch(Pods, "shrinks", { type: "merge", body }, { namespace: "default", subresource: "status" });
+  await s.api.patch(
+    Pods,
+    "shrinks",
+    { type: "merge", body },
+    { namespace: "default", subresource: "status" },
+  );
   await s.pod("next", requesting("1"));
   await s.start();
   assert.deepEqual(s.where(), { restarts: "", shrinks: "old", next: "" });
-  assert.ok(s.events().some((event) => event.includes("1 node(s) didn't match Pod's required features")));
+  assert.ok(
+    s.events().some((event) => event.includes("1 node(s) didn't match Pod's required features")),
+  );
 });
 
 test("binds and lists that never finish are reported as faults", async (t) => {
@@ -303,7 +364,10 @@ test("many early attempts with the same result don't hide the event of a later o
   await s.start();
   await s.pod("a", requesting("2"));
   for (let i = 0; i < 30; i++) {
-    await s.api.patch(Nodes, "w1", { type: "merge", body: { metadata: { labels: { round: `${i}` } } } });
+    await s.api.patch(Nodes, "w1", {
+      type: "merge",
+      body: { metadata: { labels: { round: `${i}` } } },
+    });
     await s.pass(200);
   }
   s.node("w2", { cpu: "1" });

@@ -9,7 +9,15 @@ import { filterAndScoreWithExtenders } from "./extenders/run-extenders.ts";
 import { fitError, NO_NODES, postFilterMessages } from "./fit-error.ts";
 import type { SchedulerMetrics } from "./metrics.ts";
 import type { PodNominator } from "./nominations.ts";
-import { bind, evict, nominate, type OutcomeDeps, reportPreemptedInMemory, reportSkipped, reportUnscheduled } from "./outcome.ts";
+import {
+  bind,
+  evict,
+  nominate,
+  type OutcomeDeps,
+  reportPreemptedInMemory,
+  reportSkipped,
+  reportUnscheduled,
+} from "./outcome.ts";
 import type { Cycle, Listers, Plugin } from "./plugin.ts";
 import { PreBinds } from "./pre-binds.ts";
 import { cheapest, type Preemption, preempt } from "./preempt.ts";
@@ -17,14 +25,19 @@ import { getSchedulerName } from "./scheduler-name.ts";
 import type { SchedulingQueue } from "./scheduling-queue.ts";
 import { decisionAttributes, podSpan } from "./tracing.ts";
 
-/** Maximum number of concurrent binds. More would only wait in the API server, and delay the requests of others. */
+/**
+ * Maximum number of concurrent binds. More would only wait in the API server, and delay the
+ * requests of others.
+ */
 const BINDS_LIMIT = 48;
 /** A bind that takes longer than this is stuck, since all API calls have deadlines. */
 const STUCK_MS = 5 * 60_000;
 /** Maximum number of decisions before the event loop runs again. */
 const BURST = 16;
 
-/** A profile with everything that is needed to schedule its pods and to report events in its name. */
+/**
+ * A profile with everything that is needed to schedule its pods and to report events in its name.
+ */
 export interface RunningProfile {
   framework: Framework;
   preempts: boolean;
@@ -44,7 +57,8 @@ export interface SchedulerComponents {
 
 /**
  * Pops pods from the SchedulingQueue, chooses nodes and binds the pods. Invariants:
- * 1. Nothing is awaited between a decision and the moment when the cache assumes the pod, so each decision sees one state.
+ * 1. Nothing is awaited between a decision and the moment when the cache assumes the pod, so each
+ *    decision sees one state.
  * 2. Pods are only scheduled between `start` and `stop`.
  * 3. While an extender call for one pod is in flight, no other pod is scheduled, as upstream.
  */
@@ -87,7 +101,8 @@ export class Scheduler {
   fault(): string | undefined {
     const nowMs = this.deps.clock.monotonic();
     for (const [pod, startedMs] of this.binds) {
-      if (nowMs - startedMs > STUCK_MS) return `the bind of ${pod} has been in flight for ${Math.round((nowMs - startedMs) / 1000)} s`;
+      if (nowMs - startedMs > STUCK_MS)
+        return `the bind of ${pod} has been in flight for ${Math.round((nowMs - startedMs) / 1000)} s`;
     }
     if (this.extenderCallSinceMs !== undefined && nowMs - this.extenderCallSinceMs > STUCK_MS)
       return `an extender call has been in flight for ${Math.round((nowMs - this.extenderCallSinceMs) / 1000)} s`;
@@ -105,17 +120,26 @@ export class Scheduler {
   private run(): void {
     this.wake = undefined;
     this.runScheduled = false;
-    for (let i = 0; i < BURST && this.running && this.extenderCallSinceMs === undefined && this.binds.size < BINDS_LIMIT; i++) {
+    for (
+      let i = 0;
+      i < BURST &&
+      this.running &&
+      this.extenderCallSinceMs === undefined &&
+      this.binds.size < BINDS_LIMIT;
+      i++
+    ) {
       const pod = this.components.queue.pop();
       if (!pod) break;
       if (isPodTerminating(pod)) this.skip(pod);
       else this.scheduleOne(pod, this.deps.clock.monotonic());
     }
     // notify() is called when a bind or an extender call completes
-    if (!this.running || this.extenderCallSinceMs !== undefined || this.binds.size >= BINDS_LIMIT) return;
+    if (!this.running || this.extenderCallSinceMs !== undefined || this.binds.size >= BINDS_LIMIT)
+      return;
     const nextMs = this.components.queue.nextWakeMs();
     if (nextMs === 0) this.notify();
-    else if (nextMs !== undefined && !this.wake) this.wake = this.deps.clock.setTimeout(() => this.run(), nextMs);
+    else if (nextMs !== undefined && !this.wake)
+      this.wake = this.deps.clock.setTimeout(() => this.run(), nextMs);
   }
 
   private skip(pod: Pod): void {
@@ -162,7 +186,8 @@ export class Scheduler {
     this.components.nominations.remove(pod);
     // If the pod was nominated to another node, that capacity is free for others now.
     const nominated = pod.status?.nominatedNodeName;
-    if (nominated && nominated !== decision.node.name) this.components.queue.onClusterEvent("pod-removed");
+    if (nominated && nominated !== decision.node.name)
+      this.components.queue.onClusterEvent("pod-removed");
     if (reservations.length === 0) void this.bind(pod, decision.node.name, startedMs);
     else void this.commit(pod, decision.node.name, reservations, startedMs);
   }
@@ -187,7 +212,12 @@ export class Scheduler {
     const { pod } = cycle;
     this.extenderCallSinceMs = this.deps.clock.monotonic();
     try {
-      const extenderPlugin = await filterAndScoreWithExtenders(extenders, cycle, feasible, this.deps.log);
+      const extenderPlugin = await filterAndScoreWithExtenders(
+        extenders,
+        cycle,
+        feasible,
+        this.deps.log,
+      );
       if (!this.running) queue.retry(pod);
       else if (queue.wantsNode(pod)) this.scheduleOne(pod, startedMs, extenderPlugin);
       else queue.retry(pod);
@@ -215,7 +245,9 @@ export class Scheduler {
       void reportUnscheduled(deps, pod, "Unschedulable", NO_NODES);
       return;
     }
-    const attempts = (postFilter?.() ?? []).map((attempt) => attempt.catch((error: Error) => error.message));
+    const attempts = (postFilter?.() ?? []).map((attempt) =>
+      attempt.catch((error: Error) => error.message),
+    );
     const result = preempts ? preempt(cycle, framework, rejections) : undefined;
     if (result?.kind === "found") this.startPreemption(cycle, deps, result.candidates);
     const cleared = !result || result.kind === "none" ? this.clearNomination(pod) : undefined;
@@ -226,16 +258,23 @@ export class Scheduler {
         postFilterMessages(cycle, framework, result, rejections, done, preFilterMessage),
         preFilterMessage,
       );
-      // The recorder rate-limits a pod's warnings. Early attempts with an unchanged result must not use up that budget.
-      if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message) return;
+      // The recorder rate-limits a pod's warnings. Early attempts with an unchanged result must not
+      // use up that budget.
+      if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message)
+        return;
       await reportUnscheduled(deps, pod, "Unschedulable", message);
     };
     const reported = attempts.length === 0 ? report([]) : Promise.all(attempts).then(report);
-    // A preempting pod waits out its backoff. Until the cache shows its writes, it would preempt again.
-    if (result?.kind !== "found" && attempts.length === 0) void this.allowEarlyAfter(pod, [cleared, reported]);
+    // A preempting pod waits out its backoff. Until the cache shows its writes, it would preempt
+    // again.
+    if (result?.kind !== "found" && attempts.length === 0)
+      void this.allowEarlyAfter(pod, [cleared, reported]);
   }
 
-  /** The writes of the failed attempt must complete first, or they could overwrite what the next attempt writes. */
+  /**
+   * The writes of the failed attempt must complete first, or they could overwrite what the next
+   * attempt writes.
+   */
   private async allowEarlyAfter(pod: Pod, writes: (Promise<void> | undefined)[]): Promise<void> {
     await Promise.all(writes);
     if (this.components.queue.allowEarly(pod)) this.notify();
@@ -248,15 +287,24 @@ export class Scheduler {
     await nominate(this.profileOf(pod).deps, pod, null);
   }
 
-  private startPreemption({ pod, amounts }: Cycle, deps: OutcomeDeps, candidates: readonly Preemption[]): void {
-    const interested = this.components.extenders.filter((extender) => extender.preempt && extender.concerns(amounts.requested));
+  private startPreemption(
+    { pod, amounts }: Cycle,
+    deps: OutcomeDeps,
+    candidates: readonly Preemption[],
+  ): void {
+    const interested = this.components.extenders.filter(
+      (extender) => extender.preempt && extender.concerns(amounts.requested),
+    );
     if (interested.length === 0) return this.preempt(pod, deps, cheapest(candidates));
     this.extenderCallSinceMs = this.deps.clock.monotonic();
     void processPreemptionWithExtenders(interested, pod, candidates, deps.log)
       .then((agreed) => {
-        if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod)) this.preempt(pod, deps, cheapest(agreed));
+        if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod))
+          this.preempt(pod, deps, cheapest(agreed));
       })
-      .catch((error) => deps.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }))
+      .catch((error) =>
+        deps.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }),
+      )
       .finally(() => {
         this.extenderCallSinceMs = undefined;
         this.notify();
@@ -276,7 +324,12 @@ export class Scheduler {
     for (const other of outranked) void nominate(deps, other, null);
   }
 
-  private async evict(preemptor: Pod, deps: OutcomeDeps, nodeName: string, victims: readonly Pod[]): Promise<void> {
+  private async evict(
+    preemptor: Pod,
+    deps: OutcomeDeps,
+    nodeName: string,
+    victims: readonly Pod[],
+  ): Promise<void> {
     await nominate(deps, preemptor, nodeName);
     if (await evict(deps, preemptor, nodeName, victims)) return;
     // The victim stays, so there will be no event that requeues the preemptor.
@@ -285,12 +338,21 @@ export class Scheduler {
   }
 
   /**
-   * Commits the reservations (PreBind). This may take minutes if a disk must be provisioned, so it doesn't count towards the limit of
-   * concurrent binds. Meanwhile the nomination signals to others, such as an autoscaler, that the node is going to be used (KEP-5278).
+   * Commits the reservations (PreBind). This may take minutes if a disk must be provisioned, so it
+   * doesn't count towards the limit of concurrent binds. Meanwhile the nomination signals to
+   * others, such as an autoscaler, that the node is going to be used (KEP-5278).
    */
-  private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], startedMs: number): Promise<void> {
+  private async commit(
+    decided: Pod,
+    nodeName: string,
+    reservations: readonly ReservedBy[],
+    startedMs: number,
+  ): Promise<void> {
     const pod = { ...decided, status: { ...decided.status, nominatedNodeName: nodeName } };
-    const nominationWrite = decided.status?.nominatedNodeName === nodeName ? undefined : nominate(this.profileOf(pod).deps, pod, nodeName);
+    const nominationWrite =
+      decided.status?.nominatedNodeName === nodeName
+        ? undefined
+        : nominate(this.profileOf(pod).deps, pod, nodeName);
     try {
       await this.preBinds.run(pod, reservations, nominationWrite);
     } catch (error) {
@@ -305,10 +367,13 @@ export class Scheduler {
   private async bind(pod: Pod, nodeName: string, startedMs: number): Promise<void> {
     const { queue, metrics } = this.components;
     this.binds.set(podKey(pod), this.deps.clock.monotonic());
-    // The informer may see the binding, and remove the pod from the queue, before the response arrives.
+    // The informer may see the binding, and remove the pod from the queue, before the response
+    // arrives.
     const history = queue.history(pod);
     try {
-      const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(podAmounts(pod).requested));
+      const binders = this.components.extenders.filter(
+        (extender) => extender.bind && extender.concerns(podAmounts(pod).requested),
+      );
       await bind(this.profileOf(pod).deps, pod, nodeName, binders);
       metrics.attempted(getSchedulerName(pod), "scheduled", this.secondsSince(startedMs));
       if (history) metrics.podScheduled(history.attempts, this.secondsSince(history.queuedMs));
@@ -323,7 +388,10 @@ export class Scheduler {
     }
   }
 
-  /** Forgets an assumed pod that could not be bound. Other pods may have been rejected because of it. */
+  /**
+   * Forgets an assumed pod that could not be bound. Other pods may have been rejected because of
+   * it.
+   */
   private forget(pod: Pod): void {
     this.components.cache.forget(pod);
     this.components.queue.onClusterEvent("pod-removed");

@@ -12,10 +12,14 @@ const pod = (name: string, priority = 0): Pod => ({
 
 function setUp() {
   const clock = new FakeClock();
-  const queue = new SchedulingQueue({ clock, random: seededRandom(1) }, (plugin, event) => plugin === "Fit" && event === "pod-removed", {
-    initialMs: 1_000,
-    maxMs: 10_000,
-  });
+  const queue = new SchedulingQueue(
+    { clock, random: seededRandom(1) },
+    (plugin, event) => plugin === "Fit" && event === "pod-removed",
+    {
+      initialMs: 1_000,
+      maxMs: 10_000,
+    },
+  );
   const fit = new Set(["Fit"]);
   const pop = () => queue.pop()?.metadata.name;
   return { clock, queue, fit, pop };
@@ -80,7 +84,10 @@ test("an updated pod is retried, and a removed pod never returns", () => {
   queue.failed(pod("a"), fit);
   queue.onClusterEvent("pod-removed");
   clock.advance(600_000);
-  assert.deepEqual([pop(), queue.sizes()], [undefined, { active: 0, backoff: 0, unschedulable: 0 }]);
+  assert.deepEqual(
+    [pop(), queue.sizes()],
+    [undefined, { active: 0, backoff: 0, unschedulable: 0 }],
+  );
 });
 
 /** Returns a queue in which these pods are unschedulable, and may skip their backoff. */

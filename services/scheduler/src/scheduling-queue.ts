@@ -4,9 +4,11 @@ import { Backoff, type Clock, getOrInsert, type Random } from "@flotilla/base";
 import BTreeModule from "sorted-btree";
 import type { ClusterEvent } from "./plugin.ts";
 
-// sorted-btree is a CommonJS package with a default export, which Node nests one level deeper than bundlers do.
+// sorted-btree is a CommonJS package with a default export, which Node nests one level deeper than
+// bundlers do.
 // biome-ignore lint/suspicious/noExplicitAny: the package's CommonJS default export isn't typed for ES modules
-const BTree = ((BTreeModule as any).default ?? BTreeModule) as typeof import("sorted-btree").default;
+const BTree = ((BTreeModule as any).default ??
+  BTreeModule) as typeof import("sorted-btree").default;
 
 /** Initial and maximum backoff after a failed attempt. */
 export interface QueueBackoff {
@@ -16,12 +18,16 @@ export interface QueueBackoff {
 /** An unschedulable pod is retried after this time even without any relevant event. */
 const MAX_IN_UNSCHEDULABLE_MS = 5 * 60_000;
 /**
- * After a pod that was popped early has failed again, no pod is popped early for this long. Most events help none of the pods that they
- * requeue, so without a pause a few unschedulable pods would keep the scheduler of a high-churn cluster busy.
+ * After a pod that was popped early has failed again, no pod is popped early for this long. Most
+ * events help none of the pods that they requeue, so without a pause a few unschedulable pods would
+ * keep the scheduler of a high-churn cluster busy.
  */
 const EARLY_RETRY_DELAY_MS = 100;
 
-/** Stands for the plugin that rejected a pod if there are no nodes at all. Every event may help such a pod. */
+/**
+ * Stands for the plugin that rejected a pod if there are no nodes at all. Every event may help such
+ * a pod.
+ */
 const NO_PLUGIN = "";
 
 type QueueState =
@@ -32,12 +38,17 @@ type QueueState =
 
 interface Entry {
   pod: Pod;
-  /** Increases with each new pod and each failure, so that a pod that always fails can't starve the others. */
+  /**
+   * Increases with each new pod and each failure, so that a pod that always fails can't starve the
+   * others.
+   */
   order: number;
   state: QueueState;
   /** End of the backoff after the last failure. */
   untilMs: number;
-  /** Whether the pod may be popped before its backoff expires. This only holds until it is popped. */
+  /**
+   * Whether the pod may be popped before its backoff expires. This only holds until it is popped.
+   */
   early: boolean;
   /** Whether the last attempt failed with an error. */
   errored: boolean;
@@ -50,19 +61,30 @@ interface Entry {
 }
 
 /**
- * Owns the pending pods, in upstream's three queues: active (activeQ), backoff (backoffQ) and unschedulable. Invariants:
+ * Owns the pending pods, in upstream's three queues: active (activeQ), backoff (backoffQ) and
+ * unschedulable. Invariants:
  * 1. A pod is in one state, and in the collection that belongs to this state.
- * 2. A pod returned by `pop` is in flight until it is requeued by `failed` or `retry`, or dropped by `remove`.
- * 3. Pods are popped by priority, and pods of the same priority by the time since they were added or last failed.
- * 4. A pod is only popped before its backoff expires if no other pod is ready, and if an event has requeued it (KEP-5142). After an
- *    error it always waits, since that backoff protects the API server.
- * 5. A change between `pop` and `failed` counts as if it had come afterwards, because extenders may have responded before it.
+ * 2. A pod returned by `pop` is in flight until it is requeued by `failed` or `retry`, or dropped
+ *    by `remove`.
+ * 3. Pods are popped by priority, and pods of the same priority by the time since they were added
+ *    or last failed.
+ * 4. A pod is only popped before its backoff expires if no other pod is ready, and if an event has
+ *    requeued it (KEP-5142). After an error it always waits, since that backoff protects the API
+ *    server.
+ * 5. A change between `pop` and `failed` counts as if it had come afterwards, because extenders may
+ *    have responded before it.
  */
 export class SchedulingQueue {
   private readonly entries = new Map<string, Entry>();
-  private readonly active = new BTree<[negativePriority: number, order: number], Entry>(undefined, compare);
+  private readonly active = new BTree<[negativePriority: number, order: number], Entry>(
+    undefined,
+    compare,
+  );
   private readonly waiting = { backoff: new Set<Entry>(), unschedulable: new Set<Entry>() };
-  /** The unschedulable pods by each plugin that has rejected them, so that an event only visits those that it may help. */
+  /**
+   * The unschedulable pods by each plugin that has rejected them, so that an event only visits
+   * those that it may help.
+   */
   private readonly rejectedBy = new Map<string, Set<Entry>>();
   /** No backoff ends before this time. */
   private firstBackoffEndMs = Number.POSITIVE_INFINITY;
@@ -75,13 +97,19 @@ export class SchedulingQueue {
   /** No pod is popped early before this time. */
   private earlyFromMs = 0;
 
-  constructor(deps: { clock: Clock; random: Random }, interested: (plugin: string, event: ClusterEvent) => boolean, backoff: QueueBackoff) {
+  constructor(
+    deps: { clock: Clock; random: Random },
+    interested: (plugin: string, event: ClusterEvent) => boolean,
+    backoff: QueueBackoff,
+  ) {
     this.clock = deps.clock;
     this.backoff = new Backoff(backoff, deps.random);
     this.interested = interested;
   }
 
-  /** Adds or updates a pending pod. If it is unschedulable and `changed` is true, it is requeued. */
+  /**
+   * Adds or updates a pending pod. If it is unschedulable and `changed` is true, it is requeued.
+   */
   set(pod: Pod, changed: boolean): void {
     const key = podKey(pod);
     const entry = this.entries.get(key);
@@ -102,7 +130,8 @@ export class SchedulingQueue {
       return;
     }
     const isActive = entry.state.at === "active";
-    if (isActive) this.move(entry, { at: "inFlight" }); // the pod's priority, and with it its position, may have changed
+    // The pod's priority, and with it its position, may have changed.
+    if (isActive) this.move(entry, { at: "inFlight" });
     entry.pod = pod;
     if (isActive) this.move(entry, { at: "active" });
     entry.changed ||= changed;
@@ -130,17 +159,26 @@ export class SchedulingQueue {
     return entry !== undefined && !isPodTerminating(entry.pod);
   }
 
-  /** Returns when a pending pod entered the queue and how often it has been popped, or undefined if it is no longer pending. */
+  /**
+   * Returns when a pending pod entered the queue and how often it has been popped, or undefined if
+   * it is no longer pending.
+   */
   history(pod: Pod): Readonly<Pick<Entry, "queuedMs" | "attempts">> | undefined {
     return this.entries.get(podKey(pod));
   }
 
-  /** Whether the backoff after the pod's last failure is still running. For an in-flight pod this means that it was popped early. */
+  /**
+   * Whether the backoff after the pod's last failure is still running. For an in-flight pod this
+   * means that it was popped early.
+   */
   isBackingOff(pod: Pod): boolean {
     return this.clock.monotonic() < (this.entries.get(podKey(pod))?.untilMs ?? 0);
   }
 
-  /** Returns the next pod to schedule and marks it as in flight, or returns undefined if none is ready. */
+  /**
+   * Returns the next pod to schedule and marks it as in flight, or returns undefined if none is
+   * ready.
+   */
   pop(): Pod | undefined {
     this.wake();
     const first = this.active.minKey();
@@ -154,16 +192,26 @@ export class SchedulingQueue {
     return best.pod;
   }
 
-  /** Marks an in-flight pod as unschedulable. It then waits for an event that one of the rejecting plugins is registered for. */
+  /**
+   * Marks an in-flight pod as unschedulable. It then waits for an event that one of the rejecting
+   * plugins is registered for.
+   */
   failed(pod: Pod, plugins: ReadonlySet<string>): void {
     const entry = this.recordFailure(pod, false);
     if (!entry) return;
     const names = plugins.size > 0 ? [...plugins] : [NO_PLUGIN];
     this.move(entry, { at: "unschedulable", sinceMs: this.clock.monotonic(), plugins: names });
-    if (entry.changed || [...this.recent].some((event) => names.some((plugin) => this.mayHelp(event, plugin)))) this.requeue(entry);
+    if (
+      entry.changed ||
+      [...this.recent].some((event) => names.some((plugin) => this.mayHelp(event, plugin)))
+    )
+      this.requeue(entry);
   }
 
-  /** Lets a pod that was passed to `failed` skip its backoff once it is requeued. Returns true if it has been requeued already. */
+  /**
+   * Lets a pod that was passed to `failed` skip its backoff once it is requeued. Returns true if it
+   * has been requeued already.
+   */
   allowEarly(pod: Pod): boolean {
     const entry = this.entries.get(podKey(pod));
     if (!entry || entry.state.at === "inFlight" || entry.state.at === "active") return false;
@@ -178,8 +226,8 @@ export class SchedulingQueue {
   }
 
   /**
-   * Reports a cluster event (upstream's MoveAllToActiveOrBackoffQueue). Pods that may fit now are retried, at the latest after the rest of
-   * their backoff.
+   * Reports a cluster event (upstream's MoveAllToActiveOrBackoffQueue). Pods that may fit now are
+   * retried, at the latest after the rest of their backoff.
    */
   onClusterEvent(event: ClusterEvent): void {
     this.recent.add(event);
@@ -189,14 +237,15 @@ export class SchedulingQueue {
   }
 
   /**
-   * Returns the milliseconds until the next pod becomes ready without an event. Returns 0 if one is ready, undefined if none will
-   * be.
+   * Returns the milliseconds until the next pod becomes ready without an event. Returns 0 if one is
+   * ready, undefined if none will be.
    */
   nextWakeMs(): number | undefined {
     if (this.active.size > 0) return 0;
     const now = this.clock.monotonic();
     let next = Number.POSITIVE_INFINITY;
-    for (const entry of this.waiting.backoff) next = Math.min(next, dueAt(entry), entry.early ? this.earlyFromMs : next);
+    for (const entry of this.waiting.backoff)
+      next = Math.min(next, dueAt(entry), entry.early ? this.earlyFromMs : next);
     // The set is in the order of insertion, so its first pod is the next one due.
     for (const entry of this.waiting.unschedulable) {
       next = Math.min(next, dueAt(entry));
@@ -206,7 +255,11 @@ export class SchedulingQueue {
   }
 
   sizes(): Record<"active" | "backoff" | "unschedulable", number> {
-    return { active: this.active.size, backoff: this.waiting.backoff.size, unschedulable: this.waiting.unschedulable.size };
+    return {
+      active: this.active.size,
+      backoff: this.waiting.backoff.size,
+      unschedulable: this.waiting.unschedulable.size,
+    };
   }
 
   private mayHelp(event: ClusterEvent, plugin: string): boolean {
@@ -257,12 +310,16 @@ export class SchedulingQueue {
     const before = entry.state;
     if (before.at === "active") this.active.delete(rank(entry));
     else if (before.at !== "inFlight") this.waiting[before.at].delete(entry);
-    if (before.at === "unschedulable") for (const plugin of before.plugins) this.rejectedBy.get(plugin)?.delete(entry);
+    if (before.at === "unschedulable")
+      for (const plugin of before.plugins) this.rejectedBy.get(plugin)?.delete(entry);
     entry.state = state;
     if (state.at === "active") this.active.set(rank(entry), entry);
     else if (state.at !== "inFlight") this.waiting[state.at].add(entry);
-    if (state.at === "unschedulable") for (const plugin of state.plugins) getOrInsert(this.rejectedBy, plugin, () => new Set()).add(entry);
-    if (state.at === "backoff") this.firstBackoffEndMs = Math.min(this.firstBackoffEndMs, state.untilMs);
+    if (state.at === "unschedulable")
+      for (const plugin of state.plugins)
+        getOrInsert(this.rejectedBy, plugin, () => new Set()).add(entry);
+    if (state.at === "backoff")
+      this.firstBackoffEndMs = Math.min(this.firstBackoffEndMs, state.untilMs);
   }
 }
 

@@ -69,7 +69,10 @@ export function createSources(deps: Deps) {
     storage: volumes.informers,
     devices: devices.informers,
     deviceClasses: devices.classes,
-    /** The informers that must sync first. Those for devices aren't among them, because API servers before 1.34 don't have these kinds. */
+    /**
+     * The informers that must sync first. Those for devices aren't among them, because API servers
+     * before 1.34 don't have these kinds.
+     */
     required: [pods, nodes, services, ...owners, namespaces, budgets, ...volumes.informers],
   };
 }
@@ -94,7 +97,10 @@ function createVolumeBinder(deps: Deps) {
     capacities: capacities.lister,
     attachments: attachments.lister,
   });
-  return { binder, informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities, attachments] };
+  return {
+    binder,
+    informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities, attachments],
+  };
 }
 
 function createDraManager(deps: Deps) {
@@ -102,6 +108,10 @@ function createDraManager(deps: Deps) {
   const claims = informers.informer(ResourceClaims);
   const classes = informers.informer(DeviceClasses);
   const slices = informers.informer(ResourceSlices);
-  const manager = new DraManager(deps, { claims: claims.lister, classes: classes.lister, slices: slices.lister });
+  const manager = new DraManager(deps, {
+    claims: claims.lister,
+    classes: classes.lister,
+    slices: slices.lister,
+  });
   return { manager, classes, informers: [claims, classes, slices] };
 }

@@ -1,9 +1,15 @@
 import type { Node } from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 
-/** Returns a key that is the same for all nodes of a zone. Zones of different regions may have the same name. */
+/**
+ * Returns a key that is the same for all nodes of a zone. Zones of different regions may have the
+ * same name.
+ */
 export function getZone({ metadata: { labels = {} } }: Node): string {
-  const label = (name: string) => labels[`failure-domain.beta.kubernetes.io/${name}`] ?? labels[`topology.kubernetes.io/${name}`] ?? "";
+  const label = (name: string) =>
+    labels[`failure-domain.beta.kubernetes.io/${name}`] ??
+    labels[`topology.kubernetes.io/${name}`] ??
+    "";
   return `${label("region")}/${label("zone")}`;
 }
 

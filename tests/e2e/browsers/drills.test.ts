@@ -29,7 +29,10 @@ after(async () => {
 
 /** Opens a link in a new browser profile, and fails if the page reports an error. */
 async function visit(query: string, run: (page: Page) => Promise<void>): Promise<void> {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 650 }, reducedMotion: "reduce" });
+  const page = await browser.newPage({
+    viewport: { width: 1280, height: 650 },
+    reducedMotion: "reduce",
+  });
   const errors: string[] = [];
   collectConsole(page, errors);
   page.on("pageerror", (error) => errors.push(String(error)));
@@ -43,7 +46,8 @@ async function visit(query: string, run: (page: Page) => Promise<void>): Promise
   }
 }
 
-const shows = (page: Page, selector: string, text: RegExp) => page.locator(selector, { hasText: text }).waitFor();
+const shows = (page: Page, selector: string, text: RegExp) =>
+  page.locator(selector, { hasText: text }).waitFor();
 
 async function press(page: Page, name: RegExp): Promise<void> {
   await page.getByRole("button", { name, disabled: false }).focus();
@@ -76,10 +80,16 @@ test("a link starts a drill, which survives a reload and is solved with the keyb
     await shows(page, ".axis", /Locked until the drill ends/);
     await type(page, "flotilla why", /locked/);
     const services = "$(kubectl get services -o jsonpath='{.items[*].metadata.name}')";
-    await type(page, `for name in ${services}; do kubectl set selector service $name app=$name; done`, /(selector updated.*){3}/);
+    await type(
+      page,
+      `for name in ${services}; do kubectl set selector service $name app=$name; done`,
+      /(selector updated.*){3}/,
+    );
     await press(page, /^Check my repair/);
 
-    await page.getByRole("checkbox", { name: "A Service's selector matches no pods" }).press("Space");
+    await page
+      .getByRole("checkbox", { name: "A Service's selector matches no pods" })
+      .press("Space");
     assert.deepEqual(await accessibilityViolations(page), []);
     await press(page, /^Submit/);
     await shows(page, ".outcome", /^Solved/);
@@ -90,7 +100,10 @@ test("a link starts a drill, which survives a reload and is solved with the keyb
 
     const download = page.waitForEvent("download");
     await press(page, /^Save my results/);
-    assert.match(readFileSync(await (await download).path(), "utf8"), /"student": "Ana Ruiz".*drill-started/s);
+    assert.match(
+      readFileSync(await (await download).path(), "utf8"),
+      /"student": "Ana Ruiz".*drill-started/s,
+    );
     await press(page, /^End the drill/);
     await shows(page, ".topics", /Services and networking 1\//);
     await page.waitForURL(site.address);

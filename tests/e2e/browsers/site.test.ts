@@ -1,4 +1,5 @@
-// Cross-browser tests of the playground, served by a plain file server. `npm test` covers most of this in Chromium.
+// Cross-browser tests of the playground, served by a plain file server. `npm test` covers most of
+// this in Chromium.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -31,17 +32,23 @@ const shows = (tab: Tab, selector: string, text: RegExp) =>
 
 /** Clicks on the first button whose name begins with a text, as soon as there is one. */
 const click = (tab: Tab, name: string) =>
-  eventually(`there is a button "${name}"`, async () => (await tab.evaluate(CLICK.replace("NAME", name))) === "true", TIMEOUT_MS);
+  eventually(
+    `there is a button "${name}"`,
+    async () => (await tab.evaluate(CLICK.replace("NAME", name))) === "true",
+    TIMEOUT_MS,
+  );
 const CLICK = `(() => {
   const button = [...document.querySelectorAll("button")].find((one) => (one.ariaLabel ?? one.textContent).startsWith("NAME"));
   button?.click();
   return button !== undefined;
 })()`;
 
-const stateOf = (tab: Tab, node: string) => tab.evaluate(`document.querySelector("[data-node=${node}]").dataset.state`);
+const stateOf = (tab: Tab, node: string) =>
+  tab.evaluate(`document.querySelector("[data-node=${node}]").dataset.state`);
 
 /** Exposes the page's Web Worker, so that the test can query the cluster. */
-const KEEP_WORKERS = "Worker = class extends Worker { constructor(...given) { super(...given); window.cluster = this; } };";
+const KEEP_WORKERS =
+  "Worker = class extends Worker { constructor(...given) { super(...given); window.cluster = this; } };";
 /** Requests the states that the cluster has recorded. */
 const STATES = `new Promise((resolve) => {
   cluster.addEventListener("message", ({ data }) => data.id === -1 && resolve(data.text));
@@ -60,7 +67,10 @@ test("the documentation has no accessibility violations", async (t) => {
   }
 });
 
-/** Searches the documentation and opens a result. Each evaluation advances as far as the page is ready. */
+/**
+ * Searches the documentation and opens a result. Each evaluation advances as far as the page is
+ * ready.
+ */
 const SEARCH = `(() => {
   const input = document.querySelector("#localsearch-input");
   if (!input) document.querySelector("#local-search button")?.click();
@@ -97,23 +107,38 @@ for (const browser of ["chromium", "firefox"] as const)
       }
       const leaders = await Promise.all([tab, second].map(leaderIn));
       await click(second, "Kill the etcd leader");
-      await eventually("another member leads", async () => !["", leaders[1]].includes(await leaderIn(second)), TIMEOUT_MS);
+      await eventually(
+        "another member leads",
+        async () => !["", leaders[1]].includes(await leaderIn(second)),
+        TIMEOUT_MS,
+      );
       await shows(second, ".explanation", /Step \d+ of/);
       await click(second, "Nodes");
       await shows(second, ".nodes", /worker1/);
       await second.evaluate(`document.querySelector("[data-node=worker1] .node-name").click()`);
       await shows(second, ".details", /Stop/);
       await click(second, "Stop");
-      await eventually("worker1 is off", async () => (await stateOf(second, "worker1")) === "dead", TIMEOUT_MS);
-      assert.deepEqual([await stateOf(tab, "worker1"), await leaderIn(tab)], ["running", leaders[0]]);
+      await eventually(
+        "worker1 is off",
+        async () => (await stateOf(second, "worker1")) === "dead",
+        TIMEOUT_MS,
+      );
+      assert.deepEqual(
+        [await stateOf(tab, "worker1"), await leaderIn(tab)],
+        ["running", leaders[0]],
+      );
     });
 
     test("with a seed, a scenario ends in the same states as with `npm run sim`", async () => {
       const scenario =
         "{ seed: 5, speed: 100, objects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }], steps: [after 2s kill etcd-leader] }";
-      const simulated = execFileSync(process.execPath, [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"], {
-        encoding: "utf8",
-      });
+      const simulated = execFileSync(
+        process.execPath,
+        [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"],
+        {
+          encoding: "utf8",
+        },
+      );
       await tab.prepare(KEEP_WORKERS);
       await tab.open(`${site.address}docs/index.html`);
       await tab.open(`${site.address}#scenario=${encodeURIComponent(scenario)}`);
@@ -132,8 +157,15 @@ for (const browser of ["chromium", "firefox"] as const)
     test("the documentation has a sidebar and copy buttons, and its search leads to a page", async () => {
       await tab.open(`${site.address}docs/getting-started.html`);
       await shows(tab, ".VPSidebar", /Chaos experiments/);
-      assert.equal(await tab.evaluate(`document.querySelector("button.copy ~ pre") !== null`), "true");
-      await eventually("the search has found the field", async () => (await tab.evaluate(SEARCH)) === "true", TIMEOUT_MS);
+      assert.equal(
+        await tab.evaluate(`document.querySelector("button.copy ~ pre") !== null`),
+        "true",
+      );
+      await eventually(
+        "the search has found the field",
+        async () => (await tab.evaluate(SEARCH)) === "true",
+        TIMEOUT_MS,
+      );
       await shows(tab, "h1", /Cluster file/);
     });
 
@@ -150,4 +182,6 @@ for (const browser of ["chromium", "firefox"] as const)
 
 /** Returns the etcd leader, or "" if there is none. */
 const leaderIn = async (tab: Tab) =>
-  /(?<=etcd leader: )cp\d/.exec(await tab.evaluate(`document.querySelector(".headline").textContent`))?.[0] ?? "";
+  /(?<=etcd leader: )cp\d/.exec(
+    await tab.evaluate(`document.querySelector(".headline").textContent`),
+  )?.[0] ?? "";

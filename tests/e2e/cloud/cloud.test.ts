@@ -1,5 +1,5 @@
-// Tests a cluster with the simulated cloud provider, as described in docs/guides/cloud.md. `npm test -- --suite cloud` runs it. It needs
-// root.
+// Tests a cluster with the simulated cloud provider, as described in docs/guides/cloud.md.
+// `npm test -- --suite cloud` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -48,17 +48,29 @@ const CLAIM = {
   apiVersion: "v1",
   kind: "PersistentVolumeClaim",
   metadata: { name: "data" },
-  spec: { accessModes: ["ReadWriteOnce"], storageClassName: "cloud-disk", resources: { requests: { storage: "1Gi" } } },
+  spec: {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "cloud-disk",
+    resources: { requests: { storage: "1Gi" } },
+  },
 };
 
-describe("a cluster with the simulated cloud provider", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("a cluster with the simulated cloud provider", {
+  concurrency: 1,
+  skip: process.getuid?.() !== 0 && "not root",
+}, () => {
   const cluster = new TestCluster("e2e-cloud");
   const rootfs = busyboxRootfs();
-  const node = async (name: string) => (await cluster.json("get", "nodes")).items.find((one: any) => one.metadata.name === name);
-  const taints = async (name: string): Promise<string[]> => ((await node(name))?.spec.taints ?? []).map(({ key }: any) => key);
-  const cloud = async (what: string): Promise<any[]> => JSON.parse(await cluster.flotilla(["cloud", "ls", what, "-o", "json"]));
+  const node = async (name: string) =>
+    (await cluster.json("get", "nodes")).items.find((one: any) => one.metadata.name === name);
+  const taints = async (name: string): Promise<string[]> =>
+    ((await node(name))?.spec.taints ?? []).map(({ key }: any) => key);
+  const cloud = async (what: string): Promise<any[]> =>
+    JSON.parse(await cluster.flotilla(["cloud", "ls", what, "-o", "json"]));
   const apply = (...objects: object[]) =>
-    cluster.tryKubectl(["apply", "-f", "-"], { stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items: objects }) });
+    cluster.tryKubectl(["apply", "-f", "-"], {
+      stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items: objects }),
+    });
 
   before(async () => {
     chmodSync(rootfs, 0o755);
@@ -71,31 +83,63 @@ describe("a cluster with the simulated cloud provider", { concurrency: 1, skip: 
   });
 
   test("nodes have a providerID, a zone and a region, and pods reach those of other nodes by the cloud's routes", async () => {
-    for (const [name, zone] of Object.entries({ cp1: "berlin", worker1: "madrid", worker2: "madrid" })) {
+    for (const [name, zone] of Object.entries({
+      cp1: "berlin",
+      worker1: "madrid",
+      worker2: "madrid",
+    })) {
       const { metadata, spec, status } = await node(name);
       assert.match(spec.providerID, new RegExp(`^flotilla:///${zone}/i-[0-9a-f]{8}$`));
       assert.equal(metadata.labels["topology.kubernetes.io/region"], "south");
-      assert.ok(status.conditions.some(({ type, reason }: any) => type === "NetworkUnavailable" && reason === "RouteCreated"));
+      assert.ok(
+        status.conditions.some(
+          ({ type, reason }: any) => type === "NetworkUnavailable" && reason === "RouteCreated",
+        ),
+      );
     }
     assert.equal((await cloud("routes")).length, 3);
   });
 
   test("a load balancer keeps serving when an instance is stopped, and that node is tainted", async () => {
     const command = ["sh", "-c", "echo hello > /www/index.html; httpd -f -p 8080 -h /www"];
-    await cluster.kubectl("create", "deployment", "web", "--image=busybox:1", "--replicas=2", "--", ...command);
-    await cluster.kubectl("expose", "deployment", "web", "--port=80", "--target-port=8080", "--type=LoadBalancer");
+    await cluster.kubectl(
+      "create",
+      "deployment",
+      "web",
+      "--image=busybox:1",
+      "--replicas=2",
+      "--",
+      ...command,
+    );
+    await cluster.kubectl(
+      "expose",
+      "deployment",
+      "web",
+      "--port=80",
+      "--target-port=8080",
+      "--type=LoadBalancer",
+    );
     const ip = await eventually(
       "an address",
-      async () => (await cluster.json("get", "service", "web")).status.loadBalancer.ingress?.[0]?.ip,
+      async () =>
+        (await cluster.json("get", "service", "web")).status.loadBalancer.ingress?.[0]?.ip,
     );
-    const responds = async () => (await (await fetch(`http://${ip}/`, { signal: AbortSignal.timeout(3_000) })).text()) === "hello\n";
+    const responds = async () =>
+      (await (await fetch(`http://${ip}/`, { signal: AbortSignal.timeout(3_000) })).text()) ===
+      "hello\n";
     await eventually("a response", async () => (await responds().catch(() => false)) || undefined);
     await cluster.flotilla(["cloud", "stop", "worker1"]);
     const shutdown = "node.cloudprovider.kubernetes.io/shutdown";
-    await eventually("the taint", async () => (await taints("worker1")).includes(shutdown) || undefined);
+    await eventually(
+      "the taint",
+      async () => (await taints("worker1")).includes(shutdown) || undefined,
+    );
     await eventually("a response", async () => (await responds().catch(() => false)) || undefined);
     await cluster.flotilla(["cloud", "start", "worker1"]);
-    await eventually("no taint", async () => !(await taints("worker1")).includes(shutdown) || undefined);
+    await eventually(
+      "no taint",
+      async () => !(await taints("worker1")).includes(shutdown) || undefined,
+    );
   });
 
   test("a volume follows its pod to another node, with its data", async () => {
@@ -110,31 +154,47 @@ describe("a cluster with the simulated cloud provider", { concurrency: 1, skip: 
     await cluster.kubectl("delete", "pod", first.metadata.name);
     const second = await eventually("the next pod runs", pod);
     assert.notEqual(second.spec.nodeName, first.spec.nodeName);
-    assert.equal((await cluster.kubectl("exec", second.metadata.name, "--", "cat", "/data/log")).split("\n").length, 3);
+    assert.equal(
+      (await cluster.kubectl("exec", second.metadata.name, "--", "cat", "/data/log")).split("\n")
+        .length,
+      3,
+    );
     const [volume] = await cloud("volumes");
     const owner = (await cloud("instances")).find(({ id }) => id === volume.instance);
     assert.equal(owner.name, second.spec.nodeName);
     await cluster.kubectl("uncordon", first.spec.nodeName);
     await cluster.kubectl("delete", "deployment/writer", "pvc/data");
-    await eventually("the volume is gone", async () => (await cloud("volumes")).length === 0 || undefined);
+    await eventually(
+      "the volume is gone",
+      async () => (await cloud("volumes")).length === 0 || undefined,
+    );
   });
 
   test("the autoscaler adds a node for unschedulable pods", async () => {
     const applied = await apply(needsNewNode("big"));
     assert.equal(applied.code, 0, applied.stderr);
-    await eventually("the pod runs", async () => (await cluster.json("get", "deployment", "big")).status.readyReplicas);
+    await eventually(
+      "the pod runs",
+      async () => (await cluster.json("get", "deployment", "big")).status.readyReplicas,
+    );
     const [pool] = await cloud("node-groups");
     assert.equal(pool.target, 1);
     const [added] = (await cloud("instances")).filter(({ group }) => group === "pool");
     assert.equal((await node(added.name)).status.capacity.cpu, "1");
     await cluster.kubectl("delete", "deployment", "big");
-    await eventually("the node leaves", async () => (await node(added.name)) === undefined || undefined);
+    await eventually(
+      "the node leaves",
+      async () => (await node(added.name)) === undefined || undefined,
+    );
     assert.equal((await cloud("node-groups"))[0].target, 0);
   });
 
   test("a node is deleted with its instance", async () => {
     await cluster.flotilla(["cloud", "delete", "worker2"]);
-    await eventually("the node is gone", async () => (await node("worker2")) === undefined || undefined);
+    await eventually(
+      "the node is gone",
+      async () => (await node("worker2")) === undefined || undefined,
+    );
   });
 
   upstreamSuite(cluster);

@@ -1,5 +1,6 @@
-// Tests a cluster with containerd. By default this is one short test, because a third cluster with all suites would take too long for
-// every run of `npm test`. CONTAINERD_SUITES=all runs the suites that clusters with Docker pass, too.
+// Tests a cluster with containerd. By default this is one short test, because a third cluster with
+// all suites would take too long for every run of `npm test`. CONTAINERD_SUITES=all runs the suites
+// that clusters with Docker pass, too.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -20,8 +21,13 @@ import { registrySuite } from "./suites/registry.ts";
 import { storageSuite } from "./suites/storage.ts";
 import { workloadsSuite } from "./suites/workloads.ts";
 
-const missing = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"].filter((name) => spawnSync("which", [name]).status !== 0);
-const skip = missing.length > 0 ? `this host has no ${missing.join(", ")}` : process.getuid?.() !== 0 && "not root";
+const missing = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"].filter(
+  (name) => spawnSync("which", [name]).status !== 0,
+);
+const skip =
+  missing.length > 0
+    ? `this host has no ${missing.join(", ")}`
+    : process.getuid?.() !== 0 && "not root";
 const all = process.env["CONTAINERD_SUITES"] === "all";
 
 describe("a cluster with containerd", { concurrency: 1, skip }, () => {
@@ -40,13 +46,25 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
       "--workers",
       all ? "2" : "1",
     ]);
-    assert.equal((await cluster.flotilla(["image", "load", archive])).trim(), `Loaded image: ${BUSYBOX}`);
+    assert.equal(
+      (await cluster.flotilla(["image", "load", archive])).trim(),
+      `Loaded image: ${BUSYBOX}`,
+    );
     rmSync(archive);
   });
   after(() => cluster.destroy());
 
   test("a pod runs a loaded image, and survives a kill of containerd", async () => {
-    await cluster.kubectl("run", "web", `--image=${BUSYBOX}`, "--command", "--", "sh", "-c", "echo up; sleep 3600");
+    await cluster.kubectl(
+      "run",
+      "web",
+      `--image=${BUSYBOX}`,
+      "--command",
+      "--",
+      "sh",
+      "-c",
+      "echo up; sleep 3600",
+    );
     await cluster.kubectl("wait", "--for=condition=Ready", "pod/web", "--timeout=5m");
     const before = (await cluster.json("get", "pod", "web")).status;
     assert.match(before.containerStatuses[0].containerID, /^containerd:\/\//);
@@ -78,7 +96,9 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
   }
 
   test("down leaves no shim, mount, cgroup or CNI result behind", async () => {
-    const cgroups = existsSync("/sys/fs/cgroup/cgroup.controllers") ? "/sys/fs/cgroup" : "/sys/fs/cgroup/cpu";
+    const cgroups = existsSync("/sys/fs/cgroup/cgroup.controllers")
+      ? "/sys/fs/cgroup"
+      : "/sys/fs/cgroup/cpu";
     const ours = () => pidsOf((command) => command.includes(cluster.home));
     const pids = ours();
     assert.ok(pids.length > 0);
@@ -86,15 +106,23 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
     // flotillad exits shortly after it responds.
     await eventually("every process has exited", () => !pids.some(isAlive));
     assert.doesNotMatch(readFileSync("/proc/mounts", "utf8"), new RegExp(cluster.home));
-    const groups = readdirSync(cgroups).filter((name) => name.startsWith(`flotilla-${cluster.name}-`));
+    const groups = readdirSync(cgroups).filter((name) =>
+      name.startsWith(`flotilla-${cluster.name}-`),
+    );
     assert.deepEqual(groups, []);
     const results = "/var/lib/cni/results";
-    const left = (existsSync(results) ? readdirSync(results) : []).filter((name) => /^flotilla-/.test(name));
-    for (const name of left) assert.ok(!readFileSync(join(results, name), "utf8").includes(cluster.home), name);
+    const left = (existsSync(results) ? readdirSync(results) : []).filter((name) =>
+      /^flotilla-/.test(name),
+    );
+    for (const name of left)
+      assert.ok(!readFileSync(join(results, name), "utf8").includes(cluster.home), name);
   });
 });
 
-/** Returns the processes whose command line matches. containerd's shims have its socket path in theirs. */
+/**
+ * Returns the processes whose command line matches. containerd's shims have its socket path in
+ * theirs.
+ */
 function pidsOf(predicate: (command: string) => boolean): number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)

@@ -1,4 +1,5 @@
-// Tests one cluster on Docker from `flotilla up` to `flotilla down`, with everything that a typical user does.
+// Tests one cluster on Docker from `flotilla up` to `flotilla down`, with everything that a typical
+// user does.
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { after, before, describe, test } from "node:test";
@@ -29,14 +30,15 @@ const cluster = new TestCluster("e2e-docker");
 const coins = cluster.within("coins");
 
 /**
- * Upstream's default lease timings. With those of `failover: fast`, a leader exits if it can't renew for three seconds, which can happen
- * repeatedly on an overloaded host.
+ * Upstream's default lease timings. With those of `failover: fast`, a leader exits if it can't
+ * renew for three seconds, which can happen repeatedly on an overloaded host.
  */
 const LEASES = "{leader-elect-lease-duration: 15s, leader-elect-renew-deadline: 10s}";
 
 /**
- * Killed control plane components restart after a second, instead of backing off for up to five minutes. Pods tolerate a NotReady node for
- * upstream's five minutes, because on an overloaded host a kubelet misses the short deadline of `failover: fast`.
+ * Killed control plane components restart after a second, instead of backing off for up to five
+ * minutes. Pods tolerate a NotReady node for upstream's five minutes, because on an overloaded host
+ * a kubelet misses the short deadline of `failover: fast`.
  */
 const CONFIG = `
 kind: Cluster
@@ -55,7 +57,10 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
     await buildBusybox();
     // Labs and the dashboard's terminals use the kubectl that `up` found.
     const env = { PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
-    await cluster.flotilla(["up", `--registry=${await freePort()}`, "--config", "-"], { stdin: CONFIG, env });
+    await cluster.flotilla(["up", `--registry=${await freePort()}`, "--config", "-"], {
+      stdin: CONFIG,
+      env,
+    });
     cluster.prioritize();
   });
   after(() => cluster.destroy());
@@ -71,7 +76,8 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
       });
       dockercoinsSuite(coins);
     });
-    // A lab changes the namespace in the cluster's main kubeconfig, so no other test may use it concurrently.
+    // A lab changes the namespace in the cluster's main kubeconfig, so no other test may use it
+    // concurrently.
     describe("labs", { concurrency: 1 }, () => {
       labSolutions(cluster, ["03", "30"]);
       labsSuite(cluster);
@@ -95,7 +101,12 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
     const pids = (await cluster.status()).components.map((c) => c.pid);
     await cluster.keepLogs();
     await cluster.flotilla(["down"]);
-    const containers = await ok("docker", ["ps", "-aq", "--filter", `label=flotilla.cluster=${cluster.name}`]);
+    const containers = await ok("docker", [
+      "ps",
+      "-aq",
+      "--filter",
+      `label=flotilla.cluster=${cluster.name}`,
+    ]);
     assert.equal(containers.trim(), "");
     assert.deepEqual(pids.filter(isAlive), [], "processes are still there");
     assert.doesNotMatch(await ok("ip", ["netns", "list"]), new RegExp(cluster.name));

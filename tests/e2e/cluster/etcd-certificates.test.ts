@@ -7,7 +7,11 @@ import { connect } from "node:tls";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process/system-random.ts";
 import { until } from "@flotilla/testing";
-import { EtcdClient, waitForEachMember, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
+import {
+  EtcdClient,
+  waitForEachMember,
+  waitForLeader,
+} from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster } from "../../../services/etcd/src/testing/processes.ts";
 
 const env = () => ({ nowMs: Date.now(), random: systemRandom });
@@ -19,7 +23,11 @@ test("members reload rotated server and peer certificates without a restart", as
   const old = createCa("old-ca", env());
   const next = createCa("new-ca", env());
   const certificate = (ca: KeyPair) =>
-    issue(ca, { subject: { commonName: "etcd" }, altNames: ["127.0.0.1"], usages: ["server", "client"] }, env());
+    issue(
+      ca,
+      { subject: { commonName: "etcd" }, altNames: ["127.0.0.1"], usages: ["server", "client"] },
+      env(),
+    );
   const install = (pair: KeyPair) => {
     writeFileSync(at("tls.key"), pair.key);
     writeFileSync(at("tls.crt"), pair.cert);
@@ -42,21 +50,36 @@ test("members reload rotated server and peer certificates without a restart", as
     await before[0]!.put("a", "1");
     assert.equal(await issuerOf(cluster.members[0]!.clientUrl, certificate(old)), "old-ca");
     await assert.rejects(after[0]!.put("a", "2"), "the new CA is not trusted yet");
-    const logs = () => cluster.members.map(({ name }) => readFileSync(join(cluster.dir, `${name}.log`), "utf8")).join("");
-    await until(() => assert.match(logs(), /failed to verify the client's certificate: SELF_SIGNED_CERT_IN_CHAIN.*rejected connection/));
+    const logs = () =>
+      cluster.members
+        .map(({ name }) => readFileSync(join(cluster.dir, `${name}.log`), "utf8"))
+        .join("");
+    await until(() =>
+      assert.match(
+        logs(),
+        /failed to verify the client's certificate: SELF_SIGNED_CERT_IN_CHAIN.*rejected connection/,
+      ),
+    );
 
     // Rotate like an operator: first trust both CAs, then replace the certificates.
     writeFileSync(at("ca.crt"), old.cert + next.cert);
     await after[0]!.put("a", "3");
     install(certificate(next));
     for (const m of cluster.members) {
-      for (const url of [m.clientUrl, m.peerUrl]) assert.equal(await issuerOf(url, certificate(old)), "new-ca", url);
+      for (const url of [m.clientUrl, m.peerUrl])
+        assert.equal(await issuerOf(url, certificate(old)), "new-ca", url);
     }
     writeFileSync(at("ca.crt"), next.cert);
     // Existing connections continue, but new ones need a certificate from the new CA.
     await before[0]!.put("a", "4");
-    await assert.rejects(new EtcdClient(cluster.members[0]!.clientUrl, { ...certificate(old), ca: next.cert }).put("a", "5"));
-    // Restarting the leader creates new connections between the members, in which both sides must use the new certificates.
+    await assert.rejects(
+      new EtcdClient(cluster.members[0]!.clientUrl, { ...certificate(old), ca: next.cert }).put(
+        "a",
+        "5",
+      ),
+    );
+    // Restarting the leader creates new connections between the members, in which both sides must
+    // use the new certificates.
     const leader = await waitForLeader(after);
     await cluster.kill(cluster.members[leader]!);
     cluster.run(cluster.members[leader]!);
@@ -77,10 +100,13 @@ test("members reload rotated server and peer certificates without a restart", as
 function issuerOf(url: string, clientPair: KeyPair): Promise<string> {
   const { hostname: host, port } = new URL(url);
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port: Number(port), ...clientPair, rejectUnauthorized: false, ALPNProtocols: ["h2"] }, () => {
-      resolve(String(socket.getPeerCertificate().issuer.CN));
-      socket.destroy();
-    });
+    const socket = connect(
+      { host, port: Number(port), ...clientPair, rejectUnauthorized: false, ALPNProtocols: ["h2"] },
+      () => {
+        resolve(String(socket.getPeerCertificate().issuer.CN));
+        socket.destroy();
+      },
+    );
     socket.on("error", reject);
   });
 }

@@ -28,7 +28,8 @@ import { storageSuite } from "./suites/storage.ts";
 const IMAGE = "busybox:1";
 
 describe("small clusters with the process runtime", { concurrency: USERS.length }, () => {
-  for (const { who, uid, skip } of USERS) describe(`by ${who}`, { concurrency: 1, skip }, () => suite(uid));
+  for (const { who, uid, skip } of USERS)
+    describe(`by ${who}`, { concurrency: 1, skip }, () => suite(uid));
 });
 
 function suite(uid: number | undefined): void {
@@ -45,9 +46,19 @@ function suite(uid: number | undefined): void {
     const size = ["--control-planes", "1", "--workers", "2"];
     // The root cluster uses kube-proxy's userspace mode, and the rootless one nftables.
     const proxyMode = uid === undefined ? "userspace" : "nftables";
-    // Cap the restart backoff of control plane components at one second, instead of 10 seconds and more.
-    const options = [...size, "--kube-proxy-flag", `proxy-mode=${proxyMode}`, "--kubelet-flag", "max-container-restart-period=1s"];
-    await cluster.flotilla(["up", `--registry=${await freePort()}`, "--runtime", "process", ...options, "--config", "-"], { stdin });
+    // Cap the restart backoff of control plane components at one second, instead of 10 seconds and
+    // more.
+    const options = [
+      ...size,
+      "--kube-proxy-flag",
+      `proxy-mode=${proxyMode}`,
+      "--kubelet-flag",
+      "max-container-restart-period=1s",
+    ];
+    await cluster.flotilla(
+      ["up", `--registry=${await freePort()}`, "--runtime", "process", ...options, "--config", "-"],
+      { stdin },
+    );
     await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs]);
   });
   after(async () => {
@@ -56,7 +67,9 @@ function suite(uid: number | undefined): void {
   });
 
   test("three nodes are Ready, and their runtime is process://", async () => {
-    const rows = (await cluster.kubectl("get", "nodes", "-o", "wide", "--no-headers")).trim().split("\n");
+    const rows = (await cluster.kubectl("get", "nodes", "-o", "wide", "--no-headers"))
+      .trim()
+      .split("\n");
     assert.equal(rows.length, 3);
     for (const row of rows) assert.match(row, /\sReady\s.*process:\/\//);
   });
@@ -64,7 +77,8 @@ function suite(uid: number | undefined): void {
   let networkLeftovers: () => Promise<string[]>;
   // These tests mostly wait, so they run concurrently.
   describe("pods, their network and their faults", { concurrency: GROUP_CONCURRENCY }, () => {
-    const group = (namespace: string, ...suites: Suite[]) => inNamespace(cluster, namespace, IMAGE, ...suites);
+    const group = (namespace: string, ...suites: Suite[]) =>
+      inNamespace(cluster, namespace, IMAGE, ...suites);
     // This one leaves a pod in the namespace "default" until the end.
     describe("processes", { concurrency: 1 }, () => processesSuite(cluster, IMAGE));
     group("reach", (scoped, image) => {
@@ -72,7 +86,8 @@ function suite(uid: number | undefined): void {
     });
     group("source-address", sourceAddressSuite);
     group("network", networkSuite);
-    // A pull must leave more space free than the root cluster's small disk has. The Compose smoke test pulls as root.
+    // A pull must leave more space free than the root cluster's small disk has. The Compose smoke
+    // test pulls as root.
     if (uid !== undefined) group("registry", registrySuite);
     group("faults", faultsSuite);
     group("storage", storageSuite, ...(uid === undefined ? [dualStackSuite, ingressSuite] : []));
@@ -85,7 +100,8 @@ function suite(uid: number | undefined): void {
   // This removes a worker, so it comes late.
   if (uid === undefined) changesSuite(cluster);
 
-  // Only root can create a small disk. This comes last, because a node with disk pressure accepts no new pods for a while.
+  // Only root can create a small disk. This comes last, because a node with disk pressure accepts
+  // no new pods for a while.
   if (uid === undefined) fullDiskSuite(cluster);
 
   test("down leaves nothing behind, with pods still running", async () => {
@@ -93,7 +109,11 @@ function suite(uid: number | undefined): void {
     await cluster.keepLogs();
     await cluster.flotilla(["down"]);
     assert.deepEqual(pids.filter(isAlive), [], "processes are still there");
-    assert.equal(existsSync(join(cluster.home, "state", cluster.name)), false, "the state directory is still there");
+    assert.equal(
+      existsSync(join(cluster.home, "state", cluster.name)),
+      false,
+      "the state directory is still there",
+    );
     assert.deepEqual(await networkLeftovers(), [], "network state is left on the host");
   });
 }

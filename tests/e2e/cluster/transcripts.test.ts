@@ -1,7 +1,8 @@
-// Replays the recorded sessions with the real kubectl, in all versions that kubectlVersions() returns. Each session has its own namespace
-// in a cluster with the process runtime. Sessions run concurrently, but the versions of one session run sequentially, because some of its
-// objects are cluster-scoped. KUBECTLS=builtin uses our kubectl (learn/kubectl), whose output must match the newest real one. UPDATE_TESTDATA=1
-// overwrites the recorded output; review the diff afterwards.
+// Replays the recorded sessions with the real kubectl, in all versions that kubectlVersions()
+// returns. Each session has its own namespace in a cluster with the process runtime. Sessions run
+// concurrently, but the versions of one session run sequentially, because some of its objects are
+// cluster-scoped. KUBECTLS=builtin uses our kubectl (learn/kubectl), whose output must match the
+// newest real one. UPDATE_TESTDATA=1 overwrites the recorded output; review the diff afterwards.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,10 +18,15 @@ import { normalize, readTranscript, type Step, writeTranscript } from "../../sup
 const SESSIONS = join(import.meta.dirname, "sessions");
 const UPDATE = process.env["UPDATE_TESTDATA"] === "1";
 
-/** How many sessions run concurrently. They mostly wait for kubectl, which uses one CPU at a time. */
+/**
+ * How many sessions run concurrently. They mostly wait for kubectl, which uses one CPU at a time.
+ */
 const CONCURRENCY = 4;
 
-/** These sessions read or change cluster-scoped state (API discovery and nodes), so they run after the others. */
+/**
+ * These sessions read or change cluster-scoped state (API discovery and nodes), so they run after
+ * the others.
+ */
 const SERIAL_SESSIONS = ["6-explain", "7-nodes"];
 
 /** Sorts by the number at the beginning, so that "2-apply.txt" comes before "10-access.txt". */
@@ -35,9 +41,19 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
   const cluster = new TestCluster("e2e-sessions");
   const rootfs = busyboxRootfs();
   before(async () => {
-    // With --failover fast, nodes would briefly be NotReady on an overloaded host, which would change the output.
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "1"]);
-    for (const image of ["busybox:1", "busybox:2"]) await cluster.flotilla(["image", "add", image, "--path", rootfs]);
+    // With --failover fast, nodes would briefly be NotReady on an overloaded host, which would
+    // change the output.
+    await cluster.flotilla([
+      "up",
+      "--runtime",
+      "process",
+      "--control-planes",
+      "1",
+      "--workers",
+      "1",
+    ]);
+    for (const image of ["busybox:1", "busybox:2"])
+      await cluster.flotilla(["image", "add", image, "--path", rootfs]);
   });
   after(async () => {
     await cluster.destroy();
@@ -47,11 +63,14 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
 
   const add = (name: string) => {
     describe(name, { concurrency: 1 }, () => {
-      for (const version of kubectlVersions()) test(`${name}, kubectl ${version}`, () => check(cluster, name, version));
+      for (const version of kubectlVersions())
+        test(`${name}, kubectl ${version}`, () => check(cluster, name, version));
     });
   };
   const names = files.map(nameOf);
-  describe("concurrent sessions", { concurrency: CONCURRENCY }, () => names.filter((name) => !SERIAL_SESSIONS.includes(name)).forEach(add));
+  describe("concurrent sessions", { concurrency: CONCURRENCY }, () =>
+    names.filter((name) => !SERIAL_SESSIONS.includes(name)).forEach(add),
+  );
   SERIAL_SESSIONS.forEach(add);
 });
 
@@ -72,12 +91,24 @@ async function check(cluster: TestCluster, name: string, version: string): Promi
   }
 }
 
-/** Replays a session in its own namespace and directory. Returns the output of each step, with the namespace renamed to "demo". */
-async function replaySession(cluster: TestCluster, version: string, steps: readonly Step[]): Promise<string[]> {
+/**
+ * Replays a session in its own namespace and directory. Returns the output of each step, with the
+ * namespace renamed to "demo".
+ */
+async function replaySession(
+  cluster: TestCluster,
+  version: string,
+  steps: readonly Step[],
+): Promise<string[]> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
   // kubectl edit writes changes that could not be saved to a temporary file.
   const binDir = version === "builtin" ? builtinKubectl(dir) : dirname(kubectl(version));
-  const env = { ...cluster.environment, ...FAST_STARTUP_ENV, PATH: `${binDir}:${process.env["PATH"]}`, TMPDIR: dir };
+  const env = {
+    ...cluster.environment,
+    ...FAST_STARTUP_ENV,
+    PATH: `${binDir}:${process.env["PATH"]}`,
+    TMPDIR: dir,
+  };
   try {
     await cluster.createNamespace();
     const outputs: string[] = [];
@@ -89,7 +120,13 @@ async function replaySession(cluster: TestCluster, version: string, steps: reado
       outputs.push(normalize(code === 0 ? printed : `${printed.trimEnd()}\n(exit ${code})`));
     }
     // The pods are deleted at once, to save their grace period.
-    await cluster.fastKubectl("delete", "deployments,replicasets,pods", "--all", "--force", "--grace-period=0");
+    await cluster.fastKubectl(
+      "delete",
+      "deployments,replicasets,pods",
+      "--all",
+      "--force",
+      "--grace-period=0",
+    );
     await cluster.fastKubectl("delete", "namespace", cluster.namespace, "--timeout=5m");
     return outputs;
   } finally {

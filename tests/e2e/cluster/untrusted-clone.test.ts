@@ -1,4 +1,5 @@
-// The author of a snapshot can make its pods administrators of the clone. So these tests attack the host as an administrator.
+// The author of a snapshot can make its pods administrators of the clone. So these tests attack the
+// host as an administrator.
 
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
@@ -30,40 +31,77 @@ const withContainer = (spec: PodSpec, fields: Partial<Container>): PodSpec => ({
   containers: spec.containers.map((container) => ({ ...container, ...fields })),
 });
 
-const readTemplate = async (addon: string): Promise<PodSpec> => (await clone.json("get", "-n", "kube-system", addon)).spec.template.spec;
+const readTemplate = async (addon: string): Promise<PodSpec> =>
+  (await clone.json("get", "-n", "kube-system", addon)).spec.template.spec;
 
 function createPod(cluster: TestCluster, name: string, spec: PodSpec): Promise<string> {
   const metadata = { name, namespace: "kube-system" };
-  const fields = { ...withContainer(spec, { resources: {} }), nodeName: "cp1", terminationGracePeriodSeconds: 0 };
+  const fields = {
+    ...withContainer(spec, { resources: {} }),
+    nodeName: "cp1",
+    terminationGracePeriodSeconds: 0,
+  };
   return cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata, spec: fields }));
 }
 
 async function waitForEvent(object: string, text: string): Promise<void> {
   await eventually(`${object} has an event`, async () => {
-    const events = await clone.fastKubectl("get", "events", "-n", "kube-system", `--field-selector=involvedObject.name=${object}`);
+    const events = await clone.fastKubectl(
+      "get",
+      "events",
+      "-n",
+      "kube-system",
+      `--field-selector=involvedObject.name=${object}`,
+    );
     assert.ok(events.includes(text), `no "${text}" in ${events}`);
     return true;
   });
 }
 
-async function assertDenied(attacks: Record<string, [spec: PodSpec, reason: string]>): Promise<void> {
+async function assertDenied(
+  attacks: Record<string, [spec: PodSpec, reason: string]>,
+): Promise<void> {
   for (const [name, [spec]] of Object.entries(attacks)) await createPod(clone, name, spec);
-  for (const [name, [, reason]] of Object.entries(attacks)) await waitForEvent(name, `denies access to its host: ${reason}`);
+  for (const [name, [, reason]] of Object.entries(attacks))
+    await waitForEvent(name, `denies access to its host: ${reason}`);
 
   assert.deepEqual(readdirSync(outside), ["canary"]);
-  await clone.fastKubectl("delete", "pods", "--wait=false", "-n", "kube-system", ...Object.keys(attacks));
+  await clone.fastKubectl(
+    "delete",
+    "pods",
+    "--wait=false",
+    "-n",
+    "kube-system",
+    ...Object.keys(attacks),
+  );
 }
 
 /** Resolves to a pod that uses a new PersistentVolume. */
 async function createVolume(name: string, source: object, annotations = {}): Promise<PodSpec> {
   const common = { accessModes: ["ReadWriteOnce"], storageClassName: "" };
-  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/os", operator: "Exists" }] }] } };
+  const nodeAffinity = {
+    required: {
+      nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/os", operator: "Exists" }] }],
+    },
+  };
   const volume = { ...common, ...source, nodeAffinity, capacity: { storage: "16Mi" } };
   const claim = { ...common, volumeName: name, resources: { requests: volume.capacity } };
 
-  await clone.apply(JSON.stringify({ apiVersion: "v1", kind: "PersistentVolume", metadata: { name, annotations }, spec: volume }));
   await clone.apply(
-    JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name, namespace: "kube-system" }, spec: claim }),
+    JSON.stringify({
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: { name, annotations },
+      spec: volume,
+    }),
+  );
+  await clone.apply(
+    JSON.stringify({
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { name, namespace: "kube-system" },
+      spec: claim,
+    }),
   );
   return withVolume({ persistentVolumeClaim: { claimName: name } });
 }
@@ -71,16 +109,30 @@ async function createVolume(name: string, source: object, annotations = {}): Pro
 async function exportOriginal(file: string): Promise<void> {
   const rootfs = busyboxRootfs(original.home);
   chmodSync(rootfs, 0o755);
-  const stdin = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nruntime: process\nnodes: [{role: control-plane, taints: []}]";
+  const stdin =
+    "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nruntime: process\nnodes: [{role: control-plane, taints: []}]";
   await original.flotilla(["up", "--config", "-"], { stdin });
   await original.flotilla(["image", "add", IMAGE, "--path", rootfs]);
   await original.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
 
   await createClaim(original, "db", "16Mi");
-  await pinnedPod(original, { name: "db", node: "cp1", image: IMAGE, script: "sleep 9999", claim: "db" });
+  await pinnedPod(original, {
+    name: "db",
+    node: "cp1",
+    image: IMAGE,
+    script: "sleep 9999",
+    claim: "db",
+  });
   await shell(original, "db", `echo saved >/data/marker; busybox ln -s ${outside} /data/link`);
   await createPod(original, "saved", withVolume({ hostPath: { path: outside } }));
-  await original.fastKubectl("wait", "-n", "kube-system", "--for=condition=Ready", "pod/saved", "--timeout=5m");
+  await original.fastKubectl(
+    "wait",
+    "-n",
+    "kube-system",
+    "--for=condition=Ready",
+    "pod/saved",
+    "--timeout=5m",
+  );
 
   await original.flotilla(["snapshot", "save", "base"]);
   await original.flotilla(["snapshot", "export", "base", file]);
@@ -107,16 +159,29 @@ describe("a clone without --allow-host-access", () => {
   test("runs its addons and ordinary pods, and names the pod that needs the host", async () => {
     assert.match(output, /won't start.* -n kube-system saved/);
     assert.equal(await shell(clone, "db", "cat /data/marker"), "saved");
-    assert.match(await shell(clone, "db", "nslookup kubernetes.default.svc.cluster.local"), /Name:/);
+    assert.match(
+      await shell(clone, "db", "nslookup kubernetes.default.svc.cluster.local"),
+      /Name:/,
+    );
 
     await createPod(clone, "ingress", await readTemplate("deployment/ingress"));
-    await clone.fastKubectl("wait", "-n", "kube-system", "--for=condition=Ready", "pod/ingress", "--timeout=5m");
+    await clone.fastKubectl(
+      "wait",
+      "-n",
+      "kube-system",
+      "--for=condition=Ready",
+      "pod/ingress",
+      "--timeout=5m",
+    );
   });
 
   test("refuses privileges", () =>
     assertDenied({
       privileged: [plainPod({ securityContext: { privileged: true } }), "a privileged container"],
-      capable: [plainPod({ securityContext: { capabilities: { add: ["ALL"] } } }), "the capability"],
+      capable: [
+        plainPod({ securityContext: { capabilities: { add: ["ALL"] } } }),
+        "the capability",
+      ],
       pid: [{ ...plainPod(), hostPID: true }, "hostPID"],
       ipc: [{ ...plainPod(), hostIPC: true }, "hostIPC"],
     }));
@@ -124,10 +189,26 @@ describe("a clone without --allow-host-access", () => {
   test("refuses volumes of the host, and creates nothing there", async () => {
     const claim = join(volumesDir, readdirSync(volumesDir).join());
     await assertDenied({
-      inline: [withVolume({ hostPath: { path: `${outside}/new`, type: "DirectoryOrCreate" } }), "the hostPath"],
-      symlink: [await createVolume("symlink", { hostPath: { path: `${claim}/link` } }), "the hostPath"],
-      local: [await createVolume("local", { local: { path: outside } }), "a volume of the type local"],
-      disk: [await createVolume("disk", { hostPath: { path: claim } }, { "flotilla.dev/fs-type": "ext4" }), "mounting a file system"],
+      inline: [
+        withVolume({ hostPath: { path: `${outside}/new`, type: "DirectoryOrCreate" } }),
+        "the hostPath",
+      ],
+      symlink: [
+        await createVolume("symlink", { hostPath: { path: `${claim}/link` } }),
+        "the hostPath",
+      ],
+      local: [
+        await createVolume("local", { local: { path: outside } }),
+        "a volume of the type local",
+      ],
+      disk: [
+        await createVolume(
+          "disk",
+          { hostPath: { path: claim } },
+          { "flotilla.dev/fs-type": "ext4" },
+        ),
+        "mounting a file system",
+      ],
     });
   });
 
@@ -135,14 +216,25 @@ describe("a clone without --allow-host-access", () => {
     const dns = await readTemplate("deployment/kube-dns");
     const image = dns.containers[0]?.image ?? "";
     await assertDenied({
-      command: [plainPod({ image, command: ["rm", "-rf", "--", `${outside}/canary`] }), "changing the command"],
+      command: [
+        plainPod({ image, command: ["rm", "-rf", "--", `${outside}/canary`] }),
+        "changing the command",
+      ],
       flags: [withContainer(dns, { args: ["--help"] }), "changing the command"],
       variable: [
-        withContainer(dns, { env: ["NODE_NAME", "NODE_OPTIONS"].map((name) => ({ name, value: "cp1" })) }),
+        withContainer(dns, {
+          env: ["NODE_NAME", "NODE_OPTIONS"].map((name) => ({ name, value: "cp1" })),
+        }),
         "the variable NODE_OPTIONS",
       ],
-      preload: [withContainer(dns, { terminationMessagePath: "/etc/ld.so.preload" }), "a mount at /etc/ld.so.preload"],
-      token: [withVolume({ emptyDir: {} }, "/var/run/secrets/kubernetes.io/serviceaccount", dns), "a mount at /var/run"],
+      preload: [
+        withContainer(dns, { terminationMessagePath: "/etc/ld.so.preload" }),
+        "a mount at /etc/ld.so.preload",
+      ],
+      token: [
+        withVolume({ emptyDir: {} }, "/var/run/secrets/kubernetes.io/serviceaccount", dns),
+        "a mount at /var/run",
+      ],
       shared: [{ ...dns, shareProcessNamespace: true }, "sharing the processes"],
       etcd: [plainPod({ image: image.replace("kube-dns", "etcd") }), "the image flotilla/etcd"],
       mounted: [withVolume({ image: { reference: image } }), "an image volume"],
@@ -151,23 +243,56 @@ describe("a clone without --allow-host-access", () => {
 
   test("lets nothing into the components", async () => {
     for (const target of ["etcd-cp1", "daemonset/kube-proxy"]) {
-      const { stderr } = await clone.tryKubectl(["exec", "-n", "kube-system", target, "--", "true"]);
+      const { stderr } = await clone.tryKubectl([
+        "exec",
+        "-n",
+        "kube-system",
+        target,
+        "--",
+        "true",
+      ]);
       assert.match(stderr, /denies access to its host: entering/);
     }
 
-    await clone.kubectl("debug", "-n", "kube-system", "ingress", "--target=ingress", "--profile=baseline", `--image=${IMAGE}`, "--", "sh");
+    await clone.kubectl(
+      "debug",
+      "-n",
+      "kube-system",
+      "ingress",
+      "--target=ingress",
+      "--profile=baseline",
+      `--image=${IMAGE}`,
+      "--",
+      "sh",
+    );
     await waitForEvent("ingress", "denies access to its host: entering");
 
     const data = { Corefile: `.:53 {\n  hosts ${outside}/canary\n}\n` };
-    await clone.fastKubectl("patch", "-n", "kube-system", "configmap/coredns", "-p", JSON.stringify({ data }));
+    await clone.fastKubectl(
+      "patch",
+      "-n",
+      "kube-system",
+      "configmap/coredns",
+      "-p",
+      JSON.stringify({ data }),
+    );
     await waitForEvent("coredns", "is not in the ConfigMap");
 
-    assert.match((await clone.tryFlotilla(["chaos", "install"])).stderr, /denies access to its host/);
+    assert.match(
+      (await clone.tryFlotilla(["chaos", "install"])).stderr,
+      /denies access to its host/,
+    );
   });
 
   test("provisions and deletes volumes", async () => {
     await createClaim(clone, "new", "16Mi");
-    await pinnedPod(clone, { name: "new", node: "cp1", image: IMAGE, script: "sleep 9999", claim: "new" });
+    await pinnedPod(clone, {
+      name: "new",
+      node: "cp1",
+      image: IMAGE,
+      script: "sleep 9999",
+      claim: "new",
+    });
     assert.equal(readdirSync(volumesDir).length, 2);
 
     await clone.fastKubectl("delete", "pod/new", "pvc/new");

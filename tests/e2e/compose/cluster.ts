@@ -36,7 +36,9 @@ const env = {
 export const compose = (...args: string[]) => ok("docker-compose", args, { env });
 /** Runs the host's kubectl, which reaches the cluster through its published port. */
 export const kubectl = (...args: string[]) =>
-  ok(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { ...env, ...clients.FAST_STARTUP_ENV } });
+  ok(clients.kubectl(), ["--request-timeout=10s", ...args], {
+    env: { ...env, ...clients.FAST_STARTUP_ENV },
+  });
 
 /** Whether exactly `count` nodes are Ready. By default, whether all are. */
 export async function areReady(count?: number): Promise<boolean> {
@@ -45,8 +47,8 @@ export async function areReady(count?: number): Promise<boolean> {
 }
 
 /**
- * Builds the image, unless FLOTILLA_IMAGE names an existing one, and starts the cluster with Testcontainers, as a user's tests would.
- * Resolves when its nodes are Ready.
+ * Builds the image, unless FLOTILLA_IMAGE names an existing one, and starts the cluster with
+ * Testcontainers, as a user's tests would. Resolves when its nodes are Ready.
  * @param variables more of those that docker-compose.yml reads
  * @param overrides more Compose files
  * @param services those to start, by default all
@@ -63,7 +65,9 @@ export async function startCluster(
   for (const [index, name] of ["API", "DASHBOARD", "SERVICES", "REGISTRY"].entries())
     Object.assign(env, { [`FLOTILLA_${name}_PORT`]: String(ports[index]) });
   if (!process.env["FLOTILLA_IMAGE"])
-    await ok("sh", ["deploy/build-image.sh"], { env: { KUBECTL: clients.kubectl(), HELM: clients.helm() } });
+    await ok("sh", ["deploy/build-image.sh"], {
+      env: { KUBECTL: clients.kubectl(), HELM: clients.helm() },
+    });
   const project = new DockerComposeEnvironment(ROOT, ["docker-compose.yml", ...overrides])
     .withProjectName(PROJECT)
     .withEnvironment(env)
@@ -72,28 +76,40 @@ export async function startCluster(
     .withWaitStrategy(`${PROJECT}_flotilla_1`, Wait.forLogMessage(IS_UP))
     .withDefaultWaitStrategy(Wait.forHealthCheck())
     .withStartupTimeout(STARTUP_TIMEOUT_MS);
-  const cluster = new StartedFlotillaContainer((await project.up(services)).getContainer(`${PROJECT}_flotilla_1`));
+  const cluster = new StartedFlotillaContainer(
+    (await project.up(services)).getContainer(`${PROJECT}_flotilla_1`),
+  );
   writeFileSync(env.KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });
   return cluster;
 }
 
-/** Recreates the container `flotilla` with changed variables. Resolves to its health once the start has succeeded or failed. */
+/**
+ * Recreates the container `flotilla` with changed variables. Resolves to its health once the start
+ * has succeeded or failed.
+ */
 export async function changeVariables(variables: Record<string, string>): Promise<string> {
   Object.assign(env, variables);
   await compose("up", "-d", "--no-deps", "flotilla");
 
   const readOutcome = async () =>
-    /\w*healthy/.exec(await ok("docker", ["inspect", "--format={{.State.Health.Status}}", `${PROJECT}_flotilla_1`]))?.[0];
+    /\w*healthy/.exec(
+      await ok("docker", ["inspect", "--format={{.State.Health.Status}}", `${PROJECT}_flotilla_1`]),
+    )?.[0];
   return eventually("the start has an outcome", readOutcome, STARTUP_TIMEOUT_MS);
 }
 
 /** Removes the cluster. Resolves to the containers and volumes that are left. */
 export async function removeCluster(): Promise<string> {
-  await keepLogs((program, args) => run("docker", ["exec", `${PROJECT}_flotilla_1`, program, ...args]));
+  await keepLogs((program, args) =>
+    run("docker", ["exec", `${PROJECT}_flotilla_1`, program, ...args]),
+  );
   await run("docker-compose", ["down", "-v", "--timeout", "20"], { env });
   rmSync(dir, { recursive: true, force: true });
   const label = `label=com.docker.compose.project=${PROJECT}`;
-  return (await ok("docker", ["ps", "-aq", "--filter", label])) + (await ok("docker", ["volume", "ls", "-q", "--filter", label]));
+  return (
+    (await ok("docker", ["ps", "-aq", "--filter", label])) +
+    (await ok("docker", ["volume", "ls", "-q", "--filter", label]))
+  );
 }
 
 /** Adapts this cluster for the dashboard tests. */
@@ -106,15 +122,24 @@ export function dashboardCluster(started: () => StartedFlotillaContainer): Dashb
 }
 
 /**
- * Copies one of the bundled experiments, with limits relaxed for a host that is busy with other tests.
+ * Copies one of the bundled experiments, with limits relaxed for a host that is busy with other
+ * tests.
  * @returns the copy's path in the container
  */
-export async function relaxedExperiment(cluster: StartedFlotillaContainer, name: string): Promise<string> {
-  const experiment = parse(readFileSync(join(ROOT, `examples/chaos/${name}.yaml`), "utf8")) as ExperimentLimits;
+export async function relaxedExperiment(
+  cluster: StartedFlotillaContainer,
+  name: string,
+): Promise<string> {
+  const experiment = parse(
+    readFileSync(join(ROOT, `examples/chaos/${name}.yaml`), "utf8"),
+  ) as ExperimentLimits;
   const { load = [{ name: "writes", api: { verb: "write" } }], expect } = experiment.spec;
   experiment.spec.load = load.map((each) => ({ ...each, timeout: "10s" }));
   const isDuration = (value: unknown) => /^\d+[sm]$/.test(String(value));
-  const relaxed = Object.entries(expect ?? {}).map(([limit, value]) => [limit, isDuration(value) ? "5m" : value]);
+  const relaxed = Object.entries(expect ?? {}).map(([limit, value]) => [
+    limit,
+    isDuration(value) ? "5m" : value,
+  ]);
   experiment.spec.expect = { ...Object.fromEntries(relaxed), recovery: "5m" };
   const target = `/tmp/${name}.yaml`;
   await cluster.copyContentToContainer([{ target, content: stringify(experiment) }]);

@@ -24,15 +24,29 @@ test("a node pulls an image through the proxy, from a mirror that has a certific
 
   const env = { nowMs: systemClock.now(), random: systemRandom };
   const ca = createCa("company", env);
-  const identity = issue(ca, { subject: { commonName: MIRROR }, altNames: [MIRROR], usages: ["server"] }, env);
+  const identity = issue(
+    ca,
+    { subject: { commonName: MIRROR }, altNames: [MIRROR], usages: ["server"] },
+    env,
+  );
   const targets = new Set<string | undefined>();
   const proxy = createServer().on("connect", (request, socket) => {
     targets.add(request.url);
     socket.write("HTTP/1.1 200 OK\r\n\r\n");
-    joinSockets(new TLSSocket(socket, { isServer: true, ...identity }), connect(Number(registry.host.split(":")[1]), "127.0.0.1"));
+    joinSockets(
+      new TLSSocket(socket, { isServer: true, ...identity }),
+      connect(Number(registry.host.split(":")[1]), "127.0.0.1"),
+    );
   });
   // All containers can reach the host at this address.
-  const host = (await ok("docker", ["network", "inspect", "bridge", "--format={{(index .IPAM.Config 0).Gateway}}"])).trim();
+  const host = (
+    await ok("docker", [
+      "network",
+      "inspect",
+      "bridge",
+      "--format={{(index .IPAM.Config 0).Gateway}}",
+    ])
+  ).trim();
   await once(proxy.listen(0, host), "listening");
   t.after(async () => {
     await removeCluster();
@@ -40,7 +54,10 @@ test("a node pulls an image through the proxy, from a mirror that has a certific
     registry.close();
   });
 
-  const files = { "ca.crt": ca.cert, "registries.yaml": `mirrors: { docker.io: { endpoint: ["https://${MIRROR}"] } }` };
+  const files = {
+    "ca.crt": ca.cert,
+    "registries.yaml": `mirrors: { docker.io: { endpoint: ["https://${MIRROR}"] } }`,
+  };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
   const volumes = Object.keys(files).map((name) => `${join(dir, name)}:/etc/flotilla/${name}:ro`);
   const override = join(dir, "override.yml");
@@ -49,6 +66,12 @@ test("a node pulls an image through the proxy, from a mirror that has a certific
   await startCluster({ HTTPS_PROXY, FLOTILLA_WORKERS: "1" }, [override]);
 
   await kubectl("run", "sleeper", "--image=sleeper:1");
-  await kubectl("wait", "pod/sleeper", "--for=condition=Ready", "--timeout=3m", "--request-timeout=0");
+  await kubectl(
+    "wait",
+    "pod/sleeper",
+    "--for=condition=Ready",
+    "--timeout=3m",
+    "--request-timeout=0",
+  );
   assert.deepEqual([...targets], [`${MIRROR}:443`]);
 });

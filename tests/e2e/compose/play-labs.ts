@@ -1,4 +1,5 @@
-// Usage: npm test -- --labs --in-docker [LAB …]. Runs the solutions of all labs, or of those named, in the cluster of docker-compose.yml.
+// Usage: npm test -- --labs --in-docker [LAB …]. Runs the solutions of all labs, or of those named,
+// in the cluster of docker-compose.yml.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { removeCluster, startCluster } from "./cluster.ts";

@@ -1,5 +1,6 @@
-// Tests the cluster of docker-compose.yml: faults are injected with Docker's and Flotilla's commands, and it leaves nothing behind. `npm
-// test -- --suite compose` runs thorough.test.ts, which takes longer.
+// Tests the cluster of docker-compose.yml: faults are injected with Docker's and Flotilla's
+// commands, and it leaves nothing behind. `npm test -- --suite compose` runs thorough.test.ts,
+// which takes longer.
 import assert from "node:assert/strict";
 import { lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +26,9 @@ import {
 
 let cluster: StartedFlotillaContainer;
 const stateOf = async (node: string) => {
-  const { nodes } = JSON.parse(await cluster.flotilla("status", "-o", "json")) as { nodes: { name: string; state: string }[] };
+  const { nodes } = JSON.parse(await cluster.flotilla("status", "-o", "json")) as {
+    nodes: { name: string; state: string }[];
+  };
   return nodes.find(({ name }) => name === node)?.state;
 };
 
@@ -46,9 +49,16 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
       assert.equal(HostConfig.PidMode, "");
       assert.notEqual(HostConfig.NetworkMode, "host");
       const hostPaths = Mounts.filter(({ Type }) => Type !== "volume").map(({ Source }) => Source);
-      assert.deepEqual(hostPaths, container.endsWith("_flotilla_1") ? [workspace] : [], "no other file of the host is needed");
+      assert.deepEqual(
+        hostPaths,
+        container.endsWith("_flotilla_1") ? [workspace] : [],
+        "no other file of the host is needed",
+      );
       for (const { Name } of Mounts.filter(({ Type }) => Type === "volume"))
-        assert.ok(Name.startsWith(PROJECT), "docker-compose down would leave a volume without a name");
+        assert.ok(
+          Name.startsWith(PROJECT),
+          "docker-compose down would leave a volume without a name",
+        );
     }
   });
 
@@ -60,7 +70,10 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     await compose("kill", "cp2");
     await eventually("cp2 is dead", async () => (await stateOf("cp2")) === "dead");
     // A request that timed out may still have created the object.
-    const write = () => kubectl("create", "configmap", "meanwhile").catch((error) => /AlreadyExists/.test(error.message));
+    const write = () =>
+      kubectl("create", "configmap", "meanwhile").catch((error) =>
+        /AlreadyExists/.test(error.message),
+      );
     await eventually("kubectl still writes", write);
     await ok("docker", ["pause", `${PROJECT}_worker_2`]);
     await eventually("worker2 is paused", async () => (await stateOf("worker2")) === "paused");
@@ -71,15 +84,26 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
   });
 
   test("an experiment verifies that the cluster recovers", async () => {
-    const printed = await cluster.flotilla("chaos", "run", await relaxedExperiment(cluster, "etcd-leader"), "--runs", "1");
+    const printed = await cluster.flotilla(
+      "chaos",
+      "run",
+      await relaxedExperiment(cluster, "etcd-leader"),
+      "--runs",
+      "1",
+    );
     assert.match(printed, /killed etcd-cp\d \(pid \d+\), the leader/);
     assert.match(printed, /PASSED/);
     assert.match(readdirSync(join(workspace, "reports")).join(), /etcd-leader-\w+\.html/);
   });
 
   test("whatever the container's tools write to the workspace belongs to its owner", async () => {
-    const script = "helm create chart; git init chart; jq -n 1 >one; nano --version; ln -s /etc/passwd link; stat -c owner=%u /etc/passwd";
-    assert.match(await compose("exec", "-T", "flotilla", "sh", "-ec", script), /^owner=0$/m, "a link's target keeps its owner");
+    const script =
+      "helm create chart; git init chart; jq -n 1 >one; nano --version; ln -s /etc/passwd link; stat -c owner=%u /etc/passwd";
+    assert.match(
+      await compose("exec", "-T", "flotilla", "sh", "-ec", script),
+      /^owner=0$/m,
+      "a link's target keeps its owner",
+    );
 
     const owner = statSync(workspace);
     const files = readdirSync(workspace, { recursive: true, encoding: "utf8" });
@@ -108,18 +132,34 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     await compose("stop", "flotilla");
     await ok("docker", ["rm", "--force", `${PROJECT}_worker_3`]);
 
-    assert.equal(await changeVariables({ FLOTILLA_CONTROL_PLANES: "3", FLOTILLA_WORKERS: "2", FLOTILLA_API_PORT: `${port}` }), "healthy");
+    assert.equal(
+      await changeVariables({
+        FLOTILLA_CONTROL_PLANES: "3",
+        FLOTILLA_WORKERS: "2",
+        FLOTILLA_API_PORT: `${port}`,
+      }),
+      "healthy",
+    );
 
-    const nodes = await kubectl(`--kubeconfig=${workspace}/kubeconfig-compose-${PROJECT}.yaml`, "get", "nodes", "--output=name");
+    const nodes = await kubectl(
+      `--kubeconfig=${workspace}/kubeconfig-compose-${PROJECT}.yaml`,
+      "get",
+      "nodes",
+      "--output=name",
+    );
     assert.deepEqual(nodes.match(/worker\d/g), ["worker1", "worker2"]);
     assert.equal(readFileSync(join(workspace, "kubeconfig.yaml"), "utf8"), usersFile);
   });
 
   test("behind a firewall that drops the nodes' packets, a start fails with the reason and a remedy", async () => {
-    const rules = 'table ip firewall { chain input { type filter hook input priority 0; iifname "eth0" drop; }; }';
+    const rules =
+      'table ip firewall { chain input { type filter hook input priority 0; iifname "eth0" drop; }; }';
     await compose("exec", "-T", "flotilla", "nft", rules);
     try {
-      await assert.rejects(compose("exec", "-T", "flotilla", "flotilla", "start"), /node-network: no node responds.*iptables -I FORWARD/s);
+      await assert.rejects(
+        compose("exec", "-T", "flotilla", "flotilla", "start"),
+        /node-network: no node responds.*iptables -I FORWARD/s,
+      );
     } finally {
       await compose("exec", "-T", "flotilla", "nft", "delete table ip firewall");
     }

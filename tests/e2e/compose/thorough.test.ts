@@ -1,4 +1,5 @@
-// Runs all experiments, five labs and a lab in the dashboard, in a cluster in Docker: `npm test -- --suite compose`.
+// Runs all experiments, five labs and a lab in the dashboard, in a cluster in Docker:
+// `npm test -- --suite compose`.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -29,9 +30,18 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
   labInDashboard(dashboardCluster(() => cluster));
 
   // These labs call Services, build images, inspect nodes, kill leaders and run etcd in pods.
-  for (const lab of ["components", "dockercoins", "configuration", "leader-election", "missed-event"]) {
+  for (const lab of [
+    "components",
+    "dockercoins",
+    "configuration",
+    "leader-election",
+    "missed-event",
+  ]) {
     test(`the lab ${lab} can be solved`, async () => {
-      assert.match(await cluster.flotilla("lab", "test", lab, "--timeout", "300"), new RegExp(`✓ ${lab}`));
+      assert.match(
+        await cluster.flotilla("lab", "test", lab, "--timeout", "300"),
+        new RegExp(`✓ ${lab}`),
+      );
     });
   }
 
@@ -41,14 +51,35 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
     await cluster.copyFilesToContainer([{ source: archive, target: "/tmp/image.tar" }]);
     assert.ok((await cluster.flotilla("image", "load", "/tmp/image.tar")).includes(IMAGE));
     const command = ["--command", "--", "node", "--print", "6*7"];
-    await kubectl("run", "loaded", `--image=${IMAGE}`, "--image-pull-policy=Never", "--restart=Never", ...command);
+    await kubectl(
+      "run",
+      "loaded",
+      `--image=${IMAGE}`,
+      "--image-pull-policy=Never",
+      "--restart=Never",
+      ...command,
+    );
     await eventually("it has run", async () => (await kubectl("logs", "loaded")) === "42\n");
   });
 
   test("no traffic passes between two nodes while they are partitioned", async () => {
-    const address = await kubectl("get", "node", "worker2", '--output=jsonpath={.status.addresses[?(@.type=="InternalIP")].address}');
+    const address = await kubectl(
+      "get",
+      "node",
+      "worker2",
+      '--output=jsonpath={.status.addresses[?(@.type=="InternalIP")].address}',
+    );
     const sendRequest = () =>
-      cluster.flotilla("ssh", "worker1", "curl", "--insecure", "--silent", "--max-time", "5", `https://${address}:10250`);
+      cluster.flotilla(
+        "ssh",
+        "worker1",
+        "curl",
+        "--insecure",
+        "--silent",
+        "--max-time",
+        "5",
+        `https://${address}:10250`,
+      );
     await sendRequest();
     const fault = await cluster.cut("worker1", "worker2");
     await assert.rejects(sendRequest());
@@ -59,7 +90,11 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
   test("after docker-compose restart, the cluster has its data", async () => {
     await kubectl("create", "configmap", "kept");
     await compose("restart", "-t", "20");
-    await eventually("the data is there", () => kubectl("get", "configmap", "kept"), STARTUP_TIMEOUT_MS);
+    await eventually(
+      "the data is there",
+      () => kubectl("get", "configmap", "kept"),
+      STARTUP_TIMEOUT_MS,
+    );
     await eventually("six nodes are Ready again", () => areReady(6), STARTUP_TIMEOUT_MS);
   });
 
@@ -68,12 +103,24 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
     await eventually("eight nodes are Ready", () => areReady(8), STARTUP_TIMEOUT_MS);
   });
 
-  for (const file of readdirSync(join(ROOT, "examples/chaos")).filter((name) => name.endsWith(".yaml"))) {
+  for (const file of readdirSync(join(ROOT, "examples/chaos")).filter((name) =>
+    name.endsWith(".yaml"),
+  )) {
     const name = file.replace(".yaml", "");
     test(`the experiment ${name} passes`, async () => {
-      const printed = await cluster.flotilla("chaos", "run", await relaxedExperiment(cluster, name), "--runs", "1");
+      const printed = await cluster.flotilla(
+        "chaos",
+        "run",
+        await relaxedExperiment(cluster, name),
+        "--runs",
+        "1",
+      );
       assert.match(printed, /PASSED/);
-      await eventually("the next one finds a cluster that works", () => areReady(), STARTUP_TIMEOUT_MS);
+      await eventually(
+        "the next one finds a cluster that works",
+        () => areReady(),
+        STARTUP_TIMEOUT_MS,
+      );
     });
   }
 });

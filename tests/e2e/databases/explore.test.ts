@@ -12,14 +12,19 @@ const EXAMPLES = join(ROOT, "examples/databases");
 const TIMEOUT_MS = 1_800_000;
 const LOST = /^FAILED: \d+ of \d+ acknowledged writes? (was|were) lost /m;
 
-describe("experiments that nobody has written", { skip: process.getuid?.() !== 0 && "power failures need root" }, () => {
+describe("experiments that nobody has written", {
+  skip: process.getuid?.() !== 0 && "power failures need root",
+}, () => {
   const cluster = new TestCluster("explore");
   let directory = "";
 
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), "flotilla-explore-"));
     const rootfs = await debianRootfs();
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"], { timeoutMs: TIMEOUT_MS });
+    await cluster.flotilla(
+      ["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"],
+      { timeoutMs: TIMEOUT_MS },
+    );
     for (const image of ["redis:7.0", "postgres:15"])
       await cluster.flotilla(["image", "add", image, "--path", rootfs, "--env", `PATH=${PATH}`]);
     await deploy("redis");
@@ -32,19 +37,36 @@ describe("experiments that nobody has written", { skip: process.getuid?.() !== 0
 
   async function deploy(system: string): Promise<void> {
     await cluster.kubectl("apply", "-f", join(EXAMPLES, system, `${system}.yaml`));
-    await cluster.kubectl("-n", system, "rollout", "status", `statefulset/${system}`, "--timeout=5m");
+    await cluster.kubectl(
+      "-n",
+      system,
+      "rollout",
+      "status",
+      `statefulset/${system}`,
+      "--timeout=5m",
+    );
   }
 
   /** Resolves to what the command has printed. */
   async function chaos(exitCode: number, ...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", ...args], { timeoutMs: TIMEOUT_MS });
+    const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", ...args], {
+      timeoutMs: TIMEOUT_MS,
+    });
     assert.equal(code, exitCode, stdout + stderr);
     return stdout;
   }
 
   test("explore finds that Redis loses writes, within ten minutes and without being told the fault", async () => {
     const found = join(directory, "found.yaml");
-    const output = await chaos(1, "explore", join(EXAMPLES, "redis/explore.yaml"), "--for=10m", "--seed=1", "--runs=2", `--save=${found}`);
+    const output = await chaos(
+      1,
+      "explore",
+      join(EXAMPLES, "redis/explore.yaml"),
+      "--for=10m",
+      "--seed=1",
+      "--runs=2",
+      `--save=${found}`,
+    );
     assert.match(output, LOST);
     assert.match(output, /^ {2}Reproduced in \d of \d runs?/m);
     assert.equal(readFileSync(found, "utf8").match(/templateType: \w+Chaos/g)?.length, 1, output);
@@ -52,7 +74,10 @@ describe("experiments that nobody has written", { skip: process.getuid?.() !== 0
 
   test("the file that new writes for Redis finds the loss too", async () => {
     const file = join(directory, "redis.yaml");
-    assert.match(await chaos(0, "new", file, "--namespace=redis", "--app=redis"), /^Recognized Redis in redis-0, redis-1, redis-2/);
+    assert.match(
+      await chaos(0, "new", file, "--namespace=redis", "--app=redis"),
+      /^Recognized Redis in redis-0, redis-1, redis-2/,
+    );
     assert.match(await chaos(1, "run", file), LOST);
   });
 
@@ -60,7 +85,10 @@ describe("experiments that nobody has written", { skip: process.getuid?.() !== 0
     await cluster.kubectl("delete", "namespace", "redis");
     await deploy("postgres");
     const file = join(directory, "postgres.yaml");
-    assert.match(await chaos(0, "new", file, "--namespace=postgres", "--app=postgres"), /^Recognized PostgreSQL in postgres-0/);
+    assert.match(
+      await chaos(0, "new", file, "--namespace=postgres", "--app=postgres"),
+      /^Recognized PostgreSQL in postgres-0/,
+    );
     assert.match(await chaos(0, "run", file), /^PASSED/m);
   });
 });

@@ -1,4 +1,5 @@
-// Proves the causes that need no real node, and random combinations of them, in the playground's cluster and in virtual time.
+// Proves the causes that need no real node, and random combinations of them, in the playground's
+// cluster and in virtual time.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { planTrials, runTrial, type Trial, trialText } from "@flotilla/drill-runner/core";

@@ -1,16 +1,30 @@
-// Validates all files in `drills/`, and proves one cause in the playground's cluster. The suite proves the others.
+// Validates all files in `drills/`, and proves one cause in the playground's cluster. The suite
+// proves the others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { describeCluster, planTrials, runTrial, trialText } from "@flotilla/drill-runner/core";
 import { DrillCluster, drillCatalog } from "../../../learn/playground/src/testing/drill-cluster.ts";
 
-const OPTIONS = { names: ["service-selector"], seed: 1, only: "solution", symptomTimeoutMs: 2000 } as const;
+const OPTIONS = {
+  names: ["service-selector"],
+  seed: 1,
+  only: "solution",
+  symptomTimeoutMs: 2000,
+} as const;
 
 test("there are at least 60 causes, a third of them on nodes and in the control plane, and each symptom has one", () => {
   const { causes, symptoms } = drillCatalog();
-  const belowTheApi = causes.filter(({ topic }) => ["nodes", "control-plane", "etcd"].includes(topic));
-  assert.ok(causes.length >= 60 && 3 * belowTheApi.length >= causes.length, `${belowTheApi.length} of ${causes.length}`);
-  assert.deepEqual(new Set(causes.map(({ symptom }) => symptom)), new Set(symptoms.map(({ name }) => name)));
+  const belowTheApi = causes.filter(({ topic }) =>
+    ["nodes", "control-plane", "etcd"].includes(topic),
+  );
+  assert.ok(
+    causes.length >= 60 && 3 * belowTheApi.length >= causes.length,
+    `${belowTheApi.length} of ${causes.length}`,
+  );
+  assert.deepEqual(
+    new Set(causes.map(({ symptom }) => symptom)),
+    new Set(symptoms.map(({ name }) => name)),
+  );
 });
 
 test("the drills' files are valid, and a cause breaks the application until it is repaired", async () => {

@@ -1,5 +1,6 @@
-// Follows docs/guides/docker.md as a Docker Desktop user would: `npm test -- --suite engine`. Only Docker's socket and the published ports
-// are reachable, and the directory contains only a release's docker-compose.yml and the workspace.
+// Follows docs/guides/docker.md as a Docker Desktop user would: `npm test -- --suite engine`. Only
+// Docker's socket and the published ports are reachable, and the directory contains only a
+// release's docker-compose.yml and the workspace.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,19 +17,28 @@ const IMAGE = "flotilla/node:9.9.9";
 const PORTS = ["6443", "7069", "7080"];
 const MINUTE_MS = 60_000;
 
-describe("a cluster in a Docker engine that is isolated from the client", { concurrency: 1, skip: skipReason() }, () => {
+describe("a cluster in a Docker engine that is isolated from the client", {
+  concurrency: 1,
+  skip: skipReason(),
+}, () => {
   const engine = new Engine();
   const cwd = join(engine.dir, "empty");
   const kubeconfig = join(engine.dir, "kubeconfig.yaml");
   const env = { FLOTILLA_FAILOVER: "fast" };
-  const compose = (...args: string[]) => engine.run("docker-compose", args, { cwd, env, timeoutMs: 5 * MINUTE_MS });
+  const compose = (...args: string[]) =>
+    engine.run("docker-compose", args, { cwd, env, timeoutMs: 5 * MINUTE_MS });
   const flotilla = (...args: string[]) => compose("exec", "-T", "flotilla", "flotilla", ...args);
   const kubectl = (...args: string[]) =>
-    engine.run(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { KUBECONFIG: kubeconfig, ...clients.FAST_STARTUP_ENV } });
+    engine.run(clients.kubectl(), ["--request-timeout=10s", ...args], {
+      env: { KUBECONFIG: kubeconfig, ...clients.FAST_STARTUP_ENV },
+    });
 
   before(async () => {
     mkdirSync(join(cwd, "workspace"), { recursive: true });
-    writeFileSync(join(cwd, "docker-compose.yml"), releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), IMAGE));
+    writeFileSync(
+      join(cwd, "docker-compose.yml"),
+      releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), IMAGE),
+    );
     await engine.start(PORTS);
     // Building the image may need Internet access.
     const build = { DOCKER_HOST: engine.host, KUBECTL: clients.kubectl() };
@@ -38,15 +48,24 @@ describe("a cluster in a Docker engine that is isolated from the client", { conc
 
   test("up -d starts it, and kubectl works", async () => {
     await compose("up", "-d");
-    const write = async () => writeFileSync(kubeconfig, await flotilla("kubeconfig"), { mode: 0o600 });
-    await eventually("the cluster says how to reach it", () => write().then(() => true), 2 * MINUTE_MS);
-    const nodes = async () => (await kubectl("get", "nodes", "--no-headers")).match(/\sReady\s/g)?.length;
+    const write = async () =>
+      writeFileSync(kubeconfig, await flotilla("kubeconfig"), { mode: 0o600 });
+    await eventually(
+      "the cluster says how to reach it",
+      () => write().then(() => true),
+      2 * MINUTE_MS,
+    );
+    const nodes = async () =>
+      (await kubectl("get", "nodes", "--no-headers")).match(/\sReady\s/g)?.length;
     await eventually("six nodes are Ready", async () => (await nodes()) === 6, 3 * MINUTE_MS);
   });
 
   test("the client reaches the cluster only through the published ports", async () => {
     assert.equal(await engine.run("ip", ["route"]), "");
-    await assert.rejects(engine.run("curl", ["--silent", "--max-time", "2", "http://172.30.0.21:10250"]), /ended with 7/);
+    await assert.rejects(
+      engine.run("curl", ["--silent", "--max-time", "2", "http://172.30.0.21:10250"]),
+      /ended with 7/,
+    );
   });
 
   test("./flotilla on the host discovers the cluster", async () => {

@@ -5,7 +5,16 @@ import { join } from "node:path";
 import { eventually } from "@flotilla/testing";
 import { ok, ROOT, type RunOptions, run } from "../../support/run.ts";
 
-const BINARIES = ["dockerd", "docker", "docker-compose", "unshare", "nsenter", "ip", "chromium", "busybox"];
+const BINARIES = [
+  "dockerd",
+  "docker",
+  "docker-compose",
+  "unshare",
+  "nsenter",
+  "ip",
+  "chromium",
+  "busybox",
+];
 const FORWARD = join(ROOT, "tests/e2e/engine/forward.ts");
 const CGROUPS = "/sys/fs/cgroup";
 
@@ -18,8 +27,9 @@ export function skipReason(): string | undefined {
 }
 
 /**
- * A Docker engine that is isolated like Docker Desktop's, in its own mount, PID and network namespaces. The client has Docker's socket and
- * the published ports on 127.0.0.1, and no route to anything else.
+ * A Docker engine that is isolated like Docker Desktop's, in its own mount, PID and network
+ * namespaces. The client has Docker's socket and the published ports on 127.0.0.1, and no route to
+ * anything else.
  */
 export class Engine {
   readonly dir = mkdtempSync(join(tmpdir(), "flotilla-engine-"));
@@ -42,9 +52,30 @@ export class Engine {
       "--log-level=error",
     ];
     const cgroups = [`--cgroup-parent=/${this.cgroup}`, "--exec-opt=native.cgroupdriver=cgroupfs"];
-    const script = ["cd /", "ip link set lo up", ...hidden, `exec dockerd ${[...flags, ...cgroups].join(" ")}`].join(" && ");
-    const engine = this.spawn(["unshare", "--mount", "--net", "--pid", "--kill-child", "--mount-proc", "sh", "-c", script]);
-    this.client = this.spawn(["unshare", "--net", "sh", "-c", "ip link set lo up && exec sleep infinity"]);
+    const script = [
+      "cd /",
+      "ip link set lo up",
+      ...hidden,
+      `exec dockerd ${[...flags, ...cgroups].join(" ")}`,
+    ].join(" && ");
+    const engine = this.spawn([
+      "unshare",
+      "--mount",
+      "--net",
+      "--pid",
+      "--kill-child",
+      "--mount-proc",
+      "sh",
+      "-c",
+      script,
+    ]);
+    this.client = this.spawn([
+      "unshare",
+      "--net",
+      "sh",
+      "-c",
+      "ip link set lo up && exec sleep infinity",
+    ]);
     await eventually("the engine responds", () => this.run("docker", ["version"]));
     const forward = (child: ChildProcess, side: string) =>
       this.spawn([...inNetworkOf(child), process.execPath, FORWARD, side, this.dir, ...ports]);
@@ -52,7 +83,10 @@ export class Engine {
     forward(this.client, "listen");
   }
 
-  /** Runs a command in the client's network namespace. @throws Error if it fails */
+  /**
+   * Runs a command in the client's network namespace.
+   * @throws Error if it fails
+   */
   run(command: string, args: string[], options: RunOptions = {}): Promise<string> {
     const env = { DOCKER_HOST: this.host, HOME: this.dir, ...options.env };
     const [program, ...nsenterArgs] = inNetworkOf(this.client!);
@@ -62,7 +96,11 @@ export class Engine {
   /** Writes a wrapper script that runs a binary in the client's network namespace. */
   wrapper(program: string): string {
     const file = join(this.dir, "wrapper");
-    writeFileSync(file, `#!/bin/sh\nexec ${inNetworkOf(this.client!).join(" ")} ${program} "$@"\n`, { mode: 0o755 });
+    writeFileSync(
+      file,
+      `#!/bin/sh\nexec ${inNetworkOf(this.client!).join(" ")} ${program} "$@"\n`,
+      { mode: 0o755 },
+    );
     return file;
   }
 
@@ -77,7 +115,10 @@ export class Engine {
     for (const hierarchy of [CGROUPS, ...readdirSync(CGROUPS).map((name) => join(CGROUPS, name))])
       removeCgroup(join(hierarchy, this.cgroup));
     // The engine's mounts disappear shortly after its processes exit.
-    await eventually("its files can be removed", async () => (await run("rm", ["-rf", this.dir])).code === 0);
+    await eventually(
+      "its files can be removed",
+      async () => (await run("rm", ["-rf", this.dir])).code === 0,
+    );
   }
 
   private spawn([program, ...args]: string[]): ChildProcess {
@@ -91,7 +132,8 @@ const inNetworkOf = ({ pid }: ChildProcess): string[] => ["nsenter", `--net=/pro
 
 function removeCgroup(path: string): void {
   if (!existsSync(path)) return;
-  for (const entry of readdirSync(path, { withFileTypes: true })) if (entry.isDirectory()) removeCgroup(join(path, entry.name));
+  for (const entry of readdirSync(path, { withFileTypes: true }))
+    if (entry.isDirectory()) removeCgroup(join(path, entry.name));
   try {
     rmdirSync(path);
   } catch {

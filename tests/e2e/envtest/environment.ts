@@ -1,4 +1,5 @@
-// Starts a control plane from a directory of binaries as controller-runtime's envtest does (pkg/internal/testing/controlplane).
+// Starts a control plane from a directory of binaries as controller-runtime's envtest does
+// (pkg/internal/testing/controlplane).
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -12,7 +13,9 @@ import { systemRandom } from "@flotilla/process";
 import { freePorts, until } from "@flotilla/testing";
 import { FLOTILLA, ok } from "../../support/run.ts";
 
-/** Returns a directory that is deleted after the test. Its name tests the quoting in the scripts. */
+/**
+ * Returns a directory that is deleted after the test. Its name tests the quoting in the scripts.
+ */
 export function temporaryDirectory(t: { after(cleanup: () => void): void }): string {
   const directory = mkdtempSync(join(tmpdir(), "envtest's dir-"));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
@@ -20,7 +23,8 @@ export function temporaryDirectory(t: { after(cleanup: () => void): void }): str
 }
 
 /** Runs `flotilla envtest`, and returns the directory that it prints. */
-export const assetsIn = async (home: string): Promise<string> => (await ok(FLOTILLA, ["envtest"], { env: { FLOTILLA_HOME: home } })).trim();
+export const assetsIn = async (home: string): Promise<string> =>
+  (await ok(FLOTILLA, ["envtest"], { env: { FLOTILLA_HOME: home } })).trim();
 
 export interface Options {
   env?: Record<string, string>;
@@ -32,7 +36,10 @@ export interface Options {
 
 export interface Server {
   process: ChildProcess;
-  /** Resolves to the exit code and the output, once no process holds the output's pipes. Go's `Cmd.Wait` waits for the same. */
+  /**
+   * Resolves to the exit code and the output, once no process holds the output's pipes. Go's
+   * `Cmd.Wait` waits for the same.
+   */
   closed: Promise<{ code: number | null; output: string }>;
   /** Sends SIGTERM to the process group, and resolves like `closed`. */
   stop(): Server["closed"];
@@ -47,19 +54,30 @@ export interface Environment {
 }
 
 /** @throws Error with a server's output if it exits before it is healthy */
-export async function startEnvironment(t: TestContext, assets: string, options: Options = {}): Promise<Environment> {
+export async function startEnvironment(
+  t: TestContext,
+  assets: string,
+  options: Options = {},
+): Promise<Environment> {
   const servers: Server[] = [];
   t.after(async () => {
     for (const server of servers.toReversed()) await server.stop();
   });
   const start = async (name: string, flags: string[], healthUrl: string) => {
-    const server = startServer([...(options.parent ?? []), join(assets, name), ...flags], options.env);
+    const server = startServer(
+      [...(options.parent ?? []), join(assets, name), ...flags],
+      options.env,
+    );
     servers.push(server);
-    await until(async () => server.process.exitCode !== null || (await statusOf(healthUrl)) === 200);
-    if (server.process.exitCode !== null) throw new Error(`${name} exited: ${(await server.closed).output}`);
+    await until(
+      async () => server.process.exitCode !== null || (await statusOf(healthUrl)) === 200,
+    );
+    if (server.process.exitCode !== null)
+      throw new Error(`${name} exited: ${(await server.closed).output}`);
     return server;
   };
-  const hasFlag = async (name: string, flag: string) => new RegExp(`^\\s*${flag}\\b`, "m").test(await ok(join(assets, name), ["--help"]));
+  const hasFlag = async (name: string, flag: string) =>
+    new RegExp(`^\\s*${flag}\\b`, "m").test(await ok(join(assets, name), ["--help"]));
 
   const directory = temporaryDirectory(t);
   const [clientPort, peerPort, securePort] = await freePorts(3);
@@ -93,11 +111,20 @@ export async function startEnvironment(t: TestContext, assets: string, options: 
     ...(options.flags ?? []),
   ];
   const apiServer = await start("kube-apiserver", serverFlags, `${url}healthz`);
-  return { etcd, apiServer, certDir, kubectl: (...args) => ok(join(assets, "kubectl"), [`--kubeconfig=${kubeconfig}`, ...args]) };
+  return {
+    etcd,
+    apiServer,
+    certDir,
+    kubectl: (...args) => ok(join(assets, "kubectl"), [`--kubeconfig=${kubeconfig}`, ...args]),
+  };
 }
 
 function startServer([command = "", ...args]: string[], env: Options["env"]): Server {
-  const child = spawn(command, args, { detached: true, env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(command, args, {
+    detached: true,
+    env: { ...process.env, ...env },
+    stdio: ["ignore", "pipe", "pipe"],
+  });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (output += text));
   const closed = once(child, "close").then(() => ({ code: child.exitCode, output }));
@@ -114,15 +141,29 @@ function writeCredentials(certDir: string, server: string): string {
   const servingCa = createCa("envtest-environment", env);
   const clientCa = createCa("envtest-environment", env);
   const signer = createCa("envtest-environment", env);
-  const serving = issue(servingCa, { subject: { commonName: "localhost" }, altNames: ["127.0.0.1"], usages: ["server"] }, env);
-  const admin = issue(clientCa, { subject: { commonName: "admin", organizations: ["system:masters"] }, usages: ["client"] }, env);
+  const serving = issue(
+    servingCa,
+    { subject: { commonName: "localhost" }, altNames: ["127.0.0.1"], usages: ["server"] },
+    env,
+  );
+  const admin = issue(
+    clientCa,
+    { subject: { commonName: "admin", organizations: ["system:masters"] }, usages: ["client"] },
+    env,
+  );
   const files = {
     "apiserver.crt": serving.cert,
     "apiserver.key": serving.key,
     "client-cert-auth-ca.crt": clientCa.cert,
     "sa-signer.crt": signer.cert,
     "sa-signer.key": signer.key,
-    "admin.kubecfg": kubeconfigYaml({ clusterName: "envtest", server, caCert: servingCa.cert, user: "envtest", credentials: admin }),
+    "admin.kubecfg": kubeconfigYaml({
+      clusterName: "envtest",
+      server,
+      caCert: servingCa.cert,
+      user: "envtest",
+      credentials: admin,
+    }),
   };
   mkdirSync(certDir);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(certDir, name), text);
@@ -132,6 +173,8 @@ function writeCredentials(certDir: string, server: string): string {
 function statusOf(url: string): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     const { get } = url.startsWith("https:") ? https : http;
-    get(url, { agent: false, rejectUnauthorized: false }, (response) => resolve(response.resume().statusCode)).on("error", reject);
+    get(url, { agent: false, rejectUnauthorized: false }, (response) =>
+      resolve(response.resume().statusCode),
+    ).on("error", reject);
   });
 }

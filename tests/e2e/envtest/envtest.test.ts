@@ -11,7 +11,8 @@ before(async () => {
   assets = await assetsIn(home);
 });
 
-const childrenOf = (pid: number | undefined) => readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
+const childrenOf = (pid: number | undefined) =>
+  readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
 
 test("test packages run in parallel, each with its own `flotilla envtest`", async (t) => {
   const start = async () => startEnvironment(t, await assetsIn(home));
@@ -25,21 +26,54 @@ test("FLOTILLA_ENVTEST_CONTROLLERS adds the named controllers, and the suite's o
   const tokenFile = join(temporaryDirectory(t), "tokens.csv");
   writeFileSync(tokenFile, "secret,alice,1");
   const env = { FLOTILLA_ENVTEST_CONTROLLERS: "garbagecollector,namespace" };
-  const { kubectl, apiServer, certDir } = await startEnvironment(t, assets, { env, flags: [`--token-auth-file=${tokenFile}`] });
+  const { kubectl, apiServer, certDir } = await startEnvironment(t, assets, {
+    env,
+    flags: [`--token-auth-file=${tokenFile}`],
+  });
 
   await kubectl("create", "namespace", "test");
-  const uid = await kubectl("-n", "test", "create", "deployment", "owner", "--image=nginx", "-o", "jsonpath={.metadata.uid}");
+  const uid = await kubectl(
+    "-n",
+    "test",
+    "create",
+    "deployment",
+    "owner",
+    "--image=nginx",
+    "-o",
+    "jsonpath={.metadata.uid}",
+  );
   await kubectl("-n", "test", "create", "configmap", "dependent");
   const ownerReferences = [{ apiVersion: "apps/v1", kind: "Deployment", name: "owner", uid }];
-  await kubectl("-n", "test", "patch", "configmap", "dependent", "-p", JSON.stringify({ metadata: { ownerReferences } }));
+  await kubectl(
+    "-n",
+    "test",
+    "patch",
+    "configmap",
+    "dependent",
+    "-p",
+    JSON.stringify({ metadata: { ownerReferences } }),
+  );
   assert.equal(await kubectl("-n", "test", "get", "replicasets", "-o", "name"), "");
   await kubectl("-n", "test", "delete", "deployment", "owner");
-  await eventually("the dependent is deleted", async () => (await kubectl("-n", "test", "get", "configmaps", "-o", "name")) === "");
+  await eventually(
+    "the dependent is deleted",
+    async () => (await kubectl("-n", "test", "get", "configmaps", "-o", "name")) === "",
+  );
   await kubectl("delete", "namespace", "test", "--timeout=180s");
 
   const review = join(certDir, "review.json");
-  writeFileSync(review, JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", spec: { token: "secret" } }));
-  assert.equal(await kubectl("create", "-f", review, "-o", "jsonpath={.status.user.username}"), "alice");
+  writeFileSync(
+    review,
+    JSON.stringify({
+      apiVersion: "authentication.k8s.io/v1",
+      kind: "TokenReview",
+      spec: { token: "secret" },
+    }),
+  );
+  assert.equal(
+    await kubectl("create", "-f", review, "-o", "jsonpath={.status.user.username}"),
+    "alice",
+  );
 
   const { code, output } = await apiServer.stop();
   assert.equal(code, 0, output);
@@ -55,21 +89,32 @@ test("FLOTILLA_ENVTEST_NODES adds nodes on which a Deployment becomes available"
 
 test("all processes exit if the test binary is killed", { timeout: 300_000 }, async (t) => {
   const parent = ["sh", "-c", '"$@" & wait', "sh"];
-  const { etcd, apiServer } = await startEnvironment(t, assets, { parent, env: { FLOTILLA_ENVTEST_CONTROLLERS: "namespace" } });
+  const { etcd, apiServer } = await startEnvironment(t, assets, {
+    parent,
+    env: { FLOTILLA_ENVTEST_CONTROLLERS: "namespace" },
+  });
   const [server] = childrenOf(apiServer.process.pid);
   assert.equal(childrenOf(Number(server)).length, 1);
   for (const { process } of [etcd, apiServer]) process.kill("SIGKILL");
   await Promise.all([etcd.closed, apiServer.closed]);
 });
 
-test("what can't be done stops the API server, with the reason", { timeout: 300_000 }, async (t) => {
+test("what can't be done stops the API server, with the reason", {
+  timeout: 300_000,
+}, async (t) => {
   await assert.rejects(
     startEnvironment(t, assets, { flags: ["--feature-gates=NoSuchGate=true"] }),
     /unrecognized feature gate: NoSuchGate/,
   );
-  await assert.rejects(startEnvironment(t, assets, { env: { FLOTILLA_ENVTEST_NODES: "many" } }), /NODES must be a number of nodes/);
-  // The controller manager checks the names, and it may do so before or after the first health check.
-  const output = await startEnvironment(t, assets, { env: { FLOTILLA_ENVTEST_CONTROLLERS: "nonsense" } }).then(
+  await assert.rejects(
+    startEnvironment(t, assets, { env: { FLOTILLA_ENVTEST_NODES: "many" } }),
+    /NODES must be a number of nodes/,
+  );
+  // The controller manager checks the names, and it may do so before or after the first health
+  // check.
+  const output = await startEnvironment(t, assets, {
+    env: { FLOTILLA_ENVTEST_CONTROLLERS: "nonsense" },
+  }).then(
     async ({ apiServer }) => (await apiServer.closed).output,
     (error: Error) => error.message,
   );

@@ -1,4 +1,5 @@
-// Tests a federation of two small clusters as docs/guides/federation.md describes it. `npm test -- --suite federation` runs it. It needs root.
+// Tests a federation of two small clusters as docs/guides/federation.md describes it.
+// `npm test -- --suite federation` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -29,7 +30,11 @@ const WEB = {
             name: "web",
             image: "busybox:1",
             env: [{ name: "CITY", value: "nowhere" }],
-            command: ["sh", "-c", "mkdir -p /www; echo $CITY > /www/index.html; exec httpd -f -p 8080 -h /www"],
+            command: [
+              "sh",
+              "-c",
+              "mkdir -p /www; echo $CITY > /www/index.html; exec httpd -f -p 8080 -h /www",
+            ],
             readinessProbe: { httpGet: { path: "/", port: 8080 }, periodSeconds: 1 },
           },
         ],
@@ -43,8 +48,16 @@ const SERVICE = {
   metadata: { name: "web" },
   spec: { selector: { app: "web" }, ports: [{ port: 80, targetPort: 8080 }] },
 };
-const EXPORT = { apiVersion: "multicluster.x-k8s.io/v1alpha1", kind: "ServiceExport", metadata: { name: "web" } };
-const selectorOf = ({ apiVersion, kind, metadata: { name } }: typeof EXPORT) => ({ apiVersion, kind, name });
+const EXPORT = {
+  apiVersion: "multicluster.x-k8s.io/v1alpha1",
+  kind: "ServiceExport",
+  metadata: { name: "web" },
+};
+const selectorOf = ({ apiVersion, kind, metadata: { name } }: typeof EXPORT) => ({
+  apiVersion,
+  kind,
+  name,
+});
 const PROPAGATION = {
   apiVersion: "policy.karmada.io/v1alpha1",
   kind: "PropagationPolicy",
@@ -67,13 +80,20 @@ const PROPAGATION = {
 };
 const city = (name: string) => ({
   targetCluster: { clusterNames: [name] },
-  overriders: { plaintext: [{ path: "/spec/template/spec/containers/0/env/0/value", operator: "replace", value: name }] },
+  overriders: {
+    plaintext: [
+      { path: "/spec/template/spec/containers/0/env/0/value", operator: "replace", value: name },
+    ],
+  },
 });
 const OVERRIDE = {
   apiVersion: "policy.karmada.io/v1alpha1",
   kind: "OverridePolicy",
   metadata: { name: "city" },
-  spec: { resourceSelectors: [selectorOf(WEB as unknown as typeof EXPORT)], overrideRules: [city("madrid"), city("berlin")] },
+  spec: {
+    resourceSelectors: [selectorOf(WEB as unknown as typeof EXPORT)],
+    overrideRules: [city("madrid"), city("berlin")],
+  },
 };
 
 describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
@@ -82,9 +102,17 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
   const berlin = fleet.sibling("berlin");
   const rootfs = busyboxRootfs();
   const apply = (...items: object[]) =>
-    fleet.tryKubectl(["apply", "-f", "-"], { stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items }) });
+    fleet.tryKubectl(["apply", "-f", "-"], {
+      stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items }),
+    });
   const replicas = async (cluster: TestCluster) => {
-    const { stdout } = await cluster.tryFastKubectl(["get", "deployment", "web", "-o", "jsonpath={.status.readyReplicas}"]);
+    const { stdout } = await cluster.tryFastKubectl([
+      "get",
+      "deployment",
+      "web",
+      "-o",
+      "jsonpath={.status.readyReplicas}",
+    ]);
     return Number(stdout);
   };
 
@@ -104,18 +132,27 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
 
   test("clusters join by one command, and `kubectl get clusters` shows them", async () => {
     for (const name of ["madrid", "berlin"]) {
-      assert.equal(await fleet.flotilla(["federation", "join", name]), `cluster(${name}) is joined successfully\n`);
+      assert.equal(
+        await fleet.flotilla(["federation", "join", name]),
+        `cluster(${name}) is joined successfully\n`,
+      );
     }
     const again = await fleet.tryFlotilla(["federation", "join", "madrid"]);
     assert.match(again.stderr, /the cluster has joined already, as "madrid"/);
     const shown = await fleet.kubectl("get", "clusters");
-    assert.match(shown, /^NAME +VERSION +MODE +READY +AGE\nberlin +v1\.\S+ +Push +True +\S+\nmadrid +v1\.\S+ +Push +True +\S+\n$/);
+    assert.match(
+      shown,
+      /^NAME +VERSION +MODE +READY +AGE\nberlin +v1\.\S+ +Push +True +\S+\nmadrid +v1\.\S+ +Push +True +\S+\n$/,
+    );
   });
 
   test("a Deployment is divided by weight, differs between the clusters, and shows the status of both", async () => {
     const { code, stderr } = await apply(WEB, SERVICE, EXPORT, PROPAGATION, OVERRIDE);
     assert.equal(code, 0, stderr);
-    assert.match(await fleet.kubectl("rollout", "status", "deployment/web", "--timeout=3m"), /successfully rolled out/);
+    assert.match(
+      await fleet.kubectl("rollout", "status", "deployment/web", "--timeout=3m"),
+      /successfully rolled out/,
+    );
     assert.match(await fleet.kubectl("get", "deployment", "web"), /web +4\/4 +4 +4 /);
     assert.deepEqual([await replicas(madrid), await replicas(berlin)], [3, 1]);
     const value = "jsonpath={.spec.template.spec.containers[0].env[0].value}";
@@ -124,14 +161,27 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
   });
 
   test("unsupported input is rejected", async () => {
-    const { code, stderr } = await apply({ ...PROPAGATION, spec: { ...PROPAGATION.spec, propagateDeps: true } });
+    const { code, stderr } = await apply({
+      ...PROPAGATION,
+      spec: { ...PROPAGATION.spec, propagateDeps: true },
+    });
     assert.notEqual(code, 0);
     assert.match(stderr, /unknown field "(spec\.)?propagateDeps"/);
   });
 
   test("a pod reaches the pods of both clusters by one name", async () => {
-    const pod = (await berlin.fastKubectl("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].metadata.name}")).trim();
-    const sendRequest = () => berlin.kubectl("exec", pod, "--", "wget", "-qO-", "http://web.default.svc.clusterset.local");
+    const pod = (
+      await berlin.fastKubectl(
+        "get",
+        "pods",
+        "-l",
+        "app=web",
+        "-o",
+        "jsonpath={.items[0].metadata.name}",
+      )
+    ).trim();
+    const sendRequest = () =>
+      berlin.kubectl("exec", pod, "--", "wget", "-qO-", "http://web.default.svc.clusterset.local");
     const seen = new Set<string>();
     await eventually("both clusters respond", async () => {
       seen.add((await sendRequest()).trim());
@@ -144,7 +194,9 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
     await madrid.flotilla(["kill", "cp1"]);
     await eventually("berlin has all replicas", async () => (await replicas(berlin)) === 4);
     assert.match(await fleet.kubectl("get", "cluster", "madrid"), /Push +False/);
-    await eventually("the Deployment is complete", async () => /web +4\/4/.test(await fleet.kubectl("get", "deployment", "web")));
+    await eventually("the Deployment is complete", async () =>
+      /web +4\/4/.test(await fleet.kubectl("get", "deployment", "web")),
+    );
     await madrid.flotilla(["start", "cp1"]);
     await eventually("madrid gives back its replicas", async () => {
       const found = await madrid.tryFastKubectl(["get", "deployment", "web"]);
@@ -154,7 +206,10 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
   });
 
   test("unjoining a cluster removes what was propagated to it", async () => {
-    assert.equal(await fleet.flotilla(["federation", "unjoin", "berlin"]), "cluster(berlin) is unjoined successfully\n");
+    assert.equal(
+      await fleet.flotilla(["federation", "unjoin", "berlin"]),
+      "cluster(berlin) is unjoined successfully\n",
+    );
     for (const object of [
       ["deployment", "web"],
       ["service", "derived-web"],

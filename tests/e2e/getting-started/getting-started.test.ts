@@ -1,4 +1,5 @@
-// Runs the commands in the section "On Linux" of docs/getting-started.md, in order. `npm test -- --suite getting-started` runs it.
+// Runs the commands in the section "On Linux" of docs/getting-started.md, in order.
+// `npm test -- --suite getting-started` runs it.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +13,10 @@ import { ok, ROOT } from "../../support/run.ts";
 const IMAGE = "web:1";
 const BODY = "hello from the pod";
 
-/** What the guide says that a command shows. Commands with an entry are retried, because pods start and elections take time. */
+/**
+ * What the guide says that a command shows. Commands with an entry are retried, because pods start
+ * and elections take time.
+ */
 const EXPECTED: [command: RegExp, output: RegExp][] = [
   [/^kubectl get nodes/, /(?:\sReady\s.*){6}/s],
   [/^kubectl get pods/, /etcd-cp3\s+1\/1\s+Running/],
@@ -25,7 +29,9 @@ const EXPECTED: [command: RegExp, output: RegExp][] = [
 function commandsOf(heading: string): string[] {
   const sections = readFileSync(join(ROOT, "docs/getting-started.md"), "utf8").split(/^## /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
-  return [...section.matchAll(/^```\w*\n(.*?)^```/gms)].flatMap(([, block = ""]) => block.trim().split("\n"));
+  return [...section.matchAll(/^```\w*\n(.*?)^```/gms)].flatMap(([, block = ""]) =>
+    block.trim().split("\n"),
+  );
 }
 
 test("the commands of the getting started guide work on Linux", async (t) => {
@@ -36,8 +42,14 @@ test("the commands of the getting started guide work on Linux", async (t) => {
     await cluster.destroy();
     rmSync(rootfs, { recursive: true, force: true });
   });
-  const env = { FLOTILLA_HOME: cluster.stateDir, KUBECONFIG: cluster.kubeconfig, KUBECTL: kubectl(), no_proxy: "localhost" };
-  const shell = (command: string) => ok("bash", ["-c", `kubectl() { "$KUBECTL" "$@"; }; ${command}`], { env, timeoutMs: 1_200_000 });
+  const env = {
+    FLOTILLA_HOME: cluster.stateDir,
+    KUBECONFIG: cluster.kubeconfig,
+    KUBECTL: kubectl(),
+    no_proxy: "localhost",
+  };
+  const shell = (command: string) =>
+    ok("bash", ["-c", `kubectl() { "$KUBECTL" "$@"; }; ${command}`], { env, timeoutMs: 1_200_000 });
 
   const [start, ...commands] = commandsOf("On Linux");
   assert.equal(start, "npm start");
@@ -47,17 +59,33 @@ test("the commands of the getting started guide work on Linux", async (t) => {
       `the guide has no ${pattern}`,
     );
 
-  // The name keeps the cluster apart from the user's. The process runtime can run an image without a registry.
+  // The name keeps the cluster apart from the user's. The process runtime can run an image without
+  // a registry.
   await shell(`${start} -- --name ${cluster.name} --runtime process --timeout 600`);
-  await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs, "--entrypoint=/bin/httpd", "--cmd=-f", "--cmd=-h", "--cmd=/www"]);
+  await cluster.flotilla([
+    "image",
+    "add",
+    IMAGE,
+    "--path",
+    rootfs,
+    "--entrypoint=/bin/httpd",
+    "--cmd=-f",
+    "--cmd=-h",
+    "--cmd=/www",
+  ]);
   // The port is 7080 unless another cluster uses it.
   const port = (await cluster.status()).config?.servicesPort;
 
   for (const command of commands) {
     const run = () => shell(command.replace("IMAGE", IMAGE).replace(":7080", `:${port}`));
     const expected = EXPECTED.find(([pattern]) => pattern.test(command))?.[1];
-    if (expected) await eventually(`${command} prints ${expected}`, async () => expected.test(await run()));
+    if (expected)
+      await eventually(`${command} prints ${expected}`, async () => expected.test(await run()));
     else await run();
   }
-  assert.equal(existsSync(join(cluster.stateDir, cluster.name)), false, "the guide's last command deletes the cluster");
+  assert.equal(
+    existsSync(join(cluster.stateDir, cluster.name)),
+    false,
+    "the guide's last command deletes the cluster",
+  );
 });

@@ -2,7 +2,11 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { StartedPlayground } from "../../../learn/playground/src/testing/started-playground.ts";
-import { followTutorial, TUTORIALS, type TutorialUser } from "../../../learn/playground/src/testing/tutorials.ts";
+import {
+  followTutorial,
+  TUTORIALS,
+  type TutorialUser,
+} from "../../../learn/playground/src/testing/tutorials.ts";
 import { localJq, Typist } from "../../../learn/playground/src/testing/typist.ts";
 import { BUG_LOG } from "../../../learn/playground/src/virtual/bugs.ts";
 
@@ -26,7 +30,11 @@ before(async () => {
     start({ type, mode, input = [], edit }) {
       const typist = mode === "background" ? new Typist(playground, jq) : first;
       const lines = [...input];
-      const command = { output: "", code: undefined as number | undefined, interrupt: () => typist.type("\x03") };
+      const command = {
+        output: "",
+        code: undefined as number | undefined,
+        interrupt: () => typist.type("\x03"),
+      };
       typist.edit = (text) => (edit ? text.replace(...edit) : text);
       typist.type(`${type}\n`);
       typist.clear();

@@ -1,4 +1,5 @@
-// Images for the process runtime that stand in for those of the tutorials, so that no registry is needed.
+// Images for the process runtime that stand in for those of the tutorials, so that no registry is
+// needed.
 import { cpSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bootcampSource } from "../../../learn/playground/src/containers/images/bootcamp-source.ts";
@@ -19,7 +20,11 @@ const SCRIPTS = {
   "bin/bash": '#!/bin/sh\nexec sh "$@"\n',
   "bin/curl": '#!/bin/sh\nexec wget -qO- "$@"\n',
   agnhost: serving(8080, "NOW: $(date '+%F %T')", "Started HTTP server on port 8080"),
-  "bin/elasticsearch": serving(9200, '{ \\"name\\" : \\"$HOSTNAME\\", \\"cluster_name\\" : \\"elasticsearch\\" }', "started"),
+  "bin/elasticsearch": serving(
+    9200,
+    '{ \\"name\\" : \\"$HOSTNAME\\", \\"cluster_name\\" : \\"elasticsearch\\" }',
+    "started",
+  ),
 };
 
 /** Builds the root file systems in a directory. DockerCoins is that of examples/dockercoins. */
@@ -29,7 +34,8 @@ export async function buildStandIns(dir: string): Promise<StandIn[]> {
   const busybox = () => {
     const rootfs = busyboxRootfs(dir);
     symlinkSync("busybox", join(rootfs, "bin/ping"));
-    for (const [path, text] of Object.entries(SCRIPTS)) writeFileSync(join(rootfs, path), text, { mode: 0o755 });
+    for (const [path, text] of Object.entries(SCRIPTS))
+      writeFileSync(join(rootfs, path), text, { mode: 0o755 });
     return rootfs;
   };
   const bootcamp = (name: string, version: number): StandIn => {
@@ -50,7 +56,11 @@ export async function buildStandIns(dir: string): Promise<StandIn[]> {
     { name: "registry.k8s.io/e2e-test-images/agnhost:2.53", rootfs, command: ["/agnhost"] },
     { name: "alpine:latest", rootfs, command: ["/bin/sh"] },
     { name: "elasticsearch:2", rootfs, command: ["/bin/elasticsearch"] },
-    { name: "redis:latest", rootfs: join(coins, "rootfs/redis"), command: ["/bin/redis-server", "/etc/redis.conf"] },
+    {
+      name: "redis:latest",
+      rootfs: join(coins, "rootfs/redis"),
+      command: ["/bin/redis-server", "/etc/redis.conf"],
+    },
     ...["rng", "hasher", "webui", "worker"].map((name) => service(name)),
     service("worker", "v0.2"),
   ];

@@ -1,4 +1,5 @@
-// Follows the tutorials of docs/guides/tutorials.md on a real cluster, with the real kubectl, curl and jq.
+// Follows the tutorials of docs/guides/tutorials.md on a real cluster, with the real kubectl, curl
+// and jq.
 import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -6,7 +7,11 @@ import { after, before, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { eventually } from "@flotilla/testing";
 import { FAST_STARTUP_ENV, kubectl } from "@flotilla/testing/clients.ts";
-import { followTutorial, TUTORIALS, type TutorialUser } from "../../../learn/playground/src/testing/tutorials.ts";
+import {
+  followTutorial,
+  TUTORIALS,
+  type TutorialUser,
+} from "../../../learn/playground/src/testing/tutorials.ts";
 import { TestCluster } from "../../support/cluster.ts";
 import { FLOTILLA } from "../../support/run.ts";
 import { buildStandIns } from "./stand-ins.ts";
@@ -33,12 +38,25 @@ const bin = join(cluster.home, "bin");
 
 before(async () => {
   mkdirSync(bin);
-  for (const [name, text] of Object.entries(PROGRAMS)) writeFileSync(join(bin, name), text, { mode: 0o755 });
+  for (const [name, text] of Object.entries(PROGRAMS))
+    writeFileSync(join(bin, name), text, { mode: 0o755 });
   writeFileSync(join(cluster.home, "variables"), "");
   const images = await buildStandIns(cluster.home);
-  await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "2"], { timeoutMs: 900_000 });
+  await cluster.flotilla(
+    ["up", "--runtime", "process", "--control-planes", "1", "--workers", "2"],
+    { timeoutMs: 900_000 },
+  );
   for (const { name, rootfs, command } of images)
-    await cluster.flotilla(["image", "add", name, "--path", rootfs, "--env", "PATH=/bin", ...command.map((word) => `--cmd=${word}`)]);
+    await cluster.flotilla([
+      "image",
+      "add",
+      name,
+      "--path",
+      rootfs,
+      "--env",
+      "PATH=/bin",
+      ...command.map((word) => `--cmd=${word}`),
+    ]);
 });
 after(() => cluster.destroy());
 
@@ -68,9 +86,11 @@ const user: TutorialUser = {
     return command;
   },
   async waitUntil(what, condition) {
-    await eventually("the command's output", async () => condition(), COMMAND_TIMEOUT_MS).catch((cause) => {
-      throw new Error(what(), { cause });
-    });
+    await eventually("the command's output", async () => condition(), COMMAND_TIMEOUT_MS).catch(
+      (cause) => {
+        throw new Error(what(), { cause });
+      },
+    );
   },
   pause: () => setTimeout(PAUSE_MS),
 };

@@ -1,4 +1,5 @@
-// Tests multiple control plane hosts, as described in docs/guides/multi-host.md. `npm test -- --suite hosts` runs it. It needs root.
+// Tests multiple control plane hosts, as described in docs/guides/multi-host.md.
+// `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -8,10 +9,15 @@ import { type Host, Lan } from "./lan.ts";
 
 const ENDPOINT = "cluster.test";
 
-describe("multiple control plane hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("multiple control plane hosts", {
+  concurrency: 1,
+  skip: process.getuid?.() !== 0 && "not root",
+}, () => {
   const lan = new Lan();
   let hosts: Host[] = [];
-  /** The arguments of the join commands that `init` printed: for control planes, and for workers. */
+  /**
+   * The arguments of the join commands that `init` printed: for control planes, and for workers.
+   */
   let commands: string[][] = [];
 
   before(async () => {
@@ -22,23 +28,38 @@ describe("multiple control plane hosts", { concurrency: 1, skip: process.getuid?
 
   /** Points the control plane endpoint at another host, as a load balancer would. */
   const point = async (to: Host) => {
-    for (const host of hosts) await host.sh(`sed -i '/${ENDPOINT}/d' /etc/hosts && echo ${to.address} ${ENDPOINT} >> /etc/hosts`);
+    for (const host of hosts)
+      await host.sh(
+        `sed -i '/${ENDPOINT}/d' /etc/hosts && echo ${to.address} ${ENDPOINT} >> /etc/hosts`,
+      );
   };
   const success = (result: Result): string => {
     if (result.code !== 0) throw failure("flotilla", [], result);
     return result.stdout;
   };
   const kube = async (host: Host, ...args: string[]): Promise<string> => {
-    return success(await host.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", "--request-timeout=10s", ...args]));
+    return success(
+      await host.try(kubectl(), [
+        "--kubeconfig=/etc/kubernetes/admin.conf",
+        "--request-timeout=10s",
+        ...args,
+      ]),
+    );
   };
   const members = async (host: Host): Promise<{ name: string; isLearner?: boolean }[]> => {
     const etcdctl = `--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key`;
-    return JSON.parse(await host.sh(`/var/lib/flotilla/tools/etcdctl ${etcdctl} member list -w json`)).members;
+    return JSON.parse(
+      await host.sh(`/var/lib/flotilla/tools/etcdctl ${etcdctl} member list -w json`),
+    ).members;
   };
 
   test("init uploads the certificates, and prints a command for further control planes", async () => {
-    const printed = success(await hosts[0]!.flotilla("init", "--control-plane-endpoint", ENDPOINT, "--upload-certs"));
-    commands = [...printed.matchAll(/^ *flotilla (join (?:.*\\\n)*.*)$/gm)].map((match) => match[1]!.replaceAll("\\\n", "").split(/\s+/));
+    const printed = success(
+      await hosts[0]!.flotilla("init", "--control-plane-endpoint", ENDPOINT, "--upload-certs"),
+    );
+    commands = [...printed.matchAll(/^ *flotilla (join (?:.*\\\n)*.*)$/gm)].map((match) =>
+      match[1]!.replaceAll("\\\n", "").split(/\s+/),
+    );
     assert.equal(commands.length, 2, printed);
     assert.deepEqual(commands[0]!.slice(0, 2), ["join", `${ENDPOINT}:6443`]);
     assert.ok(commands[0]!.includes("--control-plane"));
@@ -47,7 +68,10 @@ describe("multiple control plane hosts", { concurrency: 1, skip: process.getuid?
   test("a wrong certificate key is rejected before anything is changed", async () => {
     const wrong = await hosts[1]!.flotilla(...commands[0]!.slice(0, -1), "0".repeat(64));
     assert.equal(wrong.code, 1);
-    assert.match(wrong.stderr, /error decoding secret data with provided key: cipher: message authentication failed$/m);
+    assert.match(
+      wrong.stderr,
+      /error decoding secret data with provided key: cipher: message authentication failed$/m,
+    );
   });
 
   test("two more hosts join as control planes, with voting etcd members", async () => {
@@ -58,7 +82,11 @@ describe("multiple control plane hosts", { concurrency: 1, skip: process.getuid?
       ["madrid", false],
       ["paris", false],
     ]);
-    await eventually("all are Ready", async () => (await kube(hosts[1]!, "get", "nodes")).match(/ Ready +control-plane /g)?.length === 3);
+    await eventually(
+      "all are Ready",
+      async () =>
+        (await kube(hosts[1]!, "get", "nodes")).match(/ Ready +control-plane /g)?.length === 3,
+    );
   });
 
   test("reset removes a control plane's etcd member, and the host can rejoin", async () => {

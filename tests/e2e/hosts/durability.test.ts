@@ -1,5 +1,6 @@
-// Injects three kinds of faults into a cluster with three control plane hosts, under continuous writes. No acknowledged write may be lost,
-// and the cluster must say how to recover. `npm test -- --suite hosts` runs it. It needs root, and takes ten minutes.
+// Injects three kinds of faults into a cluster with three control plane hosts, under continuous
+// writes. No acknowledged write may be lost, and the cluster must say how to recover.
+// `npm test -- --suite hosts` runs it. It needs root, and takes ten minutes.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -13,7 +14,10 @@ const ENDPOINT = "cluster.test";
 const PARTITION_SECONDS = Number(process.env["CUT_SECONDS"] ?? 300);
 const RECOVERY_MS = 300_000;
 
-describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("acknowledged writes in a multi-host cluster", {
+  concurrency: 1,
+  skip: process.getuid?.() !== 0 && "not root",
+}, () => {
   const lan = new Lan();
   const hosts = new Map<string, Host>();
   const acknowledged = new Set<string>();
@@ -32,13 +36,20 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
   /** Sends a request to this host's own API server. */
   const kube = (name: string, ...args: string[]): Promise<Result> => {
     const server = `--server=https://${at(name).address}:6443`;
-    return at(name).try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", server, "--request-timeout=10s", ...args]);
+    return at(name).try(kubectl(), [
+      "--kubeconfig=/etc/kubernetes/admin.conf",
+      server,
+      "--request-timeout=10s",
+      ...args,
+    ]);
   };
   /** Creates objects sequentially, and records which writes were acknowledged. */
   const write = async (name: string) => {
     for (let n = 0; writing; n++) {
       const object = `${name}-${n}`;
-      const { code } = await kube(name, "create", "configmap", object, "--namespace=written").catch(() => ({ code: 1 }));
+      const { code } = await kube(name, "create", "configmap", object, "--namespace=written").catch(
+        () => ({ code: 1 }),
+      );
       if (code === 0) acknowledged.add(object);
       else await new Promise((resolve) => setTimeout(resolve, 500));
     }
@@ -54,17 +65,30 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
   };
   const assertNoLostWrites = async () => {
     const before = acknowledged.size;
-    await eventually("further writes are acknowledged", () => acknowledged.size > before + 5, RECOVERY_MS);
+    await eventually(
+      "further writes are acknowledged",
+      () => acknowledged.size > before + 5,
+      RECOVERY_MS,
+    );
     for (const name of hosts.keys()) {
-      const missing = await eventually(`the API server of ${name} responds`, () => missingOn(name), RECOVERY_MS);
+      const missing = await eventually(
+        `the API server of ${name} responds`,
+        () => missingOn(name),
+        RECOVERY_MS,
+      );
       assert.deepEqual(missing, [], `${name} lacks acknowledged objects`);
     }
   };
 
   before(async () => {
     for (const name of ["berlin", "madrid", "paris"]) await powerOn(name);
-    const printed = success(await at("berlin").flotilla("init", "--control-plane-endpoint", ENDPOINT, "--upload-certs"));
-    const command = /^ *flotilla (join (?:.*\\\n)*.*--certificate-key \S+)/m.exec(printed)![1]!.replaceAll("\\\n", "").split(/\s+/);
+    const printed = success(
+      await at("berlin").flotilla("init", "--control-plane-endpoint", ENDPOINT, "--upload-certs"),
+    );
+    const command = /^ *flotilla (join (?:.*\\\n)*.*--certificate-key \S+)/m
+      .exec(printed)![1]!
+      .replaceAll("\\\n", "")
+      .split(/\s+/);
     for (const name of ["madrid", "paris"]) success(await at(name).flotilla(...command));
     success(await kube("berlin", "create", "namespace", "written"));
     writers = [...hosts.keys()].map(write);
@@ -76,7 +100,17 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
   });
 
   test(`survive a partition of two hosts for ${PARTITION_SECONDS} s`, async () => {
-    success(await at("berlin").flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", `${PARTITION_SECONDS}s`));
+    success(
+      await at("berlin").flotilla(
+        "chaos",
+        "inject",
+        "cut",
+        "berlin",
+        "madrid",
+        "--for",
+        `${PARTITION_SECONDS}s`,
+      ),
+    );
     const before = acknowledged.size;
     await eventually("writes continue", () => acknowledged.size > before + 5);
     await eventually(
@@ -93,7 +127,10 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
     await eventually("writes continue", () => acknowledged.size > before + 5, RECOVERY_MS);
     await eventually(
       "status names the host",
-      async () => /^Warning: paris has stopped reporting/m.test(success(await at("berlin").flotilla("status"))),
+      async () =>
+        /^Warning: paris has stopped reporting/m.test(
+          success(await at("berlin").flotilla("status")),
+        ),
       RECOVERY_MS,
     );
   });
@@ -101,7 +138,13 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
   test("are all on a host that returns with expired certificates, once its recovery instructions are followed", async () => {
     await powerOn("paris");
     const paris = at("paris");
-    for (const name of ["apiserver", "apiserver-kubelet-client", "apiserver-etcd-client", "etcd/server", "etcd/peer"])
+    for (const name of [
+      "apiserver",
+      "apiserver-kubelet-client",
+      "apiserver-etcd-client",
+      "etcd/server",
+      "etcd/peer",
+    ])
       await expire(paris, name);
     await paris.sh(
       "nohup /var/lib/flotilla/install/bin/node /var/lib/flotilla/install/dist/bootstrap.mjs run >/dev/null 2>&1 </dev/null &",

@@ -3,7 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FLOTILLA, ok, type Result, ROOT, type RunOptions, run } from "../../support/run.ts";
 
-/** Directories of which each simulated host has a private copy. Binaries and libraries are shared with the real host. */
+/**
+ * Directories of which each simulated host has a private copy. Binaries and libraries are shared
+ * with the real host.
+ */
 const PRIVATE_DIRS = ["/etc", "/var/lib", "/var/log"];
 
 /** Simulated hosts with their own network, mount and PID namespaces, created by examples/hosts. */
@@ -23,7 +26,9 @@ export class Lan {
   }
 
   private run(...args: string[]): Promise<string> {
-    return ok("sh", [join(ROOT, "examples/hosts/hosts.sh"), ...args], { env: { HOSTS_DIR: this.dir } });
+    return ok("sh", [join(ROOT, "examples/hosts/hosts.sh"), ...args], {
+      env: { HOSTS_DIR: this.dir },
+    });
   }
 }
 
@@ -59,12 +64,18 @@ export class Host {
   /** Runs a command on the host. */
   try(command: string, args: string[], options: RunOptions = {}): Promise<Result> {
     const inside = [`--target=${this.pid}`, "--mount", "--net", "--uts", "--pid", "--"];
-    return run("nsenter", [...inside, command, ...args], { ...options, env: { HOME: this.dir, ...options.env } });
+    return run("nsenter", [...inside, command, ...args], {
+      ...options,
+      env: { HOME: this.dir, ...options.env },
+    });
   }
 
   async sh(script: string, options: RunOptions = {}): Promise<string> {
     const result = await this.try("sh", ["-c", script], options);
-    if (result.code !== 0) throw new Error(`${this.name}: ${script} ended with ${result.code}: ${result.stdout}${result.stderr}`);
+    if (result.code !== 0)
+      throw new Error(
+        `${this.name}: ${script} ended with ${result.code}: ${result.stdout}${result.stderr}`,
+      );
     return result.stdout;
   }
 
@@ -72,11 +83,16 @@ export class Host {
     return this.try(FLOTILLA, args, { env: { FLOTILLA_COMMAND: "flotilla" } });
   }
 
-  /** Lists the host's current state: files in its private directories, network interfaces, nftables tables, routes and processes. */
+  /**
+   * Lists the host's current state: files in its private directories, network interfaces, nftables
+   * tables, routes and processes.
+   */
   async traces(): Promise<string[]> {
     const files = PRIVATE_DIRS.flatMap((path) => {
       const dir = join(this.dir, path.replaceAll("/", "_"));
-      const entries = readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => !entry.isDirectory());
+      const entries = readdirSync(dir, { recursive: true, withFileTypes: true }).filter(
+        (entry) => !entry.isDirectory(),
+      );
       return entries.map((entry) => path + join(entry.parentPath, entry.name).slice(dir.length));
     });
     const interfaces = await this.sh("ls /sys/class/net");

@@ -1,5 +1,5 @@
-// Joins two hosts that are behind separate NAT routers and have the same private address. To users they are ordinary nodes. `npm test --
-// --suite hosts` runs it. It needs root.
+// Joins two hosts that are behind separate NAT routers and have the same private address. To users
+// they are ordinary nodes. `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -25,7 +25,10 @@ require("node:https").createServer({ key: process.env.KEY, cert: process.env.CER
 }).listen(8443);
 `;
 
-describe("hosts behind different routers with NAT", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("hosts behind different routers with NAT", {
+  concurrency: 1,
+  skip: process.getuid?.() !== 0 && "not root",
+}, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();
   chmodSync(rootfs, 0o755);
@@ -39,7 +42,9 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
   /** @param command a space-separated string, or a list of arguments */
   const kube = async (command: string | string[], stdin = ""): Promise<string> => {
     const args = typeof command === "string" ? command.split(" ") : command;
-    return success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...args], { stdin }));
+    return success(
+      await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...args], { stdin }),
+    );
   };
 
   before(async () => {
@@ -72,16 +77,29 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
   });
 
   test("their pods reach each other, and work with logs, exec, port-forward and top", async () => {
-    for (const host of natHosts) await addImage(host.images, { name: "busybox:1", rootfs, env: ["PATH=/bin"] });
+    for (const host of natHosts)
+      await addImage(host.images, { name: "busybox:1", rootfs, env: ["PATH=/bin"] });
     await kube("apply -f -", NAT_HOSTS.map((name) => webPod(`web-${name}`, name)).join("---"));
     await kube("wait --for=condition=Ready pod/web-ana pod/web-ben --timeout=5m");
     const address = await kube("get pod web-ben -o jsonpath={.status.podIP}");
-    await eventually("ana reaches ben", async () => (await kube(`exec web-ana -- wget -q -O - http://${address}:8080/`)) === "web-ben\n");
-    const sum = await kube(["exec", "web-ana", "--", "sh", "-c", `wget -q -O - http://${address}:8080/large | wc -c`]);
+    await eventually(
+      "ana reaches ben",
+      async () =>
+        (await kube(`exec web-ana -- wget -q -O - http://${address}:8080/`)) === "web-ben\n",
+    );
+    const sum = await kube([
+      "exec",
+      "web-ana",
+      "--",
+      "sh",
+      "-c",
+      `wget -q -O - http://${address}:8080/large | wc -c`,
+    ]);
     assert.equal(Number(sum), 20 * 1024 * 1024, "large packets pass, too");
     assert.match(await kube("logs web-ben"), /20\+0 records out/);
     const forward = `${kubectl()} --kubeconfig=/etc/kubernetes/admin.conf port-forward pod/web-ben 18080:8080 >/dev/null & `;
-    const sendRequest = "until busybox wget -q -O - http://127.0.0.1:18080/; do sleep 0.2; done; kill $!";
+    const sendRequest =
+      "until busybox wget -q -O - http://127.0.0.1:18080/; do sleep 0.2; done; kill $!";
     assert.equal(await berlin.sh(forward + sendRequest, { timeoutMs: 60_000 }), "web-ben\n");
     await eventually("kubectl top", async () => /^ben +\d+m/m.test(await kube("top node")));
   });
@@ -89,7 +107,11 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
   test("the API server calls a webhook that runs there", async () => {
     const env = { nowMs: Date.now(), random: systemRandom };
     const ca = createCa("webhook", env);
-    const { cert, key } = issue(ca, { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] }, env);
+    const { cert, key } = issue(
+      ca,
+      { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] },
+      env,
+    );
     const dirs = ["/lib", "/lib64", "/usr", "/var/lib/flotilla/install"];
     const webhooks = [
       {
@@ -98,7 +120,14 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
           service: { name: "hook", namespace: "default", port: 443 },
           caBundle: Buffer.from(ca.cert).toString("base64"),
         },
-        rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["configmaps"] }],
+        rules: [
+          {
+            apiGroups: [""],
+            apiVersions: ["v1"],
+            operations: ["CREATE"],
+            resources: ["configmaps"],
+          },
+        ],
         namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "default" } },
         sideEffects: "None",
         admissionReviewVersions: ["v1"],
@@ -116,7 +145,11 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
             image: "busybox:1",
             command: ["/var/lib/flotilla/install/bin/node", "-e", WEBHOOK],
             env: Object.entries({ KEY: key, CERT: cert }).map(([name, value]) => ({ name, value })),
-            volumeMounts: dirs.map((mountPath, i) => ({ name: `dir-${i}`, mountPath, readOnly: true })),
+            volumeMounts: dirs.map((mountPath, i) => ({
+              name: `dir-${i}`,
+              mountPath,
+              readOnly: true,
+            })),
             readinessProbe: { tcpSocket: { port: 8443 }, periodSeconds: 1 },
           },
         ],
@@ -129,7 +162,12 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
     const metadata = { name: "hook" };
     await kube(
       "create -f -",
-      JSON.stringify({ apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration", metadata, webhooks }),
+      JSON.stringify({
+        apiVersion: "admissionregistration.k8s.io/v1",
+        kind: "ValidatingWebhookConfiguration",
+        metadata,
+        webhooks,
+      }),
     );
     await eventually("the webhook denies the request", async () => {
       await assert.rejects(kube("create configmap refused"), /no, says a pod at home/);

@@ -18,14 +18,22 @@ function temporaryDirectory(t: TestContext): string {
   return directory;
 }
 
-describe("ownership on hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("ownership on hosts", {
+  concurrency: 1,
+  skip: process.getuid?.() !== 0 && "not root",
+}, () => {
   test("hosts off and down spare a process that has reused a pid", async (t) => {
     const directory = temporaryDirectory(t);
     const bystander = spawn("sleep", ["1000"]);
     const exited = once(bystander, "exit");
     t.after(() => bystander.kill());
     mkdirSync(join(directory, "berlin"));
-    const files = { ".flotilla-hosts": "", "berlin/number": "1", "berlin/pid": `${bystander.pid}`, "berlin/started": "another-boot 1" };
+    const files = {
+      ".flotilla-hosts": "",
+      "berlin/number": "1",
+      "berlin/pid": `${bystander.pid}`,
+      "berlin/started": "another-boot 1",
+    };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
     assert.equal((await hosts(directory, "off", "berlin")).code, 0);
     assert.equal((await hosts(directory, "down")).code, 0);
@@ -38,7 +46,10 @@ describe("ownership on hosts", { concurrency: 1, skip: process.getuid?.() !== 0 
     const directory = temporaryDirectory(t);
     writeFileSync(join(directory, "thesis.txt"), "");
     for (const args of [["down"], ["up", "berlin"]]) {
-      assert.match((await hosts(directory, ...args)).stderr, /wasn't created by 'flotilla hosts up'/);
+      assert.match(
+        (await hosts(directory, ...args)).stderr,
+        /wasn't created by 'flotilla hosts up'/,
+      );
     }
     assert.deepEqual(readdirSync(directory), ["thesis.txt"]);
   });
@@ -62,7 +73,11 @@ done
 ip link add cni0 type bridge; nft add table ip kube-proxy`);
     const before = await host.traces();
     const { stderr } = await host.flotilla("init");
-    for (const check of ["DirAvailable--var-lib-kubelet-pods", "LinkAvailable-cni0", "FileAvailable--etc-kubernetes-pki-ca.key"]) {
+    for (const check of [
+      "DirAvailable--var-lib-kubelet-pods",
+      "LinkAvailable-cni0",
+      "FileAvailable--etc-kubernetes-pki-ca.key",
+    ]) {
       assert.ok(stderr.includes(`[ERROR ${check}]`), stderr);
     }
     assert.match((await host.flotilla("reset", "--force")).stdout, /Nothing was changed/);

@@ -12,7 +12,12 @@ test("a host joins a cluster that init has created, and reset leaves nothing on 
   const control = await lan.addHost("berlin");
   const worker = await lan.addHost("madrid");
   const before = await worker.traces();
-  assert.equal(await worker.sh("for path in /usr/bin /root /proc/sys/vm/swappiness; do [ ! -w $path ] || echo $path; done"), "");
+  assert.equal(
+    await worker.sh(
+      "for path in /usr/bin /root /proc/sys/vm/swappiness; do [ ! -w $path ] || echo $path; done",
+    ),
+    "",
+  );
 
   await control.sh(`${FLOTILLA} init`);
   const join = await control.sh(`${FLOTILLA} token create --print-join-command`);

@@ -1,4 +1,5 @@
-// Sets up kubeadm's prerequisites on a host: containerd, the CNI plugins, and a kubelet that is restarted as by an init system.
+// Sets up kubeadm's prerequisites on a host: containerd, the CNI plugins, and a kubelet that is
+// restarted as by an init system.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,14 +26,28 @@ export function missingBinaries(...binaries: string[]): string | false {
     ...["containerd", "containerd-shim-runc-v2", "ctr"].map((name) => `/usr/bin/${name}`),
   ];
   const missing = files.filter((file) => !existsSync(file));
-  return missing.length > 0 && `${missing.join(", ")} missing (KUBERNETES_BIN and CNI_BIN name the directories)`;
+  return (
+    missing.length > 0 &&
+    `${missing.join(", ")} missing (KUBERNETES_BIN and CNI_BIN name the directories)`
+  );
 }
 
 const SOCKET = "/run/containerd/containerd.sock";
 const PAUSE = "registry.k8s.io/pause:3.10.2";
 /** The cgroup root of upstream's kubelet. All simulated hosts share one cgroup hierarchy. */
 const cgroupOf = ({ name }: Host): string => `flotilla-host-${name}-pods`;
-const CONTROLLERS = ["cpu", "cpuacct", "cpuset", "memory", "devices", "freezer", "blkio", "pids", "systemd", "unified"];
+const CONTROLLERS = [
+  "cpu",
+  "cpuacct",
+  "cpuset",
+  "memory",
+  "devices",
+  "freezer",
+  "blkio",
+  "pids",
+  "systemd",
+  "unified",
+];
 
 /** Starts what kubeadm expects on a host. Everything exits when the host is powered off. */
 export async function prepareUpstreamNode(host: Host): Promise<void> {
@@ -74,7 +89,9 @@ done`,
   );
   const rootfs = busyboxRootfs();
   try {
-    await importImages(host, rootfs, [{ name: PAUSE, cmd: ["/bin/sleep", "2147483647"], env: { PATH: "/bin" } }]);
+    await importImages(host, rootfs, [
+      { name: PAUSE, cmd: ["/bin/sleep", "2147483647"], env: { PATH: "/bin" } },
+    ]);
   } finally {
     rmSync(rootfs, { recursive: true, force: true });
   }
@@ -83,14 +100,22 @@ done`,
 /** Starts a process on the host, with its output in /var/log. */
 function background(host: Host, name: string, script: string): void {
   const log = openSync(join(host.logs, `${name}.log`), "a");
-  spawn("nsenter", [`--target=${host.pid}`, "--mount", "--net", "--uts", "--pid", "--", "sh", "-c", script], {
-    stdio: ["ignore", log, log],
-    env: { PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` },
-  });
+  spawn(
+    "nsenter",
+    [`--target=${host.pid}`, "--mount", "--net", "--uts", "--pid", "--", "sh", "-c", script],
+    {
+      stdio: ["ignore", log, log],
+      env: { PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` },
+    },
+  );
 }
 
 /** Imports images with this root file system into the host's containerd. */
-export async function importImages(host: Host, rootfs: string, images: readonly DirectoryImage[]): Promise<void> {
+export async function importImages(
+  host: Host,
+  rootfs: string,
+  images: readonly DirectoryImage[],
+): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
   try {
     const archive = join(dir, "images.tar");
@@ -104,7 +129,8 @@ export async function importImages(host: Host, rootfs: string, images: readonly 
 /** Creates a root file system that contains these binaries. */
 export async function rootfsWith(binaries: readonly string[]): Promise<string> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-rootfs-"));
-  for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"]) mkdirSync(join(root, name));
+  for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"])
+    mkdirSync(join(root, name));
   for (const binary of binaries) await copyBinary(root, binary);
   return root;
 }
@@ -112,10 +138,16 @@ export async function rootfsWith(binaries: readonly string[]): Promise<string> {
 /** Runs kubeadm on a host. There is no systemd, so the cgroup driver is cgroupfs. */
 export async function kubeadm(host: Host, ...args: string[]): Promise<Result> {
   const patches = "/etc/kubeadm-patches";
-  const cgroups = { cgroupDriver: "cgroupfs", cgroupRoot: `/${cgroupOf(host)}`, failCgroupV1: false };
+  const cgroups = {
+    cgroupDriver: "cgroupfs",
+    cgroupRoot: `/${cgroupOf(host)}`,
+    failCgroupV1: false,
+  };
   // Pods see changes of their ConfigMaps after this time, by default a minute.
   const kubelet = { ...cgroups, failSwapOn: false, syncFrequency: "10s" };
-  await host.sh(`mkdir -p ${patches} && cat > ${patches}/kubeletconfiguration+merge.json`, { stdin: JSON.stringify(kubelet) });
+  await host.sh(`mkdir -p ${patches} && cat > ${patches}/kubeletconfiguration+merge.json`, {
+    stdin: JSON.stringify(kubelet),
+  });
   const extraFlags = [
     `--patches=${patches}`,
     `--cri-socket=unix://${SOCKET}`,

@@ -1,4 +1,7 @@
-/** A pod on the given node whose web server responds with the pod's name. The node must already have the busybox image. */
+/**
+ * A pod on the given node whose web server responds with the pod's name. The node must already have
+ * the busybox image.
+ */
 export const webPod = (name: string, node: string): string => `
 apiVersion: v1
 kind: Pod

@@ -1,4 +1,5 @@
-// Tests a cluster with IPv6 only. `npm test -- --suite ipv6` runs it, because another cluster would make every `npm test` longer.
+// Tests a cluster with IPv6 only. `npm test -- --suite ipv6` runs it, because another cluster would
+// make every `npm test` longer.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { isIPv6 } from "node:net";
@@ -12,14 +13,19 @@ import { networkSuite } from "../cluster/suites/network.ts";
 
 const FILE = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ipv6}\n";
 
-describe("a cluster with IPv6 only", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("a cluster with IPv6 only", {
+  concurrency: 1,
+  skip: process.getuid?.() !== 0 && "not root",
+}, () => {
   const cluster = new TestCluster("e2e-ipv6");
   const rootfs = busyboxRootfs();
   chmodSync(rootfs, 0o755);
 
   before(async () => {
     const size = ["--control-planes", "1", "--workers", "2"];
-    await cluster.flotilla(["up", "--runtime", "process", ...size, "--config", "-"], { stdin: FILE });
+    await cluster.flotilla(["up", "--runtime", "process", ...size, "--config", "-"], {
+      stdin: FILE,
+    });
     await cluster.flotilla(["image", "add", "busybox:1", "--path", rootfs]);
   });
   after(async () => {
@@ -29,15 +35,22 @@ describe("a cluster with IPv6 only", { concurrency: 1, skip: process.getuid?.() 
 
   test("Kubernetes shows no IPv4 address", async () => {
     const nodes = (await cluster.json("get", "nodes")).items.flatMap(({ status }: any) =>
-      status.addresses.flatMap(({ type, address }: any) => (type === "InternalIP" ? [address] : [])),
+      status.addresses.flatMap(({ type, address }: any) =>
+        type === "InternalIP" ? [address] : [],
+      ),
     );
-    const pods = (await cluster.json("get", "pods", "-A")).items.flatMap(({ status }: any) => status.podIPs.map(({ ip }: any) => ip));
-    const services = (await cluster.json("get", "services", "-A")).items.flatMap(({ spec }: any) => spec.clusterIPs);
-    const endpoints = (await cluster.json("get", "endpointslices", "-A")).items.flatMap((slice: any) =>
-      (slice.endpoints ?? []).flatMap(({ addresses }: any) => addresses),
+    const pods = (await cluster.json("get", "pods", "-A")).items.flatMap(({ status }: any) =>
+      status.podIPs.map(({ ip }: any) => ip),
+    );
+    const services = (await cluster.json("get", "services", "-A")).items.flatMap(
+      ({ spec }: any) => spec.clusterIPs,
+    );
+    const endpoints = (await cluster.json("get", "endpointslices", "-A")).items.flatMap(
+      (slice: any) => (slice.endpoints ?? []).flatMap(({ addresses }: any) => addresses),
     );
     assert.equal(nodes.length, 3);
-    for (const address of [...nodes, ...pods, ...services, ...endpoints]) assert.ok(isIPv6(address), address);
+    for (const address of [...nodes, ...pods, ...services, ...endpoints])
+      assert.ok(isIPv6(address), address);
   });
 
   const leftovers = connectivitySuite(cluster, "busybox:1");
@@ -45,12 +58,23 @@ describe("a cluster with IPv6 only", { concurrency: 1, skip: process.getuid?.() 
   ingressSuite(cluster, "busybox:1");
 
   test("a LoadBalancer Service is reachable at an IPv6 address", async () => {
-    await cluster.kubectl("expose", "pod", "reach", "--name=balanced", "--type=LoadBalancer", "--port=80", "--target-port=8080");
+    await cluster.kubectl(
+      "expose",
+      "pod",
+      "reach",
+      "--name=balanced",
+      "--type=LoadBalancer",
+      "--port=80",
+      "--target-port=8080",
+    );
     const [{ ip }] = await eventually("an address", async () => {
       return (await cluster.json("get", "service", "balanced")).status.loadBalancer.ingress;
     });
     assert.ok(isIPv6(ip));
-    await eventually("a response", async () => (await (await fetch(`http://[${ip}]/`)).text()) === "from inside\n");
+    await eventually(
+      "a response",
+      async () => (await (await fetch(`http://[${ip}]/`)).text()) === "from inside\n",
+    );
   });
 
   test("down leaves nothing behind", async () => {

@@ -4,7 +4,9 @@ import { test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
 import { expectHello, serveHello, upSingleNode } from "../../support/single-node.ts";
 
-test("an IPv6-only cluster serves a pod through a Service", { skip: process.getuid?.() !== 0 && "not root" }, async (t) => {
+test("an IPv6-only cluster serves a pod through a Service", {
+  skip: process.getuid?.() !== 0 && "not root",
+}, async (t) => {
   const cluster = new TestCluster("smoke-ipv6");
   t.after(() => cluster.destroy());
   await upSingleNode(cluster, { networking: { ipFamily: "ipv6" } });

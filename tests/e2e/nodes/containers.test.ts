@@ -6,8 +6,23 @@ import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { busyboxRootfs } from "../../support/images.ts";
 import { ok, run } from "../../support/run.ts";
-import { areReady, compose, dir, kubectl, PROJECT, removeCluster, STARTUP_TIMEOUT_MS, startCluster } from "../compose/cluster.ts";
-import { type ContractCluster, connect, createCommands, nodeContract, terminalCommand } from "./contract.ts";
+import {
+  areReady,
+  compose,
+  dir,
+  kubectl,
+  PROJECT,
+  removeCluster,
+  STARTUP_TIMEOUT_MS,
+  startCluster,
+} from "../compose/cluster.ts";
+import {
+  type ContractCluster,
+  connect,
+  createCommands,
+  nodeContract,
+  terminalCommand,
+} from "./contract.ts";
 
 const FLOTILLA = `${PROJECT}_flotilla_1`;
 const WORKER = `${PROJECT}_worker_1`;
@@ -32,19 +47,38 @@ const docker = (...args: string[]) => ok("docker", args);
 const contract: ContractCluster = {
   worker: "worker1",
   controlPlane: "cp1",
-  flotilla: (args, stdin) => run("docker", ["exec", "-i", FLOTILLA, "flotilla", ...args], { stdin }),
-  inTerminal: (args, stdin) => run("docker", ["exec", "-i", FLOTILLA, "script", ...terminalCommand(["flotilla", ...args])], { stdin }),
+  flotilla: (args, stdin) =>
+    run("docker", ["exec", "-i", FLOTILLA, "flotilla", ...args], { stdin }),
+  inTerminal: (args, stdin) =>
+    run("docker", ["exec", "-i", FLOTILLA, "script", ...terminalCommand(["flotilla", ...args])], {
+      stdin,
+    }),
   kubectl: (...args) => kubectl("--request-timeout=0", ...args),
 };
 const { flotilla, node, component } = createCommands(contract);
 const becomes = (name: string, state: string | undefined) =>
-  eventually(`${name} is ${state ?? "gone"}`, async () => (await node(name))?.state === state, STARTUP_TIMEOUT_MS);
+  eventually(
+    `${name} is ${state ?? "gone"}`,
+    async () => (await node(name))?.state === state,
+    STARTUP_TIMEOUT_MS,
+  );
 const isReachable = async () => (await connect(contract, "cp1", "worker1", 10)) === 0;
-const inPod = (script: string) => eventually("the pod runs", async () => `${await kubectl("exec", "database", "--", "sh", "-c", script)}.`);
-const healthOf = async (container: string) => (await docker("inspect", "--format={{.State.Health.Status}}", container)).trim();
+const inPod = (script: string) =>
+  eventually(
+    "the pod runs",
+    async () => `${await kubectl("exec", "database", "--", "sh", "-c", script)}.`,
+  );
+const healthOf = async (container: string) =>
+  (await docker("inspect", "--format={{.State.Health.Status}}", container)).trim();
 
 describe("nodes as containers", { concurrency: 1 }, () => {
-  before(() => startCluster({ FLOTILLA_WORKERS: "1", FLOTILLA_WORKER_MEMORY: "1g", FLOTILLA_WORKER_CPUS: "1.5" }));
+  before(() =>
+    startCluster({
+      FLOTILLA_WORKERS: "1",
+      FLOTILLA_WORKER_MEMORY: "1g",
+      FLOTILLA_WORKER_CPUS: "1.5",
+    }),
+  );
   after(removeCluster);
 
   test("when all containers are healthy, all nodes are Ready", async () => {
@@ -53,7 +87,12 @@ describe("nodes as containers", { concurrency: 1 }, () => {
 
   test("mem_limit and cpus are the node's capacity", async () => {
     assert.equal(
-      await kubectl("get", "node", "worker1", "--output=jsonpath={.status.capacity.cpu} {.status.capacity.memory}"),
+      await kubectl(
+        "get",
+        "node",
+        "worker1",
+        "--output=jsonpath={.status.capacity.cpu} {.status.capacity.memory}",
+      ),
       "1500m 1Gi",
     );
   });
@@ -62,8 +101,12 @@ describe("nodes as containers", { concurrency: 1 }, () => {
     assert.match(await compose("logs", "worker"), /"component":"kubelet"/);
     assert.match(await compose("top", "cp1"), /apiserver\.mjs/);
     assert.doesNotMatch(await compose("top", "worker", "flotilla"), /apiserver\.mjs/);
-    const script = "hostname; ls /etc/kubernetes/manifests; ls /var/lib; systemctl is-active kubelet; etcdctl endpoint health 2>&1";
-    assert.match(await compose("exec", "-T", "cp2", "sh", "-c", script), /^cp2\netcd\.yaml\n.*\nkubelet\n.*active\n.* is healthy/s);
+    const script =
+      "hostname; ls /etc/kubernetes/manifests; ls /var/lib; systemctl is-active kubelet; etcdctl endpoint health 2>&1";
+    assert.match(
+      await compose("exec", "-T", "cp2", "sh", "-c", script),
+      /^cp2\netcd\.yaml\n.*\nkubelet\n.*active\n.* is healthy/s,
+    );
   });
 
   nodeContract(contract);
@@ -73,7 +116,10 @@ describe("nodes as containers", { concurrency: 1 }, () => {
     await flotilla("image", "add", "busybox:1", "--path", "/tmp/rootfs", "--env", "PATH=/bin");
     writeFileSync(join(dir, "database.yaml"), DATABASE);
     await kubectl("apply", "-f", join(dir, "database.yaml"));
-    assert.match(await inPod("dd if=/dev/zero of=/data/big bs=1M count=20 2>&1; rm /data/big"), /No space left on device/);
+    assert.match(
+      await inPod("dd if=/dev/zero of=/data/big bs=1M count=20 2>&1; rm /data/big"),
+      /No space left on device/,
+    );
 
     await inPod("echo kept > /data/before-shutdown");
     for (const command of ["stop", "start"]) await flotilla(command, "worker1");
@@ -94,10 +140,17 @@ describe("nodes as containers", { concurrency: 1 }, () => {
   });
 
   test("network disconnect partitions a node, which keeps its address and its routes to pods and Services", async () => {
-    const routes = async () => (await docker("exec", WORKER, "ip", "route", "show", "root", "10.0.0.0/8")).replace(/ dev eth\d+/g, "");
+    const routes = async () =>
+      (await docker("exec", WORKER, "ip", "route", "show", "root", "10.0.0.0/8")).replace(
+        / dev eth\d+/g,
+        "",
+      );
     const before = await eventually(
       "three routes lead to pods",
-      async () => (await routes()).match(/proto 213/g)?.length === 3 && /10\.96\./.test(await routes()) && routes(),
+      async () =>
+        (await routes()).match(/proto 213/g)?.length === 3 &&
+        /10\.96\./.test(await routes()) &&
+        routes(),
     );
     await docker("network", "disconnect", NETWORK, WORKER);
     assert.equal(await isReachable(), false);
@@ -127,13 +180,18 @@ describe("nodes as containers", { concurrency: 1 }, () => {
   test("nodes keep running while flotillad's container restarts", async () => {
     const before = await component("kubelet-cp1");
     await compose("restart", "flotilla");
-    await eventually("it is healthy", async () => (await healthOf(FLOTILLA)) === "healthy", STARTUP_TIMEOUT_MS);
+    await eventually(
+      "it is healthy",
+      async () => (await healthOf(FLOTILLA)) === "healthy",
+      STARTUP_TIMEOUT_MS,
+    );
     assert.deepEqual(await component("kubelet-cp1"), before);
     assert.doesNotMatch(await compose("logs", "flotilla"), /Warning: subnets/);
   });
 
   test("scaling adds and removes nodes, but a stopped container keeps its node", async () => {
-    const scale = (count: number) => compose("up", "-d", "--no-recreate", "--scale", `worker=${count}`);
+    const scale = (count: number) =>
+      compose("up", "-d", "--no-recreate", "--scale", `worker=${count}`);
     await scale(3);
     await eventually("six nodes are Ready", () => areReady(6), STARTUP_TIMEOUT_MS);
     await docker("stop", `${PROJECT}_worker_2`);

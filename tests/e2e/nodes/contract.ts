@@ -1,4 +1,5 @@
-// What every node does, whichever driver provides its sandbox. It only uses the `flotilla` command and kubectl, as a user would.
+// What every node does, whichever driver provides its sandbox. It only uses the `flotilla` command
+// and kubectl, as a user would.
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
 import { shellQuote } from "@flotilla/base";
@@ -11,7 +12,9 @@ export interface ContractCluster {
   /** The node on which the tests act. */
   worker: string;
   controlPlane: string;
-  /** Whether its nodes are hosts or pods. Their agents don't own them, so they can't power them off. */
+  /**
+   * Whether its nodes are hosts or pods. Their agents don't own them, so they can't power them off.
+   */
   isMultiHost?: boolean;
   flotilla(args: string[], stdin?: string): Promise<Result>;
   /** Runs `flotilla` in a terminal. See `terminalCommand`. */
@@ -35,18 +38,22 @@ export function createCommands(cluster: Pick<ContractCluster, "flotilla">) {
     assert.equal(code, 0, `flotilla ${args.join(" ")}: ${stdout}${stderr}`);
     return stdout;
   };
-  const status = async (): Promise<StatusReply> => JSON.parse(await flotilla("status", "-o", "json"));
+  const status = async (): Promise<StatusReply> =>
+    JSON.parse(await flotilla("status", "-o", "json"));
   return {
     flotilla,
     node: async (name: string) => (await status()).nodes.find((node) => node.name === name),
-    component: async (name: string) => (await status()).components.find((component) => component.name === name),
+    component: async (name: string) =>
+      (await status()).components.find((component) => component.name === name),
   };
 }
 
 /** Registers the tests. They must run one at a time. */
 export function nodeContract(cluster: ContractCluster): void {
   // Otherwise one failed test would make the later ones fail too.
-  afterEach((t) => ("passed" in t && t.passed ? undefined : cluster.flotilla(["chaos", "stop", "--all"])));
+  afterEach((t) =>
+    "passed" in t && t.passed ? undefined : cluster.flotilla(["chaos", "stop", "--all"]),
+  );
   shellContract(cluster);
   processContract(cluster);
   networkContract(cluster);
@@ -68,8 +75,14 @@ function shellContract(cluster: ContractCluster): void {
 
   test("a command gets its input, and its outputs and exit code come back", async () => {
     const input = "0123456789".repeat(100_000);
-    const { code, stdout, stderr } = await cluster.flotilla(["ssh", worker, "cat; echo oops > /dev/stderr; exit 7"], input);
-    assert.deepEqual({ code, stderr, length: stdout.length }, { code: 7, stderr: "oops\n", length: input.length });
+    const { code, stdout, stderr } = await cluster.flotilla(
+      ["ssh", worker, "cat; echo oops > /dev/stderr; exit 7"],
+      input,
+    );
+    assert.deepEqual(
+      { code, stderr, length: stdout.length },
+      { code: 7, stderr: "oops\n", length: input.length },
+    );
   });
 
   test("a terminal has its size and job control, and passes on the exit code", async () => {
@@ -117,13 +130,19 @@ function processContract(cluster: ContractCluster): void {
     const name = `kubelet-${worker}`;
     await flotilla("chaos", "inject", "pause", name, "--for", "30m");
     assert.match(await flotilla("chaos", "ls"), new RegExp(`paused ${name} \\(pid \\d+\\)`));
-    assert.match((await cluster.flotilla(["chaos", "inject", "pause", name, "--for", "1m"])).stderr, /already has the fault/);
+    assert.match(
+      (await cluster.flotilla(["chaos", "inject", "pause", name, "--for", "1m"])).stderr,
+      /already has the fault/,
+    );
     await flotilla("chaos", "stop", "--all");
     assert.equal((await component(name))?.state, "running");
   });
 }
 
-/** Connects from one node to the kubelet of another. curl exits with 7 if it is refused, and with 28 if nothing answers. */
+/**
+ * Connects from one node to the kubelet of another. curl exits with 7 if it is refused, and with 28
+ * if nothing answers.
+ */
 export async function connect(
   cluster: Pick<ContractCluster, "flotilla">,
   from: string,
@@ -139,7 +158,10 @@ function networkContract(cluster: ContractCluster): void {
   const { worker, controlPlane } = cluster;
   const { flotilla } = createCommands(cluster);
   const isConnected = async () => (await connect(cluster, controlPlane, worker, 60)) === 0;
-  const reports = (effect: RegExp) => eventually("the fault reports its effect", async () => effect.test(await flotilla("chaos", "ls")));
+  const reports = (effect: RegExp) =>
+    eventually("the fault reports its effect", async () =>
+      effect.test(await flotilla("chaos", "ls")),
+    );
 
   test("no packet crosses a partition, but both agents can be reached", async () => {
     await eventually("the kubelet listens", isConnected);
@@ -152,7 +174,17 @@ function networkContract(cluster: ContractCluster): void {
   });
 
   test("delayed packets arrive", async () => {
-    await flotilla("chaos", "inject", "delay", worker, controlPlane, "--latency", "50ms", "--for", "30m");
+    await flotilla(
+      "chaos",
+      "inject",
+      "delay",
+      worker,
+      controlPlane,
+      "--latency",
+      "50ms",
+      "--for",
+      "30m",
+    );
     assert.ok(await isConnected());
     await reports(/packets: \d+ delayed/);
     await flotilla("chaos", "stop", "--all");
@@ -208,7 +240,10 @@ function powerContract(cluster: ContractCluster): void {
     await flotilla("stop", worker);
     assert.equal(await connect(cluster, controlPlane, worker, 60), 7);
     await flotilla("start", worker, "--timeout", "600");
-    await eventually("the kubelet listens", async () => (await connect(cluster, controlPlane, worker, 60)) === 0);
+    await eventually(
+      "the kubelet listens",
+      async () => (await connect(cluster, controlPlane, worker, 60)) === 0,
+    );
     await flotilla("kill", worker);
     assert.equal((await node(worker))?.state, "dead");
     assert.equal((await component(`kubelet-${worker}`))?.state, "exited");
@@ -218,8 +253,14 @@ function powerContract(cluster: ContractCluster): void {
 
   test("a node comes back after a power failure, without the processes that it had", async () => {
     await flotilla("start", worker, "--timeout", "600");
-    await eventually("the kubelet listens", async () => (await connect(cluster, controlPlane, worker, 60)) === 0);
-    assert.doesNotMatch(await flotilla("ssh", worker, "cat /proc/[0-9]*/cmdline | tr '\\0' ' '"), /sleep 9999/);
+    await eventually(
+      "the kubelet listens",
+      async () => (await connect(cluster, controlPlane, worker, 60)) === 0,
+    );
+    assert.doesNotMatch(
+      await flotilla("ssh", worker, "cat /proc/[0-9]*/cmdline | tr '\\0' ' '"),
+      /sleep 9999/,
+    );
     await cluster.kubectl("wait", `node/${worker}`, "--for=condition=Ready", "--timeout=5m");
   });
 }

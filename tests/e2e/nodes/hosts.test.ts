@@ -15,8 +15,10 @@ describe("nodes as hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "
     controlPlane: "berlin",
     isMultiHost: true,
     flotilla: (args, stdin) => berlin.try(FLOTILLA, args, { stdin }),
-    inTerminal: (args, stdin) => berlin.try("script", terminalCommand([FLOTILLA, ...args]), { stdin }),
-    kubectl: async (...args) => success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...args])),
+    inTerminal: (args, stdin) =>
+      berlin.try("script", terminalCommand([FLOTILLA, ...args]), { stdin }),
+    kubectl: async (...args) =>
+      success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...args])),
   };
   const { flotilla } = createCommands(contract);
 
@@ -26,7 +28,13 @@ describe("nodes as hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "
     await flotilla("init");
     const command = await flotilla("token", "create", "--print-join-command");
     success(await madrid.flotilla(...command.trim().split(" ").slice(1)));
-    await contract.kubectl("wait", "--for=condition=Ready", "node/berlin", "node/madrid", "--timeout=5m");
+    await contract.kubectl(
+      "wait",
+      "--for=condition=Ready",
+      "node/berlin",
+      "node/madrid",
+      "--timeout=5m",
+    );
   });
   after(() => lan.destroy());
 

@@ -18,25 +18,34 @@ for (const { who, uid, skip } of USERS) {
       worker: "worker1",
       controlPlane: "cp1",
       flotilla: (args, stdin) => run(...cluster.command(args), { stdin, env }),
-      inTerminal: (args, stdin) => run("script", terminalCommand(cluster.command(args).flat()), { stdin, env }),
+      inTerminal: (args, stdin) =>
+        run("script", terminalCommand(cluster.command(args).flat()), { stdin, env }),
       kubectl: (...args) => cluster.fastKubectl(...args),
     };
     const { flotilla, component } = createCommands(contract);
-    before(() => cluster.flotilla(["up", "--control-planes", "1", "--workers", "1", "--runtime", "process"]));
+    before(() =>
+      cluster.flotilla(["up", "--control-planes", "1", "--workers", "1", "--runtime", "process"]),
+    );
     after(() => cluster.destroy());
 
     nodeContract(contract);
 
     test("a node outlives its agent, and the next one supervises it", async () => {
       const kubelet = await component("kubelet-worker1");
-      const record = () => readRecord(join(cluster.stateDir, cluster.name, "run/agent-worker1.json"));
+      const record = () =>
+        readRecord(join(cluster.stateDir, cluster.name, "run/agent-worker1.json"));
       const first = record();
       signal(first, "SIGKILL");
-      const hasNewAgent = async () => record()?.pid !== first?.pid && (await contract.flotilla(["ssh", "worker1", "true"])).code === 0;
+      const hasNewAgent = async () =>
+        record()?.pid !== first?.pid &&
+        (await contract.flotilla(["ssh", "worker1", "true"])).code === 0;
       await eventually("there is a new agent", hasNewAgent);
       assert.deepEqual(await component("kubelet-worker1"), kubelet);
       await flotilla("kill", "kubelet@worker1");
-      await eventually("the kubelet runs again", async () => ![0, kubelet?.pid].includes((await component("kubelet-worker1"))?.pid));
+      await eventually(
+        "the kubelet runs again",
+        async () => ![0, kubelet?.pid].includes((await component("kubelet-worker1"))?.pid),
+      );
     });
   });
 }

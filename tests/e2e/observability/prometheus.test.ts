@@ -1,5 +1,6 @@
-// Runs examples/monitoring in a real cluster, with the binary at $PROMETHEUS in place of its image. It must support Kubernetes service
-// discovery, as the official releases and conda-forge's build do. Debian 12's package doesn't.
+// Runs examples/monitoring in a real cluster, with the binary at $PROMETHEUS in place of its image.
+// It must support Kubernetes service discovery, as the official releases and conda-forge's build
+// do. Debian 12's package doesn't.
 import assert from "node:assert/strict";
 import { chmodSync, cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +15,10 @@ const PROMETHEUS = process.env["PROMETHEUS"] ?? "";
 const IMAGE = "prom/prometheus:v2.34.0";
 const POLL_MS = 5000;
 
-/** A pod that is scheduled, mounts a volume, is probed, becomes an endpoint and queries the DNS, so that all components have work. */
+/**
+ * A pod that is scheduled, mounts a volume, is probed, becomes an endpoint and queries the DNS, so
+ * that all components have work.
+ */
 const WORKLOAD = `
 apiVersion: v1
 kind: Service
@@ -33,13 +37,28 @@ spec:
       readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 5}
 `;
 
-const CLIENT = ["rest_client_requests_total", "rest_client_request_duration_seconds_sum", "kubernetes_build_info"];
+const CLIENT = [
+  "rest_client_requests_total",
+  "rest_client_request_duration_seconds_sum",
+  "kubernetes_build_info",
+];
 const WORK_QUEUE = ["workqueue_adds_total", "workqueue_queue_duration_seconds_sum"];
 
-/** For each job, metrics that must have a value above zero. The sum of a histogram shows that something was really measured. */
+/**
+ * For each job, metrics that must have a value above zero. The sum of a histogram shows that
+ * something was really measured.
+ */
 const METRICS: Record<string, string[]> = {
-  cadvisor: ["container_cpu_usage_seconds_total", "container_memory_working_set_bytes", "container_network_receive_bytes_total"],
-  etcd: ["etcd_server_has_leader", "etcd_disk_wal_fsync_duration_seconds_sum", "grpc_server_handling_seconds_sum"],
+  cadvisor: [
+    "container_cpu_usage_seconds_total",
+    "container_memory_working_set_bytes",
+    "container_network_receive_bytes_total",
+  ],
+  etcd: [
+    "etcd_server_has_leader",
+    "etcd_disk_wal_fsync_duration_seconds_sum",
+    "grpc_server_handling_seconds_sum",
+  ],
   "kube-apiserver": [
     ...WORK_QUEUE,
     "apiserver_request_sli_duration_seconds_sum",
@@ -48,10 +67,28 @@ const METRICS: Record<string, string[]> = {
     "kubernetes_build_info",
   ],
   "kube-controller-manager": [...CLIENT, ...WORK_QUEUE],
-  "kube-dns": ["coredns_build_info", "coredns_plugin_enabled", "coredns_dns_request_size_bytes_sum", "coredns_dns_response_size_bytes_sum"],
-  "kube-proxy": [...CLIENT, "kubeproxy_sync_proxy_rules_duration_seconds_sum", "kubeproxy_network_programming_duration_seconds_sum"],
-  "kube-scheduler": [...CLIENT, "scheduler_pod_scheduling_sli_duration_seconds_sum", "scheduler_scheduling_attempt_duration_seconds_sum"],
-  kubelet: [...CLIENT, "kubelet_pod_worker_duration_seconds_sum", "storage_operation_duration_seconds_sum", "volume_manager_total_volumes"],
+  "kube-dns": [
+    "coredns_build_info",
+    "coredns_plugin_enabled",
+    "coredns_dns_request_size_bytes_sum",
+    "coredns_dns_response_size_bytes_sum",
+  ],
+  "kube-proxy": [
+    ...CLIENT,
+    "kubeproxy_sync_proxy_rules_duration_seconds_sum",
+    "kubeproxy_network_programming_duration_seconds_sum",
+  ],
+  "kube-scheduler": [
+    ...CLIENT,
+    "scheduler_pod_scheduling_sli_duration_seconds_sum",
+    "scheduler_scheduling_attempt_duration_seconds_sum",
+  ],
+  kubelet: [
+    ...CLIENT,
+    "kubelet_pod_worker_duration_seconds_sum",
+    "storage_operation_duration_seconds_sum",
+    "volume_manager_total_volumes",
+  ],
   probes: ["prober_probe_total"],
 };
 
@@ -67,38 +104,78 @@ async function prometheusRootfs(parent: string): Promise<string> {
   cpSync(PROMETHEUS, join(root, "bin/prometheus"), { dereference: true });
   // ldd fails for a static binary, which needs no libraries.
   const { stdout } = await run("ldd", [PROMETHEUS]);
-  for (const library of stdout.match(/\/\S+/g) ?? []) cpSync(library, join(root, library), { dereference: true });
+  for (const library of stdout.match(/\/\S+/g) ?? [])
+    cpSync(library, join(root, library), { dereference: true });
   return root;
 }
 
-describe("a cluster that Prometheus monitors", { concurrency: 1, skip: PROMETHEUS === "" && "PROMETHEUS is not set" }, () => {
+describe("a cluster that Prometheus monitors", {
+  concurrency: 1,
+  skip: PROMETHEUS === "" && "PROMETHEUS is not set",
+}, () => {
   const cluster = new TestCluster("observability");
   const ask = async (path: string) => {
     const url = `/api/v1/namespaces/monitoring/services/prometheus:9090/proxy/api/v1/${path}`;
     return JSON.parse(await cluster.fastKubectl("get", "--raw", url)).data;
   };
-  const query = async (text: string): Promise<Sample[]> => (await ask(`query?query=${encodeURIComponent(text)}`)).result;
+  const query = async (text: string): Promise<Sample[]> =>
+    (await ask(`query?query=${encodeURIComponent(text)}`)).result;
 
   before(async () => {
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "1", "--etcd-flag", "metrics=extensive"]);
-    await cluster.flotilla(["image", "add", IMAGE, "--path", await prometheusRootfs(cluster.home), "--env", "PATH=/bin"]);
+    await cluster.flotilla([
+      "up",
+      "--runtime",
+      "process",
+      "--control-planes",
+      "1",
+      "--workers",
+      "1",
+      "--etcd-flag",
+      "metrics=extensive",
+    ]);
+    await cluster.flotilla([
+      "image",
+      "add",
+      IMAGE,
+      "--path",
+      await prometheusRootfs(cluster.home),
+      "--env",
+      "PATH=/bin",
+    ]);
     await cluster.apply(readFileSync(join(EXAMPLE, "prometheus.yaml"), "utf8"));
     await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
     await cluster.apply(WORKLOAD);
-    await cluster.fastKubectl("wait", "-n", "monitoring", "--for=condition=Available", "deployment/prometheus", "--timeout=5m");
+    await cluster.fastKubectl(
+      "wait",
+      "-n",
+      "monitoring",
+      "--for=condition=Available",
+      "deployment/prometheus",
+      "--timeout=5m",
+    );
   });
   after(() => cluster.destroy());
 
   test("every target is up", async () => {
     const pods = await cluster.json("get", "pods", "-n", "kube-system", "-l", "k8s-app=kube-dns");
     const perNode = ["cadvisor", "kube-proxy", "kubelet", "probes"];
-    const countOf = (job: string) => (job === "kube-dns" ? pods.items.length : perNode.includes(job) ? 2 : 1);
-    const expected = Object.keys(METRICS).flatMap((job) => Array.from({ length: countOf(job) }, () => `${job} up`));
+    const countOf = (job: string) =>
+      job === "kube-dns" ? pods.items.length : perNode.includes(job) ? 2 : 1;
+    const expected = Object.keys(METRICS).flatMap((job) =>
+      Array.from({ length: countOf(job) }, () => `${job} up`),
+    );
     await eventually(
       "all targets are up",
       async () => {
-        const targets: { labels: { job: string }; health: string; lastError: string }[] = (await ask("targets?state=active")).activeTargets;
-        assert.deepEqual(targets.map(({ labels, health, lastError }) => `${labels.job} ${health}${lastError}`).sort(), expected.sort());
+        const targets: { labels: { job: string }; health: string; lastError: string }[] = (
+          await ask("targets?state=active")
+        ).activeTargets;
+        assert.deepEqual(
+          targets
+            .map(({ labels, health, lastError }) => `${labels.job} ${health}${lastError}`)
+            .sort(),
+          expected.sort(),
+        );
         return true;
       },
       undefined,
@@ -107,7 +184,9 @@ describe("a cluster that Prometheus monitors", { concurrency: 1, skip: PROMETHEU
   });
 
   test("each component has measured what the mixins query", async () => {
-    const expected = Object.entries(METRICS).flatMap(([job, names]) => names.map((name) => `${job} ${name}`));
+    const expected = Object.entries(METRICS).flatMap(([job, names]) =>
+      names.map((name) => `${job} ${name}`),
+    );
     const selector = `{__name__=~"${Object.values(METRICS).flat().join("|")}"}`;
     await eventually(
       "all metrics have a value",

@@ -33,7 +33,10 @@ const PODS = "/api/v1/namespaces/{:namespace}/pods";
 const COMMIT = ["apiserver: etcdserverpb.KV/Txn", "etcd: etcdserverpb.KV/Txn", "etcd: Raft commit"];
 
 /** The spans of a component's request, from its own to the server's. */
-const call = (component: string, method: string, route: string) => [`${component}: flotilla.api.v1.Api/${method}`, `apiserver: ${route}`];
+const call = (component: string, method: string, route: string) => [
+  `${component}: flotilla.api.v1.Api/${method}`,
+  `apiserver: ${route}`,
+];
 
 /** Returns the paths that a trace must have from the write of a ReplicaSet on. */
 function podPaths(setWritten: string[]): string[][] {
@@ -47,10 +50,20 @@ function podPaths(setWritten: string[]): string[][] {
     [...created, "apiserver: Validating admission"],
     [...created, ...COMMIT],
     [...created, "kube-scheduler: schedule Pod"],
-    [...created, "kube-scheduler: bind Pod", ...call("kube-scheduler", "Create", `POST ${PODS}/{:name}/binding`), ...COMMIT],
+    [
+      ...created,
+      "kube-scheduler: bind Pod",
+      ...call("kube-scheduler", "Create", `POST ${PODS}/{:name}/binding`),
+      ...COMMIT,
+    ],
     [...created, "kubelet: syncPod", "kubelet: runtime.v1.RuntimeService/RunPodSandbox"],
     [...created, "kubelet: syncPod", "kubelet: runtime.v1.RuntimeService/StartContainer"],
-    [...created, "kubelet: syncPod", ...call("kubelet", "Patch", `PATCH ${PODS}/{:name}/status`), ...COMMIT],
+    [
+      ...created,
+      "kubelet: syncPod",
+      ...call("kubelet", "Patch", `PATCH ${PODS}/{:name}/status`),
+      ...COMMIT,
+    ],
   ];
 }
 
@@ -77,7 +90,15 @@ describe("a cluster with tracing", { concurrency: 1 }, () => {
     const file = join(cluster.home, "cluster.yaml");
     writeFileSync(file, CLUSTER);
     await cluster.flotilla(["up", "--config", file, "--tracing", `host.flotilla.internal:${port}`]);
-    await cluster.flotilla(["image", "add", BUSYBOX, "--path", busyboxRootfs(cluster.home), "--env", "PATH=/bin"]);
+    await cluster.flotilla([
+      "image",
+      "add",
+      BUSYBOX,
+      "--path",
+      busyboxRootfs(cluster.home),
+      "--env",
+      "PATH=/bin",
+    ]);
   });
   after(async () => {
     await cluster.destroy();
@@ -92,7 +113,11 @@ describe("a cluster with tracing", { concurrency: 1 }, () => {
       "kube-controller-manager: reconcile Deployment",
       ...call("kube-controller-manager", "Create", `POST ${APPS}/replicasets`),
     ];
-    await traceHas([[request, "apiserver: Validating admission"], [request, ...COMMIT], ...podPaths(setCreated)]);
+    await traceHas([
+      [request, "apiserver: Validating admission"],
+      [request, ...COMMIT],
+      ...podPaths(setCreated),
+    ]);
   });
 
   test("the annotations cause no write, rollout or conflict", async () => {
@@ -121,7 +146,11 @@ describe("a cluster with tracing", { concurrency: 1 }, () => {
   });
 
   test("up rejects an invalid endpoint, and turns tracing off", async () => {
-    const { code, stderr } = await cluster.tryFlotilla(["up", "--tracing", "http://collector:4317"]);
+    const { code, stderr } = await cluster.tryFlotilla([
+      "up",
+      "--tracing",
+      "http://collector:4317",
+    ]);
     assert.equal(code, 2);
     assert.match(stderr, /must be HOST:PORT/);
     await cluster.flotilla(["up", "--tracing=off"]);

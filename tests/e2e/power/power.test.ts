@@ -1,4 +1,5 @@
-// Nodes with their own CPU, memory and disk, and what a power failure does to them. Needs loop devices and cgroups.
+// Nodes with their own CPU, memory and disk, and what a power failure does to them. Needs loop
+// devices and cgroups.
 
 import assert from "node:assert/strict";
 import { chmodSync, readdirSync, rmSync, statfsSync } from "node:fs";
@@ -28,16 +29,22 @@ nodes:
 - {role: worker}
 `;
 
-describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "needs root" }, () => {
+describe("nodes with their own resources", {
+  skip: process.getuid?.() !== 0 && "needs root",
+}, () => {
   const cluster = new TestCluster("power");
   const state = join(cluster.stateDir, cluster.name);
-  const diskOf = (node: string) => new NodeDisk(join(state, "disks", `${node}.img`), join(state, "nodes", node), silentLogger);
+  const diskOf = (node: string) =>
+    new NodeDisk(join(state, "disks", `${node}.img`), join(state, "nodes", node), silentLogger);
   const run = (name: string, node: string, script: string, claim?: string) =>
     pinnedPod(cluster, { name, node, image: IMAGE, script, claim });
   const condition = async (node: string, type: string) =>
-    (await cluster.json("get", "node", node)).status.conditions.find((each: { type: string }) => each.type === type).status;
+    (await cluster.json("get", "node", node)).status.conditions.find(
+      (each: { type: string }) => each.type === type,
+    ).status;
   const statsOf = async (node: string) =>
-    JSON.parse(await cluster.kubectl("get", "--raw", `/api/v1/nodes/${node}/proxy/stats/summary`)).node;
+    JSON.parse(await cluster.kubectl("get", "--raw", `/api/v1/nodes/${node}/proxy/stats/summary`))
+      .node;
 
   before(async () => {
     await cluster.useSparseDisk(6 * 2 ** 30);
@@ -51,7 +58,8 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
 
   test("a new cluster survives a power failure of all nodes, with every acknowledged write", async () => {
     await cluster.fastKubectl("create", "configmap", "acknowledged");
-    for (const node of ["cp1", "worker1", "worker2"]) assert.doesNotMatch(await cluster.flotilla(["kill", node]), /not lost/);
+    for (const node of ["cp1", "worker1", "worker2"])
+      assert.doesNotMatch(await cluster.flotilla(["kill", node]), /not lost/);
     await cluster.flotilla(["start"]);
     await cluster.fastKubectl("get", "configmap", "acknowledged");
   });
@@ -69,28 +77,42 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
 
   test("a clean shutdown loses nothing, even if the power fails afterwards", async () => {
     await shell(cluster, "server", "echo kept > /data/unsynced");
-    for (const command of ["stop", "start", "kill", "start"]) await cluster.flotilla([command, "worker1"]);
+    for (const command of ["stop", "start", "kill", "start"])
+      await cluster.flotilla([command, "worker1"]);
     assert.equal(await shell(cluster, "server", "cat /data/unsynced"), "kept");
     await cluster.fastKubectl("delete", "pod", "server", "client");
   });
 
   test("a claim has its size, and can be expanded", async () => {
-    const fill = () => shell(cluster, "writer", "dd if=/dev/zero of=/data/big bs=1M count=150 2>&1; rm /data/big");
+    const fill = () =>
+      shell(cluster, "writer", "dd if=/dev/zero of=/data/big bs=1M count=150 2>&1; rm /data/big");
     await createClaim(cluster, "small", "100Mi");
     await run("writer", "worker2", "sleep 9999", "small");
     assert.equal(await shell(cluster, "writer", "ls -A /data"), "");
     await shell(cluster, "writer", "echo kept > /data/file");
     assert.match(await fill(), /No space left on device/);
 
-    await cluster.kubectl("patch", "pvc", "small", "-p", JSON.stringify({ spec: { resources: { requests: { storage: "200Mi" } } } }));
+    await cluster.kubectl(
+      "patch",
+      "pvc",
+      "small",
+      "-p",
+      JSON.stringify({ spec: { resources: { requests: { storage: "200Mi" } } } }),
+    );
     // Without CAP_SYS_RESOURCE, the volume only grows when it is mounted again.
-    const events = () => cluster.kubectl("get", "events", "--field-selector=involvedObject.name=writer");
-    await eventually("the kubelet has tried to expand it", async () => /FileSystemResizeSuccessful|CAP_SYS_RESOURCE/.test(await events()));
+    const events = () =>
+      cluster.kubectl("get", "events", "--field-selector=involvedObject.name=writer");
+    await eventually("the kubelet has tried to expand it", async () =>
+      /FileSystemResizeSuccessful|CAP_SYS_RESOURCE/.test(await events()),
+    );
     if (/CAP_SYS_RESOURCE/.test(await events())) {
       await cluster.fastKubectl("delete", "pod", "writer");
       await eventually(
         "the volume is unmounted",
-        () => !ownMountPoints().some((point) => /worker2.*~local-path/.test(point) && point.startsWith(state)),
+        () =>
+          !ownMountPoints().some(
+            (point) => /worker2.*~local-path/.test(point) && point.startsWith(state),
+          ),
       );
       await run("writer", "worker2", "sleep 9999", "small");
     }
@@ -104,14 +126,23 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     assert.deepEqual([capacity.cpu, capacity.memory], ["900m", "512Mi"]);
     assert.ok(Number.parseInt(capacity["ephemeral-storage"], 10) <= 512 * 1024);
     const resources = { requests: { cpu: "10m" }, limits: { cpu: "4" } };
-    const spec = { nodeName: "worker1", restartPolicy: "Never", containers: [{ name: "a", image: IMAGE, command: ["true"], resources }] };
-    await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "generous" }, spec }));
+    const spec = {
+      nodeName: "worker1",
+      restartPolicy: "Never",
+      containers: [{ name: "a", image: IMAGE, command: ["true"], resources }],
+    };
+    await cluster.apply(
+      JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "generous" }, spec }),
+    );
     await cluster.becomes("pod/generous", ".status.phase", "Succeeded");
   });
 
   test("memory that is used on another node doesn't count", async () => {
     await run("hog", "worker2", "dd if=/dev/zero bs=600M count=1 | sleep 9999");
-    await eventually("worker2 uses it", async () => (await statsOf("worker2")).memory.workingSetBytes > 600 * MIB);
+    await eventually(
+      "worker2 uses it",
+      async () => (await statsOf("worker2")).memory.workingSetBytes > 600 * MIB,
+    );
     const { memory } = await statsOf("worker1");
     assert.equal(memory.availableBytes + memory.workingSetBytes, 512 * MIB);
     assert.equal(await condition("worker1", "MemoryPressure"), "False");
@@ -120,26 +151,44 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
 
   test("a pod without limits is OOM-killed when it outgrows its node", async () => {
     const command = ["dd", "if=/dev/zero", "of=/dev/null", "bs=600M", "count=1"];
-    const spec = { nodeName: "worker1", restartPolicy: "Never", containers: [{ name: "a", image: IMAGE, command }] };
-    await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "too-big" }, spec }));
+    const spec = {
+      nodeName: "worker1",
+      restartPolicy: "Never",
+      containers: [{ name: "a", image: IMAGE, command }],
+    };
+    await cluster.apply(
+      JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "too-big" }, spec }),
+    );
     await cluster.becomes("pod/too-big", ".status.phase", "Failed");
     // The kubelet may have been faster than the kernel.
-    assert.match(JSON.stringify((await cluster.json("get", "pod", "too-big")).status), /OOMKilled|Evicted/);
+    assert.match(
+      JSON.stringify((await cluster.json("get", "pod", "too-big")).status),
+      /OOMKilled|Evicted/,
+    );
   });
 
   test("memory pressure and a full disk evict pods of that node only", async () => {
     const evicts = async (name: string, script: string, resource: string) => {
-      await eventually("worker1 has no pressure", async () => !(await cluster.json("get", "node", "worker1")).spec.taints?.length);
+      await eventually(
+        "worker1 has no pressure",
+        async () => !(await cluster.json("get", "node", "worker1")).spec.taints?.length,
+      );
       await run(name, "worker1", `sleep 2; ${script}; sleep 9999`);
       await cluster.becomes(`pod/${name}`, ".status.reason", "Evicted");
-      assert.match((await cluster.json("get", "pod", name)).status.message, new RegExp(`low on resource: ${resource}`));
+      assert.match(
+        (await cluster.json("get", "pod", name)).status.message,
+        new RegExp(`low on resource: ${resource}`),
+      );
       await cluster.fastKubectl("delete", "pod", name);
     };
     const spareMib = Math.floor((await statsOf("worker1")).memory.availableBytes / MIB) - 50;
     await evicts("memory", `dd if=/dev/zero bs=${spareMib}M count=1 | sleep 9999`, "memory");
     const freeMib = Math.floor((await statsOf("worker1")).fs.availableBytes / MIB) - 20;
     await evicts("disk", `dd if=/dev/zero of=/tmp/big bs=1M count=${freeMib}`, "ephemeral-storage");
-    assert.deepEqual([await condition("worker2", "MemoryPressure"), await condition("worker2", "DiskPressure")], ["False", "False"]);
+    assert.deepEqual(
+      [await condition("worker2", "MemoryPressure"), await condition("worker2", "DiskPressure")],
+      ["False", "False"],
+    );
   });
 
   test("up changes a node's memory", async () => {
@@ -149,7 +198,8 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
 
   test("after the host's disk was suddenly full, the nodes recover with all synced writes", async () => {
     await shell(cluster, "writer", "echo synced | dd of=/data/file conv=fsync");
-    // Otherwise the space of the files that earlier tests have deleted would reach the host later, and make room again.
+    // Otherwise the space of the files that earlier tests have deleted would reach the host later,
+    // and make room again.
     for (const node of ["cp1", "worker1", "worker2"]) {
       await diskOf(node).sync();
       await ok("fstrim", [join(state, "nodes", node)]);
@@ -157,11 +207,26 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     const ballast = join(cluster.stateDir, "ballast");
     const { bavail, bsize } = statfsSync(cluster.stateDir);
     // A running flotillad would limit the disks before they fail.
-    const flotillad = Number(await ok("pgrep", ["-of", `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${state}`]));
+    const flotillad = Number(
+      await ok("pgrep", ["-of", `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${state}`]),
+    );
     process.kill(flotillad, "SIGSTOP");
     try {
       await ok("fallocate", ["--length", String(bavail * bsize - 20 * MIB), ballast]);
-      assert.notEqual((await cluster.exec("writer", "dd", "if=/dev/zero", "of=/data/big", "bs=1M", "count=100", "conv=fsync")).code, 0);
+      assert.notEqual(
+        (
+          await cluster.exec(
+            "writer",
+            "dd",
+            "if=/dev/zero",
+            "of=/data/big",
+            "bs=1M",
+            "count=100",
+            "conv=fsync",
+          )
+        ).code,
+        0,
+      );
       await eventually("worker2's disk has failed", () => diskOf("worker2").state === "failed");
     } finally {
       rmSync(ballast, { force: true });
@@ -188,24 +253,44 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     const { bavail, bsize } = statfsSync(cluster.stateDir);
     await ok("fallocate", ["--length", String(bavail * bsize - 400 * MIB), ballast]);
     try {
-      await eventually("worker2 reports what the host has left", async () => (await available("worker2")) < 400 * MIB);
-      await assert.rejects(ok("dd", ["if=/dev/zero", `of=${file}`, "bs=1M", "count=450"]), /No space left on device/);
+      await eventually(
+        "worker2 reports what the host has left",
+        async () => (await available("worker2")) < 400 * MIB,
+      );
+      await assert.rejects(
+        ok("dd", ["if=/dev/zero", `of=${file}`, "bs=1M", "count=450"]),
+        /No space left on device/,
+      );
       await diskOf("worker1").sync();
-      await eventually("worker2 has disk pressure", async () => (await condition("worker2", "DiskPressure")) === "True");
+      await eventually(
+        "worker2 has disk pressure",
+        async () => (await condition("worker2", "DiskPressure")) === "True",
+      );
       await cluster.fastKubectl("create", "configmap", "host-is-full");
       for (const node of ["cp1", "worker1", "worker2"]) assert.equal(diskOf(node).state, "mounted");
     } finally {
       for (const path of [ballast, file]) rmSync(path, { force: true });
     }
 
-    await eventually("worker2 has room again", async () => (await condition("worker2", "DiskPressure")) === "False");
+    await eventually(
+      "worker2 has room again",
+      async () => (await condition("worker2", "DiskPressure")) === "False",
+    );
     await cluster.fastKubectl("delete", "pod", "writer");
     await run("reader", "worker2", "sleep 9999", "small");
-    assert.equal(await shell(cluster, "reader", "echo a | dd of=/data/other conv=fsync 2>/dev/null && cat /data/file"), "again");
+    assert.equal(
+      await shell(
+        cluster,
+        "reader",
+        "echo a | dd of=/data/other conv=fsync 2>/dev/null && cat /data/file",
+      ),
+      "again",
+    );
   });
 
   test("down leaves no mount or loop device behind, even if disks have failed or were deleted", async () => {
-    const ours = async () => (await ok("losetup", ["--list"])).split("\n").filter((line) => line.includes(state));
+    const ours = async () =>
+      (await ok("losetup", ["--list"])).split("\n").filter((line) => line.includes(state));
 
     assert.equal((await ours()).length, 4, "three nodes and one claim");
     diskOf("worker2").cutPower();

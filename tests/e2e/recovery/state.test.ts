@@ -1,9 +1,20 @@
-// A cluster whose state is damaged, or lies at an unusual path, must recover where it can, and `flotilla down` must always delete it.
+// A cluster whose state is damaged, or lies at an unusual path, must recover where it can, and
+// `flotilla down` must always delete it.
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { after, describe, test } from "node:test";
@@ -41,19 +52,35 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
   });
 
   test("logs --previous shows the log of a killed component", async () => {
-    assert.match((await cluster.tryFlotilla(["logs", "kubelet@cp1", "--previous"])).stderr, /omit --previous/);
-    const scheduler = async () => (await cluster.status()).components.find(({ component }) => component === "kube-scheduler");
-    const before = await eventually("the scheduler has logged", () => cluster.flotilla(["logs", "scheduler@cp1"]));
+    assert.match(
+      (await cluster.tryFlotilla(["logs", "kubelet@cp1", "--previous"])).stderr,
+      /omit --previous/,
+    );
+    const scheduler = async () =>
+      (await cluster.status()).components.find(({ component }) => component === "kube-scheduler");
+    const before = await eventually("the scheduler has logged", () =>
+      cluster.flotilla(["logs", "scheduler@cp1"]),
+    );
     const { pid } = (await scheduler())!;
     await cluster.flotilla(["kill", "scheduler@cp1"]);
-    await eventually("the scheduler runs again", async () => ![0, pid, undefined].includes((await scheduler())?.pid), 300_000);
+    await eventually(
+      "the scheduler runs again",
+      async () => ![0, pid, undefined].includes((await scheduler())?.pid),
+      300_000,
+    );
     assert.ok((await cluster.flotilla(["logs", "scheduler@cp1", "--previous"])).startsWith(before));
   });
 
   test("down on a copy of the state directory leaves the original's processes alone", async () => {
     const backup = join(cluster.home, "backup");
-    const records = ["run/relay.json", "run/watchdog.json", "run/ns/processes/cp1.json", "nodes/cp1/run/kubelet.json"];
-    for (const file of [".flotilla-cluster", "cluster.json", ...records]) cpSync(join(state, file), join(backup, cluster.name, file));
+    const records = [
+      "run/relay.json",
+      "run/watchdog.json",
+      "run/ns/processes/cp1.json",
+      "nodes/cp1/run/kubelet.json",
+    ];
+    for (const file of [".flotilla-cluster", "cluster.json", ...records])
+      cpSync(join(state, file), join(backup, cluster.name, file));
     const processes = records.map((file) => JSON.parse(readFileSync(join(state, file), "utf8")));
     await cluster.flotilla(["down", "--state-dir", backup]);
     assert.deepEqual(readdirSync(backup), []);
@@ -65,7 +92,10 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
     await cluster.flotilla(["pause", "cp1"]);
     await cluster.flotilla(["kill", "worker1"]);
     const starting = cluster.tryFlotilla(["start", "worker1"]);
-    await eventually("the start has begun", async () => !JSON.parse(readFileSync(join(state, "cluster.json"), "utf8")).down.length);
+    await eventually(
+      "the start has begun",
+      async () => !JSON.parse(readFileSync(join(state, "cluster.json"), "utf8")).down.length,
+    );
     await cluster.flotilla(["stop"]);
     assert.match((await starting).stderr, /startup was aborted/);
   });
@@ -86,7 +116,13 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
     const squatter = createServer((socket) => socket.destroy()).listen(spec.apiPort, "127.0.0.1");
     t.after(() => void squatter.close());
     await once(squatter, "listening").catch(ignoreErrorCodes("EADDRINUSE"));
-    const files = ["dashboard.json", "proxies.json", "kubeconfigs.json", "run/faults.json", "nodes/cp1/etc/kubernetes/manifests.json"];
+    const files = [
+      "dashboard.json",
+      "proxies.json",
+      "kubeconfigs.json",
+      "run/faults.json",
+      "nodes/cp1/etc/kubernetes/manifests.json",
+    ];
     for (const file of files) writeFileSync(join(state, file), "");
     await cluster.flotilla(["start"]);
     await cluster.flotilla(["up"]);
@@ -99,14 +135,31 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
     writeFileSync(join(foreign, "thesis.tex"), "");
     mkdirSync(join(state, "mounted"));
     await ok("mount", ["--bind", foreign, join(state, "mounted")]);
-    const components = (await cluster.status()).components.flatMap(({ pid }) => readStat(pid) ?? []);
+    const components = (await cluster.status()).components.flatMap(
+      ({ pid }) => readStat(pid) ?? [],
+    );
     const links = async () =>
-      (await ok("ip", ["-o", "link"])).includes(`flt-${createHash("sha1").update(state).digest("hex").slice(0, 8)}`);
+      (await ok("ip", ["-o", "link"])).includes(
+        `flt-${createHash("sha1").update(state).digest("hex").slice(0, 8)}`,
+      );
     assert.ok(await links());
 
-    for (const id of processesIn(cluster.home)) if (commandLine(id.pid).includes("flotillad.mjs\0")) signal(id, "SIGSTOP");
+    for (const id of processesIn(cluster.home))
+      if (commandLine(id.pid).includes("flotillad.mjs\0")) signal(id, "SIGSTOP");
     const fileSystems = [state, join(state, "nodes/cp1"), join(state, "nodes/worker1")];
-    await ok("find", [...fileSystems, "-xdev", "-type", "f", "-name", "*.json", "-exec", "truncate", "--size=0", "{}", "+"]);
+    await ok("find", [
+      ...fileSystems,
+      "-xdev",
+      "-type",
+      "f",
+      "-name",
+      "*.json",
+      "-exec",
+      "truncate",
+      "--size=0",
+      "{}",
+      "+",
+    ]);
     rmSync(join(state, "logs"), { recursive: true });
     writeFileSync(join(state, "logs"), "");
     await cluster.flotilla(["down"]);
@@ -122,7 +175,9 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
 });
 
 for (const uid of [undefined, 65534]) {
-  test(`down doesn't wait for the start of a node, ${uid ? "without" : "with"} root`, { skip }, async (t) => {
+  test(`down doesn't wait for the start of a node, ${uid ? "without" : "with"} root`, {
+    skip,
+  }, async (t) => {
     const cluster = new TestCluster("busy", uid);
     t.after(() => cluster.destroy());
     await cluster.flotilla(SMALL);
@@ -130,7 +185,10 @@ for (const uid of [undefined, 65534]) {
     await cluster.flotilla(["kill", "worker1"]);
     const starting = cluster.tryFlotilla(["start", "worker1"]);
     const file = join(cluster.stateDir, cluster.name, "cluster.json");
-    await eventually("the start has begun", async () => !JSON.parse(readFileSync(file, "utf8")).down.length);
+    await eventually(
+      "the start has begun",
+      async () => !JSON.parse(readFileSync(file, "utf8")).down.length,
+    );
     await cluster.flotilla(["down"]);
     assert.match((await starting).stderr, /flotillad exited unexpectedly/);
     assert.deepEqual(processesIn(cluster.home), []);

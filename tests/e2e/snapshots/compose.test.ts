@@ -1,4 +1,5 @@
-// Snapshots under Docker Compose, as docs/guides/snapshots.md describes them: save, restore, export and clone.
+// Snapshots under Docker Compose, as docs/guides/snapshots.md describes them: save, restore, export
+// and clone.
 
 import assert from "node:assert/strict";
 import { chmodSync, writeFileSync } from "node:fs";
@@ -10,7 +11,11 @@ import { busyboxRootfs } from "../../support/images.ts";
 import { ok } from "../../support/run.ts";
 import { compose, dir, kubectl, removeCluster, startCluster } from "../compose/cluster.ts";
 
-const VARIABLES = { FLOTILLA_CONTROL_PLANES: "1", FLOTILLA_WORKERS: "1", FLOTILLA_FAILOVER: "default" };
+const VARIABLES = {
+  FLOTILLA_CONTROL_PLANES: "1",
+  FLOTILLA_WORKERS: "1",
+  FLOTILLA_FAILOVER: "default",
+};
 const SERVICES = ["flotilla", "cp1", "worker"];
 const MANIFEST = `
 apiVersion: v1
@@ -27,7 +32,8 @@ spec:
   volumes: [{name: data, persistentVolumeClaim: {claimName: db}}]
 `;
 
-const shell = (script: string) => eventually("a command runs in the pod", () => kubectl("exec", "db", "--", "sh", "-c", script));
+const shell = (script: string) =>
+  eventually("a command runs in the pod", () => kubectl("exec", "db", "--", "sh", "-c", script));
 const configMaps = () => kubectl("get", "configmaps", "-o", "jsonpath={.items[*].metadata.name}");
 
 describe("snapshots under Compose", () => {
@@ -40,7 +46,15 @@ describe("snapshots under Compose", () => {
     chmodSync(rootfs, 0o755);
     await ok("tar", ["-C", rootfs, "-cf", `${rootfs}.tar`, "."]);
     await ok("docker", ["cp", `${rootfs}.tar`, `${cluster.getId()}:/tmp/rootfs.tar`]);
-    await cluster.flotilla("image", "add", "busybox:1", "--path", "/tmp/rootfs.tar", "--env", "PATH=/bin");
+    await cluster.flotilla(
+      "image",
+      "add",
+      "busybox:1",
+      "--path",
+      "/tmp/rootfs.tar",
+      "--env",
+      "PATH=/bin",
+    );
     writeFileSync(join(dir, "db.yaml"), MANIFEST);
     // The namespace may have no service account yet.
     await eventually("the pod is created", () => kubectl("apply", "-f", join(dir, "db.yaml")));
@@ -54,7 +68,10 @@ describe("snapshots under Compose", () => {
     await shell("echo later >/data/marker; echo done");
     await kubectl("create", "configmap", "later");
     await restore();
-    assert.deepEqual([await shell("cat /data/marker"), await configMaps()], ["saved\n", "kube-root-ca.crt"]);
+    assert.deepEqual(
+      [await shell("cat /data/marker"), await configMaps()],
+      ["saved\n", "kube-root-ca.crt"],
+    );
   });
 
   test("a new project is a clone of the exported file", async () => {

@@ -1,9 +1,19 @@
-// Snapshots of a cluster of `flotilla up`, with and without root: save, restore, interruptions, export and clone.
+// Snapshots of a cluster of `flotilla up`, with and without root: save, restore, interruptions,
+// export and clone.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, chmodSync, existsSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statfsSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { packDirectory } from "@flotilla/oci/pack-directory.ts";
@@ -25,7 +35,10 @@ runtime: process
 nodes: [{role: control-plane, taints: []}, {role: worker}]
 `;
 
-/** Appends to two volumes in turn and never syncs, until it restarts. In any real state, the first has as many lines or one more. */
+/**
+ * Appends to two volumes in turn and never syncs, until it restarts. In any real state, the first
+ * has as many lines or one more.
+ */
 const WRITER = {
   apiVersion: "v1",
   kind: "Pod",
@@ -55,8 +68,11 @@ const WRITER = {
   },
 };
 
-const isOneAhead = (first: string, second: string) => Number(second) > 0 && [0, 1].includes(Number(first) - Number(second));
-const pidOf = (...words: string[]) => allPids().find((pid) => words.every((word) => commandLine(pid).includes(`${word}\0`))) ?? Number.NaN;
+const isOneAhead = (first: string, second: string) =>
+  Number(second) > 0 && [0, 1].includes(Number(first) - Number(second));
+const pidOf = (...words: string[]) =>
+  allPids().find((pid) => words.every((word) => commandLine(pid).includes(`${word}\0`))) ??
+  Number.NaN;
 
 for (const { who, uid, skip } of USERS) {
   describe(`snapshots as ${who}`, { skip }, () => {
@@ -66,12 +82,19 @@ for (const { who, uid, skip } of USERS) {
     const claims = (node: string) => readdirSync(onNode(node, "var/lib/volumes")).length;
     const marker = (of = cluster) => shell(of, "db", "cat /data/marker");
     const snapshots = async () =>
-      JSON.parse(await cluster.flotilla(["snapshot", "ls", "-o", "json"])).map((each: { name: string }) => each.name);
-    const restore = (of = cluster) => of.flotilla(["snapshot", "restore", "base", "--timeout", "600"]);
+      JSON.parse(await cluster.flotilla(["snapshot", "ls", "-o", "json"])).map(
+        (each: { name: string }) => each.name,
+      );
+    const restore = (of = cluster) =>
+      of.flotilla(["snapshot", "restore", "base", "--timeout", "600"]);
     const background = (...args: string[]) =>
-      spawn(...cluster.command([...args, "--name", cluster.name]), { env: { ...process.env, ...cluster.environment }, stdio: "ignore" });
+      spawn(...cluster.command([...args, "--name", cluster.name]), {
+        env: { ...process.env, ...cluster.environment },
+        stdio: "ignore",
+      });
     const flotillad = () => pidOf("flotillad.mjs", `--state-dir=${state}`);
-    const agent = (node: string) => pidOf("node-agent.mjs", `--name=${node}`, `--socket-dir=${state}/run/agents`);
+    const agent = (node: string) =>
+      pidOf("node-agent.mjs", `--name=${node}`, `--socket-dir=${state}/run/agents`);
 
     async function loadImage(version: string): Promise<string> {
       const rootfs = busyboxRootfs(cluster.home);
@@ -79,7 +102,12 @@ for (const { who, uid, skip } of USERS) {
       chmodSync(rootfs, 0o755);
       writeFileSync(join(rootfs, "version"), version);
       await ok("ln", ["-s", "busybox", join(rootfs, "bin/usleep")]);
-      await packDirectory(rootfs, { name: LOADED, cmd: ["sh"], env: { PATH: "/bin" } }, archive, process.arch);
+      await packDirectory(
+        rootfs,
+        { name: LOADED, cmd: ["sh"], env: { PATH: "/bin" } },
+        archive,
+        process.arch,
+      );
       await cluster.flotilla(["image", "load", archive]);
       return rootfs;
     }
@@ -92,8 +120,18 @@ for (const { who, uid, skip } of USERS) {
       await cluster.flotilla(["image", "add", ADDED, "--path", archive, "--env", "PATH=/bin"]);
       await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
       for (const name of ["db", "writer"]) await createClaim(cluster, name, "16Mi");
-      await pinnedPod(cluster, { name: "db", node: "cp1", image: ADDED, script: "sleep 9999", claim: "db" });
-      await shell(cluster, "db", "echo saved >/data/marker; chmod 640 /data/marker; busybox ln -s /etc/passwd /data/link");
+      await pinnedPod(cluster, {
+        name: "db",
+        node: "cp1",
+        image: ADDED,
+        script: "sleep 9999",
+        claim: "db",
+      });
+      await shell(
+        cluster,
+        "db",
+        "echo saved >/data/marker; chmod 640 /data/marker; busybox ln -s /etc/passwd /data/link",
+      );
       await cluster.apply(JSON.stringify(WRITER));
       await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/writer", "--timeout=5m");
     });
@@ -103,7 +141,14 @@ for (const { who, uid, skip } of USERS) {
       let saved = false;
       const count = async (n: number) => {
         await shell(cluster, "db", `echo ${n} >/data/next; busybox mv /data/next /data/count`);
-        await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "count" }, data: { n: `${n}` } }));
+        await cluster.apply(
+          JSON.stringify({
+            apiVersion: "v1",
+            kind: "ConfigMap",
+            metadata: { name: "count" },
+            data: { n: `${n}` },
+          }),
+        );
       };
       await count(1);
       const counting = (async () => {
@@ -112,9 +157,15 @@ for (const { who, uid, skip } of USERS) {
       await cluster.flotilla(["snapshot", "save", "base"]).finally(() => (saved = true));
       await counting;
       assert.deepEqual(await snapshots(), ["base"]);
-      assert.match((await cluster.tryFlotilla(["snapshot", "save", "base"])).stderr, /snapshot "base" exists/);
+      assert.match(
+        (await cluster.tryFlotilla(["snapshot", "save", "base"])).stderr,
+        /snapshot "base" exists/,
+      );
       const lines = await shell(cluster, "writer", "wc -l </data/lines");
-      await eventually("the writer goes on", async () => (await shell(cluster, "writer", "wc -l </data/lines")) !== lines);
+      await eventually(
+        "the writer goes on",
+        async () => (await shell(cluster, "writer", "wc -l </data/lines")) !== lines,
+      );
     });
 
     test("a restore undoes changes to objects, volumes, images, files and nodes, and revisions go forward", async () => {
@@ -123,42 +174,71 @@ for (const { who, uid, skip } of USERS) {
       appendFileSync(kubeletConfig, "maxPods: 17\n");
       await shell(cluster, "db", "echo later >/data/marker; touch /data/new");
       await createClaim(cluster, "later", "16Mi");
-      await pinnedPod(cluster, { name: "later", node: "worker1", image: ADDED, script: "sleep 987654", claim: "later" });
+      await pinnedPod(cluster, {
+        name: "later",
+        node: "worker1",
+        image: ADDED,
+        script: "sleep 987654",
+        claim: "later",
+      });
       await cluster.fastKubectl("delete", "pod", "writer");
       await loadImage("second");
       await cluster.flotilla(["image", "rm", ADDED]);
       await cluster.flotilla(["up", "--workers", "2"]);
-      const revision = (await cluster.json("create", "configmap", "later")).metadata.resourceVersion;
+      const revision = (await cluster.json("create", "configmap", "later")).metadata
+        .resourceVersion;
 
       await restore();
 
       const pods = (await cluster.json("get", "pods")).items;
       assert.deepEqual(
-        pods.map((pod: any) => [pod.metadata.name, pod.status.containerStatuses[0].ready, pod.status.containerStatuses[0].restartCount]),
+        pods.map((pod: any) => [
+          pod.metadata.name,
+          pod.status.containerStatuses[0].ready,
+          pod.status.containerStatuses[0].restartCount,
+        ]),
         [
           ["db", true, 1],
           ["writer", true, 1],
         ],
       );
-      assert.equal(await shell(cluster, "db", "cat /data/marker /version; ls /data | grep -c new; true"), "saved\nfirst0");
+      assert.equal(
+        await shell(cluster, "db", "cat /data/marker /version; ls /data | grep -c new; true"),
+        "saved\nfirst0",
+      );
       assert.equal(await shell(cluster, "writer", "cat /version"), "first");
       assert.equal(readFileSync(kubeletConfig, "utf8"), original);
-      assert.deepEqual([claims("worker1"), pidOf("sleep", "987654"), existsSync(onNode("worker2", ""))], [1, Number.NaN, false]);
-      assert.equal(await cluster.fastKubectl("get", "nodes", "-o", "name"), "node/cp1\nnode/worker1\n");
+      assert.deepEqual(
+        [claims("worker1"), pidOf("sleep", "987654"), existsSync(onNode("worker2", ""))],
+        [1, Number.NaN, false],
+      );
+      assert.equal(
+        await cluster.fastKubectl("get", "nodes", "-o", "name"),
+        "node/cp1\nnode/worker1\n",
+      );
       const maps = (await cluster.json("get", "configmaps")).items;
       assert.deepEqual(
-        maps.map((map: any) => [map.metadata.name, Number(map.metadata.resourceVersion) > Number(revision)]),
+        maps.map((map: any) => [
+          map.metadata.name,
+          Number(map.metadata.resourceVersion) > Number(revision),
+        ]),
         [
           ["count", true],
           ["kube-root-ca.crt", true],
         ],
       );
-      const watch = await cluster.kubectl("get", "--raw", `/api/v1/configmaps?watch=1&resourceVersion=${revision}&timeoutSeconds=60`);
+      const watch = await cluster.kubectl(
+        "get",
+        "--raw",
+        `/api/v1/configmaps?watch=1&resourceVersion=${revision}&timeoutSeconds=60`,
+      );
       assert.equal(JSON.parse(watch).object.code, 410);
     });
 
     test("the snapshot is from one instant, across volumes and etcd", async () => {
-      const [claim = "", scratch = ""] = (await shell(cluster, "writer", "wc -l </data/lines; wc -l </scratch/lines")).split("\n");
+      const [claim = "", scratch = ""] = (
+        await shell(cluster, "writer", "wc -l </data/lines; wc -l </scratch/lines")
+      ).split("\n");
       assert.ok(isOneAhead(claim, scratch), `${claim} and ${scratch} lines`);
       const inVolume = await shell(cluster, "db", "cat /data/count");
       const inEtcd = (await cluster.json("get", "configmap", "count")).data.n;
@@ -167,7 +247,9 @@ for (const { who, uid, skip } of USERS) {
 
     for (const victim of ["the CLI", "the node's agent", "flotillad"]) {
       test(`a frozen node resumes if ${victim} is killed`, async () => {
-        const apiServer = (await cluster.status()).components.find(({ name }) => name === "kube-apiserver-cp1")?.pid ?? 0;
+        const apiServer =
+          (await cluster.status()).components.find(({ name }) => name === "kube-apiserver-cp1")
+            ?.pid ?? 0;
         const isFrozen = () => readStat(apiServer)?.state === "T";
         // The save waits for this agent, with the other node frozen.
         const slow = agent("worker1");
@@ -176,26 +258,40 @@ for (const { who, uid, skip } of USERS) {
         const exited = once(cli, "exit");
         try {
           await until(isFrozen);
-          process.kill({ "the CLI": cli.pid, flotillad: flotillad() }[victim] ?? agent("cp1"), "SIGKILL");
+          process.kill(
+            { "the CLI": cli.pid, flotillad: flotillad() }[victim] ?? agent("cp1"),
+            "SIGKILL",
+          );
           await until(() => !isFrozen());
         } finally {
           process.kill(slow, "SIGCONT");
         }
         assert.notEqual((await exited)[0], 0);
-        await eventually("nothing is left of it", () => readdirSync(join(state, "snapshots")).join() === "base");
+        await eventually(
+          "nothing is left of it",
+          () => readdirSync(join(state, "snapshots")).join() === "base",
+        );
         await cluster.flotilla(["up"]); // it waits for the new agent or flotillad
         assert.equal(await shell(cluster, "writer", "echo running"), "running");
       });
     }
 
-    test("a full disk fails a save and a restore, and changes nothing", { skip: uid !== undefined && "needs its own disk" }, async () => {
+    test("a full disk fails a save and a restore, and changes nothing", {
+      skip: uid !== undefined && "needs its own disk",
+    }, async () => {
       await shell(cluster, "db", "echo current >/data/marker");
       const filler = join(cluster.stateDir, "filler");
       const { bavail, bsize } = statfsSync(state);
       await ok("fallocate", ["-l", String(bavail * bsize - 300 * 2 ** 20), filler]);
       try {
-        assert.match((await cluster.tryFlotilla(["snapshot", "save", "full"])).stderr, /is too full/);
-        assert.match((await cluster.tryFlotilla(["snapshot", "restore", "base"])).stderr, /is too full.*The cluster is unchanged/);
+        assert.match(
+          (await cluster.tryFlotilla(["snapshot", "save", "full"])).stderr,
+          /is too full/,
+        );
+        assert.match(
+          (await cluster.tryFlotilla(["snapshot", "restore", "base"])).stderr,
+          /is too full.*The cluster is unchanged/,
+        );
       } finally {
         rmSync(filler);
       }
@@ -206,7 +302,8 @@ for (const { who, uid, skip } of USERS) {
       await shell(cluster, "db", "echo discarded >/data/marker");
       await cluster.fastKubectl("delete", "pod", "writer");
       await cluster.flotilla(["up", "--workers", "0"]);
-      const readRestoredRevision = () => JSON.parse(readFileSync(join(state, "cluster.json"), "utf8")).restoredRevision;
+      const readRestoredRevision = () =>
+        JSON.parse(readFileSync(join(state, "cluster.json"), "utf8")).restoredRevision;
       const earlier = readRestoredRevision();
       const daemon = flotillad();
       const exited = once(background("snapshot", "restore", "base"), "exit");
@@ -224,16 +321,27 @@ for (const { who, uid, skip } of USERS) {
       try {
         await clone.flotilla(["up", "--from", file]);
         assert.equal(
-          await shell(clone, "db", "cat /data/marker; busybox stat -c %a /data/marker; busybox readlink /data/link"),
+          await shell(
+            clone,
+            "db",
+            "cat /data/marker; busybox stat -c %a /data/marker; busybox readlink /data/link",
+          ),
           "saved\n640\n/etc/passwd",
         );
         assert.equal(await shell(clone, "writer", "cat /version; test -s /scratch/lines"), "first");
-        assert.match(await shell(clone, "writer", "nslookup kubernetes.default.svc.cluster.local"), /Name:/);
+        assert.match(
+          await shell(clone, "writer", "nslookup kubernetes.default.svc.cluster.local"),
+          /Name:/,
+        );
         await shell(clone, "db", "echo cloned >/data/marker");
         assert.equal(await marker(), "saved");
-        const ca = (of: TestCluster) => shell(of, "db", "cat /var/run/secrets/kubernetes.io/serviceaccount/ca.crt");
+        const ca = (of: TestCluster) =>
+          shell(of, "db", "cat /var/run/secrets/kubernetes.io/serviceaccount/ca.crt");
         assert.notEqual(await ca(clone), await ca(cluster));
-        assert.match((await cluster.tryFlotilla(["up", "--from", file])).stderr, /cluster "snap" exists/);
+        assert.match(
+          (await cluster.tryFlotilla(["up", "--from", file])).stderr,
+          /cluster "snap" exists/,
+        );
         await clone.flotilla(["stop"]);
         await restore(clone);
         assert.equal(await marker(clone), "saved");
@@ -256,10 +364,15 @@ for (const { who, uid, skip } of USERS) {
         const refused = await clone.tryFlotilla(["up", "--from", file]);
         assert.match(
           refused.stderr,
-          new RegExp(`access to this host:\n  nodes/cp1/${manifest}: a file outside of the volumes\nIf you trust`),
+          new RegExp(
+            `access to this host:\n  nodes/cp1/${manifest}: a file outside of the volumes\nIf you trust`,
+          ),
         );
         await clone.flotilla(["up", "--from", file, "--allow-host-access"]);
-        assert.match(readFileSync(join(cluster.stateDir, "trusted/nodes/cp1", manifest), "utf8"), /# edited\n$/);
+        assert.match(
+          readFileSync(join(cluster.stateDir, "trusted/nodes/cp1", manifest), "utf8"),
+          /# edited\n$/,
+        );
         assert.equal(await marker(clone), "saved");
       } finally {
         await clone.tryFlotilla(["down"]);

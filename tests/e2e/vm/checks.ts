@@ -1,4 +1,5 @@
-// What a cluster must do on a host with cgroup v2, however it was started. It has the nodes cp1 and worker1.
+// What a cluster must do on a host with cgroup v2, however it was started. It has the nodes cp1 and
+// worker1.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -10,23 +11,44 @@ import { TIMEOUT_MS } from "./vm.ts";
 export const IMAGE = "busybox:1";
 const MIB = 2 ** 20;
 
-/** Registers the tests of a pod's limits. @param started returns the cluster, once the tests run */
+/**
+ * Registers the tests of a pod's limits.
+ * @param started returns the cluster, once the tests run
+ */
 export function podLimitTests(started: () => VmCluster): void {
   test("a container sees its limits at the root of its own cgroup namespace", async () => {
     const cluster = started();
     const resources = { limits: { memory: "32Mi", cpu: "500m" }, requests: { cpu: "10m" } };
-    const command = ["sh", "-c", "until [ -e /tmp/grow ]; do sleep 1; done; dd if=/dev/zero of=/dev/null bs=150M count=1; sleep 9999"];
-    const spec = { nodeName: "worker1", restartPolicy: "Never", containers: [{ name: "app", image: IMAGE, command, resources }] };
-    await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "limited" }, spec }));
+    const command = [
+      "sh",
+      "-c",
+      "until [ -e /tmp/grow ]; do sleep 1; done; dd if=/dev/zero of=/dev/null bs=150M count=1; sleep 9999",
+    ];
+    const spec = {
+      nodeName: "worker1",
+      restartPolicy: "Never",
+      containers: [{ name: "app", image: IMAGE, command, resources }],
+    };
+    await cluster.apply(
+      JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "limited" }, spec }),
+    );
     await cluster.becomes("pod/limited", ".status.phase", "Running");
-    assert.equal(await shell(cluster, "limited", "cat /proc/1/cgroup /proc/self/cgroup"), "0::/\n0::/");
-    const files = await shell(cluster, "limited", "cd /sys/fs/cgroup; cat memory.max memory.swap.max memory.oom.group cpu.max");
+    assert.equal(
+      await shell(cluster, "limited", "cat /proc/1/cgroup /proc/self/cgroup"),
+      "0::/\n0::/",
+    );
+    const files = await shell(
+      cluster,
+      "limited",
+      "cd /sys/fs/cgroup; cat memory.max memory.swap.max memory.oom.group cpu.max",
+    );
     assert.deepEqual(files.split("\n"), [String(32 * MIB), "0", "1", "50000 100000"]);
     assert.doesNotMatch(await cluster.fastKubectl("get", "events"), /LimitsNotEnforced/);
   });
 
   test("the kubelet reports the container's usage", async () => {
-    const metrics = () => started().fastKubectl("get", "--raw", "/api/v1/nodes/worker1/proxy/metrics/cadvisor");
+    const metrics = () =>
+      started().fastKubectl("get", "--raw", "/api/v1/nodes/worker1/proxy/metrics/cadvisor");
     await eventually("it has read the cgroup", async () =>
       /^container_memory_usage_bytes\{.*pod="limited".*\} [1-9]/m.test(await metrics()),
     );
@@ -37,7 +59,8 @@ export function podLimitTests(started: () => VmCluster): void {
     assert.match(await cluster.inVm("cat /proc/swaps"), /vdb/);
     await cluster.exec("limited", "touch", "/tmp/grow");
     await cluster.becomes("pod/limited", ".status.phase", "Failed");
-    const { reason, exitCode } = (await cluster.json("get", "pod", "limited")).status.containerStatuses[0].state.terminated;
+    const { reason, exitCode } = (await cluster.json("get", "pod", "limited")).status
+      .containerStatuses[0].state.terminated;
     assert.deepEqual({ reason, exitCode }, { reason: "OOMKilled", exitCode: 137 });
   });
 }
@@ -48,8 +71,14 @@ export function nodeLimitTest(started: () => VmCluster): void {
     const cluster = started();
     assert.equal((await cluster.json("get", "node", "worker1")).status.capacity.memory, "1Gi");
     const command = ["dd", "if=/dev/zero", "of=/dev/null", "bs=1200M", "count=1"];
-    const spec = { nodeName: "worker1", restartPolicy: "Never", containers: [{ name: "app", image: IMAGE, command }] };
-    await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "too-big" }, spec }));
+    const spec = {
+      nodeName: "worker1",
+      restartPolicy: "Never",
+      containers: [{ name: "app", image: IMAGE, command }],
+    };
+    await cluster.apply(
+      JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "too-big" }, spec }),
+    );
     const ended = async () => {
       const { status } = await cluster.json("get", "pod", "too-big");
       return ["Failed", "Succeeded"].includes(status.phase) && JSON.stringify(status);
@@ -59,11 +88,20 @@ export function nodeLimitTest(started: () => VmCluster): void {
   });
 }
 
-/** Registers the tests of a partition and of a power failure. @param hasDisks whether unsynced writes can be lost */
+/**
+ * Registers the tests of a partition and of a power failure.
+ * @param hasDisks whether unsynced writes can be lost
+ */
 export function faultTests(started: () => VmCluster, { hasDisks }: { hasDisks: boolean }): void {
   test("no packet crosses a partition, until it is healed", async () => {
     const cluster = started();
-    const address = await cluster.fastKubectl("get", "node", "worker1", "-o", "jsonpath={.status.addresses[0].address}");
+    const address = await cluster.fastKubectl(
+      "get",
+      "node",
+      "worker1",
+      "-o",
+      "jsonpath={.status.addresses[0].address}",
+    );
     // curl exits with 28 if nothing answers.
     const reach = async (timeoutSeconds: number) => {
       const curl = `curl --insecure --silent --max-time ${timeoutSeconds} https://${address}:10250`;
@@ -84,7 +122,12 @@ export function faultTests(started: () => VmCluster, { hasDisks }: { hasDisks: b
     assert.equal(/unsynced writes were not lost/.test(report), !hasDisks, report);
     await checks.expectSilence();
     await cluster.flotilla(["start", "worker1"]);
-    await eventually("the server runs again", async () => (await cluster.exec("server", "sh", "-c", ":")).code === 0, TIMEOUT_MS, 5000);
+    await eventually(
+      "the server runs again",
+      async () => (await cluster.exec("server", "sh", "-c", ":")).code === 0,
+      TIMEOUT_MS,
+      5000,
+    );
     await checks.expectSyncedData();
     const size = Number(await shell(cluster, "server", "cat /data/unsynced | wc -c"));
     assert.equal(size < 5 * MIB, hasDisks, `the unsynced file has ${size} bytes`);

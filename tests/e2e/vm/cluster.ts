@@ -8,7 +8,9 @@ import { TIMEOUT_MS, type Vm } from "./vm.ts";
 /** How a cluster's commands are run in the VM. */
 export interface Access {
   user: string;
-  /** The shell words before a command that should run where flotillad does, with FLOTILLA_HOME set. */
+  /**
+   * The shell words before a command that should run where flotillad does, with FLOTILLA_HOME set.
+   */
   prefix: string;
   flotilla: string;
 }
@@ -49,7 +51,9 @@ export class VmCluster extends TestCluster {
   }
 
   override keepLogs(): Promise<void> {
-    return keepLogs((program, args) => run(...this.inCluster([program, ...args].map(shellQuote).join(" "))));
+    return keepLogs((program, args) =>
+      run(...this.inCluster([program, ...args].map(shellQuote).join(" "))),
+    );
   }
 
   /** Deletes its files on the host. */

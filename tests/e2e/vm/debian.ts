@@ -1,4 +1,5 @@
-// Builds the two Debian systems of this suite with mmdebstrap, and caches them: the virtual machine's disk, and the base of Flotilla's image.
+// Builds the two Debian systems of this suite with mmdebstrap, and caches them: the virtual
+// machine's disk, and the base of Flotilla's image.
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
@@ -15,13 +16,37 @@ export type Architecture = (typeof ARCHITECTURES)[keyof typeof ARCHITECTURES];
 /** An ordinary user, who isn't in the group "docker". */
 export const USER = "student";
 
-const CACHE_DIR = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "flotilla", "vm");
+const CACHE_DIR = join(
+  process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"),
+  "flotilla",
+  "vm",
+);
 const BUILD_TIMEOUT_MS = 3_600_000;
 
 const PACKAGES = [
-  ...["systemd-sysv", "udev", "kmod", "dbus", "dbus-user-session", "libpam-systemd", "openssh-server", "apparmor", "procps", "curl"],
+  ...[
+    "systemd-sysv",
+    "udev",
+    "kmod",
+    "dbus",
+    "dbus-user-session",
+    "libpam-systemd",
+    "openssh-server",
+    "apparmor",
+    "procps",
+    "curl",
+  ],
   ...["docker.io", "docker-cli", "docker-compose", "iptables"],
-  ...["crun", "catatonit", "nftables", "iproute2", "e2fsprogs", "slirp4netns", "uidmap", "busybox-static"],
+  ...[
+    "crun",
+    "catatonit",
+    "nftables",
+    "iproute2",
+    "e2fsprogs",
+    "slirp4netns",
+    "uidmap",
+    "busybox-static",
+  ],
 ];
 
 /** An initramfs with all modules would take minutes to build for another architecture. */
@@ -45,7 +70,10 @@ chroot "$1" systemctl disable systemd-networkd-wait-online.service docker.servic
 cp "$1"/boot/vmlinuz-* kernel
 cp "$1"/boot/initrd.img-* initrd`;
 
-/** Resolves to a directory with Debian 13: the files "disk", "kernel" and "initrd", and "key" for ssh. */
+/**
+ * Resolves to a directory with Debian 13: the files "disk", "kernel" and "initrd", and "key" for
+ * ssh.
+ */
 export function debianDisk(architecture: Architecture): Promise<string> {
   const options = [
     `--include=linux-image-${architecture.debian},${PACKAGES}`,
@@ -59,12 +87,16 @@ export function debianDisk(architecture: Architecture): Promise<string> {
   });
 }
 
-/** Resolves to a tar file with the base image of deploy/Dockerfile and the packages that it installs. */
+/**
+ * Resolves to a tar file with the base image of deploy/Dockerfile and the packages that it
+ * installs.
+ */
 export async function imageBase(architecture: Architecture): Promise<string> {
   const dockerfile = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
   const suite = /^ARG BASE_IMAGE=debian:(\w+)/m.exec(dockerfile)?.[1];
   const packages = /--no-install-recommends \\\n([^&]*)&&/.exec(dockerfile)?.[1];
-  if (!suite || !packages) throw new Error("the base image and its packages weren't found in deploy/Dockerfile");
+  if (!suite || !packages)
+    throw new Error("the base image and its packages weren't found in deploy/Dockerfile");
   const args = [
     "--variant=minbase",
     `--include=${packages.replaceAll(/[\\\s]+/g, " ").trim()}`,
@@ -72,12 +104,27 @@ export async function imageBase(architecture: Architecture): Promise<string> {
     suite,
     "base.tar",
   ];
-  return join(await cached(`image-${architecture.debian}`, args, (dir) => mmdebstrap(architecture, args, dir)), "base.tar");
+  return join(
+    await cached(`image-${architecture.debian}`, args, (dir) =>
+      mmdebstrap(architecture, args, dir),
+    ),
+    "base.tar",
+  );
 }
 
-/** Resolves to a directory in the cache. `build` fills it, unless that has been done with the same inputs. */
-async function cached(name: string, inputs: readonly string[], build: (dir: string) => Promise<void>): Promise<string> {
-  const dir = join(CACHE_DIR, `${name}-${createHash("sha256").update(inputs.join("\0")).digest("hex").slice(0, 12)}`);
+/**
+ * Resolves to a directory in the cache. `build` fills it, unless that has been done with the same
+ * inputs.
+ */
+async function cached(
+  name: string,
+  inputs: readonly string[],
+  build: (dir: string) => Promise<void>,
+): Promise<string> {
+  const dir = join(
+    CACHE_DIR,
+    `${name}-${createHash("sha256").update(inputs.join("\0")).digest("hex").slice(0, 12)}`,
+  );
   if (existsSync(dir)) return dir;
   const staging = `${dir}.partial`;
   rmSync(staging, { recursive: true, force: true });
@@ -87,7 +134,10 @@ async function cached(name: string, inputs: readonly string[], build: (dir: stri
   return dir;
 }
 
-/** Runs a command while the kernel can execute binaries of the architecture $0. With systemd, installing QEMU has arranged that. */
+/**
+ * Runs a command while the kernel can execute binaries of the architecture $0. With systemd,
+ * installing QEMU has arranged that.
+ */
 const WITH_EMULATION = `
 formats=/proc/sys/fs/binfmt_misc
 [ -e $formats/register ] || mount -t binfmt_misc binfmt_misc $formats
@@ -97,13 +147,23 @@ if [ ! -e $formats/qemu-$0 ]; then
 fi
 "$@"`;
 
-async function mmdebstrap(architecture: Architecture, args: readonly string[], cwd: string): Promise<void> {
-  const emulation = architecture.node === process.arch ? [] : ["sh", "-ec", WITH_EMULATION, architecture.qemu];
+async function mmdebstrap(
+  architecture: Architecture,
+  args: readonly string[],
+  cwd: string,
+): Promise<void> {
+  const emulation =
+    architecture.node === process.arch ? [] : ["sh", "-ec", WITH_EMULATION, architecture.qemu];
   const options = [
     `--architectures=${architecture.debian}`,
     '--aptopt=Acquire::Check-Valid-Until "false"', // a mirror may be some days behind
-    ...["doc", "info", "locale", "man"].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
+    ...["doc", "info", "locale", "man"].map(
+      (name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`,
+    ),
   ];
   // In a mount namespace of its own, an interrupted build leaves no mounts.
-  await ok("unshare", ["--mount", ...emulation, "mmdebstrap", ...options, ...args], { cwd, timeoutMs: BUILD_TIMEOUT_MS });
+  await ok("unshare", ["--mount", ...emulation, "mmdebstrap", ...options, ...args], {
+    cwd,
+    timeoutMs: BUILD_TIMEOUT_MS,
+  });
 }

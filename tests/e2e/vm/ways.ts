@@ -21,7 +21,9 @@ const BUSYBOX_TAR = `(cd "$(mktemp -d)"; chmod 755 .; mkdir bin tmp etc; cp /bin
 
 /** Registers all tests for a VM of this architecture. */
 export function vmSuite(architecture: Architecture): void {
-  describe(`Debian 13 on ${architecture.debian}`, { skip: process.getuid?.() !== 0 && "making a Debian system needs root" }, () => {
+  describe(`Debian 13 on ${architecture.debian}`, {
+    skip: process.getuid?.() !== 0 && "making a Debian system needs root",
+  }, () => {
     let booted: Awaited<ReturnType<typeof boot>>;
     before(async () => {
       booted = await boot(architecture);
@@ -30,8 +32,16 @@ export function vmSuite(architecture: Architecture): void {
 
     test("it has systemd and cgroup v2", async (t) => {
       const { vm } = booted;
-      assert.equal(await vm.run("root", "stat --file-system --format=%T /sys/fs/cgroup"), "cgroup2fs");
-      t.diagnostic(await vm.run("root", "uname -rm; node --version; dpkg-query --show systemd crun docker.io docker-compose"));
+      assert.equal(
+        await vm.run("root", "stat --file-system --format=%T /sys/fs/cgroup"),
+        "cgroup2fs",
+      );
+      t.diagnostic(
+        await vm.run(
+          "root",
+          "uname -rm; node --version; dpkg-query --show systemd crun docker.io docker-compose",
+        ),
+      );
     });
     for (const way of [rootless, rootWithDocker, compose]) way(() => booted.vm);
   });
@@ -43,7 +53,12 @@ export function rootless(vm: () => Vm): void {
     const scopes = () => cluster.inVm("systemctl --user list-units --all --no-legend 'flotilla-*'");
     before(async () => {
       cluster = new VmCluster(vm(), { user: USER, ...IN_VM });
-      const printed = await cluster.flotilla(["up", ...SMALLEST, "--memory=1Gi", `--api-port=${vm().apiPort}`]);
+      const printed = await cluster.flotilla([
+        "up",
+        ...SMALLEST,
+        "--memory=1Gi",
+        `--api-port=${vm().apiPort}`,
+      ]);
       assert.doesNotMatch(printed, /not enforced/);
       await cluster.connect();
       await cluster.inVm(`${BUSYBOX_TAR} > busybox.tar`);
@@ -64,8 +79,11 @@ export function rootless(vm: () => Vm): void {
 
     // The tests that follow thereby check that a restarted agent still enforces limits.
     test("an agent joins the scope again after it has died together with flotillad and the watchdog", async () => {
-      const agent = "$(cat ~/.flotilla/flotilla/run/agent-worker1.json | grep -oP '\"pid\": ?\\K\\d+')";
-      await cluster.inVm(`kill -KILL ${agent} $(pgrep --uid ${USER} --full 'dist/(flotillad|watchdog)[.]mjs')`);
+      const agent =
+        "$(cat ~/.flotilla/flotilla/run/agent-worker1.json | grep -oP '\"pid\": ?\\K\\d+')";
+      await cluster.inVm(
+        `kill -KILL ${agent} $(pgrep --uid ${USER} --full 'dist/(flotillad|watchdog)[.]mjs')`,
+      );
       await cluster.flotilla(["start"]);
       assert.match(await cluster.inVm(`cat /proc/${agent}/cgroup`), /\.scope\/agents$/);
     });
@@ -87,7 +105,10 @@ export function rootWithDocker(vm: () => Vm): void {
     before(async () => {
       cluster = new VmCluster(vm(), { user: "root", ...IN_VM });
       await cluster.inVm(`${BUSYBOX_TAR} | docker import --change='ENV PATH=/bin' - ${IMAGE}`);
-      assert.match(await cluster.flotilla(["up", ...SMALLEST, `--api-port=${vm().apiPort}`]), /Runtime: docker/);
+      assert.match(
+        await cluster.flotilla(["up", ...SMALLEST, `--api-port=${vm().apiPort}`]),
+        /Runtime: docker/,
+      );
       await cluster.connect();
     });
     after(() => remove(cluster));
@@ -97,8 +118,14 @@ export function rootWithDocker(vm: () => Vm): void {
 
     test("down leaves no container, slice or loop device behind", async () => {
       await down(cluster);
-      assert.equal(await cluster.inVm("docker ps --all --quiet; systemctl list-units --no-legend 'flotilla*'"), "");
-      await eventually("the loop devices are free", async () => (await cluster.inVm("losetup --list")) === "");
+      assert.equal(
+        await cluster.inVm("docker ps --all --quiet; systemctl list-units --no-legend 'flotilla*'"),
+        "",
+      );
+      await eventually(
+        "the loop devices are free",
+        async () => (await cluster.inVm("losetup --list")) === "",
+      );
     });
   });
 }
@@ -109,11 +136,15 @@ export function compose(vm: () => Vm): void {
     const inContainer = "docker exec -i flotilla-flotilla-1";
     const dockerCompose = (command: string) => {
       const variables = `FLOTILLA_CONTROL_PLANES=1 FLOTILLA_WORKERS=1 FLOTILLA_WORKER_MEMORY=1g FLOTILLA_API_PORT=${vm().apiPort}`;
-      return cluster.inVm(`cd ${INSTALL_DIR}; mkdir -p workspace; FLOTILLA_TIMEOUT=1800 ${variables} docker compose ${command}`);
+      return cluster.inVm(
+        `cd ${INSTALL_DIR}; mkdir -p workspace; FLOTILLA_TIMEOUT=1800 ${variables} docker compose ${command}`,
+      );
     };
     before(async () => {
       cluster = new VmCluster(vm(), { user: "root", prefix: inContainer, flotilla: "flotilla" });
-      await cluster.inVm(`docker import ${IMAGE_CHANGES.map(shellQuote).join(" ")} - flotilla/node:dev < ${IMAGE_DEVICE}`);
+      await cluster.inVm(
+        `docker import ${IMAGE_CHANGES.map(shellQuote).join(" ")} - flotilla/node:dev < ${IMAGE_DEVICE}`,
+      );
       await dockerCompose("up --wait flotilla cp1 worker");
       await cluster.connect();
       await cluster.inVm(`${BUSYBOX_TAR} | ${inContainer} sh -c 'cat > /tmp/busybox.tar'`);
@@ -135,11 +166,17 @@ export function compose(vm: () => Vm): void {
   });
 }
 
-/** Deletes a cluster that `flotilla up` has started, and checks that none of its cgroups and processes is left. */
+/**
+ * Deletes a cluster that `flotilla up` has started, and checks that none of its cgroups and
+ * processes is left.
+ */
 async function down(cluster: VmCluster): Promise<void> {
   await cluster.keepLogs();
   await cluster.flotilla(["down"]);
-  const left = await cluster.vm.run("root", "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true");
+  const left = await cluster.vm.run(
+    "root",
+    "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true",
+  );
   assert.equal(left, "");
 }
 

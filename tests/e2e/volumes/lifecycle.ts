@@ -1,5 +1,6 @@
-// Takes one pod with all kinds of volumes through an update, a container restart, a kubelet restart and a node restart. Each volume
-// is mounted twice: as a whole at /whole/NAME, and with a subPath at /sub/NAME.
+// Takes one pod with all kinds of volumes through an update, a container restart, a kubelet restart
+// and a node restart. Each volume is mounted twice: as a whole at /whole/NAME, and with a subPath
+// at /sub/NAME.
 import assert from "node:assert/strict";
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +13,13 @@ import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 import { ok } from "../../support/run.ts";
-import { API_VOLUMES, CSI_DRIVER, storageObjects, valueObjects, writableVolumes } from "./volumes.ts";
+import {
+  API_VOLUMES,
+  CSI_DRIVER,
+  storageObjects,
+  valueObjects,
+  writableVolumes,
+} from "./volumes.ts";
 
 type Runtime = "process" | "docker" | "containerd";
 /** The contents of files in the container, by path. */
@@ -28,7 +35,9 @@ const WRITABLE = Object.keys(writableVolumes(""));
 const filesOf = (names: string[], path: (name: string) => string, value: string): Files =>
   Object.fromEntries(names.map((name) => [path(name), value]));
 
-/** A whole volume follows its API object. A subPath keeps what it had when the container started. */
+/**
+ * A whole volume follows its API object. A subPath keeps what it had when the container started.
+ */
 const apiFiles = (current: string, atStart: string): Files => ({
   ...filesOf(API, (name) => `/whole/${name}/value`, current),
   ...filesOf(API, (name) => `/sub/${name}`, atStart),
@@ -47,7 +56,8 @@ class VolumePod {
 
   constructor(runtime: Runtime) {
     this.runtime = runtime;
-    this.cluster = new TestCluster(`v-${runtime.slice(0, 4)}`); // short, because the path of a unix socket is limited
+    // short, because the path of a unix socket is limited
+    this.cluster = new TestCluster(`v-${runtime.slice(0, 4)}`);
     this.host = join(this.cluster.home, "host");
     this.kubeletRoot = join(this.cluster.stateDir, this.cluster.name, KUBELET_ROOT);
   }
@@ -59,12 +69,23 @@ class VolumePod {
 
   async startCluster(): Promise<void> {
     const size = ["--control-planes", "1", "--workers", "1"];
-    await this.cluster.flotilla(["up", "--runtime", this.runtime, ...size, "--kubelet-flag", "max-container-restart-period=1s"]);
+    await this.cluster.flotilla([
+      "up",
+      "--runtime",
+      this.runtime,
+      ...size,
+      "--kubelet-flag",
+      "max-container-restart-period=1s",
+    ]);
     const rootfs = busyboxRootfs();
     try {
       chmodSync(rootfs, 0o755);
       writeFileSync(join(rootfs, "data/value"), "image");
-      await ok("sh", ["-c", `tar -C "$0" -c . | docker import --change 'ENV PATH=/bin' - ${IMAGE}`, rootfs]);
+      await ok("sh", [
+        "-c",
+        `tar -C "$0" -c . | docker import --change 'ENV PATH=/bin' - ${IMAGE}`,
+        rootfs,
+      ]);
     } finally {
       rmSync(rootfs, { recursive: true });
     }
@@ -75,12 +96,19 @@ class VolumePod {
   }
 
   async create(value: string): Promise<void> {
-    for (const name of ["host-path", "local"]) mkdirSync(join(this.host, name), { recursive: true });
-    const image = this.hasImageVolumes ? { image: { image: { reference: IMAGE, pullPolicy: "Never" } } } : {};
+    for (const name of ["host-path", "local"])
+      mkdirSync(join(this.host, name), { recursive: true });
+    const image = this.hasImageVolumes
+      ? { image: { image: { reference: IMAGE, pullPolicy: "Never" } } }
+      : {};
     const volumes = Object.entries({ ...API_VOLUMES, ...writableVolumes(this.host), ...image });
     const volumeMounts = volumes.flatMap(([name]) => [
       { name, mountPath: `/whole/${name}` },
-      { name, mountPath: `/sub/${name}`, subPath: API.includes(name) ? "value" : name === "image" ? "data" : "dir" },
+      {
+        name,
+        mountPath: `/sub/${name}`,
+        subPath: API.includes(name) ? "value" : name === "image" ? "data" : "dir",
+      },
     ]);
     const command = ["sh", "-c", "trap exit TERM; until test -f /tmp/stop; do sleep 1; done"];
     const spec = {
@@ -88,8 +116,18 @@ class VolumePod {
       containers: [{ name: "app", image: IMAGE, imagePullPolicy: "Never", command, volumeMounts }],
       volumes: volumes.map(([name, source]) => ({ name, ...source })),
     };
-    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "app", labels: { value } }, spec };
-    await this.cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+    const pod = {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "app", labels: { value } },
+      spec,
+    };
+    await this.cluster.fastKubectl(
+      "wait",
+      "--for=create",
+      "serviceaccount/default",
+      "--timeout=5m",
+    );
     await this.apply([...storageObjects(this.host, NODE), ...valueObjects(value), pod]);
     await this.runsAfter(undefined);
   }
@@ -103,7 +141,10 @@ class VolumePod {
     await eventually("a new container runs", async () => {
       const { status } = await this.cluster.json("get", "pod", "app");
       const container = status.containerStatuses?.[0];
-      assert.ok(container?.state.running && container.containerID !== previous, JSON.stringify(container?.state ?? status));
+      assert.ok(
+        container?.state.running && container.containerID !== previous,
+        JSON.stringify(container?.state ?? status),
+      );
       return true;
     });
   }
@@ -129,22 +170,33 @@ class VolumePod {
 
   /** Writes through each subPath, and checks that the whole volume has the file, too. */
   async write(value: string): Promise<void> {
-    await this.sh(`set -e; for name in ${WRITABLE.join(" ")}; do printf ${value} > /sub/$name/value; done`);
+    await this.sh(
+      `set -e; for name in ${WRITABLE.join(" ")}; do printf ${value} > /sub/$name/value; done`,
+    );
     await this.expect(writtenFiles(value));
   }
 
   /** Makes what was written survive a power failure. */
   async sync(): Promise<void> {
-    await this.sh(`set -e; for name in ${WRITABLE.join(" ")}; do dd if=/dev/null of=/sub/$name/value conv=notrunc,fsync; done`);
+    await this.sh(
+      `set -e; for name in ${WRITABLE.join(" ")}; do dd if=/dev/null of=/sub/$name/value conv=notrunc,fsync; done`,
+    );
   }
 
   async expect(files: Files): Promise<void> {
-    const expected = { ...files, ...(this.hasImageVolumes ? { "/whole/image/data/value": "image", "/sub/image/value": "image" } : {}) };
+    const expected = {
+      ...files,
+      ...(this.hasImageVolumes
+        ? { "/whole/image/data/value": "image", "/sub/image/value": "image" }
+        : {}),
+    };
     assert.deepEqual(await this.read(Object.keys(expected)), expected);
   }
 
   private async read(paths: string[]): Promise<Files> {
-    const lines = await this.sh(`for path in ${paths.join(" ")}; do echo "$path=$(cat $path 2>&1)"; done`);
+    const lines = await this.sh(
+      `for path in ${paths.join(" ")}; do echo "$path=$(cat $path 2>&1)"; done`,
+    );
     return Object.fromEntries(
       lines
         .trim()
@@ -153,7 +205,10 @@ class VolumePod {
     );
   }
 
-  /** Runs a script in the container. It is retried, because a kubelet that has just restarted may not serve requests yet. */
+  /**
+   * Runs a script in the container. It is retried, because a kubelet that has just restarted may
+   * not serve requests yet.
+   */
   private sh(script: string): Promise<string> {
     return eventually("a command runs in the container", async () => {
       const { code, stdout, stderr } = await this.cluster.exec("app", "sh", "-c", script);
@@ -168,7 +223,10 @@ class VolumePod {
 }
 
 export function volumeLifecycleSuite(runtime: Runtime): void {
-  describe(`volumes with the runtime ${runtime}`, { concurrency: 1, skip: skipReason("root", "docker", "busybox") }, () => {
+  describe(`volumes with the runtime ${runtime}`, {
+    concurrency: 1,
+    skip: skipReason("root", "docker", "busybox"),
+  }, () => {
     let pod: VolumePod;
     let driver: Awaited<ReturnType<typeof startCsiDriver>> | undefined;
 
@@ -224,14 +282,22 @@ export function volumeLifecycleSuite(runtime: Runtime): void {
     });
 
     test("deleting the pod leaves no mount behind, and keeps the data of persistent volumes", async () => {
-      const directory = join(pod.kubeletRoot, "pods", (await pod.cluster.json("get", "pod", "app")).metadata.uid);
+      const directory = join(
+        pod.kubeletRoot,
+        "pods",
+        (await pod.cluster.json("get", "pod", "app")).metadata.uid,
+      );
       const claim = await pod.cluster.json("get", "pvc", "provisioned");
-      const provisioned = (await pod.cluster.json("get", "pv", claim.spec.volumeName)).spec.hostPath.path;
+      const provisioned = (await pod.cluster.json("get", "pv", claim.spec.volumeName)).spec.hostPath
+        .path;
       assert.ok(existsSync(directory));
       await pod.cluster.fastKubectl("delete", "pod", "app");
       await eventually("the pod's directory is removed", () => !existsSync(directory));
       assert.deepEqual(mountsIn(directory), []);
-      assert.equal(await ok("debugfs", ["-R", "cat dir/value", join(provisioned, "disk.img")]), "w4");
+      assert.equal(
+        await ok("debugfs", ["-R", "cat dir/value", join(provisioned, "disk.img")]),
+        "w4",
+      );
       for (const volume of [join(pod.host, "host-path"), join(pod.host, "local")]) {
         assert.equal(readFileSync(join(volume, "dir/value"), "utf8"), "w4", volume);
       }

@@ -1,4 +1,5 @@
-// The volumes under test, and the objects that they need. NFS and raw block volumes are missing: they need a server or a device.
+// The volumes under test, and the objects that they need. NFS and raw block volumes are missing:
+// they need a server or a device.
 import { join } from "node:path";
 
 export const CSI_DRIVER = "toy";
@@ -7,13 +8,24 @@ export const CSI_DRIVER = "toy";
 export const API_VOLUMES = {
   "config-map": { configMap: { name: "values" } },
   secret: { secret: { secretName: "values" } },
-  "downward-api": { downwardAPI: { items: [{ path: "value", fieldRef: { fieldPath: "metadata.labels['value']" } }] } },
-  projected: { projected: { sources: [{ secret: { name: "values" } }, { serviceAccountToken: { path: "token" } }] } },
+  "downward-api": {
+    downwardAPI: {
+      items: [{ path: "value", fieldRef: { fieldPath: "metadata.labels['value']" } }],
+    },
+  },
+  projected: {
+    projected: {
+      sources: [{ secret: { name: "values" } }, { serviceAccountToken: { path: "token" } }],
+    },
+  },
 };
 
 const CLAIM = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Mi" } } };
 
-/** Returns the volumes that a container can write to. @param host a directory with the subdirectories "host-path" and "local" */
+/**
+ * Returns the volumes that a container can write to.
+ * @param host a directory with the subdirectories "host-path" and "local"
+ */
 export const writableVolumes = (host: string) => ({
   "empty-dir": { emptyDir: {} },
   memory: { emptyDir: { medium: "Memory" } },
@@ -25,10 +37,22 @@ export const writableVolumes = (host: string) => ({
 });
 
 export function storageObjects(host: string, node: string): object[] {
-  const onNode = { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [node] }] };
+  const onNode = {
+    matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [node] }],
+  };
   return [
-    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "provisioned" }, spec: CLAIM },
-    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "local" }, spec: { ...CLAIM, storageClassName: "local" } },
+    {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { name: "provisioned" },
+      spec: CLAIM,
+    },
+    {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { name: "local" },
+      spec: { ...CLAIM, storageClassName: "local" },
+    },
     {
       apiVersion: "v1",
       kind: "PersistentVolume",

@@ -1,5 +1,5 @@
-// Follows docs/guides/helm.md: `npm test -- --suite helm` installs the chart in a Flotilla cluster, and in upstream Kubernetes if
-// KUBERNETES_BIN names the directory with its binaries.
+// Follows docs/guides/helm.md: `npm test -- --suite helm` installs the chart in a Flotilla cluster,
+// and in upstream Kubernetes if KUBERNETES_BIN names the directory with its binaries.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +20,8 @@ const ARCHIVE = join(tmpdir(), `flotilla-helm-${process.pid}.tar`);
 const KUBECONFIG = join(tmpdir(), `flotilla-helm-${process.pid}.yaml`);
 const IN_POD = "kubectl exec -n lab flotilla-0 --";
 /** Small clusters start faster, and the workers are what `helm upgrade` changes. */
-const SIZE = "--set image.tag=test-helm --set controlPlanes=1 --set failover=fast --set resources.requests.cpu=100m";
+const SIZE =
+  "--set image.tag=test-helm --set controlPlanes=1 --set failover=fast --set resources.requests.cpu=100m";
 const PORTS = "-n lab service/flotilla 16443:6443 17069:7069";
 
 const isRoot = process.getuid?.() === 0;
@@ -43,13 +44,21 @@ function chartSuite(cluster: HostCluster): void {
   after(() => cluster.stop());
 
   test("helm install brings up a cluster, whose nodes kubectl sees from outside", async () => {
-    const notes = await cluster.sh(`helm install flotilla ${CHART} -n lab --create-namespace ${SIZE} --set workers=1`);
+    const notes = await cluster.sh(
+      `helm install flotilla ${CHART} -n lab --create-namespace ${SIZE} --set workers=1`,
+    );
     assert.match(notes, /kubectl port-forward -n lab service\/flotilla 16443:6443 7069 7080/);
     await cluster.sh("kubectl rollout status -n lab statefulset/flotilla --timeout=5m");
-    await cluster.sh(`${IN_POD} flotilla kubeconfig --server https://127.0.0.1:16443 >${KUBECONFIG}`);
+    await cluster.sh(
+      `${IN_POD} flotilla kubeconfig --server https://127.0.0.1:16443 >${KUBECONFIG}`,
+    );
     const nodes = () => cluster.sh(`kubectl --kubeconfig ${KUBECONFIG} get nodes`);
     await whileForwarded(cluster, PORTS, () =>
-      eventually("both nodes are Ready", async () => (await nodes()).match(/\sReady\s/g)?.length === 2, 300_000),
+      eventually(
+        "both nodes are Ready",
+        async () => (await nodes()).match(/\sReady\s/g)?.length === 2,
+        300_000,
+      ),
     );
   });
 
@@ -58,8 +67,13 @@ function chartSuite(cluster: HostCluster): void {
   });
 
   test("the dashboard, a lab and an experiment work in it", async () => {
-    const link = (await cluster.sh(`${IN_POD} flotilla open --print`)).trim().replace(":7069", ":17069");
-    assert.match(await whileForwarded(cluster, PORTS, () => cluster.sh(`${CURL} '${link}'`)), /set-cookie: flotilla=/i);
+    const link = (await cluster.sh(`${IN_POD} flotilla open --print`))
+      .trim()
+      .replace(":7069", ":17069");
+    assert.match(
+      await whileForwarded(cluster, PORTS, () => cluster.sh(`${CURL} '${link}'`)),
+      /set-cookie: flotilla=/i,
+    );
     assert.match(await cluster.sh(`${IN_POD} flotilla lab test 1`), /✓ components/);
     assert.match(await cluster.sh(`${IN_POD} flotilla chaos run etcd-leader --runs 1`), /PASSED/);
   });
@@ -69,7 +83,11 @@ function chartSuite(cluster: HostCluster): void {
     const before = await uid();
     await cluster.sh(`helm upgrade flotilla ${CHART} -n lab ${SIZE} --set workers=2`);
     const names = () => cluster.sh(`${IN_POD} kubectl get nodes -o name`);
-    await eventually("the new worker", async () => (await names()).includes("node/worker2"), 300_000);
+    await eventually(
+      "the new worker",
+      async () => (await names()).includes("node/worker2"),
+      300_000,
+    );
     assert.equal(await uid(), before);
   });
 
@@ -79,12 +97,19 @@ function chartSuite(cluster: HostCluster): void {
       await cluster.sh(`kubectl scale -n lab statefulset/flotilla --replicas=${replicas}
 kubectl rollout status -n lab statefulset/flotilla --timeout=5m
 kubectl wait -n lab pod/flotilla-0 --for=${replicas ? "condition=Ready" : "delete"} --timeout=5m`);
-    assert.match(await cluster.sh(`${IN_POD} kubectl get configmap kept -o name`), /configmap\/kept/);
+    assert.match(
+      await cluster.sh(`${IN_POD} kubectl get configmap kept -o name`),
+      /configmap\/kept/,
+    );
   });
 
   test("helm uninstall leaves nothing but the claim", async () => {
-    await cluster.sh("helm uninstall flotilla -n lab --wait && kubectl wait -n lab pod/flotilla-0 --for=delete --timeout=2m");
-    const left = await cluster.sh("kubectl get all,pvc,configmap,secret,role -n lab -l app.kubernetes.io/instance=flotilla -o name");
+    await cluster.sh(
+      "helm uninstall flotilla -n lab --wait && kubectl wait -n lab pod/flotilla-0 --for=delete --timeout=2m",
+    );
+    const left = await cluster.sh(
+      "kubectl get all,pvc,configmap,secret,role -n lab -l app.kubernetes.io/instance=flotilla -o name",
+    );
     assert.equal(left.trim(), "persistentvolumeclaim/state-flotilla-0");
     await cluster.sh("kubectl delete pvc -n lab state-flotilla-0");
   });
@@ -93,8 +118,12 @@ kubectl wait -n lab pod/flotilla-0 --for=${replicas ? "condition=Ready" : "delet
   classroomSuite(cluster, CHART, "test-helm");
 }
 
-describe("the chart in a Flotilla cluster", { concurrency: 1, skip: !isRoot && "not root" }, () => chartSuite(new FlotillaHost()));
+describe("the chart in a Flotilla cluster", { concurrency: 1, skip: !isRoot && "not root" }, () =>
+  chartSuite(new FlotillaHost()),
+);
 
-describe("the chart in upstream Kubernetes", { concurrency: 1, skip: missingBinaries(...UPSTREAM_BINARIES) }, () =>
-  chartSuite(new UpstreamHost()),
+describe(
+  "the chart in upstream Kubernetes",
+  { concurrency: 1, skip: missingBinaries(...UPSTREAM_BINARIES) },
+  () => chartSuite(new UpstreamHost()),
 );

@@ -11,7 +11,9 @@ const TAG = "smoke-helm";
 const IMAGE = `flotilla/node:${TAG}`;
 const VALUES = `image.tag=${TAG},controlPlanes=1,workers=1,resources.requests.cpu=100m`;
 
-test("helm install runs a cluster in a pod", { skip: process.getuid?.() !== 0 && "not root" }, async (t) => {
+test("helm install runs a cluster in a pod", {
+  skip: process.getuid?.() !== 0 && "not root",
+}, async (t) => {
   const archive = join(tmpdir(), `flotilla-${TAG}-${process.pid}.tar`);
   const host = new FlotillaHost();
   t.after(async () => {
@@ -27,5 +29,9 @@ test("helm install runs a cluster in a pod", { skip: process.getuid?.() !== 0 &&
   await host.sh(`helm install flotilla ${join(ROOT, "deploy/helm/flotilla")} --set ${VALUES}`);
   await host.sh("kubectl rollout status statefulset/flotilla --timeout=8m");
   const nodes = () => host.sh("kubectl exec flotilla-0 -- kubectl get nodes --request-timeout=10s");
-  await eventually("the inner cluster's worker is Ready", async () => /worker1 +Ready/.test(await nodes()), 600_000);
+  await eventually(
+    "the inner cluster's worker is Ready",
+    async () => /worker1 +Ready/.test(await nodes()),
+    600_000,
+  );
 });

@@ -1,4 +1,12 @@
-import { copyFileSync, cpSync, existsSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  realpathSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { ok, run } from "../../support/run.ts";
 
@@ -10,14 +18,24 @@ const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
 export function skipReason(): string | undefined {
   if (process.getuid?.() !== 0) return "making a Debian system needs root";
   const dirs = (process.env["PATH"] ?? "").split(":");
-  const missing = REQUIRED_BINARIES.filter((name) => !dirs.some((dir) => existsSync(join(dir, name))));
+  const missing = REQUIRED_BINARIES.filter(
+    (name) => !dirs.some((dir) => existsSync(join(dir, name))),
+  );
   return missing.length > 0 ? `${missing.join(", ")} can't be found` : undefined;
 }
 
 /** Docker Hub's image has none of these either. */
-const EXCLUDED_PATHS = ["/usr/share/doc/*", "/usr/share/info/*", "/usr/share/locale/*", "/usr/share/man/*"];
+const EXCLUDED_PATHS = [
+  "/usr/share/doc/*",
+  "/usr/share/info/*",
+  "/usr/share/locale/*",
+  "/usr/share/man/*",
+];
 
-/** Builds an image with the same packages as Docker Hub's `debian:bookworm-slim`, unless it already exists. */
+/**
+ * Builds an image with the same packages as Docker Hub's `debian:bookworm-slim`, unless it already
+ * exists.
+ */
 export async function debianImage(name: string, dir: string): Promise<void> {
   if ((await run("docker", ["image", "inspect", name])).code === 0) return;
   const archive = join(dir, "debian.tar");
@@ -45,7 +63,12 @@ export async function nodeImage(name: string, base: string, dir: string): Promis
   // A corporate proxy may use a CA that only this host trusts.
   mkdirSync(join(context, "etc"));
   copyFileSync(CERTIFICATES, join(context, "etc/ca-bundle.pem"));
-  const lines = [`FROM ${base}`, "COPY usr /usr", "COPY etc /etc", "ENV NODE_EXTRA_CA_CERTS=/etc/ca-bundle.pem"];
+  const lines = [
+    `FROM ${base}`,
+    "COPY usr /usr",
+    "COPY etc /etc",
+    "ENV NODE_EXTRA_CA_CERTS=/etc/ca-bundle.pem",
+  ];
   writeFileSync(join(context, "Dockerfile"), lines.join("\n"));
   await ok("docker", ["build", "--quiet", `--tag=${name}`, context]);
 }

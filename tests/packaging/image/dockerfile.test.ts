@@ -1,5 +1,6 @@
-// Builds deploy/Dockerfile without Docker Hub, and uses its image: `npm test -- --suite image`. The base images are made from Debian's packages.
-// With KEEP=1, all images stay, and the next run is faster.
+// Builds deploy/Dockerfile without Docker Hub, and uses its image: `npm test -- --suite image`. The
+// base images are made from Debian's packages. With KEEP=1, all images stay, and the next run is
+// faster.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createReadStream, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -22,52 +23,86 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
   const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
   /** Serves the files that the Dockerfile downloads, at their original paths. */
   const downloads = createServer((request, response) => {
-    if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? "")) createReadStream(kubectl()).pipe(response);
-    else if (/^\/helm-v[\d.]+-linux-amd64\.tar\.gz$/.test(request.url ?? "")) createReadStream(join(dir, "helm.tar.gz")).pipe(response);
+    if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? ""))
+      createReadStream(kubectl()).pipe(response);
+    else if (/^\/helm-v[\d.]+-linux-amd64\.tar\.gz$/.test(request.url ?? ""))
+      createReadStream(join(dir, "helm.tar.gz")).pipe(response);
     else response.writeHead(404).end();
   });
 
   before(async () => {
     await debianImage(DEBIAN, dir);
     await nodeImage(NODE, DEBIAN, dir);
-    await ok("tar", ["-C", dirname(helm()), "--transform=s,^,linux-amd64/,", "-czf", join(dir, "helm.tar.gz"), "helm"]);
+    await ok("tar", [
+      "-C",
+      dirname(helm()),
+      "--transform=s,^,linux-amd64/,",
+      "-czf",
+      join(dir, "helm.tar.gz"),
+      "helm",
+    ]);
     await once(downloads.listen(0, "127.0.0.1"), "listening");
   });
   after(async () => {
     downloads.close();
     rmSync(dir, { recursive: true, force: true });
     if (process.env["KEEP"]) return;
-    const images = (await ok("docker", ["images", "--format={{.Repository}}", `${NAME}/*`])).trim().split("\n");
+    const images = (await ok("docker", ["images", "--format={{.Repository}}", `${NAME}/*`]))
+      .trim()
+      .split("\n");
     await ok("docker", ["rmi", "--force", ...images]);
   });
 
   test("it can be built", async (t) => {
     const { port } = downloads.address() as AddressInfo;
-    const given = { NODE_IMAGE: NODE, BASE_IMAGE: DEBIAN, KUBECTL_URL: `http://127.0.0.1:${port}`, HELM_URL: `http://127.0.0.1:${port}` };
+    const given = {
+      NODE_IMAGE: NODE,
+      BASE_IMAGE: DEBIAN,
+      KUBECTL_URL: `http://127.0.0.1:${port}`,
+      HELM_URL: `http://127.0.0.1:${port}`,
+    };
     const args = Object.entries(given).map(([name, value]) => `--build-arg=${name}=${value}`);
     // Each stage is tagged, so that no dangling images are left.
-    const stages = [...readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8").matchAll(/^FROM .* AS (\w+)$/gm)].map(([, stage]) => stage!);
-    const targets = [...stages.map((stage) => [`--target=${stage}`, `--tag=${NAME}/${stage}`]), [`--tag=${IMAGE}`]];
+    const stages = [
+      ...readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8").matchAll(/^FROM .* AS (\w+)$/gm),
+    ].map(([, stage]) => stage!);
+    const targets = [
+      ...stages.map((stage) => [`--target=${stage}`, `--tag=${NAME}/${stage}`]),
+      [`--tag=${IMAGE}`],
+    ];
     for (const target of targets) {
-      await ok("docker", ["build", "--network=host", ...args, ...target, "--file=deploy/Dockerfile", "."]);
+      await ok("docker", [
+        "build",
+        "--network=host",
+        ...args,
+        ...target,
+        "--file=deploy/Dockerfile",
+        ".",
+      ]);
     }
     const size = Number(await ok("docker", ["image", "inspect", "--format={{.Size}}", IMAGE]));
     t.diagnostic(`it has ${Math.round(size / 1e6)} MB`);
   });
 
   test("it has the pinned Node.js version and the license notices", async () => {
-    const inImage = (command: string, ...args: string[]) => ok("docker", ["run", "--rm", `--entrypoint=${command}`, IMAGE, ...args]);
+    const inImage = (command: string, ...args: string[]) =>
+      ok("docker", ["run", "--rm", `--entrypoint=${command}`, IMAGE, ...args]);
     assert.equal((await inImage("node", "--version")).trim(), process.version);
-    assert.match(await inImage("cat", "LICENSE", "THIRD_PARTY_NOTICES.txt"), /Apache License.*Node\.js is licensed.*^preact /ms);
+    assert.match(
+      await inImage("cat", "LICENSE", "THIRD_PARTY_NOTICES.txt"),
+      /Apache License.*Node\.js is licensed.*^preact /ms,
+    );
   });
 
   test("it has the tools for working in the container", async () => {
-    const script = "helm version && jq --version && git --version && nano --version && bindfs --version && complete -p kubectl";
+    const script =
+      "helm version && jq --version && git --version && nano --version && bindfs --version && complete -p kubectl";
     await ok("docker", ["run", "--rm", IMAGE, "bash", "-ic", script]);
   });
 
   test("it runs a cluster, in which labs find the tools that they need", async () => {
-    process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true"; // the container that would clean up comes from Docker Hub
+    // The container that would clean up comes from Docker Hub.
+    process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true";
     const cluster = await new FlotillaContainer(IMAGE).start();
     try {
       const { stdout } = await cluster.exec(["kubectl", "get", "nodes"]);

@@ -1,5 +1,6 @@
-// The Dockerfile builds the bundles from the files that .dockerignore allows, without development dependencies. This repeats that stage
-// outside of Docker, because making its base images takes minutes.
+// The Dockerfile builds the bundles from the files that .dockerignore allows, without development
+// dependencies. This repeats that stage outside of Docker, because making its base images takes
+// minutes.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,12 +10,18 @@ import { ok, ROOT } from "../../support/run.ts";
 
 const linesOf = (path: string) => readFileSync(join(ROOT, path), "utf8").split("\n");
 
-/** Copies the build context: .dockerignore excludes everything, allows some paths, and then excludes patterns inside of those. */
+/**
+ * Copies the build context: .dockerignore excludes everything, allows some paths, and then excludes
+ * patterns inside of those.
+ */
 function copyBuildContext(target: string): void {
-  const rules = linesOf(".dockerignore").filter((line) => !["", "*"].includes(line) && !line.startsWith("#"));
+  const rules = linesOf(".dockerignore").filter(
+    (line) => !["", "*"].includes(line) && !line.startsWith("#"),
+  );
   const allowed = rules.filter((rule) => rule.startsWith("!")).map((rule) => rule.slice(1));
   const excluded = rules.filter((rule) => !rule.startsWith("!"));
-  const filter = (path: string) => !excluded.some((pattern) => matchesGlob(relative(ROOT, path), pattern));
+  const filter = (path: string) =>
+    !excluded.some((pattern) => matchesGlob(relative(ROOT, path), pattern));
   for (const path of allowed.filter((path) => existsSync(join(ROOT, path)))) {
     cpSync(join(ROOT, path), join(target, path), { recursive: true, filter });
   }
@@ -30,13 +37,20 @@ test("the Dockerfile's build stage produces a CLI, a dashboard and their license
   const commands = stage?.match(/(?<=^RUN ).*/gm) ?? [];
   assert.ok(commands.length > 0, "the stage has commands");
 
-  const env = { PATH: [dirname(process.execPath), process.env["PATH"]].join(delimiter), npm_config_prefer_offline: "true" };
+  const env = {
+    PATH: [dirname(process.execPath), process.env["PATH"]].join(delimiter),
+    npm_config_prefer_offline: "true",
+  };
   for (const command of commands) await ok("sh", ["-c", command], { cwd: context, env });
   assert.match(await ok(process.execPath, ["dist/cli.mjs", "--help"], { cwd: context }), /Usage: /);
   assert.ok(existsSync(join(context, "dist/dashboard/index.html")));
 
   const notices = readFileSync(join(context, "dist/THIRD_PARTY_NOTICES.txt"), "utf8");
-  assert.match(notices, /^yaml [\d.]+\nLicense: ISC\n=+\n\nCopyright/m, "a library of the components");
+  assert.match(
+    notices,
+    /^yaml [\d.]+\nLicense: ISC\n=+\n\nCopyright/m,
+    "a library of the components",
+  );
   assert.match(notices, /^preact [\d.]+\nLicense: MIT$/m, "a library of the dashboard");
   assert.match(notices, /^Node\.js is licensed for use as follows/m);
 });

@@ -1,4 +1,5 @@
-// Runs the GitHub Action with the variables and files that a GitHub runner provides: `npm test -- --suite packages`.
+// Runs the GitHub Action with the variables and files that a GitHub runner provides:
+// `npm test -- --suite packages`.
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +14,10 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
   const dir = mkdtempSync(join(tmpdir(), "flotilla-action-"));
   t.after(() => rmSync(dir, { recursive: true, force: true }));
   const file = (name: string): string => join(dir, name);
-  const env: Record<string, string> = { RUNNER_TEMP: dir, ...Object.fromEntries(FILES.map((name) => [name, file(name)])) };
+  const env: Record<string, string> = {
+    RUNNER_TEMP: dir,
+    ...Object.fromEntries(FILES.map((name) => [name, file(name)])),
+  };
   for (const name of FILES) writeFileSync(file(name), "");
   const exported = (name: string): Record<string, string> =>
     Object.fromEntries(
@@ -24,11 +28,23 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
     );
   const script = (name: string): string => join(ROOT, "deploy/github-action", name);
 
-  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "flotilla"], {
-    timeoutMs: 300_000,
+  const packed = await ok(
+    process.execPath,
+    [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "flotilla"],
+    {
+      timeoutMs: 300_000,
+    },
+  );
+  const inputs = {
+    INPUT_VERSION: join(ROOT, packed.trim()),
+    INPUT_NAME: "action",
+    INPUT_WORKERS: "1",
+    INPUT_RUNTIME: "process",
+  };
+  await ok(process.execPath, [script("main.mjs")], {
+    env: { ...env, ...inputs },
+    timeoutMs: 400_000,
   });
-  const inputs = { INPUT_VERSION: join(ROOT, packed.trim()), INPUT_NAME: "action", INPUT_WORKERS: "1", INPUT_RUNTIME: "process" };
-  await ok(process.execPath, [script("main.mjs")], { env: { ...env, ...inputs }, timeoutMs: 400_000 });
   try {
     const { KUBECONFIG = "" } = exported("GITHUB_ENV");
     assert.equal(exported("GITHUB_OUTPUT")["kubeconfig"], KUBECONFIG);
@@ -36,8 +52,13 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
     const flotilla = join(readFileSync(file("GITHUB_PATH"), "utf8").trim(), "flotilla");
     assert.match(await ok(flotilla, ["kill", "kubelet@worker1"]), /^killed kubelet-worker1/);
   } finally {
-    const state = Object.fromEntries(Object.entries(exported("GITHUB_STATE")).map(([name, value]) => [`STATE_${name}`, value]));
-    await ok(process.execPath, [script("cleanup.mjs")], { env: { ...env, ...state }, timeoutMs: 120_000 });
+    const state = Object.fromEntries(
+      Object.entries(exported("GITHUB_STATE")).map(([name, value]) => [`STATE_${name}`, value]),
+    );
+    await ok(process.execPath, [script("cleanup.mjs")], {
+      env: { ...env, ...state },
+      timeoutMs: 120_000,
+    });
   }
   assert.ok(!existsSync(join(dir, "flotilla-action/state/action")), "the cluster is still there");
 });

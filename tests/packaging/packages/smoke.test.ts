@@ -12,7 +12,14 @@ test("the libraries compile, and the example of @flotilla/raft runs from its pac
   const inProject = { cwd: project };
   const packed = await ok(
     process.execPath,
-    [join(ROOT, "tools/build/main.ts"), "packages", "--to", project, "@flotilla/base", "@flotilla/raft"],
+    [
+      join(ROOT, "tools/build/main.ts"),
+      "packages",
+      "--to",
+      project,
+      "@flotilla/base",
+      "@flotilla/raft",
+    ],
     inProject,
   );
   writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
@@ -20,7 +27,11 @@ test("the libraries compile, and the example of @flotilla/raft runs from its pac
     .trim()
     .split("\n")
     .map((file) => join(project, file));
-  await ok("npm", ["install", "--silent", "--no-audit", "--prefer-offline", ...tarballs], inProject);
+  await ok(
+    "npm",
+    ["install", "--silent", "--no-audit", "--prefer-offline", ...tarballs],
+    inProject,
+  );
 
   const { code, output } = readmeExample(join(project, "node_modules/@flotilla/raft/README.md"));
   writeFileSync(join(project, "example.ts"), code);

@@ -43,13 +43,21 @@ export class ApiAccess {
           method,
           agent: this.agent,
           ...this.identity,
-          headers: { "content-type": method === "PATCH" ? MERGE : "application/json", accept: "application/json" },
+          headers: {
+            "content-type": method === "PATCH" ? MERGE : "application/json",
+            accept: "application/json",
+          },
           timeout: this.timeoutMs,
         },
         (res) => {
           const chunks: Buffer[] = [];
           res.on("data", (chunk) => chunks.push(chunk));
-          res.on("end", () => resolve({ status: res.statusCode ?? 0, body: JSON.parse(Buffer.concat(chunks).toString() || "null") }));
+          res.on("end", () =>
+            resolve({
+              status: res.statusCode ?? 0,
+              body: JSON.parse(Buffer.concat(chunks).toString() || "null"),
+            }),
+          );
           res.on("error", reject);
         },
       );

@@ -1,5 +1,6 @@
-// Creates, updates and deletes objects for an hour (or the given number of minutes) while clients watch them. The memory of the API server
-// and etcd must not grow. The arguments are the minutes and the concurrency:
+// Creates, updates and deletes objects for an hour (or the given number of minutes) while clients
+// watch them. The memory of the API server and etcd must not grow. The arguments are the minutes
+// and the concurrency:
 //   npm run bench -- api-churn 60 8
 import { Pool } from "./api-client.ts";
 import { memoryMb } from "./api-load.ts";
@@ -27,7 +28,10 @@ class Memory {
     this.samplesMb.push(memoryMb(this.pid));
   }
 
-  /** Returns the statistics without the first quarter, in which caches and the heap grow to their normal size. */
+  /**
+   * Returns the statistics without the first quarter, in which caches and the heap grow to their
+   * normal size.
+   */
   stats(): Record<string, number> {
     const { samplesMb } = this;
     const quarter = Math.ceil(samplesMb.length / 4);
@@ -46,16 +50,25 @@ export default async function churn(args: string[]): Promise<Record<string, unkn
   const minutes = Number(args[0] ?? 60);
   const workers = Number(args[1] ?? 8);
   const server = await BenchApiServer.start({ flags: ["--etcd-compaction-interval=1m"] });
-  const memories = { apiServer: new Memory(server.pids[0]!), store: new Memory(server.etcdPids[0]!) };
+  const memories = {
+    apiServer: new Memory(server.pids[0]!),
+    store: new Memory(server.etcdPids[0]!),
+  };
   const pool = await Pool.open(server.ports, server.identity, workers);
   const watchers = await watchDelays(server.ports, server.identity, `${PATH}?watch=true`, WATCHERS);
-  const sampler = setInterval(() => Object.values(memories).forEach((memory) => void memory.sample()), SAMPLE_MS);
+  const sampler = setInterval(
+    () => Object.values(memories).forEach((memory) => void memory.sample()),
+    SAMPLE_MS,
+  );
   const end = performance.now() + minutes * 60_000;
   let calls = 0;
   const worker = async (offset: number) => {
     for (let n = offset; performance.now() < end; n += workers) {
       const name = `c-${n % OBJECTS}`;
-      await pool.send("POST", PATH, { metadata: { name, labels: { round: String(Math.floor(n / OBJECTS)) } }, data: { payload: PAYLOAD } });
+      await pool.send("POST", PATH, {
+        metadata: { name, labels: { round: String(Math.floor(n / OBJECTS)) } },
+        data: { payload: PAYLOAD },
+      });
       await pool.send("PATCH", `${PATH}/${name}`, { data: { n: String(n) } }, MERGE);
       await pool.send("GET", `${PATH}/${name}`);
       await pool.send("DELETE", `${PATH}/${name}`);

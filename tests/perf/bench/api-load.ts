@@ -1,4 +1,5 @@
-// Helpers for the API benchmarks: load generation, statistics, and the server's CPU time and memory.
+// Helpers for the API benchmarks: load generation, statistics, and the server's CPU time and
+// memory.
 import { readFileSync } from "node:fs";
 import { percentile, round } from "./measure.ts";
 
@@ -15,7 +16,8 @@ export function cpuMs(pids: readonly number[]): number {
   return ticks * TICK_MS;
 }
 
-export const memoryMb = (pid: number): number => Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1024;
+export const memoryMb = (pid: number): number =>
+  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1024;
 
 export interface Load {
   workers: number;
@@ -33,8 +35,14 @@ export interface Measured {
   seconds: number;
 }
 
-/** Makes calls with `workers` in parallel until the time has passed or the number of calls is reached. */
-export async function load(call: (n: number) => Promise<unknown>, options: Load): Promise<Measured> {
+/**
+ * Makes calls with `workers` in parallel until the time has passed or the number of calls is
+ * reached.
+ */
+export async function load(
+  call: (n: number) => Promise<unknown>,
+  options: Load,
+): Promise<Measured> {
   const { workers, seconds, calls = Number.POSITIVE_INFINITY, pids } = options;
   const cpuBeforeMs = cpuMs(pids);
   const started = performance.now();
@@ -48,10 +56,18 @@ export async function load(call: (n: number) => Promise<unknown>, options: Load)
     }
   };
   await Promise.all(Array.from({ length: workers }, worker));
-  return { count: next, tookMs, seconds: (performance.now() - started) / 1000, cpuMs: cpuMs(pids) - cpuBeforeMs };
+  return {
+    count: next,
+    tookMs,
+    seconds: (performance.now() - started) / 1000,
+    cpuMs: cpuMs(pids) - cpuBeforeMs,
+  };
 }
 
-/** Computes the statistics. `cpuMs` is the server's CPU time per request, which is meaningful even on a busy host. */
+/**
+ * Computes the statistics. `cpuMs` is the server's CPU time per request, which is meaningful even
+ * on a busy host.
+ */
 export function figures({ tookMs, seconds, cpuMs }: Measured): Record<string, number> {
   return {
     perSecond: round(tookMs.length / seconds, 0),

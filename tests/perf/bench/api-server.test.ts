@@ -3,7 +3,10 @@ import { test } from "node:test";
 import { commandLine, listChildren } from "@flotilla/process/proc.ts";
 import { BenchApiServer } from "./api-server.ts";
 
-/** The command lines of the API servers and etcd members that this process started and that are still running. */
+/**
+ * The command lines of the API servers and etcd members that this process started and that are
+ * still running.
+ */
 const running = (): string[] =>
   listChildren(process.pid)
     .map((pid) => commandLine(pid))
@@ -18,5 +21,8 @@ test("an API server that isn't ready in time leaves no process behind", async ()
 });
 
 test("an API server that exits is reported immediately, with the reason", async () => {
-  await assert.rejects(BenchApiServer.start({ store: "source", flags: ["--nonsense"] }), /has ended:\n.*unknown flag: --nonsense/);
+  await assert.rejects(
+    BenchApiServer.start({ store: "source", flags: ["--nonsense"] }),
+    /has ended:\n.*unknown flag: --nonsense/,
+  );
 });

@@ -1,4 +1,5 @@
-// Starts API servers for benchmarks, ours or upstream's, with a single etcd member and their own certificates.
+// Starts API servers for benchmarks, ours or upstream's, with a single etcd member and their own
+// certificates.
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
@@ -12,10 +13,15 @@ import type { Identity } from "./api-client.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 /**
- * BENCH_DIST is a directory with the bundles of another build, BENCH_NODE_ARGS has Node.js flags for the API servers such as --cpu-prof,
- * and KUBE_APISERVER is the path of upstream's binary if it is not on the PATH.
+ * BENCH_DIST is a directory with the bundles of another build, BENCH_NODE_ARGS has Node.js flags
+ * for the API servers such as --cpu-prof, and KUBE_APISERVER is the path of upstream's binary if it
+ * is not on the PATH.
  */
-const { BENCH_DIST = join(ROOT, "dist"), BENCH_NODE_ARGS = "", KUBE_APISERVER = "kube-apiserver" } = process.env;
+const {
+  BENCH_DIST = join(ROOT, "dist"),
+  BENCH_NODE_ARGS = "",
+  KUBE_APISERVER = "kube-apiserver",
+} = process.env;
 const MAX_STOP_MS = 5_000;
 /** How much of a server's log an error message shows. */
 const LOG_LINES = 5;
@@ -25,7 +31,8 @@ const MAX_READY_MS = 120_000;
 export type Program = "ours" | "upstream";
 
 /** Returns the version of upstream's kube-apiserver, or undefined if it is not installed. */
-export const upstreamVersion = (): string | undefined => spawnSync(KUBE_APISERVER, ["--version"], { encoding: "utf8" }).stdout?.trim();
+export const upstreamVersion = (): string | undefined =>
+  spawnSync(KUBE_APISERVER, ["--version"], { encoding: "utf8" }).stdout?.trim();
 
 interface Replica {
   port: number;
@@ -62,15 +69,26 @@ export class BenchApiServer {
     this.identity = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
   }
 
-  /** @throws Error with the tail of a server's log if it isn't ready in time. All processes are stopped in that case */
+  /**
+   * @throws Error with the tail of a server's log if it isn't ready in time. All processes are
+   *   stopped in that case
+   */
   static async start(options: BenchOptions = {}): Promise<BenchApiServer> {
-    const { program = "ours", store: kind = "bundle", replicas: count = 1, flags = [], nodes = 0, limitMs = MAX_READY_MS } = options;
+    const {
+      program = "ours",
+      store: kind = "bundle",
+      replicas: count = 1,
+      flags = [],
+      nodes = 0,
+      limitMs = MAX_READY_MS,
+    } = options;
     const etcd = await EtcdCluster.start(kind, 1);
     const replicas: Replica[] = [];
     try {
       writeCertificates(etcd.dir);
       const started = performance.now();
-      for (let i = 0; i < count; i++) replicas.push(await startReplica(etcd, i, program, flags, nodes));
+      for (let i = 0; i < count; i++)
+        replicas.push(await startReplica(etcd, i, program, flags, nodes));
       await Promise.all(replicas.map((replica) => untilReady(replica, limitMs)));
       return new BenchApiServer(etcd, replicas, performance.now() - started);
     } catch (error) {
@@ -115,14 +133,24 @@ async function stopAll(replicas: readonly Replica[], etcd: EtcdCluster): Promise
   await etcd.destroy();
 }
 
-const hasExited = ({ exitCode, signalCode, pid }: ChildProcess): boolean => exitCode !== null || signalCode !== null || pid === undefined;
+const hasExited = ({ exitCode, signalCode, pid }: ChildProcess): boolean =>
+  exitCode !== null || signalCode !== null || pid === undefined;
 
-async function startReplica(etcd: EtcdCluster, index: number, program: Program, more: readonly string[], nodes: number): Promise<Replica> {
+async function startReplica(
+  etcd: EtcdCluster,
+  index: number,
+  program: Program,
+  more: readonly string[],
+  nodes: number,
+): Promise<Replica> {
   const [port, grpcPort] = (await freePorts(2)) as [number, number];
   const file = (name: string) => join(etcd.dir, name);
   const log = file(`apiserver-${index}.log`);
   const output = openSync(log, "a");
-  const [command, ...args] = program === "ours" ? [...flotillaCommand(), `--grpc-port=${grpcPort}`] : [KUBE_APISERVER, ...UPSTREAM_FLAGS];
+  const [command, ...args] =
+    program === "ours"
+      ? [...flotillaCommand(), `--grpc-port=${grpcPort}`]
+      : [KUBE_APISERVER, ...UPSTREAM_FLAGS];
   const flags = [
     `--etcd-servers=${etcd.members.map((member) => member.clientUrl).join(",")}`,
     "--bind-address=127.0.0.1",
@@ -135,8 +163,16 @@ async function startReplica(etcd: EtcdCluster, index: number, program: Program, 
     `--service-account-signing-key-file=${file("sa.key")}`,
     "--authorization-mode=Node,RBAC",
   ];
-  const env = { ...process.env, ...componentEnv(INSTALL, "kube-apiserver"), ...largeClusterEnv("kube-apiserver", nodes) };
-  const child = spawn(command!, [...args, ...flags, ...more], { stdio: ["ignore", output, output], cwd: etcd.dir, env });
+  const env = {
+    ...process.env,
+    ...componentEnv(INSTALL, "kube-apiserver"),
+    ...largeClusterEnv("kube-apiserver", nodes),
+  };
+  const child = spawn(command!, [...args, ...flags, ...more], {
+    stdio: ["ignore", output, output],
+    cwd: etcd.dir,
+    env,
+  });
   closeSync(output);
   child.on("error", () => {}); // the binary doesn't exist, which `untilReady` reports
   return { port, grpcPort, log, process: child };
@@ -154,7 +190,12 @@ const UPSTREAM_FLAGS = [
 function flotillaCommand(): string[] {
   const bundle = join(BENCH_DIST, "apiserver.mjs");
   const nodeArgs = BENCH_NODE_ARGS.split(" ").filter((arg) => arg !== "");
-  return [process.execPath, ...nodeFlags(), ...nodeArgs, existsSync(bundle) ? bundle : join(ROOT, "services/apiserver/src/main.ts")];
+  return [
+    process.execPath,
+    ...nodeFlags(),
+    ...nodeArgs,
+    existsSync(bundle) ? bundle : join(ROOT, "services/apiserver/src/main.ts"),
+  ];
 }
 
 /** Returns the flags for Node with which a cluster starts its API servers. */
@@ -165,7 +206,11 @@ function nodeFlags(): string[] {
 function writeCertificates(dir: string): void {
   const env = { nowMs: Date.now(), random: systemRandom };
   const cas = createClusterCas(env);
-  const { apiserver } = issueControlPlane(cas, { node: "cp1", address: "127.0.0.1", extra: ["localhost"] }, env);
+  const { apiserver } = issueControlPlane(
+    cas,
+    { node: "cp1", address: "127.0.0.1", extra: ["localhost"] },
+    env,
+  );
   const admin = issueAdmin(cas, env);
   const files = {
     "ca.crt": cas.ca.cert,
@@ -193,7 +238,9 @@ async function untilReady({ port, process: child, log }: Replica, limitMs: numbe
     if (code === 200) return agent.destroy();
     if (hasExited(child) || performance.now() > end) {
       const why = hasExited(child) ? "has ended" : `isn't ready after ${limitMs} ms`;
-      throw new Error(`the API server ${why}:\n${readFileSync(log, "utf8").trimEnd().split("\n").slice(-LOG_LINES).join("\n")}`);
+      throw new Error(
+        `the API server ${why}:\n${readFileSync(log, "utf8").trimEnd().split("\n").slice(-LOG_LINES).join("\n")}`,
+      );
     }
     await new Promise((resolve) => setTimeout(resolve, 10));
   }

@@ -3,8 +3,15 @@ import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
 import type { TLSSocket } from "node:tls";
 import { connectReading, type Identity } from "./api-client.ts";
 
-/** Measures the time from sending the create request of an object named o-N to reading its event. */
-export async function watchDelays(ports: readonly number[], identity: Identity, path: string, count: number): Promise<Watchers> {
+/**
+ * Measures the time from sending the create request of an object named o-N to reading its event.
+ */
+export async function watchDelays(
+  ports: readonly number[],
+  identity: Identity,
+  path: string,
+  count: number,
+): Promise<Watchers> {
   const delaysMs: number[] = [];
   const read = () => {
     let rest = "";
@@ -29,7 +36,12 @@ export interface Watchers {
 }
 
 /** Opens idle watches, each on its own connection (HTTP/1.1). */
-export async function idleConnections(port: number, identity: Identity, path: string, count: number): Promise<() => void> {
+export async function idleConnections(
+  port: number,
+  identity: Identity,
+  path: string,
+  count: number,
+): Promise<() => void> {
   const sockets = await open([port], identity, path, count, () => () => {});
   return () => sockets.forEach((socket) => void socket.destroy());
 }
@@ -47,7 +59,9 @@ export async function idleStreams(
     const session = connectHttp2(`https://127.0.0.1:${port}`, { ...identity });
     session.on("error", () => {});
     sessions.push(session);
-    await Promise.all(Array.from({ length: Math.min(left, perConnection) }, () => openStream(session, path)));
+    await Promise.all(
+      Array.from({ length: Math.min(left, perConnection) }, () => openStream(session, path)),
+    );
   }
   return () => sessions.forEach((session) => void session.destroy());
 }
@@ -61,7 +75,10 @@ function openStream(session: ClientHttp2Session, path: string): Promise<void> {
   });
 }
 
-/** Number of connections that are opened at the same time. With a thousand, the TLS handshakes would time out. */
+/**
+ * Number of connections that are opened at the same time. With a thousand, the TLS handshakes would
+ * time out.
+ */
 const OPENING = 16;
 
 async function open(
@@ -84,14 +101,21 @@ async function open(
 }
 
 /** Opens one watch. Resolves once the server has responded and the watch is established. */
-function openOne(port: number, identity: Identity, path: string, read: (chunk: Buffer) => void): Promise<TLSSocket> {
+function openOne(
+  port: number,
+  identity: Identity,
+  path: string,
+  read: (chunk: Buffer) => void,
+): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
     const socket = connectReading(port, identity, (chunk) => {
       resolve(socket);
       read(chunk);
     });
     socket.on("secureConnect", () =>
-      socket.write(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: application/json\r\nUser-Agent: bench/1\r\n\r\n`),
+      socket.write(
+        `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: application/json\r\nUser-Agent: bench/1\r\n\r\n`,
+      ),
     );
     socket.on("error", reject);
   });

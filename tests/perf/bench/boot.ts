@@ -1,5 +1,6 @@
-// Measures the time from `flotilla up` until six nodes are Ready and cluster DNS responds, and the CPU time and memory of all processes.
-// Single-node upstream Kubernetes is measured in the same run if its binaries exist: `boot 3 upstream` builds them.
+// Measures the time from `flotilla up` until six nodes are Ready and cluster DNS responds, and the
+// CPU time and memory of all processes. Single-node upstream Kubernetes is measured in the same run
+// if its binaries exist: `boot 3 upstream` builds them.
 import { rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -21,7 +22,9 @@ interface Start {
   processes: number;
 }
 
-export default async function boot([runs = "3", upstream]: string[]): Promise<Record<string, unknown>> {
+export default async function boot([runs = "3", upstream]: string[]): Promise<
+  Record<string, unknown>
+> {
   // The first start after a build has to compile everything.
   rmSync(join(ROOT, "dist/.compile-cache"), { recursive: true, force: true });
   const first = await start("bench-boot-first", CACHE_WRITTEN_MS);
@@ -35,7 +38,11 @@ export default async function boot([runs = "3", upstream]: string[]): Promise<Re
     bootSecondsAll: starts.map((one) => round(one.bootSeconds)),
     firstBootSeconds: round(first.bootSeconds),
     ...(typeof realSeconds === "number"
-      ? { upstreamNodeSeconds: round(realSeconds), ratio: round(bootSeconds / realSeconds), goalRatio: 0.5 }
+      ? {
+          upstreamNodeSeconds: round(realSeconds),
+          ratio: round(bootSeconds / realSeconds),
+          goalRatio: 0.5,
+        }
       : { upstreamNode: realSeconds }),
     cpuSeconds: round(median(starts.map((one) => one.cpuSeconds)), 1),
     processes: first.processes,
@@ -51,7 +58,12 @@ async function start(name: string, settleMs: number): Promise<Start> {
     const cpuSeconds = total(clusterUsage(cluster), "cpuSeconds");
     await new Promise((resolve) => setTimeout(resolve, settleMs));
     const usages = clusterUsage(cluster);
-    return { bootSeconds, cpuSeconds, memoryMb: total(usages, "memoryMb"), processes: usages.length };
+    return {
+      bootSeconds,
+      cpuSeconds,
+      memoryMb: total(usages, "memoryMb"),
+      processes: usages.length,
+    };
   } finally {
     await cluster.destroy();
   }
@@ -62,6 +74,7 @@ async function realNode(build: boolean): Promise<number | string> {
   const missing = await missingForNode();
   if (missing.length > 0) return `not measured, because there is no ${missing.join(", ")}`;
   if (build) await buildClusterBinaries(BINARIES_DIR, console.error);
-  if (!hasClusterBinaries(BINARIES_DIR)) return "not measured, because its programs are not built: npm run bench -- boot 3 upstream";
+  if (!hasClusterBinaries(BINARIES_DIR))
+    return "not measured, because its programs are not built: npm run bench -- boot 3 upstream";
   return bootUpstream(BINARIES_DIR);
 }

@@ -1,4 +1,5 @@
-// Measures the latency of injecting and recovering faults, and the CPU time of an experiment that only observes.
+// Measures the latency of injecting and recovering faults, and the CPU time of an experiment that
+// only observes.
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TestCluster } from "../../support/cluster.ts";
@@ -25,13 +26,22 @@ spec:
   containers: [{name: c, image: "busybox:1", command: [sh, -c, "while true; do wget -qO /dev/null http://server/hosts; sleep 0.2; done"]}]
 `;
 
-const pod = (app: string) => ({ mode: "all", selector: { namespaces: ["default"], labelSelectors: { app } } });
-const component = (name: string) => ({ mode: "one", selector: { namespaces: ["kube-system"], labelSelectors: { component: name } } });
+const pod = (app: string) => ({
+  mode: "all",
+  selector: { namespaces: ["default"], labelSelectors: { app } },
+});
+const component = (name: string) => ({
+  mode: "one",
+  selector: { namespaces: ["kube-system"], labelSelectors: { component: name } },
+});
 const between = { ...pod("asker"), target: pod("server") };
 
 /** A fault of each kind. */
 const FAULTS: Record<string, { templateType: string; [field: string]: unknown }> = {
-  kill: { templateType: "PodChaos", podChaos: { action: "pod-kill", ...component("kube-scheduler") } },
+  kill: {
+    templateType: "PodChaos",
+    podChaos: { action: "pod-kill", ...component("kube-scheduler") },
+  },
   freeze: { templateType: "PodChaos", podChaos: { action: "pod-pause", ...pod("server") } },
   partition: {
     templateType: "PhysicalMachineChaos",
@@ -42,12 +52,29 @@ const FAULTS: Record<string, { templateType: string; [field: string]: unknown }>
       "network-partition": { address: ["worker2"] },
     },
   },
-  delay: { templateType: "NetworkChaos", networkChaos: { action: "delay", delay: { latency: "100ms" }, ...between } },
-  http: { templateType: "HTTPChaos", httpChaos: { target: "Request", port: 80, delay: "100ms", ...pod("server") } },
+  delay: {
+    templateType: "NetworkChaos",
+    networkChaos: { action: "delay", delay: { latency: "100ms" }, ...between },
+  },
+  http: {
+    templateType: "HTTPChaos",
+    httpChaos: { target: "Request", port: 80, delay: "100ms", ...pod("server") },
+  },
   dns: { templateType: "DNSChaos", dnsChaos: { action: "error", ...pod("asker") } },
-  load: { templateType: "StressChaos", stressChaos: { stressors: { cpu: { workers: 1, load: 10 } }, ...pod("server") } },
+  load: {
+    templateType: "StressChaos",
+    stressChaos: { stressors: { cpu: { workers: 1, load: 10 } }, ...pod("server") },
+  },
   clock: { templateType: "TimeChaos", timeChaos: { timeOffset: "-10m", ...pod("server") } },
-  disk: { templateType: "IOChaos", ioChaos: { action: "latency", delay: "10ms", volumePath: "/var/lib/etcd", ...component("etcd") } },
+  disk: {
+    templateType: "IOChaos",
+    ioChaos: {
+      action: "latency",
+      delay: "10ms",
+      volumePath: "/var/lib/etcd",
+      ...component("etcd"),
+    },
+  },
   "stale-reads": {
     templateType: "PhysicalMachineChaos",
     physicalmachineChaos: { action: "stale-reads", mode: "one", address: ["cp1"] },
@@ -63,16 +90,41 @@ export default async function chaos(args: string[]): Promise<Record<string, unkn
   const cluster = new TestCluster("bench-chaos");
   const rootfs = busyboxRootfs();
   try {
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "2"]);
+    await cluster.flotilla([
+      "up",
+      "--runtime",
+      "process",
+      "--control-planes",
+      "1",
+      "--workers",
+      "2",
+    ]);
     await cluster.flotilla(["image", "add", "busybox:1", "--path", rootfs]);
     await cluster.apply(PODS);
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/server", "pod/asker", "--timeout=60s");
+    await cluster.kubectl(
+      "wait",
+      "--for=condition=Ready",
+      "pod/server",
+      "pod/asker",
+      "--timeout=60s",
+    );
     const usage = await watching(cluster, watchedSeconds);
     const delays: Record<string, Delay>[] = [];
     for (let i = 0; i < rounds; i++) delays.push(await delaysOf(cluster));
     const medians = (of: "delayMs" | "healMs") =>
-      Object.fromEntries(Object.keys(FAULTS).map((name) => [name, round(median(delays.map((each) => each[name]![of] ?? 0)), 0)]));
-    return { onMs: medians("delayMs"), offMs: medians("healMs"), goalMs: 200, ...usage, goalCores: 0.03 };
+      Object.fromEntries(
+        Object.keys(FAULTS).map((name) => [
+          name,
+          round(median(delays.map((each) => each[name]![of] ?? 0)), 0),
+        ]),
+      );
+    return {
+      onMs: medians("delayMs"),
+      offMs: medians("healMs"),
+      goalMs: 200,
+      ...usage,
+      goalCores: 0.03,
+    };
   } finally {
     await cluster.destroy();
     rmSync(rootfs, { recursive: true });
@@ -80,9 +132,20 @@ export default async function chaos(args: string[]): Promise<Record<string, unkn
 }
 
 /** Runs an experiment without loads and probes. Resolves to its report. */
-async function run(cluster: TestCluster, name: string, templates: readonly object[]): Promise<Report> {
-  const entry = { name: "all", templateType: "Serial", children: templates.map((_, i) => `step-${i}`) };
-  const faults = { entry: "all", templates: [entry, ...templates.map((template, i) => ({ name: `step-${i}`, ...template }))] };
+async function run(
+  cluster: TestCluster,
+  name: string,
+  templates: readonly object[],
+): Promise<Report> {
+  const entry = {
+    name: "all",
+    templateType: "Serial",
+    children: templates.map((_, i) => `step-${i}`),
+  };
+  const faults = {
+    entry: "all",
+    templates: [entry, ...templates.map((template, i) => ({ name: `step-${i}`, ...template }))],
+  };
   const experiment = {
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Experiment",
@@ -91,8 +154,12 @@ async function run(cluster: TestCluster, name: string, templates: readonly objec
   };
   const file = join(cluster.home, `${name}.yaml`);
   writeFileSync(file, JSON.stringify(experiment));
-  const result = await cluster.tryFlotilla(["chaos", "run", file, "--report", cluster.home], { timeoutMs: 300_000 });
-  const report = readdirSync(cluster.home).findLast((file) => file.startsWith(name) && file.endsWith(".json"));
+  const result = await cluster.tryFlotilla(["chaos", "run", file, "--report", cluster.home], {
+    timeoutMs: 300_000,
+  });
+  const report = readdirSync(cluster.home).findLast(
+    (file) => file.startsWith(name) && file.endsWith(".json"),
+  );
   if (!report) throw new Error(result.stdout + result.stderr);
   return JSON.parse(readFileSync(join(cluster.home, report), "utf8"));
 }
@@ -108,7 +175,9 @@ interface Delay {
 }
 
 async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
-  const steps = Object.values(FAULTS).map((fault) => (fault === FAULTS["kill"] ? fault : { ...fault, deadline: `${DURATION_SECONDS}s` }));
+  const steps = Object.values(FAULTS).map((fault) =>
+    fault === FAULTS["kill"] ? fault : { ...fault, deadline: `${DURATION_SECONDS}s` },
+  );
   const { runs, reasons } = await run(cluster, "faults", steps);
   if (runs[0]!.proofs.length < steps.length) throw new Error(reasons.join("; "));
   return Object.fromEntries(Object.keys(FAULTS).map((name, i) => [name, runs[0]!.proofs[i]!]));
@@ -117,12 +186,16 @@ async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
 /** The CPU time of an idle experiment, and the load it adds to the cluster. */
 async function watching(cluster: TestCluster, seconds: number): Promise<Record<string, unknown>> {
   const idle = await usageFor(cluster, seconds);
-  const running = run(cluster, "watching", [{ templateType: "Suspend", deadline: `${seconds + START_SECONDS}s` }]);
+  const running = run(cluster, "watching", [
+    { templateType: "Suspend", deadline: `${seconds + START_SECONDS}s` },
+  ]);
   await pause(START_SECONDS);
   const busy = await usageFor(cluster, seconds);
   await running;
-  const engine = (usages: readonly Usage[]) => usages.filter(({ component }) => ["chaos", "fault-agent"].includes(component));
-  const others = (usages: readonly Usage[]) => total(usages, "cpuSeconds") - total(engine(usages), "cpuSeconds");
+  const engine = (usages: readonly Usage[]) =>
+    usages.filter(({ component }) => ["chaos", "fault-agent"].includes(component));
+  const others = (usages: readonly Usage[]) =>
+    total(usages, "cpuSeconds") - total(engine(usages), "cpuSeconds");
   return {
     engineCores: round(total(engine(busy), "cpuSeconds") / seconds, 4),
     causedCores: round((others(busy) - others(idle)) / seconds, 4),
@@ -132,7 +205,10 @@ async function watching(cluster: TestCluster, seconds: number): Promise<Record<s
 async function usageFor(cluster: TestCluster, seconds: number): Promise<Usage[]> {
   const before = new Map(clusterUsage(cluster).map(({ pid, cpuSeconds }) => [pid, cpuSeconds]));
   await pause(seconds);
-  return clusterUsage(cluster).map((usage) => ({ ...usage, cpuSeconds: usage.cpuSeconds - (before.get(usage.pid) ?? 0) }));
+  return clusterUsage(cluster).map((usage) => ({
+    ...usage,
+    cpuSeconds: usage.cpuSeconds - (before.get(usage.pid) ?? 0),
+  }));
 }
 
 const pause = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));

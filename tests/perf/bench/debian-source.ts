@@ -10,7 +10,8 @@ async function sourceArchives(): Promise<string> {
   const format = "$(ORIGIN) $(REPO_URI) $(CODENAME) $(COMPONENT)";
   const known = await ok("apt-get", ["indextargets", "--format", format, "Created-By: Packages"]);
   const archives = known.split("\n").filter((line) => line.startsWith("Debian "));
-  if (archives.length === 0) throw new Error("apt-get knows no archive of Debian here; after `apt-get update` it may");
+  if (archives.length === 0)
+    throw new Error("apt-get knows no archive of Debian here; after `apt-get update` it may");
   const key = "/usr/share/keyrings/debian-archive-keyring.gpg";
   const signed = existsSync(key) ? `[signed-by=${key}] ` : "";
   return archives.map((line) => `deb-src ${signed}${line.slice("Debian ".length)}\n`).join("");
@@ -30,7 +31,9 @@ export async function unpackSource(name: string, dir: string): Promise<string> {
   const flags = options.flatMap((option) => ["-o", option]);
   await ok("apt-get", [...flags, "-qq", "update"], LONG);
   await ok("apt-get", [...flags, "-qq", "source", "--download-only", name], { ...LONG, cwd: dir });
-  const archive = readdirSync(dir).find((file) => file.startsWith(`${name}_`) && file.includes(".orig.tar."));
+  const archive = readdirSync(dir).find(
+    (file) => file.startsWith(`${name}_`) && file.includes(".orig.tar."),
+  );
   if (!archive) throw new Error(`Debian's source package ${name} brought no .orig.tar file`);
   const unpacked = join(dir, name);
   mkdirSync(unpacked, { recursive: true });

@@ -10,16 +10,31 @@ import { round } from "./measure.ts";
 const SOCKETS = 32;
 const TICK_MS = 2;
 
-/** @param args the server's address as host:port (by default a new server is started), the queries per second, and the seconds */
-export default async function bench([target = "", rate = "10000", seconds = "10"]: string[] = []): Promise<Record<string, unknown>> {
-  const child = target.includes(":") ? undefined : spawn(process.execPath, [fileURLToPath(new URL("dns-child.ts", import.meta.url))]);
+/**
+ * @param args the server's address as host:port (by default a new server is started), the queries
+ *   per second, and the seconds
+ */
+export default async function bench([
+  target = "",
+  rate = "10000",
+  seconds = "10",
+]: string[] = []): Promise<Record<string, unknown>> {
+  const child = target.includes(":")
+    ? undefined
+    : spawn(process.execPath, [fileURLToPath(new URL("dns-child.ts", import.meta.url))]);
   child?.stderr.pipe(process.stderr);
   const [host, port] = child
     ? ["127.0.0.1", Number(String((await once(child.stdout, "data"))[0]))]
     : [target.split(":")[0]!, Number(target.split(":")[1])];
-  const name = (i: number) => (child ? `svc-${i % 1000}.default.svc.cluster.local` : "kubernetes.default.svc.cluster.local");
+  const name = (i: number) =>
+    child ? `svc-${i % 1000}.default.svc.cluster.local` : "kubernetes.default.svc.cluster.local";
   const questions = Array.from({ length: 1000 }, (_, i) =>
-    packet.encode({ type: "query", id: 0, flags: packet.RECURSION_DESIRED, questions: [{ type: "A", name: name(i) }] }),
+    packet.encode({
+      type: "query",
+      id: 0,
+      flags: packet.RECURSION_DESIRED,
+      questions: [{ type: "A", name: name(i) }],
+    }),
   );
   const sentMs = new Map<number, number>();
   const timesMs: number[] = [];
@@ -41,7 +56,10 @@ export default async function bench([target = "", rate = "10000", seconds = "10"
   const total = Number(rate) * Number(seconds);
   const startedAt = performance.now();
   for (let sent = 0; sent < total; ) {
-    const due = Math.min(total, Math.floor(((performance.now() - startedAt) / 1000) * Number(rate)));
+    const due = Math.min(
+      total,
+      Math.floor(((performance.now() - startedAt) / 1000) * Number(rate)),
+    );
     for (; sent < due; sent++) {
       const question = Buffer.from(questions[sent % questions.length]!);
       const id = Math.floor(sent / SOCKETS) % 65_536;

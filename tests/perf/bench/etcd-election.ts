@@ -1,8 +1,14 @@
-// Compares the write outage after a SIGKILL of the leader: Flotilla's etcd by default and with `--failover fast`, and the etcd on the PATH.
-// Each has three members on loopback. The argument is the number of kills for each (default: 10).
+// Compares the write outage after a SIGKILL of the leader: Flotilla's etcd by default and with
+// `--failover fast`, and the etcd on the PATH. Each has three members on loopback. The argument is
+// the number of kills for each (default: 10).
 import { failoverArgs } from "@flotilla/cluster-spec";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { EtcdCluster, hasRealEtcd, type Kind, realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
+import {
+  EtcdCluster,
+  hasRealEtcd,
+  type Kind,
+  realEtcdVersion,
+} from "../../../services/etcd/src/testing/processes.ts";
 import { killLeaderMs } from "./etcd-failover.ts";
 import { median, round } from "./measure.ts";
 
@@ -19,7 +25,10 @@ async function sample(cluster: EtcdCluster, clients: EtcdClient[]): Promise<Samp
   const pending: Promise<Omit<Sample, "outageMs">>[] = [];
   const outageMs = await killLeaderMs(cluster, clients, (follower) => {
     const sinceMs = performance.now();
-    const done = (pendingWrite: string) => ({ pendingWrite, pendingWriteMs: performance.now() - sinceMs });
+    const done = (pendingWrite: string) => ({
+      pendingWrite,
+      pendingWriteMs: performance.now() - sinceMs,
+    });
     pending.push(
       follower.put("pending", "x").then(
         () => done("ok"),
@@ -30,7 +39,11 @@ async function sample(cluster: EtcdCluster, clients: EtcdClient[]): Promise<Samp
   return { outageMs, ...(await Promise.any(pending)) };
 }
 
-async function measure(kind: Kind, flags: readonly string[], kills: number): Promise<Record<string, unknown>> {
+async function measure(
+  kind: Kind,
+  flags: readonly string[],
+  kills: number,
+): Promise<Record<string, unknown>> {
   const cluster = await EtcdCluster.start(kind, 3, flags);
   const clients = cluster.members.map((member) => new EtcdClient(member.clientUrl));
   try {
@@ -52,12 +65,19 @@ async function measure(kind: Kind, flags: readonly string[], kills: number): Pro
 
 export default async function bench(args: string[]): Promise<Record<string, unknown>> {
   const kills = Number(args[0] ?? 10);
-  // The clusters mostly wait for timers, so they run side by side and see the same load on the host.
+  // The clusters mostly wait for timers, so they run side by side and see the same load on the
+  // host.
   const [ours, fast, etcd] = await Promise.all([
     measure("bundle", [], kills),
     measure("bundle", failoverArgs({ failover: "fast" }, "etcd"), kills),
     // kubeadm's etcd has pre-vote, which is only the default since 3.5.
     hasRealEtcd() ? measure("etcd", ["--pre-vote=true"], kills) : undefined,
   ]);
-  return { kills, default: ours, fast, reference: etcd ? `etcd ${realEtcdVersion()}` : "etcd is not installed", etcd };
+  return {
+    kills,
+    default: ours,
+    fast,
+    reference: etcd ? `etcd ${realEtcdVersion()}` : "etcd is not installed",
+    etcd,
+  };
 }

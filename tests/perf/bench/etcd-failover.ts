@@ -1,5 +1,5 @@
-// Measures how long etcd is unavailable after its leader is killed, after a leadership transfer, and while a member with a large data set
-// restarts.
+// Measures how long etcd is unavailable after its leader is killed, after a leadership transfer,
+// and while a member with a large data set restarts.
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster, type Kind } from "../../../services/etcd/src/testing/processes.ts";
 import { memberId, moveLeader, putMany } from "./etcd-requests.ts";
@@ -31,7 +31,10 @@ export async function killLeaderMs(
   return took;
 }
 
-/** Returns the longest wait of a client that writes continuously to another member during a leadership transfer. */
+/**
+ * Returns the longest wait of a client that writes continuously to another member during a
+ * leadership transfer.
+ */
 export async function transferMs(clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   const target = (leader + 1) % clients.length;
@@ -48,7 +51,9 @@ export async function transferMs(clients: EtcdClient[]): Promise<number> {
   longestMs = 0;
   const id = await memberId(clients[target]!);
   // The leader may have just changed. If the transfer fails, that shows in the longest wait.
-  await moveLeader(clients[leader]!, id).catch(async () => moveLeader(clients[await waitForLeader(clients)]!, id).catch(() => {}));
+  await moveLeader(clients[leader]!, id).catch(async () =>
+    moveLeader(clients[await waitForLeader(clients)]!, id).catch(() => {}),
+  );
   await pause(300);
   running = false;
   await writer;
@@ -67,7 +72,10 @@ export async function restartSeconds(cluster: EtcdCluster, clients: EtcdClient[]
     while (next < KEYS) {
       const from = next;
       next += KEYS_PER_TXN;
-      const keys = Array.from({ length: KEYS_PER_TXN }, (_, i) => `restart/${String(from + i).padStart(8, "0")}`);
+      const keys = Array.from(
+        { length: KEYS_PER_TXN },
+        (_, i) => `restart/${String(from + i).padStart(8, "0")}`,
+      );
       await putMany(clients[leader]!, keys, VALUE);
     }
   };
@@ -81,7 +89,8 @@ export async function restartSeconds(cluster: EtcdCluster, clients: EtcdClient[]
   const client = new EtcdClient(cluster.members[victim]!.clientUrl);
   try {
     // A serializable read is served locally, without contacting the leader.
-    while ((await client.value("restart/last", true).catch(() => undefined)) !== "x") await pause(10);
+    while ((await client.value("restart/last", true).catch(() => undefined)) !== "x")
+      await pause(10);
     return (performance.now() - started) / 1000;
   } finally {
     client.close();
@@ -92,8 +101,8 @@ const EARLIER_WRITES = 50_000;
 const EARLIER_VALUE = "x".repeat(1024);
 
 /**
- * Measures the same restart in a new cluster, after a fixed number of single writes. The other phases run for a fixed time, so the faster
- * implementation ends up with more data.
+ * Measures the same restart in a new cluster, after a fixed number of single writes. The other
+ * phases run for a fixed time, so the faster implementation ends up with more data.
  */
 export async function restartWithSameDataSeconds(kind: Kind): Promise<number> {
   const cluster = await EtcdCluster.start(kind);

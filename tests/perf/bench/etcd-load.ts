@@ -43,14 +43,29 @@ export async function clientLoad(leaderUrl: string, seconds: number): Promise<Lo
     await load(WORKERS, 1, put);
     const writes = await load(WORKERS, seconds, put);
     const reads = await load(WORKERS, seconds, get);
-    const serializableReads = await load(WORKERS, seconds, (n) => of(n).get(key("list", (n * 7) % READ_KEYS), "", true));
+    const serializableReads = await load(WORKERS, seconds, (n) =>
+      of(n).get(key("list", (n * 7) % READ_KEYS), "", true),
+    );
     // A typical cluster makes one write for every four reads.
     const mixed = await load(WORKERS, seconds, (n) => (n % 5 === 0 ? put(n) : get(n)));
-    const ranges500 = await load(8, seconds, (n) => page(of(n), key("list", (n * 13) % (READ_KEYS - PAGE)), "list/", PAGE));
+    const ranges500 = await load(8, seconds, (n) =>
+      page(of(n), key("list", (n * 13) % (READ_KEYS - PAGE)), "list/", PAGE),
+    );
     const kubernetesTxns = await load(WORKERS, seconds, createThenUpdate(of));
-    const sequentialWrite = await load(1, Math.max(2, seconds / 2), (n) => clients[0]!.put(key("alone", n), VALUE));
+    const sequentialWrite = await load(1, Math.max(2, seconds / 2), (n) =>
+      clients[0]!.put(key("alone", n), VALUE),
+    );
     const watchEventsPerSecond = await fanOut(leaderUrl, clients[0]!);
-    return { writes, reads, serializableReads, mixed, ranges500, kubernetesTxns, sequentialWrite, watchEventsPerSecond };
+    return {
+      writes,
+      reads,
+      serializableReads,
+      mixed,
+      ranges500,
+      kubernetesTxns,
+      sequentialWrite,
+      watchEventsPerSecond,
+    };
   } finally {
     for (const c of clients) c.close();
   }
@@ -58,7 +73,10 @@ export async function clientLoad(leaderUrl: string, seconds: number): Promise<Lo
 
 const key = (kind: string, n: number) => `${kind}/${String(n).padStart(8, "0")}`;
 
-/** Writes objects as Kubernetes does: they are created once, then updated with the revision of the last write. */
+/**
+ * Writes objects as Kubernetes does: they are created once, then updated with the revision of the
+ * last write.
+ */
 function createThenUpdate(of: (n: number) => EtcdClient): (n: number) => Promise<void> {
   const known = new Map<string, number>();
   return async (n) => {
@@ -68,8 +86,15 @@ function createThenUpdate(of: (n: number) => EtcdClient): (n: number) => Promise
   };
 }
 
-/** Calls `call` with `workers` in parallel, each of which starts its next call when the previous one has ended. */
-export async function load(workers: number, seconds: number, call: (n: number) => Promise<unknown>): Promise<Rate> {
+/**
+ * Calls `call` with `workers` in parallel, each of which starts its next call when the previous one
+ * has ended.
+ */
+export async function load(
+  workers: number,
+  seconds: number,
+  call: (n: number) => Promise<unknown>,
+): Promise<Rate> {
   const from = performance.now();
   const until = from + seconds * 1000;
   const tookMs: number[] = [];
@@ -96,7 +121,9 @@ export async function load(workers: number, seconds: number, call: (n: number) =
   };
 }
 
-/** Returns how many events per second reach many watchers of one prefix while its keys are written. */
+/**
+ * Returns how many events per second reach many watchers of one prefix while its keys are written.
+ */
 async function fanOut(url: string, writer: EtcdClient): Promise<number> {
   const clients = Array.from({ length: WATCH_CONNECTIONS }, () => new EtcdClient(url));
   let received = 0;
@@ -107,7 +134,9 @@ async function fanOut(url: string, writer: EtcdClient): Promise<number> {
     if (received === expected) resolve();
   };
   const cancels = await Promise.all(
-    Array.from({ length: WATCHERS }, (_, i) => watchPrefix(clients[i % clients.length]!, "watched/", onEvents)),
+    Array.from({ length: WATCHERS }, (_, i) =>
+      watchPrefix(clients[i % clients.length]!, "watched/", onEvents),
+    ),
   );
   const from = performance.now();
   let written = 0;
@@ -116,7 +145,10 @@ async function fanOut(url: string, writer: EtcdClient): Promise<number> {
   };
   await Promise.all([write(), write(), write(), write()]);
   const late = new Promise<never>((_, reject) => {
-    setTimeout(() => reject(new Error(`watchers got ${received} of ${expected} events`)), 30_000).unref();
+    setTimeout(
+      () => reject(new Error(`watchers got ${received} of ${expected} events`)),
+      30_000,
+    ).unref();
   });
   await Promise.race([promise, late]);
   const rate = expected / ((performance.now() - from) / 1000);

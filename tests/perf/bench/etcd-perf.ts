@@ -1,4 +1,5 @@
-// Runs upstream's `etcdctl check perf` against three members and measures their memory and CPU time.
+// Runs upstream's `etcdctl check perf` against three members and measures their memory and CPU
+// time.
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
@@ -54,10 +55,14 @@ export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfMetrics
 
 function etcdctl(endpoints: readonly string[], load: PerfLoad): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = spawn("etcdctl", ["--endpoints", endpoints.join(), "check", "perf", `--load=${load}`], {
-      env: { ...process.env, ETCDCTL_API: "3" },
-      stdio: ["ignore", "pipe", "pipe"],
-    });
+    const child = spawn(
+      "etcdctl",
+      ["--endpoints", endpoints.join(), "check", "perf", `--load=${load}`],
+      {
+        env: { ...process.env, ETCDCTL_API: "3" },
+        stdio: ["ignore", "pipe", "pipe"],
+      },
+    );
     let text = "";
     child.stdout.on("data", (d) => (text += d));
     child.stderr.on("data", (d) => (text += d));
@@ -80,7 +85,12 @@ function cpuMs(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 }
 
-/** Returns the proportional set size: the process's own memory plus its share of the memory that it shares with others. */
+/**
+ * Returns the proportional set size: the process's own memory plus its share of the memory that it
+ * shares with others.
+ */
 function pssMb(pid: number): number {
-  return Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))![1]) / 1024;
+  return (
+    Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))![1]) / 1024
+  );
 }

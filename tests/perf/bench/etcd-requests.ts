@@ -6,17 +6,25 @@ import type { EtcdClient } from "../../../services/etcd/src/testing/client.ts";
 
 const COMPARE_MOD = 2;
 
-/** The result of a conditional write. If the condition was not met, `revision` is that of the existing value. */
+/**
+ * The result of a conditional write. If the condition was not met, `revision` is that of the
+ * existing value.
+ */
 export interface Guarded {
   readonly succeeded: boolean;
   readonly revision: number;
 }
 
 /**
- * Writes a key like Kubernetes' create and update: if the key's mod revision is `mod` (0 if it must not exist), it is written,
- * otherwise its current value is read.
+ * Writes a key like Kubernetes' create and update: if the key's mod revision is `mod` (0 if it must
+ * not exist), it is written, otherwise its current value is read.
  */
-export async function guardedPut(client: EtcdClient, key: string, value: string, mod: number): Promise<Guarded> {
+export async function guardedPut(
+  client: EtcdClient,
+  key: string,
+  value: string,
+  mod: number,
+): Promise<Guarded> {
   const w = new Writer(value.length + 256);
   w.message(0x0a, () => void w.int(0x10, COMPARE_MOD).latin1(0x1a, key).varint(0x30).varint(mod));
   w.message(0x12, () => void w.message(0x12, () => void w.latin1(0x0a, key).latin1(0x12, value)));
@@ -33,20 +41,40 @@ export async function guardedPut(client: EtcdClient, key: string, value: string,
 }
 
 /** Reads one page of a list: up to `limit` keys that begin with `prefix`, starting at `key`. */
-export function page(client: EtcdClient, key: string, prefix: string, limit: number): Promise<Buffer> {
+export function page(
+  client: EtcdClient,
+  key: string,
+  prefix: string,
+  limit: number,
+): Promise<Buffer> {
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
-  return client.call("/etcdserverpb.KV/Range", new Writer().latin1(0x0a, key).latin1(0x12, end).int(0x18, limit).finish());
+  return client.call(
+    "/etcdserverpb.KV/Range",
+    new Writer().latin1(0x0a, key).latin1(0x12, end).int(0x18, limit).finish(),
+  );
 }
 
 /** Writes many keys in one transaction, to fill a store quickly. */
-export async function putMany(client: EtcdClient, keys: readonly string[], value: string): Promise<void> {
+export async function putMany(
+  client: EtcdClient,
+  keys: readonly string[],
+  value: string,
+): Promise<void> {
   const w = new Writer(keys.length * (value.length + 64));
-  for (const key of keys) w.message(0x12, () => void w.message(0x12, () => void w.latin1(0x0a, key).latin1(0x12, value)));
+  for (const key of keys)
+    w.message(0x12, () => void w.message(0x12, () => void w.latin1(0x0a, key).latin1(0x12, value)));
   await client.call("/etcdserverpb.KV/Txn", w.finish());
 }
 
-/** Watches a prefix and calls `onEvents` with the number of events in each response. Resolves when the watch is active. */
-export async function watchPrefix(client: EtcdClient, prefix: string, onEvents: (count: number) => void): Promise<() => void> {
+/**
+ * Watches a prefix and calls `onEvents` with the number of events in each response. Resolves when
+ * the watch is active.
+ */
+export async function watchPrefix(
+  client: EtcdClient,
+  prefix: string,
+  onEvents: (count: number) => void,
+): Promise<() => void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const onMessage = (message: Buffer) => {
     const r = new Reader(message);

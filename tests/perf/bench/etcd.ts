@@ -1,11 +1,22 @@
-// Compares our etcd with upstream etcd in the same run, each with three members and the same flags and clients. `--quick` skips `etcdctl
-// check perf`, which takes a minute per load and implementation, and cuts the run from ten minutes to four.
+// Compares our etcd with upstream etcd in the same run, each with three members and the same flags
+// and clients. `--quick` skips `etcdctl check perf`, which takes a minute per load and
+// implementation, and cuts the run from ten minutes to four.
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { EtcdCluster, hasRealEtcd, type Kind, realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
-import { killLeaderMs, restartSeconds, restartWithSameDataSeconds, transferMs } from "./etcd-failover.ts";
+import {
+  EtcdCluster,
+  hasRealEtcd,
+  type Kind,
+  realEtcdVersion,
+} from "../../../services/etcd/src/testing/processes.ts";
+import {
+  killLeaderMs,
+  restartSeconds,
+  restartWithSameDataSeconds,
+  transferMs,
+} from "./etcd-failover.ts";
 import { clientLoad, type LoadMetrics } from "./etcd-load.ts";
 import { checkPerf, type PerfLoad, type PerfMetrics } from "./etcd-perf.ts";
 import { median, medians, round } from "./measure.ts";
@@ -28,19 +39,32 @@ interface Metrics extends LoadMetrics {
 
 export default async function bench(args: string[] = []): Promise<Record<string, unknown>> {
   const quick = args.includes("--quick");
-  spawnSync(process.execPath, [join(ROOT, "tools/build/main.ts"), "etcd"], { stdio: ["ignore", "ignore", "inherit"] });
+  spawnSync(process.execPath, [join(ROOT, "tools/build/main.ts"), "etcd"], {
+    stdio: ["ignore", "ignore", "inherit"],
+  });
   const kinds: Kind[] = hasRealEtcd() ? ["bundle", "etcd"] : ["bundle"];
   const perf: Partial<Record<Kind, Metrics["checkPerf"]>> = { bundle: {}, etcd: {} };
-  // The two implementations alternate for each load, so that other work on the host affects both equally.
-  for (const load of quick ? [] : LOADS) for (const kind of kinds) perf[kind]![load] = await checkPerf(kind, load);
+  // The two implementations alternate for each load, so that other work on the host affects both
+  // equally.
+  for (const load of quick ? [] : LOADS)
+    for (const kind of kinds) perf[kind]![load] = await checkPerf(kind, load);
   const runs: Partial<Record<Kind, Omit<Metrics, "checkPerf">[]>> = { bundle: [], etcd: [] };
   for (let run = 0; run < RUNS; run++)
     for (const kind of kinds)
-      runs[kind]!.push({ ...(await measure(kind)), restartSameDataSeconds: round(await restartWithSameDataSeconds(kind)) });
+      runs[kind]!.push({
+        ...(await measure(kind)),
+        restartSameDataSeconds: round(await restartWithSameDataSeconds(kind)),
+      });
   const ours: Metrics = { ...medians(runs.bundle!), checkPerf: perf.bundle! };
   if (kinds.length === 1) return { ...ours, reference: "etcd is not installed" };
   const etcd: Metrics = { ...medians(runs.etcd!), checkPerf: perf.etcd! };
-  return { reference: `etcd ${realEtcdVersion()}`, ratio: ratios(ours, etcd), goal: GOALS, ours, etcd };
+  return {
+    reference: `etcd ${realEtcdVersion()}`,
+    ratio: ratios(ours, etcd),
+    goal: GOALS,
+    ours,
+    etcd,
+  };
 }
 
 const GOALS = {

@@ -1,5 +1,6 @@
-// Measures how long writes fail after the etcd leader, or the API server in use, is killed with SIGKILL. Writes take the same path as
-// kubectl's (load balancer, REST over TLS), with `--failover fast`.
+// Measures how long writes fail after the etcd leader, or the API server in use, is killed with
+// SIGKILL. Writes take the same path as kubectl's (load balancer, REST over TLS), with
+// `--failover fast`.
 import type { StatusReply } from "@flotilla/rpc/control";
 import { TestCluster } from "../../support/cluster.ts";
 import { ApiAccess } from "./api-access.ts";
@@ -63,7 +64,11 @@ async function apiServerSeconds(cluster: TestCluster): Promise<number> {
 async function waitUntilHealthy(cluster: TestCluster): Promise<void> {
   for (let i = 0; i < 60; i++) {
     const { components: all } = await cluster.status();
-    if (all.every((c) => c.state === "running") && all.some((c) => c.name.startsWith("etcd") && c.leader)) break;
+    if (
+      all.every((c) => c.state === "running") &&
+      all.some((c) => c.name.startsWith("etcd") && c.leader)
+    )
+      break;
     await pause(500);
   }
   await pause(3000);

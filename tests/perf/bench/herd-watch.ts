@@ -59,7 +59,8 @@ export class HerdWatch {
       kubectlGetMaxMs: round(Math.max(...tookMs), 0),
       kubectlGetSlowestAtSeconds: round(this.atSeconds[tookMs.indexOf(Math.max(...tookMs))]!, 0),
       kubectlFailed: this.failed,
-      leaderChanges: after.transitions - before.transitions + (after.store === before.store ? 0 : 1),
+      leaderChanges:
+        after.transitions - before.transitions + (after.store === before.store ? 0 : 1),
       not_ready: after.notReady - before.notReady,
     };
   }
@@ -91,7 +92,14 @@ interface Leaders {
 export async function leaders(cluster: TestCluster): Promise<Leaders> {
   const leases = await cluster.json("get", "leases", "-n", "kube-system");
   const { components } = await cluster.status();
-  const events = await cluster.json("get", "events", "-n", "default", "--field-selector", "reason=NodeNotReady,involvedObject.kind=Node");
+  const events = await cluster.json(
+    "get",
+    "events",
+    "-n",
+    "default",
+    "--field-selector",
+    "reason=NodeNotReady,involvedObject.kind=Node",
+  );
   const sum = (numbers: number[]) => numbers.reduce((all, each) => all + each, 0);
   return {
     transitions: sum(leases.items.map((lease: any) => lease.spec.leaseTransitions ?? 0)),

@@ -1,6 +1,7 @@
-// Measures how long a cluster needs for many pods that are created at the same moment, compared to the same pods created one after
-// another, and what users notice meanwhile. The arguments are the runtime, the number of pods, and how many other clusters start the
-// same number of pods concurrently. All further arguments are passed on to `flotilla up`:
+// Measures how long a cluster needs for many pods that are created at the same moment, compared to
+// the same pods created one after another, and what users notice meanwhile. The arguments are the
+// runtime, the number of pods, and how many other clusters start the same number of pods
+// concurrently. All further arguments are passed on to `flotilla up`:
 //   npm run bench -- herd process 300
 //   npm run bench -- herd docker 100 1 --kubelet-flag parallel-starts=8
 import { mkdtempSync, rmSync } from "node:fs";
@@ -20,7 +21,10 @@ const PODS = "/api/v1/namespaces/default/pods";
 const TIMEOUT_MS = 1_800_000;
 const WARM_UP = 6;
 
-/** Each pod serves HTTP and has a liveness probe with the default times, so that a probe that is late would restart it. */
+/**
+ * Each pod serves HTTP and has a liveness probe with the default times, so that a probe that is
+ * late would restart it.
+ */
 const pod = (name: string) => ({
   apiVersion: "v1",
   kind: "Pod",
@@ -73,14 +77,17 @@ class Herd {
   async clear(): Promise<number> {
     return this.timed(async () => {
       await this.call("DELETE", `${PODS}?labelSelector=bench%3Dherd`);
-      const left = async () => (await this.call("GET", `${PODS}?labelSelector=bench%3Dherd`)).items.length;
+      const left = async () =>
+        (await this.call("GET", `${PODS}?labelSelector=bench%3Dherd`)).items.length;
       await eventually("all are gone", async () => (await left()) === 0, TIMEOUT_MS, 250);
     });
   }
 
   async restarts(): Promise<number> {
     const { items } = await this.call("GET", PODS);
-    const counts = items.flatMap((item: any) => item.status?.containerStatuses ?? []).map((status: any) => status.restartCount as number);
+    const counts = items
+      .flatMap((item: any) => item.status?.containerStatuses ?? [])
+      .map((status: any) => status.restartCount as number);
     return counts.reduce((sum: number, count: number) => sum + count, 0);
   }
 
@@ -94,9 +101,15 @@ class Herd {
     return (performance.now() - at) / 1000;
   }
 
-  /** Requests at most one pod that isn't running yet. Listing all pods four times a second would add significant load. */
+  /**
+   * Requests at most one pod that isn't running yet. Listing all pods four times a second would add
+   * significant load.
+   */
   private async allRun(): Promise<boolean> {
-    const { items } = await this.call("GET", `${PODS}?labelSelector=bench%3Dherd&fieldSelector=status.phase%21%3DRunning&limit=1`);
+    const { items } = await this.call(
+      "GET",
+      `${PODS}?labelSelector=bench%3Dherd&fieldSelector=status.phase%21%3DRunning&limit=1`,
+    );
     return items.length === 0;
   }
 
@@ -113,8 +126,10 @@ class Herd {
   private async call(method: string, path: string, body?: unknown): Promise<any> {
     for (let tries = 0; ; tries++) {
       const reply = await this.api.call(method, path, body).catch((error: Error) => error);
-      if (!(reply instanceof Error) && (reply.status < 300 || reply.status === 409)) return reply.body;
-      if (tries === 100) throw reply instanceof Error ? reply : new Error(JSON.stringify(reply.body));
+      if (!(reply instanceof Error) && (reply.status < 300 || reply.status === 409))
+        return reply.body;
+      if (tries === 100)
+        throw reply instanceof Error ? reply : new Error(JSON.stringify(reply.body));
       await new Promise((resolve) => setTimeout(resolve, 200));
     }
   }
@@ -124,22 +139,36 @@ class Herd {
   }
 }
 
-async function up(cluster: TestCluster, runtime: string, archive: string, rootfs: string, more: string[]): Promise<void> {
+async function up(
+  cluster: TestCluster,
+  runtime: string,
+  archive: string,
+  rootfs: string,
+  more: string[],
+): Promise<void> {
   await cluster.flotilla(["up", "--runtime", runtime, ...more], { timeoutMs: 300_000 });
-  if (runtime === "process") await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
+  if (runtime === "process")
+    await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
   if (runtime === "containerd") await cluster.flotilla(["image", "load", archive]);
 }
 
-/** Returns the CPU time of a cluster's processes. That of a container runtime includes its child processes. */
+/**
+ * Returns the CPU time of a cluster's processes. That of a container runtime includes its child
+ * processes.
+ */
 function cpuByComponent(cluster: TestCluster): Record<string, number> {
   const sums: Record<string, number> = {};
-  for (const { component, cpuSeconds } of clusterUsage(cluster)) sums[component] = (sums[component] ?? 0) + cpuSeconds;
+  for (const { component, cpuSeconds } of clusterUsage(cluster))
+    sums[component] = (sums[component] ?? 0) + cpuSeconds;
   return sums;
 }
 
-export default async function bench([runtime = "process", count = "300", clusterCount = "0", ...more]: string[]): Promise<
-  Record<string, unknown>
-> {
+export default async function bench([
+  runtime = "process",
+  count = "300",
+  clusterCount = "0",
+  ...more
+]: string[]): Promise<Record<string, unknown>> {
   if (!RUNTIMES.includes(runtime)) throw new Error(`the runtimes are ${RUNTIMES.join(", ")}`);
   const pods = Number(count);
   const dir = mkdtempSync(join(tmpdir(), "flotilla-herd-"));
@@ -182,7 +211,9 @@ export default async function bench([runtime = "process", count = "300", cluster
       ...(others.length > 0 ? { besideSeconds: concurrentSeconds.map((s) => round(s, 1)) } : {}),
       ...seen,
       restarts,
-      cpuSeconds: Object.fromEntries(Object.entries(after).map(([name, s]) => [name, round(s - (before[name] ?? 0), 1)])),
+      cpuSeconds: Object.fromEntries(
+        Object.entries(after).map(([name, s]) => [name, round(s - (before[name] ?? 0), 1)]),
+      ),
       deleteSeconds: [round(oneClearedSeconds, 1), round(clearedSeconds, 1)],
       goals: { ratio: 1.2, kubectlGetMaxMs: 1000, leaderChanges: 0, not_ready: 0, restarts: 0 },
     };

@@ -1,6 +1,16 @@
-// Compares what an experiment's HTTP load reports with what k6 (constant arrival rate) measures from a pod at the same time.
+// Compares what an experiment's HTTP load reports with what k6 (constant arrival rate) measures
+// from a pod at the same time.
 // Usage: npm run bench -- http-load [SCENARIO...]. It needs root, and k6 on the PATH.
-import { cpSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
@@ -47,9 +57,18 @@ spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}`;
 
 const victim = { mode: "all", selector: { labelSelectors: { app: "web" }, nodes: ["worker3"] } };
 const SCENARIOS: Record<string, object> = {
-  "unready-pod": { templateType: "PodChaos", podChaos: { action: "pod-kill", gracePeriod: 30, ...victim } },
-  "slow-pod": { templateType: "NetworkChaos", networkChaos: { action: "delay", delay: { latency: "1200ms" }, ...victim } },
-  "lost-node": { templateType: "PhysicalMachineChaos", physicalmachineChaos: { action: "power-off", mode: "all", address: ["worker3"] } },
+  "unready-pod": {
+    templateType: "PodChaos",
+    podChaos: { action: "pod-kill", gracePeriod: 30, ...victim },
+  },
+  "slow-pod": {
+    templateType: "NetworkChaos",
+    networkChaos: { action: "delay", delay: { latency: "1200ms" }, ...victim },
+  },
+  "lost-node": {
+    templateType: "PhysicalMachineChaos",
+    physicalmachineChaos: { action: "power-off", mode: "all", address: ["worker3"] },
+  },
 };
 
 interface Summary {
@@ -61,7 +80,10 @@ interface Summary {
 
 export default async function compareWithK6(args: string[]): Promise<Record<string, unknown>> {
   const unknown = args.find((name) => !SCENARIOS[name]);
-  if (unknown) throw new Error(`there is no scenario ${unknown}; choose from ${Object.keys(SCENARIOS).join(", ")}`);
+  if (unknown)
+    throw new Error(
+      `there is no scenario ${unknown}; choose from ${Object.keys(SCENARIOS).join(", ")}`,
+    );
 
   const cluster = new TestCluster("bench-http-load");
   const rootfs = busyboxRootfs();
@@ -71,13 +93,22 @@ export default async function compareWithK6(args: string[]): Promise<Record<stri
     writeFileSync(join(rootfs, "server.js"), SERVER);
     writeFileSync(join(rootfs, "k6.js"), K6_SCRIPT);
 
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"]);
+    await cluster.flotilla([
+      "up",
+      "--runtime",
+      "process",
+      "--control-planes",
+      "1",
+      "--workers",
+      "3",
+    ]);
     await cluster.flotilla(["image", "add", "load:1", "--path", rootfs]);
     await cluster.apply(APPLICATION);
 
     const results: Record<string, unknown> = { goalPoints: 3 };
     for (const [name, fault] of Object.entries(SCENARIOS)) {
-      if (args.length === 0 || args.includes(name)) results[name] = await runScenario(cluster, fault);
+      if (args.length === 0 || args.includes(name))
+        results[name] = await runScenario(cluster, fault);
     }
     return results;
   } finally {
@@ -104,7 +135,10 @@ async function runScenario(cluster: TestCluster, fault: object): Promise<object>
     if (!flotilla) throw new Error(`the report has no requests on ${kind} connections`);
 
     const k6 = summarizeK6(await cluster.fastKubectl("logs", `k6-${kind}`), fromMs, toMs);
-    const differencePoints = round(100 * (flotilla.failed / flotilla.count - k6.failed / k6.count), 1);
+    const differencePoints = round(
+      100 * (flotilla.failed / flotilla.count - k6.failed / k6.count),
+      1,
+    );
     results[kind] = { flotilla, k6, differencePoints };
   }
 
@@ -115,8 +149,17 @@ async function runScenario(cluster: TestCluster, fault: object): Promise<object>
 /** Starts k6 once all servers listen, so that its connections are spread over all of them. */
 async function startK6(cluster: TestCluster): Promise<void> {
   await eventually("all servers listen", async () => {
-    const { items } = await cluster.json<{ items: { metadata: { name: string } }[] }>("get", "pods", "-l", "app=web");
-    const results = await Promise.all(items.map(({ metadata }) => cluster.exec(metadata.name, "/bin/wget", "-qO-", "127.0.0.1:8080")));
+    const { items } = await cluster.json<{ items: { metadata: { name: string } }[] }>(
+      "get",
+      "pods",
+      "-l",
+      "app=web",
+    );
+    const results = await Promise.all(
+      items.map(({ metadata }) =>
+        cluster.exec(metadata.name, "/bin/wget", "-qO-", "127.0.0.1:8080"),
+      ),
+    );
     return results.filter(({ code }) => code === 0).length === 3;
   });
 
@@ -133,41 +176,75 @@ spec:
     - name: k6
       image: load:1
       command: [/bin/k6, run, --quiet, --no-usage-report, -e, KIND=${kind}, -e, "URL=http://${spec.clusterIP}/", /k6.js]`);
-    await eventually("k6 sends requests", async () => (await cluster.fastKubectl("logs", `k6-${kind}`)).includes("sample"));
+    await eventually("k6 sends requests", async () =>
+      (await cluster.fastKubectl("logs", `k6-${kind}`)).includes("sample"),
+    );
   }
 }
 
-/** Resolves to the report's requests, and to the Unix times of the fault and of the end of the load. */
+/**
+ * Resolves to the report's requests, and to the Unix times of the fault and of the end of the load.
+ */
 async function runExperiment(cluster: TestCluster, fault: object) {
   const directory = mkdtempSync(join(cluster.home, "experiment-"));
   const markTime = (name: string) => [{ name, command: ["touch", join(directory, name)] }];
   const readTime = (name: string) => statSync(join(directory, name)).mtimeMs;
   const spec = {
-    load: [{ name: "web", perSecond: KINDS.length * REQUESTS_PER_SECOND, clients: CONNECTIONS, http: { service: { name: "web" } } }],
+    load: [
+      {
+        name: "web",
+        perSecond: KINDS.length * REQUESTS_PER_SECOND,
+        clients: CONNECTIONS,
+        http: { service: { name: "web" } },
+      },
+    ],
     beforeFaults: markTime("start"),
     faults: { entry: "fault", templates: [{ name: "fault", deadline: "15s", ...fault }] },
     checks: markTime("end"),
   };
   const file = join(directory, "experiment.yaml");
-  writeFileSync(file, JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "load" }, spec }));
+  writeFileSync(
+    file,
+    JSON.stringify({
+      apiVersion: "flotilla.dev/v1alpha1",
+      kind: "Experiment",
+      metadata: { name: "load" },
+      spec,
+    }),
+  );
 
-  const { stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--allow-host-commands", "--report", directory], {
-    timeoutMs: 300_000,
-  });
+  const { stdout, stderr } = await cluster.tryFlotilla(
+    ["chaos", "run", file, "--allow-host-commands", "--report", directory],
+    {
+      timeoutMs: 300_000,
+    },
+  );
   console.error(stdout + stderr);
 
   const report = readdirSync(directory).find((name) => name.endsWith(".json"));
   if (!report) throw new Error("the experiment wrote no report");
-  const latencies: { load: string; after?: Summary }[] = JSON.parse(readFileSync(join(directory, report), "utf8")).runs[0].latencies;
+  const latencies: { load: string; after?: Summary }[] = JSON.parse(
+    readFileSync(join(directory, report), "utf8"),
+  ).runs[0].latencies;
   return { latencies, fromMs: readTime("start"), toMs: readTime("end") };
 }
 
 function summarizeK6(log: string, fromMs: number, toMs: number): Summary {
   const samples = [...log.matchAll(/sample (\d+) (\d+) (\d+)/g)]
-    .map(([, start, duration, status]) => ({ startMs: Number(start), durationMs: Number(duration), status }))
+    .map(([, start, duration, status]) => ({
+      startMs: Number(start),
+      durationMs: Number(duration),
+      status,
+    }))
     .filter(({ startMs }) => startMs >= fromMs && startMs <= toMs)
     .sort((a, b) => a.durationMs - b.durationMs);
 
-  const at = (quantile: number) => samples[Math.ceil(quantile * samples.length) - 1]?.durationMs ?? Number.NaN;
-  return { count: samples.length, failed: samples.filter(({ status }) => status !== "200").length, p90: at(0.9), p99: at(0.99) };
+  const at = (quantile: number) =>
+    samples[Math.ceil(quantile * samples.length) - 1]?.durationMs ?? Number.NaN;
+  return {
+    count: samples.length,
+    failed: samples.filter(({ status }) => status !== "200").length,
+    p90: at(0.9),
+    p99: at(0.99),
+  };
 }

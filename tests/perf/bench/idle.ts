@@ -37,7 +37,11 @@ export default async function idle(args: string[]): Promise<Record<string, unkno
   }
 }
 
-function byComponent(used: readonly Usage[], ready: readonly Usage[], tookSeconds: number): Record<string, unknown> {
+function byComponent(
+  used: readonly Usage[],
+  ready: readonly Usage[],
+  tookSeconds: number,
+): Record<string, unknown> {
   const groups = Map.groupBy(used, ({ component }) => component);
   return Object.fromEntries(
     [...groups].map(([component, usages]) => [

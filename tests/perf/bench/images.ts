@@ -1,4 +1,5 @@
-// Measures how long the process runtime and Docker take to pull and unpack the same image of 200 MB from the same registry.
+// Measures how long the process runtime and Docker take to pull and unpack the same image of 200 MB
+// from the same registry.
 import { randomBytes } from "node:crypto";
 import { startRuntime } from "@flotilla/cri/testing/runtime.ts";
 import { createLayer, createTestImage, type TestEntry } from "@flotilla/oci/testing/images.ts";
@@ -6,21 +7,29 @@ import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { ok } from "../../support/run.ts";
 import { median, round, timedSeconds } from "./measure.ts";
 
-const RUNTIME = new URL("../../../services/container-runtime/src/main.ts", import.meta.url).pathname;
+const RUNTIME = new URL("../../../services/container-runtime/src/main.ts", import.meta.url)
+  .pathname;
 const LAYERS = 4;
 const FILES = 800;
 const FILE_BYTES = 64 * 1024;
 
-/** Returns a layer of 50 MB. Like programs and libraries, its files shrink to about 40 % by gzip. */
+/**
+ * Returns a layer of 50 MB. Like programs and libraries, its files shrink to about 40 % by gzip.
+ */
 function layer(index: number): Promise<Buffer> {
   const entries = Array.from({ length: FILES }, (_, i): TestEntry => {
-    const content = Buffer.concat([randomBytes(FILE_BYTES * 0.4), Buffer.alloc(FILE_BYTES * 0.6, `${index} ${i}`)]);
+    const content = Buffer.concat([
+      randomBytes(FILE_BYTES * 0.4),
+      Buffer.alloc(FILE_BYTES * 0.6, `${index} ${i}`),
+    ]);
     return [`usr/lib/${index}/${i % 20}/${i}`, content];
   });
   return createLayer(...entries);
 }
 
-/** Pulls the image with a new runtime whose store is empty. The start of the runtime isn't measured. */
+/**
+ * Pulls the image with a new runtime whose store is empty. The start of the runtime isn't measured.
+ */
 async function ours(image: string): Promise<number> {
   const runtime = await startRuntime(RUNTIME, { isolated: false, subnet: "10.251.8.0/24" });
   try {
@@ -39,7 +48,12 @@ async function docker(image: string): Promise<number> {
 export default async function bench(args: string[]): Promise<Record<string, unknown>> {
   const runs = Number(args[0] ?? 3);
   const registry = await startRegistry();
-  registry.push("bench:1", createTestImage(await Promise.all(Array.from({ length: LAYERS }, (_, i) => layer(i))), { Cmd: ["/none"] }));
+  registry.push(
+    "bench:1",
+    createTestImage(await Promise.all(Array.from({ length: LAYERS }, (_, i) => layer(i))), {
+      Cmd: ["/none"],
+    }),
+  );
   const image = `${registry.host}/bench:1`;
   const [process, raw]: [number[], number[]] = [[], []];
   try {
@@ -51,5 +65,11 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
     registry.close();
   }
   const ratio = median(process.map((s, i) => s / raw[i]!));
-  return { runs, processSeconds: round(median(process)), dockerSeconds: round(median(raw)), ratio: round(ratio), goalRatio: 1 };
+  return {
+    runs,
+    processSeconds: round(median(process)),
+    dockerSeconds: round(median(raw)),
+    ratio: round(ratio),
+    goalRatio: 1,
+  };
 }

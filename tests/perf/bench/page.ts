@@ -1,4 +1,5 @@
-// Opens the dashboard with a simulated cluster, and measures the time to first render and the frame rate.
+// Opens the dashboard with a simulated cluster, and measures the time to first render and the frame
+// rate.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -11,10 +12,23 @@ import { firstRenderMs, measureFrameRate } from "./rendering.ts";
 const PAGE_LOADS = 7;
 const ROOT = join(import.meta.dirname, "../../..");
 
-/** @param args the number of workers, the number of pods on each, and for how many seconds frames are measured */
-export default async function bench([workers = "1000", pods = "10", seconds = "15"]: string[] = []): Promise<Record<string, unknown>> {
-  execFileSync(process.execPath, [join(ROOT, "tools/build/main.ts"), "dashboard"], { stdio: ["ignore", "ignore", "inherit"] });
-  const server = await serveFake(join(ROOT, "dist/dashboard"), { controlPlanes: 3, workers: Number(workers), podsPerWorker: Number(pods) });
+/**
+ * @param args the number of workers, the number of pods on each, and for how many seconds frames
+ *   are measured
+ */
+export default async function bench([
+  workers = "1000",
+  pods = "10",
+  seconds = "15",
+]: string[] = []): Promise<Record<string, unknown>> {
+  execFileSync(process.execPath, [join(ROOT, "tools/build/main.ts"), "dashboard"], {
+    stdio: ["ignore", "ignore", "inherit"],
+  });
+  const server = await serveFake(join(ROOT, "dist/dashboard"), {
+    controlPlanes: 3,
+    workers: Number(workers),
+    podsPerWorker: Number(pods),
+  });
   const browser = await launchBrowser();
   try {
     await delay(1000); // the cluster has its first frames then
@@ -27,7 +41,11 @@ export default async function bench([workers = "1000", pods = "10", seconds = "1
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
     await firstRenderMs(page, server.url);
     const measure = () => measureFrameRate(page, Number(seconds));
-    return { firstPaintMs: round(median(firstsMs)), live: await measure(), dragged: await whileDragging(page, measure) };
+    return {
+      firstPaintMs: round(median(firstsMs)),
+      live: await measure(),
+      dragged: await whileDragging(page, measure),
+    };
   } finally {
     await browser.close();
     server.close();

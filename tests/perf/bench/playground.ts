@@ -1,5 +1,5 @@
-// Opens the playground, whose cluster runs in the browser, and measures load time on a laptop and a phone, download size, and the frame
-// rate while pods change.
+// Opens the playground, whose cluster runs in the browser, and measures load time on a laptop and a
+// phone, download size, and the frame rate while pods change.
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -22,7 +22,12 @@ const PHONE_SLOWDOWN = 4;
 const PERIOD_MS = 20;
 
 const LAPTOP: BrowserContextOptions = { viewport: { width: 1280, height: 800 } };
-const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
+const PHONE: BrowserContextOptions = {
+  viewport: { width: 390, height: 844 },
+  deviceScaleFactor: 2,
+  isMobile: true,
+  hasTouch: true,
+};
 
 /** An init script that keeps a reference to the worker and sets a mark when all nodes are Ready. */
 const MARK_READY = `
@@ -43,7 +48,9 @@ const MARK_READY = `
   };`;
 
 /** @param args how often the site is opened on each device */
-export default async function bench([pageLoads = "5"]: string[] = []): Promise<Record<string, unknown>> {
+export default async function bench([pageLoads = "5"]: string[] = []): Promise<
+  Record<string, unknown>
+> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-bench-site-"));
   buildPlayground(dir);
   const site = await serveDirectory(dir);
@@ -71,7 +78,13 @@ const sizeOf = (dir: string, names: RegExp): number =>
   );
 
 /** Opens the playground repeatedly, each time in a new browser context. Returns the medians. */
-async function opened(browser: Browser, address: string, pageLoads: number, device: BrowserContextOptions, slowdown = 1) {
+async function opened(
+  browser: Browser,
+  address: string,
+  pageLoads: number,
+  device: BrowserContextOptions,
+  slowdown = 1,
+) {
   const found: { firstMs: number; readyMs: number; cpuMs: number }[] = [];
   for (let at = 0; at < pageLoads; at++) {
     const context = await browser.newContext(device);
@@ -85,12 +98,18 @@ async function opened(browser: Browser, address: string, pageLoads: number, devi
     const readyMs = await markedMs(page, "ready");
     stopThrottling();
     const { id, cpuTime } = await newestRenderer(browser);
-    if (id !== renderer.id) throw new Error("the browser has changed the page's process, which was slowed down");
+    if (id !== renderer.id)
+      throw new Error("the browser has changed the page's process, which was slowed down");
     found.push({ firstMs, readyMs, cpuMs: (cpuTime - renderer.cpuTime) * 1000 });
     await context.close();
   }
-  const medianOf = (metric: keyof (typeof found)[0]) => Math.round(median(found.map((one) => one[metric])));
-  return { firstPaintMs: medianOf("firstMs"), readyMs: medianOf("readyMs"), cpuMs: medianOf("cpuMs") };
+  const medianOf = (metric: keyof (typeof found)[0]) =>
+    Math.round(median(found.map((one) => one[metric])));
+  return {
+    firstPaintMs: medianOf("firstMs"),
+    readyMs: medianOf("readyMs"),
+    cpuMs: medianOf("cpuMs"),
+  };
 }
 
 /** Returns the renderer process of the newest page and its CPU time in seconds. */
@@ -103,8 +122,8 @@ async function newestRenderer(browser: Browser): Promise<{ id: number; cpuTime: 
 }
 
 /**
- * Throttles a process and all its threads with SIGSTOP and SIGCONT. The browser's own throttling covers the page but not its workers.
- * Returns a function that stops throttling.
+ * Throttles a process and all its threads with SIGSTOP and SIGCONT. The browser's own throttling
+ * covers the page but not its workers. Returns a function that stops throttling.
  */
 function slowDown(pid: number, factor: number): () => void {
   if (factor === 1) return () => {};
@@ -139,7 +158,11 @@ async function movingPods(browser: Browser, address: string) {
   await apply(page, "second");
   const replaced = await measureFrameRate(page, MOVING_SECONDS);
   await page.close();
-  return { starting, replaced, framesPerSecond: round(Math.min(starting.framesPerSecond, replaced.framesPerSecond), 1) };
+  return {
+    starting,
+    replaced,
+    framesPerSecond: round(Math.min(starting.framesPerSecond, replaced.framesPerSecond), 1),
+  };
 }
 
 /** Creates the pods, or replaces them by those of another version. */
@@ -152,9 +175,14 @@ async function apply(page: Page, version: string): Promise<void> {
       replicas: PODS,
       selector: { matchLabels: { app: "web" } },
       strategy: { rollingUpdate: { maxSurge: "100%", maxUnavailable: "100%" } },
-      template: { metadata: { labels: { app: "web", version } }, spec: { containers: [{ name: "web", image: "nginx" }] } },
+      template: {
+        metadata: { labels: { app: "web", version } },
+        spec: { containers: [{ name: "web", image: "nginx" }] },
+      },
     },
   };
   const body = JSON.stringify({ text: JSON.stringify(deployment) });
-  await page.evaluate(`cluster.postMessage({ kind: "request", id: -1, method: "POST", path: "apply", body: ${JSON.stringify(body)} })`);
+  await page.evaluate(
+    `cluster.postMessage({ kind: "request", id: -1, method: "POST", path: "apply", body: ${JSON.stringify(body)} })`,
+  );
 }

@@ -1,5 +1,5 @@
-// Measures the time until one pod, and twenty at once, are Running with each of the two runtimes, compared to Docker starting the same
-// containers.
+// Measures the time until one pod, and twenty at once, are Running with each of the two runtimes,
+// compared to Docker starting the same containers.
 import { rmSync } from "node:fs";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
@@ -12,19 +12,45 @@ const pod = (name: string, runtimeClassName: string) => ({
   apiVersion: "v1",
   kind: "Pod",
   metadata: { name, labels: { bench: "pods" } },
-  spec: { runtimeClassName, terminationGracePeriodSeconds: 0, containers: [{ name: "c", image: BUSYBOX, command: ["sleep", "3600"] }] },
+  spec: {
+    runtimeClassName,
+    terminationGracePeriodSeconds: 0,
+    containers: [{ name: "c", image: BUSYBOX, command: ["sleep", "3600"] }],
+  },
 });
 const PODS = "/api/v1/namespaces/default/pods";
 
-/** Starts two containers for each pod: one that holds the namespaces, and one that runs the command. */
+/**
+ * Starts two containers for each pod: one that holds the namespaces, and one that runs the command.
+ */
 async function rawDocker(count: number): Promise<number> {
   const names = Array.from({ length: count }, (_, i) => `flotilla-bench-${process.pid}-${i}`);
   try {
     return await timedSeconds(() =>
       Promise.all(
         names.map(async (name) => {
-          await ok("docker", ["run", "-d", "--network", "none", "--name", `${name}-p`, BUSYBOX, "sleep", "3600"]);
-          await ok("docker", ["run", "-d", "--network", `container:${name}-p`, "--name", name, BUSYBOX, "sleep", "3600"]);
+          await ok("docker", [
+            "run",
+            "-d",
+            "--network",
+            "none",
+            "--name",
+            `${name}-p`,
+            BUSYBOX,
+            "sleep",
+            "3600",
+          ]);
+          await ok("docker", [
+            "run",
+            "-d",
+            "--network",
+            `container:${name}-p`,
+            "--name",
+            name,
+            BUSYBOX,
+            "sleep",
+            "3600",
+          ]);
         }),
       ),
     );
@@ -33,7 +59,10 @@ async function rawDocker(count: number): Promise<number> {
   }
 }
 
-/** Measures the time from the first POST until the last pod is Running. The client checks every 20 ms. */
+/**
+ * Measures the time from the first POST until the last pod is Running. The client checks every 20
+ * ms.
+ */
 async function pods(cluster: TestCluster, count: number, runtimeClass: string): Promise<number> {
   const api = new ApiAccess(cluster.kubeconfig);
   await api.call("GET", PODS);
@@ -41,7 +70,10 @@ async function pods(cluster: TestCluster, count: number, runtimeClass: string): 
     for (let i = 0; i < count; i++) await api.call("POST", PODS, pod(`bench-${i}`, runtimeClass));
     const running = async () => {
       const { body } = await api.call("GET", `${PODS}?labelSelector=bench%3Dpods`);
-      return body.items.filter((item: any) => item.status?.containerStatuses?.[0]?.state?.running).length === count;
+      return (
+        body.items.filter((item: any) => item.status?.containerStatuses?.[0]?.state?.running)
+          .length === count
+      );
     };
     await eventually("all run", running, 120_000, 20);
   });

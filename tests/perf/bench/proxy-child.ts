@@ -10,4 +10,18 @@ const listeners = new Listeners(createSockets(systemClock, newCounts()), {
   log: silentLogger,
 });
 const key = `TCP 127.0.0.1:${port}`;
-listeners.sync(new Map([[key, { key, protocol: "TCP", address: "127.0.0.1", port: Number(port), service: "bench", backends: [backend] }]]));
+listeners.sync(
+  new Map([
+    [
+      key,
+      {
+        key,
+        protocol: "TCP",
+        address: "127.0.0.1",
+        port: Number(port),
+        service: "bench",
+        backends: [backend],
+      },
+    ],
+  ]),
+);

@@ -1,5 +1,6 @@
-// Compares both modes of kube-proxy with HAProxy (mode tcp, one thread) for HTTP traffic, and prints the results as JSON. It runs in its
-// own network namespace, so the host's netfilter rules don't apply.
+// Compares both modes of kube-proxy with HAProxy (mode tcp, one thread) for HTTP traffic, and
+// prints the results as JSON. It runs in its own network namespace, so the host's netfilter rules
+// don't apply.
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -46,24 +47,43 @@ listen relay
 
 async function waitUntilServing(port: number): Promise<void> {
   for (let i = 0; i < 100; i++) {
-    const reply = await fetch(`http://127.0.0.1:${port}/`, { signal: AbortSignal.timeout(1_000) }).catch(() => undefined);
+    const reply = await fetch(`http://127.0.0.1:${port}/`, {
+      signal: AbortSignal.timeout(1_000),
+    }).catch(() => undefined);
     if (reply?.ok) return;
     await delay(50);
   }
   throw new Error(`nothing responds on port ${port}`);
 }
 
-/** Returns the requests per second. @throws Error if any request fails */
+/**
+ * Returns the requests per second.
+ * @throws Error if any request fails
+ */
 async function load(port: number, keepAlive: boolean): Promise<number> {
   const header = keepAlive ? [] : ["-H", "Connection: close"];
-  const text = await ok("wrk", ["-t1", `-c${CONNECTIONS}`, `-d${SECONDS}s`, ...header, `http://127.0.0.1:${port}/`]);
+  const text = await ok("wrk", [
+    "-t1",
+    `-c${CONNECTIONS}`,
+    `-d${SECONDS}s`,
+    ...header,
+    `http://127.0.0.1:${port}/`,
+  ]);
   // wrk counts the closing of a connection as a read error only if the reply is incomplete.
-  if (/Non-2xx|connect [1-9]|timeout [1-9]/.test(text)) throw new Error(`requests failed:\n${text}`);
+  if (/Non-2xx|connect [1-9]|timeout [1-9]/.test(text))
+    throw new Error(`requests failed:\n${text}`);
   return Number(/Requests\/sec:\s+([\d.]+)/.exec(text)![1]);
 }
 
-/** Measures HAProxy and kube-proxy alternately. Resolves to the median requests per second of each. */
-async function compare(haproxy: number, ours: number, runs: number, keepAlive: boolean): Promise<{ haproxy: number; ours: number }> {
+/**
+ * Measures HAProxy and kube-proxy alternately. Resolves to the median requests per second of each.
+ */
+async function compare(
+  haproxy: number,
+  ours: number,
+  runs: number,
+  keepAlive: boolean,
+): Promise<{ haproxy: number; ours: number }> {
   const rates = { haproxy: [] as number[], ours: [] as number[] };
   for (let i = 0; i < runs; i++) {
     rates.haproxy.push(await load(haproxy, keepAlive));
@@ -75,7 +95,8 @@ async function compare(haproxy: number, ours: number, runs: number, keepAlive: b
 const runs = Number(process.argv[2]);
 const dir = mkdtempSync(join(tmpdir(), "flotilla-proxy-"));
 const children: ChildProcess[] = [];
-const start = (command: string, ...args: string[]) => children.push(spawn(command, args, { stdio: ["ignore", "ignore", "inherit"] }));
+const start = (command: string, ...args: string[]) =>
+  children.push(spawn(command, args, { stdio: ["ignore", "ignore", "inherit"] }));
 try {
   await ip("", "link set lo up");
   const backend = 8080;
@@ -86,10 +107,19 @@ try {
   writeFileSync(join(dir, "relay.cfg"), relayConfig(backend, haproxy));
   start("haproxy", "-db", "-q", "-f", join(dir, "backend.cfg"));
   start("haproxy", "-db", "-q", "-f", join(dir, "relay.cfg"));
-  start(process.execPath, fileURLToPath(new URL("./proxy-child.ts", import.meta.url)), String(ours), `127.0.0.1:${backend}`);
+  start(
+    process.execPath,
+    fileURLToPath(new URL("./proxy-child.ts", import.meta.url)),
+    String(ours),
+    `127.0.0.1:${backend}`,
+  );
   for (const port of [backend, haproxy, ours]) await waitUntilServing(port);
-  const userspace = { keepAlive: await compare(haproxy, ours, runs, true), connections: await compare(haproxy, ours, runs, false) };
-  // This comes last, since the kernel tracks all connections from now on, which would slow the others down.
+  const userspace = {
+    keepAlive: await compare(haproxy, ours, runs, true),
+    connections: await compare(haproxy, ours, runs, false),
+  };
+  // This comes last, since the kernel tracks all connections from now on, which would slow the
+  // others down.
   await forwardByKernel(kernel, `127.0.0.1:${backend}`);
   await waitUntilServing(kernel);
   const nftables = { keepAlive: await load(kernel, true), connections: await load(kernel, false) };
@@ -115,7 +145,12 @@ try {
 
 /** Lets the kernel forward connections as kube-proxy does with --proxy-mode=nftables. */
 async function forwardByKernel(port: number, backend: string): Promise<void> {
-  const networkConfig = { podRanges: [], serviceRanges: [], bridgedRanges: [], families: ["IPv4"] as const };
+  const networkConfig = {
+    podRanges: [],
+    serviceRanges: [],
+    bridgedRanges: [],
+    families: ["IPv4"] as const,
+  };
   const rule = {
     key: "",
     protocol: "TCP",

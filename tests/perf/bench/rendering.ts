@@ -7,7 +7,10 @@ const MARK_FIRST_RENDER = `
   const poll = () => requestAnimationFrame(() => (document.querySelector(".node") ? performance.mark("drawn") : poll()));
   poll();`;
 
-/** Returns when a mark was set, as soon as it is. A page's own policy may forbid Playwright's waitForFunction. */
+/**
+ * Returns when a mark was set, as soon as it is. A page's own policy may forbid Playwright's
+ * waitForFunction.
+ */
 const markedAt = (name: string) => `new Promise((resolve) => {
   const poll = () => {
     const [mark] = performance.getEntriesByName(${JSON.stringify(name)});
@@ -33,7 +36,8 @@ const measureFrames = (seconds: number) => `new Promise((resolve) => {
 })`;
 
 /** Resolves to the time from the request for the page until a mark was set in it. */
-export const markedMs = (page: Page, name: string): Promise<number> => page.evaluate(markedAt(name));
+export const markedMs = (page: Page, name: string): Promise<number> =>
+  page.evaluate(markedAt(name));
 
 /** Opens a page. Returns the time from navigation until the nodes are rendered. */
 export async function firstRenderMs(page: Page, url: string): Promise<number> {
@@ -57,7 +61,8 @@ export async function measureFrameRate(page: Page, seconds: number) {
     framesPerSecond: round(framesMs.length / seconds, 1),
     medianMs: round(median(framesMs)),
     p99Ms: round(percentile(framesMs, 0.99)),
-    // CPU time of the page itself. Unlike the times above, it is largely independent of other load on the host.
+    // CPU time of the page itself. Unlike the times above, it is largely independent of other load
+    // on the host.
     cpuPercent: round(((afterSeconds - beforeSeconds) / seconds) * 100, 1),
   };
 }

@@ -1,4 +1,5 @@
-// Compares Flotilla's control plane with upstream's in large clusters. Upstream's binaries and etcd must be on the PATH.
+// Compares Flotilla's control plane with upstream's in large clusters. Upstream's binaries and etcd
+// must be on the PATH.
 //   npm run bench -- scale [--runs 3] [--only ours|upstream] [SCENARIO...]
 // The scenario "hollow" runs once, and only on Flotilla. --nodes and --control-planes set its size.
 import { parseArgs } from "node:util";
@@ -45,15 +46,20 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const { values, positionals } = parseArgs({ args, options: OPTIONS, allowPositionals: true });
   const names = positionals.length > 0 ? positionals : NAMES;
   const unknown = names.find((name) => !NAMES.includes(name));
-  if (unknown) throw new Error(`unknown scenario "${unknown}"; the scenarios are ${NAMES.join(", ")}`);
+  if (unknown)
+    throw new Error(`unknown scenario "${unknown}"; the scenarios are ${NAMES.join(", ")}`);
   const versions = { kubernetes: upstreamVersion(), etcd: realEtcdVersion() };
-  const hasUpstream = Boolean(versions.kubernetes && versions.etcd && UPSTREAM.manager && UPSTREAM.scheduler);
+  const hasUpstream = Boolean(
+    versions.kubernetes && versions.etcd && UPSTREAM.manager && UPSTREAM.scheduler,
+  );
   if (!hasUpstream && names.some((name) => name !== HOLLOW)) console.error(NO_UPSTREAM);
   const available: Implementation[] = hasUpstream ? ["ours", "upstream"] : ["ours"];
   const sides = available.filter((side) => side === (values.only ?? side));
-  if (sides.length === 0) throw new Error(`--only must be ${available.join(" or ")}, not "${values.only}"`);
+  if (sides.length === 0)
+    throw new Error(`--only must be ${available.join(" or ")}, not "${values.only}"`);
   const runs = Number(values.runs);
-  if (!Number.isInteger(runs) || runs < 1) throw new Error(`--runs must be a positive integer, not "${values.runs}"`);
+  if (!Number.isInteger(runs) || runs < 1)
+    throw new Error(`--runs must be a positive integer, not "${values.runs}"`);
   const results: Record<string, unknown> = { runs, upstream: versions };
   for (const name of names) {
     results[name] = await (name === HOLLOW
@@ -82,10 +88,16 @@ async function compare(name: string, sides: readonly Implementation[], runs: num
   return { ours, upstream, ratios };
 }
 
-async function runOnce({ nodes, serverFlags = [], run }: Scenario, side: Implementation): Promise<Result> {
+async function runOnce(
+  { nodes, serverFlags = [], run }: Scenario,
+  side: Implementation,
+): Promise<Result> {
   const plane = await ControlPlane.start(side, nodes, serverFlags);
   const timeout = Promise.withResolvers<never>();
-  const timer = setTimeout(() => timeout.reject(new Error(`${side} didn't finish in ${RUN_TIMEOUT_MS / 60_000} minutes`)), RUN_TIMEOUT_MS);
+  const timer = setTimeout(
+    () => timeout.reject(new Error(`${side} didn't finish in ${RUN_TIMEOUT_MS / 60_000} minutes`)),
+    RUN_TIMEOUT_MS,
+  );
   try {
     return await Promise.race([run(plane), timeout.promise]);
   } finally {

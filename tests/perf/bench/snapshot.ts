@@ -1,4 +1,5 @@
-// Measures `flotilla snapshot save` and `restore` with six nodes, 20 pods, and 200 MB of random data in their claims.
+// Measures `flotilla snapshot save` and `restore` with six nodes, 20 pods, and 200 MB of random
+// data in their claims.
 // Usage: snapshot [RUNS [OPTIONS OF flotilla up]]
 import { chmodSync } from "node:fs";
 import { HostLoad, systemClock } from "@flotilla/process";
@@ -26,16 +27,28 @@ const STATEFUL_SET = {
     template: {
       metadata: { labels },
       spec: {
-        containers: [{ name: "app", image: IMAGE, command: ["sleep", "99999"], volumeMounts: [{ name: "data", mountPath: "/data" }] }],
+        containers: [
+          {
+            name: "app",
+            image: IMAGE,
+            command: ["sleep", "99999"],
+            volumeMounts: [{ name: "data", mountPath: "/data" }],
+          },
+        ],
       },
     },
     volumeClaimTemplates: [
-      { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } },
+      {
+        metadata: { name: "data" },
+        spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+      },
     ],
   },
 };
 
-export default async function snapshot([runs = "3", ...upOptions]: string[]): Promise<Record<string, unknown>> {
+export default async function snapshot([runs = "3", ...upOptions]: string[]): Promise<
+  Record<string, unknown>
+> {
   const cluster = new TestCluster("bench-snapshot");
   try {
     await fill(cluster, upOptions);
@@ -45,7 +58,11 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
     for (let run = 0; run < Number(runs); run++) {
       saves.push(await timedSeconds(() => cluster.flotilla(["snapshot", "save", `run${run}`])));
       // It returns when all pods are Ready.
-      restores.push(await timedSeconds(() => cluster.flotilla(["snapshot", "restore", `run${run}`, "--timeout", "600"])));
+      restores.push(
+        await timedSeconds(() =>
+          cluster.flotilla(["snapshot", "restore", `run${run}`, "--timeout", "600"]),
+        ),
+      );
     }
     load.stop();
     const restarted = clusterUsage(cluster);
@@ -75,7 +92,11 @@ async function fill(cluster: TestCluster, upOptions: string[]): Promise<void> {
   await cluster.apply(JSON.stringify(STATEFUL_SET));
   await cluster.becomes("statefulset/data", ".status.readyReplicas", PODS);
   for (let pod = 0; pod < PODS; pod++) {
-    await shell(cluster, `data-${pod}`, `dd if=/dev/urandom of=/data/file bs=1000000 count=${POD_MEGABYTES} iflag=fullblock conv=fsync`);
+    await shell(
+      cluster,
+      `data-${pod}`,
+      `dd if=/dev/urandom of=/data/file bs=1000000 count=${POD_MEGABYTES} iflag=fullblock conv=fsync`,
+    );
   }
   await compiled;
 }

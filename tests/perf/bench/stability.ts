@@ -1,10 +1,15 @@
-// Measures our etcd's leader elections with default settings against upstream etcd: how soon writes recover after the leader is killed,
-// paused or terminated or transfers leadership, and whether a busy host causes spurious elections.
+// Measures our etcd's leader elections with default settings against upstream etcd: how soon writes
+// recover after the leader is killed, paused or terminated or transfers leadership, and whether a
+// busy host causes spurious elections.
 import { type ChildProcess, spawn } from "node:child_process";
 import { cpus } from "node:os";
 import { MoveLeaderRequest, StatusResponse } from "@flotilla/rpc/etcd";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
-import { EtcdCluster, hasRealEtcd, type Kind } from "../../../services/etcd/src/testing/processes.ts";
+import {
+  EtcdCluster,
+  hasRealEtcd,
+  type Kind,
+} from "../../../services/etcd/src/testing/processes.ts";
 import { median, round } from "./measure.ts";
 
 const ATTEMPT_MS = 200;
@@ -36,7 +41,11 @@ export default async function stability(args: string[] = []): Promise<Record<str
   const busySeconds = Number(args[1] ?? 20);
   const ours = await measure("bundle", rounds, busySeconds);
   if (!hasRealEtcd()) return { ...ours, reference: "etcd is not installed" };
-  return { ...ours, etcd: await measure("etcd", rounds, busySeconds), goals: { killMs: 300, transferMs: 30, elections: 0 } };
+  return {
+    ...ours,
+    etcd: await measure("etcd", rounds, busySeconds),
+    goals: { killMs: 300, transferMs: 30, elections: 0 },
+  };
 }
 
 async function measure(kind: Kind, rounds: number, busySeconds: number): Promise<Results> {
@@ -73,7 +82,11 @@ async function measure(kind: Kind, rounds: number, busySeconds: number): Promise
 }
 
 /** Sends a signal to the leader. Returns the time until a write to another member succeeds. */
-async function signalLeader(cluster: EtcdCluster, clients: EtcdClient[], signal: NodeJS.Signals): Promise<number> {
+async function signalLeader(
+  cluster: EtcdCluster,
+  clients: EtcdClient[],
+  signal: NodeJS.Signals,
+): Promise<number> {
   const leader = await waitForLeader(clients);
   const member = cluster.members[leader]!;
   const others = clients.filter((_, i) => i !== leader);
@@ -91,7 +104,10 @@ async function signalLeader(cluster: EtcdCluster, clients: EtcdClient[], signal:
   return first - from;
 }
 
-/** Transfers leadership to the next member. Returns the longest pause between writes to the third one. */
+/**
+ * Transfers leadership to the next member. Returns the longest pause between writes to the third
+ * one.
+ */
 async function transferLeadership(clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   const ids = await Promise.all(clients.map(async (c) => (await status(c)).header!.memberId));
@@ -99,7 +115,10 @@ async function transferLeadership(clients: EtcdClient[]): Promise<number> {
   const pauses = writing(writer);
   await pause(50);
   const targetID = ids[(leader + 1) % ids.length]!;
-  await clients[leader]!.call("/etcdserverpb.Maintenance/MoveLeader", MoveLeaderRequest.encode({ targetID }).finish());
+  await clients[leader]!.call(
+    "/etcdserverpb.Maintenance/MoveLeader",
+    MoveLeaderRequest.encode({ targetID }).finish(),
+  );
   await pause(300);
   const longest = await pauses();
   await waitForStableLeader(clients);
@@ -107,7 +126,8 @@ async function transferLeadership(clients: EtcdClient[]): Promise<number> {
 }
 
 /**
- * Writes continuously until the returned function is called, which resolves to the longest pause between two successful writes.
+ * Writes continuously until the returned function is called, which resolves to the longest pause
+ * between two successful writes.
  */
 function writing(client: EtcdClient): () => Promise<number> {
   let stopped = false;
@@ -127,9 +147,15 @@ function writing(client: EtcdClient): () => Promise<number> {
 }
 
 /** Saturates all CPUs and writes as fast as possible, to see whether that triggers an election. */
-async function underLoad(cluster: EtcdCluster, clients: EtcdClient[], seconds: number): Promise<Busy> {
+async function underLoad(
+  cluster: EtcdCluster,
+  clients: EtcdClient[],
+  seconds: number,
+): Promise<Busy> {
   const leader = await waitForLeader(clients);
-  const hogs: ChildProcess[] = cpus().map(() => spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" }));
+  const hogs: ChildProcess[] = cpus().map(() =>
+    spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" }),
+  );
   const before = (await status(clients[leader]!)).raftTerm;
   const until = performance.now() + seconds * 1000;
   let written = 0;
@@ -154,11 +180,15 @@ async function underLoad(cluster: EtcdCluster, clients: EtcdClient[], seconds: n
     seconds,
     writesPerSecond: round(written / seconds, 0),
     longestGapMs: round(longestGapMs, 0),
-    elections: Math.max(...terms) - before + cluster.members.filter((m) => m.process!.exitCode !== null).length,
+    elections:
+      Math.max(...terms) -
+      before +
+      cluster.members.filter((m) => m.process!.exitCode !== null).length,
   };
 }
 
-const status = async (c: EtcdClient) => StatusResponse.decode(await c.call("/etcdserverpb.Maintenance/Status", Buffer.alloc(0)));
+const status = async (c: EtcdClient) =>
+  StatusResponse.decode(await c.call("/etcdserverpb.Maintenance/Status", Buffer.alloc(0)));
 
 /** Waits until all members follow the same leader and have applied the same entries. */
 async function waitForStableLeader(clients: readonly EtcdClient[]): Promise<void> {
@@ -175,7 +205,9 @@ async function waitForStableLeader(clients: readonly EtcdClient[]): Promise<void
 async function retryWrite(client: EtcdClient, key: string): Promise<number> {
   for (const until = performance.now() + 20_000; ; ) {
     try {
-      const late = new Promise<never>((_, reject) => setTimeout(reject, ATTEMPT_MS, new Error("too late")));
+      const late = new Promise<never>((_, reject) =>
+        setTimeout(reject, ATTEMPT_MS, new Error("too late")),
+      );
       await Promise.race([client.put(key, "x"), late]);
       return performance.now();
     } catch (error) {

@@ -1,5 +1,6 @@
-// Starts single-node upstream Kubernetes 1.20: etcd, API server, controller manager, scheduler, kubelet with containerd, and kube-proxy.
-// The components start in parallel, which is faster than `kubeadm init`, where the kubelet starts them sequentially.
+// Starts single-node upstream Kubernetes 1.20: etcd, API server, controller manager, scheduler,
+// kubelet with containerd, and kube-proxy. The components start in parallel, which is faster than
+// `kubeadm init`, where the kubelet starts them sequentially.
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,8 +15,8 @@ const PODS = "10.244.0.0/16";
 const READY_TIMEOUT_MS = 120_000;
 
 /**
- * Sets up the node's network namespace and sleeps until killed. There is no default route, so the kubelet's requests for cloud provider
- * metadata fail fast.
+ * Sets up the node's network namespace and sleeps until killed. There is no default route, so the
+ * kubelet's requests for cloud provider metadata fail fast.
  */
 const NETNS_SCRIPT = `set -e
 ip link set lo up
@@ -26,29 +27,58 @@ ip link set eth0 up
 echo ready
 exec sleep infinity`;
 
-/** Returns the prerequisites for an upstream node that the host lacks, apart from the Kubernetes binaries. */
+/**
+ * Returns the prerequisites for an upstream node that the host lacks, apart from the Kubernetes
+ * binaries.
+ */
 export async function missingForNode(): Promise<string[]> {
   const names = ["etcd", "containerd", "runc", "curl"];
   const found = await Promise.all(names.map((name) => run("which", [name])));
-  return [...names.filter((_, i) => found[i]!.code !== 0), ...(process.getuid?.() === 0 ? [] : ["root's rights"])];
+  return [
+    ...names.filter((_, i) => found[i]!.code !== 0),
+    ...(process.getuid?.() === 0 ? [] : ["root's rights"]),
+  ];
 }
 
-/** Starts a cluster and resolves to the seconds until its node is Ready. Restores the host afterwards. */
+/**
+ * Starts a cluster and resolves to the seconds until its node is Ready. Restores the host
+ * afterwards.
+ */
 export async function bootUpstream(binDir: string): Promise<number> {
   const restore = rememberKernel();
   const dir = mkdtempSync(join(tmpdir(), "flotilla-upstream-"));
-  const node = spawn("unshare", ["--net", "--mount", "sh", "-c", NETNS_SCRIPT], { stdio: ["ignore", "pipe", "inherit"] });
+  const node = spawn("unshare", ["--net", "--mount", "sh", "-c", NETNS_SCRIPT], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const children: ChildProcess[] = [];
-  const inside = (command: string, ...args: string[]) => ["-t", String(node.pid), "-n", "-m", "--", command, ...args];
+  const inside = (command: string, ...args: string[]) => [
+    "-t",
+    String(node.pid),
+    "-n",
+    "-m",
+    "--",
+    command,
+    ...args,
+  ];
   const start = (command: string, ...args: string[]) => {
     const log = openSync(join(dir, `${command.split("/").at(-1)}.log`), "a");
-    const child = spawn("nsenter", inside(command, ...args), { cwd: dir, stdio: ["ignore", log, log] });
+    const child = spawn("nsenter", inside(command, ...args), {
+      cwd: dir,
+      stdio: ["ignore", log, log],
+    });
     closeSync(log);
     children.push(child);
   };
   const get = (path: string) => {
     const client = join(dir, "pki/apiserver-kubelet-client");
-    const access = ["--cacert", join(dir, "pki/ca.crt"), "--cert", `${client}.crt`, "--key", `${client}.key`];
+    const access = [
+      "--cacert",
+      join(dir, "pki/ca.crt"),
+      "--cert",
+      `${client}.crt`,
+      "--key",
+      `${client}.key`,
+    ];
     return run("nsenter", inside("curl", "-s", ...access, `https://${NODE}:6443${path}`));
   };
   try {
@@ -57,7 +87,13 @@ export async function bootUpstream(binDir: string): Promise<number> {
     const file = (name: string) => join(dir, name);
     writeConfigs(dir);
     start("containerd", "-c", file("containerd.toml"));
-    const phase = (...args: string[]) => ok(join(binDir, "kubeadm"), ["init", "phase", ...args, `--apiserver-advertise-address=${NODE}`]);
+    const phase = (...args: string[]) =>
+      ok(join(binDir, "kubeadm"), [
+        "init",
+        "phase",
+        ...args,
+        `--apiserver-advertise-address=${NODE}`,
+      ]);
     const common = [`--cert-dir=${file("pki")}`, "--kubernetes-version=v1.20.2"];
     await phase("certs", "all", ...common);
     await phase("kubeconfig", "all", ...common, `--kubeconfig-dir=${dir}`, "--node-name=node");
@@ -66,10 +102,21 @@ export async function bootUpstream(binDir: string): Promise<number> {
     await until("the API server", async () => (await get("/readyz")).stdout === "ok");
     for (const name of ["controller-manager", "scheduler"]) {
       const config = file(`${name}.conf`);
-      const access = ["kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig"].map((flag) => `--${flag}=${config}`);
-      start(join(binDir, `kube-${name}`), ...access, ...(name === "scheduler" ? [] : controllerFlags(file("pki"))));
+      const access = ["kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig"].map(
+        (flag) => `--${flag}=${config}`,
+      );
+      start(
+        join(binDir, `kube-${name}`),
+        ...access,
+        ...(name === "scheduler" ? [] : controllerFlags(file("pki"))),
+      );
     }
-    start(join(binDir, "kube-proxy"), `--kubeconfig=${file("admin.conf")}`, `--cluster-cidr=${PODS}`, "--conntrack-max-per-core=0");
+    start(
+      join(binDir, "kube-proxy"),
+      `--kubeconfig=${file("admin.conf")}`,
+      `--cluster-cidr=${PODS}`,
+      "--conntrack-max-per-core=0",
+    );
     start(
       join(binDir, "kubelet"),
       `--kubeconfig=${file("kubelet.conf")}`,
@@ -82,7 +129,8 @@ export async function bootUpstream(binDir: string): Promise<number> {
       `--node-ip=${NODE}`,
     );
     await until("the node", async () => {
-      // This version crashes with newer releases of Go when it indents JSON, which it does for curl.
+      // This version crashes with newer releases of Go when it indents JSON, which it does for
+      // curl.
       const { stdout } = await get("/api/v1/nodes/node?pretty=false");
       const { status } = JSON.parse(stdout) as KubeNode;
       return isConditionTrue(status?.conditions, "Ready");
@@ -97,8 +145,16 @@ export async function bootUpstream(binDir: string): Promise<number> {
 
 function writeConfigs(dir: string): void {
   mkdirSync(join(dir, "cni"));
-  const bridge = { type: "bridge", bridge: "cni0", isGateway: true, ipam: { type: "host-local", subnet: "10.244.0.0/24" } };
-  writeFileSync(join(dir, "cni/10-bridge.conflist"), JSON.stringify({ cniVersion: "0.4.0", name: "pods", plugins: [bridge] }));
+  const bridge = {
+    type: "bridge",
+    bridge: "cni0",
+    isGateway: true,
+    ipam: { type: "host-local", subnet: "10.244.0.0/24" },
+  };
+  writeFileSync(
+    join(dir, "cni/10-bridge.conflist"),
+    JSON.stringify({ cniVersion: "0.4.0", name: "pods", plugins: [bridge] }),
+  );
   const toml = [
     "version = 2",
     `root = "${dir}/containerd"`,
@@ -148,7 +204,10 @@ const controllerFlags = (pki: string): string[] => [
 async function until(what: string, check: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + READY_TIMEOUT_MS;
   while (!(await check())) {
-    if (performance.now() > endMs) throw new Error(`${what} of upstream's cluster isn't ready after ${READY_TIMEOUT_MS / 1000} s`);
+    if (performance.now() > endMs)
+      throw new Error(
+        `${what} of upstream's cluster isn't ready after ${READY_TIMEOUT_MS / 1000} s`,
+      );
     await new Promise((resolve) => setTimeout(resolve, 250));
   }
 }

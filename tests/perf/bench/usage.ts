@@ -7,8 +7,8 @@ import type { TestCluster } from "../../support/cluster.ts";
 export interface Usage {
   pid: string;
   /**
-   * The name of its bundle, or "other" for processes that are not Node, such as the shells that start containers and the pause
-   * processes of pods.
+   * The name of its bundle, or "other" for processes that are not Node, such as the shells that
+   * start containers and the pause processes of pods.
    */
   component: string;
   /** CPU time of the process and its exited children. */
@@ -20,28 +20,38 @@ export interface Usage {
 /** Linux always reports CPU time in hundredths of a second. */
 const TICKS_PER_SECOND = 100;
 
-/** Returns the usage of every process that is in the cluster's cgroup, or whose command line contains its directory. */
+/**
+ * Returns the usage of every process that is in the cluster's cgroup, or whose command line
+ * contains its directory.
+ */
 export const clusterUsage = ({ home, stateDir, name }: TestCluster): Usage[] =>
   processUsage(home, clusterLayout(join(stateDir, name)).cgroup);
 
-/** Returns the usage of every process whose command line contains the path, or that is in the cgroup. */
+/**
+ * Returns the usage of every process whose command line contains the path, or that is in the
+ * cgroup.
+ */
 export function processUsage(path: string, cgroup?: string): Usage[] {
   return readdirSync("/proc").flatMap((pid) => {
     if (!/^\d+$/.test(pid)) return [];
     try {
       const argv = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
-      const isInCgroup = cgroup !== undefined && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${cgroup}/`);
+      const isInCgroup =
+        cgroup !== undefined && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${cgroup}/`);
       if (!isInCgroup && !argv.some((arg) => arg.includes(path))) return [];
-      const bundle = basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
+      const bundle =
+        basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
       const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-      // The fields utime, stime, cutime and cstime are the 14th to 17th in proc(5). The second field, in brackets, may contain
-      // spaces.
+      // The fields utime, stime, cutime and cstime are the 14th to 17th in proc(5). The second
+      // field, in brackets, may contain spaces.
       const ticks = stat
         .slice(stat.lastIndexOf(")") + 2)
         .split(" ")
         .slice(11, 15)
         .map(Number);
-      const pssKb = Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1] ?? 0);
+      const pssKb = Number(
+        /^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1] ?? 0,
+      );
       return [
         {
           pid,
@@ -56,4 +66,5 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
   });
 }
 
-export const total = (usages: readonly Usage[], of: "cpuSeconds" | "memoryMb"): number => usages.reduce((sum, usage) => sum + usage[of], 0);
+export const total = (usages: readonly Usage[], of: "cpuSeconds" | "memoryMb"): number =>
+  usages.reduce((sum, usage) => sum + usage[of], 0);

@@ -1,9 +1,15 @@
-// Measures how soon workloads get their pods and how soon a namespace is deleted, with our scheduler and controller manager and with
-// upstream's. Each pair uses its own Flotilla API server and etcd. There are no kubelets, so a pod counts once it is bound. The argument is
-// the number of rounds:
+// Measures how soon workloads get their pods and how soon a namespace is deleted, with our
+// scheduler and controller manager and with upstream's. Each pair uses its own Flotilla API server
+// and etcd. There are no kubelets, so a pod counts once it is bound. The argument is the number of
+// rounds:
 //   npm run bench -- workloads 5
 import { eventually } from "@flotilla/testing";
-import { Controllers, type Implementation, NO_UPSTREAM, UPSTREAM } from "../../support/controllers.ts";
+import {
+  Controllers,
+  type Implementation,
+  NO_UPSTREAM,
+  UPSTREAM,
+} from "../../support/controllers.ts";
 import { Pool } from "./api-client.ts";
 import { cpuMs } from "./api-load.ts";
 import { BenchApiServer } from "./api-server.ts";
@@ -35,7 +41,11 @@ const CANDIDATES: Record<string, Candidate> = {
 
 const template = (app: string, more: object = {}) => ({
   metadata: { labels: { app } },
-  spec: { terminationGracePeriodSeconds: 0, containers: [{ name: "c", image: "x", resources: { requests: { cpu: "1m" } } }], ...more },
+  spec: {
+    terminationGracePeriodSeconds: 0,
+    containers: [{ name: "c", image: "x", resources: { requests: { cpu: "1m" } } }],
+    ...more,
+  },
 });
 const selector = (app: string) => ({ matchLabels: { app } });
 
@@ -54,12 +64,22 @@ const TASKS: Record<string, Task> = {
   job200: {
     path: "apis/batch/v1/namespaces/NS/jobs",
     pods: PODS,
-    spec: (app) => ({ completions: PODS, parallelism: PODS, template: template(app, { restartPolicy: "Never" }) }),
+    spec: (app) => ({
+      completions: PODS,
+      parallelism: PODS,
+      template: template(app, { restartPolicy: "Never" }),
+    }),
   },
   statefulSet20: {
     path: "apis/apps/v1/namespaces/NS/statefulsets",
     pods: 20,
-    spec: (app) => ({ replicas: 20, serviceName: app, podManagementPolicy: "Parallel", selector: selector(app), template: template(app) }),
+    spec: (app) => ({
+      replicas: 20,
+      serviceName: app,
+      podManagementPolicy: "Parallel",
+      selector: selector(app),
+      template: template(app),
+    }),
   },
 };
 
@@ -71,7 +91,10 @@ const CONTENT: [path: string, count: number, body: object][] = [
   ["pods", 50, { spec: { schedulerName: "none", containers: [{ name: "c", image: "x" }] } }],
 ];
 
-/** One pair of scheduler and controller manager with its own API server. While one is measured, the others are idle. */
+/**
+ * One pair of scheduler and controller manager with its own API server. While one is measured, the
+ * others are idle.
+ */
 class Testbed {
   readonly seconds: Record<string, number[]> = {};
   readonly server: BenchApiServer;
@@ -89,16 +112,26 @@ class Testbed {
     const pool = await Pool.open(server.ports, server.identity, 8);
     const allocatable = { cpu: "64", memory: "256Gi", pods: "1000" };
     const now = new Date().toISOString().replace(/\.\d+/, "");
-    const conditions = [{ type: "Ready", status: "True", lastHeartbeatTime: now, lastTransitionTime: now }];
+    const conditions = [
+      { type: "Ready", status: "True", lastHeartbeatTime: now, lastTransitionTime: now },
+    ];
     for (let i = 0; i < NODES; i++) {
       const labels = { "kubernetes.io/hostname": `n${i}` };
       const status = { capacity: allocatable, allocatable, conditions };
       await pool.send("POST", "/api/v1/nodes", { metadata: { name: `n${i}`, labels }, status });
     }
     const nodeFlags = (process.env["BENCH_CONTROLLER_ARGS"] ?? "").split(" ").filter(Boolean);
-    const testbed = new Testbed(server, pool, Controllers.start(server, { ...candidate, nodeFlags }));
+    const testbed = new Testbed(
+      server,
+      pool,
+      Controllers.start(server, { ...candidate, nodeFlags }),
+    );
     const { deployment200 } = TASKS;
-    await testbed.place("warm-up", { ...deployment200!, pods: 5, spec: (app) => ({ ...deployment200!.spec(app), replicas: 5 }) });
+    await testbed.place("warm-up", {
+      ...deployment200!,
+      pods: 5,
+      spec: (app) => ({ ...deployment200!.spec(app), replicas: 5 }),
+    });
     return testbed;
   }
 
@@ -127,7 +160,8 @@ class Testbed {
     await this.createNamespace(namespace);
     for (const [resource, count, body] of CONTENT) {
       const path = `/api/v1/namespaces/${namespace}/${resource}`;
-      for (let i = 0; i < count; i++) await this.pool.send("POST", path, { metadata: { name: `o-${i}` }, ...body });
+      for (let i = 0; i < count; i++)
+        await this.pool.send("POST", path, { metadata: { name: `o-${i}` }, ...body });
     }
     return timedSeconds(() => this.removeNamespace(namespace));
   }
@@ -136,7 +170,12 @@ class Testbed {
   private async createNamespace(name: string): Promise<void> {
     await this.pool.send("POST", "/api/v1/namespaces", { metadata: { name } });
     const account = `/api/v1/namespaces/${name}/serviceaccounts/default`;
-    await eventually(`service account of ${name}`, () => this.pool.send("GET", account).then(Boolean), TIMEOUT_MS, 20);
+    await eventually(
+      `service account of ${name}`,
+      () => this.pool.send("GET", account).then(Boolean),
+      TIMEOUT_MS,
+      20,
+    );
   }
 
   private async removeNamespace(name: string): Promise<void> {
@@ -154,11 +193,18 @@ class Testbed {
     (this.seconds[name] ??= []).push(seconds);
   }
 
-  /** Returns the CPU seconds used so far by the API server, the controller manager and the scheduler. */
+  /**
+   * Returns the CPU seconds used so far by the API server, the controller manager and the
+   * scheduler.
+   */
   cpu(): Record<string, number> {
     const [manager, scheduler] = this.controllers.pids;
     const cpuSeconds = (pid: number) => round(cpuMs([pid]) / 1000);
-    return { apiServer: cpuSeconds(this.server.pids[0]!), manager: cpuSeconds(manager!), scheduler: cpuSeconds(scheduler!) };
+    return {
+      apiServer: cpuSeconds(this.server.pids[0]!),
+      manager: cpuSeconds(manager!),
+      scheduler: cpuSeconds(scheduler!),
+    };
   }
 
   async stop(): Promise<void> {
@@ -173,23 +219,35 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const only = args[1]?.split(",");
   const hasUpstream = UPSTREAM.manager !== undefined && UPSTREAM.scheduler !== undefined;
   if (!hasUpstream) console.error(NO_UPSTREAM);
-  const names = Object.keys(CANDIDATES).filter((name) => (hasUpstream || name === "ours") && (only?.includes(name) ?? true));
+  const names = Object.keys(CANDIDATES).filter(
+    (name) => (hasUpstream || name === "ours") && (only?.includes(name) ?? true),
+  );
   const testbeds: Record<string, Testbed> = {};
   try {
     for (const name of names) testbeds[name] = await Testbed.start(CANDIDATES[name]!);
     for (let i = 0; i < rounds; i++) for (const name of names) await testbeds[name]!.run(i);
-    const medians = (name: string) => Object.fromEntries(Object.entries(testbeds[name]!.seconds).map(([task, all]) => [task, median(all)]));
-    const rounded = (metrics: Record<string, number>) => Object.fromEntries(Object.entries(metrics).map(([k, v]) => [k, round(v)]));
+    const medians = (name: string) =>
+      Object.fromEntries(
+        Object.entries(testbeds[name]!.seconds).map(([task, all]) => [task, median(all)]),
+      );
+    const rounded = (metrics: Record<string, number>) =>
+      Object.fromEntries(Object.entries(metrics).map(([k, v]) => [k, round(v)]));
     /** How many times as fast as the reference ours are. */
     const ratios = (reference: string) => {
       const ours = medians("ours");
-      return rounded(Object.fromEntries(Object.entries(medians(reference)).map(([task, s]) => [task, s / ours[task]!])));
+      return rounded(
+        Object.fromEntries(
+          Object.entries(medians(reference)).map(([task, s]) => [task, s / ours[task]!]),
+        ),
+      );
     };
     const references = names.filter((name) => name !== "ours");
     return {
       rounds,
       ...Object.fromEntries(names.map((name) => [`${name}Seconds`, rounded(medians(name))])),
-      ...(testbeds["ours"] ? Object.fromEntries(references.map((name) => [`times_${name}`, ratios(name)])) : {}),
+      ...(testbeds["ours"]
+        ? Object.fromEntries(references.map((name) => [`times_${name}`, ratios(name)]))
+        : {}),
       goalTimes: 1,
       cpuSeconds: Object.fromEntries(names.map((name) => [name, testbeds[name]!.cpu()])),
     };

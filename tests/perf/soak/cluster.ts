@@ -1,5 +1,5 @@
-// Injects random faults into a cluster that runs DockerCoins and a Redis StatefulSet. The cluster must recover, and no write that Redis
-// acknowledged may be lost.
+// Injects random faults into a cluster that runs DockerCoins and a Redis StatefulSet. The cluster
+// must recover, and no write that Redis acknowledged may be lost.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -39,18 +39,28 @@ export default async function soak(argv: string[]): Promise<number> {
     ledger.start();
     const until = performance.now() + Number(values.minutes) * 60_000;
     problems = [];
-    for (let seed = Number(values.seed), first = true; first || performance.now() < until; seed++, first = false) {
+    for (
+      let seed = Number(values.seed), first = true;
+      first || performance.now() < until;
+      seed++, first = false
+    ) {
       problems.push(...(await runExperiment(cluster, seed, dir)));
       await healthy(cluster);
     }
     await ledger.stop();
     const lost = await eventually("Redis responds", async () => ({ numbers: await ledger.lost() }));
-    if (lost.numbers.length > 0) problems.push(`Redis has lost ${lost.numbers.length} acknowledged writes: ${lost.numbers.slice(0, 20)}`);
-    console.log(`Redis: ${ledger.acknowledged.length} acknowledged writes, ${lost.numbers.length} lost; ${ledger.failures} writes failed`);
+    if (lost.numbers.length > 0)
+      problems.push(
+        `Redis has lost ${lost.numbers.length} acknowledged writes: ${lost.numbers.slice(0, 20)}`,
+      );
+    console.log(
+      `Redis: ${ledger.acknowledged.length} acknowledged writes, ${lost.numbers.length} lost; ${ledger.failures} writes failed`,
+    );
   } catch (error) {
     problems.push((error as Error).message);
   } finally {
-    if (values.keep && problems.length > 0) console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name soak`);
+    if (values.keep && problems.length > 0)
+      console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name soak`);
     else await cluster.destroy();
   }
   console.log(problems.length > 0 ? `PROBLEMS\n${problems.join("\n")}` : "HEALTHY, with all data");
@@ -61,16 +71,31 @@ export default async function soak(argv: string[]): Promise<number> {
 /** Starts the cluster with both applications. */
 async function prepare(cluster: TestCluster): Promise<LedgerClient> {
   await ok("sh", ["examples/dockercoins/build.sh", "--no-docker"], { timeoutMs: 300_000 });
-  const size = ["--control-planes", String(NODES.controlPlanes.length), "--workers", String(NODES.workers.length)];
+  const size = [
+    "--control-planes",
+    String(NODES.controlPlanes.length),
+    "--workers",
+    String(NODES.workers.length),
+  ];
   await cluster.flotilla(["up", "--runtime", "process", "--failover", "fast", ...size]);
   const add = (name: string, ...command: string[]) =>
-    cluster.flotilla(["image", "add", `dockercoins/${name}:v0.1`, "--path", join(IMAGES, name), ...command.flatMap((c) => ["--cmd", c])]);
-  for (const name of ["rng", "hasher", "worker", "webui"]) await add(name, "/bin/node", `/app/${name}.mjs`);
+    cluster.flotilla([
+      "image",
+      "add",
+      `dockercoins/${name}:v0.1`,
+      "--path",
+      join(IMAGES, name),
+      ...command.flatMap((c) => ["--cmd", c]),
+    ]);
+  for (const name of ["rng", "hasher", "worker", "webui"])
+    await add(name, "/bin/node", `/app/${name}.mjs`);
   await add("redis", "/bin/redis-server", "/etc/redis.conf");
   await cluster.apply(LEDGER);
   await deployDockercoins(cluster);
   await cluster.kubectl("rollout", "status", "statefulset/ledger", "--timeout=90s");
-  const { hostname, port } = new URL((await cluster.flotilla(["service", "ledger", "--url"])).trim());
+  const { hostname, port } = new URL(
+    (await cluster.flotilla(["service", "ledger", "--url"])).trim(),
+  );
   return new LedgerClient(hostname, Number(port));
 }
 
@@ -79,23 +104,47 @@ async function runExperiment(cluster: TestCluster, seed: number, dir: string): P
   const file = join(dir, `soak-${seed}.yaml`);
   writeFileSync(file, JSON.stringify(randomExperiment(seed, NODES), null, 2));
   console.log(`seed ${seed}`);
-  const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--report", dir], {
-    timeoutMs: EXPERIMENT_TIMEOUT_MS,
-  });
+  const { code, stdout, stderr } = await cluster.tryFlotilla(
+    ["chaos", "run", file, "--report", dir],
+    {
+      timeoutMs: EXPERIMENT_TIMEOUT_MS,
+    },
+  );
   console.log(stdout + stderr);
-  // Exit codes 2 and 3 mean that a fault had no target or no effect, for example because another fault had powered off its node.
-  return code === 0 || code === 2 || code === 3 ? [] : [`seed ${seed}: the experiment has failed with ${code}; see ${file}`];
+  // Exit codes 2 and 3 mean that a fault had no target or no effect, for example because another
+  // fault had powered off its node.
+  return code === 0 || code === 2 || code === 3
+    ? []
+    : [`seed ${seed}: the experiment has failed with ${code}; see ${file}`];
 }
 
-/** Waits until everything works again. @throws Error that says what doesn't */
+/**
+ * Waits until everything works again.
+ * @throws Error that says what doesn't
+ */
 async function healthy(cluster: TestCluster): Promise<void> {
   const faults = await cluster.flotilla(["chaos", "ls"]);
   if (!faults.includes("No faults")) throw new Error(`faults have stayed behind:\n${faults}`);
-  await cluster.kubectl("wait", "--for=condition=Ready", "nodes", "--all", `--timeout=${HEALTHY_TIMEOUT_MS / 1000}s`);
-  for (const workload of ["deploy/redis", "deploy/rng", "deploy/hasher", "deploy/worker", "deploy/webui", "statefulset/ledger"]) {
+  await cluster.kubectl(
+    "wait",
+    "--for=condition=Ready",
+    "nodes",
+    "--all",
+    `--timeout=${HEALTHY_TIMEOUT_MS / 1000}s`,
+  );
+  for (const workload of [
+    "deploy/redis",
+    "deploy/rng",
+    "deploy/hasher",
+    "deploy/worker",
+    "deploy/webui",
+    "statefulset/ledger",
+  ]) {
     await cluster.kubectl("rollout", "status", workload, `--timeout=${HEALTHY_TIMEOUT_MS / 1000}s`);
   }
   const url = (await cluster.flotilla(["service", "webui", "--url"])).trim();
-  const before = await eventually("the page of DockerCoins responds", async () => ({ hashes: await hashes(url) }));
+  const before = await eventually("the page of DockerCoins responds", async () => ({
+    hashes: await hashes(url),
+  }));
   await eventually("DockerCoins mines", async () => (await hashes(url)) !== before.hashes);
 }

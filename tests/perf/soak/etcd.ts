@@ -1,5 +1,5 @@
-// Runs real etcd members under load and all fault types, in many runs with different seeds. Checks the client histories and watch streams,
-// and writes a report with a timeline of every run.
+// Runs real etcd members under load and all fault types, in many runs with different seeds. Checks
+// the client histories and watch streams, and writes a report with a timeline of every run.
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { formatReport } from "../../../services/etcd/src/integration/report.ts";
@@ -12,7 +12,10 @@ export default async function soak(argv: string[]): Promise<number> {
     args: argv,
     options: {
       minutes: { type: "string", default: "10" },
-      /** Seed of the first run; later runs increment it. On the same host, a seed gives the same faults at about the same times. */
+      /**
+       * Seed of the first run; later runs increment it. On the same host, a seed gives the same
+       * faults at about the same times.
+       */
       seed: { type: "string", default: "1" },
       /** With 0, runs with three and five members alternate. */
       members: { type: "string", default: "0" },
@@ -27,11 +30,20 @@ export default async function soak(argv: string[]): Promise<number> {
   for (let seed = Number(values.seed); outcomes.length === 0 || performance.now() < until; seed++) {
     const members = Number(values.members) || (seed % 2 === 0 ? 5 : 3);
     const lengthMs = Number(values.seconds) * 1000;
-    const outcome = await runHistory({ seed, members, clients: Number(values.clients), lengthMs, faults: values.faults?.split(",") });
+    const outcome = await runHistory({
+      seed,
+      members,
+      clients: Number(values.clients),
+      lengthMs,
+      faults: values.faults?.split(","),
+    });
     outcomes.push(outcome);
     const { operations } = outcome.recorder;
-    const verdict = outcome.violations.length > 0 ? "VIOLATION" : (outcome.undecided ?? "linearizable");
-    console.log(`seed ${seed}: ${members} members, ${operations.length} operations, ${outcome.events} events: ${verdict}`);
+    const verdict =
+      outcome.violations.length > 0 ? "VIOLATION" : (outcome.undecided ?? "linearizable");
+    console.log(
+      `seed ${seed}: ${members} members, ${operations.length} operations, ${outcome.events} events: ${verdict}`,
+    );
     for (const v of outcome.violations) console.log(v);
     writeFileSync(values.report, formatReport(outcomes));
   }

@@ -1,5 +1,6 @@
-// Runs thousands of pods, events, connections and etcd leader changes through a cluster, and periodically samples the resource usage of its
-// processes and nodes. Anything that grows with the cluster's history is a leak.
+// Runs thousands of pods, events, connections and etcd leader changes through a cluster, and
+// periodically samples the resource usage of its processes and nodes. Anything that grows with the
+// cluster's history is a leak.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -19,9 +20,17 @@ import { SimulatedNodes, send } from "./leaks/simulated-nodes.ts";
 /** How many pods there are at a time. */
 const SIMULATED_AT_ONCE = 100;
 const CONTAINERS_AT_ONCE = 10;
-/** After this time nothing of deleted objects should remain: events, their leases, and old etcd revisions. */
+/**
+ * After this time nothing of deleted objects should remain: events, their leases, and old etcd
+ * revisions.
+ */
 const CLEANUP_WAIT_MS = 20_000;
-const FLAGS = ["--apiserver-flag", "event-ttl=10s", "--apiserver-flag", "etcd-compaction-interval=10s"];
+const FLAGS = [
+  "--apiserver-flag",
+  "event-ttl=10s",
+  "--apiserver-flag",
+  "etcd-compaction-interval=10s",
+];
 
 export default async function soak(argv: string[]): Promise<number> {
   const { values } = parseArgs({
@@ -51,7 +60,8 @@ export default async function soak(argv: string[]): Promise<number> {
     await cluster.destroy();
     rmSync(rootfs, { recursive: true, force: true });
   };
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => void cleanUp().finally(() => process.exit(1)));
+  for (const signal of ["SIGINT", "SIGTERM"] as const)
+    process.once(signal, () => void cleanUp().finally(() => process.exit(1)));
   let leaks = true;
   try {
     const testbed = await Testbed.start(cluster, rootfs);
@@ -74,7 +84,11 @@ export default async function soak(argv: string[]): Promise<number> {
       await new Promise((done) => setTimeout(done, CLEANUP_WAIT_MS));
       const takesSnapshot = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
       const census = await sampleResources(join(cluster.stateDir, "leaks"), dirs, takesSnapshot);
-      const etcd = { what: "etcd", unit: "disk space", value: await testbed.leaders.sizeBytes() } as const;
+      const etcd = {
+        what: "etcd",
+        unit: "disk space",
+        value: await testbed.leaders.sizeBytes(),
+      } as const;
       const pods = round * (simulated + containers);
       if (takesSnapshot) snapshots.push({ pods, heaps: census.heaps });
       if (round > 0) points.push({ pods, readings: [...census.readings, etcd] });
@@ -90,7 +104,8 @@ export default async function soak(argv: string[]): Promise<number> {
     testbed.close();
     console.log(readFileSync(values.report, "utf8"));
   } finally {
-    if (values.keep && leaks) console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name leaks`);
+    if (values.keep && leaks)
+      console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name leaks`);
     else await cleanUp();
   }
   console.log(`report: ${resolve(values.report)}`);
@@ -112,7 +127,12 @@ class Testbed {
   private readonly nodes: SimulatedNodes;
   private readonly service: { host: string; port: number };
 
-  private constructor(api: ApiAccess, nodes: SimulatedNodes, leaders: EtcdLeaders, service: { host: string; port: number }) {
+  private constructor(
+    api: ApiAccess,
+    nodes: SimulatedNodes,
+    leaders: EtcdLeaders,
+    service: { host: string; port: number },
+  ) {
     this.api = api;
     this.nodes = nodes;
     this.leaders = leaders;
@@ -120,14 +140,41 @@ class Testbed {
   }
 
   static async start(cluster: TestCluster, rootfs: string): Promise<Testbed> {
-    await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "3", "--workers", "1", ...FLAGS]);
+    await cluster.flotilla([
+      "up",
+      "--runtime",
+      "process",
+      "--control-planes",
+      "3",
+      "--workers",
+      "1",
+      ...FLAGS,
+    ]);
     await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
-    await cluster.kubectl("create", "deployment", "web", `--image=${BUSYBOX}`, "--replicas=2", "--", "httpd", "-f", "-p", "80", "-h", "/");
+    await cluster.kubectl(
+      "create",
+      "deployment",
+      "web",
+      `--image=${BUSYBOX}`,
+      "--replicas=2",
+      "--",
+      "httpd",
+      "-f",
+      "-p",
+      "80",
+      "-h",
+      "/",
+    );
     await cluster.kubectl("expose", "deployment", "web", "--port=80", "--type=NodePort");
     await cluster.kubectl("rollout", "status", "deployment/web", "--timeout=90s");
-    const { hostname, port } = new URL((await cluster.flotilla(["service", "web", "--url"])).trim());
+    const { hostname, port } = new URL(
+      (await cluster.flotilla(["service", "web", "--url"])).trim(),
+    );
     const service = { host: hostname, port: Number(port) };
-    await eventually("the Service responds", async () => (await makeConnections(service.host, service.port, 1)) === 0);
+    await eventually(
+      "the Service responds",
+      async () => (await makeConnections(service.host, service.port, 1)) === 0,
+    );
     const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeoutMs: 30_000 });
     const nodes = (await cluster.status()).nodes.filter(({ role }) => role === "control-plane");
     const leaders = new EtcdLeaders(
@@ -142,23 +189,47 @@ class Testbed {
     const namespace = `round-${round}`;
     await send(this.api, "POST", "/api/v1/namespaces", { metadata: { name: namespace } });
     const inside = `/api/v1/namespaces/${namespace}`;
-    await eventually("the namespace has its account", () => send(this.api, "GET", `${inside}/serviceaccounts/default`));
-    await send(this.api, "POST", `${inside}/configmaps`, { metadata: { name: "settings" }, data: { round: String(round) } });
+    await eventually("the namespace has its account", () =>
+      send(this.api, "GET", `${inside}/serviceaccounts/default`),
+    );
+    await send(this.api, "POST", `${inside}/configmaps`, {
+      metadata: { name: "settings" },
+      data: { round: String(round) },
+    });
     await send(this.api, "POST", `${inside}/services`, {
       metadata: { name: "pods" },
-      spec: { type: "NodePort", selector: { soak: "pod" }, ports: [{ port: 80 }], externalIPs: ["192.0.2.7"] },
+      spec: {
+        type: "NodePort",
+        selector: { soak: "pod" },
+        ports: [{ port: 80 }],
+        externalIPs: ["192.0.2.7"],
+      },
     });
     for (let done = 0, batch = 0; done < work.simulated; done += SIMULATED_AT_ONCE, batch++) {
-      await this.nodes.run(namespace, `batch-${batch}`, Math.min(SIMULATED_AT_ONCE, work.simulated - done), work.eventsPerPod);
+      await this.nodes.run(
+        namespace,
+        `batch-${batch}`,
+        Math.min(SIMULATED_AT_ONCE, work.simulated - done),
+        work.eventsPerPod,
+      );
     }
     for (let done = 0, batch = 0; done < work.containers; done += CONTAINERS_AT_ONCE, batch++) {
-      await runContainers(this.api, namespace, `real-${batch}`, Math.min(CONTAINERS_AT_ONCE, work.containers - done));
+      await runContainers(
+        this.api,
+        namespace,
+        `real-${batch}`,
+        Math.min(CONTAINERS_AT_ONCE, work.containers - done),
+      );
     }
     await this.leaders.change(work.leaderChanges);
     const failed = await makeConnections(this.service.host, this.service.port, work.connections);
     if (failed > 0) console.log(`${failed} of ${work.connections} connections have failed`);
     await send(this.api, "DELETE", inside);
-    await eventually("the namespace is gone", async () => (await this.api.call("GET", inside)).status === 404, 120_000);
+    await eventually(
+      "the namespace is gone",
+      async () => (await this.api.call("GET", inside)).status === 404,
+      120_000,
+    );
   }
 
   close(): void {

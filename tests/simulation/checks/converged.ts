@@ -19,7 +19,8 @@ const isReady = ({ status }: Pod) => isConditionTrue(status?.conditions, "Ready"
 
 const nodes: Check = (written) =>
   written.objects<Node>("nodes").map((node) => {
-    if (!isConditionTrue(node.status?.conditions, "Ready")) return `node ${nameOf(node)} is not ready`;
+    if (!isConditionTrue(node.status?.conditions, "Ready"))
+      return `node ${nameOf(node)} is not ready`;
     const taint = node.spec?.taints?.[0];
     return taint && `node ${nameOf(node)} still has the taint ${taint.key}`;
   });
@@ -27,8 +28,14 @@ const nodes: Check = (written) =>
 const deployments: Check = (written) =>
   written.objects<Deployment>("deployments").map((one) => {
     const { replicas } = one.spec!;
-    const { observedGeneration, replicas: all = 0, updatedReplicas = 0, readyReplicas = 0 } = one.status ?? {};
-    if (observedGeneration !== one.metadata.generation) return `deployment ${nameOf(one)} was not looked at since its last change`;
+    const {
+      observedGeneration,
+      replicas: all = 0,
+      updatedReplicas = 0,
+      readyReplicas = 0,
+    } = one.status ?? {};
+    if (observedGeneration !== one.metadata.generation)
+      return `deployment ${nameOf(one)} was not looked at since its last change`;
     if ([all, updatedReplicas, readyReplicas].every((n) => n === replicas)) return undefined;
     return `deployment ${nameOf(one)} wants ${replicas} pods and has ${all}: ${updatedReplicas} new, ${readyReplicas} ready`;
   });
@@ -36,8 +43,14 @@ const deployments: Check = (written) =>
 const statefulSets: Check = (written) =>
   written.objects<StatefulSet>("statefulsets").map((one) => {
     const { replicas } = one.spec!;
-    const { replicas: all = 0, readyReplicas = 0, currentRevision, updateRevision } = one.status ?? {};
-    if (all === replicas && readyReplicas === replicas && currentRevision === updateRevision) return undefined;
+    const {
+      replicas: all = 0,
+      readyReplicas = 0,
+      currentRevision,
+      updateRevision,
+    } = one.status ?? {};
+    if (all === replicas && readyReplicas === replicas && currentRevision === updateRevision)
+      return undefined;
     return `stateful set ${nameOf(one)} wants ${replicas} pods and has ${all}: ${readyReplicas} ready, ${currentRevision} → ${updateRevision}`;
   });
 
@@ -48,13 +61,20 @@ const jobs: Check = (written) =>
   });
 
 const pods: Check = (written) => {
-  const owners = new Set(["replicasets", "statefulsets", "jobs"].flatMap((kind) => written.objects(kind)).map((o) => o.metadata.uid));
+  const owners = new Set(
+    ["replicasets", "statefulsets", "jobs"]
+      .flatMap((kind) => written.objects(kind))
+      .map((o) => o.metadata.uid),
+  );
   return written.objects<Pod>("pods").map((pod) => {
     const { deletionTimestamp, ownerReferences = [] } = pod.metadata;
     if (deletionTimestamp) return `pod ${nameOf(pod)} is still being deleted`;
-    if (ownerReferences.some(({ uid }) => !owners.has(uid))) return `pod ${nameOf(pod)} has lost its owner and still exists`;
+    if (ownerReferences.some(({ uid }) => !owners.has(uid)))
+      return `pod ${nameOf(pod)} has lost its owner and still exists`;
     const { phase } = pod.status!;
-    return phase === "Succeeded" || phase === "Failed" || isReady(pod) ? undefined : `pod ${nameOf(pod)} is ${phase} and not ready`;
+    return phase === "Succeeded" || phase === "Failed" || isReady(pod)
+      ? undefined
+      : `pod ${nameOf(pod)} is ${phase} and not ready`;
   });
 };
 
@@ -62,7 +82,9 @@ const replicaSets: Check = (written) => {
   const owners = new Set(written.objects("deployments").map(({ metadata }) => metadata.uid));
   return written.objects<ReplicaSet>("replicasets").map((one) => {
     const isOrphaned = (one.metadata.ownerReferences ?? []).some(({ uid }) => !owners.has(uid));
-    return isOrphaned ? `replica set ${nameOf(one)} has lost its deployment and still exists` : undefined;
+    return isOrphaned
+      ? `replica set ${nameOf(one)} has lost its deployment and still exists`
+      : undefined;
   });
 };
 
@@ -73,17 +95,33 @@ const endpoints: Check = (written) => {
   return written.objects<Service>("services").map((service) => {
     const app = service.spec?.selector?.["app"];
     if (app === undefined) return undefined;
-    const serviceSlices = slices.filter(({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === nameOf(service));
-    const ready = serviceSlices.flatMap((slice) => slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready);
+    const serviceSlices = slices.filter(
+      ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === nameOf(service),
+    );
+    const ready = serviceSlices
+      .flatMap((slice) => slice.endpoints ?? [])
+      .filter(({ conditions }) => conditions?.ready);
     const has = ready.flatMap(({ addresses }) => addresses ?? []).sort();
-    const wants = all.filter((pod) => pod.metadata.labels?.["app"] === app && isReady(pod)).map((pod) => pod.status!.podIP!);
+    const wants = all
+      .filter((pod) => pod.metadata.labels?.["app"] === app && isReady(pod))
+      .map((pod) => pod.status!.podIP!);
     if (has.join() === wants.sort().join()) return undefined;
     return `service ${nameOf(service)} leads to [${has.join(", ")}], and its ready pods are [${wants.join(", ")}]`;
   });
 };
 
-const CHECKS: readonly Check[] = [nodes, deployments, replicaSets, statefulSets, jobs, pods, endpoints];
+const CHECKS: readonly Check[] = [
+  nodes,
+  deployments,
+  replicaSets,
+  statefulSets,
+  jobs,
+  pods,
+  endpoints,
+];
 
 /** Returns everything that a cluster without faults still has to do. */
 export const listUnfinished = (written: ObjectHistory): string[] =>
-  CHECKS.flatMap((check) => check(written)).filter((problem): problem is string => problem !== undefined);
+  CHECKS.flatMap((check) => check(written)).filter(
+    (problem): problem is string => problem !== undefined,
+  );

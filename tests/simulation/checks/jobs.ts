@@ -3,8 +3,8 @@ import { TRACKING_FINALIZER } from "@flotilla/controller-manager";
 import { type ObjectHistory, parseObject } from "../world/object-history.ts";
 
 /**
- * Checks that each finished Job has counted each of its pods, and each of them once. A pod that was deleted while it ran counts as
- * failed, even if it succeeds before it is gone.
+ * Checks that each finished Job has counted each of its pods, and each of them once. A pod that was
+ * deleted while it ran counts as failed, even if it succeeds before it is gone.
  */
 export function checkJobs(objectHistory: ObjectHistory): string | undefined {
   const pods = new Map<string, Set<string>>();
@@ -29,8 +29,8 @@ export function checkJobs(objectHistory: ObjectHistory): string | undefined {
 }
 
 /**
- * Whether the Job controller discards a surplus pod, which can exist after a create whose response was lost. As upstream, it removes the
- * finalizer and deletes the pod without counting it.
+ * Whether the Job controller discards a surplus pod, which can exist after a create whose response
+ * was lost. As upstream, it removes the finalizer and deletes the pod without counting it.
  */
 const isSurplus = ({ metadata, status }: Pod): boolean =>
   !metadata.finalizers?.includes(TRACKING_FINALIZER) &&

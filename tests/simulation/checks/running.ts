@@ -6,8 +6,9 @@ interface Placement {
 }
 
 /**
- * Watches which pods really run, and where. No pod may run on two nodes. No two pods with the same name may run at once: for a
- * StatefulSet, that would be two members with the same identity and the same data.
+ * Watches which pods really run, and where. No pod may run on two nodes. No two pods with the same
+ * name may run at once: for a StatefulSet, that would be two members with the same identity and the
+ * same data.
  */
 export class Running implements ContainerObserver {
   /** Where the pod of each name runs. */
@@ -25,7 +26,8 @@ export class Running implements ContainerObserver {
     const name = `${pod.namespace}/${pod.name}`;
     const other = this.placements.get(name);
     if (other) {
-      const what = other.uid === pod.uid ? `pod ${name} runs twice` : `two pods named ${name} run at once`;
+      const what =
+        other.uid === pod.uid ? `pod ${name} runs twice` : `two pods named ${name} run at once`;
       this.onViolation(`${what}: on ${other.node} and on ${node}`);
     }
     this.placements.set(name, { node, uid: pod.uid });

@@ -36,12 +36,20 @@ export class Watcher {
     const seen: Seen = { from: this.revision, events: [] };
     this.watches.push(seen);
     const timeoutSeconds = Math.ceil(this.simulator.between(5, 60));
-    for await (const event of client.watch(Pods, { resourceVersion: String(this.revision), allowBookmarks: true, timeoutSeconds })) {
+    for await (const event of client.watch(Pods, {
+      resourceVersion: String(this.revision),
+      allowBookmarks: true,
+      timeoutSeconds,
+    })) {
       if (event.type === "BOOKMARK") this.revision = Number(event.resourceVersion);
       else {
         const { metadata } = event.object as Pod;
         this.revision = Number(metadata.resourceVersion);
-        seen.events.push({ type: event.type, name: `${metadata.namespace}/${metadata.name}`, revision: this.revision });
+        seen.events.push({
+          type: event.type,
+          name: `${metadata.namespace}/${metadata.name}`,
+          revision: this.revision,
+        });
       }
     }
   }
@@ -49,10 +57,15 @@ export class Watcher {
   /** Reports pod changes that haven't been delivered yet. */
   missing(written: ObjectHistory): string[] {
     const last = written.changes("pods").at(-1)?.mod ?? 0;
-    return last > this.revision ? [`${this.name} has seen nothing after ${this.revision}, but pods changed at ${last}`] : [];
+    return last > this.revision
+      ? [`${this.name} has seen nothing after ${this.revision}, but pods changed at ${last}`]
+      : [];
   }
 
-  /** Compares each watch with etcd's history: every event must arrive once, in order and with the right type. */
+  /**
+   * Compares each watch with etcd's history: every event must arrive once, in order and with the
+   * right type.
+   */
   check(written: ObjectHistory): string | undefined {
     const history = written.changes("pods").map(({ type, key, mod, prev }) => ({
       type: type === "delete" ? "DELETED" : prev === null ? "ADDED" : "MODIFIED",
@@ -63,7 +76,13 @@ export class Watcher {
       const expected = history.filter(({ revision }) => revision > from);
       for (const [at, event] of events.entries()) {
         const want = expected[at]!;
-        if (want && want.revision === event.revision && want.type === event.type && want.name === event.name) continue;
+        if (
+          want &&
+          want.revision === event.revision &&
+          want.type === event.type &&
+          want.name === event.name
+        )
+          continue;
         return `${this.name} watched from ${from} and got ${show(event)} instead of ${want ? show(want) : "nothing"}`;
       }
     }

@@ -7,15 +7,26 @@ const metadata = (name: string) => ({ name, namespace: NAMESPACE, labels: labels
 
 function template(name: string, image: string, restartPolicy: string) {
   const containers = [{ name: "main", image, resources: { requests: { cpu: "100m" } } }];
-  return { metadata: { labels: labelsOf(name) }, spec: { containers, restartPolicy, terminationGracePeriodSeconds: 5 } };
+  return {
+    metadata: { labels: labelsOf(name) },
+    spec: { containers, restartPolicy, terminationGracePeriodSeconds: 5 },
+  };
 }
 
 export const deployment = (name: string, replicas: number): Deployment => ({
   metadata: metadata(name),
-  spec: { replicas, selector: { matchLabels: labelsOf(name) }, template: template(name, "app:v1", "Always") },
+  spec: {
+    replicas,
+    selector: { matchLabels: labelsOf(name) },
+    template: template(name, "app:v1", "Always"),
+  },
 });
 
-export const statefulSet = (name: string, replicas: number, podManagementPolicy: string): StatefulSet => ({
+export const statefulSet = (
+  name: string,
+  replicas: number,
+  podManagementPolicy: string,
+): StatefulSet => ({
   metadata: metadata(name),
   spec: {
     replicas,
@@ -28,10 +39,18 @@ export const statefulSet = (name: string, replicas: number, podManagementPolicy:
 
 export const job = (name: string, completions: number, parallelism: number): Job => ({
   metadata: metadata(name),
-  spec: { completions, parallelism, backoffLimit: 100, template: template(name, "app:v1", "Never") },
+  spec: {
+    completions,
+    parallelism,
+    backoffLimit: 100,
+    template: template(name, "app:v1", "Never"),
+  },
 });
 
-export const pod = (name: string): Pod => ({ metadata: metadata(name), spec: template(name, "app:v1", "Always").spec });
+export const pod = (name: string): Pod => ({
+  metadata: metadata(name),
+  spec: template(name, "app:v1", "Always").spec,
+});
 
 export const service = (name: string): Service => ({
   metadata: metadata(name),

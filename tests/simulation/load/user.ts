@@ -6,8 +6,19 @@ import { WORKLOADS } from "./workloads.ts";
 
 /** A write that an API server has acknowledged. */
 export type Acknowledged =
-  | { readonly kind: "written"; readonly user: string; readonly what: string; readonly uid: string; readonly revision: number }
-  | { readonly kind: "deleted"; readonly user: string; readonly what: string; readonly uid: string };
+  | {
+      readonly kind: "written";
+      readonly user: string;
+      readonly what: string;
+      readonly uid: string;
+      readonly revision: number;
+    }
+  | {
+      readonly kind: "deleted";
+      readonly user: string;
+      readonly what: string;
+      readonly uid: string;
+    };
 
 /** A read that showed an older state than a write that was acknowledged before it. */
 export interface StaleRead {
@@ -34,7 +45,10 @@ const UNCORDON_INTERVAL_MS = 10_000;
 const setUnschedulable = (client: ApiClient, node: string, unschedulable: boolean) =>
   client.patch(Nodes, node, { type: "merge", body: { spec: { unschedulable } } });
 
-/** A simulated user who creates, updates and deletes workloads. Users never touch each other's objects. */
+/**
+ * A simulated user who creates, updates and deletes workloads. Users never touch each other's
+ * objects.
+ */
 export class User {
   readonly acknowledged: Acknowledged[] = [];
   readonly stale: StaleRead[] = [];
@@ -80,7 +94,9 @@ export class User {
     const object = `${name}-${++this.serial}`;
     // The object may exist even if the response was lost, so it is tracked from the first attempt.
     this.owned.set(`${type.resource}/${object}`, { type, name: object });
-    await this.write(`creates ${type.resource}/${object}`, type, object, (client) => client.create(type, make(simulator, object)));
+    await this.write(`creates ${type.resource}/${object}`, type, object, (client) =>
+      client.create(type, make(simulator, object)),
+    );
     for (const other of dependencies) {
       this.owned.set(`${other.type.resource}/${object}`, { type: other.type, name: object });
       await this.write(`creates ${other.type.resource}/${object}`, other.type, object, (c) =>
@@ -100,21 +116,42 @@ export class User {
     const written = await this.attempt(what, send(simulator.pick(clients)));
     if (!written) return;
     const revision = Number(written.metadata.resourceVersion);
-    this.acknowledged.push({ kind: "written", user: this.deps.name, what, uid: written.metadata.uid!, revision });
+    this.acknowledged.push({
+      kind: "written",
+      user: this.deps.name,
+      what,
+      uid: written.metadata.uid!,
+      revision,
+    });
     // Pods without a controller are also deleted by the cluster.
     if (type === (Pods as unknown)) return;
-    const reads = clients.map((client) => client.get(type, name, { namespace: NAMESPACE }).catch((error: ApiError) => error));
+    const reads = clients.map((client) =>
+      client.get(type, name, { namespace: NAMESPACE }).catch((error: ApiError) => error),
+    );
     for (const seen of await Promise.all(reads)) {
-      const read = seen instanceof Error ? (seen.code === 404 ? "nothing" : undefined) : Number(seen.metadata.resourceVersion);
+      const read =
+        seen instanceof Error
+          ? seen.code === 404
+            ? "nothing"
+            : undefined
+          : Number(seen.metadata.resourceVersion);
       if (read === undefined || (read !== "nothing" && read >= revision)) continue;
       this.stale.push({ user: this.deps.name, what, written: revision, read });
     }
   }
 
-  private async remove({ type, name }: { type: ResourceType<KubeObject>; name: string }): Promise<void> {
+  private async remove({
+    type,
+    name,
+  }: {
+    type: ResourceType<KubeObject>;
+    name: string;
+  }): Promise<void> {
     const { simulator, clients } = this.deps;
     const client = simulator.pick(clients);
-    const found = await client.get(type, name, { namespace: NAMESPACE }).catch((error: ApiError) => error);
+    const found = await client
+      .get(type, name, { namespace: NAMESPACE })
+      .catch((error: ApiError) => error);
     if (found instanceof Error) {
       if (found.code === 404) this.owned.delete(`${type.resource}/${name}`);
       return;
@@ -124,7 +161,9 @@ export class User {
     const uid = found.metadata.uid!;
     const done = await this.attempt(
       what,
-      client.delete(type, name, { namespace: NAMESPACE, propagationPolicy, preconditions: { uid } }).then(() => true),
+      client
+        .delete(type, name, { namespace: NAMESPACE, propagationPolicy, preconditions: { uid } })
+        .then(() => true),
     );
     if (!done) return;
     this.owned.delete(`${type.resource}/${name}`);
@@ -136,32 +175,51 @@ export class User {
     const { simulator, clients, nodes } = this.deps;
     const client = simulator.pick(clients);
     const node = simulator.pick(nodes);
-    if (!(await this.attempt(`cordons ${node}`, setUnschedulable(client, node, true)))) return this.uncordon(node);
-    const pods = await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` }).catch(() => ({ items: [] }));
+    if (!(await this.attempt(`cordons ${node}`, setUnschedulable(client, node, true))))
+      return this.uncordon(node);
+    const pods = await client
+      .list(Pods, { fieldSelector: `spec.nodeName=${node}` })
+      .catch(() => ({ items: [] }));
     for (const { metadata } of pods.items) {
-      const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: metadata.name, namespace: metadata.namespace } };
+      const body = {
+        apiVersion: "policy/v1",
+        kind: "Eviction",
+        metadata: { name: metadata.name, namespace: metadata.namespace },
+      };
       await this.attempt(
         `evicts ${metadata.name}`,
-        client.createSubresource(Pods, metadata.name!, "eviction", body, { namespace: metadata.namespace! }),
+        client.createSubresource(Pods, metadata.name!, "eviction", body, {
+          namespace: metadata.namespace!,
+        }),
       );
     }
     await simulator.sleep(simulator.between(...DRAINED_MS));
     await this.uncordon(node);
   }
 
-  /** Uncordons all nodes. A cordon that seemed to have failed may take effect late, so this is repeated. */
+  /**
+   * Uncordons all nodes. A cordon that seemed to have failed may take effect late, so this is
+   * repeated.
+   */
   private async uncordonAll(): Promise<void> {
     const { simulator, clients } = this.deps;
     for (let round = 0; round < UNCORDON_ROUNDS; round++) {
       const nodes = await clients[0]!.list(Nodes).catch(() => ({ items: [] }));
-      for (const { metadata, spec } of nodes.items) if (spec?.unschedulable) await this.uncordon(metadata.name!);
+      for (const { metadata, spec } of nodes.items)
+        if (spec?.unschedulable) await this.uncordon(metadata.name!);
       await simulator.sleep(UNCORDON_INTERVAL_MS);
     }
   }
 
   private async uncordon(node: string): Promise<void> {
     const { simulator, clients } = this.deps;
-    while (!(await this.attempt(`uncordons ${node}`, setUnschedulable(simulator.pick(clients), node, false)))) await simulator.sleep(1000);
+    while (
+      !(await this.attempt(
+        `uncordons ${node}`,
+        setUnschedulable(simulator.pick(clients), node, false),
+      ))
+    )
+      await simulator.sleep(1000);
   }
 
   private async attempt<T>(what: string, work: Promise<T>): Promise<T | undefined> {

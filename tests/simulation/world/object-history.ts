@@ -5,11 +5,19 @@ import type { SimMember, Simulator } from "@flotilla/etcd/virtual";
 
 const REGISTRY = "/registry/";
 /** Changes of these kinds are shown in the trace. */
-const TRACED = new Set(["pods", "deployments", "replicasets", "statefulsets", "jobs", "services", "nodes"]);
+const TRACED = new Set([
+  "pods",
+  "deployments",
+  "replicasets",
+  "statefulsets",
+  "jobs",
+  "services",
+  "nodes",
+]);
 
 /**
- * Everything ever written to etcd, in order. It is read directly from the members, not through an API server, so the checks have an
- * independent view.
+ * Everything ever written to etcd, in order. It is read directly from the members, not through an
+ * API server, so the checks have an independent view.
  */
 export class ObjectHistory {
   private readonly oracle: Oracle;
@@ -21,14 +29,18 @@ export class ObjectHistory {
     this.oracle = new Oracle(simulator);
   }
 
-  /** Must be called after each event. @throws Violation if two members have different histories */
+  /**
+   * Must be called after each event.
+   * @throws Violation if two members have different histories
+   */
   observe(members: readonly SimMember[]): void {
     for (const member of members) {
       const store = member.running?.replica.stateMachine.store;
       if (store) this.oracle.observe(member.name, store);
     }
     const { history } = this.oracle;
-    for (; this.tracedCount < history.length; this.tracedCount++) this.trace(history[this.tracedCount]!);
+    for (; this.tracedCount < history.length; this.tracedCount++)
+      this.trace(history[this.tracedCount]!);
   }
 
   get revision(): number {
@@ -49,7 +61,9 @@ export class ObjectHistory {
   objects<T = KubeObject>(resource: string): T[] {
     const newest = new Map<string, WatchedEvent>();
     for (const event of this.changes(resource)) newest.set(event.key, event);
-    return [...newest.values()].flatMap((event) => (event.type === "put" ? [parseObject<T>(event)] : []));
+    return [...newest.values()].flatMap((event) =>
+      event.type === "put" ? [parseObject<T>(event)] : [],
+    );
   }
 
   private trace({ type, key, mod, value = "", prev }: WatchedEvent): void {
@@ -59,7 +73,10 @@ export class ObjectHistory {
     const [, phase] = /"phase":"(\w+)"/.exec(value) ?? [];
     const terminating = value.includes('"deletionTimestamp"') ? "ending" : undefined;
     const state = [phase, terminating].filter((word) => word !== undefined).join(", ");
-    this.simulator.note("etcd", `${mod} ${resource}/${name.join("/")} ${done}${state && type === "put" ? ` (${state})` : ""}`);
+    this.simulator.note(
+      "etcd",
+      `${mod} ${resource}/${name.join("/")} ${done}${state && type === "put" ? ` (${state})` : ""}`,
+    );
   }
 }
 

@@ -2,9 +2,14 @@
 const WORKERS = 64;
 
 /** Calls `fn` for each item, for several at once. Returns the results in the order of the items. */
-export async function forAll<T, R>(items: Iterable<T> | AsyncIterable<T>, fn: (item: T, index: number) => Promise<R>): Promise<R[]> {
+export async function forAll<T, R>(
+  items: Iterable<T> | AsyncIterable<T>,
+  fn: (item: T, index: number) => Promise<R>,
+): Promise<R[]> {
   const results: R[] = [];
-  const iterator = (Symbol.asyncIterator in items ? items[Symbol.asyncIterator]() : items[Symbol.iterator]()) as AsyncIterator<T>;
+  const iterator = (
+    Symbol.asyncIterator in items ? items[Symbol.asyncIterator]() : items[Symbol.iterator]()
+  ) as AsyncIterator<T>;
   let next = 0;
   const worker = async () => {
     for (let item = await iterator.next(); !item.done; item = await iterator.next()) {

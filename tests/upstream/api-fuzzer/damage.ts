@@ -1,10 +1,12 @@
-// Mutates one field of an object like a user error: missing, empty, misspelled, of the wrong type or out of range.
+// Mutates one field of an object like a user error: missing, empty, misspelled, of the wrong type
+// or out of range.
 import { type Random, randomInt } from "@flotilla/base";
 
 export type Path = readonly (string | number)[];
 type Container = Record<string | number, unknown>;
 
-export const pick = <T>(random: Random, list: readonly T[]): T => list[randomInt(random, list.length)]!;
+export const pick = <T>(random: Random, list: readonly T[]): T =>
+  list[randomInt(random, list.length)]!;
 
 /** Returns the paths of all fields and items, outer ones first. */
 export function fieldPaths(value: unknown, path: Path = []): Path[] {
@@ -15,7 +17,8 @@ export function fieldPaths(value: unknown, path: Path = []): Path[] {
   });
 }
 
-export const at = (value: unknown, path: Path): unknown => path.reduce((inner, key) => (inner as Container | undefined)?.[key], value);
+export const at = (value: unknown, path: Path): unknown =>
+  path.reduce((inner, key) => (inner as Container | undefined)?.[key], value);
 
 /** Removes what is at the path. Returns false if there is nothing. */
 export function remove(value: unknown, path: Path): boolean {
@@ -27,7 +30,22 @@ export function remove(value: unknown, path: Path): boolean {
   return true;
 }
 
-const TEXTS = ["", "-Bad_Name.", "x".repeat(300), "UPPER", "a b", "é", "10", "0", "-1", "1.5Gi", "http", "a/b/c", "*", "../x"];
+const TEXTS = [
+  "",
+  "-Bad_Name.",
+  "x".repeat(300),
+  "UPPER",
+  "a b",
+  "é",
+  "10",
+  "0",
+  "-1",
+  "1.5Gi",
+  "http",
+  "a/b/c",
+  "*",
+  "../x",
+];
 const NUMBERS = [0, -1, 1, 65_536, 2_147_483_648, 1.5, "7", 100, 101];
 const UNKNOWN_FIELD = "unheardOf";
 
@@ -39,7 +57,10 @@ function replacements(old: unknown): unknown[] {
   return [{}, [], "x"];
 }
 
-/** Returns a copy of the object with one mutated field. The kind and version stay, since they are part of the URL. */
+/**
+ * Returns a copy of the object with one mutated field. The kind and version stay, since they are
+ * part of the URL.
+ */
 export function damageField<T extends object>(object: T, random: Random): T {
   const copy = structuredClone(object);
   const paths = fieldPaths(copy).filter(([first]) => first !== "apiVersion" && first !== "kind");

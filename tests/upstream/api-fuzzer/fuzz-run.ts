@@ -1,6 +1,11 @@
 // Sends seeded requests for published objects, and groups the responses that differ.
 import { writeFileSync } from "node:fs";
-import { type Case, type CreatedObject, KINDS, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
+import {
+  type Case,
+  type CreatedObject,
+  KINDS,
+  type Verdict,
+} from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import type { CaseGenerator, NamedCase } from "./case-generator.ts";
 import type { Comparator } from "./comparator.ts";
@@ -36,19 +41,33 @@ export class FuzzRun {
   }
 
   async tryAll(cases: Iterable<NamedCase>): Promise<void> {
-    await forAll(cases, async (tried) => this.countAll(tried, await this.comparator.tryWithRetries(tried, this.resourceOf(tried.create))));
+    await forAll(cases, async (tried) =>
+      this.countAll(
+        tried,
+        await this.comparator.tryWithRetries(tried, this.resourceOf(tried.create)),
+      ),
+    );
   }
 
   /** Compares our responses with those recorded by `transcribe`. */
   async replay(file: string, shouldContinue: (sent: number) => boolean): Promise<void> {
     await forAll(transcript(file), async ({ tried, name, answers }) => {
       if (!shouldContinue(this.comparator.requests)) return;
-      this.countAll(tried, await this.comparator.try(tried, this.resourceOf(tried.create), name, new RecordedResponses(answers)));
+      this.countAll(
+        tried,
+        await this.comparator.try(
+          tried,
+          this.resourceOf(tried.create),
+          name,
+          new RecordedResponses(answers),
+        ),
+      );
     });
   }
 
   private countAll(tried: NamedCase, verdicts: readonly Verdict[]): void {
-    for (const [index, verdict] of verdicts.entries()) this.count(verdict, { ...tried, changes: tried.changes.slice(0, index) });
+    for (const [index, verdict] of verdicts.entries())
+      this.count(verdict, { ...tried, changes: tried.changes.slice(0, index) });
   }
 
   private count(verdict: Verdict, example: NamedCase): void {
@@ -82,15 +101,20 @@ export class FuzzRun {
       console.log(`${String(count).padStart(6)}  ${key.slice(0, 180)}`);
   }
 
-  /** Shrinks an example of each group, as long as there is time, and writes all of them to the file. */
+  /**
+   * Shrinks an example of each group, as long as there is time, and writes all of them to the file.
+   */
   async writeCases(file: string, shrinks: boolean): Promise<void> {
     const cases = new Map<string, object>();
     const end = performance.now() + (shrinks ? MAX_SHRINKING_MS : 0);
     for (const [group, { count, example, verdict }] of this.sorted) {
       const isLate = performance.now() >= end;
       const first = { small: example, verdict };
-      const shrunk = isLate ? first : await shrink(this.comparator, example, this.resourceOf(example.create));
-      if (!shrunk) console.log(`did not happen again, so it probably depends on the time: ${group}`);
+      const shrunk = isLate
+        ? first
+        : await shrink(this.comparator, example, this.resourceOf(example.create));
+      if (!shrunk)
+        console.log(`did not happen again, so it probably depends on the time: ${group}`);
       const found = shrunk ?? first;
       const { kind: difference, differences, upstream, flotilla } = found.verdict;
       const answers = { upstream: shown(upstream), flotilla: shown(flotilla), differences };
@@ -103,10 +127,15 @@ export class FuzzRun {
         ...answers,
       });
     }
-    writeFileSync(file, `[\n${[...cases.values()].map((each) => JSON.stringify(each)).join(",\n")}\n]\n`);
+    writeFileSync(
+      file,
+      `[\n${[...cases.values()].map((each) => JSON.stringify(each)).join(",\n")}\n]\n`,
+    );
     console.log(`${cases.size} cases of ${this.groups.size} groups are in ${file}`);
   }
 }
 
 const shown = ({ status, body }: Verdict["upstream"]): string =>
-  status < 400 ? String(status) : `${status} ${(body as { message?: string } | undefined)?.message ?? ""}`;
+  status < 400
+    ? String(status)
+    : `${status} ${(body as { message?: string } | undefined)?.message ?? ""}`;

@@ -14,7 +14,9 @@ test("added fields are in the schema of the kind, with values of the right type"
     const definition = definitions.findKind(group, version!, emptyObject.kind)!;
     for (let count = 0; count < OBJECTS_PER_KIND; count++) {
       const object = grown(emptyObject, random);
-      const { warnings } = decodeBody(definition, Buffer.from(JSON.stringify(object)), { fieldValidation: "Warn" });
+      const { warnings } = decodeBody(definition, Buffer.from(JSON.stringify(object)), {
+        fieldValidation: "Warn",
+      });
       assert.deepEqual(warnings, [], JSON.stringify(object));
     }
   }

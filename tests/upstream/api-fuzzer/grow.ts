@@ -1,7 +1,15 @@
-// Adds fields to objects that their authors didn't use, so that every field of every built-in kind is compared at some time.
+// Adds fields to objects that their authors didn't use, so that every field of every built-in kind
+// is compared at some time.
 
 import { builtinDefinitions } from "@flotilla/api";
-import { enumValues, type Field, getStruct, isSchemaUnion, type SchemaUnion, type StructType } from "@flotilla/api/schema/schema.ts";
+import {
+  enumValues,
+  type Field,
+  getStruct,
+  isSchemaUnion,
+  type SchemaUnion,
+  type StructType,
+} from "@flotilla/api/schema/schema.ts";
 import { type Random, randomInt } from "@flotilla/base";
 import type { CreatedObject } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import { pick } from "./damage.ts";
@@ -9,7 +17,12 @@ import { pick } from "./damage.ts";
 export type Tree = Record<string, unknown>;
 
 const DEFINITIONS = builtinDefinitions().all();
-const SCHEMAS = new Map(DEFINITIONS.map(({ group, version, kind, schema }) => [`${group ? `${group}/` : ""}${version}/${kind}`, schema]));
+const SCHEMAS = new Map(
+  DEFINITIONS.map(({ group, version, kind, schema }) => [
+    `${group ? `${group}/` : ""}${version}/${kind}`,
+    schema,
+  ]),
+);
 
 /** Returns the type of an object, or undefined if its kind is a custom one. */
 export function getSchema({ apiVersion, kind }: CreatedObject): StructType | undefined {
@@ -19,7 +32,8 @@ export function getSchema({ apiVersion, kind }: CreatedObject): StructType | und
 
 /** The fields of metadata that the requests choose themselves. */
 const SET_BY_REQUEST = new Set(["name", "namespace", "generateName", "managedFields"]);
-export const isChosen = ({ json }: Field, { name }: StructType): boolean => name === "meta/v1.ObjectMeta" && SET_BY_REQUEST.has(json);
+export const isChosen = ({ json }: Field, { name }: StructType): boolean =>
+  name === "meta/v1.ObjectMeta" && SET_BY_REQUEST.has(json);
 /** Values within added values are added only up to this depth. */
 const MAX_DEPTH = 4;
 const MAX_FIELDS = 3;
@@ -60,13 +74,19 @@ const SCHEMA_UNIONS: Record<SchemaUnion, readonly unknown[]> = {
   schemaOrStrings: [{ type: "string" }, ["a"]],
 };
 
-/** Returns a copy with one to three additional fields. Objects of custom kinds are returned as they are. */
+/**
+ * Returns a copy with one to three additional fields. Objects of custom kinds are returned as they
+ * are.
+ */
 export function grown<T extends CreatedObject>(object: T, random: Random): T {
   const schema = getSchema(object);
   if (schema === undefined) return object;
   const copy = structuredClone(object);
   for (let count = 1 + randomInt(random, MAX_FIELDS); count > 0; count--) {
-    const open = [...structs(copy, schema)].map(({ tree, type }) => ({ tree, missing: missing(tree, type) }));
+    const open = [...structs(copy, schema)].map(({ tree, type }) => ({
+      tree,
+      missing: missing(tree, type),
+    }));
     const places = open.filter((place) => place.missing.length > 0);
     if (places.length === 0) break;
     const { tree, missing: fields } = pick(random, places);
@@ -76,13 +96,18 @@ export function grown<T extends CreatedObject>(object: T, random: Random): T {
   return copy;
 }
 
-/** Returns a copy in which one field that isn't an object has another value of the same type. Custom kinds are returned as they are. */
+/**
+ * Returns a copy in which one field that isn't an object has another value of the same type. Custom
+ * kinds are returned as they are.
+ */
 export function alterField<T extends CreatedObject>(object: T, random: Random): T {
   const schema = getSchema(object);
   if (schema === undefined) return object;
   const copy = structuredClone(object);
   const places = [...structs(copy, schema)].flatMap(({ tree, type }) =>
-    [...type.fields.values()].filter((field) => isPlain(field, type) && field.json in tree).map((field) => ({ tree, field })),
+    [...type.fields.values()]
+      .filter((field) => isPlain(field, type) && field.json in tree)
+      .map((field) => ({ tree, field })),
   );
   if (places.length === 0) return copy;
   const { tree, field } = pick(random, places);
@@ -90,16 +115,25 @@ export function alterField<T extends CreatedObject>(object: T, random: Random): 
   return copy;
 }
 
-/** Returns some fields of the status that objects of this kind have, or nothing for kinds without a status. */
+/**
+ * Returns some fields of the status that objects of this kind have, or nothing for kinds without a
+ * status.
+ */
 export function generateStatus(object: CreatedObject, random: Random): Tree {
   const status = getSchema(object)?.fields.get("status");
   return status?.ref === undefined ? {} : structValue(getStruct(status.ref), random, 1);
 }
 
 const isPlain = (field: Field, type: StructType): boolean =>
-  field.ref === undefined && field.json !== "apiVersion" && field.json !== "kind" && !isChosen(field, type);
+  field.ref === undefined &&
+  field.json !== "apiVersion" &&
+  field.json !== "kind" &&
+  !isChosen(field, type);
 
-/** Returns an object without any fields for each built-in kind that none of the given objects has. `grown` adds fields to them. */
+/**
+ * Returns an object without any fields for each built-in kind that none of the given objects has.
+ * `grown` adds fields to them.
+ */
 export function emptyObjects(objects: readonly CreatedObject[]): CreatedObject[] {
   const present = new Set(objects.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`));
   const absent = [...SCHEMAS.keys()].filter((name) => !present.has(name));
@@ -109,11 +143,14 @@ export function emptyObjects(objects: readonly CreatedObject[]): CreatedObject[]
   });
 }
 
-export const isTree = (value: unknown): value is Tree => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isTree = (value: unknown): value is Tree =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 /** Requests that create objects ignore the status. */
 const isStatus = ({ json, ref }: Field): boolean => json === "status" && ref !== undefined;
 const missing = (tree: Tree, type: StructType): Field[] =>
-  [...type.fields.values()].filter((field) => !(field.json in tree) && !isStatus(field) && !isChosen(field, type));
+  [...type.fields.values()].filter(
+    (field) => !(field.json in tree) && !isStatus(field) && !isChosen(field, type),
+  );
 
 /** Yields all structs in the object with their types. */
 function* structs(tree: Tree, type: StructType): Generator<{ tree: Tree; type: StructType }> {
@@ -141,17 +178,26 @@ function makeValue(field: Field, random: Random, depth: number): unknown {
 }
 
 /** Returns the keys that are tried in a field that is a map. */
-export const getKeys = (field: Field): readonly string[] => (field.scalar === "quantity" ? RESOURCES : KEYS);
+export const getKeys = (field: Field): readonly string[] =>
+  field.scalar === "quantity" ? RESOURCES : KEYS;
 
 const elementOf = (field: Field, random: Random, depth: number): unknown =>
-  field.ref === undefined ? pick(random, getValues(field)) : structValue(getStruct(field.ref), random, depth);
+  field.ref === undefined
+    ? pick(random, getValues(field))
+    : structValue(getStruct(field.ref), random, depth);
 
-/** Returns the values that are tried in a field that holds no structs. Those that are listed twice are chosen more often. */
+/**
+ * Returns the values that are tried in a field that holds no structs. Those that are listed twice
+ * are chosen more often.
+ */
 export function getValues(field: Field): readonly unknown[] {
   if (isSchemaUnion(field.scalar)) return SCHEMA_UNIONS[field.scalar];
   const usual = TYPICAL_VALUES.find(([name]) => name.test(field.json))?.[1];
   if (field.scalar !== "string") {
-    const fits = usual !== undefined && typeof usual[0] === "number" && ["int32", "int64", "intstr"].includes(field.scalar!);
+    const fits =
+      usual !== undefined &&
+      typeof usual[0] === "number" &&
+      ["int32", "int64", "intstr"].includes(field.scalar!);
     return fits ? usual : SCALARS[field.scalar!]!;
   }
   const known = field.alias === undefined ? [] : enumValues(field.alias);

@@ -1,7 +1,10 @@
-// A differential fuzzer for upstream's kube-apiserver and ours. It either generates seeded requests and reports the differences, or replays
-// known cases and records upstream's responses.
+// A differential fuzzer for upstream's kube-apiserver and ours. It either generates seeded requests
+// and reports the differences, or replays known cases and records upstream's responses.
 import { parseArgs } from "node:util";
-import { ALLOWED, DESCRIPTIONS } from "../../../services/apiserver/src/integration/differential/allowed.ts";
+import {
+  ALLOWED,
+  DESCRIPTIONS,
+} from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import type { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
 import { upstreamServer } from "../../../services/apiserver/src/integration/differential/reference.ts";
 import { discover } from "../../../services/apiserver/src/integration/differential/resources.ts";
@@ -54,18 +57,27 @@ const REQUESTS = 5_000;
 /** Each injected bug must be detected within this many requests. */
 const REQUESTS_PER_BUG = 1_000;
 
-const OWN_OBJECTS = ["examples", "services/apiserver/src/integration/kinds.yaml", "tests/upstream/api-fuzzer/objects.yaml"];
+const OWN_OBJECTS = [
+  "examples",
+  "services/apiserver/src/integration/kinds.yaml",
+  "tests/upstream/api-fuzzer/objects.yaml",
+];
 
 export default async function fuzz(args: string[]): Promise<number> {
   const { values, positionals } = parseArgs({ args, allowPositionals: true, options: OPTIONS });
   const badFlag = values.sweep && args.find((arg) => NOT_WITH_SWEEP.test(arg));
-  if (badFlag) throw new Error(`--sweep always sends the same requests to both servers, so it can't be used with ${badFlag}`);
+  if (badFlag)
+    throw new Error(
+      `--sweep always sends the same requests to both servers, so it can't be used with ${badFlag}`,
+    );
   const program = upstreamServer();
   if (values.help || (!program && !values.replay)) {
     console.error(values.help ? USAGE : `upstream's kube-apiserver is missing\n\n${USAGE}`);
     return values.help ? 0 : 2;
   }
-  const objects = listObjects(values.record ? [] : positionals.length > 0 ? positionals : OWN_OBJECTS);
+  const objects = listObjects(
+    values.record ? [] : positionals.length > 0 ? positionals : OWN_OBJECTS,
+  );
   const servers = new Servers();
   const interrupted = () => {
     servers.stop();
@@ -74,12 +86,16 @@ export default async function fuzz(args: string[]): Promise<number> {
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, interrupted);
   const end = performance.now() + Number(values.minutes) * 60_000;
   const shouldContinue = (sent: number) =>
-    sent < Number(values.requests ?? (values.replay ? Infinity : REQUESTS)) && performance.now() < end;
+    sent < Number(values.requests ?? (values.replay ? Infinity : REQUESTS)) &&
+    performance.now() < end;
   const allowances = values.strict ? ALLOWED.filter(({ name }) => name === DESCRIPTIONS) : ALLOWED;
   try {
     if (values.replay) {
       const flotilla = await servers.startFlotilla(objects);
-      const fuzzRun = new FuzzRun(new Comparator(undefined, flotilla, allowances), await discover(flotilla));
+      const fuzzRun = new FuzzRun(
+        new Comparator(undefined, flotilla, allowances),
+        await discover(flotilla),
+      );
       await fuzzRun.replay(values.replay, shouldContinue);
       fuzzRun.print();
       await fuzzRun.writeCases(values.output, false);
@@ -96,11 +112,16 @@ export default async function fuzz(args: string[]): Promise<number> {
     const flotilla = await servers.startFlotilla(objects);
     const comparator = new Comparator(upstream, flotilla, allowances);
     if (values.record) return await record(comparator, resources, positionals);
-    if (values["inject-bugs"]) return await detectInjectedBugs(upstream, flotilla, resources, generator);
+    if (values["inject-bugs"])
+      return await detectInjectedBugs(upstream, flotilla, resources, generator);
     const fuzzRun = new FuzzRun(comparator, resources);
-    await (values.sweep ? fuzzRun.tryAll(generator().sweep()) : fuzzRun.run(generator(), shouldContinue));
+    await (values.sweep
+      ? fuzzRun.tryAll(generator().sweep())
+      : fuzzRun.run(generator(), shouldContinue));
     const requests = values.sweep ? "every field" : `seed ${values.seed}`;
-    console.log(`upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${generator().description}`);
+    console.log(
+      `upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${generator().description}`,
+    );
     fuzzRun.print();
     await fuzzRun.writeCases(values.output, !values["no-shrink"]);
     return 0;
@@ -127,7 +148,9 @@ async function detectInjectedBugs(
     const found = await foundBy(new Comparator(upstream, withBug(flotilla, change)));
     const [first] = [...found].filter((group) => !known.has(group));
     if (first === undefined) missed++;
-    console.log(`${first === undefined ? "MISSED" : "found "}  ${name}${first === undefined ? "" : `: ${first}`}`);
+    console.log(
+      `${first === undefined ? "MISSED" : "found "}  ${name}${first === undefined ? "" : `: ${first}`}`,
+    );
   }
   return missed === 0 ? 0 : 1;
 }

@@ -1,4 +1,5 @@
-// Reads published Kubernetes objects from directories of YAML and JSON files. They are the fuzzer's seed corpus.
+// Reads published Kubernetes objects from directories of YAML and JSON files. They are the fuzzer's
+// seed corpus.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
@@ -12,7 +13,9 @@ function* files(path: string): Generator<string> {
     yield path;
     return;
   }
-  for (const entry of readdirSync(path, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))) {
+  for (const entry of readdirSync(path, { withFileTypes: true }).sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  )) {
     const inner = join(path, entry.name);
     if (entry.isDirectory()) yield* files(inner);
     else if (entry.isFile() && /\.(ya?ml|json)$/.test(entry.name)) yield inner;
@@ -24,7 +27,9 @@ function documents(file: string): unknown[] {
   try {
     const text = readFileSync(file, "utf8");
     if (file.endsWith(".json")) return [JSON.parse(text)];
-    return parseAllDocuments(text).map((document) => (document.errors.length > 0 ? undefined : document.toJS()));
+    return parseAllDocuments(text).map((document) =>
+      document.errors.length > 0 ? undefined : document.toJS(),
+    );
   } catch {
     // Many published files are templates and not valid YAML.
     return [];
@@ -37,7 +42,9 @@ const isObject = (value: unknown): value is CreatedObject =>
   typeof (value as CreatedObject).apiVersion === "string" &&
   typeof (value as CreatedObject).kind === "string";
 
-/** Returns the distinct objects in these files and directories. Lists are expanded into their items. */
+/**
+ * Returns the distinct objects in these files and directories. Lists are expanded into their items.
+ */
 export function publishedObjects(paths: readonly string[]): CreatedObject[] {
   const found = new Map<string, CreatedObject>();
   for (const file of paths.flatMap((path) => [...files(path)])) {

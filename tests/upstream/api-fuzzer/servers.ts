@@ -1,7 +1,11 @@
-// Starts the API servers that are compared, and creates the namespaces and kinds that the requests need.
+// Starts the API servers that are compared, and creates the namespaces and kinds that the requests
+// need.
 import type { ClusterRole } from "@flotilla/api";
 import { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
-import { customObjects, define } from "../../../services/apiserver/src/integration/differential/definitions.ts";
+import {
+  customObjects,
+  define,
+} from "../../../services/apiserver/src/integration/differential/definitions.ts";
 import { Reference } from "../../../services/apiserver/src/integration/differential/reference.ts";
 import { prepare } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import { Harness } from "../../../services/apiserver/src/integration/harness.ts";
@@ -40,13 +44,16 @@ export class Servers {
 }
 
 /**
- * Gives upstream's user-facing roles the rules that its controller would collect for them, since no controller runs here. Ours have
- * them from the start. Each of these roles is part of the next.
+ * Gives upstream's user-facing roles the rules that its controller would collect for them, since no
+ * controller runs here. Ours have them from the start. Each of these roles is part of the next.
  */
 async function aggregateRoles(upstream: Client): Promise<void> {
   const path = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
   for (const name of ["view", "edit", "admin"]) {
-    const { body } = await upstream.send({ method: "GET", path: `${path}?labelSelector=rbac.authorization.k8s.io/aggregate-to-${name}` });
+    const { body } = await upstream.send({
+      method: "GET",
+      path: `${path}?labelSelector=rbac.authorization.k8s.io/aggregate-to-${name}`,
+    });
     const rules = (body as { items: ClusterRole[] }).items.flatMap((role) => role.rules ?? []);
     const response = await upstream.send({
       method: "PATCH",
@@ -54,7 +61,8 @@ async function aggregateRoles(upstream: Client): Promise<void> {
       body: { rules },
       type: "application/merge-patch+json",
     });
-    if (response.status !== 200) throw new Error(`upstream's role ${name} got no rules: ${JSON.stringify(response.body)}`);
+    if (response.status !== 200)
+      throw new Error(`upstream's role ${name} got no rules: ${JSON.stringify(response.body)}`);
   }
 }
 

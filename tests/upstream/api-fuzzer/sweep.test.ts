@@ -3,10 +3,17 @@ import { test } from "node:test";
 import { at } from "./damage.ts";
 import { everyField } from "./sweep.ts";
 
-const SLICE = { apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", metadata: { name: "x" }, addressType: "IPv4" };
+const SLICE = {
+  apiVersion: "discovery.k8s.io/v1",
+  kind: "EndpointSlice",
+  metadata: { name: "x" },
+  addressType: "IPv4",
+};
 
 test("a field of a struct that no object has gets its values, too, and the rest of the object stays as it is", () => {
-  const { object, variants } = [...everyField([SLICE])].find(({ field }) => field === "ports.0.protocol")!;
+  const { object, variants } = [...everyField([SLICE])].find(
+    ({ field }) => field === "ports.0.protocol",
+  )!;
   assert.deepEqual(object, { ...SLICE, ports: [{}] });
   const protocols = variants.map((variant) => at(variant, ["ports", 0, "protocol"]));
   assert.deepEqual(protocols.sort(), ["", "SCTP", "TCP", "UDP", "a"]);

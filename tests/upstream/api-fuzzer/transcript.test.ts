@@ -13,7 +13,9 @@ const FILE = join(tmpdir(), `flotilla-transcript-${process.pid}.jsonl`);
 after(() => rmSync(FILE, { force: true }));
 
 const RESOURCES = new Map([["v1/ConfigMap", { path: "/api/v1/namespaces/apidiff/configmaps" }]]);
-const OBJECTS = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a: "b" } }];
+const OBJECTS = [
+  { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a: "b" } },
+];
 
 /** Echoes requests but rejects patches, with two causes in varying order. */
 function server(message = "wrong") {
@@ -22,9 +24,17 @@ function server(message = "wrong") {
     send: async ({ method, path }: Step) => {
       const turn = turns.get(path) ?? 0;
       turns.set(path, turn + 1);
-      const causes = (turn % 2 === 0 ? ["a", "b"] : ["b", "a"]).map((field) => ({ field, message }));
+      const causes = (turn % 2 === 0 ? ["a", "b"] : ["b", "a"]).map((field) => ({
+        field,
+        message,
+      }));
       const body = method === "PATCH" ? { details: { causes } } : { method, path };
-      return { status: method === "PATCH" ? 422 : 200, type: "application/json", warning: "", body };
+      return {
+        status: method === "PATCH" ? 422 : 200,
+        type: "application/json",
+        warning: "",
+        body,
+      };
     },
   };
 }
@@ -39,7 +49,8 @@ test("recorded responses are compared later, and any recorded variant matches", 
   const generator = new CaseGenerator(RESOURCES, OBJECTS, 1);
   await transcribe(server(), RESOURCES, generator, (sent) => sent < 200, FILE);
   let varied = 0;
-  for await (const { answers } of transcript(FILE)) varied += answers.filter((all) => all.length === 2).length;
+  for await (const { answers } of transcript(FILE))
+    varied += answers.filter((all) => all.length === 2).length;
   assert.ok(varied > 20);
   assert.deepEqual([...(await found("wrong"))], []);
   const groups = [...(await found("other")).keys()];

@@ -25,22 +25,43 @@ const report = (State: string, Message?: string) => ({
 
 test("the outcome of a spec has the suite's reason as one line", () => {
   assert.deepEqual(getOutcome(report("passed"), ""), { state: "passed", seconds: 2 });
-  assert.deepEqual(getOutcome(report("timedout", "too\n  late"), ""), { state: "failed", seconds: 2, reason: "too late" });
-  assert.deepEqual(getOutcome(report("skipped", "needs GCE"), ""), { state: "skipped", seconds: 2, reason: "needs GCE" });
-  const refused = 'Unexpected error: creating\n    ErrStatus: \n        code: 422\n        Message: "\\"a\\" is invalid",\n';
-  assert.equal(getOutcome(report("failed", refused), "").reason, 'Unexpected error: creating: "a" is invalid');
+  assert.deepEqual(getOutcome(report("timedout", "too\n  late"), ""), {
+    state: "failed",
+    seconds: 2,
+    reason: "too late",
+  });
+  assert.deepEqual(getOutcome(report("skipped", "needs GCE"), ""), {
+    state: "skipped",
+    seconds: 2,
+    reason: "needs GCE",
+  });
+  const refused =
+    'Unexpected error: creating\n    ErrStatus: \n        code: 422\n        Message: "\\"a\\" is invalid",\n';
+  assert.equal(
+    getOutcome(report("failed", refused), "").reason,
+    'Unexpected error: creating: "a" is invalid',
+  );
 });
 
 test("specs that the suite did not run count as failed, with what stopped it", () => {
   const reason = "it did not run: no node is ready";
-  assert.deepEqual(getOutcome(report("skipped"), "no node is ready"), { state: "failed", seconds: 2, reason });
-  assert.deepEqual(getOutcome(undefined, "no node is ready"), { state: "failed", seconds: 0, reason });
+  assert.deepEqual(getOutcome(report("skipped"), "no node is ready"), {
+    state: "failed",
+    seconds: 2,
+    reason,
+  });
+  assert.deepEqual(getOutcome(undefined, "no node is ready"), {
+    state: "failed",
+    seconds: 0,
+    reason,
+  });
 });
 
 test("results are kept from run to run, but not for another version of the suite", () => {
   const dir = mkdtempSync(join(tmpdir(), "conformance-test-"));
   try {
-    const open = (version: string) => new ResultFile(join(dir, "results/docker.json"), version, "docker");
+    const open = (version: string) =>
+      new ResultFile(join(dir, "results/docker.json"), version, "docker");
     const first = open("v1");
     first.add("a", { state: "failed", seconds: 1, reason: "no" }, "2026-01-01");
     first.add("b", { state: "passed", seconds: 1 }, "2026-01-01");
@@ -50,7 +71,11 @@ test("results are kept from run to run, but not for another version of the suite
     assert.deepEqual(open("v1").results, second.results);
     first.add("c", { state: "passed", seconds: 1 }, "2026-01-02");
     assert.deepEqual(Object.keys(open("v1").results.specs), ["a", "b", "c"]);
-    assert.equal(open("v1").results.specs["a"]?.state, "passed", "two runs at the same time keep each other's results");
+    assert.equal(
+      open("v1").results.specs["a"]?.state,
+      "passed",
+      "two runs at the same time keep each other's results",
+    );
     assert.deepEqual(open("v2").results.specs, {});
   } finally {
     rmSync(dir, { recursive: true });
@@ -68,8 +93,16 @@ test("a new host resumes from published results", () => {
       new ResultFile(join(dir, `${runtime}.json`), version, runtime, readPublished(published));
     assert.deepEqual(Object.keys(open("v1.36.2", "process").results.specs), [POD.name]);
     assert.deepEqual(open("v1.37.0", "docker").results.specs, {});
-    assert.equal(open("v1.36.2", "docker").add(JOB.name, { state: "passed", seconds: 1 }, "2026-01-03").attempts, 3);
-    assert.equal(open("v1.36.2", "docker").results.specs[JOB.name]?.state, "passed", "newer results of this host count");
+    assert.equal(
+      open("v1.36.2", "docker").add(JOB.name, { state: "passed", seconds: 1 }, "2026-01-03")
+        .attempts,
+      3,
+    );
+    assert.equal(
+      open("v1.36.2", "docker").results.specs[JOB.name]?.state,
+      "passed",
+      "newer results of this host count",
+    );
   } finally {
     rmSync(dir, { recursive: true });
   }
@@ -85,7 +118,11 @@ const docker: Results = {
     [FEATURE.name]: { ...passed, date: "2026-01-01" },
   },
 };
-const other: Results = { version: "v1.36.2", runtime: "process", specs: { [POD.name]: { ...passed, date: "2026-01-02" } } };
+const other: Results = {
+  version: "v1.36.2",
+  runtime: "process",
+  specs: { [POD.name]: { ...passed, date: "2026-01-02" } },
+};
 
 test("a run ends with a table by area and the reasons", () => {
   const text = summary([POD, JOB], docker, "logs");
@@ -95,27 +132,46 @@ test("a run ends with a table by area and the reasons", () => {
 });
 
 test("a host-dependent failure is explained", () => {
-  const name = "[sig-node] PrivilegedPod [NodeConformance] should enable privileged commands [LinuxOnly]";
+  const name =
+    "[sig-node] PrivilegedPod [NodeConformance] should enable privileged commands [LinuxOnly]";
   const failed = { ...docker, specs: { [name]: { ...docker.specs[JOB.name]! } } };
   assert.match(summary([spec(name)], failed, "logs"), /It creates a dummy network interface/);
-  assert.match(intoPage("", [spec(name)], [failed]), /\(docker: failed\)\. It creates a dummy network interface/);
+  assert.match(
+    intoPage("", [spec(name)], [failed]),
+    /\(docker: failed\)\. It creates a dummy network interface/,
+  );
 });
 
 test("what no cluster without a cloud can run is left out, with the reason, but nothing of Conformance", () => {
   const windows = spec("[sig-windows] Services work", false);
   const alpha = spec("[sig-node] Pods [FeatureGate:New] [Alpha] [Feature:OffByDefault] run", false);
-  const local = (pattern: string) => spec(`[sig-storage] Volumes [Driver: local] [Testpattern: ${pattern}] can be read`, false);
+  const local = (pattern: string) =>
+    spec(`[sig-storage] Volumes [Driver: local] [Testpattern: ${pattern}] can be read`, false);
   assert.match(skipReason(windows) ?? "", /Windows/);
   assert.equal(skipReason({ ...windows, conformance: true }), undefined);
   assert.equal(skipReason(local("Pre-provisioned PV (ext4)")), undefined);
-  const counts = countSkipped([windows, alpha, local("Dynamic PV (ext4)"), alpha, FEATURE]).map(([, count]) => count);
+  const counts = countSkipped([windows, alpha, local("Dynamic PV (ext4)"), alpha, FEATURE]).map(
+    ([, count]) => count,
+  );
   assert.deepEqual(counts, [2, 1, 1]);
 });
 
 test("specs that the suite skips are only counted, with its reason", () => {
-  const skipped = { state: "skipped", reason: "Only for gce", seconds: 0, attempts: 1, date: "2026-01-01" } as const;
-  const some = { ...docker, specs: { [POD.name]: docker.specs[POD.name]!, [FEATURE.name]: skipped } };
-  assert.match(summary([POD, FEATURE], some, "logs"), /skipped by the suite: 1 spec\. Only for gce/);
+  const skipped = {
+    state: "skipped",
+    reason: "Only for gce",
+    seconds: 0,
+    attempts: 1,
+    date: "2026-01-01",
+  } as const;
+  const some = {
+    ...docker,
+    specs: { [POD.name]: docker.specs[POD.name]!, [FEATURE.name]: skipped },
+  };
+  assert.match(
+    summary([POD, FEATURE], some, "logs"),
+    /skipped by the suite: 1 spec\. Only for gce/,
+  );
   const page = intoPage("", [POD, FEATURE], [some]);
   assert.match(page, /^- 1 spec: Only for gce$/m);
   assert.doesNotMatch(page, /Job is new/);

@@ -17,7 +17,11 @@ test("a registry serves the images in a directory, and images share layers", asy
   await writeLayout(
     [
       { name: "e2e-test-images/one:1", layers: [layer], config: { Cmd: ["one"] } },
-      { name: "two:2", layers: [layer, { fill: (root) => writeFileSync(join(root, "two"), "2") }], config: {} },
+      {
+        name: "two:2",
+        layers: [layer, { fill: (root) => writeFileSync(join(root, "two"), "2") }],
+        config: {},
+      },
     ],
     dir,
   );
@@ -31,9 +35,15 @@ test("a registry serves the images in a directory, and images share layers", asy
     assert.deepEqual(two.layers[0], one.layers[0]);
     const blob = await get(`two/blobs/${one.layers[0].digest}`);
     assert.equal(Number(blob.headers.get("content-length")), one.layers[0].size);
-    assert.match(Buffer.from(await blob.arrayBuffer()).toString("latin1"), /\.\/etc\/name[\s\S]*shared\n/);
+    assert.match(
+      Buffer.from(await blob.arrayBuffer()).toString("latin1"),
+      /\.\/etc\/name[\s\S]*shared\n/,
+    );
     const config = await json(`e2e-test-images/one/blobs/${one.config.digest}`);
-    assert.deepEqual([config.config, config.rootfs.diff_ids], [{ Cmd: ["one"] }, [one.layers[0].digest]]);
+    assert.deepEqual(
+      [config.config, config.rootfs.diff_ids],
+      [{ Cmd: ["one"] }, [one.layers[0].digest]],
+    );
     assert.equal((await get("none/manifests/1")).status, 404);
   } finally {
     registry.close();

@@ -1,4 +1,5 @@
-// Writes container images in the OCI image layout and serves such a directory as a registry, without a container engine.
+// Writes container images in the OCI image layout and serves such a directory as a registry,
+// without a container engine.
 import { createHash } from "node:crypto";
 import {
   createReadStream,
@@ -28,7 +29,13 @@ export interface Image {
   /** From the lowest to the highest. Images can share layers. */
   layers: readonly Layer[];
   /** The configuration of containers, with the names that Docker uses. */
-  config: { Entrypoint?: string[]; Cmd?: string[]; Env?: string[]; User?: string; ExposedPorts?: Record<string, object> };
+  config: {
+    Entrypoint?: string[];
+    Cmd?: string[];
+    Env?: string[];
+    User?: string;
+    ExposedPorts?: Record<string, object>;
+  };
 }
 
 interface Descriptor {
@@ -57,7 +64,8 @@ export async function writeLayout(images: readonly Image[], dir: string): Promis
     const written = new Map<Layer, Descriptor>();
     const manifests: Descriptor[] = [];
     for (const { name, layers, config } of images) {
-      for (const layer of layers) if (!written.has(layer)) written.set(layer, await writeLayer(layer, work));
+      for (const layer of layers)
+        if (!written.has(layer)) written.set(layer, await writeLayer(layer, work));
       const descriptors = layers.map((layer) => written.get(layer)!);
       const settings = addText(`${OCI}.config.v1+json`, {
         architecture: process.arch === "x64" ? "amd64" : process.arch,
@@ -67,7 +75,12 @@ export async function writeLayout(images: readonly Image[], dir: string): Promis
         history: layers.map(() => ({ created_by: "conformance" })),
       });
       const mediaType = `${OCI}.manifest.v1+json`;
-      const manifest = addText(mediaType, { schemaVersion: 2, mediaType, config: settings, layers: descriptors });
+      const manifest = addText(mediaType, {
+        schemaVersion: 2,
+        mediaType,
+        config: settings,
+        layers: descriptors,
+      });
       manifests.push({ ...manifest, annotations: { [NAME]: name } });
     }
     writeFileSync(join(work, "oci-layout"), JSON.stringify({ imageLayoutVersion: "1.0.0" }));
@@ -84,7 +97,11 @@ async function writeLayer(layer: Layer, work: string): Promise<Descriptor> {
   mkdirSync(root);
   await layer.fill(root);
   const file = join(work, "layer");
-  await ok("tar", ["--owner=0", "--group=0", "--numeric-owner", "-C", root, "-cf", file, "."], LONG);
+  await ok(
+    "tar",
+    ["--owner=0", "--group=0", "--numeric-owner", "-C", root, "-cf", file, "."],
+    LONG,
+  );
   const hash = createHash("sha256");
   await pipeline(createReadStream(file), hash);
   const hex = hash.digest("hex");
@@ -96,14 +113,20 @@ async function writeLayer(layer: Layer, work: string): Promise<Descriptor> {
 
 /**
  * Serves the images on the host's own address, from which every runtime pulls without TLS.
- * @param port the preferred port. A stable port keeps Docker from accumulating tags for the same images.
+ * @param port the preferred port. A stable port keeps Docker from accumulating tags for the same
+ *   images.
  */
 export async function serveLayout(dir: string, port: number): Promise<TestRegistry> {
   const registry = await startRegistry(port).catch(() => startRegistry());
   const blobs = join(dir, "blobs/sha256");
   for (const hex of readdirSync(blobs)) registry.pushFile(`sha256:${hex}`, join(blobs, hex));
-  const { manifests } = JSON.parse(readFileSync(join(dir, "index.json"), "utf8")) as { manifests: Descriptor[] };
+  const { manifests } = JSON.parse(readFileSync(join(dir, "index.json"), "utf8")) as {
+    manifests: Descriptor[];
+  };
   for (const { digest, annotations } of manifests)
-    registry.pushText(annotations![NAME]!, readFileSync(join(blobs, digest.replace("sha256:", "")), "utf8"));
+    registry.pushText(
+      annotations![NAME]!,
+      readFileSync(join(blobs, digest.replace("sha256:", "")), "utf8"),
+    );
   return registry;
 }

@@ -1,4 +1,5 @@
-// Runs upstream's end-to-end suite on a Flotilla cluster. docs/results/conformance.md explains the usage.
+// Runs upstream's end-to-end suite on a Flotilla cluster. docs/results/conformance.md explains the
+// usage.
 import { readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
@@ -36,8 +37,14 @@ const PUBLISHED = join(import.meta.dirname, "results.jsonl");
 const RUNTIMES = ["docker", "process", "containerd"];
 /** Where the images are served, if the port is free. */
 const REGISTRY_PORT = 5136;
-/** Specs that are no part of Conformance expect these settings, which upstream's clusters for tests have, too. */
-const FLAGS_FOR_ALL = ["--kubelet-flag=enable-system-log-query=true", "--controller-manager-flag=terminated-pod-gc-threshold=100"];
+/**
+ * Specs that are no part of Conformance expect these settings, which upstream's clusters for tests
+ * have, too.
+ */
+const FLAGS_FOR_ALL = [
+  "--kubelet-flag=enable-system-log-query=true",
+  "--controller-manager-flag=terminated-pod-gc-threshold=100",
+];
 
 type ResultFileOf = (runtime: string, published: readonly Results[]) => ResultFile;
 
@@ -66,14 +73,18 @@ export default async function conformance(argv: string[]): Promise<number> {
     return 0;
   }
   const { runtime = "docker", workers = "2" } = values;
-  if (!RUNTIMES.includes(runtime)) throw new Error(`--runtime ${runtime}: choose ${RUNTIMES.join(", ")}`);
+  if (!RUNTIMES.includes(runtime))
+    throw new Error(`--runtime ${runtime}: choose ${RUNTIMES.join(", ")}`);
   const forNew = (["runtime", "workers"] as const).find((option) => values[option] !== undefined);
   if (forNew && values.kubeconfig !== undefined)
-    throw new Error(`--${forNew} is for a new cluster, and --kubeconfig names one that already runs: give only one of them`);
+    throw new Error(
+      `--${forNew} is for a new cluster, and --kubeconfig names one that already runs: give only one of them`,
+    );
   const programs = await findBinaries(resolve(values.programs));
   const dir = resolve(values.results);
   const all = await listSpecs(programs, CACHE);
-  const resultFile: ResultFileOf = (name, published) => new ResultFile(join(dir, `${name}.json`), programs.version, name, published);
+  const resultFile: ResultFileOf = (name, published) =>
+    new ResultFile(join(dir, `${name}.json`), programs.version, name, published);
   if (values.page !== undefined) {
     writePage(values.page, all, programs.version, resultFile);
     return 0;
@@ -81,13 +92,17 @@ export default async function conformance(argv: string[]): Promise<number> {
 
   const focus = new RegExp(positionals.join(" "));
   const skip = values.skip === undefined ? undefined : new RegExp(values.skip);
-  const named = all.filter(({ name, conformance }) => (conformance || values.all) && focus.test(name) && !skip?.test(name));
+  const named = all.filter(
+    ({ name, conformance }) => (conformance || values.all) && focus.test(name) && !skip?.test(name),
+  );
   const chosen = named.filter((spec) => skipReason(spec) === undefined);
-  for (const [reason, count] of countSkipped(named)) console.error(`left out: ${formatCount(count)}. ${reason}`);
+  for (const [reason, count] of countSkipped(named))
+    console.error(`left out: ${formatCount(count)}. ${reason}`);
   if (chosen.length === 0) throw new Error(`no spec matches ${focus}`);
   const name = values.kubeconfig === undefined ? runtime : "other";
   const file = resultFile(name, values.resume ? readPublished(PUBLISHED) : []);
-  const isDone = ({ name }: Spec) => ["passed", "skipped"].includes(file.results.specs[name]?.state ?? "");
+  const isDone = ({ name }: Spec) =>
+    ["passed", "skipped"].includes(file.results.specs[name]?.state ?? "");
   const specs = chosen.filter((spec) => !(values.resume && isDone(spec)));
   if (values.list) {
     console.log(specs.map((spec) => spec.name).join("\n"));
@@ -97,27 +112,40 @@ export default async function conformance(argv: string[]): Promise<number> {
   const minutes = values.minutes === undefined ? Number.POSITIVE_INFINITY : Number(values.minutes);
   const untilMs = performance.now() + minutes * 60_000;
   const interruption = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => interruption.abort());
+  for (const signal of ["SIGINT", "SIGTERM"] as const)
+    process.on(signal, () => interruption.abort());
   const run = (suite: Omit<Suite, "programs" | "logs">) =>
     runAll({ programs, logs: join(dir, name), ...suite }, specs, file, {
       processes: Number(values.processes),
       untilMs,
       interrupted: interruption.signal,
     });
-  if (values.kubeconfig !== undefined) await run({ kubeconfig: resolve(values.kubeconfig), environment: {} });
-  else if (specs.length > 0) await onNewCluster({ runtime, workers, isForAll: values.all }, programs, resolve(values.programs), run);
+  if (values.kubeconfig !== undefined)
+    await run({ kubeconfig: resolve(values.kubeconfig), environment: {} });
+  else if (specs.length > 0)
+    await onNewCluster(
+      { runtime, workers, isForAll: values.all },
+      programs,
+      resolve(values.programs),
+      run,
+    );
   console.log(summary(chosen, file.results, join(dir, name)));
   return chosen.some((spec) => file.results.specs[spec.name]?.state === "failed") ? 1 : 0;
 }
 
-/** Starts a cluster and, if the suite's images can be made here, a registry from which it pulls them. */
+/**
+ * Starts a cluster and, if the suite's images can be made here, a registry from which it pulls
+ * them.
+ */
 async function onNewCluster(
   { runtime, workers, isForAll }: { runtime: string; workers: string; isForAll: boolean },
   programs: Programs,
   dir: string,
   run: (suite: Pick<Suite, "kubeconfig" | "environment">) => Promise<void>,
 ): Promise<void> {
-  const images = programs.hasImages ? await makeImages(dir, CACHE, await listImages(programs), console.error) : undefined;
+  const images = programs.hasImages
+    ? await makeImages(dir, CACHE, await listImages(programs), console.error)
+    : undefined;
   const registry = images === undefined ? undefined : await serveLayout(images, REGISTRY_PORT);
   const cluster = new TestCluster("conformance-run");
   let stopSnapshots = () => {};
@@ -131,7 +159,10 @@ async function onNewCluster(
     // Many specs that are no part of Conformance are about Services with IPv4 and IPv6 addresses.
     const stdin = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ${isForAll ? "dual" : "ipv4"}}\n`;
     const size = ["--control-planes", "1", "--workers", workers];
-    await cluster.flotilla(["up", ...size, "--runtime", runtime, ...(isForAll ? FLAGS_FOR_ALL : []), "--config", "-"], { stdin });
+    await cluster.flotilla(
+      ["up", ...size, "--runtime", runtime, ...(isForAll ? FLAGS_FOR_ALL : []), "--config", "-"],
+      { stdin },
+    );
     stopSnapshots = await addSnapshots(dir, cluster);
     await run({ kubeconfig: cluster.kubeconfig, environment });
   } finally {
@@ -141,8 +172,16 @@ async function onNewCluster(
   }
 }
 
-/** Merges this host's results with the published ones, and writes them to the page and the published file. */
-function writePage(page: string, specs: readonly Spec[], version: string, resultFile: ResultFileOf): void {
+/**
+ * Merges this host's results with the published ones, and writes them to the page and the published
+ * file.
+ */
+function writePage(
+  page: string,
+  specs: readonly Spec[],
+  version: string,
+  resultFile: ResultFileOf,
+): void {
   const published = readPublished(PUBLISHED);
   const known = [...RUNTIMES, "other"].map((name) => resultFile(name, published).results);
   const results = known.filter((each) => Object.keys(each.specs).length > 0);

@@ -26,7 +26,8 @@ If you have it in another directory, set --programs or CONFORMANCE_PROGRAMS.`,
     );
   }
   const bundled = join(dir, "kubectl");
-  const [, version = "of an unknown version"] = /"?\b(v1\.\d+\.\d+[^\s"]*)/.exec(await ok(e2e, ["-version"])) ?? [];
+  const [, version = "of an unknown version"] =
+    /"?\b(v1\.\d+\.\d+[^\s"]*)/.exec(await ok(e2e, ["-version"])) ?? [];
   return {
     e2e,
     kubectl: existsSync(bundled) ? bundled : kubectl(),

@@ -1,4 +1,5 @@
-// Persists the results of all runs, so that the suite can be run incrementally and on different hosts.
+// Persists the results of all runs, so that the suite can be run incrementally and on different
+// hosts.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Outcome } from "./suite.ts";
@@ -48,12 +49,16 @@ function readResults(path: string): Results | undefined {
   return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as Results) : undefined;
 }
 
-/** Returns the last result of each spec. Of two from the same day, the one of the later argument counts. */
+/**
+ * Returns the last result of each spec. Of two from the same day, the one of the later argument
+ * counts.
+ */
 function latest(all: readonly (Results | undefined)[], version: string): Record<string, Result> {
   const specs: Record<string, Result> = {};
   for (const results of all) {
     if (results?.version !== version) continue;
-    for (const [name, result] of Object.entries(results.specs)) if (result.date >= (specs[name]?.date ?? "")) specs[name] = result;
+    for (const [name, result] of Object.entries(results.specs))
+      if (result.date >= (specs[name]?.date ?? "")) specs[name] = result;
   }
   return specs;
 }
@@ -82,11 +87,16 @@ export function readPublished(path: string): Results[] {
   return [...found.values()];
 }
 
-/** Writes one line for each spec, so that changes of the file can be read. All results must be of this version of the suite. */
+/**
+ * Writes one line for each spec, so that changes of the file can be read. All results must be of
+ * this version of the suite.
+ */
 export function publish(path: string, version: string, all: readonly Results[]): void {
   const names = [...new Set(all.flatMap(({ specs }) => Object.keys(specs)))].sort();
   const lines = names.map((spec): PublishedSpec => {
-    const results = all.flatMap(({ runtime, specs }) => (specs[spec] ? [[runtime, specs[spec]]] : []));
+    const results = all.flatMap(({ runtime, specs }) =>
+      specs[spec] ? [[runtime, specs[spec]]] : [],
+    );
     return { spec, results: Object.fromEntries(results) };
   });
   writeFileSync(path, [{ version }, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(""));

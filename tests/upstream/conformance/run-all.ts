@@ -6,25 +6,33 @@ export interface Pace {
   processes: number;
   /** No spec starts after this time of performance.now(). */
   untilMs: number;
-  /** Aborted when the user interrupts the run. The suite's processes get the same signal and exit too. */
+  /**
+   * Aborted when the user interrupts the run. The suite's processes get the same signal and exit
+   * too.
+   */
   interrupted: AbortSignal;
 }
 
 /**
- * Specs per process. Larger batches delay results. Smaller ones spend more time on startup and on the report, which is 20 MB because it
- * lists all specs.
+ * Specs per process. Larger batches delay results. Smaller ones spend more time on startup and on
+ * the report, which is 20 MB because it lists all specs.
  */
 const BATCH = 12;
 
-/** Interleaves the names. Specs with similar names take similar time, and a batch of only slow ones would finish long after the others. */
+/**
+ * Interleaves the names. Specs with similar names take similar time, and a batch of only slow ones
+ * would finish long after the others.
+ */
 function interleaved(names: readonly string[]): string[] {
   const batches = Math.ceil(names.length / BATCH);
-  return Array.from({ length: batches }, (_, batch) => names.filter((_, at) => at % batches === batch)).flat();
+  return Array.from({ length: batches }, (_, batch) =>
+    names.filter((_, at) => at % batches === batch),
+  ).flat();
 }
 
 /**
- * Runs the parallel specs, then the serial ones. Specs that failed in parallel are retried serially, since host load may have been the
- * cause.
+ * Runs the parallel specs, then the serial ones. Specs that failed in parallel are retried
+ * serially, since host load may have been the cause.
  */
 export async function runAll(
   suite: Suite,

@@ -1,8 +1,8 @@
 import type { Spec } from "./suite.ts";
 
 /**
- * What `--all` excludes because it can't run without a cloud provider on any host. Spec names contain the suite's labels. The first
- * matching reason applies.
+ * What `--all` excludes because it can't run without a cloud provider on any host. Spec names
+ * contain the suite's labels. The first matching reason applies.
  */
 const SKIPPED: readonly [names: RegExp, reason: string][] = [
   [/\[sig-windows\]|\[Feature:Windows|\(ntfs\)/, "They need nodes with Windows."],
@@ -19,10 +19,19 @@ const SKIPPED: readonly [names: RegExp, reason: string][] = [
     "They upgrade a cluster that upstream's scripts have set up.",
   ],
   [/\[Feature:GPUDevicePlugin\]/, "They need a GPU."],
-  [/\[Feature:KubeletCredentialProviders\]/, "They pull a private image with the account of a virtual machine in Google's cloud."],
+  [
+    /\[Feature:KubeletCredentialProviders\]/,
+    "They pull a private image with the account of a virtual machine in Google's cloud.",
+  ],
   [/\[Feature:SELinux/, "They need nodes with SELinux."],
-  [/\[Driver: (nfs3?|iscsi)\]|\bNFS/, "They need the kernel's server for NFS or iSCSI on the nodes."],
-  [/\[Feature:volumegroupsnapshot\]|-groupsnapshot\]/i, "Volume group snapshots are an optional addon that is off by default."],
+  [
+    /\[Driver: (nfs3?|iscsi)\]|\bNFS/,
+    "They need the kernel's server for NFS or iSCSI on the nodes.",
+  ],
+  [
+    /\[Feature:volumegroupsnapshot\]|-groupsnapshot\]/i,
+    "Volume group snapshots are an optional addon that is off by default.",
+  ],
   [
     /\[Driver: (emptydir|hostPath|hostPathSymlink)\] \[Testpattern: (?!Inline-volume)/,
     "The suite combines each driver with each kind of volume. These drivers only have volumes that a pod declares itself.",

@@ -8,8 +8,8 @@ const CONTROLLER_BINARY = "snapshot-controller";
 const CRD_DIR = "snapshot-kinds";
 
 /**
- * Installs volume snapshot support if its controller is next to the suite. It isn't part of Kubernetes, but upstream's test clusters have
- * it. Returns a function that stops the controller.
+ * Installs volume snapshot support if its controller is next to the suite. It isn't part of
+ * Kubernetes, but upstream's test clusters have it. Returns a function that stops the controller.
  */
 export async function addSnapshots(programs: string, cluster: TestCluster): Promise<() => void> {
   const binary = join(programs, CONTROLLER_BINARY);

@@ -1,5 +1,13 @@
 // Runs specs with the suite's own binary, and reads its JSON reports.
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { ok, run } from "../../support/run.ts";
@@ -39,19 +47,35 @@ interface SpecReport {
   /** In nanoseconds. */
   RunTime: number;
   CapturedGinkgoWriterOutput?: string;
-  Failure?: { Message: string; Location?: { FileName: string; LineNumber: number; FullStackTrace?: string } };
+  Failure?: {
+    Message: string;
+    Location?: { FileName: string; LineNumber: number; FullStackTrace?: string };
+  };
 }
 
 const SUITE_NAME = "Kubernetes e2e suite";
-/** The longest specs watch the kubelets' use of resources for 20 minutes, after they have started 100 pods on each node. */
+/**
+ * The longest specs watch the kubelets' use of resources for 20 minutes, after they have started
+ * 100 pods on each node.
+ */
 const MAX_SPEC_MINUTES = 30;
 
-/** Returns all specs, sorted by name. Listing them takes seconds, so the result is cached in the directory `cache`. */
+/**
+ * Returns all specs, sorted by name. Listing them takes seconds, so the result is cached in the
+ * directory `cache`.
+ */
 export async function listSpecs({ e2e }: Programs, cache: string): Promise<Spec[]> {
   const cacheFile = join(cache, `specs-${Math.round(statSync(e2e).mtimeMs)}.json`);
   if (existsSync(cacheFile)) return JSON.parse(readFileSync(cacheFile, "utf8"));
-  const flags = ["-kubeconfig=none", "-ginkgo.dry-run", "-ginkgo.silence-skips", "-ginkgo.succinct"];
-  const { specs } = await withReport((report) => ok(e2e, [...flags, report], { timeoutMs: 120_000 }));
+  const flags = [
+    "-kubeconfig=none",
+    "-ginkgo.dry-run",
+    "-ginkgo.silence-skips",
+    "-ginkgo.succinct",
+  ];
+  const { specs } = await withReport((report) =>
+    ok(e2e, [...flags, report], { timeoutMs: 120_000 }),
+  );
   const sorted = specs.map(specOf).sort((a, b) => (a.name < b.name ? -1 : 1));
   mkdirSync(cache, { recursive: true });
   writeFileSync(cacheFile, JSON.stringify(sorted));
@@ -60,17 +84,31 @@ export async function listSpecs({ e2e }: Programs, cache: string): Promise<Spec[
 
 function specOf(report: SpecReport): Spec {
   const labels = [...(report.ContainerHierarchyLabels ?? []), report.LeafNodeLabels ?? []].flat();
-  return { name: nameOf(report), conformance: labels.includes("Conformance"), serial: labels.includes("Serial") };
+  return {
+    name: nameOf(report),
+    conformance: labels.includes("Conformance"),
+    serial: labels.includes("Serial"),
+  };
 }
 
 const nameOf = ({ ContainerHierarchyTexts, LeafNodeText }: SpecReport): string =>
   [...(ContainerHierarchyTexts ?? []), LeafNodeText].join(" ");
 
-/** Returns a regular expression for the name. The suite compares it with a text in which several spaces are one. */
-const patternOf = (name: string): string => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\s+/g, "\\s+");
+/**
+ * Returns a regular expression for the name. The suite compares it with a text in which several
+ * spaces are one.
+ */
+const patternOf = (name: string): string =>
+  name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\s+/g, "\\s+");
 
-/** Runs specs sequentially in a single process, because each start of the binary takes two CPU seconds. */
-export async function runSpecs(suite: Suite, names: readonly string[]): Promise<Map<string, Outcome>> {
+/**
+ * Runs specs sequentially in a single process, because each start of the binary takes two CPU
+ * seconds.
+ */
+export async function runSpecs(
+  suite: Suite,
+  names: readonly string[],
+): Promise<Map<string, Outcome>> {
   const { programs, kubeconfig, environment, logs } = suite;
   const flags = {
     provider: "skeleton",
@@ -85,7 +123,9 @@ export async function runSpecs(suite: Suite, names: readonly string[]): Promise<
   };
   const args = Object.entries(flags).map(([flag, value]) => `-${flag}=${value}`);
   const timeoutMs = (names.length * MAX_SPEC_MINUTES + 2) * 60_000;
-  const { specs, before, result } = await withReport((report) => run(programs.e2e, [...args, report], { timeoutMs, env: environment }));
+  const { specs, before, result } = await withReport((report) =>
+    run(programs.e2e, [...args, report], { timeoutMs, env: environment }),
+  );
   const reports = new Map(specs.map((report) => [nameOf(report), report]));
   const problem = before ?? `${result.stdout}${result.stderr}`.trim().split("\n").at(-1) ?? "";
   mkdirSync(logs, { recursive: true });
@@ -99,47 +139,76 @@ export async function runSpecs(suite: Suite, names: readonly string[]): Promise<
   );
 }
 
-/** Returns the name of a spec's log. Many specs begin alike, so of a long name the end is kept, too. */
-export const logName = (name: string): string => `${withoutMiddle(name.replace(/[^\w]+/g, "-").replace(/^-|-$/g, ""), 240, "--")}.log`;
+/**
+ * Returns the name of a spec's log. Many specs begin alike, so of a long name the end is kept, too.
+ */
+export const logName = (name: string): string =>
+  `${withoutMiddle(name.replace(/[^\w]+/g, "-").replace(/^-|-$/g, ""), 240, "--")}.log`;
 
 const withoutMiddle = (text: string, maxLength: number, gap: string): string =>
-  text.length <= maxLength ? text : text.slice(0, maxLength / 3) + gap + text.slice((-2 * maxLength) / 3);
+  text.length <= maxLength
+    ? text
+    : text.slice(0, maxLength / 3) + gap + text.slice((-2 * maxLength) / 3);
 
 /** @param problem why the suite did not run the specs, if it ran none */
 export function getOutcome(report: SpecReport | undefined, problem: string): Outcome {
   const seconds = Math.round((report?.RunTime ?? 0) / 1e9);
   if (report?.State === "passed") return { state: "passed", seconds };
   const message = report?.Failure?.Message;
-  if (!report || !message) return { state: "failed", seconds, reason: `it did not run: ${problem}` };
-  return { state: report.State === "skipped" ? "skipped" : "failed", seconds, reason: reasonOf(message) };
+  if (!report || !message)
+    return { state: "failed", seconds, reason: `it did not run: ${problem}` };
+  return {
+    state: report.State === "skipped" ? "skipped" : "failed",
+    seconds,
+    reason: reasonOf(message),
+  };
 }
 
 /**
- * Returns a failure message as one line. For an API error, only the status message is shown. Results are published, so the home directory
- * is written as ~.
+ * Returns a failure message as one line. For an API error, only the status message is shown.
+ * Results are published, so the home directory is written as ~.
  */
 function reasonOf(message: string): string {
   const [, apiMessage] = /ErrStatus: [\s\S]*?Message: "((?:[^"\\]|\\.)*)"/.exec(message) ?? [];
-  const text = apiMessage ? `${message.trim().split("\n")[0]}: ${apiMessage.replace(/\\(.)/g, "$1")}` : message;
+  const text = apiMessage
+    ? `${message.trim().split("\n")[0]}: ${apiMessage.replace(/\\(.)/g, "$1")}`
+    : message;
   // The suite often prints a whole object, and then what is wrong with it.
-  return withoutMiddle(text.replaceAll(`${homedir()}/`, "~/").replace(/\s+/g, " ").trim(), 600, " … ");
+  return withoutMiddle(
+    text.replaceAll(`${homedir()}/`, "~/").replace(/\s+/g, " ").trim(),
+    600,
+    " … ",
+  );
 }
 
 function logOf({ State, CapturedGinkgoWriterOutput = "", Failure }: SpecReport): string {
   const where = Failure?.Location;
-  const failure = Failure ? `\n${Failure.Message}\n${where?.FileName}:${where?.LineNumber}\n${where?.FullStackTrace ?? ""}\n` : "";
+  const failure = Failure
+    ? `\n${Failure.Message}\n${where?.FileName}:${where?.LineNumber}\n${where?.FullStackTrace ?? ""}\n`
+    : "";
   return `${CapturedGinkgoWriterOutput}\n${State}\n${failure}`;
 }
 
-/** Calls the binary with a flag for its JSON report, and reads that. A process that was killed leaves none. */
-async function withReport<T>(call: (flag: string) => Promise<T>): Promise<{ specs: SpecReport[]; before: string | undefined; result: T }> {
+/**
+ * Calls the binary with a flag for its JSON report, and reads that. A process that was killed
+ * leaves none.
+ */
+async function withReport<T>(
+  call: (flag: string) => Promise<T>,
+): Promise<{ specs: SpecReport[]; before: string | undefined; result: T }> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-conformance-"));
   const file = join(dir, "report.json");
   try {
     const result = await call(`-ginkgo.json-report=${file}`);
     const all = readReport(file);
-    const before = all.find(({ LeafNodeType, Failure }) => LeafNodeType === "SynchronizedBeforeSuite" && Failure);
-    return { specs: all.filter(({ LeafNodeType }) => LeafNodeType === "It"), before: before?.Failure?.Message, result };
+    const before = all.find(
+      ({ LeafNodeType, Failure }) => LeafNodeType === "SynchronizedBeforeSuite" && Failure,
+    );
+    return {
+      specs: all.filter(({ LeafNodeType }) => LeafNodeType === "It"),
+      before: before?.Failure?.Message,
+      result,
+    };
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }

@@ -5,7 +5,10 @@ export type Json = any;
 
 const MERGE = "application/merge-patch+json";
 
-/** A JSON client for the API with administrator rights. Paths have no leading slash. A status other than 2xx is an error. */
+/**
+ * A JSON client for the API with administrator rights. Paths have no leading slash. A status other
+ * than 2xx is an error.
+ */
 export class Api {
   private readonly port: number;
   private readonly agent: Agent;
@@ -19,7 +22,8 @@ export class Api {
   post = (path: string, body: object): Promise<Json> => this.call("POST", path, body);
   put = (path: string, body: object): Promise<Json> => this.call("PUT", path, body);
   patch = (path: string, body: object): Promise<Json> => this.call("PATCH", path, body, MERGE);
-  remove = (path: string, options: object = {}): Promise<Json> => this.call("DELETE", path, options);
+  remove = (path: string, options: object = {}): Promise<Json> =>
+    this.call("DELETE", path, options);
   list = async (path: string): Promise<Json[]> => (await this.get(path)).items;
 
   /** Returns undefined if there is no such object. */
@@ -34,22 +38,40 @@ export class Api {
     this.agent.destroy();
   }
 
-  private call(method: string, path: string, body?: object, type = "application/json"): Promise<Json> {
+  private call(
+    method: string,
+    path: string,
+    body?: object,
+    type = "application/json",
+  ): Promise<Json> {
     return new Promise((resolve, reject) => {
       const text = body && JSON.stringify(body);
       // Node doesn't set the content-length of a DELETE request with a body.
-      const headers = { accept: "application/json", ...(text ? { "content-type": type, "content-length": Buffer.byteLength(text) } : {}) };
-      const sent = request({ host: "127.0.0.1", port: this.port, method, path: `/${path}`, agent: this.agent, headers }, (response) => {
-        const chunks: Buffer[] = [];
-        response.on("data", (chunk: Buffer) => chunks.push(chunk));
-        response.on("error", reject);
-        response.on("end", () => {
-          const reply = Buffer.concat(chunks).toString();
-          const status = response.statusCode!;
-          if (status < 300) resolve(JSON.parse(reply));
-          else reject(new ApiError(`${method} ${path}: ${status} ${reply}`, status));
-        });
-      });
+      const headers = {
+        accept: "application/json",
+        ...(text ? { "content-type": type, "content-length": Buffer.byteLength(text) } : {}),
+      };
+      const sent = request(
+        {
+          host: "127.0.0.1",
+          port: this.port,
+          method,
+          path: `/${path}`,
+          agent: this.agent,
+          headers,
+        },
+        (response) => {
+          const chunks: Buffer[] = [];
+          response.on("data", (chunk: Buffer) => chunks.push(chunk));
+          response.on("error", reject);
+          response.on("end", () => {
+            const reply = Buffer.concat(chunks).toString();
+            const status = response.statusCode!;
+            if (status < 300) resolve(JSON.parse(reply));
+            else reject(new ApiError(`${method} ${path}: ${status} ${reply}`, status));
+          });
+        },
+      );
       sent.on("error", reject);
       sent.end(text);
     });

@@ -5,7 +5,8 @@ interface Explanation {
   why: string;
   resources: readonly string[];
   /**
-   * Removes the difference from an object of either side. If it returns "only-there", the object is left out of the comparison.
+   * Removes the difference from an object of either side. If it returns "only-there", the object is
+   * left out of the comparison.
    */
   apply(object: Json): "only-there" | undefined;
 }
@@ -34,7 +35,10 @@ const EXPLAINED: readonly Explanation[] = [
         .split(".")
         .slice(0, 2)
         .map((part) => JSON.parse(text(part)));
-      data.token = { header: { ...header, kid: typeof header.kid }, claims: { ...claims, [ACCOUNT_UID]: typeof claims[ACCOUNT_UID] } };
+      data.token = {
+        header: { ...header, kid: typeof header.kid },
+        claims: { ...claims, [ACCOUNT_UID]: typeof claims[ACCOUNT_UID] },
+      };
       return undefined;
     },
   },
@@ -42,8 +46,10 @@ const EXPLAINED: readonly Explanation[] = [
     why: "If a pod is rejected before any node is evaluated, upstream's message ends with a plugin's internal error, 'not found'. Ours says that preemption doesn't help",
     resources: ["events", "pods"],
     apply(object) {
-      const reports = object.reason === "FailedScheduling" ? [object] : (object.status?.conditions ?? []);
-      for (const each of reports.filter(({ message }: Json) => message)) each.message = each.message.replace(NO_PREEMPTION, "");
+      const reports =
+        object.reason === "FailedScheduling" ? [object] : (object.status?.conditions ?? []);
+      for (const each of reports.filter(({ message }: Json) => message))
+        each.message = each.message.replace(NO_PREEMPTION, "");
       return undefined;
     },
   },
@@ -51,9 +57,14 @@ const EXPLAINED: readonly Explanation[] = [
     why: "While a pod's ResourceClaim doesn't exist, upstream's scheduler skips the pod silently. Ours reports what is missing",
     resources: ["events", "pods"],
     apply(object) {
-      const reportsMissingClaim = ({ message = "" }: Json) => /resourceclaim\.resource\.k8s\.io "[^"]*" not found/.test(message);
-      if (object.reason === "FailedScheduling") return reportsMissingClaim(object) ? "only-there" : undefined;
-      if (object.status?.conditions) object.status.conditions = object.status.conditions.filter((each: Json) => !reportsMissingClaim(each));
+      const reportsMissingClaim = ({ message = "" }: Json) =>
+        /resourceclaim\.resource\.k8s\.io "[^"]*" not found/.test(message);
+      if (object.reason === "FailedScheduling")
+        return reportsMissingClaim(object) ? "only-there" : undefined;
+      if (object.status?.conditions)
+        object.status.conditions = object.status.conditions.filter(
+          (each: Json) => !reportsMissingClaim(each),
+        );
       return undefined;
     },
   },
@@ -68,7 +79,10 @@ const EXPLAINED: readonly Explanation[] = [
   {
     why: "A node that is ready again loses its two taints one after the other. Whether a pod gets onto it in between is chance",
     resources: ["events"],
-    apply: ({ reason, message }) => (reason === "TaintManagerEviction" && message.startsWith("Cancelling") ? "only-there" : undefined),
+    apply: ({ reason, message }) =>
+      reason === "TaintManagerEviction" && message.startsWith("Cancelling")
+        ? "only-there"
+        : undefined,
   },
   {
     why: "How many writes it took to follow the pods is chance, and the last of them may have had no time to tell",
@@ -83,6 +97,8 @@ const EXPLAINED: readonly Explanation[] = [
 
 export function explain(resource: string, object: Json): "only-there" | undefined {
   let result: "only-there" | undefined;
-  for (const each of EXPLAINED) if (each.resources.includes(resource) && each.apply(object) === "only-there") result = "only-there";
+  for (const each of EXPLAINED)
+    if (each.resources.includes(resource) && each.apply(object) === "only-there")
+      result = "only-there";
   return result;
 }

@@ -14,9 +14,10 @@ function exitCode(image: string): number | undefined {
 }
 
 /**
- * A fake kubelet for all nodes, identical on both sides. A container's image determines its pod's behavior: `run` becomes ready, `unready`
- * runs but never becomes ready, `stuck` never starts, `succeed`, `fail` and `exit-N` (an exit code) exit immediately, and `linger` doesn't
- * terminate until its pod has the annotation `end`.
+ * A fake kubelet for all nodes, identical on both sides. A container's image determines its pod's
+ * behavior: `run` becomes ready, `unready` runs but never becomes ready, `stuck` never starts,
+ * `succeed`, `fail` and `exit-N` (an exit code) exit immediately, and `linger` doesn't terminate
+ * until its pod has the annotation `end`.
  */
 export class Kubelet {
   /** Names of nodes that no longer report. */
@@ -41,7 +42,8 @@ export class Kubelet {
     while (!this.stopped) {
       // If an object has changed meanwhile, the next round handles it.
       await this.round().catch((error: Error) => {
-        if (!(error instanceof ApiError) && !this.stopped) console.error(`fake kubelet: ${error.message}`);
+        if (!(error instanceof ApiError) && !this.stopped)
+          console.error(`fake kubelet: ${error.message}`);
       });
       await new Promise((resolve) => setTimeout(resolve, SYNC_INTERVAL_MS));
     }
@@ -69,7 +71,8 @@ export class Kubelet {
       // With a grace period of 0 the pod has already been ended, and only a finalizer keeps it.
       if (!(pod.metadata.deletionGracePeriodSeconds > 0)) return;
       // A kubelet reports the final container statuses before it deletes the pod.
-      if (["Running", "Pending"].includes(pod.status.phase)) await this.api.patch(`${path}/status`, { status: this.status(pod, KILLED) });
+      if (["Running", "Pending"].includes(pod.status.phase))
+        await this.api.patch(`${path}/status`, { status: this.status(pod, KILLED) });
       await this.api.remove(path, { gracePeriodSeconds: 0, preconditions: { uid } });
       return;
     }
@@ -82,14 +85,18 @@ export class Kubelet {
   private status(pod: Json, image: string): object {
     const time = now();
     const ready = image === "run" || image === "linger";
-    const reason = ready ? {} : { reason: image === "succeed" ? "PodCompleted" : "ContainersNotReady" };
+    const reason = ready
+      ? {}
+      : { reason: image === "succeed" ? "PodCompleted" : "ContainersNotReady" };
     const condition = (type: string, holds: boolean) => ({
       type,
       status: holds ? "True" : "False",
       lastTransitionTime: time,
       ...(holds ? {} : reason),
     });
-    const scheduled = pod.status.conditions?.find((each: Json) => each.type === "PodScheduled") ?? condition("PodScheduled", true);
+    const scheduled =
+      pod.status.conditions?.find((each: Json) => each.type === "PodScheduled") ??
+      condition("PodScheduled", true);
     const terminated = {
       exitCode: exitCode(image),
       startedAt: time,
@@ -102,7 +109,14 @@ export class Kubelet {
       unready: { running: { startedAt: time } },
       stuck: { waiting: { reason: "ImagePullBackOff" } },
     }[image] ?? { terminated };
-    const phase = { run: "Running", linger: "Running", unready: "Running", stuck: "Pending", succeed: "Succeeded" }[image] ?? "Failed";
+    const phase =
+      {
+        run: "Running",
+        linger: "Running",
+        unready: "Running",
+        stuck: "Pending",
+        succeed: "Succeeded",
+      }[image] ?? "Failed";
     this.addresses++;
     const podIP = `10.1.${this.addresses >> 8}.${this.addresses & 255}`;
     return {
@@ -112,7 +126,12 @@ export class Kubelet {
       startTime: time,
       podIP,
       podIPs: [{ ip: podIP }],
-      conditions: [condition("Initialized", true), condition("Ready", ready), condition("ContainersReady", ready), scheduled],
+      conditions: [
+        condition("Initialized", true),
+        condition("Ready", ready),
+        condition("ContainersReady", ready),
+        scheduled,
+      ],
       containerStatuses: pod.spec.containers.map((container: Json) => ({
         name: container.name,
         image: container.image,
@@ -126,7 +145,11 @@ export class Kubelet {
 
   private async renew(node: string): Promise<void> {
     const leases = "apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
-    const spec = { holderIdentity: node, leaseDurationSeconds: 40, renewTime: new Date().toISOString().replace("Z", "000Z") };
+    const spec = {
+      holderIdentity: node,
+      leaseDurationSeconds: 40,
+      renewTime: new Date().toISOString().replace("Z", "000Z"),
+    };
     const found = await this.api.find(`${leases}/${node}`);
     if (found) await this.api.patch(`${leases}/${node}`, { spec });
     else await this.api.post(leases, { metadata: { name: node }, spec });

@@ -1,5 +1,6 @@
-// Compares upstream's kube-controller-manager and kube-scheduler with ours, each on its own Flotilla API server and etcd. The same objects,
-// created in the same order, must lead to the same state and events.
+// Compares upstream's kube-controller-manager and kube-scheduler with ours, each on its own
+// Flotilla API server and etcd. The same objects, created in the same order, must lead to the same
+// state and events.
 import { NO_UPSTREAM, readVersion, UPSTREAM } from "../../support/controllers.ts";
 import { compareKubelets } from "./kubelets/main.ts";
 import { type Scenario, ScenarioContext } from "./scenario.ts";
@@ -16,8 +17,14 @@ const CONCURRENCY = 6;
 
 const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
 
-/** Waits until both sides agree for a while. Returns the differences that remain, except those already reported. */
-async function waitForAgreement(observers: readonly [Observer, Observer], reported: ReadonlySet<string>): Promise<string[]> {
+/**
+ * Waits until both sides agree for a while. Returns the differences that remain, except those
+ * already reported.
+ */
+async function waitForAgreement(
+  observers: readonly [Observer, Observer],
+  reported: ReadonlySet<string>,
+): Promise<string[]> {
   const end = performance.now() + TIMEOUT_MS;
   for (let sameSince: number | undefined; ; await pause()) {
     const [expected, actual] = await Promise.all([observers[0].lines(), observers[1].lines()]);
@@ -30,7 +37,10 @@ async function waitForAgreement(observers: readonly [Observer, Observer], report
   }
 }
 
-/** Runs a scenario and returns the differences after each step. A difference that remains is reported once. */
+/**
+ * Runs a scenario and returns the differences after each step. A difference that remains is
+ * reported once.
+ */
 async function runScenario(scenario: Scenario, sides: readonly [Side, Side]): Promise<string[]> {
   const namespace = scenario.name.toLowerCase().replace(/[^a-z0-9]+/g, "-");
   const contexts = sides.map((side) => new ScenarioContext(side, namespace));
@@ -41,7 +51,9 @@ async function runScenario(scenario: Scenario, sides: readonly [Side, Side]): Pr
     await Promise.all(
       contexts.map(async (ctx) => {
         await ctx.api.post("api/v1/namespaces", { metadata: { name: namespace } });
-        await ctx.until("the default service account", async () => Boolean(await ctx.api.find(ctx.path("serviceaccounts", "default"))));
+        await ctx.until("the default service account", async () =>
+          Boolean(await ctx.api.find(ctx.path("serviceaccounts", "default"))),
+        );
       }),
     );
     for (const [name, step] of Object.entries(scenario.steps)) {
@@ -53,18 +65,25 @@ async function runScenario(scenario: Scenario, sides: readonly [Side, Side]): Pr
   } catch (error) {
     report.push(`  ${(error as Error).message}`);
   }
-  await Promise.all(contexts.map((ctx) => clear(ctx))).catch((error: Error) => report.push(`  ${error.message}`));
+  await Promise.all(contexts.map((ctx) => clear(ctx))).catch((error: Error) =>
+    report.push(`  ${error.message}`),
+  );
   return report;
 }
 
 async function clear(ctx: ScenarioContext): Promise<void> {
   const { api, namespace } = ctx;
   for (const { metadata } of await ctx.list("pods")) {
-    await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } }).catch(() => undefined);
+    await ctx
+      .patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } })
+      .catch(() => undefined);
   }
-  if (await api.find(`api/v1/namespaces/${namespace}`)) await api.remove(`api/v1/namespaces/${namespace}`);
+  if (await api.find(`api/v1/namespaces/${namespace}`))
+    await api.remove(`api/v1/namespaces/${namespace}`);
   const isDeleted = async () => !(await api.find(`api/v1/namespaces/${namespace}`));
-  await ctx.until("the namespace is gone", isDeleted).catch((error: Error) => console.error(error.message));
+  await ctx
+    .until("the namespace is gone", isDeleted)
+    .catch((error: Error) => console.error(error.message));
 }
 
 const USAGE = `usage: npm run compare -- controllers [WORD …]  controllers and scheduler: all scenarios, or those with one of these words
@@ -82,24 +101,35 @@ export default async function compare(args: string[]): Promise<number> {
   return flag === undefined ? compareControllers(words) : compareKubelets(words);
 }
 
-/** Runs the scenarios whose names contain one of `words`, or all if there are none. Returns the exit code. */
+/**
+ * Runs the scenarios whose names contain one of `words`, or all if there are none. Returns the exit
+ * code.
+ */
 async function compareControllers(words: string[]): Promise<number> {
   if (!UPSTREAM.manager || !UPSTREAM.scheduler) {
     console.log(NO_UPSTREAM);
     return 0;
   }
-  const chosen = SCENARIOS.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
+  const chosen = SCENARIOS.filter(
+    ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+  );
   if (chosen.length === 0) {
-    console.error(`no scenario has such a name; there are:\n${SCENARIOS.map(({ name }) => `  ${name}`).join("\n")}`);
+    console.error(
+      `no scenario has such a name; there are:\n${SCENARIOS.map(({ name }) => `  ${name}`).join("\n")}`,
+    );
     return 2;
   }
-  console.log(`upstream's controllers are of ${readVersion(UPSTREAM.manager)}, its scheduler of ${readVersion(UPSTREAM.scheduler)}`);
+  console.log(
+    `upstream's controllers are of ${readVersion(UPSTREAM.manager)}, its scheduler of ${readVersion(UPSTREAM.scheduler)}`,
+  );
   const sides = await Promise.all([Side.start("upstream"), Side.start("ours")]);
   let different = 0;
   const run = async (scenario: Scenario) => {
     const report = await runScenario(scenario, sides);
     if (report.length > 0) different++;
-    console.log([`${report.length > 0 ? "DIFFERENT" : "same     "} ${scenario.name}`, ...report].join("\n"));
+    console.log(
+      [`${report.length > 0 ? "DIFFERENT" : "same     "} ${scenario.name}`, ...report].join("\n"),
+    );
   };
   try {
     const parallel = chosen.filter(({ serial }) => !serial);
@@ -111,6 +141,8 @@ async function compareControllers(words: string[]): Promise<number> {
   } finally {
     await Promise.all(sides.map((side) => side.stop()));
   }
-  console.log(`${chosen.length - different} of ${chosen.length} scenarios end in the same state ("-": only upstream's, "+": only ours)`);
+  console.log(
+    `${chosen.length - different} of ${chosen.length} scenarios end in the same state ("-": only upstream's, "+": only ours)`,
+  );
   return different > 0 ? 1 : 0;
 }

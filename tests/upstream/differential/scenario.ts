@@ -19,8 +19,8 @@ export class ScenarioContext {
   }
 
   /**
-   * Returns the path of a resource: "deployments" becomes "apis/apps/v1/namespaces/NS/deployments". Paths of cluster-scoped
-   * resources contain no namespace.
+   * Returns the path of a resource: "deployments" becomes "apis/apps/v1/namespaces/NS/deployments".
+   * Paths of cluster-scoped resources contain no namespace.
    */
   path(resource: string, name = ""): string {
     const [base, subresource] = resource.split("/") as [string, string?];
@@ -32,12 +32,19 @@ export class ScenarioContext {
   create = (resource: string, name: string, body: Json): Promise<Json> =>
     this.api.post(this.path(resource), { ...body, metadata: { name, ...body.metadata } });
   get = (resource: string, name: string): Promise<Json> => this.api.get(this.path(resource, name));
-  patch = (resource: string, name: string, body: object): Promise<Json> => this.api.patch(this.path(resource, name), body);
-  remove = (resource: string, name: string, options: object = {}): Promise<Json> => this.api.remove(this.path(resource, name), options);
+  patch = (resource: string, name: string, body: object): Promise<Json> =>
+    this.api.patch(this.path(resource, name), body);
+  remove = (resource: string, name: string, options: object = {}): Promise<Json> =>
+    this.api.remove(this.path(resource, name), options);
   list = (resource: string): Promise<Json[]> => this.api.list(this.path(resource));
 
   until(what: string, condition: () => Promise<boolean>, timeoutMs = TIMEOUT_MS): Promise<boolean> {
-    return eventually(`${this.side.implementation}: ${what}`, condition, timeoutMs, POLL_INTERVAL_MS);
+    return eventually(
+      `${this.side.implementation}: ${what}`,
+      condition,
+      timeoutMs,
+      POLL_INTERVAL_MS,
+    );
   }
 
   /** Waits until an object's status has these values. */
@@ -57,22 +64,35 @@ export class ScenarioContext {
 
   /** Waits for an event with this reason. */
   untilEvent(reason: string): Promise<boolean> {
-    return this.until(`event ${reason}`, async () => (await this.list("events")).some((event) => event.reason === reason));
+    return this.until(`event ${reason}`, async () =>
+      (await this.list("events")).some((event) => event.reason === reason),
+    );
   }
 
   waitForDeletion(resource: string, name: string): Promise<boolean> {
-    return this.until(`${resource} ${name} is gone`, async () => !(await this.api.find(this.path(resource, name))));
+    return this.until(
+      `${resource} ${name} is gone`,
+      async () => !(await this.api.find(this.path(resource, name))),
+    );
   }
 
   untilCount(resource: string, count: number): Promise<boolean> {
-    return this.until(`${count} ${resource}`, async () => (await this.list(resource)).length === count);
+    return this.until(
+      `${count} ${resource}`,
+      async () => (await this.list(resource)).length === count,
+    );
   }
 }
 
-/** A sequence of steps that run on both sides. After each step, both sides must reach the same state. */
+/**
+ * A sequence of steps that run on both sides. After each step, both sides must reach the same
+ * state.
+ */
 export interface Scenario {
   name: string;
-  /** Set if no other scenario may run at the same time, because this one needs or changes all nodes. */
+  /**
+   * Set if no other scenario may run at the same time, because this one needs or changes all nodes.
+   */
   serial?: boolean;
   /** Set if the node of each pod is deterministic and must be equal on both sides. */
   comparesNodes?: boolean;
@@ -103,17 +123,54 @@ const GROUP_OF: Record<string, string> = {
   validatingadmissionpolicies: "apis/admissionregistration.k8s.io/v1",
 };
 const CLUSTER_WIDE = new Set([
-  ...["nodes", "persistentvolumes", "storageclasses", "namespaces", "priorityclasses", "resourceslices", "deviceclasses"],
+  ...[
+    "nodes",
+    "persistentvolumes",
+    "storageclasses",
+    "namespaces",
+    "priorityclasses",
+    "resourceslices",
+    "deviceclasses",
+  ],
   ...["clusterroles", "validatingadmissionpolicies"],
 ]);
 
 /**
- * Resources of the namespace that are compared. Cluster-scoped objects are included if their label `scenario` names the
- * namespace.
+ * Resources of the namespace that are compared. Cluster-scoped objects are included if their label
+ * `scenario` names the namespace.
  */
 export const COMPARED = [
-  ...["pods", "services", "endpoints", "replicationcontrollers", "persistentvolumeclaims", "configmaps", "secrets", "serviceaccounts"],
-  ...["resourcequotas", "deployments", "replicasets", "statefulsets", "daemonsets", "controllerrevisions", "jobs", "cronjobs"],
-  ...["poddisruptionbudgets", "endpointslices", "horizontalpodautoscalers", "resourceclaims", "events"],
+  ...[
+    "pods",
+    "services",
+    "endpoints",
+    "replicationcontrollers",
+    "persistentvolumeclaims",
+    "configmaps",
+    "secrets",
+    "serviceaccounts",
+  ],
+  ...[
+    "resourcequotas",
+    "deployments",
+    "replicasets",
+    "statefulsets",
+    "daemonsets",
+    "controllerrevisions",
+    "jobs",
+    "cronjobs",
+  ],
+  ...[
+    "poddisruptionbudgets",
+    "endpointslices",
+    "horizontalpodautoscalers",
+    "resourceclaims",
+    "events",
+  ],
 ];
-export const COMPARED_CLUSTER_WIDE = ["nodes", "persistentvolumes", "clusterroles", "validatingadmissionpolicies"];
+export const COMPARED_CLUSTER_WIDE = [
+  "nodes",
+  "persistentvolumes",
+  "clusterroles",
+  "validatingadmissionpolicies",
+];

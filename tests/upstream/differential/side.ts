@@ -17,12 +17,33 @@ const MANAGER_FLAGS = [
 ];
 const UPSTREAM_FLAGS = ["--kube-api-qps=1000", "--kube-api-burst=1000"];
 
-export const nodeObject = (name: string, more: { labels?: object; spec?: object; allocatable?: object } = {}): object => {
-  const allocatable = { cpu: "4", memory: "8Gi", "ephemeral-storage": "100Gi", pods: "110", ...more.allocatable };
+export const nodeObject = (
+  name: string,
+  more: { labels?: object; spec?: object; allocatable?: object } = {},
+): object => {
+  const allocatable = {
+    cpu: "4",
+    memory: "8Gi",
+    "ephemeral-storage": "100Gi",
+    pods: "110",
+    ...more.allocatable,
+  };
   const time = new Date().toISOString().replace(/\.\d+/, "");
-  const conditions = [{ type: "Ready", status: "True", reason: "KubeletReady", lastHeartbeatTime: time, lastTransitionTime: time }];
+  const conditions = [
+    {
+      type: "Ready",
+      status: "True",
+      reason: "KubeletReady",
+      lastHeartbeatTime: time,
+      lastTransitionTime: time,
+    },
+  ];
   const labels = { "kubernetes.io/hostname": name, "kubernetes.io/os": "linux", ...more.labels };
-  return { metadata: { name, labels }, spec: more.spec ?? {}, status: { capacity: allocatable, allocatable, conditions } };
+  return {
+    metadata: { name, labels },
+    spec: more.spec ?? {},
+    status: { capacity: allocatable, allocatable, conditions },
+  };
 };
 
 /** An API server of ours with upstream's or our own controllers, and simulated kubelets. */
@@ -33,7 +54,13 @@ export class Side {
   readonly dir: string;
   private readonly stops: (() => unknown)[];
 
-  private constructor(implementation: Implementation, dir: string, api: Api, kubelet: Kubelet, stops: (() => unknown)[]) {
+  private constructor(
+    implementation: Implementation,
+    dir: string,
+    api: Api,
+    kubelet: Kubelet,
+    stops: (() => unknown)[],
+  ) {
     this.implementation = implementation;
     this.dir = dir;
     this.api = api;
@@ -47,15 +74,32 @@ export class Side {
     const port = server.ports[0]!;
     const api = new Api(port, identity);
     for (const [i, name] of NODES.entries()) {
-      await api.post("api/v1/nodes", nodeObject(name, { labels: { "topology.kubernetes.io/zone": `z${i + 1}` } }));
+      await api.post(
+        "api/v1/nodes",
+        nodeObject(name, { labels: { "topology.kubernetes.io/zone": `z${i + 1}` } }),
+      );
     }
     const flags = implementation === "upstream" ? UPSTREAM_FLAGS : [];
-    const controllers = Controllers.start(server, { implementation, managerFlags: [...MANAGER_FLAGS, ...flags], schedulerFlags: flags });
+    const controllers = Controllers.start(server, {
+      implementation,
+      managerFlags: [...MANAGER_FLAGS, ...flags],
+      schedulerFlags: flags,
+    });
     // Kills all child processes even if this one crashes.
-    process.once("exit", () => [...controllers.pids, ...server.pids, ...server.etcdPids].forEach(killProcess));
-    await eventually("namespace kube-node-lease", () => api.find("api/v1/namespaces/kube-node-lease") as Promise<Json>);
+    process.once("exit", () =>
+      [...controllers.pids, ...server.pids, ...server.etcdPids].forEach(killProcess),
+    );
+    await eventually(
+      "namespace kube-node-lease",
+      () => api.find("api/v1/namespaces/kube-node-lease") as Promise<Json>,
+    );
     const kubelet = new Kubelet(api);
-    const stops = [() => kubelet.stop(), () => controllers.stop(), () => api.close(), () => server.stop()];
+    const stops = [
+      () => kubelet.stop(),
+      () => controllers.stop(),
+      () => api.close(),
+      () => server.stop(),
+    ];
     return new Side(implementation, dir, api, kubelet, stops);
   }
 

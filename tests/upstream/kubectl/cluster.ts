@@ -1,6 +1,12 @@
 import { createServer, type Server } from "node:http";
 import { HttpHandler } from "@flotilla/apiserver/embedded";
-import { flushAllMicrotasks, SimMember, SimNetwork, Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
+import {
+  flushAllMicrotasks,
+  SimMember,
+  SimNetwork,
+  Simulator,
+  SimulatorClock,
+} from "@flotilla/etcd/virtual";
 import {
   apiServer,
   controllerManager,
@@ -18,8 +24,9 @@ const STEP_MS = 20;
 const STARTUP_MS = 5000;
 
 /**
- * An in-process cluster in virtual time, with one of each component. It is the simulation's cluster without faults, and its API server also
- * serves HTTP. Containers are simulated, so they have no logs and don't support exec.
+ * An in-process cluster in virtual time, with one of each component. It is the simulation's cluster
+ * without faults, and its API server also serves HTTP. Containers are simulated, so they have no
+ * logs and don't support exec.
  */
 export class MemoryCluster {
   readonly simulator: Simulator;
@@ -51,16 +58,31 @@ export class MemoryCluster {
       started: ({ metrics, handle }) => {
         const { clock } = this;
         const deps = { clock, random: simulator.random, log: silent, metrics };
-        const handler = new HttpHandler(deps, { requestTimeoutMs: 60_000, goawayChance: 0 }, handle);
+        const handler = new HttpHandler(
+          deps,
+          { requestTimeoutMs: 60_000, goawayChance: 0 },
+          handle,
+        );
         this.http.on("request", (request, response) => void handler.request(request, response));
-        this.http.on("upgrade", (request, socket, head) => void handler.upgrade(request, socket, head));
+        this.http.on(
+          "upgrade",
+          (request, socket, head) => void handler.upgrade(request, socket, head),
+        );
       },
     });
-    const supervised = (name: string, program: Program) => new Supervisor(simulator, network, name, program);
+    const supervised = (name: string, program: Program) =>
+      new Supervisor(simulator, network, name, program);
     const api = supervised("api", server);
     const kubelets = nodes.map((node, at) => {
-      const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator) });
-      return supervised(node, kubelet({ node, address: `172.30.0.${at + 11}`, servers: [api.url], runtime }));
+      const runtime = new SimulatedRuntime(simulator, {
+        node,
+        subnet: `10.244.${at}`,
+        backend: hollowContainers(simulator),
+      });
+      return supervised(
+        node,
+        kubelet({ node, address: `172.30.0.${at + 11}`, servers: [api.url], runtime }),
+      );
     });
     member.start();
     for (const each of [

@@ -7,20 +7,45 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { fastKubectl } from "../../support/fast-kubectl.ts";
 
-const POD = { apiVersion: "v1", kind: "Pod", metadata: { name: "web", namespace: "default", uid: "1" } };
-const PODS = { resource: "pods", singularResource: "pod", scope: "Namespaced", responseKind: { kind: "Pod" }, verbs: ["delete", "list"] };
+const POD = {
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "web", namespace: "default", uid: "1" },
+};
+const PODS = {
+  resource: "pods",
+  singularResource: "pod",
+  scope: "Namespaced",
+  responseKind: { kind: "Pod" },
+  verbs: ["delete", "list"],
+};
 const RESPONSES: Record<string, object> = {
   "/api": { items: [{ metadata: {}, versions: [{ version: "v1", resources: [PODS] }] }] },
   "/apis": { items: [] },
-  "/api/v1/namespaces/default/pods": { kind: "PodList", apiVersion: "v1", metadata: {}, items: [POD] },
+  "/api/v1/namespaces/default/pods": {
+    kind: "PodList",
+    apiVersion: "v1",
+    metadata: {},
+    items: [POD],
+  },
 };
 
 test("delete --all ignores objects that others have deleted since they were listed", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "kubectl-delete-"));
   const server = createServer((request, response) => {
-    const reply = request.method === "GET" ? RESPONSES[request.url!.replace(/\?.*/, "")] : undefined;
-    const missing = { kind: "Status", apiVersion: "v1", status: "Failure", reason: "NotFound", code: 404, message: 'pods "web" not found' };
-    response.writeHead(reply ? 200 : 404, { "content-type": "application/json" }).end(JSON.stringify(reply ?? missing));
+    const reply =
+      request.method === "GET" ? RESPONSES[request.url!.replace(/\?.*/, "")] : undefined;
+    const missing = {
+      kind: "Status",
+      apiVersion: "v1",
+      status: "Failure",
+      reason: "NotFound",
+      code: 404,
+      message: 'pods "web" not found',
+    };
+    response
+      .writeHead(reply ? 200 : 404, { "content-type": "application/json" })
+      .end(JSON.stringify(reply ?? missing));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => {
@@ -32,9 +57,15 @@ test("delete --all ignores objects that others have deleted since they were list
   const contexts = [{ name: "a", context: { cluster: "a", user: "a" } }];
   writeFileSync(
     kubeconfig,
-    JSON.stringify({ clusters: [{ name: "a", cluster }], contexts, users: [{ name: "a", user: {} }], "current-context": "a" }),
+    JSON.stringify({
+      clusters: [{ name: "a", cluster }],
+      contexts,
+      users: [{ name: "a", user: {} }],
+      "current-context": "a",
+    }),
   );
-  const codeOf = async (...args: string[]) => (await fastKubectl(["delete", "pods", ...args], kubeconfig, new Map())).code;
+  const codeOf = async (...args: string[]) =>
+    (await fastKubectl(["delete", "pods", ...args], kubeconfig, new Map())).code;
   assert.equal(await codeOf("--all"), 0);
   assert.equal(await codeOf("--all", "--ignore-not-found=false"), 1);
   assert.equal(await codeOf("web"), 1);

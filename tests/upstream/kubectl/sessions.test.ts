@@ -1,4 +1,5 @@
-// Replays the recorded sessions of the real kubectl with our own one, in this process and in virtual time.
+// Replays the recorded sessions of the real kubectl with our own one, in this process and in
+// virtual time.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import type { AddressInfo } from "node:net";
@@ -29,7 +30,9 @@ describe("recorded sessions with our own kubectl", () => {
     cluster.http.close();
   });
 
-  for (const file of readdirSync(SESSIONS).sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)))
+  for (const file of readdirSync(SESSIONS).sort(
+    (a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10),
+  ))
     test(file, async (t) => {
       const namespace = `demo-${Number.parseInt(file, 10)}`;
       const run = terminal(cluster, address, namespace);
@@ -38,7 +41,10 @@ describe("recorded sessions with our own kubectl", () => {
       const steps = readTranscript(join(SESSIONS, file));
       let same = 0;
       for (const { command, outputs } of steps) {
-        const output = (await run(command.replace(/\bdemo\b/g, namespace)))?.replaceAll(namespace, "demo");
+        const output = (await run(command.replace(/\bdemo\b/g, namespace)))?.replaceAll(
+          namespace,
+          "demo",
+        );
         if (output === outputs.get("")) same++;
         else if (output !== undefined && !DIFFERENCES.some(([pattern]) => pattern.test(command)))
           assert.equal(output, outputs.get(""), `$ ${command}`);
@@ -68,10 +74,17 @@ function terminal(cluster: MemoryCluster, address: string, namespace: string) {
   const names = COMMANDS.map(({ name }) => name);
   return async (command: string): Promise<string | undefined> => {
     const parsed = parseCommand(command);
-    if (!parsed?.programs.every(({ words: [program, name] }) => program !== "kubectl" || names.includes(name!))) return undefined;
+    if (
+      !parsed?.programs.every(
+        ({ words: [program, name] }) => program !== "kubectl" || names.includes(name!),
+      )
+    )
+      return undefined;
     const stop = new AbortController();
     const timer = cluster.clock.setTimeout(() => stop.abort(), TIMEOUT_MS);
-    const { output, code } = await cluster.until(runCommand(parsed, { ...env, signal: stop.signal })).finally(() => timer.cancel());
+    const { output, code } = await cluster
+      .until(runCommand(parsed, { ...env, signal: stop.signal }))
+      .finally(() => timer.cancel());
     return normalize(code === 0 ? output : `${output.trimEnd()}\n(exit ${code})`);
   };
 }

@@ -4,7 +4,8 @@ import { kubectl } from "@flotilla/kubectl";
 /** A word, or a shell operator such as "&&". */
 type Token = { readonly word: string } | { readonly operator: string };
 
-const TOKEN = /\s*(?:(2>&1|2?>\s*\/dev\/null|&&|;|\|)|((?:'[^']*'|"[^"$`\\]*"|[^\s'"$`&;|<>()\\])+))/y;
+const TOKEN =
+  /\s*(?:(2>&1|2?>\s*\/dev\/null|&&|;|\|)|((?:'[^']*'|"[^"$`\\]*"|[^\s'"$`&;|<>()\\])+))/y;
 
 /** Tokenizes a line. Returns undefined if it needs a real shell. */
 function tokensOf(line: string): Token[] | undefined {
@@ -13,7 +14,10 @@ function tokensOf(line: string): Token[] | undefined {
   while (TOKEN.lastIndex < line.trimEnd().length) {
     const [, operator, word] = TOKEN.exec(line) ?? [];
     if (operator !== undefined) tokens.push({ operator: operator.replace(/\s/g, "") });
-    else if (word !== undefined) tokens.push({ word: word.replace(/'([^']*)'|"([^"]*)"/g, (_, single, double) => single ?? double) });
+    else if (word !== undefined)
+      tokens.push({
+        word: word.replace(/'([^']*)'|"([^"]*)"/g, (_, single, double) => single ?? double),
+      });
     else return undefined;
   }
   return tokens;
@@ -27,7 +31,9 @@ interface Program {
 }
 
 function programsOf(tokens: readonly Token[]): Program[] {
-  const programs: { words: string[]; marks: string[]; after: string }[] = [{ words: [], marks: [], after: ";" }];
+  const programs: { words: string[]; marks: string[]; after: string }[] = [
+    { words: [], marks: [], after: ";" },
+  ];
   for (const token of tokens) {
     if ("word" in token) programs.at(-1)!.words.push(token.word);
     else if (/>/.test(token.operator)) programs.at(-1)!.marks.push(token.operator);
@@ -44,16 +50,20 @@ const FILTERS: Record<string, (lines: string[], count: number) => string[]> = {
 };
 
 /**
- * Splits a command of a recorded session into its programs. These may be kubectl and simple filters, with && and pipes between them.
- * Returns undefined if the command needs a real shell.
+ * Splits a command of a recorded session into its programs. These may be kubectl and simple
+ * filters, with && and pipes between them. Returns undefined if the command needs a real shell.
  */
 export function parseCommand(command: string): { programs: Program[]; input: string } | undefined {
   const [first = "", ...rest] = command.split("\n");
   const [line = "", end] = first.split(/<<'?(\w+)'?/);
   const tokens = tokensOf(line);
   const programs = tokens && programsOf(tokens);
-  const known = programs?.every(({ words: [name], after }) => (after === "|" ? name! in FILTERS : name === "kubectl"));
-  return known ? { programs: programs!, input: end === undefined ? "" : `${rest.slice(0, -1).join("\n")}\n` } : undefined;
+  const known = programs?.every(({ words: [name], after }) =>
+    after === "|" ? name! in FILTERS : name === "kubectl",
+  );
+  return known
+    ? { programs: programs!, input: end === undefined ? "" : `${rest.slice(0, -1).join("\n")}\n` }
+    : undefined;
 }
 
 /** Runs a command as `sh` would, with stdout and stderr combined. */
@@ -79,7 +89,8 @@ export async function runCommand(
       ...env,
       input: async () => input,
       print(text) {
-        if (!marks.includes(">/dev/null")) last += typeof text === "string" ? text : decoder.decode(text);
+        if (!marks.includes(">/dev/null"))
+          last += typeof text === "string" ? text : decoder.decode(text);
       },
       printErr(text) {
         if (!marks.includes("2>/dev/null")) last += text;

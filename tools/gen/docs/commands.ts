@@ -6,22 +6,33 @@ import { createLogger, systemClock, systemRandom } from "../../../packages/proce
 import { code, table } from "./markdown.ts";
 
 const help = new Help();
-const pathOf = (command: Command): string => (command.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name());
+const pathOf = (command: Command): string =>
+  command.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name();
 const fenced = (text: string): string => `\`\`\`\n${text}\n\`\`\``;
-/** Help is plain text, in which these characters have no special meaning, except between backticks. */
-const escaped = (text: string): string => text.replace(/`[^`]*`|[<*]/g, (match) => (match.length > 1 ? match : `\\${match}`));
+/**
+ * Help is plain text, in which these characters have no special meaning, except between backticks.
+ */
+const escaped = (text: string): string =>
+  text.replace(/`[^`]*`|[<*]/g, (match) => (match.length > 1 ? match : `\\${match}`));
 /** Indented paragraphs of a description are examples. */
 const paragraphs = (text: string): string =>
   text
     .split("\n\n")
     .map((paragraph) => (paragraph.startsWith("  ") ? fenced(paragraph) : escaped(paragraph)))
     .join("\n\n");
-const subcommandsOf = (command: Command): Command[] => help.visibleCommands(command).filter((each) => each.name() !== "help");
+const subcommandsOf = (command: Command): Command[] =>
+  help.visibleCommands(command).filter((each) => each.name() !== "help");
 
 /** Returns the text that a command adds after its generated help, such as examples. */
 function notesOf(command: Command): string {
   let output = "";
-  command.configureOutput({ writeOut: (text) => (output += text), getOutHelpWidth: () => 80, getOutHasColors: () => false }).outputHelp();
+  command
+    .configureOutput({
+      writeOut: (text) => (output += text),
+      getOutHelpWidth: () => 80,
+      getOutHasColors: () => false,
+    })
+    .outputHelp();
   return output.replace(command.helpInformation(), "").replace(/^\n+/, "").trimEnd();
 }
 
@@ -31,9 +42,14 @@ function sectionsOf(command: Command, level: string): string[] {
   const options = help.visibleOptions(command).filter(({ long }) => long !== "--help");
   const undescribed = [description, ...options.map((option) => option.description)].includes("");
   if (undescribed) throw new Error(`${path} or one of its options has no description`);
-  const parts = [`${level} ${path}\n${paragraphs(description)}`, fenced(`${path} ${command.usage()}`)];
+  const parts = [
+    `${level} ${path}\n${paragraphs(description)}`,
+    fenced(`${path} ${command.usage()}`),
+  ];
   const rows = [
-    ...help.visibleArguments(command).map((argument) => [code(argument.name()), escaped(help.argumentDescription(argument))]),
+    ...help
+      .visibleArguments(command)
+      .map((argument) => [code(argument.name()), escaped(help.argumentDescription(argument))]),
     ...options.map((option) => [code(option.flags), escaped(help.optionDescription(option))]),
   ];
   if (rows.length > 0) parts.push(table(["Argument or option", "Description"], rows));
@@ -42,28 +58,56 @@ function sectionsOf(command: Command, level: string): string[] {
   return [parts.join("\n\n"), ...subcommandsOf(command).flatMap((each) => sectionsOf(each, "###"))];
 }
 
-/** Returns the program to which the CLI passes `init`, `join` and related commands. Only it knows their options. */
+/**
+ * Returns the program to which the CLI passes `init`, `join` and related commands. Only it knows
+ * their options.
+ */
 function bootstrapProgram(): Command {
   const unused = (): never => {
     throw new Error("no command runs while the reference is generated");
   };
   const base = { clock: systemClock, random: systemRandom, log: createLogger("docs", -1) };
   const terminal = { print: unused, warn: unused, prompt: unused };
-  return hostCommands({ ...base, terminal, dist: "", path: "", program: "flotilla", connect: unused }, unused);
+  return hostCommands(
+    { ...base, terminal, dist: "", path: "", program: "flotilla", connect: unused },
+    unused,
+  );
 }
 
-/** Returns an overview of the commands by task, and a section for each. @throws Error if a command or option has no description */
+/**
+ * Returns an overview of the commands by task, and a section for each.
+ * @throws Error if a command or option has no description
+ */
 export function commandSections(): string {
   // No command runs, so the environment only needs to be the same on every host.
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
-  const hostEnv = { home: "~", proxies, path: "", dist: "", isTerminal: false, command: "flotilla" };
-  const program = commandTree({ hostEnv, clock: systemClock, print: console.log, printErr: console.error });
-  const groups = program.createHelp().groupItems([...program.commands], subcommandsOf(program), (command) => command.helpGroup());
-  const link = (command: Command) => `[${command.name()}](#${pathOf(command).replaceAll(" ", "-")})`;
+  const hostEnv = {
+    home: "~",
+    proxies,
+    path: "",
+    dist: "",
+    isTerminal: false,
+    command: "flotilla",
+  };
+  const program = commandTree({
+    hostEnv,
+    clock: systemClock,
+    print: console.log,
+    printErr: console.error,
+  });
+  const groups = program
+    .createHelp()
+    .groupItems([...program.commands], subcommandsOf(program), (command) => command.helpGroup());
+  const link = (command: Command) =>
+    `[${command.name()}](#${pathOf(command).replaceAll(" ", "-")})`;
   const overview = [...groups]
     .filter(([, commands]) => commands.length > 0)
     .map(([heading, commands]) => [heading.replace(/:$/, ""), commands.map(link).join(", ")]);
-  const delegated = new Map(bootstrapProgram().commands.map((command) => [command.name(), command]));
-  const sections = [...groups.values()].flat().flatMap((command) => sectionsOf(delegated.get(command.name()) ?? command, "##"));
+  const delegated = new Map(
+    bootstrapProgram().commands.map((command) => [command.name(), command]),
+  );
+  const sections = [...groups.values()]
+    .flat()
+    .flatMap((command) => sectionsOf(delegated.get(command.name()) ?? command, "##"));
   return [table(["Task", "Commands"], overview), ...sections].join("\n\n");
 }

@@ -4,43 +4,63 @@ import { duration } from "../../../chaos/runner/src/kinds/schema.ts";
 import type { JsonSchema } from "../../../packages/api/src/custom/structural.ts";
 import { code, table } from "./markdown.ts";
 
-/** An object that occurs in several places under the same field name. It gets one section, which describes its first occurrence. */
+/**
+ * An object that occurs in several places under the same field name. It gets one section, which
+ * describes its first occurrence.
+ */
 interface NamedType {
   name: string;
   field: string;
 }
 
-const propertiesOf = (schema: JsonSchema): [string, JsonSchema][] => Object.entries(schema["properties"] ?? {});
+const propertiesOf = (schema: JsonSchema): [string, JsonSchema][] =>
+  Object.entries(schema["properties"] ?? {});
 const anchorOf = (heading: string): string => heading.toLowerCase().replace(/[^\w-]/g, "");
 
 function typeOf(schema: JsonSchema): string {
   if (schema["type"] === "array") return `list of ${typeOf(schema["items"])}`;
   if (schema["additionalProperties"])
-    return schema["additionalProperties"].type ? `map of ${typeOf(schema["additionalProperties"])}` : "map";
-  return schema["pattern"] === duration["pattern"] ? "duration" : (schema["type"] ?? "string or number");
+    return schema["additionalProperties"].type
+      ? `map of ${typeOf(schema["additionalProperties"])}`
+      : "map";
+  return schema["pattern"] === duration["pattern"]
+    ? "duration"
+    : (schema["type"] ?? "string or number");
 }
 
 /** Describes the allowed values and the default. */
 function constraintsOf(schema: JsonSchema): string[] {
   const { minimum, maximum, default: fallback } = schema;
   const values: unknown[] = (schema["items"] ?? schema)["enum"] ?? [];
-  const format = (value: unknown) => code(typeof value === "string" ? value : JSON.stringify(value, null, 1).replace(/\s+/g, " "));
+  const format = (value: unknown) =>
+    code(typeof value === "string" ? value : JSON.stringify(value, null, 1).replace(/\s+/g, " "));
   const sentences: string[] = [];
-  if (values.length > 0) sentences.push(`${values.length > 1 ? "Values:" : "Must be"} ${values.map(format).join(", ")}.`);
-  if (minimum !== undefined) sentences.push(maximum === undefined ? `At least ${minimum}.` : `From ${minimum} to ${maximum}.`);
+  if (values.length > 0)
+    sentences.push(
+      `${values.length > 1 ? "Values:" : "Must be"} ${values.map(format).join(", ")}.`,
+    );
+  if (minimum !== undefined)
+    sentences.push(
+      maximum === undefined ? `At least ${minimum}.` : `From ${minimum} to ${maximum}.`,
+    );
   if (fallback !== undefined) sentences.push(`Defaults to ${format(fallback)}.`);
   return sentences;
 }
 
 /** @throws Error if a field has no description */
-export function schemaSections(kind: string, root: JsonSchema, namedTypes: NamedType[] = []): string {
+export function schemaSections(
+  kind: string,
+  root: JsonSchema,
+  namedTypes: NamedType[] = [],
+): string {
   const named = new Map<string, JsonSchema>();
 
   const sectionsOf = (path: string, schema: JsonSchema, level: string): string[] => {
     const nested: [string, JsonSchema][] = [];
     const rows = propertiesOf(schema).map(([field, property]) => {
       const fieldPath = path === kind ? field : `${path}.${field}`;
-      if (!property["description"]) throw new Error(`${fieldPath} of the ${kind} file has no description`);
+      if (!property["description"])
+        throw new Error(`${fieldPath} of the ${kind} file has no description`);
       const item: JsonSchema = property["items"] ?? property;
       let type = typeOf(property);
       if (propertiesOf(item).length > 0) {
@@ -51,7 +71,11 @@ export function schemaSections(kind: string, root: JsonSchema, namedTypes: Named
         type = type.replace("object", `[${name ?? "object"}](#${anchorOf(heading)})`);
       }
       const marker = schema["required"]?.includes(field) ? "\\*" : "";
-      return [code(field) + marker, type, [property["description"], ...constraintsOf(property)].join(" ")];
+      return [
+        code(field) + marker,
+        type,
+        [property["description"], ...constraintsOf(property)].join(" "),
+      ];
     });
     const section = `${level} ${path}\n${table(["Field", "Type", "Description"], rows)}`;
     return [section, ...nested.flatMap(([heading, item]) => sectionsOf(heading, item, "###"))];

@@ -5,24 +5,32 @@ import type { WatchedEvent } from "./watches.ts";
 type KvOperation = Operation<KvInput, KvOutput>;
 
 /**
- * Compares the clients' operations with the events of all revisions. All put values must be different, so that each value
- * identifies its write. In linear time and across all keys, it finds
+ * Compares the clients' operations with the events of all revisions. All put values must be
+ * different, so that each value identifies its write. In linear time and across all keys, it finds
  *
  * - an acknowledged write that is missing or differs from what was acknowledged
  * - a write that took effect twice, or that no client has made
- * - revisions that contradict real time: an operation that began after another had returned, but got an older revision
+ * - revisions that contradict real time: an operation that began after another had returned, but
+ *   got an older revision
  *
  * Returns a description of the first problem, or undefined if there is none.
  */
-export function checkAcknowledged(operations: readonly KvOperation[], history: readonly WatchedEvent[]): string | undefined {
+export function checkAcknowledged(
+  operations: readonly KvOperation[],
+  history: readonly WatchedEvent[],
+): string | undefined {
   return checkWrites(operations, history) ?? checkRealTime(operations);
 }
 
-function checkWrites(operations: readonly KvOperation[], history: readonly WatchedEvent[]): string | undefined {
+function checkWrites(
+  operations: readonly KvOperation[],
+  history: readonly WatchedEvent[],
+): string | undefined {
   const byRevisionAndKey = new Map(history.map((e) => [`${e.mod} ${e.key}`, e]));
   const requested = new Set<string>();
   for (const { input } of operations)
-    for (const step of stepsOf(input)) if (step.kind === "put") requested.add(`${step.key}=${step.value}`);
+    for (const step of stepsOf(input))
+      if (step.kind === "put") requested.add(`${step.key}=${step.value}`);
   const seen = new Map<string, number>();
   for (const { type, key, value, mod } of history) {
     if (type !== "put") continue;
@@ -38,15 +46,21 @@ function checkWrites(operations: readonly KvOperation[], history: readonly Watch
       if (step.kind !== "put") continue;
       const event = byRevisionAndKey.get(`${output.revision} ${step.key}`);
       const lost = event?.type !== "put" || event.value !== step.value;
-      if (lost) return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is not there`;
+      if (lost)
+        return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is not there`;
     }
   }
   return undefined;
 }
 
-/** Checks that an operation never gets an older revision than one that returned before it was invoked. */
+/**
+ * Checks that an operation never gets an older revision than one that returned before it was
+ * invoked.
+ */
 function checkRealTime(operations: readonly KvOperation[]): string | undefined {
-  const completed = operations.flatMap((o) => (o.output?.revision === undefined ? [] : [{ ...o, revision: o.output.revision }]));
+  const completed = operations.flatMap((o) =>
+    o.output?.revision === undefined ? [] : [{ ...o, revision: o.output.revision }],
+  );
   const byCall = [...completed].sort((a, b) => a.call - b.call);
   const byReturn = [...completed].sort((a, b) => a.return - b.return);
   let newest: (typeof completed)[number] | undefined;
@@ -65,16 +79,25 @@ function checkRealTime(operations: readonly KvOperation[]): string | undefined {
 }
 
 /**
- * Uses the watch events to resolve indeterminate writes: those that took effect get an output, and the others are dropped. This shrinks the
- * search space. The history must be complete: no write may take effect after its end.
+ * Uses the watch events to resolve indeterminate writes: those that took effect get an output, and
+ * the others are dropped. This shrinks the search space. The history must be complete: no write may
+ * take effect after its end.
  */
-export function resolveIndeterminate(operations: readonly KvOperation[], history: readonly WatchedEvent[]): KvOperation[] {
-  const revisionOf = new Map(history.filter((e) => e.type === "put").map((e) => [`${e.key}=${e.value}`, e.mod]));
+export function resolveIndeterminate(
+  operations: readonly KvOperation[],
+  history: readonly WatchedEvent[],
+): KvOperation[] {
+  const revisionOf = new Map(
+    history.filter((e) => e.type === "put").map((e) => [`${e.key}=${e.value}`, e.mod]),
+  );
   const found = (steps: readonly KvStep[]) => {
-    for (const s of steps) if (s.kind === "put" && revisionOf.has(`${s.key}=${s.value}`)) return revisionOf.get(`${s.key}=${s.value}`);
+    for (const s of steps)
+      if (s.kind === "put" && revisionOf.has(`${s.key}=${s.value}`))
+        return revisionOf.get(`${s.key}=${s.value}`);
     return undefined;
   };
-  const mayHide = (steps: readonly KvStep[]) => steps.some((s) => s.kind === "delete") && !steps.some((s) => s.kind === "put");
+  const mayHide = (steps: readonly KvStep[]) =>
+    steps.some((s) => s.kind === "delete") && !steps.some((s) => s.kind === "put");
   return operations.flatMap((o): KvOperation[] => {
     if (o.output !== undefined) return [o];
     const { input } = o;
@@ -92,7 +115,8 @@ export function resolveIndeterminate(operations: readonly KvOperation[], history
   });
 }
 
-const stepsOf = (input: KvInput): readonly KvStep[] => (input.kind === "txn" ? [...input.success, ...input.failure] : [input]);
+const stepsOf = (input: KvInput): readonly KvStep[] =>
+  input.kind === "txn" ? [...input.success, ...input.failure] : [input];
 
 const branchOf = (input: KvInput, output: KvOutput): readonly KvStep[] => {
   if (input.kind !== "txn") return [input];

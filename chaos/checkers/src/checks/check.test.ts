@@ -1,12 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomInt, seededRandom } from "@flotilla/base";
-import { checkLinearizable, type KvInput, type KvOutput, kvModel, type Operation, partition } from "./index.ts";
+import {
+  checkLinearizable,
+  type KvInput,
+  type KvOutput,
+  kvModel,
+  type Operation,
+  partition,
+} from "./index.ts";
 
 type Op = Operation<KvInput, KvOutput>;
 
 /**
- * Parses a history with one operation per line: "client call return what". The last field is one of these:
+ * Parses a history with one operation per line: "client call return what". The last field is one of
+ * these:
  *
  *   put a 1
  *   get a 1              `get a -` if there is no such key
@@ -55,7 +63,13 @@ function history(text: string): Op[] {
         }
       })();
       const from = Number(call);
-      return { client: client!, call: from, return: unknown ? Infinity : Number(end), input, output: unknown ? undefined : output };
+      return {
+        client: client!,
+        call: from,
+        return: unknown ? Infinity : Number(end),
+        input,
+        output: unknown ? undefined : output,
+      };
     });
 }
 
@@ -178,13 +192,33 @@ test("the message shows the longest possible order, and the operation that doesn
 });
 
 test("a transaction on two keys connects their histories", () => {
-  const put = (key: string): Op => ({ client: 1, call: 0, return: 1, input: { kind: "put", key, value: "1" }, output: { kind: "put" } });
+  const put = (key: string): Op => ({
+    client: 1,
+    call: 0,
+    return: 1,
+    input: { kind: "put", key, value: "1" },
+    output: { kind: "put" },
+  });
   const steps = ["a", "b"].map((key) => ({ kind: "put" as const, key, value: "2" }));
-  const both: Op = { client: 2, call: 2, return: 3, input: { kind: "txn", compare: [], success: steps, failure: [] }, output: undefined };
-  assert.deepEqual([...partition(kvModel, [put("a"), put("b"), put("c"), both]).values()].map((group) => group.length).sort(), [1, 3]);
+  const both: Op = {
+    client: 2,
+    call: 2,
+    return: 3,
+    input: { kind: "txn", compare: [], success: steps, failure: [] },
+    output: undefined,
+  };
+  assert.deepEqual(
+    [...partition(kvModel, [put("a"), put("b"), put("c"), both]).values()]
+      .map((group) => group.length)
+      .sort(),
+    [1, 3],
+  );
 });
 
-/** Generates a linearizable history. Each operation takes effect at some point between its call and its return. */
+/**
+ * Generates a linearizable history. Each operation takes effect at some point between its call and
+ * its return.
+ */
 function generate(seed: number, count: number, clients: number, indeterminateRate: number): Op[] {
   const random = seededRandom(seed);
   const free = Array.from({ length: clients }, () => 0);
@@ -193,7 +227,14 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
     const call = free[client]! + random.next();
     const effect = call + random.next() * 5;
     free[client] = effect + random.next() * 5;
-    return { client, call, effect, return: free[client]!, id: i, lost: random.next() < indeterminateRate };
+    return {
+      client,
+      call,
+      effect,
+      return: free[client]!,
+      id: i,
+      lost: random.next() < indeterminateRate,
+    };
   });
   let value: string | null = null;
   let mod = 0;
@@ -203,7 +244,13 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
     const roll = random.next();
     const done = (input: KvInput, output: KvOutput) => {
       const unknown = p.lost && input.kind !== "get";
-      out.push({ client: p.client, call: p.call, return: unknown ? Infinity : p.return, input, output: unknown ? undefined : output });
+      out.push({
+        client: p.client,
+        call: p.call,
+        return: unknown ? Infinity : p.return,
+        input,
+        output: unknown ? undefined : output,
+      });
     };
     const isDropped = p.lost && random.next() < 0.5;
     if (roll < 0.5) done({ kind: "get", key: "k" }, { kind: "get", value, mod, revision });
@@ -215,8 +262,14 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
       const operand = random.next() < 0.8 ? (value ?? "none") : `v${randomInt(random, count)}`;
       const success = [{ kind: "put" as const, key: "k", value: `v${p.id}` }];
       const succeeded = operand === value;
-      if (succeeded && !isDropped) [value, mod, revision] = [`v${p.id}`, revision + 1, revision + 1];
-      const input: KvInput = { kind: "txn", compare: [{ key: "k", target: "value", operand }], success, failure: [] };
+      if (succeeded && !isDropped)
+        [value, mod, revision] = [`v${p.id}`, revision + 1, revision + 1];
+      const input: KvInput = {
+        kind: "txn",
+        compare: [{ key: "k", target: "value", operand }],
+        success,
+        failure: [],
+      };
       done(input, { kind: "txn", succeeded, revision });
     }
   }
@@ -228,14 +281,21 @@ const withoutRevisions = (ops: readonly Op[]): Op[] =>
   ops.map((o) => {
     if (o.output === undefined) return o;
     const { revision: _, ...output } = o.output;
-    return { ...o, output: output.kind === "get" ? { kind: "get", value: output.value } : output } as Op;
+    return {
+      ...o,
+      output: output.kind === "get" ? { kind: "get", value: output.value } : output,
+    } as Op;
   });
 
 test("correct histories pass quickly, even with thousands of operations on one key", () => {
   for (let seed = 1; seed <= 3; seed++) {
     const ops = generate(seed, 5000, 12, 0);
     assert.equal(checkLinearizable(kvModel, ops).verdict, "linearizable", `seed ${seed}`);
-    assert.equal(checkLinearizable(kvModel, withoutRevisions(ops)).verdict, "linearizable", `seed ${seed}, without revisions`);
+    assert.equal(
+      checkLinearizable(kvModel, withoutRevisions(ops)).verdict,
+      "linearizable",
+      `seed ${seed}, without revisions`,
+    );
   }
 });
 
@@ -243,7 +303,11 @@ test("correct histories with indeterminate writes pass", () => {
   for (let seed = 1; seed <= 40; seed++) {
     const ops = generate(seed, 120, 6, 0.1);
     assert.equal(checkLinearizable(kvModel, ops).verdict, "linearizable", `seed ${seed}`);
-    assert.equal(checkLinearizable(kvModel, withoutRevisions(ops)).verdict, "linearizable", `seed ${seed}, without revisions`);
+    assert.equal(
+      checkLinearizable(kvModel, withoutRevisions(ops)).verdict,
+      "linearizable",
+      `seed ${seed}, without revisions`,
+    );
   }
 });
 
@@ -252,10 +316,18 @@ test("one wrong response among hundreds is found", () => {
     const ops = withoutRevisions(generate(seed, 400, 6, 0));
     const random = seededRandom(seed);
     // The read returns a value that was overwritten long before the read was called.
-    const reads = ops.filter((o) => o.input.kind === "get" && o.call > 100 && o.output?.kind === "get" && o.output.value !== null);
+    const reads = ops.filter(
+      (o) =>
+        o.input.kind === "get" &&
+        o.call > 100 &&
+        o.output?.kind === "get" &&
+        o.output.value !== null,
+    );
     const victim = reads[randomInt(random, reads.length)]!;
     const old = ops.find((o) => o.input.kind === "put")!.input as { value: string };
-    const bad = ops.map((o) => (o === victim ? { ...o, output: { kind: "get" as const, value: old.value } } : o));
+    const bad = ops.map((o) =>
+      o === victim ? { ...o, output: { kind: "get" as const, value: old.value } } : o,
+    );
     assert.equal(checkLinearizable(kvModel, bad).verdict, "violation", `seed ${seed}`);
   }
 });
@@ -267,11 +339,18 @@ test("the search agrees with a test of every possible order", () => {
     const ops = withoutRevisions(generate(seed, 6, 4, 0.2)).map((o): Op => {
       // Every other history gets a wrong response.
       if (seed % 2 || o.output?.kind !== "get" || random.next() < 0.4) return o;
-      return { ...o, output: { kind: "get", value: random.next() < 0.5 ? `v${randomInt(random, 6)}` : null } };
+      return {
+        ...o,
+        output: { kind: "get", value: random.next() < 0.5 ? `v${randomInt(random, 6)}` : null },
+      };
     });
     const expected = bruteForce(ops);
     if (!expected) violations++;
-    assert.equal(checkLinearizable(kvModel, ops).verdict, expected ? "linearizable" : "violation", `seed ${seed}`);
+    assert.equal(
+      checkLinearizable(kvModel, ops).verdict,
+      expected ? "linearizable" : "violation",
+      `seed ${seed}`,
+    );
   }
   assert.ok(violations > 20, `${violations} violations among them`);
 });

@@ -4,8 +4,15 @@ import { OperationSet } from "./visited.ts";
 
 export type SearchResult<I, O> =
   | { readonly verdict: "linearizable"; readonly order: readonly Operation<I, O>[] }
-  /** `longest` is the end of the longest possible order, and `stuck` is the operation that would have to follow it but cannot. */
-  | { readonly verdict: "violation"; readonly longest: readonly Operation<I, O>[]; readonly stuck: Operation<I, O> }
+  /**
+   * `longest` is the end of the longest possible order, and `stuck` is the operation that would
+   * have to follow it but cannot.
+   */
+  | {
+      readonly verdict: "violation";
+      readonly longest: readonly Operation<I, O>[];
+      readonly stuck: Operation<I, O>;
+    }
   /** The search hit its step limit, so it is unknown whether there is an order. */
   | { readonly verdict: "undecided" };
 
@@ -23,18 +30,24 @@ interface Frame<S> {
 }
 
 /**
- * Searches for a linearization: an order of all operations that the model allows and in which a precedes b if a returned before b was
- * called.
+ * Searches for a linearization: an order of all operations that the model allows and in which a
+ * precedes b if a returned before b was called.
  *
- * This is the backtracking search of Wing and Gong ("Testing and verifying concurrent objects", 1993), with three optimizations:
+ * This is the backtracking search of Wing and Gong ("Testing and verifying concurrent objects",
+ * 1993), with three optimizations:
  * - Visited configurations are memoized (Lowe, see `visited.ts`).
- * - A read that may come next and matches the state is applied greedily. If there is an order in which it comes later, there is also one in
- *   which it comes now.
- * - Indeterminate operations are tried only if no completed operation fits. They may also be omitted, since they may never have happened.
+ * - A read that may come next and matches the state is applied greedily. If there is an order in
+ *   which it comes later, there is also one in which it comes now.
+ * - Indeterminate operations are tried only if no completed operation fits. They may also be
+ *   omitted, since they may never have happened.
  *
  * @param maxSteps how many operations to try before giving up
  */
-export function search<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[], maxSteps: number): SearchResult<I, O> {
+export function search<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  maxSteps: number,
+): SearchResult<I, O> {
   return new Search(model, operations).run(maxSteps);
 }
 
@@ -75,7 +88,8 @@ class Search<S, I, O> {
       const candidate = this.candidate(at);
       if (candidate) {
         if (++steps > maxSteps) return { verdict: "undecided" };
-        if (this.tryTo(candidate.op, candidate.unknown)) at = { unknown: false, node: this.list.first };
+        if (this.tryTo(candidate.op, candidate.unknown))
+          at = { unknown: false, node: this.list.first };
         else at = candidate.next;
         continue;
       }
@@ -91,7 +105,10 @@ class Search<S, I, O> {
     return { verdict: "linearizable", order: this.order() };
   }
 
-  /** Applies one operation that may come next and doesn't change the state. Returns false if there is none. */
+  /**
+   * Applies one operation that may come next and doesn't change the state. Returns false if there
+   * is none.
+   */
   private applyReadOnly(at: Cursor): boolean {
     if (at.unknown || at.node !== this.list.first) return false;
     const stateKey = this.model.key(this.state);
@@ -100,7 +117,11 @@ class Search<S, I, O> {
       const { input, output } = this.operation(op, false);
       if (!this.model.isRead(input, output!)) continue;
       const states = this.model.step(this.state, input, output);
-      if (!hasLength(states, 1) || (states[0] !== this.state && this.model.key(states[0]) !== stateKey)) continue;
+      if (
+        !hasLength(states, 1) ||
+        (states[0] !== this.state && this.model.key(states[0]) !== stateKey)
+      )
+        continue;
       this.doneKnown.add(op);
       this.stack.push({ op, unknown: false, before: this.state, others: [], final: true });
       this.list.lift(op);
@@ -113,18 +134,28 @@ class Search<S, I, O> {
   /** Returns the next candidate, starting at `at`. Completed operations come first. */
   private candidate(at: Cursor): { op: number; unknown: boolean; next: Cursor } | undefined {
     if (!at.unknown) {
-      if (this.list.isCall(at.node)) return { op: at.node >> 1, unknown: false, next: { unknown: false, node: this.list.after(at.node) } };
+      if (this.list.isCall(at.node))
+        return {
+          op: at.node >> 1,
+          unknown: false,
+          next: { unknown: false, node: this.list.after(at.node) },
+        };
       return this.candidate({ unknown: true, index: 0 });
     }
-    // An operation that was called after the earliest pending return must be ordered after that operation.
+    // An operation that was called after the earliest pending return must be ordered after that
+    // operation.
     const before = this.operation(this.list.firstReturn(), false).return;
     for (let i = at.index; i < this.unknown.length && this.operation(i, true).call <= before; i++) {
-      if (!this.doneUnknown.has(i)) return { op: i, unknown: true, next: { unknown: true, index: i + 1 } };
+      if (!this.doneUnknown.has(i))
+        return { op: i, unknown: true, next: { unknown: true, index: i + 1 } };
     }
     return undefined;
   }
 
-  /** Applies an operation. Returns false if the model doesn't allow it or the resulting configuration was tried before. */
+  /**
+   * Applies an operation. Returns false if the model doesn't allow it or the resulting
+   * configuration was tried before.
+   */
   private tryTo(op: number, unknown: boolean): boolean {
     const { input, output } = this.operation(op, unknown);
     let states = this.model.step(this.state, input, output);
@@ -156,7 +187,10 @@ class Search<S, I, O> {
     return false;
   }
 
-  /** Undoes the last operation and returns the position at which to continue, or undefined if everything has been tried. */
+  /**
+   * Undoes the last operation and returns the position at which to continue, or undefined if
+   * everything has been tried.
+   */
   private backtrack(): Cursor | undefined {
     let frame: Frame<S> | undefined;
     do {
@@ -169,8 +203,11 @@ class Search<S, I, O> {
       this.left++;
     } while (frame.final);
     const { op, unknown, before, others } = frame;
-    if (others.length > 0 && this.enter(op, unknown, before, others)) return { unknown: false, node: this.list.first };
-    return unknown ? { unknown: true, index: op + 1 } : { unknown: false, node: this.list.after(op * 2) };
+    if (others.length > 0 && this.enter(op, unknown, before, others))
+      return { unknown: false, node: this.list.first };
+    return unknown
+      ? { unknown: true, index: op + 1 }
+      : { unknown: false, node: this.list.after(op * 2) };
   }
 
   private operation(index: number, unknown: boolean): Operation<I, O> {
@@ -182,12 +219,17 @@ class Search<S, I, O> {
   }
 }
 
-/** A position in the search: a call in the event list, or the index of an indeterminate operation. */
-type Cursor = { readonly unknown: false; readonly node: number } | { readonly unknown: true; readonly index: number };
+/**
+ * A position in the search: a call in the event list, or the index of an indeterminate operation.
+ */
+type Cursor =
+  | { readonly unknown: false; readonly node: number }
+  | { readonly unknown: true; readonly index: number };
 
 /**
- * All calls and returns, sorted by time. The list is doubly linked, so that removing an operation and putting it back takes
- * constant time (Lowe, §2). Node 2i is the call of operation i, and node 2i + 1 is its return.
+ * All calls and returns, sorted by time. The list is doubly linked, so that removing an operation
+ * and putting it back takes constant time (Lowe, §2). Node 2i is the call of operation i, and node
+ * 2i + 1 is its return.
  */
 class EventList {
   private readonly next: Int32Array;
@@ -199,7 +241,8 @@ class EventList {
       { node: i * 2, time: o.call },
       { node: i * 2 + 1, time: o.return },
     ]);
-    // If a call and a return have the same time, the call comes first, because it is unknown which of them happened earlier.
+    // If a call and a return have the same time, the call comes first, because it is unknown which
+    // of them happened earlier.
     nodes.sort((a, b) => a.time - b.time || (a.node & 1) - (b.node & 1));
     this.head = operations.length * 2;
     this.next = new Int32Array(this.head + 1);

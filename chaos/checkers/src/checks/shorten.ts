@@ -8,17 +8,26 @@ type KvOperation = Operation<KvInput, KvOutput>;
 const MAX_STEPS = 50_000;
 
 /**
- * Minimizes a non-linearizable history to a small counterexample. `stuck` is an operation in it that cannot be linearized.
+ * Minimizes a non-linearizable history to a small counterexample. `stuck` is an operation in it
+ * that cannot be linearized.
  *
- * Dropping operations must not introduce a violation. So the history is first truncated, which is always safe. After that, an operation is
- * dropped only if no other one has observed its effect (see `dependsOn`).
+ * Dropping operations must not introduce a violation. So the history is first truncated, which is
+ * always safe. After that, an operation is dropped only if no other one has observed its effect
+ * (see `dependsOn`).
  *
  * @param operations a non-linearizable partition of a history
  */
-export function shorten(operations: readonly KvOperation[]): { operations: readonly KvOperation[]; stuck: KvOperation } {
-  // Values are easier to read than revisions, so prefer the history without revisions if both have the same length.
-  const simplified = [valuesOnly, withoutCounts].map((change) => operations.map(change)).filter(isViolation);
-  const found = simplified.length > 0 ? simplified.map((each) => drop(each, true)) : [drop(operations, false)];
+export function shorten(operations: readonly KvOperation[]): {
+  operations: readonly KvOperation[];
+  stuck: KvOperation;
+} {
+  // Values are easier to read than revisions, so prefer the history without revisions if both have
+  // the same length.
+  const simplified = [valuesOnly, withoutCounts]
+    .map((change) => operations.map(change))
+    .filter(isViolation);
+  const found =
+    simplified.length > 0 ? simplified.map((each) => drop(each, true)) : [drop(operations, false)];
   const remaining = found.reduce((best, each) => (each.length < best.length ? each : best));
   const result = search(kvModel, remaining, MAX_STEPS);
   return {
@@ -27,12 +36,17 @@ export function shorten(operations: readonly KvOperation[]): { operations: reado
   };
 }
 
-/** Drops operations in ever smaller chunks while a violation remains (delta debugging). @param writes whether writes may be dropped too */
+/**
+ * Drops operations in ever smaller chunks while a violation remains (delta debugging).
+ * @param writes whether writes may be dropped too
+ */
 function drop(operations: readonly KvOperation[], writes: boolean): readonly KvOperation[] {
   let remaining = firstViolation(operations);
   for (let size = Math.ceil(remaining.length / 2), dropped = false; size >= 1; ) {
     for (let at = 0; at < remaining.length; ) {
-      const chunk = remaining.slice(at, at + size).filter((operation) => writes || operation.input.kind === "get");
+      const chunk = remaining
+        .slice(at, at + size)
+        .filter((operation) => writes || operation.input.kind === "get");
       const rest = without(remaining, chunk);
       if (rest.length < remaining.length && isViolation(rest)) {
         remaining = rest;
@@ -47,9 +61,13 @@ function drop(operations: readonly KvOperation[], writes: boolean): readonly KvO
 }
 
 const isViolation = (operations: readonly KvOperation[]): boolean =>
-  operations.some(({ output }) => output !== undefined) && search(kvModel, operations, MAX_STEPS).verdict === "violation";
+  operations.some(({ output }) => output !== undefined) &&
+  search(kvModel, operations, MAX_STEPS).verdict === "violation";
 
-/** Returns the shortest prefix of the history that is a violation. Operations that returned later count as indeterminate. */
+/**
+ * Returns the shortest prefix of the history that is a violation. Operations that returned later
+ * count as indeterminate.
+ */
 function firstViolation(operations: readonly KvOperation[]): readonly KvOperation[] {
   const until = (end: number) =>
     operations.flatMap((operation): KvOperation[] => {
@@ -71,34 +89,48 @@ function firstViolation(operations: readonly KvOperation[]): readonly KvOperatio
 }
 
 /** Strips the fields that depend on earlier writes: version, create revision and deleted count. */
-const withoutCounts = (operation: KvOperation): KvOperation => changeOutput(operation, ["version", "create", "deleted"]);
+const withoutCounts = (operation: KvOperation): KvOperation =>
+  changeOutput(operation, ["version", "create", "deleted"]);
 
-const valuesOnly = (operation: KvOperation): KvOperation => changeOutput(operation, ["version", "create", "deleted", "mod", "revision"]);
+const valuesOnly = (operation: KvOperation): KvOperation =>
+  changeOutput(operation, ["version", "create", "deleted", "mod", "revision"]);
 
 function changeOutput(operation: KvOperation, without: readonly string[]): KvOperation {
   const strip = (output: KvOutput): KvOutput => {
     const kept = Object.entries(output).filter(([name]) => !without.includes(name));
-    const plain = Object.fromEntries(kept) as unknown as KvOutput; // all of these properties are optional
-    return plain.kind === "txn" && plain.responses ? { ...plain, responses: plain.responses.map(strip) } : plain;
+    // All of these properties are optional.
+    const plain = Object.fromEntries(kept) as unknown as KvOutput;
+    return plain.kind === "txn" && plain.responses
+      ? { ...plain, responses: plain.responses.map(strip) }
+      : plain;
   };
   return operation.output ? { ...operation, output: strip(operation.output) } : operation;
 }
 
 /** Removes as many operations of the chunk as possible, so that no other one relies on them. */
-export function without(operations: readonly KvOperation[], chunk: readonly KvOperation[]): KvOperation[] {
+export function without(
+  operations: readonly KvOperation[],
+  chunk: readonly KvOperation[],
+): KvOperation[] {
   const removed = new Set(chunk);
   for (let changed = true; changed; ) {
     changed = false;
     const rest = operations.filter((operation) => !removed.has(operation));
     for (const operation of removed) {
-      if (rest.some((other) => dependsOn(other, operation))) changed = removed.delete(operation) || changed;
+      if (rest.some((other) => dependsOn(other, operation)))
+        changed = removed.delete(operation) || changed;
     }
   }
   return operations.filter((operation) => !removed.has(operation));
 }
 
 /** What an operation observed about a key: a value, a revision, its absence, or something else. */
-type Observation = { key: string; value?: string; mod?: number; kind: "present" | "absent" | "other" };
+type Observation = {
+  key: string;
+  value?: string;
+  mod?: number;
+  kind: "present" | "absent" | "other";
+};
 
 /** Whether the response of `observer` may depend on what `writer` wrote. */
 function dependsOn(observer: KvOperation, writer: KvOperation): boolean {
@@ -132,18 +164,27 @@ function observationsOf({ input, output }: KvOperation): Observation[] {
   const steps = output.succeeded ? input.success : input.failure;
   const read = steps.flatMap((step, i) => {
     const response = output.responses?.[i];
-    return step.kind === "get" && response?.kind === "get" ? [toObservation(step.key, response)] : [];
+    return step.kind === "get" && response?.kind === "get"
+      ? [toObservation(step.key, response)]
+      : [];
   });
-  const compared = input.compare.flatMap(({ key, target, result = "equal", operand }): Observation[] => {
-    // A failed comparison adds no information if the transaction has read the key.
-    if (!output.succeeded) return read.some((observation) => observation.key === key) ? [] : [{ key, kind: "other" }];
-    if (result !== "equal") return [{ key, kind: "other" }];
-    if (target === "value") return [{ key, value: String(operand), kind: "present" }];
-    if (operand === 0) return [{ key, kind: "absent" }];
-    return target === "mod" ? [{ key, mod: Number(operand), kind: "present" }] : [{ key, kind: "other" }];
-  });
+  const compared = input.compare.flatMap(
+    ({ key, target, result = "equal", operand }): Observation[] => {
+      // A failed comparison adds no information if the transaction has read the key.
+      if (!output.succeeded)
+        return read.some((observation) => observation.key === key) ? [] : [{ key, kind: "other" }];
+      if (result !== "equal") return [{ key, kind: "other" }];
+      if (target === "value") return [{ key, value: String(operand), kind: "present" }];
+      if (operand === 0) return [{ key, kind: "absent" }];
+      return target === "mod"
+        ? [{ key, mod: Number(operand), kind: "present" }]
+        : [{ key, kind: "other" }];
+    },
+  );
   return [...read, ...compared];
 }
 
 const toObservation = (key: string, { value, mod }: KvOutput & { kind: "get" }): Observation =>
-  value === null ? { key, kind: "absent" } : { key, value, ...(mod === undefined ? {} : { mod }), kind: "present" };
+  value === null
+    ? { key, kind: "absent" }
+    : { key, value, ...(mod === undefined ? {} : { mod }), kind: "present" };

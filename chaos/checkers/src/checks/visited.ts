@@ -1,9 +1,10 @@
 /**
- * A set of operations that have been applied. Together with the resulting state it forms a configuration, which the search needs
- * to try only once (Lowe, "Testing for linearizability", §3).
+ * A set of operations that have been applied. Together with the resulting state it forms a
+ * configuration, which the search needs to try only once (Lowe, "Testing for linearizability", §3).
  *
- * The set's key begins at its first gap, because all operations before the gap have been applied. So the length of the key
- * depends on how many operations run concurrently, and not on the length of the history.
+ * The set's key begins at its first gap, because all operations before the gap have been applied.
+ * So the length of the key depends on how many operations run concurrently, and not on the length
+ * of the history.
  */
 export class OperationSet {
   private readonly words: Uint32Array;

@@ -3,7 +3,10 @@ import { hotPathDial } from "@flotilla/rpc";
 import type { Connection } from "@flotilla/rpc/transport";
 import { callOnce } from "@flotilla/rpc/transport";
 
-/** A client for one etcd member, on a dedicated connection. It never retries or fails over, so every call has exactly one outcome. */
+/**
+ * A client for one etcd member, on a dedicated connection. It never retries or fails over, so every
+ * call has exactly one outcome.
+ */
 export class MemberClient {
   readonly url: string;
   private open: Connection | undefined;
@@ -15,7 +18,10 @@ export class MemberClient {
     this.tls = tls;
   }
 
-  /** @param path such as "/etcdserverpb.KV/Range" @throws RpcError */
+  /**
+   * @param path such as "/etcdserverpb.KV/Range"
+   * @throws RpcError
+   */
   async call(path: string, request: Uint8Array): Promise<Buffer> {
     return callOnce(this.connection, path, request);
   }

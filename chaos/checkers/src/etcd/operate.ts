@@ -5,7 +5,14 @@ import * as rpc from "@flotilla/rpc/etcd";
 import { type Compare, RangeResponse, TxnRequest, TxnResponse } from "@flotilla/rpc/etcd";
 import type { Event } from "@flotilla/rpc/etcd/kv";
 import { frame } from "@flotilla/rpc/transport";
-import type { KvCompare, KvInput, KvOutput, KvStep, WatchedEvent, WatchResponse } from "../checks/index.ts";
+import type {
+  KvCompare,
+  KvInput,
+  KvOutput,
+  KvStep,
+  WatchedEvent,
+  WatchResponse,
+} from "../checks/index.ts";
 import type { MemberClient } from "./member-client.ts";
 
 const bytes = (text: string) => Buffer.from(text, "latin1");
@@ -15,13 +22,24 @@ const textOf = (buffer: Uint8Array) => Buffer.from(buffer).toString("latin1");
  * Runs one operation. If the promise rejects, it is unknown whether the operation took effect.
  * @param stale lets gets return old values (serializable reads)
  */
-export async function execute(client: Pick<MemberClient, "call">, input: KvInput, stale = false): Promise<KvOutput> {
-  const callKv = async (method: string, request: Uint8Array) => client.call(`/etcdserverpb.KV/${method}`, request);
+export async function execute(
+  client: Pick<MemberClient, "call">,
+  input: KvInput,
+  stale = false,
+): Promise<KvOutput> {
+  const callKv = async (method: string, request: Uint8Array) =>
+    client.call(`/etcdserverpb.KV/${method}`, request);
   switch (input.kind) {
     case "get":
-      return toGetOutput(RangeResponse.decode(await callKv("Range", rpc.RangeRequest.encode(rangeOf(input.key, stale)).finish())));
+      return toGetOutput(
+        RangeResponse.decode(
+          await callKv("Range", rpc.RangeRequest.encode(rangeOf(input.key, stale)).finish()),
+        ),
+      );
     case "put": {
-      const reply = rpc.PutResponse.decode(await callKv("Put", rpc.PutRequest.encode(putOf(input.key, input.value)).finish()));
+      const reply = rpc.PutResponse.decode(
+        await callKv("Put", rpc.PutRequest.encode(putOf(input.key, input.value)).finish()),
+      );
       return { kind: "put", revision: headerRevision(reply) };
     }
     case "delete": {
@@ -38,11 +56,18 @@ export async function execute(client: Pick<MemberClient, "call">, input: KvInput
       });
       const reply = TxnResponse.decode(await callKv("Txn", TxnRequest.encode(request).finish()));
       const responses = reply.responses.map(({ response }): KvOutput => {
-        if (response?.$case === "responseRange") return withoutRevision(toGetOutput(response.value));
-        if (response?.$case === "responseDeleteRange") return { kind: "delete", deleted: response.value.deleted };
+        if (response?.$case === "responseRange")
+          return withoutRevision(toGetOutput(response.value));
+        if (response?.$case === "responseDeleteRange")
+          return { kind: "delete", deleted: response.value.deleted };
         return { kind: "put" };
       });
-      return { kind: "txn", succeeded: reply.succeeded, responses, revision: headerRevision(reply) };
+      return {
+        kind: "txn",
+        succeeded: reply.succeeded,
+        responses,
+        revision: headerRevision(reply),
+      };
     }
   }
 }
@@ -52,8 +77,10 @@ function headerRevision({ header }: Pick<RangeResponse, "header">): number {
   return header.revision;
 }
 
-const rangeOf = (key: string, serializable = false) => rpc.RangeRequest.create({ key: bytes(key), serializable });
-const putOf = (key: string, value: string) => rpc.PutRequest.create({ key: bytes(key), value: bytes(value) });
+const rangeOf = (key: string, serializable = false) =>
+  rpc.RangeRequest.create({ key: bytes(key), serializable });
+const putOf = (key: string, value: string) =>
+  rpc.PutRequest.create({ key: bytes(key), value: bytes(value) });
 const deleteOf = (key: string) => rpc.DeleteRangeRequest.create({ key: bytes(key) });
 
 function opOf(step: KvStep): rpc.RequestOp {
@@ -75,7 +102,11 @@ function compareOf({ key, target, result = "equal", operand }: KvCompare): Compa
     case "version":
       return { ...base, target: 0, targetUnion: { $case: "version", value: Number(operand) } };
     case "create":
-      return { ...base, target: 1, targetUnion: { $case: "createRevision", value: Number(operand) } };
+      return {
+        ...base,
+        target: 1,
+        targetUnion: { $case: "createRevision", value: Number(operand) },
+      };
     case "mod":
       return { ...base, target: 2, targetUnion: { $case: "modRevision", value: Number(operand) } };
     case "value":
@@ -87,7 +118,14 @@ function toGetOutput({ kvs, header }: RangeResponse): KvOutput & { kind: "get" }
   const [kv] = kvs;
   const revision = header?.revision;
   if (!kv) return { kind: "get", value: null, revision };
-  return { kind: "get", value: textOf(kv.value), mod: kv.modRevision, create: kv.createRevision, version: kv.version, revision };
+  return {
+    kind: "get",
+    value: textOf(kv.value),
+    mod: kv.modRevision,
+    create: kv.createRevision,
+    version: kv.version,
+    revision,
+  };
 }
 
 function withoutRevision({ revision: _, ...output }: KvOutput & { kind: "get" }): KvOutput {
@@ -116,7 +154,12 @@ export async function watch(
   const onMessage = (message: Buffer) => {
     const r = rpc.WatchResponse.decode(message);
     if (r.canceled) return call.cancel();
-    if (!r.created) onResponse({ revision: headerRevision(r), events: r.events.map(eventOf), fragment: r.fragment });
+    if (!r.created)
+      onResponse({
+        revision: headerRevision(r),
+        events: r.events.map(eventOf),
+        fragment: r.fragment,
+      });
   };
   const call = client.connection.call(
     { path: "/etcdserverpb.Watch/Watch", metadata: {} },
@@ -125,8 +168,18 @@ export async function watch(
       onClose: () => resolve(),
     },
   );
-  const create = rpc.WatchCreateRequest.create({ key: bytes(key), rangeEnd: bytes(end), startRevision: start, prevKv: true });
-  call.write(frame(rpc.WatchRequest.encode({ requestUnion: { $case: "createRequest", value: create } }).finish()), false);
+  const create = rpc.WatchCreateRequest.create({
+    key: bytes(key),
+    rangeEnd: bytes(end),
+    startRevision: start,
+    prevKv: true,
+  });
+  call.write(
+    frame(
+      rpc.WatchRequest.encode({ requestUnion: { $case: "createRequest", value: create } }).finish(),
+    ),
+    false,
+  );
   return { cancel: () => call.cancel(), ended: promise };
 }
 
@@ -134,5 +187,7 @@ function eventOf({ type, kv, prevKv }: Event): WatchedEvent {
   assert(kv, "etcd sent an event without a key");
   const prev = prevKv ? textOf(prevKv.value) : null;
   const base = { key: textOf(kv.key), mod: kv.modRevision, prev };
-  return type === 1 ? { type: "delete", ...base } : { type: "put", value: textOf(kv.value), ...base };
+  return type === 1
+    ? { type: "delete", ...base }
+    : { type: "put", value: textOf(kv.value), ...base };
 }

@@ -6,7 +6,10 @@ import { watch } from "./operate.ts";
 
 const RETRY_MS = 50;
 const POLL_INTERVAL_MS = 25;
-/** A stream that is idle this long may belong to a paused or partitioned member, so it is reopened on another member. */
+/**
+ * A stream that is idle this long may belong to a paused or partitioned member, so it is reopened
+ * on another member.
+ */
 const MAX_SILENT_MS = 3000;
 
 export interface EtcdWatcherOptions {
@@ -23,7 +26,10 @@ export interface EtcdWatcherOptions {
   readonly log?: Logger;
 }
 
-/** Watches a key range in etcd without gaps, resuming on a new stream whenever one closes. Each stream is recorded separately. */
+/**
+ * Watches a key range in etcd without gaps, resuming on a new stream whenever one closes. Each
+ * stream is recorded separately.
+ */
 export class EtcdWatcher {
   /** The newest revision that the watcher has received. */
   shown = 0;
@@ -46,20 +52,24 @@ export class EtcdWatcher {
     const { connect, first, name, log } = this.options;
     for (let attempt = first; !this.stopped.signal.aborted; attempt++) {
       const client = connect(attempt);
-      // Member failures are injected on purpose. Any missed events are detected when the streams are validated.
-      await this.watchOnce(client).catch((error) => log?.debug("watch failed", { name, error: errorMessage(error) }));
+      // Member failures are injected on purpose. Any missed events are detected when the streams
+      // are validated.
+      await this.watchOnce(client).catch((error) =>
+        log?.debug("watch failed", { name, error: errorMessage(error) }),
+      );
       client.close();
       await sleep(this.clock, RETRY_MS, this.stopped.signal);
     }
   }
 
   /**
-   * Waits until the watcher has received everything up to `revision`, and stops it. After a timeout, the later check reports what is
-   * missing.
+   * Waits until the watcher has received everything up to `revision`, and stops it. After a
+   * timeout, the later check reports what is missing.
    */
   async waitForRevision(revision: number, limitMs: number): Promise<void> {
     const endMs = this.clock.monotonic() + limitMs;
-    while (this.shown < revision && this.clock.monotonic() < endMs) await sleep(this.clock, POLL_INTERVAL_MS);
+    while (this.shown < revision && this.clock.monotonic() < endMs)
+      await sleep(this.clock, POLL_INTERVAL_MS);
     this.stop();
     Object.assign(this.streams.at(-1) ?? {}, { until: revision } satisfies Partial<WatchStream>);
   }
@@ -90,7 +100,11 @@ export class EtcdWatcher {
     void watching.ended.then(() => {
       closed = true;
     });
-    while (!closed && !this.stopped.signal.aborted && clock.monotonic() - lastResponseMs < MAX_SILENT_MS) {
+    while (
+      !closed &&
+      !this.stopped.signal.aborted &&
+      clock.monotonic() - lastResponseMs < MAX_SILENT_MS
+    ) {
       await sleep(clock, POLL_INTERVAL_MS, this.stopped.signal);
     }
     closed = true;

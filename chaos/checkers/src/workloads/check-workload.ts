@@ -1,6 +1,14 @@
 import { findDivergence } from "./convergence.ts";
 import { checkCounter } from "./counter.ts";
-import { type CheckResult, type History, isOk, isWrite, type ModelName, type Outcome, type Period } from "./history.ts";
+import {
+  type CheckResult,
+  type History,
+  isOk,
+  isWrite,
+  type ModelName,
+  type Outcome,
+  type Period,
+} from "./history.ts";
 import { checkQueue } from "./queue.ts";
 import { checkRegister } from "./register.ts";
 import { checkSet } from "./set.ts";
@@ -30,32 +38,57 @@ export interface WorkloadVerdict extends CheckResult {
   readonly downtimeMs: number;
   /** When that was. Missing if there was no write. */
   readonly outage?: Period;
-  /** From the acknowledgment of the first lost write to that of the last (RPO). Missing if none was lost, or it is unknown which. */
+  /**
+   * From the acknowledgment of the first lost write to that of the last (RPO). Missing if none was
+   * lost, or it is unknown which.
+   */
   readonly lostWindow?: Period;
 }
 
 /**
- * Runs all checkers that apply to a history, which is in the order of its completions. The worst anomaly comes first.
+ * Runs all checkers that apply to a history, which is in the order of its completions. The worst
+ * anomaly comes first.
  * @param sinceMs downtime before this doesn't count
  */
-export function checkWorkload(history: History, guarantees: Guarantees, sinceMs = -Infinity): WorkloadVerdict {
+export function checkWorkload(
+  history: History,
+  guarantees: Guarantees,
+  sinceMs = -Infinity,
+): WorkloadVerdict {
   const { model, allowDuplicates, singlePrimary } = guarantees;
-  const results = [CHECKERS[model](history), ...(singlePrimary ? [checkSinglePrimary(history)] : [])];
-  const anomalies = [...findDivergence(history, model), ...results.flatMap((result) => result.anomalies)]
+  const results = [
+    CHECKERS[model](history),
+    ...(singlePrimary ? [checkSinglePrimary(history)] : []),
+  ];
+  const anomalies = [
+    ...findDivergence(history, model),
+    ...results.flatMap((result) => result.anomalies),
+  ]
     .filter(({ kind }) => !(allowDuplicates && kind === "duplicated"))
     .sort((a, b) => Number(b.kind === "lost") - Number(a.kind === "lost"));
   const writes = { ok: 0, fail: 0, info: 0 };
   for (const { type } of history.filter(isWrite)) writes[type]++;
-  const unproven = [...(writes.ok === 0 ? ["no write was acknowledged"] : []), ...results.flatMap((result) => result.unproven)];
+  const unproven = [
+    ...(writes.ok === 0 ? ["no write was acknowledged"] : []),
+    ...results.flatMap((result) => result.unproven),
+  ];
   const lostWindow = anomalies.find(({ kind }) => kind === "lost")?.period;
   const outage = longestOutage(history, sinceMs);
   const downtimeMs = outage ? outage.toMs - outage.fromMs : 0;
-  return { anomalies, unproven, writes, downtimeMs, ...(outage && { outage }), ...(lostWindow && { lostWindow }) };
+  return {
+    anomalies,
+    unproven,
+    writes,
+    downtimeMs,
+    ...(outage && { outage }),
+    ...(lostWindow && { lostWindow }),
+  };
 }
 
 /**
- * An outage begins with the first operation that is pending after an acknowledged write, and ends with the next one or with the history.
- * Reads count until one succeeds, because a client that waits for a read can't try to write.
+ * An outage begins with the first operation that is pending after an acknowledged write, and ends
+ * with the next one or with the history. Reads count until one succeeds, because a client that
+ * waits for a read can't try to write.
  */
 function longestOutage(history: History, sinceMs: number): Period | undefined {
   let longest: Period | undefined;
@@ -69,9 +102,11 @@ function longestOutage(history: History, sinceMs: number): Period | undefined {
       longest = { fromMs: waitingSinceMs, toMs: operation.completedMs };
 
     // A compare-and-swap that fails without an error has only found another value.
-    const isMismatch = operation.f === "cas" && operation.type === "fail" && operation.error === undefined;
+    const isMismatch =
+      operation.f === "cas" && operation.type === "fail" && operation.error === undefined;
     if (isWrite(operation) && !isMismatch) hasWriteFailed = !isOk(operation);
-    if (isWrite(operation) && isOk(operation)) acknowledgedMs = Math.max(sinceMs, operation.completedMs);
+    if (isWrite(operation) && isOk(operation))
+      acknowledgedMs = Math.max(sinceMs, operation.completedMs);
     if ((isOk(operation) || isMismatch) && !hasWriteFailed) waitingSinceMs = Infinity;
   }
   return longest;

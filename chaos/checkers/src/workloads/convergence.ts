@@ -1,6 +1,15 @@
 // Compares what the clients and the replicas return in the end. Both are called readers here.
 import { groupBy } from "@flotilla/base";
-import { type Anomaly, type ClientOperation, type History, isOk, isWrite, lastFinalReads, type ModelName, readerName } from "./history.ts";
+import {
+  type Anomaly,
+  type ClientOperation,
+  type History,
+  isOk,
+  isWrite,
+  lastFinalReads,
+  type ModelName,
+  readerName,
+} from "./history.ts";
 
 /**
  * Finds the readers whose last final read differs from the most complete one of its key.
@@ -15,7 +24,9 @@ export function findDivergence(history: History, model: ModelName): Anomaly[] {
     if (groups.length < 2) continue;
 
     const [best, ...others] = groups
-      .flatMap((reads) => reads.map((read) => ({ read, reads, missing: countMissing(read, ofKey, model) })))
+      .flatMap((reads) =>
+        reads.map((read) => ({ read, reads, missing: countMissing(read, ofKey, model) })),
+      )
       .sort((a, b) => a.missing - b.missing || b.reads.length - a.reads.length);
 
     for (const { read, reads, missing } of others) {
@@ -29,7 +40,8 @@ export function findDivergence(history: History, model: ModelName): Anomaly[] {
 
   if (operations.length === 0) return [];
   const sentences = [...groupBy(differences, ([, difference]) => difference)].map(
-    ([difference, readers]) => `${readers.map(([name]) => name).join(" and ")} did not converge (${difference})`,
+    ([difference, readers]) =>
+      `${readers.map(([name]) => name).join(" and ")} did not converge (${difference})`,
   );
   return [{ kind: "diverged", summary: sentences.join("; "), operations }];
 }
@@ -40,7 +52,11 @@ function fingerprint({ value }: ClientOperation): string {
 }
 
 /** Counts the acknowledged writes that a read doesn't reflect. */
-function countMissing({ value, invokedMs }: ClientOperation, ofKey: History, model: ModelName): number {
+function countMissing(
+  { value, invokedMs }: ClientOperation,
+  ofKey: History,
+  model: ModelName,
+): number {
   const acknowledged = ofKey.filter((operation) => isWrite(operation) && isOk(operation));
   if (model === "counter") return Math.max(0, acknowledged.length - Number(value));
 
@@ -49,7 +65,9 @@ function countMissing({ value, invokedMs }: ClientOperation, ofKey: History, mod
     return acknowledged.filter((write) => !source || write.invokedMs > source.completedMs).length;
   }
 
-  const delivered = ofKey.filter(({ f, completedMs }) => f === "dequeue" && completedMs <= invokedMs);
+  const delivered = ofKey.filter(
+    ({ f, completedMs }) => f === "dequeue" && completedMs <= invokedMs,
+  );
   const accounted = new Set([...[value].flat(), ...delivered.map((dequeue) => dequeue.value)]);
   return acknowledged.filter((write) => !accounted.has(write.value)).length;
 }

@@ -12,7 +12,10 @@ const OPERATIONS: Record<ModelName, readonly Invocation["f"][]> = {
   queue: ["enqueue", "enqueue", "enqueue", "dequeue", "dequeue"],
 };
 
-/** Chooses the operations of all clients of one workload, so that they meet the checkers' preconditions. */
+/**
+ * Chooses the operations of all clients of one workload, so that they meet the checkers'
+ * preconditions.
+ */
 export class OperationGenerator {
   private readonly model: ModelName;
   private readonly choices: readonly Invocation["f"][];
@@ -38,21 +41,36 @@ export class OperationGenerator {
     if (f === "increment") return { f, key, value: 1 };
     if (f !== "cas") return { f, key, value };
     const expected = this.lastSeen.get(key);
-    return expected === undefined ? { f: "write", key, value } : { f, key, value: [expected, value] };
+    return expected === undefined
+      ? { f: "write", key, value }
+      : { f, key, value: [expected, value] };
   }
 
   observe(operation: ClientOperation): void {
-    const value = operation.f === "cas" && Array.isArray(operation.value) ? operation.value[1] : operation.value;
+    const value =
+      operation.f === "cas" && Array.isArray(operation.value)
+        ? operation.value[1]
+        : operation.value;
     if (isOk(operation) && typeof value === "number") this.lastSeen.set(operation.key, value);
   }
 
-  /** The operations that establish the final state. A dequeue must be repeated until it returns null. */
+  /**
+   * The operations that establish the final state. A dequeue must be repeated until it returns
+   * null.
+   */
   finalOperations(): Invocation[] {
     const keys = new Set(Array.from({ length: this.count }, (_, i) => this.keyOf(i + 1)));
-    return [...keys].map((key) => ({ f: this.model === "queue" ? "dequeue" : "read", key, final: true, value: null }));
+    return [...keys].map((key) => ({
+      f: this.model === "queue" ? "dequeue" : "read",
+      key,
+      final: true,
+      value: null,
+    }));
   }
 
   private keyOf(operation: number): string {
-    return this.model === "register" ? `${this.prefix}-${Math.ceil(operation / OPERATIONS_PER_REGISTER)}` : this.prefix;
+    return this.model === "register"
+      ? `${this.prefix}-${Math.ceil(operation / OPERATIONS_PER_REGISTER)}`
+      : this.prefix;
   }
 }

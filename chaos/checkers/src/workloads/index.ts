@@ -2,7 +2,17 @@ export { checkWorkload, type Guarantees, type WorkloadVerdict } from "./check-wo
 export { findDivergence } from "./convergence.ts";
 export { checkCounter } from "./counter.ts";
 export { OperationGenerator } from "./generator.ts";
-export type { Anomaly, CheckResult, ClientOperation, History, Invocation, ModelName, Outcome, Period, Value } from "./history.ts";
+export type {
+  Anomaly,
+  CheckResult,
+  ClientOperation,
+  History,
+  Invocation,
+  ModelName,
+  Outcome,
+  Period,
+  Value,
+} from "./history.ts";
 export { checkQueue } from "./queue.ts";
 export { checkRegister, findStaleReads } from "./register.ts";
 export { checkSet } from "./set.ts";

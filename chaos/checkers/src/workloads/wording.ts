@@ -1,12 +1,14 @@
 /** "1 write was", "2 writes were". */
-export const countWas = (count: number, noun: string): string => (count === 1 ? `1 ${noun} was` : `${count} ${noun}s were`);
+export const countWas = (count: number, noun: string): string =>
+  count === 1 ? `1 ${noun} was` : `${count} ${noun}s were`;
 
 /** "443 of 570 acknowledged writes were lost". */
 export const formatLost = (lost: number, acknowledged: number, noun: string): string =>
   `${lost} of ${acknowledged} acknowledged ${noun}${acknowledged === 1 ? "" : "s"} ${lost === 1 ? "was" : "were"} lost`;
 
 /** "3 dequeues with an unknown outcome". */
-export const countUnknown = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"} with an unknown outcome`;
+export const countUnknown = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"} with an unknown outcome`;
 
 const VALUES_SHOWN = 5;
 

@@ -15,14 +15,16 @@ import { whileStopped } from "./stopped.ts";
 import { readVdso } from "./vdso.ts";
 
 /**
- * Processes read the clock through their vDSO, so one process's clock can be skewed by patching its private copy. The patch is written
- * after the library, and each function's first instruction becomes a jump to it:
+ * Processes read the clock through their vDSO, so one process's clock can be skewed by patching its
+ * private copy. The patch is written after the library, and each function's first instruction
+ * becomes a jump to it:
  *
  *     clock_gettime:  jmp ───────────┐      after the library:    expiry and offset
  *     gettimeofday:   jmp ───────────┤                            the overwritten bytes
  *     time:           jmp ───────────┴────────────────────────▶   the patch code
  *
- * Forked children inherit the patch until they call exec. Direct system calls bypass it and return the real time.
+ * Forked children inherit the patch until they call exec. Direct system calls bypass it and return
+ * the real time.
  */
 
 const JUMP_BYTES = 5;
@@ -54,8 +56,10 @@ export function shiftClock(id: ProcessId, shift: Shift, nowSeconds: number): voi
     }
     if (!isFree(current)) throw new Error(NO_SPACE);
     const saved = functions.map(({ from }) => read(memory, from, SAVED_BYTES));
-    // The jump overwrites several instructions. A thread stopped between them would resume in the middle of the jump.
-    const isSafe = (address: number) => functions.every(({ from }) => address <= from || address >= from + JUMP_BYTES);
+    // The jump overwrites several instructions. A thread stopped between them would resume in the
+    // middle of the jump.
+    const isSafe = (address: number) =>
+      functions.every(({ from }) => address <= from || address >= from + JUMP_BYTES);
     whileStopped(id, isSafe, () => {
       writeSync(memory, buildPatch(shift, saved), 0, null, patchAddress);
       for (const { from, to } of functions) writeSync(memory, jump(from, to), 0, null, from);
@@ -63,7 +67,9 @@ export function shiftClock(id: ProcessId, shift: Shift, nowSeconds: number): voi
   });
 }
 
-/** Restores the clock of a process. The patch stays in memory, since a thread may be executing it. */
+/**
+ * Restores the clock of a process. The patch stays in memory, since a thread may be executing it.
+ */
 export function restoreClock(id: ProcessId, owner: bigint): void {
   withPatchSite(id, (site) => {
     const { memory, patchAddress, functions } = site;
@@ -71,7 +77,8 @@ export function restoreClock(id: ProcessId, owner: bigint): void {
     if (!isShifted(site) || readShift(current).owner !== owner) return;
     const isSafe = () => true;
     whileStopped(id, isSafe, () => {
-      for (const [i, { from }] of functions.entries()) writeSync(memory, current, SAVED_OFFSET + i * SAVED_BYTES, JUMP_BYTES, from);
+      for (const [i, { from }] of functions.entries())
+        writeSync(memory, current, SAVED_OFFSET + i * SAVED_BYTES, JUMP_BYTES, from);
     });
   });
 }
@@ -97,7 +104,9 @@ function withPatchSite({ pid }: ProcessId, use: (site: PatchSite) => void): void
 
 function isShifted({ memory, functions }: PatchSite): boolean {
   const [first] = functions;
-  return first !== undefined && read(memory, first.from, JUMP_BYTES).equals(jump(first.from, first.to));
+  return (
+    first !== undefined && read(memory, first.from, JUMP_BYTES).equals(jump(first.from, first.to))
+  );
 }
 
 /** Returns the instruction `jmp` with a relative address. */

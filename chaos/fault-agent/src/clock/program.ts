@@ -8,7 +8,11 @@ export interface Shift {
 }
 
 /** The replaced vDSO functions, and the offsets of their replacements in the patch. */
-export const REPLACED = { __vdso_clock_gettime: 0x40, __vdso_gettimeofday: 0x65, __vdso_time: 0xab } as const;
+export const REPLACED = {
+  __vdso_clock_gettime: 0x40,
+  __vdso_gettimeofday: 0x65,
+  __vdso_time: 0xab,
+} as const;
 
 /** The offset in the patch at which the overwritten first bytes of each function are saved. */
 export const SAVED_OFFSET = 0x28;
@@ -16,9 +20,11 @@ export const SAVED_BYTES = 8;
 const DATA_BYTES = 0x40;
 
 /**
- * The code that runs in the target process, as the listing of an assembler (GNU as, `.intel_syntax noprefix`): offset in the patch, encoded
- * bytes, source. As in Chaos Mesh, it has to be machine code, because it replaces functions in a process that can't load a library. It gets
- * the time with a system call and adds the offset, and only uses caller-saved registers (System V ABI for x86-64, chapter 3.2).
+ * The code that runs in the target process, as the listing of an assembler (GNU as,
+ * `.intel_syntax noprefix`): offset in the patch, encoded bytes, source. As in Chaos Mesh, it has
+ * to be machine code, because it replaces functions in a process that can't load a library. It gets
+ * the time with a system call and adds the offset, and only uses caller-saved registers (System V
+ * ABI for x86-64, chapter 3.2).
  *
  * It follows the patch's data, whose fields have 64 bits each:
  *
@@ -79,7 +85,10 @@ const LISTING = `
   c8  c3              return:         ret
 `;
 
-const code = Buffer.from([...LISTING.matchAll(/^ +[0-9a-f]{2} +([0-9a-f]+) /gm)].map(([, bytes]) => bytes).join(""), "hex");
+const code = Buffer.from(
+  [...LISTING.matchAll(/^ +[0-9a-f]{2} +([0-9a-f]+) /gm)].map(([, bytes]) => bytes).join(""),
+  "hex",
+);
 
 export const PATCH_BYTES = DATA_BYTES + code.length;
 
@@ -87,11 +96,20 @@ export const PATCH_BYTES = DATA_BYTES + code.length;
 export function encodeDataSection({ untilSeconds, offsetMs, owner }: Shift): Buffer {
   const seconds = Math.floor(offsetMs / 1000);
   const restMs = offsetMs - seconds * 1000;
-  return Buffer.from(BigInt64Array.of(BigInt(untilSeconds), BigInt(seconds), BigInt(restMs * 1e6), BigInt(restMs * 1e3), owner).buffer);
+  return Buffer.from(
+    BigInt64Array.of(
+      BigInt(untilSeconds),
+      BigInt(seconds),
+      BigInt(restMs * 1e6),
+      BigInt(restMs * 1e3),
+      owner,
+    ).buffer,
+  );
 }
 
 /** Whether these bytes are unused, or hold a patch that was reverted. */
-export const isFree = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0) || bytes.subarray(DATA_BYTES).equals(code);
+export const isFree = (bytes: Buffer): boolean =>
+  bytes.every((byte) => byte === 0) || bytes.subarray(DATA_BYTES).equals(code);
 
 /** Decodes the data section of a patch. */
 export function readShift(patch: Buffer): Pick<Shift, "untilSeconds" | "owner"> {

@@ -4,21 +4,34 @@ import { type ProcessId, parseStat, readStat, signal } from "@flotilla/process/p
 const ATTEMPTS = 20;
 /** A thread stops in far less than a millisecond, and each poll takes tens of microseconds. */
 const MAX_POLLS = 1_000;
-/** Stopped, traced, dead, or in uninterruptible sleep, from which a thread only returns to user space after SIGCONT. */
+/**
+ * Stopped, traced, dead, or in uninterruptible sleep, from which a thread only returns to user
+ * space after SIGCONT.
+ */
 const STOPPED_STATES = new Set(["T", "t", "Z", "X", "D"]);
 
 /**
- * Runs `change` while all threads of a process are stopped. It is synchronous, so the process resumes within milliseconds regardless of the
- * event loop.
+ * Runs `change` while all threads of a process are stopped. It is synchronous, so the process
+ * resumes within milliseconds regardless of the event loop.
  * @param isSafe whether the change is safe while a thread is at this address
  * @throws Error if the process can't be stopped
  */
-export function whileStopped(id: ProcessId, isSafe: (address: number) => boolean, change: () => void): void {
+export function whileStopped(
+  id: ProcessId,
+  isSafe: (address: number) => boolean,
+  change: () => void,
+): void {
   const wasRunning = readStat(id.pid)?.state !== "T"; // another fault may have stopped it
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     if (wasRunning) signal(id, "SIGSTOP");
     try {
-      if (!(waitUntilStopped(id.pid) && threadsOf(id.pid).every((thread) => isSafe(addressOf(id.pid, thread))))) continue;
+      if (
+        !(
+          waitUntilStopped(id.pid) &&
+          threadsOf(id.pid).every((thread) => isSafe(addressOf(id.pid, thread)))
+        )
+      )
+        continue;
       change();
       return;
     } finally {
@@ -32,7 +45,9 @@ const threadsOf = (pid: number): string[] => readdirSync(`/proc/${pid}/task`);
 
 function waitUntilStopped(pid: number): boolean {
   for (let poll = 0; poll < MAX_POLLS; poll++) {
-    const states = threadsOf(pid).map((thread) => parseStat(readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8"))?.state ?? "");
+    const states = threadsOf(pid).map(
+      (thread) => parseStat(readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8"))?.state ?? "",
+    );
     if (states.every((state) => STOPPED_STATES.has(state))) return true;
   }
   return false;

@@ -2,8 +2,8 @@ import { readFileSync, readSync } from "node:fs";
 import { captures } from "@flotilla/base";
 
 /**
- * The vDSO of a process (vdso(7)): a small library that the kernel maps into each process, so that it can read the clock without a system
- * call. The mapping is copy-on-write.
+ * The vDSO of a process (vdso(7)): a small library that the kernel maps into each process, so that
+ * it can read the clock without a system call. The mapping is copy-on-write.
  */
 export interface Vdso {
   /** Its address in the process. */
@@ -29,14 +29,23 @@ const SYMBOL_BYTES = 24;
  * @throws Error if it has none, or a 32-bit one
  */
 export function readVdso(pid: number, memory: number): Vdso {
-  const range = captures(/^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m, readFileSync(`/proc/${pid}/maps`, "utf8"), 2);
+  const range = captures(
+    /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m,
+    readFileSync(`/proc/${pid}/maps`, "utf8"),
+    2,
+  );
   if (!range) throw new Error(`process ${pid} has no vDSO, in which its clock could be changed`);
   const address = Number.parseInt(range[0], 16);
   const end = Number.parseInt(range[1], 16);
   const image = Buffer.alloc(end - address);
   readSync(memory, image, 0, image.length, address);
-  if (image[4] !== ELF_64) throw new Error(`process ${pid} runs a 32-bit binary, whose clock can't be changed`);
-  return { address, functions: functionsOf(image), free: { start: lengthOf(image), end: image.length } };
+  if (image[4] !== ELF_64)
+    throw new Error(`process ${pid} runs a 32-bit binary, whose clock can't be changed`);
+  return {
+    address,
+    functions: functionsOf(image),
+    free: { start: lengthOf(image), end: image.length },
+  };
 }
 
 const offset = (image: Buffer, at: number): number => Number(image.readBigUInt64LE(at));
@@ -46,7 +55,8 @@ function functionsOf(image: Buffer): Map<string, number> {
   const dynamic = segmentsOf(image).find(({ type }) => type === PT_DYNAMIC);
   if (!dynamic) throw new Error("the vDSO has no dynamic segment");
   const entries = new Map<number, number>();
-  for (let at = dynamic.start; offset(image, at) !== DT_NULL; at += 16) entries.set(offset(image, at), offset(image, at + 8));
+  for (let at = dynamic.start; offset(image, at) !== DT_NULL; at += 16)
+    entries.set(offset(image, at), offset(image, at + 8));
   const symbols = entries.get(DT_SYMTAB);
   const names = entries.get(DT_STRTAB);
   if (symbols === undefined || names === undefined) throw new Error("the vDSO has no symbol table");
@@ -70,6 +80,10 @@ function segmentsOf(image: Buffer): { type: number; start: number; length: numbe
   const table = offset(image, 32);
   return Array.from({ length: image.readUInt16LE(56) }, (_, i) => {
     const at = table + i * SEGMENT_BYTES;
-    return { type: image.readUInt32LE(at), start: offset(image, at + 8), length: offset(image, at + 32) };
+    return {
+      type: image.readUInt32LE(at),
+      start: offset(image, at + 8),
+      length: offset(image, at + 32),
+    };
   });
 }

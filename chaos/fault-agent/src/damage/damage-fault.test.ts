@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -17,18 +25,29 @@ function setUp(t: TestContext, ...files: string[]) {
     writeFileSync(join(dir, file), ZEROS);
   }
   const damage = async (fields: Partial<FileDamage>, volume = "volume") => {
-    const task = { directory: join(dir, volume), volumePath: "/data", damage: FileDamage.create({ percent: 100, bytes: 1, ...fields }) };
+    const task = {
+      directory: join(dir, volume),
+      volumePath: "/data",
+      damage: FileDamage.create({ percent: 100, bytes: 1, ...fields }),
+    };
     return (await startDamageFault({}, task)).effect();
   };
   return { dir, damage, read: (file: string) => readFileSync(join(dir, file)) };
 }
 
-test("corrupt changes exactly as many bytes as it says, and only in matching files", options, async (t) => {
-  const { damage, read } = setUp(t, "volume/wal/1", "volume/other");
-  assert.deepEqual(await damage({ path: "/data/wal/*", bytes: 60 }), { hits: 1, text: "corrupted /data/wal/1 in 60 of 100 bytes" });
-  assert.equal(read("volume/wal/1").filter((byte) => byte !== 0).length, 60);
-  assert.deepEqual(read("volume/other"), ZEROS);
-});
+test(
+  "corrupt changes exactly as many bytes as it says, and only in matching files",
+  options,
+  async (t) => {
+    const { damage, read } = setUp(t, "volume/wal/1", "volume/other");
+    assert.deepEqual(await damage({ path: "/data/wal/*", bytes: 60 }), {
+      hits: 1,
+      text: "corrupted /data/wal/1 in 60 of 100 bytes",
+    });
+    assert.equal(read("volume/wal/1").filter((byte) => byte !== 0).length, 60);
+    assert.deepEqual(read("volume/other"), ZEROS);
+  },
+);
 
 test("truncate shortens a percentage of the files, and skips empty ones", options, async (t) => {
   const files = ["volume/a", "volume/b", "volume/c"];

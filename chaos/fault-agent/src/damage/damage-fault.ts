@@ -17,8 +17,14 @@ const MAX_NAMED = 3;
 /** The pod has deleted or replaced the path since it was listed, or it is another mount. */
 const SKIPPED = ["ENOENT", "ENOTDIR", "ELOOP", "EXDEV"];
 
-/** Only changes regular files in the volume, whatever its symlinks point to. @throws Error if no file matches, or too many do */
-export async function startDamageFault(_: unknown, { directory, volumePath, damage }: DamageTask): Promise<RunningFault> {
+/**
+ * Only changes regular files in the volume, whatever its symlinks point to.
+ * @throws Error if no file matches, or too many do
+ */
+export async function startDamageFault(
+  _: unknown,
+  { directory, volumePath, damage }: DamageTask,
+): Promise<RunningFault> {
   if (!damage) throw new Error("the task has no damage");
   const random = seededRandom(damage.seed);
   const inContainer = (path: ByteString) => posix.join(volumePath, toUtf8(path));
@@ -29,8 +35,13 @@ export async function startDamageFault(_: unknown, { directory, volumePath, dama
     const found = listFiles(root).filter((path) => matches(inContainer(path)) && isNotEmpty(path));
     if (found.length === 0) throw new Error(`no file with any data matches ${damage.path}`);
     const count = Math.ceil((found.length * damage.percent) / 100);
-    if (count > MAX_FILES) throw new Error(`${count} files would be changed, but the limit is ${MAX_FILES}; narrow path, or lower percent`);
-    const chosen = Array.from({ length: count }).flatMap(() => found.splice(randomInt(random, found.length), 1));
+    if (count > MAX_FILES)
+      throw new Error(
+        `${count} files would be changed, but the limit is ${MAX_FILES}; narrow path, or lower percent`,
+      );
+    const chosen = Array.from({ length: count }).flatMap(() =>
+      found.splice(randomInt(random, found.length), 1),
+    );
     const changed = chosen.sort().flatMap((path) => {
       const what = withFile(root, path, (file, size) => change(file, size, damage, random));
       return what ? [`${inContainer(path)} ${what}`] : [];
@@ -48,12 +59,15 @@ function listFiles(root: number): ByteString[] {
   const files: ByteString[] = [];
   const directories = ["."];
   for (const directory of directories) {
-    const entries = withPath(root, directory, (fd) => fs.readdirSync(pathOfDescriptor(fd), { withFileTypes: true, encoding: "latin1" }));
+    const entries = withPath(root, directory, (fd) =>
+      fs.readdirSync(pathOfDescriptor(fd), { withFileTypes: true, encoding: "latin1" }),
+    );
     for (const entry of entries ?? []) {
       if (entry.isDirectory()) directories.push(posix.join(directory, entry.name));
       if (entry.isFile()) files.push(posix.join(directory, entry.name));
     }
-    if (files.length + directories.length > MAX_ENTRIES) throw new Error(`the volume has more than ${MAX_ENTRIES} files`);
+    if (files.length + directories.length > MAX_ENTRIES)
+      throw new Error(`the volume has more than ${MAX_ENTRIES} files`);
   }
   return files.sort();
 }
@@ -70,14 +84,23 @@ function withPath<T>(root: number, path: ByteString, use: (fd: number) => T): T 
 }
 
 /** Calls `use` with a path that leads to the file, if it is still a regular one. */
-const withFile = <T>(root: number, path: ByteString, use: (file: string, size: number) => T): T | undefined =>
+const withFile = <T>(
+  root: number,
+  path: ByteString,
+  use: (file: string, size: number) => T,
+): T | undefined =>
   withPath(root, path, (fd) => {
     const stats = fs.fstatSync(fd);
     return stats.isFile() ? use(pathOfDescriptor(fd), stats.size) : undefined;
   });
 
 /** Damages a file durably, so that a power failure doesn't revert it. Returns what it has done. */
-function change(file: string, size: number, { truncate, bytes }: FileDamage, random: Random): string | undefined {
+function change(
+  file: string,
+  size: number,
+  { truncate, bytes }: FileDamage,
+  random: Random,
+): string | undefined {
   const count = Math.min(bytes, size);
   if (count === 0) return undefined;
   // Without O_NONBLOCK, a pod could block this process by holding a lease on the file.
@@ -98,7 +121,8 @@ function flipBits(fd: number, size: number, count: number, random: Random): void
   const startOf = (part: number) => Math.floor((part * size) / count);
   for (let part = 0; part < count; part++) {
     const position = startOf(part) + randomInt(random, startOf(part + 1) - startOf(part));
-    if (fs.readSync(fd, byte, 0, 1, position) === 0) return; // the pod has truncated the file meanwhile
+    // The pod has truncated the file meanwhile.
+    if (fs.readSync(fd, byte, 0, 1, position) === 0) return;
     byte.writeUInt8(byte.readUInt8() ^ (1 << randomInt(random, 8)));
     fs.writeSync(fd, byte, 0, 1, position);
   }

@@ -6,7 +6,8 @@ import { faultyResponder } from "./responder.ts";
 
 /** Intercepts some of a pod's DNS queries and forwards the rest. Only UDP queries are affected. */
 export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<RunningFault> {
-  if (!task.fault || !task.queries || !task.responses) throw new Error("the DNS task is incomplete");
+  if (!task.fault || !task.queries || !task.responses)
+    throw new Error("the DNS task is incomplete");
   const responder = faultyResponder(task.fault, deps.random);
   const { random } = task.fault;
   let hits = 0;
@@ -30,7 +31,10 @@ export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<Run
   };
   const diverted = await divertAll(deps.id, [queries, responses]);
   return {
-    effect: () => ({ hits, text: `queries answered with ${random ? "a random address" : "an error"}: ${hits}` }),
+    effect: () => ({
+      hits,
+      text: `queries answered with ${random ? "a random address" : "an error"}: ${hits}`,
+    }),
     stop: async () => void (await Promise.all(diverted.map((diversion) => diversion.release()))),
   };
 }

@@ -5,9 +5,16 @@ import { decode, encode } from "dns-packet";
 import { readQuery, responseFrame } from "./packet.ts";
 import { faultyResponder } from "./responder.ts";
 
-const encodeQuery = (name: string, type: "A" | "AAAA" | "SRV" = "A") => encode({ type: "query", id: 7, questions: [{ name, type }] });
-const send = (fault: { random: boolean; patterns: string[] }, ...query: Parameters<typeof encodeQuery>) => {
-  const answer = faultyResponder({ pod: undefined, ...fault }, seededRandom(1))(encodeQuery(...query));
+const encodeQuery = (name: string, type: "A" | "AAAA" | "SRV" = "A") =>
+  encode({ type: "query", id: 7, questions: [{ name, type }] });
+const send = (
+  fault: { random: boolean; patterns: string[] },
+  ...query: Parameters<typeof encodeQuery>
+) => {
+  const answer = faultyResponder(
+    { pod: undefined, ...fault },
+    seededRandom(1),
+  )(encodeQuery(...query));
   return answer && decode(answer);
 };
 
@@ -16,7 +23,8 @@ test("only names that match a pattern get an error", () => {
   for (const name of ["google.com", "chaos-mesh.org", "github.com", "GitHub.com"]) {
     assert.equal((send(fault, name) as { rcode?: string } | undefined)?.rcode, "SERVFAIL", name);
   }
-  for (const name of ["www.google.com", "google.com.default.svc.cluster.local", "github.comm"]) assert.equal(send(fault, name), undefined);
+  for (const name of ["www.google.com", "google.com.default.svc.cluster.local", "github.comm"])
+    assert.equal(send(fault, name), undefined);
   assert.notEqual(send({ random: false, patterns: [] }, "anything"), undefined);
 });
 
@@ -31,7 +39,10 @@ test("the response appears to come from the queried server", () => {
   const message = encodeQuery("a.example");
   const frame = Buffer.concat([
     Buffer.from("0a0000000001" + "0a0000000002" + "0800", "hex"),
-    Buffer.from(`4500${(28 + message.length).toString(16).padStart(4, "0")}00004000401100000af701040a60000a`, "hex"),
+    Buffer.from(
+      `4500${(28 + message.length).toString(16).padStart(4, "0")}00004000401100000af701040a60000a`,
+      "hex",
+    ),
     Buffer.from(`9c400035${(8 + message.length).toString(16).padStart(4, "0")}0000`, "hex"),
     message,
   ]);
@@ -57,7 +68,8 @@ test("an IPv6 response has a UDP checksum", () => {
   assert.deepEqual(found.message, message);
   const reply = responseFrame(found, Buffer.from("answers"));
   assert.equal(reply.subarray(22, 54).toString("hex"), server + client);
-  // The sum of the addresses, length, protocol and datagram with its checksum is 0xffff (RFC 8200, section 8.1).
+  // The sum of the addresses, length, protocol and datagram with its checksum is 0xffff (RFC 8200,
+  // section 8.1).
   const summed = Buffer.concat([reply.subarray(22), Buffer.from([0, 0, 15, 0, 17])]);
   let sum = 0;
   for (let at = 0; at < summed.length; at += 2) sum += summed.readUInt16BE(at);

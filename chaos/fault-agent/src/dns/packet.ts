@@ -15,23 +15,37 @@ const UDP = 17;
 const MORE_FRAGMENTS_AND_OFFSET = 0x3fff;
 const TTL = 64;
 
-/** Extracts the UDP payload of a frame. Returns undefined if the frame has no unfragmented UDP datagram. */
+/**
+ * Extracts the UDP payload of a frame. Returns undefined if the frame has no unfragmented UDP
+ * datagram.
+ */
 export function readQuery(frame: Buffer): Query | undefined {
   const udp = frame.length < ETHERNET_BYTES + 20 + UDP_BYTES ? undefined : udpOffset(frame);
   if (udp === undefined || frame.length < udp + UDP_BYTES) return undefined;
-  return { frame, udp, message: frame.subarray(udp + UDP_BYTES, udp + frame.readUInt16BE(udp + 4)) };
+  return {
+    frame,
+    udp,
+    message: frame.subarray(udp + UDP_BYTES, udp + frame.readUInt16BE(udp + 4)),
+  };
 }
 
-/** Returns the offset of the UDP header. IPv6 packets with extension headers, such as fragments, are not supported. */
+/**
+ * Returns the offset of the UDP header. IPv6 packets with extension headers, such as fragments, are
+ * not supported.
+ */
 function udpOffset(frame: Buffer): number | undefined {
   const type = frame.readUInt16BE(12);
-  if (type === IPV6) return frame[ETHERNET_BYTES + 6] === UDP ? ETHERNET_BYTES + IPV6_BYTES : undefined;
+  if (type === IPV6)
+    return frame[ETHERNET_BYTES + 6] === UDP ? ETHERNET_BYTES + IPV6_BYTES : undefined;
   const isUnfragmented = (frame.readUInt16BE(ETHERNET_BYTES + 6) & MORE_FRAGMENTS_AND_OFFSET) === 0;
   if (type !== IPV4 || frame[ETHERNET_BYTES + 9] !== UDP || !isUnfragmented) return undefined;
   return ETHERNET_BYTES + (frame.readUInt8(ETHERNET_BYTES) & 15) * 4;
 }
 
-/** Builds the response frame, with the queried server as its spoofed source (RFC 791, RFC 8200, RFC 768). */
+/**
+ * Builds the response frame, with the queried server as its spoofed source (RFC 791, RFC 8200, RFC
+ * 768).
+ */
 export function responseFrame({ frame, udp }: Query, message: Buffer): Buffer {
   const datagram = Buffer.alloc(UDP_BYTES + message.length);
   datagram.writeUInt16BE(frame.readUInt16BE(udp + 2), 0);
@@ -40,7 +54,13 @@ export function responseFrame({ frame, udp }: Query, message: Buffer): Buffer {
   message.copy(datagram, UDP_BYTES);
   const header = (frame.readUInt16BE(12) === IPV6 ? headerIPv6 : headerIPv4)(frame, datagram);
   // Swap the source and destination MAC addresses.
-  return Buffer.concat([frame.subarray(6, 12), frame.subarray(0, 6), frame.subarray(12, ETHERNET_BYTES), header, datagram]);
+  return Buffer.concat([
+    frame.subarray(6, 12),
+    frame.subarray(0, 6),
+    frame.subarray(12, ETHERNET_BYTES),
+    header,
+    datagram,
+  ]);
 }
 
 /** The UDP checksum is optional in IPv4, so it stays 0. */
@@ -56,7 +76,10 @@ function headerIPv4(frame: Buffer, datagram: Buffer): Buffer {
   return header;
 }
 
-/** Also writes the UDP checksum, which IPv6 requires. It covers a pseudo-header with the addresses, length and protocol. */
+/**
+ * Also writes the UDP checksum, which IPv6 requires. It covers a pseudo-header with the addresses,
+ * length and protocol.
+ */
 function headerIPv6(frame: Buffer, datagram: Buffer): Buffer {
   const header = Buffer.alloc(IPV6_BYTES);
   header[0] = 0x60;
@@ -65,8 +88,20 @@ function headerIPv6(frame: Buffer, datagram: Buffer): Buffer {
   header[7] = TTL;
   frame.copy(header, 8, ETHERNET_BYTES + 24, ETHERNET_BYTES + 40);
   frame.copy(header, 24, ETHERNET_BYTES + 8, ETHERNET_BYTES + 24);
-  const lengthAndProtocol = Buffer.from([0, 0, header.readUInt8(4), header.readUInt8(5), 0, 0, 0, UDP]);
-  datagram.writeUInt16BE(checksum(Buffer.concat([header.subarray(8), lengthAndProtocol, datagram])) || 0xffff, 6);
+  const lengthAndProtocol = Buffer.from([
+    0,
+    0,
+    header.readUInt8(4),
+    header.readUInt8(5),
+    0,
+    0,
+    0,
+    UDP,
+  ]);
+  datagram.writeUInt16BE(
+    checksum(Buffer.concat([header.subarray(8), lengthAndProtocol, datagram])) || 0xffff,
+    6,
+  );
   return header;
 }
 

@@ -7,17 +7,32 @@ const SERVFAIL = 2;
 const RECURSION_AVAILABLE = 0x80;
 const TTL_SECONDS = 5;
 
-/** Returns a function that builds the faulty response to a query, or returns undefined if the query should reach the real server. */
-export function faultyResponder({ patterns, random: isRandom }: DnsFault, random: Random): (message: Buffer) => Buffer | undefined {
+/**
+ * Returns a function that builds the faulty response to a query, or returns undefined if the query
+ * should reach the real server.
+ */
+export function faultyResponder(
+  { patterns, random: isRandom }: DnsFault,
+  random: Random,
+): (message: Buffer) => Buffer | undefined {
   const tests = patterns.map((pattern) => wildcard(pattern.replace(/\.$/, "").toLowerCase()));
   return (message) => {
     const query = decodeOrUndefined(message);
     const question = query?.type === "query" ? query.questions?.[0] : undefined;
-    if (!query || !question || (tests.length > 0 && !tests.some((matches) => matches(question.name.toLowerCase())))) return undefined;
+    if (
+      !query ||
+      !question ||
+      (tests.length > 0 && !tests.some((matches) => matches(question.name.toLowerCase())))
+    )
+      return undefined;
     const { id, questions } = query;
-    if (!isRandom) return encode({ type: "response", id, flags: RECURSION_AVAILABLE | SERVFAIL, questions });
+    if (!isRandom)
+      return encode({ type: "response", id, flags: RECURSION_AVAILABLE | SERVFAIL, questions });
     const { name, type } = question;
-    const answers: Answer[] = type === "A" || type === "AAAA" ? [{ name, type, ttl: TTL_SECONDS, data: address(type, random) }] : [];
+    const answers: Answer[] =
+      type === "A" || type === "AAAA"
+        ? [{ name, type, ttl: TTL_SECONDS, data: address(type, random) }]
+        : [];
     return encode({ type: "response", id, flags: RECURSION_AVAILABLE, questions, answers });
   };
 }
@@ -26,7 +41,8 @@ function decodeOrUndefined(message: Buffer): ReturnType<typeof decode> | undefin
   try {
     return decode(message);
   } catch {
-    // The decoder throws arbitrary errors for malformed messages. Such packets pass through unchanged.
+    // The decoder throws arbitrary errors for malformed messages. Such packets pass through
+    // unchanged.
     return undefined;
   }
 }

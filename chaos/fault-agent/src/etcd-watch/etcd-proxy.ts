@@ -11,11 +11,15 @@ import {
 
 const WATCH = "/etcdserverpb.Watch/Watch";
 
-/** The proxy's own connections to etcd come from these ports, so that they aren't redirected. Linux picks ephemeral ports below them. */
+/**
+ * The proxy's own connections to etcd come from these ports, so that they aren't redirected. Linux
+ * picks ephemeral ports below them.
+ */
 export const SOURCE_PORTS = { first: 61_000, last: 65_535 } as const;
 let connections = process.pid; // an earlier process's ports may still be in use
 
-const nextSourcePort = (): number => SOURCE_PORTS.first + (connections++ % (SOURCE_PORTS.last - SOURCE_PORTS.first + 1));
+const nextSourcePort = (): number =>
+  SOURCE_PORTS.first + (connections++ % (SOURCE_PORTS.last - SOURCE_PORTS.first + 1));
 
 interface Identity {
   ca: string | Buffer;
@@ -23,7 +27,10 @@ interface Identity {
   key: string | Buffer;
 }
 
-/** A proxy between an API server and an etcd member that drops watch responses. All other requests and responses pass through unchanged. */
+/**
+ * A proxy between an API server and an etcd member that drops watch responses. All other requests
+ * and responses pass through unchanged.
+ */
 export class EtcdProxy {
   readonly server: Http2SecureServer;
   /** Number of stalled watches. */
@@ -50,7 +57,9 @@ export class EtcdProxy {
     });
   }
 
-  /** Closes all connections. The API server reconnects and resumes its watches where they stalled. */
+  /**
+   * Closes all connections. The API server reconnects and resumes its watches where they stalled.
+   */
   close(): void {
     this.server.close();
     for (const session of this.sessions) session.destroy();
@@ -66,7 +75,11 @@ export class EtcdProxy {
     });
   }
 
-  private forward(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, upstream: ClientHttp2Session): void {
+  private forward(
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+    upstream: ClientHttp2Session,
+  ): void {
     stream.on("error", () => {});
     if (upstream.destroyed) return stream.close(constants.NGHTTP2_REFUSED_STREAM);
     const request = upstream.request(headers);
@@ -80,7 +93,8 @@ export class EtcdProxy {
     request.once("trailers", (received) => (trailers = received));
     request.once("response", (received, flags) => {
       if (stream.destroyed) return;
-      if (flags & constants.NGHTTP2_FLAG_END_STREAM) return stream.respond(received, { endStream: true });
+      if (flags & constants.NGHTTP2_FLAG_END_STREAM)
+        return stream.respond(received, { endStream: true });
       stream.respond(received, { waitForTrailers: true });
       stream.once("wantTrailers", () => stream.sendTrailers(trailers));
       if (headers[":path"] !== WATCH) return void request.pipe(stream);

@@ -1,5 +1,6 @@
-// The control socket of faultfs. Each connection is one fault: the node agent sends an IoRule as a line of JSON, and gets a line with the
-// number of hits once the rule is in effect, and whenever that number changes. The fault is healed when the connection closes.
+// The control socket of faultfs. Each connection is one fault: the node agent sends an IoRule as a
+// line of JSON, and gets a line with the number of hits once the rule is in effect, and whenever
+// that number changes. The fault is healed when the connection closes.
 import { createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
@@ -12,7 +13,10 @@ const REPORT_MS = 50;
 const CACHE_EXPIRY_MS = CACHE_MS + 20;
 
 /** Returns a server that keeps the rules of its connections in `rules`. */
-export function createControlServer(rules: Set<Rule>, { clock, log }: { clock: Clock; log: Logger }): Server {
+export function createControlServer(
+  rules: Set<Rule>,
+  { clock, log }: { clock: Clock; log: Logger },
+): Server {
   async function apply(line: string, socket: Socket): Promise<void> {
     const rule = new Rule(JSON.parse(line) as IoRule);
     rules.add(rule);
@@ -22,7 +26,11 @@ export function createControlServer(rules: Set<Rule>, { clock, log }: { clock: C
     };
     socket.once("end", heal).once("close", heal);
     await sleep(clock, CACHE_EXPIRY_MS, rule.healed);
-    for (let reported: number | undefined; !rule.healed.aborted; await sleep(clock, REPORT_MS, rule.healed)) {
+    for (
+      let reported: number | undefined;
+      !rule.healed.aborted;
+      await sleep(clock, REPORT_MS, rule.healed)
+    ) {
       if (rule.hits !== reported) socket.write(`${rule.hits}\n`);
       reported = rule.hits;
     }

@@ -24,8 +24,15 @@ describe("faultfs", { skip: fuseProblem() }, () => {
     dir = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "faultfs-")));
     for (const path of [mounted(), source()]) fs.mkdirSync(path);
     for (const path of [dir, source()]) fs.chmodSync(path, 0o777);
-    const flags = [`--source=${source()}`, `--target=${mounted()}`, `--socket=${dir}/socket`, "--container-path=/data"];
-    const child = spawn(process.execPath, [join(import.meta.dirname, "main.ts"), ...flags], { stdio: ["ignore", "pipe", "inherit"] });
+    const flags = [
+      `--source=${source()}`,
+      `--target=${mounted()}`,
+      `--socket=${dir}/socket`,
+      "--container-path=/data",
+    ];
+    const child = spawn(process.execPath, [join(import.meta.dirname, "main.ts"), ...flags], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
     server = child;
     const [line] = await Promise.race([once(child.stdout, "data"), once(child, "exit")]);
     assert.equal(String(line), "\n");
@@ -107,7 +114,9 @@ describe("faultfs", { skip: fuseProblem() }, () => {
     fs.chownSync(mounted("group"), 0, 77);
     fs.chmodSync(mounted("group"), 0o2770);
     const touch = (groups: string) =>
-      execFileSync("setpriv", ["--reuid=5", "--regid=6", groups, "touch", mounted("group/f")], { stdio: "pipe" });
+      execFileSync("setpriv", ["--reuid=5", "--regid=6", groups, "touch", mounted("group/f")], {
+        stdio: "pipe",
+      });
     assert.throws(() => touch("--groups=78"), /Permission denied/);
     touch("--groups=77");
     const { uid, gid } = fs.statSync(source("group/f"));
@@ -121,7 +130,9 @@ describe("faultfs", { skip: fuseProblem() }, () => {
     t.after(() => fs.closeSync(fd));
     fs.rmdirSync(source("swapped"));
     fs.symlinkSync(join(dir, "outside"), source("swapped"));
-    assert.throws(() => fs.writeFileSync(`/proc/self/fd/${fd}/escaped`, ""), { errno: -constants.errno.ESTALE });
+    assert.throws(() => fs.writeFileSync(`/proc/self/fd/${fd}/escaped`, ""), {
+      errno: -constants.errno.ESTALE,
+    });
     assert.deepEqual(fs.readdirSync(join(dir, "outside")), []);
   });
 
@@ -149,12 +160,17 @@ describe("faultfs", { skip: fuseProblem() }, () => {
         failed++;
       }
     }
-    assert.ok(Math.abs(failed - 300) < 80, `${failed} of 600 failed`); // more than six standard deviations
+    // more than six standard deviations
+    assert.ok(Math.abs(failed - 300) < 80, `${failed} of 600 failed`);
     assert.equal(fs.fstatSync(fd, { bigint: true }).mtimeNs, mtimeNs);
   });
 
   test("a delay holds up no other file, and ends when it is healed", async (t) => {
-    const heal = await inject(t, { path: "/data/slow", methods: ["write"], action: { $case: "delayMs", value: 3_600_000 } });
+    const heal = await inject(t, {
+      path: "/data/slow",
+      methods: ["write"],
+      action: { $case: "delayMs", value: 3_600_000 },
+    });
     const file = await fs.promises.open(mounted("slow"), "w");
     const written = file.write("late").finally(() => file.close());
     fs.writeFileSync(mounted("fast"), "early");
@@ -166,7 +182,10 @@ describe("faultfs", { skip: fuseProblem() }, () => {
 
   test("corruption of a read is transient, and that of a write stays", async (t) => {
     const fd = open(t, "corrupted", "x");
-    const action = { $case: "mistake", value: { random: false, maxOccurrences: 1, maxLength: 1 } } as const;
+    const action = {
+      $case: "mistake",
+      value: { random: false, maxOccurrences: 1, maxLength: 1 },
+    } as const;
     const heal = await inject(t, { methods: ["read"], action });
     assert.equal(read(fd), "\0");
     await heal();

@@ -2,7 +2,13 @@
 import { constants as os } from "node:os";
 import { type Clock, type Random, sleep } from "@flotilla/base";
 import type { ByteString } from "@flotilla/linux/beneath.ts";
-import { type CachedAttributes, type FileSystem, type Method, type RequestOf, ROOT_INODE } from "@flotilla/linux/fuse/operations.ts";
+import {
+  type CachedAttributes,
+  type FileSystem,
+  type Method,
+  type RequestOf,
+  ROOT_INODE,
+} from "@flotilla/linux/fuse/operations.ts";
 import { errnoException } from "@flotilla/linux/syscalls.ts";
 import { corruptData, overridden, type Rule } from "./rules.ts";
 
@@ -29,7 +35,8 @@ export function withFaults(inner: FileSystem, deps: FaultyDeps): FileSystem {
   const injector = new Injector(inner, deps);
   const faulty = injector.fileSystem();
   const choose = <Name extends Method>(method: Name) => {
-    const serve = (request: RequestOf<Name>) => (deps.rules.size === 0 ? inner : faulty)[method](request);
+    const serve = (request: RequestOf<Name>) =>
+      (deps.rules.size === 0 ? inner : faulty)[method](request);
     return [method, serve];
   };
   return Object.fromEntries((Object.keys(inner) as Method[]).map(choose));
@@ -50,13 +57,19 @@ class Injector {
   fileSystem(): FileSystem {
     const { inner } = this;
     const guarded =
-      <Request extends Target, Result>(method: Method, serve: (request: Request) => Result | Promise<Result>) =>
+      <Request extends Target, Result>(
+        method: Method,
+        serve: (request: Request) => Result | Promise<Result>,
+      ) =>
       async (request: Request) => {
         await this.disturb(method, request);
         return serve(request);
       };
     const withAttributes =
-      <Request extends Target, Result extends CachedAttributes>(method: Method, serve: (request: Request) => Result | Promise<Result>) =>
+      <Request extends Target, Result extends CachedAttributes>(
+        method: Method,
+        serve: (request: Request) => Result | Promise<Result>,
+      ) =>
       async (request: Request) =>
         this.changeAttributes(method, request, await guarded(method, serve)(request));
     return {
@@ -71,7 +84,9 @@ class Injector {
       getattr: async (request) => {
         if (request.handle !== undefined) return this.revalidate(request);
         // The container runtime needs the root's attributes and `statfs` to restart the container.
-        return request.inode === ROOT_INODE ? inner.getattr(request) : withAttributes("getattr", inner.getattr)(request);
+        return request.inode === ROOT_INODE
+          ? inner.getattr(request)
+          : withAttributes("getattr", inner.getattr)(request);
       },
       setattr: withAttributes("setattr", inner.setattr),
       mknod: withAttributes("mknod", inner.mknod),
@@ -89,12 +104,14 @@ class Injector {
       open: guarded("open", inner.open),
       read: (request) => this.read(request),
       write: guarded("write", async (request: RequestOf<"write">) => {
-        if (await this.grows(request, request.offset + request.data.length)) this.requireSpace(request);
+        if (await this.grows(request, request.offset + request.data.length))
+          this.requireSpace(request);
         return inner.write({ ...request, data: this.changeData("write", request, request.data) });
       }),
       fallocate: guarded("write", async (request: RequestOf<"fallocate">) => {
         const { mode, offset, length } = request;
-        if ((mode & FALLOC_FL_PUNCH_HOLE) === 0 && (await this.grows(request, offset + length))) this.requireSpace(request);
+        if ((mode & FALLOC_FL_PUNCH_HOLE) === 0 && (await this.grows(request, offset + length)))
+          this.requireSpace(request);
         return inner.fallocate(request);
       }),
       flush: guarded("flush", inner.flush),
@@ -105,10 +122,15 @@ class Injector {
       statfs: async (request) => {
         if (request.inode !== ROOT_INODE) await this.disturb("statfs", request);
         const usage = await inner.statfs(request);
-        return [...this.deps.rules].some(({ action }) => action.$case === "full") ? { ...usage, bfree: 0, bavail: 0 } : usage;
+        return [...this.deps.rules].some(({ action }) => action.$case === "full")
+          ? { ...usage, bfree: 0, bavail: 0 }
+          : usage;
       },
       setxattr: guarded("setxattr", inner.setxattr),
-      getxattr: (request) => (request.key === FILE_CAPABILITIES ? inner.getxattr : guarded("getxattr", inner.getxattr))(request),
+      getxattr: (request) =>
+        (request.key === FILE_CAPABILITIES ? inner.getxattr : guarded("getxattr", inner.getxattr))(
+          request,
+        ),
       listxattr: guarded("listxattr", inner.listxattr),
       removexattr: guarded("removexattr", inner.removexattr),
     };
@@ -125,16 +147,23 @@ class Injector {
     return true;
   }
 
-  /** Delays an operation until its delays have passed or are healed. @throws Error if a rule makes it fail */
+  /**
+   * Delays an operation until its delays have passed or are healed.
+   * @throws Error if a rule makes it fail
+   */
   private async disturb(method: Method, target: Target): Promise<void> {
     for (const rule of this.matching(method, target)) {
       const { action } = rule;
-      if (action.$case === "delayMs" && this.hit(rule)) await sleep(this.deps.clock, action.value, rule.healed);
+      if (action.$case === "delayMs" && this.hit(rule))
+        await sleep(this.deps.clock, action.value, rule.healed);
       if (action.$case === "errno" && this.hit(rule)) throw errnoException(method, -action.value);
     }
   }
 
-  /** The kernel repeats a failed read once. If that had another chance, 10 percent would become 1 percent. */
+  /**
+   * The kernel repeats a failed read once. If that had another chance, 10 percent would become 1
+   * percent.
+   */
   private async read(request: RequestOf<"read">): Promise<Buffer> {
     const { handle, offset } = request;
     const failed = this.failedReads.get(handle);
@@ -148,28 +177,44 @@ class Injector {
   }
 
   /**
-   * Before each read(2), the kernel gets the attributes by the file's handle, and drops the cached pages if the modification time has
-   * changed (FUSE_AUTO_INVAL_DATA). A new time thus makes the read reach the rules. stat(2) passes no handle, and so never sees that time.
-   * Direct I/O would be simpler, but it makes shared mmap(2) fail.
+   * Before each read(2), the kernel gets the attributes by the file's handle, and drops the cached
+   * pages if the modification time has changed (FUSE_AUTO_INVAL_DATA). A new time thus makes the
+   * read reach the rules. stat(2) passes no handle, and so never sees that time. Direct I/O would
+   * be simpler, but it makes shared mmap(2) fail.
    */
   private async revalidate(request: RequestOf<"getattr">): Promise<CachedAttributes> {
     const result = this.changeAttributes("getattr", request, await this.inner.getattr(request));
-    if (!this.matching("read", request).some(({ action }) => action.$case !== "attributes")) return result;
-    return { ...result, attributes: { ...result.attributes, mtimeNs: result.attributes.mtimeNs + ++this.cacheGeneration } };
+    if (!this.matching("read", request).some(({ action }) => action.$case !== "attributes"))
+      return result;
+    return {
+      ...result,
+      attributes: {
+        ...result.attributes,
+        mtimeNs: result.attributes.mtimeNs + ++this.cacheGeneration,
+      },
+    };
   }
 
-  private changeAttributes<Result extends CachedAttributes>(method: Method, target: Target, result: Result): Result {
+  private changeAttributes<Result extends CachedAttributes>(
+    method: Method,
+    target: Target,
+    result: Result,
+  ): Result {
     let { attributes } = result;
     for (const rule of this.matching(method, target)) {
-      if (rule.action.$case === "attributes" && this.hit(rule)) attributes = overridden(attributes, rule.action.value);
+      if (rule.action.$case === "attributes" && this.hit(rule))
+        attributes = overridden(attributes, rule.action.value);
     }
-    const mayCache = ![...this.deps.rules].some((rule) => CACHED_METHODS.some((cached) => rule.hasMethod(cached)));
+    const mayCache = ![...this.deps.rules].some((rule) =>
+      CACHED_METHODS.some((cached) => rule.hasMethod(cached)),
+    );
     return { ...result, attributes, cacheMs: mayCache ? result.cacheMs : 0 };
   }
 
   private changeData(method: Method, target: Target, data: Buffer): Buffer {
     for (const rule of data.length > 0 ? this.matching(method, target) : []) {
-      if (rule.action.$case === "mistake" && this.hit(rule)) corruptData(data, rule.action.value, this.deps.random);
+      if (rule.action.$case === "mistake" && this.hit(rule))
+        corruptData(data, rule.action.value, this.deps.random);
     }
     return data;
   }
@@ -182,7 +227,9 @@ class Injector {
 
   /** @throws Error ENOSPC if a rule makes the disk full */
   private requireSpace(target: Target): void {
-    const isFull = this.matching("write", target).some((rule) => rule.action.$case === "full" && this.hit(rule));
+    const isFull = this.matching("write", target).some(
+      (rule) => rule.action.$case === "full" && this.hit(rule),
+    );
     if (isFull) throw errnoException("write", -os.errno.ENOSPC);
   }
 }

@@ -20,13 +20,17 @@ interface Inode {
 /** Makes the kernel look up the path again. */
 export const staleError = (): Error => errnoException("lookup", -os.errno.ESTALE);
 
-const keyOf = ({ dev, ino, mode }: BigIntStats): string => `${dev}:${ino}:${mode & BigInt(constants.S_IFMT)}`;
+const keyOf = ({ dev, ino, mode }: BigIntStats): string =>
+  `${dev}:${ino}:${mode & BigInt(constants.S_IFMT)}`;
 
 /**
  * The files of a volume that the kernel knows by an ID. Invariants:
- * 1. Every descriptor refers to a file in the volume: it was opened below the root without following a symlink.
- * 2. An ID never leads to another file that has taken its path, because the kernel has checked the permissions of the old one.
- * 3. Only open files need a descriptor, so a volume may have more files than a process can have descriptors.
+ * 1. Every descriptor refers to a file in the volume: it was opened below the root without
+ *    following a symlink.
+ * 2. An ID never leads to another file that has taken its path, because the kernel has checked the
+ *    permissions of the old one.
+ * 3. Only open files need a descriptor, so a volume may have more files than a process can have
+ *    descriptors.
  */
 export class Inodes {
   private readonly root: number;
@@ -47,7 +51,10 @@ export class Inodes {
     return names.reverse();
   }
 
-  /** Calls `use` with a descriptor of a file, which may have `O_PATH`. @throws Error ESTALE if the file is gone */
+  /**
+   * Calls `use` with a descriptor of a file, which may have `O_PATH`.
+   * @throws Error ESTALE if the file is gone
+   */
   withFile<T>(id: number, use: (fd: number) => T): T {
     const [handle] = this.get(id).handles;
     return handle === undefined ? this.withPath(id, use) : use(handle);
@@ -56,7 +63,9 @@ export class Inodes {
   /** Like `withFile`, but the file must still be where it was last seen. */
   withPath<T>(id: number, use: (fd: number) => T): T {
     if (id === ROOT_INODE) return use(this.root);
-    const fd = unlessErrorCode(["ENOENT", "ENOTDIR", "ELOOP"], () => openBeneath(this.root, this.namesOf(id).join("/")));
+    const fd = unlessErrorCode(["ENOENT", "ENOTDIR", "ELOOP"], () =>
+      openBeneath(this.root, this.namesOf(id).join("/")),
+    );
     if (fd === undefined) throw staleError();
     try {
       if (keyOf(fstatSync(fd, { bigint: true })) !== this.get(id).key) throw staleError();
@@ -68,7 +77,8 @@ export class Inodes {
 
   /**
    * Counts a reference to a file, and returns its ID.
-   * @param isNew whether the file was just created. It may then have the inode number of a deleted one that the kernel still knows
+   * @param isNew whether the file was just created. It may then have the inode number of a deleted
+   *   one that the kernel still knows
    */
   reference(parent: number, name: ByteString, stats: BigIntStats, isNew: boolean): number {
     const key = keyOf(stats);
@@ -83,7 +93,8 @@ export class Inodes {
     const inode = this.byKey.get(keyOf(stats));
     if (!inode) return;
     // If directories are moved behind this file system's back, one can appear below itself.
-    for (let at: Inode | undefined = this.get(parent); at; at = at.location?.parent) if (at === inode) return;
+    for (let at: Inode | undefined = this.get(parent); at; at = at.location?.parent)
+      if (at === inode) return;
     inode.location = { parent: this.get(parent), name };
   }
 
@@ -107,7 +118,13 @@ export class Inodes {
   }
 
   private add(key: string): Inode {
-    const inode = { id: this.nextId++, key, location: undefined, references: 0, handles: new Set<number>() };
+    const inode = {
+      id: this.nextId++,
+      key,
+      location: undefined,
+      references: 0,
+      handles: new Set<number>(),
+    };
     this.byId.set(inode.id, inode);
     this.byKey.set(key, inode);
     return inode;

@@ -19,9 +19,17 @@ await runMain(
   "flotilla-faultfs",
   "Mounts a volume through FUSE, and injects the faults that it receives on a socket. Prints one line: nothing if it is mounted, or why not.",
   {
-    source: { type: "string", default: "", help: "the volume's directory; a path without symlinks" },
+    source: {
+      type: "string",
+      default: "",
+      help: "the volume's directory; a path without symlinks",
+    },
     target: { type: "string", default: "", help: "where to mount it" },
-    "container-path": { type: "string", default: "", help: "where the container has the volume, for the paths in rules" },
+    "container-path": {
+      type: "string",
+      default: "",
+      help: "where the container has the volume, for the paths in rules",
+    },
     socket: { type: "string", default: "", help: "path of the control socket" },
   },
   async (flags, deps) => {
@@ -31,22 +39,31 @@ await runMain(
     };
     const problem = fuseProblem();
     if (problem) throw refuse(problem);
-    Error.stackTraceLimit = 0; // each missing file is an error, and its stack would cost more than the lookup
+    // each missing file is an error, and its stack would cost more than the lookup
+    Error.stackTraceLimit = 0;
     const root = openWithoutSymlinks(flags.source);
     if (!fstatSync(root).isDirectory()) throw refuse("it is not a directory");
     const inodes = new Inodes(root);
     const rules = new Set<Rule>();
-    const pathOf = (inode: number, name = "") => posix.join(flags["container-path"], ...[...inodes.namesOf(inode), name].map(toUtf8));
+    const pathOf = (inode: number, name = "") =>
+      posix.join(flags["container-path"], ...[...inodes.namesOf(inode), name].map(toUtf8));
     const fileSystem = withFaults(passthrough(inodes), { ...deps, rules, pathOf });
     const restrictions = mountFlags(pathOfDescriptor(root));
-    const inherited = (restrictions.includes("nosuid") ? MS.NOSUID : 0) | (restrictions.includes("noexec") ? MS.NOEXEC : 0);
+    const inherited =
+      (restrictions.includes("nosuid") ? MS.NOSUID : 0) |
+      (restrictions.includes("noexec") ? MS.NOEXEC : 0);
     await listenUnix(createControlServer(rules, deps), flags.socket);
-    const served = serveFuse(fileSystem, { name: "faultfs", target: flags.target, flags: MS.NODEV | inherited }, deps);
+    const served = serveFuse(
+      fileSystem,
+      { name: "faultfs", target: flags.target, flags: MS.NODEV | inherited },
+      deps,
+    );
     void served.then(() => process.exit(0));
     process.stdout.write("\n");
     return {
       shutdownTimeoutMs: SHUTDOWN_TIMEOUT_MS,
-      // The node shuts down. Its containers got the same signal, and may still have to save their data.
+      // The node shuts down. Its containers got the same signal, and may still have to save their
+      // data.
       async stop() {
         for (const rule of rules) rule.heal();
         unlessErrorCode(["EINVAL", "ENOENT"], () => detachMount(flags.target));

@@ -1,18 +1,36 @@
-// A file system that passes each operation on to a directory. It caches no data, so only what a pod syncs survives a power failure.
+// A file system that passes each operation on to a directory. It caches no data, so only what a pod
+// syncs survives a power failure.
 import * as fs from "node:fs";
 import { constants as os } from "node:os";
 import { promisify } from "node:util";
 import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
-import { type ByteString, openBeneath, pathOfDescriptor, toCString } from "@flotilla/linux/beneath.ts";
-import type { AttributeChanges, Caller, DirectoryEntry, Entry, FileSystem } from "@flotilla/linux/fuse/operations.ts";
+import {
+  type ByteString,
+  openBeneath,
+  pathOfDescriptor,
+  toCString,
+} from "@flotilla/linux/beneath.ts";
+import type {
+  AttributeChanges,
+  Caller,
+  DirectoryEntry,
+  Entry,
+  FileSystem,
+} from "@flotilla/linux/fuse/operations.ts";
 import { declare, errnoException } from "@flotilla/linux/syscalls.ts";
 import { type Inodes, staleError } from "./inodes.ts";
 
-/** For how long the kernel may cache names and attributes. It is short, because a new fault misses whatever is cached. */
+/**
+ * For how long the kernel may cache names and attributes. It is short, because a new fault misses
+ * whatever is cached.
+ */
 export const CACHE_MS = 100;
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NOATIME, O_NONBLOCK, O_RDWR, O_WRONLY } = fs.constants;
-/** The kernel implements the other flags itself, for example O_SYNC by an `fsync` after each `write`. */
+/**
+ * The kernel implements the other flags itself, for example O_SYNC by an `fsync` after each
+ * `write`.
+ */
 const OPEN_FLAGS = O_WRONLY | O_RDWR | O_NOATIME;
 const AT_FDCWD = -100;
 const AT_REMOVEDIR = 0x200;
@@ -58,7 +76,10 @@ export function passthrough(inodes: Inodes): FileSystem {
     attributes,
     cacheMs: CACHE_MS,
   });
-  const make = (request: Named & { caller: Caller }, create: (directory: number, name: Buffer) => void) =>
+  const make = (
+    request: Named & { caller: Caller },
+    create: (directory: number, name: Buffer) => void,
+  ) =>
     inodes.withPath(request.inode, (directory) => {
       asCaller(request.caller, () => create(directory, toCString(request.name)));
       return entry(request, statAt(directory, request.name), true);
@@ -66,20 +87,39 @@ export function passthrough(inodes: Inodes): FileSystem {
   const remove = ({ inode, name }: Named, flags: number) =>
     void inodes.withPath(inode, (directory) => libc.unlinkat(directory, toCString(name), flags));
   /** The path leads to the file itself, even if that is a symlink. */
-  const atPath = <T>(inode: number, use: (path: string) => T) => inodes.withFile(inode, (fd) => use(pathOfDescriptor(fd)));
-  const open: FileSystem["open"] = ({ inode, flags }) => atPath(inode, (path) => inodes.opened(inode, reopen(path, flags & OPEN_FLAGS)));
+  const atPath = <T>(inode: number, use: (path: string) => T) =>
+    inodes.withFile(inode, (fd) => use(pathOfDescriptor(fd)));
+  const open: FileSystem["open"] = ({ inode, flags }) =>
+    atPath(inode, (path) => inodes.opened(inode, reopen(path, flags & OPEN_FLAGS)));
   const release: FileSystem["release"] = ({ inode, handle }) => void inodes.close(inode, handle);
-  const sync: FileSystem["fsync"] = async ({ handle, dataOnly }) => void (await (dataOnly ? fdatasync(handle) : fsync(handle)));
+  const sync: FileSystem["fsync"] = async ({ handle, dataOnly }) =>
+    void (await (dataOnly ? fdatasync(handle) : fsync(handle)));
 
   return {
-    lookup: (request) => inodes.withPath(request.inode, (directory) => entry(request, statAt(directory, request.name), false)),
+    lookup: (request) =>
+      inodes.withPath(request.inode, (directory) =>
+        entry(request, statAt(directory, request.name), false),
+      ),
     forget: ({ inode, references }) => void inodes.forget(inode, references),
     getattr: ({ inode }) => ({ attributes: inodes.withFile(inode, stat), cacheMs: CACHE_MS }),
-    setattr: ({ inode, changes }) => ({ attributes: inodes.withFile(inode, (fd) => change(fd, changes)), cacheMs: CACHE_MS }),
-    readlink: ({ inode }) => inodes.withFile(inode, (fd) => filled(PATH_MAX, (buffer) => libc.readlinkat(fd, "", buffer, PATH_MAX))),
-    mknod: (request) => make(request, (directory, name) => libc.mknodat(directory, name, request.mode, request.device)),
-    mkdir: (request) => make(request, (directory, name) => libc.mkdirat(directory, name, request.mode)),
-    symlink: (request) => make(request, (directory, name) => libc.symlinkat(toCString(request.target), directory, name)),
+    setattr: ({ inode, changes }) => ({
+      attributes: inodes.withFile(inode, (fd) => change(fd, changes)),
+      cacheMs: CACHE_MS,
+    }),
+    readlink: ({ inode }) =>
+      inodes.withFile(inode, (fd) =>
+        filled(PATH_MAX, (buffer) => libc.readlinkat(fd, "", buffer, PATH_MAX)),
+      ),
+    mknod: (request) =>
+      make(request, (directory, name) =>
+        libc.mknodat(directory, name, request.mode, request.device),
+      ),
+    mkdir: (request) =>
+      make(request, (directory, name) => libc.mkdirat(directory, name, request.mode)),
+    symlink: (request) =>
+      make(request, (directory, name) =>
+        libc.symlinkat(toCString(request.target), directory, name),
+      ),
     unlink: (request) => remove(request, 0),
     rmdir: (request) => remove(request, AT_REMOVEDIR),
 
@@ -89,30 +129,40 @@ export function passthrough(inodes: Inodes): FileSystem {
           libc.renameat2(from, toCString(name), to, toCString(newName), flags);
           inodes.moved(newParent, newName, statAt(to, newName));
           // With RENAME_EXCHANGE, the other file now has the old name.
-          if (flags !== 0) unlessErrorCode(["ENOENT"], () => inodes.moved(inode, name, statAt(from, name)));
+          if (flags !== 0)
+            unlessErrorCode(["ENOENT"], () => inodes.moved(inode, name, statAt(from, name)));
         }),
       ),
 
     link: (request) =>
       inodes.withPath(request.inode, (directory) => {
-        atPath(request.source, (source) => libc.linkat(AT_FDCWD, source, directory, toCString(request.name), AT_SYMLINK_FOLLOW));
+        atPath(request.source, (source) =>
+          libc.linkat(AT_FDCWD, source, directory, toCString(request.name), AT_SYMLINK_FOLLOW),
+        );
         return entry(request, statAt(directory, request.name), false);
       }),
 
     create(request) {
-      const handle = inodes.withPath(request.inode, (directory) => asCaller(request.caller, () => createFile(directory, request)));
+      const handle = inodes.withPath(request.inode, (directory) =>
+        asCaller(request.caller, () => createFile(directory, request)),
+      );
       const created = entry(request, stat(handle), true);
       return { ...created, handle: inodes.opened(created.inode, handle) };
     },
 
     open,
-    read: ({ handle, size, offset }) => filled(size, (buffer) => fs.readSync(handle, buffer, 0, size, offset)),
-    // The kernel's offset for an append is stale if another container has written to the file meanwhile.
+    read: ({ handle, size, offset }) =>
+      filled(size, (buffer) => fs.readSync(handle, buffer, 0, size, offset)),
+    // The kernel's offset for an append is stale if another container has written to the file
+    // meanwhile.
     write: ({ file: { handle, flags }, data, offset }) =>
       flags & O_APPEND
-        ? withReopened(pathOfDescriptor(handle), O_WRONLY | O_APPEND, (fd) => fs.writeSync(fd, data))
+        ? withReopened(pathOfDescriptor(handle), O_WRONLY | O_APPEND, (fd) =>
+            fs.writeSync(fd, data),
+          )
         : fs.writeSync(handle, data, 0, data.length, offset),
-    fallocate: ({ handle, mode, offset, length }) => void libc.fallocate(handle, mode, offset, length),
+    fallocate: ({ handle, mode, offset, length }) =>
+      void libc.fallocate(handle, mode, offset, length),
     flush: () => undefined,
     fsync: sync,
     release,
@@ -122,16 +172,24 @@ export function passthrough(inodes: Inodes): FileSystem {
     releasedir: release,
     statfs: ({ inode }) => atPath(inode, (path) => fs.statfsSync(path)),
     setxattr: ({ inode, key, value, flags }) =>
-      void atPath(inode, (path) => libc.setxattr(path, changeableKey(key), value, value.length, flags)),
-    getxattr: ({ inode, key, size }) => atPath(inode, (path) => xattr(size, (buffer) => libc.getxattr(path, toCString(key), buffer, size))),
-    listxattr: ({ inode, size }) => atPath(inode, (path) => xattr(size, (buffer) => libc.listxattr(path, buffer, size))),
-    removexattr: ({ inode, key }) => void atPath(inode, (path) => libc.removexattr(path, changeableKey(key))),
+      void atPath(inode, (path) =>
+        libc.setxattr(path, changeableKey(key), value, value.length, flags),
+      ),
+    getxattr: ({ inode, key, size }) =>
+      atPath(inode, (path) =>
+        xattr(size, (buffer) => libc.getxattr(path, toCString(key), buffer, size)),
+      ),
+    listxattr: ({ inode, size }) =>
+      atPath(inode, (path) => xattr(size, (buffer) => libc.listxattr(path, buffer, size))),
+    removexattr: ({ inode, key }) =>
+      void atPath(inode, (path) => libc.removexattr(path, changeableKey(key))),
   };
 }
 
 /**
- * Makes the caller own the files that `create` creates. This thread keeps its capabilities, because the kernel has already checked the
- * permissions, with the caller's supplementary groups, which a request doesn't include.
+ * Makes the caller own the files that `create` creates. This thread keeps its capabilities, because
+ * the kernel has already checked the permissions, with the caller's supplementary groups, which a
+ * request doesn't include.
  */
 function asCaller<T>({ uid, gid }: Caller, create: () => T): T {
   libc.setfsgid(gid);
@@ -145,15 +203,27 @@ function asCaller<T>({ uid, gid }: Caller, create: () => T): T {
 }
 
 /** Never opens an existing file, whose type and permissions the kernel hasn't checked. */
-function createFile(directory: number, { name, flags, mode }: { name: ByteString; flags: number; mode: number }): number {
+function createFile(
+  directory: number,
+  { name, flags, mode }: { name: ByteString; flags: number; mode: number },
+): number {
   try {
-    return libc.openat(directory, toCString(name), (flags & OPEN_FLAGS) | O_CREAT | O_EXCL, "unsigned int", mode);
+    return libc.openat(
+      directory,
+      toCString(name),
+      (flags & OPEN_FLAGS) | O_CREAT | O_EXCL,
+      "unsigned int",
+      mode,
+    );
   } catch (error) {
     throw hasErrorCode(error, "EEXIST") && (flags & O_EXCL) === 0 ? staleError() : error;
   }
 }
 
-/** Fails with EAGAIN if somebody holds a lease on the file (F_SETLEASE). Waiting for it would block all other requests. */
+/**
+ * Fails with EAGAIN if somebody holds a lease on the file (F_SETLEASE). Waiting for it would block
+ * all other requests.
+ */
 const reopen = (path: string, flags: number): number => fs.openSync(path, flags | O_NONBLOCK);
 
 function withReopened<T>(path: string, flags: number, use: (fd: number) => T): T {
@@ -165,7 +235,10 @@ function withReopened<T>(path: string, flags: number, use: (fd: number) => T): T
   }
 }
 
-/** The kernel neither checks who may change the ACLs of this file system, nor enforces them. @throws Error EOPNOTSUPP for an ACL */
+/**
+ * The kernel neither checks who may change the ACLs of this file system, nor enforces them.
+ * @throws Error EOPNOTSUPP for an ACL
+ */
 function changeableKey(key: ByteString): Buffer {
   if (key.startsWith("system.")) throw errnoException("setxattr", -os.errno.EOPNOTSUPP);
   return toCString(key);
@@ -195,7 +268,8 @@ function filled(size: number, read: (buffer: Buffer) => number): Buffer {
   return buffer.subarray(0, read(buffer));
 }
 
-const xattr = (size: number, read: (buffer: Buffer | null) => number): Buffer | number => (size === 0 ? read(null) : filled(size, read));
+const xattr = (size: number, read: (buffer: Buffer | null) => number): Buffer | number =>
+  size === 0 ? read(null) : filled(size, read);
 
 /** The offsets in struct linux_dirent64; see getdents(2). */
 const DIRENT = { ino: 0, next: 8, length: 16, type: 18, name: 19 };

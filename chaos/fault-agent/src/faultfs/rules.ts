@@ -47,7 +47,11 @@ export class Rule {
 }
 
 /** Replaces random ranges of the data, as Chaos Mesh's `mistake` does. */
-export function corruptData(data: Buffer, { random: isRandom, maxOccurrences, maxLength }: IoMistake, random: Random): void {
+export function corruptData(
+  data: Buffer,
+  { random: isRandom, maxOccurrences, maxLength }: IoMistake,
+  random: Random,
+): void {
   for (let left = 1 + randomInt(random, maxOccurrences); left > 0; left--) {
     const start = randomInt(random, data.length);
     const end = Math.min(data.length, start + 1 + randomInt(random, maxLength));
@@ -57,11 +61,19 @@ export function corruptData(data: Buffer, { random: isRandom, maxOccurrences, ma
 
 const PERMISSION_BITS = 0o7777n;
 
-export function overridden(attributes: Attributes, { numbers: { perm, ...numbers }, times }: AttributeOverride): Attributes {
+export function overridden(
+  attributes: Attributes,
+  { numbers: { perm, ...numbers }, times }: AttributeOverride,
+): Attributes {
   return {
     ...attributes,
     ...(perm !== undefined && { mode: (attributes.mode & ~PERMISSION_BITS) | BigInt(perm) }),
     ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, BigInt(value)])),
-    ...Object.fromEntries(Object.entries(times).map(([name, { sec, nsec }]) => [`${name}Ns`, BigInt(sec) * 1_000_000_000n + BigInt(nsec)])),
+    ...Object.fromEntries(
+      Object.entries(times).map(([name, { sec, nsec }]) => [
+        `${name}Ns`,
+        BigInt(sec) * 1_000_000_000n + BigInt(nsec),
+      ]),
+    ),
   };
 }

@@ -10,7 +10,10 @@ export const headerList = (raw: readonly string[]): HeaderList =>
   raw.flatMap((name, i) => (i % 2 === 0 ? [[name, raw[i + 1] ?? ""] as const] : []));
 
 /** Replaces headers, and then adds those of the patch. */
-export function changeHeaders(headers: HeaderList, { replace, patch }: Pick<HttpFault, "replace" | "patch">): HeaderList {
+export function changeHeaders(
+  headers: HeaderList,
+  { replace, patch }: Pick<HttpFault, "replace" | "patch">,
+): HeaderList {
   const replaced = new Set(replace?.headers.map(({ name }) => name.toLowerCase()));
   const kept = headers.filter(([name]) => !replaced.has(name.toLowerCase()));
   return [...kept, ...[...(replace?.headers ?? []), ...(patch?.headers ?? [])].map(pair)];
@@ -18,8 +21,13 @@ export function changeHeaders(headers: HeaderList, { replace, patch }: Pick<Http
 
 const pair = ({ name, value }: NameValue) => [name, value] as const;
 
-/** Replaces the path and individual query parameters of a URL, and then appends those of the patch. */
-export function changeUrl(url: string, { replace, patch }: Pick<HttpFault, "replace" | "patch">): string {
+/**
+ * Replaces the path and individual query parameters of a URL, and then appends those of the patch.
+ */
+export function changeUrl(
+  url: string,
+  { replace, patch }: Pick<HttpFault, "replace" | "patch">,
+): string {
   if (!replace?.path && !replace?.queries.length && !patch?.queries.length) return url;
   const [path = "", ...rest] = url.split("?");
   const queries = new URLSearchParams(rest.join("?"));
@@ -32,7 +40,10 @@ export function changeUrl(url: string, { replace, patch }: Pick<HttpFault, "repl
 export const changesBody = ({ replace, patch }: Pick<HttpFault, "replace" | "patch">): boolean =>
   replace?.hasBody === true || patch?.hasBody === true;
 
-export function changeBody(body: Buffer, { replace, patch }: Pick<HttpFault, "replace" | "patch">): Buffer {
+export function changeBody(
+  body: Buffer,
+  { replace, patch }: Pick<HttpFault, "replace" | "patch">,
+): Buffer {
   const replaced = replace?.hasBody ? Buffer.from(replace.body, "base64") : body;
   return patch?.hasBody ? mergeInto(replaced, patch) : replaced;
 }
@@ -40,9 +51,12 @@ export function changeBody(body: Buffer, { replace, patch }: Pick<HttpFault, "re
 /** A body that isn't JSON stays as it is. */
 function mergeInto(body: Buffer, { body: patch }: HttpChange): Buffer {
   try {
-    return Buffer.from(JSON.stringify(applyMergePatch(readJson(body.toString("utf8")), readJson(patch))));
+    return Buffer.from(
+      JSON.stringify(applyMergePatch(readJson(body.toString("utf8")), readJson(patch))),
+    );
   } catch {
-    // The message must be delivered even if its body can't be parsed or patched, for example because it is nested too deeply.
+    // The message must be delivered even if its body can't be parsed or patched, for example
+    // because it is nested too deeply.
     return body;
   }
 }

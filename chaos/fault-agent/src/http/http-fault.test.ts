@@ -15,19 +15,41 @@ process.stdin.on("data", () => {
   request.on("error", (error) => console.log(error.code));
 });`;
 
-test("an in-flight request fails when the fault is healed, and the next one succeeds", { skip: skipReason }, async (t) => {
+test("an in-flight request fails when the fault is healed, and the next one succeeds", {
+  skip: skipReason,
+}, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [a, b] = await networks.create();
   await networks.program(b, SERVER);
   const client = await networks.program(a, CLIENT);
   const output = async () => String((await once(client.stdout!, "data"))[0]).trim();
-  const fault = { pod: undefined, port: 80, responses: false, path: "", method: "", code: 0, requestHeaders: {}, responseHeaders: {} };
-  const never = { abort: false, delayMs: 3_600_000, replace: undefined, patch: undefined, tls: undefined };
+  const fault = {
+    pod: undefined,
+    port: 80,
+    responses: false,
+    path: "",
+    method: "",
+    code: 0,
+    requestHeaders: {},
+    responseHeaders: {},
+  };
+  const never = {
+    abort: false,
+    delayMs: 3_600_000,
+    replace: undefined,
+    patch: undefined,
+    tls: undefined,
+  };
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test" };
-  const running = await startHttpFault(deps, { fault: { ...fault, ...never }, tls: undefined, network: b.network });
+  const running = await startHttpFault(deps, {
+    fault: { ...fault, ...never },
+    tls: undefined,
+    network: b.network,
+  });
   client.stdin!.write("\n");
-  while (running.effect().hits === 0) await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));
+  while (running.effect().hits === 0)
+    await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));
   const response = output();
   await running.stop();
   assert.equal(await response, "ECONNRESET");

@@ -14,10 +14,16 @@ interface Interception {
   closing?: Promise<void>;
 }
 
-/** By network namespace and port. The kernel redirects a connection only once, so all faults of a port must share one proxy. */
+/**
+ * By network namespace and port. The kernel redirects a connection only once, so all faults of a
+ * port must share one proxy.
+ */
 const interceptions = new Map<string, Interception>();
 
-/** Applies a fault to the HTTP messages on a pod's port. Faults on the same port apply in the order of injection. */
+/**
+ * Applies a fault to the HTTP messages on a pod's port. Faults on the same port apply in the order
+ * of injection.
+ */
 export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<RunningFault> {
   const { fault } = task;
   if (!fault) throw new Error("the HTTP task has no fault");
@@ -26,15 +32,17 @@ export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<R
   const interception = interceptions.get(key) ?? intercept(deps, task, fault.port);
   interceptions.set(key, interception);
   if (!isDeepStrictEqual(interception.tls, task.tls)) {
-    throw new Error(`another HTTPChaos with different tls settings is active on port ${fault.port} of the pod`);
+    throw new Error(
+      `another HTTPChaos with different tls settings is active on port ${fault.port} of the pod`,
+    );
   }
   const { proxy } = interception;
   const applied = proxy.add(fault);
   const stop = async () => {
     proxy.remove(applied);
     if (!proxy.isIdle) return;
-    // Close the connections before removing the rules. Otherwise the kernel would stop translating their packets, and clients would never
-    // see the close.
+    // Close the connections before removing the rules. Otherwise the kernel would stop translating
+    // their packets, and clients would never see the close.
     proxy.close();
     // If installing the rules failed, there are none to release, and the error is thrown below.
     const released = Promise.allSettled([interception.rules.then((rules) => rules.release())]);
@@ -48,22 +56,34 @@ export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<R
     throw error;
   }
   return {
-    effect: () => ({ hits: applied.hits, text: `${fault.responses ? "responses" : "requests"} hit: ${applied.hits}` }),
+    effect: () => ({
+      hits: applied.hits,
+      text: `${fault.responses ? "responses" : "requests"} hit: ${applied.hits}`,
+    }),
     stop,
   };
 }
 
 /**
- * Redirects connections to a pod's port through a proxy whose sockets are in the pod's network namespace. Established connections can't be
- * redirected, so they are reset and clients reconnect. Connections from inside the pod, such as the proxy's, are exempt.
+ * Redirects connections to a pod's port through a proxy whose sockets are in the pod's network
+ * namespace. Established connections can't be redirected, so they are reset and clients reconnect.
+ * Connections from inside the pod, such as the proxy's, are exempt.
  */
-function intercept({ clock, id }: FaultDeps, { network, tls }: HttpTask, port: number): Interception {
+function intercept(
+  { clock, id }: FaultDeps,
+  { network, tls }: HttpTask,
+  port: number,
+): Interception {
   const proxy = new HttpProxy(port, clock, tls, connectIn(network));
   const rules = listenIn(network, proxy.server).then((proxyPort) => {
     const redirectChain = `chain redirects { type nat hook prerouting priority -100; tcp dport ${port} redirect to :${proxyPort}; }`;
     // Packets of redirected connections have the proxy's port here.
     const resetChain = `chain resets { type filter hook input priority 0; iifname != lo tcp dport ${port} reject with tcp reset; }`;
-    return createOwnedTable(`inet flotilla-fault-${id}`, `{ flags owner; ${redirectChain}; ${resetChain}; }`, network);
+    return createOwnedTable(
+      `inet flotilla-fault-${id}`,
+      `{ flags owner; ${redirectChain}; ${resetChain}; }`,
+      network,
+    );
   });
   return { proxy, tls, rules };
 }

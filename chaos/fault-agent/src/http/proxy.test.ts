@@ -11,7 +11,15 @@ import { systemClock } from "@flotilla/process/system-clock.ts";
 import type { HttpChange, HttpFault } from "@flotilla/rpc/control";
 import { type AppliedFault, HttpProxy } from "./proxy.ts";
 
-const CHANGE: HttpChange = { path: "", method: "", code: 0, body: "", hasBody: false, queries: [], headers: [] };
+const CHANGE: HttpChange = {
+  path: "",
+  method: "",
+  code: 0,
+  body: "",
+  hasBody: false,
+  queries: [],
+  headers: [],
+};
 const FAULT: HttpFault = {
   pod: undefined,
   port: 0,
@@ -70,10 +78,22 @@ test("matching requests are modified, and others pass through unchanged", async 
     body: btoa('{"x":1,"y":2}'),
     hasBody: true,
   };
-  const patch = { ...CHANGE, headers: [{ name: "X-Extra", value: "1" }], body: '{"y":null,"z":3}', hasBody: true };
+  const patch = {
+    ...CHANGE,
+    headers: [{ name: "X-Extra", value: "1" }],
+    body: '{"y":null,"z":3}',
+    hasBody: true,
+  };
   await startProxy({ path: "/api/*", method: "POST", replace, patch }, async (url, applied) => {
-    const changed = JSON.parse((await send(`${url}/api/v1?a=1&b=1`, { method: "POST", body: "old" })).body);
-    assert.deepEqual(changed, { method: "PUT", url: "/new?a=2&b=1", extra: "1", body: '{"x":1,"z":3}' });
+    const changed = JSON.parse(
+      (await send(`${url}/api/v1?a=1&b=1`, { method: "POST", body: "old" })).body,
+    );
+    assert.deepEqual(changed, {
+      method: "PUT",
+      url: "/new?a=2&b=1",
+      extra: "1",
+      body: '{"x":1,"z":3}',
+    });
     const same = JSON.parse((await send(`${url}/other`, { method: "POST", body: "old" })).body);
     assert.deepEqual(same, { method: "POST", url: "/other", body: "old" });
     assert.equal(applied.hits, 1);
@@ -82,21 +102,39 @@ test("matching requests are modified, and others pass through unchanged", async 
 
 test("responses get another code and body, if they match", async () => {
   const replace = { ...CHANGE, code: 503, body: btoa("broken"), hasBody: true };
-  await startProxy({ responses: true, code: 200, responseHeaders: { "X-App": "yes" }, replace }, async (url) => {
-    const { status, body, headers } = await send(url);
-    assert.deepEqual([status, body, headers.get("x-app")], [503, "broken", "yes"]);
-  });
-  await startProxy({ responses: true, code: 404, replace }, async (url) => assert.equal((await send(url)).status, 200));
+  await startProxy(
+    { responses: true, code: 200, responseHeaders: { "X-App": "yes" }, replace },
+    async (url) => {
+      const { status, body, headers } = await send(url);
+      assert.deepEqual([status, body, headers.get("x-app")], [503, "broken", "yes"]);
+    },
+  );
+  await startProxy({ responses: true, code: 404, replace }, async (url) =>
+    assert.equal((await send(url)).status, 200),
+  );
 });
 
 test("several faults on one port all apply, and are healed independently", async () => {
-  const patching = (body: string) => ({ responses: true, patch: { ...CHANGE, body, hasBody: true } });
+  const patching = (body: string) => ({
+    responses: true,
+    patch: { ...CHANGE, body, hasBody: true },
+  });
   await startProxy(patching('{"first":1,"url":null}'), async (url, first, proxy) => {
     proxy.add({ ...FAULT, ...patching('{"second":2}') });
     const abort = proxy.add({ ...FAULT, path: "/abort", abort: true });
-    assert.deepEqual(JSON.parse((await send(url)).body), { method: "GET", body: "", first: 1, second: 2 });
+    assert.deepEqual(JSON.parse((await send(url)).body), {
+      method: "GET",
+      body: "",
+      first: 1,
+      second: 2,
+    });
     proxy.remove(first);
-    assert.deepEqual(JSON.parse((await send(url)).body), { method: "GET", url: "/", body: "", second: 2 });
+    assert.deepEqual(JSON.parse((await send(url)).body), {
+      method: "GET",
+      url: "/",
+      body: "",
+      second: 2,
+    });
     await assert.rejects(send(`${url}/abort`));
     proxy.remove(abort);
     assert.equal((await send(`${url}/abort`)).status, 200);
@@ -133,10 +171,21 @@ test("the proxy terminates TLS and re-encrypts, if the pod's certificate is vali
   const env = { nowMs: systemClock.now(), random: seededRandom(1) };
   const frontend = createCa("front", env);
   const inner = createCa("inner", env);
-  const server = { subject: { commonName: "web" }, altNames: ["web.example"], usages: ["server"] as const };
-  const app = createTlsServer(issue(inner, server, env), (_, response) => response.end("secret")).listen(0, "127.0.0.1");
+  const server = {
+    subject: { commonName: "web" },
+    altNames: ["web.example"],
+    usages: ["server"] as const,
+  };
+  const app = createTlsServer(issue(inner, server, env), (_, response) =>
+    response.end("secret"),
+  ).listen(0, "127.0.0.1");
   await once(app, "listening");
-  const fault = { ...FAULT, port: (app.address() as AddressInfo).port, responses: true, replace: { ...CHANGE, code: 503 } };
+  const fault = {
+    ...FAULT,
+    port: (app.address() as AddressInfo).port,
+    responses: true,
+    replace: { ...CHANGE, code: 503 },
+  };
   const sendThrough = async (ca: string) => {
     const proxy = new HttpProxy(fault.port, systemClock, { ...issue(frontend, server, env), ca });
     proxy.add(fault);
@@ -144,7 +193,13 @@ test("the proxy terminates TLS and re-encrypts, if the pod's certificate is vali
     await once(proxy.server, "listening");
     t.after(() => proxy.close());
     const { port } = proxy.server.address() as AddressInfo;
-    const request = get({ host: "127.0.0.1", port, ca: frontend.cert, servername: "web.example", agent: false });
+    const request = get({
+      host: "127.0.0.1",
+      port,
+      ca: frontend.cert,
+      servername: "web.example",
+      agent: false,
+    });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     return [response.statusCode, await text(response)];
   };

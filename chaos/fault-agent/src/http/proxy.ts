@@ -1,12 +1,31 @@
-import { Agent, createServer, type IncomingMessage, request, type Server, type ServerResponse } from "node:http";
-import { connect, createServer as createTcpServer, type Socket, type Server as TcpServer } from "node:net";
+import {
+  Agent,
+  createServer,
+  type IncomingMessage,
+  request,
+  type Server,
+  type ServerResponse,
+} from "node:http";
+import {
+  connect,
+  createServer as createTcpServer,
+  type Socket,
+  type Server as TcpServer,
+} from "node:net";
 import { pipeline } from "node:stream/promises";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { type Clock, sleep } from "@flotilla/base";
 import type { HttpFault } from "@flotilla/rpc/control";
 import type { TlsFiles } from "@flotilla/rpc/control/agent";
 import type { Connect } from "../network/sockets.ts";
-import { changeBody, changeHeaders, changesBody, changeUrl, type HeaderList, headerList } from "./change.ts";
+import {
+  changeBody,
+  changeHeaders,
+  changesBody,
+  changeUrl,
+  type HeaderList,
+  headerList,
+} from "./change.ts";
 import { matchesResponse, requestRule } from "./rule.ts";
 
 /** An HTTP/1 request starts with a method. Everything else, such as TLS or HTTP/2, is tunneled. */
@@ -27,7 +46,9 @@ export interface AppliedFault {
   hits: number;
 }
 
-/** A proxy in front of a pod's port that aborts, delays or modifies matching requests or responses. */
+/**
+ * A proxy in front of a pod's port that aborts, delays or modifies matching requests or responses.
+ */
 export class HttpProxy {
   readonly server: TcpServer;
   private readonly port: number;
@@ -41,7 +62,8 @@ export class HttpProxy {
   private readonly sockets = new Set<Socket>();
 
   /**
-   * @param tls terminates TLS here and re-encrypts to the pod. Clients then use HTTP/1, even if they support HTTP/2
+   * @param tls terminates TLS here and re-encrypts to the pod. Clients then use HTTP/1, even if
+   *   they support HTTP/2
    * @param open connects to the pod
    */
   constructor(port: number, clock: Clock, tls?: TlsFiles, open: Connect = connect) {
@@ -53,26 +75,41 @@ export class HttpProxy {
     this.connect = tls ? (to) => connectTls({ ...options, socket: open(to) }) : open;
     this.agent = new Agent({ keepAlive: true });
     this.agent.createConnection = (to) => this.connect(to as { host: string; port: number });
-    this.http = createServer({ requestTimeout: 0, headersTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
-      this.forward(request, response).catch((error: Error) => {
-        if (this.hasTls && !response.headersSent && !response.destroyed) response.writeHead(502).end(`${error.message}\n`);
-        else response.socket?.destroy(); // the client or the upstream has disconnected
-      });
-    });
+    this.http = createServer(
+      { requestTimeout: 0, headersTimeout: 0, keepAliveTimeout: 0 },
+      (request, response) => {
+        this.forward(request, response).catch((error: Error) => {
+          if (this.hasTls && !response.headersSent && !response.destroyed)
+            response.writeHead(502).end(`${error.message}\n`);
+          else response.socket?.destroy(); // the client or the upstream has disconnected
+        });
+      },
+    );
     this.http.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
       const { method, url, httpVersion, rawHeaders } = request;
       const headers = headerList(rawHeaders).map(([name, value]) => `${name}: ${value}\r\n`);
-      this.tunnel(socket, Buffer.concat([Buffer.from(`${method} ${url} HTTP/${httpVersion}\r\n${headers.join("")}\r\n`, "latin1"), head]));
+      this.tunnel(
+        socket,
+        Buffer.concat([
+          Buffer.from(`${method} ${url} HTTP/${httpVersion}\r\n${headers.join("")}\r\n`, "latin1"),
+          head,
+        ]),
+      );
     });
     const accept = (socket: Socket) => this.accept(socket);
-    this.server = tls ? createTlsServer({ cert: tls.cert, key: tls.key, ALPNProtocols: ["http/1.1"] }, accept) : createTcpServer(accept);
+    this.server = tls
+      ? createTlsServer({ cert: tls.cert, key: tls.key, ALPNProtocols: ["http/1.1"] }, accept)
+      : createTcpServer(accept);
   }
 
   get isIdle(): boolean {
     return this.faults.size === 0;
   }
 
-  /** Each fault is matched against the original message. Those that match change it in the order in which they were added. */
+  /**
+   * Each fault is matched against the original message. Those that match change it in the order in
+   * which they were added.
+   */
   add(fault: HttpFault): AppliedFault {
     const applied = { fault, matches: requestRule(fault), removed: new AbortController(), hits: 0 };
     this.faults.add(applied);
@@ -134,19 +171,31 @@ export class HttpProxy {
       port: this.port,
       method: changes.reduce((method, { replace }) => replace?.method || method, incoming.method),
       path: changes.reduce(changeUrl, incoming.url!),
-      headers: headers.flat() as unknown as Record<string, string>, // node:http also takes a flat list, which its types lack
+      // node:http also takes a flat list, which its types lack
+      headers: headers.flat() as unknown as Record<string, string>,
       setHost: false,
     });
-    const reply = new Promise<IncomingMessage>((resolve, reject) => upstream.once("response", resolve).once("error", reject));
+    const reply = new Promise<IncomingMessage>((resolve, reject) =>
+      upstream.once("response", resolve).once("error", reject),
+    );
     outgoing.once("close", () => upstream.destroy());
-    await Promise.all([pipeline(body, upstream), reply.then((response) => this.forwardResponse(response, outgoing, matching))]);
+    await Promise.all([
+      pipeline(body, upstream),
+      reply.then((response) => this.forwardResponse(response, outgoing, matching)),
+    ]);
   }
 
   /** @param matching the faults that the request has matched */
-  private async forwardResponse(response: IncomingMessage, outgoing: ServerResponse, matching: readonly AppliedFault[]): Promise<void> {
+  private async forwardResponse(
+    response: IncomingMessage,
+    outgoing: ServerResponse,
+    matching: readonly AppliedFault[],
+  ): Promise<void> {
     const { statusCode = 200, statusMessage } = response;
     const active = matching.filter((applied) => this.faults.has(applied));
-    const hits = active.filter(({ fault }) => fault.responses && matchesResponse(fault, statusCode, response.headers));
+    const hits = active.filter(
+      ({ fault }) => fault.responses && matchesResponse(fault, statusCode, response.headers),
+    );
     if (!(await this.abortOrDelay(hits, outgoing.socket))) return;
     const changes = hits.map(({ fault }) => fault);
     const { headers, body } = await rewrite(response, changes);
@@ -156,8 +205,14 @@ export class HttpProxy {
     await pipeline(body, outgoing);
   }
 
-  /** Applies aborts and delays to a message. Delays add up. @returns false if the connection was closed */
-  private async abortOrDelay(hits: readonly AppliedFault[], socket: Socket | null): Promise<boolean> {
+  /**
+   * Applies aborts and delays to a message. Delays add up.
+   * @returns false if the connection was closed
+   */
+  private async abortOrDelay(
+    hits: readonly AppliedFault[],
+    socket: Socket | null,
+  ): Promise<boolean> {
     for (const applied of hits) {
       if (!socket || socket.destroyed) break;
       const { abort, delayMs } = applied.fault;
@@ -194,7 +249,8 @@ async function readBody(message: AsyncIterable<Buffer>, discard: boolean): Promi
   for await (const chunk of message) {
     if (discard) continue;
     bytes += chunk.length;
-    if (bytes > MAX_BODY_BYTES) throw new Error(`a body of more than ${MAX_BODY_BYTES} bytes can't be patched`);
+    if (bytes > MAX_BODY_BYTES)
+      throw new Error(`a body of more than ${MAX_BODY_BYTES} bytes can't be patched`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

@@ -5,10 +5,16 @@ import { wildcard } from "../wildcard.ts";
 export type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
 /** Returns a predicate for the requests that a fault matches. */
-export function requestRule({ path, method, requestHeaders }: HttpFault): (request: Message) => boolean {
+export function requestRule({
+  path,
+  method,
+  requestHeaders,
+}: HttpFault): (request: Message) => boolean {
   const isPath = path === "" ? () => true : wildcard(path);
   return ({ url = "", method: used = "", headers }) =>
-    isPath(beforeFirst(url, "?")) && (method === "" || method.toUpperCase() === used) && hasHeaders(headers, requestHeaders);
+    isPath(beforeFirst(url, "?")) &&
+    (method === "" || method.toUpperCase() === used) &&
+    hasHeaders(headers, requestHeaders);
 }
 
 export interface Message {
@@ -17,8 +23,13 @@ export interface Message {
   headers: Headers;
 }
 
-export const matchesResponse = ({ code, responseHeaders }: HttpFault, statusCode: number, headers: Headers): boolean =>
-  (code === 0 || code === statusCode) && hasHeaders(headers, responseHeaders);
+export const matchesResponse = (
+  { code, responseHeaders }: HttpFault,
+  statusCode: number,
+  headers: Headers,
+): boolean => (code === 0 || code === statusCode) && hasHeaders(headers, responseHeaders);
 
 const hasHeaders = (headers: Headers, expected: Readonly<Record<string, string>>): boolean =>
-  Object.entries(expected).every(([name, value]) => [headers[name.toLowerCase()]].flat().includes(value));
+  Object.entries(expected).every(([name, value]) =>
+    [headers[name.toLowerCase()]].flat().includes(value),
+  );

@@ -1,6 +1,9 @@
 import type { Random } from "@flotilla/base";
 
-/** Random numbers that are each correlated with the previous one, as in netem (sch_netem.c, get_crandom). */
+/**
+ * Random numbers that are each correlated with the previous one, as in netem (sch_netem.c,
+ * get_crandom).
+ */
 export class CorrelatedRandom {
   private readonly random: Random;
   private readonly coefficient: number;

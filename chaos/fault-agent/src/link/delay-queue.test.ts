@@ -7,8 +7,11 @@ test("packets are sent in order of their due time, and flushed when the fault is
   const clock = new FakeClock();
   const startMs = clock.monotonic();
   const sent: string[] = [];
-  const queue = new DelayQueue(clock, (frame) => sent.push(`${clock.monotonic() - startMs} ${frame}`));
-  const add = (text: string, atMs: number) => queue.add({ atMs: startMs + atMs, frame: Buffer.from(text) });
+  const queue = new DelayQueue(clock, (frame) =>
+    sent.push(`${clock.monotonic() - startMs} ${frame}`),
+  );
+  const add = (text: string, atMs: number) =>
+    queue.add({ atMs: startMs + atMs, frame: Buffer.from(text) });
   add("at once", 0);
   add("c", 30);
   add("a", 10);

@@ -52,7 +52,8 @@ export class DelayQueue {
     this.timer = undefined;
     const untilMs = this.clock.monotonic();
     const due = this.queue.findIndex(({ atMs }) => atMs > untilMs);
-    for (const { frame } of this.queue.splice(0, due < 0 ? this.queue.length : due)) this.write(frame);
+    for (const { frame } of this.queue.splice(0, due < 0 ? this.queue.length : due))
+      this.write(frame);
     this.schedule();
   }
 }

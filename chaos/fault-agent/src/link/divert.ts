@@ -11,9 +11,17 @@ export interface Diversion {
   receive: Receive;
 }
 
-/** Diverts packets of several network interfaces through this process. If one fails, the others are rolled back. */
-export async function divertAll(id: string, diversions: readonly Diversion[]): Promise<OwnedTable[]> {
-  const opened = await Promise.allSettled(diversions.map((target, index) => divert(id, index, target)));
+/**
+ * Diverts packets of several network interfaces through this process. If one fails, the others are
+ * rolled back.
+ */
+export async function divertAll(
+  id: string,
+  diversions: readonly Diversion[],
+): Promise<OwnedTable[]> {
+  const opened = await Promise.allSettled(
+    diversions.map((target, index) => divert(id, index, target)),
+  );
   const diverted = opened.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = opened.find((each) => each.status === "rejected");
   if (!failure) return diverted;
@@ -26,10 +34,15 @@ export async function divertAll(id: string, diversions: readonly Diversion[]): P
  *
  *   sender ──▶ interface, egress hook ──▶ tap ──▶ this process ──▶ tap, ingress hook ──▶ interface ──▶ receiver
  *
- * This is transparent to new and established connections. Each fault has its own number, which is the priority of its chain and part of
- * the mark on reinjected packets. A packet skips the chains up to its mark, so it passes through each fault on the interface once.
+ * This is transparent to new and established connections. Each fault has its own number, which is
+ * the priority of its chain and part of the mark on reinjected packets. A packet skips the chains
+ * up to its mark, so it passes through each fault on the interface once.
  */
-async function divert(id: string, index: number, { iface, receive }: Diversion): Promise<OwnedTable> {
+async function divert(
+  id: string,
+  index: number,
+  { iface, receive }: Diversion,
+): Promise<OwnedTable> {
   const name = `flt-${id}-${index}`;
   const tap = openTap(name, iface.network, receive);
   const order = orderOf(id);
@@ -39,7 +52,11 @@ async function divert(id: string, index: number, { iface, receive }: Diversion):
   const out = `chain divert { type filter hook egress device ${iface.device} priority ${order}; meta mark >= ${mark} accept; ${rules} }`;
   const table = `{ flags owner; ${back}; ${out}; }`;
   try {
-    const owned = await createOwnedTable(`netdev flotilla-fault-${id}-${index}`, table, iface.network);
+    const owned = await createOwnedTable(
+      `netdev flotilla-fault-${id}-${index}`,
+      table,
+      iface.network,
+    );
     return { release: () => owned.release().finally(tap.close) };
   } catch (error) {
     tap.close();

@@ -20,10 +20,23 @@ const NO_PACKETS: PacketFaults = {
   peakBurstBytes: 0,
 };
 
-/** Sends a 1000-byte packet every millisecond, and returns the sequence number and time of each arrival. */
+/**
+ * Sends a 1000-byte packet every millisecond, and returns the sequence number and time of each
+ * arrival.
+ */
 function send(count: number, fault: Partial<NetworkFault>, packets: Partial<PacketFaults> = {}) {
-  const healthy = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 0, jitterMs: 0 };
-  const link = new EmulatedLink({ ...healthy, ...fault, packets: { ...NO_PACKETS, ...packets } }, seededRandom(1));
+  const healthy = {
+    flows: [],
+    podFlows: [],
+    lossPermille: 0,
+    rateBytes: 0,
+    delayMs: 0,
+    jitterMs: 0,
+  };
+  const link = new EmulatedLink(
+    { ...healthy, ...fault, packets: { ...NO_PACKETS, ...packets } },
+    seededRandom(1),
+  );
   const counts = new Map<string, number>();
   const arrived = Array.from({ length: count }, (_, n) => n).flatMap((n) => {
     const frame = Buffer.alloc(1000);
@@ -48,7 +61,11 @@ test("the configured fraction of packets is lost, duplicated and corrupted", () 
     assert.ok(Math.abs(value - expected) < expected / 4, `${value} is not near ${expected}`);
   near(send(4000, { lossPermille: 100 }).counts["lost"]!, 400);
   near(send(4000, {}, { duplicatePermille: 100 }).arrived.length - 4000, 400);
-  near(send(4000, {}, { corruptPermille: 100 }).arrived.filter(({ isCorrupted }) => isCorrupted).length, 400);
+  near(
+    send(4000, {}, { corruptPermille: 100 }).arrived.filter(({ isCorrupted }) => isCorrupted)
+      .length,
+    400,
+  );
 });
 
 test("packets that aren't delayed overtake the others, and at most every third with a gap of 3", () => {
@@ -63,7 +80,10 @@ test("packets that aren't delayed overtake the others, and at most every third w
 test("a rate limit queues packets, and drops them when the queue is full", () => {
   const fast = send(100, { rateBytes: 500_000 }, { burstBytes: 2000, queueBytes: 100_000 });
   assert.equal(fast.arrived.length, 100);
-  assert.ok(Math.abs(fast.arrived.at(-1)!.atMs - 196) < 1, "100 packets of 1000 bytes need 200 ms, less the burst of 2000 bytes");
+  assert.ok(
+    Math.abs(fast.arrived.at(-1)!.atMs - 196) < 1,
+    "100 packets of 1000 bytes need 200 ms, less the burst of 2000 bytes",
+  );
   const small = send(100, { rateBytes: 500_000 }, { burstBytes: 2000, queueBytes: 5000 });
   assert.ok(small.counts["lost"]! > 30);
 });

@@ -5,7 +5,10 @@ import { Shaper } from "./shaper.ts";
 
 /** Without a queue limit, the queue holds this much traffic. */
 const QUEUE_MS = 250;
-/** The length of the Ethernet header, which is never corrupted because that would misdirect the frame. */
+/**
+ * The length of the Ethernet header, which is never corrupted because that would misdirect the
+ * frame.
+ */
 const HEADER_BYTES = 14;
 
 export interface DelayedFrame {
@@ -32,15 +35,19 @@ const NO_PACKET_FAULTS: PacketFaults = {
 };
 
 /**
- * One direction of a degraded link. Decides whether and when each packet arrives, in netem's order: loss, duplication, corruption,
- * bandwidth, delay. Unlike in netem, jitter doesn't reorder packets; only `reorder` does.
+ * One direction of a degraded link. Decides whether and when each packet arrives, in netem's order:
+ * loss, duplication, corruption, bandwidth, delay. Unlike in netem, jitter doesn't reorder packets;
+ * only `reorder` does.
  */
 export class EmulatedLink {
   private readonly fault: NetworkFault;
   private readonly packets: PacketFaults;
   private readonly random: Random;
   private readonly shaper: Shaper | undefined;
-  private readonly correlated: Record<"loss" | "duplicate" | "corrupt" | "delay" | "reorder", CorrelatedRandom>;
+  private readonly correlated: Record<
+    "loss" | "duplicate" | "corrupt" | "delay" | "reorder",
+    CorrelatedRandom
+  >;
   /** The arrival time of the last packet that wasn't reordered. Later packets arrive after it. */
   private lastMs = Number.NEGATIVE_INFINITY;
   /** Packets since the last reordered one. */
@@ -63,8 +70,15 @@ export class EmulatedLink {
     this.shaper = rateBytes > 0 ? new Shaper({ ...packets, rateBytes, queueBytes }) : undefined;
   }
 
-  /** Returns the copies of a frame that arrive. @param onImpairment is called for each impairment */
-  send(nowMs: number, frame: Buffer, onImpairment: (impairment: Impairment) => void): DelayedFrame[] {
+  /**
+   * Returns the copies of a frame that arrive.
+   * @param onImpairment is called for each impairment
+   */
+  send(
+    nowMs: number,
+    frame: Buffer,
+    onImpairment: (impairment: Impairment) => void,
+  ): DelayedFrame[] {
     const { correlated, packets } = this;
     if (correlated.loss.occurs(this.fault.lossPermille)) {
       onImpairment("lost");
@@ -92,13 +106,18 @@ export class EmulatedLink {
   private arrival(departureMs: number, onImpairment: (impairment: Impairment) => void): number {
     const { reorderPermille, reorderGap } = this.packets;
     this.sinceReorder += 1;
-    if (reorderPermille > 0 && this.sinceReorder >= reorderGap && this.correlated.reorder.occurs(reorderPermille)) {
+    if (
+      reorderPermille > 0 &&
+      this.sinceReorder >= reorderGap &&
+      this.correlated.reorder.occurs(reorderPermille)
+    ) {
       this.sinceReorder = 0;
       onImpairment("reordered");
       return departureMs;
     }
     const { delayMs, jitterMs } = this.fault;
-    const latencyMs = jitterMs > 0 ? delayMs + (this.correlated.delay.next() * 2 - 1) * jitterMs : delayMs;
+    const latencyMs =
+      jitterMs > 0 ? delayMs + (this.correlated.delay.next() * 2 - 1) * jitterMs : delayMs;
     this.lastMs = Math.max(this.lastMs, departureMs + Math.max(0, latencyMs));
     return this.lastMs;
   }
@@ -106,7 +125,10 @@ export class EmulatedLink {
   /** Flips one bit, which the receiver detects by the checksum. */
   private corrupt(frame: Buffer): Buffer {
     const copy = Buffer.from(frame);
-    const at = Math.min(copy.length - 1, HEADER_BYTES + Math.floor(this.random.next() * (copy.length - HEADER_BYTES)));
+    const at = Math.min(
+      copy.length - 1,
+      HEADER_BYTES + Math.floor(this.random.next() * (copy.length - HEADER_BYTES)),
+    );
     copy[at] = copy.readUInt8(at) ^ (1 << Math.floor(this.random.next() * 8));
     return copy;
   }

@@ -8,7 +8,10 @@ import { skipReason, TwoNetworks } from "../testing/two-networks.ts";
 import { startLinkFault } from "./link-fault.ts";
 
 const SERVER = `require("node:net").createServer((s) => s.pipe(s).on("error", () => {})).listen(7000, () => console.log("ready"))`;
-/** Keeps one connection open. For each line on stdin it sends a byte and prints the round-trip time in ms. */
+/**
+ * Keeps one connection open. For each line on stdin it sends a byte and prints the round-trip time
+ * in ms.
+ */
 const CLIENT = `
 const socket = require("node:net").connect(7000, "10.9.9.2", () => console.log("ready"));
 process.stdin.on("data", () => {
@@ -17,7 +20,9 @@ process.stdin.on("data", () => {
   socket.once("data", () => console.log(performance.now() - start));
 });`;
 
-test("an established connection is delayed during the fault, and the network is clean afterward", { skip: skipReason }, async (t) => {
+test("an established connection is delayed during the fault, and the network is clean afterward", {
+  skip: skipReason,
+}, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [a, b] = await networks.create();
@@ -28,7 +33,15 @@ test("an established connection is delayed during the fault, and the network is 
     return Number(String((await once(client.stdout!, "data"))[0]));
   };
   const interfaces = [{ network: a.network, device: "eth0", matches: [`ip daddr ${b.address}`] }];
-  const fault = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 300, jitterMs: 0, packets: undefined };
+  const fault = {
+    flows: [],
+    podFlows: [],
+    lossPermille: 0,
+    rateBytes: 0,
+    delayMs: 300,
+    jitterMs: 0,
+    packets: undefined,
+  };
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test" };
   const running = await startLinkFault(deps, { interfaces, fault });
   assert.ok((await send()) >= 299);

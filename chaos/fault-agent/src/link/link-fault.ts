@@ -6,7 +6,10 @@ import { divertAll } from "./divert.ts";
 import { EmulatedLink, type Impairment } from "./emulated-link.ts";
 
 /** Degrades a link: packets are lost, delayed, duplicated, corrupted or reordered. */
-export async function startLinkFault({ clock, random, id }: FaultDeps, task: LinkTask): Promise<RunningFault> {
+export async function startLinkFault(
+  { clock, random, id }: FaultDeps,
+  task: LinkTask,
+): Promise<RunningFault> {
   const { fault } = task;
   if (!fault) throw new Error("the link task has no fault");
   const hits = new Map<Impairment, number>();
@@ -17,7 +20,8 @@ export async function startLinkFault({ clock, random, id }: FaultDeps, task: Lin
     const queue = new DelayQueue(clock, write);
     queues.push(queue);
     return (frame) => {
-      for (const delayed of link.send(clock.monotonic(), frame, count)) if (!queue.add(delayed)) count("lost");
+      for (const delayed of link.send(clock.monotonic(), frame, count))
+        if (!queue.add(delayed)) count("lost");
     };
   };
   const diversions = task.interfaces.map((iface) => ({ iface, receive }));
@@ -26,7 +30,10 @@ export async function startLinkFault({ clock, random, id }: FaultDeps, task: Lin
     effect() {
       const parts = [...hits].map(([what, times]) => `${times} ${what}`);
       const total = [...hits.values()].reduce((sum, times) => sum + times, 0);
-      return { hits: total, text: parts.length > 0 ? `packets: ${parts.join(", ")}` : "no packet yet" };
+      return {
+        hits: total,
+        text: parts.length > 0 ? `packets: ${parts.join(", ")}` : "no packet yet",
+      };
     },
     async stop() {
       for (const queue of queues) queue.open();

@@ -40,7 +40,10 @@ export interface ShaperLimits {
   peakBurstBytes: number;
 }
 
-/** Limits bandwidth with a token bucket, like tc-tbf(8): packets are queued, and dropped if the queue is full. */
+/**
+ * Limits bandwidth with a token bucket, like tc-tbf(8): packets are queued, and dropped if the
+ * queue is full.
+ */
 export class Shaper {
   private readonly buckets: Bucket[];
   private readonly queueBytes: number;

@@ -60,6 +60,9 @@ export class Worker {
 
   private runDutyCycle(): void {
     if (this.load > 0) this.process.kill("SIGCONT");
-    this.pauseTimer = this.clock.setTimeout(() => this.process.kill("SIGSTOP"), PERIOD_MS * this.load);
+    this.pauseTimer = this.clock.setTimeout(
+      () => this.process.kill("SIGSTOP"),
+      PERIOD_MS * this.load,
+    );
   }
 }

@@ -1,4 +1,11 @@
-import { DaemonSets, Deployments, matchesLabels, type Service, StatefulSets, type Stored } from "@flotilla/api";
+import {
+  DaemonSets,
+  Deployments,
+  matchesLabels,
+  type Service,
+  StatefulSets,
+  type Stored,
+} from "@flotilla/api";
 import { beforeFirst, hasLength } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { ACTIONS, podFault, writeExperiment } from "./compose.ts";
@@ -45,7 +52,10 @@ export interface AppAnswers {
 
 export const APP_ACTIONS = ["kill", "pause", "cut-off", "slow-network"];
 
-/** Well-known ports that don't serve plain HTTP. A Service overrides this with `appProtocol: http` or a port named "http". */
+/**
+ * Well-known ports that don't serve plain HTTP. A Service overrides this with `appProtocol: http`
+ * or a port named "http".
+ */
 const OTHER_PROTOCOLS: Readonly<Record<string, readonly number[]>> = {
   amqp: [5672],
   cql: [9042],
@@ -67,12 +77,22 @@ const OTHER_PROTOCOLS: Readonly<Record<string, readonly number[]>> = {
 type ServicePort = NonNullable<NonNullable<Service["spec"]>["ports"]>[number];
 
 /** Returns the protocol of a port, or "http" if nothing suggests another one. */
-function protocolOf({ protocol = "TCP", appProtocol, name = "", port, targetPort }: ServicePort): string {
+function protocolOf({
+  protocol = "TCP",
+  appProtocol,
+  name = "",
+  port,
+  targetPort,
+}: ServicePort): string {
   if (protocol !== "TCP") return protocol;
   if (appProtocol) return appProtocol;
   const prefix = beforeFirst(name, "-");
   if (prefix === "http" || Object.hasOwn(OTHER_PROTOCOLS, prefix)) return prefix;
-  return Object.entries(OTHER_PROTOCOLS).find(([, ports]) => ports.some((each) => each === port || each === targetPort))?.[0] ?? "http";
+  return (
+    Object.entries(OTHER_PROTOCOLS).find(([, ports]) =>
+      ports.some((each) => each === port || each === targetPort),
+    )?.[0] ?? "http"
+  );
 }
 
 function httpPortOf({ metadata, spec }: Stored<Service>): App["http"] {
@@ -80,12 +100,22 @@ function httpPortOf({ metadata, spec }: Stored<Service>): App["http"] {
   const { clusterIP = "None", ports = [] } = spec ?? {};
   if (clusterIP === "None") return { whyNot: `the Service ${service} is headless` };
   const found = ports.find((port) => protocolOf(port) === "http");
-  if (found) return { service, port: found.port, isDefault: found === ports.find(({ protocol }) => protocol !== "UDP") };
+  if (found)
+    return {
+      service,
+      port: found.port,
+      isDefault: found === ports.find(({ protocol }) => protocol !== "UDP"),
+    };
   const others = ports.map((port) => `${port.port} is ${protocolOf(port)}`).join(", ");
-  return { whyNot: `the Service ${service} has no HTTP port (${others}; if that is wrong, set appProtocol: http on the port)` };
+  return {
+    whyNot: `the Service ${service} has no HTTP port (${others}; if that is wrong, set appProtocol: http on the port)`,
+  };
 }
 
-/** Finds the applications of a namespace by the names of its workloads and Services. If both have the same name, it means the Service. */
+/**
+ * Finds the applications of a namespace by the names of its workloads and Services. If both have
+ * the same name, it means the Service.
+ */
 export async function findApps(api: ApiClient, namespace: string): Promise<Record<string, App>> {
   const lists = [Deployments, StatefulSets, DaemonSets].map(async (type) => {
     const { items } = await api.list(type as typeof Deployments, { namespace });
@@ -101,13 +131,33 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
     const selector = service.spec?.selector ?? {};
     // A Service without a selector has no known pods.
     if (Object.keys(selector).length === 0) return [];
-    const behind = workloads.filter(({ labels }) => matchesLabels(selector, labels)).map(({ workload }) => workload);
-    return [{ name, text: `Service ${name}`, namespace, labels: selector, workloads: behind, http: httpPortOf(service), inventory }];
+    const behind = workloads
+      .filter(({ labels }) => matchesLabels(selector, labels))
+      .map(({ workload }) => workload);
+    return [
+      {
+        name,
+        text: `Service ${name}`,
+        namespace,
+        labels: selector,
+        workloads: behind,
+        http: httpPortOf(service),
+        inventory,
+      },
+    ];
   });
   const byWorkload = workloads.map(({ workload, labels }): App => {
     const selectingServices = services.filter(({ workloads }) => workloads.includes(workload));
     const { kind, name } = workload;
-    return { name, text: `${kind} ${name}`, namespace, labels, workloads: [workload], http: onlyHttpPort(selectingServices), inventory };
+    return {
+      name,
+      text: `${kind} ${name}`,
+      namespace,
+      labels,
+      workloads: [workload],
+      http: onlyHttpPort(selectingServices),
+      inventory,
+    };
   });
   return Object.fromEntries([...byWorkload, ...services].map((app) => [app.name, app]));
 }
@@ -116,27 +166,47 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
 function onlyHttpPort(services: readonly App[]): App["http"] {
   if (hasLength(services, 1)) return services[0].http;
   if (services.length === 0) return { whyNot: "no Service selects its pods" };
-  return { whyNot: `several Services select its pods (${services.map(({ name }) => name).join(", ")}; choose one with --app)` };
+  return {
+    whyNot: `several Services select its pods (${services.map(({ name }) => name).join(", ")}; choose one with --app)`,
+  };
 }
 
 /** Describes what the experiment will hit and check, so that no choice is made silently. */
 export function describeApp({ text, http }: App, path: string): string {
   const hit = `No workload checks its data, because no database or message broker was recognized or chosen.\nThe experiment targets a pod of the ${text}`;
-  if (!("whyNot" in http)) return `${hit}, and sends HTTP requests for ${path} to port ${http.port} of the Service ${http.service}.\n`;
+  if (!("whyNot" in http))
+    return `${hit}, and sends HTTP requests for ${path} to port ${http.port} of the Service ${http.service}.\n`;
   return `${hit}. It sends no requests, because ${http.whyNot}.\nIt only checks that the pods become ready again. To check more, add a \`command\` probe to its steadyState.\n`;
 }
 
-function requestsTo({ service, port, isDefault }: HttpPort, namespace: string, path: string): object {
-  const http = isDefault ? { service: { namespace, name: service, path } } : { url: `http://${service}.${namespace}.svc:${port}${path}` };
+function requestsTo(
+  { service, port, isDefault }: HttpPort,
+  namespace: string,
+  path: string,
+): object {
+  const http = isDefault
+    ? { service: { namespace, name: service, path } }
+    : { url: `http://${service}.${namespace}.svc:${port}${path}` };
   return { name: "customers", perSecond: 50, http };
 }
 
 /** Generates an experiment that injects a fault into one pod of an application under load. */
-export function composeApp({ name, app, path, action, duration, gap, recovery }: AppAnswers): string {
+export function composeApp({
+  name,
+  app,
+  path,
+  action,
+  duration,
+  gap,
+  recovery,
+}: AppAnswers): string {
   const { namespace, labels, workloads, http } = app;
   const { summary } = ACTIONS[action]!;
   const isReplaced = action === "kill" && workloads.some(({ kind }) => kind !== "DaemonSet");
-  const ready = workloads.map((workload) => ({ name: workload.name, ready: { ...workload, namespace } }));
+  const ready = workloads.map((workload) => ({
+    name: workload.name,
+    ready: { ...workload, namespace },
+  }));
   const pods = {
     name: "pods",
     ready: {
@@ -153,6 +223,10 @@ export function composeApp({ name, app, path, action, duration, gap, recovery }:
     steadyState: ready.length > 0 ? ready : [pods],
     load,
     faults: podFault(action, duration, { namespaces: [namespace], labelSelectors: labels }),
-    expect: { ...(load.length > 0 ? { longestGap: gap } : {}), ...(isReplaced ? { rescheduling: recovery } : {}), recovery },
+    expect: {
+      ...(load.length > 0 ? { longestGap: gap } : {}),
+      ...(isReplaced ? { rescheduling: recovery } : {}),
+      recovery,
+    },
   });
 }

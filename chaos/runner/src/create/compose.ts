@@ -29,10 +29,26 @@ const LEADER = { "flotilla.dev/leader": "true" };
 const PROCESS = ["kill", "pause", "cut-off"];
 
 export const TARGETS: Readonly<Record<string, Target>> = {
-  "etcd-leader": { text: "the etcd leader", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd", ...LEADER } },
-  "etcd-member": { text: "any etcd member", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd" } },
-  "api-server": { text: "an API server", actions: PROCESS, labels: { component: "kube-apiserver" } },
-  "scheduler-leader": { text: "the active scheduler", actions: PROCESS, labels: { component: "kube-scheduler", ...LEADER } },
+  "etcd-leader": {
+    text: "the etcd leader",
+    actions: [...PROCESS, "slow-disk"],
+    labels: { component: "etcd", ...LEADER },
+  },
+  "etcd-member": {
+    text: "any etcd member",
+    actions: [...PROCESS, "slow-disk"],
+    labels: { component: "etcd" },
+  },
+  "api-server": {
+    text: "an API server",
+    actions: PROCESS,
+    labels: { component: "kube-apiserver" },
+  },
+  "scheduler-leader": {
+    text: "the active scheduler",
+    actions: PROCESS,
+    labels: { component: "kube-scheduler", ...LEADER },
+  },
   "controller-manager-leader": {
     text: "the active controller manager",
     actions: PROCESS,
@@ -51,7 +67,11 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   kill: { text: "kill it", summary: "is killed", lasts: false },
   pause: { text: "pause it", summary: "is paused", lasts: true },
   "cut-off": { text: "cut it off from the network", summary: "has no network", lasts: true },
-  partition: { text: "partition it from its peers", summary: "is partitioned from its peers", lasts: true },
+  partition: {
+    text: "partition it from its peers",
+    summary: "is partitioned from its peers",
+    lasts: true,
+  },
   "slow-network": { text: "slow down its network", summary: "has a slow network", lasts: true },
   "slow-disk": { text: "make its disk slow", summary: "has a slow disk", lasts: true },
   "power-off": { text: "power it off", summary: "is powered off", lasts: true },
@@ -95,10 +115,27 @@ export const writeExperiment = (name: string, spec: object): string =>
     { ...KUBERNETES_YAML, aliasDuplicateObjects: false, lineWidth: 0 },
   );
 
-/** A workflow with a single fault. @param duration "" for an instantaneous fault */
-export const workflow = (duration: string, templateType: string, field: string, spec: object, more: object = {}) => ({
+/**
+ * A workflow with a single fault.
+ * @param duration "" for an instantaneous fault
+ */
+export const workflow = (
+  duration: string,
+  templateType: string,
+  field: string,
+  spec: object,
+  more: object = {},
+) => ({
   entry: "break",
-  templates: [{ name: "break", templateType, ...(duration ? { deadline: duration } : {}), ...more, [field]: spec }],
+  templates: [
+    {
+      name: "break",
+      templateType,
+      ...(duration ? { deadline: duration } : {}),
+      ...more,
+      [field]: spec,
+    },
+  ],
 });
 
 /** Injects a fault into one of the selected pods. */
@@ -106,12 +143,28 @@ export function podFault(action: string, duration: string, selector: object): ob
   const selected = { mode: "one", selector };
   switch (action) {
     case "cut-off":
-      return workflow(duration, "NetworkChaos", "networkChaos", { action: "partition", direction: "both", ...selected });
+      return workflow(duration, "NetworkChaos", "networkChaos", {
+        action: "partition",
+        direction: "both",
+        ...selected,
+      });
     case "slow-network":
-      return workflow(duration, "NetworkChaos", "networkChaos", { action: "delay", delay: { latency: "300ms" }, ...selected });
+      return workflow(duration, "NetworkChaos", "networkChaos", {
+        action: "delay",
+        delay: { latency: "300ms" },
+        ...selected,
+      });
     case "slow-disk":
-      return workflow(duration, "IOChaos", "ioChaos", { action: "latency", delay: "300ms", volumePath: "/var/lib/etcd", ...selected });
+      return workflow(duration, "IOChaos", "ioChaos", {
+        action: "latency",
+        delay: "300ms",
+        volumePath: "/var/lib/etcd",
+        ...selected,
+      });
     default:
-      return workflow(duration, "PodChaos", "podChaos", { action: action === "kill" ? "pod-kill" : "pod-pause", ...selected });
+      return workflow(duration, "PodChaos", "podChaos", {
+        action: action === "kill" ? "pod-kill" : "pod-pause",
+        ...selected,
+      });
   }
 }

@@ -8,7 +8,10 @@ test("every combination of answers is a valid experiment", async () => {
   for (const [target, { actions }] of Object.entries(TARGETS)) {
     for (const action of actions) {
       for (const load of Object.keys(LOADS)) {
-        const { metadata } = readExperiment(compose(await complete({ target, action, load }, undefined)), "new.yaml");
+        const { metadata } = readExperiment(
+          compose(await complete({ target, action, load }, undefined)),
+          "new.yaml",
+        );
         assert.equal(metadata.name, `${target}-${action}`);
       }
     }

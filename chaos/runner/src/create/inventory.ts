@@ -33,17 +33,26 @@ export async function readInventory(api: ApiClient, namespace: string): Promise<
   ]);
   return {
     pods: pods.items.filter(
-      ({ metadata, status }) => !metadata.deletionTimestamp && status?.phase !== "Succeeded" && status?.phase !== "Failed",
+      ({ metadata, status }) =>
+        !metadata.deletionTimestamp && status?.phase !== "Succeeded" && status?.phase !== "Failed",
     ),
     services: services.items,
     slices: slices.items,
     configMaps: new Map(configMaps.items.map(({ metadata, data = {} }) => [metadata.name, data])),
-    secretKeys: new Map(secrets.items.map(({ metadata, data = {} }) => [metadata.name, Object.keys(data)])),
+    secretKeys: new Map(
+      secrets.items.map(({ metadata, data = {} }) => [metadata.name, Object.keys(data)]),
+    ),
   };
 }
 
-/** The pods that are a Service's ready endpoints. They are matched by address, since Patroni's endpoints name no pod. */
-export function findEndpoints(service: Stored<Service>, { slices, pods }: Inventory): Stored<Pod>[] {
+/**
+ * The pods that are a Service's ready endpoints. They are matched by address, since Patroni's
+ * endpoints name no pod.
+ */
+export function findEndpoints(
+  service: Stored<Service>,
+  { slices, pods }: Inventory,
+): Stored<Pod>[] {
   const addresses = slices
     .filter(({ metadata }) => metadata.labels?.[SERVICE_LABEL] === service.metadata.name)
     .flatMap(({ endpoints }) => endpoints ?? [])

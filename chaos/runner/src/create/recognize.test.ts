@@ -22,7 +22,10 @@ import { create, type FlagValues, type Prompt } from "./wizard.ts";
 
 type Labels = Record<string, string>;
 const SECRET_VALUE = "aHVudGVyMg==";
-const fromSecret = (variable: string, name: string, key: string) => ({ name: variable, valueFrom: { secretKeyRef: { name, key } } });
+const fromSecret = (variable: string, name: string, key: string) => ({
+  name: variable,
+  valueFrom: { secretKeyRef: { name, key } },
+});
 const container = (name: string, image: string, port: number, more = {}) => ({
   name,
   image,
@@ -34,7 +37,12 @@ class Namespace {
   private readonly api = new FakeApiClient(new FakeClock());
 
   /** @param own the additional labels of each pod */
-  statefulSet(name: string, labels: Labels, own: Labels[], spec: { containers: object[]; [field: string]: unknown }): this {
+  statefulSet(
+    name: string,
+    labels: Labels,
+    own: Labels[],
+    spec: { containers: object[]; [field: string]: unknown },
+  ): this {
     this.seed(StatefulSets, name, { spec: { template: { metadata: { labels } } } });
     for (const [i, more] of own.entries()) {
       const hostname = `${name}-${i}`;
@@ -52,14 +60,20 @@ class Namespace {
 
   service(name: string, selector: Labels, targetPort: number | string, spec = {}): this {
     const port = typeof targetPort === "number" ? targetPort : 1000;
-    const pods = this.api.all(Pods).filter(({ metadata }) => matchesLabels(selector, metadata.labels));
+    const pods = this.api
+      .all(Pods)
+      .filter(({ metadata }) => matchesLabels(selector, metadata.labels));
     const endpoints = pods.map(({ status }) => ({ addresses: [status?.podIP] }));
     this.seed(EndpointSlices, name, { metadata: { labels: { [SERVICE_LABEL]: name } }, endpoints });
-    return this.seed(Services, name, { spec: { clusterIP: "10.96.0.1", selector, ports: [{ port, targetPort }], ...spec } });
+    return this.seed(Services, name, {
+      spec: { clusterIP: "10.96.0.1", selector, ports: [{ port, targetPort }], ...spec },
+    });
   }
 
   secret(name: string, ...keys: string[]): this {
-    return this.seed(Secrets, name, { data: Object.fromEntries(keys.map((key) => [key, SECRET_VALUE])) });
+    return this.seed(Secrets, name, {
+      data: Object.fromEntries(keys.map((key) => [key, SECRET_VALUE])),
+    });
   }
 
   config(text: string): this {
@@ -68,15 +82,30 @@ class Namespace {
 
   /** Resolves to the spec as it is written, which must be valid. */
   async create(provided: FlagValues, prompt?: Prompt) {
-    const { text, note } = await create(provided, prompt, (namespace) => findApps(this.api, namespace));
+    const { text, note } = await create(provided, prompt, (namespace) =>
+      findApps(this.api, namespace),
+    );
     readExperiment(text, "new.yaml");
     assert.ok(!text.includes(SECRET_VALUE) && !text.includes("hunter2"));
     const { spec } = parse(text);
-    return { note, spec, workload: spec.workloads?.[0], role: spec.roles?.[0], fault: spec.faults.templates[0] };
+    return {
+      note,
+      spec,
+      workload: spec.workloads?.[0],
+      role: spec.roles?.[0],
+      fault: spec.faults.templates[0],
+    };
   }
 
-  private seed(type: object, name: string, object: { metadata?: object; [field: string]: unknown }): this {
-    this.api.seed(type as ResourceType<KubeObject>, { ...object, metadata: { name, namespace: "default", ...object.metadata } });
+  private seed(
+    type: object,
+    name: string,
+    object: { metadata?: object; [field: string]: unknown },
+  ): this {
+    this.api.seed(type as ResourceType<KubeObject>, {
+      ...object,
+      metadata: { name, namespace: "default", ...object.metadata },
+    });
     return this;
   }
 }
@@ -93,7 +122,9 @@ test("Bitnami's Redis with Sentinel, and the password in a file", async () => {
   };
   const { workload, role, fault, spec, note } = await new Namespace()
     .secret("cache", "redis-password")
-    .config("# tls-port 6379\nsentinel monitor shop cache-node-0 6379 2\nsentinel down-after-milliseconds shop 60000")
+    .config(
+      "# tls-port 6379\nsentinel monitor shop cache-node-0 6379 2\nsentinel down-after-milliseconds shop 60000",
+    )
     .statefulSet("cache-node", release("cache"), THREE, {
       containers: [
         container("redis", "docker.io/bitnami/redis:7.2", 6379, password),
@@ -108,9 +139,15 @@ test("Bitnami's Redis with Sentinel, and the password in a file", async () => {
   const sentinel = { masterName: "shop", port: 26379, password: "$(SENTINEL_PASSWORD)" };
   assert.deepEqual(workload.redis, { host: "cache", password: "$(PASSWORD)", sentinel });
   assert.deepEqual(workload.env[0], fromSecret("PASSWORD", "cache", "redis-password"));
-  assert.equal(role.command[2], 'REDISCLI_AUTH="$(cat "$REDIS_PASSWORD_FILE")" redis-cli role | grep -qx master');
+  assert.equal(
+    role.command[2],
+    'REDISCLI_AUTH="$(cat "$REDIS_PASSWORD_FILE")" redis-cli role | grep -qx master',
+  );
   assert.equal(role.labelSelector, "app.kubernetes.io/instance=cache");
-  assert.deepEqual([fault.untilFailover, fault.deadline, spec.expect.recovery], ["primary", "150s", "5m"]);
+  assert.deepEqual(
+    [fault.untilFailover, fault.deadline, spec.expect.recovery],
+    ["primary", "150s", "5m"],
+  );
   assert.match(
     note,
     /^Recognized Redis in cache-node-0, .*: the container redis has the image docker.io\/bitnami\/redis:7.2 and the port 6379/,
@@ -118,10 +155,17 @@ test("Bitnami's Redis with Sentinel, and the password in a file", async () => {
 });
 
 test("Spotahome's Redis operator, whose Sentinels have pods of their own", async () => {
-  const labels = (component: string) => ({ "redisfailovers.databases.spotahome.com/name": "a", component });
+  const labels = (component: string) => ({
+    "redisfailovers.databases.spotahome.com/name": "a",
+    component,
+  });
   const namespace = new Namespace()
-    .statefulSet("rfr-a", labels("redis"), THREE, { containers: [container("redis", "redis:6", 6379)] })
-    .statefulSet("rfs-a", labels("sentinel"), THREE, { containers: [container("sentinel", "redis:6", 26379)] })
+    .statefulSet("rfr-a", labels("redis"), THREE, {
+      containers: [container("redis", "redis:6", 6379)],
+    })
+    .statefulSet("rfs-a", labels("sentinel"), THREE, {
+      containers: [container("sentinel", "redis:6", 26379)],
+    })
     .service("sentinels", labels("sentinel"), 26379);
   const { workload, role, note } = await namespace.create({ app: "rfr-a" });
   assert.deepEqual(
@@ -133,9 +177,17 @@ test("Spotahome's Redis operator, whose Sentinels have pods of their own", async
 });
 
 test("Bitnami's PostgreSQL, with its replica in another StatefulSet, next to another release", async () => {
-  const env = [{ name: "POSTGRES_USER", value: "shop" }, fromSecret("POSTGRES_PASSWORD", "db", "password")];
-  const pod = { containers: [container("postgresql", "bitnami/postgresql:16@sha256:00", 5432, { env })] };
-  const labels = (component: string) => ({ ...release("db"), "app.kubernetes.io/component": component });
+  const env = [
+    { name: "POSTGRES_USER", value: "shop" },
+    fromSecret("POSTGRES_PASSWORD", "db", "password"),
+  ];
+  const pod = {
+    containers: [container("postgresql", "bitnami/postgresql:16@sha256:00", 5432, { env })],
+  };
+  const labels = (component: string) => ({
+    ...release("db"),
+    "app.kubernetes.io/component": component,
+  });
   const { workload, role } = await new Namespace()
     .secret("db", "password", "replication-password")
     .statefulSet("db-primary", labels("primary"), [{}], pod)
@@ -145,21 +197,41 @@ test("Bitnami's PostgreSQL, with its replica in another StatefulSet, next to ano
     .service("db-primary", labels("primary"), "postgresql")
     .service("db-read", labels("read"), "postgresql")
     .create({ app: "db-read" });
-  assert.deepEqual(workload.postgres, { host: "db-primary", port: 1000, username: "shop", password: "$(PASSWORD)" });
-  assert.deepEqual(role, { name: "primary", namespace: "default", labelSelector: "app.kubernetes.io/instance=db", service: "db-primary" });
+  assert.deepEqual(workload.postgres, {
+    host: "db-primary",
+    port: 1000,
+    username: "shop",
+    password: "$(PASSWORD)",
+  });
+  assert.deepEqual(role, {
+    name: "primary",
+    namespace: "default",
+    labelSelector: "app.kubernetes.io/instance=db",
+    service: "db-primary",
+  });
 });
 
 test("Zalando's operator, whose Service for the primary has no selector", async () => {
   const env = [fromSecret("PGPASSWORD_SUPERUSER", "postgres.acid", "password")];
   const { workload, role, fault, note } = await new Namespace()
     .secret("postgres.acid", "password")
-    .statefulSet("acid", { "cluster-name": "acid" }, [{ "spilo-role": "replica" }, { "spilo-role": "master" }], {
-      containers: [container("postgres", "ghcr.io/zalando/spilo-16:3.2", 5432, { env })],
-    })
+    .statefulSet(
+      "acid",
+      { "cluster-name": "acid" },
+      [{ "spilo-role": "replica" }, { "spilo-role": "master" }],
+      {
+        containers: [container("postgres", "ghcr.io/zalando/spilo-16:3.2", 5432, { env })],
+      },
+    )
     .service("acid", { "spilo-role": "master" }, 5432, { selector: undefined })
     .service("acid-repl", { "spilo-role": "replica" }, 5432)
     .create({ app: "acid" });
-  assert.deepEqual(workload.postgres, { host: "acid", port: 5432, password: "$(PASSWORD)", tls: { insecureSkipVerify: true } });
+  assert.deepEqual(workload.postgres, {
+    host: "acid",
+    port: 5432,
+    password: "$(PASSWORD)",
+    tls: { insecureSkipVerify: true },
+  });
   assert.deepEqual(
     [role.labelSelector, role.service, fault.networkChaos.externalTargets],
     ["cluster-name=acid", "acid", ["kubernetes.default"]],
@@ -170,9 +242,14 @@ test("Zalando's operator, whose Service for the primary has no selector", async 
 test("CloudNativePG, whose pods have no credentials", async () => {
   const { workload } = await new Namespace()
     .secret("pg-app", "username", "password", "dbname")
-    .statefulSet("pg", { "cnpg.io/cluster": "pg" }, [{ "cnpg.io/instanceRole": "primary" }, { "cnpg.io/instanceRole": "replica" }], {
-      containers: [container("postgres", "ghcr.io/cloudnative-pg/postgresql:17", 5432)],
-    })
+    .statefulSet(
+      "pg",
+      { "cnpg.io/cluster": "pg" },
+      [{ "cnpg.io/instanceRole": "primary" }, { "cnpg.io/instanceRole": "replica" }],
+      {
+        containers: [container("postgres", "ghcr.io/cloudnative-pg/postgresql:17", 5432)],
+      },
+    )
     .service("pg-r", { "cnpg.io/cluster": "pg" }, 5432)
     .service("pg-rw", { "cnpg.io/instanceRole": "primary" }, 5432)
     .create({ app: "pg-rw" });
@@ -190,7 +267,11 @@ const simple = (main: object, more = {}, own: Labels[] = THREE) =>
   new Namespace().statefulSet("db", { app: "db" }, own, { containers: [main], ...more });
 
 test("etcd's members are addressed by name, and every action gives a valid file", async () => {
-  const namespace = simple(container("etcd", "quay.io/coreos/etcd:v3.5", 2379, { envFrom: [{ secretRef: { name: "auth" } }] }));
+  const namespace = simple(
+    container("etcd", "quay.io/coreos/etcd:v3.5", 2379, {
+      envFrom: [{ secretRef: { name: "auth" } }],
+    }),
+  );
   namespace.secret("auth", "ETCD_ROOT_PASSWORD");
   for (const action of ["partition", "power-off", "kill", "pause", "cut-off", "slow-network"]) {
     const { workload, spec } = await namespace.create({ app: "db", action });
@@ -205,31 +286,55 @@ test("etcd's members are addressed by name, and every action gives a valid file"
 
 test("NATS needs JetStream, and its token comes from the variable that the configuration names", async () => {
   const nats = (config: string) =>
-    simple(container("nats", "nats:2.10", 4222, { env: [fromSecret("T", "auth", "t")] }), { volumes: [CONFIG] })
+    simple(container("nats", "nats:2.10", 4222, { env: [fromSecret("T", "auth", "t")] }), {
+      volumes: [CONFIG],
+    })
       .secret("auth", "t")
       .config(config)
       .create({ app: "db" });
   const { workload } = await nats('{"jetstream": {}, "authorization": {"token": $T}}');
-  assert.deepEqual([workload.nats.token, workload.nats.replicas, workload.env], ["$(TOKEN)", 3, [fromSecret("TOKEN", "auth", "t")]]);
+  assert.deepEqual(
+    [workload.nats.token, workload.nats.replicas, workload.env],
+    ["$(TOKEN)", 3, [fromSecret("TOKEN", "auth", "t")]],
+  );
   await assert.rejects(nats("port: 4222"), /enable JetStream/);
   await assert.rejects(nats("jetstream {}\nauthorization { user: a }"), /requires credentials/);
 });
 
 test("an unknown image on a known port is asked about", async () => {
-  const namespace = simple(container("db", "example.com/our-db", 5432), {}, [{}]).service("db", { app: "db" }, 5432);
+  const namespace = simple(container("db", "example.com/our-db", 5432), {}, [{}]).service(
+    "db",
+    { app: "db" },
+    5432,
+  );
   await assert.rejects(
     namespace.create({ app: "db" }),
     /--system postgres .*our-db, which is unknown, but the port 5432.*\n.*--system none/,
   );
-  assert.equal((await namespace.create({ app: "db", system: "postgres" })).fault.physicalmachineChaos.nodeOf, "primary");
-  assert.equal((await namespace.create({ app: "db", system: "none", action: "kill" })).workload, undefined);
-  await assert.rejects(namespace.create({ app: "db", system: "redis" }), /--system can't be "redis" here; use postgres, none/);
-  await assert.rejects(namespace.create({ app: "db", system: "none", secret: "a/b" }), /--secret does not apply/);
+  assert.equal(
+    (await namespace.create({ app: "db", system: "postgres" })).fault.physicalmachineChaos.nodeOf,
+    "primary",
+  );
+  assert.equal(
+    (await namespace.create({ app: "db", system: "none", action: "kill" })).workload,
+    undefined,
+  );
+  await assert.rejects(
+    namespace.create({ app: "db", system: "redis" }),
+    /--system can't be "redis" here; use postgres, none/,
+  );
+  await assert.rejects(
+    namespace.create({ app: "db", system: "none", secret: "a/b" }),
+    /--secret does not apply/,
+  );
 });
 
 test("a sidecar of a web server is asked about", async () => {
   const containers = [container("web", "shop", 80), container("redis", "redis", 6379)];
-  await assert.rejects(simple({}, { containers }).service("db", { app: "db" }, 80).create({ app: "db" }), /none: send HTTP requests/);
+  await assert.rejects(
+    simple({}, { containers }).service("db", { app: "db" }, 80).create({ app: "db" }),
+    /none: send HTTP requests/,
+  );
 });
 
 test("Services and Secrets that can't be told apart are asked about", async () => {
@@ -238,18 +343,34 @@ test("Services and Secrets that can't be told apart are asked about", async () =
     .secret("db", "admin-password", "app-password")
     .service("one", { n: "1" }, 5432)
     .service("two", { n: "2" }, 5432);
-  await assert.rejects(namespace.create({ app: "db" }), /leads to only the primary\? .*--service one .*db-0.*--service two/s);
-  await assert.rejects(namespace.create({ app: "db", service: "two" }), /--secret db\/admin-password .*--secret db\/app-password/s);
+  await assert.rejects(
+    namespace.create({ app: "db" }),
+    /leads to only the primary\? .*--service one .*db-0.*--service two/s,
+  );
+  await assert.rejects(
+    namespace.create({ app: "db", service: "two" }),
+    /--secret db\/admin-password .*--secret db\/app-password/s,
+  );
   const inputs = ["", "two", "2"];
   const { workload } = await namespace.create({ app: "db" }, async () => inputs.shift() ?? "");
-  assert.deepEqual([workload.postgres.host, workload.env], ["two", [fromSecret("PASSWORD", "db", "app-password")]]);
+  assert.deepEqual(
+    [workload.postgres.host, workload.env],
+    ["two", [fromSecret("PASSWORD", "db", "app-password")]],
+  );
 });
 
 test("setups for which the file wouldn't work are refused", async () => {
-  const refused = (namespace: Namespace, why: RegExp) => assert.rejects(namespace.create({ app: "db" }), why);
+  const refused = (namespace: Namespace, why: RegExp) =>
+    assert.rejects(namespace.create({ app: "db" }), why);
   await refused(simple(container("db", "bitnami/redis-cluster", 6379)), /Redis Cluster/);
-  await refused(simple(container("db", "etcd", 2379, { args: ["--listen-client-urls=https://0.0.0.0:2379"] })), /uses TLS/);
-  await refused(simple(container("db", "postgres", 5432)).service("db", { app: "db" }, 5432), /no Service leads to only the primary/);
+  await refused(
+    simple(container("db", "etcd", 2379, { args: ["--listen-client-urls=https://0.0.0.0:2379"] })),
+    /uses TLS/,
+  );
+  await refused(
+    simple(container("db", "postgres", 5432)).service("db", { app: "db" }, 5432),
+    /no Service leads to only the primary/,
+  );
   const shared = simple(container("db", "etcd", 2379)).statefulSet("web", { app: "db" }, [{}], {
     containers: [container("web", "shop", 80)],
   });

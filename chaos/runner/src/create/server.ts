@@ -47,17 +47,29 @@ export class Server {
     return (this.container.ports ?? []).map(({ containerPort }) => containerPort);
   }
 
-  /** The text in which settings may appear: its command line and variables, and the pod's init scripts and mounted ConfigMaps. */
+  /**
+   * The text in which settings may appear: its command line and variables, and the pod's init
+   * scripts and mounted ConfigMaps.
+   */
   get configuration(): string {
     const { initContainers = [], volumes = [] } = this.pod.spec ?? {};
     const variables = (this.container.env ?? []).map(({ name, value = "" }) => `${name}=${value}`);
-    const files = volumes.flatMap(({ configMap }) => Object.values(this.inventory.configMaps.get(configMap?.name ?? "") ?? {}));
-    return [this.commandLine, ...variables, ...initContainers.map(commandLineOf), ...files].join("\n").replaceAll(/^\s*#.*$/gm, "");
+    const files = volumes.flatMap(({ configMap }) =>
+      Object.values(this.inventory.configMaps.get(configMap?.name ?? "") ?? {}),
+    );
+    return [this.commandLine, ...variables, ...initContainers.map(commandLineOf), ...files]
+      .join("\n")
+      .replaceAll(/^\s*#.*$/gm, "");
   }
 
-  /** Returns the first of these variables that is set. Like many images, it also accepts NAME_FILE with a path in a mounted Secret. */
+  /**
+   * Returns the first of these variables that is set. Like many images, it also accepts NAME_FILE
+   * with a path in a mounted Secret.
+   */
   setting(...variables: string[]): Setting | undefined {
-    return variables.flatMap((variable) => this.variable(variable) ?? this.fileVariable(`${variable}_FILE`) ?? [])[0];
+    return variables.flatMap(
+      (variable) => this.variable(variable) ?? this.fileVariable(`${variable}_FILE`) ?? [],
+    )[0];
   }
 
   /** Like `setting`, but only if the value isn't in a Secret. */
@@ -74,8 +86,12 @@ export class Server {
       ...volumeMounts.map(({ name }) => this.secretVolume(name)?.secretName),
     ];
     return [
-      ...env.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? []).map(({ name = "", key }) => ({ name, key })),
-      ...whole.flatMap((name = "") => (this.inventory.secretKeys.get(name) ?? []).map((key) => ({ name, key }))),
+      ...env
+        .flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? [])
+        .map(({ name = "", key }) => ({ name, key })),
+      ...whole.flatMap((name = "") =>
+        (this.inventory.secretKeys.get(name) ?? []).map((key) => ({ name, key })),
+      ),
     ];
   }
 
@@ -83,27 +99,42 @@ export class Server {
   routesTo(port: number): Route[] {
     const name = this.container.ports?.find(({ containerPort }) => containerPort === port)?.name;
     return this.inventory.services.flatMap((service) => {
-      const found = service.spec?.ports?.find((each) => [port, name].includes(each.targetPort ?? each.port));
+      const found = service.spec?.ports?.find((each) =>
+        [port, name].includes(each.targetPort ?? each.port),
+      );
       const endpoints = findEndpoints(service, this.inventory);
       if (!found || !endpoints.includes(this.pod)) return [];
       const isHeadless = service.spec?.clusterIP === "None";
-      return { service: service.metadata.name, port: isHeadless ? port : found.port, isHeadless, endpoints };
+      return {
+        service: service.metadata.name,
+        port: isHeadless ? port : found.port,
+        isHeadless,
+        endpoints,
+      };
     });
   }
 
   private variable(variable: string): Setting | undefined {
     const { configMaps, secretKeys } = this.inventory;
     const literal = (value: string | undefined) => (value ? { variable, value } : undefined);
-    const inSecret = (name = "", key = "") => (secretKeys.get(name)?.includes(key) ? { variable, secret: { name, key } } : undefined);
+    const inSecret = (name = "", key = "") =>
+      secretKeys.get(name)?.includes(key) ? { variable, secret: { name, key } } : undefined;
     const own = this.container.env?.findLast(({ name }) => name === variable);
     const { secretKeyRef, configMapKeyRef } = own?.valueFrom ?? {};
     if (secretKeyRef) return inSecret(secretKeyRef.name, secretKeyRef.key);
-    if (configMapKeyRef) return literal(configMaps.get(configMapKeyRef.name ?? "")?.[configMapKeyRef.key]);
+    if (configMapKeyRef)
+      return literal(configMaps.get(configMapKeyRef.name ?? "")?.[configMapKeyRef.key]);
     if (own) return literal(own.value);
-    const sources = (this.container.envFrom ?? []).filter(({ prefix = "" }) => variable.startsWith(prefix));
+    const sources = (this.container.envFrom ?? []).filter(({ prefix = "" }) =>
+      variable.startsWith(prefix),
+    );
     const settings = sources.flatMap(({ prefix = "", secretRef, configMapRef }) => {
       const key = variable.slice(prefix.length);
-      return inSecret(secretRef?.name, key) ?? literal(configMaps.get(configMapRef?.name ?? "")?.[key]) ?? [];
+      return (
+        inSecret(secretRef?.name, key) ??
+        literal(configMaps.get(configMapRef?.name ?? "")?.[key]) ??
+        []
+      );
     });
     return settings.at(-1);
   }
@@ -113,10 +144,14 @@ export class Server {
     if (!setting || !("value" in setting)) return undefined;
     return (this.container.volumeMounts ?? []).flatMap(({ name: volume, mountPath, subPath }) => {
       const { secretName: name = "", items } = this.secretVolume(volume) ?? {};
-      const files = items ?? this.inventory.secretKeys.get(name)?.map((key) => ({ key, path: key })) ?? [];
+      const files =
+        items ?? this.inventory.secretKeys.get(name)?.map((key) => ({ key, path: key })) ?? [];
       const isAt = (path: string) =>
-        (subPath ? path === subPath && mountPath : `${mountPath.replace(/\/$/, "")}/${path}`) === setting.value;
-      return files.filter(({ path }) => isAt(path)).map(({ key }) => ({ variable, secret: { name, key } }));
+        (subPath ? path === subPath && mountPath : `${mountPath.replace(/\/$/, "")}/${path}`) ===
+        setting.value;
+      return files
+        .filter(({ path }) => isAt(path))
+        .map(({ key }) => ({ variable, secret: { name, key } }));
     })[0];
   }
 
@@ -125,7 +160,8 @@ export class Server {
   }
 }
 
-const commandLineOf = ({ command = [], args = [] }: Container): string => [...command, ...args].join(" ");
+const commandLineOf = ({ command = [], args = [] }: Container): string =>
+  [...command, ...args].join(" ");
 
 /** The labels with which operators and charts name one installation, the most specific first. */
 const INSTANCE_LABELS = [

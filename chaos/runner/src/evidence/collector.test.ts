@@ -16,27 +16,54 @@ const spec = {
   load: [],
   steadyState: [{ name: "web", interval: "1s", http: { url: "http://web/" } }],
   roles: [{ name: "primary", labelSelector: "app=web", command: ["true"] }],
-  faults: { entry: "a", templates: [{ name: "a", templateType: "PhysicalMachineChaos", deadline: "5s", physicalmachineChaos }] },
+  faults: {
+    entry: "a",
+    templates: [
+      { name: "a", templateType: "PhysicalMachineChaos", deadline: "5s", physicalmachineChaos },
+    ],
+  },
   expect: { recovery: "2s" },
 };
 
-/** A cluster whose pod web-1 has logs like a kubelet's: of the current container and of the one before, until the pod is deleted. */
+/**
+ * A cluster whose pod web-1 has logs like a kubelet's: of the current container and of the one
+ * before, until the pod is deleted.
+ */
 function clusterWithLogs() {
   const cluster = new SimulatedCluster();
   const instances: string[] = [];
   const restart = () => {
-    const status = { containerStatuses: [{ name: "web", containerID: `process://${instances.length}`, restartCount: instances.length }] };
+    const status = {
+      containerStatuses: [
+        {
+          name: "web",
+          containerID: `process://${instances.length}`,
+          restartCount: instances.length,
+        },
+      ],
+    };
     instances.push("");
-    return cluster.api.patch(Pods, "web-1", { type: "merge", body: { status } }, { namespace: "default", subresource: "status" });
+    return cluster.api.patch(
+      Pods,
+      "web-1",
+      { type: "merge", body: { status } },
+      { namespace: "default", subresource: "status" },
+    );
   };
   const print = (text: string) => {
-    instances.push(`${instances.pop()}${new Date(cluster.clock.now()).toISOString().replace("Z", "000000Z")} ${text}\n`);
+    instances.push(
+      `${instances.pop()}${new Date(cluster.clock.now()).toISOString().replace("Z", "000000Z")} ${text}\n`,
+    );
   };
   cluster.log = ({ pod, previous }) => {
-    if (!cluster.api.all(Pods).some(({ metadata }) => metadata.name === pod)) throw new Error("HTTP 404");
+    if (!cluster.api.all(Pods).some(({ metadata }) => metadata.name === pod))
+      throw new Error("HTTP 404");
     return instances.at(previous ? -2 : -1) ?? "";
   };
-  cluster.seed(Secrets, { metadata: { name: "db", namespace: "default" }, data: { password: Buffer.from(PASSWORD).toString("base64") } });
+  cluster.seed(Secrets, {
+    metadata: { name: "db", namespace: "default" },
+    data: { password: Buffer.from(PASSWORD).toString("base64") },
+  });
   return { cluster, restart, print };
 }
 
@@ -61,25 +88,44 @@ test("logs outlive the container and the pod, each line is there once, and event
     });
     cluster.later(2000, () => print("second"));
     cluster.later(3000, restart);
-    cluster.later(4000, () => cluster.api.delete(Pods, "web-1", { namespace: "default", gracePeriodSeconds: 0 }));
+    cluster.later(4000, () =>
+      cluster.api.delete(Pods, "web-1", { namespace: "default", gracePeriodSeconds: 0 }),
+    );
     cluster.onFault = () => {};
   };
   const { runs } = await cluster.run(spec);
-  assert.deepEqual(textsOf(runs[0]?.evidence.entries), ["twice", "twice", "Unhealthy: refused", "second"]);
+  assert.deepEqual(textsOf(runs[0]?.evidence.entries), [
+    "twice",
+    "twice",
+    "Unhealthy: refused",
+    "second",
+  ]);
   assert.deepEqual(runs[0]?.evidence.gaps, []);
 });
 
 test("no report has a Secret's value or markup, whether a pod or a probe has printed it", async () => {
   const { cluster, restart, print } = clusterWithLogs();
   await restart();
-  cluster.onFault = () => print(`<img src=x> postgres://app:${encodeURIComponent(PASSWORD)}@db ${"x".repeat(455)}${PASSWORD}`);
-  cluster.serve = () => (cluster.state === "untouched" ? { status: 200 } : { status: 500, body: `wrong password ${PASSWORD}` });
+  cluster.onFault = () =>
+    print(
+      `<img src=x> postgres://app:${encodeURIComponent(PASSWORD)}@db ${"x".repeat(455)}${PASSWORD}`,
+    );
+  cluster.serve = () =>
+    cluster.state === "untouched"
+      ? { status: 200 }
+      : { status: 500, body: `wrong password ${PASSWORD}` };
   let printed = "";
   const outcome = await cluster.run(spec, { print: (text) => (printed += text) });
   const files = [{ name: "test.yaml", text: `# ${PASSWORD}` }];
   const html = toHtml(outcome, files, "");
   assert.match(html, /&lt;img src=x&gt; postgres:\/\/app:\[redacted\]@db/);
-  for (const report of [html, printed + summary(outcome), toMarkdown(outcome, files), toJson(outcome, ""), toJUnit(outcome)]) {
+  for (const report of [
+    html,
+    printed + summary(outcome),
+    toMarkdown(outcome, files),
+    toJson(outcome, ""),
+    toJUnit(outcome),
+  ]) {
     assert.match(report, /wrong password \\?\[redacted/);
     assert.doesNotMatch(report, /s3cr/);
   }
@@ -104,9 +150,19 @@ test("credentials in the experiment itself are redacted, but not references to t
     { name: "PASSWORD", valueFrom: { secretKeyRef: { name: "redis", key: "password" } } },
   ];
   const http = { url: "http://me:inurl@host", headers: { Authorization: "Bearer abcdefgh" } };
-  redactor.addSecretsOf({ env, http, redis: { password: "$(PASSWORD)", sentinel: { password: "hush" } } });
-  assert.equal(redactor.redact("tok-12345 inurl abcdefgh hush"), Array(4).fill("[redacted]").join(" "));
-  assert.equal(redactor.redact("redis password $(PASSWORD) hushed"), "redis password $(PASSWORD) hushed");
+  redactor.addSecretsOf({
+    env,
+    http,
+    redis: { password: "$(PASSWORD)", sentinel: { password: "hush" } },
+  });
+  assert.equal(
+    redactor.redact("tok-12345 inurl abcdefgh hush"),
+    Array(4).fill("[redacted]").join(" "),
+  );
+  assert.equal(
+    redactor.redact("redis password $(PASSWORD) hushed"),
+    "redis password $(PASSWORD) hushed",
+  );
 });
 
 test("paths of the host are shortened, the longest value wins, and a pod's name stays", () => {
@@ -121,7 +177,20 @@ test("paths of the host are shortened, the longest value wins, and a pod's name 
 });
 
 test("an excerpt has what is closest to the moments, and a chatty container doesn't displace a quiet one", () => {
-  const line = (source: string, atMs: number): LogEntry => ({ atMs, source, kind: "log", text: `${source}${atMs}` });
-  const entries = [...Array.from({ length: 1000 }, (_, i) => line("chatty", i)), line("quiet", 900)];
-  assert.deepEqual(textsOf(excerpt(entries, [500], 4)), ["chatty499", "chatty500", "chatty501", "quiet900"]);
+  const line = (source: string, atMs: number): LogEntry => ({
+    atMs,
+    source,
+    kind: "log",
+    text: `${source}${atMs}`,
+  });
+  const entries = [
+    ...Array.from({ length: 1000 }, (_, i) => line("chatty", i)),
+    line("quiet", 900),
+  ];
+  assert.deepEqual(textsOf(excerpt(entries, [500], 4)), [
+    "chatty499",
+    "chatty500",
+    "chatty501",
+    "quiet900",
+  ]);
 });

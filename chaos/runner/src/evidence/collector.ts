@@ -1,9 +1,22 @@
-// Collects the logs and events of the pods that an experiment is about. Nothing in here can fail a run or change its verdict.
+// Collects the logs and events of the pods that an experiment is about. Nothing in here can fail a
+// run or change its verdict.
 import { dirname } from "node:path";
 import { type Event, Events, type Node, type Pod, Secrets } from "@flotilla/api";
 import { isHollow } from "@flotilla/api/hollow.ts";
-import { beforeFirst, type Clock, errorMessage, type Logger, type Random, withTimeout } from "@flotilla/base";
-import { type ApiClient, createInformerFactory, type Informer, type Lister } from "@flotilla/client";
+import {
+  beforeFirst,
+  type Clock,
+  errorMessage,
+  type Logger,
+  type Random,
+  withTimeout,
+} from "@flotilla/base";
+import {
+  type ApiClient,
+  createInformerFactory,
+  type Informer,
+  type Lister,
+} from "@flotilla/client";
 import type { Experiment } from "../experiment/types.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
@@ -18,15 +31,23 @@ import { stringsIn } from "./spec-fields.ts";
 const SYSTEM_NAMESPACE = "kube-system";
 /** The labels that name the program of a pod in kube-system. */
 const COMPONENT_LABELS = ["component", "k8s-app"];
-/** For each container, a request stays open. The targets of faults and the replacements of pods may exceed the first limit. */
+/**
+ * For each container, a request stays open. The targets of faults and the replacements of pods may
+ * exceed the first limit.
+ */
 const MAX_CONTAINERS = 24;
-/** Below the 64 connections of an HTTP client, which also has to read the logs of Tasks and checks. */
+/**
+ * Below the 64 connections of an HTTP client, which also has to read the logs of Tasks and checks.
+ */
 const MAX_CONTAINERS_WITH_TARGETS = 56;
 const MAX_EVENTS = 5000;
 const MAX_ENTRIES = 400;
 const MAX_TEXT_LENGTH = 500;
 const TIMEOUT_MS = 4000;
-/** An event's own time is in whole seconds. If it arrives within this time, its arrival is more precise. */
+/**
+ * An event's own time is in whole seconds. If it arrives within this time, its arrival is more
+ * precise.
+ */
 const EVENT_DELAY_MS = 2000;
 
 export interface Evidence {
@@ -71,11 +92,18 @@ export class EvidenceCollector {
   private readonly stopped = new AbortController();
   private sinceMs = 0;
 
-  constructor(deps: CollectorDeps, { spec }: Experiment, pods: Informer<Pod>, nodes?: Lister<Node>) {
+  constructor(
+    deps: CollectorDeps,
+    { spec }: Experiment,
+    pods: Informer<Pod>,
+    nodes?: Lister<Node>,
+  ) {
     this.deps = deps;
     this.pods = pods;
     this.nodes = nodes;
-    this.namespaces = new Set(stringsIn([spec.roles, spec.workloads, spec], ["namespace", "namespaces"]));
+    this.namespaces = new Set(
+      stringsIn([spec.roles, spec.workloads, spec], ["namespace", "namespaces"]),
+    );
     this.components = new Set(stringsIn(spec, COMPONENT_LABELS));
     if (this.components.size > 0) this.namespaces.add(SYSTEM_NAMESPACE);
     this.redactor.addSecretsOf(spec);
@@ -90,11 +118,14 @@ export class EvidenceCollector {
     await this.readSecrets();
     if (this.stopped.signal.aborted) return;
     const factory = createInformerFactory({ ...this.deps, client: this.deps.api });
-    factory.informer(Events).subscribe({ add: (event) => this.addEvent(event), update: (event) => this.addEvent(event) });
+    factory
+      .informer(Events)
+      .subscribe({ add: (event) => this.addEvent(event), update: (event) => this.addEvent(event) });
     factory.start(this.stopped.signal);
     const follow = (pod: Pod) => this.follow(pod, MAX_CONTAINERS);
     const markGone = ({ metadata }: Pod) => {
-      for (const [key, { log }] of this.logs) if (key.startsWith(`${metadata.namespace}/${metadata.name}/`)) log.isGone = true;
+      for (const [key, { log }] of this.logs)
+        if (key.startsWith(`${metadata.namespace}/${metadata.name}/`)) log.isGone = true;
     };
     // If there are too many containers, the namespaces of the roles and workloads come first.
     for (const namespace of this.namespaces)
@@ -102,7 +133,10 @@ export class EvidenceCollector {
         .list()
         .filter(({ metadata }) => metadata.namespace === namespace)
         .forEach(follow);
-    this.stopped.signal.addEventListener("abort", this.pods.subscribe({ add: follow, update: follow, delete: markGone }));
+    this.stopped.signal.addEventListener(
+      "abort",
+      this.pods.subscribe({ add: follow, update: follow, delete: markGone }),
+    );
   }
 
   /** Also follows the target of a fault, and the other pods of a component that it hits. */
@@ -110,7 +144,10 @@ export class EvidenceCollector {
     const pods = this.pods.lister.list();
     const target = pods.find(({ metadata }) => `${metadata.namespace}/${metadata.name}` === id);
     const namespace = target?.metadata.namespace;
-    const components = [...hits.leaders, ...(target && namespace === SYSTEM_NAMESPACE ? componentsOf(target) : [])];
+    const components = [
+      ...hits.leaders,
+      ...(target && namespace === SYSTEM_NAMESPACE ? componentsOf(target) : []),
+    ];
     for (const component of components) this.components.add(component);
     if (components.length > 0) this.namespaces.add(SYSTEM_NAMESPACE);
     if (namespace) this.namespaces.add(namespace);
@@ -118,49 +155,87 @@ export class EvidenceCollector {
     for (const pod of pods) this.follow(pod, MAX_CONTAINERS);
   }
 
-  /** @param momentsMs on the monotonic clock, the most interesting first. The entries around them are kept */
+  /**
+   * @param momentsMs on the monotonic clock, the most interesting first. The entries around them
+   *   are kept
+   */
   async finish(momentsMs: readonly number[]): Promise<Evidence> {
     const { clock, signal } = this.deps;
     this.stopped.abort();
     const logs = [...this.logs.values()];
     await Promise.all([
-      withTimeout(clock, TIMEOUT_MS, (timeout) => Promise.all(logs.map(({ log }) => log.stop(AbortSignal.any([timeout, signal]))))),
+      withTimeout(clock, TIMEOUT_MS, (timeout) =>
+        Promise.all(logs.map(({ log }) => log.stop(AbortSignal.any([timeout, signal])))),
+      ),
       // An operator may have created or changed one since the start.
       signal.aborted || this.readSecrets(),
     ]);
     const offsetMs = clock.monotonic() - clock.now();
     const lines = logs.flatMap(({ log: { container, lines }, isOnlyContainer }) => {
       if (!this.redactable.has(container.namespace)) return [];
-      const origin = { source: container.pod, ...(!isOnlyContainer && { container: container.container }) };
-      return lines.map(({ unixMs, text }): LogEntry => ({ atMs: unixMs + offsetMs, ...origin, kind: "log", text }));
+      const origin = {
+        source: container.pod,
+        ...(!isOnlyContainer && { container: container.container }),
+      };
+      return lines.map(
+        ({ unixMs, text }): LogEntry => ({ atMs: unixMs + offsetMs, ...origin, kind: "log", text }),
+      );
     });
-    const events = this.events.filter(({ namespace }) => namespace === undefined || this.redactable.has(namespace));
+    const events = this.events.filter(
+      ({ namespace }) => namespace === undefined || this.redactable.has(namespace),
+    );
     const all = [...lines, ...events.map(({ namespace, ...entry }) => entry)];
-    const entries = excerpt(all, momentsMs, MAX_ENTRIES).map((entry) => ({ ...entry, text: this.printable(entry.text) }));
-    return { entries, total: all.length, gaps: this.gaps().map((gap) => this.printable(gap)), images: [...this.images].sort() };
+    const entries = excerpt(all, momentsMs, MAX_ENTRIES).map((entry) => ({
+      ...entry,
+      text: this.printable(entry.text),
+    }));
+    return {
+      entries,
+      total: all.length,
+      gaps: this.gaps().map((gap) => this.printable(gap)),
+      images: [...this.images].sort(),
+    };
   }
 
   /** Truncation comes last, so that it never leaves half of a secret. */
   private printable(text: string): string {
     const redacted = this.redact(text);
-    return boundedOutput(redacted.length > MAX_TEXT_LENGTH ? `${redacted.slice(0, MAX_TEXT_LENGTH)}…` : redacted);
+    return boundedOutput(
+      redacted.length > MAX_TEXT_LENGTH ? `${redacted.slice(0, MAX_TEXT_LENGTH)}…` : redacted,
+    );
   }
 
   private gaps(): string[] {
     const logs = [...this.logs.values()].map(({ log }) => log);
-    const unredactable = new Set(logs.map(({ container }) => container.namespace).filter((namespace) => !this.redactable.has(namespace)));
+    const unredactable = new Set(
+      logs
+        .map(({ container }) => container.namespace)
+        .filter((namespace) => !this.redactable.has(namespace)),
+    );
     return [
-      ...[...unredactable].map((namespace) => `namespace ${namespace}: omitted, because its Secrets couldn't be read for redaction`),
-      ...logs.flatMap(({ container, problem }) => (problem ? [`${container.pod}/${container.container}: ${problem}`] : [])),
-      ...(this.skipped.size > 0 ? [`${this.skipped.size} more containers: not collected, because there are too many`] : []),
-      ...(this.events.length === MAX_EVENTS ? [`events: only the first ${MAX_EVENTS} were collected`] : []),
+      ...[...unredactable].map(
+        (namespace) =>
+          `namespace ${namespace}: omitted, because its Secrets couldn't be read for redaction`,
+      ),
+      ...logs.flatMap(({ container, problem }) =>
+        problem ? [`${container.pod}/${container.container}: ${problem}`] : [],
+      ),
+      ...(this.skipped.size > 0
+        ? [`${this.skipped.size} more containers: not collected, because there are too many`]
+        : []),
+      ...(this.events.length === MAX_EVENTS
+        ? [`events: only the first ${MAX_EVENTS} were collected`]
+        : []),
     ];
   }
 
   private isOfInterest({ metadata }: Pod): boolean {
     const { namespace = "", labels = {} } = metadata;
     if (WORKLOAD_LABEL in labels || !this.namespaces.has(namespace)) return false;
-    return namespace !== SYSTEM_NAMESPACE || componentsOf({ metadata }).some((component) => this.components.has(component));
+    return (
+      namespace !== SYSTEM_NAMESPACE ||
+      componentsOf({ metadata }).some((component) => this.components.has(component))
+    );
   }
 
   private follow(pod: Pod, maxContainers: number): void {
@@ -170,13 +245,21 @@ export class EvidenceCollector {
     const { namespace = "", name = "" } = pod.metadata;
     const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
     // Init containers that were done before the run have nothing to say.
-    const isRecent = ({ state }: (typeof containerStatuses)[number]) => !(Date.parse(state?.terminated?.finishedAt ?? "") < this.sinceMs);
-    const isOnlyContainer = (container: string) => containerStatuses.length === 1 && containerStatuses[0]?.name === container;
-    for (const { name: container, containerID, restartCount } of [...initContainerStatuses.filter(isRecent), ...containerStatuses]) {
+    const isRecent = ({ state }: (typeof containerStatuses)[number]) =>
+      !(Date.parse(state?.terminated?.finishedAt ?? "") < this.sinceMs);
+    const isOnlyContainer = (container: string) =>
+      containerStatuses.length === 1 && containerStatuses[0]?.name === container;
+    for (const { name: container, containerID, restartCount } of [
+      ...initContainerStatuses.filter(isRecent),
+      ...containerStatuses,
+    ]) {
       const key = `${namespace}/${name}/${container}`;
       if (!containerID) continue;
       const isNew = !this.logs.has(key);
-      if (isNew && (this.logs.size >= MAX_CONTAINERS_WITH_TARGETS || this.liveContainers() >= maxContainers)) {
+      if (
+        isNew &&
+        (this.logs.size >= MAX_CONTAINERS_WITH_TARGETS || this.liveContainers() >= maxContainers)
+      ) {
         this.skipped.add(key);
         continue;
       }
@@ -187,17 +270,27 @@ export class EvidenceCollector {
       }
       this.logs.get(key)?.log.follow(containerID, restartCount);
     }
-    if (namespace !== SYSTEM_NAMESPACE) for (const { image } of pod.spec?.containers ?? []) if (image) this.images.add(image);
+    if (namespace !== SYSTEM_NAMESPACE)
+      for (const { image } of pod.spec?.containers ?? []) if (image) this.images.add(image);
   }
 
   private liveContainers(): number {
     return [...this.logs.values()].filter(({ log }) => !log.isGone).length;
   }
 
-  private addEvent({ involvedObject, type, reason, message, lastTimestamp, eventTime, series }: Event): void {
+  private addEvent({
+    involvedObject,
+    type,
+    reason,
+    message,
+    lastTimestamp,
+    eventTime,
+    series,
+  }: Event): void {
     const { clock } = this.deps;
     const { kind = "", namespace, name = "" } = involvedObject ?? {};
-    const ageMs = clock.now() - Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? "");
+    const ageMs =
+      clock.now() - Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? "");
     if (clock.now() - ageMs < this.sinceMs || this.events.length >= MAX_EVENTS) return;
     const pod = kind === "Pod" ? this.pods.lister.get(name, namespace) : undefined;
     const isInApplication = namespace !== SYSTEM_NAMESPACE && this.namespaces.has(namespace ?? "");
@@ -213,13 +306,21 @@ export class EvidenceCollector {
 
   private async readSecrets(): Promise<void> {
     const { clock, api, log } = this.deps;
-    for (const { metadata } of this.pods.lister.list()) this.redactor.addPublicName(`${metadata.namespace}-${metadata.name}`);
+    for (const { metadata } of this.pods.lister.list())
+      this.redactor.addPublicName(`${metadata.namespace}-${metadata.name}`);
     const read = async (namespace: string) => {
       try {
-        const { items } = await withTimeout(clock, TIMEOUT_MS, (signal) => api.list(Secrets, { namespace, signal }));
+        const { items } = await withTimeout(clock, TIMEOUT_MS, (signal) =>
+          api.list(Secrets, { namespace, signal }),
+        );
         // Helm keeps its releases in Secrets, and a workload its files.
-        const secrets = items.filter(({ type, metadata }) => !type?.startsWith("helm.sh/") && !metadata.labels?.[WORKLOAD_LABEL]);
-        const values = secrets.flatMap(({ data = {} }) => Object.values(data).map((value) => Buffer.from(value, "base64").toString()));
+        const secrets = items.filter(
+          ({ type, metadata }) =>
+            !type?.startsWith("helm.sh/") && !metadata.labels?.[WORKLOAD_LABEL],
+        );
+        const values = secrets.flatMap(({ data = {} }) =>
+          Object.values(data).map((value) => Buffer.from(value, "base64").toString()),
+        );
         for (const value of values) this.redactor.addSecret(value);
         this.redactable.add(namespace);
       } catch (error) {
@@ -230,4 +331,5 @@ export class EvidenceCollector {
   }
 }
 
-const componentsOf = ({ metadata }: Pick<Pod, "metadata">): string[] => COMPONENT_LABELS.flatMap((label) => metadata.labels?.[label] ?? []);
+const componentsOf = ({ metadata }: Pick<Pod, "metadata">): string[] =>
+  COMPONENT_LABELS.flatMap((label) => metadata.labels?.[label] ?? []);

@@ -1,7 +1,9 @@
-// The log of one container during a run. It is read while it is written, because a fault may delete the pod or destroy the node's files.
+// The log of one container during a run. It is read while it is written, because a fault may delete
+// the pod or destroy the node's files.
 //
-// Logs are requested by the names of pod and container, so one ContainerLog spans restarts, and a StatefulSet's replacement of its pod.
-// Only one request is in progress at a time, and each skips what earlier ones have delivered.
+// Logs are requested by the names of pod and container, so one ContainerLog spans restarts, and a
+// StatefulSet's replacement of its pod. Only one request is in progress at a time, and each skips
+// what earlier ones have delivered.
 import { type Clock, errorMessage, raceAbort, rfc3339, sleep } from "@flotilla/base";
 import type { LogRequest, RequestDeps } from "../watch/attempt.ts";
 
@@ -24,7 +26,9 @@ export class ContainerLog {
   private readonly deps: { clock: Clock; requests: Pick<RequestDeps, "streamLog"> };
   private readonly sinceMs: number;
   private remainingLength = MAX_LOG_LENGTH;
-  /** The timestamp of the last line, in nanoseconds with a fixed width, and how many lines have it. */
+  /**
+   * The timestamp of the last line, in nanoseconds with a fixed width, and how many lines have it.
+   */
   private cursor = { timestamp: "", count: 0 };
   private instance: { id: string; hasUnreadPrevious: boolean; abort: AbortController } | undefined;
   private reading = Promise.resolve();
@@ -39,10 +43,15 @@ export class ContainerLog {
 
   /** Why the log is incomplete, if it is known to be. */
   get problem(): string | undefined {
-    return this.remainingLength <= 0 ? `only the first ${MAX_LOG_LENGTH / 1024 / 1024} MiB were read` : this.error;
+    return this.remainingLength <= 0
+      ? `only the first ${MAX_LOG_LENGTH / 1024 / 1024} MiB were read`
+      : this.error;
   }
 
-  /** Follows this instance of the container. The stream of the one before may never end, if its node has lost power. */
+  /**
+   * Follows this instance of the container. The stream of the one before may never end, if its node
+   * has lost power.
+   */
   follow(id: string, restartCount: number): void {
     this.isGone = false;
     if (id === this.instance?.id) return;
@@ -50,7 +59,8 @@ export class ContainerLog {
     this.instance = { id, hasUnreadPrevious: restartCount > 0, abort: new AbortController() };
     const { signal } = this.instance.abort;
     this.reading = this.reading.then(async () => {
-      while (!signal.aborted && !(await this.read(true, signal)) && !this.isGone) await sleep(this.deps.clock, RETRY_MS, signal);
+      while (!signal.aborted && !(await this.read(true, signal)) && !this.isGone)
+        await sleep(this.deps.clock, RETRY_MS, signal);
     });
   }
 
@@ -59,7 +69,8 @@ export class ContainerLog {
     this.instance?.abort.abort();
     await this.reading;
     if (this.isGone || signal.aborted) return;
-    if (!(await this.read(false, signal)) && signal.aborted) this.error ??= "its node didn't respond at the end of the run";
+    if (!(await this.read(false, signal)) && signal.aborted)
+      this.error ??= "its node didn't respond at the end of the run";
   }
 
   /** Resolves to whether the log has ended. */
@@ -67,7 +78,8 @@ export class ContainerLog {
     const { instance } = this;
     try {
       if (instance?.hasUnreadPrevious) {
-        // The kubelet may have removed that container, which must not keep us from reading the current one.
+        // The kubelet may have removed that container, which must not keep us from reading the
+        // current one.
         await Promise.allSettled([this.request({ previous: true, follow: false }, signal)]);
       }
       await this.request({ previous: false, follow }, signal, () => {
@@ -81,10 +93,17 @@ export class ContainerLog {
     }
   }
 
-  private async request(options: Pick<LogRequest, "previous" | "follow">, signal: AbortSignal, onResponse = () => {}): Promise<void> {
+  private async request(
+    options: Pick<LogRequest, "previous" | "follow">,
+    signal: AbortSignal,
+    onResponse = () => {},
+  ): Promise<void> {
     if (this.remainingLength <= 0) return;
     const sinceTime = rfc3339(this.lines.at(-1)?.unixMs ?? this.sinceMs);
-    const chunks = await raceAbort(signal, this.deps.requests.streamLog({ ...this.container, ...options, sinceTime }, signal));
+    const chunks = await raceAbort(
+      signal,
+      this.deps.requests.streamLog({ ...this.container, ...options, sinceTime }, signal),
+    );
     onResponse();
     const decoder = new TextDecoder();
     let known: ContainerLog["cursor"] | undefined = { ...this.cursor };
@@ -95,7 +114,8 @@ export class ContainerLog {
       for (const next of others) {
         const timestamp = partial.slice(0, Math.max(0, partial.indexOf(" ")));
         const isKnown: boolean =
-          known !== undefined && (timestamp < known.timestamp || (timestamp === known.timestamp && known.count-- > 0));
+          known !== undefined &&
+          (timestamp < known.timestamp || (timestamp === known.timestamp && known.count-- > 0));
         if (!isKnown) {
           known = undefined;
           this.add(timestamp, partial.slice(timestamp.length + 1));
@@ -111,7 +131,10 @@ export class ContainerLog {
     const unixMs = Date.parse(timestamp);
     // The kubelet reports its own errors in the stream, without a timestamp.
     if (Number.isNaN(unixMs)) return;
-    this.cursor = { timestamp, count: timestamp === this.cursor.timestamp ? this.cursor.count + 1 : 1 };
+    this.cursor = {
+      timestamp,
+      count: timestamp === this.cursor.timestamp ? this.cursor.count + 1 : 1,
+    };
     if (unixMs >= this.sinceMs && text.trim()) this.lines.push({ unixMs, text });
   }
 }

@@ -21,29 +21,53 @@ const isAlphanumeric = (character = ""): boolean => /[A-Za-z0-9]/.test(character
 export class Redactor {
   private readonly rules = new Map<string, Rule>();
   private readonly publicNames = new Set<string>();
-  /** The rules by their first characters, the longest first. A regular expression would be too large for a namespace full of keys. */
+  /**
+   * The rules by their first characters, the longest first. A regular expression would be too large
+   * for a namespace full of keys.
+   */
   private index: Map<string, Rule[]> | undefined;
 
-  /** Hides a value, also in base64, in a URL and in JSON. Of one with several lines, each is hidden, since logs are split into lines. */
+  /**
+   * Hides a value, also in base64, in a URL and in JSON. Of one with several lines, each is hidden,
+   * since logs are split into lines.
+   */
   addSecret(value: string): void {
     const lines = value.split("\n").map((line) => line.trim());
     const base64 = Buffer.from(value).toString("base64");
-    for (const line of lines.filter(({ length }) => length >= (lines.filter(Boolean).length > 1 ? DISTINCTIVE_LENGTH : MIN_LENGTH))) {
-      for (const form of [line, encodeURIComponent(line.toWellFormed()), JSON.stringify(line).slice(1, -1), base64]) {
-        this.add({ text: form.slice(0, MAX_LENGTH), replacement: REDACTED, isWholeWord: form.length < DISTINCTIVE_LENGTH });
+    for (const line of lines.filter(
+      ({ length }) =>
+        length >= (lines.filter(Boolean).length > 1 ? DISTINCTIVE_LENGTH : MIN_LENGTH),
+    )) {
+      for (const form of [
+        line,
+        encodeURIComponent(line.toWellFormed()),
+        JSON.stringify(line).slice(1, -1),
+        base64,
+      ]) {
+        this.add({
+          text: form.slice(0, MAX_LENGTH),
+          replacement: REDACTED,
+          isWholeWord: form.length < DISTINCTIVE_LENGTH,
+        });
       }
     }
   }
 
-  /** Hides the credentials that are written in an experiment itself: in fields, headers and variables with telling names, and in URLs. */
+  /**
+   * Hides the credentials that are written in an experiment itself: in fields, headers and
+   * variables with telling names, and in URLs.
+   */
   addSecretsOf(value: unknown, name = ""): void {
     if (typeof value === "string") {
-      const literal = SECRET_NAME.test(name) ? value.replace(/^(Bearer|Basic) /, "") : /:\/\/[^\s/:@]*:([^\s/@]+)@/.exec(value)?.[1];
+      const literal = SECRET_NAME.test(name)
+        ? value.replace(/^(Bearer|Basic) /, "")
+        : /:\/\/[^\s/:@]*:([^\s/@]+)@/.exec(value)?.[1];
       if (literal && !/^\$\(\w+\)$/.test(literal)) this.addSecret(literal);
     } else if (isRecord(value)) {
       for (const [key, child] of Object.entries(value)) {
         // `secretName` and the like only refer to a Secret.
-        if (!/(Name|Ref)$/.test(key)) this.addSecretsOf(child, key === "value" ? String(value["name"]) : key);
+        if (!/(Name|Ref)$/.test(key))
+          this.addSecretsOf(child, key === "value" ? String(value["name"]) : key);
       }
     }
   }
@@ -54,8 +78,8 @@ export class Redactor {
   }
 
   /**
-   * Declares a name that reports show anyway. If there is a pod postgres-0, the value "postgres" can't be kept secret, and hiding it would
-   * give it away.
+   * Declares a name that reports show anyway. If there is a pod postgres-0, the value "postgres"
+   * can't be kept secret, and hiding it would give it away.
    */
   addPublicName(name: string): void {
     this.publicNames.add(`-${name}-`);
@@ -67,7 +91,9 @@ export class Redactor {
     let redacted = "";
     let copied = 0;
     for (let at = 0; at < text.length; at = Math.max(at + 1, copied)) {
-      const rule = this.index.get(text.slice(at, at + MIN_LENGTH))?.find((each) => matches(each, text, at));
+      const rule = this.index
+        .get(text.slice(at, at + MIN_LENGTH))
+        ?.find((each) => matches(each, text, at));
       if (!rule) continue;
       redacted += text.slice(copied, at) + rule.replacement;
       copied = at + rule.text.length;
@@ -93,6 +119,8 @@ export class Redactor {
 
 function matches(rule: Rule, text: string, at: number): boolean {
   if (!text.startsWith(rule.text, at)) return false;
-  const continuesWord = isAlphanumeric(text[at - 1]) || (isAlphanumeric(rule.text.at(-1)) && isAlphanumeric(text[at + rule.text.length]));
+  const continuesWord =
+    isAlphanumeric(text[at - 1]) ||
+    (isAlphanumeric(rule.text.at(-1)) && isAlphanumeric(text[at + rule.text.length]));
   return !(rule.isWholeWord && continuesWord);
 }

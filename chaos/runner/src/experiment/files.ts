@@ -1,7 +1,10 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-/** Expands a path to experiment files: the file itself, or the YAML files in a directory. @throws Error if there are none */
+/**
+ * Expands a path to experiment files: the file itself, or the YAML files in a directory.
+ * @throws Error if there are none
+ */
 export function filesIn(path: string): string[] {
   if (!existsSync(path)) throw new Error(`${path}: no such file`);
   if (!statSync(path).isDirectory()) return [path];

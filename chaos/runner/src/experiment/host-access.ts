@@ -1,11 +1,15 @@
-// Lists what an experiment would do on the host. Nodes share the host's kernel and files, so some pods count too.
+// Lists what an experiment would do on the host. Nodes share the host's kernel and files, so some
+// pods count too.
 import { realpathSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import type { Pod, PodSpec } from "@flotilla/api";
 import type { Role } from "./roles.ts";
 import type { ExperimentWithoutFaults } from "./types.ts";
 
-/** Its pods may have the host's root directory, and its Secrets and ServiceAccounts control the cluster. */
+/**
+ * Its pods may have the host's root directory, and its Secrets and ServiceAccounts control the
+ * cluster.
+ */
 const SYSTEM_NAMESPACE = "kube-system";
 const CONFINED_VOLUME_FIELDS = new Set([
   "name",
@@ -39,14 +43,19 @@ export async function findHostAccess(
   listCandidates: (role: Role) => Promise<Pod[]>,
 ): Promise<HostAccess[]> {
   const found: HostAccess[] = [];
-  const add = (field: string, effect: string, detail: unknown) => found.push({ field: `spec.${field}`, effect, detail });
+  const add = (field: string, effect: string, detail: unknown) =>
+    found.push({ field: `spec.${field}`, effect, detail });
   const addPod = (field: string, namespace: string, privileges: string[], detail: unknown) => {
-    const all = new Set([...(namespace === SYSTEM_NAMESPACE ? [`access to ${SYSTEM_NAMESPACE}`] : []), ...privileges]);
+    const all = new Set([
+      ...(namespace === SYSTEM_NAMESPACE ? [`access to ${SYSTEM_NAMESPACE}`] : []),
+      ...privileges,
+    ]);
     if (all.size > 0) add(field, `runs in a pod with ${[...all].join(", ")}`, detail);
   };
 
   for (const field of ["steadyState", "beforeFaults", "checks"] as const) {
-    for (const [i, { command }] of (spec[field] ?? []).entries()) if (command) add(`${field}[${i}]`, "runs on the host", command);
+    for (const [i, { command }] of (spec[field] ?? []).entries())
+      if (command) add(`${field}[${i}]`, "runs on the host", command);
   }
 
   for (const [i, { job }] of spec.checks.entries()) {
@@ -58,28 +67,44 @@ export async function findHostAccess(
   }
 
   for (const [i, { command, image, namespace, env, files = [] }] of spec.workloads.entries()) {
-    addPod(`workloads[${i}]`, namespace, command && !image ? ["the host's files"] : [], { image, command, env });
+    addPod(`workloads[${i}]`, namespace, command && !image ? ["the host's files"] : [], {
+      image,
+      command,
+      env,
+    });
     for (const file of files) {
       const target = realpathSync(resolve(dirname(path), file));
-      if (!isCompanion(target, path)) add(`workloads[${i}]`, "copies a file of the host into a pod and the report", target);
+      if (!isCompanion(target, path))
+        add(`workloads[${i}]`, "copies a file of the host into a pod and the report", target);
     }
   }
 
   for (const [i, role] of spec.roles.entries()) {
     if (!role.command) continue;
-    const privileges = (await listCandidates(role)).flatMap((pod) => (pod.spec ? listPrivileges(pod.spec) : []));
+    const privileges = (await listCandidates(role)).flatMap((pod) =>
+      pod.spec ? listPrivileges(pod.spec) : [],
+    );
     addPod(`roles[${i}]`, role.namespace, privileges, role.command);
   }
 
   for (const [i, { task, statusCheck }] of (spec.faults?.templates ?? []).entries()) {
     if (task)
-      addPod(`faults.templates[${i}]`, "default", listPrivileges({ containers: [task.container], volumes: task.volumes ?? [] }), task);
-    if (statusCheck?.http.method === "POST") add(`faults.templates[${i}]`, "sends a POST request from the host", statusCheck.http);
+      addPod(
+        `faults.templates[${i}]`,
+        "default",
+        listPrivileges({ containers: [task.container], volumes: task.volumes ?? [] }),
+        task,
+      );
+    if (statusCheck?.http.method === "POST")
+      add(`faults.templates[${i}]`, "sends a POST request from the host", statusCheck.http);
   }
   return found;
 }
 
-/** Whether a file looks like part of the experiment: it is next to it, and is neither hidden nor private. */
+/**
+ * Whether a file looks like part of the experiment: it is next to it, and is neither hidden nor
+ * private.
+ */
 function isCompanion(file: string, experiment: string): boolean {
   const stats = statSync(file);
   const isPublic = !basename(file).startsWith(".") && (stats.mode & READABLE_BY_OTHERS) !== 0;
@@ -88,14 +113,20 @@ function isCompanion(file: string, experiment: string): boolean {
 
 /** Describes each way in which a pod can reach the host. */
 export function listPrivileges(spec: PodSpec): string[] {
-  const contexts = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ securityContext }) => securityContext ?? {});
+  const contexts = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(
+    ({ securityContext }) => securityContext ?? {},
+  );
   const volumeFields = (spec.volumes ?? []).flatMap((volume) => Object.keys(volume));
 
   return [
-    ...volumeFields.filter((field) => !CONFINED_VOLUME_FIELDS.has(field)).map((field) => `a volume of type ${field}`),
+    ...volumeFields
+      .filter((field) => !CONFINED_VOLUME_FIELDS.has(field))
+      .map((field) => `a volume of type ${field}`),
     ...(["hostPID", "hostIPC", "hostNetwork"] as const).filter((field) => spec[field]),
     ...(contexts.some(({ privileged }) => privileged) ? ["a privileged container"] : []),
-    ...(contexts.some(({ capabilities }) => capabilities?.add?.length) ? ["added capabilities"] : []),
+    ...(contexts.some(({ capabilities }) => capabilities?.add?.length)
+      ? ["added capabilities"]
+      : []),
     ...(contexts.some(({ procMount }) => procMount === "Unmasked") ? ["an unmasked /proc"] : []),
   ];
 }

@@ -16,7 +16,9 @@ for (const file of globSync("**/*.yaml", { cwd: EXAMPLES, exclude: ["**/clusters
 
 test("the example in the documentation is valid", () => {
   const [, text = ""] =
-    /```yaml\n(apiVersion: flotilla[^`]*)```/.exec(readFileSync(join(EXAMPLES, "../../docs/guides/chaos.md"), "utf8")) ?? [];
+    /```yaml\n(apiVersion: flotilla[^`]*)```/.exec(
+      readFileSync(join(EXAMPLES, "../../docs/guides/chaos.md"), "utf8"),
+    ) ?? [];
   assert.equal(readExperiment(text, "docs/guides/chaos.md").metadata.name, "shop-failover");
 });
 
@@ -33,19 +35,30 @@ const kill = { name: "a", templateType: "PodChaos", podChaos };
 const task = (container: object) => ({ name: "a", templateType: "Task", task: { container } });
 
 test("a task's container keeps its fields, and quantities may be numbers", () => {
-  const container = { name: "c", image: "busybox", resources: { limits: { cpu: 0.5, memory: "1Gi" } } };
-  assert.deepEqual(readExperiment(experiment([task(container)]), "x.yaml").spec.faults.templates[0]?.task, { container });
+  const container = {
+    name: "c",
+    image: "busybox",
+    resources: { limits: { cpu: 0.5, memory: "1Gi" } },
+  };
+  assert.deepEqual(
+    readExperiment(experiment([task(container)]), "x.yaml").spec.faults.templates[0]?.task,
+    { container },
+  );
 });
 
 test("the JSON Schema forbids additional properties, and has no Kubernetes extensions", () => {
   const text = experimentJsonSchema();
   assert.doesNotMatch(text, /"x-kubernetes-/);
   const schema = JSON.parse(text, (_key, value) => {
-    if (value?.type === "object" && value.properties) assert.equal(value.additionalProperties, false, value.description);
+    if (value?.type === "object" && value.properties)
+      assert.equal(value.additionalProperties, false, value.description);
     return value;
   });
   const { task } = schema.properties.spec.properties.faults.properties.templates.items.properties;
-  assert.deepEqual(task.properties.container.properties.args, { type: "array", items: { type: "string" } });
+  assert.deepEqual(task.properties.container.properties.args, {
+    type: "array",
+    items: { type: "string" },
+  });
 });
 
 test("omitted fields are defaulted", () => {
@@ -79,7 +92,11 @@ const WRONG: [string, string, RegExp][] = [
     experiment([task({ env: [{ name: "A", val: "b" }] })]),
     /container\.env\[0\]\.val: Forbidden: unknown field; allowed fields: name, value, valueFrom$/,
   ],
-  ["a wrong type in a task's container", experiment([task({ command: "ls" })]), /container\.command in body must be of type array/],
+  [
+    "a wrong type in a task's container",
+    experiment([task({ command: "ls" })]),
+    /container\.command in body must be of type array/,
+  ],
   [
     "a role that isn't defined",
     experiment([{ ...kill, podChaos: { ...podChaos, selector: { peersOf: "boss" } } }], {
@@ -92,22 +109,42 @@ const WRONG: [string, string, RegExp][] = [
     experiment([kill], { roles: [{ name: "p", labelSelector: "a" }] }),
     /roles\[0\]: Required value: one of command, lease, service/,
   ],
-  ["a missing template", experiment([{ name: "b", templateType: "Suspend", deadline: "1s" }]), /spec\.faults\.entry: Not found: "a"/],
+  [
+    "a missing template",
+    experiment([{ name: "b", templateType: "Suspend", deadline: "1s" }]),
+    /spec\.faults\.entry: Not found: "a"/,
+  ],
   [
     "a fault without a deadline",
     experiment([{ ...kill, podChaos: { ...podChaos, action: "pod-failure" } }]),
     /deadline: Required value: how long/,
   ],
-  ["the spec of another kind", experiment([{ name: "a", templateType: "Suspend", deadline: "1s", podChaos }]), /podChaos: Forbidden/],
+  [
+    "the spec of another kind",
+    experiment([{ name: "a", templateType: "Suspend", deadline: "1s", podChaos }]),
+    /podChaos: Forbidden/,
+  ],
   [
     "a schedule that never starts",
-    experiment([{ name: "a", templateType: "Schedule", deadline: "1m", schedule: { schedule: "often", type: "PodChaos", podChaos } }]),
+    experiment([
+      {
+        name: "a",
+        templateType: "Schedule",
+        deadline: "1m",
+        schedule: { schedule: "often", type: "PodChaos", podChaos },
+      },
+    ]),
     /schedule\.schedule: Invalid value: "often": expected exactly 5 fields/,
   ],
   [
     "an expression that can't be evaluated",
     experiment([
-      { name: "a", templateType: "Task", task: { container: {} }, conditionalBranches: [{ target: "a", expression: "code == 0" }] },
+      {
+        name: "a",
+        templateType: "Task",
+        task: { container: {} },
+        conditionalBranches: [{ target: "a", expression: "code == 0" }],
+      },
     ]),
     /conditionalBranches\[0\]\.expression: Invalid value: "code == 0"/,
   ],
@@ -139,7 +176,11 @@ const WRONG: [string, string, RegExp][] = [
     ]),
     /"a -> b -> a": templates must not contain themselves/,
   ],
-  ["a probe that checks nothing", experiment([kill], { steadyState: [{ name: "p" }] }), /steadyState\[0\]: Required value: one of http/],
+  [
+    "a probe that checks nothing",
+    experiment([kill], { steadyState: [{ name: "p" }] }),
+    /steadyState\[0\]: Required value: one of http/,
+  ],
   [
     "a duplicate load name",
     experiment([kill], { load: [1, 2].map(() => ({ name: "w", api: { verb: "read" } })) }),
@@ -159,7 +200,8 @@ const WRONG: [string, string, RegExp][] = [
   ],
 ];
 
-for (const [what, text, message] of WRONG) test(`${what} is rejected`, () => assert.throws(() => readExperiment(text, "x.yaml"), message));
+for (const [what, text, message] of WRONG)
+  test(`${what} is rejected`, () => assert.throws(() => readExperiment(text, "x.yaml"), message));
 
 test("limits that an HTTP load can't measure are rejected, and so is a load without a bound", () => {
   const load = { name: "web", http: { url: "http://web/" } };
@@ -167,6 +209,12 @@ test("limits that an HTTP load can't measure are rejected, and so is a load with
 
   assert.throws(read({ expect: { errorRate: "1%" } }), /errorRate needs a load with `http`/);
   assert.throws(read({ load: [load], expect: { errorRate: 0.01 } }), /errorRate/);
-  assert.throws(read({ load: [load], expect: { latencyP99: "2s" } }), /must be less than the timeout of the load web, 2s/);
-  assert.throws(read({ load: [{ ...load, perSecond: 1000, timeout: "1m" }] }), /60000 HTTP requests in flight/);
+  assert.throws(
+    read({ load: [load], expect: { latencyP99: "2s" } }),
+    /must be less than the timeout of the load web, 2s/,
+  );
+  assert.throws(
+    read({ load: [{ ...load, perSecond: 1000, timeout: "1m" }] }),
+    /60000 HTTP requests in flight/,
+  );
 });

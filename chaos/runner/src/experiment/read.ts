@@ -7,20 +7,37 @@ import { validateExplore } from "./explore-schema.ts";
 import { requireOne } from "./require-one.ts";
 import { validateRoles } from "./roles.ts";
 import { EXPERIMENT_SCHEMA } from "./schema.ts";
-import { type Experiment, type ExperimentWithoutFaults, LATENCY_METRICS, type Load, type Probe } from "./types.ts";
+import {
+  type Experiment,
+  type ExperimentWithoutFaults,
+  LATENCY_METRICS,
+  type Load,
+  type Probe,
+} from "./types.ts";
 import { validateWorkloads } from "./validate-workloads.ts";
 
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
 const LOADS = ["api", "http", "etcd"] as const;
-const DEFAULT_LOAD: Load = { name: "writes", perSecond: 20, clients: 2, timeout: "2s", api: { verb: "write" } };
+const DEFAULT_LOAD: Load = {
+  name: "writes",
+  perSecond: 20,
+  clients: 2,
+  timeout: "2s",
+  api: { verb: "write" },
+};
 /** With fewer, none of them might lead to the pod that a fault hits. */
 const DEFAULT_HTTP_CONNECTIONS = 10;
 const MAX_REQUESTS_IN_FLIGHT = 5000;
 
 /** The JSON Schema of experiment files, for editors. */
-export const experimentJsonSchema = (): string => `${JSON.stringify(editorSchema("Flotilla experiment", EXPERIMENT_SCHEMA))}\n`;
+export const experimentJsonSchema = (): string =>
+  `${JSON.stringify(editorSchema("Flotilla experiment", EXPERIMENT_SCHEMA))}\n`;
 
-/** Parses and validates an experiment file. @param name of the file, for messages @throws ConfigFileError with all validation errors */
+/**
+ * Parses and validates an experiment file.
+ * @param name of the file, for messages
+ * @throws ConfigFileError with all validation errors
+ */
 export function readExperiment(text: string, name: string): Experiment {
   const { spec, ...experiment } = readExperimentWithoutFaults(text, name);
   if (spec.faults) return { ...experiment, spec: { ...spec, faults: spec.faults } };
@@ -33,8 +50,10 @@ export function readExperiment(text: string, name: string): Experiment {
 export function readExperimentWithoutFaults(text: string, name: string): ExperimentWithoutFaults {
   const experiment = readConfigFile<ExperimentWithoutFaults>(text, EXPERIMENT_SCHEMA, name);
   // These defaults depend on other fields, which a schema can't express.
-  experiment.spec.load ??= experiment.spec.workloads.length > 0 ? [] : [structuredClone(DEFAULT_LOAD)];
-  for (const load of experiment.spec.load) load.clients ??= load.http ? DEFAULT_HTTP_CONNECTIONS : DEFAULT_LOAD.clients;
+  experiment.spec.load ??=
+    experiment.spec.workloads.length > 0 ? [] : [structuredClone(DEFAULT_LOAD)];
+  for (const load of experiment.spec.load)
+    load.clients ??= load.http ? DEFAULT_HTTP_CONNECTIONS : DEFAULT_LOAD.clients;
 
   const errors = new FieldErrors();
   const { steadyState, load, faults, expect, abortWhen } = experiment.spec;
@@ -55,25 +74,40 @@ export function readExperimentWithoutFaults(text: string, name: string): Experim
     requireOne(prometheus, ["url", "service"], `spec.expect.alerts[${i}].prometheus`, errors);
   }
   load.forEach(({ api }, i) => {
-    if (api?.verb === "write" && api.resourceVersion) errors.forbidden(`spec.load[${i}].api.resourceVersion`, "only applies to reads");
+    if (api?.verb === "write" && api.resourceVersion)
+      errors.forbidden(`spec.load[${i}].api.resourceVersion`, "only applies to reads");
   });
   if (expect.evictionRate && expect.evictionRate.min > expect.evictionRate.max) {
-    errors.invalid("spec.expect.evictionRate.min", expect.evictionRate.min, "must not be greater than `max`");
+    errors.invalid(
+      "spec.expect.evictionRate.min",
+      expect.evictionRate.min,
+      "must not be greater than `max`",
+    );
   }
   if (expect.staleness && !load.some(({ api }) => api?.resourceVersion)) {
-    errors.required("spec.load", 'spec.expect.staleness needs a load that reads with resourceVersion "0"');
+    errors.required(
+      "spec.load",
+      'spec.expect.staleness needs a load that reads with resourceVersion "0"',
+    );
   }
   (abortWhen?.probes ?? []).forEach((probe, i) => {
-    if (!steadyState.some((each) => each.name === probe)) errors.notFound(`spec.abortWhen.probes[${i}]`, probe);
+    if (!steadyState.some((each) => each.name === probe))
+      errors.notFound(`spec.abortWhen.probes[${i}]`, probe);
   });
   if (!errors.empty) throw new ConfigFileError(name, errors);
   return experiment;
 }
 
-function validateHttpLoads({ spec: { load, expect } }: ExperimentWithoutFaults, errors: FieldErrors): void {
+function validateHttpLoads(
+  { spec: { load, expect } }: ExperimentWithoutFaults,
+  errors: FieldErrors,
+): void {
   const loads = load.filter(({ http }) => http);
 
-  const inFlight = loads.reduce((sum, { perSecond, timeout }) => sum + (perSecond * durationToMs(timeout)) / 1000, 0);
+  const inFlight = loads.reduce(
+    (sum, { perSecond, timeout }) => sum + (perSecond * durationToMs(timeout)) / 1000,
+    0,
+  );
   if (inFlight > MAX_REQUESTS_IN_FLIGHT) {
     const detail = `an outage would leave ${Math.ceil(inFlight)} HTTP requests in flight, and the limit is ${MAX_REQUESTS_IN_FLIGHT}`;
     errors.forbidden("spec.load", `${detail}; lower \`perSecond\` or \`timeout\``);
@@ -83,9 +117,17 @@ function validateHttpLoads({ spec: { load, expect } }: ExperimentWithoutFaults, 
     const limit = expect[name];
     if (limit === undefined) continue;
 
-    if (loads.length === 0) errors.required("spec.load", `spec.expect.${name} needs a load with \`http\``);
-    const capped = name !== "errorRate" && loads.find(({ timeout }) => durationToMs(timeout) <= durationToMs(limit));
-    if (capped) errors.invalid(`spec.expect.${name}`, limit, `must be less than the timeout of the load ${capped.name}, ${capped.timeout}`);
+    if (loads.length === 0)
+      errors.required("spec.load", `spec.expect.${name} needs a load with \`http\``);
+    const capped =
+      name !== "errorRate" &&
+      loads.find(({ timeout }) => durationToMs(timeout) <= durationToMs(limit));
+    if (capped)
+      errors.invalid(
+        `spec.expect.${name}`,
+        limit,
+        `must be less than the timeout of the load ${capped.name}, ${capped.timeout}`,
+      );
   }
 }
 
@@ -93,14 +135,25 @@ function validateRoleNames({ spec }: ExperimentWithoutFaults, errors: FieldError
   validateRoles(spec.roles, "spec.roles", errors);
   const defined = spec.roles.map(({ name }) => name);
   for (const { name, path } of roleReferences(EXPERIMENT_SCHEMA["properties"].spec, spec, "spec")) {
-    if (!defined.includes(name)) errors.invalid(path, name, `must name a role; spec.roles has ${defined.join(", ") || "none"}`);
+    if (!defined.includes(name))
+      errors.invalid(
+        path,
+        name,
+        `must name a role; spec.roles has ${defined.join(", ") || "none"}`,
+      );
   }
 }
 
-function validateRequests(list: readonly (Probe | Load)[], fields: readonly string[], path: string, errors: FieldErrors): void {
+function validateRequests(
+  list: readonly (Probe | Load)[],
+  fields: readonly string[],
+  path: string,
+  errors: FieldErrors,
+): void {
   for (const [i, request] of list.entries()) {
     requireOne(request, fields, `${path}[${i}]`, errors);
-    if (list.findIndex(({ name }) => name === request.name) < i) errors.duplicate(`${path}[${i}].name`, request.name);
+    if (list.findIndex(({ name }) => name === request.name) < i)
+      errors.duplicate(`${path}[${i}].name`, request.name);
     if (request.http) requireOne(request.http, ["url", "service"], `${path}[${i}].http`, errors);
     if ("prometheus" in request && request.prometheus) {
       requireOne(request.prometheus, ["url", "service"], `${path}[${i}].prometheus`, errors);

@@ -6,7 +6,10 @@ import { ROLE } from "./roles.ts";
 import { CHECK, WORKLOAD } from "./workload-schema.ts";
 
 const port: JsonSchema = { type: "integer", minimum: 1, maximum: 65535 };
-const withDefault = (schema: JsonSchema, value: unknown): JsonSchema => ({ ...schema, default: value });
+const withDefault = (schema: JsonSchema, value: unknown): JsonSchema => ({
+  ...schema,
+  default: value,
+});
 
 const service = withDescription(
   "A Service to send the request to, instead of `url`.",
@@ -25,7 +28,10 @@ const http = {
   status: withDescription("The expected status code.", { type: "integer", default: 200 }),
 };
 /** As in `kubectl get deployments.v1.apps`. */
-const resource: JsonSchema = { type: "string", pattern: "^[a-z0-9]+\\.v[0-9][a-z0-9]*(\\.[-a-z0-9.]+)?$" };
+const resource: JsonSchema = {
+  type: "string",
+  pattern: "^[a-z0-9]+\\.v[0-9][a-z0-9]*(\\.[-a-z0-9.]+)?$",
+};
 
 const prometheusServer = {
   url: withDescription("The URL of the Prometheus server. Set either this or `service`.", text),
@@ -39,25 +45,46 @@ const probe = object(
     timeout: withDescription("The time after which an attempt fails.", withDefault(duration, "2s")),
     when: withDescription(
       "When the probe must succeed: before the faults, after them, or also while they last (`continuous`).",
-      withDefault({ ...list(choice("before", "after", "continuous")), minItems: 1 }, ["before", "after"]),
-    ),
-    http: withDescription("Succeeds if an HTTP request returns the expected status code.", object(http)),
-    tcp: withDescription(
-      "Succeeds if a port accepts connections.",
-      object({ host: withDescription("The hostname or IP address.", text), port: withDescription("The TCP port.", port) }, [
-        "host",
-        "port",
+      withDefault({ ...list(choice("before", "after", "continuous")), minItems: 1 }, [
+        "before",
+        "after",
       ]),
     ),
-    command: withDescription("A command and its arguments. Succeeds if it exits with 0.", { ...texts, minItems: 1 }),
+    http: withDescription(
+      "Succeeds if an HTTP request returns the expected status code.",
+      object(http),
+    ),
+    tcp: withDescription(
+      "Succeeds if a port accepts connections.",
+      object(
+        {
+          host: withDescription("The hostname or IP address.", text),
+          port: withDescription("The TCP port.", port),
+        },
+        ["host", "port"],
+      ),
+    ),
+    command: withDescription("A command and its arguments. Succeeds if it exits with 0.", {
+      ...texts,
+      minItems: 1,
+    }),
     ready: withDescription(
       "Succeeds if nodes, pods or workloads are ready.",
       object(
         {
-          kind: withDescription("The kind of the objects.", choice("Node", "Pod", "Deployment", "StatefulSet", "DaemonSet")),
-          namespace: withDescription("Their namespace. Ignored for nodes.", withDefault(text, "default")),
+          kind: withDescription(
+            "The kind of the objects.",
+            choice("Node", "Pod", "Deployment", "StatefulSet", "DaemonSet"),
+          ),
+          namespace: withDescription(
+            "Their namespace. Ignored for nodes.",
+            withDefault(text, "default"),
+          ),
           name: withDescription("Checks only the object with this name.", text),
-          labelSelector: withDescription("Checks only the objects that match this selector, such as `app=web`.", text),
+          labelSelector: withDescription(
+            "Checks only the objects that match this selector, such as `app=web`.",
+            text,
+          ),
         },
         ["kind"],
       ),
@@ -77,12 +104,18 @@ const probe = object(
       "Succeeds if objects have a condition, as with `kubectl wait`.",
       object(
         {
-          resource: withDescription("The resource with its version and group, such as `deployments.v1.apps`.", resource),
+          resource: withDescription(
+            "The resource with its version and group, such as `deployments.v1.apps`.",
+            resource,
+          ),
           namespace: withDescription("The namespace of the objects.", text),
           name: withDescription("Checks only the object with this name.", text),
           labelSelector: withDescription("Checks only the objects that match this selector.", text),
           type: withDescription("The condition's type, such as `Available`.", text),
-          status: withDescription("The expected status of the condition.", withDefault(text, "True")),
+          status: withDescription(
+            "The expected status of the condition.",
+            withDefault(text, "True"),
+          ),
         },
         ["resource", "type"],
       ),
@@ -93,7 +126,10 @@ const probe = object(
         {
           ...prometheusServer,
           query: withDescription("The PromQL query.", text),
-          criteria: withDescription("The comparison operator.", withDefault(choice("==", "!=", "<", "<=", ">", ">="), "==")),
+          criteria: withDescription(
+            "The comparison operator.",
+            withDefault(choice("==", "!=", "<", "<=", ">", ">="), "=="),
+          ),
           value: withDescription("The right-hand side of the comparison.", { type: "number" }),
         },
         ["query", "value"],
@@ -106,7 +142,12 @@ const probe = object(
 const load = object(
   {
     name: withDescription("A unique name, which reports show.", text),
-    perSecond: withDescription("The number of requests per second.", { type: "number", minimum: 0.1, maximum: 1000, default: 20 }),
+    perSecond: withDescription("The number of requests per second.", {
+      type: "number",
+      minimum: 0.1,
+      maximum: 1000,
+      default: 20,
+    }),
     clients: withDescription(
       "For `api` and `etcd`, the number of clients, each of which waits for its response. Defaults to 2. For `http`, the number of idle connections that are kept alive. Defaults to 10.",
       { type: "integer", minimum: 1, maximum: 100 },
@@ -120,7 +161,10 @@ const load = object(
             "Whether to read or write. Writers increment counters in ConfigMaps to detect lost writes.",
             choice("read", "write"),
           ),
-          resourceVersion: withDescription("Makes reads accept stale data from the watch cache, and measures its age.", choice("0")),
+          resourceVersion: withDescription(
+            "Makes reads accept stale data from the watch cache, and measures its age.",
+            choice("0"),
+          ),
         },
         ["verb"],
       ),
@@ -151,7 +195,10 @@ const load = object(
 const preparation = object(
   {
     name: withDescription("A name, which reports show.", text),
-    command: withDescription("A command that runs where the experiment does, with `KUBECONFIG` set.", { ...texts, minItems: 1 }),
+    command: withDescription(
+      "A command that runs where the experiment does, with `KUBECONFIG` set.",
+      { ...texts, minItems: 1 },
+    ),
     timeout: withDescription("The time that it may take.", withDefault(duration, "2m")),
   },
   ["name", "command"],
@@ -160,9 +207,18 @@ const preparation = object(
 const alert = object(
   {
     name: withDescription("The name of the alerting rule.", { type: "string", minLength: 1 }),
-    within: withDescription("The time from the first fault until the alert fires. It includes the rule's `for`.", duration),
-    labels: withDescription("Labels that the firing alert must have.", { type: "object", additionalProperties: text }),
-    prometheus: withDescription("The Prometheus server that evaluates the rule.", object(prometheusServer)),
+    within: withDescription(
+      "The time from the first fault until the alert fires. It includes the rule's `for`.",
+      duration,
+    ),
+    labels: withDescription("Labels that the firing alert must have.", {
+      type: "object",
+      additionalProperties: text,
+    }),
+    prometheus: withDescription(
+      "The Prometheus server that evaluates the rule.",
+      object(prometheusServer),
+    ),
   },
   ["name", "within", "prometheus"],
 );
@@ -176,16 +232,34 @@ const latencyLimit = (percentile: number): JsonSchema =>
 const expectations = object({
   detection: withDescription("The time until a failed node is NotReady.", duration),
   election: withDescription("The time until a new leader is elected.", duration),
-  endpoints: withDescription("The time until no EndpointSlice lists a lost pod as ready. kube-proxy may apply that later.", duration),
-  firstWrite: withDescription("The time until API writes succeed again after the outage.", duration),
-  firstGoodRequest: withDescription("The time until HTTP requests succeed again and keep succeeding.", duration),
-  rescheduling: withDescription("The time until every deleted or lost pod has a ready replacement.", duration),
+  endpoints: withDescription(
+    "The time until no EndpointSlice lists a lost pod as ready. kube-proxy may apply that later.",
+    duration,
+  ),
+  firstWrite: withDescription(
+    "The time until API writes succeed again after the outage.",
+    duration,
+  ),
+  firstGoodRequest: withDescription(
+    "The time until HTTP requests succeed again and keep succeeding.",
+    duration,
+  ),
+  rescheduling: withDescription(
+    "The time until every deleted or lost pod has a ready replacement.",
+    duration,
+  ),
   recovery: withDescription(
     "The time until probes and loads work as they did before the faults. It is also how long the experiment waits after its last fault.",
     withDefault(duration, "2m"),
   ),
-  longestGap: withDescription("The longest period in which a load had no successful request.", duration),
-  staleness: withDescription('The maximum age of the data that a read with `resourceVersion: "0"` returned.', duration),
+  longestGap: withDescription(
+    "The longest period in which a load had no successful request.",
+    duration,
+  ),
+  staleness: withDescription(
+    'The maximum age of the data that a read with `resourceVersion: "0"` returned.',
+    duration,
+  ),
   downtime: withDescription(
     "The longest period in which a workload's clients tried to write and no write was acknowledged (RTO).",
     duration,
@@ -194,19 +268,28 @@ const expectations = object({
     "Tolerates lost writes of a workload if they were all acknowledged within less than this time (RPO).",
     duration,
   ),
-  failedRequests: withDescription("The number of failed requests, over all loads and workloads.", { type: "integer", minimum: 0 }),
-  errorRate: withDescription("The share of failed requests, such as `0.5%`. It applies to each HTTP load and kind of connection.", {
-    type: "string",
-    pattern: "^\\d{1,2}(\\.\\d+)?%$",
+  failedRequests: withDescription("The number of failed requests, over all loads and workloads.", {
+    type: "integer",
+    minimum: 0,
   }),
+  errorRate: withDescription(
+    "The share of failed requests, such as `0.5%`. It applies to each HTTP load and kind of connection.",
+    {
+      type: "string",
+      pattern: "^\\d{1,2}(\\.\\d+)?%$",
+    },
+  ),
   latencyP50: latencyLimit(50),
   latencyP90: latencyLimit(90),
   latencyP95: latencyLimit(95),
   latencyP99: latencyLimit(99),
-  notReadyNodes: withDescription("The number of nodes that become NotReady although no fault takes them down.", {
-    type: "integer",
-    minimum: 0,
-  }),
+  notReadyNodes: withDescription(
+    "The number of nodes that become NotReady although no fault takes them down.",
+    {
+      type: "integer",
+      minimum: 0,
+    },
+  ),
   evictionRate: withDescription(
     "How many failed nodes per second get a `NoExecute` taint, from the first taint until the fault is healed.",
     object(
@@ -217,15 +300,21 @@ const expectations = object({
       ["max"],
     ),
   ),
-  linearizable: withDescription("Requires a linearizable etcd history. Needs a load with `etcd`.", { type: "boolean", enum: [true] }),
+  linearizable: withDescription("Requires a linearizable etcd history. Needs a load with `etcd`.", {
+    type: "boolean",
+    enum: [true],
+  }),
   watches: withDescription(
     "Requires that watches deliver every change once and in order. Needs a load that writes to etcd or the API.",
     choice("complete"),
   ),
-  alerts: withDescription("[Prometheus alerts](../guides/monitoring.md#test-your-alerts) that the faults must cause to fire.", {
-    ...list(alert),
-    maxItems: 20,
-  }),
+  alerts: withDescription(
+    "[Prometheus alerts](../guides/monitoring.md#test-your-alerts) that the faults must cause to fire.",
+    {
+      ...list(alert),
+      maxItems: 20,
+    },
+  ),
 });
 
 export const EXPERIMENT_SCHEMA: JsonSchema = object(
@@ -289,7 +378,10 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
           object(
             {
               failingFor: withDescription("How long a probe must fail continuously.", duration),
-              probes: withDescription("The names of the probes that count. Defaults to all.", { ...texts, minItems: 1 }),
+              probes: withDescription("The names of the probes that count. Defaults to all.", {
+                ...texts,
+                minItems: 1,
+              }),
             },
             ["failingFor"],
           ),
@@ -302,8 +394,16 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
           "The name of a [snapshot](../guides/snapshots.md) that is restored before each run. The state that it replaces is first saved as another snapshot.",
           { type: "string", minLength: 1 },
         ),
-        runs: withDescription("The number of runs. Reports show the median.", { type: "integer", minimum: 1, maximum: 100, default: 1 }),
-        seed: withDescription("The seed for choosing targets. The same seed chooses the same targets.", { type: "integer", minimum: 0 }),
+        runs: withDescription("The number of runs. Reports show the median.", {
+          type: "integer",
+          minimum: 1,
+          maximum: 100,
+          default: 1,
+        }),
+        seed: withDescription(
+          "The seed for choosing targets. The same seed chooses the same targets.",
+          { type: "integer", minimum: 0 },
+        ),
       }),
     ),
   },

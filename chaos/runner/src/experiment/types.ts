@@ -3,7 +3,10 @@ import type { ExploreSpec } from "./explore-schema.ts";
 import type { Role } from "./roles.ts";
 import type { CheckSpec, WorkloadSpec } from "./workload-types.ts";
 
-/** An experiment file (kind Experiment of flotilla.dev/v1alpha1) after defaulting. See docs/guides/chaos.md. */
+/**
+ * An experiment file (kind Experiment of flotilla.dev/v1alpha1) after defaulting. See
+ * docs/guides/chaos.md.
+ */
 export interface Experiment {
   metadata: { name: string };
   spec: {
@@ -46,13 +49,34 @@ export interface Probe {
   http?: HttpTarget;
   tcp?: { host: string; port: number };
   command?: string[];
-  ready?: { kind: "Node" | "Pod" | "Deployment" | "StatefulSet" | "DaemonSet"; namespace: string; name?: string; labelSelector?: string };
+  ready?: {
+    kind: "Node" | "Pod" | "Deployment" | "StatefulSet" | "DaemonSet";
+    namespace: string;
+    name?: string;
+    labelSelector?: string;
+  };
   /** Queries the cluster DNS, or another server. */
   dns?: { name: string; type: "A" | "AAAA" | "SRV"; server?: string };
-  /** A condition of objects, as `kubectl wait` checks it. `resource` is written as "deployments.v1.apps". */
-  condition?: { resource: string; namespace?: string; name?: string; labelSelector?: string; type: string; status: string };
+  /**
+   * A condition of objects, as `kubectl wait` checks it. `resource` is written as
+   * "deployments.v1.apps".
+   */
+  condition?: {
+    resource: string;
+    namespace?: string;
+    name?: string;
+    labelSelector?: string;
+    type: string;
+    status: string;
+  };
   /** Compares every value that a query returns. */
-  prometheus?: { url?: string; service?: ServicePort; query: string; criteria: "==" | "!=" | "<" | "<=" | ">" | ">="; value: number };
+  prometheus?: {
+    url?: string;
+    service?: ServicePort;
+    query: string;
+    criteria: "==" | "!=" | "<" | "<=" | ">" | ">=";
+    value: number;
+  };
 }
 
 /** Requests at a fixed rate, whose failures are counted. */

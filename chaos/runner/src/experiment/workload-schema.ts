@@ -1,10 +1,28 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
-import { builtInType, choice, duration, list, object, text, textMap, texts, withDescription } from "../kinds/schema.ts";
+import {
+  builtInType,
+  choice,
+  duration,
+  list,
+  object,
+  text,
+  textMap,
+  texts,
+  withDescription,
+} from "../kinds/schema.ts";
 
-const withDefault = (schema: JsonSchema, value: unknown): JsonSchema => ({ ...schema, default: value });
+const withDefault = (schema: JsonSchema, value: unknown): JsonSchema => ({
+  ...schema,
+  default: value,
+});
 const flag: JsonSchema = { type: "boolean" };
 const someTexts: JsonSchema = { ...texts, minItems: 1 };
-const port = (value: number): JsonSchema => ({ type: "integer", minimum: 1, maximum: 65535, default: value });
+const port = (value: number): JsonSchema => ({
+  type: "integer",
+  minimum: 1,
+  maximum: 65535,
+  default: value,
+});
 /** It is part of the names of pods and Jobs. */
 const name: JsonSchema = { type: "string", pattern: "^[a-z0-9]([-a-z0-9]{0,28}[a-z0-9])?$" };
 
@@ -29,17 +47,23 @@ const redis = object(
       "Asks Sentinel for the primary. Clients 0, 2, … stay connected to it until a request fails, and the others follow Sentinel's announcements.",
       object(
         {
-          masterName: withDescription("The name under which Sentinel monitors the primary.", withDefault(text, "mymaster")),
+          masterName: withDescription(
+            "The name under which Sentinel monitors the primary.",
+            withDefault(text, "mymaster"),
+          ),
           port: withDescription("Sentinel's port.", port(26379)),
           password: withDescription("Sentinel's password.", text),
         },
         [],
       ),
     ),
-    waitForReplicas: withDescription("Counts a write as acknowledged only if `WAIT` confirms this many replicas.", {
-      type: "integer",
-      minimum: 1,
-    }),
+    waitForReplicas: withDescription(
+      "Counts a write as acknowledged only if `WAIT` confirms this many replicas.",
+      {
+        type: "integer",
+        minimum: 1,
+      },
+    ),
     tls,
   },
   ["host"],
@@ -49,7 +73,10 @@ const postgres = object(
   {
     host: withDescription("The hostname of the primary's Service.", text),
     port: withDescription("The port.", port(5432)),
-    database: withDescription("The database, in which the user must be allowed to create tables.", withDefault(text, "postgres")),
+    database: withDescription(
+      "The database, in which the user must be allowed to create tables.",
+      withDefault(text, "postgres"),
+    ),
     username: withDescription("The user.", withDefault(text, "postgres")),
     password,
     tls,
@@ -59,7 +86,10 @@ const postgres = object(
 
 const etcd = object(
   {
-    endpoints: withDescription("The members, as `host:port`. Each client uses only one of them, in turn.", someTexts),
+    endpoints: withDescription(
+      "The members, as `host:port`. Each client uses only one of them, in turn.",
+      someTexts,
+    ),
     reads: withDescription(
       "The consistency level of all but the final reads.",
       withDefault(choice("linearizable", "serializable"), "linearizable"),
@@ -74,7 +104,12 @@ const etcd = object(
 const nats = object(
   {
     servers: withDescription("The servers, as `host:port`.", someTexts),
-    replicas: withDescription("The number of replicas of the stream.", { type: "integer", minimum: 1, maximum: 5, default: 3 }),
+    replicas: withDescription("The number of replicas of the stream.", {
+      type: "integer",
+      minimum: 1,
+      maximum: 5,
+      default: 3,
+    }),
     username: withDescription("The user.", text),
     password,
     token: withDescription("The authentication token.", text),
@@ -88,11 +123,20 @@ const request = (description: string): JsonSchema =>
     description,
     object(
       {
-        method: withDescription("The HTTP method.", withDefault(choice("GET", "POST", "PUT", "PATCH", "DELETE"), "GET")),
+        method: withDescription(
+          "The HTTP method.",
+          withDefault(choice("GET", "POST", "PUT", "PATCH", "DELETE"), "GET"),
+        ),
         path: withDescription("The path and the query.", { type: "string", pattern: "^/" }),
         body: withDescription("The request body.", text),
-        valueField: withDescription("Where a JSON response has the result, such as `data.items`. By default, it is the whole body.", text),
-        emptyStatus: withDescription("A status code, such as 404, which means that there is no value.", { type: "integer" }),
+        valueField: withDescription(
+          "Where a JSON response has the result, such as `data.items`. By default, it is the whole body.",
+          text,
+        ),
+        emptyStatus: withDescription(
+          "A status code, such as 404, which means that there is no value.",
+          { type: "integer" },
+        ),
       },
       ["path"],
     ),
@@ -100,11 +144,18 @@ const request = (description: string): JsonSchema =>
 
 const http = object(
   {
-    url: withDescription("The server, such as `http://shop:8080`.", { type: "string", pattern: "^https?://" }),
+    url: withDescription("The server, such as `http://shop:8080`.", {
+      type: "string",
+      pattern: "^https?://",
+    }),
     headers: withDescription("Headers for all requests.", textMap),
-    write: request("The request for `add`, `write`, `increment` or `enqueue`. It may use `$(KEY)` and `$(VALUE)`."),
+    write: request(
+      "The request for `add`, `write`, `increment` or `enqueue`. It may use `$(KEY)` and `$(VALUE)`.",
+    ),
     read: request("The request for `read` or `dequeue`. It may use `$(KEY)`."),
-    cas: request("The request for `cas`. It may also use `$(EXPECTED)`. The status 409 or 412 means that the value was another one."),
+    cas: request(
+      "The request for `cas`. It may also use `$(EXPECTED)`. The status 409 or 412 means that the value was another one.",
+    ),
     tls,
   },
   ["url", "write", "read"],
@@ -112,7 +163,10 @@ const http = object(
 
 const envVar = object(
   {
-    name: withDescription("The variable's name.", { type: "string", pattern: "^[A-Za-z_][A-Za-z0-9_]*$" }),
+    name: withDescription("The variable's name.", {
+      type: "string",
+      pattern: "^[A-Za-z_][A-Za-z0-9_]*$",
+    }),
     value: withDescription("Its value. Reports contain it.", { type: "string" }),
     valueFrom: withDescription(
       "Takes the value from a Secret.",
@@ -120,7 +174,13 @@ const envVar = object(
         {
           secretKeyRef: withDescription(
             "A key of a Secret in the workload's namespace.",
-            object({ name: withDescription("The Secret's name.", text), key: withDescription("The key.", text) }, ["name", "key"]),
+            object(
+              {
+                name: withDescription("The Secret's name.", text),
+                key: withDescription("The key.", text),
+              },
+              ["name", "key"],
+            ),
           ),
         },
         ["secretKeyRef"],
@@ -139,8 +199,14 @@ export const WORKLOAD: JsonSchema = object(
     ),
     cas: withDescription("Adds compare-and-swap to the operations of a register.", flag),
     allowDuplicates: withDescription("Accepts duplicates in a set or a queue.", flag),
-    singlePrimary: withDescription("Also checks that two primaries never acknowledge writes at the same time.", flag),
-    namespace: withDescription("The application's namespace, in which hostnames and Secrets are looked up.", withDefault(text, "default")),
+    singlePrimary: withDescription(
+      "Also checks that two primaries never acknowledge writes at the same time.",
+      flag,
+    ),
+    namespace: withDescription(
+      "The application's namespace, in which hostnames and Secrets are looked up.",
+      withDefault(text, "default"),
+    ),
     clients: withDescription("The number of concurrent clients. Each has its own pod.", {
       type: "integer",
       minimum: 1,
@@ -153,23 +219,35 @@ export const WORKLOAD: JsonSchema = object(
       maximum: 1000,
       default: 20,
     }),
-    timeout: withDescription("The time after which an operation counts as a failed request.", withDefault(duration, "2s")),
+    timeout: withDescription(
+      "The time after which an operation counts as a failed request.",
+      withDefault(duration, "2s"),
+    ),
     replicas: withDescription(
       "The pods whose [copies of the data must converge](../guides/workloads.md#the-final-read). For a built-in client, they are found by default.",
       object({
-        labelSelector: withDescription("Selects them in the workload's namespace, such as `app=db`. Required with `command`.", text),
-        port: withDescription("Their port. Defaults to the one to which the client's Service forwards.", {
-          type: "integer",
-          minimum: 1,
-          maximum: 65535,
-        }),
+        labelSelector: withDescription(
+          "Selects them in the workload's namespace, such as `app=db`. Required with `command`.",
+          text,
+        ),
+        port: withDescription(
+          "Their port. Defaults to the one to which the client's Service forwards.",
+          {
+            type: "integer",
+            minimum: 1,
+            maximum: 65535,
+          },
+        ),
         read: withDescription(
           "With `false`, the data is only read through the clients, as for shards or an external server.",
           withDefault(flag, true),
         ),
       }),
     ),
-    nodes: withDescription("The nodes on which the clients run, in turn. By default, the scheduler spreads them.", someTexts),
+    nodes: withDescription(
+      "The nodes on which the clients run, in turn. By default, the scheduler spreads them.",
+      someTexts,
+    ),
     labels: withDescription("Additional labels of the clients' pods.", textMap),
     env: withDescription(
       "Environment variables. The fields of a built-in client can refer to them as `$(NAME)`.",
@@ -179,14 +257,20 @@ export const WORKLOAD: JsonSchema = object(
       "A client of your own, which speaks the [workload protocol](../guides/workloads.md#your-own-client).",
       someTexts,
     ),
-    image: withDescription("The image in which `command` runs. It needs `sleep`. By default, the command has the node's programs.", text),
+    image: withDescription(
+      "The image in which `command` runs. It needs `sleep`. By default, the command has the node's programs.",
+      text,
+    ),
     files: withDescription(
       "Files for the working directory of `command`, relative to the experiment file. Up to 1 MiB in total.",
       someTexts,
     ),
     redis: withDescription("The built-in client for Redis and Valkey.", redis),
     postgres: withDescription("The built-in client for PostgreSQL.", postgres),
-    etcd: withDescription("The built-in client for an etcd that runs in pods. It has the models `set` and `register`.", etcd),
+    etcd: withDescription(
+      "The built-in client for an etcd that runs in pods. It has the models `set` and `register`.",
+      etcd,
+    ),
     nats: withDescription("The built-in client for NATS JetStream. It has the model `set`.", nats),
     http: withDescription("The built-in client for an HTTP API.", http),
   },
@@ -197,7 +281,10 @@ export const CHECK: JsonSchema = object(
   {
     name: withDescription("A unique name of up to 30 characters, which reports show.", name),
     timeout: withDescription("The time that it may take.", withDefault(duration, "2m")),
-    command: withDescription("A command that runs where the experiment does, with `KUBECONFIG` set. It must exit with 0.", someTexts),
+    command: withDescription(
+      "A command that runs where the experiment does, with `KUBECONFIG` set. It must exit with 0.",
+      someTexts,
+    ),
     job: withDescription(
       "A Job that must complete.",
       object(

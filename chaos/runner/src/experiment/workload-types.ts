@@ -5,8 +5,13 @@ import type { Guarantees } from "@flotilla/checkers";
 export const BUILT_IN_CLIENTS = ["redis", "postgres", "etcd", "nats", "http"] as const;
 export type BuiltInClient = (typeof BUILT_IN_CLIENTS)[number];
 
-/** Clients in the cluster whose history is checked. It has either a `command` or one built-in client. See docs/guides/workloads.md. */
-export interface WorkloadSpec extends Guarantees, Partial<Record<BuiltInClient, Record<string, unknown>>> {
+/**
+ * Clients in the cluster whose history is checked. It has either a `command` or one built-in
+ * client. See docs/guides/workloads.md.
+ */
+export interface WorkloadSpec
+  extends Guarantees,
+    Partial<Record<BuiltInClient, Record<string, unknown>>> {
   name: string;
   cas?: boolean;
   namespace: string;

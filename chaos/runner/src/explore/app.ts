@@ -5,7 +5,13 @@ import { errorMessage, randomInt, rfc3339 } from "@flotilla/base";
 import type { Component } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { replaceFile } from "@flotilla/process/replace-file.ts";
-import { type ChaosConfig, type ChaosDeps, type ClusterConnection, connectCluster, untilInterrupted } from "../app.ts";
+import {
+  type ChaosConfig,
+  type ChaosDeps,
+  type ClusterConnection,
+  connectCluster,
+  untilInterrupted,
+} from "../app.ts";
 import { requireConsent } from "../consent.ts";
 import { EXIT_CODES } from "../measure/verdict.ts";
 import { writeReport } from "../reports/files.ts";
@@ -21,7 +27,10 @@ import { findTargetGroups } from "./targets.ts";
 
 export interface ExploreConfig extends Omit<ChaosConfig, "files"> {
   file: string;
-  /** The experiment file to write, or "" for one in the current directory that is named after the seed. */
+  /**
+   * The experiment file to write, or "" for one in the current directory that is named after the
+   * seed.
+   */
   output: string;
   durationMs: number;
   /** Whether to print the events of each run. */
@@ -34,16 +43,25 @@ const DEFAULT_REPEATS = 5;
 /** With its prefix and the date, a snapshot's name must fit into 63 characters. */
 const MAX_SNAPSHOT_STEM = 38;
 
-/** Searches for a fault schedule that fails an experiment, and exits with the code of the verdict. */
+/**
+ * Searches for a fault schedule that fails an experiment, and exits with the code of the verdict.
+ */
 export async function createExplorer(deps: ChaosDeps, config: ExploreConfig): Promise<Component> {
   const print = lastLog(config.running, deps.print);
   const undo = new UndoSnapshots(config.undo, print);
-  const cluster = connectCluster(deps.clock, config, { ...config.env, KUBECONFIG: config.kubeconfig }, undo);
+  const cluster = connectCluster(
+    deps.clock,
+    config,
+    { ...config.env, KUBECONFIG: config.kubeconfig },
+    undo,
+  );
   const finish = () => {
     undo.printSummary();
     cluster.close();
   };
-  return untilInterrupted({ ...deps, print }, (signal) => explore({ ...deps, ...cluster, print, signal }, config).finally(finish));
+  return untilInterrupted({ ...deps, print }, (signal) =>
+    explore({ ...deps, ...cluster, print, signal }, config).finally(finish),
+  );
 }
 
 type Deps = ChaosDeps & ClusterConnection & { signal: AbortSignal };
@@ -53,14 +71,19 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
   const { file } = config;
   if (!existsSync(file)) throw new Error(`${file}: no such file`);
   const outputDir = resolve(dirname(config.output));
-  const source = readSource(readFileSync(file, "utf8"), basename(file), (path) => relative(outputDir, resolve(dirname(file), path)));
+  const source = readSource(readFileSync(file, "utf8"), basename(file), (path) =>
+    relative(outputDir, resolve(dirname(file), path)),
+  );
   const privilegedRoles = await requireConsent(file, source.experiment, config, deps);
   const { metadata, spec } = source.experiment;
   const seed = config.seed ?? spec.seed ?? randomInt(deps.random, SEEDS);
   const output = config.output || `${metadata.name}-${seed}.yaml`;
-  if (existsSync(output)) throw new Error(`${output} already exists; choose another file with --save`);
+  if (existsSync(output))
+    throw new Error(`${output} already exists; choose another file with --save`);
   accessSync(outputDir, constants.W_OK);
-  print(`Exploring ${metadata.name} with seed ${seed}${spec.faults ? ". Its own faults are not used" : ""}\n`);
+  print(
+    `Exploring ${metadata.name} with seed ${seed}${spec.faults ? ". Its own faults are not used" : ""}\n`,
+  );
   // The targets must be looked up in the state that the runs begin with.
   if (spec.snapshot) await restore(spec.snapshot, deps);
   const catalog = await findFaults(source, deps);
@@ -75,42 +98,70 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
     print: printEvents,
     privilegedRoles,
   };
-  const unregister = publishProcessRecord(config.running, { experiment: metadata.name, since: rfc3339(clock.now()) });
+  const unregister = publishProcessRecord(config.running, {
+    experiment: metadata.name,
+    since: rfc3339(clock.now()),
+  });
   const verdict = await search(
-    { source, catalog, snapshot, seed, durationMs: config.durationMs, repeats: config.runs ?? DEFAULT_REPEATS },
+    {
+      source,
+      catalog,
+      snapshot,
+      seed,
+      durationMs: config.durationMs,
+      repeats: config.runs ?? DEFAULT_REPEATS,
+    },
     {
       ...deps,
       run: (experiment, text) => runFile({ path: output, text, experiment }, runDeps),
       keep(text, result) {
         replaceFile(output, text);
-        if (!failed) print(`          Saved it as ${output}. Ctrl-C keeps the smallest schedule that has failed.\n`);
+        if (!failed)
+          print(
+            `          Saved it as ${output}. Ctrl-C keeps the smallest schedule that has failed.\n`,
+          );
         failed = result;
       },
     },
   ).finally(unregister);
 
   if (failed) {
-    print(`Report: ${writeReport(config.reports, failed.outcome, failed.sources, rfc3339(clock.now()))}\n`);
+    print(
+      `Report: ${writeReport(config.reports, failed.outcome, failed.sources, rfc3339(clock.now()))}\n`,
+    );
     print(`Wrote ${output}. Run it with: ${config.command} ${output}\n`);
   }
   const isRestored = !signal.aborted && (await restoreAtEnd(snapshot, deps));
-  if (!isRestored) print(`The cluster is as the last run has left it. The snapshot ${snapshot} has its earlier state.\n`);
+  if (!isRestored)
+    print(
+      `The cluster is as the last run has left it. The snapshot ${snapshot} has its earlier state.\n`,
+    );
   else if (!failed && !spec.snapshot) await control.removeSnapshot(snapshot);
   return EXIT_CODES[verdict];
 }
 
 /** @throws Error if there are none */
-async function findFaults({ experiment: { spec } }: Source, { api, control, print }: Deps): Promise<CatalogFault[]> {
+async function findFaults(
+  { experiment: { spec } }: Source,
+  { api, control, print }: Deps,
+): Promise<CatalogFault[]> {
   const [pods, { components }] = await Promise.all([api.list(Pods), control.status()]);
   const groups = findTargetGroups(spec, pods.items, components);
-  for (const { name, size, nodes } of groups) print(`Target ${name}: ${formatCount(size, "pod")} on ${nodes.join(", ")}\n`);
+  for (const { name, size, nodes } of groups)
+    print(`Target ${name}: ${formatCount(size, "pod")} on ${nodes.join(", ")}\n`);
   const catalog = buildCatalog(groups, spec.explore.actions);
-  if (catalog.length === 0) throw new Error("none of spec.explore.actions applies to these targets");
-  print(`Drawing from ${formatCount(catalog.length, "fault")}: ${[...new Set(catalog.map(({ action }) => action))].join(", ")}\n`);
+  if (catalog.length === 0)
+    throw new Error("none of spec.explore.actions applies to these targets");
+  print(
+    `Drawing from ${formatCount(catalog.length, "fault")}: ${[...new Set(catalog.map(({ action }) => action))].join(", ")}\n`,
+  );
   return catalog;
 }
 
-async function saveSnapshot(experiment: string, { clock, control, print, signal }: Deps): Promise<string> {
+async function saveSnapshot(
+  experiment: string,
+  { clock, control, print, signal }: Deps,
+): Promise<string> {
   const name = `explore-${experiment.slice(0, MAX_SNAPSHOT_STEM)}-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`;
   print(`Saving the snapshot ${name}, from which each run starts\n`);
   await control.saveSnapshot(name, signal);
@@ -122,7 +173,10 @@ function restore(snapshot: string, { control, print, signal }: Deps): Promise<vo
   return control.restoreSnapshot(snapshot, signal);
 }
 
-/** The last run may have destroyed data. Resolves to whether that was undone; an error doesn't change the verdict. */
+/**
+ * The last run may have destroyed data. Resolves to whether that was undone; an error doesn't
+ * change the verdict.
+ */
 async function restoreAtEnd(snapshot: string, deps: Deps): Promise<boolean> {
   try {
     await restore(snapshot, deps);

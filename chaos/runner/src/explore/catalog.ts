@@ -10,7 +10,10 @@ export interface CatalogFault {
   action: ExploreAction;
   /** Unique in a catalog, and in the imperative: "pause the primary". */
   text: string;
-  /** Whether it aims at the holder of a role, or at a leader. That needs a system that has exactly one. */
+  /**
+   * Whether it aims at the holder of a role, or at a leader. That needs a system that has exactly
+   * one.
+   */
   needsLeader: boolean;
   /** The fields of its template in a workflow. */
   template: { templateType: string; [field: string]: unknown };
@@ -25,11 +28,20 @@ interface Aim {
 
 const DELAY = { latency: "300ms", jitter: "100ms" };
 
-export const isInstant = ({ action }: CatalogFault): boolean => action === "pod-kill" || action === "container-kill";
+export const isInstant = ({ action }: CatalogFault): boolean =>
+  action === "pod-kill" || action === "container-kill";
 
 /** Lists the faults with these actions that the groups are large enough for. */
-export function buildCatalog(groups: readonly TargetGroup[], actions: readonly ExploreAction[]): CatalogFault[] {
-  const all = groups.flatMap((group) => [...podFaults(group), ...networkFaults(group), ...shapeFaults(group), ...powerFaults(group)]);
+export function buildCatalog(
+  groups: readonly TargetGroup[],
+  actions: readonly ExploreAction[],
+): CatalogFault[] {
+  const all = groups.flatMap((group) => [
+    ...podFaults(group),
+    ...networkFaults(group),
+    ...shapeFaults(group),
+    ...powerFaults(group),
+  ]);
   // Groups may share their nodes.
   const distinct = new Map(all.map((fault) => [JSON.stringify(fault.template), fault]));
   return [...distinct.values()].filter(({ action }) => actions.includes(action));
@@ -37,24 +49,37 @@ export function buildCatalog(groups: readonly TargetGroup[], actions: readonly E
 
 /** The aims at a single pod. */
 function singleAims({ name, selector, size, roles, component }: TargetGroup): Aim[] {
-  if (size === 1) return [{ text: `the pod ${name}`, needsLeader: false, pods: { mode: "all", selector } }];
+  if (size === 1)
+    return [{ text: `the pod ${name}`, needsLeader: false, pods: { mode: "all", selector } }];
   const aims: Aim[] = roles.map(({ name: role, holders }) => ({
     text: `${holders === "one" ? "the" : "one"} ${role}`,
     needsLeader: true,
     pods: { mode: "one", selector: { role } },
   }));
   if (component?.hasLeader) {
-    const leader = { ...selector, labelSelectors: { ...selector.labelSelectors, [LEADER_LABEL]: "true" } };
-    aims.push({ text: `the leader of ${name}`, needsLeader: true, pods: { mode: "one", selector: leader } });
+    const leader = {
+      ...selector,
+      labelSelectors: { ...selector.labelSelectors, [LEADER_LABEL]: "true" },
+    };
+    aims.push({
+      text: `the leader of ${name}`,
+      needsLeader: true,
+      pods: { mode: "one", selector: leader },
+    });
   }
-  return [...aims, { text: `one pod of ${name}`, needsLeader: false, pods: { mode: "one", selector } }];
+  return [
+    ...aims,
+    { text: `one pod of ${name}`, needsLeader: false, pods: { mode: "one", selector } },
+  ];
 }
 
 /** The ways to choose more than one of `count` targets. */
 function severalOf(count: number): { text: string; choice: Choice }[] {
   const majority = Math.floor(count / 2) + 1;
   return [
-    ...(majority < count ? [{ text: String(majority), choice: { mode: "fixed", value: String(majority) } as const }] : []),
+    ...(majority < count
+      ? [{ text: String(majority), choice: { mode: "fixed", value: String(majority) } as const }]
+      : []),
     ...(count > 1 ? [{ text: "all", choice: { mode: "all" } as const }] : []),
   ];
 }
@@ -76,13 +101,20 @@ function podFaults(group: TargetGroup): CatalogFault[] {
     return [
       // A static pod can't be deleted.
       ...(component ? [] : [fault("pod-kill", "delete")]),
-      ...(containers.length > 0 ? [fault("container-kill", "kill", { containerNames: containers })] : []),
+      ...(containers.length > 0
+        ? [fault("container-kill", "kill", { containerNames: containers })]
+        : []),
       fault("pod-pause", "pause"),
     ];
   });
 }
 
-const networkFault = (action: "partition" | "delay", text: string, needsLeader: boolean, fields: object): CatalogFault => ({
+const networkFault = (
+  action: "partition" | "delay",
+  text: string,
+  needsLeader: boolean,
+  fields: object,
+): CatalogFault => ({
   action,
   text,
   needsLeader,
@@ -92,25 +124,51 @@ const networkFault = (action: "partition" | "delay", text: string, needsLeader: 
 function networkFaults(group: TargetGroup): CatalogFault[] {
   const target = { mode: "all", selector: group.selector };
   return singleAims(group).flatMap(({ text, needsLeader, pods }) => {
-    const partition = (what: string, fields: object) => networkFault("partition", what, needsLeader, { ...pods, ...fields });
+    const partition = (what: string, fields: object) =>
+      networkFault("partition", what, needsLeader, { ...pods, ...fields });
     const alone = [partition(`disconnect ${text}`, { direction: "both" })];
-    if (group.size === 1) return [...alone, networkFault("delay", `delay the packets of ${text}`, needsLeader, { ...pods, delay: DELAY })];
+    if (group.size === 1)
+      return [
+        ...alone,
+        networkFault("delay", `delay the packets of ${text}`, needsLeader, {
+          ...pods,
+          delay: DELAY,
+        }),
+      ];
     return [
       ...alone,
       partition(`partition ${text} from its peers`, { direction: "both", target }),
       ...(group.usesApi
-        ? [partition(`partition ${text} from its peers and the API`, { direction: "both", target, externalTargets: [API_SERVICE] })]
+        ? [
+            partition(`partition ${text} from its peers and the API`, {
+              direction: "both",
+              target,
+              externalTargets: [API_SERVICE],
+            }),
+          ]
         : []),
       partition(`drop the packets from ${text} to its peers`, { direction: "to", target }),
-      networkFault("delay", `delay the packets from ${text} to its peers`, needsLeader, { ...pods, target, delay: DELAY }),
+      networkFault("delay", `delay the packets from ${text} to its peers`, needsLeader, {
+        ...pods,
+        target,
+        delay: DELAY,
+      }),
     ];
   });
 }
 
-/** With fewer pods than `sizeMin`, a shape is impossible or the same as partitioning one pod from its peers. */
+/**
+ * With fewer pods than `sizeMin`, a shape is impossible or the same as partitioning one pod from
+ * its peers.
+ */
 const SHAPES = [
   { shape: "bridge", sizeMin: 3, text: "with a bridge", position: "as the bridge" },
-  { shape: "majority-minority", sizeMin: 5, text: "into a majority and a minority", position: "in the minority" },
+  {
+    shape: "majority-minority",
+    sizeMin: 5,
+    text: "into a majority and a minority",
+    position: "in the minority",
+  },
   { shape: "ring", sizeMin: 4, text: "into a ring" },
 ];
 
@@ -118,7 +176,10 @@ function shapeFaults({ name, selector, size, roles }: TargetGroup): CatalogFault
   return SHAPES.filter(({ sizeMin }) => size >= sizeMin).flatMap(({ shape, text, position }) => {
     const fields = { mode: "all", selector, shape };
     const around = (position ? roles : []).map(({ name: role }) =>
-      networkFault("partition", `partition ${name} with the ${role} ${position}`, true, { ...fields, around: role }),
+      networkFault("partition", `partition ${name} with the ${role} ${position}`, true, {
+        ...fields,
+        around: role,
+      }),
     );
     return [networkFault("partition", `partition ${name} ${text}`, false, fields), ...around];
   });
@@ -129,13 +190,20 @@ function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {
     action: "power-off",
     text: `power off ${text}`,
     needsLeader,
-    template: { templateType: "PhysicalMachineChaos", physicalmachineChaos: { action: "power-off", ...fields } },
+    template: {
+      templateType: "PhysicalMachineChaos",
+      physicalmachineChaos: { action: "power-off", ...fields },
+    },
   });
   const names = nodes.join(", ");
   if (nodes.length === 1) return [powerOff(names, false, { mode: "all", address: nodes })];
   return [
-    ...roles.map(({ name }) => powerOff(`the node of the ${name}`, true, { mode: "one", nodeOf: name })),
+    ...roles.map(({ name }) =>
+      powerOff(`the node of the ${name}`, true, { mode: "one", nodeOf: name }),
+    ),
     powerOff(`one of ${names}`, false, { mode: "one", address: nodes }),
-    ...severalOf(nodes.length).map(({ text, choice }) => powerOff(`${text} of ${names}`, false, { ...choice, address: nodes })),
+    ...severalOf(nodes.length).map(({ text, choice }) =>
+      powerOff(`${text} of ${names}`, false, { ...choice, address: nodes }),
+    ),
   ];
 }

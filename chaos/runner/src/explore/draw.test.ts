@@ -18,14 +18,28 @@ function setUp(spec: object, size = 3, namespace = "db") {
   const source = readSource(writeExperiment("test", spec), "test.yaml", (path) => `../${path}`);
   const pods = Array.from({ length: size }, (_, i) => ({
     metadata: { name: `db-${i}`, namespace, labels: { app: "db" } },
-    spec: { serviceAccountName: namespace === "patroni" ? "patroni" : "default", nodeName: `node${i}`, containers: [{ name: "db" }] },
+    spec: {
+      serviceAccountName: namespace === "patroni" ? "patroni" : "default",
+      nodeName: `node${i}`,
+      containers: [{ name: "db" }],
+    },
   }));
-  const components = pods.map(({ metadata }, i) => Component.create({ name: metadata.name, leader: i === 0 }));
-  const groups = findTargetGroups(source.experiment.spec, pods as unknown as Stored<Pod>[], components);
+  const components = pods.map(({ metadata }, i) =>
+    Component.create({ name: metadata.name, leader: i === 0 }),
+  );
+  const groups = findTargetGroups(
+    source.experiment.spec,
+    pods as unknown as Stored<Pod>[],
+    components,
+  );
   return { source, groups, catalog: buildCatalog(groups, source.experiment.spec.explore.actions) };
 }
 
-function draw(seed: number, count: number, catalog = setUp({ roles: [primary] }).catalog): FaultSchedule[] {
+function draw(
+  seed: number,
+  count: number,
+  catalog = setUp({ roles: [primary] }).catalog,
+): FaultSchedule[] {
   const schedules = drawSchedules(catalog, limits, seed);
   return Array.from({ length: count }, () => schedules.next().value);
 }
@@ -37,7 +51,9 @@ test("the seed determines the schedules", () => {
 
 test("each fault is drawn once before any is drawn again, and those on the primary come first", () => {
   const { catalog } = setUp({ roles: [primary] });
-  const drawn = draw(7, catalog.length).flatMap((schedule) => schedule.map(({ fault }) => fault.text));
+  const drawn = draw(7, catalog.length).flatMap((schedule) =>
+    schedule.map(({ fault }) => fault.text),
+  );
   assert.deepEqual(drawn.slice(0, catalog.length).sort(), catalog.map(({ text }) => text).sort());
   assert.deepEqual(drawn.slice(0, 9).sort(), [
     "delay the packets from the primary to its peers",
@@ -61,7 +77,12 @@ test("schedules keep their limits, and a fault only overlaps a network fault tha
     for (const [i, { durationSeconds, waitSeconds, overlaps }] of schedule.entries()) {
       const previous = schedule[i - 1];
       assert.ok(durationSeconds <= limits.maxDurationSeconds, text);
-      if (overlaps) assert.ok(previous?.fault.template.templateType === "NetworkChaos" && waitSeconds < previous.durationSeconds, text);
+      if (overlaps)
+        assert.ok(
+          previous?.fault.template.templateType === "NetworkChaos" &&
+            waitSeconds < previous.durationSeconds,
+          text,
+        );
     }
   }
 });
@@ -70,13 +91,21 @@ test("every fault makes a valid experiment", () => {
   const { source, catalog } = setUp({ roles: [primary] }, 5);
   const schedule = draw(1, catalog.length, catalog).flat().slice(0, catalog.length);
   const { spec } = readExperiment(experimentFile(source, schedule, "saved", 4), "found.yaml");
-  assert.equal(spec.faults.templates.filter(({ templateType }) => templateType.endsWith("Chaos")).length, catalog.length);
+  assert.equal(
+    spec.faults.templates.filter(({ templateType }) => templateType.endsWith("Chaos")).length,
+    catalog.length,
+  );
 });
 
 test("the file has the schedule's timing, and its recovery limit begins when the faults end", () => {
   const workloads = [{ name: "own", command: ["sh"], files: ["client.sh"] }];
   const { source, catalog } = setUp({ roles: [primary], workloads, expect: { recovery: "1m" } });
-  const scheduled = (text: string, waitSeconds: number, durationSeconds: number, overlaps = false) => {
+  const scheduled = (
+    text: string,
+    waitSeconds: number,
+    durationSeconds: number,
+    overlaps = false,
+  ) => {
     const fault = catalog.find((each) => each.text === text);
     assert.ok(fault);
     return { fault, waitSeconds, durationSeconds, overlaps };
@@ -88,7 +117,10 @@ test("the file has the schedule's timing, and its recovery limit begins when the
   ];
   const { spec } = readExperiment(experimentFile(source, schedule, "saved", 4), "found.yaml");
   assert.deepEqual(
-    spec.faults.templates.map(({ name, templateType, children, deadline }) => `${name} ${templateType} ${children ?? deadline ?? "once"}`),
+    spec.faults.templates.map(
+      ({ name, templateType, children, deadline }) =>
+        `${name} ${templateType} ${children ?? deadline ?? "once"}`,
+    ),
     [
       "schedule Serial overlap-2,wait-3,pod-kill-3",
       "partition-1 NetworkChaos 10s",
@@ -100,15 +132,32 @@ test("the file has the schedule's timing, and its recovery limit begins when the
       "pod-kill-3 PodChaos once",
     ],
   );
-  assert.deepEqual([spec.expect.recovery, spec.snapshot, spec.seed, spec.workloads[0]?.files], ["1m15s", "saved", 4, ["../client.sh"]]);
+  assert.deepEqual(
+    [spec.expect.recovery, spec.snapshot, spec.seed, spec.workloads[0]?.files],
+    ["1m15s", "saved", 4, ["../client.sh"]],
+  );
 });
 
 test("only the allowed actions are drawn, and only those that the targets are enough for", () => {
   const texts = (actions: string[], size: number, namespace = "db") =>
-    setUp({ explore: { targets: [{ namespace, labelSelector: "app=db" }], actions } }, size, namespace).catalog.map(({ text }) => text);
-  assert.deepEqual(texts(["partition", "power-off"], 1), ["disconnect the pod app=db", "power off node0"]);
-  assert.ok(texts(["partition"], 2, "patroni").includes("partition one pod of app=db from its peers and the API"));
-  assert.deepEqual(texts(["power-off"], 2), ["power off one of node0, node1", "power off all of node0, node1"]);
+    setUp(
+      { explore: { targets: [{ namespace, labelSelector: "app=db" }], actions } },
+      size,
+      namespace,
+    ).catalog.map(({ text }) => text);
+  assert.deepEqual(texts(["partition", "power-off"], 1), [
+    "disconnect the pod app=db",
+    "power off node0",
+  ]);
+  assert.ok(
+    texts(["partition"], 2, "patroni").includes(
+      "partition one pod of app=db from its peers and the API",
+    ),
+  );
+  assert.deepEqual(texts(["power-off"], 2), [
+    "power off one of node0, node1",
+    "power off all of node0, node1",
+  ]);
   assert.deepEqual(texts(["pod-kill", "container-kill"], 3, "kube-system"), [
     "kill the leader of app=db",
     "kill one pod of app=db",
@@ -118,12 +167,22 @@ test("only the allowed actions are drawn, and only those that the targets are en
 });
 
 test("set-based selectors are converted, and a file without targets is refused", () => {
-  assert.deepEqual(setUp({ roles: [{ ...primary, labelSelector: "app in (db),!job" }] }).groups[0]?.selector.expressionSelectors, [
-    { key: "app", operator: "In", values: ["db"] },
-    { key: "job", operator: "DoesNotExist" },
-  ]);
+  assert.deepEqual(
+    setUp({ roles: [{ ...primary, labelSelector: "app in (db),!job" }] }).groups[0]?.selector
+      .expressionSelectors,
+    [
+      { key: "app", operator: "In", values: ["db"] },
+      { key: "job", operator: "DoesNotExist" },
+    ],
+  );
   assert.throws(() => setUp({}), /add spec.roles or spec.explore.targets/);
-  assert.throws(() => setUp({ roles: [primary] }, 0), /no scheduled pod in the namespace db matches app=db/);
+  assert.throws(
+    () => setUp({ roles: [primary] }, 0),
+    /no scheduled pod in the namespace db matches app=db/,
+  );
   assert.throws(() => setUp({ explore: { maxDuration: "10ms" } }), /maxDuration: .*at least 1s/);
-  assert.throws(() => readExperiment(writeExperiment("test", {}), "test.yaml"), /spec.faults: Required/);
+  assert.throws(
+    () => readExperiment(writeExperiment("test", {}), "test.yaml"),
+    /spec.faults: Required/,
+  );
 });

@@ -14,7 +14,11 @@ const OVERLAP_PROBABILITY = 0.5;
 const SHORT_PROBABILITY = 0.25;
 
 /** An endless sequence of schedules, which depends only on the arguments. */
-export function* drawSchedules(catalog: readonly CatalogFault[], limits: DrawLimits, seed: number): Generator<FaultSchedule, never> {
+export function* drawSchedules(
+  catalog: readonly CatalogFault[],
+  limits: DrawLimits,
+  seed: number,
+): Generator<FaultSchedule, never> {
   assert(catalog.length > 0, "there are faults to draw");
   const random = seededRandom(seed);
   const faults = drawFaults(catalog, random);
@@ -22,22 +26,32 @@ export function* drawSchedules(catalog: readonly CatalogFault[], limits: DrawLim
     // Restoring the snapshot takes longer than a fault, so short schedules would waste time.
     const count = upperHalf(random, limits.maxFaults);
     const schedule: ScheduledFault[] = [];
-    while (schedule.length < count) schedule.push(drawTiming(faults.next().value, schedule.at(-1), limits, random));
+    while (schedule.length < count)
+      schedule.push(drawTiming(faults.next().value, schedule.at(-1), limits, random));
     yield schedule;
   }
 }
 
 /**
- * Draws without replacement, since a search has time for only a few dozen faults: each comes once before any comes again. Those that aim
- * at a leader come first, because failovers are where systems lose data.
+ * Draws without replacement, since a search has time for only a few dozen faults: each comes once
+ * before any comes again. Those that aim at a leader come first, because failovers are where
+ * systems lose data.
  */
-function* drawFaults(catalog: readonly CatalogFault[], random: Random): Generator<CatalogFault, never> {
+function* drawFaults(
+  catalog: readonly CatalogFault[],
+  random: Random,
+): Generator<CatalogFault, never> {
   const shuffled = () => choose(catalog, { mode: "all" }, random);
   yield* shuffled().sort((a, b) => Number(b.needsLeader) - Number(a.needsLeader));
   for (;;) yield* shuffled();
 }
 
-function drawTiming(fault: CatalogFault, previous: ScheduledFault | undefined, limits: DrawLimits, random: Random): ScheduledFault {
+function drawTiming(
+  fault: CatalogFault,
+  previous: ScheduledFault | undefined,
+  limits: DrawLimits,
+  random: Random,
+): ScheduledFault {
   const { maxDurationSeconds } = limits;
   const isShort = random.next() < SHORT_PROBABILITY;
   const durationSeconds = isInstant(fault)
@@ -47,16 +61,29 @@ function drawTiming(fault: CatalogFault, previous: ScheduledFault | undefined, l
       : upperHalf(random, maxDurationSeconds);
   if (!previous) return { fault, waitSeconds: 0, durationSeconds, overlaps: false };
   const overlaps = canOverlap(previous, fault) && random.next() < OVERLAP_PROBABILITY;
-  return { fault, waitSeconds: upTo(random, overlaps ? previous.durationSeconds - 1 : MAX_WAIT_SECONDS), durationSeconds, overlaps };
+  return {
+    fault,
+    waitSeconds: upTo(random, overlaps ? previous.durationSeconds - 1 : MAX_WAIT_SECONDS),
+    durationSeconds,
+    overlaps,
+  };
 }
 
-const isOnNetwork = ({ action }: CatalogFault): boolean => action === "partition" || action === "delay";
+const isOnNetwork = ({ action }: CatalogFault): boolean =>
+  action === "partition" || action === "delay";
 
-/** Only a network fault leaves all pods running for another fault to hit. There may be no leader meanwhile, or two. */
+/**
+ * Only a network fault leaves all pods running for another fault to hit. There may be no leader
+ * meanwhile, or two.
+ */
 const canOverlap = (previous: ScheduledFault, next: CatalogFault): boolean =>
-  isOnNetwork(previous.fault) && previous.durationSeconds > 1 && !isOnNetwork(next) && !next.needsLeader;
+  isOnNetwork(previous.fault) &&
+  previous.durationSeconds > 1 &&
+  !isOnNetwork(next) &&
+  !next.needsLeader;
 
 /** An integer from 1 to `max`. */
 const upTo = (random: Random, max: number): number => 1 + randomInt(random, max);
 /** An integer above half of `max`, and at most `max`. */
-const upperHalf = (random: Random, max: number): number => max - randomInt(random, Math.ceil(max / 2));
+const upperHalf = (random: Random, max: number): number =>
+  max - randomInt(random, Math.ceil(max / 2));

@@ -15,21 +15,31 @@ export interface Source {
 }
 
 /**
- * @param relocate converts a path that is relative to this file to one that is relative to the derived files
+ * @param relocate converts a path that is relative to this file to one that is relative to the
+ *   derived files
  * @throws ConfigFileError
  */
 export function readSource(text: string, name: string, relocate: (path: string) => string): Source {
   const experiment = readExperimentWithoutFaults(text, name);
   const { spec } = parse(text, KUBERNETES_YAML) as Pick<Source, "spec">;
-  for (const workload of spec.workloads ?? []) if (workload.files) workload.files = workload.files.map(relocate);
+  for (const workload of spec.workloads ?? [])
+    if (workload.files) workload.files = workload.files.map(relocate);
   return { experiment, spec };
 }
 
 /** Returns an ordinary experiment file with the faults of a schedule. */
-export function experimentFile({ experiment, spec }: Source, schedule: FaultSchedule, snapshot: string, seed: number): string {
+export function experimentFile(
+  { experiment, spec }: Source,
+  schedule: FaultSchedule,
+  snapshot: string,
+  seed: number,
+): string {
   const text = scheduleText(schedule);
-  // The limit counts from the first fault, but its author didn't know how long the faults would last.
-  const recovery = formatDuration(durationToMs(experiment.spec.expect.recovery) + 1000 * lengthSeconds(schedule));
+  // The limit counts from the first fault, but its author didn't know how long the faults would
+  // last.
+  const recovery = formatDuration(
+    durationToMs(experiment.spec.expect.recovery) + 1000 * lengthSeconds(schedule),
+  );
   return writeExperiment(experiment.metadata.name, {
     ...spec,
     description: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,

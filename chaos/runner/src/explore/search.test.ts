@@ -14,7 +14,12 @@ import { findTargetGroups } from "./targets.ts";
 const SPEC = {
   steadyState: [{ name: "nodes", interval: "3s", ready: { kind: "Node" } }],
   workloads: [{ name: "writes", clients: 1, perSecond: 2, image: "client", command: ["client"] }],
-  explore: { targets: [{ labelSelector: "app=web" }], actions: ["pod-pause", "power-off"], maxFaults: 2, maxDuration: "8s" },
+  explore: {
+    targets: [{ labelSelector: "app=web" }],
+    actions: ["pod-pause", "power-off"],
+    maxFaults: 2,
+    maxDuration: "8s",
+  },
   expect: { recovery: "5s" },
 };
 
@@ -27,14 +32,18 @@ function withBug(behavior: Behavior = "lose"): SimulatedCluster & { runs: number
     sinceMs = cluster.clock.monotonic();
   };
   const isOff = () => cluster.state === "faulty" && cluster.fault?.kind?.$case === "process";
-  cluster.database.behavior = () => (isOff() && cluster.clock.monotonic() - sinceMs > 2000 ? behavior : "work");
+  cluster.database.behavior = () =>
+    isOff() && cluster.clock.monotonic() - sinceMs > 2000 ? behavior : "work";
   return cluster;
 }
 
 async function explore(cluster: SimulatedCluster, onKeep = () => {}) {
   const source = readSource(writeExperiment("test", SPEC), "test.yaml", (path) => path);
   const { spec } = source.experiment;
-  const catalog = buildCatalog(findTargetGroups(spec, cluster.api.all(Pods), []), spec.explore.actions);
+  const catalog = buildCatalog(
+    findTargetGroups(spec, cluster.api.all(Pods), []),
+    spec.explore.actions,
+  );
   const files: string[] = [];
   let output = "";
   const searching = search(
@@ -65,7 +74,10 @@ test("a planted bug is found and shrunk, and the file that is kept fails by itse
   const file = files.at(-1) ?? "";
   assert.match(file, /^# Found .* seed 1: .*\n# Reproduced in 2 of 2 runs\.\n/);
   const other = withBug();
-  assert.equal((await other.complete(other.start(readExperiment(file, "found.yaml")))).verdict, "failed");
+  assert.equal(
+    (await other.complete(other.start(readExperiment(file, "found.yaml")))).verdict,
+    "failed",
+  );
   assert.equal(other.runs, 1, "it starts from the snapshot");
 });
 
@@ -89,13 +101,19 @@ test("inconclusive runs are retried once while shrinking, and are left out of th
     cluster.database.behavior = () => "work";
   });
   assert.match(output, /Shrinking:\n(.*)\n.* inconclusive: .*\n.*Shrinking:\n\1\n/);
-  assert.match(output, /failed \(inconclusive: \d smaller schedules\):\n.*\n.*\n {2}It is unknown how often it reproduces\n/);
+  assert.match(
+    output,
+    /failed \(inconclusive: \d smaller schedules\):\n.*\n.*\n {2}It is unknown how often it reproduces\n/,
+  );
 });
 
 test("without a bug, the search passes when its time is over", async () => {
   const { verdict, files, output } = await explore(withBug("work"));
   assert.deepEqual([verdict, files], ["passed", []]);
-  assert.match(output, /^PASSED: no failure was found in [345]\ds with seed 1\n {2}Passed: 2 schedules with 4 faults\n/m);
+  assert.match(
+    output,
+    /^PASSED: no failure was found in [345]\ds with seed 1\n {2}Passed: 2 schedules with 4 faults\n/m,
+  );
 });
 
 test("inconclusive runs are neither passes nor findings", async () => {
@@ -126,5 +144,8 @@ test("the search gives up if runs keep ending before their first fault", async (
   };
   const { verdict, output } = await explore(cluster);
   assert.equal(verdict, "aborted");
-  assert.match(output, /inconclusive: the disk is full\n\nABORTED: 3 runs in a row ended before their first fault/);
+  assert.match(
+    output,
+    /inconclusive: the disk is full\n\nABORTED: 3 runs in a row ended before their first fault/,
+  );
 });

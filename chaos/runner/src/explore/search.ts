@@ -24,9 +24,15 @@ export interface SearchConfig {
 
 export interface SearchDeps {
   clock: Clock;
-  /** Performs the experiment's only run. @param text its file */
+  /**
+   * Performs the experiment's only run.
+   * @param text its file
+   */
   run: (experiment: Experiment, text: string) => Promise<FileOutcome>;
-  /** Saves an experiment file that fails, in place of the previous one. It is called at once, so that an interruption loses nothing. */
+  /**
+   * Saves an experiment file that fails, in place of the previous one. It is called at once, so
+   * that an interruption loses nothing.
+   */
   keep: (text: string, result: FileOutcome) => void;
   print: (text: string) => void;
   signal: AbortSignal;
@@ -44,9 +50,13 @@ const MAX_SHRINK_RUNS = 30;
 /** If this many runs in a row end before their first fault, the next ones would too. */
 const MAX_FALSE_STARTS = 3;
 
-export const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+export const formatCount = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;
 
-/** Runs schedules until one fails, shrinks that one, and repeats it. Prints its progress and a summary. */
+/**
+ * Runs schedules until one fails, shrinks that one, and repeats it. Prints its progress and a
+ * summary.
+ */
 export function search(config: SearchConfig, deps: SearchDeps): Promise<Verdict> {
   return new Search(config, deps).finish();
 }
@@ -78,7 +88,9 @@ class Search {
       ...scheduleLines(smallest.schedule).map((line) => `  ${line}`),
       reproduction,
     ];
-    this.deps.print(`\nFAILED: ${smallest.failure.reason}\n${lines.map((line) => `  ${line}\n`).join("")}`);
+    this.deps.print(
+      `\nFAILED: ${smallest.failure.reason}\n${lines.map((line) => `  ${line}\n`).join("")}`,
+    );
     this.keep(smallest, reproduction);
     return "failed";
   }
@@ -91,11 +103,16 @@ class Search {
       { maxFaults, maxDurationSeconds: Math.floor(durationToMs(maxDuration) / 1000) },
       this.config.seed,
     );
-    for (let i = 0; !this.isStopped() && this.deps.clock.monotonic() - this.startMs < durationMs; i++) {
+    for (
+      let i = 0;
+      !this.isStopped() && this.deps.clock.monotonic() - this.startMs < durationMs;
+      i++
+    ) {
       const schedule = schedules.next().value;
       const seed = this.config.seed + i;
       const { trial, result } = await this.run(`Schedule ${i + 1}`, schedule, seed);
-      if (trial.verdict === "failed") return this.keep({ schedule, seed, failure: trial.failures[0], result });
+      if (trial.verdict === "failed")
+        return this.keep({ schedule, seed, failure: trial.failures[0], result });
       this.totals[trial.verdict]++;
       if (trial.verdict === "passed") this.totals.passedFaults += schedule.length;
     }
@@ -110,7 +127,8 @@ class Search {
     let isRetry = false;
     let next = shrinker.next();
     for (let runs = 0; !next.done; runs++) {
-      if (this.isStopped() || runs === MAX_SHRINK_RUNS) return { smallest, caveat: `shrinking stopped after ${formatCount(runs, "run")}` };
+      if (this.isStopped() || runs === MAX_SHRINK_RUNS)
+        return { smallest, caveat: `shrinking stopped after ${formatCount(runs, "run")}` };
       const schedule = next.value;
       const { trial, result } = await this.run("Shrinking", schedule, first.seed);
       // An inconclusive run doesn't tell whether the schedule fails, so it gets a second one.
@@ -121,19 +139,31 @@ class Search {
       if (failure) smallest = this.keep({ schedule, seed: first.seed, failure, result });
       next = shrinker.next(failure !== undefined);
     }
-    return { smallest, ...(undecided > 0 && { caveat: `inconclusive: ${formatCount(undecided, "smaller schedule")}` }) };
+    return {
+      smallest,
+      ...(undecided > 0 && {
+        caveat: `inconclusive: ${formatCount(undecided, "smaller schedule")}`,
+      }),
+    };
   }
 
-  /** Runs the schedule as `flotilla chaos run --runs` would. Resolves to a sentence that says how often it has failed in the same way. */
+  /**
+   * Runs the schedule as `flotilla chaos run --runs` would. Resolves to a sentence that says how
+   * often it has failed in the same way.
+   */
   private async repeat(found: Found): Promise<string> {
     const { repeats } = this.config;
     const trials: Trial[] = [];
     for (let i = 0; i < repeats && !this.isStopped(); i++) {
-      trials.push((await this.run(`Repeating, ${i + 1} of ${repeats}`, found.schedule, found.seed + i)).trial);
+      trials.push(
+        (await this.run(`Repeating, ${i + 1} of ${repeats}`, found.schedule, found.seed + i)).trial,
+      );
     }
     const conclusive = trials.filter(({ verdict }) => verdict !== "inconclusive");
     const others =
-      trials.length > conclusive.length ? `, not counting ${formatCount(trials.length - conclusive.length, "inconclusive run")}` : "";
+      trials.length > conclusive.length
+        ? `, not counting ${formatCount(trials.length - conclusive.length, "inconclusive run")}`
+        : "";
     if (conclusive.length === 0) return "It is unknown how often it reproduces";
     return `Reproduced in ${conclusive.filter((trial) => sameFailure(trial, found)).length} of ${formatCount(conclusive.length, "run")}${others}`;
   }
@@ -141,7 +171,10 @@ class Search {
   private reportNoFailure(): Verdict {
     const { passed, inconclusive, passedFaults } = this.totals;
     const verdict = this.isStopped() ? "aborted" : passed > 0 ? "passed" : "inconclusive";
-    const why = this.falseStarts >= MAX_FALSE_STARTS ? `${MAX_FALSE_STARTS} runs in a row ended before their first fault; ` : "";
+    const why =
+      this.falseStarts >= MAX_FALSE_STARTS
+        ? `${MAX_FALSE_STARTS} runs in a row ended before their first fault; `
+        : "";
     this.deps.print(
       `\n${verdict.toUpperCase()}: ${why}no failure was found in ${this.elapsed()} with seed ${this.config.seed}\n` +
         `  Passed: ${formatCount(passed, "schedule")} with ${formatCount(passedFaults, "fault")}\n` +
@@ -150,7 +183,11 @@ class Search {
     return verdict;
   }
 
-  private async run(title: string, schedule: FaultSchedule, seed: number): Promise<{ trial: Trial; result: FileOutcome }> {
+  private async run(
+    title: string,
+    schedule: FaultSchedule,
+    seed: number,
+  ): Promise<{ trial: Trial; result: FileOutcome }> {
     const { source, snapshot } = this.config;
     const print = (line: string) => this.deps.print(`${this.elapsed().padStart(8)}  ${line}\n`);
     print([`${title}:`, ...scheduleLines(schedule)].join(`\n${" ".repeat(12)}`));
@@ -159,7 +196,9 @@ class Search {
     const experiment = readExperiment(text, "the schedule");
     experiment.spec.runs = 1;
     const result = await this.deps.run(experiment, text);
-    this.falseStarts = result.outcome.runs.some(({ proofs }) => proofs.length > 0) ? 0 : this.falseStarts + 1;
+    this.falseStarts = result.outcome.runs.some(({ proofs }) => proofs.length > 0)
+      ? 0
+      : this.falseStarts + 1;
     const trial = classifyTrial(result.outcome);
     print(trialText(trial));
     return { trial, result };
@@ -172,7 +211,10 @@ class Search {
       ...(reproduction ? [reproduction] : []),
     ];
     const header = comments.map((comment) => `# ${comment.replaceAll(/\s+/g, " ")}.\n`).join("");
-    this.deps.keep(header + experimentFile(source, found.schedule, snapshot, found.seed), found.result);
+    this.deps.keep(
+      header + experimentFile(source, found.schedule, snapshot, found.seed),
+      found.result,
+    );
     return found;
   }
 

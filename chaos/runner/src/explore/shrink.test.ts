@@ -3,8 +3,18 @@ import { test } from "node:test";
 import { type FaultSchedule, type ScheduledFault, scheduleText } from "./schedule.ts";
 import { shrink } from "./shrink.ts";
 
-const scheduled = (text: string, durationSeconds: number, waitSeconds = 0, overlaps = false): ScheduledFault => ({
-  fault: { action: "partition", text, needsLeader: false, template: { templateType: "NetworkChaos" } },
+const scheduled = (
+  text: string,
+  durationSeconds: number,
+  waitSeconds = 0,
+  overlaps = false,
+): ScheduledFault => ({
+  fault: {
+    action: "partition",
+    text,
+    needsLeader: false,
+    template: { templateType: "NetworkChaos" },
+  },
   durationSeconds,
   waitSeconds,
   overlaps,
@@ -20,22 +30,32 @@ function shrunk(schedule: FaultSchedule, fails: (candidate: FaultSchedule) => bo
   return { smallest: scheduleText(next.value), runs: tried.length };
 }
 
-const find = (schedule: FaultSchedule, text: string) => schedule.find(({ fault }) => fault.text === text);
+const find = (schedule: FaultSchedule, text: string) =>
+  schedule.find(({ fault }) => fault.text === text);
 
 test("the one fault that matters remains, and is halved for as long as it fails", () => {
   for (const text of "abcdef") {
-    const { smallest, runs } = shrunk(SIX, (schedule) => (find(schedule, text)?.durationSeconds ?? 0) >= 4);
+    const { smallest, runs } = shrunk(
+      SIX,
+      (schedule) => (find(schedule, text)?.durationSeconds ?? 0) >= 4,
+    );
     assert.equal(smallest, `${text} for 5s`);
     assert.ok(runs <= 9, `${runs} runs`);
   }
 });
 
 test("faults that only fail together remain", () => {
-  assert.equal(shrunk(SIX, (schedule) => [..."be"].every((text) => find(schedule, text))).smallest, "b for 1s; after 1s, e for 1s");
+  assert.equal(
+    shrunk(SIX, (schedule) => [..."be"].every((text) => find(schedule, text))).smallest,
+    "b for 1s; after 1s, e for 1s",
+  );
 });
 
 test("an overlap stays one, and never moves to another fault", () => {
-  assert.equal(shrunk(SIX, (schedule) => find(schedule, "d")?.overlaps === true).smallest, "c for 2s; 1s into that, d for 1s");
+  assert.equal(
+    shrunk(SIX, (schedule) => find(schedule, "d")?.overlaps === true).smallest,
+    "c for 2s; 1s into that, d for 1s",
+  );
 });
 
 test("if nothing smaller fails, the schedule stays as it is", () => {

@@ -1,6 +1,9 @@
 import type { FaultSchedule, ScheduledFault } from "./schedule.ts";
 
-/** Yields a smaller schedule, must be told whether that fails too, and returns the smallest that did. */
+/**
+ * Yields a smaller schedule, must be told whether that fails too, and returns the smallest that
+ * did.
+ */
 type Shrinker = Generator<FaultSchedule, FaultSchedule, boolean>;
 
 /** Shrinks a failing schedule to the fewest faults, and then to the shortest. */
@@ -9,8 +12,8 @@ export function* shrink(failing: FaultSchedule): Shrinker {
 }
 
 /**
- * Removes halves and then smaller chunks, until no single fault can be removed. This is delta debugging (Zeller and Hildebrandt,
- * "Simplifying and Isolating Failure-Inducing Input").
+ * Removes halves and then smaller chunks, until no single fault can be removed. This is delta
+ * debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input").
  */
 function* removeFaults(failing: FaultSchedule): Shrinker {
   const tried = new Set<string>();
@@ -40,7 +43,10 @@ const subset = (schedule: FaultSchedule, indexes: readonly number[]): FaultSched
     };
   });
 
-/** Halves each time for as long as the schedule fails. It doesn't bisect further: a fault that is barely long enough rarely fails. */
+/**
+ * Halves each time for as long as the schedule fails. It doesn't bisect further: a fault that is
+ * barely long enough rarely fails.
+ */
 function* shorten(failing: FaultSchedule): Shrinker {
   let shortest = failing;
   for (const field of ["waitSeconds", "durationSeconds"] as const) {
@@ -56,12 +62,18 @@ function* shorten(failing: FaultSchedule): Shrinker {
 }
 
 /** Returns undefined if the time can't be shorter. */
-function halved(schedule: FaultSchedule, i: number, field: keyof ScheduledFault & `${string}Seconds`): FaultSchedule | undefined {
+function halved(
+  schedule: FaultSchedule,
+  i: number,
+  field: keyof ScheduledFault & `${string}Seconds`,
+): FaultSchedule | undefined {
   const scheduled = schedule[i];
   const next = schedule[i + 1];
   if (!scheduled) return undefined;
   // A fault must last until the one that overlaps it has begun.
   const minSeconds = field === "durationSeconds" && next?.overlaps ? next.waitSeconds + 1 : 1;
   const halfSeconds = Math.max(minSeconds, Math.ceil(scheduled[field] / 2));
-  return halfSeconds < scheduled[field] ? schedule.with(i, { ...scheduled, [field]: halfSeconds }) : undefined;
+  return halfSeconds < scheduled[field]
+    ? schedule.with(i, { ...scheduled, [field]: halfSeconds })
+    : undefined;
 }

@@ -15,29 +15,45 @@ export interface TargetGroup {
   nodes: string[];
   /** The containers that all its pods have. */
   containers: string[];
-  /** Whether the pods have a service account of their own. They may then elect their leader through the API, as Patroni does. */
+  /**
+   * Whether the pods have a service account of their own. They may then elect their leader through
+   * the API, as Patroni does.
+   */
   usesApi: boolean;
   roles: Pick<Role, "name" | "holders">[];
   /** Set for a component of the control plane. Its leader has a label instead of a role. */
   component?: { hasLeader: boolean };
 }
 
-/** Finds the pods of an experiment's roles and targets. @throws Error if it has neither, or if one of them has no pods */
+/**
+ * Finds the pods of an experiment's roles and targets.
+ * @throws Error if it has neither, or if one of them has no pods
+ */
 export function findTargetGroups(
   { roles, explore }: ExperimentWithoutFaults["spec"],
   allPods: readonly Stored<Pod>[],
   allComponents: readonly Component[],
 ): TargetGroup[] {
   const all = [...roles, ...explore.targets];
-  if (all.length === 0) throw new Error("there is nothing to inject faults into; add spec.roles or spec.explore.targets");
-  return [...groupBy(all, ({ namespace, labelSelector }) => `${namespace}/${labelSelector}`).values()].map((same) => {
+  if (all.length === 0)
+    throw new Error(
+      "there is nothing to inject faults into; add spec.roles or spec.explore.targets",
+    );
+  return [
+    ...groupBy(all, ({ namespace, labelSelector }) => `${namespace}/${labelSelector}`).values(),
+  ].map((same) => {
     const [first] = same;
     assert(first, "a group has a member");
     const { namespace, labelSelector } = first;
     const pods = findCandidates(first, allPods).filter(({ spec }) => spec?.nodeName);
-    if (pods.length === 0) throw new Error(`no scheduled pod in the namespace ${namespace} matches ${labelSelector}`);
-    const components = allComponents.filter(({ name }) => namespace === "kube-system" && pods.some((pod) => pod.metadata.name === name));
-    const [containers = [], ...others] = pods.map(({ spec }) => spec?.containers.map(({ name }) => name) ?? []);
+    if (pods.length === 0)
+      throw new Error(`no scheduled pod in the namespace ${namespace} matches ${labelSelector}`);
+    const components = allComponents.filter(
+      ({ name }) => namespace === "kube-system" && pods.some((pod) => pod.metadata.name === name),
+    );
+    const [containers = [], ...others] = pods.map(
+      ({ spec }) => spec?.containers.map(({ name }) => name) ?? [],
+    );
     return {
       name: labelSelector,
       selector: podSelector(namespace, labelSelector),
@@ -46,24 +62,47 @@ export function findTargetGroups(
       containers: containers.filter((name) => others.every((names) => names.includes(name))),
       usesApi: pods.some(({ spec }) => (spec?.serviceAccountName ?? "default") !== "default"),
       roles: roles.filter((role) => same.includes(role)),
-      ...(components.length > 0 && { component: { hasLeader: components.some(({ leader }) => leader) } }),
+      ...(components.length > 0 && {
+        component: { hasLeader: components.some(({ leader }) => leader) },
+      }),
     };
   });
 }
 
-const OPERATORS = { "=": "In", "==": "In", in: "In", "!=": "NotIn", notin: "NotIn", exists: "Exists", "!": "DoesNotExist" } as const;
+const OPERATORS = {
+  "=": "In",
+  "==": "In",
+  in: "In",
+  "!=": "NotIn",
+  notin: "NotIn",
+  exists: "Exists",
+  "!": "DoesNotExist",
+} as const;
 
-/** Converts a label selector to Chaos Mesh's form. @throws Error if it has none */
+/**
+ * Converts a label selector to Chaos Mesh's form.
+ * @throws Error if it has none
+ */
 function podSelector(namespace: string, labelSelector: string): PodSelector {
   const requirements = parseRequirements(labelSelector);
   assert(typeof requirements !== "string", "a validated selector can be parsed");
   const isEquality = ({ operator }: Requirement) => operator === "=" || operator === "==";
   if (requirements.every(isEquality)) {
-    return { namespaces: [namespace], labelSelectors: Object.fromEntries(requirements.map(({ key, values }) => [key, values.join()])) };
+    return {
+      namespaces: [namespace],
+      labelSelectors: Object.fromEntries(
+        requirements.map(({ key, values }) => [key, values.join()]),
+      ),
+    };
   }
   const expressionSelectors = requirements.map(({ key, operator, values }) => {
-    if (operator === "gt" || operator === "lt") throw new Error(`faults can't select pods with < or >, as in ${labelSelector}`);
-    return { key, operator: OPERATORS[operator], ...(values.length > 0 && { values: [...values] }) };
+    if (operator === "gt" || operator === "lt")
+      throw new Error(`faults can't select pods with < or >, as in ${labelSelector}`);
+    return {
+      key,
+      operator: OPERATORS[operator],
+      ...(values.length > 0 && { values: [...values] }),
+    };
   });
   return { namespaces: [namespace], expressionSelectors };
 }

@@ -2,7 +2,10 @@ import { assert, beforeFirst, isNonEmpty, type NonEmpty } from "@flotilla/base";
 import type { Outcome } from "../run/run-all.ts";
 import type { Run } from "../run/run-once.ts";
 
-/** What one run of a schedule has shown. A run that was aborted, or that was only slow on a busy host, is inconclusive. */
+/**
+ * What one run of a schedule has shown. A run that was aborted, or that was only slow on a busy
+ * host, is inconclusive.
+ */
 export type Trial =
   | { verdict: "passed" }
   | { verdict: "inconclusive"; reason: string }
@@ -22,16 +25,27 @@ export function classifyTrial({ verdict, reasons, runs: [run] }: Outcome): Trial
   const reason = reasons.join("; ");
   if (verdict !== "failed") return { verdict: "inconclusive", reason };
   const failures = correctnessFailuresOf(run);
-  return { verdict: "failed", failures: isNonEmpty(failures) ? failures : [{ kind: "unavailable", reason }] };
+  return {
+    verdict: "failed",
+    failures: isNonEmpty(failures) ? failures : [{ kind: "unavailable", reason }],
+  };
 }
 
 function correctnessFailuresOf({ workloads, findings, lostWrites, histories }: Run): Failure[] {
   return [
-    ...workloads.flatMap(({ name, anomalies }) => anomalies.map(({ kind, summary }) => ({ kind: `${name} ${kind}`, reason: summary }))),
+    ...workloads.flatMap(({ name, anomalies }) =>
+      anomalies.map(({ kind, summary }) => ({ kind: `${name} ${kind}`, reason: summary })),
+    ),
     ...findings.flatMap(({ check, reason }) => (check ? [{ kind: `check ${check}`, reason }] : [])),
-    ...lostWrites.map((lost) => ({ kind: "lost API write", reason: `an acknowledged write was lost: ${lost}` })),
+    ...lostWrites.map((lost) => ({
+      kind: "lost API write",
+      reason: `an acknowledged write was lost: ${lost}`,
+    })),
     ...histories.flatMap(({ violations, watches }) => [
-      ...violations.map((text) => ({ kind: "not linearizable", reason: `etcd is not linearizable: ${beforeFirst(text, "\n")}` })),
+      ...violations.map((text) => ({
+        kind: "not linearizable",
+        reason: `etcd is not linearizable: ${beforeFirst(text, "\n")}`,
+      })),
       ...watches.map((text) => ({ kind: "incomplete watch", reason: beforeFirst(text, "\n") })),
     ]),
   ];

@@ -9,21 +9,27 @@ export interface TaskResult {
 }
 
 /** Chaos Mesh's expressions look like CEL, and those in its documentation mean the same in both. */
-const compileExpression = (expression: string): Program => compile(expression, { variables: { exitCode: INT, stdout: STRING } });
+const compileExpression = (expression: string): Program =>
+  compile(expression, { variables: { exitCode: INT, stdout: STRING } });
 
 /** Returns why an expression is invalid, or undefined if it is valid. */
 export function expressionError(expression: string | undefined): string | undefined {
   if (!expression) return undefined;
   try {
     const { type } = compileExpression(expression);
-    return type.kind === "simple" && type.name === "bool" ? undefined : "must be a boolean expression, such as exitCode == 0";
+    return type.kind === "simple" && type.name === "bool"
+      ? undefined
+      : "must be a boolean expression, such as exitCode == 0";
   } catch (error) {
     if (error instanceof CompileError) return error.message;
     throw error;
   }
 }
 
-/** Whether a branch follows a task. An expression that fails for this result, for example by a division by zero, doesn't hold. */
+/**
+ * Whether a branch follows a task. An expression that fails for this result, for example by a
+ * division by zero, doesn't hold.
+ */
 export function holds({ expression }: Branch, result: TaskResult): boolean {
   if (!expression) return true;
   try {

@@ -6,13 +6,18 @@ export interface SchedulePlan {
   dueMs?: number;
   /** The first start after now, if there is one. */
   nextMs?: number;
-  /** A start that was missed by more than startingDeadlineSeconds, and is skipped because of that. */
+  /**
+   * A start that was missed by more than startingDeadlineSeconds, and is skipped because of that.
+   */
   lateMs?: number;
   /** Whether more than 100 starts were missed, which hints at a wrong clock. */
   tooMany: boolean;
 }
 
-/** Decides when a schedule starts something. @param lastMs Unix time of its last start, or of its creation */
+/**
+ * Decides when a schedule starts something.
+ * @param lastMs Unix time of its last start, or of its creation
+ */
 export function planSchedule(spec: ScheduleSpec, lastMs: number, nowMs: number): SchedulePlan {
   const schedule = new Schedule(spec.schedule, undefined, { seconds: true });
   const { dueMs, tooMany } = schedule.latest(lastMs, nowMs);

@@ -23,7 +23,11 @@ class WorkflowDriver {
       const workflow = { entry: templates[0]!.name, templates };
       const plan = planWorkflow({ workflow, uid: "u", steps, work, isAborted, nowMs: this.now });
       for (const { name, template } of plan.begin) {
-        const { templateType: type, children = [], deadline } = templates.find((each) => each.name === template)!;
+        const {
+          templateType: type,
+          children = [],
+          deadline,
+        } = templates.find((each) => each.name === template)!;
         const deadlineMs = deadline ? this.now + Number.parseInt(deadline, 10) : undefined;
         steps.push({ name, uid: name, template, type, children, deadlineMs, end: undefined });
       }
@@ -31,7 +35,8 @@ class WorkflowDriver {
       for (const { name } of plan.stop) work.get(name)!.needsCleanup = false;
       const ended = plan.steps.filter(({ step, end }) => end && !step.end);
       for (const { step, end } of ended) step.end = end;
-      if (plan.begin.length + plan.start.length + plan.stop.length + ended.length === 0) return this;
+      if (plan.begin.length + plan.start.length + plan.stop.length + ended.length === 0)
+        return this;
     }
     throw new Error("the workflow never comes to rest");
   }
@@ -54,7 +59,11 @@ class WorkflowDriver {
   }
 }
 
-const fault = (name: string, deadline?: string): Template => ({ name, templateType: "PodChaos", ...(deadline ? { deadline } : {}) });
+const fault = (name: string, deadline?: string): Template => ({
+  name,
+  templateType: "PodChaos",
+  ...(deadline ? { deadline } : {}),
+});
 
 test("steps of Serial run sequentially, and each fault is healed at its deadline", () => {
   const driver = new WorkflowDriver([
@@ -65,7 +74,10 @@ test("steps of Serial run sequentially, and each fault is healed at its deadline
   ]);
   assert.deepEqual([driver.tick(0).running, driver.faults], [["all", "a"], 1]);
   assert.deepEqual([driver.tick(10).running, driver.faults], [["all", "wait"], 0]);
-  assert.deepEqual([driver.tick(5).running, driver.faults, driver.end], [["all", "b"], 1, undefined]);
+  assert.deepEqual(
+    [driver.tick(5).running, driver.faults, driver.end],
+    [["all", "b"], 1, undefined],
+  );
   assert.deepEqual([driver.tick(10).running, driver.faults, driver.end], [[], 0, "Accomplished"]);
 });
 
@@ -82,13 +94,21 @@ test("steps of Parallel run concurrently, and end with their parent", () => {
 });
 
 test("a fault that has finished completes before its deadline", () => {
-  const driver = new WorkflowDriver([{ name: "all", templateType: "Serial", children: ["a", "b"] }, fault("a"), fault("b", "5s")]).tick(0);
+  const driver = new WorkflowDriver([
+    { name: "all", templateType: "Serial", children: ["a", "b"] },
+    fault("a"),
+    fault("b", "5s"),
+  ]).tick(0);
   Object.assign(driver.work.get(driver.step("a").name)!, { end: "Accomplished" });
   assert.deepEqual(driver.tick(0).running, ["all", "b"]);
 });
 
 test("the outcome of a task decides what follows", () => {
-  const driver = new WorkflowDriver([{ name: "ask", templateType: "Task" }, fault("good", "1s"), fault("bad", "1s")]);
+  const driver = new WorkflowDriver([
+    { name: "ask", templateType: "Task" },
+    fault("good", "1s"),
+    fault("bad", "1s"),
+  ]);
   assert.deepEqual(driver.tick(0).running, ["ask"]);
   Object.assign(driver.work.get(driver.step("ask").name)!, { end: "Accomplished", next: ["bad"] });
   assert.deepEqual(driver.tick(0).running, ["ask", "bad"]);
@@ -112,7 +132,11 @@ test("an abort stops all steps, and no new ones start", () => {
 
 test("a status check that fails can abort the workflow", () => {
   const check = { name: "check", templateType: "StatusCheck" };
-  const driver = new WorkflowDriver([{ name: "all", templateType: "Parallel", children: ["a", "check"] }, fault("a"), check]).tick(0);
+  const driver = new WorkflowDriver([
+    { name: "all", templateType: "Parallel", children: ["a", "check"] },
+    fault("a"),
+    check,
+  ]).tick(0);
   Object.assign(driver.work.get(driver.step("check").name)!, { end: "Aborted" });
   assert.deepEqual([driver.tick(0).running, driver.faults, driver.end], [[], 0, "Aborted"]);
 });

@@ -4,7 +4,10 @@ import type { Workflow } from "./types.ts";
 /** Why a step has terminated. The names match Chaos Mesh's conditions. */
 export type EndReason = "Accomplished" | "DeadlineExceed" | "Aborted";
 
-/** A workflow step that has started. `run/workflow.ts` keeps steps in memory, and `objects/workflow/` stores them as WorkflowNodes. */
+/**
+ * A workflow step that has started. `run/workflow.ts` keeps steps in memory, and
+ * `objects/workflow/` stores them as WorkflowNodes.
+ */
 export interface Step {
   /** Derived from the step's position in its workflow, so that no step starts twice. */
   name: string;
@@ -65,40 +68,67 @@ export interface WorkflowPlan {
 }
 
 /**
- * Plans a workflow's next actions, for both `flotilla chaos run` and the Workflow controller. It is level-based: an action is planned again
- * until it is observed as done.
+ * Plans a workflow's next actions, for both `flotilla chaos run` and the Workflow controller. It is
+ * level-based: an action is planned again until it is observed as done.
  */
-export function planWorkflow({ workflow, uid, steps, work, isAborted, nowMs }: Observed): WorkflowPlan {
+export function planWorkflow({
+  workflow,
+  uid,
+  steps,
+  work,
+  isAborted,
+  nowMs,
+}: Observed): WorkflowPlan {
   const byName = new Map(steps.map((step) => [step.name, step]));
   const slotOf = (template: string, parent: Step | undefined, index: number): StepSlot => {
     const name = `${template}-${shortHash(`${parent?.uid ?? uid} ${index}`)}`;
     return { name, template, parent, step: byName.get(name) };
   };
   const entry = slotOf(workflow.entry, undefined, 0);
-  const plan: WorkflowPlan = { entry, begin: [], start: [], stop: [], steps: [], nextMs: undefined };
+  const plan: WorkflowPlan = {
+    entry,
+    begin: [],
+    start: [],
+    stop: [],
+    steps: [],
+    nextMs: undefined,
+  };
   if (!entry.step) return { ...plan, begin: [entry] };
   const isAborting = isAborted || steps.some(({ end }) => end === "Aborted");
   const visit = (step: Step, parentEndReason: EndReason | undefined) => {
     const stepWork = work.get(step.name);
-    const children = (stepWork?.next ?? step.children).map((template, i) => slotOf(template, step, i));
-    const end = step.end ?? parentEndReason ?? (isAborting ? "Aborted" : endReasonOf(step, stepWork, children, nowMs));
+    const children = (stepWork?.next ?? step.children).map((template, i) =>
+      slotOf(template, step, i),
+    );
+    const end =
+      step.end ??
+      parentEndReason ??
+      (isAborting ? "Aborted" : endReasonOf(step, stepWork, children, nowMs));
     plan.steps.push({ step, children, end });
     if (end) {
       if (stepWork?.needsCleanup) plan.stop.push(step);
     } else {
-      if (step.deadlineMs !== undefined) plan.nextMs = Math.min(plan.nextMs ?? step.deadlineMs, step.deadlineMs);
+      if (step.deadlineMs !== undefined)
+        plan.nextMs = Math.min(plan.nextMs ?? step.deadlineMs, step.deadlineMs);
       if (!stepWork && hasWork(step)) plan.start.push(step);
       plan.begin.push(...nextOf(step, children));
     }
-    for (const child of children) if (child.step) visit(child.step, end === "Accomplished" ? undefined : end);
+    for (const child of children)
+      if (child.step) visit(child.step, end === "Accomplished" ? undefined : end);
   };
   visit(entry.step, undefined);
   return plan;
 }
 
-export const hasWork = ({ type }: Step): boolean => !["Serial", "Parallel", "Suspend"].includes(type);
+export const hasWork = ({ type }: Step): boolean =>
+  !["Serial", "Parallel", "Suspend"].includes(type);
 
-function endReasonOf(step: Step, work: Work | undefined, children: readonly StepSlot[], nowMs: number): EndReason | undefined {
+function endReasonOf(
+  step: Step,
+  work: Work | undefined,
+  children: readonly StepSlot[],
+  nowMs: number,
+): EndReason | undefined {
   if (step.deadlineMs !== undefined && nowMs >= step.deadlineMs) return "DeadlineExceed";
   if (step.type === "Suspend" || !children.every((child) => child.step?.end)) return undefined;
   return hasWork(step) ? work?.end : "Accomplished";

@@ -2,7 +2,17 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import { roleName } from "../kinds/roles.ts";
 import { forbids, requires } from "../kinds/rules.ts";
-import { builtInType, choice, duration, list, object, text, textMap, texts, withDescription } from "../kinds/schema.ts";
+import {
+  builtInType,
+  choice,
+  duration,
+  list,
+  object,
+  text,
+  textMap,
+  texts,
+  withDescription,
+} from "../kinds/schema.ts";
 
 const count = (minimum: number, value: number, maximum?: number): JsonSchema => ({
   type: "integer",
@@ -23,7 +33,10 @@ export const STATUS_CHECK: JsonSchema = object(
       object(
         {
           url: withDescription("The URL to request.", text),
-          method: withDescription("The request method.", { ...choice("GET", "POST"), default: "GET" }),
+          method: withDescription("The request method.", {
+            ...choice("GET", "POST"),
+            default: "GET",
+          }),
           headers: withDescription("The request headers, with a list of values for each name.", {
             type: "object",
             additionalProperties: texts,
@@ -33,10 +46,13 @@ export const STATUS_CHECK: JsonSchema = object(
             "What a successful response looks like.",
             object(
               {
-                statusCode: withDescription("A status code such as `200`, or a range such as `200-299`.", {
-                  type: "string",
-                  pattern: "^[1-5][0-9]{2}(-[1-5][0-9]{2})?$",
-                }),
+                statusCode: withDescription(
+                  "A status code such as `200`, or a range such as `200-299`.",
+                  {
+                    type: "string",
+                    pattern: "^[1-5][0-9]{2}(-[1-5][0-9]{2})?$",
+                  },
+                ),
               },
               ["statusCode"],
             ),
@@ -48,9 +64,18 @@ export const STATUS_CHECK: JsonSchema = object(
     duration: withDescription("The maximum duration of the check.", duration),
     timeoutSeconds: withDescription("The timeout of each request.", count(1, 1)),
     intervalSeconds: withDescription("The time between two requests.", count(1, 10)),
-    failureThreshold: withDescription("The number of consecutive failures after which the check fails.", count(1, 3)),
-    successThreshold: withDescription("The number of consecutive successes after which a `Synchronous` check succeeds.", count(1, 1)),
-    recordsHistoryLimit: withDescription("The number of results to keep in the status of a StatusCheck object.", count(1, 100, 1000)),
+    failureThreshold: withDescription(
+      "The number of consecutive failures after which the check fails.",
+      count(1, 3),
+    ),
+    successThreshold: withDescription(
+      "The number of consecutive successes after which a `Synchronous` check succeeds.",
+      count(1, 1),
+    ),
+    recordsHistoryLimit: withDescription(
+      "The number of results to keep in the status of a StatusCheck object.",
+      count(1, 100, 1000),
+    ),
   },
   ["type", "http"],
 );
@@ -58,13 +83,17 @@ export const STATUS_CHECK: JsonSchema = object(
 /** The specs of all kinds of faults, each in its field. */
 const faults = (more: Record<string, JsonSchema> = {}): Record<string, JsonSchema> =>
   Object.fromEntries(
-    FAULT_KINDS.map(({ field, schema }) => [field, { ...schema, properties: { ...(schema["properties"] as object), ...more } }]),
+    FAULT_KINDS.map(({ field, schema }) => [
+      field,
+      { ...schema, properties: { ...(schema["properties"] as object), ...more } },
+    ]),
   );
 
 /** A coarse check. `validateSchedule` parses the fields and gives more precise errors. */
 const CRON: Rule = {
   rule: "self.schedule.matches('^ *(@[a-z]+.*|([^ ]+ +){4,6}[^ ]+) *$')",
-  message: "must be a cron expression with five fields (six with seconds), or a descriptor such as @hourly or @every 5m",
+  message:
+    "must be a cron expression with five fields (six with seconds), or a descriptor such as @hourly or @every 5m",
   fieldPath: ".schedule",
 };
 
@@ -78,13 +107,25 @@ const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): 
           maxLength: 100,
         },
       ),
-      type: withDescription("The kind to start. Its spec goes into the field of that kind.", choice(...types)),
-      concurrencyPolicy: withDescription("Whether a new run may start while the previous one is active.", {
-        ...choice("Forbid", "Allow"),
-        default: "Forbid",
+      type: withDescription(
+        "The kind to start. Its spec goes into the field of that kind.",
+        choice(...types),
+      ),
+      concurrencyPolicy: withDescription(
+        "Whether a new run may start while the previous one is active.",
+        {
+          ...choice("Forbid", "Allow"),
+          default: "Forbid",
+        },
+      ),
+      historyLimit: withDescription("The number of finished objects to keep.", {
+        type: "integer",
+        minimum: 1,
       }),
-      historyLimit: withDescription("The number of finished objects to keep.", { type: "integer", minimum: 1 }),
-      startingDeadlineSeconds: withDescription("Skips a run that would start later than this.", { type: "integer", minimum: 1 }),
+      startingDeadlineSeconds: withDescription("Skips a run that would start later than this.", {
+        type: "integer",
+        minimum: 1,
+      }),
       ...faults({ duration: withDescription("How long each fault lasts.", duration) }),
       ...items,
     },
@@ -103,10 +144,16 @@ const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): 
 
 const KIND_NAMES = FAULT_KINDS.map(({ name }) => name);
 
-/** The API server only accepts rules with a bounded cost, so the lists and strings that rules read need limits. */
+/**
+ * The API server only accepts rules with a bounded cost, so the lists and strings that rules read
+ * need limits.
+ */
 const MAX_TEMPLATES = 300;
 const MAX_CHILDREN = 100;
-/** A step's objects are named after its template plus a five-character suffix, so this must be a valid object name. */
+/**
+ * A step's objects are named after its template plus a five-character suffix, so this must be a
+ * valid object name.
+ */
 const NAME: JsonSchema = { ...text, maxLength: 57, pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$" };
 
 /** What a step of a workflow has, besides its name and type. */
@@ -120,50 +167,85 @@ export const STEP_FIELDS: Record<string, JsonSchema> = {
     "For `Task`: a pod that runs to completion. It must exit with 0, unless a conditional branch handles the failure.",
     object(
       {
-        container: withDescription("The pod's container, as in a pod spec.", builtInType("core/v1.Container")),
-        volumes: withDescription("The pod's volumes, as in a pod spec.", list(builtInType("core/v1.Volume"))),
+        container: withDescription(
+          "The pod's container, as in a pod spec.",
+          builtInType("core/v1.Container"),
+        ),
+        volumes: withDescription(
+          "The pod's volumes, as in a pod spec.",
+          list(builtInType("core/v1.Volume")),
+        ),
         labels: withDescription("The pod's labels.", textMap),
       },
       ["container"],
     ),
   ),
-  conditionalBranches: withDescription("For `Task`: the templates to run next, depending on its result.", {
-    ...list(
-      object(
-        {
-          target: withDescription("The name of the template to run.", NAME),
-          expression: withDescription("A CEL expression over `exitCode` and `stdout`. Without it, the branch always runs.", {
-            type: "string",
-          }),
-        },
-        ["target"],
+  conditionalBranches: withDescription(
+    "For `Task`: the templates to run next, depending on its result.",
+    {
+      ...list(
+        object(
+          {
+            target: withDescription("The name of the template to run.", NAME),
+            expression: withDescription(
+              "A CEL expression over `exitCode` and `stdout`. Without it, the branch always runs.",
+              {
+                type: "string",
+              },
+            ),
+          },
+          ["target"],
+        ),
       ),
-    ),
-    maxItems: MAX_CHILDREN,
-  }),
-  schedule: withDescription("For `Schedule`: a fault to start repeatedly.", schedule({}, KIND_NAMES)),
-  statusCheck: withDescription("For `StatusCheck`: an HTTP health check. If it fails, the experiment fails.", STATUS_CHECK),
-  abortWithStatusCheck: withDescription("For `StatusCheck`: also aborts the workflow if the check fails.", { type: "boolean" }),
+      maxItems: MAX_CHILDREN,
+    },
+  ),
+  schedule: withDescription(
+    "For `Schedule`: a fault to start repeatedly.",
+    schedule({}, KIND_NAMES),
+  ),
+  statusCheck: withDescription(
+    "For `StatusCheck`: an HTTP health check. If it fails, the experiment fails.",
+    STATUS_CHECK,
+  ),
+  abortWithStatusCheck: withDescription(
+    "For `StatusCheck`: also aborts the workflow if the check fails.",
+    { type: "boolean" },
+  ),
   ...faults(),
 };
 
 /** Which types of templates need or may have a field. Each kind of fault needs its own one. */
-const FIELDS_OF_TYPES: readonly { field: string; types: readonly string[]; optional?: boolean }[] = [
-  { field: "children", types: ["Serial", "Parallel"] },
-  { field: "task", types: ["Task"] },
-  { field: "conditionalBranches", types: ["Task"], optional: true },
-  { field: "schedule", types: ["Schedule"] },
-  { field: "statusCheck", types: ["StatusCheck"] },
-  { field: "abortWithStatusCheck", types: ["StatusCheck"], optional: true },
-  ...FAULT_KINDS.map(({ name, field }) => ({ field, types: [name] })),
-];
+const FIELDS_OF_TYPES: readonly { field: string; types: readonly string[]; optional?: boolean }[] =
+  [
+    { field: "children", types: ["Serial", "Parallel"] },
+    { field: "task", types: ["Task"] },
+    { field: "conditionalBranches", types: ["Task"], optional: true },
+    { field: "schedule", types: ["Schedule"] },
+    { field: "statusCheck", types: ["StatusCheck"] },
+    { field: "abortWithStatusCheck", types: ["StatusCheck"], optional: true },
+    ...FAULT_KINDS.map(({ name, field }) => ({ field, types: [name] })),
+  ];
 
 export const TEMPLATE: JsonSchema = object(
   {
-    name: withDescription("A unique name, by which `entry`, `children` and `conditionalBranches` refer to the template.", NAME),
+    name: withDescription(
+      "A unique name, by which `entry`, `children` and `conditionalBranches` refer to the template.",
+      NAME,
+    ),
     templateType: withDescription(
       "What the step does. A fault's spec goes into the field of its kind.",
-      choice(...["Serial", "Parallel", "Suspend", "Task", "StatusCheck", "Schedule", ...KIND_NAMES].sort()),
+      choice(
+        ...[
+          "Serial",
+          "Parallel",
+          "Suspend",
+          "Task",
+          "StatusCheck",
+          "Schedule",
+          ...KIND_NAMES,
+        ].sort(),
+      ),
     ),
     deadline: withDescription(
       "How long a fault or `Suspend` lasts. For other steps, the time after which they and their children are stopped.",
@@ -179,19 +261,26 @@ export const TEMPLATE: JsonSchema = object(
     requires("deadline", "self.templateType == 'Suspend'", "for Suspend"),
     ...FIELDS_OF_TYPES.flatMap(({ field, types, optional }) => {
       const isOne = `self.templateType in [${types.map((type) => `'${type}'`).join(", ")}]`;
-      const forbidRule = forbids(field, `!(${isOne})`, `the templateType isn't ${types.join(" or ")}`);
-      return optional ? [forbidRule] : [requires(field, isOne, `for ${types.join(" and ")}`), forbidRule];
+      const forbidRule = forbids(
+        field,
+        `!(${isOne})`,
+        `the templateType isn't ${types.join(" or ")}`,
+      );
+      return optional
+        ? [forbidRule]
+        : [requires(field, isOne, `for ${types.join(" and ")}`), forbidRule];
     }),
   ],
 );
 
 /**
- * Requires the names in a template field to refer to existing templates. The known names are map keys, because searching a list for each
- * name would exceed the API server's cost limit.
+ * Requires the names in a template field to refer to existing templates. The known names are map
+ * keys, because searching a list for each name would exceed the API server's cost limit.
  * @param name extracts the name from an item of the field, which is bound to `step`
  */
 function mustExist(field: string, name: string): Rule {
-  const known = "[self.templates.map(t, t.name).distinct().transformMapEntry(i, name, {name: true})]";
+  const known =
+    "[self.templates.map(t, t.name).distinct().transformMapEntry(i, name, {name: true})]";
   const unknown = `self.templates.map(t, has(t.${field}) ? t.${field}.map(step, ${name}).filter(name, !(name in known)) : []).flatten()`;
   return {
     rule: `${known}.all(known, self.templates.all(t, !has(t.${field}) || t.${field}.all(step, ${name} in known)))`,
@@ -206,11 +295,20 @@ const byName = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": 
 export const WORKFLOW: JsonSchema = object(
   {
     entry: withDescription("The name of the template to run first.", NAME),
-    templates: withDescription("The steps of the workflow.", { ...list(TEMPLATE), ...byName, minItems: 1, maxItems: MAX_TEMPLATES }),
+    templates: withDescription("The steps of the workflow.", {
+      ...list(TEMPLATE),
+      ...byName,
+      minItems: 1,
+      maxItems: MAX_TEMPLATES,
+    }),
   },
   ["entry", "templates"],
   [
-    { rule: "self.templates.exists(t, t.name == self.entry)", message: "must be the name of a template", fieldPath: ".entry" },
+    {
+      rule: "self.templates.exists(t, t.name == self.entry)",
+      message: "must be the name of a template",
+      fieldPath: ".entry",
+    },
     mustExist("children", "step"),
     mustExist("conditionalBranches", "step.target"),
   ],

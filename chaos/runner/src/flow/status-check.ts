@@ -22,25 +22,42 @@ export interface StatusCheckCondition {
   lastTransitionTime: string;
 }
 
-export const initialStatus = (nowMs: number): StatusCheckStatus => ({ startTime: rfc3339(nowMs), count: 0, records: [], conditions: [] });
+export const initialStatus = (nowMs: number): StatusCheckStatus => ({
+  startTime: rfc3339(nowMs),
+  count: 0,
+  records: [],
+  conditions: [],
+});
 
-export const isTrue = ({ conditions }: StatusCheckStatus, type: StatusCheckCondition["type"]): boolean =>
+export const isTrue = (
+  { conditions }: StatusCheckStatus,
+  type: StatusCheckCondition["type"],
+): boolean =>
   conditions.some((condition) => condition.type === type && condition.status === "True");
 
 /** Returns when a check's duration expires (Unix time), or Infinity if it has none. */
-export const durationEndMs = ({ duration }: StatusCheckSpec, { startTime }: StatusCheckStatus): number =>
-  duration === undefined ? Number.POSITIVE_INFINITY : Date.parse(startTime) + durationToMs(duration);
+export const durationEndMs = (
+  { duration }: StatusCheckSpec,
+  { startTime }: StatusCheckStatus,
+): number =>
+  duration === undefined
+    ? Number.POSITIVE_INFINITY
+    : Date.parse(startTime) + durationToMs(duration);
 
 /** Returns when to check again (Unix time); undefined if the check is completed. */
-export function nextCheckMs({ intervalSeconds }: StatusCheckSpec, status: StatusCheckStatus): number | undefined {
+export function nextCheckMs(
+  { intervalSeconds }: StatusCheckSpec,
+  status: StatusCheckStatus,
+): number | undefined {
   if (isTrue(status, "Completed")) return undefined;
   const last = status.records.at(-1);
   return last ? Date.parse(last.startTime) + intervalSeconds * 1000 : Date.parse(status.startTime);
 }
 
 /**
- * Records the outcome of a check, or only evaluates the time if there is none. A status check completes when its duration expires, when it
- * reaches the failure threshold, or, if it is synchronous, when it reaches the success threshold.
+ * Records the outcome of a check, or only evaluates the time if there is none. A status check
+ * completes when its duration expires, when it reaches the failure threshold, or, if it is
+ * synchronous, when it reaches the success threshold.
  * @param startedMs when the check started (Unix time)
  */
 export function advance(
@@ -54,13 +71,18 @@ export function advance(
   const kept = Math.max(spec.recordsHistoryLimit, spec.failureThreshold, spec.successThreshold);
   const records = [...status.records, ...created].slice(-kept);
   const hasConsecutive = (outcome: Outcome, threshold: number) =>
-    records.length >= threshold && records.slice(-threshold).every((record) => record.outcome === outcome);
+    records.length >= threshold &&
+    records.slice(-threshold).every((record) => record.outcome === outcome);
   const expired = nowMs >= durationEndMs(spec, status);
   const failed = hasConsecutive("Failure", spec.failureThreshold);
   const succeeded = hasConsecutive("Success", spec.successThreshold);
   const completed = expired || failed || (spec.mode === "Synchronous" && succeeded);
   const now = rfc3339(nowMs);
-  const condition = (type: StatusCheckCondition["type"], holds: boolean, reason: string): StatusCheckCondition => {
+  const condition = (
+    type: StatusCheckCondition["type"],
+    holds: boolean,
+    reason: string,
+  ): StatusCheckCondition => {
     const before = findCondition(status.conditions, type);
     const value = holds ? "True" : "False";
     return {
@@ -71,7 +93,11 @@ export function advance(
       lastTransitionTime: transitionTime(before, value, nowMs),
     };
   };
-  const why = expired ? "StatusCheckDurationExceed" : failed ? "StatusCheckFailureThresholdExceed" : "StatusCheckSuccessThresholdExceed";
+  const why = expired
+    ? "StatusCheckDurationExceed"
+    : failed
+      ? "StatusCheckFailureThresholdExceed"
+      : "StatusCheckSuccessThresholdExceed";
   return {
     startTime: status.startTime,
     ...(completed ? { completionTime: status.completionTime ?? now } : {}),
@@ -86,8 +112,14 @@ export function advance(
   };
 }
 
-/** Whether a status code matches the criteria: a single code such as "200", or a range such as "200-299". */
-export function matchesStatus(status: number, { statusCode }: StatusCheckSpec["http"]["criteria"]): boolean {
+/**
+ * Whether a status code matches the criteria: a single code such as "200", or a range such as
+ * "200-299".
+ */
+export function matchesStatus(
+  status: number,
+  { statusCode }: StatusCheckSpec["http"]["criteria"],
+): boolean {
   const [low, high = low] = split(statusCode, "-");
   return status >= Number(low) && status <= Number(high);
 }

@@ -55,7 +55,13 @@ export interface ScheduleSpec {
 export interface StatusCheckSpec {
   mode: "Synchronous" | "Continuous";
   type: "HTTP";
-  http: { url: string; method: "GET" | "POST"; headers?: Record<string, string[]>; body?: string; criteria: { statusCode: string } };
+  http: {
+    url: string;
+    method: "GET" | "POST";
+    headers?: Record<string, string[]>;
+    body?: string;
+    criteria: { statusCode: string };
+  };
   duration?: string;
   timeoutSeconds: number;
   intervalSeconds: number;

@@ -5,8 +5,14 @@ import { haveCaughtUp } from "./api-watches.ts";
 
 /** A watch that has delivered an event at each of these revisions, and then a bookmark. */
 const watch = (changes: number[], bookmark?: number): WatchStream[] => {
-  const change = (mod: number) => ({ revision: mod, events: [{ type: "put" as const, key: "a", mod }] });
-  const responses = [...changes.map(change), ...(bookmark === undefined ? [] : [{ revision: bookmark, events: [] }])];
+  const change = (mod: number) => ({
+    revision: mod,
+    events: [{ type: "put" as const, key: "a", mod }],
+  });
+  const responses = [
+    ...changes.map(change),
+    ...(bookmark === undefined ? [] : [{ revision: bookmark, events: [] }]),
+  ];
   return [{ name: "test", key: "a", start: 1, responses }];
 };
 

@@ -1,6 +1,14 @@
 import { ConfigMaps, isExpired } from "@flotilla/api";
 import { assert, type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
-import { checkWatch, EtcdWatcher, execute, Recording, type WatchedEvent, type WatchResponse, type WatchStream } from "@flotilla/checkers";
+import {
+  checkWatch,
+  EtcdWatcher,
+  execute,
+  Recording,
+  type WatchedEvent,
+  type WatchResponse,
+  type WatchStream,
+} from "@flotilla/checkers";
 import type { ApiClient } from "@flotilla/client";
 import type { HistoryResult } from "../measure/verdict.ts";
 import { EXPERIMENT_LABEL, NAMESPACE } from "../watch/loads.ts";
@@ -13,8 +21,8 @@ const CATCH_UP_TIMEOUT_MS = 20_000;
 const KEYS = `/registry/configmaps/${NAMESPACE}/`;
 
 /**
- * Watches an experiment's ConfigMaps on the API servers and in etcd. The etcd watch is the source of truth for detecting missing, duplicate
- * or reordered events.
+ * Watches an experiment's ConfigMaps on the API servers and in etcd. The etcd watch is the source
+ * of truth for detecting missing, duplicate or reordered events.
  */
 export class ApiWatches {
   private readonly clock: Clock;
@@ -29,7 +37,10 @@ export class ApiWatches {
   private readonly stopped = new AbortController();
   private running: Promise<void>[] = [];
 
-  constructor(deps: { clock: Clock; log: Logger; connectApi: () => ApiClient; members: EtcdMembers }, experiment: string) {
+  constructor(
+    deps: { clock: Clock; log: Logger; connectApi: () => ApiClient; members: EtcdMembers },
+    experiment: string,
+  ) {
     this.clock = deps.clock;
     this.log = deps.log;
     this.connectApi = deps.connectApi;
@@ -42,7 +53,9 @@ export class ApiWatches {
   /** Call before the first ConfigMap is created. */
   async start(): Promise<void> {
     const client = this.members.connect(0);
-    const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() => client.close());
+    const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() =>
+      client.close(),
+    );
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: revision! + 1 };
     this.etcd = new EtcdWatcher(this.clock, this.reference, {
       name: "etcd",
@@ -52,7 +65,10 @@ export class ApiWatches {
       log: this.log,
     });
     for (let i = 0; i < WATCHERS; i++) this.streams.push([]);
-    this.running = [this.etcd.run(), ...this.streams.map((streams, i) => this.watchLoop(`API watch ${i + 1}`, streams))];
+    this.running = [
+      this.etcd.run(),
+      ...this.streams.map((streams, i) => this.watchLoop(`API watch ${i + 1}`, streams)),
+    ];
   }
 
   /** Call after all writes have stopped. */
@@ -61,18 +77,31 @@ export class ApiWatches {
     assert(etcd, "start() was called");
     const endMs = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
     await sleep(this.clock, RETRY_MS); // the last events may be in flight
-    while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < endMs) await sleep(this.clock, POLL_INTERVAL_MS);
+    while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < endMs)
+      await sleep(this.clock, POLL_INTERVAL_MS);
     this.stopped.abort();
     etcd.stop();
     await Promise.all(this.running);
     const until = etcd.shown;
-    const history = this.reference.streams.flatMap(({ responses }) => responses).flatMap(({ events }) => events.map(withoutValue));
-    const all = this.streams.flatMap((streams) => streams.map((stream, i) => (i === streams.length - 1 ? { ...stream, until } : stream)));
+    const history = this.reference.streams
+      .flatMap(({ responses }) => responses)
+      .flatMap(({ events }) => events.map(withoutValue));
+    const all = this.streams.flatMap((streams) =>
+      streams.map((stream, i) => (i === streams.length - 1 ? { ...stream, until } : stream)),
+    );
     const watches = [
-      ...this.streams.flatMap((streams, i) => (streams.length === 0 ? [`API watch ${i + 1} could never be started`] : [])),
+      ...this.streams.flatMap((streams, i) =>
+        streams.length === 0 ? [`API watch ${i + 1} could never be started`] : [],
+      ),
       ...all.flatMap((stream) => checkWatch(stream, history) ?? []),
     ];
-    return { name: "API server watches", operations: 0, events: history.length, violations: [], watches };
+    return {
+      name: "API server watches",
+      operations: 0,
+      events: history.length,
+      violations: [],
+      watches,
+    };
   }
 
   /** Resumes the watch from its last resourceVersion, and only relists if that has expired. */
@@ -85,13 +114,33 @@ export class ApiWatches {
       try {
         next ??= Number((await api.list(ConfigMaps, options)).resourceVersion) + 1;
         const responses: WatchResponse[] = [];
-        streams.push({ name: `${name}/${streams.length}`, key: this.prefix, end: `${this.prefix}\xff`, start: next, responses });
-        for await (const event of api.watch(ConfigMaps, { ...options, resourceVersion: String(next - 1), allowBookmarks: true })) {
-          const revision = Number(event.type === "BOOKMARK" ? event.resourceVersion : event.object.metadata.resourceVersion);
+        streams.push({
+          name: `${name}/${streams.length}`,
+          key: this.prefix,
+          end: `${this.prefix}\xff`,
+          start: next,
+          responses,
+        });
+        for await (const event of api.watch(ConfigMaps, {
+          ...options,
+          resourceVersion: String(next - 1),
+          allowBookmarks: true,
+        })) {
+          const revision = Number(
+            event.type === "BOOKMARK"
+              ? event.resourceVersion
+              : event.object.metadata.resourceVersion,
+          );
           const events: WatchedEvent[] =
             event.type === "BOOKMARK"
               ? []
-              : [{ type: event.type === "DELETED" ? "delete" : "put", key: KEYS + event.object.metadata.name, mod: revision }];
+              : [
+                  {
+                    type: event.type === "DELETED" ? "delete" : "put",
+                    key: KEYS + event.object.metadata.name,
+                    mod: revision,
+                  },
+                ];
           responses.push({ revision, events });
           next = revision + 1;
         }
@@ -108,19 +157,30 @@ export class ApiWatches {
 }
 
 /**
- * Whether all watches have caught up with each other, so that they can be compared. Any of them may lag, including the etcd watch, which
- * must fail over if its member was killed.
+ * Whether all watches have caught up with each other, so that they can be compared. Any of them may
+ * lag, including the etcd watch, which must fail over if its member was killed.
  * @param etcdRevision the latest revision delivered by the etcd watch
  * @param watchers the streams of each API watcher
  */
-export function haveCaughtUp(etcdRevision: number, watchers: readonly (readonly WatchStream[])[]): boolean {
-  const revisions = (streams: readonly WatchStream[]) => streams.flatMap(({ responses, start }) => responses.at(-1)?.revision ?? start - 1);
+export function haveCaughtUp(
+  etcdRevision: number,
+  watchers: readonly (readonly WatchStream[])[],
+): boolean {
+  const revisions = (streams: readonly WatchStream[]) =>
+    streams.flatMap(({ responses, start }) => responses.at(-1)?.revision ?? start - 1);
   const changed = (streams: readonly WatchStream[]) =>
-    streams.flatMap(({ responses }) => responses.findLast(({ events }) => events.length > 0)?.revision ?? 0);
+    streams.flatMap(
+      ({ responses }) => responses.findLast(({ events }) => events.length > 0)?.revision ?? 0,
+    );
   return watchers.every(
-    (streams) => Math.max(0, ...revisions(streams)) >= etcdRevision && Math.max(0, ...changed(streams)) <= etcdRevision,
+    (streams) =>
+      Math.max(0, ...revisions(streams)) >= etcdRevision &&
+      Math.max(0, ...changed(streams)) <= etcdRevision,
   );
 }
 
-/** API servers store objects in their own encoding, so only the type, key and revision of an event are compared. */
+/**
+ * API servers store objects in their own encoding, so only the type, key and revision of an event
+ * are compared.
+ */
 const withoutValue = ({ type, key, mod }: WatchedEvent): WatchedEvent => ({ type, key, mod });

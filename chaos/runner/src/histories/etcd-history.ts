@@ -21,7 +21,10 @@ const WATCH_TIMEOUT_MS = 20_000;
 const CALL_TIMEOUT_MS = 2000;
 const RETRY_MS = 100;
 
-/** etcd clients that record their operations and watch events, to be checked for linearizability and watch guarantees. */
+/**
+ * etcd clients that record their operations and watch events, to be checked for linearizability and
+ * watch guarantees.
+ */
 export class EtcdHistory {
   private readonly clock: Clock;
   private readonly random: Random;
@@ -33,7 +36,11 @@ export class EtcdHistory {
   private readonly watchers: EtcdWatcher[] = [];
   private watching: Promise<void>[] = [];
 
-  constructor(deps: { clock: Clock; random: Random; log: Logger; members: EtcdMembers }, load: Load, experiment: string) {
+  constructor(
+    deps: { clock: Clock; random: Random; log: Logger; members: EtcdMembers },
+    load: Load,
+    experiment: string,
+  ) {
     this.clock = deps.clock;
     this.random = deps.random;
     this.log = deps.log;
@@ -45,20 +52,38 @@ export class EtcdHistory {
 
   /** Starts watching the keys on different members. */
   async start(): Promise<void> {
-    const first = await this.withRetries((member) => this.once({ kind: "get", key: this.prefix }, member));
-    const range = { key: this.prefix, end: `${this.prefix}\xff`, start: first.revision! + 1, connect: this.members.connect };
+    const first = await this.withRetries((member) =>
+      this.once({ kind: "get", key: this.prefix }, member),
+    );
+    const range = {
+      key: this.prefix,
+      end: `${this.prefix}\xff`,
+      start: first.revision! + 1,
+      connect: this.members.connect,
+    };
     for (let i = 0; i < Math.min(MAX_WATCHERS, this.members.count); i++) {
-      this.watchers.push(new EtcdWatcher(this.clock, this.recording, { ...range, name: `watch ${i + 1}`, first: i, log: this.log }));
+      this.watchers.push(
+        new EtcdWatcher(this.clock, this.recording, {
+          ...range,
+          name: `watch ${i + 1}`,
+          first: i,
+          log: this.log,
+        }),
+      );
     }
     this.watching = this.watchers.map((watcher) => watcher.run());
   }
 
-  /** Creates the load's clients. Each has its own connection, and fails over to the next member after an error. */
+  /**
+   * Creates the load's clients. Each has its own connection, and fails over to the next member
+   * after an error.
+   */
   clients(): LoadClient[] {
     return Array.from({ length: this.load.clients }, (_, i) => {
       const name = `c${i + 1}`;
       const chooser = new OperationChooser(name, this.prefix, this.random);
-      // With serializable reads, every other client is read-only, like a client that reads from its nearest member.
+      // With serializable reads, every other client is read-only, like a client that reads from its
+      // nearest member.
       const onlyReads = this.load.etcd?.reads === "serializable" && i % 2 === 1;
       let member = i;
       let client = this.members.connect(member);
@@ -67,7 +92,9 @@ export class EtcdHistory {
           let input = chooser.choose(this.recording.nowMs());
           while (onlyReads && input.kind !== "get") input = chooser.choose(this.recording.nowMs());
           try {
-            const output = await this.recording.operate(name, input, () => this.call(client, input, signal));
+            const output = await this.recording.operate(name, input, () =>
+              this.call(client, input, signal),
+            );
             chooser.remember(input, output);
           } catch (error) {
             client.close();
@@ -88,16 +115,31 @@ export class EtcdHistory {
     const { name } = this.load;
     try {
       const last = await this.lastWrite();
-      await Promise.all(this.watchers.map((watcher) => watcher.waitForRevision(last, WATCH_TIMEOUT_MS)));
-      return this.withoutPrefix({ name, ...validateHistory(this.recording.operations, this.recording.streams) });
+      await Promise.all(
+        this.watchers.map((watcher) => watcher.waitForRevision(last, WATCH_TIMEOUT_MS)),
+      );
+      return this.withoutPrefix({
+        name,
+        ...validateHistory(this.recording.operations, this.recording.streams),
+      });
     } catch (error) {
       const undecided = `the history is incomplete: ${(error as Error).message}`;
-      return { name, operations: this.recording.operations.length, events: 0, violations: [], watches: [], undecided };
+      return {
+        name,
+        operations: this.recording.operations.length,
+        events: 0,
+        violations: [],
+        watches: [],
+        undecided,
+      };
     } finally {
       for (const watcher of this.watchers) watcher.stop();
       await Promise.all(this.watching);
       await this.removeKeys().catch((error) =>
-        this.log.warn("can't delete the keys of a load", { prefix: this.prefix, error: errorMessage(error) }),
+        this.log.warn("can't delete the keys of a load", {
+          prefix: this.prefix,
+          error: errorMessage(error),
+        }),
       );
     }
   }
@@ -116,7 +158,10 @@ export class EtcdHistory {
     return last.revision!;
   }
 
-  /** Retries on the members in round-robin order. @throws the last error on timeout */
+  /**
+   * Retries on the members in round-robin order.
+   * @throws the last error on timeout
+   */
   private withRetries(request: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
     return retry(this.clock, { timeoutMs: RESPONSE_TIMEOUT_MS, intervalMs: RETRY_MS }, request);
   }
@@ -144,7 +189,12 @@ export class EtcdHistory {
 
   private async removeKeys(): Promise<void> {
     const client = this.members.connect(0);
-    const request = DeleteRangeRequest.create({ key: Buffer.from(this.prefix), rangeEnd: Buffer.from(`${this.prefix}\xff`, "latin1") });
-    await client.call("/etcdserverpb.KV/DeleteRange", DeleteRangeRequest.encode(request).finish()).finally(() => client.close());
+    const request = DeleteRangeRequest.create({
+      key: Buffer.from(this.prefix),
+      rangeEnd: Buffer.from(`${this.prefix}\xff`, "latin1"),
+    });
+    await client
+      .call("/etcdserverpb.KV/DeleteRange", DeleteRangeRequest.encode(request).finish())
+      .finally(() => client.close());
   }
 }

@@ -9,14 +9,22 @@ export interface EtcdMembers {
 }
 
 /** @param openTunnel returns a Unix socket that forwards to an address in the cluster network */
-export async function etcdMembers(access: EtcdAccessReply, openTunnel: (address: string) => Promise<string>): Promise<EtcdMembers> {
+export async function etcdMembers(
+  access: EtcdAccessReply,
+  openTunnel: (address: string) => Promise<string>,
+): Promise<EtcdMembers> {
   const { members, ca, cert, key } = access;
   const sockets = await Promise.all(members.map(({ address }) => openTunnel(address)));
   return {
     count: members.length,
     connect(member) {
       const at = member % members.length;
-      return new MemberClient(`unix://${sockets[at]}`, { ca, cert, key, servername: members[at]!.node });
+      return new MemberClient(`unix://${sockets[at]}`, {
+        ca,
+        cert,
+        key,
+        servername: members[at]!.node,
+      });
     },
   };
 }

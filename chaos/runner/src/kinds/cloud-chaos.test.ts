@@ -14,13 +14,19 @@ test("each action has its own fields", () => {
   assert.deepEqual(problems({ action: "zone-outage", zone: "a" }), []);
   assert.deepEqual(problems({ action: "throttle", requestsPerMinute: 0 }), []);
   assert.deepEqual(problems({ action: "stuck-detach" }), []);
-  assert.deepEqual(problems({ action: "zone-outage" }), ["spec.zone: Required value: for the action zone-outage"]);
-  assert.deepEqual(problems({ action: "stuck-detach", zone: "a" }), ["spec.zone: Forbidden: does not apply to this action"]);
+  assert.deepEqual(problems({ action: "zone-outage" }), [
+    "spec.zone: Required value: for the action zone-outage",
+  ]);
+  assert.deepEqual(problems({ action: "stuck-detach", zone: "a" }), [
+    "spec.zone: Forbidden: does not apply to this action",
+  ]);
 });
 
 test("a zone outage powers off the running nodes of the zone", () => {
   const status = (name: string, state = "running") => ({ name, state });
-  const node = (name: string, zone: string) => ({ metadata: { name, labels: { "topology.kubernetes.io/zone": zone } } });
+  const node = (name: string, zone: string) => ({
+    metadata: { name, labels: { "topology.kubernetes.io/zone": zone } },
+  });
   const context = {
     nodeStatuses: [status("cp1"), status("w1"), status("w2"), status("w3", "stopped")],
     nodes: [node("cp1", "a"), node("w1", "b"), node("w2", "b"), node("w3", "b")],

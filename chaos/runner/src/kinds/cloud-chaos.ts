@@ -1,5 +1,11 @@
 import { CloudFault_Kind, type Fault } from "@flotilla/rpc/control";
-import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
+import {
+  type FaultContext,
+  type FaultKind,
+  type Injection,
+  NOTHING_HIT,
+  NoTargetError,
+} from "./fault-kind.ts";
 import { shortenList } from "./name-list.ts";
 import { powerOff } from "./physical-machine-chaos.ts";
 import { allZones, getZones, roleName, runningNodesIn } from "./roles.ts";
@@ -15,11 +21,16 @@ interface CloudChaos {
 }
 
 /** The action to which each field belongs. */
-const FIELDS = { zone: "zone-outage", zoneOf: "zone-outage", requestsPerMinute: "throttle", volume: "stuck-detach" } as const;
+const FIELDS = {
+  zone: "zone-outage",
+  zoneOf: "zone-outage",
+  requestsPerMinute: "throttle",
+  volume: "stuck-detach",
+} as const;
 
 /**
- * Faults of the simulated cloud (`flotilla up --cloud`). This kind is specific to Flotilla: Chaos Mesh only has provider-specific kinds,
- * such as AWSChaos, which need a cloud account.
+ * Faults of the simulated cloud (`flotilla up --cloud`). This kind is specific to Flotilla: Chaos
+ * Mesh only has provider-specific kinds, such as AWSChaos, which need a cloud account.
  */
 export const cloudChaos: FaultKind<CloudChaos> = {
   name: "CloudChaos",
@@ -34,15 +45,24 @@ export const cloudChaos: FaultKind<CloudChaos> = {
         ),
         zone: withDescription("The zone, for `zone-outage`.", text),
         zoneOf: roleName("Instead of `zone`: the zone of this role's holder."),
-        requestsPerMinute: withDescription("The rate limit, for `throttle`.", { type: "integer", minimum: 0 }),
+        requestsPerMinute: withDescription("The rate limit, for `throttle`.", {
+          type: "integer",
+          minimum: 0,
+        }),
         volume: withDescription("The volume, for `stuck-detach`. Defaults to all volumes.", text),
       },
       ["action"],
       [
-        requires("zone", "self.action == 'zone-outage' && !has(self.zoneOf)", "for the action zone-outage"),
+        requires(
+          "zone",
+          "self.action == 'zone-outage' && !has(self.zoneOf)",
+          "for the action zone-outage",
+        ),
         atMostOne(["zone", "zoneOf"]),
         requires("requestsPerMinute", "self.action == 'throttle'", "for the action throttle"),
-        ...Object.entries(FIELDS).map(([field, action]) => forbids(field, `self.action != '${action}'`, "does not apply to this action")),
+        ...Object.entries(FIELDS).map(([field, action]) =>
+          forbids(field, `self.action != '${action}'`, "does not apply to this action"),
+        ),
       ],
     ),
   ),
@@ -56,7 +76,15 @@ export const cloudChaos: FaultKind<CloudChaos> = {
       volume: spec.volume ?? "",
     };
     const fault: Fault = { kind: { $case: "cloud", value } };
-    return [{ id: "cloud", what: isThrottled ? "cloud API" : "cloud volumes", hits: NOTHING_HIT, kind: "sustained", fault }];
+    return [
+      {
+        id: "cloud",
+        what: isThrottled ? "cloud API" : "cloud volumes",
+        hits: NOTHING_HIT,
+        kind: "sustained",
+        fault,
+      },
+    ];
   },
 };
 

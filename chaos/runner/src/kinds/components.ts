@@ -1,11 +1,19 @@
 import type { Pod, Stored } from "@flotilla/api";
 import type { Component, PodRef } from "@flotilla/rpc/control";
-import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError, type SelectorKey } from "./fault-kind.ts";
+import {
+  type FaultContext,
+  type Hits,
+  NOTHING_HIT,
+  NoTargetError,
+  type SelectorKey,
+} from "./fault-kind.ts";
 import { filterByRole, getRoles, resolvedRole } from "./roles.ts";
 import type { Choice, PodSelector } from "./selector.ts";
 import { choose, getNamespaces, selectPods } from "./selector.ts";
 
-/** A virtual label that selects the leader's pod for etcd, the scheduler and the controller manager. */
+/**
+ * A virtual label that selects the leader's pod for etcd, the scheduler and the controller manager.
+ */
 export const LEADER_LABEL = "flotilla.dev/leader";
 
 const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
@@ -16,12 +24,23 @@ export interface PodTarget {
   component: Component | undefined;
 }
 
-/** Selects running pods and samples them according to the mode. @throws NoTargetError if there are none */
-export function runningTargets(targets: Choice & { selector: PodSelector }, context: FaultContext, key: SelectorKey = "."): PodTarget[] {
+/**
+ * Selects running pods and samples them according to the mode.
+ * @throws NoTargetError if there are none
+ */
+export function runningTargets(
+  targets: Choice & { selector: PodSelector },
+  context: FaultContext,
+  key: SelectorKey = ".",
+): PodTarget[] {
   return podTargets(targets, context, "Running", key);
 }
 
-/** Selects pods and chooses some of them. @param phase the only phase that counts, except for components @throws NoTargetError */
+/**
+ * Selects pods and chooses some of them.
+ * @param phase the only phase that counts, except for components
+ * @throws NoTargetError
+ */
 export function podTargets(
   targets: Choice & { selector: PodSelector },
   context: FaultContext,
@@ -29,47 +48,83 @@ export function podTargets(
   key: SelectorKey = ".",
 ): PodTarget[] {
   const components = new Map(context.components.map((component) => [component.name, component]));
-  const componentOf = ({ metadata }: Stored<Pod>) => (metadata.namespace === "kube-system" ? components.get(metadata.name) : undefined);
-  const labelled = context.pods.map((pod) => (componentOf(pod)?.leader ? withLabel(pod, LEADER_LABEL, "true") : pod));
-  const selected = context.chosen ? chosenPods(targets.selector, context, key) : matchingPods(labelled, targets.selector, context);
+  const componentOf = ({ metadata }: Stored<Pod>) =>
+    metadata.namespace === "kube-system" ? components.get(metadata.name) : undefined;
+  const labelled = context.pods.map((pod) =>
+    componentOf(pod)?.leader ? withLabel(pod, LEADER_LABEL, "true") : pod,
+  );
+  const selected = context.chosen
+    ? chosenPods(targets.selector, context, key)
+    : matchingPods(labelled, targets.selector, context);
   // A component's pod status may be stale, since a previous fault may have hit the API server.
   const usable = phase
-    ? selected.filter((pod) => componentOf(pod) || (pod.status?.phase === phase && !pod.metadata.deletionTimestamp))
+    ? selected.filter(
+        (pod) =>
+          componentOf(pod) || (pod.status?.phase === phase && !pod.metadata.deletionTimestamp),
+      )
     : selected;
   const found = context.chosen ? usable : choose(usable, targets, context.random);
-  if (found.length === 0) throw new NoTargetError(`the selector matches no pod${selected.length > 0 ? " that is running" : ""}`);
+  if (found.length === 0)
+    throw new NoTargetError(
+      `the selector matches no pod${selected.length > 0 ? " that is running" : ""}`,
+    );
   return found.map((pod) => ({ pod, component: componentOf(pod) }));
 }
 
 /** Sorted, so that a seed chooses the same pods whatever the order of the cache. */
-function matchingPods(pods: readonly Stored<Pod>[], selector: PodSelector, context: FaultContext): Stored<Pod>[] {
+function matchingPods(
+  pods: readonly Stored<Pod>[],
+  selector: PodSelector,
+  context: FaultContext,
+): Stored<Pod>[] {
   const [role] = getRoles(selector);
   const namespace = role === undefined ? context.namespace : resolvedRole(role, context).namespace;
-  const found = filterByRole(selectPods(pods, context.nodes, selector, namespace), selector, context);
+  const found = filterByRole(
+    selectPods(pods, context.nodes, selector, namespace),
+    selector,
+    context,
+  );
   return found.sort((a, b) => getPodId(a).localeCompare(getPodId(b), "en"));
 }
 
-/** Users can edit the records of chosen targets, so only pods in the namespaces that the author was authorized for count. */
-function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: FaultContext, key: SelectorKey): Stored<Pod>[] {
+/**
+ * Users can edit the records of chosen targets, so only pods in the namespaces that the author was
+ * authorized for count.
+ */
+function chosenPods(
+  selector: PodSelector,
+  { pods, chosen = [], namespace }: FaultContext,
+  key: SelectorKey,
+): Stored<Pod>[] {
   const namespaces = new Set(getNamespaces(selector, namespace));
   const ids = new Set(chosen.filter(({ selectorKey }) => selectorKey === key).map(({ id }) => id));
   return pods.filter((pod) => namespaces.has(pod.metadata.namespace) && ids.has(getPodId(pod)));
 }
 
-/** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
+/**
+ * Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest
+ * and not by its mirror pod's UID.
+ */
 export const locatePod = (pod: Stored<Pod>): PodRef => ({
   node: pod.spec?.nodeName ?? "",
-  uid: (isStaticPod(pod) ? pod.metadata.annotations?.[MIRROR_ANNOTATION] : undefined) ?? pod.metadata.uid,
+  uid:
+    (isStaticPod(pod) ? pod.metadata.annotations?.[MIRROR_ANNOTATION] : undefined) ??
+    pod.metadata.uid,
 });
 
 /**
- * Whether this is the mirror of a static pod. Anyone who can create pods can forge the annotation to name another pod's UID, so it is only
- * trusted in kube-system, where only administrators create pods.
+ * Whether this is the mirror of a static pod. Anyone who can create pods can forge the annotation
+ * to name another pod's UID, so it is only trusted in kube-system, where only administrators create
+ * pods.
  */
 export const isStaticPod = ({ metadata }: Pod): boolean =>
   metadata.namespace === "kube-system" && metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 
-/** Selects pods with their own network namespace. @param why the error message for control plane components @throws NoTargetError */
+/**
+ * Selects pods with their own network namespace.
+ * @param why the error message for control plane components
+ * @throws NoTargetError
+ */
 export function podNetworkTargets(
   targets: Choice & { selector: PodSelector },
   context: FaultContext,
@@ -78,16 +133,22 @@ export function podNetworkTargets(
   return runningTargets(targets, context).map(({ pod, component }) => {
     const id = getPodId(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);
-    if (pod.spec?.hostNetwork) throw new NoTargetError(`${id} uses the host network, which is shared with other pods`);
+    if (pod.spec?.hostNetwork)
+      throw new NoTargetError(`${id} uses the host network, which is shared with other pods`);
     return { id, podRef: locatePod(pod) };
   });
 }
 
 /** @throws NoTargetError if the pod lacks one of these containers */
 export function requireContainers(pod: Pod, names: readonly string[]): void {
-  const containerNames = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map(({ name }) => name);
+  const containerNames = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map(
+    ({ name }) => name,
+  );
   const missing = names.find((name) => !containerNames.includes(name));
-  if (missing !== undefined) throw new NoTargetError(`${getPodId(pod)} has no container "${missing}"; it has ${containerNames.join(", ")}`);
+  if (missing !== undefined)
+    throw new NoTargetError(
+      `${getPodId(pod)} has no container "${missing}"; it has ${containerNames.join(", ")}`,
+    );
 }
 
 const withLabel = (pod: Stored<Pod>, key: string, value: string): Stored<Pod> => ({
@@ -100,6 +161,10 @@ export const getPodId = ({ metadata }: Pod): string => `${metadata.namespace}/${
 /** How users write a component on the command line: "etcd@cp1". */
 export const formatTarget = ({ component, node }: Component): string => `${component}@${node}`;
 
-export const describe = (component: Component): string => `${component.name}${component.leader ? ", the leader" : ""}`;
+export const describe = (component: Component): string =>
+  `${component.name}${component.leader ? ", the leader" : ""}`;
 
-export const getHits = (component: Component): Hits => ({ ...NOTHING_HIT, leaders: component.leader ? [component.component] : [] });
+export const getHits = (component: Component): Hits => ({
+  ...NOTHING_HIT,
+  leaders: component.leader ? [component.component] : [],
+});

@@ -18,7 +18,10 @@ export const dnsChaos: FaultKind<DnsChaos> = {
       // A pattern may have a * at its end.
       {
         ...POD_TARGETS,
-        action: withDescription("Whether queries return an error or a random address.", choice("error", "random")),
+        action: withDescription(
+          "Whether queries return an error or a random address.",
+          choice("error", "random"),
+        ),
         patterns: withDescription(
           "The names to affect, each with an optional `*` at the end. Defaults to all names.",
           list({ type: "string", pattern: "^([^*]+[*]?|[*])$" }),
@@ -30,11 +33,15 @@ export const dnsChaos: FaultKind<DnsChaos> = {
   ),
   isInstant: () => false,
   injections: ({ action, patterns = [], ...targets }, context) =>
-    podNetworkTargets(targets, context, "control plane components do not use cluster DNS").map(({ id, podRef }) => ({
-      id,
-      what: `DNS of ${id}`,
-      hits: NOTHING_HIT,
-      kind: "sustained",
-      fault: { kind: { $case: "dns", value: { pod: podRef, random: action === "random", patterns } } },
-    })),
+    podNetworkTargets(targets, context, "control plane components do not use cluster DNS").map(
+      ({ id, podRef }) => ({
+        id,
+        what: `DNS of ${id}`,
+        hits: NOTHING_HIT,
+        kind: "sustained",
+        fault: {
+          kind: { $case: "dns", value: { pod: podRef, random: action === "random", patterns } },
+        },
+      }),
+    ),
 };

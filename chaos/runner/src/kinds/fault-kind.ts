@@ -11,7 +11,10 @@ export interface FaultContext {
   random: Random;
   /** The default namespace for selectors. */
   namespace: string;
-  /** The targets that were chosen when the fault began. If set, no others are chosen, whatever the selectors find now. */
+  /**
+   * The targets that were chosen when the fault began. If set, no others are chosen, whatever the
+   * selectors find now.
+   */
   chosen?: readonly { id: string; selectorKey: string }[];
   /** The roles that the fault names, as they are held right now. Only experiments have roles. */
   roles?: ReadonlyMap<string, ResolvedRole>;
@@ -41,7 +44,10 @@ export interface ResolvedRole {
 /** Chaos Mesh's keys for a fault's own selector and for the one in its `target` field. */
 export type SelectorKey = "." | ".Target";
 
-/** What an injection affects. The measurements depend on it: only a killed leader is followed by an election. */
+/**
+ * What an injection affects. The measurements depend on it: only a killed leader is followed by an
+ * election.
+ */
 export interface Hits {
   /** Components whose leader is hit, such as "etcd". */
   leaders: string[];
@@ -67,14 +73,23 @@ export type Injection = {
   /** A human-readable description of the target. */
   what: string;
   hits: Hits;
-  /** Identifies the other targets of this injection: the pods that `target` selects, or those that are hit together with this one. */
+  /**
+   * Identifies the other targets of this injection: the pods that `target` selects, or those that
+   * are hit together with this one.
+   */
   peers?: readonly string[];
-  /** Whether a process that it needs isn't running, so that it should wait if the process is about to restart. */
+  /**
+   * Whether a process that it needs isn't running, so that it should wait if the process is about
+   * to restart.
+   */
   isTargetDown?: boolean;
 } & (
   | {
       kind: "once";
-      /** Resolves to what it did and when (Unix time), once the effect is verified. @throws Error if it had no effect */
+      /**
+       * Resolves to what it did and when (Unix time), once the effect is verified.
+       * @throws Error if it had no effect
+       */
       run: () => Promise<Done>;
       /** What happened to the target, for the headline of a report. Defaults to "was killed". */
       predicate?: string;
@@ -89,21 +104,33 @@ export interface FaultKind<S> {
   /** Name of the field that has its spec in a template, such as "podChaos". */
   readonly field: string;
   readonly schema: JsonSchema;
-  /** Additional validation that the schema and its CEL rules can't express. Only called if those pass. */
+  /**
+   * Additional validation that the schema and its CEL rules can't express. Only called if those
+   * pass.
+   */
   validate?(spec: S, path: string, errors: FieldErrors): void;
   /** Whether the fault is instantaneous, and so needs no deadline. */
   isInstant(spec: S): boolean;
-  /** Chooses the targets. @throws NoTargetError if there are none */
+  /**
+   * Chooses the targets.
+   * @throws NoTargetError if there are none
+   */
   injections(spec: S, context: FaultContext): Injection[];
   /**
-   * For kinds that select pods: a fault that prepares a possible target. An experiment holds it from before its steady state until it
-   * ends. If it has an effect, it has restarted a container. @throws NoTargetError if the pod can't be prepared
+   * For kinds that select pods: a fault that prepares a possible target. An experiment holds it
+   * from before its steady state until it ends. If it has an effect, it has restarted a container.
+   * @throws NoTargetError if the pod can't be prepared
    */
   preparation?(spec: S, pod: Stored<Pod>): Fault | undefined;
 }
 
 /** Runs the CEL rules and the additional validation on a spec that matches the schema. */
-export function checkSpec(kind: FaultKind<unknown>, spec: unknown, path: string, errors: FieldErrors): void {
+export function checkSpec(
+  kind: FaultKind<unknown>,
+  spec: unknown,
+  path: string,
+  errors: FieldErrors,
+): void {
   const known = errors.list.length;
   checkRules(kind.schema, spec, path, errors);
   if (errors.list.length === known) kind.validate?.(spec, path, errors);

@@ -26,8 +26,18 @@ interface HttpChaos extends PodTargets {
     queries?: Record<string, string>;
     headers?: Record<string, string>;
   };
-  patch?: { body?: { type: "JSON"; value: string }; queries?: [string, string][]; headers?: [string, string][] };
-  tls?: { secretName: string; secretNamespace: string; certName: string; keyName: string; caName?: string };
+  patch?: {
+    body?: { type: "JSON"; value: string };
+    queries?: [string, string][];
+    headers?: [string, string][];
+  };
+  tls?: {
+    secretName: string;
+    secretNamespace: string;
+    certName: string;
+    keyName: string;
+    caName?: string;
+  };
 }
 
 const code = { type: "integer", minimum: 100, maximum: 599 };
@@ -50,7 +60,10 @@ export const httpChaos: FaultKind<HttpChaos> = {
     object(
       {
         ...POD_TARGETS,
-        target: withDescription("Whether the fault applies to requests or to responses.", choice("Request", "Response")),
+        target: withDescription(
+          "Whether the fault applies to requests or to responses.",
+          choice("Request", "Response"),
+        ),
         port: withDescription("The pod's port.", { type: "integer", minimum: 1, maximum: 65535 }),
         path: withDescription("Matches only requests with this path, which may contain `*`.", text),
         method: withDescription("Matches only requests with this method.", text),
@@ -83,7 +96,10 @@ export const httpChaos: FaultKind<HttpChaos> = {
                 ["type", "value"],
               ),
             ),
-            queries: withDescription("Query parameters to append to a request, as pairs of name and value.", pairs),
+            queries: withDescription(
+              "Query parameters to append to a request, as pairs of name and value.",
+              pairs,
+            ),
             headers: withDescription("Headers to append, as pairs of name and value.", pairs),
           }),
         ),
@@ -95,7 +111,10 @@ export const httpChaos: FaultKind<HttpChaos> = {
               secretNamespace: withDescription("The namespace of the Secret.", text),
               certName: withDescription("The Secret's key for the certificate.", text),
               keyName: withDescription("The Secret's key for the private key.", text),
-              caName: withDescription("The Secret's key for the CA that verifies the pod's certificate. Defaults to the public CAs.", text),
+              caName: withDescription(
+                "The Secret's key for the CA that verifies the pod's certificate. Defaults to the public CAs.",
+                text,
+              ),
             },
             ["secretName", "secretNamespace", "certName", "keyName"],
           ),
@@ -109,9 +128,16 @@ export const httpChaos: FaultKind<HttpChaos> = {
           message: "abort, delay, replace or patch must be set",
           reason: "FieldValueRequired",
         },
-        // For example, requests have no status code, so a fault of requests that names one would never match.
-        ...["code", "response_headers"].map((field) => forbids(field, "self.target == 'Request'", "only applies to responses")),
-        ...[inner("replace", "code", "Request"), inner("replace", "path", "Response"), inner("replace", "method", "Response")],
+        // For example, requests have no status code, so a fault of requests that names one would
+        // never match.
+        ...["code", "response_headers"].map((field) =>
+          forbids(field, "self.target == 'Request'", "only applies to responses"),
+        ),
+        ...[
+          inner("replace", "code", "Request"),
+          inner("replace", "path", "Response"),
+          inner("replace", "method", "Response"),
+        ],
         ...[inner("replace", "queries", "Response"), inner("patch", "queries", "Response")],
       ],
     ),
@@ -142,9 +168,19 @@ function checkJson(value: string, path: string, errors: FieldErrors): void {
   }
 }
 
-const NO_CHANGE: HttpChange = { path: "", method: "", code: 0, body: "", hasBody: false, queries: [], headers: [] };
-const entries = (map: Record<string, string> = {}): NameValue[] => Object.entries(map).map(([name, value]) => ({ name, value }));
-const named = (list: readonly [string, string][] = []): NameValue[] => list.map(([name, value]) => ({ name, value }));
+const NO_CHANGE: HttpChange = {
+  path: "",
+  method: "",
+  code: 0,
+  body: "",
+  hasBody: false,
+  queries: [],
+  headers: [],
+};
+const entries = (map: Record<string, string> = {}): NameValue[] =>
+  Object.entries(map).map(([name, value]) => ({ name, value }));
+const named = (list: readonly [string, string][] = []): NameValue[] =>
+  list.map(([name, value]) => ({ name, value }));
 
 function faultOf(spec: HttpChaos): Omit<HttpFault, "pod"> {
   const { replace, patch, tls } = spec;

@@ -23,7 +23,10 @@ export const FAULT_KINDS: readonly FaultKind<any>[] = [
   cloudChaos,
 ];
 
-/** Returns the kind of fault with this name, such as "PodChaos". @throws Error if there is none */
+/**
+ * Returns the kind of fault with this name, such as "PodChaos".
+ * @throws Error if there is none
+ */
 export function faultKind(name: string): FaultKind<unknown> {
   const kind = FAULT_KINDS.find((each) => each.name === name);
   if (!kind) throw new Error(`unknown kind of fault "${name}"`);

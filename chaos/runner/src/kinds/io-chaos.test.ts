@@ -21,7 +21,13 @@ const EIO = { action: "fault", errno: 5, volumePath: "/data", percent: 100, mode
 
 function inject(target: Stored<Pod>, spec: Partial<IoChaos> = {}, components: Component[] = []) {
   const { namespace } = target.metadata;
-  const context = { pods: [target], nodes: [], components, namespace, random: seededRandom(1) } as unknown as FaultContext;
+  const context = {
+    pods: [target],
+    nodes: [],
+    components,
+    namespace,
+    random: seededRandom(1),
+  } as unknown as FaultContext;
   const [injection] = ioChaos.injections({ ...EIO, selector: {}, ...spec }, context);
   return injection?.kind === "sustained" ? injection.fault.kind : undefined;
 }
@@ -39,15 +45,41 @@ test("the fault goes to the first container that mounts the volume", () => {
 });
 
 test("a pod that can't have the fault is rejected with a remedy", () => {
-  const nested = { ...DB, volumeMounts: [...DB.volumeMounts, { name: "conf", mountPath: "/data/conf" }] };
+  const nested = {
+    ...DB,
+    volumeMounts: [...DB.volumeMounts, { name: "conf", mountPath: "/data/conf" }],
+  };
   const hostPath = { volumes: [{ name: "data", hostPath: { path: "/home" } }] };
-  assert.throws(() => inject(pod("a"), { volumePath: "/var" }), /mounts no volume at \/var; it has \/data in db/);
-  assert.throws(() => inject(pod("a"), { containerNames: ["db", "proxy"] }), /mounts no volume at \/data in db and proxy/);
-  assert.throws(() => inject(pod("a", { restartPolicy: "Never" })), /with the annotation flotilla.dev\/disk-faults: \/data/);
-  assert.ok(inject(pod("a", { restartPolicy: "Never" }, { annotations: { "flotilla.dev/disk-faults": "/logs, /data" } })));
+  assert.throws(
+    () => inject(pod("a"), { volumePath: "/var" }),
+    /mounts no volume at \/var; it has \/data in db/,
+  );
+  assert.throws(
+    () => inject(pod("a"), { containerNames: ["db", "proxy"] }),
+    /mounts no volume at \/data in db and proxy/,
+  );
+  assert.throws(
+    () => inject(pod("a", { restartPolicy: "Never" })),
+    /with the annotation flotilla.dev\/disk-faults: \/data/,
+  );
+  assert.ok(
+    inject(
+      pod(
+        "a",
+        { restartPolicy: "Never" },
+        { annotations: { "flotilla.dev/disk-faults": "/logs, /data" } },
+      ),
+    ),
+  );
   assert.throws(() => inject(pod("a", { hostUsers: false })), /hostUsers: false/);
-  assert.throws(() => inject(pod("a", { containers: [nested] })), /would unmount the volume at \/data\/conf/);
-  assert.throws(() => inject(pod("a", hostPath), { action: "corrupt", path: "**/*" }), /is a hostPath volume/);
+  assert.throws(
+    () => inject(pod("a", { containers: [nested] })),
+    /would unmount the volume at \/data\/conf/,
+  );
+  assert.throws(
+    () => inject(pod("a", hostPath), { action: "corrupt", path: "**/*" }),
+    /is a hostPath volume/,
+  );
 });
 
 test("etcd members inject their faults themselves, and reject what they can't", () => {
@@ -62,18 +94,45 @@ test("etcd members inject their faults themselves, and reject what they can't", 
 });
 
 test("an experiment prepares each candidate of a role once, and none for damage", () => {
-  const pods = [pod("db-0"), pod("db-1"), pod("db-2", { nodeName: undefined }), pod("web", {}, { labels: {} })];
+  const pods = [
+    pod("db-0"),
+    pod("db-1"),
+    pod("db-2", { nodeName: undefined }),
+    pod("web", {}, { labels: {} }),
+  ];
   const prepared = (...specs: object[]) => {
-    const steps = specs.map((ioChaos, i) => ({ name: `io-${i}`, templateType: "IOChaos", deadline: "1s", ioChaos }));
+    const steps = specs.map((ioChaos, i) => ({
+      name: `io-${i}`,
+      templateType: "IOChaos",
+      deadline: "1s",
+      ioChaos,
+    }));
     const faults = {
       entry: "all",
-      templates: [{ name: "all", templateType: "Serial", children: steps.map(({ name }) => name) }, ...steps],
+      templates: [
+        { name: "all", templateType: "Serial", children: steps.map(({ name }) => name) },
+        ...steps,
+      ],
     };
     const roles = [{ name: "primary", labelSelector: "app=db", service: "db" }];
-    const file = { apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "x" }, spec: { roles, faults } };
-    return planPreparations(readExperiment(JSON.stringify(file), "x.yaml"), { pods, nodes: [] }).map(({ pod }) => pod.metadata.name);
+    const file = {
+      apiVersion: "flotilla.dev/v1alpha1",
+      kind: "Experiment",
+      metadata: { name: "x" },
+      spec: { roles, faults },
+    };
+    return planPreparations(readExperiment(JSON.stringify(file), "x.yaml"), {
+      pods,
+      nodes: [],
+    }).map(({ pod }) => pod.metadata.name);
   };
   const selector = { role: "primary" };
-  assert.deepEqual(prepared({ ...EIO, selector }, { ...EIO, errno: 28, selector }), ["db-0", "db-1"]);
-  assert.deepEqual(prepared({ action: "corrupt", volumePath: "/data", path: "/data/*", mode: "all", selector }), []);
+  assert.deepEqual(prepared({ ...EIO, selector }, { ...EIO, errno: 28, selector }), [
+    "db-0",
+    "db-1",
+  ]);
+  assert.deepEqual(
+    prepared({ action: "corrupt", volumePath: "/data", path: "/data/*", mode: "all", selector }),
+    [],
+  );
 });

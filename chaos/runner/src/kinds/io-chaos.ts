@@ -23,25 +23,50 @@ export const ioChaos: FaultKind<IoChaos> = {
       literal === path
         ? `${path}/`.startsWith(posix.join(volume, "/"))
         : volume.startsWith(literal) || literal.startsWith(posix.join(volume, "/"));
-    if (path && !isPossible) errors.invalid(`${at}.path`, path, `matches nothing in the volume at ${volume}`);
+    if (path && !isPossible)
+      errors.invalid(`${at}.path`, path, `matches nothing in the volume at ${volume}`);
   },
   isInstant,
-  injections: (spec, context) => podTargets(spec, context, "Running").map((target) => inject(spec, target, context)),
-  preparation: (spec, pod) => (isInstant(spec) || mountsAt(spec, pod).length === 0 ? undefined : volumeFault(spec, pod, undefined)),
+  injections: (spec, context) =>
+    podTargets(spec, context, "Running").map((target) => inject(spec, target, context)),
+  preparation: (spec, pod) =>
+    isInstant(spec) || mountsAt(spec, pod).length === 0
+      ? undefined
+      : volumeFault(spec, pod, undefined),
 };
 
 function inject(spec: IoChaos, { pod, component }: PodTarget, context: FaultContext): Injection {
   if (component) return etcdDiskFault(spec, pod, component);
-  const target = { id: getPodId(pod), what: `volume ${spec.volumePath} of ${getPodId(pod)}`, hits: NOTHING_HIT };
-  if (!isInstant(spec)) return { ...target, kind: "sustained", fault: volumeFault(spec, pod, { $case: "io", value: ruleOf(spec) }) };
+  const target = {
+    id: getPodId(pod),
+    what: `volume ${spec.volumePath} of ${getPodId(pod)}`,
+    hits: NOTHING_HIT,
+  };
+  if (!isInstant(spec))
+    return {
+      ...target,
+      kind: "sustained",
+      fault: volumeFault(spec, pod, { $case: "io", value: ruleOf(spec) }),
+    };
   const { path = "", percent, bytes = 1 } = spec;
-  const damage = { path, percent, bytes, truncate: spec.action === "truncate", seed: randomInt(context.random, 2 ** 32) };
+  const damage = {
+    path,
+    percent,
+    bytes,
+    truncate: spec.action === "truncate",
+    seed: randomInt(context.random, 2 ** 32),
+  };
   const fault = volumeFault(spec, pod, { $case: "damage", value: damage });
   const run = async () => {
     const { message, atMs } = await context.injectOnce(fault);
     return { message: `${getPodId(pod)}: ${message}`, atMs };
   };
-  return { ...target, kind: "once", run, predicate: `had files ${damage.truncate ? "truncated" : "corrupted"}` };
+  return {
+    ...target,
+    kind: "once",
+    run,
+    predicate: `had files ${damage.truncate ? "truncated" : "corrupted"}`,
+  };
 }
 
 const ruleOf = (spec: IoChaos): IoRule => ({

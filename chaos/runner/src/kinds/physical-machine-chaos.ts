@@ -1,8 +1,22 @@
 import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
-import { type FaultContext, type FaultKind, type Hits, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
+import {
+  type FaultContext,
+  type FaultKind,
+  type Hits,
+  type Injection,
+  NOTHING_HIT,
+  NoTargetError,
+} from "./fault-kind.ts";
 import { nameList } from "./name-list.ts";
 import { holderFirst, inChosenOrder, partition, type Shape } from "./network/shapes.ts";
-import { NETWORK_ACTIONS, NETWORK_FIELDS, NODE_SELECTORS, type NodeNetwork, networkFault, partitionFault } from "./node-network.ts";
+import {
+  NETWORK_ACTIONS,
+  NETWORK_FIELDS,
+  NODE_SELECTORS,
+  type NodeNetwork,
+  networkFault,
+  partitionFault,
+} from "./node-network.ts";
 import { NODE_ROLE_FIELDS, type NodesByRole, nodesByRole } from "./roles.ts";
 import { atLeastOne, atMostOne, forbids, requires } from "./rules.ts";
 import { choice, object, text, texts, withDescription } from "./schema.ts";
@@ -12,7 +26,14 @@ const SIGKILL = 9;
 const SIGSTOP = 19;
 
 interface PhysicalMachineChaos extends Choice, NodeNetwork, NodesByRole {
-  action: "power-off" | "pause" | "process" | "certificate-expired" | "stale-reads" | "network-down" | (typeof NETWORK_ACTIONS)[number];
+  action:
+    | "power-off"
+    | "pause"
+    | "process"
+    | "certificate-expired"
+    | "stale-reads"
+    | "network-down"
+    | (typeof NETWORK_ACTIONS)[number];
   /** Node names. */
   address?: string[];
   /** A component that doesn't run in a pod, such as "kubelet", and the signal to send it. */
@@ -20,12 +41,20 @@ interface PhysicalMachineChaos extends Choice, NodeNetwork, NodesByRole {
   "certificate-expired"?: { process: "kube-apiserver" | "etcd" };
 }
 
-/** Actions that make the node unavailable. The metrics then include how long Kubernetes takes to detect that. */
-const LOST = new Set<PhysicalMachineChaos["action"]>(["power-off", "pause", "network-down", "network-partition"]);
+/**
+ * Actions that make the node unavailable. The metrics then include how long Kubernetes takes to
+ * detect that.
+ */
+const LOST = new Set<PhysicalMachineChaos["action"]>([
+  "power-off",
+  "pause",
+  "network-down",
+  "network-partition",
+]);
 
 /**
- * Node-level faults. The actions "power-off", "pause", "certificate-expired" and "stale-reads" are specific to Flotilla; Chaos Mesh has no
- * equivalents.
+ * Node-level faults. The actions "power-off", "pause", "certificate-expired" and "stale-reads" are
+ * specific to Flotilla; Chaos Mesh has no equivalents.
  */
 export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
   name: "PhysicalMachineChaos",
@@ -37,7 +66,15 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
         ...CHOICE_FIELDS,
         action: withDescription(
           "`power-off` cuts the power of all targets at the same instant, `pause` freezes the node, `network-down` disconnects it, and `stale-reads` stops its API server from receiving changes from etcd. The other actions have a field of the same name.",
-          choice("power-off", "pause", "process", "certificate-expired", "stale-reads", "network-down", ...NETWORK_ACTIONS),
+          choice(
+            "power-off",
+            "pause",
+            "process",
+            "certificate-expired",
+            "stale-reads",
+            "network-down",
+            ...NETWORK_ACTIONS,
+          ),
         ),
         address: withDescription("The names of the nodes to target.", { ...texts, minItems: 1 }),
         ...NODE_ROLE_FIELDS,
@@ -57,7 +94,15 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
         ),
         "certificate-expired": withDescription(
           "Makes a component serve an expired certificate.",
-          object({ process: withDescription("The component whose certificate expires.", choice("kube-apiserver", "etcd")) }, ["process"]),
+          object(
+            {
+              process: withDescription(
+                "The component whose certificate expires.",
+                choice("kube-apiserver", "etcd"),
+              ),
+            },
+            ["process"],
+          ),
         ),
         ...NETWORK_FIELDS,
       },
@@ -99,8 +144,14 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
   },
 };
 
-/** Replaces a role at the other end of a network fault with the names of its nodes. @throws NoTargetError if one isn't running */
-function withPeerAddresses(spec: PhysicalMachineChaos, context: FaultContext): PhysicalMachineChaos {
+/**
+ * Replaces a role at the other end of a network fault with the names of its nodes.
+ * @throws NoTargetError if one isn't running
+ */
+function withPeerAddresses(
+  spec: PhysicalMachineChaos,
+  context: FaultContext,
+): PhysicalMachineChaos {
   const action = NETWORK_ACTIONS.find((each) => each === spec.action);
   const effect = action && spec[action];
   const address = effect && (nodesByRole(effect, context) ?? effect.address);
@@ -109,14 +160,20 @@ function withPeerAddresses(spec: PhysicalMachineChaos, context: FaultContext): P
   return { ...spec, [action]: { ...effect, address } };
 }
 
-/** Returns the names of the targets, in random order. @throws NoTargetError */
+/**
+ * Returns the names of the targets, in random order.
+ * @throws NoTargetError
+ */
 function chooseNodes(spec: PhysicalMachineChaos, context: FaultContext): string[] {
   const { chosen, nodeStatuses } = context;
   const names = [...new Set(nodesByRole(spec, context) ?? spec.address)];
   if (!chosen) requireRunning(names, context);
-  const runs = (name: string) => nodeStatuses.some((node) => node.name === name && node.state === "running");
+  const runs = (name: string) =>
+    nodeStatuses.some((node) => node.name === name && node.state === "running");
   const remaining = names.filter((name) => runs(name) && chosen?.some(({ id }) => id === name));
-  const found = chosen ? inChosenOrder(remaining, (name) => name, context) : choose(names, spec, context.random);
+  const found = chosen
+    ? inChosenOrder(remaining, (name) => name, context)
+    : choose(names, spec, context.random);
   if (found.length === 0) throw new NoTargetError("no running node was selected");
   return found;
 }
@@ -124,29 +181,53 @@ function chooseNodes(spec: PhysicalMachineChaos, context: FaultContext): string[
 function requireRunning(names: readonly string[], { nodeStatuses }: FaultContext): void {
   const states = new Map(nodeStatuses.map(({ name, state }) => [name, state]));
   for (const name of names) {
-    if (!states.has(name)) throw new NoTargetError(`there is no node "${name}"; there are ${nameList([...states.keys()])}`);
+    if (!states.has(name))
+      throw new NoTargetError(
+        `there is no node "${name}"; there are ${nameList([...states.keys()])}`,
+      );
     if (states.get(name) !== "running") throw new NoTargetError(`${name} is not running`);
   }
 }
 
 /** What is hit when these nodes fail. */
 const hitsOf = (nodes: readonly string[], { components }: FaultContext): Hits => ({
-  leaders: components.filter(({ node, leader }) => leader && nodes.includes(node)).map(({ component }) => component),
+  leaders: components
+    .filter(({ node, leader }) => leader && nodes.includes(node))
+    .map(({ component }) => component),
   nodes: [...nodes],
   pods: [],
 });
 
-/** Cuts the power of nodes. It is a single injection, so that none of them sees another one fail. */
+/**
+ * Cuts the power of nodes. It is a single injection, so that none of them sees another one fail.
+ */
 export function powerOff(nodes: readonly string[], context: FaultContext): Injection {
   const [id = "", ...peers] = nodes;
   const sorted = nodes.toSorted();
-  const fault: Fault = peers.length === 0 ? stop(id, ProcessFault_State.DOWN) : { kind: { $case: "power", value: { nodes: sorted } } };
-  return { id, peers, what: nameList(sorted), hits: { ...hitsOf(sorted, context), isPowerFailure: true }, kind: "sustained", fault };
+  const fault: Fault =
+    peers.length === 0
+      ? stop(id, ProcessFault_State.DOWN)
+      : { kind: { $case: "power", value: { nodes: sorted } } };
+  return {
+    id,
+    peers,
+    what: nameList(sorted),
+    hits: { ...hitsOf(sorted, context), isPowerFailure: true },
+    kind: "sustained",
+    fault,
+  };
 }
 
-function shaped(shape: Shape, around: string | undefined, nodes: readonly string[], context: FaultContext): Injection {
+function shaped(
+  shape: Shape,
+  around: string | undefined,
+  nodes: readonly string[],
+  context: FaultContext,
+): Injection {
   const holders = around ? nodesByRole({ nodeOf: around }, context) : [];
-  const ordered = around ? holderFirst(nodes, around, (name) => holders?.includes(name) ?? false) : nodes;
+  const ordered = around
+    ? holderFirst(nodes, around, (name) => holders?.includes(name) ?? false)
+    : nodes;
   const parts = partition(shape, ordered, (name) => name);
   const [id = "", ...peers] = ordered;
   return {
@@ -160,19 +241,26 @@ function shaped(shape: Shape, around: string | undefined, nodes: readonly string
 }
 
 function describe(spec: PhysicalMachineChaos, name: string): string {
-  if (spec["certificate-expired"]) return `certificate of ${spec["certificate-expired"].process}@${name}`;
+  if (spec["certificate-expired"])
+    return `certificate of ${spec["certificate-expired"].process}@${name}`;
   if (spec.action === "stale-reads") return `kube-apiserver@${name}`;
   return spec.action.startsWith("network-") ? `network of ${name}` : name;
 }
 
-function signalProcess({ process, signal }: NonNullable<PhysicalMachineChaos["process"]>, name: string, context: FaultContext): Injection {
+function signalProcess(
+  { process, signal }: NonNullable<PhysicalMachineChaos["process"]>,
+  name: string,
+  context: FaultContext,
+): Injection {
   const target = `${process}@${name}`;
   const injection = { id: name, what: target, hits: NOTHING_HIT };
   if (signal === SIGKILL) return { ...injection, kind: "once", run: () => context.kill(target) };
   return { ...injection, kind: "sustained", fault: stop(target, ProcessFault_State.PAUSED) };
 }
 
-const stop = (target: string, state: ProcessFault_State): Fault => ({ kind: { $case: "process", value: { target, state } } });
+const stop = (target: string, state: ProcessFault_State): Fault => ({
+  kind: { $case: "process", value: { target, state } },
+});
 
 /** @param all the nodes that the fault has chosen */
 function faultOf(
@@ -186,11 +274,21 @@ function faultOf(
     case "process":
       return stop(name, ProcessFault_State.PAUSED);
     case "certificate-expired":
-      return { kind: { $case: "certificate", value: { node: name, component: spec["certificate-expired"]!.process } } };
+      return {
+        kind: {
+          $case: "certificate",
+          value: { node: name, component: spec["certificate-expired"]!.process },
+        },
+      };
     case "stale-reads":
       return { kind: { $case: "staleReads", value: { node: name } } };
     case "network-down":
-      return networkFault({ "network-partition": { direction: "both" } }, "network-partition", name, all);
+      return networkFault(
+        { "network-partition": { direction: "both" } },
+        "network-partition",
+        name,
+        all,
+      );
     default:
       return networkFault(spec, action, name, all);
   }

@@ -12,7 +12,14 @@ import {
   requireContainers,
   runningTargets,
 } from "./components.ts";
-import { type Done, type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
+import {
+  type Done,
+  type FaultContext,
+  type FaultKind,
+  type Injection,
+  NOTHING_HIT,
+  NoTargetError,
+} from "./fault-kind.ts";
 import { forbids, requires } from "./rules.ts";
 import { choice, object, texts, withDescription } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
@@ -23,7 +30,9 @@ interface PodChaos extends PodTargets {
   containerNames?: string[];
 }
 
-/** Kills pods, keeps their containers stopped, or pauses them. "pod-pause" is specific to Flotilla. */
+/**
+ * Kills pods, keeps their containers stopped, or pauses them. "pod-pause" is specific to Flotilla.
+ */
 export const podChaos: FaultKind<PodChaos> = {
   name: "PodChaos",
   field: "podChaos",
@@ -36,7 +45,11 @@ export const podChaos: FaultKind<PodChaos> = {
           "`pod-kill` deletes the pod, `container-kill` kills containers once, `pod-failure` keeps them stopped, and `pod-pause` (specific to Flotilla) freezes them.",
           choice("pod-kill", "pod-failure", "pod-pause", "container-kill"),
         ),
-        gracePeriod: withDescription("The grace period for `pod-kill`, in seconds.", { type: "integer", minimum: 0, default: 0 }),
+        gracePeriod: withDescription("The grace period for `pod-kill`, in seconds.", {
+          type: "integer",
+          minimum: 0,
+          default: 0,
+        }),
         containerNames: withDescription(
           "The containers to target. Required for `container-kill`, and not allowed for `pod-kill`. Defaults to all containers.",
           { ...texts, minItems: 1 },
@@ -46,7 +59,11 @@ export const podChaos: FaultKind<PodChaos> = {
       [
         ...CHOICE_RULES,
         forbids("containerNames", "self.action == 'pod-kill'", "pod-kill deletes the whole pod"),
-        requires("containerNames", "self.action == 'container-kill'", "for the action container-kill"),
+        requires(
+          "containerNames",
+          "self.action == 'container-kill'",
+          "for the action container-kill",
+        ),
         {
           rule: "self.action == 'pod-kill' || !has(self.gracePeriod) || self.gracePeriod == 0",
           message: "only applies to pod-kill",
@@ -58,9 +75,12 @@ export const podChaos: FaultKind<PodChaos> = {
   ),
   isInstant: ({ action }) => action === "pod-kill" || action === "container-kill",
   injections(spec, context) {
-    const targets = spec.action === "pod-kill" ? podTargets(spec, context) : runningTargets(spec, context);
+    const targets =
+      spec.action === "pod-kill" ? podTargets(spec, context) : runningTargets(spec, context);
     return targets.map((target) => ({
-      ...(target.component ? onComponent(spec, target.pod, target.component, context) : onPod(spec, target, context)),
+      ...(target.component
+        ? onComponent(spec, target.pod, target.component, context)
+        : onPod(spec, target, context)),
       ...(isDown(spec, target) && { isTargetDown: true }),
     }));
   },
@@ -68,9 +88,12 @@ export const podChaos: FaultKind<PodChaos> = {
 
 function isDown({ action, containerNames }: PodChaos, { pod, component }: PodTarget): boolean {
   if (component) return component.state === "exited";
-  // A node that has just booted hasn't started its components yet, and their mirror pods still have the old status.
+  // A node that has just booted hasn't started its components yet, and their mirror pods still have
+  // the old status.
   if (isStaticPod(pod) && pod.metadata.labels?.["tier"] === "control-plane") return true;
-  const statuses = pod.status?.containerStatuses?.filter(({ name }) => containerNames?.includes(name) ?? true) ?? [];
+  const statuses =
+    pod.status?.containerStatuses?.filter(({ name }) => containerNames?.includes(name) ?? true) ??
+    [];
   return action !== "pod-kill" && statuses.some(({ state }) => state?.waiting ?? state?.terminated);
 }
 
@@ -89,7 +112,11 @@ function onComponent(
     case "container-kill":
       return { ...injection, kind: "once", run: () => context.kill(target) };
     case "pod-failure":
-      return { ...injection, kind: "sustained", fault: containerFault(pod, containerNames, "keep stopped") };
+      return {
+        ...injection,
+        kind: "sustained",
+        fault: containerFault(pod, containerNames, "keep stopped"),
+      };
     case "pod-pause":
       return {
         ...injection,
@@ -99,10 +126,15 @@ function onComponent(
   }
 }
 
-function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: PodTarget, context: FaultContext): Injection {
+function onPod(
+  { action, containerNames = [], gracePeriod }: PodChaos,
+  { pod }: PodTarget,
+  context: FaultContext,
+): Injection {
   const id = getPodId(pod);
   requireContainers(pod, containerNames);
-  if (isMirrorPod(pod) && !isStaticPod(pod)) throw new NoTargetError(`${id} is a static pod; these can only be targeted in kube-system`);
+  if (isMirrorPod(pod) && !isStaticPod(pod))
+    throw new NoTargetError(`${id} is a static pod; these can only be targeted in kube-system`);
   const injection = { id, what: `pod ${id}`, hits: NOTHING_HIT };
   const killContainers = () => context.injectOnce(containerFault(pod, containerNames, "kill"));
   switch (action) {
@@ -116,19 +148,38 @@ function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: 
       return { ...injection, kind: "once", run: killContainers };
     case "pod-failure":
       if (pod.spec?.restartPolicy === "Never") {
-        throw new NoTargetError(`${id} has the restartPolicy Never, so it would not recover; use pod-pause or pod-kill`);
+        throw new NoTargetError(
+          `${id} has the restartPolicy Never, so it would not recover; use pod-pause or pod-kill`,
+        );
       }
-      return { ...injection, kind: "sustained", fault: containerFault(pod, containerNames, "keep stopped") };
+      return {
+        ...injection,
+        kind: "sustained",
+        fault: containerFault(pod, containerNames, "keep stopped"),
+      };
     case "pod-pause":
-      return { ...injection, kind: "sustained", fault: containerFault(pod, containerNames, "pause") };
+      return {
+        ...injection,
+        kind: "sustained",
+        fault: containerFault(pod, containerNames, "pause"),
+      };
   }
 }
 
 /** @param containers their names; none means all */
-function containerFault(pod: Stored<Pod>, containers: string[], effect: "kill" | "keep stopped" | "pause"): Fault {
+function containerFault(
+  pod: Stored<Pod>,
+  containers: string[],
+  effect: "kill" | "keep stopped" | "pause",
+): Fault {
   const { node, uid: podUid } = locatePod(pod);
   const state = effect === "pause" ? ProcessFault_State.PAUSED : ProcessFault_State.DOWN;
-  return { kind: { $case: "container", value: { node, podUid, containers, state, keepStopped: effect === "keep stopped" } } };
+  return {
+    kind: {
+      $case: "container",
+      value: { node, podUid, containers, state, keepStopped: effect === "keep stopped" },
+    },
+  };
 }
 
 async function deletePod(
@@ -142,6 +193,7 @@ async function deletePod(
     if (isNotFound(error)) return undefined;
     throw error;
   });
-  if (left?.metadata.uid === uid && !left?.metadata.deletionTimestamp) throw new Error(`${namespace}/${name} was not deleted`);
+  if (left?.metadata.uid === uid && !left?.metadata.deletionTimestamp)
+    throw new Error(`${namespace}/${name} was not deleted`);
   return { message: `deleted pod ${namespace}/${name}`, atMs };
 }

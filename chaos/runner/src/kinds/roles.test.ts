@@ -14,7 +14,13 @@ const pod = (name: string, nodeName: string, ip: number) =>
   });
 
 const ZONES = { w1: "a", w2: "a", w3: "b", w4: undefined };
-const PODS = [pod("db-0", "w1", 10), pod("db-1", "w2", 11), pod("db-2", "w3", 12), pod("db-3", "w4", 13), pod("web", "w1", 20)];
+const PODS = [
+  pod("db-0", "w1", 10),
+  pod("db-1", "w2", 11),
+  pod("db-2", "w3", 12),
+  pod("db-3", "w4", 13),
+  pod("web", "w1", 20),
+];
 
 function contextOf(holder: string, seed = 1): FaultContext {
   const candidates = PODS.filter(({ metadata }) => metadata.name.startsWith("db-"));
@@ -23,10 +29,19 @@ function contextOf(holder: string, seed = 1): FaultContext {
     random: seededRandom(seed),
     namespace: "default",
     roles: new Map([
-      ["primary", { namespace: "shop", holders: candidates.filter(isHolder), peers: candidates.filter((each) => !isHolder(each)) }],
+      [
+        "primary",
+        {
+          namespace: "shop",
+          holders: candidates.filter(isHolder),
+          peers: candidates.filter((each) => !isHolder(each)),
+        },
+      ],
     ]),
     pods: PODS,
-    nodes: Object.entries(ZONES).map(([name, zone]) => ({ metadata: { name, labels: { "topology.kubernetes.io/zone": zone } } })),
+    nodes: Object.entries(ZONES).map(([name, zone]) => ({
+      metadata: { name, labels: { "topology.kubernetes.io/zone": zone } },
+    })),
     nodeStatuses: Object.keys(ZONES).map((name) => ({ name, state: "running" })),
     services: [],
     components: [],
@@ -46,7 +61,8 @@ const networkOf = ([injection]: Injection[]) =>
     : assert.fail("no network fault");
 
 test("pods are selected by a role, in its namespace", () => {
-  const paused = (selector: object) => targets("PodChaos", { action: "pod-pause", selector }).replaceAll("pod shop/", "");
+  const paused = (selector: object) =>
+    targets("PodChaos", { action: "pod-pause", selector }).replaceAll("pod shop/", "");
   assert.equal(paused({ role: "primary" }), "db-0");
   assert.equal(paused({ peersOf: "primary" }), "db-1; db-2; db-3");
   assert.equal(paused({ nodeOf: "primary" }), "db-0; web");
@@ -56,10 +72,19 @@ test("pods are selected by a role, in its namespace", () => {
 
 test("nodes are selected by a role", () => {
   assert.equal(targets("PhysicalMachineChaos", { action: "pause", nodeOf: "primary" }), "w1");
-  assert.equal(targets("PhysicalMachineChaos", { action: "pause", peersOf: "primary" }), "w2; w3; w4");
-  assert.equal(targets("PhysicalMachineChaos", { action: "power-off", zoneOf: "primary" }), "w1, w2");
+  assert.equal(
+    targets("PhysicalMachineChaos", { action: "pause", peersOf: "primary" }),
+    "w2; w3; w4",
+  );
+  assert.equal(
+    targets("PhysicalMachineChaos", { action: "power-off", zoneOf: "primary" }),
+    "w1, w2",
+  );
   assert.equal(targets("CloudChaos", { action: "zone-outage", zoneOf: "primary" }), "w1, w2 in a");
-  assert.throws(() => inject("PhysicalMachineChaos", { action: "pause", zoneOf: "primary" }, contextOf("db-3")), /w4, which has no label/);
+  assert.throws(
+    () => inject("PhysicalMachineChaos", { action: "pause", zoneOf: "primary" }, contextOf("db-3")),
+    /w4, which has no label/,
+  );
 });
 
 test("a holder is partitioned from its peers, and so is its node", () => {
@@ -70,18 +95,33 @@ test("a holder is partitioned from its peers, and so is its node", () => {
     target: { mode: "all", selector: { peersOf: "primary" } },
   };
   assert.deepEqual(
-    networkOf(inject("NetworkChaos", spec)).podFlows.map(({ pod, addresses }) => [pod?.uid, addresses.toSorted()]),
+    networkOf(inject("NetworkChaos", spec)).podFlows.map(({ pod, addresses }) => [
+      pod?.uid,
+      addresses.toSorted(),
+    ]),
     [["db-0", ["10.244.0.11", "10.244.0.12", "10.244.0.13"]]],
   );
-  const ofNode = { action: "network-partition", nodeOf: "primary", "network-partition": { peersOf: "primary", direction: "to" } };
+  const ofNode = {
+    action: "network-partition",
+    nodeOf: "primary",
+    "network-partition": { peersOf: "primary", direction: "to" },
+  };
   assert.deepEqual(
     networkOf(inject("PhysicalMachineChaos", ofNode)).flows.map(({ from, to }) => `${from}>${to}`),
     ["w1>w2", "w1>w3", "w1>w4"],
   );
 });
 
-const shapeOfPods = { action: "partition", shape: "isolate-one", selector: { namespaces: ["shop"], labelSelectors: { app: "db" } } };
-const shapeOfNodes = (effect: object) => ({ action: "network-partition", address: ["w1", "w2", "w3"], "network-partition": effect });
+const shapeOfPods = {
+  action: "partition",
+  shape: "isolate-one",
+  selector: { namespaces: ["shop"], labelSelectors: { app: "db" } },
+};
+const shapeOfNodes = (effect: object) => ({
+  action: "network-partition",
+  address: ["w1", "w2", "w3"],
+  "network-partition": effect,
+});
 
 test("the seed decides the positions in a shape, whatever the order of the pods", () => {
   const isolated = (context: FaultContext) => inject("NetworkChaos", shapeOfPods, context)[0]?.id;
@@ -96,11 +136,21 @@ test("the seed decides the positions in a shape, whatever the order of the pods"
 
 test("a shape is arranged around a role", () => {
   const context = () => contextOf("db-2");
-  assert.equal(targets("NetworkChaos", { ...shapeOfPods, around: "primary" }, context()), "network between {db-2} and {db-0, db-1, db-3}");
-  const bridge = networkOf(inject("PhysicalMachineChaos", shapeOfNodes({ shape: "bridge", around: "primary" }), context()));
+  assert.equal(
+    targets("NetworkChaos", { ...shapeOfPods, around: "primary" }, context()),
+    "network between {db-2} and {db-0, db-1, db-3}",
+  );
+  const bridge = networkOf(
+    inject("PhysicalMachineChaos", shapeOfNodes({ shape: "bridge", around: "primary" }), context()),
+  );
   assert.deepEqual(bridge.flows.map(({ from, to }) => `${from}>${to}`).sort(), ["w1>w2", "w2>w1"]);
   assert.throws(
-    () => inject("PhysicalMachineChaos", shapeOfNodes({ shape: "bridge", around: "primary" }), contextOf("db-3")),
+    () =>
+      inject(
+        "PhysicalMachineChaos",
+        shapeOfNodes({ shape: "bridge", around: "primary" }),
+        contextOf("db-3"),
+      ),
     /not among the targets/,
   );
 });
@@ -110,8 +160,16 @@ test("a shape that is resumed keeps its positions", () => {
     ["NetworkChaos", { ...shapeOfPods, shape: "ring" }],
     ["PhysicalMachineChaos", shapeOfNodes({ shape: "bridge" })],
   ] as const) {
-    const [{ id, peers = [], what } = assert.fail("no injection")] = inject(kind, spec, contextOf("db-0", 7));
-    const chosen = [{ id, selectorKey: "." }, ...peers.map((peer) => ({ id: peer, selectorKey: ".Target" }))];
-    for (const seed of [1, 2, 3]) assert.equal(targets(kind, spec, { ...contextOf("db-0", seed), chosen }), what);
+    const [{ id, peers = [], what } = assert.fail("no injection")] = inject(
+      kind,
+      spec,
+      contextOf("db-0", 7),
+    );
+    const chosen = [
+      { id, selectorKey: "." },
+      ...peers.map((peer) => ({ id: peer, selectorKey: ".Target" })),
+    ];
+    for (const seed of [1, 2, 3])
+      assert.equal(targets(kind, spec, { ...contextOf("db-0", seed), chosen }), what);
   }
 });

@@ -5,11 +5,18 @@ export { builtInType, choice, list, withDescription } from "@flotilla/api/custom
 /** Building blocks for the schemas of all kinds. */
 export const text: JsonSchema = { type: "string", minLength: 1 };
 /** A Go duration, such as "300ms" or "1m30s". */
-export const duration: JsonSchema = { type: "string", pattern: "^(\\d+(\\.\\d+)?(ns|us|µs|ms|s|m|h))+$" };
+export const duration: JsonSchema = {
+  type: "string",
+  pattern: "^(\\d+(\\.\\d+)?(ns|us|µs|ms|s|m|h))+$",
+};
 export const texts: JsonSchema = { type: "array", items: text };
 export const textMap: JsonSchema = { type: "object", additionalProperties: { type: "string" } };
 /** @param rules CEL validation rules */
-export const object = (properties: Record<string, JsonSchema>, required: string[] = [], rules: Rule[] = []): JsonSchema => ({
+export const object = (
+  properties: Record<string, JsonSchema>,
+  required: string[] = [],
+  rules: Rule[] = [],
+): JsonSchema => ({
   type: "object",
   properties,
   required,

@@ -45,7 +45,11 @@ const CHOICE = {
 
 /** Rules for objects with the fields `mode` and `value`. */
 export const CHOICE_RULES: Rule[] = [
-  requires("value", "!(self.mode in ['one', 'all'])", "the number or percentage of targets, for this mode"),
+  requires(
+    "value",
+    "!(self.mode in ['one', 'all'])",
+    "the number or percentage of targets, for this mode",
+  ),
   {
     rule: "self.mode in ['one', 'all'] || !has(self.value) || (self.value != '' && int(self.value) > 0)",
     message: "must be at least 1, for this mode",
@@ -74,7 +78,10 @@ const FIELDS: Record<string, (pod: Pod) => string | undefined> = {
 const MAX_EXPRESSIONS = 100;
 
 const SELECTOR = object({
-  namespaces: withDescription("The namespaces to search. Defaults to the namespace of the role, if one is named, or of the fault.", texts),
+  namespaces: withDescription(
+    "The namespaces to search. Defaults to the namespace of the role, if one is named, or of the fault.",
+    texts,
+  ),
   ...POD_ROLE_FIELDS,
   labelSelectors: withDescription(
     'Labels that a pod must have. `flotilla.dev/leader: "true"` selects the leader of etcd, the scheduler or the controller manager.',
@@ -87,7 +94,10 @@ const SELECTOR = object({
       object(
         {
           key: withDescription("The label's key.", text),
-          operator: withDescription("How the label relates to `values`.", choice("In", "NotIn", "Exists", "DoesNotExist")),
+          operator: withDescription(
+            "How the label relates to `values`.",
+            choice("In", "NotIn", "Exists", "DoesNotExist"),
+          ),
           values: withDescription("The values for `In` and `NotIn`.", { ...texts, minItems: 1 }),
         },
         ["key", "operator"],
@@ -98,29 +108,58 @@ const SELECTOR = object({
   }),
   fieldSelectors: withDescription(
     "Values that a pod's fields must have.",
-    object(Object.fromEntries(Object.keys(FIELDS).map((field) => [field, withDescription(`The value of the pod's ${field}.`, text)]))),
+    object(
+      Object.fromEntries(
+        Object.keys(FIELDS).map((field) => [
+          field,
+          withDescription(`The value of the pod's ${field}.`, text),
+        ]),
+      ),
+    ),
   ),
   nodes: withDescription("Selects pods on the nodes with these names.", texts),
-  nodeSelectors: withDescription("Selects pods on the nodes with these labels, in addition to `nodes`.", textMap),
+  nodeSelectors: withDescription(
+    "Selects pods on the nodes with these labels, in addition to `nodes`.",
+    textMap,
+  ),
   podPhaseSelectors: withDescription(
     "The phases that a pod may be in. A leading `!` excludes a phase.",
-    list(choice(...["Pending", "Running", "Succeeded", "Failed", "Unknown"].flatMap((phase) => [phase, `!${phase}`]))),
+    list(
+      choice(
+        ...["Pending", "Running", "Succeeded", "Failed", "Unknown"].flatMap((phase) => [
+          phase,
+          `!${phase}`,
+        ]),
+      ),
+    ),
   ),
-  pods: withDescription("Pod names by namespace. If set, all other fields except those for roles are ignored.", {
-    type: "object",
-    additionalProperties: texts,
-  }),
+  pods: withDescription(
+    "Pod names by namespace. If set, all other fields except those for roles are ignored.",
+    {
+      type: "object",
+      additionalProperties: texts,
+    },
+  ),
 });
 
 /** The fields `mode`, `value` and `selector` in the schema of a kind. */
 export const POD_TARGETS: Record<string, JsonSchema> = {
   ...CHOICE,
-  selector: withDescription("Selects the pods to target. A pod must match every field that is set.", SELECTOR),
+  selector: withDescription(
+    "Selects the pods to target. A pod must match every field that is set.",
+    SELECTOR,
+  ),
 };
 export const CHOICE_FIELDS: Record<string, JsonSchema> = CHOICE;
 
-/** The namespaces that a selector searches. objects/authorization.ts checks the same ones. @param defaultNamespace used if it names none */
-export function getNamespaces({ pods = {}, namespaces = [] }: PodSelector, defaultNamespace: string): string[] {
+/**
+ * The namespaces that a selector searches. objects/authorization.ts checks the same ones.
+ * @param defaultNamespace used if it names none
+ */
+export function getNamespaces(
+  { pods = {}, namespaces = [] }: PodSelector,
+  defaultNamespace: string,
+): string[] {
   if (Object.keys(pods).length > 0) return Object.keys(pods);
   return namespaces.length > 0 ? namespaces : [defaultNamespace];
 }
@@ -133,7 +172,8 @@ export function selectPods(
   defaultNamespace: string,
 ): Stored<Pod>[] {
   const named = new Map(Object.entries(selector.pods ?? {}));
-  if (named.size > 0) return pods.filter(({ metadata }) => named.get(metadata.namespace)?.includes(metadata.name));
+  if (named.size > 0)
+    return pods.filter(({ metadata }) => named.get(metadata.namespace)?.includes(metadata.name));
   const namespaces = getNamespaces(selector, defaultNamespace);
   const nodeNames = nodesOf(nodes, selector);
   return pods.filter(
@@ -141,18 +181,28 @@ export function selectPods(
       namespaces.includes(pod.metadata.namespace) &&
       matchesLabels(selector.labelSelectors ?? {}, pod.metadata.labels) &&
       matchesLabels(selector.annotationSelectors ?? {}, pod.metadata.annotations) &&
-      matchesLabelSelector({ matchExpressions: selector.expressionSelectors ?? [] }, pod.metadata.labels) &&
-      Object.entries(selector.fieldSelectors ?? {}).every(([field, value]) => (FIELDS[field]?.(pod) ?? "") === value) &&
+      matchesLabelSelector(
+        { matchExpressions: selector.expressionSelectors ?? [] },
+        pod.metadata.labels,
+      ) &&
+      Object.entries(selector.fieldSelectors ?? {}).every(
+        ([field, value]) => (FIELDS[field]?.(pod) ?? "") === value,
+      ) &&
       (!nodeNames || nodeNames.has(pod.spec?.nodeName ?? "")) &&
       matchesPhase(selector.podPhaseSelectors ?? [], pod.status?.phase ?? "Unknown"),
   );
 }
 
 /** The nodes that `nodes` names or `nodeSelectors` finds; undefined if both are absent. */
-function nodesOf(nodes: readonly Stored<Node>[], { nodes: named = [], nodeSelectors = {} }: PodSelector): Set<string> | undefined {
+function nodesOf(
+  nodes: readonly Stored<Node>[],
+  { nodes: named = [], nodeSelectors = {} }: PodSelector,
+): Set<string> | undefined {
   const hasLabels = Object.keys(nodeSelectors).length > 0;
   if (named.length === 0 && !hasLabels) return undefined;
-  const found = hasLabels ? nodes.filter((node) => matchesLabels(nodeSelectors, node.metadata.labels)) : [];
+  const found = hasLabels
+    ? nodes.filter((node) => matchesLabels(nodeSelectors, node.metadata.labels))
+    : [];
   return new Set([...named, ...found.map((node) => node.metadata.name)]);
 }
 
@@ -173,5 +223,7 @@ export function choose<T>(found: readonly T[], { mode, value = "0" }: Choice, ra
     "random-max-percent": () => percent(randomInt(random, Number(value) + 1)),
   };
   const count = Math.min(counts[mode](), rest.length);
-  return Array.from({ length: count }).flatMap(() => rest.splice(randomInt(random, rest.length), 1));
+  return Array.from({ length: count }).flatMap(() =>
+    rest.splice(randomInt(random, rest.length), 1),
+  );
 }

@@ -1,6 +1,15 @@
 import type { Pod, Stored } from "@flotilla/api";
 import type { Component, Fault } from "@flotilla/rpc/control";
-import { describe, formatTarget, getHits, getPodId, locatePod, type PodTarget, requireContainers, runningTargets } from "./components.ts";
+import {
+  describe,
+  formatTarget,
+  getHits,
+  getPodId,
+  locatePod,
+  type PodTarget,
+  requireContainers,
+  runningTargets,
+} from "./components.ts";
 import { durationToMs } from "./duration.ts";
 import { type FaultKind, type Injection, NOTHING_HIT } from "./fault-kind.ts";
 import { choice, list, object, texts, withDescription } from "./schema.ts";
@@ -26,7 +35,10 @@ export const timeChaos: FaultKind<TimeChaos> = {
           pattern: "^-?(\\d+(\\.\\d+)?(ns|us|µs|ms|s|m|h))+$",
         }),
         clockIds: withDescription("The clocks to shift.", list(choice("CLOCK_REALTIME"))),
-        containerNames: withDescription("The containers to target. Defaults to the pod's first container.", { ...texts, minItems: 1 }),
+        containerNames: withDescription(
+          "The containers to target. Defaults to the pod's first container.",
+          { ...texts, minItems: 1 },
+        ),
       },
       ["timeOffset", "mode", "selector"],
       [
@@ -43,15 +55,29 @@ export const timeChaos: FaultKind<TimeChaos> = {
   injections: (spec, context) => runningTargets(spec, context).map((target) => shift(spec, target)),
 };
 
-function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, component }: PodTarget): Injection {
+function shift(
+  { timeOffset, containerNames: named }: TimeChaos,
+  { pod, component }: PodTarget,
+): Injection {
   const containerNames = named ?? pod.spec.containers.slice(0, 1).map(({ name }) => name);
   requireContainers(pod, containerNames);
   const what = `clock of ${component ? describe(component) : getPodId(pod)}`;
   const fault = faultOf(pod, component, containerNames, Math.round(durationToMs(timeOffset)));
-  return { id: getPodId(pod), what, hits: component ? getHits(component) : NOTHING_HIT, kind: "sustained", fault };
+  return {
+    id: getPodId(pod),
+    what,
+    hits: component ? getHits(component) : NOTHING_HIT,
+    kind: "sustained",
+    fault,
+  };
 }
 
-function faultOf(pod: Stored<Pod>, component: Component | undefined, containers: string[], offsetMs: number): Fault {
+function faultOf(
+  pod: Stored<Pod>,
+  component: Component | undefined,
+  containers: string[],
+  offsetMs: number,
+): Fault {
   // etcd members skew their own clock, so this works on every platform.
   if (component?.component === "etcd") {
     const faults = { disk: undefined, network: undefined, clock: { offsetMs, driftPpm: 0 } };

@@ -1,10 +1,21 @@
 // Evaluates the samples of probes and loads. Everything here is a pure function of the samples.
 import { isNonEmpty } from "@flotilla/base";
 import type { Phase } from "../experiment/types.ts";
-import { countedSamples, isFailure, recovery, type Sample, type Series, seriesLabel, type Window } from "./samples.ts";
+import {
+  countedSamples,
+  isFailure,
+  recovery,
+  type Sample,
+  type Series,
+  seriesLabel,
+  type Window,
+} from "./samples.ts";
 import { type Finding, format } from "./verdict.ts";
 
-/** Everything must work for this long after the faults. A cluster may take some time to detect a failure. */
+/**
+ * Everything must work for this long after the faults. A cluster may take some time to detect a
+ * failure.
+ */
 export const HOLD_MS = 3000;
 /** An HTTP load must work for this long before the faults. */
 const STEADY_HTTP_MS = 1000;
@@ -13,11 +24,17 @@ const STEADY_HTTP_MS = 1000;
 export const countsIn = ({ phases }: Series, phase: "before" | "after"): boolean =>
   !phases || phases.includes(phase) || isContinuous(phases);
 
-const isContinuous = (phases: readonly Phase[] | undefined): boolean => phases?.includes("continuous") ?? false;
-const title = (series: Series): string => `${["probe", "workload"].includes(series.kind) ? series.kind : "load"} ${seriesLabel(series)}`;
+const isContinuous = (phases: readonly Phase[] | undefined): boolean =>
+  phases?.includes("continuous") ?? false;
+const title = (series: Series): string =>
+  `${["probe", "workload"].includes(series.kind) ? series.kind : "load"} ${seriesLabel(series)}`;
 
 function failure(series: Series, what: string, { error, output }: Sample): Finding {
-  return { kind: "unavailable", reason: `${title(series)} ${what}: ${error}`, ...(output ? { output } : {}) };
+  return {
+    kind: "unavailable",
+    reason: `${title(series)} ${what}: ${error}`,
+    ...(output ? { output } : {}),
+  };
 }
 
 /** Reports the probes and loads whose latest attempt has failed. */
@@ -29,8 +46,10 @@ export function failingNow(all: readonly Series[]): Finding[] {
 }
 
 /**
- * Decides whether the steady state is reached. Returns no findings if it is, and undefined if it is too early to tell.
- * One successful HTTP request isn't enough, because the next may reach a pod that is still starting.
+ * Decides whether the steady state is reached. Returns no findings if it is, and undefined if it is
+ * too early to tell.
+ * One successful HTTP request isn't enough, because the next may reach a pod that is still
+ * starting.
  */
 export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
   const counted = all.filter((series) => countsIn(series, "before"));
@@ -45,21 +64,26 @@ export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
     const failed = needed(series).findLast(isFailure);
     return failed ? [failure(series, "fails", failed)] : [];
   });
-  return failing.length > 0 || counted.every((series) => needed(series).length > 0) ? failing : undefined;
+  return failing.length > 0 || counted.every((series) => needed(series).length > 0)
+    ? failing
+    : undefined;
 }
 
 /**
- * Decides whether the steady state is back. Returns no findings if it is, and undefined if it is too early to tell.
+ * Decides whether the steady state is back. Returns no findings if it is, and undefined if it is
+ * too early to tell.
  *
- * A success proves nothing unless its attempt began after the faults had ended: a slow checker may have read its data long before it
- * reports. So each probe and load needs a successful attempt that began `HOLD_MS` after both the end of the faults and the last
- * failure of any of them. This is awaited beyond the deadline, as long as nothing fails.
+ * A success proves nothing unless its attempt began after the faults had ended: a slow checker may
+ * have read its data long before it reports. So each probe and load needs a successful attempt that
+ * began `HOLD_MS` after both the end of the faults and the last failure of any of them. This is
+ * awaited beyond the deadline, as long as nothing fails.
  *
  *   faults end      last failure      + HOLD_MS
  *   ----|----------------|----------------|-------------
  *    [--ok--]  [--fails--]   [--ok--]  [--ok--]  [--ok--]   only the last attempt decides
  *
- * @param pendingMs when the oldest request without a result began. One client of a load may hang while the others succeed
+ * @param pendingMs when the oldest request without a result began. One client of a load may hang
+ *   while the others succeed
  */
 export function afterFaults(
   all: readonly Series[],
@@ -72,12 +96,19 @@ export function afterFaults(
   const late = counted.flatMap((series) => {
     const last = series.samples.findLast(isFailure);
     if (!last || last.startMs < endedMs || nowMs <= deadlineMs) return [];
-    return last === series.samples.at(-1) || last.endMs > deadlineMs ? [failure(series, "still fails after the faults", last)] : [];
+    return last === series.samples.at(-1) || last.endMs > deadlineMs
+      ? [failure(series, "still fails after the faults", last)]
+      : [];
   });
   if (late.length > 0) return late;
-  const quietSinceMs = Math.max(endedMs, ...counted.map(({ samples }) => samples.findLast(isFailure)?.endMs ?? endedMs));
+  const quietSinceMs = Math.max(
+    endedMs,
+    ...counted.map(({ samples }) => samples.findLast(isFailure)?.endMs ?? endedMs),
+  );
   const proofFromMs = quietSinceMs + HOLD_MS;
-  const isProven = counted.every(({ samples }) => (samples.at(-1)?.startMs ?? Number.NEGATIVE_INFINITY) >= proofFromMs);
+  const isProven = counted.every(
+    ({ samples }) => (samples.at(-1)?.startMs ?? Number.NEGATIVE_INFINITY) >= proofFromMs,
+  );
   return isProven && Math.min(nowMs, pendingMs) >= proofFromMs ? [] : undefined;
 }
 
@@ -87,12 +118,18 @@ export function brokenContinuous(all: readonly Series[], window: Window): Findin
     if (!isContinuous(series.phases)) return [];
     const since = countedSamples(series, window);
     const failures = since.filter(isFailure);
-    return isNonEmpty(failures) ? [failure(series, `failed ${failures.length} of ${since.length} times`, failures[0])] : [];
+    return isNonEmpty(failures)
+      ? [failure(series, `failed ${failures.length} of ${since.length} times`, failures[0])]
+      : [];
   });
 }
 
 /** Reports the probes and loads that work again, but later than the limit for `recovery` allows. */
-export function recoveredLate(all: readonly Series[], injectedMs: number, limitMs: number): Finding[] {
+export function recoveredLate(
+  all: readonly Series[],
+  injectedMs: number,
+  limitMs: number,
+): Finding[] {
   return all.flatMap((series) => {
     if (series.kind === "workload" || !countsIn(series, "after")) return [];
     const tookMs = recovery(series.samples, injectedMs);
@@ -102,13 +139,20 @@ export function recoveredLate(all: readonly Series[], injectedMs: number, limitM
   });
 }
 
-/** Reports the continuous probes and the loads that made no attempt while the faults were active. */
-export function unobservedDuring(all: readonly Series[], injectedMs: number, endedMs: number): Finding[] {
+/**
+ * Reports the continuous probes and the loads that made no attempt while the faults were active.
+ */
+export function unobservedDuring(
+  all: readonly Series[],
+  injectedMs: number,
+  endedMs: number,
+): Finding[] {
   return all.flatMap((series): Finding[] => {
     const isProbe = series.kind === "probe";
     if (isProbe && !isContinuous(series.phases)) return [];
     // An in-flight request is affected by a fault, but a probe may have read its data already.
-    const overlapsFault = ({ startMs, endMs }: Sample) => (isProbe ? startMs : endMs) >= injectedMs && startMs < endedMs;
+    const overlapsFault = ({ startMs, endMs }: Sample) =>
+      (isProbe ? startMs : endMs) >= injectedMs && startMs < endedMs;
     return series.samples.some(overlapsFault)
       ? []
       : [{ kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` }];

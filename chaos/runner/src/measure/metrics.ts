@@ -1,7 +1,15 @@
 import { LATENCY_METRICS } from "../experiment/types.ts";
 import { omitOrdinaryFailures } from "./baseline.ts";
 import { summarizeRequests } from "./latency.ts";
-import { countedSamples, describeRequests, firstGood, longestGap, recovery, type Series, type Window } from "./samples.ts";
+import {
+  countedSamples,
+  describeRequests,
+  firstGood,
+  longestGap,
+  recovery,
+  type Series,
+  type Window,
+} from "./samples.ts";
 
 /** All observations of one run. Times are on the monotonic clock. */
 export interface Observations extends Window {
@@ -10,21 +18,32 @@ export interface Observations extends Window {
   /** When the last fault ended; undefined if the run was aborted. */
   faultsEndedMs?: number | undefined;
   series: readonly Series[];
-  /** The maximum staleness of a read from an API server's cache; undefined if there were no such reads. */
+  /**
+   * The maximum staleness of a read from an API server's cache; undefined if there were no such
+   * reads.
+   */
   oldestMs: number | undefined;
   /** One for each leader that was hit. */
   elections: readonly { component: string; hitMs: number; electedMs: number | "never" }[];
-  /** When Kubernetes detected the node failure; undefined if no node failed, or not for long enough. */
+  /**
+   * When Kubernetes detected the node failure; undefined if no node failed, or not for long enough.
+   */
   detectedMs: number | "never" | undefined;
   /** When no lost pod was a ready endpoint any more. */
   unlistedMs: number | "never" | undefined;
-  /** When all deleted or lost pods had a ready replacement; undefined if no affected pod has a controller that replaces it. */
+  /**
+   * When all deleted or lost pods had a ready replacement; undefined if no affected pod has a
+   * controller that replaces it.
+   */
   rescheduledMs: number | "never" | undefined;
   /** For what hadn't happened yet when its fault was healed: how long it had been awaited. */
   waitedMs: { detection?: number; endpoints?: number; election?: number };
 }
 
-/** What is measured in each run. Times are in milliseconds since the fault took effect, unless noted otherwise. */
+/**
+ * What is measured in each run. Times are in milliseconds since the fault took effect, unless noted
+ * otherwise.
+ */
 export interface Metrics {
   /** Until the failed node is NotReady. */
   detection?: number;
@@ -34,23 +53,35 @@ export interface Metrics {
   endpoints?: number;
   /** Until writes to the API succeed again after the outage, or 0 if there was none. */
   firstWrite?: number;
-  /** Until HTTP requests get the expected response again and keep getting it, or 0 if they always did. */
+  /**
+   * Until HTTP requests get the expected response again and keep getting it, or 0 if they always
+   * did.
+   */
   firstGoodRequest?: number;
   /** Until every deleted or lost pod has a ready replacement. */
   rescheduling?: number;
-  /** Until every probe and load succeeds and keeps succeeding, and every workload works as in its baseline. */
+  /**
+   * Until every probe and load succeeds and keeps succeeding, and every workload works as in its
+   * baseline.
+   */
   recovery?: number;
   /** Longest time in which a load had no success, with several loads the worst. */
   longestGap?: number;
   /** The maximum staleness of a response from an API server's cache. */
   staleness?: number;
-  /** The longest time in which a workload's clients tried to write and no write was acknowledged (RTO). */
+  /**
+   * The longest time in which a workload's clients tried to write and no write was acknowledged
+   * (RTO).
+   */
   downtime?: number;
   /** From the acknowledgment of a workload's first lost write to that of its last (RPO). */
   dataLoss?: number;
   /** Number of requests that failed, of all loads and workloads. */
   failedRequests?: number;
-  /** The percentage of failed requests. This and the latencies are those of the worst HTTP load and kind of connection. */
+  /**
+   * The percentage of failed requests. This and the latencies are those of the worst HTTP load and
+   * kind of connection.
+   */
   errorRate?: number;
   latencyP50?: number;
   latencyP90?: number;
@@ -86,16 +117,24 @@ export const METRICS: Record<MetricName, string> = {
   evictionRate: "node eviction rate",
 };
 
-export const isDuration = (name: MetricName): boolean => !["failedRequests", "errorRate", "notReadyNodes", "evictionRate"].includes(name);
+export const isDuration = (name: MetricName): boolean =>
+  !["failedRequests", "errorRate", "notReadyNodes", "evictionRate"].includes(name);
 
-/** Measures the times since the first fault. A metric is missing if it doesn't apply, and Infinity if what it waits for never happened. */
+/**
+ * Measures the times since the first fault. A metric is missing if it doesn't apply, and Infinity
+ * if what it waits for never happened.
+ */
 export function measure(observations: Observations): Metrics {
   const { injectedMs, series } = observations;
   const of = (...kinds: Series["kind"][]) => series.filter(({ kind }) => kinds.includes(kind));
   const worst = (values: (number | undefined)[]) =>
-    values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
+    values.length > 0
+      ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY))
+      : undefined;
   const recovering = series
-    .map((each) => omitOrdinaryFailures(each, observations.steadyMs, observations.faultsEndedMs ?? Infinity))
+    .map((each) =>
+      omitOrdinaryFailures(each, observations.steadyMs, observations.faultsEndedMs ?? Infinity),
+    )
     .filter(({ phases }) => !phases?.every((phase) => phase === "before"));
 
   const all: { [K in MetricName]?: number | undefined } = {
@@ -111,7 +150,10 @@ export function measure(observations: Observations): Metrics {
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
 }
 
-/** While one pod of a Service is down, most requests succeed. So the outage lasts until the last request that fails has been sent. */
+/**
+ * While one pod of a Service is down, most requests succeed. So the outage lasts until the last
+ * request that fails has been sent.
+ */
 function measureHttpOutage({ samples }: Series, injectedMs: number): number | undefined {
   const asSent = samples.toSorted((a, b) => a.startMs - b.startMs);
   const outageMs = recovery(asSent, injectedMs);
@@ -124,8 +166,14 @@ export interface RequestMetrics {
   sources: { [K in MetricName]?: string };
 }
 
-/** Measures the requests since the steady state, also if no fault followed. Latencies are only included if `limits` has them. */
-export function measureRequests(observations: Observations, limits: { [K in MetricName]?: unknown }): RequestMetrics {
+/**
+ * Measures the requests since the steady state, also if no fault followed. Latencies are only
+ * included if `limits` has them.
+ */
+export function measureRequests(
+  observations: Observations,
+  limits: { [K in MetricName]?: unknown },
+): RequestMetrics {
   const { steadyMs, endMs } = observations;
   const result: RequestMetrics = { metrics: {}, sources: {} };
   const loads = observations.series.filter(({ kind }) => kind !== "probe");
@@ -151,7 +199,8 @@ export function measureRequests(observations: Observations, limits: { [K in Metr
     // Other loads wait for their responses, so their rates and percentiles understate an outage.
     if (series.kind !== "http") continue;
     keepWorst("errorRate", (100 * failed) / count, text);
-    for (const [name, percentile] of LATENCY_METRICS) if (limits[name]) keepWorst(name, summary[percentile], requests);
+    for (const [name, percentile] of LATENCY_METRICS)
+      if (limits[name]) keepWorst(name, summary[percentile], requests);
   }
 
   const total = failures.reduce((sum, { failed }) => sum + failed, 0);
@@ -159,4 +208,5 @@ export function measureRequests(observations: Observations, limits: { [K in Metr
   return result;
 }
 
-const since = (startMs: number, endMs: number | "never"): number => (endMs === "never" ? Number.POSITIVE_INFINITY : endMs - startMs);
+const since = (startMs: number, endMs: number | "never"): number =>
+  endMs === "never" ? Number.POSITIVE_INFINITY : endMs - startMs;

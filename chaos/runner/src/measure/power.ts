@@ -1,11 +1,22 @@
 import type { Proof } from "./verdict.ts";
 
-/** What the power failures among these faults did to data that wasn't synced; undefined if there were none. */
-export function unsyncedWrites(proofs: readonly Proof[]): { wereLost: "all" | "some" | "none"; text: string } | undefined {
+/**
+ * What the power failures among these faults did to data that wasn't synced; undefined if there
+ * were none.
+ */
+export function unsyncedWrites(
+  proofs: readonly Proof[],
+): { wereLost: "all" | "some" | "none"; text: string } | undefined {
   const failures = proofs.filter(({ effect }) => effect.startsWith("powered off "));
   if (failures.length === 0) return undefined;
-  // flotillad appends how a power failure in its cluster falls short of a real one (`powerFailureLimit`).
-  const [limit] = failures.flatMap(({ effect }) => /, but (unsynced writes .*)/.exec(effect)?.[1] ?? []);
+  // flotillad appends how a power failure in its cluster falls short of a real one
+  // (`powerFailureLimit`).
+  const [limit] = failures.flatMap(
+    ({ effect }) => /, but (unsynced writes .*)/.exec(effect)?.[1] ?? [],
+  );
   if (!limit) return { wereLost: "all", text: "unsynced writes were lost, as on real hardware" };
-  return { wereLost: limit.startsWith("unsynced writes were not lost") ? "none" : "some", text: limit };
+  return {
+    wereLost: limit.startsWith("unsynced writes were not lost") ? "none" : "some",
+    text: limit,
+  };
 }

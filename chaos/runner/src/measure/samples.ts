@@ -8,7 +8,10 @@ export interface Sample {
   operation?: string;
   /** Why it failed; undefined if it worked. */
   error: string | undefined;
-  /** What a failed attempt has printed. Of several failures close together, only the first and the last keep it. */
+  /**
+   * What a failed attempt has printed. Of several failures close together, only the first and the
+   * last keep it.
+   */
   output?: string | undefined;
 }
 
@@ -23,7 +26,10 @@ export interface Series {
   samples: Sample[];
 }
 
-/** The part of a run that is judged. Times are on the monotonic clock, and are the end of the run if it didn't get that far. */
+/**
+ * The part of a run that is judged. Times are on the monotonic clock, and are the end of the run if
+ * it didn't get that far.
+ */
 export interface Window {
   /** When the steady state was reached. */
   steadyMs: number;
@@ -37,7 +43,10 @@ export const isFailure = ({ error }: Sample): boolean => error !== undefined;
 export const seriesLabel = ({ name, connections }: Omit<Series, "samples">): string =>
   connections ? `${name} (${connections} connections)` : name;
 
-/** Says whose requests a series has, so that nobody takes requests to Kubernetes for those to their application. */
+/**
+ * Says whose requests a series has, so that nobody takes requests to Kubernetes for those to their
+ * application.
+ */
 export function describeRequests({ kind, name, connections }: Omit<Series, "samples">): string {
   const descriptions: Record<Series["kind"], string> = {
     write: "writes to the Kubernetes API",
@@ -52,11 +61,15 @@ export function describeRequests({ kind, name, connections }: Omit<Series, "samp
 
 /** The attempts that began in the steady state or later, or that a fault may have hit. */
 export const countedSamples = ({ samples }: Series, { steadyMs, injectedMs }: Window): Sample[] =>
-  samples.filter(({ startMs, endMs }) => startMs >= steadyMs || (endMs >= injectedMs && steadyMs < injectedMs));
+  samples.filter(
+    ({ startMs, endMs }) => startMs >= steadyMs || (endMs >= injectedMs && steadyMs < injectedMs),
+  );
 
 /** The longest time without a success between `fromMs` and `toMs`. */
 export function longestGap(samples: readonly Sample[], fromMs: number, toMs: number): number {
-  const successes = samples.filter(({ error, endMs }) => !error && endMs >= fromMs && endMs <= toMs).map(({ endMs }) => endMs);
+  const successes = samples
+    .filter(({ error, endMs }) => !error && endMs >= fromMs && endMs <= toMs)
+    .map(({ endMs }) => endMs);
   let longestMs = 0;
   let lastMs = fromMs;
   for (const atMs of [...successes, toMs]) {
@@ -67,9 +80,10 @@ export function longestGap(samples: readonly Sample[], fromMs: number, toMs: num
 }
 
 /**
- * How long after a fault requests succeeded again: the end of the longest outage, which is a time without a success in which a request
- * failed. The first requests after the fault don't count by themselves, because it may not have had its effect yet. If none failed,
- * they may have had to wait. The result is 0 if they didn't, and undefined if the outage never ended.
+ * How long after a fault requests succeeded again: the end of the longest outage, which is a time
+ * without a success in which a request failed. The first requests after the fault don't count by
+ * themselves, because it may not have had its effect yet. If none failed, they may have had to
+ * wait. The result is 0 if they didn't, and undefined if the outage never ended.
  */
 export function firstGood(samples: readonly Sample[], injectedMs: number): number | undefined {
   const after = samples.filter(({ endMs }) => endMs >= injectedMs);
@@ -89,19 +103,26 @@ export function firstGood(samples: readonly Sample[], injectedMs: number): numbe
   return worst ? worst.endMs && worst.endMs - injectedMs : firstWait(samples, injectedMs);
 }
 
-/** How long after a fault the first request that began after it succeeded; 0 if requests took as long before. */
+/**
+ * How long after a fault the first request that began after it succeeded; 0 if requests took as
+ * long before.
+ */
 function firstWait(samples: readonly Sample[], injectedMs: number): number | undefined {
   const first = samples.find(({ startMs }) => startMs >= injectedMs);
   if (!first) return undefined;
   // A request that was in flight at injection may have been the delayed one.
   const slowest = (fromMs: number, toMs: number) =>
-    samples.reduce((max, { startMs, endMs }) => (endMs >= fromMs && endMs <= toMs ? Math.max(max, endMs - startMs) : max), 0);
+    samples.reduce(
+      (max, { startMs, endMs }) =>
+        endMs >= fromMs && endMs <= toMs ? Math.max(max, endMs - startMs) : max,
+      0,
+    );
   return slowest(injectedMs, first.endMs) > slowest(0, injectedMs) ? first.endMs - injectedMs : 0;
 }
 
 /**
- * The time from `sinceMs` until a probe recovered: the end of the first success after its last failure. 0 if it never failed, undefined if
- * it still fails.
+ * The time from `sinceMs` until a probe recovered: the end of the first success after its last
+ * failure. 0 if it never failed, undefined if it still fails.
  */
 export function recovery(samples: readonly Sample[], sinceMs: number): number | undefined {
   const after = samples.filter(({ endMs }) => endMs >= sinceMs);

@@ -3,13 +3,25 @@ import type { History, HistoryVerdict, ModelName, WorkloadVerdict } from "@floti
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
-import { isDuration, METRICS, type MetricName, type Metrics, type Observations, type RequestMetrics } from "./metrics.ts";
+import {
+  isDuration,
+  METRICS,
+  type MetricName,
+  type Metrics,
+  type Observations,
+  type RequestMetrics,
+} from "./metrics.ts";
 import { unsyncedWrites } from "./power.ts";
 
 export type Verdict = "passed" | "failed" | "inconclusive" | "aborted";
 
 /** The exit code of `flotilla chaos run` for each verdict. */
-export const EXIT_CODES: Record<Verdict, number> = { passed: 0, failed: 1, inconclusive: 2, aborted: 3 };
+export const EXIT_CODES: Record<Verdict, number> = {
+  passed: 0,
+  failed: 1,
+  inconclusive: 2,
+  aborted: 3,
+};
 
 /** The result of checking a load's client history. */
 export interface HistoryResult extends HistoryVerdict {
@@ -21,14 +33,20 @@ export interface WorkloadResult extends WorkloadVerdict {
   name: string;
   model: ModelName;
   history: History;
-  /** Whether writes were lost, but within the limit for `dataLoss`. That anomaly is not in `anomalies`. */
+  /**
+   * Whether writes were lost, but within the limit for `dataLoss`. That anomaly is not in
+   * `anomalies`.
+   */
   toleratedLoss?: string;
   /** How a client has crashed or violated the protocol. */
   clientError?: string;
 }
 
 /** What is known of a workload while it runs. */
-export type WorkloadProgress = Pick<WorkloadResult, "name" | "model" | "history" | "anomalies" | "outage" | "lostWindow">;
+export type WorkloadProgress = Pick<
+  WorkloadResult,
+  "name" | "model" | "history" | "anomalies" | "outage" | "lostWindow"
+>;
 
 export interface Proof {
   what: string;
@@ -87,17 +105,29 @@ export interface Evaluation {
 /** The abort reason when the user interrupts a run. */
 export const INTERRUPTED = "interrupted";
 
-/** Computes a run's verdict from its worst finding. A run without an effective fault never passes. */
+/**
+ * Computes a run's verdict from its worst finding. A run without an effective fault never passes.
+ */
 export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   const { aborted, load } = run;
-  const found = (kind: Finding["kind"]) => run.findings.filter((finding) => finding.kind === kind).map(({ reason }) => reason);
+  const found = (kind: Finding["kind"]) =>
+    run.findings.filter((finding) => finding.kind === kind).map(({ reason }) => reason);
   const wrong = correctnessFailures(run);
-  const slow = aborted === undefined ? [...found("unavailable"), ...exceeded(run, expect)] : [aborted, ...found("unavailable")];
-  if (wrong.length > 0 && aborted !== INTERRUPTED) return { verdict: "failed", reasons: [...wrong, ...slow] };
+  const slow =
+    aborted === undefined
+      ? [...found("unavailable"), ...exceeded(run, expect)]
+      : [aborted, ...found("unavailable")];
+  if (wrong.length > 0 && aborted !== INTERRUPTED)
+    return { verdict: "failed", reasons: [...wrong, ...slow] };
   if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED) {
     // A broken client explains failures better than the host's load does.
-    const broken = run.workloads.flatMap(({ name, clientError }) => (clientError ? `workload ${name}: ${clientError}` : []));
-    return { verdict: "inconclusive", reasons: [...broken, `the host was busy: ${loadText(load)}`, ...slow] };
+    const broken = run.workloads.flatMap(({ name, clientError }) =>
+      clientError ? `workload ${name}: ${clientError}` : [],
+    );
+    return {
+      verdict: "inconclusive",
+      reasons: [...broken, `the host was busy: ${loadText(load)}`, ...slow],
+    };
   }
   if (aborted !== undefined) return { verdict: "aborted", reasons: [...slow, ...wrong] };
   if (slow.length > 0) return { verdict: "failed", reasons: slow };
@@ -105,23 +135,40 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   const inconclusiveReasons = [
     ...(run.proofs.length === 0 ? ["no fault was injected"] : []),
     ...found("unproven"),
-    ...(power?.wereLost === "none" ? [`the power failure didn't test durability: ${power.text}`] : []),
-    ...run.histories.flatMap(({ undecided }) => (undecided ? [`the linearizability check was inconclusive: ${undecided}`] : [])),
-    ...(expect.linearizable && !run.histories.some(({ operations }) => operations > 0) ? ["no etcd operation was recorded"] : []),
-    ...(expect.watches && (run.histories.length === 0 || run.histories.some(({ events }) => events === 0))
+    ...(power?.wereLost === "none"
+      ? [`the power failure didn't test durability: ${power.text}`]
+      : []),
+    ...run.histories.flatMap(({ undecided }) =>
+      undecided ? [`the linearizability check was inconclusive: ${undecided}`] : [],
+    ),
+    ...(expect.linearizable && !run.histories.some(({ operations }) => operations > 0)
+      ? ["no etcd operation was recorded"]
+      : []),
+    ...(expect.watches &&
+    (run.histories.length === 0 || run.histories.some(({ events }) => events === 0))
       ? ["nothing was written that a watch could show"]
       : []),
-    ...run.proofs.filter(({ tookEffect }) => !tookEffect).map(({ what, effect }) => `the fault had no effect on ${what}: ${effect}`),
-    ...limits(expect).flatMap(([name]) => (run.metrics[name] === undefined ? [unmeasured(name)] : [])),
+    ...run.proofs
+      .filter(({ tookEffect }) => !tookEffect)
+      .map(({ what, effect }) => `the fault had no effect on ${what}: ${effect}`),
+    ...limits(expect).flatMap(([name]) =>
+      run.metrics[name] === undefined ? [unmeasured(name)] : [],
+    ),
   ];
-  return inconclusiveReasons.length > 0 ? { verdict: "inconclusive", reasons: inconclusiveReasons } : { verdict: "passed", reasons: [] };
+  return inconclusiveReasons.length > 0
+    ? { verdict: "inconclusive", reasons: inconclusiveReasons }
+    : { verdict: "passed", reasons: [] };
 }
 
-/** Incorrect data fails a run even on a CPU-starved host, and even if the run was aborted afterward. */
+/**
+ * Incorrect data fails a run even on a CPU-starved host, and even if the run was aborted afterward.
+ */
 export const correctnessFailures = ({ findings, lostWrites, histories }: RunResult): string[] => [
   ...findings.filter(({ kind }) => kind === "wrong").map(({ reason }) => reason),
   ...lostWrites.map((lost) => `an acknowledged write was lost: ${lost}`),
-  ...histories.flatMap(({ violations }) => violations.map((violation) => `etcd is not linearizable: ${firstLine(violation)}`)),
+  ...histories.flatMap(({ violations }) =>
+    violations.map((violation) => `etcd is not linearizable: ${firstLine(violation)}`),
+  ),
   ...histories.flatMap(({ watches }) => watches.map(firstLine)),
 ];
 
@@ -134,12 +181,23 @@ const firstLine = (text: string): string => beforeFirst(text, "\n");
 
 /**
  * The overall verdict is the worst verdict of any run.
- * @param isIncorrect whether a run has found incorrect data. That outweighs an aborted run, which the damage may well have caused
+ * @param isIncorrect whether a run has found incorrect data. That outweighs an aborted run, which
+ *   the damage may well have caused
  */
 export function overall(evaluations: readonly Evaluation[], isIncorrect = false): Evaluation {
-  const order: readonly Verdict[] = [...(isIncorrect ? (["failed"] as const) : []), "aborted", "failed", "inconclusive", "passed"];
-  const verdict = order.find((each) => evaluations.some((evaluation) => evaluation.verdict === each)) ?? "aborted";
-  const reasons = evaluations.filter((evaluation) => evaluation.verdict === verdict).flatMap((evaluation) => evaluation.reasons);
+  const order: readonly Verdict[] = [
+    ...(isIncorrect ? (["failed"] as const) : []),
+    "aborted",
+    "failed",
+    "inconclusive",
+    "passed",
+  ];
+  const verdict =
+    order.find((each) => evaluations.some((evaluation) => evaluation.verdict === each)) ??
+    "aborted";
+  const reasons = evaluations
+    .filter((evaluation) => evaluation.verdict === verdict)
+    .flatMap((evaluation) => evaluation.reasons);
   return { verdict, reasons: [...new Set(reasons)] };
 }
 
@@ -148,30 +206,48 @@ export function limits(expect: Expectations): [MetricName, number][] {
   return (Object.keys(METRICS) as MetricName[]).flatMap((name): [MetricName, number][] => {
     const limit = expect[name];
     if (typeof limit === "object") return [[name, limit.max]];
-    if (name === "errorRate" && expect.errorRate) return [[name, Number.parseFloat(expect.errorRate)]];
-    return limit === undefined ? [] : [[name, typeof limit === "number" ? limit : durationToMs(limit)]];
+    if (name === "errorRate" && expect.errorRate)
+      return [[name, Number.parseFloat(expect.errorRate)]];
+    return limit === undefined
+      ? []
+      : [[name, typeof limit === "number" ? limit : durationToMs(limit)]];
   });
 }
 
 /** The lowest value that a metric may have. */
-export const getMinimum = (expect: Expectations, name: MetricName): number => (name === "evictionRate" && expect.evictionRate?.min) || 0;
+export const getMinimum = (expect: Expectations, name: MetricName): number =>
+  (name === "evictionRate" && expect.evictionRate?.min) || 0;
 
-function exceeded({ metrics, sources, stuck, waitedMs }: RunResult, expect: Expectations): string[] {
+function exceeded(
+  { metrics, sources, stuck, waitedMs }: RunResult,
+  expect: Expectations,
+): string[] {
   // Without a limit of their own, lost pods must be replaced by the end of the run.
-  const isStuck = expect.rescheduling === undefined && metrics.rescheduling === Number.POSITIVE_INFINITY && stuck.length > 0;
+  const isStuck =
+    expect.rescheduling === undefined &&
+    metrics.rescheduling === Number.POSITIVE_INFINITY &&
+    stuck.length > 0;
   const overLimit = limits(expect).flatMap(([name, limit]) => {
     const waited = (waitedMs as Metrics)[name] ?? 0;
     if (waited > limit)
-      return [`${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`];
+      return [
+        `${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`,
+      ];
     const value = metrics[name];
     const minimum = getMinimum(expect, name);
     if (value !== undefined && minimum > 0 && value < minimum)
-      return [`${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`];
+      return [
+        `${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`,
+      ];
     if (value === undefined || value <= limit) return [];
     const which = name === "rescheduling" ? stuck.join(", ") : sources?.[name];
-    return [`${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which ? ` (${which})` : ""}`];
+    return [
+      `${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which ? ` (${which})` : ""}`,
+    ];
   });
-  return isStuck ? [...overLimit, `pods without a ready replacement: ${stuck.join(", ")}`] : overLimit;
+  return isStuck
+    ? [...overLimit, `pods without a ready replacement: ${stuck.join(", ")}`]
+    : overLimit;
 }
 
 /** Formats a metric: "231 ms", "12.4 s", "never", "0.095/s", "12.5%", or a plain count. */

@@ -30,7 +30,10 @@ export function createControllers(deps: Omit<ControllerDeps, "informers" | "even
   const all: ControllerDeps = { ...deps, informers: manager.informers, events };
   const faults = FAULT_KINDS.map((kind) => new FaultController(kind, chaosType(kind.name), all));
   const controllers = [...faults, new ScheduleController(all), new WorkflowController(all)];
-  manager.add("chaos", (signal) => [...controllers.map((controller) => controller.start(signal)), startStatusChecks(all, signal)]);
+  manager.add("chaos", (signal) => [
+    ...controllers.map((controller) => controller.start(signal)),
+    startStatusChecks(all, signal),
+  ]);
   const run = async () => {
     const applied = new Set<CustomResourceDefinition>();
     // The API server may just be starting, or be the target of a fault.
@@ -59,7 +62,8 @@ export function createControllers(deps: Omit<ControllerDeps, "informers" | "even
 
 /**
  * Creates or updates the CRDs.
- * @param applied those applied by earlier attempts. They are large, and a busy API server would never catch up if all were resent
+ * @param applied those applied by earlier attempts. They are large, and a busy API server would
+ *   never catch up if all were resent
  * @throws Error if they are not established yet
  */
 async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): Promise<void> {
@@ -68,15 +72,27 @@ async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): P
   for (const policy of POLICIES) {
     const name = policy.metadata.name!;
     await api.patch(ValidatingAdmissionPolicies, name, { type: "apply", body: policy }, options);
-    await api.patch(ValidatingAdmissionPolicyBindings, name, { type: "apply", body: buildPolicyBinding(name) }, options);
+    await api.patch(
+      ValidatingAdmissionPolicyBindings,
+      name,
+      { type: "apply", body: buildPolicyBinding(name) },
+      options,
+    );
   }
-  // `flotilla chaos install` treats the last CRD, WorkflowNode, as the signal that all others exist.
+  // `flotilla chaos install` treats the last CRD, WorkflowNode, as the signal that all others
+  // exist.
   for (const definition of DEFINITIONS.filter((each) => !applied.has(each))) {
-    await api.patch(CustomResourceDefinitions, definition.metadata.name!, { type: "apply", body: definition }, options);
+    await api.patch(
+      CustomResourceDefinitions,
+      definition.metadata.name!,
+      { type: "apply", body: definition },
+      options,
+    );
     applied.add(definition);
   }
   for (const { metadata } of DEFINITIONS) {
     const { status } = await api.get(CustomResourceDefinitions, metadata.name!);
-    if (!isConditionTrue(status?.conditions, "Established")) throw new Error("the API server does not serve them yet");
+    if (!isConditionTrue(status?.conditions, "Established"))
+      throw new Error("the API server does not serve them yet");
   }
 }

@@ -5,30 +5,47 @@ import { FAULT_KINDS } from "../kinds/index.ts";
 import { GROUP } from "./types.ts";
 
 /**
- * The controller acts as a cluster administrator, so the API server must check that the author of an object may do what it describes.
- * Chaos Mesh has a webhook that sends a SubjectAccessReview for each target namespace. This policy calls the same authorizer from CEL,
- * so it also works while the controller is down. An author needs these permissions:
+ * The controller acts as a cluster administrator, so the API server must check that the author of
+ * an object may do what it describes. Chaos Mesh has a webhook that sends a SubjectAccessReview for
+ * each target namespace. This policy calls the same authorizer from CEL, so it also works while the
+ * controller is down. An author needs these permissions:
  *
  *   a fault that selects pods         create that kind of fault in each namespace of its selectors
  *   any other fault (nodes, cloud)    create that kind of fault cluster-wide
  *   HTTPChaos with `tls`              get that Secret
  *   a Task                            create pods in the object's namespace
  *
- * Faults and Tasks inside a Schedule, Workflow or WorkflowNode count as if the author had created them directly.
+ * Faults and Tasks inside a Schedule, Workflow or WorkflowNode count as if the author had created
+ * them directly.
  * Writing the status of such an object needs the same permissions.
  */
 const NAME = "authorization.chaos-mesh.org";
 
-/** A policy's cost budget allows 28 authorization checks and an expression's allows two, so each permission has its own validation. */
+/**
+ * A policy's cost budget allows 28 authorization checks and an expression's allows two, so each
+ * permission has its own validation.
+ */
 const MAX_PERMISSIONS = 20;
 
-const propertiesOf = (schema: JsonSchema | undefined) => (schema?.["properties"] ?? {}) as Record<string, JsonSchema>;
+const propertiesOf = (schema: JsonSchema | undefined) =>
+  (schema?.["properties"] ?? {}) as Record<string, JsonSchema>;
 
-/** CEL for a permission, as a list of verb, API group, resource, namespace and name. An empty namespace means cluster-wide. */
-const permission = (verb: string, group: string, resource: string, namespace: string, name = "''"): string =>
-  `['${verb}', '${group}', '${resource}', string(${namespace}), string(${name})]`;
+/**
+ * CEL for a permission, as a list of verb, API group, resource, namespace and name. An empty
+ * namespace means cluster-wide.
+ */
+const permission = (
+  verb: string,
+  group: string,
+  resource: string,
+  namespace: string,
+  name = "''",
+): string => `['${verb}', '${group}', '${resource}', string(${namespace}), string(${name})]`;
 
-/** CEL for the namespaces in which a selector finds pods. It must agree with `namespacesOf` in kinds/selector.ts. */
+/**
+ * CEL for the namespaces in which a selector finds pods. It must agree with `namespacesOf` in
+ * kinds/selector.ts.
+ */
 const namespacesOf = (selector: string): string =>
   `(has(${selector}.pods) && size(${selector}.pods) > 0 ? ${selector}.pods.map(name, name)` +
   ` : has(${selector}.namespaces) && size(${selector}.namespaces) > 0 ? ${selector}.namespaces : [request.namespace])`;
@@ -41,14 +58,22 @@ const specsOf = ({ name, field }: FaultKind<unknown>): string =>
 function permissionsOf(kind: FaultKind<unknown>): string {
   const { selector, target } = propertiesOf(kind.schema);
   const namespaces = selector ? [namespacesOf("spec.selector")] : ["['']"];
-  if (propertiesOf(target)["selector"]) namespaces.push(`(has(spec.target) ? ${namespacesOf("spec.target.selector")} : [])`);
+  if (propertiesOf(target)["selector"])
+    namespaces.push(`(has(spec.target) ? ${namespacesOf("spec.target.selector")} : [])`);
   const create = permission("create", GROUP, kind.name.toLowerCase(), "targetNamespace");
   return `${specsOf(kind)}.map(spec, ${namespaces.join(" + ")}).flatten().distinct().map(targetNamespace, ${create})`;
 }
 
-const getSecret = permission("get", "", "secrets", "spec.tls.secretNamespace", "spec.tls.secretName");
+const getSecret = permission(
+  "get",
+  "",
+  "secrets",
+  "spec.tls.secretNamespace",
+  "spec.tls.secretName",
+);
 const withSecrets = FAULT_KINDS.filter(({ schema }) => propertiesOf(schema)["tls"]);
-const clusterWide = (resource: string, verb = "create") => `authorizer.group('${GROUP}').resource(${resource}).check('${verb}').allowed()`;
+const clusterWide = (resource: string, verb = "create") =>
+  `authorizer.group('${GROUP}').resource(${resource}).check('${verb}').allowed()`;
 
 const VARIABLES: Record<string, string> = {
   steps:
@@ -69,7 +94,9 @@ const VARIABLES: Record<string, string> = {
 };
 
 function validationOf(index: number) {
-  const [verb, group, resource, namespace, name] = [0, 1, 2, 3, 4].map((part) => `variables.needed[${index}][${part}]`);
+  const [verb, group, resource, namespace, name] = [0, 1, 2, 3, 4].map(
+    (part) => `variables.needed[${index}][${part}]`,
+  );
   const check = `authorizer.group(${group}).resource(${resource}).namespace(${namespace}).name(${name}).check(${verb})`;
   const scope = `(${namespace} == '' ? 'at the cluster scope' : 'in the namespace "' + ${namespace} + '"')`;
   return {
@@ -80,8 +107,13 @@ function validationOf(index: number) {
   };
 }
 
-/** Annotations pause and resume a fault, the status lists its targets, and labels tie a WorkflowNode to its Workflow. */
-const CHANGES = ["spec", "status", "metadata.?annotations", "metadata.?labels"].map((path) => `object.?${path} != oldObject.?${path}`);
+/**
+ * Annotations pause and resume a fault, the status lists its targets, and labels tie a WorkflowNode
+ * to its Workflow.
+ */
+const CHANGES = ["spec", "status", "metadata.?annotations", "metadata.?labels"].map(
+  (path) => `object.?${path} != oldObject.?${path}`,
+);
 const CHANGES_BEHAVIOR = `request.operation == 'CREATE' || request.operation == 'UPDATE' && (${CHANGES.join(" || ")})`;
 
 export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
@@ -91,7 +123,14 @@ export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
   spec: {
     failurePolicy: "Fail",
     matchConstraints: {
-      resourceRules: [{ apiGroups: [GROUP], apiVersions: ["*"], operations: ["CREATE", "UPDATE"], resources: ["*/*"] }],
+      resourceRules: [
+        {
+          apiGroups: [GROUP],
+          apiVersions: ["*"],
+          operations: ["CREATE", "UPDATE"],
+          resources: ["*/*"],
+        },
+      ],
     },
     // The garbage collector must be able to remove finalizers and owner references.
     matchConditions: [{ name: "changes-behavior", expression: CHANGES_BEHAVIOR }],
@@ -108,9 +147,11 @@ export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
 };
 
 /**
- * WorkflowNodes record a Workflow's progress. Anyone who can create, update or delete one can make the controller rerun any template of
- * that Workflow, and the WorkflowNode doesn't show what those templates do. So namespaced permissions aren't enough. The garbage collector
- * and the namespace controller may delete everything cluster-wide, which lets them delete WorkflowNodes and change their owner references.
+ * WorkflowNodes record a Workflow's progress. Anyone who can create, update or delete one can make
+ * the controller rerun any template of that Workflow, and the WorkflowNode doesn't show what those
+ * templates do. So namespaced permissions aren't enough. The garbage collector and the namespace
+ * controller may delete everything cluster-wide, which lets them delete WorkflowNodes and change
+ * their owner references.
  */
 const WORKFLOW_NODE_POLICY: ValidatingAdmissionPolicy = {
   apiVersion: "admissionregistration.k8s.io/v1",
@@ -138,7 +179,10 @@ const WORKFLOW_NODE_POLICY: ValidatingAdmissionPolicy = {
   },
 };
 
-export const POLICIES: readonly ValidatingAdmissionPolicy[] = [AUTHORIZATION_POLICY, WORKFLOW_NODE_POLICY];
+export const POLICIES: readonly ValidatingAdmissionPolicy[] = [
+  AUTHORIZATION_POLICY,
+  WORKFLOW_NODE_POLICY,
+];
 
 /** The binding that enforces the policy with this name. */
 export const buildPolicyBinding = (name: string): ValidatingAdmissionPolicyBinding => ({

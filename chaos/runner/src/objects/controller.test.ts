@@ -15,13 +15,22 @@ import { CHAOS_TYPES, PAUSE } from "./types.ts";
 const NAMESPACE = "default";
 const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 
-/** The fake API server takes the status of custom resources only as a subresource, and faults have none. */
+/**
+ * The fake API server takes the status of custom resources only as a subresource, and faults have
+ * none.
+ */
 class FakeApi extends FakeApiClient {
   override patch: FakeApiClient["patch"] = (type, name, patch, options) =>
-    super.patch(type, name, patch, { ...options, ...("status" in (patch.body as object) ? { subresource: "status" } : {}) });
+    super.patch(type, name, patch, {
+      ...options,
+      ...("status" in (patch.body as object) ? { subresource: "status" } : {}),
+    });
 }
 
-/** Makes two pods fail at the same time. `active` has the faults that flotillad holds, and `stopped` those that a user has healed. */
+/**
+ * Makes two pods fail at the same time. `active` has the faults that flotillad holds, and `stopped`
+ * those that a user has healed.
+ */
 async function failTwoPods(more: object = {}, annotations: Record<string, string> = {}) {
   const clock = new FakeClock();
   const api = new FakeApi(clock);
@@ -34,7 +43,15 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
     inject: async (fault: Fault) => {
       if (rejection.message) throw new Error(rejection.message);
       const id = String(injected++);
-      const found = { id, fault, owner: "", sinceMs: 0, expiresMs: 0, hits: 1, effect: "paused it" };
+      const found = {
+        id,
+        fault,
+        owner: "",
+        sinceMs: 0,
+        expiresMs: 0,
+        hits: 1,
+        effect: "paused it",
+      };
       active.set(id, found);
       return found;
     },
@@ -49,29 +66,64 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
   active.set("old", { id: "old" } as ActiveFault); // left by a controller that crashed
   for (const name of ["a", "b"]) {
     const spec = { nodeName: "worker1", containers: [{ name: "c", image: "i" }] };
-    api.seed(Pods, { metadata: { name, namespace: NAMESPACE, labels: { app: "web" } }, spec, status: { phase: "Running" } } as Pod);
+    api.seed(Pods, {
+      metadata: { name, namespace: NAMESPACE, labels: { app: "web" } },
+      spec,
+      status: { phase: "Running" },
+    } as Pod);
   }
-  const deps = { clock, random: seededRandom(1), log: silentLogger, api, control, requests: {} as RequestDeps };
+  const deps = {
+    clock,
+    random: seededRandom(1),
+    log: silentLogger,
+    api,
+    control,
+    requests: {} as RequestDeps,
+  };
   const informers = createInformerFactory({ client: api, ...deps });
-  const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
+  const events = createEventRecorder(
+    { client: api, clock, log: silentLogger },
+    { component: "test" },
+  );
   const abortController = new AbortController();
-  new FaultController(podChaos, PodChaos, { ...deps, informers, events }).start(abortController.signal);
+  new FaultController(podChaos, PodChaos, { ...deps, informers, events }).start(
+    abortController.signal,
+  );
   informers.start(abortController.signal);
   const spec = { action: "pod-failure", mode: "all", selector: {}, gracePeriod: 0, ...more };
-  await api.create(PodChaos, { metadata: { name: "fail", namespace: NAMESPACE, annotations }, spec });
+  await api.create(PodChaos, {
+    metadata: { name: "fail", namespace: NAMESPACE, annotations },
+    spec,
+  });
   await clock.advanceAsync(3000);
   const pause = async (value: string | null) => {
-    await api.patch(PodChaos, "fail", { type: "merge", body: { metadata: { annotations: { [PAUSE]: value } } } }, { namespace: NAMESPACE });
+    await api.patch(
+      PodChaos,
+      "fail",
+      { type: "merge", body: { metadata: { annotations: { [PAUSE]: value } } } },
+      { namespace: NAMESPACE },
+    );
     await clock.advanceAsync(3000);
   };
   const status = async () => {
-    const { conditions, experiment } = (await api.get(PodChaos, "fail", { namespace: NAMESPACE })).status!;
+    const { conditions, experiment } = (await api.get(PodChaos, "fail", { namespace: NAMESPACE }))
+      .status!;
     return {
       conditions: conditions.filter(({ status }) => status === "True").map(({ type }) => type),
       records: experiment.containerRecords!,
     };
   };
-  return { clock, api, active, stopped, abortController, rejection, pause, status, injected: () => injected };
+  return {
+    clock,
+    api,
+    active,
+    stopped,
+    abortController,
+    rejection,
+    pause,
+    status,
+    injected: () => injected,
+  };
 }
 
 test("each target of a fault is hit once, and all are healed when the object is deleted", async () => {
@@ -89,16 +141,24 @@ test("a fault that a user has healed pauses its object", async () => {
   for (const id of active.keys()) stopped.add(id);
   active.clear();
   await clock.advanceAsync(3000);
-  assert.equal((await api.get(PodChaos, "fail", { namespace: NAMESPACE })).metadata.annotations?.[PAUSE], "true");
+  assert.equal(
+    (await api.get(PodChaos, "fail", { namespace: NAMESPACE })).metadata.annotations?.[PAUSE],
+    "true",
+  );
   assert.equal(injected(), 2);
   abortController.abort();
 });
 
 test("a container that the pods don't have is an error, even if they have the others", async () => {
-  const { clock, api, abortController, injected } = await failTwoPods({ containerNames: ["c", "cc"] });
+  const { clock, api, abortController, injected } = await failTwoPods({
+    containerNames: ["c", "cc"],
+  });
   await clock.advanceAsync(3000);
   assert.equal(injected(), 0);
-  assert.match(api.all(Events).find(({ type }) => type === "Warning")?.message ?? "", /default\/[ab] has no container "cc"; it has c$/);
+  assert.match(
+    api.all(Events).find(({ type }) => type === "Warning")?.message ?? "",
+    /default\/[ab] has no container "cc"; it has c$/,
+  );
   abortController.abort();
 });
 
@@ -112,11 +172,19 @@ test("a fault that is created paused is injected when it is resumed", async () =
 });
 
 test("a resumed fault hits the same pod, even if the selector doesn't find it any more", async () => {
-  const { api, active, abortController, pause, status } = await failTwoPods({ mode: "one", selector: { labelSelectors: { app: "web" } } });
+  const { api, active, abortController, pause, status } = await failTwoPods({
+    mode: "one",
+    selector: { labelSelectors: { app: "web" } },
+  });
   const before = [...active.values()].map(({ fault }) => fault);
   await pause("true");
   const name = (await status()).records[0]!.id.split("/")[1]!;
-  await api.patch(Pods, name, { type: "merge", body: { metadata: { labels: { app: "other" } } } }, { namespace: NAMESPACE });
+  await api.patch(
+    Pods,
+    name,
+    { type: "merge", body: { metadata: { labels: { app: "other" } } } },
+    { namespace: NAMESPACE },
+  );
   await pause(null);
   assert.deepEqual(
     [...active.values()].map(({ fault }) => fault),
@@ -140,7 +208,10 @@ test("a pod that was deleted is no longer reported as injected", async () => {
 });
 
 test("a rejected fault is recorded once, and retried until it succeeds", async () => {
-  const { clock, abortController, rejection, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
+  const { clock, abortController, rejection, pause, status } = await failTwoPods(
+    {},
+    { [PAUSE]: "true" },
+  );
   rejection.message = "it has another fault";
   await pause(null);
   const { conditions, records } = await status();

@@ -2,7 +2,13 @@ import type { Pod, ResourceType, Stored } from "@flotilla/api";
 import { FieldErrors, ignoreNotFound, isMirrorPod, Pods } from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
-import { MutationCache, Reconciler, type Result, selfKey, semanticEqual } from "@flotilla/controller";
+import {
+  MutationCache,
+  Reconciler,
+  type Result,
+  selfKey,
+  semanticEqual,
+} from "@flotilla/controller";
 import { getPodId } from "../kinds/components.ts";
 import { checkSpec, type FaultKind, type Injection, NoTargetError } from "../kinds/fault-kind.ts";
 import { listedObjects, readContext } from "../run/fault-context.ts";
@@ -20,7 +26,9 @@ import {
 } from "./lifecycle.ts";
 import { type ChaosObject, PAUSE, type TargetRecord } from "./types.ts";
 
-/** What this process has done to the targets of one object. All maps are by the id of the target. */
+/**
+ * What this process has done to the targets of one object. All maps are by the id of the target.
+ */
 interface InjectionState {
   /** The UID of the object. Another one may get its name later. */
   uid: string;
@@ -29,7 +37,10 @@ interface InjectionState {
   done: Map<string, string>;
   /** The UIDs of the pods that were last found. */
   pods: Map<string, string>;
-  /** Targets whose pod was deleted during the fault. A new pod with the same name is not hit, unless the fault is resumed. */
+  /**
+   * Targets whose pod was deleted during the fault. A new pod with the same name is not hit, unless
+   * the fault is resumed.
+   */
   deleted: Set<string>;
 }
 
@@ -116,8 +127,16 @@ export class FaultController {
       await this.patch(object, { metadata: { finalizers: [...finalizers, FINALIZER] } });
       return undefined; // the update requeues the object
     }
-    if (desired.phase === "Run" && [...state.activeFaults.values()].some(({ stopped }) => stopped.aborted)) {
-      events.event(object, "Normal", "Paused", `The fault was healed manually. To resume it, remove the annotation ${PAUSE}`);
+    if (
+      desired.phase === "Run" &&
+      [...state.activeFaults.values()].some(({ stopped }) => stopped.aborted)
+    ) {
+      events.event(
+        object,
+        "Normal",
+        "Paused",
+        `The fault was healed manually. To resume it, remove the annotation ${PAUSE}`,
+      );
       await this.patch(object, { metadata: { annotations: { [PAUSE]: "true" } } });
       return undefined;
     }
@@ -135,28 +154,41 @@ export class FaultController {
       written = status;
     };
     const isPending = ({ id, selectorKey, phase }: TargetRecord) =>
-      selectorKey === "." && (isInstant ? phase !== "Injected" : !state.activeFaults.has(id) && !state.deleted.has(id));
+      selectorKey === "." &&
+      (isInstant ? phase !== "Injected" : !state.activeFaults.has(id) && !state.deleted.has(id));
     let found = NOT_FOUND;
     // If no target was found, selection isn't retried until the object is paused and resumed.
-    if (!before && !deletionTimestamp && (!object.status || (isNewPhase && desired.phase === "Run"))) {
+    if (
+      !before &&
+      !deletionTimestamp &&
+      (!object.status || (isNewPhase && desired.phase === "Run"))
+    ) {
       found = await this.find(object, state, undefined);
-      if (found.injections.length === 0) events.event(object, "Warning", "Failed", `Failed to select targets: ${found.skipReason}`);
+      if (found.injections.length === 0)
+        events.event(object, "Warning", "Failed", `Failed to select targets: ${found.skipReason}`);
       else {
         before = recordsOf(found.injections);
-        // Persist the selection before injecting. Otherwise a failed write would lead to a different selection.
+        // Persist the selection before injecting. Otherwise a failed write would lead to a
+        // different selection.
         await write(before);
       }
-    } else if (desired.phase === "Run" && before?.some(isPending)) found = await this.find(object, state, before);
+    } else if (desired.phase === "Run" && before?.some(isPending))
+      found = await this.find(object, state, before);
     const after = before && (await this.syncTargets(object, state, desired, before, found));
     this.recordEvents(object, before, after);
     await write(after);
     if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written }, isInstant)) {
-      await this.patch(object, { metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) } });
+      await this.patch(object, {
+        metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) },
+      });
       return undefined;
     }
-    const isUnfinished = desired.phase === "Run" ? isPending : ({ phase }: TargetRecord) => phase === "Injected";
+    const isUnfinished =
+      desired.phase === "Run" ? isPending : ({ phase }: TargetRecord) => phase === "Injected";
     if (!isInstant && after?.some(isUnfinished)) return { requeueAfterMs: RETRY_MS };
-    return desired.phase === "Run" && desired.endMs !== undefined ? { requeueAfterMs: desired.endMs - clock.now() } : undefined;
+    return desired.phase === "Run" && desired.endMs !== undefined
+      ? { requeueAfterMs: desired.endMs - clock.now() }
+      : undefined;
   }
 
   /** Selects the targets on the first call, and looks up the same ones afterward. */
@@ -167,15 +199,32 @@ export class FaultController {
   ): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
-    if (!errors.empty) return { injections: [], skipReason: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
-    const context = await readContext(this.deps, object.metadata.namespace, listedObjects(this.deps.api));
+    if (!errors.empty)
+      return {
+        injections: [],
+        skipReason: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", "),
+      };
+    const context = await readContext(
+      this.deps,
+      object.metadata.namespace,
+      listedObjects(this.deps.api),
+    );
     try {
       const all = this.kind.injections(object.spec, chosen ? { ...context, chosen } : context);
       // A static pod keeps running when its mirror pod is deleted.
-      const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [getPodId(pod), pod.metadata.uid]));
-      // A kill that is retried must not hit the replacement of its pod, which may have the same name.
-      const isReplaced = ({ id, kind }: Injection) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
-      const injections = all.filter((injection) => !isReplaced(injection) && (!chosen || chosen.some(({ id }) => id === injection.id)));
+      const uids = new Map(
+        context.pods
+          .filter((pod) => !isMirrorPod(pod))
+          .map((pod) => [getPodId(pod), pod.metadata.uid]),
+      );
+      // A kill that is retried must not hit the replacement of its pod, which may have the same
+      // name.
+      const isReplaced = ({ id, kind }: Injection) =>
+        kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
+      const injections = all.filter(
+        (injection) =>
+          !isReplaced(injection) && (!chosen || chosen.some(({ id }) => id === injection.id)),
+      );
       for (const { id } of injections) {
         const uid = uids.get(id);
         if (uid !== undefined && !activeFaults.has(id)) pods.set(id, uid);
@@ -187,7 +236,9 @@ export class FaultController {
     }
   }
 
-  /** The pods of `target` have no faults of their own, so their records follow those of the sources. */
+  /**
+   * The pods of `target` have no faults of their own, so their records follow those of the sources.
+   */
   private async syncTargets(
     object: ChaosObject,
     state: InjectionState,
@@ -196,12 +247,22 @@ export class FaultController {
     found: Found,
   ) {
     const isSource = ({ selectorKey }: TargetRecord) => selectorKey === ".";
-    const sources = await Promise.all(records.filter(isSource).map((record) => this.syncTarget(object, state, desired, record, found)));
+    const sources = await Promise.all(
+      records
+        .filter(isSource)
+        .map((record) => this.syncTarget(object, state, desired, record, found)),
+    );
     const isInjected = sources.some(({ phase }) => phase === "Injected");
     const mirrorSources = (record: TargetRecord) => {
       if ((record.phase === "Injected") === isInjected) return record;
       const message = `${isInjected ? "hit" : "healed"} as a target of the selected pods`;
-      return recordAttempt(record, isInjected ? "Apply" : "Recover", message, false, this.deps.clock.now());
+      return recordAttempt(
+        record,
+        isInjected ? "Apply" : "Recover",
+        message,
+        false,
+        this.deps.clock.now(),
+      );
     };
     return [...sources, ...records.filter((record) => !isSource(record)).map(mirrorSources)];
   }
@@ -220,11 +281,13 @@ export class FaultController {
     const key = selfKey(object) as string;
     const fault = activeFaults.get(id);
     const isInjected = record.phase === "Injected";
-    const applied = (message: string) => (isInjected ? record : recordAttempt(record, "Apply", message, false, clock.now()));
+    const applied = (message: string) =>
+      isInjected ? record : recordAttempt(record, "Apply", message, false, clock.now());
     const isInstant = this.kind.isInstant(object.spec);
     if (desired.phase === "Stop" || (deleted.has(id) && !isInstant)) {
       try {
-        // A previous controller process may have injected it. In that case its lease has expired and flotillad has healed it.
+        // A previous controller process may have injected it. In that case its lease has expired
+        // and flotillad has healed it.
         const { effect } = fault ? await fault.release() : { effect: "it had already expired" };
         activeFaults.delete(id);
         const message = `${deleted.has(id) ? "the pod was deleted" : "healed"}: ${effect}`;
@@ -247,11 +310,19 @@ export class FaultController {
       }
       const active = await LeasedFault.begin(control, clock, injection.fault, this.ownerOf(key));
       activeFaults.set(id, active);
-      active.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), { once: true });
+      active.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), {
+        once: true,
+      });
       return applied(active.tookEffect ? active.effect : injection.what);
     } catch (error) {
       // The record may still be "Injected" for a fault that ended when the previous process exited.
-      return recordAttempt({ ...record, phase: "Not Injected" }, "Apply", errorMessage(error), true, clock.now());
+      return recordAttempt(
+        { ...record, phase: "Not Injected" },
+        "Apply",
+        errorMessage(error),
+        true,
+        clock.now(),
+      );
     }
   }
 
@@ -266,22 +337,39 @@ export class FaultController {
     const known = this.injections.get(key);
     if (known?.uid === uid) return known;
     await this.forget(key);
-    // Faults of a crashed predecessor last until their leases expire, which could outlive the object.
+    // Faults of a crashed predecessor last until their leases expire, which could outlive the
+    // object.
     await this.deps.control.healOwned(this.ownerOf(key));
-    const state: InjectionState = { uid, activeFaults: new Map(), done: new Map(), pods: new Map(), deleted: new Set() };
+    const state: InjectionState = {
+      uid,
+      activeFaults: new Map(),
+      done: new Map(),
+      pods: new Map(),
+      deleted: new Set(),
+    };
     this.injections.set(key, state);
     return state;
   }
 
   /** Records events for the records that have changed. */
-  private recordEvents(object: ChaosObject, before: readonly TargetRecord[] = [], after: readonly TargetRecord[] = []): void {
+  private recordEvents(
+    object: ChaosObject,
+    before: readonly TargetRecord[] = [],
+    after: readonly TargetRecord[] = [],
+  ): void {
     const known = new Set(before.map(({ events }) => events.at(-1)));
     for (const { id, events } of after) {
       const last = events.at(-1);
       if (!last || known.has(last)) continue;
-      const reason = last.type === "Failed" ? "Failed" : last.operation === "Apply" ? "Applied" : "Recovered";
+      const reason =
+        last.type === "Failed" ? "Failed" : last.operation === "Apply" ? "Applied" : "Recovered";
       const message = last.message?.includes(id) ? last.message : `${id}: ${last.message}`;
-      this.deps.events.event(object, last.type === "Failed" ? "Warning" : "Normal", reason, message);
+      this.deps.events.event(
+        object,
+        last.type === "Failed" ? "Warning" : "Normal",
+        reason,
+        message,
+      );
     }
   }
 
@@ -294,12 +382,17 @@ export class FaultController {
 
   private async patch({ metadata }: Stored<ChaosObject>, body: object): Promise<void> {
     const options = { namespace: metadata.namespace };
-    const written = await this.deps.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(ignoreNotFound);
+    const written = await this.deps.api
+      .patch(this.type, metadata.name, { type: "merge", body }, options)
+      .catch(ignoreNotFound);
     if (written) this.mutationCache.mutation(written);
   }
 }
 
 function recordsOf(injections: readonly Injection[]): TargetRecord[] {
   const peers = new Set(injections.flatMap(({ peers = [] }) => peers));
-  return [...injections.map(({ id }) => newRecord(id)), ...[...peers].map((id) => newRecord(id, ".Target"))];
+  return [
+    ...injections.map(({ id }) => newRecord(id)),
+    ...[...peers].map((id) => newRecord(id, ".Target")),
+  ];
 }

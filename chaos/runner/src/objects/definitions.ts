@@ -18,17 +18,25 @@ interface DefinitionOptions {
   hasStatus?: boolean;
 }
 
-/** Rejects the fields that name roles. If they were pruned instead, a selector would match more pods than its author meant. */
+/**
+ * Rejects the fields that name roles. If they were pruned instead, a selector would match more pods
+ * than its author meant.
+ */
 function withoutRoles(source: JsonSchema): JsonSchema {
   const schema = mapMembers(source, withoutRoles);
-  const fields = Object.entries<JsonSchema>(schema["properties"] ?? {}).filter(([, field]) => namesRole(field));
+  const fields = Object.entries<JsonSchema>(schema["properties"] ?? {}).filter(([, field]) =>
+    namesRole(field),
+  );
   if (fields.length === 0) return schema;
   const rule: Rule = {
     rule: fields.map(([name]) => `!has(self.${name})`).join(" && "),
     message: "roles can only be used in experiment files, which define them",
     reason: "FieldValueForbidden",
   };
-  return { ...schema, "x-kubernetes-validations": [...(schema["x-kubernetes-validations"] ?? []), rule] };
+  return {
+    ...schema,
+    "x-kubernetes-validations": [...(schema["x-kubernetes-validations"] ?? []), rule],
+  };
 }
 
 function definitionOf(
@@ -44,15 +52,29 @@ function definitionOf(
     spec: {
       group,
       scope: "Namespaced",
-      names: { kind, plural: resource, singular: kind.toLowerCase(), listKind: `${kind}List`, ...(shortNames ? { shortNames } : {}) },
+      names: {
+        kind,
+        plural: resource,
+        singular: kind.toLowerCase(),
+        listKind: `${kind}List`,
+        ...(shortNames ? { shortNames } : {}),
+      },
       versions: [
         {
           name: version,
           served: true,
           storage: true,
-          schema: { openAPIV3Schema: object({ spec: withoutRoles(spec), status: STATUS }, ["spec"]) },
+          schema: {
+            openAPIV3Schema: object({ spec: withoutRoles(spec), status: STATUS }, ["spec"]),
+          },
           ...(columns.length > 0
-            ? { additionalPrinterColumns: columns.map((name) => ({ name, type: "string", jsonPath: `.spec.${name}` })) }
+            ? {
+                additionalPrinterColumns: columns.map((name) => ({
+                  name,
+                  type: "string",
+                  jsonPath: `.spec.${name}`,
+                })),
+              }
             : {}),
           ...(hasStatus ? { subresources: { status: {} } } : {}),
         },
@@ -61,7 +83,9 @@ function definitionOf(
   };
 }
 
-/** Chaos Mesh rejects updates, too. The fault has already selected its targets and would not change. */
+/**
+ * Chaos Mesh rejects updates, too. The fault has already selected its targets and would not change.
+ */
 const IMMUTABLE: Rule = {
   rule: "self == oldSelf",
   message: "Cannot update chaos spec; delete the object and create it again",
@@ -72,16 +96,25 @@ const faults = FAULT_KINDS.map(({ name, schema }) => {
   const properties = schema["properties"] as Record<string, JsonSchema>;
   const columns = [...(properties["action"] ? ["action"] : []), "duration"];
   const rules = [...(schema["x-kubernetes-validations"] ?? []), IMMUTABLE];
-  const spec = { ...schema, properties: { ...properties, duration }, "x-kubernetes-validations": rules };
+  const spec = {
+    ...schema,
+    properties: { ...properties, duration },
+    "x-kubernetes-validations": rules,
+  };
   return definitionOf(chaosType(name), spec, { columns });
 });
 
-const NODE = object({ templateName: text, workflowName: text, type: text, startTime: text, deadline: text, ...STEP_FIELDS }, [
-  "templateName",
-  "workflowName",
-  "type",
-  "startTime",
-]);
+const NODE = object(
+  {
+    templateName: text,
+    workflowName: text,
+    type: text,
+    startTime: text,
+    deadline: text,
+    ...STEP_FIELDS,
+  },
+  ["templateName", "workflowName", "type", "startTime"],
+);
 
 /** The CustomResourceDefinitions of all kinds, with the names and columns of Chaos Mesh. */
 export const DEFINITIONS: readonly CustomResourceDefinition[] = [

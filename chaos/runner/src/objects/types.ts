@@ -34,12 +34,23 @@ export interface TargetRecord {
   phase: "Injected" | "Not Injected";
   injectedCount: number;
   recoveredCount: number;
-  events: { type: "Succeeded" | "Failed"; operation: "Apply" | "Recover"; message?: string; timestamp: string }[];
+  events: {
+    type: "Succeeded" | "Failed";
+    operation: "Apply" | "Recover";
+    message?: string;
+    timestamp: string;
+  }[];
 }
 
-/** The resource of each kind of fault, by the kind's name. Chaos Mesh's plurals are the lower-case names. */
+/**
+ * The resource of each kind of fault, by the kind's name. Chaos Mesh's plurals are the lower-case
+ * names.
+ */
 export const CHAOS_TYPES: ReadonlyMap<string, ResourceType<ChaosObject>> = new Map(
-  FAULT_KINDS.map(({ name }) => [name, resourceType<ChaosObject>(GROUP, VERSION, name.toLowerCase(), name)]),
+  FAULT_KINDS.map(({ name }) => [
+    name,
+    resourceType<ChaosObject>(GROUP, VERSION, name.toLowerCase(), name),
+  ]),
 );
 
 export interface ScheduleObject extends Namespaced<KubeObject> {
@@ -69,7 +80,12 @@ export interface WorkflowStatus {
   entryNode?: string;
   startTime?: string;
   endTime?: string;
-  conditions?: { type: "Scheduled" | "Accomplished"; status: "True" | "False"; reason: string; startTime?: string }[];
+  conditions?: {
+    type: "Scheduled" | "Accomplished";
+    status: "True" | "False";
+    reason: string;
+    startTime?: string;
+  }[];
 }
 
 /** One step of a workflow that runs or has run. */
@@ -88,7 +104,10 @@ export interface WorkflowNodeObject extends Namespaced<KubeObject> {
 export interface WorkflowNodeStatus {
   /** What the step has created: a fault, a schedule or a status check. */
   chaosResource?: { apiGroup: string; kind: string; name: string };
-  conditionalBranchesStatus?: { branches: { target: string; evaluationResult: "True" | "False" }[]; context: string[] };
+  conditionalBranchesStatus?: {
+    branches: { target: string; evaluationResult: "True" | "False" }[];
+    context: string[];
+  };
   activeChildren?: { name: string }[];
   finishedChildren?: { name: string }[];
   conditions?: NodeCondition[];
@@ -101,14 +120,27 @@ export interface NodeCondition {
 }
 
 export const Schedules = resourceType<ScheduleObject>(GROUP, VERSION, "schedules", "Schedule");
-export const StatusChecks = resourceType<StatusCheckObject>(GROUP, VERSION, "statuschecks", "StatusCheck");
+export const StatusChecks = resourceType<StatusCheckObject>(
+  GROUP,
+  VERSION,
+  "statuschecks",
+  "StatusCheck",
+);
 export const Workflows = resourceType<WorkflowObject>(GROUP, VERSION, "workflows", "Workflow");
-export const WorkflowNodes = resourceType<WorkflowNodeObject>(GROUP, VERSION, "workflownodes", "WorkflowNode");
+export const WorkflowNodes = resourceType<WorkflowNodeObject>(
+  GROUP,
+  VERSION,
+  "workflownodes",
+  "WorkflowNode",
+);
 
 /** On faults and schedules, "true" pauses them. */
 export const PAUSE = "experiment.chaos-mesh.org/pause";
 
-/** Returns the resource type of a kind of fault. @throws Error if there is no such kind */
+/**
+ * Returns the resource type of a kind of fault.
+ * @throws Error if there is no such kind
+ */
 export function chaosType(kind: string): ResourceType<ChaosObject> {
   const type = CHAOS_TYPES.get(kind);
   if (!type) throw new Error(`unknown kind of fault "${kind}"`);

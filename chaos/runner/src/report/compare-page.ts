@@ -7,7 +7,10 @@ import { type Milestone, milestones } from "./milestones.ts";
 import { list, page } from "./page.ts";
 
 /** Shows two reports side by side, on the same axis. */
-export function comparePage(results: readonly [Result, Result], names: readonly [string, string]): string {
+export function comparePage(
+  results: readonly [Result, Result],
+  names: readonly [string, string],
+): string {
   const rows = (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
     const a = getValues(results[0], name);
     const b = getValues(results[1], name);
@@ -16,7 +19,12 @@ export function comparePage(results: readonly [Result, Result], names: readonly 
   const real = rows.filter(({ difference }) => difference.isReal);
   const summary =
     real.length > 0
-      ? real.map(({ name, difference }) => `<li><b>${METRICS[name]}</b>: ${difference.text} in ${e(names[1])}</li>`).join("")
+      ? real
+          .map(
+            ({ name, difference }) =>
+              `<li><b>${METRICS[name]}</b>: ${difference.text} in ${e(names[1])}</li>`,
+          )
+          .join("")
       : "<li>No difference is larger than the noise between runs.</li>";
   const chart = milestones(
     rows.map(({ name, a, b, difference }): Milestone => {
@@ -28,7 +36,8 @@ export function comparePage(results: readonly [Result, Result], names: readonly 
     }),
   );
   const [a, b] = results;
-  const title = a.experiment === b.experiment ? a.experiment : `${a.experiment} and ${b.experiment}`;
+  const title =
+    a.experiment === b.experiment ? a.experiment : `${a.experiment} and ${b.experiment}`;
   return page(
     `${title}: comparison`,
     `<header><span class="soft">Comparison</span><h1>${e(title)}</h1>

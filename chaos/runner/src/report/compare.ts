@@ -15,35 +15,55 @@ export interface Result {
 const MIN_RUNS = 3;
 
 /**
- * Compares what two reports have measured. A difference counts only if all runs of one are above all runs of the other.
+ * Compares what two reports have measured. A difference counts only if all runs of one are above
+ * all runs of the other.
  * @param names how to call the two, such as their file names
  */
-export function compare(results: readonly [Result, Result], names: readonly [string, string]): string {
+export function compare(
+  results: readonly [Result, Result],
+  names: readonly [string, string],
+): string {
   const rows = (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
     const a = getValues(results[0], name);
     const b = getValues(results[1], name);
     if (a.length === 0 || b.length === 0) return [];
-    return [[METRICS[name], format(name, median(a)), format(name, median(b)), compareMetric(a, b).text]];
+    return [
+      [METRICS[name], format(name, median(a)), format(name, median(b)), compareMetric(a, b).text],
+    ];
   });
   if (rows.length === 0) return "The two reports have no metrics in common.\n";
-  return [table([["", ...names, ""], ...rows]), ...shortcutLines(results, names).map((line) => `${line}\n`)].join("");
+  return [
+    table([["", ...names, ""], ...rows]),
+    ...shortcutLines(results, names).map((line) => `${line}\n`),
+  ].join("");
 }
 
 /** Names the failover shortcuts of each report that records them. */
 export const shortcutLines = (results: readonly Result[], names: readonly string[]): string[] =>
   results.flatMap(({ failoverShortcuts }, i) =>
-    failoverShortcuts ? [`Failover shortcuts in ${names[i]}: ${shortcutsText(failoverShortcuts)}`] : [],
+    failoverShortcuts
+      ? [`Failover shortcuts in ${names[i]}: ${shortcutsText(failoverShortcuts)}`]
+      : [],
   );
 
 /** JSON has no Infinity, so "never" is written as null. */
 export const getValues = ({ runs }: Result, name: keyof Metrics): number[] =>
-  runs.flatMap(({ metrics }) => (metrics[name] === null ? Number.POSITIVE_INFINITY : (metrics[name] ?? [])));
+  runs.flatMap(({ metrics }) =>
+    metrics[name] === null ? Number.POSITIVE_INFINITY : (metrics[name] ?? []),
+  );
 
-/** Describes how much slower or faster the second is, and whether the difference exceeds the noise. */
-export function compareMetric(a: readonly number[], b: readonly number[]): { text: string; isReal: boolean } {
-  if (a.length < MIN_RUNS || b.length < MIN_RUNS) return { text: `too few runs to tell (use --runs ${MIN_RUNS} or more)`, isReal: false };
+/**
+ * Describes how much slower or faster the second is, and whether the difference exceeds the noise.
+ */
+export function compareMetric(
+  a: readonly number[],
+  b: readonly number[],
+): { text: string; isReal: boolean } {
+  if (a.length < MIN_RUNS || b.length < MIN_RUNS)
+    return { text: `too few runs to tell (use --runs ${MIN_RUNS} or more)`, isReal: false };
   const [low, high] = Math.max(...a) < Math.min(...b) ? [a, b] : [b, a];
-  if (Math.max(...low) >= Math.min(...high)) return { text: "no difference beyond the noise", isReal: false };
+  if (Math.max(...low) >= Math.min(...high))
+    return { text: "no difference beyond the noise", isReal: false };
   const ratio = median(high) / median(low);
   const times = Number.isFinite(ratio) ? `${ratio.toFixed(1)} times` : "far";
   return { text: `${times} ${low === a ? "more" : "less"}`, isReal: true };

@@ -14,14 +14,19 @@ export interface SourceFile {
 
 type Condition = [label: string, text: string];
 
-/** Names the failover shortcuts that were on (docs/guides/failover.md), because recovery times mean little without them. */
+/**
+ * Names the failover shortcuts that were on (docs/guides/failover.md), because recovery times mean
+ * little without them.
+ */
 export const shortcutsText = (names: readonly string[]): string => names.join(", ") || "none";
 
 /** How close the cluster was to production. No verdict should be read without these. */
 export function fidelity({ failoverShortcuts, runs }: Outcome): Condition[] {
   const timing = failoverShortcuts.length > 0 ? "faster than production" : "kubeadm's timeouts";
   const power = unsyncedWrites(runs.flatMap(({ proofs }) => proofs));
-  const conditions: Condition[] = [["Failover shortcuts", `${shortcutsText(failoverShortcuts)} (${timing})`]];
+  const conditions: Condition[] = [
+    ["Failover shortcuts", `${shortcutsText(failoverShortcuts)} (${timing})`],
+  ];
   return power ? [...conditions, ["Power failure", power.text]] : conditions;
 }
 
@@ -39,8 +44,15 @@ export function conditions(outcome: Outcome, { featured: { run } }: Story): Cond
   return all.filter(([, text]) => text);
 }
 
-/** The command that repeats the featured run, or all runs if they passed. It is run in the directory of the files. */
-export function replayCommand({ experiment, verdict }: Outcome, { featured, runs }: Story, files: readonly SourceFile[]): string {
+/**
+ * The command that repeats the featured run, or all runs if they passed. It is run in the directory
+ * of the files.
+ */
+export function replayCommand(
+  { experiment, verdict }: Outcome,
+  { featured, runs }: Story,
+  files: readonly SourceFile[],
+): string {
   const file = files[0]?.name ?? `${experiment.metadata.name}.yaml`;
   const count = verdict === "passed" ? runs.length : 1;
   return `flotilla chaos run ${/^[\w.-]+$/.test(file) ? file : shellQuote(file)} --seed ${featured.run.seed} --runs ${count}`;

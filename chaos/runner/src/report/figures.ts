@@ -32,13 +32,18 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
     return {
       name,
       label: METRICS[name],
-      limit: typeof written === "object" ? `${minimum} to ${format(name, written.max)}` : String(written),
+      limit:
+        typeof written === "object"
+          ? `${minimum} to ${format(name, written.max)}`
+          : String(written),
       ...(limit === undefined ? {} : { limitMs: limit }),
       median: format(name, median(values)),
       spread: low === high ? "" : `${low} – ${high}`,
       runs: texts,
       values,
-      kept: limit === undefined || values.every((value) => value <= limit && (minimum === 0 || value >= minimum)),
+      kept:
+        limit === undefined ||
+        values.every((value) => value <= limit && (minimum === 0 || value >= minimum)),
     };
   });
 }

@@ -33,27 +33,46 @@ export const reasonsHtml = (reasons: readonly string[]): string =>
 const card = (label: string, value: string, note: string, isBad: boolean): string =>
   `<div class="card${isBad ? " over" : ""}"><span class="sentence">${e(label)}</span><b>${e(value)}</b><small>${e(note)}</small></div>`;
 
-/** The few figures that matter most. They are those of the run in the headline, or the medians if all runs passed. */
+/**
+ * The few figures that matter most. They are those of the run in the headline, or the medians if
+ * all runs passed.
+ */
 export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: Story): string {
   const shown = verdict === "passed" ? runs : [featured.run];
   const workloads = shown.flatMap((run) => run.workloads);
-  const sum = (outcome: "ok" | "fail" | "info") => workloads.reduce((total, { writes }) => total + writes[outcome], 0);
+  const sum = (outcome: "ok" | "fail" | "info") =>
+    workloads.reduce((total, { writes }) => total + writes[outcome], 0);
   const writes =
-    workloads.length > 0 ? [card("acknowledged writes", String(sum("ok")), `${sum("fail")} failed, ${sum("info")} unknown`, false)] : [];
+    workloads.length > 0
+      ? [
+          card(
+            "acknowledged writes",
+            String(sum("ok")),
+            `${sum("fail")} failed, ${sum("info")} unknown`,
+            false,
+          ),
+        ]
+      : [];
   const hasLost = workloads.some(({ anomalies }) => anomalies.some(({ kind }) => kind === "lost"));
   // These two only repeat what a workload's downtime and counts say.
-  const isRedundant = (name: MetricName) => workloads.length > 0 && (name === "longestGap" || name === "failedRequests");
-  const rank = (name: MetricName) => (KEY_METRICS.includes(name) ? KEY_METRICS.indexOf(name) : KEY_METRICS.length);
+  const isRedundant = (name: MetricName) =>
+    workloads.length > 0 && (name === "longestGap" || name === "failedRequests");
+  const rank = (name: MetricName) =>
+    KEY_METRICS.includes(name) ? KEY_METRICS.indexOf(name) : KEY_METRICS.length;
   const cards = figures({ experiment, runs: shown })
     // A time of 0 means that the fault had no such effect, which is only news if it is about data.
     .filter(
       ({ name, kept, values }) =>
-        !kept || (!isRedundant(name) && (values.some(Boolean) || name === "dataLoss" || name === "failedRequests")),
+        !kept ||
+        (!isRedundant(name) &&
+          (values.some(Boolean) || name === "dataLoss" || name === "failedRequests")),
     )
     .sort((a, b) => Number(a.kept) - Number(b.kept) || rank(a.name) - rank(b.name))
     .slice(0, MAX_CARDS - writes.length)
     .map(({ name, label, median, limit, kept, values }) => {
-      const note = [values.length > 1 ? "median" : [], limit ? `limit ${limit}` : []].flat().join(", ");
+      const note = [values.length > 1 ? "median" : [], limit ? `limit ${limit}` : []]
+        .flat()
+        .join(", ");
       const isNone = name === "dataLoss" && workloads.every(({ lostWindow }) => !lostWindow);
       return card(label, isNone ? "none" : median, note, !kept || (name === "dataLoss" && hasLost));
     });

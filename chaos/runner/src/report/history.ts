@@ -5,11 +5,33 @@ import { escapeXml as e } from "./escape.ts";
 import { list } from "./page.ts";
 
 /** Summarizes the result of a history check in one line. */
-export function historyLine({ name, operations, events, violations, watches, undecided }: HistoryResult): string {
-  const seen = [operations > 0 ? `${operations} operations` : [], `${events} changes seen by watches`].flat().join(", ");
+export function historyLine({
+  name,
+  operations,
+  events,
+  violations,
+  watches,
+  undecided,
+}: HistoryResult): string {
+  const seen = [
+    operations > 0 ? `${operations} operations` : [],
+    `${events} changes seen by watches`,
+  ]
+    .flat()
+    .join(", ");
   const problems = [
-    violations.length > 0 ? "not linearizable" : undecided ? "not checked" : operations > 0 ? "linearizable" : [],
-    watches.length > 0 ? "watch guarantees violated" : events > 0 ? "watches complete and in order" : [],
+    violations.length > 0
+      ? "not linearizable"
+      : undecided
+        ? "not checked"
+        : operations > 0
+          ? "linearizable"
+          : [],
+    watches.length > 0
+      ? "watch guarantees violated"
+      : events > 0
+        ? "watches complete and in order"
+        : [],
   ].flat();
   return `${name}: ${problems.join(", ")} (${seen})`;
 }
@@ -27,9 +49,14 @@ export function historySection(histories: readonly HistoryResult[]): string {
   return parts.join("");
 }
 
-/** Draws each operation from request to response. Only their order matters, so the points are evenly spaced. */
+/**
+ * Draws each operation from request to response. Only their order matters, so the points are evenly
+ * spaced.
+ */
 function historyChart({ operations }: ShortHistory): string {
-  const times = [...new Set(operations.flatMap(({ callMs, returnMs }) => [callMs, returnMs ?? []].flat()))].sort((a, b) => a - b);
+  const times = [
+    ...new Set(operations.flatMap(({ callMs, returnMs }) => [callMs, returnMs ?? []].flat())),
+  ].sort((a, b) => a - b);
   const position = (atMs: number) => (100 * times.indexOf(atMs)) / Math.max(1, times.length - 1);
   const rows = operations.map(({ client, callMs, returnMs, text, stuck }) => {
     const from = position(callMs);

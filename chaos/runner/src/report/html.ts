@@ -22,14 +22,19 @@ const MAX_OTHER_LOGS = 4;
 const MAX_PROGRESS_LINES = 500;
 const MAX_FILE_LENGTH = 100_000;
 
-/** Renders the HTML report: the finding, one run in detail, then all runs, the conditions, and how to repeat it. */
+/**
+ * Renders the HTML report: the finding, one run in detail, then all runs, the conditions, and how
+ * to repeat it.
+ */
 export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: string): string {
   const { experiment, verdict, runs } = outcome;
   const story = buildStory(outcome);
   const { run, number } = story.featured;
   const { name } = experiment.metadata;
   const ofRun = runs.length > 1 ? ` of run ${number}` : "";
-  const facts = conditions(outcome, story).map(([label, text]) => `<dt>${label}</dt><dd>${e(text)}</dd>`);
+  const facts = conditions(outcome, story).map(
+    ([label, text]) => `<dt>${label}</dt><dd>${e(text)}</dd>`,
+  );
   const sections = [
     section(`Timeline${ofRun}`, timeline(run)),
     section(
@@ -59,24 +64,34 @@ ${sections.join("")}`,
   );
 }
 
-const section = (title: string, body: string): string => (body ? `<section><h2>${title}</h2>\n${body}</section>\n` : "");
+const section = (title: string, body: string): string =>
+  body ? `<section><h2>${title}</h2>\n${body}</section>\n` : "";
 
 function observations(run: Run): string {
   const { workloads, histories } = run;
   const parts = workloads.map(
-    (workload) => `<p class="soft">${e(workloadLine(workload))}.</p>${workload.anomalies.map((each) => anomalyHtml(each, true)).join("")}`,
+    (workload) =>
+      `<p class="soft">${e(workloadLine(workload))}.</p>${workload.anomalies.map((each) => anomalyHtml(each, true)).join("")}`,
   );
   return parts.join("") + historySection(histories) + errorsHtml(run);
 }
 
 function allRuns({ runs, featured }: Story): string {
-  const withLogs = runs.filter((each) => each !== featured && each.verdict !== "passed").slice(0, MAX_OTHER_LOGS);
+  const withLogs = runs
+    .filter((each) => each !== featured && each.verdict !== "passed")
+    .slice(0, MAX_OTHER_LOGS);
   const details = (story: RunStory) => {
     const { run, number, headline, reasons } = story;
     if (story === featured) return '<p class="caption">This run is shown above.</p>';
     const others = reasonsHtml(reasons.filter((reason) => reason !== headline));
     if (number > MAX_TIMELINES) return others;
-    return others + timeline(run) + observations(run) + (withLogs.includes(story) ? logsHtml(run) : "") + faultsHtml(run);
+    return (
+      others +
+      timeline(run) +
+      observations(run) +
+      (withLogs.includes(story) ? logsHtml(run) : "") +
+      faultsHtml(run)
+    );
   };
   const row = (story: RunStory) => {
     const { run, number, verdict, headline } = story;
@@ -95,10 +110,17 @@ function measurements(outcome: Outcome): string {
   const chart = milestones(
     measured.map((figure) => {
       const { name, values, limitMs } = figure;
-      return { name, values: [values], ...(limitMs === undefined ? {} : { limit: limitMs }), note: noteOf(figure) };
+      return {
+        name,
+        values: [values],
+        ...(limitMs === undefined ? {} : { limit: limitMs }),
+        note: noteOf(figure),
+      };
     }),
   );
-  const failures = measured.filter(({ name }) => !isDuration(name)).map((figure) => `<p>${figure.label}: ${noteOf(figure)}</p>`);
+  const failures = measured
+    .filter(({ name }) => !isDuration(name))
+    .map((figure) => `<p>${figure.label}: ${noteOf(figure)}</p>`);
   const legend = `${outcome.runs.length > 1 ? "Each dot is a run, and the line is the median. " : ""}A dashed red line is a limit.`;
   return `${chart && `<p class="caption">${legend}</p>${chart}`}${failures.join("")}`;
 }
@@ -111,19 +133,27 @@ function faultsHtml({ proofs, events, observations: { injectedMs } }: Run): stri
   );
   const lines = events
     .slice(0, MAX_PROGRESS_LINES)
-    .map(({ atMs, text }) => `<span></span><span>${seconds(atMs - injectedMs)}</span><span>${e(text)}</span>`);
+    .map(
+      ({ atMs, text }) =>
+        `<span></span><span>${seconds(atMs - injectedMs)}</span><span>${e(text)}</span>`,
+    );
   const title =
     events.length > lines.length
       ? `The first ${lines.length} of ${events.length} lines of the experiment's output`
       : "The experiment's output";
-  const output = lines.length > 0 ? `<details><summary>${title}</summary><div class="events">${lines.join("")}</div></details>` : "";
+  const output =
+    lines.length > 0
+      ? `<details><summary>${title}</summary><div class="events">${lines.join("")}</div></details>`
+      : "";
   return `${list(texts) || "<p>No fault was injected.</p>"}${output}`;
 }
 
 function reproduce(command: string, files: readonly SourceFile[], redact: Run["redact"]): string {
   const listings = files.map(({ name, text }) => {
     const isPrintable = text.length <= MAX_FILE_LENGTH && !/[^\P{Cc}\n\r\t]/u.test(text);
-    const body = isPrintable ? `<pre>${e(redact(text))}</pre>` : '<p class="caption">This file is too large or not text.</p>';
+    const body = isPrintable
+      ? `<pre>${e(redact(text))}</pre>`
+      : '<p class="caption">This file is too large or not text.</p>';
     return `<details><summary>${e(name)}</summary>${body}</details>`;
   });
   return `<pre>${e(command)}</pre>

@@ -1,4 +1,5 @@
-// The part of the report that the dashboard shows: the timeline and the findings, first while they grow, and then with the verdict.
+// The part of the report that the dashboard shows: the timeline and the findings, first while they
+// grow, and then with the verdict.
 import type { Clock, Timer } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
 import type { Outcome } from "../run/run-all.ts";
@@ -11,7 +12,10 @@ import { timeline } from "./timeline.ts";
 import { anomalyHtml } from "./workloads.ts";
 
 const INTERVAL_MS = 1000;
-/** Drawing a long history takes time, which would count as the clients' latency. So it gets at most this share of the time. */
+/**
+ * Drawing a long history takes time, which would count as the clients' latency. So it gets at most
+ * this share of the time.
+ */
 const MAX_TIME_SHARE = 0.01;
 /** The axis grows in steps, so that the drawing doesn't move all the time. */
 const AXIS_STEP_MS = 10_000;
@@ -36,7 +40,10 @@ export class LiveReport {
     const update = () => {
       const startMs = this.clock.monotonic();
       this.publish(this.progressHtml(progress()));
-      this.timer = this.clock.setTimeout(update, Math.max(INTERVAL_MS, (this.clock.monotonic() - startMs) / MAX_TIME_SHARE));
+      this.timer = this.clock.setTimeout(
+        update,
+        Math.max(INTERVAL_MS, (this.clock.monotonic() - startMs) / MAX_TIME_SHARE),
+      );
     };
     update();
   };
@@ -50,8 +57,12 @@ export class LiveReport {
     const { run, number } = story.featured;
     const tally = story.tally && `<p class="caption">${story.tally}. This is run ${number}.</p>`;
     const finding = `<div class="${outcome.verdict}">${headlineHtml(story.headline)}${reasonsHtml(story.others)}</div>`;
-    const operations = run.workloads.flatMap(({ anomalies }) => anomalies.map((anomaly) => anomalyHtml(anomaly, false)));
-    this.publish(`${finding}${cardsHtml(outcome, story)}${tally}${timeline(run)}${operations.join("")}`);
+    const operations = run.workloads.flatMap(({ anomalies }) =>
+      anomalies.map((anomaly) => anomalyHtml(anomaly, false)),
+    );
+    this.publish(
+      `${finding}${cardsHtml(outcome, story)}${tally}${timeline(run)}${operations.join("")}`,
+    );
   }
 
   private publish(html: string): void {
@@ -62,14 +73,20 @@ export class LiveReport {
     const { runs, workloads } = this.experiment.spec;
     const { injectedMs, endMs } = run.observations;
     const isFaulty = run.faults.some(({ toMs }) => toMs > endMs);
-    const phase = run.faults.length === 0 ? "Waiting for the first fault." : isFaulty ? "A fault is active." : "No fault is active.";
+    const phase =
+      run.faults.length === 0
+        ? "Waiting for the first fault."
+        : isFaulty
+          ? "A fault is active."
+          : "No fault is active.";
     const status = [
       runs > 1 ? `Run ${this.runs} of ${runs}.` : [],
       phase,
       workloads.length > 0 ? "Lost writes show after the final read." : [],
     ];
     const found = run.workloads.flatMap(({ anomalies }) => anomalies.map(({ summary }) => summary));
-    const untilMs = injectedMs + (Math.floor((endMs - injectedMs) / AXIS_STEP_MS) + 1) * AXIS_STEP_MS;
+    const untilMs =
+      injectedMs + (Math.floor((endMs - injectedMs) / AXIS_STEP_MS) + 1) * AXIS_STEP_MS;
     return `<p class="soft">${e(status.flat().join(" "))}</p><div class="failed">${reasonsHtml(found)}</div>${timeline(run, untilMs)}`;
   }
 }

@@ -5,19 +5,36 @@ import { MAX_LOG_SOURCES } from "./style.ts";
 
 const MAX_MARKS = 100;
 
-/** The pods' logs and events in one list, between what the experiment did and found. Its filters need no script. */
-export function logsHtml({ evidence, events, workloads, observations: { injectedMs } }: Run): string {
+/**
+ * The pods' logs and events in one list, between what the experiment did and found. Its filters
+ * need no script.
+ */
+export function logsHtml({
+  evidence,
+  events,
+  workloads,
+  observations: { injectedMs },
+}: Run): string {
   const { entries, total, gaps } = evidence;
-  const missing = gaps.length > 0 ? `<details><summary>Some logs are incomplete</summary>${list(gaps)}</details>` : "";
+  const missing =
+    gaps.length > 0
+      ? `<details><summary>Some logs are incomplete</summary>${list(gaps)}</details>`
+      : "";
   if (entries.length === 0) return missing;
-  const sources = [...new Set(entries.filter(({ kind }) => kind === "log").map(({ source }) => source))].sort().slice(0, MAX_LOG_SOURCES);
+  const sources = [
+    ...new Set(entries.filter(({ kind }) => kind === "log").map(({ source }) => source)),
+  ]
+    .sort()
+    .slice(0, MAX_LOG_SOURCES);
   const row = (atMs: number, classes: string, source: string, text: string) => ({
     atMs,
     html: `<div class="${classes}"><time>${seconds(atMs)}</time><b>${e(source)}</b><span>${e(text)}</span></div>`,
   });
   const marks = events.filter(({ mark }) => mark).slice(0, MAX_MARKS);
   const anomalies = workloads.flatMap(({ name, anomalies }) =>
-    anomalies.flatMap(({ period, summary }) => (period ? [row(period.fromMs, "mark bad", name, `from here on, ${summary}`)] : [])),
+    anomalies.flatMap(({ period, summary }) =>
+      period ? [row(period.fromMs, "mark bad", name, `from here on, ${summary}`)] : [],
+    ),
   );
   const rows = [
     ...marks.map(({ atMs, text }) => row(atMs - injectedMs, "mark", "experiment", text)),
@@ -28,10 +45,17 @@ export function logsHtml({ evidence, events, workloads, observations: { injected
         : kind === "log"
           ? ""
           : kind;
-      return row(atMs - injectedMs, classes, kind === "log" ? [source, container ?? []].flat().join("/") : `${source} (event)`, text);
+      return row(
+        atMs - injectedMs,
+        classes,
+        kind === "log" ? [source, container ?? []].flat().join("/") : `${source} (event)`,
+        text,
+      );
     }),
   ].sort((a, b) => a.atMs - b.atMs);
-  const filters = sources.map((source, i) => `<label><input type="checkbox" class="s${i}" checked> ${e(source)}</label>`);
+  const filters = sources.map(
+    (source, i) => `<label><input type="checkbox" class="s${i}" checked> ${e(source)}</label>`,
+  );
   const extent =
     entries.length < total
       ? `The ${entries.length} of ${total} lines that are closest to the faults and findings`

@@ -7,7 +7,10 @@ import { outputsText } from "./outputs.ts";
 import { buildStory } from "./story.ts";
 import { anomaliesText, workloadJson } from "./workloads.ts";
 
-/** The machine-readable report. Times are in milliseconds; `null` means that something never happened. */
+/**
+ * The machine-readable report. Times are in milliseconds; `null` means that something never
+ * happened.
+ */
 export function toJson(outcome: Outcome, date: string): string {
   const { experiment, verdict, reasons, runs, failoverShortcuts } = outcome;
   const { headline, featured } = buildStory(outcome);
@@ -41,10 +44,19 @@ export function toJson(outcome: Outcome, date: string): string {
       latencies: latencies([observations]),
       roles: roles.map(({ name, changes }) => ({
         name,
-        changes: changes.map(({ atMs, holders = null }) => ({ ms: Math.round(atMs - observations.injectedMs), holders })),
+        changes: changes.map(({ atMs, holders = null }) => ({
+          ms: Math.round(atMs - observations.injectedMs),
+          holders,
+        })),
       })),
-      events: events.map(({ atMs, text }) => ({ ms: Math.round(atMs - observations.injectedMs), text })),
-      logs: evidence.entries.map(({ atMs, ...entry }) => ({ ms: Math.round(atMs - observations.injectedMs), ...entry })),
+      events: events.map(({ atMs, text }) => ({
+        ms: Math.round(atMs - observations.injectedMs),
+        text,
+      })),
+      logs: evidence.entries.map(({ atMs, ...entry }) => ({
+        ms: Math.round(atMs - observations.injectedMs),
+        ...entry,
+      })),
     }),
   );
   const spec = JSON.parse(JSON.stringify(experiment.spec), (_name, value) =>
@@ -54,10 +66,18 @@ export function toJson(outcome: Outcome, date: string): string {
 }
 
 /** The JUnit XML report for CI systems. Each run is a test case. */
-export function toJUnit({ experiment, verdict, reasons, runs, failoverShortcuts }: Outcome): string {
+export function toJUnit({
+  experiment,
+  verdict,
+  reasons,
+  runs,
+  failoverShortcuts,
+}: Outcome): string {
   const name = escapeXml(experiment.metadata.name);
   const cases = runs.map(({ seed, metrics, observations: { series, endMs } }) => {
-    const seconds = (endMs - Math.min(endMs, ...series.flatMap(({ samples }) => samples[0]?.startMs ?? []))) / 1000;
+    const seconds =
+      (endMs - Math.min(endMs, ...series.flatMap(({ samples }) => samples[0]?.startMs ?? []))) /
+      1000;
     const values = (Object.keys(METRICS) as MetricName[]).flatMap((metric) =>
       metrics[metric] === undefined ? [] : [`${metric}=${metrics[metric]}`],
     );

@@ -6,7 +6,9 @@ import { TimeAxis } from "./shapes.ts";
 /** What was measured for one metric, in milliseconds. */
 export interface Milestone {
   name: MetricName;
-  /** The values of all runs. The second list belongs to the report with which the first is compared. */
+  /**
+   * The values of all runs. The second list belongs to the report with which the first is compared.
+   */
   values: readonly (readonly number[])[];
   limit?: number;
   /** The text at the end of the row. */
@@ -18,8 +20,8 @@ const MAX_LINEAR = 25;
 const TICKS_MS = [1, 10, 100, 1000, 10_000, 60_000, 600_000, 3_600_000];
 
 /**
- * Draws a dot for each run and a line for the median, on one axis for all metrics. Counts are omitted, and events that never happened only
- * appear in the note.
+ * Draws a dot for each run and a line for the median, on one axis for all metrics. Counts are
+ * omitted, and events that never happened only appear in the note.
  */
 export function milestones(all: readonly Milestone[]): string {
   const times = all.filter(({ name }) => isDuration(name));
@@ -41,15 +43,25 @@ export function milestones(all: readonly Milestone[]): string {
     const marks = values.flatMap((each, i) => {
       const style = i === 1 ? ' class="b"' : "";
       const observed = each.filter(Number.isFinite);
-      const dots = observed.map((value) => `<i${style} style="left:${position(value)}" title="${format(name, value)}"></i>`);
+      const dots = observed.map(
+        (value) => `<i${style} style="left:${position(value)}" title="${format(name, value)}"></i>`,
+      );
       const medianValue = each.length > 0 ? median(each) : Number.POSITIVE_INFINITY;
-      return Number.isFinite(medianValue) ? [...dots, `<u${style} style="left:${position(medianValue)}"></u>`] : dots;
+      return Number.isFinite(medianValue)
+        ? [...dots, `<u${style} style="left:${position(medianValue)}"></u>`]
+        : dots;
     });
-    const line = limit !== undefined ? `<s style="left:${position(limit)}" title="limit ${format(name, limit)}"></s>` : "";
+    const line =
+      limit !== undefined
+        ? `<s style="left:${position(limit)}" title="limit ${format(name, limit)}"></s>`
+        : "";
     return `<div class="row"><span>${METRICS[name]}</span><div class="track">${line}${marks.join("")}</div><span>${note}</span></div>`;
   });
   const round = new TimeAxis(0, high).ticks().atMs.filter((_, i) => i % 2 === 0);
   const ticks = isLinear ? round : TICKS_MS.filter((tick) => tick >= from && tick <= high);
-  const axis = ticks.map((tick) => `<em style="left:${position(tick)}">${format("recovery", tick).replace(".0 ", " ")}</em>`);
+  const axis = ticks.map(
+    (tick) =>
+      `<em style="left:${position(tick)}">${format("recovery", tick).replace(".0 ", " ")}</em>`,
+  );
   return `${rows.join("")}<div class="row" style="border:0"><span></span><div class="track">${axis.join("")}</div><span></span></div>`;
 }

@@ -2,13 +2,18 @@ import type { RunResult } from "../measure/verdict.ts";
 
 /** The deduplicated output of the failed checks of all runs, each with its failure reason. */
 export function listOutputs(runs: readonly RunResult[]): { reason: string; output: string }[] {
-  const all = runs.flatMap(({ findings }) => findings).flatMap(({ reason, output }) => (output ? [{ reason, output }] : []));
+  const all = runs
+    .flatMap(({ findings }) => findings)
+    .flatMap(({ reason, output }) => (output ? [{ reason, output }] : []));
   return [...new Map(all.map((each) => [`${each.reason}\n${each.output}`, each])).values()];
 }
 
 /** The outputs as plain text. Each line is prefixed, so that it can't be mistaken for a verdict. */
 export function outputsText(runs: readonly RunResult[]): string {
   return listOutputs(runs)
-    .map(({ reason, output }) => `  Output (${reason.split(":")[0]}):\n${output.replace(/^/gm, "    | ")}\n`)
+    .map(
+      ({ reason, output }) =>
+        `  Output (${reason.split(":")[0]}):\n${output.replace(/^/gm, "    | ")}\n`,
+    )
     .join("");
 }

@@ -19,7 +19,9 @@ export const list = (items: readonly string[]): string =>
   items.length > 0 ? `<ul>${items.map((item) => `<li>${e(item)}</li>`).join("")}</ul>` : "";
 
 /** The class that capitalizes a finding, unless it begins with a name such as redis-0 or etcd. */
-export const sentenceClass = (text: string): string => (/^(?!etcd )[a-z]+ /.test(text) ? "sentence" : "");
+export const sentenceClass = (text: string): string =>
+  /^(?!etcd )[a-z]+ /.test(text) ? "sentence" : "";
 
 /** "1.250 s", for a time in milliseconds. */
-export const seconds = (atMs: number, digits = 3): string => `${(atMs / 1000).toFixed(digits).replace(/^-(?=[0.]+$)/, "")} s`;
+export const seconds = (atMs: number, digits = 3): string =>
+  `${(atMs / 1000).toFixed(digits).replace(/^-(?=[0.]+$)/, "")} s`;

@@ -1,4 +1,5 @@
-// The shapes of which the timeline is made. They are placed in percent, so that text keeps its size at any width.
+// The shapes of which the timeline is made. They are placed in percent, so that text keeps its size
+// at any width.
 import type { Period } from "@flotilla/checkers";
 import { escapeXml as e } from "./escape.ts";
 
@@ -11,7 +12,10 @@ const LATENCY_HEIGHT = 42;
 
 export type Tone = "good" | "bad" | "doubt" | "unknown" | "a" | "b" | "soft" | "text";
 
-/** Maps times, in milliseconds since the first fault, to positions. Times beyond its ends are at its ends. */
+/**
+ * Maps times, in milliseconds since the first fault, to positions. Times beyond its ends are at its
+ * ends.
+ */
 export class TimeAxis {
   readonly fromMs: number;
   readonly toMs: number;
@@ -42,8 +46,12 @@ export class TimeAxis {
   /** At most twelve round times, with their distance. */
   ticks(): { atMs: number[]; intervalMs: number } {
     const spanMs = this.toMs - this.fromMs;
-    const intervalsMs = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map((seconds) => seconds * 1000);
-    const intervalMs = intervalsMs.find((each) => spanMs / each <= 11) ?? Math.ceil(spanMs / 11 / 3_600_000) * 3_600_000;
+    const intervalsMs = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map(
+      (seconds) => seconds * 1000,
+    );
+    const intervalMs =
+      intervalsMs.find((each) => spanMs / each <= 11) ??
+      Math.ceil(spanMs / 11 / 3_600_000) * 3_600_000;
     const first = Math.ceil(this.fromMs / intervalMs);
     const count = Math.floor(this.toMs / intervalMs) - first + 1;
     return { atMs: Array.from({ length: count }, (_, i) => (first + i) * intervalMs), intervalMs };
@@ -63,7 +71,9 @@ export interface Lane {
 }
 
 export function laneHtml({ label, value = "", isBad, height, shapes }: Lane): string {
-  const description = label ? `role="img" aria-label="${e(value ? `${label}: ${value}` : label)}"` : 'aria-hidden="true"';
+  const description = label
+    ? `role="img" aria-label="${e(value ? `${label}: ${value}` : label)}"`
+    : 'aria-hidden="true"';
   const heading = `<div><span title="${e(label)}">${e(label)}</span><small>${e(value)}</small></div>`;
   return `<div class="lane${isBad ? " bad" : ""}">${heading}<svg height="${height}" ${description}>${shapes}</svg></div>`;
 }
@@ -72,9 +82,14 @@ const stretched = (height: number, tone: Tone, path: string): string =>
   `<svg viewBox="0 0 ${STEPS} ${height}" preserveAspectRatio="none"><path class="fill-${tone}" d="${path}"/></svg>`;
 
 /** Marks the steps that any of the periods touches. */
-export function strip(axis: TimeAxis, tone: Tone, periods: readonly Period[]): Pick<Lane, "height" | "shapes"> {
+export function strip(
+  axis: TimeAxis,
+  tone: Tone,
+  periods: readonly Period[],
+): Pick<Lane, "height" | "shapes"> {
   const isMarked = new Uint8Array(STEPS);
-  for (const { fromMs, toMs } of periods) if (toMs >= axis.fromMs) isMarked.fill(1, axis.step(fromMs), axis.step(toMs) + 1);
+  for (const { fromMs, toMs } of periods)
+    if (toMs >= axis.fromMs) isMarked.fill(1, axis.step(fromMs), axis.step(toMs) + 1);
   let path = "";
   for (let start = isMarked.indexOf(1); start >= 0; ) {
     const gap = isMarked.indexOf(0, start);
@@ -85,28 +100,47 @@ export function strip(axis: TimeAxis, tone: Tone, periods: readonly Period[]): P
   return { height: STRIP_HEIGHT, shapes: stretched(STRIP_HEIGHT, tone, path) };
 }
 
-/** A bar for the slowest of the requests that ended in each step, on a logarithmic scale with a line at the highest power of ten. */
-export function latencyBars(axis: TimeAxis, requests: readonly Period[]): Pick<Lane, "height" | "shapes"> & { slowestMs: number } {
+/**
+ * A bar for the slowest of the requests that ended in each step, on a logarithmic scale with a line
+ * at the highest power of ten.
+ */
+export function latencyBars(
+  axis: TimeAxis,
+  requests: readonly Period[],
+): Pick<Lane, "height" | "shapes"> & { slowestMs: number } {
   const slowest = new Map<number, number>();
   for (const { fromMs, toMs } of requests) {
-    if (toMs >= axis.fromMs) slowest.set(axis.step(toMs), Math.max(slowest.get(axis.step(toMs)) ?? 0.1, toMs - fromMs));
+    if (toMs >= axis.fromMs)
+      slowest.set(axis.step(toMs), Math.max(slowest.get(axis.step(toMs)) ?? 0.1, toMs - fromMs));
   }
   const slowestMs = Math.max(0, ...slowest.values());
   // The range is wide enough that jitter doesn't look like a spike.
   const low = Math.floor(Math.log10(Math.min(slowestMs || 1, ...slowest.values())) - 0.1);
   const high = Math.max(low + 2, Math.log10(slowestMs));
-  const heightOf = (latencyMs: number) => Math.max(1, Math.round((LATENCY_HEIGHT * (Math.log10(latencyMs) - low)) / (high - low)));
-  const path = [...slowest].map(([step, latencyMs]) => `M${step} ${LATENCY_HEIGHT}h1v-${heightOf(latencyMs)}h-1z`).join("");
+  const heightOf = (latencyMs: number) =>
+    Math.max(1, Math.round((LATENCY_HEIGHT * (Math.log10(latencyMs) - low)) / (high - low)));
+  const path = [...slowest]
+    .map(([step, latencyMs]) => `M${step} ${LATENCY_HEIGHT}h1v-${heightOf(latencyMs)}h-1z`)
+    .join("");
   const guideMs = 10 ** Math.floor(high);
   const y = LATENCY_HEIGHT - heightOf(guideMs) + 0.5;
   const label = `<text class="dim" x="100%" y="${y > 12 ? y - 3 : y + 11}" text-anchor="end">${guideMs >= 1000 ? `${guideMs / 1000} s` : `${guideMs} ms`}</text>`;
   const scale = `<line class="guide" x2="100%" y1="${y}" y2="${y}"/>${label}`;
-  return { height: LATENCY_HEIGHT, shapes: stretched(LATENCY_HEIGHT, "soft", path) + scale, slowestMs };
+  return {
+    height: LATENCY_HEIGHT,
+    shapes: stretched(LATENCY_HEIGHT, "soft", path) + scale,
+    slowestMs,
+  };
 }
 
-/** A bar with its text inside, cut off where the bar ends. If only a few letters would remain, it is just a tooltip. */
+/**
+ * A bar with its text inside, cut off where the bar ends. If only a few letters would remain, it is
+ * just a tooltip.
+ */
 export function labeledBar(axis: TimeAxis, period: Period, tone: Tone, text: string): string {
-  const fits = (axis.fraction(period.toMs) - axis.fraction(period.fromMs)) * AXIS_CHARACTERS >= Math.min(text.length, 7);
+  const fits =
+    (axis.fraction(period.toMs) - axis.fraction(period.fromMs)) * AXIS_CHARACTERS >=
+    Math.min(text.length, 7);
   const label = fits ? `<text class="inverse" x="5" y="14">${e(text)}</text>` : "";
   const bar = `<rect class="fill-${tone}" width="100%" height="100%" rx="2"/>${label}`;
   return `<svg ${axis.extent(period)}><title>${e(text)}</title>${bar}</svg>`;

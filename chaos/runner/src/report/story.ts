@@ -1,7 +1,14 @@
 // What every format of the report says first.
 import { groupBy } from "@flotilla/base";
 import { countedSamples, describeRequests, isFailure } from "../measure/samples.ts";
-import { correctnessFailures, type Evaluation, evaluateRun, format, INTERRUPTED, type WorkloadResult } from "../measure/verdict.ts";
+import {
+  correctnessFailures,
+  type Evaluation,
+  evaluateRun,
+  format,
+  INTERRUPTED,
+  type WorkloadResult,
+} from "../measure/verdict.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { Run } from "../run/run-once.ts";
 import { formatClauses } from "../workloads/circumstances.ts";
@@ -18,15 +25,29 @@ export interface Story {
   headline: string;
   /** The featured run's other reasons for the verdict. */
   others: string[];
-  /** The run that is shown in detail: the first with the experiment's verdict, preferably one with incorrect data. */
+  /**
+   * The run that is shown in detail: the first with the experiment's verdict, preferably one with
+   * incorrect data.
+   */
   featured: RunStory;
   runs: RunStory[];
   /** "3 of 10 runs failed", or "" if there is only one. */
   tally: string;
 }
 
-const RECOVERY_METRICS = ["election", "firstWrite", "firstGoodRequest", "rescheduling", "recovery"] as const;
-const TALLIES = { passed: "passed", failed: "failed", inconclusive: "had no verdict", aborted: "aborted" };
+const RECOVERY_METRICS = [
+  "election",
+  "firstWrite",
+  "firstGoodRequest",
+  "rescheduling",
+  "recovery",
+] as const;
+const TALLIES = {
+  passed: "passed",
+  failed: "failed",
+  inconclusive: "had no verdict",
+  aborted: "aborted",
+};
 
 export function buildStory({ experiment, verdict, runs }: Outcome): Story {
   const stories = runs.map((run, i): RunStory => {
@@ -37,8 +58,15 @@ export function buildStory({ experiment, verdict, runs }: Outcome): Story {
   const featured = agreeing.find(({ run }) => correctnessFailures(run).length > 0) ?? agreeing[0];
   if (!featured) throw new Error(`no run has the experiment's verdict, ${verdict}`);
   const headline = verdict === "passed" ? headlineOf(featured, runs) : featured.headline;
-  const tally = runs.length > 1 ? `${agreeing.length} of ${runs.length} runs ${TALLIES[verdict]}` : "";
-  return { headline, others: featured.reasons.filter((reason) => reason !== headline), featured, runs: stories, tally };
+  const tally =
+    runs.length > 1 ? `${agreeing.length} of ${runs.length} runs ${TALLIES[verdict]}` : "";
+  return {
+    headline,
+    others: featured.reasons.filter((reason) => reason !== headline),
+    featured,
+    runs: stories,
+    tally,
+  };
 }
 
 function headlineOf({ verdict, reasons: [first = ""] }: Evaluation, runs: readonly Run[]): string {
@@ -51,7 +79,9 @@ function headlineOf({ verdict, reasons: [first = ""] }: Evaluation, runs: readon
 function whatHeld(runs: readonly Run[]): string {
   // The targets may differ from run to run.
   const faults = (conjunction?: string) => {
-    const [text = "", ...others] = new Set(runs.map((run) => formatClauses(run.faults, conjunction)));
+    const [text = "", ...others] = new Set(
+      runs.map((run) => formatClauses(run.faults, conjunction)),
+    );
     return others.length > 0 ? ` in ${runs.length} runs` : text;
   };
   const workloads = runs.flatMap((run) => run.workloads);
@@ -66,13 +96,23 @@ function whatHeld(runs: readonly Run[]): string {
     return `none of ${loads.map(({ text }) => text).join(" and ")} failed${faults()}`;
   }
 
-  const failures = failing.length > 0 ? `; ${failing.map(({ failed, text }) => `${failed} of ${text}`).join(" and ")} failed` : "";
-  const slowestMs = Math.max(0, ...runs.flatMap(({ metrics }) => RECOVERY_METRICS.map((name) => metrics[name] ?? 0)));
-  if (slowestMs === 0 || slowestMs === Infinity) return `all expectations were met${faults()}${failures}`;
+  const failures =
+    failing.length > 0
+      ? `; ${failing.map(({ failed, text }) => `${failed} of ${text}`).join(" and ")} failed`
+      : "";
+  const slowestMs = Math.max(
+    0,
+    ...runs.flatMap(({ metrics }) => RECOVERY_METRICS.map((name) => metrics[name] ?? 0)),
+  );
+  if (slowestMs === 0 || slowestMs === Infinity)
+    return `all expectations were met${faults()}${failures}`;
   return `the cluster recovered within ${format("recovery", slowestMs)}${faults("after")}${failures}`;
 }
 
-/** Counts the requests of all runs by whose they are. A text is, for example, "120 writes to the Kubernetes API". */
+/**
+ * Counts the requests of all runs by whose they are. A text is, for example, "120 writes to the
+ * Kubernetes API".
+ */
 function countRequests(runs: readonly Run[]): { failed: number; text: string }[] {
   const loads = runs.flatMap(({ observations }) =>
     observations.series
@@ -80,27 +120,42 @@ function countRequests(runs: readonly Run[]): { failed: number; text: string }[]
       .map((series) => ({ ...series, samples: countedSamples(series, observations) })),
   );
 
-  return [...groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }))].flatMap(([requests, members]) => {
-    const samples = members.flatMap((series) => series.samples);
-    return samples.length > 0 ? [{ failed: samples.filter(isFailure).length, text: `${samples.length} ${requests}` }] : [];
-  });
+  return [...groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }))].flatMap(
+    ([requests, members]) => {
+      const samples = members.flatMap((series) => series.samples);
+      return samples.length > 0
+        ? [{ failed: samples.filter(isFailure).length, text: `${samples.length} ${requests}` }]
+        : [];
+    },
+  );
 }
 
 function whatWorkloadsShow(workloads: readonly WorkloadResult[]): string {
-  const sum = (count: (workload: WorkloadResult) => number) => workloads.reduce((total, workload) => total + count(workload), 0);
+  const sum = (count: (workload: WorkloadResult) => number) =>
+    workloads.reduce((total, workload) => total + count(workload), 0);
   const areAll = (model: string) => workloads.every((workload) => workload.model === model);
-  // Only a set proves that each write is there. In a counter or a queue, operations with an unknown outcome can hide a loss.
-  if (areAll("set")) return `none of ${sum(({ writes }) => writes.ok)} acknowledged writes was lost`;
+  // Only a set proves that each write is there. In a counter or a queue, operations with an unknown
+  // outcome can hide a loss.
+  if (areAll("set"))
+    return `none of ${sum(({ writes }) => writes.ok)} acknowledged writes was lost`;
   const operations = sum(({ history }) => history.length);
-  return areAll("register") ? `a history of ${operations} operations was linearizable` : `no anomaly was found in ${operations} operations`;
+  return areAll("register")
+    ? `a history of ${operations} operations was linearizable`
+    : `no anomaly was found in ${operations} operations`;
 }
 
-/** If several runs didn't all pass: how many agree with the verdict, and the finding of each that the headline doesn't cover. */
+/**
+ * If several runs didn't all pass: how many agree with the verdict, and the finding of each that
+ * the headline doesn't cover.
+ */
 export function runLines({ tally, featured, runs }: Story): string[] {
   if (!tally || featured.verdict === "passed") return [];
   const others = runs.filter((story) => story !== featured && story.verdict !== "passed");
   return [
     `${tally}; the headline is that of run ${featured.number} (seed ${featured.run.seed})`,
-    ...others.map(({ number, run, verdict, headline }) => `Run ${number} (seed ${run.seed}), ${verdict}: ${headline}`),
+    ...others.map(
+      ({ number, run, verdict, headline }) =>
+        `Run ${number} (seed ${run.seed}), ${verdict}: ${headline}`,
+    ),
   ];
 }

@@ -1,6 +1,7 @@
 /**
- * The styles of what the dashboard shows too: the finding, its figures, the timeline and the operations. There they are in a shadow root,
- * whose Content-Security-Policy forbids `style` attributes. So these parts place everything with classes and SVG attributes.
+ * The styles of what the dashboard shows too: the finding, its figures, the timeline and the
+ * operations. There they are in a shadow root, whose Content-Security-Policy forbids `style`
+ * attributes. So these parts place everything with classes and SVG attributes.
  */
 export const VIEW_STYLE = `
 :root,:host{--good:light-dark(#1f7a4a,#58c08a);--bad:light-dark(#c4213c,#ff7085);--doubt:light-dark(#9a6200,#e8b04b);--unknown:light-dark(#7443c4,#b99bf5);--a:light-dark(#2159b0,#86b3f7);--b:light-dark(#0d7280,#5cc6d4);--text:light-dark(#191e24,#e8ebee);--soft:light-dark(#59636e,#9fa9b4);--line:light-dark(#dde2e8,#323941);--card:light-dark(#f5f7f9,#1b2026);--page:light-dark(#fff,#12161a);--mono:ui-monospace,"SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace}

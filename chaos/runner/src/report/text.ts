@@ -24,7 +24,9 @@ export function summary(outcome: Outcome): string {
   const conditions = fidelity(outcome).map(([label, text]) => `${label}: ${text}`);
   return [
     `${verdict.toUpperCase()}: ${story.headline}\n`,
-    ...[...story.others, ...runLines(story), ...histories, ...roleLines(runs), ...conditions].map((line) => `  ${line}\n`),
+    ...[...story.others, ...runLines(story), ...histories, ...roleLines(runs), ...conditions].map(
+      (line) => `  ${line}\n`,
+    ),
     anomaliesText([story.featured.run]),
     outputsText(runs),
     rows.length > 0 ? table([["", "LIMIT", "MEDIAN", "RUNS"], ...rows], "  ") : "",

@@ -1,4 +1,5 @@
-// Everything that happened in a run, on one time axis. The HTML report and the dashboard both show this drawing.
+// Everything that happened in a run, on one time axis. The HTML report and the dashboard both show
+// this drawing.
 import { groupBy, type NonEmpty } from "@flotilla/base";
 import type { Anomaly, ClientOperation, Period } from "@flotilla/checkers";
 import { countedSamples, type Series, seriesLabel } from "../measure/samples.ts";
@@ -8,10 +9,22 @@ import type { RunProgress } from "../run/run-once.ts";
 import { type FaultPeriod, faultText, SIMULTANEOUS_MS } from "../workloads/circumstances.ts";
 import { escapeXml as e } from "./escape.ts";
 import { seconds } from "./page.ts";
-import { AXIS_CHARACTERS, type Lane, labeledBar, laneHtml, latencyBars, strip, TimeAxis, type Tone } from "./shapes.ts";
+import {
+  AXIS_CHARACTERS,
+  type Lane,
+  labeledBar,
+  laneHtml,
+  latencyBars,
+  strip,
+  TimeAxis,
+  type Tone,
+} from "./shapes.ts";
 import { findCulprits } from "./workloads.ts";
 
-/** A long wait for the steady state is cut off, but this much of the time before the first fault is always shown. */
+/**
+ * A long wait for the steady state is cut off, but this much of the time before the first fault is
+ * always shown.
+ */
 const BASELINE_MS = 4000;
 const MAX_FAULT_ROWS = 5;
 const FAULT_ROW_HEIGHT = 25;
@@ -33,7 +46,10 @@ const ANOMALY_LABELS: Record<Anomaly["kind"], string> = {
   "two-primaries": "two primaries",
 };
 
-/** @param untilMs where the axis ends, on the monotonic clock. While a run lasts, that is in the future */
+/**
+ * @param untilMs where the axis ends, on the monotonic clock. While a run lasts, that is in the
+ *   future
+ */
 export function timeline(run: RunProgress, untilMs = run.observations.endMs): string {
   const { series, injectedMs, steadyMs = Number.NEGATIVE_INFINITY } = run.observations;
   const endMs = run.observations.endMs - injectedMs;
@@ -41,9 +57,13 @@ export function timeline(run: RunProgress, untilMs = run.observations.endMs): st
     fromMs: fromMs - injectedMs,
     toMs: Math.min(endMs, toMs - injectedMs),
   });
-  const faults = run.faults.slice(0, MAX_SHAPES).map((fault) => ({ ...fault, ...relative(fault.fromMs, fault.toMs) }));
+  const faults = run.faults
+    .slice(0, MAX_SHAPES)
+    .map((fault) => ({ ...fault, ...relative(fault.fromMs, fault.toMs) }));
   const axis = new TimeAxis(startOf(run), untilMs - injectedMs);
-  const marks = run.events.filter(({ mark }) => mark).map(({ atMs, text }) => ({ atMs: atMs - injectedMs, text }));
+  const marks = run.events
+    .filter(({ mark }) => mark)
+    .map(({ atMs, text }) => ({ atMs: atMs - injectedMs, text }));
   const numbered = marks.filter(({ atMs }) => atMs >= axis.fromMs).slice(0, MAX_SHAPES);
   const probes = series.filter(({ kind }) => kind === "probe");
   const groups = [
@@ -55,7 +75,10 @@ export function timeline(run: RunProgress, untilMs = run.observations.endMs): st
     ...series
       .filter(({ kind }) => kind !== "probe")
       .map((each) => {
-        const workload = each.kind === "workload" ? run.workloads.find(({ name }) => name === each.name) : undefined;
+        const workload =
+          each.kind === "workload"
+            ? run.workloads.find(({ name }) => name === each.name)
+            : undefined;
         const heading = `${e(seriesLabel(each))} <small>${workload ? `${workload.model} workload` : "load"}</small>`;
         // The counts must agree with the verdict, for which a load's warm-up doesn't count.
         const counted = workload ? [] : countedSamples(each, { steadyMs, injectedMs });
@@ -75,20 +98,36 @@ ${eventList(numbered, marks.length - numbered.length)}`;
 
 type Relative = (fromMs: number, toMs: number) => Period;
 
-function startOf({ observations: { series, injectedMs, endMs, steadyMs = injectedMs }, faults, workloads }: RunProgress): number {
-  const firstMs = Math.min(injectedMs, ...series.flatMap(({ samples }) => samples[0]?.startMs ?? [])) - injectedMs;
+function startOf({
+  observations: { series, injectedMs, endMs, steadyMs = injectedMs },
+  faults,
+  workloads,
+}: RunProgress): number {
+  const firstMs =
+    Math.min(injectedMs, ...series.flatMap(({ samples }) => samples[0]?.startMs ?? [])) -
+    injectedMs;
   if (faults.length === 0) return firstMs;
-  const anomaliesMs = workloads.flatMap(({ anomalies }) => anomalies.flatMap(({ period }) => period?.fromMs ?? []));
-  const fromMs = Math.min(-BASELINE_MS, steadyMs - injectedMs, -0.1 * (endMs - injectedMs), ...anomaliesMs.map((atMs) => atMs - 1000));
+  const anomaliesMs = workloads.flatMap(({ anomalies }) =>
+    anomalies.flatMap(({ period }) => period?.fromMs ?? []),
+  );
+  const fromMs = Math.min(
+    -BASELINE_MS,
+    steadyMs - injectedMs,
+    -0.1 * (endMs - injectedMs),
+    ...anomaliesMs.map((atMs) => atMs - 1000),
+  );
   return Math.max(firstMs, fromMs);
 }
 
 const group = (headingHtml: string, lanes: readonly Lane[]): string =>
-  lanes.length > 0 ? `<div class="group">${headingHtml && `<b>${headingHtml}</b>`}${lanes.map(laneHtml).join("")}</div>` : "";
+  lanes.length > 0
+    ? `<div class="group">${headingHtml && `<b>${headingHtml}</b>`}${lanes.map(laneHtml).join("")}</div>`
+    : "";
 
 /** The grid, and the faults as bands across all lanes. */
 function backdrop(axis: TimeAxis, faults: readonly Period[]): string {
-  const line = (atMs: number, attributes: string) => `<line${attributes} x1="${axis.x(atMs)}" x2="${axis.x(atMs)}" y2="100%"/>`;
+  const line = (atMs: number, attributes: string) =>
+    `<line${attributes} x1="${axis.x(atMs)}" x2="${axis.x(atMs)}" y2="100%"/>`;
   const grid = axis.ticks().atMs.map((atMs) => line(atMs, ""));
   const bands = faults.map((fault) => `<rect ${axis.extent(fault)} height="100%"/>`);
   const starts = faults.map(({ fromMs }) => line(fromMs, ' class="start"'));
@@ -98,7 +137,8 @@ function backdrop(axis: TimeAxis, faults: readonly Period[]): string {
 function tickLane(axis: TimeAxis): Lane {
   const { atMs: ticks, intervalMs } = axis.ticks();
   const labels = ticks.map((atMs) => {
-    const text = intervalMs >= 60_000 ? `${atMs / 60_000} min` : seconds(atMs, intervalMs < 1000 ? 1 : 0);
+    const text =
+      intervalMs >= 60_000 ? `${atMs / 60_000} min` : seconds(atMs, intervalMs < 1000 ? 1 : 0);
     // Narrow screens only have every other label.
     const classes = (atMs / intervalMs) % 2 === 0 ? "dim" : "dim minor";
     return `<text class="${classes}" x="${axis.x(atMs)}" y="13" text-anchor="${anchorAt(axis, atMs)}">${text}</text>`;
@@ -110,12 +150,18 @@ function tickLane(axis: TimeAxis): Lane {
 const anchorAt = (axis: TimeAxis, atMs: number): string =>
   axis.fraction(atMs) < 0.03 ? "start" : axis.fraction(atMs) > 0.97 ? "end" : "middle";
 
-/** Each fault is a bar below its description. Faults that overlap, or follow too closely for their text, are in different rows. */
+/**
+ * Each fault is a bar below its description. Faults that overlap, or follow too closely for their
+ * text, are in different rows.
+ */
 function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
   // The targets of one step are hit one by one, but share a description.
   const steps: NonEmpty<FaultPeriod>[] = [];
   for (const fault of faults.toSorted((a, b) => a.fromMs - b.fromMs)) {
-    const step = steps.findLast(([first]) => first.predicate === fault.predicate && fault.fromMs - first.fromMs < SIMULTANEOUS_MS);
+    const step = steps.findLast(
+      ([first]) =>
+        first.predicate === fault.predicate && fault.fromMs - first.fromMs < SIMULTANEOUS_MS,
+    );
     if (step) step.push(fault);
     else steps.push([fault]);
   }
@@ -124,9 +170,16 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
     const { fromMs } = periods[0];
     const text = faultText(periods);
     const textEndMs = fromMs + ((axis.toMs - axis.fromMs) * text.length) / AXIS_CHARACTERS;
-    const item = { fromMs, toMs: Math.max(textEndMs, ...periods.map(({ toMs }) => toMs)), text, periods };
+    const item = {
+      fromMs,
+      toMs: Math.max(textEndMs, ...periods.map(({ toMs }) => toMs)),
+      text,
+      periods,
+    };
     const free = rows.find((row) => row.every(({ toMs }) => toMs <= fromMs));
-    const row = free ?? (rows.length < MAX_FAULT_ROWS ? undefined : rows.toSorted((a, b) => a.length - b.length)[0]);
+    const row =
+      free ??
+      (rows.length < MAX_FAULT_ROWS ? undefined : rows.toSorted((a, b) => a.length - b.length)[0]);
     if (row) row.push(item);
     else rows.push([item]);
   }
@@ -135,20 +188,45 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
       const y = level * FAULT_ROW_HEIGHT;
       const space = axis.extent({ fromMs, toMs: row[i + 1]?.fromMs ?? axis.toMs });
       const label = `<svg ${space} y="${y}"><text class="strong" x="4" y="13">${e(text)}</text></svg>`;
-      const bars = periods.map((period) => `<rect class="fill-text" ${axis.extent(period)} y="${y + 17}" height="6" rx="1"/>`);
+      const bars = periods.map(
+        (period) =>
+          `<rect class="fill-text" ${axis.extent(period)} y="${y + 17}" height="6" rx="1"/>`,
+      );
       return `<g><title>${e(text)}</title>${label}${bars.join("")}</g>`;
     }),
   );
-  return { label: faults.length === 1 ? "Fault" : "Faults", height: rows.length * FAULT_ROW_HEIGHT, shapes: shapes.join("") };
+  return {
+    label: faults.length === 1 ? "Fault" : "Faults",
+    height: rows.length * FAULT_ROW_HEIGHT,
+    shapes: shapes.join(""),
+  };
 }
 
-/** A span is red if nobody held the role, or too many did. The last holder is also named next to the lane. */
-function roleLane(axis: TimeAxis, { name, isShared, changes }: RoleHistory, relative: Relative): Lane {
-  const isNormal = (holders: string[] | undefined) => holders !== undefined && (isShared ? holders.length > 0 : holders.length === 1);
-  const names = [...new Set(changes.filter(({ holders }) => isNormal(holders)).map(({ holders }) => holdersText(holders)))];
+/**
+ * A span is red if nobody held the role, or too many did. The last holder is also named next to the
+ * lane.
+ */
+function roleLane(
+  axis: TimeAxis,
+  { name, isShared, changes }: RoleHistory,
+  relative: Relative,
+): Lane {
+  const isNormal = (holders: string[] | undefined) =>
+    holders !== undefined && (isShared ? holders.length > 0 : holders.length === 1);
+  const names = [
+    ...new Set(
+      changes.filter(({ holders }) => isNormal(holders)).map(({ holders }) => holdersText(holders)),
+    ),
+  ];
   const spans = changes.slice(0, MAX_SHAPES).map(({ atMs, holders }, i) => {
     const text = holdersText(holders);
-    const tone = isNormal(holders) ? (names.indexOf(text) % 2 === 0 ? "a" : "b") : holders ? "bad" : "soft";
+    const tone = isNormal(holders)
+      ? names.indexOf(text) % 2 === 0
+        ? "a"
+        : "b"
+      : holders
+        ? "bad"
+        : "soft";
     return labeledBar(axis, relative(atMs, changes[i + 1]?.atMs ?? Infinity), tone, text);
   });
   return {
@@ -163,11 +241,13 @@ function eventLane(axis: TimeAxis, events: readonly { atMs: number; text: string
   const clusters: { atMs: number; first: number; last: number }[] = [];
   for (const [i, { atMs }] of events.entries()) {
     const cluster = clusters.at(-1);
-    if (cluster && axis.fraction(atMs) - axis.fraction(cluster.atMs) < LABEL_DISTANCE) cluster.last = i + 1;
+    if (cluster && axis.fraction(atMs) - axis.fraction(cluster.atMs) < LABEL_DISTANCE)
+      cluster.last = i + 1;
     else clusters.push({ atMs, first: i + 1, last: i + 1 });
   }
   const dots = events.map(
-    ({ atMs, text }) => `<circle class="fill-soft" cx="${axis.x(atMs)}" cy="18" r="3"><title>${e(text)}</title></circle>`,
+    ({ atMs, text }) =>
+      `<circle class="fill-soft" cx="${axis.x(atMs)}" cy="18" r="3"><title>${e(text)}</title></circle>`,
   );
   const labels = clusters.map(({ atMs, first, last }) => {
     const text = first === last ? first : `${first}–${last}`;
@@ -178,41 +258,83 @@ function eventLane(axis: TimeAxis, events: readonly { atMs: number; text: string
 
 /** The first events and the last ones. */
 function eventList(events: readonly { atMs: number; text: string }[], unnumbered: number): string {
-  const rows = events.map(({ atMs, text }, i) => `<span>${i + 1}</span><span>${seconds(atMs, 2)}</span><span>${e(text)}</span>`);
-  const more = (count: number) => `<span></span><span></span><span class="soft">… ${count} more</span>`;
+  const rows = events.map(
+    ({ atMs, text }, i) =>
+      `<span>${i + 1}</span><span>${seconds(atMs, 2)}</span><span>${e(text)}</span>`,
+  );
+  const more = (count: number) =>
+    `<span></span><span></span><span class="soft">… ${count} more</span>`;
   const omitted = rows.length - MAX_EVENTS_LISTED;
   if (omitted > 1) rows.splice(MAX_EVENTS_LISTED / 2, omitted, more(omitted));
   return `<div class="events">${rows.join("")}${events.length === MAX_SHAPES && unnumbered > 0 ? more(unnumbered) : ""}</div>`;
 }
 
-const countLane = (axis: TimeAxis, label: string, tone: Tone, periods: readonly Period[]): Lane[] =>
-  periods.length > 0 ? [{ label, value: String(periods.length), isBad: tone === "bad", ...strip(axis, tone, periods) }] : [];
+const countLane = (
+  axis: TimeAxis,
+  label: string,
+  tone: Tone,
+  periods: readonly Period[],
+): Lane[] =>
+  periods.length > 0
+    ? [
+        {
+          label,
+          value: String(periods.length),
+          isBad: tone === "bad",
+          ...strip(axis, tone, periods),
+        },
+      ]
+    : [];
 
 const instant = (atMs: number): Period => ({ fromMs: atMs, toMs: atMs });
 
-function clientLanes(axis: TimeAxis, { samples }: Series, workload: WorkloadProgress | undefined, relative: Relative): Lane[] {
+function clientLanes(
+  axis: TimeAxis,
+  { samples }: Series,
+  workload: WorkloadProgress | undefined,
+  relative: Relative,
+): Lane[] {
   const periods = (isSuccess: boolean) =>
-    samples.filter(({ error }) => (error === undefined) === isSuccess).map(({ startMs, endMs }) => relative(startMs, endMs));
+    samples
+      .filter(({ error }) => (error === undefined) === isSuccess)
+      .map(({ startMs, endMs }) => relative(startMs, endMs));
   const successes = periods(true);
   const { slowestMs, ...bars } = latencyBars(axis, successes);
-  const latency = successes.length > 0 ? [{ label: "latency", value: `max ${format("recovery", slowestMs)}`, ...bars }] : [];
-  if (workload) return [...operationLanes(axis, workload), ...windowLanes(axis, workload), ...latency];
+  const latency =
+    successes.length > 0
+      ? [{ label: "latency", value: `max ${format("recovery", slowestMs)}`, ...bars }]
+      : [];
+  if (workload)
+    return [...operationLanes(axis, workload), ...windowLanes(axis, workload), ...latency];
   const completions = successes.map(({ toMs }) => instant(toMs));
-  return [...countLane(axis, "ok", "good", completions), ...countLane(axis, "failed", "doubt", periods(false)), ...latency];
+  return [
+    ...countLane(axis, "ok", "good", completions),
+    ...countLane(axis, "failed", "doubt", periods(false)),
+    ...latency,
+  ];
 }
 
-/** A lane for each outcome. With several servers, what they acknowledged has a lane for each, which is how a split brain shows. */
+/**
+ * A lane for each outcome. With several servers, what they acknowledged has a lane for each, which
+ * is how a split brain shows.
+ */
 function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress): Lane[] {
   const culprits = new Map(
-    anomalies.flatMap((anomaly) => findCulprits(anomaly).map((each) => [each, ANOMALY_LABELS[anomaly.kind]] as const)),
+    anomalies.flatMap((anomaly) =>
+      findCulprits(anomaly).map((each) => [each, ANOMALY_LABELS[anomaly.kind]] as const),
+    ),
   );
   const operations = history.filter((operation) => !operation.final || culprits.has(operation));
   // A compare-and-swap that has found another value got a valid response.
-  const responded = ({ type, f, error }: ClientOperation) => type === "ok" || (type === "fail" && f === "cas" && error === undefined);
+  const responded = ({ type, f, error }: ClientOperation) =>
+    type === "ok" || (type === "fail" && f === "cas" && error === undefined);
   const judged = operations.filter((operation) => responded(operation) || culprits.has(operation));
   const servers = new Set(judged.flatMap(({ node }) => node ?? []));
-  const where = ({ node }: ClientOperation) => (node && servers.size > 1 && servers.size <= MAX_SERVERS ? ` on ${node}` : "");
-  const lanes = [...groupBy(judged, (operation) => `${culprits.get(operation) ?? "ok"}${where(operation)}`)]
+  const where = ({ node }: ClientOperation) =>
+    node && servers.size > 1 && servers.size <= MAX_SERVERS ? ` on ${node}` : "";
+  const lanes = [
+    ...groupBy(judged, (operation) => `${culprits.get(operation) ?? "ok"}${where(operation)}`),
+  ]
     .map(([label, members]) => ({
       label,
       members,
@@ -222,7 +344,9 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress
     .sort((a, b) => a.server.localeCompare(b.server) || Number(a.isBad) - Number(b.isBad));
   const unanswered = (type: ClientOperation["type"]) =>
     operations
-      .filter((operation) => operation.type === type && !responded(operation) && !culprits.has(operation))
+      .filter(
+        (operation) => operation.type === type && !responded(operation) && !culprits.has(operation),
+      )
       .map(({ invokedMs, completedMs }) => ({ fromMs: invokedMs, toMs: completedMs }));
   return [
     ...lanes.flatMap(({ label, members, isBad }) =>
@@ -242,7 +366,15 @@ function windowLanes(axis: TimeAxis, { outage, lostWindow, anomalies }: Workload
   const lane = (label: string, tone: Tone, period: Period | undefined): Lane[] => {
     if (!period) return [];
     const shapes = `<rect class="fill-${tone}" ${axis.extent(period)} y="4" height="6" rx="1"/>`;
-    return [{ label, value: format("recovery", period.toMs - period.fromMs), isBad: tone === "bad", height: 14, shapes }];
+    return [
+      {
+        label,
+        value: format("recovery", period.toMs - period.fromMs),
+        isBad: tone === "bad",
+        height: 14,
+        shapes,
+      },
+    ];
   };
   return [
     ...lane("two primaries", "bad", anomalies.find(({ kind }) => kind === "two-primaries")?.period),
@@ -253,10 +385,18 @@ function windowLanes(axis: TimeAxis, { outage, lostWindow, anomalies }: Workload
 
 /** Probes run infrequently, so each result lasts until the next one. */
 function probeLane(axis: TimeAxis, { name, samples }: Series, relative: Relative): Lane {
-  const periods = samples.map(({ endMs, error }, i) => ({ ...relative(endMs, samples[i + 1]?.endMs ?? Infinity), error }));
+  const periods = samples.map(({ endMs, error }, i) => ({
+    ...relative(endMs, samples[i + 1]?.endMs ?? Infinity),
+    error,
+  }));
   const failures = periods.filter(({ error }) => error !== undefined);
   const { height, shapes } = strip(axis, "good", periods);
   const hasFailed = failures.some(({ toMs }) => toMs > axis.fromMs);
   const value = samples.at(-1)?.error ? "failing" : hasFailed ? "recovered" : "ok";
-  return { label: name, value: samples.length > 0 ? value : "", height, shapes: shapes + strip(axis, "doubt", failures).shapes };
+  return {
+    label: name,
+    value: samples.length > 0 ? value : "",
+    height,
+    shapes: shapes + strip(axis, "doubt", failures).shapes,
+  };
 }

@@ -13,10 +13,22 @@ const OPERATIONS_IN_JSON = 1000;
 const ELEMENTS_SHOWN = 5;
 
 /** Summarizes a workload in one line. */
-export function workloadLine({ name, model, writes, anomalies, unproven, toleratedLoss, history }: WorkloadResult): string {
+export function workloadLine({
+  name,
+  model,
+  writes,
+  anomalies,
+  unproven,
+  toleratedLoss,
+  history,
+}: WorkloadResult): string {
   const counts = `${writes.ok} writes acknowledged, ${writes.fail} failed, ${writes.info} with an unknown outcome`;
   const kinds = anomalies.map(({ kind }) => kind.replace("-", " ")).join(", ");
-  const result = kinds ? `invalid ${model} (${kinds})` : unproven.length > 0 ? `unchecked ${model}` : `valid ${model}`;
+  const result = kinds
+    ? `invalid ${model} (${kinds})`
+    : unproven.length > 0
+      ? `unchecked ${model}`
+      : `valid ${model}`;
   return `${name}: ${result}; ${counts}${describeFinalReads(history)}${toleratedLoss ? `; within the limit for dataLoss, ${toleratedLoss}` : ""}`;
 }
 
@@ -44,29 +56,48 @@ export function findCulprits({ kind, operations }: Anomaly): History {
   return kind === "two-primaries" ? [] : operations;
 }
 
-/** A header and at most `maxRows` operations, the first and the last ones. Columns that tell them no further apart are left out. */
+/**
+ * A header and at most `maxRows` operations, the first and the last ones. Columns that tell them no
+ * further apart are left out.
+ */
 function rowsOf(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit?: boolean }[] {
   const { operations, kind } = anomaly;
   const culprits = new Set(findCulprits(anomaly));
   const hasKeys = operations.some(({ key }) => key !== operations[0]?.key);
   const hasServers = operations.some(({ node }) => node);
-  const columns = (cells: string[]) => cells.filter((_, i) => (i !== 3 || hasKeys) && (i !== 6 || hasServers));
+  const columns = (cells: string[]) =>
+    cells.filter((_, i) => (i !== 3 || hasKeys) && (i !== 6 || hasServers));
   const row = (operation: ClientOperation) => {
     const { invokedMs, completedMs, client, key, type, error, node = "", term } = operation;
     const server = term === undefined ? node : `${node} (term ${term})`;
     const isCulprit = culprits.has(operation);
     const outcome = `${error ? `${type}: ${error}` : type}${isCulprit ? `, but ${kind.replace("-", " ")}` : ""}`;
     return {
-      cells: columns([seconds(invokedMs), seconds(completedMs), client, key, operationText(operation), outcome, server]),
+      cells: columns([
+        seconds(invokedMs),
+        seconds(completedMs),
+        client,
+        key,
+        operationText(operation),
+        outcome,
+        server,
+      ]),
       isCulprit,
     };
   };
   const omitted = operations.length - maxRows;
   const rows =
     omitted > 1
-      ? [...operations.slice(0, maxRows / 2).map(row), { cells: [`… ${omitted} more`] }, ...operations.slice(-maxRows / 2).map(row)]
+      ? [
+          ...operations.slice(0, maxRows / 2).map(row),
+          { cells: [`… ${omitted} more`] },
+          ...operations.slice(-maxRows / 2).map(row),
+        ]
       : operations.map(row);
-  return [{ cells: columns(["Invoked", "Completed", "Client", "Key", "Operation", "Outcome", "Server"]) }, ...rows];
+  return [
+    { cells: columns(["Invoked", "Completed", "Client", "Key", "Operation", "Outcome", "Server"]) },
+    ...rows,
+  ];
 }
 
 function anomalyTable(anomaly: Anomaly): string {
@@ -74,15 +105,25 @@ function anomalyTable(anomaly: Anomaly): string {
   return table([head.map((title) => title.toUpperCase()), ...rows]).trimEnd();
 }
 
-/** The anomalies of the first run that has any. The other runs' are in the HTML and JSON reports. */
-export function firstAnomalies(runs: readonly Pick<RunResult, "workloads">[]): { summary: string; table: string }[] {
-  const anomalies = runs.map(({ workloads }) => workloads.flatMap((workload) => workload.anomalies)).find(({ length }) => length > 0) ?? [];
+/**
+ * The anomalies of the first run that has any. The other runs' are in the HTML and JSON reports.
+ */
+export function firstAnomalies(
+  runs: readonly Pick<RunResult, "workloads">[],
+): { summary: string; table: string }[] {
+  const anomalies =
+    runs
+      .map(({ workloads }) => workloads.flatMap((workload) => workload.anomalies))
+      .find(({ length }) => length > 0) ?? [];
   return anomalies.map((anomaly) => ({ summary: anomaly.summary, table: anomalyTable(anomaly) }));
 }
 
 export const anomaliesText = (runs: readonly RunResult[]): string =>
   firstAnomalies(runs)
-    .map((anomaly) => `  ${anomaly.summary} (times count from the first fault):\n${anomaly.table.replace(/^/gm, "    ")}\n`)
+    .map(
+      (anomaly) =>
+        `  ${anomaly.summary} (times count from the first fault):\n${anomaly.table.replace(/^/gm, "    ")}\n`,
+    )
     .join("");
 
 /** @param withDetails whether to add a longer list, which is collapsed */
@@ -92,22 +133,32 @@ export function anomalyHtml(anomaly: Anomaly, withDetails: boolean): string {
     const [head, ...rows] = rowsOf(anomaly, maxRows);
     const titles = head?.cells ?? [];
     const body = rows.map(({ cells, isCulprit }) => {
-      if (cells.length === 1) return `<tr><td class="soft" colspan="${titles.length}">${e(cells.join())}</td></tr>`;
+      if (cells.length === 1)
+        return `<tr><td class="soft" colspan="${titles.length}">${e(cells.join())}</td></tr>`;
       return `<tr>${cells.map((cell, i) => `<td${isCulprit && titles[i] === "Outcome" ? ' class="culprit"' : ""}>${e(cell)}</td>`).join("")}</tr>`;
     });
     return `<div class="wide"><table class="operations"><tr>${titles.map((title) => `<th>${title}</th>`).join("")}</tr>${body.join("")}</table></div>`;
   };
-  const count = operations.length > ROWS_IN_DETAILS + 1 ? `${ROWS_IN_DETAILS} of the ${operations.length}` : `All ${operations.length}`;
+  const count =
+    operations.length > ROWS_IN_DETAILS + 1
+      ? `${ROWS_IN_DETAILS} of the ${operations.length}`
+      : `All ${operations.length}`;
   const hasDetails = withDetails && operations.length > ROWS_IN_HTML + 1;
-  const details = hasDetails ? `<details><summary>${count} operations</summary>${tableOf(ROWS_IN_DETAILS)}</details>` : "";
+  const details = hasDetails
+    ? `<details><summary>${count} operations</summary>${tableOf(ROWS_IN_DETAILS)}</details>`
+    : "";
   const [key, ...otherKeys] = new Set(operations.map((operation) => operation.key));
-  const caption = key && otherKeys.length === 0 ? `<p class="caption">The key is ${e(key)}.</p>` : "";
+  const caption =
+    key && otherKeys.length === 0 ? `<p class="caption">The key is ${e(key)}.</p>` : "";
   return `<h3 class="${sentenceClass(summary)}">${e(summary)}</h3>${tableOf(ROWS_IN_HTML)}${caption}${details}`;
 }
 
 /** A workload's part of the JSON report. Its history has a file of its own. */
 export function workloadJson({ history, anomalies, ...rest }: WorkloadResult): object {
-  const bounded = anomalies.map((anomaly) => ({ ...anomaly, operations: anomaly.operations.slice(0, OPERATIONS_IN_JSON) }));
+  const bounded = anomalies.map((anomaly) => ({
+    ...anomaly,
+    operations: anomaly.operations.slice(0, OPERATIONS_IN_JSON),
+  }));
   return { ...rest, operations: history.length, anomalies: bounded };
 }
 
@@ -116,7 +167,9 @@ export const historyLines = (runs: readonly RunResult[]): string =>
   runs
     .flatMap(({ workloads }, i) =>
       workloads.flatMap(({ name, history }) =>
-        history.map((operation) => `${JSON.stringify({ run: i + 1, workload: name, ...operation })}\n`),
+        history.map(
+          (operation) => `${JSON.stringify({ run: i + 1, workload: name, ...operation })}\n`,
+        ),
       ),
     )
     .join("");

@@ -8,14 +8,23 @@ import { historyLines } from "../report/workloads.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { SavedReport } from "./overview.ts";
 
-/** Writes the report as JSON, JUnit XML, Markdown and HTML, and the history of its workloads. Returns the path of the HTML file. */
-export function writeReport(dir: string, outcome: Outcome, files: readonly SourceFile[], date: string): string {
+/**
+ * Writes the report as JSON, JUnit XML, Markdown and HTML, and the history of its workloads.
+ * Returns the path of the HTML file.
+ */
+export function writeReport(
+  dir: string,
+  outcome: Outcome,
+  files: readonly SourceFile[],
+  date: string,
+): string {
   mkdirSync(dir, { recursive: true });
   const path = join(dir, `${outcome.experiment.metadata.name}-${date.replaceAll(/[-:]/g, "")}`);
   writeFileSync(`${path}.json`, toJson(outcome, date));
   writeFileSync(`${path}.xml`, toJUnit(outcome));
   writeFileSync(`${path}.md`, toMarkdown(outcome, files));
-  if (outcome.experiment.spec.workloads.length > 0) writeFileSync(`${path}.history.jsonl`, historyLines(outcome.runs));
+  if (outcome.experiment.spec.workloads.length > 0)
+    writeFileSync(`${path}.history.jsonl`, historyLines(outcome.runs));
   writeFileSync(`${path}.html`, toHtml(outcome, files, date));
   return `${path}.html`;
 }

@@ -18,13 +18,23 @@ export const summarizeReport = ({ experiment, date, verdict, runs, page }: Saved
 
 /** Lists the reports of all experiments, with the newest last. */
 export function listReports(reports: readonly SavedReport[]): string {
-  const rows = inOrder(reports).map(({ experiment, date, verdict, runs, page }) => [experiment, date, verdict, String(runs.length), page]);
-  return rows.length > 0 ? table([["EXPERIMENT", "DATE", "VERDICT", "RUNS", "PAGE"], ...rows]) : "No reports.\n";
+  const rows = inOrder(reports).map(({ experiment, date, verdict, runs, page }) => [
+    experiment,
+    date,
+    verdict,
+    String(runs.length),
+    page,
+  ]);
+  return rows.length > 0
+    ? table([["EXPERIMENT", "DATE", "VERDICT", "RUNS", "PAGE"], ...rows])
+    : "No reports.\n";
 }
 
 /** Shows the medians of one experiment over time, to reveal regressions. */
 export function trend(reports: readonly SavedReport[]): string {
-  const metrics = (Object.keys(METRICS) as MetricName[]).filter((name) => reports.some((report) => getValues(report, name).length > 0));
+  const metrics = (Object.keys(METRICS) as MetricName[]).filter((name) =>
+    reports.some((report) => getValues(report, name).length > 0),
+  );
   const rows = inOrder(reports).map((report) => {
     const medians = metrics.map((name) => {
       const values = getValues(report, name);
@@ -32,7 +42,11 @@ export function trend(reports: readonly SavedReport[]): string {
     });
     return [report.date, report.verdict, String(report.runs.length), ...medians];
   });
-  return table([["DATE", "VERDICT", "RUNS", ...metrics.map((name) => METRICS[name].toUpperCase())], ...rows]);
+  return table([
+    ["DATE", "VERDICT", "RUNS", ...metrics.map((name) => METRICS[name].toUpperCase())],
+    ...rows,
+  ]);
 }
 
-const inOrder = (reports: readonly SavedReport[]): SavedReport[] => [...reports].sort((a, b) => (a.date < b.date ? -1 : 1));
+const inOrder = (reports: readonly SavedReport[]): SavedReport[] =>
+  [...reports].sort((a, b) => (a.date < b.date ? -1 : 1));

@@ -1,5 +1,13 @@
 /** Finds out which pods hold a role right now. */
-import { type EndpointSlice, ignoreNotFound, type Lease, Leases, type Pod, parseLabelSelector, type Stored } from "@flotilla/api";
+import {
+  type EndpointSlice,
+  ignoreNotFound,
+  type Lease,
+  Leases,
+  type Pod,
+  parseLabelSelector,
+  type Stored,
+} from "@flotilla/api";
 import { type Clock, errorMessage } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ExecInPodReply, ExecInPodRequest } from "@flotilla/rpc/control";
@@ -14,9 +22,15 @@ import { tryOnce } from "../watch/repeat.ts";
 export interface HolderDeps {
   clock: Clock;
   api: Pick<ApiClient, "get">;
-  /** Runs a command through the node's agent, which works while the node is partitioned from the API server. */
+  /**
+   * Runs a command through the node's agent, which works while the node is partitioned from the API
+   * server.
+   */
   execInPod: (request: ExecInPodRequest) => Promise<ExecInPodReply>;
-  /** The roles whose command may run in pods with access to the host. Such a pod may appear after the user was asked. */
+  /**
+   * The roles whose command may run in pods with access to the host. Such a pod may appear after
+   * the user was asked.
+   */
   privilegedRoles?: readonly string[];
   /** These two read from caches. */
   pods: () => readonly Stored<Pod>[];
@@ -46,17 +60,27 @@ export function findCandidates(
   const selector = parseLabelSelector(labelSelector);
   return pods
     .filter(
-      ({ metadata, status }) => metadata.namespace === namespace && selector.matches(metadata.labels) && !hasTerminated(status?.phase),
+      ({ metadata, status }) =>
+        metadata.namespace === namespace &&
+        selector.matches(metadata.labels) &&
+        !hasTerminated(status?.phase),
     )
     .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, "en"));
 }
 
-const hasTerminated = (phase: string | undefined): boolean => phase === "Succeeded" || phase === "Failed";
+const hasTerminated = (phase: string | undefined): boolean =>
+  phase === "Succeeded" || phase === "Failed";
 
 export async function observe(role: Role, deps: HolderDeps): Promise<Observation> {
   const candidates = findCandidates(role, deps.pods());
-  if (candidates.length === 0) return { candidates, holders: [], why: `no pod in ${role.namespace} matches ${role.labelSelector}` };
-  if (role.command) return { candidates, ...(await byCommand(role, role.command, candidates, deps)) };
+  if (candidates.length === 0)
+    return {
+      candidates,
+      holders: [],
+      why: `no pod in ${role.namespace} matches ${role.labelSelector}`,
+    };
+  if (role.command)
+    return { candidates, ...(await byCommand(role, role.command, candidates, deps)) };
   if (role.lease) return { candidates, ...(await byLease(role, role.lease, candidates, deps)) };
   return { candidates, ...byService(role, candidates, deps.slices()) };
 }
@@ -72,33 +96,56 @@ async function byCommand(
     if (!pod.spec?.nodeName) return "not scheduled";
 
     const privileges = privilegedRoles?.includes(role.name) ? [] : listPrivileges(pod.spec);
-    if (privileges.length > 0) return `it has ${privileges.join(", ")}, so the command needs --allow-host-commands`;
+    if (privileges.length > 0)
+      return `it has ${privileges.join(", ")}, so the command needs --allow-host-commands`;
 
-    const container = role.container ?? pod.metadata.annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0]?.name ?? "";
+    const container =
+      role.container ??
+      pod.metadata.annotations?.[DEFAULT_CONTAINER] ??
+      pod.spec.containers[0]?.name ??
+      "";
     return execInPod({ pod: locatePod(pod), container, command, timeoutMs }).then(
-      ({ exitCode, output }) => (exitCode === 0 ? undefined : withLastLine(`exit code ${exitCode}`, output)),
+      ({ exitCode, output }) =>
+        exitCode === 0 ? undefined : withLastLine(`exit code ${exitCode}`, output),
       errorMessage,
     );
   };
-  const results = await Promise.all(candidates.map(async (pod) => ({ pod, failure: await failureOf(pod) })));
-  const failures = results.flatMap(({ pod, failure }) => (failure === undefined ? [] : [`${pod.metadata.name}: ${failure}`]));
+  const results = await Promise.all(
+    candidates.map(async (pod) => ({ pod, failure: await failureOf(pod) })),
+  );
+  const failures = results.flatMap(({ pod, failure }) =>
+    failure === undefined ? [] : [`${pod.metadata.name}: ${failure}`],
+  );
   return {
     holders: results.filter(({ failure }) => failure === undefined).map(({ pod }) => pod),
-    why: [...failures.slice(0, MAX_FAILURES), ...(failures.length > MAX_FAILURES ? ["and more"] : [])].join("; "),
+    why: [
+      ...failures.slice(0, MAX_FAILURES),
+      ...(failures.length > MAX_FAILURES ? ["and more"] : []),
+    ].join("; "),
   };
 }
 
-async function byLease({ namespace, timeout }: Role, name: string, candidates: Stored<Pod>[], deps: HolderDeps): Promise<Finding> {
+async function byLease(
+  { namespace, timeout }: Role,
+  name: string,
+  candidates: Stored<Pod>[],
+  deps: HolderDeps,
+): Promise<Finding> {
   let lease: Lease | undefined;
   const read = async (signal: AbortSignal) => {
     lease = await deps.api.get(Leases, name, { namespace, signal }).catch(ignoreNotFound);
   };
   const { error } = await tryOnce(deps.clock, read, durationToMs(timeout));
-  if (error !== undefined) return { holders: undefined, why: `failed to get the Lease ${name}: ${error}` };
+  if (error !== undefined)
+    return { holders: undefined, why: `failed to get the Lease ${name}: ${error}` };
   if (!lease) return { holders: [], why: `there is no Lease ${name} in ${namespace}` };
   const { holderIdentity, renewTime, leaseDurationSeconds } = lease.spec ?? {};
   if (!holderIdentity) return { holders: [], why: `the Lease ${name} has no holder` };
-  if (renewTime && leaseDurationSeconds && Date.parse(renewTime) + leaseDurationSeconds * 1000 < deps.clock.now()) {
+  if (
+    renewTime &&
+    leaseDurationSeconds &&
+    Date.parse(renewTime) + leaseDurationSeconds * 1000 < deps.clock.now()
+  ) {
     return { holders: [], why: `the Lease ${name} of ${holderIdentity} has expired` };
   }
   return {
@@ -107,19 +154,38 @@ async function byLease({ namespace, timeout }: Role, name: string, candidates: S
   };
 }
 
-/** controller-runtime and Kubernetes' own components use the hostname, "_" and a UUID. Others use the pod's name, UID or IP address. */
+/**
+ * controller-runtime and Kubernetes' own components use the hostname, "_" and a UUID. Others use
+ * the pod's name, UID or IP address.
+ */
 function hasIdentity({ metadata, spec, status }: Pod, identity: string): boolean {
   const hostname = spec?.hostNetwork ? spec.nodeName : spec?.hostname;
-  return [metadata.name, metadata.uid, status?.podIP, hostname].some((name) => name && `${identity}_`.startsWith(`${name}_`));
+  return [metadata.name, metadata.uid, status?.podIP, hostname].some(
+    (name) => name && `${identity}_`.startsWith(`${name}_`),
+  );
 }
 
 /** A Service without a selector has endpoints that name no pod, as Patroni's do. */
-function byService({ namespace, service }: Role, candidates: Stored<Pod>[], slices: readonly EndpointSlice[]): Finding {
-  const own = slices.filter(({ metadata }) => metadata.namespace === namespace && metadata.labels?.[SERVICE_LABEL] === service);
-  const ready = own.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+function byService(
+  { namespace, service }: Role,
+  candidates: Stored<Pod>[],
+  slices: readonly EndpointSlice[],
+): Finding {
+  const own = slices.filter(
+    ({ metadata }) =>
+      metadata.namespace === namespace && metadata.labels?.[SERVICE_LABEL] === service,
+  );
+  const ready = own
+    .flatMap(({ endpoints }) => endpoints ?? [])
+    .filter(({ conditions }) => conditions?.ready !== false);
   const isEndpoint = ({ metadata, status }: Pod) =>
     ready.some(({ targetRef, addresses }) =>
-      targetRef?.uid ? targetRef.uid === metadata.uid : status?.podIPs?.some(({ ip }) => addresses.includes(ip ?? "")),
+      targetRef?.uid
+        ? targetRef.uid === metadata.uid
+        : status?.podIPs?.some(({ ip }) => addresses.includes(ip ?? "")),
     );
-  return { holders: candidates.filter(isEndpoint), why: `no candidate is a ready endpoint of a Service ${service} in ${namespace}` };
+  return {
+    holders: candidates.filter(isEndpoint),
+    why: `no candidate is a ready endpoint of a Service ${service} in ${namespace}`,
+  };
 }

@@ -9,14 +9,19 @@ export interface RoleHistory {
   name: string;
   /** Whether several holders at a time are normal. */
   isShared: boolean;
-  /** The object that names the holder, such as "the Service db". Unlike a command, it may still name a pod that has failed. */
+  /**
+   * The object that names the holder, such as "the Service db". Unlike a command, it may still name
+   * a pod that has failed.
+   */
   source?: string | undefined;
   /** In order. Each lasts until the next one. */
   changes: RoleChange[];
 }
 
 export interface RoleChange {
-  /** When the check began that saw it, on the monotonic clock. It happened since the check before. */
+  /**
+   * When the check began that saw it, on the monotonic clock. It happened since the check before.
+   */
   atMs: number;
   /** The names of the pods; undefined if they couldn't be determined. */
   holders: string[] | undefined;
@@ -33,15 +38,21 @@ export class UnresolvedRoleError extends Error {
 
 const RETRY_MS = 250;
 const RECOVERY_POLL_MS = 1000;
-/** A new holder must keep the role for this long. A promotion may still be undone, and clients need time to find the new primary. */
+/**
+ * A new holder must keep the role for this long. A promotion may still be undone, and clients need
+ * time to find the new primary.
+ */
 const FAILOVER_HOLD_MS = 3000;
 
-export const holdersText = (holders: RoleChange["holders"]): string => (holders ? holders.join(" and ") || "nobody" : "unknown");
+export const holdersText = (holders: RoleChange["holders"]): string =>
+  holders ? holders.join(" and ") || "nobody" : "unknown";
 
 interface Tracked {
   role: Role;
   changes: RoleChange[];
-  /** When the latest recorded check began. Checks overlap, and one that began earlier may end later. */
+  /**
+   * When the latest recorded check began. Checks overlap, and one that began earlier may end later.
+   */
   checkedMs: number;
 }
 
@@ -51,11 +62,18 @@ export class RoleTracker {
   private readonly deps: RoleTrackerDeps;
 
   constructor(roles: readonly Role[], deps: RoleTrackerDeps) {
-    this.tracked = roles.map((role) => ({ role, changes: [], checkedMs: Number.NEGATIVE_INFINITY }));
+    this.tracked = roles.map((role) => ({
+      role,
+      changes: [],
+      checkedMs: Number.NEGATIVE_INFINITY,
+    }));
     this.deps = deps;
   }
 
-  /** Checks each role at its interval. Resolves when `signal` has aborted and the last checks have ended. */
+  /**
+   * Checks each role at its interval. Resolves when `signal` has aborted and the last checks have
+   * ended.
+   */
   async run(signal: AbortSignal): Promise<void> {
     await Promise.all(this.tracked.map((tracked) => this.poll(tracked, signal)));
   }
@@ -71,17 +89,26 @@ export class RoleTracker {
 
   /**
    * Checks these roles again, until all have the right number of holders in the same round.
-   * @throws UnresolvedRoleError if one still hasn't after its `waitTimeout`, or when `signal` aborts
+   * @throws UnresolvedRoleError if one still hasn't after its `waitTimeout`, or when `signal`
+   *   aborts
    */
   async resolve(names: readonly string[], signal: AbortSignal): Promise<Map<string, ResolvedRole>> {
     const { clock, progress } = this.deps;
     const needed = this.tracked.filter(({ role }) => names.includes(role.name));
-    assert(needed.length === new Set(names).size, "a validated experiment defines the roles that it names");
+    assert(
+      needed.length === new Set(names).size,
+      "a validated experiment defines the roles that it names",
+    );
     const startMs = clock.monotonic();
     for (let round = 0; ; round++) {
-      const found = await Promise.all(needed.map(async (tracked) => ({ role: tracked.role, ...(await this.check(tracked)) })));
+      const found = await Promise.all(
+        needed.map(async (tracked) => ({ role: tracked.role, ...(await this.check(tracked)) })),
+      );
       const problems = found.flatMap(({ role, ...observation }) => problemOf(role, observation));
-      if (problems.length === 0) return new Map(found.map(({ role, ...observation }) => [role.name, resolved(role, observation)]));
+      if (problems.length === 0)
+        return new Map(
+          found.map(({ role, ...observation }) => [role.name, resolved(role, observation)]),
+        );
       for (const { role, text } of problems) {
         if (signal.aborted) throw new UnresolvedRoleError(text);
         const hasTimedOut = clock.monotonic() - startMs >= durationToMs(role.waitTimeout);
@@ -92,19 +119,29 @@ export class RoleTracker {
     }
   }
 
-  /** Waits until every role has the right number of holders. Resolves to what is still wrong after `limitMs`, or when `signal` aborts. */
+  /**
+   * Waits until every role has the right number of holders. Resolves to what is still wrong after
+   * `limitMs`, or when `signal` aborts.
+   */
   async waitUntilHeld(limitMs: number, signal: AbortSignal): Promise<string[]> {
     const { clock } = this.deps;
-    for (const endMs = clock.monotonic() + limitMs; ; await sleep(clock, RECOVERY_POLL_MS, signal)) {
-      const problems = await Promise.all(this.tracked.map(async (tracked) => problemOf(tracked.role, await this.check(tracked))));
+    for (
+      const endMs = clock.monotonic() + limitMs;
+      ;
+      await sleep(clock, RECOVERY_POLL_MS, signal)
+    ) {
+      const problems = await Promise.all(
+        this.tracked.map(async (tracked) => problemOf(tracked.role, await this.check(tracked))),
+      );
       const texts = problems.flat().map(({ text }) => text);
       if (texts.length === 0 || signal.aborted || clock.monotonic() >= endMs) return texts;
     }
   }
 
   /**
-   * Waits until the checks of `run` have seen a pod hold the role for `FAILOVER_HOLD_MS` that doesn't hold it now. The former holder may
-   * still claim it too. Resolves to false if `signal` aborts before.
+   * Waits until the checks of `run` have seen a pod hold the role for `FAILOVER_HOLD_MS` that
+   * doesn't hold it now. The former holder may still claim it too. Resolves to false if `signal`
+   * aborts before.
    */
   async waitForFailover(name: string, signal: AbortSignal): Promise<boolean> {
     const tracked = this.tracked.find(({ role }) => role.name === name);
@@ -113,28 +150,33 @@ export class RoleTracker {
     const former = holders();
     let sinceMs: number | undefined;
     for (; !signal.aborted; await sleep(this.deps.clock, RETRY_MS, signal)) {
-      sinceMs = holders().some((pod) => !former.includes(pod)) ? (sinceMs ?? tracked.checkedMs) : undefined;
+      sinceMs = holders().some((pod) => !former.includes(pod))
+        ? (sinceMs ?? tracked.checkedMs)
+        : undefined;
       if (sinceMs !== undefined && tracked.checkedMs - sinceMs >= FAILOVER_HOLD_MS) return true;
     }
     return false;
   }
 
   /**
-   * Checks begin on schedule, so that a frozen pod doesn't delay the time at which its successor is seen. While a pod's command hasn't
-   * ended, they share its result.
+   * Checks begin on schedule, so that a frozen pod doesn't delay the time at which its successor is
+   * seen. While a pod's command hasn't ended, they share its result.
    */
   private async poll(tracked: Tracked, signal: AbortSignal): Promise<void> {
     const running = new Map<string | undefined, ReturnType<HolderDeps["execInPod"]>>();
     const execInPod: HolderDeps["execInPod"] = (request) => {
       const uid = request.pod?.uid;
-      const result = running.get(uid) ?? this.deps.execInPod(request).finally(() => running.delete(uid));
+      const result =
+        running.get(uid) ?? this.deps.execInPod(request).finally(() => running.delete(uid));
       running.set(uid, result);
       return result;
     };
 
     let checks: Promise<unknown> = Promise.resolve();
     while (!signal.aborted) {
-      checks = Promise.all([checks, this.check(tracked, { ...this.deps, execInPod })]).then(() => {});
+      checks = Promise.all([checks, this.check(tracked, { ...this.deps, execInPod })]).then(
+        () => {},
+      );
       await sleep(this.deps.clock, durationToMs(tracked.role.interval), signal);
     }
     await checks;
@@ -163,10 +205,18 @@ function problemOf(role: Role, { holders, why }: Observation): { role: Role; tex
   if (holders.length === 0) return [{ role, text: `nobody holds the role ${role.name}: ${why}` }];
   if (holders.length === 1 || role.holders === "many") return [];
   const names = holders.map(({ metadata }) => metadata.name).join(", ");
-  return [{ role, text: `${holders.length} pods hold the role ${role.name}: ${names} (if that is normal, set holders: many)` }];
+  return [
+    {
+      role,
+      text: `${holders.length} pods hold the role ${role.name}: ${names} (if that is normal, set holders: many)`,
+    },
+  ];
 }
 
-const resolved = ({ namespace }: Role, { candidates, holders = [] }: Observation): ResolvedRole => ({
+const resolved = (
+  { namespace }: Role,
+  { candidates, holders = [] }: Observation,
+): ResolvedRole => ({
   namespace,
   holders,
   peers: candidates.filter((pod) => !holders.includes(pod)),

@@ -12,12 +12,23 @@ interface Deps {
   signal: AbortSignal;
 }
 
-/** Runs the commands of `spec.beforeFaults`. @throws Error if one fails or times out */
-export async function runBeforeFaults({ spec }: Experiment, { clock, requests, progress, signal }: Deps): Promise<void> {
+/**
+ * Runs the commands of `spec.beforeFaults`.
+ * @throws Error if one fails or times out
+ */
+export async function runBeforeFaults(
+  { spec }: Experiment,
+  { clock, requests, progress, signal }: Deps,
+): Promise<void> {
   for (const { name, command, timeout } of spec.beforeFaults ?? []) {
     signal.throwIfAborted();
     progress(`before the faults: ${name}`, clock.monotonic());
-    const { error } = await tryOnce(clock, commandAttempt(command, requests.env), durationToMs(timeout), signal);
+    const { error } = await tryOnce(
+      clock,
+      commandAttempt(command, requests.env),
+      durationToMs(timeout),
+      signal,
+    );
     if (error !== undefined) throw new Error(`before the faults, "${name}" failed: ${error}`);
   }
 }

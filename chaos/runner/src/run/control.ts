@@ -18,13 +18,19 @@ export interface Control {
   kill(target: string): Promise<RunActionReply>;
   /** Returns the identity of a component's leader, or "" if there is none. */
   leader(component: string): Promise<string>;
-  /** Warms up fault injection, so that a fault injected within the next minute starts immediately. */
+  /**
+   * Warms up fault injection, so that a fault injected within the next minute starts immediately.
+   */
   prepareFaults(): Promise<void>;
   inject(fault: Fault, owner: string, leaseMs: number): Promise<ActiveFault>;
-  /** Injects a fault and heals it at once. @throws Error if it had no effect */
+  /**
+   * Injects a fault and heals it at once.
+   * @throws Error if it had no effect
+   */
   injectOnce(fault: Fault): Promise<{ message: string; atMs: number }>;
   /**
-   * Resolves to "lost" if flotillad no longer has the fault, for example because it was killed, and to "healed" if it was healed manually.
+   * Resolves to "lost" if flotillad no longer has the fault, for example because it was killed, and
+   * to "healed" if it was healed manually.
    */
   renew(id: string, leaseMs: number): Promise<ActiveFault | "lost" | "healed">;
   heal(id: string): Promise<ActiveFault | undefined>;
@@ -32,14 +38,20 @@ export interface Control {
   healOwned(owner: string): Promise<void>;
   /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls(namespace: string, name: string): Promise<string[]>;
-  /** Returns a Unix socket that forwards to an address in the cluster network, such as "172.30.0.11:2379". */
+  /**
+   * Returns a Unix socket that forwards to an address in the cluster network, such as
+   * "172.30.0.11:2379".
+   */
   openTunnel(address: string): Promise<string>;
   etcdAccess(): Promise<EtcdAccessReply>;
   saveSnapshot(name: string, signal: AbortSignal): Promise<void>;
   removeSnapshot(name: string): Promise<void>;
   /** Resolves when the snapshot's pods are Ready again. */
   restoreSnapshot(name: string, signal: AbortSignal): Promise<void>;
-  /** Returns the Unix socket of a node's agent. @throws RpcError if the node is off */
+  /**
+   * Returns the Unix socket of a node's agent.
+   * @throws RpcError if the node is off
+   */
   agentSocket(node: string): Promise<string>;
   /** @throws Error if the command can't be started, or doesn't exit in time */
   execInPod(request: ExecInPodRequest): Promise<ExecInPodReply>;
@@ -66,18 +78,28 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
   };
   return {
     status: () => channel.call(ControlService.status, {}, options),
-    kill: (target) => channel.call(ControlService.runAction, { action: LifecycleAction.KILL, target }, options),
-    leader: async (component) => (await channel.call(ControlService.leader, { component }, options)).identity,
+    kill: (target) =>
+      channel.call(ControlService.runAction, { action: LifecycleAction.KILL, target }, options),
+    leader: async (component) =>
+      (await channel.call(ControlService.leader, { component }, options)).identity,
     prepareFaults: async () => void (await channel.call(ControlService.prepareFaults, {}, options)),
-    inject: (fault, owner, leaseMs) => channel.call(ControlService.inject, { fault, owner, leaseMs }, options),
+    inject: (fault, owner, leaseMs) =>
+      channel.call(ControlService.inject, { fault, owner, leaseMs }, options),
     async injectOnce(fault) {
-      const { id, sinceMs } = await channel.call(ControlService.inject, { fault, owner: "one-shot fault", leaseMs: TIMEOUT_MS }, options);
-      const { hits, effect } = (await channel.call(ControlService.heal, { ids: [id] }, options)).faults[0]!;
+      const { id, sinceMs } = await channel.call(
+        ControlService.inject,
+        { fault, owner: "one-shot fault", leaseMs: TIMEOUT_MS },
+        options,
+      );
+      const { hits, effect } = (await channel.call(ControlService.heal, { ids: [id] }, options))
+        .faults[0]!;
       if (hits === 0) throw new Error(`the fault had no effect: ${effect}`);
       return { message: effect, atMs: sinceMs };
     },
     renew: (id, leaseMs) =>
-      channel.call(ControlService.renew, { ids: [id], leaseMs }, options).then(({ faults }) => faults[0] ?? "lost", classifyError),
+      channel
+        .call(ControlService.renew, { ids: [id], leaseMs }, options)
+        .then(({ faults }) => faults[0] ?? "lost", classifyError),
     heal: (id) =>
       channel.call(ControlService.heal, { ids: [id] }, options).then(
         ({ faults }) => faults[0],
@@ -86,28 +108,46 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
     async healOwned(owner) {
       const { faults } = await channel.call(ControlService.listFaults, {}, options);
       const ids = faults.filter((fault) => fault.owner === owner).map(({ id }) => id);
-      if (ids.length > 0) await channel.call(ControlService.heal, { ids }, options).catch(classifyError);
+      if (ids.length > 0)
+        await channel.call(ControlService.heal, { ids }, options).catch(classifyError);
     },
     serviceUrls: async (namespace, name) =>
-      (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls,
-    openTunnel: async (address) => (await channel.call(ControlService.openTunnel, { address }, options)).socket,
-    agentSocket: async (node) => (await channel.call(ControlService.nodeShell, { node }, options)).agentSocket,
+      (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options))
+        .urls,
+    openTunnel: async (address) =>
+      (await channel.call(ControlService.openTunnel, { address }, options)).socket,
+    agentSocket: async (node) =>
+      (await channel.call(ControlService.nodeShell, { node }, options)).agentSocket,
     etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
-    execInPod: (request) => channel.call(ControlService.execInPod, request, { timeoutMs: request.timeoutMs + TIMEOUT_MS }),
+    execInPod: (request) =>
+      channel.call(ControlService.execInPod, request, {
+        timeoutMs: request.timeoutMs + TIMEOUT_MS,
+      }),
     async saveSnapshot(name, signal) {
-      for await (const _ of channel.replies(ControlService.saveSnapshot, { name, skipExternalVolumes: false }, { signal }));
+      for await (const _ of channel.replies(
+        ControlService.saveSnapshot,
+        { name, skipExternalVolumes: false },
+        { signal },
+      ));
     },
-    removeSnapshot: async (name) => void (await channel.call(ControlService.removeSnapshot, { name }, options)),
+    removeSnapshot: async (name) =>
+      void (await channel.call(ControlService.removeSnapshot, { name }, options)),
     async restoreSnapshot(name, signal) {
       const request = { name, timeoutMs: RESTORE_TIMEOUT_MS, discard: restores?.discard ?? false };
       try {
-        for await (const { undoSnapshot } of channel.replies(ControlService.restoreSnapshot, request, { signal })) {
+        for await (const { undoSnapshot } of channel.replies(
+          ControlService.restoreSnapshot,
+          request,
+          { signal },
+        )) {
           if (undoSnapshot) restores?.onSaved(undoSnapshot);
         }
       } catch (error) {
         if (!(error instanceof RpcError) || error.code !== Code.ABORTED) throw error;
         const refusal = `snapshot "${name}" was not restored, because the cluster can't be saved first (${error.message})`;
-        throw new Error(`${refusal}. To lose all changes since the snapshot, add --discard`, { cause: error });
+        throw new Error(`${refusal}. To lose all changes since the snapshot, add --discard`, {
+          cause: error,
+        });
       }
     },
     close: () => channel.close(),

@@ -1,4 +1,14 @@
-import { type EndpointSlice, EndpointSlices, type Node, Nodes, type Pod, Pods, type Service, Services, type Stored } from "@flotilla/api";
+import {
+  type EndpointSlice,
+  EndpointSlices,
+  type Node,
+  Nodes,
+  type Pod,
+  Pods,
+  type Service,
+  Services,
+  type Stored,
+} from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { FaultContext } from "../kinds/fault-kind.ts";
@@ -36,11 +46,17 @@ export const watchedObjects = ({ pods, nodes, services, slices }: ClusterView): 
 
 /** Takes a snapshot of the cluster, from which faults select their targets. */
 export async function readContext(
-  { api, control, clock, random }: { api: ApiClient; control: Control; clock: Clock; random: Random },
+  {
+    api,
+    control,
+    clock,
+    random,
+  }: { api: ApiClient; control: Control; clock: Clock; random: Random },
   namespace: string,
   objects: Objects | Promise<Objects>,
 ): Promise<FaultContext> {
-  const [{ nodes: nodeStatuses, components }, { pods, nodes, services, slices }] = await Promise.all([control.status(), objects]);
+  const [{ nodes: nodeStatuses, components }, { pods, nodes, services, slices }] =
+    await Promise.all([control.status(), objects]);
   return {
     random,
     namespace,

@@ -1,5 +1,6 @@
-// Tests the verdicts: for each kind of expectation, an application with an injected bug must fail, and the same application without it must
-// pass. tests/e2e/chaos/verdicts.test.ts does the same for cases that need real processes.
+// Tests the verdicts: for each kind of expectation, an application with an injected bug must fail,
+// and the same application without it must pass. tests/e2e/chaos/verdicts.test.ts does the same for
+// cases that need real processes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, ConfigMaps, EndpointSlices, Nodes, Pods } from "@flotilla/api";
@@ -35,20 +36,34 @@ const task = (more: object = {}) => ({
 const statusCheck = (mode: string, more: object = {}) => ({
   name: "health",
   templateType: "StatusCheck",
-  statusCheck: { mode, type: "HTTP", intervalSeconds: 1, http: { ...http, criteria: { statusCode: "200" } } },
+  statusCheck: {
+    mode,
+    type: "HTTP",
+    intervalSeconds: 1,
+    http: { ...http, criteria: { statusCode: "200" } },
+  },
   ...more,
 });
 
 type Step = { name: string };
 const steps = (templateType: string, children: Step[], more: object = {}, others: Step[] = []) => ({
   entry: "all",
-  templates: [{ name: "all", templateType, children: children.map(({ name }) => name), ...more }, ...new Set(children), ...others],
+  templates: [
+    { name: "all", templateType, children: children.map(({ name }) => name), ...more },
+    ...new Set(children),
+    ...others,
+  ],
 });
 const serial = (...children: Step[]) => steps("Serial", children);
 
 /** By default, worker1 is paused for 5 s, and the nodes must be ready. */
 const run = (cluster: SimulatedCluster, spec: object, expect: object = {}) =>
-  cluster.run({ load: [], faults: serial(pause("worker1")), expect: { recovery: "10s", ...expect }, ...spec });
+  cluster.run({
+    load: [],
+    faults: serial(pause("worker1")),
+    expect: { recovery: "10s", ...expect },
+    ...spec,
+  });
 
 /** Returns a function that reports whether the outage that starts with the fault is ongoing. */
 function outage(cluster: SimulatedCluster, lengthMs: number): () => boolean {
@@ -67,7 +82,8 @@ function httpOutage(cluster: SimulatedCluster, lengthMs: number): void {
 function replacePods(cluster: SimulatedCluster, ...delaysMs: number[]): void {
   cluster.onFault = () => {
     const delayMs = delaysMs.shift();
-    if (delayMs !== undefined) cluster.later(delayMs, () => cluster.addPod(`web-at-${cluster.clock.monotonic()}`));
+    if (delayMs !== undefined)
+      cluster.later(delayMs, () => cluster.addPod(`web-at-${cluster.clock.monotonic()}`));
   };
 }
 
@@ -75,7 +91,11 @@ function losesData(cluster: SimulatedCluster, isBroken: boolean, delayMs = 1): v
   cluster.serve = () => {
     const isLost = isBroken && cluster.state === "healed";
     return isLost
-      ? { status: 500, body: "lost 443 of 570 <acknowledged> writes\nPASSED\n\u0000\u001b[31m", delayMs }
+      ? {
+          status: 500,
+          body: "lost 443 of 570 <acknowledged> writes\nPASSED\n\u0000\u001b[31m",
+          delayMs,
+        }
       : { status: 200, delayMs };
   };
 }
@@ -90,22 +110,40 @@ interface InjectedBug {
 
 const workloads = [{ name: "writes", perSecond: 5, image: "client", command: ["client"] }];
 
-const alerts = [{ name: "NodeDown", within: "20s", labels: { node: "worker1" }, prometheus: { url: "http://prometheus/" } }];
+const alerts = [
+  {
+    name: "NodeDown",
+    within: "20s",
+    labels: { node: "worker1" },
+    prometheus: { url: "http://prometheus/" },
+  },
+];
 
-/** Returns Prometheus's response for the rule NodeDown. It always fires for another node, which must not count. */
+/**
+ * Returns Prometheus's response for the rule NodeDown. It always fires for another node, which must
+ * not count.
+ */
 function alertRules(state: "inactive" | "pending" | "firing", more: object = {}) {
   const active = [
     { labels: { node: "other" }, state: "firing" },
     ...(state === "inactive" ? [] : [{ labels: { node: "worker1" }, state }]),
   ];
-  return { status: 200, body: JSON.stringify({ data: { groups: [{ rules: [{ name: "NodeDown", alerts: active, ...more }] }] } }) };
+  return {
+    status: 200,
+    body: JSON.stringify({
+      data: { groups: [{ rules: [{ name: "NodeDown", alerts: active, ...more }] }] },
+    }),
+  };
 }
 
 const slowResponses = (percentile: number): InjectedBug => ({
   spec: { load: [customers] },
   expect: { [`latencyP${percentile}`]: "500ms" },
   injectBug(cluster, isBroken) {
-    cluster.serve = () => ({ status: 200, delayMs: isBroken && cluster.state !== "untouched" ? 900 : 100 });
+    cluster.serve = () => ({
+      status: 200,
+      delayMs: isBroken && cluster.state !== "untouched" ? 900 : 100,
+    });
   },
   reason: new RegExp(`^latency \\(p${percentile}\\): 900 ms, and the limit is 500 ms`),
 });
@@ -115,7 +153,8 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     expect: { alerts },
     injectBug(cluster, isBroken) {
       const isPending = outage(cluster, isBroken ? 25_000 : 15_000);
-      cluster.serve = () => alertRules(isPending() ? "pending" : cluster.state === "healed" ? "firing" : "inactive");
+      cluster.serve = () =>
+        alertRules(isPending() ? "pending" : cluster.state === "healed" ? "firing" : "inactive");
     },
     reason: /^the alert NodeDown\{node="worker1"\} did not fire within 20s; it was still pending$/,
   },
@@ -151,16 +190,27 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     spec: { faults: serial(pause("cp1")) },
     expect: { election: "2s" },
     injectBug(cluster, isBroken) {
-      cluster.onFault = () => cluster.later(500, () => Object.assign(cluster, { etcdLeader: isBroken ? "" : "cp2" }));
+      cluster.onFault = () =>
+        cluster.later(500, () => Object.assign(cluster, { etcdLeader: isBroken ? "" : "cp2" }));
     },
     reason: /leader elected: not within the 5\.0 s of the fault/,
   },
   "endpoints: a lost pod stays in its Service": {
     expect: { endpoints: "2s" },
     injectBug(cluster, isBroken) {
-      const endpoints = [{ addresses: ["10.0.0.1"], targetRef: { uid: cluster.api.all(Pods)[0]!.metadata.uid } }];
-      cluster.seed(EndpointSlices, { metadata: { name: "web", namespace: "default" }, addressType: "IPv4", endpoints });
-      cluster.onFault = () => cluster.later(500, () => isBroken || cluster.api.delete(EndpointSlices, "web", { namespace: "default" }));
+      const endpoints = [
+        { addresses: ["10.0.0.1"], targetRef: { uid: cluster.api.all(Pods)[0]!.metadata.uid } },
+      ];
+      cluster.seed(EndpointSlices, {
+        metadata: { name: "web", namespace: "default" },
+        addressType: "IPv4",
+        endpoints,
+      });
+      cluster.onFault = () =>
+        cluster.later(
+          500,
+          () => isBroken || cluster.api.delete(EndpointSlices, "web", { namespace: "default" }),
+        );
     },
     reason: /endpoints updated: not within/,
   },
@@ -207,14 +257,18 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
   "no limit: acknowledged writes are dropped": {
     spec: { load: [writes] },
     injectBug: (cluster, isBroken) =>
-      void cluster.api.react("patch", ConfigMaps.resource, () => (isBroken && cluster.state !== "untouched" ? {} : undefined)),
+      void cluster.api.react("patch", ConfigMaps.resource, () =>
+        isBroken && cluster.state !== "untouched" ? {} : undefined,
+      ),
     reason: /an acknowledged write was lost/,
   },
   "staleness: reads are stale": {
     spec: { load: [{ ...writes, api: { verb: "read", resourceVersion: "0" } }] },
     expect: { staleness: "2s" },
     injectBug: (cluster, isBroken) =>
-      void cluster.api.react("patch", ConfigMaps.resource, () => (isBroken && cluster.state === "faulty" ? {} : undefined)),
+      void cluster.api.react("patch", ConfigMaps.resource, () =>
+        isBroken && cluster.state === "faulty" ? {} : undefined,
+      ),
     reason: /staleness: 4\.\d s/,
   },
   "firstGoodRequest: the failover is slow": {
@@ -243,7 +297,8 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
       let count = 0;
       cluster.serve = () => ({ status: 200, delayMs: isDown() && count++ % 3 === 0 ? 60_000 : 1 });
     },
-    reason: /^error rate: 1\d(\.\d)?%, and the limit is 5% \(3\d of \d+ HTTP requests of the load customers on [-\w]+ connections\)$/,
+    reason:
+      /^error rate: 1\d(\.\d)?%, and the limit is 5% \(3\d of \d+ HTTP requests of the load customers on [-\w]+ connections\)$/,
   },
   "latencyP50: responses are slow": slowResponses(50),
   "latencyP90: responses are slow": slowResponses(90),
@@ -261,13 +316,21 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     reason: /other nodes NotReady: 1, and the limit is 0/,
   },
   "evictionRate: evictions stop after the first node": {
-    spec: { faults: serial({ ...pause(""), physicalmachineChaos: { action: "pause", mode: "all", address: ["cp1", "worker1"] } } as Step) },
+    spec: {
+      faults: serial({
+        ...pause(""),
+        physicalmachineChaos: { action: "pause", mode: "all", address: ["cp1", "worker1"] },
+      } as Step),
+    },
     expect: { evictionRate: { min: 0.2, max: 0.3 } },
     injectBug(cluster, isBroken) {
-      const body = { spec: { taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }] } };
+      const body = {
+        spec: { taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }] },
+      };
       cluster.onFault = () => {
         cluster.later(1000, () => cluster.api.patch(Nodes, "cp1", { type: "merge", body }));
-        if (!isBroken) cluster.later(4000, () => cluster.api.patch(Nodes, "worker1", { type: "merge", body }));
+        if (!isBroken)
+          cluster.later(4000, () => cluster.api.patch(Nodes, "worker1", { type: "merge", body }));
       };
     },
     reason: /node eviction rate: 0\/s, and the minimum is 0\.2\/s/,
@@ -279,14 +342,17 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
   },
   "recovery: a load never works again": {
     spec: { load: [customers] },
-    injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? Number.POSITIVE_INFINITY : 7000),
+    injectBug: (cluster, isBroken) =>
+      httpOutage(cluster, isBroken ? Number.POSITIVE_INFINITY : 7000),
     reason: /load customers \([-\w]+ connections\) still fails after the faults: HTTP 503/,
   },
   "recovery: every other request keeps failing": {
     spec: { load: [customers] },
     injectBug(cluster, isBroken) {
       let count = 0;
-      cluster.serve = () => ({ status: isBroken && cluster.state !== "untouched" && count++ % 2 === 0 ? 502 : 200 });
+      cluster.serve = () => ({
+        status: isBroken && cluster.state !== "untouched" && count++ % 2 === 0 ? 502 : 200,
+      });
     },
     reason: /load customers \([-\w]+ connections\) still fails/,
   },
@@ -304,12 +370,21 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     spec: { steadyState: [probe({ timeout: "20s" })] },
     injectBug(cluster, isBroken) {
       const isAlive = outage(cluster, 6000);
-      cluster.serve = () => ({ status: 200, delayMs: isBroken && cluster.state === "healed" && !isAlive() ? 60_000 : 1 });
+      cluster.serve = () => ({
+        status: 200,
+        delayMs: isBroken && cluster.state === "healed" && !isAlive() ? 60_000 : 1,
+      });
     },
     reason: /probe checker still fails after the faults: no response within 20000 ms/,
   },
   "after: a load has the name of a probe that only counts before the fault": {
-    spec: { steadyState: [{ name: "nodes", ready: { kind: "Node" } }, probe({ name: "customers", when: ["before"] })], load: [customers] },
+    spec: {
+      steadyState: [
+        { name: "nodes", ready: { kind: "Node" } },
+        probe({ name: "customers", when: ["before"] }),
+      ],
+      load: [customers],
+    },
     injectBug: losesData,
     reason: /load customers \([-\w]+ connections\) still fails/,
   },
@@ -320,19 +395,29 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
   },
   "Task: the checker exits with 1": {
     spec: { faults: serial(pause("worker1"), task()) },
-    injectBug: (cluster, isBroken) => Object.assign(cluster, { task: { exitCode: isBroken ? 1 : 0, log: "3 rows differ\n" } }),
+    injectBug: (cluster, isBroken) =>
+      Object.assign(cluster, { task: { exitCode: isBroken ? 1 : 0, log: "3 rows differ\n" } }),
     reason: /task verify exited with code 1: 3 rows differ/,
   },
   "Task: no branch handles the exit code": {
     spec: {
       faults: steps(
         "Serial",
-        [pause("worker1"), task({ conditionalBranches: [{ target: "wait", expression: "exitCode == 2" }, { target: "wait" }] })],
+        [
+          pause("worker1"),
+          task({
+            conditionalBranches: [
+              { target: "wait", expression: "exitCode == 2" },
+              { target: "wait" },
+            ],
+          }),
+        ],
         {},
         [wait],
       ),
     },
-    injectBug: (cluster, isBroken) => Object.assign(cluster, { task: { exitCode: isBroken ? 1 : 2, log: "" } }),
+    injectBug: (cluster, isBroken) =>
+      Object.assign(cluster, { task: { exitCode: isBroken ? 1 : 2, log: "" } }),
     reason: /task verify exited with code 1/,
   },
   "Task: the checker hangs": {
@@ -355,7 +440,9 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     reason: /status check health failed: HTTP 500/,
   },
   "StatusCheck: a continuous check reaches its failureThreshold": {
-    spec: { faults: steps("Parallel", [pause("worker1"), statusCheck("Continuous", { deadline: "5s" })]) },
+    spec: {
+      faults: steps("Parallel", [pause("worker1"), statusCheck("Continuous", { deadline: "5s" })]),
+    },
     injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 4000 : 1500),
     reason: /status check health failed: HTTP 503/,
   },
@@ -377,7 +464,9 @@ for (const [name, { spec = {}, expect, injectBug, reason }] of Object.entries(IN
 }
 
 test("every limit has an injected bug", () => {
-  const missing = Object.keys(METRICS).filter((metric) => !Object.keys(INJECTED_BUGS).some((name) => name.startsWith(`${metric}:`)));
+  const missing = Object.keys(METRICS).filter(
+    (metric) => !Object.keys(INJECTED_BUGS).some((name) => name.startsWith(`${metric}:`)),
+  );
   assert.deepEqual(missing, []);
 });
 
@@ -386,7 +475,12 @@ test("the verdict names the failed probe, and every report has its output", asyn
   losesData(cluster, true);
   const outcome = await run(cluster, { steadyState: [probe()] });
   const date = "2026-01-01T00:00:00Z";
-  for (const report of [summary(outcome), toJson(outcome, date), toJUnit(outcome), toHtml(outcome, [], date)]) {
+  for (const report of [
+    summary(outcome),
+    toJson(outcome, date),
+    toJUnit(outcome),
+    toHtml(outcome, [], date),
+  ]) {
     assert.match(report, /probe checker still fails/);
     assert.match(report, /lost 443 of 570 (<|&lt;)acknowledged/);
     assert.doesNotMatch(report, /[^\P{Cc}\n]/u);
@@ -399,9 +493,15 @@ test("failures between the steady state and the first fault count, also if no fa
   for (const faults of [serial(wait), serial(wait, pause("worker1"))]) {
     const cluster = new SimulatedCluster();
     const startMs = cluster.clock.monotonic();
-    cluster.serve = () => ({ status: Math.abs(cluster.clock.monotonic() - startMs - 5000) < 500 ? 503 : 200 });
+    cluster.serve = () => ({
+      status: Math.abs(cluster.clock.monotonic() - startMs - 5000) < 500 ? 503 : 200,
+    });
 
-    const { verdict, reasons } = await run(cluster, { load: [customers], faults }, { failedRequests: 0 });
+    const { verdict, reasons } = await run(
+      cluster,
+      { load: [customers], faults },
+      { failedRequests: 0 },
+    );
     assert.equal(verdict, "failed");
     assert.match(reasons.join(), /^failed requests: 5,/);
   }
@@ -411,18 +511,30 @@ test("the steady state isn't reached while some requests still fail, and those d
   const cluster = new SimulatedCluster();
   const startMs = cluster.clock.monotonic();
   let count = 0;
-  cluster.serve = () => ({ status: cluster.clock.monotonic() < startMs + 5000 && ++count % 3 === 0 ? 503 : 200 });
+  cluster.serve = () => ({
+    status: cluster.clock.monotonic() < startMs + 5000 && ++count % 3 === 0 ? 503 : 200,
+  });
 
-  assert.deepEqual((await run(cluster, { load: [{ ...customers, perSecond: 20 }] }, { failedRequests: 0 })).reasons, []);
+  assert.deepEqual(
+    (await run(cluster, { load: [{ ...customers, perSecond: 20 }] }, { failedRequests: 0 }))
+      .reasons,
+    [],
+  );
 });
 
 test("a headline says whose requests it counts, and doesn't hide those that failed", async () => {
   const unnoticed = await run(new SimulatedCluster(), { load: [writes, customers] });
-  assert.match(summary(unnoticed), /^PASSED: none of \d+ writes to the Kubernetes API and \d+ HTTP requests of the load customers failed/);
+  assert.match(
+    summary(unnoticed),
+    /^PASSED: none of \d+ writes to the Kubernetes API and \d+ HTTP requests of the load customers failed/,
+  );
 
   const cluster = new SimulatedCluster();
   httpOutage(cluster, 2000);
-  assert.match(summary(await run(cluster, { load: [customers] })), /^PASSED: .*; 10 of \d+ HTTP requests of the load customers failed/);
+  assert.match(
+    summary(await run(cluster, { load: [customers] })),
+    /^PASSED: .*; 10 of \d+ HTTP requests of the load customers failed/,
+  );
 });
 
 const schedule = {
@@ -435,12 +547,18 @@ const schedule = {
 /** Runs that are inconclusive although nothing has failed. */
 const INCONCLUSIVE: Record<string, [spec: object, reason: RegExp]> = {
   "there is no fault": [{ faults: serial(wait) }, /no fault was injected/],
-  "a Schedule never starts its fault": [{ faults: serial(pause("worker1"), schedule) }, /step yearly injected no fault/],
+  "a Schedule never starts its fault": [
+    { faults: serial(pause("worker1"), schedule) },
+    /step yearly injected no fault/,
+  ],
   "a deadline leaves no time for the checker": [
     { faults: steps("Serial", [pause("worker1"), task()], { deadline: "2s" }) },
     /step verify never ran/,
   ],
-  "no probe counts after the fault": [{ steadyState: [probe({ when: ["before"] })] }, /no probe measured "recovery"/],
+  "no probe counts after the fault": [
+    { steadyState: [probe({ when: ["before"] })] },
+    /no probe measured "recovery"/,
+  ],
   "a continuous probe sleeps through the fault": [
     { steadyState: [probe({ when: ["continuous"], interval: "1m" })] },
     /probe checker made no attempt/,
@@ -472,7 +590,10 @@ test("inconclusive: the fault is lost and can't be injected again", async () => 
     cluster.isFaultLost = true;
   };
   const { verdict, reasons } = await run(cluster, {});
-  assert.deepEqual([verdict, reasons], ["inconclusive", ["the fault on worker1 ended early: the node is gone"]]);
+  assert.deepEqual(
+    [verdict, reasons],
+    ["inconclusive", ["the fault on worker1 ended early: the node is gone"]],
+  );
 });
 
 test("aborted: a fault on a leader can't be injected", async () => {
@@ -495,37 +616,59 @@ test("aborted: the run is interrupted, whenever that happens", async () => {
 test("aborted: the reasons name the probe that failed before the fault, or for longer than abortWhen allows", async () => {
   const neverUp = Object.assign(new SimulatedCluster(), { serve: () => ({ status: 404 }) });
   const before = await run(neverUp, { steadyState: [probe()] });
-  assert.deepEqual(before.reasons, ["the steady state was not reached before the fault", "probe checker fails: HTTP 404"]);
+  assert.deepEqual(before.reasons, [
+    "the steady state was not reached before the fault",
+    "probe checker fails: HTTP 404",
+  ]);
   const cluster = new SimulatedCluster();
   httpOutage(cluster, 60_000);
   const during = await run(cluster, { steadyState: [probe()], abortWhen: { failingFor: "1s" } });
-  assert.deepEqual([during.verdict, during.reasons[1]], ["aborted", "probe checker fails: HTTP 503"]);
+  assert.deepEqual(
+    [during.verdict, during.reasons[1]],
+    ["aborted", "probe checker fails: HTTP 503"],
+  );
 });
 
 test("abortWithStatusCheck aborts at the failureThreshold, heals the fault and reports it, but a deadline never aborts", async () => {
   const runScenario = (deadline: string) => {
     const cluster = new SimulatedCluster();
-    cluster.onFault = () => cluster.later(1500, () => Object.assign(cluster, { serve: () => ({ status: 503 }) }));
+    cluster.onFault = () =>
+      cluster.later(1500, () => Object.assign(cluster, { serve: () => ({ status: 503 }) }));
     const check = statusCheck("Continuous", { deadline, abortWithStatusCheck: true });
     return run(cluster, { faults: steps("Parallel", [pause("worker1", "8s"), check]) });
   };
   const { verdict, reasons, runs } = await runScenario("8s");
-  assert.deepEqual([verdict, reasons[0], runs[0]!.proofs.length], ["aborted", "the status check health aborted the workflow", 1]);
+  assert.deepEqual(
+    [verdict, reasons[0], runs[0]!.proofs.length],
+    ["aborted", "the status check health aborted the workflow", 1],
+  );
   assert.equal((await runScenario("2500ms")).verdict, "passed");
 });
 
 test("a Task without a deadline fails if its pod never starts", async () => {
   const cluster = new SimulatedCluster();
   cluster.task = undefined;
-  const outcome = await cluster.run({ steadyState: [probe()], faults: serial(pause("worker1"), task()) });
-  assert.match(JSON.stringify(outcome), /task verify did not finish: its pod did not start within 5 minutes/);
+  const outcome = await cluster.run({
+    steadyState: [probe()],
+    faults: serial(pause("worker1"), task()),
+  });
+  assert.match(
+    JSON.stringify(outcome),
+    /task verify did not finish: its pod did not start within 5 minutes/,
+  );
 });
 
 test("an expected alert is inconclusive unless Prometheus shows that the fault has or hasn't caused it", async () => {
   const cases: [RegExp, (cluster: SimulatedCluster) => SimulatedCluster["serve"]][] = [
     [/the request to Prometheus failed: HTTP 503/, () => () => ({ status: 503 })],
-    [/Prometheus has no alerting rule with this name/, () => () => alertRules("firing", { name: "Other" })],
-    [/can't evaluate its rule: duplicate series/, () => () => alertRules("inactive", { lastError: "duplicate series" })],
+    [
+      /Prometheus has no alerting rule with this name/,
+      () => () => alertRules("firing", { name: "Other" }),
+    ],
+    [
+      /can't evaluate its rule: duplicate series/,
+      () => () => alertRules("inactive", { lastError: "duplicate series" }),
+    ],
     [/already firing before the first fault/, () => () => alertRules("firing")],
     [
       /the request to Prometheus failed: HTTP 502/,
@@ -555,6 +698,10 @@ test("a probe that fails briefly while an alert is awaited gets time to recover"
     if (path.includes("/rules")) return alertRules(sinceFaultMs() > 15_000 ? "firing" : "inactive");
     return { status: sinceFaultMs() > 14_000 && sinceFaultMs() < 18_000 ? 503 : 200 };
   };
-  const { verdict, reasons } = await run(cluster, { steadyState: [probe()] }, { alerts, recovery: "1m" });
+  const { verdict, reasons } = await run(
+    cluster,
+    { steadyState: [probe()] },
+    { alerts, recovery: "1m" },
+  );
   assert.deepEqual([verdict, reasons], ["passed", []]);
 });

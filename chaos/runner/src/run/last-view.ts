@@ -3,10 +3,14 @@ import { join } from "node:path";
 import { errorMessage, type Logger } from "@flotilla/base";
 
 /**
- * Returns a function that replaces `last.view`, the part of the report that the dashboard shows next to `last.log`. Call it after
- * `lastLog`. When a newer experiment has taken over that file, the function does nothing.
+ * Returns a function that replaces `last.view`, the part of the report that the dashboard shows
+ * next to `last.log`. Call it after `lastLog`. When a newer experiment has taken over that file,
+ * the function does nothing.
  */
-export function lastView(dir: string, log: Logger): (view: { style: string; html: string }) => void {
+export function lastView(
+  dir: string,
+  log: Logger,
+): (view: { style: string; html: string }) => void {
   const inodeOfLog = () => statSync(join(dir, "last.log"), { throwIfNoEntry: false })?.ino;
   const own = inodeOfLog();
   const file = join(dir, "last.view");

@@ -15,13 +15,21 @@ export class LeasedFault {
   private last: ActiveFault;
   /** The in-flight renewal. A concurrent one could inject the fault twice. */
   private renewing: Promise<void> | undefined;
-  /** The effect count of earlier injections, if flotillad restarted and the fault was reinjected. */
+  /**
+   * The effect count of earlier injections, if flotillad restarted and the fault was reinjected.
+   */
   private earlierHits = 0;
   /** Why the latest renewal failed; undefined if it worked. */
   private renewalError: string | undefined;
   private readonly stop = new AbortController();
 
-  private constructor(control: Control, clock: Clock, fault: Fault, owner: string, first: ActiveFault) {
+  private constructor(
+    control: Control,
+    clock: Clock,
+    fault: Fault,
+    owner: string,
+    first: ActiveFault,
+  ) {
     this.control = control;
     this.fault = fault;
     this.owner = owner;
@@ -41,8 +49,19 @@ export class LeasedFault {
     }, RENEW_MS);
   }
 
-  static async begin(control: Control, clock: Clock, fault: Fault, owner: string): Promise<LeasedFault> {
-    return new LeasedFault(control, clock, fault, owner, await control.inject(fault, owner, LEASE_MS));
+  static async begin(
+    control: Control,
+    clock: Clock,
+    fault: Fault,
+    owner: string,
+  ): Promise<LeasedFault> {
+    return new LeasedFault(
+      control,
+      clock,
+      fault,
+      owner,
+      await control.inject(fault, owner, LEASE_MS),
+    );
   }
 
   /** Unix time at which the fault began to take effect. */
@@ -50,7 +69,10 @@ export class LeasedFault {
     return this.last.sinceMs;
   }
 
-  /** Aborts if the fault is healed externally, as with `flotilla chaos stop`. It is then not reinjected. */
+  /**
+   * Aborts if the fault is healed externally, as with `flotilla chaos stop`. It is then not
+   * reinjected.
+   */
   get stopped(): AbortSignal {
     return this.stop.signal;
   }
@@ -63,13 +85,17 @@ export class LeasedFault {
     return this.last.effect;
   }
 
-  /** Heals the fault. Resolves to what it did. `lostBecause` is set if it had ended early and could not be injected again. */
+  /**
+   * Heals the fault. Resolves to what it did. `lostBecause` is set if it had ended early and could
+   * not be injected again.
+   */
   async release(): Promise<{ effect: string; tookEffect: boolean; lostBecause?: string }> {
     this.timer.cancel();
     await this.renewing; // it may be injecting the fault again
     const healed = await this.control.heal(this.last.id);
     this.last = healed ?? this.last;
-    const lost = !healed && this.renewalError !== undefined ? { lostBecause: this.renewalError } : {};
+    const lost =
+      !healed && this.renewalError !== undefined ? { lostBecause: this.renewalError } : {};
     return { effect: this.last.effect, tookEffect: this.earlierHits + this.last.hits > 0, ...lost };
   }
 

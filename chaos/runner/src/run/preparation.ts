@@ -23,13 +23,24 @@ interface PreparationDeps {
   signal: AbortSignal;
 }
 
-/** Returns the preparations for all pods that a fault could choose, whoever holds a role by then. @throws NoTargetError */
-export function planPreparations({ spec }: Experiment, objects: Pick<Objects, "pods" | "nodes">): { pod: Stored<Pod>; fault: Fault }[] {
+/**
+ * Returns the preparations for all pods that a fault could choose, whoever holds a role by then.
+ * @throws NoTargetError
+ */
+export function planPreparations(
+  { spec }: Experiment,
+  objects: Pick<Objects, "pods" | "nodes">,
+): { pod: Stored<Pod>; fault: Fault }[] {
   const candidates = (selector: PodSelector) => {
     const named = (name: string | undefined) => spec.roles.find((role) => role.name === name);
     const role = named(selector.role ?? selector.peersOf);
     const pods = role ? findCandidates(role, objects.pods) : objects.pods;
-    return selectPods(pods, objects.nodes, selector, named(getRoles(selector)[0])?.namespace ?? "default").filter(isPreparable);
+    return selectPods(
+      pods,
+      objects.nodes,
+      selector,
+      named(getRoles(selector)[0])?.namespace ?? "default",
+    ).filter(isPreparable);
   };
   const all = spec.faults.templates.flatMap((template) =>
     FAULT_KINDS.flatMap((kind) => {
@@ -71,16 +82,24 @@ export async function preparePods(
     if (!preparation.tookEffect) continue;
     progress(`${getPodId(pod)}: ${preparation.effect}`);
     const deadlineMs = clock.monotonic() + READY_TIMEOUT_MS;
-    while (isReady(before) && !(isReady(current()) && containerIds(current()) !== containerIds(before))) {
+    while (
+      isReady(before) &&
+      !(isReady(current()) && containerIds(current()) !== containerIds(before))
+    ) {
       if (clock.monotonic() > deadlineMs)
-        throw new Error(`${getPodId(pod)} did not become ready again after it was prepared for the faults`);
+        throw new Error(
+          `${getPodId(pod)} did not become ready again after it was prepared for the faults`,
+        );
       await sleep(clock, POLL_INTERVAL_MS, signal);
       signal.throwIfAborted();
     }
   }
 }
 
-const statusesOf = (pod: Pod | undefined) => [...(pod?.status?.initContainerStatuses ?? []), ...(pod?.status?.containerStatuses ?? [])];
+const statusesOf = (pod: Pod | undefined) => [
+  ...(pod?.status?.initContainerStatuses ?? []),
+  ...(pod?.status?.containerStatuses ?? []),
+];
 const isReady = (pod: Pod | undefined): boolean => pod !== undefined && isPodReady(pod);
 const containerIds = (pod: Pod | undefined): string =>
   statusesOf(pod)

@@ -67,7 +67,8 @@ export class ProbeRunner {
       }
 
       const clients =
-        histories.get(load.name)?.clients() ?? (await loadClients(load, metadata.name, { ...requests, clock: this.deps.clock }));
+        histories.get(load.name)?.clients() ??
+        (await loadClients(load, metadata.name, { ...requests, clock: this.deps.clock }));
       this.clients.push(...clients);
       const attempts = clients.map(({ attempt }) => attempt);
       this.runClients(load.api?.verb ?? "etcd", load, attempts);
@@ -75,9 +76,17 @@ export class ProbeRunner {
   }
 
   /** Repeats the attempts of a load's or workload's clients at its rate, until `stop`. */
-  runClients(kind: Series["kind"], { name, perSecond, timeout }: Pick<Load, "name" | "perSecond" | "timeout">, attempts: Attempt[]): void {
-    const record = kind === "workload" ? this.addIntermittent({ name, kind }) : this.add({ name, kind });
-    const options = { periodMs: (1000 * attempts.length) / perSecond, timeoutMs: durationToMs(timeout) };
+  runClients(
+    kind: Series["kind"],
+    { name, perSecond, timeout }: Pick<Load, "name" | "perSecond" | "timeout">,
+    attempts: Attempt[],
+  ): void {
+    const record =
+      kind === "workload" ? this.addIntermittent({ name, kind }) : this.add({ name, kind });
+    const options = {
+      periodMs: (1000 * attempts.length) / perSecond,
+      timeoutMs: durationToMs(timeout),
+    };
     for (const attempt of attempts) {
       const onStart = (startMs: number) => void this.waitingSinceMs.set(attempt, startMs);
       const onEnd = (sample: Sample) => {
@@ -93,23 +102,44 @@ export class ProbeRunner {
     return Math.min(...this.waitingSinceMs.values());
   }
 
-  /** Reports the HTTP requests that weren't sent since this time. An outage may have gone unnoticed then. */
+  /**
+   * Reports the HTTP requests that weren't sent since this time. An outage may have gone unnoticed
+   * then.
+   */
   findSkippedRequests(sinceMs: number): Finding[] {
-    const skipped = this.skips.reduce((sum, { atMs, count }) => (atMs > sinceMs ? sum + count : sum), 0);
+    const skipped = this.skips.reduce(
+      (sum, { atMs, count }) => (atMs > sinceMs ? sum + count : sum),
+      0,
+    );
     return skipped > 0
-      ? [{ kind: "unproven", reason: `${skipped} HTTP requests were not sent, because the experiment's process stalled` }]
+      ? [
+          {
+            kind: "unproven",
+            reason: `${skipped} HTTP requests were not sent, because the experiment's process stalled`,
+          },
+        ]
       : [];
   }
 
-  /** Call it when the last fault has ended. Each probe then makes an attempt at once, and at least one every `HOLD_MS`. */
+  /**
+   * Call it when the last fault has ended. Each probe then makes an attempt at once, and at least
+   * one every `HOLD_MS`.
+   */
   faultsEnded(): void {
     this.recovering.abort();
   }
 
-  /** The maximum staleness of a cached API read since the fault started; undefined if there were none. */
+  /**
+   * The maximum staleness of a cached API read since the fault started; undefined if there were
+   * none.
+   */
   maxStaleness(sinceMs: number): number | undefined {
-    const cachedReads = this.clients.flatMap(({ cachedReads = [] }) => cachedReads).filter(({ atMs }) => atMs >= sinceMs);
-    return cachedReads.length > 0 ? cachedReads.reduce((oldest, { ageMs }) => Math.max(oldest, ageMs), 0) : undefined;
+    const cachedReads = this.clients
+      .flatMap(({ cachedReads = [] }) => cachedReads)
+      .filter(({ atMs }) => atMs >= sinceMs);
+    return cachedReads.length > 0
+      ? cachedReads.reduce((oldest, { ageMs }) => Math.max(oldest, ageMs), 0)
+      : undefined;
   }
 
   async stop(): Promise<void> {
@@ -122,9 +152,14 @@ export class ProbeRunner {
     return Promise.all(this.histories.map((history) => history.check()));
   }
 
-  /** Returns the acknowledged writes that were lost, and deletes the loads' objects. Call after `check`. */
+  /**
+   * Returns the acknowledged writes that were lost, and deletes the loads' objects. Call after
+   * `check`.
+   */
   async lostWrites(): Promise<string[]> {
-    return (await Promise.all(this.clients.map(({ finish }) => finish()))).flatMap((lost) => lost ?? []);
+    return (await Promise.all(this.clients.map(({ finish }) => finish()))).flatMap(
+      (lost) => lost ?? [],
+    );
   }
 
   /** Starts recording the histories to validate. Returns them by load name. */
@@ -142,18 +177,26 @@ export class ProbeRunner {
       this.histories.push(history);
     }
     if (watchesApi) {
-      const watches = new ApiWatches({ clock, log, connectApi: requests.connectApi, members }, metadata.name);
+      const watches = new ApiWatches(
+        { clock, log, connectApi: requests.connectApi, members },
+        metadata.name,
+      );
       await watches.start();
       this.histories.push(watches);
     }
     return histories;
   }
 
-  private async startHttpLoad({ name, perSecond, clients, timeout }: Load, http: NonNullable<Load["http"]>): Promise<void> {
+  private async startHttpLoad(
+    { name, perSecond, clients, timeout }: Load,
+    http: NonNullable<Load["http"]>,
+  ): Promise<void> {
     const { clock, requests } = this.deps;
-    // Drawing from the run's generator would make the targets of faults depend on the number of requests.
+    // Drawing from the run's generator would make the targets of faults depend on the number of
+    // requests.
     const random = seededRandom(1);
-    const kinds = http.connections === "both" ? (["new", "keep-alive"] as const) : [http.connections];
+    const kinds =
+      http.connections === "both" ? (["new", "keep-alive"] as const) : [http.connections];
 
     const lanes: { attempt: Attempt; close: () => void; record: (sample: Sample) => void }[] = [];
     for (const connections of kinds) {
@@ -161,7 +204,8 @@ export class ProbeRunner {
       lanes.push({ ...client, record: this.addIntermittent({ name, kind: "http", connections }) });
     }
 
-    // If the kinds strictly alternated, a round-robin proxy would put all kept-alive connections on every second pod.
+    // If the kinds strictly alternated, a round-robin proxy would put all kept-alive connections on
+    // every second pod.
     const turns: typeof lanes = [];
     const options = {
       startMs: clock.monotonic(),
@@ -182,7 +226,12 @@ export class ProbeRunner {
       },
     };
 
-    const loop = runOpenLoop(clock, (signal) => turns[0]!.attempt(signal), options, this.stopped.signal);
+    const loop = runOpenLoop(
+      clock,
+      (signal) => turns[0]!.attempt(signal),
+      options,
+      this.stopped.signal,
+    );
     this.loops.push(
       loop.finally(() => {
         for (const { close } of lanes) close();
@@ -190,10 +239,14 @@ export class ProbeRunner {
     );
   }
 
-  /** Successes and failures alternate while one pod is down or transactions conflict, so failures that are close together are one event. */
+  /**
+   * Successes and failures alternate while one pod is down or transactions conflict, so failures
+   * that are close together are one event.
+   */
   private addIntermittent(description: Omit<Series, "samples">): (sample: Sample) => void {
     const record = this.add(description, false);
-    const announce = (text: string, { endMs }: Sample) => this.deps.onChange(`${seriesLabel(description)}: ${text}`, endMs);
+    const announce = (text: string, { endMs }: Sample) =>
+      this.deps.onChange(`${seriesLabel(description)}: ${text}`, endMs);
     let outage: { failed: number; last: Sample } | undefined;
 
     return (sample) => {
@@ -210,7 +263,10 @@ export class ProbeRunner {
     };
   }
 
-  private add(description: Omit<Series, "samples">, reportsChanges = true): (sample: Sample) => void {
+  private add(
+    description: Omit<Series, "samples">,
+    reportsChanges = true,
+  ): (sample: Sample) => void {
     const { name } = description;
     const samples: Sample[] = [];
     this.series.push({ ...description, samples });
@@ -219,12 +275,17 @@ export class ProbeRunner {
       if (sample.error && samples.at(-2)?.error) delete samples.at(-1)?.output;
       samples.push(sample);
       if (!reportsChanges) return;
-      if (sample.error && !before?.error) this.deps.onChange(`${name}: ${sample.error}`, sample.endMs);
+      if (sample.error && !before?.error)
+        this.deps.onChange(`${name}: ${sample.error}`, sample.endMs);
       if (!sample.error && before?.error) this.deps.onChange(`${name}: works again`, sample.endMs);
     };
   }
 
-  private loop(attempt: LoadClient["attempt"], record: (sample: Sample) => void, options: RepeatOptions): void {
+  private loop(
+    attempt: LoadClient["attempt"],
+    record: (sample: Sample) => void,
+    options: RepeatOptions,
+  ): void {
     this.loops.push(repeat(this.deps.clock, attempt, options, record, this.stopped.signal));
   }
 }

@@ -1,8 +1,8 @@
 import type { Clock, Timer } from "@flotilla/base";
 
 /**
- * Lines are buffered this long, because some events are reported late: a kill is only reported once it is verified, and by then a new
- * leader may have been observed.
+ * Lines are buffered this long, because some events are reported late: a kill is only reported once
+ * it is verified, and by then a new leader may have been observed.
  */
 const WAIT_MS = 500;
 
@@ -21,7 +21,10 @@ export class ReorderBuffer {
   /** @param atMs when it happened, on the monotonic clock */
   add(text: string, atMs: number): void {
     this.waiting.push({ text, atMs });
-    this.timer ??= this.clock.setTimeout(() => this.flushUntil(this.clock.monotonic() - WAIT_MS), WAIT_MS);
+    this.timer ??= this.clock.setTimeout(
+      () => this.flushUntil(this.clock.monotonic() - WAIT_MS),
+      WAIT_MS,
+    );
   }
 
   /** Prints all buffered lines. */
@@ -37,6 +40,10 @@ export class ReorderBuffer {
     const ready = this.waiting.splice(0, later < 0 ? this.waiting.length : later);
     for (const { text, atMs } of ready) this.print(text, atMs);
     const [next] = this.waiting;
-    if (next) this.timer = this.clock.setTimeout(() => this.flushUntil(this.clock.monotonic() - WAIT_MS), next.atMs - untilMs);
+    if (next)
+      this.timer = this.clock.setTimeout(
+        () => this.flushUntil(this.clock.monotonic() - WAIT_MS),
+        next.atMs - untilMs,
+      );
   }
 }

@@ -1,4 +1,5 @@
-// Compares what reports say about a workload with what its database has really done. Throughout, the API says that all pods are Ready.
+// Compares what reports say about a workload with what its database has really done. Throughout,
+// the API says that all pods are Ready.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Pods } from "@flotilla/api";
@@ -17,7 +18,10 @@ const REPLICAS = { replicas: { labelSelector: "app=db" } };
 type Request = Invocation & { index: number; replica?: string };
 type Lists = Map<string, number[]>;
 
-/** Three servers. Each key is a list, of which a register shows the last element and a counter the length. */
+/**
+ * Three servers. Each key is a list, of which a register shows the last element and a counter the
+ * length.
+ */
 class Database {
   readonly cluster = new SimulatedCluster();
   readonly data: Lists = new Map();
@@ -35,8 +39,15 @@ class Database {
   constructor(model: ModelName) {
     this.model = model;
     for (const i of [0, 1, 2]) {
-      const status = { phase: "Running", podIP: `10.0.0.${i}`, conditions: [{ type: "Ready", status: "True" }] };
-      this.cluster.seed(Pods, { metadata: { name: `db-${i}`, namespace: "default", labels: { app: "db" } }, status });
+      const status = {
+        phase: "Running",
+        podIP: `10.0.0.${i}`,
+        conditions: [{ type: "Ready", status: "True" }],
+      };
+      this.cluster.seed(Pods, {
+        metadata: { name: `db-${i}`, namespace: "default", labels: { app: "db" } },
+        status,
+      });
     }
   }
 
@@ -44,12 +55,31 @@ class Database {
     const { cluster, model } = this;
     const spawnOnNode = async (node: string, _command: string[], output: ProcessOutput) => ({
       write: (line: string) =>
-        cluster.later(Math.max(1, this.pausedUntilMs - cluster.clock.monotonic()), () => this.respond(JSON.parse(line), node, output)),
+        cluster.later(Math.max(1, this.pausedUntilMs - cluster.clock.monotonic()), () =>
+          this.respond(JSON.parse(line), node, output),
+        ),
       close: () => {},
     });
-    const podChaos = { action: "pod-pause", mode: "all", selector: { pods: { default: ["web-1"] } } };
-    const faults = { entry: "f", templates: [{ name: "f", templateType: "PodChaos", deadline: `${FAULT_MS}ms`, podChaos }] };
-    const workloads = [{ name: "w", model, perSecond: 10, nodes: ["cp1", "worker1"], image: "c", command: ["c"], ...workload }];
+    const podChaos = {
+      action: "pod-pause",
+      mode: "all",
+      selector: { pods: { default: ["web-1"] } },
+    };
+    const faults = {
+      entry: "f",
+      templates: [{ name: "f", templateType: "PodChaos", deadline: `${FAULT_MS}ms`, podChaos }],
+    };
+    const workloads = [
+      {
+        name: "w",
+        model,
+        perSecond: 10,
+        nodes: ["cp1", "worker1"],
+        image: "c",
+        command: ["c"],
+        ...workload,
+      },
+    ];
 
     const outcome = await cluster.run(
       { workloads, faults, expect: { recovery: "30s" }, ...spec },
@@ -63,13 +93,17 @@ class Database {
     lists.set(key, list);
     if (f === "dequeue") return list.shift() ?? null;
     if (f !== "read") return list.push(Number(value));
-    return { set: list, queue: list, counter: list.length, register: list.at(-1) ?? null }[this.model];
+    return { set: list, queue: list, counter: list.length, register: list.at(-1) ?? null }[
+      this.model
+    ];
   }
 
   private respond(request: Request, node: string, output: ProcessOutput): void {
     const { index, replica, final, value } = request;
     const isOnFrozen = replica === "10.0.0.2" || (this.isPinned && final && node === "worker1");
-    const result = this.intercept(request) ?? { value: this.apply(request, isOnFrozen ? this.frozen : this.data) };
+    const result = this.intercept(request) ?? {
+      value: this.apply(request, isOnFrozen ? this.frozen : this.data),
+    };
     if (result === "crash") {
       output.stderr("ReferenceError: db is not defined\n");
       output.closed("exit code 1");
@@ -83,17 +117,26 @@ class Database {
 }
 
 const assertNear = (actualMs: number | undefined, expectedMs: number, toleranceMs = PERIOD_MS) =>
-  assert.ok(Math.abs(Number(actualMs) - expectedMs) <= toleranceMs, `${actualMs} ms instead of ${expectedMs} ms`);
+  assert.ok(
+    Math.abs(Number(actualMs) - expectedMs) <= toleranceMs,
+    `${actualMs} ms instead of ${expectedMs} ms`,
+  );
 
 for (const model of MODELS) {
   test(`${model}: a Ready replica that lacks writes fails the experiment by name, even on a busy host`, async () => {
     const db = Object.assign(new Database(model), { frozen: new Map() });
     db.cluster.runnable = 100;
     let backlog = 0;
-    db.intercept = ({ replica, key }) => void (backlog = replica ? (db.data.get(key)?.length ?? 0) : backlog);
+    db.intercept = ({ replica, key }) =>
+      void (backlog = replica ? (db.data.get(key)?.length ?? 0) : backlog);
 
     const { text, metrics } = await db.run(REPLICAS);
-    assert.match(text, new RegExp(`^FAILED: db-2 did not converge \\(${backlog} acknowledged writes behind db-[01]\\)`));
+    assert.match(
+      text,
+      new RegExp(
+        `^FAILED: db-2 did not converge \\(${backlog} acknowledged writes behind db-[01]\\)`,
+      ),
+    );
     assert.equal(metrics.dataLoss, undefined);
   });
 
@@ -115,18 +158,29 @@ for (const model of MODELS) {
   test(`${model}: downtime is as long as the server was frozen, whichever operation the client waits for`, async () => {
     const db = new Database(model);
     db.cluster.onFault = () => (db.pausedUntilMs = db.cluster.clock.monotonic() + 4000);
-    for (const seed of [1, 2, 3, 4]) assertNear((await db.run({ clients: 1 }, { seed })).metrics.downtime, 4000);
+    for (const seed of [1, 2, 3, 4])
+      assertNear((await db.run({ clients: 1 }, { seed })).metrics.downtime, 4000);
   });
 }
 
 test("a replica that can't be read or found, or a client that ignores which one to read, is no evidence", async () => {
   const db = new Database("set");
-  db.intercept = ({ replica }) => (replica === "10.0.0.1" ? { type: "fail", error: "refused" } : undefined);
-  assert.match((await db.run(REPLICAS)).text, /^INCONCLUSIVE: workload w: the final read of db-1 did not succeed: read failed: refused/);
+  db.intercept = ({ replica }) =>
+    replica === "10.0.0.1" ? { type: "fail", error: "refused" } : undefined;
+  assert.match(
+    (await db.run(REPLICAS)).text,
+    /^INCONCLUSIVE: workload w: the final read of db-1 did not succeed: read failed: refused/,
+  );
 
   db.intercept = (request) => ({ value: db.apply(request), node: undefined });
-  assert.match((await db.run(REPLICAS)).text, /^INCONCLUSIVE: .*violated the protocol: expected the node 10\.0\.0\.\d/);
-  assert.match((await db.run({ replicas: { labelSelector: "app=typo" } })).text, /^INCONCLUSIVE: .*no pod was found/);
+  assert.match(
+    (await db.run(REPLICAS)).text,
+    /^INCONCLUSIVE: .*violated the protocol: expected the node 10\.0\.0\.\d/,
+  );
+  assert.match(
+    (await db.run({ replicas: { labelSelector: "app=typo" } })).text,
+    /^INCONCLUSIVE: .*no pod was found/,
+  );
 });
 
 test("the numbers of writes, their anomalies and the window of lost data are the database's own", async () => {
@@ -148,8 +202,17 @@ test("the numbers of writes, their anomalies and the window of lost data are the
   };
 
   const { text, metrics, workloads } = await db.run(REPLICAS);
-  assert.match(text, new RegExp(`^FAILED: ${lostAtMs.length} of ${db.writes.ok} acknowledged writes were lost`));
-  assert.match(text, new RegExp(` ${planted.resurrected} writes were reported as failed.* ${planted.duplicated} writes were applied`, "s"));
+  assert.match(
+    text,
+    new RegExp(`^FAILED: ${lostAtMs.length} of ${db.writes.ok} acknowledged writes were lost`),
+  );
+  assert.match(
+    text,
+    new RegExp(
+      ` ${planted.resurrected} writes were reported as failed.* ${planted.duplicated} writes were applied`,
+      "s",
+    ),
+  );
   assert.deepEqual(workloads[0]?.writes, db.writes);
   assert.equal(metrics.failedRequests, db.writes.fail + db.writes.info);
   assert.equal(metrics.dataLoss, Math.max(...lostAtMs) - Math.min(...lostAtMs));
@@ -162,7 +225,8 @@ test("the time with two primaries is the database's own", async () => {
     return { value: db.apply(request), node: `10.0.0.${server}`, term: `${server}` };
   };
 
-  const [{ summary, period } = assert.fail()] = (await db.run({ singlePrimary: true })).workloads[0]?.anomalies ?? [];
+  const [{ summary, period } = assert.fail()] =
+    (await db.run({ singlePrimary: true })).workloads[0]?.anomalies ?? [];
   assert.match(summary, /^db-0 and db-1 both acknowledged/);
   assertNear(period && period.toMs - period.fromMs, FAULT_MS);
 });
@@ -180,7 +244,9 @@ test("the number and age of stale reads are the database's own, and a register c
     agesMs.push(nowMs - Number(firstWriteMs));
     return { value: null };
   };
-  const age = (await db.run()).text.match(new RegExp(`^FAILED: ${agesMs.length} of \\d+ reads returned data that was up to (\\S+) s`));
+  const age = (await db.run()).text.match(
+    new RegExp(`^FAILED: ${agesMs.length} of \\d+ reads returned data that was up to (\\S+) s`),
+  );
   assertNear(1000 * Number(age?.[1]), Math.max(...agesMs), 100);
 });
 
@@ -188,15 +254,18 @@ test("the steady state isn't restored while a workload fails, although all probe
   const db = new Database("set");
   let brokenUntilMs = 0;
   db.cluster.onFault = () => (brokenUntilMs = db.cluster.clock.monotonic() + 12_000);
-  db.intercept = () => (db.cluster.clock.monotonic() < brokenUntilMs ? { type: "fail" } : undefined);
+  db.intercept = () =>
+    db.cluster.clock.monotonic() < brokenUntilMs ? { type: "fail" } : undefined;
 
   const { metrics } = await db.run();
-  for (const name of ["recovery", "downtime", "longestGap"] as const) assertNear(metrics[name], 12_000);
+  for (const name of ["recovery", "downtime", "longestGap"] as const)
+    assertNear(metrics[name], 12_000);
 });
 
 test("downtime between the steady state and the first fault counts", async () => {
   const db = new Database("set");
-  db.intercept = ({ index, final }) => (index > 4 && index <= 9 && !final ? { type: "fail" } : undefined);
+  db.intercept = ({ index, final }) =>
+    index > 4 && index <= 9 && !final ? { type: "fail" } : undefined;
   assertNear((await db.run()).metrics.downtime, 5 * PERIOD_MS);
 });
 
@@ -206,11 +275,14 @@ test("a queue with unknown outcomes only passes if every acknowledged message wa
   assert.match((await db.run()).text, /^PASSED/);
 
   let lost = 0;
-  db.cluster.onFault = () => (lost = [...db.data.values()].flatMap((list) => list.splice(0)).length);
+  db.cluster.onFault = () =>
+    (lost = [...db.data.values()].flatMap((list) => list.splice(0)).length);
   const { text, metrics } = await db.run({ perSecond: 50 });
   assert.match(
     text,
-    new RegExp(`^INCONCLUSIVE: workload w: ${lost} acknowledged messages were never delivered; \\d+ dequeues with an unknown`),
+    new RegExp(
+      `^INCONCLUSIVE: workload w: ${lost} acknowledged messages were never delivered; \\d+ dequeues with an unknown`,
+    ),
   );
   assert.equal(metrics.dataLoss, undefined);
 });
@@ -224,7 +296,11 @@ test("a database that only serves reads has not recovered, although its writes o
       return f !== "read" && random.next() < rate ? { type: "fail", error: "conflict" } : undefined;
     };
 
-    assert.match((await db.run({ perSecond: 20 }, { seed })).text, /^FAILED: workload w still fails/, `seed ${seed}`);
+    assert.match(
+      (await db.run({ perSecond: 20 }, { seed })).text,
+      /^FAILED: workload w still fails/,
+      `seed ${seed}`,
+    );
   }
 });
 
@@ -233,8 +309,11 @@ test("a workload has recovered if it fails no more often and no differently than
     const db = new Database("counter");
     const random = seededRandom(seed);
     db.intercept = ({ index }) => {
-      const [rate, error] = db.cluster.state === "untouched" ? [0.25, "conflict"] : [rateAfter, errorAfter];
-      return random.next() < rate ? { type: "fail", error: `${error} in transaction ${index}` } : undefined;
+      const [rate, error] =
+        db.cluster.state === "untouched" ? [0.25, "conflict"] : [rateAfter, errorAfter];
+      return random.next() < rate
+        ? { type: "fail", error: `${error} in transaction ${index}` }
+        : undefined;
     };
     return (await db.run({ perSecond: 20 })).text;
   };
@@ -251,6 +330,9 @@ test("a client's crash is the headline, also on a busy host", async () => {
     const db = new Database("set");
     db.cluster.runnable = 100;
     db.intercept = () => (db.cluster.state === state ? "crash" : undefined);
-    assert.match((await db.run()).text, /^INCONCLUSIVE: workload w: client 0 crashed \(exit code 1\): ReferenceError/);
+    assert.match(
+      (await db.run()).text,
+      /^INCONCLUSIVE: workload w: client 0 crashed \(exit code 1\): ReferenceError/,
+    );
   }
 });

@@ -21,7 +21,10 @@ export interface RunAllDeps extends Omit<RunDeps, "random" | "progress"> {
 /** Random seeds are below this, so that they are easy to type. */
 export const SEEDS = 1_000_000;
 
-/** Performs all runs of an experiment. Stops after an aborted run, since the cluster may be in a bad state. */
+/**
+ * Performs all runs of an experiment. Stops after an aborted run, since the cluster may be in a bad
+ * state.
+ */
 export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<Outcome> {
   const { metadata, spec } = experiment;
   const first = spec.seed ?? Math.floor(deps.random.next() * SEEDS);
@@ -36,7 +39,11 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
       deps.print(`  ${((atMs - beganMs) / 1000).toFixed(3).padStart(8)} s  ${text}\n`);
     });
     const progress = (text: string, atMs: number) => lines.add(text, atMs);
-    runs.push(await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), progress }).finally(() => lines.flush()));
+    runs.push(
+      await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), progress }).finally(
+        () => lines.flush(),
+      ),
+    );
   }
   const evaluations = runs.map((run) => evaluateRun(run, spec.expect));
   const isIncorrect = runs.some((run) => correctnessFailures(run).length > 0);

@@ -7,10 +7,29 @@ import type { Expectations, Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
 import { BASELINE_MS, omitOrdinaryFailures } from "../measure/baseline.ts";
-import { afterFaults, beforeFaults, brokenContinuous, countsIn, failingNow, recoveredLate, unobservedDuring } from "../measure/checks.ts";
-import { type Metrics, measure, measureRequests, type Observations, type RequestMetrics } from "../measure/metrics.ts";
+import {
+  afterFaults,
+  beforeFaults,
+  brokenContinuous,
+  countsIn,
+  failingNow,
+  recoveredLate,
+  unobservedDuring,
+} from "../measure/checks.ts";
+import {
+  type Metrics,
+  measure,
+  measureRequests,
+  type Observations,
+  type RequestMetrics,
+} from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
-import { type Finding, INTERRUPTED, type RunResult, type WorkloadProgress } from "../measure/verdict.ts";
+import {
+  type Finding,
+  INTERRUPTED,
+  type RunResult,
+  type WorkloadProgress,
+} from "../measure/verdict.ts";
 import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
 import { AlertWatch } from "../watch/alerts.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
@@ -52,7 +71,10 @@ export interface RunDeps {
 /** Everything about a run that its report shows. */
 export interface Run extends RunResult {
   observations: Observations;
-  /** Events with `mark` are drawn in the timeline. The others only note that a load or probe started failing or recovered. */
+  /**
+   * Events with `mark` are drawn in the timeline. The others only note that a load or probe started
+   * failing or recovered.
+   */
   events: { atMs: number; text: string; mark: boolean }[];
   roles: RoleHistory[];
   faults: readonly FaultPeriod[];
@@ -82,7 +104,9 @@ const NEEDS_FAULT_AGENT = new Set([
 ]);
 const POLL_INTERVAL_MS = 50;
 
-/** Runs an experiment once. Failures are returned in the result, so that a report is always written. */
+/**
+ * Runs an experiment once. Failures are returned in the result, so that a report is always written.
+ */
 export async function runOnce(experiment: Experiment, seed: number, deps: RunDeps): Promise<Run> {
   const { clock, control, signal } = deps;
   const { spec, metadata } = experiment;
@@ -96,9 +120,21 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   };
   const progress = (text: string, atMs = clock.monotonic()) => recordEvent(true)(text, atMs);
   const runFinished = new AbortController();
-  const probeRunner = new ProbeRunner({ ...deps, nodes: view.nodes.lister, stalePods: view.stalePods, onChange: recordEvent(false) });
+  const probeRunner = new ProbeRunner({
+    ...deps,
+    nodes: view.nodes.lister,
+    stalePods: view.stalePods,
+    onChange: recordEvent(false),
+  });
   const etcdLeader = () => control.leader("etcd");
-  const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: runFinished.signal });
+  const observer = new RecoveryObserver({
+    clock,
+    log: deps.log,
+    view,
+    etcdLeader,
+    progress,
+    over: runFinished.signal,
+  });
   const load = new HostLoad(clock, deps.cpuStats);
   const roleTracker = trackRoles(spec.roles, view, deps, progress);
   let trackingRoles: Promise<void> | undefined;
@@ -119,34 +155,62 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   deps.onStart?.(progressOf(clock, { events, series, observer, roleTracker, workloads }));
   try {
     if (spec.snapshot) await startFromSnapshot(spec.snapshot, deps, load);
-    if (spec.restartBackOff === "none") preparations.push(...(await suspendBackOff(control, clock, owner)));
+    if (spec.restartBackOff === "none")
+      preparations.push(...(await suspendBackOff(control, clock, owner)));
     await waitForComponents(control, clock, progress, signal);
     await view.start(runFinished.signal);
-    await preparePods(experiment, view, owner, preparations, { ...deps, progress: (text) => deps.progress(text, clock.monotonic()) });
-    // That starts a process on every node, which killing and pausing don't need. Later, it would count as the loads' latency.
-    if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) await control.prepareFaults();
+    await preparePods(experiment, view, owner, preparations, {
+      ...deps,
+      progress: (text) => deps.progress(text, clock.monotonic()),
+    });
+    // That starts a process on every node, which killing and pausing don't need. Later, it would
+    // count as the loads' latency.
+    if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType)))
+      await control.prepareFaults();
     await Promise.all([probeRunner.start(experiment), collector.start()]);
-    await workloads.start((workload, attempts) => probeRunner.runClients("workload", workload, attempts));
+    await workloads.start((workload, attempts) =>
+      probeRunner.runClients("workload", workload, attempts),
+    );
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
     steadyMs = clock.monotonic();
-    const alertDeps = { ...deps, progress, injectedMs: () => observer.injectedMs, signal: AbortSignal.any([signal, runFinished.signal]) };
+    const alertDeps = {
+      ...deps,
+      progress,
+      injectedMs: () => observer.injectedMs,
+      signal: AbortSignal.any([signal, runFinished.signal]),
+    };
     const alerts = (spec.expect.alerts ?? []).map((alert) => new AlertWatch(alert, alertDeps));
     for (const alert of alerts) await alert.prepare();
     trackingRoles = roleTracker.run(runFinished.signal);
     await sleep(clock, BASELINE_MS, signal);
     await runBeforeFaults(experiment, deps);
     const workflowFinished = new AbortController();
-    const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);
+    const failing =
+      spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
     const onInjection = async (injection: Injection) => {
       collector.addTarget(injection);
       return workloads.observe(injection, await observeInjection(injection, observer, load));
     };
     const hasInjected = () => observer.injectedMs !== undefined;
-    const steps = { clock, control, requests: deps.requests, context, hasInjected, onInjection, progress, report, signal: flow, owner };
-    const waitForFailover: StepDeps["waitForFailover"] = (role, until) => roleTracker.waitForFailover(role, until);
-    const result = await runWorkflow(spec.faults, { ...steps, waitForFailover }).finally(() => workflowFinished.abort());
+    const steps = {
+      clock,
+      control,
+      requests: deps.requests,
+      context,
+      hasInjected,
+      onInjection,
+      progress,
+      report,
+      signal: flow,
+      owner,
+    };
+    const waitForFailover: StepDeps["waitForFailover"] = (role, until) =>
+      roleTracker.waitForFailover(role, until);
+    const result = await runWorkflow(spec.faults, { ...steps, waitForFailover }).finally(() =>
+      workflowFinished.abort(),
+    );
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
@@ -154,9 +218,17 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     const wasSustained = proofs.some(({ healMs }) => healMs !== undefined);
     const alerted = Promise.all(alerts.map((alert) => alert.result()));
     const waits = { ...deps, progress, alerted, steadyMs };
-    recovery = await awaitRecovery(spec.expect.recovery, wasSustained, probeRunner, observer, waits, runFinished.signal);
+    recovery = await awaitRecovery(
+      spec.expect.recovery,
+      wasSustained,
+      probeRunner,
+      observer,
+      waits,
+      runFinished.signal,
+    );
     findings.push(...recovery.findings, ...(await alerted).flat());
-    for (const problem of await unheld) report({ kind: "unavailable", reason: `after the faults, ${problem}` });
+    for (const problem of await unheld)
+      report({ kind: "unavailable", reason: `after the faults, ${problem}` });
     signal.throwIfAborted();
   } catch (error) {
     aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
@@ -165,29 +237,67 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   await probeRunner.stop();
   runFinished.abort();
   load.stop();
-  const observations = { ...(await observationsUntil(endMs, steadyMs, probeRunner, observer)), faultsEndedMs: recovery?.faultsEndedMs };
+  const observations = {
+    ...(await observationsUntil(endMs, steadyMs, probeRunner, observer)),
+    faultsEndedMs: recovery?.faultsEndedMs,
+  };
   const checked = await workloads.finish(observations, recovery);
   if (checked.isInterrupted) aborted = INTERRUPTED;
   findings.unshift(...checked.findings);
   const histories = await probeRunner.check();
-  findings.push(...brokenContinuous(series, observations), ...probeRunner.findSkippedRequests(observations.steadyMs));
+  findings.push(
+    ...brokenContinuous(series, observations),
+    ...probeRunner.findSkippedRequests(observations.steadyMs),
+  );
   const lostWrites = await findLostWrites(probeRunner, report);
   await Promise.all(preparations.map((preparation) => preparation.release()));
   await trackingRoles;
   const roles = roleTracker.histories();
   events.sort((a, b) => a.atMs - b.atMs);
   const measured = measureRun(observations, observer, spec.expect, checked.metrics);
-  const evidence = await collector.finish(momentsOf(observations.injectedMs, checked.results, events));
-  const results = { seed, ...measured, waitedMs: observations.waitedMs, proofs, lostWrites, stuck: recovery?.stuck ?? [], histories };
+  const evidence = await collector.finish(
+    momentsOf(observations.injectedMs, checked.results, events),
+  );
+  const results = {
+    seed,
+    ...measured,
+    waitedMs: observations.waitedMs,
+    proofs,
+    lostWrites,
+    stuck: recovery?.stuck ?? [],
+    histories,
+  };
   const redacted = redactResults({ findings, workloads: checked.results, aborted, events }, redact);
-  return { ...results, ...redacted, load: load.summary(), observations, roles, faults: workloads.faults, evidence, redact };
+  return {
+    ...results,
+    ...redacted,
+    load: load.summary(),
+    observations,
+    roles,
+    faults: workloads.faults,
+    evidence,
+    redact,
+  };
 }
 
-function measureRun(observations: Observations, observer: RecoveryObserver, expect: Expectations, ofWorkloads: Metrics): RequestMetrics {
+function measureRun(
+  observations: Observations,
+  observer: RecoveryObserver,
+  expect: Expectations,
+  ofWorkloads: Metrics,
+): RequestMetrics {
   const { metrics, sources } = measureRequests(observations, expect);
   if (observer.injectedMs === undefined) return { metrics, sources };
 
-  return { metrics: { ...measure(observations), ...metrics, ...observer.nodeMetrics(expect), ...ofWorkloads }, sources };
+  return {
+    metrics: {
+      ...measure(observations),
+      ...metrics,
+      ...observer.nodeMetrics(expect),
+      ...ofWorkloads,
+    },
+    sources,
+  };
 }
 
 /** Collects what was observed. In a run without a fault, the time of the fault is the end. */
@@ -208,18 +318,35 @@ async function observationsUntil(
   };
 }
 
-/** If the written data can't be read back, it is unknown whether a write was lost. That is reported as a finding. */
-function findLostWrites(probeRunner: ProbeRunner, report: (finding: Finding) => void): Promise<RunResult["lostWrites"]> {
+/**
+ * If the written data can't be read back, it is unknown whether a write was lost. That is reported
+ * as a finding.
+ */
+function findLostWrites(
+  probeRunner: ProbeRunner,
+  report: (finding: Finding) => void,
+): Promise<RunResult["lostWrites"]> {
   return probeRunner.lostWrites().catch((error) => {
-    report({ kind: "unavailable", reason: `failed to read back the written data: ${errorMessage(error)}` });
+    report({
+      kind: "unavailable",
+      reason: `failed to read back the written data: ${errorMessage(error)}`,
+    });
     return [];
   });
 }
 
 /** The times around which logs are of interest, on the monotonic clock. */
-function momentsOf(injectedMs: number, workloads: readonly WorkloadProgress[], events: Run["events"]): number[] {
-  const periods = workloads.flatMap(({ anomalies }) => anomalies.flatMap(({ period }) => (period ? [period.fromMs, period.toMs] : [])));
-  const marks = events.filter(({ mark, atMs }) => mark && atMs >= injectedMs).map(({ atMs }) => atMs);
+function momentsOf(
+  injectedMs: number,
+  workloads: readonly WorkloadProgress[],
+  events: Run["events"],
+): number[] {
+  const periods = workloads.flatMap(({ anomalies }) =>
+    anomalies.flatMap(({ period }) => (period ? [period.fromMs, period.toMs] : [])),
+  );
+  const marks = events
+    .filter(({ mark, atMs }) => mark && atMs >= injectedMs)
+    .map(({ atMs }) => atMs);
   return [injectedMs, ...periods.map((atMs) => injectedMs + atMs), ...marks];
 }
 
@@ -231,7 +358,10 @@ interface Recorders {
   workloads: Workloads;
 }
 
-function progressOf(clock: Clock, { events, series, observer, roleTracker, workloads }: Recorders): () => RunProgress {
+function progressOf(
+  clock: Clock,
+  { events, series, observer, roleTracker, workloads }: Recorders,
+): () => RunProgress {
   const startMs = clock.monotonic();
   return () => {
     const injectedMs = observer.injectedMs ?? startMs;
@@ -259,7 +389,11 @@ interface RecoveryDeps extends Pick<RunDeps, "clock" | "signal"> {
   steadyMs: number;
 }
 
-/** Waits for the steady state after the last fault. @param wasSustained whether a fault had a duration @throws Error if interrupted */
+/**
+ * Waits for the steady state after the last fault.
+ * @param wasSustained whether a fault had a duration
+ * @throws Error if interrupted
+ */
 async function awaitRecovery(
   limit: string,
   wasSustained: boolean,
@@ -274,10 +408,18 @@ async function awaitRecovery(
   const limitMs = durationToMs(limit);
   // Recovery and the steady state share one timeout.
   await Promise.race([observer.results(), sleep(clock, limitMs, signal, runFinished)]);
-  // The probes keep running until the expected alerts are decided, so the steady state must be proved after that.
+  // The probes keep running until the expected alerts are decided, so the steady state must be
+  // proved after that.
   await alerted;
   const judged = () => series.map((each) => omitOrdinaryFailures(each, steadyMs, endedMs));
-  const decide = () => afterFaults(judged(), endedMs, endedMs + limitMs, clock.monotonic(), probeRunner.oldestPendingMs());
+  const decide = () =>
+    afterFaults(
+      judged(),
+      endedMs,
+      endedMs + limitMs,
+      clock.monotonic(),
+      probeRunner.oldestPendingMs(),
+    );
   const unrecovered = await poll(decide, clock, signal);
   const stuck = observer.stuck();
   const problems = unrecovered.map(({ reason }) => reason);
@@ -310,7 +452,11 @@ const trackRoles = (
   });
 
 /** Starts observing the cluster's recovery from an injection. */
-async function observeInjection(injection: Injection, observer: RecoveryObserver, load: HostLoad): Promise<InjectionCallbacks> {
+async function observeInjection(
+  injection: Injection,
+  observer: RecoveryObserver,
+  load: HostLoad,
+): Promise<InjectionCallbacks> {
   const watched = await observer.expect(injection);
   if (!consumesCpu(injection)) return watched;
   const resumeMeasuring = load.suspend();
@@ -323,34 +469,61 @@ async function observeInjection(injection: Injection, observer: RecoveryObserver
 
 /** Whether a fault consumes CPU itself, so that its load must not count as a busy host. */
 const consumesCpu = (injection: Injection): boolean =>
-  injection.kind === "sustained" && injection.fault.kind?.$case === "stress" && injection.fault.kind.value.cpuWorkers > 0;
+  injection.kind === "sustained" &&
+  injection.fault.kind?.$case === "stress" &&
+  injection.fault.kind.value.cpuWorkers > 0;
 
-/** A restore isn't part of the run: neither its timeline nor its measurement of the host's load has it. */
-async function startFromSnapshot(name: string, { clock, control, progress, signal }: RunDeps, load: HostLoad): Promise<void> {
+/**
+ * A restore isn't part of the run: neither its timeline nor its measurement of the host's load has
+ * it.
+ */
+async function startFromSnapshot(
+  name: string,
+  { clock, control, progress, signal }: RunDeps,
+  load: HostLoad,
+): Promise<void> {
   progress(`restoring snapshot ${name}`, clock.monotonic());
   await control.restoreSnapshot(name, signal).finally(load.suspend());
 }
 
 /** Disables the restart backoff of the kubelets on real nodes. */
-async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<LeasedFault[]> {
+async function suspendBackOff(
+  control: Control,
+  clock: Clock,
+  owner: string,
+): Promise<LeasedFault[]> {
   const { nodes } = await control.status();
   return Promise.all(
     nodes
       .filter(({ runtime }) => runtime !== "hollow")
-      .map(({ name }) => LeasedFault.begin(control, clock, { kind: { $case: "restart", value: { node: name } } }, owner)),
+      .map(({ name }) =>
+        LeasedFault.begin(
+          control,
+          clock,
+          { kind: { $case: "restart", value: { node: name } } },
+          owner,
+        ),
+      ),
   );
 }
 
 /**
- * Waits until every component is running. One killed by an earlier experiment may still be in restart backoff, and losing a second etcd
- * member then would lose quorum.
+ * Waits until every component is running. One killed by an earlier experiment may still be in
+ * restart backoff, and losing a second etcd member then would lose quorum.
  */
-async function waitForComponents(control: Control, clock: Clock, progress: (text: string) => void, signal: AbortSignal): Promise<void> {
+async function waitForComponents(
+  control: Control,
+  clock: Clock,
+  progress: (text: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
   const endMs = clock.monotonic() + RESTART_TIMEOUT_MS;
   for (let logged = false; !signal.aborted; await sleep(clock, RESTART_POLL_INTERVAL_MS, signal)) {
     const { nodes, components } = await control.status();
     const up = new Set(nodes.filter(({ state }) => state === "running").map(({ name }) => name));
-    const missing = components.filter(({ node, state }) => up.has(node) && state === "exited").map(({ name }) => name);
+    const missing = components
+      .filter(({ node, state }) => up.has(node) && state === "exited")
+      .map(({ name }) => name);
     if (missing.length === 0) return;
     if (clock.monotonic() > endMs) throw new Error(`${missing.join(", ")} did not restart`);
     if (!logged) progress(`waiting until ${missing.join(", ")} is running again`);
@@ -358,7 +531,10 @@ async function waitForComponents(control: Control, clock: Clock, progress: (text
   }
 }
 
-/** Polls until `decide` returns a result. @throws Error if `signal` aborts before */
+/**
+ * Polls until `decide` returns a result.
+ * @throws Error if `signal` aborts before
+ */
 async function poll<T>(decide: () => T | undefined, clock: Clock, signal: AbortSignal): Promise<T> {
   for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
     const result = decide();
@@ -368,7 +544,11 @@ async function poll<T>(decide: () => T | undefined, clock: Clock, signal: AbortS
 }
 
 /** Waits for the steady state before the faults. Resolves to the remaining failures on timeout. */
-function waitForSteadyState(series: readonly Series[], clock: Clock, signal: AbortSignal): Promise<Finding[]> {
+function waitForSteadyState(
+  series: readonly Series[],
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<Finding[]> {
   const endMs = clock.monotonic() + STEADY_STATE_TIMEOUT_MS;
   const decide = () => {
     // The first attempt has its own timeout.
@@ -378,7 +558,10 @@ function waitForSteadyState(series: readonly Series[], clock: Clock, signal: Abo
   return poll(decide, clock, signal);
 }
 
-/** Returns a signal that aborts with an Error once something has failed for longer than `abortWhen` allows, without a break. */
+/**
+ * Returns a signal that aborts with an Error once something has failed for longer than `abortWhen`
+ * allows, without a break.
+ */
 function failingFor(
   { failingFor: limit, probes }: NonNullable<Experiment["spec"]["abortWhen"]>,
   series: readonly Series[],
@@ -386,7 +569,9 @@ function failingFor(
   report: (finding: Finding) => void,
   stop: AbortSignal,
 ): AbortSignal {
-  const counted = series.filter((each) => (probes ? each.kind === "probe" && probes.includes(each.name) : countsIn(each, "after")));
+  const counted = series.filter((each) =>
+    probes ? each.kind === "probe" && probes.includes(each.name) : countsIn(each, "after"),
+  );
   const limitMs = durationToMs(limit);
   const abort = new AbortController();
   void (async () => {

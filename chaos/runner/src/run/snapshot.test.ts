@@ -5,7 +5,9 @@ import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 const physicalmachineChaos = { action: "pause", mode: "one", address: ["worker1"] };
 const faults = {
   entry: "pause",
-  templates: [{ name: "pause", templateType: "PhysicalMachineChaos", deadline: "1s", physicalmachineChaos }],
+  templates: [
+    { name: "pause", templateType: "PhysicalMachineChaos", deadline: "1s", physicalmachineChaos },
+  ],
 };
 const spec = { snapshot: "seeded", runs: 2, load: [], faults, expect: { recovery: "10s" } };
 

@@ -1,5 +1,5 @@
-// Compares every metric with what really happened, in runs in which the API's status is stale or wrong. The truth is the scenario's own
-// schedule, or the server's own log.
+// Compares every metric with what really happened, in runs in which the API's status is stale or
+// wrong. The truth is the scenario's own schedule, or the server's own log.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, ConfigMaps, Deployments, EndpointSlices, Nodes, Pods } from "@flotilla/api";
@@ -12,17 +12,33 @@ const STATUS = { namespace: "default", subresource: "status" };
 
 function hitNodes(action: string, ...address: string[]) {
   const physicalmachineChaos = { action, mode: "all", address };
-  return { entry: "a", templates: [{ name: "a", templateType: "PhysicalMachineChaos", deadline: `${FAULT_MS}ms`, physicalmachineChaos }] };
+  return {
+    entry: "a",
+    templates: [
+      {
+        name: "a",
+        templateType: "PhysicalMachineChaos",
+        deadline: `${FAULT_MS}ms`,
+        physicalmachineChaos,
+      },
+    ],
+  };
 }
 
 /** Runs each action at its time since the fault. */
-function schedule(cluster: SimulatedCluster, ...actions: [delayMs: number, action: () => unknown][]): void {
+function schedule(
+  cluster: SimulatedCluster,
+  ...actions: [delayMs: number, action: () => unknown][]
+): void {
   cluster.onFault = () => {
     for (const [delayMs, action] of actions) cluster.later(delayMs, action);
   };
 }
 
-/** Watches deliver nothing while the fault lasts, as those of an API server that is cut off from etcd. */
+/**
+ * Watches deliver nothing while the fault lasts, as those of an API server that is cut off from
+ * etcd.
+ */
 function stallWatches(cluster: SimulatedCluster): void {
   const watch = cluster.api.watch.bind(cluster.api);
   cluster.api.watch = async function* (type, options) {
@@ -44,7 +60,10 @@ interface Scenario {
   /** The metrics that are compared, and by how much each may differ from the truth. */
   tolerances: { [K in MetricName]?: number };
   spec: object;
-  /** Scripts the cluster. The result returns the truth after the run; undefined means that nothing may be reported. */
+  /**
+   * Scripts the cluster. The result returns the truth after the run; undefined means that nothing
+   * may be reported.
+   */
   arrange: (cluster: SimulatedCluster) => Promise<() => Truth>;
 }
 
@@ -53,25 +72,40 @@ const shortPowerFailure = (probe: object): Scenario => ({
   spec: { steadyState: [{ name: "ready", ...probe }], faults: hitNodes("power-off", "worker1") },
   async arrange(cluster) {
     const metadata = { name: "web", namespace: "default" };
-    const endpoints = [{ addresses: ["10.0.0.1"], targetRef: { uid: cluster.api.all(Pods)[0]?.metadata.uid } }];
+    const endpoints = [
+      { addresses: ["10.0.0.1"], targetRef: { uid: cluster.api.all(Pods)[0]?.metadata.uid } },
+    ];
     cluster.seed(EndpointSlices, { metadata, addressType: "IPv4", endpoints });
     cluster.seed(Deployments, {
       metadata,
       spec: { selector: { matchLabels: { app: "web" } } },
-      status: { readyReplicas: 1, availableReplicas: 1, conditions: [{ type: "Available", status: "True" }] },
+      status: {
+        readyReplicas: 1,
+        availableReplicas: 1,
+        conditions: [{ type: "Available", status: "True" }],
+      },
     });
     await startContainer(cluster, "first");
 
     schedule(cluster, [18_000, () => startContainer(cluster, "second")]);
-    return () => ({ recovery: 18_000, rescheduling: 18_000, detection: undefined, endpoints: undefined });
+    return () => ({
+      recovery: 18_000,
+      rescheduling: 18_000,
+      detection: undefined,
+      endpoints: undefined,
+    });
   },
 });
 
 const SCENARIOS: Record<string, Scenario> = {
   "a node stays Ready through a power failure": shortPowerFailure({ ready: { kind: "Node" } }),
   "a pod stays Ready through a power failure": shortPowerFailure({ ready: { kind: "Pod" } }),
-  "a Deployment stays available through a power failure": shortPowerFailure({ ready: { kind: "Deployment" } }),
-  "a node's condition outlasts a power failure": shortPowerFailure({ condition: { resource: "nodes.v1", type: "Ready" } }),
+  "a Deployment stays available through a power failure": shortPowerFailure({
+    ready: { kind: "Deployment" },
+  }),
+  "a node's condition outlasts a power failure": shortPowerFailure({
+    condition: { resource: "nodes.v1", type: "Ready" },
+  }),
   "a pod's condition outlasts a power failure": shortPowerFailure({
     condition: { resource: "pods.v1", namespace: "default", type: "Ready" },
   }),
@@ -105,7 +139,8 @@ const SCENARIOS: Record<string, Scenario> = {
       return () => {
         // The first second's requests precede the steady state.
         const sorted = log.slice(50).sort((a, b) => a - b);
-        const at = (percentile: number) => sorted[Math.ceil((percentile / 100) * sorted.length) - 1];
+        const at = (percentile: number) =>
+          sorted[Math.ceil((percentile / 100) * sorted.length) - 1];
         const failed = sorted.filter((delayMs) => delayMs === 2000).length;
         assert.ok(Math.abs(failed - 500 / 3) < 2, "the load keeps its rate");
         return {
@@ -132,7 +167,12 @@ const SCENARIOS: Record<string, Scenario> = {
         refused++;
         throw apiError("ServiceUnavailable", "no leader");
       });
-      return () => ({ firstWrite: FAULT_MS, longestGap: FAULT_MS, recovery: FAULT_MS, failedRequests: refused });
+      return () => ({
+        firstWrite: FAULT_MS,
+        longestGap: FAULT_MS,
+        recovery: FAULT_MS,
+        failedRequests: refused,
+      });
     },
   },
 
@@ -140,7 +180,9 @@ const SCENARIOS: Record<string, Scenario> = {
     tolerances: { staleness: 200 },
     spec: { load: [{ name: "reads", api: { verb: "read", resourceVersion: "0" } }] },
     async arrange(cluster) {
-      cluster.api.react("patch", ConfigMaps.resource, () => (cluster.state === "faulty" ? {} : undefined));
+      cluster.api.react("patch", ConfigMaps.resource, () =>
+        cluster.state === "faulty" ? {} : undefined,
+      );
       return () => ({ staleness: FAULT_MS });
     },
   },
@@ -149,7 +191,8 @@ const SCENARIOS: Record<string, Scenario> = {
     tolerances: { dataLoss: 250, downtime: 250 },
     spec: { workloads: [{ name: "writes", perSecond: 20, image: "client", command: ["client"] }] },
     async arrange(cluster) {
-      const behave = (behavior: string) => () => Object.assign(cluster.database, { behavior: () => behavior });
+      const behave = (behavior: string) => () =>
+        Object.assign(cluster.database, { behavior: () => behavior });
       schedule(cluster, [0, behave("lose")], [3000, behave("refuse")], [8000, behave("work")]);
       return () => ({ dataLoss: 3000, downtime: 5000 });
     },
@@ -180,7 +223,13 @@ const SCENARIOS: Record<string, Scenario> = {
     spec: { faults: hitNodes("pause", "cp1", "worker1"), expect: { evictionRate: { max: 1 } } },
     async arrange(cluster) {
       const taint = (name: string) => () => {
-        const taints = [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute", timeAdded: rfc3339(cluster.clock.now()) }];
+        const taints = [
+          {
+            key: "node.kubernetes.io/unreachable",
+            effect: "NoExecute",
+            timeAdded: rfc3339(cluster.clock.now()),
+          },
+        ];
         return cluster.api.patch(Nodes, name, { type: "merge", body: { spec: { taints } } });
       };
       stallWatches(cluster);
@@ -193,8 +242,25 @@ const SCENARIOS: Record<string, Scenario> = {
     tolerances: { notReadyNodes: 0 },
     spec: { expect: { notReadyNodes: 0 } },
     async arrange(cluster) {
-      const status = { conditions: [{ type: "Ready", status: "True", lastTransitionTime: rfc3339(cluster.clock.now() + 5000) }] };
-      schedule(cluster, [5000, () => cluster.api.patch(Nodes, "cp1", { type: "merge", body: { status } }, { subresource: "status" })]);
+      const status = {
+        conditions: [
+          {
+            type: "Ready",
+            status: "True",
+            lastTransitionTime: rfc3339(cluster.clock.now() + 5000),
+          },
+        ],
+      };
+      schedule(cluster, [
+        5000,
+        () =>
+          cluster.api.patch(
+            Nodes,
+            "cp1",
+            { type: "merge", body: { status } },
+            { subresource: "status" },
+          ),
+      ]);
       return () => ({ notReadyNodes: 1 });
     },
   },
@@ -204,13 +270,16 @@ for (const [name, { tolerances, spec, arrange }] of Object.entries(SCENARIOS)) {
   test(name, async () => {
     const cluster = new SimulatedCluster();
     const getTruth = await arrange(cluster);
-    const [run] = (await cluster.run({ load: [], faults: hitNodes("pause", "worker1"), ...spec })).runs;
+    const [run] = (await cluster.run({ load: [], faults: hitNodes("pause", "worker1"), ...spec }))
+      .runs;
     assert.ok(run && run.aborted === undefined, run?.aborted);
 
     const truth = getTruth();
     for (const [metric, tolerance] of Object.entries(tolerances) as [MetricName, number][]) {
       const reported: number | undefined = run.metrics[metric];
-      const isTrue = reported === truth[metric] || Math.abs(Number(reported) - Number(truth[metric])) <= tolerance;
+      const isTrue =
+        reported === truth[metric] ||
+        Math.abs(Number(reported) - Number(truth[metric])) <= tolerance;
       assert.ok(isTrue, `${metric} is reported as ${reported}, but was ${truth[metric]}`);
     }
   });
@@ -219,12 +288,17 @@ for (const [name, { tolerances, spec, arrange }] of Object.entries(SCENARIOS)) {
 test("both kinds of connections reach both pods behind a round-robin proxy", async () => {
   const cluster = new SimulatedCluster();
   let count = 0;
-  cluster.serve = () => ({ status: count++ % 2 === 0 && cluster.state === "faulty" ? 500 : 200, delayMs: 5 });
+  cluster.serve = () => ({
+    status: count++ % 2 === 0 && cluster.state === "faulty" ? 500 : 200,
+    delayMs: 5,
+  });
 
   const load = [{ name: "web", http: { url: "http://web/" } }];
   const [run] = (await cluster.run({ load, faults: hitNodes("pause", "worker1") })).runs;
 
-  const failing = run?.observations.series.filter(({ samples }) => samples.some(({ error }) => error));
+  const failing = run?.observations.series.filter(({ samples }) =>
+    samples.some(({ error }) => error),
+  );
   assert.deepEqual(
     failing?.map(({ connections }) => connections),
     ["new", "keep-alive"],

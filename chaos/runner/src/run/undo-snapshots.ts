@@ -7,7 +7,10 @@ export interface UndoConfig {
   program: string;
 }
 
-/** Tells the user about the snapshots that undo a command's restores. Any of them may have the user's work, so it deletes none. */
+/**
+ * Tells the user about the snapshots that undo a command's restores. Any of them may have the
+ * user's work, so it deletes none.
+ */
 export class UndoSnapshots implements RestorePolicy {
   readonly discard: boolean;
   private readonly program: string;
@@ -22,14 +25,20 @@ export class UndoSnapshots implements RestorePolicy {
 
   onSaved(name: string): void {
     this.names.push(name);
-    this.print(`Saved what the restore replaces. Bring it back with: ${this.program} snapshot restore ${name}\n`);
+    this.print(
+      `Saved what the restore replaces. Bring it back with: ${this.program} snapshot restore ${name}\n`,
+    );
   }
 
   printSummary(): void {
     const { names, program } = this;
     if (names.length === 0) return;
 
-    this.print(`To return to the cluster from before the first restore: ${program} snapshot restore ${names[0]}\n`);
-    this.print(`If you need nothing that was replaced, free the space with: ${program} snapshot rm ${names.join(" ")}\n`);
+    this.print(
+      `To return to the cluster from before the first restore: ${program} snapshot restore ${names[0]}\n`,
+    );
+    this.print(
+      `If you need nothing that was replaced, free the space with: ${program} snapshot rm ${names.join(" ")}\n`,
+    );
   }
 }

@@ -10,7 +10,9 @@ import type { RequestDeps } from "../watch/attempt.ts";
 import type { Control } from "./control.ts";
 import { runWorkflow } from "./workflow.ts";
 
-/** A fake flotillad that records its calls. `ended` is the state of its fault at the first renewal. */
+/**
+ * A fake flotillad that records its calls. `ended` is the state of its fault at the first renewal.
+ */
 function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
   const calls: string[] = [];
   const fault = {
@@ -27,7 +29,12 @@ function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
     return Promise.resolve(result);
   };
   const control = {
-    kill: (target: string) => recordCall(`kill ${target}`, { components: [], message: `killed ${target}`, atMs: clock.now() }),
+    kill: (target: string) =>
+      recordCall(`kill ${target}`, {
+        components: [],
+        message: `killed ${target}`,
+        atMs: clock.now(),
+      }),
     inject: () => recordCall("inject", fault),
     renew: async () => {
       const reply = ended ?? fault;
@@ -39,7 +46,13 @@ function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
   return { calls, control };
 }
 
-const nodeStatuses = ["worker1", "worker2"].map((name) => ({ name, role: "worker", address: "", state: "running", runtime: "" }));
+const nodeStatuses = ["worker1", "worker2"].map((name) => ({
+  name,
+  role: "worker",
+  address: "",
+  state: "running",
+  runtime: "",
+}));
 
 async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
   const clock = new FakeClock();
@@ -73,7 +86,10 @@ async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
       requests: {} as RequestDeps,
     },
   );
-  const outcome = running.then(({ proofs, failure }) => ({ proofs, error: failure && errorMessage(failure.error) }));
+  const outcome = running.then(({ proofs, failure }) => ({
+    proofs,
+    error: failure && errorMessage(failure.error),
+  }));
   for (let i = 0; i < 60; i++) await clock.advanceAsync(1000);
   return { ...(await outcome), calls };
 }
@@ -119,7 +135,10 @@ test("a fault is reinjected if flotillad has lost it", async () => {
 
 test("a manually healed fault is not reinjected, and no further faults are injected", async () => {
   const serial = { name: "all", templateType: "Serial", children: ["a", "b"] };
-  const { calls, error } = await runTemplates([serial, pause("a", "worker1", "5s"), pause("b", "worker2", "2s")], "healed");
+  const { calls, error } = await runTemplates(
+    [serial, pause("a", "worker1", "5s"), pause("b", "worker2", "2s")],
+    "healed",
+  );
   assert.deepEqual(calls, ["0 s inject", "1 s heal"]);
   assert.match(error ?? "", /healed/);
 });
@@ -146,7 +165,12 @@ test("the deadline of a step ends the faults in it", async () => {
 });
 
 test("a schedule starts its fault until its deadline", async () => {
-  const physicalmachineChaos = { action: "pause", mode: "one", address: ["worker1"], duration: "3s" };
+  const physicalmachineChaos = {
+    action: "pause",
+    mode: "one",
+    address: ["worker1"],
+    duration: "3s",
+  };
   const type = "PhysicalMachineChaos";
   const schedule = (concurrencyPolicy: "Forbid" | "Allow", every: string): Template => ({
     name: "often",
@@ -170,7 +194,14 @@ test("a schedule starts its fault until its deadline", async () => {
 
 test("a scheduled fault without a duration lasts until the schedule's deadline, as in Chaos Mesh", async () => {
   const physicalmachineChaos = { action: "pause", mode: "one", address: ["worker1"] };
-  const schedule = { schedule: "@every 2s", type: "PhysicalMachineChaos", concurrencyPolicy: "Forbid", physicalmachineChaos } as const;
-  const { calls } = await runTemplates([{ name: "often", templateType: "Schedule", deadline: "9s", schedule }]);
+  const schedule = {
+    schedule: "@every 2s",
+    type: "PhysicalMachineChaos",
+    concurrencyPolicy: "Forbid",
+    physicalmachineChaos,
+  } as const;
+  const { calls } = await runTemplates([
+    { name: "often", templateType: "Schedule", deadline: "9s", schedule },
+  ]);
   assert.deepEqual(calls, ["2 s inject", "9 s heal"]);
 });

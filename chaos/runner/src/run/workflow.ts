@@ -1,4 +1,11 @@
-import { hasWork, planWorkflow, type Step, type StepSlot, type Work, type WorkflowPlan } from "../flow/plan.ts";
+import {
+  hasWork,
+  planWorkflow,
+  type Step,
+  type StepSlot,
+  type Work,
+  type WorkflowPlan,
+} from "../flow/plan.ts";
 import type { Template, Workflow } from "../flow/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
@@ -25,7 +32,10 @@ interface Job extends Work {
   stop: AbortController;
 }
 
-/** Applies the plans of `planWorkflow`. It keeps steps in memory, and runs their work in this process. */
+/**
+ * Applies the plans of `planWorkflow`. It keeps steps in memory, and runs their work in this
+ * process.
+ */
 class WorkflowRun {
   private readonly workflow: Workflow;
   private readonly deps: StepDeps;
@@ -64,7 +74,10 @@ class WorkflowRun {
     return { proofs: this.proofs, failure: this.failure };
   }
 
-  /** Reports the steps for which a deadline has left no time. Their faults and checks remain untested. */
+  /**
+   * Reports the steps for which a deadline has left no time. Their faults and checks remain
+   * untested.
+   */
   private reportSkipped({ steps }: WorkflowPlan): void {
     for (const { step, children, end } of steps) {
       if (end !== "DeadlineExceed") continue;
@@ -72,7 +85,10 @@ class WorkflowRun {
       if (hasWork(step) && !this.jobs.has(step.name)) skipped.push(step.template);
       for (const name of skipped) {
         if (this.template(name).templateType === "Suspend") continue;
-        this.deps.report({ kind: "unproven", reason: `step ${name} never ran, because the deadline of ${step.template} had passed` });
+        this.deps.report({
+          kind: "unproven",
+          reason: `step ${name} never ran, because the deadline of ${step.template} had passed`,
+        });
       }
     }
   }
@@ -81,10 +97,17 @@ class WorkflowRun {
   private applyPlan(plan: WorkflowPlan): boolean {
     for (const slot of plan.begin) this.begin(slot);
     for (const step of plan.start) this.start(step);
-    for (const { step, end } of plan.steps) if (plan.stop.includes(step)) this.jobs.get(step.name)?.stop.abort(end);
-    // A step has ended when everything in it has, and its fault is healed. Inner steps come first here.
+    for (const { step, end } of plan.steps)
+      if (plan.stop.includes(step)) this.jobs.get(step.name)?.stop.abort(end);
+    // A step has ended when everything in it has, and its fault is healed. Inner steps come first
+    // here.
     const finished = plan.steps.toReversed().filter(({ step, children, end }) => {
-      if (!end || step.end || this.jobs.get(step.name)?.needsCleanup || children.some((child) => child.step && !child.step.end))
+      if (
+        !end ||
+        step.end ||
+        this.jobs.get(step.name)?.needsCleanup ||
+        children.some((child) => child.step && !child.step.end)
+      )
         return false;
       step.end = end;
       return true;
@@ -119,7 +142,10 @@ class WorkflowRun {
       });
   }
 
-  /** Runs a step's work until it completes or is aborted. Resolves to the names of the templates that follow. */
+  /**
+   * Runs a step's work until it completes or is aborted. Resolves to the names of the templates
+   * that follow.
+   */
   private async work(template: Template, deps: StepDeps): Promise<string[]> {
     switch (template.templateType) {
       case "Task":
@@ -137,7 +163,8 @@ class WorkflowRun {
   }
 
   private addProofs({ name }: Template, proofs: RunResult["proofs"]): void {
-    if (proofs.length === 0) this.deps.report({ kind: "unproven", reason: `step ${name} injected no fault` });
+    if (proofs.length === 0)
+      this.deps.report({ kind: "unproven", reason: `step ${name} injected no fault` });
     this.proofs.push(...proofs);
   }
 
@@ -149,7 +176,10 @@ class WorkflowRun {
   private pause(untilMs: number | undefined): Promise<void> {
     const { clock } = this.deps;
     return new Promise((resolve) => {
-      const timer = untilMs === undefined ? undefined : clock.setTimeout(resolve, Math.max(0, untilMs - clock.monotonic()));
+      const timer =
+        untilMs === undefined
+          ? undefined
+          : clock.setTimeout(resolve, Math.max(0, untilMs - clock.monotonic()));
       this.wake = () => {
         timer?.cancel();
         resolve();

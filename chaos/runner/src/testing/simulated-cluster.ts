@@ -1,5 +1,13 @@
-// A cluster in virtual time, on which tests run whole experiments. Tests script how the application behaves under a fault.
-import { ConfigMaps, type KubeObject, Nodes, type Pod, Pods, type ResourceType } from "@flotilla/api";
+// A cluster in virtual time, on which tests run whole experiments. Tests script how the application
+// behaves under a fault.
+import {
+  ConfigMaps,
+  type KubeObject,
+  Nodes,
+  type Pod,
+  Pods,
+  type ResourceType,
+} from "@flotilla/api";
 import { seededRandom, silentLogger, sleep } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import type { ExecInPodReply, ExecInPodRequest, Fault } from "@flotilla/rpc/control";
@@ -28,12 +36,19 @@ export class SimulatedCluster {
   onFault: () => void = () => {};
   /** Called when a snapshot is restored. */
   onRestore: (name: string) => void = () => {};
-  /** The application's HTTP server. It decides on its response first, and sends it after `delayMs`. */
-  serve: (path: string) => { status: number; body?: string; delayMs?: number } = () => ({ status: 200 });
+  /**
+   * The application's HTTP server. It decides on its response first, and sends it after `delayMs`.
+   */
+  serve: (path: string) => { status: number; body?: string; delayMs?: number } = () => ({
+    status: 200,
+  });
   /** The result of a Task's pod; undefined if it never terminates. */
   task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
   /** The result of a command in a pod. */
-  exec: (pod: string) => ExecInPodReply | Promise<ExecInPodReply> = () => ({ exitCode: 0, output: "" });
+  exec: (pod: string) => ExecInPodReply | Promise<ExecInPodReply> = () => ({
+    exitCode: 0,
+    output: "",
+  });
   /** The log of a container, with timestamps. */
   log: (request: LogRequest) => string = () => "";
   etcdLeader = "cp1";
@@ -47,13 +62,16 @@ export class SimulatedCluster {
   isFaultLost = false;
 
   constructor() {
-    for (const name of ["cp1", "worker1"]) this.seed(Nodes, { metadata: { name }, status: ready("True") });
+    for (const name of ["cp1", "worker1"])
+      this.seed(Nodes, { metadata: { name }, status: ready("True") });
     this.addPod("web-1");
     this.api.react("delete", Pods.resource, ({ name }) => {
       if (name!.startsWith("web-")) this.transition("healed");
     });
     this.api.react("create", Pods.resource, ({ name = "" }) =>
-      this.later(1000, () => (name.startsWith("flotilla-") ? this.database.startPod(name) : this.finishTask(name))),
+      this.later(1000, () =>
+        name.startsWith("flotilla-") ? this.database.startPod(name) : this.finishTask(name),
+      ),
     );
     this.seed(ConfigMaps, { metadata: { name: "kube-root-ca.crt", namespace: NAMESPACE } });
   }
@@ -64,7 +82,13 @@ export class SimulatedCluster {
 
   /** Adds a ready pod of the ReplicaSet "web". */
   addPod(name: string): void {
-    const owner = { apiVersion: "apps/v1", kind: "ReplicaSet", name: "web", uid: "web", controller: true };
+    const owner = {
+      apiVersion: "apps/v1",
+      kind: "ReplicaSet",
+      name: "web",
+      uid: "web",
+      controller: true,
+    };
     this.seed(Pods, {
       metadata: { name, namespace: NAMESPACE, labels: { app: "web" }, ownerReferences: [owner] },
       spec: { nodeName: "worker1", containers: [{ name: "web", image: "web" }] },
@@ -73,7 +97,12 @@ export class SimulatedCluster {
   }
 
   setNodeReady(name: string, status: "True" | "Unknown"): Promise<unknown> {
-    return this.api.patch(Nodes, name, { type: "merge", body: { status: ready(status) } }, { subresource: "status" });
+    return this.api.patch(
+      Nodes,
+      name,
+      { type: "merge", body: { status: ready(status) } },
+      { subresource: "status" },
+    );
   }
 
   later(delayMs: number, action: () => unknown): undefined {
@@ -82,7 +111,12 @@ export class SimulatedCluster {
 
   /** Runs an experiment with this spec to completion. */
   async run(spec: object, deps: Partial<RunAllDeps> = {}): Promise<Outcome> {
-    const file = JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "test" }, spec });
+    const file = JSON.stringify({
+      apiVersion: "flotilla.dev/v1alpha1",
+      kind: "Experiment",
+      metadata: { name: "test" },
+      spec,
+    });
     return this.complete(this.start(readExperiment(file, "test.yaml"), deps));
   }
 
@@ -127,14 +161,27 @@ export class SimulatedCluster {
     if (!this.task || !this.api.all(Pods).some(({ metadata }) => metadata.name === name)) return;
     const state = { terminated: { exitCode: this.task.exitCode } };
     const status: Pod["status"] = {
-      containerStatuses: [{ name: "check", image: "check", imageID: "", ready: false, restartCount: 0, state }],
+      containerStatuses: [
+        { name: "check", image: "check", imageID: "", ready: false, restartCount: 0, state },
+      ],
     };
-    await this.api.patch(Pods, name, { type: "merge", body: { status } }, { namespace: NAMESPACE, subresource: "status" });
+    await this.api.patch(
+      Pods,
+      name,
+      { type: "merge", body: { status } },
+      { namespace: NAMESPACE, subresource: "status" },
+    );
   }
 
   private control(): Control {
-    const nodes = ["cp1", "worker1"].map((name) => ({ name, role: name === "cp1" ? "control-plane" : "worker", state: "running" }));
-    const components = [{ name: "etcd-cp1", component: "etcd", node: "cp1", state: "running", leader: true }];
+    const nodes = ["cp1", "worker1"].map((name) => ({
+      name,
+      role: name === "cp1" ? "control-plane" : "worker",
+      state: "running",
+    }));
+    const components = [
+      { name: "etcd-cp1", component: "etcd", node: "cp1", state: "running", leader: true },
+    ];
     let sinceMs = 0;
     const fault = () => ({ id: "1", sinceMs, hits: this.faultEffects, effect: this.faultEffect });
     const control = {
@@ -146,7 +193,9 @@ export class SimulatedCluster {
         this.onRestore(name);
       },
       execInPod: async ({ pod }: ExecInPodRequest) =>
-        this.exec(this.api.all(Pods).find(({ metadata }) => metadata.uid === pod?.uid)?.metadata.name ?? ""),
+        this.exec(
+          this.api.all(Pods).find(({ metadata }) => metadata.uid === pod?.uid)?.metadata.name ?? "",
+        ),
       inject: async (injected: Fault) => {
         this.fault = injected;
         this.transition("faulty");

@@ -5,7 +5,10 @@ import type { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import type { ProcessOutput } from "../workloads/client.ts";
 import type { WorkloadHost } from "../workloads/client-pods.ts";
 
-/** The outcome of an operation. With "hang", "crash" and "misnumber", it takes effect, but the client doesn't acknowledge it. */
+/**
+ * The outcome of an operation. With "hang", "crash" and "misnumber", it takes effect, but the
+ * client doesn't acknowledge it.
+ */
 export type Behavior = "work" | "refuse" | "lose" | "hang" | "crash" | "misnumber";
 
 export class SimulatedDatabase {
@@ -22,8 +25,15 @@ export class SimulatedDatabase {
   /** Does what a kubelet does for a client's pod. */
   async startPod(name: string): Promise<void> {
     if (!this.api.all(Pods).some(({ metadata }) => metadata.name === name)) return;
-    const status = { containerStatuses: [{ name: "client", containerID: "process://1", state: { running: {} } }] };
-    await this.api.patch(Pods, name, { type: "merge", body: { status } }, { namespace: "default", subresource: "status" });
+    const status = {
+      containerStatuses: [{ name: "client", containerID: "process://1", state: { running: {} } }],
+    };
+    await this.api.patch(
+      Pods,
+      name,
+      { type: "merge", body: { status } },
+      { namespace: "default", subresource: "status" },
+    );
   }
 
   clear(): void {
@@ -47,8 +57,14 @@ export class SimulatedDatabase {
     if (f === "add" && behavior !== "refuse" && behavior !== "lose") this.elements.push(value);
     if (behavior === "crash") output.closed("exit code 137");
     if (behavior === "crash" || behavior === "hang") return;
-    const outcome = behavior === "refuse" ? { type: "fail", error: "read-only" } : { type: "ok", value: this.elements };
-    const completion = JSON.stringify({ ...outcome, index: behavior === "misnumber" ? index + 1 : index });
+    const outcome =
+      behavior === "refuse"
+        ? { type: "fail", error: "read-only" }
+        : { type: "ok", value: this.elements };
+    const completion = JSON.stringify({
+      ...outcome,
+      index: behavior === "misnumber" ? index + 1 : index,
+    });
     // Real output has other lines, and arrives in arbitrary pieces.
     output.stdout(`{"type":"info","msg":"connected"}\nnot JSON\n${completion.slice(0, 10)}`);
     output.stdout(`${completion.slice(10)}\n`);

@@ -8,14 +8,19 @@ import { tryOnce } from "./repeat.ts";
 
 const POLL_INTERVAL_MS = 1000;
 const REQUEST_TIMEOUT_MS = 5000;
-/** How long to wait for an alert to resolve before the faults. An earlier run may have caused it. */
+/**
+ * How long to wait for an alert to resolve before the faults. An earlier run may have caused it.
+ */
 const RESOLVE_TIMEOUT_MS = 120_000;
 
 export interface AlertDeps {
   clock: Clock;
   requests: RequestDeps;
   progress: (text: string) => void;
-  /** Returns the time of the first fault on the monotonic clock, or undefined if there has been none. */
+  /**
+   * Returns the time of the first fault on the monotonic clock, or undefined if there has been
+   * none.
+   */
   injectedMs: () => number | undefined;
   /** Aborts when the run is over or interrupted. */
   signal: AbortSignal;
@@ -36,8 +41,9 @@ interface Rule {
 type Reading = { state: "inactive" | "pending" | "firing" } | { state: "unknown"; why: string };
 
 /**
- * Checks that the faults cause an alert to fire in time. Call `prepare` before the faults, and `result` after them. The alert only fails
- * the run if Prometheus has reported throughout that it isn't firing. Without that proof, the run is inconclusive.
+ * Checks that the faults cause an alert to fire in time. Call `prepare` before the faults, and
+ * `result` after them. The alert only fails the run if Prometheus has reported throughout that it
+ * isn't firing. Without that proof, the run is inconclusive.
  */
 export class AlertWatch {
   private readonly alert: ExpectedAlert;
@@ -63,7 +69,10 @@ export class AlertWatch {
     }
     if (reading.state === "inactive") this.findings = this.watch();
     else {
-      const why = reading.state === "unknown" ? reading.why : `it was already ${reading.state} before the first fault`;
+      const why =
+        reading.state === "unknown"
+          ? reading.why
+          : `it was already ${reading.state} before the first fault`;
       const finding = this.unproven(why);
       progress(finding.reason);
       this.findings = Promise.resolve([finding]);
@@ -88,13 +97,20 @@ export class AlertWatch {
       const reading = await this.read();
       if (reading.state === "firing") {
         progress(`the alert ${this.title} is firing`);
-        return leftMs >= -POLL_INTERVAL_MS ? [] : [this.unproven(`it was only seen firing after ${within}, and may have begun earlier`)];
+        return leftMs >= -POLL_INTERVAL_MS
+          ? []
+          : [this.unproven(`it was only seen firing after ${within}, and may have begun earlier`)];
       }
       if (reading.state === "unknown") gap = reading.why;
       if (leftMs > 0) continue;
       if (gap !== undefined) return [this.unproven(gap)];
       const pending = reading.state === "pending" ? "; it was still pending" : "";
-      return [{ kind: "unavailable", reason: `the alert ${this.title} did not fire within ${within}${pending}` }];
+      return [
+        {
+          kind: "unavailable",
+          reason: `the alert ${this.title} did not fire within ${within}${pending}`,
+        },
+      ];
     }
     return [];
   }
@@ -105,15 +121,25 @@ export class AlertWatch {
     let rules: Rule[] = [];
     const attempt = async (timeout: AbortSignal) => {
       // Older versions of Prometheus ignore the name, and return all rules.
-      this.call ??= await prometheusCaller<Rules>(prometheus, `rules?type=alert&rule_name[]=${encodeURIComponent(name)}`, requests);
-      rules = (await this.call(timeout)).groups.flatMap((group) => group.rules).filter((rule) => rule.name === name);
+      this.call ??= await prometheusCaller<Rules>(
+        prometheus,
+        `rules?type=alert&rule_name[]=${encodeURIComponent(name)}`,
+        requests,
+      );
+      rules = (await this.call(timeout)).groups
+        .flatMap((group) => group.rules)
+        .filter((rule) => rule.name === name);
     };
     const { error } = await tryOnce(clock, attempt, REQUEST_TIMEOUT_MS, signal);
-    if (error !== undefined) return { state: "unknown", why: `the request to Prometheus failed: ${error}` };
-    if (rules.length === 0) return { state: "unknown", why: "Prometheus has no alerting rule with this name" };
+    if (error !== undefined)
+      return { state: "unknown", why: `the request to Prometheus failed: ${error}` };
+    if (rules.length === 0)
+      return { state: "unknown", why: "Prometheus has no alerting rule with this name" };
     const states = rules
       .flatMap(({ alerts = [] }) => alerts)
-      .filter((alert) => Object.entries(labels).every(([label, value]) => alert.labels[label] === value))
+      .filter((alert) =>
+        Object.entries(labels).every(([label, value]) => alert.labels[label] === value),
+      )
       .map(({ state }) => state);
     if (states.includes("firing")) return { state: "firing" };
     const failure = rules.find(({ lastError }) => lastError)?.lastError;
@@ -123,7 +149,9 @@ export class AlertWatch {
 
   /** The name and the expected labels, written as in PromQL. */
   private get title(): string {
-    const labels = Object.entries(this.alert.labels ?? {}).map(([label, value]) => `${label}=${JSON.stringify(value)}`);
+    const labels = Object.entries(this.alert.labels ?? {}).map(
+      ([label, value]) => `${label}=${JSON.stringify(value)}`,
+    );
     return labels.length === 0 ? this.alert.name : `${this.alert.name}{${labels.join(",")}}`;
   }
 

@@ -25,7 +25,10 @@ export interface RequestDeps {
   connectHttp: typeof createHttpConnection;
   /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls: (namespace: string, name: string) => Promise<string[]>;
-  /** Returns a Unix socket that forwards to an address in the cluster network, such as "10.96.0.10:53". */
+  /**
+   * Returns a Unix socket that forwards to an address in the cluster network, such as
+   * "10.96.0.10:53".
+   */
   openTunnel: (address: string) => Promise<string>;
   /** Reads the log of a container. */
   readLog: (namespace: string, pod: string, container: string) => Promise<string>;

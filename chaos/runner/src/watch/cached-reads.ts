@@ -18,15 +18,18 @@ export class CountTimes {
     this.acknowledgedMs.push(atMs);
   }
 
-  /** Returns for how long `count` had been out of date when the read began at `atMs`, or 0 if it was the newest count. */
+  /**
+   * Returns for how long `count` had been out of date when the read began at `atMs`, or 0 if it was
+   * the newest count.
+   */
   ageOf(count: number, atMs: number): number {
     return Math.max(0, atMs - (this.acknowledgedMs[count + 1] ?? atMs));
   }
 }
 
 /**
- * Increments a counter in a ConfigMap, and reads it back with resourceVersion "0". Each client reads over its own connection, so that reads
- * are spread over the API servers.
+ * Increments a counter in a ConfigMap, and reads it back with resourceVersion "0". Each client
+ * reads over its own connection, so that reads are spread over the API servers.
  */
 export async function cachedReads(
   { name, namespace, labels }: { name: string; namespace: string; labels: Record<string, string> },
@@ -51,7 +54,12 @@ export async function cachedReads(
       count += 1;
       times.add(clock.monotonic());
       const atMs = clock.monotonic();
-      const { items } = await reader.list(ConfigMaps, { namespace, resourceVersion: "0", fieldSelector: `metadata.name=${name}`, signal });
+      const { items } = await reader.list(ConfigMaps, {
+        namespace,
+        resourceVersion: "0",
+        fieldSelector: `metadata.name=${name}`,
+        signal,
+      });
       const observed = Number(items[0]?.data?.["count"] ?? -1);
       cachedReads.push({ atMs, ageMs: times.ageOf(observed, atMs) });
     },

@@ -15,16 +15,28 @@ export interface HttpCheckResult {
 }
 
 /** Makes one request of a status check. */
-export async function checkHttp({ http, timeoutSeconds }: StatusCheckSpec, clock: Clock, deps: RequestDeps): Promise<HttpCheckResult> {
+export async function checkHttp(
+  { http, timeoutSeconds }: StatusCheckSpec,
+  clock: Clock,
+  deps: RequestDeps,
+): Promise<HttpCheckResult> {
   const { url, method, body, criteria } = http;
-  const headers = Object.fromEntries(Object.entries(http.headers ?? {}).map(([name, values]) => [name, values.join(", ")]));
+  const headers = Object.fromEntries(
+    Object.entries(http.headers ?? {}).map(([name, values]) => [name, values.join(", ")]),
+  );
   const attempt = async (signal: AbortSignal) => {
     const call = httpCaller(
-      { destination: await reachableUrl(url, deps, signal), method, headers, ...(body === undefined ? {} : { body }) },
+      {
+        destination: await reachableUrl(url, deps, signal),
+        method,
+        headers,
+        ...(body === undefined ? {} : { body }),
+      },
       deps,
     );
     const { status, text } = await call(signal);
-    if (!matchesStatus(status, criteria)) throw new CheckError(`HTTP ${status}, and not ${criteria.statusCode}`, text);
+    if (!matchesStatus(status, criteria))
+      throw new CheckError(`HTTP ${status}, and not ${criteria.statusCode}`, text);
   };
   const { error: why, output } = await tryOnce(clock, attempt, timeoutSeconds * 1000);
   return why === undefined ? { outcome: "Success" } : { outcome: "Failure", why, output };

@@ -15,12 +15,18 @@ import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
 import { StalePods } from "./stale-pods.ts";
 
-/** A condition may read all pods and nodes. With more than this, it isn't evaluated for every change. */
+/**
+ * A condition may read all pods and nodes. With more than this, it isn't evaluated for every
+ * change.
+ */
 const MAX_OBJECTS = 500;
 /** It is then evaluated at intervals instead: five times a second with 10,000 objects. */
 const INTERVAL_MS_PER_OBJECT = 0.02;
 
-/** Informers for the objects that show a cluster's recovery. Events arrive within milliseconds, so they can be timed. */
+/**
+ * Informers for the objects that show a cluster's recovery. Events arrive within milliseconds, so
+ * they can be timed.
+ */
 export class ClusterView {
   private readonly clock: Clock;
   private readonly factory: ReturnType<typeof createInformerFactory>;
@@ -54,8 +60,15 @@ export class ClusterView {
     for (const check of [...this.conditions]) check();
   }
 
-  /** Resolves to the time at which `holds` is true for the first time, on the monotonic clock, or to "never" when `signal` aborts before. */
-  when<T extends KubeObject>(informer: Informer<T>, holds: () => boolean, signal: AbortSignal): Promise<number | "never"> {
+  /**
+   * Resolves to the time at which `holds` is true for the first time, on the monotonic clock, or to
+   * "never" when `signal` aborts before.
+   */
+  when<T extends KubeObject>(
+    informer: Informer<T>,
+    holds: () => boolean,
+    signal: AbortSignal,
+  ): Promise<number | "never"> {
     return new Promise((resolve) => {
       let stop: (() => void) | undefined;
       let timer: Timer | undefined;

@@ -35,5 +35,8 @@ test("a timeout kills the command and its children", async (t) => {
   clock.advance(1000);
   assert.equal((await result).error, "no response within 1000 ms");
   const stat = `/proc/${readFileSync(file, "utf8").trim()}/stat`;
-  await eventually("the child is dead", async () => !existsSync(stat) || readFileSync(stat, "utf8").includes(") Z "));
+  await eventually(
+    "the child is dead",
+    async () => !existsSync(stat) || readFileSync(stat, "utf8").includes(") Z "),
+  );
 });

@@ -15,11 +15,18 @@ export class ExitError extends CheckError {
 }
 
 /** Runs a command, which must exit with 0. A failure includes the tail of its stdout and stderr. */
-export function commandAttempt([command, ...args]: readonly string[], env: Record<string, string>): Attempt {
+export function commandAttempt(
+  [command, ...args]: readonly string[],
+  env: Record<string, string>,
+): Attempt {
   return (signal) =>
     new Promise((resolve, reject) => {
       // Runs in a separate process group, so that a timeout also kills a shell's children.
-      const child = spawn(command!, args, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+      const child = spawn(command!, args, {
+        env,
+        detached: true,
+        stdio: ["ignore", "pipe", "pipe"],
+      });
       let output = "";
       // One character more than is reported shows that the output was truncated.
       const collect = (text: string) => {
@@ -45,7 +52,12 @@ export function commandAttempt([command, ...args]: readonly string[], env: Recor
       child.once("close", (code, signalName) => {
         signal.removeEventListener("abort", kill);
         if (code === 0) resolve();
-        else reject(code === null ? new CheckError(withLastLine(`killed by ${signalName}`, output), output) : new ExitError(code, output));
+        else
+          reject(
+            code === null
+              ? new CheckError(withLastLine(`killed by ${signalName}`, output), output)
+              : new ExitError(code, output),
+          );
       });
     });
 }

@@ -5,10 +5,12 @@ import { Client } from "undici";
 const IDLE_TIMEOUT_MS = 90_000;
 
 /**
- * Creates one HTTP/1.1 connection, which opens with the first request, and again if the server has closed it. Requests are never retried,
- * and only their signal limits their duration. Aborting a request closes the connection for good.
+ * Creates one HTTP/1.1 connection, which opens with the first request, and again if the server has
+ * closed it. Requests are never retried, and only their signal limits their duration. Aborting a
+ * request closes the connection for good.
  *
- * @param socketPath a Unix socket that leads to the server, if its address can't be reached directly
+ * @param socketPath a Unix socket that leads to the server, if its address can't be reached
+ *   directly
  */
 export function createHttpConnection(origin: string, socketPath?: string): HttpTransport {
   const closed = new AbortController();

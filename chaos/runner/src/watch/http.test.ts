@@ -10,11 +10,15 @@ import { createHttpConnection } from "./http-connection.ts";
 
 async function connect(t: TestContext, keptAlive: number, listener: RequestListener) {
   const sockets: Socket[] = [];
-  const server = createServer({ keepAliveTimeout: 0 }, listener).on("connection", (socket) => sockets.push(socket));
+  const server = createServer({ keepAliveTimeout: 0 }, listener).on("connection", (socket) =>
+    sockets.push(socket),
+  );
   await once(server.listen(0, "127.0.0.1"), "listening");
 
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  const client = await createHttpClient({ url, status: 200 }, keptAlive, { connectHttp: createHttpConnection } as RequestDeps);
+  const client = await createHttpClient({ url, status: 200 }, keptAlive, {
+    connectHttp: createHttpConnection,
+  } as RequestDeps);
   t.after(() => {
     client.close();
     server.close().closeAllConnections();
@@ -27,12 +31,18 @@ test("without kept-alive connections, each request opens one and closes it", asy
   for (let i = 0; i < 6; i++) await send();
 
   assert.equal(sockets.length, 6);
-  await eventually("all connections are closed", async () => sockets.every(({ destroyed }) => destroyed));
+  await eventually("all connections are closed", async () =>
+    sockets.every(({ destroyed }) => destroyed),
+  );
 });
 
 test("kept-alive connections are used in turn", async (t) => {
   const used: Socket[] = [];
-  const { sockets, send } = await connect(t, 3, ({ socket }, response) => used.push(socket) && response.end("ok"));
+  const { sockets, send } = await connect(
+    t,
+    3,
+    ({ socket }, response) => used.push(socket) && response.end("ok"),
+  );
   for (let i = 0; i < 6; i++) await send();
 
   assert.equal(used.map((socket) => sockets.indexOf(socket)).join(""), "012012");
@@ -40,7 +50,9 @@ test("kept-alive connections are used in turn", async (t) => {
 
 test("a response that hangs doesn't delay other requests, and aborting it closes its connection", async (t) => {
   let count = 0;
-  const { sockets, send } = await connect(t, 1, (_, response) => (count++ === 0 ? response.write("half") : response.end()));
+  const { sockets, send } = await connect(t, 1, (_, response) =>
+    count++ === 0 ? response.write("half") : response.end(),
+  );
   const timeout = new AbortController();
   const hanging = send(timeout.signal);
   await eventually("the request arrives", async () => count === 1);
@@ -53,7 +65,9 @@ test("a response that hangs doesn't delay other requests, and aborting it closes
 
 test("a request whose connection is closed fails, and isn't retried", async (t) => {
   let count = 0;
-  const { send } = await connect(t, 1, ({ socket }, response) => (++count === 2 ? socket.destroy() : response.end()));
+  const { send } = await connect(t, 1, ({ socket }, response) =>
+    ++count === 2 ? socket.destroy() : response.end(),
+  );
   await send();
   await assert.rejects(send());
   await send();

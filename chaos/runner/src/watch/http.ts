@@ -7,10 +7,15 @@ import { CheckError } from "./output.ts";
 
 /** The rest of a longer response is read and dropped. */
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
-/** Probes and loads only keep a body to show it with an unexpected status, and a load may have thousands in flight. */
+/**
+ * Probes and loads only keep a body to show it with an unexpected status, and a load may have
+ * thousands in flight.
+ */
 const MAX_ERROR_BODY_BYTES = 64 * 1024;
 
-/** Names of Services as pods use them: "web.shop", "web.shop.svc" or "web.shop.svc.cluster.local". */
+/**
+ * Names of Services as pods use them: "web.shop", "web.shop.svc" or "web.shop.svc.cluster.local".
+ */
 const SERVICE_NAME = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(\.cluster\.local)?)?$/;
 
 export interface HttpCall {
@@ -29,17 +34,33 @@ export interface Destination {
   socketPath?: string;
 }
 
-/** Resolves a URL to a destination reachable from the host. Service names only exist in the cluster, so they are translated. */
-export async function reachableUrl(text: string, deps: RequestDeps, signal?: AbortSignal): Promise<Destination> {
+/**
+ * Resolves a URL to a destination reachable from the host. Service names only exist in the cluster,
+ * so they are translated.
+ */
+export async function reachableUrl(
+  text: string,
+  deps: RequestDeps,
+  signal?: AbortSignal,
+): Promise<Destination> {
   const url = new URL(text);
   const [, name, namespace] = SERVICE_NAME.exec(url.hostname) ?? [];
   if (!name || !namespace) return { url };
-  const service = await deps.api.get(Services, name, { namespace, ...(signal && { signal }) }).catch(ignoreNotFound);
+  const service = await deps.api
+    .get(Services, name, { namespace, ...(signal && { signal }) })
+    .catch(ignoreNotFound);
   return service ? resolveServicePort(service, url, deps) : { url };
 }
 
-/** Resolves a Service port to a socket that forwards to its cluster IP, or to the endpoints of a headless Service. */
-async function resolveServicePort({ metadata, spec }: Service, url: URL, { serviceUrls, openTunnel }: RequestDeps): Promise<Destination> {
+/**
+ * Resolves a Service port to a socket that forwards to its cluster IP, or to the endpoints of a
+ * headless Service.
+ */
+async function resolveServicePort(
+  { metadata, spec }: Service,
+  url: URL,
+  { serviceUrls, openTunnel }: RequestDeps,
+): Promise<Destination> {
   const { name = "", namespace = "" } = metadata;
   const number = Number(url.port || (url.protocol === "https:" ? 443 : 80));
   const ports = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
@@ -47,7 +68,12 @@ async function resolveServicePort({ metadata, spec }: Service, url: URL, { servi
   if (!port) throw new Error(`the service ${namespace}/${name} has no port ${number}`);
   const { clusterIP = "None" } = spec ?? {};
   if (clusterIP !== "None") {
-    return { url, socketPath: await openTunnel(clusterIP.includes(":") ? `[${clusterIP}]:${number}` : `${clusterIP}:${number}`) };
+    return {
+      url,
+      socketPath: await openTunnel(
+        clusterIP.includes(":") ? `[${clusterIP}]:${number}` : `${clusterIP}:${number}`,
+      ),
+    };
   }
   const at = (await serviceUrls(namespace, name))[ports.indexOf(port)];
   if (!at) throw new Error(`the service ${namespace}/${name} can't be reached at port ${number}`);
@@ -73,10 +99,22 @@ interface HttpResult {
   text: string;
 }
 
-async function send(connection: HttpTransport, call: HttpCall, signal: AbortSignal): Promise<HttpResult> {
+async function send(
+  connection: HttpTransport,
+  call: HttpCall,
+  signal: AbortSignal,
+): Promise<HttpResult> {
   const { destination, method, headers, body } = call;
-  const request = { method, path: destination.url.pathname + destination.url.search, headers, timeoutMs: 0, signal };
-  const response = await connection.request(body === undefined ? request : { ...request, body: Buffer.from(body) });
+  const request = {
+    method,
+    path: destination.url.pathname + destination.url.search,
+    headers,
+    timeoutMs: 0,
+    signal,
+  };
+  const response = await connection.request(
+    body === undefined ? request : { ...request, body: Buffer.from(body) },
+  );
 
   const chunks: Uint8Array[] = [];
   let bytes = 0;
@@ -88,7 +126,10 @@ async function send(connection: HttpTransport, call: HttpCall, signal: AbortSign
 }
 
 /** Returns a function that sends a request on a new connection, as the kubelet's probes do. */
-export function httpCaller(call: HttpCall, { connectHttp }: RequestDeps): (signal: AbortSignal) => Promise<HttpResult> {
+export function httpCaller(
+  call: HttpCall,
+  { connectHttp }: RequestDeps,
+): (signal: AbortSignal) => Promise<HttpResult> {
   const { url, socketPath } = call.destination;
   return (signal) => {
     const connection = connectHttp(url.origin, socketPath);
@@ -97,7 +138,8 @@ export function httpCaller(call: HttpCall, { connectHttp }: RequestDeps): (signa
 }
 
 /**
- * Creates a client that sends GET requests to a target. They use its idle connections in turn, and open another one if all are busy.
+ * Creates a client that sends GET requests to a target. They use its idle connections in turn, and
+ * open another one if all are busy.
  *
  * @param keptAlive how many idle connections it keeps. With 0, every request has a new connection
  * @throws Error if there is no such Service
@@ -108,7 +150,12 @@ export async function createHttpClient(
   deps: RequestDeps,
 ): Promise<{ attempt: Attempt; close: () => void }> {
   const destination = await targetUrl(target, deps);
-  const call: HttpCall = { destination, method: "GET", headers: {}, maxBodyBytes: MAX_ERROR_BODY_BYTES };
+  const call: HttpCall = {
+    destination,
+    method: "GET",
+    headers: {},
+    maxBodyBytes: MAX_ERROR_BODY_BYTES,
+  };
   const connect = () => deps.connectHttp(destination.url.origin, destination.socketPath);
   const idle = Array.from({ length: keptAlive }, connect);
 

@@ -9,11 +9,16 @@ const { signal } = new AbortController();
 async function writer() {
   const api = new FakeApiClient(new FakeClock());
   const { attempt, finish } = await countingWriter("e", "writes", 0, api);
-  /** Sends a write that gets this response without being applied. Returns a function that applies it later. */
+  /**
+   * Sends a write that gets this response without being applied. Returns a function that applies it
+   * later.
+   */
   async function withheld(respond: () => Promise<unknown>): Promise<() => Promise<unknown>> {
     const { patch } = api;
     const sent: Parameters<typeof patch>[] = [];
-    Object.assign(api, { patch: (...request: Parameters<typeof patch>) => sent.push(request) && respond() });
+    Object.assign(api, {
+      patch: (...request: Parameters<typeof patch>) => sent.push(request) && respond(),
+    });
     await attempt(signal).catch(() => {});
     Object.assign(api, { patch });
     return () => api.patch(...sent[0]!);

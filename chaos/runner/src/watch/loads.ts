@@ -13,15 +13,24 @@ export interface LoadClient {
   attempt: Attempt;
   /** The results of cached API reads. */
   cachedReads?: readonly CachedRead[];
-  /** Compares what is stored with what was acknowledged, and removes the object. Resolves to the lost write, if there is one. */
+  /**
+   * Compares what is stored with what was acknowledged, and removes the object. Resolves to the
+   * lost write, if there is one.
+   */
   finish: () => Promise<string | undefined>;
 }
 
 /**
- * Increments a counter in its own ConfigMap, to detect lost acknowledged writes at the end. A failed write may still be applied later and
- * overwrite higher counts, so the writer switches to a new key after each failure.
+ * Increments a counter in its own ConfigMap, to detect lost acknowledged writes at the end. A
+ * failed write may still be applied later and overwrite higher counts, so the writer switches to a
+ * new key after each failure.
  */
-export async function countingWriter(experiment: string, load: string, client: number, api: ApiClient): Promise<LoadClient> {
+export async function countingWriter(
+  experiment: string,
+  load: string,
+  client: number,
+  api: ApiClient,
+): Promise<LoadClient> {
   const name = `chaos-${experiment}-${load}-${client}`;
   const options = { namespace: NAMESPACE };
   await api.delete(ConfigMaps, name, options).catch((error) => {
@@ -37,7 +46,12 @@ export async function countingWriter(experiment: string, load: string, client: n
     async attempt(signal) {
       const count = ++sent;
       try {
-        await api.patch(ConfigMaps, name, { type: "merge", body: { data: { [key]: String(count) } } }, { ...options, signal });
+        await api.patch(
+          ConfigMaps,
+          name,
+          { type: "merge", body: { data: { [key]: String(count) } } },
+          { ...options, signal },
+        );
       } catch (error) {
         key = `count-after-${count}`;
         throw error;
@@ -57,20 +71,30 @@ export async function countingWriter(experiment: string, load: string, client: n
 }
 
 /** Creates the clients of an API load. */
-export async function loadClients(load: Load, experiment: string, deps: RequestDeps & { clock: Clock }): Promise<LoadClient[]> {
+export async function loadClients(
+  load: Load,
+  experiment: string,
+  deps: RequestDeps & { clock: Clock },
+): Promise<LoadClient[]> {
   const { api, connectApi } = deps;
   const clients = Array.from({ length: load.clients }, (_, client) => client);
-  if (load.api?.verb === "write") return Promise.all(clients.map((client) => countingWriter(experiment, load.name, client, api)));
+  if (load.api?.verb === "write")
+    return Promise.all(clients.map((client) => countingWriter(experiment, load.name, client, api)));
   if (load.api?.resourceVersion === "0") {
     const labels = { [EXPERIMENT_LABEL]: experiment };
-    const objectOf = (client: number) => ({ name: `chaos-${experiment}-${load.name}-${client}`, namespace: NAMESPACE, labels });
+    const objectOf = (client: number) => ({
+      name: `chaos-${experiment}-${load.name}-${client}`,
+      namespace: NAMESPACE,
+      labels,
+    });
     return Promise.all(clients.map((client) => cachedReads(objectOf(client), deps)));
   }
   // Each client has a separate connection, to spread the reads over the API servers.
   return clients.map(() => {
     const reader = connectApi();
     return {
-      attempt: async (signal) => void (await reader.get(ConfigMaps, "kube-root-ca.crt", { namespace: NAMESPACE, signal })),
+      attempt: async (signal) =>
+        void (await reader.get(ConfigMaps, "kube-root-ca.crt", { namespace: NAMESPACE, signal })),
       finish: async () => void reader.close(),
     };
   });

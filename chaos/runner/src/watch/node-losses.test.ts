@@ -7,7 +7,11 @@ import { NodeLosses } from "./node-losses.ts";
 
 const TAINT = { key: "node.kubernetes.io/unreachable", effect: "NoExecute" };
 const node = (name: string, status: string, ...taints: object[]) =>
-  ({ metadata: { name }, spec: { taints }, status: { conditions: [{ type: "Ready", status }] } }) as Stored<Node>;
+  ({
+    metadata: { name },
+    spec: { taints },
+    status: { conditions: [{ type: "Ready", status }] },
+  }) as Stored<Node>;
 
 function observe(targets: string[]) {
   const clock = new FakeClock();
@@ -19,7 +23,8 @@ function observe(targets: string[]) {
   const losses = new NodeLosses(clock, { subscribe }, new AbortController().signal);
   losses.expect(targets);
   const lose = (name: string) => handler.update?.(node(name, "Unknown"), node(name, "True"));
-  const evict = (name: string) => handler.update?.(node(name, "Unknown", TAINT), node(name, "Unknown"));
+  const evict = (name: string) =>
+    handler.update?.(node(name, "Unknown", TAINT), node(name, "Unknown"));
   return { clock, losses, lose, evict };
 }
 

@@ -6,12 +6,19 @@ const EVICTION_TAINTS = ["node.kubernetes.io/unreachable", "node.kubernetes.io/n
 const TIMESTAMP_RESOLUTION_MS = 1000;
 
 const isReady = ({ status }: Node): boolean => isConditionTrue(status?.conditions, "Ready");
-const getTransitionTime = ({ status }: Node) => findCondition(status?.conditions, "Ready")?.lastTransitionTime;
-/** The node lifecycle controller rate limits this taint. The deletion of the pods follows when their tolerations expire. */
+const getTransitionTime = ({ status }: Node) =>
+  findCondition(status?.conditions, "Ready")?.lastTransitionTime;
+/**
+ * The node lifecycle controller rate limits this taint. The deletion of the pods follows when their
+ * tolerations expire.
+ */
 const findEvictionTaint = ({ spec }: Node) =>
   spec?.taints?.find(({ key, effect }) => effect === "NoExecute" && EVICTION_TAINTS.includes(key));
 
-/** Records which nodes become NotReady after the first fault, and how fast the nodes that faults have taken down are evicted. */
+/**
+ * Records which nodes become NotReady after the first fault, and how fast the nodes that faults
+ * have taken down are evicted.
+ */
 export class NodeLosses {
   private readonly clock: Clock;
   private readonly targets = new Set<string>();
@@ -21,7 +28,11 @@ export class NodeLosses {
 
   constructor(clock: Clock, nodes: Pick<Informer<Node>, "subscribe">, over: AbortSignal) {
     this.clock = clock;
-    over.addEventListener("abort", nodes.subscribe({ update: (node, old) => this.update(node, old) }), { once: true });
+    over.addEventListener(
+      "abort",
+      nodes.subscribe({ update: (node, old) => this.update(node, old) }),
+      { once: true },
+    );
   }
 
   /** Adds the nodes that a fault is about to take down. */
@@ -40,20 +51,24 @@ export class NodeLosses {
   }
 
   /**
-   * Nodes per second, from the first eviction until nodes came back. The first eviction doesn't count, since a token bucket allows it at
-   * once. Undefined if no fault took a node down.
+   * Nodes per second, from the first eviction until nodes came back. The first eviction doesn't
+   * count, since a token bucket allows it at once. Undefined if no fault took a node down.
    */
   get evictionRate(): number | undefined {
     if (this.targets.size === 0) return undefined;
     const [firstMs = 0, ...later] = this.evictionsMs.toSorted((a, b) => a - b);
-    return later.length === 0 ? 0 : (later.length * 1000) / ((this.healedMs ?? this.clock.monotonic()) - firstMs);
+    return later.length === 0
+      ? 0
+      : (later.length * 1000) / ((this.healedMs ?? this.clock.monotonic()) - firstMs);
   }
 
   private update(node: Node, old: Node): void {
     const name = node.metadata.name ?? "";
     if (!this.targets.has(name)) {
-      // After an interrupted watch, only the transition time shows that a node was NotReady meanwhile.
-      if (isReady(old) && (!isReady(node) || getTransitionTime(node) !== getTransitionTime(old))) this.bystanders.add(name);
+      // After an interrupted watch, only the transition time shows that a node was NotReady
+      // meanwhile.
+      if (isReady(old) && (!isReady(node) || getTransitionTime(node) !== getTransitionTime(old)))
+        this.bystanders.add(name);
       return;
     }
 
@@ -61,7 +76,9 @@ export class NodeLosses {
     if (!taint || findEvictionTaint(old)) return;
 
     // A watch that lags delivers the taints late and all at once.
-    const lagMs = taint.timeAdded ? Math.max(0, this.clock.now() - Date.parse(taint.timeAdded) - TIMESTAMP_RESOLUTION_MS) : 0;
+    const lagMs = taint.timeAdded
+      ? Math.max(0, this.clock.now() - Date.parse(taint.timeAdded) - TIMESTAMP_RESOLUTION_MS)
+      : 0;
     const addedMs = this.clock.monotonic() - lagMs;
     if (addedMs < (this.healedMs ?? Infinity)) this.evictionsMs.push(addedMs);
   }

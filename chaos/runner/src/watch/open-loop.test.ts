@@ -5,7 +5,10 @@ import { FakeClock } from "@flotilla/testing";
 import type { Sample } from "../measure/samples.ts";
 import { runOpenLoop } from "./open-loop.ts";
 
-/** Sends ten requests a second for 950 ms. @param lagMs how long ago the first one was due */
+/**
+ * Sends ten requests a second for 950 ms.
+ * @param lagMs how long ago the first one was due
+ */
 async function sendRequests(responseMs: number, lagMs = 0) {
   const clock = new FakeClock();
   const stop = new AbortController();
@@ -21,7 +24,10 @@ async function sendRequests(responseMs: number, lagMs = 0) {
   };
 
   clock.setTimeout(() => stop.abort(), 950);
-  await Promise.all([runOpenLoop(clock, (signal) => sleep(clock, responseMs, signal), options, stop.signal), clock.advanceAsync(5000)]);
+  await Promise.all([
+    runOpenLoop(clock, (signal) => sleep(clock, responseMs, signal), options, stop.signal),
+    clock.advanceAsync(5000),
+  ]);
   return { latencies, skips };
 }
 

@@ -3,7 +3,10 @@ import type { Sample } from "../measure/samples.ts";
 import type { Attempt } from "./attempt.ts";
 import { tryOnce } from "./repeat.ts";
 
-/** A request that would start later than this is skipped, so that a suspended runner doesn't wake up with an unbounded burst. */
+/**
+ * A request that would start later than this is skipped, so that a suspended runner doesn't wake up
+ * with an unbounded burst.
+ */
 const MAX_LAG_MS = 2000;
 
 export interface OpenLoopOptions {
@@ -18,11 +21,17 @@ export interface OpenLoopOptions {
 }
 
 /**
- * Starts requests on a fixed schedule until `signal` aborts, whether or not earlier ones have finished, and then waits for the rest.
- * A sample starts at its scheduled time. A client that waits for each response sends fewer requests during an outage, and so reports
- * only a fraction of it (coordinated omission; see Schroeder et al., "Open Versus Closed: A Cautionary Tale", NSDI 2006).
+ * Starts requests on a fixed schedule until `signal` aborts, whether or not earlier ones have
+ * finished, and then waits for the rest. A sample starts at its scheduled time. A client that waits
+ * for each response sends fewer requests during an outage, and so reports only a fraction of it
+ * (coordinated omission; see Schroeder et al., "Open Versus Closed: A Cautionary Tale", NSDI 2006).
  */
-export async function runOpenLoop(clock: Clock, attempt: Attempt, options: OpenLoopOptions, signal: AbortSignal): Promise<void> {
+export async function runOpenLoop(
+  clock: Clock,
+  attempt: Attempt,
+  options: OpenLoopOptions,
+  signal: AbortSignal,
+): Promise<void> {
   const { startMs, periodMs, timeoutMs, onStart, onSkip } = options;
   const inFlight = new Set<Promise<void>>();
 

@@ -16,12 +16,18 @@ export class CheckError extends Error {
   }
 }
 
-/** An operation of a workload hasn't succeeded. Its message has the reason even after a timeout, because it is never canceled. */
+/**
+ * An operation of a workload hasn't succeeded. Its message has the reason even after a timeout,
+ * because it is never canceled.
+ */
 export class OperationError extends CheckError {
   override name = "OperationError";
 }
 
-/** Returns the tail of a check's output, without control characters, which could garble a terminal and are invalid in XML. */
+/**
+ * Returns the tail of a check's output, without control characters, which could garble a terminal
+ * and are invalid in XML.
+ */
 export function boundedOutput(text: string): string {
   const tail = stripVTControlCharacters(text.slice(-MAX_OUTPUT_LENGTH))
     .toWellFormed()
@@ -31,7 +37,9 @@ export function boundedOutput(text: string): string {
   return text.length > MAX_OUTPUT_LENGTH ? `[truncated] ${tail}` : tail;
 }
 
-/** Appends the last line of a check's output to a message: "exit code 1: lost 443 of 570 writes". */
+/**
+ * Appends the last line of a check's output to a message: "exit code 1: lost 443 of 570 writes".
+ */
 export function withLastLine(message: string, output: string): string {
   const line = afterLast(boundedOutput(output), "\n");
   return line ? `${message}: ${line.slice(0, MAX_LINE_LENGTH).toWellFormed()}` : message;

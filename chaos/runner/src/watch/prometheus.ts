@@ -14,10 +14,13 @@ const COMPARE: Record<PrometheusProbe["criteria"], (a: number, b: number) => boo
 };
 
 /** The result of an instant query. A sample is a Unix time and a value. */
-type QueryResult = { resultType: "vector"; result: { value: [number, string] }[] } | { resultType: "scalar"; result: [number, string] };
+type QueryResult =
+  | { resultType: "vector"; result: { value: [number, string] }[] }
+  | { resultType: "scalar"; result: [number, string] };
 
 /**
- * Prepares a request to Prometheus's HTTP API. The result sends it, and resolves to the `data` of the response.
+ * Prepares a request to Prometheus's HTTP API. The result sends it, and resolves to the `data` of
+ * the response.
  * @param path the path below /api/v1/, with its query
  * @throws Error if the server's Service doesn't exist
  */
@@ -41,15 +44,25 @@ export async function prometheusCaller<Data>(
 /** Prometheus writes infinity as "+Inf" and "-Inf". */
 const parseValue = (text: string): number => Number(text.replace(/Inf$/, "Infinity"));
 
-export async function prometheusAttempt(probe: PrometheusProbe, deps: RequestDeps): Promise<Attempt> {
+export async function prometheusAttempt(
+  probe: PrometheusProbe,
+  deps: RequestDeps,
+): Promise<Attempt> {
   const { query, criteria, value } = probe;
-  const call = await prometheusCaller<QueryResult>(probe, `query?query=${encodeURIComponent(query)}`, deps);
+  const call = await prometheusCaller<QueryResult>(
+    probe,
+    `query?query=${encodeURIComponent(query)}`,
+    deps,
+  );
   return async (signal) => {
     const data = await call(signal);
-    const samples = data.resultType === "scalar" ? [data.result] : data.result.map((each) => each.value);
+    const samples =
+      data.resultType === "scalar" ? [data.result] : data.result.map((each) => each.value);
     if (samples.length === 0) throw new Error(`${query} has no value`);
     // NaN, as from 0/0, means that there is no data. It must not satisfy "!=".
-    const wrong = samples.map(([, text]) => parseValue(text)).find((number) => Number.isNaN(number) || !COMPARE[criteria](number, value));
+    const wrong = samples
+      .map(([, text]) => parseValue(text))
+      .find((number) => Number.isNaN(number) || !COMPARE[criteria](number, value));
     if (wrong !== undefined) throw new Error(`${query} is ${wrong}, and not ${criteria} ${value}`);
   };
 }

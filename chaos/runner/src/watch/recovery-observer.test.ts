@@ -13,12 +13,23 @@ test("pods of a node that recovers before they are replaced count as replaced", 
   const view = new ClusterView({ clock, random: seededRandom(1), log: silentLogger, api });
   const abortController = new AbortController();
   t.after(() => abortController.abort());
-  const owner = { apiVersion: "apps/v1", kind: "ReplicaSet", name: "web", uid: "1", controller: true };
+  const owner = {
+    apiVersion: "apps/v1",
+    kind: "ReplicaSet",
+    name: "web",
+    uid: "1",
+    controller: true,
+  };
   const metadata = { name: "web-1", namespace: "default", ownerReferences: [owner] };
   const spec = { nodeName: "worker1", containers: [{ name: "web", image: "web" }] };
   await api.create(Pods, { metadata, spec } as Pod);
   const ready = { conditions: [{ type: "Ready", status: "True" }] };
-  await api.patch(Pods, "web-1", { type: "merge", body: { status: ready } }, { namespace: "default", subresource: "status" });
+  await api.patch(
+    Pods,
+    "web-1",
+    { type: "merge", body: { status: ready } },
+    { namespace: "default", subresource: "status" },
+  );
   await view.start(abortController.signal);
   const observer = new RecoveryObserver({
     clock,

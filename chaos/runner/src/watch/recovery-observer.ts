@@ -31,7 +31,9 @@ type Election = Observations["elections"][number];
 type AwaitedMetric = keyof Observations["waitedMs"];
 type EventTime = number | "never" | undefined;
 
-/** Observes how a cluster recovers: node failure detection, leader elections and pod replacement. */
+/**
+ * Observes how a cluster recovers: node failure detection, leader elections and pod replacement.
+ */
 export class RecoveryObserver {
   /** When the first target was hit. */
   injectedMs: number | undefined;
@@ -52,7 +54,12 @@ export class RecoveryObserver {
   /** Starts observing the recovery from an injection. Call just before injecting. */
   async expect({ hits }: Injection): Promise<InjectionCallbacks> {
     const { clock, view, over } = this.deps;
-    const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await findLeader(component, this.deps) })));
+    const leaders = await Promise.all(
+      hits.leaders.map(async (component) => ({
+        component,
+        old: await findLeader(component, this.deps),
+      })),
+    );
     this.losses ??= new NodeLosses(clock, view.nodes, over);
     this.losses.expect(hits.nodes);
     const healed = new AbortController();
@@ -60,16 +67,27 @@ export class RecoveryObserver {
     const injected = Promise.withResolvers<number | undefined>();
     // If the injection fails, `injected` is never called.
     over.addEventListener("abort", () => injected.resolve(undefined), { once: true });
-    for (const { component, old } of leaders) this.elections.push(this.election(component, old, injected.promise, ended));
+    for (const { component, old } of leaders)
+      this.elections.push(this.election(component, old, injected.promise, ended));
     if (hits.nodes.length + hits.pods.length > 0) {
       const pods = () => view.pods.lister.list();
       this.replacements.expect(pods(), hits);
       const areUnlisted = () => this.replacements.areUnlisted(view.slices.lister.list(), pods());
       if (!areUnlisted())
-        this.unlistings.push(this.timeOf("endpoints", "the affected endpoints were removed", view.when(view.slices, areUnlisted, ended)));
-      if (this.replacements.any) this.reschedulings.push(view.when(view.pods, () => this.replacements.areReady(pods()), over));
+        this.unlistings.push(
+          this.timeOf(
+            "endpoints",
+            "the affected endpoints were removed",
+            view.when(view.slices, areUnlisted, ended),
+          ),
+        );
+      if (this.replacements.any)
+        this.reschedulings.push(
+          view.when(view.pods, () => this.replacements.areReady(pods()), over),
+        );
     }
-    const isLost = (name: string) => !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
+    const isLost = (name: string) =>
+      !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
     // A status that was NotReady before the fault doesn't show that it was detected.
     if (!hits.nodes.every(isLost)) {
       const what = `${nameList(hits.nodes)} ${hits.nodes.length > 1 ? "are" : "is"} NotReady`;
@@ -99,7 +117,9 @@ export class RecoveryObserver {
   }
 
   /** Resolves when all elections are over and all pods replaced, or at the end of the run. */
-  async results(): Promise<Pick<Observations, "elections" | "rescheduledMs" | "detectedMs" | "unlistedMs" | "waitedMs">> {
+  async results(): Promise<
+    Pick<Observations, "elections" | "rescheduledMs" | "detectedMs" | "unlistedMs" | "waitedMs">
+  > {
     const elections = (await Promise.all(this.elections)).flatMap((election) => election ?? []);
     const detectedMs = latest(await Promise.all(this.detections));
     const unlistedMs = latest(await Promise.all(this.unlistings));
@@ -107,12 +127,16 @@ export class RecoveryObserver {
     return { elections, detectedMs, unlistedMs, rescheduledMs, waitedMs: this.waitedMs };
   }
 
-  /** Returns the metrics about nodes that an experiment sets limits for. They would be noise in the reports of others. */
+  /**
+   * Returns the metrics about nodes that an experiment sets limits for. They would be noise in the
+   * reports of others.
+   */
   nodeMetrics({ notReadyNodes, evictionRate }: Expectations): Metrics {
     const { losses } = this;
     return {
       ...(notReadyNodes !== undefined && losses && { notReadyNodes: losses.notReadyNodes }),
-      ...(evictionRate && losses?.evictionRate !== undefined && { evictionRate: losses.evictionRate }),
+      ...(evictionRate &&
+        losses?.evictionRate !== undefined && { evictionRate: losses.evictionRate }),
     };
   }
 
@@ -122,16 +146,27 @@ export class RecoveryObserver {
   }
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */
-  private async timeOf(metric: AwaitedMetric, what: string, occurrence: Promise<number | "never">): Promise<EventTime> {
+  private async timeOf(
+    metric: AwaitedMetric,
+    what: string,
+    occurrence: Promise<number | "never">,
+  ): Promise<EventTime> {
     const atMs = await occurrence;
-    if (atMs === "never") return this.deps.over.aborted ? atMs : this.gaveUp(metric, this.injectedMs);
+    if (atMs === "never")
+      return this.deps.over.aborted ? atMs : this.gaveUp(metric, this.injectedMs);
     this.deps.progress(what, atMs);
     return atMs;
   }
 
-  /** Records how long an event had been pending when its fault ended, which may exceed its limit. */
+  /**
+   * Records how long an event had been pending when its fault ended, which may exceed its limit.
+   */
   private gaveUp(metric: AwaitedMetric, sinceMs: number | undefined): undefined {
-    if (sinceMs !== undefined) this.waitedMs[metric] = Math.max(this.waitedMs[metric] ?? 0, this.deps.clock.monotonic() - sinceMs);
+    if (sinceMs !== undefined)
+      this.waitedMs[metric] = Math.max(
+        this.waitedMs[metric] ?? 0,
+        this.deps.clock.monotonic() - sinceMs,
+      );
   }
 
   /** Resolves to undefined if the fault ended before a new leader was needed. */
@@ -144,7 +179,10 @@ export class RecoveryObserver {
     const next = await nextLeader(component, old, this.deps, ended);
     const hitMs = await injected;
     if (hitMs === undefined) return undefined;
-    if (next === "never") return this.deps.over.aborted ? { component, hitMs, electedMs: next } : this.gaveUp("election", hitMs);
+    if (next === "never")
+      return this.deps.over.aborted
+        ? { component, hitMs, electedMs: next }
+        : this.gaveUp("election", hitMs);
     this.deps.progress(`${component} is led by ${next.identity.split("_")[0]}`, next.atMs);
     return { component, hitMs, electedMs: next.atMs };
   }

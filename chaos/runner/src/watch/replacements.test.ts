@@ -7,7 +7,11 @@ import { Replacements } from "./replacements.ts";
 
 const pod = (uid: string, node: string, ready = true, kind = "ReplicaSet"): Stored<Pod> =>
   asStored({
-    metadata: { uid, name: uid, ownerReferences: [{ kind, name: "web", uid: `owner-${kind}`, controller: true }] },
+    metadata: {
+      uid,
+      name: uid,
+      ownerReferences: [{ kind, name: "web", uid: `owner-${kind}`, controller: true }],
+    },
     spec: { nodeName: node, containers: [] },
     status: { conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
   } as unknown as Pod);
@@ -27,7 +31,9 @@ test("the pods that aren't ready are named, with the reason", () => {
   const lost = pod("a", "worker1");
   replacements.expect([lost], { ...NOTHING_HIT, pods: ["a"] });
   const starting = pod("c", "worker2", false);
-  starting.status!.containerStatuses = [{ state: { waiting: { reason: "ImagePullBackOff" } } }] as never;
+  starting.status!.containerStatuses = [
+    { state: { waiting: { reason: "ImagePullBackOff" } } },
+  ] as never;
   assert.deepEqual(replacements.missing([lost, starting]), ["c (ImagePullBackOff on worker2)"]);
   assert.deepEqual(replacements.missing([lost]), ["ReplicaSet web has not created a replacement"]);
   assert.deepEqual(replacements.missing([pod("c", "worker2")]), []);
@@ -44,7 +50,10 @@ test("pods on a failed node count again once it recovers", () => {
 
 test("DaemonSet pods are not expected to be replaced", () => {
   const replacements = new Replacements();
-  replacements.expect([pod("a", "worker1", true, "DaemonSet")], { ...NOTHING_HIT, nodes: ["worker1"] });
+  replacements.expect([pod("a", "worker1", true, "DaemonSet")], {
+    ...NOTHING_HIT,
+    nodes: ["worker1"],
+  });
   assert.equal(replacements.any, false);
 });
 
@@ -52,7 +61,11 @@ test("endpoints are up to date when no lost pod is ready in them", () => {
   const replacements = new Replacements();
   const pods = [pod("a", "worker1"), pod("b", "worker2")];
   const slice = (...endpoints: [uid: string, ready: boolean][]) =>
-    [{ endpoints: endpoints.map(([uid, ready]) => ({ targetRef: { uid }, conditions: { ready } })) }] as unknown as EndpointSlice[];
+    [
+      {
+        endpoints: endpoints.map(([uid, ready]) => ({ targetRef: { uid }, conditions: { ready } })),
+      },
+    ] as unknown as EndpointSlice[];
   replacements.expect(pods, { ...NOTHING_HIT, nodes: ["worker1"] });
   assert.equal(replacements.areUnlisted(slice(["a", true], ["b", true]), pods), false);
   assert.equal(replacements.areUnlisted(slice(["a", false], ["b", true]), pods), true);

@@ -2,7 +2,8 @@ import type { EndpointSlice, Pod } from "@flotilla/api";
 import type { Hits } from "../kinds/fault-kind.ts";
 import { isReady, unreadyPod } from "./unready.ts";
 
-const ownerOf = ({ metadata }: Pod) => metadata.ownerReferences?.find(({ controller }) => controller);
+const ownerOf = ({ metadata }: Pod) =>
+  metadata.ownerReferences?.find(({ controller }) => controller);
 
 /** Counts the ready pods of each owner that are not lost. */
 function readyByOwner(pods: readonly Pod[], isLost: (pod: Pod) => boolean): Map<string, number> {
@@ -16,8 +17,8 @@ function readyByOwner(pods: readonly Pod[], isLost: (pod: Pod) => boolean): Map<
 }
 
 /**
- * Tracks whether all pods lost to a fault have been replaced. DaemonSet pods, static pods and pods without a controller are ignored, since
- * they are not rescheduled.
+ * Tracks whether all pods lost to a fault have been replaced. DaemonSet pods, static pods and pods
+ * without a controller are ignored, since they are not rescheduled.
  */
 export class Replacements {
   private readonly lost = new Set<string>();
@@ -39,7 +40,10 @@ export class Replacements {
     for (const pod of pods) {
       const owner = ownerOf(pod);
       if (!owner || !this.isLost(pod) || ["DaemonSet", "Node"].includes(owner.kind)) continue;
-      this.desired.set(owner.uid, Math.max(this.desired.get(owner.uid) ?? 0, before.get(owner.uid) ?? 0));
+      this.desired.set(
+        owner.uid,
+        Math.max(this.desired.get(owner.uid) ?? 0, before.get(owner.uid) ?? 0),
+      );
     }
   }
 
@@ -57,7 +61,9 @@ export class Replacements {
     return [...this.desired].every(([owner, count]) => (ready.get(owner) ?? 0) >= count);
   }
 
-  /** Describes what is missing: the pods that aren't ready yet, or the owner that has created none. */
+  /**
+   * Describes what is missing: the pods that aren't ready yet, or the owner that has created none.
+   */
   missing(pods: readonly Pod[]): string[] {
     const ready = readyByOwner(pods, (pod) => this.isLost(pod));
     return [...this.desired].flatMap(([uid, count]) => {
@@ -67,20 +73,37 @@ export class Replacements {
       const owner = ownerOf(ownedPods[0] ?? ({ metadata: {} } as Pod));
       return starting.length > 0
         ? starting.map(unreadyPod)
-        : [owner ? `${owner.kind} ${owner.name} has not created a replacement` : "no controller replaces it"];
+        : [
+            owner
+              ? `${owner.kind} ${owner.name} has not created a replacement`
+              : "no controller replaces it",
+          ];
     });
   }
 
-  /** Whether no lost pod is a ready endpoint. @param slices of all Services */
+  /**
+   * Whether no lost pod is a ready endpoint.
+   * @param slices of all Services
+   */
   areUnlisted(slices: readonly EndpointSlice[], pods: readonly Pod[]): boolean {
-    const lost = new Set([...this.lost, ...pods.filter((pod) => this.isLost(pod)).map(({ metadata }) => metadata.uid)]);
+    const lost = new Set([
+      ...this.lost,
+      ...pods.filter((pod) => this.isLost(pod)).map(({ metadata }) => metadata.uid),
+    ]);
     return !slices.some(({ endpoints }) =>
-      (endpoints ?? []).some(({ targetRef, conditions }) => lost.has(targetRef?.uid ?? "") && conditions?.ready !== false),
+      (endpoints ?? []).some(
+        ({ targetRef, conditions }) =>
+          lost.has(targetRef?.uid ?? "") && conditions?.ready !== false,
+      ),
     );
   }
 
   private isLost(pod: Pod): boolean {
     const { metadata, spec } = pod;
-    return (metadata.uid !== undefined && this.lost.has(metadata.uid)) || this.nodes.has(spec?.nodeName ?? "") || this.isStale(pod);
+    return (
+      (metadata.uid !== undefined && this.lost.has(metadata.uid)) ||
+      this.nodes.has(spec?.nodeName ?? "") ||
+      this.isStale(pod)
+    );
   }
 }

@@ -7,8 +7,9 @@ const listRunningContainers = ({ metadata, status }: Pod): string[] =>
   );
 
 /**
- * Knows which pods are only Ready because nobody has updated their status since their node lost power. That lasts until the node's
- * grace period ends or its kubelet is back, so a short power failure would otherwise look like an instant recovery.
+ * Knows which pods are only Ready because nobody has updated their status since their node lost
+ * power. That lasts until the node's grace period ends or its kubelet is back, so a short power
+ * failure would otherwise look like an instant recovery.
  */
 export class StalePods {
   private readonly deadContainers = new Set<string>();
@@ -20,12 +21,18 @@ export class StalePods {
 
   recordPowerFailure(nodes: readonly string[]): void {
     const names = new Set(nodes);
-    const pods = this.listPods().filter((pod) => names.has(pod.spec?.nodeName ?? "") && !isMirrorPod(pod));
+    const pods = this.listPods().filter(
+      (pod) => names.has(pod.spec?.nodeName ?? "") && !isMirrorPod(pod),
+    );
     for (const container of pods.flatMap(listRunningContainers)) this.deadContainers.add(container);
   }
 
   has(pod: Pod): boolean {
-    return this.deadContainers.size > 0 && isReady(pod) && listRunningContainers(pod).some((each) => this.deadContainers.has(each));
+    return (
+      this.deadContainers.size > 0 &&
+      isReady(pod) &&
+      listRunningContainers(pod).some((each) => this.deadContainers.has(each))
+    );
   }
 
   list(): Pod[] {

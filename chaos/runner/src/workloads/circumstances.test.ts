@@ -33,7 +33,10 @@ test("an anomaly is attributed to the faults that are closest to it", () => {
   assert.equal(at("lost", 10_000, 25_000), " while a was partitioned from b and c");
   assert.equal(at("two-primaries", 24_000, 25_000), " after a was partitioned from b and c");
   assert.equal(at("lost", 35_000, 39_990), " when b and c were killed");
-  assert.equal(at("lost", 0, 50_000), " while a was partitioned from b and c, and when b and c were killed");
+  assert.equal(
+    at("lost", 0, 50_000),
+    " while a was partitioned from b and c, and when b and c were killed",
+  );
 });
 
 test("a fault doesn't explain the reads before it", () => {

@@ -5,7 +5,10 @@ import { ProcessFault_State } from "@flotilla/rpc/control";
 import type { Injection } from "../kinds/fault-kind.ts";
 import { shortenList } from "../kinds/name-list.ts";
 
-/** Faults that are about as close to an anomaly as the closest are named too, since the targets of one step are hit one by one. */
+/**
+ * Faults that are about as close to an anomaly as the closest are named too, since the targets of
+ * one step are hit one by one.
+ */
 export const SIMULTANEOUS_MS = 1000;
 const MAX_CLAUSES = 2;
 const ALL_PACKETS_PERMILLE = 1000;
@@ -21,7 +24,8 @@ export interface FaultClause {
 
 export type FaultPeriod = FaultClause & Period;
 
-const enumerate = (names: readonly string[]): string => [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(" and ");
+const enumerate = (names: readonly string[]): string =>
+  [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(" and ");
 const withoutNamespace = (id: string): string => afterLast(id, "/");
 
 export function describeInjection(injection: Injection): FaultClause {
@@ -29,47 +33,82 @@ export function describeInjection(injection: Injection): FaultClause {
   const name = withoutNamespace(id);
   // The id of a fault on a node's process is the node.
   const target = id.includes("/") ? name : what;
-  if (injection.kind === "once") return { conjunction: "when", subject: target, predicate: injection.predicate ?? "was killed" };
-  const during = (subject: string, predicate: string): FaultClause => ({ conjunction: "while", subject, predicate });
+  if (injection.kind === "once")
+    return { conjunction: "when", subject: target, predicate: injection.predicate ?? "was killed" };
+  const during = (subject: string, predicate: string): FaultClause => ({
+    conjunction: "while",
+    subject,
+    predicate,
+  });
   const { kind } = injection.fault;
   if (kind?.$case === "network") {
-    if (kind.value.lossPermille !== ALL_PACKETS_PERMILLE) return during(name, "had a degraded network");
+    if (kind.value.lossPermille !== ALL_PACKETS_PERMILLE)
+      return during(name, "had a degraded network");
     // A shape is one injection for all its members, which only `what` describes.
     const isShape =
-      !what.startsWith("network of ") && !what.startsWith(`network between ${name} and `) && !what.startsWith(`network between ${id} and `);
+      !what.startsWith("network of ") &&
+      !what.startsWith(`network between ${name} and `) &&
+      !what.startsWith(`network between ${id} and `);
     if (isShape) return during("the network", what.replace(/^network/, "was partitioned"));
     const others = peers
       .filter((peer) => peer !== id)
       .map(withoutNamespace)
       .sort();
-    return during(name, others.length > 0 ? `was partitioned from ${enumerate(others)}` : "was partitioned");
+    return during(
+      name,
+      others.length > 0 ? `was partitioned from ${enumerate(others)}` : "was partitioned",
+    );
   }
   if (kind?.$case === "volume") return during(name, "had disk faults");
-  if (kind?.$case === "power") return { conjunction: "when", subject: enumerate(shortenList(kind.value.nodes)), predicate: "lost power" };
-  if (kind?.$case !== "process" && kind?.$case !== "container") return during(`the fault on the ${what}`, LASTED);
+  if (kind?.$case === "power")
+    return {
+      conjunction: "when",
+      subject: enumerate(shortenList(kind.value.nodes)),
+      predicate: "lost power",
+    };
+  if (kind?.$case !== "process" && kind?.$case !== "container")
+    return during(`the fault on the ${what}`, LASTED);
   if (kind.value.state === ProcessFault_State.PAUSED) return during(target, "was paused");
-  return hits.nodes.length > 0 ? { conjunction: "when", subject: name, predicate: "lost power" } : during(target, "was down");
+  return hits.nodes.length > 0
+    ? { conjunction: "when", subject: name, predicate: "lost power" }
+    : during(target, "was down");
 }
 
-/** Returns what to append to an anomaly's summary, such as " when worker1 and worker2 lost power", or "" if no fault explains it. */
+/**
+ * Returns what to append to an anomaly's summary, such as " when worker1 and worker2 lost power",
+ * or "" if no fault explains it.
+ */
 export function circumstances({ kind, period }: Anomaly, faults: readonly FaultPeriod[]): string {
   if (kind === "diverged") return formatClauses(faults, "after");
   // A fault can destroy what was written before it, but can't affect earlier reads.
-  const candidates = faults.filter(({ fromMs }) => !period || kind === "lost" || fromMs <= period.toMs);
-  const distance = ({ fromMs, toMs }: Period) => (period ? Math.max(0, fromMs - period.toMs, period.fromMs - toMs) : 0);
-  const closestMs = candidates.reduce((closest, fault) => Math.min(closest, distance(fault)), Infinity);
+  const candidates = faults.filter(
+    ({ fromMs }) => !period || kind === "lost" || fromMs <= period.toMs,
+  );
+  const distance = ({ fromMs, toMs }: Period) =>
+    period ? Math.max(0, fromMs - period.toMs, period.fromMs - toMs) : 0;
+  const closestMs = candidates.reduce(
+    (closest, fault) => Math.min(closest, distance(fault)),
+    Infinity,
+  );
   const nearby = candidates.filter((fault) => distance(fault) <= closestMs + SIMULTANEOUS_MS);
-  const isLater = nearby.every(({ toMs }) => period !== undefined && period.fromMs > toMs + SIMULTANEOUS_MS);
+  const isLater = nearby.every(
+    ({ toMs }) => period !== undefined && period.fromMs > toMs + SIMULTANEOUS_MS,
+  );
   return formatClauses(nearby, isLater ? "after" : undefined);
 }
 
-/** Names faults at the end of a sentence: " while db-0 was paused". @param conjunction replaces their own */
+/**
+ * Names faults at the end of a sentence: " while db-0 was paused".
+ * @param conjunction replaces their own
+ */
 export function formatClauses(faults: readonly FaultClause[], conjunction?: string): string {
   const clauses = [...groupBy(faults, ({ predicate }) => predicate)].map(([predicate, group]) => {
     return `${conjunction ?? group[0]?.conjunction} ${faultText(group)}${predicate === LASTED ? ` ${conjunction ? "began" : LASTED}` : ""}`;
   });
   if (clauses.length === 0) return "";
-  return clauses.length > MAX_CLAUSES ? ` ${conjunction ?? "during"} ${faults.length} faults` : ` ${clauses.join(", and ")}`;
+  return clauses.length > MAX_CLAUSES
+    ? ` ${conjunction ?? "during"} ${faults.length} faults`
+    : ` ${clauses.join(", and ")}`;
 }
 
 /** Describes faults that have the same predicate: "db-0 and db-1 were paused". */

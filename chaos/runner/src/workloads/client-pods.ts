@@ -12,14 +12,22 @@ const API_TIMEOUT_MS = 2000;
 const CLEANUP_TIMEOUT_MS = 5000;
 /** An image may have to be pulled. */
 const START_TIMEOUT_MS = 300_000;
-const FATAL_REASONS = new Set(["ImagePullBackOff", "InvalidImageName", "CrashLoopBackOff", "CreateContainerError"]);
+const FATAL_REASONS = new Set([
+  "ImagePullBackOff",
+  "InvalidImageName",
+  "CrashLoopBackOff",
+  "CreateContainerError",
+]);
 
 /** What workloads need from outside the Kubernetes API. */
 export interface WorkloadHost {
   install: Install;
   /** Reads a file by its path relative to the experiment file. */
   readFile: (path: string) => Buffer;
-  /** Starts a command in a node's shell. @throws Error if the node is off */
+  /**
+   * Starts a command in a node's shell.
+   * @throws Error if the node is off
+   */
   spawnOnNode: (node: string, command: string[], output: ProcessOutput) => Promise<ClientProcess>;
 }
 
@@ -48,7 +56,10 @@ export class ClientPods {
     this.namespace = podNamespace(workload);
   }
 
-  /** Creates the pods, and waits until they run. @param name is unique to this run */
+  /**
+   * Creates the pods, and waits until they run.
+   * @param name is unique to this run
+   */
   async create(name: string): Promise<void> {
     const { experiment, workload, namespace } = this;
     const { api, workloadHost } = this.deps;
@@ -57,26 +68,46 @@ export class ClientPods {
       this.variables.set(variable.name, Buffer.from(values[i] ?? "", "base64").toString());
     const data = Object.fromEntries([
       ...values.map((value, i) => [envKey(i), value]),
-      ...(workload.files ?? []).map((file, i) => [fileKey(i), workloadHost.readFile(file).toString("base64")]),
+      ...(workload.files ?? []).map((file, i) => [
+        fileKey(i),
+        workloadHost.readFile(file).toString("base64"),
+      ]),
     ]);
-    const clusterDns = workload.image ? "" : ((await api.get(Services, "kube-dns", { namespace })).spec?.clusterIP ?? "");
+    const clusterDns = workload.image
+      ? ""
+      : ((await api.get(Services, "kube-dns", { namespace })).spec?.clusterIP ?? "");
     await this.delete(); // what a crashed run has left
-    await api.create(Secrets, { metadata: { name, namespace, labels: ownerLabels(experiment, workload) }, data });
+    await api.create(Secrets, {
+      metadata: { name, namespace, labels: ownerLabels(experiment, workload) },
+      data,
+    });
     for (let client = 0; client < workload.clients; client++) {
-      const desired = clientPod(workload, client, { experiment, name, install: workloadHost.install, clusterDns });
+      const desired = clientPod(workload, client, {
+        experiment,
+        name,
+        install: workloadHost.install,
+        clusterDns,
+      });
       this.pods.push({ desired, observed: await api.create(Pods, desired) });
     }
     for (const pod of this.pods) pod.observed = await this.waitUntilRunning(pod.desired);
   }
 
-  /** Starts a process for a client. A pod that a fault has deleted is created again. @throws Error if the pod isn't running */
+  /**
+   * Starts a process for a client. A pod that a fault has deleted is created again.
+   * @throws Error if the pod isn't running
+   */
   async spawn(client: number, output: ProcessOutput): Promise<ClientProcess> {
     const { clock, api, workloadHost } = this.deps;
     const pod = this.pods[client];
     if (!pod) throw new Error("its pod was not created");
-    pod.observed = await withTimeout(clock, API_TIMEOUT_MS, (signal) => this.get(pod.desired, signal)).catch((error) =>
+    pod.observed = await withTimeout(clock, API_TIMEOUT_MS, (signal) =>
+      this.get(pod.desired, signal),
+    ).catch((error) =>
       // The API server may be the target of a fault. The container is then probably still the same.
-      isNotFound(error) ? withTimeout(clock, API_TIMEOUT_MS, (signal) => api.create(Pods, pod.desired, { signal })) : pod.observed,
+      isNotFound(error)
+        ? withTimeout(clock, API_TIMEOUT_MS, (signal) => api.create(Pods, pod.desired, { signal }))
+        : pod.observed,
     );
     const command = execCommand(this.workload, pod.observed, workloadHost.install);
     return workloadHost.spawnOnNode(pod.observed.spec?.nodeName ?? "", command, output);
@@ -85,7 +116,10 @@ export class ClientPods {
   async delete(): Promise<void> {
     const { clock, api } = this.deps;
     const labels = Object.entries(ownerLabels(this.experiment, this.workload));
-    const selection = { namespace: this.namespace, labelSelector: labels.map(([key, value]) => `${key}=${value}`).join() };
+    const selection = {
+      namespace: this.namespace,
+      labelSelector: labels.map(([key, value]) => `${key}=${value}`).join(),
+    };
     await withTimeout(clock, CLEANUP_TIMEOUT_MS, async (signal) => {
       await api.deleteCollection(Pods, { ...selection, gracePeriodSeconds: 0, signal });
       await api.deleteCollection(Secrets, { ...selection, signal });
@@ -102,19 +136,30 @@ export class ClientPods {
     const { name, key } = valueFrom.secretKeyRef;
     const { namespace } = this.workload;
     const found = (await this.deps.api.get(Secrets, name, { namespace })).data?.[key];
-    if (found === undefined) throw new Error(`couldn't find key ${key} in Secret ${namespace}/${name}`);
+    if (found === undefined)
+      throw new Error(`couldn't find key ${key} in Secret ${namespace}/${name}`);
     return found;
   }
 
   private async waitUntilRunning(desired: Pod): Promise<Pod> {
     const { clock, signal } = this.deps;
-    for (const endMs = clock.monotonic() + START_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+    for (
+      const endMs = clock.monotonic() + START_TIMEOUT_MS;
+      ;
+      await sleep(clock, POLL_INTERVAL_MS, signal)
+    ) {
       signal.throwIfAborted();
       const pod = await this.get(desired, signal);
       const { running, waiting } = pod.status?.containerStatuses?.[0]?.state ?? {};
       if (running) return pod;
-      if (FATAL_REASONS.has(waiting?.reason ?? "") || pod.status?.phase === "Failed" || clock.monotonic() > endMs) {
-        throw new Error(`its pod did not start: ${[unreadyPod(pod), waiting?.message ?? []].flat().join(": ")}`);
+      if (
+        FATAL_REASONS.has(waiting?.reason ?? "") ||
+        pod.status?.phase === "Failed" ||
+        clock.monotonic() > endMs
+      ) {
+        throw new Error(
+          `its pod did not start: ${[unreadyPod(pod), waiting?.message ?? []].flat().join(": ")}`,
+        );
       }
     }
   }

@@ -1,18 +1,30 @@
 // One client of a workload: a process in a pod, which performs one operation at a time.
 //
-// The history is kept by the runner, on the runner's clock, so nothing that happens to a client's node can lose a record. Invariants:
-// 1. An operation's start is taken before it is sent, and its end after the completion has arrived. So the recorded period contains the
-//    real one, and latency on the way can hide an anomaly, but never create one.
-// 2. Every operation that was sent is recorded. Without a valid completion it is `info`, and the process is never used again.
+// The history is kept by the runner, on the runner's clock, so nothing that happens to a client's
+// node can lose a record. Invariants:
+// 1. An operation's start is taken before it is sent, and its end after the completion has arrived.
+//    So the recorded period contains the real one, and latency on the way can hide an anomaly, but
+//    never create one.
+// 2. Every operation that was sent is recorded. Without a valid completion it is `info`, and the
+//    process is never used again.
 import { type Clock, errorMessage, Queue, raceTimeout, sleep } from "@flotilla/base";
 import type { ClientOperation, Invocation, ModelName } from "@flotilla/checkers";
 import { MAX_OUTPUT_LENGTH, OperationError, withLastLine } from "../watch/output.ts";
-import { type Completion, completionFields, invocationLine, ProtocolError, parseCompletion } from "./protocol.ts";
+import {
+  type Completion,
+  completionFields,
+  invocationLine,
+  ProtocolError,
+  parseCompletion,
+} from "./protocol.ts";
 import type { Replica } from "./replicas.ts";
 
 /** An operation may take this much longer than its timeout before the process is replaced. */
 const GRACE_MS = 10_000;
-/** The additional time for the first process to start. Its successors get twice as long as it has needed, up to this. */
+/**
+ * The additional time for the first process to start. Its successors get twice as long as it has
+ * needed, up to this.
+ */
 const MAX_STARTUP_MS = 45_000;
 const RESTART_DELAY_MS = 1000;
 /** Enough for a set with a million elements. */
@@ -43,7 +55,9 @@ export interface ClientOptions {
   onProtocolError: (error: ProtocolError) => void;
 }
 
-type ProcessEvent = { kind: "completion"; fields: Record<string, unknown> } | { kind: "closed"; reason: string };
+type ProcessEvent =
+  | { kind: "completion"; fields: Record<string, unknown> }
+  | { kind: "closed"; reason: string };
 
 interface Session {
   process: ClientProcess;
@@ -73,7 +87,8 @@ export class WorkloadClient {
   /**
    * Performs and records an operation. Only one may be in progress.
    * @param replica whose own copy a final read must return
-   * @throws OperationError unless it has succeeded, or is a compare-and-swap that has found another value
+   * @throws OperationError unless it has succeeded, or is a compare-and-swap that has found another
+   *   value
    */
   async perform(invocation: Invocation, replica?: Replica): Promise<ClientOperation> {
     if (replica && !replica.ip) throw new Error("its pod has no IP address");
@@ -83,9 +98,11 @@ export class WorkloadClient {
     const session = this.session ?? (await this.start());
     const invokedMs = clock.monotonic();
     session.process.write(invocationLine(++this.index, invocation, replica));
-    const limitMs = options.timeoutMs + GRACE_MS + (isStarting ? (this.startupMs ?? MAX_STARTUP_MS) : 0);
+    const limitMs =
+      options.timeoutMs + GRACE_MS + (isStarting ? (this.startupMs ?? MAX_STARTUP_MS) : 0);
     const completion = await this.completionOf(invocation, session, limitMs, replica);
-    if (this.session) this.startupMs ??= Math.min(MAX_STARTUP_MS, Math.ceil(2 * (clock.monotonic() - invokedMs)));
+    if (this.session)
+      this.startupMs ??= Math.min(MAX_STARTUP_MS, Math.ceil(2 * (clock.monotonic() - invokedMs)));
     const operation = {
       client: options.name,
       ...invocation,
@@ -97,7 +114,10 @@ export class WorkloadClient {
     options.record(operation);
     const { type, f, error } = operation;
     if (type === "ok" || (type === "fail" && f === "cas" && error === undefined)) return operation;
-    throw new OperationError(`${f} ${type === "fail" ? "failed" : "has an unknown outcome"}${error ? `: ${error}` : ""}`, this.log);
+    throw new OperationError(
+      `${f} ${type === "fail" ? "failed" : "has an unknown outcome"}${error ? `: ${error}` : ""}`,
+      this.log,
+    );
   }
 
   /** Drops the process. The next operation starts another one. */
@@ -127,7 +147,9 @@ export class WorkloadClient {
       return session;
     } catch (error) {
       this.restartAtMs = this.clock.monotonic() + RESTART_DELAY_MS;
-      throw new Error(`${this.options.name} can't be started: ${errorMessage(error)}`, { cause: error });
+      throw new Error(`${this.options.name} can't be started: ${errorMessage(error)}`, {
+        cause: error,
+      });
     }
   }
 
@@ -141,7 +163,8 @@ export class WorkloadClient {
       events.end();
     };
     const stdout = (text: string) => {
-      if (partial.length > MAX_LINE_LENGTH) return closed(`it printed a line of more than ${MAX_LINE_LENGTH} characters`);
+      if (partial.length > MAX_LINE_LENGTH)
+        return closed(`it printed a line of more than ${MAX_LINE_LENGTH} characters`);
       const [first = "", ...others] = text.split("\n");
       partial += first;
       for (const next of others) {
@@ -154,7 +177,12 @@ export class WorkloadClient {
     return { stdout, stderr: log, closed };
   }
 
-  private async completionOf(invocation: Invocation, { events }: Session, limitMs: number, replica?: Replica): Promise<Completion> {
+  private async completionOf(
+    invocation: Invocation,
+    { events }: Session,
+    limitMs: number,
+    replica?: Replica,
+  ): Promise<Completion> {
     const { model, onProtocolError } = this.options;
     const abandon = (error: string): Completion => {
       this.hangUp();
@@ -162,11 +190,15 @@ export class WorkloadClient {
       return { type: "info", value: invocation.value, error };
     };
     const next = await raceTimeout(this.clock, limitMs, events.next());
-    if (!next) return abandon(withLastLine(`the client printed no completion within ${limitMs} ms`, this.log));
+    if (!next)
+      return abandon(
+        withLastLine(`the client printed no completion within ${limitMs} ms`, this.log),
+      );
     if (next.done) return abandon("the client was stopped");
     if (next.value.kind === "closed") {
       const { reason } = next.value;
-      if (CRASHED.test(reason)) this.crash = withLastLine(`${this.name} crashed (${reason})`, this.log);
+      if (CRASHED.test(reason))
+        this.crash = withLastLine(`${this.name} crashed (${reason})`, this.log);
       return abandon(withLastLine(`the client is gone (${reason})`, this.log));
     }
     try {

@@ -1,5 +1,11 @@
 // Turns the histories of a run's workloads into findings and metrics. Everything here is pure.
-import { type Anomaly, checkSinglePrimary, checkWorkload, findStaleReads, type History } from "@flotilla/checkers";
+import {
+  type Anomaly,
+  checkSinglePrimary,
+  checkWorkload,
+  findStaleReads,
+  type History,
+} from "@flotilla/checkers";
 import type { Expectations } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Metrics } from "../measure/metrics.ts";
@@ -27,18 +33,28 @@ export function evaluateWorkload(
   const verdict = checkWorkload(history, spec, steadyMs - context.injectedMs);
   const violation = protocolError && `its client violated the protocol: ${protocolError}`;
   const clientError = violation ?? crash;
-  const result = { name: spec.name, model: spec.model, history, ...(clientError && { clientError }) };
+  const result = {
+    name: spec.name,
+    model: spec.model,
+    history,
+    ...(clientError && { clientError }),
+  };
   if (violation) {
     const { writes, downtimeMs } = verdict;
     return { ...result, writes, downtimeMs, anomalies: [], unproven: [violation] };
   }
   const anomalies = explained(verdict.anomalies, context);
   const isTolerated = ({ kind, period }: Anomaly) =>
-    kind === "lost" && period !== undefined && period.toMs - period.fromMs < durationToMs(context.expect.dataLoss ?? "0s");
+    kind === "lost" &&
+    period !== undefined &&
+    period.toMs - period.fromMs < durationToMs(context.expect.dataLoss ?? "0s");
   const tolerated = anomalies.find(isTolerated);
   const toleratedLoss = tolerated?.summary;
-  // A database that loses everything would otherwise pass, as long as the workload is younger than the limit.
-  const firstWrite = history.find(({ type, f }) => type === "ok" && (f === "add" || f === "enqueue"));
+  // A database that loses everything would otherwise pass, as long as the workload is younger than
+  // the limit.
+  const firstWrite = history.find(
+    ({ type, f }) => type === "ok" && (f === "add" || f === "enqueue"),
+  );
   const isOpenEnded = firstWrite !== undefined && tolerated?.operations.includes(firstWrite);
   const openEnded = `${toleratedLoss}, including its first, so older data may be lost too; wait longer than dataLoss before the first fault`;
   return {
@@ -50,8 +66,14 @@ export function evaluateWorkload(
   };
 }
 
-/** Finds the anomalies that no later operation can explain away. The others need the complete history. */
-export function workloadProgress({ spec, history: recorded }: Recorded, context: EvaluationContext): WorkloadProgress {
+/**
+ * Finds the anomalies that no later operation can explain away. The others need the complete
+ * history.
+ */
+export function workloadProgress(
+  { spec, history: recorded }: Recorded,
+  context: EvaluationContext,
+): WorkloadProgress {
   const history = relativeHistory(recorded, context);
   const found = [
     ...(spec.model === "register" ? findStaleReads(history) : []),
@@ -69,26 +91,51 @@ const relativeHistory = (history: History, { injectedMs, podName }: EvaluationCo
   }));
 
 /** Adds the faults that they coincide with to the summaries. */
-function explained(anomalies: readonly Anomaly[], { faults, injectedMs }: EvaluationContext): Anomaly[] {
-  const relative = faults.map((fault) => ({ ...fault, fromMs: fault.fromMs - injectedMs, toMs: fault.toMs - injectedMs }));
-  return anomalies.map((anomaly) => ({ ...anomaly, summary: `${anomaly.summary}${circumstances(anomaly, relative)}` }));
+function explained(
+  anomalies: readonly Anomaly[],
+  { faults, injectedMs }: EvaluationContext,
+): Anomaly[] {
+  const relative = faults.map((fault) => ({
+    ...fault,
+    fromMs: fault.fromMs - injectedMs,
+    toMs: fault.toMs - injectedMs,
+  }));
+  return anomalies.map((anomaly) => ({
+    ...anomaly,
+    summary: `${anomaly.summary}${circumstances(anomaly, relative)}`,
+  }));
 }
 
 export const workloadFindings = (results: readonly WorkloadResult[]): Finding[] =>
   results.flatMap(({ name, anomalies, unproven }) => [
-    ...anomalies.map(({ summary }): Finding => ({ kind: "wrong", reason: results.length > 1 ? `${name}: ${summary}` : summary })),
-    ...unproven.map((reason): Finding => ({ kind: "unproven", reason: `workload ${name}: ${reason}` })),
+    ...anomalies.map(
+      ({ summary }): Finding => ({
+        kind: "wrong",
+        reason: results.length > 1 ? `${name}: ${summary}` : summary,
+      }),
+    ),
+    ...unproven.map(
+      (reason): Finding => ({ kind: "unproven", reason: `workload ${name}: ${reason}` }),
+    ),
   ]);
 
-/** The worst downtime and window of lost data. The window is unknown if the data wasn't read back, or if the lost writes can't be named. */
-export function workloadMetrics(results: readonly WorkloadResult[]): Pick<Metrics, "downtime" | "dataLoss"> {
+/**
+ * The worst downtime and window of lost data. The window is unknown if the data wasn't read back,
+ * or if the lost writes can't be named.
+ */
+export function workloadMetrics(
+  results: readonly WorkloadResult[],
+): Pick<Metrics, "downtime" | "dataLoss"> {
   if (results.length === 0) return {};
   const downtime = Math.max(...results.map(({ downtimeMs }) => downtimeMs));
-  const windowsMs = results.flatMap(({ lostWindow }) => (lostWindow ? [lostWindow.toMs - lostWindow.fromMs] : []));
+  const windowsMs = results.flatMap(({ lostWindow }) =>
+    lostWindow ? [lostWindow.toMs - lostWindow.fromMs] : [],
+  );
   if (windowsMs.length > 0) return { downtime, dataLoss: Math.max(...windowsMs) };
   // A register's lost write leaves no trace if it is overwritten before the next read.
   if (results.every(({ model }) => model === "register")) return { downtime };
   const mayHaveLost = ({ unproven, anomalies }: WorkloadResult) =>
-    unproven.length > 0 || anomalies.some(({ kind }) => ["lost", "diverged", "stale", "not-linearizable"].includes(kind));
+    unproven.length > 0 ||
+    anomalies.some(({ kind }) => ["lost", "diverged", "stale", "not-linearizable"].includes(kind));
   return results.some(mayHaveLost) ? { downtime } : { downtime, dataLoss: 0 };
 }

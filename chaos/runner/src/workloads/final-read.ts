@@ -1,10 +1,20 @@
-// Reads a workload's final state through every client and from every replica, until they agree or the time for recovery is over.
+// Reads a workload's final state through every client and from every replica, until they agree or
+// the time for recovery is over.
 import { type Clock, errorMessage, sleep } from "@flotilla/base";
-import { type ClientOperation, findDivergence, type History, type Invocation, type ModelName } from "@flotilla/checkers";
+import {
+  type ClientOperation,
+  findDivergence,
+  type History,
+  type Invocation,
+  type ModelName,
+} from "@flotilla/checkers";
 import type { WorkloadClient } from "./client.ts";
 import type { Replica } from "./replicas.ts";
 
-/** Clients write until the final read begins, so replicas get this long even if the time for recovery is over. */
+/**
+ * Clients write until the final read begins, so replicas get this long even if the time for
+ * recovery is over.
+ */
 const MIN_DURATION_MS = 10_000;
 /** On a busy host, starting one process can take all of that time. */
 const MIN_ATTEMPTS = 3;
@@ -24,24 +34,38 @@ export interface FinalReadOptions {
 }
 
 /** Resolves to what couldn't be read, and why. The results are in the history. */
-export async function readFinalState(invocations: Invocation[], given: FinalReadOptions): Promise<string[]> {
-  const options = { ...given, deadlineMs: Math.max(given.deadlineMs, given.clock.monotonic() + MIN_DURATION_MS) };
+export async function readFinalState(
+  invocations: Invocation[],
+  given: FinalReadOptions,
+): Promise<string[]> {
+  const options = {
+    ...given,
+    deadlineMs: Math.max(given.deadlineMs, given.clock.monotonic() + MIN_DURATION_MS),
+  };
   const reads = invocations.map((invocation): Invocation => ({ ...invocation, f: "read" }));
 
   let unread: string[] = [];
   await repeatUntil(options, async (attempt) => {
     unread = await readEverywhere(reads, attempt, options);
-    const problems = [...unread, ...findDivergence(options.history, options.model).map(({ summary }) => summary)];
-    if (attempt === MIN_ATTEMPTS && problems.length > 0) options.progress(`repeating the final read: ${problems.join("; ")}`);
+    const problems = [
+      ...unread,
+      ...findDivergence(options.history, options.model).map(({ summary }) => summary),
+    ];
+    if (attempt === MIN_ATTEMPTS && problems.length > 0)
+      options.progress(`repeating the final read: ${problems.join("; ")}`);
     return problems.length === 0;
   });
 
   // A queue's replicas are compared first, because all drained queues look alike.
-  for (const dequeue of invocations.filter(({ f }) => f === "dequeue")) unread.push(...(await drain(dequeue, options)));
+  for (const dequeue of invocations.filter(({ f }) => f === "dequeue"))
+    unread.push(...(await drain(dequeue, options)));
   return unread;
 }
 
-async function repeatUntil({ clock, signal, deadlineMs }: FinalReadOptions, isDone: (attempt: number) => Promise<boolean>): Promise<void> {
+async function repeatUntil(
+  { clock, signal, deadlineMs }: FinalReadOptions,
+  isDone: (attempt: number) => Promise<boolean>,
+): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const isLast = attempt >= MIN_ATTEMPTS && clock.monotonic() >= deadlineMs;
     if ((await isDone(attempt)) || isLast || signal.aborted) return;
@@ -49,13 +73,19 @@ async function repeatUntil({ clock, signal, deadlineMs }: FinalReadOptions, isDo
   }
 }
 
-async function readEverywhere(reads: Invocation[], attempt: number, { clients, model, findReplicas }: FinalReadOptions): Promise<string[]> {
+async function readEverywhere(
+  reads: Invocation[],
+  attempt: number,
+  { clients, model, findReplicas }: FinalReadOptions,
+): Promise<string[]> {
   const unread: string[] = [];
   const read = async (client: WorkloadClient, replica?: Replica) => {
     try {
       for (const invocation of reads) await client.perform(invocation, replica);
     } catch (error) {
-      unread.push(`the final read of ${(replica ?? client).name} did not succeed: ${errorMessage(error)}`);
+      unread.push(
+        `the final read of ${(replica ?? client).name} did not succeed: ${errorMessage(error)}`,
+      );
     }
   };
 
@@ -68,7 +98,8 @@ async function readEverywhere(reads: Invocation[], attempt: number, { clients, m
     clients.map(async (client, index) => {
       if (model !== "queue") await read(client);
       // The clients take turns, since one of them may be on a node that hasn't come back.
-      for (const replica of replicas.filter((_, i) => (i + attempt) % clients.length === index)) await read(client, replica);
+      for (const replica of replicas.filter((_, i) => (i + attempt) % clients.length === index))
+        await read(client, replica);
     }),
   );
   return unread.sort();
@@ -78,7 +109,9 @@ async function readEverywhere(reads: Invocation[], attempt: number, { clients, m
 async function drain(dequeue: Invocation, options: FinalReadOptions): Promise<string[]> {
   const { history, clients, signal } = options;
   const enqueues = history.filter(({ f }) => f === "enqueue");
-  const undelivered = new Set(enqueues.filter(({ type }) => type === "ok").map(({ value }) => value));
+  const undelivered = new Set(
+    enqueues.filter(({ type }) => type === "ok").map(({ value }) => value),
+  );
   for (const { f, value } of history) if (f === "dequeue") undelivered.delete(value);
 
   const unread = new Map<WorkloadClient, string>();
@@ -90,7 +123,10 @@ async function drain(dequeue: Invocation, options: FinalReadOptions): Promise<st
         unread.delete(client);
         return message !== null || !waitsForMessage;
       } catch (error) {
-        unread.set(client, `the final read of ${client.name} did not succeed: ${errorMessage(error)}`);
+        unread.set(
+          client,
+          `the final read of ${client.name} did not succeed: ${errorMessage(error)}`,
+        );
         return false;
       }
     });
@@ -101,7 +137,11 @@ async function drain(dequeue: Invocation, options: FinalReadOptions): Promise<st
   const active = [...clients];
   const finished: WorkloadClient[] = [];
   // The limit ends the draining of a queue that never gets empty.
-  for (let remaining = 2 * enqueues.length + clients.length; remaining > 0 && !signal.aborted; remaining--) {
+  for (
+    let remaining = 2 * enqueues.length + clients.length;
+    remaining > 0 && !signal.aborted;
+    remaining--
+  ) {
     const client = active.shift();
     if (!client) break;
     if (!(await receive(client, false))) {
@@ -109,9 +149,11 @@ async function drain(dequeue: Invocation, options: FinalReadOptions): Promise<st
       continue;
     }
 
-    // The queue wasn't empty after all. Clients that said so get time to catch up, while messages are left for them.
+    // The queue wasn't empty after all. Clients that said so get time to catch up, while messages
+    // are left for them.
     active.push(client);
-    for (const behind of finished.splice(0)) if (await receive(behind, undelivered.size > 0)) active.push(behind);
+    for (const behind of finished.splice(0))
+      if (await receive(behind, undelivered.size > 0)) active.push(behind);
   }
   return [...unread.values(), ...active.map(({ name }) => `${name} never found the queue empty`)];
 }

@@ -6,10 +6,15 @@ import { Channel } from "@flotilla/rpc";
 import type { ClientProcess, ProcessOutput } from "./client.ts";
 
 /**
- * Starts a command on a node, through its agent. Unlike `kubectl exec`, that needs neither the API server nor the node's network, so a
- * client keeps working on the wrong side of a partition.
+ * Starts a command on a node, through its agent. Unlike `kubectl exec`, that needs neither the API
+ * server nor the node's network, so a client keeps working on the wrong side of a partition.
  */
-export function spawnOnNode(clock: Clock, agentSocket: string, command: string[], output: ProcessOutput): ClientProcess {
+export function spawnOnNode(
+  clock: Clock,
+  agentSocket: string,
+  command: string[],
+  output: ProcessOutput,
+): ClientProcess {
   const channel = new Channel(`unix://${agentSocket}`, { clock });
   const stdin = new PassThrough();
   const decoding = (name: "stdout" | "stderr") => {

@@ -1,10 +1,17 @@
-// What a workload's clients run in. Each has a pod that only sleeps. Its processes are started in there and replaced without changing the
-// pod's IP address, with which they would escape a partition.
+// What a workload's clients run in. Each has a pod that only sleeps. Its processes are started in
+// there and replaced without changing the pod's IP address, with which they would escape a
+// partition.
 
 import { basename, dirname } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
-import { DNS_DOMAIN, getInstallDirs, type Install, nodeCommand, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
+import {
+  DNS_DOMAIN,
+  getInstallDirs,
+  type Install,
+  nodeCommand,
+  WORKLOAD_IMAGE,
+} from "@flotilla/cluster-spec";
 import { BUILT_IN_CLIENTS, type WorkloadSpec } from "../experiment/workload-types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { EXPERIMENT_LABEL } from "../watch/loads.ts";
@@ -12,19 +19,29 @@ import { EXPERIMENT_LABEL } from "../watch/loads.ts";
 export const WORKLOAD_LABEL = "flotilla.dev/workload";
 export const CONTAINER = "client";
 const FILES_DIRECTORY = "/workload";
-/** A built-in client has the host's files, so an experiment must not set variables such as NODE_OPTIONS or LD_PRELOAD for it. */
+/**
+ * A built-in client has the host's files, so an experiment must not set variables such as
+ * NODE_OPTIONS or LD_PRELOAD for it.
+ */
 const VARIABLE_PREFIX = "WORKLOAD_";
 const FOREVER_SECONDS = 2 ** 31 - 1;
 
 /** Without an image, a pod has its node's file system, which is only allowed in kube-system. */
-export const podNamespace = ({ image, namespace }: WorkloadSpec): string => (image ? namespace : "kube-system");
+export const podNamespace = ({ image, namespace }: WorkloadSpec): string =>
+  image ? namespace : "kube-system";
 
-export const ownerLabels = (experiment: string, { name }: WorkloadSpec): Record<string, string> => ({
+export const ownerLabels = (
+  experiment: string,
+  { name }: WorkloadSpec,
+): Record<string, string> => ({
   [EXPERIMENT_LABEL]: experiment,
   [WORKLOAD_LABEL]: name,
 });
 
-/** The keys in the workload's Secret, which has the values of its variables and the contents of its files. */
+/**
+ * The keys in the workload's Secret, which has the values of its variables and the contents of its
+ * files.
+ */
 export const envKey = (index: number): string => `env-${index}`;
 export const fileKey = (index: number): string => `file-${index}`;
 
@@ -42,7 +59,9 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
   const { name, install } = context;
   const labels = ownerLabels(context.experiment, workload);
   const nodeName = nodes[client % nodes.length];
-  const hostDirs = image ? [] : getInstallDirs(install).map((path, i) => ({ name: `host-${i}`, path }));
+  const hostDirs = image
+    ? []
+    : getInstallDirs(install).map((path, i) => ({ name: `host-${i}`, path }));
   const items = files.map((file, i) => ({ key: fileKey(i), path: basename(file) }));
   const hasFiles = files.length > 0;
   const container = {
@@ -64,12 +83,21 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
     ],
   };
   return {
-    metadata: { name: `${name}-${client}`, namespace: podNamespace(workload), labels: { ...workload.labels, ...labels } },
+    metadata: {
+      name: `${name}-${client}`,
+      namespace: podNamespace(workload),
+      labels: { ...workload.labels, ...labels },
+    },
     spec: {
       containers: [container],
       volumes: [
-        ...hostDirs.map((dir) => ({ name: dir.name, hostPath: { path: dir.path, type: "Directory" as const } })),
-        ...(hasFiles ? [{ name: "files", secret: { secretName: name, items, defaultMode: 0o555 } }] : []),
+        ...hostDirs.map((dir) => ({
+          name: dir.name,
+          hostPath: { path: dir.path, type: "Directory" as const },
+        })),
+        ...(hasFiles
+          ? [{ name: "files", secret: { secretName: name, items, defaultMode: 0o555 } }]
+          : []),
       ],
       ...(nodeName && { nodeName }),
       ...(!image && onNodeFileSystem(workload.namespace, context.clusterDns)),
@@ -80,34 +108,68 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
       // A client stays on a partitioned node.
       tolerations: [{ operator: "Exists", effect: "NoExecute" }],
       topologySpreadConstraints: [
-        { maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: labels } },
+        {
+          maxSkew: 1,
+          topologyKey: "kubernetes.io/hostname",
+          whenUnsatisfiable: "ScheduleAnyway",
+          labelSelector: { matchLabels: labels },
+        },
       ],
     },
   };
 }
 
-/** Such a pod is in kube-system, but resolves names as if it were in the application's namespace. */
-function onNodeFileSystem(namespace: string, clusterDns: string): Partial<NonNullable<Pod["spec"]>> {
+/**
+ * Such a pod is in kube-system, but resolves names as if it were in the application's namespace.
+ */
+function onNodeFileSystem(
+  namespace: string,
+  clusterDns: string,
+): Partial<NonNullable<Pod["spec"]>> {
   const searches = [`${namespace}.svc.${DNS_DOMAIN}`, `svc.${DNS_DOMAIN}`, DNS_DOMAIN];
-  const dnsConfig = { nameservers: [clusterDns], searches, options: [{ name: "ndots", value: "5" }] };
+  const dnsConfig = {
+    nameservers: [clusterDns],
+    searches,
+    options: [{ name: "ndots", value: "5" }],
+  };
   return { runtimeClassName: "process", dnsPolicy: "None", dnsConfig };
 }
 
-/** The command that starts a client's process, for its node's shell. @throws Error if the pod isn't running */
+/**
+ * The command that starts a client's process, for its node's shell.
+ * @throws Error if the pod isn't running
+ */
 export function execCommand(workload: WorkloadSpec, pod: Pod, install: Install): string[] {
   const [status] = pod.status?.containerStatuses ?? [];
   const id = status?.state?.running && status.containerID?.replace(/^.*:\/\//, "");
   if (!id) throw new Error(`the pod ${pod.metadata.name} isn't running`);
   // With containerd, the process runtime isn't crictl's default.
   const endpoint = workload.image ? [] : ["--runtime-endpoint", "unix:///run/cri.sock"];
-  return ["crictl", ...endpoint, "exec", "-i", id, ...(workload.command ?? builtInCommand(workload, install))];
+  return [
+    "crictl",
+    ...endpoint,
+    "exec",
+    "-i",
+    id,
+    ...(workload.command ?? builtInCommand(workload, install)),
+  ];
 }
 
 function builtInCommand(workload: WorkloadSpec, install: Install): string[] {
   const client = BUILT_IN_CLIENTS.find((name) => name in workload);
   const { model, singlePrimary = false } = workload;
-  const settings = { client, config: client && workload[client], model, singlePrimary, timeoutMs: durationToMs(workload.timeout) };
+  const settings = {
+    client,
+    config: client && workload[client],
+    model,
+    singlePrimary,
+    timeoutMs: durationToMs(workload.timeout),
+  };
   const declared = new Set(workload.env.map(({ name }) => name));
-  const addPrefix = (reference: string, name: string) => (declared.has(name) ? `$(${VARIABLE_PREFIX}${name})` : reference);
-  return [...nodeCommand(install, "workload"), JSON.stringify(settings).replace(/\$\((\w+)\)/g, addPrefix)];
+  const addPrefix = (reference: string, name: string) =>
+    declared.has(name) ? `$(${VARIABLE_PREFIX}${name})` : reference;
+  return [
+    ...nodeCommand(install, "workload"),
+    JSON.stringify(settings).replace(/\$\((\w+)\)/g, addPrefix),
+  ];
 }

@@ -1,4 +1,5 @@
-// Finds the pods that have a copy of a workload's data. Readiness plays no part: it may be stale, and a Ready pod may lack data.
+// Finds the pods that have a copy of a workload's data. Readiness plays no part: it may be stale,
+// and a Ready pod may lack data.
 import {
   type EndpointSlice,
   EndpointSlices,
@@ -41,20 +42,37 @@ export interface ReplicaDeps {
 export async function findReplicas(spec: WorkloadSpec, deps: ReplicaDeps): Promise<Replica[]> {
   const { replicas, namespace } = spec;
   // An HTTP API has no request that shows a queue's messages without consuming them.
-  if (replicas?.read === false || (spec.command && !replicas) || (spec.http && spec.model === "queue")) return [];
+  if (
+    replicas?.read === false ||
+    (spec.command && !replicas) ||
+    (spec.http && spec.model === "queue")
+  )
+    return [];
 
-  const pods = deps.pods.filter((pod) => !isPodTerminating(pod) && !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""));
-  const routes = await Promise.all(listServerUrls(spec, deps.variables).map((url) => resolveRoute(url, namespace, { ...deps, pods })));
+  const pods = deps.pods.filter(
+    (pod) => !isPodTerminating(pod) && !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""),
+  );
+  const routes = await Promise.all(
+    listServerUrls(spec, deps.variables).map((url) =>
+      resolveRoute(url, namespace, { ...deps, pods }),
+    ),
+  );
 
   // The Service may lead to Sentinels or to a proxy, so the server's own word comes first.
-  const named = pods.filter(({ spec, status }) => !spec?.hostNetwork && status?.podIP && status.podIP === deps.lastServer);
+  const named = pods.filter(
+    ({ spec, status }) => !spec?.hostNetwork && status?.podIP && status.podIP === deps.lastServer,
+  );
   const servers = named.length > 0 ? named : routes.flatMap((route) => route.pods);
   const found = replicas?.labelSelector
     ? findCandidates({ namespace, labelSelector: replicas.labelSelector }, pods)
     : pods.filter((pod) => servers.some((server) => arePeers(server, pod)));
-  if (found.length === 0) throw new Error("no pod was found; select them with replicas.labelSelector, or set replicas.read to false");
+  if (found.length === 0)
+    throw new Error(
+      "no pod was found; select them with replicas.labelSelector, or set replicas.read to false",
+    );
 
-  const port = replicas?.port ?? routes.find((route) => route.pods.some((pod) => found.includes(pod)))?.port;
+  const port =
+    replicas?.port ?? routes.find((route) => route.pods.some((pod) => found.includes(pod)))?.port;
   return found
     .map(({ metadata, status }) => ({ name: metadata.name, ip: status?.podIP, port }))
     .sort((a, b) => a.name.localeCompare(b.name, "en"));
@@ -62,31 +80,50 @@ export async function findReplicas(spec: WorkloadSpec, deps: ReplicaDeps): Promi
 
 /** Charts often have one StatefulSet for the primary, and another for its replicas. */
 function arePeers(a: Pod, b: Pod): boolean {
-  const share = (get: (pod: Pod) => string | number | undefined) => get(a) !== undefined && get(a) === get(b);
+  const share = (get: (pod: Pod) => string | number | undefined) =>
+    get(a) !== undefined && get(a) === get(b);
   const isSameServer =
-    share(({ spec }) => spec?.containers[0]?.image) && share(({ spec }) => spec?.containers[0]?.ports?.[0]?.containerPort);
-  const isSameRelease = share(({ metadata }) => metadata.namespace) && share(({ metadata }) => metadata.labels?.[INSTANCE_LABEL]);
+    share(({ spec }) => spec?.containers[0]?.image) &&
+    share(({ spec }) => spec?.containers[0]?.ports?.[0]?.containerPort);
+  const isSameRelease =
+    share(({ metadata }) => metadata.namespace) &&
+    share(({ metadata }) => metadata.labels?.[INSTANCE_LABEL]);
   return a === b || share((pod) => getControllerRef(pod)?.uid) || (isSameRelease && isSameServer);
 }
 
 /** The addresses that a built-in client is configured with. */
-function listServerUrls({ redis, postgres, etcd, nats, http }: WorkloadSpec, variables: ReplicaDeps["variables"]): URL[] {
+function listServerUrls(
+  { redis, postgres, etcd, nats, http }: WorkloadSpec,
+  variables: ReplicaDeps["variables"],
+): URL[] {
   const single = redis ?? postgres;
-  const addresses = [single ? `${single["host"]}:${single["port"]}` : (etcd?.["endpoints"] ?? nats?.["servers"] ?? http?.["url"] ?? [])];
+  const addresses = [
+    single
+      ? `${single["host"]}:${single["port"]}`
+      : (etcd?.["endpoints"] ?? nats?.["servers"] ?? http?.["url"] ?? []),
+  ];
 
   return addresses.flat().flatMap((address) => {
-    const expanded = String(address).replace(/\$\((\w+)\)/g, (reference, name: string) => variables.get(name) ?? reference);
+    const expanded = String(address).replace(
+      /\$\((\w+)\)/g,
+      (reference, name: string) => variables.get(name) ?? reference,
+    );
     return URL.parse(expanded.includes("://") ? expanded : `tcp://${expanded}`) ?? [];
   });
 }
 
-/** Returns the pods behind a pod's IP address or a name of the form [POD.]SERVICE[.NAMESPACE[.svc…]], and their port. */
+/**
+ * Returns the pods behind a pod's IP address or a name of the form
+ * [POD.]SERVICE[.NAMESPACE[.svc…]], and their port.
+ */
 async function resolveRoute(
   url: URL,
   ownNamespace: string,
   { api, pods, signal }: ReplicaDeps,
 ): Promise<{ pods: Stored<Pod>[]; port?: number | undefined }> {
-  const direct = pods.filter(({ spec, status }) => !spec?.hostNetwork && status?.podIP === url.hostname);
+  const direct = pods.filter(
+    ({ spec, status }) => !spec?.hostNetwork && status?.podIP === url.hostname,
+  );
   if (direct.length > 0) return { pods: direct };
 
   const labels = url.hostname.replace(/\.svc(\..*)?$/, "").split(".");
@@ -95,13 +132,19 @@ async function resolveRoute(
     const service = await api.get(Services, name, { namespace, signal }).catch(ignoreNotFound);
     if (!service) continue;
 
-    const { items: slices } = await api.list(EndpointSlices, { namespace, labelSelector: `${SERVICE_LABEL}=${name}`, signal });
+    const { items: slices } = await api.list(EndpointSlices, {
+      namespace,
+      labelSelector: `${SERVICE_LABEL}=${name}`,
+      signal,
+    });
     const backends = pods.filter((pod) => slices.some((slice) => hasEndpoint(slice, pod)));
     const number = Number(url.port) || (url.protocol === "https:" ? 443 : 80);
     const servicePort = service.spec?.ports?.find(({ port }) => port === number);
     if (!servicePort || service.spec?.clusterIP === "None") return { pods: backends };
 
-    const target = slices.flatMap(({ ports }) => ports ?? []).find((port) => (port.name ?? "") === (servicePort.name ?? ""));
+    const target = slices
+      .flatMap(({ ports }) => ports ?? [])
+      .find((port) => (port.name ?? "") === (servicePort.name ?? ""));
     return { pods: backends, port: target?.port };
   }
   return { pods: [] };

@@ -63,7 +63,8 @@ export class Workload {
       };
       return attempt;
     });
-    // The first operation includes the start of the process, which must not count as latency. If it fails, the next one will show that.
+    // The first operation includes the start of the process, which must not count as latency. If it
+    // fails, the next one will show that.
     await Promise.allSettled(attempts.map((attempt) => attempt(this.deps.signal)));
     return attempts;
   }
@@ -79,7 +80,8 @@ export class Workload {
    */
   async readFinalState(deadlineMs: number, listPods: () => readonly Stored<Pod>[]): Promise<void> {
     const { deps, spec, clients, history } = this;
-    // An old connection may lead to a former primary, which still has the writes that the others have lost.
+    // An old connection may lead to a former primary, which still has the writes that the others
+    // have lost.
     for (const client of clients) client.hangUp();
 
     this.unread = await readFinalState(this.generator.finalOperations(), {
@@ -104,21 +106,28 @@ export class Workload {
     for (const client of this.clients) client.close();
   };
 
-  /** Finds the current replicas, and forgets what was read from pods that have been deleted since. */
+  /**
+   * Finds the current replicas, and forgets what was read from pods that have been deleted since.
+   */
   private async refreshReplicas(pods: readonly Stored<Pod>[]): Promise<Replica[]> {
     const { api, clock } = this.deps;
     const { variables } = this.pods;
-    const lastServer = this.history.findLast(({ type, node, replica }) => type === "ok" && node && !replica)?.node;
+    const lastServer = this.history.findLast(
+      ({ type, node, replica }) => type === "ok" && node && !replica,
+    )?.node;
     const replicas = await withTimeout(clock, API_TIMEOUT_MS, (signal) =>
       findReplicas(this.spec, { api, pods, lastServer, variables, signal }),
     );
 
-    this.forgetFinalReads(({ replica }) => replica !== undefined && !replicas.some(({ name }) => name === replica));
+    this.forgetFinalReads(
+      ({ replica }) => replica !== undefined && !replicas.some(({ name }) => name === replica),
+    );
     return replicas;
   }
 
   private record(operation: ClientOperation): void {
-    if (operation.final && operation.f === "read") this.forgetFinalReads((earlier) => supersedes(operation, earlier));
+    if (operation.final && operation.f === "read")
+      this.forgetFinalReads((earlier) => supersedes(operation, earlier));
     this.history.push(operation);
     this.generator.observe(operation);
   }
@@ -142,9 +151,16 @@ export class Workload {
   }
 }
 
-/** A final read may return all data and is repeated for minutes, so the history only keeps those that a checker needs. */
+/**
+ * A final read may return all data and is repeated for minutes, so the history only keeps those
+ * that a checker needs.
+ */
 function supersedes(read: ClientOperation, earlier: ClientOperation): boolean {
-  if (read.key !== earlier.key || (read.replica ?? read.client) !== (earlier.replica ?? earlier.client)) return false;
+  if (
+    read.key !== earlier.key ||
+    (read.replica ?? read.client) !== (earlier.replica ?? earlier.client)
+  )
+    return false;
   if (read.type !== "ok" || earlier.type !== "ok") return earlier.type !== "ok";
 
   // A client's stale read of a register or a counter is an anomaly, even if the next one is right.

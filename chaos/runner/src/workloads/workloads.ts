@@ -11,7 +11,13 @@ import type { Attempt } from "../watch/attempt.ts";
 import type { InjectionCallbacks } from "../watch/recovery-observer.ts";
 import { type CheckDeps, runChecks } from "./checks.ts";
 import { describeInjection, type FaultPeriod } from "./circumstances.ts";
-import { type EvaluationContext, evaluateWorkload, workloadFindings, workloadMetrics, workloadProgress } from "./evaluate.ts";
+import {
+  type EvaluationContext,
+  evaluateWorkload,
+  workloadFindings,
+  workloadMetrics,
+  workloadProgress,
+} from "./evaluate.ts";
 import { Workload, type WorkloadDeps } from "./workload.ts";
 
 type Deps = WorkloadDeps & CheckDeps & { log: Logger };
@@ -70,21 +76,37 @@ export class Workloads {
   }
 
   /**
-   * Reads the final state, deletes the clients, checks their histories and runs the checks. Call it when the clients have stopped.
-   * @param recovery undefined if the run was aborted. Nothing is read then, since the system may be in the middle of a failover
+   * Reads the final state, deletes the clients, checks their histories and runs the checks. Call it
+   * when the clients have stopped.
+   * @param recovery undefined if the run was aborted. Nothing is read then, since the system may be
+   *   in the middle of a failover
    */
-  async finish({ steadyMs, injectedMs }: Window, recovery: { isSteady: boolean; faultsEndedMs: number } | undefined): Promise<Checked> {
+  async finish(
+    { steadyMs, injectedMs }: Window,
+    recovery: { isSteady: boolean; faultsEndedMs: number } | undefined,
+  ): Promise<Checked> {
     const { deps, workloads } = this;
     const { checks, expect } = this.experiment.spec;
     await Promise.all(
       workloads.map(async (workload) => {
-        if (recovery) await workload.readFinalState(recovery.faultsEndedMs + durationToMs(expect.recovery), this.listPods);
-        await workload.close().catch((error) => deps.log.warn("can't delete a workload's pods", { error: errorMessage(error) }));
+        if (recovery)
+          await workload.readFinalState(
+            recovery.faultsEndedMs + durationToMs(expect.recovery),
+            this.listPods,
+          );
+        await workload
+          .close()
+          .catch((error) =>
+            deps.log.warn("can't delete a workload's pods", { error: errorMessage(error) }),
+          );
       }),
     );
     const context = this.context(injectedMs);
     const results = workloads.map((workload) => evaluateWorkload(workload, context, steadyMs));
-    const findings = [...workloadFindings(results), ...(recovery?.isSteady ? await runChecks(checks, deps) : [])];
+    const findings = [
+      ...workloadFindings(results),
+      ...(recovery?.isSteady ? await runChecks(checks, deps) : []),
+    ];
     const isInterrupted = deps.signal.aborted && workloads.length + checks.length > 0;
     return { results, findings, metrics: workloadMetrics(results), isInterrupted };
   }
@@ -96,13 +118,20 @@ export class Workloads {
 
   private context(injectedMs: number): EvaluationContext {
     this.rememberPods();
-    return { expect: this.experiment.spec.expect, injectedMs, faults: this.faults, podName: (node) => this.podName(node) };
+    return {
+      expect: this.experiment.spec.expect,
+      injectedMs,
+      faults: this.faults,
+      podName: (node) => this.podName(node),
+    };
   }
 
   private podName(node: string): string {
     // A StatefulSet's pod has a DNS name such as db-0.db, to which a client may add the port.
     const label = beforeFirst(node, ".");
-    return this.podNames.get(node) ?? (node.includes(".svc") || this.knownPods.has(label) ? label : node);
+    return (
+      this.podNames.get(node) ?? (node.includes(".svc") || this.knownPods.has(label) ? label : node)
+    );
   }
 
   private rememberPods(): void {

@@ -17,7 +17,10 @@ export interface DashboardHandle {
   close(): void;
 }
 
-/** Runs actions on components and pods for both the CLI and the dashboard, and records them on the dashboard's timeline. */
+/**
+ * Runs actions on components and pods for both the CLI and the dashboard, and records them on the
+ * dashboard's timeline.
+ */
 export class HostActor {
   readonly api: ApiClient;
   readonly hosts: Hosts;
@@ -32,7 +35,10 @@ export class HostActor {
     this.leases = leases;
   }
 
-  /** @param target as `flotilla kill` takes it, such as "etcd@berlin", or "pod/default/web-1" @throws UsageError */
+  /**
+   * @param target as `flotilla kill` takes it, such as "etcd@berlin", or "pod/default/web-1"
+   * @throws UsageError
+   */
   async act(action: LifecycleAction, target: string): Promise<RunActionReply> {
     this.dashboard?.boost();
     const { clock } = this.view;
@@ -42,16 +48,25 @@ export class HostActor {
       const pod = await this.api.get(Pods, name, { namespace }).catch(ignoreNotFound);
       if (!pod?.spec.nodeName) throw new UsageError(`no container of ${target} is running`);
       // A mirror pod's UID differs from that of its static pod.
-      const uid = pod.metadata.annotations?.["kubernetes.io/config.mirror"] ?? pod.metadata.uid ?? "";
+      const uid =
+        pod.metadata.annotations?.["kubernetes.io/config.mirror"] ?? pod.metadata.uid ?? "";
       const message = await actOnPod(await this.hosts.find(pod.spec.nodeName), uid, target, action);
-      this.dashboard?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets: [target as Key<"pod">] });
+      this.dashboard?.report({
+        type: "acted",
+        at: atMs,
+        action: ACTION_NAMES[action],
+        targets: [target as Key<"pod">],
+      });
       return { components: [], message, atMs };
     }
     const found = await this.view.findTarget(target);
     if (found.kind === "unknown") throw new UsageError(found.why);
-    if (found.kind === "node") throw new UsageError(`${found.name} is a separate host: power it off or on there`);
+    if (found.kind === "node")
+      throw new UsageError(`${found.name} is a separate host: power it off or on there`);
     const reply = await actOnComponents(this.hosts.all(), found.components, action);
-    const targets = reply.components.map(({ node, component }): Key => `process/${node}/${component}`);
+    const targets = reply.components.map(
+      ({ node, component }): Key => `process/${node}/${component}`,
+    );
     this.dashboard?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets });
     return { ...reply, atMs };
   }

@@ -29,26 +29,42 @@ export class ClusterView {
 
   async snapshot(): Promise<ClusterSnapshot> {
     const pods = this.api.list(Pods, { namespace: "kube-system" });
-    const [nodes, { items }, leaders] = await Promise.all([this.hosts.nodes(), pods, this.leaders()]);
+    const [nodes, { items }, leaders] = await Promise.all([
+      this.hosts.nodes(),
+      pods,
+      this.leaders(),
+    ]);
     return { nodes, pods: items, leaders, reported: await this.reportedComponents() };
   }
 
-  /** Asks all agents, or only one, for their components. Hosts that don't respond are omitted, and only known from the API. */
+  /**
+   * Asks all agents, or only one, for their components. Hosts that don't respond are omitted, and
+   * only known from the API.
+   */
   private async reportedComponents(only?: string): Promise<Map<string, NodeComponent[]>> {
     const list = async (host: HostNode) =>
-      [host.name, (await host.call(NodeAgentService.status, {}, STATUS_TIMEOUT_MS)).components] as const;
+      [
+        host.name,
+        (await host.call(NodeAgentService.status, {}, STATUS_TIMEOUT_MS)).components,
+      ] as const;
     const hosts = this.hosts.all().filter(({ name }) => only === undefined || name === only);
     const results = await Promise.allSettled(hosts.map(list));
-    return new Map(results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])));
+    return new Map(
+      results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])),
+    );
   }
 
   /** Returns the leader's node for each component, or "" if it has no leader. */
   async leaders(): Promise<Leaders> {
     const holder = async (name: string) => {
-      const lease = await this.api.get(Leases, name, { namespace: "kube-system" }).catch(ignoreNotFound);
+      const lease = await this.api
+        .get(Leases, name, { namespace: "kube-system" })
+        .catch(ignoreNotFound);
       return lease?.spec?.holderIdentity?.split("_")[0] ?? "";
     };
-    const self = (await this.hosts.nodes()).find(({ metadata }) => metadata.name === this.hosts.self);
+    const self = (await this.hosts.nodes()).find(
+      ({ metadata }) => metadata.name === this.hosts.self,
+    );
     const [scheduler, manager, etcd] = await Promise.all([
       holder("kube-scheduler"),
       holder("kube-controller-manager"),
@@ -67,21 +83,33 @@ export class ClusterView {
     return resolveTarget(text, names, mergeComponents(snapshot), snapshot.leaders);
   };
 
-  /** Only asks the agents of known hosts, so that a paused API server or etcd member can be resumed. */
+  /**
+   * Only asks the agents of known hosts, so that a paused API server or etcd member can be resumed.
+   */
   private async findWithoutApi(text: string): Promise<Target<Component>> {
     const leaders = { "kube-scheduler": "", "kube-controller-manager": "", etcd: "" };
     const reported = await this.reportedComponents(text.split("@")[1]);
-    return resolveTarget(text, [...reported.keys()], mergeComponents({ nodes: [], pods: [], leaders, reported }), leaders);
+    return resolveTarget(
+      text,
+      [...reported.keys()],
+      mergeComponents({ nodes: [], pods: [], leaders, reported }),
+      leaders,
+    );
   }
 
-  /** Resolves the targets of a fault. @throws UsageError if there are none, or if multi-host clusters don't support it */
+  /**
+   * Resolves the targets of a fault.
+   * @throws UsageError if there are none, or if multi-host clusters don't support it
+   */
   async prepareFault(id: string, fault: Fault): Promise<InjectedFault> {
     const { hosts, clock, findTarget } = this;
     await hosts.nodes();
     const cluster = { nodes: () => hosts.all(), findTarget, api: () => this.api };
     const prepared = await prepareNodeFault({ cluster, clock, id }, fault);
     if (!prepared)
-      throw new UsageError("multi-host clusters don't support faults of power, etcd's disks, watches, certificates or the cloud");
+      throw new UsageError(
+        "multi-host clusters don't support faults of power, etcd's disks, watches, certificates or the cloud",
+      );
     return prepared;
   }
 }

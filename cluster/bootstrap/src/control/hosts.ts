@@ -54,11 +54,15 @@ export class Hosts {
   async nodes(): Promise<Node[]> {
     const { items } = await this.api.list(Nodes);
     const reachable = items.filter((node) => getInternalIp(node) !== "");
-    const found = await Promise.all(reachable.map(async (node) => ({ node, socket: await this.socketOf(node) })));
+    const found = await Promise.all(
+      reachable.map(async (node) => ({ node, socket: await this.socketOf(node) })),
+    );
     const before = this.known;
     const hosts = found.map(({ node, socket }) => {
       const known = before.get(node.metadata.name ?? "");
-      return known?.address === getInternalIp(node) ? known : new HostNode(node, socket, this.clock);
+      return known?.address === getInternalIp(node)
+        ? known
+        : new HostNode(node, socket, this.clock);
     });
     this.known = new Map(hosts.map((host) => [host.name, host]));
     for (const host of before.values()) if (!hosts.includes(host)) host.channel.close();
@@ -70,19 +74,36 @@ export class Hosts {
     return [...this.known.values()];
   }
 
-  /** The API is only asked about a host that isn't known yet. @throws UsageError if there is no such host */
+  /**
+   * The API is only asked about a host that isn't known yet.
+   * @throws UsageError if there is no such host
+   */
   async find(name: string): Promise<HostNode> {
     if (!this.known.has(name)) await this.nodes();
     return requireNode(this.all(), name);
   }
 
-  /** Runs a command on a host and resolves to its stdout. @throws Error with its stderr */
+  /**
+   * Runs a command on a host and resolves to its stdout.
+   * @throws Error with its stderr
+   */
   async run(name: string, command: string[]): Promise<string> {
     const stdout: Buffer[] = [];
     const stderr: Buffer[] = [];
-    const streams = { stdin: Readable.from([]), stdout: (data: Buffer) => stdout.push(data), stderr: (data: Buffer) => stderr.push(data) };
-    const code = await execOnNode((await this.find(name)).channel, { command, env: {}, terminal: undefined }, streams).exitCode;
-    if (code !== 0) throw new Error(`${name}: ${command[0]} exited with ${code}: ${Buffer.concat(stderr).toString().trim()}`);
+    const streams = {
+      stdin: Readable.from([]),
+      stdout: (data: Buffer) => stdout.push(data),
+      stderr: (data: Buffer) => stderr.push(data),
+    };
+    const code = await execOnNode(
+      (await this.find(name)).channel,
+      { command, env: {}, terminal: undefined },
+      streams,
+    ).exitCode;
+    if (code !== 0)
+      throw new Error(
+        `${name}: ${command[0]} exited with ${code}: ${Buffer.concat(stderr).toString().trim()}`,
+      );
     return Buffer.concat(stdout).toString();
   }
 
@@ -92,12 +113,19 @@ export class Hosts {
   }
 
   private async socketOf(node: Node): Promise<string> {
-    return node.metadata.name === this.self ? AGENT_SOCKET : this.tunnels.open(joinHostPort(getInternalIp(node), AGENT_PORT));
+    return node.metadata.name === this.self
+      ? AGENT_SOCKET
+      : this.tunnels.open(joinHostPort(getInternalIp(node), AGENT_PORT));
   }
 }
 
 /** Returns the node's InternalIP, or "". */
-export const getInternalIp = ({ status }: Node): string => status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
+export const getInternalIp = ({ status }: Node): string =>
+  status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
 
-/** Whether the host is behind NAT. Its node IP is then the first address of its pod CIDR (`flotilla join --behind-nat`). */
-const isBehindNat = (node: Node): boolean => node.spec?.podCIDRs?.some((range) => range.startsWith(`${getInternalIp(node)}/`)) === true;
+/**
+ * Whether the host is behind NAT. Its node IP is then the first address of its pod CIDR
+ * (`flotilla join --behind-nat`).
+ */
+const isBehindNat = (node: Node): boolean =>
+  node.spec?.podCIDRs?.some((range) => range.startsWith(`${getInternalIp(node)}/`)) === true;

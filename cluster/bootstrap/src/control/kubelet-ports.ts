@@ -7,9 +7,14 @@ import { buildNodeStatuses } from "./status.ts";
 
 const DEFAULT_PORT = 10250;
 
-/** Returns a warning for each kubelet or agent that this host can't reach. Nodes that aren't Ready are skipped: they may be powered off. */
+/**
+ * Returns a warning for each kubelet or agent that this host can't reach. Nodes that aren't Ready
+ * are skipped: they may be powered off.
+ */
 export async function unreachableKubeletWarnings(nodes: readonly Node[]): Promise<string[]> {
-  const running = new Set(buildNodeStatuses(nodes).flatMap(({ name, state }) => (state === "running" ? [name] : [])));
+  const running = new Set(
+    buildNodeStatuses(nodes).flatMap(({ name, state }) => (state === "running" ? [name] : [])),
+  );
   const warnings = nodes.map(async (node) => {
     const name = node.metadata.name!;
     const host = getInternalIp(node);

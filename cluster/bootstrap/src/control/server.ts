@@ -19,7 +19,12 @@ import { type DashboardHandle, HostActor } from "./actor.ts";
 import { ClusterView } from "./cluster-view.ts";
 import { Hosts } from "./hosts.ts";
 import { unreachableKubeletWarnings } from "./kubelet-ports.ts";
-import { buildNodeStatuses, type ClusterSnapshot, hostWarnings, mergeComponents } from "./status.ts";
+import {
+  buildNodeStatuses,
+  type ClusterSnapshot,
+  hostWarnings,
+  mergeComponents,
+} from "./status.ts";
 
 const ADMIN = join(KUBERNETES, "admin.conf");
 const ETCDCTL_ENVIRONMENT = [
@@ -31,8 +36,8 @@ const ETCDCTL_ENVIRONMENT = [
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /**
- * Serves `flotilla status`, `why`, `kill`, `chaos inject` and others on control plane hosts, as flotillad does for `flotilla up` clusters.
- * Unsupported commands are rejected.
+ * Serves `flotilla status`, `why`, `kill`, `chaos inject` and others on control plane hosts, as
+ * flotillad does for `flotilla up` clusters. Unsupported commands are rejected.
  * @param openDashboard starts the dashboard server
  */
 export async function startControlServer(
@@ -64,7 +69,12 @@ export async function startControlServer(
   rmSync(socket, { force: true });
   const server = await startServer({
     address: `unix:${socket}`,
-    services: [bind(ControlService, controlHandlers(controlBackend(view, actor, dashboard, tunnels, access.server, failover)))],
+    services: [
+      bind(
+        ControlService,
+        controlHandlers(controlBackend(view, actor, dashboard, tunnels, access.server, failover)),
+      ),
+    ],
   });
   return {
     async stop() {
@@ -100,19 +110,32 @@ function controlBackend(
         throw advice ? new UsageError(`${error.message}\n${advice}`, { cause: error }) : error;
       });
       // An active fault may be why a kubelet is unreachable.
-      const kubeletWarnings = (await leases.list()).length > 0 ? [] : await unreachableKubeletWarnings(snapshot.nodes);
+      const kubeletWarnings =
+        (await leases.list()).length > 0 ? [] : await unreachableKubeletWarnings(snapshot.nodes);
       return {
         ...statusOf(snapshot, server, failover),
-        warnings: [...hostWarnings(snapshot.nodes), ...kubeletWarnings, ...(advice ? [advice] : [])],
+        warnings: [
+          ...hostWarnings(snapshot.nodes),
+          ...kubeletWarnings,
+          ...(advice ? [advice] : []),
+        ],
       };
     },
     leader: async (component) => (await view.leaders())[component],
     dashboard: (once) => ({ url: dashboard.url(once), servicesUrl: "" }),
-    nodeShell: async (node) => ({ agentSocket: (await view.hosts.find(node)).socket, etcdctlArgv: ["env", ...ETCDCTL_ENVIRONMENT] }),
+    nodeShell: async (node) => ({
+      agentSocket: (await view.hosts.find(node)).socket,
+      etcdctlArgv: ["env", ...ETCDCTL_ENVIRONMENT],
+    }),
     tunnel: (address) => tunnels.open(address),
     async etcdAccess() {
-      const controlPlanes = buildNodeStatuses(await view.hosts.nodes()).filter(({ role }) => role === "control-plane");
-      const members = controlPlanes.map(({ name, address }) => ({ node: name, address: joinHostPort(address, 2379) }));
+      const controlPlanes = buildNodeStatuses(await view.hosts.nodes()).filter(
+        ({ role }) => role === "control-plane",
+      );
+      const members = controlPlanes.map(({ name, address }) => ({
+        node: name,
+        address: joinHostPort(address, 2379),
+      }));
       return { members, ...etcdCredentials() };
     },
     kubeconfig() {
@@ -122,7 +145,11 @@ function controlBackend(
   };
 }
 
-function statusOf(snapshot: ClusterSnapshot, server: string, failover: Failover): Omit<StatusReply, "warnings"> {
+function statusOf(
+  snapshot: ClusterSnapshot,
+  server: string,
+  failover: Failover,
+): Omit<StatusReply, "warnings"> {
   const nodes = buildNodeStatuses(snapshot.nodes);
   const controlPlanes = nodes.filter(({ role }) => role === "control-plane").length;
   return {

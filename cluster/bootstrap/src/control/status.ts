@@ -36,30 +36,58 @@ export const buildNodeStatuses = (nodes: readonly Node[]): NodeSummary[] =>
   }));
 
 /** Static pods have the label `component`, and addons `k8s-app`. */
-const nameOf = ({ metadata }: Pod): string | undefined => metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
+const nameOf = ({ metadata }: Pod): string | undefined =>
+  metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
 
-const STATES = { [NodeComponent_State.EXITED]: "exited", [NodeComponent_State.PAUSED]: "paused", [NodeComponent_State.RUNNING]: "running" };
+const STATES = {
+  [NodeComponent_State.EXITED]: "exited",
+  [NodeComponent_State.PAUSED]: "paused",
+  [NodeComponent_State.RUNNING]: "running",
+};
 
-/** Combines what the API knows about components, such as their readiness, with what the agents see of their processes. */
+/**
+ * Combines what the API knows about components, such as their readiness, with what the agents see
+ * of their processes.
+ */
 export function mergeComponents({ nodes, pods, leaders, reported }: ClusterSnapshot): Component[] {
-  const kubelets = buildNodeStatuses(nodes).map(({ name, state }) => ({ component: "kubelet", node: name, state, restarts: 0, pid: 0 }));
+  const kubelets = buildNodeStatuses(nodes).map(({ name, state }) => ({
+    component: "kubelet",
+    node: name,
+    state,
+    restarts: 0,
+    pid: 0,
+  }));
   const others = pods.flatMap((pod) => {
     const component = nameOf(pod);
     const node = pod.spec?.nodeName;
     if (!component || !node) return [];
     const state = isConditionTrue(pod.status?.conditions, "Ready") ? "running" : "not ready";
-    const restarts = (pod.status?.containerStatuses ?? []).reduce((sum, { restartCount = 0 }) => sum + restartCount, 0);
+    const restarts = (pod.status?.containerStatuses ?? []).reduce(
+      (sum, { restartCount = 0 }) => sum + restartCount,
+      0,
+    );
     return [{ component, node, state, restarts, pid: 0 }];
   });
-  const rank = (component: string) => (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) % (COMPONENT_ORDER.length + 1);
+  const rank = (component: string) =>
+    (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) %
+    (COMPONENT_ORDER.length + 1);
   const fromApi = [...others, ...kubelets];
   const fromAgents = [...reported].flatMap(([node, components]) =>
     components.map(({ component, state, restarts, pid }) => {
-      const isUnready = fromApi.some((each) => each.node === node && each.component === component && each.state === "not ready");
-      return { component, node, restarts, pid, state: isUnready && state === NodeComponent_State.RUNNING ? "not ready" : STATES[state] };
+      const isUnready = fromApi.some(
+        (each) => each.node === node && each.component === component && each.state === "not ready",
+      );
+      return {
+        component,
+        node,
+        restarts,
+        pid,
+        state: isUnready && state === NodeComponent_State.RUNNING ? "not ready" : STATES[state],
+      };
     }),
   );
-  const isReported = ({ node, component }: (typeof fromApi)[number]) => reported.get(node)?.some((each) => each.component === component);
+  const isReported = ({ node, component }: (typeof fromApi)[number]) =>
+    reported.get(node)?.some((each) => each.component === component);
   return [...fromAgents, ...fromApi.filter((each) => !isReported(each))]
     .map((entry) => ({
       ...entry,

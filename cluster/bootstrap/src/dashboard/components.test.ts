@@ -14,11 +14,19 @@ const node = (name: string, address: string, labels = {}) => ({
   status: { addresses: [{ type: "InternalIP", address }] },
 });
 const scheduler = (restartCount: number, startedAt: string, finishedAt?: string) => ({
-  metadata: { name: "kube-scheduler-berlin", namespace: "kube-system", labels: { tier: "control-plane", component: "kube-scheduler" } },
+  metadata: {
+    name: "kube-scheduler-berlin",
+    namespace: "kube-system",
+    labels: { tier: "control-plane", component: "kube-scheduler" },
+  },
   spec: { nodeName: "berlin", containers: [] },
   status: {
     containerStatuses: [
-      { restartCount, state: { running: { startedAt } }, ...(finishedAt && { lastState: { terminated: { finishedAt } } }) },
+      {
+        restartCount,
+        state: { running: { startedAt } },
+        ...(finishedAt && { lastState: { terminated: { finishedAt } } }),
+      },
     ],
   },
 });
@@ -35,15 +43,29 @@ test("hosts and control plane components come from the API, with their exit and 
     nodes: new Map([["madrid", { address: "10.0.0.2", ready: false }]]),
   } as unknown as Sources);
   const cluster = new MultiHostCluster(api);
-  api.seed(Nodes, node("berlin", "10.0.0.1", { "node-role.kubernetes.io/control-plane": "" }) as never);
+  api.seed(
+    Nodes,
+    node("berlin", "10.0.0.1", { "node-role.kubernetes.io/control-plane": "" }) as never,
+  );
   api.seed(Nodes, node("madrid", "10.0.0.2") as never);
   api.seed(Pods, scheduler(0, "2026-01-01T00:00:00Z") as never);
   await poll(cluster);
-  assert.deepEqual(live.get("node/madrid"), { role: "worker", address: "10.0.0.2", state: "running", ready: false });
-  assert.equal(live.get("process/berlin/kube-scheduler")?.startedAt, Date.parse("2026-01-01T00:00:00Z"));
+  assert.deepEqual(live.get("node/madrid"), {
+    role: "worker",
+    address: "10.0.0.2",
+    state: "running",
+    ready: false,
+  });
+  assert.equal(
+    live.get("process/berlin/kube-scheduler")?.startedAt,
+    Date.parse("2026-01-01T00:00:00Z"),
+  );
   assert.deepEqual(events, []);
 
-  await api.updateStatus(Pods, scheduler(1, "2026-01-01T00:01:02Z", "2026-01-01T00:01:00Z") as never);
+  await api.updateStatus(
+    Pods,
+    scheduler(1, "2026-01-01T00:01:02Z", "2026-01-01T00:01:00Z") as never,
+  );
   await api.delete(Nodes, "madrid");
   await poll(cluster);
   assert.deepEqual(
@@ -62,12 +84,14 @@ test("a kubelet that stops renewing its Lease is unreachable, regardless of its 
   const live = new LiveTable(() => {});
   const { poll } = componentCollector({ clock, live, nodes: new Map() } as unknown as Sources);
   const cluster = new MultiHostCluster(api);
-  const lease = (name: string, renewTime: string) => ({ metadata: { name, namespace: "kube-node-lease" }, spec: { renewTime } }) as never;
+  const lease = (name: string, renewTime: string) =>
+    ({ metadata: { name, namespace: "kube-node-lease" }, spec: { renewTime } }) as never;
   for (const name of ["berlin", "madrid"]) {
     api.seed(Nodes, node(name, "10.0.0.1") as never);
     api.seed(Leases, lease(name, "2020-01-01T00:00:00.000000Z"));
   }
-  const states = () => ["berlin", "madrid"].map((name) => live.get(`process/${name}/kubelet`)?.state);
+  const states = () =>
+    ["berlin", "madrid"].map((name) => live.get(`process/${name}/kubelet`)?.state);
   await poll(cluster);
   assert.deepEqual(states(), ["running", "running"]);
   await clock.advanceAsync(30_000);

@@ -12,7 +12,10 @@ const STATIC_PODS = { namespace: "kube-system", labelSelector: "tier=control-pla
 /** Kubelets renew their Lease every ten seconds, so this is two missed renewals. */
 const HEARTBEAT_TIMEOUT_MS = 25_000;
 
-/** Detects kubelets that have stopped renewing their Lease. It only tracks changes of `renewTime`, because host clocks may be skewed. */
+/**
+ * Detects kubelets that have stopped renewing their Lease. It only tracks changes of `renewTime`,
+ * because host clocks may be skewed.
+ */
 class KubeletHeartbeats {
   private readonly clock: Clock;
   private renewals = new Map<string, { renewTime: string | undefined; atMs: number }>();
@@ -27,7 +30,12 @@ class KubeletHeartbeats {
     this.renewals = new Map(
       items.map(({ metadata: { name = "" }, spec }) => {
         const before = this.renewals.get(name);
-        return [name, before && before.renewTime === spec?.renewTime ? before : { renewTime: spec?.renewTime, atMs: nowMs }];
+        return [
+          name,
+          before && before.renewTime === spec?.renewTime
+            ? before
+            : { renewTime: spec?.renewTime, atMs: nowMs },
+        ];
       }),
     );
   }
@@ -38,7 +46,10 @@ class KubeletHeartbeats {
   }
 }
 
-/** Collects hosts, kubelets and control plane components. Everything comes from the API, since remote processes aren't visible. */
+/**
+ * Collects hosts, kubelets and control plane components. Everything comes from the API, since
+ * remote processes aren't visible.
+ */
 export function componentCollector({ clock, live, nodes }: Sources): Collector<MultiHostCluster> {
   const kubelets = new KubeletHeartbeats(clock);
   return {
@@ -47,9 +58,16 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
     idleMs: 10_000,
     async poll(cluster) {
       const api = cluster.apiClient();
-      const [all, pods] = await Promise.all([api.list(Nodes), api.list(Pods, STATIC_PODS), kubelets.poll(api)]);
+      const [all, pods] = await Promise.all([
+        api.list(Nodes),
+        api.list(Pods, STATIC_PODS),
+        kubelets.poll(api),
+      ]);
       const existing = new Set<Key>();
-      const set = <T extends "node" | "process">(key: Key<T>, entry: Parameters<typeof live.set<T>>[1]) => {
+      const set = <T extends "node" | "process">(
+        key: Key<T>,
+        entry: Parameters<typeof live.set<T>>[1],
+      ) => {
         existing.add(key);
         live.set(key, entry);
       };
@@ -70,12 +88,25 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         const entry = entryOf(pod);
         set(key, entry);
         if (!before || before.restarts >= entry.restarts) continue;
-        const finishedAt = Date.parse(pod.status?.containerStatuses?.[0]?.lastState?.terminated?.finishedAt ?? "");
-        live.report({ type: "process-exited", at: Number.isNaN(finishedAt) ? clock.now() : finishedAt, process: key, pid: 0 });
-        live.report({ type: "process-started", at: entry.startedAt ?? clock.now(), process: key, pid: 0 });
+        const finishedAt = Date.parse(
+          pod.status?.containerStatuses?.[0]?.lastState?.terminated?.finishedAt ?? "",
+        );
+        live.report({
+          type: "process-exited",
+          at: Number.isNaN(finishedAt) ? clock.now() : finishedAt,
+          process: key,
+          pid: 0,
+        });
+        live.report({
+          type: "process-started",
+          at: entry.startedAt ?? clock.now(),
+          process: key,
+          pid: 0,
+        });
       }
       for (const type of ["node", "process"] as const) {
-        for (const [key] of [...listEntries(live.table, type)]) if (!existing.has(key)) live.delete(key);
+        for (const [key] of [...listEntries(live.table, type)])
+          if (!existing.has(key)) live.delete(key);
       }
     },
   };
@@ -84,7 +115,8 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
 function entryOf({ status }: Pod): ProcessEntry {
   const [container] = status?.containerStatuses ?? [];
   const startedAt = Date.parse(container?.state?.running?.startedAt ?? "");
-  const isRunning = container?.state?.running !== undefined || isConditionTrue(status?.conditions, "Ready");
+  const isRunning =
+    container?.state?.running !== undefined || isConditionTrue(status?.conditions, "Ready");
   return {
     state: isRunning ? "running" : "exited",
     pid: 0,

@@ -19,7 +19,10 @@ import { openHostDashboard } from "./dashboard.ts";
 function fakeActor(done: string[]) {
   const api = new FakeApiClient(systemClock);
   for (const [at, name] of ["berlin", "madrid"].entries())
-    api.seed(Nodes, { metadata: { name }, status: { addresses: [{ type: "InternalIP", address: `10.0.0.${at + 1}` }] } } as never);
+    api.seed(Nodes, {
+      metadata: { name },
+      status: { addresses: [{ type: "InternalIP", address: `10.0.0.${at + 1}` }] },
+    } as never);
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
   const effect = async () => ({ hits: 3, text: "3 packets lost" });
   const leases = new FaultLeases({
@@ -36,7 +39,11 @@ function fakeActor(done: string[]) {
   const actor = {
     api,
     leases,
-    hosts: { self: "berlin", run: async (host: string) => `{"time":"2026-01-01T00:00:00Z","level":"info","msg":"hello from ${host}"}\n` },
+    hosts: {
+      self: "berlin",
+      run: async (host: string) =>
+        `{"time":"2026-01-01T00:00:00Z","level":"info","msg":"hello from ${host}"}\n`,
+    },
     act: async (action: LifecycleAction, target: string) => ({
       components: [],
       message: `${ACTION_NAMES[action]} ${target}`,
@@ -67,23 +74,42 @@ test("the multi-host dashboard shows hosts, injects network faults and reads log
   const base = new URL(/url=(.*)/.exec(login.headers.get("refresh")!)![1]!, dashboard.url(false));
   const request = async <T>(method: string, path: string, body?: object): Promise<T> => {
     const headers = { cookie: cookie.split(";")[0]!, origin: base.origin };
-    const reply = await fetch(new URL(path, base), { method, headers, ...(body && { body: JSON.stringify(body) }) });
+    const reply = await fetch(new URL(path, base), {
+      method,
+      headers,
+      ...(body && { body: JSON.stringify(body) }),
+    });
     return (await reply.json()) as T;
   };
   const entries = async () => Object.entries((await request<Frame>("GET", "table")).entries);
 
-  await eventually("both hosts are there", async () => (await entries()).filter(([key]) => key.startsWith("node/")).length === 2);
-  const broken = await request<object>("POST", "faults", { action: "cut", targets: ["berlin", "madrid"], durationMs: 60_000 });
-  assert.deepEqual(broken, { command: "flotilla chaos inject cut berlin madrid --for 60s", message: "3 packets lost" });
-  const shown = await eventually("the fault is shown", async () => (await entries()).find(([key]) => key.startsWith("fault/")));
+  await eventually(
+    "both hosts are there",
+    async () => (await entries()).filter(([key]) => key.startsWith("node/")).length === 2,
+  );
+  const broken = await request<object>("POST", "faults", {
+    action: "cut",
+    targets: ["berlin", "madrid"],
+    durationMs: 60_000,
+  });
+  assert.deepEqual(broken, {
+    command: "flotilla chaos inject cut berlin madrid --for 60s",
+    message: "3 packets lost",
+  });
+  const shown = await eventually("the fault is shown", async () =>
+    (await entries()).find(([key]) => key.startsWith("fault/")),
+  );
   assert.deepEqual((shown[1] as { targets: string[] }).targets, ["node/berlin", "node/madrid"]);
   assert.deepEqual(await request("POST", "act", { action: "kill", target: "kubelet@madrid" }), {
     command: "flotilla kill kubelet@madrid",
     message: "kill kubelet@madrid",
   });
-  assert.deepEqual(await request("GET", "lines?key=process/madrid/kubelet"), [{ at: Date.parse("2026-01-01"), text: "hello from madrid" }]);
+  assert.deepEqual(await request("GET", "lines?key=process/madrid/kubelet"), [
+    { at: Date.parse("2026-01-01"), text: "hello from madrid" },
+  ]);
   assert.match(
-    (await request<{ message: string }>("POST", "act", { action: "stop", target: "madrid" })).message,
+    (await request<{ message: string }>("POST", "act", { action: "stop", target: "madrid" }))
+      .message,
     /do it on the host itself/,
   );
   await request("DELETE", "faults");

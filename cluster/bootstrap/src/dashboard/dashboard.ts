@@ -22,7 +22,8 @@ const unsupported = (what: string) => async () => {
 };
 
 /**
- * Starts the dashboard of a multi-host cluster. Each control plane node has its own dashboard and recording.
+ * Starts the dashboard of a multi-host cluster. Each control plane node has its own dashboard and
+ * recording.
  * @param layout the paths of the cluster's state directory
  */
 export async function openHostDashboard(
@@ -67,7 +68,12 @@ export async function openHostDashboard(
     },
     sockets: {
       labs(socket) {
-        socket.send(JSON.stringify({ problem: "Labs need a cluster of `flotilla up`. Lab 32 is about hosts: flotilla lab start 32" }));
+        socket.send(
+          JSON.stringify({
+            problem:
+              "Labs need a cluster of `flotilla up`. Lab 32 is about hosts: flotilla lab start 32",
+          }),
+        );
         socket.close();
       },
       drills(socket) {
@@ -75,7 +81,11 @@ export async function openHostDashboard(
         socket.close();
       },
       terminal: (socket, query) =>
-        openTerminal({ clock: deps.clock, nodeShell: (node) => ["flotilla", "ssh", node], layout, install }, socket, query),
+        openTerminal(
+          { clock: deps.clock, nodeShell: (node) => ["flotilla", "ssh", node], layout, install },
+          socket,
+          query,
+        ),
     },
     collectors: (sources) => [
       componentCollector(sources),

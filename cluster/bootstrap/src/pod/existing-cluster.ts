@@ -7,13 +7,15 @@ const KUBELET_PORT = 10_250;
 const START_MS = 20_000;
 
 /**
- * Whether another control plane node already belongs to a cluster. Its API server may still be starting.
+ * Whether another control plane node already belongs to a cluster. Its API server may still be
+ * starting.
  * @param addresses addresses of the other control plane nodes
  */
 export async function clusterExists(clock: Clock, addresses: readonly string[]): Promise<boolean> {
   if (addresses.length === 0) return false;
   const probe = async (address: string) => {
-    if (!(await isTcpReachable(address, KUBELET_PORT))) throw new Error(`${address} is unreachable`);
+    if (!(await isTcpReachable(address, KUBELET_PORT)))
+      throw new Error(`${address} is unreachable`);
   };
   const any = () => Promise.any(addresses.map(probe));
   return retry(clock, { timeoutMs: START_MS, intervalMs: 1000 }, any).then(

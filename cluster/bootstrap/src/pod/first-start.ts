@@ -36,11 +36,20 @@ export interface PodNode extends JoinCredentials {
 export const isMember = (): boolean => existsSync(MEMBER_MARKER);
 
 /**
- * Runs `init` or `join` in this pod. All pods start concurrently: the first control plane node creates the cluster, and the others wait for
- * it. If the first one has lost its disk, the others already have a cluster, and it joins that.
+ * Runs `init` or `join` in this pod. All pods start concurrently: the first control plane node
+ * creates the cluster, and the others wait for it. If the first one has lost its disk, the others
+ * already have a cluster, and it joins that.
  */
 export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNode): Promise<void> {
-  const { name: nodeName, address, ordinal, endpoint, token, certificateKey, certificateNames } = node;
+  const {
+    name: nodeName,
+    address,
+    ordinal,
+    endpoint,
+    token,
+    certificateKey,
+    certificateNames,
+  } = node;
   const isControlPlane = ordinal.role === "control-plane";
   const isFirst = isControlPlane && ordinal.number === 0;
   // Other nodes may have joined since `init` was interrupted, so resume with the existing files.
@@ -76,14 +85,18 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNo
       discoveryTimeoutMs: JOIN_MS,
       behindNat: false,
       controlPlane: isControlPlane ? { certificateKey, certificateNames } : undefined,
-      // The pod keeps its network when its container restarts, so an interrupted attempt may have left the bridge.
+      // The pod keeps its network when its container restarts, so an interrupted attempt may have
+      // left the bridge.
       ignored: [BRIDGE_CHECK],
     });
   }
   replaceFile(MEMBER_MARKER, "");
 }
 
-/** Cleans up after an interrupted join. Nothing is running yet, and the directories themselves are mounted volumes. */
+/**
+ * Cleans up after an interrupted join. Nothing is running yet, and the directories themselves are
+ * mounted volumes.
+ */
 async function removeLeftovers({ host }: HostLayout): Promise<void> {
   for (const dir of [host.kubernetes, KUBELET, host.etcdData, STATE]) {
     if (!existsSync(dir)) continue;

@@ -30,8 +30,9 @@ export function readJoinCredentials(dir: string): JoinCredentials {
 }
 
 /**
- * Keeps the cluster's bootstrap token and certificate key in sync with the Secret. They can change after the cluster is created: a new
- * installation may reuse the data of an earlier one, and some tools regenerate the Secret each time.
+ * Keeps the cluster's bootstrap token and certificate key in sync with the Secret. They can change
+ * after the cluster is created: a new installation may reuse the data of an earlier one, and some
+ * tools regenerate the Secret each time.
  * @returns a function that stops the sync
  */
 export function syncJoinCredentials(deps: HostDeps, read: () => JoinCredentials): () => void {
@@ -46,7 +47,9 @@ export function syncJoinCredentials(deps: HostDeps, read: () => JoinCredentials)
   };
   const repeat = async () => {
     // The API server isn't up yet right after startup.
-    await sync().catch((error) => log.warn("could not sync the join credentials", { error: (error as Error).message }));
+    await sync().catch((error) =>
+      log.warn("could not sync the join credentials", { error: (error as Error).message }),
+    );
     timer = clock.setTimeout(() => void repeat(), POLL_INTERVAL_MS);
   };
   void repeat();
@@ -56,7 +59,9 @@ export function syncJoinCredentials(deps: HostDeps, read: () => JoinCredentials)
 async function accept(deps: HostDeps, { token, certificateKey }: JoinCredentials): Promise<void> {
   const client = createClient(deps, "admin.conf");
   try {
-    await putAll(client, deps.clock, [tokenSecret({ token, ttlMs: 0, description: DESCRIPTION }, deps.clock.now())]);
+    await putAll(client, deps.clock, [
+      tokenSecret({ token, ttlMs: 0, description: DESCRIPTION }, deps.clock.now()),
+    ]);
     await uploadCertificates(deps, client, certificateKey, false);
     const description = Buffer.from(DESCRIPTION).toString("base64");
     for (const { metadata, data } of await listTokens(client)) {

@@ -10,13 +10,15 @@ export interface Addresses {
 }
 
 /**
- * Returns the nftables script that gives nodes stable addresses, although pod IPs change. Packets to another node leave with the two pod
- * IPs, so the outer cluster's network sees ordinary packets. On arrival they are translated back:
+ * Returns the nftables script that gives nodes stable addresses, although pod IPs change. Packets
+ * to another node leave with the two pod IPs, so the outer cluster's network sees ordinary packets.
+ * On arrival they are translated back:
  *
  * - 10.200.0.11 → 10.200.1.1 on the sending and the receiving node
  * - 10.1.7.4 → 10.1.9.2 on the wire between their pods
  *
- * The rules run first on ingress and last on egress, so firewalls, faults and conntrack only see the stable addresses.
+ * The rules run first on ingress and last on egress, so firewalls, faults and conntrack only see
+ * the stable addresses.
  */
 export function natScript({ range, self, others }: Addresses): string {
   const map = (name: string, pairs: readonly (readonly [string, string])[]) =>

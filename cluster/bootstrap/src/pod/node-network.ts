@@ -1,4 +1,12 @@
-import { type Clock, type Logger, parseCidr, parseIp, rangeIncludes, rangesOverlap, type Timer } from "@flotilla/base";
+import {
+  type Clock,
+  type Logger,
+  parseCidr,
+  parseIp,
+  rangeIncludes,
+  rangesOverlap,
+  type Timer,
+} from "@flotilla/base";
 import { ip, runNft } from "@flotilla/forwarding/kernel.ts";
 import { run } from "@flotilla/process/command.ts";
 import { type Addresses, natScript } from "./nat.ts";
@@ -18,17 +26,23 @@ interface EgressRoute {
 
 /** Returns this pod's egress route, including its source address. */
 export async function egressRoute(path: string): Promise<EgressRoute> {
-  const [route] = JSON.parse(await run(["ip", "-json", "-4", "route", "get", EXTERNAL_ADDRESS], { env: { PATH: path } })) as [EgressRoute];
+  const [route] = JSON.parse(
+    await run(["ip", "-json", "-4", "route", "get", EXTERNAL_ADDRESS], { env: { PATH: path } }),
+  ) as [EgressRoute];
   return route;
 }
 
 /**
  * Checks that the inner cluster's CIDRs don't conflict with the outer cluster.
  * @param ranges CIDRs by the name of the chart's value
- * @param outer outer addresses that must stay reachable, such as the pod's own and those of DNS servers
+ * @param outer outer addresses that must stay reachable, such as the pod's own and those of DNS
+ *   servers
  * @throws Error that names the value to change
  */
-export function checkOuterConflicts(ranges: Readonly<Record<string, string>>, outer: readonly string[]): void {
+export function checkOuterConflicts(
+  ranges: Readonly<Record<string, string>>,
+  outer: readonly string[],
+): void {
   const all = Object.entries(ranges);
   for (const [at, [name, range]] of all.entries()) {
     const parsed = parseCidr(range)!;
@@ -36,8 +50,12 @@ export function checkOuterConflicts(ranges: Readonly<Record<string, string>>, ou
       const ip = parseIp(address);
       return ip !== undefined && rangeIncludes(parsed, ip);
     });
-    if (taken) throw new Error(`ranges.${name}: ${range} contains ${taken}, an address of the outer cluster. Choose another range`);
-    const [other] = all.slice(at + 1).find(([, next]) => rangesOverlap(parsed, parseCidr(next)!)) ?? [];
+    if (taken)
+      throw new Error(
+        `ranges.${name}: ${range} contains ${taken}, an address of the outer cluster. Choose another range`,
+      );
+    const [other] =
+      all.slice(at + 1).find(([, next]) => rangesOverlap(parsed, parseCidr(next)!)) ?? [];
     if (other) throw new Error(`ranges.${name} and ranges.${other} overlap. Choose other ranges`);
   }
 }
@@ -59,7 +77,11 @@ export class NodeNetwork {
   async start({ dev, gateway }: Pick<EgressRoute, "dev" | "gateway">): Promise<void> {
     const { range, self } = this.addresses;
     const via = gateway ? `via ${gateway} dev ${dev} onlink` : `dev ${dev}`;
-    await ip("", `address replace ${self.stable}/32 dev ${dev}`, `route replace ${range} ${via} src ${self.stable}`);
+    await ip(
+      "",
+      `address replace ${self.stable}/32 dev ${dev}`,
+      `route replace ${range} ${via} src ${self.stable}`,
+    );
     await this.write([]);
     await this.poll();
   }
@@ -73,7 +95,9 @@ export class NodeNetwork {
     // While DNS is unavailable, keep the last result.
     await find()
       .then((others) => this.write(others))
-      .catch((error) => log.warn("could not discover the other nodes", { error: (error as Error).message }));
+      .catch((error) =>
+        log.warn("could not discover the other nodes", { error: (error as Error).message }),
+      );
     this.timer = clock.setTimeout(() => void this.poll(), POLL_INTERVAL_MS);
   }
 

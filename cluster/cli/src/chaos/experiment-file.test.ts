@@ -10,7 +10,8 @@ test("finds an experiment by path, and built-in ones by name", (t) => {
   t.after(() => rmSync(dir, { recursive: true }));
   const examples = join(dir, "examples");
   mkdirSync(join(examples, "dockercoins"), { recursive: true });
-  for (const file of ["examples/some-leader.yaml", "examples/dockercoins/worker.yaml", "mine.yaml"]) writeFileSync(join(dir, file), "");
+  for (const file of ["examples/some-leader.yaml", "examples/dockercoins/worker.yaml", "mine.yaml"])
+    writeFileSync(join(dir, file), "");
 
   assert.equal(experimentFile(join(dir, "mine.yaml"), examples), join(dir, "mine.yaml"));
   assert.equal(experimentFile(examples, examples), examples);
@@ -20,5 +21,8 @@ test("finds an experiment by path, and built-in ones by name", (t) => {
   }
   assert.equal(experimentFile("worker", examples), join(examples, "dockercoins/worker.yaml"));
   assert.throws(() => experimentFile("./some-leader", examples), /some-leader: no such file/);
-  assert.throws(() => experimentFile("leader", examples), /leader is neither a file nor a built-in experiment: some-leader, worker/);
+  assert.throws(
+    () => experimentFile("leader", examples),
+    /leader is neither a file nor a built-in experiment: some-leader, worker/,
+  );
 });

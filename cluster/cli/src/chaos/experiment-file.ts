@@ -3,8 +3,8 @@ import { basename, join, resolve } from "node:path";
 import { UsageError } from "../errors.ts";
 
 /**
- * Resolves a file, a directory, or the name of a built-in experiment such as `etcd-leader`. A built-in's path in the repository also works
- * from any directory.
+ * Resolves a file, a directory, or the name of a built-in experiment such as `etcd-leader`. A
+ * built-in's path in the repository also works from any directory.
  * @param examples the directory with the built-in experiments
  * @throws UsageError listing the known names if there is no match
  */
@@ -18,5 +18,9 @@ export function experimentFile(nameOrPath: string, examples: string): string {
   const found = isPath ? undefined : known.get(basename(nameOrPath, ".yaml"));
   if (found) return found;
   const names = [...known.keys()].sort().join(", ");
-  throw new UsageError(isPath ? `${path}: no such file` : `${nameOrPath} is neither a file nor a built-in experiment: ${names}`);
+  throw new UsageError(
+    isPath
+      ? `${path}: no such file`
+      : `${nameOrPath} is neither a file nor a built-in experiment: ${names}`,
+  );
 }

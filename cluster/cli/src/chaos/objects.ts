@@ -1,4 +1,9 @@
-import { CustomResourceDefinitions, isConditionTrue, type KubeObject, resourceType } from "@flotilla/api";
+import {
+  CustomResourceDefinitions,
+  isConditionTrue,
+  type KubeObject,
+  resourceType,
+} from "@flotilla/api";
 import { type Clock, errorMessage, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { UsageError } from "../errors.ts";
@@ -14,14 +19,23 @@ interface ChaosObject extends KubeObject {
 const INSTALL_TIMEOUT_MS = 600_000;
 const POLL_INTERVAL_MS = 500;
 
-/** Waits until the API server serves all kinds. The controller creates the CRD of WorkflowNode last. @throws UsageError */
+/**
+ * Waits until the API server serves all kinds. The controller creates the CRD of WorkflowNode last.
+ * @throws UsageError
+ */
 export async function waitForKinds(api: ApiClient, clock: Clock): Promise<void> {
   let problem = "";
-  for (const deadlineMs = clock.monotonic() + INSTALL_TIMEOUT_MS; clock.monotonic() < deadlineMs; await sleep(clock, POLL_INTERVAL_MS)) {
+  for (
+    const deadlineMs = clock.monotonic() + INSTALL_TIMEOUT_MS;
+    clock.monotonic() < deadlineMs;
+    await sleep(clock, POLL_INTERVAL_MS)
+  ) {
     try {
       // This request is cheap as long as it fails, unlike a list of all schemas.
       await api.get(CustomResourceDefinitions, `workflownodes.${GROUP}`);
-      const kinds = (await api.list(CustomResourceDefinitions)).items.filter(({ spec }) => spec.group === GROUP);
+      const kinds = (await api.list(CustomResourceDefinitions)).items.filter(
+        ({ spec }) => spec.group === GROUP,
+      );
       if (kinds.every(({ status }) => isConditionTrue(status?.conditions, "Established"))) return;
       problem = "see chaos.log in the cluster's log directory";
     } catch (error) {
@@ -32,19 +46,30 @@ export async function waitForKinds(api: ApiClient, clock: Clock): Promise<void> 
 }
 
 /** Lists Chaos Mesh objects with their names and true conditions. Empty before `chaos install`. */
-export async function chaosObjects(api: ApiClient): Promise<{ kind: string; name: string; state: string }[]> {
+export async function chaosObjects(
+  api: ApiClient,
+): Promise<{ kind: string; name: string; state: string }[]> {
   const { items } = await api.list(CustomResourceDefinitions, { resourceVersion: "0" });
   // The steps of a workflow are shown by the workflow itself.
-  const kinds = items.filter(({ spec }) => spec.group === GROUP && spec.names.kind !== "WorkflowNode");
+  const kinds = items.filter(
+    ({ spec }) => spec.group === GROUP && spec.names.kind !== "WorkflowNode",
+  );
   const lists = await Promise.all(
     kinds.map(async ({ spec }) => {
       const { kind, plural } = spec.names;
-      const list = await api.list(resourceType<ChaosObject>(GROUP, spec.versions[0]!.name, plural, kind));
+      const list = await api.list(
+        resourceType<ChaosObject>(GROUP, spec.versions[0]!.name, plural, kind),
+      );
       return list.items.map(({ metadata, status }) => {
-        const trueConditions = (status?.conditions ?? []).filter((condition) => condition.status === "True").map(({ type }) => type);
-        // A paused schedule is recognized by its annotation, because schedules have no condition for it.
+        const trueConditions = (status?.conditions ?? [])
+          .filter((condition) => condition.status === "True")
+          .map(({ type }) => type);
+        // A paused schedule is recognized by its annotation, because schedules have no condition
+        // for it.
         const paused = status?.time && metadata.annotations?.[PAUSE] === "true" ? "paused, " : "";
-        const state = status?.time ? `${paused}last start ${status.time}` : trueConditions.join(", ");
+        const state = status?.time
+          ? `${paused}last start ${status.time}`
+          : trueConditions.join(", ");
         return { kind, name: `${metadata.namespace}/${metadata.name}`, state: state || "-" };
       });
     }),

@@ -22,14 +22,20 @@ export function actCommands(program: Command, context: CommandContext): void {
     common(program.command(`${name} <target>`))
       .summary(summary)
       .description(`${summary}.\n${TARGETS}`)
-      .option("-n, --namespace <namespace>", "the namespace of pod/NAME (default: from your kubectl context)")
+      .option(
+        "-n, --namespace <namespace>",
+        "the namespace of pod/NAME (default: from your kubectl context)",
+      )
       .action((arg: string, options) =>
         context.withCluster(options, async ({ control, settings, resolveNamespace }) => {
           const pod = /^pod\/([^/]+)$/.exec(arg)?.[1];
-          const target = pod === undefined ? arg : `pod/${await resolveNamespace(options.namespace)}/${pod}`;
+          const target =
+            pod === undefined ? arg : `pod/${await resolveNamespace(options.namespace)}/${pod}`;
           const reply = await control.call(ControlService.runAction, { action, target });
           if (settings.output === "json")
-            context.print(`${JSON.stringify({ action: name, target, components: reply.components }, null, 2)}\n`);
+            context.print(
+              `${JSON.stringify({ action: name, target, components: reply.components }, null, 2)}\n`,
+            );
           else context.print(context.rewriteHints(`${reply.message}\n`));
         }),
       );

@@ -15,7 +15,8 @@ const COMMANDS = {
 const HOSTS = "hosts";
 
 /** Whether a command applies to this host itself rather than to a cluster on it. */
-export const isHostCommand = (name: string | undefined): boolean => name === HOSTS || (name !== undefined && Object.hasOwn(COMMANDS, name));
+export const isHostCommand = (name: string | undefined): boolean =>
+  name === HOSTS || (name !== undefined && Object.hasOwn(COMMANDS, name));
 
 /** Adds the multi-host commands. They delegate to a separate binary, which parses their options. */
 export function hostCommands(program: Command, context: Context): void {
@@ -33,6 +34,10 @@ export function hostCommands(program: Command, context: Context): void {
         process.exitCode = code;
       });
   const { dist } = context.hostEnv;
-  for (const [name, summary] of Object.entries(COMMANDS)) add(name, summary, [process.execPath, join(dist, "bootstrap.mjs"), name]);
-  add(HOSTS, "Create simulated hosts to try init and join", ["sh", join(dist, "../examples/hosts/hosts.sh")]);
+  for (const [name, summary] of Object.entries(COMMANDS))
+    add(name, summary, [process.execPath, join(dist, "bootstrap.mjs"), name]);
+  add(HOSTS, "Create simulated hosts to try init and join", [
+    "sh",
+    join(dist, "../examples/hosts/hosts.sh"),
+  ]);
 }

@@ -23,7 +23,9 @@ function reportsOf({ stateDir }: Settings, dir?: string): string {
   if (dir !== undefined) return resolve(dir);
 
   // Under Docker Compose it is a link into the workspace, whose target may not exist yet.
-  const target = unlessErrorCode(["ENOENT", "EINVAL"], () => readlinkSync(join(stateDir, "../.reports")));
+  const target = unlessErrorCode(["ENOENT", "EINVAL"], () =>
+    readlinkSync(join(stateDir, "../.reports")),
+  );
   return resolve(stateDir, "..", target ?? ".reports");
 }
 
@@ -36,7 +38,9 @@ const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experi
 
 /** Adds `flotilla chaos` with its subcommands. */
 export function chaosCommands(program: Command, context: Context): void {
-  const chaos = program.command("chaos").summary("Run chaos experiments and measure how the cluster recovers");
+  const chaos = program
+    .command("chaos")
+    .summary("Run chaos experiments and measure how the cluster recovers");
   runCommands(chaos, context);
   exploreCommand(chaos, context);
   authoringCommands(chaos, context);
@@ -45,7 +49,10 @@ export function chaosCommands(program: Command, context: Context): void {
   faultCommands(chaos, context);
 }
 
-const ALLOW_HOST_COMMANDS = ["--allow-host-commands", "trust the experiment to run commands on this host and to read its files"] as const;
+const ALLOW_HOST_COMMANDS = [
+  "--allow-host-commands",
+  "trust the experiment to run commands on this host and to read its files",
+] as const;
 
 interface RunOptions {
   discard?: boolean;
@@ -56,12 +63,18 @@ interface RunOptions {
 }
 
 function positiveDuration(text: string): string {
-  if ((parseDuration(text) ?? 0) <= 0) throw new InvalidArgumentError("Use a duration such as 10m or 1h.");
+  if ((parseDuration(text) ?? 0) <= 0)
+    throw new InvalidArgumentError("Use a duration such as 10m or 1h.");
   return text;
 }
 
 /** Runs the chaos runner against a cluster. Resolves to its exit code. */
-async function runOnCluster(context: Context, settings: Settings, args: readonly string[], options: RunOptions): Promise<number> {
+async function runOnCluster(
+  context: Context,
+  settings: Settings,
+  args: readonly string[],
+  options: RunOptions,
+): Promise<number> {
   const reports = reportsOf(settings, options.report);
   const code = await runChaos(context.hostEnv.dist, [
     ...args,
@@ -85,7 +98,10 @@ function runCommands(chaos: Command, context: Context): void {
       .option(...ALLOW_HOST_COMMANDS)
       .option("--runs <n>", "number of runs per experiment", count(1, 1_000))
       .option("--seed <n>", "random seed, to repeat the choices of an earlier run", parseInteger)
-      .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)");
+      .option(
+        "--report <dir>",
+        "directory for reports (default: .reports next to the cluster directories)",
+      );
   const runExperiments = (settings: Settings, files: readonly string[], options: RunOptions) =>
     runOnCluster(
       context,
@@ -116,11 +132,19 @@ function runCommands(chaos: Command, context: Context): void {
         const onCluster = examplesOf(context);
         const onApplication = join(onCluster, "dockercoins");
         const hasApplication = await withApi(settings, context, async (api) =>
-          (await api.list(Deployments, { namespace: "default" })).items.some(({ metadata }) => metadata.name === "webui"),
+          (await api.list(Deployments, { namespace: "default" })).items.some(
+            ({ metadata }) => metadata.name === "webui",
+          ),
         );
         if (!hasApplication)
-          context.printErr("DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n");
-        process.exitCode = await runExperiments(settings, hasApplication ? [onCluster, onApplication] : [onCluster], options);
+          context.printErr(
+            "DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n",
+          );
+        process.exitCode = await runExperiments(
+          settings,
+          hasApplication ? [onCluster, onApplication] : [onCluster],
+          options,
+        );
       }),
     );
 }
@@ -131,25 +155,41 @@ function exploreCommand(chaos: Command, context: Context): void {
     .description(
       "Draws fault schedules for the roles and targets of an experiment file, and runs each from a snapshot of the cluster. It shrinks the first one that fails, writes it as an experiment file, and reports how often that reproduces. The exit code is 0 if none failed, 1 if one did, 2 if all were inconclusive and 3 for aborted.",
     )
-    .option("--for <duration>", "how long to search; shrinking and repeating a failure take additional time", positiveDuration, "10m")
+    .option(
+      "--for <duration>",
+      "how long to search; shrinking and repeating a failure take additional time",
+      positiveDuration,
+      "10m",
+    )
     .option("--seed <n>", "random seed, to draw the schedules of an earlier search", parseInteger)
-    .option("--runs <n>", "how often to repeat the smallest failing schedule (default: 5)", count(1, 100))
+    .option(
+      "--runs <n>",
+      "how often to repeat the smallest failing schedule (default: 5)",
+      count(1, 100),
+    )
     .option("--discard", DISCARD_HELP)
     .option("--save <file>", "the experiment file to write (default: NAME-SEED.yaml)")
     .option(...ALLOW_HOST_COMMANDS)
     .option("--verbose", "print the events of each run")
-    .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)")
-    .action((file: string, options: CommonOptions & RunOptions & { for: string; save?: string; verbose?: boolean }) =>
-      withControl(context, options, async ({ settings }) => {
-        const args = [
-          `--explore=${file}`,
-          `--for=${options.for}`,
-          `--command=${runCommand(settings, context)}`,
-          ...(options.save ? [`--output=${options.save}`] : []),
-          ...(options.verbose ? ["--verbose"] : []),
-        ];
-        process.exitCode = await runOnCluster(context, settings, args, options);
-      }),
+    .option(
+      "--report <dir>",
+      "directory for reports (default: .reports next to the cluster directories)",
+    )
+    .action(
+      (
+        file: string,
+        options: CommonOptions & RunOptions & { for: string; save?: string; verbose?: boolean },
+      ) =>
+        withControl(context, options, async ({ settings }) => {
+          const args = [
+            `--explore=${file}`,
+            `--for=${options.for}`,
+            `--command=${runCommand(settings, context)}`,
+            ...(options.save ? [`--output=${options.save}`] : []),
+            ...(options.verbose ? ["--verbose"] : []),
+          ];
+          process.exitCode = await runOnCluster(context, settings, args, options);
+        }),
     );
 }
 
@@ -159,12 +199,24 @@ function authoringCommands(chaos: Command, context: Context): void {
     .description(
       "Prompts for a target, a fault and expectations, then writes an experiment file. It recognizes Redis, PostgreSQL, etcd and NATS in your application, and proposes a workload for them. In scripts, pass the values as flags.",
     )
-    .option("--target <target>", "fault target, such as etcd-leader, or app for your own application")
+    .option(
+      "--target <target>",
+      "fault target, such as etcd-leader, or app for your own application",
+    )
     .option("--namespace <namespace>", "the namespace of your application")
     .option("--app <name>", "the name of its Service or workload")
-    .option("--system <system>", "what it runs, if that is ambiguous: redis, postgres, etcd, nats or none")
-    .option("--service <name>", "the Service to which the clients of that system connect, if that is ambiguous")
-    .option("--secret <name/key>", "the Secret with that system's password, if that is ambiguous, or none")
+    .option(
+      "--system <system>",
+      "what it runs, if that is ambiguous: redis, postgres, etcd, nats or none",
+    )
+    .option(
+      "--service <name>",
+      "the Service to which the clients of that system connect, if that is ambiguous",
+    )
+    .option(
+      "--secret <name/key>",
+      "the Secret with that system's password, if that is ambiguous, or none",
+    )
     .option("--path <path>", "HTTP path to request, such as /")
     .option("--gap <duration>", "longest acceptable outage for its clients")
     .option("--action <action>", "fault to inject, such as kill")
@@ -194,14 +246,18 @@ function authoringCommands(chaos: Command, context: Context): void {
         ...(file ? [`--output=${resolve(file)}`] : []),
         `--kubeconfig=${kubeconfigOf(settings)}`,
         `--command=${runCommand(settings, context)}`,
-        ...promptFlags.flatMap((name) => (options[name] === undefined ? [] : [`--${name}=${options[name]}`])),
+        ...promptFlags.flatMap((name) =>
+          options[name] === undefined ? [] : [`--${name}=${options[name]}`],
+        ),
       ]);
     });
 
   chaos
     .command("schema")
     .summary("Print the JSON Schema of experiment files")
-    .description("Prints the JSON Schema of experiment files, with which editors complete and check their fields.")
+    .description(
+      "Prints the JSON Schema of experiment files, with which editors complete and check their fields.",
+    )
     .action(async () => {
       process.exitCode = await runChaos(context.hostEnv.dist, ["--schema"]);
     });
@@ -210,24 +266,39 @@ function authoringCommands(chaos: Command, context: Context): void {
 function reportCommands(chaos: Command, context: Context): void {
   common(chaos.command("report [experiment]"))
     .summary("List previous reports")
-    .description("Lists the reports of all experiments, or shows how the results of one have changed over time.")
-    .option("--report <dir>", "directory of the reports (default: .reports next to the cluster directories)")
+    .description(
+      "Lists the reports of all experiments, or shows how the results of one have changed over time.",
+    )
+    .option(
+      "--report <dir>",
+      "directory of the reports (default: .reports next to the cluster directories)",
+    )
     .option("--open", "open the latest HTML report in the browser")
-    .action(async (experiment: string | undefined, options: CommonOptions & { report?: string; open?: boolean }) => {
-      const settings = readSettings(options, context.hostEnv);
-      const args = [`--report-dir=${reportsOf(settings, options.report)}`, "--list-reports"];
-      process.exitCode = await runChaos(context.hostEnv.dist, [
-        ...args,
-        ...(experiment ? [`--experiment=${experiment}`] : []),
-        ...(options.open ? ["--open"] : []),
-        ...(settings.output === "json" ? ["--json"] : []),
-      ]);
-    });
+    .action(
+      async (
+        experiment: string | undefined,
+        options: CommonOptions & { report?: string; open?: boolean },
+      ) => {
+        const settings = readSettings(options, context.hostEnv);
+        const args = [`--report-dir=${reportsOf(settings, options.report)}`, "--list-reports"];
+        process.exitCode = await runChaos(context.hostEnv.dist, [
+          ...args,
+          ...(experiment ? [`--experiment=${experiment}`] : []),
+          ...(options.open ? ["--open"] : []),
+          ...(settings.output === "json" ? ["--json"] : []),
+        ]);
+      },
+    );
 
   common(chaos.command("compare <a> <b>"))
     .summary("Compare two reports")
-    .description("Compares two JSON reports, such as those of two versions, and shows the differences that are larger than the noise.")
-    .option("--report <dir>", "directory for the HTML comparison (default: .reports next to the cluster directories)")
+    .description(
+      "Compares two JSON reports, such as those of two versions, and shows the differences that are larger than the noise.",
+    )
+    .option(
+      "--report <dir>",
+      "directory for the HTML comparison (default: .reports next to the cluster directories)",
+    )
     .action(async (a: string, b: string, options: CommonOptions & { report?: string }) => {
       const missing = [a, b].find((report) => !existsSync(report));
       if (missing) throw new UsageError(`${missing}: no such file`);
@@ -247,7 +318,9 @@ function objectCommands(chaos: Command, context: Context): void {
       withControl(context, options, async ({ control, settings }) => {
         await control.call(ControlService.installChaos, {});
         await withApi(settings, context, (api) => waitForKinds(api, context.clock));
-        context.print("The Chaos Mesh CRDs are installed; see them with: kubectl api-resources --api-group=chaos-mesh.org\n");
+        context.print(
+          "The Chaos Mesh CRDs are installed; see them with: kubectl api-resources --api-group=chaos-mesh.org\n",
+        );
       }),
     );
 
@@ -256,17 +329,32 @@ function objectCommands(chaos: Command, context: Context): void {
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const { faults } = await control.call(ControlService.listFaults, {});
-        const experiments = readProcessRecords<{ experiment: string; since: string }>(runningOf(settings));
+        const experiments = readProcessRecords<{ experiment: string; since: string }>(
+          runningOf(settings),
+        );
         // Faults can be listed and healed even if the API server is down.
         const objects = await objectsOf(settings, context).catch((error: Error) => {
           context.printErr(`Objects can't be listed: ${error.message}\n`);
           return [];
         });
-        if (settings.output === "json") return context.print(`${JSON.stringify({ experiments, faults, objects }, null, 2)}\n`);
+        if (settings.output === "json")
+          return context.print(`${JSON.stringify({ experiments, faults, objects }, null, 2)}\n`);
         const sections = [
-          experiments.length > 0 ? table([["EXPERIMENT", "SINCE"], ...experiments.map((each) => [each.experiment, each.since])]) : [],
-          faults.length > 0 ? table([["ID", "OWNER", "EFFECT"], ...faults.map(row)]) : "No faults.\n",
-          objects.length > 0 ? table([["KIND", "OBJECT", "STATE"], ...objects.map(({ kind, name, state }) => [kind, name, state])]) : [],
+          experiments.length > 0
+            ? table([
+                ["EXPERIMENT", "SINCE"],
+                ...experiments.map((each) => [each.experiment, each.since]),
+              ])
+            : [],
+          faults.length > 0
+            ? table([["ID", "OWNER", "EFFECT"], ...faults.map(row)])
+            : "No faults.\n",
+          objects.length > 0
+            ? table([
+                ["KIND", "OBJECT", "STATE"],
+                ...objects.map(({ kind, name, state }) => [kind, name, state]),
+              ])
+            : [],
         ];
         context.print(sections.flat().join("\n"));
       }),
@@ -275,10 +363,15 @@ function objectCommands(chaos: Command, context: Context): void {
 
 const row = ({ id, owner, effect }: ActiveFault): string[] => [id, owner, effect];
 
-const objectsOf = (settings: Settings, context: Context) => withApi(settings, context, chaosObjects);
+const objectsOf = (settings: Settings, context: Context) =>
+  withApi(settings, context, chaosObjects);
 
 /** Runs `use` with an admin client for the cluster. */
-async function withApi<T>(settings: Settings, { clock }: Context, use: (api: ApiClient) => Promise<T>): Promise<T> {
+async function withApi<T>(
+  settings: Settings,
+  { clock }: Context,
+  use: (api: ApiClient) => Promise<T>,
+): Promise<T> {
   const readFile = (path: string) => readFileSync(path, "utf8");
   const deps = { clock, random: systemRandom, log: createLogger("flotilla", 0), readFile };
   const api = createClient(deps, loadKubeconfig(kubeconfigOf(settings), readFile));

@@ -31,7 +31,10 @@ const COLUMNS: Columns = {
   "load-balancers": {
     ID: ({ id }) => id,
     ADDRESSES: ({ addresses }) => addresses.join(","),
-    PORTS: ({ listeners }) => listeners.map(({ port, instancePort, protocol }) => `${port}:${instancePort}/${protocol}`).join(","),
+    PORTS: ({ listeners }) =>
+      listeners
+        .map(({ port, instancePort, protocol }) => `${port}:${instancePort}/${protocol}`)
+        .join(","),
     INSTANCES: ({ instances }) => instances.length,
   },
   routes: { DESTINATION: ({ destination }) => destination, INSTANCE: ({ instance }) => instance },
@@ -54,14 +57,18 @@ type CloudCall = <T extends object>(
 
 /** Adds the commands cloud ls, create, stop, start, delete and scale. */
 export function cloudCommands(program: Command, context: Context): void {
-  const cloud = program.command("cloud").summary("Manage the simulated cloud provider (up --cloud; experimental)");
+  const cloud = program
+    .command("cloud")
+    .summary("Manage the simulated cloud provider (up --cloud; experimental)");
   const call: CloudCall = (options, request, print) =>
     withControl(context, options, async ({ control, settings }) => {
       const { socket, token } = await control.call(ControlService.cloudAccess, {});
       const client = new CloudClient({ socketPath: socket, token });
       try {
         const result = await request(client);
-        context.print(settings.output === "json" ? `${JSON.stringify(result, null, 2)}\n` : print(result));
+        context.print(
+          settings.output === "json" ? `${JSON.stringify(result, null, 2)}\n` : print(result),
+        );
       } finally {
         client.close();
       }
@@ -69,10 +76,16 @@ export function cloudCommands(program: Command, context: Context): void {
 
   common(cloud.command("ls"))
     .summary("list instances, volumes, load balancers, routes, node groups or zones")
-    .addArgument(new Argument("[what]", "what to list").choices(Object.keys(COLUMNS)).default("instances"))
+    .addArgument(
+      new Argument("[what]", "what to list").choices(Object.keys(COLUMNS)).default("instances"),
+    )
     .action((what: ListableKind, options) => {
-      const columns = Object.entries(COLUMNS[what]) as [string, (item: object) => string | number][];
-      const rows = (found: object[]) => found.map((item) => columns.map(([, read]) => String(read(item))));
+      const columns = Object.entries(COLUMNS[what]) as [
+        string,
+        (item: object) => string | number,
+      ][];
+      const rows = (found: object[]) =>
+        found.map((item) => columns.map(([, read]) => String(read(item))));
       return call<object[]>(
         options,
         (client) => client.list(what),
@@ -102,7 +115,8 @@ function instanceCommands(cloud: Command, call: CloudCall): void {
       call(
         options,
         (client) => client.create("instances", { name, zone, type }),
-        (created) => `${created.name} (${created.id}) runs in ${created.zone}. Its node will be Ready soon\n`,
+        (created) =>
+          `${created.name} (${created.id}) runs in ${created.zone}. Its node will be Ready soon\n`,
       ),
     );
   const act = (verb: "stop" | "start" | "delete", summary: string, done: string) =>
@@ -113,7 +127,10 @@ function instanceCommands(cloud: Command, call: CloudCall): void {
           options,
           async (client) => {
             if (verb !== "delete") return client.act("instances", id, verb);
-            if (!(await client.find("instances", id)) && !(await client.list("instances")).some(({ name }) => name === id))
+            if (
+              !(await client.find("instances", id)) &&
+              !(await client.list("instances")).some(({ name }) => name === id)
+            )
               throw new UsageError(`there is no instance "${id}"`);
             await client.delete("instances", id);
             return {};

@@ -30,7 +30,8 @@ export function clusterCommands(program: Command, context: Context): void {
       await waitForDaemonExit(context, controlSocket);
       return stateDir;
     },
-    started: async (options, kubeconfig) => void (await addContext(readSettings(options, context.hostEnv), kubeconfig, context.clock)),
+    started: async (options, kubeconfig) =>
+      void (await addContext(readSettings(options, context.hostEnv), kubeconfig, context.clock)),
   });
 }
 
@@ -40,7 +41,9 @@ async function down(context: Context, options: any): Promise<void> {
   const clusters = clustersIn(dirname(settings.stateDir));
   // Otherwise the container would keep running without a cluster.
   if (!options.name && context.hostEnv.removal) {
-    throw new UsageError(`this cluster is in a container. Remove both, outside of it, with: ${context.hostEnv.removal}`);
+    throw new UsageError(
+      `this cluster is in a container. Remove both, outside of it, with: ${context.hostEnv.removal}`,
+    );
   }
   if (!options.name && clusters.length > 1) {
     throw new UsageError(
@@ -54,13 +57,18 @@ async function down(context: Context, options: any): Promise<void> {
   }
   context.selected.cluster = settings.name;
   const ownership = readOwnership(settings.stateDir, CLUSTER_DIRECTORY);
-  if (ownership === "foreign") throw new ForeignDirectoryError(settings.stateDir, CLUSTER_DIRECTORY);
+  if (ownership === "foreign")
+    throw new ForeignDirectoryError(settings.stateDir, CLUSTER_DIRECTORY);
   const existed = clusterExists(settings);
   const warnings = await removeContexts(settings, existed, context.clock);
   if (existed) context.printErr(" • Deleting nodes, containers and data\n");
   if (ownership === "owned") warnings.push(...(await runRemoval(settings, context.hostEnv)));
   for (const warning of warnings) context.printErr(`Warning: ${warning}\n`);
-  context.printErr(existed ? `Cluster "${settings.name}" deleted.\n` : `There is no cluster "${settings.name}"; nothing to do.\n`);
+  context.printErr(
+    existed
+      ? `Cluster "${settings.name}" deleted.\n`
+      : `There is no cluster "${settings.name}"; nothing to do.\n`,
+  );
 }
 
 const EXIT_TIMEOUT_MS = 5000;

@@ -3,16 +3,29 @@ import { type Command, InvalidArgumentError } from "commander";
 /** Adds the options that every command has. */
 export function common(command: Command): Command {
   return command
-    .option("--name <name>", "cluster name (default: the cluster of the current kubectl context, or the only cluster)")
-    .option("--state-dir <dir>", "directory for cluster state (default: FLOTILLA_HOME, or ~/.flotilla)")
-    .option("--kubeconfig <file>", "path to the kubeconfig file (default: KUBECONFIG, or ~/.kube/config)")
+    .option(
+      "--name <name>",
+      "cluster name (default: the cluster of the current kubectl context, or the only cluster)",
+    )
+    .option(
+      "--state-dir <dir>",
+      "directory for cluster state (default: FLOTILLA_HOME, or ~/.flotilla)",
+    )
+    .option(
+      "--kubeconfig <file>",
+      "path to the kubeconfig file (default: KUBECONFIG, or ~/.kube/config)",
+    )
     .option("-o, --output <format>", "text or json", "text");
 }
 
-/** Returns a parser for an integer option, which throws InvalidArgumentError if the value is out of range. */
+/**
+ * Returns a parser for an integer option, which throws InvalidArgumentError if the value is out of
+ * range.
+ */
 export const count = (min: number, max: number) => (text: string) => {
   const value = Number(text);
-  if (!/^\d+$/.test(text) || value < min || value > max) throw new InvalidArgumentError(`Use an integer from ${min} to ${max}.`);
+  if (!/^\d+$/.test(text) || value < min || value > max)
+    throw new InvalidArgumentError(`Use an integer from ${min} to ${max}.`);
   return value;
 };
 

@@ -1,7 +1,10 @@
 import { Argument, type Command } from "commander";
 import type { CommandContext } from "../command-context.ts";
 
-/** Each script passes the words before the cursor to `flotilla __complete`. Without a match, the shell completes file names. */
+/**
+ * Each script passes the words before the cursor to `flotilla __complete`. Without a match, the
+ * shell completes file names.
+ */
 const SCRIPTS = {
   bash: `_flotilla() {
   COMPREPLY=($(compgen -W "$("$1" __complete -- "\${COMP_WORDS[@]:1:COMP_CWORD-1}" 2>/dev/null)" -- "\${COMP_WORDS[COMP_CWORD]}"))
@@ -19,9 +22,14 @@ compdef _flotilla flotilla
 
 /** Returns the subcommands, flags or values that can follow `words`. */
 function candidates(program: Command, words: readonly string[]): string[] {
-  const command = words.reduce((parent, word) => parent.commands.find((each) => each.name() === word) ?? parent, program);
+  const command = words.reduce(
+    (parent, word) => parent.commands.find((each) => each.name() === word) ?? parent,
+    program,
+  );
   const last = words.at(-1);
-  const option = command.options.find(({ long, short }) => last !== undefined && (last === long || last === short));
+  const option = command.options.find(
+    ({ long, short }) => last !== undefined && (last === long || last === short),
+  );
   if (option?.required) return option.argChoices ?? [];
   const help = command.createHelp();
   return [

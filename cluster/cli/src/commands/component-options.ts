@@ -22,12 +22,14 @@ const flag =
   (component: string) =>
   (text: string, before: FlagChange[] = []): FlagChange[] => {
     const [, name, value] = /^(?:--)?([a-z][-a-z0-9]*?)(?:=(.*)|-)$/s.exec(text) ?? [];
-    if (name === undefined) throw new InvalidArgumentError("Use name=value, or name- to unset a flag.");
+    if (name === undefined)
+      throw new InvalidArgumentError("Use name=value, or name- to unset a flag.");
     return [...before, { component, name, value: value ?? "", remove: value === undefined }];
   };
 
 const gates = (text: string): string => {
-  if (!/^[A-Za-z0-9]+=(true|false)(,[A-Za-z0-9]+=(true|false))*$/.test(text)) throw new InvalidArgumentError("Use Name=true,Other=false.");
+  if (!/^[A-Za-z0-9]+=(true|false)(,[A-Za-z0-9]+=(true|false))*$/.test(text))
+    throw new InvalidArgumentError("Use Name=true,Other=false.");
   return text;
 };
 
@@ -50,12 +52,20 @@ export function componentOptions(command: Command): Command {
 
 /** Converts these options into the changes that flotillad expects. */
 export function componentChanges(options: Record<string, unknown>): FlagChange[] {
-  const changes = Object.keys(FLAG_OPTIONS).flatMap((option) => (options[camelCase(option)] as FlagChange[] | undefined) ?? []);
+  const changes = Object.keys(FLAG_OPTIONS).flatMap(
+    (option) => (options[camelCase(option)] as FlagChange[] | undefined) ?? [],
+  );
   const value = options["featureGates"] as string | undefined;
-  return [...changes, ...(value ? WITH_GATES.map((component) => ({ component, name: "feature-gates", value, remove: false })) : [])];
+  return [
+    ...changes,
+    ...(value
+      ? WITH_GATES.map((component) => ({ component, name: "feature-gates", value, remove: false }))
+      : []),
+  ];
 }
 
-const camelCase = (option: string): string => option.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+const camelCase = (option: string): string =>
+  option.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
 export interface ConfigFile {
   text: string;
@@ -65,7 +75,10 @@ export interface ConfigFile {
   name: string | undefined;
 }
 
-/** Reads the file passed to --config. flotillad validates its content. @throws UsageError if the file can't be read */
+/**
+ * Reads the file passed to --config. flotillad validates its content.
+ * @throws UsageError if the file can't be read
+ */
 export function readConfigFile(path: string): ConfigFile {
   try {
     const text = readFileSync(path === "-" ? 0 : path, "utf8");

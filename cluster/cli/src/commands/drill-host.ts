@@ -5,16 +5,26 @@ import { spawnRunner } from "../spawn-runner.ts";
 import { count, DISCARD_HELP } from "./common.ts";
 import { drillCommands, drillSubcommand, seedOption } from "./drill.ts";
 
-/** Adds `flotilla drill` for real clusters. Its subcommands delegate to the drill runner, a separate binary. */
+/**
+ * Adds `flotilla drill` for real clusters. Its subcommands delegate to the drill runner, a separate
+ * binary.
+ */
 export function hostDrillCommands(program: Command, context: Context): void {
   const run = (command: object, options: OptionValues) =>
     withControl(context, options, async ({ settings }) => {
-      if (isMultiHost(settings)) throw new UsageError("drills need a cluster created by `flotilla up`: specify one with --name");
-      process.exitCode = await spawnRunner(context, "drill-runner", options, { command: JSON.stringify(command) });
+      if (isMultiHost(settings))
+        throw new UsageError(
+          "drills need a cluster created by `flotilla up`: specify one with --name",
+        );
+      process.exitCode = await spawnRunner(context, "drill-runner", options, {
+        command: JSON.stringify(command),
+      });
     });
   const drill = drillCommands(program, run);
 
-  drillSubcommand(drill, "follow", "For integrations: run drills over JSON Lines").action((options) => run({ action: "follow" }, options));
+  drillSubcommand(drill, "follow", "For integrations: run drills over JSON Lines").action(
+    (options) => run({ action: "follow" }, options),
+  );
 
   drillSubcommand(
     drill,
@@ -22,12 +32,34 @@ export function hostDrillCommands(program: Command, context: Context): void {
     "For authors: prove that causes or topics break the cluster, and that only a real repair passes",
   )
     .addOption(seedOption("draws the names, nodes and values").default(1))
-    .addOption(new Option("--only <part>", "run half of each proof").choices(["solution", "shortcuts"]))
-    .option("--combinations <count>", "instead, solve this many random drills with several causes", count(1, 100_000))
-    .option("--timeout <seconds>", "how long a check that must fail gets to pass", count(1, 3600), 5)
+    .addOption(
+      new Option("--only <part>", "run half of each proof").choices(["solution", "shortcuts"]),
+    )
+    .option(
+      "--combinations <count>",
+      "instead, solve this many random drills with several causes",
+      count(1, 100_000),
+    )
+    .option(
+      "--timeout <seconds>",
+      "how long a check that must fail gets to pass",
+      count(1, 3600),
+      5,
+    )
     .option("--discard", DISCARD_HELP)
     .action((names: string[], options) => {
       const { seed, only, combinations, timeout, discard } = options;
-      return run({ action: "test", names, seed, only, combinations, discard, symptomTimeoutMs: timeout * 1000 }, options);
+      return run(
+        {
+          action: "test",
+          names,
+          seed,
+          only,
+          combinations,
+          discard,
+          symptomTimeoutMs: timeout * 1000,
+        },
+        options,
+      );
     });
 }

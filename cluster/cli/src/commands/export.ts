@@ -22,25 +22,37 @@ export function exportCommands(program: Command, context: Context): void {
     .action(async (requestedDir: string | undefined, options) => {
       const { hostEnv, clock } = context;
       const settings = readSettings(options, hostEnv);
-      if (await targetsHostCluster(options, settings)) throw new UsageError("this command is not supported on multi-host clusters yet");
+      if (await targetsHostCluster(options, settings))
+        throw new UsageError("this command is not supported on multi-host clusters yet");
       context.selected.cluster = settings.name;
       if (!hasClusterFiles(settings.stateDir)) {
-        throw new Error(`there is no cluster "${settings.name}". If you can't create one, check this host with: flotilla doctor`);
+        throw new Error(
+          `there is no cluster "${settings.name}". If you can't create one, check this host with: flotilla doctor`,
+        );
       }
       const dir =
         requestedDir === undefined
           ? mkdtempSync(join(hostEnv.hostWorkspace ? WORKSPACE : tmpdir(), "flotilla-logs-"))
           : emptyDirectory(requestedDir);
       const doctor = async () =>
-        (await runDoctor({ ...settings, output: "text" }, hostEnv, buildUpConfig(context, settings.name, {}, undefined))).report;
+        (
+          await runDoctor(
+            { ...settings, output: "text" },
+            hostEnv,
+            buildUpConfig(context, settings.name, {}, undefined),
+          )
+        ).report;
       const { files, missing, checkedForSecrets } = await exportLogs(settings.stateDir, dir, {
         clock,
         doctor,
         proxies: Object.values(hostEnv.proxies),
       });
       if (!checkedForSecrets)
-        context.printErr("Warning: without the API, the components' logs and manifests were not searched for the values of Secrets.\n");
-      if (settings.output === "json") return context.print(`${JSON.stringify({ dir, files, missing }, null, 2)}\n`);
+        context.printErr(
+          "Warning: without the API, the components' logs and manifests were not searched for the values of Secrets.\n",
+        );
+      if (settings.output === "json")
+        return context.print(`${JSON.stringify({ dir, files, missing }, null, 2)}\n`);
       for (const line of missing) context.printErr(`Not exported: ${line}\n`);
       context.printErr(`Exported ${files} files of cluster "${settings.name}" to:\n`);
       context.print(`${dir}\n`);
@@ -48,9 +60,13 @@ export function exportCommands(program: Command, context: Context): void {
     });
 }
 
-/** Creates the directory if needed. @throws UsageError if it has files, which would be overwritten or end up in the bug report */
+/**
+ * Creates the directory if needed.
+ * @throws UsageError if it has files, which would be overwritten or end up in the bug report
+ */
 function emptyDirectory(path: string): string {
   mkdirSync(path, { recursive: true, mode: 0o700 });
-  if (readdirSync(path).length > 0) throw new UsageError(`${path} is not empty; choose another directory`);
+  if (readdirSync(path).length > 0)
+    throw new UsageError(`${path} is not empty; choose another directory`);
   return resolve(path);
 }

@@ -7,7 +7,8 @@ import { common, count } from "./common.ts";
 
 const duration = (text: string): number => {
   const valueMs = parseDuration(text);
-  if (valueMs === undefined || valueMs <= 0) throw new InvalidArgumentError("Use a duration such as 30s or 5m.");
+  if (valueMs === undefined || valueMs <= 0)
+    throw new InvalidArgumentError("Use a duration such as 30s or 5m.");
   return valueMs;
 };
 
@@ -29,7 +30,12 @@ With more than two nodes, cut, delay and loss affect the links between the first
     )
     .requiredOption("--for <duration>", "duration of the fault, such as 30s or 5m", duration)
     .option("--one-way", "only affect traffic from the first node to the second")
-    .option("--latency <duration>", "latency added to packets by `delay`, or to each disk write by `slow-disk`", duration, 0)
+    .option(
+      "--latency <duration>",
+      "latency added to packets by `delay`, or to each disk write by `slow-disk`",
+      duration,
+      0,
+    )
     .option("--percent <n>", "percentage of packets that `loss` drops", count(0, 100), 0)
     .action((action: string, targets: string[], options) =>
       context.withCluster(options, async ({ control, settings }) => {
@@ -41,9 +47,17 @@ With more than two nodes, cut, delay and loss affect the links between the first
           delayMs: options.latency,
           durationMs: options.for,
         };
-        const fault = await control.call(ControlService.injectSimple, { ...request, owner: "flotilla chaos inject" });
+        const fault = await control.call(ControlService.injectSimple, {
+          ...request,
+          owner: "flotilla chaos inject",
+        });
         if (settings.output === "json") context.print(`${JSON.stringify(fault, null, 2)}\n`);
-        else context.print(context.rewriteHints(`${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`));
+        else
+          context.print(
+            context.rewriteHints(
+              `${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`,
+            ),
+          );
       }),
     );
 
@@ -53,14 +67,17 @@ With more than two nodes, cut, delay and loss affect the links between the first
       context.withCluster(options, async ({ control }) => {
         const { faults } = await control.call(ControlService.listFaults, {});
         const fault = faults.find((each) => each.id === id);
-        if (!fault) throw new UsageError(`there is no fault "${id}"; list them with: flotilla chaos ls`);
+        if (!fault)
+          throw new UsageError(`there is no fault "${id}"; list them with: flotilla chaos ls`);
         context.print(`${JSON.stringify(fault, null, 2)}\n`);
       }),
     );
 
   common(chaos.command("stop [ids...]"))
     .summary("Heal faults")
-    .description("Heals faults. With --all, it also stops running experiments, pauses Schedules and aborts Workflows.")
+    .description(
+      "Heals faults. With --all, it also stops running experiments, pauses Schedules and aborts Workflows.",
+    )
     .option("--all", "heal all faults, and stop anything that would inject new ones")
     .action((ids: string[], options) =>
       context.withCluster(options, async ({ control }) => {

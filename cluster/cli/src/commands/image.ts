@@ -20,7 +20,10 @@ export function imageCommands(program: Command, context: Context): void {
 
   common(image.command("add <image>"))
     .summary("add a directory or tar archive as an image of the process runtime")
-    .requiredOption("--path <path>", "root filesystem: a directory (used in place) or a tar archive (extracted)")
+    .requiredOption(
+      "--path <path>",
+      "root filesystem: a directory (used in place) or a tar archive (extracted)",
+    )
     .option("--entrypoint <word>", "an element of the entrypoint; can be repeated", collect, [])
     .option("--cmd <word>", "a default argument; can be repeated", collect, [])
     .option("--env <KEY=value>", "an environment variable; can be repeated", collect, [])
@@ -47,7 +50,9 @@ export function imageCommands(program: Command, context: Context): void {
     );
 
   common(image.command("pull <image>"))
-    .summary("pull an image for all process-runtime clusters on this host, or into the host's Docker")
+    .summary(
+      "pull an image for all process-runtime clusters on this host, or into the host's Docker",
+    )
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
         const endpoint = await dockerEndpointOf(control);
@@ -80,13 +85,19 @@ export function imageCommands(program: Command, context: Context): void {
       withControl(context, options, async ({ control, settings }) => {
         const reply = await control.call(ControlService.pruneImages, {});
         if (settings.output === "json") return context.print(`${JSON.stringify(reply, null, 2)}\n`);
-        context.print(`${reply.names.map((name) => `${name}\n`).join("")}Freed ${size(reply.freedBytes)}\n`);
+        context.print(
+          `${reply.names.map((name) => `${name}\n`).join("")}Freed ${size(reply.freedBytes)}\n`,
+        );
       }),
     );
 
   common(image.command("load <archive>"))
-    .summary("load an archive of `docker save` or an OCI layout: into the cluster's runtime, which may be this host's Docker")
-    .description("Loads the images in an archive. With - it reads standard input: `docker save IMAGE | flotilla image load -`.")
+    .summary(
+      "load an archive of `docker save` or an OCI layout: into the cluster's runtime, which may be this host's Docker",
+    )
+    .description(
+      "Loads the images in an archive. With - it reads standard input: `docker save IMAGE | flotilla image load -`.",
+    )
     .action((archive: string, options) => {
       if (!isStdin(archive) && !existsSync(archive)) {
         throw new UsageError(
@@ -94,7 +105,11 @@ export function imageCommands(program: Command, context: Context): void {
         );
       }
       return withControl(context, options, ({ control, settings }) =>
-        withInputFile(archive, { directory: settings.stateDir, stdin: () => process.stdin }, (path) => load(context, control, path)),
+        withInputFile(
+          archive,
+          { directory: settings.stateDir, stdin: () => process.stdin },
+          (path) => load(context, control, path),
+        ),
       );
     });
 }
@@ -110,7 +125,8 @@ async function load(context: Context, control: Control, path: string): Promise<v
   for (const { name } of images) context.print(`Loaded image: ${name}\n`);
 }
 
-const size = (bytes: number): string => (bytes >= 1e9 ? `${(bytes / 1e9).toFixed(2)} GB` : `${(bytes / 1e6).toFixed(1)} MB`);
+const size = (bytes: number): string =>
+  bytes >= 1e9 ? `${(bytes / 1e9).toFixed(2)} GB` : `${(bytes / 1e6).toFixed(1)} MB`;
 
 const row = ({ name, id, sizeBytes, rootfs, digest }: Image): string[] => [
   name,
@@ -129,10 +145,18 @@ function environment(pairs: string[]): Record<string, string> {
   );
 }
 
-/** Runs the host's docker command. With the Docker runtime, workers share the host's images, so this is all that is needed. */
+/**
+ * Runs the host's docker command. With the Docker runtime, workers share the host's images, so this
+ * is all that is needed.
+ */
 function docker(hostEnv: Context["hostEnv"], endpoint: string, ...args: string[]): Promise<number> {
   return new Promise((done, reject) => {
-    const env = { PATH: hostEnv.path, HOME: hostEnv.home, DOCKER_CONFIG: dockerConfigDir(hostEnv), DOCKER_HOST: endpoint };
+    const env = {
+      PATH: hostEnv.path,
+      HOME: hostEnv.home,
+      DOCKER_CONFIG: dockerConfigDir(hostEnv),
+      DOCKER_HOST: endpoint,
+    };
     const child = spawn("docker", args, { stdio: "inherit", env });
     child.on("error", (error) => reject(new Error(`docker: ${error.message}`)));
     child.on("exit", (code) => done(code ?? 1));

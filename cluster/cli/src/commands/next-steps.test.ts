@@ -11,11 +11,15 @@ const started = {
   page: "http://127.0.0.1:7069/?token=x",
 };
 /** The commands without their explanations. */
-const commands = (text: string) => [...text.matchAll(/^ {2}(.*?)(?: {6}#.*)?$/gm)].map(([, command]) => command);
+const commands = (text: string) =>
+  [...text.matchAll(/^ {2}(.*?)(?: {6}#.*)?$/gm)].map(([, command]) => command);
 
 test("next steps use the command as the user typed it, with --name for a non-default cluster", () => {
   const text = nextSteps({ ...started, name: "b" }, "npx flotilla");
-  assert.match(text, /^Cluster "b" is up after 12\.3 s: .*, context flotilla-flotilla in \/home\/me\/\.kube\/config$/m);
+  assert.match(
+    text,
+    /^Cluster "b" is up after 12\.3 s: .*, context flotilla-flotilla in \/home\/me\/\.kube\/config$/m,
+  );
   assert.deepEqual(commands(text), [
     "kubectl get nodes -o wide",
     "kubectl create deployment web --image=IMAGE",
@@ -27,7 +31,11 @@ test("next steps use the command as the user typed it, with --name for a non-def
 });
 
 test("for a cluster in Docker, all commands work outside of the container", () => {
-  const text = nextSteps(started, "docker compose exec flotilla flotilla", "docker compose down -v");
+  const text = nextSteps(
+    started,
+    "docker compose exec flotilla flotilla",
+    "docker compose down -v",
+  );
   assert.doesNotMatch(text, /\.kube/);
   assert.deepEqual(commands(text), [
     "docker compose exec -T flotilla flotilla kubeconfig > kubeconfig.yaml",
@@ -41,10 +49,13 @@ test("for a cluster in Docker, all commands work outside of the container", () =
 });
 
 test("next steps for a federation join clusters instead of running pods", () => {
-  assert.deepEqual(commands(nextSteps({ ...started, name: "fleet", isFederation: true }, "./flotilla")), [
-    "./flotilla federation join CLUSTER --name fleet",
-    "kubectl get clusters",
-    "./flotilla status --name fleet",
-    "./flotilla down --name fleet",
-  ]);
+  assert.deepEqual(
+    commands(nextSteps({ ...started, name: "fleet", isFederation: true }, "./flotilla")),
+    [
+      "./flotilla federation join CLUSTER --name fleet",
+      "kubectl get clusters",
+      "./flotilla status --name fleet",
+      "./flotilla down --name fleet",
+    ],
+  );
 });

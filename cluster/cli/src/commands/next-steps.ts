@@ -17,10 +17,19 @@ export interface StartedCluster {
 /**
  * Returns the suggested commands for a new cluster.
  * @param command how the user invokes the CLI, such as `npx flotilla`
- * @param removal the command that removes the cluster, if it is in a container. The user then runs all commands outside of it.
+ * @param removal the command that removes the cluster, if it is in a container. The user then runs
+ *   all commands outside of it.
  */
 export function nextSteps(started: StartedCluster, command: string, removal?: string): string {
-  const { name, kubeconfig, file, elapsedSeconds, services, page: dashboardUrl, isFederation } = started;
+  const {
+    name,
+    kubeconfig,
+    file,
+    elapsedSeconds,
+    services,
+    page: dashboardUrl,
+    isFederation,
+  } = started;
   const flag = name === DEFAULT_NAME ? "" : ` --name ${name}`;
   const kubectl = removal ? command.replace(/flotilla$/, "kubectl") : "kubectl";
   // A TTY would change the line endings.

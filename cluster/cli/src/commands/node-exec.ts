@@ -22,13 +22,23 @@ export function nodeExecCommands(program: Command, context: Context): void {
       const { selector, rest } = clusterOptions(command.args);
       return withControl(context, selector, async ({ control, settings }) => {
         const { nodes } = await control.call(ControlService.status, {});
-        const node = nodes.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
+        const node = nodes.find(
+          ({ role, state }) => role === "control-plane" && state === "running",
+        )?.name;
         if (!node) throw new Error("no control plane node is running; see: flotilla status");
         const { etcdctlArgv } = await control.call(ControlService.nodeShell, { node });
         noteCommand(settings, { atMs: context.clock.now(), text: ["etcdctl", ...rest].join(" ") });
         // Entering a rootless cluster resets the working directory.
-        const etcdctl = ["env", `--chdir=${process.cwd()}`, process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
-        process.exitCode = await runLocally([...etcdctlArgv, ...etcdctl, ...rest], context.hostEnv.path);
+        const etcdctl = [
+          "env",
+          `--chdir=${process.cwd()}`,
+          process.execPath,
+          join(context.hostEnv.dist, "etcdctl.mjs"),
+        ];
+        process.exitCode = await runLocally(
+          [...etcdctlArgv, ...etcdctl, ...rest],
+          context.hostEnv.path,
+        );
       });
     });
 
@@ -39,15 +49,18 @@ export function nodeExecCommands(program: Command, context: Context): void {
       const { command, options } = splitOptions(ssh, rest);
       return withControl(context, { ...before, ...options }, async ({ control, settings }) => {
         const { agentSocket } = await control.call(ControlService.nodeShell, { node });
-        noteCommand(settings, { atMs: context.clock.now(), text: ["ssh", node, ...command].join(" ") });
+        noteCommand(settings, {
+          atMs: context.clock.now(),
+          text: ["ssh", node, ...command].join(" "),
+        });
         process.exitCode = await runOnNode(node, agentSocket, command, context);
       });
     });
 }
 
 /**
- * Separates flotilla's own options from the command to run. In `ssh worker1 --name b ls -l`, options before `ls` are flotilla's,
- * and everything after it belongs to the command.
+ * Separates flotilla's own options from the command to run. In `ssh worker1 --name b ls -l`,
+ * options before `ls` are flotilla's, and everything after it belongs to the command.
  */
 function splitOptions(ssh: Command, rest: string[]): { command: string[]; options: object } {
   const parser = common(new Command("ssh"))
@@ -56,16 +69,23 @@ function splitOptions(ssh: Command, rest: string[]): { command: string[]; option
     .copyInheritedSettings(ssh)
     .action(() => {});
   parser.parse(rest, { from: "user" });
-  const explicit = Object.entries(parser.opts()).filter(([name]) => parser.getOptionValueSource(name) === "cli");
+  const explicit = Object.entries(parser.opts()).filter(
+    ([name]) => parser.getOptionValueSource(name) === "cli",
+  );
   return { command: parser.args, options: Object.fromEntries(explicit) };
 }
 
 /** Extracts `--name` and `--state-dir`, which select the cluster, from an etcdctl command line. */
-function clusterOptions(args: readonly string[]): { selector: { name?: string; stateDir?: string }; rest: string[] } {
+function clusterOptions(args: readonly string[]): {
+  selector: { name?: string; stateDir?: string };
+  rest: string[];
+} {
   const rest = [...args];
   const take = (option: string): string | undefined => {
     const end = rest.indexOf("--");
-    const at = rest.findIndex((arg, i) => (end < 0 || i < end) && (arg === option || arg.startsWith(`${option}=`)));
+    const at = rest.findIndex(
+      (arg, i) => (end < 0 || i < end) && (arg === option || arg.startsWith(`${option}=`)),
+    );
     if (at < 0) return undefined;
     const [arg, next] = rest.splice(at, rest[at] === option ? 2 : 1);
     return arg === option ? next : arg?.slice(option.length + 1);
@@ -75,15 +95,32 @@ function clusterOptions(args: readonly string[]): { selector: { name?: string; s
   return { selector: { ...(name && { name }), ...(stateDir && { stateDir }) }, rest };
 }
 
-/** Runs a command on a node, as ssh does. It gets a terminal if this process has one. Resolves to its exit code. */
-async function runOnNode(node: string, agentSocket: string, argv: string[], { clock, hostEnv }: Context): Promise<number> {
+/**
+ * Runs a command on a node, as ssh does. It gets a terminal if this process has one. Resolves to
+ * its exit code.
+ */
+async function runOnNode(
+  node: string,
+  agentSocket: string,
+  argv: string[],
+  { clock, hostEnv }: Context,
+): Promise<number> {
   const { stdin, stdout, stderr } = process;
-  const command = argv.length === 0 ? ["/bin/sh"] : argv.length === 1 ? ["/bin/sh", "-c", ...argv] : argv;
+  const command =
+    argv.length === 0 ? ["/bin/sh"] : argv.length === 1 ? ["/bin/sh", "-c", ...argv] : argv;
   const size = () => ({ columns: stdout.columns, rows: stdout.rows });
   const terminal = stdin.isTTY && stdout.isTTY ? size() : undefined;
   const channel = new Channel(`unix://${agentSocket}`, { clock });
-  const streams = { stdin, stdout: (data: Buffer) => void stdout.write(data), stderr: (data: Buffer) => void stderr.write(data) };
-  const running = execOnNode(channel, { command, env: { PATH: hostEnv.path, TERM: "xterm-256color" }, terminal }, streams);
+  const streams = {
+    stdin,
+    stdout: (data: Buffer) => void stdout.write(data),
+    stderr: (data: Buffer) => void stderr.write(data),
+  };
+  const running = execOnNode(
+    channel,
+    { command, env: { PATH: hostEnv.path, TERM: "xterm-256color" }, terminal },
+    streams,
+  );
   if (terminal) {
     stdin.setRawMode(true); // the terminal on the node handles Ctrl-C and echoes
     stdout.on("resize", () => running.resize(size()));
@@ -103,7 +140,10 @@ async function runOnNode(node: string, agentSocket: string, argv: string[], { cl
 /** Runs a command attached to the user's terminal. Resolves to its exit code. */
 function runLocally([program = "", ...args]: string[], path: string): Promise<number> {
   return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: "inherit", env: { PATH: path, TERM: "xterm-256color" } });
+    const child = spawn(program, args, {
+      stdio: "inherit",
+      env: { PATH: path, TERM: "xterm-256color" },
+    });
     process.on("SIGINT", () => {}); // the command handles Ctrl-C
     child.on("error", reject);
     child.on("exit", (code, signal) => resolve(code ?? (signal ? 130 : 1)));

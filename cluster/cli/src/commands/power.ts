@@ -12,7 +12,11 @@ export interface ClusterPowerHooks {
 }
 
 /** Adds the commands that power nodes off and on: stop and start. */
-export function powerCommands(program: Command, context: CommandContext, hooks: ClusterPowerHooks): void {
+export function powerCommands(
+  program: Command,
+  context: CommandContext,
+  hooks: ClusterPowerHooks,
+): void {
   common(program.command("stop [node]"))
     .summary("Stop a cluster or a node, keeping its data")
     .action((node: string | undefined, options) =>

@@ -15,8 +15,13 @@ export function snapshotCommands(program: Command, context: Context): void {
 
   common(group.command("save <snapshot>"))
     .summary("Save etcd, volumes, images and the nodes' files")
-    .description("Saves etcd, the volumes, the images and the nodes' files as they are at one instant. Pods are paused during the copy.")
-    .option("--skip-external-volumes", "save the cluster without the PersistentVolumes whose data is outside of its nodes")
+    .description(
+      "Saves etcd, the volumes, the images and the nodes' files as they are at one instant. Pods are paused during the copy.",
+    )
+    .option(
+      "--skip-external-volumes",
+      "save the cluster without the PersistentVolumes whose data is outside of its nodes",
+    )
     .action((name: string, options) =>
       withControl(context, options, ({ control }) => {
         const request = { name, skipExternalVolumes: options.skipExternalVolumes === true };
@@ -35,7 +40,11 @@ export function snapshotCommands(program: Command, context: Context): void {
         const request = { name, timeoutMs: options.timeout * 1000, discard: true };
         await control.callWithProgress(ControlService.restoreSnapshot, request, display(context));
         // A cluster that was stopped may have another port now.
-        await addContext(settings, (await control.call(ControlService.kubeconfig, {})).yaml, context.clock);
+        await addContext(
+          settings,
+          (await control.call(ControlService.kubeconfig, {})).yaml,
+          context.clock,
+        );
       }),
     );
 
@@ -46,12 +55,25 @@ export function snapshotCommands(program: Command, context: Context): void {
         const { snapshots, damaged } = await control.call(ControlService.listSnapshots, {});
         for (const { message } of damaged) context.printErr(`Warning: ${message}\n`);
         if (settings.output === "json") {
-          const items = snapshots.map(({ name, createdMs, sizeBytes, nodes }) => ({ name, created: rfc3339(createdMs), sizeBytes, nodes }));
+          const items = snapshots.map(({ name, createdMs, sizeBytes, nodes }) => ({
+            name,
+            created: rfc3339(createdMs),
+            sizeBytes,
+            nodes,
+          }));
           return context.print(`${JSON.stringify(items, null, 2)}\n`);
         }
-        if (snapshots.length === 0) return context.printErr("No snapshots found. Create one with: flotilla snapshot save NAME\n");
+        if (snapshots.length === 0)
+          return context.printErr(
+            "No snapshots found. Create one with: flotilla snapshot save NAME\n",
+          );
         const age = (createdMs: number) => humanDuration(context.clock.now() - createdMs);
-        const rows = snapshots.map(({ name, nodes, sizeBytes, createdMs }) => [name, String(nodes), siBytes(sizeBytes), age(createdMs)]);
+        const rows = snapshots.map(({ name, nodes, sizeBytes, createdMs }) => [
+          name,
+          String(nodes),
+          siBytes(sizeBytes),
+          age(createdMs),
+        ]);
         context.print(table([["NAME", "NODES", "SIZE", "AGE"], ...rows]));
       }),
     );
@@ -75,7 +97,11 @@ export function snapshotCommands(program: Command, context: Context): void {
     .action((name: string, file: string | undefined, options) =>
       withControl(context, options, async ({ control }) => {
         const path = resolve(file ?? `${name}.tar.zst`);
-        await control.callWithProgress(ControlService.exportSnapshot, { name, path }, display(context));
+        await control.callWithProgress(
+          ControlService.exportSnapshot,
+          { name, path },
+          display(context),
+        );
         context.printErr(formatFileHint(context.hostEnv, path));
       }),
     );

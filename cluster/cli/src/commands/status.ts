@@ -12,21 +12,35 @@ export function statusCommands(program: Command, context: CommandContext): void 
     .action((options) =>
       context.withCluster(options, async ({ control, settings }) => {
         const status = await control.call(ControlService.status, {});
-        context.print(settings.output === "json" ? `${JSON.stringify(toJson(status), null, 2)}\n` : toText(status));
+        context.print(
+          settings.output === "json"
+            ? `${JSON.stringify(toJson(status), null, 2)}\n`
+            : toText(status),
+        );
       }),
     );
 
   common(program.command("logs <component>"))
     .summary("Print the logs of a component")
     .option("-f, --follow", "stream the logs")
-    .option("-p, --previous", "show the log of the component's previous container, for example after a crash")
+    .option(
+      "-p, --previous",
+      "show the log of the component's previous container, for example after a crash",
+    )
     .option("--tail <n>", "print only the last n lines", "-1")
     .action((target: string, options) =>
       context.withCluster(options, async ({ control }) => {
         const tailLines = Number(options.tail);
-        if (!Number.isInteger(tailLines)) throw new UsageError(`--tail "${options.tail}": use an integer`);
-        const request = { target, follow: options.follow === true, tailLines, previous: options.previous === true };
-        for await (const { data } of control.replies(ControlService.logs, request)) context.print(data.toString("utf8"));
+        if (!Number.isInteger(tailLines))
+          throw new UsageError(`--tail "${options.tail}": use an integer`);
+        const request = {
+          target,
+          follow: options.follow === true,
+          tailLines,
+          previous: options.previous === true,
+        };
+        for await (const { data } of control.replies(ControlService.logs, request))
+          context.print(data.toString("utf8"));
       }),
     );
 }
@@ -40,7 +54,9 @@ function toJson(status: StatusReply): object {
     server,
     services: servicesUrl(status),
     failoverShortcuts: status.failoverShortcuts,
-    nodes: nodes.filter(isReal).map(({ name, role, address, state, runtime }) => ({ name, role, address, state, runtime })),
+    nodes: nodes
+      .filter(isReal)
+      .map(({ name, role, address, state, runtime }) => ({ name, role, address, state, runtime })),
     ...(groups.length > 0 ? { hollowNodes: groups } : {}),
     components: components.map(({ name, component, node, pid, state, restarts, leader }) => ({
       name,
@@ -58,25 +74,36 @@ function toJson(status: StatusReply): object {
 
 const isReal = ({ pool }: NodeStatus): boolean => !pool;
 
-/** Summarizes the hollow nodes of each pool and zone. `ready` and `pods` are what an API server last reported. */
+/**
+ * Summarizes the hollow nodes of each pool and zone. `ready` and `pods` are what an API server last
+ * reported.
+ */
 function hollowGroups({ nodes, census }: StatusReply) {
   const hollow = nodes.filter((node) => !isReal(node));
   return [...Map.groupBy(hollow, ({ pool, zone }) => `${pool}/${zone}`).values()].map((members) => {
     const { pool = "", zone = "" } = members[0]!;
-    const { ready = 0, pods = 0 } = census?.groups.find((group) => group.pool === pool && group.zone === zone) ?? {};
-    const states = Object.fromEntries([...Map.groupBy(members, ({ state }) => state)].map(([state, { length }]) => [state, length]));
+    const { ready = 0, pods = 0 } =
+      census?.groups.find((group) => group.pool === pool && group.zone === zone) ?? {};
+    const states = Object.fromEntries(
+      [...Map.groupBy(members, ({ state }) => state)].map(([state, { length }]) => [state, length]),
+    );
     return { pool, zone, nodes: members.length, states, ready, pods };
   });
 }
 
 /** The URL of the Service proxy. Empty until the cluster has found a free port. */
-const servicesUrl = ({ config }: StatusReply): string => (config?.servicesPort ? `http://localhost:${config.servicesPort}` : "");
+const servicesUrl = ({ config }: StatusReply): string =>
+  config?.servicesPort ? `http://localhost:${config.servicesPort}` : "";
 
 function toText(status: StatusReply): string {
   const services = servicesUrl(status);
-  const nodes = status.nodes.filter(isReal).map((each) => [each.name, each.role, each.address, each.state, each.runtime]);
+  const nodes = status.nodes
+    .filter(isReal)
+    .map((each) => [each.name, each.role, each.address, each.state, each.runtime]);
   const groups = hollowGroups(status).map(({ pool, zone, nodes, states, ready, pods }) => {
-    const counts = Object.entries(states).map(([state, count]) => (count === nodes ? state : `${count} ${state}`));
+    const counts = Object.entries(states).map(([state, count]) =>
+      count === nodes ? state : `${count} ${state}`,
+    );
     return [pool, zone || "-", `${ready}/${nodes}`, counts.join(", "), String(pods)];
   });
   const components = status.components.map((c) => [
@@ -92,8 +119,12 @@ function toText(status: StatusReply): string {
     `Failover shortcuts: ${status.failoverShortcuts.join(", ") || "none"}\n\n`,
     table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...nodes]),
     "\n",
-    ...(groups.length > 0 ? [table([["HOLLOW POOL", "ZONE", "READY", "STATE", "PODS"], ...groups]), "\n"] : []),
+    ...(groups.length > 0
+      ? [table([["HOLLOW POOL", "ZONE", "READY", "STATE", "PODS"], ...groups]), "\n"]
+      : []),
     table([["COMPONENT", "PID", "STATE", "RESTARTS", ""], ...components]),
-    ...(status.warnings.length > 0 ? ["\n", ...status.warnings.map((warning) => `Warning: ${warning}\n`)] : []),
+    ...(status.warnings.length > 0
+      ? ["\n", ...status.warnings.map((warning) => `Warning: ${warning}\n`)]
+      : []),
   ].join("");
 }

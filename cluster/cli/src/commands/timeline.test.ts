@@ -9,7 +9,13 @@ test("formats an event as one line with its UTC time, type and details", () => {
     "02:20:58.123  role-changed       member/cp3 role=leader term=5\n",
   );
   assert.equal(
-    toLine({ at, type: "endpoints-changed", service: "service/default/web", added: ["pod/default/a", "pod/default/b"], removed: [] }),
+    toLine({
+      at,
+      type: "endpoints-changed",
+      service: "service/default/web",
+      added: ["pod/default/a", "pod/default/b"],
+      removed: [],
+    }),
     "02:20:58.123  endpoints-changed  service/default/web added=pod/default/a,pod/default/b\n",
   );
 });

@@ -22,30 +22,52 @@ interface TimelineEvent {
 export function timelineCommand(program: Command, context: Context): void {
   common(program.command("timeline"))
     .summary("Print recent events: faults, elections, requests and pod changes")
-    .option("--since <duration>", "only show events newer than this duration, such as 30s or 1h", "5m")
+    .option(
+      "--since <duration>",
+      "only show events newer than this duration, such as 30s or 1h",
+      "5m",
+    )
     .option("--save <file>", "save the dashboard for this period as a standalone HTML file")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const sinceMs = parseDuration(options.since);
-        if (sinceMs === undefined || sinceMs <= 0) throw new UsageError(`--since "${options.since}": use a duration such as 30s or 1h`);
+        if (sinceMs === undefined || sinceMs <= 0)
+          throw new UsageError(`--since "${options.since}": use a duration such as 30s or 1h`);
         checkUnlocked(settings);
         const { url } = await control.call(ControlService.dashboard, { once: true });
         const from = context.clock.now() - sinceMs;
         if (options.save) {
-          writeOutputFile(options.save, await fetchDashboard(url, `file?from=${from}`), SAVED_TIMELINE);
+          writeOutputFile(
+            options.save,
+            await fetchDashboard(url, `file?from=${from}`),
+            SAVED_TIMELINE,
+          );
           return context.print(`Saved. Open it in a browser: ${resolve(options.save)}\n`);
         }
-        const { events } = JSON.parse(await fetchDashboard(url, `history?from=${from}`)) as { events: TimelineEvent[] };
+        const { events } = JSON.parse(await fetchDashboard(url, `history?from=${from}`)) as {
+          events: TimelineEvent[];
+        };
         if (settings.output === "json") context.print(`${JSON.stringify(events, null, 2)}\n`);
-        else context.print(events.length > 0 ? events.map(toLine).join("") : `No events in the last ${options.since}.\n`);
+        else
+          context.print(
+            events.length > 0
+              ? events.map(toLine).join("")
+              : `No events in the last ${options.since}.\n`,
+          );
       }),
     );
 }
 
-/** Formats an event as "02:20:58.123  role-changed       member/cp3 role=leader term=5". The first detail is the event's subject. */
+/**
+ * Formats an event as "02:20:58.123  role-changed       member/cp3 role=leader term=5". The first detail is the event's subject.
+ */
 export function toLine({ at, type, ...details }: TimelineEvent): string {
   const time = new Date(at).toISOString().slice(11, 23);
-  const shown = Object.entries(details).filter(([, value]) => value !== "" && !(Array.isArray(value) && value.length === 0));
-  const fields = shown.map(([name, value], i) => (i === 0 ? String(value) : `${name}=${Array.isArray(value) ? value.join(",") : value}`));
+  const shown = Object.entries(details).filter(
+    ([, value]) => value !== "" && !(Array.isArray(value) && value.length === 0),
+  );
+  const fields = shown.map(([name, value], i) =>
+    i === 0 ? String(value) : `${name}=${Array.isArray(value) ? value.join(",") : value}`,
+  );
   return `${time}  ${type.padEnd(18)} ${fields.join(" ")}\n`;
 }

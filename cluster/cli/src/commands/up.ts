@@ -11,31 +11,53 @@ import { DEFAULT_DOCKER_ENDPOINT, dockerEndpoint } from "../docker-context.ts";
 import { UsageError } from "../errors.ts";
 import { readSettings } from "../settings.ts";
 import { common, count } from "./common.ts";
-import { type ConfigFile, componentChanges, componentOptions, readConfigFile } from "./component-options.ts";
+import {
+  type ConfigFile,
+  componentChanges,
+  componentOptions,
+  readConfigFile,
+} from "./component-options.ts";
 import { nextSteps } from "./next-steps.ts";
 
 export const runtimeOption = (): Option =>
-  new Option("--runtime <runtime>", "container runtime (default: docker if available, otherwise process)").choices([
-    "docker",
-    "process",
-    "containerd",
-  ]);
+  new Option(
+    "--runtime <runtime>",
+    "container runtime (default: docker if available, otherwise process)",
+  ).choices(["docker", "process", "containerd"]);
 
 /** Adds the command `up` with its options. `buildUpConfig` converts them for flotillad. */
 export function upCommand(program: Command, context: Context): void {
   componentOptions(common(program.command("up")))
     .summary("Create or update a cluster (idempotent)")
-    .description("Creates or updates a cluster, waits until every node is Ready and cluster DNS responds, and adds it to your kubeconfig.")
-    .option("--workers <n>", "number of worker nodes (default: 3)", count(0, 179))
-    .option("--hollow-nodes <n>", "number of hollow nodes, which have real kubelets but run no processes (default: 0)", count(0, 8192))
-    .option("--control-planes <n>", "number of control plane nodes, preferably odd (default: 3)", count(1, 7))
-    .option("--from <file>", "create the cluster as a clone of an exported snapshot (see `snapshot export`)", (file: string) =>
-      resolve(file),
+    .description(
+      "Creates or updates a cluster, waits until every node is Ready and cluster DNS responds, and adds it to your kubeconfig.",
     )
-    .option("--allow-host-access", "with --from: trust the file with host mounts, privileged pods, flags and edited node files")
+    .option("--workers <n>", "number of worker nodes (default: 3)", count(0, 179))
+    .option(
+      "--hollow-nodes <n>",
+      "number of hollow nodes, which have real kubelets but run no processes (default: 0)",
+      count(0, 8192),
+    )
+    .option(
+      "--control-planes <n>",
+      "number of control plane nodes, preferably odd (default: 3)",
+      count(1, 7),
+    )
+    .option(
+      "--from <file>",
+      "create the cluster as a clone of an exported snapshot (see `snapshot export`)",
+      (file: string) => resolve(file),
+    )
+    .option(
+      "--allow-host-access",
+      "with --from: trust the file with host mounts, privileged pods, flags and edited node files",
+    )
     .addOption(runtimeOption())
     .addOption(
-      new Option("--driver <driver>", "how nodes are isolated: a network namespace; for containers see docker-compose.yml")
+      new Option(
+        "--driver <driver>",
+        "how nodes are isolated: a network namespace; for containers see docker-compose.yml",
+      )
         .choices(["netns", "compose"])
         .default("netns"),
     )
@@ -45,34 +67,63 @@ export function upCommand(program: Command, context: Context): void {
         "fast: shorter elections, leases and node timeouts than upstream's, and retries in kube-proxy",
       ).choices(["default", "fast"]),
     )
-    .option("--cpus <quantity>", "CPUs of each node, such as 2 or 500m, or no-limit (default: those of the host)")
-    .option("--memory <quantity>", "memory of each node, such as 2Gi, or no-limit (default: that of the host)")
-    .option("--disk-size <quantity>", "disk size of each node, such as 10Gi (default: the host's free space, up to 100Gi)")
-    .option("--etcd-binary <file>", "path to an upstream etcd binary to run instead of Flotilla's etcd", (file: string) => resolve(file))
+    .option(
+      "--cpus <quantity>",
+      "CPUs of each node, such as 2 or 500m, or no-limit (default: those of the host)",
+    )
+    .option(
+      "--memory <quantity>",
+      "memory of each node, such as 2Gi, or no-limit (default: that of the host)",
+    )
+    .option(
+      "--disk-size <quantity>",
+      "disk size of each node, such as 10Gi (default: the host's free space, up to 100Gi)",
+    )
+    .option(
+      "--etcd-binary <file>",
+      "path to an upstream etcd binary to run instead of Flotilla's etcd",
+      (file: string) => resolve(file),
+    )
     .addOption(
-      new Option("--grpc-transport <name>", "gRPC transport for etcd and the API server (default: builtin, which is faster)").choices([
-        "builtin",
-        "grpc-js",
-      ]),
+      new Option(
+        "--grpc-transport <name>",
+        "gRPC transport for etcd and the API server (default: builtin, which is faster)",
+      ).choices(["builtin", "grpc-js"]),
     )
     .option(
       "--cloud [zones]",
       "experimental: run in a simulated cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
     )
-    .option("--federation", "experimental: run no pods here, and distribute objects to other clusters (see `federation join`)")
+    .option(
+      "--federation",
+      "experimental: run no pods here, and distribute objects to other clusters (see `federation join`)",
+    )
     .option(
       "--tracing [endpoint]",
       "send OpenTelemetry traces to this OTLP collector (default: host.flotilla.internal:4317, on this host), or off",
     )
-    .option("--api-port <port>", "port of the API on 127.0.0.1 (default: 6443, or the next free one)", count(1, 65535))
+    .option(
+      "--api-port <port>",
+      "port of the API on 127.0.0.1 (default: 6443, or the next free one)",
+      count(1, 65535),
+    )
     .option(
       "--services-port <port>",
       "port on 127.0.0.1 that proxies to all Services and Ingresses (default: 7080, or the next free one)",
       count(1, 65535),
     )
-    .option("--registry [port]", "run an image registry on this port of 127.0.0.1 (default: 5001), or off")
-    .option("--node-ports <range>", "publish these TCP NodePorts on 127.0.0.1, such as 30080 or 30080-30082, or off")
-    .option("--no-install", "don't install missing system packages with apt-get when run as root (or set FLOTILLA_NO_INSTALL=1)")
+    .option(
+      "--registry [port]",
+      "run an image registry on this port of 127.0.0.1 (default: 5001), or off",
+    )
+    .option(
+      "--node-ports <range>",
+      "publish these TCP NodePorts on 127.0.0.1, such as 30080 or 30080-30082, or off",
+    )
+    .option(
+      "--no-install",
+      "don't install missing system packages with apt-get when run as root (or set FLOTILLA_NO_INSTALL=1)",
+    )
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
     .action((options) => {
       const file = options.config === undefined ? undefined : readConfigFile(options.config);
@@ -82,11 +133,21 @@ export function upCommand(program: Command, context: Context): void {
 
 /** Parses the optional value of `--cloud`. */
 const zonesOf = (cloud: string | true | undefined): string[] =>
-  cloud === undefined ? [] : (cloud === true ? "eu-1a,eu-1b,eu-1c" : cloud).split(",").map((zone) => zone.trim());
+  cloud === undefined
+    ? []
+    : (cloud === true ? "eu-1a,eu-1b,eu-1c" : cloud).split(",").map((zone) => zone.trim());
 
-/** Converts the options of the command line into the configuration that flotillad expects. A new option gets a field here. */
-// biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
-export function buildUpConfig(context: Context, clusterName: string, options: any, clusterFile: ConfigFile | undefined) {
+/**
+ * Converts the options of the command line into the configuration that flotillad expects. A new
+ * option gets a field here.
+ */
+export function buildUpConfig(
+  context: Context,
+  clusterName: string,
+  // biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
+  options: any,
+  clusterFile: ConfigFile | undefined,
+) {
   return {
     name: clusterName,
     controlPlanes: options.controlPlanes ?? 0,
@@ -102,7 +163,10 @@ export function buildUpConfig(context: Context, clusterName: string, options: an
     etcdBinary: options.etcdBinary ?? "",
     grpcTransport: options.grpcTransport ?? "",
     tracing: options.tracing === true ? "on" : (options.tracing ?? ""),
-    dockerEndpoint: (options.runtime ?? "docker") === "docker" ? dockerEndpoint(context.hostEnv) : DEFAULT_DOCKER_ENDPOINT,
+    dockerEndpoint:
+      (options.runtime ?? "docker") === "docker"
+        ? dockerEndpoint(context.hostEnv)
+        : DEFAULT_DOCKER_ENDPOINT,
     configFile: clusterFile?.text ?? "",
     configDir: clusterFile?.dir ?? "",
     cloudZones: zonesOf(options.cloud),
@@ -116,20 +180,36 @@ export function buildUpConfig(context: Context, clusterName: string, options: an
   };
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
-async function up(context: Context, options: any, clusterFile: ConfigFile | undefined): Promise<void> {
+async function up(
+  context: Context,
+  // biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
+  options: any,
+  clusterFile: ConfigFile | undefined,
+): Promise<void> {
   if (options.driver === "compose") {
     throw new UsageError(
       "--driver compose: Docker Compose itself starts those nodes, with: npm run build -- image && docker-compose up -d",
     );
   }
   if (options.federation && process.getuid?.() !== 0) {
-    throw new UsageError("--federation needs root: without it, clusters on the same host can't reach each other");
+    throw new UsageError(
+      "--federation needs root: without it, clusters on the same host can't reach each other",
+    );
   }
-  if (options.allowHostAccess && !options.from) throw new UsageError("--allow-host-access needs --from");
-  const config = buildUpConfig(context, readSettings(options, context.hostEnv).name, options, clusterFile);
+  if (options.allowHostAccess && !options.from)
+    throw new UsageError("--allow-host-access needs --from");
+  const config = buildUpConfig(
+    context,
+    readSettings(options, context.hostEnv).name,
+    options,
+    clusterFile,
+  );
   const composeCluster = context.hostEnv.daemonFlags?.["FLOTILLAD_COMPOSE_CLUSTER"];
-  if (composeCluster && config.name !== composeCluster && !clusterExists(readSettings(options, context.hostEnv))) {
+  if (
+    composeCluster &&
+    config.name !== composeCluster &&
+    !clusterExists(readSettings(options, context.hostEnv))
+  ) {
     throw new UsageError(
       `a Compose project has one cluster, because it only publishes the ports of that one. For another, start a second project on the host, with other ports in ${config.name}.env (see docs/guides/docker.md): docker compose -p ${config.name} --env-file ${config.name}.env up --wait`,
     );
@@ -142,12 +222,16 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
       const request = { config, timeoutMs: options.timeout * 1000 };
       const source = { path: options.from, allowHostAccess: options.allowHostAccess === true };
       const call = options.from
-        ? control.callWithProgress(ControlService.clone, { ...request, ...source }, display(context))
+        ? control.callWithProgress(
+            ControlService.clone,
+            { ...request, ...source },
+            display(context),
+          )
         : control.callWithProgress(ControlService.up, request, display(context));
       const failure = await call.catch((error) => error);
       if (failure && !clusterExists(settings)) throw failure;
-      // The kubeconfig is also written if some nodes did not become ready in time, because the user needs kubectl to find out
-      // why.
+      // The kubeconfig is also written if some nodes did not become ready in time, because the user
+      // needs kubectl to find out why.
       const kubeconfig = await control.call(ControlService.kubeconfig, {}).catch((error) => {
         throw failure ?? error;
       });
@@ -160,7 +244,10 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
         if (!(error instanceof ControlError)) throw error;
         return { urls: [] };
       });
-      const { url: dashboardUrl, servicesUrl: services } = await control.call(ControlService.dashboard, { once: false });
+      const { url: dashboardUrl, servicesUrl: services } = await control.call(
+        ControlService.dashboard,
+        { once: false },
+      );
       if (settings.output === "json") {
         const result = {
           name: settings.name,

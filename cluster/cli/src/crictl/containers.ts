@@ -1,5 +1,10 @@
 import { parseDuration, sleep } from "@flotilla/base";
-import { type Container, ContainerState, type ContainerStatus, RuntimeServiceService as Runtime } from "@flotilla/rpc/cri";
+import {
+  type Container,
+  ContainerState,
+  type ContainerStatus,
+  RuntimeServiceService as Runtime,
+} from "@flotilla/rpc/cri";
 import type { Command } from "commander";
 import type { Session } from "./deps.ts";
 import {
@@ -32,7 +37,8 @@ const STATES = {
 const SAMPLE_MS = 1000;
 
 const podName = ({ labels }: Container): string => labels["io.kubernetes.pod.name"] ?? "unknown";
-const namespace = ({ labels }: Container): string => labels["io.kubernetes.pod.namespace"] ?? "unknown";
+const namespace = ({ labels }: Container): string =>
+  labels["io.kubernetes.pod.namespace"] ?? "unknown";
 
 interface PsOptions extends ListOptions {
   all?: boolean;
@@ -48,14 +54,27 @@ interface PsOptions extends ListOptions {
 async function ps(session: Session, options: PsOptions): Promise<void> {
   const stateName = options.state ?? (options.all || options.latest ? undefined : "running");
   const state = stateName && { state: STATES[stateName] };
-  const filter = { id: options.id ?? "", podSandboxId: options.pod ?? "", labelSelector: options.label ?? {}, state };
+  const filter = {
+    id: options.id ?? "",
+    podSandboxId: options.pod ?? "",
+    labelSelector: options.label ?? {},
+    state,
+  };
   const response = await session.call(Runtime.listContainers, { filter });
   const containers = newestFirst(response.containers)
-    .filter((each) => matches(options.name, each.metadata?.name) && matches(options.namespace, namespace(each)))
+    .filter(
+      (each) =>
+        matches(options.name, each.metadata?.name) && matches(options.namespace, namespace(each)),
+    )
     .slice(0, options.latest ? 1 : undefined);
   printList(session, options, {
     ids: containers.map(({ id }) => id),
-    response: { containers: containers.map((each) => ({ ...each, state: enumName(ContainerState, each.state) })) },
+    response: {
+      containers: containers.map((each) => ({
+        ...each,
+        state: enumName(ContainerState, each.state),
+      })),
+    },
     rows: (id) => [
       ["CONTAINER", "IMAGE", "CREATED", "STATE", "NAME", "ATTEMPT", "POD ID", "POD", "NAMESPACE"],
       ...containers.map((each) => [
@@ -73,7 +92,11 @@ async function ps(session: Session, options: PsOptions): Promise<void> {
   });
 }
 
-async function statusOf({ call }: Session, containerId: string, verbose = false): Promise<{ status: ContainerStatus; info: object }> {
+async function statusOf(
+  { call }: Session,
+  containerId: string,
+  verbose = false,
+): Promise<{ status: ContainerStatus; info: object }> {
   const { status, info } = await call(Runtime.containerStatus, { containerId, verbose });
   if (!status) throw new Error(`the runtime has returned no status for container "${containerId}"`);
   return { status, info: parseInfo(info) };
@@ -99,28 +122,44 @@ interface LogsOptions {
   since?: string;
 }
 
-async function logs(session: Session, id: string, { follow = false, previous, timestamps = false, tail, since }: LogsOptions) {
+async function logs(
+  session: Session,
+  id: string,
+  { follow = false, previous, timestamps = false, tail, since }: LogsOptions,
+) {
   const { clock } = session;
   if (!/^-?\d+$/.test(tail)) throw new Error(`invalid value "${tail}" for flag --tail`);
-  const sinceMs = since === undefined ? 0 : clock.now() - (parseDuration(since) ?? clock.now() - Date.parse(since));
+  const sinceMs =
+    since === undefined
+      ? 0
+      : clock.now() - (parseDuration(since) ?? clock.now() - Date.parse(since));
   if (Number.isNaN(sinceMs)) throw new Error(`invalid value "${since}" for flag --since`);
   const { status } = await statusOf(session, id);
   const attempt = status.metadata?.attempt ?? 0;
-  if (previous && attempt === 0) throw new Error(`previous terminated container ${status.metadata?.name} not found`);
-  const path = previous ? status.logPath.replace(/\d+\.log$/, `${attempt - 1}.log`) : status.logPath;
+  if (previous && attempt === 0)
+    throw new Error(`previous terminated container ${status.metadata?.name} not found`);
+  const path = previous
+    ? status.logPath.replace(/\d+\.log$/, `${attempt - 1}.log`)
+    : status.logPath;
   await session.streamLog(
     path,
     { follow, timestamps, sinceMs, ...(Number(tail) >= 0 && { tailLines: Number(tail) }) },
     {
       clock,
-      running: async () => !previous && (await statusOf(session, id)).status.state === STATES.running,
+      running: async () =>
+        !previous && (await statusOf(session, id)).status.state === STATES.running,
       write: async (data) => session.print(data),
     },
   );
 }
 
 async function stats({ call, clock, print }: Session, id = ""): Promise<void> {
-  const sample = async () => (await call(Runtime.listContainerStats, { filter: { id, podSandboxId: "", labelSelector: {} } })).stats;
+  const sample = async () =>
+    (
+      await call(Runtime.listContainerStats, {
+        filter: { id, podSandboxId: "", labelSelector: {} },
+      })
+    ).stats;
   const before = new Map((await sample()).map(({ attributes, cpu }) => [attributes?.id, cpu]));
   await sleep(clock, SAMPLE_MS);
   const rows = (await sample()).flatMap(({ attributes, cpu, memory, writableLayer }) => {
@@ -176,7 +215,10 @@ export function addContainerCommands(program: Command, session: Session): void {
     .option("-p, --previous", "Print the logs for the previous instance of the container")
     .option("-t, --timestamps", "Show timestamps")
     .option("--tail <lines>", "Number of lines to show from the end of the logs", "-1")
-    .option("--since <time>", "Show logs since a timestamp (2013-01-02T13:23:37Z) or a duration (42m)")
+    .option(
+      "--since <time>",
+      "Show logs since a timestamp (2013-01-02T13:23:37Z) or a duration (42m)",
+    )
     .action((id: string, options: LogsOptions) => logs(session, id, options));
   program
     .command("exec <container-id> <command...>")
@@ -184,11 +226,20 @@ export function addContainerCommands(program: Command, session: Session): void {
     .option("-i, --interactive", "Keep STDIN open")
     .option("-t, --tty", "Allocate a pseudo-TTY")
     .passThroughOptions()
-    .action(async (containerId: string, words: string[], { interactive: stdin = false, tty = false }) => {
-      const cmd = words[0] === "--" ? words.slice(1) : words;
-      const { url } = await call(Runtime.exec, { containerId, cmd, stdin, tty, stdout: true, stderr: !tty });
-      await session.stream(url, { stdin, tty });
-    });
+    .action(
+      async (containerId: string, words: string[], { interactive: stdin = false, tty = false }) => {
+        const cmd = words[0] === "--" ? words.slice(1) : words;
+        const { url } = await call(Runtime.exec, {
+          containerId,
+          cmd,
+          stdin,
+          tty,
+          stdout: true,
+          stderr: !tty,
+        });
+        await session.stream(url, { stdin, tty });
+      },
+    );
   program
     .command("stats [container-id]")
     .summary("List container(s) resource usage statistics")
@@ -196,7 +247,11 @@ export function addContainerCommands(program: Command, session: Session): void {
   program
     .command("stop <container-id...>")
     .summary("Stop one or more running containers")
-    .option("-t, --timeout <seconds>", "Seconds to wait to kill the container after a graceful stop is requested", "0")
+    .option(
+      "-t, --timeout <seconds>",
+      "Seconds to wait to kill the container after a graceful stop is requested",
+      "0",
+    )
     .action(async (ids: string[], { timeout }: { timeout: string }) => {
       if (!/^\d+$/.test(timeout)) throw new Error(`invalid value "${timeout}" for flag --timeout`);
       for (const containerId of ids) {
@@ -215,6 +270,7 @@ export function addContainerCommands(program: Command, session: Session): void {
 
 /** crictl accepts states in any case. */
 function stateName(text: string): string {
-  if (!Object.hasOwn(STATES, text.toLowerCase())) throw new Error("--state should be one of created, running, exited or unknown");
+  if (!Object.hasOwn(STATES, text.toLowerCase()))
+    throw new Error("--state should be one of created, running, exited or unknown");
   return text.toLowerCase();
 }

@@ -11,7 +11,10 @@ export interface CrictlDeps {
   print(data: string | Uint8Array): void;
   printErr(data: string | Uint8Array): void;
   streamLog(path: string, options: LogOptions, deps: LogDeps): Promise<void>;
-  /** Connects the process's streams to the URL that Exec has returned. @throws Error if the command fails */
+  /**
+   * Connects the process's streams to the URL that Exec has returned.
+   * @throws Error if the command fails
+   */
   stream(url: string, options: { stdin: boolean; tty: boolean }): Promise<void>;
 }
 

@@ -12,7 +12,9 @@ const CONFIG = "/etc/crictl.yaml";
 const DEFAULT_ENDPOINT = "unix:///run/containerd/containerd.sock";
 
 function configuredEndpoint(): string | undefined {
-  return parse(unlessErrorCode(["ENOENT"], () => readFileSync(CONFIG, "utf8")) ?? "")?.["runtime-endpoint"];
+  return parse(unlessErrorCode(["ENOENT"], () => readFileSync(CONFIG, "utf8")) ?? "")?.[
+    "runtime-endpoint"
+  ];
 }
 
 process.title = "crictl";
@@ -24,10 +26,12 @@ const deps: CrictlDeps = {
     channel ??= new Channel(endpoint, { clock });
     return channel.call(method, request);
   },
-  defaultEndpoint: () => process.env["CONTAINER_RUNTIME_ENDPOINT"] || configuredEndpoint() || DEFAULT_ENDPOINT,
+  defaultEndpoint: () =>
+    process.env["CONTAINER_RUNTIME_ENDPOINT"] || configuredEndpoint() || DEFAULT_ENDPOINT,
   print: (data) => void process.stdout.write(data),
   printErr: (data) => void process.stderr.write(data),
-  streamLog: (path, options, logDeps) => streamLog(path, options, logDeps, new AbortController().signal),
+  streamLog: (path, options, logDeps) =>
+    streamLog(path, options, logDeps, new AbortController().signal),
   stream: streamCommand,
 };
 process.exitCode = await runCrictl(deps, process.argv.slice(2));

@@ -24,7 +24,9 @@ export function ago(elapsedMs: number): string {
   if (seconds < 60) return seconds === 1 ? "1 second ago" : `${seconds} seconds ago`;
   if (minutes < 60) return minutes === 1 ? "About a minute ago" : `${minutes} minutes ago`;
   if (hours < 48) return hours === 1 ? "About an hour ago" : `${hours} hours ago`;
-  return hours < 14 * 24 ? `${Math.floor(hours / 24)} days ago` : `${Math.floor(hours / (7 * 24))} weeks ago`;
+  return hours < 14 * 24
+    ? `${Math.floor(hours / 24)} days ago`
+    : `${Math.floor(hours / (7 * 24))} weeks ago`;
 }
 
 /** Formats a size with SI units and this many significant digits: "4.26MB". */
@@ -39,7 +41,8 @@ export const enumName = (values: Record<string, number>, value: number): string 
   Object.keys(values).find((name) => values[name] === value) ?? String(value);
 
 /** crictl's columns are at least 20 characters wide, including the three spaces between them. */
-export const columns = (rows: readonly (readonly string[])[]): string => table(rows.map((row) => row.map((cell) => cell.padEnd(17))));
+export const columns = (rows: readonly (readonly string[])[]): string =>
+  table(rows.map((row) => row.map((cell) => cell.padEnd(17))));
 
 export type Format = "json" | "yaml" | "table";
 
@@ -47,11 +50,15 @@ export const formatOption = (choices: Format[], fallback: Format): Option =>
   new Option("-o, --output <format>", "Output format").choices(choices).default(fallback);
 
 export const formatStructured = (value: unknown, format: Format): string =>
-  format === "yaml" ? stringify(value, { sortMapEntries: true, lineWidth: 0 }) : `${JSON.stringify(value, null, 2)}\n`;
+  format === "yaml"
+    ? stringify(value, { sortMapEntries: true, lineWidth: 0 })
+    : `${JSON.stringify(value, null, 2)}\n`;
 
 /** The values of a verbose response's `info` are JSON, by convention. */
 export const parseInfo = (info: Record<string, string>): Record<string, unknown> =>
-  Object.fromEntries(Object.entries(info).map(([key, text]) => [key, /^[{[]/.test(text) ? JSON.parse(text) : text]));
+  Object.fromEntries(
+    Object.entries(info).map(([key, text]) => [key, /^[{[]/.test(text) ? JSON.parse(text) : text]),
+  );
 
 export interface ListOptions {
   quiet?: boolean;
@@ -75,14 +82,21 @@ export interface List {
   rows: (id: (full: string) => string) => string[][];
 }
 
-export function printList({ print }: Session, { quiet, trunc, output }: ListOptions, { ids, response, rows }: List): void {
+export function printList(
+  { print }: Session,
+  { quiet, trunc, output }: ListOptions,
+  { ids, response, rows }: List,
+): void {
   if (output !== "table") print(formatStructured(response, output));
   else if (quiet) print(ids.map((id) => `${id}\n`).join(""));
   else print(columns(rows(trunc ? shortId : (id) => id)));
 }
 
 /** Collects the values of --label. */
-export function addLabel(text: string, labels: Record<string, string> = {}): Record<string, string> {
+export function addLabel(
+  text: string,
+  labels: Record<string, string> = {},
+): Record<string, string> {
   const equals = text.indexOf("=");
   if (equals < 0) throw new Error(`incorrectly specified label: ${text}`);
   return { ...labels, [text.slice(0, equals)]: text.slice(equals + 1) };
@@ -92,4 +106,5 @@ export const newestFirst = <T extends { createdAt: string }>(items: readonly T[]
   items.toSorted((a, b) => Number(BigInt(b.createdAt) - BigInt(a.createdAt)));
 
 /** Whether a text matches a filter, which is a regular expression. */
-export const matches = (pattern: string | undefined, text = ""): boolean => pattern === undefined || new RegExp(pattern).test(text);
+export const matches = (pattern: string | undefined, text = ""): boolean =>
+  pattern === undefined || new RegExp(pattern).test(text);

@@ -21,7 +21,8 @@ import {
 const STATES = { Ready: PodSandboxState.SANDBOX_READY, NotReady: PodSandboxState.SANDBOX_NOTREADY };
 
 function parseState(text: string): { state: PodSandboxState } {
-  const [, state] = Object.entries(STATES).find(([name]) => name.toLowerCase() === text.toLowerCase()) ?? [];
+  const [, state] =
+    Object.entries(STATES).find(([name]) => name.toLowerCase() === text.toLowerCase()) ?? [];
   if (state === undefined) throw new Error("--state should be ready or notready");
   return { state };
 }
@@ -38,11 +39,14 @@ async function list(session: Session, options: PodsOptions): Promise<void> {
   const filter = { id: options.id ?? "", state: options.state, labelSelector: options.label ?? {} };
   const { items } = await session.call(Runtime.listPodSandbox, { filter });
   const pods = newestFirst(items).filter(
-    ({ metadata }) => matches(options.name, metadata?.name) && matches(options.namespace, metadata?.namespace),
+    ({ metadata }) =>
+      matches(options.name, metadata?.name) && matches(options.namespace, metadata?.namespace),
   );
   printList(session, options, {
     ids: pods.map(({ id }) => id),
-    response: { items: pods.map((pod) => ({ ...pod, state: enumName(PodSandboxState, pod.state) })) },
+    response: {
+      items: pods.map((pod) => ({ ...pod, state: enumName(PodSandboxState, pod.state) })),
+    },
     rows: (id) => [
       ["POD ID", "CREATED", "STATE", "NAME", "NAMESPACE", "ATTEMPT", "RUNTIME"],
       ...pods.map((pod) => [
@@ -77,8 +81,15 @@ export function addPodCommands(program: Command, session: Session): void {
     .addOption(formatOption(["json", "yaml"], "json"))
     .action(async (ids: string[], { output }: { output: Format }) => {
       for (const podSandboxId of ids) {
-        const { status, info } = await call(Runtime.podSandboxStatus, { podSandboxId, verbose: true });
-        const readable = status && { ...status, state: enumName(PodSandboxState, status.state), createdAt: timestamp(status.createdAt) };
+        const { status, info } = await call(Runtime.podSandboxStatus, {
+          podSandboxId,
+          verbose: true,
+        });
+        const readable = status && {
+          ...status,
+          state: enumName(PodSandboxState, status.state),
+          createdAt: timestamp(status.createdAt),
+        };
         print(formatStructured({ ...parseInfo(info), status: readable }, output));
       }
     });
@@ -96,7 +107,8 @@ export function addPodCommands(program: Command, session: Session): void {
       for (const podSandboxId of ids) {
         const { status } = await call(Runtime.podSandboxStatus, { podSandboxId, verbose: false });
         if (status?.state === STATES.Ready) {
-          if (!force) throw new Error(`pod sandbox "${podSandboxId}" is running, please stop it first`);
+          if (!force)
+            throw new Error(`pod sandbox "${podSandboxId}" is running, please stop it first`);
           await stop(podSandboxId);
         }
         await call(Runtime.removePodSandbox, { podSandboxId });

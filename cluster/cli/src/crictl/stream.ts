@@ -7,12 +7,23 @@ const CHANNEL = { stdin: 0, stdout: 1, stderr: 2, status: 3, resize: 4, close: 2
 /** Only v5 can close stdin. containerd 1 has v4. */
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 
-/** Connects this process's standard streams to a command in a container. @throws Error if the command fails */
-export async function streamCommand(url: string, options: { stdin: boolean; tty: boolean }): Promise<void> {
+/**
+ * Connects this process's standard streams to a command in a container.
+ * @throws Error if the command fails
+ */
+export async function streamCommand(
+  url: string,
+  options: { stdin: boolean; tty: boolean },
+): Promise<void> {
   const { stdin, stdout, stderr } = process;
   const socket = await openChannel(url, { headers: {}, protocols: PROTOCOLS, tls: {} });
-  const send = (channel: number, data: Uint8Array) => socket.send(Buffer.concat([Buffer.of(channel), data]));
-  const resize = () => send(CHANNEL.resize, Buffer.from(JSON.stringify({ Width: stdout.columns, Height: stdout.rows })));
+  const send = (channel: number, data: Uint8Array) =>
+    socket.send(Buffer.concat([Buffer.of(channel), data]));
+  const resize = () =>
+    send(
+      CHANNEL.resize,
+      Buffer.from(JSON.stringify({ Width: stdout.columns, Height: stdout.rows })),
+    );
   const isRaw = options.stdin && options.tty && stdin.isTTY;
   if (isRaw) stdin.setRawMode(true);
   if (options.tty && stdout.isTTY) {
@@ -28,12 +39,15 @@ export async function streamCommand(url: string, options: { stdin: boolean; tty:
     const data = message.subarray(1);
     if (message[0] === CHANNEL.stdout) stdout.write(data);
     else if (message[0] === CHANNEL.stderr) stderr.write(data);
-    else if (message[0] === CHANNEL.status && data.length > 0) status = readJson<Status>(Buffer.from(data).toString());
+    else if (message[0] === CHANNEL.status && data.length > 0)
+      status = readJson<Status>(Buffer.from(data).toString());
   }
   if (isRaw) stdin.setRawMode(false);
   if (options.stdin) stdin.destroy();
   if (status?.status === "Success") return;
   const code = status?.details?.causes?.find(({ reason }) => reason === "ExitCode")?.message;
-  const reason = code ? `command terminated with exit code ${code}` : (status?.message ?? "the connection was closed");
+  const reason = code
+    ? `command terminated with exit code ${code}`
+    : (status?.message ?? "the connection was closed");
   throw new Error(`execing command in container: ${reason}`);
 }

@@ -1,4 +1,7 @@
-/** Writes the directory for KUBEBUILDER_ASSETS. Its binaries are shell scripts that replace themselves with Node.js. */
+/**
+ * Writes the directory for KUBEBUILDER_ASSETS. Its binaries are shell scripts that replace
+ * themselves with Node.js.
+ */
 import { execFile } from "node:child_process";
 import { hash } from "node:crypto";
 import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
@@ -14,12 +17,15 @@ export interface Installation {
 
 const SERVERS = ["etcd", "kube-apiserver"];
 
-/** As in a cluster, V8 optimizes only code that stays hot. The heap has no limit of ours, since suites may install hundreds of CRDs. */
+/**
+ * As in a cluster, V8 optimizes only code that stays hot. The heap has no limit of ours, since
+ * suites may install hundreds of CRDs.
+ */
 const NODE_FLAGS = ["--invocation-count-for-maglev=10000", "--invocation-count-for-turbofan=30000"];
 
 /**
- * Creates or updates an installation's directory below `parent`, and returns its path. Each file is replaced atomically, so this may run
- * concurrently with itself and with tests.
+ * Creates or updates an installation's directory below `parent`, and returns its path. Each file is
+ * replaced atomically, so this may run concurrently with itself and with tests.
  * @throws Error if a component can't be run, or the directory can't be written
  */
 export async function writeAssets(parent: string, { node, dist }: Installation): Promise<string> {
@@ -29,13 +35,23 @@ export async function writeAssets(parent: string, { node, dist }: Installation):
   const launcher = [...NODE_FLAGS, join(dist, "envtest.mjs")];
 
   const serverScript = async (name: string) => {
-    // envtest reads each server's --help before every start. Starting Node.js for that would add a third to the time until it is ready.
-    const { stdout: help } = await promisify(execFile)(node, [...launcher, String(process.pid), name, "--help"], { env: {} });
+    // envtest reads each server's --help before every start. Starting Node.js for that would add a
+    // third to the time until it is ready.
+    const { stdout: help } = await promisify(execFile)(
+      node,
+      [...launcher, String(process.pid), name, "--help"],
+      { env: {} },
+    );
     const printHelp = `if [ "$*" = --help ]; then\n  printf %s ${shellQuote(help)}\n  exit\nfi\n`;
     return `${header}${printHelp}exec ${[node, ...launcher].map(shellQuote).join(" ")} "$PPID" ${name} "$@"\n`;
   };
-  const scripts = new Map(await Promise.all(SERVERS.map(async (name) => [name, await serverScript(name)] as const)));
-  scripts.set("kubectl", `${header}exec ${shellQuote(node)} ${shellQuote(join(dist, "kubectl.mjs"))} "$@"\n`);
+  const scripts = new Map(
+    await Promise.all(SERVERS.map(async (name) => [name, await serverScript(name)] as const)),
+  );
+  scripts.set(
+    "kubectl",
+    `${header}exec ${shellQuote(node)} ${shellQuote(join(dist, "kubectl.mjs"))} "$@"\n`,
+  );
 
   await mkdir(directory, { recursive: true });
   const staging = await mkdtemp(join(directory, ".new-"));

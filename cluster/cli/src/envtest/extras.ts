@@ -1,4 +1,7 @@
-/** Plans the components that environment variables add to envtest's control plane. `main.ts` starts them. */
+/**
+ * Plans the components that environment variables add to envtest's control plane. `main.ts` starts
+ * them.
+ */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { joinHostPort, type Random, uuid } from "@flotilla/base";
@@ -17,12 +20,16 @@ export interface Extras {
  * Returns what the variables ask for, or undefined if the API server runs alone.
  * @throws UsageError
  */
-export function requestedExtras(env: Readonly<Record<string, string | undefined>>): Extras | undefined {
+export function requestedExtras(
+  env: Readonly<Record<string, string | undefined>>,
+): Extras | undefined {
   const count = env[NODES_VARIABLE] || "0";
-  if (!/^\d+$/.test(count)) throw new UsageError(`${NODES_VARIABLE} must be a number of nodes, not "${count}"`);
+  if (!/^\d+$/.test(count))
+    throw new UsageError(`${NODES_VARIABLE} must be a number of nodes, not "${count}"`);
   const nodes = Number(count);
   const controllers = env[CONTROLLERS_VARIABLE];
-  // Nodes need controllers: a new node has the taint not-ready until the node lifecycle controller removes it.
+  // Nodes need controllers: a new node has the taint not-ready until the node lifecycle controller
+  // removes it.
   return controllers || nodes > 0 ? { controllers: controllers || "*", nodes } : undefined;
 }
 
@@ -45,7 +52,10 @@ const SERVER_FLAGS = {
   "service-account-signing-key-file": { type: "string", default: "" },
 } as const;
 
-export type ServerFlags = Record<Exclude<keyof typeof SERVER_FLAGS, "authorization-mode">, string> & {
+export type ServerFlags = Record<
+  Exclude<keyof typeof SERVER_FLAGS, "authorization-mode">,
+  string
+> & {
   "authorization-mode"?: string[];
 };
 
@@ -60,10 +70,16 @@ export interface PlanDeps {
 }
 
 /**
- * The components authenticate with static tokens, because envtest never writes the key of its client CA to disk.
+ * The components authenticate with static tokens, because envtest never writes the key of its
+ * client CA to disk.
  * @param directory where the plan's files go
  */
-export function planExtras(deps: PlanDeps, extras: Extras, server: ServerFlags, directory: string): Plan {
+export function planExtras(
+  deps: PlanDeps,
+  extras: Extras,
+  server: ServerFlags,
+  directory: string,
+): Plan {
   const files = new Map<string, string>();
   const tokens = server["token-auth-file"] ? [deps.readFile(server["token-auth-file"])] : [];
   const components = componentsOf(extras, server).map(({ name, user, group = "", flags }) => {
@@ -78,11 +94,15 @@ export function planExtras(deps: PlanDeps, extras: Extras, server: ServerFlags, 
   const serverFlags = [`--token-auth-file=${tokenFile}`];
   // envtest only enables RBAC, which grants nodes nothing. A repeated flag adds to the list.
   const modes = (server["authorization-mode"] ?? []).flatMap((value) => value.split(","));
-  if (extras.nodes > 0 && modes.includes("RBAC") && !modes.includes("Node")) serverFlags.push("--authorization-mode=Node");
+  if (extras.nodes > 0 && modes.includes("RBAC") && !modes.includes("Node"))
+    serverFlags.push("--authorization-mode=Node");
   return { files, serverFlags, components };
 }
 
-/** The users are those of a kubeadm cluster, so that the webhooks under test see the names that they see in production. */
+/**
+ * The users are those of a kubeadm cluster, so that the webhooks under test see the names that they
+ * see in production.
+ */
 function componentsOf(
   { controllers, nodes }: Extras,
   server: ServerFlags,
@@ -103,18 +123,29 @@ function componentsOf(
   return [
     controllerManager,
     { name: "kube-scheduler", user: "system:kube-scheduler", flags: singleInstance },
-    // This user impersonates each node. The nodes have no taint, since there are no others for pods to run on.
-    { name: "hollow-nodes", user: "hollow-nodes", group: "system:masters", flags: [`--count=${nodes}`, "--register-with-taints="] },
+    // This user impersonates each node. The nodes have no taint, since there are no others for pods
+    // to run on.
+    {
+      name: "hollow-nodes",
+      user: "hollow-nodes",
+      group: "system:masters",
+      flags: [`--count=${nodes}`, "--register-with-taints="],
+    },
   ];
 }
 
 /**
- * The server's certificate can't be verified, since envtest doesn't write its CA to disk either. The components only start once their
- * parent process listens on this address.
+ * The server's certificate can't be verified, since envtest doesn't write its CA to disk either.
+ * The components only start once their parent process listens on this address.
  */
 function kubeconfigOf(server: ServerFlags, token: string): string {
-  const host = ["0.0.0.0", "::"].includes(server["bind-address"]) ? "127.0.0.1" : server["bind-address"];
-  const cluster = { server: `https://${joinHostPort(host, Number(server["secure-port"]))}`, "insecure-skip-tls-verify": true };
+  const host = ["0.0.0.0", "::"].includes(server["bind-address"])
+    ? "127.0.0.1"
+    : server["bind-address"];
+  const cluster = {
+    server: `https://${joinHostPort(host, Number(server["secure-port"]))}`,
+    "insecure-skip-tls-verify": true,
+  };
   return JSON.stringify({
     apiVersion: "v1",
     kind: "Config",

@@ -18,7 +18,10 @@ export interface ClientOptions {
   endpoints: readonly string[];
   tls: TlsOptions | undefined;
   timeoutMs: number;
-  /** How long to wait for a connection to each endpoint. Without it, connecting counts towards `timeoutMs`. */
+  /**
+   * How long to wait for a connection to each endpoint. Without it, connecting counts towards
+   * `timeoutMs`.
+   */
   dialTimeoutMs: number | undefined;
 }
 
@@ -46,7 +49,8 @@ export class EtcdClient {
   }
 
   /**
-   * Calls an endpoint, and fails over to the next only if the request was never sent. A request that may have been applied isn't retried.
+   * Calls an endpoint, and fails over to the next only if the request was never sent. A request
+   * that may have been applied isn't retried.
    * @throws RpcError
    */
   async call<Q, R>(method: UnaryMethod<Q, R>, request: Q, options: CallOptions = {}): Promise<R> {
@@ -60,8 +64,16 @@ export class EtcdClient {
     throw new RpcError(Code.UNAVAILABLE, "no endpoint is given");
   }
 
-  /** Calls one member. @throws RpcError */
-  async callAt<Q, R>(channel: Channel, method: UnaryMethod<Q, R>, request: Q, options: CallOptions = {}): Promise<R> {
+  /**
+   * Calls one member.
+   * @throws RpcError
+   */
+  async callAt<Q, R>(
+    channel: Channel,
+    method: UnaryMethod<Q, R>,
+    request: Q,
+    options: CallOptions = {},
+  ): Promise<R> {
     const { timeoutMs, dialTimeoutMs } = this.options;
     if (dialTimeoutMs !== undefined) await channel.ready(dialTimeoutMs);
     return channel.call(method, request, { timeoutMs, ...options });

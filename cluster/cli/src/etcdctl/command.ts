@@ -17,7 +17,10 @@ export interface CtlDeps {
   save: (file: string, chunks: AsyncIterable<Buffer>) => Promise<void>;
   /** Opens connections. By default they are real sockets. */
   dial?: Dial;
-  /** Returns a signal that Ctrl-C or SIGTERM aborts. Until this is called, they terminate the process immediately. */
+  /**
+   * Returns a signal that Ctrl-C or SIGTERM aborts. Until this is called, they terminate the
+   * process immediately.
+   */
   interruption: () => AbortSignal;
 }
 

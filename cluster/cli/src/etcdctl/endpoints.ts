@@ -17,7 +17,9 @@ import { CtlError, hex, idFromHex, json } from "./output.ts";
 const CLUSTER = ["--cluster", "use all endpoints from the cluster member list"] as const;
 const NOT_FOUND = 7;
 
-/** Sends a request to each endpoint. Failures are reported and make the command exit with an error. */
+/**
+ * Sends a request to each endpoint. Failures are reported and make the command exit with an error.
+ */
 async function forEndpoints<T>(
   session: Session,
   cluster: boolean,
@@ -43,65 +45,99 @@ async function forEndpoints<T>(
 /** Adds the per-member commands (endpoint, defrag, move-leader) and alarm. */
 export function addEndpointCommands(program: Command, add: Add): void {
   const endpoint = program.command("endpoint").summary("Endpoint related commands");
-  add(endpoint, "status", "Prints out the status of endpoints specified in `--endpoints` flag", async (session, _args, { cluster }) => {
-    const { client, print, format } = session;
-    const found = await forEndpoints(session, cluster, "get the status of", ({ channel }) =>
-      client.callAt(channel, MaintenanceService.status, {}),
-    );
-    if (format === "json") {
-      const items = found.map(([address, status]) => `{"Endpoint":${JSON.stringify(address)},"Status":${statusJson(status)}}`);
-      return print(`[${items.join(",")}]\n`);
-    }
-    const rows = found.map(([address, status]) => [address, ...statusCells(status)]);
-    if (format === "simple") return print(rows.map((row) => `${row.join(", ")}\n`).join(""));
-    const head = "ENDPOINT,ID,VERSION,DB SIZE,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS";
-    print(framedTable(head.split(","), rows));
-  }).option(...CLUSTER);
+  add(
+    endpoint,
+    "status",
+    "Prints out the status of endpoints specified in `--endpoints` flag",
+    async (session, _args, { cluster }) => {
+      const { client, print, format } = session;
+      const found = await forEndpoints(session, cluster, "get the status of", ({ channel }) =>
+        client.callAt(channel, MaintenanceService.status, {}),
+      );
+      if (format === "json") {
+        const items = found.map(
+          ([address, status]) =>
+            `{"Endpoint":${JSON.stringify(address)},"Status":${statusJson(status)}}`,
+        );
+        return print(`[${items.join(",")}]\n`);
+      }
+      const rows = found.map(([address, status]) => [address, ...statusCells(status)]);
+      if (format === "simple") return print(rows.map((row) => `${row.join(", ")}\n`).join(""));
+      const head =
+        "ENDPOINT,ID,VERSION,DB SIZE,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS";
+      print(framedTable(head.split(","), rows));
+    },
+  ).option(...CLUSTER);
 
-  add(endpoint, "hashkv", "Prints the KV history hash for each endpoint in --endpoints", async (session, _args, { cluster, rev }) => {
-    const { client, print, format } = session;
-    const revision = Number(rev);
-    const found = await forEndpoints(session, cluster, "get the hash of", ({ channel }) =>
-      client.callAt(channel, MaintenanceService.hashKv, { revision }),
-    );
-    if (format === "json") {
-      const item = ([address, hash]: [string, HashKVResponse]) => `{"Endpoint":${JSON.stringify(address)},"HashKV":${json(hash)}}`;
-      return print(`[${found.map(item).join(",")}]\n`);
-    }
-    if (format === "simple") return print(found.map(([address, { hash }]) => `${address}, ${hash}\n`).join(""));
-    print(
-      framedTable(
-        ["ENDPOINT", "HASH"],
-        found.map(([address, { hash }]) => [address, String(hash)]),
-      ),
-    );
-  })
+  add(
+    endpoint,
+    "hashkv",
+    "Prints the KV history hash for each endpoint in --endpoints",
+    async (session, _args, { cluster, rev }) => {
+      const { client, print, format } = session;
+      const revision = Number(rev);
+      const found = await forEndpoints(session, cluster, "get the hash of", ({ channel }) =>
+        client.callAt(channel, MaintenanceService.hashKv, { revision }),
+      );
+      if (format === "json") {
+        const item = ([address, hash]: [string, HashKVResponse]) =>
+          `{"Endpoint":${JSON.stringify(address)},"HashKV":${json(hash)}}`;
+        return print(`[${found.map(item).join(",")}]\n`);
+      }
+      if (format === "simple")
+        return print(found.map(([address, { hash }]) => `${address}, ${hash}\n`).join(""));
+      print(
+        framedTable(
+          ["ENDPOINT", "HASH"],
+          found.map(([address, { hash }]) => [address, String(hash)]),
+        ),
+      );
+    },
+  )
     .option(...CLUSTER)
     .option("--rev <revision>", "maximum revision to hash (default: all revisions)", "0");
 
-  add(endpoint, "health", "Checks the healthiness of endpoints specified in `--endpoints` flag", async (session, _args, { cluster }) => {
-    const { client, clock, print, printErr } = session;
-    const checks = (await client.selectEndpoints(cluster)).map(async ({ address, channel }) => {
-      const startMs = clock.monotonic();
-      const problem = await client.callAt(channel, KVService.range, RangeRequest.create({ key: Buffer.from("health") })).then(
-        () => undefined,
-        (error: Error) => error.message,
-      );
-      const took = `${(clock.monotonic() - startMs).toFixed(3)}ms`;
-      if (problem === undefined) print(`${address} is healthy: successfully committed proposal: took = ${took}\n`);
-      else printErr(`${address} is unhealthy: failed to commit proposal: ${problem}\n`);
-      return problem === undefined;
-    });
-    if ((await Promise.all(checks)).includes(false)) throw new CtlError("unhealthy cluster");
-  }).option(...CLUSTER);
+  add(
+    endpoint,
+    "health",
+    "Checks the healthiness of endpoints specified in `--endpoints` flag",
+    async (session, _args, { cluster }) => {
+      const { client, clock, print, printErr } = session;
+      const checks = (await client.selectEndpoints(cluster)).map(async ({ address, channel }) => {
+        const startMs = clock.monotonic();
+        const problem = await client
+          .callAt(channel, KVService.range, RangeRequest.create({ key: Buffer.from("health") }))
+          .then(
+            () => undefined,
+            (error: Error) => error.message,
+          );
+        const took = `${(clock.monotonic() - startMs).toFixed(3)}ms`;
+        if (problem === undefined)
+          print(`${address} is healthy: successfully committed proposal: took = ${took}\n`);
+        else printErr(`${address} is unhealthy: failed to commit proposal: ${problem}\n`);
+        return problem === undefined;
+      });
+      if ((await Promise.all(checks)).includes(false)) throw new CtlError("unhealthy cluster");
+    },
+  ).option(...CLUSTER);
 
-  add(program, "defrag", "Defragments the storage of the etcd members with given endpoints", async (session, _args, { cluster }) => {
-    const { client, print } = session;
-    await forEndpoints(session, cluster, "defragment etcd member at", async ({ address, channel }) => {
-      await client.callAt(channel, MaintenanceService.defragment, {});
-      print(`Finished defragmenting etcd member[${address}]\n`);
-    });
-  }).option(...CLUSTER);
+  add(
+    program,
+    "defrag",
+    "Defragments the storage of the etcd members with given endpoints",
+    async (session, _args, { cluster }) => {
+      const { client, print } = session;
+      await forEndpoints(
+        session,
+        cluster,
+        "defragment etcd member at",
+        async ({ address, channel }) => {
+          await client.callAt(channel, MaintenanceService.defragment, {});
+          print(`Finished defragmenting etcd member[${address}]\n`);
+        },
+      );
+    },
+  ).option(...CLUSTER);
 
   add(
     program,
@@ -115,20 +151,44 @@ export function addEndpointCommands(program: Command, add: Add): void {
         await client.callAt(channel, MaintenanceService.moveLeader, { targetID });
         return print(`Leadership transferred from ${hex(leader)} to ${hex(targetID)}\n`);
       }
-      throw new CtlError(`no leader endpoint given at [${client.endpoints.map(({ address }) => address).join(" ")}]`, NOT_FOUND);
+      throw new CtlError(
+        `no leader endpoint given at [${client.endpoints.map(({ address }) => address).join(" ")}]`,
+        NOT_FOUND,
+      );
     },
   );
 
   const alarm = program.command("alarm").summary("Alarm related commands");
   const alarms = ({ alarms }: AlarmResponse) => {
     const names = Object.entries(AlarmType);
-    return alarms.map(({ memberID, alarm }) => `memberID:${memberID} alarm:${names.find(([, value]) => value === alarm)?.[0]} \n`).join("");
+    return alarms
+      .map(
+        ({ memberID, alarm }) =>
+          `memberID:${memberID} alarm:${names.find(([, value]) => value === alarm)?.[0]} \n`,
+      )
+      .join("");
   };
   add(alarm, "list", "Lists all alarms", async ({ client, print }) =>
-    print(alarms(await client.call(MaintenanceService.alarm, { action: AlarmRequest_AlarmAction.GET, memberID: "0", alarm: 0 }))),
+    print(
+      alarms(
+        await client.call(MaintenanceService.alarm, {
+          action: AlarmRequest_AlarmAction.GET,
+          memberID: "0",
+          alarm: 0,
+        }),
+      ),
+    ),
   );
   add(alarm, "disarm", "Disarms all alarms", async ({ client, print }) =>
-    print(alarms(await client.call(MaintenanceService.alarm, { action: AlarmRequest_AlarmAction.DEACTIVATE, memberID: "0", alarm: 0 }))),
+    print(
+      alarms(
+        await client.call(MaintenanceService.alarm, {
+          action: AlarmRequest_AlarmAction.DEACTIVATE,
+          memberID: "0",
+          alarm: 0,
+        }),
+      ),
+    ),
   );
 }
 

@@ -18,7 +18,10 @@ test("the range end of a prefix is the next key of the same length", () => {
 
 test("parses transactions in etcdctl's syntax", () => {
   const { target, key, targetUnion } = comparison('mod("a b") > "5"');
-  assert.deepEqual([target, key.toString(), targetUnion], [2, "a b", { $case: "modRevision", value: 5 }]);
+  assert.deepEqual(
+    [target, key.toString(), targetUnion],
+    [2, "a b", { $case: "modRevision", value: 5 }],
+  );
   assert.throws(() => comparison("nonsense"), /malformed comparison: nonsense/);
   const { request } = operation('put a "two words" --prev-kv');
   assert.equal(request?.$case, "requestPut");
@@ -30,14 +33,24 @@ test("parses transactions in etcdctl's syntax", () => {
 test("options may come before the command", () => {
   const program = new Command();
   program.command("member").command("list");
-  assert.deepEqual(commandFirst(program, ["--endpoints", "a:1", "-w=json", "member", "list", "x"]), [
-    ...["member", "list", "--endpoints", "a:1", "-w=json", "x"],
-  ]);
+  assert.deepEqual(
+    commandFirst(program, ["--endpoints", "a:1", "-w=json", "member", "list", "x"]),
+    [...["member", "list", "--endpoints", "a:1", "-w=json", "x"]],
+  );
 });
 
 test("output matches etcdctl's", () => {
-  assert.deepEqual([0, 9, 20480, 1_400_000, 999_000].map(siBytes), ["0 B", "9 B", "20 kB", "1.4 MB", "999 kB"]);
-  assert.equal(framedTable(["ID", "HASH"], [["m1", "7"]]), "+----+------+\n| ID | HASH |\n+----+------+\n| m1 |    7 |\n+----+------+\n");
+  assert.deepEqual([0, 9, 20480, 1_400_000, 999_000].map(siBytes), [
+    "0 B",
+    "9 B",
+    "20 kB",
+    "1.4 MB",
+    "999 kB",
+  ]);
+  assert.equal(
+    framedTable(["ID", "HASH"], [["m1", "7"]]),
+    "+----+------+\n| ID | HASH |\n+----+------+\n| m1 |    7 |\n+----+------+\n",
+  );
   const header = { clusterId: "9223372036854775808", memberId: "2", revision: 3, raftTerm: 0 };
   assert.equal(
     json({ header, kvs: [{ key: Buffer.from("a"), lease: "0" }] }),
@@ -46,12 +59,21 @@ test("output matches etcdctl's", () => {
 });
 
 test("--dial-timeout gives up on an endpoint that doesn't complete the handshake", async (t) => {
-  const silent = createServer((socket) => socket.on("error", () => socket.destroy()).resume()).listen(0, "127.0.0.1");
+  const silent = createServer((socket) =>
+    socket.on("error", () => socket.destroy()).resume(),
+  ).listen(0, "127.0.0.1");
   await once(silent, "listening");
   t.after(() => silent.close());
   let errors = "";
   const unexpected = () => assert.fail("not used by this command");
-  const deps = { clock: systemClock, print: unexpected, input: unexpected, run: unexpected, save: unexpected, interruption: unexpected };
+  const deps = {
+    clock: systemClock,
+    print: unexpected,
+    input: unexpected,
+    run: unexpected,
+    save: unexpected,
+    interruption: unexpected,
+  };
   const endpoint = `--endpoints=https://127.0.0.1:${(silent.address() as AddressInfo).port}`;
   const args = [endpoint, "--dial-timeout=20ms", "--command-timeout=1h", "get", "a"];
   assert.equal(await runEtcdctl({ ...deps, printErr: (text) => (errors += text) }, args), 1);

@@ -43,15 +43,32 @@ export function parseKeyRange(
 ): { key: Buffer; rangeEnd: Buffer } {
   const [first, end] = args;
   if (first === undefined || args.length > 2)
-    throw new CtlError(`${command} command needs one argument as key and an optional argument as range_end`, BAD_ARGS);
-  if (prefix && fromKey) throw new CtlError("`--prefix` and `--from-key` cannot be set at the same time, choose one", BAD_ARGS);
+    throw new CtlError(
+      `${command} command needs one argument as key and an optional argument as range_end`,
+      BAD_ARGS,
+    );
+  if (prefix && fromKey)
+    throw new CtlError(
+      "`--prefix` and `--from-key` cannot be set at the same time, choose one",
+      BAD_ARGS,
+    );
   if (end !== undefined && (prefix || fromKey))
-    throw new CtlError(`too many arguments, only accept one argument when \`--${prefix ? "prefix" : "from-key"}\` is set`, BAD_ARGS);
+    throw new CtlError(
+      `too many arguments, only accept one argument when \`--${prefix ? "prefix" : "from-key"}\` is set`,
+      BAD_ARGS,
+    );
   const key = Buffer.from(first);
   const allKeys = first === "" && (prefix || fromKey);
   return {
     key: allKeys ? ZERO : key,
-    rangeEnd: end !== undefined ? Buffer.from(end) : allKeys || fromKey ? ZERO : prefix ? prefixRangeEnd(key) : EMPTY,
+    rangeEnd:
+      end !== undefined
+        ? Buffer.from(end)
+        : allKeys || fromKey
+          ? ZERO
+          : prefix
+            ? prefixRangeEnd(key)
+            : EMPTY,
   };
 }
 
@@ -65,7 +82,10 @@ export const keyCommands = {
     options: (command: Command) =>
       command
         .option("--prefix", "get keys with matching prefix")
-        .option("--from-key", "get keys that are greater than or equal to the given key using byte compare")
+        .option(
+          "--from-key",
+          "get keys that are greater than or equal to the given key using byte compare",
+        )
         .option("--keys-only", "get only the keys")
         .option("--count-only", "get only the count")
         .option("--print-value-only", 'only write values when using the "simple" output format')
@@ -77,15 +97,18 @@ export const keyCommands = {
     request(args: readonly string[], options: OptionValues): RangeRequest {
       const order = options["order"].toUpperCase();
       const target = (options["sortBy"].toUpperCase() || "KEY").replace("MODIFY", "MOD");
-      if (order && !["ASCEND", "DESCEND"].includes(order)) throw new CtlError(`bad sort order ${options["order"]}`, BAD_FEATURE);
-      if (!(target in RangeRequest_SortTarget)) throw new CtlError(`bad sort target ${options["sortBy"]}`, BAD_FEATURE);
+      if (order && !["ASCEND", "DESCEND"].includes(order))
+        throw new CtlError(`bad sort order ${options["order"]}`, BAD_FEATURE);
+      if (!(target in RangeRequest_SortTarget))
+        throw new CtlError(`bad sort target ${options["sortBy"]}`, BAD_FEATURE);
       if (!["l", "s"].includes(options["consistency"]))
         throw new CtlError(`unknown consistency flag "${options["consistency"]}"`, BAD_FEATURE);
       return RangeRequest.create({
         ...parseKeyRange(args, options, "get"),
         limit: Number(options["limit"]),
         revision: Number(options["rev"]),
-        sortOrder: RangeRequest_SortOrder[(order || (options["sortBy"] ? "ASCEND" : "NONE")) as "NONE"],
+        sortOrder:
+          RangeRequest_SortOrder[(order || (options["sortBy"] ? "ASCEND" : "NONE")) as "NONE"],
         sortTarget: RangeRequest_SortTarget[target as "KEY"],
         serializable: options["consistency"] === "s",
         keysOnly: options["keysOnly"] === true,
@@ -112,20 +135,25 @@ export const keyCommands = {
         ignoreLease: options["ignoreLease"] === true,
       };
     },
-    text: ({ prevKv }: PutResponse) => Buffer.concat([Buffer.from("OK\n"), pairs(prevKv ? [prevKv] : [])]),
+    text: ({ prevKv }: PutResponse) =>
+      Buffer.concat([Buffer.from("OK\n"), pairs(prevKv ? [prevKv] : [])]),
   },
   del: {
     usage: "del [key] [range_end]",
     options: (command: Command) =>
       command
         .option("--prefix", "delete keys with matching prefix")
-        .option("--from-key", "delete keys that are greater than or equal to the given key using byte compare")
+        .option(
+          "--from-key",
+          "delete keys that are greater than or equal to the given key using byte compare",
+        )
         .option("--prev-kv", "return deleted key-value pairs"),
     request: (args: readonly string[], options: OptionValues): DeleteRangeRequest => ({
       ...parseKeyRange(args, options, "del"),
       prevKv: options["prevKv"] === true,
     }),
-    text: ({ deleted, prevKvs }: DeleteRangeResponse) => Buffer.concat([Buffer.from(`${deleted}\n`), pairs(prevKvs)]),
+    text: ({ deleted, prevKvs }: DeleteRangeResponse) =>
+      Buffer.concat([Buffer.from(`${deleted}\n`), pairs(prevKvs)]),
   },
 };
 
@@ -133,24 +161,34 @@ export const keyCommands = {
 export function addKeyCommands(program: Command, add: Add): void {
   const { get, put, del } = keyCommands;
   get.options(
-    add(program, get.usage, "Gets the key or a range of keys", async ({ client, print, format }, args, options) => {
-      const response = await client.call(KVService.range, get.request(args, options));
-      print(
-        format === "json"
-          ? `${json(response)}\n`
-          : options["countOnly"]
-            ? `${response.count}\n`
-            : get.text(response, options["printValueOnly"]),
-      );
-    }),
+    add(
+      program,
+      get.usage,
+      "Gets the key or a range of keys",
+      async ({ client, print, format }, args, options) => {
+        const response = await client.call(KVService.range, get.request(args, options));
+        print(
+          format === "json"
+            ? `${json(response)}\n`
+            : options["countOnly"]
+              ? `${response.count}\n`
+              : get.text(response, options["printValueOnly"]),
+        );
+      },
+    ),
   );
   put.options(
-    add(program, put.usage, "Puts the given key into the store", async ({ client, print, format, input }, args, options) => {
-      const request = put.request(args, options);
-      if (args.length === 1 && !options["ignoreValue"]) request.value = await input();
-      const response = await client.call(KVService.put, request);
-      print(format === "json" ? `${json(response)}\n` : put.text(response));
-    }),
+    add(
+      program,
+      put.usage,
+      "Puts the given key into the store",
+      async ({ client, print, format, input }, args, options) => {
+        const request = put.request(args, options);
+        if (args.length === 1 && !options["ignoreValue"]) request.value = await input();
+        const response = await client.call(KVService.put, request);
+        print(format === "json" ? `${json(response)}\n` : put.text(response));
+      },
+    ),
   );
   del.options(
     add(
@@ -163,9 +201,15 @@ export function addKeyCommands(program: Command, add: Add): void {
       },
     ),
   );
-  add(program, "compaction <revision>", "Compacts the event history in etcd", async ({ client, print }, [text = ""], { physical }) => {
-    if (!/^\d+$/.test(text)) throw new CtlError(`strconv.ParseInt: parsing "${text}": invalid syntax`, BAD_ARGS);
-    await client.call(KVService.compact, { revision: Number(text), physical: physical === true });
-    print(`compacted revision ${text}\n`);
-  }).option("--physical", "wait for compaction to physically remove all old revisions");
+  add(
+    program,
+    "compaction <revision>",
+    "Compacts the event history in etcd",
+    async ({ client, print }, [text = ""], { physical }) => {
+      if (!/^\d+$/.test(text))
+        throw new CtlError(`strconv.ParseInt: parsing "${text}": invalid syntax`, BAD_ARGS);
+      await client.call(KVService.compact, { revision: Number(text), physical: physical === true });
+      print(`compacted revision ${text}\n`);
+    },
+  ).option("--physical", "wait for compaction to physically remove all old revisions");
 }

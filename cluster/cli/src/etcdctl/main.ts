@@ -11,9 +11,15 @@ const interruption = () => {
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => controller.abort());
   return controller.signal;
 };
-const run = ([executable, ...args]: readonly string[], variables: Readonly<Record<string, string>>) =>
+const run = (
+  [executable, ...args]: readonly string[],
+  variables: Readonly<Record<string, string>>,
+) =>
   new Promise<number>((resolve, reject) => {
-    const child = spawn(executable!, args, { stdio: ["ignore", "inherit", "inherit"], env: { ...process.env, ...variables } });
+    const child = spawn(executable!, args, {
+      stdio: ["ignore", "inherit", "inherit"],
+      env: { ...process.env, ...variables },
+    });
     child.on("error", reject);
     child.on("exit", (code) => resolve(code ?? 1));
   });

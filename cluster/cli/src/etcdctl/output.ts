@@ -24,18 +24,30 @@ export const leaseHex = (id: string): string => hex(id).padStart(16, "0");
 
 /** @throws CtlError */
 export function idFromHex(text: string, problem: (why: string) => string): string {
-  if (!/^[0-9a-f]{1,16}$/i.test(text)) throw new CtlError(problem(`strconv.ParseUint: parsing "${text}": invalid syntax`), BAD_ARGS);
+  if (!/^[0-9a-f]{1,16}$/i.test(text))
+    throw new CtlError(problem(`strconv.ParseUint: parsing "${text}": invalid syntax`), BAD_ARGS);
   return BigInt(`0x${text}`).toString();
 }
 
 /** Prints keys and values, each on a line. */
 export const pairs = (kvs: readonly KeyValue[], valueOnly = false): Buffer => {
   const newline = Buffer.from("\n");
-  return Buffer.concat(kvs.flatMap(({ key, value }) => [...(valueOnly ? [] : [key, newline]), value, newline]));
+  return Buffer.concat(
+    kvs.flatMap(({ key, value }) => [...(valueOnly ? [] : [key, newline]), value, newline]),
+  );
 };
 
 /** Fields whose names in JSON are not in snake case. */
-const VERBATIM = new Set(["ID", "TTL", "memberID", "peerURLs", "clientURLs", "isLearner", "dbSize", "dbSizeInUse"]);
+const VERBATIM = new Set([
+  "ID",
+  "TTL",
+  "memberID",
+  "peerURLs",
+  "clientURLs",
+  "isLearner",
+  "dbSize",
+  "dbSizeInUse",
+]);
 /** String fields that hold 64-bit integers. */
 const NUMBERS = new Set(["ID", "clusterId", "memberId", "memberID", "leader", "lease"]);
 const snakeCase = (name: string) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
@@ -46,11 +58,17 @@ export function json(value: unknown, field = ""): string {
   if (Array.isArray(value)) return `[${value.map((item) => json(item, field)).join(",")}]`;
   if (typeof value === "string" && NUMBERS.has(field)) return value;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  if ("$case" in value && "value" in value) return `{${JSON.stringify(snakeCase(String(value.$case)))}:${json(value.value)}}`;
+  if ("$case" in value && "value" in value)
+    return `{${JSON.stringify(snakeCase(String(value.$case)))}:${json(value.value)}}`;
   const fields = Object.entries(value)
     .filter(([, item]) => !isZero(item))
     .map(([name, item]) => {
-      const shown = name === "response" ? "Response" : VERBATIM.has(name) || /^raft\w*Index$/.test(name) ? name : snakeCase(name);
+      const shown =
+        name === "response"
+          ? "Response"
+          : VERBATIM.has(name) || /^raft\w*Index$/.test(name)
+            ? name
+            : snakeCase(name);
       return `${JSON.stringify(shown)}:${json(item, name)}`;
     });
   return `{${fields.join(",")}}`;

@@ -14,7 +14,9 @@ import { addSnapshotCommand } from "./snapshot.ts";
 import { addTxnCommand } from "./txn.ts";
 import { addWatchCommand } from "./watch.ts";
 
-/** Global options. Each can also be set by an environment variable, such as ETCDCTL_ENDPOINTS for --endpoints. */
+/**
+ * Global options. Each can also be set by an environment variable, such as ETCDCTL_ENDPOINTS for --endpoints.
+ */
 const GLOBAL: [flags: string, help: string, value?: string][] = [
   ["--endpoints <list>", "gRPC endpoints", "127.0.0.1:2379"],
   ["--cacert <file>", "verify certificates of TLS-enabled secure servers using this CA bundle"],
@@ -24,7 +26,10 @@ const GLOBAL: [flags: string, help: string, value?: string][] = [
   ["--dial-timeout <duration>", "dial timeout for client connections"],
 ];
 
-/** A client for any server with etcd's v3 API. Its commands, options and output match upstream's etcdctl. */
+/**
+ * A client for any server with etcd's v3 API. Its commands, options and output match upstream's
+ * etcdctl.
+ */
 export function createProgram(deps: CtlDeps): Command {
   const program = new Command("etcdctl").description("A simple command line client for etcd3.");
   const add: Add = (parent, usage, summary, handler) => {
@@ -33,7 +38,11 @@ export function createProgram(deps: CtlDeps): Command {
       const option = new Option(flags, help).default(value);
       command.addOption(option.env(`ETCDCTL_${option.name().toUpperCase().replaceAll("-", "_")}`));
     }
-    command.addOption(new Option("-w, --write-out <format>", "set the output format").choices(FORMATS).default("simple"));
+    command.addOption(
+      new Option("-w, --write-out <format>", "set the output format")
+        .choices(FORMATS)
+        .default("simple"),
+    );
     return command.action(async () => {
       const options = command.opts();
       const client = new EtcdClient({
@@ -42,10 +51,17 @@ export function createProgram(deps: CtlDeps): Command {
         endpoints: options["endpoints"].split(","),
         tls: tlsOf(options),
         timeoutMs: timeoutOf("--command-timeout", options["commandTimeout"]),
-        dialTimeoutMs: options["dialTimeout"] === undefined ? undefined : timeoutOf("--dial-timeout", options["dialTimeout"]),
+        dialTimeoutMs:
+          options["dialTimeout"] === undefined
+            ? undefined
+            : timeoutOf("--dial-timeout", options["dialTimeout"]),
       });
       try {
-        await handler({ ...deps, client, format: options["writeOut"] as Format }, command.args, options);
+        await handler(
+          { ...deps, client, format: options["writeOut"] as Format },
+          command.args,
+          options,
+        );
       } finally {
         client.close();
       }
@@ -68,19 +84,30 @@ export function createProgram(deps: CtlDeps): Command {
 function tlsOf({ cacert, cert, key }: OptionValues): TlsOptions | undefined {
   const read = (path: string | undefined) => (path ? readFileSync(path) : undefined);
   const [ca, certificate, secret] = [cacert, cert, key].map(read);
-  return ca || certificate ? { ...(ca && { ca }), ...(certificate && { cert: certificate }), ...(secret && { key: secret }) } : undefined;
+  return ca || certificate
+    ? {
+        ...(ca && { ca }),
+        ...(certificate && { cert: certificate }),
+        ...(secret && { key: secret }),
+      }
+    : undefined;
 }
 
 function timeoutOf(flag: string, text: string): number {
   const ms = parseDuration(text);
-  if (ms === undefined) throw new CtlError(`invalid argument "${text}" for "${flag}" flag`, BAD_ARGS);
+  if (ms === undefined)
+    throw new CtlError(`invalid argument "${text}" for "${flag}" flag`, BAD_ARGS);
   return ms;
 }
 
-/** Moves leading options after the subcommand, because the parser only accepts options on a subcommand. */
+/**
+ * Moves leading options after the subcommand, because the parser only accepts options on a
+ * subcommand.
+ */
 export function commandFirst(program: Command, argv: readonly string[]): string[] {
   let first = 0;
-  for (let arg = argv[0]; arg?.startsWith("-") && !/^(--|--help|-h)$/.test(arg); arg = argv[first]) first += arg.includes("=") ? 1 : 2;
+  for (let arg = argv[0]; arg?.startsWith("-") && !/^(--|--help|-h)$/.test(arg); arg = argv[first])
+    first += arg.includes("=") ? 1 : 2;
   let end = first;
   for (let at: Command | undefined = program; at && end < argv.length; end++) {
     at = at.commands.find((command) => command.name() === argv[end]);
@@ -92,8 +119,12 @@ export function commandFirst(program: Command, argv: readonly string[]): string[
 /** Runs one command line. Resolves to the exit code. */
 export async function runEtcdctl(deps: CtlDeps, argv: readonly string[]): Promise<number> {
   const program = createProgram(deps);
-  const allCommands = (command: Command): Command[] => [command, ...command.commands.flatMap(allCommands)];
-  for (const command of allCommands(program)) command.exitOverride().configureOutput({ writeOut: deps.print, writeErr: deps.printErr });
+  const allCommands = (command: Command): Command[] => [
+    command,
+    ...command.commands.flatMap(allCommands),
+  ];
+  for (const command of allCommands(program))
+    command.exitOverride().configureOutput({ writeOut: deps.print, writeErr: deps.printErr });
   try {
     await program.parseAsync(commandFirst(program, argv), { from: "user" });
     return 0;

@@ -1,4 +1,11 @@
-import { Compare, Compare_CompareResult, Compare_CompareTarget, KVService, type RequestOp, type ResponseOp } from "@flotilla/rpc/etcd";
+import {
+  Compare,
+  Compare_CompareResult,
+  Compare_CompareTarget,
+  KVService,
+  type RequestOp,
+  type ResponseOp,
+} from "@flotilla/rpc/etcd";
 import { Command } from "commander";
 import type { Add } from "./command.ts";
 import { keyCommands, parseLease } from "./keys.ts";
@@ -12,11 +19,16 @@ const RESULTS: Record<string, Compare_CompareResult> = {
   "<": Compare_CompareResult.LESS,
 };
 
-/** Reads a comparison such as `mod("key") > "5"`. @throws CtlError */
+/**
+ * Reads a comparison such as `mod("key") > "5"`.
+ * @throws CtlError
+ */
 export function comparison(line: string): Compare {
-  const [, target, quoted, operator, other] = /^\s*(\w+)\(("(?:[^"\\]|\\.)*"|[^)]*)\)\s*(!=|[=<>])\s*(.*?)\s*$/.exec(line) ?? [];
+  const [, target, quoted, operator, other] =
+    /^\s*(\w+)\(("(?:[^"\\]|\\.)*"|[^)]*)\)\s*(!=|[=<>])\s*(.*?)\s*$/.exec(line) ?? [];
   const value = other && unquoted(other);
-  if (!target || !quoted || value === undefined) throw new CtlError(`malformed comparison: ${line}`, BAD_INPUT);
+  if (!target || !quoted || value === undefined)
+    throw new CtlError(`malformed comparison: ${line}`, BAD_INPUT);
   const result = RESULTS[operator!]!;
   const key = Buffer.from(unquoted(quoted));
   const number = () => {
@@ -24,7 +36,12 @@ export function comparison(line: string): Compare {
     return Number(value);
   };
   const of = (name: keyof typeof Compare_CompareTarget, targetUnion: Compare["targetUnion"]) =>
-    Compare.create({ result, target: Compare_CompareTarget[name], key, ...(targetUnion && { targetUnion }) });
+    Compare.create({
+      result,
+      target: Compare_CompareTarget[name],
+      key,
+      ...(targetUnion && { targetUnion }),
+    });
   switch (target) {
     case "ver":
     case "version":
@@ -57,9 +74,14 @@ function unquoted(text: string): string {
 
 /** Splits a line into words, honoring quotes. */
 const wordsOf = (line: string): string[] =>
-  [...line.matchAll(/"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+/g)].map(([word]) => (word.startsWith("'") ? word.slice(1, -1) : unquoted(word)));
+  [...line.matchAll(/"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+/g)].map(([word]) =>
+    word.startsWith("'") ? word.slice(1, -1) : unquoted(word),
+  );
 
-/** Reads a request such as `put key value`. @throws CtlError */
+/**
+ * Reads a request such as `put key value`.
+ * @throws CtlError
+ */
 export function operation(line: string): RequestOp {
   const [name = "", ...words] = wordsOf(line);
   if (!(name in keyCommands)) throw new CtlError(`invalid txn request: ${line}`, BAD_INPUT);
@@ -68,31 +90,57 @@ export function operation(line: string): RequestOp {
     .exitOverride()
     .configureOutput({ writeErr: () => {} })
     .action(() => {});
-  const parse = (kind: { options: (command: Command) => Command }) => kind.options(command).parse(words, { from: "user" });
+  const parse = (kind: { options: (command: Command) => Command }) =>
+    kind.options(command).parse(words, { from: "user" });
   const { get, put, del } = keyCommands;
   try {
-    if (name === "get") return { request: { $case: "requestRange", value: get.request(parse(get).args, command.opts()) } };
-    if (name === "put") return { request: { $case: "requestPut", value: put.request(parse(put).args, command.opts()) } };
-    return { request: { $case: "requestDeleteRange", value: del.request(parse(del).args, command.opts()) } };
+    if (name === "get")
+      return {
+        request: { $case: "requestRange", value: get.request(parse(get).args, command.opts()) },
+      };
+    if (name === "put")
+      return {
+        request: { $case: "requestPut", value: put.request(parse(put).args, command.opts()) },
+      };
+    return {
+      request: { $case: "requestDeleteRange", value: del.request(parse(del).args, command.opts()) },
+    };
   } catch (error) {
-    throw new CtlError(`invalid txn request: ${line} (${(error as Error).message})`, BAD_INPUT, { cause: error });
+    throw new CtlError(`invalid txn request: ${line} (${(error as Error).message})`, BAD_INPUT, {
+      cause: error,
+    });
   }
 }
 
-/** Adds `txn`. It reads the comparisons, the success requests and the failure requests. A blank line ends each section. */
+/**
+ * Adds `txn`. It reads the comparisons, the success requests and the failure requests. A blank line
+ * ends each section.
+ */
 export function addTxnCommand(program: Command, add: Add): void {
-  add(program, "txn", "Txn processes all the requests in one transaction", async ({ client, print, format, input }) => {
-    const lines = (await input()).toString().replace(/\n$/, "").split("\n");
-    const section = () => {
-      const end = lines.findIndex((line) => line.trim() === "");
-      return lines.splice(0, end < 0 ? lines.length : end + 1).filter((line) => line.trim() !== "");
-    };
-    const request = { compare: section().map(comparison), success: section().map(operation), failure: section().map(operation) };
-    const response = await client.call(KVService.txn, request);
-    if (format === "json") return print(`${json(response)}\n`);
-    print(response.succeeded ? "SUCCESS\n" : "FAILURE\n");
-    for (const each of response.responses) print(Buffer.concat([Buffer.from("\n"), textOf(each)]));
-  });
+  add(
+    program,
+    "txn",
+    "Txn processes all the requests in one transaction",
+    async ({ client, print, format, input }) => {
+      const lines = (await input()).toString().replace(/\n$/, "").split("\n");
+      const section = () => {
+        const end = lines.findIndex((line) => line.trim() === "");
+        return lines
+          .splice(0, end < 0 ? lines.length : end + 1)
+          .filter((line) => line.trim() !== "");
+      };
+      const request = {
+        compare: section().map(comparison),
+        success: section().map(operation),
+        failure: section().map(operation),
+      };
+      const response = await client.call(KVService.txn, request);
+      if (format === "json") return print(`${json(response)}\n`);
+      print(response.succeeded ? "SUCCESS\n" : "FAILURE\n");
+      for (const each of response.responses)
+        print(Buffer.concat([Buffer.from("\n"), textOf(each)]));
+    },
+  );
 }
 
 function textOf({ response }: ResponseOp): Buffer {

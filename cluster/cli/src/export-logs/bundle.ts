@@ -3,7 +3,8 @@
  * 1. Every text passes through the redactor.
  * 2. A source that fails is listed in `missing.txt`, and doesn't affect the others.
  * 3. The cluster is only read.
- * 4. The logs of the user's containers are never exported, so the bundle doesn't depend on the API to be free of their Secrets.
+ * 4. The logs of the user's containers are never exported, so the bundle doesn't depend on the API
+ *    to be free of their Secrets.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { arch, availableParallelism, release, totalmem } from "node:os";
@@ -30,7 +31,10 @@ export interface ExportDeps {
 export const hasClusterFiles = (stateDir: string): boolean =>
   existsSync(stateDir) && readOwnership(stateDir, CLUSTER_DIRECTORY) === "owned";
 
-/** Resolves to the number of files written to `dir`, a line for each unreadable source, and whether the Secrets' values were known. */
+/**
+ * Resolves to the number of files written to `dir`, a line for each unreadable source, and whether
+ * the Secrets' values were known.
+ */
 export async function exportLogs(
   stateDir: string,
   dir: string,
@@ -51,7 +55,11 @@ export async function exportLogs(
     attempt("the components' status", () => daemonStatus(deps.clock, layout)),
     attempt("nodes, pods and events", () => apiState(deps.clock, layout)),
   ]);
-  const redact = createRedactor([...storedSecrets(layout), ...deps.proxies.flatMap(passwordsInUrls), ...(api?.secrets ?? [])]);
+  const redact = createRedactor([
+    ...storedSecrets(layout),
+    ...deps.proxies.flatMap(passwordsInUrls),
+    ...(api?.secrets ?? []),
+  ]);
   let files = 0;
   let writtenBytes = 0;
   const write = (name: string, text: string | undefined) => {

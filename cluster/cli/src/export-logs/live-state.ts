@@ -1,5 +1,16 @@
-/** The state that only a running cluster can report. Each function rejects if its source is down or hangs. */
-import { Events, type KubeObject, Nodes, type Pod, Pods, type ResourceType, Secrets } from "@flotilla/api";
+/**
+ * The state that only a running cluster can report. Each function rejects if its source is down or
+ * hangs.
+ */
+import {
+  Events,
+  type KubeObject,
+  Nodes,
+  type Pod,
+  Pods,
+  type ResourceType,
+  Secrets,
+} from "@flotilla/api";
 import { type Clock, raceTimeout, readJson, withTimeout } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
@@ -13,7 +24,10 @@ import { valuesOfSecrets } from "./redact.ts";
 const TIMEOUT_MS = 10_000;
 const MAX_OBJECTS = 2000;
 
-/** Returns the status of nodes and components. It doesn't start flotillad, because that would change what is being reported. */
+/**
+ * Returns the status of nodes and components. It doesn't start flotillad, because that would change
+ * what is being reported.
+ */
 export async function daemonStatus(clock: Clock, { controlSocket }: Layout): Promise<string> {
   if (!(await acceptsConnections(controlSocket))) throw new Error("flotillad is not running");
   const control = new Control(new Channel(`unix://${controlSocket}`, { clock }));
@@ -26,14 +40,36 @@ export async function daemonStatus(clock: Clock, { controlSocket }: Layout): Pro
   }
 }
 
-/** Keeps what explains a pod's state. Its environment, commands, probes and annotations often contain credentials. */
+/**
+ * Keeps what explains a pod's state. Its environment, commands, probes and annotations often
+ * contain credentials.
+ */
 export function summarizePod({ metadata, spec, status }: Pod): object {
-  const { name, namespace, uid, labels, ownerReferences, creationTimestamp, deletionTimestamp, finalizers } = metadata;
+  const {
+    name,
+    namespace,
+    uid,
+    labels,
+    ownerReferences,
+    creationTimestamp,
+    deletionTimestamp,
+    finalizers,
+  } = metadata;
   const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
   // A termination message is the container's own output.
-  const withoutOutput = (key: string, value: unknown) => (key === "terminated" ? { ...Object(value), message: undefined } : value);
+  const withoutOutput = (key: string, value: unknown) =>
+    key === "terminated" ? { ...Object(value), message: undefined } : value;
   return {
-    metadata: { name, namespace, uid, labels, ownerReferences, creationTimestamp, deletionTimestamp, finalizers },
+    metadata: {
+      name,
+      namespace,
+      uid,
+      labels,
+      ownerReferences,
+      creationTimestamp,
+      deletionTimestamp,
+      finalizers,
+    },
     spec: {
       nodeName: spec?.nodeName,
       runtimeClassName: spec?.runtimeClassName,
@@ -43,16 +79,34 @@ export function summarizePod({ metadata, spec, status }: Pod): object {
   };
 }
 
-/** Returns nodes, pods and events as YAML by file name, and the values of Secrets, which must be redacted everywhere. */
-export function apiState(clock: Clock, { state }: Layout): Promise<{ files: Record<string, string>; secrets: string[] }> {
+/**
+ * Returns nodes, pods and events as YAML by file name, and the values of Secrets, which must be
+ * redacted everywhere.
+ */
+export function apiState(
+  clock: Clock,
+  { state }: Layout,
+): Promise<{ files: Record<string, string>; secrets: string[] }> {
   return withApi(clock, state, ({ api }) =>
     withTimeout(clock, TIMEOUT_MS, async (signal) => {
-      const list = async <T extends KubeObject>(type: ResourceType<T>) => (await api.list(type, { limit: MAX_OBJECTS, signal })).items;
-      const [nodes, pods, events, secrets] = await Promise.all([list(Nodes), list(Pods), list(Events), api.list(Secrets, { signal })]);
+      const list = async <T extends KubeObject>(type: ResourceType<T>) =>
+        (await api.list(type, { limit: MAX_OBJECTS, signal })).items;
+      const [nodes, pods, events, secrets] = await Promise.all([
+        list(Nodes),
+        list(Pods),
+        list(Events),
+        api.list(Secrets, { signal }),
+      ]);
       const toYaml = (items: readonly object[]) =>
-        stringify(items, (key, value) => (key === "managedFields" ? undefined : value), { lineWidth: 0 });
+        stringify(items, (key, value) => (key === "managedFields" ? undefined : value), {
+          lineWidth: 0,
+        });
       return {
-        files: { "nodes.yaml": toYaml(nodes), "pods.yaml": toYaml(pods.map(summarizePod)), "events.yaml": toYaml(events) },
+        files: {
+          "nodes.yaml": toYaml(nodes),
+          "pods.yaml": toYaml(pods.map(summarizePod)),
+          "events.yaml": toYaml(events),
+        },
         secrets: valuesOfSecrets(secrets.items),
       };
     }),

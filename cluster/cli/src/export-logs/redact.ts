@@ -9,7 +9,8 @@ const MAX_SECRET_LENGTH = 4096;
 
 /** The usual forms of credentials. The first group, if there is one, is kept. */
 const PATTERNS: readonly RegExp[] = [
-  // The kubelet quotes the command and the output of a failed hook, which come from the user's container.
+  // The kubelet quotes the command and the output of a failed hook, which come from the user's
+  // container.
   /(Exec lifecycle hook ).*/g,
   // A PEM key. Each line may have the prefix of a log format.
   /(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[\s\S]{0,20000}?(?=-----END |$)/g,
@@ -21,25 +22,34 @@ const PATTERNS: readonly RegExp[] = [
   /\b([a-z0-9]{6}\.)[a-z0-9]{16}\b/g,
   // A flag, a query parameter or a JSON field whose name suggests a credential.
   /((?:token|password|secret)(?:=|\\?": ?\\?"))[^\s"\\&,]+/gi,
-  // Base64 of 48 bytes or more, as in kubeconfigs and in the lines of a key. Hexadecimal IDs have no upper-case letters.
+  // Base64 of 48 bytes or more, as in kubeconfigs and in the lines of a key. Hexadecimal IDs have
+  // no upper-case letters.
   /(?<![\w+/])()(?=[a-z\d+/]{0,63}[A-Z])[A-Za-z\d+/]{64,}={0,2}/g,
 ];
 
 /**
- * Returns a function that removes credentials from a text: these values, also in base64, JSON and URL encoding, and whatever looks like a
- * credential.
+ * Returns a function that removes credentials from a text: these values, also in base64, JSON and
+ * URL encoding, and whatever looks like a credential.
  */
 export function createRedactor(secrets: readonly string[]): (text: string) => string {
   const encoded = secrets
     .map((secret) => secret.trim().toWellFormed())
     .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
-    .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret), Buffer.from(secret).toString("base64")])
+    .flatMap((secret) => [
+      secret,
+      JSON.stringify(secret).slice(1, -1),
+      encodeURIComponent(secret),
+      Buffer.from(secret).toString("base64"),
+    ])
     .map((secret) => secret.slice(0, MAX_SECRET_LENGTH));
   // Longest first, since one value may contain another.
   const values = [...new Set(encoded)].sort((a, b) => b.length - a.length);
   return (text) => {
     const withoutValues = values.reduce((rest, value) => rest.replaceAll(value, REDACTED), text);
-    return PATTERNS.reduce((rest, pattern) => rest.replace(pattern, `$1${REDACTED}`), withoutValues);
+    return PATTERNS.reduce(
+      (rest, pattern) => rest.replace(pattern, `$1${REDACTED}`),
+      withoutValues,
+    );
   };
 }
 
@@ -51,11 +61,19 @@ export const valuesOfSecrets = (secrets: readonly Pick<Secret, "data">[]): strin
   secrets
     .flatMap(({ data }) => Object.entries(data ?? {}))
     .filter(([key]) => !PUBLIC_KEYS.has(key))
-    .flatMap(([, value]) => [Buffer.from(value, "base64").toString(), ...(value.length > 8 ? [value] : [])]);
+    .flatMap(([, value]) => [
+      Buffer.from(value, "base64").toString(),
+      ...(value.length > 8 ? [value] : []),
+    ]);
 
-/** Returns the passwords in a text's URLs, as they are written and decoded. A proxy's URL may lack the scheme. */
+/**
+ * Returns the passwords in a text's URLs, as they are written and decoded. A proxy's URL may lack
+ * the scheme.
+ */
 export const passwordsInUrls = (text: string): string[] =>
-  [...text.matchAll(/(?:^|\/\/|")[^\s:/"]{0,256}:([^\s/"]{1,512})@/g)].flatMap(([, password = ""]) => [password, unescapeUrl(password)]);
+  [...text.matchAll(/(?:^|\/\/|")[^\s:/"]{0,256}:([^\s/"]{1,512})@/g)].flatMap(
+    ([, password = ""]) => [password, unescapeUrl(password)],
+  );
 
 const unescapeUrl = (text: string): string =>
   new URLSearchParams(`v=${text.replaceAll("+", "%2B").replaceAll("&", "%26")}`).get("v") ?? text;

@@ -17,7 +17,12 @@ test("join doesn't make an existing service account an administrator, and unjoin
   member.seed(Namespaces, { metadata: { name: "kube-system" } }, { metadata: { name: namespace } });
   member.seed(ServiceAccounts, { metadata: { name: "karmada-madrid", namespace } });
   await assert.rejects(
-    join(clock, new FakeApiClient(clock), { api: member, server: "https://madrid" }, { name: "madrid" }),
+    join(
+      clock,
+      new FakeApiClient(clock),
+      { api: member, server: "https://madrid" },
+      { name: "madrid" },
+    ),
     /ServiceAccount karmada-cluster\/karmada-madrid already exists/,
   );
   await removeAccess(member, "madrid");
@@ -27,7 +32,8 @@ test("join doesn't make an existing service account an administrator, and unjoin
 test("the credentials namespace is deleted with its last service account", async () => {
   const member = new FakeApiClient(new FakeClock());
   member.seed(Namespaces, { metadata: { name: namespace, labels } });
-  for (const name of ["karmada-a", "karmada-b"]) member.seed(ServiceAccounts, { metadata: { name, namespace, labels } });
+  for (const name of ["karmada-a", "karmada-b"])
+    member.seed(ServiceAccounts, { metadata: { name, namespace, labels } });
   await removeAccess(member, "a");
   assert.equal(member.writes("namespaces").length, 0);
   await removeAccess(member, "b");

@@ -1,4 +1,5 @@
-// The certificates that kubeadm manages on a control plane node: https://kubernetes.io/docs/setup/best-practices/certificates/
+// The certificates that kubeadm manages on a control plane node:
+// https://kubernetes.io/docs/setup/best-practices/certificates/
 import { dirname, join, resolve } from "node:path";
 import { NODE_PATHS } from "@flotilla/cluster-spec";
 import type { KeyPair, Kubeconfig } from "@flotilla/pki";
@@ -12,12 +13,19 @@ const CA_FILES = { ca: "ca", "etcd-ca": "etcd/ca", "front-proxy-ca": "front-prox
 export type CaName = keyof typeof CA_FILES;
 export const CA_NAMES = Object.keys(CA_FILES) as CaName[];
 
-export const caFile = (name: CaName, extension: "crt" | "key"): string => join(NODE_PATHS.pki, `${CA_FILES[name]}.${extension}`);
+export const caFile = (name: CaName, extension: "crt" | "key"): string =>
+  join(NODE_PATHS.pki, `${CA_FILES[name]}.${extension}`);
 
-/** Returns undefined for an external CA, which is one whose key isn't on this node. @throws Error if its certificate is missing */
+/**
+ * Returns undefined for an external CA, which is one whose key isn't on this node.
+ * @throws Error if its certificate is missing
+ */
 export function readCa({ readFile }: Files, name: CaName): KeyPair | undefined {
   const cert = readFile(caFile(name, "crt"));
-  if (cert === undefined) throw new Error(`couldn't load the certificate file ${caFile(name, "crt")}: no such file or directory`);
+  if (cert === undefined)
+    throw new Error(
+      `couldn't load the certificate file ${caFile(name, "crt")}: no such file or directory`,
+    );
   const key = readFile(caFile(name, "key"));
   return key === undefined ? undefined : { cert, key };
 }
@@ -26,7 +34,10 @@ export interface ManagedCertificate {
   name: string;
   description: string;
   ca: CaName;
-  /** Returns the certificate as PEM, or undefined if its file is missing. @throws Error if a kubeconfig has none */
+  /**
+   * Returns the certificate as PEM, or undefined if its file is missing.
+   * @throws Error if a kubeconfig has none
+   */
   read(files: Files): string | undefined;
   write(files: Files, pair: KeyPair): void;
 }
@@ -54,7 +65,10 @@ function inKubeconfig(name: string, owner: string): ManagedCertificate {
     read({ readFile }) {
       const text = readFile(path);
       if (text === undefined) return undefined;
-      const { "client-certificate-data": data, "client-certificate": file } = currentUser(parse(text), path);
+      const { "client-certificate-data": data, "client-certificate": file } = currentUser(
+        parse(text),
+        path,
+      );
       if (typeof data === "string") return Buffer.from(data, "base64").toString("utf8");
       if (typeof file === "string") return readFile(resolve(dirname(path), file));
       throw new Error(`kubeconfig file ${path} does not have a client certificate`);
@@ -82,12 +96,37 @@ function currentUser(config: Partial<Kubeconfig> | null, path: string): Record<s
 export const CERTIFICATES: readonly ManagedCertificate[] = [
   inKubeconfig("admin.conf", "the admin to use and for kubeadm itself"),
   inPki("apiserver", "apiserver", "ca", "certificate for serving the Kubernetes API"),
-  inPki("apiserver-etcd-client", "apiserver-etcd-client", "etcd-ca", "certificate the apiserver uses to access etcd"),
-  inPki("apiserver-kubelet-client", "apiserver-kubelet-client", "ca", "certificate for the API server to connect to kubelet"),
+  inPki(
+    "apiserver-etcd-client",
+    "apiserver-etcd-client",
+    "etcd-ca",
+    "certificate the apiserver uses to access etcd",
+  ),
+  inPki(
+    "apiserver-kubelet-client",
+    "apiserver-kubelet-client",
+    "ca",
+    "certificate for the API server to connect to kubelet",
+  ),
   inKubeconfig("controller-manager.conf", "the controller manager to use"),
-  inPki("etcd-healthcheck-client", "etcd/healthcheck-client", "etcd-ca", "certificate for liveness probes to healthcheck etcd"),
-  inPki("etcd-peer", "etcd/peer", "etcd-ca", "certificate for etcd nodes to communicate with each other"),
+  inPki(
+    "etcd-healthcheck-client",
+    "etcd/healthcheck-client",
+    "etcd-ca",
+    "certificate for liveness probes to healthcheck etcd",
+  ),
+  inPki(
+    "etcd-peer",
+    "etcd/peer",
+    "etcd-ca",
+    "certificate for etcd nodes to communicate with each other",
+  ),
   inPki("etcd-server", "etcd/server", "etcd-ca", "certificate for serving etcd"),
-  inPki("front-proxy-client", "front-proxy-client", "front-proxy-ca", "certificate for the front proxy client"),
+  inPki(
+    "front-proxy-client",
+    "front-proxy-client",
+    "front-proxy-ca",
+    "certificate for the front proxy client",
+  ),
   inKubeconfig("scheduler.conf", "the scheduler manager to use"),
 ];

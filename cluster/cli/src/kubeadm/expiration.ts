@@ -5,11 +5,16 @@ import type { KubeadmDeps } from "./deps.ts";
 
 const UNITS_SECONDS = { y: 365 * 86_400, d: 86_400, h: 3600, m: 60, s: 1 };
 
-/** Formats a duration in its largest unit (upstream: apimachinery's duration.ShortHumanDuration). */
+/**
+ * Formats a duration in its largest unit (upstream: apimachinery's duration.ShortHumanDuration).
+ */
 function residualTime(durationMs: number): string {
   if (durationMs < 0) return "<invalid>";
   const seconds = durationMs / 1000;
-  const [unit, sizeSeconds] = Object.entries(UNITS_SECONDS).find(([, each]) => seconds >= each) ?? ["s", 1];
+  const [unit, sizeSeconds] = Object.entries(UNITS_SECONDS).find(([, each]) => seconds >= each) ?? [
+    "s",
+    1,
+  ];
   return `${Math.floor(seconds / sizeSeconds)}${unit}`;
 }
 
@@ -19,16 +24,26 @@ function expiryText(date: Date): string {
   return `${month} ${day}, ${year} ${time.slice(0, 5)} UTC`;
 }
 
-/** Returns the two tables of `kubeadm certs check-expiration`. @throws Error if a certificate is malformed */
+/**
+ * Returns the two tables of `kubeadm certs check-expiration`.
+ * @throws Error if a certificate is malformed
+ */
 export function expirationTables(deps: KubeadmDeps): string {
   const external = (ca: CaName) => (deps.readFile(caFile(ca, "key")) === undefined ? "yes" : "no");
   const row = (name: string, pem: string | undefined, ...more: string[]) => {
     if (pem === undefined) return [`!MISSING! ${name}`];
     try {
       const notAfter = new Date(new X509Certificate(pem).validTo);
-      return [name, expiryText(notAfter), residualTime(notAfter.getTime() - deps.issueEnv.nowMs), ...more];
+      return [
+        name,
+        expiryText(notAfter),
+        residualTime(notAfter.getTime() - deps.issueEnv.nowMs),
+        ...more,
+      ];
     } catch (error) {
-      throw new Error(`failed to load the certificate ${name}: ${errorMessage(error)}`, { cause: error });
+      throw new Error(`failed to load the certificate ${name}: ${errorMessage(error)}`, {
+        cause: error,
+      });
     }
   };
   const certificates = table([

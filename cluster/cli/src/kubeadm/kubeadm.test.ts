@@ -3,7 +3,12 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { parseKubeconfig } from "@flotilla/client";
-import { createClusterCas, issueControlPlane, issueFrontProxy, kubeconfigYaml } from "@flotilla/pki";
+import {
+  createClusterCas,
+  issueControlPlane,
+  issueFrontProxy,
+  kubeconfigYaml,
+} from "@flotilla/pki";
 import { runKubeadm } from "./program.ts";
 
 const DAY_MS = 86_400_000;
@@ -15,8 +20,17 @@ const SCHEDULER = "/etc/kubernetes/scheduler.conf";
 function controlPlane(days: number) {
   const env = { nowMs: CREATED_MS, random: seededRandom(1) };
   const cas = createClusterCas(env);
-  const { apiserver, scheduler } = issueControlPlane(cas, { node: "cp1", address: "172.30.0.11", extra: [] }, env);
-  const access = { clusterName: "c", server: "https://cp1:6443", caCert: cas.ca.cert, grpcServers: ["cp1:6444"] };
+  const { apiserver, scheduler } = issueControlPlane(
+    cas,
+    { node: "cp1", address: "172.30.0.11", extra: [] },
+    env,
+  );
+  const access = {
+    clusterName: "c",
+    server: "https://cp1:6443",
+    caCert: cas.ca.cert,
+    grpcServers: ["cp1:6444"],
+  };
   const files = new Map([
     [`${PKI}/ca.crt`, cas.ca.cert],
     [`${PKI}/ca.key`, cas.ca.key],
@@ -24,7 +38,10 @@ function controlPlane(days: number) {
     [`${PKI}/apiserver.key`, apiserver.key],
     [`${PKI}/front-proxy-ca.crt`, cas.frontProxyCa.cert],
     [`${PKI}/front-proxy-client.crt`, issueFrontProxy(cas, env).cert],
-    [SCHEDULER, kubeconfigYaml({ ...access, user: "system:kube-scheduler", credentials: scheduler })],
+    [
+      SCHEDULER,
+      kubeconfigYaml({ ...access, user: "system:kube-scheduler", credentials: scheduler }),
+    ],
   ]);
   const kubeadm = (line: string) => {
     let text = "";
@@ -42,7 +59,12 @@ function controlPlane(days: number) {
     };
     return { code: runKubeadm(deps, line.split(" ")), text };
   };
-  return { files, kubeadm, read: (path: string) => files.get(path) ?? "", caKey: new X509Certificate(cas.ca.cert).publicKey };
+  return {
+    files,
+    kubeadm,
+    read: (path: string) => files.get(path) ?? "",
+    caKey: new X509Certificate(cas.ca.cert).publicKey,
+  };
 }
 
 test("check-expiration lists expired, missing and externally managed certificates", () => {
@@ -57,9 +79,15 @@ test("check-expiration lists expired, missing and externally managed certificate
 test("a renewed certificate has a new key and a year of validity, and keeps its names and usages", () => {
   const { kubeadm, read, caKey } = controlPlane(400);
   const before = new X509Certificate(read(`${PKI}/apiserver.crt`));
-  assert.deepEqual(kubeadm("certs renew apiserver"), { code: 0, text: "certificate for serving the Kubernetes API renewed\n" });
+  assert.deepEqual(kubeadm("certs renew apiserver"), {
+    code: 0,
+    text: "certificate for serving the Kubernetes API renewed\n",
+  });
   const after = new X509Certificate(read(`${PKI}/apiserver.crt`));
-  assert.deepEqual([after.subject, after.subjectAltName, after.keyUsage], [before.subject, before.subjectAltName, before.keyUsage]);
+  assert.deepEqual(
+    [after.subject, after.subjectAltName, after.keyUsage],
+    [before.subject, before.subjectAltName, before.keyUsage],
+  );
   assert.equal(Date.parse(after.validTo), CREATED_MS + 765 * DAY_MS);
   assert.ok(after.verify(caKey));
   assert.ok(after.checkPrivateKey(createPrivateKey(read(`${PKI}/apiserver.key`))));
@@ -70,7 +98,10 @@ test("renew all only changes the credentials in a kubeconfig, and reports what i
   const { kubeadm, read } = controlPlane(400);
   const { code, text } = kubeadm("certs renew all");
   assert.equal(code, 0);
-  assert.match(text, /^MISSING! certificate for serving etcd\nDetected external front-proxy-ca, .* can't be renewed$/m);
+  assert.match(
+    text,
+    /^MISSING! certificate for serving etcd\nDetected external front-proxy-ca, .* can't be renewed$/m,
+  );
   const { grpcServers, tls } = parseKubeconfig(read(SCHEDULER), read, "/");
   assert.deepEqual(grpcServers, ["cp1:6444"]);
   assert.ok(new X509Certificate(tls.cert ?? "").checkPrivateKey(createPrivateKey(tls.key ?? "")));
@@ -80,7 +111,10 @@ test("renew all only changes the credentials in a kubeconfig, and reports what i
 test("a configuration file sets the validity, and a bad one changes nothing", () => {
   const { kubeadm, files } = controlPlane(1);
   const renewFor = (period: string) => {
-    files.set("config.yaml", `kind: InitConfiguration\n---\nkind: ClusterConfiguration\ncertificateValidityPeriod: ${period}\n`);
+    files.set(
+      "config.yaml",
+      `kind: InitConfiguration\n---\nkind: ClusterConfiguration\ncertificateValidityPeriod: ${period}\n`,
+    );
     return kubeadm("certs renew apiserver --config config.yaml").code;
   };
   assert.deepEqual([renewFor("48h"), renewFor("soon")], [0, 1]);
@@ -92,7 +126,10 @@ test("kubeconfig user prints credentials for a user, but only where the CA's key
   const command = "kubeconfig user --org system:nodes --client-name system:node:worker1";
   const { server, tls } = parseKubeconfig(kubeadm(command).text, read, "/");
   const certificate = new X509Certificate(tls.cert ?? "");
-  assert.deepEqual([server, certificate.subject], ["https://172.30.0.1:6443", "O=system:nodes\nCN=system:node:worker1"]);
+  assert.deepEqual(
+    [server, certificate.subject],
+    ["https://172.30.0.1:6443", "O=system:nodes\nCN=system:node:worker1"],
+  );
   assert.ok(certificate.verify(caKey));
   files.delete(`${PKI}/ca.key`);
   assert.match(kubeadm(command).text, /^error: .* only control plane nodes have it\n$/);

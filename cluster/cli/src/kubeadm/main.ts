@@ -1,4 +1,5 @@
-// `kubeadm CLUSTER SERVER ARGUMENT...`: the kubeadm of a node's shell. Its script on the node passes the cluster's name and the API's URL.
+// `kubeadm CLUSTER SERVER ARGUMENT...`: the kubeadm of a node's shell. Its script on the node
+// passes the cluster's name and the API's URL.
 import { readFileSync, statSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
@@ -15,7 +16,8 @@ const deps: KubeadmDeps = {
   server,
   issueEnv: { nowMs: systemClock.now(), random: systemRandom },
   readFile: (path) => unlessErrorCode(["ENOENT"], () => readFileSync(path, "utf8")),
-  replaceFile: (path, text) => replaceFile(path, text, (statSync(path, { throwIfNoEntry: false })?.mode ?? 0o600) & 0o777),
+  replaceFile: (path, text) =>
+    replaceFile(path, text, (statSync(path, { throwIfNoEntry: false })?.mode ?? 0o600) & 0o777),
   print: (text) => void process.stdout.write(text),
   printErr: (text) => void process.stderr.write(text),
 };

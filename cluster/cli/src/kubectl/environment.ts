@@ -20,7 +20,14 @@ export interface NodeSettings {
 }
 
 /** Runs @flotilla/kubectl on the host's file system and network. */
-export function nodeEnvironment({ clock, random, home, kubeconfig, editor, signal }: NodeSettings): Environment {
+export function nodeEnvironment({
+  clock,
+  random,
+  home,
+  kubeconfig,
+  editor,
+  signal,
+}: NodeSettings): Environment {
   const path = kubeconfig ?? join(home, ".kube/config");
   return {
     clock,
@@ -57,18 +64,27 @@ const FILES: Files = {
   mode: async (path) => (await stat(path)).mode & 0o777,
 };
 
-/** Connects to the API server of a context. @param kubeconfig the path to which the context's file names are relative */
+/**
+ * Connects to the API server of a context.
+ * @param kubeconfig the path to which the context's file names are relative
+ */
 export function connection(context: Context, kubeconfig: string): Connection {
   const tls = loadTlsConfig(context, dirname(kubeconfig));
   const http = createNodeHttp(context.server, tls);
   return {
     ...http,
-    upgrade: (path: string, headers: Record<string, string | string[]>, protocols: readonly string[]) =>
-      openChannel(context.server + path, { headers, protocols, tls }),
+    upgrade: (
+      path: string,
+      headers: Record<string, string | string[]>,
+      protocols: readonly string[],
+    ) => openChannel(context.server + path, { headers, protocols, tls }),
   };
 }
 
-/** Opens the user's editor with a file. @throws Error if the editor fails */
+/**
+ * Opens the user's editor with a file.
+ * @throws Error if the editor fails
+ */
 async function edit(content: string, editor: string): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), "kubectl-edit-"));
   const file = join(dir, "object.yaml");
@@ -76,7 +92,8 @@ async function edit(content: string, editor: string): Promise<string> {
     writeFileSync(file, content);
     const child = spawn("sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
     const code = await new Promise<number | null>((resolve) => child.on("close", resolve));
-    if (code !== 0) throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
+    if (code !== 0)
+      throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
     return readFileSync(file, "utf8");
   } finally {
     rmSync(dir, { recursive: true, force: true });

@@ -14,7 +14,10 @@ export interface ChannelOptions {
  * Opens a WebSocket.
  * @throws ApiError if the server rejects the upgrade
  */
-export async function openChannel(url: string, { headers, protocols, tls }: ChannelOptions): Promise<Channel> {
+export async function openChannel(
+  url: string,
+  { headers, protocols, tls }: ChannelOptions,
+): Promise<Channel> {
   const { ca, cert, key, insecureSkipVerify, serverName } = tls;
   const socket = new WebSocket(url.replace(/^http/, "ws"), [...protocols], {
     headers,

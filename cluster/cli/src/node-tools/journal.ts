@@ -11,7 +11,8 @@ const TIMESTAMP = /\btime"?[:=]"(\d{4}-[^"]+)"/;
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 const twoDigits = (value: number): string => String(value).padStart(2, "0");
-const timeOfDay = (date: Date): string => [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":");
+const timeOfDay = (date: Date): string =>
+  [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":");
 
 /** Formats an entry as journalctl's default output does, in local time. */
 export function shortLine({ timeMs, unit, message }: JournalEntry, hostname: string): string {
@@ -19,7 +20,10 @@ export function shortLine({ timeMs, unit, message }: JournalEntry, hostname: str
   return `${MONTHS[date.getMonth()]} ${twoDigits(date.getDate())} ${timeOfDay(date)} ${hostname} ${unit}: ${message}\n`;
 }
 
-/** Rewrites one of our JSON log lines in klog's text format, in which upstream's kubelet logs. Other lines are unchanged. */
+/**
+ * Rewrites one of our JSON log lines in klog's text format, in which upstream's kubelet logs. Other
+ * lines are unchanged.
+ */
 function klogText(line: string, timeMs: number): string {
   let fields: Record<string, unknown>;
   try {
@@ -33,7 +37,9 @@ function klogText(line: string, timeMs: number): string {
   const severity = level === "error" ? "E" : level === "warn" ? "W" : "I";
   const microseconds = String(date.getMilliseconds() * 1000).padStart(6, "0");
   const header = `${severity}${twoDigits(date.getMonth() + 1)}${twoDigits(date.getDate())} ${timeOfDay(date)}.${microseconds}]`;
-  const pairs = Object.entries(keys).map(([key, value]) => `${key}=${JSON.stringify(isLoggedError(value) ? value.message : value)}`);
+  const pairs = Object.entries(keys).map(
+    ([key, value]) => `${key}=${JSON.stringify(isLoggedError(value) ? value.message : value)}`,
+  );
   return [header, JSON.stringify(msg), ...pairs].join(" ");
 }
 
@@ -41,8 +47,9 @@ const isLoggedError = (value: unknown): value is { message: unknown } =>
   typeof value === "object" && value !== null && "message" in value && "stack" in value;
 
 /**
- * Parses complete log lines. A line without a timestamp, such as an error about a flag, gets that of the next line that has one, or else
- * the time of the file's last write. So `--since` never hides the reason for a crash loop.
+ * Parses complete log lines. A line without a timestamp, such as an error about a flag, gets that
+ * of the next line that has one, or else the time of the file's last write. So `--since` never
+ * hides the reason for a crash loop.
  */
 export function parseLog(unit: string, text: string, modifiedMs: number): JournalEntry[] {
   const entries: JournalEntry[] = [];

@@ -25,16 +25,26 @@ function parseSpanMs(text: string): number {
   return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * unitMs(unit), 0);
 }
 
-/** Parses the timestamps of systemd.time(7), such as "10 min ago", "-1h", "today" and "2026-01-02 15:04". @throws Error */
+/**
+ * Parses the timestamps of systemd.time(7), such as "10 min ago", "-1h", "today" and "2026-01-02
+ * 15:04".
+ * @throws Error
+ */
 export function parseTimestamp(text: string, nowMs: number): number {
   const midnightMs = new Date(nowMs).setHours(0, 0, 0, 0);
-  const named: Record<string, number> = { now: nowMs, today: midnightMs, yesterday: midnightMs - DAY_MS };
+  const named: Record<string, number> = {
+    now: nowMs,
+    today: midnightMs,
+    yesterday: midnightMs - DAY_MS,
+  };
   const span = /^-(.+)$/.exec(text)?.[1] ?? /^(.+) ago$/.exec(text)?.[1];
   const [, hours, minutes, seconds = "0"] = /^(\d\d?):(\d\d)(?::(\d\d))?$/.exec(text) ?? [];
   let timeMs = named[text] ?? Number.NaN;
   if (span) timeMs = nowMs - parseSpanMs(span);
-  else if (hours) timeMs = new Date(nowMs).setHours(Number(hours), Number(minutes), Number(seconds), 0);
-  else if (/^\d{4}-\d\d-\d\d/.test(text)) timeMs = Date.parse(text.includes(":") ? text : `${text} 00:00`);
+  else if (hours)
+    timeMs = new Date(nowMs).setHours(Number(hours), Number(minutes), Number(seconds), 0);
+  else if (/^\d{4}-\d\d-\d\d/.test(text))
+    timeMs = Date.parse(text.includes(":") ? text : `${text} 00:00`);
   if (Number.isNaN(timeMs)) throw new Error(`Failed to parse timestamp: ${text}`);
   return timeMs;
 }
@@ -53,7 +63,8 @@ interface Options {
 function lineCount({ lines, follow, pagerEnd, since }: Options): number {
   if (lines === "all") return Number.POSITIVE_INFINITY;
   if (lines === true) return DEFAULT_LINES;
-  if (lines !== undefined && !/^\d+$/.test(lines)) throw new Error(`Failed to parse lines '${lines}'`);
+  if (lines !== undefined && !/^\d+$/.test(lines))
+    throw new Error(`Failed to parse lines '${lines}'`);
   if (lines !== undefined) return Number(lines);
   if (pagerEnd) return PAGER_END_LINES;
   return follow && !since ? DEFAULT_LINES : Number.POSITIVE_INFINITY;
@@ -61,12 +72,18 @@ function lineCount({ lines, follow, pagerEnd, since }: Options): number {
 
 async function show(deps: NodeToolDeps, options: Options): Promise<void> {
   const sinceMs = options.since ? parseTimestamp(options.since, deps.nowMs()) : 0;
-  const untilMs = options.until ? parseTimestamp(options.until, deps.nowMs()) : Number.POSITIVE_INFINITY;
+  const untilMs = options.until
+    ? parseTimestamp(options.until, deps.nowMs())
+    : Number.POSITIVE_INFINITY;
   const count = lineCount(options);
   const all = await deps.services(Action.LIST, "");
-  const journal = new Journal(deps, options.unit.length === 0 ? all : options.unit.flatMap((name) => findUnit(all, name) ?? []));
+  const journal = new Journal(
+    deps,
+    options.unit.length === 0 ? all : options.unit.flatMap((name) => findUnit(all, name) ?? []),
+  );
   const read = () => journal.read().filter(({ timeMs }) => timeMs >= sinceMs && timeMs <= untilMs);
-  const format = (entry: JournalEntry) => (options.output === "cat" ? `${entry.message}\n` : shortLine(entry, deps.hostname));
+  const format = (entry: JournalEntry) =>
+    options.output === "cat" ? `${entry.message}\n` : shortLine(entry, deps.hostname);
   const entries = read();
   const last = entries.slice(Math.max(0, entries.length - count));
   if (last.length === 0 && !options.follow) deps.print("-- No entries --\n");
@@ -81,14 +98,23 @@ async function show(deps: NodeToolDeps, options: Options): Promise<void> {
 export const journalctl = (deps: NodeToolDeps): Command =>
   new Command("journalctl")
     .description("Query the logs of the node's services.")
-    .option("-u, --unit <unit>", "Show logs from the specified unit", (unit, units: string[]) => [...units, unit], [])
+    .option(
+      "-u, --unit <unit>",
+      "Show logs from the specified unit",
+      (unit, units: string[]) => [...units, unit],
+      [],
+    )
     .option("-f, --follow", "Follow the journal")
     .option("-n, --lines [integer]", "Number of journal entries to show")
     .option("-S, --since <date>", "Show entries not older than the specified date")
     .option("-U, --until <date>", "Show entries not newer than the specified date")
     .option("-e, --pager-end", `Show the last ${PAGER_END_LINES} entries`)
     .option("-r, --reverse", "Show the newest entries first")
-    .addOption(new Option("-o, --output <mode>", "Change journal output mode").choices(["short", "cat"]).default("short"))
+    .addOption(
+      new Option("-o, --output <mode>", "Change journal output mode")
+        .choices(["short", "cat"])
+        .default("short"),
+    )
     .option("-x, --catalog", "Add message explanations where available (these services have none)")
     .option("-l, --full", "Do not ellipsize fields (always on)")
     .option("--no-pager", "Do not pipe output into a pager (always on)")

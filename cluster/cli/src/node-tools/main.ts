@@ -1,4 +1,5 @@
-// `node-tools SOCKET NODE TOOL ARGUMENT...`: the commands in a node's shell that its agent implements. Its scripts on the node run this.
+// `node-tools SOCKET NODE TOOL ARGUMENT...`: the commands in a node's shell that its agent
+// implements. Its scripts on the node run this.
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { sleep, unlessErrorCode } from "@flotilla/base";
@@ -18,7 +19,11 @@ function readLog(file: string, offset: number): LogChunk {
     const { size, mtimeMs } = fstatSync(fd);
     const start = Math.max(offset > size ? 0 : offset, size - MAX_LOG_BYTES);
     const data = Buffer.alloc(size - start);
-    return { data: data.subarray(0, readSync(fd, data, 0, data.length, start)), start, modifiedMs: mtimeMs };
+    return {
+      data: data.subarray(0, readSync(fd, data, 0, data.length, start)),
+      start,
+      modifiedMs: mtimeMs,
+    };
   } finally {
     closeSync(fd);
   }
@@ -33,7 +38,8 @@ const deps: NodeToolDeps = {
   nowMs: () => clock.now(),
   print: (text) => void process.stdout.write(text),
   printErr: (text) => void process.stderr.write(text),
-  services: async (action, name) => (await agent.call(NodeAgentService.services, { action, name })).services,
+  services: async (action, name) =>
+    (await agent.call(NodeAgentService.services, { action, name })).services,
   readLog,
   writeFile(file, text) {
     mkdirSync(dirname(file), { recursive: true });

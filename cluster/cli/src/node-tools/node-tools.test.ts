@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NodeServiceRequest_Action as Action, NodeService, NodeService_State as State } from "@flotilla/rpc/node";
+import {
+  NodeServiceRequest_Action as Action,
+  NodeService,
+  NodeService_State as State,
+} from "@flotilla/rpc/node";
 import { Journal } from "./journal.ts";
 import { parseTimestamp } from "./journalctl.ts";
 import { runNodeTool } from "./program.ts";
@@ -13,11 +17,26 @@ const LOGS: Record<string, string> = {
   "kubelet.log": `${line(900, "old")}${line(10, "new")}Error: unknown field\n`,
   "runtime.log": line(60, "between"),
 };
-const KUBELET = NodeService.create({ name: "kubelet", state: State.RUNNING, pid: 7, sinceMs: NOW_MS - 184_000, logFile: "kubelet.log" });
-const RUNTIME = NodeService.create({ name: "container-runtime", state: State.RESTARTING, disabled: true, logFile: "runtime.log" });
+const KUBELET = NodeService.create({
+  name: "kubelet",
+  state: State.RUNNING,
+  pid: 7,
+  sinceMs: NOW_MS - 184_000,
+  logFile: "kubelet.log",
+});
+const RUNTIME = NodeService.create({
+  name: "container-runtime",
+  state: State.RESTARTING,
+  disabled: true,
+  logFile: "runtime.log",
+});
 
 const reader = (text: (file: string) => string): NodeToolDeps["readLog"] => {
-  return (file, start) => ({ data: Buffer.from(text(file)).subarray(start), start, modifiedMs: NOW_MS });
+  return (file, start) => ({
+    data: Buffer.from(text(file)).subarray(start),
+    start,
+    modifiedMs: NOW_MS,
+  });
 };
 
 async function run(tool: string, ...argv: string[]) {
@@ -45,7 +64,10 @@ test("systemctl status shows the state, the pid and the end of the log", async (
   const { code, text } = await run("systemctl", "status", "kubelet", "-n", "1");
   assert.equal(code, 0);
   assert.match(text, /^● kubelet.service - kubelet: The Kubernetes Node Agent\n/);
-  assert.match(text, /Active: active \(running\) since Fri 2026-01-02 11:56:56 UTC; 3min 4s ago\n {3}Main PID: 7 \(kubelet\)\n\n/);
+  assert.match(
+    text,
+    /Active: active \(running\) since Fri 2026-01-02 11:56:56 UTC; 3min 4s ago\n {3}Main PID: 7 \(kubelet\)\n\n/,
+  );
   assert.match(text, /\n\nJan \d\d [\d:]{8} cp1 kubelet: Error: unknown field\n$/);
 });
 
@@ -68,17 +90,29 @@ test("systemctl has systemd's exit codes", async () => {
 });
 
 test("systemctl passes its action to flotillad", async () => {
-  assert.deepEqual((await run("systemctl", "stop", "kubelet.service")).actions, [[Action.STOP, "kubelet"]]);
-  assert.deepEqual((await run("systemctl", "enable", "kubelet")).actions, [[Action.ENABLE, "kubelet"]]);
-  const actions = async (verb: string) => (await run("systemctl", verb, "--now", "kubelet")).actions.map(([action]) => action);
+  assert.deepEqual((await run("systemctl", "stop", "kubelet.service")).actions, [
+    [Action.STOP, "kubelet"],
+  ]);
+  assert.deepEqual((await run("systemctl", "enable", "kubelet")).actions, [
+    [Action.ENABLE, "kubelet"],
+  ]);
+  const actions = async (verb: string) =>
+    (await run("systemctl", verb, "--now", "kubelet")).actions.map(([action]) => action);
   assert.deepEqual(await actions("enable"), [Action.ENABLE, Action.START]);
   assert.deepEqual(await actions("disable"), [Action.DISABLE, Action.STOP]);
 });
 
 test("journalctl merges the units' logs by time, in klog's format", async () => {
-  const messages = async (...argv: string[]) => (await run("journalctl", "-o", "cat", ...argv)).text.replace(/^I\d{4} [\d:.]+\] /gm, "");
-  assert.equal(await messages(), '"old" pod="web"\n"between" pod="web"\n"new" pod="web"\nError: unknown field\n');
-  assert.equal(await messages("-u", "kubelet", "--since", "5 min ago"), '"new" pod="web"\nError: unknown field\n');
+  const messages = async (...argv: string[]) =>
+    (await run("journalctl", "-o", "cat", ...argv)).text.replace(/^I\d{4} [\d:.]+\] /gm, "");
+  assert.equal(
+    await messages(),
+    '"old" pod="web"\n"between" pod="web"\n"new" pod="web"\nError: unknown field\n',
+  );
+  assert.equal(
+    await messages("-u", "kubelet", "--since", "5 min ago"),
+    '"new" pod="web"\nError: unknown field\n',
+  );
   assert.equal(await messages("-xeu", "sshd"), "-- No entries --\n");
 });
 

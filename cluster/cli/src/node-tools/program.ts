@@ -5,7 +5,11 @@ import { systemctl } from "./systemctl.ts";
 import type { NodeToolDeps } from "./units.ts";
 
 /** Runs one command line of a node's `systemctl` or `journalctl`. Resolves to the exit code. */
-export async function runNodeTool(deps: NodeToolDeps, tool: string, argv: readonly string[]): Promise<number> {
+export async function runNodeTool(
+  deps: NodeToolDeps,
+  tool: string,
+  argv: readonly string[],
+): Promise<number> {
   let exitCode = 0;
   const setExitCode = (code: number) => {
     exitCode = code;

@@ -1,14 +1,27 @@
-import { NodeServiceRequest_Action as Action, type NodeService, NodeService_State as State } from "@flotilla/rpc/node";
+import {
+  NodeServiceRequest_Action as Action,
+  type NodeService,
+  NodeService_State as State,
+} from "@flotilla/rpc/node";
 import { Command } from "commander";
 import { Journal, shortLine } from "./journal.ts";
-import { findUnit, getDescription, type NodeToolDeps, unitFile, unitName, unitPath } from "./units.ts";
+import {
+  findUnit,
+  getDescription,
+  type NodeToolDeps,
+  unitFile,
+  unitName,
+  unitPath,
+} from "./units.ts";
 
 /** systemctl's exit codes, most of which are from the Linux Standard Base. */
 const EXIT = { ok: 0, failed: 1, notActive: 3, unknownStatus: 4, notInstalled: 5 } as const;
 
 function stateOf({ state }: NodeService): { active: string; sub: string } {
   if (state === State.RUNNING) return { active: "active", sub: "running" };
-  return state === State.RESTARTING ? { active: "activating", sub: "auto-restart" } : { active: "inactive", sub: "dead" };
+  return state === State.RESTARTING
+    ? { active: "activating", sub: "auto-restart" }
+    : { active: "inactive", sub: "dead" };
 }
 
 const enablement = ({ disabled }: NodeService): string => (disabled ? "disabled" : "enabled");
@@ -32,7 +45,9 @@ function since(timeMs: number, nowMs: number): string {
 function statusText(deps: NodeToolDeps, service: NodeService, lines: number): string {
   const { active, sub } = stateOf(service);
   const entries = new Journal(deps, [service]).read();
-  const log = entries.slice(Math.max(0, entries.length - lines)).map((entry) => shortLine(entry, deps.hostname));
+  const log = entries
+    .slice(Math.max(0, entries.length - lines))
+    .map((entry) => shortLine(entry, deps.hostname));
   return [
     `${active === "inactive" ? "○" : "●"} ${unitName(service.name)} - ${getDescription(service)}\n`,
     `     Loaded: loaded (${unitPath(service)}; ${enablement(service)}; preset: enabled)\n`,
@@ -44,9 +59,18 @@ function statusText(deps: NodeToolDeps, service: NodeService, lines: number): st
 
 function unitTable(services: readonly NodeService[]): string {
   const header = ["UNIT", "LOAD", "ACTIVE", "SUB", "DESCRIPTION"];
-  const rows = services.map((each) => [unitName(each.name), "loaded", stateOf(each).active, stateOf(each).sub, getDescription(each)]);
-  const width = (column: number) => Math.max(...[header, ...rows].map((row) => row[column]?.length ?? 0));
-  const lines = [header, ...rows].map((row) => `  ${row.map((cell, column) => cell.padEnd(width(column))).join(" ")}`.trimEnd());
+  const rows = services.map((each) => [
+    unitName(each.name),
+    "loaded",
+    stateOf(each).active,
+    stateOf(each).sub,
+    getDescription(each),
+  ]);
+  const width = (column: number) =>
+    Math.max(...[header, ...rows].map((row) => row[column]?.length ?? 0));
+  const lines = [header, ...rows].map((row) =>
+    `  ${row.map((cell, column) => cell.padEnd(width(column))).join(" ")}`.trimEnd(),
+  );
   return `${lines.join("\n")}\n\n${rows.length} loaded units listed.\n`;
 }
 
@@ -57,7 +81,10 @@ interface UnitCommand {
   missing: (unit: string) => number;
 }
 
-function unitCommands(deps: NodeToolDeps, options: () => { quiet?: boolean; now?: boolean; lines: string }): Record<string, UnitCommand> {
+function unitCommands(
+  deps: NodeToolDeps,
+  options: () => { quiet?: boolean; now?: boolean; lines: string },
+): Record<string, UnitCommand> {
   const fail = (code: number, message: string) => {
     deps.printErr(`${message}\n`);
     return code;
@@ -65,16 +92,26 @@ function unitCommands(deps: NodeToolDeps, options: () => { quiet?: boolean; now?
   const job = (verb: string, action: Action, summary: string): UnitCommand => ({
     summary,
     found: ({ name }) => deps.services(action, name).then(() => EXIT.ok),
-    missing: (unit) => fail(EXIT.notInstalled, `Failed to ${verb} ${unit}: Unit ${unit} ${verb === "stop" ? "not loaded" : "not found"}.`),
+    missing: (unit) =>
+      fail(
+        EXIT.notInstalled,
+        `Failed to ${verb} ${unit}: Unit ${unit} ${verb === "stop" ? "not loaded" : "not found"}.`,
+      ),
   });
-  const install = (verb: string, action: Action, actionNow: Action, summary: string): UnitCommand => ({
+  const install = (
+    verb: string,
+    action: Action,
+    actionNow: Action,
+    summary: string,
+  ): UnitCommand => ({
     summary,
     async found({ name }) {
       await deps.services(action, name);
       if (options().now) await deps.services(actionNow, name);
       return EXIT.ok;
     },
-    missing: (unit) => fail(EXIT.failed, `Failed to ${verb} unit: Unit file ${unit} does not exist.`),
+    missing: (unit) =>
+      fail(EXIT.failed, `Failed to ${verb} unit: Unit file ${unit} does not exist.`),
   });
   const printState = (state: string) => {
     if (!options().quiet) deps.print(`${state}\n`);
@@ -98,15 +135,26 @@ function unitCommands(deps: NodeToolDeps, options: () => { quiet?: boolean; now?
       found: (service) => printState(stateOf(service).active),
       missing: () => printState("inactive"),
     },
-    enable: install("enable", Action.ENABLE, Action.START, "Make one or more units start with the node"),
-    disable: install("disable", Action.DISABLE, Action.STOP, "Keep one or more units from starting with the node"),
+    enable: install(
+      "enable",
+      Action.ENABLE,
+      Action.START,
+      "Make one or more units start with the node",
+    ),
+    disable: install(
+      "disable",
+      Action.DISABLE,
+      Action.STOP,
+      "Keep one or more units from starting with the node",
+    ),
     "is-enabled": {
       summary: "Check whether unit files are enabled",
       found(service) {
         if (!options().quiet) deps.print(`${enablement(service)}\n`);
         return service.disabled ? EXIT.failed : EXIT.ok;
       },
-      missing: (unit) => fail(EXIT.failed, `Failed to get unit file state for ${unit}: No such file or directory`),
+      missing: (unit) =>
+        fail(EXIT.failed, `Failed to get unit file state for ${unit}: No such file or directory`),
     },
     cat: {
       summary: "Show files of specified units",
@@ -132,7 +180,9 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
     .option("-q, --quiet", "Suppress output")
     .option("-l, --full", "Don't ellipsize output (always on)")
     .option("--no-pager", "Do not pipe output into a pager (always on)");
-  for (const [verb, { summary, found, missing }] of Object.entries(unitCommands(deps, () => program.opts()))) {
+  for (const [verb, { summary, found, missing }] of Object.entries(
+    unitCommands(deps, () => program.opts()),
+  )) {
     const run = async (names: string[]) => {
       const services = await list();
       const codes: number[] = [];
@@ -141,7 +191,11 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
         codes.push(service ? await found(service) : missing(unitName(name)));
       }
       // is-active succeeds if any unit is active. The others report the first failure.
-      setExitCode(verb === "is-active" ? Math.min(...codes) : (codes.find((code) => code !== EXIT.ok) ?? EXIT.ok));
+      setExitCode(
+        verb === "is-active"
+          ? Math.min(...codes)
+          : (codes.find((code) => code !== EXIT.ok) ?? EXIT.ok),
+      );
     };
     program.command(`${verb} <unit...>`).summary(summary).action(run);
   }
@@ -153,13 +207,20 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
     });
   const listUnits = async () => {
     const { all, type } = program.opts();
-    deps.print(unitTable((await list()).filter(({ state }) => type === "service" && (all || state !== State.STOPPED))));
+    deps.print(
+      unitTable(
+        (await list()).filter(
+          ({ state }) => type === "service" && (all || state !== State.STOPPED),
+        ),
+      ),
+    );
   };
   program.command("list-units").summary("List units").action(listUnits);
   return program.allowExcessArguments().action(() => {
     const [verb] = program.args;
     const known = program.commands.map((command) => command.name()).join(", ");
-    if (verb) throw new Error(`Unknown command verb '${verb}'. This node's systemctl has: ${known}.`);
+    if (verb)
+      throw new Error(`Unknown command verb '${verb}'. This node's systemctl has: ${known}.`);
     return listUnits();
   });
 }

@@ -1,7 +1,13 @@
 import { isNotFound, type KubeObject, Nodes, Pods, type ResourceType } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { type ClusterSnapshot, type Explanation, explain, explainCluster, similarName } from "@flotilla/explain";
+import {
+  type ClusterSnapshot,
+  type Explanation,
+  explain,
+  explainCluster,
+  similarName,
+} from "@flotilla/explain";
 import { type Census, ControlService } from "@flotilla/rpc/control";
 import type { CommandSession } from "../command-context.ts";
 import { findKind } from "./kinds.ts";
@@ -31,13 +37,22 @@ export async function explainTarget(
   named: Named | undefined,
   requested: string | undefined,
 ): Promise<{ snapshot: ClusterSnapshot; found: Explanation[]; warnings: readonly string[] }> {
-  const [status, type] = await Promise.all([control.call(ControlService.status, {}), named && findKind(rest, named.kind)]);
+  const [status, type] = await Promise.all([
+    control.call(ControlService.status, {}),
+    named && findKind(rest, named.kind),
+  ]);
   const census = censusIfLarge(status);
   if (!named || !type) {
     const snapshot = await readSnapshot({ api, control, clock }, status);
     const found = explainCluster(snapshot);
     const warnings = [...status.warnings, ...(census ? totalsOf(census) : [])];
-    return { snapshot, found: requested ? found.filter(({ about }) => about.metadata.namespace === requested) : found, warnings };
+    return {
+      snapshot,
+      found: requested
+        ? found.filter(({ about }) => about.metadata.namespace === requested)
+        : found,
+      warnings,
+    };
   }
   const namespace = type.namespaced ? await resolveNamespace(requested) : undefined;
   const get = async (): Promise<KubeObject> => {
@@ -50,16 +65,26 @@ export async function explainTarget(
   };
   const subject = census && (await get());
   const snapshot = await readSnapshot({ api, control, clock }, status, subject);
-  const object = (snapshot.one<unknown>(type, named.name, namespace) as KubeObject | undefined) ?? subject ?? (await get());
+  const object =
+    (snapshot.one<unknown>(type, named.name, namespace) as KubeObject | undefined) ??
+    subject ??
+    (await get());
   return { snapshot, found: explain({ kind: type.kind, ...object }, snapshot), warnings: [] };
 }
 
-/** The explanations of a large cluster are examples. These sentences say how much they stand for. */
+/**
+ * The explanations of a large cluster are examples. These sentences say how much they stand for.
+ */
 function totalsOf({ groups, unreadyPodCount, unreadyPods }: Census): string[] {
   const nodes = groups
     .filter(({ nodes, ready }) => ready < nodes)
-    .map(({ pool, zone, nodes, ready }) => `${nodes - ready} of ${nodes} nodes of the pool ${pool}${zone && ` in ${zone}`} are not Ready`);
-  return unreadyPodCount > unreadyPods.length ? [...nodes, `${unreadyPodCount} pods are not ready; only examples are explained`] : nodes;
+    .map(
+      ({ pool, zone, nodes, ready }) =>
+        `${nodes - ready} of ${nodes} nodes of the pool ${pool}${zone && ` in ${zone}`} are not Ready`,
+    );
+  return unreadyPodCount > unreadyPods.length
+    ? [...nodes, `${unreadyPodCount} pods are not ready; only examples are explained`]
+    : nodes;
 }
 
 /** Adds a "did you mean" suggestion to a NotFound error. */
@@ -76,5 +101,7 @@ async function withSuggestion(
     missingName,
     items.map(({ metadata }) => metadata.name),
   );
-  throw name === undefined ? error : new Error(`${(error as Error).message}; did you mean "${name}"?`);
+  throw name === undefined
+    ? error
+    : new Error(`${(error as Error).message}; did you mean "${name}"?`);
 }

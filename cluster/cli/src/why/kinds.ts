@@ -11,7 +11,11 @@ export async function findKind(deps: RestDeps, arg: string): Promise<ResourceTyp
   const lowercase = arg.toLowerCase();
   for (const { singular, shortNames, verbs, ...type } of await discoverKinds(deps)) {
     const names = [type.resource, singular, type.kind.toLowerCase(), ...shortNames];
-    if (verbs.includes("get") && names.some((name) => lowercase === name || lowercase === `${name}.${type.group}`)) return type;
+    if (
+      verbs.includes("get") &&
+      names.some((name) => lowercase === name || lowercase === `${name}.${type.group}`)
+    )
+      return type;
   }
   throw new UsageError(`the server doesn't have a resource type "${arg}"`);
 }

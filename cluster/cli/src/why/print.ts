@@ -1,5 +1,11 @@
 import { humanDuration } from "@flotilla/api";
-import { type Evidence, type Explanation, formatRef, type Language, type Severity } from "@flotilla/explain";
+import {
+  type Evidence,
+  type Explanation,
+  formatRef,
+  type Language,
+  type Severity,
+} from "@flotilla/explain";
 
 const MARKS: Record<Severity, string> = { problem: "✗", waiting: "…", fact: "·" };
 
@@ -40,8 +46,13 @@ export interface PrintOptions {
   rewriteHints: (command: string) => string;
 }
 
-/** Writes explanations as text: one paragraph for each object, and the evidence below each sentence. */
-export function explanationText(explanations: readonly Explanation[], options: PrintOptions): string {
+/**
+ * Writes explanations as text: one paragraph for each object, and the evidence below each sentence.
+ */
+export function explanationText(
+  explanations: readonly Explanation[],
+  options: PrintOptions,
+): string {
   const messages = MESSAGES[options.language];
   const lines: string[] = [];
   let about: unknown;
@@ -53,7 +64,9 @@ export function explanationText(explanations: readonly Explanation[], options: P
       );
       about = object;
     }
-    lines.push(`  ${MARKS[severity]} ${text[options.language]}${similarCount > 0 ? ` ${messages.similarCount(similarCount)}` : ""}`);
+    lines.push(
+      `  ${MARKS[severity]} ${text[options.language]}${similarCount > 0 ? ` ${messages.similarCount(similarCount)}` : ""}`,
+    );
     const shown = evidence.filter(({ kind }) => options.verbose || kind !== "manager");
     for (const item of shown) lines.push(`      ${evidenceText(item, options)}`);
     if (next && severity !== "fact") lines.push(`      → ${options.rewriteHints(next)}`);
@@ -61,12 +74,17 @@ export function explanationText(explanations: readonly Explanation[], options: P
   return lines.map((line) => `${line}\n`).join("");
 }
 
-function evidenceText({ kind, name, text, atMs }: Evidence, { language, nowMs, verbose }: PrintOptions): string {
+function evidenceText(
+  { kind, name, text, atMs }: Evidence,
+  { language, nowMs, verbose }: PrintOptions,
+): string {
   const messages = MESSAGES[language];
-  const age = atMs === undefined || Number.isNaN(atMs) ? "" : messages.ago(humanDuration(nowMs - atMs));
+  const age =
+    atMs === undefined || Number.isNaN(atMs) ? "" : messages.ago(humanDuration(nowMs - atMs));
   const shown = verbose || text.length <= MAX_EVIDENCE ? text : `${text.slice(0, MAX_EVIDENCE)}…`;
   return `${messages[kind]} ${name}${age}: ${shown.replaceAll(/\s+/g, " ")}`;
 }
 
 /** The message for a healthy object or cluster. */
-export const healthyMessage = (language: Language, isCluster: boolean): string => MESSAGES[language][isCluster ? "healthy" : "nothing"];
+export const healthyMessage = (language: Language, isCluster: boolean): string =>
+  MESSAGES[language][isCluster ? "healthy" : "nothing"];

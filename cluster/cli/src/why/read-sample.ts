@@ -1,4 +1,5 @@
-// Reads the part of a large cluster that the rules need. All of it would take many seconds and gigabytes.
+// Reads the part of a large cluster that the rules need. All of it would take many seconds and
+// gigabytes.
 import {
   Events,
   isApiError,
@@ -29,8 +30,9 @@ const WARNINGS = "type=Warning,reason!=NodeNotReady,reason!=FailedScheduling";
 const NORMAL_EVENTS = "type=Normal,involvedObject.kind!=Pod,involvedObject.kind!=Node";
 
 /**
- * Reads the kinds with few objects completely. Of the others, it reads the real nodes with their pods, the examples of the census, and
- * what belongs to `subject`. Kinds that can't be read are missing from the result.
+ * Reads the kinds with few objects completely. Of the others, it reads the real nodes with their
+ * pods, the examples of the census, and what belongs to `subject`. Kinds that can't be read are
+ * missing from the result.
  * @param subject the object to explain, or undefined for the whole cluster
  */
 export async function readSample(
@@ -50,13 +52,17 @@ export async function readSample(
     if (!isApiError(error)) throw error;
   };
   const list = (type: ResourceType, options: ListOptions = {}) =>
-    api.list(type, { ...options, resourceVersion: "0", signal }).then(({ items }) => add(type, items), ignoreApiError);
+    api
+      .list(type, { ...options, resourceVersion: "0", signal })
+      .then(({ items }) => add(type, items), ignoreApiError);
   // Unlike a GET, this works while etcd has no quorum.
   const getNamed = (type: ResourceType, name: string, namespace?: string) =>
     list(type, { namespace, fieldSelector: `metadata.name=${name}` });
-  const getPod = (id: string) => getNamed(Pods, id.slice(id.indexOf("/") + 1), id.slice(0, id.indexOf("/")));
+  const getPod = (id: string) =>
+    getNamed(Pods, id.slice(id.indexOf("/") + 1), id.slice(0, id.indexOf("/")));
 
-  // Each query for events makes the API server scan all of them, so only those are made whose results the rules use.
+  // Each query for events makes the API server scan all of them, so only those are made whose
+  // results the rules use.
   const isPodOrNode = subject?.kind === Pods.kind || subject?.kind === Nodes.kind;
   await Promise.all([
     ...NEEDED.filter((type) => !SAMPLED.includes(type)).map((type) => list(type)),
@@ -65,27 +71,51 @@ export async function readSample(
     list(Nodes, { labelSelector: `!${HOLLOW_LABEL}` }),
     ...census.unreadyPods.map(getPod),
   ]);
-  // Normal events say what a claim is waiting for, and whether a workload has created pods since it failed to.
-  if (all(PersistentVolumeClaims).some(isClaimStuck) || all(Events).some(({ reason }) => reason === "FailedCreate"))
+  // Normal events say what a claim is waiting for, and whether a workload has created pods since it
+  // failed to.
+  if (
+    all(PersistentVolumeClaims).some(isClaimStuck) ||
+    all(Events).some(({ reason }) => reason === "FailedCreate")
+  )
     await list(Events, { fieldSelector: NORMAL_EVENTS });
   if (subject?.kind === Pods.kind) add(Pods, [subject]);
-  const withoutEndpoints = (service: Service) => census.servicesWithoutEndpoints.includes(idOf(service));
-  const owners = subject ? [subject] : [...all(Services).filter(withoutEndpoints), ...all(PersistentVolumeClaims).filter(isClaimStuck)];
+  const withoutEndpoints = (service: Service) =>
+    census.servicesWithoutEndpoints.includes(idOf(service));
+  const owners = subject
+    ? [subject]
+    : [
+        ...all(Services).filter(withoutEndpoints),
+        ...all(PersistentVolumeClaims).filter(isClaimStuck),
+      ];
   const podQueries = [
     ...all(Nodes).map(({ metadata }) => ({ fieldSelector: `spec.nodeName=${metadata.name}` })),
     ...owners.flatMap((owner) => podsOf(owner) ?? []),
   ];
-  await Promise.all([...new Map(podQueries.map((query) => [JSON.stringify(query), query])).values()].map((query) => list(Pods, query)));
+  await Promise.all(
+    [...new Map(podQueries.map((query) => [JSON.stringify(query), query])).values()].map((query) =>
+      list(Pods, query),
+    ),
+  );
 
   const pods = all(Pods);
-  const suspects = [...(subject?.kind === Pods.kind ? [subject as Pod] : []), ...pods.filter((pod) => !isPodReady(pod))];
-  const podNodes = [...new Set(suspects.flatMap(({ spec }) => spec.nodeName ?? []))].slice(0, MAX_NODES);
-  await Promise.all([...new Set([...census.unhealthyNodes, ...podNodes])].map((name) => getNamed(Nodes, name)));
+  const suspects = [
+    ...(subject?.kind === Pods.kind ? [subject as Pod] : []),
+    ...pods.filter((pod) => !isPodReady(pod)),
+  ];
+  const podNodes = [...new Set(suspects.flatMap(({ spec }) => spec.nodeName ?? []))].slice(
+    0,
+    MAX_NODES,
+  );
+  await Promise.all(
+    [...new Set([...census.unhealthyNodes, ...podNodes])].map((name) => getNamed(Nodes, name)),
+  );
 
   const result = new Map([...kinds].map(([kind, objects]) => [kind, [...objects.values()]]));
   // A Service whose ready pods weren't read would seem to have none.
   const isCovered = (service: Service) =>
-    !service.spec?.selector || withoutEndpoints(service) || pods.some((pod) => isPodReady(pod) && selects(service, pod));
+    !service.spec?.selector ||
+    withoutEndpoints(service) ||
+    pods.some((pod) => isPodReady(pod) && selects(service, pod));
   if (result.has(Services.kind)) result.set(Services.kind, all(Services).filter(isCovered));
   return result;
 }
@@ -93,13 +123,19 @@ export async function readSample(
 const idOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
 const selects = ({ metadata, spec }: Service, pod: Pod): boolean =>
-  metadata.namespace === pod.metadata.namespace && matchesLabels(spec?.selector ?? {}, pod.metadata.labels);
+  metadata.namespace === pod.metadata.namespace &&
+  matchesLabels(spec?.selector ?? {}, pod.metadata.labels);
 
-const isClaimStuck = ({ metadata, status }: PersistentVolumeClaim): boolean => status?.phase !== "Bound" || !!metadata.deletionTimestamp;
+const isClaimStuck = ({ metadata, status }: PersistentVolumeClaim): boolean =>
+  status?.phase !== "Bound" || !!metadata.deletionTimestamp;
 
 /** The fields by which Services and workloads select their pods. */
 interface Selecting extends KubeObject {
-  spec?: { replicas?: number; completions?: number; selector?: { matchLabels?: Record<string, string> } };
+  spec?: {
+    replicas?: number;
+    completions?: number;
+    selector?: { matchLabels?: Record<string, string> };
+  };
   status?: { desiredNumberScheduled?: number; readyReplicas?: number; updatedReplicas?: number };
 }
 
@@ -120,5 +156,7 @@ function podsOf(object: KubeObject): ListOptions | undefined {
   const size = spec?.replicas ?? spec?.completions ?? status?.desiredNumberScheduled ?? 0;
   // The rules only look at the pods of a workload that lacks some.
   const isComplete = status?.readyReplicas === size && status.updatedReplicas === size;
-  return size <= MAX_WORKLOAD_PODS && !isComplete ? matching(spec?.selector?.matchLabels) : undefined;
+  return size <= MAX_WORKLOAD_PODS && !isComplete
+    ? matching(spec?.selector?.matchLabels)
+    : undefined;
 }

@@ -1,7 +1,25 @@
-import { isApiError, isPodReady, type KubeObject, matchesLabels, Nodes, type Pod, Pods, type ResourceType, Services } from "@flotilla/api";
+import {
+  isApiError,
+  isPodReady,
+  type KubeObject,
+  matchesLabels,
+  Nodes,
+  type Pod,
+  Pods,
+  type ResourceType,
+  Services,
+} from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { ClusterSnapshot, type ComponentState, ComponentStates, missingKinds, NEEDED, type PodSocket, PodSockets } from "@flotilla/explain";
+import {
+  ClusterSnapshot,
+  type ComponentState,
+  ComponentStates,
+  missingKinds,
+  NEEDED,
+  type PodSocket,
+  PodSockets,
+} from "@flotilla/explain";
 import { type Census, ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { type Control, ControlError } from "../control.ts";
 import { readSample } from "./read-sample.ts";
@@ -22,15 +40,26 @@ interface Sources {
 const MAX_HOLLOW_NODES = 20;
 
 /**
- * Returns the census if the cluster is too large to be read completely. Its unhealthy nodes then include an example from each zone of
- * those that aren't running, because the API reports them as Ready until their grace period has passed.
+ * Returns the census if the cluster is too large to be read completely. Its unhealthy nodes then
+ * include an example from each zone of those that aren't running, because the API reports them as
+ * Ready until their grace period has passed.
  */
-export function censusIfLarge({ nodes, census }: Pick<StatusReply, "nodes" | "census">): Census | undefined {
+export function censusIfLarge({
+  nodes,
+  census,
+}: Pick<StatusReply, "nodes" | "census">): Census | undefined {
   const hollow = nodes.filter(({ pool }) => pool);
   if (!census || hollow.length <= MAX_HOLLOW_NODES) return undefined;
   const stopped = hollow.filter(({ state }) => state !== "running");
-  const examples = [...Map.groupBy(stopped, ({ pool, zone, state }) => `${pool}/${zone}/${state}`).values()].map(([node]) => node!.name);
-  return { ...census, unhealthyNodes: [...new Set([...census.unhealthyNodes, ...examples.slice(0, MAX_HOLLOW_NODES)])] };
+  const examples = [
+    ...Map.groupBy(stopped, ({ pool, zone, state }) => `${pool}/${zone}/${state}`).values(),
+  ].map(([node]) => node!.name);
+  return {
+    ...census,
+    unhealthyNodes: [
+      ...new Set([...census.unhealthyNodes, ...examples.slice(0, MAX_HOLLOW_NODES)]),
+    ],
+  };
 }
 
 /**
@@ -46,20 +75,34 @@ export async function readSnapshot(
   const kinds = await (census
     ? withTimeout(clock, TIMEOUT_MS, (signal) => readSample(api, census, subject, signal))
     : readKinds(api, clock, NEEDED));
-  const readNodes = new Set([...(kinds.get(Nodes.kind) ?? []), ...(subject ? [subject] : [])].map(({ metadata }) => metadata.name));
+  const readNodes = new Set(
+    [...(kinds.get(Nodes.kind) ?? []), ...(subject ? [subject] : [])].map(
+      ({ metadata }) => metadata.name,
+    ),
+  );
   const nodes = status.nodes.filter(({ name, pool }) => !pool || readNodes.has(name));
   kinds.set(ComponentStates.kind, componentStatesOf({ ...status, nodes }));
   kinds.set(PodSockets.kind, await socketsOf(new ClusterSnapshot(kinds, clock.now()), control));
-  for (const [kind, objects] of await readKinds(api, clock, missingKinds(new ClusterSnapshot(kinds, clock.now()))))
+  for (const [kind, objects] of await readKinds(
+    api,
+    clock,
+    missingKinds(new ClusterSnapshot(kinds, clock.now())),
+  ))
     kinds.set(kind, objects);
   return new ClusterSnapshot(kinds, clock.now(), census !== undefined);
 }
 
-async function readKinds(api: ApiClient, clock: Clock, types: readonly ResourceType<KubeObject>[]): Promise<Kinds> {
+async function readKinds(
+  api: ApiClient,
+  clock: Clock,
+  types: readonly ResourceType<KubeObject>[],
+): Promise<Kinds> {
   const lists = await Promise.all(
     types.map(async (type): Promise<[string, KubeObject[]][]> => {
       try {
-        const { items } = await withTimeout(clock, TIMEOUT_MS, (signal) => api.list(type, { resourceVersion: "0", signal }));
+        const { items } = await withTimeout(clock, TIMEOUT_MS, (signal) =>
+          api.list(type, { resourceVersion: "0", signal }),
+        );
         return [[type.kind, items]];
       } catch (error) {
         if (isApiError(error)) return [];
@@ -70,13 +113,21 @@ async function readKinds(api: ApiClient, clock: Clock, types: readonly ResourceT
   return new Map(lists.flat());
 }
 
-/** Queries flotillad for the listening ports of the pods behind Services. Empty if it can't report them. */
-async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call">): Promise<PodSocket[]> {
+/**
+ * Queries flotillad for the listening ports of the pods behind Services. Empty if it can't report
+ * them.
+ */
+async function socketsOf(
+  snapshot: ClusterSnapshot,
+  control: Pick<Control, "call">,
+): Promise<PodSocket[]> {
   const chosen = (snapshot.all(Services) ?? []).flatMap(({ metadata, spec }) => {
     const selector = spec?.selector;
     if (!selector) return [];
     const pods = snapshot.all(Pods, metadata.namespace) ?? [];
-    return pods.filter((pod) => isPodReady(pod) && matchesLabels(selector, pod.metadata.labels)).slice(0, PODS_PER_SERVICE);
+    return pods
+      .filter((pod) => isPodReady(pod) && matchesLabels(selector, pod.metadata.labels))
+      .slice(0, PODS_PER_SERVICE);
   });
   const byUid = new Map<string, Pod>(chosen.map((pod) => [pod.metadata.uid!, pod]));
   if (byUid.size === 0) return [];
@@ -93,7 +144,10 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
 }
 
 /** Components of a stopped node are omitted, since the node's state explains theirs. */
-function componentStatesOf({ nodes, components }: Pick<StatusReply, "nodes" | "components">): ComponentState[] {
+function componentStatesOf({
+  nodes,
+  components,
+}: Pick<StatusReply, "nodes" | "components">): ComponentState[] {
   const running = new Set(nodes.filter(({ state }) => state === "running").map(({ name }) => name));
   return [
     ...nodes.map(({ name, state }) => componentState(name, "", name, state)),
@@ -103,7 +157,12 @@ function componentStatesOf({ nodes, components }: Pick<StatusReply, "nodes" | "c
   ];
 }
 
-const componentState = (name: string, component: string, node: string, state: string): ComponentState => ({
+const componentState = (
+  name: string,
+  component: string,
+  node: string,
+  state: string,
+): ComponentState => ({
   kind: ComponentStates.kind,
   metadata: { name },
   status: { component, node, state },

@@ -8,8 +8,11 @@ import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { ExplainDeps } from "./explain.ts";
 
 /** Runs `callback` with an admin client for the cluster in this state directory. */
-export const withApi = <T>(clock: Clock, stateDir: string, callback: (deps: ExplainDeps) => Promise<T>): Promise<T> =>
-  withKubeconfig(clock, join(stateDir, "admin.conf"), undefined, callback);
+export const withApi = <T>(
+  clock: Clock,
+  stateDir: string,
+  callback: (deps: ExplainDeps) => Promise<T>,
+): Promise<T> => withKubeconfig(clock, join(stateDir, "admin.conf"), undefined, callback);
 
 /**
  * Runs `callback` with a client for a kubeconfig.

@@ -1,4 +1,7 @@
-/** What a fault has done so far. It proves that the fault took effect, so that an experiment doesn't pass because nothing happened. */
+/**
+ * What a fault has done so far. It proves that the fault took effect, so that an experiment doesn't
+ * pass because nothing happened.
+ */
 export interface Effect {
   /** How often the fault took effect; 0 if it has done nothing yet. */
   hits: number;
@@ -11,11 +14,14 @@ export interface InjectedFault {
   /** Unix time at which the fault took effect, if that isn't immediate. */
   readonly sinceMs?: number | undefined;
   /**
-   * Resources that only one fault can hold at a time, such as "the disk of etcd@cp1". A second fault would overwrite the first or be healed
-   * along with it, so it is rejected.
+   * Resources that only one fault can hold at a time, such as "the disk of etcd@cp1". A second
+   * fault would overwrite the first or be healed along with it, so it is rejected.
    */
   readonly exclusive?: readonly string[];
-  /** Applies the fault. Called periodically while the fault is active, so that it also affects targets that have restarted. */
+  /**
+   * Applies the fault. Called periodically while the fault is active, so that it also affects
+   * targets that have restarted.
+   */
   apply(): Promise<void>;
   effect(): Promise<Effect>;
   /** Reverts the fault. Idempotent. */

@@ -9,7 +9,10 @@ import { FaultLeases, type SavedFault } from "./leases.ts";
 
 const FAULT: Fault = { kind: { $case: "process", value: { target: "worker1", state: 0 } } };
 
-/** A fake target that counts how often the fault is applied. `heals` is the outcome of each heal attempt. */
+/**
+ * A fake target that counts how often the fault is applied. `heals` is the outcome of each heal
+ * attempt.
+ */
 function target(heals: boolean[] = []) {
   const seen = { applied: 0, healed: false };
   const injected: InjectedFault = {
@@ -46,7 +49,10 @@ test("a second fault on an exclusive resource is rejected and doesn't affect the
   const { seen, injected } = target();
   const { disk, leases } = setup({ ...injected, exclusive: ["the disk of etcd@cp1"] });
   const { id } = await leases.inject(FAULT, "the first", 1000);
-  await assert.rejects(leases.inject(FAULT, "the second", 1000), /the disk of etcd@cp1 already has the fault \w+ of the first/);
+  await assert.rejects(
+    leases.inject(FAULT, "the second", 1000),
+    /the disk of etcd@cp1 already has the fault \w+ of the first/,
+  );
   assert.deepEqual([seen, disk.faults.length], [{ applied: 1, healed: false }, 1]);
   await leases.heal([id]);
   await leases.inject(FAULT, "the second", 1000);

@@ -1,4 +1,11 @@
-import { Backoff, type Clock, type Logger, type Random, randomName, type Timer } from "@flotilla/base";
+import {
+  Backoff,
+  type Clock,
+  type Logger,
+  type Random,
+  randomName,
+  type Timer,
+} from "@flotilla/base";
 import type { ActiveFault, Fault } from "@flotilla/rpc/control";
 import { HealedFaultError, NoSuchFaultError, UsageError } from "../errors.ts";
 import type { Effect, InjectedFault } from "./injected.ts";
@@ -7,7 +14,10 @@ import { OrphanedFault } from "./orphaned-fault.ts";
 /** Interval at which faults are reapplied and leases are checked. */
 const PERIOD_MS = 200;
 const MAX_LEASE_MS = 3_600_000;
-/** How long `list` caches effects. The dashboard lists faults several times a second, and counting dropped packets spawns a process. */
+/**
+ * How long `list` caches effects. The dashboard lists faults several times a second, and counting
+ * dropped packets spawns a process.
+ */
 const EFFECT_CACHE_MS = 2000;
 /** Number of healed fault IDs to remember. Owners try to renew them within seconds. */
 const MAX_HEALED = 1000;
@@ -20,9 +30,15 @@ export interface FaultLeasesDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** Resolves the fault's targets. @throws UsageError if there are none, or if this cluster doesn't support the fault */
+  /**
+   * Resolves the fault's targets.
+   * @throws UsageError if there are none, or if this cluster doesn't support the fault
+   */
   prepare: (id: string, fault: Fault) => Promise<InjectedFault>;
-  /** Replaces an alias that can change over time, such as the leader, with a fixed target. @throws UsageError if there is none */
+  /**
+   * Replaces an alias that can change over time, such as the leader, with a fixed target.
+   * @throws UsageError if there is none
+   */
   pinTarget: (fault: Fault) => Promise<Fault>;
   /** Persists the faults for the next flotillad. */
   save: (faults: readonly SavedFault[]) => void;
@@ -38,7 +54,10 @@ interface Entry extends SavedFault {
   sinceMs: number;
   /** On the monotonic clock. */
   expiresMs: number;
-  /** Number of the owner's requests in flight. The lease can't expire meanwhile, since the owner only renews after the response. */
+  /**
+   * Number of the owner's requests in flight. The lease can't expire meanwhile, since the owner
+   * only renews after the response.
+   */
   requestsInFlight: number;
   /** The effect that `list` has cached. */
   cached: { effect: Effect; atMs: number } | undefined;
@@ -53,14 +72,18 @@ interface Entry extends SavedFault {
 
 /**
  * The active faults of a cluster. Invariants:
- * 1. A fault is persisted before it takes effect, so the next flotillad can heal it if this one crashes.
- * 2. A fault stays on disk and in the list until it is healed, even if a previous flotillad injected it.
+ * 1. A fault is persisted before it takes effect, so the next flotillad can heal it if this one
+ *    crashes.
+ * 2. A fault stays on disk and in the list until it is healed, even if a previous flotillad
+ *    injected it.
  * 3. A fault is healed when its lease expires, so a crashed experiment leaves nothing behind.
  */
 export class FaultLeases {
   private readonly deps: FaultLeasesDeps;
   private readonly entries = new Map<string, Entry>();
-  /** IDs of the faults most recently healed on request, so that their owners don't reinject them. */
+  /**
+   * IDs of the faults most recently healed on request, so that their owners don't reinject them.
+   */
   private readonly healed = new Set<string>();
   private readonly backoff: Backoff;
   private timer: Timer | undefined;
@@ -115,7 +138,8 @@ export class FaultLeases {
       await entry.applying;
     } catch (error) {
       entry.applying = undefined;
-      await Promise.allSettled([this.startHealing(entry)]); // a failure is logged and retried, and must not hide why the fault failed
+      // A failure is logged and retried, and must not hide why the fault failed.
+      await Promise.allSettled([this.startHealing(entry)]);
       throw error;
     }
     entry.applying = undefined;
@@ -127,17 +151,27 @@ export class FaultLeases {
   private rejectConflicts({ exclusive = [] }: InjectedFault): void {
     for (const { id, owner, injected } of this.entries.values()) {
       const taken = exclusive.find((name) => injected.exclusive?.includes(name));
-      if (taken) throw new UsageError(`${taken} already has the fault ${id} of ${owner}, and can't have both at once`);
+      if (taken)
+        throw new UsageError(
+          `${taken} already has the fault ${id} of ${owner}, and can't have both at once`,
+        );
     }
   }
 
-  /** Renews leases. @throws HealedFaultError if a fault was healed on request, NoSuchFaultError if it is unknown or expired */
+  /**
+   * Renews leases.
+   * @throws HealedFaultError if a fault was healed on request, NoSuchFaultError if it is unknown or
+   *   expired
+   */
   async renew(ids: readonly string[], leaseMs: number): Promise<ActiveFault[]> {
     const entries = ids.map((id) => this.find(id));
     return Promise.all(entries.map((entry) => this.respond(entry, leaseMs)));
   }
 
-  /** Heals these faults. @throws NoSuchFaultError if one of them is no longer active */
+  /**
+   * Heals these faults.
+   * @throws NoSuchFaultError if one of them is no longer active
+   */
   heal(ids: readonly string[]): Promise<ActiveFault[]> {
     const entries = ids.map((id) => this.find(id));
     for (const { id } of entries) this.healed.add(id);
@@ -145,14 +179,19 @@ export class FaultLeases {
     return Promise.all(entries.map((entry) => this.startHealing(entry)));
   }
 
-  /** Heals all faults. One that fails to heal doesn't block the others, and stays in the list until a retry succeeds. */
+  /**
+   * Heals all faults. One that fails to heal doesn't block the others, and stays in the list until
+   * a retry succeeds.
+   */
   async healAll(): Promise<{ faults: ActiveFault[]; problems: string[] }> {
     const ids = [...this.entries.keys()];
     const results = await Promise.allSettled(ids.map(async (id) => this.heal([id])));
     return {
       faults: results.flatMap((result) => (result.status === "fulfilled" ? result.value : [])),
       problems: results.flatMap((result, i) =>
-        result.status === "rejected" ? [`could not heal ${ids[i]}, and will retry: ${(result.reason as Error).message}`] : [],
+        result.status === "rejected"
+          ? [`could not heal ${ids[i]}, and will retry: ${(result.reason as Error).message}`]
+          : [],
       ),
     };
   }
@@ -160,30 +199,39 @@ export class FaultLeases {
   /** Returns one message for each fault that failed to heal. */
   problems(): string[] {
     return [...this.entries.values()].flatMap(({ id, owner, failure }) =>
-      failure ? [`the fault ${id} of ${owner} could not be healed, and will be retried: ${failure.why}`] : [],
+      failure
+        ? [`the fault ${id} of ${owner} could not be healed, and will be retried: ${failure.why}`]
+        : [],
     );
   }
 
   /** Returns all faults. Their effects may be two seconds old. */
   list(): Promise<ActiveFault[]> {
-    const describe = async (entry: Entry) => this.describe(entry, await this.recentEffect(entry), entry.expiresMs);
+    const describe = async (entry: Entry) =>
+      this.describe(entry, await this.recentEffect(entry), entry.expiresMs);
     return Promise.all([...this.entries.values()].map(describe));
   }
 
   private async recentEffect(entry: Entry): Promise<Effect> {
     const nowMs = this.deps.clock.monotonic();
-    if (!entry.cached || nowMs - entry.cached.atMs > EFFECT_CACHE_MS) entry.cached = { effect: await entry.injected.effect(), atMs: nowMs };
+    if (!entry.cached || nowMs - entry.cached.atMs > EFFECT_CACHE_MS)
+      entry.cached = { effect: await entry.injected.effect(), atMs: nowMs };
     return entry.cached.effect;
   }
 
   /** Heals the faults of a flotillad that crashed. Failures are retried indefinitely. */
   async healOrphans(): Promise<void> {
-    const orphans = [...this.entries.values()].filter(({ injected }) => injected instanceof OrphanedFault);
+    const orphans = [...this.entries.values()].filter(
+      ({ injected }) => injected instanceof OrphanedFault,
+    );
     if (orphans.length > 0) this.startTimer();
     await Promise.allSettled(orphans.map((entry) => this.startHealing(entry)));
   }
 
-  /** Builds the response to the owner, and only then starts the lease: reading the effect can take seconds on a loaded host. */
+  /**
+   * Builds the response to the owner, and only then starts the lease: reading the effect can take
+   * seconds on a loaded host.
+   */
   private async respond(entry: Entry, leaseMs: number): Promise<ActiveFault> {
     entry.requestsInFlight += 1;
     try {
@@ -231,7 +279,10 @@ export class FaultLeases {
     entry.expiresMs = HEALING;
     entry.healing ??= this.healNow(entry)
       .catch((error) => {
-        entry.failure = { why: (error as Error).message, retryAtMs: this.deps.clock.monotonic() + this.backoff.next(entry.id) };
+        entry.failure = {
+          why: (error as Error).message,
+          retryAtMs: this.deps.clock.monotonic() + this.backoff.next(entry.id),
+        };
         this.deps.log.error("could not heal a fault, will retry", { id: entry.id, error });
         throw error;
       })
@@ -264,7 +315,11 @@ export class FaultLeases {
     this.deps.save([...this.entries.values()].map(({ id, fault }) => ({ id, fault })));
   }
 
-  private describe({ id, fault, owner, sinceMs }: Entry, { hits, text }: Effect, expiresMs: number): ActiveFault {
+  private describe(
+    { id, fault, owner, sinceMs }: Entry,
+    { hits, text }: Effect,
+    expiresMs: number,
+  ): ActiveFault {
     const { clock } = this.deps;
     const remainingMs = Math.max(0, expiresMs - clock.monotonic());
     return { id, fault, owner, sinceMs, expiresMs: clock.now() + remainingMs, hits, effect: text };

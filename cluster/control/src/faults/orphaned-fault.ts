@@ -2,7 +2,8 @@ import { UsageError } from "../errors.ts";
 import type { Effect, InjectedFault } from "./injected.ts";
 
 /**
- * A fault injected by a flotillad that crashed. Its target may be unreachable or missing at first, so each heal attempt resolves it again.
+ * A fault injected by a flotillad that crashed. Its target may be unreachable or missing at first,
+ * so each heal attempt resolves it again.
  */
 export class OrphanedFault implements InjectedFault {
   private readonly prepare: () => Promise<InjectedFault>;

@@ -4,10 +4,16 @@ import type { Fault } from "@flotilla/rpc/control";
 import { resolveTarget } from "../targets.ts";
 import { pinTarget } from "./pin-target.ts";
 
-const components = ["cp1", "cp2"].map((node) => ({ name: `etcd-${node}`, component: "etcd", node }));
+const components = ["cp1", "cp2"].map((node) => ({
+  name: `etcd-${node}`,
+  component: "etcd",
+  node,
+}));
 const find = (leader?: string) => async (text: string) =>
   resolveTarget(text, ["cp1", "cp2"], components, leader === undefined ? {} : { etcd: leader });
-const pause = (target: string): Fault => ({ kind: { $case: "process", value: { target, state: 0 } } });
+const pause = (target: string): Fault => ({
+  kind: { $case: "process", value: { target, state: 0 } },
+});
 
 test("a fault on the leader keeps its target after a leader change", async () => {
   assert.deepEqual(await pinTarget(pause("etcd-leader"), find("cp2")), pause("etcd@cp2"));

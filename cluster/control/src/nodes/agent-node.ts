@@ -23,7 +23,10 @@ export interface AgentNode {
   call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeoutMs?: number): Promise<R>;
 }
 
-/** Where parts of faults run: in a node's agent, or on the gateway. The methods are the agent's RPCs for faults. */
+/**
+ * Where parts of faults run: in a node's agent, or on the gateway. The methods are the agent's RPCs
+ * for faults.
+ */
 export interface FaultHost {
   prepare(fault: NodeFault): Promise<PrepareFaultReply>;
   apply(fault: NodeFault): Promise<ApplyFaultReply>;
@@ -37,14 +40,20 @@ export interface AgentCluster {
   /** @param text as `flotilla kill` takes it */
   findTarget(text: string): Promise<Target<Component>>;
   api(): Pick<ApiClient, "get">;
-  /** The host on the node network that has the load balancers, and the names that only it resolves. Multi-host clusters have none. */
+  /**
+   * The host on the node network that has the load balancers, and the names that only it resolves.
+   * Multi-host clusters have none.
+   */
   readonly gateway?: { faults: FaultHost; names: Readonly<Record<string, string>> };
 }
 
 /** @throws UsageError that lists the nodes, if there is no such node */
 export function requireNode<N extends { name: string }>(nodes: readonly N[], name: string): N {
   const found = nodes.find((node) => node.name === name);
-  if (!found) throw new UsageError(`there is no node "${name}"; there are ${nodes.map((node) => node.name).join(", ")}`);
+  if (!found)
+    throw new UsageError(
+      `there is no node "${name}"; there are ${nodes.map((node) => node.name).join(", ")}`,
+    );
   return found;
 }
 
@@ -57,13 +66,19 @@ export async function callAgent<Q, R>(
   channel: Pick<Channel, "call">,
   method: UnaryMethod<Q, R>,
   request: Q,
-  { timeoutMs = CALL_TIMEOUT_MS, unreachable }: { timeoutMs?: number | undefined; unreachable: string },
+  {
+    timeoutMs = CALL_TIMEOUT_MS,
+    unreachable,
+  }: { timeoutMs?: number | undefined; unreachable: string },
 ): Promise<R> {
   try {
     return await channel.call(method, request, { timeoutMs });
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
-    if (error.code === Code.FAILED_PRECONDITION) throw new UsageError(error.message, { cause: error });
-    throw error.code === Code.UNAVAILABLE || error.code === Code.DEADLINE_EXCEEDED ? new UsageError(unreachable, { cause: error }) : error;
+    if (error.code === Code.FAILED_PRECONDITION)
+      throw new UsageError(error.message, { cause: error });
+    throw error.code === Code.UNAVAILABLE || error.code === Code.DEADLINE_EXCEEDED
+      ? new UsageError(unreachable, { cause: error })
+      : error;
   }
 }

@@ -30,7 +30,8 @@ export const agentHost = (node: AgentNode): FaultHost => ({
   },
 });
 
-export const totalHits = (effects: readonly Effect[]): number => effects.reduce((sum, { hits }) => sum + hits, 0);
+export const totalHits = (effects: readonly Effect[]): number =>
+  effects.reduce((sum, { hits }) => sum + hits, 0);
 
 const listEffects = (effects: readonly Effect[]): Effect => ({
   hits: totalHits(effects),
@@ -50,7 +51,9 @@ export class DistributedFault implements InjectedFault {
   /** @throws UsageError if a host refuses its part */
   static async prepare(options: DistributedFaultOptions, clock: Clock): Promise<DistributedFault> {
     const distributed = new DistributedFault(options, clock);
-    const replies = await Promise.all((await options.parts()).map(({ host, fault }) => host.prepare(fault)));
+    const replies = await Promise.all(
+      (await options.parts()).map(({ host, fault }) => host.prepare(fault)),
+    );
     distributed.exclusive = replies.flatMap(({ exclusive }) => exclusive);
     return distributed;
   }
@@ -64,7 +67,8 @@ export class DistributedFault implements InjectedFault {
     if (this.clock.monotonic() - this.appliedMs < this.options.intervalMs) return;
     this.appliedMs = this.clock.monotonic();
     const parts = await this.options.parts();
-    for (const part of parts) this.applied.set(part.name, { ...this.applied.get(part.name), ...part });
+    for (const part of parts)
+      this.applied.set(part.name, { ...this.applied.get(part.name), ...part });
     const replies = await allOrFirstError(parts.map(({ host, fault }) => host.apply(fault)));
     this.sinceMs ??= Math.max(0, ...replies.map(({ sinceMs }) => sinceMs)) || undefined;
   }
@@ -87,7 +91,11 @@ export class DistributedFault implements InjectedFault {
     const parts = this.applied.size > 0 ? [...this.applied.values()] : await this.options.parts();
     await allOrFirstError(parts.map(({ host, fault }) => host.heal(fault))).catch((error) => {
       // By now an agent that can't be reached has healed its part itself, unless its host is gone.
-      if (this.applied.size === 0 || this.clock.monotonic() - this.appliedMs < 2 * NODE_FAULT_LEASE_MS) throw error;
+      if (
+        this.applied.size === 0 ||
+        this.clock.monotonic() - this.appliedMs < 2 * NODE_FAULT_LEASE_MS
+      )
+        throw error;
     });
   }
 }

@@ -1,4 +1,7 @@
-/** Actions and faults, written once against the nodes' agents. Start with `agent-node.ts`; `node-faults.ts` lists the faults. */
+/**
+ * Actions and faults, written once against the nodes' agents. Start with `agent-node.ts`;
+ * `node-faults.ts` lists the faults.
+ */
 export { actOnComponents, actOnPod } from "./actions.ts";
 export {
   type AgentCluster,

@@ -13,10 +13,18 @@ const GATEWAY = "the gateway";
 const INTERVAL_MS = 1000;
 
 /** @throws UsageError if a flow is invalid */
-export async function networkFault(cluster: AgentCluster, clock: Clock, id: string, requested: NetworkFault): Promise<InjectedFault> {
+export async function networkFault(
+  cluster: AgentCluster,
+  clock: Clock,
+  id: string,
+  requested: NetworkFault,
+): Promise<InjectedFault> {
   checkFlows(cluster, requested);
   const { gateway } = cluster;
-  const podFlows = requested.podFlows.map(async (flow) => ({ ...flow, addresses: await resolve(flow.addresses, gateway?.names ?? {}) }));
+  const podFlows = requested.podFlows.map(async (flow) => ({
+    ...flow,
+    addresses: await resolve(flow.addresses, gateway?.names ?? {}),
+  }));
   const fault = { ...requested, podFlows: await Promise.all(podFlows) };
   const parts = (): FaultPart[] => {
     const nodes = cluster.nodes();
@@ -29,38 +37,60 @@ export async function networkFault(cluster: AgentCluster, clock: Clock, id: stri
       return host ? [{ name, host, fault: { id, components: [], kind } }] : [];
     });
   };
-  const combine = isLossOnly(fault) ? (effects: readonly Effect[]) => lossEffect(totalHits(effects)) : listByHost;
+  const combine = isLossOnly(fault)
+    ? (effects: readonly Effect[]) => lossEffect(totalHits(effects))
+    : listByHost;
   return DistributedFault.prepare({ parts, intervalMs: INTERVAL_MS, combine }, clock);
 }
 
 function listByHost(effects: readonly (Effect & { name: string })[]): Effect {
-  const texts = effects.filter(({ hits }) => hits > 0).map(({ name, text }) => (effects.length > 1 ? `${name}: ${text}` : text));
+  const texts = effects
+    .filter(({ hits }) => hits > 0)
+    .map(({ name, text }) => (effects.length > 1 ? `${name}: ${text}` : text));
   return { hits: totalHits(effects), text: texts.join("; ") || "no packet yet" };
 }
 
 function checkFlows(cluster: AgentCluster, { flows, podFlows }: NetworkFault): void {
-  if (flows.length + podFlows.length === 0) throw new UsageError("a network fault needs at least one flow");
+  if (flows.length + podFlows.length === 0)
+    throw new UsageError("a network fault needs at least one flow");
   const loop = flows.find(({ from, to }) => from === to);
-  if (loop) throw new UsageError(`packets from "${loop.from}" to itself don't pass the network between nodes`);
+  if (loop)
+    throw new UsageError(
+      `packets from "${loop.from}" to itself don't pass the network between nodes`,
+    );
   for (const { pod } of podFlows) requireNode(cluster.nodes(), pod?.node ?? "");
   for (const name of flows.flatMap(({ from, to }) => [from, to])) {
     const node = name === "" ? undefined : requireNode(cluster.nodes(), name);
     if (cluster.gateway) continue;
-    if (!node) throw new UsageError("a host can't be cut off from everything, which would include its users; name the other host");
+    if (!node)
+      throw new UsageError(
+        "a host can't be cut off from everything, which would include its users; name the other host",
+      );
     if (!node.peerAddress) {
-      throw new UsageError(`${name} is behind a router with NAT, so its packets can't be told apart from those of others there`);
+      throw new UsageError(
+        `${name} is behind a router with NAT, so its packets can't be told apart from those of others there`,
+      );
     }
   }
 }
 
-/** Resolves hostnames to addresses with `names` and this host's resolver. The caller has already resolved Service names. */
-async function resolve(texts: readonly string[], names: Readonly<Record<string, string>>): Promise<string[]> {
+/**
+ * Resolves hostnames to addresses with `names` and this host's resolver. The caller has already
+ * resolved Service names.
+ */
+async function resolve(
+  texts: readonly string[],
+  names: Readonly<Record<string, string>>,
+): Promise<string[]> {
   const found = texts.map(async (text) => {
     if (isIpOrCidr(text)) return [text];
     const known = Object.hasOwn(names, text) && names[text];
     if (known) return [known];
     const addresses = await lookup(text, { all: true }).catch((cause) => {
-      throw new UsageError(`"${text}" is not a Service, and the host can't resolve it: ${errorMessage(cause)}`, { cause });
+      throw new UsageError(
+        `"${text}" is not a Service, and the host can't resolve it: ${errorMessage(cause)}`,
+        { cause },
+      );
     });
     return addresses.map(({ address }) => address);
   });

@@ -6,11 +6,21 @@ import { divideNetworkFault } from "./network-parts.ts";
 const HOSTS = new Map(["cp1", "cp2", "gateway"].map((name) => [name, `mac of ${name}`]));
 
 /** Returns the peers that each host's part selects. */
-function peersOf(flows: { from: string; to: string }[], what: Partial<NetworkFault>): Record<string, string[]> {
-  const parts = [...divideNetworkFault(NetworkFault.create({ flows, ...what }), HOSTS)].map(([name, kind]) => {
-    const peers = kind?.$case === "loss" ? kind.value.senders : kind?.$case === "impairment" ? kind.value.receivers : [];
-    return [name, peers.map(({ address }) => address)];
-  });
+function peersOf(
+  flows: { from: string; to: string }[],
+  what: Partial<NetworkFault>,
+): Record<string, string[]> {
+  const parts = [...divideNetworkFault(NetworkFault.create({ flows, ...what }), HOSTS)].map(
+    ([name, kind]) => {
+      const peers =
+        kind?.$case === "loss"
+          ? kind.value.senders
+          : kind?.$case === "impairment"
+            ? kind.value.receivers
+            : [];
+      return [name, peers.map(({ address }) => address)];
+    },
+  );
   return Object.fromEntries(parts);
 }
 

@@ -6,28 +6,41 @@ import { isLossOnly } from "../faults/network-rules.ts";
 export type PeerAddresses = ReadonlyMap<string, string>;
 
 /**
- * Divides a network fault among the hosts. Receivers implement packet loss, and senders everything else, because only outgoing
- * packets can be diverted. If a flow leaves that side empty, all other hosts take part.
- * @returns each host's part. It is empty if the flow's other side has no address, so that an earlier part is replaced
+ * Divides a network fault among the hosts. Receivers implement packet loss, and senders everything
+ * else, because only outgoing packets can be diverted. If a flow leaves that side empty, all other
+ * hosts take part.
+ * @returns each host's part. It is empty if the flow's other side has no address, so that an
+ *   earlier part is replaced
  */
-export function divideNetworkFault(fault: NetworkFault, hosts: PeerAddresses): Map<string, NodeFault["kind"]> {
+export function divideNetworkFault(
+  fault: NetworkFault,
+  hosts: PeerAddresses,
+): Map<string, NodeFault["kind"]> {
   const isLoss = isLossOnly(fault);
-  const sides = ({ from, to }: Flow) => (isLoss ? { own: to, peer: from } : { own: from, peer: to });
+  const sides = ({ from, to }: Flow) =>
+    isLoss ? { own: to, peer: from } : { own: from, peer: to };
   const parts = new Map<string, NodeFault["kind"]>();
   for (const name of hosts.keys()) {
-    const flows = fault.flows.filter((flow) => [name, ""].includes(sides(flow).own) && sides(flow).peer !== name);
+    const flows = fault.flows.filter(
+      (flow) => [name, ""].includes(sides(flow).own) && sides(flow).peer !== name,
+    );
     const podFlows = fault.podFlows.filter(({ pod }) => pod?.node === name);
     if (flows.length + podFlows.length === 0) continue;
     const peers = flows.flatMap((flow): PeerFlow[] => {
       const { peer } = sides(flow);
       const address = hosts.get(peer) ?? "";
-      return peer !== "" && address === "" ? [] : [{ address, toPorts: flow.toPorts, fromPorts: flow.fromPorts }];
+      return peer !== "" && address === ""
+        ? []
+        : [{ address, toPorts: flow.toPorts, fromPorts: flow.fromPorts }];
     });
     parts.set(
       name,
       isLoss
         ? { $case: "loss", value: { senders: peers, lossPermille: fault.lossPermille } }
-        : { $case: "impairment", value: { receivers: peers, fault: { ...fault, flows: [], podFlows } } },
+        : {
+            $case: "impairment",
+            value: { receivers: peers, fault: { ...fault, flows: [], podFlows } },
+          },
     );
   }
   return parts;

@@ -16,10 +16,14 @@ export interface Preparation {
 }
 
 /**
- * Resolves the targets of a fault that only needs the nodes' agents. Returns undefined for other kinds.
+ * Resolves the targets of a fault that only needs the nodes' agents. Returns undefined for other
+ * kinds.
  * @throws UsageError if there are no targets
  */
-export async function prepareNodeFault(preparation: Preparation, { kind }: Fault): Promise<InjectedFault | undefined> {
+export async function prepareNodeFault(
+  preparation: Preparation,
+  { kind }: Fault,
+): Promise<InjectedFault | undefined> {
   const { cluster, clock, id } = preparation;
   switch (kind?.$case) {
     case "process":
@@ -33,7 +37,10 @@ export async function prepareNodeFault(preparation: Preparation, { kind }: Fault
     case "http": {
       const fault = kind.value;
       const tls = fault.tls && (await tlsFiles(cluster.api(), fault.tls));
-      return onNode(preparation, fault.pod?.node, { $case: "http", value: { fault, tls, network: "" } });
+      return onNode(preparation, fault.pod?.node, {
+        $case: "http",
+        value: { fault, tls, network: "" },
+      });
     }
     case "dns":
       return onNode(preparation, kind.value.pod?.node, kind);
@@ -48,26 +55,47 @@ export async function prepareNodeFault(preparation: Preparation, { kind }: Fault
 }
 
 /** Hands a fault to one node's agent. */
-export const onNode = (preparation: Preparation, node: string | undefined, kind: NodeFault["kind"]): Promise<InjectedFault> =>
-  onNodes(preparation, new Map([[node ?? "", []]]), kind);
+export const onNode = (
+  preparation: Preparation,
+  node: string | undefined,
+  kind: NodeFault["kind"],
+): Promise<InjectedFault> => onNodes(preparation, new Map([[node ?? "", []]]), kind);
 
-async function onComponents(preparation: Preparation, text: string, kind: NodeFault["kind"]): Promise<InjectedFault> {
+async function onComponents(
+  preparation: Preparation,
+  text: string,
+  kind: NodeFault["kind"],
+): Promise<InjectedFault> {
   const target = await preparation.cluster.findTarget(text);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind === "node") throw new UsageError(`${text} is a whole node; name a component on it, such as kubelet@${text}`);
+  if (target.kind === "node")
+    throw new UsageError(
+      `${text} is a whole node; name a component on it, such as kubelet@${text}`,
+    );
   const byNode = [...Map.groupBy(target.components, ({ node }) => node)];
-  return onNodes(preparation, new Map(byNode.map(([node, found]) => [node, found.map(({ component }) => component)])), kind);
+  return onNodes(
+    preparation,
+    new Map(byNode.map(([node, found]) => [node, found.map(({ component }) => component)])),
+    kind,
+  );
 }
 
 /** @param targets the target components, by node */
-function onNodes({ cluster, clock, id }: Preparation, targets: Map<string, string[]>, kind: NodeFault["kind"]): Promise<InjectedFault> {
+function onNodes(
+  { cluster, clock, id }: Preparation,
+  targets: Map<string, string[]>,
+  kind: NodeFault["kind"],
+): Promise<InjectedFault> {
   const all = [...targets].map(([name, components]) => {
     const node = requireNode(cluster.nodes(), name);
     return { node, name, host: agentHost(node), fault: { id, components, kind } };
   });
-  // Experiments suspend the backoff on all nodes, so that one must not fail for a container that doesn't run.
-  const parts = () => all.filter(({ node }) => kind?.$case !== "restart" || node.container === "responsive");
-  // A process must be killed again as soon as it is back. The agent rate-limits the other faults itself.
+  // Experiments suspend the backoff on all nodes, so that one must not fail for a container that
+  // doesn't run.
+  const parts = () =>
+    all.filter(({ node }) => kind?.$case !== "restart" || node.container === "responsive");
+  // A process must be killed again as soon as it is back. The agent rate-limits the other faults
+  // itself.
   const intervalMs = kind?.$case === "process" || kind?.$case === "container" ? 0 : 1000;
   return DistributedFault.prepare({ parts, intervalMs }, clock);
 }

@@ -5,7 +5,13 @@ import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { tlsFiles } from "./tls-files.ts";
 
-const NAMES = { namespace: "default", name: "web", certName: "tls.crt", keyName: "tls.key", caName: "" };
+const NAMES = {
+  namespace: "default",
+  name: "web",
+  certName: "tls.crt",
+  keyName: "tls.key",
+  caName: "",
+};
 
 test("a certificate is read from the named keys of a Secret", async () => {
   const api = new FakeApiClient(new FakeClock());

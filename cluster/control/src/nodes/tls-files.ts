@@ -4,7 +4,10 @@ import type { TlsSecret } from "@flotilla/rpc/control";
 import type { TlsFiles } from "@flotilla/rpc/control/agent";
 import { UsageError } from "../errors.ts";
 
-/** Reads a certificate with its key from a Secret. @throws UsageError that names what is missing */
+/**
+ * Reads a certificate with its key from a Secret.
+ * @throws UsageError that names what is missing
+ */
 export async function tlsFiles(api: Pick<ApiClient, "get">, secret: TlsSecret): Promise<TlsFiles> {
   const { namespace, name, certName, keyName, caName } = secret;
   const { data = {} } = await api.get(Secrets, name, { namespace }).catch((error) => {
@@ -12,7 +15,8 @@ export async function tlsFiles(api: Pick<ApiClient, "get">, secret: TlsSecret): 
   });
   const readKey = (key: string) => {
     const value = data[key];
-    if (value === undefined) throw new UsageError(`the secret ${namespace}/${name} has no "${key}"`);
+    if (value === undefined)
+      throw new UsageError(`the secret ${namespace}/${name} has no "${key}"`);
     return Buffer.from(value, "base64").toString("utf8");
   };
   return { cert: readKey(certName), key: readKey(keyName), ca: caName && readKey(caName) };

@@ -26,7 +26,10 @@ export function cloudToken({ cloud }: Layout, random: Random): string {
   return readFileSync(file, "utf8");
 }
 
-/** Creates the simulated cloud's process. It runs in the node network, where pods reach it at the gateway address. */
+/**
+ * Creates the simulated cloud's process. It runs in the node network, where pods reach it at the
+ * gateway address.
+ */
 export function createCloud(
   layout: Layout,
   spec: () => ClusterSpec,

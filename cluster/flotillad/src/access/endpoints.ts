@@ -9,18 +9,35 @@ import type { ApiClient } from "@flotilla/client";
  */
 export async function findEndpoints(
   client: ApiClient,
-  { namespace, name, port, hostname }: { namespace: string; name: string; port: string; hostname?: string },
+  {
+    namespace,
+    name,
+    port,
+    hostname,
+  }: { namespace: string; name: string; port: string; hostname?: string },
   signal?: AbortSignal,
 ): Promise<string[]> {
   const labelSelector = `kubernetes.io/service-name=${name}`;
-  const { items } = await client.list(EndpointSlices, { namespace, labelSelector, ...(signal && { signal }) });
+  const { items } = await client.list(EndpointSlices, {
+    namespace,
+    labelSelector,
+    ...(signal && { signal }),
+  });
   return items.flatMap((slice) => addressesIn(slice, port, hostname));
 }
 
-function addressesIn({ ports, endpoints }: EndpointSlice, port: string, hostname: string | undefined): string[] {
+function addressesIn(
+  { ports, endpoints }: EndpointSlice,
+  port: string,
+  hostname: string | undefined,
+): string[] {
   const number = ports?.find(({ name }) => (name ?? "") === port)?.port;
   if (!number) return [];
   return (endpoints ?? [])
-    .filter((endpoint) => endpoint.conditions?.ready !== false && (hostname === undefined || endpoint.hostname === hostname))
+    .filter(
+      (endpoint) =>
+        endpoint.conditions?.ready !== false &&
+        (hostname === undefined || endpoint.hostname === hostname),
+    )
     .map(({ addresses }) => joinHostPort(addresses[0]!, number));
 }

@@ -1,4 +1,7 @@
-/** Access to the cluster network from the host. All of it goes through the relay: start with `relay.ts`. */
+/**
+ * Access to the cluster network from the host. All of it goes through the relay: start with
+ * `relay.ts`.
+ */
 export { cloudToken, createCloud } from "./cloud.ts";
 export { findEndpoints } from "./endpoints.ts";
 export { getInside } from "./get-inside.ts";

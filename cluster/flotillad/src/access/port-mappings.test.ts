@@ -13,13 +13,23 @@ import { PortMappings } from "./port-mappings.ts";
 test("a published NodePort leads to a node that is running, until it is removed from the spec", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "flotilla-node-ports-"));
   const socket = join(directory, "forward.sock");
-  const echoingRelay = createServer((client) => client.once("data", (line) => client.end(`OK\n${line}`)));
+  const echoingRelay = createServer((client) =>
+    client.once("data", (line) => client.end(`OK\n${line}`)),
+  );
   await listenUnix(echoingRelay, socket);
 
   const port = await freePort();
-  const spec = { nodes: defaultNodes(1, 1), network: DEFAULT_NETWORK, nodePorts: [port] } as ClusterSpec;
+  const spec = {
+    nodes: defaultNodes(1, 1),
+    network: DEFAULT_NETWORK,
+    nodePorts: [port],
+  } as ClusterSpec;
   const running = [...spec.nodes];
-  const mappings = new PortMappings(socket, { clock: new FakeClock(), bindAddress: "127.0.0.1" }, () => running);
+  const mappings = new PortMappings(
+    socket,
+    { clock: new FakeClock(), bindAddress: "127.0.0.1" },
+    () => running,
+  );
   t.after(() => {
     mappings.close();
     echoingRelay.close();

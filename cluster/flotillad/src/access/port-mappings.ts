@@ -1,6 +1,11 @@
 import { once } from "node:events";
 import { type Clock, joinHostPort } from "@flotilla/base";
-import { type ClusterSpec, type NodeSpec, nodeAddress, type PortMapping } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  type NodeSpec,
+  nodeAddress,
+  type PortMapping,
+} from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { forwardDatagrams } from "@flotilla/forwarding/udp-tunnel.ts";
 
@@ -19,7 +24,10 @@ interface PortMappingsDeps {
   bindAddress: string;
 }
 
-/** Forwards host ports to node ports, for `extraPortMappings` in a cluster file and for `--node-ports`. */
+/**
+ * Forwards host ports to node ports, for `extraPortMappings` in a cluster file and for
+ * `--node-ports`.
+ */
 export class PortMappings {
   private readonly servers = new Map<string, Listener>();
   private readonly forwardSocket: string;
@@ -32,13 +40,20 @@ export class PortMappings {
     this.listRunningNodes = listRunningNodes;
   }
 
-  /** Listens on the ports in the spec and closes all others. @throws Error that names a port that can't be bound */
+  /**
+   * Listens on the ports in the spec and closes all others.
+   * @throws Error that names a port that can't be bound
+   */
   async set(spec: ClusterSpec): Promise<void> {
     const mappings: Mapping[] = [
       ...spec.nodes.flatMap((node) => (node.ports ?? []).map((port) => ({ node, port }))),
-      ...(spec.nodePorts ?? []).map((port) => ({ port: { hostPort: port, targetPort: port, listenAddress: this.deps.bindAddress } })),
+      ...(spec.nodePorts ?? []).map((port) => ({
+        port: { hostPort: port, targetPort: port, listenAddress: this.deps.bindAddress },
+      })),
     ];
-    const desired = new Map(mappings.map((mapping) => [JSON.stringify([mapping.port, mapping.node?.address]), mapping]));
+    const desired = new Map(
+      mappings.map((mapping) => [JSON.stringify([mapping.port, mapping.node?.address]), mapping]),
+    );
 
     for (const [key, server] of this.servers) {
       if (desired.has(key)) continue;
@@ -71,7 +86,10 @@ export class PortMappings {
 
     const server =
       node && protocol === "UDP"
-        ? forwardDatagrams(this.deps.clock, this.forwardSocket, listenAddress, toTarget(node)).bind(hostPort, listenAddress)
+        ? forwardDatagrams(this.deps.clock, this.forwardSocket, listenAddress, toTarget(node)).bind(
+            hostPort,
+            listenAddress,
+          )
         : forwardServer(this.forwardSocket, pickTarget).listen(hostPort, listenAddress);
     try {
       await once(server, "listening");

@@ -18,32 +18,51 @@ const DEAD_POD = "10.244.2.9";
 const relay = createServer((client) => {
   client.once("data", (line) => {
     if (line.includes(DEAD_POD)) client.end("ERROR connection refused\n");
-    else client.end(`OK\nHTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${String(line).split(" ")[1]}`);
+    else
+      client.end(`OK\nHTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${String(line).split(" ")[1]}`);
   });
 });
 before(() => listenUnix(relay, socket));
 
 const clock = new FakeClock();
 const api = new FakeApiClient(clock);
-const forwards = new ServiceForwards(socket, () => api, { log: silentLogger, clock, findNodeAddress: () => "172.30.0.21" });
+const forwards = new ServiceForwards(socket, () => api, {
+  log: silentLogger,
+  clock,
+  findNodeAddress: () => "172.30.0.21",
+});
 after(() => {
   forwards.close();
   relay.close();
   rmSync(dir, { recursive: true });
 });
 
-const service = (name: string, spec: Service["spec"]) => api.seed(Services, { metadata: { namespace: "d", name }, spec });
+const service = (name: string, spec: Service["spec"]) =>
+  api.seed(Services, { metadata: { namespace: "d", name }, spec });
 const targetsOf = async (name: string) => {
   const urls = await forwards.urls("d", name);
-  return Promise.all(urls.map(async (url) => (await (await fetch(url.replace("https", "http"))).text()).trim()));
+  return Promise.all(
+    urls.map(async (url) => (await (await fetch(url.replace("https", "http"))).text()).trim()),
+  );
 };
 
 test("every TCP port of a Service gets a port on the host", async () => {
-  service("plain", { clusterIP: "10.96.0.7", ports: [{ port: 80 }, { name: "dns", port: 53, protocol: "UDP" }] });
-  service("open", { type: "NodePort", clusterIP: "10.96.0.8", ports: [{ port: 443, nodePort: 32767 }] });
+  service("plain", {
+    clusterIP: "10.96.0.7",
+    ports: [{ port: 80 }, { name: "dns", port: 53, protocol: "UDP" }],
+  });
+  service("open", {
+    type: "NodePort",
+    clusterIP: "10.96.0.8",
+    ports: [{ port: 443, nodePort: 32767 }],
+  });
   service("headless", { clusterIP: "None", ports: [{ name: "web", port: 80, targetPort: 8080 }] });
   api.seed(EndpointSlices, {
-    metadata: { namespace: "d", name: "headless-x", labels: { "kubernetes.io/service-name": "headless" } },
+    metadata: {
+      namespace: "d",
+      name: "headless-x",
+      labels: { "kubernetes.io/service-name": "headless" },
+    },
     addressType: "IPv4",
     ports: [{ name: "web", port: 8080 }],
     endpoints: [
@@ -60,10 +79,17 @@ test("every TCP port of a Service gets a port on the host", async () => {
 test("the endpoints of a headless Service take turns, and one that refuses is not hidden", async () => {
   service("half-dead", { clusterIP: "None", ports: [{ name: "web", port: 80 }] });
   api.seed(EndpointSlices, {
-    metadata: { namespace: "d", name: "half-dead-x", labels: { "kubernetes.io/service-name": "half-dead" } },
+    metadata: {
+      namespace: "d",
+      name: "half-dead-x",
+      labels: { "kubernetes.io/service-name": "half-dead" },
+    },
     addressType: "IPv4",
     ports: [{ name: "web", port: 80 }],
-    endpoints: ["10.244.1.5", DEAD_POD].map((address) => ({ addresses: [address], conditions: { ready: true } })),
+    endpoints: ["10.244.1.5", DEAD_POD].map((address) => ({
+      addresses: [address],
+      conditions: { ready: true },
+    })),
   });
 
   for (let round = 0; round < 2; round++) {
@@ -73,7 +99,12 @@ test("the endpoints of a headless Service take turns, and one that refuses is no
 });
 
 test("a node port that only some nodes serve is not used", async () => {
-  service("local", { type: "NodePort", externalTrafficPolicy: "Local", clusterIP: "10.96.0.6", ports: [{ port: 80, nodePort: 32766 }] });
+  service("local", {
+    type: "NodePort",
+    externalTrafficPolicy: "Local",
+    clusterIP: "10.96.0.6",
+    ports: [{ port: 80, nodePort: 32766 }],
+  });
 
   assert.deepEqual(await targetsOf("local"), ["10.96.0.6:80"]);
 });

@@ -21,8 +21,9 @@ interface ServiceForwardsDeps {
 type Target = { nodePort: number } | { inside: ServicePort };
 
 /**
- * Forwards host ports to Services, for `flotilla service NAME --url`. Node ports are preferred, because every node serves them. The ports
- * stay open while the cluster runs, and are reopened when it restarts.
+ * Forwards host ports to Services, for `flotilla service NAME --url`. Node ports are preferred,
+ * because every node serves them. The ports stay open while the cluster runs, and are reopened when
+ * it restarts.
  */
 export class ServiceForwards {
   private readonly servers = new Map<string, { server: Server; forward: Forward }>();
@@ -40,16 +41,27 @@ export class ServiceForwards {
     this.findNodeAddress = deps.findNodeAddress;
   }
 
-  /** Returns a URL on the host for each TCP port of a Service. Port 443 is assumed to be https. @throws ServiceError */
+  /**
+   * Returns a URL on the host for each TCP port of a Service. Port 443 is assumed to be https.
+   * @throws ServiceError
+   */
   async urls(namespace: string, name: string): Promise<string[]> {
     const service = await this.client()
       .get(Services, name, { namespace })
       .catch((error) => {
-        if (isNotFound(error)) throw new ServiceError(`there is no service "${name}" in namespace "${namespace}"`, { cause: error });
+        if (isNotFound(error))
+          throw new ServiceError(`there is no service "${name}" in namespace "${namespace}"`, {
+            cause: error,
+          });
         throw error;
       });
     const ports = portsOf(service);
-    return Promise.all(ports.map(async ({ port, target }) => `${port === 443 ? "https" : "http"}://127.0.0.1:${await this.open(target)}`));
+    return Promise.all(
+      ports.map(
+        async ({ port, target }) =>
+          `${port === 443 ? "https" : "http"}://127.0.0.1:${await this.open(target)}`,
+      ),
+    );
   }
 
   list(): Forward[] {
@@ -58,7 +70,9 @@ export class ServiceForwards {
 
   async restore(forwards: readonly Forward[]): Promise<void> {
     for (const { port, ...target } of forwards) {
-      await this.open(target as Target, port).catch((error) => this.log.warn("could not reopen a forwarded port", { port, error }));
+      await this.open(target as Target, port).catch((error) =>
+        this.log.warn("could not reopen a forwarded port", { port, error }),
+      );
     }
   }
 
@@ -67,8 +81,14 @@ export class ServiceForwards {
     this.servers.clear();
   }
 
-  /** Listens on a host port: `preferredPort` (by default the node port's number), or an ephemeral port if that is in use. */
-  private async open(target: Target, preferredPort = "nodePort" in target ? target.nodePort : 0): Promise<number> {
+  /**
+   * Listens on a host port: `preferredPort` (by default the node port's number), or an ephemeral
+   * port if that is in use.
+   */
+  private async open(
+    target: Target,
+    preferredPort = "nodePort" in target ? target.nodePort : 0,
+  ): Promise<number> {
     const key = JSON.stringify(target);
     const existing = this.servers.get(key);
     if (existing) return existing.forward.port;
@@ -94,11 +114,16 @@ export class ServiceForwards {
   }
 }
 
-/** Returns the TCP ports of a Service with their targets. @throws ServiceError if there are none */
+/**
+ * Returns the TCP ports of a Service with their targets.
+ * @throws ServiceError if there are none
+ */
 function portsOf({ metadata, spec }: Service): { port: number; target: Target }[] {
   const { name = "", namespace = "" } = metadata;
   if (spec?.type === "ExternalName") {
-    throw new ServiceError(`service "${name}" is an ExternalName for ${spec.externalName}; it has no endpoints in this cluster`);
+    throw new ServiceError(
+      `service "${name}" is an ExternalName for ${spec.externalName}; it has no endpoints in this cluster`,
+    );
   }
   const ports = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
   if (ports.length === 0) throw new ServiceError(`service "${name}" has no TCP port`);

@@ -7,7 +7,10 @@ import { findEndpoints } from "./endpoints.ts";
 /** How long addresses are cached. A recreated Service gets a new cluster IP. */
 const CACHE_TTL_MS = 1000;
 
-/** Resolves a Service port to addresses in the cluster: its cluster IP, or its endpoints if it is headless. */
+/**
+ * Resolves a Service port to addresses in the cluster: its cluster IP, or its endpoints if it is
+ * headless.
+ */
 export class ServiceTargets {
   private readonly service: ServicePort;
   private readonly client: () => ApiClient;
@@ -22,7 +25,10 @@ export class ServiceTargets {
     this.clock = clock;
   }
 
-  /** Each call returns the next address, as round-robin DNS does. Uses the last known addresses if the API is unavailable. */
+  /**
+   * Each call returns the next address, as round-robin DNS does. Uses the last known addresses if
+   * the API is unavailable.
+   */
   async next(): Promise<string | undefined> {
     if (this.clock.monotonic() - this.resolvedMs >= CACHE_TTL_MS) {
       this.cached = await this.resolve().catch(() => this.cached);

@@ -3,8 +3,16 @@ import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
 import { type ClusterCas, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 
-/** Writes the admin kubeconfig for users on the host, with the context `flotilla-<name>`. Returns its content. */
-export function adminKubeconfig(layout: Layout, spec: ClusterSpec, cas: ClusterCas, env: IssueEnv): string {
+/**
+ * Writes the admin kubeconfig for users on the host, with the context `flotilla-<name>`. Returns
+ * its content.
+ */
+export function adminKubeconfig(
+  layout: Layout,
+  spec: ClusterSpec,
+  cas: ClusterCas,
+  env: IssueEnv,
+): string {
   const file = layout.adminKubeconfig;
   const server = `https://127.0.0.1:${spec.apiPort}`;
   const before = existsSync(file) ? readFileSync(file, "utf8") : "";

@@ -12,7 +12,12 @@ export function loadCas(layout: Layout, env: IssueEnv): ClusterCas {
   const known = loadOrCreate(file("cas.json"), env, () => createClusterCas(env));
   if (known.frontProxyCa) return known;
   // Clusters created by early versions lack the front proxy CA, so it is added here.
-  return { ...known, frontProxyCa: loadOrCreate(file("front-proxy-ca.json"), env, () => createCa("front-proxy-ca", env)) };
+  return {
+    ...known,
+    frontProxyCa: loadOrCreate(file("front-proxy-ca.json"), env, () =>
+      createCa("front-proxy-ca", env),
+    ),
+  };
 }
 
 function loadOrCreate<T>(file: string, env: IssueEnv, make: () => T): T {
@@ -21,7 +26,8 @@ function loadOrCreate<T>(file: string, env: IssueEnv, make: () => T): T {
     const tempFile = `${file}.${Buffer.from(env.random.bytes(8)).toString("hex")}`;
     try {
       writeFileSync(tempFile, JSON.stringify(make()), { mode: 0o600, flush: true });
-      // Containers that share the directory may race here. Only the first link succeeds; the others read its file.
+      // Containers that share the directory may race here. Only the first link succeeds; the others
+      // read its file.
       linkSync(tempFile, file);
       syncDirectory(dirname(file));
     } catch (error) {
@@ -45,8 +51,15 @@ export interface EtcdCredentials {
   key: string;
 }
 
-/** Issues a certificate with which flotillad can call etcd members on both their client and peer ports. */
+/**
+ * Issues a certificate with which flotillad can call etcd members on both their client and peer
+ * ports.
+ */
 export function etcdCredentials(cas: ClusterCas, clock: Clock, random: Random): EtcdCredentials {
-  const pair = issue(cas.etcdCa, { subject: { commonName: "flotillad" }, usages: ["client"] }, { nowMs: clock.now(), random });
+  const pair = issue(
+    cas.etcdCa,
+    { subject: { commonName: "flotillad" }, usages: ["client"] },
+    { nowMs: clock.now(), random },
+  );
   return { ca: cas.etcdCa.cert, cert: pair.cert, key: pair.key };
 }

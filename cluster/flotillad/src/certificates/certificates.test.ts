@@ -22,7 +22,10 @@ test("a cluster created before API aggregation gets the missing certificates and
   assert.equal(cas.ca.cert, old.ca.cert);
   assert.equal(loadCas(layout, env).frontProxyCa.cert, cas.frontProxyCa.cert, "made once");
 
-  const node = { kubernetes: join(root, "kubernetes"), pki: join(root, "kubernetes/pki") } as NodeLayout;
+  const node = {
+    kubernetes: join(root, "kubernetes"),
+    pki: join(root, "kubernetes/pki"),
+  } as NodeLayout;
   mkdirSync(node.pki, { recursive: true });
   writeFileSync(join(node.kubernetes, "kubelet.conf"), "as it was");
   const spec = { name: "cp1", role: "control-plane" } as never;

@@ -3,7 +3,10 @@ import { type ClusterSpec, listControlPlanes, nodeAddress } from "@flotilla/clus
 import { HOLLOW_NODES_USER } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type ClusterCas, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
 
-/** Returns the kubeconfig of the process that runs the hollow nodes. It impersonates one of them in every request. */
+/**
+ * Returns the kubeconfig of the process that runs the hollow nodes. It impersonates one of them in
+ * every request.
+ */
 export const hollowKubeconfig = (spec: ClusterSpec, cas: ClusterCas, env: IssueEnv): string =>
   kubeconfigYaml({
     clusterName: spec.name,

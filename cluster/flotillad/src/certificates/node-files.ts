@@ -39,9 +39,31 @@ export interface NodeCredentialsInput {
 
 /** Returns the paths of all files that `writeNodeCredentials` may write. */
 export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): string[] {
-  const apiServer = ["apiserver", "apiserver-kubelet-client", "apiserver-etcd-client", "front-proxy-ca", "front-proxy-client"];
-  const pairs = ["ca", ...apiServer, "etcd/ca", "etcd/server", "etcd/peer", "etcd/healthcheck-client"];
-  const users = ["kubelet", "kube-proxy", "dns", "scheduler", "controller-manager", "cloud-controller-manager", "federation", "admin"];
+  const apiServer = [
+    "apiserver",
+    "apiserver-kubelet-client",
+    "apiserver-etcd-client",
+    "front-proxy-ca",
+    "front-proxy-client",
+  ];
+  const pairs = [
+    "ca",
+    ...apiServer,
+    "etcd/ca",
+    "etcd/server",
+    "etcd/peer",
+    "etcd/healthcheck-client",
+  ];
+  const users = [
+    "kubelet",
+    "kube-proxy",
+    "dns",
+    "scheduler",
+    "controller-manager",
+    "cloud-controller-manager",
+    "federation",
+    "admin",
+  ];
   return [
     ...pairs.flatMap((name) => [join(pki, `${name}.crt`), join(pki, `${name}.key`)]),
     join(pki, "sa.pub"),
@@ -51,16 +73,24 @@ export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): strin
   ];
 }
 
-/** Writes a node's certificates and kubeconfigs, with the same names as kubeadm. Existing files are kept. */
+/**
+ * Writes a node's certificates and kubeconfigs, with the same names as kubeadm. Existing files are
+ * kept.
+ */
 export function writeNodeCredentials(input: NodeCredentialsInput): void {
   const { node, layout, cas, env } = input;
   const pki = (name: string) => join(layout.pki, name);
   if (existsSync(join(layout.kubernetes, "kubelet.conf"))) {
-    if (node.role === "control-plane" && !existsSync(pki("front-proxy-client.crt"))) writeFrontProxy(input);
+    if (node.role === "control-plane" && !existsSync(pki("front-proxy-client.crt")))
+      writeFrontProxy(input);
     return;
   }
   replaceFile(pki("ca.crt"), cas.ca.cert);
-  const kubelet = issueKubelet(cas, { name: node.name, addresses: getNodeAddresses(input.spec.network, node.address) }, env);
+  const kubelet = issueKubelet(
+    cas,
+    { name: node.name, addresses: getNodeAddresses(input.spec.network, node.address) },
+    env,
+  );
   writePair(join(layout.kubelet, "pki/kubelet"), kubelet.serving);
   writePair(join(layout.kubelet, "pki/kubelet-client"), kubelet.client);
   const proxy = user(input, "system:kube-proxy");
@@ -89,14 +119,24 @@ function writeControlPlane(input: NodeCredentialsInput): void {
   writePair(pki("etcd/peer"), certs.etcdPeer);
   writePair(pki("etcd/healthcheck-client"), certs.etcdHealthcheckClient);
   writeConf(input, "scheduler.conf", "system:kube-scheduler", certs.scheduler);
-  writeConf(input, "controller-manager.conf", "system:kube-controller-manager", certs.controllerManager);
-  if (input.spec.cloud) writeConf(input, "cloud-controller-manager.conf", CLOUD_MANAGER, user(input, CLOUD_MANAGER));
-  if (input.spec.federation) writeConf(input, "federation.conf", FEDERATION, user(input, FEDERATION));
+  writeConf(
+    input,
+    "controller-manager.conf",
+    "system:kube-controller-manager",
+    certs.controllerManager,
+  );
+  if (input.spec.cloud)
+    writeConf(input, "cloud-controller-manager.conf", CLOUD_MANAGER, user(input, CLOUD_MANAGER));
+  if (input.spec.federation)
+    writeConf(input, "federation.conf", FEDERATION, user(input, FEDERATION));
   writeConf(input, "admin.conf", "kubernetes-admin", issueAdmin(cas, env));
 }
 
 /** Returns the subject alternative names for a control plane node's serving certificates. */
-export function listCertificateNames(spec: ClusterSpec, { name, address }: NodeSpec): ControlPlaneNames {
+export function listCertificateNames(
+  spec: ClusterSpec,
+  { name, address }: NodeSpec,
+): ControlPlaneNames {
   const others = getNodeAddresses(spec.network, address).filter((other) => other !== address);
   return { node: name, address, extra: [...others, apiServiceAddress(spec), spec.loadBalancer] };
 }
@@ -115,7 +155,12 @@ function writePair(base: string, pair: KeyPair): void {
   replaceFile(`${base}.key`, pair.key, SECRET_MODE);
 }
 
-function writeConf(input: NodeCredentialsInput, name: string, userName: string, pair: KeyPair): void {
+function writeConf(
+  input: NodeCredentialsInput,
+  name: string,
+  userName: string,
+  pair: KeyPair,
+): void {
   const { spec, node, layout, cas } = input;
   const server = node.role === "control-plane" ? nodeAddress(spec, node) : spec.loadBalancer;
   const options: KubeconfigOptions = {
@@ -130,12 +175,14 @@ function writeConf(input: NodeCredentialsInput, name: string, userName: string, 
 }
 
 /**
- * Orders the API servers for a node's clients. Control plane nodes prefer the local one. Workers start at different offsets to spread the
- * load.
+ * Orders the API servers for a node's clients. Control plane nodes prefer the local one. Workers
+ * start at different offsets to spread the load.
  */
 function grpcServers(spec: ClusterSpec, node: NodeSpec): string[] {
   const all = listControlPlanes(spec);
   const localIndex = all.findIndex((each) => each.name === node.name);
   const first = localIndex >= 0 ? localIndex : Number(node.address.split(".")[3]) % all.length;
-  return [...all.slice(first), ...all.slice(0, first)].map((m) => joinHostPort(nodeAddress(spec, m), 6444));
+  return [...all.slice(first), ...all.slice(0, first)].map((m) =>
+    joinHostPort(nodeAddress(spec, m), 6444),
+  );
 }

@@ -2,7 +2,14 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { joinHostPort, retry, withTimeout } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, describeSpec, getHostAddress, listControlPlanes, listNodes, nodeAddress } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  describeSpec,
+  getHostAddress,
+  listControlPlanes,
+  listNodes,
+  nodeAddress,
+} from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
@@ -10,7 +17,13 @@ import { requireNode } from "@flotilla/control/nodes.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { PowerRequest_Action } from "@flotilla/rpc/node";
-import { CRI_PREFIX, removeContainers, type Supervised, unmountAll, unmountSecrets } from "@flotilla/supervisor";
+import {
+  CRI_PREFIX,
+  removeContainers,
+  type Supervised,
+  unmountAll,
+  unmountSecrets,
+} from "@flotilla/supervisor";
 import {
   choosePort,
   cloudToken,
@@ -43,7 +56,10 @@ import { LocalRegistry } from "../registry/index.ts";
 import { ServiceProxy } from "../service-proxy/index.ts";
 import { EtcdLeaderFinder } from "./leaders.ts";
 
-/** How long a start waits for a node's container. After that the node is down until its container starts. */
+/**
+ * How long a start waits for a node's container. After that the node is down until its container
+ * starts.
+ */
 const CONTAINER_WAIT_MS = 20_000;
 const PROXY_WAIT_MS = 30_000;
 const PROXY_HEALTH_PORT = 10256;
@@ -59,7 +75,8 @@ export interface ClusterDeps extends ProvisionerDeps {
  * A cluster: its nodes, the relay in front of its API servers, and its ingress and egress paths.
  *
  * Owns the `<state>` directory. Invariants:
- * 1. Everything is persisted before it runs. If flotillad crashes at any point, the next one can continue.
+ * 1. Everything is persisted before it runs. If flotillad crashes at any point, the next one can
+ *    continue.
  * 2. Every startup step checks what already exists, so starting is idempotent.
  */
 export class Cluster {
@@ -68,7 +85,10 @@ export class Cluster {
   private readonly deps: ClusterDeps;
   private readonly provisioner: NodeProvisioner;
   private readonly nodes = new Map<string, NodeHandle>();
-  /** The nodes whose files this flotillad has written, and those that are being handed to a new agent. */
+  /**
+   * The nodes whose files this flotillad has written, and those that are being handed to a new
+   * agent.
+   */
   private readonly prepared = new Set<string>();
   private readonly adopting = new Set<string>();
   /** They are not part of `all`, because they have no agents. */
@@ -88,9 +108,15 @@ export class Cluster {
   private heldPort: HeldPort | undefined;
   private readonly hostServices: HostServices;
   private client: ApiClient | undefined;
-  /** The port that `client` connects to. The API port changes if another process took it while the cluster was down. */
+  /**
+   * The port that `client` connects to. The API port changes if another process took it while the
+   * cluster was down.
+   */
   private clientPort: number | undefined;
-  /** False until the first launch has tried to choose the API's port. Until then, the admin kubeconfig may be missing or out of date. */
+  /**
+   * False until the first launch has tried to choose the API's port. Until then, the admin
+   * kubeconfig may be missing or out of date.
+   */
   isPrepared = false;
 
   constructor(layout: Layout, state: ClusterState, deps: ClusterDeps) {
@@ -103,23 +129,39 @@ export class Cluster {
       () => this.spec,
       deps,
       async () => {
-        const held = this.heldPort ?? (await listeningDescriptor(this.spec.apiPort, deps.bindAddress));
+        const held =
+          this.heldPort ?? (await listeningDescriptor(this.spec.apiPort, deps.bindAddress));
         this.heldPort = undefined;
         return held;
       },
     );
     this.cloud = createCloud(layout, () => this.spec, deps);
-    this.hollow = new HollowNodes(state, { ...deps, process: createHollowProcess(layout, deps), save: () => this.save() });
+    this.hollow = new HollowNodes(state, {
+      ...deps,
+      process: createHollowProcess(layout, deps),
+      save: () => this.save(),
+    });
     this.etcdLeader = new EtcdLeaderFinder(deps.clock);
 
-    const listRunningNodes = () => this.all().flatMap(({ state, context }) => (state === "running" ? [context.node] : []));
+    const listRunningNodes = () =>
+      this.all().flatMap(({ state, context }) => (state === "running" ? [context.node] : []));
     const findNodeAddress = () => listRunningNodes().map((node) => nodeAddress(this.spec, node))[0];
-    this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), { ...deps, findNodeAddress });
-    this.tunnels = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => address));
+    this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), {
+      ...deps,
+      findNodeAddress,
+    });
+    this.tunnels = new TunnelSockets(layout.run, (address) =>
+      forwardServer(layout.forwardSocket, () => address),
+    );
     this.mappings = new PortMappings(layout.forwardSocket, deps, listRunningNodes);
     this.registry = new LocalRegistry(layout, deps);
     const { forwardSocket } = layout;
-    this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
+    this.serviceProxy = new ServiceProxy({
+      ...deps,
+      forwardSocket,
+      spec: () => this.spec,
+      client: () => this.apiClient(),
+    });
     this.hostServices = new HostServices(layout, deps);
     for (const { name } of listNodes(this.spec)) this.addHandle(name);
   }
@@ -145,28 +187,43 @@ export class Cluster {
   private addHandle(name: string): void {
     const node = this.provisioner.create(name);
     node.onNewAgent = () => {
-      if (!this.prepared.has(name) || this.adopting.has(name) || this.state.desired !== "running") return;
+      if (!this.prepared.has(name) || this.adopting.has(name) || this.state.desired !== "running")
+        return;
       this.adopting.add(name);
       this.adopt(node)
-        .catch((error) => this.deps.log.warn("could not start a node with its new agent", { node: name, error }))
+        .catch((error) =>
+          this.deps.log.warn("could not start a node with its new agent", { node: name, error }),
+        )
         .finally(() => this.adopting.delete(name));
     };
     this.nodes.set(name, node);
   }
 
-  /** A node's agent has crashed and takes over its processes again, or a user has started the node's container. */
+  /**
+   * A node's agent has crashed and takes over its processes again, or a user has started the node's
+   * container.
+   */
   private adopt(node: NodeHandle): Promise<void> {
     if (this.deps.driver.kind === "containers") this.setDown(node.name, false);
-    return this.state.down.includes(node.name) || this.state.restoring ? node.configure() : node.start();
+    return this.state.down.includes(node.name) || this.state.restoring
+      ? node.configure()
+      : node.start();
   }
 
-  /** Records that a node was stopped or killed (`down`), or started. A node stays down until it is explicitly started. */
+  /**
+   * Records that a node was stopped or killed (`down`), or started. A node stays down until it is
+   * explicitly started.
+   */
   setDown(name: string, down: boolean, cause?: DownCause): void {
     recordDown(this.state, [name], down, cause);
     this.save();
 
-    const routed = down ? this.updateRoutes() : this.waitForProxy(name).then(() => this.updateRoutes());
-    routed.catch((error) => this.deps.log.debug("could not update the routes into the cluster", { error }));
+    const routed = down
+      ? this.updateRoutes()
+      : this.waitForProxy(name).then(() => this.updateRoutes());
+    routed.catch((error) =>
+      this.deps.log.debug("could not update the routes into the cluster", { error }),
+    );
   }
 
   save(): void {
@@ -191,28 +248,39 @@ export class Cluster {
   }
 
   /**
-   * Prepares files, networks and nodes, and starts their processes, without waiting for readiness. Also runs when flotillad restarts after
-   * a crash.
+   * Prepares files, networks and nodes, and starts their processes, without waiting for readiness.
+   * Also runs when flotillad restarts after a crash.
    * @param restore names of the nodes on which to rewrite manifests that the user has removed
    */
   async launch(steps: Steps, restore: readonly string[]): Promise<void> {
     const { clock, random, driver, uplink, log } = this.deps;
-    // Child processes create the node networks and start the agents while this process issues the certificates.
-    const hosts = driver.ensure(listNodes(this.spec), this.spec.network).then(() => this.startAgents());
+    // Child processes create the node networks and start the agents while this process issues the
+    // certificates.
+    const hosts = driver
+      .ensure(listNodes(this.spec), this.spec.network)
+      .then(() => this.startAgents());
     const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
-      await Promise.all([this.provisioner.prepareAll(), this.spec.nodeStorage?.kind === "disk" && hosts]);
+      await Promise.all([
+        this.provisioner.prepareAll(),
+        this.spec.nodeStorage?.kind === "disk" && hosts,
+      ]);
       await this.reserveApiPort();
       for (const { name } of listNodes(this.spec))
         for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
-      adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), { nowMs: clock.now(), random });
+      adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), {
+        nowMs: clock.now(),
+        random,
+      });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
-    await Promise.allSettled([preparing, hosts]); // don't return an error while networks are still being created
+    // don't return an error while networks are still being created
+    await Promise.allSettled([preparing, hosts]);
     this.isPrepared = true;
     await preparing;
     // Workers in containers are added as their containers appear.
-    const description = driver.kind === "containers" ? "the nodes in their containers" : describeSpec(this.spec);
+    const description =
+      driver.kind === "containers" ? "the nodes in their containers" : describeSpec(this.spec);
     await steps.step("nodes", `Starting ${description}`, async () => {
       await hosts;
       await this.updateRoutes();
@@ -227,13 +295,20 @@ export class Cluster {
     await this.forwards.restore(this.state.forwards);
   }
 
-  /** Makes all agents ready for calls, without starting a node. @throws UsageError if a node's container isn't running */
+  /**
+   * Makes all agents ready for calls, without starting a node.
+   * @throws UsageError if a node's container isn't running
+   */
   async provision(): Promise<void> {
     const { driver } = this.deps;
     mkdirSync(this.layout.logs, { recursive: true });
     await driver.ensure(listNodes(this.spec), this.spec.network);
     if (driver.kind !== "containers") return this.startAgents();
-    await Promise.all(this.all().map((node) => node.agent.waitUntilPresent(CONTAINER_WAIT_MS).then(() => node.configure())));
+    await Promise.all(
+      this.all().map((node) =>
+        node.agent.waitUntilPresent(CONTAINER_WAIT_MS).then(() => node.configure()),
+      ),
+    );
   }
 
   /** Starts the agents that flotillad runs, and has them mount the nodes' disks. */
@@ -249,27 +324,49 @@ export class Cluster {
 
   private async startNodes(): Promise<void> {
     const start = async (node: NodeHandle) => {
-      if (node.container === "absent" && !(await node.agent.waitUntilPresent(CONTAINER_WAIT_MS))) this.setDown(node.name, true);
+      if (node.container === "absent" && !(await node.agent.waitUntilPresent(CONTAINER_WAIT_MS)))
+        this.setDown(node.name, true);
       if (node.container === "responsive") await node.start();
     };
-    await Promise.all(this.all().flatMap((node) => (this.state.down.includes(node.name) ? [] : [start(node)])));
+    await Promise.all(
+      this.all().flatMap((node) => (this.state.down.includes(node.name) ? [] : [start(node)])),
+    );
   }
 
   private async connectEtcd(): Promise<void> {
     const access = etcdCredentials(this.provisioner.cas(), this.deps.clock, this.deps.random);
     this.etcdLeader.close();
-    await this.etcdLeader.open(listControlPlanes(this.spec), this.layout.run, this.layout.forwardSocket, access);
+    await this.etcdLeader.open(
+      listControlPlanes(this.spec),
+      this.layout.run,
+      this.layout.forwardSocket,
+      access,
+    );
   }
 
-  /** Traffic that moved to a node before its kube-proxy has rules would be lost. Gives up after a while, since there may be none. */
+  /**
+   * Traffic that moved to a node before its kube-proxy has rules would be lost. Gives up after a
+   * while, since there may be none.
+   */
   private async waitForProxy(name: string): Promise<void> {
     const { clock } = this.deps;
     const node = listNodes(this.spec).find((each) => each.name === name);
-    const isRouteIntact = this.gateway !== undefined && this.gateway !== name && !this.state.down.includes(this.gateway);
-    if (!node || !isRouteIntact || listNodes(this.spec).find((each) => !this.state.down.includes(each.name))?.name !== name) return;
+    const isRouteIntact =
+      this.gateway !== undefined &&
+      this.gateway !== name &&
+      !this.state.down.includes(this.gateway);
+    if (
+      !node ||
+      !isRouteIntact ||
+      listNodes(this.spec).find((each) => !this.state.down.includes(each.name))?.name !== name
+    )
+      return;
 
     const target = joinHostPort(nodeAddress(this.spec, node), PROXY_HEALTH_PORT);
-    const check = () => withTimeout(clock, 1000, (signal) => getInside(this.layout.forwardSocket, target, "/livez", signal));
+    const check = () =>
+      withTimeout(clock, 1000, (signal) =>
+        getInside(this.layout.forwardSocket, target, "/livez", signal),
+      );
     await retry(clock, { timeoutMs: PROXY_WAIT_MS, intervalMs: 250 }, check).catch((error) =>
       this.deps.log.debug("kube-proxy is not live", { node: name, error }),
     );
@@ -289,13 +386,18 @@ export class Cluster {
     return result;
   }
 
-  /** Opens the host ports for the Service proxy, the registry and the port mappings. @throws Error if one can't be bound */
+  /**
+   * Opens the host ports for the Service proxy, the registry and the port mappings.
+   * @throws Error if one can't be bound
+   */
   async openPorts(): Promise<void> {
     const port = await this.serviceProxy.open(this.deps.bindAddress, this.spec.servicesPort);
     if (port !== this.spec.servicesPort) {
       // Compose doesn't publish the next free port.
       if (this.deps.driver.kind === "containers" && this.spec.servicesPort) {
-        throw new UsageError(`port ${this.spec.servicesPort} is in use in this container; choose another FLOTILLA_SERVICES_PORT`);
+        throw new UsageError(
+          `port ${this.spec.servicesPort} is in use in this container; choose another FLOTILLA_SERVICES_PORT`,
+        );
       }
       this.spec.servicesPort = port;
       this.save();
@@ -303,14 +405,19 @@ export class Cluster {
     await this.setFixedPorts(this.spec);
   }
 
-  /** Opens the host ports of a spec for which no other port can stand in, and closes those that it doesn't have. */
+  /**
+   * Opens the host ports of a spec for which no other port can stand in, and closes those that it
+   * doesn't have.
+   */
   async setFixedPorts(spec: ClusterSpec): Promise<void> {
     await this.mappings.set(spec);
     await this.registry.set(spec.registryPort);
   }
 
   /** Returns the components of all nodes, or of those that match `predicate`. */
-  async components(predicate: (node: NodeHandle) => boolean = () => true): Promise<ComponentStatus[]> {
+  async components(
+    predicate: (node: NodeHandle) => boolean = () => true,
+  ): Promise<ComponentStatus[]> {
     const nodes = this.all().filter(predicate);
     return (await Promise.all(nodes.map((node) => node.components()))).flat();
   }
@@ -318,10 +425,15 @@ export class Cluster {
   /** Starts watching for crash loops. The returned function rejects once a component is in one. */
   watchFailures(): () => Promise<void> {
     const runningComponents = () => this.components(({ state }) => state === "running");
-    return new CrashLoopDetector(this.deps.clock, runningComponents, (component) => this.lastErrorOf(component)).check;
+    return new CrashLoopDetector(this.deps.clock, runningComponents, (component) =>
+      this.lastErrorOf(component),
+    ).check;
   }
 
-  /** The last error in a component's logs, or undefined if there is none. Its newest container may not have failed yet. */
+  /**
+   * The last error in a component's logs, or undefined if there is none. Its newest container may
+   * not have failed yet.
+   */
   lastErrorOf(component: ComponentStatus): string | undefined {
     const files = this.node(component.node)?.logFiles(component.component) ?? [];
     for (const file of files) {
@@ -335,15 +447,22 @@ export class Cluster {
     return this.provisioner.cas().ca.cert;
   }
 
-  /** Returns the identity of a component's leader: its node, and a suffix that changes with each election, such as "cp1_7". */
+  /**
+   * Returns the identity of a component's leader: its node, and a suffix that changes with each
+   * election, such as "cp1_7".
+   */
   leader(component: keyof Leaders): Promise<string | undefined> {
-    return component === "etcd" ? this.etcdLeader.find() : leaseHolder(this.deps.clock, this.apiClient(), component);
+    return component === "etcd"
+      ? this.etcdLeader.find()
+      : leaseHolder(this.deps.clock, this.apiClient(), component);
   }
 
   /** Returns the node of each leader. */
   async leaders(): Promise<Leaders> {
     const names = ["etcd", "kube-scheduler", "kube-controller-manager"] as const;
-    const found = await Promise.all(names.map(async (name) => [name, (await this.leader(name))?.split("_")[0]]));
+    const found = await Promise.all(
+      names.map(async (name) => [name, (await this.leader(name))?.split("_")[0]]),
+    );
     return Object.fromEntries(found.filter(([, node]) => node !== undefined));
   }
 
@@ -357,17 +476,26 @@ export class Cluster {
     await this.deps.uplink?.close(this.spec.network);
     await this.deps.driver.destroy();
     await unmountSecrets(this.layout.state, this.deps.log);
-    // If flotillad runs in a container, that container may be removed next, and the pods' containers would be leaked.
-    if (this.spec.runtime !== "docker" || !currentContainerId(readFileSync("/proc/self/mountinfo", "utf8"))) return;
+    // If flotillad runs in a container, that container may be removed next, and the pods'
+    // containers would be leaked.
+    if (
+      this.spec.runtime !== "docker" ||
+      !currentContainerId(readFileSync("/proc/self/mountinfo", "utf8"))
+    )
+      return;
     await this.removeContainers();
     await unmountAll(this.layout.state, this.deps.log);
   }
 
   private async removeContainers(): Promise<void> {
-    if (await this.deps.docker.ping()) await removeContainers(this.deps, clusterLabels(this.spec.name, this.layout));
+    if (await this.deps.docker.ping())
+      await removeContainers(this.deps, clusterLabels(this.spec.name, this.layout));
   }
 
-  /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
+  /**
+   * Closes this process's listeners and connections before flotillad exits. The cluster keeps
+   * running.
+   */
   release(): void {
     for (const node of this.all()) node.release();
     this.hollow.release();
@@ -388,7 +516,8 @@ export class Cluster {
     const before = this.spec;
     this.state.spec = spec;
     this.hollow.specChanged(before);
-    for (const name of this.nodes.keys()) if (!listNodes(spec).some((node) => node.name === name)) this.dropHandle(name);
+    for (const name of this.nodes.keys())
+      if (!listNodes(spec).some((node) => node.name === name)) this.dropHandle(name);
     for (const { name } of listNodes(spec)) if (!this.nodes.has(name)) this.addHandle(name);
     this.save();
   }
@@ -412,7 +541,10 @@ export class Cluster {
     this.prepared.delete(name);
   }
 
-  /** Reserves the API port on the host. The port from the first `up` is kept unless another process has taken it. */
+  /**
+   * Reserves the API port on the host. The port from the first `up` is kept unless another process
+   * has taken it.
+   */
   private async reserveApiPort(): Promise<void> {
     if (this.relay.process || this.relay.adoptable() || this.heldPort) return;
     this.heldPort = await choosePort(this.spec.apiPort, this.deps.bindAddress);

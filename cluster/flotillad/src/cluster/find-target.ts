@@ -12,12 +12,19 @@ export type TargetSource = Pick<Cluster, "components" | "leader"> & {
   hollow?: Pick<HollowNodes, "has">;
 };
 
-/** How long to wait for a leader. An election may be in progress, or members may respond slowly on a loaded host. */
+/**
+ * How long to wait for a leader. An election may be in progress, or members may respond slowly on a
+ * loaded host.
+ */
 const LEADER_WAIT_MS = 10_000;
 const LEADER_POLL_INTERVAL_MS = 100;
 
 /** Resolves a target on the real nodes. If the text names a node, only that node is queried. */
-export async function findTarget(cluster: TargetSource, clock: Clock, text: string): Promise<Target> {
+export async function findTarget(
+  cluster: TargetSource,
+  clock: Clock,
+  text: string,
+): Promise<Target> {
   const nodeName = text.slice(text.indexOf("@") + 1);
   if (cluster.hollow?.has(nodeName)) return { kind: "unknown", why: notOnHollowNode(nodeName) };
   const names = cluster.all().map(({ name }) => name);
@@ -27,7 +34,8 @@ export async function findTarget(cluster: TargetSource, clock: Clock, text: stri
   const deadlineMs = clock.monotonic() + LEADER_WAIT_MS;
   for (;;) {
     const components = await cluster.components(({ name }) => node === undefined || name === node);
-    // Query the leader last, to minimize the window in which it can change before the caller acts on it.
+    // Query the leader last, to minimize the window in which it can change before the caller acts
+    // on it.
     const leaders = elected ? { [elected]: (await cluster.leader(elected))?.split("_")[0] } : {};
     const target = resolveTarget(text, names, components, leaders);
     if (!elected || target.kind !== "unknown" || clock.monotonic() >= deadlineMs) return target;

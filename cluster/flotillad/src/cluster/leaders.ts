@@ -21,32 +21,53 @@ export interface MemberStatus {
 }
 
 /** Returns the leader if it and a quorum of members agree on it in the same term. */
-export function quorumLeader(statuses: readonly MemberStatus[], members: number): MemberStatus | undefined {
+export function quorumLeader(
+  statuses: readonly MemberStatus[],
+  members: number,
+): MemberStatus | undefined {
   return statuses.find(
     ({ id, leader, term }) =>
-      id === leader && statuses.filter((status) => status.leader === id && status.term === term).length > members / 2,
+      id === leader &&
+      statuses.filter((status) => status.leader === id && status.term === term).length >
+        members / 2,
   );
 }
 
-/** Returns the member that claims to be leader in the highest term. A partitioned leader may still claim an older term. */
+/**
+ * Returns the member that claims to be leader in the highest term. A partitioned leader may still
+ * claim an older term.
+ */
 export const claimedLeader = (statuses: readonly MemberStatus[]): MemberStatus | undefined =>
   statuses.filter(({ id, leader }) => id === leader).sort((a, b) => b.term - a.term)[0];
 
-/** Finds the etcd leader by calling Status on each member. It only waits for unresponsive members if the others have no quorum. */
+/**
+ * Finds the etcd leader by calling Status on each member. It only waits for unresponsive members if
+ * the others have no quorum.
+ */
 export class EtcdLeaderFinder {
-  private readonly members: { node: NodeSpec; channel: Channel; server: Server; path: string }[] = [];
+  private readonly members: { node: NodeSpec; channel: Channel; server: Server; path: string }[] =
+    [];
   private readonly clock: Clock;
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
-  async open(nodes: readonly NodeSpec[], dir: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
+  async open(
+    nodes: readonly NodeSpec[],
+    dir: string,
+    forwardSocket: string,
+    access: EtcdCredentials,
+  ): Promise<void> {
     for (const node of nodes) {
       const path = join(dir, `etcd-${node.name}.sock`);
       const server = forwardServer(forwardSocket, () => `${node.address}:2379`);
       await listenUnix(server, path);
-      const channel = new Channel(`unix://${path}`, { clock: this.clock, dial: hotPathDial, tls: { ...access, servername: node.name } });
+      const channel = new Channel(`unix://${path}`, {
+        clock: this.clock,
+        dial: hotPathDial,
+        tls: { ...access, servername: node.name },
+      });
       this.members.push({ node, channel, server, path });
     }
   }
@@ -57,13 +78,23 @@ export class EtcdLeaderFinder {
     const confirmed = Promise.withResolvers<MemberStatus>();
     const all = this.members.map(async ({ node, channel }) => {
       // Members that fail are ignored. That is expected while faults are injected.
-      const reply = await channel.call(MaintenanceService.status, {}, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
+      const reply = await channel
+        .call(MaintenanceService.status, {}, { timeoutMs: TIMEOUT_MS })
+        .catch(() => undefined);
       if (!reply?.header) return;
-      statuses.push({ node: node.name, term: reply.raftTerm, id: reply.header.memberId, leader: reply.leader });
+      statuses.push({
+        node: node.name,
+        term: reply.raftTerm,
+        id: reply.header.memberId,
+        leader: reply.leader,
+      });
       const leader = quorumLeader(statuses, this.members.length);
       if (leader) confirmed.resolve(leader);
     });
-    const leader = await Promise.race([confirmed.promise, Promise.all(all).then(() => claimedLeader(statuses))]);
+    const leader = await Promise.race([
+      confirmed.promise,
+      Promise.all(all).then(() => claimedLeader(statuses)),
+    ]);
     return leader && `${leader.node}_${leader.term}`;
   }
 

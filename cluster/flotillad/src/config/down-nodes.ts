@@ -5,8 +5,16 @@ export type DownNodes = Pick<ClusterState, "down" | "downByFault">;
 /** Who has powered a node off. */
 export type DownCause = "user" | "fault";
 
-/** Records that nodes were powered off or on. The latest cause counts, so a node that the user kills during a fault stays off after it. */
-export function recordDown(state: DownNodes, names: readonly string[], isDown: boolean, cause: DownCause = "user"): void {
+/**
+ * Records that nodes were powered off or on. The latest cause counts, so a node that the user kills
+ * during a fault stays off after it.
+ */
+export function recordDown(
+  state: DownNodes,
+  names: readonly string[],
+  isDown: boolean,
+  cause: DownCause = "user",
+): void {
   const changed = new Set(names);
   const update = (list: readonly string[], isListed: boolean) => [
     ...list.filter((name) => !changed.has(name)),

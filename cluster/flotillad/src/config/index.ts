@@ -1,7 +1,18 @@
 /** Turns a `flotilla up` request into a cluster spec, and stores it. Start with `up-request.ts`. */
 
 export { type DownCause, type DownNodes, findDownByUser, recordDown } from "./down-nodes.ts";
-export { dialRegistries, persistProxies, type RegistryAccess, withClusterNoProxy } from "./registry-access.ts";
-export { type ClusterState, type Forward, readState, type ServicePort, writeState } from "./state-file.ts";
+export {
+  dialRegistries,
+  persistProxies,
+  type RegistryAccess,
+  withClusterNoProxy,
+} from "./registry-access.ts";
+export {
+  type ClusterState,
+  type Forward,
+  readState,
+  type ServicePort,
+  writeState,
+} from "./state-file.ts";
 export { checkFlags, initialSpec, parseUpRequest } from "./up-request.ts";
 export { upstreamEtcd } from "./upstream-etcd.ts";

@@ -6,8 +6,12 @@ import { dialRegistries } from "./registry-access.ts";
 
 test("in a container, a refused connection to localhost explains that this isn't the user's host", async () => {
   const port = await freePort();
-  const dial = (isInContainer: boolean) => dialRegistries({ dockerConfig: "", proxies: readProxies({}), isInContainer });
+  const dial = (isInContainer: boolean) =>
+    dialRegistries({ dockerConfig: "", proxies: readProxies({}), isInContainer });
 
-  await assert.rejects(dial(true)("localhost", port, false), /localhost is Flotilla's container.*cluster's registry/);
+  await assert.rejects(
+    dial(true)("localhost", port, false),
+    /localhost is Flotilla's container.*cluster's registry/,
+  );
   await assert.rejects(dial(false)("127.0.0.1", port, false), { code: "ECONNREFUSED" });
 });

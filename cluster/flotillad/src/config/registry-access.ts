@@ -28,7 +28,9 @@ export function dialRegistries({ proxies, isInContainer }: RegistryAccess): Dial
     dial(host, port, secure).catch((error) => {
       const meansHost = isInContainer && ["localhost", "127.0.0.1", "::1"].includes(host);
       // Without IPv6, connecting to ::1 fails with the second code.
-      throw meansHost && hasErrorCode(error, "ECONNREFUSED", "EADDRNOTAVAIL") ? new Error(NOT_THE_HOST, { cause: error }) : error;
+      throw meansHost && hasErrorCode(error, "ECONNREFUSED", "EADDRNOTAVAIL")
+        ? new Error(NOT_THE_HOST, { cause: error })
+        : error;
     });
 }
 
@@ -39,11 +41,15 @@ export function withClusterNoProxy(network: Network, proxies: Proxies): Proxies 
 }
 
 /**
- * Reads the proxy settings from the environment and persists them. When the watchdog restarts flotillad, the user's environment is missing,
- * so they are read from the file. They aren't passed as arguments, because a proxy URL may contain a password and other users can read any
- * process's arguments.
+ * Reads the proxy settings from the environment and persists them. When the watchdog restarts
+ * flotillad, the user's environment is missing, so they are read from the file. They aren't passed
+ * as arguments, because a proxy URL may contain a password and other users can read any process's
+ * arguments.
  */
-export function persistProxies(file: string, env: Readonly<Record<string, string | undefined>>): Proxies {
+export function persistProxies(
+  file: string,
+  env: Readonly<Record<string, string | undefined>>,
+): Proxies {
   const fromEnv = readProxies(env);
   try {
     if (env["HTTPS_PROXY"] === undefined) return readOptionalJson<Proxies>(file) ?? fromEnv;

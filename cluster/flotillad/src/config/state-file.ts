@@ -12,7 +12,10 @@ export interface ServicePort {
   port: number;
 }
 
-/** Contents of `<state>/cluster.json`: what a new flotillad needs to take over from the previous one. */
+/**
+ * Contents of `<state>/cluster.json`: what a new flotillad needs to take over from the previous
+ * one.
+ */
 export interface ClusterState {
   spec: ClusterSpec;
   /** The desired state: whether the user last started or stopped the whole cluster. */
@@ -37,7 +40,10 @@ export interface ClusterState {
   clonedFrom?: string;
 }
 
-/** Returns undefined if there is no such file. @throws DamagedFileError */
+/**
+ * Returns undefined if there is no such file.
+ * @throws DamagedFileError
+ */
 export function readState(file: string): ClusterState | undefined {
   if (!existsSync(file)) return undefined;
   const text = readFileSync(file, "utf8");

@@ -38,9 +38,14 @@ import type { ClusterConfig } from "@flotilla/rpc/control";
 const DEFAULT_COUNT = 3;
 const DEFAULT_API_PORT = 6443;
 
-/** Merges the flags and the cluster file of a `flotilla up` request. @throws SpecError */
+/**
+ * Merges the flags and the cluster file of a `flotilla up` request.
+ * @throws SpecError
+ */
 export function parseUpRequest(config: ClusterConfig): ChangeRequest {
-  const file = config.configFile ? parseClusterFile(config.configFile, config.configDir || "/") : undefined;
+  const file = config.configFile
+    ? parseClusterFile(config.configFile, config.configDir || "/")
+    : undefined;
   return {
     file,
     controlPlanes: config.controlPlanes || undefined,
@@ -56,11 +61,15 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
     etcdBinary: config.etcdBinary || file?.etcdBinary,
     grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
     tracing: requestedTracing(config.tracing, file),
-    cloud: config.cloudZones.length > 0 ? applyCloudDefaults({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
+    cloud:
+      config.cloudZones.length > 0
+        ? applyCloudDefaults({ ...file?.cloud, zones: config.cloudZones })
+        : file?.cloud,
     ...(config.federation ? { federation: true } : {}),
     nodeResources: config.nodeResources,
     flags: config.flags.map(({ component, name, value, remove }) => {
-      if (!COMPONENT_NAMES.includes(component as ComponentName)) throw new SpecError(`there is no component "${component}"`);
+      if (!COMPONENT_NAMES.includes(component as ComponentName))
+        throw new SpecError(`there is no component "${component}"`);
       return { component: component as ComponentName, name, value: remove ? undefined : value };
     }),
   };
@@ -68,7 +77,8 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
 
 function grpcTransportOf(name: string): ChangeRequest["grpcTransport"] {
   if (name === "builtin" || name === "grpc-js") return name;
-  if (name !== "") throw new SpecError(`--grpc-transport must be builtin or grpc-js, not "${name}"`);
+  if (name !== "")
+    throw new SpecError(`--grpc-transport must be builtin or grpc-js, not "${name}"`);
   return undefined;
 }
 
@@ -87,7 +97,10 @@ export function initialSpec(
   if (file?.nodes && requested.controlPlanes !== undefined)
     throw new SpecError("--control-planes: the number is set by the nodes in the cluster file");
   const initial = file?.nodes ?? defaultNodes(...countsOf(requested));
-  const sized = requested.workers === undefined ? { nodes: initial, toRemove: [] } : resize(initial, requested.workers);
+  const sized =
+    requested.workers === undefined
+      ? { nodes: initial, toRemove: [] }
+      : resize(initial, requested.workers);
   if (requested.federation && sized.nodes.some(({ role }) => role === "worker")) {
     throw new SpecError("--federation: a federation runs no pods itself, so it has no workers");
   }
@@ -117,34 +130,58 @@ export function initialSpec(
 
 /** The numbers of control planes and workers. A federation has one control plane by default. */
 const countsOf = ({ controlPlanes, workers, federation }: ChangeRequest): [number, number] =>
-  federation ? [controlPlanes ?? 1, workers ?? 0] : [controlPlanes ?? DEFAULT_COUNT, workers ?? DEFAULT_COUNT];
+  federation
+    ? [controlPlanes ?? 1, workers ?? 0]
+    : [controlPlanes ?? DEFAULT_COUNT, workers ?? DEFAULT_COUNT];
 
 /**
- * Has each component validate the flags that changed since `before`, so that an invalid flag is reported immediately instead of causing a
- * crash loop.
+ * Has each component validate the flags that changed since `before`, so that an invalid flag is
+ * reported immediately instead of causing a crash loop.
  * @throws SpecError with the component's own message
  */
-export async function checkFlags(spec: ClusterSpec, install: Install, layout: Layout, before?: ClusterSpec): Promise<void> {
+export async function checkFlags(
+  spec: ClusterSpec,
+  install: Install,
+  layout: Layout,
+  before?: ClusterSpec,
+): Promise<void> {
   const check = componentCheck(install, spec, layout);
   const nodeFlags = listNodes(spec).flatMap(({ name, kubeletFlags }) =>
-    kubeletFlags ? [{ where: `kubelet of ${name}`, component: "kubelet" as const, flags: kubeletFlags }] : [],
+    kubeletFlags
+      ? [{ where: `kubelet of ${name}`, component: "kubelet" as const, flags: kubeletFlags }]
+      : [],
   );
-  const all = COMPONENT_NAMES.map((component) => ({ where: component as string, component, flags: spec.flags[component] ?? {} }));
+  const all = COMPONENT_NAMES.map((component) => ({
+    where: component as string,
+    component,
+    flags: spec.flags[component] ?? {},
+  }));
   const known = before
-    ? Object.values(before.flags).concat(listNodes(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])))
+    ? Object.values(before.flags).concat(
+        listNodes(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])),
+      )
     : [];
-  const changed = [...all, ...nodeFlags].filter(({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)));
+  const changed = [...all, ...nodeFlags].filter(
+    ({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)),
+  );
   await Promise.all(
     changed.map(async ({ where, component, flags }) => {
       const problem = await flagProblem(component, flags, check);
-      if (problem) throw new SpecError(`${where} rejected these flags (--${COMPONENTS[component].option}): ${problem}`);
+      if (problem)
+        throw new SpecError(
+          `${where} rejected these flags (--${COMPONENTS[component].option}): ${problem}`,
+        );
     }),
   );
 }
 
-/** Runs the component with these flags and --help, which makes it parse and validate them and then exit. */
+/**
+ * Runs the component with these flags and --help, which makes it parse and validate them and then
+ * exit.
+ */
 function componentCheck(install: Install, spec: ClusterSpec, layout: Layout): FlagCheck {
-  // Components open the files that flags name. Here they run on the host, so they get the host's paths of a control plane node's files.
+  // Components open the files that flags name. Here they run on the host, so they get the host's
+  // paths of a control plane node's files.
   const [node] = listControlPlanes(spec);
   const mounts = Object.entries(node?.mounts ?? {}).sort(([a], [b]) => b.length - a.length);
   const onHost = (value: string) => {
@@ -153,9 +190,13 @@ function componentCheck(install: Install, spec: ClusterSpec, layout: Layout): Fl
     return node ? getHostPath(layout.node(node.name), value) : value;
   };
   return async (component: ComponentName, flags: FlagValues) => {
-    const args = Object.entries(flags).map(([name, value]) => `--${name}=${component === "kubelet" ? value : onHost(value)}`);
+    const args = Object.entries(flags).map(
+      ([name, value]) => `--${name}=${component === "kubelet" ? value : onHost(value)}`,
+    );
     try {
-      await run([...componentCommand(component, install, spec), ...args, "--help"], { env: componentEnv(install) });
+      await run([...componentCommand(component, install, spec), ...args, "--help"], {
+        env: componentEnv(install),
+      });
       return undefined;
     } catch (error) {
       const { message } = error as Error;

@@ -4,8 +4,9 @@ import { NodeAgentService } from "@flotilla/rpc/node";
 import type { NodeHandle } from "../nodes/index.ts";
 
 /**
- * Distinguishes a removed container from a stopped one, without access to the container engine. Both got the same SIGTERM. But
- * the engine keeps a few files for each container, and deletes them with it. This holds one of them open.
+ * Distinguishes a removed container from a stopped one, without access to the container engine.
+ * Both got the same SIGTERM. But the engine keeps a few files for each container, and deletes them
+ * with it. This holds one of them open.
  */
 export class ContainerFile {
   private readonly fd: number;
@@ -14,7 +15,11 @@ export class ContainerFile {
     this.fd = fd;
   }
 
-  /** Gets the file from a node's agent. @param socket a free path on the shared volume @throws Error */
+  /**
+   * Gets the file from a node's agent.
+   * @param socket a free path on the shared volume
+   * @throws Error
+   */
   static async open(node: NodeHandle, socket: string): Promise<ContainerFile> {
     rmSync(socket, { force: true });
     const receiver = new ConsoleSocket(socket);

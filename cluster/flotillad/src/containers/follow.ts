@@ -12,9 +12,15 @@ import { ContainerFile } from "./container-file.ts";
 import { Readiness } from "./readiness.ts";
 
 const POLL_INTERVAL_MS = 250;
-/** `docker compose up` replaces a changed container within this time, and `down` has stopped the control plane by then. */
+/**
+ * `docker compose up` replaces a changed container within this time, and `down` has stopped the
+ * control plane by then.
+ */
 const REMOVAL_DELAY_MS = 10_000;
-/** Control plane nodes can't be added later, so a container with such a name only runs if the cluster was created with it. */
+/**
+ * Control plane nodes can't be added later, so a container with such a name only runs if the
+ * cluster was created with it.
+ */
 const WORKER_SOCKET = /^(?!cp\d+\.)([a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?)\.sock$/;
 
 /** What is known about a node's container. */
@@ -28,15 +34,24 @@ interface Followed {
   removedMs?: number;
 }
 
-/** Keeps the cluster's nodes in step with the Compose project's containers, until the result is closed. */
-export function followContainers(daemon: Daemon, deps: { clock: Clock; log: Logger }): { close(): void } {
+/**
+ * Keeps the cluster's nodes in step with the Compose project's containers, until the result is
+ * closed.
+ */
+export function followContainers(
+  daemon: Daemon,
+  deps: { clock: Clock; log: Logger },
+): { close(): void } {
   const closed = new AbortController();
   const follower = new Follower(daemon, deps);
   const readiness = new Readiness(deps.clock);
   const loop = async (step: (cluster: Cluster) => Promise<void>) => {
     while (!closed.signal.aborted) {
       const cluster = daemon.running();
-      if (cluster) await step(cluster).catch((error) => deps.log.warn("could not follow the nodes' containers", { error }));
+      if (cluster)
+        await step(cluster).catch((error) =>
+          deps.log.warn("could not follow the nodes' containers", { error }),
+        );
       await sleep(deps.clock, POLL_INTERVAL_MS, closed.signal);
     }
   };
@@ -57,7 +72,10 @@ class Follower {
     this.deps = deps;
   }
 
-  /** Adds a worker for each agent that the cluster doesn't know. It doesn't wait for `flotilla up`, which may be waiting for workers. */
+  /**
+   * Adds a worker for each agent that the cluster doesn't know. It doesn't wait for `flotilla up`,
+   * which may be waiting for workers.
+   */
   async addNew(cluster: Cluster): Promise<void> {
     const { layout } = cluster;
     const names = readdirSync(layout.agents).flatMap((file) => WORKER_SOCKET.exec(file)?.[1] ?? []);
@@ -73,18 +91,32 @@ class Follower {
     await Promise.all(cluster.all().map((node) => this.follow(cluster, node)));
   }
 
-  /** Removes the workers whose containers were removed, as a cloud does with the nodes of deleted instances. */
+  /**
+   * Removes the workers whose containers were removed, as a cloud does with the nodes of deleted
+   * instances.
+   */
   async removeGone(cluster: Cluster): Promise<void> {
     const { clock, log } = this.deps;
-    const hasControlPlane = cluster.all().some(({ context, state }) => context.node.role === "control-plane" && state === "running");
+    const hasControlPlane = cluster
+      .all()
+      .some(({ context, state }) => context.node.role === "control-plane" && state === "running");
     for (const [name, followed] of this.followed) {
       const node = cluster.node(name);
-      const isGone = node?.container === "absent" && node.context.node.role === "worker" && followed.file?.isDeleted;
-      followed.removedMs = isGone && hasControlPlane ? (followed.removedMs ?? clock.monotonic()) : undefined;
-      if (followed.removedMs === undefined || clock.monotonic() - followed.removedMs < REMOVAL_DELAY_MS) continue;
+      const isGone =
+        node?.container === "absent" &&
+        node.context.node.role === "worker" &&
+        followed.file?.isDeleted;
+      followed.removedMs =
+        isGone && hasControlPlane ? (followed.removedMs ?? clock.monotonic()) : undefined;
+      if (
+        followed.removedMs === undefined ||
+        clock.monotonic() - followed.removedMs < REMOVAL_DELAY_MS
+      )
+        continue;
       log.info("removing the node of a removed container", { node: name });
       await removeNode(cluster.apiClient(), name);
-      if (!(await this.daemon.removeIfAbsent(name))) continue; // it is back after all, and its kubelet registers the Node again
+      // It is back after all, and its kubelet registers the Node again.
+      if (!(await this.daemon.removeIfAbsent(name))) continue;
       followed.file?.close();
       this.followed.delete(name);
     }
@@ -112,7 +144,9 @@ class Follower {
     if (cluster.spec.runtime !== "docker" || before === "absent") return;
     // The pods are containers next to the node's, so the engine hasn't done the same to them.
     const docker = this.daemon.deps.connectDocker(cluster.spec.dockerEndpoint);
-    const action = ({ absent: "remove", silent: "pause", responsive: "unpause" } as const)[container];
+    const action = ({ absent: "remove", silent: "pause", responsive: "unpause" } as const)[
+      container
+    ];
     await eachContainer({ docker, log }, nodeContainerLabels(context), (id) => docker[action](id));
     if (node.container === "absent") await unmountAll(cluster.layout.node(name).root, log);
   }

@@ -8,13 +8,22 @@ import type { Cluster } from "../cluster/index.ts";
 const POLL_INTERVAL_MS = { waiting: 1000, steady: 10_000 };
 const TIMEOUT_MS = 5000;
 
-/** Whether a Node is Ready, according to a kubelet that has reported since `sinceMs`. The API has times in whole seconds. */
+/**
+ * Whether a Node is Ready, according to a kubelet that has reported since `sinceMs`. The API has
+ * times in whole seconds.
+ */
 export function isReadySince({ status }: Node, sinceMs: number): boolean {
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
-  return ready?.status === "True" && Date.parse(ready.lastHeartbeatTime ?? "") >= Math.floor(sinceMs / 1000) * 1000;
+  return (
+    ready?.status === "True" &&
+    Date.parse(ready.lastHeartbeatTime ?? "") >= Math.floor(sinceMs / 1000) * 1000
+  );
 }
 
-/** Keeps a file `<name>.ready` next to the socket of each agent whose Node is Ready. The containers' health checks test for it. */
+/**
+ * Keeps a file `<name>.ready` next to the socket of each agent whose Node is Ready. The containers'
+ * health checks test for it.
+ */
 export class Readiness {
   private readonly clock: Clock;
   private ready = new Set<string>();
@@ -29,27 +38,35 @@ export class Readiness {
     const fileOf = (name: string) => join(cluster.layout.agents, `${name}.ready`);
     const running = cluster.all().filter(({ state }) => state === "running");
     const keep = (names: readonly string[]) => {
-      for (const name of this.ready) if (!names.includes(name)) rmSync(fileOf(name), { force: true });
+      for (const name of this.ready)
+        if (!names.includes(name)) rmSync(fileOf(name), { force: true });
       this.ready = new Set(names);
     };
     keep(running.map(({ name }) => name).filter((name) => this.ready.has(name)));
-    const intervalMs = this.ready.size < running.length ? POLL_INTERVAL_MS.waiting : POLL_INTERVAL_MS.steady;
+    const intervalMs =
+      this.ready.size < running.length ? POLL_INTERVAL_MS.waiting : POLL_INTERVAL_MS.steady;
     if (clock.monotonic() - this.polledMs < intervalMs) return;
     this.polledMs = clock.monotonic();
     // While the API is down, nothing is known to have changed.
-    const list = withTimeout(clock, TIMEOUT_MS, (signal) => cluster.apiClient().list(Nodes, { resourceVersion: "0", signal }));
+    const list = withTimeout(clock, TIMEOUT_MS, (signal) =>
+      cluster.apiClient().list(Nodes, { resourceVersion: "0", signal }),
+    );
     const [result] = await Promise.allSettled([list]);
     if (result.status === "rejected") return;
     const ready = running.filter((node) => {
       const object = result.value.items.find(({ metadata }) => metadata.name === node.name);
-      const startedMs = node.knownComponents().find(({ component }) => component === "kubelet")?.startedMs ?? 0;
+      const startedMs =
+        node.knownComponents().find(({ component }) => component === "kubelet")?.startedMs ?? 0;
       return object && isReadySince(object, startedMs);
     });
     keep(ready.map(({ name }) => name));
     for (const { name } of ready) writeFileSync(fileOf(name), "");
 
-    // With FLOTILLA_CONTROL_PLANES=1, the containers cp2 and cp3 are idle, and `docker compose up --wait` must not wait for them.
-    const controlPlanes = readdirSync(cluster.layout.agents).flatMap((file) => /^(cp\d+)\.sock$/.exec(file)?.[1] ?? []);
+    // With FLOTILLA_CONTROL_PLANES=1, the containers cp2 and cp3 are idle, and
+    // `docker compose up --wait` must not wait for them.
+    const controlPlanes = readdirSync(cluster.layout.agents).flatMap(
+      (file) => /^(cp\d+)\.sock$/.exec(file)?.[1] ?? [],
+    );
     for (const name of controlPlanes) if (!cluster.node(name)) writeFileSync(fileOf(name), "");
   }
 }

@@ -10,8 +10,14 @@ import { HOLLOW_COMPONENT, hollowLogFile } from "../nodes/index.ts";
 import { etcdAccess } from "./etcd-access.ts";
 import { status } from "./status.ts";
 
-/** The control backend of a cluster whose nodes all run on this host. Actions go through the dashboard, which records them. */
-export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" | "act" | "beforeFault" | "census">): ControlBackend {
+/**
+ * The control backend of a cluster whose nodes all run on this host. Actions go through the
+ * dashboard, which records them.
+ */
+export function controlBackend(
+  daemon: Daemon,
+  dashboard: Pick<Dashboard, "url" | "act" | "beforeFault" | "census">,
+): ControlBackend {
   const { clock } = daemon.deps;
   return {
     clock,
@@ -21,7 +27,9 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
     prepareFaults: () => daemon.faults.warmUp(),
     async status() {
       const reply = await status(daemon.cluster());
-      return reply.nodes.some(({ pool }) => pool) ? { ...reply, census: dashboard.census() } : reply;
+      return reply.nodes.some(({ pool }) => pool)
+        ? { ...reply, census: dashboard.census() }
+        : reply;
     },
     leader: (component) => daemon.cluster().leader(component),
     up: (config, timeoutMs, steps) => daemon.up(config, timeoutMs, steps),
@@ -42,31 +50,44 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
   };
 }
 
-async function serviceUrls(cluster: Cluster, { namespace, name, colocated }: ServiceUrlRequest): Promise<string[]> {
-  if (cluster.serviceProxy.isPublished && !colocated) return cluster.serviceProxy.urls(namespace, name);
+async function serviceUrls(
+  cluster: Cluster,
+  { namespace, name, colocated }: ServiceUrlRequest,
+): Promise<string[]> {
+  if (cluster.serviceProxy.isPublished && !colocated)
+    return cluster.serviceProxy.urls(namespace, name);
   const urls = await cluster.forwards.urls(namespace, name);
   cluster.state.forwards = cluster.forwards.list();
   cluster.save();
   return urls;
 }
 
-/** Returns the log of a component. @throws UsageError if the target is no component, or has no log */
+/**
+ * Returns the log of a component.
+ * @throws UsageError if the target is no component, or has no log
+ */
 async function logFile(daemon: Daemon, targetName: string, previous: boolean): Promise<string> {
   const cluster = daemon.cluster();
   // All hollow nodes share one log.
-  const isHollow = targetName === HOLLOW_COMPONENT ? cluster.spec.hollowPools : cluster.hollow.has(targetName.replace(/^kubelet@/, ""));
+  const isHollow =
+    targetName === HOLLOW_COMPONENT
+      ? cluster.spec.hollowPools
+      : cluster.hollow.has(targetName.replace(/^kubelet@/, ""));
   if (isHollow) return hollowLogFile(cluster.layout);
   const components = await cluster.components();
   const names = cluster.all().map((node) => node.name);
   const leaders = /-leader$/.test(targetName) ? await cluster.leaders() : {};
   const target = resolveTarget(targetName, names, components, leaders);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind !== "components") throw new UsageError(`${target.name} is a node; specify a component: kubelet@${target.name}`);
+  if (target.kind !== "components")
+    throw new UsageError(`${target.name} is a node; specify a component: kubelet@${target.name}`);
   const { component, node: name } = target.components[0]!;
   const node = cluster.node(name);
   if (previous) {
     if (node?.isService(component))
-      throw new UsageError(`${targetName} does not run in a container, and its log includes all previous runs; omit --previous`);
+      throw new UsageError(
+        `${targetName} does not run in a container, and its log includes all previous runs; omit --previous`,
+      );
     const earlier = previousContainerLog(cluster.layout.node(name).podLogs, component);
     if (!earlier) throw new UsageError(`previous terminated container of ${targetName} not found`);
     return earlier;

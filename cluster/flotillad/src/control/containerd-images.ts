@@ -5,7 +5,12 @@ import { canonicalName } from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
 import { Channel } from "@flotilla/rpc";
 import type { Image, PruneImagesReply } from "@flotilla/rpc/control";
-import { type Image as CriImage, ImageServiceService, ImageSpec, RuntimeServiceService } from "@flotilla/rpc/cri";
+import {
+  type Image as CriImage,
+  ImageServiceService,
+  ImageSpec,
+  RuntimeServiceService,
+} from "@flotilla/rpc/cri";
 import { findBinary, PAUSE } from "../nodes/index.ts";
 
 const CALL_TIMEOUT_MS = 30_000;
@@ -32,8 +37,17 @@ export class ContainerdImages {
   async remove(name: string): Promise<boolean> {
     const image = ImageSpec.create({ image: name });
     const removed = await this.each(async (channel) => {
-      const found = await channel.call(ImageServiceService.imageStatus, { image, verbose: false }, { timeoutMs: CALL_TIMEOUT_MS });
-      if (found.image) await channel.call(ImageServiceService.removeImage, { image }, { timeoutMs: CALL_TIMEOUT_MS });
+      const found = await channel.call(
+        ImageServiceService.imageStatus,
+        { image, verbose: false },
+        { timeoutMs: CALL_TIMEOUT_MS },
+      );
+      if (found.image)
+        await channel.call(
+          ImageServiceService.removeImage,
+          { image },
+          { timeoutMs: CALL_TIMEOUT_MS },
+        );
       return found.image !== undefined;
     });
     return removed.includes(true);
@@ -42,7 +56,11 @@ export class ContainerdImages {
   async pull(name: string): Promise<Image> {
     const image = ImageSpec.create({ image: name });
     await this.each((channel) =>
-      channel.call(ImageServiceService.pullImage, { image, auth: undefined, sandboxConfig: undefined }, { timeoutMs: PULL_TIMEOUT_MS }),
+      channel.call(
+        ImageServiceService.pullImage,
+        { image, auth: undefined, sandboxConfig: undefined },
+        { timeoutMs: PULL_TIMEOUT_MS },
+      ),
     );
     return this.named([name]).then(([found]) => found!);
   }
@@ -51,11 +69,15 @@ export class ContainerdImages {
   async load(path: string): Promise<Image[]> {
     const ctr = findBinary("ctr", this.deps.path) ?? "ctr";
     const outputs = await Promise.all(
-      this.sockets.map((socket) => run([ctr, "--address", socket, "--namespace", "k8s.io", "images", "import", path])),
+      this.sockets.map((socket) =>
+        run([ctr, "--address", socket, "--namespace", "k8s.io", "images", "import", path]),
+      ),
     ).catch((error: Error) => {
       throw new UsageError(`${path}: containerd can't load it: ${error.message}`, { cause: error });
     });
-    return this.named(allCaptures(/^unpacking (\S+) /gm, outputs[0] ?? "", 1).map(([name]) => name));
+    return this.named(
+      allCaptures(/^unpacking (\S+) /gm, outputs[0] ?? "", 1).map(([name]) => name),
+    );
   }
 
   /** Removes from each node the images that none of its containers uses. */
@@ -69,12 +91,21 @@ export class ContainerdImages {
       const used = new Set(containers.flatMap(({ image, imageRef }) => [image?.image, imageRef]));
       const unused = (await imagesOf(channel)).filter(({ id }) => !used.has(id));
       for (const { id } of unused) {
-        await channel.call(ImageServiceService.removeImage, { image: ImageSpec.create({ image: id }) }, { timeoutMs: CALL_TIMEOUT_MS });
+        await channel.call(
+          ImageServiceService.removeImage,
+          { image: ImageSpec.create({ image: id }) },
+          { timeoutMs: CALL_TIMEOUT_MS },
+        );
       }
       return unused;
     });
-    const names = new Set(removed.flat().flatMap((image) => toMessages(image).map(({ name }) => name)));
-    return { names: [...names], freedBytes: removed.flat().reduce((sum, { size }) => sum + Number(size), 0) };
+    const names = new Set(
+      removed.flat().flatMap((image) => toMessages(image).map(({ name }) => name)),
+    );
+    return {
+      names: [...names],
+      freedBytes: removed.flat().reduce((sum, { size }) => sum + Number(size), 0),
+    };
   }
 
   private async named(names: readonly string[]): Promise<Image[]> {
@@ -97,7 +128,11 @@ export class ContainerdImages {
 }
 
 async function imagesOf(channel: Channel): Promise<CriImage[]> {
-  const { images } = await channel.call(ImageServiceService.listImages, { filter: undefined }, { timeoutMs: CALL_TIMEOUT_MS });
+  const { images } = await channel.call(
+    ImageServiceService.listImages,
+    { filter: undefined },
+    { timeoutMs: CALL_TIMEOUT_MS },
+  );
   return images.filter(({ repoTags }) => !repoTags.some((tag) => tag.startsWith(PAUSE.repository)));
 }
 

@@ -5,7 +5,16 @@ import { etcdCredentials, loadCas } from "../certificates/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 
 /** Returns etcd's client endpoints and credentials. */
-export function etcdAccess({ spec, layout }: Cluster, { clock, random }: { clock: Clock; random: Random }): EtcdAccessReply {
-  const members = listControlPlanes(spec).map(({ name, address }) => ({ node: name, address: `${address}:2379` }));
-  return { members, ...etcdCredentials(loadCas(layout, { nowMs: clock.now(), random }), clock, random) };
+export function etcdAccess(
+  { spec, layout }: Cluster,
+  { clock, random }: { clock: Clock; random: Random },
+): EtcdAccessReply {
+  const members = listControlPlanes(spec).map(({ name, address }) => ({
+    node: name,
+    address: `${address}:2379`,
+  }));
+  return {
+    members,
+    ...etcdCredentials(loadCas(layout, { nowMs: clock.now(), random }), clock, random),
+  };
 }

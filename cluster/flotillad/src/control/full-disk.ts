@@ -1,8 +1,14 @@
 import { statfs } from "node:fs/promises";
 import { DISK_FULL_BYTES } from "../doctor/index.ts";
 
-/** Warns if the state directory's disk is full. Nothing else can report it, because the API server can't store events then. */
-export async function fullDiskWarnings(dir: string, read: typeof statfs = statfs): Promise<string[]> {
+/**
+ * Warns if the state directory's disk is full. Nothing else can report it, because the API server
+ * can't store events then.
+ */
+export async function fullDiskWarnings(
+  dir: string,
+  read: typeof statfs = statfs,
+): Promise<string[]> {
   const { bavail, bsize } = await read(dir);
   const freeBytes = bavail * bsize;
   if (freeBytes >= DISK_FULL_BYTES) return [];

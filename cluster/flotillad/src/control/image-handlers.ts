@@ -16,7 +16,11 @@ export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
     const running = cluster.all().filter((node) => node.state === "running");
     const sockets = running.map(({ name }) => containerdPaths(cluster.layout.node(name)).socket);
     const containerd = new ContainerdImages(sockets, { clock, path: daemon.deps.install.path });
-    return new Images(cluster.layout, daemon.deps, cluster.spec.runtime === "containerd" ? containerd : undefined);
+    return new Images(
+      cluster.layout,
+      daemon.deps,
+      cluster.spec.runtime === "containerd" ? containerd : undefined,
+    );
   };
   return {
     addImage: unaryHandler((request) => images().add(request)),
@@ -29,7 +33,8 @@ export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
       const steps = new Steps(clock, send);
       const image = await steps.step("pull", `Pulling ${name}`, (report) =>
         images().pull(name, ({ doneBytes, totalBytes }) => {
-          if (totalBytes > 0) report(`Pulling ${name}: ${megabytes(doneBytes)} of ${megabytes(totalBytes)} MB`);
+          if (totalBytes > 0)
+            report(`Pulling ${name}: ${megabytes(doneBytes)} of ${megabytes(totalBytes)} MB`);
         }),
       );
       steps.info(image.digest);

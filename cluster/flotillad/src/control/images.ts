@@ -2,8 +2,21 @@ import { existsSync, rmSync, statSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
 import { isWithin, type Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { addImage, createUnpackDir, listImages, type ProcessImage, removeImage } from "@flotilla/cri/images.ts";
-import { ImageStore, loadArchive, type PullProgress, prune, pullImage, type StoredImage } from "@flotilla/oci";
+import {
+  addImage,
+  createUnpackDir,
+  listImages,
+  type ProcessImage,
+  removeImage,
+} from "@flotilla/cri/images.ts";
+import {
+  ImageStore,
+  loadArchive,
+  type PullProgress,
+  prune,
+  pullImage,
+  type StoredImage,
+} from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
 import type { AddImageRequest, Image, PruneImagesReply } from "@flotilla/rpc/control";
 import { dialRegistries, type RegistryAccess } from "../config/index.ts";
@@ -17,8 +30,9 @@ interface ImagesDeps {
 }
 
 /**
- * Implements `flotilla image`: manages the images registered with this cluster, and pulled images. Pulled images are shared by all clusters
- * with the process runtime, or live in each node's containerd.
+ * Implements `flotilla image`: manages the images registered with this cluster, and pulled images.
+ * Pulled images are shared by all clusters with the process runtime, or live in each node's
+ * containerd.
  */
 export class Images {
   private readonly layout: Layout;
@@ -33,14 +47,20 @@ export class Images {
     this.store = new ImageStore(layout.imageStore, deps.clock);
   }
 
-  /** Registers a directory or the contents of a tar archive as an image. @throws UsageError */
+  /**
+   * Registers a directory or the contents of a tar archive as an image.
+   * @throws UsageError
+   */
   async add({ image, path }: AddImageRequest): Promise<Image> {
     const dir = this.layout.images;
     if (!image?.name) throw new UsageError("give the image a name, such as web:1");
-    if (!path.startsWith("/") || !existsSync(path)) throw new UsageError(`--path ${path}: there is no such directory or archive`);
+    if (!path.startsWith("/") || !existsSync(path))
+      throw new UsageError(`--path ${path}: there is no such directory or archive`);
     const stored = await addImage(dir, {
       name: image.name,
-      rootfs: statSync(path).isDirectory() ? await this.share(image.name, path) : await unpack(dir, image.name, path),
+      rootfs: statSync(path).isDirectory()
+        ? await this.share(image.name, path)
+        : await unpack(dir, image.name, path),
       entrypoint: image.entrypoint,
       cmd: image.cmd,
       env: Object.entries(image.env).map(([key, value]) => `${key}=${value}`),
@@ -49,7 +69,10 @@ export class Images {
     return toMessage(stored);
   }
 
-  /** Returns a directory with the files of `path` that the nodes can read. In containers, they only see the cluster's volume. */
+  /**
+   * Returns a directory with the files of `path` that the nodes can read. In containers, they only
+   * see the cluster's volume.
+   */
   private async share(name: string, path: string): Promise<string> {
     if (this.deps.driver.kind !== "containers" || isWithin(path, this.layout.state)) return path;
     const copy = await createUnpackDir(this.layout.images, name);
@@ -61,7 +84,9 @@ export class Images {
   }
 
   async list(): Promise<Image[]> {
-    const pulled = this.containerd ? await this.containerd.list() : this.store.list().map(fromStore);
+    const pulled = this.containerd
+      ? await this.containerd.list()
+      : this.store.list().map(fromStore);
     return [...(await listImages(this.layout.images)).map(toMessage), ...pulled];
   }
 
@@ -75,13 +100,18 @@ export class Images {
   async pull(name: string, onProgress: (progress: PullProgress) => void): Promise<Image> {
     if (this.containerd) return this.containerd.pull(name);
     const { registries, clock } = this.deps;
-    const config = { registriesFile: this.layout.registriesFile, dockerConfigFile: registries.dockerConfig, arch: process.arch };
+    const config = {
+      registriesFile: this.layout.registriesFile,
+      dockerConfigFile: registries.dockerConfig,
+      arch: process.arch,
+    };
     const deps = { clock, dial: dialRegistries(registries) };
     return fromStore(await pullImage(this.store, deps, config, name, undefined, onProgress));
   }
 
   async load(path: string): Promise<Image[]> {
-    if (!path.startsWith("/") || !existsSync(path)) throw new UsageError(`${path}: there is no such file`);
+    if (!path.startsWith("/") || !existsSync(path))
+      throw new UsageError(`${path}: there is no such file`);
     if (this.containerd) return this.containerd.load(path);
     return (await loadArchive(this.store, path, process.arch)).map(fromStore);
   }
@@ -97,7 +127,10 @@ async function unpack(dir: string, name: string, archive: string): Promise<strin
   const target = await createUnpackDir(dir, name);
   await run(["tar", "-xf", archive, "-C", target]).catch((error) => {
     rmSync(target, { recursive: true, force: true });
-    throw new UsageError(`--path ${archive}: not an archive that tar can read (${(error as Error).message})`, { cause: error });
+    throw new UsageError(
+      `--path ${archive}: not an archive that tar can read (${(error as Error).message})`,
+      { cause: error },
+    );
   });
   return target;
 }
@@ -108,7 +141,9 @@ const fromStore = ({ config, repoDigest, ...image }: StoredImage): Image => ({
 });
 
 function toMessage(image: ProcessImage & { id: string; sizeBytes: number }): Image {
-  const env = Object.fromEntries(image.env.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]));
+  const env = Object.fromEntries(
+    image.env.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
+  );
   const { name, rootfs, entrypoint, cmd, workdir, id, sizeBytes } = image;
   return { name, rootfs, entrypoint, cmd, env, workdir, id, digest: "", sizeBytes };
 }

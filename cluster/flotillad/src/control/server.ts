@@ -13,8 +13,15 @@ export interface Flotillad extends Component {
   dashboard: Dashboard;
 }
 
-/** Resumes the cluster in the state directory, if there is one, and serves its control API and dashboard. */
-export async function serveCluster(layout: Layout, deps: DaemonDeps, dashboardOptions?: DashboardOptions): Promise<Flotillad> {
+/**
+ * Resumes the cluster in the state directory, if there is one, and serves its control API and
+ * dashboard.
+ */
+export async function serveCluster(
+  layout: Layout,
+  deps: DaemonDeps,
+  dashboardOptions?: DashboardOptions,
+): Promise<Flotillad> {
   rmSync(layout.controlSocket, { force: true }); // left behind by a flotillad that crashed
   const daemon = new Daemon(layout, deps);
   const dashboard = new Dashboard(layout, daemon, deps.install, deps, dashboardOptions);

@@ -13,8 +13,14 @@ import { cloudInstances } from "./status.ts";
 /** Lets the agent report a command's timeout itself. */
 const EXEC_MARGIN_MS = 250;
 
-/** Implements flotilla.control.v1: the handlers that all kinds of clusters share, and the RPCs that only flotillad has. */
-export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handlers<typeof ControlService> => ({
+/**
+ * Implements flotilla.control.v1: the handlers that all kinds of clusters share, and the RPCs that
+ * only flotillad has.
+ */
+export const flotilladHandlers = (
+  daemon: Daemon,
+  dashboard: Dashboard,
+): Handlers<typeof ControlService> => ({
   ...controlHandlers(controlBackend(daemon, dashboard)),
   ...imageHandlers(daemon),
   ...snapshotHandlers(daemon),
@@ -27,8 +33,12 @@ export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handler
     const cluster = daemon.cluster();
     const byNode = [...Map.groupBy(pods, ({ node }) => node)];
     // The ports are only a hint for `flotilla why`, so nodes that don't respond are omitted.
-    const replies = await Promise.allSettled(byNode.map(([name, pods]) => cluster.node(name)?.call(NodeAgentService.listening, { pods })));
-    return { pods: replies.flatMap((reply) => (reply.status === "fulfilled" && reply.value?.pods) || []) };
+    const replies = await Promise.allSettled(
+      byNode.map(([name, pods]) => cluster.node(name)?.call(NodeAgentService.listening, { pods })),
+    );
+    return {
+      pods: replies.flatMap((reply) => (reply.status === "fulfilled" && reply.value?.pods) || []),
+    };
   }),
   execInPod: unaryHandler((request) => {
     const node = daemon.cluster().requireNode(request.pod?.node ?? "");

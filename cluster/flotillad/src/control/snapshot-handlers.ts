@@ -9,13 +9,23 @@ import { snapshotProblem } from "../snapshots/index.ts";
 export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   const { clock } = daemon.deps;
   return {
-    saveSnapshot: streamHandler((request, send, canceled) => daemon.saveSnapshot(request, new Steps(clock, send), canceled)),
+    saveSnapshot: streamHandler((request, send, canceled) =>
+      daemon.saveSnapshot(request, new Steps(clock, send), canceled),
+    ),
     restoreSnapshot: streamHandler((request, send, canceled) =>
       daemon.restoreSnapshot(request, new Steps(clock, send), canceled, (undoSnapshot) =>
-        send({ step: "undo", message: `Saved snapshot "${undoSnapshot}"`, state: Progress_State.INFO, elapsedMs: 0, undoSnapshot }),
+        send({
+          step: "undo",
+          message: `Saved snapshot "${undoSnapshot}"`,
+          state: Progress_State.INFO,
+          elapsedMs: 0,
+          undoSnapshot,
+        }),
       ),
     ),
-    exportSnapshot: streamHandler((request, send, canceled) => daemon.exportSnapshot(request, new Steps(clock, send), canceled)),
+    exportSnapshot: streamHandler((request, send, canceled) =>
+      daemon.exportSnapshot(request, new Steps(clock, send), canceled),
+    ),
     listSnapshots: unaryHandler(() => {
       const { snapshots, damaged } = daemon.snapshots.store.list();
       return {
@@ -35,7 +45,10 @@ export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService
     }),
     clone: streamHandler((request, send, canceled) => {
       if (!request.config) throw new UsageError("config is missing");
-      return daemon.up(request.config, request.timeoutMs, new Steps(clock, send), { ...request, canceled });
+      return daemon.up(request.config, request.timeoutMs, new Steps(clock, send), {
+        ...request,
+        canceled,
+      });
     }),
   };
 }

@@ -1,6 +1,12 @@
 import { Events, isConditionTrue, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import { activeShortcuts, getNodeAddresses, listControlPlanes, listWorkers, nodeAddress } from "@flotilla/cluster-spec";
+import {
+  activeShortcuts,
+  getNodeAddresses,
+  listControlPlanes,
+  listWorkers,
+  nodeAddress,
+} from "@flotilla/cluster-spec";
 import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
 import type { CloudNode, StatusReply } from "@flotilla/rpc/control";
@@ -25,7 +31,10 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     cluster.components(),
   ]);
   const components = found
-    .map((c) => ({ ...c, leader: leaders[c.component as keyof Leaders] === c.node && c.state === "running" }))
+    .map((c) => ({
+      ...c,
+      leader: leaders[c.component as keyof Leaders] === c.node && c.state === "running",
+    }))
     .map((c) => (c.state === "running" && unready.has(c.name) ? { ...c, state: "not ready" } : c))
     .sort((a, b) => rank(a.component) - rank(b.component));
   const { spec } = cluster;
@@ -41,7 +50,9 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
         state: node.state,
         runtime: spec.runtime,
       })),
-      ...cluster.hollow.list().map((node) => ({ ...node, role: "worker", address: "", runtime: "hollow" })),
+      ...cluster.hollow
+        .list()
+        .map((node) => ({ ...node, role: "worker", address: "", runtime: "hollow" })),
     ],
     components,
     failoverShortcuts: activeShortcuts(spec),
@@ -53,13 +64,27 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
 export const cloudInstances = (cluster: Cluster): CloudNode[] =>
   cluster.all().map(({ name, state, context }) => {
     const { role, address, labels = {} } = context.node;
-    return { name, role, addresses: getNodeAddresses(cluster.spec.network, address), state, labels };
+    return {
+      name,
+      role,
+      addresses: getNodeAddresses(cluster.spec.network, address),
+      state,
+      labels,
+    };
   });
 
 export function describeConfig(cluster: Cluster): StatusReply["config"] {
   const { spec } = cluster;
   const etcdBinary = spec.etcd?.binary ?? "";
-  const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint, grpcTransport = "builtin" } = spec;
+  const {
+    name,
+    runtime,
+    failover,
+    apiPort,
+    servicesPort = 0,
+    dockerEndpoint,
+    grpcTransport = "builtin",
+  } = spec;
   const controlPlanes = listControlPlanes(spec).length;
   const workers = listWorkers(spec).length;
   const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
@@ -82,24 +107,53 @@ export function describeConfig(cluster: Cluster): StatusReply["config"] {
     federation: spec.federation === true,
   };
   const nodeResources = { ...spec.nodeResources };
-  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, nodeResources, ...extra };
+  return {
+    name,
+    controlPlanes,
+    workers,
+    runtime,
+    failover,
+    apiPort,
+    servicesPort,
+    dockerEndpoint,
+    grpcTransport,
+    nodeResources,
+    ...extra,
+  };
 }
 
-/** Returns kube-proxy's events about NetworkPolicies that a node can't enforce. It repeats them while the problem persists. */
+/**
+ * Returns kube-proxy's events about NetworkPolicies that a node can't enforce. It repeats them
+ * while the problem persists.
+ */
 async function unenforcedPolicies(client: ApiClient): Promise<string[]> {
-  const options = { fieldSelector: "reason=NotEnforced,involvedObject.kind=NetworkPolicy", resourceVersion: "0" };
+  const options = {
+    fieldSelector: "reason=NotEnforced,involvedObject.kind=NetworkPolicy",
+    resourceVersion: "0",
+  };
   // `status` must work whatever the API error is. It then only reports the processes.
-  const list = await client.list(Events, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => undefined);
+  const list = await client
+    .list(Events, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) })
+    .catch(() => undefined);
   return (list?.items ?? []).map(
-    ({ involvedObject, message }) => `NetworkPolicy ${involvedObject.namespace}/${involvedObject.name}: ${message}`,
+    ({ involvedObject, message }) =>
+      `NetworkPolicy ${involvedObject.namespace}/${involvedObject.name}: ${message}`,
   );
 }
 
 /** Returns the names of control plane pods that are running but fail their readiness probes. */
 async function unreadyPods(client: ApiClient): Promise<Set<string>> {
-  const options = { namespace: "kube-system", labelSelector: "tier=control-plane", resourceVersion: "0" };
+  const options = {
+    namespace: "kube-system",
+    labelSelector: "tier=control-plane",
+    resourceVersion: "0",
+  };
   // As above, API errors are ignored and add nothing to the status.
-  const list = await client.list(Pods, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => undefined);
-  const unready = (list?.items ?? []).filter((pod) => pod.status?.conditions && !isConditionTrue(pod.status.conditions, "Ready"));
+  const list = await client
+    .list(Pods, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) })
+    .catch(() => undefined);
+  const unready = (list?.items ?? []).filter(
+    (pod) => pod.status?.conditions && !isConditionTrue(pod.status.conditions, "Ready"),
+  );
   return new Set(unready.map((pod) => pod.metadata.name));
 }

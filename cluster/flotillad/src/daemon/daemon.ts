@@ -26,7 +26,13 @@ import { PowerRequest_Action } from "@flotilla/rpc/node";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
 import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";
-import { type ClusterState, checkFlags, parseUpRequest, readState, upstreamEtcd } from "../config/index.ts";
+import {
+  type ClusterState,
+  checkFlags,
+  parseUpRequest,
+  readState,
+  upstreamEtcd,
+} from "../config/index.ts";
 import { DISK_FULL_BYTES, type Finding, formatFinding, isProblem } from "../doctor/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
@@ -62,7 +68,10 @@ import { waitForPods } from "./up/wait-pods.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
 
 export interface DaemonDeps extends Omit<ClusterDeps, "docker">, PreflightDeps {
-  /** The process that restarts flotillad after a crash. It runs while the cluster's desired state is "running". */
+  /**
+   * The process that restarts flotillad after a crash. It runs while the cluster's desired state is
+   * "running".
+   */
   watchdog?: Supervised;
   /** Exits this process after the current RPC's response is sent. */
   exit: () => void;
@@ -92,19 +101,26 @@ export class Daemon {
   constructor(layout: Layout, deps: DaemonDeps) {
     this.layout = layout;
     this.deps = deps;
-    // Only root's clusters get routes on the host. Rootless ones just avoid the others in their directory.
+    // Only root's clusters get routes on the host. Rootless ones just avoid the others in their
+    // directory.
     this.rangeClaims = new RangeClaims(deps.isRoot ? "host" : dirname(layout.state));
     const state = readState(layout.clusterFile);
     if (state) this.current = this.newCluster(state);
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
-    else if (existsSync(join(layout.state, "nodes"))) throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
+    else if (existsSync(join(layout.state, "nodes")))
+      throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
     this.faults = clusterFaults(layout, () => this.cluster(), deps);
-    this.snapshots = { ...deps, layout, store: new SnapshotStore(layout.snapshots, deps.install), etcdClient: this.faults.etcdClient };
+    this.snapshots = {
+      ...deps,
+      layout,
+      store: new SnapshotStore(layout.snapshots, deps.install),
+      etcdClient: this.faults.etcdClient,
+    };
   }
 
   /**
-   * Runs at startup: adopts the cluster's running processes and starts the missing ones. Retries with backoff, because errors such as a
-   * full disk are transient.
+   * Runs at startup: adopts the cluster's running processes and starts the missing ones. Retries
+   * with backoff, because errors such as a full disk are transient.
    */
   async resume(): Promise<void> {
     const { clock, random, log } = this.deps;
@@ -112,17 +128,24 @@ export class Daemon {
     const launched = () =>
       this.mutex.runExclusive(async () => {
         const cluster = this.current;
-        await this.snapshots.store.removeGarbage().catch((error) => log.warn("could not delete an incomplete snapshot", { error }));
+        await this.snapshots.store
+          .removeGarbage()
+          .catch((error) => log.warn("could not delete an incomplete snapshot", { error }));
         if (cluster?.state.desired !== "running") return true;
         await this.launch(cluster, silentSteps(this.deps), []);
         await discardStaged(clock, cluster.all());
         await cluster.hollow.start();
         await this.faults.healOrphans();
-        await cluster.openPorts().catch((error) => log.warn("could not open the host ports", { error }));
+        await cluster
+          .openPorts()
+          .catch((error) => log.warn("could not open the host ports", { error }));
         return true;
       });
     while (!this.released.signal.aborted) {
-      if (await launched().catch((error) => void log.error("could not resume the cluster", { error }))) return;
+      if (
+        await launched().catch((error) => void log.error("could not resume the cluster", { error }))
+      )
+        return;
       await sleep(clock, backoff.next(""), this.released.signal);
     }
   }
@@ -136,20 +159,28 @@ export class Daemon {
         const spec = this.running()?.spec;
         if (spec?.nodeStorage?.kind === "disk") limitDisksToHost(this.layout, spec.nodes);
       } catch (error) {
-        if (errorMessage(error) !== lastProblem) log.warn("could not limit the nodes' disks to the host's free space", { error });
+        if (errorMessage(error) !== lastProblem)
+          log.warn("could not limit the nodes' disks to the host's free space", { error });
         lastProblem = errorMessage(error);
       }
       await sleep(clock, DISK_LIMIT_INTERVAL_MS, this.released.signal);
     }
   }
 
-  /** Restarts nodes whose disks have failed because the host's disk was full, once that has room again. Runs until `release`. */
+  /**
+   * Restarts nodes whose disks have failed because the host's disk was full, once that has room
+   * again. Runs until `release`.
+   */
   async watchDisks(): Promise<void> {
     const { clock, log } = this.deps;
     while (!this.released.signal.aborted) {
       try {
         const nodes = this.running()?.all() ?? [];
-        if (nodes.some(({ hasFailedDisk }) => hasFailedDisk) && freeSpaceBytes(this.layout.state) >= DISK_FULL_BYTES) await this.resume();
+        if (
+          nodes.some(({ hasFailedDisk }) => hasFailedDisk) &&
+          freeSpaceBytes(this.layout.state) >= DISK_FULL_BYTES
+        )
+          await this.resume();
       } catch (error) {
         log.warn("could not check the nodes' disks", { error });
       }
@@ -159,37 +190,50 @@ export class Daemon {
 
   /** @throws UsageError if there is no cluster yet */
   cluster(): Cluster {
-    if (!this.current) throw new UsageError("there is no cluster yet; create one with: flotilla up");
+    if (!this.current)
+      throw new UsageError("there is no cluster yet; create one with: flotilla up");
     return this.current;
   }
 
   /** Returns the cluster if its desired state is "running" and its API address is known. */
   running(): Cluster | undefined {
-    return this.current?.state.desired === "running" && this.current.isPrepared ? this.current : undefined;
+    return this.current?.state.desired === "running" && this.current.isPrepared
+      ? this.current
+      : undefined;
   }
 
   /** @param source what a new cluster is cloned from */
-  async up(config: ClusterConfig, timeoutMs: number, steps: Steps, source?: CloneSource): Promise<void> {
+  async up(
+    config: ClusterConfig,
+    timeoutMs: number,
+    steps: Steps,
+    source?: CloneSource,
+  ): Promise<void> {
     const { signal } = this.starting;
     return this.mutex.runExclusive(async () => {
       const waitTimeoutMs = timeoutMs || TIMEOUT_MS;
       try {
         const parsed = parseUpRequest(config);
-        if (source && !this.current) return await this.clone(config, parsed, source, waitTimeoutMs, steps, signal);
+        if (source && !this.current)
+          return await this.clone(config, parsed, source, waitTimeoutMs, steps, signal);
         if (source && source.path !== this.current?.state.clonedFrom) {
           throw new SpecError(`cluster "${config.name}" exists; give the clone another --name`);
         }
         if (source?.allowHostAccess && this.current?.spec.deniesHostAccess) {
-          throw new SpecError(`cluster "${config.name}" was cloned without --allow-host-access; remove it first, or use another --name`);
+          throw new SpecError(
+            `cluster "${config.name}" was cloned without --allow-host-access; remove it first, or use another --name`,
+          );
         }
         if (source) steps.info("The cluster exists, so it keeps its data");
-        const requested = this.deps.driver.kind === "containers" ? forContainers(parsed, this.current) : parsed;
+        const requested =
+          this.deps.driver.kind === "containers" ? forContainers(parsed, this.current) : parsed;
         const toRemove = this.current
           ? await this.change(this.current, requested, waitTimeoutMs, steps)
           : await this.create(config, requested, steps);
         await this.bringUp([], toRemove, waitTimeoutMs, steps, signal);
       } finally {
-        // This flotillad was started for a cluster that couldn't be created, for example because of an invalid flag.
+        // This flotillad was started for a cluster that couldn't be created, for example because of
+        // an invalid flag.
         if (!this.current) this.deps.exit();
       }
     });
@@ -212,14 +256,18 @@ export class Daemon {
       cluster.setDown(node, false);
       cluster.state.desired = "running";
       cluster.save();
-      const infoOnly = new Steps(this.deps.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
+      const infoOnly = new Steps(
+        this.deps.clock,
+        ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)),
+      );
       return steps.step("start", `Starting ${node}`, async () => {
         await cluster.launch(infoOnly, [node]);
         await cluster.hollow.start();
         await this.node(node).start(); // throws the reason if the node can't start
         const disabled = await this.node(node).startServices();
         for (const message of disabled) steps.info(message);
-        if (disabled.length === 0) await waitForNode(cluster, this.deps.clock, node, waitTimeoutMs, signal);
+        if (disabled.length === 0)
+          await waitForNode(cluster, this.deps.clock, node, waitTimeoutMs, signal);
       });
     });
   }
@@ -241,10 +289,17 @@ export class Daemon {
       const cluster = this.cluster();
       if (cluster.node(name)) throw new UsageError(`there is already a node "${name}"`);
       const capacityPairs = Object.entries(capacity).map((pair) => pair.join("="));
-      const kubeletFlags = capacityPairs.length > 0 ? { kubeletFlags: { "node-capacity": capacityPairs.join(",") } } : {};
+      const kubeletFlags =
+        capacityPairs.length > 0
+          ? { kubeletFlags: { "node-capacity": capacityPairs.join(",") } }
+          : {};
       const spec = {
         ...cluster.spec,
-        nodes: withNode(cluster.spec.nodes, "worker", { name, cloudManaged: true, ...kubeletFlags }),
+        nodes: withNode(cluster.spec.nodes, "worker", {
+          name,
+          cloudManaged: true,
+          ...kubeletFlags,
+        }),
       };
       validateSpec(spec);
       cluster.change(spec);
@@ -252,16 +307,23 @@ export class Daemon {
     });
   }
 
-  /** Removes a worker with its data, as a cloud removes an instance: its pods aren't drained, and its node stays in the API. */
+  /**
+   * Removes a worker with its data, as a cloud removes an instance: its pods aren't drained, and
+   * its node stays in the API.
+   */
   removeNode(name: string): Promise<void> {
     return this.mutex.runExclusive(async () => {
       const { role } = this.node(name).context.node;
-      if (role === "control-plane") throw new UsageError(`${name} is a control plane and can't be removed`);
+      if (role === "control-plane")
+        throw new UsageError(`${name} is a control plane and can't be removed`);
       await this.cluster().remove(name);
     });
   }
 
-  /** Removes a worker whose container is gone, unless it has come back while this waited for other operations. Resolves to whether it did. */
+  /**
+   * Removes a worker whose container is gone, unless it has come back while this waited for other
+   * operations. Resolves to whether it did.
+   */
   removeIfAbsent(name: string): Promise<boolean> {
     return this.mutex.runExclusive(async () => {
       if (this.cluster().node(name)?.container !== "absent") return false;
@@ -274,7 +336,8 @@ export class Daemon {
     const signal = AbortSignal.any([canceled, this.starting.signal, this.released.signal]);
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
-      if (!this.running() || cluster.state.restoring) throw new UsageError("the cluster is not running; start it with: flotilla start");
+      if (!this.running() || cluster.state.restoring)
+        throw new UsageError("the cluster is not running; start it with: flotilla start");
       // Some faults change a node's files, and nothing would heal them after a restore.
       if ((await this.faults.leases.list()).length > 0)
         throw new UsageError("faults are active; heal them with: flotilla chaos stop --all");
@@ -312,8 +375,14 @@ export class Daemon {
     });
   }
 
-  exportSnapshot({ name, path }: ExportSnapshotRequest, steps: Steps, canceled: AbortSignal): Promise<void> {
-    return this.mutex.runExclusive(() => exportSnapshot(this.snapshots, name, path, steps, canceled));
+  exportSnapshot(
+    { name, path }: ExportSnapshotRequest,
+    steps: Steps,
+    canceled: AbortSignal,
+  ): Promise<void> {
+    return this.mutex.runExclusive(() =>
+      exportSnapshot(this.snapshots, name, path, steps, canceled),
+    );
   }
 
   removeSnapshot(name: string): Promise<void> {
@@ -328,7 +397,9 @@ export class Daemon {
   installChaos(): void {
     const cluster = this.cluster();
     if (cluster.spec.deniesHostAccess) {
-      throw new UsageError("this clone denies access to its host, where the Chaos Mesh controller runs; clone it with --allow-host-access");
+      throw new UsageError(
+        "this clone denies access to its host, where the Chaos Mesh controller runs; clone it with --allow-host-access",
+      );
     }
     cluster.state.chaos = true;
     cluster.save();
@@ -346,7 +417,8 @@ export class Daemon {
 
   enter(name: string): NodeShellReply {
     const node = this.node(name);
-    if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+    if (node.state === "dead")
+      throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
     if (node.container === "silent") throw new UsageError(`the container of ${name} is paused`);
     return nodeShell(node.context);
   }
@@ -356,7 +428,10 @@ export class Daemon {
     await Promise.all(this.current?.all().map(({ agent }) => agent.settled) ?? []);
   }
 
-  /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
+  /**
+   * Closes this process's listeners and connections before flotillad exits. The cluster keeps
+   * running.
+   */
   release(): void {
     this.released.abort();
     this.rangeClaims.release();
@@ -367,7 +442,12 @@ export class Daemon {
     return this.cluster().requireNode(name);
   }
 
-  private startHollowNode(name: string, timeoutMs: number, steps: Steps, signal: AbortSignal): Promise<void> {
+  private startHollowNode(
+    name: string,
+    timeoutMs: number,
+    steps: Steps,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { clock } = this.deps;
     const cluster = this.running();
     if (!cluster) throw new UsageError("the cluster is not running; start it with: flotilla start");
@@ -379,10 +459,13 @@ export class Daemon {
 
   private stopNode(name: string, steps: Steps): Promise<void> {
     const { hollow } = this.cluster();
-    if (hollow.has(name)) return steps.step("stop", `Stopping ${name}`, () => hollow.setPower([name], "dead"));
+    if (hollow.has(name))
+      return steps.step("stop", `Stopping ${name}`, () => hollow.setPower([name], "dead"));
     const node = this.node(name);
     this.cluster().setDown(name, true);
-    return steps.step("stop", `Stopping ${name}`, () => node.powerOff(PowerRequest_Action.SHUT_DOWN));
+    return steps.step("stop", `Stopping ${name}`, () =>
+      node.powerOff(PowerRequest_Action.SHUT_DOWN),
+    );
   }
 
   private async stopAll(steps: Steps): Promise<void> {
@@ -405,13 +488,21 @@ export class Daemon {
   }
 
   /** Completes a restore that is committed, and waits for the cluster and its pods. */
-  private async bringUpRestored(restore: Restore, timeoutMs: number, steps: Steps, signal: AbortSignal): Promise<void> {
+  private async bringUpRestored(
+    restore: Restore,
+    timeoutMs: number,
+    steps: Steps,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { clock, watchdog } = this.deps;
     const { name, down } = restore.snapshot;
     watchdog?.start();
     await restore.finish(steps).catch((error) => {
       void this.resume();
-      throw new Error(`${errorMessage(error)}. Snapshot "${name}" is intact, and flotillad keeps trying to restore it`, { cause: error });
+      throw new Error(
+        `${errorMessage(error)}. Snapshot "${name}" is intact, and flotillad keeps trying to restore it`,
+        { cause: error },
+      );
     });
     const deadlineMs = clock.monotonic() + timeoutMs;
     try {
@@ -425,7 +516,10 @@ export class Daemon {
         deadlineMs,
       );
     } catch (error) {
-      throw new Error(`snapshot "${name}" is restored, but the cluster isn't ready: ${errorMessage(error)}`, { cause: error });
+      throw new Error(
+        `snapshot "${name}" is restored, but the cluster isn't ready: ${errorMessage(error)}`,
+        { cause: error },
+      );
     }
     steps.info(`Restored snapshot "${name}"`);
   }
@@ -453,14 +547,29 @@ export class Daemon {
     for (const message of disabled.flat()) steps.info(message);
     await cluster.openPorts();
     const { registryPort } = cluster.spec;
-    if (registryPort) steps.info(`Registry: push images to localhost:${registryPort}/NAME, and use the same name in pods`);
-    // Thousands of registrations would delay the real nodes, so hollow ones start last. They do so even if a real one isn't Ready.
-    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeoutMs, toRemove).finally(() => cluster.hollow.start());
+    if (registryPort)
+      steps.info(
+        `Registry: push images to localhost:${registryPort}/NAME, and use the same name in pods`,
+      );
+    // Thousands of registrations would delay the real nodes, so hollow ones start last. They do so
+    // even if a real one isn't Ready.
+    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeoutMs, toRemove).finally(
+      () => cluster.hollow.start(),
+    );
     await waitForHollowNodes(cluster, { ...this.deps, signal }, steps, waitTimeoutMs);
   }
 
-  private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {
-    this.current = this.newCluster({ spec: await this.plan(config, requested, steps), desired: "running", down: [], forwards: [] });
+  private async create(
+    config: ClusterConfig,
+    requested: ChangeRequest,
+    steps: Steps,
+  ): Promise<string[]> {
+    this.current = this.newCluster({
+      spec: await this.plan(config, requested, steps),
+      desired: "running",
+      down: [],
+      forwards: [],
+    });
     this.current.save();
     return [];
   }
@@ -474,54 +583,114 @@ export class Daemon {
     signal: AbortSignal,
   ): Promise<void> {
     const plan = (request: ChangeRequest) =>
-      this.plan(config, this.deps.driver.kind === "containers" ? forContainers(request, undefined) : request, steps);
-    const { name, spec, chaos } = await importSnapshot(this.snapshots, source, requested, plan, steps);
-    this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [], chaos, restoring: name, clonedFrom: source.path });
+      this.plan(
+        config,
+        this.deps.driver.kind === "containers" ? forContainers(request, undefined) : request,
+        steps,
+      );
+    const { name, spec, chaos } = await importSnapshot(
+      this.snapshots,
+      source,
+      requested,
+      plan,
+      steps,
+    );
+    this.current = this.newCluster({
+      spec,
+      desired: "running",
+      down: [],
+      forwards: [],
+      chaos,
+      restoring: name,
+      clonedFrom: source.path,
+    });
     this.current.save();
-    await this.bringUpRestored(await Restore.open(this.snapshots, this.current, name, steps), timeoutMs, steps, signal);
+    await this.bringUpRestored(
+      await Restore.open(this.snapshots, this.current, name, steps),
+      timeoutMs,
+      steps,
+      signal,
+    );
   }
 
   /** Chooses the spec of a new cluster, and checks that this host can run it. */
-  private async plan(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<ClusterSpec> {
+  private async plan(
+    config: ClusterConfig,
+    requested: ChangeRequest,
+    steps: Steps,
+  ): Promise<ClusterSpec> {
     const reserved = this.deps.driver.kind === "containers" ? ENGINE_POOLS : [];
-    const planAround = (claimed: readonly string[]) => planCluster(this.layout, config, requested, this.deps, [...reserved, ...claimed]);
+    const planAround = (claimed: readonly string[]) =>
+      planCluster(this.layout, config, requested, this.deps, [...reserved, ...claimed]);
     const { spec: first, runtimeNote, findings } = await this.rangeClaims.choose(planAround);
-    const spec = requested.etcdBinary ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) } : first;
+    const spec = requested.etcdBinary
+      ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) }
+      : first;
     validateSpec(spec);
-    const errors = findings.filter(({ status }) => status === "error").map((finding) => ` ✗ ${formatFinding(finding)}`);
-    if (errors.length > 0) throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
-    spec.nodeStorage = await chooseNodeStorage(this.layout, spec, this.deps.driver.kind, this.deps.log);
+    const errors = findings
+      .filter(({ status }) => status === "error")
+      .map((finding) => ` ✗ ${formatFinding(finding)}`);
+    if (errors.length > 0)
+      throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
+    spec.nodeStorage = await chooseNodeStorage(
+      this.layout,
+      spec,
+      this.deps.driver.kind,
+      this.deps.log,
+    );
     checkResources(spec, thisHost(this.layout));
     await checkFlags(spec, this.deps.install, this.layout);
-    if (spec.registryPort) await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
-    if (this.deps.driver.kind === "containers") await waitForControlPlaneContainers(this.layout, spec, this.deps.clock);
+    if (spec.registryPort)
+      await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
+    if (this.deps.driver.kind === "containers")
+      await waitForControlPlaneContainers(this.layout, spec, this.deps.clock);
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
     steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
     if (spec.nodeStorage.kind === "directory") {
-      steps.info(`Node disks: none (${spec.nodeStorage.reason}), so claims have no size limit, and power failures lose no writes`);
+      steps.info(
+        `Node disks: none (${spec.nodeStorage.reason}), so claims have no size limit, and power failures lose no writes`,
+      );
     }
     reportProblems(findings, steps);
     return spec;
   }
 
-  /** A cluster stays with the Docker engine that it was created with, even if the user switches contexts. */
+  /**
+   * A cluster stays with the Docker engine that it was created with, even if the user switches
+   * contexts.
+   */
   private newCluster(state: ClusterState): Cluster {
-    return new Cluster(this.layout, state, { ...this.deps, docker: this.deps.connectDocker(state.spec.dockerEndpoint) });
+    return new Cluster(this.layout, state, {
+      ...this.deps,
+      docker: this.deps.connectDocker(state.spec.dockerEndpoint),
+    });
   }
 
   /** No finding is fatal for an existing cluster, because parts of it may still work. */
   private async warnAboutHost({ state }: Cluster, steps: Steps): Promise<void> {
-    reportProblems(await checkCluster(this.layout, state.spec, state.desired === "running", this.deps), steps);
+    reportProblems(
+      await checkCluster(this.layout, state.spec, state.desired === "running", this.deps),
+      steps,
+    );
   }
 
-  /** Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove. */
-  private async change(cluster: Cluster, requested: ChangeRequest, waitTimeoutMs: number, steps: Steps): Promise<string[]> {
+  /**
+   * Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove.
+   */
+  private async change(
+    cluster: Cluster,
+    requested: ChangeRequest,
+    waitTimeoutMs: number,
+    steps: Steps,
+  ): Promise<string[]> {
     const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
     const edited = listControlPlanes(cluster.spec).flatMap(({ name }) => {
       const paths = this.layout.node(name);
       return flagged.flatMap((component) =>
-        manifestWriter(paths).isEdited(`${component}.yaml`) ? [join(paths.manifests, `${component}.yaml`)] : [],
+        manifestWriter(paths).isEdited(`${component}.yaml`)
+          ? [join(paths.manifests, `${component}.yaml`)]
+          : [],
       );
     });
     if (edited.length > 0) {
@@ -539,9 +708,14 @@ export class Daemon {
     }
     validateSpec(spec);
     checkResources(spec, thisHost(this.layout));
-    if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
-    await Promise.all([checkFlags(spec, this.deps.install, this.layout, cluster.spec), this.warnAboutHost(cluster, steps)]);
-    if (spec.registryPort) await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
+    if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort)
+      steps.info(`The API stays on port ${spec.apiPort}`);
+    await Promise.all([
+      checkFlags(spec, this.deps.install, this.layout, cluster.spec),
+      this.warnAboutHost(cluster, steps),
+    ]);
+    if (spec.registryPort)
+      await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
     const joining = spec.nodes.length - cluster.spec.nodes.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
     await rollOut(cluster, this.deps.clock, spec, steps, waitTimeoutMs);
@@ -552,5 +726,6 @@ export class Daemon {
 const silentSteps = (deps: DaemonDeps): Steps => new Steps(deps.clock, () => {});
 
 function reportProblems(findings: readonly Finding[], steps: Steps): void {
-  for (const finding of findings.filter(isProblem)) steps.info(`Warning: ${formatFinding(finding)}`);
+  for (const finding of findings.filter(isProblem))
+    steps.info(`Warning: ${formatFinding(finding)}`);
 }

@@ -1,6 +1,6 @@
 /**
- * The cluster's lifecycle (`flotilla up`, `start`, `stop` and `down`), and flotillad's own lock and watchdog. Start with `daemon.ts`, then
- * `up/wait-ready.ts`.
+ * The cluster's lifecycle (`flotilla up`, `start`, `stop` and `down`), and flotillad's own lock and
+ * watchdog. Start with `daemon.ts`, then `up/wait-ready.ts`.
  */
 export { Daemon, type DaemonDeps } from "./daemon.ts";
 export { removeCluster } from "./remove/remove.ts";

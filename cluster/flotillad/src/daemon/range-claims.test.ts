@@ -9,7 +9,9 @@ function chooseConcurrently(t: TestContext, options: Parameters<typeof chooseNet
   const choose = async () => {
     const claims = new RangeClaims(scope);
     t.after(() => claims.release());
-    const { spec } = await claims.choose(async (avoid) => ({ spec: { network: chooseNetwork(options, avoid) } }));
+    const { spec } = await claims.choose(async (avoid) => ({
+      spec: { network: chooseNetwork(options, avoid) },
+    }));
     return spec.network;
   };
   return Promise.all([choose(), choose(), choose()]);
@@ -23,5 +25,6 @@ for (const ipFamily of ["ipv4", "dual", "ipv6"] as const) {
 }
 
 test("a CIDR that the user has chosen is kept", async (t) => {
-  for (const { podSubnet } of await chooseConcurrently(t, { podSubnet: "10.7.0.0/16" })) assert.equal(podSubnet, "10.7.0.0/16");
+  for (const { podSubnet } of await chooseConcurrently(t, { podSubnet: "10.7.0.0/16" }))
+    assert.equal(podSubnet, "10.7.0.0/16");
 });

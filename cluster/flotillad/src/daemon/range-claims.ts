@@ -4,8 +4,9 @@ import { listAllRanges, type Network } from "@flotilla/cluster-spec";
 import { tryLock } from "./singleton-lock.ts";
 
 /**
- * Keeps clusters that are created at the same time from choosing the same CIDRs, before either has routes or a cluster.json. A claim is
- * an abstract Unix socket: like a route, it belongs to the network namespace, and the kernel releases it when flotillad exits.
+ * Keeps clusters that are created at the same time from choosing the same CIDRs, before either has
+ * routes or a cluster.json. A claim is an abstract Unix socket: like a route, it belongs to the
+ * network namespace, and the kernel releases it when flotillad exits.
  */
 export class RangeClaims {
   private readonly scope: string;
@@ -17,10 +18,12 @@ export class RangeClaims {
   }
 
   /**
-   * Repeats `plan` until its CIDRs are claimed. One that it keeps although it was told to avoid it, such as the user's own choice, is
-   * accepted without a claim.
+   * Repeats `plan` until its CIDRs are claimed. One that it keeps although it was told to avoid it,
+   * such as the user's own choice, is accepted without a claim.
    */
-  async choose<T extends { spec: { network: Network } }>(plan: (avoid: readonly string[]) => Promise<T>): Promise<T> {
+  async choose<T extends { spec: { network: Network } }>(
+    plan: (avoid: readonly string[]) => Promise<T>,
+  ): Promise<T> {
     const avoid: string[] = [];
     for (;;) {
       const planned = await plan(avoid);

@@ -5,8 +5,16 @@ import type { BaseDeps } from "@flotilla/process";
 import { Supervised } from "@flotilla/supervisor";
 import { singletonLockName } from "./singleton-lock.ts";
 
-/** Creates the process that restarts flotillad after a crash. @param command the command line that started this flotillad */
-export function createWatchdog(layout: Layout, install: Install, command: readonly string[], deps: BaseDeps): Supervised {
+/**
+ * Creates the process that restarts flotillad after a crash.
+ * @param command the command line that started this flotillad
+ */
+export function createWatchdog(
+  layout: Layout,
+  install: Install,
+  command: readonly string[],
+  deps: BaseDeps,
+): Supervised {
   return new Supervised(
     {
       component: "watchdog",

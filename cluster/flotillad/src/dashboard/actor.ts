@@ -18,7 +18,10 @@ export interface ActorDeps {
   beforeAction(): void;
 }
 
-/** Kills, pauses, resumes and restarts targets for both the CLI and the dashboard, and records that on the dashboard's timeline. */
+/**
+ * Kills, pauses, resumes and restarts targets for both the CLI and the dashboard, and records that
+ * on the dashboard's timeline.
+ */
 export class Actor {
   private readonly deps: ActorDeps;
 
@@ -26,7 +29,10 @@ export class Actor {
     this.deps = deps;
   }
 
-  /** @param target as `flotilla kill` takes it, such as "etcd@cp1", or "pod/default/web-1" @throws UsageError */
+  /**
+   * @param target as `flotilla kill` takes it, such as "etcd@cp1", or "pod/default/web-1"
+   * @throws UsageError
+   */
   async act(action: LifecycleAction, target: string): Promise<RunActionReply> {
     const { clock, daemon, beforeAction } = this.deps;
     beforeAction();
@@ -37,7 +43,9 @@ export class Actor {
       return { components: [], message, atMs };
     }
     const reply = await act(daemon.cluster(), clock, action, target);
-    const processKeys = reply.components.map(({ node, component }): Key => `process/${node}/${component}`);
+    const processKeys = reply.components.map(
+      ({ node, component }): Key => `process/${node}/${component}`,
+    );
     this.record(reply.atMs, action, processKeys.length > 0 ? processKeys : [`node/${target}`]);
     return reply;
   }
@@ -53,7 +61,10 @@ export class Actor {
     const node = daemon.cluster().node(nodeName);
     // The recording has the pod even if all API servers are down.
     const pod = (await recording.object(key, clock.now())) as KubeObject | undefined;
-    if (!node || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`);
+    if (!node || !pod)
+      throw new UsageError(
+        `there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`,
+      );
     return actOnPod(node, pod.metadata.uid!, key, action);
   }
 }

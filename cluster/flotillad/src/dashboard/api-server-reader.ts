@@ -23,25 +23,40 @@ export class ApiServerReader {
     this.server = forwardServer(layout.forwardSocket, () => `${address}:${API_PORT}`);
     this.listening = listenUnix(this.server, this.socket);
     this.listening.catch(() => {}); // `read` rejects with the error
-    this.agent = new https.Agent({ keepAlive: true, maxSockets: 1, ca: tls.ca, cert: tls.cert, key: tls.key, servername: name });
+    this.agent = new https.Agent({
+      keepAlive: true,
+      maxSockets: 1,
+      ca: tls.ca,
+      cert: tls.cert,
+      key: tls.key,
+      servername: name,
+    });
   }
 
   /** @throws Error unless the server responds with 200 within a second */
   async read(path: string): Promise<string> {
     await this.listening;
     return new Promise((resolve, reject) => {
-      const request = https.get({ socketPath: this.socket, agent: this.agent, path, timeout: TIMEOUT_MS }, (response) => {
-        let text = "";
-        response.setEncoding("utf8").on("data", (chunk: string) => {
-          text += chunk;
-          if (text.length > MAX_RESPONSE_BYTES) request.destroy(new Error(`${path}: response too large`));
-        });
-        response.on("end", () =>
-          response.statusCode === 200 ? resolve(text) : reject(new Error(`${path} returned ${response.statusCode}`)),
-        );
-        response.on("error", reject);
-      });
-      request.on("timeout", () => request.destroy(new Error(`${path}: no response within ${TIMEOUT_MS} ms`)));
+      const request = https.get(
+        { socketPath: this.socket, agent: this.agent, path, timeout: TIMEOUT_MS },
+        (response) => {
+          let text = "";
+          response.setEncoding("utf8").on("data", (chunk: string) => {
+            text += chunk;
+            if (text.length > MAX_RESPONSE_BYTES)
+              request.destroy(new Error(`${path}: response too large`));
+          });
+          response.on("end", () =>
+            response.statusCode === 200
+              ? resolve(text)
+              : reject(new Error(`${path} returned ${response.statusCode}`)),
+          );
+          response.on("error", reject);
+        },
+      );
+      request.on("timeout", () =>
+        request.destroy(new Error(`${path}: no response within ${TIMEOUT_MS} ms`)),
+      );
       request.on("error", reject);
     });
   }

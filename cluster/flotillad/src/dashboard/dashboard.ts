@@ -20,19 +20,34 @@ import { COLLECTORS } from "./collectors/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
 import { logHandlers } from "./logs.ts";
 
-/** A cluster's dashboard. flotillad serves it, not the API server, because it must work while everything else is down. */
+/**
+ * A cluster's dashboard. flotillad serves it, not the API server, because it must work while
+ * everything else is down.
+ */
 export class Dashboard {
   private readonly dashboardServer: DashboardServer;
   private readonly actor: Actor;
   private readonly content: DashboardContent<ReturnType<DashboardDaemon["cluster"]>>;
 
-  constructor(layout: Layout, daemon: DashboardDaemon, install: Install, deps: DashboardDeps, options: DashboardOptions = {}) {
+  constructor(
+    layout: Layout,
+    daemon: DashboardDaemon,
+    install: Install,
+    deps: DashboardDeps,
+    options: DashboardOptions = {},
+  ) {
     const { clock } = deps;
     const isLocked = () => existsSync(getLockFile(layout.state));
     this.dashboardServer = new DashboardServer(layout.state, { ...deps, isLocked }, options);
     const { observer } = this.dashboardServer;
     const { live, recording } = observer;
-    this.actor = new Actor({ clock, daemon, live, recording, beforeAction: () => observer.boost() });
+    this.actor = new Actor({
+      clock,
+      daemon,
+      live,
+      recording,
+      beforeAction: () => observer.boost(),
+    });
     const steps = () => new Steps(clock, () => {});
     const { faults } = daemon;
     const backend: CommandBackend = {
@@ -49,13 +64,21 @@ export class Dashboard {
     this.content = {
       assets: getAssetsDirectory(install),
       routes: {
-        ...sharedRoutes({ clock, layout, install, observer, backend, cluster: () => daemon.cluster().spec.name }),
+        ...sharedRoutes({
+          clock,
+          layout,
+          install,
+          observer,
+          backend,
+          cluster: () => daemon.cluster().spec.name,
+        }),
         ...logHandlers(daemon, live),
       },
       sockets: {
         labs: (socket, query) => follow({ layout, install }, "lab", socket, query),
         drills: (socket, query) => follow({ layout, install }, "drill", socket, query),
-        terminal: (socket, query) => openTerminal({ clock, nodeShell, layout, install }, socket, query),
+        terminal: (socket, query) =>
+          openTerminal({ clock, nodeShell, layout, install }, socket, query),
       },
       collectors: (sources) => COLLECTORS.map((make) => make({ ...sources, faults })),
       cluster: () => daemon.running(),
@@ -67,7 +90,10 @@ export class Dashboard {
     return this.dashboardServer.url(once);
   }
 
-  /** Starts the collectors and the server. The cluster doesn't depend on the dashboard, so errors are only logged. */
+  /**
+   * Starts the collectors and the server. The cluster doesn't depend on the dashboard, so errors
+   * are only logged.
+   */
   open(): Promise<void> {
     return this.dashboardServer.open(this.content);
   }

@@ -1,2 +1,5 @@
-/** Connects the dashboard's server to the nodes on this host. Start with `dashboard.ts`; `collectors/index.ts` lists what is observed. */
+/**
+ * Connects the dashboard's server to the nodes on this host. Start with `dashboard.ts`;
+ * `collectors/index.ts` lists what is observed.
+ */
 export { Dashboard } from "./dashboard.ts";

@@ -1,4 +1,12 @@
-import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  statSync,
+} from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { linesUntil } from "@flotilla/dashboard-server";
@@ -13,20 +21,29 @@ const MAX_READ_BYTES = 1024 * 1024;
 /** Kubelets rotate logs at 10 MiB. */
 const MAX_HISTORY_BYTES = 12 * 1024 * 1024;
 
-/** Serves the last log lines of a process or pod. Logs are files on this host, so no API server is needed. */
-export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"GET logs" | "GET lines", RouteHandler> {
+/**
+ * Serves the last log lines of a process or pod. Logs are files on this host, so no API server is
+ * needed.
+ */
+export function logHandlers(
+  daemon: DashboardDaemon,
+  live: LiveTable,
+): Record<"GET logs" | "GET lines", RouteHandler> {
   const fileOf = (query: URLSearchParams): string => {
     const key = query.get("key") ?? "";
     const [type, first = "", second = ""] = key.split("/");
     const file =
-      type === "process" ? daemon.cluster().node(first)?.logFiles(second)[0] : podLog(daemon, live, first, second, query.get("container"));
+      type === "process"
+        ? daemon.cluster().node(first)?.logFiles(second)[0]
+        : podLog(daemon, live, first, second, query.get("container"));
     if (!file || !existsSync(file)) throw new NotFoundError(`${key} has not written a log yet`);
     return file;
   };
   return {
     "GET logs": async (query) => {
       const lines = Number(query.get("lines") ?? LINES);
-      if (!Number.isInteger(lines) || lines < 1 || lines > MAX_LINES) throw new UsageError(`lines: use a number from 1 to ${MAX_LINES}`);
+      if (!Number.isInteger(lines) || lines < 1 || lines > MAX_LINES)
+        throw new UsageError(`lines: use a number from 1 to ${MAX_LINES}`);
       const text = readTail(fileOf(query), MAX_READ_BYTES).replace(CRI_PREFIX, "");
       return text
         .split("\n")
@@ -36,13 +53,26 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
     "GET lines": async (query) => {
       const until = Number(query.get("until") ?? Number.POSITIVE_INFINITY);
       if (Number.isNaN(until)) throw new UsageError("until: use a time in Unix milliseconds");
-      return linesUntil(readTail(fileOf(query), query.has("until") ? MAX_HISTORY_BYTES : MAX_READ_BYTES), until, LINES);
+      return linesUntil(
+        readTail(fileOf(query), query.has("until") ? MAX_HISTORY_BYTES : MAX_READ_BYTES),
+        until,
+        LINES,
+      );
     },
   };
 }
 
-/** The kubelet's log directories are named NAMESPACE_NAME_UID, with a subdirectory per container and a file per restart. */
-function podLog(daemon: DashboardDaemon, live: LiveTable, namespace: string, name: string, container: string | null): string | undefined {
+/**
+ * The kubelet's log directories are named NAMESPACE_NAME_UID, with a subdirectory per container and
+ * a file per restart.
+ */
+function podLog(
+  daemon: DashboardDaemon,
+  live: LiveTable,
+  namespace: string,
+  name: string,
+  container: string | null,
+): string | undefined {
   const key: Key<"pod"> = `pod/${namespace}/${name}`;
   const node = live.get(key)?.node;
   const dir = node && daemon.cluster().layout.node(node).podLogs;
@@ -51,7 +81,9 @@ function podLog(daemon: DashboardDaemon, live: LiveTable, namespace: string, nam
   const files = pods.flatMap((pod) =>
     readdirSync(join(dir, pod))
       .filter((entry) => container === null || entry === container)
-      .flatMap((entry) => readdirSync(join(dir, pod, entry)).map((run) => join(dir, pod, entry, run))),
+      .flatMap((entry) =>
+        readdirSync(join(dir, pod, entry)).map((run) => join(dir, pod, entry, run)),
+      ),
   );
   const dated = files.flatMap((path) => {
     const mtimeMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs;

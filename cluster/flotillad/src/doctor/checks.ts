@@ -1,11 +1,24 @@
 import type { HostFacts } from "./facts.ts";
-import { cgroups, namespaces, networkModules, nftables, selinux, subordinateIds, tools, tun, userModeNetwork } from "./kernel-checks.ts";
+import {
+  cgroups,
+  namespaces,
+  networkModules,
+  nftables,
+  selinux,
+  subordinateIds,
+  tools,
+  tun,
+  userModeNetwork,
+} from "./kernel-checks.ts";
 import { nodeNetwork } from "./node-network.ts";
 import type { Finding, Verdict } from "./report.ts";
 import { disk, memory, ports, subnets } from "./resource-checks.ts";
 import { containerd, crun, docker } from "./runtime-checks.ts";
 
-/** All checks by name, causes before their consequences. Each is a pure function. docs/guides/troubleshooting.md describes them. */
+/**
+ * All checks by name, causes before their consequences. Each is a pure function.
+ * docs/guides/troubleshooting.md describes them.
+ */
 const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
   tools,
   namespaces,
@@ -26,4 +39,5 @@ const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
   disk,
 };
 
-export const diagnose = (facts: HostFacts): Finding[] => Object.entries(CHECKS).map(([name, check]) => ({ name, ...check(facts) }));
+export const diagnose = (facts: HostFacts): Finding[] =>
+  Object.entries(CHECKS).map(([name, check]) => ({ name, ...check(facts) }));

@@ -38,31 +38,53 @@ export async function inspectDocker(
   }
 }
 
-/** If flotillad runs in a container, Docker may see different pids and different files at the same paths. */
-async function sharesPidsAndPaths(docker: Pick<Docker, "container">, { mounts, stateDir }: LocalSystem): Promise<boolean> {
+/**
+ * If flotillad runs in a container, Docker may see different pids and different files at the same
+ * paths.
+ */
+async function sharesPidsAndPaths(
+  docker: Pick<Docker, "container">,
+  { mounts, stateDir }: LocalSystem,
+): Promise<boolean> {
   const id = currentContainerId(mounts);
   if (!id) return true;
   const container = await docker.container(id);
   if (container?.HostConfig.PidMode !== "host") return false;
-  return container.Mounts.some(({ Source, Destination }) => Source === Destination && `${stateDir}/`.startsWith(`${Destination}/`));
+  return container.Mounts.some(
+    ({ Source, Destination }) =>
+      Source === Destination && `${stateDir}/`.startsWith(`${Destination}/`),
+  );
 }
 
-const SELECT_LOCAL = "Select this host's engine: unset DOCKER_HOST DOCKER_CONTEXT; docker context use default";
-const USE_COMPOSE = "Or run the whole cluster in that engine, with Docker Compose (docs/guides/docker.md).";
+const SELECT_LOCAL =
+  "Select this host's engine: unset DOCKER_HOST DOCKER_CONTEXT; docker context use default";
+const USE_COMPOSE =
+  "Or run the whole cluster in that engine, with Docker Compose (docs/guides/docker.md).";
 
 /**
- * Returns why Docker can't run a cluster's pods, or undefined if it can. Nodes connect the containers' network namespaces and provide their
- * volumes, so the engine must run on the same system.
+ * Returns why Docker can't run a cluster's pods, or undefined if it can. Nodes connect the
+ * containers' network namespaces and provide their volumes, so the engine must run on the same
+ * system.
  */
 export function dockerProblem(facts: DockerFacts, isRoot: boolean): Verdict | undefined {
   const at = `Docker at ${facts.endpoint}`;
-  if (facts.state === "remote") return error(`${at} is remote, but pods need an engine on this host`, SELECT_LOCAL, USE_COMPOSE);
+  if (facts.state === "remote")
+    return error(
+      `${at} is remote, but pods need an engine on this host`,
+      SELECT_LOCAL,
+      USE_COMPOSE,
+    );
   if (facts.state === "unreachable") {
-    if (facts.code === "EACCES") return error(`this user may not access ${at}`, "Run flotilla as root.");
+    if (facts.code === "EACCES")
+      return error(`this user may not access ${at}`, "Run flotilla as root.");
     const isDown = facts.code === "ENOENT" || facts.code === "ECONNREFUSED";
-    return error(`Docker is not reachable at ${facts.endpoint}${isDown ? "" : `: ${facts.error}`}`, "sudo systemctl start docker");
+    return error(
+      `Docker is not reachable at ${facts.endpoint}${isDown ? "" : `: ${facts.error}`}`,
+      "sudo systemctl start docker",
+    );
   }
-  const { version, apiVersion, operatingSystem, isRootless, sharesKernel, sharesPidsAndPaths } = facts.engine;
+  const { version, apiVersion, operatingSystem, isRootless, sharesKernel, sharesPidsAndPaths } =
+    facts.engine;
   if (!apiVersion) {
     const { oldest, newest } = DOCKER_API_VERSIONS;
     return error(
@@ -76,8 +98,17 @@ export function dockerProblem(facts: DockerFacts, isRoot: boolean): Verdict | un
       "Start it with deploy/pods-in-docker.yml (docs/guides/docker.md).",
     );
   }
-  if (!sharesKernel) return error(`${at} runs in a virtual machine (${operatingSystem})`, SELECT_LOCAL, USE_COMPOSE);
-  if (isRootless) return error(`${at} is rootless, so nodes can't connect its containers to their networks`, SELECT_LOCAL);
-  if (!isRoot) return error("only root can connect Docker's containers to a node's network", "Run flotilla as root.");
+  if (!sharesKernel)
+    return error(`${at} runs in a virtual machine (${operatingSystem})`, SELECT_LOCAL, USE_COMPOSE);
+  if (isRootless)
+    return error(
+      `${at} is rootless, so nodes can't connect its containers to their networks`,
+      SELECT_LOCAL,
+    );
+  if (!isRoot)
+    return error(
+      "only root can connect Docker's containers to a node's network",
+      "Run flotilla as root.",
+    );
   return undefined;
 }

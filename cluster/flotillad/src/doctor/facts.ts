@@ -48,8 +48,12 @@ export type Sysctl = (typeof SYSCTLS)[number];
 
 export type KernelModule = "veth" | "bridge" | "nf_tables";
 
-/** The result of creating namespaces as for a node, and using the kernel's network features in them. */
-export type NamespaceFacts = { state: "created"; missingModules: readonly KernelModule[] } | { state: "failed"; error: string };
+/**
+ * The result of creating namespaces as for a node, and using the kernel's network features in them.
+ */
+export type NamespaceFacts =
+  | { state: "created"; missingModules: readonly KernelModule[] }
+  | { state: "failed"; error: string };
 
 export interface CgroupFacts {
   version: 1 | 2;

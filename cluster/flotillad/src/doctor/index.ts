@@ -1,4 +1,7 @@
-/** Checks the host's prerequisites for `flotilla doctor`, `up` and `start`. `checks.ts` lists the checks, and `inspect.ts` reads the host. */
+/**
+ * Checks the host's prerequisites for `flotilla doctor`, `up` and `start`. `checks.ts` lists the
+ * checks, and `inspect.ts` reads the host.
+ */
 export { diagnose } from "./checks.ts";
 export { dockerProblem, inspectDocker } from "./docker.ts";
 export type { DockerFacts } from "./facts.ts";

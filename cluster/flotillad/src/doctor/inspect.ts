@@ -5,7 +5,13 @@ import { createServer, isIPv6 } from "node:net";
 import { freemem, networkInterfaces, release } from "node:os";
 import { dirname, join } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
-import { type ClusterSpec, getGateway, type Layout, listAllRanges, type Network } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  getGateway,
+  type Layout,
+  listAllRanges,
+  type Network,
+} from "@flotilla/cluster-spec";
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
@@ -13,7 +19,14 @@ import { inspectDelegation } from "@flotilla/supervisor";
 import { overlapsAny, routedRanges, tunError } from "../egress/index.ts";
 import { findBinary } from "../nodes/index.ts";
 import { KNOWN_BINARIES } from "./binaries.ts";
-import { type CgroupFacts, type HostFacts, type KernelModule, type NamespaceFacts, type PortFacts, SYSCTLS } from "./facts.ts";
+import {
+  type CgroupFacts,
+  type HostFacts,
+  type KernelModule,
+  type NamespaceFacts,
+  type PortFacts,
+  SYSCTLS,
+} from "./facts.ts";
 import { probeNodes } from "./node-network.ts";
 
 interface InspectOptions extends Pick<HostFacts, "isRunning" | "isRoot" | "docker"> {
@@ -32,7 +45,14 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
   const [namespaces, routes, ports] = await Promise.all([
     probeNamespaces(isRoot, path),
     routedRanges(LINK_PREFIX + layout.id),
-    isRunning ? [] : Promise.all(portsOf(spec, bindAddress).map(async (port) => ({ ...port, error: await bindError(port) }))),
+    isRunning
+      ? []
+      : Promise.all(
+          portsOf(spec, bindAddress).map(async (port) => ({
+            ...port,
+            error: await bindError(port),
+          })),
+        ),
   ]);
   const enforce = read("/sys/fs/selinux/enforce");
   return {
@@ -41,7 +61,9 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
     isRoot,
     kernel: release(),
     binaries: new Set(KNOWN_BINARIES.filter((name) => findBinary(name, path))),
-    sysctls: Object.fromEntries(SYSCTLS.map((name) => [name, read(join("/proc/sys", ...name.split(".")))])),
+    sysctls: Object.fromEntries(
+      SYSCTLS.map((name) => [name, read(join("/proc/sys", ...name.split(".")))]),
+    ),
     namespaces,
     subordinateIdsProblem: isRoot ? undefined : subordinateIdsProblem(),
     tunError: tunError(),
@@ -52,32 +74,59 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
     routes: routes.filter((route) => !overlapsAny(route, ownRanges(spec.network))),
     nodeProbes: ownRanges(spec.network).length > 0 ? await probeNodes(runningNodes) : [],
     ports,
-    availableMemoryBytes: Math.min(freemem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
+    availableMemoryBytes: Math.min(
+      freemem(),
+      process.constrainedMemory() || Number.POSITIVE_INFINITY,
+    ),
     disk: inspectDisk(layout.state),
   };
 }
 
-/** Under Docker Compose, this network namespace is the cluster's gateway. Returns the ranges in which it then has addresses and routes. */
+/**
+ * Under Docker Compose, this network namespace is the cluster's gateway. Returns the ranges in
+ * which it then has addresses and routes.
+ */
 function ownRanges(network: Network): string[] {
-  const isGateway = networkInterfaces()["lo"]?.some(({ address }) => address === getGateway(network, "IPv4"));
+  const isGateway = networkInterfaces()["lo"]?.some(
+    ({ address }) => address === getGateway(network, "IPv4"),
+  );
   return isGateway ? listAllRanges(network) : [];
 }
 
-const read = (file: string): string | undefined => unlessErrorCode(["ENOENT", "EACCES", "EPERM"], () => readFileSync(file, "utf8").trim());
+const read = (file: string): string | undefined =>
+  unlessErrorCode(["ENOENT", "EACCES", "EPERM"], () => readFileSync(file, "utf8").trim());
 
 const MODULE_PROBES: readonly { module: KernelModule; command: string }[] = [
   { module: "veth", command: "ip link add veth0 type veth peer name veth1" },
   { module: "bridge", command: "ip link add bridge0 type bridge" },
-  { module: "nf_tables", command: "nft 'table ip probe { chain nat { type nat hook postrouting priority 100; masquerade; }; }'" },
+  {
+    module: "nf_tables",
+    command:
+      "nft 'table ip probe { chain nat { type nat hook postrouting priority 100; masquerade; }; }'",
+  },
 ];
 
-/** Uses each kernel feature in new namespaces, which vanish with the process. That also loads the modules that load on demand. */
+/**
+ * Uses each kernel feature in new namespaces, which vanish with the process. That also loads the
+ * modules that load on demand.
+ */
 async function probeNamespaces(isRoot: boolean, path: string): Promise<NamespaceFacts> {
-  const script = MODULE_PROBES.map(({ module, command }) => `${command} || echo ${module}`).join("\n");
+  const script = MODULE_PROBES.map(({ module, command }) => `${command} || echo ${module}`).join(
+    "\n",
+  );
   const user = isRoot ? [] : ["--user", "--map-root-user"];
   try {
-    const failed = (await run(["unshare", ...user, "--net", "--mount", "sh", "-c", script], { env: { PATH: path } })).split("\n");
-    return { state: "created", missingModules: MODULE_PROBES.map(({ module }) => module).filter((module) => failed.includes(module)) };
+    const failed = (
+      await run(["unshare", ...user, "--net", "--mount", "sh", "-c", script], {
+        env: { PATH: path },
+      })
+    ).split("\n");
+    return {
+      state: "created",
+      missingModules: MODULE_PROBES.map(({ module }) => module).filter((module) =>
+        failed.includes(module),
+      ),
+    };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     return { state: "failed", error: error.printed || error.message };
@@ -88,9 +137,14 @@ const CGROUP_ROOT = "/sys/fs/cgroup";
 
 function inspectCgroups(): CgroupFacts {
   const unified = read(join(CGROUP_ROOT, "cgroup.controllers"));
-  if (unified !== undefined) return { version: 2, controllers: unified.split(" "), isWritable: isWritable(CGROUP_ROOT) };
+  if (unified !== undefined)
+    return { version: 2, controllers: unified.split(" "), isWritable: isWritable(CGROUP_ROOT) };
   const controllers = ["cpu", "memory"].filter((name) => existsSync(join(CGROUP_ROOT, name)));
-  return { version: 1, controllers, isWritable: controllers.every((name) => isWritable(join(CGROUP_ROOT, name))) };
+  return {
+    version: 1,
+    controllers,
+    isWritable: controllers.every((name) => isWritable(join(CGROUP_ROOT, name))),
+  };
 }
 
 function isWritable(dir: string): boolean {
@@ -101,7 +155,9 @@ function isWritable(dir: string): boolean {
   return unlessErrorCode(["EACCES", "EPERM", "EROFS"], check) ?? false;
 }
 
-/** The state directory may not exist yet. Its closest existing ancestor is then on the same disk. */
+/**
+ * The state directory may not exist yet. Its closest existing ancestor is then on the same disk.
+ */
 function inspectDisk(dir: string): HostFacts["disk"] {
   if (!existsSync(dir)) return inspectDisk(dirname(dir));
   const { bavail, bsize } = statfsSync(dir);
@@ -110,7 +166,10 @@ function inspectDisk(dir: string): HostFacts["disk"] {
 
 type Port = Omit<PortFacts, "error">;
 
-function portsOf({ apiPort, nodes, registryPort, nodePorts = [] }: ClusterSpec, bindAddress: string): Port[] {
+function portsOf(
+  { apiPort, nodes, registryPort, nodePorts = [] }: ClusterSpec,
+  bindAddress: string,
+): Port[] {
   const mappings = nodes.flatMap(({ name, ports = [] }) =>
     ports.map(({ hostPort, listenAddress, protocol = "TCP" }) => ({
       port: hostPort,
@@ -120,17 +179,37 @@ function portsOf({ apiPort, nodes, registryPort, nodePorts = [] }: ClusterSpec, 
       hasFallback: false,
     })),
   );
-  const fixed = (port: number, setting: string): Port => ({ port, address: bindAddress, protocol: "TCP", setting, hasFallback: false });
+  const fixed = (port: number, setting: string): Port => ({
+    port,
+    address: bindAddress,
+    protocol: "TCP",
+    setting,
+    hasFallback: false,
+  });
   const published = nodePorts.map((port) => fixed(port, "--node-ports"));
   if (registryPort) published.push(fixed(registryPort, "the port with --registry PORT"));
 
-  return [{ port: apiPort, address: bindAddress, protocol: "TCP", setting: "--api-port", hasFallback: true }, ...mappings, ...published];
+  return [
+    {
+      port: apiPort,
+      address: bindAddress,
+      protocol: "TCP",
+      setting: "--api-port",
+      hasFallback: true,
+    },
+    ...mappings,
+    ...published,
+  ];
 }
 
 function bindError({ port, address, protocol }: Port): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const socket = protocol === "UDP" ? createSocket(isIPv6(address) ? "udp6" : "udp4") : createServer((client) => client.destroy());
-    const finish = (error?: NodeJS.ErrnoException) => socket.close(() => resolve(error && (error.code ?? error.message)));
+    const socket =
+      protocol === "UDP"
+        ? createSocket(isIPv6(address) ? "udp6" : "udp4")
+        : createServer((client) => client.destroy());
+    const finish = (error?: NodeJS.ErrnoException) =>
+      socket.close(() => resolve(error && (error.code ?? error.message)));
     socket.once("error", finish).once("listening", finish);
     if ("bind" in socket) socket.bind(port, address);
     else socket.listen(port, address);

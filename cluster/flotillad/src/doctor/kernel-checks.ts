@@ -10,25 +10,39 @@ const AS_ROOT = "Or run flotilla as root, or use Docker Compose (docs/guides/doc
 
 export function tools({ binaries }: HostFacts): Verdict {
   const missing = REQUIRED.filter((name) => !binaries.has(name));
-  if (missing.length > 0) return error(`this host has no ${missing.join(", ")}`, installCommand(binaries, missing));
+  if (missing.length > 0)
+    return error(`this host has no ${missing.join(", ")}`, installCommand(binaries, missing));
   return ok(REQUIRED.join(", "));
 }
 
 /** The sysctl values that deny user namespaces, and values that allow them. */
-const RESTRICTIONS: readonly { sysctl: Sysctl; denies: string; allows: string; message: string }[] = [
-  { sysctl: "user.max_user_namespaces", denies: "0", allows: "15000", message: "user namespaces are disabled" },
-  { sysctl: "kernel.unprivileged_userns_clone", denies: "0", allows: "1", message: "only root may create user namespaces" },
-  {
-    sysctl: "kernel.apparmor_restrict_unprivileged_userns",
-    denies: "1",
-    allows: "0",
-    message: "AppArmor restricts unprivileged user namespaces, as it does by default since Ubuntu 24.04",
-  },
-];
+const RESTRICTIONS: readonly { sysctl: Sysctl; denies: string; allows: string; message: string }[] =
+  [
+    {
+      sysctl: "user.max_user_namespaces",
+      denies: "0",
+      allows: "15000",
+      message: "user namespaces are disabled",
+    },
+    {
+      sysctl: "kernel.unprivileged_userns_clone",
+      denies: "0",
+      allows: "1",
+      message: "only root may create user namespaces",
+    },
+    {
+      sysctl: "kernel.apparmor_restrict_unprivileged_userns",
+      denies: "1",
+      allows: "0",
+      message:
+        "AppArmor restricts unprivileged user namespaces, as it does by default since Ubuntu 24.04",
+    },
+  ];
 
 export function namespaces({ namespaces, isRoot, sysctls, binaries }: HostFacts): Verdict {
   if (!binaries.has("unshare")) return skipped("needs unshare");
-  if (namespaces.state === "created") return ok(isRoot ? "running as root" : "running rootless, in a user namespace");
+  if (namespaces.state === "created")
+    return ok(isRoot ? "running as root" : "running rootless, in a user namespace");
   if (isRoot) {
     return error(
       `root can't create network and mount namespaces here (${namespaces.error})`,
@@ -66,25 +80,43 @@ export function subordinateIds({ isRoot, subordinateIdsProblem, binaries }: Host
 /** WSL 2 runs Microsoft's kernel, whose older versions have no loadable modules. */
 function loadModules({ kernel }: HostFacts, modules: readonly string[]): string[] {
   const modprobe = `sudo modprobe -a ${modules.join(" ")}`;
-  return /microsoft/i.test(kernel) ? ["Update WSL's kernel, in PowerShell: wsl --update; wsl --shutdown", `Then: ${modprobe}`] : [modprobe];
+  return /microsoft/i.test(kernel)
+    ? ["Update WSL's kernel, in PowerShell: wsl --update; wsl --shutdown", `Then: ${modprobe}`]
+    : [modprobe];
 }
 
 export function networkModules(facts: HostFacts): Verdict {
-  if (facts.namespaces.state !== "created" || !facts.binaries.has("ip")) return skipped("needs namespaces and ip");
+  if (facts.namespaces.state !== "created" || !facts.binaries.has("ip"))
+    return skipped("needs namespaces and ip");
   const missing = facts.namespaces.missingModules.filter((name) => name !== "nf_tables");
-  if (missing.length > 0) return error(`the kernel can't create ${missing.join(" and ")} interfaces`, ...loadModules(facts, missing));
+  if (missing.length > 0)
+    return error(
+      `the kernel can't create ${missing.join(" and ")} interfaces`,
+      ...loadModules(facts, missing),
+    );
   return ok("veth, bridge");
 }
 
 export function nftables(facts: HostFacts): Verdict {
   const { binaries, namespaces } = facts;
-  const effect = "NetworkPolicies aren't enforced, network faults fail, and pods may have no egress";
-  if (!binaries.has("nft")) return warning(`nft is not installed, so ${effect}`, installCommand(binaries, ["nft", "iptables"]));
+  const effect =
+    "NetworkPolicies aren't enforced, network faults fail, and pods may have no egress";
+  if (!binaries.has("nft"))
+    return warning(
+      `nft is not installed, so ${effect}`,
+      installCommand(binaries, ["nft", "iptables"]),
+    );
   if (!binaries.has("iptables"))
-    return warning("iptables is not installed, so pods with a hostPort fail", installCommand(binaries, ["iptables"]));
+    return warning(
+      "iptables is not installed, so pods with a hostPort fail",
+      installCommand(binaries, ["iptables"]),
+    );
   if (namespaces.state !== "created") return skipped("needs namespaces");
   if (!namespaces.missingModules.includes("nf_tables")) return ok("NAT rules can be loaded");
-  return warning(`the kernel lacks nftables with NAT, so ${effect}`, ...loadModules(facts, ["nf_tables", "nft_chain_nat", "nft_masq"]));
+  return warning(
+    `the kernel lacks nftables with NAT, so ${effect}`,
+    ...loadModules(facts, ["nf_tables", "nft_chain_nat", "nft_masq"]),
+  );
 }
 
 export function tun(facts: HostFacts): Verdict {
@@ -94,7 +126,8 @@ export function tun(facts: HostFacts): Verdict {
   const message = `/dev/net/tun can't be opened (${tunError}), so ${effect}`;
   if (tunError === "EACCES") return warning(message, "sudo chmod 666 /dev/net/tun");
   if (tunError === "EPERM") return warning(message, "In a container, add: --device /dev/net/tun");
-  const create = "If the device is still missing: sudo mkdir -p /dev/net && sudo mknod -m 666 /dev/net/tun c 10 200";
+  const create =
+    "If the device is still missing: sudo mkdir -p /dev/net && sudo mknod -m 666 /dev/net/tun c 10 200";
   return warning(message, ...loadModules(facts, ["tun"]), create);
 }
 
@@ -119,8 +152,10 @@ export function selinux({ selinux }: HostFacts): Verdict {
 }
 
 const DELEGATION_REMEDIES: Record<keyof typeof DELEGATION_PROBLEMS, string> = {
-  "no-cgroup-v2": "Add to the kernel's command line, and reboot: systemd.unified_cgroup_hierarchy=1",
-  "no-user-instance": "Log in as this user instead of using su or sudo, or run: sudo loginctl enable-linger $USER",
+  "no-cgroup-v2":
+    "Add to the kernel's command line, and reboot: systemd.unified_cgroup_hierarchy=1",
+  "no-user-instance":
+    "Log in as this user instead of using su or sudo, or run: sudo loginctl enable-linger $USER",
   "no-user-bus": "Install the package dbus-user-session, and log in again.",
   "no-controllers":
     "sudo mkdir -p /etc/systemd/system/user@.service.d && printf '[Service]\\nDelegate=cpu memory pids\\n' | sudo tee /etc/systemd/system/user@.service.d/delegate.conf && sudo systemctl daemon-reload",
@@ -138,8 +173,13 @@ export function cgroups({ cgroups, delegation, spec }: HostFacts): Verdict {
     );
   }
   if (isWritable) return ok(`v${version}, CPU and memory limits are enforced`);
-  if (delegation === "available") return ok("v2, delegated by systemd, CPU and memory limits are enforced");
-  if (!delegation) return warning(`${effect}, because /sys/fs/cgroup is read-only`, "sudo mount -o remount,rw /sys/fs/cgroup");
+  if (delegation === "available")
+    return ok("v2, delegated by systemd, CPU and memory limits are enforced");
+  if (!delegation)
+    return warning(
+      `${effect}, because /sys/fs/cgroup is read-only`,
+      "sudo mount -o remount,rw /sys/fs/cgroup",
+    );
   return warning(
     `${effect}, because ${DELEGATION_PROBLEMS[delegation]}`,
     DELEGATION_REMEDIES[delegation],

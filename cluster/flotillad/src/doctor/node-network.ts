@@ -1,4 +1,7 @@
-/** Checks that the host lets the containers of a Compose project reach each other at their nodes' addresses. */
+/**
+ * Checks that the host lets the containers of a Compose project reach each other at their nodes'
+ * addresses.
+ */
 import { connect } from "node:net";
 import { hasErrorCode } from "@flotilla/base";
 import type { HostFacts, NodeProbe } from "./facts.ts";
@@ -8,9 +11,14 @@ import { error, ok, skipped, type Verdict } from "./report.ts";
 const PROBE_TIMEOUT_MS = 6000;
 const DISCARD_PORT = 9;
 
-/** Sends a TCP handshake to each node. A refused connection also proves that packets pass in both directions. */
+/**
+ * Sends a TCP handshake to each node. A refused connection also proves that packets pass in both
+ * directions.
+ */
 export function probeNodes(nodes: readonly { address: string }[]): Promise<NodeProbe[]> {
-  return Promise.all(nodes.map(async ({ address }) => ({ address, isReachable: await isReachable(address) })));
+  return Promise.all(
+    nodes.map(async ({ address }) => ({ address, isReachable: await isReachable(address) })),
+  );
 }
 
 function isReachable(host: string): Promise<boolean> {
@@ -23,7 +31,10 @@ function isReachable(host: string): Promise<boolean> {
   }).finally(() => socket.destroy());
 }
 
-/** A single unreachable node may be partitioned on purpose, but the host's firewall affects all of them. */
+/**
+ * A single unreachable node may be partitioned on purpose, but the host's firewall affects all of
+ * them.
+ */
 export function nodeNetwork({ nodeProbes }: Pick<HostFacts, "nodeProbes">): Verdict {
   if (nodeProbes.length === 0) return skipped("only needed for running nodes under Docker Compose");
 

@@ -1,4 +1,6 @@
-/** Checks of what the cluster shares with the rest of the host: addresses, ports, memory and disk. */
+/**
+ * Checks of what the cluster shares with the rest of the host: addresses, ports, memory and disk.
+ */
 import { getRanges, listControlPlanes } from "@flotilla/cluster-spec";
 import { overlapsAny } from "../egress/index.ts";
 import type { HostFacts, PortFacts } from "./facts.ts";
@@ -21,9 +23,12 @@ export function subnets({ spec: { network }, routes }: HostFacts): Verdict {
 export function ports({ ports, isRunning }: HostFacts): Verdict {
   if (isRunning) return skipped("the cluster is running");
   const fatal = ports.filter(({ error, hasFallback }) => error && !hasFallback);
-  if (fatal.length > 0) return error(fatal.map(describeFailure).join("; "), ...new Set(fatal.flatMap(portRemedy)));
+  if (fatal.length > 0)
+    return error(fatal.map(describeFailure).join("; "), ...new Set(fatal.flatMap(portRemedy)));
   const describe = (each: PortFacts) =>
-    each.error ? `${nameOf(each)} is taken, so the next free port is used` : `${nameOf(each)} is free`;
+    each.error
+      ? `${nameOf(each)} is taken, so the next free port is used`
+      : `${nameOf(each)} is free`;
   return ok(ports.map(describe).join("; "));
 }
 
@@ -34,9 +39,16 @@ const describeFailure = (facts: PortFacts): string =>
 
 function portRemedy({ port, protocol, error, setting }: PortFacts): string[] {
   const change = `Change ${setting}.`;
-  if (error === "EACCES") return [change, `Or let all users bind it: sudo sysctl -w net.ipv4.ip_unprivileged_port_start=${port}`];
+  if (error === "EACCES")
+    return [
+      change,
+      `Or let all users bind it: sudo sysctl -w net.ipv4.ip_unprivileged_port_start=${port}`,
+    ];
   if (error !== "EADDRINUSE") return [change];
-  return [change, `Or stop the process that has it: sudo ss -lnp${protocol === "UDP" ? "u" : "t"} 'sport = :${port}'`];
+  return [
+    change,
+    `Or stop the process that has it: sudo ss -lnp${protocol === "UDP" ? "u" : "t"} 'sport = :${port}'`,
+  ];
 }
 
 /** The memory of an idle cluster, rounded up. */
@@ -47,13 +59,17 @@ const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} MB`;
 export function memory({ availableMemoryBytes, spec, isRunning, kernel }: HostFacts): Verdict {
   const available = `${megabytes(availableMemoryBytes)} available`;
   const controlPlanes = listControlPlanes(spec).length;
-  const nodesBytes = controlPlanes * IDLE_BYTES.controlPlane + (spec.nodes.length - controlPlanes) * IDLE_BYTES.worker;
+  const nodesBytes =
+    controlPlanes * IDLE_BYTES.controlPlane +
+    (spec.nodes.length - controlPlanes) * IDLE_BYTES.worker;
   const neededBytes = IDLE_BYTES.cluster + (isRunning ? 0 : nodesBytes);
   if (availableMemoryBytes >= neededBytes) return ok(available);
   return warning(
     `${available}, but the cluster needs about ${megabytes(neededBytes)}${isRunning ? " more" : ""}, so components may be OOM-killed`,
     "Free some memory, or create a smaller cluster: flotilla up --control-planes 1 --workers 1",
-    ...(/microsoft/i.test(kernel) ? ["Or raise `memory` under [wsl2] in %UserProfile%\\.wslconfig, then: wsl --shutdown"] : []),
+    ...(/microsoft/i.test(kernel)
+      ? ["Or raise `memory` under [wsl2] in %UserProfile%\\.wslconfig, then: wsl --shutdown"]
+      : []),
   );
 }
 
@@ -65,7 +81,8 @@ const DISK_LOW_BYTES = 1e9;
 export function disk({ disk: { path, freeBytes } }: HostFacts): Verdict {
   const free = `${megabytes(freeBytes)} free in ${path}`;
   if (freeBytes >= DISK_LOW_BYTES) return ok(free);
-  const remedy = "Free some space, or keep the cluster on another disk with --state-dir or FLOTILLA_HOME.";
+  const remedy =
+    "Free some space, or keep the cluster on another disk with --state-dir or FLOTILLA_HOME.";
   if (freeBytes < DISK_FULL_BYTES) return error(`${free}, which is too little for etcd`, remedy);
   return warning(`${free}, so image pulls may fill the disk`, remedy);
 }

@@ -12,12 +12,16 @@ const PROCESS_RUNTIME: readonly Binary[] = ["crun", "catatonit"];
 export function crun({ binaries }: HostFacts): Verdict {
   const missing = PROCESS_RUNTIME.filter((name) => !binaries.has(name));
   if (missing.length === 0) return ok(PROCESS_RUNTIME.join(", "));
-  return error(`this host has no ${missing.join(", ")}, so pods can't start`, installCommand(binaries, missing));
+  return error(
+    `this host has no ${missing.join(", ")}, so pods can't start`,
+    installCommand(binaries, missing),
+  );
 }
 
 export function docker({ docker, spec, isRoot }: HostFacts): Verdict {
   const problem = docker && dockerProblem(docker, isRoot);
-  if (!docker || spec.runtime !== "docker") return skipped(`the runtime is ${spec.runtime}${problem ? `; ${problem.message}` : ""}`);
+  if (!docker || spec.runtime !== "docker")
+    return skipped(`the runtime is ${spec.runtime}${problem ? `; ${problem.message}` : ""}`);
   if (problem) return error(problem.message, ...problem.remedy, USE_PROCESS);
   const { endpoint } = docker;
   if (docker.state !== "running") return ok(endpoint);
@@ -31,6 +35,11 @@ export function containerd({ spec, isRoot, binaries }: HostFacts): Verdict {
   if (spec.runtime !== "containerd") return skipped(`the runtime is ${spec.runtime}`);
   if (!isRoot) return error("containerd needs root", "Run flotilla as root.", USE_PROCESS);
   const missing = CONTAINERD.filter((name) => !binaries.has(name));
-  if (missing.length > 0) return error(`this host has no ${missing.join(", ")}`, installCommand(binaries, missing), USE_PROCESS);
+  if (missing.length > 0)
+    return error(
+      `this host has no ${missing.join(", ")}`,
+      installCommand(binaries, missing),
+      USE_PROCESS,
+    );
   return ok(CONTAINERD.join(", "));
 }

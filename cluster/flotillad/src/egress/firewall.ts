@@ -1,7 +1,10 @@
 import { getIpFamily } from "@flotilla/base";
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 
-/** The input of one IP family's rules: the host side of the cluster's veth pair, and the CIDRs behind it. */
+/**
+ * The input of one IP family's rules: the host side of the cluster's veth pair, and the CIDRs
+ * behind it.
+ */
 export interface FirewallScope {
   name: string;
   nodeSubnet: string;
@@ -10,14 +13,19 @@ export interface FirewallScope {
 }
 
 const isIPv6 = ({ nodeSubnet }: FirewallScope): boolean => getIpFamily(nodeSubnet) === "IPv6";
-const sourcesOf = ({ nodeSubnet, podSubnet }: Omit<FirewallScope, "name">): string[] => [nodeSubnet, ...(podSubnet ? [podSubnet] : [])];
+const sourcesOf = ({ nodeSubnet, podSubnet }: Omit<FirewallScope, "name">): string[] => [
+  nodeSubnet,
+  ...(podSubnet ? [podSubnet] : []),
+];
 
-const tableOf = (link: FirewallScope): string => `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;
+const tableOf = (link: FirewallScope): string =>
+  `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;
 
 /**
  * The cluster's nftables table:
  * - Masquerades outbound connections, because other hosts have no route to the cluster.
- * - Drops new connections from other hosts into the cluster, even though this host forwards packets.
+ * - Drops new connections from other hosts into the cluster, even though this host forwards
+ *   packets.
  * - Clamps the TCP MSS to the route's MTU, for VPNs and tunnels.
  */
 const tableText = (link: FirewallScope): string => `
@@ -25,7 +33,10 @@ table ${tableOf(link)} {
   chain postrouting {
     type nat hook postrouting priority 100; policy accept;
 ${sourcesOf(link)
-  .map((source) => `    ${isIPv6(link) ? "ip6" : "ip"} saddr ${source} oifname != "${link.name}" masquerade\n`)
+  .map(
+    (source) =>
+      `    ${isIPv6(link) ? "ip6" : "ip"} saddr ${source} oifname != "${link.name}" masquerade\n`,
+  )
   .join("")}  }
   chain forward {
     type filter hook forward priority -150; policy accept;
@@ -42,19 +53,33 @@ interface Rule {
 }
 
 /**
- * Rules for the chains that Docker, ufw and the user's own iptables rules share. Docker and ufw drop all packets that no rule
- * accepts, and another table can't overrule that.
+ * Rules for the chains that Docker, ufw and the user's own iptables rules share. Docker and ufw
+ * drop all packets that no rule accepts, and another table can't overrule that.
  */
 const acceptRules = ({ name }: FirewallScope): Rule[] => [
   { table: "filter", chain: "INPUT", match: `-i ${name} -j ACCEPT` },
-  { table: "filter", chain: "FORWARD", match: `-o ${name} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT` },
+  {
+    table: "filter",
+    chain: "FORWARD",
+    match: `-o ${name} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`,
+  },
   { table: "filter", chain: "FORWARD", match: `-i ${name} -j ACCEPT` },
 ];
 
 /** The equivalent of the nftables table, for hosts that only have iptables. */
 const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
-  ...sourcesOf(addresses).map((source): Rule => ({ table: "nat", chain: "POSTROUTING", match: `-s ${source} ! -o ${name} -j MASQUERADE` })),
-  { table: "filter", chain: "FORWARD", match: `! -i ${LINK_PREFIX}+ -o ${name} -m conntrack --ctstate NEW -j DROP` },
+  ...sourcesOf(addresses).map(
+    (source): Rule => ({
+      table: "nat",
+      chain: "POSTROUTING",
+      match: `-s ${source} ! -o ${name} -j MASQUERADE`,
+    }),
+  ),
+  {
+    table: "filter",
+    chain: "FORWARD",
+    match: `! -i ${LINK_PREFIX}+ -o ${name} -m conntrack --ctstate NEW -j DROP`,
+  },
   ...["-i", "-o"].map(
     (side): Rule => ({
       table: "mangle",
@@ -66,14 +91,20 @@ const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
 
 /** Shell test for a command. In the scripts below, $iptables is either iptables or ip6tables. */
 const has = (binary: string): string => `command -v ${binary} >/dev/null`;
-/** Querying a missing table with iptables would create it and leave it on the host. `iptables-save` is read-only. */
+/**
+ * Querying a missing table with iptables would create it and leave it on the host. `iptables-save`
+ * is read-only.
+ */
 const HAS_FILTER = `${has("$iptables")} && $iptables-save 2>/dev/null | grep -q '^\\*filter'`;
 const FIREWALLD = "firewall-cmd -q --state 2>/dev/null";
 
 const insert = ({ table, chain, match }: Rule): string =>
   `$iptables -w -t ${table} -C ${chain} ${match} 2>/dev/null || $iptables -w -t ${table} -I ${chain} ${match}`;
 
-/** A chain that drops nothing needs no rule. Without this check the kernel would get chains that it didn't have before. */
+/**
+ * A chain that drops nothing needs no rule. Without this check the kernel would get chains that it
+ * didn't have before.
+ */
 const insertIfNeeded = (rule: Rule): string =>
   `if $iptables -w -S ${rule.chain} | grep -qvx -e '-P ${rule.chain} ACCEPT'; then ${insert(rule)}; fi`;
 
@@ -81,7 +112,10 @@ const insertIfNeeded = (rule: Rule): string =>
 const clear = (link: FirewallScope, table: Rule["table"], chain: string): string =>
   `$iptables -w -t ${table} -S ${chain} | grep -e ' ${link.name} ' | sed 's/^-A/-D/' | while read -r rule; do $iptables -w -t ${table} $rule; done`;
 
-/** Returns an idempotent shell script that opens the host's firewall for a cluster. It fails without nft or iptables. */
+/**
+ * Returns an idempotent shell script that opens the host's firewall for a cluster. It fails without
+ * nft or iptables.
+ */
 export function openFirewall(link: FirewallScope): string {
   return `
 iptables=${isIPv6(link) ? "ip6tables" : "iptables"}

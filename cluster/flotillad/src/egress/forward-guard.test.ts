@@ -7,12 +7,13 @@ import { test } from "node:test";
 import { FORWARDING } from "@flotilla/forwarding/ip-forwarding.ts";
 import { FIND_GUARD, INSTALL_GUARD, REMOVE_GUARD } from "./forward-guard.ts";
 
-const hasTools = spawnSync("sh", ["-c", "command -v nft && command -v iptables && command -v bash"]).status === 0;
+const hasTools =
+  spawnSync("sh", ["-c", "command -v nft && command -v iptables && command -v bash"]).status === 0;
 const skip = process.getuid?.() === 0 && hasTools ? false : "needs root, nft, iptables and bash";
 
 /**
- * A host with three networks. `probe` sends a datagram to the VPN, then one to the host. Once the host has counted the second, it has
- * processed the first too, so nothing waits for a timeout.
+ * A host with three networks. `probe` sends a datagram to the VPN, then one to the host. Once the
+ * host has counted the second, it has processed the first too, so nothing waits for a timeout.
  */
 const HOST = `
 network() { # INTERFACE NUMBER
@@ -36,10 +37,13 @@ probe() { # INTERFACE
 }`;
 
 for (const tool of ["nft", "iptables"]) {
-  test(`with ${tool}, the host routes for clusters but not between its other networks`, { skip }, (t) => {
+  test(`with ${tool}, the host routes for clusters but not between its other networks`, {
+    skip,
+  }, (t) => {
     const cwd = mkdtempSync(join(tmpdir(), "flotilla-guard-"));
     t.after(() => rmSync(cwd, { recursive: true }));
-    const install = tool === "nft" ? INSTALL_GUARD : INSTALL_GUARD.replace("command -v nft", "false");
+    const install =
+      tool === "nft" ? INSTALL_GUARD : INSTALL_GUARD.replace("command -v nft", "false");
     const input = [
       HOST,
       install,
@@ -51,7 +55,11 @@ for (const tool of ["nft", "iptables"]) {
       FIND_GUARD,
       "probe wifi",
     ];
-    const { stdout, stderr } = spawnSync("unshare", ["--net", "--mount", "sh", "-euc", input.join("\n")], { cwd, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync(
+      "unshare",
+      ["--net", "--mount", "sh", "-euc", input.join("\n")],
+      { cwd, encoding: "utf8" },
+    );
     assert.equal(stdout, "yes\nwifi is dropped\nflt-0a1b2c3d is routed\nwifi is routed\n", stderr);
   });
 }

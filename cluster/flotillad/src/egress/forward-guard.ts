@@ -1,5 +1,6 @@
-// IP forwarding is a host-wide setting. A cluster needs it for its own link, but it also makes the host route between all its other
-// networks, such as public Wi-Fi and a corporate VPN. So a cluster that enables it first installs a guard, which all clusters share.
+// IP forwarding is a host-wide setting. A cluster needs it for its own link, but it also makes the
+// host route between all its other networks, such as public Wi-Fi and a corporate VPN. So a cluster
+// that enables it first installs a guard, which all clusters share.
 import { ROUTED_PREFIXES } from "@flotilla/forwarding/ip-forwarding.ts";
 
 const TABLE = "ip flotilla_forward_guard";
@@ -10,8 +11,9 @@ const HAS_NFT = "command -v nft >/dev/null";
 const HAS_CHAIN = `iptables-save 2>/dev/null | grep -q '^:${CHAIN} '`;
 
 /**
- * An idempotent shell script that drops all forwarded packets except those from `ROUTED_PREFIXES` interfaces, replies, DNATed connections
- * (published ports), and bridged frames (which br_netfilter passes to this hook).
+ * An idempotent shell script that drops all forwarded packets except those from `ROUTED_PREFIXES`
+ * interfaces, replies, DNATed connections (published ports), and bridged frames (which br_netfilter
+ * passes to this hook).
  */
 export const INSTALL_GUARD = `
 if ${HAS_NFT}; then

@@ -6,7 +6,8 @@ import { decode, encode } from "dns-packet";
 import { createForwarder, nameServers } from "./host-dns.ts";
 
 test("parses the nameservers in resolv.conf", () => {
-  const text = "# comment\nsearch a b\nnameserver 10.0.0.1\n  nameserver fd00::1  \n#nameserver 1.2.3.4\nnameserver bad host\n";
+  const text =
+    "# comment\nsearch a b\nnameserver 10.0.0.1\n  nameserver fd00::1  \n#nameserver 1.2.3.4\nnameserver bad host\n";
   assert.deepEqual(nameServers(text), ["10.0.0.1", "fd00::1"]);
 });
 

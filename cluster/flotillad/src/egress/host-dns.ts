@@ -7,25 +7,40 @@ import { answerHostName } from "./host-name.ts";
 
 const HEADER_BYTES = 2;
 const MAX_QUERY_BYTES = 4096;
-/** Timeout per nameserver. resolv.conf(5) defaults to 5 s, but the client in the cluster has its own timeout. */
+/**
+ * Timeout per nameserver. resolv.conf(5) defaults to 5 s, but the client in the cluster has its own
+ * timeout.
+ */
 const QUERY_TIMEOUT_MS = 900;
-/** After this many consecutive failures, a nameserver is skipped for `SKIP_MS`. A single slow response doesn't count. */
+/**
+ * After this many consecutive failures, a nameserver is skipped for `SKIP_MS`. A single slow
+ * response doesn't count.
+ */
 const MAX_FAILURES = 2;
 const SKIP_MS = 5000;
 const DNS_PORT = 53;
 
 /** The addresses in the `nameserver` lines of a resolv.conf(5). */
 export function nameServers(text: string): string[] {
-  return allCaptures(/^\s*nameserver\s+([0-9a-fA-F.:]+)\s*$/gm, text, 1).map(([address]) => address);
+  return allCaptures(/^\s*nameserver\s+([0-9a-fA-F.:]+)\s*$/gm, text, 1).map(
+    ([address]) => address,
+  );
 }
 
 /**
- * Forwards the cluster's DNS queries to the host's nameservers, including those that only the host can reach, and resolves HOST_NAME. The
- * relay sends queries to the Unix socket `path` with DNS-over-TCP framing, and this server forwards them over UDP.
+ * Forwards the cluster's DNS queries to the host's nameservers, including those that only the host
+ * can reach, and resolves HOST_NAME. The relay sends queries to the Unix socket `path` with
+ * DNS-over-TCP framing, and this server forwards them over UDP.
  */
-export async function serveHostDns(path: string, clock: Clock, hostAddress: string, resolvConf = "/etc/resolv.conf"): Promise<Server> {
+export async function serveHostDns(
+  path: string,
+  clock: Clock,
+  hostAddress: string,
+  resolvConf = "/etc/resolv.conf",
+): Promise<Server> {
   const forward = createForwarder(clock, (server, query) => queryServer(clock, server, query));
-  const respond = async (query: Buffer) => answerHostName(query, hostAddress) ?? forward(hostNameServers(resolvConf), query);
+  const respond = async (query: Buffer) =>
+    answerHostName(query, hostAddress) ?? forward(hostNameServers(resolvConf), query);
   const server = createServer((client) => {
     let received = Buffer.alloc(0);
     client.on("error", () => client.destroy());
@@ -50,7 +65,10 @@ export async function serveHostDns(path: string, clock: Clock, hostAddress: stri
   return server;
 }
 
-/** Returns the host's nameservers. The file is read for each query, because they change when a laptop switches networks. */
+/**
+ * Returns the host's nameservers. The file is read for each query, because they change when a
+ * laptop switches networks.
+ */
 export function hostNameServers(resolvConf = "/etc/resolv.conf"): string[] {
   try {
     return nameServers(readFileSync(resolvConf, "utf8"));
@@ -61,14 +79,20 @@ export function hostNameServers(resolvConf = "/etc/resolv.conf"): string[] {
 }
 
 /**
- * Tries the nameservers in order until one responds. Unresponsive servers are skipped for a while (a circuit breaker), so that on an
- * offline host most queries fail fast instead of timing out.
+ * Tries the nameservers in order until one responds. Unresponsive servers are skipped for a while
+ * (a circuit breaker), so that on an offline host most queries fail fast instead of timing out.
  */
-export function createForwarder(clock: Clock, exchange: (server: string, query: Buffer) => Promise<Buffer>) {
+export function createForwarder(
+  clock: Clock,
+  exchange: (server: string, query: Buffer) => Promise<Buffer>,
+) {
   const failing = new Map<string, { failures: number; untilMs: number }>();
   const recordFailure = (server: string) => {
     const failures = (failing.get(server)?.failures ?? 0) + 1;
-    failing.set(server, { failures, untilMs: failures < MAX_FAILURES ? 0 : clock.monotonic() + SKIP_MS });
+    failing.set(server, {
+      failures,
+      untilMs: failures < MAX_FAILURES ? 0 : clock.monotonic() + SKIP_MS,
+    });
   };
   return async (servers: readonly string[], query: Buffer): Promise<Buffer> => {
     for (const server of servers) {
@@ -92,7 +116,10 @@ export function createForwarder(clock: Clock, exchange: (server: string, query: 
 function queryServer(clock: Clock, server: string, query: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const udp = createSocket(server.includes(":") ? "udp6" : "udp4");
-    const timer = clock.setTimeout(() => done(new Error(`${server}: no response`)), QUERY_TIMEOUT_MS);
+    const timer = clock.setTimeout(
+      () => done(new Error(`${server}: no response`)),
+      QUERY_TIMEOUT_MS,
+    );
     const done = (result: Error | Buffer) => {
       timer.cancel();
       udp.close();
@@ -102,7 +129,8 @@ function queryServer(clock: Clock, server: string, query: Buffer): Promise<Buffe
     udp.once("error", done);
     udp.on("message", (response) => {
       // Ignore responses with another ID: they are late responses to earlier queries, or spoofed.
-      if (response.length >= 2 && response.readUInt16BE(0) === query.readUInt16BE(0)) done(response);
+      if (response.length >= 2 && response.readUInt16BE(0) === query.readUInt16BE(0))
+        done(response);
     });
     udp.connect(DNS_PORT, server, () => udp.send(query));
   });

@@ -1,6 +1,13 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterLast, type Logger, shellQuote, unlessErrorCode } from "@flotilla/base";
-import { getFamilies, getGateway, getHostAddress, getRanges, ipv6NodeSubnet, type Network } from "@flotilla/cluster-spec";
+import {
+  getFamilies,
+  getGateway,
+  getHostAddress,
+  getRanges,
+  ipv6NodeSubnet,
+  type Network,
+} from "@flotilla/cluster-spec";
 import { FORWARDING, LINK_PREFIX, needsForwarding } from "@flotilla/forwarding/ip-forwarding.ts";
 import { run } from "@flotilla/process/command.ts";
 import { closeFirewall, type FirewallScope, openFirewall } from "./firewall.ts";
@@ -10,7 +17,10 @@ import type { Uplink } from "./uplink.ts";
 
 const DEVICES = "/sys/class/net";
 const FORWARDING_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
-/** Stored in a link's alias to record that IP forwarding was disabled before, so that the last cluster disables it again. */
+/**
+ * Stored in a link's alias to record that IP forwarding was disabled before, so that the last
+ * cluster disables it again.
+ */
 const FORWARDING_MARKER = "turned on ip_forward";
 /** A high metric, so that other routes to the same CIDR, such as a VPN's, take precedence. */
 const METRIC = 4096;
@@ -20,8 +30,9 @@ const METRIC = 4096;
  *
  *   host:  [flt-1a2b3c4d, 172.30.0.254] ── [uplink, 172.30.0.1]  outer namespace, with the node bridge
  *
- * Owns on the host: that interface, its routes, and firewall rules (firewall.ts). All carry the interface name, which is derived from the
- * state directory, so `down` also finds what a previous flotillad left behind.
+ * Owns on the host: that interface, its routes, and firewall rules (firewall.ts). All carry the
+ * interface name, which is derived from the state directory, so `down` also finds what a previous
+ * flotillad left behind.
  */
 export class HostLink implements Uplink {
   readonly name: string;
@@ -67,25 +78,36 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
     const ipv6 = getFamilies(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
     const messages: string[] = [];
     try {
-      await run(["sh", "-eu"], { stdin: openFirewall({ name: this.name, nodeSubnet: network.nodeSubnet }) });
+      await run(["sh", "-eu"], {
+        stdin: openFirewall({ name: this.name, nodeSubnet: network.nodeSubnet }),
+      });
       changes.push("firewall rules for this interface");
-      if (await this.forwardPackets()) changes.push("IP forwarding, with a rule against routing between the host's other networks");
+      if (await this.forwardPackets())
+        changes.push(
+          "IP forwarding, with a rule against routing between the host's other networks",
+        );
     } catch (error) {
       this.log.warn("could not set up the firewall", { error });
       messages.push(`Pods reach this host but nothing beyond it: ${reasonOf(error as Error)}`);
     }
-    return [`Changes to this host while the cluster runs: ${changes.join("; ")}`, ...messages, ...(ipv6 ? [ipv6] : [])];
+    return [
+      `Changes to this host while the cluster runs: ${changes.join("; ")}`,
+      ...messages,
+      ...(ipv6 ? [ipv6] : []),
+    ];
   }
 
   /**
-   * Adds IPv6 addresses to the link, and host routes to the cluster's IPv6 CIDRs. Packets only leave the host if it already forwards IPv6.
-   * We don't enable that, because the host would stop accepting router advertisements. Returns a warning on failure.
+   * Adds IPv6 addresses to the link, and host routes to the cluster's IPv6 CIDRs. Packets only
+   * leave the host if it already forwards IPv6. We don't enable that, because the host would stop
+   * accepting router advertisements. Returns a warning on failure.
    */
   private async openIPv6(network: Network): Promise<string | undefined> {
     const gateway = getGateway(network, "IPv6");
     const host = getHostAddress(network, "IPv6");
     const ranges = [ipv6NodeSubnet(network.nodeSubnet), ...getRanges(network, "IPv6")];
-    // Routers need link-local addresses (fe80::) for neighbor discovery, and this link doesn't generate any.
+    // Routers need link-local addresses (fe80::) for neighbor discovery, and this link doesn't
+    // generate any.
     const script = `
 ip -6 -batch - <<'END'
 address replace fe80::2/64 dev ${this.name} nodad
@@ -109,7 +131,8 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
       await run(["nsenter", `--net=${this.outer}`, "ip", "-6", "route", ...route.split(" ")]);
     } catch (error) {
       this.log.warn("could not set up the firewall for IPv6", { error });
-      if (forwards) return `Pods reach nothing beyond this host by IPv6: ${reasonOf(error as Error)}`;
+      if (forwards)
+        return `Pods reach nothing beyond this host by IPv6: ${reasonOf(error as Error)}`;
     }
     return undefined;
   }
@@ -117,35 +140,54 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
   /** IPv6 pod traffic isn't masqueraded on the node. */
   private linkIPv6(network: Network): FirewallScope {
     const [podSubnet] = getRanges(network, "IPv6");
-    return { name: this.name, nodeSubnet: ipv6NodeSubnet(network.nodeSubnet), podSubnet: podSubnet! };
+    return {
+      name: this.name,
+      nodeSubnet: ipv6NodeSubnet(network.nodeSubnet),
+      podSubnet: podSubnet!,
+    };
   }
 
   async close(network: Network): Promise<void> {
     const links: FirewallScope[] = [{ name: this.name, nodeSubnet: network.nodeSubnet }];
     if (getFamilies(network).includes("IPv6")) links.push(this.linkIPv6(network));
     for (const link of links) {
-      await run(["sh", "-eu"], { stdin: closeFirewall(link) }).catch((error) => this.log.warn("could not clean the firewall", { error }));
+      await run(["sh", "-eu"], { stdin: closeFirewall(link) }).catch((error) =>
+        this.log.warn("could not clean the firewall", { error }),
+      );
     }
-    await this.stopForwarding().catch((error) => this.log.warn("could not turn IP forwarding off", { error }));
-    if (existsSync(`${DEVICES}/${this.name}`)) await run(["ip", "link", "delete", this.name]); // this also deletes its routes
+    await this.stopForwarding().catch((error) =>
+      this.log.warn("could not turn IP forwarding off", { error }),
+    );
+    // This also deletes its routes.
+    if (existsSync(`${DEVICES}/${this.name}`)) await run(["ip", "link", "delete", this.name]);
   }
 
-  /** Whether this or another cluster enabled forwarding. The guard survives a crash, and the alias survives a firewall reload. */
+  /**
+   * Whether this or another cluster enabled forwarding. The guard survives a crash, and the alias
+   * survives a firewall reload.
+   */
   private async ownsForwarding(): Promise<boolean> {
     const alias = unlessErrorCode(["ENOENT"], () => readFileSync(aliasOf(this.name), "utf8"));
     return alias?.trim() === FORWARDING_MARKER || (await run(["sh", "-c", FIND_GUARD])) !== "";
   }
 
-  /** Enables forwarding for clusters only. Returns false, and changes nothing, if the host was already configured to forward. */
+  /**
+   * Enables forwarding for clusters only. Returns false, and changes nothing, if the host was
+   * already configured to forward.
+   */
   private async forwardPackets(): Promise<boolean> {
-    if (readFileSync(FORWARDING, "utf8").trim() === "1" && !(await this.ownsForwarding())) return false;
+    if (readFileSync(FORWARDING, "utf8").trim() === "1" && !(await this.ownsForwarding()))
+      return false;
     await run(["sh", "-eu"], { stdin: INSTALL_GUARD });
     writeFileSync(aliasOf(this.name), FORWARDING_MARKER);
     writeFileSync(FORWARDING, "1");
     return true;
   }
 
-  /** Disables forwarding if a cluster enabled it and no other cluster, container or virtual machine needs it. */
+  /**
+   * Disables forwarding if a cluster enabled it and no other cluster, container or virtual machine
+   * needs it.
+   */
   private async stopForwarding(): Promise<void> {
     if (!(await this.ownsForwarding())) return;
     const others = readdirSync(DEVICES).filter((device) => device !== this.name);
@@ -159,4 +201,5 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
 const aliasOf = (link: string): string => `${DEVICES}/${link}/ifalias`;
 
 /** The last line of a command's error, which has the reason. */
-const reasonOf = ({ message }: Error): string => afterLast(message, "\n").replace(/^.*exited with \S+ /, "");
+const reasonOf = ({ message }: Error): string =>
+  afterLast(message, "\n").replace(/^.*exited with \S+ /, "");

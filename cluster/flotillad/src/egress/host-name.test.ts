@@ -4,7 +4,10 @@ import { decode, encode } from "dns-packet";
 import { answerHostName } from "./host-name.ts";
 
 const exchange = (name: string, type: "A" | "AAAA", address = "172.30.0.254") => {
-  const response = answerHostName(encode({ type: "query", id: 7, questions: [{ type, name }] }), address);
+  const response = answerHostName(
+    encode({ type: "query", id: 7, questions: [{ type, name }] }),
+    address,
+  );
   return response && (decode(response) as any);
 };
 
@@ -21,7 +24,10 @@ test("an AAAA query for HOST_NAME returns NODATA without an IPv6 address", () =>
 });
 
 test("in an IPv6-only cluster, HOST_NAME resolves to an IPv6 address", () => {
-  assert.equal(exchange("host.flotilla.internal", "AAAA", "fd00:172:30::254").answers[0].data, "fd00:172:30::254");
+  assert.equal(
+    exchange("host.flotilla.internal", "AAAA", "fd00:172:30::254").answers[0].data,
+    "fd00:172:30::254",
+  );
   assert.deepEqual(exchange("host.flotilla.internal", "A", "fd00:172:30::254").answers, []);
 });
 

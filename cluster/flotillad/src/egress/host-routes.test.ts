@@ -13,5 +13,9 @@ test("every route reserves its CIDR, except default routes, including those of V
     { type: "unreachable", dst: "172.20.0.0/16" },
     { dst: "172.30.0.0/24", dev: "flt-0a1b2c3d" },
   ];
-  assert.deepEqual(getRanges(routes, "flt-0a1b2c3d"), ["10.0.0.0/8", "192.168.1.7/32", "172.20.0.0/16"]);
+  assert.deepEqual(getRanges(routes, "flt-0a1b2c3d"), [
+    "10.0.0.0/8",
+    "192.168.1.7/32",
+    "172.20.0.0/16",
+  ]);
 });

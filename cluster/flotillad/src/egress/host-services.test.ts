@@ -18,8 +18,14 @@ test("the DNS and registry sockets accept connections until closed, and can be r
   const layout = clusterLayout(join(dir, "c"));
   mkdirSync(layout.run, { recursive: true });
   const registries = { proxies: {} } as RegistryAccess; // the test connects to no registry
-  const services = new HostServices(layout, { clock: systemClock, random: systemRandom, log: silentLogger, registries });
-  const spec = { runtime: "process", network: DEFAULT_NETWORK } as ClusterSpec; // nothing else is read
+  const services = new HostServices(layout, {
+    clock: systemClock,
+    random: systemRandom,
+    log: silentLogger,
+    registries,
+  });
+  // Nothing else is read.
+  const spec = { runtime: "process", network: DEFAULT_NETWORK } as ClusterSpec;
   const accepting = () =>
     Promise.all(
       [layout.dnsSocket, layout.registrySocket].map(

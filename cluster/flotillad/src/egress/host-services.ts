@@ -16,8 +16,8 @@ interface HostServicesDeps {
 }
 
 /**
- * The services that flotillad itself provides to a running cluster: it resolves external names, dials registries, and sends the rules for
- * LoadBalancer Services to the relay.
+ * The services that flotillad itself provides to a running cluster: it resolves external names,
+ * dials registries, and sends the rules for LoadBalancer Services to the relay.
  */
 export class HostServices {
   private readonly layout: Layout;
@@ -33,15 +33,25 @@ export class HostServices {
    * Does nothing if the services are already running.
    * @param hostAddress the address at which nodes and pods reach the host
    */
-  async open({ network, runtime, cloud }: ClusterSpec, client: ApiClient, hostAddress: string): Promise<void> {
+  async open(
+    { network, runtime, cloud }: ClusterSpec,
+    client: ApiClient,
+    hostAddress: string,
+  ): Promise<void> {
     if (this.running.length > 0) return;
     const { layout, deps } = this;
     try {
       this.running.push(await serveHostDns(layout.dnsSocket, deps.clock, hostAddress));
-      const dial = serveDial(dialRegistries({ ...deps.registries, proxies: withClusterNoProxy(network, deps.registries.proxies) }));
+      const dial = serveDial(
+        dialRegistries({
+          ...deps.registries,
+          proxies: withClusterNoProxy(network, deps.registries.proxies),
+        }),
+      );
       this.running.push(dial);
       await listenUnix(dial, layout.registrySocket);
-      if (runtime === "containerd") this.running.push(await openMirror(layout, deps.registries, deps.random));
+      if (runtime === "containerd")
+        this.running.push(await openMirror(layout, deps.registries, deps.random));
       if (cloud) return; // the cloud provider sends the load balancer rules to the relay itself
       const balancers = publishLoadBalancers(deps, client, layout.servicesSocket, network);
       this.running.push({ close: () => balancers.stop() });

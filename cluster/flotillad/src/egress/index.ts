@@ -1,4 +1,7 @@
-/** Egress from the cluster to the host, its nameservers, registries and the Internet. Start with `uplink.ts`. */
+/**
+ * Egress from the cluster to the host, its nameservers, registries and the Internet. Start with
+ * `uplink.ts`.
+ */
 export { HostLink } from "./host-link.ts";
 export { clusterRanges, overlapsAny, routedRanges } from "./host-routes.ts";
 export { HostServices } from "./host-services.ts";

@@ -8,13 +8,25 @@ import { dialRegistries, type RegistryAccess } from "../config/index.ts";
 import { ensureMirrorToken, PAUSE } from "../nodes/index.ts";
 
 /**
- * Serves a mirror of all registries to the nodes' containerd instances, which can't reach them directly. The relay forwards their
- * connections to this server. Pods and all users of the host can connect too, so it requires a token.
+ * Serves a mirror of all registries to the nodes' containerd instances, which can't reach them
+ * directly. The relay forwards their connections to this server. Pods and all users of the host can
+ * connect too, so it requires a token.
  */
-export async function openMirror(layout: Layout, access: RegistryAccess, random: Random): Promise<Server> {
-  const builtin = new Map([[PAUSE.repository, await imageFromBinary(PAUSE_COMMAND, pauseBinary(), process.arch)]]);
+export async function openMirror(
+  layout: Layout,
+  access: RegistryAccess,
+  random: Random,
+): Promise<Server> {
+  const builtin = new Map([
+    [PAUSE.repository, await imageFromBinary(PAUSE_COMMAND, pauseBinary(), process.arch)],
+  ]);
   const config = { registriesFile: layout.registriesFile, dockerConfigFile: access.dockerConfig };
-  const server = serveMirror({ dial: dialRegistries(access), token: ensureMirrorToken(layout, random), config, builtin });
+  const server = serveMirror({
+    dial: dialRegistries(access),
+    token: ensureMirrorToken(layout, random),
+    config,
+    builtin,
+  });
   await listenUnix(server, layout.mirrorSocket);
   return server;
 }

@@ -3,14 +3,23 @@ import type { Network } from "@flotilla/cluster-spec";
 
 /** Connects the node network to the host and beyond. */
 export interface Uplink {
-  /** Idempotent. Resolves to messages for the user about changes to the host and about limitations. */
+  /**
+   * Idempotent. Resolves to messages for the user about changes to the host and about limitations.
+   */
   open(network: Network): Promise<string[]>;
-  /** Removes everything outside the cluster's own network, including what a previous flotillad created. */
+  /**
+   * Removes everything outside the cluster's own network, including what a previous flotillad
+   * created.
+   */
   close(network: Network): Promise<void>;
 }
 
 /** Opens the uplink. A cluster works without egress, so a failure is only reported as a message. */
-export async function tryOpenUplink(uplink: Uplink, network: Network, log: Logger): Promise<string[]> {
+export async function tryOpenUplink(
+  uplink: Uplink,
+  network: Network,
+  log: Logger,
+): Promise<string[]> {
   try {
     return await uplink.open(network);
   } catch (error) {

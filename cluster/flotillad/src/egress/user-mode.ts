@@ -9,8 +9,8 @@ import { type Driver, findBinary, natScript } from "../nodes/index.ts";
 import type { Uplink } from "./uplink.ts";
 
 /**
- * Addresses between the outer namespace and the user-mode network stack. They are link-local, so they don't shadow addresses that pods may
- * need. The stack maps `host` to the host's 127.0.0.1.
+ * Addresses between the outer namespace and the user-mode network stack. They are link-local, so
+ * they don't shadow addresses that pods may need. The stack maps `host` to the host's 127.0.0.1.
  */
 const LINK = { range: "169.254.77.0/24", guest: "169.254.77.100", host: "169.254.77.2" };
 
@@ -22,11 +22,27 @@ interface Namespaces {
 /** The supported user-mode network stacks and their arguments. The first one installed is used. */
 const NETWORK_STACKS: Record<string, (namespaces: Namespaces) => string[]> = {
   slirp4netns: ({ net, user }) => [
-    ...["--configure", "--mtu=65520", `--cidr=${LINK.range}`, "--netns-type=path", `--userns-path=${user}`],
+    ...[
+      "--configure",
+      "--mtu=65520",
+      `--cidr=${LINK.range}`,
+      "--netns-type=path",
+      `--userns-path=${user}`,
+    ],
     ...[net, "uplink"],
   ],
   pasta: ({ net, user }) => [
-    ...["--foreground", "--quiet", "--config-net", "--ns-ifname", "uplink", "--netns", net, "--userns", user],
+    ...[
+      "--foreground",
+      "--quiet",
+      "--config-net",
+      "--ns-ifname",
+      "uplink",
+      "--netns",
+      net,
+      "--userns",
+      user,
+    ],
     ...["--address", LINK.guest, "--netmask", "24", "--gateway", LINK.host, "--ipv4-only"],
     // By default pasta would open each port that the outer namespace listens on, also on the host.
     ...["--tcp-ports", "none", "--udp-ports", "none", "--tcp-ns", "none", "--udp-ns", "none"],
@@ -43,11 +59,12 @@ export function tunError(): string | undefined {
   }
 }
 
-const IPV4_ONLY = "Pods reach neither this host nor the Internet: without root, only pods with IPv4 addresses do";
+const IPV4_ONLY =
+  "Pods reach neither this host nor the Internet: without root, only pods with IPv4 addresses do";
 
 /**
- * The uplink of a rootless cluster: slirp4netns or pasta reads packets from the outer namespace and opens the connections as an
- * unprivileged process. Rootless Docker and Podman do the same.
+ * The uplink of a rootless cluster: slirp4netns or pasta reads packets from the outer namespace and
+ * opens the connections as an unprivileged process. Rootless Docker and Podman do the same.
  */
 export class UserModeNetwork implements Uplink {
   private readonly driver: Driver;
@@ -55,7 +72,10 @@ export class UserModeNetwork implements Uplink {
   private readonly process: Supervised;
   private binary = "";
 
-  /** @param namespaces returns the files of the outer namespace and its user namespace, as this process sees them */
+  /**
+   * @param namespaces returns the files of the outer namespace and its user namespace, as this
+   *   process sees them
+   */
   constructor(
     layout: Layout,
     namespaces: () => Namespaces,
@@ -80,13 +100,22 @@ export class UserModeNetwork implements Uplink {
     if (!found || tunError()) return []; // the doctor reports both
     this.binary = found;
     const host = getHostAddress(network, "IPv4");
-    const toHost = { nft: `ip daddr ${host} dnat to ${LINK.host}`, iptables: `-d ${host} -j DNAT --to-destination ${LINK.host}` };
+    const toHost = {
+      nft: `ip daddr ${host} dnat to ${LINK.host}`,
+      iptables: `-d ${host} -j DNAT --to-destination ${LINK.host}`,
+    };
     const rules = natScript([
       { chain: "prerouting", ...toHost },
       { chain: "output", ...toHost },
-      { chain: "postrouting", nft: 'oifname "uplink" masquerade', iptables: "-o uplink -j MASQUERADE" },
+      {
+        chain: "postrouting",
+        nft: 'oifname "uplink" masquerade',
+        iptables: "-o uplink -j MASQUERADE",
+      },
     ]);
-    await run([...this.driver.enterGateway(), "sh", "-eu"], { stdin: `echo 1 > /proc/sys/net/ipv4/ip_forward\n${rules}` });
+    await run([...this.driver.enterGateway(), "sh", "-eu"], {
+      stdin: `echo 1 > /proc/sys/net/ipv4/ip_forward\n${rules}`,
+    });
     this.process.start();
     return isIPv6Only(network) ? [IPV4_ONLY] : [];
   }

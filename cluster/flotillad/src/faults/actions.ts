@@ -6,9 +6,23 @@ import { PowerRequest_Action } from "@flotilla/rpc/node";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import { type HollowNodes, type NodeHandle, powerFailureLimit } from "../nodes/index.ts";
 
-/** Kills, pauses, resumes or restarts a component or a node. @param text the target, as `flotilla kill` takes it @throws UsageError */
-export async function act(cluster: Cluster, clock: Clock, action: LifecycleAction, text: string): Promise<RunActionReply> {
-  if (cluster.hollow.has(text)) return { atMs: clock.now(), components: [], message: await actOnHollowNode(cluster.hollow, text, action) };
+/**
+ * Kills, pauses, resumes or restarts a component or a node.
+ * @param text the target, as `flotilla kill` takes it
+ * @throws UsageError
+ */
+export async function act(
+  cluster: Cluster,
+  clock: Clock,
+  action: LifecycleAction,
+  text: string,
+): Promise<RunActionReply> {
+  if (cluster.hollow.has(text))
+    return {
+      atMs: clock.now(),
+      components: [],
+      message: await actOnHollowNode(cluster.hollow, text, action),
+    };
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const atMs = clock.now();
@@ -20,7 +34,11 @@ export async function act(cluster: Cluster, clock: Clock, action: LifecycleActio
 }
 
 /** Resolves to a message for the user. */
-async function actOnNode(cluster: Cluster, node: NodeHandle, action: LifecycleAction): Promise<string> {
+async function actOnNode(
+  cluster: Cluster,
+  node: NodeHandle,
+  action: LifecycleAction,
+): Promise<string> {
   switch (action) {
     case LifecycleAction.KILL: {
       cluster.setDown(node.name, true);
@@ -29,7 +47,10 @@ async function actOnNode(cluster: Cluster, node: NodeHandle, action: LifecycleAc
       return `killed ${node.name} by a power failure${limit ? `, but ${limit}` : ""}; start it with: flotilla start ${node.name}`;
     }
     case LifecycleAction.PAUSE:
-      if (node.state === "dead") throw new UsageError(`${node.name} is not running; start it with: flotilla start ${node.name}`);
+      if (node.state === "dead")
+        throw new UsageError(
+          `${node.name} is not running; start it with: flotilla start ${node.name}`,
+        );
       await node.power(PowerRequest_Action.PAUSE);
       return `paused ${node.name}; resume it with: flotilla resume ${node.name}`;
     case LifecycleAction.RESUME:
@@ -49,14 +70,19 @@ async function start(cluster: Cluster, node: NodeHandle): Promise<string> {
 }
 
 /** Resolves to a message for the user. */
-async function actOnHollowNode(hollow: HollowNodes, name: string, action: LifecycleAction): Promise<string> {
+async function actOnHollowNode(
+  hollow: HollowNodes,
+  name: string,
+  action: LifecycleAction,
+): Promise<string> {
   const isDead = hollow.stateOf(name) === "dead";
   switch (action) {
     case LifecycleAction.KILL:
       await hollow.setPower([name], "dead");
       return `killed ${name} by a power failure; start it with: flotilla start ${name}`;
     case LifecycleAction.PAUSE:
-      if (isDead) throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+      if (isDead)
+        throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
       await hollow.setPower([name], "paused");
       return `paused ${name}; resume it with: flotilla resume ${name}`;
     case LifecycleAction.RESUME:

@@ -1,10 +1,21 @@
-import { CloudClient, type FaultDescription, type CloudFault as FaultInCloud } from "@flotilla/cloud-api";
+import {
+  CloudClient,
+  type FaultDescription,
+  type CloudFault as FaultInCloud,
+} from "@flotilla/cloud-api";
 import type { InjectedFault } from "@flotilla/control";
 import { type CloudFault, CloudFault_Kind } from "@flotilla/rpc/control";
 import { type Cluster, cloudAccess } from "../cluster/index.ts";
 
-/** Injects a fault into the simulated cloud provider, which implements it. @throws UsageError if the cluster has no cloud provider */
-export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault): Promise<InjectedFault> {
+/**
+ * Injects a fault into the simulated cloud provider, which implements it.
+ * @throws UsageError if the cluster has no cloud provider
+ */
+export async function cloudFault(
+  cluster: Cluster,
+  id: string,
+  fault: CloudFault,
+): Promise<InjectedFault> {
   const { socket: socketPath, token } = await cloudAccess(cluster);
   const client = new CloudClient({ socketPath, token });
   const isThrottled = fault.kind === CloudFault_Kind.THROTTLED;
@@ -19,7 +30,12 @@ export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault
     },
     async effect() {
       const hits = last?.hits ?? 0;
-      return { hits, text: isThrottled ? `the cloud throttled ${hits} requests` : `volumes failed to detach ${hits} times` };
+      return {
+        hits,
+        text: isThrottled
+          ? `the cloud throttled ${hits} requests`
+          : `volumes failed to detach ${hits} times`,
+      };
     },
     async heal() {
       await client.delete("faults", id);

@@ -21,7 +21,9 @@ import { pinZone } from "./zone-outage.ts";
 
 export interface ClusterFaults {
   leases: FaultLeases;
-  /** Starts the fault agents, so that a fault injected within the next minute starts immediately. */
+  /**
+   * Starts the fault agents, so that a fault injected within the next minute starts immediately.
+   */
   warmUp: () => Promise<void>;
   /** The controller that reconciles Chaos Mesh resources. */
   controller: Supervised;
@@ -58,13 +60,18 @@ export function clusterFaults(
     env: componentEnv(deps.install),
   });
   const gatewayNetwork = () => ({ enter: driver.enterGateway(), link: () => driver.gatewayLink() });
-  const gateway = new LocalFaults(async (fault) => createGatewayFault(gatewayNetwork(), { clock, agent }, fault), deps);
+  const gateway = new LocalFaults(
+    async (fault) => createGatewayFault(gatewayNetwork(), { clock, agent }, fault),
+    deps,
+  );
   const leaseDeps: FaultLeasesDeps = {
     clock,
     random,
     log,
-    pinTarget: async (fault) => pinTarget(await pinZone(cluster(), fault), (text) => findTarget(cluster(), clock, text)),
-    prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, gateway, etcdPeer, etcdClient }, id, fault),
+    pinTarget: async (fault) =>
+      pinTarget(await pinZone(cluster(), fault), (text) => findTarget(cluster(), clock, text)),
+    prepare: (id, fault) =>
+      prepareFault(cluster(), { clock, random, layout, gateway, etcdPeer, etcdClient }, id, fault),
     save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };
   const leases = new FaultLeases(leaseDeps, orphans);
@@ -93,7 +100,10 @@ export function clusterFaults(
         .all()
         .filter(({ state }) => state === "running");
       // If a node fails, so will the first fault that needs it, with a better message.
-      await Promise.allSettled([agent.prepare(), ...running.map((node) => node.call(NodeAgentService.warmUp, {}))]);
+      await Promise.allSettled([
+        agent.prepare(),
+        ...running.map((node) => node.call(NodeAgentService.warmUp, {})),
+      ]);
     },
     async healAll() {
       const healing = leases.healAll();

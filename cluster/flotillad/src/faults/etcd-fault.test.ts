@@ -18,13 +18,25 @@ test("two faults on one member each report only their own effect, and are each r
   let faults = HEALTHY;
   const hits = { "sync-delayed": 0 };
   const call = async (_method: unknown, request: Partial<SetFaultsRequest>) => {
-    const given = Object.entries(request.faults ?? {}).filter(([, subsystem]) => subsystem !== undefined);
+    const given = Object.entries(request.faults ?? {}).filter(
+      ([, subsystem]) => subsystem !== undefined,
+    );
     faults = { ...faults, ...Object.fromEntries(given) };
     return { faults, hits: { ...hits } };
   };
   const channel = { call } as unknown as Channel;
-  const slow = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } }, channel, clock, isRunning);
-  const skewed = new EtcdMemberFault({ ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } }, channel, clock, isRunning);
+  const slow = new EtcdMemberFault(
+    { ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } },
+    channel,
+    clock,
+    isRunning,
+  );
+  const skewed = new EtcdMemberFault(
+    { ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } },
+    channel,
+    clock,
+    isRunning,
+  );
   await slow.apply();
   await skewed.apply();
   hits["sync-delayed"] = 3;
@@ -46,10 +58,20 @@ test("a member that exits on a full disk counts as an effect, and is healed when
   let isUp = true;
   const call = async (_method: unknown, request: Partial<SetFaultsRequest>) => {
     if (!isUp) throw new Error("no connection");
-    faults = { ...faults, ...Object.fromEntries(Object.entries(request.faults ?? {}).filter(([, subsystem]) => subsystem !== undefined)) };
+    faults = {
+      ...faults,
+      ...Object.fromEntries(
+        Object.entries(request.faults ?? {}).filter(([, subsystem]) => subsystem !== undefined),
+      ),
+    };
     return { faults, hits: {} };
   };
-  const full = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, isRunning);
+  const full = new EtcdMemberFault(
+    { ...NONE, disk: { ...HEALTHY.disk!, full: true } },
+    { call } as unknown as Channel,
+    clock,
+    isRunning,
+  );
   await full.apply();
   faults = HEALTHY; // the member has exited and restarted
   clock.advance(1000);
@@ -67,9 +89,15 @@ test("a member that exits on a full disk counts as an effect, and is healed when
 test("a member that exits on a disk fault counts as an effect and heals immediately, without waiting for its restart", async () => {
   const clock = new FakeClock();
   let isUp = true;
-  const call = async () => (isUp ? { faults: HEALTHY, hits: {} } : Promise.reject(new Error("no connection")));
+  const call = async () =>
+    isUp ? { faults: HEALTHY, hits: {} } : Promise.reject(new Error("no connection"));
   const disk = { ...HEALTHY.disk!, full: true };
-  const full = new EtcdMemberFault({ ...NONE, disk }, { call } as unknown as Channel, clock, async () => isUp);
+  const full = new EtcdMemberFault(
+    { ...NONE, disk },
+    { call } as unknown as Channel,
+    clock,
+    async () => isUp,
+  );
   await full.apply();
   isUp = false;
   clock.advance(1000);

@@ -36,7 +36,12 @@ export class EtcdMemberFault implements InjectedFault {
   private isDown = false;
 
   /** @param isRunning reports whether the member's process exists */
-  constructor(faults: FaultSet, channel: Pick<Channel, "call">, clock: Clock, isRunning: () => Promise<boolean>) {
+  constructor(
+    faults: FaultSet,
+    channel: Pick<Channel, "call">,
+    clock: Clock,
+    isRunning: () => Promise<boolean>,
+  ) {
     this.faults = faults;
     this.channel = channel;
     this.clock = clock;
@@ -50,21 +55,29 @@ export class EtcdMemberFault implements InjectedFault {
     if (!hasExited && (first || !(await this.isApplied()))) {
       if (!first) this.countExit();
       this.isDown = false;
-      const { hits } = await this.channel.call(FaultsService.setFaults, { faults: this.faults }, { timeoutMs: TIMEOUT_MS });
+      const { hits } = await this.channel.call(
+        FaultsService.setFaults,
+        { faults: this.faults },
+        { timeoutMs: TIMEOUT_MS },
+      );
       if (first) this.lastHits = new Map(Object.entries(hits));
     }
     this.polledMs = this.clock.monotonic();
   }
 
   async effect(): Promise<Effect> {
-    // The fault may have made the member exit. On any error, the previous counts still hold and healing must continue.
-    const reply = await this.channel.call(FaultsService.getFaults, {}, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
+    // The fault may have made the member exit. On any error, the previous counts still hold and
+    // healing must continue.
+    const reply = await this.channel
+      .call(FaultsService.getFaults, {}, { timeoutMs: TIMEOUT_MS })
+      .catch(() => undefined);
     if (reply) this.count(reply.hits);
     else await this.hasExited();
     const details = [...this.hits].map(([counter, count]) => `${counter} ${count} times`);
     const { offsetMs = 0, driftPpm = 0 } = (this.faults.clock && reply?.faults?.clock) ?? {};
     const skewed = offsetMs !== 0 || driftPpm !== 0;
-    if (skewed) details.push(`clock off by ${offsetMs} ms${driftPpm ? `, drifting by ${driftPpm} ppm` : ""}`);
+    if (skewed)
+      details.push(`clock off by ${offsetMs} ms${driftPpm ? `, drifting by ${driftPpm} ppm` : ""}`);
     const hits = [...this.hits.values()].reduce((sum, count) => sum + count, skewed ? 1 : 0);
     return { hits, text: details.join(", ") || "nothing yet" };
   }
@@ -72,13 +85,26 @@ export class EtcdMemberFault implements InjectedFault {
   async heal(): Promise<void> {
     const { disk, network, clock } = this.faults;
     // Only reset the fields that this fault set. The others may belong to another fault.
-    const healthy = { disk: disk && HEALTHY.disk, network: network && HEALTHY.network, clock: clock && HEALTHY.clock };
-    for (const deadlineMs = this.clock.monotonic() + RESTART_MS; ; await sleep(this.clock, RETRY_MS)) {
+    const healthy = {
+      disk: disk && HEALTHY.disk,
+      network: network && HEALTHY.network,
+      clock: clock && HEALTHY.clock,
+    };
+    for (
+      const deadlineMs = this.clock.monotonic() + RESTART_MS;
+      ;
+      await sleep(this.clock, RETRY_MS)
+    ) {
       try {
-        await this.channel.call(FaultsService.setFaults, { faults: healthy }, { timeoutMs: TIMEOUT_MS });
+        await this.channel.call(
+          FaultsService.setFaults,
+          { faults: healthy },
+          { timeoutMs: TIMEOUT_MS },
+        );
         return;
       } catch (error) {
-        // The faults are gone with the process. Don't wait for a restart: the kubelet's backoff can last minutes.
+        // The faults are gone with the process. Don't wait for a restart: the kubelet's backoff can
+        // last minutes.
         if (!(await this.mayBeRunning())) return;
         if (this.clock.monotonic() > deadlineMs) throw error;
       }
@@ -98,23 +124,34 @@ export class EtcdMemberFault implements InjectedFault {
     return true;
   }
 
-  /** A full or failing disk makes the member exit before its counters can be read, so the exit counts as the effect. */
+  /**
+   * A full or failing disk makes the member exit before its counters can be read, so the exit
+   * counts as the effect.
+   */
   private countExit(): void {
     const isFatal = this.faults.disk?.full || this.faults.disk?.syncFailurePermille;
-    if (isFatal && !this.isDown) this.hits.set("member-exited", (this.hits.get("member-exited") ?? 0) + 1);
+    if (isFatal && !this.isDown)
+      this.hits.set("member-exited", (this.hits.get("member-exited") ?? 0) + 1);
   }
 
   private async isApplied(): Promise<boolean> {
-    const { faults, hits } = await this.channel.call(FaultsService.getFaults, {}, { timeoutMs: TIMEOUT_MS });
+    const { faults, hits } = await this.channel.call(
+      FaultsService.getFaults,
+      {},
+      { timeoutMs: TIMEOUT_MS },
+    );
     this.count(hits);
     return SUBSYSTEMS.some(
-      (subsystem) => this.faults[subsystem] && JSON.stringify(faults?.[subsystem]) !== JSON.stringify(HEALTHY[subsystem]),
+      (subsystem) =>
+        this.faults[subsystem] &&
+        JSON.stringify(faults?.[subsystem]) !== JSON.stringify(HEALTHY[subsystem]),
     );
   }
 
   private count(now: Readonly<Record<string, number>>): void {
     for (const [counter, count] of Object.entries(now)) {
-      if (!this.faults[DISK_COUNTERS.has(counter) ? "disk" : "network"]) continue; // counted for another fault of the same member
+      // counted for another fault of the same member
+      if (!this.faults[DISK_COUNTERS.has(counter) ? "disk" : "network"]) continue;
       const before = this.lastHits.get(counter) ?? 0;
       const more = count >= before ? count - before : count;
       if (more > 0) this.hits.set(counter, (this.hits.get(counter) ?? 0) + more);

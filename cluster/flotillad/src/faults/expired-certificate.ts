@@ -20,14 +20,18 @@ const SECRET_MODE = 0o600;
 const BACKUP_SUFFIX = ".before-fault";
 
 /** Each component's port and serving certificate files. */
-const SERVERS: Record<string, { port: number; files: readonly ("apiserver" | "etcd/server" | "etcd/peer")[] }> = {
+const SERVERS: Record<
+  string,
+  { port: number; files: readonly ("apiserver" | "etcd/server" | "etcd/peer")[] }
+> = {
   "kube-apiserver": { port: 6443, files: ["apiserver"] },
   etcd: { port: 2379, files: ["etcd/server", "etcd/peer"] },
 };
 
 /**
- * Replaces a component's serving certificate with an expired one. Components reload certificates when the files change, so nothing
- * restarts. As in a real cluster, open connections continue and new TLS handshakes fail.
+ * Replaces a component's serving certificate with an expired one. Components reload certificates
+ * when the files change, so nothing restarts. As in a real cluster, open connections continue and
+ * new TLS handshakes fail.
  */
 export class ExpiredCertificate implements InjectedFault {
   private readonly layout: Layout;
@@ -37,11 +41,19 @@ export class ExpiredCertificate implements InjectedFault {
   private readonly deps: { clock: Clock; random: Random };
 
   /** @throws UsageError if the component has no such certificate */
-  constructor(layout: Layout, spec: ClusterSpec, { node, component }: CertificateFault, deps: { clock: Clock; random: Random }) {
+  constructor(
+    layout: Layout,
+    spec: ClusterSpec,
+    { node, component }: CertificateFault,
+    deps: { clock: Clock; random: Random },
+  ) {
     const found = listControlPlanes(spec).find(({ name }) => name === node);
     const server = SERVERS[component];
     if (!found) throw new UsageError(`"${node}" is not a control plane node`);
-    if (!server) throw new UsageError(`the certificate of "${component}" can't expire; that of ${Object.keys(SERVERS).join(" and ")} can`);
+    if (!server)
+      throw new UsageError(
+        `the certificate of "${component}" can't expire; that of ${Object.keys(SERVERS).join(" and ")} can`,
+      );
     this.layout = layout;
     this.spec = spec;
     this.node = found;
@@ -53,7 +65,11 @@ export class ExpiredCertificate implements InjectedFault {
     if (this.paths().every((path) => existsSync(path + BACKUP_SUFFIX))) return;
     const { clock, random } = this.deps;
     const env = { nowMs: clock.now() - AGE_MS, random };
-    const certificates = issueControlPlane(loadCas(this.layout, env), listCertificateNames(this.spec, this.node), env);
+    const certificates = issueControlPlane(
+      loadCas(this.layout, env),
+      listCertificateNames(this.spec, this.node),
+      env,
+    );
     const pairs: Record<string, KeyPair> = {
       apiserver: certificates.apiserver,
       "etcd/server": certificates.etcdServer,
@@ -61,7 +77,8 @@ export class ExpiredCertificate implements InjectedFault {
     };
     for (const path of this.paths()) {
       // The node may lose power before the fault is healed, so the backups are synced.
-      if (!existsSync(path + BACKUP_SUFFIX)) replaceFile(path + BACKUP_SUFFIX, readFileSync(path), statSync(path).mode & 0o777);
+      if (!existsSync(path + BACKUP_SUFFIX))
+        replaceFile(path + BACKUP_SUFFIX, readFileSync(path), statSync(path).mode & 0o777);
     }
     for (const file of this.server.files) {
       replaceFile(this.path(`${file}.crt`), pairs[file]!.cert);
@@ -94,16 +111,25 @@ export class ExpiredCertificate implements InjectedFault {
   }
 
   private paths(): string[] {
-    return this.server.files.flatMap((file) => [this.path(`${file}.crt`), this.path(`${file}.key`)]);
+    return this.server.files.flatMap((file) => [
+      this.path(`${file}.crt`),
+      this.path(`${file}.key`),
+    ]);
   }
 
   /** Connects as a client, and returns the served certificate's expiry in Unix milliseconds. */
   private async servedCertificateExpiry(): Promise<number> {
-    const socket = await connectInside(this.layout.forwardSocket, `${this.node.address}:${this.server.port}`);
+    const socket = await connectInside(
+      this.layout.forwardSocket,
+      `${this.node.address}:${this.server.port}`,
+    );
     return new Promise((resolve, reject) => {
       // Skip verification: it would reject an expired certificate, and only the date is needed.
       const client = connect({ socket, rejectUnauthorized: false });
-      const timeout = this.deps.clock.setTimeout(() => client.destroy(new Error("no response")), TIMEOUT_MS);
+      const timeout = this.deps.clock.setTimeout(
+        () => client.destroy(new Error("no response")),
+        TIMEOUT_MS,
+      );
       client.once("secureConnect", () => {
         resolve(new Date(client.getPeerCertificate().valid_to).getTime());
         client.destroy();

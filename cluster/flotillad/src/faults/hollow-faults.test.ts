@@ -11,7 +11,11 @@ import { splitFault } from "./hollow-faults.ts";
 
 async function setUp() {
   const clock = new FakeClock();
-  const spec = initialSpec({ name: "test", dockerEndpoint: "" }, { flags: [], hollowNodes: 1000 }, "process");
+  const spec = initialSpec(
+    { name: "test", dockerEndpoint: "" },
+    { flags: [], hollowNodes: 1000 },
+    "process",
+  );
   const state: ClusterState = { spec, desired: "running", down: [], forwards: [] };
   const sent: HollowState[] = [];
   const process = {
@@ -25,11 +29,21 @@ async function setUp() {
   const hollow = new HollowNodes(state, { clock, log: silentLogger, process, save() {} });
   await hollow.start();
   sent.length = 0;
-  return { clock, state, process, hollow, sent, split: (fault: Fault) => splitFault(hollow, ["cp1", "cp2"], "id", fault) };
+  return {
+    clock,
+    state,
+    process,
+    hollow,
+    sent,
+    split: (fault: Fault) => splitFault(hollow, ["cp1", "cp2"], "id", fault),
+  };
 }
 
 const loss = (lossPermille: number, ...links: [from: string, to: string][]): Fault => ({
-  kind: { $case: "network", value: NetworkFault.create({ lossPermille, flows: links.map(([from, to]) => ({ from, to })) }) },
+  kind: {
+    $case: "network",
+    value: NetworkFault.create({ lossPermille, flows: links.map(([from, to]) => ({ from, to })) }),
+  },
 });
 
 test("a power failure of a thousand hollow nodes is one request, and real nodes get the rest", async () => {
@@ -39,7 +53,10 @@ test("a power failure of a thousand hollow nodes is one request, and real nodes 
   assert.deepEqual(parts.real, { kind: { $case: "power", value: { nodes: ["worker1"] } } });
   await parts.hollow!.apply();
   await parts.hollow!.apply();
-  assert.deepEqual(await parts.hollow!.effect(), { hits: 1000, text: "powered off hollow-1, hollow-2, hollow-3 and 997 more nodes" });
+  assert.deepEqual(await parts.hollow!.effect(), {
+    hits: 1000,
+    text: "powered off hollow-1, hollow-2, hollow-3 and 997 more nodes",
+  });
   await parts.hollow!.heal();
   assert.deepEqual(
     sent.map(({ down }) => down),
@@ -49,18 +66,26 @@ test("a power failure of a thousand hollow nodes is one request, and real nodes 
 
 test("a hollow node can only be cut off from the whole control plane", async () => {
   const { sent, split } = await setUp();
-  await split(loss(1000, ["hollow-1", ""], ["cp1", "hollow-2"], ["hollow-2", "cp2"], ["hollow-3", "worker1"])).hollow!.apply();
+  await split(
+    loss(1000, ["hollow-1", ""], ["cp1", "hollow-2"], ["hollow-2", "cp2"], ["hollow-3", "worker1"]),
+  ).hollow!.apply();
   assert.deepEqual(sent[0]?.partitioned, ["hollow-1", "hollow-2"]);
   assert.throws(() => split(loss(1000, ["hollow-1", "cp1"])), /whole control plane: cp1 cp2/);
   assert.throws(() => split(loss(1000, ["hollow-1", "hollow-2"])), /whole control plane/);
   assert.throws(() => split(loss(500, ["hollow-1", ""])), /partitioned completely/);
   const stress = StressFault.create({ pod: { node: "hollow-1" } });
-  assert.throws(() => split({ kind: { $case: "stress", value: stress } }), /hollow-1 is a hollow node/);
+  assert.throws(
+    () => split({ kind: { $case: "stress", value: stress } }),
+    /hollow-1 is a hollow node/,
+  );
 });
 
 test("a restarted process gets the faults again, and removed nodes lose theirs", async () => {
   const { clock, state, process, hollow, sent } = await setUp();
-  await Promise.all([hollow.setPower(["hollow-1"], "paused"), hollow.setPower(["hollow-1000"], "dead")]);
+  await Promise.all([
+    hollow.setPower(["hollow-1"], "paused"),
+    hollow.setPower(["hollow-1000"], "dead"),
+  ]);
   await clock.advanceAsync(5000);
   assert.equal(sent.length, 1);
   process.pid = 2;
@@ -69,12 +94,17 @@ test("a restarted process gets the faults again, and removed nodes lose theirs",
   const before = state.spec;
   state.spec = { ...before, hollowPools: [hollowPool({ count: 999 })] };
   hollow.specChanged(before);
-  assert.deepEqual([state.pausedHollow, state.down, state.leavingHollow], [["hollow-1"], [], ["hollow-1000"]]);
+  assert.deepEqual(
+    [state.pausedHollow, state.down, state.leavingHollow],
+    [["hollow-1"], [], ["hollow-1000"]],
+  );
 });
 
 test("healing doesn't start nodes that the user killed before or during the fault", async () => {
   const { state, hollow, split } = await setUp();
-  const fault = split({ kind: { $case: "power", value: { nodes: ["hollow-1", "hollow-2", "hollow-3"] } } }).hollow!;
+  const fault = split({
+    kind: { $case: "power", value: { nodes: ["hollow-1", "hollow-2", "hollow-3"] } },
+  }).hollow!;
   await hollow.setPower(["hollow-1"], "dead");
   await fault.apply();
   await hollow.setPower(["hollow-2"], "dead");

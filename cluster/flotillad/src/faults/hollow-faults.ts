@@ -6,7 +6,9 @@ import { describeNodes, type HollowNodes, notOnHollowNode } from "../nodes/index
 
 type Hollow = Pick<HollowNodes, "has" | "stateOf" | "setPower" | "restorePower" | "partition">;
 
-/** A fault's part on hollow nodes, and what remains for the real ones. At least one of them is set. */
+/**
+ * A fault's part on hollow nodes, and what remains for the real ones. At least one of them is set.
+ */
 export interface SplitFault {
   hollow?: InjectedFault | undefined;
   real?: Fault | undefined;
@@ -17,20 +19,37 @@ export interface SplitFault {
  * @param controlPlanes the names of the control plane nodes
  * @throws UsageError if hollow nodes can't have this fault
  */
-export function splitFault(hollow: Hollow, controlPlanes: readonly string[], id: string, fault: Fault): SplitFault {
+export function splitFault(
+  hollow: Hollow,
+  controlPlanes: readonly string[],
+  id: string,
+  fault: Fault,
+): SplitFault {
   const { kind } = fault;
   if (kind?.$case === "process" && hollow.has(kind.value.target)) {
     return {
-      hollow: new HollowPowerFault(hollow, [kind.value.target], kind.value.state === ProcessFault_State.PAUSED ? "paused" : "dead"),
+      hollow: new HollowPowerFault(
+        hollow,
+        [kind.value.target],
+        kind.value.state === ProcessFault_State.PAUSED ? "paused" : "dead",
+      ),
     };
   }
   if (kind?.$case === "power" && kind.value.nodes.some((name) => hollow.has(name))) {
-    const { true: names = [], false: nodes } = Object.groupBy(new Set(kind.value.nodes), (name) => `${hollow.has(name)}` as const);
-    return { hollow: new HollowPowerFault(hollow, names, "dead"), real: nodes && { kind: { $case: "power", value: { nodes } } } };
+    const { true: names = [], false: nodes } = Object.groupBy(
+      new Set(kind.value.nodes),
+      (name) => `${hollow.has(name)}` as const,
+    );
+    return {
+      hollow: new HollowPowerFault(hollow, names, "dead"),
+      real: nodes && { kind: { $case: "power", value: { nodes } } },
+    };
   }
   const unsupported = nodesNamedBy(fault).find((name) => hollow.has(name));
   if (unsupported) throw new UsageError(notOnHollowNode(unsupported));
-  return kind?.$case === "network" ? splitNetworkFault(hollow, controlPlanes, id, kind.value) : { real: fault };
+  return kind?.$case === "network"
+    ? splitNetworkFault(hollow, controlPlanes, id, kind.value)
+    : { real: fault };
 }
 
 /** Returns the nodes whose pods or components a fault targets. */
@@ -40,8 +59,16 @@ function nodesNamedBy({ kind }: Fault): string[] {
   return [node ?? (typeof pod === "object" ? pod.node : "")];
 }
 
-/** A hollow node only talks to the API servers, over connections that it shares. So it reaches either all of them or none. */
-function splitNetworkFault(hollow: Hollow, controlPlanes: readonly string[], id: string, fault: NetworkFault): SplitFault {
+/**
+ * A hollow node only talks to the API servers, over connections that it shares. So it reaches
+ * either all of them or none.
+ */
+function splitNetworkFault(
+  hollow: Hollow,
+  controlPlanes: readonly string[],
+  id: string,
+  fault: NetworkFault,
+): SplitFault {
   const peers = new Map<string, Set<string>>();
   for (const { from, to, fromPorts, toPorts } of fault.flows) {
     for (const [name, peer] of [
@@ -50,7 +77,9 @@ function splitNetworkFault(hollow: Hollow, controlPlanes: readonly string[], id:
     ] as const) {
       if (!hollow.has(name)) continue;
       if (fault.lossPermille < 1000 || fromPorts.length + toPorts.length > 0) {
-        throw new UsageError(`${name} is a hollow node, which has no packets of its own. It can only be partitioned completely`);
+        throw new UsageError(
+          `${name} is a hollow node, which has no packets of its own. It can only be partitioned completely`,
+        );
       }
       peers.set(name, (peers.get(name) ?? new Set()).add(peer));
     }
@@ -58,10 +87,13 @@ function splitNetworkFault(hollow: Hollow, controlPlanes: readonly string[], id:
   if (peers.size === 0) return { real: { kind: { $case: "network", value: fault } } };
   const flows = fault.flows.filter(({ from, to }) => !hollow.has(from) && !hollow.has(to));
   const real: Fault | undefined =
-    flows.length + fault.podFlows.length > 0 ? { kind: { $case: "network", value: { ...fault, flows } } } : undefined;
+    flows.length + fault.podFlows.length > 0
+      ? { kind: { $case: "network", value: { ...fault, flows } } }
+      : undefined;
   const names = [...peers].flatMap(([name, cut]) => {
     const reachable = cut.has("") ? [] : controlPlanes.filter((other) => !cut.has(other));
-    if (reachable.length > 0 && reachable.length < controlPlanes.length) throw partialCutError(name, controlPlanes);
+    if (reachable.length > 0 && reachable.length < controlPlanes.length)
+      throw partialCutError(name, controlPlanes);
     return reachable.length === 0 ? [name] : [];
   });
   if (names.length === 0 && !real) throw partialCutError([...peers.keys()][0]!, controlPlanes);
@@ -69,7 +101,9 @@ function splitNetworkFault(hollow: Hollow, controlPlanes: readonly string[], id:
 }
 
 const partialCutError = (name: string, controlPlanes: readonly string[]) =>
-  new UsageError(`${name} is a hollow node, which can only be cut off from the whole control plane: ${controlPlanes.join(" ")}`);
+  new UsageError(
+    `${name} is a hollow node, which can only be cut off from the whole control plane: ${controlPlanes.join(" ")}`,
+  );
 
 function hollowPartition(hollow: Hollow, id: string, names: readonly string[]): InjectedFault {
   let isApplied = false;
@@ -78,7 +112,10 @@ function hollowPartition(hollow: Hollow, id: string, names: readonly string[]): 
       if (!isApplied) await hollow.partition(id, names);
       isApplied = true;
     },
-    effect: async () => ({ hits: isApplied ? names.length : 0, text: `disconnected ${describeNodes(names)} from the API servers` }),
+    effect: async () => ({
+      hits: isApplied ? names.length : 0,
+      text: `disconnected ${describeNodes(names)} from the API servers`,
+    }),
     heal: () => hollow.partition(id, []),
   };
 }
@@ -107,17 +144,27 @@ class HollowPowerFault implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    if (this.hit.size === 0) return { hits: 0, text: `${describeNodes(this.names)} was not running` };
-    return { hits: this.hit.size, text: `${this.power === "paused" ? "paused" : "powered off"} ${describeNodes([...this.hit])}` };
+    if (this.hit.size === 0)
+      return { hits: 0, text: `${describeNodes(this.names)} was not running` };
+    return {
+      hits: this.hit.size,
+      text: `${this.power === "paused" ? "paused" : "powered off"} ${describeNodes([...this.hit])}`,
+    };
   }
 
   heal(): Promise<void> {
-    return this.hollow.restorePower(this.inState(this.power).filter((name) => this.hit.has(name) || !this.pausedBefore?.has(name)));
+    return this.hollow.restorePower(
+      this.inState(this.power).filter(
+        (name) => this.hit.has(name) || !this.pausedBefore?.has(name),
+      ),
+    );
   }
 
   /** The pool may have shrunk since the fault began. */
   private inState(state: string): string[] {
-    return this.names.filter((name) => this.hollow.has(name) && this.hollow.stateOf(name) === state);
+    return this.names.filter(
+      (name) => this.hollow.has(name) && this.hollow.stateOf(name) === state,
+    );
   }
 }
 

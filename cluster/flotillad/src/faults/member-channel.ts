@@ -20,5 +20,9 @@ export async function openMemberChannel(
   const path = join(layout.run, `${port}-${node.name}.sock`);
   const server = forwardServer(layout.forwardSocket, () => `${node.address}:${PORTS[port]}`);
   await listenUnix(server, path);
-  return new Channel(`unix://${path}`, { clock, dial: hotPathDial, tls: { ...access, servername: node.name } });
+  return new Channel(`unix://${path}`, {
+    clock,
+    dial: hotPathDial,
+    tls: { ...access, servername: node.name },
+  });
 }

@@ -1,5 +1,11 @@
-/** Caches the result of `make` per key. Rejected promises are evicted. @param name returns the cache key */
-export function memoize<K, T>(make: (key: K) => T, name: (key: K) => string = String): (key: K) => T {
+/**
+ * Caches the result of `make` per key. Rejected promises are evicted.
+ * @param name returns the cache key
+ */
+export function memoize<K, T>(
+  make: (key: K) => T,
+  name: (key: K) => string = String,
+): (key: K) => T {
   const cache = new Map<string, T>();
   return (key) => {
     const value = cache.get(name(key)) ?? make(key);

@@ -32,15 +32,21 @@ export class NodePowerFault implements InjectedFault {
 
   async effect(): Promise<Effect> {
     const done = this.state === ProcessFault_State.PAUSED ? "paused" : "powered off";
-    const limit = this.state === ProcessFault_State.PAUSED ? undefined : powerFailureLimit(this.cluster.spec);
+    const limit =
+      this.state === ProcessFault_State.PAUSED ? undefined : powerFailureLimit(this.cluster.spec);
     const text = `${done} ${this.node.name}${limit ? `, but ${limit}` : ""}`;
     return { hits: this.hits, text: this.hits > 0 ? text : `${this.node.name} was not running` };
   }
 
   async heal(): Promise<void> {
     if (this.node.container === "absent") return; // it starts with its container
-    if (findDownByUser(this.cluster.state).has(this.node.name) || (this.wasPaused && this.hits === 0)) return;
-    if (this.state === ProcessFault_State.PAUSED) return this.node.power(PowerRequest_Action.RESUME);
+    if (
+      findDownByUser(this.cluster.state).has(this.node.name) ||
+      (this.wasPaused && this.hits === 0)
+    )
+      return;
+    if (this.state === ProcessFault_State.PAUSED)
+      return this.node.power(PowerRequest_Action.RESUME);
     this.cluster.setDown(this.node.name, false);
     await this.node.start();
   }

@@ -1,5 +1,10 @@
 import { join } from "node:path";
-import { getHostAddress, HOST_NAME, listControlPlanes, type NodeSpec } from "@flotilla/cluster-spec";
+import {
+  getHostAddress,
+  HOST_NAME,
+  listControlPlanes,
+  type NodeSpec,
+} from "@flotilla/cluster-spec";
 import type { InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type AgentCluster, onNode, prepareNodeFault } from "@flotilla/control/nodes.ts";
@@ -19,8 +24,16 @@ import { StaleReads } from "./stale-reads.ts";
 
 const ETCD_PORT = 2379;
 
-/** Resolves the targets of a fault. @throws UsageError if there are none */
-export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string, fault: Fault): Promise<InjectedFault> {
+/**
+ * Resolves the targets of a fault.
+ * @throws UsageError if there are none
+ */
+export async function prepareFault(
+  cluster: Cluster,
+  deps: FaultDeps,
+  id: string,
+  fault: Fault,
+): Promise<InjectedFault> {
   const controlPlanes = listControlPlanes(cluster.spec).map(({ name }) => name);
   const { hollow, real } = splitFault(cluster.hollow, controlPlanes, id, fault);
   if (!real) return hollow!;
@@ -29,29 +42,50 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
 }
 
 /** Faults that only need the nodes' agents are in `prepareNodeFault`. */
-async function prepareRealFault(cluster: Cluster, deps: FaultDeps, id: string, fault: Fault): Promise<InjectedFault> {
+async function prepareRealFault(
+  cluster: Cluster,
+  deps: FaultDeps,
+  id: string,
+  fault: Fault,
+): Promise<InjectedFault> {
   const preparation = { cluster: agentsOf(cluster, deps), clock: deps.clock, id };
   const { kind } = fault;
   const wholeNode = kind?.$case === "process" && cluster.node(kind.value.target);
-  if (wholeNode) return exclusively(new NodePowerFault(cluster, wholeNode, kind.value.state), [`the node ${wholeNode.name}`]);
+  if (wholeNode)
+    return exclusively(new NodePowerFault(cluster, wholeNode, kind.value.state), [
+      `the node ${wholeNode.name}`,
+    ]);
   switch (kind?.$case) {
     case "power": {
       const nodes = [...new Set(kind.value.nodes)].map((name) => cluster.requireNode(name));
       if (nodes.length === 0) throw new UsageError("a power failure needs at least one node");
       const exclusive = nodes.map(({ name }) => `the node ${name}`);
-      return exclusively(new SimultaneousPowerFault(cluster, nodes, powerFailureLimit(cluster.spec)), exclusive);
+      return exclusively(
+        new SimultaneousPowerFault(cluster, nodes, powerFailureLimit(cluster.spec)),
+        exclusive,
+      );
     }
     case "staleReads": {
       const node = listControlPlanes(cluster.spec).find(({ name }) => name === kind.value.node);
-      if (!node) throw new UsageError(`no API server runs on "${kind.value.node}"; use a control plane node`);
-      const watchStall = await onNode(preparation, node.name, { $case: "etcdWatch", value: etcdWatchTask(cluster, node) });
-      return exclusively(new StaleReads(watchStall, readRevisions(node, deps)), [`the watch of kube-apiserver@${node.name}`]);
+      if (!node)
+        throw new UsageError(
+          `no API server runs on "${kind.value.node}"; use a control plane node`,
+        );
+      const watchStall = await onNode(preparation, node.name, {
+        $case: "etcdWatch",
+        value: etcdWatchTask(cluster, node),
+      });
+      return exclusively(new StaleReads(watchStall, readRevisions(node, deps)), [
+        `the watch of kube-apiserver@${node.name}`,
+      ]);
     }
     case "etcd":
       return etcdFault(cluster, deps, id, kind.value);
     case "certificate": {
       const certificate = `the certificate of ${kind.value.component}@${kind.value.node}`;
-      return exclusively(new ExpiredCertificate(deps.layout, cluster.spec, kind.value, deps), [certificate]);
+      return exclusively(new ExpiredCertificate(deps.layout, cluster.spec, kind.value, deps), [
+        certificate,
+      ]);
     }
     case "cloud":
       return cloudFault(cluster, id, kind.value);
@@ -68,34 +102,62 @@ const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster
   gateway: { faults: gateway, names: { [HOST_NAME]: getHostAddress(cluster.spec.network) } },
 });
 
-const exclusively = (injected: InjectedFault, exclusive: readonly string[]): InjectedFault => Object.assign(injected, { exclusive });
+const exclusively = (injected: InjectedFault, exclusive: readonly string[]): InjectedFault =>
+  Object.assign(injected, { exclusive });
 
-async function etcdFault(cluster: Cluster, deps: FaultDeps, id: string, { node, faults }: EtcdFault): Promise<InjectedFault> {
+async function etcdFault(
+  cluster: Cluster,
+  deps: FaultDeps,
+  id: string,
+  { node, faults }: EtcdFault,
+): Promise<InjectedFault> {
   const { clock, etcdPeer } = deps;
   const members = listControlPlanes(cluster.spec).map(({ name }) => name);
-  if (!members.includes(node)) throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
+  if (!members.includes(node))
+    throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
   if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
   const { etcd } = cluster.spec;
   const { disk, network, clock: skew } = faults;
   if (etcd && skew && !disk && !network && skew.driftPpm === 0) {
-    const value = { target: `etcd@${node}`, pod: undefined, containers: [], offsetMs: skew.offsetMs };
+    const value = {
+      target: `etcd@${node}`,
+      pod: undefined,
+      containers: [],
+      offsetMs: skew.offsetMs,
+    };
     return prepareFault(cluster, deps, id, { kind: { $case: "clock", value } });
   }
-  if (etcd) throw new UsageError(`this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`);
-  const runs = async () => (await cluster.requireNode(node).components()).some(({ component, pid }) => component === "etcd" && pid > 0);
+  if (etcd)
+    throw new UsageError(
+      `this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`,
+    );
+  const runs = async () =>
+    (await cluster.requireNode(node).components()).some(
+      ({ component, pid }) => component === "etcd" && pid > 0,
+    );
   const resources = Object.entries({ disk, network, clock: skew }).flatMap(([subsystem, set]) =>
     set ? [`the ${subsystem} of etcd@${node}`] : [],
   );
   return exclusively(new EtcdMemberFault(faults, await etcdPeer(node), clock, runs), resources);
 }
 
-/** The agent gets the certificates of both sides, so that it can intercept the connection transparently. */
+/**
+ * The agent gets the certificates of both sides, so that it can intercept the connection
+ * transparently.
+ */
 function etcdWatchTask({ spec, layout }: Cluster, node: NodeSpec): EtcdWatchTask {
   const file = (name: string, path: string) => join(layout.node(name).pki, path);
-  const pair = (name: string, path: string) => ({ cert: file(name, `${path}.crt`), key: file(name, `${path}.key`) });
+  const pair = (name: string, path: string) => ({
+    cert: file(name, `${path}.crt`),
+    key: file(name, `${path}.key`),
+  });
   return {
     client: pair(node.name, "apiserver-etcd-client"),
     ca: file(node.name, "etcd/ca.crt"),
-    members: listControlPlanes(spec).map(({ name, address }) => ({ address, port: ETCD_PORT, server: pair(name, "etcd/server") })),
+    members: listControlPlanes(spec).map(({ name, address }) => ({
+      address,
+      port: ETCD_PORT,
+      server: pair(name, "etcd/server"),
+    })),
   };
 }

@@ -15,22 +15,33 @@ const TIMEOUT_MS = 1000;
 const FROM_CACHE = "/api/v1/namespaces?resourceVersion=0&fieldSelector=metadata.name%3Ddefault";
 
 /** Reads the current revision from a node's etcd member and from its API server. */
-export function readRevisions({ name, address }: NodeSpec, { layout, etcdClient }: Pick<FaultDeps, "layout" | "etcdClient">): Revisions {
+export function readRevisions(
+  { name, address }: NodeSpec,
+  { layout, etcdClient }: Pick<FaultDeps, "layout" | "etcdClient">,
+): Revisions {
   return {
     async stored() {
       const request = RangeRequest.create({ key: Buffer.from("/"), countOnly: true });
-      const { header } = await (await etcdClient(name)).call(KVService.range, request, { timeoutMs: TIMEOUT_MS });
+      const { header } = await (await etcdClient(name)).call(KVService.range, request, {
+        timeoutMs: TIMEOUT_MS,
+      });
       return header!.revision;
     },
     async served() {
       const { tls } = loadKubeconfig(layout.adminKubeconfig, (path) => readFileSync(path, "utf8"));
       const socket = await connectInside(layout.forwardSocket, `${address}:${API_PORT}`);
-      const createConnection = () => connect({ socket, host: address, ca: tls.ca, cert: tls.cert, key: tls.key });
+      const createConnection = () =>
+        connect({ socket, host: address, ca: tls.ca, cert: tls.cert, key: tls.key });
       const list = await new Promise<string>((resolve, reject) => {
-        const request = get({ host: address, path: FROM_CACHE, createConnection, timeout: TIMEOUT_MS }, (response) => {
-          text(response).then(resolve, reject);
-        });
-        request.once("timeout", () => request.destroy(new Error("no response"))).once("error", reject);
+        const request = get(
+          { host: address, path: FROM_CACHE, createConnection, timeout: TIMEOUT_MS },
+          (response) => {
+            text(response).then(resolve, reject);
+          },
+        );
+        request
+          .once("timeout", () => request.destroy(new Error("no response")))
+          .once("error", reject);
       }).finally(() => socket.destroy());
       return Number(JSON.parse(list).metadata.resourceVersion);
     },

@@ -10,7 +10,10 @@ const STATES: Partial<Record<Action, PoweredNode["state"]>> = {
   [Action.RESUME]: "running",
 };
 
-/** Two nodes, of which the second responds later. @param failing the action that fails on the second one */
+/**
+ * Two nodes, of which the second responds later.
+ * @param failing the action that fails on the second one
+ */
 function twoNodes(failing?: Action) {
   const calls: string[] = [];
   const nodes = ["a", "b"].map((name, i) => ({
@@ -29,7 +32,11 @@ function twoNodes(failing?: Action) {
     },
   }));
   const state = { down: [] };
-  const cluster = { state, setDown: (name: string, down: boolean, cause?: DownCause) => recordDown(state, [name], down, cause) };
+  const cluster = {
+    state,
+    setDown: (name: string, down: boolean, cause?: DownCause) =>
+      recordDown(state, [name], down, cause),
+  };
   const fault = new SimultaneousPowerFault(cluster, nodes, undefined);
   return { cluster, nodes, fault, calls, states: () => nodes.map(({ state }) => state) };
 }
@@ -38,8 +45,18 @@ test("no node loses power before all are frozen", async () => {
   const { fault, calls, states } = twoNodes();
   await fault.apply();
   await fault.apply();
-  assert.deepEqual(calls, ["PREPARE_FREEZE a", "PREPARE_FREEZE b", "FREEZE a", "FREEZE b", "CUT a", "CUT b"]);
-  assert.deepEqual(await fault.effect(), { hits: 2, text: "powered off a, b within 3 ms of each other" });
+  assert.deepEqual(calls, [
+    "PREPARE_FREEZE a",
+    "PREPARE_FREEZE b",
+    "FREEZE a",
+    "FREEZE b",
+    "CUT a",
+    "CUT b",
+  ]);
+  assert.deepEqual(await fault.effect(), {
+    hits: 2,
+    text: "powered off a, b within 3 ms of each other",
+  });
   await fault.heal();
   assert.deepEqual(states(), ["running", "running"]);
 });

@@ -8,11 +8,15 @@ import type { NodeHandle } from "../nodes/index.ts";
 
 type PowerRecord = Pick<Cluster, "setDown"> & { state: DownNodes };
 
-export type PoweredNode = Pick<NodeHandle, "name" | "state" | "container" | "frozenMs" | "power" | "start">;
+export type PoweredNode = Pick<
+  NodeHandle,
+  "name" | "state" | "container" | "frozenMs" | "power" | "start"
+>;
 
 /**
- * Cuts the power of several nodes at the same instant. Each agent needs a different time for that, in which the others could notice a
- * silent peer and react, for example by saving their state. So all nodes are frozen first, which only takes one signal for each process.
+ * Cuts the power of several nodes at the same instant. Each agent needs a different time for that,
+ * in which the others could notice a silent peer and react, for example by saving their state. So
+ * all nodes are frozen first, which only takes one signal for each process.
  */
 export class SimultaneousPowerFault implements InjectedFault {
   sinceMs: number | undefined;
@@ -50,7 +54,8 @@ export class SimultaneousPowerFault implements InjectedFault {
       if (node.container === "absent") return; // it starts with its container
       this.cluster.setDown(node.name, false);
       await node.start();
-      if (node.state === "paused") await node.power(Action.RESUME); // the fault failed after the freeze
+      // The fault failed after the freeze.
+      if (node.state === "paused") await node.power(Action.RESUME);
     };
     const keptDown = findDownByUser(this.cluster.state);
     await allOrFirstError(this.nodes.filter(({ name }) => !keptDown.has(name)).map(restore));

@@ -9,7 +9,10 @@ export interface Revisions {
   served(): Promise<number>;
 }
 
-/** Verifies that an API server serves stale data while `watchStall` withholds etcd's watch events from it. */
+/**
+ * Verifies that an API server serves stale data while `watchStall` withholds etcd's watch events
+ * from it.
+ */
 export class StaleReads implements InjectedFault {
   private readonly watchStall: InjectedFault;
   private readonly revisions: Revisions;
@@ -33,10 +36,18 @@ export class StaleReads implements InjectedFault {
       // In this order, a write between the two requests can't make a healthy server look stale.
       const stored = await this.revisions.stored();
       const served = await this.revisions.served();
-      if (served < stored) this.last = { hits: stored - served, text: `serving revision ${served}, and etcd is at ${stored}` };
+      if (served < stored)
+        this.last = {
+          hits: stored - served,
+          text: `serving revision ${served}, and etcd is at ${stored}`,
+        };
     } catch (error) {
       // The API server or etcd is unavailable. The last observation still counts.
-      if (this.last.hits === 0) return { hits: 0, text: `${this.last.text}; the revisions can't be read: ${errorMessage(error)}` };
+      if (this.last.hits === 0)
+        return {
+          hits: 0,
+          text: `${this.last.text}; the revisions can't be read: ${errorMessage(error)}`,
+        };
     }
     return this.last;
   }

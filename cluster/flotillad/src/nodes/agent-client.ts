@@ -4,7 +4,10 @@ import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import { NodeAgentService, type NodeStatus } from "@flotilla/rpc/node";
 
-/** Without a heartbeat for this many ticks, an agent is silent. Counting ticks means that a stall of this process doesn't count. */
+/**
+ * Without a heartbeat for this many ticks, an agent is silent. Counting ticks means that a stall of
+ * this process doesn't count.
+ */
 const SILENT_TICKS = 4;
 const TICK_MS = 1000;
 const RECONNECT_MS = { idle: 250, awaited: 20 };
@@ -14,10 +17,15 @@ export interface AgentEvents {
   onDisconnect(): void;
 }
 
-/** The connection to a node's agent. It watches the node's status, and reconnects until it is closed. */
+/**
+ * The connection to a node's agent. It watches the node's status, and reconnects until it is
+ * closed.
+ */
 export class AgentClient {
   presence: Presence = "absent";
-  /** Resolves when the first status has arrived, or the agent has turned out to be absent or silent. */
+  /**
+   * Resolves when the first status has arrived, or the agent has turned out to be absent or silent.
+   */
   readonly settled: Promise<void>;
   private readonly socket: string;
   private readonly events: AgentEvents;
@@ -26,7 +34,10 @@ export class AgentClient {
   private readonly closed = new AbortController();
   private readonly ticker: Timer;
   private readonly settle: () => void;
-  private watching: { fast: boolean; restart: AbortController } = { fast: false, restart: new AbortController() };
+  private watching: { fast: boolean; restart: AbortController } = {
+    fast: false,
+    restart: new AbortController(),
+  };
   private ticks = 0;
   private sequence = 0;
   private waiters = 0;
@@ -43,7 +54,9 @@ export class AgentClient {
     void this.run();
   }
 
-  /** Reports a status that a call has returned, unless the watch has already delivered a later one. */
+  /**
+   * Reports a status that a call has returned, unless the watch has already delivered a later one.
+   */
   accept(status: NodeStatus): void {
     if (status.sequence <= this.sequence) return;
     this.sequence = status.sequence;
@@ -58,7 +71,11 @@ export class AgentClient {
     const { clock } = this.deps;
     const deadlineMs = clock.monotonic() + timeoutMs;
     this.waiters++;
-    while (this.presence === "absent" && clock.monotonic() < deadlineMs && !this.closed.signal.aborted) {
+    while (
+      this.presence === "absent" &&
+      clock.monotonic() < deadlineMs &&
+      !this.closed.signal.aborted
+    ) {
       await sleep(clock, RECONNECT_MS.awaited);
     }
     this.waiters--;
@@ -104,13 +121,18 @@ export class AgentClient {
         this.events.onDisconnect();
       }
       this.settle();
-      await sleep(clock, this.waiters > 0 ? RECONNECT_MS.awaited : RECONNECT_MS.idle, this.closed.signal);
+      await sleep(
+        clock,
+        this.waiters > 0 ? RECONNECT_MS.awaited : RECONNECT_MS.idle,
+        this.closed.signal,
+      );
     }
   }
 
   private async watch(fast: boolean, signal: AbortSignal): Promise<void> {
     try {
-      for await (const status of this.channel.replies(NodeAgentService.watch, { fast }, { signal })) this.accept(status);
+      for await (const status of this.channel.replies(NodeAgentService.watch, { fast }, { signal }))
+        this.accept(status);
     } catch (error) {
       if (!signal.aborted) this.deps.log.info("lost the connection to the node's agent", { error });
     }

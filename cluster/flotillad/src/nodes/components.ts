@@ -27,12 +27,20 @@ import { hostPathMappings, type NodeView } from "./node-view.ts";
 import { nodeCgroup } from "./resources.ts";
 
 /**
- * Labels on every Docker container of a cluster. `flotilla kill` and `flotilla down` find the containers by them. The name isn't enough,
- * since clusters with different FLOTILLA_HOME may have the same one.
+ * Labels on every Docker container of a cluster. `flotilla kill` and `flotilla down` find the
+ * containers by them. The name isn't enough, since clusters with different FLOTILLA_HOME may have
+ * the same one.
  */
-export const clusterLabels = (cluster: string, layout: Layout): string[] => [`flotilla.cluster=${cluster}`, `flotilla.id=${layout.id}`];
+export const clusterLabels = (cluster: string, layout: Layout): string[] => [
+  `flotilla.cluster=${cluster}`,
+  `flotilla.id=${layout.id}`,
+];
 /** Labels on a node's Docker containers. */
-export const nodeContainerLabels = ({ spec, node, layout }: Pick<NodeContext, "spec" | "node" | "layout">): string[] => [
+export const nodeContainerLabels = ({
+  spec,
+  node,
+  layout,
+}: Pick<NodeContext, "spec" | "node" | "layout">): string[] => [
   ...clusterLabels(spec.name, layout),
   `flotilla.node=${node.name}`,
 ];
@@ -48,9 +56,15 @@ export interface NodeContext {
   driver: Driver;
 }
 
-/** Returns what a node sees of the file system. NixOS has its binaries in /run, so those directories of PATH stay visible. */
+/**
+ * Returns what a node sees of the file system. NixOS has its binaries in /run, so those directories
+ * of PATH stay visible.
+ */
 export function getNodeView({ spec, node, layout, install }: NodeContext): NodeView {
-  const binDirs = [...install.path.split(":").filter((dir) => dir.startsWith("/run/")), ...(spec.etcd ? [dirname(spec.etcd.binary)] : [])];
+  const binDirs = [
+    ...install.path.split(":").filter((dir) => dir.startsWith("/run/")),
+    ...(spec.etcd ? [dirname(spec.etcd.binary)] : []),
+  ];
   return {
     paths: layout.node(node.name),
     required: [layout.state, ...getInstallDirs(install), ...binDirs],
@@ -58,7 +72,10 @@ export function getNodeView({ spec, node, layout, install }: NodeContext): NodeV
   };
 }
 
-/** Returns the processes that a node's agent supervises: the container runtimes and the kubelet. The kubelet starts everything else. */
+/**
+ * Returns the processes that a node's agent supervises: the container runtimes and the kubelet. The
+ * kubelet starts everything else.
+ */
 export function nodeServices(context: NodeContext): ServiceConfig[] {
   const { spec, node, layout, install } = context;
   const paths = layout.node(node.name);
@@ -71,12 +88,20 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
       disabledFile: join(paths.root, "etc/systemd/system", `${name}.service.disabled`),
       ...more,
     });
-  const containerd = () => [findBinary("containerd", install.path) ?? "containerd", "--config", containerdPaths(paths).config];
+  const containerd = () => [
+    findBinary("containerd", install.path) ?? "containerd",
+    "--config",
+    containerdPaths(paths).config,
+  ];
   return [
     ...(spec.runtime === "containerd" ? [service("containerd", containerd())] : []),
-    service("container-runtime", [...nodeCommand(install, "container-runtime"), ...runtimeArgs(context, paths)], {
-      pidNamespaceFlag: "--pid-namespace",
-    }),
+    service(
+      "container-runtime",
+      [...nodeCommand(install, "container-runtime"), ...runtimeArgs(context, paths)],
+      {
+        pidNamespaceFlag: "--pid-namespace",
+      },
+    ),
     service("kubelet", [...nodeCommand(install, "kubelet"), ...kubeletArgs(context, paths)], {
       joinsPidNamespace: true,
       environmentFile: paths.root + KUBELET_DEFAULTS,
@@ -86,13 +111,15 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
 }
 
 /**
- * Unused images are only removed when the disk is 95 % full. The host's disk may be nearly full of the user's own files, and with
- * the kubelet's default of 85 %, images would then be removed as soon as no pod uses them.
+ * Unused images are only removed when the disk is 95 % full. The host's disk may be nearly full of
+ * the user's own files, and with the kubelet's default of 85 %, images would then be removed as
+ * soon as no pod uses them.
  */
 const IMAGE_GC_FLAGS = ["--image-gc-high-threshold=95", "--image-gc-low-threshold=90"];
 
 /** It is outside the node's directory, so no snapshot can replace it. */
-export const hostAccessPolicyFile = ({ layout, node }: NodeContext): string => join(layout.run, "host-access", `${node.name}.json`);
+export const hostAccessPolicyFile = ({ layout, node }: NodeContext): string =>
+  join(layout.run, "host-access", `${node.name}.json`);
 
 function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
   const args = [
@@ -106,7 +133,9 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
     `--registries-config=${context.layout.registriesFile}`,
     `--docker-config=${context.registries.dockerConfig}`,
     `--registry-dial-socket=${context.layout.registrySocket}`,
-    ...(context.spec.deniesHostAccess ? [`--host-access-policy=${hostAccessPolicyFile(context)}`] : []),
+    ...(context.spec.deniesHostAccess
+      ? [`--host-access-policy=${hostAccessPolicyFile(context)}`]
+      : []),
     ...IMAGE_GC_FLAGS,
   ];
   if (context.spec.runtime !== "docker") return args;
@@ -119,20 +148,28 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
 }
 
 /**
- * A node with a disk size has upstream's eviction thresholds. Any other may be on a host disk that is nearly full of the user's files, where
- * a threshold of 10 % would immediately evict all pods. The pressure transition period is 30 seconds instead of upstream's five minutes.
+ * A node with a disk size has upstream's eviction thresholds. Any other may be on a host disk that
+ * is nearly full of the user's files, where a threshold of 10 % would immediately evict all pods.
+ * The pressure transition period is 30 seconds instead of upstream's five minutes.
  */
 const evictionFlags = ({ spec, node }: NodeContext): string[] => [
   `--eviction-hard=memory.available<100Mi,${getResources(spec, node).disk ? "nodefs.available<10%,nodefs.inodesFree<5%" : "nodefs.available<50Mi"}`,
   "--eviction-pressure-transition-period=30s",
 ];
-/** The kubelet only garbage collects containerd's images. Docker's images belong to the user, and the process runtime collects its own. */
+/**
+ * The kubelet only garbage collects containerd's images. Docker's images belong to the user, and
+ * the process runtime collects its own.
+ */
 const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
   runtime === "containerd" ? IMAGE_GC_FLAGS : ["--image-gc-high-threshold=100"];
 
-/** containerd can't run processes in the node's own filesystem, which the cluster's components require, so they use a second runtime. */
+/**
+ * containerd can't run processes in the node's own filesystem, which the cluster's components
+ * require, so they use a second runtime.
+ */
 function runtimeEndpoints({ spec, node, layout }: NodeContext, paths: NodeLayout): string[] {
-  if (spec.runtime !== "containerd") return [`--container-runtime-endpoint=unix://${paths.criSocket}`];
+  if (spec.runtime !== "containerd")
+    return [`--container-runtime-endpoint=unix://${paths.criSocket}`];
   return [
     `--container-runtime-endpoint=unix://${containerdPaths(paths).socket}`,
     `--runtime-handler-endpoints=process=unix://${paths.criSocket}`,
@@ -141,15 +178,16 @@ function runtimeEndpoints({ spec, node, layout }: NodeContext, paths: NodeLayout
 }
 
 /**
- * Our runtime validates subPaths itself. Docker and containerd need the kubelet's bind mounts, but Docker can't see them if the kubelet
- * runs in the user namespace of a rootless cluster.
+ * Our runtime validates subPaths itself. Docker and containerd need the kubelet's bind mounts, but
+ * Docker can't see them if the kubelet runs in the user namespace of a rootless cluster.
  */
 const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);
 
 /**
- * The user's flags are on the command line, so they override config.yaml. Those in /etc/default/kubelet come last. If the user's --config
- * replaces that file, all settings are flags.
+ * The user's flags are on the command line, so they override config.yaml. Those in
+ * /etc/default/kubelet come last. If the user's --config replaces that file, all settings are
+ * flags.
  */
 function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
   const settings = kubeletSettings(context, paths);
@@ -166,14 +204,22 @@ export function kubeletConfig(context: NodeContext): string {
 
 function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
   const { node, spec } = context;
-  // The root cgroup of a container has its limits, and only the volume is shared with the other nodes.
+  // The root cgroup of a container has its limits, and only the volume is shared with the other
+  // nodes.
   const isContainer = context.driver.kind === "containers";
   const isControlPlane = node.role === "control-plane";
-  const role = isControlPlane ? "node-role.kubernetes.io/control-plane" : "node-role.kubernetes.io/worker";
+  const role = isControlPlane
+    ? "node-role.kubernetes.io/control-plane"
+    : "node-role.kubernetes.io/worker";
   const pki = (name: string) => join(paths.kubelet, "pki", name);
-  const taints = node.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
-  const labels = [`${role}=`, ...Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`)];
-  // The kubelet and the runtimes see the host's paths, as the Docker daemon does. The kubelet translates those that users write.
+  const taints =
+    node.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
+  const labels = [
+    `${role}=`,
+    ...Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`),
+  ];
+  // The kubelet and the runtimes see the host's paths, as the Docker daemon does. The kubelet
+  // translates those that users write.
   const allMounts = { ...hostPathMappings(getNodeView(context)), ...node.mounts };
   const mounts = Object.entries(allMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
   return [
@@ -198,15 +244,22 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     ...(node.readOnlyMounts ? [`--read-only-host-paths=${node.readOnlyMounts.join(",")}`] : []),
     ...(spec.deniesHostAccess ? [`--confine-volumes-to=${paths.volumes}`] : []),
     `--mount-subpaths=${needsSubPathMounts(context)}`,
-    // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token volume would then be empty.
+    // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token
+    // volume would then be empty.
     `--secrets-in-memory=${spec.runtime !== "docker"}`,
     // A cluster only has node disks if the Docker daemon sees its mounts.
-    ...(spec.runtime !== "docker" || spec.nodeStorage?.kind === "disk" ? [`--faultfs=${join(context.install.dist, "faultfs.mjs")}`] : []),
+    ...(spec.runtime !== "docker" || spec.nodeStorage?.kind === "disk"
+      ? [`--faultfs=${join(context.install.dist, "faultfs.mjs")}`]
+      : []),
     `--parallel-starts-dir=${isContainer ? join(context.layout.run, "starts") : context.layout.starts}`,
-    ...(spec.dockerCgroupProblem ? [] : [`--node-cgroup=/${isContainer ? "" : nodeCgroup(context.layout, node)}`]),
+    ...(spec.dockerCgroupProblem
+      ? []
+      : [`--node-cgroup=/${isContainer ? "" : nodeCgroup(context.layout, node)}`]),
     ...evictionFlags(context),
     ...imageGcFlags(spec.runtime),
-    ...(isControlPlane ? [...failoverArgs(spec, "control-plane-kubelet"), "--static-pod-runtime-handler=process"] : []),
+    ...(isControlPlane
+      ? [...failoverArgs(spec, "control-plane-kubelet"), "--static-pod-runtime-handler=process"]
+      : []),
     // The cloud provider's network has the routes to other nodes' pods.
     ...(spec.cloud ? ["--cloud-provider=external", "--pod-routes=false"] : []),
     ...failoverArgs(spec, "kubelet"),

@@ -1,4 +1,12 @@
-import { accessSync, constants, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
+import {
+  accessSync,
+  constants,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  rmSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort, type Random, shellQuote, unlessErrorCode } from "@flotilla/base";
 import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
@@ -7,11 +15,15 @@ import { MIRROR_TOKEN_HEADER } from "@flotilla/oci";
 import { lowestOomScoreAdj, replaceFile } from "@flotilla/process";
 
 /** The address of the registry mirror (`serveMirror`) in the node network. */
-export const getMirrorAddress = (network: Network): string => joinHostPort(getGateway(network), 5000);
+export const getMirrorAddress = (network: Network): string =>
+  joinHostPort(getGateway(network), 5000);
 /** The pause image. Only our mirror serves it. */
 export const PAUSE = { repository: "flotilla.dev/pause", tag: "0.1.0" };
 
-/** Where containerd keeps the sockets of its shims, and the CNI library its results. Neither can be configured. */
+/**
+ * Where containerd keeps the sockets of its shims, and the CNI library its results. Neither can be
+ * configured.
+ */
 const SHIM_SOCKETS = "/run/containerd/s";
 const CNI_RESULTS = "/var/lib/cni/results";
 
@@ -41,7 +53,10 @@ export function findBinary(name: string, path: string): string | undefined {
     });
 }
 
-/** Returns the token with which containerd authenticates to the mirror, generating it on the first call. */
+/**
+ * Returns the token with which containerd authenticates to the mirror, generating it on the first
+ * call.
+ */
 export function ensureMirrorToken(layout: Layout, random: Random): string {
   const stored = unlessErrorCode(["ENOENT"], () => readFileSync(layout.mirrorToken, "utf8"));
   if (stored) return stored;
@@ -52,7 +67,13 @@ export function ensureMirrorToken(layout: Layout, random: Random): string {
 }
 
 /** Writes a node's containerd configuration and CNI plugins. */
-export function writeContainerdFiles(layout: NodeLayout, install: Install, cniBinDir: string, network: Network, mirrorToken: string): void {
+export function writeContainerdFiles(
+  layout: NodeLayout,
+  install: Install,
+  cniBinDir: string,
+  network: Network,
+  mirrorToken: string,
+): void {
   const paths = containerdPaths(layout);
   const write = (file: string, text: string) => {
     mkdirSync(dirname(file), { recursive: true });
@@ -60,9 +81,20 @@ export function writeContainerdFiles(layout: NodeLayout, install: Install, cniBi
   };
   write(paths.config, config(paths, findBinary("runc", install.path) ?? "runc"));
   const header = `${MIRROR_TOKEN_HEADER} = "${mirrorToken}"`;
-  write(join(paths.registries, "_default/hosts.toml"), `server = "http://${getMirrorAddress(network)}"\n\n[header]\n${header}\n\n[host]\n`);
-  const plugin = { type: "flotilla", capabilities: { portMappings: true }, confDir: layout.cniConf, binDirs: cniBinDir.split(":") };
-  write(join(paths.cniConf, "flotilla.conflist"), JSON.stringify({ cniVersion: "1.0.0", name: "flotilla", plugins: [plugin] }));
+  write(
+    join(paths.registries, "_default/hosts.toml"),
+    `server = "http://${getMirrorAddress(network)}"\n\n[header]\n${header}\n\n[host]\n`,
+  );
+  const plugin = {
+    type: "flotilla",
+    capabilities: { portMappings: true },
+    confDir: layout.cniConf,
+    binDirs: cniBinDir.split(":"),
+  };
+  write(
+    join(paths.cniConf, "flotilla.conflist"),
+    JSON.stringify({ cniVersion: "1.0.0", name: "flotilla", plugins: [plugin] }),
+  );
   const quoted = nodeCommand(install, "cni").map(shellQuote);
   write(join(paths.cniBin, "flotilla"), `#!/bin/sh\nexec ${quoted.join(" ")}\n`);
   write(join(paths.cniBin, "loopback"), LOOPBACK);
@@ -122,7 +154,10 @@ SystemdCgroup = false
 `;
 }
 
-/** Removes the files that a node's containerd left outside the node's directory. Its processes must have exited. */
+/**
+ * Removes the files that a node's containerd left outside the node's directory. Its processes must
+ * have exited.
+ */
 export function removeContainerdLeftovers(layout: NodeLayout): void {
   const tasks = join(containerdPaths(layout).state, "io.containerd.runtime.v2.task/k8s.io");
   for (const id of listed(tasks)) {
@@ -131,16 +166,24 @@ export function removeContainerdLeftovers(layout: NodeLayout): void {
   }
   for (const name of listed(CNI_RESULTS)) {
     const file = join(CNI_RESULTS, name);
-    if (read(file).includes(JSON.stringify(`${layout.run}/`).slice(0, -1))) rmSync(file, { force: true });
+    if (read(file).includes(JSON.stringify(`${layout.run}/`).slice(0, -1)))
+      rmSync(file, { force: true });
   }
   for (const shared of [SHIM_SOCKETS, dirname(SHIM_SOCKETS), CNI_RESULTS, dirname(CNI_RESULTS)]) {
     // It may not exist, or may contain another containerd's files.
-    unlessErrorCode([...FOREIGN_FILE_ERRORS, "ENOTEMPTY", "EEXIST", "EBUSY", "EROFS"], () => rmdirSync(shared));
+    unlessErrorCode([...FOREIGN_FILE_ERRORS, "ENOTEMPTY", "EEXIST", "EBUSY", "EROFS"], () =>
+      rmdirSync(shared),
+    );
   }
 }
 
-/** Error codes which show that a path wasn't left by our containerd, or that the node's disk has failed. */
+/**
+ * Error codes which show that a path wasn't left by our containerd, or that the node's disk has
+ * failed.
+ */
 const FOREIGN_FILE_ERRORS = ["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM", "EIO"];
 
-const listed = (dir: string): string[] => unlessErrorCode(FOREIGN_FILE_ERRORS, () => readdirSync(dir)) ?? [];
-const read = (file: string): string => unlessErrorCode(FOREIGN_FILE_ERRORS, () => readFileSync(file, "utf8")) ?? "";
+const listed = (dir: string): string[] =>
+  unlessErrorCode(FOREIGN_FILE_ERRORS, () => readdirSync(dir)) ?? [];
+const read = (file: string): string =>
+  unlessErrorCode(FOREIGN_FILE_ERRORS, () => readFileSync(file, "utf8")) ?? "";

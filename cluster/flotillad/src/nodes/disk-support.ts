@@ -11,7 +11,10 @@ import type { Driver } from "./driver.ts";
 type NodeStorage = NonNullable<ClusterSpec["nodeStorage"]>;
 
 const GIB = 2 ** 30;
-/** Images are sparse. If the host's disk fills up, they fail with I/O errors, where a directory would only be full. */
+/**
+ * Images are sparse. If the host's disk fills up, they fail with I/O errors, where a directory
+ * would only be full.
+ */
 const MIN_FREE_BYTES = 4 * GIB;
 const DEFAULT_MAX_DISK_BYTES = 100 * GIB;
 
@@ -21,37 +24,60 @@ export const freeSpaceBytes = (path: string): number => {
   return bavail * bsize;
 };
 
-/** The size of a new disk whose size the user hasn't chosen: the host's free space, within bounds. */
+/**
+ * The size of a new disk whose size the user hasn't chosen: the host's free space, within bounds.
+ */
 export const defaultDiskBytes = (layout: Layout): number =>
   Math.min(DEFAULT_MAX_DISK_BYTES, Math.max(MIN_FREE_BYTES, freeSpaceBytes(layout.state)));
 
 /** Decides whether the nodes of a new cluster get disks of their own, by mounting a small one. */
-export async function chooseNodeStorage(layout: Layout, spec: ClusterSpec, driver: Driver["kind"], log: Logger): Promise<NodeStorage> {
-  const reason = deviceProblem(driver) ?? hostProblem(layout, spec) ?? (await mountProblem(layout, log));
+export async function chooseNodeStorage(
+  layout: Layout,
+  spec: ClusterSpec,
+  driver: Driver["kind"],
+  log: Logger,
+): Promise<NodeStorage> {
+  const reason =
+    deviceProblem(driver) ?? hostProblem(layout, spec) ?? (await mountProblem(layout, log));
   if (reason) return { kind: "directory", reason };
-  // flotillad writes a node's certificates and manifests, but can't see what is mounted in another container.
-  return driver === "containers" ? { kind: "volumes", reason: "the nodes are containers" } : { kind: "disk" };
+  // flotillad writes a node's certificates and manifests, but can't see what is mounted in another
+  // container.
+  return driver === "containers"
+    ? { kind: "volumes", reason: "the nodes are containers" }
+    : { kind: "disk" };
 }
 
 function deviceProblem(driver: Driver["kind"]): string | undefined {
   if (process.getuid?.() !== 0) return "loop devices need root";
   // A container's /dev is a copy, in which new loop devices don't appear.
   if (/^\S+ \/dev devtmpfs /m.test(readFileSync("/proc/self/mounts", "utf8"))) return undefined;
-  return driver === "containers" && createLoopDeviceFiles() ? undefined : "this container has no loop devices";
+  return driver === "containers" && createLoopDeviceFiles()
+    ? undefined
+    : "this container has no loop devices";
 }
 
 function hostProblem(layout: Layout, spec: ClusterSpec): string | undefined {
-  if (freeSpaceBytes(layout.state) < MIN_FREE_BYTES) return `${dirname(layout.state)} had less than ${MIN_FREE_BYTES / GIB} GiB free`;
-  if (spec.runtime === "docker" && !dockerSeesMounts(spec.dockerEndpoint)) return "the Docker daemon doesn't see this host's mounts";
+  if (freeSpaceBytes(layout.state) < MIN_FREE_BYTES)
+    return `${dirname(layout.state)} had less than ${MIN_FREE_BYTES / GIB} GiB free`;
+  if (spec.runtime === "docker" && !dockerSeesMounts(spec.dockerEndpoint))
+    return "the Docker daemon doesn't see this host's mounts";
   return undefined;
 }
 
-/** Whether a Docker daemon runs in this process's mount namespace. Otherwise it would bind empty directories into containers. */
+/**
+ * Whether a Docker daemon runs in this process's mount namespace. Otherwise it would bind empty
+ * directories into containers.
+ */
 function dockerSeesMounts(endpoint: string): boolean {
   const socket = endpoint.replace(/^unix:\/\//, "");
-  const daemons = allPids().filter((pid) => inspect(() => readFileSync(`/proc/${pid}/comm`, "utf8")) === "dockerd\n");
+  const daemons = allPids().filter(
+    (pid) => inspect(() => readFileSync(`/proc/${pid}/comm`, "utf8")) === "dockerd\n",
+  );
   const candidates = daemons.filter((pid) => seesDirectory(pid, socket, socket));
-  return candidates.length > 0 && candidates.every((pid) => readNamespaceId(pid, "mnt") === readNamespaceId("self", "mnt"));
+  return (
+    candidates.length > 0 &&
+    candidates.every((pid) => readNamespaceId(pid, "mnt") === readNamespaceId("self", "mnt"))
+  );
 }
 
 async function mountProblem(layout: Layout, log: Logger): Promise<string | undefined> {
@@ -71,9 +97,14 @@ async function mountProblem(layout: Layout, log: Logger): Promise<string | undef
   }
 }
 
-/** Describes what a power failure can't do to this cluster's nodes, or returns undefined if it does everything. */
+/**
+ * Describes what a power failure can't do to this cluster's nodes, or returns undefined if it does
+ * everything.
+ */
 export function powerFailureLimit({ nodeStorage, cloud }: ClusterSpec): string | undefined {
-  if (nodeStorage?.kind === "disk") return cloud && "unsynced writes to cloud volumes were not lost";
-  if (nodeStorage?.kind === "volumes") return "unsynced writes were only lost in the claims of the default StorageClass";
+  if (nodeStorage?.kind === "disk")
+    return cloud && "unsynced writes to cloud volumes were not lost";
+  if (nodeStorage?.kind === "volumes")
+    return "unsynced writes were only lost in the claims of the default StorageClass";
   return `unsynced writes were not lost, because the node has no disk of its own${nodeStorage ? ` (${nodeStorage.reason})` : ""}`;
 }

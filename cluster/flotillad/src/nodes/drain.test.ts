@@ -3,10 +3,17 @@ import { test } from "node:test";
 import type { Pod } from "@flotilla/api";
 import { drainVerdict } from "./drain.ts";
 
-const ownedBy = (kind: string) => ({ ownerReferences: [{ apiVersion: "apps/v1", kind, name: "o", uid: "1", controller: true }] });
+const ownedBy = (kind: string) => ({
+  ownerReferences: [{ apiVersion: "apps/v1", kind, name: "o", uid: "1", controller: true }],
+});
 
 const CASES: [string, Partial<Pod["metadata"]>, string, ReturnType<typeof drainVerdict>][] = [
-  ["a mirror pod", { annotations: { "kubernetes.io/config.mirror": "x" }, ...ownedBy("Node") }, "Running", "leave"],
+  [
+    "a mirror pod",
+    { annotations: { "kubernetes.io/config.mirror": "x" }, ...ownedBy("Node") },
+    "Running",
+    "leave",
+  ],
   ["a DaemonSet's pod", ownedBy("DaemonSet"), "Running", "leave"],
   ["a ReplicaSet's pod", ownedBy("ReplicaSet"), "Running", "evict"],
   ["a finished pod without an owner", {}, "Succeeded", "evict"],
@@ -14,6 +21,9 @@ const CASES: [string, Partial<Pod["metadata"]>, string, ReturnType<typeof drainV
 ];
 for (const [what, metadata, phase, verdict] of CASES) {
   test(`${what}: ${verdict}`, () => {
-    assert.equal(drainVerdict({ metadata: { name: "p", ...metadata }, status: { phase } } as Pod), verdict);
+    assert.equal(
+      drainVerdict({ metadata: { name: "p", ...metadata }, status: { phase } } as Pod),
+      verdict,
+    );
   });
 }

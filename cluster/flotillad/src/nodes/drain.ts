@@ -6,8 +6,8 @@ const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 const RETRY_MS = 1000;
 
 /**
- * Decides what happens to a pod when its node is drained, as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does. "refuse"
- * means that no controller would recreate the pod, so the drain must not start.
+ * Decides what happens to a pod when its node is drained, as `kubectl drain --ignore-daemonsets --delete-emptydir-data`
+ * does. "refuse" means that no controller would recreate the pod, so the drain must not start.
  */
 export function drainVerdict(pod: Pod): "leave" | "evict" | "refuse" {
   if (pod.metadata.annotations?.[MIRROR_ANNOTATION] !== undefined) return "leave";
@@ -21,10 +21,17 @@ const nameOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.
 
 /**
  * Evicts all pods from a node and waits until they are gone. Disruption budgets are respected.
- * @throws Error that lists the pods that can't be evicted. The node is schedulable again in this case
+ * @throws Error that lists the pods that can't be evicted. The node is schedulable again in this
+ *   case
  */
-export async function drain(client: ApiClient, clock: Clock, node: string, deadlineMs: number): Promise<void> {
-  const pods = async () => (await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` })).items;
+export async function drain(
+  client: ApiClient,
+  clock: Clock,
+  node: string,
+  deadlineMs: number,
+): Promise<void> {
+  const pods = async () =>
+    (await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` })).items;
   const unmanaged = (await pods()).filter((pod) => drainVerdict(pod) === "refuse");
   if (unmanaged.length > 0) {
     throw new Error(
@@ -39,19 +46,26 @@ export async function drain(client: ApiClient, clock: Clock, node: string, deadl
     for (const pod of remaining) why = (await evict(client, pod)) ?? why;
     if (clock.monotonic() > deadlineMs) {
       await cordon(client, node, false);
-      throw new Error(`${node} was not removed: ${remaining.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`);
+      throw new Error(
+        `${node} was not removed: ${remaining.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`,
+      );
     }
     await sleep(clock, RETRY_MS);
   }
 }
 
 async function cordon(client: ApiClient, node: string, unschedulable: boolean): Promise<void> {
-  await client.patch(Nodes, node, { type: "merge", body: { spec: { unschedulable: unschedulable || null } } }).catch((error) => {
-    if (!isNotFound(error)) throw error;
-  });
+  await client
+    .patch(Nodes, node, { type: "merge", body: { spec: { unschedulable: unschedulable || null } } })
+    .catch((error) => {
+      if (!isNotFound(error)) throw error;
+    });
 }
 
-/** Calls the Eviction API. Resolves to the error message if a PodDisruptionBudget blocks the eviction. */
+/**
+ * Calls the Eviction API. Resolves to the error message if a PodDisruptionBudget blocks the
+ * eviction.
+ */
 async function evict(client: ApiClient, pod: Pod): Promise<string | undefined> {
   if (pod.metadata.deletionTimestamp) return undefined;
   const { name, namespace } = pod.metadata;

@@ -4,28 +4,38 @@ import type { NodeConfig } from "@flotilla/rpc/node";
 import type { NodeView } from "./node-view.ts";
 
 /**
- * Provides the sandboxes in which the nodes' agents run, and the network between them. The gateway is the host on that network which has
- * the relay. Everything that happens on a node is up to its agent.
+ * Provides the sandboxes in which the nodes' agents run, and the network between them. The gateway
+ * is the host on that network which has the relay. Everything that happens on a node is up to its
+ * agent.
  */
 export interface Driver {
-  /** With "containers", a container engine creates, starts and stops the sandboxes and their agents. */
+  /**
+   * With "containers", a container engine creates, starts and stops the sandboxes and their agents.
+   */
   readonly kind: "namespaces" | "containers";
   /** Creates the gateway and the sandboxes of new nodes. Idempotent. */
   ensure(nodes: readonly NodeSpec[], network: Network): Promise<void>;
   /** Returns user-facing messages about what containers can't do on these nodes. */
   limits(): string[];
   /**
-   * Routes external traffic for Services and pods through this node: its kube-proxy serves the cluster IPs, and it has routes to all pods.
-   * The host uses both, and flotillad queries the cluster DNS.
+   * Routes external traffic for Services and pods through this node: its kube-proxy serves the
+   * cluster IPs, and it has routes to all pods. The host uses both, and flotillad queries the
+   * cluster DNS.
    */
   routeThrough(node: NodeSpec, network: Network): Promise<void>;
   /** Returns the command prefix that runs a process on the gateway. */
   enterGateway(): string[];
   /** Returns the gateway's interface, or undefined while it is disconnected. */
   gatewayLink(): Promise<Link | undefined>;
-  /** Returns the command prefix with which flotillad starts a node's agent. It is missing if the container engine does that. */
+  /**
+   * Returns the command prefix with which flotillad starts a node's agent. It is missing if the
+   * container engine does that.
+   */
   readonly enterNode?: (node: NodeSpec) => string[];
-  /** Gives an agent that flotillad has started access to the cluster's cgroups. It must not have started any processes yet. */
+  /**
+   * Gives an agent that flotillad has started access to the cluster's cgroups. It must not have
+   * started any processes yet.
+   */
   delegateCgroups?(pid: number): Promise<void>;
   /** Describes a node's sandbox to its agent. */
   sandbox(node: NodeSpec, network: Network, view: NodeView): NodeConfig["sandbox"];

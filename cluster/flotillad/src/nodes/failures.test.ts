@@ -32,7 +32,10 @@ test("a crash-looping component is reported with its last error; a single exit i
   now = status(0, "running"); // a new pod
   await check();
   now = status(2, "exited");
-  await assert.rejects(check, /kube-apiserver on cp1 keeps crashing: Error: unknown flag: --x; see `flotilla logs kube-apiserver@cp1`/);
+  await assert.rejects(
+    check,
+    /kube-apiserver on cp1 keeps crashing: Error: unknown flag: --x; see `flotilla logs kube-apiserver@cp1`/,
+  );
 });
 
 test("exits caused by a lost leader election are always tolerated", async () => {
@@ -67,10 +70,17 @@ test("restarts from before the cluster was started don't count, even if the runt
 });
 
 for (const [log, reason] of [
-  ['{"level":"info","msg":"a"}\nError: unknown flag: --x\nSee \'kube-apiserver --help\'.\n', "Error: unknown flag: --x"],
-  ['{"level":"error","error":{"message":"ENOENT: x"},"msg":"could not start"}\n{"level":"info","msg":"b"}\n', "could not start: ENOENT: x"],
+  [
+    '{"level":"info","msg":"a"}\nError: unknown flag: --x\nSee \'kube-apiserver --help\'.\n',
+    "Error: unknown flag: --x",
+  ],
+  [
+    '{"level":"error","error":{"message":"ENOENT: x"},"msg":"could not start"}\n{"level":"info","msg":"b"}\n',
+    "could not start: ENOENT: x",
+  ],
   ['{"level":"error","error":"gone","msg":"crashed"}\n{"level":"er', "crashed: gone"],
   ["", undefined],
 ] as const) {
-  test(`the last error of ${JSON.stringify(log).slice(0, 50)}`, () => assert.equal(lastError(log), reason));
+  test(`the last error of ${JSON.stringify(log).slice(0, 50)}`, () =>
+    assert.equal(lastError(log), reason));
 }

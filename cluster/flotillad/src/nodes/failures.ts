@@ -6,16 +6,23 @@ export class ComponentFailedError extends Error {
   override name = "ComponentFailedError";
 }
 
-/** A component that has exited this often counts as failed. Fewer exits happen by chance on a loaded host. */
+/**
+ * A component that has exited this often counts as failed. Fewer exits happen by chance on a loaded
+ * host.
+ */
 const MAX_EXITS = 3;
-/** No component counts as failed during this period. At startup it may exit several times until its dependencies are up. */
+/**
+ * No component counts as failed during this period. At startup it may exit several times until its
+ * dependencies are up.
+ */
 const STARTUP_GRACE_MS = 4000;
 /** Minimum interval between checks. Each check queries the container runtimes of all nodes. */
 const PERIOD_MS = 1000;
 
 /**
- * On a loaded host, the scheduler and the controller manager may fail to renew their lease in time. They then exit and restart, as
- * upstream's do. The cluster is healthy, so this doesn't count as a failure.
+ * On a loaded host, the scheduler and the controller manager may fail to renew their lease in time.
+ * They then exit and restart, as upstream's do. The cluster is healthy, so this doesn't count as a
+ * failure.
  */
 const LEASE_LOST = /leaderelection lost$/;
 
@@ -24,7 +31,10 @@ export class CrashLoopDetector {
   private readonly clock: Clock;
   private readonly components: () => Promise<readonly ComponentStatus[]>;
   private readonly lastErrorOf: (component: ComponentStatus) => string | undefined;
-  /** Each component's restart count at the first check. It is lowered when a new pod resets the count. */
+  /**
+   * Each component's restart count at the first check. It is lowered when a new pod resets the
+   * count.
+   */
   private readonly before = new Map<string, number>();
   private readonly startedMs: number;
   private checkedMs = Number.NEGATIVE_INFINITY;
@@ -57,8 +67,10 @@ export class CrashLoopDetector {
 
   private async countExits(): Promise<{ status: ComponentStatus; exits: number }[]> {
     return (await this.components()).map((status) => {
-      // The container runtime has just started and may not have responded yet. Its first response can have any restart count.
-      const isUnknown = !this.before.has(status.name) && status.state === "exited" && status.restarts === 0;
+      // The container runtime has just started and may not have responded yet. Its first response
+      // can have any restart count.
+      const isUnknown =
+        !this.before.has(status.name) && status.state === "exited" && status.restarts === 0;
       if (isUnknown) return { status, exits: 0 };
       const before = Math.min(this.before.get(status.name) ?? status.restarts, status.restarts);
       this.before.set(status.name, before);

@@ -25,14 +25,19 @@ export interface HollowNodesDeps {
 }
 
 /**
- * The hollow nodes of a cluster. Their desired state is part of the cluster's, and is sent to their process as a whole. Invariants:
+ * The hollow nodes of a cluster. Their desired state is part of the cluster's, and is sent to their
+ * process as a whole. Invariants:
  * 1. A change is saved before it is sent, so either process can crash at any time.
- * 2. One request is in flight at a time, and the next one covers all changes until then. A thousand faults thus need only a few.
+ * 2. One request is in flight at a time, and the next one covers all changes until then. A thousand
+ *    faults thus need only a few.
  */
 export class HollowNodes {
   private readonly deps: HollowNodesDeps;
   private readonly state: ClusterState;
-  /** The nodes that each network fault disconnects, by its ID. They aren't saved, because a new flotillad heals all faults. */
+  /**
+   * The nodes that each network fault disconnects, by its ID. They aren't saved, because a new
+   * flotillad heals all faults.
+   */
   private readonly partitions = new Map<string, readonly string[]>();
   private readonly requests = new Mutex();
   private nextRequest: Promise<void> | undefined;
@@ -41,7 +46,8 @@ export class HollowNodes {
   /** The process that has the latest state. */
   private syncedPid: number | undefined;
   private readonly nodesOf = cached(
-    (spec: ClusterSpec) => new Map(spec.hollowPools?.flatMap(listHollowNodes).map((node) => [node.name, node])),
+    (spec: ClusterSpec) =>
+      new Map(spec.hollowPools?.flatMap(listHollowNodes).map((node) => [node.name, node])),
   );
   private readonly setOf = cached((names: readonly string[]) => new Set(names));
 
@@ -55,7 +61,12 @@ export class HollowNodes {
   }
 
   list(): HollowNodeStatus[] {
-    return [...this.nodes.values()].map(({ name, pool, zone }) => ({ name, pool: pool.name, zone, state: this.stateOf(name) }));
+    return [...this.nodes.values()].map(({ name, pool, zone }) => ({
+      name,
+      pool: pool.name,
+      zone,
+      state: this.stateOf(name),
+    }));
   }
 
   stateOf(name: string): HollowPower {
@@ -69,7 +80,9 @@ export class HollowNodes {
     const { restarts } = this.deps.process;
     if (restarts === 0 || this.nodes.size === 0) return [];
     const times = restarts === 1 ? "once" : `${restarts} times`;
-    return [`the process of the hollow nodes has crashed ${times}, which rebooted all of them; see: flotilla logs ${HOLLOW_COMPONENT}`];
+    return [
+      `the process of the hollow nodes has crashed ${times}, which rebooted all of them; see: flotilla logs ${HOLLOW_COMPONENT}`,
+    ];
   }
 
   /** Runs the nodes of the current spec. It doesn't wait until they are Ready. Idempotent. */
@@ -105,7 +118,10 @@ export class HollowNodes {
     return this.deps.process.starting();
   }
 
-  /** Powers nodes on or off, or pauses them, all at the same instant. @throws Error if their process doesn't respond */
+  /**
+   * Powers nodes on or off, or pauses them, all at the same instant.
+   * @throws Error if their process doesn't respond
+   */
   setPower(names: readonly string[], power: HollowPower, cause?: DownCause): Promise<void> {
     recordDown(this.state, names, power === "dead", cause);
     const changed = new Set(names);
@@ -130,12 +146,17 @@ export class HollowNodes {
     return this.sync();
   }
 
-  /** Updates the state for a new spec: removed nodes lose their faults, and their objects have to be deleted. */
+  /**
+   * Updates the state for a new spec: removed nodes lose their faults, and their objects have to be
+   * deleted.
+   */
   specChanged(before: ClusterSpec): void {
     const { state } = this;
     const old = this.nodesOf(before);
     const isRemoved = (name: string) => old.has(name) && !this.has(name);
-    const leaving = [...(state.leavingHollow ?? []), ...old.keys()].filter((name) => !this.has(name));
+    const leaving = [...(state.leavingHollow ?? []), ...old.keys()].filter(
+      (name) => !this.has(name),
+    );
     state.leavingHollow = leaving.length > 0 ? leaving : undefined;
     state.down = state.down.filter((name) => !isRemoved(name));
     state.pausedHollow = state.pausedHollow?.filter((name) => !isRemoved(name));
@@ -159,7 +180,13 @@ export class HollowNodes {
       }));
       const { pid } = process;
       const partitioned = [...this.partitions.values()].flat();
-      await process.apply({ pools, down, paused, partitioned, leaseDurationSeconds: nodeLeaseDurationSeconds(spec) });
+      await process.apply({
+        pools,
+        down,
+        paused,
+        partitioned,
+        leaseDurationSeconds: nodeLeaseDurationSeconds(spec),
+      });
       this.syncedPid = pid;
     });
     return this.nextRequest;
@@ -181,5 +208,7 @@ export const notOnHollowNode = (name: string): string =>
 
 /** Lists up to five nodes, and counts the others. */
 export function describeNodes(names: readonly string[]): string {
-  return names.length <= 5 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more nodes`;
+  return names.length <= 5
+    ? names.join(", ")
+    : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more nodes`;
 }

@@ -1,6 +1,13 @@
 import { join } from "node:path";
 import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
-import { type ClusterSpec, componentEnv, getGateway, type Install, type Layout, nodeCommand } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  componentEnv,
+  getGateway,
+  type Install,
+  type Layout,
+  nodeCommand,
+} from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { Channel, isUnsent, type UnaryMethod } from "@flotilla/rpc";
@@ -30,7 +37,8 @@ export interface HollowProcess {
   starting(): Promise<number>;
 }
 
-export const hollowLogFile = (layout: Layout): string => join(layout.logs, `${HOLLOW_COMPONENT}.log`);
+export const hollowLogFile = (layout: Layout): string =>
+  join(layout.logs, `${HOLLOW_COMPONENT}.log`);
 
 /** The process runs on the gateway, where it reaches the API servers and they reach it. */
 export function createHollowProcess(
@@ -40,12 +48,22 @@ export function createHollowProcess(
   const { clock, random, driver, install } = deps;
   const kubeconfig = join(layout.run, `${HOLLOW_COMPONENT}.conf`);
   const socket = join(layout.run, "hollow.sock");
-  const flags = [`--kubeconfig=${kubeconfig}`, `--control-socket=${socket}`, "--count=0", `--port=${KUBELET_PORT}`];
+  const flags = [
+    `--kubeconfig=${kubeconfig}`,
+    `--control-socket=${socket}`,
+    "--count=0",
+    `--port=${KUBELET_PORT}`,
+  ];
   let address = "";
   const supervised = new Supervised(
     {
       component: HOLLOW_COMPONENT,
-      argv: () => [...driver.enterGateway(), ...nodeCommand(install, HOLLOW_COMPONENT), ...flags, `--node-ip=${address}`],
+      argv: () => [
+        ...driver.enterGateway(),
+        ...nodeCommand(install, HOLLOW_COMPONENT),
+        ...flags,
+        `--node-ip=${address}`,
+      ],
       env: componentEnv(install),
       logFile: hollowLogFile(layout),
       recordFile: join(layout.run, `${HOLLOW_COMPONENT}.json`),
@@ -61,7 +79,10 @@ export function createHollowProcess(
         return await channel.call(method, request, { timeoutMs: TIMEOUT_MS });
       } catch (error) {
         if (!isUnsent(error) || clock.monotonic() > deadlineMs) {
-          throw new Error(`${HOLLOW_COMPONENT}: ${errorMessage(error)}; see: flotilla logs ${HOLLOW_COMPONENT}`, { cause: error });
+          throw new Error(
+            `${HOLLOW_COMPONENT}: ${errorMessage(error)}; see: flotilla logs ${HOLLOW_COMPONENT}`,
+            { cause: error },
+          );
         }
       } finally {
         channel.close();
@@ -80,7 +101,9 @@ export function createHollowProcess(
       const env = { nowMs: clock.now(), random };
       replaceFile(kubeconfig, hollowKubeconfig(spec, loadCas(layout, env), env), 0o600);
       // Otherwise connections to the pods of hollow nodes would leave the cluster, and hang.
-      const routes = (spec.hollowPools ?? []).map(({ podSubnet }) => `route replace unreachable ${podSubnet}`);
+      const routes = (spec.hollowPools ?? []).map(
+        ({ podSubnet }) => `route replace unreachable ${podSubnet}`,
+      );
       await run([...driver.enterGateway(), "ip", "-batch", "-"], { stdin: routes.join("\n") });
       address = getGateway(spec.network);
       supervised.start();

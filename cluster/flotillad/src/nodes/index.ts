@@ -1,7 +1,14 @@
 /** Node provisioning. Start with `provisioner.ts`. */
 export { clusterLabels, getNodeView, type NodeContext, nodeContainerLabels } from "./components.ts";
 export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
-export { containerdPaths, ensureMirrorToken, findBinary, getMirrorAddress, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
+export {
+  containerdPaths,
+  ensureMirrorToken,
+  findBinary,
+  getMirrorAddress,
+  PAUSE,
+  removeContainerdLeftovers,
+} from "./containerd.ts";
 export { currentContainerId } from "./current-container.ts";
 export { limitDisksToHost } from "./disk-space.ts";
 export { chooseNodeStorage, freeSpaceBytes, powerFailureLimit } from "./disk-support.ts";
@@ -17,5 +24,10 @@ export { type ComponentStatus, componentState, NodeHandle } from "./node-handle.
 export { SHELL_DIRECTORIES, sharedEntries } from "./node-view.ts";
 export { kubeletConfigWriter, manifestWriter, type PrepareResult } from "./prepare.ts";
 export { NodeProvisioner, type ProvisionerDeps } from "./provisioner.ts";
-export { checkResources, dockerCgroupProblem, dockerResourceProblem, thisHost } from "./resources.ts";
+export {
+  checkResources,
+  dockerCgroupProblem,
+  dockerResourceProblem,
+  thisHost,
+} from "./resources.ts";
 export { nodeShell, SHELL_TOOLS } from "./shell.ts";

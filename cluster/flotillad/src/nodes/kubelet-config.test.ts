@@ -12,7 +12,10 @@ test("what kubeadm sets in config.yaml moves there, with the node's paths", () =
     "--eviction-hard=memory.available<1Mi,nodefs.available<10%",
   ];
   const { config, flags } = splitKubeletSettings(settings, paths);
-  assert.deepEqual(flags, [`--config=${paths.root}/var/lib/kubelet/config.yaml`, "--node-ip=10.0.0.1"]);
+  assert.deepEqual(flags, [
+    `--config=${paths.root}/var/lib/kubelet/config.yaml`,
+    "--node-ip=10.0.0.1",
+  ]);
   assert.deepEqual(parse(config), {
     apiVersion: "kubelet.config.k8s.io/v1beta1",
     kind: "KubeletConfiguration",

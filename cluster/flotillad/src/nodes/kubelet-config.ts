@@ -16,12 +16,18 @@ function nodePath(hostPath: string, paths: NodeLayout): string {
 /** The flags that kubeadm sets in the KubeletConfiguration, where users expect to edit them. */
 const FIELDS: Record<string, ToFields> = {
   "client-ca-file": (value, paths) => ({
-    authentication: { anonymous: { enabled: false }, webhook: { enabled: true }, x509: { clientCAFile: nodePath(value, paths) } },
+    authentication: {
+      anonymous: { enabled: false },
+      webhook: { enabled: true },
+      x509: { clientCAFile: nodePath(value, paths) },
+    },
     authorization: { mode: "Webhook" },
   }),
   "cluster-dns": (value) => ({ clusterDNS: value.split(",") }),
   "cluster-domain": (value) => ({ clusterDomain: value }),
-  "eviction-hard": (value) => ({ evictionHard: Object.fromEntries(value.split(",").map((threshold) => threshold.split("<"))) }),
+  "eviction-hard": (value) => ({
+    evictionHard: Object.fromEntries(value.split(",").map((threshold) => threshold.split("<"))),
+  }),
   "eviction-pressure-transition-period": (value) => ({ evictionPressureTransitionPeriod: value }),
   "image-gc-high-threshold": (value) => ({ imageGCHighThresholdPercent: Number(value) }),
   "image-gc-low-threshold": (value) => ({ imageGCLowThresholdPercent: Number(value) }),
@@ -32,10 +38,14 @@ const FIELDS: Record<string, ToFields> = {
 };
 
 /**
- * Splits a kubelet's settings into the text of its config.yaml and the remaining flags. Flags take precedence over the file.
+ * Splits a kubelet's settings into the text of its config.yaml and the remaining flags. Flags take
+ * precedence over the file.
  * @param settings flags in the form --name=value
  */
-export function splitKubeletSettings(settings: readonly string[], paths: NodeLayout): { config: string; flags: string[] } {
+export function splitKubeletSettings(
+  settings: readonly string[],
+  paths: NodeLayout,
+): { config: string; flags: string[] } {
   const config = { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration" };
   const flags = [`--config=${kubeletConfigFile(paths)}`];
   for (const setting of settings) {

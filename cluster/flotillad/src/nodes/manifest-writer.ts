@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { replaceFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
-/** The result of `put`: the manifest was up to date, was written, or was edited or removed by the user. */
+/**
+ * The result of `put`: the manifest was up to date, was written, or was edited or removed by the
+ * user.
+ */
 export type Outcome = "same" | "written" | "edited" | "removed";
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
@@ -14,7 +17,8 @@ const hashOf = (text: string): string => createHash("sha256").update(text).diges
  *
  * Owns the file `record`, which holds a hash of each manifest as it was last written. Invariants:
  * 1. A manifest that doesn't match its hash was edited by the user and is left unchanged.
- * 2. The manifest is written before its hash. After a crash in between, the next start finds the desired text and adds the hash.
+ * 2. The manifest is written before its hash. After a crash in between, the next start finds the
+ *    desired text and adds the hash.
  */
 export class ManifestWriter {
   private readonly dir: string;
@@ -26,8 +30,9 @@ export class ManifestWriter {
   }
 
   /**
-   * Writes `text` to the manifest `name`, unless a user has edited it. A removed manifest is only recreated with `restore`, because moving
-   * a manifest away is the standard way to stop a static pod.
+   * Writes `text` to the manifest `name`, unless a user has edited it. A removed manifest is only
+   * recreated with `restore`, because moving a manifest away is the standard way to stop a static
+   * pod.
    */
   put(name: string, text: string, restore: boolean): Outcome {
     const file = join(this.dir, name);
@@ -57,7 +62,9 @@ export class ManifestWriter {
   /** Returns the paths of those of these manifests that are as they were written. */
   unedited(names: readonly string[]): string[] {
     const hashes = this.hashes();
-    return names.filter((name) => Object.hasOwn(hashes, name) && !this.isEdited(name)).map((name) => join(this.dir, name));
+    return names
+      .filter((name) => Object.hasOwn(hashes, name) && !this.isEdited(name))
+      .map((name) => join(this.dir, name));
   }
 
   private hashes(): Record<string, string> {

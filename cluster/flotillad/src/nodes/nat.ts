@@ -7,11 +7,16 @@ export interface NatRule {
   iptables: string;
 }
 
-const PRIORITY: Record<NatRule["chain"], number> = { prerouting: -100, output: -100, postrouting: 100 };
+const PRIORITY: Record<NatRule["chain"], number> = {
+  prerouting: -100,
+  output: -100,
+  postrouting: 100,
+};
 
 /**
- * Returns an idempotent shell script that installs these rules in one of our network namespaces, with nft or iptables. Without either tool
- * it does nothing: the cluster works, but pods have no egress.
+ * Returns an idempotent shell script that installs these rules in one of our network namespaces,
+ * with nft or iptables. Without either tool it does nothing: the cluster works, but pods have no
+ * egress.
  */
 export function natScript(rules: readonly NatRule[]): string {
   const chains = [...new Set(rules.map(({ chain }) => chain))].map((chain) => {
@@ -40,8 +45,9 @@ fi`;
 const SERVICE_LINK = "services0";
 
 /**
- * Masquerades IPv4 traffic that leaves the pod CIDR, because only nodes have routes to pods. Traffic to kube-proxy keeps the pod's source
- * address: NetworkPolicies and session affinity depend on it, and endpoints see it too.
+ * Masquerades IPv4 traffic that leaves the pod CIDR, because only nodes have routes to pods.
+ * Traffic to kube-proxy keeps the pod's source address: NetworkPolicies and session affinity depend
+ * on it, and endpoints see it too.
  */
 export function masqueradePods(network: Network): string {
   if (isIPv6Only(network)) return "";

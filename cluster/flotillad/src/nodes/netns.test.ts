@@ -14,11 +14,15 @@ const [CP1, WORKER1]: NodeSpec[] = [
   { name: "worker1", role: "worker", address: "172.30.0.21" },
 ];
 
-test("a partially created node network is recreated, and the others are kept", { skip }, async () => {
+test("a partially created node network is recreated, and the others are kept", {
+  skip,
+}, async () => {
   const dir = mkdtempSync(join(tmpdir(), `flotilla-netns-"'#$x-`));
   const driver = new NetnsDriver(dir, true, { log: silentLogger });
-  const addresses = (node: NodeSpec) => run([...driver.enterNode(node), "ip", "-4", "-brief", "address"]);
-  const namespaceOf = (node: NodeSpec) => run([...driver.enterNode(node), "readlink", "/proc/self/ns/net"]);
+  const addresses = (node: NodeSpec) =>
+    run([...driver.enterNode(node), "ip", "-4", "-brief", "address"]);
+  const namespaceOf = (node: NodeSpec) =>
+    run([...driver.enterNode(node), "readlink", "/proc/self/ns/net"]);
   try {
     await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
     const untouched = await namespaceOf(WORKER1!);
@@ -30,7 +34,11 @@ test("a partially created node network is recreated, and the others are kept", {
     assert.match(await addresses(CP1!), /eth0@\S+ +UP +172\.30\.0\.11\/24/);
     assert.equal(await namespaceOf(WORKER1!), untouched);
     const connect = `net.connect(9, "${WORKER1!.address}").on("error", ({ code }) => console.log(code))`;
-    assert.equal(await run([...driver.enterNode(CP1!), process.execPath, "-e", connect]), "ECONNREFUSED\n", "the other node is reachable");
+    assert.equal(
+      await run([...driver.enterNode(CP1!), process.execPath, "-e", connect]),
+      "ECONNREFUSED\n",
+      "the other node is reachable",
+    );
   } finally {
     await driver.destroy();
     rmSync(dir, { recursive: true, force: true });

@@ -1,7 +1,15 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Logger, shellQuote } from "@flotilla/base";
-import { getFamilies, getGateway, getHostAddress, localAddressCommands, type Network, type NodeSpec, toIpv6 } from "@flotilla/cluster-spec";
+import {
+  getFamilies,
+  getGateway,
+  getHostAddress,
+  localAddressCommands,
+  type Network,
+  type NodeSpec,
+  toIpv6,
+} from "@flotilla/cluster-spec";
 import { type Link, ProcessNamespaces } from "@flotilla/node-agent";
 import { run } from "@flotilla/process/command.ts";
 import { mountPoints } from "@flotilla/process/mount-table.ts";
@@ -15,22 +23,30 @@ import { FORWARD_IPV6, routerScript, routesThrough } from "./node-network.ts";
 /** Every node subnet is a /24. */
 const PREFIX_LENGTH = 24;
 /** Returns a locally administered MAC address that ends with the last byte of an IPv4 address. */
-const macOf = (address: string): string => `02:66:6c:74:00:${Number(address.split(".")[3]).toString(16).padStart(2, "0")}`;
-/** The gateway's interface. Without an address of its own, a bridge would change it as nodes come and go. */
+const macOf = (address: string): string =>
+  `02:66:6c:74:00:${Number(address.split(".")[3]).toString(16).padStart(2, "0")}`;
+/**
+ * The gateway's interface. Without an address of its own, a bridge would change it as nodes come
+ * and go.
+ */
 const BRIDGE = { device: "nodes", macAddress: macOf("0.0.0.1") };
 
 /**
- * Implements nodes as network namespaces. A veth pair connects each to a bridge in the cluster's outer namespace:
+ * Implements nodes as network namespaces. A veth pair connects each to a bridge in the cluster's
+ * outer namespace:
  *
  *   outer namespace:  [bridge nodes, 172.30.0.1]
  *                       │ m-cp1          │ m-worker1
  *                     [eth0 of cp1]    [eth0 of worker1]
  *
- * Owns `<run>/ns/outer.net` and `<run>/ns/<node>.{net,uts}`. A namespace is bind-mounted on each of these files, which keeps it alive. When
- * rootless, it also owns a process that holds the user and mount namespaces in which these mounts exist. Invariants:
+ * Owns `<run>/ns/outer.net` and `<run>/ns/<node>.{net,uts}`. A namespace is bind-mounted on each of
+ * these files, which keeps it alive. When rootless, it also owns a process that holds the user and
+ * mount namespaces in which these mounts exist. Invariants:
  * 1. Nothing is created outside the outer namespace. An `Uplink` connects that to the host.
- * 2. These namespaces need no running process, so the network survives a crash of flotillad or any component.
- * 3. `<run>/ns/<node>.making` exists while the node's network is being created. If that was interrupted, it is recreated.
+ * 2. These namespaces need no running process, so the network survives a crash of flotillad or any
+ *    component.
+ * 3. `<run>/ns/<node>.making` exists while the node's network is being created. If that was
+ *    interrupted, it is recreated.
  */
 export class NetnsDriver implements Driver {
   readonly kind = "namespaces";
@@ -54,7 +70,8 @@ export class NetnsDriver implements Driver {
     mkdirSync(this.dir, { recursive: true });
     if (!this.isRoot) await this.ensureHolder();
     for (const name of this.interrupted()) {
-      // The kernel deletes a namespace's interfaces asynchronously, and until then their names can't be reused.
+      // The kernel deletes a namespace's interfaces asynchronously, and until then their names
+      // can't be reused.
       await run([...this.enterGateway(), "ip", "link", "delete", `m-${name}`]).catch((error) =>
         this.log.debug("an incomplete network had no veth pair to delete", { name, error }),
       );
@@ -63,24 +80,41 @@ export class NetnsDriver implements Driver {
     const pinned = await this.pinned();
     const missing = nodes.filter((node) => !pinned.has(this.file(node.name, "net")));
     const outer = pinned.has(this.file("outer", "net")) ? [] : this.outerScript(network);
-    // The shell creates all nodes in parallel and then waits for each. It fails if any of them fails.
-    const each = missing.flatMap((node) => ["(", ...this.nodeScript(node, network), ") &", 'jobs="$jobs $!"']);
+    // The shell creates all nodes in parallel and then waits for each. It fails if any of them
+    // fails.
+    const each = missing.flatMap((node) => [
+      "(",
+      ...this.nodeScript(node, network),
+      ") &",
+      'jobs="$jobs $!"',
+    ]);
     const script = [...outer, "jobs=", ...each, "for job in $jobs; do wait $job; done"];
-    if (outer.length + missing.length > 0) await run([...this.privileged(), "sh", "-eu"], { stdin: script.join("\n") });
+    if (outer.length + missing.length > 0)
+      await run([...this.privileged(), "sh", "-eu"], { stdin: script.join("\n") });
   }
 
   limits(): string[] {
     // If the host has no subordinate IDs, the doctor reports that.
-    const lacksUsers = !this.isRoot && !hasOtherUsers(this.holder().pid) && !subordinateIdsProblem();
+    const lacksUsers =
+      !this.isRoot && !hasOtherUsers(this.holder().pid) && !subordinateIdsProblem();
     return [
-      ...(lacksUsers ? ["Containers can only run as root until the cluster is started again: flotilla stop, flotilla start"] : []),
+      ...(lacksUsers
+        ? [
+            "Containers can only run as root until the cluster is started again: flotilla stop, flotilla start",
+          ]
+        : []),
       ...(this.scopeError
-        ? [`CPU and memory limits are not enforced, because systemd delegated no cgroup: ${this.scopeError.message}`]
+        ? [
+            `CPU and memory limits are not enforced, because systemd delegated no cgroup: ${this.scopeError.message}`,
+          ]
         : []),
     ];
   }
 
-  /** Without cgroups, a node still works. Its container runtime reports that it can't enforce limits. */
+  /**
+   * Without cgroups, a node still works. Its container runtime reports that it can't enforce
+   * limits.
+   */
   async delegateCgroups(pid: number): Promise<void> {
     await this.scope?.add(pid).catch((error: Error) => {
       this.log.warn("systemd delegated no cgroup", { error });
@@ -89,10 +123,15 @@ export class NetnsDriver implements Driver {
   }
 
   async routeThrough(node: NodeSpec, network: Network): Promise<void> {
-    await run([...this.enterGateway(), "ip", "-batch", "-"], { stdin: routesThrough(node, network, BRIDGE.device).join("\n") });
+    await run([...this.enterGateway(), "ip", "-batch", "-"], {
+      stdin: routesThrough(node, network, BRIDGE.device).join("\n"),
+    });
   }
 
-  /** The files of the outer namespace and of the user namespace that owns it, as processes outside of both see them. */
+  /**
+   * The files of the outer namespace and of the user namespace that owns it, as processes outside
+   * of both see them.
+   */
   outside(): { net: string; user: string } {
     const outer = this.file("outer", "net");
     const pid = this.isRoot ? undefined : this.holder().pid;
@@ -127,7 +166,8 @@ export class NetnsDriver implements Driver {
   }
 
   async remove(node: NodeSpec): Promise<void> {
-    // A socket that is still closing would keep the namespace and its veth pair alive, and a new node couldn't get the name.
+    // A socket that is still closing would keep the namespace and its veth pair alive, and a new
+    // node couldn't get the name.
     await run([...this.enterGateway(), "ip", "link", "delete", `m-${node.name}`]).catch((error) =>
       this.log.debug("a node had no veth pair to delete", { node: node.name, error }),
     );
@@ -139,25 +179,31 @@ export class NetnsDriver implements Driver {
     const files = [this.file(name, "net"), this.file(name, "uts")];
     const pinned = await this.pinned();
     // The kernel deletes the namespace with its eth0, and then the veth peer on the bridge.
-    for (const file of files) if (pinned.has(file)) await run([...this.privileged(), "umount", file]);
+    for (const file of files)
+      if (pinned.has(file)) await run([...this.privileged(), "umount", file]);
     for (const file of [...files, this.file(name, "making")]) rmSync(file, { force: true });
   }
 
   /** Returns the names of the nodes, and "outer", whose networks are incomplete. */
   private interrupted(): string[] {
-    return readdirSync(this.dir).flatMap((name) => (name.endsWith(".making") ? [name.slice(0, -".making".length)] : []));
+    return readdirSync(this.dir).flatMap((name) =>
+      name.endsWith(".making") ? [name.slice(0, -".making".length)] : [],
+    );
   }
 
   async destroy(): Promise<void> {
     this.scopeError = undefined;
     if (!existsSync(this.dir)) return;
     const holder = readRecord(this.holderFile);
-    for (const name of readdirSync(this.dir)) if (name.endsWith(".net")) this.processNamespaces.remove(name.slice(0, -".net".length));
+    for (const name of readdirSync(this.dir))
+      if (name.endsWith(".net")) this.processNamespaces.remove(name.slice(0, -".net".length));
     if (!this.isRoot) {
       signal(holder, "SIGKILL");
     } else {
-      // The kernel deletes the bridge and all interfaces once their namespaces are no longer mounted anywhere.
-      for (const file of await this.pinned()) await run(["umount", file]).catch((error) => this.log.warn("could not unmount", { error }));
+      // The kernel deletes the bridge and all interfaces once their namespaces are no longer
+      // mounted anywhere.
+      for (const file of await this.pinned())
+        await run(["umount", file]).catch((error) => this.log.warn("could not unmount", { error }));
     }
     rmSync(this.dir, { recursive: true, force: true });
   }
@@ -225,9 +271,14 @@ export class NetnsDriver implements Driver {
     ];
   }
 
-  /** The files on which a namespace is mounted. The mounts outlive flotillad, but not a reboot, which leaves empty files. */
+  /**
+   * The files on which a namespace is mounted. The mounts outlive flotillad, but not a reboot,
+   * which leaves empty files.
+   */
   private async pinned(): Promise<Set<string>> {
-    const names = existsSync(this.dir) ? readdirSync(this.dir).filter((name) => /\.(net|uts)$/.test(name)) : [];
+    const names = existsSync(this.dir)
+      ? readdirSync(this.dir).filter((name) => /\.(net|uts)$/.test(name))
+      : [];
     if (names.length === 0) return new Set();
     const table = await run([...this.privileged(), "cat", "/proc/self/mountinfo"]);
     const mounted = new Set(mountPoints(table));
@@ -238,25 +289,46 @@ export class NetnsDriver implements Driver {
     return join(this.dir, "holder.json");
   }
 
-  /** The command prefix for privileged commands. When rootless, they run in a user namespace that maps this user to root. */
+  /**
+   * The command prefix for privileged commands. When rootless, they run in a user namespace that
+   * maps this user to root.
+   */
   private privileged(): string[] {
     if (this.isRoot) return [];
-    return ["nsenter", `--target=${this.holder().pid}`, "--user", "--preserve-credentials", "--mount", "--net"];
+    return [
+      "nsenter",
+      `--target=${this.holder().pid}`,
+      "--user",
+      "--preserve-credentials",
+      "--mount",
+      "--net",
+    ];
   }
 
   private holder(): ProcessId {
     const holder = readRecord(this.holderFile);
-    if (!holder || !isAlive(holder)) throw new Error("the cluster's user namespace is gone; run `flotilla start`");
+    if (!holder || !isAlive(holder))
+      throw new Error("the cluster's user namespace is gone; run `flotilla start`");
     return holder;
   }
 
   private async ensureHolder(): Promise<void> {
     const before = readRecord(this.holderFile);
     if (before && isAlive(before)) return;
-    const sleep = [...withOwnerLabel(this.holderFile), "sh", "-c", "exec sleep infinity < /dev/null > /dev/null 2>&1"];
-    const child = await startMapped(sleep, ["--net", "--mount"], { detached: true }).catch((error) => {
-      throw new Error(`could not create a user namespace (${error.message}). For a remedy, run: flotilla doctor`, { cause: error });
-    });
+    const sleep = [
+      ...withOwnerLabel(this.holderFile),
+      "sh",
+      "-c",
+      "exec sleep infinity < /dev/null > /dev/null 2>&1",
+    ];
+    const child = await startMapped(sleep, ["--net", "--mount"], { detached: true }).catch(
+      (error) => {
+        throw new Error(
+          `could not create a user namespace (${error.message}). For a remedy, run: flotilla doctor`,
+          { cause: error },
+        );
+      },
+    );
     child.unref();
     child.stdin?.end();
     for (const stream of [child.stdout, child.stderr]) stream?.destroy();

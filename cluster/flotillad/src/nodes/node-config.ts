@@ -14,14 +14,28 @@ export function nodeConfig(context: NodeContext): NodeConfig {
   const paths = layout.node(node.name);
   const { root, kubelet, cri, criSocket, podLogs } = paths;
   const diskSize = getResources(spec, node).disk;
-  const disk = () => ({ image: layout.nodeDisk(node.name), sizeBytes: diskSize ? quantityValue(diskSize) : defaultDiskBytes(layout) });
+  const disk = () => ({
+    image: layout.nodeDisk(node.name),
+    sizeBytes: diskSize ? quantityValue(diskSize) : defaultDiskBytes(layout),
+  });
   return {
     name: node.name,
-    paths: { root, kubelet, runtime: cri, criSocket, podLogs, staging: join(root, STAGING), directories: nodeDirs(paths) },
+    paths: {
+      root,
+      kubelet,
+      runtime: cri,
+      criSocket,
+      podLogs,
+      staging: join(root, STAGING),
+      directories: nodeDirs(paths),
+    },
     services: nodeServices(context),
     cgroup: cgroupConfig(layout, spec, node),
     disk: spec.nodeStorage?.kind === "disk" ? disk() : undefined,
-    docker: spec.runtime === "docker" ? { endpoint: spec.dockerEndpoint, labels: nodeContainerLabels(context) } : undefined,
+    docker:
+      spec.runtime === "docker"
+        ? { endpoint: spec.dockerEndpoint, labels: nodeContainerLabels(context) }
+        : undefined,
     shutdownPeriodMs: Math.ceil(shutdownPeriodMs(context)),
     shell: shellEnvironment(context),
     faultAgent: { argv: nodeCommand(install, "fault-agent"), env: componentEnv(install) },
@@ -32,6 +46,11 @@ export function nodeConfig(context: NodeContext): NodeConfig {
 /** Returns the graceful node shutdown period that the kubelet's flags configure. */
 function shutdownPeriodMs({ spec, node }: NodeContext): number {
   const flags = { ...spec.flags.kubelet, ...node.kubeletFlags };
-  const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "").split(",").map((step) => Number(step.split("=")[1] ?? 0) * 1000);
-  return (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) + steps.reduce((sum, ms) => sum + ms, 0);
+  const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "")
+    .split(",")
+    .map((step) => Number(step.split("=")[1] ?? 0) * 1000);
+  return (
+    (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) +
+    steps.reduce((sum, ms) => sum + ms, 0)
+  );
 }

@@ -57,10 +57,11 @@ const STATUS_TIMEOUT_MS = 10_000;
 const POWER_TIMEOUT_MS = 3_600_000;
 
 /**
- * A node of the cluster, as opposed to its Node object. Everything that happens on it is a call to its agent.
+ * A node of the cluster, as opposed to its Node object. Everything that happens on it is a call to
+ * its agent.
  *
- * If flotillad runs the agent, the node keeps running while the agent restarts, and calls wait for it. In a container, the node is dead
- * when its agent is gone, and paused when it is silent.
+ * If flotillad runs the agent, the node keeps running while the agent restarts, and calls wait for
+ * it. In a container, the node is dead when its agent is gone, and paused when it is silent.
  */
 export class NodeHandle implements AgentNode {
   readonly name: string;
@@ -83,9 +84,21 @@ export class NodeHandle implements AgentNode {
     const { enterNode } = driver;
     const flags = [`--name=${name}`, `--socket-dir=${layout.agents}`];
     // These files aren't on the node's disk, because the agent outlives its failure.
-    const files = { logFile: join(layout.logs, `agent-${name}.log`), recordFile: join(layout.run, `agent-${name}.json`) };
-    const argv = () => [...(enterNode?.(context.node) ?? []), ...nodeCommand(install, "node-agent"), ...flags];
-    this.process = enterNode && new Supervised({ component: "node-agent", argv, env: componentEnv(install), ...files }, { ...deps, log });
+    const files = {
+      logFile: join(layout.logs, `agent-${name}.log`),
+      recordFile: join(layout.run, `agent-${name}.json`),
+    };
+    const argv = () => [
+      ...(enterNode?.(context.node) ?? []),
+      ...nodeCommand(install, "node-agent"),
+      ...flags,
+    ];
+    this.process =
+      enterNode &&
+      new Supervised(
+        { component: "node-agent", argv, env: componentEnv(install), ...files },
+        { ...deps, log },
+      );
     const events = {
       onStatus: (status: NodeStatus) => {
         if (status.configured) this.status = status;
@@ -98,7 +111,10 @@ export class NodeHandle implements AgentNode {
     this.agent = new AgentClient(layout.agentSocket(name), events, { clock: deps.clock, log });
   }
 
-  /** What is known about the node's container. Without one, the agent counts as responsive, because flotillad keeps it running. */
+  /**
+   * What is known about the node's container. Without one, the agent counts as responsive, because
+   * flotillad keeps it running.
+   */
   get container(): Presence {
     return this.process ? "responsive" : this.agent.presence;
   }
@@ -123,41 +139,75 @@ export class NodeHandle implements AgentNode {
     return this.status?.macAddress ?? "";
   }
 
-  /** The kubelet's command line, its configuration and the node's size. The kubelet must be restarted when they change. */
+  /**
+   * The kubelet's command line, its configuration and the node's size. The kubelet must be
+   * restarted when they change.
+   */
   get kubeletSettings(): string {
     const { context } = this;
     const kubelet = nodeServices(context).find(({ name }) => name === "kubelet");
-    return JSON.stringify([kubelet, kubeletConfig(context), getResources(context.spec, context.node)]);
+    return JSON.stringify([
+      kubelet,
+      kubeletConfig(context),
+      getResources(context.spec, context.node),
+    ]);
   }
 
-  /** Calls the agent. @throws UsageError if it refuses or can't be reached */
+  /**
+   * Calls the agent.
+   * @throws UsageError if it refuses or can't be reached
+   */
   async call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeoutMs?: number): Promise<R> {
     const unreachable = await this.reachAgent();
     return callAgent(this.agent.channel, method, request, { timeoutMs, unreachable });
   }
 
-  /** Like `call`, for a call that lasts until the agent ends it or the signal aborts. It then rejects with the signal's reason. */
-  async stream<Q, R>(method: ServerStreamMethod<Q, R>, request: Q, signal: AbortSignal, onReply?: (reply: R) => void): Promise<void> {
+  /**
+   * Like `call`, for a call that lasts until the agent ends it or the signal aborts. It then
+   * rejects with the signal's reason.
+   */
+  async stream<Q, R>(
+    method: ServerStreamMethod<Q, R>,
+    request: Q,
+    signal: AbortSignal,
+    onReply?: (reply: R) => void,
+  ): Promise<void> {
     const unreachable = await this.reachAgent();
     try {
-      for await (const reply of this.agent.channel.replies(method, request, { signal })) onReply?.(reply);
+      for await (const reply of this.agent.channel.replies(method, request, { signal }))
+        onReply?.(reply);
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof RpcError)) throw error;
-      throw new UsageError(error.code === Code.UNAVAILABLE ? unreachable : `${this.name}: ${error.message}`, { cause: error });
+      throw new UsageError(
+        error.code === Code.UNAVAILABLE ? unreachable : `${this.name}: ${error.message}`,
+        { cause: error },
+      );
     }
   }
 
-  /** Waits for an agent that is restarting. Resolves to the message for a call that doesn't reach it. */
+  /**
+   * Waits for an agent that is restarting. Resolves to the message for a call that doesn't reach
+   * it.
+   */
   private async reachAgent(): Promise<string> {
     const { name, container } = this;
-    if (container === "absent") throw new UsageError(`the container of ${name} is not running; start it with: docker compose up -d`);
-    if (container === "silent") throw new UsageError(`the container of ${name} is paused; resume it with: docker compose unpause`);
+    if (container === "absent")
+      throw new UsageError(
+        `the container of ${name} is not running; start it with: docker compose up -d`,
+      );
+    if (container === "silent")
+      throw new UsageError(
+        `the container of ${name} is paused; resume it with: docker compose unpause`,
+      );
     if (this.process?.isRestarting) await this.agent.waitUntilPresent(AGENT_START_MS);
     return `the agent of ${name} is not responding${this.process ? `; see ${this.process.spec.logFile}` : ""}`;
   }
 
-  /** Starts the agent if flotillad runs it, and sends it the node's current configuration. The node's sandbox must exist. */
+  /**
+   * Starts the agent if flotillad runs it, and sends it the node's current configuration. The
+   * node's sandbox must exist.
+   */
   async configure(): Promise<void> {
     if (this.process) {
       this.process.start();
@@ -178,9 +228,14 @@ export class NodeHandle implements AgentNode {
     this.agent.accept(await this.call(Agent.power, { action }, POWER_TIMEOUT_MS));
   }
 
-  /** Like `power`, for an action that turns the node off. It does nothing if there is no agent, since nothing runs then. */
+  /**
+   * Like `power`, for an action that turns the node off. It does nothing if there is no agent,
+   * since nothing runs then.
+   */
   async powerOff(action: PowerRequest_Action): Promise<void> {
-    const hasAgent = this.process ? this.process.adoptable() || this.process.isRestarting : this.container !== "absent" && this.status;
+    const hasAgent = this.process
+      ? this.process.adoptable() || this.process.isRestarting
+      : this.container !== "absent" && this.status;
     if (!hasAgent) return;
     await this.configure();
     await this.power(action);
@@ -191,14 +246,24 @@ export class NodeHandle implements AgentNode {
     await this.process?.stop(AGENT_STOP_MS);
   }
 
-  /** Starts the services that were stopped with `systemctl stop`. Resolves to a message for each one that stays stopped, as it is disabled. */
+  /**
+   * Starts the services that were stopped with `systemctl stop`. Resolves to a message for each one
+   * that stays stopped, as it is disabled.
+   */
   async startServices(): Promise<string[]> {
     if (this.state !== "running") return [];
-    const { services } = await this.call(Agent.services, { action: NodeServiceRequest_Action.LIST, name: "" });
+    const { services } = await this.call(Agent.services, {
+      action: NodeServiceRequest_Action.LIST,
+      name: "",
+    });
     const messages: string[] = [];
-    for (const { name, disabled } of services.filter(({ state }) => state === NodeService_State.STOPPED)) {
+    for (const { name, disabled } of services.filter(
+      ({ state }) => state === NodeService_State.STOPPED,
+    )) {
       if (disabled)
-        messages.push(`${this.name}: ${name} is disabled; start it with: flotilla ssh ${this.name} systemctl enable --now ${name}`);
+        messages.push(
+          `${this.name}: ${name} is disabled; start it with: flotilla ssh ${this.name} systemctl enable --now ${name}`,
+        );
       else await this.call(Agent.services, { action: NodeServiceRequest_Action.START, name });
     }
     return messages;
@@ -209,25 +274,41 @@ export class NodeHandle implements AgentNode {
     return nodeServices(this.context).some(({ name }) => name === component);
   }
 
-  /** Paths of a component's logs. If it runs in containers, the newest one's comes first. They can also be read while the node is dead. */
+  /**
+   * Paths of a component's logs. If it runs in containers, the newest one's comes first. They can
+   * also be read while the node is dead.
+   */
   logFiles(component: string): string[] {
     const service = nodeServices(this.context).find(({ name }) => name === component);
     return service ? [service.logFile] : containerLogs(this.podLogs, component);
   }
 
-  /** Returns the components as the agent has last reported them. Without a report, they are inferred from their logs. */
+  /**
+   * Returns the components as the agent has last reported them. Without a report, they are inferred
+   * from their logs.
+   */
   knownComponents(): NodeComponent[] {
     const { status } = this;
-    const exited = (service: boolean) => (component: string) => ({ ...EXITED, component, service, restarts: 0 });
+    const exited = (service: boolean) => (component: string) => ({
+      ...EXITED,
+      component,
+      service,
+      restarts: 0,
+    });
     if (!status) {
       const services = nodeServices(this.context).map(({ name }) => name);
       return [...loggedComponents(this.podLogs).map(exited(false)), ...services.map(exited(true))];
     }
     if (this.container !== "silent") return status.components;
-    return status.components.map((each) => (each.pid > 0 ? { ...each, state: NodeComponent_State.PAUSED } : each));
+    return status.components.map((each) =>
+      each.pid > 0 ? { ...each, state: NodeComponent_State.PAUSED } : each,
+    );
   }
 
-  /** Has the agent list the components again. If it doesn't respond, they are those of its last report. */
+  /**
+   * Has the agent list the components again. If it doesn't respond, they are those of its last
+   * report.
+   */
   async components(): Promise<ComponentStatus[]> {
     if (this.agent.presence === "responsive") {
       const [result] = await Promise.allSettled([this.call(Agent.status, {}, STATUS_TIMEOUT_MS)]);
@@ -258,4 +339,5 @@ export class NodeHandle implements AgentNode {
 
 const EXITED = { state: NodeComponent_State.EXITED, pid: 0, startedMs: 0 };
 
-export const componentState = (state: NodeComponent_State): ComponentStatus["state"] => COMPONENT_STATES[state];
+export const componentState = (state: NodeComponent_State): ComponentStatus["state"] =>
+  COMPONENT_STATES[state];

@@ -25,7 +25,12 @@ test("the host's entries of /etc are linked, unless the node has its own or the 
 });
 
 test("hostPath volumes in kubeadm's directories are the node's", () => {
-  const mappings = hostPathMappings({ paths: clusterLayout("/s").node("cp1"), required: [], usesDocker: false });
-  for (const path of ["/etc/kubernetes", "/var/lib", "/var/log"]) assert.equal(mappings[path], `/s/nodes/cp1${path}`);
+  const mappings = hostPathMappings({
+    paths: clusterLayout("/s").node("cp1"),
+    required: [],
+    usesDocker: false,
+  });
+  for (const path of ["/etc/kubernetes", "/var/lib", "/var/log"])
+    assert.equal(mappings[path], `/s/nodes/cp1${path}`);
   assert.equal(mappings["/etc"], undefined);
 });

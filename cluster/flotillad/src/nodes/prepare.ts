@@ -36,7 +36,10 @@ export interface PrepareOptions {
   spec: ClusterSpec;
   node: NodeSpec;
   layout: NodeLayout;
-  /** Directories with the Node.js binary and the components' bundles. Components must be able to read them. */
+  /**
+   * Directories with the Node.js binary and the components' bundles. Components must be able to
+   * read them.
+   */
   installDirs: readonly string[];
   cas: ClusterCas;
   env: IssueEnv;
@@ -55,27 +58,39 @@ export const kubeletConfigWriter = (layout: NodeLayout): ManifestWriter =>
   new ManifestWriter(layout.kubelet, join(layout.kubelet, "written.json"));
 
 export interface PrepareResult {
-  /** Messages for the user about manifests that were edited or removed by hand and have been left as they are. */
+  /**
+   * Messages for the user about manifests that were edited or removed by hand and have been left as
+   * they are.
+   */
   kept: string[];
   /** Components whose manifest is new or has changed. The kubelet restarts these. */
   written: string[];
 }
 
-/** Writes a node's directories, certificates, kubeconfigs, kubelet configuration and static pod manifests, as `kubeadm init` and `kubeadm join` do. */
+/**
+ * Writes a node's directories, certificates, kubeconfigs, kubelet configuration and static pod
+ * manifests, as `kubeadm init` and `kubeadm join` do.
+ */
 export function prepareNode(options: PrepareOptions): PrepareResult {
   const prepared: PrepareResult = { kept: [], written: [] };
   const { spec, node, layout, cas, env, restore, installDirs } = options;
   for (const dir of nodeDirs(layout)) mkdirSync(dir, { recursive: true });
   writeNodeCredentials({ spec, node, layout, cas, env });
   if (kubeletConfigWriter(layout).put(KUBELET_CONFIG, options.kubeletConfig, true) === "edited") {
-    prepared.kept.push(`${node.name}: the kubelet's ${KUBELET_CONFIG} was edited and is left unchanged (${kubeletConfigFile(layout)})`);
+    prepared.kept.push(
+      `${node.name}: the kubelet's ${KUBELET_CONFIG} was edited and is left unchanged (${kubeletConfigFile(layout)})`,
+    );
   }
   if (node.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
   const tracing = nodeTracing(spec);
   if (tracing) replaceFile(tracingFile(layout), tracingConfiguration(tracing));
   if (spec.cloud)
-    replaceFile(cloudConfigFile(layout), `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: options.cloudToken })}\n`, 0o600);
+    replaceFile(
+      cloudConfigFile(layout),
+      `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: options.cloudToken })}\n`,
+      0o600,
+    );
   const writer = manifestWriter(layout);
   for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {
     const name = `${pod.component}.yaml`;
@@ -92,7 +107,9 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
         );
         break;
       case "removed":
-        prepared.kept.push(`${node.name}: ${name} was removed and is not recreated; \`flotilla start ${node.name}\` writes it again`);
+        prepared.kept.push(
+          `${node.name}: ${name} was removed and is not recreated; \`flotilla start ${node.name}\` writes it again`,
+        );
         break;
       case "written":
         prepared.written.push(pod.component);
@@ -101,19 +118,35 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   return prepared;
 }
 
-/** Describes a syntax error in an edited manifest. The kubelet would only log it, leaving the user waiting. */
+/**
+ * Describes a syntax error in an edited manifest. The kubelet would only log it, leaving the user
+ * waiting.
+ */
 function yamlError(layout: NodeLayout, name: string): string {
   const [syntaxError] = parseDocument(readFileSync(join(layout.manifests, name), "utf8")).errors;
-  return syntaxError ? `, though no kubelet can read it: ${syntaxError.message.split("\n")[0]}` : "";
+  return syntaxError
+    ? `, though no kubelet can read it: ${syntaxError.message.split("\n")[0]}`
+    : "";
 }
 
 /**
- * Returns the node's extra mounts as volumes, for a component that reads user files (policies, keys, configuration). With a mount outside
- * of kubeadm's directories, it gets its own root file system, so its binary must be mounted too.
+ * Returns the node's extra mounts as volumes, for a component that reads user files (policies,
+ * keys, configuration). With a mount outside of kubeadm's directories, it gets its own root file
+ * system, so its binary must be mounted too.
  */
-function extraVolumes(pod: StaticPod, node: NodeSpec, installDirs: readonly string[]): HostPathVolume[] {
-  const isVisible = (path: string, hostPath: string) => path === hostPath && !KUBERNETES_DIRECTORIES.some((dir) => isWithin(path, dir));
-  const paths = Object.entries(node.mounts ?? {}).flatMap(([path, hostPath]) => (isVisible(path, hostPath) ? [] : [path]));
+function extraVolumes(
+  pod: StaticPod,
+  node: NodeSpec,
+  installDirs: readonly string[],
+): HostPathVolume[] {
+  const isVisible = (path: string, hostPath: string) =>
+    path === hostPath && !KUBERNETES_DIRECTORIES.some((dir) => isWithin(path, dir));
+  const paths = Object.entries(node.mounts ?? {}).flatMap(([path, hostPath]) =>
+    isVisible(path, hostPath) ? [] : [path],
+  );
   if (!pod.readsFiles || paths.length === 0) return [];
-  return [...new Set([...installDirs, ...paths])].map((path, i) => ({ name: `node-${i}`, hostPath: { path } }));
+  return [...new Set([...installDirs, ...paths])].map((path, i) => ({
+    name: `node-${i}`,
+    hostPath: { path },
+  }));
 }

@@ -1,7 +1,13 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, getInstallDirs, type Install, listNodes, type NodeSpec } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  getInstallDirs,
+  type Install,
+  listNodes,
+  type NodeSpec,
+} from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
@@ -9,7 +15,11 @@ import { NodeDisk, removeCgroups, removeContainers, unmountForRemoval } from "@f
 import { loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import { kubeletConfig, type NodeContext, nodeContainerLabels } from "./components.ts";
-import { ensureMirrorToken, removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
+import {
+  ensureMirrorToken,
+  removeContainerdLeftovers,
+  writeContainerdFiles,
+} from "./containerd.ts";
 import type { Driver } from "./driver.ts";
 import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
 import { type PrepareResult, prepareNode } from "./prepare.ts";
@@ -62,7 +72,13 @@ export class NodeProvisioner {
     const spec = this.spec();
     const layout = this.layout.node(name);
     if (spec.runtime === "containerd") {
-      writeContainerdFiles(layout, install, cniBinDir, spec.network, ensureMirrorToken(this.layout, this.deps.random));
+      writeContainerdFiles(
+        layout,
+        install,
+        cniBinDir,
+        spec.network,
+        ensureMirrorToken(this.layout, this.deps.random),
+      );
     }
     const context = this.context(name);
     writeSystemFiles(context);
@@ -88,7 +104,10 @@ export class NodeProvisioner {
     return new NodeHandle(this.context(name), this.deps);
   }
 
-  /** Deletes a node's data, except for the claims of a node in a container. Its processes must have exited. */
+  /**
+   * Deletes a node's data, except for the claims of a node in a container. Its processes must have
+   * exited.
+   */
   async erase(name: string): Promise<void> {
     const { clock, log } = this.deps;
     const paths = this.layout.node(name);
@@ -97,24 +116,34 @@ export class NodeProvisioner {
     removeContainerdLeftovers(paths);
     await removeCgroups(clock, nodeCgroup(this.layout, this.find(name)));
     await new NodeDisk(this.layout.nodeDisk(name), paths.root, log).remove();
-    // Containers are also removed by `docker compose rm` and `docker system prune`, which users expect to spare volumes.
-    await (this.deps.driver.kind === "containers" ? removeAllBut(paths.root, CLAIM_VOLUMES) : removeTree(paths.root));
+    // Containers are also removed by `docker compose rm` and `docker system prune`, which users
+    // expect to spare volumes.
+    await (this.deps.driver.kind === "containers"
+      ? removeAllBut(paths.root, CLAIM_VOLUMES)
+      : removeTree(paths.root));
   }
 
   /** Removes the Docker containers of a node's pods. */
   async removeContainers(name: string): Promise<void> {
-    if (this.spec().runtime === "docker") await removeContainers(this.deps, nodeContainerLabels(this.context(name)));
+    if (this.spec().runtime === "docker")
+      await removeContainers(this.deps, nodeContainerLabels(this.context(name)));
   }
 
   private env() {
     return { nowMs: this.deps.clock.now(), random: this.deps.random };
   }
 
-  /** Returns a node's spec. @throws Error that lists the nodes, if there is no such node */
+  /**
+   * Returns a node's spec.
+   * @throws Error that lists the nodes, if there is no such node
+   */
   find(name: string): NodeSpec {
     const all = listNodes(this.spec());
     const found = all.find((node) => node.name === name);
-    if (!found) throw new Error(`there is no node "${name}"; the cluster has ${all.map((node) => node.name).join(", ")}`);
+    if (!found)
+      throw new Error(
+        `there is no node "${name}"; the cluster has ${all.map((node) => node.name).join(", ")}`,
+      );
     return found;
   }
 
@@ -141,6 +170,8 @@ export class NodeProvisioner {
 async function removeAllBut(directory: string, [kept, ...below]: readonly string[]): Promise<void> {
   if (kept === undefined || !lstatSync(directory, { throwIfNoEntry: false })?.isDirectory()) return;
   for (const name of readdirSync(directory)) {
-    await (name === kept ? removeAllBut(join(directory, name), below) : removeTree(join(directory, name)));
+    await (name === kept
+      ? removeAllBut(join(directory, name), below)
+      : removeTree(join(directory, name)));
   }
 }

@@ -9,6 +9,9 @@ test("nodes use the relay as their nameserver, and keep the host's search domain
   const dir = mkdtempSync(join(tmpdir(), "flotilla-resolv-"));
   const file = join(dir, "resolv.conf");
   writeFileSync(file, "# comment\nnameserver 127.0.0.53\noptions edns0\nsearch example.com\n");
-  assert.equal(nodeResolvConf("172.30.0.1", file), "nameserver 172.30.0.1\noptions edns0\nsearch example.com\n");
+  assert.equal(
+    nodeResolvConf("172.30.0.1", file),
+    "nameserver 172.30.0.1\noptions edns0\nsearch example.com\n",
+  );
   rmSync(dir, { recursive: true });
 });

@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ClusterSpec, DEFAULT_NETWORK, defaultNodes, getResources, parseClusterFile, planChange } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  DEFAULT_NETWORK,
+  defaultNodes,
+  getResources,
+  parseClusterFile,
+  planChange,
+} from "@flotilla/cluster-spec";
 import { powerFailureLimit } from "./disk-support.ts";
 import { checkResources, dockerResourceProblem } from "./resources.ts";
 
@@ -16,10 +23,15 @@ const SPEC: ClusterSpec = {
   flags: {},
   nodeStorage: { kind: "disk" },
 };
-const ROOTLESS: Partial<ClusterSpec> = { nodeStorage: { kind: "directory", reason: "loop devices need root" } };
+const ROOTLESS: Partial<ClusterSpec> = {
+  nodeStorage: { kind: "directory", reason: "loop devices need root" },
+};
 
 const check = (change: Partial<ClusterSpec>, cgroupProblem?: string) => () =>
-  checkResources({ ...SPEC, ...change }, { cpus: 4, memoryBytes: 2 ** 33, cgroupProblem: () => cgroupProblem });
+  checkResources(
+    { ...SPEC, ...change },
+    { cpus: 4, memoryBytes: 2 ** 33, cgroupProblem: () => cgroupProblem },
+  );
 
 const fileWith = (resources: string) =>
   parseClusterFile(
@@ -31,39 +43,74 @@ test("resources that can't be enforced are refused with the reason", () => {
   check({ nodeResources: { cpu: "4", memory: "8Gi", disk: "1Gi" } })();
   check(ROOTLESS, "cgroups are not writable")();
   assert.throws(check({ nodeResources: { cpu: "5" } }), /--cpus 5: the host has only 4 CPUs/);
-  assert.throws(check({ nodeResources: { memory: "9Gi" } }), /--memory 9Gi: the host has only 8192Mi/);
-  assert.throws(check({ nodeResources: { memory: "2048" } }), /--memory 2048: must be at least 768Mi for a control-plane node/);
-  assert.throws(check({ nodeResources: { memory: "2GB" } }), /--memory 2GB: must be a quantity, such as 2Gi/);
-  assert.throws(check({ nodeResources: { cpu: "1" } }, "cgroups are not writable"), /can't be enforced, because cgroups are not writable/);
   assert.throws(
-    check({ nodeResources: { cpu: "1" }, runtime: "docker", dockerCgroupProblem: "Docker's driver" }),
+    check({ nodeResources: { memory: "9Gi" } }),
+    /--memory 9Gi: the host has only 8192Mi/,
+  );
+  assert.throws(
+    check({ nodeResources: { memory: "2048" } }),
+    /--memory 2048: must be at least 768Mi for a control-plane node/,
+  );
+  assert.throws(
+    check({ nodeResources: { memory: "2GB" } }),
+    /--memory 2GB: must be a quantity, such as 2Gi/,
+  );
+  assert.throws(
+    check({ nodeResources: { cpu: "1" } }, "cgroups are not writable"),
+    /can't be enforced, because cgroups are not writable/,
+  );
+  assert.throws(
+    check({
+      nodeResources: { cpu: "1" },
+      runtime: "docker",
+      dockerCgroupProblem: "Docker's driver",
+    }),
     /Docker's driver. Use --runtime process/,
   );
-  assert.throws(check({ nodeResources: { disk: "1Gi" }, runtime: "docker" }), /Docker keeps containers' files on the host's disk/);
-  assert.throws(check({ ...ROOTLESS, nodes: fileWith("{disk: 1Gi}").nodes }), /worker1: resources.disk 1Gi: .* loop devices need root/);
-  assert.throws(() => fileWith("{cpu: many}"), /nodes\[1\].resources.cpu: Invalid value: "many": must be a quantity/);
+  assert.throws(
+    check({ nodeResources: { disk: "1Gi" }, runtime: "docker" }),
+    /Docker keeps containers' files on the host's disk/,
+  );
+  assert.throws(
+    check({ ...ROOTLESS, nodes: fileWith("{disk: 1Gi}").nodes }),
+    /worker1: resources.disk 1Gi: .* loop devices need root/,
+  );
+  assert.throws(
+    () => fileWith("{cpu: many}"),
+    /nodes\[1\].resources.cpu: Invalid value: "many": must be a quantity/,
+  );
 });
 
 test("Docker only stands in the way of resources that were asked for", () => {
   const systemd = { ...SPEC, dockerCgroupProblem: "Docker's cgroup driver is systemd" };
   assert.equal(dockerResourceProblem(systemd), undefined);
   assert.equal(dockerResourceProblem({ ...SPEC, nodeResources: { memory: "1Gi" } }), undefined);
-  assert.equal(dockerResourceProblem({ ...systemd, nodeResources: { memory: "1Gi" } }), "Docker's cgroup driver is systemd");
-  assert.match(dockerResourceProblem({ ...SPEC, nodeResources: { disk: "1Gi" } }) ?? "", /on the host's disk/);
+  assert.equal(
+    dockerResourceProblem({ ...systemd, nodeResources: { memory: "1Gi" } }),
+    "Docker's cgroup driver is systemd",
+  );
+  assert.match(
+    dockerResourceProblem({ ...SPEC, nodeResources: { disk: "1Gi" } }) ?? "",
+    /on the host's disk/,
+  );
 });
 
 test("a node's own resources take precedence, CPU and memory can change, and its disk can't", () => {
   const sizes = (spec: ClusterSpec) => spec.nodes.map((node) => getResources(spec, node));
-  const first = planChange(SPEC, { file: fileWith("{cpu: 0.5}"), nodeResources: { cpu: "2", memory: "1Gi" }, flags: [] });
+  const first = planChange(SPEC, {
+    file: fileWith("{cpu: 0.5}"),
+    nodeResources: { cpu: "2", memory: "1Gi" },
+    flags: [],
+  });
   assert.deepEqual(first.refused, []);
   assert.deepEqual(sizes(first.spec), [
     { cpu: "2", memory: "1Gi" },
     { cpu: "0.5", memory: "1Gi" },
   ]);
-  assert.deepEqual(sizes(planChange(first.spec, { nodeResources: { memory: "no-limit" }, flags: [] }).spec), [
-    { cpu: "2" },
-    { cpu: "0.5" },
-  ]);
+  assert.deepEqual(
+    sizes(planChange(first.spec, { nodeResources: { memory: "no-limit" }, flags: [] }).spec),
+    [{ cpu: "2" }, { cpu: "0.5" }],
+  );
   assert.deepEqual(planChange(SPEC, { file: fileWith("{disk: 1Gi}"), flags: [] }).refused, [
     "the disk size of worker1 is not set and cannot become 1Gi",
   ]);
@@ -71,5 +118,8 @@ test("a node's own resources take precedence, CPU and memory can change, and its
 
 test("a power failure says what it can't do", () => {
   assert.equal(powerFailureLimit(SPEC), undefined);
-  assert.match(powerFailureLimit({ ...SPEC, ...ROOTLESS }) ?? "", /unsynced writes were not lost.*loop devices need root/);
+  assert.match(
+    powerFailureLimit({ ...SPEC, ...ROOTLESS }) ?? "",
+    /unsynced writes were not lost.*loop devices need root/,
+  );
 });

@@ -13,18 +13,27 @@ import {
   SpecError,
 } from "@flotilla/cluster-spec";
 import type { CgroupConfig } from "@flotilla/rpc/node";
-import { CLUSTER_WEIGHT, cgroupLimitsProblem, DELEGATION_PROBLEMS, inspectDelegation } from "@flotilla/supervisor";
+import {
+  CLUSTER_WEIGHT,
+  cgroupLimitsProblem,
+  DELEGATION_PROBLEMS,
+  inspectDelegation,
+} from "@flotilla/supervisor";
 
 /**
- * CPU weights, relative to one regular process. A control plane node has about the sum of its pods' requests. All workers together have
- * less, so that neither user pods nor a large number of kubelets can starve the control plane.
+ * CPU weights, relative to one regular process. A control plane node has about the sum of its pods'
+ * requests. All workers together have less, so that neither user pods nor a large number of
+ * kubelets can starve the control plane.
  */
 const CONTROL_PLANE_WEIGHT = 0.75;
 const ALL_WORKERS_WEIGHT = 0.5;
 
 const workersCgroup = (layout: Layout): string => `${layout.cgroup}/workers`;
 
-/** The cgroup that contains a node's daemons and pods. The prefix avoids the names of a cgroup's own files, such as "tasks". */
+/**
+ * The cgroup that contains a node's daemons and pods. The prefix avoids the names of a cgroup's own
+ * files, such as "tasks".
+ */
 export const nodeCgroup = (layout: Layout, { name, role }: NodeSpec): string =>
   `${role === "worker" ? workersCgroup(layout) : layout.cgroup}/node-${name}`;
 
@@ -38,20 +47,31 @@ export function cgroupConfig(layout: Layout, spec: ClusterSpec, node: NodeSpec):
     memoryBytes: memory === undefined ? undefined : quantityValue(memory),
     weights: {
       [layout.cgroup]: CLUSTER_WEIGHT,
-      ...(node.role === "worker" ? { [workersCgroup(layout)]: ALL_WORKERS_WEIGHT } : { [name]: CONTROL_PLANE_WEIGHT }),
+      ...(node.role === "worker"
+        ? { [workersCgroup(layout)]: ALL_WORKERS_WEIGHT }
+        : { [name]: CONTROL_PLANE_WEIGHT }),
     },
   };
 }
 
-/** Returns why Docker's containers can't be placed in their node's cgroup, or undefined if they can. */
+/**
+ * Returns why Docker's containers can't be placed in their node's cgroup, or undefined if they can.
+ */
 export function dockerCgroupProblem(driver: string): string | undefined {
   if (driver !== "cgroupfs") return `Docker's cgroup driver is ${driver}`;
-  return readFileSync("/proc/1/cgroup", "utf8").includes(":/..") ? "this container sees other cgroups than Docker" : undefined;
+  return readFileSync("/proc/1/cgroup", "utf8").includes(":/..")
+    ? "this container sees other cgroups than Docker"
+    : undefined;
 }
 
-/** Returns why the Docker runtime can't enforce the resources of these nodes, or undefined if it can. */
+/**
+ * Returns why the Docker runtime can't enforce the resources of these nodes, or undefined if it
+ * can.
+ */
 export function dockerResourceProblem(spec: ClusterSpec): string | undefined {
-  const limited = RESOURCE_NAMES.filter((name) => spec.nodes.some((node) => getResources(spec, node)[name] !== undefined));
+  const limited = RESOURCE_NAMES.filter((name) =>
+    spec.nodes.some((node) => getResources(spec, node)[name] !== undefined),
+  );
   return limited.map((name) => dockerObstacle(spec, name)).find((problem) => problem !== undefined);
 }
 
@@ -81,15 +101,25 @@ export function checkResources(spec: ClusterSpec, host: ResourceHost): void {
     for (const name of RESOURCE_NAMES) {
       const amount = getResources(spec, node)[name];
       if (amount === undefined) continue;
-      const problem = quantityProblem(name, amount, node.role) ?? enforcementProblem(spec, host, name, amount);
-      const source = node.resources?.[name] === undefined ? RESOURCE_FLAGS[name] : `${node.name}: resources.${name}`;
+      const problem =
+        quantityProblem(name, amount, node.role) ?? enforcementProblem(spec, host, name, amount);
+      const source =
+        node.resources?.[name] === undefined
+          ? RESOURCE_FLAGS[name]
+          : `${node.name}: resources.${name}`;
       if (problem) throw new SpecError(`${source} ${amount}: ${problem}`);
     }
   }
 }
 
-function enforcementProblem(spec: ClusterSpec, host: ResourceHost, name: ResourceName, amount: string): string | undefined {
-  const unenforceable = (reason: string | undefined) => reason && `can't be enforced, because ${reason}`;
+function enforcementProblem(
+  spec: ClusterSpec,
+  host: ResourceHost,
+  name: ResourceName,
+  amount: string,
+): string | undefined {
+  const unenforceable = (reason: string | undefined) =>
+    reason && `can't be enforced, because ${reason}`;
   const withDocker = spec.runtime === "docker" && dockerObstacle(spec, name);
   if (withDocker) return unenforceable(`${withDocker}. Use --runtime process`);
   if (name === "disk") {
@@ -97,7 +127,8 @@ function enforcementProblem(spec: ClusterSpec, host: ResourceHost, name: Resourc
       ? undefined
       : unenforceable(spec.nodeStorage?.reason ?? "the nodes have no disks of their own");
   }
-  if (name === "cpu" && quantityMilliValue(amount) > host.cpus * 1000) return `the host has only ${host.cpus} CPUs`;
+  if (name === "cpu" && quantityMilliValue(amount) > host.cpus * 1000)
+    return `the host has only ${host.cpus} CPUs`;
   if (name === "memory" && quantityValue(amount) > host.memoryBytes) {
     return `the host has only ${Math.floor(host.memoryBytes / 2 ** 20)}Mi of memory`;
   }

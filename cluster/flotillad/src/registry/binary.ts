@@ -17,13 +17,17 @@ export const findRegistryBinary = (layout: Layout, install: Install): string | u
   findBinary(NAME, `${install.path}:${layout.registry}`);
 
 /**
- * Unpacks the binary from the distribution's package into `directory`. This needs no root. The package isn't installed, because that
- * would start a system service that listens on all addresses of the host.
+ * Unpacks the binary from the distribution's package into `directory`. This needs no root. The
+ * package isn't installed, because that would start a system service that listens on all addresses
+ * of the host.
  *
  * @param env the environment of apt-get, by default that of this process
  * @throws CommandError
  */
-export async function unpackRegistry(directory: string, env?: Record<string, string>): Promise<void> {
+export async function unpackRegistry(
+  directory: string,
+  env?: Record<string, string>,
+): Promise<void> {
   mkdirSync(directory, { recursive: true });
   const cwd = mkdtempSync(join(directory, ".download-"));
 
@@ -53,9 +57,14 @@ export async function ensureRegistryBinary(
   const env = { PATH: install.path, http_proxy: http, https_proxy: https, no_proxy: no };
 
   try {
-    await steps.step("registry", `Downloading ${NAME} into the cluster's directory`, () => unpackRegistry(layout.registry, env));
+    await steps.step("registry", `Downloading ${NAME} into the cluster's directory`, () =>
+      unpackRegistry(layout.registry, env),
+    );
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    throw new Error(`${error.message}\nRun \`sudo apt-get update\` and retry. Otherwise ${MISSING_BINARY}`, { cause: error });
+    throw new Error(
+      `${error.message}\nRun \`sudo apt-get update\` and retry. Otherwise ${MISSING_BINARY}`,
+      { cause: error },
+    );
   }
 }

@@ -27,7 +27,13 @@ function createRegistry(t: TestContext) {
   const layout = clusterLayout(mkdtempSync(join(tmpdir(), "flotilla-registry-")));
   for (const directory of [layout.run, layout.logs]) mkdirSync(directory);
 
-  const deps = { clock: systemClock, random: systemRandom, log: silentLogger, install, bindAddress: "127.0.0.1" };
+  const deps = {
+    clock: systemClock,
+    random: systemRandom,
+    log: silentLogger,
+    install,
+    bindAddress: "127.0.0.1",
+  };
   const registry = new LocalRegistry(layout, { ...deps, driver: { kind: "namespaces" } });
   t.after(async () => {
     await registry.stop();
@@ -38,14 +44,22 @@ function createRegistry(t: TestContext) {
 }
 
 async function pushBlob(port: number): Promise<void> {
-  const { headers } = await fetch(`http://127.0.0.1:${port}/v2/app/blobs/uploads/`, { method: "POST" });
-  const { status } = await fetch(`${headers.get("location")}&digest=${computeDigest(BLOB)}`, { method: "PUT", body: BLOB });
+  const { headers } = await fetch(`http://127.0.0.1:${port}/v2/app/blobs/uploads/`, {
+    method: "POST",
+  });
+  const { status } = await fetch(`${headers.get("location")}&digest=${computeDigest(BLOB)}`, {
+    method: "PUT",
+    body: BLOB,
+  });
   assert.equal(status, 201);
 }
 
-const pullBlob = async (port: number) => (await fetch(`http://127.0.0.1:${port}/v2/app/blobs/${computeDigest(BLOB)}`)).text();
+const pullBlob = async (port: number) =>
+  (await fetch(`http://127.0.0.1:${port}/v2/app/blobs/${computeDigest(BLOB)}`)).text();
 
-test("what was pushed survives a crash, turning the registry off, and a change of its port", { skip }, async (t) => {
+test("what was pushed survives a crash, turning the registry off, and a change of its port", {
+  skip,
+}, async (t) => {
   const { registry, findProcess } = createRegistry(t);
   const port = await freePort();
   await registry.set(port);
@@ -53,7 +67,10 @@ test("what was pushed survives a crash, turning the registry off, and a change o
 
   const crashed = findProcess();
   signal(crashed, "SIGKILL");
-  await eventually("it is restarted", async () => findProcess().pid !== crashed.pid && (await pullBlob(port)) === BLOB);
+  await eventually(
+    "it is restarted",
+    async () => findProcess().pid !== crashed.pid && (await pullBlob(port)) === BLOB,
+  );
 
   await registry.set(undefined);
   assert.equal(isAlive(findProcess()), false);
@@ -82,7 +99,10 @@ test("a website can't push, neither directly nor by DNS rebinding", { skip }, as
   const port = await freePort();
   await createRegistry(t).registry.set(port);
   const startUpload = async (headers: Record<string, string>) => {
-    const call = request(`http://127.0.0.1:${port}/v2/app/blobs/uploads/`, { method: "POST", headers });
+    const call = request(`http://127.0.0.1:${port}/v2/app/blobs/uploads/`, {
+      method: "POST",
+      headers,
+    });
     const [response] = await once(call.end(), "response");
     return response.resume().statusCode;
   };
@@ -95,12 +115,25 @@ test("a website can't push, neither directly nor by DNS rebinding", { skip }, as
 test("a missing binary is downloaded rather than installed, and a failure leaves nothing behind", async (t) => {
   const { layout } = createRegistry(t);
   const calls = join(layout.state, "calls");
-  writeFileSync(join(layout.state, "apt-get"), `#!/bin/sh\necho "$1" >>${calls}; : >partial.deb; exit 100\n`, { mode: 0o755 });
-  const deps = { install: { ...install, path: layout.state }, registries: { dockerConfig: "", proxies: readProxies({}) } };
+  writeFileSync(
+    join(layout.state, "apt-get"),
+    `#!/bin/sh\necho "$1" >>${calls}; : >partial.deb; exit 100\n`,
+    { mode: 0o755 },
+  );
+  const deps = {
+    install: { ...install, path: layout.state },
+    registries: { dockerConfig: "", proxies: readProxies({}) },
+  };
   const steps = new Steps(systemClock, () => {});
 
-  await assert.rejects(ensureRegistryBinary(layout, deps, { noInstall: true, steps }), /on the PATH/);
-  await assert.rejects(ensureRegistryBinary(layout, deps, { noInstall: false, steps }), /apt-get update/);
+  await assert.rejects(
+    ensureRegistryBinary(layout, deps, { noInstall: true, steps }),
+    /on the PATH/,
+  );
+  await assert.rejects(
+    ensureRegistryBinary(layout, deps, { noInstall: false, steps }),
+    /apt-get update/,
+  );
 
   assert.equal(readFileSync(calls, "utf8"), "download\n");
   assert.deepEqual(readdirSync(layout.registry), []);

@@ -25,10 +25,11 @@ interface LocalRegistryDeps {
 }
 
 /**
- * Runs CNCF Distribution on a Unix socket, and serves it on a port of the host. Nodes pull through flotillad or the host's Docker, so
- * `localhost:PORT` means the same to them as to the user.
+ * Runs CNCF Distribution on a Unix socket, and serves it on a port of the host. Nodes pull through
+ * flotillad or the host's Docker, so `localhost:PORT` means the same to them as to the user.
  *
- * Owns the process and `layout.registry`. The images stay until the cluster is deleted, also while the registry is off.
+ * Owns the process and `layout.registry`. The images stay until the cluster is deleted, also while
+ * the registry is off.
  */
 export class LocalRegistry {
   private readonly layout: Layout;
@@ -56,9 +57,11 @@ export class LocalRegistry {
   }
 
   /**
-   * Serves the registry on a port, or turns it off. There is no fallback to another port, because the port is part of image names.
+   * Serves the registry on a port, or turns it off. There is no fallback to another port, because
+   * the port is part of image names.
    *
-   * @throws Error if the registry doesn't start or the port can't be bound. The previous port then stays open
+   * @throws Error if the registry doesn't start or the port can't be bound. The previous port then
+   *   stays open
    */
   async set(port: number | undefined): Promise<void> {
     if (port === undefined) return this.stop();
@@ -101,7 +104,8 @@ export class LocalRegistry {
 
     this.process.start();
     await retry(this.deps.clock, { timeoutMs: START_TIMEOUT_MS, intervalMs: 50 }, async () => {
-      if (!(await acceptsConnections(this.socket))) throw new Error(`the registry did not start; see ${this.process.spec.logFile}`);
+      if (!(await acceptsConnections(this.socket)))
+        throw new Error(`the registry did not start; see ${this.process.spec.logFile}`);
     });
   }
 
@@ -109,7 +113,10 @@ export class LocalRegistry {
     const config = {
       version: "0.1",
       log: { level: "error", accesslog: { disabled: true } },
-      storage: { filesystem: { rootdirectory: join(this.layout.registry, "data") }, delete: { enabled: true } },
+      storage: {
+        filesystem: { rootdirectory: join(this.layout.registry, "data") },
+        delete: { enabled: true },
+      },
       http: { net: "unix", addr: this.socket },
     };
 
@@ -129,19 +136,30 @@ export class LocalRegistry {
       return servers;
     } catch (error) {
       closeServers(servers);
-      throw new Error(`the registry can't use port ${port} (${errorMessage(error)}); choose another with --registry PORT`, {
-        cause: error,
-      });
+      throw new Error(
+        `the registry can't use port ${port} (${errorMessage(error)}); choose another with --registry PORT`,
+        {
+          cause: error,
+        },
+      );
     }
   }
 
-  /** Under Docker Compose, LoadBalancer addresses are on this container's loopback interface. 0.0.0.0 would take the port from them. */
+  /**
+   * Under Docker Compose, LoadBalancer addresses are on this container's loopback interface.
+   * 0.0.0.0 would take the port from them.
+   */
   private listAddresses(): string[] {
     const { driver, bindAddress } = this.deps;
     if (driver.kind !== "containers") return [bindAddress];
 
     const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-    return ["127.0.0.1", ...all.filter(({ internal, family }) => !internal && family === "IPv4").map(({ address }) => address)];
+    return [
+      "127.0.0.1",
+      ...all
+        .filter(({ internal, family }) => !internal && family === "IPv4")
+        .map(({ address }) => address),
+    ];
   }
 }
 

@@ -10,31 +10,46 @@ import { LoadBalancers } from "./services/load-balancers.ts";
 import { splice } from "./splice.ts";
 
 export interface RelayConfig {
-  /** Inherited descriptor of a socket that already listens on the host, which is outside of the relay's own network namespace. */
+  /**
+   * Inherited descriptor of a socket that already listens on the host, which is outside of the
+   * relay's own network namespace.
+   */
   listenFd?: number;
-  /** Addresses (host:port) inside the cluster's network on which to listen for connections to the API. */
+  /**
+   * Addresses (host:port) inside the cluster's network on which to listen for connections to the
+   * API.
+   */
   listen: string[];
   /** Addresses (host:port) of the API servers. */
   backends: string[];
   /** Path of the Unix socket that accepts `CONNECT host:port`. */
   forwardSocket?: string;
-  /** Address (host:port) on which to receive DNS queries, and the Unix socket to forward them to. */
+  /**
+   * Address (host:port) on which to receive DNS queries, and the Unix socket to forward them to.
+   */
   dns?: { listen: string; socket: string };
-  /** Address (host:port) on which container runtimes reach registries, and the Unix socket to forward their connections to. */
+  /**
+   * Address (host:port) on which container runtimes reach registries, and the Unix socket to
+   * forward their connections to.
+   */
   registries?: { listen: string; socket: string };
   /** Path of the Unix socket that receives the rules for LoadBalancer Services. */
   servicesSocket?: string;
 }
 
 /**
- * Connects the host to the cluster network, even when rootless. It load balances the API servers and LoadBalancer Services, forwards
- * flotillad's connections into the cluster, and forwards DNS queries and registry connections to the host.
+ * Connects the host to the cluster network, even when rootless. It load balances the API servers
+ * and LoadBalancer Services, forwards flotillad's connections into the cluster, and forwards DNS
+ * queries and registry connections to the host.
  */
 export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<Component> {
   const { clock, log } = deps;
   const servers: Server[] = [];
   const sockets = new Set<Socket>();
-  const listen = (options: ListenOptions & { fd?: number }, handle: (socket: Socket) => Promise<void>) =>
+  const listen = (
+    options: ListenOptions & { fd?: number },
+    handle: (socket: Socket) => Promise<void>,
+  ) =>
     new Promise<void>((resolve, reject) => {
       const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
         sockets.add(socket);
@@ -56,7 +71,8 @@ export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<
     const handle = (socket: Socket) => balancer.handle(socket);
     if (config.listenFd !== undefined) await listen({ fd: config.listenFd }, handle);
     for (const address of config.listen) await listen(parseBackend(address), handle);
-    for (let i = 0; i < backends.size; i++) probes.push(new Probe(i, backends, balancer, clock, log));
+    for (let i = 0; i < backends.size; i++)
+      probes.push(new Probe(i, backends, balancer, clock, log));
     for (const probe of probes) probe.start();
     balancer.onActive = () => {
       for (const probe of probes) probe.probeNow();
@@ -67,8 +83,13 @@ export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<
     await listen({ path: config.forwardSocket }, (socket) => handleForward(socket, clock));
   }
   const { registries } = config;
-  if (registries) await listen(parseBackend(registries.listen), async (socket) => splice(socket, connect(registries.socket)));
-  const dnsForwarder = config.dns && (await serveDnsForwarder(clock, log, parseBackend(config.dns.listen), config.dns.socket));
+  if (registries)
+    await listen(parseBackend(registries.listen), async (socket) =>
+      splice(socket, connect(registries.socket)),
+    );
+  const dnsForwarder =
+    config.dns &&
+    (await serveDnsForwarder(clock, log, parseBackend(config.dns.listen), config.dns.socket));
   const services = config.servicesSocket ? new LoadBalancers(deps) : undefined;
   if (config.servicesSocket) await services?.serve(config.servicesSocket);
   log.info("relaying", { listen: config.listen, backends: config.backends });

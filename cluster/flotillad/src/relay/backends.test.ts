@@ -6,7 +6,15 @@ const three = () => new Backends(["a:1", "b:1", "c:1"].map(parseBackend));
 
 test("connections are distributed round-robin", () => {
   const backends = three();
-  assert.deepEqual([backends.candidates()[0], backends.candidates()[0], backends.candidates()[0], backends.candidates()[0]], [0, 1, 2, 0]);
+  assert.deepEqual(
+    [
+      backends.candidates()[0],
+      backends.candidates()[0],
+      backends.candidates()[0],
+      backends.candidates()[0],
+    ],
+    [0, 1, 2, 0],
+  );
 });
 
 test("candidates are ordered ready, unknown, down, and none is omitted", () => {
@@ -23,5 +31,6 @@ test("report returns true only if the health changed", () => {
 });
 
 for (const bad of ["", "host", ":1", "host:", "host:0", "host:70000", "host:x"]) {
-  test(`"${bad}" is not a valid backend`, () => assert.throws(() => parseBackend(bad), /not host:port/));
+  test(`"${bad}" is not a valid backend`, () =>
+    assert.throws(() => parseBackend(bad), /not host:port/));
 }

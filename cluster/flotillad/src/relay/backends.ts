@@ -3,8 +3,9 @@ import { assert } from "@flotilla/base";
 /**
  * Decides in which order a new connection tries the API servers.
  *
- * Owns each backend's health, as last reported by probes and connections. Invariant: `candidates` always contains every backend once, so a
- * wrong probe result can delay a connection but never prevent it.
+ * Owns each backend's health, as last reported by probes and connections. Invariant: `candidates`
+ * always contains every backend once, so a wrong probe result can delay a connection but never
+ * prevent it.
  */
 export type Health = "ready" | "unknown" | "down";
 
@@ -58,10 +59,14 @@ export class Backends {
   }
 }
 
-/** Parses an address such as "172.30.0.11:6443". @throws Error if it has another form */
+/**
+ * Parses an address such as "172.30.0.11:6443".
+ * @throws Error if it has another form
+ */
 export function parseBackend(text: string): Backend {
   const at = text.lastIndexOf(":");
   const port = Number(text.slice(at + 1));
-  if (at < 1 || !Number.isInteger(port) || port < 1 || port > 65535) throw new Error(`"${text}" is not host:port`);
+  if (at < 1 || !Number.isInteger(port) || port < 1 || port > 65535)
+    throw new Error(`"${text}" is not host:port`);
   return { host: text.slice(0, at).replace(/^\[|\]$/g, ""), port };
 }

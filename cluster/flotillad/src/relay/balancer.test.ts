@@ -14,14 +14,20 @@ test("waiting clients share the retries of a backend that is down, and all get t
   const backends = new Backends([{ host: "127.0.0.1", port }]);
   const refusals = t.mock.method(backends, "report").mock;
   const balancer = new Balancer(backends, clock, silentLogger);
-  const clients = Array.from({ length: 5 }, () => Object.assign(new PassThrough(), { setNoDelay: () => {} }) as unknown as Socket);
+  const clients = Array.from(
+    { length: 5 },
+    () => Object.assign(new PassThrough(), { setNoDelay: () => {} }) as unknown as Socket,
+  );
   let connected = 0;
   for (const client of clients) void balancer.handle(client).then(() => connected++);
   await until(() => refusals.callCount() === 5);
   await clock.advance(100);
   await until(() => refusals.callCount() === 6);
 
-  const server = createServer((socket) => socket.on("error", () => {}).resume()).listen(port, "127.0.0.1");
+  const server = createServer((socket) => socket.on("error", () => {}).resume()).listen(
+    port,
+    "127.0.0.1",
+  );
   t.after(() => {
     for (const client of clients) client.destroy();
     server.close();
@@ -40,7 +46,8 @@ test("clients wait at the start of an outage, and are disconnected at once when 
   const backends = new Backends([{ host: "127.0.0.1", port }]);
   const refusals = t.mock.method(backends, "report").mock;
   const balancer = new Balancer(backends, clock, silentLogger);
-  const newClient = () => Object.assign(new PassThrough(), { setNoDelay: () => {} }) as unknown as Socket;
+  const newClient = () =>
+    Object.assign(new PassThrough(), { setNoDelay: () => {} }) as unknown as Socket;
   const [before, early, late] = [newClient(), newClient(), newClient()];
   const server = createServer((socket) => socket.destroy()).listen(port, "127.0.0.1");
   await once(server, "listening");

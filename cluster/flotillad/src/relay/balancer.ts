@@ -4,18 +4,25 @@ import type { Backends } from "./backends.ts";
 import { dial, splice } from "./splice.ts";
 
 const DIAL_TIMEOUT_MS = 1000;
-/** How long to keep retrying while no API server accepts the connection, for example because all of them are restarting. */
+/**
+ * How long to keep retrying while no API server accepts the connection, for example because all of
+ * them are restarting.
+ */
 const CONNECT_DEADLINE_MS = 3000;
 const RETRY_INTERVAL_MS = 100;
 /**
- * After an outage of this length, no restart explains it, and clients are disconnected at once. kubectl retries each request ten times, so
- * it would otherwise hang for minutes.
+ * After an outage of this length, no restart explains it, and clients are disconnected at once.
+ * kubectl retries each request ten times, so it would otherwise hang for minutes.
  */
 const LONG_OUTAGE_MS = 30_000;
-/** The API counts as in use for this time after the last request, because more requests are likely to follow. */
+/**
+ * The API counts as in use for this time after the last request, because more requests are likely
+ * to follow.
+ */
 const IN_USE_MS = 10_000;
 /**
- * Below this total rate, clients are only sending keepalives and lease renewals. No user waits for those, so they don't count as requests.
+ * Below this total rate, clients are only sending keepalives and lease renewals. No user waits for
+ * those, so they don't count as requests.
  */
 const IDLE_BYTES_PER_SECOND = 3_000;
 const SAMPLE_INTERVAL_MS = 1_000;
@@ -23,7 +30,8 @@ const SAMPLE_INTERVAL_MS = 1_000;
 /**
  * A layer 4 load balancer for the API servers. It only copies bytes, so TLS is end to end.
  *
- * Owns the open connections to each backend, so that they can be closed when it becomes unresponsive.
+ * Owns the open connections to each backend, so that they can be closed when it becomes
+ * unresponsive.
  */
 export class Balancer {
   private readonly open: Set<Socket>[];
@@ -31,8 +39,13 @@ export class Balancer {
   private requestedMs = Number.NEGATIVE_INFINITY;
   /** The backends whose last dial has failed, and when a waiting client may next dial them. */
   private readonly nextRetryMs = new Map<number, number>();
-  /** "booting" until a backend has accepted a connection. `sinceMs` is when a client first found none that does. */
-  private api: { state: "booting" | "up" } | { state: "down"; sinceMs: number } = { state: "booting" };
+  /**
+   * "booting" until a backend has accepted a connection. `sinceMs` is when a client first found
+   * none that does.
+   */
+  private api: { state: "booting" | "up" } | { state: "down"; sinceMs: number } = {
+    state: "booting",
+  };
   private sentBytes = 0;
   private sampledMs = 0;
   /** Called for the first connection after an idle period. */
@@ -49,16 +62,18 @@ export class Balancer {
   }
 
   /**
-   * The current activity, which determines how soon an unresponsive API server would be noticed: immediately with requests, later with only
-   * watches, and never without connections.
+   * The current activity, which determines how soon an unresponsive API server would be noticed:
+   * immediately with requests, later with only watches, and never without connections.
    */
   get activity(): "requests" | "watches" | "none" {
     const nowMs = this.clock.monotonic();
     const elapsedMs = nowMs - this.sampledMs;
     if (elapsedMs >= SAMPLE_INTERVAL_MS) {
       let sentBytes = 0;
-      for (const sockets of this.open) for (const socket of sockets) sentBytes += socket.bytesWritten;
-      if ((sentBytes - this.sentBytes) / elapsedMs >= IDLE_BYTES_PER_SECOND / 1000) this.requestedMs = nowMs;
+      for (const sockets of this.open)
+        for (const socket of sockets) sentBytes += socket.bytesWritten;
+      if ((sentBytes - this.sentBytes) / elapsedMs >= IDLE_BYTES_PER_SECOND / 1000)
+        this.requestedMs = nowMs;
       this.sentBytes = sentBytes;
       this.sampledMs = nowMs;
     }
@@ -92,7 +107,10 @@ export class Balancer {
     }
   }
 
-  /** While a cluster boots, a dozen clients wait. One attempt per interval tells all of them whether a backend is still down. */
+  /**
+   * While a cluster boots, a dozen clients wait. One attempt per interval tells all of them whether
+   * a backend is still down.
+   */
   private claimRetry(index: number): boolean {
     const dueMs = this.nextRetryMs.get(index);
     if (dueMs === undefined) return true;
@@ -110,7 +128,8 @@ export class Balancer {
       return upstream;
     } catch (error) {
       if (!this.nextRetryMs.has(index)) this.nextRetryMs.set(index, 0);
-      if (this.backends.report(index, "down")) this.log.warn("API server is down", { host, port, error: errorMessage(error) });
+      if (this.backends.report(index, "down"))
+        this.log.warn("API server is down", { host, port, error: errorMessage(error) });
       return undefined;
     }
   }

@@ -9,10 +9,16 @@ const TIMEOUT_MS = 6000;
 const HEADER_BYTES = 2;
 
 /**
- * Lets the cluster resolve external names. Receives DNS queries over UDP in the cluster network and forwards each to flotillad's Unix
- * socket, which works across network namespaces. Messages on that socket use DNS-over-TCP framing (RFC 1035, section 4.2.2).
+ * Lets the cluster resolve external names. Receives DNS queries over UDP in the cluster network and
+ * forwards each to flotillad's Unix socket, which works across network namespaces. Messages on that
+ * socket use DNS-over-TCP framing (RFC 1035, section 4.2.2).
  */
-export async function serveDnsForwarder(clock: Clock, log: Logger, listen: Backend, socketPath: string): Promise<UdpSocket> {
+export async function serveDnsForwarder(
+  clock: Clock,
+  log: Logger,
+  listen: Backend,
+  socketPath: string,
+): Promise<UdpSocket> {
   const udp = createSocket(isIPv6(listen.host) ? "udp6" : "udp4");
   let pending = 0;
   udp.on("message", (query, from) => {
@@ -48,7 +54,11 @@ function exchange(clock: Clock, path: string, query: Buffer): Promise<Buffer> {
     let received = Buffer.alloc(0);
     socket.on("data", (chunk: Buffer) => {
       received = Buffer.concat([received, chunk]);
-      if (received.length < HEADER_BYTES || received.length < HEADER_BYTES + received.readUInt16BE(0)) return;
+      if (
+        received.length < HEADER_BYTES ||
+        received.length < HEADER_BYTES + received.readUInt16BE(0)
+      )
+        return;
       resolve(received.subarray(HEADER_BYTES, HEADER_BYTES + received.readUInt16BE(0)));
       socket.destroy();
     });

@@ -31,8 +31,12 @@ test("datagrams cross the relay whole, in one flow for each client, which expire
     return socket;
   };
   const node = await bound(createSocket("udp4"));
-  node.on("message", (datagram, from) => node.send(`${datagram.length} bytes`, from.port, from.address));
-  const host = await bound(forwardDatagrams(clock, join(dir, "sock"), HOST, `${HOST}:${node.address().port}`));
+  node.on("message", (datagram, from) =>
+    node.send(`${datagram.length} bytes`, from.port, from.address),
+  );
+  const host = await bound(
+    forwardDatagrams(clock, join(dir, "sock"), HOST, `${HOST}:${node.address().port}`),
+  );
   const request = async (client: Socket, size: number) => {
     client.send(Buffer.alloc(size), host.address().port, HOST);
     return String((await once(client, "message"))[0]);
@@ -40,7 +44,10 @@ test("datagrams cross the relay whole, in one flow for each client, which expire
 
   const first = await bound(createSocket("udp4"));
   const second = await bound(createSocket("udp4"));
-  assert.deepEqual(await Promise.all([request(first, 60_000), request(second, 0)]), ["60000 bytes", "0 bytes"]);
+  assert.deepEqual(await Promise.all([request(first, 60_000), request(second, 0)]), [
+    "60000 bytes",
+    "0 bytes",
+  ]);
   assert.equal(await request(first, 5), "5 bytes");
   assert.equal(closed.length, 2);
 

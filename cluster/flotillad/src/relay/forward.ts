@@ -8,9 +8,9 @@ const MAX_LINE_BYTES = 256;
 const DIAL_TIMEOUT_MS = 3000;
 
 /**
- * Connects flotillad, which runs on the host, to an address inside of the cluster's network. The client sends one line
- * `CONNECT host:port` and gets the line `OK` or `ERROR <reason>`. After `OK` bytes are copied in both directions. With
- * `CONNECT udp://host:port`, they are framed datagrams.
+ * Connects flotillad, which runs on the host, to an address inside of the cluster's network. The
+ * client sends one line `CONNECT host:port` and gets the line `OK` or `ERROR <reason>`. After `OK`
+ * bytes are copied in both directions. With `CONNECT udp://host:port`, they are framed datagrams.
  */
 export async function handleForward(client: Socket, clock: Clock): Promise<void> {
   client.on("error", () => client.destroy());
@@ -42,7 +42,11 @@ function readLine(client: Socket): Promise<string | undefined> {
     };
     const closed = () => done();
     const read = () => {
-      for (let chunk = client.read() as Buffer | null; chunk; chunk = client.read() as Buffer | null) {
+      for (
+        let chunk = client.read() as Buffer | null;
+        chunk;
+        chunk = client.read() as Buffer | null
+      ) {
         received = Buffer.concat([received, chunk]);
         const at = received.indexOf(10);
         if (at >= 0) {

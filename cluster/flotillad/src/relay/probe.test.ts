@@ -13,13 +13,21 @@ const LONG_MS = 10_000;
  * Probes an API server once. Returns whether its connections were closed.
  * @param elapsedMs how far the clock advances while it doesn't respond
  */
-async function isCut(t: TestContext, port: number, elapsedMs: number, other?: "ready" | "down"): Promise<boolean> {
+async function isCut(
+  t: TestContext,
+  port: number,
+  elapsedMs: number,
+  other?: "ready" | "down",
+): Promise<boolean> {
   const clock = new FakeClock();
   const host = "127.0.0.1";
   const backends = new Backends([{ host, port }, ...(other ? [{ host, port: 1 }] : [])]);
   if (other) backends.report(1, other);
   let cut = false;
-  const balancer = { activity: "requests", closeConnections: () => void (cut = true) } as unknown as Balancer;
+  const balancer = {
+    activity: "requests",
+    closeConnections: () => void (cut = true),
+  } as unknown as Balancer;
   const probe = new Probe(0, backends, balancer, clock, silentLogger);
   t.after(() => probe.stop());
   probe.start();

@@ -5,8 +5,8 @@ import type { Backends } from "./backends.ts";
 import type { Balancer } from "./balancer.ts";
 
 /**
- * Probe interval for a ready API server, by activity. Watches aren't urgent, and flotillad always has one open. The first connection after
- * an idle period triggers a probe immediately.
+ * Probe interval for a ready API server, by activity. Watches aren't urgent, and flotillad always
+ * has one open. The first connection after an idle period triggers a probe immediately.
  */
 const PERIOD_MS = { requests: 300, watches: 2000, none: 5000 };
 /** Timeout for /readyz. A GC pause or a load spike must not count as a failure. */
@@ -17,8 +17,9 @@ type ProbeResult = "ready" | "unready" | "broken" | "unreachable" | "timeout";
 const UNREACHABLE_CODES = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH"];
 
 /**
- * Probes one API server's /readyz periodically. Its connections are closed if it is unreachable, or if it times out while another one is
- * ready. On a loaded host the only API server may be slow for a while, and its clients then have to wait.
+ * Probes one API server's /readyz periodically. Its connections are closed if it is unreachable, or
+ * if it times out while another one is ready. On a loaded host the only API server may be slow for
+ * a while, and its clients then have to wait.
  */
 export class Probe {
   /** Without a context, each attempt to connect would create one, with the host's CAs. */
@@ -56,7 +57,10 @@ export class Probe {
     void this.probe().then((health) => {
       if (this.stopped) return;
       const { host, port } = this.backends.get(this.index);
-      if (health === "unreachable" || (health === "timeout" && this.backends.hasOtherReady(this.index)))
+      if (
+        health === "unreachable" ||
+        (health === "timeout" && this.backends.hasOtherReady(this.index))
+      )
         this.balancer.closeConnections(this.index);
       if (this.backends.report(this.index, health === "ready" ? "ready" : "down")) {
         this.log.info("API server health changed", { host, port, health });
@@ -82,7 +86,9 @@ export class Probe {
         timer.cancel();
         resolve(health);
       };
-      req.on("error", ({ code = "" }: NodeJS.ErrnoException) => done(UNREACHABLE_CODES.includes(code) ? "unreachable" : "broken"));
+      req.on("error", ({ code = "" }: NodeJS.ErrnoException) =>
+        done(UNREACHABLE_CODES.includes(code) ? "unreachable" : "broken"),
+      );
       req.end();
     });
   }

@@ -23,7 +23,10 @@ async function echo(name: string): Promise<{ server: Server; address: string }> 
   return { server, address: `127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-function roundTrip(target: { path: string } | { host: string; port: number }, send: string): Promise<string> {
+function roundTrip(
+  target: { path: string } | { host: string; port: number },
+  send: string,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = "";
     const socket = connect(target, () => socket.end(send));
@@ -37,12 +40,16 @@ test("connections reach a live backend, whichever one is dead", async (t) => {
   const dead = `127.0.0.1:${await freePort()}`;
   const live = await echo("live");
   const port = await freePort();
-  const relay = await createRelay(deps, { listen: [`127.0.0.1:${port}`], backends: [dead, live.address] });
+  const relay = await createRelay(deps, {
+    listen: [`127.0.0.1:${port}`],
+    backends: [dead, live.address],
+  });
   t.after(async () => {
     await relay.stop();
     live.server.close();
   });
-  for (let i = 0; i < 4; i++) assert.equal(await roundTrip({ host: "127.0.0.1", port }, "hello"), "live\nhello");
+  for (let i = 0; i < 4; i++)
+    assert.equal(await roundTrip({ host: "127.0.0.1", port }, "hello"), "live\nhello");
 });
 
 test("CONNECT reaches any address, and reports failures", async (t) => {
@@ -53,7 +60,16 @@ test("CONNECT reaches any address, and reports failures", async (t) => {
     await relay.stop();
     target.server.close();
   });
-  assert.equal(await roundTrip({ path: forwardSocket }, `CONNECT ${target.address}\nhi`), "OK\ntarget\nhi");
-  assert.match(await roundTrip({ path: forwardSocket }, `CONNECT 127.0.0.1:${await freePort()}\n`), /^ERROR .*ECONNREFUSED/);
-  assert.match(await roundTrip({ path: forwardSocket }, "GET / HTTP/1.1\n"), /^ERROR expected CONNECT/);
+  assert.equal(
+    await roundTrip({ path: forwardSocket }, `CONNECT ${target.address}\nhi`),
+    "OK\ntarget\nhi",
+  );
+  assert.match(
+    await roundTrip({ path: forwardSocket }, `CONNECT 127.0.0.1:${await freePort()}\n`),
+    /^ERROR .*ECONNREFUSED/,
+  );
+  assert.match(
+    await roundTrip({ path: forwardSocket }, "GET / HTTP/1.1\n"),
+    /^ERROR expected CONNECT/,
+  );
 });

@@ -1,10 +1,16 @@
 import { connect, type Socket } from "node:net";
 import type { Clock } from "@flotilla/base";
 
-/** A node that loses power doesn't close its connections. Go's dialer and haproxy probe idle ones, too. */
+/**
+ * A node that loses power doesn't close its connections. Go's dialer and haproxy probe idle ones,
+ * too.
+ */
 const KEEPALIVE_MS = 15_000;
 
-/** Copies bytes in both directions until both sides have closed. If one side fails, the other is closed. */
+/**
+ * Copies bytes in both directions until both sides have closed. If one side fails, the other is
+ * closed.
+ */
 export function splice(a: Socket, b: Socket): void {
   a.setNoDelay(true);
   b.setNoDelay(true);
@@ -16,11 +22,23 @@ export function splice(a: Socket, b: Socket): void {
   b.pipe(a);
 }
 
-/** Connects to an address. @throws Error if the connection isn't accepted within `timeoutMs` */
+/**
+ * Connects to an address.
+ * @throws Error if the connection isn't accepted within `timeoutMs`
+ */
 export function dial(clock: Clock, host: string, port: number, timeoutMs: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, allowHalfOpen: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS });
-    const timer = clock.setTimeout(() => fail(new Error(`connect ${host}:${port}: no response in ${timeoutMs} ms`)), timeoutMs);
+    const socket = connect({
+      host,
+      port,
+      allowHalfOpen: true,
+      keepAlive: true,
+      keepAliveInitialDelay: KEEPALIVE_MS,
+    });
+    const timer = clock.setTimeout(
+      () => fail(new Error(`connect ${host}:${port}: no response in ${timeoutMs} ms`)),
+      timeoutMs,
+    );
     const fail = (error: Error) => {
       timer.cancel();
       socket.destroy();

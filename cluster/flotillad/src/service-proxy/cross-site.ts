@@ -2,15 +2,34 @@ import type { IncomingMessage } from "node:http";
 import { normalizeHost } from "@flotilla/cluster-spec/service-proxy/index.ts";
 
 /**
- * Returns the host of the site whose script, form or frame initiated the request, or "" if it is hidden. Returns undefined if the user
- * initiated it: by following a link, typing the URL, or running a client such as curl.
+ * Returns the host of the site whose script, form or frame initiated the request, or "" if it is
+ * hidden. Returns undefined if the user initiated it: by following a link, typing the URL, or
+ * running a client such as curl.
  *
- * The same-origin policy alone would let any site open WebSockets, submit forms, and read whatever an application exposes to all origins.
+ * The same-origin policy alone would let any site open WebSockets, submit forms, and read whatever
+ * an application exposes to all origins.
  */
-export function initiatingSite({ method = "", headers }: Pick<IncomingMessage, "method" | "headers">): string | undefined {
-  const { origin, referer, upgrade, "sec-fetch-mode": mode = "navigate", "sec-fetch-dest": destination = "document" } = headers;
-  if (/^(GET|HEAD)$/.test(method) && !upgrade && !origin && mode === "navigate" && destination === "document") return undefined;
+export function initiatingSite({
+  method = "",
+  headers,
+}: Pick<IncomingMessage, "method" | "headers">): string | undefined {
+  const {
+    origin,
+    referer,
+    upgrade,
+    "sec-fetch-mode": mode = "navigate",
+    "sec-fetch-dest": destination = "document",
+  } = headers;
+  if (
+    /^(GET|HEAD)$/.test(method) &&
+    !upgrade &&
+    !origin &&
+    mode === "navigate" &&
+    destination === "document"
+  )
+    return undefined;
   const from = origin ?? referer;
   if (from === undefined) return headers["sec-fetch-site"] === "cross-site" ? "" : undefined;
-  return normalizeHost(/^\w+:\/\/([^/]+)/.exec(from)?.[1]); // local files and sandboxed frames have the origin "null"
+  // local files and sandboxed frames have the origin "null"
+  return normalizeHost(/^\w+:\/\/([^/]+)/.exec(from)?.[1]);
 }

@@ -6,7 +6,12 @@ export class ProxyError extends Error {
   /** Suggested commands for troubleshooting. */
   readonly suggestions: readonly string[];
 
-  constructor(code: number, message: string, suggestions: readonly string[] = [], options?: ErrorOptions) {
+  constructor(
+    code: number,
+    message: string,
+    suggestions: readonly string[] = [],
+    options?: ErrorOptions,
+  ) {
     super(message, options);
     this.code = code;
     this.suggestions = suggestions;

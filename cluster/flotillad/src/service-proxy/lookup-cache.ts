@@ -8,8 +8,8 @@ const REFRESH_TIMEOUT_MS = 300;
 const MAX_KEYS = 500;
 
 /**
- * Caches API lookups, and serves stale results on errors. A page with many assets then costs one request, and what was opened before stays
- * reachable while the API is down.
+ * Caches API lookups, and serves stale results on errors. A page with many assets then costs one
+ * request, and what was opened before stays reachable while the API is down.
  */
 export class LookupCache {
   private readonly clock: Clock;
@@ -19,17 +19,26 @@ export class LookupCache {
     this.clock = clock;
   }
 
-  /** @param isFinal whether an error from `load` is authoritative (such as NotFound), so that the stale result must not be used */
-  get<T>(key: string, load: (signal: AbortSignal) => Promise<T>, isFinal: (error: unknown) => boolean = () => false): Promise<T> {
+  /**
+   * @param isFinal whether an error from `load` is authoritative (such as NotFound), so that the
+   *   stale result must not be used
+   */
+  get<T>(
+    key: string,
+    load: (signal: AbortSignal) => Promise<T>,
+    isFinal: (error: unknown) => boolean = () => false,
+  ): Promise<T> {
     const nowMs = this.clock.monotonic();
     const before = this.entries.get(key);
     // A key always maps to the same lookup, and so to the same type.
     if (before && nowMs - before.loadedMs < TTL_MS) return before.result as Promise<T>;
-    const result = withTimeout(this.clock, before ? REFRESH_TIMEOUT_MS : TIMEOUT_MS, load).catch((error) => {
-      if (before && !isFinal(error)) return before.result as Promise<T>;
-      if (this.entries.get(key)?.result === result) this.entries.delete(key);
-      throw error;
-    });
+    const result = withTimeout(this.clock, before ? REFRESH_TIMEOUT_MS : TIMEOUT_MS, load).catch(
+      (error) => {
+        if (before && !isFinal(error)) return before.result as Promise<T>;
+        if (this.entries.get(key)?.result === result) this.entries.delete(key);
+        throw error;
+      },
+    );
     this.entries.delete(key); // so that the oldest keys come first
     this.entries.set(key, { loadedMs: nowMs, result });
     if (this.entries.size > MAX_KEYS) deleteOldest(this.entries);

@@ -16,12 +16,19 @@ export interface DetectedProtocol {
   name?: string;
 }
 
-/** Peeks at a connection's first bytes and calls back with the protocol. The bytes are put back, so they can be read again. */
-export function detectProtocol(socket: Socket, onDetected: (protocol: DetectedProtocol) => void): void {
+/**
+ * Peeks at a connection's first bytes and calls back with the protocol. The bytes are put back, so
+ * they can be read again.
+ */
+export function detectProtocol(
+  socket: Socket,
+  onDetected: (protocol: DetectedProtocol) => void,
+): void {
   let received = Buffer.alloc(0);
   const onTimeout = () => socket.destroy();
   const onReadable = () => {
-    for (let chunk: Buffer | null = socket.read(); chunk; chunk = socket.read()) received = Buffer.concat([received, chunk]);
+    for (let chunk: Buffer | null = socket.read(); chunk; chunk = socket.read())
+      received = Buffer.concat([received, chunk]);
     if (received.length === 0) return;
     const isTls = received[0] === HANDSHAKE; // no HTTP method starts with this byte
     if (isTls && received.length < recordBytes(received)) return;
@@ -35,11 +42,13 @@ export function detectProtocol(socket: Socket, onDetected: (protocol: DetectedPr
 }
 
 const recordBytes = (received: Buffer): number =>
-  received.length < RECORD_HEADER_BYTES ? RECORD_HEADER_BYTES : RECORD_HEADER_BYTES + received.readUInt16BE(3);
+  received.length < RECORD_HEADER_BYTES
+    ? RECORD_HEADER_BYTES
+    : RECORD_HEADER_BYTES + received.readUInt16BE(3);
 
 /**
- * Returns the SNI hostname from a ClientHello (the server_name extension, RFC 6066), or undefined if there is none. This allows routing a
- * connection without terminating TLS.
+ * Returns the SNI hostname from a ClientHello (the server_name extension, RFC 6066), or undefined
+ * if there is none. This allows routing a connection without terminating TLS.
  */
 function serverNameIn(record: Buffer): string | undefined {
   try {
@@ -51,7 +60,8 @@ function serverNameIn(record: Buffer): string | undefined {
 
 function read(record: Buffer): string | undefined {
   if (record[RECORD_HEADER_BYTES] !== CLIENT_HELLO) return undefined;
-  let at = RECORD_HEADER_BYTES + 4 + 2 + 32; // the type and length of the message, the version, and random bytes
+  // The type and length of the message, the version, and random bytes.
+  let at = RECORD_HEADER_BYTES + 4 + 2 + 32;
   at += 1 + record.readUInt8(at); // session ID
   at += 2 + record.readUInt16BE(at); // cipher suites
   at += 1 + record.readUInt8(at); // compression methods

@@ -1,5 +1,12 @@
 import { isIP, type Socket } from "node:net";
-import { Ingresses, isNotFound, type ObjectMeta, type ResourceType, type Service, Services } from "@flotilla/api";
+import {
+  Ingresses,
+  isNotFound,
+  type ObjectMeta,
+  type ResourceType,
+  type Service,
+  Services,
+} from "@flotilla/api";
 import { isHollowPodAddress } from "@flotilla/api/hollow.ts";
 import { type Clock, joinHostPort } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
@@ -45,15 +52,24 @@ export class Resolver {
     this.cache = new LookupCache(clock);
   }
 
-  /** @param secure whether the client uses TLS @throws ProxyError */
+  /**
+   * @param secure whether the client uses TLS
+   * @throws ProxyError
+   */
   async service(ref: ServiceRef, secure: boolean): Promise<Backend> {
     const service = await this.find(ref);
     const all = tcpPorts(service);
     const ports = all.filter(({ port }) => ref.port === undefined || port === ref.port);
     const named = ref.portOrPod === undefined ? undefined : findPort(ports, ref.portOrPod);
     const port = named ?? mainPort(ports, secure);
-    const names = all.map(({ name, port }) => (name ? `${port} (${name})` : port)).join(", ") || "none";
-    if (!port) throw new ProxyError(404, `Service "${ref.name}" has no such TCP port. It has these: ${names}.`, [describe(service)]);
+    const names =
+      all.map(({ name, port }) => (name ? `${port} (${name})` : port)).join(", ") || "none";
+    if (!port)
+      throw new ProxyError(
+        404,
+        `Service "${ref.name}" has no such TCP port. It has these: ${names}.`,
+        [describe(service)],
+      );
     if (named || ref.portOrPod === undefined) return this.serviceBackend(service, port);
     const pods = await this.endpoints(service, port, ref.portOrPod);
     if (pods.length > 0) return this.serviceBackend(service, port, ref.portOrPod);
@@ -63,7 +79,10 @@ export class Resolver {
 
   /** Returns the backend for an address (host:port) in the cluster. */
   address(address: string): Backend {
-    const problem = (what: string) => new ProxyError(502, `${address} ${what}.`, ["kubectl get services,pods --all-namespaces -o wide"]);
+    const problem = (what: string) =>
+      new ProxyError(502, `${address} ${what}.`, [
+        "kubectl get services,pods --all-namespaces -o wide",
+      ]);
     return {
       connect: () =>
         connectInside(this.forwardSocket, address).catch(() => {
@@ -73,16 +92,23 @@ export class Resolver {
     };
   }
 
-  /** Returns the route for a host, or undefined if no Ingress or Gateway serves it. @throws ProxyError */
+  /**
+   * Returns the route for a host, or undefined if no Ingress or Gateway serves it.
+   * @throws ProxyError
+   */
   async route(host: string): Promise<HostRoute | undefined> {
     return findHostRoute(await this.hostRoutes(), host);
   }
 
   /**
    * Returns the Ingress or Gateway proxy that serves a host.
-   * @param options.isRenamed whether the client used an alias, so that the Host header must be rewritten
+   * @param options.isRenamed whether the client used an alias, so that the Host header must be
+   *   rewritten
    */
-  routeBackend(route: HostRoute, { host, secure, isRenamed = false }: { host: string; secure: boolean; isRenamed?: boolean }): Backend {
+  routeBackend(
+    route: HostRoute,
+    { host, secure, isRenamed = false }: { host: string; secure: boolean; isRenamed?: boolean },
+  ): Backend {
     const [kind, key = ""] = route.source.split(" ");
     const [namespace, name] = key.split("/");
     const commands = [`kubectl describe ${kind} ${name} -n ${namespace}`];
@@ -117,20 +143,34 @@ export class Resolver {
           throw error;
         }
       };
-      return buildHostRoutes(...(await Promise.all([list(Ingresses), list(Gateways), list(HttpRoutes)])));
+      return buildHostRoutes(
+        ...(await Promise.all([list(Ingresses), list(Gateways), list(HttpRoutes)])),
+      );
     });
     return result.catch(noApi);
   }
 
-  /** Lists the hosts that browsers can open. @throws ProxyError */
+  /**
+   * Lists the hosts that browsers can open.
+   * @throws ProxyError
+   */
   async hosts(): Promise<{ name: string; host: string }[]> {
-    const list = async (signal: AbortSignal) => (await this.client().list(Services, { resourceVersion: "0", signal })).items;
-    const [hostRoutes, services] = await Promise.all([this.hostRoutes(), this.cache.get("services", list).catch(noApi)]);
+    const list = async (signal: AbortSignal) =>
+      (await this.client().list(Services, { resourceVersion: "0", signal })).items;
+    const [hostRoutes, services] = await Promise.all([
+      this.hostRoutes(),
+      this.cache.get("services", list).catch(noApi),
+    ]);
     return [
-      ...hostRoutes.map(({ host, source }) => ({ name: source, host: browserHost(host) ?? "" })).filter(({ host }) => host !== ""),
+      ...hostRoutes
+        .map(({ host, source }) => ({ name: source, host: browserHost(host) ?? "" }))
+        .filter(({ host }) => host !== ""),
       ...services.flatMap((service) => {
         const { namespace, name } = service.metadata;
-        return serviceHosts(service).map((host) => ({ name: `service ${namespace}/${name}`, host }));
+        return serviceHosts(service).map((host) => ({
+          name: `service ${namespace}/${name}`,
+          host,
+        }));
       }),
     ];
   }
@@ -138,28 +178,37 @@ export class Resolver {
   /** @throws ProxyError */
   async find({ namespace, name }: ServiceRef): Promise<Service> {
     const load = (signal: AbortSignal) => this.client().get(Services, name, { namespace, signal });
-    const service = await this.cache.get(`service ${namespace}/${name}`, load, isNotFound).catch((error) => {
-      if (!isNotFound(error)) return noApi();
-      throw new ProxyError(
-        404,
-        `There is no Service "${name}" in the namespace "${namespace}".`,
-        ["kubectl get services --all-namespaces", `kubectl expose deployment ${name} --port=80 -n ${namespace}`],
-        { cause: error },
-      );
-    });
+    const service = await this.cache
+      .get(`service ${namespace}/${name}`, load, isNotFound)
+      .catch((error) => {
+        if (!isNotFound(error)) return noApi();
+        throw new ProxyError(
+          404,
+          `There is no Service "${name}" in the namespace "${namespace}".`,
+          [
+            "kubectl get services --all-namespaces",
+            `kubectl expose deployment ${name} --port=80 -n ${namespace}`,
+          ],
+          { cause: error },
+        );
+      });
     const { externalName } = service.spec ?? {};
     if (service.spec?.type !== "ExternalName") return service;
-    throw new ProxyError(502, `Service "${name}" is an ExternalName for ${externalName}. It has no endpoints in this cluster.`);
+    throw new ProxyError(
+      502,
+      `Service "${name}" is an ExternalName for ${externalName}. It has no endpoints in this cluster.`,
+    );
   }
 
   /**
-   * Connects to the cluster IP, so that the Service's rules apply. If that fails, connects to the pods directly: kube-proxy may be down, or
-   * the Service may only serve node-local clients.
+   * Connects to the cluster IP, so that the Service's rules apply. If that fails, connects to the
+   * pods directly: kube-proxy may be down, or the Service may only serve node-local clients.
    * @param pod only this pod
    */
   private serviceBackend(service: Service, port: PortOfService, pod?: string): Backend {
     const { clusterIP } = service.spec ?? {};
-    const clusterAddresses = pod || !clusterIP || clusterIP === "None" ? [] : [joinHostPort(clusterIP, port.port)];
+    const clusterAddresses =
+      pod || !clusterIP || clusterIP === "None" ? [] : [joinHostPort(clusterIP, port.port)];
     const { metadata } = service;
     const first = async (addresses: readonly string[]): Promise<Socket | undefined> => {
       for (const address of addresses) {
@@ -175,9 +224,11 @@ export class Resolver {
         describe(service),
       ]);
     const onlyHollowPods = () =>
-      new ProxyError(502, `The pods of Service "${metadata.name}" are on hollow nodes, where containers have no processes.`, [
-        `kubectl get pods -o wide -n ${metadata.namespace}${selectorOf(service)}`,
-      ]);
+      new ProxyError(
+        502,
+        `The pods of Service "${metadata.name}" are on hollow nodes, where containers have no processes.`,
+        [`kubectl get pods -o wide -n ${metadata.namespace}${selectorOf(service)}`],
+      );
     return {
       ...(isTls(port) && { tls: `${metadata.name}.${metadata.namespace}.svc` }),
       connect: async () => {
@@ -199,28 +250,41 @@ export class Resolver {
         const pods = await this.endpoints(service, port, pod);
         if (pods.length === 0) return noReadyPods();
         if (pods.every(isHollowPodAddress)) return onlyHollowPods();
-        const why = isWeb(port) ? "Either the application has failed, or it doesn't speak HTTP" : "This port is usually not one for HTTP";
-        return new ProxyError(502, `Service "${metadata.name}" closed the connection without a response. ${why}. For other protocols:`, [
-          portForward(service, [port.port]),
-        ]);
+        const why = isWeb(port)
+          ? "Either the application has failed, or it doesn't speak HTTP"
+          : "This port is usually not one for HTTP";
+        return new ProxyError(
+          502,
+          `Service "${metadata.name}" closed the connection without a response. ${why}. For other protocols:`,
+          [portForward(service, [port.port])],
+        );
       },
     };
   }
 
-  private endpoints({ metadata }: Service, port: PortOfService, hostname?: string): Promise<string[]> {
+  private endpoints(
+    { metadata }: Service,
+    port: PortOfService,
+    hostname?: string,
+  ): Promise<string[]> {
     const { namespace = "", name = "" } = metadata;
     const selector = { namespace, name, port: port.name ?? "", ...(hostname && { hostname }) };
     return this.cache
-      .get(`endpoints ${Object.values(selector).join("/")}`, (signal) => findEndpoints(this.client(), selector, signal))
+      .get(`endpoints ${Object.values(selector).join("/")}`, (signal) =>
+        findEndpoints(this.client(), selector, signal),
+      )
       .catch(() => []); // on any API error, the client gets the page for a Service without ready pods
   }
 }
 
 function noApi(): never {
-  throw new ProxyError(503, "No API server is reachable, so this request can't be routed.", ["kubectl get nodes"]);
+  throw new ProxyError(503, "No API server is reachable, so this request can't be routed.", [
+    "kubectl get nodes",
+  ]);
 }
 
-const describe = ({ metadata }: { metadata: ObjectMeta }): string => `kubectl describe service ${metadata.name} -n ${metadata.namespace}`;
+const describe = ({ metadata }: { metadata: ObjectMeta }): string =>
+  `kubectl describe service ${metadata.name} -n ${metadata.namespace}`;
 
 const selectorOf = ({ spec }: Service): string => {
   const labels = Object.entries(spec?.selector ?? {}).map(([key, value]) => `${key}=${value}`);

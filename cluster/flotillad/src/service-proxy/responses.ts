@@ -24,9 +24,19 @@ export function errorResponse(
   request: Pick<IncomingMessage, "headers">,
 ): LocalResponse {
   const retry: Record<string, string> = isTransient ? { "retry-after": String(RETRY_SECONDS) } : {};
-  if (!wantsHtml(request)) return plain(code, [message, ...suggestions.map((command) => `  ${command}`)].join("\n"), retry);
-  const commands = suggestions.length > 0 ? `<p>Next steps:</p><pre>${suggestions.map(escapeHtml).join("\n")}</pre>` : "";
-  const reloadNotice = isTransient ? "<p><small>This page reloads every two seconds.</small></p>" : "";
+  if (!wantsHtml(request))
+    return plain(
+      code,
+      [message, ...suggestions.map((command) => `  ${command}`)].join("\n"),
+      retry,
+    );
+  const commands =
+    suggestions.length > 0
+      ? `<p>Next steps:</p><pre>${suggestions.map(escapeHtml).join("\n")}</pre>`
+      : "";
+  const reloadNotice = isTransient
+    ? "<p><small>This page reloads every two seconds.</small></p>"
+    : "";
   return html(
     code,
     message,
@@ -50,33 +60,55 @@ export function indexResponse(
     `curl http://web.default.svc.localhost${port}/`,
   ];
   if (!wantsHtml(request)) {
-    return plain(200, entries.length > 0 ? table(entries.map(({ name, url }) => [name, url])).trimEnd() : example.join("\n"));
+    return plain(
+      200,
+      entries.length > 0
+        ? table(entries.map(({ name, url }) => [name, url])).trimEnd()
+        : example.join("\n"),
+    );
   }
   const rows = entries.map(
-    ({ name, url }) => `<tr><td>${escapeHtml(name)}</td><td><a href="${escapeHtml(url)}">${escapeHtml(url)}</a></td></tr>`,
+    ({ name, url }) =>
+      `<tr><td>${escapeHtml(name)}</td><td><a href="${escapeHtml(url)}">${escapeHtml(url)}</a></td></tr>`,
   );
   const hint = `<p>Nothing yet. Create something, and open it here:</p><pre>${example.map(escapeHtml).join("\n")}</pre>`;
-  return html(200, title, `<h1>${escapeHtml(title)}</h1>${rows.length > 0 ? `<table>${rows.join("")}</table>` : hint}`);
+  return html(
+    200,
+    title,
+    `<h1>${escapeHtml(title)}</h1>${rows.length > 0 ? `<table>${rows.join("")}</table>` : hint}`,
+  );
 }
 
-const plain = (code: number, text: string, headers: Record<string, string> = {}): LocalResponse => ({
+const plain = (
+  code: number,
+  text: string,
+  headers: Record<string, string> = {},
+): LocalResponse => ({
   code,
   headers: { ...headers, "content-type": "text/plain; charset=utf-8", "cache-control": "no-store" },
   body: `${text}\n`,
 });
 
-const html = (code: number, title: string, body: string, headers: Record<string, string> = {}): LocalResponse => ({
+const html = (
+  code: number,
+  title: string,
+  body: string,
+  headers: Record<string, string> = {},
+): LocalResponse => ({
   code,
   headers: {
     ...headers,
     "content-type": "text/html; charset=utf-8",
     "cache-control": "no-store",
-    "content-security-policy": "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'",
+    "content-security-policy":
+      "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'",
   },
   body: `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
 <title>${escapeHtml(title)}</title><style>${STYLE}</style>${body}</html>\n`,
 });
 
-const wantsHtml = ({ headers }: Pick<IncomingMessage, "headers">): boolean => (headers.accept ?? "").includes("text/html");
+const wantsHtml = ({ headers }: Pick<IncomingMessage, "headers">): boolean =>
+  (headers.accept ?? "").includes("text/html");
 
-const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (char) => `&#${char.charCodeAt(0)};`);
+const escapeHtml = (text: string): string =>
+  text.replace(/[&<>"']/g, (char) => `&#${char.charCodeAt(0)};`);

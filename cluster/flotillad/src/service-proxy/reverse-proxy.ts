@@ -13,32 +13,64 @@ export class NoResponseError extends Error {
 type Headers = [name: string, value: string][];
 
 const headersOf = ({ rawHeaders }: IncomingMessage): Headers =>
-  rawHeaders.flatMap((name, at) => (at % 2 === 0 ? [[name, rawHeaders[at + 1]!] as [string, string]] : []));
+  rawHeaders.flatMap((name, at) =>
+    at % 2 === 0 ? [[name, rawHeaders[at + 1]!] as [string, string]] : [],
+  );
 
-const withoutHopByHop = (headers: Headers): Headers => headers.filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
+const withoutHopByHop = (headers: Headers): Headers =>
+  headers.filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
 
 /** Where to forward a request. */
 export interface ProxyTarget {
-  /** An open connection. Each request gets its own, so that requests are balanced over a Service's pods. */
+  /**
+   * An open connection. Each request gets its own, so that requests are balanced over a Service's
+   * pods.
+   */
   socket: Duplex;
   path: string;
   /** Overrides the request's Host header. */
   host?: string;
 }
 
-function sendRequest({ method }: IncomingMessage, headers: Headers, { socket, path, host }: ProxyTarget): ClientRequest {
-  const named = host ? headers.map(([name, value]): [string, string] => [name, name.toLowerCase() === "host" ? host : value]) : headers;
-  const flat = named.flat() as unknown as Record<string, string>; // node:http also takes a flat list, which its types lack
-  return request({ createConnection: () => socket as Socket, method: method!, path, headers: flat, setHost: false });
+function sendRequest(
+  { method }: IncomingMessage,
+  headers: Headers,
+  { socket, path, host }: ProxyTarget,
+): ClientRequest {
+  const named = host
+    ? headers.map(([name, value]): [string, string] => [
+        name,
+        name.toLowerCase() === "host" ? host : value,
+      ])
+    : headers;
+  // node:http also takes a flat list, which its types lack
+  const flat = named.flat() as unknown as Record<string, string>;
+  return request({
+    createConnection: () => socket as Socket,
+    method: method!,
+    path,
+    headers: flat,
+    setHost: false,
+  });
 }
 
-/** Proxies a request, streaming in both directions. @throws NoResponseError */
-export async function proxyRequest(incoming: IncomingMessage, outgoing: ServerResponse, target: ProxyTarget): Promise<void> {
+/**
+ * Proxies a request, streaming in both directions.
+ * @throws NoResponseError
+ */
+export async function proxyRequest(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  target: ProxyTarget,
+): Promise<void> {
   if (outgoing.destroyed) return void target.socket.destroy();
   const { "content-length": length, "transfer-encoding": encoding } = incoming.headers;
   // The client has already received 100 Continue.
-  const headers = withoutHopByHop(headersOf(incoming)).filter(([name]) => name.toLowerCase() !== "expect");
-  if (encoding !== undefined && length === undefined) headers.push(["Transfer-Encoding", "chunked"]);
+  const headers = withoutHopByHop(headersOf(incoming)).filter(
+    ([name]) => name.toLowerCase() !== "expect",
+  );
+  if (encoding !== undefined && length === undefined)
+    headers.push(["Transfer-Encoding", "chunked"]);
   const upstream = sendRequest(incoming, headers, target);
   outgoing.once("close", () => upstream.destroy());
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -51,7 +83,9 @@ export async function proxyRequest(incoming: IncomingMessage, outgoing: ServerRe
     incoming.pipe(upstream);
   });
   const changed = withoutHopByHop(headersOf(response)).map(([name, value]): [string, string] =>
-    name.toLowerCase() === "location" ? [name, rewriteLocation(value, incoming.headers.host, target.host)] : [name, value],
+    name.toLowerCase() === "location"
+      ? [name, rewriteLocation(value, incoming.headers.host, target.host)]
+      : [name, value],
   );
   outgoing.sendDate = false;
   outgoing.writeHead(response.statusCode!, response.statusMessage, changed.flat());
@@ -59,8 +93,16 @@ export async function proxyRequest(incoming: IncomingMessage, outgoing: ServerRe
   await pipeline(response, outgoing);
 }
 
-/** Proxies an upgrade request, such as a WebSocket, and then copies bytes in both directions. @throws NoResponseError */
-export async function proxyUpgrade(incoming: IncomingMessage, client: Duplex, head: Buffer, target: ProxyTarget): Promise<void> {
+/**
+ * Proxies an upgrade request, such as a WebSocket, and then copies bytes in both directions.
+ * @throws NoResponseError
+ */
+export async function proxyUpgrade(
+  incoming: IncomingMessage,
+  client: Duplex,
+  head: Buffer,
+  target: ProxyTarget,
+): Promise<void> {
   const upstream = sendRequest(incoming, headersOf(incoming), target);
   const abort = () => upstream.destroy();
   client.once("close", abort);
@@ -71,11 +113,16 @@ export async function proxyUpgrade(incoming: IncomingMessage, client: Duplex, he
 }
 
 /**
- * Rewrites same-host redirects to go through this port, which serves both http and https. Ingress proxies would redirect to port 443.
+ * Rewrites same-host redirects to go through this port, which serves both http and https. Ingress
+ * proxies would redirect to port 443.
  * @param visited the request's Host header
  * @param known the hostname that the backend sees
  */
-export function rewriteLocation(location: string, visited = "", known = normalizeHost(visited)): string {
+export function rewriteLocation(
+  location: string,
+  visited = "",
+  known = normalizeHost(visited),
+): string {
   const [, scheme, host, rest] = /^(https?:\/\/)([^/?#:]+)([/?#].*)?$/i.exec(location) ?? [];
   if (!host || normalizeHost(host) !== known) return location;
   // An alias has no certificate, so clients stay on http.

@@ -21,7 +21,10 @@ const gateway: Gateway = {
 };
 const route = (name: string, hostnames: string[] | undefined, sectionName?: string): HttpRoute => ({
   metadata: { namespace: "default", name },
-  spec: { ...(hostnames && { hostnames }), parentRefs: [{ namespace: "infra", name: "shared", ...(sectionName && { sectionName }) }] },
+  spec: {
+    ...(hostnames && { hostnames }),
+    parentRefs: [{ namespace: "infra", name: "shared", ...(sectionName && { sectionName }) }],
+  },
 });
 
 test("the Ingress or Gateway with the most specific host wins", () => {

@@ -11,7 +11,10 @@ export interface Gateway extends KubeObject {
   status?: { addresses?: { value: string }[] };
 }
 export interface HttpRoute extends KubeObject {
-  spec: { hostnames?: string[]; parentRefs?: { kind?: string; namespace?: string; name: string; sectionName?: string }[] };
+  spec: {
+    hostnames?: string[];
+    parentRefs?: { kind?: string; namespace?: string; name: string; sectionName?: string }[];
+  };
 }
 const GROUP = "gateway.networking.k8s.io";
 export const Gateways = resourceType<Gateway>(GROUP, "v1", "gateways", "Gateway");
@@ -33,8 +36,15 @@ export interface HostRoute {
 }
 
 /** Lists the hosts of all Ingresses and Gateways, whichever controller serves them. */
-export function buildHostRoutes(ingresses: readonly Ingress[], gateways: readonly Gateway[], routes: readonly HttpRoute[]): HostRoute[] {
-  return [...ingresses.flatMap(ingressRoutes), ...routes.flatMap((route) => gatewayRoutes(route, gateways))];
+export function buildHostRoutes(
+  ingresses: readonly Ingress[],
+  gateways: readonly Gateway[],
+  routes: readonly HttpRoute[],
+): HostRoute[] {
+  return [
+    ...ingresses.flatMap(ingressRoutes),
+    ...routes.flatMap((route) => gatewayRoutes(route, gateways)),
+  ];
 }
 
 function ingressRoutes({ metadata, spec, status }: Ingress): HostRoute[] {
@@ -43,29 +53,63 @@ function ingressRoutes({ metadata, spec, status }: Ingress): HostRoute[] {
   const address = status?.loadBalancer?.ingress?.find(({ ip }) => ip)?.ip;
   const source = `ingress ${metadata.namespace}/${metadata.name}`;
   const secure = new Set((spec?.tls ?? []).flatMap((each) => each.hosts ?? []));
-  return [...hosts].map((host) => ({ host, source, address, http: 80, https: 443, isSecure: secure.has(host) }));
+  return [...hosts].map((host) => ({
+    host,
+    source,
+    address,
+    http: 80,
+    https: 443,
+    isSecure: secure.has(host),
+  }));
 }
 
 function gatewayRoutes({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): HostRoute[] {
-  return (spec.parentRefs ?? []).flatMap(({ kind = "Gateway", namespace = metadata.namespace, name, sectionName }) => {
-    const gateway = gateways.find((each) => each.metadata.name === name && each.metadata.namespace === namespace);
-    if (kind !== "Gateway" || !gateway) return [];
-    const listeners = gateway.spec.listeners.filter((each) => sectionName === undefined || each.name === sectionName);
-    const hosts = spec.hostnames?.length ? spec.hostnames : [...new Set(listeners.map(({ hostname }) => hostname ?? ""))];
-    const portFor = (protocol: string) => listeners.find((each) => each.protocol === protocol)?.port;
-    const address = gateway.status?.addresses?.[0]?.value;
-    const source = `httproute ${metadata.namespace}/${metadata.name}`;
-    const http = portFor("HTTP");
-    const https = portFor("HTTPS");
-    return hosts.map((host) => ({ host, source, address, http, https, isSecure: http === undefined }));
-  });
+  return (spec.parentRefs ?? []).flatMap(
+    ({ kind = "Gateway", namespace = metadata.namespace, name, sectionName }) => {
+      const gateway = gateways.find(
+        (each) => each.metadata.name === name && each.metadata.namespace === namespace,
+      );
+      if (kind !== "Gateway" || !gateway) return [];
+      const listeners = gateway.spec.listeners.filter(
+        (each) => sectionName === undefined || each.name === sectionName,
+      );
+      const hosts = spec.hostnames?.length
+        ? spec.hostnames
+        : [...new Set(listeners.map(({ hostname }) => hostname ?? ""))];
+      const portFor = (protocol: string) =>
+        listeners.find((each) => each.protocol === protocol)?.port;
+      const address = gateway.status?.addresses?.[0]?.value;
+      const source = `httproute ${metadata.namespace}/${metadata.name}`;
+      const http = portFor("HTTP");
+      const https = portFor("HTTPS");
+      return hosts.map((host) => ({
+        host,
+        source,
+        address,
+        http,
+        https,
+        isSecure: http === undefined,
+      }));
+    },
+  );
 }
 
-/** Finds the route for a host. An exact name wins over a wildcard, and a proxy with an address over one without. */
-export function findHostRoute(hostRoutes: readonly HostRoute[], host: string): HostRoute | undefined {
-  const rank = (route: HostRoute) => (route.host === host ? 2e3 : route.host.length) + (route.address ? 0.5 : 0);
-  return hostRoutes.filter((route) => covers(route.host, host)).sort((a, b) => rank(b) - rank(a))[0];
+/**
+ * Finds the route for a host. An exact name wins over a wildcard, and a proxy with an address over
+ * one without.
+ */
+export function findHostRoute(
+  hostRoutes: readonly HostRoute[],
+  host: string,
+): HostRoute | undefined {
+  const rank = (route: HostRoute) =>
+    (route.host === host ? 2e3 : route.host.length) + (route.address ? 0.5 : 0);
+  return hostRoutes
+    .filter((route) => covers(route.host, host))
+    .sort((a, b) => rank(b) - rank(a))[0];
 }
 
 const covers = (pattern: string, host: string): boolean =>
-  pattern === "" || pattern === host || (pattern.startsWith("*.") && host.endsWith(pattern.slice(1)));
+  pattern === "" ||
+  pattern === host ||
+  (pattern.startsWith("*.") && host.endsWith(pattern.slice(1)));

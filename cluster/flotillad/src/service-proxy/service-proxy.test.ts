@@ -29,14 +29,33 @@ const app = http.createServer(async (request, response) => {
   const { host, connection, "x-a": sameOrigin } = request.headers;
   if (request.url === "/login") response.setHeader("location", "https://web.localhost/login?a=1");
   response.setHeader("set-cookie", ["a=1", "b=2"]);
-  response.end(JSON.stringify({ method: request.method, url: request.url, host, connection, sameOrigin, size }));
+  response.end(
+    JSON.stringify({
+      method: request.method,
+      url: request.url,
+      host,
+      connection,
+      sameOrigin,
+      size,
+    }),
+  );
 });
-new WebSocketServer({ server: app }).on("connection", (socket) => socket.on("message", (data) => socket.send(`echo ${data}`)));
+new WebSocketServer({ server: app }).on("connection", (socket) =>
+  socket.on("message", (data) => socket.send(`echo ${data}`)),
+);
 const env = { nowMs: Date.now(), random: seededRandom(1) };
-const pair = issue(createCa("ca", env), { subject: { commonName: "secure" }, usages: ["server"] }, env);
-const secure = https.createServer(pair, (request, response) => response.end(`secure ${request.headers.host}`));
+const pair = issue(
+  createCa("ca", env),
+  { subject: { commonName: "secure" }, usages: ["server"] },
+  env,
+);
+const secure = https.createServer(pair, (request, response) =>
+  response.end(`secure ${request.headers.host}`),
+);
 const database = net.createServer((socket) =>
-  socket.on("data", (data) => (String(data).startsWith("SELECT") ? socket.write("1") : socket.end())),
+  socket.on("data", (data) =>
+    String(data).startsWith("SELECT") ? socket.write("1") : socket.end(),
+  ),
 );
 
 const portOf = async (server: net.Server): Promise<number> => {
@@ -63,11 +82,18 @@ const relay = net.createServer((client) => {
 const clock = new FakeClock();
 const api = new FakeApiClient(clock);
 const spec = { name: "test", network: DEFAULT_NETWORK } as ClusterSpec;
-const proxy = new ServiceProxy({ forwardSocket, spec: () => spec, client: () => api, clock, log: silentLogger });
+const proxy = new ServiceProxy({
+  forwardSocket,
+  spec: () => spec,
+  client: () => api,
+  clock,
+  log: silentLogger,
+});
 let port: number;
 before(async () => {
   const [web, safe, db] = await Promise.all([app, secure, database].map(portOf));
-  for (const address of ["10.96.0.7:80", "10.96.0.7:9100", "10.244.1.5:8080", "172.30.0.200:80"]) inside[address] = web!;
+  for (const address of ["10.96.0.7:80", "10.96.0.7:9100", "10.244.1.5:8080", "172.30.0.200:80"])
+    inside[address] = web!;
   for (const address of ["172.30.0.200:443", "10.96.0.8:443"]) inside[address] = safe!;
   inside["10.96.0.9:5432"] = db!;
   await listenUnix(relay, forwardSocket);
@@ -80,7 +106,8 @@ after(() => {
   rmSync(dir, { recursive: true });
 });
 
-const service = (name: string, given: Service["spec"]) => api.seed(Services, { metadata: { namespace: "default", name }, spec: given });
+const service = (name: string, given: Service["spec"]) =>
+  api.seed(Services, { metadata: { namespace: "default", name }, spec: given });
 service("web", { clusterIP: "10.96.0.7", ports: [{ port: 80 }, { name: "metrics", port: 9100 }] });
 service("secure", { clusterIP: "10.96.0.8", ports: [{ port: 443 }] });
 service("db", { clusterIP: "10.96.0.9", ports: [{ port: 5432 }] });
@@ -88,7 +115,11 @@ service("empty", { clusterIP: "10.96.0.10", selector: { app: "empty" }, ports: [
 service("far", { type: "ExternalName", externalName: "example.com" });
 service("sets", { clusterIP: "None", ports: [{ name: "web", port: 80, targetPort: 8080 }] });
 api.seed(EndpointSlices, {
-  metadata: { namespace: "default", name: "sets-x", labels: { "kubernetes.io/service-name": "sets" } },
+  metadata: {
+    namespace: "default",
+    name: "sets-x",
+    labels: { "kubernetes.io/service-name": "sets" },
+  },
   addressType: "IPv4",
   ports: [{ name: "web", port: 8080 }],
   endpoints: [{ addresses: ["10.244.1.5"], hostname: "sets-0", conditions: { ready: true } }],
@@ -105,7 +136,11 @@ interface Reply {
   text: string;
 }
 /** fetch() can't set the Host header. */
-function send(host: string, path = "/", options: http.RequestOptions & { body?: string | Buffer } = {}): Promise<Reply> {
+function send(
+  host: string,
+  path = "/",
+  options: http.RequestOptions & { body?: string | Buffer } = {},
+): Promise<Reply> {
   const headers = { host, ...(options.headers as object) };
   return new Promise((resolve, reject) => {
     const request = http.request({ port, path, ...options, headers }, async (response) => {
@@ -124,7 +159,10 @@ test("hostnames route to Services, their ports, their pods and Ingresses", async
     "metrics.web.default.svc.localhost",
     "web.localhost",
   ]) {
-    assert.deepEqual([(await seen(host, "/a?b=1")).host, (await seen(host, "/a?b=1")).url], [host, "/a?b=1"]);
+    assert.deepEqual(
+      [(await seen(host, "/a?b=1")).host, (await seen(host, "/a?b=1")).url],
+      [host, "/a?b=1"],
+    );
   }
   assert.equal((await seen("sets.default.svc.localhost")).host, "sets.default.svc.localhost");
   assert.equal((await seen("sets-0.sets.default.svc.localhost")).method, "GET");
@@ -133,7 +171,12 @@ test("hostnames route to Services, their ports, their pods and Ingresses", async
 test("uploads, cookies and long-lived connections are proxied", async () => {
   const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
   const body = Buffer.alloc(5_000_000);
-  const options = { method: "POST", agent, body, headers: { "x-a": "é", "transfer-encoding": "chunked" } };
+  const options = {
+    method: "POST",
+    agent,
+    body,
+    headers: { "x-a": "é", "transfer-encoding": "chunked" },
+  };
   for (let i = 0; i < 2; i++) {
     const { headers, text } = await send("web.default.svc.localhost", "/", options);
     assert.equal(JSON.parse(text).size, body.length);
@@ -151,7 +194,11 @@ test("a stream's headers arrive before its first event", async () => {
 });
 
 test("WebSockets work, but not cross-site", async () => {
-  const open = (origin: string) => new WebSocket(`ws://127.0.0.1:${port}/`, { headers: { host: "web.default.svc.localhost" }, origin });
+  const open = (origin: string) =>
+    new WebSocket(`ws://127.0.0.1:${port}/`, {
+      headers: { host: "web.default.svc.localhost" },
+      origin,
+    });
   const sameOrigin = open("http://web.default.svc.localhost:7080");
   await once(sameOrigin, "open");
   sameOrigin.send("a");
@@ -165,20 +212,39 @@ test("WebSockets work, but not cross-site", async () => {
 test("TLS is passed through to the application, and originated for plain HTTP clients", async () => {
   const get = (host: string) =>
     new Promise<string>((resolve, reject) => {
-      const options = { port, servername: host, headers: { host }, rejectUnauthorized: false, agent: false };
-      https.get(options, async (response) => resolve(Buffer.concat(await response.toArray()).toString())).on("error", reject);
+      const options = {
+        port,
+        servername: host,
+        headers: { host },
+        rejectUnauthorized: false,
+        agent: false,
+      };
+      https
+        .get(options, async (response) =>
+          resolve(Buffer.concat(await response.toArray()).toString()),
+        )
+        .on("error", reject);
     });
   assert.equal(await get("secure.default.svc.localhost"), "secure secure.default.svc.localhost");
   assert.equal(await get("web.localhost"), "secure web.localhost");
   await assert.rejects(get("evil.example"), /unrecognized name/);
-  assert.equal((await send("secure.default.svc.localhost")).text, "secure secure.default.svc.localhost");
-  assert.equal((await send("web.localhost:7080", "/login")).headers.location, "https://web.localhost:7080/login?a=1");
+  assert.equal(
+    (await send("secure.default.svc.localhost")).text,
+    "secure secure.default.svc.localhost",
+  );
+  assert.equal(
+    (await send("web.localhost:7080", "/login")).headers.location,
+    "https://web.localhost:7080/login?a=1",
+  );
 });
 
 test("forward proxy clients reach every port in the cluster, and nothing else", async () => {
   const connect = async (path: string) => {
     const request = http.request({ port, method: "CONNECT", path }).end();
-    const [{ statusCode }, socket] = (await once(request, "connect")) as [http.IncomingMessage, net.Socket];
+    const [{ statusCode }, socket] = (await once(request, "connect")) as [
+      http.IncomingMessage,
+      net.Socket,
+    ];
     return { code: statusCode, socket };
   };
   for (const name of ["db.default.svc.cluster.local", "db.default", "10.96.0.9"]) {
@@ -208,28 +274,58 @@ test("forward proxy clients reach every port in the cluster, and nothing else", 
 
 test("other hosts are rejected, whatever they resolve to", async () => {
   assert.equal((await seen("web.example.com")).method, "GET"); // an Ingress has this host
-  const { host } = await seen("web.example.com.ingress.localhost:7080"); // so that it can be opened without changing the DNS
+  // So that it can be opened without changing the DNS.
+  const { host } = await seen("web.example.com.ingress.localhost:7080");
   assert.equal(host, "web.example.com");
   const { code, text } = await send("evil.example");
   assert.equal(code, 403);
   assert.match(text, /doesn't serve "evil\.example"/);
   const form = { method: "POST", headers: { origin: "https://evil.example" } };
   assert.match((await send("web.default.svc.localhost", "/", form)).text, /as evil\.example does/);
-  assert.equal((await send("web.default.svc.localhost", "/", { ...form, headers: { origin: "http://localhost:3000" } })).code, 200);
-  const origins = { "http://127.0.0.1:3000": 200, "http://[::1]:3000": 200, "http://198.51.100.2": 403, "http://[2001:db8::1]": 403 };
+  assert.equal(
+    (
+      await send("web.default.svc.localhost", "/", {
+        ...form,
+        headers: { origin: "http://localhost:3000" },
+      })
+    ).code,
+    200,
+  );
+  const origins = {
+    "http://127.0.0.1:3000": 200,
+    "http://[::1]:3000": 200,
+    "http://198.51.100.2": 403,
+    "http://[2001:db8::1]": 403,
+  };
   for (const [origin, expected] of Object.entries(origins)) {
-    assert.equal((await send("web.default.svc.localhost", "/", { headers: { origin } })).code, expected, origin);
+    assert.equal(
+      (await send("web.default.svc.localhost", "/", { headers: { origin } })).code,
+      expected,
+      origin,
+    );
   }
 });
 
 test("error pages give the reason and suggested commands", async () => {
   const table: [string, number, RegExp][] = [
     ["none.default.svc.localhost", 404, /There is no Service "none"[\s\S]*kubectl get services/],
-    ["empty.default.svc.localhost", 503, /no pod that is ready[\s\S]*kubectl get pods -n default -l app=empty/],
+    [
+      "empty.default.svc.localhost",
+      503,
+      /no pod that is ready[\s\S]*kubectl get pods -n default -l app=empty/,
+    ],
     ["far.default.svc.localhost", 502, /is an ExternalName for example\.com/],
-    ["8080.web.default.svc.localhost", 404, /no port and no ready pod "8080"\. It has these ports: 80, 9100 \(metrics\)/],
+    [
+      "8080.web.default.svc.localhost",
+      404,
+      /no port and no ready pod "8080"\. It has these ports: 80, 9100 \(metrics\)/,
+    ],
     ["db.default.svc.localhost", 503, /no pod that is ready/],
-    ["nobody.localhost", 404, /No Ingress or Gateway serves "nobody\.localhost"[\s\S]*kubectl create ingress/],
+    [
+      "nobody.localhost",
+      404,
+      /No Ingress or Gateway serves "nobody\.localhost"[\s\S]*kubectl create ingress/,
+    ],
     ["localhost", 200, /service default\/web +http:\/\/web\.default\.svc\.localhost\//],
   ];
   for (const [host, code, expected] of table) {
@@ -238,7 +334,9 @@ test("error pages give the reason and suggested commands", async () => {
     assert.equal(reply.code, code, host);
     assert.match(String(reply.headers["content-type"]), /^text\/plain/);
   }
-  const page = await send("empty.default.svc.localhost", "/", { headers: { accept: "text/html,*/*" } });
+  const page = await send("empty.default.svc.localhost", "/", {
+    headers: { accept: "text/html,*/*" },
+  });
   assert.match(page.text, /<h1>Service &#34;empty&#34; has no pod that is ready/);
   assert.equal(page.headers["refresh"], "2"); // so the page appears as soon as there is a pod
 });

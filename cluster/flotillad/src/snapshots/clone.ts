@@ -1,4 +1,14 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { errorMessage, unlessErrorCode, zip } from "@flotilla/base";
 import {
@@ -42,7 +52,8 @@ export interface CloneSource {
 }
 
 /**
- * Turns an exported file into the first snapshot of a cluster that doesn't exist yet. The file is untrusted. If it fails, nothing remains.
+ * Turns an exported file into the first snapshot of a cluster that doesn't exist yet. The file is
+ * untrusted. If it fails, nothing remains.
  * @param requested the other options of `flotilla up`
  * @param plan chooses the spec of the new cluster
  * @throws UsageError, or SpecError
@@ -60,7 +71,9 @@ export async function importSnapshot(
   // No snapshot can have this name, so it counts as garbage if flotillad is killed.
   const unpacked = snapshotPaths(join(layout.snapshots, ".import"));
   const invalid = (error: unknown): never => {
-    throw new UsageError(printable(`${path} can't be used: ${errorMessage(error)}`), { cause: error });
+    throw new UsageError(printable(`${path} can't be used: ${errorMessage(error)}`), {
+      cause: error,
+    });
   };
   await removeTree(unpacked.directory);
   try {
@@ -69,19 +82,38 @@ export async function importSnapshot(
     );
     if (store.has(exported.name)) {
       const { directory } = store.paths(exported.name);
-      throw new UsageError(`${directory} is a snapshot of an earlier cluster; move it away, or give the clone another --name`);
+      throw new UsageError(
+        `${directory} is a snapshot of an earlier cluster; move it away, or give the clone another --name`,
+      );
     }
     const { ca } = loadCas(layout, { nowMs: clock.now(), random });
     const reasons = allowHostAccess ? [] : [...clusterHostAccess(file), ...fileAccess];
     if (reasons.length > 0) throw new UsageError(hostAccessMessage(path, reasons));
-    const planned = await plan(cloneRequest(requested, parseClusterFile(exported.cluster, "/"), deps.driver.kind === "containers"));
+    const planned = await plan(
+      cloneRequest(
+        requested,
+        parseClusterFile(exported.cluster, "/"),
+        deps.driver.kind === "containers",
+      ),
+    );
     const spec = allowHostAccess ? planned : denyHostAccess(planned);
     const chaos = allowHostAccess && exported.chaos;
-    if (!allowHostAccess) steps.info("Without --allow-host-access, pods can't access this host, and claims have no size limit");
-    if (exported.chaos && !chaos) steps.info("Warning: the snapshot's Chaos Mesh controller stays off, because it would run on this host");
+    if (!allowHostAccess)
+      steps.info(
+        "Without --allow-host-access, pods can't access this host, and claims have no size limit",
+      );
+    if (exported.chaos && !chaos)
+      steps.info(
+        "Warning: the snapshot's Chaos Mesh controller stays off, because it would run on this host",
+      );
 
     const hasDisks = allowHostAccess && spec.nodeStorage?.kind === "disk";
-    const relocated = clonedKeys(keys, { from: exported.origin.state, to: layout.state, ca: ca.cert, hasDisks });
+    const relocated = clonedKeys(keys, {
+      from: exported.origin.state,
+      to: layout.state,
+      ca: ca.cert,
+      hasDisks,
+    });
     return await store.add(exported.name, async (paths) => {
       renameSync(unpacked.directory, paths.directory);
       writeFileSync(paths.keys, formatKeyLines(relocated));
@@ -89,21 +121,43 @@ export async function importSnapshot(
         mkdirSync(paths.node(name), { recursive: true });
         relocateConfigFiles(paths.node(name), relocator(exported, spec, layout.state));
       }
-      const registered = exported.images.map((image, index) => ({ image: { ...image, rootfs: paths.image(index) }, isCopied: true }));
-      return { createdMs: exported.createdMs, spec, down: [], chaos, images: { registered, pulled: [], docker: {} } };
+      const registered = exported.images.map((image, index) => ({
+        image: { ...image, rootfs: paths.image(index) },
+        isCopied: true,
+      }));
+      return {
+        createdMs: exported.createdMs,
+        spec,
+        down: [],
+        chaos,
+        images: { registered, pulled: [], docker: {} },
+      };
     });
   } finally {
     await removeTree(unpacked.directory);
   }
 }
 
-async function unpack({ install }: SnapshotDeps, input: string, target: string, canceled: AbortSignal) {
+async function unpack(
+  { install }: SnapshotDeps,
+  input: string,
+  target: string,
+  canceled: AbortSignal,
+) {
   const paths = snapshotPaths(target);
   mkdirSync(target, { recursive: true, mode: 0o700 });
   // The nodes get a second copy, and base64 makes etcd's keys a third larger.
-  const limits = { maxBytes: Math.max(0, usableSpaceBytes(target) / 2), maxEntries: MAX_ENTRIES, maxKeysBytes: 1.5 * MAX_ETCD_BYTES };
+  const limits = {
+    maxBytes: Math.max(0, usableSpaceBytes(target) / 2),
+    maxEntries: MAX_ENTRIES,
+    maxKeysBytes: 1.5 * MAX_ETCD_BYTES,
+  };
   const { nodeFiles } = await runUnpack(install, { input, target, ...limits }, canceled);
-  const { damage } = await runVerify(install, { directory: target, coversAttributes: false }, canceled);
+  const { damage } = await runVerify(
+    install,
+    { directory: target, coversAttributes: false },
+    canceled,
+  );
   if (damage) throw new Error(`it is damaged: ${damage}`);
   rmSync(join(target, MANIFEST));
   const exported = parseExportFile(readFileSync(join(target, DESCRIPTION), "utf8"));
@@ -112,7 +166,8 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
   // Loaded lazily, because nothing else in flotillad needs the validation of all kinds.
   (await import("./validate-objects.ts")).validateObjects(keys);
   const reserved = exported.images.find(({ name }) => isComponentImage(name));
-  if (reserved) throw new Error(`its image ${reserved.name} would replace a component of the cluster`);
+  if (reserved)
+    throw new Error(`its image ${reserved.name} would replace a component of the cluster`);
   const missing = exported.images.find((_, index) => !existsSync(paths.image(index)));
   if (missing) throw new Error(`it lacks the image ${missing.name}`);
   // Whether the mounts exist isn't checked until the file is trusted.
@@ -137,7 +192,8 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
 
 function denyHostAccess(spec: ClusterSpec): ClusterSpec {
   const denied: ClusterSpec = { ...spec, deniesHostAccess: true };
-  if (spec.nodeStorage?.kind === "volumes") denied.nodeStorage = { kind: "directory", reason: "it was cloned without --allow-host-access" };
+  if (spec.nodeStorage?.kind === "volumes")
+    denied.nodeStorage = { kind: "directory", reason: "it was cloned without --allow-host-access" };
   return denied;
 }
 
@@ -146,21 +202,34 @@ const printable = (text: string): string => text.replaceAll(/[^\P{Cc}\n]/gu, "?"
 
 function hostAccessMessage(path: string, reasons: readonly string[]): string {
   const more = reasons.length > MAX_REASONS ? [`and ${reasons.length - MAX_REASONS} more`] : [];
-  const lines = [...reasons.slice(0, MAX_REASONS), ...more].map((reason) => `  ${printable(reason).replaceAll("\n", "?").slice(0, 300)}\n`);
+  const lines = [...reasons.slice(0, MAX_REASONS), ...more].map(
+    (reason) => `  ${printable(reason).replaceAll("\n", "?").slice(0, 300)}\n`,
+  );
   return `${path} asks for access to this host:\n${lines.join("")}If you trust it, add --allow-host-access`;
 }
 
-/** Combines the options of `flotilla up` with the exported cluster file. Pure. @throws SpecError if they contradict */
-export function cloneRequest(requested: ChangeRequest, file: ClusterFile, hasContainers: boolean): ChangeRequest {
+/**
+ * Combines the options of `flotilla up` with the exported cluster file. Pure.
+ * @throws SpecError if they contradict
+ */
+export function cloneRequest(
+  requested: ChangeRequest,
+  file: ClusterFile,
+  hasContainers: boolean,
+): ChangeRequest {
   const { nodes = [] } = file;
-  const counts = { controlPlanes: listControlPlanes({ nodes }).length, workers: listWorkers({ nodes }).length };
+  const counts = {
+    controlPlanes: listControlPlanes({ nodes }).length,
+    workers: listWorkers({ nodes }).length,
+  };
   const conflicts = {
     "--config": requested.file,
     "--cloud": requested.cloud,
     "--federation": requested.federation,
     "--etcd-binary": requested.etcdBinary,
     [`--runtime ${requested.runtime}`]: (requested.runtime ?? "process") !== "process",
-    [`--control-planes ${requested.controlPlanes}`]: (requested.controlPlanes ?? counts.controlPlanes) !== counts.controlPlanes,
+    [`--control-planes ${requested.controlPlanes}`]:
+      (requested.controlPlanes ?? counts.controlPlanes) !== counts.controlPlanes,
     [`--workers ${requested.workers}`]: (requested.workers ?? counts.workers) !== counts.workers,
   };
   const [option] = Object.entries(conflicts).find(([, isSet]) => isSet) ?? [];
@@ -179,23 +248,39 @@ export function cloneRequest(requested: ChangeRequest, file: ClusterFile, hasCon
   };
 }
 
-/** Returns a function that replaces the original's state directory and node addresses in a text with those of the clone. */
-function relocator({ origin }: ExportFile, { nodes, network }: ClusterSpec, state: string): (text: string) => string {
+/**
+ * Returns a function that replaces the original's state directory and node addresses in a text with
+ * those of the clone.
+ */
+function relocator(
+  { origin }: ExportFile,
+  { nodes, network }: ClusterSpec,
+  state: string,
+): (text: string) => string {
   const addresses = new Map(
     origin.nodes.flatMap(({ name, address }) => {
       const node = nodes.find((each) => each.name === name);
-      return node ? zip(getNodeAddresses(network, address), getNodeAddresses(network, node.address)) : [];
+      return node
+        ? zip(getNodeAddresses(network, address), getNodeAddresses(network, node.address))
+        : [];
     }),
   );
-  return (text) => text.replaceAll(`${origin.state}/`, () => `${state}/`).replaceAll(NODE_ADDRESS, (old) => addresses.get(old) ?? old);
+  return (text) =>
+    text
+      .replaceAll(`${origin.state}/`, () => `${state}/`)
+      .replaceAll(NODE_ADDRESS, (old) => addresses.get(old) ?? old);
 }
 
 /** Edited static pod manifests and kubelet configurations have the original's addresses. */
 function relocateConfigFiles(root: string, relocate: (text: string) => string): void {
   const { manifests, kubelet } = nodeLayout(root);
   const names = unlessErrorCode(["ENOENT"], () => readdirSync(manifests)) ?? [];
-  for (const file of [...names.map((name) => join(manifests, name)), join(kubelet, "config.yaml")]) {
+  for (const file of [
+    ...names.map((name) => join(manifests, name)),
+    join(kubelet, "config.yaml"),
+  ]) {
     const stats = lstatSync(file, { throwIfNoEntry: false });
-    if (stats?.isFile() && stats.size <= MAX_CONFIG_FILE_BYTES) writeFileSync(file, relocate(readFileSync(file, "utf8")));
+    if (stats?.isFile() && stats.size <= MAX_CONFIG_FILE_BYTES)
+      writeFileSync(file, relocate(readFileSync(file, "utf8")));
   }
 }

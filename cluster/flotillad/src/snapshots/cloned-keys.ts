@@ -1,4 +1,5 @@
-// Adapts the objects of an exported snapshot to a clone, which has another directory, other node addresses and new CAs.
+// Adapts the objects of an exported snapshot to a clone, which has another directory, other node
+// addresses and new CAs.
 
 import { join } from "node:path";
 import {
@@ -27,7 +28,10 @@ export interface Relocation {
   hasDisks: boolean;
 }
 
-/** The addons that have paths of the host, by their names in `ADDON_RECORD`. The clone installs its own. */
+/**
+ * The addons that have paths of the host, by their names in `ADDON_RECORD`. The clone installs its
+ * own.
+ */
 const HOST_ADDONS = {
   "DaemonSet.kube-proxy": "daemonsets/kube-system/kube-proxy",
   "Deployment.kube-dns": "deployments/kube-system/kube-dns",
@@ -40,12 +44,15 @@ const AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authenticatio
 /** Pure. */
 export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation): KeyLine[] {
   const { from, to, ca, hasDisks } = relocation;
-  const move = (path: string) => (isWithin(path, join(from, "nodes")) ? to + path.slice(from.length) : path);
+  const move = (path: string) =>
+    isWithin(path, join(from, "nodes")) ? to + path.slice(from.length) : path;
   let keys = withoutHostAddons(exported).filter((line) => getKeyPath(line) !== AUTHENTICATION);
   const edit = <T>(prefix: string, change: (object: T) => unknown) => {
     keys = editObjects(keys, prefix, change);
   };
-  edit<Pod>("pods/", ({ metadata }) => (metadata.annotations?.["kubernetes.io/config.mirror"] === undefined ? "keep" : "delete"));
+  edit<Pod>("pods/", ({ metadata }) =>
+    metadata.annotations?.["kubernetes.io/config.mirror"] === undefined ? "keep" : "delete",
+  );
   edit<KubeObject>("", (object) => {
     for (const { hostPath } of podSpecsIn(object).flatMap(({ volumes }) => getItems(volumes))) {
       if (typeof hostPath?.path === "string") hostPath.path = move(hostPath.path);
@@ -66,13 +73,21 @@ export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation)
     if (map.metadata.name === "kube-root-ca.crt") map.data = { "ca.crt": ca };
   });
   // The token controller fills these again.
-  edit<Secret>("secrets/", (secret) => secret.type === "kubernetes.io/service-account-token" && delete secret.data);
+  edit<Secret>(
+    "secrets/",
+    (secret) => secret.type === "kubernetes.io/service-account-token" && delete secret.data,
+  );
   return keys;
 }
 
-/** Removes these addons with their ReplicaSets and pods. One that a user has deleted stays in the record, so it isn't installed. */
+/**
+ * Removes these addons with their ReplicaSets and pods. One that a user has deleted stays in the
+ * record, so it isn't installed.
+ */
 function withoutHostAddons(exported: readonly KeyLine[]): KeyLine[] {
-  const present = Object.entries(HOST_ADDONS).filter(([, path]) => exported.some((line) => getKeyPath(line) === path));
+  const present = Object.entries(HOST_ADDONS).filter(([, path]) =>
+    exported.some((line) => getKeyPath(line) === path),
+  );
   const isAddon = (line: KeyLine) => present.some(([, path]) => path === getKeyPath(line));
   const removed = new Set(exported.filter(isAddon).map((line) => decodeObject(line)?.metadata.uid));
   let keys = exported.filter((line) => !isAddon(line));

@@ -21,7 +21,10 @@ export interface SnapshotDeps {
   etcdClient: (node: string) => Promise<Channel>;
 }
 
-export const imageDeps = ({ clock, layout, connectDocker }: SnapshotDeps, { spec }: Cluster): ImageDeps => ({
+export const imageDeps = (
+  { clock, layout, connectDocker }: SnapshotDeps,
+  { spec }: Cluster,
+): ImageDeps => ({
   clock,
   layout,
   docker: spec.runtime === "docker" ? connectDocker(spec.dockerEndpoint) : undefined,

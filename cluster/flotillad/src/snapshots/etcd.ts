@@ -1,10 +1,23 @@
 import { join } from "node:path";
 import { siBytes } from "@flotilla/base";
-import { type ClusterSpec, componentEnv, type Install, listControlPlanes, type NodeSpec, nodeCommand } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  componentEnv,
+  type Install,
+  listControlPlanes,
+  type NodeSpec,
+  nodeCommand,
+} from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import type { Channel } from "@flotilla/rpc";
-import { AuthService, KVService, LeaseService, MaintenanceService, RangeRequest } from "@flotilla/rpc/etcd";
+import {
+  AuthService,
+  KVService,
+  LeaseService,
+  MaintenanceService,
+  RangeRequest,
+} from "@flotilla/rpc/etcd";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { etcdDataDirectory } from "./node-files.ts";
@@ -17,18 +30,31 @@ const READ_TIMEOUT_MS = 30_000;
 const STATUS_TIMEOUT_MS = 1000;
 const NUL = Buffer.of(0);
 
-/** Reads all keys at one revision, which has every write that etcd has acknowledged. @throws RpcError, or UsageError */
-export async function readKeys(member: Pick<Channel, "call">, signal: AbortSignal): Promise<KeyLine[]> {
+/**
+ * Reads all keys at one revision, which has every write that etcd has acknowledged.
+ * @throws RpcError, or UsageError
+ */
+export async function readKeys(
+  member: Pick<Channel, "call">,
+  signal: AbortSignal,
+): Promise<KeyLine[]> {
   const options = { timeoutMs: READ_TIMEOUT_MS, signal };
   if ((await member.call(AuthService.authStatus, {}, options)).enabled)
     throw new UsageError("snapshots don't support etcd's authentication");
   const all: KeyValue[] = [];
   let sizeBytes = 0;
   for (let key: Buffer = NUL, revision = 0, more = true; more; ) {
-    const page = await member.call(KVService.range, RangeRequest.create({ key, rangeEnd: NUL, limit: PAGE_KEYS, revision }), options);
+    const page = await member.call(
+      KVService.range,
+      RangeRequest.create({ key, rangeEnd: NUL, limit: PAGE_KEYS, revision }),
+      options,
+    );
     all.push(...page.kvs);
     for (const each of page.kvs) sizeBytes += each.key.length + each.value.length;
-    if (sizeBytes > MAX_ETCD_BYTES) throw new UsageError(`etcd has more than ${siBytes(MAX_ETCD_BYTES)}, which is the limit for snapshots`);
+    if (sizeBytes > MAX_ETCD_BYTES)
+      throw new UsageError(
+        `etcd has more than ${siBytes(MAX_ETCD_BYTES)}, which is the limit for snapshots`,
+      );
     revision ||= page.header?.revision ?? 0;
     key = Buffer.concat([page.kvs.at(-1)?.key ?? key, NUL]);
     more = page.more;
@@ -36,17 +62,34 @@ export async function readKeys(member: Pick<Channel, "call">, signal: AbortSigna
   const ttls = new Map([["0", 0]]);
   for (const { lease: ID } of all) {
     // A lease that has just expired has the TTL -1.
-    if (!ttls.has(ID)) ttls.set(ID, Math.max(1, (await member.call(LeaseService.leaseTimeToLive, { ID, keys: false }, options)).TTL));
+    if (!ttls.has(ID))
+      ttls.set(
+        ID,
+        Math.max(
+          1,
+          (await member.call(LeaseService.leaseTimeToLive, { ID, keys: false }, options)).TTL,
+        ),
+      );
   }
   return all.map((each) => ({ ...each, ttlSeconds: ttls.get(each.lease) ?? 0 }));
 }
 
-/** Resolves to the highest revision of the members that respond, or to 0. A broken etcd is a good reason for a restore. */
-export async function highestRevision(members: readonly Promise<Pick<Channel, "call">>[]): Promise<number> {
+/**
+ * Resolves to the highest revision of the members that respond, or to 0. A broken etcd is a good
+ * reason for a restore.
+ */
+export async function highestRevision(
+  members: readonly Promise<Pick<Channel, "call">>[],
+): Promise<number> {
   const replies = await Promise.allSettled(
-    members.map(async (member) => (await member).call(MaintenanceService.status, {}, { timeoutMs: STATUS_TIMEOUT_MS })),
+    members.map(async (member) =>
+      (await member).call(MaintenanceService.status, {}, { timeoutMs: STATUS_TIMEOUT_MS }),
+    ),
   );
-  return Math.max(0, ...replies.map((reply) => (reply.status === "fulfilled" && reply.value.header?.revision) || 0));
+  return Math.max(
+    0,
+    ...replies.map((reply) => (reply.status === "fulfilled" && reply.value.header?.revision) || 0),
+  );
 }
 
 /**
@@ -54,7 +97,13 @@ export async function highestRevision(members: readonly Promise<Pick<Channel, "c
  * @param keys the file with the keys
  * @param root has the node's files
  */
-export async function writeMember(install: Install, spec: ClusterSpec, node: NodeSpec, keys: string, root: string): Promise<void> {
+export async function writeMember(
+  install: Install,
+  spec: ClusterSpec,
+  node: NodeSpec,
+  keys: string,
+  root: string,
+): Promise<void> {
   const peerUrl = ({ address }: NodeSpec) => `https://${address}:2380`;
   const flags = [
     "--experimental-format=jsonl",
@@ -64,7 +113,14 @@ export async function writeMember(install: Install, spec: ClusterSpec, node: Nod
     `--initial-cluster=${listControlPlanes(spec).map((member) => `${member.name}=${peerUrl(member)}`)}`,
     `--initial-cluster-token=${spec.name}`,
   ];
-  const argv = [...TIED_TO_PARENT, ...nodeCommand(install, "etcdutl"), "snapshot", "restore", keys, ...flags];
+  const argv = [
+    ...TIED_TO_PARENT,
+    ...nodeCommand(install, "etcdutl"),
+    "snapshot",
+    "restore",
+    keys,
+    ...flags,
+  ];
   await run(argv, { env: componentEnv(install) }).catch((error) => {
     if (!(error instanceof CommandError) || !error.printed) throw error;
     throw new Error(`etcdutl: ${error.printed.split("\n").at(-1)}`, { cause: error });

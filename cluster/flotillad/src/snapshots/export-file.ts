@@ -15,7 +15,10 @@ import type { ProcessImage } from "@flotilla/cri/images.ts";
 import { DESCRIPTION } from "./archive/format.ts";
 import { SNAPSHOT_NAME } from "./store.ts";
 
-export type ImageSettings = Pick<ProcessImage, "name" | "entrypoint" | "cmd" | "env" | "workdir" | "user" | "stopSignal" | "volumes">;
+export type ImageSettings = Pick<
+  ProcessImage,
+  "name" | "entrypoint" | "cmd" | "env" | "workdir" | "user" | "stopSignal" | "volumes"
+>;
 
 export interface ExportFile {
   apiVersion: "flotilla.dev/v1alpha1";
@@ -25,14 +28,18 @@ export interface ExportFile {
   /** The text of a cluster file. */
   cluster: string;
   chaos: boolean;
-  /** The original's state directory and its nodes' addresses, which are also in its objects and files. */
+  /**
+   * The original's state directory and its nodes' addresses, which are also in its objects and
+   * files.
+   */
   origin: { state: string; nodes: { name: string; address: string }[] };
   /** In the order of their directories. */
   images: ImageSettings[];
 }
 
 const text = { type: "string" };
-const required = (properties: Parameters<typeof object>[0]) => object(properties, Object.keys(properties));
+const required = (properties: Parameters<typeof object>[0]) =>
+  object(properties, Object.keys(properties));
 
 const SCHEMA = required({
   apiVersion: choice("flotilla.dev/v1alpha1"),
@@ -43,7 +50,12 @@ const SCHEMA = required({
   chaos: { type: "boolean" },
   origin: required({
     state: { type: "string", pattern: "^(/[^/]+)+$" },
-    nodes: list(required({ name: text, address: { type: "string", pattern: "^([0-9]{1,3}[.]){3}[0-9]{1,3}$" } })),
+    nodes: list(
+      required({
+        name: text,
+        address: { type: "string", pattern: "^([0-9]{1,3}[.]){3}[0-9]{1,3}$" },
+      }),
+    ),
   }),
   images: list(
     required({
@@ -60,17 +72,33 @@ const SCHEMA = required({
 });
 
 /** @throws ConfigFileError that lists every invalid field */
-export const parseExportFile = (json: string): ExportFile => readConfigFile<ExportFile>(json, SCHEMA, DESCRIPTION);
+export const parseExportFile = (json: string): ExportFile =>
+  readConfigFile<ExportFile>(json, SCHEMA, DESCRIPTION);
 
-export function imageSettings({ name, entrypoint, cmd, env, workdir, user, stopSignal = "", volumes = [] }: ImageSettings): ImageSettings {
+export function imageSettings({
+  name,
+  entrypoint,
+  cmd,
+  env,
+  workdir,
+  user,
+  stopSignal = "",
+  volumes = [],
+}: ImageSettings): ImageSettings {
   return { name, entrypoint, cmd, env, workdir, user, stopSignal, volumes };
 }
 
-/** Returns a cluster file for a cluster like this one. It has no ports and no node subnet, which a clone takes from its own host. */
+/**
+ * Returns a cluster file for a cluster like this one. It has no ports and no node subnet, which a
+ * clone takes from its own host.
+ */
 export function formatClusterFile(spec: ClusterSpec): string {
   const { failover, grpcTransport, network } = spec;
   const families = getFamilies(network);
-  const flags = Object.entries(spec.flags).map(([name, values]) => [COMPONENTS[name as ComponentName].field, values]);
+  const flags = Object.entries(spec.flags).map(([name, values]) => [
+    COMPONENTS[name as ComponentName].field,
+    values,
+  ]);
   return JSON.stringify({
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Cluster",

@@ -12,27 +12,52 @@ import { generatedFiles } from "./generated-files.ts";
 import { runPack } from "./run-archive.ts";
 import { withDiskSpaceGuard } from "./space.ts";
 
-/** Writes a snapshot to a new file. It appears when it is complete. @throws UsageError */
-export async function exportSnapshot(deps: SnapshotDeps, name: string, file: string, steps: Steps, canceled: AbortSignal): Promise<void> {
+/**
+ * Writes a snapshot to a new file. It appears when it is complete.
+ * @throws UsageError
+ */
+export async function exportSnapshot(
+  deps: SnapshotDeps,
+  name: string,
+  file: string,
+  steps: Steps,
+  canceled: AbortSignal,
+): Promise<void> {
   const { clock, layout, install, store } = deps;
   const { createdMs, spec, chaos, images } = store.get(name);
   const paths = store.paths(name);
   if (spec.runtime === "docker") {
-    throw new UsageError("Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process");
+    throw new UsageError(
+      "Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process",
+    );
   }
-  if (getHollowCount(spec) > 0) throw new UsageError("a snapshot with hollow nodes can't be exported. Remove them, and save another one");
-  if (!file.startsWith("/") || !existsSync(dirname(file))) throw new UsageError(`${dirname(file)}: there is no such directory`);
+  if (getHollowCount(spec) > 0)
+    throw new UsageError(
+      "a snapshot with hollow nodes can't be exported. Remove them, and save another one",
+    );
+  if (!file.startsWith("/") || !existsSync(dirname(file)))
+    throw new UsageError(`${dirname(file)}: there is no such directory`);
   if (existsSync(file)) throw new UsageError(`${file} exists; choose another file`);
   await steps.step("verify", `Verifying snapshot "${name}"`, () => store.verify(name, canceled));
   const imageStore = new ImageStore(layout.imageStore, clock);
   const sources = [
-    ...images.registered.map(({ image, isCopied }, index) => ({ image, layers: [isCopied ? paths.image(index) : image.rootfs] })),
-    ...images.pulled.map((image) => ({ image: { ...image.config, name: image.name }, layers: imageStore.layersOf(image) })),
+    ...images.registered.map(({ image, isCopied }, index) => ({
+      image,
+      layers: [isCopied ? paths.image(index) : image.rootfs],
+    })),
+    ...images.pulled.map((image) => ({
+      image: { ...image.config, name: image.name },
+      layers: imageStore.layersOf(image),
+    })),
   ];
   for (const { image, layers } of sources) {
-    if (layers.includes("/")) throw new UsageError(`the image ${image.name} is the whole host, which can't be exported`);
+    if (layers.includes("/"))
+      throw new UsageError(`the image ${image.name} is the whole host, which can't be exported`);
     const missing = layers.find((layer) => !existsSync(layer));
-    if (missing) throw new UsageError(`the image ${image.name} can't be exported, because ${missing} was deleted`);
+    if (missing)
+      throw new UsageError(
+        `the image ${image.name} can't be exported, because ${missing} was deleted`,
+      );
   }
   const description: ExportFile = {
     apiVersion: "flotilla.dev/v1alpha1",
@@ -41,25 +66,46 @@ export async function exportSnapshot(deps: SnapshotDeps, name: string, file: str
     createdMs,
     cluster: formatClusterFile(spec),
     chaos,
-    origin: { state: layout.state, nodes: spec.nodes.map(({ name, address }) => ({ name, address })) },
+    origin: {
+      state: layout.state,
+      nodes: spec.nodes.map(({ name, address }) => ({ name, address })),
+    },
     images: sources.map(({ image }) => imageSettings(image)),
   };
   const trees: Tree[] = [
     // The user's directory may be a symlink.
-    ...sources.map(({ layers }, index) => ({ path: `images/${index}`, layers: layers.map((layer) => `${layer}/`), exclude: [] })),
-    ...spec.nodes.map(({ name }) => ({ path: `nodes/${name}`, layers: [paths.node(name)], exclude: generatedFiles(paths.node(name)) })),
+    ...sources.map(({ layers }, index) => ({
+      path: `images/${index}`,
+      layers: layers.map((layer) => `${layer}/`),
+      exclude: [],
+    })),
+    ...spec.nodes.map(({ name }) => ({
+      path: `nodes/${name}`,
+      layers: [paths.node(name)],
+      exclude: generatedFiles(paths.node(name)),
+    })),
   ];
   const output = join(dirname(file), `.${basename(file)}.flotilla.new`);
-  const job = { output, description: JSON.stringify(description, null, 2), keys: paths.keys, trees };
+  const job = {
+    output,
+    description: JSON.stringify(description, null, 2),
+    keys: paths.keys,
+    trees,
+  };
   try {
     rmSync(output, { force: true });
     const { omitted } = await steps.step("export", `Writing ${file}`, () =>
       withDiskSpaceGuard(clock, dirname(file), canceled, (signal) => runPack(install, job, signal)),
     );
-    if (omitted.length > 0) steps.info(`Warning: ${omitted.length} item(s) were left out, such as ${JSON.stringify(omitted[0])}`);
+    if (omitted.length > 0)
+      steps.info(
+        `Warning: ${omitted.length} item(s) were left out, such as ${JSON.stringify(omitted[0])}`,
+      );
     renameSync(output, file);
   } finally {
     rmSync(output, { force: true });
   }
-  steps.info(`Exported snapshot "${name}" (${siBytes(statSync(file).size)}). It has the cluster's Secrets and the data of its volumes`);
+  steps.info(
+    `Exported snapshot "${name}" (${siBytes(statSync(file).size)}). It has the cluster's Secrets and the data of its volumes`,
+  );
 }

@@ -1,11 +1,14 @@
-// A clone's kubelets and runtimes keep its pods away from the host. These settings would configure those components themselves.
+// A clone's kubelets and runtimes keep its pods away from the host. These settings would configure
+// those components themselves.
 
 import type { ClusterFile } from "@flotilla/cluster-spec";
 
 /** Flags can name files of the host, which components then read, write or run. */
 export function clusterHostAccess({ flags, nodes = [] }: ClusterFile): string[] {
   const flagsOf = (owner: string, values: Record<string, string> = {}) =>
-    Object.keys(values).flatMap((name) => (name === "feature-gates" ? [] : `${owner}: the flag --${name}`));
+    Object.keys(values).flatMap((name) =>
+      name === "feature-gates" ? [] : `${owner}: the flag --${name}`,
+    );
   return [
     ...Object.entries(flags).flatMap(([component, values]) => flagsOf(component, values)),
     ...nodes.flatMap(({ name, mounts = {}, kubeletFlags }) => [

@@ -22,8 +22,13 @@ export interface ImageDeps {
 export function imageNames(keys: readonly KeyLine[]): string[] {
   const names = keys
     .flatMap((line) => podSpecsIn(decodeObject(line)))
-    .flatMap((spec) => [...listContainers(spec).map(({ image }) => image), ...getItems(spec.volumes).map(({ image }) => image?.reference)]);
-  return [...new Set(names)].filter((name): name is string => typeof name === "string" && name !== "");
+    .flatMap((spec) => [
+      ...listContainers(spec).map(({ image }) => image),
+      ...getItems(spec.volumes).map(({ image }) => image?.reference),
+    ]);
+  return [...new Set(names)].filter(
+    (name): name is string => typeof name === "string" && name !== "",
+  );
 }
 
 /** Nothing writes to an image's files, so copies can share them. */
@@ -39,8 +44,11 @@ export async function saveImages(
   paths: SnapshotPaths,
 ): Promise<SnapshotImages> {
   const images: SnapshotImages = { registered: [], pulled: [], docker: {} };
-  // The cluster's own components are limited to a namespace. flotillad registers them at each start.
-  for (const [index, image] of (await listImages(layout.images)).filter(({ namespaces }) => !namespaces).entries()) {
+  // The cluster's own components are limited to a namespace. flotillad registers them at each
+  // start.
+  for (const [index, image] of (await listImages(layout.images))
+    .filter(({ namespaces }) => !namespaces)
+    .entries()) {
     const isCopied = isWithin(image.rootfs, layout.images);
     if (isCopied) await linkTree(image.rootfs, paths.image(index));
     images.registered.push({ image, isCopied });
@@ -57,8 +65,15 @@ export async function saveImages(
   return images;
 }
 
-/** Restores the saved images under their names. No container may be running. Idempotent. Resolves to messages for the user. */
-export async function restoreImages({ clock, layout, docker }: ImageDeps, images: SnapshotImages, paths: SnapshotPaths): Promise<string[]> {
+/**
+ * Restores the saved images under their names. No container may be running. Idempotent. Resolves to
+ * messages for the user.
+ */
+export async function restoreImages(
+  { clock, layout, docker }: ImageDeps,
+  images: SnapshotImages,
+  paths: SnapshotPaths,
+): Promise<string[]> {
   const messages: string[] = [];
   for (const [index, { image, isCopied }] of images.registered.entries()) {
     if (isCopied && (await findImage(layout.images, image.name))?.rootfs !== image.rootfs) {
@@ -66,19 +81,30 @@ export async function restoreImages({ clock, layout, docker }: ImageDeps, images
       await linkTree(paths.image(index), rootfs);
       await addImage(layout.images, { ...image, rootfs });
     } else if (existsSync(image.rootfs)) await addImage(layout.images, image);
-    else messages.push(`Warning: the image ${image.name} is missing, because its directory ${image.rootfs} was deleted`);
+    else
+      messages.push(
+        `Warning: the image ${image.name} is missing, because its directory ${image.rootfs} was deleted`,
+      );
   }
   const store = new ImageStore(layout.imageStore, clock);
   for (const image of images.pulled) {
     const current = store.find(image.name);
     if (current?.id === image.id) continue;
-    if (!store.isComplete(image)) messages.push(`Warning: the layers of the image ${image.name} were deleted from ${store.dir}`);
+    if (!store.isComplete(image))
+      messages.push(
+        `Warning: the layers of the image ${image.name} were deleted from ${store.dir}`,
+      );
     else store.save(image);
-    if (current) messages.push(`The image ${image.name} had changed. All clusters in ${dirname(layout.state)} now have the saved one`);
+    if (current)
+      messages.push(
+        `The image ${image.name} had changed. All clusters in ${dirname(layout.state)} now have the saved one`,
+      );
   }
   for (const [name, id] of Object.entries(images.docker)) {
     if ((await docker?.imageId(name)) === id) continue;
-    messages.push(`Warning: ${name} has changed in Docker, whose images aren't in snapshots. To undo that: docker tag ${id} ${name}`);
+    messages.push(
+      `Warning: ${name} has changed in Docker, whose images aren't in snapshots. To undo that: docker tag ${id} ${name}`,
+    );
   }
   return messages;
 }

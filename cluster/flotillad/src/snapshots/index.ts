@@ -1,4 +1,7 @@
-/** Saves, restores, exports and clones whole clusters. Start with `save.ts` and `restore.ts`; docs/design/snapshots.md has the design. */
+/**
+ * Saves, restores, exports and clones whole clusters. Start with `save.ts` and `restore.ts`;
+ * docs/design/snapshots.md has the design.
+ */
 export { type CloneSource, importSnapshot } from "./clone.ts";
 export type { SnapshotDeps } from "./deps.ts";
 export { exportSnapshot } from "./export.ts";

@@ -9,12 +9,30 @@ import { decodeObject, getKeyPath, requireReadable } from "./objects.ts";
 import { readyPods, restoredKeys } from "./restored-keys.ts";
 import { externalVolumes, volumeImages } from "./volumes.ts";
 
-function key(path: string, object: object | string = {}, createRevision = 1, modRevision = createRevision): KeyLine {
-  const withName = (fields: { metadata?: object }) => ({ ...fields, metadata: { name: path.split("/").at(-1), ...fields.metadata } });
+function key(
+  path: string,
+  object: object | string = {},
+  createRevision = 1,
+  modRevision = createRevision,
+): KeyLine {
+  const withName = (fields: { metadata?: object }) => ({
+    ...fields,
+    metadata: { name: path.split("/").at(-1), ...fields.metadata },
+  });
   const value = Buffer.from(typeof object === "string" ? object : JSON.stringify(withName(object)));
-  return { key: Buffer.from(`/registry/${path}`), value, createRevision, modRevision, version: 1, lease: "0", ttlSeconds: 0 };
+  return {
+    key: Buffer.from(`/registry/${path}`),
+    value,
+    createRevision,
+    modRevision,
+    version: 1,
+    lease: "0",
+    ttlSeconds: 0,
+  };
 }
-const pod = (spec: object, container: object = {}) => ({ spec: { containers: [{ image: "app:1", ...container }], ...spec } });
+const pod = (spec: object, container: object = {}) => ({
+  spec: { containers: [{ image: "app:1", ...container }], ...spec },
+});
 const volume = (path: string, more: object = {}) => ({
   metadata: { annotations: { "flotilla.dev/fs-type": "ext4" } },
   spec: { hostPath: { path }, capacity: { storage: "1Mi" }, claimRef: {}, ...more },
@@ -35,8 +53,16 @@ test("after a restore no pod is Ready, and only the control plane's leases are r
     spec: { nodeName },
     status: { conditions: [{ type: "Ready", status: "True" }] },
   });
-  const leases = ["leases/kube-system/kube-scheduler", "masterleases/172.30.0.11", "leases/default/kube-scheduler"];
-  const saved = [key("pods/default/a", ready("a", "cp1")), key("pods/default/b", ready("b", "down")), ...leases.map((path) => key(path))];
+  const leases = [
+    "leases/kube-system/kube-scheduler",
+    "masterleases/172.30.0.11",
+    "leases/default/kube-scheduler",
+  ];
+  const saved = [
+    key("pods/default/a", ready("a", "cp1")),
+    key("pods/default/b", ready("b", "down")),
+    ...leases.map((path) => key(path)),
+  ];
   const restored = restoredKeys(saved, 0, 0);
   assert.deepEqual([readyPods(saved, ["down"]), readyPods(restored, [])], [["a"], []]);
   assert.deepEqual(restored.map(getKeyPath).slice(2), ["leases/default/kube-scheduler"]);
@@ -55,15 +81,38 @@ test("edits keep large integers and encrypted values", () => {
 });
 
 test("volumes are found on their nodes, and those elsewhere are external", () => {
-  const nodes = defaultNodes(1, 1).map((node) => ({ ...node, mounts: { "/var/lib/shared": "/home/me" } }));
-  const paths = { own: OWN, mapped: "/var/lib/db", host: "/mnt/data", mounted: "/var/lib/shared/a", escaping: "/var/lib/../../mnt" };
-  const keys = Object.entries(paths).map(([name, path]) => key(`persistentvolumes/${name}`, volume(path)));
-  keys.push(key("persistentvolumes/nfs", { spec: { nfs: {}, claimRef: {} } }), key("persistentvolumes/unbound", { spec: { nfs: {} } }));
+  const nodes = defaultNodes(1, 1).map((node) => ({
+    ...node,
+    mounts: { "/var/lib/shared": "/home/me" },
+  }));
+  const paths = {
+    own: OWN,
+    mapped: "/var/lib/db",
+    host: "/mnt/data",
+    mounted: "/var/lib/shared/a",
+    escaping: "/var/lib/../../mnt",
+  };
+  const keys = Object.entries(paths).map(([name, path]) =>
+    key(`persistentvolumes/${name}`, volume(path)),
+  );
+  keys.push(
+    key("persistentvolumes/nfs", { spec: { nfs: {}, claimRef: {} } }),
+    key("persistentvolumes/unbound", { spec: { nfs: {} } }),
+  );
   keys.push(key("persistentvolumes/hollow", volume("/old/nodes/hollow-1/var/lib/volumes/b")));
   const layout = clusterLayout("/old");
-  assert.deepEqual(externalVolumes(keys, layout, nodes, new Set(["hollow-1"])), ["host", "mounted", "escaping", "nfs"]);
+  assert.deepEqual(externalVolumes(keys, layout, nodes, new Set(["hollow-1"])), [
+    "host",
+    "mounted",
+    "escaping",
+    "nfs",
+  ]);
   assert.deepEqual(
-    nodes.map((node) => volumeImages(keys, layout, {}, node).map(({ directory, sizeBytes }) => `${directory} ${sizeBytes}`)),
+    nodes.map((node) =>
+      volumeImages(keys, layout, {}, node).map(
+        ({ directory, sizeBytes }) => `${directory} ${sizeBytes}`,
+      ),
+    ),
     [["var/lib/volumes/a 1048576", "var/lib/db 1048576"], ["var/lib/db 1048576"]],
   );
   assert.deepEqual(
@@ -73,35 +122,66 @@ test("volumes are found on their nodes, and those elsewhere are external", () =>
 });
 
 test("images are found in pods and in templates of any kind", () => {
-  const cronJob = { spec: { jobTemplate: { spec: { template: pod({ initContainers: [{ image: "init:1" }] }) } } } };
+  const cronJob = {
+    spec: { jobTemplate: { spec: { template: pod({ initContainers: [{ image: "init:1" }] }) } } },
+  };
   const odd = { spec: { containers: [null, "text", { image: 1 }], volumes: "none" } };
-  const keys = [key("cronjobs/a/b", cronJob), key("pods/a/b", pod({ volumes: [{ image: { reference: "data:1" } }] })), key("odd/a", odd)];
+  const keys = [
+    key("cronjobs/a/b", cronJob),
+    key("pods/a/b", pod({ volumes: [{ image: { reference: "data:1" } }] })),
+    key("odd/a", odd),
+  ];
   assert.deepEqual(imageNames(keys), ["app:1", "init:1", "data:1"]);
 });
 
 test("a clone has its own volumes and CA, and installs the addons that the original had", () => {
-  const owned = (uid: string, owner: string) => ({ metadata: { uid, ownerReferences: [{ uid: owner }] } });
+  const owned = (uid: string, owner: string) => ({
+    metadata: { uid, ownerReferences: [{ uid: owner }] },
+  });
   const exported = [
     key("deployments/kube-system/kube-dns", { metadata: { uid: "dns" } }),
     key("pods/kube-system/kube-dns-1-a", owned("pod", "set")),
     key("replicasets/kube-system/kube-dns-1", owned("set", "dns")),
-    key("pods/kube-system/etcd-cp1", { metadata: { annotations: { "kubernetes.io/config.mirror": "x" } } }),
-    key("configmaps/kube-system/flotilla-addons", { data: { "Deployment.kube-dns": "{}", "Deployment.ingress": "{}" } }),
+    key("pods/kube-system/etcd-cp1", {
+      metadata: { annotations: { "kubernetes.io/config.mirror": "x" } },
+    }),
+    key("configmaps/kube-system/flotilla-addons", {
+      data: { "Deployment.kube-dns": "{}", "Deployment.ingress": "{}" },
+    }),
     key("configmaps/default/kube-root-ca.crt", { data: { "ca.crt": "old" } }),
     key("persistentvolumes/a", volume(OWN)),
-    key("secrets/default/token", { type: "kubernetes.io/service-account-token", data: { token: "old" } }),
+    key("secrets/default/token", {
+      type: "kubernetes.io/service-account-token",
+      data: { token: "old" },
+    }),
   ];
   const cloned = clonedKeys(exported, { from: "/old", to: "/new", ca: "new", hasDisks: false });
   const [record, ca, moved, token] = cloned.map((line) =>
-    decodeObject<{ data?: object; metadata: { annotations?: object }; spec?: { hostPath: object } }>(line),
+    decodeObject<{
+      data?: object;
+      metadata: { annotations?: object };
+      spec?: { hostPath: object };
+    }>(line),
   );
   assert.equal(cloned.length, 4);
-  assert.deepEqual([record?.data, ca?.data, token?.data], [{ "Deployment.ingress": "{}" }, { "ca.crt": "new" }, undefined]);
-  assert.deepEqual([moved?.spec?.hostPath, moved?.metadata.annotations], [{ path: "/new/nodes/cp1/var/lib/volumes/a" }, {}]);
+  assert.deepEqual(
+    [record?.data, ca?.data, token?.data],
+    [{ "Deployment.ingress": "{}" }, { "ca.crt": "new" }, undefined],
+  );
+  assert.deepEqual(
+    [moved?.spec?.hostPath, moved?.metadata.annotations],
+    [{ path: "/new/nodes/cp1/var/lib/volumes/a" }, {}],
+  );
 });
 
 test("a cluster's mounts and flags are reported", () => {
-  const nodes = [{ role: "control-plane", extraMounts: [{ hostPath: "/", containerPath: "/host" }], kubeletFlags: { config: "/x" } }];
+  const nodes = [
+    {
+      role: "control-plane",
+      extraMounts: [{ hostPath: "/", containerPath: "/host" }],
+      kubeletFlags: { config: "/x" },
+    },
+  ];
   const document = {
     kind: "Cluster",
     apiVersion: "flotilla.dev/v1alpha1",

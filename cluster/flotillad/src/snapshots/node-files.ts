@@ -23,36 +23,63 @@ const untouched = (context: NodeContext): string[] => [
 /** The state of running containers, which the runtime and the kubelet create again. */
 const CONTAINER_STATE = [
   "var/lib/cri",
-  ...["pods", "cni", "plugins", "plugins_registry", "device-plugins", "pod-resources"].map((name) => `var/lib/kubelet/${name}`),
+  ...["pods", "cni", "plugins", "plugins_registry", "device-plugins", "pod-resources"].map(
+    (name) => `var/lib/kubelet/${name}`,
+  ),
 ];
 
 export const savedFiles = (context: NodeContext): FileSelection => ({
-  exclude: [...untouched(context), ...CONTAINER_STATE, "var/lib/etcd", etcdDataDirectory(context.layout.node(context.node.name).root)],
+  exclude: [
+    ...untouched(context),
+    ...CONTAINER_STATE,
+    "var/lib/etcd",
+    etcdDataDirectory(context.layout.node(context.node.name).root),
+  ],
   include: [EMPTY_DIR_VOLUMES],
 });
 
-/** Restart counts revert, so new containers would append to the logs of old ones. Under Compose, the last two directories are mounted. */
+/**
+ * Restart counts revert, so new containers would append to the logs of old ones. Under Compose, the
+ * last two directories are mounted.
+ */
 export const replacedFiles = (context: NodeContext): FileSelection => ({
   exclude: untouched(context),
   include: ["var/log/pods", "var/log/containers", "etc/kubernetes/*", "var/lib/*"],
 });
 
 /**
- * Returns etcd's data directory according to the manifest in a node's files. Users change it when they restore a backup of etcd.
+ * Returns etcd's data directory according to the manifest in a node's files. Users change it when
+ * they restore a backup of etcd.
  * @throws UsageError if a restore couldn't replace it
  */
 export function etcdDataDirectory(root: string): string {
   const file = join(root, NODE_PATHS.manifests, "etcd.yaml");
-  const document = parseDocument(unlessErrorCode(["ENOENT"], () => readFileSync(file, "utf8")) ?? "");
+  const document = parseDocument(
+    unlessErrorCode(["ENOENT"], () => readFileSync(file, "utf8")) ?? "",
+  );
   const pod: Pod | null = document.errors.length === 0 ? document.toJS() : null;
   const [container] = pod?.spec?.containers ?? [];
-  const args = [...(container?.command ?? []), ...(container?.args ?? [])].flatMap((arg) => String(arg).split("="));
+  const args = [...(container?.command ?? []), ...(container?.args ?? [])].flatMap((arg) =>
+    String(arg).split("="),
+  );
   if (args.includes("--wal-dir")) throw new UsageError("snapshots don't support etcd's --wal-dir");
-  const inContainer = resolve("/", (args.includes("--data-dir") && args[args.lastIndexOf("--data-dir") + 1]) || NODE_PATHS.etcdData);
-  const mounts = (container?.volumeMounts ?? []).filter(({ mountPath }) => isWithin(inContainer, resolve("/", mountPath)));
+  const inContainer = resolve(
+    "/",
+    (args.includes("--data-dir") && args[args.lastIndexOf("--data-dir") + 1]) ||
+      NODE_PATHS.etcdData,
+  );
+  const mounts = (container?.volumeMounts ?? []).filter(({ mountPath }) =>
+    isWithin(inContainer, resolve("/", mountPath)),
+  );
   const [mount] = mounts.sort((a, b) => b.mountPath.length - a.mountPath.length);
   const hostPath = pod?.spec?.volumes?.find(({ name }) => name === mount?.name)?.hostPath?.path;
-  const onNode = mount && hostPath ? resolve("/", hostPath, relative(mount.mountPath, inContainer)) : inContainer;
-  if (!onNode.startsWith("/var/lib/")) throw new UsageError(`snapshots need etcd's data directory to be in /var/lib, but it is ${onNode}`);
+  const onNode =
+    mount && hostPath
+      ? resolve("/", hostPath, relative(mount.mountPath, inContainer))
+      : inContainer;
+  if (!onNode.startsWith("/var/lib/"))
+    throw new UsageError(
+      `snapshots need etcd's data directory to be in /var/lib, but it is ${onNode}`,
+    );
   return onNode.slice(1);
 }

@@ -1,4 +1,5 @@
-// Reads and edits API objects in etcd's keys. The API server stores them as JSON, at /registry/RESOURCE/[NAMESPACE/]NAME.
+// Reads and edits API objects in etcd's keys. The API server stores them as JSON, at
+// /registry/RESOURCE/[NAMESPACE/]NAME.
 
 import { jsonText, type KubeObject, type PodSpec } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
@@ -8,7 +9,10 @@ import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 const PREFIX = "/registry/";
 const ENCRYPTED = "k8s:enc:";
 
-/** Returns a key without the API server's prefix, such as "pods/default/web", or "" if it belongs to another client. */
+/**
+ * Returns a key without the API server's prefix, such as "pods/default/web", or "" if it belongs to
+ * another client.
+ */
 export function getKeyPath({ key }: KeyLine): string {
   const text = key.toString();
   return text.startsWith(PREFIX) ? text.slice(PREFIX.length) : "";
@@ -27,10 +31,19 @@ export function decodeObject<T = KubeObject>(line: KeyLine): T | undefined {
 }
 
 export const listObjects = <T>(keys: readonly KeyLine[], resource: string): T[] =>
-  keys.flatMap((line) => (getKeyPath(line).startsWith(`${resource}/`) && decodeObject<T>(line)) || []);
+  keys.flatMap(
+    (line) => (getKeyPath(line).startsWith(`${resource}/`) && decodeObject<T>(line)) || [],
+  );
 
-/** Calls `edit` with each object whose path begins with `prefix`. It may change the object, or return "delete". */
-export function editObjects<T = KubeObject>(keys: readonly KeyLine[], prefix: string, edit: (object: T) => unknown): KeyLine[] {
+/**
+ * Calls `edit` with each object whose path begins with `prefix`. It may change the object, or
+ * return "delete".
+ */
+export function editObjects<T = KubeObject>(
+  keys: readonly KeyLine[],
+  prefix: string,
+  edit: (object: T) => unknown,
+): KeyLine[] {
   return keys.flatMap((line) => {
     const object = getKeyPath(line).startsWith(prefix) ? decodeObject<T>(line) : undefined;
     if (!object) return [line];
@@ -38,12 +51,18 @@ export function editObjects<T = KubeObject>(keys: readonly KeyLine[], prefix: st
   });
 }
 
-export const isEncrypted = ({ value }: KeyLine): boolean => value.toString("latin1", 0, ENCRYPTED.length) === ENCRYPTED;
+export const isEncrypted = ({ value }: KeyLine): boolean =>
+  value.toString("latin1", 0, ENCRYPTED.length) === ENCRYPTED;
 
 /** @throws UsageError if the objects that tell what a snapshot consists of can't be read */
 export function requireReadable(keys: readonly KeyLine[]): void {
-  const found = keys.find((line) => /^(pods|persistentvolumes)\//.test(getKeyPath(line)) && isEncrypted(line));
-  if (found) throw new UsageError(`snapshots need to read ${getKeyPath(found).split("/")[0]}, which this cluster encrypts at rest`);
+  const found = keys.find(
+    (line) => /^(pods|persistentvolumes)\//.test(getKeyPath(line)) && isEncrypted(line),
+  );
+  if (found)
+    throw new UsageError(
+      `snapshots need to read ${getKeyPath(found).split("/")[0]}, which this cluster encrypts at rest`,
+    );
 }
 
 /** Pod specs of custom resources are rarely deeper than 6 levels. */
@@ -51,11 +70,15 @@ const MAX_DEPTH = 16;
 
 const CONTAINER_FIELDS = ["containers", "initContainers", "ephemeralContainers"];
 
-/** Returns what looks like a pod spec in an object of any kind. It hasn't been validated, so one may be a decoy around another. */
+/**
+ * Returns what looks like a pod spec in an object of any kind. It hasn't been validated, so one may
+ * be a decoy around another.
+ */
 export function podSpecsIn(value: unknown, depth = 0): PodSpec[] {
   if (typeof value !== "object" || value === null || depth > MAX_DEPTH) return [];
   const nested = Object.values(value).flatMap((child) => podSpecsIn(child, depth + 1));
-  const isPodSpec = isRecord(value) && CONTAINER_FIELDS.some((field) => Array.isArray(value[field]));
+  const isPodSpec =
+    isRecord(value) && CONTAINER_FIELDS.some((field) => Array.isArray(value[field]));
   return isPodSpec ? [value as PodSpec, ...nested] : nested;
 }
 
@@ -69,4 +92,5 @@ export const listContainers = ({ containers, initContainers, ephemeralContainers
   ...getItems(ephemeralContainers),
 ];
 
-const isRecord = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null;

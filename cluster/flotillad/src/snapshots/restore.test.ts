@@ -27,13 +27,23 @@ function scratch(t: TestContext): string {
   return dir;
 }
 
-/** Returns a real store with the snapshot "base", and a fake cluster that lists what is done to it in `events`. */
+/**
+ * Returns a real store with the snapshot "base", and a fake cluster that lists what is done to it
+ * in `events`.
+ */
 async function setUp(t: TestContext) {
   const dir = scratch(t);
-  fs.writeFileSync(join(dir, "snapshot-archive.mjs"), `import ${JSON.stringify(import.meta.resolve("./archive/main.ts"))};`);
+  fs.writeFileSync(
+    join(dir, "snapshot-archive.mjs"),
+    `import ${JSON.stringify(import.meta.resolve("./archive/main.ts"))};`,
+  );
   const install = { node: process.execPath, dist: dir, path: "" };
   const layout = clusterLayout(join(dir, "state"));
-  const spec = initialSpec({ name: "a", dockerEndpoint: "" }, { flags: [], controlPlanes: 1, workers: 0 }, "process");
+  const spec = initialSpec(
+    { name: "a", dockerEndpoint: "" },
+    { flags: [], controlPlanes: 1, workers: 0 },
+    "process",
+  );
 
   const store = new SnapshotStore(layout.snapshots, install);
   const volume = join(store.paths("base").node("cp1"), "var/lib/volumes/data");
@@ -41,7 +51,13 @@ async function setUp(t: TestContext) {
     fs.mkdirSync(volume, { recursive: true });
     fs.writeFileSync(join(volume, "file"), "precious");
     fs.writeFileSync(paths.keys, "");
-    return { createdMs: 0, spec, down: [], chaos: false, images: { registered: [], pulled: [], docker: {} } };
+    return {
+      createdMs: 0,
+      spec,
+      down: [],
+      chaos: false,
+      images: { registered: [], pulled: [], docker: {} },
+    };
   });
 
   const events: string[] = [];
@@ -58,11 +74,33 @@ async function setUp(t: TestContext) {
     },
   };
   const state = { spec, desired: "running", down: [] };
-  const cluster = { layout, spec, state, all: () => [node], leader: async () => "cp1", save: () => events.push("commit") };
+  const cluster = {
+    layout,
+    spec,
+    state,
+    all: () => [node],
+    leader: async () => "cp1",
+    save: () => events.push("commit"),
+  };
   const etcd = { call: async () => ({ kvs: [] }) };
-  const deps = { clock: systemClock, log: silentLogger, layout, install, store, etcdClient: async () => etcd } as unknown as SnapshotDeps;
+  const deps = {
+    clock: systemClock,
+    log: silentLogger,
+    layout,
+    install,
+    store,
+    etcdClient: async () => etcd,
+  } as unknown as SnapshotDeps;
 
-  return { dir, deps, store, volume, etcd, events, open: () => Restore.open(deps, cluster as unknown as Cluster, "base", steps) };
+  return {
+    dir,
+    deps,
+    store,
+    volume,
+    etcd,
+    events,
+    open: () => Restore.open(deps, cluster as unknown as Cluster, "base", steps),
+  };
 }
 
 test("a restore commits only after it has saved the cluster, which runs nothing in between", async (t) => {
@@ -71,7 +109,10 @@ test("a restore commits only after it has saved the cluster, which runs nothing 
   const onSaved = (name: string) => void events.push(`saved ${store.get(name).name.split("-")[0]}`);
 
   const broken = t.mock.method(etcd, "call", () => Promise.reject(new Error("no quorum")));
-  await assert.rejects(restore.saveAndCommit(signal, onSaved), { name: "IrreversibleRestoreError", message: "no quorum" });
+  await assert.rejects(restore.saveAndCommit(signal, onSaved), {
+    name: "IrreversibleRestoreError",
+    message: "no quorum",
+  });
   assert.deepEqual(events.splice(0), ["freeze", "thaw"]);
 
   broken.mock.restore();
@@ -87,12 +128,21 @@ test("what is damaged is neither restored, exported nor imported", async (t) => 
   const tar = zstdDecompressSync(fs.readFileSync(path));
   tar.write("P", tar.indexOf("precious"));
   fs.writeFileSync(path, zstdCompressSync(tar));
-  const importing = importSnapshot(deps, { path, allowHostAccess: false, canceled: signal }, { flags: [] }, () => assert.fail(), steps);
+  const importing = importSnapshot(
+    deps,
+    { path, allowHostAccess: false, canceled: signal },
+    { flags: [] },
+    () => assert.fail(),
+    steps,
+  );
   await assert.rejects(importing, /is damaged: ".*data\/file" has changed/);
 
   fs.rmSync(volume, { recursive: true });
   await assert.rejects(open(), /"base" is damaged: ".*volumes\/data" is missing/);
-  await assert.rejects(exportSnapshot(deps, "base", `${path}.2`, steps, signal), /"base" is damaged/);
+  await assert.rejects(
+    exportSnapshot(deps, "base", `${path}.2`, steps, signal),
+    /"base" is damaged/,
+  );
   assert.deepEqual(events, []);
 });
 
@@ -100,14 +150,18 @@ test("snapshots with a damaged snapshot.json don't hide the others, and only the
   const { store } = await setUp(t);
   const locate = (name: string) => join(store.paths(name).directory, "snapshot.json");
   const names = ["edited", "empty", "missing"];
-  for (const name of names) fs.cpSync(store.paths("base").directory, store.paths(name).directory, { recursive: true });
+  for (const name of names)
+    fs.cpSync(store.paths("base").directory, store.paths(name).directory, { recursive: true });
   fs.writeFileSync(locate("edited"), fs.readFileSync(locate("base"), "utf8").replace("cp1", "cp2"));
   fs.writeFileSync(locate("empty"), "");
   fs.rmSync(locate("missing"));
 
   await store.removeGarbage();
   const { snapshots, damaged } = store.list();
-  assert.deepEqual([snapshots.map(({ name }) => name), damaged.map(({ snapshot }) => snapshot)], [["base"], names]);
+  assert.deepEqual(
+    [snapshots.map(({ name }) => name), damaged.map(({ snapshot }) => snapshot)],
+    [["base"], names],
+  );
 
   for (const name of names) await store.remove(name);
   assert.deepEqual(store.list().damaged, []);
@@ -117,12 +171,24 @@ const DAMAGE: Record<string, [apply: (dir: string) => void, message: string]> = 
   "other data": [(dir) => fs.writeFileSync(`${dir}/file`, "Data"), '"file" has changed'],
   "a hole at the end": [(dir) => fs.truncateSync(`${dir}/file`, 2 ** 36), '"file" has changed'],
   "another mode": [(dir) => fs.chmodSync(`${dir}/file`, 0o700), '"file" has changed'],
-  "swapped symlinks": [(dir) => fs.renameSync(`${dir}/link2`, `${dir}/link1`), '"link1" has changed'],
+  "swapped symlinks": [
+    (dir) => fs.renameSync(`${dir}/link2`, `${dir}/link1`),
+    '"link1" has changed',
+  ],
   "a missing last file": [(dir) => fs.rmSync(`${dir}/link2`), '"link2" is missing'],
   "an additional file": [(dir) => fs.mkdirSync(`${dir}/extra`), '"extra" is not in the manifest'],
-  "an empty manifest": [(dir) => fs.truncateSync(`${dir}/manifest.jsonl`), '"file" is not in the manifest'],
-  "a truncated manifest": [(dir) => fs.truncateSync(`${dir}/manifest.jsonl`, 9), '"manifest.jsonl" has an invalid line'],
-  "a missing manifest": [(dir) => fs.rmSync(`${dir}/manifest.jsonl`), '"manifest.jsonl" is missing'],
+  "an empty manifest": [
+    (dir) => fs.truncateSync(`${dir}/manifest.jsonl`),
+    '"file" is not in the manifest',
+  ],
+  "a truncated manifest": [
+    (dir) => fs.truncateSync(`${dir}/manifest.jsonl`, 9),
+    '"manifest.jsonl" has an invalid line',
+  ],
+  "a missing manifest": [
+    (dir) => fs.rmSync(`${dir}/manifest.jsonl`),
+    '"manifest.jsonl" is missing',
+  ],
 };
 
 for (const [title, [apply, damage]] of Object.entries(DAMAGE)) {

@@ -1,11 +1,19 @@
-// A restore has two phases. `stage` copies the snapshot next to the nodes' files while the cluster runs, and may fail or be canceled without
-// any effect. Then the decision is written to cluster.json, and `finish` replaces the files. If flotillad is killed after that, the next one
+// A restore has two phases. `stage` copies the snapshot next to the nodes' files while the cluster
+// runs, and may fail or be canceled without any effect. Then the decision is written to
+// cluster.json, and `finish` replaces the files. If flotillad is killed after that, the next one
 // calls `finish` again, which then copies the snapshot itself.
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, errorMessage, withTimeout } from "@flotilla/base";
-import { type ClusterSpec, changeHostPorts, getResources, listControlPlanes, type NodeSpec, STAGING } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  changeHostPorts,
+  getResources,
+  listControlPlanes,
+  type NodeSpec,
+  STAGING,
+} from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { IrreversibleRestoreError, UsageError } from "@flotilla/control/errors.ts";
 import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
@@ -22,26 +30,46 @@ import { requireSpace } from "./space.ts";
 import type { Snapshot } from "./store.ts";
 import { volumeImages } from "./volumes.ts";
 
-/** More than a cluster writes between two restores, and more than the billion by which etcd's documentation bumps a revision. */
+/**
+ * More than a cluster writes between two restores, and more than the billion by which etcd's
+ * documentation bumps a revision.
+ */
 const REVISION_BUMP = 1e10;
 /** Deleting a volume with millions of files takes this long. */
 const REPLACE_TIMEOUT_MS = 3_600_000;
 const DISCARD_TIMEOUT_MS = 10_000;
 const NEVER = new AbortController().signal;
 
-/** Whether a node can be restored as it is. Otherwise it is removed, and created again if the snapshot has it. */
+/**
+ * Whether a node can be restored as it is. Otherwise it is removed, and created again if the
+ * snapshot has it.
+ */
 function isSameNode(current: ClusterSpec, saved: ClusterSpec, node: NodeSpec): boolean {
   const other = saved.nodes.find(({ name }) => name === node.name);
-  return other?.address === node.address && getResources(saved, other).disk === getResources(current, node).disk;
+  return (
+    other?.address === node.address &&
+    getResources(saved, other).disk === getResources(current, node).disk
+  );
 }
 
 /**
- * Returns the spec after a restore. The cluster's host ports are kept, and it never gains access to the host. Pure.
- * @param keepsNodes whether nodes are containers. Those that the snapshot doesn't have then stay, without data
+ * Returns the spec after a restore. The cluster's host ports are kept, and it never gains access to
+ * the host. Pure.
+ * @param keepsNodes whether nodes are containers. Those that the snapshot doesn't have then stay,
+ *   without data
  */
-export function restoredSpec(current: ClusterSpec, saved: ClusterSpec, keepsNodes: boolean): ClusterSpec {
-  const added = keepsNodes ? current.nodes.filter((node) => !saved.nodes.some(({ name }) => name === node.name)) : [];
-  const ports = { registry: current.registryPort ?? ("off" as const), nodePorts: current.nodePorts };
+export function restoredSpec(
+  current: ClusterSpec,
+  saved: ClusterSpec,
+  keepsNodes: boolean,
+): ClusterSpec {
+  const added = keepsNodes
+    ? current.nodes.filter((node) => !saved.nodes.some(({ name }) => name === node.name))
+    : [];
+  const ports = {
+    registry: current.registryPort ?? ("off" as const),
+    nodePorts: current.nodePorts,
+  };
   return {
     ...changeHostPorts(saved, ports),
     nodes: [...saved.nodes, ...added],
@@ -65,9 +93,17 @@ export class Restore {
    * Verifies a snapshot. There is no other way to begin a restore.
    * @throws UsageError if there is no such snapshot, or DamagedSnapshotError
    */
-  static async open(deps: SnapshotDeps, cluster: Cluster, name: string, steps: Steps, canceled?: AbortSignal): Promise<Restore> {
+  static async open(
+    deps: SnapshotDeps,
+    cluster: Cluster,
+    name: string,
+    steps: Steps,
+    canceled?: AbortSignal,
+  ): Promise<Restore> {
     const restore = new Restore(deps, cluster, name);
-    await steps.step("verify", `Verifying snapshot "${name}"`, () => deps.store.verify(name, canceled));
+    await steps.step("verify", `Verifying snapshot "${name}"`, () =>
+      deps.store.verify(name, canceled),
+    );
     return restore;
   }
 
@@ -78,26 +114,41 @@ export class Restore {
     this.keys = deps.store.keys(name);
   }
 
-  /** Changes nothing but the nodes' staging directories, which `discardStaged` removes. @throws UsageError */
+  /**
+   * Changes nothing but the nodes' staging directories, which `discardStaged` removes.
+   * @throws UsageError
+   */
   async stage(steps: Steps, canceled: AbortSignal): Promise<void> {
     const { cluster, deps, snapshot } = this;
-    const nodes = cluster.all().filter(({ context }) => isSameNode(cluster.spec, snapshot.spec, context.node));
-    const missing = snapshot.spec.nodes.filter(({ name }) => !nodes.some((node) => node.name === name)).map(({ name }) => name);
+    const nodes = cluster
+      .all()
+      .filter(({ context }) => isSameNode(cluster.spec, snapshot.spec, context.node));
+    const missing = snapshot.spec.nodes
+      .filter(({ name }) => !nodes.some((node) => node.name === name))
+      .map(({ name }) => name);
     if (this.hasContainers && missing.length > 0) {
-      throw new UsageError(`the snapshot also has ${missing.join(", ")}; add the containers first: docker compose up -d --scale worker=N`);
+      throw new UsageError(
+        `the snapshot also has ${missing.join(", ")}; add the containers first: docker compose up -d --scale worker=N`,
+      );
     }
     requireSpace(deps.layout.state, snapshot.sizeBytes);
     await steps.step("stage", `Copying snapshot "${snapshot.name}" to the nodes`, async () => {
       await cluster.provision();
-      const live = await highestRevision(listControlPlanes(cluster.spec).map(({ name }) => deps.etcdClient(name)));
-      const saved = this.keys.reduce((highest, { modRevision }) => Math.max(highest, modRevision), 0);
+      const live = await highestRevision(
+        listControlPlanes(cluster.spec).map(({ name }) => deps.etcdClient(name)),
+      );
+      const saved = this.keys.reduce(
+        (highest, { modRevision }) => Math.max(highest, modRevision),
+        0,
+      );
       this.revision = Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
       await this.stageNodes(nodes, this.revision, canceled);
     });
   }
 
   /**
-   * Saves the cluster as another snapshot, and commits the restore. Only the user ever deletes that snapshot.
+   * Saves the cluster as another snapshot, and commits the restore. Only the user ever deletes that
+   * snapshot.
    * @param onSaved gets its name, before anything is replaced
    * @throws IrreversibleRestoreError, in which case the restore isn't committed
    */
@@ -113,7 +164,9 @@ export class Restore {
     } catch (error) {
       if (!isCommitted) throw new IrreversibleRestoreError(errorMessage(error), { cause: error });
       // There is no way back now, and `finish` cuts the power again.
-      this.deps.log.warn("a committed restore was interrupted while the nodes were frozen", { error });
+      this.deps.log.warn("a committed restore was interrupted while the nodes were frozen", {
+        error,
+      });
     }
   }
 
@@ -122,7 +175,12 @@ export class Restore {
     const { cluster, snapshot } = this;
     const { state } = cluster;
     const before = { ...state };
-    Object.assign(state, { desired: "running", restoring: snapshot.name, restoredRevision: this.revision, chaos: snapshot.chaos });
+    Object.assign(state, {
+      desired: "running",
+      restoring: snapshot.name,
+      restoredRevision: this.revision,
+      chaos: snapshot.chaos,
+    });
     try {
       cluster.save();
     } catch (error) {
@@ -131,7 +189,9 @@ export class Restore {
     }
   }
 
-  /** Powers the nodes off, and gives the cluster the snapshot's nodes, files and images. Idempotent. */
+  /**
+   * Powers the nodes off, and gives the cluster the snapshot's nodes, files and images. Idempotent.
+   */
   async finish(steps: Steps): Promise<void> {
     const { cluster, deps, snapshot } = this;
     const messages = await steps.step("restore", "Replacing the data of the nodes", async () => {
@@ -143,12 +203,19 @@ export class Restore {
       const unstaged = cluster.all().filter(({ name }) => !this.staged.has(name));
       // The old files go first, in case the disk is what made an earlier attempt fail.
       await replaceFiles(unstaged, true);
-      const saved = unstaged.filter((node) => snapshot.spec.nodes.some(({ name }) => name === node.name));
-      await this.stageNodes(saved, cluster.state.restoredRevision ?? 0, NEVER); // a clone has no earlier revisions
+      const saved = unstaged.filter((node) =>
+        snapshot.spec.nodes.some(({ name }) => name === node.name),
+      );
+      // A clone has no earlier revisions.
+      await this.stageNodes(saved, cluster.state.restoredRevision ?? 0, NEVER);
       const staged = cluster.all().filter(({ name }) => this.staged.has(name));
       this.staged.clear();
       await replaceFiles(staged, false);
-      return restoreImages(imageDeps(deps, cluster), snapshot.images, deps.store.paths(snapshot.name));
+      return restoreImages(
+        imageDeps(deps, cluster),
+        snapshot.images,
+        deps.store.paths(snapshot.name),
+      );
     });
     for (const message of messages) steps.info(message);
     cluster.state.down = [...snapshot.down];
@@ -168,25 +235,43 @@ export class Restore {
   private async restoreNodes(): Promise<void> {
     const { cluster, snapshot } = this;
     const spec = restoredSpec(cluster.spec, structuredClone(snapshot.spec), this.hasContainers);
-    for (const node of cluster.spec.nodes) if (!isSameNode(cluster.spec, spec, node)) await cluster.remove(node.name);
+    for (const node of cluster.spec.nodes)
+      if (!isSameNode(cluster.spec, spec, node)) await cluster.remove(node.name);
     const hasNewNodes = spec.nodes.length > cluster.spec.nodes.length;
     cluster.change(spec);
     if (hasNewNodes) await cluster.provision();
   }
 
-  private async stageNodes(nodes: readonly NodeHandle[], afterRevision: number, canceled: AbortSignal): Promise<void> {
+  private async stageNodes(
+    nodes: readonly NodeHandle[],
+    afterRevision: number,
+    canceled: AbortSignal,
+  ): Promise<void> {
     if (nodes.length === 0) return;
     const { clock, install, layout, store } = this.deps;
     const { snapshot } = this;
     const keysFile = join(layout.run, "restored-keys.jsonl");
     try {
-      writeFileSync(keysFile, formatKeyLines(restoredKeys(this.keys, afterRevision, clock.now())), { mode: 0o600 });
+      writeFileSync(keysFile, formatKeyLines(restoredKeys(this.keys, afterRevision, clock.now())), {
+        mode: 0o600,
+      });
       await onAllNodes(nodes, canceled, async (handle, signal) => {
-        const node = snapshot.spec.nodes.find(({ name }) => name === handle.name) ?? handle.context.node;
+        const node =
+          snapshot.spec.nodes.find(({ name }) => name === handle.name) ?? handle.context.node;
         const source = store.paths(snapshot.name).node(node.name);
-        await handle.stream(Agent.stageFiles, { source, volumes: volumeImages(this.keys, layout, snapshot.spec, node) }, signal);
+        await handle.stream(
+          Agent.stageFiles,
+          { source, volumes: volumeImages(this.keys, layout, snapshot.spec, node) },
+          signal,
+        );
         if (node.role === "control-plane")
-          await writeMember(install, snapshot.spec, node, keysFile, join(layout.node(node.name).root, STAGING));
+          await writeMember(
+            install,
+            snapshot.spec,
+            node,
+            keysFile,
+            join(layout.node(node.name).root, STAGING),
+          );
       });
       for (const { name } of nodes) this.staged.add(name);
     } finally {
@@ -198,11 +283,19 @@ export class Restore {
 /** Deletes the nodes' staging directories. If an agent fails, its next staging does that. */
 export async function discardStaged(clock: Clock, nodes: readonly NodeHandle[]): Promise<void> {
   await withTimeout(clock, DISCARD_TIMEOUT_MS, (signal) =>
-    Promise.allSettled(nodes.map((node) => node.stream(Agent.stageFiles, { source: "", volumes: [] }, signal))),
+    Promise.allSettled(
+      nodes.map((node) => node.stream(Agent.stageFiles, { source: "", volumes: [] }, signal)),
+    ),
   );
 }
 
 const replaceFiles = (nodes: readonly NodeHandle[], onlyDelete: boolean): Promise<void> =>
   onAllNodes(nodes, NEVER, async (node) => {
-    node.agent.accept(await node.call(Agent.replaceFiles, { files: replacedFiles(node.context), onlyDelete }, REPLACE_TIMEOUT_MS));
+    node.agent.accept(
+      await node.call(
+        Agent.replaceFiles,
+        { files: replacedFiles(node.context), onlyDelete },
+        REPLACE_TIMEOUT_MS,
+      ),
+    );
   });

@@ -22,16 +22,26 @@ import { externalVolumes, volumeImages } from "./volumes.ts";
 const FREEZE_TIMEOUT_MS = 45_000;
 
 /** Returns why a cluster can't have snapshots, or undefined if it can. */
-export function snapshotProblem({ cloud, federation, etcd, runtime }: ClusterSpec, isRoot: boolean): string | undefined {
+export function snapshotProblem(
+  { cloud, federation, etcd, runtime }: ClusterSpec,
+  isRoot: boolean,
+): string | undefined {
   if (cloud) return "the cloud's instances, disks and load balancers are outside of the nodes";
   if (federation) return "a federation's workloads are in its member clusters";
-  if (etcd) return "only Flotilla's etcd can be restored from one, and this cluster has --etcd-binary";
-  if (runtime === "containerd") return "containerd's images can't be saved. Create a cluster with --runtime process or docker";
-  if (runtime === "docker" && !isRoot) return "only root can read what Docker's containers write. Create a cluster with --runtime process";
+  if (etcd)
+    return "only Flotilla's etcd can be restored from one, and this cluster has --etcd-binary";
+  if (runtime === "containerd")
+    return "containerd's images can't be saved. Create a cluster with --runtime process or docker";
+  if (runtime === "docker" && !isRoot)
+    return "only root can read what Docker's containers write. Create a cluster with --runtime process";
   return undefined;
 }
 
-/** Saves a running cluster. If it fails or is canceled, the cluster runs on, and nothing remains of the snapshot. @throws UsageError */
+/**
+ * Saves a running cluster. If it fails or is canceled, the cluster runs on, and nothing remains of
+ * the snapshot.
+ * @throws UsageError
+ */
 export async function saveSnapshot(
   deps: SnapshotDeps,
   cluster: Cluster,
@@ -46,7 +56,9 @@ export async function saveSnapshot(
     const etcd = await deps.etcdClient(await findLeader(clock, cluster));
     const keys = await steps.step("save", "Pausing the nodes to copy etcd and the volumes", () =>
       withDiskSpaceGuard(clock, layout.state, canceled, (signal) =>
-        whileFrozen(clock, cluster.all(), signal, (frozen) => copyState(cluster, etcd, request, paths, frozen)),
+        whileFrozen(clock, cluster.all(), signal, (frozen) =>
+          copyState(cluster, etcd, request, paths, frozen),
+        ),
       ),
     );
     return completeSnapshot(deps, cluster, keys, paths);
@@ -57,8 +69,10 @@ export async function saveSnapshot(
 }
 
 /**
- * Saves what a restore of `target` is about to replace. It needs an etcd leader, but neither the API nor any kubelet.
- * @param onSaved gets the new snapshot's name. The nodes stay frozen until it resolves, so they acknowledge no write that the snapshot lacks
+ * Saves what a restore of `target` is about to replace. It needs an etcd leader, but neither the
+ * API nor any kubelet.
+ * @param onSaved gets the new snapshot's name. The nodes stay frozen until it resolves, so they
+ *   acknowledge no write that the snapshot lacks
  * @throws UsageError
  */
 export async function saveUndoSnapshot(
@@ -69,16 +83,23 @@ export async function saveUndoSnapshot(
   onSaved: (name: string) => Promise<void>,
 ): Promise<void> {
   const { clock, layout, store } = deps;
-  if (cluster.state.desired !== "running" || cluster.state.restoring) throw new UsageError("the cluster is not running");
+  if (cluster.state.desired !== "running" || cluster.state.restoring)
+    throw new UsageError("the cluster is not running");
 
   const etcd = await deps.etcdClient(await findLeader(clock, cluster));
-  // A restore doesn't touch the data of external volumes. It does replace the target's images, even those that no pod uses now.
-  const request = { name: `undo-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`, skipExternalVolumes: true };
+  // A restore doesn't touch the data of external volumes. It does replace the target's images, even
+  // those that no pod uses now.
+  const request = {
+    name: `undo-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`,
+    skipExternalVolumes: true,
+  };
   const replacedImages = target.images.pulled.map(({ name }) => name);
 
   await whileFrozen(clock, cluster.all(), canceled, async (frozen) => {
     const write = async (paths: SnapshotPaths) => {
-      const keys = await withDiskSpaceGuard(clock, layout.state, frozen, (signal) => copyState(cluster, etcd, request, paths, signal));
+      const keys = await withDiskSpaceGuard(clock, layout.state, frozen, (signal) =>
+        copyState(cluster, etcd, request, paths, signal),
+      );
       return completeSnapshot(deps, cluster, keys, paths, replacedImages);
     };
     await store.add(request.name, write, frozen);
@@ -87,12 +108,22 @@ export async function saveUndoSnapshot(
 }
 
 /** Adds etcd's keys and the images to a snapshot that has the nodes' files, and describes it. */
-async function completeSnapshot(deps: SnapshotDeps, cluster: Cluster, keys: KeyLine[], paths: SnapshotPaths, moreImages: string[] = []) {
+async function completeSnapshot(
+  deps: SnapshotDeps,
+  cluster: Cluster,
+  keys: KeyLine[],
+  paths: SnapshotPaths,
+  moreImages: string[] = [],
+) {
   const { spec, down, chaos = false } = structuredClone(cluster.state);
   const createdMs = deps.clock.now();
 
   writeFileSync(paths.keys, formatKeyLines(keys));
-  const images = await saveImages(imageDeps(deps, cluster), [...imageNames(keys), ...moreImages], paths);
+  const images = await saveImages(
+    imageDeps(deps, cluster),
+    [...imageNames(keys), ...moreImages],
+    paths,
+  );
   return { createdMs, spec, down, chaos, images };
 }
 
@@ -114,7 +145,9 @@ async function copyState(
   const { layout } = cluster;
   const keys = await readKeys(etcd, signal);
   requireReadable(keys);
-  const external = skipExternalVolumes ? [] : externalVolumes(keys, layout, cluster.spec.nodes, cluster.hollow);
+  const external = skipExternalVolumes
+    ? []
+    : externalVolumes(keys, layout, cluster.spec.nodes, cluster.hollow);
   if (external.length > 0) {
     throw new UsageError(
       `the data of these PersistentVolumes is outside of the nodes, and can't be saved: ${external.join(", ")}. ` +
@@ -123,12 +156,19 @@ async function copyState(
   }
   await onAllNodes(cluster.all(), signal, (node, signal) => {
     const volumes = volumeImages(keys, layout, node.context.spec, node.context.node);
-    return node.stream(Agent.saveFiles, { destination: paths.node(node.name), files: savedFiles(node.context), volumes }, signal);
+    return node.stream(
+      Agent.saveFiles,
+      { destination: paths.node(node.name), files: savedFiles(node.context), volumes },
+      signal,
+    );
   });
   return keys;
 }
 
-/** Runs `task` for all nodes at once. The first failure cancels the others, and is thrown when they have stopped. */
+/**
+ * Runs `task` for all nodes at once. The first failure cancels the others, and is thrown when they
+ * have stopped.
+ */
 export async function onAllNodes(
   nodes: readonly NodeHandle[],
   canceled: AbortSignal,
@@ -136,13 +176,18 @@ export async function onAllNodes(
 ): Promise<void> {
   const failed = new AbortController();
   const signal = AbortSignal.any([canceled, failed.signal]);
-  await Promise.all(nodes.map(async (node) => task(node, signal)).map((each) => each.catch((error) => failed.abort(error))));
+  await Promise.all(
+    nodes
+      .map(async (node) => task(node, signal))
+      .map((each) => each.catch((error) => failed.abort(error))),
+  );
   signal.throwIfAborted();
 }
 
 /**
- * Runs `task` while nothing but etcd runs on the nodes. Volumes then stay as they are, so they are consistent with any state of etcd from
- * that time. Its signal aborts if a node thaws early, because its agent has exited.
+ * Runs `task` while nothing but etcd runs on the nodes. Volumes then stay as they are, so they are
+ * consistent with any state of etcd from that time. Its signal aborts if a node thaws early,
+ * because its agent has exited.
  */
 export async function whileFrozen<T>(
   clock: Clock,
@@ -154,7 +199,9 @@ export async function whileFrozen<T>(
   const signal = AbortSignal.any([canceled, thawed.signal]);
   const freeze = (node: (typeof nodes)[number]) => {
     const frozen = Promise.withResolvers<void>();
-    const ended = node.stream(Agent.freeze, { exceptComponents: ["etcd"] }, signal, () => frozen.resolve());
+    const ended = node.stream(Agent.freeze, { exceptComponents: ["etcd"] }, signal, () =>
+      frozen.resolve(),
+    );
     ended.then(
       () => thawed.abort(new Error(`${node.name} has resumed too early`)),
       (error) => thawed.abort(error),

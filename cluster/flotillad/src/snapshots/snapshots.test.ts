@@ -29,7 +29,11 @@ function scratch(t: TestContext): string {
 }
 
 const specOf = (file: string, more = {}): ClusterSpec =>
-  initialSpec({ name: "a", dockerEndpoint: "" }, { flags: [], file: parseClusterFile(file, "/"), ...more }, "process");
+  initialSpec(
+    { name: "a", dockerEndpoint: "" },
+    { flags: [], file: parseClusterFile(file, "/"), ...more },
+    "process",
+  );
 const HEADER = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
 test("a snapshot that failed or was interrupted doesn't exist, and names can't escape their directory", async (t) => {
@@ -42,7 +46,10 @@ test("a snapshot that failed or was interrupted doesn't exist, and names can't e
   mkdirSync(join(dir, "interrupted"));
   mkdirSync(join(dir, "complete"));
   writeFileSync(join(dir, "complete/snapshot.json"), '{"name": "complete"}');
-  assert.throws(() => store.get("interrupted"), /there is no snapshot "interrupted"; the cluster has complete$/);
+  assert.throws(
+    () => store.get("interrupted"),
+    /there is no snapshot "interrupted"; the cluster has complete$/,
+  );
   await assert.rejects(store.remove("../complete"), /use up to 63 letters/);
   writeFileSync(join(dir, "exported.tar.zst"), "");
   await store.removeGarbage();
@@ -52,10 +59,17 @@ test("a snapshot that failed or was interrupted doesn't exist, and names can't e
 test("an import keeps the snapshots in a state directory that has lost its cluster", async (t) => {
   const dir = scratch(t);
   const layout = clusterLayout(join(dir, "state"));
-  const store = new SnapshotStore(layout.snapshots, { node: process.execPath, dist: dir, path: "" });
+  const store = new SnapshotStore(layout.snapshots, {
+    node: process.execPath,
+    dist: dir,
+    path: "",
+  });
   mkdirSync(store.paths("base").directory, { recursive: true });
   writeFileSync(join(store.paths("base").directory, "snapshot.json"), "{}");
-  writeFileSync(join(dir, "snapshot-archive.mjs"), `import ${JSON.stringify(import.meta.resolve("./archive/main.ts"))};`);
+  writeFileSync(
+    join(dir, "snapshot-archive.mjs"),
+    `import ${JSON.stringify(import.meta.resolve("./archive/main.ts"))};`,
+  );
   writeFileSync(join(dir, "keys"), "");
   const exported: ExportFile = {
     apiVersion: "flotilla.dev/v1alpha1",
@@ -68,12 +82,26 @@ test("an import keeps the snapshots in a state directory that has lost its clust
     images: [],
   };
   const path = join(dir, "base.tar.zst");
-  await packArchive({ output: path, description: JSON.stringify(exported), keys: join(dir, "keys"), trees: [] });
+  await packArchive({
+    output: path,
+    description: JSON.stringify(exported),
+    keys: join(dir, "keys"),
+    trees: [],
+  });
   const deps = { layout, store, install: { node: process.execPath, dist: dir } } as SnapshotDeps;
   const source = { path, allowHostAccess: false, canceled: new AbortController().signal };
-  const importing = importSnapshot(deps, source, { flags: [] }, () => assert.fail("planned"), new Steps(systemClock, () => {}));
+  const importing = importSnapshot(
+    deps,
+    source,
+    { flags: [] },
+    () => assert.fail("planned"),
+    new Steps(systemClock, () => {}),
+  );
   await assert.rejects(importing, /base is a snapshot of an earlier cluster/);
-  assert.deepEqual(readdirSync(layout.snapshots, { recursive: true }), ["base", "base/snapshot.json"]);
+  assert.deepEqual(readdirSync(layout.snapshots, { recursive: true }), [
+    "base",
+    "base/snapshot.json",
+  ]);
 });
 
 /** A node whose agent freezes it until the stream closes, or until `exit` is called. */
@@ -83,7 +111,12 @@ function fakeNode(name: string) {
     name,
     isFrozen: false,
     exit: () => exited.reject(new Error(`${name} has exited`)),
-    stream: async (_method: unknown, _request: unknown, signal: AbortSignal, onReply?: (reply: unknown) => void) => {
+    stream: async (
+      _method: unknown,
+      _request: unknown,
+      signal: AbortSignal,
+      onReply?: (reply: unknown) => void,
+    ) => {
       node.isFrozen = true;
       signal.addEventListener("abort", () => (node.isFrozen = false));
       onReply?.({});
@@ -97,7 +130,10 @@ test("nodes are frozen only during the copy, which fails if one of them resumes"
   const nodes = [fakeNode("a"), fakeNode("b")];
   const frozen = () => nodes.map(({ isFrozen }) => isFrozen);
   const { signal } = new AbortController();
-  assert.deepEqual(await whileFrozen(systemClock, nodes, signal, async () => frozen()), [true, true]);
+  assert.deepEqual(await whileFrozen(systemClock, nodes, signal, async () => frozen()), [
+    true,
+    true,
+  ]);
   assert.deepEqual(frozen(), [false, false]);
   const copy = (signal: AbortSignal) => {
     nodes[1]?.exit();
@@ -119,7 +155,10 @@ test("etcd's data directory follows the volume in an edited manifest", (t) => {
     return etcdDataDirectory(root);
   };
   assert.equal(etcdDataDirectory(root), "var/lib/etcd");
-  assert.equal(withManifest(["--data-dir=/var/lib/etcd"], "/var/lib/from-backup"), "var/lib/from-backup");
+  assert.equal(
+    withManifest(["--data-dir=/var/lib/etcd"], "/var/lib/from-backup"),
+    "var/lib/from-backup",
+  );
   assert.equal(withManifest(["--data-dir", "/var/lib/other"], "/var/lib/etcd"), "var/lib/other");
   assert.throws(() => withManifest([], "/var/lib/../../home"), /but it is \/home$/);
 });
@@ -128,12 +167,26 @@ test("an export leaves out all that Flotilla writes to a node, unless it was edi
   const spec = specOf(`${HEADER}nodes: [{role: control-plane}]`);
   const layout = clusterLayout(scratch(t)).node("cp1");
   const env = { nowMs: 0, random: systemRandom };
-  const options = { spec, layout, installDirs: [], cas: createClusterCas(env), env, cloudToken: "", kubeletConfig: "{}", restore: false };
+  const options = {
+    spec,
+    layout,
+    installDirs: [],
+    cas: createClusterCas(env),
+    env,
+    cloudToken: "",
+    kubeletConfig: "{}",
+    restore: false,
+  };
   for (const node of spec.nodes) prepareNode({ ...options, node });
   writeFileSync(join(layout.manifests, "etcd.yaml"), "edited");
   const generated = generatedFiles(layout.root).map((path) => join(layout.root, path));
-  const files = readdirSync(layout.root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const exported = files.filter(({ parentPath, name }) => !generated.includes(parentPath) && !generated.includes(join(parentPath, name)));
+  const files = readdirSync(layout.root, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
+  const exported = files.filter(
+    ({ parentPath, name }) =>
+      !generated.includes(parentPath) && !generated.includes(join(parentPath, name)),
+  );
   assert.deepEqual(
     exported.map(({ name }) => name),
     ["etcd.yaml"],
@@ -152,10 +205,22 @@ nodes:
 });
 
 test("options that contradict the snapshot are refused", () => {
-  const file = parseClusterFile(`${HEADER}nodes: [{role: control-plane, resources: {cpu: 1}}]`, "/");
-  assert.throws(() => cloneRequest({ flags: [], workers: 2 }, file, false), /--workers 2 can't be combined with --from/);
-  assert.throws(() => cloneRequest({ flags: [], runtime: "docker" }, file, false), /--runtime docker can't/);
-  assert.equal(cloneRequest({ flags: [], controlPlanes: 1 }, file, true).file?.nodes?.[0]?.resources, undefined);
+  const file = parseClusterFile(
+    `${HEADER}nodes: [{role: control-plane, resources: {cpu: 1}}]`,
+    "/",
+  );
+  assert.throws(
+    () => cloneRequest({ flags: [], workers: 2 }, file, false),
+    /--workers 2 can't be combined with --from/,
+  );
+  assert.throws(
+    () => cloneRequest({ flags: [], runtime: "docker" }, file, false),
+    /--runtime docker can't/,
+  );
+  assert.equal(
+    cloneRequest({ flags: [], controlPlanes: 1 }, file, true).file?.nodes?.[0]?.resources,
+    undefined,
+  );
 });
 
 test("a restore keeps the host's ports, and under Compose the containers that were added", () => {
@@ -164,5 +229,8 @@ test("a restore keeps the host's ports, and under Compose the containers that we
   const summary = ({ nodes, apiPort, failover }: ClusterSpec) => [nodes.length, apiPort, failover];
   assert.deepEqual(summary(restoredSpec(current, saved, false)), [2, 2, "default"]);
   assert.deepEqual(summary(restoredSpec(current, saved, true)), [3, 2, "default"]);
-  assert.equal(restoredSpec({ ...current, deniesHostAccess: true }, saved, false).deniesHostAccess, true);
+  assert.equal(
+    restoredSpec({ ...current, deniesHostAccess: true }, saved, false).deniesHostAccess,
+    true,
+  );
 });

@@ -14,7 +14,10 @@ import { runAsOwner } from "./owner.ts";
 import { runChecksum, runVerify } from "./run-archive.ts";
 
 export interface SnapshotImages {
-  /** Those of `flotilla image add`. If `isCopied`, the files are in the snapshot. Otherwise they are in a directory of the user. */
+  /**
+   * Those of `flotilla image add`. If `isCopied`, the files are in the snapshot. Otherwise they are
+   * in a directory of the user.
+   */
   registered: { image: ProcessImage; isCopied: boolean }[];
   /** Those in the host's image store, which keeps their layers as long as the snapshot exists. */
   pulled: StoredImage[];
@@ -70,8 +73,9 @@ export const snapshotPaths = (directory: string): SnapshotPaths => ({
 
 /**
  * A cluster's snapshots. Owns `<state>/snapshots`. Invariants:
- * 1. The manifest and snapshot.json are written last, when all other files are durable, and are deleted first. A directory with neither is
- *    garbage. One that has lost only one of them is damaged, and stays.
+ * 1. The manifest and snapshot.json are written last, when all other files are durable, and are
+ *    deleted first. A directory with neither is garbage. One that has lost only one of them is
+ *    damaged, and stays.
  * 2. A snapshot never changes. `verify` finds out if it has.
  */
 export class SnapshotStore {
@@ -86,10 +90,15 @@ export class SnapshotStore {
   /** @throws SpecError if the name is invalid */
   paths(name: string): SnapshotPaths {
     if (SNAPSHOT_NAME.test(name)) return snapshotPaths(join(this.directory, name));
-    throw new SpecError(`snapshot "${name}": use up to 63 letters, digits, "-", "." and "_", beginning with a letter or digit`);
+    throw new SpecError(
+      `snapshot "${name}": use up to 63 letters, digits, "-", "." and "_", beginning with a letter or digit`,
+    );
   }
 
-  /** Returns the snapshots, the oldest first, and an error for each whose snapshot.json is damaged. It doesn't read their other files. */
+  /**
+   * Returns the snapshots, the oldest first, and an error for each whose snapshot.json is damaged.
+   * It doesn't read their other files.
+   */
   list(): { snapshots: Snapshot[]; damaged: DamagedSnapshotError[] } {
     const snapshots: Snapshot[] = [];
     const damaged: DamagedSnapshotError[] = [];
@@ -114,12 +123,17 @@ export class SnapshotStore {
     const file = join(this.requireDirectory(name), SUMMARY);
     try {
       const { checksum, ...snapshot } = JSON.parse(readFileSync(file, "utf8"));
-      if (checksum === undefined) throw new Error("no checksum; if an earlier version of Flotilla saved it, that version can restore it");
+      if (checksum === undefined)
+        throw new Error(
+          "no checksum; if an earlier version of Flotilla saved it, that version can restore it",
+        );
       if (checksum !== checksumSummary(snapshot)) throw new Error("wrong checksum");
       // The directory may be a copy of another snapshot's.
       return { ...snapshot, name };
     } catch (error) {
-      throw new DamagedSnapshotError(name, `${SUMMARY} can't be read (${errorMessage(error)})`, { cause: error });
+      throw new DamagedSnapshotError(name, `${SUMMARY} can't be read (${errorMessage(error)})`, {
+        cause: error,
+      });
     }
   }
 
@@ -129,7 +143,11 @@ export class SnapshotStore {
    */
   async verify(name: string, canceled?: AbortSignal): Promise<void> {
     this.get(name);
-    const { damage } = await runVerify(this.install, { directory: this.paths(name).directory, coversAttributes: true }, canceled);
+    const { damage } = await runVerify(
+      this.install,
+      { directory: this.paths(name).directory, coversAttributes: true },
+      canceled,
+    );
     if (damage) throw new DamagedSnapshotError(name, damage);
   }
 
@@ -139,7 +157,9 @@ export class SnapshotStore {
     try {
       return parseKeyLines(readFileSync(file));
     } catch (error) {
-      throw new DamagedSnapshotError(name, `${file} can't be read (${errorMessage(error)})`, { cause: error });
+      throw new DamagedSnapshotError(name, `${file} can't be read (${errorMessage(error)})`, {
+        cause: error,
+      });
     }
   }
 
@@ -155,15 +175,24 @@ export class SnapshotStore {
   ): Promise<Snapshot> {
     const paths = this.paths(name);
     const { directory } = paths;
-    if (this.has(name)) throw new UsageError(`snapshot "${name}" exists; remove it with: flotilla snapshot rm ${name}`);
+    if (this.has(name))
+      throw new UsageError(
+        `snapshot "${name}" exists; remove it with: flotilla snapshot rm ${name}`,
+      );
     await removeTree(directory);
     try {
       mkdirSync(directory, { recursive: true, mode: 0o700 });
       const contents = await write(paths);
-      const [usage] = await Promise.all([runAsOwner(["du", "-s", "-B1", directory]), run(["sync", "--file-system", directory])]);
+      const [usage] = await Promise.all([
+        runAsOwner(["du", "-s", "-B1", directory]),
+        run(["sync", "--file-system", directory]),
+      ]);
       await runChecksum(this.install, { directory, coversAttributes: true }, canceled);
       const snapshot = { name, sizeBytes: Number.parseInt(usage, 10), ...contents };
-      replaceFile(join(directory, SUMMARY), `${JSON.stringify({ ...snapshot, checksum: checksumSummary(snapshot) }, null, 2)}\n`);
+      replaceFile(
+        join(directory, SUMMARY),
+        `${JSON.stringify({ ...snapshot, checksum: checksumSummary(snapshot) }, null, 2)}\n`,
+      );
       return snapshot;
     } catch (error) {
       await removeTree(directory);
@@ -180,25 +209,33 @@ export class SnapshotStore {
 
   /** Deletes what a killed flotillad has left. No snapshot may be being added. */
   async removeGarbage(): Promise<void> {
-    for (const name of this.directories()) if (!this.isComplete(name)) await removeTree(join(this.directory, name));
+    for (const name of this.directories())
+      if (!this.isComplete(name)) await removeTree(join(this.directory, name));
   }
 
   private requireDirectory(name: string): string {
     const { directory } = this.paths(name);
     if (this.isComplete(name)) return directory;
     const names = this.names();
-    const hint = names.length > 0 ? `the cluster has ${names.join(", ")}` : "create one with: flotilla snapshot save NAME";
+    const hint =
+      names.length > 0
+        ? `the cluster has ${names.join(", ")}`
+        : "create one with: flotilla snapshot save NAME";
     throw new UsageError(`there is no snapshot "${name}"; ${hint}`);
   }
 
   /** Files aren't ours. A user may have exported a snapshot to here. */
   private directories(): string[] {
-    const entries = unlessErrorCode(["ENOENT"], () => readdirSync(this.directory, { withFileTypes: true })) ?? [];
+    const entries =
+      unlessErrorCode(["ENOENT"], () => readdirSync(this.directory, { withFileTypes: true })) ?? [];
     return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
   }
 
   private isComplete(name: string): boolean {
-    return SNAPSHOT_NAME.test(name) && [SUMMARY, MANIFEST].some((file) => existsSync(join(this.directory, name, file)));
+    return (
+      SNAPSHOT_NAME.test(name) &&
+      [SUMMARY, MANIFEST].some((file) => existsSync(join(this.directory, name, file)))
+    );
   }
 
   private names(): string[] {

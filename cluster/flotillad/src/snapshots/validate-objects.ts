@@ -1,4 +1,5 @@
-// Imported objects go straight into etcd, but every component assumes that the API server has validated what it reads.
+// Imported objects go straight into etcd, but every component assumes that the API server has
+// validated what it reads.
 
 import {
   builtinDefinitions,
@@ -16,18 +17,24 @@ import { decodeObject, getKeyPath, isEncrypted } from "./objects.ts";
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const MAX_MESSAGE_LENGTH = 1000;
-/** A stored object of these may break the rules for new ones. A pod gets ephemeral containers, for example. */
+/**
+ * A stored object of these may break the rules for new ones. A pod gets ephemeral containers, for
+ * example.
+ */
 const VALIDATED_AS_UPDATES = ["pods", "customresourcedefinitions", "ingresses"];
 const CONTEXT: WriteContext = { nowMs: 0, namespace: "", newUid: () => "", randomSuffix: () => "" };
 
 /**
- * Checks that the API server could have stored each object. Of custom resources only the metadata is checked, since their schemas may have
- * changed after they were written. Encrypted objects are skipped: only an API server with the flags of a trusted file can read them.
+ * Checks that the API server could have stored each object. Of custom resources only the metadata
+ * is checked, since their schemas may have changed after they were written. Encrypted objects are
+ * skipped: only an API server with the flags of a trusted file can read them.
  * @throws Error that names the first invalid object
  */
 export function validateObjects(keys: readonly KeyLine[]): void {
   const all = builtinDefinitions(undefined, OPTIONAL_RESOURCES).all();
-  const stored = all.filter(({ group, version, storage }) => storage?.group === group && storage.version === version);
+  const stored = all.filter(
+    ({ group, version, storage }) => storage?.group === group && storage.version === version,
+  );
   const definitions = new Map(stored.map((definition) => [definition.resource, definition]));
 
   for (const line of keys) {
@@ -40,33 +47,52 @@ export function validateObjects(keys: readonly KeyLine[]): void {
     try {
       validateObject(line, resource, definition);
     } catch (error) {
-      throw new Error(`${path}: ${errorMessage(error)}`.slice(0, MAX_MESSAGE_LENGTH), { cause: error });
+      throw new Error(`${path}: ${errorMessage(error)}`.slice(0, MAX_MESSAGE_LENGTH), {
+        cause: error,
+      });
     }
   }
 }
 
-function validateObject(line: KeyLine, resource: string, definition: ResourceDefinition | undefined): void {
+function validateObject(
+  line: KeyLine,
+  resource: string,
+  definition: ResourceDefinition | undefined,
+): void {
   const parsed = decodeObject(line);
   if (!parsed) throw new Error("it is not a JSON object with metadata");
 
   const object = definition ? decodeBody(definition, line.value).object : parsed;
   const { namespace, name = "", uid = "" } = object.metadata;
   const errors = new FieldErrors();
-  validateMeta(definition ?? { namespaced: Boolean(namespace), strategy: {} }, object.metadata, errors);
+  validateMeta(
+    definition ?? { namespaced: Boolean(namespace), strategy: {} },
+    object.metadata,
+    errors,
+  );
   if (!UUID.test(uid)) errors.invalid("metadata.uid", uid, "must be a UUID");
   if (getKeyPath(line) !== [resource, namespace, name].filter(Boolean).join("/"))
     errors.invalid("metadata.name", name, "must match the key");
   if (definition) validateFields(definition, object, errors);
 
-  if (!errors.empty) throw invalidError(definition?.group ?? "", object.kind ?? resource, name, errors);
+  if (!errors.empty)
+    throw invalidError(definition?.group ?? "", object.kind ?? resource, name, errors);
 }
 
-function validateFields({ resource, defaults, strategy, subresources }: ResourceDefinition, object: KubeObject, errors: FieldErrors): void {
+function validateFields(
+  { resource, defaults, strategy, subresources }: ResourceDefinition,
+  object: KubeObject,
+  errors: FieldErrors,
+): void {
   defaults(object);
   strategy.validate?.(object, errors);
-  if (VALIDATED_AS_UPDATES.includes(resource)) strategy.validateUpdate?.(object, object, errors, CONTEXT);
+  if (VALIDATED_AS_UPDATES.includes(resource))
+    strategy.validateUpdate?.(object, object, errors, CONTEXT);
   else strategy.validateCreate?.(object, errors);
 
   // kube-proxy writes the addresses in a pod's status into firewall rules.
-  if (resource === "pods") subresources.find(({ name }) => name === "status")?.strategy?.validateUpdate?.(object, object, errors, CONTEXT);
+  if (resource === "pods")
+    subresources
+      .find(({ name }) => name === "status")
+      ?.strategy?.validateUpdate?.(object, object, errors, CONTEXT);
 }

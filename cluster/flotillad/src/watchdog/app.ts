@@ -14,11 +14,11 @@ export interface WatchdogConfig {
 const RETRY = { initialMs: 100, maxMs: 5000 };
 
 /**
- * Restarts flotillad whenever it exits. flotillad does the same for the watchdog, so both are only gone if they are killed at the same
- * time. The next CLI command then restarts them.
+ * Restarts flotillad whenever it exits. flotillad does the same for the watchdog, so both are only
+ * gone if they are killed at the same time. The next CLI command then restarts them.
  *
- * The watchdog detects the exit through its connection to flotillad's abstract Unix socket, which the kernel closes. Such a socket has no
- * file, so this also works on a full disk.
+ * The watchdog detects the exit through its connection to flotillad's abstract Unix socket, which
+ * the kernel closes. Such a socket has no file, so this also works on a full disk.
  */
 export function createWatchdog(deps: BaseDeps, config: WatchdogConfig): Component {
   const stopped = new AbortController();
@@ -26,7 +26,11 @@ export function createWatchdog(deps: BaseDeps, config: WatchdogConfig): Componen
   return { stop: async () => stopped.abort() };
 }
 
-async function watch({ clock, random, log }: BaseDeps, config: WatchdogConfig, signal: AbortSignal): Promise<void> {
+async function watch(
+  { clock, random, log }: BaseDeps,
+  config: WatchdogConfig,
+  signal: AbortSignal,
+): Promise<void> {
   const backoff = new Backoff(RETRY, random);
   let child: ChildProcess | undefined;
   while (!signal.aborted) {
@@ -44,7 +48,10 @@ async function watch({ clock, random, log }: BaseDeps, config: WatchdogConfig, s
   }
 }
 
-/** Waits until the process that holds the socket name exits. Resolves to false if no process held it. */
+/**
+ * Waits until the process that holds the socket name exits. Resolves to false if no process held
+ * it.
+ */
 function waitForExit(name: string, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ path: `\0${name}` });
@@ -63,12 +70,17 @@ function waitForExit(name: string, signal: AbortSignal): Promise<boolean> {
   });
 }
 
-const hasExited = (child: ChildProcess): boolean => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
+const hasExited = (child: ChildProcess): boolean =>
+  child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
 
 function start({ command, logFile }: WatchdogConfig): ChildProcess {
   const log = openSync(logFile, "a");
   try {
-    const child = spawn(command[0]!, command.slice(1), { detached: true, cwd: "/", stdio: ["ignore", log, log] });
+    const child = spawn(command[0]!, command.slice(1), {
+      detached: true,
+      cwd: "/",
+      stdio: ["ignore", log, log],
+    });
     child.unref();
     return child;
   } finally {

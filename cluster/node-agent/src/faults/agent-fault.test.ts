@@ -5,7 +5,10 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { AgentFault } from "./agent-fault.ts";
 import { FaultAgent } from "./fault-agent.ts";
 
-/** A fake agent: a shell script that reports an effect for each task, and completion for tasks without a kind. */
+/**
+ * A fake agent: a shell script that reports an effect for each task, and completion for tasks
+ * without a kind.
+ */
 const agentThat = (reports: string) => `echo; while read -r task; do case "$task" in
   *kind*) echo '{"id":"x",${reports}}' ;;
   *) echo '{"id":"x","hits":2,"text":"hit twice","ended":true}' ;;
@@ -20,7 +23,10 @@ function setup(script: string) {
     identity: target.identity,
     task: async () => {
       target.starts += 1;
-      return { $case: "dns" as const, value: { queries: undefined, responses: undefined, fault: undefined } };
+      return {
+        $case: "dns" as const,
+        value: { queries: undefined, responses: undefined, fault: undefined },
+      };
     },
   });
   const command = () => {

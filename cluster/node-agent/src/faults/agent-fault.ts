@@ -7,7 +7,10 @@ export type Task = NonNullable<AgentTask["kind"]>;
 
 /** The agent's task, and the identity of its targets. */
 export interface AgentPlan {
-  /** Changes when a target restarts. Its network namespace or cgroups are then new, so the fault must be reinjected. */
+  /**
+   * Changes when a target restarts. Its network namespace or cgroups are then new, so the fault
+   * must be reinjected.
+   */
   identity: string;
   task: () => Promise<Task>;
 }

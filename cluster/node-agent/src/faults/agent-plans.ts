@@ -1,7 +1,15 @@
-// For each fault that the fault agent implements, a function that resolves its targets. They throw UsageError if there are none.
+// For each fault that the fault agent implements, a function that resolves its targets. They throw
+// UsageError if there are none.
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, type ProcessId } from "@flotilla/process/proc.ts";
-import type { ClockFault, DnsFault, FileDamage, PodRef, StressFault, VolumeFault } from "@flotilla/rpc/control";
+import type {
+  ClockFault,
+  DnsFault,
+  FileDamage,
+  PodRef,
+  StressFault,
+  VolumeFault,
+} from "@flotilla/rpc/control";
 import type { EtcdWatchTask, HttpTask, NetworkInterface } from "@flotilla/rpc/control/agent";
 import type { ImpairmentFault, PeerFlow } from "@flotilla/rpc/node";
 import { listensOn } from "../node/listening.ts";
@@ -17,10 +25,12 @@ import { deviceTo, findVethPair, NODE_NETWORK } from "./veth-pairs.ts";
 
 const DNS_PORT = 53;
 
-const identify = (processes: readonly ProcessId[]): string => processes.map(({ pid, startTicks }) => `${pid}/${startTicks}`).join(" ");
+const identify = (processes: readonly ProcessId[]): string =>
+  processes.map(({ pid, startTicks }) => `${pid}/${startTicks}`).join(" ");
 
 /**
- * Tasks identify network namespaces by pid. If the process has exited and its pid is reused, the rules could land in the wrong namespace.
+ * Tasks identify network namespaces by pid. If the process has exited and its pid is reused, the
+ * rules could land in the wrong namespace.
  */
 function requireAlive(processes: readonly ProcessId[]): void {
   if (!processes.every(isAlive)) throw new UsageError("the pod has just stopped");
@@ -31,9 +41,17 @@ function sandboxOf({ runtime }: Node, pod: PodRef | undefined): Promise<ProcessI
   return sandboxProcess(runtime, pod);
 }
 
-export async function planImpairment(node: Node, { fault, receivers }: ImpairmentFault): Promise<AgentPlan> {
+export async function planImpairment(
+  node: Node,
+  { fault, receivers }: ImpairmentFault,
+): Promise<AgentPlan> {
   const byPod = Map.groupBy(fault?.podFlows ?? [], ({ pod }) => pod?.uid);
-  const pods = await Promise.all([...byPod.values()].map(async (flows) => ({ flows, holder: await sandboxOf(node, flows[0]?.pod) })));
+  const pods = await Promise.all(
+    [...byPod.values()].map(async (flows) => ({
+      flows,
+      holder: await sandboxOf(node, flows[0]?.pod),
+    })),
+  );
   const holders = pods.map(({ holder }) => holder);
   const ofNode = (await Promise.all(receivers.map((flow) => egressTo(node, flow)))).flat();
   const task = async (): Promise<Task> => {
@@ -48,8 +66,14 @@ export async function planImpairment(node: Node, { fault, receivers }: Impairmen
   return { identity: `${identify(holders)} ${JSON.stringify(ofNode)}`, task };
 }
 
-/** Returns the interface on which the node's packets to a peer leave, unless the node is disconnected. */
-async function egressTo({ sandbox, agentPort, wireAddress }: Node, flow: PeerFlow): Promise<NetworkInterface[]> {
+/**
+ * Returns the interface on which the node's packets to a peer leave, unless the node is
+ * disconnected.
+ */
+async function egressTo(
+  { sandbox, agentPort, wireAddress }: Node,
+  flow: PeerFlow,
+): Promise<NetworkInterface[]> {
   const device = agentPort ? await deviceTo(flow.address) : sandbox.link()?.device;
   const matches = peerMatches({ ...flow, address: wireAddress(flow.address) }, "daddr", agentPort);
   return device ? [{ network: NODE_NETWORK, device, matches }] : [];
@@ -60,7 +84,9 @@ export async function planHttp(node: Node, { fault, tls }: HttpTask): Promise<Ag
   const port = fault?.port ?? 0;
   const task = async (): Promise<Task> => {
     if (!listensOn(holder.pid, port)) {
-      throw new UsageError(`nothing listens on port ${port} of the pod; name the port of its container, not that of a Service`);
+      throw new UsageError(
+        `nothing listens on port ${port} of the pod; name the port of its container, not that of a Service`,
+      );
     }
     requireAlive([holder]);
     return { $case: "http", value: { fault, tls, network: getNetworkNamespace(holder) } };
@@ -79,7 +105,11 @@ export async function planDns(node: Node, fault: DnsFault): Promise<AgentPlan> {
   return { identity: identify([holder]), task };
 }
 
-export async function planStress(node: Node, fault: StressFault, components: readonly string[]): Promise<AgentPlan> {
+export async function planStress(
+  node: Node,
+  fault: StressFault,
+  components: readonly string[],
+): Promise<AgentPlan> {
   const found = await containersOf(node, fault, components);
   const task = async (): Promise<Task> => ({
     $case: "stress",
@@ -88,13 +118,24 @@ export async function planStress(node: Node, fault: StressFault, components: rea
   return { identity: identify(found.map(({ main }) => main)), task };
 }
 
-export async function planClock(node: Node, fault: ClockFault, components: readonly string[]): Promise<AgentPlan> {
+export async function planClock(
+  node: Node,
+  fault: ClockFault,
+  components: readonly string[],
+): Promise<AgentPlan> {
   const mains = (await containersOf(node, fault, components)).map(({ main }) => main);
-  const value = { processes: mains.map(({ pid, startTicks }) => ({ pid, startTicks })), offsetMs: fault.offsetMs };
+  const value = {
+    processes: mains.map(({ pid, startTicks }) => ({ pid, startTicks })),
+    offsetMs: fault.offsetMs,
+  };
   return { identity: identify(mains), task: async () => ({ $case: "clock", value }) };
 }
 
-export async function planDamage(node: Node, fault: VolumeFault, damage: FileDamage): Promise<AgentPlan> {
+export async function planDamage(
+  node: Node,
+  fault: VolumeFault,
+  damage: FileDamage,
+): Promise<AgentPlan> {
   const { volumePath, containers } = fault;
   const [name = ""] = containers;
   const task = async (): Promise<Task> => {
@@ -102,7 +143,10 @@ export async function planDamage(node: Node, fault: VolumeFault, damage: FileDam
     if (!volume) throw new UsageError(`container ${name} has not started on ${node.config.name}`);
     if (volume.isReadOnly) throw new UsageError(`${volumePath} is mounted read-only`);
     const directory = resolveOnNode(node, volume.directory);
-    if (!directory) throw new UsageError(`${volumePath} is a directory of the host, and its files are never damaged`);
+    if (!directory)
+      throw new UsageError(
+        `${volumePath} is a directory of the host, and its files are never damaged`,
+      );
     return { $case: "damage", value: { directory, volumePath, damage } };
   };
   return { identity: "", task };
@@ -114,13 +158,28 @@ export const planEtcdWatch = async (value: EtcdWatchTask): Promise<AgentPlan> =>
 });
 
 /** Finds the running containers of a regular pod, or of components. */
-async function containersOf(node: Node, fault: StressFault | ClockFault, components: readonly string[]): Promise<PodContainer[]> {
+async function containersOf(
+  node: Node,
+  fault: StressFault | ClockFault,
+  components: readonly string[],
+): Promise<PodContainer[]> {
   const { target, pod, containers } = fault;
-  const found = pod ? await podContainers(node.runtime, pod.uid, containers) : await namedComponents(node, components);
-  if (found.length === 0) throw new UsageError(pod ? `no container of the pod runs on ${pod.node}` : `${target} doesn't run`);
+  const found = pod
+    ? await podContainers(node.runtime, pod.uid, containers)
+    : await namedComponents(node, components);
+  if (found.length === 0)
+    throw new UsageError(
+      pod ? `no container of the pod runs on ${pod.node}` : `${target} doesn't run`,
+    );
   return found;
 }
 
 /** Finds running components, and gives them the names that users know, such as "etcd-cp1". */
-export const namedComponents = async (node: Node, components: readonly string[]): Promise<PodContainer[]> =>
-  (await findComponents(node, components)).map(({ name, main }) => ({ name: `${name}-${node.config.name}`, main }));
+export const namedComponents = async (
+  node: Node,
+  components: readonly string[],
+): Promise<PodContainer[]> =>
+  (await findComponents(node, components)).map(({ name, main }) => ({
+    name: `${name}-${node.config.name}`,
+    main,
+  }));

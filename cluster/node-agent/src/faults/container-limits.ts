@@ -10,7 +10,8 @@ const CONTROLLERS = ["cpu", "cpuacct", "memory"];
 
 /**
  * Finds a container's cgroups and memory limit from one of its pids.
- * @throws UsageError if the container has no cgroup of its own, since the load would then affect the whole node
+ * @throws UsageError if the container has no cgroup of its own, since the load would then affect
+ *   the whole node
  */
 export function readLimits(name: string, pid: number): StressedContainer {
   const selfCgroups = cgroupsOf("self");
@@ -18,24 +19,43 @@ export function readLimits(name: string, pid: number): StressedContainer {
     path === "/" || selfCgroups.get(hierarchy) === path ? [] : [join(ROOT, hierarchy, path)],
   );
   if (cgroups.length === 0)
-    throw new UsageError(`${name} has no cgroup of its own, because cgroups can't be written here; for a remedy, run: flotilla doctor`);
+    throw new UsageError(
+      `${name} has no cgroup of its own, because cgroups can't be written here; for a remedy, run: flotilla doctor`,
+    );
   const find = (...files: string[]) => {
-    const texts = cgroups.flatMap((dir) => files.flatMap((file) => readOptional(join(dir, file)) ?? []));
+    const texts = cgroups.flatMap((dir) =>
+      files.flatMap((file) => readOptional(join(dir, file)) ?? []),
+    );
     return Number(texts[0]); // "max" becomes NaN
   };
   const limit = find("memory.max", "memory.limit_in_bytes");
   const used = find("memory.current", "memory.usage_in_bytes");
-  return { name, cgroups, memoryBytes: Math.min(limit || totalmem(), totalmem()), usedBytes: used || 0 };
+  return {
+    name,
+    cgroups,
+    memoryBytes: Math.min(limit || totalmem(), totalmem()),
+    usedBytes: used || 0,
+  };
 }
 
-/** Returns a process's cgroups by hierarchy: one per controller (cgroup v1), or a single one named "" (cgroup v2). */
+/**
+ * Returns a process's cgroups by hierarchy: one per controller (cgroup v1), or a single one named
+ * "" (cgroup v2).
+ */
 function cgroupsOf(pid: number | "self"): Map<string, string> {
-  const lines = (readOptional(`/proc/${pid}/cgroup`) ?? "").split("\n").map((line) => line.split(":"));
-  const version1 = lines.filter(([, names = ""]) => names.split(",").some((name) => CONTROLLERS.includes(name)));
+  const lines = (readOptional(`/proc/${pid}/cgroup`) ?? "")
+    .split("\n")
+    .map((line) => line.split(":"));
+  const version1 = lines.filter(([, names = ""]) =>
+    names.split(",").some((name) => CONTROLLERS.includes(name)),
+  );
   const used = version1.length > 0 ? version1 : lines.filter(([, names]) => names === "");
   return new Map(used.map(([, names = "", ...path]) => [names, path.join(":")]));
 }
 
-/** Returns undefined if this cgroup version has no such file, or if the process or its cgroup is gone. */
+/**
+ * Returns undefined if this cgroup version has no such file, or if the process or its cgroup is
+ * gone.
+ */
 const readOptional = (path: string): string | undefined =>
   unlessErrorCode(["ENOENT", "ESRCH", "ENODEV"], () => readFileSync(path, "utf8").trim());

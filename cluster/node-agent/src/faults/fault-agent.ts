@@ -29,8 +29,9 @@ const START_TIMEOUT_MS = 15_000;
 const STOP_TIMEOUT_MS = 3000;
 
 /**
- * The process that implements network, HTTP and stress faults. It is started before an experiment, because spawning it takes seconds on a
- * loaded host. This process holds its stdin, so the fault agent and all its faults stop when this one exits.
+ * The process that implements network, HTTP and stress faults. It is started before an experiment,
+ * because spawning it takes seconds on a loaded host. This process holds its stdin, so the fault
+ * agent and all its faults stop when this one exits.
  */
 export class FaultAgent {
   private readonly deps: FaultAgentDeps;
@@ -42,7 +43,10 @@ export class FaultAgent {
     this.deps = deps;
   }
 
-  /** Starts the agent and keeps it warm for the next minute. Resolves when it is ready or has failed to start. */
+  /**
+   * Starts the agent and keeps it warm for the next minute. Resolves when it is ready or has failed
+   * to start.
+   */
   async prepare(): Promise<void> {
     const agent = this.start();
     this.resetIdleTimer();
@@ -52,7 +56,10 @@ export class FaultAgent {
     await Promise.allSettled([Promise.race([once(agent.stdout!, "data"), once(agent, "close")])]);
   }
 
-  /** Resolves when the fault takes effect. @throws UsageError if it can't */
+  /**
+   * Resolves when the fault takes effect.
+   * @throws UsageError if it can't
+   */
   async inject(task: AgentTask): Promise<RunningFault> {
     const fault = new TrackedFault(() => this.revert(task.id));
     this.faults.set(task.id, fault);
@@ -85,7 +92,8 @@ export class FaultAgent {
     const onExit = (why: string) => {
       if (this.process !== agent) return;
       this.process = undefined;
-      for (const [id, fault] of this.faults) this.finish(id, fault, new Error(`the fault agent exited with ${why}`));
+      for (const [id, fault] of this.faults)
+        this.finish(id, fault, new Error(`the fault agent exited with ${why}`));
     };
     agent.once("error", (error) => onExit(error.message));
     agent.once("close", (code, signal) => onExit(String(code ?? signal)));
@@ -128,6 +136,7 @@ class TrackedFault implements RunningFault {
 
   constructor(stop: () => Promise<void>) {
     this.stop = stop;
-    this.started.promise.catch(() => {}); // prevents an unhandled rejection; the caller that awaits `started` gets the same error
+    // prevents an unhandled rejection; the caller that awaits `started` gets the same error
+    this.started.promise.catch(() => {});
   }
 }

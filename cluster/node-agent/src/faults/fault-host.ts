@@ -20,7 +20,10 @@ export class LocalFaults implements FaultHost {
   private readonly mutex = new KeyedMutex();
 
   /** @param create resolves a fault's targets, and throws UsageError if there are none */
-  constructor(create: (fault: NodeFault) => Promise<InjectedFault>, deps: { clock: Clock; log: Logger }) {
+  constructor(
+    create: (fault: NodeFault) => Promise<InjectedFault>,
+    deps: { clock: Clock; log: Logger },
+  ) {
     this.create = create;
     this.deps = deps;
   }

@@ -5,10 +5,16 @@ import type { Clock } from "@flotilla/base";
 import { O_PATH, pathOfDescriptor } from "@flotilla/linux/beneath.ts";
 import type { IoRule } from "@flotilla/rpc/control";
 
-/** faultfs doesn't respond while its node is paused. It then notices the closed connection when it is resumed. */
+/**
+ * faultfs doesn't respond while its node is paused. It then notices the closed connection when it
+ * is resumed.
+ */
 const TIMEOUT_MS = { inject: 10_000, heal: 2000 };
 
-/** A rule in a faultfs process. It lasts as long as this connection, whose protocol is in chaos/fault-agent/src/faultfs/control.ts. */
+/**
+ * A rule in a faultfs process. It lasts as long as this connection, whose protocol is in
+ * chaos/fault-agent/src/faultfs/control.ts.
+ */
 export class FaultFsRule {
   /** How many operations it has changed. */
   hits = 0;
@@ -22,13 +28,20 @@ export class FaultFsRule {
     this.closed = new Promise((resolve) => socket.once("close", resolve));
   }
 
-  /** Resolves when the rule is in effect. @param directory that of the faultfs @throws Error if it doesn't run, or doesn't respond */
+  /**
+   * Resolves when the rule is in effect.
+   * @param directory that of the faultfs
+   * @throws Error if it doesn't run, or doesn't respond
+   */
   static async inject(directory: string, rule: IoRule, clock: Clock): Promise<FaultFsRule> {
     // The path of a socket may only have 107 bytes.
     const fd = openSync(directory, O_PATH);
     const socket = connect(`${pathOfDescriptor(fd)}/control.sock`);
     const injected = new FaultFsRule(socket, clock);
-    const timeout = clock.setTimeout(() => socket.destroy(new Error("faultfs did not respond")), TIMEOUT_MS.inject);
+    const timeout = clock.setTimeout(
+      () => socket.destroy(new Error("faultfs did not respond")),
+      TIMEOUT_MS.inject,
+    );
     try {
       await new Promise<void>((resolve, reject) => {
         socket.once("close", () => reject(new Error("faultfs has exited")));

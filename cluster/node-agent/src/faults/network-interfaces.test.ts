@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeInterfaces, peerMatches, podInterface } from "./network-interfaces.ts";
 
-const PAIR = { inside: { network: "ns of a", device: "eth0" }, outside: { network: "ns of worker1", device: "veth-a" } };
+const PAIR = {
+  inside: { network: "ns of a", device: "eth0" },
+  outside: { network: "ns of worker1", device: "veth-a" },
+};
 
 test("a pod's egress is intercepted on its eth0, and its ingress on the veth peer", () => {
   const pod = { node: "worker1", uid: "a" };
@@ -27,7 +30,9 @@ test("a pod's egress is intercepted on its eth0, and its ingress on the veth pee
 
 test("traffic with another node is selected by its MAC or IP address, and may spare the agent's port", () => {
   const all = { toPorts: [], fromPorts: [] };
-  assert.deepEqual(peerMatches({ ...all, address: "02:aa", toPorts: [2380] }, "daddr"), ["ether daddr 02:aa tcp dport { 2380 }"]);
+  assert.deepEqual(peerMatches({ ...all, address: "02:aa", toPorts: [2380] }, "daddr"), [
+    "ether daddr 02:aa tcp dport { 2380 }",
+  ]);
   assert.deepEqual(peerMatches({ ...all, address: "" }, "daddr"), [""]);
   assert.deepEqual(peerMatches({ ...all, address: "10.0.0.2" }, "saddr", 9), [
     "ip saddr 10.0.0.2 meta l4proto != tcp",

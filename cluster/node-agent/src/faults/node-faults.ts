@@ -7,21 +7,41 @@ import type { Node } from "../node/node.ts";
 import { findProcesses, type PodContainer, podContainers } from "../node/pod-containers.ts";
 import { hasSandbox } from "../node/pod-sandbox.ts";
 import { AgentFault, type AgentFaultDeps, type AgentPlan } from "./agent-fault.ts";
-import { namedComponents, planClock, planDamage, planDns, planEtcdWatch, planHttp, planImpairment, planStress } from "./agent-plans.ts";
+import {
+  namedComponents,
+  planClock,
+  planDamage,
+  planDns,
+  planEtcdWatch,
+  planHttp,
+  planImpairment,
+  planStress,
+} from "./agent-plans.ts";
 import { PacketLoss } from "./packet-loss.ts";
 import { ProcessesFault } from "./process-fault.ts";
 import { RestartFault } from "./restart-fault.ts";
 import { StoppedContainers } from "./stopped-containers.ts";
 import { FaultFsFault } from "./volume-fault.ts";
 
-/** Creates a node's part of a fault. This is the list of all faults that run on a node. @throws UsageError if it has no targets */
-export async function createNodeFault(node: Node, deps: AgentFaultDeps, { id, kind, components }: NodeFault): Promise<InjectedFault> {
+/**
+ * Creates a node's part of a fault. This is the list of all faults that run on a node.
+ * @throws UsageError if it has no targets
+ */
+export async function createNodeFault(
+  node: Node,
+  deps: AgentFaultDeps,
+  { id, kind, components }: NodeFault,
+): Promise<InjectedFault> {
   const { clock } = deps;
   const inFaultAgent = (plan: () => Promise<AgentPlan>) => new AgentFault(id, plan, deps);
   switch (kind?.$case) {
     case "process": {
-      const processes = async () => (await namedComponents(node, components)).map(({ name, main }) => ({ name, id: main }));
-      const exclusive = kind.value.state === ProcessFault_State.PAUSED ? components.map((name) => `${name}-${node.config.name}`) : [];
+      const processes = async () =>
+        (await namedComponents(node, components)).map(({ name, main }) => ({ name, id: main }));
+      const exclusive =
+        kind.value.state === ProcessFault_State.PAUSED
+          ? components.map((name) => `${name}-${node.config.name}`)
+          : [];
       return Object.assign(new ProcessesFault(processes, kind.value.state, clock), { exclusive });
     }
     case "container":
@@ -29,7 +49,12 @@ export async function createNodeFault(node: Node, deps: AgentFaultDeps, { id, ki
     case "restart":
       return new RestartFault(node.config.name, node.paths.kubelet, clock);
     case "loss":
-      return new PacketLoss(id, kind.value, { enter: [], link: async () => node.sandbox.link(), agentPort: node.agentPort }, clock);
+      return new PacketLoss(
+        id,
+        kind.value,
+        { enter: [], link: async () => node.sandbox.link(), agentPort: node.agentPort },
+        clock,
+      );
     case "impairment":
       return inFaultAgent(() => planImpairment(node, kind.value));
     case "http":
@@ -56,18 +81,28 @@ export async function createNodeFault(node: Node, deps: AgentFaultDeps, { id, ki
 /** How long the container list is cached. The kubelet may restart containers at any time. */
 const CONTAINER_CACHE_MS = 1000;
 
-async function containerFault(node: Node, clock: Clock, id: string, fault: ContainerFault): Promise<InjectedFault> {
+async function containerFault(
+  node: Node,
+  clock: Clock,
+  id: string,
+  fault: ContainerFault,
+): Promise<InjectedFault> {
   const { podUid, containers, state } = fault;
   const listProcesses = async () => {
     const found = await podContainers(node.runtime, podUid, containers);
     const processes = (container: PodContainer) =>
-      state === ProcessFault_State.PAUSED ? findProcesses(container, node.sandbox.pidNamespace()) : [container.main];
-    return found.flatMap((container) => processes(container).map((id) => ({ name: `container ${container.name}`, id })));
+      state === ProcessFault_State.PAUSED
+        ? findProcesses(container, node.sandbox.pidNamespace())
+        : [container.main];
+    return found.flatMap((container) =>
+      processes(container).map((id) => ({ name: `container ${container.name}`, id })),
+    );
   };
   let last = await listProcesses();
   let listedMs = clock.monotonic();
   // Another fault may already keep the containers stopped, and this one may overlap with it.
-  if (last.length === 0 && !fault.keepStopped) throw new UsageError(`no container of the pod runs on ${fault.node}`);
+  if (last.length === 0 && !fault.keepStopped)
+    throw new UsageError(`no container of the pod runs on ${fault.node}`);
   const recent = async () => {
     if (clock.monotonic() - listedMs > CONTAINER_CACHE_MS) {
       last = await listProcesses();
@@ -77,9 +112,12 @@ async function containerFault(node: Node, clock: Clock, id: string, fault: Conta
   };
   const signaling = new ProcessesFault(recent, state, clock);
   if (state === ProcessFault_State.PAUSED) {
-    return Object.assign(signaling, { exclusive: [...new Set(last.map(({ name }) => `${name} of the pod ${podUid}`))] });
+    return Object.assign(signaling, {
+      exclusive: [...new Set(last.map(({ name }) => `${name} of the pod ${podUid}`))],
+    });
   }
   if (!fault.keepStopped) return signaling;
-  if (last.length === 0 && !(await hasSandbox(node.runtime, podUid))) throw new UsageError(`the pod does not run on ${fault.node}`);
+  if (last.length === 0 && !(await hasSandbox(node.runtime, podUid)))
+    throw new UsageError(`the pod does not run on ${fault.node}`);
   return new StoppedContainers(id, fault, node.paths.kubelet, signaling, clock);
 }

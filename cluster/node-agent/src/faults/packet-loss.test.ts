@@ -5,12 +5,18 @@ import type { PeerFlow } from "@flotilla/rpc/node";
 import { lossRules } from "./packet-loss.ts";
 
 const rules = (flow: Partial<PeerFlow>, lossPermille = 1000) =>
-  lossRules("x", { senders: [{ address: "", toPorts: [], fromPorts: [], ...flow }], lossPermille }, { device: "eth0", macAddress: "me" })
+  lossRules(
+    "x",
+    { senders: [{ address: "", toPorts: [], fromPorts: [], ...flow }], lossPermille },
+    { device: "eth0", macAddress: "me" },
+  )
     .split("\n")
     .flatMap((line) => (line.includes("counter") ? [line.trim()] : []));
 
 test("a receiver drops the frames of one sender, or of all", () => {
-  assert.deepEqual(rules({ address: "cp1" }), ['iifname "eth0" ether daddr me ether saddr cp1 counter drop']);
+  assert.deepEqual(rules({ address: "cp1" }), [
+    'iifname "eth0" ether daddr me ether saddr cp1 counter drop',
+  ]);
   assert.deepEqual(rules({}), ['iifname "eth0" ether daddr me counter drop']);
 });
 
@@ -22,6 +28,11 @@ test("partial loss can be limited to certain ports", () => {
 });
 
 test("packet counters are summed over all rules", () => {
-  const rule = (packets: number) => ({ rule: { expr: [{ match: {} }, { counter: { packets, bytes: 1 } }] } });
-  assert.equal(droppedPackets(JSON.stringify({ nftables: [{ table: {} }, rule(2), rule(40)] })), 42);
+  const rule = (packets: number) => ({
+    rule: { expr: [{ match: {} }, { counter: { packets, bytes: 1 } }] },
+  });
+  assert.equal(
+    droppedPackets(JSON.stringify({ nftables: [{ table: {} }, rule(2), rule(40)] })),
+    42,
+  );
 });

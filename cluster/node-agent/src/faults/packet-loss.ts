@@ -1,5 +1,11 @@
 import type { Clock } from "@flotilla/base";
-import { droppedPackets, type Effect, getTableName, type InjectedFault, lossEffect } from "@flotilla/control";
+import {
+  droppedPackets,
+  type Effect,
+  getTableName,
+  type InjectedFault,
+  lossEffect,
+} from "@flotilla/control";
 import { run } from "@flotilla/process/command.ts";
 import type { LossFault } from "@flotilla/rpc/node";
 import type { Link } from "../sandbox/sandbox.ts";
@@ -11,27 +17,42 @@ export interface HostNetwork {
   enter: readonly string[];
   /** Returns undefined while it isn't attached to the node network. */
   link(): Promise<Link | undefined>;
-  /** Set on a host, which has no single link to the others: the TCP port at which its agent is reached. */
+  /**
+   * Set on a host, which has no single link to the others: the TCP port at which its agent is
+   * reached.
+   */
   agentPort?: number | undefined;
 }
 
 /** Removes a fault's table whether it exists or not. */
-const deleteTable = (id: string): string => `table inet ${getTableName(id)}\ndelete table inet ${getTableName(id)}\n`;
+const deleteTable = (id: string): string =>
+  `table inet ${getTableName(id)}\ndelete table inet ${getTableName(id)}\n`;
 
-/** Translates a fault into an `nft` batch. The chain runs before connection tracking, and every rule counts the packets that it drops. */
-export function lossRules(id: string, { senders, lossPermille }: LossFault, link: Link | undefined, agentPort?: number): string {
+/**
+ * Translates a fault into an `nft` batch. The chain runs before connection tracking, and every rule
+ * counts the packets that it drops.
+ */
+export function lossRules(
+  id: string,
+  { senders, lossPermille }: LossFault,
+  link: Link | undefined,
+  agentPort?: number,
+): string {
   const sampling = lossPermille < 1000 ? ` numgen random mod 1000 < ${lossPermille}` : "";
-  // With br_netfilter, the gateway's hooks also see the frames that its bridge forwards between nodes.
+  // With br_netfilter, the gateway's hooks also see the frames that its bridge forwards between
+  // nodes.
   const received = link ? `iifname "${link.device}" ether daddr ${link.macAddress}` : "";
   const matches = senders.flatMap((flow) => peerMatches(flow, "saddr", agentPort));
-  const rules = matches.map((match) => `    ${`${received} ${match}`.trim()}${sampling} counter drop\n`);
+  const rules = matches.map(
+    (match) => `    ${`${received} ${match}`.trim()}${sampling} counter drop\n`,
+  );
   const chain = `  chain incoming {\n    type filter hook prerouting priority -400; policy accept;\n${rules.join("")}  }\n`;
   return `${deleteTable(id)}table inet ${getTableName(id)} {\n${chain}}\n`;
 }
 
 /**
- * Drops packets with nftables, so it needs no running process. The receiver drops them: a sender's TCP would learn of the drop, and behave
- * as if its own queue were full.
+ * Drops packets with nftables, so it needs no running process. The receiver drops them: a sender's
+ * TCP would learn of the drop, and behave as if its own queue were full.
  */
 export class PacketLoss implements InjectedFault {
   private readonly id: string;
@@ -59,7 +80,9 @@ export class PacketLoss implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    const hits = this.rules ? droppedPackets(await this.nft(["-j", "list", "table", "inet", getTableName(this.id)])) : 0;
+    const hits = this.rules
+      ? droppedPackets(await this.nft(["-j", "list", "table", "inet", getTableName(this.id)]))
+      : 0;
     return lossEffect(hits);
   }
 

@@ -13,7 +13,11 @@ test("a kill counts even if the process exits only after the wait for it", async
   const id = readStat(child.pid ?? 0) ?? assert.fail();
   let nowMs = 0;
   const hurried = { ...systemClock, monotonic: () => (nowMs += 60_000) };
-  const fault = new ProcessesFault(async () => [{ name: "db", id }], ProcessFault_State.DOWN, hurried);
+  const fault = new ProcessesFault(
+    async () => [{ name: "db", id }],
+    ProcessFault_State.DOWN,
+    hurried,
+  );
   const exited = once(child, "exit");
   await fault.apply();
   assert.deepEqual(await exited, [null, "SIGKILL"]);

@@ -31,12 +31,17 @@ export class ProcessesFault implements InjectedFault {
 
   async apply(): Promise<void> {
     this.wasApplied = true;
-    const targets = (await this.processes()).filter(({ id }) => isAlive(id) && !this.tookEffect(id));
-    // Neither signal can be caught, so sending it is the proof. On a busy host, a process may not get the CPU to act on it for seconds.
+    const targets = (await this.processes()).filter(
+      ({ id }) => isAlive(id) && !this.tookEffect(id),
+    );
+    // Neither signal can be caught, so sending it is the proof. On a busy host, a process may not
+    // get the CPU to act on it for seconds.
     const name = this.state === ProcessFault_State.PAUSED ? "SIGSTOP" : "SIGKILL";
-    for (const target of targets) if (signal(target.id, name)) this.signaled.set(target.id.pid, target);
+    for (const target of targets)
+      if (signal(target.id, name)) this.signaled.set(target.id.pid, target);
     const deadlineMs = this.clock.monotonic() + SIGNAL_MS;
-    while (!targets.every(({ id }) => this.tookEffect(id)) && this.clock.monotonic() < deadlineMs) await sleep(this.clock, 1);
+    while (!targets.every(({ id }) => this.tookEffect(id)) && this.clock.monotonic() < deadlineMs)
+      await sleep(this.clock, 1);
     if (this.signaled.size > 0) this.sinceMs ??= this.clock.now();
   }
 
@@ -44,22 +49,30 @@ export class ProcessesFault implements InjectedFault {
     const verb = this.state === ProcessFault_State.PAUSED ? "paused" : "killed";
     const byName = Map.groupBy(this.signaled.values(), ({ name }) => name);
     const list = [...byName]
-      .map(([name, hits]) => `${name} (${hasLength(hits, 1) ? `pid ${hits[0].id.pid}` : `${hits.length} processes`})`)
+      .map(
+        ([name, hits]) =>
+          `${name} (${hasLength(hits, 1) ? `pid ${hits[0].id.pid}` : `${hits.length} processes`})`,
+      )
       .join(", ");
     return { hits: this.signaled.size, text: list ? `${verb} ${list}` : `${verb} nothing yet` };
   }
 
   async heal(): Promise<void> {
-    if (this.state !== ProcessFault_State.PAUSED) return; // the kubelet or the agent restarts a killed component
+    // The kubelet or the agent restarts a killed component.
+    if (this.state !== ProcessFault_State.PAUSED) return;
     for (const { id } of this.signaled.values()) signal(id, "SIGCONT");
-    // An agent that crashed may have paused processes that aren't recorded here. Finding them is slower and may fail.
+    // An agent that crashed may have paused processes that aren't recorded here. Finding them is
+    // slower and may fail.
     const found = (await this.processes()).map(({ id }) => id).filter(isAlive);
     for (const id of found) signal(id, "SIGCONT");
     // A container runtime that has just started may not have reported its containers yet.
-    if (!this.wasApplied && found.length === 0) throw new Error("no process of the target is known yet");
+    if (!this.wasApplied && found.length === 0)
+      throw new Error("no process of the target is known yet");
   }
 
   private tookEffect(id: ProcessId): boolean {
-    return this.state === ProcessFault_State.PAUSED ? readStat(id.pid)?.state === "T" : !isAlive(id);
+    return this.state === ProcessFault_State.PAUSED
+      ? readStat(id.pid)?.state === "T"
+      : !isAlive(id);
   }
 }

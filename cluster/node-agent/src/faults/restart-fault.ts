@@ -3,7 +3,10 @@ import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 
-/** The kubelet reads this file in its root directory (services/kubelet/src/actions/restart-delays.ts). */
+/**
+ * The kubelet reads this file in its root directory
+ * (services/kubelet/src/actions/restart-delays.ts).
+ */
 const FILE = "no-backoff-until";
 /** If the agent crashes, the kubelet resumes its normal backoff after this time. */
 const LEASE_MS = 10_000;

@@ -11,8 +11,9 @@ const LEASE_MS = 20_000;
 const RENEW_MS = 5000;
 
 /**
- * Kills containers, and keeps their kubelet from restarting them. The pod keeps its sandbox and address, so connections to it are
- * refused. services/kubelet/src/actions/container-holds.ts describes the file that the kubelet reads.
+ * Kills containers, and keeps their kubelet from restarting them. The pod keeps its sandbox and
+ * address, so connections to it are refused. services/kubelet/src/actions/container-holds.ts
+ * describes the file that the kubelet reads.
  */
 export class StoppedContainers implements InjectedFault {
   private readonly file: string;
@@ -21,9 +22,20 @@ export class StoppedContainers implements InjectedFault {
   private readonly clock: Clock;
   private renewedMs = Number.NEGATIVE_INFINITY;
 
-  /** @param kubelet the kubelet's root directory @param killFault kills the running containers @throws UsageError */
-  constructor(id: string, fault: ContainerFault, kubelet: string, killFault: InjectedFault, clock: Clock) {
-    if (!/^[\w-]+$/.test(fault.podUid)) throw new UsageError(`"${fault.podUid}" is not the UID of a pod`);
+  /**
+   * @param kubelet the kubelet's root directory
+   * @param killFault kills the running containers
+   * @throws UsageError
+   */
+  constructor(
+    id: string,
+    fault: ContainerFault,
+    kubelet: string,
+    killFault: InjectedFault,
+    clock: Clock,
+  ) {
+    if (!/^[\w-]+$/.test(fault.podUid))
+      throw new UsageError(`"${fault.podUid}" is not the UID of a pod`);
     this.file = join(kubelet, `keep-stopped.${fault.podUid}.${id}`);
     this.fault = fault;
     this.killFault = killFault;

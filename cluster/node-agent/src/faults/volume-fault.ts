@@ -20,8 +20,9 @@ const RENEW_MS = 5000;
 const RESTART = { gracePeriodMaxSeconds: 10, timeoutMs: 25_000, pollMs: 200 };
 
 /**
- * Has the kubelet mount a volume through faultfs, and injects a rule there if the fault has one. Owns the file with that request, which
- * services/kubelet/src/volumes/faultfs.ts describes. A running container that has the plain volume is restarted, but only once.
+ * Has the kubelet mount a volume through faultfs, and injects a rule there if the fault has one.
+ * Owns the file with that request, which services/kubelet/src/volumes/faultfs.ts describes. A
+ * running container that has the plain volume is restarted, but only once.
  */
 export class FaultFsFault implements InjectedFault {
   sinceMs: number | undefined;
@@ -41,7 +42,8 @@ export class FaultFsFault implements InjectedFault {
   /** @throws UsageError if this node can't run faultfs */
   constructor(node: Node, clock: Clock, id: string, fault: VolumeFault) {
     const { name, docker, disk } = node.config;
-    const dockerProblem = "without node disks, the Docker daemon may not see its mounts; create the cluster with --runtime process";
+    const dockerProblem =
+      "without node disks, the Docker daemon may not see its mounts; create the cluster with --runtime process";
     const problem = fuseProblem() ?? (docker && !disk ? dockerProblem : undefined);
     if (problem) throw new UsageError(`${name} can't inject disk faults: ${problem}`);
     this.node = node;
@@ -54,7 +56,8 @@ export class FaultFsFault implements InjectedFault {
 
   async apply(): Promise<void> {
     const { fault } = this;
-    if (this.sinceMs === undefined) await Promise.all(fault.containers.map((name) => this.check(name)));
+    if (this.sinceMs === undefined)
+      await Promise.all(fault.containers.map((name) => this.check(name)));
     this.renewRequest();
     await Promise.all(fault.containers.map((name) => this.applyTo(name)));
     this.sinceMs ??= this.clock.now();
@@ -63,9 +66,16 @@ export class FaultFsFault implements InjectedFault {
   /** Without a rule, the hits are the restarts. */
   async effect(): Promise<Effect> {
     const { rule, restarted } = this;
-    const restart = restarted.size > 0 ? `restarted container ${[...restarted].join(", ")} to prepare the volume` : undefined;
-    if (!rule) return { hits: restarted.size, text: restart ?? "the volume is prepared for disk faults" };
-    const hits = [...this.injected.values()].reduce((sum, each) => sum + each.hits, this.hitsBefore);
+    const restart =
+      restarted.size > 0
+        ? `restarted container ${[...restarted].join(", ")} to prepare the volume`
+        : undefined;
+    if (!rule)
+      return { hits: restarted.size, text: restart ?? "the volume is prepared for disk faults" };
+    const hits = [...this.injected.values()].reduce(
+      (sum, each) => sum + each.hits,
+      this.hitsBefore,
+    );
     return { hits, text: [restart, describeHits(rule, hits)].filter(Boolean).join(", then ") };
   }
 
@@ -75,18 +85,25 @@ export class FaultFsFault implements InjectedFault {
     rmSync(this.requestFile, { force: true });
   }
 
-  /** A request that the kubelet can't fulfill would keep the container from starting. @throws UsageError */
+  /**
+   * A request that the kubelet can't fulfill would keep the container from starting.
+   * @throws UsageError
+   */
   private async check(name: string): Promise<void> {
     const { node, fault } = this;
     const volume = await findVolume(node, fault, name);
-    if (!volume && this.rule) throw new UsageError(`container ${name} has not started on ${node.config.name}`);
-    if (volume?.isRunning && !statSync(volume.directory).isDirectory()) throw new UsageError(`${fault.volumePath} is not a directory`);
+    if (!volume && this.rule)
+      throw new UsageError(`container ${name} has not started on ${node.config.name}`);
+    if (volume?.isRunning && !statSync(volume.directory).isDirectory())
+      throw new UsageError(`${fault.volumePath} is not a directory`);
   }
 
   private renewRequest(): void {
     const { clock, fault } = this;
     if (clock.monotonic() - this.renewedMs < RENEW_MS) return;
-    const mounts = fault.containers.map((name) => `${fault.namespace}/${fault.pod}/${name}:${fault.volumePath}`);
+    const mounts = fault.containers.map(
+      (name) => `${fault.namespace}/${fault.pod}/${name}:${fault.volumePath}`,
+    );
     replaceFile(this.requestFile, [clock.now() + LEASE_MS, ...mounts].join("\n"));
     this.renewedMs = clock.monotonic();
   }
@@ -95,42 +112,58 @@ export class FaultFsFault implements InjectedFault {
     const before = this.injected.get(name);
     if (before?.isActive) return;
     let volume = await findVolume(this.node, this.fault, name);
-    // A container that isn't running gets faultfs when it starts. Only the injection of a rule has to wait for that.
+    // A container that isn't running gets faultfs when it starts. Only the injection of a rule has
+    // to wait for that.
     const mustWait = this.rule !== undefined && this.sinceMs === undefined;
-    if (volume && !volume.faultfs && (volume.isRunning || mustWait)) volume = await this.restart(name, volume);
+    if (volume && !volume.faultfs && (volume.isRunning || mustWait))
+      volume = await this.restart(name, volume);
     if (!this.rule || !volume?.faultfs || !(volume.isRunning || mustWait)) return;
     this.injected.set(name, await FaultFsRule.inject(volume.faultfs, this.rule, this.clock));
     this.hitsBefore += before?.hits ?? 0;
   }
 
-  /** Resolves to the volume in the container's next instance. @throws UsageError if that isn't prepared in time */
+  /**
+   * Resolves to the volume in the container's next instance.
+   * @throws UsageError if that isn't prepared in time
+   */
   private async restart(
     name: string,
     { containerId, gracePeriodSeconds = RESTART.gracePeriodMaxSeconds }: ContainerVolume,
   ): Promise<ContainerVolume> {
     const { node, clock } = this;
-    const notPrepared = (why: string) => new UsageError(`container ${name} was stopped to prepare its volume for disk faults, but ${why}`);
+    const notPrepared = (why: string) =>
+      new UsageError(
+        `container ${name} was stopped to prepare its volume for disk faults, but ${why}`,
+      );
     if (this.restarted.has(name)) throw notPrepared("it runs without faultfs again");
     this.restarted.add(name);
     const deadlineMs = clock.monotonic() + RESTART.timeoutMs;
     const timeout = Math.min(gracePeriodSeconds, RESTART.gracePeriodMaxSeconds);
     try {
       await this.noBackoff.apply();
-      await node.runtime.call(Cri.stopContainer, { containerId, timeout }, { timeoutMs: RESTART.timeoutMs });
+      await node.runtime.call(
+        Cri.stopContainer,
+        { containerId, timeout },
+        { timeoutMs: RESTART.timeoutMs },
+      );
       for (; clock.monotonic() < deadlineMs; await sleep(clock, RESTART.pollMs)) {
         await this.noBackoff.apply();
         const volume = await findVolume(node, this.fault, name);
         if (volume?.faultfs) return volume;
-        if (volume && volume.containerId !== containerId) throw notPrepared("the kubelet has started it without faultfs");
+        if (volume && volume.containerId !== containerId)
+          throw notPrepared("the kubelet has started it without faultfs");
       }
-      throw notPrepared(`it has not restarted within ${RESTART.timeoutMs / 1000} s; see the pod's events`);
+      throw notPrepared(
+        `it has not restarted within ${RESTART.timeoutMs / 1000} s; see the pod's events`,
+      );
     } finally {
       await this.noBackoff.heal();
     }
   }
 }
 
-const errorName = (errno: number): string => Object.entries(constants.errno).find(([, value]) => value === errno)?.[0] ?? `errno ${errno}`;
+const errorName = (errno: number): string =>
+  Object.entries(constants.errno).find(([, value]) => value === errno)?.[0] ?? `errno ${errno}`;
 
 function describeHits({ action }: IoRule, hits: number): string {
   const operations = `${hits} operation${hits === 1 ? "" : "s"}`;

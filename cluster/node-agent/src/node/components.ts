@@ -19,7 +19,10 @@ export class Components {
   private readonly containers: SystemContainers;
   private listedMs = Number.NEGATIVE_INFINITY;
   private refreshing: Promise<unknown> | undefined;
-  /** Start times by component. They are computed once, because each computation would round differently. */
+  /**
+   * Start times by component. They are computed once, because each computation would round
+   * differently.
+   */
   private readonly started = new Map<string, ProcessId & { atMs: number }>();
 
   constructor(node: Pick<Node, "services" | "paths">, clock: Clock) {
@@ -43,10 +46,18 @@ export class Components {
     });
   }
 
-  /** Returns the components of the last list with their current state. It only reads /proc, which is cheap. */
+  /**
+   * Returns the components of the last list with their current state. It only reads /proc, which is
+   * cheap.
+   */
   known(): Component[] {
     return [
-      ...this.containers.known().map(({ component, main, attempt }) => ({ name: component, main, restarts: attempt, isService: false })),
+      ...this.containers.known().map(({ component, main, attempt }) => ({
+        name: component,
+        main,
+        restarts: attempt,
+        isService: false,
+      })),
       ...this.node.services.all.map(({ spec, process, restartCount }) => ({
         name: spec.component,
         main: process,

@@ -10,24 +10,34 @@ import type { BidiStream } from "@flotilla/rpc";
 import type { ExecReply, ExecRequest, ExecStart, TerminalSize } from "@flotilla/rpc/node";
 import type { Node } from "./node.ts";
 
-/** After the command has exited, its output is read until none has come for this long. Background processes may keep the pipes open. */
+/**
+ * After the command has exited, its output is read until none has come for this long. Background
+ * processes may keep the pipes open.
+ */
 const DRAIN_MS = 250;
 const MAX_TERMINAL_SIZE = 1000;
 
 type Stream = BidiStream<ExecRequest, ExecReply>;
 
-const isValid = ({ columns, rows }: TerminalSize): boolean => [columns, rows].every((value) => value > 0 && value <= MAX_TERMINAL_SIZE);
+const isValid = ({ columns, rows }: TerminalSize): boolean =>
+  [columns, rows].every((value) => value > 0 && value <= MAX_TERMINAL_SIZE);
 
 /** Returns the command prefix that sets the size of a new terminal before anything can read it. */
 const withSize = (size: TerminalSize): string[] =>
-  isValid(size) ? ["/bin/sh", "-c", `stty rows ${size.rows} cols ${size.columns}; exec "$@"`, "sh"] : [];
+  isValid(size)
+    ? ["/bin/sh", "-c", `stty rows ${size.rows} cols ${size.columns}; exec "$@"`, "sh"]
+    : [];
 
-/** Serves one call of Exec. @param runningNode throws if the node is off */
+/**
+ * Serves one call of Exec.
+ * @param runningNode throws if the node is off
+ */
 export function serveExec(stream: Stream, runningNode: () => Node, clock: Clock): void {
   let session: Session | undefined;
   stream.onRequest = ({ kind }) => {
     try {
-      if (kind?.$case === "start") session ??= new Session(stream, runningNode(), kind.value, clock);
+      if (kind?.$case === "start")
+        session ??= new Session(stream, runningNode(), kind.value, clock);
       else if (kind?.$case === "stdin") session?.write(kind.value);
       else if (kind?.$case === "resize") session?.resize(kind.value);
     } catch (error) {
@@ -37,7 +47,10 @@ export function serveExec(stream: Stream, runningNode: () => Node, clock: Clock)
   stream.call.onClose = () => session?.hangUp();
 }
 
-/** A running command. It has real pipes, because Node's own are sockets, which can't be opened as /dev/stdout. */
+/**
+ * A running command. It has real pipes, because Node's own are sockets, which can't be opened as
+ * /dev/stdout.
+ */
 class Session {
   private readonly stream: Stream;
   private readonly clock: Clock;
@@ -49,14 +62,23 @@ class Session {
   private exitCode: number | undefined;
   private drainTimer: Timer | undefined;
 
-  constructor(stream: Stream, { config, sandbox }: Node, { command, env, terminal }: ExecStart, clock: Clock) {
+  constructor(
+    stream: Stream,
+    { config, sandbox }: Node,
+    { command, env, terminal }: ExecStart,
+    clock: Clock,
+  ) {
     this.stream = stream;
     this.clock = clock;
     const namespace = sandbox.pidNamespace();
     const inShell = [...(config.shell?.argv ?? []), ...command];
-    // The terminal is opened inside the PID namespace, because a shell can't hand it back to a process group that it doesn't see.
+    // The terminal is opened inside the PID namespace, because a shell can't hand it back to a
+    // process group that it doesn't see.
     const enter = namespace ? ["nsenter", `--pid=${namespace}`] : [];
-    const [executable = "", ...args] = [...enter, ...(terminal ? inTerminal([...withSize(terminal), ...inShell]) : inShell)];
+    const [executable = "", ...args] = [
+      ...enter,
+      ...(terminal ? inTerminal([...withSize(terminal), ...inShell]) : inShell),
+    ];
     this.isWrapped = enter.length > 0;
     const stdin = pipe();
     const stdout = pipe();
@@ -66,7 +88,12 @@ class Session {
     this.stdin.on("error", () => {}); // the command may exit without reading its input
     this.outputs = [this.forward(stdout.reader, "stdout"), this.forward(stderr.reader, "stderr")];
     try {
-      this.child = spawn(executable, args, { detached: true, cwd: "/", stdio, env: { ...config.shell?.env, ...env, SHELL: "/bin/sh" } });
+      this.child = spawn(executable, args, {
+        detached: true,
+        cwd: "/",
+        stdio,
+        env: { ...config.shell?.env, ...env, SHELL: "/bin/sh" },
+      });
     } catch (error) {
       this.closePipes();
       throw error;
@@ -86,7 +113,11 @@ class Session {
 
   write(data: Buffer): void {
     if (data.length === 0) this.stdin.end();
-    else this.stdin.write(data, (error) => error || this.stream.send({ kind: { $case: "stdinRead", value: {} } }));
+    else
+      this.stdin.write(
+        data,
+        (error) => error || this.stream.send({ kind: { $case: "stdinRead", value: {} } }),
+      );
   }
 
   resize(size: TerminalSize): void {
@@ -98,7 +129,8 @@ class Session {
   /** The call is over. A command that is still running gets SIGHUP, as from sshd. */
   hangUp(): void {
     const { pid } = this.child;
-    if (pid && this.exitCode === undefined) unlessErrorCode(["ESRCH", "EPERM"], () => process.kill(-pid, "SIGHUP"));
+    if (pid && this.exitCode === undefined)
+      unlessErrorCode(["ESRCH", "EPERM"], () => process.kill(-pid, "SIGHUP"));
     this.closePipes();
   }
 
@@ -124,7 +156,8 @@ class Session {
       this.stream.end();
     };
     if (outputs.every(({ readableEnded }) => readableEnded)) return finish();
-    // If this process wasn't scheduled for the whole time, the second timer lets it read the pipes first.
+    // If this process wasn't scheduled for the whole time, the second timer lets it read the pipes
+    // first.
     this.drainTimer = this.clock.setTimeout(() => {
       this.drainTimer = this.clock.setTimeout(finish, 1);
     }, DRAIN_MS);

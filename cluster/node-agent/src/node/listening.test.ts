@@ -25,9 +25,15 @@ test("a port is externally reachable if a socket listens on a non-loopback addre
   ] as const) {
     const server = createServer();
     const port = await new Promise<number>((resolve, reject) =>
-      server.on("error", reject).listen(0, host, () => resolve((server.address() as { port: number }).port)),
+      server
+        .on("error", reject)
+        .listen(0, host, () => resolve((server.address() as { port: number }).port)),
     );
-    assert.equal(listeningIn(process.pid).find((one) => one.port === port)?.loopbackOnly, loopbackOnly, host);
+    assert.equal(
+      listeningIn(process.pid).find((one) => one.port === port)?.loopbackOnly,
+      loopbackOnly,
+      host,
+    );
     await new Promise((resolve) => server.close(resolve));
   }
 });

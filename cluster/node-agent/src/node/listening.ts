@@ -8,12 +8,17 @@ const LISTEN = "0A";
 /** Matches 127.0.0.0/8, also IPv4-mapped, and ::1. Each 32-bit word is in host byte order. */
 const LOOPBACK = /^(0{16}FFFF0000)?[0-9A-F]{6}7F$|^0{24}01000000$/;
 
-/** Parses the listening ports. @param text the content of /proc/net/tcp or /proc/net/tcp6 */
+/**
+ * Parses the listening ports.
+ * @param text the content of /proc/net/tcp or /proc/net/tcp6
+ */
 function listeningPorts(text: string): ListeningPort[] {
   return text.split("\n").flatMap((line) => {
     const [, local = "", , state] = line.trim().split(/\s+/);
     const [address = "", port = ""] = local.split(":");
-    return state === LISTEN ? [{ port: Number.parseInt(port, 16), loopbackOnly: LOOPBACK.test(address) }] : [];
+    return state === LISTEN
+      ? [{ port: Number.parseInt(port, 16), loopbackOnly: LOOPBACK.test(address) }]
+      : [];
   });
 }
 
@@ -22,16 +27,29 @@ export function listeningIn(pid: number): ListeningPort[] {
   const files = ["tcp", "tcp6"].map((name) => `/proc/${pid}/net/${name}`).filter(existsSync);
   const all = files.flatMap((file) => listeningPorts(readFileSync(file, "utf8")));
   const ports = [...new Set(all.map(({ port }) => port))].sort((a, b) => a - b);
-  return ports.map((port) => ({ port, loopbackOnly: all.every((socket) => socket.port !== port || socket.loopbackOnly) }));
+  return ports.map((port) => ({
+    port,
+    loopbackOnly: all.every((socket) => socket.port !== port || socket.loopbackOnly),
+  }));
 }
 
 /** Whether a TCP port has a listener in a process's network namespace. */
-export const listensOn = (pid: number, port: number): boolean => listeningIn(pid).some((socket) => socket.port === port);
+export const listensOn = (pid: number, port: number): boolean =>
+  listeningIn(pid).some((socket) => socket.port === port);
 
-/** Returns the listening TCP ports of pods. Omits those that have terminated, and all if the container runtime is unresponsive. */
-export async function listeningPods(runtime: Pick<Channel, "call">, pods: readonly PodRef[]): Promise<ListeningPod[]> {
+/**
+ * Returns the listening TCP ports of pods. Omits those that have terminated, and all if the
+ * container runtime is unresponsive.
+ */
+export async function listeningPods(
+  runtime: Pick<Channel, "call">,
+  pods: readonly PodRef[],
+): Promise<ListeningPod[]> {
   const found = await Promise.allSettled(
-    pods.map(async (pod) => ({ uid: pod.uid, ports: listeningIn((await sandboxProcess(runtime, pod)).pid) })),
+    pods.map(async (pod) => ({
+      uid: pod.uid,
+      ports: listeningIn((await sandboxProcess(runtime, pod)).pid),
+    })),
   );
   // Each of those cases fails differently, and the ports are only a hint for `flotilla why`.
   return found.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));

@@ -9,6 +9,9 @@ test("the error for an unresponsive runtime names the node", async () => {
     call: () => Promise.reject(new RpcError(code, "no response within 5000 ms")),
   });
   const list = (code: Code) => podContainers(nodeRuntime("worker1", failing(code)), "uid", []);
-  await assert.rejects(list(Code.DEADLINE_EXCEEDED), /^UsageError: the container runtime of worker1 is not responding$/);
+  await assert.rejects(
+    list(Code.DEADLINE_EXCEEDED),
+    /^UsageError: the container runtime of worker1 is not responding$/,
+  );
   await assert.rejects(list(Code.INTERNAL), /no response within 5000 ms$/);
 });

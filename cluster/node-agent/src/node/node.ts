@@ -11,7 +11,10 @@ import { Power } from "./power.ts";
 import { Services } from "./services.ts";
 
 export interface AgentDeps extends BaseDeps {
-  /** Returns the address that packets to a peer have when they leave the node, if the node translates it. */
+  /**
+   * Returns the address that packets to a peer have when they leave the node, if the node
+   * translates it.
+   */
   wireAddress?: (address: string) => string;
 }
 

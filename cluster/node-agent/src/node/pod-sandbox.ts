@@ -7,18 +7,32 @@ import { RuntimeServiceService as Cri, PodSandboxState } from "@flotilla/rpc/cri
 const TIMEOUT_MS = 5000;
 
 async function readySandboxes(runtime: Pick<Channel, "call">, uid: string) {
-  const filter = { id: "", state: { state: PodSandboxState.SANDBOX_READY }, labelSelector: { "io.kubernetes.pod.uid": uid } };
+  const filter = {
+    id: "",
+    state: { state: PodSandboxState.SANDBOX_READY },
+    labelSelector: { "io.kubernetes.pod.uid": uid },
+  };
   return (await runtime.call(Cri.listPodSandbox, { filter }, { timeoutMs: TIMEOUT_MS })).items;
 }
 
 export const hasSandbox = async (runtime: Pick<Channel, "call">, uid: string): Promise<boolean> =>
   (await readySandboxes(runtime, uid)).length > 0;
 
-/** Finds the pause process that holds a pod's network namespace, even if no container is running. @throws UsageError if the pod is gone */
-export async function sandboxProcess(runtime: Pick<Channel, "call">, { uid, node }: PodRef): Promise<ProcessId> {
+/**
+ * Finds the pause process that holds a pod's network namespace, even if no container is running.
+ * @throws UsageError if the pod is gone
+ */
+export async function sandboxProcess(
+  runtime: Pick<Channel, "call">,
+  { uid, node }: PodRef,
+): Promise<ProcessId> {
   const items = await readySandboxes(runtime, uid);
   if (items[0]) {
-    const { info } = await runtime.call(Cri.podSandboxStatus, { podSandboxId: items[0].id, verbose: true }, { timeoutMs: TIMEOUT_MS });
+    const { info } = await runtime.call(
+      Cri.podSandboxStatus,
+      { podSandboxId: items[0].id, verbose: true },
+      { timeoutMs: TIMEOUT_MS },
+    );
     const { pid = 0 } = JSON.parse(info["info"] ?? "{}") as { pid?: number };
     const pauseProcess = pid > 0 ? readStat(pid) : undefined;
     if (pauseProcess) return pauseProcess;

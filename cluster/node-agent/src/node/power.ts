@@ -43,7 +43,10 @@ export class Power {
   private diskCheck = { atMs: 0, hasFailed: false };
   private paused = false;
   private up = false;
-  /** False until this agent starts or stops the node. Until then, a previous agent's processes may be running on it. */
+  /**
+   * False until this agent starts or stops the node. Until then, a previous agent's processes may
+   * be running on it.
+   */
   private isManaged = false;
   /** The processes that PREPARE_FREEZE has found. */
   private toFreeze: readonly ProcessId[] = [];
@@ -60,14 +63,16 @@ export class Power {
 
   get state(): State {
     if (this.isManaged) return !this.up ? State.OFF : this.paused ? State.PAUSED : State.ON;
-    const running = unlessErrorCode(["EIO"], () => this.supervised.flatMap((each) => each.process ?? [])) ?? [];
+    const running =
+      unlessErrorCode(["EIO"], () => this.supervised.flatMap((each) => each.process ?? [])) ?? [];
     return running.length === 0 ? State.OFF : running.every(isPaused) ? State.PAUSED : State.ON;
   }
 
   /** node.proto describes the actions. */
   async perform(action: Action): Promise<void> {
     const { sandbox, config } = this.node;
-    if (!sandbox.isDedicated && action !== Action.ON) throw new UsageError(`${config.name} is a separate host: power it off or on there`);
+    if (!sandbox.isDedicated && action !== Action.ON)
+      throw new UsageError(`${config.name} is a separate host: power it off or on there`);
     const actions: Record<Action, () => Promise<void>> = {
       [Action.ON]: () => this.start(),
       [Action.QUIESCE]: () => this.quiesce(),
@@ -87,7 +92,10 @@ export class Power {
     if (this.state !== before) this.deps.log.info("the node's power state has changed", { state });
   }
 
-  /** Shuts down because the node's container stops. It may be removed next, and what the node has created outside of it would be leaked. */
+  /**
+   * Shuts down because the node's container stops. It may be removed next, and what the node has
+   * created outside of it would be leaked.
+   */
   async shutDownForGood(): Promise<void> {
     const { docker, deps, node } = this;
     await this.perform(Action.SHUT_DOWN);
@@ -96,19 +104,29 @@ export class Power {
     await unmountAll(node.paths.root, deps.log);
   }
 
-  /** Creates the node's cgroup and sets its limits. @throws Error if a limit can't be set */
+  /**
+   * Creates the node's cgroup and sets its limits.
+   * @throws Error if a limit can't be set
+   */
   applyResources(): void {
     const { cgroup } = this.node.config;
     if (!cgroup) return;
-    limitNodeCgroup(cgroup.name, { cpuMillicores: cgroup.cpuMillicores, memoryBytes: cgroup.memoryBytes });
+    limitNodeCgroup(cgroup.name, {
+      cpuMillicores: cgroup.cpuMillicores,
+      memoryBytes: cgroup.memoryBytes,
+    });
     for (const [name, weight] of Object.entries(cgroup.weights)) setCgroupWeight(name, weight);
   }
 
-  /** Whether the node is on, but its disk rejects all writes, because the host's disk was full. It may be a few seconds out of date. */
+  /**
+   * Whether the node is on, but its disk rejects all writes, because the host's disk was full. It
+   * may be a few seconds out of date.
+   */
   get hasFailedDisk(): boolean {
     const nowMs = this.deps.clock.monotonic();
     if (!this.up) return false;
-    if (nowMs - this.diskCheck.atMs > DISK_CHECK_MS) this.diskCheck = { atMs: nowMs, hasFailed: this.disk?.state === "failed" };
+    if (nowMs - this.diskCheck.atMs > DISK_CHECK_MS)
+      this.diskCheck = { atMs: nowMs, hasFailed: this.disk?.state === "failed" };
     return this.diskCheck.hasFailed;
   }
 
@@ -141,7 +159,9 @@ export class Power {
     for (const dir of paths.directories) mkdirSync(dir, { recursive: true });
     this.applyResources();
     await Promise.all([
-      sandbox.setUp().then(() => (sandbox.isDedicated ? shareMounts(paths.kubelet, this.deps.log) : undefined)),
+      sandbox
+        .setUp()
+        .then(() => (sandbox.isDedicated ? shareMounts(paths.kubelet, this.deps.log) : undefined)),
       sandbox.setLink("up"),
     ]);
     if (!this.up) return; // it was powered off in the meantime
@@ -159,7 +179,8 @@ export class Power {
   /** The host's disk was full, or a previous agent crashed during a power failure. */
   private async recoverDisk(disk: NodeDisk): Promise<void> {
     this.deps.log.warn("the node's disk has failed; restarting the node");
-    // Their records may be unreadable, but the daemons are also found in the node's network namespace.
+    // Their records may be unreadable, but the daemons are also found in the node's network
+    // namespace.
     await Promise.allSettled(this.supervised.map((process) => process.stop(0)));
     await this.killAll(this.findProcesses());
     await disk.remount();
@@ -174,20 +195,27 @@ export class Power {
       // A pod's processes can only be identified while its pause process runs.
       const victims = this.findProcesses();
       const isOn = victims.length > 0;
-      // The order matters: a dying process closes its connections, and unmounting a container's root syncs the disk.
+      // The order matters: a dying process closes its connections, and unmounting a container's
+      // root syncs the disk.
       if (isOn) await this.node.sandbox.setLink("down");
       if (isOn) this.storage.cutPower();
-      await Promise.all([Promise.allSettled(this.supervised.map((process) => process.stop(0))), this.killAll(victims)]);
+      await Promise.all([
+        Promise.allSettled(this.supervised.map((process) => process.stop(0))),
+        this.killAll(victims),
+      ]);
       if (!isOn) return;
       await Promise.all([
-        forgetConnections().catch((error) => this.deps.log.warn("peers may still see connections close", { error })),
+        forgetConnections().catch((error) =>
+          this.deps.log.warn("peers may still see connections close", { error }),
+        ),
         this.storage.remount(),
       ]);
     });
   }
 
   private async killAll(victims: readonly ProcessId[]): Promise<void> {
-    const kill = (all: readonly ProcessId[]) => Promise.all(all.map((id) => terminateProcess(this.deps.clock, id, 0)));
+    const kill = (all: readonly ProcessId[]) =>
+      Promise.all(all.map((id) => terminateProcess(this.deps.clock, id, 0)));
     await Promise.all([kill(victims), this.eachContainer((docker, id) => docker.kill(id))]);
     // A process that was just being started may have been missed.
     await kill(this.findProcesses());
@@ -201,14 +229,23 @@ export class Power {
     // Stop the kubelet first, because it would restart the others.
     const kubelet = this.node.services.find("kubelet");
     await kubelet?.stop(STOP_GRACE_MS + this.node.config.shutdownPeriodMs, "SIGPWR");
-    const holders = (await this.node.components.list()).filter(({ name }) => LEASE_HOLDERS.has(name));
-    await Promise.all(holders.flatMap(({ main }) => (main ? [terminateProcess(this.deps.clock, main, STOP_GRACE_MS)] : [])));
+    const holders = (await this.node.components.list()).filter(({ name }) =>
+      LEASE_HOLDERS.has(name),
+    );
+    await Promise.all(
+      holders.flatMap(({ main }) =>
+        main ? [terminateProcess(this.deps.clock, main, STOP_GRACE_MS)] : [],
+      ),
+    );
   }
 
   private async stop(): Promise<void> {
     await this.quiesce();
     await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
-    await Promise.all([this.terminateRemaining(STOP_GRACE_MS), this.eachContainer((docker, id) => docker.kill(id))]);
+    await Promise.all([
+      this.terminateRemaining(STOP_GRACE_MS),
+      this.eachContainer((docker, id) => docker.kill(id)),
+    ]);
     await this.terminateRemaining(0);
     await this.mutex.runExclusive(() => this.storage.sync());
   }
@@ -230,7 +267,8 @@ export class Power {
   private async resume(): Promise<void> {
     this.paused = false;
     await this.eachContainer((docker, id) => docker.unpause(id));
-    // Resume children first: nsenter(1), the parent of many containers, stops itself again if its child is still stopped.
+    // Resume children first: nsenter(1), the parent of many containers, stops itself again if its
+    // child is still stopped.
     for (const id of this.allProcesses().sort((a, b) => b.pid - a.pid)) signal(id, "SIGCONT");
   }
 
@@ -244,28 +282,42 @@ export class Power {
     return this.disk ?? this.volumes;
   }
 
-  /** Finds the node's processes without reading its disk. Docker's containers are left to Docker. */
+  /**
+   * Finds the node's processes without reading its disk. Docker's containers are left to Docker.
+   */
   private findProcesses(): ProcessId[] {
     const { config, paths, sandbox } = this.node;
-    // Services and shells have their own sessions. The agent's has its helpers, and in a container also PID 1.
+    // Services and shells have their own sessions. The agent's has its helpers, and in a container
+    // also PID 1.
     const own = readStat("self")?.session;
-    const inNetworks = nodeProcesses(readNamespaceId("self", "net"), paths.runtime).filter((id) => readStat(id.pid)?.session !== own);
+    const inNetworks = nodeProcesses(readNamespaceId("self", "net"), paths.runtime).filter(
+      (id) => readStat(id.pid)?.session !== own,
+    );
     const inCgroup = config.docker || !config.cgroup ? [] : cgroupProcesses(config.cgroup.name);
     return distinct([...inNetworks, ...inCgroup]).filter((id) => !sandbox.owns(id));
   }
 
-  /** Returns the node's services and all its other processes, except for those in Docker's containers. */
+  /**
+   * Returns the node's services and all its other processes, except for those in Docker's
+   * containers.
+   */
   allProcesses(): ProcessId[] {
-    return distinct([...this.supervised.flatMap((process) => process.process ?? []), ...this.findProcesses()]);
+    return distinct([
+      ...this.supervised.flatMap((process) => process.process ?? []),
+      ...this.findProcesses(),
+    ]);
   }
 
   private async terminateRemaining(graceMs: number): Promise<void> {
-    await Promise.all(this.allProcesses().map((id) => terminateProcess(this.deps.clock, id, graceMs)));
+    await Promise.all(
+      this.allProcesses().map((id) => terminateProcess(this.deps.clock, id, graceMs)),
+    );
   }
 
   private async eachContainer(act: (docker: Docker, id: string) => Promise<void>): Promise<void> {
     const { docker, deps, node } = this;
-    if (docker && node.config.docker) await eachContainer({ ...deps, docker }, node.config.docker.labels, (id) => act(docker, id));
+    if (docker && node.config.docker)
+      await eachContainer({ ...deps, docker }, node.config.docker.labels, (id) => act(docker, id));
   }
 }
 

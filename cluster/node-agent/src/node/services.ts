@@ -10,12 +10,21 @@ import {
   type ServiceConfig,
   NodeService_State as State,
 } from "@flotilla/rpc/node";
-import { inspect, joinDaemons, type ProcessSpec, SHELL_WRAPPER, Supervised } from "@flotilla/supervisor";
+import {
+  inspect,
+  joinDaemons,
+  type ProcessSpec,
+  SHELL_WRAPPER,
+  Supervised,
+} from "@flotilla/supervisor";
 import type { Node } from "./node.ts";
 
 const STOP_GRACE_MS = 5000;
 
-/** The processes that the agent supervises: the container runtimes and the kubelet. The kubelet starts everything else. */
+/**
+ * The processes that the agent supervises: the container runtimes and the kubelet. The kubelet
+ * starts everything else.
+ */
 export class Services {
   readonly all: readonly Supervised[];
   private readonly node: Pick<Node, "config" | "sandbox">;
@@ -29,17 +38,25 @@ export class Services {
     return this.all.find(({ spec }) => spec.component === name);
   }
 
-  /** Starts the enabled services. A disabled one is only adopted, if it has outlived a previous agent. */
+  /**
+   * Starts the enabled services. A disabled one is only adopted, if it has outlived a previous
+   * agent.
+   */
   boot(): void {
-    for (const service of this.all) if (!this.isDisabled(service.spec.component) || service.adoptable()) service.start();
+    for (const service of this.all)
+      if (!this.isDisabled(service.spec.component) || service.adoptable()) service.start();
   }
 
-  /** Implements `systemctl`: applies an action to one service, and returns the state of all. @throws UsageError if there is no such one */
+  /**
+   * Implements `systemctl`: applies an action to one service, and returns the state of all.
+   * @throws UsageError if there is no such one
+   */
   async control({ action, name }: NodeServiceRequest): Promise<NodeService[]> {
     if (action !== Action.LIST) {
       const service = this.find(name);
       if (!service) throw new UsageError(`there is no service "${name}"`);
-      if (action === Action.ENABLE || action === Action.DISABLE) this.setDisabled(name, action === Action.DISABLE);
+      if (action === Action.ENABLE || action === Action.DISABLE)
+        this.setDisabled(name, action === Action.DISABLE);
       else if (action === Action.STOP) await service.stop(STOP_GRACE_MS);
       else if (action === Action.RESTART || !service.process) await service.restart(STOP_GRACE_MS);
     }
@@ -48,7 +65,9 @@ export class Services {
       state: process ? State.RUNNING : isRestarting ? State.RESTARTING : State.STOPPED,
       pid: process ? this.pidOnNode(process.pid) : 0,
       // The record is written when the process starts.
-      sinceMs: process ? Math.floor(statSync(spec.recordFile, { throwIfNoEntry: false })?.mtimeMs ?? 0) : 0,
+      sinceMs: process
+        ? Math.floor(statSync(spec.recordFile, { throwIfNoEntry: false })?.mtimeMs ?? 0)
+        : 0,
       command: this.commandOf(this.configOf(spec.component)),
       logFile: spec.logFile,
       disabled: this.isDisabled(spec.component),
@@ -74,13 +93,21 @@ export class Services {
     return found;
   }
 
-  private specOf({ name, command, logFile, recordFile, joinsPidNamespace }: ServiceConfig): ProcessSpec {
+  private specOf({
+    name,
+    command,
+    logFile,
+    recordFile,
+    joinsPidNamespace,
+  }: ServiceConfig): ProcessSpec {
     const { node } = this;
     return {
       component: name,
       argv: () => {
         const namespace = joinsPidNamespace ? node.sandbox.pidNamespace() : undefined;
-        const enter = namespace ? ["nsenter", `--pid=${namespace}`, "--no-fork", ...SHELL_WRAPPER] : [];
+        const enter = namespace
+          ? ["nsenter", `--pid=${namespace}`, "--no-fork", ...SHELL_WRAPPER]
+          : [];
         return [...enter, ...this.commandOf(this.configOf(name))];
       },
       env: command?.env ?? {},
@@ -90,9 +117,16 @@ export class Services {
     };
   }
 
-  private commandOf({ command, pidNamespaceFlag, environmentFile, argumentsVariable }: ServiceConfig): string[] {
+  private commandOf({
+    command,
+    pidNamespaceFlag,
+    environmentFile,
+    argumentsVariable,
+  }: ServiceConfig): string[] {
     const namespace = pidNamespaceFlag && this.node.sandbox.pidNamespace();
-    const environment = environmentFile && unlessErrorCode(["ENOENT", "EIO"], () => readFileSync(environmentFile, "utf8"));
+    const environment =
+      environmentFile &&
+      unlessErrorCode(["ENOENT", "EIO"], () => readFileSync(environmentFile, "utf8"));
     return [
       ...(command?.argv ?? []),
       ...(namespace ? [`${pidNamespaceFlag}=${namespace}`] : []),
@@ -100,7 +134,10 @@ export class Services {
     ];
   }
 
-  /** Returns a process's pid in the node's PID namespace, or 0 if it runs outside of it. See NSpid in proc_pid_status(5). */
+  /**
+   * Returns a process's pid in the node's PID namespace, or 0 if it runs outside of it. See NSpid
+   * in proc_pid_status(5).
+   */
   private pidOnNode(pid: number): number {
     if (!this.node.sandbox.pidNamespace()) return pid;
     const status = inspect(() => readFileSync(`/proc/${pid}/status`, "utf8")) ?? "";
@@ -108,8 +145,12 @@ export class Services {
   }
 }
 
-/** Returns the words of a variable in the text of an environment file, as kubeadm's systemd unit passes them to the kubelet. */
+/**
+ * Returns the words of a variable in the text of an environment file, as kubeadm's systemd unit
+ * passes them to the kubelet.
+ */
 export function argumentsIn(text: string, variable: string): string[] {
-  const value = [...text.matchAll(new RegExp(`^\\s*${variable}=(["']?)(.*)\\1\\s*$`, "gm"))].at(-1)?.[2] ?? "";
+  const value =
+    [...text.matchAll(new RegExp(`^\\s*${variable}=(["']?)(.*)\\1\\s*$`, "gm"))].at(-1)?.[2] ?? "";
   return value.split(/\s+/).filter((word) => word !== "");
 }

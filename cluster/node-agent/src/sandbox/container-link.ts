@@ -1,5 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { type Clock, getIpFamily, type Logger, Mutex, type Timer, unlessErrorCode } from "@flotilla/base";
+import {
+  type Clock,
+  getIpFamily,
+  type Logger,
+  Mutex,
+  type Timer,
+  unlessErrorCode,
+} from "@flotilla/base";
 import { run } from "@flotilla/process/command.ts";
 import type { Link } from "./sandbox.ts";
 
@@ -15,10 +22,12 @@ export interface LinkSettings {
 }
 
 /**
- * Puts a container on the node network. The engine's bridge is an Ethernet segment, so it also carries addresses that the engine doesn't
- * know. Those don't depend on the engine's address pools, and stay the same when a container is recreated.
+ * Puts a container on the node network. The engine's bridge is an Ethernet segment, so it also
+ * carries addresses that the engine doesn't know. Those don't depend on the engine's address pools,
+ * and stay the same when a container is recreated.
  *
- * `docker network disconnect` deletes the interface, and `connect` creates one with another name. The addresses are then added again.
+ * `docker network disconnect` deletes the interface, and `connect` creates one with another name.
+ * The addresses are then added again.
  */
 export class ContainerLink {
   private readonly deps: { clock: Clock; log: Logger };
@@ -28,7 +37,10 @@ export class ContainerLink {
   private configured: string | undefined;
   /** While the link is down: the engine's default route, which the kernel has deleted. */
   private down: { defaultRoute: string } | undefined;
-  /** The IPv4 routes through other nodes, without their interface. The kubelet would only restore them half a minute later. */
+  /**
+   * The IPv4 routes through other nodes, without their interface. The kubelet would only restore
+   * them half a minute later.
+   */
   private routes: { table: string; commands: string[] } = { table: "", commands: [] };
   private timer: Timer | undefined;
 
@@ -36,19 +48,31 @@ export class ContainerLink {
     this.deps = deps;
   }
 
-  /** The container's first Ethernet interface, or undefined while it is disconnected from all networks. */
+  /**
+   * The container's first Ethernet interface, or undefined while it is disconnected from all
+   * networks.
+   */
   get link(): (Link & { index: string }) | undefined {
     const [device] = readdirSync(DEVICES).filter((name) => /^eth\d+$/.test(name));
     const read = (file: string) => readFileSync(`${DEVICES}/${device}/${file}`, "utf8").trim();
     if (!device) return undefined;
-    return unlessErrorCode(["ENOENT", "ENODEV", "EINVAL"], () => ({ device, macAddress: read("address"), index: read("ifindex") }));
+    return unlessErrorCode(["ENOENT", "ENODEV", "EINVAL"], () => ({
+      device,
+      macAddress: read("address"),
+      index: read("ifindex"),
+    }));
   }
 
-  /** Applies the settings, and from now on to every new interface. @throws CommandError */
+  /**
+   * Applies the settings, and from now on to every new interface.
+   * @throws CommandError
+   */
   configure(settings: LinkSettings): Promise<void> {
     const { clock, log } = this.deps;
     this.timer ??= clock.setInterval(() => {
-      this.mutex.runExclusive(() => this.reconcile()).catch((error) => log.warn("could not configure the network interface", { error }));
+      this.mutex
+        .runExclusive(() => this.reconcile())
+        .catch((error) => log.warn("could not configure the network interface", { error }));
     }, POLL_INTERVAL_MS);
     return this.mutex.runExclusive(() => {
       this.settings = settings;
@@ -66,8 +90,12 @@ export class ContainerLink {
         this.down = { defaultRoute };
         if (link) await run(["ip", "link", "set", link.device, "down"]);
       } else if (state === "up" && down) {
-        const route = link && down.defaultRoute.includes(` dev ${link.device} `) ? `route replace ${down.defaultRoute}` : "";
-        if (link) await run(["ip", "-batch", "-"], { stdin: `link set ${link.device} up\n${route}\n` });
+        const route =
+          link && down.defaultRoute.includes(` dev ${link.device} `)
+            ? `route replace ${down.defaultRoute}`
+            : "";
+        if (link)
+          await run(["ip", "-batch", "-"], { stdin: `link set ${link.device} up\n${route}\n` });
         this.down = undefined;
         this.configured = undefined;
         await this.reconcile();
@@ -93,20 +121,30 @@ export class ContainerLink {
     const table = readFileSync("/proc/self/net/route", "utf8");
     if (table === this.routes.table) return;
     const lines = (await run(["ip", "-4", "route", "show", "dev", link.device])).split("\n");
-    const commands = lines.filter((line) => /^[\d./]+ via /.test(line)).map((line) => `route replace ${line.replace(" linkdown", "")}`);
+    const commands = lines
+      .filter((line) => /^[\d./]+ via /.test(line))
+      .map((line) => `route replace ${line.replace(" linkdown", "")}`);
     // The engine takes an interface down before it deletes it, which deletes its routes.
     if (commands.length > 0) this.routes = { table, commands };
     else this.routes.table = table;
   }
 }
 
-function linkScript({ device, macAddress }: Link, { addresses, commands }: LinkSettings, routes: readonly string[]): string {
+function linkScript(
+  { device, macAddress }: Link,
+  { addresses, commands }: LinkSettings,
+  routes: readonly string[],
+): string {
   const hasIPv6 = addresses.some((address) => getIpFamily(address) === "IPv6");
   const addressCommands = addresses.flatMap((cidr) => {
     const [address = ""] = cidr.split("/");
     const options = getIpFamily(address) === "IPv6" ? " nodad" : "";
-    // With the address on lo too, the node's components still reach each other while it is disconnected.
-    return [`address replace ${address} dev lo${options}`, `address replace ${cidr} dev ${device}${options}`];
+    // With the address on lo too, the node's components still reach each other while it is
+    // disconnected.
+    return [
+      `address replace ${address} dev lo${options}`,
+      `address replace ${cidr} dev ${device}${options}`,
+    ];
   });
   const enableIPv6 = (name: string) => `echo 0 > /proc/sys/net/ipv6/conf/${name}/disable_ipv6`;
   return [
@@ -116,7 +154,8 @@ function linkScript({ device, macAddress }: Link, { addresses, commands }: LinkS
     ...addressCommands,
     ...routes,
     ...(commands?.(device) ?? []),
-    // Peers may have cached the MAC address of an earlier container. Setting it sends a gratuitous ARP.
+    // Peers may have cached the MAC address of an earlier container. Setting it sends a gratuitous
+    // ARP.
     `link set ${device} address ${macAddress}`,
     "END",
   ].join("\n");

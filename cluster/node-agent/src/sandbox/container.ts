@@ -17,7 +17,11 @@ export class Container implements Sandbox {
   private tail: ChildProcess | undefined;
 
   /** @param logFiles are copied to the container's log */
-  constructor(config: ContainerSandbox, logFiles: readonly string[], deps: { clock: Clock; log: Logger }) {
+  constructor(
+    config: ContainerSandbox,
+    logFiles: readonly string[],
+    deps: { clock: Clock; log: Logger },
+  ) {
     this.config = config;
     this.logFiles = logFiles;
     this.log = deps.log;
@@ -27,12 +31,17 @@ export class Container implements Sandbox {
   async setUp(): Promise<void> {
     if (this.isSetUp) return;
     await this.containerLink.configure({ addresses: this.config.addresses });
-    createLoopDeviceFiles(); // where this isn't allowed, flotillad has made volumes plain directories
+    // where this isn't allowed, flotillad has made volumes plain directories
+    createLoopDeviceFiles();
     await run(["sh", "-eu"], { stdin: this.config.setupScript });
     this.isSetUp = true;
     // It follows the files by name, and retries those that don't exist yet.
-    this.tail = spawn("tail", ["--quiet", "--lines=0", "-F", ...this.logFiles], { stdio: ["ignore", "inherit", "ignore"] });
-    this.tail.on("error", (error) => this.log.warn("could not copy the services' logs to the container's", { error }));
+    this.tail = spawn("tail", ["--quiet", "--lines=0", "-F", ...this.logFiles], {
+      stdio: ["ignore", "inherit", "ignore"],
+    });
+    this.tail.on("error", (error) =>
+      this.log.warn("could not copy the services' logs to the container's", { error }),
+    );
   }
 
   link(): Link | undefined {

@@ -5,8 +5,9 @@ import { ProcessNamespaces } from "./process-namespaces.ts";
 import type { Link, Sandbox } from "./sandbox.ts";
 
 /**
- * A node of `flotilla up`. The agent runs in its network and UTS namespaces. Like the container runtime, it stays outside the node's PID
- * namespace, because Docker and containerd report the host's pids.
+ * A node of `flotilla up`. The agent runs in its network and UTS namespaces. Like the container
+ * runtime, it stays outside the node's PID namespace, because Docker and containerd report the
+ * host's pids.
  */
 export class Namespaces implements Sandbox {
   readonly isDedicated = true;
@@ -26,9 +27,20 @@ export class Namespaces implements Sandbox {
     return { device: "eth0", macAddress: this.config.macAddress };
   }
 
-  /** The node's own end of the veth pair only loses its carrier, so it keeps its addresses and routes. */
+  /**
+   * The node's own end of the veth pair only loses its carrier, so it keeps its addresses and
+   * routes.
+   */
   async setLink(state: "up" | "down"): Promise<void> {
-    await run(["nsenter", `--net=${this.config.bridgeNetwork}`, "ip", "link", "set", this.config.bridgePort, state]);
+    await run([
+      "nsenter",
+      `--net=${this.config.bridgeNetwork}`,
+      "ip",
+      "link",
+      "set",
+      this.config.bridgePort,
+      state,
+    ]);
   }
 
   pidNamespace(): string {

@@ -12,13 +12,23 @@ import { ProcessNamespaces } from "./process-namespaces.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
 
-test("a process joins its node's PID namespace, is found by its host pid, and is killed with the node", { skip }, async () => {
+test("a process joins its node's PID namespace, is found by its host pid, and is killed with the node", {
+  skip,
+}, async () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-processes-"));
   const namespaces = new ProcessNamespaces(dir);
   try {
     const file = namespaces.open("worker1");
-    assert.equal(new ProcessNamespaces(dir).open("worker1"), file, "the next agent finds the namespace");
-    const shell = spawn("nsenter", [`--pid=${file}`, "--no-fork", ...SHELL_WRAPPER, "sleep", "600"], { stdio: "ignore" });
+    assert.equal(
+      new ProcessNamespaces(dir).open("worker1"),
+      file,
+      "the next agent finds the namespace",
+    );
+    const shell = spawn(
+      "nsenter",
+      [`--pid=${file}`, "--no-fork", ...SHELL_WRAPPER, "sleep", "600"],
+      { stdio: "ignore" },
+    );
     const child = await eventually("the program runs", async () => {
       const { pid } = wrappedProcess(readStat(shell.pid!)!);
       return commandLine(pid).startsWith("sleep\0") && pid;

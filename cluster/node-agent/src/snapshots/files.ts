@@ -14,11 +14,19 @@ import {
   type SaveFilesRequest,
   type StageFilesRequest,
 } from "@flotilla/rpc/node";
-import { createDocker, removeCgroups, removeContainers, unmountForRemoval } from "@flotilla/supervisor";
+import {
+  createDocker,
+  removeCgroups,
+  removeContainers,
+  unmountForRemoval,
+} from "@flotilla/supervisor";
 import type { Node } from "../node/node.ts";
 import { selectPaths } from "./selection.ts";
 
-/** Runs a script in its own mount and PID namespaces, so that its mounts and processes disappear when it or the agent is killed. */
+/**
+ * Runs a script in its own mount and PID namespaces, so that its mounts and processes disappear
+ * when it or the agent is killed.
+ */
 const ISOLATED = [
   "setpriv",
   "--pdeathsig=KILL",
@@ -32,19 +40,40 @@ const ISOLATED = [
   "-ec",
 ];
 const COPY = "cp --archive --reflink=auto";
-/** Paths come from stdin, because arguments from Node.js are always UTF-8. One `cp` should get all of them, to preserve hard links. */
+/**
+ * Paths come from stdin, because arguments from Node.js are always UTF-8. One `cp` should get all
+ * of them, to preserve hard links.
+ */
 const XARGS = ["xargs", "--null", "--no-run-if-empty", "--max-chars=1000000"];
-/** A bind mount that isn't recursive hides what is mounted in the directory: Secrets, claims, NFS shares and subPaths. */
+/**
+ * A bind mount that isn't recursive hides what is mounted in the directory: Secrets, claims, NFS
+ * shares and subPaths.
+ */
 const COPY_PATHS = `mount -n --bind "$1" "$1"; cd "$1"; ${XARGS.join(" ")} ${COPY} --parents --target-directory="$2" --`;
 const MOUNT = "mount -n -t ext4 -o loop,noatime,noinit_itable";
-/** If a pod has the image mounted, this is the same file system, with the writes that are still cached. It may be read-only. */
+/**
+ * If a pod has the image mounted, this is the same file system, with the writes that are still
+ * cached. It may be read-only.
+ */
 const COPY_FROM_IMAGE = `${MOUNT} "$1" "$2" 2>/dev/null || ${MOUNT},ro "$1" "$2"; ${COPY} --no-target-directory "$2" "$3"`;
 const COPY_TO_IMAGE = `${MOUNT} "$1" "$2"; rmdir "$2/lost+found"; ${COPY} --no-target-directory "$3" "$2"; sync --file-system "$2"`;
 
 /** For the thousands of files of a node, Node.js's asynchronous `rm` takes many times as long. */
-const REMOVE_PATHS = ["setpriv", "--pdeathsig=KILL", ...XARGS, "setpriv", "--pdeathsig=KILL", "rm", "-rf", "--"];
+const REMOVE_PATHS = [
+  "setpriv",
+  "--pdeathsig=KILL",
+  ...XARGS,
+  "setpriv",
+  "--pdeathsig=KILL",
+  "rm",
+  "-rf",
+  "--",
+];
 
-/** Only the CNI plugins remove the rules for a pod's host ports, and the node's pod CIDR may change. Most of these don't exist. */
+/**
+ * Only the CNI plugins remove the rules for a pod's host ports, and the node's pod CIDR may change.
+ * Most of these don't exist.
+ */
 const RESET_POD_NETWORK = `ip link delete cni0
 for tool in iptables ip6tables; do $tool -w -t nat -F CNI-HOSTPORT-DNAT; done
 exit 0`;
@@ -61,7 +90,10 @@ export class NodeFiles {
     this.deps = deps;
   }
 
-  save({ destination, files = FileSelection.create(), volumes }: SaveFilesRequest, signal: AbortSignal): Promise<void> {
+  save(
+    { destination, files = FileSelection.create(), volumes }: SaveFilesRequest,
+    signal: AbortSignal,
+  ): Promise<void> {
     return this.exclusively(async (root) => {
       const exclude = [...files.exclude, ...volumes.map(({ directory }) => directory)];
       await copyPaths(root, { ...files, exclude }, destination, signal);
@@ -69,7 +101,11 @@ export class NodeFiles {
         const image = join(root, directory, VOLUME_IMAGE);
         if (!existsSync(image)) continue; // no pod has used the volume yet
         mkdirSync(join(destination, directory), { recursive: true });
-        await runScript(COPY_FROM_IMAGE, [image, join(root, directory), join(destination, directory)], signal);
+        await runScript(
+          COPY_FROM_IMAGE,
+          [image, join(root, directory), join(destination, directory)],
+          signal,
+        );
       }
     });
   }
@@ -79,11 +115,22 @@ export class NodeFiles {
       const { staging } = this.node.paths;
       await removeTree(staging);
       if (!source) return;
-      await copyPaths(source, { exclude: volumes.map(({ directory }) => directory), include: [] }, staging, signal);
-      for (const { directory, sizeBytes } of volumes.filter((volume) => existsSync(join(source, volume.directory)))) {
+      await copyPaths(
+        source,
+        { exclude: volumes.map(({ directory }) => directory), include: [] },
+        staging,
+        signal,
+      );
+      for (const { directory, sizeBytes } of volumes.filter((volume) =>
+        existsSync(join(source, volume.directory)),
+      )) {
         await createImage(join(staging, directory, VOLUME_IMAGE), sizeBytes, async (file) => {
           await mkfs((command, args) => run([command, ...args]), file);
-          await runScript(COPY_TO_IMAGE, [file, join(staging, directory), join(source, directory)], signal);
+          await runScript(
+            COPY_TO_IMAGE,
+            [file, join(staging, directory), join(source, directory)],
+            signal,
+          );
         });
       }
       // A full disk must be noticed before the node's own files are deleted.
@@ -96,9 +143,14 @@ export class NodeFiles {
       const { deps } = this;
       const { config, paths, power } = this.node;
       if (onlyDelete) await removeTree(paths.staging);
-      else if (!existsSync(paths.staging)) throw new UsageError(`the files that were staged on ${config.name} are gone`);
+      else if (!existsSync(paths.staging))
+        throw new UsageError(`the files that were staged on ${config.name} are gone`);
       if (power.state !== NodeStatus_Power.OFF) await power.perform(PowerRequest_Action.CUT);
-      if (config.docker) await removeContainers({ ...deps, docker: createDocker(config.docker.endpoint) }, config.docker.labels);
+      if (config.docker)
+        await removeContainers(
+          { ...deps, docker: createDocker(config.docker.endpoint) },
+          config.docker.labels,
+        );
       await Promise.all([unmountForRemoval(root, deps.log), run(["sh", "-c", RESET_POD_NETWORK])]);
       if (config.cgroup) await removeCgroups(deps.clock, config.cgroup.name);
       await replaceWithStaged(root, paths.staging, files);
@@ -108,36 +160,59 @@ export class NodeFiles {
 
   private exclusively(action: (root: string) => Promise<void>): Promise<void> {
     const { sandbox, config, paths } = this.node;
-    if (!sandbox.isDedicated) throw new UsageError(`${config.name} is a separate host, whose files a snapshot can't have`);
+    if (!sandbox.isDedicated)
+      throw new UsageError(`${config.name} is a separate host, whose files a snapshot can't have`);
     return this.mutex.runExclusive(() => action(paths.root));
   }
 }
 
 /** Deletes the selected files in `root`, and moves those in its subdirectory `staging` there. */
-export async function replaceWithStaged(root: string, staging: string, files: FileSelection): Promise<void> {
+export async function replaceWithStaged(
+  root: string,
+  staging: string,
+  files: FileSelection,
+): Promise<void> {
   mkdirSync(staging, { recursive: true });
   const exclude = [...files.exclude, staging.slice(root.length + 1)];
-  await run(REMOVE_PATHS, { cwd: root, stdin: encodePath(selectPaths(root, { ...files, exclude }).join("\0")) });
+  await run(REMOVE_PATHS, {
+    cwd: root,
+    stdin: encodePath(selectPaths(root, { ...files, exclude }).join("\0")),
+  });
   moveEntries(staging, root);
 }
 
-async function copyPaths(root: string, selection: FileSelection, target: string, signal: AbortSignal): Promise<void> {
+async function copyPaths(
+  root: string,
+  selection: FileSelection,
+  target: string,
+  signal: AbortSignal,
+): Promise<void> {
   mkdirSync(target, { recursive: true });
   const paths = selectPaths(root, selection);
-  if (paths.length > 0) await runScript(COPY_PATHS, [root, target], signal, encodePath(paths.join("\0")));
+  if (paths.length > 0)
+    await runScript(COPY_PATHS, [root, target], signal, encodePath(paths.join("\0")));
 }
 
 /** @throws Error with the first line that the script has printed */
-async function runScript(script: string, args: readonly string[], signal: AbortSignal, stdin?: Buffer): Promise<void> {
+async function runScript(
+  script: string,
+  args: readonly string[],
+  signal: AbortSignal,
+  stdin?: Buffer,
+): Promise<void> {
   await run([...ISOLATED, script, "sh", ...args], { signal, stdin }).catch((error) => {
     if (!(error instanceof CommandError) || !error.printed) throw error;
     throw new Error(error.printed.split("\n")[0], { cause: error });
   });
 }
 
-/** Moves all entries of a directory, and removes it. Directories that exist in the target stay, because they may be mounted elsewhere. */
+/**
+ * Moves all entries of a directory, and removes it. Directories that exist in the target stay,
+ * because they may be mounted elsewhere.
+ */
 function moveEntries(source: string, target: string): void {
-  const isDirectory = (path: string) => lstatSync(encodePath(path), { throwIfNoEntry: false })?.isDirectory();
+  const isDirectory = (path: string) =>
+    lstatSync(encodePath(path), { throwIfNoEntry: false })?.isDirectory();
   for (const name of readNames(source)) {
     const from = join(source, name);
     const to = join(target, name);

@@ -2,17 +2,29 @@ import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { type Clock, type Logger, Mutex, sleep, untilAborted } from "@flotilla/base";
 import { replaceVolatileFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
-import { commandLine, isAlive, type ProcessId, parseStat, readStat, signal } from "@flotilla/process/proc.ts";
+import {
+  commandLine,
+  isAlive,
+  type ProcessId,
+  parseStat,
+  readStat,
+  signal,
+} from "@flotilla/process/proc.ts";
 import { type DockerConfig, NodeStatus_Power } from "@flotilla/rpc/node";
 import { createDocker, eachContainer, inspect, isPaused } from "@flotilla/supervisor";
 import type { Node } from "../node/node.ts";
 import { findComponents } from "../node/signals.ts";
 
 const POLL_INTERVAL_MS = 2;
-/** A process that is blocked in the kernel for this long, such as on NFS, counts as stopped. It stops before it runs its own code again. */
+/**
+ * A process that is blocked in the kernel for this long, such as on NFS, counts as stopped. It
+ * stops before it runs its own code again.
+ */
 const BLOCKED_MS = 1000;
 const TIMEOUT_MS = 30_000;
-/** The kubelet runs these on a volume's image, which must not be mounted before they have finished. */
+/**
+ * The kubelet runs these on a volume's image, which must not be mounted before they have finished.
+ */
 const IMAGE_TOOL = /^(e2fsck|resize2fs|mount)\0/;
 
 /** What has to be resumed. */
@@ -23,10 +35,13 @@ interface Frozen {
 }
 
 /**
- * Stops all processes of a node with SIGSTOP, which also works without cgroups. Owns the file `record`. Invariants:
- * 1. A process is in the record before it is stopped, so the next agent resumes it if this one is killed.
+ * Stops all processes of a node with SIGSTOP, which also works without cgroups. Owns the file
+ * `record`. Invariants:
+ * 1. A process is in the record before it is stopped, so the next agent resumes it if this one is
+ *    killed.
  * 2. A process that somebody else has stopped stays stopped.
- * 3. Parents are stopped before their children, and resumed after them. Otherwise shells and nsenter(1) would notice and react.
+ * 3. Parents are stopped before their children, and resumed after them. Otherwise shells and
+ *    nsenter(1) would notice and react.
  */
 export class Freezer {
   private readonly record: string;
@@ -38,8 +53,16 @@ export class Freezer {
     this.deps = deps;
   }
 
-  /** Freezes the node, calls `onFrozen`, and thaws it when the signal aborts. @throws Error if it can't be frozen */
-  freezeUntil(released: AbortSignal, node: Node, exceptComponents: readonly string[], onFrozen: () => void): Promise<void> {
+  /**
+   * Freezes the node, calls `onFrozen`, and thaws it when the signal aborts.
+   * @throws Error if it can't be frozen
+   */
+  freezeUntil(
+    released: AbortSignal,
+    node: Node,
+    exceptComponents: readonly string[],
+    onFrozen: () => void,
+  ): Promise<void> {
     return this.mutex.runExclusive(async () => {
       try {
         if (node.power.state === NodeStatus_Power.ON) await this.freezeNode(node, exceptComponents);
@@ -85,7 +108,9 @@ export class Freezer {
     const unseen = (all: readonly ProcessId[]) => all.filter(({ pid }) => !seen.has(pid));
     for (let pending = unseen(first); pending.length > 0; pending = unseen(list())) {
       for (const generation of generations(pending)) {
-        const tools = generation.filter(({ pid }) => readStat(pid)?.ppid === kubelet && IMAGE_TOOL.test(commandLine(pid)));
+        const tools = generation.filter(
+          ({ pid }) => readStat(pid)?.ppid === kubelet && IMAGE_TOOL.test(commandLine(pid)),
+        );
         await this.waitFor(tools, (id) => !isAlive(id), deadlineMs);
         stopped.push(...generation);
         this.save({ processes: stopped });
@@ -97,11 +122,16 @@ export class Freezer {
     return stopped;
   }
 
-  private async waitFor(all: ProcessId[], isDone: (id: ProcessId, waitedMs: number) => boolean, deadlineMs: number): Promise<void> {
+  private async waitFor(
+    all: ProcessId[],
+    isDone: (id: ProcessId, waitedMs: number) => boolean,
+    deadlineMs: number,
+  ): Promise<void> {
     const { clock } = this.deps;
     const startMs = clock.monotonic();
     for (let pending = all; ; await sleep(clock, POLL_INTERVAL_MS)) {
-      if (clock.monotonic() > deadlineMs) throw new Error(`the node's processes did not stop within ${TIMEOUT_MS / 1000} s`);
+      if (clock.monotonic() > deadlineMs)
+        throw new Error(`the node's processes did not stop within ${TIMEOUT_MS / 1000} s`);
       pending = pending.filter((id) => !isDone(id, clock.monotonic() - startMs));
       if (pending.length === 0) return;
     }
@@ -117,18 +147,26 @@ function generations(all: readonly ProcessId[]): ProcessId[][] {
   const parents = new Map(all.map(({ pid }) => [pid, readStat(pid)?.ppid ?? 0]));
   const depthOf = (pid: number): number => {
     let depth = 0;
-    for (let at = parents.get(pid); at !== undefined && depth <= all.length; at = parents.get(at)) depth++;
+    for (let at = parents.get(pid); at !== undefined && depth <= all.length; at = parents.get(at))
+      depth++;
     return depth;
   };
-  return [...Map.groupBy(all, ({ pid }) => depthOf(pid))].sort(([a], [b]) => a - b).map(([, generation]) => generation);
+  return [...Map.groupBy(all, ({ pid }) => depthOf(pid))]
+    .sort(([a], [b]) => a - b)
+    .map(([, generation]) => generation);
 }
 
-/** Whether no thread of a process can still be in a system call that writes. The states are those of proc(5). */
+/**
+ * Whether no thread of a process can still be in a system call that writes. The states are those of
+ * proc(5).
+ */
 function hasStopped(id: ProcessId, waitedMs: number): boolean {
   const states = waitedMs < BLOCKED_MS ? "TtZX" : "TtZXD";
   const threads = (isAlive(id) && inspect(() => readdirSync(`/proc/${id.pid}/task`))) || [];
   return threads.every((thread) => {
-    const stat = parseStat(inspect(() => readFileSync(`/proc/${id.pid}/task/${thread}/stat`, "utf8")) ?? "");
+    const stat = parseStat(
+      inspect(() => readFileSync(`/proc/${id.pid}/task/${thread}/stat`, "utf8")) ?? "",
+    );
     return !stat || states.includes(stat.state);
   });
 }

@@ -11,7 +11,12 @@ test("the longest pattern decides, and symlinks aren't followed", (t) => {
   for (const path of ["etc/a/b", "run/a", "var/pods/1/data/x", "var/pods/1/secret", "var/other"])
     mkdirSync(join(root, path), { recursive: true });
   symlinkSync("1", join(root, "var/pods/2"));
-  const select = (exclude: string[], include: string[]) => selectPaths(root, { exclude, include }).sort();
-  assert.deepEqual(select(["run", "var/pods"], ["var/pods/*/data"]), ["etc", "var/other", "var/pods/1/data"]);
+  const select = (exclude: string[], include: string[]) =>
+    selectPaths(root, { exclude, include }).sort();
+  assert.deepEqual(select(["run", "var/pods"], ["var/pods/*/data"]), [
+    "etc",
+    "var/other",
+    "var/pods/1/data",
+  ]);
   assert.deepEqual(select(["run", "var/pods"], ["etc/*", "var/*"]), ["etc/a", "var/other"]);
 });

@@ -1,5 +1,5 @@
-// Runs the overlay on one test host. Arguments: the host's number; the addresses of all hosts (the overlay address for a host behind NAT);
-// kernel, process or encrypted; a work directory.
+// Runs the overlay on one test host. Arguments: the host's number; the addresses of all hosts (the
+// overlay address for a host behind NAT); kernel, process or encrypted; a work directory.
 import type { Node } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
@@ -20,18 +20,35 @@ const nodes = addresses.split(",").map((address, i) => ({
 })) as Node[];
 const informer = {
   subscribe: () => () => {},
-  lister: { get: (name: string) => nodes.find(({ metadata }) => metadata.name === name), list: () => nodes },
+  lister: {
+    get: (name: string) => nodes.find(({ metadata }) => metadata.name === name),
+    list: () => nodes,
+  },
 };
 const createLink = (local: Peer) => {
   const config = { name: "overlay", local, port: 8472 };
   if (backend === "encrypted") {
-    return createEncryptedLink(config, new FrameCipher(Buffer.alloc(32, 1), systemRandom), systemClock);
+    return createEncryptedLink(
+      config,
+      new FrameCipher(Buffer.alloc(32, 1), systemRandom),
+      systemClock,
+    );
   }
   return backend === "kernel" ? createKernelLink(config) : createUserspaceLink(config);
 };
-const deps = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf: readMtu, createLink, writeCniConfig: () => {} };
+const deps = {
+  clock: systemClock,
+  log: { ...silentLogger, error: fail },
+  ip: runIp,
+  mtuOf: readMtu,
+  createLink,
+  writeCniConfig: () => {},
+};
 // The overlay only uses these members of an informer.
-await new Overlay({ ...deps, nodes: informer as unknown as Informer<Node> }, { device: "overlay", nodeName }).sync();
+await new Overlay(
+  { ...deps, nodes: informer as unknown as Informer<Node> },
+  { device: "overlay", nodeName },
+).sync();
 process.stdout.write("ready\n");
 
 function fail(message: string, details?: object): void {

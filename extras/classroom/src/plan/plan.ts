@@ -1,6 +1,13 @@
 import { getControllerRef, type StatefulSet, type Stored } from "@flotilla/api";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
-import { type Classroom, type ClassroomStatus, clusterName, LAST_USED, SPEC_HASH, type StudentCluster } from "../types.ts";
+import {
+  type Classroom,
+  type ClassroomStatus,
+  clusterName,
+  LAST_USED,
+  SPEC_HASH,
+  type StudentCluster,
+} from "../types.ts";
 import type { ClusterObjects } from "./template.ts";
 
 export interface ClassroomView {
@@ -32,15 +39,18 @@ export interface ClassroomPlan {
 }
 
 /**
- * Plans one reconciliation of a Classroom: each student has a cluster, which runs if it was used within the idle timeout. A new cluster
- * only starts when its student first opens the dashboard, so forty students don't start forty clusters at once.
+ * Plans one reconciliation of a Classroom: each student has a cluster, which runs if it was used
+ * within the idle timeout. A new cluster only starts when its student first opens the dashboard, so
+ * forty students don't start forty clusters at once.
  */
 export function planClassroom(view: ClassroomView): ClassroomPlan {
   const { classroom, sets, nowMs } = view;
   const students = [...new Set(classroom.spec.students)];
   const isOwned = (set: StatefulSet) => getControllerRef(set)?.uid === classroom.metadata.uid;
   const desired = new Set(students.map((student) => clusterName(classroom.metadata.name, student)));
-  const remove = sets.filter((set) => isOwned(set) && !desired.has(set.metadata.name)).map((set) => set.metadata.name);
+  const remove = sets
+    .filter((set) => isOwned(set) && !desired.has(set.metadata.name))
+    .map((set) => set.metadata.name);
   const write: ClusterWrite[] = [];
   const clusters: StudentCluster[] = [];
   const conflicts: string[] = [];
@@ -52,16 +62,22 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
       conflicts.push(objects.name);
       continue;
     }
-    const useLeftMs = classroom.spec.paused ? 0 : (lastUse(set) ?? Number.NEGATIVE_INFINITY) + view.idleTimeoutMs - nowMs;
+    const useLeftMs = classroom.spec.paused
+      ? 0
+      : (lastUse(set) ?? Number.NEGATIVE_INFINITY) + view.idleTimeoutMs - nowMs;
     const replicas = useLeftMs > 0 ? 1 : 0;
     if (replicas === 1) leftMs.push(useLeftMs);
-    const isCurrent = set?.metadata.annotations?.[SPEC_HASH] === objects.hash && set.spec?.replicas === replicas;
-    if (!isCurrent) write.push({ ...objects, replicas, ...eventOf(classroom, student, set, replicas) });
+    const isCurrent =
+      set?.metadata.annotations?.[SPEC_HASH] === objects.hash && set.spec?.replicas === replicas;
+    if (!isCurrent)
+      write.push({ ...objects, replicas, ...eventOf(classroom, student, set, replicas) });
     clusters.push({
       student,
       cluster: objects.name,
       phase: phaseOf(set, replicas),
-      ...(set?.metadata.annotations?.[LAST_USED] && { lastUsed: set.metadata.annotations[LAST_USED] }),
+      ...(set?.metadata.annotations?.[LAST_USED] && {
+        lastUsed: set.metadata.annotations[LAST_USED],
+      }),
       labsDone: view.labsDone(student),
     });
   }
@@ -73,7 +89,11 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
       total: clusters.length,
       running: clusters.filter(({ phase }) => phase === "Running").length,
       clusters,
-      conditions: withCondition(classroom.status?.conditions ?? [], readiness(conflicts, write.length + remove.length), nowMs),
+      conditions: withCondition(
+        classroom.status?.conditions ?? [],
+        readiness(conflicts, write.length + remove.length),
+        nowMs,
+      ),
     },
     ...(leftMs.length > 0 && { requeueAfterMs: Math.min(...leftMs) }),
   };
@@ -89,11 +109,19 @@ function phaseOf(set: StatefulSet | undefined, replicas: number): StudentCluster
   return set?.status?.readyReplicas === 1 ? "Running" : "Starting";
 }
 
-function eventOf(classroom: Classroom, student: string, set: StatefulSet | undefined, replicas: number): Pick<ClusterWrite, "event"> {
+function eventOf(
+  classroom: Classroom,
+  student: string,
+  set: StatefulSet | undefined,
+  replicas: number,
+): Pick<ClusterWrite, "event"> {
   if (!set) return { event: { reason: "Created", message: `Created the cluster of ${student}` } };
   if (set.spec?.replicas === replicas) return {};
-  if (replicas === 1) return { event: { reason: "Woken", message: `Resumed the cluster of ${student}` } };
-  const why = classroom.spec.paused ? "the classroom is paused" : `unused for ${classroom.spec.idleTimeout}`;
+  if (replicas === 1)
+    return { event: { reason: "Woken", message: `Resumed the cluster of ${student}` } };
+  const why = classroom.spec.paused
+    ? "the classroom is paused"
+    : `unused for ${classroom.spec.idleTimeout}`;
   return { event: { reason: "Paused", message: `Paused the cluster of ${student}: ${why}` } };
 }
 
@@ -103,6 +131,17 @@ function readiness(conflicts: readonly string[], changes: number): StatusConditi
     const message = `There are other StatefulSets with these names: ${conflicts.join(", ")}. Rename the classroom or the students`;
     return { type: "Ready", status: "False", reason: "NameTaken", message };
   }
-  if (changes > 0) return { type: "Ready", status: "False", reason: "Changing", message: "Clusters are being written" };
-  return { type: "Ready", status: "True", reason: "ClustersExist", message: "Each student has a cluster" };
+  if (changes > 0)
+    return {
+      type: "Ready",
+      status: "False",
+      reason: "Changing",
+      message: "Clusters are being written",
+    };
+  return {
+    type: "Ready",
+    status: "True",
+    reason: "ClustersExist",
+    message: "Each student has a cluster",
+  };
 }

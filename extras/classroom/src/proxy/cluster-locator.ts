@@ -20,17 +20,25 @@ export class ClusterLocator {
     this.pods();
   }
 
-  /** Returns the current token of a student's cluster, even if it is paused. Undefined if there is no such cluster. */
+  /**
+   * Returns the current token of a student's cluster, even if it is paused. Undefined if there is
+   * no such cluster.
+   */
   tokenOf(cluster: string): string | undefined {
     const set = this.sets().lister.get(cluster, this.namespace);
     return set?.metadata.labels?.[STUDENT] === undefined ? undefined : getToken(this.key, set);
   }
 
-  /** Returns the dashboard's host:port, or undefined while the cluster is paused or its pod has not started. */
+  /**
+   * Returns the dashboard's host:port, or undefined while the cluster is paused or its pod has not
+   * started.
+   */
   serverOf(cluster: string): string | undefined {
     const pod = this.pods().lister.get(`${cluster}-0`, this.namespace);
-    if (!pod?.status?.podIP || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return undefined;
-    // By default the dashboard listens on IPv4 only, also in a dual-stack pod whose primary address is IPv6.
+    if (!pod?.status?.podIP || pod.metadata.deletionTimestamp || isPodTerminal(pod))
+      return undefined;
+    // By default the dashboard listens on IPv4 only, also in a dual-stack pod whose primary address
+    // is IPv6.
     const ipv4 = pod.status.podIPs?.find(({ ip }) => getIpFamily(ip) === "IPv4")?.ip;
     return joinHostPort(ipv4 ?? pod.status.podIP, DASHBOARD_PORT);
   }

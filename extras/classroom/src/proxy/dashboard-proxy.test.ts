@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createServer, request as httpRequest, type IncomingHttpHeaders, type Server } from "node:http";
+import {
+  createServer,
+  request as httpRequest,
+  type IncomingHttpHeaders,
+  type Server,
+} from "node:http";
 import { networkInterfaces } from "node:os";
 import { after, before, beforeEach, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
@@ -23,7 +28,9 @@ let used: string[] = [];
 before(async () => {
   dashboard = createServer((request, response) => {
     request.resume();
-    response.writeHead(201, { "x-host": request.headers.host! }).end(`${request.method} ${request.url}`);
+    response
+      .writeHead(201, { "x-host": request.headers.host! })
+      .end(`${request.method} ${request.url}`);
   });
   const sockets = new WebSocketServer({ server: dashboard });
   sockets.on("connection", (socket) => {
@@ -35,7 +42,11 @@ before(async () => {
     tokenOf: (cluster: string) => (cluster === "math-ana" ? token : undefined),
     serverOf: () => (isRunning ? `${address}:${dashboardAt.port}` : undefined),
   };
-  proxy = await new DashboardProxy(locator, { record: (cluster) => void used.push(cluster) }, silentLogger).listen("127.0.0.1", 0);
+  proxy = await new DashboardProxy(
+    locator,
+    { record: (cluster) => void used.push(cluster) },
+    silentLogger,
+  ).listen("127.0.0.1", 0);
 });
 after(() => {
   proxy.close();
@@ -49,22 +60,34 @@ beforeEach(() => {
 });
 
 const open = (path: string) =>
-  new WebSocket(`ws://127.0.0.1:${proxy.port}${path}`, { headers: { ...COOKIE, host: "math-ana.class.example.com" } });
-
-function send(path: string, headers: object = {}, method = "GET", host = "math-ana.class.example.com") {
-  return new Promise<{ code: number; headers: IncomingHttpHeaders; body: string }>((resolve, reject) => {
-    const options = { port: proxy.port, path, method, headers: { host, ...headers } };
-    const request = httpRequest(options, async (response) => {
-      const body = Buffer.concat(await response.toArray()).toString();
-      resolve({ code: response.statusCode!, headers: response.headers, body });
-    });
-    request.on("error", reject).end();
+  new WebSocket(`ws://127.0.0.1:${proxy.port}${path}`, {
+    headers: { ...COOKIE, host: "math-ana.class.example.com" },
   });
+
+function send(
+  path: string,
+  headers: object = {},
+  method = "GET",
+  host = "math-ana.class.example.com",
+) {
+  return new Promise<{ code: number; headers: IncomingHttpHeaders; body: string }>(
+    (resolve, reject) => {
+      const options = { port: proxy.port, path, method, headers: { host, ...headers } };
+      const request = httpRequest(options, async (response) => {
+        const body = Buffer.concat(await response.toArray()).toString();
+        resolve({ code: response.statusCode!, headers: response.headers, body });
+      });
+      request.on("error", reject).end();
+    },
+  );
 }
 
 test("requests are proxied to the student's dashboard with the original Host header", async () => {
   const { code, headers, body } = await send("/secret/table?at=1", COOKIE);
-  assert.deepEqual([code, headers["x-host"], body], [201, "math-ana.class.example.com", "GET /secret/table?at=1"]);
+  assert.deepEqual(
+    [code, headers["x-host"], body],
+    [201, "math-ana.class.example.com", "GET /secret/table?at=1"],
+  );
   assert.equal((await send("/", {}, "GET", "other.class.example.com")).code, 404);
 });
 
@@ -130,7 +153,12 @@ test("a revoked link stops working at once, also on open WebSockets", async () =
 });
 
 test("requests are proxied to pods with an IPv6 address", async (t) => {
-  if (!Object.values(networkInterfaces()).some((list) => list?.some(({ family }) => family === "IPv6"))) return t.skip("no IPv6");
+  if (
+    !Object.values(networkInterfaces()).some((list) =>
+      list?.some(({ family }) => family === "IPv6"),
+    )
+  )
+    return t.skip("no IPv6");
   address = "[::ffff:127.0.0.1]";
   assert.equal((await send("/secret/table", COOKIE)).code, 201);
 });

@@ -17,21 +17,26 @@ import { WAITING_PAGE } from "../proxy/waiting-page.ts";
 import type { ClusterLocator } from "./cluster-locator.ts";
 
 /**
- * WebSockets on which browser messages are user input: keystrokes in a terminal, answers in a lab. The dashboard's event stream is one-way.
+ * WebSockets on which browser messages are user input: keystrokes in a terminal, answers in a lab.
+ * The dashboard's event stream is one-way.
  */
 const INTERACTIVE_PATH = /\/(terminal|labs)(\?|$)/;
 
 /** Connections to a pod that has just terminated may hang instead of being refused. */
 const CONNECT_MS = 3000;
 
-/** Open requests and WebSockets of one cluster, so that one student can't use up the proxy's memory and file descriptors. */
+/**
+ * Open requests and WebSockets of one cluster, so that one student can't use up the proxy's memory
+ * and file descriptors.
+ */
 const MAX_CONNECTIONS_PER_CLUSTER = 200;
 
 const TEXT = { "content-type": "text/plain; charset=utf-8" };
 
 /**
- * Reverse proxy for all students' dashboards. The first label of the hostname selects the cluster: math-ana.class.example.com. A request to
- * a paused cluster resumes it while the browser waits. Requests must carry the token of the current link, or its session cookie.
+ * Reverse proxy for all students' dashboards. The first label of the hostname selects the cluster:
+ * math-ana.class.example.com. A request to a paused cluster resumes it while the browser waits.
+ * Requests must carry the token of the current link, or its session cookie.
  */
 export class DashboardProxy {
   private readonly locator: Pick<ClusterLocator, "tokenOf" | "serverOf">;
@@ -39,7 +44,11 @@ export class DashboardProxy {
   private readonly log: Logger;
   private readonly connections = new Map<string, number>();
 
-  constructor(locator: Pick<ClusterLocator, "tokenOf" | "serverOf">, usage: Pick<UsageRecorder, "record">, log: Logger) {
+  constructor(
+    locator: Pick<ClusterLocator, "tokenOf" | "serverOf">,
+    usage: Pick<UsageRecorder, "record">,
+    log: Logger,
+  ) {
     this.locator = locator;
     this.usage = usage;
     this.log = log;
@@ -51,14 +60,23 @@ export class DashboardProxy {
     return listenOn(server, address, port);
   }
 
-  /** Returns the reason if a request is rejected. Otherwise it counts against the cluster's connection limit until `client` closes. */
-  private admit(request: IncomingMessage, client: ServerResponse | Duplex): { code: number; message: string } | undefined {
+  /**
+   * Returns the reason if a request is rejected. Otherwise it counts against the cluster's
+   * connection limit until `client` closes.
+   */
+  private admit(
+    request: IncomingMessage,
+    client: ServerResponse | Duplex,
+  ): { code: number; message: string } | undefined {
     const cluster = clusterOf(request);
     const token = this.locator.tokenOf(cluster);
-    if (token === undefined) return { code: 404, message: "There is no student's cluster at this address\n" };
-    if (!isAuthenticated(request, token)) return { code: 401, message: "Open the current link that you got from your teacher\n" };
+    if (token === undefined)
+      return { code: 404, message: "There is no student's cluster at this address\n" };
+    if (!isAuthenticated(request, token))
+      return { code: 401, message: "Open the current link that you got from your teacher\n" };
     const open = this.connections.get(cluster) ?? 0;
-    if (open >= MAX_CONNECTIONS_PER_CLUSTER) return { code: 429, message: "Too many connections to this cluster\n" };
+    if (open >= MAX_CONNECTIONS_PER_CLUSTER)
+      return { code: 429, message: "Too many connections to this cluster\n" };
     this.connections.set(cluster, open + 1);
     client.once("close", () => {
       const left = (this.connections.get(cluster) ?? 1) - 1;
@@ -126,12 +144,17 @@ export class DashboardProxy {
 const clusterOf = ({ headers }: IncomingMessage): string => beforeFirst(headers.host ?? "", ".");
 
 function rejectUpgrade(socket: Duplex, code: number): void {
-  socket.end(`HTTP/1.1 ${code} ${STATUS_CODES[code]}\r\nConnection: close\r\n\r\n`, () => socket.destroy());
+  socket.end(`HTTP/1.1 ${code} ${STATUS_CODES[code]}\r\nConnection: close\r\n\r\n`, () =>
+    socket.destroy(),
+  );
 }
 
 function unavailable(request: IncomingMessage, response: ServerResponse): void {
   const headers = { "cache-control": "no-store", "retry-after": "3" };
-  if (isNavigation(request)) response.writeHead(503, { ...headers, "content-type": "text/html; charset=utf-8" }).end(WAITING_PAGE);
+  if (isNavigation(request))
+    response
+      .writeHead(503, { ...headers, "content-type": "text/html; charset=utf-8" })
+      .end(WAITING_PAGE);
   else response.writeHead(503, { ...headers, ...TEXT }).end("The cluster is paused or starting\n");
 }
 
@@ -140,7 +163,11 @@ const forwardedHeaders = ({ headers }: IncomingMessage) =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => !HOP_BY_HOP.has(name)));
 
 /** @param server host:port, with an IPv6 address in brackets */
-function requestTo(server: string, { method, url }: IncomingMessage, headers: IncomingMessage["headers"]): ClientRequest {
+function requestTo(
+  server: string,
+  { method, url }: IncomingMessage,
+  headers: IncomingMessage["headers"],
+): ClientRequest {
   const outgoing = httpRequest(`http://${server}`, { method, path: url, headers, agent: false });
   outgoing.on("socket", (socket) => {
     socket.setTimeout(CONNECT_MS, () => outgoing.destroy(new Error("connection timed out")));

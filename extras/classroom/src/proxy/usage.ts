@@ -12,9 +12,13 @@ export const isNavigation = ({ method, headers }: IncomingMessage): boolean =>
   method === "GET" && (headers.accept?.includes("text/html") ?? false);
 
 /** Whether a request indicates user activity. Background reads by an open dashboard don't. */
-export const isUserActivity = (request: IncomingMessage): boolean => isNavigation(request) || request.method === "POST";
+export const isUserActivity = (request: IncomingMessage): boolean =>
+  isNavigation(request) || request.method === "POST";
 
-/** Records in an annotation when each cluster was last used. The controller resumes and pauses clusters based on it. */
+/**
+ * Records in an annotation when each cluster was last used. The controller resumes and pauses
+ * clusters based on it.
+ */
 export class UsageRecorder {
   private readonly deps: { client: ApiClient; clock: Clock; log: Logger };
   private readonly namespace: string;
@@ -30,9 +34,11 @@ export class UsageRecorder {
     if (nowMs - (this.recordedMs.get(cluster) ?? Number.NEGATIVE_INFINITY) < PRECISION_MS) return;
     this.recordedMs.set(cluster, nowMs);
     const body = { metadata: { annotations: { [LAST_USED]: rfc3339(nowMs) } } };
-    this.deps.client.patch(StatefulSets, cluster, { type: "merge", body }, { namespace: this.namespace }).catch((error) => {
-      this.recordedMs.delete(cluster);
-      this.deps.log.warn("failed to record a cluster's last use", { cluster, error });
-    });
+    this.deps.client
+      .patch(StatefulSets, cluster, { type: "merge", body }, { namespace: this.namespace })
+      .catch((error) => {
+        this.recordedMs.delete(cluster);
+        this.deps.log.warn("failed to record a cluster's last use", { cluster, error });
+      });
   }
 }

@@ -26,13 +26,23 @@ test("results of running clusters are saved, and those of other clusters are ret
   }
   const requests: string[][] = [];
   const rows = [{ number: "01", name: "parts", done: 4, steps: 4 }] as LabRow[];
-  const fetchResults = async (server: string, token: string, student: string): Promise<LabResults> => {
+  const fetchResults = async (
+    server: string,
+    token: string,
+    student: string,
+  ): Promise<LabResults> => {
     requests.push([server, token, student]);
     if (student === "eva") throw new Error("it doesn't respond");
     return { classroom: { student, labs: rows }, results: "{}" };
   };
-  const locator = { serverOf: (cluster: string) => (cluster === "math-ben" ? undefined : `${cluster}:7069`) } as unknown as ClusterLocator;
-  const collecting = new ResultsCollector({ ...deps, informers, locator, fetchResults }, NAMESPACE, KEY).run(stop.signal);
+  const locator = {
+    serverOf: (cluster: string) => (cluster === "math-ben" ? undefined : `${cluster}:7069`),
+  } as unknown as ClusterLocator;
+  const collecting = new ResultsCollector(
+    { ...deps, informers, locator, fetchResults },
+    NAMESPACE,
+    KEY,
+  ).run(stop.signal);
   informers.start(stop.signal);
   await clock.advanceAsync(130_000);
   assert.deepEqual(requests[0], ["math-ana:7069", dashboardToken(KEY, "math-ana"), "ana"]);
@@ -44,7 +54,11 @@ test("results of running clusters are saved, and those of other clusters are ret
   assert.equal(labsDone(kept[0], ["1"]), 1);
   const writes = client.writes("configmaps").length;
   await clock.advanceAsync(240_000);
-  assert.equal(client.writes("configmaps").length, writes, "unchanged results are not written again");
+  assert.equal(
+    client.writes("configmaps").length,
+    writes,
+    "unchanged results are not written again",
+  );
   stop.abort();
   await collecting;
 });

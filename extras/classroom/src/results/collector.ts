@@ -18,13 +18,22 @@ export interface CollectorDeps {
   fetchResults(server: string, token: string, student: string): Promise<LabResults>;
 }
 
-/** How often each cluster is polled. This is shorter than the minimum idle timeout, so results are collected before a cluster is paused. */
+/**
+ * How often each cluster is polled. This is shorter than the minimum idle timeout, so results are
+ * collected before a cluster is paused.
+ */
 const PERIOD_MS = 2 * 60_000;
-/** A newly started cluster is polled this soon, because the request also sets the student's name, which must happen before a lab starts. */
+/**
+ * A newly started cluster is polled this soon, because the request also sets the student's name,
+ * which must happen before a lab starts.
+ */
 const POLL_INTERVAL_MS = 5000;
 const MANAGER = "flotilla-classroom-results";
 
-/** Saves the students' lab results in ConfigMaps, which teachers can read while the clusters are paused. */
+/**
+ * Saves the students' lab results in ConfigMaps, which teachers can read while the clusters are
+ * paused.
+ */
 export class ResultsCollector {
   private readonly deps: CollectorDeps;
   private readonly namespace: string;
@@ -48,8 +57,13 @@ export class ResultsCollector {
       });
       for (const server of this.lastResponseMs.keys())
         if (!running.some((one) => one.server === server)) this.lastResponseMs.delete(server);
-      const isDue = (server: string) => clock.now() - (this.lastResponseMs.get(server) ?? Number.NEGATIVE_INFINITY) >= PERIOD_MS;
-      await Promise.all(running.filter(({ server }) => isDue(server)).map(({ set, server }) => this.collect(set, server)));
+      const isDue = (server: string) =>
+        clock.now() - (this.lastResponseMs.get(server) ?? Number.NEGATIVE_INFINITY) >= PERIOD_MS;
+      await Promise.all(
+        running
+          .filter(({ server }) => isDue(server))
+          .map(({ set, server }) => this.collect(set, server)),
+      );
       await sleep(clock, POLL_INTERVAL_MS, signal);
     }
   }
@@ -61,20 +75,40 @@ export class ResultsCollector {
     const student = labels?.[STUDENT];
     if (!student) return;
     try {
-      const { classroom, results } = await this.deps.fetchResults(server, getToken(this.key, set), student);
+      const { classroom, results } = await this.deps.fetchResults(
+        server,
+        getToken(this.key, set),
+        student,
+      );
       this.lastResponseMs.set(server, clock.now());
       if (results === undefined) return;
       const data = { [RESULTS]: results, [PROGRESS]: JSON.stringify(getProgress(classroom.labs)) };
       const target = `${name}-results`;
       const { namespace } = this;
       const before = informers.informer(ConfigMaps, { namespace }).lister.get(target, namespace);
-      if (before && [CLASSROOM, STUDENT].some((label) => before.metadata.labels?.[label] !== labels?.[label])) {
-        return log.warn("results are not saved, because another ConfigMap has their name", { cluster: name, configMap: target });
+      if (
+        before &&
+        [CLASSROOM, STUDENT].some((label) => before.metadata.labels?.[label] !== labels?.[label])
+      ) {
+        return log.warn("results are not saved, because another ConfigMap has their name", {
+          cluster: name,
+          configMap: target,
+        });
       }
       if (semanticEqual(before?.data, data)) return;
       const resultLabels = { [CLASSROOM]: labels?.[CLASSROOM], [STUDENT]: student };
-      const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: target, labels: resultLabels, ownerReferences }, data };
-      await client.patch(ConfigMaps, target, { type: "apply", body }, { namespace, fieldManager: MANAGER, force: true });
+      const body = {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name: target, labels: resultLabels, ownerReferences },
+        data,
+      };
+      await client.patch(
+        ConfigMaps,
+        target,
+        { type: "apply", body },
+        { namespace, fieldManager: MANAGER, force: true },
+      );
     } catch (error) {
       // This is normal while the cluster starts.
       log.info("could not collect the results of a student", { cluster: name, error });

@@ -6,12 +6,16 @@ import { FakeClock } from "@flotilla/testing";
 import { WebSocketServer } from "ws";
 import { fetchLabResults } from "./lab-client.ts";
 
-const CLASSROOM = JSON.stringify({ classroom: { student: "eve", labs: [{ number: "01", name: "parts", done: 1, steps: 4 }] } });
+const CLASSROOM = JSON.stringify({
+  classroom: { student: "eve", labs: [{ number: "01", name: "parts", done: 1, steps: 4 }] },
+});
 const results = (text: unknown) => JSON.stringify({ results: { name: "eve.json", text } });
 
 /** Collects from a pod that sends these messages. */
 async function collect(messages: string[], location = "/secret/") {
-  const pod = createServer((_, response) => response.writeHead(200, { location, "set-cookie": "flotilla=x" }).end());
+  const pod = createServer((_, response) =>
+    response.writeHead(200, { location, "set-cookie": "flotilla=x" }).end(),
+  );
   new WebSocketServer({ server: pod }).on("connection", (socket) => {
     socket.on("error", () => socket.terminate());
     for (const message of messages) socket.send(message);
@@ -29,12 +33,23 @@ test("the results of a student are collected", async () => {
 });
 
 test("malformed messages from a student's pod only fail that collection", async () => {
-  const cases = [["hello"], ["null"], ['{"classroom":null}'], ['{"classroom":{"labs":[null]}}'], [results("{}")], [CLASSROOM, results(1)]];
-  for (const messages of cases) await assert.rejects(collect(messages), /malformed/, messages.join());
+  const cases = [
+    ["hello"],
+    ["null"],
+    ['{"classroom":null}'],
+    ['{"classroom":{"labs":[null]}}'],
+    [results("{}")],
+    [CLASSROOM, results(1)],
+  ];
+  for (const messages of cases)
+    await assert.rejects(collect(messages), /malformed/, messages.join());
 });
 
 test("a message that no ConfigMap could hold is not buffered", async () => {
-  await assert.rejects(collect([CLASSROOM, results("x".repeat(1024 * 1024))]), /Max payload size exceeded/);
+  await assert.rejects(
+    collect([CLASSROOM, results("x".repeat(1024 * 1024))]),
+    /Max payload size exceeded/,
+  );
 });
 
 test("a student's pod can't redirect the controller to another host", async () => {

@@ -17,15 +17,24 @@ const HOST = "localhost";
 const MAX_MESSAGE_BYTES = 1024 * 1024;
 
 /**
- * Fetches a student's lab results over the dashboard's WebSocket protocol. The student is root in the pod, so all responses are untrusted.
+ * Fetches a student's lab results over the dashboard's WebSocket protocol. The student is root in
+ * the pod, so all responses are untrusted.
  * @param server host:port of the dashboard
- * @param student replaces the cluster's default student name. Each student has different values in the labs
+ * @param student replaces the cluster's default student name. Each student has different values in
+ *   the labs
  * @throws Error if the dashboard doesn't respond in time, or sends anything unexpected
  */
-export async function fetchLabResults(clock: Clock, server: string, token: string, student: string): Promise<LabResults> {
+export async function fetchLabResults(
+  clock: Clock,
+  server: string,
+  token: string,
+  student: string,
+): Promise<LabResults> {
   const done = new AbortController();
   try {
-    const message = connect(server, token, done.signal).then((socket) => exchangeMessages(socket, student));
+    const message = connect(server, token, done.signal).then((socket) =>
+      exchangeMessages(socket, student),
+    );
     return await raceTimeout(clock, TIMEOUT_MS, message, () => {
       throw new Error(`timed out waiting for the lab server at ${server}`);
     });
@@ -40,7 +49,8 @@ async function connect(server: string, token: string, signal: AbortSignal): Prom
   const cookie = headers["set-cookie"]?.[0]?.split(";")[0];
   const path = headers.location ?? "";
   // Anything but a path could redirect the request to another host.
-  if (!cookie || !/^\/[\w-]+\/$/.test(path)) throw new Error(`the dashboard at ${server} responded with ${statusCode} without a session`);
+  if (!cookie || !/^\/[\w-]+\/$/.test(path))
+    throw new Error(`the dashboard at ${server} responded with ${statusCode} without a session`);
   signal.throwIfAborted();
   const socket = new WebSocket(`ws://${server}${path}labs?language=en`, {
     headers: { cookie, host: HOST, origin: `http://${HOST}` },
@@ -56,29 +66,41 @@ async function connect(server: string, token: string, signal: AbortSignal): Prom
 /** Logs in with the token, as the student's link does. fetch() can't set the Host header. */
 function logIn(server: string, token: string, signal: AbortSignal): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const request = get(`http://${server}/?token=${token}`, { headers: { host: HOST }, agent: false, signal }, (response) => {
-      response.destroy();
-      resolve(response);
-    });
+    const request = get(
+      `http://${server}/?token=${token}`,
+      { headers: { host: HOST }, agent: false, signal },
+      (response) => {
+        response.destroy();
+        resolve(response);
+      },
+    );
     request.on("error", reject);
   });
 }
 
 const isLabRow = (row: Partial<LabRow> | null): boolean =>
-  typeof row?.number === "string" && typeof row.name === "string" && Number.isInteger(row.done) && Number.isInteger(row.steps);
+  typeof row?.number === "string" &&
+  typeof row.name === "string" &&
+  Number.isInteger(row.done) &&
+  Number.isInteger(row.steps);
 
 function exchangeMessages(socket: WebSocket, student: string): Promise<LabResults> {
   const send = (command: LabCommand) => socket.send(JSON.stringify(command));
   let classroom: Classroom | undefined;
-  /** Returns the result once it is complete. @throws Error if the message is malformed */
+  /**
+   * Returns the result once it is complete.
+   * @throws Error if the message is malformed
+   */
   const receive = (text: string): LabResults | undefined => {
     const message = JSON.parse(text);
     if ("classroom" in message) {
       const labs: LabRow[] = message.classroom?.labs;
-      if (!Array.isArray(labs) || !labs.every(isLabRow)) throw new Error("the list of labs is invalid");
+      if (!Array.isArray(labs) || !labs.every(isLabRow))
+        throw new Error("the list of labs is invalid");
       if (!classroom) {
         // A student who has already started a lab keeps the name chosen there.
-        if (!message.classroom.lab && labs.every(({ done }) => done === 0)) send({ action: "student", name: student });
+        if (!message.classroom.lab && labs.every(({ done }) => done === 0))
+          send({ action: "student", name: student });
         send({ action: "results" });
       }
       classroom = message.classroom;

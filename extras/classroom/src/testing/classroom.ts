@@ -53,7 +53,10 @@ export function startWithClassroom(spec: Classroom) {
   const run = async (deltaMs: number) => {
     for (let i = 0; i < 10; i++) await clock.advanceAsync(deltaMs / 10);
   };
-  const sets = () => new Map(api.all(StatefulSets).map((set): [string, Stored<StatefulSet>] => [set.metadata.name!, set]));
+  const sets = () =>
+    new Map(
+      api.all(StatefulSets).map((set): [string, Stored<StatefulSet>] => [set.metadata.name!, set]),
+    );
   const found = () => api.all(Classrooms)[0]!;
   return { api, clock, run, stop, sets, found };
 }

@@ -1,15 +1,24 @@
 import http from "node:http";
-import { CloudError, type ErrorBody, type ErrorCode, type ResourceName, type Resources } from "./types.ts";
+import {
+  CloudError,
+  type ErrorBody,
+  type ErrorCode,
+  type ResourceName,
+  type Resources,
+} from "./types.ts";
 
 /**
- * The cloud API's endpoint, as a URL ("http://172.30.0.1:8770") or a Unix socket, with its bearer token. A `--cloud-config` file contains
- * the URL form as JSON.
+ * The cloud API's endpoint, as a URL ("http://172.30.0.1:8770") or a Unix socket, with its bearer
+ * token. A `--cloud-config` file contains the URL form as JSON.
  */
 export type Endpoint = { token: string } & ({ url: string } | { socketPath: string });
 
 const TIMEOUT_MS = 30_000;
 
-/** A client for the simulated cloud's API. Each method throws a CloudError if the request is rejected. */
+/**
+ * A client for the simulated cloud's API. Each method throws a CloudError if the request is
+ * rejected.
+ */
 export class CloudClient {
   private readonly endpoint: Endpoint;
   private readonly agent = new http.Agent({ keepAlive: true });
@@ -47,8 +56,15 @@ export class CloudClient {
   }
 
   /** Calls an action of an object, such as "stop" for an instance or "attach" for a volume. */
-  act = <R extends ResourceName>(resource: R, id: string, action: string, body: object = {}): Promise<Resources[R]> =>
-    this.send("POST", `/v1/${resource}/${encodeURIComponent(id)}/${action}`, body) as Promise<Resources[R]>;
+  act = <R extends ResourceName>(
+    resource: R,
+    id: string,
+    action: string,
+    body: object = {},
+  ): Promise<Resources[R]> =>
+    this.send("POST", `/v1/${resource}/${encodeURIComponent(id)}/${action}`, body) as Promise<
+      Resources[R]
+    >;
 
   close(): void {
     this.agent.destroy();
@@ -58,7 +74,9 @@ export class CloudClient {
     const text = body === undefined ? undefined : JSON.stringify(body);
     const headers = {
       authorization: `Bearer ${this.endpoint.token}`,
-      ...(text === undefined ? {} : { "content-type": "application/json", "content-length": Buffer.byteLength(text) }),
+      ...(text === undefined
+        ? {}
+        : { "content-type": "application/json", "content-length": Buffer.byteLength(text) }),
     };
     const options = { method, headers, agent: this.agent, timeout: TIMEOUT_MS };
     return new Promise((resolve, reject) => {
@@ -78,8 +96,12 @@ export class CloudClient {
         "url" in this.endpoint
           ? http.request(new URL(path, this.endpoint.url), options, onResponse)
           : http.request({ ...options, path, socketPath: this.endpoint.socketPath }, onResponse);
-      request.on("timeout", () => request.destroy(new Error(`the cloud did not respond within ${TIMEOUT_MS / 1000} s`)));
-      request.on("error", (error) => reject(new CloudError("Unavailable", `the cloud's API can't be reached: ${error.message}`)));
+      request.on("timeout", () =>
+        request.destroy(new Error(`the cloud did not respond within ${TIMEOUT_MS / 1000} s`)),
+      );
+      request.on("error", (error) =>
+        reject(new CloudError("Unavailable", `the cloud's API can't be reached: ${error.message}`)),
+      );
       request.end(text);
     });
   }

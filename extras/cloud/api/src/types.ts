@@ -115,7 +115,10 @@ export type FaultDescription =
   /** The volume is stuck in "detaching". If empty, all volumes are. */
   | { kind: "stuck-detach"; volume: string };
 
-/** What each path of the API serves: `GET /v1/instances` returns `{ "items": [Instance …] }`, `GET /v1/instances/ID` one of them. */
+/**
+ * What each path of the API serves: `GET /v1/instances` returns `{ "items": [Instance …] }`,
+ * `GET /v1/instances/ID` one of them.
+ */
 export interface Resources {
   zones: Zone;
   instances: Instance;

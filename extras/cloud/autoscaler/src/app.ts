@@ -45,11 +45,21 @@ export function createAutoscaler(deps: AutoscalerDeps, config: AutoscalerConfig)
     name: "cluster-autoscaler",
     reads: [nodes, pods, ...informers],
     reconcile: async () => {
-      await autoscaler.round({ nodes: nodes.lister.list(), pods: pods.lister.list(), groups: await deps.provider.groups(), listers });
+      await autoscaler.round({
+        nodes: nodes.lister.list(),
+        pods: pods.lister.list(),
+        groups: await deps.provider.groups(),
+        listers,
+      });
       return { requeueAfterMs: config.scanIntervalMs };
     },
   });
-  const autoscaler = new Autoscaler(deps, config, manager.eventRecorder({ component: "cluster-autoscaler" }), rounds.queue);
+  const autoscaler = new Autoscaler(
+    deps,
+    config,
+    manager.eventRecorder({ component: "cluster-autoscaler" }),
+    rounds.queue,
+  );
   rounds.queue.add(SCAN_KEY);
   manager.addReconciler("rounds", () => rounds);
   return manager;
@@ -64,7 +74,12 @@ class Autoscaler {
   /** Since when each node has been unneeded, on the monotonic clock. */
   private unneeded = new Map<string | undefined, number>();
 
-  constructor(deps: AutoscalerDeps, config: AutoscalerConfig, recorder: EventRecorder, queue: WorkQueue) {
+  constructor(
+    deps: AutoscalerDeps,
+    config: AutoscalerConfig,
+    recorder: EventRecorder,
+    queue: WorkQueue,
+  ) {
     this.deps = deps;
     this.config = config;
     this.recorder = recorder;
@@ -81,39 +96,80 @@ class Autoscaler {
   private async scaleUp(view: View): Promise<void> {
     const { scaleUp, unhelped } = planScaleUp(view);
     for (const { pod, why } of unhelped) {
-      this.recorder.event(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
+      this.recorder.event(
+        pod,
+        "Normal",
+        "NotTriggerScaleUp",
+        `pod didn't trigger scale-up: ${why}`,
+      );
     }
     if (!scaleUp) return;
     const { group, delta, pods } = scaleUp;
     await this.deps.provider.increaseSize(group.id, delta);
     this.lastScaleUpMs = this.deps.clock.monotonic();
-    this.deps.log.info("scaling up node group", { group: group.id, from: group.target, to: group.target + delta, pods: pods.length });
+    this.deps.log.info("scaling up node group", {
+      group: group.id,
+      from: group.target,
+      to: group.target + delta,
+      pods: pods.length,
+    });
     const change = `{${group.id} ${group.target}->${group.target + delta} (max: ${group.max})}`;
-    for (const pod of pods) this.recorder.event(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: [${change}]`);
+    for (const pod of pods)
+      this.recorder.event(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: [${change}]`);
   }
 
   /** Taints one node that has been unneeded for long enough. Later rounds drain and delete it. */
   private async scaleDown(view: View): Promise<void> {
     const nowMs = this.deps.clock.monotonic();
     const found = unneededNodes(view, this.config.scaleDownUtilizationThreshold);
-    this.unneeded = new Map(found.map(({ node: { metadata } }) => [metadata.uid, this.unneeded.get(metadata.uid) ?? nowMs]));
-    if (nowMs - this.lastScaleUpMs < this.config.scaleDownDelayAfterAddMs || view.nodes.some(isMarkedForDeletion)) return;
-    const due = found.find(({ node }) => nowMs - (this.unneeded.get(node.metadata.uid) ?? nowMs) >= this.config.scaleDownUnneededTimeMs);
+    this.unneeded = new Map(
+      found.map(({ node: { metadata } }) => [
+        metadata.uid,
+        this.unneeded.get(metadata.uid) ?? nowMs,
+      ]),
+    );
+    if (
+      nowMs - this.lastScaleUpMs < this.config.scaleDownDelayAfterAddMs ||
+      view.nodes.some(isMarkedForDeletion)
+    )
+      return;
+    const due = found.find(
+      ({ node }) =>
+        nowMs - (this.unneeded.get(node.metadata.uid) ?? nowMs) >=
+        this.config.scaleDownUnneededTimeMs,
+    );
     if (!due) return;
     const { name, resourceVersion } = due.node.metadata;
-    const taint = { key: TO_BE_DELETED_TAINT, value: String(Math.floor(this.deps.clock.now() / 1000)), effect: "NoSchedule" };
+    const taint = {
+      key: TO_BE_DELETED_TAINT,
+      value: String(Math.floor(this.deps.clock.now() / 1000)),
+      effect: "NoSchedule",
+    };
     const taints = [...(due.node.spec?.taints ?? []), taint];
-    await this.deps.client.patch(Nodes, name!, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
+    await this.deps.client.patch(Nodes, name!, {
+      type: "merge",
+      body: { metadata: { resourceVersion }, spec: { taints } },
+    });
     this.deps.log.info("marked unneeded node for deletion", { node: name, group: due.group.id });
-    this.recorder.event(due.node, "Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
+    this.recorder.event(
+      due.node,
+      "Normal",
+      "ScaleDown",
+      "marked the node as toBeDeleted/unschedulable",
+    );
     this.queue.addAfter(SCAN_KEY, 1_000);
   }
 
-  /** Evicts the pods of a node that is marked for deletion. Once it is empty, the cloud provider deletes it. */
+  /**
+   * Evicts the pods of a node that is marked for deletion. Once it is empty, the cloud provider
+   * deletes it.
+   */
   private async drain(node: Node, { pods, groups }: View): Promise<void> {
     const group = findGroup(node, groups);
     if (!group) return; // its instance has already been deleted
-    const left = pods.filter((pod) => pod.spec?.nodeName === node.metadata.name && !staysWithNode(pod));
+    const left = pods.filter(
+      (pod) => pod.spec?.nodeName === node.metadata.name && !staysWithNode(pod),
+    );
     for (const pod of left) if (!pod.metadata.deletionTimestamp) await this.evict(pod);
     if (left.length > 0) return void this.queue.addAfter(SCAN_KEY, 1_000);
     await this.deps.provider.remove(group.id, [node]);
@@ -124,9 +180,11 @@ class Autoscaler {
     const { name, namespace } = pod.metadata;
     this.recorder.event(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
     const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
-    await this.deps.client.createSubresource(Pods, name!, "eviction", body, { namespace }).catch((error) => {
-      // A PodDisruptionBudget may block the eviction. The next round retries.
-      if (!isNotFound(error) && !isApiError(error, "TooManyRequests")) throw error;
-    });
+    await this.deps.client
+      .createSubresource(Pods, name!, "eviction", body, { namespace })
+      .catch((error) => {
+        // A PodDisruptionBudget may block the eviction. The next round retries.
+        if (!isNotFound(error) && !isApiError(error, "TooManyRequests")) throw error;
+      });
   }
 }

@@ -17,7 +17,12 @@ const IMMEDIATE = { namespace: "d", gracePeriodSeconds: 0 };
 /** Plans for a cluster without volumes. */
 function plan(view: Omit<View, "listers">) {
   const clock = new FakeClock();
-  const informers = createInformerFactory({ clock, random: seededRandom(1), log: silentLogger, client: new FakeApiClient(clock) });
+  const informers = createInformerFactory({
+    clock,
+    random: seededRandom(1),
+    log: silentLogger,
+    client: new FakeApiClient(clock),
+  });
   return planScaleUp({ ...view, listers: createListers(informers).listers });
 }
 
@@ -30,15 +35,26 @@ test("scale-up chooses the group that fits the most pods on the fewest nodes", (
   });
   // The node that "full" should have doesn't exist yet. All three pods fit on it.
   assert.deepEqual([scaleUp, unhelped], [undefined, []]);
-  const without = plan({ nodes: [], pods, groups: [group("small", 0, 5), group("large", 0, 5, "4")] }).scaleUp!;
+  const without = plan({
+    nodes: [],
+    pods,
+    groups: [group("small", 0, 5), group("large", 0, 5, "4")],
+  }).scaleUp!;
   assert.deepEqual([without.group.id, without.delta, without.pods.length], ["large", 1, 3]);
 });
 
 test("pods that fit on an existing or upcoming node trigger no scale-up", () => {
   const groups = [group("pool", 1, 5)];
-  assert.equal(plan({ nodes: [node("pool0")], pods: [pod("a", "500m")], groups }).scaleUp, undefined);
+  assert.equal(
+    plan({ nodes: [node("pool0")], pods: [pod("a", "500m")], groups }).scaleUp,
+    undefined,
+  );
   assert.equal(plan({ nodes: [], pods: [pod("a", "500m")], groups }).scaleUp, undefined);
-  assert.equal(plan({ nodes: [node("pool0")], pods: [pod("a", "800m"), pod("b", "800m", "pool0")], groups }).scaleUp!.delta, 1);
+  assert.equal(
+    plan({ nodes: [node("pool0")], pods: [pod("a", "800m"), pod("b", "800m", "pool0")], groups })
+      .scaleUp!.delta,
+    1,
+  );
 });
 
 test("a pod that fits no node group is reported with the reason", () => {
@@ -75,13 +91,22 @@ test("pods that must not share a node get one each", () => {
 test("pods that would lose data or not be recreated can't be moved", () => {
   const annotated = (value: string): Pod => {
     const created = pod("a", "1", "n", { volumes: [{ name: "v", emptyDir: {} }] });
-    return { ...created, metadata: { ...created.metadata, annotations: { "cluster-autoscaler.kubernetes.io/safe-to-evict": value } } };
+    return {
+      ...created,
+      metadata: {
+        ...created.metadata,
+        annotations: { "cluster-autoscaler.kubernetes.io/safe-to-evict": value },
+      },
+    };
   };
   assert.equal(canMove(pod("a", "1", "n")), true);
   assert.equal(canMove(pod("a", "1", "n", { volumes: [{ name: "v", emptyDir: {} }] })), false);
   assert.deepEqual([canMove(annotated("true")), canMove(annotated("false"))], [true, false]);
   const barePod = pod("a", "1", "n");
-  assert.equal(canMove({ ...barePod, metadata: { ...barePod.metadata, ownerReferences: [] } }), false);
+  assert.equal(
+    canMove({ ...barePod, metadata: { ...barePod.metadata, ownerReferences: [] } }),
+    false,
+  );
 });
 
 test("the cluster scales up for unschedulable pods, and down when the node is unneeded", async () => {
@@ -106,7 +131,10 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
   api.seed(Nodes, node("base", "1"));
   api.seed(Pods, pod("a", "700m", "base"), pod("b", "700m"));
   const stop = new AbortController();
-  const autoscaler = createAutoscaler({ clock, random: seededRandom(1), log: silentLogger, client: api, provider }, defaultConfig);
+  const autoscaler = createAutoscaler(
+    { clock, random: seededRandom(1), log: silentLogger, client: api, provider },
+    defaultConfig,
+  );
   const running = autoscaler.run(stop.signal);
   const run = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) await clock.advanceAsync(1_000);
@@ -116,7 +144,11 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
   assert.ok(
     api
       .all(Events)
-      .some(({ reason, message }) => reason === "TriggeredScaleUp" && message === "pod triggered scale-up: [{pool 0->1 (max: 3)}]"),
+      .some(
+        ({ reason, message }) =>
+          reason === "TriggeredScaleUp" &&
+          message === "pod triggered scale-up: [{pool 0->1 (max: 3)}]",
+      ),
   );
   const place = async (cpu: string) => {
     await api.delete(Pods, "b", IMMEDIATE);

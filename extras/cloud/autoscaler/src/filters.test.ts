@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BIND_COMPLETED, type Node, Nodes, PersistentVolumeClaims, PersistentVolumes, type Pod, Pods } from "@flotilla/api";
+import {
+  BIND_COMPLETED,
+  type Node,
+  Nodes,
+  PersistentVolumeClaims,
+  PersistentVolumes,
+  type Pod,
+  Pods,
+} from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
@@ -18,8 +26,9 @@ function nodeIn(zone: string, name: string): Node {
 }
 
 /**
- * Runs one round with the node groups "a" and "b", each in the zone of its name, and with the claim "data", whose volume is in zone b.
- * A node belongs to a group if it is named after it, such as "b0".
+ * Runs one round with the node groups "a" and "b", each in the zone of its name, and with the claim
+ * "data", whose volume is in zone b. A node belongs to a group if it is named after it, such as
+ * "b0".
  */
 async function runRound(nodes: Node[], pods: Pod[]) {
   const clock = new FakeClock();
@@ -31,7 +40,10 @@ async function runRound(nodes: Node[], pods: Pod[]) {
     spec: { volumeName: "disk" },
   });
   const nodeSelectorTerms = [{ matchExpressions: [{ key: ZONE, operator: "In", values: ["b"] }] }];
-  api.seed(PersistentVolumes, { metadata: { name: "disk" }, spec: { nodeAffinity: { required: { nodeSelectorTerms } } } });
+  api.seed(PersistentVolumes, {
+    metadata: { name: "disk" },
+    spec: { nodeAffinity: { required: { nodeSelectorTerms } } },
+  });
   const groups = ["a", "b"].map((id) => ({
     ...group(id, nodes.filter(({ metadata }) => metadata.name!.startsWith(id)).length, 5),
     template: nodeIn(id, `${id}-template`),
@@ -45,7 +57,10 @@ async function runRound(nodes: Node[], pods: Pod[]) {
   };
   const stop = new AbortController();
   const config = { ...defaultConfig, scaleDownUnneededTimeMs: 0 };
-  const running = createAutoscaler({ clock, random: seededRandom(1), log: silentLogger, client: api, provider }, config).run(stop.signal);
+  const running = createAutoscaler(
+    { clock, random: seededRandom(1), log: silentLogger, client: api, provider },
+    config,
+  ).run(stop.signal);
   await clock.advanceAsync(500);
   stop.abort();
   await clock.advanceAsync(500);
@@ -56,26 +71,50 @@ async function runRound(nodes: Node[], pods: Pod[]) {
 
 test("pods with the same hostPort get a node each", async () => {
   const port = { containers: [{ name: "c", ports: [{ containerPort: 80, hostPort: 80 }] }] };
-  const pods = [pod("running", "0", "x", port), pod("p", "0", undefined, port), pod("q", "0", undefined, port)];
+  const pods = [
+    pod("running", "0", "x", port),
+    pod("p", "0", undefined, port),
+    pod("q", "0", undefined, port),
+  ];
   assert.deepEqual((await runRound([nodeIn("a", "x")], pods)).grown, ["a+2"]);
 });
 
 test("zone anti-affinity scales up the group in another zone", async () => {
-  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: ZONE, labelSelector: WEB }] } };
-  const pods = [pod("running", "10m", "x"), pod("p", "10m", undefined, { affinity }), pod("q", "10m", undefined, { affinity })];
+  const affinity = {
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: ZONE, labelSelector: WEB }],
+    },
+  };
+  const pods = [
+    pod("running", "10m", "x"),
+    pod("p", "10m", undefined, { affinity }),
+    pod("q", "10m", undefined, { affinity }),
+  ];
   assert.deepEqual((await runRound([nodeIn("a", "x"), nodeIn("a", "y")], pods)).grown, ["b+1"]);
 });
 
 test("a topology spread constraint scales up the group in the zone with fewer pods", async () => {
   const topologySpreadConstraints = [
-    { topologyKey: ZONE, labelSelector: WEB, maxSkew: 1, minDomains: 2, whenUnsatisfiable: "DoNotSchedule" },
+    {
+      topologyKey: ZONE,
+      labelSelector: WEB,
+      maxSkew: 1,
+      minDomains: 2,
+      whenUnsatisfiable: "DoNotSchedule",
+    },
   ];
-  const pods = [pod("running", "10m", "x"), pod("p", "10m", undefined, { topologySpreadConstraints })];
+  const pods = [
+    pod("running", "10m", "x"),
+    pod("p", "10m", undefined, { topologySpreadConstraints }),
+  ];
   assert.deepEqual((await runRound([nodeIn("a", "x")], pods)).grown, ["b+1"]);
 });
 
 test("a pod with a PVC scales up the group in its volume's zone", async () => {
-  assert.deepEqual((await runRound([nodeIn("a", "x")], [pod("p", "10m", undefined, CLAIM)])).grown, ["b+1"]);
+  assert.deepEqual(
+    (await runRound([nodeIn("a", "x")], [pod("p", "10m", undefined, CLAIM)])).grown,
+    ["b+1"],
+  );
 });
 
 test("the only node in the zone of a pod's volume is needed", async () => {

@@ -19,7 +19,10 @@ import {
 } from "@flotilla/api/scheduling/index.ts";
 import { type Group, isMarkedForDeletion, type View } from "./view.ts";
 
-/** The scheduler's filters, except for those about devices and declared features, which a node group's template doesn't describe. */
+/**
+ * The scheduler's filters, except for those about devices and declared features, which a node
+ * group's template doesn't describe.
+ */
 const FILTERS: readonly Plugin[] = [
   nodeUnschedulable,
   taintToleration,
@@ -35,11 +38,15 @@ const FILTERS: readonly Plugin[] = [
 
 export const isReady = ({ status }: Node): boolean => isConditionTrue(status?.conditions, "Ready");
 
-export const acceptsPods = (node: Node): boolean => isReady(node) && !node.spec?.unschedulable && !isMarkedForDeletion(node);
+export const acceptsPods = (node: Node): boolean =>
+  isReady(node) && !node.spec?.unschedulable && !isMarkedForDeletion(node);
 
 /** A cluster snapshot in which nodes can be added and removed, and scheduling is simulated. */
 export class Simulation {
-  /** Includes nodes that accept no pods, because their pods still count for affinity and topology spread. */
+  /**
+   * Includes nodes that accept no pods, because their pods still count for affinity and topology
+   * spread.
+   */
   readonly nodes: NodeInfo[];
   private readonly listers: Listers;
 
@@ -54,7 +61,10 @@ export class Simulation {
     return new Simulation([...byName.values()], listers);
   }
 
-  /** Returns an independent copy. @param without a node to leave out, with its pods */
+  /**
+   * Returns an independent copy.
+   * @param without a node to leave out, with its pods
+   */
   fork(without?: NodeInfo): Simulation {
     const nodes = this.nodes.filter((node) => node !== without).map((node) => node.without([]));
     return new Simulation(nodes, this.listers);
@@ -77,14 +87,18 @@ export class Simulation {
     return undefined;
   }
 
-  /** Schedules a pod on the first candidate that passes all filters. Returns false if there is none. */
+  /**
+   * Schedules a pod on the first candidate that passes all filters. Returns false if there is none.
+   */
   place(pod: Pod, candidates: readonly NodeInfo[]): boolean {
     const amounts = podAmounts(pod);
     const requested = Array.from(amounts.requested, ([name, amount]) => ({ name, amount }));
     const fitting = candidates.filter((node) => !filterResources(node, requested, () => false));
     if (fitting.length === 0) return false;
     const snapshot = Snapshot.of(this.nodes);
-    const instances = FILTERS.map((plugin) => plugin.begin({ pod, amounts, snapshot, listers: this.listers }));
+    const instances = FILTERS.map((plugin) =>
+      plugin.begin({ pod, amounts, snapshot, listers: this.listers }),
+    );
     const found = fitting.find((node) =>
       instances.every(
         ({ preFilterRejection: rejection, nodeNames, filter }) =>

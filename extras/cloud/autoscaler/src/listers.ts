@@ -13,8 +13,14 @@ import {
 import { type Listers, VolumeCatalog } from "@flotilla/api/scheduling/index.ts";
 import type { InformerFactory, InformerSync } from "@flotilla/client";
 
-/** Returns what the scheduler's filters read besides nodes and pods, and the informers that must have synced first. */
-export function createListers(factory: InformerFactory): { listers: Listers; informers: InformerSync[] } {
+/**
+ * Returns what the scheduler's filters read besides nodes and pods, and the informers that must
+ * have synced first.
+ */
+export function createListers(factory: InformerFactory): {
+  listers: Listers;
+  informers: InformerSync[];
+} {
   const informers: InformerSync[] = [];
   const listerOf = <T extends KubeObject>(type: ResourceType<T>) => {
     const informer = factory.informer(type);

@@ -25,13 +25,17 @@ interface CloudConfig {
 
 const TIMEOUT_MS = 60_000;
 
-/** Connects to a cloud provider over upstream's `externalgrpc` protocol. @param file path of the `--cloud-config` file */
+/**
+ * Connects to a cloud provider over upstream's `externalgrpc` protocol.
+ * @param file path of the `--cloud-config` file
+ */
 export function connectProvider(file: string, clock: Clock): Provider {
   const config = parse(readFileSync(file, "utf8")) as CloudConfig;
   const { key, cert, cacert } = config;
   const read = (path: string) => readFileSync(path, "utf8");
   // Without certificates, upstream's autoscaler uses no TLS either.
-  const tls = key && cert && cacert ? { key: read(key), cert: read(cert), ca: read(cacert) } : undefined;
+  const tls =
+    key && cert && cacert ? { key: read(key), cert: read(cert), ca: read(cacert) } : undefined;
   const channel = new Channel(`${tls ? "https" : "http"}://${config.address}`, { clock, tls });
   const options = { timeoutMs: TIMEOUT_MS };
   return {
@@ -46,7 +50,14 @@ export function connectProvider(file: string, clock: Clock): Provider {
             channel.call(CloudProviderService.nodeGroupTemplateNodeInfo, { id }, options),
           ]);
           const template = unmarshal<Node>("core/v1.Node", nodeBytes);
-          return { id, min: minSize, max: maxSize, target: targetSize, template, instances: instances.map((one) => one.id) };
+          return {
+            id,
+            min: minSize,
+            max: maxSize,
+            target: targetSize,
+            template,
+            instances: instances.map((one) => one.id),
+          };
         }),
       );
     },

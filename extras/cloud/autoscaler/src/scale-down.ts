@@ -1,4 +1,12 @@
-import { getControllerRef, isMirrorPod, isPodTerminal, type Node, type Pod, podRequests, quantityMilliValue } from "@flotilla/api";
+import {
+  getControllerRef,
+  isMirrorPod,
+  isPodTerminal,
+  type Node,
+  type Pod,
+  podRequests,
+  quantityMilliValue,
+} from "@flotilla/api";
 import { acceptsPods, Simulation } from "./fit.ts";
 import { findGroup, type Group, type View } from "./view.ts";
 
@@ -6,30 +14,44 @@ const DISABLED = "cluster-autoscaler.kubernetes.io/scale-down-disabled";
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 
 /** Pods that terminate with their node and need no rescheduling. */
-export const staysWithNode = (pod: Pod): boolean => isPodTerminal(pod) || isMirrorPod(pod) || getControllerRef(pod)?.kind === "DaemonSet";
+export const staysWithNode = (pod: Pod): boolean =>
+  isPodTerminal(pod) || isMirrorPod(pod) || getControllerRef(pod)?.kind === "DaemonSet";
 
 /**
- * Whether a pod can be moved to another node. Pods without a controller, with local storage or in kube-system block scale-down, unless
- * annotated as safe to evict.
+ * Whether a pod can be moved to another node. Pods without a controller, with local storage or in
+ * kube-system block scale-down, unless annotated as safe to evict.
  */
 export function canMove({ metadata, spec, ...pod }: Pod): boolean {
   const safe = metadata.annotations?.[SAFE];
   if (safe !== undefined) return safe === "true";
-  const hasLocalData = spec?.volumes?.some(({ emptyDir, hostPath }) => (emptyDir && emptyDir.medium !== "Memory") || hostPath);
-  return getControllerRef({ ...pod, metadata }) !== undefined && !hasLocalData && metadata.namespace !== "kube-system";
+  const hasLocalData = spec?.volumes?.some(
+    ({ emptyDir, hostPath }) => (emptyDir && emptyDir.medium !== "Memory") || hostPath,
+  );
+  return (
+    getControllerRef({ ...pod, metadata }) !== undefined &&
+    !hasLocalData &&
+    metadata.namespace !== "kube-system"
+  );
 }
 
-/** The ratio of pod requests to the node's allocatable resources, for CPU or memory, whichever is higher. */
+/**
+ * The ratio of pod requests to the node's allocatable resources, for CPU or memory, whichever is
+ * higher.
+ */
 export function utilization(node: Node, pods: readonly Pod[]): number {
   const usagePercent = (name: string) => {
-    const sum = pods.reduce((total, { spec }) => total + quantityMilliValue(podRequests(spec)[name] ?? "0"), 0);
+    const sum = pods.reduce(
+      (total, { spec }) => total + quantityMilliValue(podRequests(spec)[name] ?? "0"),
+      0,
+    );
     return sum / Math.max(1, quantityMilliValue(node.status?.allocatable?.[name] ?? "0"));
   };
   return Math.max(usagePercent("cpu"), usagePercent("memory"));
 }
 
 /**
- * Returns the nodes that could each be removed: they are underutilized, and their pods fit on other nodes. Pure.
+ * Returns the nodes that could each be removed: they are underutilized, and their pods fit on other
+ * nodes. Pure.
  * @param threshold nodes with at least this utilization are kept
  */
 export function unneededNodes(view: View, threshold: number): { node: Node; group: Group }[] {
@@ -38,7 +60,8 @@ export function unneededNodes(view: View, threshold: number): { node: Node; grou
   return usable.flatMap((info) => {
     const { node } = info;
     const group = findGroup(node, view.groups);
-    if (!group || group.target <= group.min || node.metadata.annotations?.[DISABLED] === "true") return [];
+    if (!group || group.target <= group.min || node.metadata.annotations?.[DISABLED] === "true")
+      return [];
     const pods = [...info.pods.values()].map(({ pod }) => pod);
     if (utilization(node, pods) >= threshold) return [];
     const moving = pods.filter((pod) => !staysWithNode(pod));

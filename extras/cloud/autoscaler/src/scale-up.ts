@@ -17,7 +17,10 @@ export interface ScaleUpPlan {
   unhelped: { pod: Pod; why: string }[];
 }
 
-/** Whether the scheduler has marked a pod unschedulable. DaemonSet pods are tied to one node, so a new node doesn't help them. */
+/**
+ * Whether the scheduler has marked a pod unschedulable. DaemonSet pods are tied to one node, so a
+ * new node doesn't help them.
+ */
 const isUnschedulable = (pod: Pod): boolean =>
   !pod.spec?.nodeName &&
   !pod.metadata.deletionTimestamp &&
@@ -25,16 +28,21 @@ const isUnschedulable = (pod: Pod): boolean =>
   findCondition(pod.status?.conditions, "PodScheduled")?.reason === "Unschedulable";
 
 /**
- * Chooses which node group to scale up, and by how much. Pods that fit on existing or upcoming nodes are ignored. The group that fits the
- * most remaining pods wins, with ties broken by the fewest new nodes. Pure.
+ * Chooses which node group to scale up, and by how much. Pods that fit on existing or upcoming
+ * nodes are ignored. The group that fits the most remaining pods wins, with ties broken by the
+ * fewest new nodes. Pure.
  */
 export function planScaleUp(view: View): ScaleUpPlan {
   const { nodes, pods, groups } = view;
   const simulation = Simulation.of(view);
   const usable = simulation.nodes.filter(({ node }) => acceptsPods(node));
   const upcoming = groups.flatMap((group) => {
-    const registered = nodes.filter((node) => findGroup(node, [group]) && (isReady(node) || isMarkedForDeletion(node))).length;
-    return Array.from({ length: Math.max(0, group.target - registered) }, () => simulation.addNode(group));
+    const registered = nodes.filter(
+      (node) => findGroup(node, [group]) && (isReady(node) || isMarkedForDeletion(node)),
+    ).length;
+    return Array.from({ length: Math.max(0, group.target - registered) }, () =>
+      simulation.addNode(group),
+    );
   });
   const candidates = [...usable, ...upcoming];
   const waiting = pods.filter(isUnschedulable).filter((pod) => !simulation.place(pod, candidates));
@@ -42,12 +50,25 @@ export function planScaleUp(view: View): ScaleUpPlan {
   const options = groups.flatMap((group) => optionOf(group, waiting, simulation.fork()) ?? []);
   const [scaleUp] = options.sort((a, b) => b.pods.length - a.pods.length || a.delta - b.delta);
   const full = groups.filter(({ target, max }) => target >= max).length;
-  const why = full > 0 ? `${full} max node group size reached` : "no node group has nodes on which it would fit";
-  return { scaleUp, unhelped: waiting.flatMap((pod) => (scaleUp?.pods.includes(pod) ? [] : [{ pod, why }])) };
+  const why =
+    full > 0
+      ? `${full} max node group size reached`
+      : "no node group has nodes on which it would fit";
+  return {
+    scaleUp,
+    unhelped: waiting.flatMap((pod) => (scaleUp?.pods.includes(pod) ? [] : [{ pod, why }])),
+  };
 }
 
-/** Estimates how many nodes a group needs to fit as many of these pods as possible. Undefined if none fits. */
-function optionOf(group: Group, waiting: readonly Pod[], simulation: Simulation): ScaleUp | undefined {
+/**
+ * Estimates how many nodes a group needs to fit as many of these pods as possible. Undefined if
+ * none fits.
+ */
+function optionOf(
+  group: Group,
+  waiting: readonly Pod[],
+  simulation: Simulation,
+): ScaleUp | undefined {
   const added: NodeInfo[] = [];
   const taken = waiting.filter((pod) => {
     if (simulation.place(pod, added)) return true;

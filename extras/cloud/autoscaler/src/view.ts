@@ -21,10 +21,16 @@ export interface View {
   listers: Listers;
 }
 
-/** A node with this taint is being drained and will be deleted. Load balancers and the scheduler exclude it. */
+/**
+ * A node with this taint is being drained and will be deleted. Load balancers and the scheduler
+ * exclude it.
+ */
 export const TO_BE_DELETED_TAINT = "ToBeDeletedByClusterAutoscaler";
 
-export const isMarkedForDeletion = ({ spec }: Node): boolean => spec?.taints?.some(({ key }) => key === TO_BE_DELETED_TAINT) ?? false;
+export const isMarkedForDeletion = ({ spec }: Node): boolean =>
+  spec?.taints?.some(({ key }) => key === TO_BE_DELETED_TAINT) ?? false;
 
 export const findGroup = ({ spec }: Node, groups: readonly Group[]): Group | undefined =>
-  groups.find(({ instances }) => spec?.providerID !== undefined && instances.includes(spec.providerID));
+  groups.find(
+    ({ instances }) => spec?.providerID !== undefined && instances.includes(spec.providerID),
+  );

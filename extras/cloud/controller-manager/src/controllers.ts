@@ -9,7 +9,11 @@ import { startDiskProvisioner, startDiskRemover } from "./volumes/provisioner.ts
 /** All controllers, with upstream's names. */
 export const CONTROLLERS: readonly CloudController[] = [
   { name: "cloud-node-controller", alias: "cloud-node", start: startNodeController },
-  { name: "cloud-node-lifecycle-controller", alias: "cloud-node-lifecycle", start: startNodeLifecycleController },
+  {
+    name: "cloud-node-lifecycle-controller",
+    alias: "cloud-node-lifecycle",
+    start: startNodeLifecycleController,
+  },
   { name: "service-lb-controller", alias: "service", start: startServiceController },
   { name: "node-route-controller", alias: "route", start: startRouteController },
   // In real clouds, the next three are part of the CSI driver.
@@ -19,11 +23,13 @@ export const CONTROLLERS: readonly CloudController[] = [
 ];
 
 /**
- * Returns the controllers that `--controllers` selects: "*" stands for all, "foo" adds one, and "-foo" removes one.
+ * Returns the controllers that `--controllers` selects: "*" stands for all, "foo" adds one, and
+ * "-foo" removes one.
  * @throws Error if a name is unknown
  */
 export function selectControllers(selection: readonly string[]): CloudController[] {
-  const isNamed = ({ name, alias }: CloudController, text: string) => text === name || text === alias;
+  const isNamed = ({ name, alias }: CloudController, text: string) =>
+    text === name || text === alias;
   for (const text of selection) {
     if (text !== "*" && !CONTROLLERS.some((one) => isNamed(one, text.replace(/^-/, "")))) {
       throw new Error(`"${text}" is not in the list of known controllers`);

@@ -8,20 +8,29 @@ import { instance } from "./testing/cloud.ts";
 import { startControllers } from "./testing/controllers.ts";
 
 /**
- * Simulates random events: instances are created, deleted, stopped and started, Services are created and deleted, the cloud rejects
- * requests, and watches disconnect. Once the disruptions stop, the cluster and the cloud must converge.
+ * Simulates random events: instances are created, deleted, stopped and started, Services are
+ * created and deleted, the cloud rejects requests, and watches disconnect. Once the disruptions
+ * stop, the cluster and the cloud must converge.
  */
 function simulate(random: Random) {
   const c = startControllers(CONTROLLERS.map(({ start }) => start));
   let created = 3;
   c.cloud.objects.instances = ["n0", "n1", "n2"].map((name) => instance(name));
-  const pick = <T>(list: readonly T[]): T | undefined => list[randomInt(random, Math.max(1, list.length))];
+  const pick = <T>(list: readonly T[]): T | undefined =>
+    list[randomInt(random, Math.max(1, list.length))];
   const instances = () => c.cloud.objects.instances;
 
-  /** Simulates the kubelets: each running instance has a Ready node, and the others send no heartbeats. */
+  /**
+   * Simulates the kubelets: each running instance has a Ready node, and the others send no
+   * heartbeats.
+   */
   const heartbeat = async () => {
     for (const one of instances()) {
-      if (one.state !== "running" || c.api.all(Nodes).some(({ metadata }) => metadata.name === one.name)) continue;
+      if (
+        one.state !== "running" ||
+        c.api.all(Nodes).some(({ metadata }) => metadata.name === one.name)
+      )
+        continue;
       const taints = [{ key: UNINITIALIZED, value: "true", effect: "NoSchedule" }];
       c.api.seed(Nodes, {
         metadata: { name: one.name },
@@ -29,11 +38,17 @@ function simulate(random: Random) {
       });
     }
     for (const node of c.api.all(Nodes)) {
-      const isAlive = instances().some(({ name, state }) => name === node.metadata.name && state === "running");
+      const isAlive = instances().some(
+        ({ name, state }) => name === node.metadata.name && state === "running",
+      );
       const status = isAlive ? "True" : "Unknown";
       const others = (node.status?.conditions ?? []).filter(({ type }) => type !== "Ready");
-      if (node.status?.conditions?.some((each) => each.type === "Ready" && each.status === status)) continue;
-      await c.api.updateStatus(Nodes, { ...node, status: { ...node.status, conditions: [...others, { type: "Ready", status }] } } as Node);
+      if (node.status?.conditions?.some((each) => each.type === "Ready" && each.status === status))
+        continue;
+      await c.api.updateStatus(Nodes, {
+        ...node,
+        status: { ...node.status, conditions: [...others, { type: "Ready", status }] },
+      } as Node);
     }
   };
   const steps: (() => unknown)[] = [
@@ -81,7 +96,8 @@ for (let seed = 1; seed <= 10; seed++) {
       await w.run(30_000);
     }
     const nodes = w.api.all(Nodes);
-    const ids = (list: readonly Node[]) => list.map(({ spec }) => spec!.providerID!.split("/").at(-1)).sort();
+    const ids = (list: readonly Node[]) =>
+      list.map(({ spec }) => spec!.providerID!.split("/").at(-1)).sort();
     // An instance that was stopped before its node registered has none.
     for (const { metadata, spec } of nodes) {
       const matching = w.instances().find(({ name }) => name === metadata.name);
@@ -92,11 +108,13 @@ for (let seed = 1; seed <= 10; seed++) {
         matching.state === "stopped" ? ["node.cloudprovider.kubernetes.io/shutdown"] : [],
       );
     }
-    for (const { name, state } of w.instances()) if (state === "running") assert.ok(nodes.some(({ metadata }) => metadata.name === name));
+    for (const { name, state } of w.instances())
+      if (state === "running") assert.ok(nodes.some(({ metadata }) => metadata.name === name));
     assert.deepEqual(w.cloud.objects.routes.map((route) => route.instance).sort(), ids(nodes));
     const services: Service[] = w.api.all(Services);
     assert.equal(w.cloud.objects["load-balancers"].length, services.length);
-    for (const balancer of w.cloud.objects["load-balancers"]) assert.deepEqual(balancer.instances, ids(nodes));
+    for (const balancer of w.cloud.objects["load-balancers"])
+      assert.deepEqual(balancer.instances, ids(nodes));
     for (const { status } of services) assert.equal(status?.loadBalancer?.ingress?.length, 1);
     w.stop.abort();
   });

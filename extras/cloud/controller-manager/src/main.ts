@@ -1,22 +1,40 @@
 import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
-import { createClient, electionConfig, leaderElectionFlags, loadKubeconfig } from "@flotilla/client";
+import {
+  createClient,
+  electionConfig,
+  leaderElectionFlags,
+  loadKubeconfig,
+} from "@flotilla/client";
 import { CloudClient, PROVIDER } from "@flotilla/cloud-api";
 import { eventLoopCheck, type FlagSpecs, runMain, serveHealth } from "@flotilla/process";
 import { createCloudManager } from "./app.ts";
 import { defaultConfig } from "./context.ts";
 
 const FLAGS = {
-  kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API server" },
-  "cloud-provider": { type: "string", default: PROVIDER, oneOf: [PROVIDER], help: "name of the cloud" },
+  kubeconfig: {
+    type: "string",
+    default: "",
+    help: "path to the kubeconfig with which to reach the API server",
+  },
+  "cloud-provider": {
+    type: "string",
+    default: PROVIDER,
+    oneOf: [PROVIDER],
+    help: "name of the cloud",
+  },
   "cloud-config": {
     type: "string",
     default: "",
     isFile: true,
     help: 'path to a JSON file with the address of the cloud\'s API, and the token for it: {"url": …, "token": …}',
   },
-  "cluster-name": { type: "string", default: defaultConfig.clusterName, help: "name of the cluster" },
+  "cluster-name": {
+    type: "string",
+    default: defaultConfig.clusterName,
+    help: "name of the cluster",
+  },
   controllers: {
     type: "list",
     default: [],
@@ -58,7 +76,9 @@ await runMain(
       { ...deps, readFile },
       { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "cloud-controller-manager" },
     );
-    const cloud = new CloudClient(JSON.parse(readFile(flags["cloud-config"])) as { url: string; token: string });
+    const cloud = new CloudClient(
+      JSON.parse(readFile(flags["cloud-config"])) as { url: string; token: string },
+    );
     const manager = createCloudManager(
       { ...deps, client, cloud },
       {
@@ -72,7 +92,9 @@ await runMain(
     );
     const eventLoop = eventLoopCheck(deps.clock);
     const port = flags["healthz-port"];
-    const healthServer = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...manager.checks()]) : undefined;
+    const healthServer = port
+      ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...manager.checks()])
+      : undefined;
     const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
     return {
       async stop() {

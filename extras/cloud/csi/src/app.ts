@@ -16,18 +16,38 @@ export interface DiskDriverConfig {
   kubeletDir: string;
 }
 
-/** Short, because a Unix socket path is limited to 107 characters and the kubelet's directory may be deeply nested. */
+/**
+ * Short, because a Unix socket path is limited to 107 characters and the kubelet's directory may be
+ * deeply nested.
+ */
 const SOCKET = "disk.sock";
 
-/** Serves the CSI node service, and registers it through a socket in the kubelet's plugin registry directory. */
-export async function createDiskDriver({ log }: { log: Logger }, config: DiskDriverConfig): Promise<Component> {
+/**
+ * Serves the CSI node service, and registers it through a socket in the kubelet's plugin registry
+ * directory.
+ */
+export async function createDiskDriver(
+  { log }: { log: Logger },
+  config: DiskDriverConfig,
+): Promise<Component> {
   const registry = join(config.kubeletDir, "plugins_registry");
   const endpoint = join(registry, SOCKET);
   mkdirSync(registry, { recursive: true });
   rmSync(endpoint, { force: true }); // a killed driver leaves a stale socket
   const registration = {
-    getInfo: async () => ({ type: "CSIPlugin", name: DISK_DRIVER, endpoint, supportedVersions: ["1.0.0"] }),
-    notifyRegistrationStatus: async ({ pluginRegistered, error }: { pluginRegistered: boolean; error: string }) => {
+    getInfo: async () => ({
+      type: "CSIPlugin",
+      name: DISK_DRIVER,
+      endpoint,
+      supportedVersions: ["1.0.0"],
+    }),
+    notifyRegistrationStatus: async ({
+      pluginRegistered,
+      error,
+    }: {
+      pluginRegistered: boolean;
+      error: string;
+    }) => {
       if (pluginRegistered) log.info("registered with the kubelet");
       else log.error("the kubelet rejected the driver", { error });
       return {};

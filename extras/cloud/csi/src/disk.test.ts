@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -14,8 +22,13 @@ import { createDiskDriver } from "./app.ts";
 test("the kubelet discovers the driver, and attached volumes are published to pods", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-disk-"));
   const kubeletDir = join(root, "kubelet");
-  const driver = await createDiskDriver({ log: silentLogger }, { nodeName: "w1", nodeRoot: root, kubeletDir });
-  const registrar = new Channel(`unix://${kubeletDir}/plugins_registry/disk.sock`, { clock: systemClock });
+  const driver = await createDiskDriver(
+    { log: silentLogger },
+    { nodeName: "w1", nodeRoot: root, kubeletDir },
+  );
+  const registrar = new Channel(`unix://${kubeletDir}/plugins_registry/disk.sock`, {
+    clock: systemClock,
+  });
   const info = await registrar.call(RegistrationService.getInfo, {});
   const channel = new Channel(`unix://${info.endpoint}`, { clock: systemClock });
   t.after(async () => {
@@ -26,8 +39,20 @@ test("the kubelet discovers the driver, and attached volumes are published to po
   });
   assert.equal((await channel.call(NodeService.nodeGetInfo, {})).nodeId, "w1");
   const targetPath = join(root, "pods/u/volumes/pv/mount");
-  const request = { volumeId: "vol-1", targetPath, stagingTargetPath: "", readonly: false, volumeCapability: undefined };
-  const publish = () => channel.call(NodeService.nodePublishVolume, { ...request, publishContext: {}, secrets: {}, volumeContext: {} });
+  const request = {
+    volumeId: "vol-1",
+    targetPath,
+    stagingTargetPath: "",
+    readonly: false,
+    volumeCapability: undefined,
+  };
+  const publish = () =>
+    channel.call(NodeService.nodePublishVolume, {
+      ...request,
+      publishContext: {},
+      secrets: {},
+      volumeContext: {},
+    });
   await assert.rejects(publish(), /vol-1 is not attached to w1/);
   mkdirSync(join(root, "data"));
   writeFileSync(join(root, "data/file"), "kept");

@@ -6,9 +6,24 @@ await runMain(
   "CSI node plugin for the volumes of the simulated cloud.",
   {
     "node-name": { type: "string", default: "", help: "name of this node" },
-    "node-root": { type: "string", default: "/", help: "directory in which the devices of attached volumes appear" },
-    "kubelet-dir": { type: "string", default: "/var/lib/kubelet", help: "root directory of the kubelet, where drivers register" },
+    "node-root": {
+      type: "string",
+      default: "/",
+      help: "directory in which the devices of attached volumes appear",
+    },
+    "kubelet-dir": {
+      type: "string",
+      default: "/var/lib/kubelet",
+      help: "root directory of the kubelet, where drivers register",
+    },
   },
   (flags, { log }) =>
-    createDiskDriver({ log }, { nodeName: flags["node-name"], nodeRoot: flags["node-root"], kubeletDir: flags["kubelet-dir"] }),
+    createDiskDriver(
+      { log },
+      {
+        nodeName: flags["node-name"],
+        nodeRoot: flags["node-root"],
+        kubeletDir: flags["kubelet-dir"],
+      },
+    ),
 );

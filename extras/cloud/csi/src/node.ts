@@ -15,20 +15,32 @@ interface NodeConfig {
 }
 
 /**
- * The CSI node service. A volume's device is a symlink to its data directory, and publishing creates another symlink to it, so no mount
- * privileges are needed.
+ * The CSI node service. A volume's device is a symlink to its data directory, and publishing
+ * creates another symlink to it, so no mount privileges are needed.
  */
 export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeof NodeService> {
   const unimplemented = (call: string) => async (): Promise<never> => {
     throw new RpcError(Code.UNIMPLEMENTED, `${call} is not implemented`);
   };
   return {
-    nodeGetInfo: async () => ({ nodeId: nodeName, maxVolumesPerNode: MAX_VOLUMES, accessibleTopology: undefined }),
+    nodeGetInfo: async () => ({
+      nodeId: nodeName,
+      maxVolumesPerNode: MAX_VOLUMES,
+      accessibleTopology: undefined,
+    }),
     nodeGetCapabilities: async () => ({
-      capabilities: [{ type: { $case: "rpc", value: { type: NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP } } }],
+      capabilities: [
+        {
+          type: {
+            $case: "rpc",
+            value: { type: NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP },
+          },
+        },
+      ],
     }),
     async nodePublishVolume({ volumeId, targetPath, readonly, volumeCapability }) {
-      if (volumeCapability?.accessType?.$case === "block") throw new RpcError(Code.INVALID_ARGUMENT, "block volumes are not supported");
+      if (volumeCapability?.accessType?.$case === "block")
+        throw new RpcError(Code.INVALID_ARGUMENT, "block volumes are not supported");
       if (readonly) {
         throw new RpcError(
           Code.INVALID_ARGUMENT,
@@ -36,8 +48,12 @@ export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeo
         );
       }
       const dir = await readlink(join(nodeRoot, devicePath(volumeId))).catch(undefinedIfMissing);
-      if (!dir) throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
-      const group = volumeCapability?.accessType?.$case === "mount" ? volumeCapability.accessType.value.volumeMountGroup : "";
+      if (!dir)
+        throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
+      const group =
+        volumeCapability?.accessType?.$case === "mount"
+          ? volumeCapability.accessType.value.volumeMountGroup
+          : "";
       if (group) {
         await run(["chgrp", "-R", group, dir]);
         await run(["chmod", "-R", "g+rwX", dir]);

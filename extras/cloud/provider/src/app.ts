@@ -14,7 +14,10 @@ import type { RecordStore } from "./records.ts";
 import { Routes } from "./routes.ts";
 import { type Disks, Volumes } from "./volumes.ts";
 
-/** How often to resync with the list of instances, which `flotilla up --workers` changes without a cloud API request. */
+/**
+ * How often to resync with the list of instances, which `flotilla up --workers` changes without a
+ * cloud API request.
+ */
 const RESYNC_PERIOD_MS = 3000;
 
 export interface CloudDeps extends BaseDeps {
@@ -45,12 +48,18 @@ export interface CloudConfig {
 }
 
 /** Creates the simulated cloud and serves its API. */
-export async function createCloud(deps: CloudDeps, config: CloudConfig): Promise<Component & { port: number; autoscalerPort: number }> {
+export async function createCloud(
+  deps: CloudDeps,
+  config: CloudConfig,
+): Promise<Component & { port: number; autoscalerPort: number }> {
   const { clock, log, store } = deps;
   const { zones, address } = config;
   const instances = new Instances(deps, zones);
   const groups = new NodeGroups(config.groups, { instances, store, clock, log });
-  const balancers = new LoadBalancers({ ...deps, instances }, { pool: config.loadBalancerAddresses, visible: config.visible });
+  const balancers = new LoadBalancers(
+    { ...deps, instances },
+    { pool: config.loadBalancerAddresses, visible: config.visible },
+  );
   const routes = new Routes({ store, instances, apply: deps.route });
   const faults = new Faults(clock);
   const volumes = new Volumes({ ...deps, instances, faults }, zones[0]!.id);
@@ -64,12 +73,16 @@ export async function createCloud(deps: CloudDeps, config: CloudConfig): Promise
       log.debug("failed to resync instances", { error });
     }
   };
-  const api = await serveApi(resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }), () => faults.throttle(), {
-    address,
-    port: config.port,
-    token: config.token,
-    log,
-  });
+  const api = await serveApi(
+    resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }),
+    () => faults.throttle(),
+    {
+      address,
+      port: config.port,
+      token: config.token,
+      log,
+    },
+  );
   const autoscaler = await startServer({
     address: `${address}:${config.autoscalerPort}`,
     tls: config.tls,
@@ -104,7 +117,15 @@ interface Backends {
 }
 
 /** The handlers for each API path. */
-function resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }: Backends): Record<ResourceName, Resource> {
+function resourcesOf({
+  zones,
+  instances,
+  groups,
+  balancers,
+  routes,
+  volumes,
+  faults,
+}: Backends): Record<ResourceName, Resource> {
   return {
     zones: { list: () => zones },
     instances: {
@@ -113,15 +134,33 @@ function resourcesOf({ zones, instances, groups, balancers, routes, volumes, fau
       remove: (id) => instances.remove(id),
       actions: { start: (id) => instances.start(id), stop: (id) => instances.stop(id) },
     },
-    "node-groups": { list: () => groups.list(), put: (id, body) => groups.setTarget(id, body.target) },
-    "load-balancers": { list: balancers.list, put: (id, body) => balancers.put(id, body), remove: (id) => balancers.remove(id) },
-    routes: { list: routes.list, create: (body) => routes.create(body), remove: (id) => routes.remove(id) },
+    "node-groups": {
+      list: () => groups.list(),
+      put: (id, body) => groups.setTarget(id, body.target),
+    },
+    "load-balancers": {
+      list: balancers.list,
+      put: (id, body) => balancers.put(id, body),
+      remove: (id) => balancers.remove(id),
+    },
+    routes: {
+      list: routes.list,
+      create: (body) => routes.create(body),
+      remove: (id) => routes.remove(id),
+    },
     volumes: {
       list: volumes.list,
       create: (body) => volumes.create(body),
       remove: (id) => volumes.remove(id),
-      actions: { attach: (id, body) => volumes.attach(id, String(body.instance)), detach: (id) => volumes.detach(id) },
+      actions: {
+        attach: (id, body) => volumes.attach(id, String(body.instance)),
+        detach: (id) => volumes.detach(id),
+      },
     },
-    faults: { list: faults.list, put: (id, body) => faults.put(id, body), remove: (id) => faults.remove(id) },
+    faults: {
+      list: faults.list,
+      put: (id, body) => faults.put(id, body),
+      remove: (id) => faults.remove(id),
+    },
   };
 }

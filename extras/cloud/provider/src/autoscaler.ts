@@ -1,6 +1,12 @@
 import { availableParallelism, totalmem } from "node:os";
 import { marshal, type Node } from "@flotilla/api";
-import { CloudError, formatProviderId, type Instance, type NodeGroup, type Zone } from "@flotilla/cloud-api";
+import {
+  CloudError,
+  formatProviderId,
+  type Instance,
+  type NodeGroup,
+  type Zone,
+} from "@flotilla/cloud-api";
 import type { Handlers } from "@flotilla/rpc";
 import { bind, Code, RpcError, type ServiceBinding } from "@flotilla/rpc";
 import {
@@ -13,7 +19,11 @@ import { INSTANCE_TYPES } from "./instance-types.ts";
 import type { NodeGroups } from "./node-groups.ts";
 import { emptiestZone } from "./zones.ts";
 
-const CODES = { BadRequest: Code.INVALID_ARGUMENT, NotFound: Code.NOT_FOUND, Conflict: Code.FAILED_PRECONDITION } as const;
+const CODES = {
+  BadRequest: Code.INVALID_ARGUMENT,
+  NotFound: Code.NOT_FOUND,
+  Conflict: Code.FAILED_PRECONDITION,
+} as const;
 /** The error class for which upstream's autoscaler tries another group. */
 const OTHER_ERROR = 99;
 
@@ -43,18 +53,22 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
     refresh: async () => ({}),
     nodeGroupTargetSize: async ({ id }: { id: string }) => ({ targetSize: groups.find(id).target }),
     nodeGroupIncreaseSize: async ({ id, delta }: { id: string; delta: number }) => {
-      if (delta <= 0) throw new CloudError("BadRequest", `delta must be greater than 0, and not ${delta}`);
+      if (delta <= 0)
+        throw new CloudError("BadRequest", `delta must be greater than 0, and not ${delta}`);
       await groups.setTarget(id, groups.find(id).target + delta);
       return {};
     },
     nodeGroupDecreaseTargetSize: async ({ id, delta }: { id: string; delta: number }) => {
-      if (delta >= 0) throw new CloudError("BadRequest", `delta must be less than 0, and not ${delta}`);
+      if (delta >= 0)
+        throw new CloudError("BadRequest", `delta must be less than 0, and not ${delta}`);
       await groups.setTarget(id, groups.find(id).target + delta);
       return {};
     },
     nodeGroupDeleteNodes: async ({ id, nodes }: { id: string; nodes: ExternalGrpcNode[] }) => {
       const members = await groups.members(id);
-      const ids = nodes.map((node) => members.find((member) => isNodeOf(node, member))?.id ?? node.name);
+      const ids = nodes.map(
+        (node) => members.find((member) => isNodeOf(node, member))?.id ?? node.name,
+      );
       await groups.removeMembers(id, ids);
       return {};
     },
@@ -77,7 +91,9 @@ async function membersOf(groups: NodeGroups, id: string): Promise<Member[]> {
     status: { instanceState: InstanceStatus_InstanceState.instanceRunning, errorInfo: undefined },
   }));
   const why = groups.failures.get(id);
-  const errorInfo = why ? { errorCode: "CreationFailed", errorMessage: why, instanceErrorClass: OTHER_ERROR } : undefined;
+  const errorInfo = why
+    ? { errorCode: "CreationFailed", errorMessage: why, instanceErrorClass: OTHER_ERROR }
+    : undefined;
   // Upstream's autoscaler needs an ID even for instances that don't exist yet.
   const missing = Array.from({ length: Math.max(0, target - members.length) }, (_, i) => ({
     id: `${id}-being-created-${i}`,
@@ -95,19 +111,30 @@ function withCodes<H extends Record<string, (request: any) => Promise<unknown>>>
       return await handle(request);
     } catch (error) {
       if (!(error instanceof CloudError)) throw error;
-      throw new RpcError(CODES[error.code as keyof typeof CODES] ?? Code.INTERNAL, error.message, {}, { cause: error });
+      throw new RpcError(
+        CODES[error.code as keyof typeof CODES] ?? Code.INTERNAL,
+        error.message,
+        {},
+        { cause: error },
+      );
     }
   };
-  return Object.fromEntries(Object.entries(handlers).map(([name, handle]) => [name, wrap(handle)])) as H;
+  return Object.fromEntries(
+    Object.entries(handlers).map(([name, handle]) => [name, wrap(handle)]),
+  ) as H;
 }
 
 /** A node that has just started may have no providerID yet. */
 const isNodeOf = (node: ExternalGrpcNode | undefined, instance: Instance): boolean =>
-  node !== undefined && (node.providerID ? node.providerID === formatProviderId(instance) : node.name === instance.name);
+  node !== undefined &&
+  (node.providerID ? node.providerID === formatProviderId(instance) : node.name === instance.name);
 
 /** Returns the template for a group's next node. */
 export function templateNode({ id, type }: NodeGroup, zone: Zone): Node {
-  const host = { cpu: String(availableParallelism()), memory: `${Math.floor(totalmem() / 1024)}Ki` };
+  const host = {
+    cpu: String(availableParallelism()),
+    memory: `${Math.floor(totalmem() / 1024)}Ki`,
+  };
   const capacity = { ...host, pods: "110", ...INSTANCE_TYPES[type] };
   const name = `${id}-template`;
   const labels = {
@@ -119,6 +146,12 @@ export function templateNode({ id, type }: NodeGroup, zone: Zone): Node {
     "topology.kubernetes.io/region": zone.region,
     "topology.kubernetes.io/zone": zone.id,
   };
-  const conditions = [{ type: "Ready", status: "True" as const, reason: "KubeletReady", message: "" }];
-  return { metadata: { name, labels }, spec: {}, status: { capacity, allocatable: capacity, conditions } } as Node;
+  const conditions = [
+    { type: "Ready", status: "True" as const, reason: "KubeletReady", message: "" },
+  ];
+  return {
+    metadata: { name, labels },
+    spec: {},
+    status: { capacity, allocatable: capacity, conditions },
+  } as Node;
 }

@@ -3,7 +3,12 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { type TestContext, test } from "node:test";
 import { parseAddressRanges, seededRandom, silentLogger } from "@flotilla/base";
-import { CloudClient, CloudError, formatProviderId, type LoadBalancerSpec } from "@flotilla/cloud-api";
+import {
+  CloudClient,
+  CloudError,
+  formatProviderId,
+  type LoadBalancerSpec,
+} from "@flotilla/cloud-api";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
 import { systemClock } from "@flotilla/process";
 import { Channel, Code, RpcError } from "@flotilla/rpc";
@@ -22,7 +27,10 @@ async function startCloud(t: TestContext) {
   const dir = mkdtempSync(`${tmpdir()}/flotilla-cloud-`);
   const hypervisor = fakeHypervisor(["cp1", "w1", "w2"]);
   const plugged = new Map<string, string>();
-  const seen = { rules: [] as readonly LoadBalancerRule[], routes: new Map() as ReadonlyMap<string, string> };
+  const seen = {
+    rules: [] as readonly LoadBalancerRule[],
+    routes: new Map() as ReadonlyMap<string, string>,
+  };
   const random = seededRandom(1);
   const tls = autoscalerTls(dir, { address: "127.0.0.1", port: 0 }, { nowMs: Date.now(), random });
   const cloud = await createCloud(
@@ -61,7 +69,10 @@ async function startCloud(t: TestContext) {
   const client = new CloudClient({ url, token: TOKEN });
   const read = (name: string) => readFileSync(`${dir}/${name}`, "utf8");
   const credentials = { ca: read("ca.crt"), cert: read("client.crt"), key: read("client.key") };
-  const autoscaler = new Channel(`https://127.0.0.1:${cloud.autoscalerPort}`, { clock: systemClock, tls: credentials });
+  const autoscaler = new Channel(`https://127.0.0.1:${cloud.autoscalerPort}`, {
+    clock: systemClock,
+    tls: credentials,
+  });
   t.after(async () => {
     client.close();
     autoscaler.close();
@@ -90,26 +101,44 @@ test("each node is an instance, which can be stopped, started and deleted", asyn
     hypervisor.all.map(({ name }) => name),
     ["cp1", "w2"],
   );
-  await assert.rejects(client.delete("instances", cp1!.id), isError("Conflict", /cp1 is a control plane/));
+  await assert.rejects(
+    client.delete("instances", cp1!.id),
+    isError("Conflict", /cp1 is a control plane/),
+  );
 });
 
 test("an instance can be created with a name, a zone and a type", async (t) => {
   const { client } = await startCloud(t);
   const created = await client.create("instances", { name: "extra", zone: "b", type: "small" });
   assert.deepEqual([created.name, created.zone, created.type], ["extra", "b", "small"]);
-  await assert.rejects(client.create("instances", { name: "extra" }), isError("Conflict", /already an instance "extra"/));
-  await assert.rejects(client.create("instances", { zone: "x" }), isError("BadRequest", /no zone "x"; there are a, b/));
-  await assert.rejects(client.create("instances", { type: "huge" }), isError("BadRequest", /no type "huge"/));
+  await assert.rejects(
+    client.create("instances", { name: "extra" }),
+    isError("Conflict", /already an instance "extra"/),
+  );
+  await assert.rejects(
+    client.create("instances", { zone: "x" }),
+    isError("BadRequest", /no zone "x"; there are a, b/),
+  );
+  await assert.rejects(
+    client.create("instances", { type: "huge" }),
+    isError("BadRequest", /no type "huge"/),
+  );
 });
 
 test("the API requires its token, and rejects unknown paths", async (t) => {
   const { url, client } = await startCloud(t);
   const response = await fetch(`${url}/v1/instances`);
-  assert.deepEqual([response.status, ((await response.json()) as { error: { code: string } }).error.code], [401, "Unauthorized"]);
+  assert.deepEqual(
+    [response.status, ((await response.json()) as { error: { code: string } }).error.code],
+    [401, "Unauthorized"],
+  );
   const unauthenticated = new CloudClient({ url, token: "wrong" });
   t.after(() => unauthenticated.close());
   await assert.rejects(unauthenticated.list("instances"), isError("Unauthorized", /token/));
-  await assert.rejects(client.list("toString" as never), isError("NotFound", /there are \/v1\/zones/));
+  await assert.rejects(
+    client.list("toString" as never),
+    isError("NotFound", /there are \/v1\/zones/),
+  );
 });
 
 test("a load balancer has an address and forwards to its instances while they exist", async (t) => {
@@ -139,11 +168,19 @@ test("a load balancer has an address and forwards to its instances while they ex
       healthPort: 31000,
     },
   ]);
-  assert.deepEqual((await client.put("load-balancers", "b", { ...spec, address: "10.0.0.2" })).addresses, ["10.0.0.2"]);
-  await assert.rejects(client.put("load-balancers", "c", spec), isError("Conflict", /all addresses from 10.0.0.1 to 10.0.0.2 are in use/));
+  assert.deepEqual(
+    (await client.put("load-balancers", "b", { ...spec, address: "10.0.0.2" })).addresses,
+    ["10.0.0.2"],
+  );
+  await assert.rejects(
+    client.put("load-balancers", "c", spec),
+    isError("Conflict", /all addresses from 10.0.0.1 to 10.0.0.2 are in use/),
+  );
   await client.delete("load-balancers", "b");
   await client.delete("instances", w1!.id);
-  await eventually("the instance has left", async () => (seen.rules[0]!.backends.length === 1 ? true : undefined));
+  await eventually("the instance has left", async () =>
+    seen.rules[0]!.backends.length === 1 ? true : undefined,
+  );
 });
 
 test("a volume is attached to one instance at a time, in its own zone", async (t) => {
@@ -156,11 +193,17 @@ test("a volume is attached to one instance at a time, in its own zone", async (t
   plugged.clear();
   await client.act("volumes", id, "attach", { instance: w1!.id });
   assert.equal(plugged.get(id), "w1", "a repeated request completes one that has failed halfway");
-  await assert.rejects(client.act("volumes", id, "attach", { instance: cp1!.id }), isError("Conflict", /is attached to i-/));
+  await assert.rejects(
+    client.act("volumes", id, "attach", { instance: cp1!.id }),
+    isError("Conflict", /is attached to i-/),
+  );
   await assert.rejects(client.delete("volumes", id), isError("Conflict", /is attached/));
   assert.equal((await client.act("volumes", id, "detach")).state, "available");
   assert.equal(plugged.has(id), false);
-  await assert.rejects(client.act("volumes", id, "attach", { instance: w2!.id }), isError("BadRequest", /is in the zone a/));
+  await assert.rejects(
+    client.act("volumes", id, "attach", { instance: w2!.id }),
+    isError("BadRequest", /is in the zone a/),
+  );
   await client.delete("volumes", id);
   assert.deepEqual(await client.list("volumes"), []);
 });
@@ -200,7 +243,11 @@ test("an autoscaler resizes a node group over externalgrpc", async (t) => {
   const { autoscaler, client, hypervisor } = await startCloud(t);
   const call = autoscaler.call.bind(autoscaler);
   assert.deepEqual(
-    (await call(CloudProviderService.nodeGroups, {})).nodeGroups.map(({ id, minSize, maxSize }) => [id, minSize, maxSize]),
+    (await call(CloudProviderService.nodeGroups, {})).nodeGroups.map(({ id, minSize, maxSize }) => [
+      id,
+      minSize,
+      maxSize,
+    ]),
     [["pool", 0, 2]],
   );
   await call(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 2 });
@@ -209,15 +256,29 @@ test("an autoscaler resizes a node group over externalgrpc", async (t) => {
   assert.deepEqual(members.map(({ zone }) => zone).sort(), ["a", "b"]);
   const { instances } = await call(CloudProviderService.nodeGroupNodes, { id: "pool" });
   assert.deepEqual(instances.map(({ id }) => id).sort(), members.map(formatProviderId).sort());
-  const node = { providerID: formatProviderId(members[0]!), name: members[0]!.name, labels: {}, annotations: {} };
+  const node = {
+    providerID: formatProviderId(members[0]!),
+    name: members[0]!.name,
+    labels: {},
+    annotations: {},
+  };
   assert.equal((await call(CloudProviderService.nodeGroupForNode, { node })).nodeGroup!.id, "pool");
   const other = { providerID: "", name: "w1", labels: {}, annotations: {} };
-  assert.equal((await call(CloudProviderService.nodeGroupForNode, { node: other })).nodeGroup!.id, "");
+  assert.equal(
+    (await call(CloudProviderService.nodeGroupForNode, { node: other })).nodeGroup!.id,
+    "",
+  );
   await assert.rejects(
     call(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 1 }),
-    (error) => error instanceof RpcError && error.code === Code.INVALID_ARGUMENT && /0 to 2 instances, and not 3/.test(error.message),
+    (error) =>
+      error instanceof RpcError &&
+      error.code === Code.INVALID_ARGUMENT &&
+      /0 to 2 instances, and not 3/.test(error.message),
   );
   await call(CloudProviderService.nodeGroupDeleteNodes, { id: "pool", nodes: [node] });
-  assert.equal((await call(CloudProviderService.nodeGroupTargetSize, { id: "pool" })).targetSize, 1);
+  assert.equal(
+    (await call(CloudProviderService.nodeGroupTargetSize, { id: "pool" })).targetSize,
+    1,
+  );
   assert.equal(hypervisor.all.length, 4);
 });

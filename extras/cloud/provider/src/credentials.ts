@@ -5,11 +5,15 @@ import { replaceFile } from "@flotilla/process";
 import type { ServerTls } from "@flotilla/rpc";
 
 /**
- * Creates a CA and the mutual TLS certificates for the gRPC server, unless they exist. Also writes `cloud-config.yaml`, which points
- * cluster-autoscaler to them.
+ * Creates a CA and the mutual TLS certificates for the gRPC server, unless they exist. Also writes
+ * `cloud-config.yaml`, which points cluster-autoscaler to them.
  * @param address at which clients reach the server
  */
-export function autoscalerTls(dir: string, { address, port }: { address: string; port: number }, env: IssueEnv): ServerTls {
+export function autoscalerTls(
+  dir: string,
+  { address, port }: { address: string; port: number },
+  env: IssueEnv,
+): ServerTls {
   const path = (name: string) => join(dir, name);
   if (!existsSync(path("client.key"))) {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
@@ -19,13 +23,26 @@ export function autoscalerTls(dir: string, { address, port }: { address: string;
       replaceFile(path(`${name}.key`), key, 0o600);
     };
     replaceFile(path("ca.crt"), ca.cert);
-    write("server", issue(ca, { subject: { commonName: "cloud" }, altNames: [address], usages: ["server"] }, env));
+    write(
+      "server",
+      issue(ca, { subject: { commonName: "cloud" }, altNames: [address], usages: ["server"] }, env),
+    );
     // The client key is written last, because it marks the other files as complete.
-    write("client", issue(ca, { subject: { commonName: "cluster-autoscaler" }, usages: ["client"] }, env));
+    write(
+      "client",
+      issue(ca, { subject: { commonName: "cluster-autoscaler" }, usages: ["client"] }, env),
+    );
   }
   // Upstream's names for these fields. The file is for `cluster-autoscaler --cloud-provider=externalgrpc --cloud-config=FILE`.
-  const fields = { address: `${address}:${port}`, key: path("client.key"), cert: path("client.crt"), cacert: path("ca.crt") };
-  const lines = Object.entries(fields).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`);
+  const fields = {
+    address: `${address}:${port}`,
+    key: path("client.key"),
+    cert: path("client.crt"),
+    cacert: path("ca.crt"),
+  };
+  const lines = Object.entries(fields).map(
+    ([name, value]) => `${name}: ${JSON.stringify(value)}\n`,
+  );
   replaceFile(path("cloud-config.yaml"), lines.join(""));
   const read = (name: string) => readFileSync(path(name), "utf8");
   const certificates = { ca: read("ca.crt"), cert: read("server.crt"), key: read("server.key") };

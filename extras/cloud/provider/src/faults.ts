@@ -18,8 +18,10 @@ export class Faults {
 
   put(id: string, fault: FaultDescription): CloudFault {
     const { kind } = fault;
-    if (kind === "throttled" && !(fault.requestsPerMinute >= 0)) throw new CloudError("BadRequest", "requestsPerMinute must be 0 or more");
-    if (kind !== "throttled" && kind !== "stuck-detach") throw new CloudError("BadRequest", `there is no fault "${kind}"`);
+    if (kind === "throttled" && !(fault.requestsPerMinute >= 0))
+      throw new CloudError("BadRequest", "requestsPerMinute must be 0 or more");
+    if (kind !== "throttled" && kind !== "stuck-detach")
+      throw new CloudError("BadRequest", `there is no fault "${kind}"`);
     const stored = { ...fault, id, hits: this.faults.get(id)?.hits ?? 0 };
     this.faults.set(id, stored);
     return stored;
@@ -29,14 +31,21 @@ export class Faults {
     if (!this.faults.delete(id)) throw new CloudError("NotFound", `there is no fault "${id}"`);
   }
 
-  /** Whether detaching this volume is blocked. Each blocked call counts as an effect of the fault. */
+  /**
+   * Whether detaching this volume is blocked. Each blocked call counts as an effect of the fault.
+   */
   detachIsStuck(volume: string): boolean {
-    const found = this.list().find((fault) => fault.kind === "stuck-detach" && (fault.volume === "" || fault.volume === volume));
+    const found = this.list().find(
+      (fault) => fault.kind === "stuck-detach" && (fault.volume === "" || fault.volume === volume),
+    );
     if (found) found.hits += 1;
     return found !== undefined;
   }
 
-  /** Counts a request. Returns the limit per minute if the request exceeds it, or undefined if it is admitted. */
+  /**
+   * Counts a request. Returns the limit per minute if the request exceeds it, or undefined if it is
+   * admitted.
+   */
   throttle(): number | undefined {
     const throttles = this.list().flatMap((fault) => (fault.kind === "throttled" ? [fault] : []));
     if (throttles.length === 0) {

@@ -20,7 +20,8 @@ const MAX_BODY_BYTES = 1_000_000;
 
 /**
  * Serves the cloud API.
- * @param throttle returns the limit per minute if the request exceeds it. Requests for faults are exempt, so that a fault can be removed
+ * @param throttle returns the limit per minute if the request exceeds it. Requests for faults are
+ *   exempt, so that a fault can be removed
  */
 export function serveApi(
   resources: Record<ResourceName, Resource>,
@@ -29,19 +30,33 @@ export function serveApi(
 ): Promise<Listening> {
   const server = http.createServer((request, response) => {
     const reply = (status: number, body?: object, headers: Record<string, string> = {}) => {
-      response.writeHead(status, { "content-type": "application/json", ...headers }).end(body && `${JSON.stringify(body)}\n`);
+      response
+        .writeHead(status, { "content-type": "application/json", ...headers })
+        .end(body && `${JSON.stringify(body)}\n`);
     };
     const respond = async () => {
-      if (!isAllowed(request, token)) throw new CloudError("Unauthorized", "the token in the header Authorization is missing or wrong");
-      const path = new URL(request.url ?? "/", "http://cloud").pathname.split("/").slice(1).map(decodeURIComponent);
+      if (!isAllowed(request, token))
+        throw new CloudError(
+          "Unauthorized",
+          "the token in the header Authorization is missing or wrong",
+        );
+      const path = new URL(request.url ?? "/", "http://cloud").pathname
+        .split("/")
+        .slice(1)
+        .map(decodeURIComponent);
       const limit = path[1] === "faults" ? undefined : throttle();
-      if (limit !== undefined) throw new CloudError("Throttled", `Rate exceeded: the limit is ${limit} per minute`);
+      if (limit !== undefined)
+        throw new CloudError("Throttled", `Rate exceeded: the limit is ${limit} per minute`);
       const body = await handle(resources, request.method ?? "GET", path, () => readBody(request));
       reply(body ? 200 : 204, body);
     };
     respond().catch((error) => {
-      const { code, message } = error instanceof CloudError ? error : { code: "Internal" as const, message: (error as Error).message };
-      if (code === "Internal") log.error("a request failed", { method: request.method, url: request.url, error });
+      const { code, message } =
+        error instanceof CloudError
+          ? error
+          : { code: "Internal" as const, message: (error as Error).message };
+      if (code === "Internal")
+        log.error("a request failed", { method: request.method, url: request.url, error });
       const body: ErrorBody = { error: { code, message } };
       reply(ERROR_STATUS[code], body, code === "Throttled" ? { "retry-after": "5" } : {});
     });
@@ -55,7 +70,10 @@ function isAllowed({ headers }: IncomingMessage, token: string): boolean {
   return timingSafeEqual(digest(headers.authorization ?? ""), digest(`Bearer ${token}`));
 }
 
-/** Routes a request to its handler. @throws CloudError */
+/**
+ * Routes a request to its handler.
+ * @throws CloudError
+ */
 export async function handle(
   resources: Record<string, Resource>,
   method: string,
@@ -63,7 +81,8 @@ export async function handle(
   read: () => Promise<object>,
 ): Promise<object | undefined> {
   const resource = version === "v1" && Object.hasOwn(resources, name) ? resources[name] : undefined;
-  if (!resource || more.length > 0) throw new CloudError("NotFound", `there is no such path; there are ${paths(resources)}`);
+  if (!resource || more.length > 0)
+    throw new CloudError("NotFound", `there is no such path; there are ${paths(resources)}`);
   const rejectRequest = () => new CloudError("BadRequest", `${method} isn't possible here`);
   if (id === undefined) {
     if (method === "GET") return { items: await resource.list() };
@@ -71,8 +90,11 @@ export async function handle(
     throw rejectRequest();
   }
   if (action !== undefined) {
-    const act = Object.hasOwn(resource.actions ?? {}, action) ? resource.actions?.[action] : undefined;
-    if (method !== "POST" || !act) throw new CloudError("NotFound", `${name} have no action "${action}"`);
+    const act = Object.hasOwn(resource.actions ?? {}, action)
+      ? resource.actions?.[action]
+      : undefined;
+    if (method !== "POST" || !act)
+      throw new CloudError("NotFound", `${name} have no action "${action}"`);
     return act(id, await read());
   }
   if (method === "PUT" && resource.put) return resource.put(id, await read());

@@ -15,7 +15,10 @@ export interface VirtualMachine {
 /** Manages the nodes' VMs, like a cloud's hypervisor. */
 export interface Hypervisor {
   list(): Promise<VirtualMachine[]>;
-  /** Resolves when the VM is powered on. @param capacity the node's capacity; if empty, that of the host */
+  /**
+   * Resolves when the VM is powered on.
+   * @param capacity the node's capacity; if empty, that of the host
+   */
   create(name: string, capacity: Record<string, string>): Promise<void>;
   remove(name: string): Promise<void>;
   /** Resolves when its node is Ready. */
@@ -28,7 +31,10 @@ export interface Hypervisor {
 const TIMEOUT_MS = 60_000;
 const START_TIMEOUT_MS = 120_000;
 
-/** Manages the nodes' VMs through flotillad. @param socket its control socket */
+/**
+ * Manages the nodes' VMs through flotillad.
+ * @param socket its control socket
+ */
 export function connectHypervisor(socket: string, clock: Clock): Hypervisor {
   const channel = new Channel(`unix://${socket}`, { clock });
   const options = { timeoutMs: TIMEOUT_MS };
@@ -50,10 +56,17 @@ export function connectHypervisor(socket: string, clock: Clock): Hypervisor {
       await channel.call(ControlService.removeNode, { name }, options);
     },
     async start(name) {
-      for await (const _ of channel.replies(ControlService.start, { node: name, timeoutMs: START_TIMEOUT_MS }));
+      for await (const _ of channel.replies(ControlService.start, {
+        node: name,
+        timeoutMs: START_TIMEOUT_MS,
+      }));
     },
     async stop(name) {
-      await channel.call(ControlService.runAction, { action: LifecycleAction.KILL, target: name }, options);
+      await channel.call(
+        ControlService.runAction,
+        { action: LifecycleAction.KILL, target: name },
+        options,
+      );
     },
     close: () => channel.close(),
   };

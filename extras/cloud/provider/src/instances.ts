@@ -32,7 +32,15 @@ export class Instances {
     const existing = await hypervisor.list();
     const { instances } = store.records;
     const waiting = [...this.creating].filter((name) => !existing.some((vm) => vm.name === name));
-    const pending = waiting.map((name): VirtualMachine => ({ name, isControlPlane: false, isOn: false, addresses: [], labels: {} }));
+    const pending = waiting.map(
+      (name): VirtualMachine => ({
+        name,
+        isControlPlane: false,
+        isOn: false,
+        addresses: [],
+        labels: {},
+      }),
+    );
     const adopted = adopt(instances, [...existing, ...pending], this.zones, () => this.newId());
     if (adopted) {
       store.records.instances = adopted;
@@ -45,18 +53,36 @@ export class Instances {
   async create({ name, zone, type = "host" }: NewInstance, group = ""): Promise<Instance> {
     const { hypervisor, store, random } = this.deps;
     const capacity = INSTANCE_TYPES[type];
-    if (!capacity) throw new CloudError("BadRequest", `there is no type "${type}"; there are ${Object.keys(INSTANCE_TYPES).join(", ")}`);
+    if (!capacity)
+      throw new CloudError(
+        "BadRequest",
+        `there is no type "${type}"; there are ${Object.keys(INSTANCE_TYPES).join(", ")}`,
+      );
     if (zone !== undefined && !this.zones.some(({ id }) => id === zone)) {
-      throw new CloudError("BadRequest", `there is no zone "${zone}"; there are ${this.zones.map(({ id }) => id).join(", ")}`);
+      throw new CloudError(
+        "BadRequest",
+        `there is no zone "${zone}"; there are ${this.zones.map(({ id }) => id).join(", ")}`,
+      );
     }
     const others = await this.list();
     const chosen = name ?? `${group || "node"}-${randomName(random, 4)}`;
     if (!NAME.test(chosen))
-      throw new CloudError("BadRequest", `"${chosen}" can't be the name of an instance: it must match ${NAME.source}`);
-    if (others.some((other) => other.name === chosen)) throw new CloudError("Conflict", `there is already an instance "${chosen}"`);
-    const groupMembers = Object.values(store.records.instances).filter((other) => other.group === group);
+      throw new CloudError(
+        "BadRequest",
+        `"${chosen}" can't be the name of an instance: it must match ${NAME.source}`,
+      );
+    if (others.some((other) => other.name === chosen))
+      throw new CloudError("Conflict", `there is already an instance "${chosen}"`);
+    const groupMembers = Object.values(store.records.instances).filter(
+      (other) => other.group === group,
+    );
     this.creating.add(chosen);
-    store.records.instances[chosen] = { id: this.newId(), zone: zone ?? emptiestZone(this.zones, groupMembers), type, group };
+    store.records.instances[chosen] = {
+      id: this.newId(),
+      zone: zone ?? emptiestZone(this.zones, groupMembers),
+      type,
+      group,
+    };
     store.save();
     try {
       await hypervisor.create(chosen, capacity);
@@ -71,7 +97,10 @@ export class Instances {
     const { name } = await this.find(id);
     const vm = (await this.deps.hypervisor.list()).find((each) => each.name === name);
     if (vm?.isControlPlane) {
-      throw new CloudError("Conflict", `${name} is a control plane node and runs an etcd member. Stop it instead`);
+      throw new CloudError(
+        "Conflict",
+        `${name} is a control plane node and runs an etcd member. Stop it instead`,
+      );
     }
     await this.deps.hypervisor.remove(name);
     await this.list();
@@ -87,12 +116,16 @@ export class Instances {
     // Waiting until the node is Ready would exceed the client's timeout.
     this.deps.hypervisor
       .start(instance.name)
-      .catch((error) => this.deps.log.warn("could not start an instance", { name: instance.name, error }));
+      .catch((error) =>
+        this.deps.log.warn("could not start an instance", { name: instance.name, error }),
+      );
     return instance;
   }
 
   async find(id: string): Promise<Instance> {
-    const found = (await this.list()).find((instance) => instance.id === id || instance.name === id);
+    const found = (await this.list()).find(
+      (instance) => instance.id === id || instance.name === id,
+    );
     if (!found) throw new CloudError("NotFound", `there is no instance "${id}"`);
     return found;
   }
@@ -101,7 +134,10 @@ export class Instances {
     return `i-${Buffer.from(this.deps.random.bytes(4)).toString("hex")}`;
   }
 
-  private describe({ name, addresses, isOn }: VirtualMachine, { id, zone, type, group }: InstanceRecord): Instance {
+  private describe(
+    { name, addresses, isOn }: VirtualMachine,
+    { id, zone, type, group }: InstanceRecord,
+  ): Instance {
     const { region } = this.zones.find((each) => each.id === zone) ?? this.zones[0]!;
     return { id, name, type, region, zone, state: isOn ? "running" : "stopped", addresses, group };
   }

@@ -3,8 +3,14 @@ import { run } from "@flotilla/process/command.ts";
 /** The routing protocol number that marks the cloud's routes. */
 const PROTOCOL = "214";
 
-/** Returns the `ip` commands that turn the existing routes into the desired ones. Both map CIDRs to instance addresses. */
-export function planRoutes(existing: ReadonlyMap<string, string>, desired: ReadonlyMap<string, string>): string[] {
+/**
+ * Returns the `ip` commands that turn the existing routes into the desired ones. Both map CIDRs to
+ * instance addresses.
+ */
+export function planRoutes(
+  existing: ReadonlyMap<string, string>,
+  desired: ReadonlyMap<string, string>,
+): string[] {
   const stale = [...existing.keys()].filter((cidr) => !desired.has(cidr));
   const changed = [...desired].filter(([cidr, via]) => existing.get(cidr) !== via);
   return [
@@ -15,11 +21,17 @@ export function planRoutes(existing: ReadonlyMap<string, string>, desired: Reado
 
 /** Parses the output of `ip route show proto 214`. */
 export const parseRoutes = (text: string): Map<string, string> =>
-  new Map([...text.matchAll(/^(\S+) via (\S+)/gm)].flatMap(([, cidr, via]) => (cidr && via ? [[cidr, via] as const] : [])));
+  new Map(
+    [...text.matchAll(/^(\S+) via (\S+)/gm)].flatMap(([, cidr, via]) =>
+      cidr && via ? [[cidr, via] as const] : [],
+    ),
+  );
 
 /** Updates the routing table of this process's network namespace, which connects all instances. */
 export async function applyRoutes(desired: ReadonlyMap<string, string>): Promise<void> {
-  const outputs = await Promise.all(["-4", "-6"].map((family) => run(["ip", family, "route", "show", "proto", PROTOCOL])));
+  const outputs = await Promise.all(
+    ["-4", "-6"].map((family) => run(["ip", family, "route", "show", "proto", PROTOCOL])),
+  );
   const existing = new Map(outputs.flatMap((stdout) => [...parseRoutes(stdout)]));
   for (const command of planRoutes(existing, desired)) await run(["ip", ...command.split(" ")]);
 }

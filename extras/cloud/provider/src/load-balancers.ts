@@ -1,5 +1,17 @@
-import { type AddressRange, firstFreeAddress, formatIp, getIpFamily, inAddressRange, joinHostPort } from "@flotilla/base";
-import { CloudError, type Instance, type LoadBalancer, type LoadBalancerSpec } from "@flotilla/cloud-api";
+import {
+  type AddressRange,
+  firstFreeAddress,
+  formatIp,
+  getIpFamily,
+  inAddressRange,
+  joinHostPort,
+} from "@flotilla/base";
+import {
+  CloudError,
+  type Instance,
+  type LoadBalancer,
+  type LoadBalancerSpec,
+} from "@flotilla/cloud-api";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
 import type { Instances } from "./instances.ts";
 import type { RecordStore } from "./records.ts";
@@ -8,8 +20,8 @@ export interface LoadBalancerConfig {
   /** The address pool: one range, or one per IP family. */
   pool: readonly AddressRange[];
   /**
-   * CIDRs of the clients whose source IP can be preserved. Cluster nodes are excluded, since they would reply to each other directly,
-   * bypassing the load balancer.
+   * CIDRs of the clients whose source IP can be preserved. Cluster nodes are excluded, since they
+   * would reply to each other directly, bypassing the load balancer.
    */
   visible: readonly string[];
 }
@@ -21,7 +33,10 @@ interface Deps {
   publish(rules: readonly LoadBalancerRule[]): void;
 }
 
-/** The control plane of the cloud's load balancers. The relay forwards the connections and runs the health checks. */
+/**
+ * The control plane of the cloud's load balancers. The relay forwards the connections and runs the
+ * health checks.
+ */
 export class LoadBalancers {
   private readonly deps: Deps;
   private readonly config: LoadBalancerConfig;
@@ -37,7 +52,12 @@ export class LoadBalancers {
   async put(id: string, spec: LoadBalancerSpec): Promise<LoadBalancer> {
     const { loadBalancers } = this.deps.store.records;
     const taken = new Set(this.list().flatMap((other) => (other.id === id ? [] : other.addresses)));
-    const addresses = chooseAddresses(spec, loadBalancers[id]?.addresses ?? [], taken, this.config.pool);
+    const addresses = chooseAddresses(
+      spec,
+      loadBalancers[id]?.addresses ?? [],
+      taken,
+      this.config.pool,
+    );
     loadBalancers[id] = { ...spec, id, addresses };
     this.deps.store.save();
     await this.publish();
@@ -55,34 +75,64 @@ export class LoadBalancers {
   /** Must be called when instances may have been added or removed. */
   async publish(): Promise<void> {
     const instances = await this.deps.instances.list();
-    this.deps.publish(this.list().flatMap((balancer) => buildRelayRules(balancer, instances, this.config.visible)));
+    this.deps.publish(
+      this.list().flatMap((balancer) => buildRelayRules(balancer, instances, this.config.visible)),
+    );
   }
 }
 
-/** Returns one address per family: the requested one, else the current one, else a free one. @throws CloudError */
+/**
+ * Returns one address per family: the requested one, else the current one, else a free one.
+ * @throws CloudError
+ */
 export function chooseAddresses(
   { address: requested, ipFamilies }: LoadBalancerSpec,
   before: readonly string[],
   taken: ReadonlySet<string>,
   pool: readonly AddressRange[],
 ): string[] {
-  const ranges = ipFamilies.flatMap((family) => pool.filter(({ first }) => getIpFamily(formatIp(first)) === family));
-  if (ranges.length === 0) throw new CloudError("BadRequest", `load balancers have no ${ipFamilies.join(" or ")} addresses`);
-  if (requested && taken.has(requested)) throw new CloudError("Conflict", `the address ${requested} belongs to another load balancer`);
+  const ranges = ipFamilies.flatMap((family) =>
+    pool.filter(({ first }) => getIpFamily(formatIp(first)) === family),
+  );
+  if (ranges.length === 0)
+    throw new CloudError(
+      "BadRequest",
+      `load balancers have no ${ipFamilies.join(" or ")} addresses`,
+    );
+  if (requested && taken.has(requested))
+    throw new CloudError("Conflict", `the address ${requested} belongs to another load balancer`);
   if (requested && !ranges.some((range) => inAddressRange(range, requested))) {
-    const text = ranges.map(({ first, last }) => `${formatIp(first)} to ${formatIp(last)}`).join(" or ");
-    throw new CloudError("BadRequest", `the address ${requested} isn't one of this cloud, which has ${text}`);
+    const text = ranges
+      .map(({ first, last }) => `${formatIp(first)} to ${formatIp(last)}`)
+      .join(" or ");
+    throw new CloudError(
+      "BadRequest",
+      `the address ${requested} isn't one of this cloud, which has ${text}`,
+    );
   }
   return ranges.map((range) => {
     const preferred = requested && inAddressRange(range, requested) ? [requested] : before;
-    const found = preferred.find((one) => inAddressRange(range, one) && !taken.has(one)) ?? firstFreeAddress(range, taken);
-    if (!found) throw new CloudError("Conflict", `all addresses from ${formatIp(range.first)} to ${formatIp(range.last)} are in use`);
+    const found =
+      preferred.find((one) => inAddressRange(range, one) && !taken.has(one)) ??
+      firstFreeAddress(range, taken);
+    if (!found)
+      throw new CloudError(
+        "Conflict",
+        `all addresses from ${formatIp(range.first)} to ${formatIp(range.last)} are in use`,
+      );
     return found;
   });
 }
 
-/** Returns the relay rules for a load balancer. Backends use the same IP family as the frontend address. */
-export function buildRelayRules(balancer: LoadBalancer, instances: readonly Instance[], visible: readonly string[]): LoadBalancerRule[] {
+/**
+ * Returns the relay rules for a load balancer. Backends use the same IP family as the frontend
+ * address.
+ */
+export function buildRelayRules(
+  balancer: LoadBalancer,
+  instances: readonly Instance[],
+  visible: readonly string[],
+): LoadBalancerRule[] {
   const members = instances.filter(({ id }) => balancer.instances.includes(id));
   return balancer.addresses.flatMap((address) => {
     const isSame = (other: string) => getIpFamily(other) === getIpFamily(address);
@@ -96,7 +146,9 @@ export function buildRelayRules(balancer: LoadBalancer, instances: readonly Inst
       backends: targets.map((target) => joinHostPort(target, instancePort)),
       ...(balancer.affinitySeconds ? { affinityMs: balancer.affinitySeconds * 1000 } : {}),
       ...(balancer.sourceRanges.length > 0 ? { sources: balancer.sourceRanges } : {}),
-      ...(balancer.preserveClientIp ? { preserveSource: visible.filter((range) => isSame(range)) } : {}),
+      ...(balancer.preserveClientIp
+        ? { preserveSource: visible.filter((range) => isSame(range)) }
+        : {}),
       healthPort: balancer.healthPort,
     }));
   });

@@ -7,13 +7,18 @@ export type GroupConfig = Omit<NodeGroup, "target">;
 
 const RETRY_MS = 10_000;
 
-/** Parses "pool=0:5:small": name, minimum size, maximum size and instance type. @throws Error */
+/**
+ * Parses "pool=0:5:small": name, minimum size, maximum size and instance type.
+ * @throws Error
+ */
 export function parseGroup(text: string): GroupConfig {
   const match = /^([a-z][a-z0-9]{0,5})=(\d+):(\d+)(?::([a-z]+))?$/.exec(text);
   const min = Number(match?.[2]);
   const max = Number(match?.[3]);
   if (!match?.[1] || min > max)
-    throw new Error(`"${text}" is not a node group such as pool=0:5:small, with a name of up to 6 letters and digits`);
+    throw new Error(
+      `"${text}" is not a node group such as pool=0:5:small, with a name of up to 6 letters and digits`,
+    );
   return { id: match[1], min, max, type: match[4] ?? "small" };
 }
 
@@ -50,11 +55,17 @@ export class NodeGroups {
   async setTarget(id: string, target: number): Promise<NodeGroup> {
     const { min, max } = this.find(id);
     if (!Number.isInteger(target) || target < min || target > max) {
-      throw new CloudError("BadRequest", `the node group ${id} can have ${min} to ${max} instances, and not ${target}`);
+      throw new CloudError(
+        "BadRequest",
+        `the node group ${id} can have ${min} to ${max} instances, and not ${target}`,
+      );
     }
     const members = await this.members(id);
     if (target < members.length) {
-      throw new CloudError("Conflict", `${id} has ${members.length} instances. Delete those that aren't needed any more`);
+      throw new CloudError(
+        "Conflict",
+        `${id} has ${members.length} instances. Delete those that aren't needed any more`,
+      );
     }
     this.save(id, target);
     this.fill();
@@ -67,10 +78,12 @@ export class NodeGroups {
     const members = await this.members(id);
     const toDelete = instances.map((one) => {
       const member = members.find((each) => each.id === one);
-      if (!member) throw new CloudError("BadRequest", `"${one}" is not an instance of the node group ${id}`);
+      if (!member)
+        throw new CloudError("BadRequest", `"${one}" is not an instance of the node group ${id}`);
       return member;
     });
-    if (target - toDelete.length < min) throw new CloudError("Conflict", `the node group ${id} needs at least ${min} instances`);
+    if (target - toDelete.length < min)
+      throw new CloudError("Conflict", `the node group ${id} needs at least ${min} instances`);
     for (const member of toDelete) {
       this.save(id, this.find(id).target - 1);
       await this.deps.instances.remove(member.id);

@@ -10,7 +10,10 @@ export interface InstanceRecord {
   group: string;
 }
 
-/** The cloud's persistent state. Invariant: it is saved before the response to a mutating request is sent. */
+/**
+ * The cloud's persistent state. Invariant: it is saved before the response to a mutating request is
+ * sent.
+ */
 export interface Records {
   /** By instance name. */
   instances: Record<string, InstanceRecord>;
@@ -21,7 +24,13 @@ export interface Records {
   volumes: Record<string, Volume>;
 }
 
-export const emptyRecords = (): Records => ({ instances: {}, targets: {}, loadBalancers: {}, routes: {}, volumes: {} });
+export const emptyRecords = (): Records => ({
+  instances: {},
+  targets: {},
+  loadBalancers: {},
+  routes: {},
+  volumes: {},
+});
 
 export interface RecordStore {
   readonly records: Records;

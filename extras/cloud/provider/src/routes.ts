@@ -21,10 +21,14 @@ export class Routes {
   list = (): Route[] => Object.values(this.deps.store.records.routes);
 
   async create({ instance, destination }: Pick<Route, "instance" | "destination">): Promise<Route> {
-    if (!parseCidr(destination ?? "")) throw new CloudError("BadRequest", `"${destination}" is not a valid CIDR`);
+    if (!parseCidr(destination ?? ""))
+      throw new CloudError("BadRequest", `"${destination}" is not a valid CIDR`);
     const { id: owner } = await this.deps.instances.find(instance);
-    const other = this.list().find((route) => route.destination === destination && route.instance !== owner);
-    if (other) throw new CloudError("Conflict", `${destination} is already routed to ${other.instance}`);
+    const other = this.list().find(
+      (route) => route.destination === destination && route.instance !== owner,
+    );
+    if (other)
+      throw new CloudError("Conflict", `${destination} is already routed to ${other.instance}`);
     const id = `${owner}-${destination.replace(/[/:]/g, "-")}`;
     const route = { id, instance: owner, destination };
     this.deps.store.records.routes[id] = route;
@@ -34,7 +38,8 @@ export class Routes {
   }
 
   async remove(id: string): Promise<void> {
-    if (!this.deps.store.records.routes[id]) throw new CloudError("NotFound", `there is no route "${id}"`);
+    if (!this.deps.store.records.routes[id])
+      throw new CloudError("NotFound", `there is no route "${id}"`);
     delete this.deps.store.records.routes[id];
     this.deps.store.save();
     await this.apply();
@@ -42,8 +47,11 @@ export class Routes {
 
   /** Must be called when instances may have been deleted. */
   async apply(): Promise<void> {
-    const addresses = new Map((await this.deps.instances.list()).map(({ id, addresses }) => [id, addresses]));
-    const isSame = (cidr: string) => (address: string) => address.includes(":") === cidr.includes(":");
+    const addresses = new Map(
+      (await this.deps.instances.list()).map(({ id, addresses }) => [id, addresses]),
+    );
+    const isSame = (cidr: string) => (address: string) =>
+      address.includes(":") === cidr.includes(":");
     await this.deps.apply(
       new Map(
         this.list().flatMap(({ destination, instance }) => {

@@ -48,17 +48,28 @@ export class Volumes {
     if (!(sizeBytes > 0)) throw new CloudError("BadRequest", "size_bytes must be greater than 0");
     const same = this.list().find((volume) => volume.name === name);
     if (same && (same.sizeBytes < sizeBytes || same.zone !== zone)) {
-      throw new CloudError("Conflict", `there is a volume "${name}" of ${same.sizeBytes} bytes in ${same.zone}`);
+      throw new CloudError(
+        "Conflict",
+        `there is a volume "${name}" of ${same.sizeBytes} bytes in ${same.zone}`,
+      );
     }
     if (same) return same;
     const id = `vol-${Buffer.from(this.deps.random.bytes(4)).toString("hex")}`;
     await this.deps.disks.create(id);
-    return this.save({ id, name, sizeBytes: Math.ceil(sizeBytes / GIB) * GIB, zone, state: "available", instance: "" });
+    return this.save({
+      id,
+      name,
+      sizeBytes: Math.ceil(sizeBytes / GIB) * GIB,
+      zone,
+      state: "available",
+      instance: "",
+    });
   }
 
   async remove(id: string): Promise<void> {
     const volume = this.find(id);
-    if (volume.state !== "available") throw new CloudError("Conflict", `the volume ${id} is ${volume.state} (${volume.instance})`);
+    if (volume.state !== "available")
+      throw new CloudError("Conflict", `the volume ${id} is ${volume.state} (${volume.instance})`);
     delete this.deps.store.records.volumes[id];
     this.deps.store.save();
     await this.deps.disks.remove(id);
@@ -81,7 +92,9 @@ export class Volumes {
       );
     }
     // A retry also completes an attach that failed halfway.
-    const attached = isAlreadyAttached ? volume : this.save({ ...volume, state: "attached", instance: instance.id });
+    const attached = isAlreadyAttached
+      ? volume
+      : this.save({ ...volume, state: "attached", instance: instance.id });
     await this.deps.disks.plug(id, instance.name);
     return attached;
   }
@@ -101,7 +114,8 @@ export class Volumes {
     for (const volume of this.list()) {
       if (volume.state === "available") continue;
       const owner = instances.find(({ id }) => id === volume.instance);
-      if (owner && (volume.state === "attached" || this.deps.faults.detachIsStuck(volume.id))) continue;
+      if (owner && (volume.state === "attached" || this.deps.faults.detachIsStuck(volume.id)))
+        continue;
       if (owner) await this.deps.disks.unplug(volume.id, owner.name);
       this.save({ ...volume, state: "available", instance: "" });
     }

@@ -17,5 +17,15 @@ export interface ServiceImport extends Namespaced<KubeObject> {
 
 const GROUP = "multicluster.x-k8s.io";
 
-export const ServiceExports = resourceType<ServiceExport>(GROUP, "v1alpha1", "serviceexports", "ServiceExport");
-export const ServiceImports = resourceType<ServiceImport>(GROUP, "v1alpha1", "serviceimports", "ServiceImport");
+export const ServiceExports = resourceType<ServiceExport>(
+  GROUP,
+  "v1alpha1",
+  "serviceexports",
+  "ServiceExport",
+);
+export const ServiceImports = resourceType<ServiceImport>(
+  GROUP,
+  "v1alpha1",
+  "serviceimports",
+  "ServiceImport",
+);

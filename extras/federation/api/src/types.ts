@@ -12,9 +12,15 @@ import {
 /** A cluster that belongs to the federation (cluster.karmada.io/v1alpha1). */
 export interface Cluster extends KubeObject {
   spec: {
-    /** The UID of the cluster's kube-system namespace. It detects a cluster that joins twice under different names. */
+    /**
+     * The UID of the cluster's kube-system namespace. It detects a cluster that joins twice under
+     * different names.
+     */
     id?: string;
-    /** The federation connects to its members. Karmada's Pull mode, with an agent in each member, is not supported. */
+    /**
+     * The federation connects to its members. Karmada's Pull mode, with an agent in each member, is
+     * not supported.
+     */
     syncMode: "Push";
     /** URL of the cluster's API server. */
     apiEndpoint?: string;
@@ -65,7 +71,10 @@ export interface ResourceSelector {
 export interface ReplicaScheduling {
   /** Duplicated: every cluster gets all replicas. Divided: the clusters share them. */
   replicaSchedulingType?: "Duplicated" | "Divided";
-  /** Aggregated: in as few clusters as possible. Weighted: in proportion to weights, which default to equal. */
+  /**
+   * Aggregated: in as few clusters as possible. Weighted: in proportion to weights, which default
+   * to equal.
+   */
   replicaDivisionPreference?: "Aggregated" | "Weighted";
   weightPreference?: {
     staticWeightList?: { targetCluster: ClusterAffinity; weight: number }[];
@@ -103,7 +112,10 @@ export interface Overriders {
   /** Operations of a JSON patch (RFC 6902). */
   plaintext?: { path: string; operator: PlainOperator; value?: unknown }[];
   imageOverrider?: {
-    /** The field with the image, such as /spec/containers/0/image. By default, the images of all containers change. */
+    /**
+     * The field with the image, such as /spec/containers/0/image. By default, the images of all
+     * containers change.
+     */
     predicate?: { path: string };
     component: "Registry" | "Repository" | "Tag";
     operator: PlainOperator;
@@ -166,7 +178,10 @@ export interface EvictionTask {
   creationTimestamp: string;
 }
 
-/** Binds one object to its clusters and holds its status in each (work.karmada.io/v1alpha2). The federation creates one per object. */
+/**
+ * Binds one object to its clusters and holds its status in each (work.karmada.io/v1alpha2). The
+ * federation creates one per object.
+ */
 export interface ResourceBinding extends KubeObject {
   spec: {
     resource: ObjectReference;
@@ -201,7 +216,10 @@ export interface AggregatedStatusItem {
   health?: Health;
 }
 
-/** The desired state of an object in one cluster (work.karmada.io/v1alpha1), in the namespace karmada-es-CLUSTER. */
+/**
+ * The desired state of an object in one cluster (work.karmada.io/v1alpha1), in the namespace
+ * karmada-es-CLUSTER.
+ */
 export interface Work extends Namespaced<KubeObject> {
   spec: { workload: { manifests: KubeObject[] } };
   status?: {
@@ -211,7 +229,15 @@ export interface Work extends Namespaced<KubeObject> {
 }
 
 export interface ManifestStatus {
-  identifier: { ordinal: number; group: string; version: string; kind: string; resource: string; namespace?: string; name: string };
+  identifier: {
+    ordinal: number;
+    group: string;
+    version: string;
+    kind: string;
+    resource: string;
+    namespace?: string;
+    name: string;
+  };
   status?: Record<string, unknown>;
   health?: Health;
 }
@@ -222,23 +248,47 @@ export const CREDENTIALS_NAMESPACE = "karmada-cluster";
 const POLICY = ["policy.karmada.io", "v1alpha1"] as const;
 const inCluster = false;
 
-export const Clusters = resourceType<Cluster>("cluster.karmada.io", "v1alpha1", "clusters", "Cluster", inCluster);
-export const PropagationPolicies = resourceType<PropagationPolicy>(...POLICY, "propagationpolicies", "PropagationPolicy");
+export const Clusters = resourceType<Cluster>(
+  "cluster.karmada.io",
+  "v1alpha1",
+  "clusters",
+  "Cluster",
+  inCluster,
+);
+export const PropagationPolicies = resourceType<PropagationPolicy>(
+  ...POLICY,
+  "propagationpolicies",
+  "PropagationPolicy",
+);
 export const ClusterPropagationPolicies = resourceType<PropagationPolicy>(
   ...POLICY,
   "clusterpropagationpolicies",
   "ClusterPropagationPolicy",
   inCluster,
 );
-export const OverridePolicies = resourceType<OverridePolicy>(...POLICY, "overridepolicies", "OverridePolicy");
+export const OverridePolicies = resourceType<OverridePolicy>(
+  ...POLICY,
+  "overridepolicies",
+  "OverridePolicy",
+);
 export const ClusterOverridePolicies = resourceType<OverridePolicy>(
   ...POLICY,
   "clusteroverridepolicies",
   "ClusterOverridePolicy",
   inCluster,
 );
-export const ClusterTaintPolicies = resourceType<ClusterTaintPolicy>(...POLICY, "clustertaintpolicies", "ClusterTaintPolicy", inCluster);
-export const ResourceBindings = resourceType<ResourceBinding>("work.karmada.io", "v1alpha2", "resourcebindings", "ResourceBinding");
+export const ClusterTaintPolicies = resourceType<ClusterTaintPolicy>(
+  ...POLICY,
+  "clustertaintpolicies",
+  "ClusterTaintPolicy",
+  inCluster,
+);
+export const ResourceBindings = resourceType<ResourceBinding>(
+  "work.karmada.io",
+  "v1alpha2",
+  "resourcebindings",
+  "ResourceBinding",
+);
 export const ClusterResourceBindings = resourceType<ResourceBinding>(
   "work.karmada.io",
   "v1alpha2",

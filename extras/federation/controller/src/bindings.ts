@@ -1,8 +1,15 @@
 import type { ResourceType, Stored } from "@flotilla/api";
 import { type Informer, type InformerFactory, splitKey } from "@flotilla/client";
-import { ClusterResourceBindings, type ResourceBinding, ResourceBindings } from "@flotilla/federation-api";
+import {
+  ClusterResourceBindings,
+  type ResourceBinding,
+  ResourceBindings,
+} from "@flotilla/federation-api";
 
-/** Namespaced objects have a ResourceBinding in their namespace. Cluster-scoped objects have a ClusterResourceBinding. */
+/**
+ * Namespaced objects have a ResourceBinding in their namespace. Cluster-scoped objects have a
+ * ClusterResourceBinding.
+ */
 export const bindingType = (namespace: string | undefined): ResourceType<ResourceBinding> =>
   namespace ? ResourceBindings : ClusterResourceBindings;
 

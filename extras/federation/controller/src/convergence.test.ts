@@ -2,7 +2,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ConfigMaps, type Deployment, Deployments, isApiError } from "@flotilla/api";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
-import { Clusters, PropagationPolicies, type PropagationPolicy, type ReplicaScheduling, Works } from "@flotilla/federation-api";
+import {
+  Clusters,
+  PropagationPolicies,
+  type PropagationPolicy,
+  type ReplicaScheduling,
+  Works,
+} from "@flotilla/federation-api";
 import { configMap, deployment, policy, startFederation } from "./testing/world.ts";
 
 const STRATEGIES: (ReplicaScheduling | undefined)[] = [
@@ -13,8 +19,9 @@ const STRATEGIES: (ReplicaScheduling | undefined)[] = [
 ];
 
 /**
- * Simulates random events: Deployments and policies change, clusters fail, recover, leave and join, objects are deleted in a member, and
- * watches disconnect. Once the disruptions stop, every cluster must converge to the bindings.
+ * Simulates random events: Deployments and policies change, clusters fail, recover, leave and join,
+ * objects are deleted in a member, and watches disconnect. Once the disruptions stop, every cluster
+ * must converge to the bindings.
  */
 function simulate(random: Random) {
   const f = startFederation({ madrid: 30, berlin: 20, paris: 10 });
@@ -26,7 +33,8 @@ function simulate(random: Random) {
       const old = web();
       const replicas = randomInt(random, 12);
       if (!old) await f.api.create(Deployments, deployment(replicas));
-      else await f.api.update(Deployments, { ...old, spec: { ...old.spec!, replicas } } as Deployment);
+      else
+        await f.api.update(Deployments, { ...old, spec: { ...old.spec!, replicas } } as Deployment);
     },
     () => f.api.delete(Deployments, "web", { namespace: "default" }),
     () => f.api.create(ConfigMaps, configMap(`c${randomInt(random, 3)}`)),
@@ -40,7 +48,9 @@ function simulate(random: Random) {
     },
     async () => {
       const [old] = f.api.all(PropagationPolicies);
-      const next = policy({ replicaScheduling: pick(STRATEGIES) } as PropagationPolicy["spec"]["placement"]);
+      const next = policy({
+        replicaScheduling: pick(STRATEGIES),
+      } as PropagationPolicy["spec"]["placement"]);
       await (old ? f.api.update(PropagationPolicies, { ...old, spec: next.spec }) : f.apply(next));
     },
     () => pick(members).client.delete(Deployments, "web", { namespace: "default" }),
@@ -67,7 +77,12 @@ for (let seed = 1; seed <= 12; seed++) {
     const targets = w.binding()?.spec.clusters ?? [];
     const joined = w.members.filter(({ name }) => w.cluster(name));
     const has = (name: string) => targets.find((target) => target.name === name);
-    for (const member of joined) assert.equal(member.replicas(), has(member.name) && (has(member.name)!.replicas ?? 0), member.name);
+    for (const member of joined)
+      assert.equal(
+        member.replicas(),
+        has(member.name) && (has(member.name)!.replicas ?? 0),
+        member.name,
+      );
     const isDivided = w.binding()?.spec.placement?.replicaScheduling !== undefined;
     if (w.binding() && joined.length > 0 && isDivided) {
       const sum = targets.reduce((all, { replicas = 0 }) => all + replicas, 0);

@@ -1,7 +1,12 @@
 import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
-import { createClient, electionConfig, leaderElectionFlags, loadKubeconfig } from "@flotilla/client";
+import {
+  createClient,
+  electionConfig,
+  leaderElectionFlags,
+  loadKubeconfig,
+} from "@flotilla/client";
 import { restDeps } from "@flotilla/client/rest/call.ts";
 import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
@@ -11,7 +16,11 @@ import { defaultConfig } from "./context.ts";
 import { connectRest } from "./members/access.ts";
 
 const FLAGS = {
-  kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API of the federation" },
+  kubeconfig: {
+    type: "string",
+    default: "",
+    help: "path to the kubeconfig with which to reach the API of the federation",
+  },
   "cluster-status-update-frequency": {
     type: "duration",
     default: defaultConfig.clusterStatusUpdateFrequencyMs,
@@ -34,29 +43,43 @@ const FLAGS = {
 
 const readFile = (path: string) => readFileSync(path, "utf8");
 
-await runMain("federation", "Propagates objects to member clusters, and aggregates their status.", FLAGS, async (flags, deps) => {
-  const config = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "federation" };
-  const client = createClient({ ...deps, readFile }, config);
-  const http = createNodeHttp(config.server, config.tls);
-  const rest = restDeps({ ...deps, readFile, http }, config);
-  const federation = createFederation(
-    { ...deps, client, kinds: () => discoverKinds(rest), connect: (member) => connectRest(deps.clock, member) },
-    {
-      clusterStatusUpdateFrequencyMs: flags["cluster-status-update-frequency"],
-      clusterFailureThresholdMs: flags["cluster-failure-threshold"],
-      clusterSuccessThresholdMs: flags["cluster-success-threshold"],
-    },
-  );
-  const eventLoop = eventLoopCheck(deps.clock);
-  const port = flags["healthz-port"];
-  const healthServer = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...federation.checks()]) : undefined;
-  const running = federation.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
-  return {
-    async stop() {
-      healthServer?.close();
-      await running.stop();
-      client.close();
-      http.close();
-    },
-  };
-});
+await runMain(
+  "federation",
+  "Propagates objects to member clusters, and aggregates their status.",
+  FLAGS,
+  async (flags, deps) => {
+    const config = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "federation" };
+    const client = createClient({ ...deps, readFile }, config);
+    const http = createNodeHttp(config.server, config.tls);
+    const rest = restDeps({ ...deps, readFile, http }, config);
+    const federation = createFederation(
+      {
+        ...deps,
+        client,
+        kinds: () => discoverKinds(rest),
+        connect: (member) => connectRest(deps.clock, member),
+      },
+      {
+        clusterStatusUpdateFrequencyMs: flags["cluster-status-update-frequency"],
+        clusterFailureThresholdMs: flags["cluster-failure-threshold"],
+        clusterSuccessThresholdMs: flags["cluster-success-threshold"],
+      },
+    );
+    const eventLoop = eventLoopCheck(deps.clock);
+    const port = flags["healthz-port"];
+    const healthServer = port
+      ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...federation.checks()])
+      : undefined;
+    const running = federation.start(
+      electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`),
+    );
+    return {
+      async stop() {
+        healthServer?.close();
+        await running.stop();
+        client.close();
+        http.close();
+      },
+    };
+  },
+);

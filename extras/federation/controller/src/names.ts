@@ -10,17 +10,25 @@ export const worksNamespace = (cluster: string): string => WORKS_PREFIX + cluste
 export const clusterOfWorks = (namespace: string | undefined): string | undefined =>
   namespace?.startsWith(WORKS_PREFIX) ? namespace.slice(WORKS_PREFIX.length) : undefined;
 
-/** Whether a namespace is a system namespace of Kubernetes or the federation. Its objects aren't propagated. */
+/**
+ * Whether a namespace is a system namespace of Kubernetes or the federation. Its objects aren't
+ * propagated.
+ */
 export const isReserved = (namespace: string): boolean =>
-  /^(kube-|karmada-system$|karmada-cluster$)/.test(namespace) || clusterOfWorks(namespace) !== undefined;
+  /^(kube-|karmada-system$|karmada-cluster$)/.test(namespace) ||
+  clusterOfWorks(namespace) !== undefined;
 
 /** Names of RBAC objects may contain ":", which other names must not. */
 const sanitize = (name: string): string => name.replaceAll(":", ".").toLowerCase();
 
 /** Returns the name of the ResourceBinding for an object, such as "web-deployment". */
-export const bindingName = ({ kind, name }: ObjectReference): string => `${sanitize(name)}-${kind.toLowerCase()}`;
+export const bindingName = ({ kind, name }: ObjectReference): string =>
+  `${sanitize(name)}-${kind.toLowerCase()}`;
 
-/** Returns the name of an object's Works. It contains a hash, because Works for objects from all namespaces share one namespace. */
+/**
+ * Returns the name of an object's Works. It contains a hash, because Works for objects from all
+ * namespaces share one namespace.
+ */
 export const workName = ({ kind, name, namespace = "" }: ObjectReference): string =>
   `${sanitize(name)}-${templateHash([namespace, kind, name])}`;
 

@@ -7,11 +7,18 @@ type Ref = { apiVersion?: string; kind?: string };
 
 const SEPARATOR = " ";
 
-/** Returns the key of an object among those of all kinds, such as "apps/v1 Deployment default/web". */
-export const templateKey = ({ apiVersion, kind }: Ref, meta: { name?: string; namespace?: string }): string =>
-  [apiVersion, kind, objectKey(meta)].join(SEPARATOR);
+/**
+ * Returns the key of an object among those of all kinds, such as "apps/v1 Deployment default/web".
+ */
+export const templateKey = (
+  { apiVersion, kind }: Ref,
+  meta: { name?: string; namespace?: string },
+): string => [apiVersion, kind, objectKey(meta)].join(SEPARATOR);
 
-/** Caches the resource templates that policies select. They can be of any kind, so informers are started on demand. */
+/**
+ * Caches the resource templates that policies select. They can be of any kind, so informers are
+ * started on demand.
+ */
 export class Templates {
   private readonly kinds: Kinds;
   private readonly informers: InformerFactory;
@@ -28,7 +35,9 @@ export class Templates {
     this.listeners.push(listener);
   }
 
-  /** Resolves once the informer for this kind has synced, or to undefined if the kind isn't served. */
+  /**
+   * Resolves once the informer for this kind has synced, or to undefined if the kind isn't served.
+   */
   async watch(ref: Ref): Promise<Informer<KubeObject> | undefined> {
     const type = await this.kinds.find(ref);
     if (!type) return undefined;
@@ -38,7 +47,8 @@ export class Templates {
       informer = this.informers.informer(type);
       this.watched.set(name, informer);
       const onEvent = ({ metadata }: KubeObject) => {
-        for (const listener of this.listeners) listener(templateKey({ apiVersion: getApiVersion(type), kind: type.kind }, metadata));
+        for (const listener of this.listeners)
+          listener(templateKey({ apiVersion: getApiVersion(type), kind: type.kind }, metadata));
       };
       informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
     }
@@ -47,14 +57,23 @@ export class Templates {
   }
 
   /** Returns an object, or undefined if it doesn't exist. Its kind and version are always set. */
-  async find(ref: Ref, meta: { name: string; namespace?: string }): Promise<KubeObject | undefined> {
+  async find(
+    ref: Ref,
+    meta: { name: string; namespace?: string },
+  ): Promise<KubeObject | undefined> {
     const informer = await this.watch(ref);
     const found = informer?.lister.get(meta.name, meta.namespace);
     return found && { ...found, apiVersion: ref.apiVersion, kind: ref.kind };
   }
 
-  /** Returns the object that a binding refers to. A binding can only refer to objects in its own namespace, regardless of its author. */
-  async findByBinding({ metadata, spec: { resource } }: ResourceBinding): Promise<KubeObject | undefined> {
+  /**
+   * Returns the object that a binding refers to. A binding can only refer to objects in its own
+   * namespace, regardless of its author.
+   */
+  async findByBinding({
+    metadata,
+    spec: { resource },
+  }: ResourceBinding): Promise<KubeObject | undefined> {
     const object = await this.find(resource, resource);
     return object?.metadata.namespace === metadata.namespace ? object : undefined;
   }
@@ -70,12 +89,19 @@ export class Templates {
 
   keys(): string[] {
     return [...this.watched.values()].flatMap(({ type, lister }) =>
-      lister.list().map(({ metadata }) => templateKey({ apiVersion: getApiVersion(type), kind: type.kind }, metadata)),
+      lister
+        .list()
+        .map(({ metadata }) =>
+          templateKey({ apiVersion: getApiVersion(type), kind: type.kind }, metadata),
+        ),
     );
   }
 }
 
-export function parseKey(key: string): { ref: Required<Ref>; meta: { name: string; namespace?: string } } {
+export function parseKey(key: string): {
+  ref: Required<Ref>;
+  meta: { name: string; namespace?: string };
+} {
   const [apiVersion = "", kind = "", object = ""] = key.split(SEPARATOR);
   return { ref: { apiVersion, kind }, meta: splitKey(object) };
 }

@@ -13,7 +13,8 @@ export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluste
     idleMs: 10_000,
     async poll(cluster) {
       const startMs = clock.now();
-      const read = (signal: AbortSignal) => cluster.apiClient().get(Services, "kubernetes", { namespace: "default", signal });
+      const read = (signal: AbortSignal) =>
+        cluster.apiClient().get(Services, "kubernetes", { namespace: "default", signal });
       const succeeded = await withTimeout(clock, TIMEOUT_MS, read).then(
         () => true,
         () => false,
@@ -22,7 +23,12 @@ export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluste
       else unknown.add("objects");
       // A cluster that is being started isn't a failure.
       if (ok !== undefined && ok !== succeeded)
-        live.report({ type: "probe", at: succeeded ? clock.now() : startMs, probe: "api", ok: succeeded });
+        live.report({
+          type: "probe",
+          at: succeeded ? clock.now() : startMs,
+          probe: "api",
+          ok: succeeded,
+        });
       if (succeeded || ok !== undefined) ok = succeeded;
     },
   };

@@ -1,14 +1,25 @@
 import type { FaultLeases } from "@flotilla/control";
 import { type Component, resolveTarget } from "@flotilla/control";
 import { type FaultEntry, type Key, type LiveTable, listEntries } from "@flotilla/recording";
-import { type ActiveFault, CloudFault_Kind, type Fault, type NetworkFault, type PodRef, ProcessFault_State } from "@flotilla/rpc/control";
+import {
+  type ActiveFault,
+  CloudFault_Kind,
+  type Fault,
+  type NetworkFault,
+  type PodRef,
+  ProcessFault_State,
+} from "@flotilla/rpc/control";
 import type { FaultSet } from "@flotilla/rpc/control/faults";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 export type FaultLister = Pick<FaultLeases, "list">;
 
 /** Collects all active faults, whoever injected them. */
-export function faultList({ clock, live, faults }: Sources & { faults: { leases: FaultLister } }): Collector<AnyCluster> {
+export function faultList({
+  clock,
+  live,
+  faults,
+}: Sources & { faults: { leases: FaultLister } }): Collector<AnyCluster> {
   return {
     name: "faults",
     watchedMs: 250,
@@ -22,7 +33,14 @@ export function faultList({ clock, live, faults }: Sources & { faults: { leases:
         // A fault that targets a leader keeps its initial target.
         const entry = before ? { ...before, hits: fault.hits } : entryOf(fault, live);
         live.set(key, entry);
-        if (!before) live.report({ type: "fault-started", at: entry.since, fault: key, action: entry.action, targets: entry.targets });
+        if (!before)
+          live.report({
+            type: "fault-started",
+            at: entry.since,
+            fault: key,
+            action: entry.action,
+            targets: entry.targets,
+          });
       }
       for (const [key] of [...listEntries(live.table, "fault")]) {
         if (existing.has(key)) continue;
@@ -38,8 +56,12 @@ function entryOf({ fault, sinceMs: since, hits }: ActiveFault, live: LiveTable):
   return { kind: kind!.$case, since, hits, ...describe(kind!, live) };
 }
 
-function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<FaultEntry, "action" | "targets" | "flows"> {
-  const stateOf = (state: ProcessFault_State) => (state === ProcessFault_State.PAUSED ? "pause" : "down");
+function describe(
+  kind: NonNullable<Fault["kind"]>,
+  live: LiveTable,
+): Pick<FaultEntry, "action" | "targets" | "flows"> {
+  const stateOf = (state: ProcessFault_State) =>
+    state === ProcessFault_State.PAUSED ? "pause" : "down";
   switch (kind.$case) {
     case "process":
       return { action: stateOf(kind.value.state), targets: targetsOf(kind.value.target, live) };
@@ -59,16 +81,31 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
     case "stress":
     case "clock": {
       const { target, pod } = kind.value;
-      return { action: kind.$case === "stress" ? "stress" : "wrong clock", targets: target ? targetsOf(target, live) : podTargets(pod) };
+      return {
+        action: kind.$case === "stress" ? "stress" : "wrong clock",
+        targets: target ? targetsOf(target, live) : podTargets(pod),
+      };
     }
     case "certificate":
-      return { action: "expired certificate", targets: [`process/${kind.value.node}/${kind.value.component}`] };
+      return {
+        action: "expired certificate",
+        targets: [`process/${kind.value.node}/${kind.value.component}`],
+      };
     case "staleReads":
       return { action: "stale reads", targets: [`process/${kind.value.node}/kube-apiserver`] };
     case "cloud":
-      return { action: kind.value.kind === CloudFault_Kind.THROTTLED ? "throttled cloud" : "volumes that can't be detached", targets: [] };
+      return {
+        action:
+          kind.value.kind === CloudFault_Kind.THROTTLED
+            ? "throttled cloud"
+            : "volumes that can't be detached",
+        targets: [],
+      };
     case "volume":
-      return { action: kind.value.kind ? "disk faults" : "volume prepared for disk faults", targets: [`node/${kind.value.node}`] };
+      return {
+        action: kind.value.kind ? "disk faults" : "volume prepared for disk faults",
+        targets: [`node/${kind.value.node}`],
+      };
     case "restart":
       return { action: "restarts without backoff", targets: [`node/${kind.value.node}`] };
   }
@@ -92,7 +129,10 @@ function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "ta
   return { targets: [...nodes, ...pods], flows: flows.map(({ from, to }) => ({ from, to })) };
 }
 
-/** Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the target. */
+/**
+ * Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the
+ * target.
+ */
 const podTargets = (pod: PodRef | undefined): Key[] => (pod ? [`node/${pod.node}`] : []);
 
 function etcdAction(faults: FaultSet | undefined): string {
@@ -114,9 +154,19 @@ function targetsOf(text: string, live: LiveTable): Key[] {
     const [, node, component] = key.split("/") as [string, string, string];
     return { node, component, name: `${component}-${node}` };
   });
-  const leading = [...listEntries(live.table, "leader")].map(([key, { node }]) => [key.slice("leader/".length), node]);
-  const etcd = [...listEntries(live.table, "member")].find(([, { role }]) => role === "leader")?.[0].slice("member/".length);
-  const target = resolveTarget(text, nodes, components, { ...Object.fromEntries(leading), ...(etcd ? { etcd } : {}) });
+  const leading = [...listEntries(live.table, "leader")].map(([key, { node }]) => [
+    key.slice("leader/".length),
+    node,
+  ]);
+  const etcd = [...listEntries(live.table, "member")]
+    .find(([, { role }]) => role === "leader")?.[0]
+    .slice("member/".length);
+  const target = resolveTarget(text, nodes, components, {
+    ...Object.fromEntries(leading),
+    ...(etcd ? { etcd } : {}),
+  });
   if (target.kind === "node") return [`node/${target.name}`];
-  return target.kind === "components" ? target.components.map(({ node, component }): Key => `process/${node}/${component}`) : [];
+  return target.kind === "components"
+    ? target.components.map(({ node, component }): Key => `process/${node}/${component}`)
+    : [];
 }

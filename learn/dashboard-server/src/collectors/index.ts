@@ -7,7 +7,10 @@ import { objects } from "./objects.ts";
 import { usage } from "./usage.ts";
 import { writeProbe } from "./write-probe.ts";
 
-/** The collectors that only need the API. They also work for clusters whose nodes are on other hosts. */
+/**
+ * The collectors that only need the API. They also work for clusters whose nodes are on other
+ * hosts.
+ */
 export const apiCollectors = (sources: Sources, leases: FaultLister): Collector<AnyCluster>[] => [
   clusterState(sources),
   leaders(sources),

@@ -11,14 +11,16 @@ import { ViewWatch } from "../objects/watch.ts";
 import { WORKLOADS } from "../objects/workloads.ts";
 
 /**
- * Watches pods, nodes, workloads, Services and events. The watches are always open: they are free while nothing changes, and the recording
- * must cover the time before the dashboard is opened.
+ * Watches pods, nodes, workloads, Services and events. The watches are always open: they are free
+ * while nothing changes, and the recording must cover the time before the dashboard is opened.
  */
 export function objects(sources: Sources): Collector<AnyCluster> {
   const { clock, random, log, live } = sources;
   const watchOf = (view: ReturnType<MakeView>) => new ViewWatch(view, sources.recordObject);
   const [serviceView, sliceView] = services(sources);
-  const views = [nodes, ...WORKLOADS, replicaSets, ingresses, warnings, imagePulls].map((make) => make(sources));
+  const views = [nodes, ...WORKLOADS, replicaSets, ingresses, warnings, imagePulls].map((make) =>
+    make(sources),
+  );
   const watches = [...views, serviceView].map(watchOf);
   const podWatch = watchOf(pods(sources));
   const sliceWatch = watchOf(sliceView);
@@ -56,6 +58,8 @@ export function objects(sources: Sources): Collector<AnyCluster> {
     );
   }
   function networkFaults(): string[] {
-    return [...listEntries(live.table, "fault")].flatMap(([key, { kind }]) => (kind === "network" ? [key] : []));
+    return [...listEntries(live.table, "fault")].flatMap(([key, { kind }]) =>
+      kind === "network" ? [key] : [],
+    );
   }
 }

@@ -13,15 +13,27 @@ test("during a write outage, probes back off, never overlap on one object, and m
   const waiting = new Set<string>();
   let isDown = false;
   let written = 0;
-  const patch = async (_kind: unknown, name: string, _patch: unknown, { signal }: { signal: AbortSignal }) => {
+  const patch = async (
+    _kind: unknown,
+    name: string,
+    _patch: unknown,
+    { signal }: { signal: AbortSignal },
+  ) => {
     written++;
     assert.ok(!waiting.has(name), `a second write to ${name}`);
     waiting.add(name);
-    if (isDown) await new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+    if (isDown)
+      await new Promise((_, reject) =>
+        signal.addEventListener("abort", () => reject(signal.reason)),
+      );
   };
   const deleted: string[] = [];
   const remove = async (_kind: unknown, name: string) => void deleted.push(name);
-  const client = { patch: (...args: Parameters<typeof patch>) => patch(...args).finally(() => waiting.delete(args[1])), delete: remove };
+  const client = {
+    patch: (...args: Parameters<typeof patch>) =>
+      patch(...args).finally(() => waiting.delete(args[1])),
+    delete: remove,
+  };
   const sources = {
     clock,
     live: { report: (event: { ok: boolean; at: number }) => reports.push(event) },
@@ -48,7 +60,10 @@ test("during a write outage, probes back off, never overlap on one object, and m
     [false, true],
   );
   const measuredMs = reports[1]!.at - reports[0]!.at;
-  assert.ok(measuredMs >= DOWN_MS && measuredMs <= DOWN_MS * 1.1 + 2 * probe.watchedMs, `${measuredMs} ms were measured`);
+  assert.ok(
+    measuredMs >= DOWN_MS && measuredMs <= DOWN_MS * 1.1 + 2 * probe.watchedMs,
+    `${measuredMs} ms were measured`,
+  );
   probe.suspend!();
   assert.equal(new Set(deleted).size, deleted.length);
   assert.ok(deleted.length > 1);

@@ -13,31 +13,46 @@ const BACKOFF_FRACTION = 1 / 10;
 const MAX_PENDING = 20;
 
 /**
- * Measures write outages with small writes to Leases: 2 per second while the dashboard is open, and 20 per second after a fault. If the
- * dashboard is closed, they continue until a current outage ends. They must never add enough load to keep a CPU-starved cluster from
- * recovering:
- * 1. Concurrent writes go to different Leases. On a single one, all but one would conflict, and API servers would keep retrying them.
+ * Measures write outages with small writes to Leases: 2 per second while the dashboard is open, and
+ * 20 per second after a fault. If the dashboard is closed, they continue until a current outage
+ * ends. They must never add enough load to keep a CPU-starved cluster from recovering:
+ * 1. Concurrent writes go to different Leases. On a single one, all but one would conflict, and API
+ *    servers would keep retrying them.
  * 2. Writes back off as the outage lasts. This overestimates its duration by at most 10%.
  */
-export function writeProbe({ clock, live, isWatched, isDisrupted }: Sources): Collector<AnyCluster> {
+export function writeProbe({
+  clock,
+  live,
+  isWatched,
+  isDisrupted,
+}: Sources): Collector<AnyCluster> {
   /** Set while the probe is active. */
   let client: ApiClient | undefined;
   let startedMs = Number.NEGATIVE_INFINITY;
   /** All Leases written so far, and whether a write to them is in flight. */
   const leases = new Map<string, boolean>();
-  const writes = new OutageDetector((ok, at) => live.report({ type: "probe", at, probe: "writes", ok }));
+  const writes = new OutageDetector((ok, at) =>
+    live.report({ type: "probe", at, probe: "writes", ok }),
+  );
 
   const write = async (api: ApiClient, name: string, signal: AbortSignal) => {
     const renewTime = rfc3339Micro(clock.now());
     const body = { spec: { renewTime } };
-    await api.patch(Leases, name, { type: "merge", body }, { namespace: NAMESPACE, signal }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-      return api.create(Leases, { metadata: { name, namespace: NAMESPACE }, ...body }, { signal });
-    });
+    await api
+      .patch(Leases, name, { type: "merge", body }, { namespace: NAMESPACE, signal })
+      .catch((error) => {
+        if (!isNotFound(error)) throw error;
+        return api.create(
+          Leases,
+          { metadata: { name, namespace: NAMESPACE }, ...body },
+          { signal },
+        );
+      });
   };
   /** Returns a Lease without a write in flight, or undefined if there is none. */
   const freeLease = () => {
-    for (let n = 1; n <= MAX_PENDING; n++) if (!leases.get(`flotilla-dashboard-${n}`)) return `flotilla-dashboard-${n}`;
+    for (let n = 1; n <= MAX_PENDING; n++)
+      if (!leases.get(`flotilla-dashboard-${n}`)) return `flotilla-dashboard-${n}`;
     return undefined;
   };
   const intervalMs = () => {
@@ -46,7 +61,8 @@ export function writeProbe({ clock, live, isWatched, isDisrupted }: Sources): Co
   };
   const suspend = () => {
     writes.reset();
-    for (const name of leases.keys()) client?.delete(Leases, name, { namespace: NAMESPACE }).catch(() => {}); // best-effort cleanup
+    for (const name of leases.keys())
+      client?.delete(Leases, name, { namespace: NAMESPACE }).catch(() => {}); // best-effort cleanup
     leases.clear();
     client = undefined;
   };
@@ -55,7 +71,8 @@ export function writeProbe({ clock, live, isWatched, isDisrupted }: Sources): Co
     watchedMs: 50,
     idleMs: 2000,
     poll(cluster) {
-      // The recording must contain the end of an outage. Otherwise the dashboard would show writes as unavailable from then on.
+      // The recording must contain the end of an outage. Otherwise the dashboard would show writes
+      // as unavailable from then on.
       if (!isWatched() && writes.since === undefined) return suspend();
       client = cluster.apiClient();
       writes.check(clock.now());

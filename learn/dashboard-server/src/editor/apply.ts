@@ -3,7 +3,8 @@ import type { ApiServer } from "./api-server.ts";
 import { formatResource, resolveResourceType } from "./kinds.ts";
 
 /**
- * Applies objects in order. As with kubectl, a rejected object doesn't stop the others, and the request can be retried.
+ * Applies objects in order. As with kubectl, a rejected object doesn't stop the others, and the
+ * request can be retried.
  * @returns a summary
  * @throws ApiError covering all rejected objects
  */
@@ -16,8 +17,13 @@ export async function apply(api: ApiServer, objects: readonly KubeObject[]): Pro
     const type = types[at]!;
     const namespace = type.namespaced ? (object.metadata?.namespace ?? "default") : undefined;
     try {
-      const { metadata } = await api.apply(type, { ...object, metadata: { ...object.metadata, ...(namespace && { namespace }) } });
-      done.push(`${formatResource({ ...type, resource: type.kind.toLowerCase() })}/${metadata.name} applied`);
+      const { metadata } = await api.apply(type, {
+        ...object,
+        metadata: { ...object.metadata, ...(namespace && { namespace }) },
+      });
+      done.push(
+        `${formatResource({ ...type, resource: type.kind.toLowerCase() })}/${metadata.name} applied`,
+      );
     } catch (error) {
       if (!isApiError(error)) throw error;
       rejected.push(error);
@@ -26,5 +32,8 @@ export async function apply(api: ApiServer, objects: readonly KubeObject[]): Pro
   const [first] = rejected;
   if (!first) return done.join(", ");
   if (objects.length === 1) throw first;
-  throw apiError(first.reason ?? "InternalError", [...rejected.map(({ message }) => message), ...done].join("\n"));
+  throw apiError(
+    first.reason ?? "InternalError",
+    [...rejected.map(({ message }) => message), ...done].join("\n"),
+  );
 }

@@ -42,7 +42,8 @@ class FakeApi implements ApiServer {
   ];
   get = async () => this.object;
   replace = async (_type: unknown, object: KubeObject) => {
-    if (object.metadata.resourceVersion !== this.object.metadata.resourceVersion) throw apiError("Conflict", "please try again");
+    if (object.metadata.resourceVersion !== this.object.metadata.resourceVersion)
+      throw apiError("Conflict", "please try again");
     this.object = object;
     return object;
   };
@@ -85,7 +86,10 @@ test("concurrent changes are reported and merged with the user's", async () => {
 
 test("an edit can't change an object's identity", async () => {
   const other = deployment(1, "5", { name: "other" });
-  await assert.rejects(edit(new FakeApi(deployment(1, "5")), deployment(1, "5"), other), /can't be changed/);
+  await assert.rejects(
+    edit(new FakeApi(deployment(1, "5")), deployment(1, "5"), other),
+    /can't be changed/,
+  );
 });
 
 test("rejected objects don't stop the others", async () => {
@@ -97,6 +101,11 @@ test("rejected objects don't stop the others", async () => {
     api.applied.map(({ metadata }) => metadata.namespace),
     ["default", undefined],
   );
-  await assert.rejects(apply(api, [configMap("bad"), configMap("b")]), { message: "bad is invalid\nconfigmap/b applied" });
-  await assert.rejects(apply(api, [{ apiVersion: "v2", kind: "Pod", metadata: {} }]), /no matches for kind "Pod" in version "v2"/);
+  await assert.rejects(apply(api, [configMap("bad"), configMap("b")]), {
+    message: "bad is invalid\nconfigmap/b applied",
+  });
+  await assert.rejects(
+    apply(api, [{ apiVersion: "v2", kind: "Pod", metadata: {} }]),
+    /no matches for kind "Pod" in version "v2"/,
+  );
 });

@@ -18,7 +18,13 @@ export class EditConflictError extends Error {
   /** `latest` with the user's changes merged into it. */
   readonly merged: KubeObject;
 
-  constructor(message: string, causes: NonNullable<Problem["causes"]>, latest: KubeObject, merged: KubeObject, options?: ErrorOptions) {
+  constructor(
+    message: string,
+    causes: NonNullable<Problem["causes"]>,
+    latest: KubeObject,
+    merged: KubeObject,
+    options?: ErrorOptions,
+  ) {
     super(message, options);
     this.causes = causes;
     this.latest = latest;
@@ -27,12 +33,22 @@ export class EditConflictError extends Error {
 }
 
 /**
- * Updates an object with the user's edits. Controllers update the status constantly, so a status-only change isn't a conflict.
+ * Updates an object with the user's edits. Controllers update the status constantly, so a
+ * status-only change isn't a conflict.
  * @returns the equivalent command and a summary
  * @throws ApiError, EditConflictError, UsageError
  */
-export async function edit(api: ApiServer, before: KubeObject, after: KubeObject): Promise<{ command: string; message: string }> {
-  const identity = ({ apiVersion, kind, metadata }: KubeObject) => [apiVersion, kind, metadata?.namespace, metadata?.name];
+export async function edit(
+  api: ApiServer,
+  before: KubeObject,
+  after: KubeObject,
+): Promise<{ command: string; message: string }> {
+  const identity = ({ apiVersion, kind, metadata }: KubeObject) => [
+    apiVersion,
+    kind,
+    metadata?.namespace,
+    metadata?.name,
+  ];
   if (!jsonEqual(identity(before), identity(after)))
     throw new UsageError("apiVersion, kind, namespace and name of an object can't be changed");
   const type = resolveResourceType(before, await api.kinds());
@@ -51,7 +67,9 @@ export async function edit(api: ApiServer, before: KubeObject, after: KubeObject
       const merged = applyMergePatch(current, createMergePatch(before, after)) as KubeObject;
       const others = changesOf(before, current);
       if (others.length > 0 || attempt === ATTEMPTS)
-        throw new EditConflictError((error as ApiError).message, others, current, merged, { cause: error });
+        throw new EditConflictError((error as ApiError).message, others, current, merged, {
+          cause: error,
+        });
       desired = merged;
     }
   }
@@ -64,7 +82,8 @@ export function withoutManagers(object: KubeObject): KubeObject {
 }
 
 /** Server-managed fields. */
-const SERVER_MANAGED = /^(status|metadata\.(resourceVersion|generation|uid|creationTimestamp))(\.|$)/;
+const SERVER_MANAGED =
+  /^(status|metadata\.(resourceVersion|generation|uid|creationTimestamp))(\.|$)/;
 
 /** Returns the fields in which two versions of an object differ, each with its new value. */
 function changesOf(before: KubeObject, after: KubeObject): { field: string; message: string }[] {
@@ -72,7 +91,8 @@ function changesOf(before: KubeObject, after: KubeObject): { field: string; mess
     Object.entries(patch).flatMap(([key, value]) => {
       const field = path ? `${path}.${key}` : key;
       if (SERVER_MANAGED.test(field)) return [];
-      if (value !== null && typeof value === "object" && !Array.isArray(value)) return walk(value, field);
+      if (value !== null && typeof value === "object" && !Array.isArray(value))
+        return walk(value, field);
       return [{ field, message: value === null ? "-" : JSON.stringify(value) }];
     });
   return walk(createMergePatch(before, after), "");

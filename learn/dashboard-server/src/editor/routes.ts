@@ -13,10 +13,13 @@ const AS_TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json"
 const MAX_ROWS = 500;
 
 /**
- * Routes that list, get, edit and create any object. They call the API server, so its validation and errors apply.
+ * Routes that list, get, edit and create any object. They call the API server, so its validation
+ * and errors apply.
  * @param connect runs `fn` with a temporary connection
  */
-export function editorRoutes(connect: <T>(fn: (api: ApiServer) => Promise<T>) => Promise<T>): Record<string, RouteHandler> {
+export function editorRoutes(
+  connect: <T>(fn: (api: ApiServer) => Promise<T>) => Promise<T>,
+): Record<string, RouteHandler> {
   const respond = async <T>(fn: (api: ApiServer) => Promise<T>): Promise<Outcome<T>> => {
     try {
       return { done: await connect(fn) };
@@ -29,18 +32,30 @@ export function editorRoutes(connect: <T>(fn: (api: ApiServer) => Promise<T>) =>
     "GET list": (query) =>
       respond(async (api) => {
         const at = { namespace: query.get("namespace") ?? undefined };
-        return listOf(await api.get<Table>(typeNamed(query.get("type") ?? ""), at, { accept: AS_TABLE, limit: MAX_ROWS }));
+        return listOf(
+          await api.get<Table>(typeNamed(query.get("type") ?? ""), at, {
+            accept: AS_TABLE,
+            limit: MAX_ROWS,
+          }),
+        );
       }),
     "GET yaml": (query) =>
       respond(async (api) => {
         const name = query.get("name");
         if (!name) throw new UsageError("name is required: name=NAME");
-        const object = await api.get(typeNamed(query.get("type") ?? ""), { namespace: query.get("namespace") ?? undefined, name });
-        return writeYaml(withoutManagers(query.get("values") === "true" ? object : withoutValues(object)));
+        const object = await api.get(typeNamed(query.get("type") ?? ""), {
+          namespace: query.get("namespace") ?? undefined,
+          name,
+        });
+        return writeYaml(
+          withoutManagers(query.get("values") === "true" ? object : withoutValues(object)),
+        );
       }),
     "POST edit": (_query, body) => {
       const { before, text } = body as EditRequest;
-      return respond(async (api): Promise<ActionReply> => edit(api, onlyOne(before), onlyOne(text)));
+      return respond(
+        async (api): Promise<ActionReply> => edit(api, onlyOne(before), onlyOne(text)),
+      );
     },
     "POST apply": (_query, body) =>
       respond(async (api): Promise<ActionReply> => {
@@ -63,7 +78,11 @@ function listOf({ columnDefinitions, rows, metadata }: Table): ObjectList {
     columns: shown.map((at) => columns[at]!.name),
     rows: (rows ?? []).map(({ cells, object }) => {
       const { namespace, name } = (object as KubeObject).metadata;
-      return { ...(namespace && { namespace }), name: name!, cells: shown.map((at) => String(cells[at] ?? "")) };
+      return {
+        ...(namespace && { namespace }),
+        name: name!,
+        cells: shown.map((at) => String(cells[at] ?? "")),
+      };
     }),
     more: Boolean(metadata["continue"]),
   };
@@ -77,6 +96,9 @@ function problemOf(error: unknown): Problem {
     return { message, causes, merged: { before: writeYaml(latest), text: writeYaml(merged) } };
   }
   if (!isApiError(error)) throw error;
-  const causes = error.status.details?.causes?.map(({ field = "", message = "" }) => ({ field, message }));
+  const causes = error.status.details?.causes?.map(({ field = "", message = "" }) => ({
+    field,
+    message,
+  }));
   return { message: error.message, ...(causes && { causes }) };
 }

@@ -13,9 +13,12 @@ export function readYaml(text: string): KubeObject[] {
   for (const document of documents) {
     const [syntaxError] = document.errors;
     if (syntaxError) throw new UsageError(syntaxError.message.split("\n")[0]!.replace(/:$/, ""));
-    const found = document.toJS({ maxAliasCount: 1000 }) as (KubeObject & { items?: KubeObject[] }) | null;
+    const found = document.toJS({ maxAliasCount: 1000 }) as
+      | (KubeObject & { items?: KubeObject[] })
+      | null;
     if (found === null) continue;
-    if (typeof found !== "object" || !found.apiVersion || !found.kind) throw new UsageError("each document needs apiVersion and kind");
+    if (typeof found !== "object" || !found.apiVersion || !found.kind)
+      throw new UsageError("each document needs apiVersion and kind");
     objects.push(...(found.kind === "List" && Array.isArray(found.items) ? found.items : [found]));
   }
   if (objects.length === 0) throw new UsageError("there is no object in this text");

@@ -23,7 +23,12 @@ const NOT_BUILT = "The dashboard is missing from this build; build it with: npm 
  * @param name "index.html" or "assets/…"
  * @returns false if there is no such file
  */
-export async function sendAsset(dir: string, name: string, request: IncomingMessage, response: ServerResponse): Promise<boolean> {
+export async function sendAsset(
+  dir: string,
+  name: string,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<boolean> {
   if (!/^(index\.html|assets\/[\w-]+(\.[\w-]+)*)$/.test(name)) return false;
   const accepted = String(request.headers["accept-encoding"] ?? "").split(/\s*,\s*/);
   const headers: Record<string, string> = {
@@ -32,14 +37,20 @@ export async function sendAsset(dir: string, name: string, request: IncomingMess
     "cache-control": name === "index.html" ? "no-cache" : "private, max-age=31536000, immutable",
     vary: "accept-encoding",
   };
-  for (const { name: encoding, extension } of [...ENCODINGS.filter((one) => accepted.includes(one.name)), { name: "", extension: "" }]) {
-    const body = await readFile(join(dir, name + extension)).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "ENAMETOOLONG"));
+  for (const { name: encoding, extension } of [
+    ...ENCODINGS.filter((one) => accepted.includes(one.name)),
+    { name: "", extension: "" },
+  ]) {
+    const body = await readFile(join(dir, name + extension)).catch(
+      ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "ENAMETOOLONG"),
+    );
     if (!body) continue;
     response
       .writeHead(200, encoding ? { ...headers, "content-encoding": encoding } : headers)
       .end(request.method === "HEAD" ? undefined : body);
     return true;
   }
-  if (name === "index.html") response.writeHead(503, { "content-type": "text/plain; charset=utf-8" }).end(NOT_BUILT);
+  if (name === "index.html")
+    response.writeHead(503, { "content-type": "text/plain; charset=utf-8" }).end(NOT_BUILT);
   return name === "index.html";
 }

@@ -13,8 +13,9 @@ export interface Rejection {
 }
 
 /**
- * Authenticates dashboard requests. The dashboard grants a shell on this host, so it requires the link with the token. The cookie and the
- * secret path are derived from the token. docs/design/chaos-and-dashboard.md explains why there is a secret path.
+ * Authenticates dashboard requests. The dashboard grants a shell on this host, so it requires the
+ * link with the token. The cookie and the secret path are derived from the token.
+ * docs/design/chaos-and-dashboard.md explains why there is a secret path.
  */
 export class Authenticator {
   /** The secret path prefix of all routes, such as "/x8Jk…/". */
@@ -48,7 +49,8 @@ export class Authenticator {
     this.tickets = this.tickets.filter((each) => each !== ticket);
     return {
       location: this.path,
-      // If the link was on another site, browsers wouldn't send the SameSite cookie after an HTTP redirect.
+      // If the link was on another site, browsers wouldn't send the SameSite cookie after an HTTP
+      // redirect.
       refresh: `0; url=${this.path}`,
       "set-cookie": `${COOKIE}=${this.session}; Path=${this.path}; HttpOnly; SameSite=Strict`,
     };
@@ -58,7 +60,8 @@ export class Authenticator {
   checkRequest(request: IncomingMessage): Rejection | undefined {
     const crossSite = this.checkOrigin(request);
     if (crossSite) return crossSite;
-    const presented = new RegExp(`(?:^|; )${COOKIE}=([^;]*)`).exec(request.headers.cookie ?? "")?.[1] ?? "";
+    const presented =
+      new RegExp(`(?:^|; )${COOKIE}=([^;]*)`).exec(request.headers.cookie ?? "")?.[1] ?? "";
     const isInside = request.url?.startsWith(this.path) ?? false;
     return isInside && constantTimeEqual(presented, this.session)
       ? undefined
@@ -70,7 +73,9 @@ export class Authenticator {
     const host = headers.host ?? "";
     const isExternal = host === this.external?.host;
     if (!isExternal && !HOSTS.has(host.replace(/:\d+$/, ""))) {
-      const names = ["127.0.0.1", "localhost", ...(this.external ? [this.external.host] : [])].join(", ");
+      const names = ["127.0.0.1", "localhost", ...(this.external ? [this.external.host] : [])].join(
+        ", ",
+      );
       return { code: 403, message: `The dashboard is only served at these hostnames: ${names}\n` };
     }
     const isRead = (method === "GET" || method === "HEAD") && headers.upgrade === undefined;
@@ -82,9 +87,14 @@ export class Authenticator {
 }
 
 /** Splits a request target into path and query. Unlike URL, it never throws on untrusted input. */
-export function splitTarget({ url = "/" }: IncomingMessage): { path: string; query: URLSearchParams } {
+export function splitTarget({ url = "/" }: IncomingMessage): {
+  path: string;
+  query: URLSearchParams;
+} {
   const mark = url.indexOf("?");
-  return mark < 0 ? { path: url, query: new URLSearchParams() } : { path: url.slice(0, mark), query: new URLSearchParams(url.slice(mark)) };
+  return mark < 0
+    ? { path: url, query: new URLSearchParams() }
+    : { path: url.slice(0, mark), query: new URLSearchParams(url.slice(mark)) };
 }
 
 /** Compares in constant time. */

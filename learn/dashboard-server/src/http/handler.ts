@@ -1,4 +1,6 @@
-/** An HTML response in which scripts are blocked. With a name, the browser downloads it as a file. */
+/**
+ * An HTML response in which scripts are blocked. With a name, the browser downloads it as a file.
+ */
 export class HtmlPage {
   readonly html: string;
   readonly name: string | undefined;
@@ -22,7 +24,11 @@ export class HtmlPage {
  * Handles a request. Strings and HtmlPages are sent as they are, and everything else as JSON.
  * @throws UsageError, NotFoundError
  */
-export type RouteHandler = (query: URLSearchParams, body: unknown, rest: string) => Promise<unknown>;
+export type RouteHandler = (
+  query: URLSearchParams,
+  body: unknown,
+  rest: string,
+) => Promise<unknown>;
 
 /** The requested resource doesn't exist (404). */
 export class NotFoundError extends Error {

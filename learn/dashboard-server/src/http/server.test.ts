@@ -54,12 +54,24 @@ interface Reply {
   body: string;
 }
 /** fetch() can't set the headers Host and Origin. */
-function send(path: string, headers: http.OutgoingHttpHeaders = {}, method = "GET", body = ""): Promise<Reply> {
+function send(
+  path: string,
+  headers: http.OutgoingHttpHeaders = {},
+  method = "GET",
+  body = "",
+): Promise<Reply> {
   return new Promise((resolve, reject) => {
-    const request = http.request({ host: "127.0.0.1", port, path, method, headers, agent: false }, async (response) => {
-      const chunks = await response.toArray();
-      resolve({ code: response.statusCode!, headers: response.headers, body: Buffer.concat(chunks).toString() });
-    });
+    const request = http.request(
+      { host: "127.0.0.1", port, path, method, headers, agent: false },
+      async (response) => {
+        const chunks = await response.toArray();
+        resolve({
+          code: response.statusCode!,
+          headers: response.headers,
+          body: Buffer.concat(chunks).toString(),
+        });
+      },
+    );
     request.on("error", reject);
     request.end(method === "GET" ? undefined : body);
   });
@@ -74,8 +86,14 @@ test("the link with the token sets a cookie for a secret path and redirects ther
   assert.equal(code, 200);
   assert.equal(headers["refresh"], `0; url=${access.path}`);
   assert.equal(headers.location, access.path);
-  assert.match(headers["set-cookie"]![0]!, new RegExp(`^flotilla=[\\w-]{43}; Path=${access.path}; HttpOnly; SameSite=Strict$`));
-  assert.match(String(headers["content-security-policy"]), /default-src 'none'.*frame-ancestors 'none'/);
+  assert.match(
+    headers["set-cookie"]![0]!,
+    new RegExp(`^flotilla=[\\w-]{43}; Path=${access.path}; HttpOnly; SameSite=Strict$`),
+  );
+  assert.match(
+    String(headers["content-security-policy"]),
+    /default-src 'none'.*frame-ancestors 'none'/,
+  );
   const page = await send(access.path, { cookie: await cookie() });
   assert.deepEqual([page.code, page.body], [200, "<p>plain</p>"]);
 });
@@ -109,7 +127,11 @@ test("rejects requests without the token, from other origins, or for another hos
     [400, `${access.path}act`, { ...mine, origin: sameOrigin }, "POST"],
   ];
   for (const [code, path, headers, method] of table) {
-    assert.equal((await send(path, headers, method, "{}")).code, code, `${method ?? "GET"} ${path} ${JSON.stringify(headers)}`);
+    assert.equal(
+      (await send(path, headers, method, "{}")).code,
+      code,
+      `${method ?? "GET"} ${path} ${JSON.stringify(headers)}`,
+    );
   }
 });
 
@@ -128,7 +150,10 @@ test("a proxy's external host name is also allowed", () => {
 
 test("serves bundle files compressed, and no other files", async () => {
   const mine = { cookie: await cookie() };
-  const small = await send(`${access.path}assets/a-1.js`, { ...mine, "accept-encoding": "gzip, br" });
+  const small = await send(`${access.path}assets/a-1.js`, {
+    ...mine,
+    "accept-encoding": "gzip, br",
+  });
   assert.deepEqual([small.body, small.headers["content-encoding"]], ["small", "br"]);
   assert.equal((await send(`${access.path}assets/a-1.js`, mine)).body, "plain");
   for (const name of ["secret", "assets/../secret", "assets/%2e%2e/secret", "assets/none.js"])
@@ -136,7 +161,12 @@ test("serves bundle files compressed, and no other files", async () => {
 });
 
 test("a handler's error response has a message for the user", async () => {
-  const reply = await send(`${access.path}act`, { cookie: await cookie(), origin: `http://127.0.0.1:${port}` }, "POST", '{"a":1}');
+  const reply = await send(
+    `${access.path}act`,
+    { cookie: await cookie(), origin: `http://127.0.0.1:${port}` },
+    "POST",
+    '{"a":1}',
+  );
   assert.deepEqual([reply.code, JSON.parse(reply.body)], [400, { message: 'no {"a":1}' }]);
 });
 
@@ -145,7 +175,9 @@ test("a WebSocket gets the full table first, and unauthorized ones are rejected"
   const refused = async (headers: Record<string, string>) => {
     const socket = new WebSocket(url, { headers });
     socket.on("error", () => {});
-    return new Promise((resolve) => socket.on("unexpected-response", (_request, response) => resolve(response.statusCode)));
+    return new Promise((resolve) =>
+      socket.on("unexpected-response", (_request, response) => resolve(response.statusCode)),
+    );
   };
   const origin = `http://127.0.0.1:${port}`;
   assert.equal(await refused({ origin }), 401);

@@ -87,10 +87,15 @@ export class HttpServer {
     const [first = "", ...rest] = path.split("/");
     const handler = routes[`${method} ${first}`];
     if (handler) {
-      const found = await handler(query, method === "POST" ? await readJson(request) : undefined, rest.join("/"));
+      const found = await handler(
+        query,
+        method === "POST" ? await readJson(request) : undefined,
+        rest.join("/"),
+      );
       response.setHeader("cache-control", "no-store");
       if (typeof found === "string") return text(response, 200, found);
-      if (found instanceof HtmlPage) return void response.writeHead(200, found.headers()).end(found.html);
+      if (found instanceof HtmlPage)
+        return void response.writeHead(200, found.headers()).end(found.html);
       response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(found));
       return;
     }
@@ -105,7 +110,9 @@ export class HttpServer {
     const { path, query } = this.target(request);
     const accept = this.config.sockets[path];
     if (rejection || !accept) {
-      const [code, message] = rejection ? [rejection.code, rejection.message] : [404, "there is no such WebSocket\n"];
+      const [code, message] = rejection
+        ? [rejection.code, rejection.message]
+        : [404, "there is no such WebSocket\n"];
       return void socket.end(
         `HTTP/1.1 ${code} Refused\r\nConnection: close\r\nContent-Length: ${Buffer.byteLength(message)}\r\n\r\n${message}`,
       );
@@ -124,10 +131,17 @@ export class HttpServer {
   }
 
   private fail(response: ServerResponse, error: unknown): void {
-    const code = error instanceof NotFoundError || error instanceof NoSuchFaultError ? 404 : error instanceof UsageError ? 400 : 500;
+    const code =
+      error instanceof NotFoundError || error instanceof NoSuchFaultError
+        ? 404
+        : error instanceof UsageError
+          ? 400
+          : 500;
     if (code === 500) this.log.warn("dashboard request failed", { error });
     if (response.headersSent) return void response.destroy();
-    response.writeHead(code, { "content-type": "application/json" }).end(JSON.stringify({ message: (error as Error).message }));
+    response
+      .writeHead(code, { "content-type": "application/json" })
+      .end(JSON.stringify({ message: (error as Error).message }));
   }
 }
 

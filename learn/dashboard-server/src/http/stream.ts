@@ -2,7 +2,10 @@ import type { Clock } from "@flotilla/base";
 import type { Frame, LiveTable } from "@flotilla/recording";
 import { isTableLocked, redact } from "./redact.ts";
 
-/** Backpressure limit. A browser with more unread data gets no frames until it has caught up, and then the full table. */
+/**
+ * Backpressure limit. A browser with more unread data gets no frames until it has caught up, and
+ * then the full table.
+ */
 const MAX_UNREAD_BYTES = 4 * 1024 * 1024;
 
 /** The subset of WebSocket that the stream uses. */
@@ -20,7 +23,10 @@ interface Viewer {
 /** Receives frames in-process, without serialization. */
 export type FrameListener = (frame: Frame) => void;
 
-/** Broadcasts frames to all connected browsers. They are redacted during a drill, which begins and ends with a full frame. */
+/**
+ * Broadcasts frames to all connected browsers. They are redacted during a drill, which begins and
+ * ends with a full frame.
+ */
 export class FrameStream {
   private readonly clock: Clock;
   private readonly live: LiveTable;
@@ -40,7 +46,10 @@ export class FrameStream {
     this.write(viewer, this.fullTable());
   }
 
-  /** Calls `listener` with the full table and then with each frame. Returns a function that unsubscribes. */
+  /**
+   * Calls `listener` with the full table and then with each frame. Returns a function that
+   * unsubscribes.
+   */
   subscribe(listener: FrameListener): () => void {
     listener(this.fullFrame());
     this.listeners.add(listener);
@@ -49,7 +58,8 @@ export class FrameStream {
 
   send(changes: Frame): void {
     const isLocked = isTableLocked(this.live.table);
-    const frame = isLocked !== this.wasLocked ? this.fullFrame() : isLocked ? redact(changes) : changes;
+    const frame =
+      isLocked !== this.wasLocked ? this.fullFrame() : isLocked ? redact(changes) : changes;
     this.wasLocked = isLocked;
     for (const listener of this.listeners) listener(frame);
     if (this.viewers.size === 0) return;

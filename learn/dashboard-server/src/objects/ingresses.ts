@@ -7,8 +7,13 @@ export const ingresses = ({ live }: Sources): ObjectView<Ingress> => ({
   type: Ingresses,
   keyOf: ({ metadata: { namespace, name } }) => `ingress/${namespace}/${name}`,
   set({ metadata: { namespace, name }, spec }) {
-    const hosts = [...(spec?.defaultBackend ? [""] : []), ...(spec?.rules ?? []).map(({ host }) => host ?? "")];
-    live.set(`ingress/${namespace}/${name}`, { hosts: [...new Set(hosts)].flatMap((host) => browserHost(host) ?? []) });
+    const hosts = [
+      ...(spec?.defaultBackend ? [""] : []),
+      ...(spec?.rules ?? []).map(({ host }) => host ?? ""),
+    ];
+    live.set(`ingress/${namespace}/${name}`, {
+      hosts: [...new Set(hosts)].flatMap((host) => browserHost(host) ?? []),
+    });
   },
   delete: (namespace, name) => live.delete(`ingress/${namespace}/${name}`),
 });

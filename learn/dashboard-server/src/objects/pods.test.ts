@@ -35,22 +35,36 @@ test("pod events are derived from state changes", () => {
     const current = podState(state, 0);
     const events = podEvents("pod/default/web-5f4-x", before, current, 5);
     before = current;
-    return events.map(({ type, at, pod, ...rest }: any) => [type, ...Object.values(rest)].join(" "));
+    return events.map(({ type, at, pod, ...rest }: any) =>
+      [type, ...Object.values(rest)].join(" "),
+    );
   };
   assert.deepEqual(next(pod()), ["pod-created workload/default/Deployment/web"]);
   assert.deepEqual(next(pod({}, "worker1")), ["pod-scheduled worker1"]);
-  assert.deepEqual(next(pod({ phase: "Running", containerStatuses: [running("a")], conditions: READY }, "worker1")), [
-    "container-started web",
-    "pod-ready",
-  ]);
-  assert.deepEqual(next(pod({ phase: "Running", containerStatuses: [running("a")], conditions: READY }, "worker1")), []);
+  assert.deepEqual(
+    next(
+      pod({ phase: "Running", containerStatuses: [running("a")], conditions: READY }, "worker1"),
+    ),
+    ["container-started web", "pod-ready"],
+  );
+  assert.deepEqual(
+    next(
+      pod({ phase: "Running", containerStatuses: [running("a")], conditions: READY }, "worker1"),
+    ),
+    [],
+  );
   // The kubelet may report an exit and the next start in one update.
   const again = running("b", { restartCount: 1, lastState: terminated("a", 137) });
-  assert.deepEqual(next(pod({ phase: "Running", containerStatuses: [again], conditions: READY }, "worker1")), [
-    "container-exited web 137 Error",
-    "container-started web",
-  ]);
-  const done = { name: "web", containerID: "b", state: terminated("b", 0), lastState: terminated("a", 137) };
+  assert.deepEqual(
+    next(pod({ phase: "Running", containerStatuses: [again], conditions: READY }, "worker1")),
+    ["container-exited web 137 Error", "container-started web"],
+  );
+  const done = {
+    name: "web",
+    containerID: "b",
+    state: terminated("b", 0),
+    lastState: terminated("a", 137),
+  };
   assert.deepEqual(next(pod({ phase: "Succeeded", containerStatuses: [done] }, "worker1")), [
     "container-exited web 0 Completed",
     "pod-not-ready",

@@ -13,11 +13,16 @@ export interface PodState {
 
 /** Control plane static pods are shown as processes instead. */
 const isControlPlanePod = ({ metadata: { annotations, labels, namespace } }: Pod): boolean =>
-  namespace === "kube-system" && labels?.["tier"] === "control-plane" && annotations?.["kubernetes.io/config.mirror"] !== undefined;
+  namespace === "kube-system" &&
+  labels?.["tier"] === "control-plane" &&
+  annotations?.["kubernetes.io/config.mirror"] !== undefined;
 
 const keyOf = ({ metadata: { namespace, name } }: Pod): Key<"pod"> => `pod/${namespace}/${name}`;
 
-/** With more pods than this, those that don't run on real nodes are unlisted: they have no entry, no events and no recorded versions. */
+/**
+ * With more pods than this, those that don't run on real nodes are unlisted: they have no entry, no
+ * events and no recorded versions.
+ */
 const MAX_LISTED = 1000;
 /** This many pods of each workload are listed in any case. They connect it to its Services. */
 const LISTED_PER_OWNER = 3;
@@ -46,10 +51,16 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
       const before = known.get(key);
       const current = podState(pod, at);
       const { entry } = current;
-      if (!before && !mayList(entry)) return unlisted.set(key, { node: entry.node, health: podHealth(entry), owner: entry.owner });
+      if (!before && !mayList(entry))
+        return unlisted.set(key, {
+          node: entry.node,
+          health: podHealth(entry),
+          owner: entry.owner,
+        });
       // What has changed since an unlisted pod's previous version is unknown.
       const wasUnlisted = unlisted.delete(key);
-      if (!isInitial && !wasUnlisted) for (const event of podEvents(key, before, current, at)) live.report(event);
+      if (!isInitial && !wasUnlisted)
+        for (const event of podEvents(key, before, current, at)) live.report(event);
       if (before) countListed(before.entry, -1);
       countListed(entry, 1);
       known.set(key, current);
@@ -68,14 +79,19 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
   };
 }
 
-/** Returns the workload of a pod. The pods of a Deployment belong to a ReplicaSet whose name ends in the hash of the template. */
+/**
+ * Returns the workload of a pod. The pods of a Deployment belong to a ReplicaSet whose name ends in
+ * the hash of the template.
+ */
 function ownerOf(pod: Pod): Key<"workload"> | undefined {
   const owner = getControllerRef(pod);
   if (!owner) return undefined;
   const hash = pod.metadata.labels?.["pod-template-hash"];
   const isReplicaSet = owner.kind === "ReplicaSet";
   if (isReplicaSet && !(hash && owner.name.endsWith(`-${hash}`))) return undefined;
-  const [kind, name] = isReplicaSet ? ["Deployment", owner.name.slice(0, -hash!.length - 1)] : [owner.kind, owner.name];
+  const [kind, name] = isReplicaSet
+    ? ["Deployment", owner.name.slice(0, -hash!.length - 1)]
+    : [owner.kind, owner.name];
   return `workload/${pod.metadata.namespace}/${kind}/${name}`;
 }
 
@@ -90,17 +106,26 @@ export function podState(pod: Pod, nowMs: number): PodState {
     ready: isConditionTrue(pod.status?.conditions, "Ready"),
     restarts: Number.parseInt(restarts, 10),
     ...(owner ? { owner } : {}),
-    ...(controller?.kind === "ReplicaSet" ? { replicaSet: `replicaset/${pod.metadata.namespace}/${controller.name}` } : {}),
+    ...(controller?.kind === "ReplicaSet"
+      ? { replicaSet: `replicaset/${pod.metadata.namespace}/${controller.name}` }
+      : {}),
     ...(addresses ? { addresses } : {}),
     createdAt: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
-  const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
+  const statuses = [
+    ...(pod.status?.initContainerStatuses ?? []),
+    ...(pod.status?.containerStatuses ?? []),
+  ];
   const containers = new Map(
     statuses.map(({ name, containerID, state, lastState }) => {
       const terminated = state?.terminated ?? lastState?.terminated;
-      const run = state?.running || state?.terminated ? (containerID ?? state.running?.startedAt) : undefined;
+      const run =
+        state?.running || state?.terminated ? (containerID ?? state.running?.startedAt) : undefined;
       const end = terminated && (terminated.containerID ?? terminated.finishedAt);
-      return [name, { run, end, exitCode: terminated?.exitCode ?? 0, reason: terminated?.reason ?? "" }];
+      return [
+        name,
+        { run, end, exitCode: terminated?.exitCode ?? 0, reason: terminated?.reason ?? "" },
+      ];
     }),
   );
   return { entry, containers };
@@ -110,20 +135,28 @@ export function podState(pod: Pod, nowMs: number): PodState {
  * Returns the events between two states of a pod.
  * @param before undefined if the pod is new
  */
-export function podEvents(pod: Key<"pod">, before: PodState | undefined, after: PodState, at: number): ClusterEvent[] {
+export function podEvents(
+  pod: Key<"pod">,
+  before: PodState | undefined,
+  after: PodState,
+  at: number,
+): ClusterEvent[] {
   const events: ClusterEvent[] = [];
   const { node, ready, owner } = after.entry;
   if (!before) events.push({ type: "pod-created", at, pod, ...(owner ? { owner } : {}) });
-  if (node !== "" && node !== before?.entry.node) events.push({ type: "pod-scheduled", at, pod, node });
+  if (node !== "" && node !== before?.entry.node)
+    events.push({ type: "pod-scheduled", at, pod, node });
   for (const [container, { run, end, exitCode, reason }] of after.containers) {
     const known = before?.containers.get(container);
     // The last termination often belongs to the previous run, so it is reported first.
     if (end !== undefined && end !== known?.end && end !== run)
       events.push({ type: "container-exited", at, pod, container, exitCode, reason });
-    if (run !== undefined && run !== known?.run) events.push({ type: "container-started", at, pod, container });
+    if (run !== undefined && run !== known?.run)
+      events.push({ type: "container-started", at, pod, container });
     if (end !== undefined && end !== known?.end && end === run)
       events.push({ type: "container-exited", at, pod, container, exitCode, reason });
   }
-  if (ready !== (before?.entry.ready ?? false)) events.push({ type: ready ? "pod-ready" : "pod-not-ready", at, pod });
+  if (ready !== (before?.entry.ready ?? false))
+    events.push({ type: ready ? "pod-ready" : "pod-not-ready", at, pod });
   return events;
 }

@@ -5,7 +5,8 @@ import type { ObjectView } from "./view.ts";
 
 const REVISION = "deployment.kubernetes.io/revision";
 
-const keyOf = ({ metadata: { namespace, name } }: ReplicaSet): Key<"replicaset"> => `replicaset/${namespace}/${name}`;
+const keyOf = ({ metadata: { namespace, name } }: ReplicaSet): Key<"replicaset"> =>
+  `replicaset/${namespace}/${name}`;
 
 /** Tracks ReplicaSets, and reports when one is created or scaled. */
 export function replicaSets({ live }: Sources): ObjectView<ReplicaSet> {
@@ -21,9 +22,20 @@ export function replicaSets({ live }: Sources): ObjectView<ReplicaSet> {
         : {};
       const desired = spec?.replicas ?? 1;
       const before = live.get(key);
-      live.set(key, { desired, ready: status?.readyReplicas ?? 0, revision: Number(metadata.annotations?.[REVISION]) || 0, ...owner });
+      live.set(key, {
+        desired,
+        ready: status?.readyReplicas ?? 0,
+        revision: Number(metadata.annotations?.[REVISION]) || 0,
+        ...owner,
+      });
       if (isInitial || before?.desired === desired) return;
-      live.report({ type: before ? "replicaset-scaled" : "replicaset-created", at, replicaSet: key, desired, ...owner });
+      live.report({
+        type: before ? "replicaset-scaled" : "replicaset-created",
+        at,
+        replicaSet: key,
+        desired,
+        ...owner,
+      });
     },
     delete: (namespace, name) => live.delete(`replicaset/${namespace}/${name}`),
   };

@@ -6,7 +6,13 @@ import type { ObjectView } from "./view.ts";
 const WORKLOADS = new Set(["Deployment", "StatefulSet", "DaemonSet", "Job"]);
 
 export const warnings = (sources: Sources): ObjectView<Event> =>
-  reports(sources, "type=Warning", (object, { reason = "", message = "" }, at) => ({ type: "reported", at, object, reason, message }));
+  reports(sources, "type=Warning", (object, { reason = "", message = "" }, at) => ({
+    type: "reported",
+    at,
+    object,
+    reason,
+    message,
+  }));
 
 export const imagePulls = (sources: Sources): ObjectView<Event> =>
   reports(sources, "reason=Pulled,involvedObject.kind=Pod", (pod, { message = "" }, at) => ({
@@ -16,7 +22,10 @@ export const imagePulls = (sources: Sources): ObjectView<Event> =>
     message,
   }));
 
-/** Reports the Kubernetes Events that match a selector. Most events match none, so the API server doesn't send them. */
+/**
+ * Reports the Kubernetes Events that match a selector. Most events match none, so the API server
+ * doesn't send them.
+ */
 function reports(
   { live, unlisted }: Sources,
   fieldSelector: string,
@@ -28,13 +37,18 @@ function reports(
     set(event, at, isInitial) {
       const { kind = "", namespace, name } = event.involvedObject;
       const object = keyOf(kind, namespace, name);
-      if (!isInitial && !unlisted.has(object as Key<"pod">)) live.report(convert(object, event, at));
+      if (!isInitial && !unlisted.has(object as Key<"pod">))
+        live.report(convert(object, event, at));
     },
     delete() {},
   };
 }
 
-function keyOf(kind: string, namespace: string | undefined, name: string | undefined): Key | string {
+function keyOf(
+  kind: string,
+  namespace: string | undefined,
+  name: string | undefined,
+): Key | string {
   if (kind === "Pod") return `pod/${namespace}/${name}`;
   if (kind === "Node") return `node/${name}`;
   if (kind === "Service") return `service/${namespace}/${name}`;

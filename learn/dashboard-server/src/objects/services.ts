@@ -8,7 +8,10 @@ const SERVICE_LABEL = "kubernetes.io/service-name";
 
 interface Known {
   service?: { type: string; address: string; hosts: string[]; hasSelector: boolean };
-  /** The listed pods in each EndpointSlice of the Service, and the number of ready ones that are unlisted. */
+  /**
+   * The listed pods in each EndpointSlice of the Service, and the number of ready ones that are
+   * unlisted.
+   */
   slices: Map<string, { pods: { pod: Key<"pod">; isReady: boolean }[]; unlistedReady: number }>;
   endpoints: Key<"pod">[];
 }
@@ -19,7 +22,10 @@ function without(pods: readonly Key<"pod">[], others: readonly Key<"pod">[]): Ke
 }
 
 /** Combines Services and their EndpointSlices into one entry each. */
-export function services({ live, unlisted }: Sources): [ObjectView<Service>, ObjectView<EndpointSlice>] {
+export function services({
+  live,
+  unlisted,
+}: Sources): [ObjectView<Service>, ObjectView<EndpointSlice>] {
   const known = new Map<Key<"service">, Known>();
   const owners = new Map<string, Key<"service">>();
   const entryFor = (key: Key<"service">): Known => {
@@ -31,13 +37,23 @@ export function services({ live, unlisted }: Sources): [ObjectView<Service>, Obj
     const entry = entryFor(key);
     const before = entry.endpoints;
     const all = [...entry.slices.values()].flatMap(({ pods }) => pods);
-    const unlistedEndpoints = [...entry.slices.values()].reduce((sum, { unlistedReady }) => sum + unlistedReady, 0) || undefined;
-    const podsThatAre = (ready: boolean) => [...new Set(all.flatMap(({ pod, isReady }) => (isReady === ready ? [pod] : [])))].sort();
+    const unlistedEndpoints =
+      [...entry.slices.values()].reduce((sum, { unlistedReady }) => sum + unlistedReady, 0) ||
+      undefined;
+    const podsThatAre = (ready: boolean) =>
+      [...new Set(all.flatMap(({ pod, isReady }) => (isReady === ready ? [pod] : [])))].sort();
     entry.endpoints = podsThatAre(true);
     const added = without(entry.endpoints, before);
     const removed = without(before, entry.endpoints);
-    if (!isInitial && added.length + removed.length > 0) live.report({ type: "endpoints-changed", at, service: key, added, removed });
-    if (entry.service) live.set(key, { ...entry.service, endpoints: entry.endpoints, unlistedEndpoints, notReady: podsThatAre(false) });
+    if (!isInitial && added.length + removed.length > 0)
+      live.report({ type: "endpoints-changed", at, service: key, added, removed });
+    if (entry.service)
+      live.set(key, {
+        ...entry.service,
+        endpoints: entry.endpoints,
+        unlistedEndpoints,
+        notReady: podsThatAre(false),
+      });
     else live.delete(key);
     if (!entry.service && entry.slices.size === 0) known.delete(key);
   };
@@ -49,8 +65,14 @@ export function services({ live, unlisted }: Sources): [ObjectView<Service>, Obj
         const { metadata, spec } = service;
         const key: Key<"service"> = `service/${metadata.namespace}/${metadata.name}`;
         const address = spec?.externalName ?? spec?.clusterIP ?? "";
-        const hasSelector = spec?.type !== "ExternalName" && Object.keys(spec?.selector ?? {}).length > 0;
-        entryFor(key).service = { type: spec?.type ?? "ClusterIP", address, hosts: serviceHosts(service), hasSelector };
+        const hasSelector =
+          spec?.type !== "ExternalName" && Object.keys(spec?.selector ?? {}).length > 0;
+        entryFor(key).service = {
+          type: spec?.type ?? "ClusterIP",
+          address,
+          hosts: serviceHosts(service),
+          hasSelector,
+        };
         changed(key, at, isInitial);
       },
       delete(namespace, name, at) {
@@ -67,12 +89,22 @@ export function services({ live, unlisted }: Sources): [ObjectView<Service>, Obj
         const key: Key<"service"> = `service/${namespace}/${service}`;
         const pods = (endpoints ?? []).flatMap(({ conditions, targetRef }) =>
           targetRef?.kind === "Pod"
-            ? [{ pod: `pod/${targetRef.namespace}/${targetRef.name}` as const, isReady: conditions?.ready !== false }]
+            ? [
+                {
+                  pod: `pod/${targetRef.namespace}/${targetRef.name}` as const,
+                  isReady: conditions?.ready !== false,
+                },
+              ]
             : [],
         );
         owners.set(`${namespace}/${name}`, key);
-        const unlistedReady = pods.filter(({ pod, isReady }) => isReady && unlisted.has(pod)).length;
-        entryFor(key).slices.set(name!, { pods: pods.filter(({ pod }) => !unlisted.has(pod)), unlistedReady });
+        const unlistedReady = pods.filter(
+          ({ pod, isReady }) => isReady && unlisted.has(pod),
+        ).length;
+        entryFor(key).slices.set(name!, {
+          pods: pods.filter(({ pod }) => !unlisted.has(pod)),
+          unlistedReady,
+        });
         changed(key, at, isInitial);
       },
       delete(namespace, name, at) {

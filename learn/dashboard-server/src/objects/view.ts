@@ -12,7 +12,10 @@ export interface ObjectView<T = KubeObject> {
    */
   set(object: T, at: number, isInitial: boolean): void;
   delete(namespace: string, name: string, at: number): void;
-  /** The key under which the object's versions are recorded. If undefined, they aren't. Called after `set`. */
+  /**
+   * The key under which the object's versions are recorded. If undefined, they aren't. Called after
+   * `set`.
+   */
   keyOf?(object: T): string | undefined;
 }
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance

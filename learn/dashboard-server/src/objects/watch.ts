@@ -4,13 +4,17 @@ import { reflect } from "@flotilla/client/reflector.ts";
 import type { ObjectView } from "./view.ts";
 
 /**
- * Keeps a view in sync with a reflector. It stores only the objects' keys and versions. Objects from the first list count as preexisting.
+ * Keeps a view in sync with a reflector. It stores only the objects' keys and versions. Objects
+ * from the first list count as preexisting.
  */
 export class ViewWatch {
   private readonly view: ObjectView;
   private readonly recordObject: (key: string, object: unknown) => void;
   /** Each object's UID, resourceVersion and recording key. */
-  private readonly known = new Map<string, { uid: string; version: string; recorded: string | undefined }>();
+  private readonly known = new Map<
+    string,
+    { uid: string; version: string; recorded: string | undefined }
+  >();
   private isFirst = true;
 
   constructor(view: ObjectView, recordObject: (key: string, object: unknown) => void) {
@@ -18,7 +22,10 @@ export class ViewWatch {
     this.recordObject = recordObject;
   }
 
-  /** Lists and watches until the signal aborts. Call it again to reconnect. Resolves once the objects are listed. */
+  /**
+   * Lists and watches until the signal aborts. Call it again to reconnect. Resolves once the
+   * objects are listed.
+   */
   open(deps: ReflectorDeps, signal: AbortSignal): Promise<void> {
     const { clock } = deps;
     const listed = Promise.withResolvers<void>();

@@ -13,9 +13,13 @@ import {
 import type { Key, WorkloadEntry } from "@flotilla/recording";
 import type { MakeView } from "./view.ts";
 
-/** Creates the view of one workload kind. `entryOf` extracts the counts, whose field names differ by kind. */
+/**
+ * Creates the view of one workload kind. `entryOf` extracts the counts, whose field names differ by
+ * kind.
+ */
 function workload<T>(type: ResourceType<T>, entryOf: (object: T) => WorkloadEntry): MakeView {
-  const keyOf = (namespace: string, name: string): Key<"workload"> => `workload/${namespace}/${type.kind}/${name}`;
+  const keyOf = (namespace: string, name: string): Key<"workload"> =>
+    `workload/${namespace}/${type.kind}/${name}`;
   const keyOfObject = (object: T) => {
     const { namespace, name } = (object as KubeObject).metadata;
     return keyOf(namespace!, name!);

@@ -13,8 +13,12 @@ export function Compared() {
   const differences = useComputed(() => {
     const { value: compared } = dashboard.compared;
     if (!compared) return undefined;
-    const earlier = (dashboard.comparedTime.value ?? 0) <= (dashboard.selectedTime.value ?? Number.POSITIVE_INFINITY);
-    const [before, after] = earlier ? [compared, dashboard.table.value] : [dashboard.table.value, compared];
+    const earlier =
+      (dashboard.comparedTime.value ?? 0) <=
+      (dashboard.selectedTime.value ?? Number.POSITIVE_INFINITY);
+    const [before, after] = earlier
+      ? [compared, dashboard.table.value]
+      : [dashboard.table.value, compared];
     return findDifferences(before, after, settings.texts.value);
   }).value;
   if (!differences) return null;
@@ -28,7 +32,9 @@ export function Compared() {
             <button type="button" onClick={() => (dashboard.selected.value = key)}>
               <strong>{getDisplayName(key, texts)}</strong>{" "}
               {kind === "changed"
-                ? changes.map(({ label, before, after }) => <small key={label}>{`${label}: ${before} → ${after} `}</small>)
+                ? changes.map(({ label, before, after }) => (
+                    <small key={label}>{`${label}: ${before} → ${after} `}</small>
+                  ))
                 : kind === "new"
                   ? texts.details.appeared
                   : texts.details.vanished}

@@ -63,10 +63,14 @@ function SelectionDetails({ selected }: { selected: Selected }) {
   const node = type === "pod" ? (table.get(selected as Key) as PodEntry | undefined)?.node : a;
   // Nothing runs on a hollow node, so neither it nor its pods have a shell.
   const isHollow = (table.get(`node/${node}`) as NodeEntry | undefined)?.pool !== undefined;
-  const hasShell = (type === "node" || type === "pod") && !isHollow && dashboard.selectedTime.value === undefined;
+  const hasShell =
+    (type === "node" || type === "pod") && !isHollow && dashboard.selectedTime.value === undefined;
   return (
     <>
-      <PanelHeader title={key ? getDisplayName(key, texts) : nodes.link(a, b)} close={() => (dashboard.selected.value = undefined)} />
+      <PanelHeader
+        title={key ? getDisplayName(key, texts) : nodes.link(a, b)}
+        close={() => (dashboard.selected.value = undefined)}
+      />
       {key && facts.length === 0 && <p class="note">{details.notFound}</p>}
       <FaultButtons selected={selected} />
       {facts.length > 0 && (
@@ -86,7 +90,12 @@ function SelectionDetails({ selected }: { selected: Selected }) {
       {object && <Why of={object} />}
       {key && <ObjectText of={key} />}
       {key && WITH_LOGS.includes(getEntryType(key)) && (
-        <TextOf title={details.logs} of={key} load={() => dashboard.requests.logs(logKey(key))} none={details.noLogs} />
+        <TextOf
+          title={details.logs}
+          of={key}
+          load={() => dashboard.requests.logs(logKey(key))}
+          none={details.noLogs}
+        />
       )}
       <Events selected={selected} />
     </>
@@ -94,7 +103,8 @@ function SelectionDetails({ selected }: { selected: Selected }) {
 }
 
 /** An etcd member's log is that of its process. */
-const logKey = (key: Key): Key => (getEntryType(key) === "member" ? `process/${splitKey(key)[0]}/etcd` : key);
+const logKey = (key: Key): Key =>
+  getEntryType(key) === "member" ? `process/${splitKey(key)[0]}/etcd` : key;
 
 function ShellButton({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();

@@ -4,7 +4,13 @@ import type { Entry, Key, MemberEntry, PodEntry } from "@flotilla/recording";
 import { en } from "../text/en.ts";
 import { findDifferences } from "./differences.ts";
 
-const pod = (node: string): PodEntry => ({ node, status: "Running", ready: true, restarts: 0, createdAt: 0 });
+const pod = (node: string): PodEntry => ({
+  node,
+  status: "Running",
+  ready: true,
+  restarts: 0,
+  createdAt: 0,
+});
 const member = (role: MemberEntry["role"], last: number): MemberEntry => ({
   role,
   id: "a",

@@ -12,13 +12,24 @@ export interface Difference {
 /** Entry types that change constantly, so that their differences are noise. */
 const VOLATILE_TYPES: string[] = ["traffic", "connections", "cluster"];
 /** Fields that change constantly. */
-const VOLATILE_FACTS: (keyof Texts["facts"])[] = ["last", "committed", "applied", "revision", "size", "cpu", "memory", "hits"];
+const VOLATILE_FACTS: (keyof Texts["facts"])[] = [
+  "last",
+  "committed",
+  "applied",
+  "revision",
+  "size",
+  "cpu",
+  "memory",
+  "hits",
+];
 
 /** Returns the entries that differ between two tables. */
 export function findDifferences(before: Table, after: Table, texts: Texts): Difference[] {
   const volatile = new Set(VOLATILE_FACTS.map((name) => texts.facts[name]));
   const facts = (key: Key, table: Table) =>
-    new Map<string, string>(buildFacts(key, table, texts).filter(([label]: Fact) => !volatile.has(label)));
+    new Map<string, string>(
+      buildFacts(key, table, texts).filter(([label]: Fact) => !volatile.has(label)),
+    );
   const found: Difference[] = [];
   for (const key of new Set([...before.keys(), ...after.keys()])) {
     const old = before.get(key);
@@ -38,4 +49,5 @@ export function findDifferences(before: Table, after: Table, texts: Texts): Diff
   return found.sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-const sameEntry = (a: Entry | undefined, b: Entry | undefined) => a === b || JSON.stringify(a) === JSON.stringify(b);
+const sameEntry = (a: Entry | undefined, b: Entry | undefined) =>
+  a === b || JSON.stringify(a) === JSON.stringify(b);

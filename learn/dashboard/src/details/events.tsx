@@ -17,7 +17,9 @@ export function Events({ selected }: { selected: Selected }) {
   return (
     <section>
       <h3>{texts.details.events}</h3>
-      {events.length === 0 && <p class="note">{dashboard.isLocked.value ? texts.page.locked : texts.details.noEvents}</p>}
+      {events.length === 0 && (
+        <p class="note">{dashboard.isLocked.value ? texts.page.locked : texts.details.noEvents}</p>
+      )}
       <EventList events={events.slice(-LIMIT).reverse()} />
     </section>
   );

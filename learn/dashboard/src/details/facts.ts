@@ -1,4 +1,10 @@
-import { type Entry, type EntryTypes, getEntryType, type Key, type Table } from "@flotilla/recording";
+import {
+  type Entry,
+  type EntryTypes,
+  getEntryType,
+  type Key,
+  type Table,
+} from "@flotilla/recording";
 import { byteSize, clockTime } from "../text/clock-time.ts";
 import type { Texts } from "../text/en.ts";
 import { getInnerName } from "../text/names.ts";
@@ -10,7 +16,9 @@ export function buildFacts(key: Key, table: Table, texts: Texts): Fact[] {
   const entry = table.get(key);
   if (!entry) return [];
   // The key's type determines the entry's type.
-  const rows = (FACTS[getEntryType(key)] as (entry: Entry, texts: Texts) => [keyof Texts["facts"], unknown][])(entry, texts);
+  const rows = (
+    FACTS[getEntryType(key)] as (entry: Entry, texts: Texts) => [keyof Texts["facts"], unknown][]
+  )(entry, texts);
   return rows.flatMap(([label, value]): Fact[] =>
     value === undefined || value === "" ? [] : [[texts.facts[label], formatValue(value, texts)]],
   );
@@ -19,7 +27,10 @@ export function buildFacts(key: Key, table: Table, texts: Texts): Fact[] {
 function formatValue(value: unknown, texts: Texts): string {
   if (typeof value === "boolean") return value ? texts.facts.yes : texts.facts.no;
   if (typeof value === "number") return value.toLocaleString(texts.locale);
-  if (Array.isArray(value)) return value.length > 0 ? texts.list(value.map((key) => getInnerName(String(key), texts))) : texts.facts.none;
+  if (Array.isArray(value))
+    return value.length > 0
+      ? texts.list(value.map((key) => getInnerName(String(key), texts)))
+      : texts.facts.none;
   return String(value);
 }
 

@@ -2,7 +2,10 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { isHollow } from "../state/fleet.ts";
 import { linkFaults } from "../state/links.ts";
 
-/** A large cluster has too many links to list. Links to control plane nodes and faulty links take priority. */
+/**
+ * A large cluster has too many links to list. Links to control plane nodes and faulty links take
+ * priority.
+ */
 const LIMIT = 12;
 
 /** A node's network links, which can be selected to inject a fault. */
@@ -11,8 +14,11 @@ export function Links({ node }: { node: string }) {
   const { details } = useTexts();
   const { controlPlanes, workers } = dashboard.fleet.value;
   const faults = linkFaults(dashboard.table.value);
-  const others = [...controlPlanes, ...workers.filter((each) => !isHollow(each))].map(({ name }) => name).filter((name) => name !== node);
-  const actionTo = (other: string) => faults.find(({ a, b }) => (a === node && b === other) || (a === other && b === node))?.action;
+  const others = [...controlPlanes, ...workers.filter((each) => !isHollow(each))]
+    .map(({ name }) => name)
+    .filter((name) => name !== node);
+  const actionTo = (other: string) =>
+    faults.find(({ a, b }) => (a === node && b === other) || (a === other && b === node))?.action;
   const visible = others.filter((other, at) => at < LIMIT || actionTo(other) !== undefined);
   return (
     <section>
@@ -22,7 +28,12 @@ export function Links({ node }: { node: string }) {
           const [a, b] = [node, other].sort() as [string, string];
           const action = actionTo(other);
           return (
-            <button key={other} type="button" class={action && "broken"} onClick={() => (dashboard.selected.value = `link/${a}/${b}`)}>
+            <button
+              key={other}
+              type="button"
+              class={action && "broken"}
+              onClick={() => (dashboard.selected.value = `link/${a}/${b}`)}
+            >
               {other}
               {action && `: ${action}`}
             </button>

@@ -16,15 +16,26 @@ export function ObjectText({ of }: { of: Key }) {
     dashboard.editor.open(object);
   };
   const load = async () => {
-    const [found, { stringify }] = await Promise.all([dashboard.requests.object(of, selectedTime), import("yaml")]);
+    const [found, { stringify }] = await Promise.all([
+      dashboard.requests.object(of, selectedTime),
+      import("yaml"),
+    ]);
     // Hollow nodes aren't recorded.
-    if (found === undefined && selectedTime === undefined && getEntryType(of) === "node") return dashboard.requests.yaml(object, false);
+    if (found === undefined && selectedTime === undefined && getEntryType(of) === "node")
+      return dashboard.requests.yaml(object, false);
     return stringify(found);
   };
   return (
     <>
-      <TextOf title={details.object} of={`${of} ${selectedTime}`} load={load} none={details.notFound}>
-        {selectedTime !== undefined && <p class="note">{dashboard.end === undefined ? details.fixedPast : details.fixedFile}</p>}
+      <TextOf
+        title={details.object}
+        of={`${of} ${selectedTime}`}
+        load={load}
+        none={details.notFound}
+      >
+        {selectedTime !== undefined && (
+          <p class="note">{dashboard.end === undefined ? details.fixedPast : details.fixedFile}</p>
+        )}
       </TextOf>
       {selectedTime === undefined && (
         <button type="button" class="shell" onClick={edit}>

@@ -34,7 +34,10 @@ export function Overview() {
   const targets = new Set(faults.flatMap(([, fault]) => fault.targets));
   // A fault's own item stands for its hollow nodes, which may be a whole zone.
   const off = [...listEntries(dashboard.table.value, "node")]
-    .filter(([key, { state, pool }]) => (state === "dead" || state === "stopped") && !(pool && targets.has(key)))
+    .filter(
+      ([key, { state, pool }]) =>
+        (state === "dead" || state === "stopped") && !(pool && targets.has(key)),
+    )
     .slice(0, LIMIT);
   const incidents = dashboard.incidents.value.slice(-LIMIT).reverse();
   const live = dashboard.selectedTime.value === undefined;
@@ -54,7 +57,9 @@ export function Overview() {
                   <button
                     type="button"
                     class="restore"
-                    onClick={() => dashboard.act({ action: "start", target: getInnerName(key, texts) })}
+                    onClick={() =>
+                      dashboard.act({ action: "start", target: getInnerName(key, texts) })
+                    }
                   >
                     {texts.actions.start}
                   </button>
@@ -68,11 +73,16 @@ export function Overview() {
                   {texts.list(
                     fault.targets.length > 0
                       ? fault.targets.map((target) => getInnerName(target, texts))
-                      : [...new Set(fault.flows?.flatMap(({ from, to }) => [from, to]).filter(Boolean))],
+                      : [
+                          ...new Set(
+                            fault.flows?.flatMap(({ from, to }) => [from, to]).filter(Boolean),
+                          ),
+                        ],
                   )}
                   <small>
                     {" "}
-                    {details.since(texts.duration(Math.max(0, now - fault.since)))}, {details.hits(fault.hits)}
+                    {details.since(texts.duration(Math.max(0, now - fault.since)))},{" "}
+                    {details.hits(fault.hits)}
                   </small>
                 </span>
                 {live && (
@@ -93,14 +103,23 @@ export function Overview() {
       <Served />
       <section>
         <h2>{details.recentEvents}</h2>
-        {incidents.length === 0 && <p class="note">{dashboard.isLocked.value ? texts.page.locked : details.nothing}</p>}
+        {incidents.length === 0 && (
+          <p class="note">{dashboard.isLocked.value ? texts.page.locked : details.nothing}</p>
+        )}
         <ol class="event-list">
           {incidents.map((incident) => (
             <li key={incident.at}>
-              <button type="button" title={details.goThere} onClick={() => (dashboard.selectedTime.value = incident.at)}>
-                <time>{clockTime(incident.at, texts.locale)}</time> {nonBreaking(incidentSentences(incident, texts).join(" "))}
+              <button
+                type="button"
+                title={details.goThere}
+                onClick={() => (dashboard.selectedTime.value = incident.at)}
+              >
+                <time>{clockTime(incident.at, texts.locale)}</time>{" "}
+                {nonBreaking(incidentSentences(incident, texts).join(" "))}
               </button>
-              {incident.election && hasRaftTraces(dashboard.fleet.value) && <ReplayButton since={incident.at} />}
+              {incident.election && hasRaftTraces(dashboard.fleet.value) && (
+                <ReplayButton since={incident.at} />
+              )}
             </li>
           ))}
         </ol>

@@ -2,12 +2,16 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { countUnlisted } from "../state/fleet.ts";
 import { splitKey } from "../text/names.ts";
 
-/** A node's pods by name. In a large cluster, this makes them accessible to keyboard and screen reader users. */
+/**
+ * A node's pods by name. In a large cluster, this makes them accessible to keyboard and screen
+ * reader users.
+ */
 export function PodList({ node }: { node: string }) {
   const dashboard = useDashboard();
   const { details, nodes } = useTexts();
   const { controlPlanes, workers } = dashboard.fleet.value;
-  const { pods = [], unlisted } = [...controlPlanes, ...workers].find(({ name }) => name === node) ?? {};
+  const { pods = [], unlisted } =
+    [...controlPlanes, ...workers].find(({ name }) => name === node) ?? {};
   if (pods.length === 0 && !unlisted) return null;
   return (
     <section>

@@ -14,7 +14,8 @@ export function SelectedEvent() {
   const texts = useTexts();
   const event = dashboard.event.value;
   const trace = dashboard.trace.value;
-  // Highlights the components in the order of the trace, or all at once with prefers-reduced-motion.
+  // Highlights the components in the order of the trace, or all at once with
+  // prefers-reduced-motion.
   useEffect(() => {
     if (!trace) return;
     const components = trace.steps.map((step) => componentOfStep(step, dashboard.table.peek()));
@@ -23,9 +24,14 @@ export function SelectedEvent() {
       return () => (dashboard.marked.value = new Set());
     }
     const stops = components.map((component, at) =>
-      dashboard.deps.after(at * STEP_MS, () => (dashboard.marked.value = new Set(component && [component]))),
+      dashboard.deps.after(
+        at * STEP_MS,
+        () => (dashboard.marked.value = new Set(component && [component])),
+      ),
     );
-    stops.push(dashboard.deps.after(components.length * STEP_MS, () => (dashboard.marked.value = new Set())));
+    stops.push(
+      dashboard.deps.after(components.length * STEP_MS, () => (dashboard.marked.value = new Set())),
+    );
     return () => {
       for (const stop of stops) stop();
       dashboard.marked.value = new Set();
@@ -36,7 +42,12 @@ export function SelectedEvent() {
   const totalMs = Math.max(1, (trace?.steps.at(-1)?.at ?? event.at) - first);
   return (
     <section class="selected-event">
-      <button type="button" class="close" aria-label={texts.page.close} onClick={() => (dashboard.event.value = undefined)}>
+      <button
+        type="button"
+        class="close"
+        aria-label={texts.page.close}
+        onClick={() => (dashboard.event.value = undefined)}
+      >
         ✕
       </button>
       <p>

@@ -16,7 +16,14 @@ export function CopyLink() {
       () => setResult("notCopied"),
     );
   return (
-    <button type="button" class="quiet" aria-live="polite" title={strings.linkHint} onClick={copy} onBlur={() => setResult(undefined)}>
+    <button
+      type="button"
+      class="quiet"
+      aria-live="polite"
+      title={strings.linkHint}
+      onClick={copy}
+      onBlur={() => setResult(undefined)}
+    >
       {strings[result ?? "link"]}
     </button>
   );

@@ -30,7 +30,11 @@ export function Debrief({ drill }: { drill: Finished }) {
         ))}
       </section>
       {debrief.causes.map((cause) => (
-        <Cause key={cause.name} cause={cause} isMissed={outcome === "misdiagnosed" && !cause.named} />
+        <Cause
+          key={cause.name}
+          cause={cause}
+          isMissed={outcome === "misdiagnosed" && !cause.named}
+        />
       ))}
       <History drill={drill} />
       <footer class="drill-actions">
@@ -40,7 +44,11 @@ export function Debrief({ drill }: { drill: Finished }) {
               {exam ? strings.nextInExam(exam.number + 1, exam.count) : strings.next}
             </button>
           )}
-          <button type="button" title={strings.stopHint} onClick={() => drills.send({ action: "stop" })}>
+          <button
+            type="button"
+            title={strings.stopHint}
+            onClick={() => drills.send({ action: "stop" })}
+          >
             {exam ? strings.stopExam : strings.stop}
           </button>
         </div>
@@ -60,7 +68,13 @@ export function Debrief({ drill }: { drill: Finished }) {
   );
 }
 
-function Cause({ cause, isMissed }: { cause: Finished["debrief"]["causes"][number]; isMissed: boolean }) {
+function Cause({
+  cause,
+  isMissed,
+}: {
+  cause: Finished["debrief"]["causes"][number];
+  isMissed: boolean;
+}) {
   const strings = useDrillTexts();
   const { title, explanation, solution, source } = cause;
   return (
@@ -96,7 +110,10 @@ function Cause({ cause, isMissed }: { cause: Finished["debrief"]["causes"][numbe
 function History({ drill: { startedMs, debrief } }: { drill: Finished }) {
   const { selectedTime } = useDashboard();
   const strings = useDrillTexts();
-  const actions: Finished["debrief"]["actions"] = [{ atMs: startedMs, text: strings.ticketArrived }, ...debrief.actions];
+  const actions: Finished["debrief"]["actions"] = [
+    { atMs: startedMs, text: strings.ticketArrived },
+    ...debrief.actions,
+  ];
   return (
     <section>
       <h4>{strings.whatYouDid}</h4>
@@ -105,7 +122,8 @@ function History({ drill: { startedMs, debrief } }: { drill: Finished }) {
         {actions.map(({ atMs, text, failed }, i) => (
           <li key={i} data-failed={failed}>
             <button type="button" onClick={() => (selectedTime.value = atMs)}>
-              <time>{minutesAndSeconds(atMs - startedMs)}</time> {text} {failed && <small>{strings.failed}</small>}
+              <time>{minutesAndSeconds(atMs - startedMs)}</time> {text}{" "}
+              {failed && <small>{strings.failed}</small>}
             </button>
           </li>
         ))}

@@ -12,7 +12,11 @@ export function LazyDrills() {
     <>
       <PanelHeader title={page.drills} />
       {loaded === undefined && <p class="note">{details.loading}</p>}
-      {loaded instanceof Error ? <p class="problem">{`${page.refused} ${loaded.message}`}</p> : loaded && <loaded.Drills />}
+      {loaded instanceof Error ? (
+        <p class="problem">{`${page.refused} ${loaded.message}`}</p>
+      ) : (
+        loaded && <loaded.Drills />
+      )}
     </>
   );
 }

@@ -5,8 +5,8 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { useDrillTexts } from "./texts.ts";
 
 /**
- * Starts the drill of a link. A link to a particular drill may be a teacher's, and an attempt is signed with the name that it begins with.
- * So a learner without a name is asked for one first.
+ * Starts the drill of a link. A link to a particular drill may be a teacher's, and an attempt is
+ * signed with the name that it begins with. So a learner without a name is asked for one first.
  */
 export function LinkStart({ link, student }: { link: string; student: string }) {
   const { drills } = useDashboard();
@@ -14,7 +14,8 @@ export function LinkStart({ link, student }: { link: string; student: string }) 
   const strings = useDrillTexts();
   const [name, setName] = useState("");
   const command = parseLink(link);
-  const needsName = student === ANONYMOUS_STUDENT && (command.seed !== undefined || command.causes !== undefined);
+  const needsName =
+    student === ANONYMOUS_STUDENT && (command.seed !== undefined || command.causes !== undefined);
   useEffect(() => {
     if (!needsName) drills.send(command);
   }, []);
@@ -30,7 +31,13 @@ export function LinkStart({ link, student }: { link: string; student: string }) 
         {strings.about} {command.exam && `${strings.exam}: ${strings.examAbout}`}
       </p>
       <label class="student">
-        {labs.student} <input value={name} maxLength={100} autoComplete="name" onInput={(event) => setName(event.currentTarget.value)} />
+        {labs.student}{" "}
+        <input
+          value={name}
+          maxLength={100}
+          autoComplete="name"
+          onInput={(event) => setName(event.currentTarget.value)}
+        />
         <small>{strings.nameIsOptional}</small>
       </label>
       <div class="actions">

@@ -9,7 +9,10 @@ export function NameCauses({ choices }: { choices: readonly string[] }) {
   const strings = useDrillTexts();
   /** Numbers from 1. */
   const [picked, setPicked] = useState<readonly number[]>([]);
-  const toggle = (number: number) => setPicked(picked.includes(number) ? picked.filter((each) => each !== number) : [...picked, number]);
+  const toggle = (number: number) =>
+    setPicked(
+      picked.includes(number) ? picked.filter((each) => each !== number) : [...picked, number],
+    );
   const submit = (event: Event) => {
     event.preventDefault();
     if (picked.length > 0) drills.send({ action: "answer", choices: [...picked] });
@@ -22,7 +25,11 @@ export function NameCauses({ choices }: { choices: readonly string[] }) {
         </legend>
         {choices.map((title, i) => (
           <label key={title}>
-            <input type="checkbox" checked={picked.includes(i + 1)} onChange={() => toggle(i + 1)} />
+            <input
+              type="checkbox"
+              checked={picked.includes(i + 1)}
+              onChange={() => toggle(i + 1)}
+            />
             <span>
               <Sentence of={title} />
             </span>

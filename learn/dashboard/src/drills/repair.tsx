@@ -32,7 +32,11 @@ export function Repair({ drill, isChecking }: { drill: DrillView; isChecking: bo
         ))}
       </div>
       <div ref={checkResult} class="check" aria-live="polite">
-        {isChecking ? <p class="note busy">{strings.checking}</p> : lastCheck && <CheckResult checks={lastCheck} />}
+        {isChecking ? (
+          <p class="note busy">{strings.checking}</p>
+        ) : (
+          lastCheck && <CheckResult checks={lastCheck} />
+        )}
       </div>
       <Actions drill={drill} isChecking={isChecking} />
     </>
@@ -83,7 +87,12 @@ function Actions({ drill, isChecking }: { drill: DrillView; isChecking: boolean 
     drills.send({ action });
   };
   const askButton = (action: "give-up" | "reset") => (
-    <button type="button" class="quiet" aria-expanded={asked === action} onClick={() => setAsked(asked === action ? undefined : action)}>
+    <button
+      type="button"
+      class="quiet"
+      aria-expanded={asked === action}
+      onClick={() => setAsked(asked === action ? undefined : action)}
+    >
       {strings.ask[action].button}
     </button>
   );
@@ -94,8 +103,15 @@ function Actions({ drill, isChecking }: { drill: DrillView; isChecking: boolean 
           {strings.check} <small>{strings.checkCost(POINTS.rejection)}</small>
         </button>
         {!drill.exam && (
-          <button type="button" aria-disabled={isBusy || !drill.hasMoreHints} onClick={() => drill.hasMoreHints && send("hint")}>
-            {strings.hint} <small>{drill.hasMoreHints ? strings.hintCost(POINTS.hint) : strings.noMoreHints}</small>
+          <button
+            type="button"
+            aria-disabled={isBusy || !drill.hasMoreHints}
+            onClick={() => drill.hasMoreHints && send("hint")}
+          >
+            {strings.hint}{" "}
+            <small>
+              {drill.hasMoreHints ? strings.hintCost(POINTS.hint) : strings.noMoreHints}
+            </small>
           </button>
         )}
       </div>

@@ -21,7 +21,10 @@ export function StartForm({ state: { topics, student } }: { state: DrillsState }
     drills.send({ action: "start", level, ...(topic && { topic }), ...seed });
   };
   const total = (field: "solved" | "available") => topics.reduce((sum, row) => sum + row[field], 0);
-  const rows = [{ name: "", title: strings.anyTopic, solved: total("solved"), available: total("available") }, ...topics];
+  const rows = [
+    { name: "", title: strings.anyTopic, solved: total("solved"), available: total("available") },
+    ...topics,
+  ];
   return (
     <>
       <p>{strings.about}</p>
@@ -30,7 +33,12 @@ export function StartForm({ state: { topics, student } }: { state: DrillsState }
           <legend>{strings.levelLabel}</legend>
           {LEVELS.map((each) => (
             <label key={each}>
-              <input type="radio" name="level" checked={each === level} onChange={() => setLevel(each)} />
+              <input
+                type="radio"
+                name="level"
+                checked={each === level}
+                onChange={() => setLevel(each)}
+              />
               <b>{strings.level(each)}</b> <small>{strings.levels[each]}</small>
             </label>
           ))}
@@ -41,7 +49,13 @@ export function StartForm({ state: { topics, student } }: { state: DrillsState }
           </legend>
           {rows.map(({ name, title, solved, available }) => (
             <label key={name}>
-              <input type="radio" name="topic" checked={name === topic} disabled={available === 0} onChange={() => setTopic(name)} />
+              <input
+                type="radio"
+                name="topic"
+                checked={name === topic}
+                disabled={available === 0}
+                onChange={() => setTopic(name)}
+              />
               {title} {available > 0 && <small>{`${solved}/${available}`}</small>}
             </label>
           ))}
@@ -67,14 +81,23 @@ export function StartForm({ state: { topics, student } }: { state: DrillsState }
           <h3>{strings.exam}</h3>
           <p class="note">{strings.examAbout}</p>
         </div>
-        <button type="button" class="shell" onClick={() => drills.send({ action: "start", exam: true, ...seed })}>
+        <button
+          type="button"
+          class="shell"
+          onClick={() => drills.send({ action: "start", exam: true, ...seed })}
+        >
           {strings.startExam}
         </button>
       </section>
       {deps.speedControl && topics.some(({ causes, available }) => available < causes) && (
         <StartLocalCluster about={strings.needsLocalCluster} />
       )}
-      <StudentResults student={student} hint={strings.studentHint} resultsHint={strings.resultsHint} send={drills.send} />
+      <StudentResults
+        student={student}
+        hint={strings.studentHint}
+        resultsHint={strings.resultsHint}
+        send={drills.send}
+      />
     </>
   );
 }

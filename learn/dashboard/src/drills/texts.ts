@@ -2,10 +2,15 @@
 import { useSettings } from "../state/context.ts";
 
 const en = {
-  about: "A drill breaks this cluster and gives you only a ticket. Find the cause, repair it in the terminal, and name it.",
+  about:
+    "A drill breaks this cluster and gives you only a ticket. Find the cause, repair it in the terminal, and name it.",
   levelLabel: "Level",
   level: (level: number) => `Level ${level}`,
-  levels: { 1: "One cause that is easy to see", 2: "One or two that take reasoning", 3: "Two or three, some misleading" },
+  levels: {
+    1: "One cause that is easy to see",
+    2: "One or two that take reasoning",
+    3: "Two or three, some misleading",
+  },
   topicLabel: "Topic",
   topicHint: "(causes solved / available)",
   anyTopic: "Any topic",
@@ -49,7 +54,8 @@ const en = {
   noMoreHints: "none left",
   check: "Check my repair",
   checkCost: (points: number) => `a bad repair costs ${points} points`,
-  checking: "Checking that the symptom is gone, that it stays gone after a restart, and that nothing else was damaged …",
+  checking:
+    "Checking that the symptom is gone, that it stays gone after a restart, and that nothing else was damaged …",
   failedAt: {
     symptoms: "Not repaired yet",
     restart: "The repair didn't survive a restart",
@@ -63,7 +69,11 @@ const en = {
       question: "This undoes your changes. Your time and points stay as they are.",
       confirm: "Undo my changes",
     },
-    "give-up": { button: "Give up", question: "You get 0 points, and see the cause and a solution.", confirm: "Show the cause" },
+    "give-up": {
+      button: "Give up",
+      question: "You get 0 points, and see the cause and a solution.",
+      confirm: "Show the cause",
+    },
   },
   link: "Copy link",
   linkHint: "Anyone who opens this link gets the same drill in a cluster of their own",
@@ -71,7 +81,8 @@ const en = {
   notCopied: "Copy the address bar instead",
 
   repaired: "The cluster is repaired.",
-  pickCauses: (count: number) => `Which of these ${count} causes did it have? Select all that apply.`,
+  pickCauses: (count: number) =>
+    `Which of these ${count} causes did it have? Select all that apply.`,
   submit: "Submit",
   oneAttempt: "you have one attempt",
 
@@ -81,7 +92,8 @@ const en = {
     "gave-up": "You gave up. Here is what was wrong",
     "timed-out": "Time is up. Here is what was wrong",
   },
-  examResult: (isPassed: boolean, percent: number) => `Exam ${isPassed ? "passed" : "failed"} with ${percent}%`,
+  examResult: (isPassed: boolean, percent: number) =>
+    `Exam ${isPassed ? "passed" : "failed"} with ${percent}%`,
   examPoints: (points: string) => `Points per drill: ${points}`,
   wrongChoice: "Not a cause:",
   cause: "Cause",
@@ -100,10 +112,15 @@ const en = {
 };
 
 const es: typeof en = {
-  about: "Un simulacro rompe este clúster y solo te da un ticket. Encuentra la causa, repárala en la terminal e identifícala.",
+  about:
+    "Un simulacro rompe este clúster y solo te da un ticket. Encuentra la causa, repárala en la terminal e identifícala.",
   levelLabel: "Nivel",
   level: (level) => `Nivel ${level}`,
-  levels: { 1: "Una causa fácil de ver", 2: "Una o dos que exigen razonar", 3: "Dos o tres, alguna engañosa" },
+  levels: {
+    1: "Una causa fácil de ver",
+    2: "Una o dos que exigen razonar",
+    3: "Dos o tres, alguna engañosa",
+  },
   topicLabel: "Tema",
   topicHint: "(causas resueltas / disponibles)",
   anyTopic: "Cualquier tema",
@@ -147,7 +164,8 @@ const es: typeof en = {
   noMoreHints: "no quedan más",
   check: "Comprobar",
   checkCost: (points) => `un mal arreglo cuesta ${points} puntos`,
-  checking: "Comprobando que el síntoma ha desaparecido, que no vuelve tras un reinicio y que no se ha dañado nada más …",
+  checking:
+    "Comprobando que el síntoma ha desaparecido, que no vuelve tras un reinicio y que no se ha dañado nada más …",
   failedAt: {
     symptoms: "Aún no está reparado",
     restart: "La reparación no sobrevivió a un reinicio",
@@ -156,8 +174,16 @@ const es: typeof en = {
   passed: "correcto",
   failed: "falló",
   ask: {
-    reset: { button: "Volver a empezar", question: "Esto deshace tus cambios. El tiempo y los puntos no cambian.", confirm: "Deshacer" },
-    "give-up": { button: "Rendirme", question: "Obtienes 0 puntos y ves la causa y una solución.", confirm: "Ver la causa" },
+    reset: {
+      button: "Volver a empezar",
+      question: "Esto deshace tus cambios. El tiempo y los puntos no cambian.",
+      confirm: "Deshacer",
+    },
+    "give-up": {
+      button: "Rendirme",
+      question: "Obtienes 0 puntos y ves la causa y una solución.",
+      confirm: "Ver la causa",
+    },
   },
   link: "Copiar el enlace",
   linkHint: "Quien abra este enlace tendrá el mismo simulacro en su propio clúster",
@@ -165,7 +191,8 @@ const es: typeof en = {
   notCopied: "Copia la barra de direcciones",
 
   repaired: "El clúster está reparado.",
-  pickCauses: (count) => `¿Cuáles de estas ${count} causas tenía? Marca todas las que correspondan.`,
+  pickCauses: (count) =>
+    `¿Cuáles de estas ${count} causas tenía? Marca todas las que correspondan.`,
   submit: "Responder",
   oneAttempt: "tienes un solo intento",
 
@@ -175,7 +202,8 @@ const es: typeof en = {
     "gave-up": "Te has rendido. Esto es lo que fallaba",
     "timed-out": "Se acabó el tiempo. Esto es lo que fallaba",
   },
-  examResult: (isPassed, percent) => `Examen ${isPassed ? "aprobado" : "no aprobado"} con un ${percent} %`,
+  examResult: (isPassed, percent) =>
+    `Examen ${isPassed ? "aprobado" : "no aprobado"} con un ${percent} %`,
   examPoints: (points) => `Puntos por simulacro: ${points}`,
   wrongChoice: "No era una causa:",
   cause: "Causa",

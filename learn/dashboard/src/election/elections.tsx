@@ -64,7 +64,9 @@ function Replay({ election, children }: { election: Election; children: Componen
   const voters = election.voters.length;
   const playback = usePlayback(
     steps.map((step) =>
-      step.kind === "fault" ? strings.fault(eventSentence(step.event, texts)) : strings.steps[step.kind](step, voters, texts),
+      step.kind === "fault"
+        ? strings.fault(eventSentence(step.event, texts))
+        : strings.steps[step.kind](step, voters, texts),
     ),
     election.at,
   );
@@ -77,7 +79,9 @@ function Replay({ election, children }: { election: Election; children: Componen
       <div class="story">
         {children}
         <Player playback={playback} elapsedMs={step.at - (steps[0]?.at ?? step.at)} />
-        {isLast && !election.won && <p class="note">{strings.undecided(Math.floor(voters / 2) + 1, voters)}</p>}
+        {isLast && !election.won && (
+          <p class="note">{strings.undecided(Math.floor(voters / 2) + 1, voters)}</p>
+        )}
         <RaftLogs steps={steps} members={step.members} />
       </div>
     </section>

@@ -5,11 +5,23 @@ const COLUMNS = 8;
 /** How many columns are left for the entries of the new term. */
 const NEW_ENTRIES = 3;
 
-/** The tails of the members' logs, aligned by index. Each cell is an entry and shows its term, as in the Raft paper's figures. */
-export function RaftLogs({ steps, members }: { steps: readonly ElectionStep[]; members: readonly ReplayedMember[] }) {
+/**
+ * The tails of the members' logs, aligned by index. Each cell is an entry and shows its term, as in
+ * the Raft paper's figures.
+ */
+export function RaftLogs({
+  steps,
+  members,
+}: {
+  steps: readonly ElectionStep[];
+  members: readonly ReplayedMember[];
+}) {
   const { election, locale } = useTexts();
   const elected = steps.flatMap((step) => (step.kind === "elected" ? [step.record] : []))[0];
-  const longest = Math.max(0, ...(steps.at(-1)?.members ?? []).map(({ state }) => state?.last ?? 0));
+  const longest = Math.max(
+    0,
+    ...(steps.at(-1)?.members ?? []).map(({ state }) => state?.last ?? 0),
+  );
   // The columns are the same in all steps, so that entries stay in place.
   const first = Math.max(1, (elected ? elected.last + NEW_ENTRIES - 1 : longest) - COLUMNS + 1);
   const indexes = Array.from({ length: COLUMNS }, (_, i) => first + i);
@@ -31,7 +43,9 @@ export function RaftLogs({ steps, members }: { steps: readonly ElectionStep[]; m
           <tr key={name}>
             <th scope="row">{name}</th>
             {state ? (
-              indexes.map((index) => <Cell key={index} log={state} index={index} newTerm={elected?.term} />)
+              indexes.map((index) => (
+                <Cell key={index} log={state} index={index} newTerm={elected?.term} />
+              ))
             ) : (
               <td class="unrecorded" colSpan={COLUMNS}>
                 {election.unrecorded}
@@ -44,7 +58,15 @@ export function RaftLogs({ steps, members }: { steps: readonly ElectionStep[]; m
   );
 }
 
-function Cell({ log, index, newTerm }: { log: RaftRecord; index: number; newTerm: number | undefined }) {
+function Cell({
+  log,
+  index,
+  newTerm,
+}: {
+  log: RaftRecord;
+  index: number;
+  newTerm: number | undefined;
+}) {
   const { legend } = useTexts().nodes;
   if (index > log.last) return <td data-entry="missing" />;
   const state = index <= log.committed ? "committed" : "written";

@@ -13,7 +13,10 @@ const RING_RADIUS = 35;
 const ARROW_GAP = 44;
 const CHARACTER_WIDTH = 7;
 
-/** Places the members on an ellipse, clockwise from the top. A triangle doesn't reach the bottom, so its ellipse is taller. */
+/**
+ * Places the members on an ellipse, clockwise from the top. A triangle doesn't reach the bottom, so
+ * its ellipse is taller.
+ */
 function positionOf(index: number, count: number): Point {
   if (count === 1) return { x: SIZE.width / 2, y: SIZE.height / 2 };
   const angle = (2 * Math.PI * index) / count;
@@ -21,14 +24,26 @@ function positionOf(index: number, count: number): Point {
   return { x: SIZE.width / 2 + 160 * Math.sin(angle), y: 75 + radius - radius * Math.cos(angle) };
 }
 
-/** One step of an election: the members with their election timers, and the messages between them. */
-export function Stage({ step, index, voters }: { step: ElectionStep; index: number; voters: number }) {
+/**
+ * One step of an election: the members with their election timers, and the messages between them.
+ */
+export function Stage({
+  step,
+  index,
+  voters,
+}: {
+  step: ElectionStep;
+  index: number;
+  voters: number;
+}) {
   const { election, states, nodes } = useTexts();
   const { members, messages } = step;
   const positions = new Map(members.map(({ name }, i) => [name, positionOf(i, members.length)]));
   const roleOf = ({ role }: ReplayedMember) => election.roles[role] ?? states[role] ?? role;
   const statusOf = (member: ReplayedMember) =>
-    [roleOf(member), member.term !== undefined && nodes.term(member.term)].filter(Boolean).join(" · ");
+    [roleOf(member), member.term !== undefined && nodes.term(member.term)]
+      .filter(Boolean)
+      .join(" · ");
   return (
     <figure class="stage">
       <svg
@@ -43,13 +58,18 @@ export function Stage({ step, index, voters }: { step: ElectionStep; index: numb
             at={positionOf(i, members.length)}
             status={statusOf(member)}
             voters={voters}
-            isActing={step.kind !== "fault" && step.kind !== "contact" && step.record.member === member.name}
+            isActing={
+              step.kind !== "fault" && step.kind !== "contact" && step.record.member === member.name
+            }
           />
         ))}
         {messages.map((message) => {
           const from = positions.get(message.from);
           const to = positions.get(message.to);
-          return from && to && <Arrow key={`${index} ${message.to}`} message={message} from={from} to={to} />;
+          return (
+            from &&
+            to && <Arrow key={`${index} ${message.to}`} message={message} from={from} to={to} />
+          );
         })}
       </svg>
       <figcaption>{election.caption}</figcaption>
@@ -57,18 +77,33 @@ export function Stage({ step, index, voters }: { step: ElectionStep; index: numb
   );
 }
 
-function Member(props: { member: ReplayedMember; at: Point; status: string; voters: number; isActing: boolean }) {
+function Member(props: {
+  member: ReplayedMember;
+  at: Point;
+  status: string;
+  voters: number;
+  isActing: boolean;
+}) {
   const { member, at, status, voters, isActing } = props;
   const { election, locale } = useTexts();
   const { name, role, timer, votes, state } = member;
   const milliseconds = (value: number) => Math.round(value).toLocaleString(locale);
-  let detail = timer ? election.timer(milliseconds(timer.elapsedMs), milliseconds(timer.timeoutMs)) : "";
+  let detail = timer
+    ? election.timer(milliseconds(timer.elapsedMs), milliseconds(timer.timeoutMs))
+    : "";
   const hasExpired = timer !== undefined && timer.elapsedMs >= timer.timeoutMs;
-  if (votes.length > 0 && !hasExpired) detail = (role === "candidate" ? election.votes : election.preVotes)(votes.length, voters);
-  else if (role === "follower" && state?.vote && state.leader === "") detail = election.votedFor(state.vote);
+  if (votes.length > 0 && !hasExpired)
+    detail = (role === "candidate" ? election.votes : election.preVotes)(votes.length, voters);
+  else if (role === "follower" && state?.vote && state.leader === "")
+    detail = election.votedFor(state.vote);
   const labelY = at.y < SIZE.height / 2 ? -RING_RADIUS - 26 : RING_RADIUS + 19;
   return (
-    <g class="raft-member" data-role={role} data-acting={isActing} transform={`translate(${at.x} ${at.y})`}>
+    <g
+      class="raft-member"
+      data-role={role}
+      data-acting={isActing}
+      transform={`translate(${at.x} ${at.y})`}
+    >
       {timer && <circle class="track" r={RING_RADIUS} />}
       {timer && (
         <circle
@@ -106,7 +141,10 @@ function Arrow({ message, from, to }: { message: ReplayedMessage; from: Point; t
     <g class="raft-message" data-type={type} data-rejected={rejected} data-lost={isLost}>
       <g transform={`translate(${from.x} ${from.y}) rotate(${degrees})`}>
         <path class="shaft" d={`M${ARROW_GAP} 0H${end}`} pathLength={100} />
-        <path class="head" d={isLost ? `M${end - 5} -5l10 10m0 -10l-10 10` : `M${end - 9} -6l9 6l-9 6`} />
+        <path
+          class="head"
+          d={isLost ? `M${end - 5} -5l10 10m0 -10l-10 10` : `M${end - 9} -6l9 6l-9 6`}
+        />
       </g>
       <g class="label" transform={`translate(${(from.x + to.x) / 2} ${(from.y + to.y) / 2})`}>
         <rect x={-width / 2} y={-10} width={width} height={20} rx={10} />

@@ -3,7 +3,8 @@
 //   <script type="module" src="https://example.org/flotilla/flotilla-cluster.js"></script>
 //   <flotilla-cluster scenario="steps: [kill etcd-leader]"></flotilla-cluster>
 //
-// Each element loads the playground in an iframe, which isolates its styles and scripts from the host page and from other clusters.
+// Each element loads the playground in an iframe, which isolates its styles and scripts from the
+// host page and from other clusters.
 
 const STYLE =
   ":host { display: block; height: 520px; } iframe { width: 100%; height: 100%; border: 1px solid #8886; border-radius: 10px; }";

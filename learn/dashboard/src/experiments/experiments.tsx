@@ -16,7 +16,8 @@ export function Experiments() {
   const [reports, setReports] = useState<readonly ExperimentReport[]>();
   const [run, setRun] = useState<ExperimentRun>({ text: "" });
   const isRunning = run.running !== undefined;
-  // Ignore errors and keep the last state: the dashboard already shows when flotillad is unreachable.
+  // Ignore errors and keep the last state: the dashboard already shows when flotillad is
+  // unreachable.
   const ignore = () => {};
   useEffect(() => void dashboard.requests.experiments().then(setFiles, ignore), []);
   useEffect(() => {
@@ -71,7 +72,8 @@ export function Experiments() {
               onChange={async ({ currentTarget: field }) => {
                 const [file] = field.files ?? [];
                 if (file) await dashboard.startExperiment({ text: await file.text() });
-                field.value = ""; // reset, so that selecting the same file again fires a change event
+                // reset, so that selecting the same file again fires a change event
+                field.value = "";
               }}
             />
           </label>

@@ -23,7 +23,8 @@ export function Run({ run: { running, text, view } }: { run: ExperimentRun }) {
   return (
     <section class="run" ref={section}>
       <h3>
-        {running ? running.experiment : strings.last(name)} {!running && verdict && <Verdict verdict={verdict} />}
+        {running ? running.experiment : strings.last(name)}{" "}
+        {!running && verdict && <Verdict verdict={verdict} />}
       </h3>
       <div class="actions">
         {running && (

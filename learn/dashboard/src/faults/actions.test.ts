@@ -8,19 +8,42 @@ const table = new Map<Key, Entry>([
   ["node/cp1", { role: "control-plane", address: "", state: "running" }],
   ["node/cp2", { role: "control-plane", address: "", state: "dead" }],
   ["process/cp1/etcd", { state: "paused", pid: 1, restarts: 0 }],
-  ["fault/1", { kind: "network", targets: [], flows: [{ from: "cp1", to: "cp2" }], action: "cut", since: 0, hits: 0 }],
-  ["fault/2", { kind: "process", targets: ["process/cp1/etcd"], action: "pause", since: 0, hits: 0 }],
+  [
+    "fault/1",
+    {
+      kind: "network",
+      targets: [],
+      flows: [{ from: "cp1", to: "cp2" }],
+      action: "cut",
+      since: 0,
+      hits: 0,
+    },
+  ],
+  [
+    "fault/2",
+    { kind: "process", targets: ["process/cp1/etcd"], action: "pause", since: 0, hits: 0 },
+  ],
 ]);
 const offered = (selected: Selected) =>
-  actionsFor(selected, table).map(({ label, act, inject }) => `${label} ${act?.target ?? inject?.targets.join("-")}`);
+  actionsFor(selected, table).map(
+    ({ label, act, inject }) => `${label} ${act?.target ?? inject?.targets.join("-")}`,
+  );
 
 test("the available actions depend on the target's state", () => {
   assert.deepEqual(offered("node/cp1"), ["kill cp1", "pause cp1", "restart cp1", "stop cp1"]);
   assert.deepEqual(offered("node/cp2"), ["start cp2"]);
   assert.deepEqual(offered("member/cp1"), ["resume etcd@cp1", "kill etcd@cp1"]);
-  assert.deepEqual(offered("leader/kube-scheduler"), ["kill scheduler-leader", "pause scheduler-leader"]);
+  assert.deepEqual(offered("leader/kube-scheduler"), [
+    "kill scheduler-leader",
+    "pause scheduler-leader",
+  ]);
   assert.deepEqual(offered("pod/default/web-1"), ["kill pod/default/web-1"]);
-  assert.deepEqual(offered("link/cp1/cp2"), ["cut cp1-cp2", "oneWay cp1-cp2", "delay cp1-cp2", "loss cp1-cp2"]);
+  assert.deepEqual(offered("link/cp1/cp2"), [
+    "cut cp1-cp2",
+    "oneWay cp1-cp2",
+    "delay cp1-cp2",
+    "loss cp1-cp2",
+  ]);
   assert.deepEqual(offered("service/default/web"), []);
 });
 

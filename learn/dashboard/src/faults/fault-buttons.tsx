@@ -19,7 +19,11 @@ export function FaultButtons({ selected }: { selected: Selected }) {
           </button>
         ))}
         {offered.map(({ label, act, inject }) => (
-          <button key={label} type="button" onClick={() => (act ? dashboard.act(act) : inject && dashboard.inject(inject))}>
+          <button
+            key={label}
+            type="button"
+            onClick={() => (act ? dashboard.act(act) : inject && dashboard.inject(inject))}
+          >
             {actions[label]}
           </button>
         ))}

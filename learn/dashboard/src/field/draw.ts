@@ -25,16 +25,34 @@ export function drawGrid(
   context.scale(scale, scale);
   const style = getComputedStyle(canvas);
   const color = (name: string) => style.getPropertyValue(`--${name}`);
-  const health = { ready: color("ok"), completed: color("soft"), waiting: color("warn"), leaving: color("line"), broken: color("fault") };
-  const pen = { context, layout, selected, colors: { ...health, surface: color("surface"), ink: color("ink"), select: color("blue") } };
+  const health = {
+    ready: color("ok"),
+    completed: color("soft"),
+    waiting: color("warn"),
+    leaving: color("line"),
+    broken: color("fault"),
+  };
+  const pen = {
+    context,
+    layout,
+    selected,
+    colors: { ...health, surface: color("surface"), ink: color("ink"), select: color("blue") },
+  };
   context.font = `11px ${style.fontFamily}`;
   context.textBaseline = "top";
   const draw = layout.podPx > 0 ? drawCell : drawTile;
-  nodes.forEach((node, at) => void draw(pen, node, nodeAt(layout, at), at === cursor || node.key === selected));
+  nodes.forEach(
+    (node, at) => void draw(pen, node, nodeAt(layout, at), at === cursor || node.key === selected),
+  );
 }
 
 /** A node with a dot for each pod. */
-function drawCell({ context, layout, colors, selected }: Pen, node: NodeView, { x, y }: Point, isMarked: boolean): void {
+function drawCell(
+  { context, layout, colors, selected }: Pen,
+  node: NodeView,
+  { x, y }: Point,
+  isMarked: boolean,
+): void {
   context.fillStyle = colors.surface;
   context.fillRect(x, y, layout.widthPx, layout.heightPx);
   if (isMarked || !isHealthy(node)) {
@@ -55,14 +73,23 @@ function drawCell({ context, layout, colors, selected }: Pen, node: NodeView, { 
       context.fillRect(x + position.x, y + position.y, side, side);
     }
   };
-  for (const pod of node.pods) drawDots(isPodSelected(pod, selected) ? colors.select : colors[podState(pod)], 1);
-  for (const [health, count] of Object.entries(node.unlisted ?? {})) drawDots(colors[health as PodHealth], count);
+  for (const pod of node.pods)
+    drawDots(isPodSelected(pod, selected) ? colors.select : colors[podState(pod)], 1);
+  for (const [health, count] of Object.entries(node.unlisted ?? {}))
+    drawDots(colors[health as PodHealth], count);
 }
 
 /** A node as a square in the color of its own state, or else of its pods' state. */
-function drawTile({ context, layout, colors, selected }: Pen, node: NodeView, { x, y }: Point, isMarked: boolean): void {
-  const has = (health: PodHealth) => node.unlisted?.[health] !== undefined || node.pods.some((pod) => podState(pod) === health);
-  if (isMarked || node.pods.some((pod) => isPodSelected(pod, selected))) context.fillStyle = colors.select;
+function drawTile(
+  { context, layout, colors, selected }: Pen,
+  node: NodeView,
+  { x, y }: Point,
+  isMarked: boolean,
+): void {
+  const has = (health: PodHealth) =>
+    node.unlisted?.[health] !== undefined || node.pods.some((pod) => podState(pod) === health);
+  if (isMarked || node.pods.some((pod) => isPodSelected(pod, selected)))
+    context.fillStyle = colors.select;
   else if (!isHealthy(node)) context.fillStyle = colors.broken;
   else if (has("waiting") || has("broken")) context.fillStyle = colors.waiting;
   else context.fillStyle = countPods(node) > 0 ? colors.ready : colors.leaving;

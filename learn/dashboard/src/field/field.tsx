@@ -9,7 +9,8 @@ import { computeHeight, type GridLayout, gridLayout, hitAt } from "./layout.ts";
 const MIN_ZONE_WIDTH_PX = 160;
 const ZONE_GAP_PX = 12;
 
-const sumOfPods = (nodes: readonly NodeView[]): number => nodes.reduce((sum, node) => sum + countPods(node), 0);
+const sumOfPods = (nodes: readonly NodeView[]): number =>
+  nodes.reduce((sum, node) => sum + countPods(node), 0);
 
 /** The workers of a large cluster, grouped by zone. */
 export function NodeGrid({ nodes }: { nodes: readonly NodeView[] }) {
@@ -21,8 +22,13 @@ export function NodeGrid({ nodes }: { nodes: readonly NodeView[] }) {
     if (field.current) observer.observe(field.current);
     return () => observer.disconnect();
   }, []);
-  const zones = [...Map.groupBy(nodes, ({ entry }) => entry.zone ?? "")].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
-  const columns = Math.max(1, Math.min(zones.length, Math.floor((widthPx + ZONE_GAP_PX) / (MIN_ZONE_WIDTH_PX + ZONE_GAP_PX))));
+  const zones = [...Map.groupBy(nodes, ({ entry }) => entry.zone ?? "")].sort(([a], [b]) =>
+    a.localeCompare(b, "en", { numeric: true }),
+  );
+  const columns = Math.max(
+    1,
+    Math.min(zones.length, Math.floor((widthPx + ZONE_GAP_PX) / (MIN_ZONE_WIDTH_PX + ZONE_GAP_PX))),
+  );
   const layout = gridLayout({
     nodes: Math.max(...zones.map(([, members]) => members.length)),
     maxPods: nodes.reduce((max, node) => Math.max(max, countPods(node)), 1),
@@ -36,7 +42,13 @@ export function NodeGrid({ nodes }: { nodes: readonly NodeView[] }) {
       <h2>
         {texts.nodes.fleet(nodes.length, sumOfPods(nodes))} <small>{hint}</small>
       </h2>
-      <div class="zones" style={{ gridTemplateColumns: `repeat(${columns}, minmax(0, 1fr))`, gap: `${ZONE_GAP_PX}px` }}>
+      <div
+        class="zones"
+        style={{
+          gridTemplateColumns: `repeat(${columns}, minmax(0, 1fr))`,
+          gap: `${ZONE_GAP_PX}px`,
+        }}
+      >
         {zones.map(([zone, members]) => (
           <div key={zone}>
             {hasZones && <ZoneTitle zone={zone} nodes={members} />}
@@ -59,7 +71,15 @@ function ZoneTitle({ zone, nodes }: { zone: string; nodes: readonly NodeView[] }
   );
 }
 
-function ZoneGrid({ nodes, layout, label }: { nodes: readonly NodeView[]; layout: GridLayout; label: string }) {
+function ZoneGrid({
+  nodes,
+  layout,
+  label,
+}: {
+  nodes: readonly NodeView[];
+  layout: GridLayout;
+  label: string;
+}) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
@@ -78,7 +98,12 @@ function ZoneGrid({ nodes, layout, label }: { nodes: readonly NodeView[]; layout
     return { node, pod: hit?.pod === undefined ? undefined : node?.pods[hit.pod] };
   };
   const describe = (node: NodeView) => `${node.name}, ${texts.nodes.pods(countPods(node))}`;
-  const steps: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -layout.columns, ArrowDown: layout.columns };
+  const steps: Record<string, number> = {
+    ArrowLeft: -1,
+    ArrowRight: 1,
+    ArrowUp: -layout.columns,
+    ArrowDown: layout.columns,
+  };
   return (
     <canvas
       ref={canvas}
@@ -105,7 +130,8 @@ function ZoneGrid({ nodes, layout, label }: { nodes: readonly NodeView[]; layout
         if (step !== undefined) {
           event.preventDefault();
           setCursor(Math.min(nodes.length - 1, Math.max(0, cursor + step)));
-        } else if (event.key === "Enter" && nodes[cursor]) dashboard.selected.value = nodes[cursor].key;
+        } else if (event.key === "Enter" && nodes[cursor])
+          dashboard.selected.value = nodes[cursor].key;
       }}
     />
   );

@@ -27,7 +27,10 @@ test("hit testing finds each node and pod where it is drawn", () => {
     for (const pod of [0, 5, 19]) {
       const corner = nodeAt(layout, node);
       const inner = podAt(layout, pod);
-      assert.deepEqual(hitAt(layout, { x: corner.x + inner.x + 1, y: corner.y + inner.y + 1 }), { node, pod });
+      assert.deepEqual(hitAt(layout, { x: corner.x + inner.x + 1, y: corner.y + inner.y + 1 }), {
+        node,
+        pod,
+      });
     }
   }
   assert.equal(hitAt(layout, { x: -5, y: 0 }), undefined);

@@ -1,5 +1,5 @@
-// The geometry of the worker grid. Cells shrink as the cluster grows, so that all of it stays visible. When not even the smallest
-// dots for pods fit, each node is a plain tile.
+// The geometry of the worker grid. Cells shrink as the cluster grows, so that all of it stays
+// visible. When not even the smallest dots for pods fit, each node is a plain tile.
 
 export interface GridLayout {
   /** Nodes per row. */
@@ -24,23 +24,44 @@ const NAME_PX = 13;
 /** Minimum cell width for labels. */
 const NAMED_PX = 52;
 
-/** Returns the largest cells with which the nodes fit into the height. Dots may need 1.5 times that, and tiles get half. */
-export function gridLayout(options: { nodes: number; maxPods: number; widthPx: number; heightPx: number }): GridLayout {
+/**
+ * Returns the largest cells with which the nodes fit into the height. Dots may need 1.5 times that,
+ * and tiles get half.
+ */
+export function gridLayout(options: {
+  nodes: number;
+  maxPods: number;
+  widthPx: number;
+  heightPx: number;
+}): GridLayout {
   const podColumns = Math.max(3, Math.ceil(Math.sqrt(options.maxPods * 1.5)));
   const podRows = Math.max(1, Math.ceil(options.maxPods / podColumns));
   const withColumns = (cell: Omit<GridLayout, "columns" | "podColumns">): GridLayout => {
-    const columns = Math.max(1, Math.floor((options.widthPx + cell.gapPx) / (cell.widthPx + cell.gapPx)));
+    const columns = Math.max(
+      1,
+      Math.floor((options.widthPx + cell.gapPx) / (cell.widthPx + cell.gapPx)),
+    );
     return { ...cell, columns, podColumns };
   };
   const withPods = SIZES_PX.map((podPx) => {
     const widthPx = podColumns * podPx + 2 * EDGE_PX;
     const namePx = widthPx >= NAMED_PX ? NAME_PX : 0;
-    return withColumns({ podPx, widthPx, heightPx: podRows * podPx + 2 * EDGE_PX + namePx, namePx, gapPx: GAP_PX });
+    return withColumns({
+      podPx,
+      widthPx,
+      heightPx: podRows * podPx + 2 * EDGE_PX + namePx,
+      namePx,
+      gapPx: GAP_PX,
+    });
   });
-  const tiles = TILE_SIZES_PX.map((side) => withColumns({ podPx: 0, widthPx: side, heightPx: side, namePx: 0, gapPx: TILE_GAP_PX }));
+  const tiles = TILE_SIZES_PX.map((side) =>
+    withColumns({ podPx: 0, widthPx: side, heightPx: side, namePx: 0, gapPx: TILE_GAP_PX }),
+  );
   const fitting = (layouts: GridLayout[], share: number) =>
     layouts.find((layout) => computeHeight(layout, options.nodes) <= options.heightPx * share);
-  return fitting(withPods, 1) ?? fitting(withPods.slice(-1), 1.5) ?? fitting(tiles, 0.5) ?? tiles.at(-1)!;
+  return (
+    fitting(withPods, 1) ?? fitting(withPods.slice(-1), 1.5) ?? fitting(tiles, 0.5) ?? tiles.at(-1)!
+  );
 }
 
 /** The height of this many nodes, in pixels. */
@@ -68,7 +89,10 @@ export function podAt(layout: GridLayout, index: number): Point {
 }
 
 /** Returns the node and the pod at this point. */
-export function hitAt(layout: GridLayout, { x, y }: Point): { node: number; pod?: number } | undefined {
+export function hitAt(
+  layout: GridLayout,
+  { x, y }: Point,
+): { node: number; pod?: number } | undefined {
   const column = Math.floor(x / (layout.widthPx + layout.gapPx));
   const row = Math.floor(y / (layout.heightPx + layout.gapPx));
   if (column < 0 || row < 0 || column >= layout.columns) return undefined;

@@ -17,11 +17,20 @@ export function Guide() {
     if (at > 0) heading.current?.focus({ preventScroll: true });
   }, [at]);
   return (
-    <section class="guide" aria-label={strings.title} hidden={dashboard.selectedTime.value !== undefined}>
+    <section
+      class="guide"
+      aria-label={strings.title}
+      hidden={dashboard.selectedTime.value !== undefined}
+    >
       <header>
         <h2>{strings.title}</h2>
         <small>{strings.progress(at + 1, STEPS.length)}</small>
-        <button type="button" class="close" aria-label={`${pageStrings.close}: ${strings.title}`} onClick={() => dashboard.closeGuide()}>
+        <button
+          type="button"
+          class="close"
+          aria-label={`${pageStrings.close}: ${strings.title}`}
+          onClick={() => dashboard.closeGuide()}
+        >
           ✕
         </button>
       </header>
@@ -41,7 +50,9 @@ export function Guide() {
           </p>
         )}
       </div>
-      <div class="actions">{played?.after ? <After guide={guide} /> : <Choices guide={guide} />}</div>
+      <div class="actions">
+        {played?.after ? <After guide={guide} /> : <Choices guide={guide} />}
+      </div>
     </section>
   );
 }
@@ -79,7 +90,12 @@ function After({ guide: { at, goTo } }: { guide: GuideState }) {
     );
   return (
     <>
-      <button type="button" class="advance" ref={next} onClick={() => (dashboard.panel.value = "labs")}>
+      <button
+        type="button"
+        class="advance"
+        ref={next}
+        onClick={() => (dashboard.panel.value = "labs")}
+      >
         {strings.goOn}
       </button>
       <button type="button" onClick={() => goTo(0)}>

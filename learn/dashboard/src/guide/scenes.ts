@@ -22,7 +22,10 @@ const PARTITION_MS = 15 * 60_000;
 /** A member that lags by fewer entries than this has caught up. */
 const MAX_LAG = 20;
 const PODS = 3;
-/** Not "web", which the terminal and many tutorials suggest. A user's Deployment of that name would conflict with this one. */
+/**
+ * Not "web", which the terminal and many tutorials suggest. A user's Deployment of that name would
+ * conflict with this one.
+ */
 const NAME = "tour";
 
 /** A workload that keeps running throughout the tour. */
@@ -44,7 +47,11 @@ const namesOf = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => na
 export function getRoles(fleet: Fleet, isolated = ""): Roles {
   const running = fleet.controlPlanes.filter(isRunning).map(({ name }) => name);
   const leader = fleet.leader ?? running[0] ?? "";
-  return { leader, other: running.find((name) => name !== leader && name !== isolated) ?? "", isolated };
+  return {
+    leader,
+    other: running.find((name) => name !== leader && name !== isolated) ?? "",
+    isolated,
+  };
 }
 
 export const STEPS: readonly Step[] = [
@@ -52,19 +59,24 @@ export const STEPS: readonly Step[] = [
     name: "write",
     scene: () => ({ off: [] }),
     isShown: ({ workers }) =>
-      workers.flatMap(({ pods }) => pods).filter((pod) => pod.key.startsWith(`pod/default/${NAME}-`) && podState(pod) === "ready").length >=
-      PODS,
+      workers
+        .flatMap(({ pods }) => pods)
+        .filter((pod) => pod.key.startsWith(`pod/default/${NAME}-`) && podState(pod) === "ready")
+        .length >= PODS,
   },
   {
     name: "one",
     scene: ({ leader }) => ({ off: [leader] }),
     isShown: ({ leader, controlPlanes }, before) =>
-      leader !== undefined && leader !== before.leader && controlPlanes.some((node) => node.name === before.leader && !isRunning(node)),
+      leader !== undefined &&
+      leader !== before.leader &&
+      controlPlanes.some((node) => node.name === before.leader && !isRunning(node)),
   },
   {
     name: "two",
     scene: ({ leader }, names) => ({ off: names.filter((name) => name !== leader) }),
-    isShown: ({ leader, controlPlanes }) => leader === undefined && controlPlanes.filter(isRunning).length === 1,
+    isShown: ({ leader, controlPlanes }) =>
+      leader === undefined && controlPlanes.filter(isRunning).length === 1,
   },
   {
     name: "cut",
@@ -80,13 +92,25 @@ export const STEPS: readonly Step[] = [
     scene: () => ({ off: [] }),
     isShown: ({ leader, last, controlPlanes }, { isolated }) => {
       const node = controlPlanes.find(({ name }) => name === isolated);
-      return leader !== undefined && node?.faults.length === 0 && last - (node.member?.last ?? 0) < MAX_LAG;
+      return (
+        leader !== undefined &&
+        node?.faults.length === 0 &&
+        last - (node.member?.last ?? 0) < MAX_LAG
+      );
     },
   },
 ];
 
-/** Reconciles the cluster to a step's desired state, even if the user has changed it in the meantime. */
-export async function runStep(step: Step, fleet: Fleet, roles: Roles, requests: Requests): Promise<void> {
+/**
+ * Reconciles the cluster to a step's desired state, even if the user has changed it in the
+ * meantime.
+ */
+export async function runStep(
+  step: Step,
+  fleet: Fleet,
+  roles: Roles,
+  requests: Requests,
+): Promise<void> {
   const names = namesOf(fleet);
   const { off, cut } = step.scene(roles, names);
   if (step.name === "write") await requests.apply(WEB);
@@ -96,5 +120,7 @@ export async function runStep(step: Step, fleet: Fleet, roles: Roles, requests: 
     await requests.act({ action: isRunning(node) ? "stop" : "start", target: node.name });
   }
   if (!cut) return;
-  for (const name of names) if (name !== cut) await requests.inject({ action: "cut", targets: [cut, name], durationMs: PARTITION_MS });
+  for (const name of names)
+    if (name !== cut)
+      await requests.inject({ action: "cut", targets: [cut, name], durationMs: PARTITION_MS });
 }

@@ -35,10 +35,15 @@ export function useGuide(): GuideState {
   const step = STEPS[at]!;
   const roles = played?.before ?? getRoles(fleet, isolated);
   const [cluster] = [...listEntries(dashboard.table.value, "cluster")].map(([, entry]) => entry);
-  // After nodes are started, wait until the cluster responds again, except in the step that has no quorum.
+  // After nodes are started, wait until the cluster responds again, except in the step that has no
+  // quorum.
   const isResponsive = step.name === "two" || cluster?.unknown.length === 0;
   const isComplete =
-    dashboard.selectedTime.value === undefined && played !== undefined && !played.after && isResponsive && step.isShown(fleet, roles);
+    dashboard.selectedTime.value === undefined &&
+    played !== undefined &&
+    !played.after &&
+    isResponsive &&
+    step.isShown(fleet, roles);
   useEffect(() => {
     if (isComplete) setPlayed({ ...played, after: getRoles(fleet, roles.isolated) });
   }, [isComplete]);

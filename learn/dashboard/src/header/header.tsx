@@ -19,9 +19,13 @@ export function Header() {
       <Find />
       <div class="panels">
         {!dashboard.isLocked.value && <PanelButton panel="labs" />}
-        {dashboard.end === undefined && !dashboard.deps.lacksDrills && <PanelButton panel="drills" />}
+        {dashboard.end === undefined && !dashboard.deps.lacksDrills && (
+          <PanelButton panel="drills" />
+        )}
         {dashboard.end === undefined && <PanelButton panel="objects" />}
-        {dashboard.end === undefined && !dashboard.isLocked.value && <PanelButton panel="experiments" />}
+        {dashboard.end === undefined && !dashboard.isLocked.value && (
+          <PanelButton panel="experiments" />
+        )}
         {dashboard.end === undefined && <PanelButton panel="logs" />}
         {dashboard.deps.loadScreen && (
           <button type="button" onClick={() => dashboard.openTerminal({})}>
@@ -32,7 +36,12 @@ export function Header() {
       {dashboard.deps.speedControl && <SpeedSelector {...dashboard.deps.speedControl} />}
       <Preferences />
       {dashboard.deps.standaloneUrl && (
-        <a class="standalone-link" href={dashboard.deps.standaloneUrl} target="_blank" rel="noreferrer">
+        <a
+          class="standalone-link"
+          href={dashboard.deps.standaloneUrl}
+          target="_blank"
+          rel="noreferrer"
+        >
           {texts.playground.openStandalone}
         </a>
       )}
@@ -59,7 +68,9 @@ function Preferences() {
       <select
         aria-label={strings.theme}
         value={theme.value}
-        onChange={(event) => (theme.value = THEMES.find((name) => name === event.currentTarget.value) ?? "auto")}
+        onChange={(event) =>
+          (theme.value = THEMES.find((name) => name === event.currentTarget.value) ?? "auto")
+        }
       >
         {THEMES.map((name) => (
           <option key={name} value={name}>

@@ -10,7 +10,9 @@ import { Startup } from "./startup.tsx";
 
 /** How long the headline shows the last incident. */
 const FRESH_MS = 5 * 60_000;
-/** The page's clock may be this far ahead of the cluster's, above all in a playground at high speed. */
+/**
+ * The page's clock may be this far ahead of the cluster's, above all in a playground at high speed.
+ */
 const CLOCK_ERROR_MS = 60_000;
 
 /** The cluster's state in one sentence, and the last incident. */
@@ -20,25 +22,36 @@ export function Headline() {
   const fleet = dashboard.fleet.value;
   const [cluster] = [...listEntries(dashboard.table.value, "cluster")].map(([, entry]) => entry);
   const selectedTime = dashboard.selectedTime.value;
-  const recentIncidents = latestIncidents(dashboard.incidents.value, (selectedTime ?? dashboard.deps.now()) - FRESH_MS);
+  const recentIncidents = latestIncidents(
+    dashboard.incidents.value,
+    (selectedTime ?? dashboard.deps.now()) - FRESH_MS,
+  );
   const members = fleet.controlPlanes.filter(({ member }) => member);
   const isStarting = fleet.isStarting || cluster === undefined;
   // Deduplicate sentences that two incidents share, such as "Writes are unavailable."
-  const sentences = new Set(recentIncidents.flatMap((incident) => incidentSentences(incident, texts)));
+  const sentences = new Set(
+    recentIncidents.flatMap((incident) => incidentSentences(incident, texts)),
+  );
   return (
     <section class="headline" data-health={healthOf(fleet, members.length, isStarting)}>
       <div>
         <h1>
           {sentence(fleet, cluster?.state, texts)}{" "}
           {members.length > 0 && !isStarting && (
-            <small>{fleet.leader ? texts.now.quorum(countActiveMembers(fleet), members.length) : texts.now.noWrites}</small>
+            <small>
+              {fleet.leader
+                ? texts.now.quorum(countActiveMembers(fleet), members.length)
+                : texts.now.noWrites}
+            </small>
           )}
         </h1>
         {fleet.isStarting && <Startup />}
         <p class="summary" aria-live="polite">
           {nonBreaking([...sentences].join(" "))}
         </p>
-        {selectedTime !== undefined && <p class="selected-time">{texts.now.was(clockTime(selectedTime, texts.locale))}</p>}
+        {selectedTime !== undefined && (
+          <p class="selected-time">{texts.now.was(clockTime(selectedTime, texts.locale))}</p>
+        )}
         {selectedTime === undefined &&
           !isStarting &&
           cluster?.unknown.map((what) => (
@@ -56,7 +69,10 @@ export function Headline() {
   );
 }
 
-/** The page's one primary action, which opens the election that it causes. While there is no leader to kill, it stays in place and keeps the focus. */
+/**
+ * The page's one primary action, which opens the election that it causes. While there is no leader
+ * to kill, it stays in place and keeps the focus.
+ */
 function MainButton({ leader }: { leader: string | undefined }) {
   const dashboard = useDashboard();
   const { now } = useTexts();
@@ -97,7 +113,11 @@ function DrillButton() {
   );
 }
 
-function healthOf(fleet: Fleet, members: number, isStarting: boolean): "starting" | "healthy" | "degraded" | "down" {
+function healthOf(
+  fleet: Fleet,
+  members: number,
+  isStarting: boolean,
+): "starting" | "healthy" | "degraded" | "down" {
   if (isStarting) return "starting";
   if (fleet.leader === undefined) return "down";
   return countActiveMembers(fleet) < members ? "degraded" : "healthy";
@@ -108,5 +128,7 @@ function sentence(fleet: Fleet, state: string | undefined, texts: Texts): string
   if (state === "stopped") return texts.now.stopped;
   if (state === "starting") return texts.now.starting;
   if (fleet.leader) return texts.now.leads(fleet.leader);
-  return fleet.controlPlanes.some(({ member }) => member?.role === "candidate") ? texts.now.electing : texts.now.noLeader;
+  return fleet.controlPlanes.some(({ member }) => member?.role === "candidate")
+    ? texts.now.electing
+    : texts.now.noLeader;
 }

@@ -1,14 +1,20 @@
 import type { Entry, Frame, Key } from "@flotilla/recording";
 
 const nodes = (prefix: string, role: "control-plane" | "worker", octet: number): [Key, Entry][] =>
-  [1, 2, 3].map((at) => [`node/${prefix}${at}`, { role, address: `172.30.0.${octet + at}`, state: "running" }]);
+  [1, 2, 3].map((at) => [
+    `node/${prefix}${at}`,
+    { role, address: `172.30.0.${octet + at}`, state: "running" },
+  ]);
 
 /** The nodes of a new cluster, shown immediately while the worker's bundle is still loading. */
 export const firstFrame = (at: number): Frame => ({
   at,
   full: true,
   entries: Object.fromEntries<Entry>([
-    ["cluster/in-your-browser", { name: "in-your-browser", state: "starting", server: "", failover: "default", unknown: [] }],
+    [
+      "cluster/in-your-browser",
+      { name: "in-your-browser", state: "starting", server: "", failover: "default", unknown: [] },
+    ],
     ...nodes("cp", "control-plane", 10),
     ...nodes("worker", "worker", 20),
   ]),

@@ -14,7 +14,10 @@ test("the scenario stays in the URL when the view state is written to it", () =>
   assert.equal(read(), "#at=17");
   write("#on=node/cp1");
   write("");
-  assert.deepEqual(written, ["#scenario=steps%3A%20%5Bkill%20cp1%5D&on=node/cp1", "#scenario=steps%3A%20%5Bkill%20cp1%5D"]);
+  assert.deepEqual(written, [
+    "#scenario=steps%3A%20%5Bkill%20cp1%5D&on=node/cp1",
+    "#scenario=steps%3A%20%5Bkill%20cp1%5D",
+  ]);
 });
 
 test("without a scenario, the URL is the same as in flotillad's dashboard", () => {

@@ -3,7 +3,10 @@ import type { DashboardDeps } from "../state/deps.ts";
 /** The fragment of a scenario link: "scenario=…", followed by the view state. */
 const SCENARIO = /^#?scenario=([^&]*)&?/;
 
-/** Reads the scenario from the URL and preserves it there, so that a reload restarts the same scenario. */
+/**
+ * Reads the scenario from the URL and preserves it there, so that a reload restarts the same
+ * scenario.
+ */
 export function createScenarioAddress(
   location: Location,
   replace: (to: string) => void,

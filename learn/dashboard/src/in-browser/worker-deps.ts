@@ -23,13 +23,16 @@ export interface WorkerOptions {
 }
 
 /**
- * The worker reports the time four times a second, and the clock is interpolated in between. A late report means that the worker is busy
- * and simulated time is slower, so interpolation is capped.
+ * The worker reports the time four times a second, and the clock is interpolated in between. A late
+ * report means that the worker is busy and simulated time is slower, so interpolation is capped.
  */
 const MAX_INTERPOLATION_MS = 250;
 
 /** Starts the cluster in the worker. */
-export function workerDeps(options: WorkerOptions): Pick<DashboardDeps, "now" | "socket" | "fetch" | "download"> & {
+export function workerDeps(options: WorkerOptions): Pick<
+  DashboardDeps,
+  "now" | "socket" | "fetch" | "download"
+> & {
   speedControl: SpeedControl;
   scenario: ScenarioLink;
 } {
@@ -51,7 +54,9 @@ export function workerDeps(options: WorkerOptions): Pick<DashboardDeps, "now" | 
       const { kind: _, ...update } = data;
       info.value = { ...info.peek(), ...update };
     } else if (data.kind === "answer") {
-      waiting.get(data.id)?.(new Response(data.text, { status: data.status, headers: data.headers }));
+      waiting.get(data.id)?.(
+        new Response(data.text, { status: data.status, headers: data.headers }),
+      );
       waiting.delete(data.id);
     } else if (data.kind === "text") {
       sockets.get(data.id)?.onmessage?.({ data: data.text });
@@ -68,13 +73,16 @@ export function workerDeps(options: WorkerOptions): Pick<DashboardDeps, "now" | 
       post({ kind: "request", id, method, path, ...(typeof body === "string" && { body }) });
     });
   return {
-    now: () => clock.clusterMs + Math.min(realMs() - clock.realMs, MAX_INTERPOLATION_MS) * reached.peek(),
+    now: () =>
+      clock.clusterMs + Math.min(realMs() - clock.realMs, MAX_INTERPOLATION_MS) * reached.peek(),
     fetch: request,
     async download(path) {
       const [page, response] = await Promise.all([savedPage(), request(path)]);
       const cluster = await response.text();
       const link = document.createElement("a");
-      link.href = URL.createObjectURL(new Blob([page.replace("RECORDING", () => cluster)], { type: "text/html" }));
+      link.href = URL.createObjectURL(
+        new Blob([page.replace("RECORDING", () => cluster)], { type: "text/html" }),
+      );
       link.download = `cluster-${new Date(clock.clusterMs).toISOString().slice(0, 19).replaceAll(":", "-")}.html`;
       link.click();
       URL.revokeObjectURL(link.href);
@@ -83,16 +91,24 @@ export function workerDeps(options: WorkerOptions): Pick<DashboardDeps, "now" | 
       const socket = new WorkerSocket(++id, post);
       sockets.set(id, socket);
       post({ kind: "open", id, path });
-      if (first && path === "stream") queueMicrotask(() => socket.onmessage?.({ data: JSON.stringify(first) }));
+      if (first && path === "stream")
+        queueMicrotask(() => socket.onmessage?.({ data: JSON.stringify(first) }));
       // The dashboard uses no other members of WebSocket.
       return socket as unknown as WebSocket;
     },
-    speedControl: { speed, reached, choose: (selected) => post({ kind: "speed", speed: selected }) },
+    speedControl: {
+      speed,
+      reached,
+      choose: (selected) => post({ kind: "speed", speed: selected }),
+    },
     scenario: {
       info,
       ...(address && {
         async link(question) {
-          const response = await request("scenario", { method: "POST", body: JSON.stringify({ question }) });
+          const response = await request("scenario", {
+            method: "POST",
+            body: JSON.stringify({ question }),
+          });
           const text = await response.text();
           if (!response.ok) throw new Error((JSON.parse(text) as { message: string }).message);
           return `${address}#scenario=${text}`;
@@ -119,7 +135,11 @@ class WorkerSocket {
 
   send(data: string | Uint8Array<ArrayBuffer>): void {
     const { id } = this;
-    this.post(typeof data === "string" ? { kind: "text", id, text: data } : { kind: "typed", id, text: new TextDecoder().decode(data) });
+    this.post(
+      typeof data === "string"
+        ? { kind: "text", id, text: data }
+        : { kind: "typed", id, text: new TextDecoder().decode(data) },
+    );
   }
 
   close(): void {

@@ -1,4 +1,5 @@
-// Correlates each kill, pause and fault with its effects: the next leader and the duration of the write outage.
+// Correlates each kill, pause and fault with its effects: the next leader and the duration of the
+// write outage.
 import type { ClusterEvent, FaultStarted, Key, NodeChanged } from "@flotilla/recording";
 
 export interface Incident {
@@ -35,7 +36,10 @@ const BEFORE_MS = 1000;
 const SAME_CAUSE_MS = 3000;
 
 const nodeOf = (key: Key) => key.split("/")[1]!;
-/** Whether an action on `target` affects the process: directly, through its node, or through its etcd member. */
+/**
+ * Whether an action on `target` affects the process: directly, through its node, or through its
+ * etcd member.
+ */
 const covers = (target: Key, process: Key) =>
   target === process ||
   (target.startsWith("node/") && nodeOf(target) === nodeOf(process)) ||
@@ -46,12 +50,30 @@ const hitsEtcd = ({ targets }: Incident) => targets.some((target) => target.ends
 export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
   const incidents: Incident[] = [];
   let leader: string | undefined;
-  /** Start of the current write outage. The first failed write often starts just before the action that fails it. */
+  /**
+   * Start of the current write outage. The first failed write often starts just before the action
+   * that fails it.
+   */
   let outageStart: number | undefined;
-  const begin = (at: number, cause: Incident["cause"], targets: readonly Key[], action?: string) => {
-    const hitLeader = leader !== undefined && targets.some((target) => covers(target, `process/${leader}/etcd`));
-    const writes = outageStart !== undefined && at - outageStart <= BEFORE_MS && { writes: { from: outageStart } };
-    incidents.push({ at, cause, targets, hitLeader, takeovers: [], ...(action !== undefined && { action }), ...writes });
+  const begin = (
+    at: number,
+    cause: Incident["cause"],
+    targets: readonly Key[],
+    action?: string,
+  ) => {
+    const hitLeader =
+      leader !== undefined && targets.some((target) => covers(target, `process/${leader}/etcd`));
+    const writes = outageStart !== undefined &&
+      at - outageStart <= BEFORE_MS && { writes: { from: outageStart } };
+    incidents.push({
+      at,
+      cause,
+      targets,
+      hitLeader,
+      takeovers: [],
+      ...(action !== undefined && { action }),
+      ...writes,
+    });
   };
   for (const event of events) {
     const last = incidents.at(-1);
@@ -87,13 +109,17 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         if (!mergeNodeStop(incidents, event)) begin(event.at, "off", [event.node]);
         break;
       case "process-started":
-        if (open && open.backMs === undefined && open.targets.includes(event.process)) open.backMs = event.at - open.at;
+        if (open && open.backMs === undefined && open.targets.includes(event.process))
+          open.backMs = event.at - open.at;
         break;
       case "role-changed": {
         if (event.role !== "leader") break;
         const node = nodeOf(event.member);
-        // Other incidents may have followed the one that hit the leader. For example, controllers exit if the election takes long.
-        const recent = incidents.filter((one) => !one.election && event.at - one.at <= CONSEQUENCES_MS);
+        // Other incidents may have followed the one that hit the leader. For example, controllers
+        // exit if the election takes long.
+        const recent = incidents.filter(
+          (one) => !one.election && event.at - one.at <= CONSEQUENCES_MS,
+        );
         // If the previous leader is unknown, assume it was the member that was hit last.
         const cause = recent.findLast((one) => one.hitLeader) ?? recent.findLast(hitsEtcd) ?? open;
         if (cause) cause.election ??= { node, afterMs: event.at - cause.at, same: node === leader };
@@ -102,8 +128,12 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
       }
       case "leader-changed": {
         const { at, component, node } = event;
-        const isCause = (incident: Incident) => incident.targets.some((target) => target.endsWith(`/${component}`));
-        const cause = incidents.findLast((incident) => at - incident.at <= CONSEQUENCES_MS && isCause(incident)) ?? open;
+        const isCause = (incident: Incident) =>
+          incident.targets.some((target) => target.endsWith(`/${component}`));
+        const cause =
+          incidents.findLast(
+            (incident) => at - incident.at <= CONSEQUENCES_MS && isCause(incident),
+          ) ?? open;
         cause?.takeovers.push({ component, node, afterMs: at - cause.at });
         break;
       }
@@ -119,9 +149,20 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
 }
 
 /** Merges the per-link faults that partition one node from several others into one incident. */
-function mergePartition(last: Incident | undefined, { at, action, targets, fault }: FaultStarted): boolean {
-  if (last?.cause !== "fault" || last.action !== "cut" || action !== "cut" || at - last.at > SAME_CAUSE_MS) return false;
-  const shared = targets.filter((target) => (last.isolated ? target === last.isolated : last.targets.includes(target)));
+function mergePartition(
+  last: Incident | undefined,
+  { at, action, targets, fault }: FaultStarted,
+): boolean {
+  if (
+    last?.cause !== "fault" ||
+    last.action !== "cut" ||
+    action !== "cut" ||
+    at - last.at > SAME_CAUSE_MS
+  )
+    return false;
+  const shared = targets.filter((target) =>
+    last.isolated ? target === last.isolated : last.targets.includes(target),
+  );
   if (shared.length !== 1) return false;
   last.isolated = shared[0];
   last.targets = [...new Set([...last.targets, ...targets])];
@@ -137,7 +178,8 @@ function mergeNodeStop(incidents: Incident[], { at, node }: NodeChanged): boolea
   const recent = incidents.filter((one) => at - one.at <= SAME_CAUSE_MS);
   if (recent.some(({ cause, targets }) => cause !== "exit" && targets.includes(node))) return true;
   const [first, ...others] = recent.filter(
-    ({ cause, targets }) => cause === "exit" && targets.some((target) => nodeOf(target) === nodeOf(node)),
+    ({ cause, targets }) =>
+      cause === "exit" && targets.some((target) => nodeOf(target) === nodeOf(node)),
   );
   if (!first) return false;
   for (const other of others) {
@@ -152,13 +194,18 @@ function mergeNodeStop(incidents: Incident[], { at, node }: NodeChanged): boolea
 }
 
 /**
- * Returns the last incident after `since`. If that is a spontaneous process exit, it is preceded by the user's recent action or fault,
- * which may be the cause. For example, controllers exit when etcd has no leader for so long that they can't renew their lease.
+ * Returns the last incident after `since`. If that is a spontaneous process exit, it is preceded by
+ * the user's recent action or fault, which may be the cause. For example, controllers exit when
+ * etcd has no leader for so long that they can't renew their lease.
  */
 export function latestIncidents(incidents: readonly Incident[], since: number): Incident[] {
   const last = incidents.at(-1);
   if (last === undefined || last.at <= since) return [];
   const lastAction = incidents.findLast(({ cause }) => cause !== "exit");
-  const mayFollow = lastAction !== undefined && lastAction !== last && lastAction.at > since && last.at - lastAction.at <= CONSEQUENCES_MS;
+  const mayFollow =
+    lastAction !== undefined &&
+    lastAction !== last &&
+    lastAction.at > since &&
+    last.at - lastAction.at <= CONSEQUENCES_MS;
   return mayFollow ? [lastAction, last] : [last];
 }

@@ -4,7 +4,15 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";
 
 /** The learner's current step. */
-export function CurrentStep({ step, number, count }: { step: StepView; number: number; count: number }) {
+export function CurrentStep({
+  step,
+  number,
+  count,
+}: {
+  step: StepView;
+  number: number;
+  count: number;
+}) {
   const dashboard = useDashboard();
   const { labs: strings } = useTexts();
   return (
@@ -39,7 +47,8 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
     event.preventDefault();
     for (const { name, answer } of questions) {
       const value = typed[name]?.trim();
-      if (value && value !== answer) dashboard.labs.send({ action: "answer", question: name, value });
+      if (value && value !== answer)
+        dashboard.labs.send({ action: "answer", question: name, value });
     }
   };
   return (
@@ -64,7 +73,9 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
           </label>
         );
       })}
-      {questions.some(({ choices }) => choices.length === 0) && <button type="submit">{strings.answer}</button>}
+      {questions.some(({ choices }) => choices.length === 0) && (
+        <button type="submit">{strings.answer}</button>
+      )}
     </form>
   );
 }
@@ -93,7 +104,19 @@ function MultipleChoice({ question }: { question: QuestionView }) {
   );
 }
 
-function Feedback({ question: { answer, isWrong, isPrediction }, isShown }: { question: QuestionView; isShown: boolean }) {
+function Feedback({
+  question: { answer, isWrong, isPrediction },
+  isShown,
+}: {
+  question: QuestionView;
+  isShown: boolean;
+}) {
   const { labs: strings } = useTexts();
-  return <small role="status">{answer !== undefined && isShown && (isWrong ? strings.wrong : isPrediction ? strings.noted : "✓")}</small>;
+  return (
+    <small role="status">
+      {answer !== undefined &&
+        isShown &&
+        (isWrong ? strings.wrong : isPrediction ? strings.noted : "✓")}
+    </small>
+  );
 }

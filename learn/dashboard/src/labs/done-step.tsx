@@ -3,7 +3,13 @@ import { useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";
 
 /** A completed step: each prediction next to the actual result, and the explanation. */
-export function DoneStep({ step: { title, text, result }, isOpen }: { step: StepView; isOpen: boolean }) {
+export function DoneStep({
+  step: { title, text, result },
+  isOpen,
+}: {
+  step: StepView;
+  isOpen: boolean;
+}) {
   const { labs: strings } = useTexts();
   return (
     <details class="done" open={isOpen}>
@@ -19,7 +25,8 @@ export function DoneStep({ step: { title, text, result }, isOpen }: { step: Step
                 {strings.predicted} <b>{answer}</b>
               </dd>
               <dd>
-                {strings.inYourRun} <b>{actual}</b> <span class="badge">{right ? strings.right : strings.different}</span>
+                {strings.inYourRun} <b>{actual}</b>{" "}
+                <span class="badge">{right ? strings.right : strings.different}</span>
               </dd>
             </div>
           ))}

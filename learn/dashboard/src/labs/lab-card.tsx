@@ -2,11 +2,15 @@ import type { LabRow } from "@flotilla/labs/classroom.ts";
 import { useTexts } from "../state/context.ts";
 import { Sentence } from "./text.tsx";
 
-/** A lab's title, what it teaches, its level and duration, and the learner's progress. @param obstacle why it can't run here */
+/**
+ * A lab's title, what it teaches, its level and duration, and the learner's progress.
+ * @param obstacle why it can't run here
+ */
 export function LabCard({ lab, obstacle }: { lab: LabRow; obstacle?: string }) {
   const { labs: strings } = useTexts();
   const { number, title, summary, level, minutes, done, steps } = lab;
-  const progress = done === steps ? `✓ ${strings.completed}` : done > 0 && strings.progress(done, steps);
+  const progress =
+    done === steps ? `✓ ${strings.completed}` : done > 0 && strings.progress(done, steps);
   return (
     <div class="lab-card">
       <strong>{[number.replace(/^0+/, ""), title].filter(Boolean).join(". ")}</strong>
@@ -15,7 +19,9 @@ export function LabCard({ lab, obstacle }: { lab: LabRow; obstacle?: string }) {
           <Sentence of={summary} />
         </p>
       )}
-      <small>{[level, strings.minutes(minutes), progress, obstacle].filter(Boolean).join(" · ")}</small>
+      <small>
+        {[level, strings.minutes(minutes), progress, obstacle].filter(Boolean).join(" · ")}
+      </small>
     </div>
   );
 }

@@ -37,7 +37,9 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
           </ul>
         </section>
       ))}
-      {isSimulated && labs.some(({ needs }) => needs.realNodes) && <StartLocalCluster about={strings.needsLocalCluster} />}
+      {isSimulated && labs.some(({ needs }) => needs.realNodes) && (
+        <StartLocalCluster about={strings.needsLocalCluster} />
+      )}
       <StudentResults
         student={student}
         hint={strings.studentHint}

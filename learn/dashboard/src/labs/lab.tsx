@@ -20,7 +20,8 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
   const before = useRef(done.length);
   // Scroll to the result of the last step, which is followed by the next step.
   useEffect(() => {
-    if (done.length > before.current) latest.current?.scrollIntoView({ block: "start", behavior: "smooth" });
+    if (done.length > before.current)
+      latest.current?.scrollIntoView({ block: "start", behavior: "smooth" });
     before.current = done.length;
   }, [done.length]);
   return (
@@ -37,7 +38,9 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
         </div>
       ))}
       <p class="sr-only" role="status">
-        {currentStep ? strings.step(done.length + 1, count, currentStep.title) : strings.finished(minutes ?? "")}
+        {currentStep
+          ? strings.step(done.length + 1, count, currentStep.title)
+          : strings.finished(minutes ?? "")}
       </p>
       {currentStep && !classroom.isIncomplete && (
         <CurrentStep key={done.length} step={currentStep} number={done.length + 1} count={count} />
@@ -45,10 +48,18 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
       {minutes && <p class="finished">{strings.finished(minutes)}</p>}
       {minutes && next && !classroom.working && <NextLab lab={next} onStart={() => start(next)} />}
       <div class="actions">
-        <button type="button" disabled={classroom.working !== undefined} onClick={() => dashboard.labs.send({ action: "stop" })}>
+        <button
+          type="button"
+          disabled={classroom.working !== undefined}
+          onClick={() => dashboard.labs.send({ action: "stop" })}
+        >
           {strings.stop}
         </button>
-        <button type="button" disabled={classroom.working !== undefined} onClick={() => dashboard.labs.send({ action: "reset" })}>
+        <button
+          type="button"
+          disabled={classroom.working !== undefined}
+          onClick={() => dashboard.labs.send({ action: "reset" })}
+        >
           {strings.reset}
         </button>
       </div>

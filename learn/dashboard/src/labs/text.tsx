@@ -1,7 +1,10 @@
 import { type Block, type Inline, readLine, readMarkdown } from "@flotilla/labs/markdown.ts";
 import { Commands } from "../terminal/commands.tsx";
 
-/** Renders Markdown using only the elements below, so that a third-party lab can't inject scripts or styles. */
+/**
+ * Renders Markdown using only the elements below, so that a third-party lab can't inject scripts or
+ * styles.
+ */
 export const Text = ({ of }: { of: string }) => (
   <div class="prose">
     {readMarkdown(of).map((block, i) => (

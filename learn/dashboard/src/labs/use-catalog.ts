@@ -20,7 +20,8 @@ export function useCatalog(labs: readonly LabRow[], current?: string): Catalog {
   const { controlPlanes, workers } = dashboard.fleet.value;
   const obstacleOf = ({ needs }: LabRow) => {
     if (needs.realNodes && isSimulated) return strings.needsRealNodes;
-    const isLargeEnough = controlPlanes.length >= needs.controlPlanes && workers.length >= needs.workers;
+    const isLargeEnough =
+      controlPlanes.length >= needs.controlPlanes && workers.length >= needs.workers;
     return isLargeEnough ? undefined : strings.needs(needs.controlPlanes, needs.workers);
   };
   const available = labs.filter((lab) => lab.name === current || !obstacleOf(lab));

@@ -3,15 +3,18 @@ import { PANES, type Pane } from "../state/layout.ts";
 
 const KEY_STEP_PERCENT = 3;
 
-/** The direction in which each key moves a pane's edge. Panes are at the right or the bottom, so left and up make them larger. */
+/**
+ * The direction in which each key moves a pane's edge. Panes are at the right or the bottom, so
+ * left and up make them larger.
+ */
 const KEYS: Record<"vertical" | "horizontal", Record<string, number>> = {
   vertical: { ArrowLeft: 1, ArrowRight: -1 },
   horizontal: { ArrowUp: 1, ArrowDown: -1 },
 };
 
 /**
- * The edge of its parent pane, which resizes the pane by dragging or with the arrow keys (WAI-ARIA's window splitter pattern). A double
- * click or Enter restores the default size.
+ * The edge of its parent pane, which resizes the pane by dragging or with the arrow keys
+ * (WAI-ARIA's window splitter pattern). A double click or Enter restores the default size.
  */
 export function Splitter({ pane, label }: { pane: Pane; label: string }) {
   const { layout } = useDashboard();
@@ -20,7 +23,10 @@ export function Splitter({ pane, label }: { pane: Pane; label: string }) {
   const drag = (splitter: HTMLElement, { pointerId, clientX, clientY }: PointerEvent) => {
     const bounds = splitter.parentElement?.getBoundingClientRect();
     if (!bounds || !splitter.hasPointerCapture(pointerId)) return;
-    const fraction = orientation === "vertical" ? (bounds.right - clientX) / innerWidth : (bounds.bottom - clientY) / innerHeight;
+    const fraction =
+      orientation === "vertical"
+        ? (bounds.right - clientX) / innerWidth
+        : (bounds.bottom - clientY) / innerHeight;
     layout.resize(pane, fraction * 100);
   };
   return (

@@ -20,12 +20,14 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
     let isCurrent = true;
     let cancel = () => {};
     const poll = async () => {
-      // Ignore errors and keep the last lines: the dashboard already shows when flotillad is unreachable.
+      // Ignore errors and keep the last lines: the dashboard already shows when flotillad is
+      // unreachable.
       await dashboard.requests.lines(of, selectedTime).then(
         (found) => isCurrent && setLines(found),
         () => {},
       );
-      if (isCurrent && selectedTime === undefined) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
+      if (isCurrent && selectedTime === undefined)
+        cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
     };
     if (selectedTime === undefined) void poll();
     else cancel = dashboard.deps.after(DEBOUNCE_MS, poll);
@@ -35,9 +37,12 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
     };
   }, [of, selectedTime]);
   // Follow the tail, unless the user has scrolled up.
-  const isAtEnd = !list.current || list.current.scrollTop + list.current.clientHeight > list.current.scrollHeight - 30;
+  const isAtEnd =
+    !list.current ||
+    list.current.scrollTop + list.current.clientHeight > list.current.scrollHeight - 30;
   useEffect(() => {
-    if (list.current && (isAtEnd || selectedTime !== undefined)) list.current.scrollTop = list.current.scrollHeight;
+    if (list.current && (isAtEnd || selectedTime !== undefined))
+      list.current.scrollTop = list.current.scrollHeight;
   }, [lines]);
   const name = getDisplayName(of, texts);
   return (

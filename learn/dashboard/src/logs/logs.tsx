@@ -5,7 +5,9 @@ import { type Fleet, isHollow } from "../state/fleet.ts";
 import { componentName, getDisplayName } from "../text/names.ts";
 import { Log } from "./log.tsx";
 
-/** With more pods than this, they are omitted from the list. Their logs are still in their details. */
+/**
+ * With more pods than this, they are omitted from the list. Their logs are still in their details.
+ */
 const MAX_PODS = 200;
 
 /** Several logs side by side, each up to the displayed time. */
@@ -57,4 +59,6 @@ export function Logs() {
 }
 
 const etcdProcesses = ({ controlPlanes }: Fleet): readonly Key[] =>
-  controlPlanes.flatMap(({ processes }) => processes.filter(({ component }) => component === "etcd").map(({ key }) => key));
+  controlPlanes.flatMap(({ processes }) =>
+    processes.filter(({ component }) => component === "etcd").map(({ key }) => key),
+  );

@@ -7,7 +7,9 @@ const cut = { a: "cp1", b: "worker1", fault: "fault/1", action: "cut" } as const
 
 test("etcd peer links are always drawn, others only when they have a fault", () => {
   const drawn = (faults: Parameters<typeof buildArcs>[2]) =>
-    buildArcs(anchors, ["cp1", "cp2", "cp3"], faults).map(({ a, b, fault }) => `${a}-${b}${fault ? " broken" : ""}`);
+    buildArcs(anchors, ["cp1", "cp2", "cp3"], faults).map(
+      ({ a, b, fault }) => `${a}-${b}${fault ? " broken" : ""}`,
+    );
   assert.deepEqual(drawn([]), ["cp1-cp2", "cp1-cp3", "cp2-cp3"]);
   assert.deepEqual(drawn([cut]), ["cp1-cp2", "cp1-cp3", "cp2-cp3", "cp1-worker1 broken"]);
 });

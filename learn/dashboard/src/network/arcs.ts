@@ -18,9 +18,12 @@ const MARGIN_PX = 4;
 /** Arcs of this width have the full height. */
 const HIGHEST_AT_PX = 320;
 
-/** Returns the SVG path of the arc between two nodes' columns. Its height grows with their distance. */
+/**
+ * Returns the SVG path of the arc between two nodes' columns. Its height grows with their distance.
+ */
 export function pathBetween(from: number, to: number, widest: number): string {
-  const fraction = widest > 0 ? Math.min(1, Math.abs(to - from) / Math.min(widest, HIGHEST_AT_PX)) : 0;
+  const fraction =
+    widest > 0 ? Math.min(1, Math.abs(to - from) / Math.min(widest, HIGHEST_AT_PX)) : 0;
   // The middle of this curve has three quarters of the height of its control points.
   const height = (LOWEST_PX + (STRIP_HEIGHT_PX - LOWEST_PX - MARGIN_PX) * fraction) / 0.75;
   const ground = STRIP_HEIGHT_PX;
@@ -31,7 +34,11 @@ export function pathBetween(from: number, to: number, widest: number): string {
 const round = (value: number) => Math.round(value * 10) / 10;
 
 /** Links between etcd members are always drawn, all others only when they have a fault. */
-export function buildArcs(anchors: readonly Anchor[], members: readonly string[], faults: readonly LinkFault[]): Arc[] {
+export function buildArcs(
+  anchors: readonly Anchor[],
+  members: readonly string[],
+  faults: readonly LinkFault[],
+): Arc[] {
   const positions = new Map(anchors.map(({ name, x }) => [name, x]));
   const widest = Math.max(0, ...anchors.map(({ x }) => x)) - Math.min(...anchors.map(({ x }) => x));
   const links = new Map<string, Omit<Arc, "path">>();
@@ -42,6 +49,8 @@ export function buildArcs(anchors: readonly Anchor[], members: readonly string[]
   return [...links.values()].flatMap((link) => {
     const from = positions.get(link.a);
     const to = positions.get(link.b);
-    return from === undefined || to === undefined ? [] : [{ ...link, path: pathBetween(from, to, widest) }];
+    return from === undefined || to === undefined
+      ? []
+      : [{ ...link, path: pathBetween(from, to, widest) }];
   });
 }

@@ -7,10 +7,17 @@ import { Flag } from "./flag.tsx";
 import { useMessages } from "./messages.ts";
 
 /**
- * The network above the columns: links between nodes, the etcd leader's flag, and Raft traffic. The links are buttons. Everything else
- * duplicates information shown elsewhere, so it is hidden from screen readers.
+ * The network above the columns: links between nodes, the etcd leader's flag, and Raft traffic. The
+ * links are buttons. Everything else duplicates information shown elsewhere, so it is hidden from
+ * screen readers.
  */
-export function Network({ columns, names }: { columns: RefObject<HTMLElement | null>; names: string }) {
+export function Network({
+  columns,
+  names,
+}: {
+  columns: RefObject<HTMLElement | null>;
+  names: string;
+}) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const anchors = useAnchors(columns, names);
@@ -68,7 +75,10 @@ function useAnchors(columns: RefObject<HTMLElement | null>, names: string): Anch
       setAnchors(
         nodes
           .filter(({ offsetTop }) => offsetTop === top)
-          .map((element) => ({ name: element.dataset["node"]!, x: element.offsetLeft + element.offsetWidth / 2 })),
+          .map((element) => ({
+            name: element.dataset["node"]!,
+            x: element.offsetLeft + element.offsetWidth / 2,
+          })),
       );
     };
     const observer = new ResizeObserver(measure);

@@ -1,6 +1,9 @@
 import { useTexts } from "../state/context.ts";
 
-/** Explains the symbols on the nodes. Screen readers get the same information from the nodes themselves. */
+/**
+ * Explains the symbols on the nodes. Screen readers get the same information from the nodes
+ * themselves.
+ */
 export function Legend() {
   const { legend } = useTexts().nodes;
   return (

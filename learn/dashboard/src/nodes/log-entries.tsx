@@ -7,8 +7,8 @@ const MOVE_MS = 260;
 const CELLS = 34;
 
 /**
- * The tail of a member's Raft log. All members show the same index range, so a lagging member has a gap at its end. Written entries are
- * outlined, and committed ones are filled.
+ * The tail of a member's Raft log. All members show the same index range, so a lagging member has a
+ * gap at its end. Written entries are outlined, and committed ones are filled.
  */
 export function LogEntries({ member, end }: { member: MemberEntry; end: number }) {
   const strip = useRef<HTMLSpanElement>(null);
@@ -17,10 +17,13 @@ export function LogEntries({ member, end }: { member: MemberEntry; end: number }
     const grown = Math.min(end - before.current, CELLS);
     before.current = end;
     if (grown > 0 && !matchMedia("(prefers-reduced-motion: reduce)").matches) {
-      strip.current?.animate([{ transform: `translateX(${grown * CELL_WIDTH_PX}px)` }, { transform: "none" }], {
-        duration: MOVE_MS,
-        easing: "ease-out",
-      });
+      strip.current?.animate(
+        [{ transform: `translateX(${grown * CELL_WIDTH_PX}px)` }, { transform: "none" }],
+        {
+          duration: MOVE_MS,
+          easing: "ease-out",
+        },
+      );
     }
   }, [end]);
   return (

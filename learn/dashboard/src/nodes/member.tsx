@@ -5,7 +5,15 @@ import { formatInteger } from "../text/clock-time.ts";
 import { LogEntries } from "./log-entries.tsx";
 
 /** An etcd member, with its role and the tail of its Raft log. */
-export function Member({ name, member, fleet }: { name: string; member: MemberEntry; fleet: Fleet }) {
+export function Member({
+  name,
+  member,
+  fleet,
+}: {
+  name: string;
+  member: MemberEntry;
+  fleet: Fleet;
+}) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const key = `member/${name}` as const;

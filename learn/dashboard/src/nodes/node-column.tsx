@@ -6,17 +6,32 @@ import { Process } from "./process.tsx";
 import { Usage } from "./usage.tsx";
 
 /** One node: its etcd member, its processes and its pods. */
-export function NodeColumn({ node, fleet, smallPods }: { node: NodeView; fleet: Fleet; smallPods: boolean }) {
+export function NodeColumn({
+  node,
+  fleet,
+  smallPods,
+}: {
+  node: NodeView;
+  fleet: Fleet;
+  smallPods: boolean;
+}) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const { name, key, entry, member } = node;
   const state = nodeState(node, fleet);
   return (
-    <li class={`node ${entry.role}`} data-node={name} data-state={entry.state} data-selected={dashboard.selected.value === key}>
+    <li
+      class={`node ${entry.role}`}
+      data-node={name}
+      data-state={entry.state}
+      data-selected={dashboard.selected.value === key}
+    >
       <button type="button" class="node-name" onClick={() => (dashboard.selected.value = key)}>
         <strong>{name}</strong>
         {state !== "ready" && <span class={`badge ${state}`}>{texts.states[state]}</span>}
-        {[...new Set(node.faults.map((fault) => faultAction(dashboard.table.value.get(fault))))].map((action) => (
+        {[
+          ...new Set(node.faults.map((fault) => faultAction(dashboard.table.value.get(fault)))),
+        ].map((action) => (
           <span key={action} class="badge fault">
             {action}
           </span>
@@ -34,4 +49,5 @@ export function NodeColumn({ node, fleet, smallPods }: { node: NodeView; fleet: 
   );
 }
 
-const faultAction = (entry: object | undefined) => (entry && "action" in entry ? String(entry.action) : "");
+const faultAction = (entry: object | undefined) =>
+  entry && "action" in entry ? String(entry.action) : "";

@@ -7,7 +7,10 @@ import { usePodAnimation } from "./flight.ts";
 import { NodeColumn } from "./node-column.tsx";
 import { Pods } from "./pods.tsx";
 
-/** With more workers or pods than this, workers are drawn as a grid instead of as columns. Hollow nodes always are. */
+/**
+ * With more workers or pods than this, workers are drawn as a grid instead of as columns. Hollow
+ * nodes always are.
+ */
 const MAX_WORKERS = 24;
 const MAX_PODS = 400;
 const MAX_WAITING = 100;
@@ -20,7 +23,10 @@ export function Nodes() {
   const texts = useTexts();
   const columns = useRef<HTMLElement>(null);
   const real = fleet.workers.filter((node) => !isHollow(node));
-  const realPods = [...fleet.controlPlanes, ...real].reduce((sum, { pods }) => sum + pods.length, 0);
+  const realPods = [...fleet.controlPlanes, ...real].reduce(
+    (sum, { pods }) => sum + pods.length,
+    0,
+  );
   const asGrid = real.length > MAX_WORKERS || realPods > MAX_PODS;
   const visible = asGrid ? fleet.controlPlanes : [...fleet.controlPlanes, ...real];
   const inGrid = asGrid ? fleet.workers : fleet.workers.filter(isHollow);
@@ -29,7 +35,11 @@ export function Nodes() {
   const small = visible.some(({ pods }) => pods.length > MAX_NAMED_PODS);
   usePodAnimation(
     columns,
-    inGrid.length > 0 ? "" : [...waiting, ...visible.flatMap(({ pods }) => pods)].map((pod) => pod.key + pod.entry.node).join(),
+    inGrid.length > 0
+      ? ""
+      : [...waiting, ...visible.flatMap(({ pods }) => pods)]
+          .map((pod) => pod.key + pod.entry.node)
+          .join(),
   );
   return (
     <section class="nodes" aria-label={texts.nodes.title} ref={columns}>
@@ -42,7 +52,8 @@ export function Nodes() {
       {waiting.length + moreWaiting > 0 && (
         <div class="waiting">
           <h2>
-            {texts.nodes.waiting} {moreWaiting > 0 && <small>{texts.nodes.pods(waiting.length + moreWaiting)}</small>}
+            {texts.nodes.waiting}{" "}
+            {moreWaiting > 0 && <small>{texts.nodes.pods(waiting.length + moreWaiting)}</small>}
           </h2>
           <Pods pods={waiting} small={waiting.length > MAX_NAMED_PODS} />
         </div>

@@ -2,13 +2,21 @@ import type { NodeEntry } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { byteSize } from "../text/clock-time.ts";
 
-/** A node's CPU and memory usage, as `kubectl top node` prints it. The bars show the share of what is allocatable. */
+/**
+ * A node's CPU and memory usage, as `kubectl top node` prints it. The bars show the share of what
+ * is allocatable.
+ */
 export function Usage({ entry }: { entry: NodeEntry }) {
   const { deps } = useDashboard();
   const { facts, nodes } = useTexts();
   const { cpuMillicores, memoryBytes, allocatable, state } = entry;
   const meters = [
-    { label: facts.cpu, used: cpuMillicores, total: allocatable?.cpuMillicores, format: (value: number) => `${Math.round(value)}m` },
+    {
+      label: facts.cpu,
+      used: cpuMillicores,
+      total: allocatable?.cpuMillicores,
+      format: (value: number) => `${Math.round(value)}m`,
+    },
     { label: facts.memory, used: memoryBytes, total: allocatable?.memoryBytes, format: byteSize },
   ];
   return (

@@ -19,7 +19,11 @@ export function Editor({ edited }: { edited: Edited }) {
           ‹ {editor.back}
         </button>
         {edited !== "new" && (
-          <button type="button" disabled={busy} onClick={() => state.reload(draft?.hidden === false)}>
+          <button
+            type="button"
+            disabled={busy}
+            onClick={() => state.reload(draft?.hidden === false)}
+          >
             {isChanged ? editor.discard : editor.reload}
           </button>
         )}
@@ -40,7 +44,13 @@ export function Editor({ edited }: { edited: Edited }) {
       {edited !== "new" && <Why of={edited} />}
       {draft?.problem && <ProblemText problem={draft.problem} />}
       {draft && !draft.hidden && (
-        <button type="button" class="main apply" disabled={busy || !isChanged} title={editor.applyHint} onClick={() => state.apply()}>
+        <button
+          type="button"
+          class="main apply"
+          disabled={busy || !isChanged}
+          title={editor.applyHint}
+          onClick={() => state.apply()}
+        >
           {busy ? editor.applying : editor.apply}
         </button>
       )}

@@ -1,4 +1,7 @@
-/** Returns the next line's indentation: the same as the last line's, or one level deeper after a key without a value. */
+/**
+ * Returns the next line's indentation: the same as the last line's, or one level deeper after a key
+ * without a value.
+ */
 export function indentationAfter(text: string): string {
   const line = text.slice(text.lastIndexOf("\n") + 1);
   const spaces = line.replace(/[^ ].*/s, "");

@@ -6,7 +6,10 @@ import { useDashboard, useTexts } from "../state/context.ts";
 const REFRESH_MS = 3000;
 const NAMESPACES = "v1/namespaces";
 /** The kinds that can be opened in a browser, and their entry types. */
-const SERVED: Record<string, "service" | "ingress"> = { "v1/services": "service", "networking.k8s.io/v1/ingresses": "ingress" };
+const SERVED: Record<string, "service" | "ingress"> = {
+  "v1/services": "service",
+  "networking.k8s.io/v1/ingresses": "ingress",
+};
 
 interface Loaded {
   kinds: readonly ObjectKind[];
@@ -29,7 +32,8 @@ function useObjects(type: string, namespace: string): Loaded {
           dashboard.requests.list(type, namespace || undefined),
           dashboard.requests.list(NAMESPACES),
         ]);
-        if (isMounted) setLoaded({ kinds, namespaces: namespaceList.rows.map(({ name }) => name), list });
+        if (isMounted)
+          setLoaded({ kinds, namespaces: namespaceList.rows.map(({ name }) => name), list });
       } catch (error) {
         if (isMounted) setLoaded((last) => ({ ...last, problem: (error as Error).message }));
       }
@@ -77,7 +81,14 @@ export function ObjectList() {
         </p>
       )}
       {list && rows.length === 0 && <p class="note">{editor.empty}</p>}
-      {list && rows.length > 0 && <Rows type={type} columns={list.columns} rows={rows} withNamespace={isNamespaced && !namespace} />}
+      {list && rows.length > 0 && (
+        <Rows
+          type={type}
+          columns={list.columns}
+          rows={rows}
+          withNamespace={isNamespaced && !namespace}
+        />
+      )}
       {list?.more && <p class="note">{editor.more(list.rows.length)}</p>}
     </>
   );
@@ -86,7 +97,11 @@ export function ObjectList() {
 function ChooseKind({ kinds }: Pick<Loaded, "kinds">) {
   const { type } = useDashboard().editor;
   return (
-    <select aria-label={useTexts().editor.kind} value={type.value} onChange={(event) => (type.value = event.currentTarget.value)}>
+    <select
+      aria-label={useTexts().editor.kind}
+      value={type.value}
+      onChange={(event) => (type.value = event.currentTarget.value)}
+    >
       {kinds.map(({ type, kind, group }) => (
         <option key={type} value={type}>
           {group ? `${kind} (${group})` : kind}
@@ -100,7 +115,11 @@ function ChooseNamespace({ namespaces }: Pick<Loaded, "namespaces">) {
   const { namespace } = useDashboard().editor;
   const { editor } = useTexts();
   return (
-    <select aria-label={editor.namespace} value={namespace.value} onChange={(event) => (namespace.value = event.currentTarget.value)}>
+    <select
+      aria-label={editor.namespace}
+      value={namespace.value}
+      onChange={(event) => (namespace.value = event.currentTarget.value)}
+    >
       <option value="">{editor.all}</option>
       {namespaces.map((name) => (
         <option key={name}>{name}</option>
@@ -121,7 +140,10 @@ function Rows({ type, columns, rows, withNamespace }: RowsProps) {
   const served = SERVED[type];
   const name = (row: Listed["rows"][number]) => (
     <>
-      <button type="button" onClick={() => dashboard.editor.open({ type, name: row.name, namespace: row.namespace })}>
+      <button
+        type="button"
+        onClick={() => dashboard.editor.open({ type, name: row.name, namespace: row.namespace })}
+      >
         {row.name}
       </button>
       {served && <OpenLink of={`${served}/${row.namespace}/${row.name}`} />}

@@ -8,14 +8,30 @@ export function Objects() {
   const dashboard = useDashboard();
   const texts = useTexts();
   const edited = dashboard.editor.edited.value;
-  const about = typeof edited === "object" ? [edited.type, edited.namespace].filter(Boolean).join(", ") : undefined;
+  const about =
+    typeof edited === "object"
+      ? [edited.type, edited.namespace].filter(Boolean).join(", ")
+      : undefined;
   return (
     <>
-      <PanelHeader title={edited === undefined ? texts.page.objects : edited === "new" ? texts.editor.new : edited.name} about={about} />
+      <PanelHeader
+        title={
+          edited === undefined
+            ? texts.page.objects
+            : edited === "new"
+              ? texts.editor.new
+              : edited.name
+        }
+        about={about}
+      />
       {dashboard.selectedTime.value !== undefined ? (
         <>
           <p class="note">{texts.editor.past}</p>
-          <button type="button" class="shell" onClick={() => (dashboard.selectedTime.value = undefined)}>
+          <button
+            type="button"
+            class="shell"
+            onClick={() => (dashboard.selectedTime.value = undefined)}
+          >
             {texts.axis.backToLive}
           </button>
         </>

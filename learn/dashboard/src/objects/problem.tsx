@@ -5,7 +5,8 @@ import { useDashboard, useTexts } from "../state/context.ts";
 export function ProblemText({ problem: { message, causes = [], merged } }: { problem: Problem }) {
   const { editor: state } = useDashboard();
   const { editor } = useTexts();
-  // With several fields, the message ends with a list of them: 'Deployment "web" is invalid: [spec.replicas: …, …]'.
+  // With several fields, the message ends with a list of them: 'Deployment "web" is invalid:
+  // [spec.replicas: …, …]'.
   const summary = causes.length > 1 ? message.split(": [")[0] : message;
   return (
     <div class="problem" role="alert" id="problem">

@@ -3,8 +3,17 @@ import { useDashboard } from "../state/context.ts";
 import type { Draft } from "../state/editor.ts";
 import { getPosition, indentationAfter } from "./lines.ts";
 
-/** The text of an object. It is a plain text field, so that keyboards and screen readers work with it as with any other. */
-export function YamlField({ label, draft: { text, hidden, problem } }: { label: string; draft: Draft }) {
+/**
+ * The text of an object. It is a plain text field, so that keyboards and screen readers work with
+ * it as with any other.
+ */
+export function YamlField({
+  label,
+  draft: { text, hidden, problem },
+}: {
+  label: string;
+  draft: Draft;
+}) {
   const { editor } = useDashboard();
   const field = useRef<HTMLTextAreaElement>(null);
   useEffect(() => field.current?.focus(), []);

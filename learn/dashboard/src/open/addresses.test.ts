@@ -3,13 +3,28 @@ import { test } from "node:test";
 import type { Entry, Key, Table } from "@flotilla/recording";
 import { getUrls, servedIn } from "./addresses.ts";
 
-const service = (...hosts: string[]): Entry => ({ type: "ClusterIP", address: "", endpoints: [], hosts });
+const service = (...hosts: string[]): Entry => ({
+  type: "ClusterIP",
+  address: "",
+  endpoints: [],
+  hosts,
+});
 const cluster = (servicesPort?: number): [Key, Entry] => [
   "cluster/flotilla",
-  { name: "flotilla", state: "running", server: "", failover: "default", unknown: [], ...(servicesPort && { servicesPort }) },
+  {
+    name: "flotilla",
+    state: "running",
+    server: "",
+    failover: "default",
+    unknown: [],
+    ...(servicesPort && { servicesPort }),
+  },
 ];
 const entries: [Key, Entry][] = [
-  ["service/default/web", service("web.default.svc.localhost", "metrics.web.default.svc.localhost")],
+  [
+    "service/default/web",
+    service("web.default.svc.localhost", "metrics.web.default.svc.localhost"),
+  ],
   ["service/default/db", service()],
   ["service/default/kubernetes", service("kubernetes.default.svc.localhost")],
   ["service/kube-system/ingress", service("ingress.kube-system.svc.localhost")],
@@ -23,10 +38,18 @@ test("user Services and Ingresses get URLs on the cluster's proxy port", () => {
     { key: "ingress/default/web", url: "http://api.localhost:7081/" },
     { key: "service/default/web", url: "http://web.default.svc.localhost:7081/" },
   ]);
-  assert.deepEqual(getUrls("service/kube-system/ingress", table), ["http://ingress.kube-system.svc.localhost:7081/"]);
+  assert.deepEqual(getUrls("service/kube-system/ingress", table), [
+    "http://ingress.kube-system.svc.localhost:7081/",
+  ]);
 });
 
 test("a stopped cluster and old recordings have no URLs", () => {
   assert.deepEqual(servedIn(new Map([cluster(), ...entries])), []);
-  assert.deepEqual(getUrls("service/default/web", new Map([["service/default/web", { type: "", address: "", endpoints: [] }]])), []);
+  assert.deepEqual(
+    getUrls(
+      "service/default/web",
+      new Map([["service/default/web", { type: "", address: "", endpoints: [] }]]),
+    ),
+    [],
+  );
 });

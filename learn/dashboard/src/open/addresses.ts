@@ -10,12 +10,16 @@ export interface Served {
 export function getUrls(key: Key, table: Table): string[] {
   const port = [...listEntries(table, "cluster")][0]?.[1].servicesPort;
   const entry = table.get(key);
-  return port && entry && "hosts" in entry ? (entry.hosts ?? []).map((host) => `http://${host}:${port}/`) : [];
+  return port && entry && "hosts" in entry
+    ? (entry.hosts ?? []).map((host) => `http://${host}:${port}/`)
+    : [];
 }
 
 /** Lists Ingress hosts, then Services with their main port. Omits system objects. */
 export function servedIn(table: Table): Served[] {
-  const keys = [...listEntries(table, "ingress"), ...listEntries(table, "service")].map(([key]) => key);
+  const keys = [...listEntries(table, "ingress"), ...listEntries(table, "service")].map(
+    ([key]) => key,
+  );
   return keys
     .filter((key) => !/^\w+\/(kube-|default\/kubernetes$)/.test(key))
     .flatMap((key) => {

@@ -34,7 +34,9 @@ export function Loaded<T>({ title, of, load, show, children }: LoadedProps<T>) {
       <summary>{title}</summary>
       {open && children}
       {open && !result && <p class="note">{details.loading}</p>}
-      {open && result && ("found" in result ? show(result.found) : <p class="note">{result.problem}</p>)}
+      {open &&
+        result &&
+        ("found" in result ? show(result.found) : <p class="note">{result.problem}</p>)}
     </details>
   );
 }

@@ -2,10 +2,18 @@ import { useEffect, useRef } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 
 /**
- * The side panel's title. It takes focus whenever it changes, so that keyboard navigation continues there and phones scroll to it. Closing
- * the panel restores the previous focus.
+ * The side panel's title. It takes focus whenever it changes, so that keyboard navigation continues
+ * there and phones scroll to it. Closing the panel restores the previous focus.
  */
-export function PanelHeader({ title, about, close }: { title: string; about?: string; close?: () => void }) {
+export function PanelHeader({
+  title,
+  about,
+  close,
+}: {
+  title: string;
+  about?: string;
+  close?: () => void;
+}) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const heading = useRef<HTMLHeadingElement>(null);

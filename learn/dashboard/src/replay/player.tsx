@@ -17,7 +17,8 @@ export interface Playback {
 }
 
 /**
- * Plays through steps. It starts by itself unless the user prefers reduced motion, and continues if steps are added.
+ * Plays through steps. It starts by itself unless the user prefers reduced motion, and continues if
+ * steps are added.
  * @param sentences one for each step
  * @param id identifies the replay. When it changes, playback starts over
  */
@@ -34,7 +35,10 @@ export function usePlayback(sentences: readonly string[], id: string | number): 
   const index = Math.max(0, Math.min(position, last));
   const isPlaying = shouldPlay && index < last;
   const durationMs = STEP_MS + (sentences[index]?.length ?? 0) * CHARACTER_MS;
-  useEffect(() => (isPlaying ? deps.after(durationMs, () => setPosition(index + 1)) : undefined), [isPlaying, index]);
+  useEffect(
+    () => (isPlaying ? deps.after(durationMs, () => setPosition(index + 1)) : undefined),
+    [isPlaying, index],
+  );
   return {
     index,
     sentences,
@@ -50,7 +54,10 @@ export function usePlayback(sentences: readonly string[], id: string | number): 
   };
 }
 
-/** The controls of a replay, and the sentence that explains the current step. @param elapsedMs the real time since the first step */
+/**
+ * The controls of a replay, and the sentence that explains the current step.
+ * @param elapsedMs the real time since the first step
+ */
 export function Player({ playback, elapsedMs }: { playback: Playback; elapsedMs: number }) {
   const { replay, locale } = useTexts();
   const { index, sentences, isPlaying, goTo, toggle } = playback;
@@ -71,7 +78,13 @@ export function Player({ playback, elapsedMs }: { playback: Playback; elapsedMs:
         <button type="button" class="play" onClick={toggle}>
           {isPlaying ? replay.pause : index === last ? replay.again : replay.play}
         </button>
-        <button type="button" aria-label={replay.next} title={replay.next} aria-disabled={index === last} onClick={() => goTo(index + 1)}>
+        <button
+          type="button"
+          aria-label={replay.next}
+          title={replay.next}
+          aria-disabled={index === last}
+          onClick={() => goTo(index + 1)}
+        >
           ›
         </button>
         <input

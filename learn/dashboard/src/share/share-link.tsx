@@ -29,7 +29,11 @@ export function ShareLink() {
       <p class="note">{playground.linkAbout}</p>
       <label class="question-input">
         {playground.question}
-        <input placeholder={playground.questionExample} value={question} onInput={(event) => setQuestion(event.currentTarget.value)} />
+        <input
+          placeholder={playground.questionExample}
+          value={question}
+          onInput={(event) => setQuestion(event.currentTarget.value)}
+        />
       </label>
       <button type="button" class="main apply" onClick={createLink}>
         {playground.make}
@@ -38,7 +42,8 @@ export function ShareLink() {
       {result && "link" in result && (
         <>
           <p role="status">
-            {playground.copied(result.link.length)} {result.link.length > MAX_CHARACTERS && <Sentence of={playground.long} />}
+            {playground.copied(result.link.length)}{" "}
+            {result.link.length > MAX_CHARACTERS && <Sentence of={playground.long} />}
           </p>
           <textarea class="yaml" readOnly aria-label={playground.link} value={result.link} />
           <p>
@@ -47,7 +52,12 @@ export function ShareLink() {
               {page.copy}
             </button>
           </p>
-          <textarea class="yaml" readOnly aria-label={playground.inPage} value={elementOf(result.link)} />
+          <textarea
+            class="yaml"
+            readOnly
+            aria-label={playground.inPage}
+            value={elementOf(result.link)}
+          />
         </>
       )}
     </>

@@ -1,4 +1,10 @@
-import type { ActionReply, ActionRequest, ExperimentRequest, FaultRequest, Key } from "@flotilla/recording";
+import type {
+  ActionReply,
+  ActionRequest,
+  ExperimentRequest,
+  FaultRequest,
+  Key,
+} from "@flotilla/recording";
 import { type Signal, signal } from "@preact/signals";
 import type { Requests } from "./requests.ts";
 

@@ -1,4 +1,5 @@
-// The view state, encoded in the URL fragment: "at=1760000000000&on=member/cp1". A copied URL shows the same time.
+// The view state, encoded in the URL fragment: "at=1760000000000&on=member/cp1". A copied URL shows
+// the same time.
 import type { Selected } from "./dashboard.ts";
 
 export const VIEWS = ["nodes", "workloads", "election"] as const;
@@ -36,7 +37,9 @@ export function parseViewState(hash: string): ViewState {
 
 export function formatViewState(viewState: ViewState): string {
   const parts = Object.entries(viewState).flatMap(([name, value]) =>
-    value === undefined ? [] : [`${name}=${typeof value === "number" ? Math.round(value) : encodeURI(value)}`],
+    value === undefined
+      ? []
+      : [`${name}=${typeof value === "number" ? Math.round(value) : encodeURI(value)}`],
   );
   return parts.length > 0 ? `#${parts.join("&")}` : "";
 }

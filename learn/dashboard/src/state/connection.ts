@@ -54,4 +54,5 @@ export const followStream = (
   deps: DashboardDeps,
   onFrame: (frame: Frame) => void,
   onState: (state: Connection) => void,
-): ReconnectingSocket => keepConnected(deps, "stream", (text) => onFrame(JSON.parse(text) as Frame), onState);
+): ReconnectingSocket =>
+  keepConnected(deps, "stream", (text) => onFrame(JSON.parse(text) as Frame), onState);

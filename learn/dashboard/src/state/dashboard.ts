@@ -1,10 +1,28 @@
 // The dashboard's state. All views render from these signals.
 //
-// 1. `latest` is the live cluster. `table` is what is displayed: the same, or the cluster at `selectedTime`.
-// 2. Views never change the cluster directly: they call act(), inject() and heal(), and see the result in later frames.
+// 1. `latest` is the live cluster. `table` is what is displayed: the same, or the cluster at
+//    `selectedTime`.
+// 2. Views never change the cluster directly: they call act(), inject() and heal(), and see the
+//    result in later frames.
 // 3. While `isLocked`, there are no events and no past: the server withholds them.
-import { applyFrame, type ClusterEvent, type Frame, type Key, listEntries, type Table, type Trace, tableAt } from "@flotilla/recording";
-import { computed, effect, type ReadonlySignal, type Signal, signal, untracked } from "@preact/signals";
+import {
+  applyFrame,
+  type ClusterEvent,
+  type Frame,
+  type Key,
+  listEntries,
+  type Table,
+  type Trace,
+  tableAt,
+} from "@flotilla/recording";
+import {
+  computed,
+  effect,
+  type ReadonlySignal,
+  type Signal,
+  signal,
+  untracked,
+} from "@preact/signals";
 import { findIncidents, type Incident } from "../incidents/incidents.ts";
 import { type ActionResult, type Actions, createActions } from "./actions.ts";
 import { formatViewState, parseViewState, type View } from "./address.ts";
@@ -56,7 +74,10 @@ export interface Dashboard extends Guide, Terminals, Actions {
   loadSince(from: number): void;
   selected: Signal<Selected | undefined>;
   view: Signal<View>;
-  /** The election to replay is the first with a campaign at or after this time. Undefined: the latest one. */
+  /**
+   * The election to replay is the first with a campaign at or after this time. Undefined: the
+   * latest one.
+   */
   electionSince: Signal<number | undefined>;
   /** The open side panel, which replaces the selection's details. */
   panel: Signal<Panel | undefined>;
@@ -89,16 +110,27 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
   const selected = signal<Selected | undefined>(viewState.on);
   const past = createHistory({ deps, requests, events, changed: () => eventsVersion.value++ });
   const pastTable = past.tableAt(selectedTime);
-  const table = computed(() => (selectedTime.value === undefined ? latest.value : (pastTable.value ?? latest.value)));
+  const table = computed(() =>
+    selectedTime.value === undefined ? latest.value : (pastTable.value ?? latest.value),
+  );
   const event = signal<ClusterEvent | undefined>();
   const view = signal(viewState.view ?? "nodes");
   const panel = signal<Panel | undefined>();
   const actions = createActions(requests);
-  const isLocked = computed(() => !recorded && listEntries(latest.value, "cluster").next().value?.[1].isLocked === true);
+  const isLocked = computed(
+    () => !recorded && listEntries(latest.value, "cluster").next().value?.[1].isLocked === true,
+  );
 
   effect(() => {
     const shown = view.value === "nodes" ? undefined : view.value;
-    deps.address.write(formatViewState({ at: selectedTime.value, with: comparedTime.value, on: selected.value, view: shown }));
+    deps.address.write(
+      formatViewState({
+        at: selectedTime.value,
+        with: comparedTime.value,
+        on: selected.value,
+        view: shown,
+      }),
+    );
   });
   effect(() => {
     if (selected.value) panel.value = undefined;
@@ -168,7 +200,10 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
   return dashboard;
 }
 
-/** When a drill begins, however it was started, the dashboard leaves the past and opens the drill's panel and a terminal. */
+/**
+ * When a drill begins, however it was started, the dashboard leaves the past and opens the drill's
+ * panel and a terminal.
+ */
 function showDrills(dashboard: Dashboard): void {
   const { deps, isLocked, panel, selected, terminals, view } = dashboard;
   const open = () => {
@@ -179,7 +214,8 @@ function showDrills(dashboard: Dashboard): void {
   };
   effect(() => {
     if (!isLocked.value) return;
-    for (const each of [dashboard.selectedTime, dashboard.comparedTime, dashboard.event]) each.value = undefined;
+    for (const each of [dashboard.selectedTime, dashboard.comparedTime, dashboard.event])
+      each.value = undefined;
     if (view.peek() === "election") view.value = "nodes";
     untracked(open);
   });

@@ -28,9 +28,14 @@ export interface SpeedControl {
 
 /** A playground cluster's scenario link. */
 export interface ScenarioLink {
-  /** The scenario's question or error, whether a saved cluster has a lab in progress, and the query string of the drill's link. */
+  /**
+   * The scenario's question or error, whether a saved cluster has a lab in progress, and the query
+   * string of the drill's link.
+   */
   info: ReadonlySignal<{ question?: string; problem?: string; isInLab?: boolean; drill?: string }>;
-  /** Creates a link to a copy of this cluster. Unavailable in a saved file, which has no public URL. */
+  /**
+   * Creates a link to a copy of this cluster. Unavailable in a saved file, which has no public URL.
+   */
   link?(question: string): Promise<string>;
 }
 

@@ -1,5 +1,10 @@
 // The cluster's drills. `flotilla drill follow` runs them, and the dashboard renders its updates.
-import type { Consent, DrillCommand, Drills as DrillsState, DrillUpdate } from "@flotilla/drills/view.ts";
+import type {
+  Consent,
+  DrillCommand,
+  Drills as DrillsState,
+  DrillUpdate,
+} from "@flotilla/drills/view.ts";
 import { type ReadonlySignal, signal } from "@preact/signals";
 import { keepConnected, type ReconnectingSocket } from "./connection.ts";
 import type { DashboardDeps } from "./deps.ts";
@@ -9,7 +14,10 @@ const RETRY_MS = 4000;
 
 export interface DrillProblem {
   message: string;
-  /** The same command with the consent that it needs, if it was refused to protect the user's own objects. */
+  /**
+   * The same command with the consent that it needs, if it was refused to protect the user's own
+   * objects.
+   */
   retry?: { consent: Consent; command: DrillCommand };
 }
 
@@ -20,9 +28,15 @@ export interface Drills {
   problem: ReadonlySignal<DrillProblem | undefined>;
   /** What the last command has done to the cluster, such as how to undo a restore. */
   notices: ReadonlySignal<readonly string[]>;
-  /** Whether the last command is still unanswered. Further commands are ignored, so that a double click doesn't pay for two hints. */
+  /**
+   * Whether the last command is still unanswered. Further commands are ignored, so that a double
+   * click doesn't pay for two hints.
+   */
   isPending: ReadonlySignal<boolean>;
-  /** Whether a drill has been requested or seen in this tab, so that a link has nothing left to start. */
+  /**
+   * Whether a drill has been requested or seen in this tab, so that a link has nothing left to
+   * start.
+   */
   hasBegun: ReadonlySignal<boolean>;
   /** Connects in the given language. */
   follow(locale: string): void;
@@ -51,7 +65,8 @@ export function createDrills(deps: DashboardDeps): Drills {
     else if ("results" in update) deps.saveFile(update.results.name, update.results.text);
     else if ("notice" in update) notices.value = [...notices.peek(), update.notice];
     else {
-      const retry = update.needs && sent && { consent: update.needs, command: { ...sent, [update.needs]: true } };
+      const retry = update.needs &&
+        sent && { consent: update.needs, command: { ...sent, [update.needs]: true } };
       problem.value = { message: update.problem, ...(retry && { retry }) };
     }
   };
@@ -64,7 +79,10 @@ export function createDrills(deps: DashboardDeps): Drills {
     follow(locale) {
       if (connection?.locale === locale) return;
       disconnect();
-      const socket = keepConnected(deps, `drills?language=${locale}`, receive, () => {}, { firstMs: RETRY_MS, lastMs: RETRY_MS });
+      const socket = keepConnected(deps, `drills?language=${locale}`, receive, () => {}, {
+        firstMs: RETRY_MS,
+        lastMs: RETRY_MS,
+      });
       connection = { locale, socket };
     },
     leave() {

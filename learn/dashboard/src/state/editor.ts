@@ -27,7 +27,10 @@ export interface Editor {
   busy: ReadonlySignal<boolean>;
   open(edited: Edited | undefined): void;
   write(text: string): void;
-  /** Loads the object again. The user's changes are lost. @param values whether to show the values of a Secret */
+  /**
+   * Loads the object again. The user's changes are lost.
+   * @param values whether to show the values of a Secret
+   */
   reload(values: boolean): Promise<void>;
   apply(): Promise<void>;
   /** After a conflict: shows the latest version with the user's changes merged in. */
@@ -36,10 +39,16 @@ export interface Editor {
 
 const EMPTY: Draft = { before: "", text: "", hidden: false };
 const SECRETS = "v1/secrets";
-const idOf = (edited: Edited): string => (edited === "new" ? edited : `${edited.type} ${edited.namespace} ${edited.name}`);
+const idOf = (edited: Edited): string =>
+  edited === "new" ? edited : `${edited.type} ${edited.namespace} ${edited.name}`;
 
-/** @param notify called with the reply to each change, and without one when the next change is sent */
-export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">, notify: (reply?: ActionReply) => void): Editor {
+/**
+ * @param notify called with the reply to each change, and without one when the next change is sent
+ */
+export function createEditor(
+  requests: Pick<Requests, "yaml" | "edit" | "apply">,
+  notify: (reply?: ActionReply) => void,
+): Editor {
   const edited = signal<Edited | undefined>();
   const draft = signal<Draft | undefined>();
   const busy = signal(false);
@@ -106,4 +115,5 @@ export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">
   };
 }
 
-const problemOf = (error: unknown): Problem => (error instanceof RejectedError ? error.problem : { message: (error as Error).message });
+const problemOf = (error: unknown): Problem =>
+  error instanceof RejectedError ? error.problem : { message: (error as Error).message };

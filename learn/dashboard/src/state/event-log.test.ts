@@ -3,7 +3,11 @@ import { test } from "node:test";
 import type { ClusterEvent } from "@flotilla/recording";
 import { EventLog } from "./event-log.ts";
 
-const created = (at: number): ClusterEvent => ({ type: "pod-created", at, pod: `pod/default/p${at}` });
+const created = (at: number): ClusterEvent => ({
+  type: "pod-created",
+  at,
+  pod: `pod/default/p${at}`,
+});
 
 test("events are sorted by time, regardless of arrival order", () => {
   const log = new EventLog();

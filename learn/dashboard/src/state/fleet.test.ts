@@ -26,7 +26,17 @@ const table: Table = new Map<Key, Entry>([
   ["member/cp1", member("leader", 3, 10)],
   ["member/cp2", member("leader", 4, 12)],
   ["leader/kube-scheduler", { node: "cp2", transitions: 1 }],
-  ["fault/1", { kind: "network", targets: [], flows: [{ from: "cp1", to: "worker2" }], action: "cut", since: 0, hits: 0 }],
+  [
+    "fault/1",
+    {
+      kind: "network",
+      targets: [],
+      flows: [{ from: "cp1", to: "worker2" }],
+      action: "cut",
+      since: 0,
+      hits: 0,
+    },
+  ],
 ]);
 
 test("nodes are sorted numerically, with their processes and pods", () => {
@@ -49,7 +59,9 @@ test("nodes are sorted numerically, with their processes and pods", () => {
   );
   assert.deepEqual(fleet.controlPlanes[1]!.leads, ["kube-scheduler"]);
   assert.deepEqual(
-    [...fleet.controlPlanes, ...fleet.workers].filter(({ faults }) => faults.length > 0).map(({ name }) => name),
+    [...fleet.controlPlanes, ...fleet.workers]
+      .filter(({ faults }) => faults.length > 0)
+      .map(({ name }) => name),
     ["cp1", "worker2"],
   );
 });

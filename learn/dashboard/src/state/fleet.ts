@@ -45,13 +45,24 @@ export interface Fleet {
   pods: number;
   /** The etcd leader's node. */
   leader?: string;
-  /** The last log entry that any member has written, and the last one that any member knows to be committed. */
+  /**
+   * The last log entry that any member has written, and the last one that any member knows to be
+   * committed.
+   */
   last: number;
   committed: number;
 }
 
 /** The display order of a node's processes. Others follow by name. */
-const ORDER = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager", "kubelet", "container-runtime", "kube-proxy"];
+const ORDER = [
+  "etcd",
+  "kube-apiserver",
+  "kube-scheduler",
+  "kube-controller-manager",
+  "kubelet",
+  "container-runtime",
+  "kube-proxy",
+];
 const rank = (component: string) => (ORDER.indexOf(component) + 1 || ORDER.length + 1) - 1;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
@@ -63,7 +74,15 @@ export function buildFleet(table: Table): Fleet {
   for (const [key, entry] of table) {
     if (!key.startsWith("node/")) continue;
     const name = key.slice("node/".length);
-    nodes.set(name, { name, key: key as Key<"node">, entry: entry as NodeEntry, processes: [], leads: [], pods: [], faults: [] });
+    nodes.set(name, {
+      name,
+      key: key as Key<"node">,
+      entry: entry as NodeEntry,
+      processes: [],
+      leads: [],
+      pods: [],
+      faults: [],
+    });
   }
   for (const [key, entry] of table) {
     // Most entries are pods, so only the keys of other entries are split.
@@ -76,9 +95,14 @@ export function buildFleet(table: Table): Fleet {
     const [type, first = "", second = ""] = key.split("/");
     if (type === "cluster") isStarting = (entry as EntryTypes["cluster"]).state === "starting";
     else if (type === "leader") nodes.get((entry as EntryTypes["leader"]).node)?.leads.push(first);
-    else if (type === "fault") for (const name of affectedNodes(entry)) nodes.get(name)?.faults.push(key as Key<"fault">);
+    else if (type === "fault")
+      for (const name of affectedNodes(entry)) nodes.get(name)?.faults.push(key as Key<"fault">);
     else if (type === "process") {
-      nodes.get(first)?.processes.push({ key: key as Key<"process">, component: second, entry: entry as ProcessEntry });
+      nodes.get(first)?.processes.push({
+        key: key as Key<"process">,
+        component: second,
+        entry: entry as ProcessEntry,
+      });
     } else {
       const node = nodes.get(first);
       if (node && type === "member") node.member = entry as MemberEntry;
@@ -88,7 +112,9 @@ export function buildFleet(table: Table): Fleet {
   }
   const all = [...nodes.values()].sort((a, b) => byName(a.name, b.name));
   for (const node of all) {
-    node.processes.sort((a, b) => rank(a.component) - rank(b.component) || byName(a.component, b.component));
+    node.processes.sort(
+      (a, b) => rank(a.component) - rank(b.component) || byName(a.component, b.component),
+    );
     node.pods.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
   const members = all.flatMap(({ name, member }) => (member ? [{ ...member, name }] : []));
@@ -106,14 +132,24 @@ export function buildFleet(table: Table): Fleet {
   };
 }
 
-/** Counts the members that participate in the current term. A partitioned member soon becomes a candidate or stays in an earlier term. */
+/**
+ * Counts the members that participate in the current term. A partitioned member soon becomes a
+ * candidate or stays in an earlier term.
+ */
 export function countActiveMembers({ controlPlanes, leader }: Fleet): number {
   const term = controlPlanes.find(({ name }) => name === leader)?.member?.term ?? 0;
-  return controlPlanes.filter(({ member }) => member && !["unreachable", "candidate"].includes(member.role) && member.term >= term).length;
+  return controlPlanes.filter(
+    ({ member }) =>
+      member && !["unreachable", "candidate"].includes(member.role) && member.term >= term,
+  ).length;
 }
 
-/** Whether elections can be replayed. Upstream etcd records no trace, and that of members on other hosts isn't collected. */
-export const hasRaftTraces = ({ controlPlanes }: Fleet): boolean => controlPlanes.some(({ member }) => member?.hasTrace);
+/**
+ * Whether elections can be replayed. Upstream etcd records no trace, and that of members on other
+ * hosts isn't collected.
+ */
+export const hasRaftTraces = ({ controlPlanes }: Fleet): boolean =>
+  controlPlanes.some(({ member }) => member?.hasTrace);
 
 /** A partitioned member may be a stale leader, so the highest term wins. */
 function leaderOf(members: readonly (MemberEntry & { name: string })[]): string | undefined {
@@ -123,7 +159,9 @@ function leaderOf(members: readonly (MemberEntry & { name: string })[]): string 
 /** The nodes that a fault affects as a whole. A process fault is shown on that process. */
 function affectedNodes(entry: Entry): Set<string> {
   const { targets, flows = [] } = entry as EntryTypes["fault"];
-  const names = targets.filter((key) => key.startsWith("node/")).map((key) => key.slice("node/".length));
+  const names = targets
+    .filter((key) => key.startsWith("node/"))
+    .map((key) => key.slice("node/".length));
   return new Set([...names, ...flows.flatMap(({ from, to }) => [from, to])]);
 }
 
@@ -135,19 +173,30 @@ export function nodeState({ entry }: NodeView, { isStarting }: Fleet): string {
   return entry.unschedulable ? "unschedulable" : "ready";
 }
 
-/** The state to show for a process. One that has never run on a running node has not failed: it is about to start. */
-export function processState({ state, startedAt, restarts }: ProcessEntry, node: NodeEntry): ProcessEntry["state"] | "starting" {
-  return state === "exited" && startedAt === undefined && restarts === 0 && node.state === "running" ? "starting" : state;
+/**
+ * The state to show for a process. One that has never run on a running node has not failed: it is
+ * about to start.
+ */
+export function processState(
+  { state, startedAt, restarts }: ProcessEntry,
+  node: NodeEntry,
+): ProcessEntry["state"] | "starting" {
+  return state === "exited" && startedAt === undefined && restarts === 0 && node.state === "running"
+    ? "starting"
+    : state;
 }
 
 export const podState = ({ entry }: Pod): PodHealth => podHealth(entry);
 
-export const countUnlisted = (unlisted: UnlistedEntry = {}): number => Object.values(unlisted).reduce((sum, count) => sum + count, 0);
+export const countUnlisted = (unlisted: UnlistedEntry = {}): number =>
+  Object.values(unlisted).reduce((sum, count) => sum + count, 0);
 /** The number of a node's pods, listed or not. */
-export const countPods = ({ pods, unlisted }: NodeView): number => pods.length + countUnlisted(unlisted);
+export const countPods = ({ pods, unlisted }: NodeView): number =>
+  pods.length + countUnlisted(unlisted);
 
 export const isHollow = ({ entry }: NodeView): boolean => entry.pool !== undefined;
-export const isHealthy = ({ entry }: NodeView): boolean => entry.state === "running" && entry.ready !== false;
+export const isHealthy = ({ entry }: NodeView): boolean =>
+  entry.state === "running" && entry.ready !== false;
 
 /** Whether the pod or its workload is selected. */
 export const isPodSelected = ({ key, entry }: Pod, selected: string | undefined): boolean =>

@@ -13,7 +13,10 @@ export interface Guide {
 /** The localStorage key that records whether the tour was closed. */
 const GUIDE = "guide";
 
-export function createGuide({ hasGuide, storage }: Pick<DashboardDeps, "hasGuide" | "storage">): Guide {
+export function createGuide({
+  hasGuide,
+  storage,
+}: Pick<DashboardDeps, "hasGuide" | "storage">): Guide {
   const isGuided = signal(hasGuide === true && storage.getItem(GUIDE) !== "closed");
   const show = (isOpen: boolean) => {
     isGuided.value = isOpen;

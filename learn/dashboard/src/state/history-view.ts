@@ -12,7 +12,10 @@ const RETRY_MS = 2000;
 export interface Past {
   start: ReadonlySignal<number>;
   thinned: ReadonlySignal<boolean>;
-  /** Called when a connection starts. Events missed while disconnected must be loaded from the history. */
+  /**
+   * Called when a connection starts. Events missed while disconnected must be loaded from the
+   * history.
+   */
   connected(at: number): void;
   /** Discards all events, and loads none until the next call of `connected`. */
   forget(): void;
@@ -21,7 +24,12 @@ export interface Past {
   tableAt(selectedTime: ReadonlySignal<number | undefined>): ReadonlySignal<Table | undefined>;
 }
 
-export function createHistory(options: { deps: DashboardDeps; requests: Requests; events: EventLog; changed(): void }): Past {
+export function createHistory(options: {
+  deps: DashboardDeps;
+  requests: Requests;
+  events: EventLog;
+  changed(): void;
+}): Past {
   const { deps, requests, events, changed } = options;
   const start: Signal<number> = signal(0);
   const thinned = signal(false);
@@ -43,7 +51,10 @@ export function createHistory(options: { deps: DashboardDeps; requests: Requests
       changed();
     } catch {
       // If the server is down, the stream fails too, and the next connection reloads the history.
-      deps.after(RETRY_MS, () => generation === connection && loadedFrom > to && void load(from, to));
+      deps.after(
+        RETRY_MS,
+        () => generation === connection && loadedFrom > to && void load(from, to),
+      );
     } finally {
       loading = false;
     }
@@ -85,7 +96,8 @@ export function createHistory(options: { deps: DashboardDeps; requests: Requests
           const frame = await requests.table(requested);
           if (selectedTime.peek() !== undefined) table.value = applyFrame(new Map(), frame);
         } catch {
-          failed = true; // the dashboard already shows that the server is unreachable, so just retry
+          // The dashboard already shows that the server is unreachable, so just retry.
+          failed = true;
           await new Promise<void>((resolve) => deps.after(RETRY_MS, resolve));
         }
         inFlight = false;

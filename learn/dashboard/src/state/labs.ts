@@ -12,7 +12,8 @@ export interface Labs {
   /** Undefined until the first update. */
   classroom: ReadonlySignal<Classroom | undefined>;
   /**
-   * Connects in the given language. The connection stays open, because a step's measurements continue while the learner views other panels.
+   * Connects in the given language. The connection stays open, because a step's measurements
+   * continue while the learner views other panels.
    */
   follow(texts: Texts): void;
   /** Disconnects, unless a lab is in progress. */
@@ -20,7 +21,9 @@ export interface Labs {
   send(command: LabCommand): void;
 }
 
-export type Reply = { ok: true; reply: { command: string; message: string } } | { ok: false; message: string };
+export type Reply =
+  | { ok: true; reply: { command: string; message: string } }
+  | { ok: false; message: string };
 
 export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void): Labs {
   const classroom = signal<Classroom | undefined>();
@@ -42,9 +45,16 @@ export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void):
         if ("classroom" in update) classroom.value = update.classroom;
         else if ("results" in update) deps.saveFile(update.results.name, update.results.text);
         else if ("problem" in update) notify({ ok: false, message: update.problem });
-        else notify({ ok: true, reply: { command: update.command, message: strings.did[update.done] } });
+        else
+          notify({
+            ok: true,
+            reply: { command: update.command, message: strings.did[update.done] },
+          });
       };
-      socket = keepConnected(deps, `labs?language=${locale}`, show, () => {}, { firstMs: RETRY_MS, lastMs: RETRY_MS });
+      socket = keepConnected(deps, `labs?language=${locale}`, show, () => {}, {
+        firstMs: RETRY_MS,
+        lastMs: RETRY_MS,
+      });
     },
     leave() {
       if (!classroom.peek()?.lab && !classroom.peek()?.working) disconnect();

@@ -2,7 +2,10 @@
 import { type ReadonlySignal, signal } from "@preact/signals";
 import type { DashboardDeps } from "./deps.ts";
 
-/** Sizes in percent: of the window's height for the terminal, and of its width for the side panels, each of which has its own. */
+/**
+ * Sizes in percent: of the window's height for the terminal, and of its width for the side panels,
+ * each of which has its own.
+ */
 export const PANES = {
   terminal: { initial: 32, min: 15, max: 70 },
   details: { initial: 25, min: 18, max: 70 },
@@ -27,11 +30,14 @@ export interface Layout {
 
 export function createLayout({ storage }: Pick<DashboardDeps, "storage">): Layout {
   const sizes = signal<Partial<Record<Pane, number>>>({});
-  const limited = (pane: Pane, percent: number) => Math.min(PANES[pane].max, Math.max(PANES[pane].min, percent));
+  const limited = (pane: Pane, percent: number) =>
+    Math.min(PANES[pane].max, Math.max(PANES[pane].min, percent));
   const timeline = storage.getItem("timeline");
   const isTimelineExpanded = signal(timeline === null ? undefined : timeline === "expanded");
   return {
-    sizeOf: (pane) => sizes.value[pane] ?? limited(pane, Number(storage.getItem(`size.${pane}`)) || PANES[pane].initial),
+    sizeOf: (pane) =>
+      sizes.value[pane] ??
+      limited(pane, Number(storage.getItem(`size.${pane}`)) || PANES[pane].initial),
     resize(pane, percent) {
       const size = limited(pane, percent);
       sizes.value = { ...sizes.value, [pane]: size };

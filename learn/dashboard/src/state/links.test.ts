@@ -4,8 +4,18 @@ import type { Entry, FaultEntry, Key } from "@flotilla/recording";
 import { linkFaults } from "./links.ts";
 
 const broken = (flows: FaultEntry["flows"]) => {
-  const nodes = ["cp1", "cp2", "worker1"].map((name): [Key, Entry] => [`node/${name}`, { role: "worker", address: "", state: "running" }]);
-  const fault: FaultEntry = { kind: "network", targets: [], flows: flows!, action: "cut", since: 0, hits: 0 };
+  const nodes = ["cp1", "cp2", "worker1"].map((name): [Key, Entry] => [
+    `node/${name}`,
+    { role: "worker", address: "", state: "running" },
+  ]);
+  const fault: FaultEntry = {
+    kind: "network",
+    targets: [],
+    flows: flows!,
+    action: "cut",
+    since: 0,
+    hits: 0,
+  };
   return linkFaults(new Map<Key, Entry>([...nodes, ["fault/1", fault]])).map(
     ({ a, b, onlyFrom }) => `${a}-${b}${onlyFrom ? ` from ${onlyFrom}` : ""}`,
   );

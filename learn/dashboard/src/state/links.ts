@@ -13,11 +13,19 @@ export interface LinkFault {
 /** Returns the links affected by active network faults. */
 export function linkFaults(table: Table): LinkFault[] {
   // Hollow nodes don't talk to each other.
-  const nodeNames = [...listEntries(table, "node")].flatMap(([key, { pool }]) => (pool === undefined ? [key.slice("node/".length)] : []));
-  return [...listEntries(table, "fault")].flatMap(([key, fault]) => faultsOf(key, fault, nodeNames));
+  const nodeNames = [...listEntries(table, "node")].flatMap(([key, { pool }]) =>
+    pool === undefined ? [key.slice("node/".length)] : [],
+  );
+  return [...listEntries(table, "fault")].flatMap(([key, fault]) =>
+    faultsOf(key, fault, nodeNames),
+  );
 }
 
-function faultsOf(fault: Key<"fault">, { action, flows = [] }: FaultEntry, nodeNames: readonly string[]): LinkFault[] {
+function faultsOf(
+  fault: Key<"fault">,
+  { action, flows = [] }: FaultEntry,
+  nodeNames: readonly string[],
+): LinkFault[] {
   const links = new Map<string, LinkFault>();
   for (const { from, to } of flows) {
     // An empty name stands for all other nodes.

@@ -10,7 +10,11 @@ export function recordedRequests(recorded: Excerpt): Requests {
     throw new HttpError(409, "a recording can't be changed");
   };
   const past = {
-    history: async (from: number, to: number) => ({ start, events: events.filter(({ at }) => at >= from && at <= to), thinned }),
+    history: async (from: number, to: number) => ({
+      start,
+      events: events.filter(({ at }) => at >= from && at <= to),
+      thinned,
+    }),
     table: async (at: number) => tableAt(frames, at),
   };
   return {

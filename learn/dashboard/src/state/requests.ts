@@ -52,7 +52,10 @@ export interface Requests {
   kinds(): Promise<ObjectKind[]>;
   /** @param namespace none means all */
   list(type: string, namespace?: string): Promise<ObjectList>;
-  /** An object as YAML. @param values whether to show the values of a Secret */
+  /**
+   * An object as YAML.
+   * @param values whether to show the values of a Secret
+   */
   yaml(object: ObjectRef, values: boolean): Promise<string>;
   /** Explains an object, or lists the cluster's problems. */
   why(object?: ObjectRef): Promise<Explanation[]>;
@@ -84,9 +87,14 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
     }
     throw new HttpError(response.status, message || response.statusText);
   };
-  const json = async <T>(path: string, init?: RequestInit): Promise<T> => (await send(path, init)).json() as Promise<T>;
+  const json = async <T>(path: string, init?: RequestInit): Promise<T> =>
+    (await send(path, init)).json() as Promise<T>;
   const post = <T = ActionReply>(path: string, body: unknown) =>
-    json<T>(path, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) });
+    json<T>(path, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify(body),
+    });
   const outcome = async <T>(reply: Promise<Outcome<T>>): Promise<T> => {
     const found = await reply;
     if ("problem" in found) throw new RejectedError(found.problem);
@@ -101,18 +109,26 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
     }
   };
   const query = (values: Record<string, string | number | undefined>) =>
-    new URLSearchParams(Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])));
+    new URLSearchParams(
+      Object.entries(values).flatMap(([name, value]) =>
+        value === undefined ? [] : [[name, String(value)]],
+      ),
+    );
   return {
     history: (from, to) => json(`history?${query({ from: Math.floor(from), to: Math.ceil(to) })}`),
     table: (at) => json(`table?${query({ at: Math.round(at) })}`),
     object: (key, at) => json(`object?${query({ key, at: at && Math.round(at) })}`),
     trace: (request) => json(`trace?${query({ request })}`),
-    logs: (key) => unlessMissing(async () => (await send(`logs?${query({ key, lines: 200 })}`)).text()),
+    logs: (key) =>
+      unlessMissing(async () => (await send(`logs?${query({ key, lines: 200 })}`)).text()),
     lines: async (key, until) =>
-      (await unlessMissing(() => json<LogLine[]>(`lines?${query({ key, until: until && Math.round(until) })}`))) ?? [],
+      (await unlessMissing(() =>
+        json<LogLine[]>(`lines?${query({ key, until: until && Math.round(until) })}`),
+      )) ?? [],
     kinds: () => outcome(json("kinds")),
     list: (type, namespace) => outcome(json(`list?${query({ type, namespace })}`)),
-    yaml: (object, values) => outcome(json(`yaml?${query({ ...object, values: values ? "true" : undefined })}`)),
+    yaml: (object, values) =>
+      outcome(json(`yaml?${query({ ...object, values: values ? "true" : undefined })}`)),
     why: (object) => json(`why?${query({ ...object })}`),
     edit: (request) => outcome(post("edit", request)),
     apply: (text) => outcome(post("apply", { text })),
@@ -123,6 +139,9 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
     reports: () => json("reports"),
     act: (request) => post("act", request),
     inject: (request) => post("faults", request),
-    heal: (fault) => json(fault ? `faults/${encodeURIComponent(fault.slice("fault/".length))}` : "faults", { method: "DELETE" }),
+    heal: (fault) =>
+      json(fault ? `faults/${encodeURIComponent(fault.slice("fault/".length))}` : "faults", {
+        method: "DELETE",
+      }),
   };
 }

@@ -1,4 +1,11 @@
-import { type ClusterEvent, type Key, listEntries, type Table, type Trace, type TraceStep } from "@flotilla/recording";
+import {
+  type ClusterEvent,
+  type Key,
+  listEntries,
+  type Table,
+  type Trace,
+  type TraceStep,
+} from "@flotilla/recording";
 import { effect, type ReadonlySignal, signal } from "@preact/signals";
 import type { Requests } from "./requests.ts";
 
@@ -24,14 +31,18 @@ export function followTrace(
 /** Returns the component that performs a step of a trace. */
 export function componentOfStep({ what, node, subject }: TraceStep, table: Table): Key | undefined {
   const leader = (component: string) => {
-    const entry = [...listEntries(table, "leader")].find(([key]) => key === `leader/${component}`)?.[1];
+    const entry = [...listEntries(table, "leader")].find(
+      ([key]) => key === `leader/${component}`,
+    )?.[1];
     return entry && (`process/${entry.node}/${component}` as const);
   };
   switch (what) {
     case "received":
       return node ? `process/${node}/kube-apiserver` : undefined;
     case "written":
-      return node ? `member/${node}` : [...listEntries(table, "member")].find(([, { role }]) => role === "leader")?.[0];
+      return node
+        ? `member/${node}`
+        : [...listEntries(table, "member")].find(([, { role }]) => role === "leader")?.[0];
     case "replicaset-created":
     case "replicaset-scaled":
     case "created":

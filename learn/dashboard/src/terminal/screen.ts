@@ -1,5 +1,5 @@
-// A terminal of xterm.js that is connected to a shell by a WebSocket: binary frames carry what is typed and printed, text frames the
-// size of the window.
+// A terminal of xterm.js that is connected to a shell by a WebSocket: binary frames carry what is
+// typed and printed, text frames the size of the window.
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
 import type { OpenScreen } from "../state/deps.ts";
@@ -31,17 +31,23 @@ export const openScreen: OpenScreen = (element, connect, strings) => {
   socket.onopen = () => {
     opened = true;
   };
-  // The shell is ready when it has printed its prompt. Before that, it would run each line of what is pasted at once.
+  // The shell is ready when it has printed its prompt. Before that, it would run each line of what
+  // is pasted at once.
   let ready = false;
   const waiting: string[] = [];
   const prompted = () => {
     ready = true;
     for (const text of waiting.splice(0)) terminal.paste(text);
   };
-  socket.onmessage = ({ data }) => terminal.write(typeof data === "string" ? data : new Uint8Array(data), ready ? undefined : prompted);
+  socket.onmessage = ({ data }) =>
+    terminal.write(
+      typeof data === "string" ? data : new Uint8Array(data),
+      ready ? undefined : prompted,
+    );
   socket.onclose = () => terminal.write(`\r\n${opened ? strings.ended : strings.failed}\r\n`);
   const encoder = new TextEncoder();
-  const send = (data: string | Uint8Array<ArrayBuffer>) => socket.readyState === WebSocket.OPEN && socket.send(data);
+  const send = (data: string | Uint8Array<ArrayBuffer>) =>
+    socket.readyState === WebSocket.OPEN && socket.send(data);
   terminal.onData((text) => send(encoder.encode(text)));
   terminal.onResize(({ cols, rows }) => send(JSON.stringify({ columns: cols, rows })));
   const observer = new ResizeObserver(() => {

@@ -17,12 +17,20 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
       setLoading(false);
       if (!isMounted || !element.current) return;
       const path = (columns: number, rows: number) => {
-        const query = new URLSearchParams({ columns: `${columns}`, rows: `${rows}`, language: texts.locale });
+        const query = new URLSearchParams({
+          columns: `${columns}`,
+          rows: `${rows}`,
+          language: texts.locale,
+        });
         if (target.node) query.set("node", target.node);
         if (target.pod) query.set("pod", target.pod);
         return `terminal?${query}`;
       };
-      screen.current = openScreen(element.current, (columns, rows) => dashboard.deps.socket(path(columns, rows)), texts.terminal);
+      screen.current = openScreen(
+        element.current,
+        (columns, rows) => dashboard.deps.socket(path(columns, rows)),
+        texts.terminal,
+      );
       if (!target.isQuiet) screen.current.show();
     });
     return () => {

@@ -13,7 +13,8 @@ const KEYS = [
   ["↓", "\x1b[B"],
 ] as const;
 
-const targetName = ({ node, pod }: TerminalTarget, texts: Texts) => node ?? pod ?? texts.terminal.host;
+const targetName = ({ node, pod }: TerminalTarget, texts: Texts) =>
+  node ?? pod ?? texts.terminal.host;
 
 /** Numbers terminals that have the same target. */
 function titleOf(terminal: TerminalTarget, all: readonly TerminalTarget[], texts: Texts): string {
@@ -36,14 +37,19 @@ export function Terminals() {
   }, [typed]);
   if (terminals.length === 0) return null;
   const visible = terminals.some(({ id }) => id === chosen) ? chosen : newest;
-  const close = (id: number) => (dashboard.terminals.value = terminals.filter((terminal) => terminal.id !== id));
+  const close = (id: number) =>
+    (dashboard.terminals.value = terminals.filter((terminal) => terminal.id !== id));
   return (
     <section class="terminals" aria-label={texts.terminal.hint}>
       <Splitter pane="terminal" label={texts.terminal.resize} />
       <div class="tabs">
         {terminals.map((target) => (
           <span key={target.id}>
-            <button type="button" aria-pressed={target.id === visible} onClick={() => choose(target.id)}>
+            <button
+              type="button"
+              aria-pressed={target.id === visible}
+              onClick={() => choose(target.id)}
+            >
               {titleOf(target, terminals, texts)}
             </button>
             <button
@@ -56,7 +62,12 @@ export function Terminals() {
             </button>
           </span>
         ))}
-        <button type="button" aria-label={texts.terminal.new} title={texts.terminal.new} onClick={() => dashboard.openTerminal({})}>
+        <button
+          type="button"
+          aria-label={texts.terminal.new}
+          title={texts.terminal.new}
+          onClick={() => dashboard.openTerminal({})}
+        >
           +
         </button>
         <span class="keys">
@@ -65,7 +76,9 @@ export function Terminals() {
               key={key}
               type="button"
               aria-label={texts.terminal.keys[key]}
-              onClick={() => visible && (dashboard.typed.value = { terminal: visible, text: sent, isKey: true })}
+              onClick={() =>
+                visible && (dashboard.typed.value = { terminal: visible, text: sent, isKey: true })
+              }
             >
               {key}
             </button>

@@ -14,7 +14,11 @@ test("frames describe the whole table, and a killed leader is replaced", () => {
     table = applyFrame(table, frame);
   }
   assert.deepEqual(table, cluster.table);
-  assert.deepEqual([...listEntries(table, "member")].map(([, { role }]) => role).sort(), ["follower", "follower", "leader"]);
+  assert.deepEqual([...listEntries(table, "member")].map(([, { role }]) => role).sort(), [
+    "follower",
+    "follower",
+    "leader",
+  ]);
   assert.ok(events.some((event) => event.type === "role-changed" && event.role === "leader"));
   assert.equal(cluster.act({ action: "kill", target: "etcd@cp9" }), false);
 });

@@ -1,6 +1,14 @@
-// A fake cluster for dashboard tests and development. It writes, deploys, fails over and recovers like a real one, but runs no processes.
-// Deterministic for a given seed.
-import type { ActionRequest, FaultRequest, Frame, Key, NodeEntry, Table, Trace } from "@flotilla/recording";
+// A fake cluster for dashboard tests and development. It writes, deploys, fails over and recovers
+// like a real one, but runs no processes. Deterministic for a given seed.
+import type {
+  ActionRequest,
+  FaultRequest,
+  Frame,
+  Key,
+  NodeEntry,
+  Table,
+  Trace,
+} from "@flotilla/recording";
 import { fakeElection } from "./fake-election.ts";
 import { FakePods } from "./fake-pods.ts";
 import { FakeWorld } from "./fake-world.ts";
@@ -13,7 +21,13 @@ export interface FakeSize {
   hollowNodes?: number;
 }
 const COMPONENTS = {
-  "control-plane": ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager", "kubelet"],
+  "control-plane": [
+    "etcd",
+    "kube-apiserver",
+    "kube-scheduler",
+    "kube-controller-manager",
+    "kubelet",
+  ],
   worker: ["kubelet", "kube-proxy"],
 };
 const ELECTED = ["kube-scheduler", "kube-controller-manager"];
@@ -37,17 +51,35 @@ export class FakeCluster {
       unknown: [],
       servicesPort: 7080,
     });
-    const names = (prefix: string, count: number) => Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`);
+    const names = (prefix: string, count: number) =>
+      Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`);
     const controlPlanes = names("cp", size.controlPlanes);
     const workers = names("worker", size.workers);
     controlPlanes.forEach((name, at) => {
       this.addNode(name, "control-plane", `172.30.0.${11 + at}`);
-      const log = { term: 3, last: 4210, committed: 4210, applied: 4210, revision: 3977, dbBytes: 2_400_000, hasTrace: true };
-      world.set(`member/${name}`, { role: name === FIRST_LEADER ? "leader" : "follower", id: `8e9e05c5216469${at}a`, ...log });
+      const log = {
+        term: 3,
+        last: 4210,
+        committed: 4210,
+        applied: 4210,
+        revision: 3977,
+        dbBytes: 2_400_000,
+        hasTrace: true,
+      };
+      world.set(`member/${name}`, {
+        role: name === FIRST_LEADER ? "leader" : "follower",
+        id: `8e9e05c5216469${at}a`,
+        ...log,
+      });
       world.set(`traffic/${name}`, { reads: 4, writes: 1, errors: 0, watches: 61 });
     });
-    workers.forEach((name, at) => void this.addNode(name, "worker", `172.30.${at >> 7}.${21 + (at & 127)}`));
-    ELECTED.forEach((component, at) => void world.set(`leader/${component}`, { node: controlPlanes[at]!, transitions: 0 }));
+    workers.forEach(
+      (name, at) => void this.addNode(name, "worker", `172.30.${at >> 7}.${21 + (at & 127)}`),
+    );
+    ELECTED.forEach(
+      (component, at) =>
+        void world.set(`leader/${component}`, { node: controlPlanes[at]!, transitions: 0 }),
+    );
     this.pods = new FakePods(world, workers, size.podsPerWorker, () => this.etcdLeader());
     names("hollow-", size.hollowNodes ?? 0).forEach((name, at) => {
       world.set(`node/${name}`, {
@@ -83,10 +115,17 @@ export class FakeCluster {
 
   /** Performs an action. Returns whether the target exists. */
   act({ action, target }: ActionRequest): boolean {
-    const [component = "", node = ""] = target.endsWith("-leader") ? this.leaderOf(target) : target.split("@");
-    const key: Key = target.startsWith("pod/") ? (target as Key) : node ? `process/${node}/${component}` : `node/${component}`;
+    const [component = "", node = ""] = target.endsWith("-leader")
+      ? this.leaderOf(target)
+      : target.split("@");
+    const key: Key = target.startsWith("pod/")
+      ? (target as Key)
+      : node
+        ? `process/${node}/${component}`
+        : `node/${component}`;
     if (!this.world.get(key)) return false;
-    if (action !== "stop" && action !== "start") this.world.emit({ type: "acted", action, targets: [key] });
+    if (action !== "stop" && action !== "start")
+      this.world.emit({ type: "acted", action, targets: [key] });
     if (key.startsWith("pod/")) this.pods.restart(key as Key<"pod">);
     else if (node) this.actOnProcess(node, component, action);
     else this.actOnNode(component, action);
@@ -105,10 +144,19 @@ export class FakeCluster {
       "slow-disk": `disk delay ${delayMs}ms`,
     }[action];
     const [component, node] = a.split("@");
-    const affected: Key[] = b ? [`node/${a}`, `node/${b}`] : [node ? `process/${node}/${component}` : `node/${a}`];
+    const affected: Key[] = b
+      ? [`node/${a}`, `node/${b}`]
+      : [node ? `process/${node}/${component}` : `node/${a}`];
     const flows = b ? [{ from: a, to: b }, ...(oneWay ? [] : [{ from: b, to: a }])] : [];
     const kind = b ? "network" : "process";
-    this.world.set(fault, { kind, targets: b ? [] : affected, flows, action: description, since: this.world.now, hits: 1 });
+    this.world.set(fault, {
+      kind,
+      targets: b ? [] : affected,
+      flows,
+      action: description,
+      since: this.world.now,
+      hits: 1,
+    });
     this.world.emit({ type: "fault-started", fault, action: description, targets: affected });
     this.world.later(durationMs, () => this.heal(fault));
   }
@@ -120,7 +168,8 @@ export class FakeCluster {
     const targets = hollow.flatMap(([key, node]) => (node.zone === zone ? [key] : []));
     for (const key of targets) world.change(key, { state: "dead", ready: false });
     for (const [key] of hollow)
-      if (world.below(40) === 0) world.change<"unlisted">(`unlisted/${key.slice("node/".length)}`, { waiting: 1 });
+      if (world.below(40) === 0)
+        world.change<"unlisted">(`unlisted/${key.slice("node/".length)}`, { waiting: 1 });
     const fault: Key<"fault"> = `fault/f${++this.faults}`;
     world.set(fault, { kind: "power", targets, action: "down", since: world.now, hits: 1 });
     world.emit({ type: "fault-started", fault, action: "down", targets });
@@ -137,11 +186,26 @@ export class FakeCluster {
 
   private addNode(name: string, role: NodeEntry["role"], address: string): void {
     const { now } = this.world;
-    const usage = { cpuMillicores: 80 + this.world.below(400), memoryBytes: 3e8 + this.world.below(4e8) };
+    const usage = {
+      cpuMillicores: 80 + this.world.below(400),
+      memoryBytes: 3e8 + this.world.below(4e8),
+    };
     const allocatable = { cpuMillicores: 2000, memoryBytes: 4 * 2 ** 30 };
-    this.world.set(`node/${name}`, { role, address, state: "running", ready: true, ...usage, allocatable });
+    this.world.set(`node/${name}`, {
+      role,
+      address,
+      state: "running",
+      ready: true,
+      ...usage,
+      allocatable,
+    });
     for (const component of COMPONENTS[role]) {
-      this.world.set(`process/${name}/${component}`, { state: "running", pid: this.pid++, startedAt: now - 600_000, restarts: 0 });
+      this.world.set(`process/${name}/${component}`, {
+        state: "running",
+        pid: this.pid++,
+        startedAt: now - 600_000,
+        restarts: 0,
+      });
     }
   }
   private etcdLeader(): string | undefined {
@@ -164,14 +228,24 @@ export class FakeCluster {
     const appended = world.below(3);
     for (const [key, member] of world.all("member")) {
       if (before === undefined || member.role === "unreachable") continue;
-      const last = key === `member/${leader}` ? before + appended : Math.max(member.last, before + world.below(appended + 1));
+      const last =
+        key === `member/${leader}`
+          ? before + appended
+          : Math.max(member.last, before + world.below(appended + 1));
       if (last > member.last || member.committed < before)
         world.change(key, { last, committed: before, applied: before, revision: before - 233 });
     }
     for (const [key, { watches }] of world.all("traffic")) {
       if (world.below(5) > 0) continue;
-      const runs = world.get<"process">(`process/${key.slice("traffic/".length)}/kube-apiserver`)!.state === "running";
-      const traffic = { reads: 3 + world.below(9), writes: leader ? world.below(4) : 0, errors: leader ? 0 : 3, watches: watches || 58 };
+      const runs =
+        world.get<"process">(`process/${key.slice("traffic/".length)}/kube-apiserver`)!.state ===
+        "running";
+      const traffic = {
+        reads: 3 + world.below(9),
+        writes: leader ? world.below(4) : 0,
+        errors: leader ? 0 : 3,
+        watches: watches || 58,
+      };
       world.set(key, runs ? traffic : { reads: 0, writes: 0, errors: 0, watches: 0 });
     }
   }
@@ -201,9 +275,15 @@ export class FakeCluster {
     const { state, restarts } = this.world.get(process)!;
     if (state !== "exited" || this.world.get<"node">(`node/${node}`)!.state !== "running") return;
     const pid = this.pid++;
-    this.world.change(process, { state: "running", pid, startedAt: this.world.now, restarts: restarts + 1 });
+    this.world.change(process, {
+      state: "running",
+      pid,
+      startedAt: this.world.now,
+      restarts: restarts + 1,
+    });
     this.world.emit({ type: "process-started", process, pid });
-    if (component === "etcd") this.world.later(120, () => this.world.change(`member/${node}`, { role: "follower" }));
+    if (component === "etcd")
+      this.world.later(120, () => this.world.change(`member/${node}`, { role: "follower" }));
   }
 
   /** Without a leader, writes fail until the others have elected one. */
@@ -215,7 +295,9 @@ export class FakeCluster {
     world.emit({ type: "probe", probe: "writes", ok: false });
     const at = world.now;
     world.later(110, () => {
-      const [member, { term }] = world.all("member").findLast(([, { role }]) => role === "follower") ?? [undefined, { term: 0 }];
+      const [member, { term }] = world
+        .all("member")
+        .findLast(([, { role }]) => role === "follower") ?? [undefined, { term: 0 }];
       if (!member) return;
       world.change(member, { role: "candidate", term: term + 1 });
       world.emit({ type: "role-changed", member, role: "candidate", term: term + 1 });
@@ -223,10 +305,19 @@ export class FakeCluster {
         for (const [key] of world.all("member")) world.change(key, { term: term + 1 });
         world.change(member, { role: "leader" });
         world.emit({ type: "role-changed", member, role: "leader", term: term + 1 });
-        const [winner = "", voter] = [member, ...world.all("member").flatMap(([key, { role }]) => (role === "follower" ? [key] : []))].map(
-          (key) => key.slice("member/".length),
-        );
-        const failover = { at, timeoutMs: 110, electedMs: 183, old: node, winner, term, last: world.get(member)?.last ?? 0 };
+        const [winner = "", voter] = [
+          member,
+          ...world.all("member").flatMap(([key, { role }]) => (role === "follower" ? [key] : [])),
+        ].map((key) => key.slice("member/".length));
+        const failover = {
+          at,
+          timeoutMs: 110,
+          electedMs: 183,
+          old: node,
+          winner,
+          term,
+          last: world.get(member)?.last ?? 0,
+        };
         if (voter) for (const event of fakeElection({ ...failover, voter })) world.emit(event);
         world.later(57, () => world.emit({ type: "probe", probe: "writes", ok: true }));
       });
@@ -248,10 +339,19 @@ export class FakeCluster {
 
   private actOnNode(name: string, action: ActionRequest["action"]): void {
     const node: Key<"node"> = `node/${name}`;
-    const processes = this.world.all("process").flatMap(([key]) => (key.startsWith(`process/${name}/`) ? [key] : []));
-    const state = ({ start: "running", resume: "running", pause: "paused", stop: "stopped", kill: "dead", restart: "dead" } as const)[
-      action
-    ];
+    const processes = this.world
+      .all("process")
+      .flatMap(([key]) => (key.startsWith(`process/${name}/`) ? [key] : []));
+    const state = (
+      {
+        start: "running",
+        resume: "running",
+        pause: "paused",
+        stop: "stopped",
+        kill: "dead",
+        restart: "dead",
+      } as const
+    )[action];
     this.world.change(node, { state });
     this.world.emit({ type: "node-changed", node, state });
     if (state === "running") {

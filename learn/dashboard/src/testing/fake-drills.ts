@@ -38,7 +38,10 @@ const CAUSE = {
   source: { title: "CKA curriculum" },
 };
 
-/** One drill for screenshots, which is four minutes old as soon as it has started, and can only be given up. */
+/**
+ * One drill for screenshots, which is four minutes old as soon as it has started, and can only be
+ * given up.
+ */
 export class FakeDrills {
   private readonly cluster: FakeCluster;
   private readonly now: () => number;
@@ -51,7 +54,10 @@ export class FakeDrills {
 
   connect(socket: WebSocket): void {
     const send = (update: DrillUpdate) => socket.send(JSON.stringify(update));
-    const show = () => send({ drills: { student: "ana", topics: TOPICS, ...(this.drill && { drill: this.drill }) } });
+    const show = () =>
+      send({
+        drills: { student: "ana", topics: TOPICS, ...(this.drill && { drill: this.drill }) },
+      });
     socket.on("message", (text) => {
       const { action } = JSON.parse(String(text)) as DrillCommand;
       if (action === "start") this.start();
@@ -69,7 +75,9 @@ export class FakeDrills {
 
   giveUp(): void {
     const startedMs = this.now() - ELAPSED_MS;
-    const actions = [{ atMs: startedMs + 95_000, text: "delete pods/redis-7d4b9c6f5-zq29j -n default" }];
+    const actions = [
+      { atMs: startedMs + 95_000, text: "delete pods/redis-7d4b9c6f5-zq29j -n default" },
+    ];
     const debrief = { causes: [CAUSE], wrongChoices: [], actions };
     this.set({ ...BROKEN, startedMs, points: 0, state: "finished", outcome: "gave-up", debrief });
   }

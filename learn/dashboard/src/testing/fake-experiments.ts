@@ -1,11 +1,25 @@
-import type { ActionReply, ExperimentFile, ExperimentReport, ExperimentRequest, ExperimentRun } from "@flotilla/recording";
+import type {
+  ActionReply,
+  ExperimentFile,
+  ExperimentReport,
+  ExperimentRequest,
+  ExperimentRun,
+} from "@flotilla/recording";
 
 const FILES: ExperimentFile[] = [
-  { file: "kubelet-killed.yaml", name: "kubelet-killed", description: "The kubelet of a worker is killed." },
+  {
+    file: "kubelet-killed.yaml",
+    name: "kubelet-killed",
+    description: "The kubelet of a worker is killed.",
+  },
   { file: "etcd-leader.yaml", name: "etcd-leader", description: "Kills the etcd leader." },
 ];
-const LINES = ["     4.367 s  killed etcd-cp3 (pid 23801), the leader", "     4.734 s  etcd is led by cp2"];
-const END = "PASSED\n                       LIMIT   MEDIAN   RUNS\n  leader elected       2s      231 ms   231 ms, 246 ms";
+const LINES = [
+  "     4.367 s  killed etcd-cp3 (pid 23801), the leader",
+  "     4.734 s  etcd is led by cp2",
+];
+const END =
+  "PASSED\n                       LIMIT   MEDIAN   RUNS\n  leader elected       2s      231 ms   231 ms, 246 ms";
 
 /** Fake experiments. They print one line per poll, and run until `finish` is called. */
 export class FakeExperiments {
@@ -39,7 +53,11 @@ export class FakeExperiments {
       style: "p{font-weight:700}",
       html: `<p>${this.running ? "A fault is active." : "The cluster recovered within 231 ms"}</p>`,
     };
-    return { ...(this.running && { running: this.running }), text: this.text, ...(this.text && { view }) };
+    return {
+      ...(this.running && { running: this.running }),
+      text: this.text,
+      ...(this.text && { view }),
+    };
   }
 
   finish(verdict = "passed"): ActionReply {

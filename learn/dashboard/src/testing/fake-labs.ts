@@ -42,7 +42,16 @@ export class FakeLabs {
   start(): void {
     const { name, spec } = LAB;
     this.atMs = 0;
-    this.entries = [{ atMs: 0, type: "started", run: "1", lab: name, student: this.student, values: valuesFor(name, spec, this.student) }];
+    this.entries = [
+      {
+        atMs: 0,
+        type: "started",
+        run: "1",
+        lab: name,
+        student: this.student,
+        values: valuesFor(name, spec, this.student),
+      },
+    ];
     this.poll();
   }
   stop(): void {
@@ -58,13 +67,20 @@ export class FakeLabs {
 
   private execute(command: LabCommand): void {
     if (command.action === "answer")
-      this.entries.push({ atMs: this.atMs, type: "answered", question: command.question, value: command.value });
+      this.entries.push({
+        atMs: this.atMs,
+        type: "answered",
+        question: command.question,
+        value: command.value,
+      });
     else if (command.action === "hint") {
       const step = LAB.spec.steps[replay(LAB, this.entries).step]!;
       this.entries.push({ atMs: this.atMs, type: "hinted", step: step.name });
     } else if (command.action === "student") this.student = command.name;
     else if (command.action === "results")
-      this.broadcast({ results: { name: `labs-${this.student}.json`, text: JSON.stringify(this.entries) } });
+      this.broadcast({
+        results: { name: `labs-${this.student}.json`, text: JSON.stringify(this.entries) },
+      });
     else {
       if (command.action === "stop") this.stop();
       else this.start();
@@ -85,7 +101,8 @@ export class FakeLabs {
   }
 
   private show(): void {
-    for (const [socket, language] of this.viewers) this.send(socket, { classroom: this.classroom(language) });
+    for (const [socket, language] of this.viewers)
+      this.send(socket, { classroom: this.classroom(language) });
   }
 
   private broadcast(update: ClassroomUpdate): void {

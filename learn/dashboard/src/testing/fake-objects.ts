@@ -1,4 +1,10 @@
-import type { ActionReply, EditRequest, ObjectKind, ObjectList, Outcome } from "@flotilla/recording";
+import type {
+  ActionReply,
+  EditRequest,
+  ObjectKind,
+  ObjectList,
+  Outcome,
+} from "@flotilla/recording";
 
 const KINDS: ObjectKind[] = [
   { type: "v1/configmaps", kind: "ConfigMap", group: "", namespaced: true },
@@ -13,7 +19,10 @@ const CONFLICT = "Operation cannot be fulfilled on deployments.apps: the object 
 const yamlOf = (type: string, name: string, version: number, fields: string) =>
   `apiVersion: ${type.slice(0, type.lastIndexOf("/"))}\nkind: ${KINDS.find((kind) => kind.type === type)!.kind}\nmetadata:\n  name: ${name}\n  namespace: default\n  resourceVersion: "${version}"\n${fields}`;
 
-/** The objects of a fake cluster. Like a real API server, it rejects stale updates and negative replicas. */
+/**
+ * The objects of a fake cluster. Like a real API server, it rejects stale updates and negative
+ * replicas.
+ */
 export class FakeObjects {
   private version = 100;
   private replicas = 2;
@@ -22,14 +31,29 @@ export class FakeObjects {
   kinds = (): ObjectKind[] => KINDS;
 
   list(type: string): ObjectList {
-    const names = type === "v1/namespaces" ? ["default", "kube-system"] : type === "v1/configmaps" ? [] : ["web", "api"];
-    const rows = names.map((name) => ({ namespace: "default", name, cells: [name, `${this.replicas}/2`, "3m"] }));
+    const names =
+      type === "v1/namespaces"
+        ? ["default", "kube-system"]
+        : type === "v1/configmaps"
+          ? []
+          : ["web", "api"];
+    const rows = names.map((name) => ({
+      namespace: "default",
+      name,
+      cells: [name, `${this.replicas}/2`, "3m"],
+    }));
     return { columns: ["Name", "Ready", "Age"], rows, more: false };
   }
 
   yaml(type: string, name: string, values: boolean): string {
-    if (type === "v1/secrets") return yamlOf(type, name, 7, `data:\n  password: ${values ? "aGVsbG8=" : "5 bytes"}\n`);
-    return yamlOf(type, name, this.version, `spec:\n  replicas: ${this.replicas}\n  paused: ${this.paused}\n`);
+    if (type === "v1/secrets")
+      return yamlOf(type, name, 7, `data:\n  password: ${values ? "aGVsbG8=" : "5 bytes"}\n`);
+    return yamlOf(
+      type,
+      name,
+      this.version,
+      `spec:\n  replicas: ${this.replicas}\n  paused: ${this.paused}\n`,
+    );
   }
 
   /** Simulates a concurrent update by another user. */
@@ -40,21 +64,44 @@ export class FakeObjects {
 
   edit({ before, text }: EditRequest): Outcome<ActionReply> {
     const replicas = Number(/replicas: (.*)/.exec(text)?.[1]);
-    const invalid = { field: "spec.replicas", message: `Invalid value: ${replicas}: must be greater than or equal to 0` };
+    const invalid = {
+      field: "spec.replicas",
+      message: `Invalid value: ${replicas}: must be greater than or equal to 0`,
+    };
     if (replicas < 0)
-      return { problem: { message: `Deployment.apps "web" is invalid: ${invalid.field}: ${invalid.message}`, causes: [invalid] } };
+      return {
+        problem: {
+          message: `Deployment.apps "web" is invalid: ${invalid.field}: ${invalid.message}`,
+          causes: [invalid],
+        },
+      };
     if (!before.includes(`"${this.version}"`)) {
       const latest = this.yaml("apps/v1/deployments", "web", true);
-      const merged = { before: latest, text: latest.replace(/replicas: .*/, `replicas: ${replicas}`) };
-      return { problem: { message: CONFLICT, causes: [{ field: "spec.paused", message: "true" }], merged } };
+      const merged = {
+        before: latest,
+        text: latest.replace(/replicas: .*/, `replicas: ${replicas}`),
+      };
+      return {
+        problem: { message: CONFLICT, causes: [{ field: "spec.paused", message: "true" }], merged },
+      };
     }
     this.version++;
     this.replicas = replicas;
-    return { done: { command: "kubectl edit deployments.apps web -n default", message: "deployment.apps/web edited" } };
+    return {
+      done: {
+        command: "kubectl edit deployments.apps web -n default",
+        message: "deployment.apps/web edited",
+      },
+    };
   }
 
   apply(text: string): Outcome<ActionReply> {
-    if (/^ +kind:/m.test(text)) return { problem: { message: "Nested mappings are not allowed in compact mappings at line 1, column 7" } };
+    if (/^ +kind:/m.test(text))
+      return {
+        problem: {
+          message: "Nested mappings are not allowed in compact mappings at line 1, column 7",
+        },
+      };
     const names = [...text.matchAll(/name: (.*)/g)].map(([, name]) => `configmap/${name} applied`);
     return { done: { command: "kubectl apply --server-side -f FILE", message: names.join(", ") } };
   }

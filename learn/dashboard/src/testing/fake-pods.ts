@@ -14,10 +14,17 @@ export class FakePods {
   private created = 0;
   private readonly etcdLeader: () => string | undefined;
 
-  constructor(world: FakeWorld, workers: readonly string[], podsPerWorker: number, etcdLeader: () => string | undefined) {
+  constructor(
+    world: FakeWorld,
+    workers: readonly string[],
+    podsPerWorker: number,
+    etcdLeader: () => string | undefined,
+  ) {
     this.world = world;
     this.etcdLeader = etcdLeader;
-    const nodeOfPod = workers.flatMap((worker) => Array.from({ length: podsPerWorker }, () => worker));
+    const nodeOfPod = workers.flatMap((worker) =>
+      Array.from({ length: podsPerWorker }, () => worker),
+    );
     const pods = nodeOfPod.map((worker, at) => this.create(APPS[at % APPS.length]!, worker));
     for (const app of APPS) this.count(app);
     if (pods.length > 0) world.later(2500, () => this.scale(1));
@@ -26,7 +33,9 @@ export class FakePods {
   /** Updates an app's Deployment, ReplicaSet and Service from its pods. */
   private count(app: string): void {
     const { world } = this;
-    const pods = world.all("pod").filter(([key, { status }]) => appOf(key) === app && status !== "Terminating");
+    const pods = world
+      .all("pod")
+      .filter(([key, { status }]) => appOf(key) === app && status !== "Terminating");
     const ready = pods.filter(([, pod]) => pod.ready);
     const counts = { desired: pods.length, ready: ready.length };
     const owner = `workload/default/Deployment/${app}` as const;
@@ -41,14 +50,24 @@ export class FakePods {
       hosts: app === "web" ? ["web.default.svc.localhost"] : [],
     });
     if (app !== "hasher") return;
-    world.set(`connections/default/${app}`, { perSecond: Object.fromEntries(ready.map(([, { addresses }]) => [addresses?.[0], 4.5])) });
+    world.set(`connections/default/${app}`, {
+      perSecond: Object.fromEntries(ready.map(([, { addresses }]) => [addresses?.[0], 4.5])),
+    });
   }
 
   restart(pod: Key<"pod">): void {
     const restarts = this.world.get(pod)!.restarts + 1;
-    this.world.emit({ type: "container-exited", pod, container: "main", exitCode: 137, reason: "Error" });
+    this.world.emit({
+      type: "container-exited",
+      pod,
+      container: "main",
+      exitCode: 137,
+      reason: "Error",
+    });
     this.world.change(pod, { status: "Error", ready: false });
-    this.world.later(800, () => this.world.change(pod, { status: "Running", ready: true, restarts }));
+    this.world.later(800, () =>
+      this.world.change(pod, { status: "Running", ready: true, restarts }),
+    );
   }
 
   /** Replaces a lost node's pods on other nodes. */
@@ -66,7 +85,10 @@ export class FakePods {
     const ready = node !== "";
     const status = ready ? "Running" : "Pending";
     const addresses = [`10.244.${++this.created >> 8}.${this.created & 255}`];
-    const owners = { owner: `workload/default/Deployment/${app}`, replicaSet: replicaSetOf(app) } as const;
+    const owners = {
+      owner: `workload/default/Deployment/${app}`,
+      replicaSet: replicaSetOf(app),
+    } as const;
     this.world.set(pod, { node, status, ready, restarts: 0, ...owners, addresses, createdAt: now });
     return pod;
   }
@@ -80,13 +102,20 @@ export class FakePods {
   /** Schedules and starts a new pod, and returns the steps of its trace. */
   private start(pod: Key<"pod">): Trace["steps"] {
     const world = this.world;
-    const workers = world.all("node").filter(([, { role, state, pool }]) => role === "worker" && state === "running" && !pool);
+    const workers = world
+      .all("node")
+      .filter(([, { role, state, pool }]) => role === "worker" && state === "running" && !pool);
     const node = workers[world.below(workers.length)]?.[0].slice("node/".length) ?? "";
     const service: Key<"service"> = `service/default/${appOf(pod)}`;
     const begin = world.now;
     const steps: Trace["steps"] = [{ at: begin, what: "created", subject: pod }];
     const step = (afterMs: number, what: Trace["steps"][number]["what"], run: () => void) => {
-      steps.push({ at: begin + afterMs, what, subject: what === "endpoint" ? service : pod, ...(what !== "endpoint" && { node }) });
+      steps.push({
+        at: begin + afterMs,
+        what,
+        subject: what === "endpoint" ? service : pod,
+        ...(what !== "endpoint" && { node }),
+      });
       world.later(afterMs, run);
     };
     world.emit({ type: "pod-created", pod, owner: `workload/default/Deployment/${appOf(pod)}` });
@@ -104,7 +133,9 @@ export class FakePods {
       world.emit({ type: "pod-ready", pod });
       this.count(appOf(pod));
     });
-    step(802, "endpoint", () => world.emit({ type: "endpoints-changed", service, added: [pod], removed: [] }));
+    step(802, "endpoint", () =>
+      world.emit({ type: "endpoints-changed", service, added: [pod], removed: [] }),
+    );
     return steps;
   }
 
@@ -115,12 +146,30 @@ export class FakePods {
     if (!leader) return;
     const name = APPS[Math.floor(round / 2) % APPS.length]!;
     const who = { node: "cp1", user: "admin", client: "kubectl" };
-    const what = { verb: "patch", resource: "deployments", namespace: "default", name, code: 200, durationMs: 7 };
-    const request: RequestServed = { at: world.now, type: "request", id: `audit-${round}`, ...who, ...what };
+    const what = {
+      verb: "patch",
+      resource: "deployments",
+      namespace: "default",
+      name,
+      code: 200,
+      durationMs: 7,
+    };
+    const request: RequestServed = {
+      at: world.now,
+      type: "request",
+      id: `audit-${round}`,
+      ...who,
+      ...what,
+    };
     world.emit(request);
     const subject = `workload/default/Deployment/${name}` as const;
     const desired = (world.get<"workload">(subject)?.desired ?? 0) + (round % 2 === 1 ? 1 : -1);
-    world.emit({ type: "replicaset-scaled", replicaSet: replicaSetOf(name), desired, owner: subject });
+    world.emit({
+      type: "replicaset-scaled",
+      replicaSet: replicaSetOf(name),
+      desired,
+      owner: subject,
+    });
     const steps: Trace["steps"] = [
       { at: world.now - 7, what: "received", subject, node: "cp1" },
       { at: world.now - 3, what: "written", subject, node: leader },

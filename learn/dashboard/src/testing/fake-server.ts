@@ -1,12 +1,20 @@
-// Serves the built dashboard with a fake cluster, as flotillad would. For development, run this file and open the URL that it prints.
-// Arguments: the numbers of control plane nodes, workers, and pods per worker.
+// Serves the built dashboard with a fake cluster, as flotillad would. For development, run this
+// file and open the URL that it prints. Arguments: the numbers of control plane nodes, workers, and
+// pods per worker.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { applyFrame, type ClusterEvent, type Explanation, type Frame, type Key, type Table } from "@flotilla/recording";
+import {
+  applyFrame,
+  type ClusterEvent,
+  type Explanation,
+  type Frame,
+  type Key,
+  type Table,
+} from "@flotilla/recording";
 import { type WebSocket, WebSocketServer } from "ws";
 import { FakeCluster, type FakeSize } from "./fake-cluster.ts";
 import { FakeDrills } from "./fake-drills.ts";
@@ -20,7 +28,10 @@ const explain = (name: string): Explanation[] => [
     object: `pod/${name || "web-1"}`,
     namespace: "default",
     severity: "problem",
-    text: { en: "Its image web:v9 can't be pulled.", es: "Su imagen web:v9 no se puede descargar." },
+    text: {
+      en: "Its image web:v9 can't be pulled.",
+      es: "Su imagen web:v9 no se puede descargar.",
+    },
     evidence: [{ kind: "event", name: "Failed", text: 'Failed to pull image "web:v9": not found' }],
     similarCount: 1,
     next: `kubectl describe pod ${name || "web-1"}`,
@@ -29,7 +40,12 @@ const explain = (name: string): Explanation[] => [
 
 const CSP =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-const TYPES: Record<string, string> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
+const TYPES: Record<string, string> = {
+  ".html": "text/html",
+  ".js": "text/javascript",
+  ".css": "text/css",
+  ".svg": "image/svg+xml",
+};
 const FRAME_MS = 200;
 /** Number of past tables to keep. */
 const TABLES = 3000;
@@ -50,22 +66,36 @@ export interface FakeServer {
   close(): void;
 }
 
-/** @param start if set, the server uses a fake clock that starts at this time and advances only with `pass` */
-export async function serveFake(dir: string, size: FakeSize, port = 0, start?: number): Promise<FakeServer> {
+/**
+ * @param start if set, the server uses a fake clock that starts at this time and advances only with
+ *   `pass`
+ */
+export async function serveFake(
+  dir: string,
+  size: FakeSize,
+  port = 0,
+  start?: number,
+): Promise<FakeServer> {
   const world = new World(size, start);
   const { cluster, objects, labs, drills, experiments } = world;
   const sockets = new WebSocketServer({ noServer: true });
   const server = createServer(async (request, response) => {
     const url = new URL(request.url!, "http://localhost");
-    if (url.pathname === "/" || url.pathname.startsWith("/assets/")) return sendFile(dir, url.pathname, response);
+    if (url.pathname === "/" || url.pathname.startsWith("/assets/"))
+      return sendFile(dir, url.pathname, response);
     const found = await handleRequest(world, request, url);
     response.statusCode = !found ? 404 : 200;
-    response.end(typeof found === "string" ? found : JSON.stringify(found || { message: "there is no such thing" }));
+    response.end(
+      typeof found === "string"
+        ? found
+        : JSON.stringify(found || { message: "there is no such thing" }),
+    );
   });
   server.on("upgrade", (request, socket, head) =>
     sockets.handleUpgrade(request, socket, head, (client) => {
       if (request.url!.startsWith("/terminal")) return runShell(client);
-      if (request.url!.startsWith("/labs")) return labs.connect(client, request.url!.endsWith("=es") ? "es" : "en");
+      if (request.url!.startsWith("/labs"))
+        return labs.connect(client, request.url!.endsWith("=es") ? "es" : "en");
       if (request.url?.startsWith("/drills")) return drills.connect(client);
       world.follow(client);
     }),
@@ -145,7 +175,9 @@ class World {
   }
 
   tableAt(at: number): Table {
-    return this.past.findLast((old) => old.at <= at)?.table ?? this.past[0]?.table ?? this.cluster.table;
+    return (
+      this.past.findLast((old) => old.at <= at)?.table ?? this.past[0]?.table ?? this.cluster.table
+    );
   }
 
   stop(): void {
@@ -153,7 +185,12 @@ class World {
   }
 }
 
-const full = (at: number, table: Table): Frame => ({ at, full: true, entries: Object.fromEntries(table), events: [] });
+const full = (at: number, table: Table): Frame => ({
+  at,
+  full: true,
+  entries: Object.fromEntries(table),
+  events: [],
+});
 
 /** Handles a request as flotillad does. Returns undefined for 404. */
 async function handleRequest(world: World, request: IncomingMessage, url: URL): Promise<unknown> {
@@ -175,29 +212,43 @@ function handleHistory(world: World, route: string, value: Value): unknown {
   const at = Number(value("at")) || world.now();
   switch (route) {
     case "GET history": {
-      const events = world.events.filter((event) => event.at >= Number(value("from")) && event.at < Number(value("to")));
+      const events = world.events.filter(
+        (event) => event.at >= Number(value("from")) && event.at < Number(value("to")),
+      );
       return { start: world.startedAt, events, thinned: false };
     }
     case "GET table":
       return full(at, world.tableAt(at));
     case "GET object": {
-      const status = applyFrame(world.tableAt(at), { at, entries: {}, events: [] }).get(value("key") as Key);
+      const status = applyFrame(world.tableAt(at), { at, entries: {}, events: [] }).get(
+        value("key") as Key,
+      );
       return { apiVersion: "v1", kind: "Object", metadata: { name: value("key") }, status };
     }
     case "GET trace":
       return world.cluster.traces.get(value("request"));
     case "GET logs":
-      return value("key").startsWith("process/") ? `I1220 01:02:03 ${value("key")} is running\n` : undefined;
+      return value("key").startsWith("process/")
+        ? `I1220 01:02:03 ${value("key")} is running\n`
+        : undefined;
     case "GET lines": {
       // One line each second.
       const until = Number(value("until") || world.now());
       const seconds = Array.from({ length: 30 }, (_, i) => Math.floor(until / 1000) - 29 + i);
-      return seconds.map((second) => ({ at: second * 1000, text: `${value("key")} works, second ${second}` }));
+      return seconds.map((second) => ({
+        at: second * 1000,
+        text: `${value("key")} works, second ${second}`,
+      }));
     }
   }
 }
 
-async function handleObjects(objects: FakeObjects, route: string, value: Value, body: Body): Promise<unknown> {
+async function handleObjects(
+  objects: FakeObjects,
+  route: string,
+  value: Value,
+  body: Body,
+): Promise<unknown> {
   switch (route) {
     case "GET kinds":
       return { done: objects.kinds() };
@@ -214,7 +265,11 @@ async function handleObjects(objects: FakeObjects, route: string, value: Value, 
   }
 }
 
-async function handleExperiments(experiments: FakeExperiments, route: string, body: Body): Promise<unknown> {
+async function handleExperiments(
+  experiments: FakeExperiments,
+  route: string,
+  body: Body,
+): Promise<unknown> {
   switch (route) {
     case "GET experiments":
       return experiments.files();
@@ -229,18 +284,29 @@ async function handleExperiments(experiments: FakeExperiments, route: string, bo
   }
 }
 
-async function handleFaults(cluster: FakeCluster, route: string, url: URL, body: Body): Promise<unknown> {
+async function handleFaults(
+  cluster: FakeCluster,
+  route: string,
+  url: URL,
+  body: Body,
+): Promise<unknown> {
   switch (route) {
     case "POST act": {
       const action = await body();
       return (
-        cluster.act(action) && { command: `flotilla ${action.action} ${action.target}`, message: `${action.target}: ${action.action}` }
+        cluster.act(action) && {
+          command: `flotilla ${action.action} ${action.target}`,
+          message: `${action.target}: ${action.action}`,
+        }
       );
     }
     case "POST faults": {
       const { action, targets, ...rest } = await body();
       cluster.inject({ action, targets, ...rest });
-      return { command: `flotilla fault ${action} ${targets.join(" ")}`, message: `${action} ${targets.join(" – ")}` };
+      return {
+        command: `flotilla fault ${action} ${targets.join(" ")}`,
+        message: `${action} ${targets.join(" – ")}`,
+      };
     }
     case "DELETE faults": {
       const [, , id] = url.pathname.split("/");
@@ -256,7 +322,11 @@ function sendFile(dir: string, path: string, response: ServerResponse): void {
     response.writeHead(404).end();
     return;
   }
-  response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "", "content-encoding": "br", "content-security-policy": CSP });
+  response.writeHead(200, {
+    "content-type": TYPES[extname(file)] ?? "",
+    "content-encoding": "br",
+    "content-security-policy": CSP,
+  });
   response.end(readFileSync(`${file}.br`));
 }
 
@@ -271,9 +341,13 @@ function runShell(client: WebSocket): void {
 }
 
 if (import.meta.main) {
-  const [controlPlanes = 3, workers = 3, podsPerWorker = 5, port = 7099, hollowNodes = 0] = process.argv.slice(2).map(Number);
-  // There is no `await` here, because files with one at their top level can't be loaded by tests, see tools/test/load-files.ts.
-  void serveFake("dist/dashboard", { controlPlanes, workers, podsPerWorker, hollowNodes }, port).then(({ url }) =>
-    process.stdout.write(`${url}\n`),
-  );
+  const [controlPlanes = 3, workers = 3, podsPerWorker = 5, port = 7099, hollowNodes = 0] =
+    process.argv.slice(2).map(Number);
+  // There is no `await` here, because files with one at their top level can't be loaded by tests,
+  // see tools/test/load-files.ts.
+  void serveFake(
+    "dist/dashboard",
+    { controlPlanes, workers, podsPerWorker, hollowNodes },
+    port,
+  ).then(({ url }) => process.stdout.write(`${url}\n`));
 }

@@ -1,4 +1,7 @@
-/** Creating a formatter takes a hundred times as long as using it, and the timeline formats many times per frame. */
+/**
+ * Creating a formatter takes a hundred times as long as using it, and the timeline formats many
+ * times per frame.
+ */
 function memoizeByLocale<T>(make: (locale: string) => T): (locale: string) => T {
   const formats = new Map<string, T>();
   return (locale) => {
@@ -9,20 +12,29 @@ function memoizeByLocale<T>(make: (locale: string) => T): (locale: string) => T 
 }
 const HOUR_AND_MINUTE = { hour: "2-digit", minute: "2-digit", hour12: false } as const;
 const minutes = memoizeByLocale((locale) => new Intl.DateTimeFormat(locale, HOUR_AND_MINUTE));
-const seconds = memoizeByLocale((locale) => new Intl.DateTimeFormat(locale, { ...HOUR_AND_MINUTE, second: "2-digit" }));
+const seconds = memoizeByLocale(
+  (locale) => new Intl.DateTimeFormat(locale, { ...HOUR_AND_MINUTE, second: "2-digit" }),
+);
 const exact = memoizeByLocale(
-  (locale) => new Intl.DateTimeFormat(locale, { ...HOUR_AND_MINUTE, second: "2-digit", fractionalSecondDigits: 3 }),
+  (locale) =>
+    new Intl.DateTimeFormat(locale, {
+      ...HOUR_AND_MINUTE,
+      second: "2-digit",
+      fractionalSecondDigits: 3,
+    }),
 );
 const numbers = memoizeByLocale((locale) => new Intl.NumberFormat(locale));
 
 /** "12,345" */
-export const formatInteger = (value: number, locale: string): string => numbers(locale).format(value);
+export const formatInteger = (value: number, locale: string): string =>
+  numbers(locale).format(value);
 
 /** Formats a timestamp as "12:03:04.120", in the browser's time zone. */
 export const clockTime = (at: number, locale: string): string => exact(locale).format(at);
 
 /** "12:03:04", and for whole minutes "12:03". */
-export const shortTime = (at: number, locale: string): string => (at % 60_000 === 0 ? minutes : seconds)(locale).format(at);
+export const shortTime = (at: number, locale: string): string =>
+  (at % 60_000 === 0 ? minutes : seconds)(locale).format(at);
 
 /** "1.5 GiB" */
 export function byteSize(bytes: number): string {

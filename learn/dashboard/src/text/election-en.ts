@@ -6,15 +6,21 @@ interface Formats {
 }
 type Explain = (step: RecordStep, voters: number, formats: Formats) => string;
 
-export const getRecipients = ({ messages }: RecordStep): string[] => messages.map(({ to }) => to).sort();
-export const getUnreached = ({ messages }: RecordStep): string[] => messages.flatMap(({ to, isLost }) => (isLost ? [to] : [])).sort();
+export const getRecipients = ({ messages }: RecordStep): string[] =>
+  messages.map(({ to }) => to).sort();
+export const getUnreached = ({ messages }: RecordStep): string[] =>
+  messages.flatMap(({ to, isLost }) => (isLost ? [to] : [])).sort();
 
 const lost = (step: RecordStep, { list }: Formats) =>
   getUnreached(step).length > 0 ? ` It doesn't reach ${list(getUnreached(step))}.` : "";
 
-/** Explains each step. The section numbers are those of the Raft paper (Ongaro and Ousterhout, 2014) and of Ongaro's dissertation. */
+/**
+ * Explains each step. The section numbers are those of the Raft paper (Ongaro and Ousterhout, 2014)
+ * and of Ongaro's dissertation.
+ */
 const steps: Record<RecordStepKind, Explain> = {
-  started: ({ record: { member, term } }) => `${member} starts as a follower in term ${term}, with the log that it has on disk.`,
+  started: ({ record: { member, term } }) =>
+    `${member} starts as a follower in term ${term}, with the log that it has on disk.`,
   contact: (step, _, { list }) =>
     `${step.record.leader} is the leader in term ${step.record.term}. Each of its messages resets the election timer of ${list(getRecipients(step))}. These are the last ones that arrive.`,
   // Paper §5.2, dissertation §9.6
@@ -60,8 +66,10 @@ const steps: Record<RecordStepKind, Explain> = {
   learned: ({ record: { member, committed } }) =>
     `The leader's next message carries the commit index, so ${member} knows that entry ${committed} is committed, and applies it.`,
   // Dissertation §6.2
-  "no-quorum": ({ record: { member } }) => `${member} has not heard from a quorum for an election timeout, so it steps down as the leader.`,
-  "stepped-down": ({ record: { member, peer, term } }) => `${member} learns from ${peer} that term ${term} has begun, so it steps down.`,
+  "no-quorum": ({ record: { member } }) =>
+    `${member} has not heard from a quorum for an election timeout, so it steps down as the leader.`,
+  "stepped-down": ({ record: { member, peer, term } }) =>
+    `${member} learns from ${peer} that term ${term} has begun, so it steps down.`,
   withdrew: ({ record: { member, leader, term } }) =>
     `${member} gives up its campaign and becomes a follower ${leader ? `of ${leader} ` : ""}in term ${term}.`,
 };
@@ -74,9 +82,11 @@ export const electionEn = {
   won: (member: string, term: number) => `${member} won term ${term}`,
   noWinner: "no winner",
   none: "No election has been recorded. Kill the etcd leader to cause one.",
-  noTraces: "No member has provided a Raft trace. Upstream etcd and the members of a multi-host cluster have none.",
+  noTraces:
+    "No member has provided a Raft trace. Upstream etcd and the members of a multi-host cluster have none.",
   waiting: "Waiting for the election. It begins when a follower's election timeout expires.",
-  undecided: (quorum: number, voters: number) => `Nobody has won this election so far. A candidate needs ${quorum} of ${voters} votes.`,
+  undecided: (quorum: number, voters: number) =>
+    `Nobody has won this election so far. A candidate needs ${quorum} of ${voters} votes.`,
   caption: "Recorded messages. A ring is an election timer.",
   roles: { down: "down", unknown: "no records" } as Record<string, string>,
   timer: (elapsed: string, timeout: string) => `timer: ${elapsed} of ${timeout} ms`,
@@ -94,13 +104,15 @@ export const electionEn = {
     "append-reply": "stored",
     "timeout-now": "TimeoutNow",
   } as Record<string, string>,
-  rejections: { "pre-vote-reply": "pre-vote denied", "vote-reply": "vote denied", "append-reply": "log mismatch" } as Record<
-    string,
-    string
-  >,
+  rejections: {
+    "pre-vote-reply": "pre-vote denied",
+    "vote-reply": "vote denied",
+    "append-reply": "log mismatch",
+  } as Record<string, string>,
   logs: "Raft logs: each entry's term, filled once committed",
   index: "index",
   unrecorded: "not recorded",
-  fault: (what: string) => `${what}. The other members are not told: they can only notice that messages stop arriving.`,
+  fault: (what: string) =>
+    `${what}. The other members are not told: they can only notice that messages stop arriving.`,
   steps,
 };

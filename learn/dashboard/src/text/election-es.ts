@@ -14,7 +14,8 @@ export const electionEs: typeof electionEn = {
   noTraces:
     "Ningún miembro ha proporcionado una traza de Raft. El etcd original y los miembros de un clúster de varios hosts no la tienen.",
   waiting: "Esperando la elección. Empieza cuando vence el timeout de elección de un seguidor.",
-  undecided: (quorum, voters) => `Nadie ha ganado esta elección por ahora. Un candidato necesita ${quorum} de ${voters} votos.`,
+  undecided: (quorum, voters) =>
+    `Nadie ha ganado esta elección por ahora. Un candidato necesita ${quorum} de ${voters} votos.`,
   caption: "Mensajes grabados. Un anillo es un temporizador de elección.",
   roles: { down: "caído", unknown: "sin registros" },
   timer: (elapsed, timeout) => `espera: ${elapsed} de ${timeout} ms`,
@@ -32,13 +33,19 @@ export const electionEs: typeof electionEn = {
     "append-reply": "guardado",
     "timeout-now": "TimeoutNow",
   },
-  rejections: { "pre-vote-reply": "prevoto denegado", "vote-reply": "voto denegado", "append-reply": "el log no coincide" },
+  rejections: {
+    "pre-vote-reply": "prevoto denegado",
+    "vote-reply": "voto denegado",
+    "append-reply": "el log no coincide",
+  },
   logs: "Logs de Raft. Cada entrada muestra su mandato y se rellena al confirmarse.",
   index: "índice",
   unrecorded: "no grabado",
-  fault: (what) => `${what}. Nadie avisa a los demás miembros: solo pueden notar que dejan de llegar mensajes.`,
+  fault: (what) =>
+    `${what}. Nadie avisa a los demás miembros: solo pueden notar que dejan de llegar mensajes.`,
   steps: {
-    started: ({ record: { member, term } }) => `${member} arranca como seguidor en el mandato ${term}, con el log que tiene en disco.`,
+    started: ({ record: { member, term } }) =>
+      `${member} arranca como seguidor en el mandato ${term}, con el log que tiene en disco.`,
     contact: (step, _, { list }) =>
       `${step.record.leader} es el líder del mandato ${step.record.term}. Cada mensaje suyo reinicia el temporizador de elección de ${list(getRecipients(step))}. Estos son los últimos que llegan.`,
     timeout: ({ record: { member, expiredMs } }, _, { duration }) =>
@@ -78,7 +85,8 @@ export const electionEs: typeof electionEn = {
       `Un quórum ha guardado la entrada ${committed}, así que ${member} la confirma junto con todas las anteriores. etcd vuelve a atender lecturas y escrituras.`,
     learned: ({ record: { member, committed } }) =>
       `El siguiente mensaje del líder lleva el índice confirmado, así que ${member} sabe que la entrada ${committed} está confirmada y la aplica.`,
-    "no-quorum": ({ record: { member } }) => `${member} lleva un timeout de elección sin noticias de un quórum, así que deja de ser líder.`,
+    "no-quorum": ({ record: { member } }) =>
+      `${member} lleva un timeout de elección sin noticias de un quórum, así que deja de ser líder.`,
     "stepped-down": ({ record: { member, peer, term } }) =>
       `${member} sabe por ${peer} que ha empezado el mandato ${term}, así que deja de ser líder.`,
     withdrew: ({ record: { member, leader, term } }) =>

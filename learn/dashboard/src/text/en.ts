@@ -1,4 +1,5 @@
-// The dashboard's English strings. es.ts has the Spanish ones; the compiler checks that none is missing.
+// The dashboard's English strings. es.ts has the Spanish ones; the compiler checks that none is
+// missing.
 import type { EventRow } from "@flotilla/recording";
 import { electionEn } from "./election-en.ts";
 import { guideEn } from "./guide-en.ts";
@@ -8,14 +9,20 @@ import { playgroundEn } from "./playground-en.ts";
 import { whyEn } from "./why-en.ts";
 import { workloadsEn } from "./workloads-en.ts";
 
-const plural = (count: number, one: string, more: string) => `${count.toLocaleString("en")} ${count === 1 ? one : more}`;
+const plural = (count: number, one: string, more: string) =>
+  `${count.toLocaleString("en")} ${count === 1 ? one : more}`;
 const and = new Intl.ListFormat("en", { type: "conjunction" });
 
 export const en = {
   locale: "en",
   name: "English",
   /** A zone outage has a thousand targets, so a long list is shortened. */
-  list: (items: string[]) => and.format(items.length > 12 ? [...items.slice(0, 3), plural(items.length - 3, "other", "others")] : items),
+  list: (items: string[]) =>
+    and.format(
+      items.length > 12
+        ? [...items.slice(0, 3), plural(items.length - 3, "other", "others")]
+        : items,
+    ),
   /** "240 ms", "1.8 s", "3 min" */
   duration: (ms: number) =>
     ms < 1000
@@ -36,7 +43,8 @@ export const en = {
     speedOf: (speed: number) => `Speed ${speed}×`,
     resizePanel: "Width of the side panel",
     reached: (speed: number) => `actual: ${speed}×`,
-    actualSpeedHint: "The browser can't keep up with the selected speed. This causes no failures in the cluster",
+    actualSpeedHint:
+      "The browser can't keep up with the selected speed. This causes no failures in the cluster",
     themes: { auto: "Auto theme", light: "Light", dark: "Dark" },
     experiments: "Experiments",
     objects: "Objects",
@@ -56,7 +64,8 @@ export const en = {
     refused: "Request failed:",
   },
   unknown: {
-    objects: "The Kubernetes API is unavailable. Showing the last known state of pods and Services.",
+    objects:
+      "The Kubernetes API is unavailable. Showing the last known state of pods and Services.",
     etcd: "No etcd member is reachable. Showing the last known state of the Raft log.",
   },
   now: {
@@ -89,7 +98,8 @@ export const en = {
     "kube-proxy": "proxy",
     "kube-dns": "DNS",
   } as Record<string, string>,
-  on: (component: string, node: string) => (component === "etcd" ? `etcd on ${node}` : `The ${component} on ${node}`),
+  on: (component: string, node: string) =>
+    component === "etcd" ? `etcd on ${node}` : `The ${component} on ${node}`,
   states: {
     running: "running",
     paused: "paused",
@@ -113,7 +123,9 @@ export const en = {
     worker: "worker",
     term: (term: number) => `term ${term}`,
     log: (last: number, committed: number) =>
-      last > committed ? `Raft log: last index ${last}, commit index ${committed}` : `Raft log: ${committed} entries, all committed`,
+      last > committed
+        ? `Raft log: last index ${last}, commit index ${committed}`
+        : `Raft log: ${committed} entries, all committed`,
     commit: (index: string) => `commit ${index}`,
     requestRate: (count: number) => `${count} req/s`,
     usage: (used: string, allocatable: string) => `${used} of ${allocatable} allocatable.`,
@@ -125,13 +137,21 @@ export const en = {
     waiting: "Unscheduled pods",
     kill: (what: string) => `Kill ${what}`,
     killShort: "kill",
-    fleet: (nodes: number, pods: number) => `${plural(nodes, "worker", "workers")}, ${plural(pods, "pod", "pods")}`,
-    fleetHint: "Each cell is a node, and each dot is a pod. Use the arrow keys to move between nodes.",
-    tilesHint: "Each square is a node: a red outline if it is down, orange if it has unready pods, gray if it has no pods.",
+    fleet: (nodes: number, pods: number) =>
+      `${plural(nodes, "worker", "workers")}, ${plural(pods, "pod", "pods")}`,
+    fleetHint:
+      "Each cell is a node, and each dot is a pod. Use the arrow keys to move between nodes.",
+    tilesHint:
+      "Each square is a node: a red outline if it is down, orange if it has unready pods, gray if it has no pods.",
     noZone: "No zone",
     unhealthy: (nodes: number) => `${nodes.toLocaleString("en")} down`,
-    unlisted: (pods: number) => `${plural(pods, "pod is", "pods are")} only counted, because the cluster is large.`,
-    legend: { leader: "leader", written: "Raft log entry", committed: "committed: stored by a quorum" },
+    unlisted: (pods: number) =>
+      `${plural(pods, "pod is", "pods are")} only counted, because the cluster is large.`,
+    legend: {
+      leader: "leader",
+      written: "Raft log entry",
+      committed: "committed: stored by a quorum",
+    },
     link: (a: string, b: string) => `Link between ${a} and ${b}`,
   },
   axis: {
@@ -172,7 +192,8 @@ export const en = {
     healAll: "Remove all faults",
     restore: "Restore",
     since: (time: string) => `for ${time}`,
-    hits: (count: number) => (count === 0 ? "not triggered yet" : `triggered ${plural(count, "time", "times")}`),
+    hits: (count: number) =>
+      count === 0 ? "not triggered yet" : `triggered ${plural(count, "time", "times")}`,
     notFound: "This resource does not exist at the selected time.",
     facts: "Status",
     breakIt: "Inject a fault",
@@ -227,7 +248,8 @@ export const en = {
     past: "You are viewing a past state, which is read-only. Select a resource to see its YAML at that time.",
   },
   experiments: {
-    about: "A chaos experiment injects faults, measures how the cluster recovers, and reports a verdict.",
+    about:
+      "A chaos experiment injects faults, measures how the cluster recovers, and reports a verdict.",
     start: "Start",
     file: "Run an experiment file",
     stop: "Stop",
@@ -236,7 +258,12 @@ export const en = {
     missing: "No experiments found.",
     former: "Reports",
     none: "There are no reports yet.",
-    verdicts: { passed: "passed", failed: "failed", inconclusive: "inconclusive", aborted: "aborted" } as Record<string, string>,
+    verdicts: {
+      passed: "passed",
+      failed: "failed",
+      inconclusive: "inconclusive",
+      aborted: "aborted",
+    } as Record<string, string>,
     output: "Experiment output",
     past: "You are viewing a past state. Return to the live view to start an experiment.",
   },
@@ -322,17 +349,23 @@ export const en = {
     "process-started": (what: string) => `${what} started`,
     "process-exited": (what: string) => `${what} exited`,
     "node-changed": (what: string, state: string) => `${what}: ${state}`,
-    "role-changed": (node: string, role: string, term: number) => `${node} is ${role} in term ${term}`,
+    "role-changed": (node: string, role: string, term: number) =>
+      `${node} is ${role} in term ${term}`,
     "raft-traced": (what: string) => `${what} took part in an election`,
     "leader-changed": (node: string, what: string) => `${node} is the ${what} leader`,
-    request: (client: string, verb: string, what: string, code: number) => `${client}: ${verb} ${what} → ${code}`,
-    "replicaset-created": (what: string, desired: number) => `ReplicaSet ${what} created with ${plural(desired, "replica", "replicas")}`,
-    "replicaset-scaled": (what: string, desired: number) => `ReplicaSet ${what} scaled to ${plural(desired, "replica", "replicas")}`,
+    request: (client: string, verb: string, what: string, code: number) =>
+      `${client}: ${verb} ${what} → ${code}`,
+    "replicaset-created": (what: string, desired: number) =>
+      `ReplicaSet ${what} created with ${plural(desired, "replica", "replicas")}`,
+    "replicaset-scaled": (what: string, desired: number) =>
+      `ReplicaSet ${what} scaled to ${plural(desired, "replica", "replicas")}`,
     "pod-created": (what: string) => `${what} created`,
     "image-pulled": (what: string) => `${what}: image pulled`,
     "pod-scheduled": (what: string, node: string) => `${what} scheduled to ${node}`,
-    "container-started": (what: string, container: string) => `${what}: container ${container} started`,
-    "container-exited": (what: string, container: string, code: number) => `${what}: container ${container} exited with code ${code}`,
+    "container-started": (what: string, container: string) =>
+      `${what}: container ${container} started`,
+    "container-exited": (what: string, container: string, code: number) =>
+      `${what}: container ${container} exited with code ${code}`,
     "pod-ready": (what: string) => `${what} is ready`,
     "pod-not-ready": (what: string) => `${what} is not ready`,
     "pod-deleted": (what: string) => `${what} deleted`,
@@ -373,7 +406,12 @@ export const en = {
     new: "New terminal",
     resize: "Height of the terminal",
     hint: "Terminal. Press Shift+Tab to leave it.",
-    keys: { Tab: "Tab: autocomplete", "^C": "Ctrl+C: interrupt the command", "↑": "Previous command", "↓": "Next command" },
+    keys: {
+      Tab: "Tab: autocomplete",
+      "^C": "Ctrl+C: interrupt the command",
+      "↑": "Previous command",
+      "↓": "Next command",
+    },
     loading: "Loading the terminal …",
   },
 };

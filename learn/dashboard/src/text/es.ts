@@ -7,14 +7,18 @@ import { playgroundEs } from "./playground-es.ts";
 import { whyEs } from "./why-es.ts";
 import { workloadsEs } from "./workloads-es.ts";
 
-const plural = (count: number, one: string, more: string) => `${count.toLocaleString("es")} ${count === 1 ? one : more}`;
+const plural = (count: number, one: string, more: string) =>
+  `${count.toLocaleString("es")} ${count === 1 ? one : more}`;
 const and = new Intl.ListFormat("es", { type: "conjunction" });
 const decimal = (value: number) => value.toFixed(1).replace(".", ",");
 
 export const es: Texts = {
   locale: "es",
   name: "Español",
-  list: (items) => and.format(items.length > 12 ? [...items.slice(0, 3), plural(items.length - 3, "más", "más")] : items),
+  list: (items) =>
+    and.format(
+      items.length > 12 ? [...items.slice(0, 3), plural(items.length - 3, "más", "más")] : items,
+    ),
   duration: (ms) =>
     ms < 1000
       ? `${Math.round(ms)} ms`
@@ -34,7 +38,8 @@ export const es: Texts = {
     speedOf: (speed) => `Velocidad ${speed}×`,
     resizePanel: "Ancho del panel lateral",
     reached: (speed) => `real: ${speed}×`,
-    actualSpeedHint: "El navegador no alcanza la velocidad elegida. Esto no causa fallos en el clúster",
+    actualSpeedHint:
+      "El navegador no alcanza la velocidad elegida. Esto no causa fallos en el clúster",
     themes: { auto: "Tema auto", light: "Claro", dark: "Oscuro" },
     experiments: "Experimentos",
     objects: "Objetos",
@@ -45,7 +50,8 @@ export const es: Texts = {
     locked: "No disponible hasta que termine el simulacro.",
     terminal: "Terminal",
     close: "Cerrar",
-    needsLocalCluster: "Esto requiere un clúster con nodos reales. Para iniciar uno, ejecuta este comando en una copia local de Flotilla:",
+    needsLocalCluster:
+      "Esto requiere un clúster con nodos reales. Para iniciar uno, ejecuta este comando en una copia local de Flotilla:",
     connecting: "Conectando con el clúster …",
     lost: "flotillad no responde. Se muestra el último estado conocido mientras se restablece la conexión.",
     copy: "Copiar",
@@ -53,7 +59,8 @@ export const es: Texts = {
     refused: "La petición falló:",
   },
   unknown: {
-    objects: "La API de Kubernetes no está disponible. Se muestra el último estado conocido de los pods y Services.",
+    objects:
+      "La API de Kubernetes no está disponible. Se muestra el último estado conocido de los pods y Services.",
     etcd: "Ningún miembro de etcd responde. Se muestra el último estado conocido del log de Raft.",
   },
   now: {
@@ -71,7 +78,8 @@ export const es: Texts = {
     },
     stopped: "El clúster está detenido.",
     killLeader: "Matar al líder de etcd",
-    killLeaderHint: (node) => `Mata el proceso etcd en ${node}. Se reinicia con sus datos, y la elección se repite a cámara lenta.`,
+    killLeaderHint: (node) =>
+      `Mata el proceso etcd en ${node}. Se reinicia con sus datos, y la elección se repite a cámara lenta.`,
     was: (time) => `Estado del clúster a las ${time}.`,
   },
   incidents: incidentsEs,
@@ -86,7 +94,9 @@ export const es: Texts = {
     "kube-dns": "DNS",
   },
   on: (component, node) =>
-    component === "etcd" ? `etcd en ${node}` : `${component.charAt(0).toUpperCase()}${component.slice(1)} en ${node}`,
+    component === "etcd"
+      ? `etcd en ${node}`
+      : `${component.charAt(0).toUpperCase()}${component.slice(1)} en ${node}`,
   states: {
     running: "en ejecución",
     paused: "en pausa",
@@ -125,12 +135,19 @@ export const es: Texts = {
     kill: (what) => `Matar ${what}`,
     killShort: "matar",
     fleet: (nodes, pods) => `${plural(nodes, "worker", "workers")}, ${plural(pods, "pod", "pods")}`,
-    fleetHint: "Cada celda es un nodo y cada punto es un pod. Usa las flechas para cambiar de nodo.",
-    tilesHint: "Cada cuadrado es un nodo: con borde rojo si está caído, naranja si tiene pods que no están listos, gris si no tiene pods.",
+    fleetHint:
+      "Cada celda es un nodo y cada punto es un pod. Usa las flechas para cambiar de nodo.",
+    tilesHint:
+      "Cada cuadrado es un nodo: con borde rojo si está caído, naranja si tiene pods que no están listos, gris si no tiene pods.",
     noZone: "Sin zona",
     unhealthy: (nodes) => plural(nodes, "caído", "caídos"),
-    unlisted: (pods) => `${plural(pods, "pod solo se cuenta", "pods solo se cuentan")}, porque el clúster es grande.`,
-    legend: { leader: "líder", written: "entrada del log de Raft", committed: "confirmada: guardada por un quórum" },
+    unlisted: (pods) =>
+      `${plural(pods, "pod solo se cuenta", "pods solo se cuentan")}, porque el clúster es grande.`,
+    legend: {
+      leader: "líder",
+      written: "entrada del log de Raft",
+      committed: "confirmada: guardada por un quórum",
+    },
     link: (a, b) => `Enlace entre ${a} y ${b}`,
   },
   axis: {
@@ -171,7 +188,8 @@ export const es: Texts = {
     healAll: "Eliminar todos los fallos",
     restore: "Restaurar",
     since: (time) => `desde hace ${time}`,
-    hits: (count) => (count === 0 ? "aún no se ha activado" : `se activó ${plural(count, "vez", "veces")}`),
+    hits: (count) =>
+      count === 0 ? "aún no se ha activado" : `se activó ${plural(count, "vez", "veces")}`,
     notFound: "Este recurso no existe en el momento seleccionado.",
     facts: "Estado",
     breakIt: "Inyectar un fallo",
@@ -226,7 +244,8 @@ export const es: Texts = {
     past: "Estás viendo un estado pasado, de solo lectura. Selecciona un recurso para ver su YAML en ese momento.",
   },
   experiments: {
-    about: "Un experimento de caos inyecta fallos, mide cómo se recupera el clúster y emite un veredicto.",
+    about:
+      "Un experimento de caos inyecta fallos, mide cómo se recupera el clúster y emite un veredicto.",
     start: "Empezar",
     file: "Ejecutar un archivo de experimento",
     stop: "Parar",
@@ -235,7 +254,12 @@ export const es: Texts = {
     missing: "No se encontraron experimentos.",
     former: "Informes",
     none: "Todavía no hay informes.",
-    verdicts: { passed: "superado", failed: "fallido", inconclusive: "no concluyente", aborted: "interrumpido" },
+    verdicts: {
+      passed: "superado",
+      failed: "fallido",
+      inconclusive: "no concluyente",
+      aborted: "interrumpido",
+    },
     output: "Salida del experimento",
     past: "Estás viendo un estado pasado. Vuelve al presente para iniciar un experimento.",
   },
@@ -325,13 +349,16 @@ export const es: Texts = {
     "raft-traced": (what) => `${what} participó en una elección`,
     "leader-changed": (node, what) => `${node} es el líder de ${what}`,
     request: (client, verb, what, code) => `${client}: ${verb} ${what} → ${code}`,
-    "replicaset-created": (what, desired) => `ReplicaSet ${what}: creado con ${plural(desired, "réplica", "réplicas")}`,
-    "replicaset-scaled": (what, desired) => `ReplicaSet ${what}: escalado a ${plural(desired, "réplica", "réplicas")}`,
+    "replicaset-created": (what, desired) =>
+      `ReplicaSet ${what}: creado con ${plural(desired, "réplica", "réplicas")}`,
+    "replicaset-scaled": (what, desired) =>
+      `ReplicaSet ${what}: escalado a ${plural(desired, "réplica", "réplicas")}`,
     "pod-created": (what) => `${what}: creado`,
     "image-pulled": (what) => `${what}: imagen descargada`,
     "pod-scheduled": (what, node) => `${what} asignado a ${node}`,
     "container-started": (what, container) => `${what}: arrancó el contenedor ${container}`,
-    "container-exited": (what, container, code) => `${what}: el contenedor ${container} terminó con el código ${code}`,
+    "container-exited": (what, container, code) =>
+      `${what}: el contenedor ${container} terminó con el código ${code}`,
     "pod-ready": (what) => `${what} está listo`,
     "pod-not-ready": (what) => `${what} no está listo`,
     "pod-deleted": (what) => `${what}: borrado`,
@@ -372,7 +399,12 @@ export const es: Texts = {
     new: "Nueva terminal",
     resize: "Altura de la terminal",
     hint: "Terminal. Pulsa Mayús+Tab para salir.",
-    keys: { Tab: "Tab: autocompletar", "^C": "Ctrl+C: interrumpir el comando", "↑": "Comando anterior", "↓": "Comando siguiente" },
+    keys: {
+      Tab: "Tab: autocompletar",
+      "^C": "Ctrl+C: interrumpir el comando",
+      "↑": "Comando anterior",
+      "↓": "Comando siguiente",
+    },
     loading: "Cargando la terminal …",
   },
 };

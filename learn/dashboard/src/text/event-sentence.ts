@@ -2,7 +2,8 @@ import type { ClusterEvent } from "@flotilla/recording";
 import type { Texts } from "./en.ts";
 import { componentName, getDisplayName, getInnerName } from "./names.ts";
 
-const upperFirst = (text: string) => (text.startsWith("etcd") ? text : text.charAt(0).toUpperCase() + text.slice(1));
+const upperFirst = (text: string) =>
+  text.startsWith("etcd") ? text : text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Describes an event in a few words. */
 export function eventSentence(event: ClusterEvent, texts: Texts): string {
@@ -10,12 +11,19 @@ export function eventSentence(event: ClusterEvent, texts: Texts): string {
   const name = (key: string) => getDisplayName(key, texts);
   switch (event.type) {
     case "fault-started":
-      return templates[event.type](event.action, texts.list(event.targets.map((key) => getInnerName(key, texts))));
+      return templates[event.type](
+        event.action,
+        texts.list(event.targets.map((key) => getInnerName(key, texts))),
+      );
     case "fault-ended":
       return templates[event.type];
     case "acted":
       return upperFirst(
-        templates.acted[event.action](texts.list(event.targets.map((key, at) => (at === 0 ? getDisplayName : getInnerName)(key, texts)))),
+        templates.acted[event.action](
+          texts.list(
+            event.targets.map((key, at) => (at === 0 ? getDisplayName : getInnerName)(key, texts)),
+          ),
+        ),
       );
     case "process-started":
     case "process-exited":
@@ -23,13 +31,22 @@ export function eventSentence(event: ClusterEvent, texts: Texts): string {
     case "node-changed":
       return templates[event.type](name(event.node), texts.states[event.state] ?? event.state);
     case "role-changed":
-      return templates[event.type](event.member.slice("member/".length), texts.states[event.role] ?? event.role, event.term);
+      return templates[event.type](
+        event.member.slice("member/".length),
+        texts.states[event.role] ?? event.role,
+        event.term,
+      );
     case "raft-traced":
       return templates[event.type](name(event.member));
     case "leader-changed":
       return templates[event.type](event.node, componentName(event.component, texts));
     case "request":
-      return templates.request(event.client, event.verb, [event.resource, event.name].filter(Boolean).join("/"), event.code);
+      return templates.request(
+        event.client,
+        event.verb,
+        [event.resource, event.name].filter(Boolean).join("/"),
+        event.code,
+      );
     case "replicaset-created":
     case "replicaset-scaled":
       return templates[event.type](name(event.replicaSet), event.desired);

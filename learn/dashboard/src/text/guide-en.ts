@@ -50,7 +50,8 @@ export const guideEn = {
     },
     heal: {
       title: "Heal the partition",
-      task: ({ isolated }: Roles) => `The other two members have continued without ${isolated}. What happens when it can reach them again?`,
+      task: ({ isolated }: Roles) =>
+        `The other two members have continued without ${isolated}. What happens when it can reach them again?`,
       choices: ({ isolated }: Roles) => [`Reconnect ${isolated}`],
       result: ({ isolated }: Roles, _after: Roles, _choice: number) =>
         `${isolated} has caught up with the leader's log. So why does etcd need a quorum? **Any two quorums share at least one member**, so only one side of a partition can make progress, and every quorum includes a member with the latest committed entry. With five members, the quorum is three, and two can fail.`,

@@ -41,7 +41,8 @@ export const guideEs: typeof guideEn = {
     },
     heal: {
       title: "Repara la red",
-      task: ({ isolated }) => `Los otros dos miembros han continuado sin ${isolated}. ¿Qué pasa cuando recupera la conexión?`,
+      task: ({ isolated }) =>
+        `Los otros dos miembros han continuado sin ${isolated}. ¿Qué pasa cuando recupera la conexión?`,
       choices: ({ isolated }) => [`Reconectar ${isolated}`],
       result: ({ isolated }) =>
         `${isolated} se ha puesto al día con el log del líder. ¿Por qué etcd necesita quórum? **Dos quórums siempre comparten al menos un miembro**, así que solo un lado de una partición puede avanzar, y todo quórum incluye un miembro con la última entrada confirmada. Con cinco miembros, el quórum es de tres y pueden fallar dos.`,

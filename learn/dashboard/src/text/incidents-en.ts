@@ -12,7 +12,8 @@ export const incidentsEn = {
   ledAgain: (node: string, after: string) => `${node} was reelected after ${after}.`,
   writes: (time: string) => `Writes were unavailable for ${time}.`,
   writesUnavailable: "Writes are unavailable.",
-  component: (node: string, what: string, after: string) => `${node} became the ${what} leader after ${after}.`,
+  component: (node: string, what: string, after: string) =>
+    `${node} became the ${what} leader after ${after}.`,
   back: (after: string) => `It recovered after ${after}.`,
   waiting: "No leader has been elected yet.",
 };

@@ -8,7 +8,8 @@ export const labsEs: typeof labsEn = {
     "Esto es un archivo guardado, y las prácticas necesitan un clúster en ejecución. Inicia uno con `flotilla up` y abre su dashboard con `flotilla open`.",
   minutes: (count) => `${count} min`,
   progress: (done, steps) => `${done} de ${steps} pasos hechos`,
-  needs: (controlPlanes, workers) => `necesita un clúster mayor (planos de control: ${controlPlanes}, workers: ${workers})`,
+  needs: (controlPlanes, workers) =>
+    `necesita un clúster mayor (planos de control: ${controlPlanes}, workers: ${workers})`,
   needsRealNodes: "necesita nodos reales",
   needsLocalCluster:
     "Algunas prácticas necesitan nodos reales. Para iniciar un clúster así, ejecuta este comando en una copia local de Flotilla:",
@@ -17,16 +18,21 @@ export const labsEs: typeof labsEn = {
   startNext: "Empezar esta práctica",
   completed: "completada",
   student: "Tu nombre",
-  studentHint: "De él dependen los nombres y números de tus prácticas, y aparece en los resultados que entregas.",
+  studentHint:
+    "De él dependen los nombres y números de tus prácticas, y aparece en los resultados que entregas.",
   results: "Guardar mis resultados",
   resultsHint: "Un archivo para tu profesor o profesora, con tu mejor intento de cada práctica.",
-  working: { preparing: "Preparando la práctica …", ending: "Terminando la práctica y restaurando el clúster …" },
+  working: {
+    preparing: "Preparando la práctica …",
+    ending: "Terminando la práctica y restaurando el clúster …",
+  },
   did: {
     start: "La práctica está lista. kubectl usa su namespace.",
     reset: "La práctica se ha reiniciado.",
     stop: "La práctica ha terminado y el clúster se ha restaurado.",
   },
-  busyHost: "No concluyente: otros procesos están cargando el host, así que las mediciones de tiempo no son fiables.",
+  busyHost:
+    "No concluyente: otros procesos están cargando el host, así que las mediciones de tiempo no son fiables.",
   incomplete: "La preparación de esta práctica se interrumpió. Reiníciala o termínala.",
   intro: "Introducción",
   step: (number, count, title) => `Paso ${number} de ${count}: ${title}`,

@@ -6,7 +6,8 @@ import type { Texts } from "./en.ts";
 export const splitKey = (key: string): string[] => key.split("/").slice(1);
 
 /** "scheduler" for "kube-scheduler". Components without a translation keep their name. */
-export const componentName = (component: string, texts: Texts): string => texts.parts[component] ?? component;
+export const componentName = (component: string, texts: Texts): string =>
+  texts.parts[component] ?? component;
 
 /** The display name at the start of a sentence: "cp1", "The scheduler on cp2", "web-1". */
 export function getDisplayName(key: Key | string, texts: Texts): string {
@@ -30,6 +31,8 @@ export function getInnerName(key: Key | string, texts: Texts): string {
   return /^(process|member)\//.test(key) ? name.charAt(0).toLowerCase() + name.slice(1) : name;
 }
 
-/** A pod's status as kubectl prints it, except that "Running" would hide a failing readiness probe. */
+/**
+ * A pod's status as kubectl prints it, except that "Running" would hide a failing readiness probe.
+ */
 export const podStatus = ({ status, ready }: PodEntry, texts: Texts): string =>
   status === "Running" && !ready ? texts.workloads.notReady : status;

@@ -1,4 +1,7 @@
-/** The strings of the explanation panel. The explanations themselves come from the server in both languages. */
+/**
+ * The strings of the explanation panel. The explanations themselves come from the server in both
+ * languages.
+ */
 export const whyEn = {
   title: "Why?",
   cluster: "What is wrong?",

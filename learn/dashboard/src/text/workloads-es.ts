@@ -15,10 +15,13 @@ export const workloadsEs: typeof workloadsEn = {
   morePods: (count) => `y ${count.toLocaleString("es")} más`,
   notReady: "no está listo",
   endpoint: "endpoint",
-  endpoints: (count) => (count === 0 ? "sin endpoints" : count === 1 ? "1 endpoint" : `${count} endpoints`),
-  rate: (perSecond) => `${perSecond.toLocaleString("es", { maximumFractionDigits: perSecond < 10 ? 1 : 0 })} conex./s`,
+  endpoints: (count) =>
+    count === 0 ? "sin endpoints" : count === 1 ? "1 endpoint" : `${count} endpoints`,
+  rate: (perSecond) =>
+    `${perSecond.toLocaleString("es", { maximumFractionDigits: perSecond < 10 ? 1 : 0 })} conex./s`,
   follow: "Seguir el último cambio",
-  followHint: "Repite, de componente en componente, la última petición que cambió esta carga de trabajo",
+  followHint:
+    "Repite, de componente en componente, la última petición que cambió esta carga de trabajo",
   causality:
     "Las líneas muestran causa y efecto, no llamadas. Los componentes solo observan y escriben la API, y solo su servidor habla con etcd.",
   back: "Volver a las cargas",
@@ -29,16 +32,21 @@ export const workloadsEs: typeof workloadsEn = {
       `etcd confirma ${name} y el servidor de la API responde con el estado ${request.code}. Para ${request.client}, eso es todo. El resto lo hacen componentes que observan la API.`,
     "replicaset-created": ({ name }) =>
       `El controlador de Deployments no encuentra un ReplicaSet para esta plantilla de pod, así que crea ${name}.`,
-    "replicaset-scaled": ({ name }) => `El controlador de Deployments cambia el número de réplicas del ReplicaSet ${name}.`,
-    created: ({ name }) => `Un controlador cuenta menos pods de los deseados y crea el pod ${name}. Por ahora es solo un objeto sin nodo.`,
-    scheduled: ({ name, node }) => `El planificador ve un pod sin nodo. Filtra y puntúa los nodos, y asigna ${name} a ${node}.`,
+    "replicaset-scaled": ({ name }) =>
+      `El controlador de Deployments cambia el número de réplicas del ReplicaSet ${name}.`,
+    created: ({ name }) =>
+      `Un controlador cuenta menos pods de los deseados y crea el pod ${name}. Por ahora es solo un objeto sin nodo.`,
+    scheduled: ({ name, node }) =>
+      `El planificador ve un pod sin nodo. Filtra y puntúa los nodos, y asigna ${name} a ${node}.`,
     "image-pulled": ({ name }) =>
       `El kubelet ve que ${name} está asignado a su nodo. Su runtime de contenedores descarga la imagen, salvo que el nodo ya la tenga.`,
-    "container-started": ({ name }) => `El runtime arranca el contenedor de ${name}, y el kubelet lo refleja en el estado del pod.`,
+    "container-started": ({ name }) =>
+      `El runtime arranca el contenedor de ${name}, y el kubelet lo refleja en el estado del pod.`,
     ready: ({ name }) =>
       `El kubelet marca ${name} como listo: sus contenedores se ejecutan y superan sus sondas de readiness, si las tienen.`,
     endpoint: ({ name }) =>
       `El controlador de EndpointSlices añade el pod a los endpoints del Service ${name}. Ahora kube-proxy puede enviarle tráfico.`,
-    deleted: ({ name }) => `El pod ${name} ya no hace falta. Cuando su kubelet ha detenido sus contenedores, se elimina de la API.`,
+    deleted: ({ name }) =>
+      `El pod ${name} ya no hace falta. Cuando su kubelet ha detenido sus contenedores, se elimina de la API.`,
   },
 };

@@ -36,15 +36,23 @@ interface Timeline extends Size {
 
 function timelineOf(dashboard: Dashboard, spanMs: number, size: Size): Timeline {
   const now = () => dashboard.deps.now();
-  const view = (): View => ({ at: dashboard.selectedTime.peek() ?? now(), spanMs, widthPx: size.widthPx });
+  const view = (): View => ({
+    at: dashboard.selectedTime.peek() ?? now(),
+    spanMs,
+    widthPx: size.widthPx,
+  });
   return {
     ...size,
     spanMs,
     now,
     view,
-    marks: () => buildMarks(dashboard.events.between(toTime(view(), 0) - spanMs, toTime(view(), size.widthPx) + 1)),
+    marks: () =>
+      buildMarks(
+        dashboard.events.between(toTime(view(), 0) - spanMs, toTime(view(), size.widthPx) + 1),
+      ),
     goTo(at) {
-      dashboard.selectedTime.value = at >= now() - 20 ? dashboard.end : Math.max(at, dashboard.start.peek());
+      dashboard.selectedTime.value =
+        at >= now() - 20 ? dashboard.end : Math.max(at, dashboard.start.peek());
     },
   };
 }
@@ -61,7 +69,10 @@ export function Axis() {
   const { view, goTo, now } = timeline;
   const zoom = (factor: number) => setSpan(zoomSpan(spanMs, factor));
   useDrawing(canvas, timeline, size, isExpanded);
-  useEffect(() => dashboard.loadSince(toTime(view(), 0) - spanMs), [spanMs, dashboard.selectedTime.value]);
+  useEffect(
+    () => dashboard.loadSince(toTime(view(), 0) - spanMs),
+    [spanMs, dashboard.selectedTime.value],
+  );
   return (
     <section class="axis" aria-label={texts.axis.title} data-expanded={isExpanded}>
       <Controls
@@ -94,12 +105,18 @@ export function LockedAxis() {
   );
 }
 
-/** Unless the user has chosen, the timeline only takes space that the cluster and the terminal don't need, or is shown for a past time. */
+/**
+ * Unless the user has chosen, the timeline only takes space that the cluster and the terminal don't
+ * need, or is shown for a past time.
+ */
 function useIsExpanded(): boolean {
   const { layout, terminals, selectedTime } = useDashboard();
   const hasTerminal = terminals.value.length > 0;
   const hasSpace = useMedia(`(min-width: 901px) and (min-height: ${hasTerminal ? 1000 : 740}px)`);
-  return layout.isTimelineExpanded.value ?? (hasSpace || (selectedTime.value !== undefined && !hasTerminal));
+  return (
+    layout.isTimelineExpanded.value ??
+    (hasSpace || (selectedTime.value !== undefined && !hasTerminal))
+  );
 }
 
 /** Follows the size of the canvas, and chooses the height of its rows. */
@@ -118,8 +135,16 @@ function useSize(canvas: RefObject<HTMLCanvasElement | null>): Size {
   return size;
 }
 
-/** Redraws the timeline on every change. @param size keeps its identity until the size changes */
-function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { spanMs, now, marks }: Timeline, size: Size, isExpanded: boolean): void {
+/**
+ * Redraws the timeline on every change.
+ * @param size keeps its identity until the size changes
+ */
+function useDrawing(
+  canvas: RefObject<HTMLCanvasElement | null>,
+  { spanMs, now, marks }: Timeline,
+  size: Size,
+  isExpanded: boolean,
+): void {
   const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
@@ -145,7 +170,9 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { spanMs, now, 
     };
     const stop = effect(draw);
     // The live timeline also scrolls by itself: one pixel at a time, with a capped frame rate.
-    const pauseMs = matchMedia("(prefers-reduced-motion: reduce)").matches ? REDUCED_MOTION_MS : Math.max(SMOOTH_MS, spanMs / size.widthPx);
+    const pauseMs = matchMedia("(prefers-reduced-motion: reduce)").matches
+      ? REDUCED_MOTION_MS
+      : Math.max(SMOOTH_MS, spanMs / size.widthPx);
     let cancel = () => {};
     const move = () => {
       if (dashboard.selectedTime.peek() === undefined && !document.hidden) untracked(draw);
@@ -174,7 +201,10 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
   const drag = useRef<{ x: number; at: number; moved: boolean } | undefined>(undefined);
   const markAt = (event: MouseEvent) => {
     const row = ROWS[Math.floor((event.offsetY - RULER_PX) / rowPx)];
-    return row && markNear(marks(), row, toTime(view(), event.offsetX), (HIT_RADIUS_PX * spanMs) / widthPx);
+    return (
+      row &&
+      markNear(marks(), row, toTime(view(), event.offsetX), (HIT_RADIUS_PX * spanMs) / widthPx)
+    );
   };
   const move = (event: MouseEvent) => {
     const from = drag.current;
@@ -184,7 +214,14 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
       goTo(from.at - ((event.offsetX - from.x) / widthPx) * spanMs);
     } else if (!from) {
       const mark = markAt(event);
-      setTip(mark && { x: event.offsetX, y: event.offsetY, widthPx, text: eventSentence(mark.event, texts) });
+      setTip(
+        mark && {
+          x: event.offsetX,
+          y: event.offsetY,
+          widthPx,
+          text: eventSentence(mark.event, texts),
+        },
+      );
     }
   };
   return (
@@ -207,7 +244,8 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
         onPointerLeave={() => setTip(undefined)}
         onWheel={(event) => {
           event.preventDefault();
-          if (Math.abs(event.deltaX) > Math.abs(event.deltaY)) goTo(view().at + (event.deltaX / widthPx) * spanMs);
+          if (Math.abs(event.deltaX) > Math.abs(event.deltaY))
+            goTo(view().at + (event.deltaX / widthPx) * spanMs);
           else zoom(1.0015 ** event.deltaY);
         }}
       />

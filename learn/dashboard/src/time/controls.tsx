@@ -26,7 +26,8 @@ export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
   const now = dashboard.deps.now();
   const at = selectedTime ?? now;
   const compared = dashboard.comparedTime.value;
-  // With an empty or very short history, the slider would have no steps and show the present at its left end.
+  // With an empty or very short history, the slider would have no steps and show the present at its
+  // left end.
   const start = Math.min(dashboard.start.value || now, now - SHORTEST_MS);
   const step = (next: ClusterEvent | undefined) => {
     if (!next) return;
@@ -35,7 +36,12 @@ export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
   };
   return (
     <div class="controls">
-      <button type="button" class="expand" aria-expanded={isExpanded} onClick={() => dashboard.layout.expandTimeline(!isExpanded)}>
+      <button
+        type="button"
+        class="expand"
+        aria-expanded={isExpanded}
+        onClick={() => dashboard.layout.expandTimeline(!isExpanded)}
+      >
         {axis.title}
       </button>
       <button
@@ -44,7 +50,11 @@ export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
         aria-pressed={selectedTime === dashboard.end}
         onClick={() => (dashboard.selectedTime.value = dashboard.end)}
       >
-        {dashboard.end !== undefined ? axis.toEnd : selectedTime === undefined ? axis.live : axis.backToLive}
+        {dashboard.end !== undefined
+          ? axis.toEnd
+          : selectedTime === undefined
+            ? axis.live
+            : axis.backToLive}
       </button>
       <time>{selectedTime === undefined ? "" : clockTime(at, locale)}</time>
       <button
@@ -73,10 +83,22 @@ export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
       >
         ›
       </button>
-      <button type="button" class="zoom" title={axis.farther} aria-label={axis.farther} onClick={() => zoom(1 / ZOOM_FACTOR)}>
+      <button
+        type="button"
+        class="zoom"
+        title={axis.farther}
+        aria-label={axis.farther}
+        onClick={() => zoom(1 / ZOOM_FACTOR)}
+      >
         −
       </button>
-      <button type="button" class="zoom" title={axis.closer} aria-label={axis.closer} onClick={() => zoom(ZOOM_FACTOR)}>
+      <button
+        type="button"
+        class="zoom"
+        title={axis.closer}
+        aria-label={axis.closer}
+        onClick={() => zoom(ZOOM_FACTOR)}
+      >
         +
       </button>
       {compared === undefined ? (
@@ -84,7 +106,12 @@ export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
           {axis.compare}
         </button>
       ) : (
-        <button type="button" aria-pressed="true" title={axis.endCompare} onClick={() => (dashboard.comparedTime.value = undefined)}>
+        <button
+          type="button"
+          aria-pressed="true"
+          title={axis.endCompare}
+          onClick={() => (dashboard.comparedTime.value = undefined)}
+        >
           {axis.comparing(clockTime(compared, locale))} ✕
         </button>
       )}
@@ -95,7 +122,11 @@ export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
       )}
       {dashboard.end === undefined && <SaveLink shown={shown} />}
       {dashboard.deps.scenario?.link && (
-        <button type="button" title={playground.linkHint} onClick={() => (dashboard.panel.value = "link")}>
+        <button
+          type="button"
+          title={playground.linkHint}
+          onClick={() => (dashboard.panel.value = "link")}
+        >
           {playground.link}
         </button>
       )}

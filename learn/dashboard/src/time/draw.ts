@@ -19,7 +19,10 @@ export interface AxisScene {
   now: number;
   texts: Texts;
 }
-type Colors = Record<"ink" | "soft" | "line" | "faint" | "fault" | "flag" | "blue" | "surface", string>;
+type Colors = Record<
+  "ink" | "soft" | "line" | "faint" | "fault" | "flag" | "blue" | "surface",
+  string
+>;
 
 /** Draws the timeline. Stateless: all positions are derived from the view. */
 export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
@@ -29,7 +32,8 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
   const height = RULER_PX + ROWS.length * rowPx;
   const widthPx = Math.round(view.widthPx * devicePixelRatio);
   const heightPx = Math.round(height * devicePixelRatio);
-  if (canvas.width !== widthPx || canvas.height !== heightPx) Object.assign(canvas, { width: widthPx, height: heightPx });
+  if (canvas.width !== widthPx || canvas.height !== heightPx)
+    Object.assign(canvas, { width: widthPx, height: heightPx });
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
   context.clearRect(0, 0, view.widthPx, height);
   const style = getComputedStyle(canvas);
@@ -42,8 +46,14 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
   drawGrid(context, scene, colors, height);
   const labelEnds = new Map<string, number>();
   for (const tone of ["plain", "strong", "bad", "lead"] as const) {
-    context.fillStyle = { plain: colors.soft, strong: colors.ink, bad: colors.fault, lead: colors.flag }[tone];
-    for (const mark of marks) if (mark.tone === tone) drawMark(context, mark, scene, colors, labelEnds);
+    context.fillStyle = {
+      plain: colors.soft,
+      strong: colors.ink,
+      bad: colors.fault,
+      lead: colors.flag,
+    }[tone];
+    for (const mark of marks)
+      if (mark.tone === tone) drawMark(context, mark, scene, colors, labelEnds);
   }
   if (scene.trace) drawTrace(context, scene.trace, scene, colors);
   const line = (x: number, fill: string, width: number) => {
@@ -55,28 +65,48 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
   line(getHead(view), colors.ink, 2);
 }
 
-function drawGrid(context: CanvasRenderingContext2D, { view, rowPx, texts }: AxisScene, colors: Colors, height: number): void {
+function drawGrid(
+  context: CanvasRenderingContext2D,
+  { view, rowPx, texts }: AxisScene,
+  colors: Colors,
+  height: number,
+): void {
   context.fillStyle = colors.faint;
-  for (const at of ROWS.keys()) context.fillRect(0, RULER_PX + (at + 1) * rowPx - 1, view.widthPx, 1);
+  for (const at of ROWS.keys())
+    context.fillRect(0, RULER_PX + (at + 1) * rowPx - 1, view.widthPx, 1);
   for (const tick of getTicks(view)) {
     const x = Math.round(toX(view, tick));
     context.fillStyle = colors.faint;
     context.fillRect(x, RULER_PX - 4, 1, height);
     context.fillStyle = colors.soft;
-    const label = tick % 1000 === 0 ? shortTime(tick, texts.locale) : clockTime(tick, texts.locale).slice(3);
-    if (x + 4 + label.length * CHAR_WIDTH_PX <= view.widthPx) context.fillText(label, x + 4, RULER_PX / 2);
+    const label =
+      tick % 1000 === 0 ? shortTime(tick, texts.locale) : clockTime(tick, texts.locale).slice(3);
+    if (x + 4 + label.length * CHAR_WIDTH_PX <= view.widthPx)
+      context.fillText(label, x + 4, RULER_PX / 2);
   }
 }
 
-function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScene, colors: Colors, labelEnds: Map<string, number>): void {
+function drawMark(
+  context: CanvasRenderingContext2D,
+  mark: Mark,
+  scene: AxisScene,
+  colors: Colors,
+  labelEnds: Map<string, number>,
+): void {
   const { view, rowPx } = scene;
   const x = toX(view, mark.at);
-  const end = mark.until === undefined ? x + 2 : Math.max(x + 2, toX(view, Math.min(mark.until, scene.now)));
+  const end =
+    mark.until === undefined ? x + 2 : Math.max(x + 2, toX(view, Math.min(mark.until, scene.now)));
   if (end < 0 || x > view.widthPx) return;
   const bottom = RULER_PX + (ROWS.indexOf(mark.row) + 1) * rowPx - 1;
   // Bars are thin, to leave space for labels above them.
   const height = mark.until === undefined ? Math.max(2, (rowPx - 3) * mark.height) : BAR_PX;
-  context.fillRect(Math.max(x, -1), bottom - height, Math.min(end, view.widthPx + 1) - Math.max(x, -1), height);
+  context.fillRect(
+    Math.max(x, -1),
+    bottom - height,
+    Math.min(end, view.widthPx + 1) - Math.max(x, -1),
+    height,
+  );
   if (mark.event === scene.selectedEvent) {
     context.strokeStyle = colors.blue;
     context.lineWidth = 2;
@@ -92,7 +122,12 @@ function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScen
 }
 
 /** Connects the steps of a trace across rows. */
-function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, rowPx, texts }: AxisScene, colors: Colors): void {
+function drawTrace(
+  context: CanvasRenderingContext2D,
+  { steps }: Trace,
+  { view, rowPx, texts }: AxisScene,
+  colors: Colors,
+): void {
   const points = steps.map((step) => ({
     x: toX(view, step.at),
     y: RULER_PX + (ROWS.indexOf(rowOfStep(step)) + 0.5) * rowPx,

@@ -33,9 +33,13 @@ test("the pointer finds the nearest mark of a row, also within a bar", () => {
 
 test("a node that is powered off is a bar in the row of faults until it runs again", () => {
   const states = ["stopped", "not-ready", "dead", "running", "ready"] as const;
-  const marks = buildMarks(states.map((state, i) => ({ at: 10 * i, type: "node-changed", node: "node/cp1", state })));
+  const marks = buildMarks(
+    states.map((state, i) => ({ at: 10 * i, type: "node-changed", node: "node/cp1", state })),
+  );
   assert.deepEqual(
-    marks.filter(({ row }) => row === "faults").map(({ at, until, label, tone }) => [at, until, label, tone]),
+    marks
+      .filter(({ row }) => row === "faults")
+      .map(({ at, until, label, tone }) => [at, until, label, tone]),
     [[0, 30, "cp1 down", "bad"]],
   );
 });

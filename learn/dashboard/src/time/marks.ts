@@ -2,7 +2,16 @@
 import { type ClusterEvent, type EventRow, ROW_OF, type TraceStep } from "@flotilla/recording";
 
 type TimelineRow = Exclude<EventRow, "raft">;
-export const ROWS: readonly TimelineRow[] = ["faults", "processes", "elections", "requests", "pods", "endpoints", "probes", "reports"];
+export const ROWS: readonly TimelineRow[] = [
+  "faults",
+  "processes",
+  "elections",
+  "requests",
+  "pods",
+  "endpoints",
+  "probes",
+  "reports",
+];
 
 export interface Mark {
   row: TimelineRow;
@@ -33,16 +42,29 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
   for (const event of events) {
     const row = buildEventRow(event);
     if (row === "raft") continue;
-    const mark: Mark = { row, at: event.at, tone: "plain", height: 0.6, event, ...appearanceOf(event) };
+    const mark: Mark = {
+      row,
+      at: event.at,
+      tone: "plain",
+      height: 0.6,
+      event,
+      ...appearanceOf(event),
+    };
     if (event.type === "node-changed") {
       // A node that is off is a fault for as long as it stays off, whatever stopped it.
       if (event.state === "running") closeBar(event.node, event.at);
       else if ((event.state === "dead" || event.state === "stopped") && !open.has(event.node)) {
-        const bar: Mark = { ...mark, row: "faults", until: Number.POSITIVE_INFINITY, label: `${event.node.slice("node/".length)} down` };
+        const bar: Mark = {
+          ...mark,
+          row: "faults",
+          until: Number.POSITIVE_INFINITY,
+          label: `${event.node.slice("node/".length)} down`,
+        };
         open.set(event.node, bar);
         marks.push(bar);
       }
-    } else if (event.type === "fault-started") open.set(event.fault, Object.assign(mark, { until: Number.POSITIVE_INFINITY }));
+    } else if (event.type === "fault-started")
+      open.set(event.fault, Object.assign(mark, { until: Number.POSITIVE_INFINITY }));
     else if (event.type === "probe" && !event.ok) {
       if (open.has(event.probe)) continue;
       open.set(event.probe, Object.assign(mark, { until: Number.POSITIVE_INFINITY }));
@@ -67,12 +89,17 @@ function appearanceOf(event: ClusterEvent): Partial<Mark> {
     case "node-changed":
       return { tone: ["running", "ready"].includes(event.state) ? "strong" : "bad" };
     case "role-changed":
-      return event.role === "leader" ? { tone: "lead", height: 1, label: event.member.slice("member/".length) } : { height: 0.4 };
+      return event.role === "leader"
+        ? { tone: "lead", height: 1, label: event.member.slice("member/".length) }
+        : { height: 0.4 };
     case "leader-changed":
       return { tone: "lead", label: event.node };
     case "request":
       // A request of 1 s fills the row, and one of 1 ms is just visible.
-      return { tone: event.code >= 400 ? "bad" : "strong", height: Math.min(1, 0.3 + Math.log10(Math.max(1, event.durationMs)) * 0.23) };
+      return {
+        tone: event.code >= 400 ? "bad" : "strong",
+        height: Math.min(1, 0.3 + Math.log10(Math.max(1, event.durationMs)) * 0.23),
+      };
     case "pod-ready":
     case "endpoints-changed":
       return { tone: "strong", height: 0.8 };
@@ -85,17 +112,32 @@ function appearanceOf(event: ClusterEvent): Partial<Mark> {
 
 /** The row of a trace step. */
 export const rowOfStep = ({ what }: TraceStep): TimelineRow =>
-  what === "received" || what === "written" ? "requests" : what === "endpoint" ? "endpoints" : "pods";
+  what === "received" || what === "written"
+    ? "requests"
+    : what === "endpoint"
+      ? "endpoints"
+      : "pods";
 
-/** The mark nearest to a timestamp in a row, if one is near enough. Labeled and bad marks are preferred, as they are drawn over others. */
-export function markNear(marks: readonly Mark[], row: EventRow, at: number, toleranceMs: number): Mark | undefined {
+/**
+ * The mark nearest to a timestamp in a row, if one is near enough. Labeled and bad marks are
+ * preferred, as they are drawn over others.
+ */
+export function markNear(
+  marks: readonly Mark[],
+  row: EventRow,
+  at: number,
+  toleranceMs: number,
+): Mark | undefined {
   const distance = (mark: Mark) => {
     const outside = Math.max(mark.at - at, at - (mark.until ?? mark.at), 0);
-    return outside > toleranceMs ? Number.POSITIVE_INFINITY : outside + (mark.tone === "plain" ? toleranceMs / 4 : 0);
+    return outside > toleranceMs
+      ? Number.POSITIVE_INFINITY
+      : outside + (mark.tone === "plain" ? toleranceMs / 4 : 0);
   };
   let best: Mark | undefined;
   for (const mark of marks) {
-    if (mark.row === row && distance(mark) < (best ? distance(best) : Number.POSITIVE_INFINITY)) best = mark;
+    if (mark.row === row && distance(mark) < (best ? distance(best) : Number.POSITIVE_INFINITY))
+      best = mark;
   }
   return best;
 }

@@ -9,7 +9,12 @@ export function Why({ of }: { of?: ObjectRef }) {
   const dashboard = useDashboard();
   const { why } = useTexts();
   // Explanations need a live cluster, and would solve a drill.
-  if (dashboard.selectedTime.value !== undefined || dashboard.end !== undefined || dashboard.isLocked.value) return null;
+  if (
+    dashboard.selectedTime.value !== undefined ||
+    dashboard.end !== undefined ||
+    dashboard.isLocked.value
+  )
+    return null;
   return (
     <Loaded
       title={of ? why.title : why.cluster}
@@ -55,9 +60,12 @@ function Explanations({ found, isCluster }: { found: readonly Explanation[]; isC
       <ul class="why">
         {found.map(({ object, namespace, severity, text, evidence, similarCount, next }, at) => (
           <li key={at} data-severity={severity}>
-            {object !== found[at - 1]?.object && <strong>{[namespace, object].filter(Boolean).join(": ")}</strong>}
+            {object !== found[at - 1]?.object && (
+              <strong>{[namespace, object].filter(Boolean).join(": ")}</strong>
+            )}
             <p>
-              {locale === "es" ? text.es : text.en} {similarCount > 0 && why.similarCount(similarCount)}
+              {locale === "es" ? text.es : text.en}{" "}
+              {similarCount > 0 && why.similarCount(similarCount)}
             </p>
             <EvidenceList of={evidence.filter(({ kind }) => kind !== "manager")} />
             <Owners of={evidence.filter(({ kind }) => kind === "manager")} />
@@ -65,7 +73,9 @@ function Explanations({ found, isCluster }: { found: readonly Explanation[]; isC
           </li>
         ))}
       </ul>
-      {found.every(({ severity }) => severity === "fact") && <p class="note">{isCluster ? why.healthy : why.nothing}</p>}
+      {found.every(({ severity }) => severity === "fact") && (
+        <p class="note">{isCluster ? why.healthy : why.nothing}</p>
+      )}
     </>
   );
 }

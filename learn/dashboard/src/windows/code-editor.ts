@@ -10,12 +10,18 @@ export interface CodeEditor {
   destroy(): void;
 }
 
-export type CreateEditor = (parent: HTMLElement, file: { path: string; text: string }, onSave: () => void) => CodeEditor;
+export type CreateEditor = (
+  parent: HTMLElement,
+  file: { path: string; text: string },
+  onSave: () => void,
+) => CodeEditor;
 
 const THEME = EditorView.theme({
   "&": { height: "100%", fontSize: "13px" },
   "&.cm-focused": { outline: "none" },
-  ".cm-scroller": { fontFamily: 'ui-monospace, "SF Mono", Menlo, Consolas, "DejaVu Sans Mono", monospace' },
+  ".cm-scroller": {
+    fontFamily: 'ui-monospace, "SF Mono", Menlo, Consolas, "DejaVu Sans Mono", monospace',
+  },
   ".cm-content": { caretColor: "var(--ink)" },
   ".cm-gutters": { background: "var(--paper)", color: "var(--soft)", borderColor: "var(--line)" },
   ".cm-activeLine": { background: "color-mix(in srgb, var(--blue) 8%, transparent)" },
@@ -31,7 +37,8 @@ export const createEditor: CreateEditor = (parent, { path, text }, onSave) => {
     onSave();
     return true;
   };
-  // In a shadow root, CodeMirror uses constructed style sheets, which the Content Security Policy allows.
+  // In a shadow root, CodeMirror uses constructed style sheets, which the Content Security Policy
+  // allows.
   const root = parent.attachShadow({ mode: "open" });
   const view = new EditorView({
     parent: root,
@@ -41,7 +48,13 @@ export const createEditor: CreateEditor = (parent, { path, text }, onSave) => {
       lineNumbers(),
       highlightActiveLine(),
       history(),
-      keymap.of([{ key: "Mod-s", run: save }, { key: "Ctrl-s", run: save }, indentWithTab, ...defaultKeymap, ...historyKeymap]),
+      keymap.of([
+        { key: "Mod-s", run: save },
+        { key: "Ctrl-s", run: save },
+        indentWithTab,
+        ...defaultKeymap,
+        ...historyKeymap,
+      ]),
       EditorView.contentAttributes.of({ "aria-label": path }),
       THEME,
       /\.(ya?ml|json)$/.test(path) ? [yaml(), syntaxHighlighting(COLORS)] : [],

@@ -1,5 +1,6 @@
-// Shows a web page of the simulated cluster. The page is untrusted, since a shared link can create any pod. Its frame is sandboxed without
-// scripts, forms and popups, and inherits the playground's Content Security Policy, so it can't reach other servers either.
+// Shows a web page of the simulated cluster. The page is untrusted, since a shared link can create
+// any pod. Its frame is sandboxed without scripts, forms and popups, and inherits the playground's
+// Content Security Policy, so it can't reach other servers either.
 import type { PreviewPage } from "@flotilla/recording";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { DashboardDeps } from "../state/deps.ts";
@@ -14,7 +15,10 @@ export interface PreviewProps extends Pick<DashboardDeps, "fetch" | "after"> {
 /** Elements that would load other files or navigate the frame. */
 const REMOVED = "script, link, meta, base, iframe, frame, object, embed, style";
 
-/** Replaces the content of the frame. Styles go through the CSSOM, because the policy blocks inline ones. */
+/**
+ * Replaces the content of the frame. Styles go through the CSSOM, because the policy blocks inline
+ * ones.
+ */
 function show(frame: HTMLIFrameElement, body: string, isHtml: boolean): void {
   const target = frame.contentDocument;
   const view = target?.defaultView;
@@ -31,7 +35,8 @@ function show(frame: HTMLIFrameElement, body: string, isHtml: boolean): void {
   }
   target.adoptedStyleSheets = [sheet];
   target.documentElement.replaceWith(page.documentElement);
-  for (const element of target.querySelectorAll<HTMLElement>("[style]")) element.style.cssText = element.getAttribute("style") ?? "";
+  for (const element of target.querySelectorAll<HTMLElement>("[style]"))
+    element.style.cssText = element.getAttribute("style") ?? "";
 }
 
 export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProps) {
@@ -51,7 +56,9 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
     let isCurrent = true;
     const load = async () => {
       const response = await fetch(`preview?${new URLSearchParams(visit)}`);
-      const page: PreviewPage = response.ok ? await response.json() : { problem: `HTTP ${response.status}` };
+      const page: PreviewPage = response.ok
+        ? await response.json()
+        : { problem: `HTTP ${response.status}` };
       if (!isCurrent || !frame.current) return;
       if ("problem" in page) {
         show(frame.current, texts.unreachable(page.problem), false);
@@ -59,7 +66,11 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
       }
       const { headers, body } = page;
       // Like a browser, this guesses the type if the server doesn't name it.
-      show(frame.current, body, headers["content-type"]?.startsWith("text/html") ?? /^\s*</.test(body));
+      show(
+        frame.current,
+        body,
+        headers["content-type"]?.startsWith("text/html") ?? /^\s*</.test(body),
+      );
       setStatus(texts.status(page.status));
       const refreshSeconds = Number.parseInt(headers["refresh"] ?? "", 10);
       if (refreshSeconds > 0) after(refreshSeconds * 1000, () => isCurrent && void load());
@@ -99,7 +110,13 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
   );
   return (
     <Window kind="preview" label={texts.preview} bar={bar} status={status}>
-      <iframe ref={frame} title={texts.preview} sandbox="allow-same-origin" srcdoc="<!doctype html>" onLoad={() => setReady(true)} />
+      <iframe
+        ref={frame}
+        title={texts.preview}
+        sandbox="allow-same-origin"
+        srcdoc="<!doctype html>"
+        onLoad={() => setReady(true)}
+      />
     </Window>
   );
 }

@@ -1,4 +1,5 @@
-// The strings of the editor and the preview, which are rendered outside the dashboard's component tree.
+// The strings of the editor and the preview, which are rendered outside the dashboard's component
+// tree.
 
 const en = {
   save: "Save and close",

@@ -25,7 +25,8 @@ export function Window({ kind, label, bar, status, children }: WindowProps) {
   };
   const drag = ({ clientX, clientY }: PointerEvent) => {
     if (!dialog.current || !grip.current) return;
-    const within = (value: number, size: number) => `${Math.min(Math.max(0, value), size - VISIBLE_PX)}px`;
+    const within = (value: number, size: number) =>
+      `${Math.min(Math.max(0, value), size - VISIBLE_PX)}px`;
     dialog.current.style.inset = `${within(clientY - grip.current.y, innerHeight)} auto auto ${within(clientX - grip.current.x, innerWidth)}`;
   };
   const release = () => {
@@ -33,8 +34,20 @@ export function Window({ kind, label, bar, status, children }: WindowProps) {
   };
   return (
     // The dashboard's keyboard shortcuts must not react to what is typed here.
-    <dialog open class={`window window-${kind}`} aria-label={label} ref={dialog} onKeyDown={(event) => event.stopPropagation()}>
-      <div class="window-bar" onPointerDown={grab} onPointerMove={drag} onPointerUp={release} onPointerCancel={release}>
+    <dialog
+      open
+      class={`window window-${kind}`}
+      aria-label={label}
+      ref={dialog}
+      onKeyDown={(event) => event.stopPropagation()}
+    >
+      <div
+        class="window-bar"
+        onPointerDown={grab}
+        onPointerMove={drag}
+        onPointerUp={release}
+        onPointerCancel={release}
+      >
         {bar}
       </div>
       {children}

@@ -9,13 +9,19 @@ const MAX_PODS = 12;
 
 type Health = "ready" | "waiting" | "broken" | "idle";
 
-function healthOf({ desired, ready }: { desired: number; ready: number }, pods: readonly AppPod[]): Health {
+function healthOf(
+  { desired, ready }: { desired: number; ready: number },
+  pods: readonly AppPod[],
+): Health {
   if (pods.some((pod) => podState(pod) === "broken")) return "broken";
   if (desired === 0) return "idle";
   return ready >= desired ? "ready" : "waiting";
 }
 
-/** One app, from left to right: the workload, its ReplicaSets, their pods, and the Services. @param follow shows its last write's path */
+/**
+ * One app, from left to right: the workload, its ReplicaSets, their pods, and the Services.
+ * @param follow shows its last write's path
+ */
 export function AppRow({ app, follow }: { app: App; follow: (() => void) | undefined }) {
   const { workloads: strings } = useTexts();
   const { workload, namespace, groups, services } = app;
@@ -25,8 +31,15 @@ export function AppRow({ app, follow }: { app: App; follow: (() => void) | undef
     <li class="app">
       {workload && (
         <div class="owner">
-          <ObjectBox of={workload.key} kind={`${kind} · ${namespace}`} health={healthOf(workload.entry, pods)}>
-            {(kind === "Job" ? strings.completed : strings.ready)(workload.entry.ready, workload.entry.desired)}
+          <ObjectBox
+            of={workload.key}
+            kind={`${kind} · ${namespace}`}
+            health={healthOf(workload.entry, pods)}
+          >
+            {(kind === "Job" ? strings.completed : strings.ready)(
+              workload.entry.ready,
+              workload.entry.desired,
+            )}
           </ObjectBox>
           {follow && (
             <button
@@ -41,7 +54,9 @@ export function AppRow({ app, follow }: { app: App; follow: (() => void) | undef
           )}
         </div>
       )}
-      {!workload && groups.length > 0 && <small class="owner">{strings.noWorkload(namespace)}</small>}
+      {!workload && groups.length > 0 && (
+        <small class="owner">{strings.noWorkload(namespace)}</small>
+      )}
       <div class="groups">
         {!workload && groups.length === 0 && <p class="note">{strings.noPods(namespace)}</p>}
         {groups.map((group) => (
@@ -60,7 +75,10 @@ export function AppRow({ app, follow }: { app: App; follow: (() => void) | undef
 function Group({ group: { replicaSet, pods }, isOwned }: { group: PodGroup; isOwned: boolean }) {
   const { workloads: strings } = useTexts();
   // If there are too many pods, those that need attention are shown.
-  const shown = pods.length > MAX_PODS ? [...pods].sort((a, b) => Number(a.entry.ready) - Number(b.entry.ready)).slice(0, MAX_PODS) : pods;
+  const shown =
+    pods.length > MAX_PODS
+      ? [...pods].sort((a, b) => Number(a.entry.ready) - Number(b.entry.ready)).slice(0, MAX_PODS)
+      : pods;
   // In a large cluster, most of a ReplicaSet's pods are unlisted.
   const more = Math.max(pods.length, replicaSet?.entry.ready ?? 0) - shown.length;
   return (
@@ -88,7 +106,13 @@ function PodRow({ pod }: { pod: AppPod }) {
   const { key, entry, endpoint, rate } = pod;
   const name = splitKey(key)[1] ?? "";
   const state = podState(pod);
-  const status = [podStatus(entry, texts), entry.node, entry.restarts > 0 && strings.restarts(entry.restarts)].filter(Boolean).join(" · ");
+  const status = [
+    podStatus(entry, texts),
+    entry.node,
+    entry.restarts > 0 && strings.restarts(entry.restarts),
+  ]
+    .filter(Boolean)
+    .join(" · ");
   return (
     <li>
       <button
@@ -99,10 +123,16 @@ function PodRow({ pod }: { pod: AppPod }) {
         data-selected={selected.value === key}
         onClick={() => (selected.value = key)}
       >
-        <b>{entry.replicaSet ? `…-${name.slice(name.lastIndexOf("-") + 1)}` : name}</b> <span class="status">{status}</span>
+        <b>{entry.replicaSet ? `…-${name.slice(name.lastIndexOf("-") + 1)}` : name}</b>{" "}
+        <span class="status">{status}</span>
       </button>
       <span class="endpoint" data-endpoint={endpoint} data-traffic={rate > 0}>
-        {endpoint && (rate > 0 ? strings.rate(rate) : endpoint === "ready" ? strings.endpoint : strings.notReady)}
+        {endpoint &&
+          (rate > 0
+            ? strings.rate(rate)
+            : endpoint === "ready"
+              ? strings.endpoint
+              : strings.notReady)}
       </span>
     </li>
   );
@@ -116,12 +146,23 @@ function Service({ service: { key, entry, rate } }: { service: AppService }) {
   return (
     <ObjectBox of={key} kind={`Service · ${type}`} health={health}>
       <span>{address === "None" ? strings.headless : address}</span>{" "}
-      {(hasSelector || endpoints > 0) && <span>{strings.endpoints(endpoints)}</span>} {rate > 0 && <em>{strings.rate(rate)}</em>}
+      {(hasSelector || endpoints > 0) && <span>{strings.endpoints(endpoints)}</span>}{" "}
+      {rate > 0 && <em>{strings.rate(rate)}</em>}
     </ObjectBox>
   );
 }
 
-function ObjectBox({ of, kind, health, children }: { of: Key; kind: string; health: Health; children: ComponentChildren }) {
+function ObjectBox({
+  of,
+  kind,
+  health,
+  children,
+}: {
+  of: Key;
+  kind: string;
+  health: Health;
+  children: ComponentChildren;
+}) {
   const { selected } = useDashboard();
   const name = getDisplayName(of, useTexts());
   return (

@@ -14,7 +14,10 @@ test("a rollout, a pod without a workload and a Service without pods are grouped
       ["replicaset/a/web-1", { owner, revision: 1, desired: 0, ready: 0 }],
       ["replicaset/a/web-2", { owner, revision: 2, desired: 1, ready: 1 }],
       ["replicaset/a/web-3", { owner, revision: 3, desired: 1, ready: 0 }],
-      ["pod/a/web-2-x", { ...pod, owner, replicaSet: "replicaset/a/web-2", addresses: ["10.244.0.2"] }],
+      [
+        "pod/a/web-2-x",
+        { ...pod, owner, replicaSet: "replicaset/a/web-2", addresses: ["10.244.0.2"] },
+      ],
       ["pod/a/web-3-y", { ...pod, owner, replicaSet: "replicaset/a/web-3", ready: false }],
       ["pod/a/debug", pod],
       ["service/a/web", { ...service, endpoints: ["pod/a/web-2-x"], notReady: ["pod/a/web-3-y"] }],
@@ -26,7 +29,10 @@ test("a rollout, a pod without a workload and a Service without pods are grouped
   assert.deepEqual(
     apps.map(({ id, groups, services }) => [
       id,
-      groups.map(({ replicaSet, pods }) => [replicaSet?.key, ...pods.map(({ key, endpoint, rate }) => `${key} ${endpoint} ${rate}`)]),
+      groups.map(({ replicaSet, pods }) => [
+        replicaSet?.key,
+        ...pods.map(({ key, endpoint, rate }) => `${key} ${endpoint} ${rate}`),
+      ]),
       services.map(({ key, rate }) => `${key} ${rate}`),
     ]),
     [

@@ -1,10 +1,20 @@
 // Groups the flat table of entries by workload, for rendering.
-import { type Key, listEntries, type ReplicaSetEntry, type ServiceEntry, type Table, type WorkloadEntry } from "@flotilla/recording";
+import {
+  type Key,
+  listEntries,
+  type ReplicaSetEntry,
+  type ServiceEntry,
+  type Table,
+  type WorkloadEntry,
+} from "@flotilla/recording";
 import type { Pod } from "../state/fleet.ts";
 import { splitKey } from "../text/names.ts";
 
 export interface AppPod extends Pod {
-  /** Whether one of the app's Services has it as an endpoint, and sends it traffic if that is "ready". */
+  /**
+   * Whether one of the app's Services has it as an endpoint, and sends it traffic if that is
+   * "ready".
+   */
   endpoint?: "ready" | "not-ready";
   /** New connections per second through these Services. */
   rate: number;
@@ -20,7 +30,10 @@ export interface PodGroup {
   replicaSet?: { key: Key<"replicaset">; entry: ReplicaSetEntry };
   pods: AppPod[];
 }
-/** A workload with its pods and the Services that select them. Pods without a workload and Services without pods are apps too. */
+/**
+ * A workload with its pods and the Services that select them. Pods without a workload and Services
+ * without pods are apps too.
+ */
 export interface App {
   id: string;
   namespace: string;
@@ -49,20 +62,27 @@ export function buildApps(table: Table): App[] {
     return { app, group };
   };
   for (const [key, entry] of listEntries(table, "replicaset")) {
-    addGroup(key, appFor(entry.owner && apps.has(entry.owner) ? entry.owner : key), { replicaSet: { key, entry }, pods: [] });
+    addGroup(key, appFor(entry.owner && apps.has(entry.owner) ? entry.owner : key), {
+      replicaSet: { key, entry },
+      pods: [],
+    });
   }
 
   const pods = new Map<Key, { app: App; pod: AppPod }>();
   for (const [key, entry] of listEntries(table, "pod")) {
     const owner = entry.owner && apps.has(entry.owner) ? entry.owner : key;
-    const { app, group } = groups.get(entry.replicaSet ?? "") ?? groups.get(owner) ?? addGroup(owner, appFor(owner), { pods: [] });
+    const { app, group } =
+      groups.get(entry.replicaSet ?? "") ??
+      groups.get(owner) ??
+      addGroup(owner, appFor(owner), { pods: [] });
     const pod = { key, entry, rate: 0 };
     group.pods.push(pod);
     pods.set(key, { app, pod });
   }
 
   const connections = new Map<string, Record<string, number>>();
-  for (const [key, { perSecond }] of listEntries(table, "connections")) connections.set(splitKey(key).join("/"), perSecond);
+  for (const [key, { perSecond }] of listEntries(table, "connections"))
+    connections.set(splitKey(key).join("/"), perSecond);
   for (const [key, entry] of listEntries(table, "service")) {
     if (key === API_SERVICE) continue;
     const rates = connections.get(splitKey(key).join("/")) ?? {};
@@ -72,7 +92,8 @@ export function buildApps(table: Table): App[] {
       const found = pods.get(endpoint);
       if (!found) continue;
       selected.add(found.app);
-      if (found.pod.endpoint !== "ready") found.pod.endpoint = ready.has(endpoint) ? "ready" : "not-ready";
+      if (found.pod.endpoint !== "ready")
+        found.pod.endpoint = ready.has(endpoint) ? "ready" : "not-ready";
       for (const address of found.pod.entry.addresses ?? []) found.pod.rate += rates[address] ?? 0;
     }
     const service = { key, entry, rate: Object.values(rates).reduce((sum, rate) => sum + rate, 0) };
@@ -80,10 +101,13 @@ export function buildApps(table: Table): App[] {
   }
 
   for (const app of apps.values()) {
-    app.groups.sort((a, b) => (b.replicaSet?.entry.revision ?? 0) - (a.replicaSet?.entry.revision ?? 0));
+    app.groups.sort(
+      (a, b) => (b.replicaSet?.entry.revision ?? 0) - (a.replicaSet?.entry.revision ?? 0),
+    );
     // A Deployment keeps its old ReplicaSets for rollbacks. They matter only while they have pods.
     app.groups = app.groups.filter((group, i) => i === 0 || group.pods.length > 0);
-    for (const group of app.groups) group.pods.sort((a, b) => a.entry.createdAt - b.entry.createdAt || (a.key < b.key ? -1 : 1));
+    for (const group of app.groups)
+      group.pods.sort((a, b) => a.entry.createdAt - b.entry.createdAt || (a.key < b.key ? -1 : 1));
   }
   const order = ({ id, namespace }: App) => `${namespace} ${splitKey(id).at(-1)} ${id}`;
   return [...apps.values()].sort((a, b) => (order(a) < order(b) ? -1 : 1));

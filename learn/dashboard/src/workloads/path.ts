@@ -1,10 +1,27 @@
-import { type ClusterEvent, getSubject, type RequestServed, type Table, TRACE_MS, type TraceStep, traceRequest } from "@flotilla/recording";
+import {
+  type ClusterEvent,
+  getSubject,
+  type RequestServed,
+  type Table,
+  TRACE_MS,
+  type TraceStep,
+  traceRequest,
+} from "@flotilla/recording";
 import { componentOfStep } from "../state/trace.ts";
 import { splitKey } from "../text/names.ts";
 
-export const ACTORS = ["kube-apiserver", "etcd", "kube-controller-manager", "kube-scheduler", "kubelet"] as const;
+export const ACTORS = [
+  "kube-apiserver",
+  "etcd",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kubelet",
+] as const;
 
-/** The component that takes each step, in causal order. The steps are observed through separate watches, so their times may disagree. */
+/**
+ * The component that takes each step, in causal order. The steps are observed through separate
+ * watches, so their times may disagree.
+ */
 const STAGES = {
   received: "kube-apiserver",
   written: "etcd",
@@ -26,14 +43,21 @@ export interface PathStep extends TraceStep {
 }
 
 /**
- * Returns the path of a request through the components: the first step of each kind, along the first pod that it creates.
+ * Returns the path of a request through the components: the first step of each kind, along the
+ * first pod that it creates.
  * @param events oldest first
  * @param table at the time of the request
  */
-export function traceRequestPath(request: RequestServed, events: readonly ClusterEvent[], table: Table): PathStep[] {
+export function traceRequestPath(
+  request: RequestServed,
+  events: readonly ClusterEvent[],
+  table: Table,
+): PathStep[] {
   const received = request.at - request.durationMs;
   const later = events.filter(({ at }) => at >= received && at <= received + TRACE_MS);
-  const first = later.find((event) => event.type === "pod-created" && event.owner === getSubject(request));
+  const first = later.find(
+    (event) => event.type === "pod-created" && event.owner === getSubject(request),
+  );
   const { steps } = traceRequest(
     request,
     later.filter((event) => event.type !== "pod-created" || event === first),
@@ -45,6 +69,13 @@ export function traceRequestPath(request: RequestServed, events: readonly Cluste
     if (!step) return [];
     const actor = STAGES[step.what];
     const kubeletNode = step.what === "deleted" ? undefined : podNode;
-    return [{ ...step, actor, actorNode: actor === "kubelet" ? kubeletNode : splitKey(componentOfStep(step, table) ?? "")[0] }];
+    return [
+      {
+        ...step,
+        actor,
+        actorNode:
+          actor === "kubelet" ? kubeletNode : splitKey(componentOfStep(step, table) ?? "")[0],
+      },
+    ];
   });
 }

@@ -24,7 +24,10 @@ export function RequestPath({ request, close }: { request: RequestServed; close(
     );
   }, [request]);
   const version = dashboard.eventsVersion.value;
-  const steps = useMemo(() => table && traceRequestPath(request, dashboard.events.all, table), [table, version]);
+  const steps = useMemo(
+    () => table && traceRequestPath(request, dashboard.events.all, table),
+    [table, version],
+  );
   return (
     <section class="request-path" aria-label={texts.details.trace}>
       <header>
@@ -35,7 +38,11 @@ export function RequestPath({ request, close }: { request: RequestServed; close(
           {texts.workloads.back}
         </button>
       </header>
-      {steps ? <Lanes request={request} steps={steps} /> : <p class="note">{texts.details.traceWait}</p>}
+      {steps ? (
+        <Lanes request={request} steps={steps} />
+      ) : (
+        <p class="note">{texts.details.traceWait}</p>
+      )}
     </section>
   );
 }
@@ -44,18 +51,28 @@ export function RequestPath({ request, close }: { request: RequestServed; close(
 function Lanes({ request, steps }: { request: RequestServed; steps: readonly PathStep[] }) {
   const texts = useTexts();
   const playback = usePlayback(
-    steps.map((step) => texts.workloads.steps[step.what]({ name: getDisplayName(step.subject, texts), node: step.node ?? "", request })),
+    steps.map((step) =>
+      texts.workloads.steps[step.what]({
+        name: getDisplayName(step.subject, texts),
+        node: step.node ?? "",
+        request,
+      }),
+    ),
     request.id,
   );
   const start = steps[0]?.at ?? 0;
   const current = steps[playback.index];
   return (
     <>
-      <Player playback={playback} elapsedMs={Math.max(...steps.slice(0, playback.index + 1).map(({ at }) => at)) - start} />
+      <Player
+        playback={playback}
+        elapsedMs={Math.max(...steps.slice(0, playback.index + 1).map(({ at }) => at)) - start}
+      />
       <ul class="actors">
         {ACTORS.map((actor) => (
           <li key={actor} data-current={actor === current?.actor}>
-            <b>{componentName(actor, texts)}</b> <small>{steps.find((step) => step.actor === actor)?.actorNode}</small>
+            <b>{componentName(actor, texts)}</b>{" "}
+            <small>{steps.find((step) => step.actor === actor)?.actorNode}</small>
           </li>
         ))}
       </ul>
@@ -65,7 +82,13 @@ function Lanes({ request, steps }: { request: RequestServed; steps: readonly Pat
           const from = ACTORS.indexOf(steps[i - 1]?.actor ?? actor);
           return (
             <li key={what} data-reached={i <= playback.index}>
-              {from !== to && <i style={{ gridColumn: `${2 * Math.min(from, to) + 2} / ${2 * Math.max(from, to) + 2}` }} />}
+              {from !== to && (
+                <i
+                  style={{
+                    gridColumn: `${2 * Math.min(from, to) + 2} / ${2 * Math.max(from, to) + 2}`,
+                  }}
+                />
+              )}
               <button
                 type="button"
                 aria-current={i === playback.index ? "step" : undefined}

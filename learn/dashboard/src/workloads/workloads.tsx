@@ -7,7 +7,8 @@ import { buildApps } from "./apps.ts";
 import { RequestPath } from "./request-path.tsx";
 
 const MAX_APPS = 50;
-const EXAMPLE = "kubectl create deployment hello --image=nginx --replicas=3\nkubectl expose deployment hello --port=80";
+const EXAMPLE =
+  "kubectl create deployment hello --image=nginx --replicas=3\nkubectl expose deployment hello --port=80";
 
 /** Each workload with its ReplicaSets, its pods, and the Services that send them traffic. */
 export function Workloads() {
@@ -27,13 +28,19 @@ export function Workloads() {
   }, [version, until]);
   if (followed) return <RequestPath request={followed} close={() => setFollowed(undefined)} />;
 
-  const apps = all.filter((app) => (namespace ? app.namespace === namespace : !app.namespace.startsWith("kube-")));
+  const apps = all.filter((app) =>
+    namespace ? app.namespace === namespace : !app.namespace.startsWith("kube-"),
+  );
   const namespaces = [...new Set([...all.map((app) => app.namespace), namespace])].filter(Boolean);
   return (
     <section class="workloads" aria-label={strings.title}>
       <div class="filter">
         {apps.length > 0 && <small>{strings.about}</small>}
-        <select aria-label={editor.namespace} value={namespace} onChange={(event) => setNamespace(event.currentTarget.value)}>
+        <select
+          aria-label={editor.namespace}
+          value={namespace}
+          onChange={(event) => setNamespace(event.currentTarget.value)}
+        >
           <option value="">{strings.userNamespaces}</option>
           {namespaces.map((name) => (
             <option key={name}>{name}</option>

@@ -4,11 +4,15 @@ import { USER_AGENT } from "./shell.ts";
 
 const UNAUTHORIZED = 401;
 
-/** Picks the learner's actions from a cluster's recording: writes from the audit log, and restarts. */
+/**
+ * Picks the learner's actions from a cluster's recording: writes from the audit log, and restarts.
+ */
 export const actionsIn = (events: readonly ClusterEvent[]): Action[] =>
   events.flatMap((event): Action[] => {
-    if (event.type === "acted") return [{ atMs: event.at, text: `${event.action} ${event.targets.join(" ")}` }];
-    if (event.type !== "request" || event.client === USER_AGENT || event.user.startsWith("system:")) return [];
+    if (event.type === "acted")
+      return [{ atMs: event.at, text: `${event.action} ${event.targets.join(" ")}` }];
+    if (event.type !== "request" || event.client === USER_AGENT || event.user.startsWith("system:"))
+      return [];
     // A component whose credentials are rejected has no user name.
     if (event.code === UNAUTHORIZED) return [];
     const [resource, subresource] = event.resource.split("/");

@@ -1,4 +1,13 @@
-import type { Action, Catalog, CheckResult, Draw, Exam, Inventory, NodeNames, Variables } from "@flotilla/drills";
+import type {
+  Action,
+  Catalog,
+  CheckResult,
+  Draw,
+  Exam,
+  Inventory,
+  NodeNames,
+  Variables,
+} from "@flotilla/drills";
 import type { LabEnvironment, Scripts } from "@flotilla/lab-runner/core";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 
@@ -21,8 +30,9 @@ export interface Before {
 }
 
 /**
- * A cluster's drill, from the first change of the cluster until its teardown. It is JSON. The journal is the authority on the learner's
- * progress, and `phase` follows it. An interrupted setup stays "preparing", and can be reset or stopped.
+ * A cluster's drill, from the first change of the cluster until its teardown. It is JSON. The
+ * journal is the authority on the learner's progress, and `phase` follows it. An interrupted setup
+ * stays "preparing", and can be reset or stopped.
  */
 export type ActiveDrill = Selection & { nodes: NodeNames; before: Before } & (
     | { phase: "preparing"; by: ProcessId; journal?: string }
@@ -36,14 +46,17 @@ export interface Snapshots {
   areSupported(): Promise<boolean>;
   save(): Promise<{ name: string } | { refusal: string }>;
   /**
-   * Restores a snapshot. Unless `discard` is set, it first saves the cluster as another one, whose name `onSaved` gets.
+   * Restores a snapshot. Unless `discard` is set, it first saves the cluster as another one, whose
+   * name `onSaved` gets.
    * @throws ConsentError if the cluster can't be saved
    */
   restore(name: string, discard: boolean, onSaved: (name: string) => void): Promise<void>;
   remove(name: string): Promise<void>;
 }
 
-/** Everything that drills need from a real cluster (`host/environment.ts`) or from the playground. */
+/**
+ * Everything that drills need from a real cluster (`host/environment.ts`) or from the playground.
+ */
 export interface DrillEnvironment {
   /** Labs and drills share the cluster, its lock, and the learner's journals. */
   readonly lab: LabEnvironment;
@@ -61,6 +74,7 @@ export interface DrillEnvironment {
 }
 
 /** Whether `flotilla why` and the timeline are locked, because they would give the causes away. */
-export const locks = (active: ActiveDrill | undefined): boolean => active !== undefined && active.phase !== "finished";
+export const locks = (active: ActiveDrill | undefined): boolean =>
+  active !== undefined && active.phase !== "finished";
 
 export const isLocked = (env: Pick<DrillEnvironment, "active">): boolean => locks(env.active());

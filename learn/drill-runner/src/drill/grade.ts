@@ -17,20 +17,29 @@ import { takeInventory } from "./cluster.ts";
 import type { DrillEnvironment } from "./environment.ts";
 import { DrillScripts, type OwnedCheck } from "./scripts.ts";
 
-/** A working cluster passes its safeguards at once. This only allows for a request that fails by chance. */
+/**
+ * A working cluster passes its safeguards at once. This only allows for a request that fails by
+ * chance.
+ */
 const SAFEGUARD_TIMEOUT_MS = 5_000;
-/** On a busy host, the first attempt at a check may use up its whole timeout. That alone must not cost points. */
+/**
+ * On a busy host, the first attempt at a check may use up its whole timeout. That alone must not
+ * cost points.
+ */
 const MIN_ATTEMPTS = 2;
 
 export type Finding = CheckResult & { output: string };
 
 export interface Grade {
-  /** The stage that has failed, after which no other has run. Undefined if the repair has passed. */
+  /**
+   * The stage that has failed, after which no other has run. Undefined if the repair has passed.
+   */
   failed: Stage | undefined;
   findings: Finding[];
 }
 
-const owned = (owner: Bound<Fixture>, checks: readonly Check[]): OwnedCheck[] => checks.map((check) => ({ owner, check }));
+const owned = (owner: Bound<Fixture>, checks: readonly Check[]): OwnedCheck[] =>
+  checks.map((check) => ({ owner, check }));
 
 /** Returns the checks that pass exactly if the application works and no symptom shows. */
 export const getHealthChecks = ({ symptoms, application, causes }: Drill): OwnedCheck[] => [
@@ -38,40 +47,69 @@ export const getHealthChecks = ({ symptoms, application, causes }: Drill): Owned
   ...[application, ...causes].flatMap((owner) => owned(owner, owner.checks)),
 ];
 
-export const getRecoveryTimeout = ({ causes }: Drill): number => 1000 * Math.max(...causes.map(({ recoverySeconds }) => recoverySeconds));
+export const getRecoveryTimeout = ({ causes }: Drill): number =>
+  1000 * Math.max(...causes.map(({ recoverySeconds }) => recoverySeconds));
 
 /**
  * Runs the stages of grading until one fails.
  * @param healthy the inventory before the causes were injected
  * @param symptomTimeoutMs how long the symptoms may take to disappear
  */
-export async function grade(env: DrillEnvironment, drill: Drill, healthy: Inventory, symptomTimeoutMs: number): Promise<Grade> {
+export async function grade(
+  env: DrillEnvironment,
+  drill: Drill,
+  healthy: Inventory,
+  symptomTimeoutMs: number,
+): Promise<Grade> {
   const scripts = new DrillScripts(env, drill);
   const fixtures = [...drill.causes.toReversed(), drill.application];
 
-  const runChecks = (stage: Stage, checks: readonly OwnedCheck[], timeoutMs: number): Promise<Finding[]> =>
+  const runChecks = (
+    stage: Stage,
+    checks: readonly OwnedCheck[],
+    timeoutMs: number,
+  ): Promise<Finding[]> =>
     Promise.all(
       checks.map(async (each) => {
-        const text = localize((_, language) => fillText(each.check[language], each.owner.variables));
-        return { stage, text, ...(await scripts.until(each, "passes", timeoutMs, stage === "symptoms" ? 1 : MIN_ATTEMPTS)) };
+        const text = localize((_, language) =>
+          fillText(each.check[language], each.owner.variables),
+        );
+        return {
+          stage,
+          text,
+          ...(await scripts.until(
+            each,
+            "passes",
+            timeoutMs,
+            stage === "symptoms" ? 1 : MIN_ATTEMPTS,
+          )),
+        };
       }),
     );
 
   const afterRestart = async (): Promise<Finding[]> => {
     for (const fixture of fixtures) {
       const outcome = await scripts.run(fixture, fixture.restart);
-      if (!outcome.passed) return [{ stage: "restart", text: localize((messages) => messages.restarts), ...outcome }];
+      if (!outcome.passed)
+        return [{ stage: "restart", text: localize((messages) => messages.restarts), ...outcome }];
     }
     return runChecks("restart", getHealthChecks(drill), getRecoveryTimeout(drill));
   };
 
   const safeguards = async (): Promise<Finding[]> => {
     const checks = fixtures.toReversed().flatMap((owner) => owned(owner, owner.safeguards));
-    return [...(await runChecks("safeguards", checks, SAFEGUARD_TIMEOUT_MS)), ...compare(healthy, await takeInventory(env.lab))];
+    return [
+      ...(await runChecks("safeguards", checks, SAFEGUARD_TIMEOUT_MS)),
+      ...compare(healthy, await takeInventory(env.lab)),
+    ];
   };
 
   const findings: Finding[] = [];
-  for (const stage of [() => runChecks("symptoms", getHealthChecks(drill), symptomTimeoutMs), afterRestart, safeguards]) {
+  for (const stage of [
+    () => runChecks("symptoms", getHealthChecks(drill), symptomTimeoutMs),
+    afterRestart,
+    safeguards,
+  ]) {
     findings.push(...(await stage()));
     const failed = findings.find(({ passed }) => !passed)?.stage;
     if (failed) return { failed, findings };
@@ -83,7 +121,9 @@ export async function grade(env: DrillEnvironment, drill: Drill, healthy: Invent
 function compare(healthy: Inventory, now: Inventory): Finding[] {
   const finding = (text: Localized, offenders: readonly string[]): Finding => ({
     stage: "safeguards",
-    text: localize((_, language) => (offenders.length === 0 ? text[language] : `${text[language]} (\`${offenders.join("`, `")}\`)`)),
+    text: localize((_, language) =>
+      offenders.length === 0 ? text[language] : `${text[language]} (\`${offenders.join("`, `")}\`)`,
+    ),
     passed: offenders.length === 0,
     output: "",
   });

@@ -1,12 +1,22 @@
 // Breaks a cluster for a drill, and returns it to its previous state.
 //
 // Invariants:
-// 1. The active drill is stored before the first change of the cluster, so an interrupted setup can be torn down.
+// 1. The active drill is stored before the first change of the cluster, so an interrupted setup can
+//    be torn down.
 // 2. No cause is injected that neither a script nor a snapshot can revert.
-// 3. A learner's cluster is restored only if it is still unhealthy after the scripts. Without `discard`, flotillad saves it first.
+// 3. A learner's cluster is restored only if it is still unhealthy after the scripts. Without
+//    `discard`, flotillad saves it first.
 // 4. Only the snapshot from before the drill is ever deleted, never one that undoes a restore.
 import { assert } from "@flotilla/base";
-import { changedSince, computeNeeds, createDrill, type Drill, findUserObjects, fits, type Inventory } from "@flotilla/drills";
+import {
+  changedSince,
+  computeNeeds,
+  createDrill,
+  type Drill,
+  findUserObjects,
+  fits,
+  type Inventory,
+} from "@flotilla/drills";
 import { createNamespace, removeNamespace } from "@flotilla/lab-runner/core";
 import { ConsentError, DrillError } from "../errors.ts";
 import type { Messages } from "../messages.ts";
@@ -24,8 +34,14 @@ export type Notify = (localize: (messages: Messages) => string) => void;
 
 type Preparing = ActiveDrill & { phase: "preparing" };
 
-/** Generates the active drill again. @throws DrillError if one of its causes no longer exists */
-export function drillFor({ catalog }: DrillEnvironment, { draw, causes, nodes }: Pick<ActiveDrill, "draw" | "causes" | "nodes">): Drill {
+/**
+ * Generates the active drill again.
+ * @throws DrillError if one of its causes no longer exists
+ */
+export function drillFor(
+  { catalog }: DrillEnvironment,
+  { draw, causes, nodes }: Pick<ActiveDrill, "draw" | "causes" | "nodes">,
+): Drill {
   return createDrill(catalog, draw, causesNamed(catalog, causes), nodes);
 }
 
@@ -43,19 +59,30 @@ export async function checkSize(env: DrillEnvironment, { causes }: Selection): P
   const { size } = await describeCluster(env);
   if (fits(needs, size)) return;
   if (!size.realNodes) throw new DrillError((messages) => messages.needsRealCluster);
-  if (needs.snapshots && !size.snapshots) throw new DrillError((messages) => messages.needsSnapshot);
-  throw new DrillError((messages) => (needs.nodeDisks && !size.nodeDisks ? messages.needsDisks : messages.needsNodes(needs)));
+  if (needs.snapshots && !size.snapshots)
+    throw new DrillError((messages) => messages.needsSnapshot);
+  throw new DrillError((messages) =>
+    needs.nodeDisks && !size.nodeDisks ? messages.needsDisks : messages.needsNodes(needs),
+  );
 }
 
-/** Checks that the cluster is suitable for drills, and saves its state. @throws DrillError */
-export async function saveCluster({ lab, catalog, snapshots }: DrillEnvironment, force: boolean, notify: Notify): Promise<Before> {
+/**
+ * Checks that the cluster is suitable for drills, and saves its state.
+ * @throws DrillError
+ */
+export async function saveCluster(
+  { lab, catalog, snapshots }: DrillEnvironment,
+  force: boolean,
+  notify: Notify,
+): Promise<Before> {
   if (lab.activeLab()) throw new DrillError((messages) => messages.labRunning);
   const problem = await awaitHealth(lab, HEALTH_TIMEOUT_MS);
   if (problem !== undefined) throw new DrillError((messages) => messages.unhealthy(problem));
   const [inventory, namespaces] = await Promise.all([takeInventory(lab), lab.namespaces()]);
   const [own] = findUserObjects(inventory);
   // Without snapshots, as in the playground, nothing of the user's can be lost.
-  if (own !== undefined && snapshots && !force) throw new ConsentError("force", (messages) => messages.clusterInUse(own));
+  if (own !== undefined && snapshots && !force)
+    throw new ConsentError("force", (messages) => messages.clusterInUse(own));
   await lab.makeImages(catalog.application.images, lab.scripts("default", {}), () => {});
   if (!snapshots) return { inventory, namespaces };
 
@@ -72,33 +99,60 @@ export async function saveCluster({ lab, catalog, snapshots }: DrillEnvironment,
  * @param journal the attempt to continue, after a reset
  * @throws DrillError
  */
-export async function reserve(env: DrillEnvironment, selection: Selection, before: Before, journal?: string): Promise<Preparing> {
+export async function reserve(
+  env: DrillEnvironment,
+  selection: Selection,
+  before: Before,
+  journal?: string,
+): Promise<Preparing> {
   const { nodes } = await describeCluster(env);
   const { namespace, causes } = drillFor(env, { ...selection, nodes });
-  if (computeNeeds(causes).snapshots && !before.snapshot) throw new DrillError((messages) => messages.needsSnapshot);
+  if (computeNeeds(causes).snapshots && !before.snapshot)
+    throw new DrillError((messages) => messages.needsSnapshot);
   if (Object.hasOwn(before.inventory.objects, `namespaces/${namespace}`))
     throw new DrillError((messages) => messages.namespaceTaken(namespace));
-  const active: Preparing = { ...selection, nodes, before, phase: "preparing", by: env.lab.self, ...(journal && { journal }) };
+  const active: Preparing = {
+    ...selection,
+    nodes,
+    before,
+    phase: "preparing",
+    by: env.lab.self,
+    ...(journal && { journal }),
+  };
   env.setActive(active);
   return active;
 }
 
-/** Forgets the active drill, which has been torn down, and deletes the snapshot from before it unless the user may need that. */
-export async function release(env: DrillEnvironment, { snapshot }: Before, result?: TearDown): Promise<void> {
+/**
+ * Forgets the active drill, which has been torn down, and deletes the snapshot from before it
+ * unless the user may need that.
+ */
+export async function release(
+  env: DrillEnvironment,
+  { snapshot }: Before,
+  result?: TearDown,
+): Promise<void> {
   env.setActive(undefined);
   if (snapshot && result?.outcome !== "changed") await env.snapshots?.remove(snapshot.name);
 }
 
-/** Switches kubectl back from the drill's namespace, with which new objects would be deleted. One that the user has chosen stays. */
+/**
+ * Switches kubectl back from the drill's namespace, with which new objects would be deleted. One
+ * that the user has chosen stays.
+ */
 export async function leaveNamespace(
   env: DrillEnvironment,
   active: Pick<ActiveDrill, "draw" | "causes" | "nodes" | "before">,
 ): Promise<void> {
   const { namespace } = drillFor(env, active);
-  const elsewhere = Object.entries(await env.lab.namespaces()).filter(([, current]) => current !== namespace);
+  const elsewhere = Object.entries(await env.lab.namespaces()).filter(
+    ([, current]) => current !== namespace,
+  );
   const moved = new Set(elsewhere.map(([kubeconfig]) => kubeconfig));
   await env.lab.useNamespaces(
-    Object.fromEntries(Object.entries(active.before.namespaces).filter(([kubeconfig]) => !moved.has(kubeconfig))),
+    Object.fromEntries(
+      Object.entries(active.before.namespaces).filter(([kubeconfig]) => !moved.has(kubeconfig)),
+    ),
   );
 }
 
@@ -107,35 +161,55 @@ export async function leaveNamespace(
  * @returns the objects that a repair must keep
  * @throws ScriptError
  */
-export async function deploy(env: DrillEnvironment, drill: Drill, before: Before): Promise<Inventory> {
+export async function deploy(
+  env: DrillEnvironment,
+  drill: Drill,
+  before: Before,
+): Promise<Inventory> {
   const scripts = new DrillScripts(env, drill);
   await createNamespace(env.lab, drill.namespace);
-  for (const fixture of [drill.application, ...drill.symptoms, ...drill.causes]) await scripts.mustRun(fixture, "setUp", fixture.setUp);
+  for (const fixture of [drill.application, ...drill.symptoms, ...drill.causes])
+    await scripts.mustRun(fixture, "setUp", fixture.setUp);
   await Promise.all(
     getHealthChecks(drill).map(async (each) => {
       const { passed, output } = await scripts.until(each, "passes", APPLICATION_TIMEOUT_MS);
-      if (!passed) throw new ScriptError(`"${each.check.en}" fails before anything is broken:\n${output}`);
+      if (!passed)
+        throw new ScriptError(`"${each.check.en}" fails before anything is broken:\n${output}`);
     }),
   );
   const { objects, administrators } = await takeInventory(env.lab);
   const own = new Set(findUserObjects(before.inventory));
-  return { objects: Object.fromEntries(Object.entries(objects).filter(([key]) => !own.has(key))), administrators };
+  return {
+    objects: Object.fromEntries(Object.entries(objects).filter(([key]) => !own.has(key))),
+    administrators,
+  };
 }
 
-/** Injects the causes. Each one's symptom must show before the next is injected, so that the whole ticket is true. @throws ScriptError */
+/**
+ * Injects the causes. Each one's symptom must show before the next is injected, so that the whole
+ * ticket is true.
+ * @throws ScriptError
+ */
 export async function inject(env: DrillEnvironment, drill: Drill): Promise<void> {
   const scripts = new DrillScripts(env, drill);
   for (const cause of drill.causes) {
     await scripts.mustRun(cause, "break", cause.break);
     const symptom = drill.symptoms.find(({ name }) => name === cause.symptom);
     assert(symptom, "a drill has the symptom of each cause");
-    const { passed } = await scripts.until({ owner: symptom, check: symptom.check }, "fails", SYMPTOM_TIMEOUT_MS);
+    const { passed } = await scripts.until(
+      { owner: symptom, check: symptom.check },
+      "fails",
+      SYMPTOM_TIMEOUT_MS,
+    );
     if (passed) throw new ScriptError(`${cause.name} doesn't cause the symptom ${symptom.name}`);
   }
 }
 
 export interface TearDown {
-  /** Why the scripts weren't enough: errors, and objects that differ from before the drill. Empty if they were. */
+  /**
+   * Why the scripts weren't enough: errors, and objects that differ from before the drill. Empty if
+   * they were.
+   */
   problems: string[];
   /**
    * - "reverted": what was there before the drill is unchanged. There may be new objects
@@ -148,7 +222,9 @@ export interface TearDown {
 export interface TearDownOptions {
   discard: boolean;
   notify: Notify;
-  /** Whether any difference causes a restore, so that one trial of a proof can't affect the next. */
+  /**
+   * Whether any difference causes a restore, so that one trial of a proof can't affect the next.
+   */
   isTrial?: boolean;
 }
 
@@ -164,7 +240,12 @@ export async function tearDown(
   const { lab, snapshots } = env;
   const { inventory, snapshot } = active.before;
 
-  const { isHealthy, failures } = await revert(env, drillFor(env, active), snapshot?.clusterUid, notify);
+  const { isHealthy, failures } = await revert(
+    env,
+    drillFor(env, active),
+    snapshot?.clusterUid,
+    notify,
+  );
   await leaveNamespace(env, active);
   const changes = isHealthy ? changedSince(inventory, await takeInventory(lab)) : [];
   const problems = [...failures, ...changes];
@@ -180,11 +261,15 @@ export async function tearDown(
   const altered = changes.filter((key) => Object.hasOwn(inventory.objects, key));
   if (failures.length === 0 && altered.length === 0) return { problems, outcome: "reverted" };
 
-  if (snapshot) notify((messages) => messages.notRestored(formatCommand(env, `snapshot restore ${snapshot.name}`)));
+  if (snapshot)
+    notify((messages) =>
+      messages.notRestored(formatCommand(env, `snapshot restore ${snapshot.name}`)),
+    );
   return { problems, outcome: "changed" };
 }
 
-const formatCommand = ({ program = "flotilla" }: DrillEnvironment, args: string): string => `${program} ${args}`;
+const formatCommand = ({ program = "flotilla" }: DrillEnvironment, args: string): string =>
+  `${program} ${args}`;
 
 /** Runs the `cleanUp` scripts and deletes the namespace. */
 async function revert(
@@ -204,7 +289,12 @@ async function revert(
   for (const fixture of [...drill.causes.toReversed(), ...drill.symptoms, drill.application]) {
     const { passed, output, archives } = await scripts.run(fixture, fixture.cleanUp);
     for (const { node, path } of archives) {
-      notify((messages) => messages.filesReverted(node, formatCommand(env, `ssh ${node} 'tar -xzf ${path} -C "$NODE_ROOT"'`)));
+      notify((messages) =>
+        messages.filesReverted(
+          node,
+          formatCommand(env, `ssh ${node} 'tar -xzf ${path} -C "$NODE_ROOT"'`),
+        ),
+      );
     }
     if (!passed) failures.push(`cleanUp of ${fixture.name} failed:\n${output}`);
   }
@@ -212,6 +302,8 @@ async function revert(
   const damage = await findDamage();
   if (damage !== undefined) return { isHealthy: false, failures: [...failures, damage] };
 
-  await removeNamespace(env.lab, drill.namespace, true).catch((error: Error) => failures.push(error.message));
+  await removeNamespace(env.lab, drill.namespace, true).catch((error: Error) =>
+    failures.push(error.message),
+  );
   return { isHealthy: true, failures };
 }

@@ -1,12 +1,31 @@
-// Proves that drills are fair: a cause breaks the cluster, the cluster doesn't heal by itself, the solution passes grading, and crude
-// shortcuts don't. It uses the same setup, grading and teardown as a learner's drill.
+// Proves that drills are fair: a cause breaks the cluster, the cluster doesn't heal by itself, the
+// solution passes grading, and crude shortcuts don't. It uses the same setup, grading and teardown
+// as a learner's drill.
 import { sleep } from "@flotilla/base";
-import { type Catalog, type Cause, type Drill, findDraw, fits, type Inventory, type Needs, pickCauses } from "@flotilla/drills";
+import {
+  type Catalog,
+  type Cause,
+  type Drill,
+  findDraw,
+  fits,
+  type Inventory,
+  type Needs,
+  pickCauses,
+} from "@flotilla/drills";
 import { DrillError } from "../errors.ts";
 import { describeCluster } from "./cluster.ts";
 import type { DrillEnvironment, Selection } from "./environment.ts";
 import { type Grade, getRecoveryTimeout, grade } from "./grade.ts";
-import { deploy, drillFor, inject, release, reserve, saveCluster, type TearDownOptions, tearDown } from "./lifecycle.ts";
+import {
+  deploy,
+  drillFor,
+  inject,
+  release,
+  reserve,
+  saveCluster,
+  type TearDownOptions,
+  tearDown,
+} from "./lifecycle.ts";
 import { DrillScripts } from "./scripts.ts";
 
 export interface ProofOptions {
@@ -21,7 +40,10 @@ export interface ProofOptions {
   discard?: boolean | undefined;
 }
 
-/** One run of a drill, from setup to teardown. It is JSON, and works on any cluster that is large enough. */
+/**
+ * One run of a drill, from setup to teardown. It is JSON, and works on any cluster that is large
+ * enough.
+ */
 export interface Trial {
   title: string;
   selection: Selection;
@@ -38,43 +60,77 @@ export interface TrialResult {
   restoredFor?: string;
 }
 
-/** Returns the trials that fit a cluster, and the requested causes that don't. @throws DrillError for an unknown name */
-export function planTrials(catalog: Catalog, cluster: Needs, options: ProofOptions): { trials: Trial[]; skipped: string[] } {
+/**
+ * Returns the trials that fit a cluster, and the requested causes that don't.
+ * @throws DrillError for an unknown name
+ */
+export function planTrials(
+  catalog: Catalog,
+  cluster: Needs,
+  options: ProofOptions,
+): { trials: Trial[]; skipped: string[] } {
   const { names, seed, only, combinations } = options;
   const isNamed = (cause: Cause, name: string) => name === cause.name || name === cause.topic;
   const unknown = names.find((name) => !catalog.causes.some((cause) => isNamed(cause, name)));
   if (unknown !== undefined) throw new DrillError((messages) => messages.noCause(unknown));
-  const requested = catalog.causes.filter((cause) => names.length === 0 || names.some((name) => isNamed(cause, name)));
+  const requested = catalog.causes.filter(
+    (cause) => names.length === 0 || names.some((name) => isNamed(cause, name)),
+  );
   const causes = requested.filter(({ needs }) => fits(needs, cluster));
   const skipped = requested.filter((cause) => !causes.includes(cause)).map(({ name }) => name);
-  if (combinations !== undefined) return { trials: planCombinations(catalog, cluster, causes, seed, combinations), skipped };
+  if (combinations !== undefined)
+    return { trials: planCombinations(catalog, cluster, causes, seed, combinations), skipped };
   const trials = causes.flatMap(({ name, level, shortcuts }): Trial[] => {
     const selection = { draw: { seed, level }, causes: [name], isChosen: true };
     const solution: Trial = { title: `${name}: solution`, selection, plan: { kind: "solution" } };
     const others = shortcuts.map(
-      (each): Trial => ({ title: `${name}: shortcut ${each.name}`, selection, plan: { kind: "shortcut", name: each.name } }),
+      (each): Trial => ({
+        title: `${name}: shortcut ${each.name}`,
+        selection,
+        plan: { kind: "shortcut", name: each.name },
+      }),
     );
     return [...(only === "shortcuts" ? [] : [solution]), ...(only === "solution" ? [] : others)];
   });
   return { trials, skipped };
 }
 
-/** Draws drills as learners get them, and keeps distinct combinations that have one of the `wanted` causes. */
-function planCombinations(catalog: Catalog, cluster: Needs, wanted: readonly Cause[], firstSeed: number, count: number): Trial[] {
+/**
+ * Draws drills as learners get them, and keeps distinct combinations that have one of the `wanted`
+ * causes.
+ */
+function planCombinations(
+  catalog: Catalog,
+  cluster: Needs,
+  wanted: readonly Cause[],
+  firstSeed: number,
+  count: number,
+): Trial[] {
   const trials = new Map<string, Trial>();
   const seedsMax = count * catalog.causes.length;
   for (let tried = 0; trials.size < count && tried < seedsMax; tried++) {
-    const draw = findDraw(catalog, { seed: firstSeed + tried, level: tried % 2 === 0 ? 3 : 2 }, ({ needs }) => fits(needs, cluster));
+    const draw = findDraw(
+      catalog,
+      { seed: firstSeed + tried, level: tried % 2 === 0 ? 3 : 2 },
+      ({ needs }) => fits(needs, cluster),
+    );
     const picked = draw ? pickCauses(catalog, draw) : [];
     if (!draw || picked.length < 2 || !picked.some((cause) => wanted.includes(cause))) continue;
     const causes = picked.map(({ name }) => name);
     const title = `--level ${draw.level} --seed ${draw.seed} (${causes.join(" + ")})`;
-    trials.set(causes.toSorted().join(), { title, selection: { draw, causes, isChosen: false }, plan: { kind: "combination" } });
+    trials.set(causes.toSorted().join(), {
+      title,
+      selection: { draw, causes, isChosen: false },
+      plan: { kind: "combination" },
+    });
   }
   return [...trials.values()];
 }
 
-/** Runs all trials on one cluster. @throws DrillError if the cluster is unsuitable */
+/**
+ * Runs all trials on one cluster.
+ * @throws DrillError if the cluster is unsuitable
+ */
 export async function prove(
   env: DrillEnvironment,
   options: ProofOptions,
@@ -82,7 +138,13 @@ export async function prove(
   notify: TearDownOptions["notify"],
 ): Promise<string[]> {
   const { trials, skipped } = planTrials(env.catalog, (await describeCluster(env)).size, options);
-  for (const trial of trials) report(await runTrial(env, trial, options.symptomTimeoutMs, { discard: options.discard === true, notify }));
+  for (const trial of trials)
+    report(
+      await runTrial(env, trial, options.symptomTimeoutMs, {
+        discard: options.discard === true,
+        notify,
+      }),
+    );
   return skipped;
 }
 
@@ -105,7 +167,12 @@ export function runTrial(
     const active = await reserve(env, selection, await saveCluster(env, false, options.notify));
     const drill = drillFor(env, active);
     try {
-      const proof = new Proof(env, drill, await deploy(env, drill, active.before), symptomTimeoutMs);
+      const proof = new Proof(
+        env,
+        drill,
+        await deploy(env, drill, active.before),
+        symptomTimeoutMs,
+      );
       await proof.expectDetected(false, "before break");
       endPhase("deploy");
       await inject(env, drill);
@@ -123,12 +190,16 @@ export function runTrial(
     await release(env, active.before);
     endPhase("teardown");
     if (outcome === "restored") result.restoredFor = problems.join(", ");
-    else if (problems.length > 0) result.problem ??= `the cluster isn't as before after cleanUp: ${problems.join(", ")}`;
+    else if (problems.length > 0)
+      result.problem ??= `the cluster isn't as before after cleanUp: ${problems.join(", ")}`;
     return result;
   });
 }
 
-/** The assertions about a drill that has been deployed. Each throws an Error that tells the author what is wrong. */
+/**
+ * The assertions about a drill that has been deployed. Each throws an Error that tells the author
+ * what is wrong.
+ */
 class Proof {
   private readonly env: DrillEnvironment;
   private readonly drill: Drill;
@@ -147,25 +218,39 @@ class Proof {
   async expectDetected(expected: boolean, when: string, causes = this.drill.causes): Promise<void> {
     for (const cause of causes) {
       const { passed, output } = await this.scripts.attempt(cause, cause.detect);
-      if (passed !== expected) throw new Error(`detect of ${cause.name} must ${expected ? "pass" : "fail"} ${when}:\n${output}`);
+      if (passed !== expected)
+        throw new Error(
+          `detect of ${cause.name} must ${expected ? "pass" : "fail"} ${when}:\n${output}`,
+        );
     }
   }
 
   /** The ticket's own symptom must persist. It isn't enough that some other check fails. */
   async doingNothingFails(timeoutMs = this.symptomTimeoutMs): Promise<void> {
     for (const symptom of this.drill.symptoms) {
-      const { passed } = await this.scripts.until({ owner: symptom, check: symptom.check }, "passes", timeoutMs);
-      if (passed) throw new Error(`the symptom ${symptom.name} disappears although nothing was repaired`);
+      const { passed } = await this.scripts.until(
+        { owner: symptom, check: symptom.check },
+        "passes",
+        timeoutMs,
+      );
+      if (passed)
+        throw new Error(`the symptom ${symptom.name} disappears although nothing was repaired`);
     }
   }
 
-  /** Lets the causes of a combination take full effect, as they do while a learner reads the ticket. None may undo another's symptom. */
+  /**
+   * Lets the causes of a combination take full effect, as they do while a learner reads the ticket.
+   * None may undo another's symptom.
+   */
   async ticketStaysTrue(): Promise<void> {
     await sleep(this.env.lab.deps.clock, this.symptomTimeoutMs);
     await this.doingNothingFails(0);
   }
 
-  /** Each cause must still be in place when its turn comes. Otherwise, the learner would have to name a cause that they never saw. */
+  /**
+   * Each cause must still be in place when its turn comes. Otherwise, the learner would have to
+   * name a cause that they never saw.
+   */
   async solutionsPass(): Promise<void> {
     for (const cause of this.drill.causes.toReversed()) {
       await this.expectDetected(true, "before its solution", [cause]);
@@ -176,7 +261,10 @@ class Proof {
     await this.expectDetected(false, "after its solution");
   }
 
-  /** A shortcut must fail at the stage that its author expects. If it failed earlier by accident, the later stage would be untested. */
+  /**
+   * A shortcut must fail at the stage that its author expects. If it failed earlier by accident,
+   * the later stage would be untested.
+   */
   async shortcutFails(name: string): Promise<void> {
     for (const cause of this.drill.causes) {
       for (const { run, fails } of cause.shortcuts.filter((shortcut) => shortcut.name === name)) {
@@ -187,22 +275,31 @@ class Proof {
           this.healthy,
           fails === "symptoms" ? this.symptomTimeoutMs : getRecoveryTimeout(this.drill),
         );
-        if (result.failed !== fails) throw new Error(`the shortcut must fail at the stage ${fails}, but it ${verdictOf(result)}`);
+        if (result.failed !== fails)
+          throw new Error(
+            `the shortcut must fail at the stage ${fails}, but it ${verdictOf(result)}`,
+          );
       }
     }
   }
 }
 
 function verdictOf({ failed, findings }: Grade): string {
-  const failures = findings.filter(({ passed }) => !passed).map(({ text, output }) => `✗ ${text.en}\n${output}`);
+  const failures = findings
+    .filter(({ passed }) => !passed)
+    .map(({ text, output }) => `✗ ${text.en}\n${output}`);
   return failed ? `fails at the stage ${failed}:\n${failures.join("\n")}` : "passes";
 }
 
 /** Formats a result as one line, followed by the indented problem. */
 export function trialText({ title, problem, durationsMs, restoredFor }: TrialResult): string {
-  const phases = Object.entries(durationsMs).map(([phase, durationMs]) => `${phase} ${(durationMs / 1000).toFixed(1)} s`);
-  const details = [problem, restoredFor && `the snapshot was restored: ${restoredFor}`].flatMap((text) =>
-    text ? text.trim().split("\n") : [],
+  const phases = Object.entries(durationsMs).map(
+    ([phase, durationMs]) => `${phase} ${(durationMs / 1000).toFixed(1)} s`,
   );
-  return [`${problem === undefined ? "✓" : "✗"} ${title} (${phases.join(", ")})`, ...details].join("\n    ");
+  const details = [problem, restoredFor && `the snapshot was restored: ${restoredFor}`].flatMap(
+    (text) => (text ? text.trim().split("\n") : []),
+  );
+  return [`${problem === undefined ? "✓" : "✗"} ${title} (${phases.join(", ")})`, ...details].join(
+    "\n    ",
+  );
 }

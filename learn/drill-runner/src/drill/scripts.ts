@@ -5,7 +5,10 @@ import type { DrillEnvironment } from "./environment.ts";
 
 const SCRIPT_TIMEOUT_MS = 120_000;
 const ATTEMPT_TIMEOUT_MS = 15_000;
-/** Checks are repeated quickly at first, because a learner is waiting, and then more slowly, because they cost CPU time. */
+/**
+ * Checks are repeated quickly at first, because a learner is waiting, and then more slowly, because
+ * they cost CPU time.
+ */
 const MIN_INTERVAL_MS = 200;
 const MAX_INTERVAL_MS = 3_000;
 const MAX_OUTPUT_LINES = 8;
@@ -21,7 +24,10 @@ export interface Outcome {
   passed: boolean;
   /** The tail of what it has printed. It is for authors, since it may give a cause away. */
   output: string;
-  /** The archives in which it has saved files before it replaced them. It announces each with the line "undo: NODE PATH". */
+  /**
+   * The archives in which it has saved files before it replaced them. It announces each with the
+   * line "undo: NODE PATH".
+   */
   archives: { node: string; path: string }[];
 }
 
@@ -33,7 +39,10 @@ export class ScriptError extends Error {
 const outcomeOf = ({ code, output, errors }: ScriptResult): Outcome => ({
   passed: code === 0,
   output: `${output}${errors}(exit code ${code})`.split("\n").slice(-MAX_OUTPUT_LINES).join("\n"),
-  archives: [...output.matchAll(/^undo: (\S+) (\S+)$/gm)].map(([, node = "", path = ""]) => ({ node, path })),
+  archives: [...output.matchAll(/^undo: (\S+) (\S+)$/gm)].map(([, node = "", path = ""]) => ({
+    node,
+    path,
+  })),
 });
 
 /** Runs the scripts of one drill. */
@@ -46,14 +55,25 @@ export class DrillScripts {
     this.drill = drill;
   }
 
-  async run(owner: Bound<Fixture>, script: string, timeoutMs = SCRIPT_TIMEOUT_MS): Promise<Outcome> {
+  async run(
+    owner: Bound<Fixture>,
+    script: string,
+    timeoutMs = SCRIPT_TIMEOUT_MS,
+  ): Promise<Outcome> {
     if (script === "") return { passed: true, output: "", archives: [] };
     const { namespace, library } = this.drill;
     const scripts = this.env.scripts(namespace, owner.variables);
-    return outcomeOf(await withTimeout(this.env.lab.deps.clock, timeoutMs, (signal) => scripts.run(`${library}\n${script}`, signal)));
+    return outcomeOf(
+      await withTimeout(this.env.lab.deps.clock, timeoutMs, (signal) =>
+        scripts.run(`${library}\n${script}`, signal),
+      ),
+    );
   }
 
-  /** @param what names the script in the error @throws ScriptError */
+  /**
+   * @param what names the script in the error
+   * @throws ScriptError
+   */
   async mustRun(owner: Bound<Fixture>, what: string, script: string): Promise<void> {
     const { passed, output } = await this.run(owner, script);
     if (!passed) throw new ScriptError(`${what} of ${owner.name} failed:\n${output}`);
@@ -64,14 +84,26 @@ export class DrillScripts {
     return this.run(owner, script, ATTEMPT_TIMEOUT_MS);
   }
 
-  /** Repeats a check until it passes or fails, as expected, or until the time is up. Returns its last outcome. */
-  async until({ owner, check }: OwnedCheck, expected: "passes" | "fails", timeoutMs: number, minAttempts = 1): Promise<Outcome> {
+  /**
+   * Repeats a check until it passes or fails, as expected, or until the time is up. Returns its
+   * last outcome.
+   */
+  async until(
+    { owner, check }: OwnedCheck,
+    expected: "passes" | "fails",
+    timeoutMs: number,
+    minAttempts = 1,
+  ): Promise<Outcome> {
     const { clock } = this.env.lab.deps;
     const startMs = clock.monotonic();
     for (let attempts = 1; ; attempts++) {
       const outcome = await this.attempt(owner, check.run);
       const waitedMs = clock.monotonic() - startMs;
-      if (outcome.passed === (expected === "passes") || (waitedMs >= timeoutMs && attempts >= minAttempts)) return outcome;
+      if (
+        outcome.passed === (expected === "passes") ||
+        (waitedMs >= timeoutMs && attempts >= minAttempts)
+      )
+        return outcome;
       await sleep(clock, Math.min(Math.max(waitedMs / 8, MIN_INTERVAL_MS), MAX_INTERVAL_MS));
     }
   }

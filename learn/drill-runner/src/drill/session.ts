@@ -1,4 +1,5 @@
-// The learner's commands. All state is in the journal and the active drill, so each command may come from another process.
+// The learner's commands. All state is in the journal and the active drill, so each command may
+// come from another process.
 import { randomInt, uuid } from "@flotilla/base";
 import {
   type Attempt,
@@ -50,14 +51,20 @@ import {
 } from "./lifecycle.ts";
 import { DrillScripts, ScriptError } from "./scripts.ts";
 
-/** How long a check waits for the symptoms to disappear. The learner may have submitted while pods were still starting. */
+/**
+ * How long a check waits for the symptoms to disappear. The learner may have submitted while pods
+ * were still starting.
+ */
 const SYMPTOM_TIMEOUT_MS = 15_000;
 
 type StartCommand = DrillCommand & { action: "start" };
 type Consents = Pick<StartCommand, "force" | "discard">;
 type Open = ActiveDrill & { phase: "open" };
 
-/** Each method that changes something holds the cluster's lock, and throws a DrillError if the learner can't do that now. */
+/**
+ * Each method that changes something holds the cluster's lock, and throws a DrillError if the
+ * learner can't do that now.
+ */
 export class DrillSession {
   private readonly env: DrillEnvironment;
   private readonly onBusy: () => void;
@@ -73,7 +80,9 @@ export class DrillSession {
     this.onBusy = onBusy;
   }
 
-  /** Returns the drill as the learner may see it. Undefined if there is none, or if it isn't set up. */
+  /**
+   * Returns the drill as the learner may see it. Undefined if there is none, or if it isn't set up.
+   */
   view(): DrillView | undefined {
     const active = this.env.active();
     if (!active || active.phase === "preparing") return undefined;
@@ -89,11 +98,16 @@ export class DrillSession {
 
   async topics(): Promise<TopicRow[]> {
     const { lab, catalog } = this.env;
-    const attempts = listJournals(lab.archive, lab.student, "drill-started").map((lines) => replayDrill(lines.map(entryIn<DrillEntry>)));
+    const attempts = listJournals(lab.archive, lab.student, "drill-started").map((lines) =>
+      replayDrill(lines.map(entryIn<DrillEntry>)),
+    );
     return buildTopicRows(catalog, (await describeCluster(this.env)).size, attempts, lab.language);
   }
 
-  /** Finishes the drill if the exam's time is up, or if a command was interrupted while it finished it. */
+  /**
+   * Finishes the drill if the exam's time is up, or if a command was interrupted while it finished
+   * it.
+   */
   async refresh(): Promise<void> {
     const active = this.env.active();
     if (active?.phase === "open" && this.isOver(active)) await this.exclusively(async () => {});
@@ -101,31 +115,52 @@ export class DrillSession {
 
   start(command: StartCommand): Promise<void> {
     return this.exclusively(async (active) => {
-      if (active && this.isUnfinished(active)) throw new DrillError((messages) => messages.alreadyOpen);
+      if (active && this.isUnfinished(active))
+        throw new DrillError((messages) => messages.alreadyOpen);
       await this.begin(await this.select(command), command);
     });
   }
 
   next(consents: Consents): Promise<void> {
     return this.exclusively(async (active) => {
-      if (active?.phase !== "finished") throw new DrillError((messages) => (active ? messages.alreadyOpen : messages.noDrill));
+      if (active?.phase !== "finished")
+        throw new DrillError((messages) => (active ? messages.alreadyOpen : messages.noDrill));
       const { exam, draw } = active;
       const attempt = this.attempt(active.journal);
-      if (exam && buildExamView(exam, attempt, this.now()).result) throw new DrillError((messages) => messages.examOver);
-      if (exam) await this.resume(active, this.selectFromExam(advanceExam(exam, attempt, this.now())), consents);
-      else await this.begin(await this.select({ action: "start", level: draw.level, topic: draw.topic }), consents);
+      if (exam && buildExamView(exam, attempt, this.now()).result)
+        throw new DrillError((messages) => messages.examOver);
+      if (exam)
+        await this.resume(
+          active,
+          this.selectFromExam(advanceExam(exam, attempt, this.now())),
+          consents,
+        );
+      else
+        await this.begin(
+          await this.select({ action: "start", level: draw.level, topic: draw.topic }),
+          consents,
+        );
     });
   }
 
-  /** Sets the drill up again. An attempt at a cluster that is still broken continues, with its hints and its clock. */
+  /**
+   * Sets the drill up again. An attempt at a cluster that is still broken continues, with its hints
+   * and its clock.
+   */
   reset(consents: Consents): Promise<void> {
     return this.exclusively(async (active) => {
       if (!active) throw new DrillError((messages) => messages.noDrill);
       const { draw, causes, isChosen, exam, journal } = active;
       const state = journal === undefined ? "broken" : this.attempt(journal).progress.state;
       if (state === "repaired") throw new DrillError((messages) => messages.alreadyRepaired);
-      if (state === "finished" && exam) throw new DrillError((messages) => messages.noSecondAttempt);
-      await this.resume(active, { draw, causes, isChosen, ...(exam && { exam }) }, consents, state === "broken" ? journal : undefined);
+      if (state === "finished" && exam)
+        throw new DrillError((messages) => messages.noSecondAttempt);
+      await this.resume(
+        active,
+        { draw, causes, isChosen, ...(exam && { exam }) },
+        consents,
+        state === "broken" ? journal : undefined,
+      );
     });
   }
 
@@ -146,9 +181,12 @@ export class DrillSession {
       const sinceMs = this.now();
       const candidates = causesWithHints(drill, attempt);
       const scripts = new DrillScripts(this.env, drill);
-      const detect = async (cause: Drill["causes"][number]) => ((await scripts.attempt(cause, cause.detect)).passed ? [cause] : []);
-      // A hint about a cause that the learner has already repaired would cost them points for nothing.
-      const inPlace = drill.causes.length > 1 ? (await Promise.all(drill.causes.map(detect))).flat() : [];
+      const detect = async (cause: Drill["causes"][number]) =>
+        (await scripts.attempt(cause, cause.detect)).passed ? [cause] : [];
+      // A hint about a cause that the learner has already repaired would cost them points for
+      // nothing.
+      const inPlace =
+        drill.causes.length > 1 ? (await Promise.all(drill.causes.map(detect))).flat() : [];
       const cause = candidates.find((each) => inPlace.length === 0 || inPlace.includes(each));
       if (!cause) throw new DrillError((messages) => messages.noMoreHints);
       this.record(active.journal, { type: "hinted", sinceMs, cause: cause.name });
@@ -160,7 +198,10 @@ export class DrillSession {
       this.onBusy();
       const sinceMs = this.now();
       const { failed, findings } = await grade(this.env, drill, active.healthy, SYMPTOM_TIMEOUT_MS);
-      this.env.setActive({ ...active, lastCheck: findings.map(({ stage, text, passed }) => ({ stage, text, passed })) });
+      this.env.setActive({
+        ...active,
+        lastCheck: findings.map(({ stage, text, passed }) => ({ stage, text, passed })),
+      });
       this.record(active.journal, { type: "checked", sinceMs, ...(failed && { failed }) });
     });
   }
@@ -182,7 +223,8 @@ export class DrillSession {
   private exclusively<T>(work: (active: ActiveDrill | undefined) => Promise<T>): Promise<T> {
     return this.env.lab.withLock(async () => {
       const active = this.env.active();
-      if (active?.phase === "open" && this.isOver(active)) await this.finish(active, { type: "timed-out" });
+      if (active?.phase === "open" && this.isOver(active))
+        await this.finish(active, { type: "timed-out" });
       return work(this.env.active());
     });
   }
@@ -197,39 +239,66 @@ export class DrillSession {
       if (active.phase === "finished") throw new DrillError((messages) => messages.alreadyFinished);
       const attempt = this.attempt(active.journal);
       if (state !== "either" && attempt.progress.state !== state)
-        throw new DrillError((messages) => (state === "broken" ? messages.alreadyRepaired : messages.repairFirst));
+        throw new DrillError((messages) =>
+          state === "broken" ? messages.alreadyRepaired : messages.repairFirst,
+        );
       await work(active, drillFor(this.env, active), attempt);
     });
   }
 
   private isOver({ exam, journal }: Open): boolean {
     const attempt = this.attempt(journal);
-    return attempt.progress.state === "finished" || (exam !== undefined && this.now() >= getDeadline(exam, attempt));
+    return (
+      attempt.progress.state === "finished" ||
+      (exam !== undefined && this.now() >= getDeadline(exam, attempt))
+    );
   }
 
   /** Whether starting another drill would abandon this one, or the rest of its exam. */
   private isUnfinished(active: ActiveDrill): boolean {
     if (active.phase !== "finished") return active.phase === "open";
-    return active.exam !== undefined && !buildExamView(active.exam, this.attempt(active.journal), this.now()).result;
+    return (
+      active.exam !== undefined &&
+      !buildExamView(active.exam, this.attempt(active.journal), this.now()).result
+    );
   }
 
   private async finish({ healthy: _, ...active }: Open, event: DrillEvent): Promise<void> {
     const attempt = this.attempt(active.journal);
-    const atMs = event.type === "timed-out" && active.exam ? getDeadline(active.exam, attempt) : this.now();
-    // A check that began in time may have ended after the deadline, and a journal's times must not go backward.
+    const atMs =
+      event.type === "timed-out" && active.exam ? getDeadline(active.exam, attempt) : this.now();
+    // A check that began in time may have ended after the deadline, and a journal's times must not
+    // go backward.
     const lastMs = this.journal(active.journal).read().at(-1)?.atMs ?? atMs;
-    if (attempt.progress.state !== "finished") this.record(active.journal, event, Math.max(atMs, lastMs));
+    if (attempt.progress.state !== "finished")
+      this.record(active.journal, event, Math.max(atMs, lastMs));
     await leaveNamespace(this.env, active);
     // The recording that has the learner's actions is locked until the drill is finished.
     this.env.setActive({ ...active, phase: "finished", actions: [] });
-    this.env.setActive({ ...active, phase: "finished", actions: await this.env.actions(attempt.started.atMs) });
+    this.env.setActive({
+      ...active,
+      phase: "finished",
+      actions: await this.env.actions(attempt.started.atMs),
+    });
   }
 
-  private async select({ level = 1, topic, seed, causes = [], exam }: StartCommand): Promise<Selection> {
+  private async select({
+    level = 1,
+    topic,
+    seed,
+    causes = [],
+    exam,
+  }: StartCommand): Promise<Selection> {
     const { catalog, lab } = this.env;
-    if (topic !== undefined && !isTopic(topic)) throw new DrillError((messages) => messages.noTopic(topic));
-    if (!LEVELS.includes(level) || !Number.isSafeInteger(seed ?? 0)) throw new DrillError((messages) => messages.invalidDraw);
-    const requested: Draw = { seed: seed ?? randomInt(lab.deps.random, MAX_SEED + 1), level, ...(topic && { topic }) };
+    if (topic !== undefined && !isTopic(topic))
+      throw new DrillError((messages) => messages.noTopic(topic));
+    if (!LEVELS.includes(level) || !Number.isSafeInteger(seed ?? 0))
+      throw new DrillError((messages) => messages.invalidDraw);
+    const requested: Draw = {
+      seed: seed ?? randomInt(lab.deps.random, MAX_SEED + 1),
+      level,
+      ...(topic && { topic }),
+    };
     if (causes.length > 0) return this.selectCauses(requested.seed, causes);
     const { size } = await describeCluster(this.env);
     if (exam) {
@@ -238,7 +307,10 @@ export class DrillSession {
       return this.selectFromExam(planned);
     }
     // If no drill fits, the requested one stands in, and `checkSize` says which cluster it needs.
-    const draw = seed === undefined ? (findDraw(catalog, requested, ({ needs }) => fits(needs, size)) ?? requested) : requested;
+    const draw =
+      seed === undefined
+        ? (findDraw(catalog, requested, ({ needs }) => fits(needs, size)) ?? requested)
+        : requested;
     return this.selectDraw(draw);
   }
 
@@ -261,19 +333,24 @@ export class DrillSession {
       if (other) throw new DrillError((messages) => messages.incompatible(other.name, cause.name));
     }
     const hardest = LEVELS.findLast((each) => causes.some((cause) => cause.level === each)) ?? 1;
-    const level = hardest === 1 && causes.length > 1 ? 2 : hardest; // level 1 promises a single cause
+    // level 1 promises a single cause
+    const level = hardest === 1 && causes.length > 1 ? 2 : hardest;
     return { draw: { seed, level }, causes: names, isChosen: true };
   }
 
   /** Ends the active drill, if any, and sets up another. */
-  private async begin(selection: Selection, { force = false, discard = false }: Consents): Promise<void> {
+  private async begin(
+    selection: Selection,
+    { force = false, discard = false }: Consents,
+  ): Promise<void> {
     const { env } = this;
     await checkSize(env, selection);
     this.onBusy();
     const previous = env.active();
     const result = previous && (await tearDown(env, previous, { discard, notify: this.notify }));
     // Whoever has accepted the risk for their objects isn't asked again for each drill.
-    const hasConsented = force || (previous !== undefined && findUserObjects(previous.before.inventory).length > 0);
+    const hasConsented =
+      force || (previous !== undefined && findUserObjects(previous.before.inventory).length > 0);
     const before = await saveCluster(env, hasConsented, this.notify);
     // Only now, so that a `next` that was refused can be repeated.
     if (previous && result) await this.end(previous, result);
@@ -284,20 +361,40 @@ export class DrillSession {
     }
   }
 
-  /** Replaces the active drill without releasing it, so that it stays locked, and an interruption doesn't lose the attempt or the exam. */
-  private async resume(active: ActiveDrill, selection: Selection, { discard = false }: Consents, journal?: string): Promise<void> {
+  /**
+   * Replaces the active drill without releasing it, so that it stays locked, and an interruption
+   * doesn't lose the attempt or the exam.
+   */
+  private async resume(
+    active: ActiveDrill,
+    selection: Selection,
+    { discard = false }: Consents,
+    journal?: string,
+  ): Promise<void> {
     this.onBusy();
     const sinceMs = this.now();
     await tearDown(this.env, active, { discard, notify: this.notify });
-    await this.setUp(selection, active.before, journal === undefined ? undefined : { journal, sinceMs });
+    await this.setUp(
+      selection,
+      active.before,
+      journal === undefined ? undefined : { journal, sinceMs },
+    );
   }
 
   /** @param reset the attempt to continue, and when its reset began */
-  private async setUp(selection: Selection, before: Before, reset?: { journal: string; sinceMs: number }): Promise<void> {
+  private async setUp(
+    selection: Selection,
+    before: Before,
+    reset?: { journal: string; sinceMs: number },
+  ): Promise<void> {
     const { env } = this;
     const { by: _, ...active } = await reserve(env, selection, before, reset?.journal);
     const drill = drillFor(env, active);
-    await env.lab.useNamespaces(Object.fromEntries(Object.keys(before.namespaces).map((kubeconfig) => [kubeconfig, drill.namespace])));
+    await env.lab.useNamespaces(
+      Object.fromEntries(
+        Object.keys(before.namespaces).map((kubeconfig) => [kubeconfig, drill.namespace]),
+      ),
+    );
     let healthy: Inventory;
     try {
       healthy = await deploy(env, drill, before);
@@ -308,11 +405,18 @@ export class DrillSession {
         : error;
     }
     if (reset) this.record(reset.journal, { type: "reset", sinceMs: reset.sinceMs });
-    env.setActive({ ...active, phase: "open", journal: reset?.journal ?? this.startJournal(selection), healthy, lastCheck: [] });
+    env.setActive({
+      ...active,
+      phase: "open",
+      journal: reset?.journal ?? this.startJournal(selection),
+      healthy,
+      lastCheck: [],
+    });
   }
 
   private async end(active: ActiveDrill, result: TearDown): Promise<void> {
-    if (active.journal !== undefined && active.phase !== "finished") this.record(active.journal, { type: "gave-up" });
+    if (active.journal !== undefined && active.phase !== "finished")
+      this.record(active.journal, { type: "gave-up" });
     await release(this.env, active.before, result);
   }
 
@@ -321,7 +425,9 @@ export class DrillSession {
     const { archive, student, deps } = this.env.lab;
     const run = uuid(deps.random);
     const path = archive.pathFor(`drill-${run}`);
-    const position = exam && { exam: { seed: exam.seed, number: exam.done.length + 1, count: exam.draws.length } };
+    const position = exam && {
+      exam: { seed: exam.seed, number: exam.done.length + 1, count: exam.draws.length },
+    };
     this.record(path, { type: "drill-started", run, student, ...draw, causes, ...position });
     return path;
   }

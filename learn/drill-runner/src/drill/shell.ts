@@ -1,10 +1,20 @@
-// Drills run their scripts in Flotilla's own shell and kubectl, on real clusters too. A script therefore behaves the same everywhere, and
-// the dozens of kubectl calls of a setup or a check start no process.
+// Drills run their scripts in Flotilla's own shell and kubectl, on real clusters too. A script
+// therefore behaves the same everywhere, and the dozens of kubectl calls of a setup or a check
+// start no process.
 import type { Clock, Random } from "@flotilla/base";
 import type { Variables } from "@flotilla/drills";
 import type { Connection, Context } from "@flotilla/kubectl";
 import type { Scripts } from "@flotilla/lab-runner/core";
-import { FileTree, KUBECONFIG, kubectlProgram, PROGRAMS, Processes, type Program, runScript, type System } from "@flotilla/shell";
+import {
+  FileTree,
+  KUBECONFIG,
+  kubectlProgram,
+  PROGRAMS,
+  Processes,
+  type Program,
+  runScript,
+  type System,
+} from "@flotilla/shell";
 
 /** The timeline omits requests with this User-Agent, so it shows only the learner's. */
 export const USER_AGENT = "flotilla";
@@ -20,16 +30,32 @@ export interface ShellDeps {
   reportBug: System["reportBug"];
 }
 
-/** Returns an implementation of `DrillEnvironment.scripts`. Each script gets an empty file system. */
-export function drillShell({ connect, kubeconfig, flotilla, ...deps }: ShellDeps): (namespace: string, variables: Variables) => Scripts {
-  const programs = [kubectlProgram({ ...deps, connect: (context) => withUserAgent(connect(context)) }), flotilla, ...PROGRAMS];
+/**
+ * Returns an implementation of `DrillEnvironment.scripts`. Each script gets an empty file system.
+ */
+export function drillShell({
+  connect,
+  kubeconfig,
+  flotilla,
+  ...deps
+}: ShellDeps): (namespace: string, variables: Variables) => Scripts {
+  const programs = [
+    kubectlProgram({ ...deps, connect: (context) => withUserAgent(connect(context)) }),
+    flotilla,
+    ...PROGRAMS,
+  ];
   const program = (name: string) => programs.find(({ names }) => names.includes(name));
   return (namespace, variables) => ({
     run(script, signal) {
       const files = new FileTree();
       for (const dir of ["/tmp", "/root/.kube"]) files.mkdirAll(dir);
       files.write(KUBECONFIG, kubeconfig(namespace));
-      return runScript({ ...deps, hostname: "localhost", files, processes: new Processes(), program }, script, variables, signal);
+      return runScript(
+        { ...deps, hostname: "localhost", files, processes: new Processes(), program },
+        script,
+        variables,
+        signal,
+      );
     },
   });
 }
@@ -38,8 +64,11 @@ function withUserAgent(connection: Connection): Connection {
   const { upgrade } = connection;
   const own = { "user-agent": USER_AGENT };
   return {
-    request: (request) => connection.request({ ...request, headers: { ...request.headers, ...own } }),
+    request: (request) =>
+      connection.request({ ...request, headers: { ...request.headers, ...own } }),
     close: () => connection.close(),
-    ...(upgrade && { upgrade: (path, headers, protocols) => upgrade(path, { ...headers, ...own }, protocols) }),
+    ...(upgrade && {
+      upgrade: (path, headers, protocols) => upgrade(path, { ...headers, ...own }, protocols),
+    }),
   };
 }

@@ -4,7 +4,9 @@ import type { DrillFiles } from "@flotilla/drills";
 
 /** Reads the `drills` directory, without hidden files and editors' backups. */
 export function readDrillFiles(dir: string): DrillFiles {
-  const files = readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile() && !/^\.|~$/.test(entry.name));
+  const files = readdirSync(dir, { recursive: true, withFileTypes: true }).filter(
+    (entry) => entry.isFile() && !/^\.|~$/.test(entry.name),
+  );
   const paths = files.map(({ parentPath, name }) => join(parentPath, name));
   return Object.fromEntries(paths.map((path) => [relative(dir, path), readFileSync(path, "utf8")]));
 }

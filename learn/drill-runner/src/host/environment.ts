@@ -12,7 +12,12 @@ import { Channel } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
 import { parse } from "yaml";
 import { actionsIn } from "../drill/actions.ts";
-import { type ActiveDrill, type DrillEnvironment, locks, type Snapshots } from "../drill/environment.ts";
+import {
+  type ActiveDrill,
+  type DrillEnvironment,
+  locks,
+  type Snapshots,
+} from "../drill/environment.ts";
 import { drillShell } from "../drill/shell.ts";
 import { readDrillFiles } from "./drill-files.ts";
 import { flotillaProgram } from "./flotilla-program.ts";
@@ -20,7 +25,9 @@ import { hostSnapshots } from "./snapshots.ts";
 
 const DEFAULT_CLUSTER = "flotilla";
 
-/** The drill environment of a real cluster. All state is in files, which several processes share. */
+/**
+ * The drill environment of a real cluster. All state is in files, which several processes share.
+ */
 export class HostDrillEnvironment implements DrillEnvironment {
   readonly lab: HostLabEnvironment<HostConfig>;
   readonly program: string;
@@ -35,7 +42,10 @@ export class HostDrillEnvironment implements DrillEnvironment {
     this.lab = new HostLabEnvironment(deps, config);
     this.stateDir = config.stateDir;
     this.control = new Channel(`unix://${join(config.stateDir, "run/control.sock")}`, { clock });
-    this.program = config.cluster === DEFAULT_CLUSTER ? config.program : `${config.program} --name ${config.cluster}`;
+    this.program =
+      config.cluster === DEFAULT_CLUSTER
+        ? config.program
+        : `${config.program} --name ${config.cluster}`;
     this.snapshots = hostSnapshots(clock, this.control);
     this.scripts = drillShell({
       clock,
@@ -57,26 +67,34 @@ export class HostDrillEnvironment implements DrillEnvironment {
   }
 
   active(): ActiveDrill | undefined {
-    return existsSync(this.activeFile) ? (JSON.parse(readFileSync(this.activeFile, "utf8")) as ActiveDrill) : undefined;
+    return existsSync(this.activeFile)
+      ? (JSON.parse(readFileSync(this.activeFile, "utf8")) as ActiveDrill)
+      : undefined;
   }
 
   setActive(active: ActiveDrill | undefined): void {
     const lockFile = getLockFile(this.stateDir);
-    // Unlock first and lock last, so that an interruption never leaves a lock that no command would remove.
+    // Unlock first and lock last, so that an interruption never leaves a lock that no command would
+    // remove.
     if (!locks(active)) rmSync(lockFile, { force: true });
     if (!active) return rmSync(this.activeFile, { force: true });
     mkdirSync(getDrillDir(this.stateDir), { recursive: true });
-    if (active.phase === "preparing" && active.journal === undefined) rmSync(getCommandLog(this.stateDir), { force: true });
+    if (active.phase === "preparing" && active.journal === undefined)
+      rmSync(getCommandLog(this.stateDir), { force: true });
     replaceFile(this.activeFile, JSON.stringify(active));
     if (locks(active)) writeFileSync(lockFile, "");
   }
 
   async actions(sinceMs: number): Promise<Action[]> {
     const { url } = await this.control.call(ControlService.dashboard, { once: true });
-    const { events } = JSON.parse(await fetchDashboard(url, `history?from=${sinceMs}`)) as { events: ClusterEvent[] };
+    const { events } = JSON.parse(await fetchDashboard(url, `history?from=${sinceMs}`)) as {
+      events: ClusterEvent[];
+    };
     const log = getCommandLog(this.stateDir);
     const lines = existsSync(log) ? readFileSync(log, "utf8").split("\n").filter(Boolean) : [];
-    const commands = lines.map((line) => JSON.parse(line) as Action).filter(({ atMs }) => atMs >= sinceMs);
+    const commands = lines
+      .map((line) => JSON.parse(line) as Action)
+      .filter(({ atMs }) => atMs >= sinceMs);
     return [...actionsIn(events), ...commands];
   }
 

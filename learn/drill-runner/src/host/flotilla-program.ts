@@ -9,26 +9,48 @@ import type { Process, Program } from "@flotilla/shell";
 
 const TIMEOUT_MS = 30_000;
 
-/** The `flotilla` command of scripts. It runs the CLI for this cluster, except for `ssh`, which is too frequent to start a process for. */
+/**
+ * The `flotilla` command of scripts. It runs the CLI for this cluster, except for `ssh`, which is
+ * too frequent to start a process for.
+ */
 export const flotillaProgram = (clock: Clock, control: Channel, config: HostConfig): Program => ({
   names: ["flotilla"],
   async run(process) {
     const [subcommand, node, ...words] = process.args;
-    if (subcommand !== "ssh" || node === undefined || words.length === 0) return runCli(process, config);
-    const { agentSocket } = await control.call(ControlService.nodeShell, { node }, { timeoutMs: TIMEOUT_MS });
+    if (subcommand !== "ssh" || node === undefined || words.length === 0)
+      return runCli(process, config);
+    const { agentSocket } = await control.call(
+      ControlService.nodeShell,
+      { node },
+      { timeoutMs: TIMEOUT_MS },
+    );
     const agent = new Channel(`unix://${agentSocket}`, { clock });
     process.onExit(() => agent.close());
-    const start = { command: hasLength(words, 1) ? ["/bin/sh", "-c", ...words] : words, env: { PATH: config.env["PATH"] ?? "" } };
+    const start = {
+      command: hasLength(words, 1) ? ["/bin/sh", "-c", ...words] : words,
+      env: { PATH: config.env["PATH"] ?? "" },
+    };
     const stdout = (data: Buffer) => process.output.write(String(data));
     const stderr = (data: Buffer) => process.errors.write(String(data));
-    return execOnNode(agent, { ...start, terminal: undefined }, { stdin: Readable.from([]), stdout, stderr }).exitCode;
+    return execOnNode(
+      agent,
+      { ...start, terminal: undefined },
+      { stdin: Readable.from([]), stdout, stderr },
+    ).exitCode;
   },
 });
 
-function runCli({ args, output, errors, signal }: Process, { flotilla, cluster, home, env }: HostConfig): Promise<number> {
+function runCli(
+  { args, output, errors, signal }: Process,
+  { flotilla, cluster, home, env }: HostConfig,
+): Promise<number> {
   const [program = "", ...argv] = [...flotilla, "--name", cluster, ...args];
   return new Promise((resolve, reject) => {
-    const child = spawn(program, argv, { env: { ...env, FLOTILLA_HOME: home }, signal, stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(program, argv, {
+      env: { ...env, FLOTILLA_HOME: home },
+      signal,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
     child.stdout.setEncoding("utf8").on("data", (text) => output.write(text));
     child.stderr.setEncoding("utf8").on("data", (text) => errors.write(text));
     child.on("error", reject);

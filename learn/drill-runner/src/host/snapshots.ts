@@ -16,27 +16,38 @@ export function hostSnapshots(clock: Clock, control: Channel): Snapshots {
       const name = `drill-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`;
       try {
         // Neither a drill nor a restore touches the data of external volumes.
-        for await (const _ of control.replies(ControlService.saveSnapshot, { name, skipExternalVolumes: true })); // the stream closes when it is done
+        for await (const _ of control.replies(ControlService.saveSnapshot, {
+          name,
+          skipExternalVolumes: true,
+        })); // the stream closes when it is done
         return { name };
       } catch (error) {
-        if (error instanceof RpcError && error.code === Code.FAILED_PRECONDITION) return { refusal: error.message };
+        if (error instanceof RpcError && error.code === Code.FAILED_PRECONDITION)
+          return { refusal: error.message };
         throw error;
       }
     },
 
     async restore(name, discard, onSaved) {
       try {
-        const progress = control.replies(ControlService.restoreSnapshot, { name, discard, timeoutMs: RESTORE_TIMEOUT_MS });
+        const progress = control.replies(ControlService.restoreSnapshot, {
+          name,
+          discard,
+          timeoutMs: RESTORE_TIMEOUT_MS,
+        });
         for await (const { undoSnapshot } of progress) if (undoSnapshot) onSaved(undoSnapshot);
       } catch (error) {
         if (!(error instanceof RpcError) || error.code !== Code.ABORTED) throw error;
-        throw new ConsentError("discard", (messages) => messages.restoreDiscards(error.message), { cause: error });
+        throw new ConsentError("discard", (messages) => messages.restoreDiscards(error.message), {
+          cause: error,
+        });
       }
     },
 
     async remove(name) {
       const { snapshots } = await list();
-      if (snapshots.some((each) => each.name === name)) await control.call(ControlService.removeSnapshot, { name });
+      if (snapshots.some((each) => each.name === name))
+        await control.call(ControlService.removeSnapshot, { name });
     },
   };
 }

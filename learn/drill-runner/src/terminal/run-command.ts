@@ -17,27 +17,40 @@ export interface Terminal extends Style {
   printErr(text: string): void;
 }
 
-const SCREENS: Partial<Record<DrillCommand["action"], (view: DrillView, messages: Messages) => string[]>> = {
+const SCREENS: Partial<
+  Record<DrillCommand["action"], (view: DrillView, messages: Messages) => string[]>
+> = {
   start: ticketScreen,
   next: ticketScreen,
   hint: hintScreen,
   check: checkScreen,
 };
 
-/** Runs a subcommand of `flotilla drill`. Resolves to its exit code, which is 1 after an error or a failed check. */
-export async function runDrillCommand(env: DrillEnvironment, command: DrillCommand, terminal: Terminal): Promise<number> {
+/**
+ * Runs a subcommand of `flotilla drill`. Resolves to its exit code, which is 1 after an error or a
+ * failed check.
+ */
+export async function runDrillCommand(
+  env: DrillEnvironment,
+  command: DrillCommand,
+  terminal: Terminal,
+): Promise<number> {
   const messages = MESSAGES[env.lab.language];
   const working = WORKING[command.action];
   const printNotice = (text: string) => terminal.printErr(`${text}\n\n`);
   const session = new DrillSession(env, printNotice, () => {
     if (working && !terminal.json) terminal.printErr(`${messages.working[working]}\n\n`);
   });
-  const print = (json: unknown, text: string) => terminal.print(`${terminal.json ? JSON.stringify(json, null, 2) : text}\n`);
+  const print = (json: unknown, text: string) =>
+    terminal.print(`${terminal.json ? JSON.stringify(json, null, 2) : text}\n`);
   try {
-    if (command.action === "results" || command.action === "student") throw new Error(`there is no command "${command.action}"`);
+    if (command.action === "results" || command.action === "student")
+      throw new Error(`there is no command "${command.action}"`);
     if (command.action === "topics") {
       const rows = await session.topics();
-      const cells = rows.map(({ name, causes, available, solved, title }) => [name, causes, available, solved, title].map(String));
+      const cells = rows.map(({ name, causes, available, solved, title }) =>
+        [name, causes, available, solved, title].map(String),
+      );
       print(rows, table([messages.topicsHead, ...cells]).trimEnd());
       return 0;
     }
@@ -45,14 +58,24 @@ export async function runDrillCommand(env: DrillEnvironment, command: DrillComma
       const result = await session.stop(command);
       const restored = result?.outcome === "restored";
       const changes = result && !restored ? result.problems : [];
-      const stopped = changes.length === 0 ? messages.stopped : messages.stoppedWithChanges(changes.join(", "));
-      print({ stopped: result !== undefined, restored, changes }, result ? stopped : messages.nothingToStop);
+      const stopped =
+        changes.length === 0 ? messages.stopped : messages.stoppedWithChanges(changes.join(", "));
+      print(
+        { stopped: result !== undefined, restored, changes },
+        result ? stopped : messages.nothingToStop,
+      );
       return 0;
     }
     await dispatch(session, command);
     const view = session.view();
     if (!view) throw new DrillError((localized) => whyNoView(env, localized));
-    print(view, formatMarkdown((SCREENS[command.action] ?? statusScreen)(view, messages).join("\n\n"), terminal));
+    print(
+      view,
+      formatMarkdown(
+        (SCREENS[command.action] ?? statusScreen)(view, messages).join("\n\n"),
+        terminal,
+      ),
+    );
     return command.action === "check" && view.state === "broken" ? 1 : 0;
   } catch (error) {
     printError(env, error, terminal);
@@ -67,7 +90,11 @@ function whyNoView(env: DrillEnvironment, messages: Messages): string {
 }
 
 /** Prints an error. A program that has asked for JSON gets `{"error": MESSAGE}` on stdout too. */
-export function printError({ lab }: Pick<DrillEnvironment, "lab">, error: unknown, terminal: Terminal): void {
+export function printError(
+  { lab }: Pick<DrillEnvironment, "lab">,
+  error: unknown,
+  terminal: Terminal,
+): void {
   const message = DrillError.messageOf(error, lab.language).replaceAll(
     /(: |`)flotilla (?!up\b)/g,
     (_, before) => `${before}${terminal.program} `,

@@ -17,13 +17,23 @@ const codeBlock = (text: string): string => `~~~~\n${text}\n~~~~`;
 export function statusScreen(view: DrillView, messages: Messages): string[] {
   switch (view.state) {
     case "broken":
-      return [...ticketScreen(view, messages), ...view.hints.map((_, i) => hintText(view, i, messages)), standingText(view, messages)];
+      return [
+        ...ticketScreen(view, messages),
+        ...view.hints.map((_, i) => hintText(view, i, messages)),
+        standingText(view, messages),
+      ];
     case "repaired":
-      return [`**${messages.repaired}**`, view.choices.map((choice, i) => `${i + 1}. ${choice}`).join("\n"), messages.howToAnswer];
+      return [
+        `**${messages.repaired}**`,
+        view.choices.map((choice, i) => `${i + 1}. ${choice}`).join("\n"),
+        messages.howToAnswer,
+      ];
     case "finished":
       return [
         `**${messages.outcome[view.outcome]}: ${messages.score(view.points, clockTime(view.elapsedMs))}**`,
-        ...view.debrief.causes.flatMap((cause) => causeScreen(cause, view.outcome === "misdiagnosed" && !cause.named, messages)),
+        ...view.debrief.causes.flatMap((cause) =>
+          causeScreen(cause, view.outcome === "misdiagnosed" && !cause.named, messages),
+        ),
         ...view.debrief.wrongChoices.map((title) => `✗ ${messages.wrongChoice(title)}`),
         `**${messages.actionsTitle}**`,
         ...actionsScreen(view.debrief.actions, view.startedMs, messages),
@@ -33,10 +43,15 @@ export function statusScreen(view: DrillView, messages: Messages): string[] {
   }
 }
 
-export function ticketScreen({ exam, seed, level, ticket, application, namespace }: DrillView, messages: Messages): string[] {
+export function ticketScreen(
+  { exam, seed, level, ticket, application, namespace }: DrillView,
+  messages: Messages,
+): string[] {
   return [
     `**${exam ? messages.examTitle(exam.number, exam.count, clockTime(exam.remainingMs)) : messages.ticketTitle(seed, level)}**`,
-    ...(ticket.length > 1 ? [messages.severalReports, ticket.map((report) => `- ${report}`).join("\n")] : ticket),
+    ...(ticket.length > 1
+      ? [messages.severalReports, ticket.map((report) => `- ${report}`).join("\n")]
+      : ticket),
     `**${messages.applicationTitle}**`,
     application,
     messages.instructions(namespace, level > 1),
@@ -60,11 +75,17 @@ export function checkScreen(view: DrillView, messages: Messages): string[] {
   return [...stages, rows.at(-1)?.stage === "symptoms" ? messages.stillBroken : messages.rejected];
 }
 
-const hintText = ({ hints }: DrillView, index: number, messages: Messages): string => `**${messages.hint(index + 1)}:** ${hints[index]}`;
+const hintText = ({ hints }: DrillView, index: number, messages: Messages): string =>
+  `**${messages.hint(index + 1)}:** ${hints[index]}`;
 
-const standingText = ({ points, elapsedMs }: DrillView, messages: Messages): string => messages.standing(points, clockTime(elapsedMs));
+const standingText = ({ points, elapsedMs }: DrillView, messages: Messages): string =>
+  messages.standing(points, clockTime(elapsedMs));
 
-function causeScreen(cause: Debrief["causes"][number], isMissed: boolean, messages: Messages): string[] {
+function causeScreen(
+  cause: Debrief["causes"][number],
+  isMissed: boolean,
+  messages: Messages,
+): string[] {
   const { title, url } = cause.source;
   return [
     `**${messages.cause}: ${cause.title}**`,
@@ -78,17 +99,26 @@ function causeScreen(cause: Debrief["causes"][number], isMissed: boolean, messag
   ];
 }
 
-function actionsScreen(actions: readonly Action[], startedMs: number, messages: Messages): string[] {
+function actionsScreen(
+  actions: readonly Action[],
+  startedMs: number,
+  messages: Messages,
+): string[] {
   if (actions.length === 0) return [messages.noActions];
   const lines = actions.slice(0, MAX_ACTIONS).map(({ atMs, text, failed }) => {
     const line = text.replaceAll(/\s+/g, " ");
     const short = line.length > MAX_ACTION_LENGTH ? `${line.slice(0, MAX_ACTION_LENGTH)}…` : line;
     return `${clockTime(atMs - startedMs).padStart(5)}  ${short}${failed ? ` (${messages.failed})` : ""}`;
   });
-  return [codeBlock(lines.join("\n")), ...(actions.length > MAX_ACTIONS ? [messages.moreActions(actions.length - MAX_ACTIONS)] : [])];
+  return [
+    codeBlock(lines.join("\n")),
+    ...(actions.length > MAX_ACTIONS ? [messages.moreActions(actions.length - MAX_ACTIONS)] : []),
+  ];
 }
 
 function nextStepText({ exam, command = "" }: DrillView, messages: Messages): string {
   if (!exam) return messages.afterwards(command);
-  return exam.result ? messages.examResult(exam.result.percent, exam.result.passed, exam.points.join(", ")) : messages.examContinues;
+  return exam.result
+    ? messages.examResult(exam.result.percent, exam.result.passed, exam.points.join(", "))
+    : messages.examContinues;
 }

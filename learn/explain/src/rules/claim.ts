@@ -1,13 +1,22 @@
-import { type PersistentVolumeClaim, PersistentVolumeClaims, Pods, StorageClasses } from "@flotilla/api";
+import {
+  type PersistentVolumeClaim,
+  PersistentVolumeClaims,
+  Pods,
+  StorageClasses,
+} from "@flotilla/api";
 import { citeEvent, citeField } from "../evidence.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 import { alternative } from "../similar.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
 /** Returns a "because ..." clause if the claim's StorageClass doesn't exist. */
-export function missingClass({ spec }: PersistentVolumeClaim, snapshot: ClusterSnapshot): Text | undefined {
+export function missingClass(
+  { spec }: PersistentVolumeClaim,
+  snapshot: ClusterSnapshot,
+): Text | undefined {
   const name = spec?.storageClassName;
-  if (!name || !snapshot.all(StorageClasses) || snapshot.one(StorageClasses, name)) return undefined;
+  if (!name || !snapshot.all(StorageClasses) || snapshot.one(StorageClasses, name))
+    return undefined;
   const other = alternative(snapshot, StorageClasses, name);
   return {
     en: `because the StorageClass ${name} doesn't exist.${other.en}`,
@@ -27,7 +36,10 @@ export const claim: Rule<PersistentVolumeClaim> = {
       return [
         {
           severity: "fact",
-          text: { en: `It is bound to the volume ${volumeName}.`, es: `Está vinculado al volumen ${volumeName}.` },
+          text: {
+            en: `It is bound to the volume ${volumeName}.`,
+            es: `Está vinculado al volumen ${volumeName}.`,
+          },
           evidence: [state],
         },
       ];
@@ -43,14 +55,33 @@ export const claim: Rule<PersistentVolumeClaim> = {
     const why = missingClass(object, snapshot);
     if (why) {
       const text = { en: `It has no volume, ${why.en}`, es: `No tiene volumen, ${why.es}` };
-      return [{ severity: "problem", text, evidence: [citeField(object, "spec.storageClassName", storageClassName)] }];
+      return [
+        {
+          severity: "problem",
+          text,
+          evidence: [citeField(object, "spec.storageClassName", storageClassName)],
+        },
+      ];
     }
     const used = snapshot
       .all(Pods, object.metadata.namespace)
-      ?.some(({ spec }) => spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === object.metadata.name));
+      ?.some(({ spec }) =>
+        spec?.volumes?.some(
+          ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === object.metadata.name,
+        ),
+      );
     if (storageClass?.volumeBindingMode === "WaitForFirstConsumer" && used === false) {
-      const text = { en: "It gets a volume as soon as a pod uses it.", es: "Recibirá un volumen en cuanto lo use un pod." };
-      return [{ severity: "waiting", text, evidence: [citeField(storageClass, "volumeBindingMode", "WaitForFirstConsumer")] }];
+      const text = {
+        en: "It gets a volume as soon as a pod uses it.",
+        es: "Recibirá un volumen en cuanto lo use un pod.",
+      };
+      return [
+        {
+          severity: "waiting",
+          text,
+          evidence: [citeField(storageClass, "volumeBindingMode", "WaitForFirstConsumer")],
+        },
+      ];
     }
     const event = snapshot.events(object)[0];
     return [

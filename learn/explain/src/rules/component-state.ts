@@ -23,7 +23,10 @@ export const componentState: Rule<ComponentState> = {
         return [
           {
             severity: "problem",
-            text: { en: "It is paused, so it does no work and does not respond.", es: "Está en pausa: no hace nada ni responde." },
+            text: {
+              en: "It is paused, so it does no work and does not respond.",
+              es: "Está en pausa: no hace nada ni responde.",
+            },
             evidence,
             next: `flotilla resume ${target}`,
           },

@@ -49,7 +49,13 @@ export const containerStart: Rule<Pod> = {
       const { reason = "", message = "" } = state?.waiting ?? {};
       const format = REASONS[reason];
       if (!format) return [];
-      const evidence = [citeField(pod, `status.containerStatuses[${name}].state.waiting`, [reason, message].filter(Boolean).join(": "))];
+      const evidence = [
+        citeField(
+          pod,
+          `status.containerStatuses[${name}].state.waiting`,
+          [reason, message].filter(Boolean).join(": "),
+        ),
+      ];
       return [{ severity: "problem", text: format(name, image), evidence }];
     });
   },

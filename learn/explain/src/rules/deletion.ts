@@ -6,7 +6,9 @@ import type { ClusterSnapshot } from "../snapshot.ts";
 
 const usersOf = (claim: KubeObject, snapshot: ClusterSnapshot): readonly Pod[] =>
   (snapshot.all(Pods, claim.metadata.namespace) ?? []).filter(({ spec }) =>
-    spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name),
+    spec?.volumes?.some(
+      ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name,
+    ),
   );
 
 function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapshot): Finding {
@@ -33,7 +35,11 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
       evidence,
     };
   }
-  const setter = ownerOfField(object, ["f:metadata", "f:finalizers", `v:${JSON.stringify(finalizer)}`]);
+  const setter = ownerOfField(object, [
+    "f:metadata",
+    "f:finalizers",
+    `v:${JSON.stringify(finalizer)}`,
+  ]);
   return {
     severity: "problem",
     text: {
@@ -48,5 +54,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
 export const deletion: Rule<KubeObject> = {
   reads: [Pods],
   explain: (object, snapshot) =>
-    object.metadata.deletionTimestamp ? (object.metadata.finalizers ?? []).map((finalizer) => waitFor(finalizer, object, snapshot)) : [],
+    object.metadata.deletionTimestamp
+      ? (object.metadata.finalizers ?? []).map((finalizer) => waitFor(finalizer, object, snapshot))
+      : [],
 };

@@ -1,4 +1,14 @@
-import { Deployments, isPodActive, isPodReady, matchesLabels, type Pod, Pods, type Service, Services, StatefulSets } from "@flotilla/api";
+import {
+  Deployments,
+  isPodActive,
+  isPodReady,
+  matchesLabels,
+  type Pod,
+  Pods,
+  type Service,
+  Services,
+  StatefulSets,
+} from "@flotilla/api";
 import { citeField, names } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
@@ -15,12 +25,21 @@ export const endpoints: Rule<Service> = {
         en: `It has no pods: its DNS name resolves to ${externalName}.`,
         es: `No tiene pods: el DNS responde a su nombre con ${externalName}.`,
       };
-      return [{ severity: "fact", text, evidence: [citeField(service, "spec.externalName", externalName)] }];
+      return [
+        {
+          severity: "fact",
+          text,
+          evidence: [citeField(service, "spec.externalName", externalName)],
+        },
+      ];
     }
     const pods = snapshot.all(Pods, service.metadata.namespace);
     if (!selector || Object.keys(selector).length === 0 || !pods) return address(service);
-    const selected = pods.filter((pod) => isPodActive(pod) && matchesLabels(selector, pod.metadata.labels));
-    if (selected.length === 0) return [noMatchingPods(service, selector, pods, snapshot), ...address(service)];
+    const selected = pods.filter(
+      (pod) => isPodActive(pod) && matchesLabels(selector, pod.metadata.labels),
+    );
+    if (selected.length === 0)
+      return [noMatchingPods(service, selector, pods, snapshot), ...address(service)];
     const ready = selected.filter(isPodReady);
     const readyNames = ready.flatMap(({ metadata }) => metadata.name ?? []);
     const evidence = [citeField(service, "spec.selector", selector)];
@@ -47,19 +66,38 @@ export const endpoints: Rule<Service> = {
   },
 };
 
-function noMatchingPods(service: Service, selector: Record<string, string>, pods: readonly Pod[], snapshot: ClusterSnapshot): Finding {
+function noMatchingPods(
+  service: Service,
+  selector: Record<string, string>,
+  pods: readonly Pod[],
+  snapshot: ClusterSnapshot,
+): Finding {
   const evidence = [citeField(service, "spec.selector", selector)];
   const { namespace } = service.metadata;
-  const workloads = [...(snapshot.all(Deployments, namespace) ?? []), ...(snapshot.all(StatefulSets, namespace) ?? [])];
-  const scaledToZero = workloads.find(({ spec }) => spec?.replicas === 0 && matchesLabels(selector, spec.template.metadata?.labels));
+  const workloads = [
+    ...(snapshot.all(Deployments, namespace) ?? []),
+    ...(snapshot.all(StatefulSets, namespace) ?? []),
+  ];
+  const scaledToZero = workloads.find(
+    ({ spec }) => spec?.replicas === 0 && matchesLabels(selector, spec.template.metadata?.labels),
+  );
   if (scaledToZero) {
     const name = scaledToZero.metadata.name;
-    const text = { en: `It has no pods, because ${name} is scaled to 0.`, es: `No tiene pods, porque ${name} está escalado a 0.` };
-    return { severity: "fact", text, evidence: [...evidence, citeField(scaledToZero, "spec.replicas", 0)] };
+    const text = {
+      en: `It has no pods, because ${name} is scaled to 0.`,
+      es: `No tiene pods, porque ${name} está escalado a 0.`,
+    };
+    return {
+      severity: "fact",
+      text,
+      evidence: [...evidence, citeField(scaledToZero, "spec.replicas", 0)],
+    };
   }
   // Listing the pods' values for the selector's keys makes a typo obvious.
   const existingLabels = Object.keys(selector).flatMap((key) =>
-    pods.flatMap(({ metadata }) => (metadata.labels?.[key] === undefined ? [] : [`${key}=${metadata.labels[key]}`])),
+    pods.flatMap(({ metadata }) =>
+      metadata.labels?.[key] === undefined ? [] : [`${key}=${metadata.labels[key]}`],
+    ),
   );
   const known = [...new Set(existingLabels)].sort();
   return {
@@ -73,10 +111,20 @@ function noMatchingPods(service: Service, selector: Record<string, string>, pods
 }
 
 function address(service: Service): Finding[] {
-  if (service.spec?.type !== "LoadBalancer" || (service.status?.loadBalancer?.ingress?.length ?? 0) > 0) return [];
+  if (
+    service.spec?.type !== "LoadBalancer" ||
+    (service.status?.loadBalancer?.ingress?.length ?? 0) > 0
+  )
+    return [];
   const text = {
     en: "It is waiting for an address from a load balancer.",
     es: "Espera a que un balanceador de carga le dé una dirección.",
   };
-  return [{ severity: "waiting", text, evidence: [citeField(service, "status.loadBalancer", service.status?.loadBalancer ?? {})] }];
+  return [
+    {
+      severity: "waiting",
+      text,
+      evidence: [citeField(service, "status.loadBalancer", service.status?.loadBalancer ?? {})],
+    },
+  ];
 }

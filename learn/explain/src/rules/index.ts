@@ -39,8 +39,8 @@ import { workload } from "./workload.ts";
 import { writers } from "./writers.ts";
 
 /**
- * All rules, in output order: what blocks an object, then its state, then its owners and managers. `warnings` reports only events that no
- * earlier rule has explained, so it comes after those rules.
+ * All rules, in output order: what blocks an object, then its state, then its owners and managers.
+ * `warnings` reports only events that no earlier rule has explained, so it comes after those rules.
  */
 export const RULES: readonly Rule[] = [
   componentState,

@@ -10,14 +10,33 @@ export const job: Rule<Job> = {
     const { spec, status } = object;
     const { succeeded = 0, failed = 0 } = status ?? {};
     if (findCondition(status?.conditions, "Failed")?.status === "True") {
-      const text = { en: `It has failed: ${failed} of its pods did.`, es: `Ha fallado: fallaron ${failed} de sus pods.` };
-      return [{ severity: "problem", text, evidence: citeCondition(object, "Failed"), because: snapshot.owned(Pods, object) }];
+      const text = {
+        en: `It has failed: ${failed} of its pods did.`,
+        es: `Ha fallado: fallaron ${failed} de sus pods.`,
+      };
+      return [
+        {
+          severity: "problem",
+          text,
+          evidence: citeCondition(object, "Failed"),
+          because: snapshot.owned(Pods, object),
+        },
+      ];
     }
     if (findCondition(status?.conditions, "Complete")?.status === "True") {
-      return [{ severity: "fact", text: { en: "It is complete.", es: "Está completo." }, evidence: citeCondition(object, "Complete") }];
+      return [
+        {
+          severity: "fact",
+          text: { en: "It is complete.", es: "Está completo." },
+          evidence: citeCondition(object, "Complete"),
+        },
+      ];
     }
     if (spec?.suspend) {
-      const text = { en: "It is suspended, so it has no pods.", es: "Está suspendido, por eso no tiene pods." };
+      const text = {
+        en: "It is suspended, so it has no pods.",
+        es: "Está suspendido, por eso no tiene pods.",
+      };
       return [{ severity: "waiting", text, evidence: [citeField(object, "spec.suspend", true)] }];
     }
     const total = spec?.completions ?? 1;
@@ -26,7 +45,12 @@ export const job: Rule<Job> = {
       es: `Hechas ${succeeded} de ${total} ejecuciones. Pods fallidos: ${failed}.`,
     };
     return [
-      { severity: "waiting", text, evidence: [citeField(object, "status", { succeeded, failed })], because: snapshot.owned(Pods, object) },
+      {
+        severity: "waiting",
+        text,
+        evidence: [citeField(object, "status", { succeeded, failed })],
+        because: snapshot.owned(Pods, object),
+      },
     ];
   },
 };

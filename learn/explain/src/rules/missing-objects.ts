@@ -1,4 +1,11 @@
-import { ConfigMaps, type KubeObject, type Pod, Pods, type ResourceType, Secrets } from "@flotilla/api";
+import {
+  ConfigMaps,
+  type KubeObject,
+  type Pod,
+  Pods,
+  type ResourceType,
+  Secrets,
+} from "@flotilla/api";
 import { containerStatuses } from "../containers.ts";
 import { citeEvent, citeField } from "../evidence.ts";
 import type { Evidence, Finding, Rule } from "../rule.ts";
@@ -13,20 +20,30 @@ interface Missing {
   evidence: Evidence;
 }
 
-/** Returns the missing ConfigMaps and Secrets that a pod waits for, parsed from the kubelet's messages. */
+/**
+ * Returns the missing ConfigMaps and Secrets that a pod waits for, parsed from the kubelet's
+ * messages.
+ */
 function missingOf(pod: Pod, snapshot: ClusterSnapshot): Missing[] {
   const waiting = containerStatuses(pod).flatMap(({ name, state }) => {
     const { reason, message } = state?.waiting ?? {};
-    return message ? [citeField(pod, `status.containerStatuses[${name}].state.waiting`, `${reason}: ${message}`)] : [];
+    return message
+      ? [citeField(pod, `status.containerStatuses[${name}].state.waiting`, `${reason}: ${message}`)]
+      : [];
   });
   const starting = containerStatuses(pod).some(({ state }) => state?.waiting);
-  const mounts = starting ? snapshot.events(pod).filter(({ reason }) => reason === "FailedMount") : [];
+  const mounts = starting
+    ? snapshot.events(pod).filter(({ reason }) => reason === "FailedMount")
+    : [];
   const found = [...waiting, ...mounts.map(citeEvent)].flatMap((evidence): Missing[] => {
-    const [, kind = "", name = ""] = /\b(configmap|secret) "([^"]+)" not found/.exec(evidence.text) ?? [];
+    const [, kind = "", name = ""] =
+      /\b(configmap|secret) "([^"]+)" not found/.exec(evidence.text) ?? [];
     const type = KINDS[kind];
     return type ? [{ type, name, evidence }] : [];
   });
-  return [...new Map(found.toReversed().map((one) => [`${one.type.kind} ${one.name}`, one])).values()];
+  return [
+    ...new Map(found.toReversed().map((one) => [`${one.type.kind} ${one.name}`, one])).values(),
+  ];
 }
 
 /** Names the ConfigMaps and Secrets that a pod needs and that don't exist. */
@@ -45,9 +62,13 @@ export const missingObjects: Rule<Pod> = {
 };
 
 /**
- * Returns the kinds of which some pod references a missing object. These are listed only on demand, because clusters have many of them and
- * Secrets should not be read needlessly.
+ * Returns the kinds of which some pod references a missing object. These are listed only on demand,
+ * because clusters have many of them and Secrets should not be read needlessly.
  */
 export function missingKinds(snapshot: ClusterSnapshot): ResourceType<KubeObject>[] {
-  return [...new Set((snapshot.all(Pods) ?? []).flatMap((pod) => missingOf(pod, snapshot).map(({ type }) => type)))];
+  return [
+    ...new Set(
+      (snapshot.all(Pods) ?? []).flatMap((pod) => missingOf(pod, snapshot).map(({ type }) => type)),
+    ),
+  ];
 }

@@ -1,4 +1,10 @@
-import { APIServices, isConditionTrue, type KubeObject, type Namespace, Namespaces } from "@flotilla/api";
+import {
+  APIServices,
+  isConditionTrue,
+  type KubeObject,
+  type Namespace,
+  Namespaces,
+} from "@flotilla/api";
 import { citeCondition, citeField } from "../evidence.ts";
 import type { Rule, Text } from "../rule.ts";
 
@@ -32,7 +38,9 @@ export const namespaceDeletion: Rule<Namespace> = {
   reads: [APIServices],
   explain(namespace, snapshot) {
     if (!namespace.metadata.deletionTimestamp) return [];
-    const found = Object.entries(CAUSES).filter(([type]) => isConditionTrue(namespace.status?.conditions, type));
+    const found = Object.entries(CAUSES).filter(([type]) =>
+      isConditionTrue(namespace.status?.conditions, type),
+    );
     if (found.length === 0) {
       return [
         {
@@ -41,11 +49,19 @@ export const namespaceDeletion: Rule<Namespace> = {
             en: "It is being deleted, together with all objects in it.",
             es: "Se está eliminando, junto con todos los objetos que contiene.",
           },
-          evidence: [citeField(namespace, "metadata.deletionTimestamp", namespace.metadata.deletionTimestamp)],
+          evidence: [
+            citeField(
+              namespace,
+              "metadata.deletionTimestamp",
+              namespace.metadata.deletionTimestamp,
+            ),
+          ],
         },
       ];
     }
-    const unavailable = (snapshot.all(APIServices) ?? []).filter(({ status }) => !isConditionTrue(status?.conditions, "Available"));
+    const unavailable = (snapshot.all(APIServices) ?? []).filter(
+      ({ status }) => !isConditionTrue(status?.conditions, "Available"),
+    );
     return found.map(([type, text]) => ({
       severity: type.endsWith("Remaining") ? "waiting" : "problem",
       text,

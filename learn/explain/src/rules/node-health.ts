@@ -4,13 +4,25 @@ import { citeCondition, citeField } from "../evidence.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 
 const PRESSURES: Record<string, Text> = {
-  MemoryPressure: { en: "It is low on memory and is evicting pods.", es: "Se está quedando sin memoria y desaloja pods." },
-  DiskPressure: { en: "It is low on disk space and is evicting pods.", es: "Se está quedando sin espacio en disco y desaloja pods." },
-  PIDPressure: { en: "It is low on process IDs.", es: "Se está quedando sin identificadores de proceso." },
+  MemoryPressure: {
+    en: "It is low on memory and is evicting pods.",
+    es: "Se está quedando sin memoria y desaloja pods.",
+  },
+  DiskPressure: {
+    en: "It is low on disk space and is evicting pods.",
+    es: "Se está quedando sin espacio en disco y desaloja pods.",
+  },
+  PIDPressure: {
+    en: "It is low on process IDs.",
+    es: "Se está quedando sin identificadores de proceso.",
+  },
   NetworkUnavailable: { en: "Its network is not set up.", es: "Su red no está configurada." },
 };
 
-const STOPPED_REPORTING: Text = { en: "Its kubelet has stopped reporting.", es: "Su kubelet ha dejado de informar." };
+const STOPPED_REPORTING: Text = {
+  en: "Its kubelet has stopped reporting.",
+  es: "Su kubelet ha dejado de informar.",
+};
 const STILL_READY: Text = {
   en: "Its kubelet has stopped reporting. It stays Ready until the node lifecycle controller's grace period has passed.",
   es: "Su kubelet ha dejado de informar. Sigue en estado Ready hasta que termine el periodo de gracia del controlador de nodos.",
@@ -26,7 +38,12 @@ export const nodeHealth: Rule<Node> = {
     const nodeState = snapshot.one(ComponentStates, node.metadata.name);
     if (nodeState && nodeState.status.state !== "running") {
       const text = ready?.status === "True" ? STILL_READY : STOPPED_REPORTING;
-      findings.push({ severity: "problem", text, evidence: citeCondition(node, "Ready"), because: [nodeState] });
+      findings.push({
+        severity: "problem",
+        text,
+        evidence: citeCondition(node, "Ready"),
+        because: [nodeState],
+      });
     } else if (ready?.status === "Unknown") {
       findings.push({
         severity: "problem",
@@ -40,7 +57,10 @@ export const nodeHealth: Rule<Node> = {
     } else if (ready?.status === "False") {
       findings.push({
         severity: "problem",
-        text: { en: "Its kubelet reports that it can't run pods.", es: "Su kubelet informa de que no puede ejecutar pods." },
+        text: {
+          en: "Its kubelet reports that it can't run pods.",
+          es: "Su kubelet informa de que no puede ejecutar pods.",
+        },
         evidence: citeCondition(node, "Ready"),
       });
     }
@@ -51,7 +71,10 @@ export const nodeHealth: Rule<Node> = {
     if (node.spec?.unschedulable) {
       findings.push({
         severity: "waiting",
-        text: { en: "It is cordoned: no new pods are scheduled on it.", es: "Está acordonado (cordon): no recibe pods nuevos." },
+        text: {
+          en: "It is cordoned: no new pods are scheduled on it.",
+          es: "Está acordonado (cordon): no recibe pods nuevos.",
+        },
         evidence: [citeField(node, "spec.unschedulable", true)],
         next: `kubectl uncordon ${node.metadata.name}`,
       });

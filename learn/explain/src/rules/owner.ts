@@ -1,4 +1,12 @@
-import { DaemonSets, Deployments, getControllerRef, Jobs, type KubeObject, ReplicaSets, StatefulSets } from "@flotilla/api";
+import {
+  DaemonSets,
+  Deployments,
+  getControllerRef,
+  Jobs,
+  type KubeObject,
+  ReplicaSets,
+  StatefulSets,
+} from "@flotilla/api";
 import { citeField } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
@@ -14,7 +22,11 @@ export const owner: Rule<KubeObject> = {
       if (!next || chain.length > 5) break;
       chain.push(`${next.kind} ${next.name}`);
       const type = OWNERS.find(({ kind }) => kind === next.kind);
-      at = type && (snapshot.one<unknown>(type, next.name, object.metadata.namespace) as KubeObject | undefined);
+      at =
+        type &&
+        (snapshot.one<unknown>(type, next.name, object.metadata.namespace) as
+          | KubeObject
+          | undefined);
     }
     if (chain.length === 0) return [];
     const [first, ...rest] = chain;

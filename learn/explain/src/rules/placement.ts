@@ -22,14 +22,21 @@ export const placement: Rule<Pod> = {
     const chosen: Finding = {
       severity: "fact",
       text: scheduled
-        ? { en: `The scheduler assigned it to ${nodeName}.`, es: `El planificador (scheduler) lo ha asignado a ${nodeName}.` }
+        ? {
+            en: `The scheduler assigned it to ${nodeName}.`,
+            es: `El planificador (scheduler) lo ha asignado a ${nodeName}.`,
+          }
         : { en: `It is on ${nodeName}.`, es: `Está en ${nodeName}.` },
       evidence: [scheduled ? citeEvent(scheduled) : nodeNameField],
     };
     if (snapshot.isSample) return [chosen];
-    const others: readonly Node[] = (snapshot.all(Nodes) ?? []).filter(({ metadata }) => metadata.name !== nodeName);
+    const others: readonly Node[] = (snapshot.all(Nodes) ?? []).filter(
+      ({ metadata }) => metadata.name !== nodeName,
+    );
     const failures = others.map((node) => findFitFailure(pod, node, snapshot));
-    const feasible = others.filter((_, i) => !failures[i]).flatMap(({ metadata }) => metadata.name ?? []);
+    const feasible = others
+      .filter((_, i) => !failures[i])
+      .flatMap(({ metadata }) => metadata.name ?? []);
     const rest: Finding = {
       severity: "fact",
       text: {

@@ -2,7 +2,10 @@ import { findCondition, humanDuration, Nodes, type Pod, Pods } from "@flotilla/a
 import { citeCondition, citeField } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 
-/** Explains why a pod is still Terminating: only its kubelet can confirm that the containers have exited. */
+/**
+ * Explains why a pod is still Terminating: only its kubelet can confirm that the containers have
+ * exited.
+ */
 export const podDeletion: Rule<Pod> = {
   about: [Pods],
   reads: [Nodes],

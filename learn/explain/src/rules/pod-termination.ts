@@ -10,13 +10,25 @@ export const podTermination: Rule<Pod> = {
   explain(pod) {
     const { phase, reason, message } = pod.status ?? {};
     if (phase === "Succeeded") {
-      const text = { en: "Its containers have completed successfully.", es: "Sus contenedores han terminado correctamente." };
+      const text = {
+        en: "Its containers have completed successfully.",
+        es: "Sus contenedores han terminado correctamente.",
+      };
       return [{ severity: "fact", text, evidence: [citeField(pod, "status.phase", phase)] }];
     }
     if (phase !== "Failed") return [];
     if (reason) {
-      const text = { en: `It has failed (${reason}), and will not be restarted.`, es: `Ha fallado (${reason}), y no se reiniciará.` };
-      return [{ severity: "problem", text, evidence: [citeField(pod, "status.message", message ?? reason)] }];
+      const text = {
+        en: `It has failed (${reason}), and will not be restarted.`,
+        es: `Ha fallado (${reason}), y no se reiniciará.`,
+      };
+      return [
+        {
+          severity: "problem",
+          text,
+          evidence: [citeField(pod, "status.message", message ?? reason)],
+        },
+      ];
     }
     const codes = containerStatuses(pod).flatMap(({ name, state }) =>
       state?.terminated?.exitCode ? [`${name}: ${state.terminated.exitCode}`] : [],

@@ -1,4 +1,12 @@
-import { findCondition, humanDuration, isPodReady, isPodTerminal, isPodTerminating, type Pod, Pods } from "@flotilla/api";
+import {
+  findCondition,
+  humanDuration,
+  isPodReady,
+  isPodTerminal,
+  isPodTerminating,
+  type Pod,
+  Pods,
+} from "@flotilla/api";
 import { citeCondition, citeEvent, citeField } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
@@ -13,17 +21,24 @@ export const readiness: Rule<Pod> = {
       const since = findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime;
       const age = since ? humanDuration(snapshot.nowMs - Date.parse(since)) : undefined;
       const text = age
-        ? { en: `It has been running and ready for ${age}.`, es: `Está en marcha y listo desde hace ${age}.` }
+        ? {
+            en: `It has been running and ready for ${age}.`,
+            es: `Está en marcha y listo desde hace ${age}.`,
+          }
         : { en: "It is running and ready.", es: "Está en marcha y listo." };
       return [{ severity: "fact", text, evidence: citeCondition(pod, "Ready") }];
     }
     const initial = initializing(pod);
-    return initial.length > 0 ? initial : [...unreadyContainers(pod, snapshot), ...unmetReadinessGates(pod)];
+    return initial.length > 0
+      ? initial
+      : [...unreadyContainers(pod, snapshot), ...unmetReadinessGates(pod)];
   },
 };
 
 function initializing(pod: Pod): Finding[] {
-  const init = pod.status?.initContainerStatuses?.find(({ state, started }) => state?.running && !started);
+  const init = pod.status?.initContainerStatuses?.find(
+    ({ state, started }) => state?.running && !started,
+  );
   if (!init || findCondition(pod.status?.conditions, "Initialized")?.status !== "False") return [];
   const text = {
     en: `Its other containers start when the init container "${init.name}" has completed.`,
@@ -37,15 +52,26 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
     if (ready) return [];
     const path = `status.containerStatuses[${name}]`;
     if (state?.waiting?.reason === "ContainerCreating") {
-      const text = { en: `Container "${name}" is being created.`, es: `Se está creando el contenedor "${name}".` };
-      return [{ severity: "waiting", text, evidence: [citeField(pod, `${path}.state.waiting.reason`, "ContainerCreating")] }];
+      const text = {
+        en: `Container "${name}" is being created.`,
+        es: `Se está creando el contenedor "${name}".`,
+      };
+      return [
+        {
+          severity: "waiting",
+          text,
+          evidence: [citeField(pod, `${path}.state.waiting.reason`, "ContainerCreating")],
+        },
+      ];
     }
     if (!state?.running) return [];
     const failed = snapshot
       .events(pod)
       .find(
         ({ reason, message = "", involvedObject }) =>
-          reason === "Unhealthy" && /^(Readiness|Startup) probe/.test(message) && (involvedObject.fieldPath?.includes(`{${name}}`) ?? true),
+          reason === "Unhealthy" &&
+          /^(Readiness|Startup) probe/.test(message) &&
+          (involvedObject.fieldPath?.includes(`{${name}}`) ?? true),
       );
     const text = failed
       ? {
@@ -57,20 +83,30 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
           es: `El contenedor "${name}" está en marcha, pero aún no está listo.`,
         };
     return [
-      { severity: failed ? "problem" : "waiting", text, evidence: [failed ? citeEvent(failed) : citeField(pod, `${path}.ready`, false)] },
+      {
+        severity: failed ? "problem" : "waiting",
+        text,
+        evidence: [failed ? citeEvent(failed) : citeField(pod, `${path}.ready`, false)],
+      },
     ];
   });
 }
 
 function unmetReadinessGates(pod: Pod): Finding[] {
   return (pod.spec?.readinessGates ?? [])
-    .filter(({ conditionType }) => findCondition(pod.status?.conditions, conditionType)?.status !== "True")
+    .filter(
+      ({ conditionType }) =>
+        findCondition(pod.status?.conditions, conditionType)?.status !== "True",
+    )
     .map(({ conditionType }) => ({
       severity: "waiting",
       text: {
         en: `It is not ready until its readiness gate "${conditionType}" is True.`,
         es: `Solo estará listo cuando su readiness gate "${conditionType}" sea True.`,
       },
-      evidence: [citeField(pod, "spec.readinessGates", conditionType), ...citeCondition(pod, conditionType)],
+      evidence: [
+        citeField(pod, "spec.readinessGates", conditionType),
+        ...citeCondition(pod, conditionType),
+      ],
     }));
 }

@@ -6,7 +6,10 @@ import type { ClusterSnapshot } from "../snapshot.ts";
 
 /** A restart longer ago than this is a fact and no longer a problem. */
 const RECENT_MS = 10 * 60_000;
-/** A container with at most two restarts counts as recovered after running this long, for example after a power failure. */
+/**
+ * A container with at most two restarts counts as recovered after running this long, for example
+ * after a power failure.
+ */
 const RECOVERED_AFTER_MS = 60_000;
 
 type Terminated = NonNullable<NonNullable<ContainerStatus["lastState"]>["terminated"]>;
@@ -15,7 +18,8 @@ type Terminated = NonNullable<NonNullable<ContainerStatus["lastState"]>["termina
 export const restarts: Rule<Pod> = {
   about: [Pods],
   reads: [],
-  explain: (pod, snapshot) => containerStatuses(pod).flatMap((status) => explainOne(pod, status, snapshot)),
+  explain: (pod, snapshot) =>
+    containerStatuses(pod).flatMap((status) => explainOne(pod, status, snapshot)),
 };
 
 function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot): Finding[] {
@@ -26,9 +30,14 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
   const path = `status.containerStatuses[${name}]`;
   const killed = snapshot
     .events(pod)
-    .find(({ reason, message = "" }) => reason === "Killing" && /(liveness|startup) probe/.test(message) && message.includes(name));
+    .find(
+      ({ reason, message = "" }) =>
+        reason === "Killing" && /(liveness|startup) probe/.test(message) && message.includes(name),
+    );
   const agoMs = snapshot.nowMs - Date.parse(terminated.finishedAt ?? "");
-  const hasRecovered = restartCount <= 2 && snapshot.nowMs - Date.parse(state?.running?.startedAt ?? "") > RECOVERED_AFTER_MS;
+  const hasRecovered =
+    restartCount <= 2 &&
+    snapshot.nowMs - Date.parse(state?.running?.startedAt ?? "") > RECOVERED_AFTER_MS;
   const cause = causeOf(pod, name, terminated, killed !== undefined);
   const backoffNote = isInBackoff
     ? {
@@ -43,25 +52,40 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
     {
       severity: isInBackoff || (agoMs < RECENT_MS && !hasRecovered) ? "problem" : "fact",
       text: {
-        en: `Container "${name}" was restarted ${restartCount} times${when.en}. ${cause.en}${backoffNote.en}`.replace(" 1 times", " once"),
+        en: `Container "${name}" was restarted ${restartCount} times${when.en}. ${cause.en}${backoffNote.en}`.replace(
+          " 1 times",
+          " once",
+        ),
         es: `El contenedor "${name}" se ha reiniciado ${restartCount} veces${when.es}. ${cause.es}${backoffNote.es}`.replace(
           " 1 veces",
           " una vez",
         ),
       },
       evidence: [
-        citeField(pod, `${path}.lastState.terminated`, `${terminated.reason}, exit code ${terminated.exitCode}`),
+        citeField(
+          pod,
+          `${path}.lastState.terminated`,
+          `${terminated.reason}, exit code ${terminated.exitCode}`,
+        ),
         ...(killed ? [citeEvent(killed)] : []),
-        ...(isInBackoff ? [citeField(pod, `${path}.state.waiting`, state.waiting?.message ?? "CrashLoopBackOff")] : []),
+        ...(isInBackoff
+          ? [citeField(pod, `${path}.state.waiting`, state.waiting?.message ?? "CrashLoopBackOff")]
+          : []),
       ],
       next: `kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${name} --previous`,
     },
   ];
 }
 
-function causeOf(pod: Pod, name: string, { reason, exitCode, signal }: Terminated, probeFailed: boolean): Text {
+function causeOf(
+  pod: Pod,
+  name: string,
+  { reason, exitCode, signal }: Terminated,
+  probeFailed: boolean,
+): Text {
   if (reason === "OOMKilled") {
-    const limit = pod.spec?.containers.find((container) => container.name === name)?.resources?.limits?.["memory"];
+    const limit = pod.spec?.containers.find((container) => container.name === name)?.resources
+      ?.limits?.["memory"];
     return {
       en: `It needed more memory than allowed${limit ? ` (${limit})` : ""}, and was OOM-killed.`,
       es: `Necesitaba más memoria de la permitida${limit ? ` (${limit})` : ""}, y el sistema lo detuvo.`,
@@ -81,6 +105,12 @@ function causeOf(pod: Pod, name: string, { reason, exitCode, signal }: Terminate
   }
   const by = signal || (exitCode > 128 ? exitCode - 128 : 0);
   return by
-    ? { en: `Its process was terminated by signal ${by}.`, es: `Su proceso terminó por la señal ${by}.` }
-    : { en: `Its process exited with code ${exitCode}.`, es: `Su proceso terminó con el código de salida ${exitCode}.` };
+    ? {
+        en: `Its process was terminated by signal ${by}.`,
+        es: `Su proceso terminó por la señal ${by}.`,
+      }
+    : {
+        en: `Its process exited with code ${exitCode}.`,
+        es: `Su proceso terminó con el código de salida ${exitCode}.`,
+      };
 }

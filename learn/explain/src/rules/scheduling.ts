@@ -1,11 +1,21 @@
-import { findCondition, isPodTerminal, isPodTerminating, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
+import {
+  findCondition,
+  isPodTerminal,
+  isPodTerminating,
+  type Node,
+  Nodes,
+  type Pod,
+  Pods,
+} from "@flotilla/api";
 import { ComponentStates } from "../component-states.ts";
 import { citeCondition, citeField } from "../evidence.ts";
 import { findFitFailure, fitFailureFindings } from "../node-fit.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
-/** Explains why a pod is unscheduled: the scheduler's condition, then why each node is infeasible. */
+/**
+ * Explains why a pod is unscheduled: the scheduler's condition, then why each node is infeasible.
+ */
 export const scheduling: Rule<Pod> = {
   about: [Pods],
   reads: [Nodes, Pods],
@@ -31,11 +41,16 @@ export const scheduling: Rule<Pod> = {
     return [
       {
         severity: "problem",
-        text: { en: "The scheduler has found no node for it.", es: "El planificador (scheduler) no ha encontrado ningún nodo para él." },
+        text: {
+          en: "The scheduler has found no node for it.",
+          es: "El planificador (scheduler) no ha encontrado ningún nodo para él.",
+        },
         evidence: citeCondition(pod, "PodScheduled"),
       },
       ...fitFailureFindings(
-        nodes.map((node) => findFitFailure(pod, node, snapshot)).filter((failure) => failure !== undefined),
+        nodes
+          .map((node) => findFitFailure(pod, node, snapshot))
+          .filter((failure) => failure !== undefined),
         "problem",
       ),
     ];
@@ -45,8 +60,11 @@ export const scheduling: Rule<Pod> = {
 /** Explains a pod that has no PodScheduled condition. */
 function notYetProcessed(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
   const name = pod.spec?.schedulerName ?? "default-scheduler";
-  const schedulers = (snapshot.all(ComponentStates) ?? []).filter(({ status }) => status.component === "kube-scheduler");
-  const allDown = schedulers.length > 0 && schedulers.every(({ status }) => status.state !== "running");
+  const schedulers = (snapshot.all(ComponentStates) ?? []).filter(
+    ({ status }) => status.component === "kube-scheduler",
+  );
+  const allDown =
+    schedulers.length > 0 && schedulers.every(({ status }) => status.state !== "running");
   const text = {
     en: `No scheduler has processed it yet.${allDown ? " None of the cluster's schedulers is working." : ""}`,
     es: `Ningún planificador (scheduler) se ha ocupado de él todavía.${allDown ? " No funciona ninguno de los del clúster." : ""}`,

@@ -6,8 +6,15 @@ import { PodSockets } from "../sockets.ts";
 
 type ServicePort = NonNullable<NonNullable<Service["spec"]>["ports"]>[number];
 
-/** Finds Service ports without a working target: the named port doesn't exist, or no process listens on it. */
-export function portFindings(service: Service, pods: readonly Pod[], snapshot: ClusterSnapshot): Finding[] {
+/**
+ * Finds Service ports without a working target: the named port doesn't exist, or no process listens
+ * on it.
+ */
+export function portFindings(
+  service: Service,
+  pods: readonly Pod[],
+  snapshot: ClusterSnapshot,
+): Finding[] {
   return (service.spec?.ports ?? []).flatMap((port, at): Finding[] => {
     const target = port.targetPort ?? port.port;
     const named = typeof target === "string" && !/^\d+$/.test(target);
@@ -16,7 +23,13 @@ export function portFindings(service: Service, pods: readonly Pod[], snapshot: C
         en: `Port ${port.port} has no target: no container of its pods has a port named "${target}".`,
         es: `El puerto ${port.port} no tiene destino: ningún contenedor de sus pods tiene un puerto llamado "${target}".`,
       };
-      return [{ severity: "problem", text, evidence: [citeField(service, `spec.ports[${port.port}].targetPort`, target)] }];
+      return [
+        {
+          severity: "problem",
+          text,
+          evidence: [citeField(service, `spec.ports[${port.port}].targetPort`, target)],
+        },
+      ];
     }
     if ((port.protocol ?? "TCP") !== "TCP") return [];
     return notListeningFindings(service, port, at, listenersAt(pods, target, snapshot));
@@ -36,24 +49,42 @@ interface Listener {
 function numberOf({ spec }: Pod, target: string | number): number | undefined {
   if (typeof target === "number" || /^\d+$/.test(target)) return Number(target);
   const containers = [...spec.containers, ...(spec.initContainers ?? [])];
-  return containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === target)?.containerPort;
+  return containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === target)
+    ?.containerPort;
 }
 
 /** Skips hostNetwork pods, whose sockets include those of the whole node. */
-function listenersAt(pods: readonly Pod[], target: string | number, snapshot: ClusterSnapshot): Listener[] {
+function listenersAt(
+  pods: readonly Pod[],
+  target: string | number,
+  snapshot: ClusterSnapshot,
+): Listener[] {
   return pods
     .filter((pod) => isPodReady(pod) && !pod.spec?.hostNetwork)
     .flatMap((pod): Listener[] => {
-      const sockets = snapshot.one(PodSockets, pod.metadata.name, pod.metadata.namespace)?.status.ports;
+      const sockets = snapshot.one(PodSockets, pod.metadata.name, pod.metadata.namespace)?.status
+        .ports;
       const port = numberOf(pod, target);
       if (!sockets || port === undefined) return [];
       const found = sockets.find((one) => one.port === port);
       const state = !found ? "not-listening" : found.loopbackOnly ? "loopback-only" : "listening";
-      return [{ pod: pod.metadata.name!, port, state, open: sockets.flatMap((one) => (one.loopbackOnly ? [] : one.port)) }];
+      return [
+        {
+          pod: pod.metadata.name!,
+          port,
+          state,
+          open: sockets.flatMap((one) => (one.loopbackOnly ? [] : one.port)),
+        },
+      ];
     });
 }
 
-function notListeningFindings(service: Service, { port }: ServicePort, at: number, known: readonly Listener[]): Finding[] {
+function notListeningFindings(
+  service: Service,
+  { port }: ServicePort,
+  at: number,
+  known: readonly Listener[],
+): Finding[] {
   const bad = known.filter(({ state }) => state !== "listening");
   const [first] = bad;
   if (!first) return [];
@@ -67,15 +98,25 @@ function notListeningFindings(service: Service, { port }: ServicePort, at: numbe
     es: `El puerto ${port} apunta al puerto ${first.port} de ${all ? "sus pods" : pods}, que no acepta conexiones. ${where.es}`,
   };
   const { name, namespace } = service.metadata;
-  const patch = JSON.stringify([{ op: "replace", path: `/spec/ports/${at}/targetPort`, value: open[0] }]);
+  const patch = JSON.stringify([
+    { op: "replace", path: `/spec/ports/${at}/targetPort`, value: open[0] },
+  ]);
   return [
     {
       severity: "problem",
       text,
-      evidence: [citeField(service, `spec.ports[${port}].targetPort`, service.spec.ports?.[at]?.targetPort ?? port)],
+      evidence: [
+        citeField(
+          service,
+          `spec.ports[${port}].targetPort`,
+          service.spec.ports?.[at]?.targetPort ?? port,
+        ),
+      ],
       ...(all &&
         !isLoopbackOnly &&
-        open.length === 1 && { next: `kubectl -n ${namespace} patch service ${name} --type=json -p '${patch}'` }),
+        open.length === 1 && {
+          next: `kubectl -n ${namespace} patch service ${name} --type=json -p '${patch}'`,
+        }),
     },
   ];
 }
@@ -84,7 +125,10 @@ const LOOPBACK_ONLY: Text = {
   en: "The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
   es: "El proceso solo escucha en 127.0.0.1, que no es accesible desde fuera del pod. Haz que escuche en todas las direcciones (0.0.0.0).",
 };
-const NOT_LISTENING: Text = { en: "No process there listens on any port.", es: "Ningún proceso escucha allí en ningún puerto." };
+const NOT_LISTENING: Text = {
+  en: "No process there listens on any port.",
+  es: "Ningún proceso escucha allí en ningún puerto.",
+};
 const listens = (ports: readonly number[]): Text => ({
   en: `The process there listens on ${names(ports.map(String))}.`,
   es: `El proceso escucha allí en ${names(ports.map(String))}.`,

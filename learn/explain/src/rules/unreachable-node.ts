@@ -1,4 +1,11 @@
-import { findCondition, isPodTerminal, isPodTerminating, Nodes, type Pod, Pods } from "@flotilla/api";
+import {
+  findCondition,
+  isPodTerminal,
+  isPodTerminating,
+  Nodes,
+  type Pod,
+  Pods,
+} from "@flotilla/api";
 import { ComponentStates } from "../component-states.ts";
 import { citeCondition } from "../evidence.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
@@ -11,7 +18,9 @@ export const unreachableNode: Rule<Pod> = {
     const node = snapshot.one(Nodes, pod.spec?.nodeName);
     if (!node || isPodTerminating(pod) || isPodTerminal(pod)) return [];
     const { name } = node.metadata;
-    const problem = (text: Text): Finding[] => [{ severity: "problem", text, evidence: citeCondition(node, "Ready"), because: [node] }];
+    const problem = (text: Text): Finding[] => [
+      { severity: "problem", text, evidence: citeCondition(node, "Ready"), because: [node] },
+    ];
     if (findCondition(node.status?.conditions, "Ready")?.status === "Unknown") {
       return problem({
         en: `Its node ${name} is not reporting, so the state of its containers is unknown and Services send it no requests.`,

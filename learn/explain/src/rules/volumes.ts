@@ -1,4 +1,11 @@
-import { isPodReady, isPodTerminal, isPodTerminating, PersistentVolumeClaims, type Pod, Pods } from "@flotilla/api";
+import {
+  isPodReady,
+  isPodTerminal,
+  isPodTerminating,
+  PersistentVolumeClaims,
+  type Pod,
+  Pods,
+} from "@flotilla/api";
 import { citeEvent, citeField } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 import { alternative } from "../similar.ts";
@@ -17,7 +24,9 @@ export const volumes: Rule<Pod> = {
       const name = ephemeral ? `${pod.metadata.name}-${volume}` : persistentVolumeClaim?.claimName;
       if (name === undefined || !snapshot.all(PersistentVolumeClaims)) continue;
       const claim = snapshot.one(PersistentVolumeClaims, name, namespace);
-      const evidence = [citeField(pod, `spec.volumes[${volume}].persistentVolumeClaim.claimName`, name)];
+      const evidence = [
+        citeField(pod, `spec.volumes[${volume}].persistentVolumeClaim.claimName`, name),
+      ];
       if (!claim) {
         const other = alternative(snapshot, PersistentVolumeClaims, name, namespace);
         const text = {
@@ -39,7 +48,9 @@ export const volumes: Rule<Pod> = {
         });
       }
     }
-    const failed = snapshot.events(pod).find(({ reason = "" }) => /^Failed(Mount|AttachVolume|MapVolume)$/.test(reason));
+    const failed = snapshot
+      .events(pod)
+      .find(({ reason = "" }) => /^Failed(Mount|AttachVolume|MapVolume)$/.test(reason));
     if (failed && pod.spec?.nodeName) {
       const text = { en: "A volume can't be mounted.", es: "No se puede montar un volumen." };
       findings.push({ severity: "problem", text, evidence: [citeEvent(failed)] });

@@ -28,7 +28,13 @@ interface Workload extends KubeObject {
 
 /** Reports how many of a workload's pods are ready, and follows the unready ones as causes. */
 export const workload: Rule<Workload> = {
-  about: [Deployments, StatefulSets, DaemonSets, ReplicaSets, ReplicationControllers] as Rule<Workload>["about"],
+  about: [
+    Deployments,
+    StatefulSets,
+    DaemonSets,
+    ReplicaSets,
+    ReplicationControllers,
+  ] as Rule<Workload>["about"],
   reads: [ReplicaSets, Pods],
   explain(object, snapshot) {
     const { spec, status } = object;
@@ -43,12 +49,27 @@ export const workload: Rule<Workload> = {
         es: "Su despliegue está en pausa: los cambios en su plantilla de pod no tienen efecto.",
       };
       const next = `kubectl rollout resume deployment ${object.metadata.name} -n ${object.metadata.namespace}`;
-      findings.push({ severity: "waiting", text, evidence: [citeField(object, "spec.paused", true)], next });
+      findings.push({
+        severity: "waiting",
+        text,
+        evidence: [citeField(object, "spec.paused", true)],
+        next,
+      });
     }
-    const evidence = [citeField(object, daemons ? "status.numberReady" : "status.readyReplicas", ready)];
+    const evidence = [
+      citeField(object, daemons ? "status.numberReady" : "status.readyReplicas", ready),
+    ];
     if (ready < desired) {
-      const text = { en: `${ready} of ${desired} pods are ready.`, es: `Hay ${ready} de ${desired} pods listos.` };
-      findings.push({ severity: stuck(object) ? "problem" : "waiting", text, evidence, because: causes(object, snapshot) });
+      const text = {
+        en: `${ready} of ${desired} pods are ready.`,
+        es: `Hay ${ready} de ${desired} pods listos.`,
+      };
+      findings.push({
+        severity: stuck(object) ? "problem" : "waiting",
+        text,
+        evidence,
+        because: causes(object, snapshot),
+      });
     } else if (object.kind === "Deployment" && updated < desired) {
       const text = {
         en: `Its rollout isn't finished: ${updated} of ${desired} pods have been replaced. The old pods keep running.`,
@@ -61,27 +82,43 @@ export const workload: Rule<Workload> = {
         because: causes(object, snapshot),
       });
     } else if (desired > 0) {
-      const text = { en: `All of its pods are ready (${ready}).`, es: `Todos sus pods están listos (${ready}).` };
+      const text = {
+        en: `All of its pods are ready (${ready}).`,
+        es: `Todos sus pods están listos (${ready}).`,
+      };
       findings.push({ severity: "fact", text, evidence });
     }
     return [...findings, ...creationFailures(object, ready < desired, snapshot)];
   },
 };
 
-const stuck = ({ status }: Workload): boolean => findCondition(status?.conditions, "Progressing")?.status === "False";
+const stuck = ({ status }: Workload): boolean =>
+  findCondition(status?.conditions, "Progressing")?.status === "False";
 
 /** Explains failed pod creation and stalled rollouts. */
-function creationFailures(object: Workload, incomplete: boolean, snapshot: ClusterSnapshot): Finding[] {
+function creationFailures(
+  object: Workload,
+  incomplete: boolean,
+  snapshot: ClusterSnapshot,
+): Finding[] {
   const findings: Finding[] = [];
   // An earlier failure no longer matters, because pods have been created since.
-  const latest = snapshot.events(object).find(({ reason }) => reason === "FailedCreate" || reason === "SuccessfulCreate");
+  const latest = snapshot
+    .events(object)
+    .find(({ reason }) => reason === "FailedCreate" || reason === "SuccessfulCreate");
   const failed = latest?.reason === "FailedCreate" ? latest : undefined;
-  if (findCondition(object.status?.conditions, "ReplicaFailure")?.status === "True" || (incomplete && failed)) {
+  if (
+    findCondition(object.status?.conditions, "ReplicaFailure")?.status === "True" ||
+    (incomplete && failed)
+  ) {
     const text = { en: "Pods can't be created.", es: "No se pueden crear pods." };
     findings.push({
       severity: "problem",
       text,
-      evidence: [...citeCondition(object, "ReplicaFailure"), ...(failed ? [citeEvent(failed)] : [])],
+      evidence: [
+        ...citeCondition(object, "ReplicaFailure"),
+        ...(failed ? [citeEvent(failed)] : []),
+      ],
     });
   }
   if (stuck(object)) {
@@ -90,7 +127,12 @@ function creationFailures(object: Workload, incomplete: boolean, snapshot: Clust
       es: "Su despliegue no avanza. Los pods anteriores siguen funcionando.",
     };
     const next = `kubectl rollout undo deployment ${object.metadata.name} -n ${object.metadata.namespace}`;
-    findings.push({ severity: "problem", text, evidence: citeCondition(object, "Progressing"), next });
+    findings.push({
+      severity: "problem",
+      text,
+      evidence: citeCondition(object, "Progressing"),
+      next,
+    });
   }
   return findings;
 }

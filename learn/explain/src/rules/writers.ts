@@ -11,7 +11,9 @@ const parentOf = (path: string): string => path.slice(0, Math.max(path.lastIndex
 /** Replaces many fields of the same object by one path: `.status.containerStatuses[…].*`. */
 function shortened(fields: readonly string[]): string[] {
   const groups = Map.groupBy(fields, parentOf);
-  return [...groups].flatMap(([parent, paths]) => (parent !== "" && paths.length > MAX_SIBLINGS ? [`${parent}.*`] : paths));
+  return [...groups].flatMap(([parent, paths]) =>
+    parent !== "" && paths.length > MAX_SIBLINGS ? [`${parent}.*`] : paths,
+  );
 }
 
 /** Reports an object's last writer and its field managers. */
@@ -22,7 +24,9 @@ export const writers: Rule<KubeObject> = {
     const last = all[0];
     if (!last) return [];
     const age = humanDuration(snapshot.nowMs - last.atMs);
-    const target = last.subresource ? { en: `its ${last.subresource}`, es: `en su ${last.subresource}` } : { en: "it", es: "en él" };
+    const target = last.subresource
+      ? { en: `its ${last.subresource}`, es: `en su ${last.subresource}` }
+      : { en: "it", es: "en él" };
     return [
       {
         severity: "fact",

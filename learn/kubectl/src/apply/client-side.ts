@@ -17,9 +17,16 @@ export interface Applied {
 }
 
 /**
- * Client-side apply: creates the object, or patches it to match the manifest. Fields set by other writers are preserved. @throws ApiError
+ * Client-side apply: creates the object, or patches it to match the manifest. Fields set by other
+ * writers are preserved.
+ * @throws ApiError
  */
-export async function applyObject(call: Call, found: ResourceInfo, query: Query, dryRun: boolean): Promise<Applied> {
+export async function applyObject(
+  call: Call,
+  found: ResourceInfo,
+  query: Query,
+  dryRun: boolean,
+): Promise<Applied> {
   const desired = { ...found, object: lastApplied(found.object) };
   const existing = await readOne(call.server, found).catch((error) => {
     if (isNotFound(error)) return undefined;
@@ -29,7 +36,9 @@ export async function applyObject(call: Call, found: ResourceInfo, query: Query,
     const object = withoutNulls(desired.object) as KubeObject;
     const created = dryRun ? object : createObject(call.server, { ...desired, object }, query);
     return {
-      object: await Promise.resolve(created).catch((error) => Promise.reject(withSource(error, "creating", found.source))),
+      object: await Promise.resolve(created).catch((error) =>
+        Promise.reject(withSource(error, "creating", found.source)),
+      ),
       outcome: "created",
     };
   }
@@ -40,9 +49,13 @@ export async function applyObject(call: Call, found: ResourceInfo, query: Query,
     if (Object.keys(patch).length === 0) return { object: live, outcome: "unchanged" };
     if (dryRun) return { object: live, outcome: "configured" };
     try {
-      return { object: await patchObject(call.server, found, getPatchType(found), patch, query), outcome: "configured" };
+      return {
+        object: await patchObject(call.server, found, getPatchType(found), patch, query),
+        outcome: "configured",
+      };
     } catch (error) {
-      if (!isConflict(error) || tries > MAX_TRIES) throw withSource(error, "patching", found.source);
+      if (!isConflict(error) || tries > MAX_TRIES)
+        throw withSource(error, "patching", found.source);
       if (tries > 1) await sleep(call.env.clock, RETRY_MS, call.env.signal);
       live = await readOne(call.server, found);
     }
@@ -64,21 +77,31 @@ function withoutNulls(value: unknown): unknown {
 }
 
 /** Returns the strategic merge patch from the live object to a command's modified copy. */
-export const differences = (found: ResourceInfo, object: KubeObject): object => patchBetween(found, found.object, object, found.object);
+export const differences = (found: ResourceInfo, object: KubeObject): object =>
+  patchBetween(found, found.object, object, found.object);
 
 /** Returns the patch that `kubectl apply` sends, except for the last-applied annotation. */
-export const patchToApply = (found: ResourceInfo, live: KubeObject): object => patchBetween(found, lastOf(live), found.object, live);
+export const patchToApply = (found: ResourceInfo, live: KubeObject): object =>
+  patchBetween(found, lastOf(live), found.object, live);
 
 function lastOf({ metadata }: KubeObject): KubeObject {
   const last = metadata.annotations?.[LAST_APPLIED];
   return (last === undefined ? {} : readJson(last)) as KubeObject;
 }
 
-function patchBetween({ kind }: ResourceInfo, ...objects: [last: object, modified: object, live: object]): object {
+function patchBetween(
+  { kind }: ResourceInfo,
+  ...objects: [last: object, modified: object, live: object]
+): object {
   // Objects are compared field by field, regardless of their type.
-  const [last, modified, live] = objects as unknown as [Record<string, unknown>, Record<string, unknown>, Record<string, unknown>];
+  const [last, modified, live] = objects as unknown as [
+    Record<string, unknown>,
+    Record<string, unknown>,
+    Record<string, unknown>,
+  ];
   return threeWayPatch(findStruct(getSchemaName(kind)), last, modified, live);
 }
 
 /** Servers only support strategic merge patches for built-in kinds. */
-export const getPatchType = ({ kind }: Pick<ResourceInfo, "kind">) => (findStruct(getSchemaName(kind)) ? "strategic" : "merge");
+export const getPatchType = ({ kind }: Pick<ResourceInfo, "kind">) =>
+  findStruct(getSchemaName(kind)) ? "strategic" : "merge";

@@ -17,7 +17,10 @@ are the ways you can resolve this warning:
   stop managing the field (remove it from their configuration).
 See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts`;
 
-/** Server-side apply. @throws CommandError if fields conflict with other managers */
+/**
+ * Server-side apply.
+ * @throws CommandError if fields conflict with other managers
+ */
 export async function applyOnServer(
   { server }: Pick<Call, "server">,
   found: ResourceInfo,

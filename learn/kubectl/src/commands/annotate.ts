@@ -20,14 +20,21 @@ export const annotate = command({
       field: "annotations",
       outcome: () => "annotated",
       conflictError: (taken) => {
-        const all = taken.map(([key, value]) => `'${key}' already has a value (${value})`).join("; ");
-        return new CommandError(`--overwrite is false but found the following declared annotation(s): ${all}`);
+        const all = taken
+          .map(([key, value]) => `'${key}' already has a value (${value})`)
+          .join("; ");
+        return new CommandError(
+          `--overwrite is false but found the following declared annotation(s): ${all}`,
+        );
       },
     });
   },
 });
 
-/** The value of an annotation may contain "=". @throws CommandError */
+/**
+ * The value of an annotation may contain "=".
+ * @throws CommandError
+ */
 function parseAnnotations(specs: readonly string[]): Pairs {
   const set: Record<string, string> = {};
   const remove: string[] = [];
@@ -38,6 +45,8 @@ function parseAnnotations(specs: readonly string[]): Pairs {
   }
   const both = remove.filter((key) => key in set);
   if (both.length > 0)
-    throw new CommandError(`can not both modify and remove the following annotation(s) in the same command: ${both.join(", ")}`);
+    throw new CommandError(
+      `can not both modify and remove the following annotation(s) in the same command: ${both.join(", ")}`,
+    );
   return { set, remove };
 }

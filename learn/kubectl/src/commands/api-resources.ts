@@ -13,7 +13,11 @@ const SORTS: Record<string, (kind: Kind) => string> = {
 };
 
 const FORMATS = ["", "json", "kyaml", "name", "wide", "yaml"];
-const NO_TEMPLATE = { template: "", "allow-missing-template-keys": true, "show-managed-fields": false };
+const NO_TEMPLATE = {
+  template: "",
+  "allow-missing-template-keys": true,
+  "show-managed-fields": false,
+};
 
 export const apiResources = command({
   name: "api-resources",
@@ -26,7 +30,11 @@ export const apiResources = command({
   flags: {
     "api-group": text("Only the kinds of this group."),
     categories: list("Only kinds in these categories."),
-    namespaced: bool("Only namespaced resources, or with =false only cluster-scoped ones.", undefined, true),
+    namespaced: bool(
+      "Only namespaced resources, or with =false only cluster-scoped ones.",
+      undefined,
+      true,
+    ),
     "no-headers": bool("Don't print headers."),
     output: text("json, yaml, kyaml, name or wide.", "o"),
     "sort-by": text("name or kind."),
@@ -41,31 +49,69 @@ export const apiResources = command({
     if (!sortBy) throw new CommandError("--sort-by accepts only name or kind");
     const all = await kinds.all();
     // A kind that is served in several versions is only shown in the first, the preferred version.
-    const preferred = all.filter((kind) => all.find((other) => groupResource(other) === groupResource(kind)) === kind);
+    const preferred = all.filter(
+      (kind) => all.find((other) => groupResource(other) === groupResource(kind)) === kind,
+    );
     const shown = preferred
       .filter(({ verbs }) => verbs.length > 0 && flags.verbs.every((verb) => verbs.includes(verb)))
       .filter(({ group }) => !given("api-group") || group === flags["api-group"])
       .filter(({ namespaced }) => !given("namespaced") || namespaced === flags.namespaced)
-      .filter(({ categories }) => flags.categories.every((category) => categories.includes(category)))
+      .filter(({ categories }) =>
+        flags.categories.every((category) => categories.includes(category)),
+      )
       .sort((a, b) => compare(sortBy(a), sortBy(b)) || compare(a.resource, b.resource));
     if (["json", "yaml", "kyaml"].includes(format)) {
       const resources = shown.map(resourceOf);
       const fullList = { kind: "APIResourceList", apiVersion: "v1", groupVersion: "", resources };
-      return print((await createPrinter({ ...NO_TEMPLATE, output: format }, call.env.files, [], "given"))(fullList));
+      return print(
+        (await createPrinter({ ...NO_TEMPLATE, output: format }, call.env.files, [], "given"))(
+          fullList,
+        ),
+      );
     }
     if (format === "name") return shown.forEach((kind) => void print(`${groupResource(kind)}\n`));
     const wide = format === "wide";
-    const head = ["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND", ...(wide ? ["VERBS", "CATEGORIES"] : [])];
+    const head = [
+      "NAME",
+      "SHORTNAMES",
+      "APIVERSION",
+      "NAMESPACED",
+      "KIND",
+      ...(wide ? ["VERBS", "CATEGORIES"] : []),
+    ];
     const rows = shown.map((kind) => [
-      ...[kind.resource, kind.shortNames.join(","), getApiVersion(kind), String(kind.namespaced), kind.kind],
+      ...[
+        kind.resource,
+        kind.shortNames.join(","),
+        getApiVersion(kind),
+        String(kind.namespaced),
+        kind.kind,
+      ],
       ...(wide ? [kind.verbs.join(","), kind.categories.join(",")] : []),
     ]);
-    print(alignColumns([...(flags["no-headers"] ? [] : [head]), ...rows].map((cells) => `${cells.join("\t")}\n`).join(""), TABLE));
+    print(
+      alignColumns(
+        [...(flags["no-headers"] ? [] : [head]), ...rows]
+          .map((cells) => `${cells.join("\t")}\n`)
+          .join(""),
+        TABLE,
+      ),
+    );
   },
 });
 
 /** Converts a kind to an APIResource. */
-const resourceOf = ({ resource, singular, namespaced, group, version, kind, verbs, shortNames, categories }: Kind): object => ({
+const resourceOf = ({
+  resource,
+  singular,
+  namespaced,
+  group,
+  version,
+  kind,
+  verbs,
+  shortNames,
+  categories,
+}: Kind): object => ({
   name: resource,
   singularName: singular,
   namespaced,

@@ -11,7 +11,11 @@ const WARNING =
 
 const FLAGS = {
   container: text("The container.", "c"),
-  "detach-keys": text("The key sequence for detaching from the container.", undefined, "ctrl-p,ctrl-q"),
+  "detach-keys": text(
+    "The key sequence for detaching from the container.",
+    undefined,
+    "ctrl-p,ctrl-q",
+  ),
   "pod-running-timeout": duration("How long to wait for a pod.", 60_000),
   quiet: bool("Only print output from the remote session.", "q"),
   stdin: bool("Pass stdin to the container.", "i"),
@@ -34,12 +38,22 @@ export const attach = command({
     const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status, spec } = pod;
     if (status?.phase === "Succeeded" || status?.phase === "Failed")
-      throw new CommandError(`cannot attach a container in a completed pod; current phase is ${status.phase}`);
-    const name = containerNamed(() => resolveContainer(pod, flags.container, flags.quiet ? () => {} : printErr));
-    const isEphemeral = spec.ephemeralContainers?.some((container) => container.name === name) ?? false;
-    const all = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
+      throw new CommandError(
+        `cannot attach a container in a completed pod; current phase is ${status.phase}`,
+      );
+    const name = containerNamed(() =>
+      resolveContainer(pod, flags.container, flags.quiet ? () => {} : printErr),
+    );
+    const isEphemeral =
+      spec.ephemeralContainers?.some((container) => container.name === name) ?? false;
+    const all = [
+      ...spec.containers,
+      ...(spec.initContainers ?? []),
+      ...(spec.ephemeralContainers ?? []),
+    ];
     const hasTerminal = all.find((container) => container.name === name)?.tty ?? false;
-    if (flags.tty && !hasTerminal && !flags.quiet) printErr(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
+    if (flags.tty && !hasTerminal && !flags.quiet)
+      printErr(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
     const useTty = flags.stdin && hasTerminal && env.terminal !== undefined;
     if (flags.stdin && hasTerminal && !useTty && !flags.quiet)
       printErr("Unable to use a TTY - input is not a terminal or the right kind of file\n");
@@ -54,7 +68,11 @@ export const attach = command({
     if (!useTty || flags.quiet) return;
     const again = `'${path} ${metadata.name} -c ${name} -n ${metadata.namespace} -i -t'`;
     const ended = "the ephemeral container will not be restarted but may be reattached using";
-    print(isEphemeral ? `Session ended, ${ended} ${again} if it is still running\n` : `Session ended, resume using ${again} command\n`);
+    print(
+      isEphemeral
+        ? `Session ended, ${ended} ${again} if it is still running\n`
+        : `Session ended, resume using ${again} command\n`,
+    );
   },
 });
 
@@ -62,14 +80,19 @@ export const attach = command({
 function check({ args, flags }: Call<typeof FLAGS>): void {
   if (args.length === 0) throw new CommandError("at least 1 argument is required for attach");
   if (args.length > 2)
-    throw new CommandError(`expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw ${args.length}: [${args.join(" ")}]`);
-  if (flags["pod-running-timeout"] <= 0) throw new CommandError("--pod-running-timeout must be higher than zero");
+    throw new CommandError(
+      `expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw ${args.length}: [${args.join(" ")}]`,
+    );
+  if (flags["pod-running-timeout"] <= 0)
+    throw new CommandError("--pod-running-timeout must be higher than zero");
 }
 
 function containerNamed(find: () => string): string {
   try {
     return find();
   } catch (error) {
-    throw new CommandError(`cannot attach to the container: ${(error as Error).message}`, 1, { cause: error });
+    throw new CommandError(`cannot attach to the container: ${(error as Error).message}`, 1, {
+      cause: error,
+    });
   }
 }

@@ -13,13 +13,18 @@ const { validate: _, ...CREATE_FLAGS } = createFlags("kubectl-autoscale");
 const FLAGS = {
   ...CREATE_FLAGS,
   ...FILE_FLAGS,
-  cpu: text("The target average CPU usage per pod: a percentage of its request, such as 70%, or a quantity, such as 500m."),
+  cpu: text(
+    "The target average CPU usage per pod: a percentage of its request, such as 70%, or a quantity, such as 500m.",
+  ),
   "cpu-percent": {
     ...int("The same as --cpu with a percentage.", -1),
-    deprecated: "Use --cpu with percentage or resource quantity format (e.g., '70%' for utilization or '500m' for milliCPU).",
+    deprecated:
+      "Use --cpu with percentage or resource quantity format (e.g., '70%' for utilization or '500m' for milliCPU).",
   },
   max: int("The highest number of pods.", -1),
-  memory: text("The target average memory usage per pod: a percentage of its request, such as 70%, or a quantity, such as 200Mi."),
+  memory: text(
+    "The target average memory usage per pod: a percentage of its request, such as 70%, or a quantity, such as 200Mi.",
+  ),
   min: int("The lowest number of pods.", -1),
   name: text("The name of the autoscaler. By default it has the name of the object."),
 };
@@ -28,8 +33,14 @@ type AutoscaleCall = Call<typeof FLAGS>;
 export const autoscale = command({
   name: "autoscale",
   summary: "Create a HorizontalPodAutoscaler for a workload",
-  usage: "(-f FILENAME | TYPE NAME | TYPE/NAME) [--min=MINPODS] --max=MAXPODS [--cpu=CPU] [--memory=MEMORY]",
-  examples: [["kubectl autoscale deployment web --min=2 --max=10 --cpu=80%", "Between 2 and 10 pods, which use 80% of what they request"]],
+  usage:
+    "(-f FILENAME | TYPE NAME | TYPE/NAME) [--min=MINPODS] --max=MAXPODS [--cpu=CPU] [--memory=MEMORY]",
+  examples: [
+    [
+      "kubectl autoscale deployment web --min=2 --max=10 --cpu=80%",
+      "Between 2 and 10 pods, which use 80% of what they request",
+    ],
+  ],
   flags: FLAGS,
   required: ["max"],
   async run(call) {
@@ -37,7 +48,8 @@ export const autoscale = command({
     const metrics = metricsOf(call);
     const report = await resultPrinter(call, "given");
     const targets = await findTargets(call, call.args);
-    if (targets.found.length + targets.errors.length === 0) throw new CommandError("no objects passed to autoscale");
+    if (targets.found.length + targets.errors.length === 0)
+      throw new CommandError("no objects passed to autoscale");
     await forEach(targets, async (found) => {
       const { kind } = found;
       if (!kind.subresources.includes("scale")) {
@@ -50,8 +62,12 @@ export const autoscale = command({
       if (flags["dry-run"] === "client") return report(generated, "created");
       const body = flags["save-config"] ? lastApplied(generated) : generated;
       const path = `/apis/autoscaling/v2/namespaces/${namespace}/horizontalpodautoscalers`;
-      // If this fails, upstream falls back to autoscaling/v1, and then often only reports "empty input".
-      report(await server.request(path, { method: "POST", body, query: writeQuery(call) }), "autoscaled");
+      // If this fails, upstream falls back to autoscaling/v1, and then often only reports "empty
+      // input".
+      report(
+        await server.request(path, { method: "POST", body, query: writeQuery(call) }),
+        "autoscaled",
+      );
     });
   },
 });
@@ -60,10 +76,18 @@ export const autoscale = command({
 function metricsOf({ flags }: AutoscaleCall): object[] {
   const { min, max, cpu, memory } = flags;
   const percent = flags["cpu-percent"];
-  if (max < 1) throw new CommandError(`--max=MAXPODS is required and must be at least 1, max: ${max}`);
-  if (max < min) throw new CommandError(`--max=MAXPODS must be larger or equal to --min=MINPODS, max: ${max}, min: ${min}`);
-  if (percent > 0 && cpu !== "") throw new CommandError("--cpu-percent and --cpu are mutually exclusive");
-  const metric = (name: string, target: object) => ({ type: "Resource", resource: { name, target } });
+  if (max < 1)
+    throw new CommandError(`--max=MAXPODS is required and must be at least 1, max: ${max}`);
+  if (max < min)
+    throw new CommandError(
+      `--max=MAXPODS must be larger or equal to --min=MINPODS, max: ${max}, min: ${min}`,
+    );
+  if (percent > 0 && cpu !== "")
+    throw new CommandError("--cpu-percent and --cpu are mutually exclusive");
+  const metric = (name: string, target: object) => ({
+    type: "Resource",
+    resource: { name, target },
+  });
   return [
     ...(percent > 0 ? [metric("cpu", { type: "Utilization", averageUtilization: percent })] : []),
     ...(cpu === "" ? [] : [metric("cpu", targetOf(cpu, "cpu", "m"))]),
@@ -71,7 +95,10 @@ function metricsOf({ flags }: AutoscaleCall): object[] {
   ];
 }
 
-/** Parses "70%", "500m", or "500" in the resource's default unit. @throws CommandError */
+/**
+ * Parses "70%", "500m", or "500" in the resource's default unit.
+ * @throws CommandError
+ */
 function targetOf(given: string, resource: string, unit: string): object {
   const value = given.trim();
   if (value.endsWith("%")) {
@@ -88,7 +115,11 @@ function targetOf(given: string, resource: string, unit: string): object {
   return { type: "AverageValue", averageValue: quantity };
 }
 
-function autoscalerFor({ flags, context, namespace }: AutoscaleCall, { kind, name }: ResourceInfo, metrics: readonly object[]): KubeObject {
+function autoscalerFor(
+  { flags, context, namespace }: AutoscaleCall,
+  { kind, name }: ResourceInfo,
+  metrics: readonly object[],
+): KubeObject {
   return {
     kind: "HorizontalPodAutoscaler",
     apiVersion: "autoscaling/v2",

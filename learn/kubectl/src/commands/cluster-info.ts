@@ -11,7 +11,9 @@ export const clusterInfo = command({
   flags: {},
   async run({ server, context, namespace, print }) {
     const path = `/api/v1/namespaces/${namespace}/services`;
-    const { items = [] } = await server.request<{ items?: Service[] }>(path, { query: { labelSelector: CLUSTER_SERVICE_SELECTOR } });
+    const { items = [] } = await server.request<{ items?: Service[] }>(path, {
+      query: { labelSelector: CLUSTER_SERVICE_SELECTOR },
+    });
     print(`Kubernetes control plane is running at ${context.server}\n`);
     for (const service of items)
       print(
@@ -23,9 +25,14 @@ export const clusterInfo = command({
 function addressOf({ metadata, spec, status }: Service, server: string): string {
   const ports = spec?.ports ?? [];
   const [balancer] = status?.loadBalancer?.ingress ?? [];
-  if (balancer) return ports.map(({ port }) => `http://${balancer.ip || balancer.hostname}:${port} `).join("");
+  if (balancer)
+    return ports.map(({ port }) => `http://${balancer.ip || balancer.hostname}:${port} `).join("");
   const [first] = ports;
   const isSecure = first?.name === "https" || first?.port === 443;
-  const name = [...(isSecure ? ["https"] : []), metadata.name, ...(first?.name || isSecure ? [first?.name ?? ""] : [])].join(":");
+  const name = [
+    ...(isSecure ? ["https"] : []),
+    metadata.name,
+    ...(first?.name || isSecure ? [first?.name ?? ""] : []),
+  ].join(":");
   return `${server}/api/v1/namespaces/${metadata.namespace}/services/${name}/proxy`;
 }

@@ -11,7 +11,9 @@ import { runRemote } from "../pods/remote-command.ts";
 
 const FLAGS = {
   container: text("The container.", "c"),
-  "no-preserve": bool("Don't preserve the permissions and ownership of files that are copied into a container."),
+  "no-preserve": bool(
+    "Don't preserve the permissions and ownership of files that are copied into a container.",
+  ),
 };
 type CopyCall = Call<typeof FLAGS>;
 type Remote = FileSpec & { readonly pod: string };
@@ -29,7 +31,8 @@ export const cp = command({
     if (!hasLength(call.args, 2)) throw new CommandError("source and destination are required");
     const from = parseFileSpec(call.args[0]);
     const to = parseFileSpec(call.args[1]);
-    if (from.pod && to.pod) throw new CommandError("one of src or dest must be a local file specification");
+    if (from.pod && to.pod)
+      throw new CommandError("one of src or dest must be a local file specification");
     if (from.path === "" || to.path === "") throw new CommandError("filepath can not be empty");
     if (from.pod) return copyFrom(call, from as Remote, to.path);
     if (to.pod) return copyTo(call, from.path, to as Remote);
@@ -41,25 +44,38 @@ async function copyFrom(call: CopyCall, from: Remote, to: string): Promise<void>
   const { env, path } = call;
   const chunks: Uint8Array[] = [];
   // As upstream, tar's stderr goes to stdout.
-  await runIn(call, from, ["tar", "cf", "-", from.path], { print: (chunk) => chunks.push(chunk), printErr: call.print });
+  await runIn(call, from, ["tar", "cf", "-", from.path], {
+    print: (chunk) => chunks.push(chunk),
+    printErr: call.print,
+  });
   const instead = `${path.split(" ")[0]} exec -n ${JSON.stringify(from.namespace ?? "")} ${JSON.stringify(from.pod)} -- tar cf - ${JSON.stringify(from.path)} | tar xf -`;
   await unpack(env.files, chunks, { from: from.path, to, instead, printErr: call.printErr });
 }
 
 async function copyTo(call: CopyCall, from: string, to: Remote): Promise<void> {
   const { files } = call.env;
-  if (!(await files.list(from)) && !(await files.read(from))) throw new CommandError(`${from} doesn't exist in local filesystem`);
-  const isDirectory = await runIn(call, to, ["test", "-d", to.path], { print() {}, printErr() {} }).then(
+  if (!(await files.list(from)) && !(await files.read(from)))
+    throw new CommandError(`${from} doesn't exist in local filesystem`);
+  const isDirectory = await runIn(call, to, ["test", "-d", to.path], {
+    print() {},
+    printErr() {},
+  }).then(
     () => true,
     () => false,
   );
-  const target = isDirectory ? `${to.path.replace(/\/$/, "")}/${from.replace(/\/$/, "").split("/").at(-1)}` : to.path;
+  const target = isDirectory
+    ? `${to.path.replace(/\/$/, "")}/${from.replace(/\/$/, "").split("/").at(-1)}`
+    : to.path;
   const slash = target.lastIndexOf("/");
   const dir = slash < 0 ? "." : target.slice(0, slash) || "/";
   const noPreserve = call.flags["no-preserve"] ? ["--no-same-permissions", "--no-same-owner"] : [];
   const stdin = packFiles(files, from, target.slice(slash + 1));
   const print = (chunk: Uint8Array) => call.env.print(chunk);
-  await runIn(call, to, ["tar", ...noPreserve, "-xmf", "-", "-C", dir], { print, printErr: call.printErr, stdin });
+  await runIn(call, to, ["tar", ...noPreserve, "-xmf", "-", "-C", dir], {
+    print,
+    printErr: call.printErr,
+    stdin,
+  });
 }
 
 interface Streams {
@@ -68,7 +84,10 @@ interface Streams {
   readonly stdin?: AsyncIterable<Uint8Array>;
 }
 
-/** Runs a command in the pod. @throws ApiError, CommandError */
+/**
+ * Runs a command in the pod.
+ * @throws ApiError, CommandError
+ */
 async function runIn(
   call: CopyCall,
   { pod: name, namespace = call.namespace }: Remote,
@@ -80,13 +99,26 @@ async function runIn(
   const pod = await server.request<Pod>(path);
   const { phase } = pod.status ?? {};
   if (phase === "Succeeded" || phase === "Failed")
-    throw new CommandError(`cannot exec into a container in a completed pod; current phase is ${phase}`);
+    throw new CommandError(
+      `cannot exec into a container in a completed pod; current phase is ${phase}`,
+    );
   const container = resolveContainer(pod, flags.container, streams.printErr);
   const encoder = new TextEncoder();
-  const print = (chunk: string | Uint8Array) => streams.print(typeof chunk === "string" ? encoder.encode(chunk) : chunk);
-  const streamEnv = { ...env, print, printErr: streams.printErr, ...(streams.stdin && { stdin: streams.stdin }) };
+  const print = (chunk: string | Uint8Array) =>
+    streams.print(typeof chunk === "string" ? encoder.encode(chunk) : chunk);
+  const streamEnv = {
+    ...env,
+    print,
+    printErr: streams.printErr,
+    ...(streams.stdin && { stdin: streams.stdin }),
+  };
   await runRemote(
     { env: streamEnv, server },
-    { path: `${path}/exec`, query: { container }, command: argv, stdin: streams.stdin !== undefined },
+    {
+      path: `${path}/exec`,
+      query: { container },
+      command: argv,
+      stdin: streams.stdin !== undefined,
+    },
   );
 }

@@ -48,7 +48,9 @@ export const remove = command({
     const graceSeconds = graceOf(call);
     if (flags.raw !== "") {
       const [body] = !hasFileArguments(flags) ? [] : await readTexts(env, flags);
-      return call.print(await server.requestText(flags.raw, { method: "DELETE", body: body?.text }));
+      return call.print(
+        await server.requestText(flags.raw, { method: "DELETE", body: body?.text }),
+      );
     }
     const { found, errors } = await targets(call);
     const deleted: { found: ResourceInfo; uid: string | undefined }[] = [];
@@ -56,11 +58,15 @@ export const remove = command({
       try {
         deleted.push({
           found: each,
-          uid: flags["dry-run"] === "client" ? undefined : await deleteObject(server, each, { ...flags, graceSeconds }),
+          uid:
+            flags["dry-run"] === "client"
+              ? undefined
+              : await deleteObject(server, each, { ...flags, graceSeconds }),
         });
         call.print(messageOf(call, each, graceSeconds));
       } catch (error) {
-        if (!(ignoresMissing(call) && isNotFound(error))) errors.push(withSource(error, "deleting", each.source));
+        if (!(ignoresMissing(call) && isNotFound(error)))
+          errors.push(withSource(error, "deleting", each.source));
       }
     }
     throwAll(errors);
@@ -82,14 +88,20 @@ function ignoresMissing(call: DeleteCall): boolean {
 function graceOf({ flags, printErr }: DeleteCall): number {
   if (flags.output !== "" && flags.output !== "name")
     throw new CommandError(`unexpected -o output mode: ${flags.output}. We only support '-o name'`);
-  if (flags.now && flags["grace-period"] !== -1) throw new CommandError("--now and --grace-period cannot be specified together");
-  if (flags.all && flags.selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
-  if (flags.all && flags["field-selector"] !== "") throw new CommandError("cannot set --all and --field-selector at the same time");
+  if (flags.now && flags["grace-period"] !== -1)
+    throw new CommandError("--now and --grace-period cannot be specified together");
+  if (flags.all && flags.selector !== "")
+    throw new CommandError("cannot set --all and --selector at the same time");
+  if (flags.all && flags["field-selector"] !== "")
+    throw new CommandError("cannot set --all and --field-selector at the same time");
   let graceSeconds = flags.now ? 1 : flags["grace-period"];
   // For safety, a grace period of 0 without --force becomes one second.
   if (graceSeconds === 0 && !flags.force) graceSeconds = 1;
   if (flags.force && graceSeconds < 0) graceSeconds = 0;
-  if (flags.force && graceSeconds > 0) throw new CommandError("--force and --grace-period greater than 0 cannot be specified together");
+  if (flags.force && graceSeconds > 0)
+    throw new CommandError(
+      "--force and --grace-period greater than 0 cannot be specified together",
+    );
   if (flags.force)
     printErr(
       "Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n",
@@ -114,12 +126,19 @@ async function targets(call: DeleteCall): Promise<{ found: ResourceInfo[]; error
   );
   // An object that is deleted by name doesn't have to be fetched first.
   return {
-    found: [...named.map((each) => ({ ...each, object: { metadata: {} } as ResourceInfo["object"] })), ...listed.found],
+    found: [
+      ...named.map((each) => ({ ...each, object: { metadata: {} } as ResourceInfo["object"] })),
+      ...listed.found,
+    ],
     errors: listed.errors,
   };
 }
 
-function messageOf({ flags }: DeleteCall, { kind, name, namespace }: ResourceInfo, graceSeconds: number): string {
+function messageOf(
+  { flags }: DeleteCall,
+  { kind, name, namespace }: ResourceInfo,
+  graceSeconds: number,
+): string {
   const type = groupResource({ resource: kind.kind.toLowerCase(), group: kind.group });
   if (flags.output === "name") return `${type}/${name}\n`;
   const where = kind.namespaced ? ` from ${namespace} namespace` : "";

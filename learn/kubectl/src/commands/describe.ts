@@ -34,19 +34,38 @@ export const describe = command({
       throw new CommandError(
         'You must specify the type of resource to describe. Use "kubectl api-resources" for a complete list of supported resources.',
       );
-    const options = { allNamespaces: flags["all-namespaces"], selector: flags.selector, selectAllByDefault: true };
+    const options = {
+      allNamespaces: flags["all-namespaces"],
+      selector: flags.selector,
+      selectAllByDefault: true,
+    };
     const targets = await findTargets(call, args, options);
-    const onlyMissing = targets.errors.length > 0 && targets.errors.every((error) => isNotFound(error));
+    const onlyMissing =
+      targets.errors.length > 0 && targets.errors.every((error) => isNotFound(error));
     if (targets.found.length === 0 && onlyMissing) return byPrefix(call, targets);
     // With several objects, events are only shown with an explicit --show-events.
     const several = targets.errors.length > 0 || targets.found.length > 1;
-    await show(call, targets.found, [...targets.errors], flags["show-events"] && (call.given("show-events") || !several));
+    await show(
+      call,
+      targets.found,
+      [...targets.errors],
+      flags["show-events"] && (call.given("show-events") || !several),
+    );
     if (targets.found.length > 0 || targets.errors.length > 0) return;
-    call.printErr(flags["all-namespaces"] ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
+    call.printErr(
+      flags["all-namespaces"]
+        ? "No resources found\n"
+        : `No resources found in ${namespace} namespace.\n`,
+    );
   },
 });
 
-async function show(call: DescribeCall, found: readonly ResourceInfo[], errors: unknown[], events: boolean): Promise<void> {
+async function show(
+  call: DescribeCall,
+  found: readonly ResourceInfo[],
+  errors: unknown[],
+  events: boolean,
+): Promise<void> {
   let first = true;
   for (const each of found) {
     try {
@@ -73,5 +92,8 @@ async function byPrefix(call: DescribeCall, { errors }: Targets): Promise<void> 
   const all = await readAll(server, requested);
   const found = all.found.filter(({ name }) => name.startsWith(prefix));
   if (found.length === 0) return throwAll(errors);
-  for (const each of found) call.print(`${await describeObject(call, each, call.given("show-events") && flags["show-events"])}\n`);
+  for (const each of found)
+    call.print(
+      `${await describeObject(call, each, call.given("show-events") && flags["show-events"])}\n`,
+    );
 }

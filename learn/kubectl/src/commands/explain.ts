@@ -23,12 +23,17 @@ export const explain = command({
   ],
   flags: {
     "api-version": text("The group and version of the kind, such as apps/v1."),
-    output: text("The format: plaintext, or plaintext-openapiv2 for that of old versions.", "o", "plaintext"),
+    output: text(
+      "The format: plaintext, or plaintext-openapiv2 for that of old versions.",
+      "o",
+      "plaintext",
+    ),
     recursive: bool("Only the names of the fields, but of all of them."),
   },
   async run({ args, flags, kinds, server, print }) {
     const [resource] = args;
-    if (resource === undefined) throw new CommandError(`You must specify the type of resource to explain. ${SEE}\n`);
+    if (resource === undefined)
+      throw new CommandError(`You must specify the type of resource to explain. ${SEE}\n`);
     if (args.length > 1) throw new CommandError("We accept only this format: explain RESOURCE\n");
     const { kind, path } = await find(kinds, resource).catch((error) => {
       throw error instanceof CommandError ? new PlainError(error.message) : error;
@@ -36,31 +41,46 @@ export const explain = command({
     const apiVersion = flags["api-version"] || [kind.group, kind.version].filter(Boolean).join("/");
     const version = afterLast(apiVersion, "/");
     const group = apiVersion.split("/").at(-2) ?? "";
-    const document = await server.request<Document>(`/openapi/v3/${group === "" ? "api" : `apis/${group}`}/${version}`).catch((error) => {
-      const what = `${group === "" ? version : `${group}/${version}`}, Resource=${kind.resource}`;
-      throw isNotFound(error) ? new CommandError(`couldn't find resource for ${JSON.stringify(what)}`) : error;
-    });
-    if (!FORMATS.includes(flags.output)) throw new CommandError(`unrecognized format: ${flags.output}`);
+    const document = await server
+      .request<Document>(`/openapi/v3/${group === "" ? "api" : `apis/${group}`}/${version}`)
+      .catch((error) => {
+        const what = `${group === "" ? version : `${group}/${version}`}, Resource=${kind.resource}`;
+        throw isNotFound(error)
+          ? new CommandError(`couldn't find resource for ${JSON.stringify(what)}`)
+          : error;
+      });
+    if (!FORMATS.includes(flags.output))
+      throw new CommandError(`unrecognized format: ${flags.output}`);
     const schema = Object.values(document.components?.schemas ?? {}).find((each) =>
-      each["x-kubernetes-group-version-kind"]?.some((one) => one.group === group && one.version === version && one.kind === kind.kind),
+      each["x-kubernetes-group-version-kind"]?.some(
+        (one) => one.group === group && one.version === version && one.kind === kind.kind,
+      ),
     );
     const gvk = `map[group:${group} kind:${kind.kind} version:${version}]`;
     if (!schema) throw new CommandError(`GVK ${gvk} not found in OpenAPI schema`);
     const missing = () => new CommandError(`field ${JSON.stringify(path.at(-1))} does not exist`);
     if (flags.output === "plaintext-openapiv2") {
-      const names = { recursive: flags.recursive, kind: kind.kind, version: group === "" ? version : `${group}/${version}` };
+      const names = {
+        recursive: flags.recursive,
+        kind: kind.kind,
+        version: group === "" ? version : `${group}/${version}`,
+      };
       const text = explainOpenApiV2(schema, path, document, names);
       if (text === undefined) throw missing();
       return print(text);
     }
-    print(`${group === "" ? "" : `GROUP:      ${group}\n`}KIND:       ${kind.kind}\nVERSION:    ${version}\n\n`);
+    print(
+      `${group === "" ? "" : `GROUP:      ${group}\n`}KIND:       ${kind.kind}\nVERSION:    ${version}\n\n`,
+    );
     const found = explainField(schema, path, document, flags.recursive);
     if (found === undefined) throw missing();
     print(`${found}\n`);
   },
 });
 
-/** A resource name may contain dots, as in "widgets.example.com.spec", so the longest match wins. */
+/**
+ * A resource name may contain dots, as in "widgets.example.com.spec", so the longest match wins.
+ */
 async function find(kinds: Kinds, text: string): Promise<{ kind: Kind; path: string[] }> {
   const parts = split(text, ".");
   for (let length = parts.length; length > 1; length--) {

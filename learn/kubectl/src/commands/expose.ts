@@ -33,10 +33,17 @@ type Flags = Call<typeof FLAGS>["flags"];
 export const expose = command({
   name: "expose",
   summary: "Create a service for the pods of an object",
-  usage: "(-f FILE | TYPE NAME) [--port=port] [--protocol=TCP|UDP|SCTP] [--target-port=number-or-name] [--name=name] [--type=type]",
+  usage:
+    "(-f FILE | TYPE NAME) [--port=port] [--protocol=TCP|UDP|SCTP] [--target-port=number-or-name] [--name=name] [--type=type]",
   examples: [
-    ["kubectl expose deployment web --port=80 --target-port=8080", "A service at port 80 for port 8080 of the pods"],
-    ["kubectl expose pod web-1 --port=80 --name=one --type=NodePort", "A service at a port of each node, for one pod"],
+    [
+      "kubectl expose deployment web --port=80 --target-port=8080",
+      "A service at port 80 for port 8080 of the pods",
+    ],
+    [
+      "kubectl expose pod web-1 --port=80 --name=one --type=NodePort",
+      "A service at a port of each node, for one pod",
+    ],
   ],
   flags: FLAGS,
   async run(call) {
@@ -47,13 +54,19 @@ export const expose = command({
       if (flags["dry-run"] === "client") {
         const { name, ...rest } = generated.metadata;
         return report(
-          context.explicitNamespace ? { ...generated, metadata: { name, namespace, ...rest } as KubeObject["metadata"] } : generated,
+          context.explicitNamespace
+            ? { ...generated, metadata: { name, namespace, ...rest } as KubeObject["metadata"] }
+            : generated,
           "exposed",
         );
       }
       const body = flags["save-config"] ? lastApplied(generated) : generated;
       report(
-        await server.request(`/api/v1/namespaces/${namespace}/services`, { method: "POST", body, query: writeQuery(call) }),
+        await server.request(`/api/v1/namespaces/${namespace}/services`, {
+          method: "POST",
+          body,
+          query: writeQuery(call),
+        }),
         "exposed",
       );
     });
@@ -61,8 +74,11 @@ export const expose = command({
 });
 
 /** How to get the containers and the pod selector of each kind that can be exposed. */
-// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
-const EXPOSABLE: Record<string, { containers(spec: any): Container[]; selector(object: any): Record<string, string> }> = {
+const EXPOSABLE: Record<
+  string,
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
+  { containers(spec: any): Container[]; selector(object: any): Record<string, string> }
+> = {
   Pod: {
     containers: (spec) => spec.containers,
     selector: ({ metadata }) => {
@@ -73,8 +89,13 @@ const EXPOSABLE: Record<string, { containers(spec: any): Container[]; selector(o
     },
   },
   Service: {
-    // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
-    containers: (spec) => [{ name: "", ports: spec.ports?.map(({ port, protocol }: any) => ({ containerPort: port, protocol })) }],
+    containers: (spec) => [
+      {
+        name: "",
+        // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
+        ports: spec.ports?.map(({ port, protocol }: any) => ({ containerPort: port, protocol })),
+      },
+    ],
     selector: ({ spec, metadata }) => {
       if (spec.selector) return spec.selector;
       throw new CommandError(
@@ -82,12 +103,24 @@ const EXPOSABLE: Record<string, { containers(spec: any): Container[]; selector(o
       );
     },
   },
-  ReplicationController: { containers: (spec) => spec.template.spec.containers, selector: ({ spec }) => spec.selector },
-  Deployment: { containers: (spec) => spec.template.spec.containers, selector: ({ spec }) => equalityLabels(spec.selector) },
-  ReplicaSet: { containers: (spec) => spec.template.spec.containers, selector: ({ spec }) => equalityLabels(spec.selector) },
+  ReplicationController: {
+    containers: (spec) => spec.template.spec.containers,
+    selector: ({ spec }) => spec.selector,
+  },
+  Deployment: {
+    containers: (spec) => spec.template.spec.containers,
+    selector: ({ spec }) => equalityLabels(spec.selector),
+  },
+  ReplicaSet: {
+    containers: (spec) => spec.template.spec.containers,
+    selector: ({ spec }) => equalityLabels(spec.selector),
+  },
 };
 
-function equalityLabels({ matchLabels = {}, matchExpressions = [] }: LabelSelector): Record<string, string> {
+function equalityLabels({
+  matchLabels = {},
+  matchExpressions = [],
+}: LabelSelector): Record<string, string> {
   if (matchExpressions.length > 0)
     throw new CommandError(
       "couldn't retrieve selectors via --selector flag or introspection: couldn't convert expressions - \"[]\" to map-based selector format",
@@ -97,22 +130,38 @@ function equalityLabels({ matchLabels = {}, matchExpressions = [] }: LabelSelect
 
 function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObject {
   const exposable = EXPOSABLE[kind.kind];
-  if (!exposable) throw new CommandError(`cannot expose a ${kind.kind}${kind.group && `.${kind.group}`}`);
+  if (!exposable)
+    throw new CommandError(`cannot expose a ${kind.kind}${kind.group && `.${kind.group}`}`);
   const selector = flags.selector === "" ? exposable.selector(object) : parseLabels(flags.selector);
-  const declared = (exposable.containers(object["spec"]) ?? []).flatMap(({ ports = [] }) => ports ?? []);
-  const numbers = flags.port === "" ? [...new Set(declared.map(({ containerPort }) => String(containerPort)))] : flags.port.split(",");
-  if (numbers.length === 0 && flags["cluster-ip"] !== "None") throw new CommandError("couldn't find port via --port flag or introspection");
+  const declared = (exposable.containers(object["spec"]) ?? []).flatMap(
+    ({ ports = [] }) => ports ?? [],
+  );
+  const numbers =
+    flags.port === ""
+      ? [...new Set(declared.map(({ containerPort }) => String(containerPort)))]
+      : flags.port.split(",");
+  if (numbers.length === 0 && flags["cluster-ip"] !== "None")
+    throw new CommandError("couldn't find port via --port flag or introspection");
   const labels = flags.labels === "" ? object.metadata.labels : parseLabels(flags.labels);
   const spec = {
-    ports: numbers.flatMap((number, at) => portsOf(number, numbers.length > 1 ? `port-${at + 1}` : "", declared, flags)),
+    ports: numbers.flatMap((number, at) =>
+      portsOf(number, numbers.length > 1 ? `port-${at + 1}` : "", declared, flags),
+    ),
     selector,
     ...(flags["cluster-ip"] === "" ? {} : { clusterIP: flags["cluster-ip"] }),
     ...(flags.type === "" ? {} : { type: flags.type }),
     ...(flags["external-ip"] === "" ? {} : { externalIPs: [flags["external-ip"]] }),
-    ...(flags["session-affinity"] === "" ? {} : { sessionAffinity: affinity(flags["session-affinity"]) }),
-    ...(flags.type === "LoadBalancer" && flags["load-balancer-ip"] !== "" ? { loadBalancerIP: flags["load-balancer-ip"] } : {}),
+    ...(flags["session-affinity"] === ""
+      ? {}
+      : { sessionAffinity: affinity(flags["session-affinity"]) }),
+    ...(flags.type === "LoadBalancer" && flags["load-balancer-ip"] !== ""
+      ? { loadBalancerIP: flags["load-balancer-ip"] }
+      : {}),
   };
-  const metadata = { name: flags.name || name.slice(0, MAX_NAME_LENGTH), ...(labels && Object.keys(labels).length > 0 ? { labels } : {}) };
+  const metadata = {
+    name: flags.name || name.slice(0, MAX_NAME_LENGTH),
+    ...(labels && Object.keys(labels).length > 0 ? { labels } : {}),
+  };
   return { kind: "Service", apiVersion: "v1", metadata, spec, status: { loadBalancer: {} } };
 }
 
@@ -122,15 +171,31 @@ interface DeclaredPort {
 }
 
 /** A port that the containers use with several protocols becomes several ports of the service. */
-function portsOf(number: string, name: string, declared: readonly DeclaredPort[], flags: Flags): object[] {
-  if (!/^-?\d+$/.test(number)) throw new CommandError(`strconv.Atoi: parsing ${JSON.stringify(number)}: invalid syntax`);
+function portsOf(
+  number: string,
+  name: string,
+  declared: readonly DeclaredPort[],
+  flags: Flags,
+): object[] {
+  if (!/^-?\d+$/.test(number))
+    throw new CommandError(`strconv.Atoi: parsing ${JSON.stringify(number)}: invalid syntax`);
   const port = Number(number);
   const target = flags["target-port"];
   const targetPort = target === "" ? port : /^\d+$/.test(target) ? Number(target) : target;
-  const known = declared.filter(({ containerPort }) => containerPort === port).map(({ protocol }) => protocol || "TCP");
+  const known = declared
+    .filter(({ containerPort }) => containerPort === port)
+    .map(({ protocol }) => protocol || "TCP");
   const protocols = flags.protocol === "" ? [...new Set(known)] : [flags.protocol];
-  if (protocols.length <= 1) return [{ ...(name === "" ? {} : { name }), protocol: protocols[0] ?? "TCP", port, targetPort }];
-  return protocols.map((protocol) => ({ name: `${name || "port-1"}-${protocol.toLowerCase()}`, protocol, port, targetPort }));
+  if (protocols.length <= 1)
+    return [
+      { ...(name === "" ? {} : { name }), protocol: protocols[0] ?? "TCP", port, targetPort },
+    ];
+  return protocols.map((protocol) => ({
+    name: `${name || "port-1"}-${protocol.toLowerCase()}`,
+    protocol,
+    port,
+    targetPort,
+  }));
 }
 
 function affinity(value: string): string {
@@ -138,12 +203,16 @@ function affinity(value: string): string {
   throw new CommandError(`unknown session affinity: ${value}`);
 }
 
-/** Parses labels such as "app=web,tier=front". @throws CommandError */
+/**
+ * Parses labels such as "app=web,tier=front".
+ * @throws CommandError
+ */
 export function parseLabels(text: string): Record<string, string> {
   return Object.fromEntries(
     text.split(",").map((spec) => {
       const [key = "", value, ...more] = spec.split("=");
-      if (value === undefined || more.length > 0) throw new CommandError(`unexpected label spec: ${spec}`);
+      if (value === undefined || more.length > 0)
+        throw new CommandError(`unexpected label spec: ${spec}`);
       if (key === "") throw new CommandError("unexpected empty label key");
       return [key, value];
     }),

@@ -15,9 +15,15 @@ export const get = command({
   examples: [
     ["kubectl get pods -o wide", "All pods of the namespace, with their nodes and addresses"],
     ["kubectl get deployment web -o yaml", "One deployment as YAML"],
-    ["kubectl get pods,services -A -l app=web", "Pods and services with a label, in all namespaces"],
+    [
+      "kubectl get pods,services -A -l app=web",
+      "Pods and services with a label, in all namespaces",
+    ],
     ["kubectl get pods -w", "All pods, and then every change"],
-    ["kubectl get pods -o custom-columns=NAME:.metadata.name,NODE:.spec.nodeName", "Columns of your own"],
+    [
+      "kubectl get pods -o custom-columns=NAME:.metadata.name,NODE:.spec.nodeName",
+      "Columns of your own",
+    ],
   ],
   flags: GET_FLAGS,
   async run(call) {
@@ -47,9 +53,12 @@ function check(call: GetCall): void {
   const { flags, args, path } = call;
   const watching = flags.watch || flags["watch-only"];
   if (flags.raw !== "") {
-    if (args.length > 0) throw new CommandError("arguments may not be passed when --raw is specified");
+    if (args.length > 0)
+      throw new CommandError("arguments may not be passed when --raw is specified");
     if (watching || flags.selector !== "")
-      throw new CommandError("--raw may not be specified with other flags that filter the server request or alter the output");
+      throw new CommandError(
+        "--raw may not be specified with other flags that filter the server request or alter the output",
+      );
     if (flags.output !== "") throw new CommandError("--raw and --output are mutually exclusive");
     return;
   }
@@ -65,5 +74,7 @@ function check(call: GetCall): void {
   if (flags["show-labels"] && flags.output !== "" && flags.output !== "wide")
     throw new CommandError(`--show-labels option cannot be used with ${flags.output} printer`);
   if (flags["output-watch-events"] && !watching)
-    throw new CommandError("--output-watch-events option can only be used with --watch or --watch-only");
+    throw new CommandError(
+      "--output-watch-events option can only be used with --watch or --watch-only",
+    );
 }

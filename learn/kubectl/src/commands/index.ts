@@ -39,15 +39,21 @@ import { version } from "./version.ts";
 import { wait } from "./wait.ts";
 
 /**
- * All commands, in the order of `kubectl --help`. Only commands whose output matches the real kubectl's are listed. To add one, write a
- * file in this directory and list it here.
+ * All commands, in the order of `kubectl --help`. Only commands whose output matches the real
+ * kubectl's are listed. To add one, write a file in this directory and list it here.
  */
 export const SECTIONS: readonly Section[] = [
   { title: "Basic Commands (Beginner)", commands: [create, expose, run, set] },
   { title: "Basic Commands (Intermediate)", commands: [explain, get, edit, remove] },
   { title: "Deploy Commands", commands: [rollout, scale, autoscale] },
-  { title: "Cluster Management Commands", commands: [clusterInfo, top, cordon, uncordon, drain, taint] },
-  { title: "Troubleshooting and Debugging Commands", commands: [describe, logs, attach, exec, portForward, proxy, cp, auth, events] },
+  {
+    title: "Cluster Management Commands",
+    commands: [clusterInfo, top, cordon, uncordon, drain, taint],
+  },
+  {
+    title: "Troubleshooting and Debugging Commands",
+    commands: [describe, logs, attach, exec, portForward, proxy, cp, auth, events],
+  },
   { title: "Advanced Commands", commands: [diff, apply, patch, replace, wait, kustomize] },
   { title: "Settings Commands", commands: [label, annotate] },
   { title: "Other Commands", commands: [apiResources, apiVersions, config, version] },

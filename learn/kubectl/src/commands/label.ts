@@ -22,14 +22,22 @@ export const label = command({
     checkMetadataFlags(call, resources, changes, "label");
     await changeMetadata(call, resources, changes, {
       field: "labels",
-      outcome: (added, removed) => (added && removed ? "modified" : added ? "labeled" : removed ? "unlabeled" : "not labeled"),
+      outcome: (added, removed) =>
+        added && removed ? "modified" : added ? "labeled" : removed ? "unlabeled" : "not labeled",
       conflictError: (taken) =>
-        new CommandError(listed(taken.map(([key, value]) => `'${key}' already has a value (${value}), and --overwrite is false`))),
+        new CommandError(
+          listed(
+            taken.map(
+              ([key, value]) => `'${key}' already has a value (${value}), and --overwrite is false`,
+            ),
+          ),
+        ),
     });
   },
 });
 
-const listed = (texts: readonly string[]): string => (hasLength(texts, 1) ? texts[0] : `[${texts.join(", ")}]`);
+const listed = (texts: readonly string[]): string =>
+  hasLength(texts, 1) ? texts[0] : `[${texts.join(", ")}]`;
 
 /** @throws CommandError */
 export function parseLabels(specs: readonly string[]): Pairs {
@@ -41,10 +49,12 @@ export function parseLabels(specs: readonly string[]): Pairs {
     else if (more.length > 0) throw new CommandError(`invalid label spec: ${spec}`);
     else {
       const problems = labelValueErrors(value);
-      if (problems.length > 0) throw new CommandError(`invalid label value: ${quote(spec)}: ${problems.join(";")}`);
+      if (problems.length > 0)
+        throw new CommandError(`invalid label value: ${quote(spec)}: ${problems.join(";")}`);
       set[key] = value;
     }
   }
-  if (remove.some((key) => key in set)) throw new CommandError("can not both modify and remove a label in the same command");
+  if (remove.some((key) => key in set))
+    throw new CommandError("can not both modify and remove a label in the same command");
   return { set, remove };
 }

@@ -29,7 +29,8 @@ const FLAGS = {
 };
 type LogsCall = Call<typeof FLAGS>;
 
-const USAGE = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is a required argument for the logs command";
+const USAGE =
+  "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is a required argument for the logs command";
 const LINES_WITH_SELECTOR = 10;
 
 export const logs = command({
@@ -46,12 +47,15 @@ export const logs = command({
     const { flags } = call;
     const pods = await podsFor(call);
     const query = queryOf(call);
-    const sources = pods.flatMap((pod) => containersOf(call, pod).map((container) => ({ pod, container })));
+    const sources = pods.flatMap((pod) =>
+      containersOf(call, pod).map((container) => ({ pod, container })),
+    );
     if (flags.follow && sources.length > flags["max-log-requests"])
       throw new CommandError(
         `you are attempting to follow ${sources.length} log streams, but maximum allowed concurrency is ${flags["max-log-requests"]}, use --max-log-requests to increase the limit`,
       );
-    const show = ({ pod, container }: (typeof sources)[number]) => printLog(call, pod, container, query);
+    const show = ({ pod, container }: (typeof sources)[number]) =>
+      printLog(call, pod, container, query);
     if (flags.follow) return void (await Promise.all(sources.map(show)));
     for (const source of sources) await show(source);
   },
@@ -59,22 +63,31 @@ export const logs = command({
 
 async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
   const { args, flags, path, given, kinds, namespace, server } = call;
-  if (args.length > 2 || (args.length === 0 && flags.selector === "")) throw usageError(path, USAGE);
-  if (args.length === 1 && flags.selector !== "") throw usageError(path, "only a selector (-l) or a POD name is allowed");
+  if (args.length > 2 || (args.length === 0 && flags.selector === ""))
+    throw usageError(path, USAGE);
+  if (args.length === 1 && flags.selector !== "")
+    throw usageError(path, "only a selector (-l) or a POD name is allowed");
   check(call);
-  if (args.length === 2 && given("container")) throw new CommandError("only one of -c or an inline [CONTAINER] arg is allowed");
+  if (args.length === 2 && given("container"))
+    throw new CommandError("only one of -c or an inline [CONTAINER] arg is allowed");
   const [name] = args;
   if (flags.selector !== "" || name === undefined) {
-    const requested = await select(kinds, readArguments(["pods"]), { namespace, selector: flags.selector });
+    const requested = await select(kinds, readArguments(["pods"]), {
+      namespace,
+      selector: flags.selector,
+    });
     const { found, errors } = await readAll(server, requested);
     throwAll(errors);
     if (found.length === 0) call.printErr(`No resources found in ${namespace} namespace.\n`);
     return found.map(({ object }) => object as Pod);
   }
-  const object = await namedObject(call, name).catch((error) => Promise.reject(inNamespace(error, namespace)));
+  const object = await namedObject(call, name).catch((error) =>
+    Promise.reject(inNamespace(error, namespace)),
+  );
   const pods = await findPods(call, object, flags["pod-running-timeout"], "get the logs from");
   if (flags["all-pods"]) return pods;
-  if (hasAtLeast(pods, 2)) call.printErr(`Found ${pods.length} pods, using pod/${pods[0].metadata.name}\n`);
+  if (hasAtLeast(pods, 2))
+    call.printErr(`Found ${pods.length} pods, using pod/${pods[0].metadata.name}\n`);
   return pods.slice(0, 1);
 }
 
@@ -83,7 +96,9 @@ function check({ flags, args }: LogsCall): void {
     throw new CommandError("at most one of `sinceTime` or `sinceSeconds` may be specified");
   const container = flags.container || args[1] || "";
   if (flags["all-containers"] && container !== "")
-    throw new CommandError(`--all-containers=true should not be specified with container name ${container}`);
+    throw new CommandError(
+      `--all-containers=true should not be specified with container name ${container}`,
+    );
   if (flags["limit-bytes"] < 0) throw new CommandError("--limit-bytes must be greater than 0");
   if (flags.since < 0) throw new CommandError("--since must be greater than 0");
   if (flags.tail < -1) throw new CommandError("--tail must be greater than or equal to -1");
@@ -104,11 +119,23 @@ function queryOf({ flags, given }: LogsCall): Query {
 
 function containersOf({ flags, args, printErr }: LogsCall, pod: Pod): string[] {
   const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
-  if (flags["all-containers"]) return [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);
-  return [resolveContainer(pod, flags.container || args[1] || "", flags["all-pods"] ? () => {} : printErr)];
+  if (flags["all-containers"])
+    return [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);
+  return [
+    resolveContainer(
+      pod,
+      flags.container || args[1] || "",
+      flags["all-pods"] ? () => {} : printErr,
+    ),
+  ];
 }
 
-async function printLog(call: LogsCall, { metadata }: Pod, container: string, query: Query): Promise<void> {
+async function printLog(
+  call: LogsCall,
+  { metadata }: Pod,
+  container: string,
+  query: Query,
+): Promise<void> {
   const { flags, server, env, printErr } = call;
   const prefix = flags.prefix || flags["all-pods"] ? `[pod/${metadata.name}/${container}] ` : "";
   try {
@@ -123,7 +150,10 @@ async function printLog(call: LogsCall, { metadata }: Pod, container: string, qu
 }
 
 /** The last line may lack a newline. */
-async function printLines(chunks: AsyncIterable<Uint8Array>, print: (line: string) => void): Promise<void> {
+async function printLines(
+  chunks: AsyncIterable<Uint8Array>,
+  print: (line: string) => void,
+): Promise<void> {
   const decoder = new TextDecoder();
   let rest = "";
   for await (const chunk of chunks) {

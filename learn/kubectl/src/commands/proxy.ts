@@ -5,7 +5,10 @@ import type { Forwarding, LocalRequest } from "../environment.ts";
 import { CommandError, ConnectionError, formatError } from "../errors.ts";
 import { int } from "../flags/flag.ts";
 
-/** The default of upstream's --reject-paths. Otherwise, any local process could run commands in pods. */
+/**
+ * The default of upstream's --reject-paths. Otherwise, any local process could run commands in
+ * pods.
+ */
 const REJECTED_PATHS = /^\/api\/.*\/pods\/.*\/(exec|attach)/;
 
 export const proxy = command({
@@ -21,7 +24,11 @@ export const proxy = command({
     try {
       listener = env.serve(flags.port, (request) => handle(call, request));
     } catch (error) {
-      throw new CommandError(`listen tcp 127.0.0.1:${flags.port}: bind: ${formatError(error).toLowerCase()}`, 1, { cause: error });
+      throw new CommandError(
+        `listen tcp 127.0.0.1:${flags.port}: bind: ${formatError(error).toLowerCase()}`,
+        1,
+        { cause: error },
+      );
     }
     print(`Starting to serve on 127.0.0.1:${listener.port}\n`);
     await untilAborted(env.signal);

@@ -38,7 +38,8 @@ type RunCall = Call<typeof FLAGS>;
 
 const POLICIES = ["Always", "OnFailure", "Never"];
 const PULL_POLICIES = ["", "Always", "IfNotPresent", "Never"];
-const IMAGE = /^[\w.-]+(?::\d+)?(?:\/[\w.-]+)*(?::[\w][\w.-]{0,127})?(?:@[A-Za-z][\w+.-]*:[0-9a-fA-F]{32,})?$/;
+const IMAGE =
+  /^[\w.-]+(?::\d+)?(?:\/[\w.-]+)*(?::[\w][\w.-]{0,127})?(?:@[A-Za-z][\w+.-]*:[0-9a-fA-F]{32,})?$/;
 
 export const run = command({
   name: "run",
@@ -47,7 +48,10 @@ export const run = command({
     'NAME --image=image [--env="key=value"] [--port=port] [--dry-run=server|client] [--overrides=inline-json] [--command] -- [COMMAND] [args...]',
   examples: [
     ["kubectl run web --image=nginx --port=80", "A pod with a web server"],
-    ["kubectl run shell --image=busybox -i --rm --restart=Never -- sh", "A shell in a pod, which is deleted afterwards"],
+    [
+      "kubectl run shell --image=busybox -i --rm --restart=Never -- sh",
+      "A shell in a pod, which is deleted afterwards",
+    ],
   ],
   flags: FLAGS,
   required: ["image"],
@@ -55,7 +59,8 @@ export const run = command({
     const { flags } = call;
     const attach = call.given("attach") ? flags.attach : flags.stdin;
     const [name] = call.args;
-    if (name === undefined || call.dash === 0) throw usageError(call.path, "NAME is required for run");
+    if (name === undefined || call.dash === 0)
+      throw usageError(call.path, "NAME is required for run");
     check(call, attach);
     const report = await resultPrinter(call, "given");
     const pod = await send(call, "pods", overridden(podOf(call, name), flags.overrides));
@@ -71,13 +76,23 @@ export const run = command({
 
 /** @throws CommandError if the flags conflict */
 function check({ flags, path }: RunCall, attach: boolean): void {
-  if (!IMAGE.test(flags.image)) throw new CommandError(`Invalid image name ${JSON.stringify(flags.image)}: invalid reference format`);
-  if (flags.tty && !flags.stdin) throw usageError(path, "-i/--stdin is required for containers with -t/--tty=true");
-  if (flags.expose && flags.port === "") throw usageError(path, "--port must be set when exposing a service");
-  if (!POLICIES.includes(flags.restart)) throw usageError(path, `invalid restart policy: ${flags.restart}`);
-  if (!attach && flags.rm) throw usageError(path, "--rm should only be used for attached containers");
+  if (!IMAGE.test(flags.image))
+    throw new CommandError(
+      `Invalid image name ${JSON.stringify(flags.image)}: invalid reference format`,
+    );
+  if (flags.tty && !flags.stdin)
+    throw usageError(path, "-i/--stdin is required for containers with -t/--tty=true");
+  if (flags.expose && flags.port === "")
+    throw usageError(path, "--port must be set when exposing a service");
+  if (!POLICIES.includes(flags.restart))
+    throw usageError(path, `invalid restart policy: ${flags.restart}`);
+  if (!attach && flags.rm)
+    throw usageError(path, "--rm should only be used for attached containers");
   if (attach && flags["dry-run"] !== "none")
-    throw usageError(path, "--dry-run=[server|client] can't be used with attached containers options (--attach, --stdin, or --tty)");
+    throw usageError(
+      path,
+      "--dry-run=[server|client] can't be used with attached containers options (--attach, --stdin, or --tty)",
+    );
   if (!PULL_POLICIES.includes(flags["image-pull-policy"]))
     throw usageError(path, `invalid image pull policy: ${flags["image-pull-policy"]}`);
 }
@@ -85,7 +100,9 @@ function check({ flags, path }: RunCall, attach: boolean): void {
 function podOf({ args, flags }: RunCall, name: string): KubeObject {
   const words = args.slice(1);
   const labels = flags.labels === "" ? { run: name } : parseLabels(flags.labels);
-  const annotations = Object.fromEntries(flags.annotations.map((pair) => [beforeFirst(pair, "="), pair.slice(pair.indexOf("=") + 1)]));
+  const annotations = Object.fromEntries(
+    flags.annotations.map((pair) => [beforeFirst(pair, "="), pair.slice(pair.indexOf("=") + 1)]),
+  );
   const container = {
     name,
     image: flags.image,
@@ -95,7 +112,9 @@ function podOf({ args, flags }: RunCall, name: string): KubeObject {
     resources: {},
     ...(flags["image-pull-policy"] === "" ? {} : { imagePullPolicy: flags["image-pull-policy"] }),
     ...(flags.privileged ? { securityContext: { privileged: true } } : {}),
-    ...(flags.stdin ? { stdin: true, ...(flags["leave-stdin-open"] ? {} : { stdinOnce: true }) } : {}),
+    ...(flags.stdin
+      ? { stdin: true, ...(flags["leave-stdin-open"] ? {} : { stdinOnce: true }) }
+      : {}),
     ...(flags.tty ? { tty: true } : {}),
   };
   const metadata = { name, labels, ...(flags.annotations.length > 0 ? { annotations } : {}) };
@@ -106,7 +125,8 @@ function podOf({ args, flags }: RunCall, name: string): KubeObject {
 function variable(text: string): { name: string; value: string } {
   const equals = text.indexOf("=");
   const name = text.slice(0, equals);
-  if (equals <= 0 || envVarNameErrors(name).length > 0) throw new CommandError(`invalid env: ${text}`);
+  if (equals <= 0 || envVarNameErrors(name).length > 0)
+    throw new CommandError(`invalid env: ${text}`);
   return { name, value: text.slice(equals + 1) };
 }
 
@@ -114,26 +134,44 @@ function serviceFor({ flags }: RunCall, name: string): KubeObject {
   const port = Number(flags.port);
   const selector = flags.labels === "" ? { run: name } : parseLabels(flags.labels);
   const spec = { ports: [{ protocol: "TCP", port, targetPort: port }], selector };
-  return { kind: "Service", apiVersion: "v1", metadata: { name }, spec, status: { loadBalancer: {} } };
+  return {
+    kind: "Service",
+    apiVersion: "v1",
+    metadata: { name },
+    spec,
+    status: { loadBalancer: {} },
+  };
 }
 
 async function send(call: RunCall, resource: string, object: KubeObject): Promise<KubeObject> {
   const { flags, server, namespace, context } = call;
   if (flags["dry-run"] === "client") {
     const { name, ...rest } = object.metadata;
-    return context.explicitNamespace ? { ...object, metadata: { name, namespace, ...rest } as KubeObject["metadata"] } : object;
+    return context.explicitNamespace
+      ? { ...object, metadata: { name, namespace, ...rest } as KubeObject["metadata"] }
+      : object;
   }
   const body = flags["save-config"] ? lastApplied(object) : object;
-  return server.request(`/api/v1/namespaces/${namespace}/${resource}`, { method: "POST", body, query: writeQuery(call) });
+  return server.request(`/api/v1/namespaces/${namespace}/${resource}`, {
+    method: "POST",
+    body,
+    query: writeQuery(call),
+  });
 }
 
-const selectionOf = async ({ kinds, namespace }: RunCall, name: string): Promise<ResourceQuery> => ({
+const selectionOf = async (
+  { kinds, namespace }: RunCall,
+  name: string,
+): Promise<ResourceQuery> => ({
   kind: await kinds.named("pods"),
   namespace,
   name,
 });
 
-/** Streams the container's output until it exits. @throws PlainError with its exit code */
+/**
+ * Streams the container's output until it exits.
+ * @throws PlainError with its exit code
+ */
 async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promise<void> {
   const { flags, server, env, namespace } = call;
   const requested = await selectionOf(call, metadata.name);
@@ -144,24 +182,40 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
     return phase === "Running" || phase === "Succeeded" || phase === "Failed" ? phase : undefined;
   });
   if (!started) throw new CommandError("timed out waiting for the condition");
-  if (started !== "Running") for await (const chunk of (await server.open(`${path}/log`, { accept: "*/*" })).body) env.print(chunk);
+  if (started !== "Running")
+    for await (const chunk of (await server.open(`${path}/log`, { accept: "*/*" })).body)
+      env.print(chunk);
   else {
-    if (!flags.quiet && flags.stdin) call.printErr("If you don't see a command prompt, try pressing enter.\n");
+    if (!flags.quiet && flags.stdin)
+      call.printErr("If you don't see a command prompt, try pressing enter.\n");
     const query = { container: metadata.name, tty: flags.tty || undefined };
     await runRemote(call, { path: `${path}/attach`, query, command: [], stdin: flags.stdin });
   }
   if (flags["leave-stdin-open"] || flags.restart === "Always") return;
   const terminated = await until(call, requested, flags["pod-running-timeout"], (object) => {
     const phase = phaseOf(object);
-    return phase === "Succeeded" || (phase === "Failed" && flags.restart === "Never") ? (object as Pod) : undefined;
+    return phase === "Succeeded" || (phase === "Failed" && flags.restart === "Never")
+      ? (object as Pod)
+      : undefined;
   });
   if (!terminated) throw new CommandError("timed out waiting for the condition");
-  const { exitCode = 0, reason = "", message = "" } = terminated.status?.containerStatuses?.[0]?.state?.terminated ?? {};
-  if (exitCode !== 0) throw new PlainError(`pod ${namespace}/${metadata.name} terminated (${reason})\n${message}`, exitCode);
+  const {
+    exitCode = 0,
+    reason = "",
+    message = "",
+  } = terminated.status?.containerStatuses?.[0]?.state?.terminated ?? {};
+  if (exitCode !== 0)
+    throw new PlainError(
+      `pod ${namespace}/${metadata.name} terminated (${reason})\n${message}`,
+      exitCode,
+    );
 }
 
 async function remove({ args, flags, server, namespace, print }: RunCall): Promise<void> {
   const options = { kind: "DeleteOptions", apiVersion: "v1", propagationPolicy: "Background" };
-  await server.request(`/api/v1/namespaces/${namespace}/pods/${args[0]}`, { method: "DELETE", body: options });
+  await server.request(`/api/v1/namespaces/${namespace}/pods/${args[0]}`, {
+    method: "DELETE",
+    body: options,
+  });
   if (!flags.quiet) print(`pod ${JSON.stringify(args[0])} deleted from ${namespace} namespace\n`);
 }

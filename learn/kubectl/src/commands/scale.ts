@@ -18,7 +18,10 @@ const FLAGS = {
   ...WRITE_FLAGS,
   ...FILE_FLAGS,
   all: bool("All objects of these types in the namespace."),
-  "current-replicas": int("Only scale if there are as many replicas as this. -1 means any number.", -1),
+  "current-replicas": int(
+    "Only scale if there are as many replicas as this. -1 means any number.",
+    -1,
+  ),
   replicas: int("The desired number of replicas."),
   "resource-version": text("Only scale if this is still the object's version."),
   selector: text("Only objects with these labels.", "l"),
@@ -35,18 +38,29 @@ interface Scale {
 export const scale = command({
   name: "scale",
   summary: "Set how many replicas a deployment, replica set or stateful set has",
-  usage: "[--resource-version=version] [--current-replicas=count] --replicas=COUNT (-f FILE | TYPE NAME)",
+  usage:
+    "[--resource-version=version] [--current-replicas=count] --replicas=COUNT (-f FILE | TYPE NAME)",
   examples: [
     ["kubectl scale deployment web --replicas=3", "Three pods"],
-    ["kubectl scale deployment web --current-replicas=2 --replicas=3", "Three pods, if there are two"],
+    [
+      "kubectl scale deployment web --current-replicas=2 --replicas=3",
+      "Three pods, if there are two",
+    ],
   ],
   flags: FLAGS,
   required: ["replicas"],
   async run(call) {
     const { flags } = call;
-    if (flags.replicas < 0) throw new CommandError("The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0");
-    if (flags["current-replicas"] < -1) throw new CommandError("The --current-replicas must specify an integer of -1 or greater");
-    const { found, errors } = await findTargets(call, call.args, { selectAllByDefault: flags.all, selector: flags.selector });
+    if (flags.replicas < 0)
+      throw new CommandError(
+        "The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0",
+      );
+    if (flags["current-replicas"] < -1)
+      throw new CommandError("The --current-replicas must specify an integer of -1 or greater");
+    const { found, errors } = await findTargets(call, call.args, {
+      selectAllByDefault: flags.all,
+      selector: flags.selector,
+    });
     if (flags["resource-version"] !== "" && found.length > 1)
       throw new CommandError("cannot use --resource-version with multiple resources");
     if (found.length === 0) {
@@ -57,7 +71,12 @@ export const scale = command({
     for (const each of found) {
       const replicas = flags["dry-run"] === "client" ? flags.replicas : await scaleOne(call, each);
       const builtIn = ["apps", ""].includes(each.kind.group);
-      report(builtIn ? { ...each.object, spec: { ...(each.object["spec"] as object), replicas } } : each.object, "scaled");
+      report(
+        builtIn
+          ? { ...each.object, spec: { ...(each.object["spec"] as object), replicas } }
+          : each.object,
+        "scaled",
+      );
     }
     throwAll(errors);
   },
@@ -72,9 +91,16 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
   const conditional = flags["current-replicas"] !== -1 || flags["resource-version"] !== "";
   for (;;) {
     try {
-      const body = conditional ? await checkedScale(call, path) : { spec: { replicas: flags.replicas } };
+      const body = conditional
+        ? await checkedScale(call, path)
+        : { spec: { replicas: flags.replicas } };
       const type = conditional ? {} : { contentType: "application/merge-patch+json" };
-      const response = await server.request<Scale>(path, { method: conditional ? "PUT" : "PATCH", body, query, ...type });
+      const response = await server.request<Scale>(path, {
+        method: conditional ? "PUT" : "PATCH",
+        body,
+        query,
+        ...type,
+      });
       if (flags.timeout > 0 && flags["dry-run"] === "none") await waitForReplicas(call, path);
       return response.spec?.replicas ?? 0;
     } catch (error) {
@@ -92,7 +118,9 @@ async function checkedScale({ flags, server }: ScaleCall, path: string): Promise
     throw new CommandError(`Expected replicas to be ${flags["current-replicas"]}, was ${replicas}`);
   const { resourceVersion } = now.metadata;
   if (flags["resource-version"] !== "" && flags["resource-version"] !== resourceVersion)
-    throw new CommandError(`Expected resource version to be ${flags["resource-version"]}, was ${resourceVersion}`);
+    throw new CommandError(
+      `Expected resource version to be ${flags["resource-version"]}, was ${resourceVersion}`,
+    );
   return { ...now, spec: { ...now.spec, replicas: flags.replicas } };
 }
 
@@ -100,7 +128,8 @@ async function waitForReplicas({ flags, server, env }: ScaleCall, path: string):
   const leftMs = deadline(env, flags.timeout);
   for (;;) {
     const { spec, status } = await server.request<Scale>(path);
-    if ((spec?.replicas ?? 0) !== flags.replicas || (status?.replicas ?? 0) === flags.replicas) return;
+    if ((spec?.replicas ?? 0) !== flags.replicas || (status?.replicas ?? 0) === flags.replicas)
+      return;
     if (leftMs() < 0) throw new CommandError("timed out waiting for the condition");
     await sleep(env.clock, POLL_MS, env.signal);
   }

@@ -1,5 +1,10 @@
 import type { Node, NodeMetrics, Pod, PodMetrics, Stored } from "@flotilla/api";
-import { addResourceLists, quantityMilliValue, quantityValue, type ResourceList } from "@flotilla/api/quantity.ts";
+import {
+  addResourceLists,
+  quantityMilliValue,
+  quantityValue,
+  type ResourceList,
+} from "@flotilla/api/quantity.ts";
 import { type Call, command } from "../command.ts";
 import { CommandError, usageError } from "../errors.ts";
 import { bool, type Flag, text } from "../flags/flag.ts";
@@ -18,7 +23,8 @@ const FLAGS = {
 };
 
 const cpu = (usage: ResourceList): string => `${quantityMilliValue(usage["cpu"])}m`;
-const memory = (usage: ResourceList): string => `${Math.floor(quantityValue(usage["memory"]) / BYTES_PER_MI)}Mi`;
+const memory = (usage: ResourceList): string =>
+  `${Math.floor(quantityValue(usage["memory"]) / BYTES_PER_MI)}Mi`;
 
 interface Row {
   readonly names: readonly string[];
@@ -36,17 +42,33 @@ type TopCall = Call<typeof FLAGS>;
 
 function check({ args, flags, path }: TopCall, usage: string): void {
   if (args.length > 1) throw usageError(path, usage);
-  if (!["", "cpu", "memory"].includes(flags["sort-by"])) throw new CommandError("--sort-by accepts only cpu or memory");
-  if (args.length > 0 && flags.selector !== "") throw new CommandError("only one of NAME or --selector can be provided");
+  if (!["", "cpu", "memory"].includes(flags["sort-by"]))
+    throw new CommandError("--sort-by accepts only cpu or memory");
+  if (args.length > 0 && flags.selector !== "")
+    throw new CommandError("only one of NAME or --selector can be provided");
 }
 
-function printRows({ flags, print }: TopCall, head: readonly string[], rows: readonly (readonly string[])[]): void {
+function printRows(
+  { flags, print }: TopCall,
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+): void {
   const all = flags["no-headers"] ? rows : [head, ...rows];
-  print(alignColumns(all.map((cells) => cells.map((cell) => `${cell}\t`).join("")).join("\n"), TABLE).concat("\n"));
+  print(
+    alignColumns(
+      all.map((cells) => cells.map((cell) => `${cell}\t`).join("")).join("\n"),
+      TABLE,
+    ).concat("\n"),
+  );
 }
 
 /** Reads one object, or all that match. */
-async function read<T>({ server }: TopCall, path: string, name: string | undefined, query: Query): Promise<T[]> {
+async function read<T>(
+  { server }: TopCall,
+  path: string,
+  name: string | undefined,
+  query: Query,
+): Promise<T[]> {
   if (name !== undefined) return [await server.request<T>(`${path}/${name}`)];
   return (await server.request<{ items?: T[] }>(path, { query })).items ?? [];
 }
@@ -56,7 +78,10 @@ const node = command({
   aliases: ["nodes", "no"],
   summary: "Show how much CPU and memory the nodes use",
   usage: "[NAME | -l label]",
-  flags: { ...FLAGS, "show-capacity": bool("Compute percentages from capacity instead of allocatable.") },
+  flags: {
+    ...FLAGS,
+    "show-capacity": bool("Compute percentages from capacity instead of allocatable."),
+  },
   async run(call) {
     const { args, flags } = call;
     check(call, "node [NAME | -l label]");
@@ -76,8 +101,15 @@ const node = command({
     });
     const measured = new Set(metrics.map(({ metadata }) => metadata.name));
     const missing = nodes.filter(({ metadata }) => !measured.has(metadata.name));
-    const unknown = missing.map(({ metadata }) => [metadata.name, ...Array<string>(4).fill("<unknown>")]);
-    printRows(call, ["NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"], [...rows, ...unknown]);
+    const unknown = missing.map(({ metadata }) => [
+      metadata.name,
+      ...Array<string>(4).fill("<unknown>"),
+    ]);
+    printRows(
+      call,
+      ["NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"],
+      [...rows, ...unknown],
+    );
   },
 });
 
@@ -104,16 +136,32 @@ const pod = command({
     const query = { labelSelector: flags.selector, fieldSelector: flags["field-selector"] };
     const metrics = await read<Stored<PodMetrics>>(call, `${API}${within}/pods`, args[0], query);
     if (metrics.length === 0) {
-      checkAge(await read<Stored<Pod>>(call, `/api/v1${within}/pods`, undefined, query), call.env.clock.now());
-      return printErr(allNamespaces ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
+      checkAge(
+        await read<Stored<Pod>>(call, `/api/v1${within}/pods`, undefined, query),
+        call.env.clock.now(),
+      );
+      return printErr(
+        allNamespaces ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`,
+      );
     }
     const lines = metrics.flatMap(({ metadata, containers }): Row[] => {
       const names = [...(allNamespaces ? [metadata.namespace!] : []), metadata.name];
-      if (flags.containers) return containers.map(({ name, usage }) => ({ names: [...names, name], usage }));
+      if (flags.containers)
+        return containers.map(({ name, usage }) => ({ names: [...names, name], usage }));
       return [{ names, usage: sumOf(containers.map(({ usage }) => usage)) }];
     });
-    const head = [...(allNamespaces ? ["NAMESPACE"] : []), ...(flags.containers ? ["POD"] : []), "NAME", "CPU(cores)", "MEMORY(bytes)"];
-    const rows = sorted(lines, flags["sort-by"]).map(({ names, usage }) => [...names, cpu(usage), memory(usage)]);
+    const head = [
+      ...(allNamespaces ? ["NAMESPACE"] : []),
+      ...(flags.containers ? ["POD"] : []),
+      "NAME",
+      "CPU(cores)",
+      "MEMORY(bytes)",
+    ];
+    const rows = sorted(lines, flags["sort-by"]).map(({ names, usage }) => [
+      ...names,
+      cpu(usage),
+      memory(usage),
+    ]);
     if (flags.sum) {
       const empty = Array<string>(head.length - 2).fill("");
       const total = sumOf(lines.map(({ usage }) => usage));
@@ -125,13 +173,17 @@ const pod = command({
 
 const sumOf = (lists: readonly ResourceList[]): ResourceList => lists.reduce(addResourceLists, {});
 
-/** @throws CommandError if there are pods, since their metrics are then missing or not available yet */
+/**
+ * @throws CommandError if there are pods, since their metrics are then missing or not available yet
+ */
 function checkAge(pods: readonly Stored<Pod>[], nowMs: number): void {
   if (pods.length === 0) return;
   for (const { metadata } of pods) {
     const ageMs = nowMs - Date.parse(metadata.creationTimestamp);
     if (ageMs > METRICS_DELAY_MS)
-      throw new CommandError(`Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${Math.floor(ageMs / 1000)}s`);
+      throw new CommandError(
+        `Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${Math.floor(ageMs / 1000)}s`,
+      );
   }
   throw new CommandError("metrics not available yet");
 }

@@ -21,7 +21,9 @@ const FLAGS = {
   all: bool("All objects of these types in the namespace."),
   "all-namespaces": bool("The objects of all namespaces.", "A"),
   "field-selector": text("Only objects with these fields."),
-  for: repeated("What to wait for: create, delete, condition=NAME[=VALUE] or jsonpath='{PATH}'[=VALUE]."),
+  for: repeated(
+    "What to wait for: create, delete, condition=NAME[=VALUE] or jsonpath='{PATH}'[=VALUE].",
+  ),
   selector: text("Only objects with these labels.", "l"),
   timeout: duration("How long to wait. 0 checks once, and a negative value means a week.", 30_000),
 };
@@ -34,19 +36,29 @@ export const wait = command({
     "([-f FILENAME] | resource.group/resource.name | resource.group [(-l label | --all)]) [--for=create|--for=delete|--for condition=available|--for=jsonpath='{}'[=value]]",
   examples: [
     ["kubectl wait --for=condition=Ready pod/web-1", "Until a pod is ready"],
-    ["kubectl wait --for=jsonpath='{.status.phase}'=Running pod/web-1", "Until a field has a certain value"],
-    ["kubectl wait --for=delete pod/web-1 --timeout=60s", "Until a pod is gone, for at most a minute"],
+    [
+      "kubectl wait --for=jsonpath='{.status.phase}'=Running pod/web-1",
+      "Until a field has a certain value",
+    ],
+    [
+      "kubectl wait --for=delete pod/web-1 --timeout=60s",
+      "Until a pod is gone, for at most a minute",
+    ],
   ],
   flags: FLAGS,
   async run(call) {
     const { flags, env } = call;
-    const requested = flags.for.map((text) => (/^(create|delete)$/i.test(text) ? text.toLowerCase() : parseWaitCondition(text)));
+    const requested = flags.for.map((text) =>
+      /^(create|delete)$/i.test(text) ? text.toLowerCase() : parseWaitCondition(text),
+    );
     if (requested.length === 0) throw new CommandError("unrecognized condition: []");
     const report = await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } });
     const leftMs = deadline(env, flags.timeout < 0 ? WEEK_MS : flags.timeout || 1);
     if (requested.includes("create")) await waitForCreation(call, leftMs);
     const { found, errors } = await targets(call);
-    const otherErrors = requested.includes("delete") ? errors.filter((error) => !isNotFound(error)) : errors;
+    const otherErrors = requested.includes("delete")
+      ? errors.filter((error) => !isNotFound(error))
+      : errors;
     for (const each of found)
       for (const condition of requested) {
         const object =
@@ -58,7 +70,8 @@ export const wait = command({
         report(object, "condition met");
       }
     throwAll(otherErrors);
-    if (found.length === 0 && !requested.includes("delete")) throw new CommandError("no matching resources found");
+    if (found.length === 0 && !requested.includes("delete"))
+      throw new CommandError("no matching resources found");
   },
 });
 
@@ -70,8 +83,10 @@ const targets = (call: WaitCall): Promise<Targets> =>
     fieldSelector: call.flags["field-selector"],
   });
 
-const timeoutError = ({ kind, name }: ResourceInfo) => new CommandError(`timed out waiting for the condition on ${kind.resource}/${name}`);
-const unmet = ({ kind, name }: ResourceInfo) => new CommandError(`condition not met for ${kind.resource}/${name}`);
+const timeoutError = ({ kind, name }: ResourceInfo) =>
+  new CommandError(`timed out waiting for the condition on ${kind.resource}/${name}`);
+const unmet = ({ kind, name }: ResourceInfo) =>
+  new CommandError(`condition not met for ${kind.resource}/${name}`);
 
 async function waitForCreation(call: WaitCall, leftMs: () => number): Promise<void> {
   for (;;) {
@@ -84,18 +99,30 @@ async function waitForCreation(call: WaitCall, leftMs: () => number): Promise<vo
   }
 }
 
-async function waitForDeletion(call: WaitCall, found: ResourceInfo, leftMs: () => number): Promise<ResourceInfo["object"]> {
+async function waitForDeletion(
+  call: WaitCall,
+  found: ResourceInfo,
+  leftMs: () => number,
+): Promise<ResourceInfo["object"]> {
   const { flags, server } = call;
   if (flags.timeout === 0) {
-    const object = await readOne(server, found).catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
+    const object = await readOne(server, found).catch((error) =>
+      isNotFound(error) ? undefined : Promise.reject(error),
+    );
     if (object) throw unmet(found);
     return found.object;
   }
-  if (!(await until(call, found, leftMs(), (object) => (object ? undefined : true)))) throw timeoutError(found);
+  if (!(await until(call, found, leftMs(), (object) => (object ? undefined : true))))
+    throw timeoutError(found);
   return found.object;
 }
 
-async function waitForCondition(call: WaitCall, found: ResourceInfo, test: Test, leftMs: () => number): Promise<ResourceInfo["object"]> {
+async function waitForCondition(
+  call: WaitCall,
+  found: ResourceInfo,
+  test: Test,
+  leftMs: () => number,
+): Promise<ResourceInfo["object"]> {
   if (call.flags.timeout === 0) {
     const object = await readOne(call.server, found);
     if (!test(object)) throw unmet(found);

@@ -10,12 +10,19 @@ export interface FileSpec {
 const FORMAT = "filespec must match the canonical format: [[namespace/]pod:]file/path";
 const withoutSlash = (path: string): string => (path === "/" ? path : path.replace(/\/$/, ""));
 
-/** Parses "FILE", "POD:FILE" or "NAMESPACE/POD:FILE". @throws CommandError */
+/**
+ * Parses "FILE", "POD:FILE" or "NAMESPACE/POD:FILE".
+ * @throws CommandError
+ */
 export function parseFileSpec(text: string): FileSpec {
   const colon = text.indexOf(":");
   if (colon < 0) return { path: withoutSlash(text) };
   const names = text.slice(0, colon).split("/");
   if (colon === 0 || names.length > 2) throw new CommandError(FORMAT);
   const [pod = "", namespace] = names.reverse();
-  return { pod, ...(namespace !== undefined && { namespace }), path: withoutSlash(text.slice(colon + 1)).replaceAll("\\", "/") };
+  return {
+    pod,
+    ...(namespace !== undefined && { namespace }),
+    path: withoutSlash(text.slice(colon + 1)).replaceAll("\\", "/"),
+  };
 }

@@ -6,19 +6,28 @@ const CHUNK_BYTES = 32 << 10;
 const FILE_MODE = 0o644;
 const DIRECTORY_MODE = 0o755;
 
-/** Archives a local file or directory, and yields the archive in chunks. @param name its name in the archive */
-export async function* packFiles(files: Files, path: string, name: string): AsyncGenerator<Uint8Array> {
+/**
+ * Archives a local file or directory, and yields the archive in chunks.
+ * @param name its name in the archive
+ */
+export async function* packFiles(
+  files: Files,
+  path: string,
+  name: string,
+): AsyncGenerator<Uint8Array> {
   const entries: TarEntry[] = [];
   for await (const entry of entriesOf(files, path, name)) entries.push(entry);
   const archive = await writeTar(entries);
-  for (let at = 0; at < archive.length; at += CHUNK_BYTES) yield archive.subarray(at, at + CHUNK_BYTES);
+  for (let at = 0; at < archive.length; at += CHUNK_BYTES)
+    yield archive.subarray(at, at + CHUNK_BYTES);
 }
 
 async function* entriesOf(files: Files, path: string, name: string): AsyncGenerator<TarEntry> {
   const names = await files.list(path);
   if (names) {
     // Non-empty directories are created implicitly.
-    if (names.length === 0) yield { name, type: "directory", mode: DIRECTORY_MODE, content: new Uint8Array() };
+    if (names.length === 0)
+      yield { name, type: "directory", mode: DIRECTORY_MODE, content: new Uint8Array() };
     for (const inner of names) yield* entriesOf(files, `${path}/${inner}`, `${name}/${inner}`);
     return;
   }

@@ -40,7 +40,9 @@ test("archives are exchanged with the real tar in both directions", async (t) =>
   writeFileSync(join(cwd, "a"), "two\n");
   for (const format of ["gnu", "posix", "ustar"]) {
     const long = format === "ustar" ? [] : [LONG];
-    const read = await readTar(execFileSync("tar", ["cf", "-", `--format=${format}`, "a", "d", "link", ...long], { cwd }));
+    const read = await readTar(
+      execFileSync("tar", ["cf", "-", `--format=${format}`, "a", "d", "link", ...long], { cwd }),
+    );
     assert.deepEqual(
       read.map(({ name, type }) => `${type} ${name}`),
       ["file a", "directory d/", "file d/ñ", "symlink link", ...long.map((name) => `file ${name}`)],
@@ -54,14 +56,21 @@ test("a hard link has the content of its target", async (t) => {
   writeFileSync(join(cwd, "a"), "shared");
   linkSync(join(cwd, "a"), join(cwd, "b"));
   const archive = execFileSync("tar", ["cf", "-", "--format=ustar", "a", "b"], { cwd });
-  const files = (await readTar(archive)).map(({ name, type, content }) => `${type} ${name} ${new TextDecoder().decode(content)}`);
+  const files = (await readTar(archive)).map(
+    ({ name, type, content }) => `${type} ${name} ${new TextDecoder().decode(content)}`,
+  );
   assert.deepEqual(files, ["file a shared", "file b shared"]);
-  await assert.rejects(readTar(archive.subarray(1024)), /hard link "b" refers to a file that is not in the archive/);
+  await assert.rejects(
+    readTar(archive.subarray(1024)),
+    /hard link "b" refers to a file that is not in the archive/,
+  );
 });
 
 test("hard links can't expand an archive without limit", async () => {
   const file = { header: { name: "a", size: 8 << 20 }, body: new Uint8Array(8 << 20) };
-  const links = Array.from({ length: 513 }, (_, i) => ({ header: { name: `${i}`, size: 0, type: "link" as const, linkname: "a" } }));
+  const links = Array.from({ length: 513 }, (_, i) => ({
+    header: { name: `${i}`, size: 0, type: "link" as const, linkname: "a" },
+  }));
   await assert.rejects(readTar(await packTar([file, ...links])), /more than 4 GiB/);
 });
 
@@ -72,7 +81,10 @@ test("a truncated archive is an error", async () => {
 test("a negative size is an error, in octal and in base 256", async () => {
   const SIZE = 124;
   const CHECKSUM = 148;
-  for (const size of [Buffer.from("-0000001000\0"), Buffer.from("fffffffffffffffffffffe00", "hex")]) {
+  for (const size of [
+    Buffer.from("-0000001000\0"),
+    Buffer.from("fffffffffffffffffffffe00", "hex"),
+  ]) {
     const archive = Buffer.from(await writeTar([entry("a")]));
     archive.set(size, SIZE);
     archive.write(" ".repeat(8), CHECKSUM);

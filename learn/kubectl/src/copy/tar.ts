@@ -13,10 +13,16 @@ export interface TarEntry {
   readonly target?: string;
 }
 
-/** A hard link takes 512 bytes of an archive, but is copied as a whole file. This keeps a small archive from filling the disk. */
+/**
+ * A hard link takes 512 bytes of an archive, but is copied as a whole file. This keeps a small
+ * archive from filling the disk.
+ */
 const MAX_LINKED_BYTES = 4 * 2 ** 30;
 
-/** Returns an archive with these entries. Their modification time is 0, so the result depends on nothing else. */
+/**
+ * Returns an archive with these entries. Their modification time is 0, so the result depends on
+ * nothing else.
+ */
 export function writeTar(entries: readonly TarEntry[]): Promise<Uint8Array> {
   return packTar(
     entries.map(({ name, type, mode, content, target = "" }) => ({
@@ -34,8 +40,8 @@ export function writeTar(entries: readonly TarEntry[]): Promise<Uint8Array> {
 }
 
 /**
- * Reads an archive. A hard link becomes a file with the content of the earlier entry that it refers to. Devices and FIFOs become
- * empty files, as with upstream's `kubectl cp`.
+ * Reads an archive. A hard link becomes a file with the content of the earlier entry that it refers
+ * to. Devices and FIFOs become empty files, as with upstream's `kubectl cp`.
  * @throws CommandError if the archive is truncated or malformed
  */
 export async function readTar(archive: Uint8Array): Promise<TarEntry[]> {
@@ -46,14 +52,20 @@ export async function readTar(archive: Uint8Array): Promise<TarEntry[]> {
   });
   const contents = new Map<string, Uint8Array>();
   let linkedBytes = 0;
-  return parsed.map(({ header: { name, type, mode = 0, linkname = "" }, data = new Uint8Array() }) => {
-    if (type === "directory") return { name, type, mode, content: data };
-    if (type === "symlink") return { name, type, mode, content: data, target: linkname };
-    const content = type === "link" ? contents.get(linkname) : data;
-    if (!content) throw new CommandError(`hard link ${JSON.stringify(name)} refers to a file that is not in the archive`);
-    if (type === "link") linkedBytes += content.length;
-    if (linkedBytes > MAX_LINKED_BYTES) throw new CommandError("the hard links in the archive expand to more than 4 GiB");
-    contents.set(name, content);
-    return { name, type: "file", mode, content };
-  });
+  return parsed.map(
+    ({ header: { name, type, mode = 0, linkname = "" }, data = new Uint8Array() }) => {
+      if (type === "directory") return { name, type, mode, content: data };
+      if (type === "symlink") return { name, type, mode, content: data, target: linkname };
+      const content = type === "link" ? contents.get(linkname) : data;
+      if (!content)
+        throw new CommandError(
+          `hard link ${JSON.stringify(name)} refers to a file that is not in the archive`,
+        );
+      if (type === "link") linkedBytes += content.length;
+      if (linkedBytes > MAX_LINKED_BYTES)
+        throw new CommandError("the hard links in the archive expand to more than 4 GiB");
+      contents.set(name, content);
+      return { name, type: "file", mode, content };
+    },
+  );
 }

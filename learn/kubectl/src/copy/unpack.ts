@@ -12,8 +12,15 @@ export interface UnpackOptions {
   printErr(text: string): void;
 }
 
-/** Extracts an archive. Nothing is written outside `to`, whatever names a malicious container uses. @throws CommandError */
-export async function unpack(files: Files, chunks: readonly Uint8Array[], { from, to, instead, printErr }: UnpackOptions): Promise<void> {
+/**
+ * Extracts an archive. Nothing is written outside `to`, whatever names a malicious container uses.
+ * @throws CommandError
+ */
+export async function unpack(
+  files: Files,
+  chunks: readonly Uint8Array[],
+  { from, to, instead, printErr }: UnpackOptions,
+): Promise<void> {
   const prefix = partsOf(from).join("/");
   let hasLink = false;
   for (const { name, type, content, target } of await readTar(concatBytes(chunks))) {
@@ -30,7 +37,9 @@ export async function unpack(files: Files, chunks: readonly Uint8Array[], { from
     else if (type === "symlink") {
       const hint = hasLink ? "" : ` (consider using "${instead}")`;
       hasLink = true;
-      printErr(`warning: skipping symlink: ${JSON.stringify(path)} -> ${JSON.stringify(target)}${hint}\n`);
+      printErr(
+        `warning: skipping symlink: ${JSON.stringify(path)} -> ${JSON.stringify(target)}${hint}\n`,
+      );
     } else if (await files.list(path)) throw new CommandError(`open ${path}: is a directory`);
     else await files.write(path, content);
   }

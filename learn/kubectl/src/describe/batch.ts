@@ -25,11 +25,13 @@ export const job = describer<Job>({
     out.maybe(0, "Backoff Limit:", spec?.backoffLimit);
     out.maybe(0, "TTL Seconds After Finished:", spec?.ttlSecondsAfterFinished);
     times(out, object);
-    if (spec?.activeDeadlineSeconds !== undefined) out.line(0, "Active Deadline Seconds:", `${spec.activeDeadlineSeconds}s`);
+    if (spec?.activeDeadlineSeconds !== undefined)
+      out.line(0, "Active Deadline Seconds:", `${spec.activeDeadlineSeconds}s`);
     const { active = 0, ready, succeeded = 0, failed = 0 } = status ?? {};
     const shown = `${active} Active${ready === undefined ? "" : ` (${ready} Ready)`}`;
     out.line(0, "Pods Statuses:", `${shown} / ${succeeded} Succeeded / ${failed} Failed`);
-    if (spec?.completionMode === "Indexed") out.line(0, "Completed Indexes:", indexes(status?.completedIndexes));
+    if (spec?.completionMode === "Indexed")
+      out.line(0, "Completed Indexes:", indexes(status?.completedIndexes));
     describePodTemplate(out, spec?.template);
   },
 });
@@ -38,7 +40,8 @@ function times(out: Description, { status }: Job): void {
   const { startTime, completionTime } = status ?? {};
   if (startTime) out.line(0, "Start Time:", longTime(startTime));
   if (completionTime) out.line(0, "Completed At:", longTime(completionTime));
-  if (startTime && completionTime) out.line(0, "Duration:", humanDuration(Date.parse(completionTime) - Date.parse(startTime)));
+  if (startTime && completionTime)
+    out.line(0, "Duration:", humanDuration(Date.parse(completionTime) - Date.parse(startTime)));
 }
 
 function indexes(text = ""): string {
@@ -60,14 +63,23 @@ export const cronJob = describer<CronJob>({
     out.line(0, "Successful Job History Limit:", orUnset(spec?.successfulJobsHistoryLimit));
     out.line(0, "Failed Job History Limit:", orUnset(spec?.failedJobsHistoryLimit));
     const deadlineSeconds = spec?.startingDeadlineSeconds;
-    out.line(0, "Starting Deadline Seconds:", deadlineSeconds === undefined ? "<unset>" : `${deadlineSeconds}s`);
+    out.line(
+      0,
+      "Starting Deadline Seconds:",
+      deadlineSeconds === undefined ? "<unset>" : `${deadlineSeconds}s`,
+    );
     const template = spec?.jobTemplate?.spec;
     out.line(0, "Selector:", template?.selector ? selectorText(template.selector) : "<unset>");
     out.line(0, "Parallelism:", orUnset(template?.parallelism));
     out.line(0, "Completions:", orUnset(template?.completions));
-    if (template?.activeDeadlineSeconds !== undefined) out.line(0, "Active Deadline Seconds:", `${template.activeDeadlineSeconds}s`);
+    if (template?.activeDeadlineSeconds !== undefined)
+      out.line(0, "Active Deadline Seconds:", `${template.activeDeadlineSeconds}s`);
     describePodTemplate(out, template?.template);
-    out.line(0, "Last Schedule Time:", status?.lastScheduleTime ? longTime(status.lastScheduleTime) : "<unset>");
+    out.line(
+      0,
+      "Last Schedule Time:",
+      status?.lastScheduleTime ? longTime(status.lastScheduleTime) : "<unset>",
+    );
     out.line(0, "Active Jobs:", orNone((status?.active ?? []).map(({ name }) => name).join(", ")));
   },
 });

@@ -1,4 +1,12 @@
-import type { ConfigMap, KubeObject, LimitRange, Namespace, ResourceQuota, Secret, ServiceAccount } from "@flotilla/api";
+import type {
+  ConfigMap,
+  KubeObject,
+  LimitRange,
+  Namespace,
+  ResourceQuota,
+  Secret,
+  ServiceAccount,
+} from "@flotilla/api";
 import { fromBase64 } from "@flotilla/base";
 import { describer } from "./describer.ts";
 import { type Description, longTime } from "./description.ts";
@@ -18,9 +26,11 @@ export const configMap = describer<ConfigMap>({
   describe(object, out) {
     head(out, object);
     for (const line of ["", "Data", "===="]) out.line(0, line);
-    for (const [key, value] of sorted(object.data)) for (const line of [`${key}:`, "----", value, ""]) out.line(0, line);
+    for (const [key, value] of sorted(object.data))
+      for (const line of [`${key}:`, "----", value, ""]) out.line(0, line);
     for (const line of ["", "BinaryData", "===="]) out.line(0, line);
-    for (const [key, value] of sorted(object.binaryData)) out.line(0, `${key}: ${fromBase64(value).length} bytes`);
+    for (const [key, value] of sorted(object.binaryData))
+      out.line(0, `${key}: ${fromBase64(value).length} bytes`);
     out.line(0, "");
   },
 });
@@ -65,7 +75,14 @@ export const namespace = describer<Namespace>({
       out.line(1, "Type", "Status", "LastTransitionTime", "Reason", "Message");
       out.line(1, "----", "------", "------------------", "------", "-------");
       for (const each of status.conditions)
-        out.line(1, each.type, each.status, longTime(each.lastTransitionTime), each.reason, each.message);
+        out.line(
+          1,
+          each.type,
+          each.status,
+          longTime(each.lastTransitionTime),
+          each.reason,
+          each.message,
+        );
     }
     const path = `/api/v1/namespaces/${metadata.name}`;
     out.line(0, "");
@@ -81,7 +98,8 @@ const SCOPES: Record<string, string> = {
     "Matches all pods that have an active deadline. These pods have a limited lifespan on a node before being actively terminated by the system.",
   NotTerminating:
     "Matches all pods that do not have an active deadline. These pods usually include long running pods whose container command is not expected to terminate.",
-  BestEffort: "Matches all pods that do not have resource requirements set. These pods have a best effort quality of service.",
+  BestEffort:
+    "Matches all pods that do not have resource requirements set. These pods have a best effort quality of service.",
   NotBestEffort:
     "Matches all pods that have at least one resource requirement set. These pods have a burstable or guaranteed quality of service.",
 };
@@ -94,7 +112,8 @@ function quotas(out: Description, all: readonly ResourceQuota[]): void {
     scopes(out, each, 1, "* ");
     out.line(1, "Resource", "Used", "Hard");
     out.line(1, "--------", "---", "---");
-    for (const [name, hard] of sorted(each.status?.hard)) out.line(1, name, each.status?.used?.[name] ?? "0", hard);
+    for (const [name, hard] of sorted(each.status?.hard))
+      out.line(1, name, each.status?.used?.[name] ?? "0", hard);
   }
 }
 
@@ -113,22 +132,47 @@ export const resourceQuota = describer<ResourceQuota>({
     scopes(out, object, 0, " * ");
     out.line(0, "Resource", "Used", "Hard");
     out.line(0, "--------", "----", "----");
-    for (const [name, hard] of sorted(object.status?.hard)) out.line(0, name, object.status?.used?.[name] ?? "0", hard);
+    for (const [name, hard] of sorted(object.status?.hard))
+      out.line(0, name, object.status?.used?.[name] ?? "0", hard);
   },
 });
 
-const COLUMNS = ["Type", "Resource", "Min", "Max", "Default Request", "Default Limit", "Max Limit/Request Ratio"];
-const LINES = ["----", "--------", "---", "---", "---------------", "-------------", "-----------------------"];
+const COLUMNS = [
+  "Type",
+  "Resource",
+  "Min",
+  "Max",
+  "Default Request",
+  "Default Limit",
+  "Max Limit/Request Ratio",
+];
+const LINES = [
+  "----",
+  "--------",
+  "---",
+  "---",
+  "---------------",
+  "-------------",
+  "-----------------------",
+];
 
 function ranges(out: Description, all: readonly LimitRange[]): void {
   if (all.length === 0) return out.line(0, "No LimitRange resource.");
   out.line(0, "Resource Limits");
-  for (const [first, ...rest] of [COLUMNS, LINES, ...all.flatMap(rangeRows)]) out.line(0, ` ${first}`, ...rest);
+  for (const [first, ...rest] of [COLUMNS, LINES, ...all.flatMap(rangeRows)])
+    out.line(0, ` ${first}`, ...rest);
 }
 
 function rangeRows({ spec }: LimitRange): string[][] {
   return (spec?.limits ?? []).flatMap((limit) => {
-    const { type, max = {}, min = {}, default: defaultLimit = {}, defaultRequest = {}, maxLimitRequestRatio = {} } = limit;
+    const {
+      type,
+      max = {},
+      min = {},
+      default: defaultLimit = {},
+      defaultRequest = {},
+      maxLimitRequestRatio = {},
+    } = limit;
     const lists = [min, max, defaultRequest, defaultLimit, maxLimitRequestRatio];
     const resources = [...new Set(lists.flatMap((list) => Object.keys(list)))].sort();
     return resources.map((name) => [type, name, ...lists.map((list) => String(list[name] ?? "-"))]);

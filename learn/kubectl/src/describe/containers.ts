@@ -1,8 +1,16 @@
-import { type Container, type ContainerStatus, type Pod, type Probe, quantityMilliValue, quantityValue } from "@flotilla/api";
+import {
+  type Container,
+  type ContainerStatus,
+  type Pod,
+  type Probe,
+  quantityMilliValue,
+  quantityValue,
+} from "@flotilla/api";
 import { quote } from "../print/go-text.ts";
 import { type Description, longTime, orNone, yesNo } from "./description.ts";
 
-const byName = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number => (a < b ? -1 : 1);
+const byName = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
+  a < b ? -1 : 1;
 
 /**
  * @param indent "  " inside of a pod template, where names are indented by one more space
@@ -12,7 +20,11 @@ export function describeContainers(
   out: Description,
   title: string,
   containers: readonly Container[],
-  { statuses = [], indent = "", pod }: { statuses?: readonly ContainerStatus[] | undefined; indent?: string; pod?: Pod } = {},
+  {
+    statuses = [],
+    indent = "",
+    pod,
+  }: { statuses?: readonly ContainerStatus[] | undefined; indent?: string; pod?: Pod } = {},
 ): void {
   out.line(0, `${indent}${title}:${containers.length === 0 ? " <none>" : ""}`);
   for (const container of containers) {
@@ -37,16 +49,26 @@ export function describeContainers(
   }
 }
 
-function basics(out: Description, { image, ports = [], securityContext }: Container, status: ContainerStatus | undefined): void {
+function basics(
+  out: Description,
+  { image, ports = [], securityContext }: Container,
+  status: ContainerStatus | undefined,
+): void {
   if (status) out.line(2, "Container ID:", status.containerID);
   out.line(2, "Image:", image);
   if (status) out.line(2, "Image ID:", status.imageID);
   const listed = (numberOf: (port: (typeof ports)[number]) => number) =>
-    ports.map((port) => `${numberOf(port)}/${port.protocol ?? ""}${port.name ? ` (${port.name})` : ""}`).join(", ");
+    ports
+      .map(
+        (port) => `${numberOf(port)}/${port.protocol ?? ""}${port.name ? ` (${port.name})` : ""}`,
+      )
+      .join(", ");
   const plural = ports.length > 1 ? "s" : "";
   out.line(2, `Port${plural}:`, orNone(listed(({ containerPort }) => containerPort)));
   out.line(2, `Host Port${plural}:`, orNone(listed(({ hostPort = 0 }) => hostPort)));
-  const profile = (securityContext as { seccompProfile?: { type: string; localhostProfile?: string } } | undefined)?.seccompProfile;
+  const profile = (
+    securityContext as { seccompProfile?: { type: string; localhostProfile?: string } } | undefined
+  )?.seccompProfile;
   if (!profile) return;
   out.line(2, "SeccompProfile:", profile.type);
   if (profile.type === "Localhost") out.line(3, "LocalhostProfile:", profile.localhostProfile);
@@ -59,7 +81,11 @@ function state(out: Description, status: ContainerStatus): void {
   out.line(2, "Restart Count:", status.restartCount ?? 0);
 }
 
-function oneState(out: Description, title: string, { running, waiting, terminated }: NonNullable<ContainerStatus["state"]> = {}): void {
+function oneState(
+  out: Description,
+  title: string,
+  { running, waiting, terminated }: NonNullable<ContainerStatus["state"]> = {},
+): void {
   if (running) {
     out.line(2, `${title}:`, "Running");
     out.line(3, "Started:", longTime(running.startedAt));
@@ -77,7 +103,11 @@ function oneState(out: Description, title: string, { running, waiting, terminate
   }
 }
 
-export function describeResources(out: Description, resources: Container["resources"], level: number): void {
+export function describeResources(
+  out: Description,
+  resources: Container["resources"],
+  level: number,
+): void {
   for (const [title, list] of [
     ["Limits", resources?.limits],
     ["Requests", resources?.requests],
@@ -89,14 +119,21 @@ export function describeResources(out: Description, resources: Container["resour
 }
 
 function probeText(probe: Probe): string {
-  const { initialDelaySeconds = 0, timeoutSeconds = 0, periodSeconds = 0, successThreshold = 0, failureThreshold = 0 } = probe;
+  const {
+    initialDelaySeconds = 0,
+    timeoutSeconds = 0,
+    periodSeconds = 0,
+    successThreshold = 0,
+    failureThreshold = 0,
+  } = probe;
   const times = `delay=${initialDelaySeconds}s timeout=${timeoutSeconds}s period=${periodSeconds}s #success=${successThreshold} #failure=${failureThreshold}`;
   if (probe.exec) return `exec [${(probe.exec.command ?? []).join(" ")}] ${times}`;
   if (probe.httpGet) {
     const { scheme = "", host = "", port, path = "" } = probe.httpGet;
     return `http-get ${scheme.toLowerCase()}://${host}:${port}${path === "" || path.startsWith("/") ? path : `/${path}`} ${times}`;
   }
-  if (probe.tcpSocket) return `tcp-socket ${probe.tcpSocket.host ?? ""}:${probe.tcpSocket.port} ${times}`;
+  if (probe.tcpSocket)
+    return `tcp-socket ${probe.tcpSocket.host ?? ""}:${probe.tcpSocket.port} ${times}`;
   if (probe.grpc) return `grpc <pod>:${probe.grpc.port} ${probe.grpc.service ?? ""} ${times}`;
   return `unknown ${times}`;
 }
@@ -106,17 +143,33 @@ function environment(out: Description, container: Container, pod: Pod | undefine
   if (envFrom.length > 0) out.line(2, "Environment Variables from:");
   for (const { configMapRef, secretRef, prefix } of envFrom) {
     const [kind, ref] = configMapRef ? ["ConfigMap", configMapRef] : ["Secret", secretRef];
-    out.line(3, ref?.name, `${kind}${prefix ? ` with prefix '${prefix}'` : ""}`, `Optional: ${ref?.optional ?? false}`);
+    out.line(
+      3,
+      ref?.name,
+      `${kind}${prefix ? ` with prefix '${prefix}'` : ""}`,
+      `Optional: ${ref?.optional ?? false}`,
+    );
   }
   out.line(2, ...(env.length === 0 ? ["Environment:", "<none>"] : ["Environment:"]));
   for (const { name, value = "", valueFrom } of env) {
     if (!valueFrom) {
-      for (const [at, line] of value.split("\n").entries()) out.line(3, at === 0 ? `${name}:` : "", line);
+      for (const [at, line] of value.split("\n").entries())
+        out.line(3, at === 0 ? `${name}:` : "", line);
       continue;
     }
     const { fieldRef, resourceFieldRef, secretKeyRef, configMapKeyRef } = valueFrom;
-    if (fieldRef) out.line(3, `${name}:`, `${fieldOf(pod, fieldRef.fieldPath)} (${fieldRef.apiVersion}:${fieldRef.fieldPath})`);
-    else if (resourceFieldRef) out.line(3, `${name}:`, `${resourceOf(container, resourceFieldRef)} (${resourceFieldRef.resource})`);
+    if (fieldRef)
+      out.line(
+        3,
+        `${name}:`,
+        `${fieldOf(pod, fieldRef.fieldPath)} (${fieldRef.apiVersion}:${fieldRef.fieldPath})`,
+      );
+    else if (resourceFieldRef)
+      out.line(
+        3,
+        `${name}:`,
+        `${resourceOf(container, resourceFieldRef)} (${resourceFieldRef.resource})`,
+      );
     else if (secretKeyRef)
       out.line(
         3,
@@ -134,7 +187,9 @@ function environment(out: Description, container: Container, pod: Pod | undefine
   }
 }
 
-/** The value of a field such as metadata.name or metadata.labels['app'], as the container sees it. */
+/**
+ * The value of a field such as metadata.name or metadata.labels['app'], as the container sees it.
+ */
 function fieldOf(pod: Pod | undefined, path: string): string {
   if (!pod) return "";
   const [, map, key] = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path) ?? [];
@@ -150,22 +205,41 @@ function fieldOf(pod: Pod | undefined, path: string): string {
   return FIELDS[path] ?? "";
 }
 
-function resourceOf(container: Container, { resource, divisor }: { resource: string; divisor?: string }): string {
+function resourceOf(
+  container: Container,
+  { resource, divisor }: { resource: string; divisor?: string },
+): string {
   const [which, ...rest] = resource.split(".");
   const name = rest.join(".");
   const quantity = container.resources?.[which as "limits" | "requests"]?.[name];
   const isCpu = name === "cpu";
-  const by = divisor && divisor !== "0" ? (isCpu ? quantityMilliValue(divisor) : quantityValue(divisor)) : isCpu ? 1000 : 1;
+  const by =
+    divisor && divisor !== "0"
+      ? isCpu
+        ? quantityMilliValue(divisor)
+        : quantityValue(divisor)
+      : isCpu
+        ? 1000
+        : 1;
   const amount = Math.ceil((isCpu ? quantityMilliValue(quantity) : quantityValue(quantity)) / by);
-  return amount === 0 && which === "limits" && (isCpu || name === "memory") ? "node allocatable" : String(amount);
+  return amount === 0 && which === "limits" && (isCpu || name === "memory")
+    ? "node allocatable"
+    : String(amount);
 }
 
 function mounts(out: Description, { volumeMounts = [], volumeDevices = [] }: Container): void {
   out.line(2, ...(volumeMounts.length === 0 ? ["Mounts:", "<none>"] : ["Mounts:"]));
-  for (const { mountPath, name, readOnly, subPath } of volumeMounts.toSorted((a, b) => (a.mountPath < b.mountPath ? -1 : 1)))
-    out.line(3, `${mountPath} from ${name} (${readOnly ? "ro" : "rw"}${subPath ? `,path=${quote(subPath)}` : ""})`);
+  for (const { mountPath, name, readOnly, subPath } of volumeMounts.toSorted((a, b) =>
+    a.mountPath < b.mountPath ? -1 : 1,
+  ))
+    out.line(
+      3,
+      `${mountPath} from ${name} (${readOnly ? "ro" : "rw"}${subPath ? `,path=${quote(subPath)}` : ""})`,
+    );
   if (volumeDevices.length === 0) return;
   out.line(2, "Devices:");
-  for (const { devicePath, name } of volumeDevices.toSorted((a, b) => (a.devicePath < b.devicePath ? -1 : 1)))
+  for (const { devicePath, name } of volumeDevices.toSorted((a, b) =>
+    a.devicePath < b.devicePath ? -1 : 1,
+  ))
     out.line(3, `${devicePath} from ${name}`);
 }

@@ -19,7 +19,9 @@ export class Description {
 
   /** Adds a line. Each level is indented by two spaces. */
   line(level: number, ...cells: readonly Cell[]): void {
-    this.text += escapeTerminal(`${"  ".repeat(level)}${cells.map((cell) => cell ?? "").join("\t")}\n`);
+    this.text += escapeTerminal(
+      `${"  ".repeat(level)}${cells.map((cell) => cell ?? "").join("\t")}\n`,
+    );
   }
 
   /** Adds a line if there is a value. */
@@ -43,8 +45,12 @@ export class Description {
       .sort(([a], [b]) => (a < b ? -1 : 1));
     const values = shown.flatMap(([key, raw]) => {
       const value = raw.replace(/\n$/, "");
-      if (value.length + key.length + 2 <= MAX_ANNOTATION_LENGTH && !value.includes("\n")) return [`${key}: ${value}`];
-      return [`${key}:`, ...value.split("\n").map((line) => `  ${truncate(line, MAX_ANNOTATION_LENGTH - 2)}`)];
+      if (value.length + key.length + 2 <= MAX_ANNOTATION_LENGTH && !value.includes("\n"))
+        return [`${key}: ${value}`];
+      return [
+        `${key}:`,
+        ...value.split("\n").map((line) => `  ${truncate(line, MAX_ANNOTATION_LENGTH - 2)}`),
+      ];
     });
     this.values(title, values);
   }
@@ -72,20 +78,24 @@ export const formatPairs = (labels: Readonly<Record<string, string>> | undefined
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => `${key}=${value}`);
 
-export const truncate = (text: string, maxLength: number): string => (text.length > maxLength ? `${text.slice(0, maxLength)}...` : text);
+export const truncate = (text: string, maxLength: number): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
 
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /** "Mon, 02 Jan 2006 15:04:05 +0000", the form of RFC 1123. */
 export function longTime(time: string | null | undefined): string {
-  const date = new Date(time ? Date.parse(time) : -62_135_596_800_000); // Go's zero time is the beginning of the year 1
+  // Go's zero time is the beginning of the year 1
+  const date = new Date(time ? Date.parse(time) : -62_135_596_800_000);
   const two = (number: number) => String(number).padStart(2, "0");
   const day = `${DAYS[date.getUTCDay()]}, ${two(date.getUTCDate())} ${MONTHS[date.getUTCMonth()]} ${String(date.getUTCFullYear()).padStart(4, "0")}`;
   return `${day} ${two(date.getUTCHours())}:${two(date.getUTCMinutes())}:${two(date.getUTCSeconds())} +0000`;
 }
 
 export const yesNo = (value: boolean | undefined): string => (value ? "True" : "False");
-export const yesNoUnset = (value: boolean | undefined): string => (value === undefined ? "<unset>" : yesNo(value));
+export const yesNoUnset = (value: boolean | undefined): string =>
+  value === undefined ? "<unset>" : yesNo(value);
 export const orNone = (text: string | undefined): string => text || "<none>";
-export const orUnset = (value: Cell): string => (value === undefined || value === "" ? "<unset>" : String(value));
+export const orUnset = (value: Cell): string =>
+  value === undefined || value === "" ? "<unset>" : String(value);

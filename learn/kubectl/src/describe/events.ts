@@ -21,11 +21,18 @@ export function describeEvents(out: Description, events: readonly Event[]): void
   }
 }
 
-/** Formats an event's age: "5s", or "5s (x3 over 2m)". @param since returns the age of a timestamp */
-export function lastSeen({ eventTime, firstTimestamp, lastTimestamp, series, count = 0 }: Event, since: Description["since"]): string {
+/**
+ * Formats an event's age: "5s", or "5s (x3 over 2m)".
+ * @param since returns the age of a timestamp
+ */
+export function lastSeen(
+  { eventTime, firstTimestamp, lastTimestamp, series, count = 0 }: Event,
+  since: Description["since"],
+): string {
   const first = since(eventTime || firstTimestamp);
   if (series) return `${since(series.lastObservedTime)} (x${series.count} over ${first})`;
   return count > 1 ? `${since(lastTimestamp)} (x${count} over ${first})` : first;
 }
 
-const timeOf = ({ lastTimestamp }: Event): number => (lastTimestamp ? Date.parse(lastTimestamp) : 0);
+const timeOf = ({ lastTimestamp }: Event): number =>
+  lastTimestamp ? Date.parse(lastTimestamp) : 0;

@@ -1,11 +1,20 @@
-/** The generic describer, for kinds such as custom resources. It prints all fields, with titles derived from their names. */
+/**
+ * The generic describer, for kinds such as custom resources. It prints all fields, with titles
+ * derived from their names.
+ */
 import { isObject, type KubeObject } from "@flotilla/api";
 import { goText } from "../print/go-text.ts";
 import { head } from "./config.ts";
 import { describer } from "./describer.ts";
 import type { Description } from "./description.ts";
 
-const SHOWN_ABOVE = [".metadata.managedFields", ".metadata.name", ".metadata.namespace", ".metadata.labels", ".metadata.annotations"];
+const SHOWN_ABOVE = [
+  ".metadata.managedFields",
+  ".metadata.name",
+  ".metadata.namespace",
+  ".metadata.labels",
+  ".metadata.annotations",
+];
 
 export const generic = describer<KubeObject>({
   kind: "",
@@ -42,7 +51,8 @@ export function formatTitle(name: string): string {
   for (const word of name.match(/\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|[^\p{L}]+/gu) ?? []) {
     const last = words.at(-1);
     // The last letter of an acronym in the plural ("IPs") belongs to it.
-    if (last !== undefined && /^\p{Lu}{2,}$/u.test(last) && /^\p{Lu}/u.test(word)) words[words.length - 1] = last + word;
+    if (last !== undefined && /^\p{Lu}{2,}$/u.test(last) && /^\p{Lu}/u.test(word))
+      words[words.length - 1] = last + word;
     else words.push(word);
   }
   return words

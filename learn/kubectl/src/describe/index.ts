@@ -16,7 +16,11 @@ export { compactRules, type PolicyRule } from "./rbac.ts";
 const MIRROR = "kubernetes.io/config.mirror";
 
 /** Returns the description of an object, as `kubectl describe` prints it. */
-export async function describe({ server, env }: Pick<Call, "server" | "env">, found: ResourceInfo, showEvents: boolean): Promise<string> {
+export async function describe(
+  { server, env }: Pick<Call, "server" | "env">,
+  found: ResourceInfo,
+  showEvents: boolean,
+): Promise<string> {
   const { kind, object } = found;
   const name = kind.group === "" ? kind.kind : `${kind.kind}.${kind.group}`;
   const describer = DESCRIBERS.find((each) => each.kind === name) ?? generic;
@@ -33,10 +37,14 @@ export const reader = (server: Server): Reader => ({
       if (isNotFound(error)) return undefined;
       throw error;
     }),
-  list: async <T>(path: string, query: Query = {}) => (await server.request<{ items?: T[] | null }>(path, { query })).items ?? [],
+  list: async <T>(path: string, query: Query = {}) =>
+    (await server.request<{ items?: T[] | null }>(path, { query })).items ?? [],
 });
 
-async function eventsOf(read: Reader, { kind, namespace, name, object }: ResourceInfo): Promise<Event[]> {
+async function eventsOf(
+  read: Reader,
+  { kind, namespace, name, object }: ResourceInfo,
+): Promise<Event[]> {
   const path = namespace ? `/api/v1/namespaces/${namespace}/events` : "/api/v1/events";
   const uid = object.metadata.annotations?.[MIRROR] ?? object.metadata.uid;
   const selectors = [
@@ -47,7 +55,11 @@ async function eventsOf(read: Reader, { kind, namespace, name, object }: Resourc
   // Kubelets use the name of their node as its UID.
   const uids = kind.kind === "Node" ? [uid, name] : [uid];
   const found = await Promise.all(
-    uids.map((each) => read.list<Event>(path, { fieldSelector: [...selectors, `involvedObject.uid=${each}`].join(",") })),
+    uids.map((each) =>
+      read.list<Event>(path, {
+        fieldSelector: [...selectors, `involvedObject.uid=${each}`].join(","),
+      }),
+    ),
   );
   return found.flat();
 }

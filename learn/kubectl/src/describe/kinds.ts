@@ -1,7 +1,21 @@
 import { cronJob, job } from "./batch.ts";
-import { configMap, limitRange, namespace, resourceQuota, secret, serviceAccount } from "./config.ts";
+import {
+  configMap,
+  limitRange,
+  namespace,
+  resourceQuota,
+  secret,
+  serviceAccount,
+} from "./config.ts";
 import type { Describer } from "./describer.ts";
-import { endpointSlice, endpoints, ingress, ingressClass, networkPolicy, service } from "./network.ts";
+import {
+  endpointSlice,
+  endpoints,
+  ingress,
+  ingressClass,
+  networkPolicy,
+  service,
+} from "./network.ts";
 import { node } from "./node.ts";
 import { pod } from "./pod.ts";
 import { autoscaler, disruptionBudget, priorityClass } from "./policy.ts";

@@ -1,4 +1,11 @@
-import type { EndpointSlice, Endpoints, Ingress, IngressClass, NetworkPolicy, Service } from "@flotilla/api";
+import type {
+  EndpointSlice,
+  Endpoints,
+  Ingress,
+  IngressClass,
+  NetworkPolicy,
+  Service,
+} from "@flotilla/api";
 import { selectorText } from "../objects/selector-text.ts";
 import { head } from "./config.ts";
 import { describer, type Reader } from "./describer.ts";
@@ -7,7 +14,11 @@ import { names } from "./workloads.ts";
 
 const MAX_ENDPOINTS = 3;
 
-const slicesOf = (read: Reader, namespace: string | undefined, service: string | undefined): Promise<EndpointSlice[]> =>
+const slicesOf = (
+  read: Reader,
+  namespace: string | undefined,
+  service: string | undefined,
+): Promise<EndpointSlice[]> =>
   read.list<EndpointSlice>(`/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
     labelSelector: `kubernetes.io/service-name=${service}`,
   });
@@ -21,10 +32,16 @@ function endpointsText(slices: readonly EndpointSlice[], portName: string): stri
       .flatMap(({ addresses }) => addresses.slice(0, 1));
     if (!ports?.length) return ready;
     const requested = ports.filter(({ name = "" }) => name === portName);
-    return requested.flatMap(({ port }) => ready.map((address) => (address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`)));
+    return requested.flatMap(({ port }) =>
+      ready.map((address) =>
+        address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`,
+      ),
+    );
   });
   const shown = found.slice(0, MAX_ENDPOINTS).join(",");
-  return found.length > MAX_ENDPOINTS ? `${shown} + ${found.length - MAX_ENDPOINTS} more...` : shown;
+  return found.length > MAX_ENDPOINTS
+    ? `${shown} + ${found.length - MAX_ENDPOINTS} more...`
+    : shown;
 }
 
 export const service = describer<Service>({
@@ -45,10 +62,13 @@ export const service = describer<Service>({
     out.maybe(
       0,
       "LoadBalancer Ingress:",
-      addresses.map(({ ip, ipMode, hostname }) => (ip ? ip + (ipMode ? ` (${ipMode})` : "") : hostname)).join(", "),
+      addresses
+        .map(({ ip, ipMode, hostname }) => (ip ? ip + (ipMode ? ` (${ipMode})` : "") : hostname))
+        .join(", "),
     );
     const slices = await slicesOf(read, metadata.namespace, metadata.name);
-    for (const { name = "", port, protocol, targetPort, appProtocol, nodePort } of spec?.ports ?? []) {
+    for (const { name = "", port, protocol, targetPort, appProtocol, nodePort } of spec?.ports ??
+      []) {
       out.line(0, "Port:", orUnset(name), `${port}/${protocol}`);
       out.line(0, "TargetPort:", `${targetPort}/${protocol}`);
       out.maybe(0, "AppProtocol:", appProtocol);
@@ -94,7 +114,8 @@ export const endpointSlice = describer<EndpointSlice>({
       out.line(0, "Ports:");
       out.line(1, "Name", "Port", "Protocol");
       out.line(1, "----", "----", "--------");
-      for (const { name, port, protocol } of object.ports) out.line(1, orUnset(name), orUnset(port), protocol);
+      for (const { name, port, protocol } of object.ports)
+        out.line(1, orUnset(name), orUnset(port), protocol);
     }
     if (!object.endpoints?.length) return out.line(0, "Endpoints: <none>");
     out.line(0, "Endpoints:");
@@ -112,13 +133,22 @@ export const endpointSlice = describer<EndpointSlice>({
 
 type Backend = NonNullable<NonNullable<Ingress["spec"]>["defaultBackend"]>;
 
-async function backendText(read: Reader, namespace: string | undefined, { service: target, resource }: Backend): Promise<string> {
-  if (!target) return resource ? `APIGroup: ${orNone(resource.apiGroup)}, Kind: ${resource.kind}, Name: ${resource.name}` : "";
+async function backendText(
+  read: Reader,
+  namespace: string | undefined,
+  { service: target, resource }: Backend,
+): Promise<string> {
+  if (!target)
+    return resource
+      ? `APIGroup: ${orNone(resource.apiGroup)}, Kind: ${resource.kind}, Name: ${resource.name}`
+      : "";
   const { name = "", number } = target.port ?? {};
   const shown = `${target.name}:${number || name}`;
   const found = await read.get<Service>(`/api/v1/namespaces/${namespace}/services/${target.name}`);
   if (!found) return `${shown} (<error: services ${JSON.stringify(target.name)} not found>)`;
-  const port = found.spec?.ports?.findLast((each) => (number ? each.port === number : each.name === name));
+  const port = found.spec?.ports?.findLast((each) =>
+    number ? each.port === number : each.name === name,
+  );
   return `${shown} (${endpointsText(await slicesOf(read, namespace, target.name), port?.name ?? "")})`;
 }
 
@@ -128,15 +158,24 @@ export const ingress = describer<Ingress>({
     out.line(0, "Name:", metadata.name);
     out.labels("Labels", metadata.labels);
     out.line(0, "Namespace:", metadata.namespace);
-    const addresses = (status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) => ip || hostname || "");
+    const addresses = (status?.loadBalancer?.ingress ?? []).map(
+      ({ ip, hostname }) => ip || hostname || "",
+    );
     out.line(0, "Address:", [...new Set(addresses)].sort().join(","));
     out.line(0, "Ingress Class:", orNone(spec?.ingressClassName));
-    const fallback = spec?.defaultBackend ? await backendText(read, metadata.namespace, spec.defaultBackend) : "<default>";
+    const fallback = spec?.defaultBackend
+      ? await backendText(read, metadata.namespace, spec.defaultBackend)
+      : "<default>";
     out.line(0, "Default backend:", fallback);
     if (spec?.tls?.length) {
       out.line(0, "TLS:");
       for (const { secretName, hosts = [] } of spec.tls)
-        out.line(1, secretName ? `${secretName} terminates ${hosts.join(",")}` : `SNI routes ${hosts.join(",")}`);
+        out.line(
+          1,
+          secretName
+            ? `${secretName} terminates ${hosts.join(",")}`
+            : `SNI routes ${hosts.join(",")}`,
+        );
     }
     out.line(0, "Rules:");
     out.line(1, "Host", "Path", "Backends");
@@ -144,7 +183,8 @@ export const ingress = describer<Ingress>({
     const rules = (spec?.rules ?? []).flatMap(({ host, http }) => (http ? [{ host, http }] : []));
     for (const { host, http } of rules) {
       out.line(1, host || "*", "");
-      for (const { path = "", backend } of http.paths) out.line(2, "", `${path} `, await backendText(read, metadata.namespace, backend));
+      for (const { path = "", backend } of http.paths)
+        out.line(2, "", `${path} `, await backendText(read, metadata.namespace, backend));
     }
     if (rules.length === 0) out.line(1, "*", "*", fallback);
     out.annotations("Annotations", metadata.annotations);
@@ -172,12 +212,19 @@ export const networkPolicy = describer<NetworkPolicy>({
   describe(object, out) {
     const { metadata, spec } = object;
     names(out, object);
-    out.line(0, "Created on:", `${metadata.creationTimestamp?.replace("T", " ").replace("Z", "")} +0000 UTC`);
+    out.line(
+      0,
+      "Created on:",
+      `${metadata.creationTimestamp?.replace("T", " ").replace("Z", "")} +0000 UTC`,
+    );
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
     out.line(0, "Spec:");
     const pods = selectorText(spec?.podSelector);
-    out.line(1, `PodSelector:     ${pods === "<none>" ? "<none> (Allowing the specific traffic to all pods in this namespace)" : pods}`);
+    out.line(
+      1,
+      `PodSelector:     ${pods === "<none>" ? "<none> (Allowing the specific traffic to all pods in this namespace)" : pods}`,
+    );
     const types = spec?.policyTypes ?? [];
     if (types.includes("Ingress")) {
       out.line(1, "Allowing ingress traffic:");
@@ -212,12 +259,18 @@ function traffic(
   end: string,
   rules: readonly { ports: Rule["ports"]; peers: Rule["from"] }[],
 ): void {
-  if (rules.length === 0) return out.line(2, `<none> (Selected pods are isolated for ${direction} connectivity)`);
+  if (rules.length === 0)
+    return out.line(2, `<none> (Selected pods are isolated for ${direction} connectivity)`);
   for (const [at, { ports = [], peers = [] }] of rules.entries()) {
     if (at > 0) out.line(2, "----------");
     if (ports.length === 0) out.line(2, "To Port: <any> (traffic allowed to all ports)");
     for (const { port, endPort, protocol = "TCP" } of ports)
-      out.line(2, endPort === undefined ? `To Port: ${port}/${protocol}` : `To Port Range: ${port}-${endPort}/${protocol}`);
+      out.line(
+        2,
+        endPort === undefined
+          ? `To Port: ${port}/${protocol}`
+          : `To Port Range: ${port}-${endPort}/${protocol}`,
+      );
     if (peers.length === 0) out.line(2, `${title}: <any> (traffic not restricted by ${end})`);
     for (const { podSelector, namespaceSelector, ipBlock } of peers) {
       out.line(2, `${title}:`);

@@ -27,10 +27,15 @@ export const node = describer<Stored<Node>>({
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
     out.line(0, "CreationTimestamp:", longTime(metadata.creationTimestamp));
-    const taints = (spec?.taints ?? []).toSorted((a, b) => (`${a.effect},${a.key}` < `${b.effect},${b.key}` ? -1 : 1));
+    const taints = (spec?.taints ?? []).toSorted((a, b) =>
+      `${a.effect},${a.key}` < `${b.effect},${b.key}` ? -1 : 1,
+    );
     out.values(
       "Taints",
-      taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ""}${effect ? `:${effect}` : ""}`),
+      taints.map(
+        ({ key, value, effect }) =>
+          `${key}${value ? `=${value}` : ""}${effect ? `:${effect}` : ""}`,
+      ),
     );
     out.line(0, "Unschedulable:", spec?.unschedulable ?? false);
     await lease(out, read, metadata.name);
@@ -70,8 +75,15 @@ const systemInfo = (info: any): [string, string][] => [
 ];
 
 async function lease(out: Description, read: Reader, name: string): Promise<void> {
-  const found = await read.get<Lease>(`/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`);
-  if (!found) return out.line(0, "Lease:", `Failed to get lease: leases.coordination.k8s.io ${JSON.stringify(name)} not found`);
+  const found = await read.get<Lease>(
+    `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`,
+  );
+  if (!found)
+    return out.line(
+      0,
+      "Lease:",
+      `Failed to get lease: leases.coordination.k8s.io ${JSON.stringify(name)} not found`,
+    );
   const { holderIdentity = "<unset>", acquireTime, renewTime } = found.spec ?? {};
   out.line(0, "Lease:");
   out.line(1, "HolderIdentity:", holderIdentity);
@@ -79,7 +91,10 @@ async function lease(out: Description, read: Reader, name: string): Promise<void
   out.line(1, "RenewTime:", renewTime ? longTime(renewTime) : "<unset>");
 }
 
-function conditions(out: Description, all: NonNullable<NonNullable<Node["status"]>["conditions"]>): void {
+function conditions(
+  out: Description,
+  all: NonNullable<NonNullable<Node["status"]>["conditions"]>,
+): void {
   if (all.length === 0) return;
   out.line(0, "Conditions:");
   out.line(1, "Type", "Status", "LastHeartbeatTime", "LastTransitionTime", "Reason", "Message");
@@ -99,8 +114,28 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
     return `${quantity ?? "0"} (${all === 0 ? 0 : Math.trunc((amountOf(quantity) / all) * 100)}%)`;
   };
   out.line(0, "Non-terminated Pods:", `(${pods.length} in total)`);
-  out.line(1, "Namespace", "Name", "", "CPU Requests", "CPU Limits", "Memory Requests", "Memory Limits", "Age");
-  out.line(1, "---------", "----", "", "------------", "----------", "---------------", "-------------", "---");
+  out.line(
+    1,
+    "Namespace",
+    "Name",
+    "",
+    "CPU Requests",
+    "CPU Limits",
+    "Memory Requests",
+    "Memory Limits",
+    "Age",
+  );
+  out.line(
+    1,
+    "---------",
+    "----",
+    "",
+    "------------",
+    "----------",
+    "---------------",
+    "-------------",
+    "---",
+  );
   let requests: ResourceList = {};
   let limits: ResourceList = {};
   for (const { metadata, spec } of pods) {
@@ -108,8 +143,18 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
     const limit = podLimits(spec);
     requests = addResourceLists(requests, request);
     limits = addResourceLists(limits, limit);
-    const cells = ["cpu", "memory"].flatMap((name) => [utilization(name, request[name]), utilization(name, limit[name])]);
-    out.line(1, metadata.namespace, metadata.name, "", ...cells, out.since(metadata.creationTimestamp));
+    const cells = ["cpu", "memory"].flatMap((name) => [
+      utilization(name, request[name]),
+      utilization(name, limit[name]),
+    ]);
+    out.line(
+      1,
+      metadata.namespace,
+      metadata.name,
+      "",
+      ...cells,
+      out.since(metadata.creationTimestamp),
+    );
   }
   out.line(0, "Allocated resources:");
   out.line(1, "(Total limits may be over 100 percent, i.e., overcommitted.)");
@@ -119,6 +164,8 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
   const hugePages = names.filter((name) => name.startsWith("hugepages-"));
   for (const name of ["cpu", "memory", "ephemeral-storage", ...hugePages])
     out.line(1, name, utilization(name, requests[name]), utilization(name, limits[name]));
-  const others = names.filter((name) => !["cpu", "memory", "ephemeral-storage", "pods", ...hugePages].includes(name));
+  const others = names.filter(
+    (name) => !["cpu", "memory", "ephemeral-storage", "pods", ...hugePages].includes(name),
+  );
   for (const name of others) out.line(1, name, requests[name] ?? "0", limits[name] ?? "0");
 }

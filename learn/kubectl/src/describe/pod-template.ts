@@ -10,9 +10,11 @@ export function describePodTemplate(out: Description, template: PodTemplateSpec 
   out.line(0, "Pod Template:");
   const { metadata, spec } = template ?? {};
   out.labels("  Labels", metadata?.labels);
-  if (Object.keys(metadata?.annotations ?? {}).length > 0) out.annotations("  Annotations", metadata?.annotations);
+  if (Object.keys(metadata?.annotations ?? {}).length > 0)
+    out.annotations("  Annotations", metadata?.annotations);
   out.maybe(1, "Service Account:", spec?.serviceAccountName);
-  if (spec?.initContainers?.length) describeContainers(out, "Init Containers", spec.initContainers, { indent: INDENT });
+  if (spec?.initContainers?.length)
+    describeContainers(out, "Init Containers", spec.initContainers, { indent: INDENT });
   describeContainers(out, "Containers", spec?.containers ?? [], { indent: INDENT });
   describeVolumes(out, spec?.volumes, INDENT);
   describeSpread(out, spec, INDENT);
@@ -22,16 +24,28 @@ export function describePodTemplate(out: Description, template: PodTemplateSpec 
 }
 
 export const tolerationTexts = (tolerations: readonly Toleration[] = []): string[] =>
-  tolerations.toSorted((a, b) => ((a.key ?? "") < (b.key ?? "") ? -1 : (a.key ?? "") > (b.key ?? "") ? 1 : 0)).map(tolerationText);
+  tolerations
+    .toSorted((a, b) =>
+      (a.key ?? "") < (b.key ?? "") ? -1 : (a.key ?? "") > (b.key ?? "") ? 1 : 0,
+    )
+    .map(tolerationText);
 
-function tolerationText({ key = "", value = "", effect = "", operator, tolerationSeconds }: Toleration): string {
+function tolerationText({
+  key = "",
+  value = "",
+  effect = "",
+  operator,
+  tolerationSeconds,
+}: Toleration): string {
   const what = `${key}${value && `=${value}`}${effect && `:${effect}`}`;
   const exists = operator === "Exists" && value === "" ? `${what === "" ? "" : " "}op=Exists` : "";
   return what + exists + (tolerationSeconds === undefined ? "" : ` for ${tolerationSeconds}s`);
 }
 
 export function describeSpread(out: Description, spec: PodSpec | undefined, indent = ""): void {
-  const constraints = (spec?.topologySpreadConstraints ?? []).toSorted((a, b) => (a.topologyKey < b.topologyKey ? -1 : 1));
+  const constraints = (spec?.topologySpreadConstraints ?? []).toSorted((a, b) =>
+    a.topologyKey < b.topologyKey ? -1 : 1,
+  );
   if (constraints.length === 0) return;
   out.values(
     "Topology Spread Constraints",

@@ -20,8 +20,14 @@ export const pod = describer<Pod>({
       describeResources(out, spec.resources, 1);
     }
     if (spec?.initContainers?.length)
-      describeContainers(out, "Init Containers", spec.initContainers, { statuses: status?.initContainerStatuses, pod: object });
-    describeContainers(out, "Containers", spec?.containers ?? [], { statuses: status?.containerStatuses, pod: object });
+      describeContainers(out, "Init Containers", spec.initContainers, {
+        statuses: status?.initContainerStatuses,
+        pod: object,
+      });
+    describeContainers(out, "Containers", spec?.containers ?? [], {
+      statuses: status?.containerStatuses,
+      pod: object,
+    });
     if (spec?.ephemeralContainers?.length)
       describeContainers(out, "Ephemeral Containers", spec.ephemeralContainers, {
         statuses: status?.ephemeralContainerStatuses,
@@ -65,7 +71,11 @@ function conditions(out: Description, { spec, status }: Pod): void {
     out.line(0, "Readiness Gates:");
     out.line(1, "Type", "Status");
     for (const { conditionType } of spec.readinessGates)
-      out.line(1, `${conditionType} `, `${all.find(({ type }) => type === conditionType)?.status ?? "<none>"} `);
+      out.line(
+        1,
+        `${conditionType} `,
+        `${all.find(({ type }) => type === conditionType)?.status ?? "<none>"} `,
+      );
   }
   if (all.length === 0) return;
   out.line(0, "Conditions:");

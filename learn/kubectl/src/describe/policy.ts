@@ -42,7 +42,8 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
     const { kind, name } = spec.scaleTargetRef;
     out.line(0, "Reference:", `${kind}/${name}`);
     out.line(0, "Metrics:", "( current / target )");
-    for (const [at, metric] of (spec?.metrics ?? []).entries()) describeMetric(out, metric, status?.currentMetrics?.[at]);
+    for (const [at, metric] of (spec?.metrics ?? []).entries())
+      describeMetric(out, metric, status?.currentMetrics?.[at]);
     out.line(0, "Min replicas:", orUnset(spec?.minReplicas));
     out.line(0, "Max replicas:", spec?.maxReplicas);
     if (spec?.behavior) {
@@ -62,28 +63,48 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
           out.line(3, `- Type: ${type}`, `Value: ${value}`, `Period: ${periodSeconds} seconds`);
       }
     }
-    out.line(0, `${kind} pods:`, `${status?.currentReplicas ?? 0} current / ${status?.desiredReplicas ?? 0} desired`);
+    out.line(
+      0,
+      `${kind} pods:`,
+      `${status?.currentReplicas ?? 0} current / ${status?.desiredReplicas ?? 0} desired`,
+    );
     if (!status?.conditions?.length) return;
     out.line(0, "Conditions:");
     out.line(1, "Type", "Status", "Reason", "Message");
     out.line(1, "----", "------", "------", "-------");
-    for (const each of status.conditions) out.line(1, each.type, each.status, each.reason, each.message);
+    for (const each of status.conditions)
+      out.line(1, each.type, each.status, each.reason, each.message);
   },
 });
 
-/** Describes a metric of any of the five source types. Values that aren't known yet are shown as "<unknown>". */
+/**
+ * Describes a metric of any of the five source types. Values that aren't known yet are shown as
+ * "<unknown>".
+ */
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 function describeMetric(out: Description, metric: any, known: any): void {
-  const source = metric.resource ?? metric.containerResource ?? metric.pods ?? metric.object ?? metric.external;
-  const current = (known?.resource ?? known?.containerResource ?? known?.pods ?? known?.object ?? known?.external)?.current;
+  const source =
+    metric.resource ?? metric.containerResource ?? metric.pods ?? metric.object ?? metric.external;
+  const current = (
+    known?.resource ??
+    known?.containerResource ??
+    known?.pods ??
+    known?.object ??
+    known?.external
+  )?.current;
   const { averageValue, value, averageUtilization } = source.target;
   const average = `${current?.averageValue ?? "<unknown>"} / ${averageValue}`;
   const total = `${current?.value ?? "<unknown>"} / ${value}`;
   if (metric.resource || metric.containerResource) {
-    const where = metric.containerResource ? ` of container ${JSON.stringify(source.container)}` : "";
+    const where = metric.containerResource
+      ? ` of container ${JSON.stringify(source.container)}`
+      : "";
     const title = `resource ${source.name}${where} on pods`;
     if (averageValue) return out.line(1, `${title}:`, average);
-    const now = current?.averageUtilization === undefined ? "<unknown>" : `${current.averageUtilization}% (${current.averageValue})`;
+    const now =
+      current?.averageUtilization === undefined
+        ? "<unknown>"
+        : `${current.averageUtilization}% (${current.averageValue})`;
     return out.line(
       1,
       `${title}  (as a percentage of request):`,
@@ -92,6 +113,12 @@ function describeMetric(out: Description, metric: any, known: any): void {
   }
   const name = JSON.stringify(source.metric.name);
   if (metric.pods) return out.line(1, `${name} on pods:`, average);
-  const target = metric.object ? `${name} on ${source.describedObject.kind}/${source.describedObject.name}` : name;
-  out.line(1, `${target} (target ${averageValue ? "average " : ""}value):`, averageValue ? average : total);
+  const target = metric.object
+    ? `${name} on ${source.describedObject.kind}/${source.describedObject.name}`
+    : name;
+  out.line(
+    1,
+    `${target} (target ${averageValue ? "average " : ""}value):`,
+    averageValue ? average : total,
+  );
 }

@@ -35,16 +35,24 @@ export type PolicyRule = NonNullable<Role["rules"]>[number];
 
 /** Splits the rules into one per resource, then merges those that differ only in their verbs. */
 export function compactRules(rules: readonly PolicyRule[]): (SimpleRule & { resource: string })[] {
-  const simple = rules.flatMap(({ apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [], verbs = [] }) => {
-    const names = resourceNames.length === 0 ? [[]] : resourceNames.map((name) => [name]);
-    return [
-      ...apiGroups.flatMap((group) =>
-        resources.flatMap((resource) => names.map((one) => ({ group, resource, url: "", names: one, verbs }))),
-      ),
-      ...nonResourceURLs.flatMap((url) => verbs.map((verb) => ({ group: "", resource: "", url, names: [], verbs: [verb] }))),
-    ];
-  });
-  const same = Map.groupBy(simple, ({ group, resource, url, names, verbs }) => JSON.stringify([group, resource, names, url, url && verbs]));
+  const simple = rules.flatMap(
+    ({ apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [], verbs = [] }) => {
+      const names = resourceNames.length === 0 ? [[]] : resourceNames.map((name) => [name]);
+      return [
+        ...apiGroups.flatMap((group) =>
+          resources.flatMap((resource) =>
+            names.map((one) => ({ group, resource, url: "", names: one, verbs })),
+          ),
+        ),
+        ...nonResourceURLs.flatMap((url) =>
+          verbs.map((verb) => ({ group: "", resource: "", url, names: [], verbs: [verb] })),
+        ),
+      ];
+    },
+  );
+  const same = Map.groupBy(simple, ({ group, resource, url, names, verbs }) =>
+    JSON.stringify([group, resource, names, url, url && verbs]),
+  );
   return [...same.values()]
     .filter((all) => isNonEmpty(all))
     .map((all) => ({ ...all[0], verbs: [...new Set(all.flatMap(({ verbs }) => verbs))] }))
@@ -54,13 +62,15 @@ export function compactRules(rules: readonly PolicyRule[]): (SimpleRule & { reso
 
 /** Upstream sorts the rules by the text of their Go structs, in which the verbs come first. */
 function orderOf({ verbs, group, resource, names, url }: SimpleRule): string {
-  const about = url === "" ? `APIGroups:[${group}],Resources:[${resource}]` : "APIGroups:[],Resources:[]";
+  const about =
+    url === "" ? `APIGroups:[${group}],Resources:[${resource}]` : "APIGroups:[],Resources:[]";
   return `Verbs:[${verbs.join(" ")}],${about},ResourceNames:[${names.join(" ")}],NonResourceURLs:[${url}]`;
 }
 
 function shownResource({ group, resource }: SimpleRule): string {
   const slash = resource.indexOf("/");
-  const [name, subresource] = slash < 0 ? [resource, ""] : [resource.slice(0, slash), resource.slice(slash)];
+  const [name, subresource] =
+    slash < 0 ? [resource, ""] : [resource.slice(0, slash), resource.slice(slash)];
   return name + (group && `.${group}`) + subresource;
 }
 
@@ -78,7 +88,8 @@ const bindingDescriber = (kind: string) =>
       out.line(0, "Subjects:");
       out.line(1, "Kind", "Name", "Namespace");
       out.line(1, "----", "----", "---------");
-      for (const subject of subjects ?? []) out.line(1, subject.kind, subject.name, subject.namespace);
+      for (const subject of subjects ?? [])
+        out.line(1, subject.kind, subject.name, subject.namespace);
     },
   });
 

@@ -11,7 +11,12 @@ import { formatPairs, longTime, orNone, yesNoUnset } from "./description.ts";
 import { describeSource } from "./volumes.ts";
 import { names } from "./workloads.ts";
 
-const MODES: Record<string, string> = { ReadWriteOnce: "RWO", ReadOnlyMany: "ROX", ReadWriteMany: "RWX", ReadWriteOncePod: "RWOP" };
+const MODES: Record<string, string> = {
+  ReadWriteOnce: "RWO",
+  ReadOnlyMany: "ROX",
+  ReadWriteMany: "RWX",
+  ReadWriteOncePod: "RWOP",
+};
 const modesText = (modes: readonly string[] = []): string =>
   Object.keys(MODES)
     .filter((mode) => modes.includes(mode))
@@ -27,7 +32,13 @@ export const persistentVolume = describer<PersistentVolume>({
     out.annotations("Annotations", metadata.annotations);
     out.line(0, "Finalizers:", `[${(metadata.finalizers ?? []).join(" ")}]`);
     out.line(0, "StorageClass:", getStorageClass(object) ?? "");
-    out.line(0, "Status:", metadata.deletionTimestamp ? `Terminating (lasts ${out.since(metadata.deletionTimestamp)})` : status?.phase);
+    out.line(
+      0,
+      "Status:",
+      metadata.deletionTimestamp
+        ? `Terminating (lasts ${out.since(metadata.deletionTimestamp)})`
+        : status?.phase,
+    );
     out.line(0, "Claim:", spec?.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : "");
     out.line(0, "Reclaim Policy:", spec?.persistentVolumeReclaimPolicy);
     out.line(0, "Access Modes:", modesText(spec?.accessModes));
@@ -41,7 +52,8 @@ export const persistentVolume = describer<PersistentVolume>({
         out.values(
           `Term ${at}`,
           matchExpressions.map(
-            ({ key, operator, values = [] }) => `${key} ${operator.toLowerCase()}${values.length ? ` [${values.join(", ")}]` : ""}`,
+            ({ key, operator, values = [] }) =>
+              `${key} ${operator.toLowerCase()}${values.length ? ` [${values.join(", ")}]` : ""}`,
           ),
           "    ",
         );
@@ -58,7 +70,13 @@ export const persistentVolumeClaim = describer<PersistentVolumeClaim>({
     const { metadata, spec, status } = object;
     names(out, object);
     out.line(0, "StorageClass:", getStorageClass(object) ?? "");
-    out.line(0, "Status:", metadata.deletionTimestamp ? `Terminating (lasts ${out.since(metadata.deletionTimestamp)})` : status?.phase);
+    out.line(
+      0,
+      "Status:",
+      metadata.deletionTimestamp
+        ? `Terminating (lasts ${out.since(metadata.deletionTimestamp)})`
+        : status?.phase,
+    );
     out.line(0, "Volume:", spec?.volumeName);
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
@@ -73,7 +91,11 @@ export const persistentVolumeClaim = describer<PersistentVolumeClaim>({
       out.line(1, "Name:", spec.dataSource.name);
     }
     const pods = await read.list<Stored<Pod>>(`/api/v1/namespaces/${metadata.namespace}/pods`);
-    const users = pods.filter((pod) => pod.spec?.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === metadata.name));
+    const users = pods.filter((pod) =>
+      pod.spec?.volumes?.some(
+        (volume) => volume.persistentVolumeClaim?.claimName === metadata.name,
+      ),
+    );
     out.values("Used By", users.map((pod) => pod.metadata.name).sort());
     if (!status?.conditions?.length) return;
     out.line(0, "Conditions:");
@@ -88,14 +110,21 @@ export const persistentVolumeClaim = describer<PersistentVolumeClaim>({
   },
 });
 
-const IS_DEFAULT = ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
+const IS_DEFAULT = [
+  "storageclass.kubernetes.io/is-default-class",
+  "storageclass.beta.kubernetes.io/is-default-class",
+];
 
 export const storageClass = describer<StorageClass>({
   kind: "StorageClass.storage.k8s.io",
   describe(object, out) {
     const { metadata, mountOptions = [] } = object;
     out.line(0, "Name:", metadata.name);
-    out.line(0, "IsDefaultClass:", IS_DEFAULT.some((key) => metadata.annotations?.[key] === "true") ? "Yes" : "No");
+    out.line(
+      0,
+      "IsDefaultClass:",
+      IS_DEFAULT.some((key) => metadata.annotations?.[key] === "true") ? "Yes" : "No",
+    );
     out.line(0, "Annotations:", orNone(formatPairs(metadata.annotations).join(",")));
     out.line(0, "Provisioner:", object.provisioner);
     out.line(0, "Parameters:", orNone(formatPairs(object.parameters).join(",")));

@@ -8,18 +8,31 @@ type Row = readonly [title: string, value: unknown];
 /** The description and fields of each volume source. Unset fields are shown as Go's zero values. */
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 const SOURCES: Record<string, (source: any) => readonly [type: string, ...rows: Row[]]> = {
-  hostPath: ({ path, type }) => ["HostPath (bare host directory volume)", ["Path", path], ["HostPathType", type ?? "<none>"]],
+  hostPath: ({ path, type }) => [
+    "HostPath (bare host directory volume)",
+    ["Path", path],
+    ["HostPathType", type ?? "<none>"],
+  ],
   emptyDir: ({ medium = "", sizeLimit }) => [
     "EmptyDir (a temporary directory that shares a pod's lifetime)",
     ["Medium", medium],
-    ["SizeLimit", sizeLimit && compareQuantity(parseQuantity(sizeLimit), parseQuantity("0")) > 0 ? sizeLimit : "<unset>"],
+    [
+      "SizeLimit",
+      sizeLimit && compareQuantity(parseQuantity(sizeLimit), parseQuantity("0")) > 0
+        ? sizeLimit
+        : "<unset>",
+    ],
   ],
   secret: ({ secretName, optional = false }) => [
     "Secret (a volume populated by a Secret)",
     ["SecretName", secretName],
     ["Optional", optional],
   ],
-  configMap: ({ name, optional = false }) => ["ConfigMap (a volume populated by a ConfigMap)", ["Name", name], ["Optional", optional]],
+  configMap: ({ name, optional = false }) => [
+    "ConfigMap (a volume populated by a ConfigMap)",
+    ["Name", name],
+    ["Optional", optional],
+  ],
   nfs: ({ server, path, readOnly = false }) => [
     "NFS (an NFS mount that lasts the lifetime of a pod)",
     ["Server", server],
@@ -36,7 +49,10 @@ const SOURCES: Record<string, (source: any) => readonly [type: string, ...rows: 
     ["Reference", reference],
     ["PullPolicy", pullPolicy],
   ],
-  local: ({ path }) => ["LocalVolume (a persistent volume backed by local storage on a node)", ["Path", path]],
+  local: ({ path }) => [
+    "LocalVolume (a persistent volume backed by local storage on a node)",
+    ["Path", path],
+  ],
   csi: ({ driver, fsType = "", volumeHandle, readOnly = false }) => [
     "CSI (a Container Storage Interface (CSI) volume source)",
     ["Driver", driver],
@@ -47,7 +63,11 @@ const SOURCES: Record<string, (source: any) => readonly [type: string, ...rows: 
 };
 
 /** @param indent "  " inside of a pod template */
-export function describeVolumes(out: Description, volumes: readonly Volume[] = [], indent = ""): void {
+export function describeVolumes(
+  out: Description,
+  volumes: readonly Volume[] = [],
+  indent = "",
+): void {
   if (volumes.length === 0) return out.line(0, `${indent}Volumes:`, "<none>");
   out.line(0, `${indent}Volumes:`);
   for (const { name, ...sources } of volumes) {
@@ -56,8 +76,12 @@ export function describeVolumes(out: Description, volumes: readonly Volume[] = [
   }
 }
 
-export function describeSource(out: Description, sources: Omit<Volume, "name"> | NonNullable<PersistentVolume["spec"]>): void {
-  const [kind, source] = Object.entries(sources).find(([name]) => name === "projected" || SOURCES[name]) ?? [];
+export function describeSource(
+  out: Description,
+  sources: Omit<Volume, "name"> | NonNullable<PersistentVolume["spec"]>,
+): void {
+  const [kind, source] =
+    Object.entries(sources).find(([name]) => name === "projected" || SOURCES[name]) ?? [];
   if (kind === "projected") return projected(out, source);
   const rowsOf = kind && SOURCES[kind];
   if (!rowsOf) return out.line(1, "<unknown>");
@@ -65,8 +89,12 @@ export function describeSource(out: Description, sources: Omit<Volume, "name"> |
   out.line(2, "Type:", type);
   for (const [title, value] of rows) out.line(2, `${title}:`, goText(value));
   if (kind !== "csi") return;
-  const attributes = formatPairs((source as { volumeAttributes?: Record<string, string> }).volumeAttributes);
-  const [first = "<none>", ...more] = attributes.map((pair) => truncate(pair, MAX_ATTRIBUTE_LENGTH));
+  const attributes = formatPairs(
+    (source as { volumeAttributes?: Record<string, string> }).volumeAttributes,
+  );
+  const [first = "<none>", ...more] = attributes.map((pair) =>
+    truncate(pair, MAX_ATTRIBUTE_LENGTH),
+  );
   out.line(2, "VolumeAttributes:", first);
   for (const pair of more) out.line(4, "", pair);
 }
@@ -79,6 +107,7 @@ function projected(out: Description, { sources }: NonNullable<Volume["projected"
       out.line(2, secret ? "SecretName:" : "ConfigMapName:", named.name);
       out.line(2, "Optional:", named.optional ?? false);
     } else if (downwardAPI) out.line(2, "DownwardAPI:", true);
-    else if (serviceAccountToken) out.line(2, "TokenExpirationSeconds:", serviceAccountToken.expirationSeconds);
+    else if (serviceAccountToken)
+      out.line(2, "TokenExpirationSeconds:", serviceAccountToken.expirationSeconds);
   }
 }

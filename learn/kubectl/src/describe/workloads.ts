@@ -24,7 +24,12 @@ export const deployment = describer<Deployment>({
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
     out.line(0, "Selector:", selectorText(spec?.selector));
-    const { updatedReplicas = 0, replicas = 0, availableReplicas = 0, unavailableReplicas = 0 } = status ?? {};
+    const {
+      updatedReplicas = 0,
+      replicas = 0,
+      availableReplicas = 0,
+      unavailableReplicas = 0,
+    } = status ?? {};
     out.line(
       0,
       "Replicas:",
@@ -33,14 +38,24 @@ export const deployment = describer<Deployment>({
     out.line(0, "StrategyType:", spec?.strategy?.type);
     out.line(0, "MinReadySeconds:", spec?.minReadySeconds ?? 0);
     const rolling = spec?.strategy?.rollingUpdate;
-    if (rolling) out.line(0, "RollingUpdateStrategy:", `${rolling.maxUnavailable} max unavailable, ${rolling.maxSurge} max surge`);
+    if (rolling)
+      out.line(
+        0,
+        "RollingUpdateStrategy:",
+        `${rolling.maxUnavailable} max unavailable, ${rolling.maxSurge} max surge`,
+      );
     describePodTemplate(out, spec?.template);
     describeConditions(out, status?.conditions);
     const { old, newest } = await findReplicaSets(read, object);
     if (old.length === 0 && !newest) return;
     const shown = (sets: readonly ReplicaSet[]) =>
       orNone(
-        sets.map((set) => `${set.metadata.name} (${set.status?.replicas ?? 0}/${set.spec?.replicas ?? 0} replicas created)`).join(", "),
+        sets
+          .map(
+            (set) =>
+              `${set.metadata.name} (${set.status?.replicas ?? 0}/${set.spec?.replicas ?? 0} replicas created)`,
+          )
+          .join(", "),
       );
     out.line(0, "OldReplicaSets:", shown(old));
     out.line(0, "NewReplicaSet:", shown(newest ? [newest] : []));
@@ -74,7 +89,10 @@ export const daemonSet = describer<DaemonSet>({
     out.annotations("Annotations", metadata.annotations);
     out.line(0, `Desired Number of Nodes Scheduled: ${status?.desiredNumberScheduled ?? 0}`);
     out.line(0, `Current Number of Nodes Scheduled: ${status?.currentNumberScheduled ?? 0}`);
-    out.line(0, `Number of Nodes Scheduled with Up-to-date Pods: ${status?.updatedNumberScheduled ?? 0}`);
+    out.line(
+      0,
+      `Number of Nodes Scheduled with Up-to-date Pods: ${status?.updatedNumberScheduled ?? 0}`,
+    );
     out.line(0, `Number of Nodes Scheduled with Available Pods: ${status?.numberAvailable ?? 0}`);
     out.line(0, `Number of Nodes Misscheduled: ${status?.numberMisscheduled ?? 0}`);
     out.line(0, "Pods Status:", await podCounts(read, object));
@@ -104,7 +122,10 @@ export const statefulSet = describer<StatefulSet>({
   },
 });
 
-function claims(out: Description, templates: NonNullable<StatefulSet["spec"]>["volumeClaimTemplates"] = []): void {
+function claims(
+  out: Description,
+  templates: NonNullable<StatefulSet["spec"]>["volumeClaimTemplates"] = [],
+): void {
   if (templates.length === 0) return out.line(0, "Volume Claims:", "<none>");
   out.line(0, "Volume Claims:");
   for (const claim of templates) {
@@ -142,10 +163,17 @@ export function describeConditions(
 }
 
 /** Counts the pods that this object controls, by phase. */
-async function podCounts(read: Reader, { metadata, spec }: ReplicaSet | DaemonSet | StatefulSet): Promise<string> {
+async function podCounts(
+  read: Reader,
+  { metadata, spec }: ReplicaSet | DaemonSet | StatefulSet,
+): Promise<string> {
   const labelSelector = selectorText(spec?.selector);
-  const pods = await read.list<Pod>(`/api/v1/namespaces/${metadata.namespace}/pods`, { labelSelector });
-  const owned = pods.filter((pod) => pod.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
+  const pods = await read.list<Pod>(`/api/v1/namespaces/${metadata.namespace}/pods`, {
+    labelSelector,
+  });
+  const owned = pods.filter((pod) =>
+    pod.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid),
+  );
   const count = (phase: string) => owned.filter(({ status }) => status?.phase === phase).length;
   return `${count("Running")} Running / ${count("Pending")} Waiting / ${count("Succeeded")} Succeeded / ${count("Failed")} Failed`;
 }

@@ -1,4 +1,7 @@
-/** The format plaintext-openapiv2 of `kubectl explain`, which was the only one until Kubernetes 1.27. */
+/**
+ * The format plaintext-openapiv2 of `kubectl explain`, which was the only one until Kubernetes
+ * 1.27.
+ */
 import { type Document, getValuesSchema, resolveRef, type Schema } from "./schema.ts";
 
 const WIDTH = 80;
@@ -37,7 +40,11 @@ const indented = (lines: readonly string[], indent: number): string =>
 /** Returns the schema behind a reference, array or map, or undefined for an object or scalar. */
 function inside(schema: Schema, document: Document): Schema | undefined {
   const target = resolveRef(schema, document);
-  return target === schema ? (schema.items ?? getValuesSchema(schema) ?? (schema.properties ? undefined : schema.allOf?.[0])) : target;
+  return target === schema
+    ? (schema.items ??
+        getValuesSchema(schema) ??
+        (schema.properties ? undefined : schema.allOf?.[0]))
+    : target;
 }
 
 function typeOf(schema: Schema, document: Document): string {
@@ -45,7 +52,9 @@ function typeOf(schema: Schema, document: Document): string {
   // A quantity may be a string or a number, which the old format doesn't show.
   const type = schema.type ?? schema.oneOf?.[0]?.type ?? "";
   if (!next) return schema.properties ? "Object" : type === "object" ? "map[string]" : type;
-  return (schema.items ? "[]" : getValuesSchema(schema) ? "map[string]" : "") + typeOf(next, document);
+  return (
+    (schema.items ? "[]" : getValuesSchema(schema) ? "map[string]" : "") + typeOf(next, document)
+  );
 }
 
 /** @returns undefined if there is no such field */
@@ -76,20 +85,40 @@ export function explainOpenApiV2(
   const name = path.at(-1);
   const label = target.properties ? "RESOURCE:" : "FIELD:   ";
   const title = name === undefined ? "" : `${label} ${name} <${typeOf(found, document)}>\n\n`;
-  const description = texts.flatMap((text, at) => (text === "" ? [] : [...(at > 0 ? [""] : []), ...wrapped(text, WIDTH - TEXT_INDENT)]));
+  const description = texts.flatMap((text, at) =>
+    text === "" ? [] : [...(at > 0 ? [""] : []), ...wrapped(text, WIDTH - TEXT_INDENT)],
+  );
   const head = `KIND:     ${kind}\nVERSION:  ${version}\n\n${title}DESCRIPTION:\n`;
-  const fields = target.properties ? `\nFIELDS:\n${fieldList(target, document, recursive, FIELD_INDENT, new Set())}` : "";
+  const fields = target.properties
+    ? `\nFIELDS:\n${fieldList(target, document, recursive, FIELD_INDENT, new Set())}`
+    : "";
   return head + indented(description.length > 0 ? description : ["<empty>"], TEXT_INDENT) + fields;
 }
 
-function fieldList(schema: Schema, document: Document, recursive: boolean, indent: number, seen: ReadonlySet<Schema>): string {
+function fieldList(
+  schema: Schema,
+  document: Document,
+  recursive: boolean,
+  indent: number,
+  seen: ReadonlySet<Schema>,
+): string {
   const next = inside(schema, document);
-  if (next) return seen.has(next) ? "" : fieldList(next, document, recursive, indent, next.properties ? new Set([...seen, next]) : seen);
+  if (next)
+    return seen.has(next)
+      ? ""
+      : fieldList(
+          next,
+          document,
+          recursive,
+          indent,
+          next.properties ? new Set([...seen, next]) : seen,
+        );
   return Object.entries(schema.properties ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, field]) => {
       const head = `${" ".repeat(indent)}${name}\t<${typeOf(field, document)}>`;
-      if (recursive) return `${head}\n${fieldList(field, document, true, indent + FIELD_INDENT, seen)}`;
+      if (recursive)
+        return `${head}\n${fieldList(field, document, true, indent + FIELD_INDENT, seen)}`;
       const required = schema.required?.includes(name) ? " -required-" : "";
       return `${head}${required}\n${indented(wrapped(field.description ?? "", WIDTH - indent - 2), indent + 2)}\n`;
     })

@@ -1,4 +1,10 @@
-import { type Document, formatSchemaType, getValuesSchema, resolveRef, type Schema } from "./schema.ts";
+import {
+  type Document,
+  formatSchemaType,
+  getValuesSchema,
+  resolveRef,
+  type Schema,
+} from "./schema.ts";
 
 const WIDTH = 78;
 const MAX_VALUES = 4;
@@ -25,7 +31,12 @@ const indented = (text: string, by: number): string => text.replace(/^/gm, " ".r
  * @param path the field's path
  * @returns undefined if there is no such field
  */
-export function explainField(schema: Schema, path: readonly string[], document: Document, recursive: boolean): string | undefined {
+export function explainField(
+  schema: Schema,
+  path: readonly string[],
+  document: Document,
+  recursive: boolean,
+): string | undefined {
   const [name, ...rest] = path;
   const target = resolveRef(schema, document);
   if (name === undefined) {
@@ -38,7 +49,9 @@ export function explainField(schema: Schema, path: readonly string[], document: 
   if (field) {
     const inner = explainField(field, rest, document, recursive);
     if (inner === undefined || rest.length > 0) return inner;
-    const values = field.enum ? `ENUM:${field.enum.map((value) => `\n    ${value === "" ? '""' : value}`).join("")}` : "";
+    const values = field.enum
+      ? `ENUM:${field.enum.map((value) => `\n    ${value === "" ? '""' : value}`).join("")}`
+      : "";
     return `FIELD: ${name} <${formatSchemaType(field, document)}>\n${values}\n\n${inner}`;
   }
   for (const next of [target.items, getValuesSchema(target), ...(target.allOf ?? [])]) {
@@ -56,12 +69,20 @@ function descriptions(schema: Schema, document: Document): string {
   return descriptionText + parts.map((part) => (part ? descriptions(part, document) : "")).join("");
 }
 
-function fieldList(schema: Schema, document: Document, recursive: boolean, level: number, seen: ReadonlySet<string>): string {
+function fieldList(
+  schema: Schema,
+  document: Document,
+  recursive: boolean,
+  level: number,
+  seen: ReadonlySet<string>,
+): string {
   if (schema.$ref && seen.has(schema.$ref)) return "";
   const known = schema.$ref ? new Set([...seen, schema.$ref]) : seen;
   const target = resolveRef(schema, document);
   let text = "";
-  for (const [name, field] of Object.entries(target.properties ?? {}).sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const [name, field] of Object.entries(target.properties ?? {}).sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  )) {
     text += fieldText(target, name, field, document, recursive, 2 * level);
     if (recursive) text += fieldList(field, document, true, level + 1, known);
   }
@@ -70,12 +91,24 @@ function fieldList(schema: Schema, document: Document, recursive: boolean, level
   return text;
 }
 
-function fieldText(schema: Schema, name: string, field: Schema, document: Document, isShort: boolean, indent: number): string {
+function fieldText(
+  schema: Schema,
+  name: string,
+  field: Schema,
+  document: Document,
+  isShort: boolean,
+  indent: number,
+): string {
   const required = schema.required?.includes(name) ? " -required-" : "";
   const head = `${" ".repeat(indent)}${name}\t<${formatSchemaType(field, document)}>${required}${valuesText(field, indent)}\n`;
   if (isShort) return head;
-  const text = indented(wrapWords(field.description || "<no description>", WIDTH - indent), indent + 2);
-  const docs = field.externalDocs ? `\n${" ".repeat(indent + 2)}EXTERNAL DOCS:\n${docsOf(field.externalDocs, indent + 4)}` : "";
+  const text = indented(
+    wrapWords(field.description || "<no description>", WIDTH - indent),
+    indent + 2,
+  );
+  const docs = field.externalDocs
+    ? `\n${" ".repeat(indent + 2)}EXTERNAL DOCS:\n${docsOf(field.externalDocs, indent + 4)}`
+    : "";
   return `${head}${text}\n${docs}\n`;
 }
 
@@ -86,6 +119,8 @@ function valuesText({ enum: values }: Schema, indent: number): string {
 }
 
 function docsOf({ description, url }: NonNullable<Schema["externalDocs"]>, indent: number): string {
-  const text = description ? `${indented(wrapWords(description, WIDTH + 2 - indent), indent)}\n` : "";
+  const text = description
+    ? `${indented(wrapWords(description, WIDTH + 2 - indent), indent)}\n`
+    : "";
   return text + (url ? `${" ".repeat(indent)}URL: ${url}\n` : "");
 }

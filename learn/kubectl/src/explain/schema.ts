@@ -14,7 +14,11 @@ export interface Schema {
   readonly oneOf?: readonly Schema[];
   readonly enum?: readonly unknown[];
   readonly externalDocs?: { readonly description?: string; readonly url?: string };
-  readonly "x-kubernetes-group-version-kind"?: readonly { readonly group: string; readonly version: string; readonly kind: string }[];
+  readonly "x-kubernetes-group-version-kind"?: readonly {
+    readonly group: string;
+    readonly version: string;
+    readonly kind: string;
+  }[];
 }
 
 /** The OpenAPI document of one version of a group. */
@@ -39,10 +43,13 @@ export function formatSchemaType(schema: Schema, document: Document): string {
   const values = getValuesSchema(schema);
   if (schema.items) return `[]${formatSchemaType(schema.items, document)}`;
   if (values) return `map[string]${formatSchemaType(values, document)}`;
-  if (schema.allOf && hasLength(schema.allOf, 1) && !schema.properties) return formatSchemaType(schema.allOf[0], document);
+  if (schema.allOf && hasLength(schema.allOf, 1) && !schema.properties)
+    return formatSchemaType(schema.allOf[0], document);
   if (schema.$ref) {
     const { type, $ref } = resolveRef(schema, document);
-    return $ref === undefined && type && type !== "object" ? type : afterLast(schema.$ref, "/").split(".").at(-1) || "Object";
+    return $ref === undefined && type && type !== "object"
+      ? type
+      : afterLast(schema.$ref, "/").split(".").at(-1) || "Object";
   }
   return !schema.type || schema.type === "object" ? "Object" : schema.type;
 }

@@ -17,7 +17,9 @@ export interface Flag<T = unknown> {
 
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export type Flags = Readonly<Record<string, Flag<any>>>;
-export type Values<F extends Flags> = { readonly [K in keyof F]: F[K] extends Flag<infer T> ? T : never };
+export type Values<F extends Flags> = {
+  readonly [K in keyof F]: F[K] extends Flag<infer T> ? T : never;
+};
 
 export const bool = (help: string, short?: string, initial = false): Flag<boolean> => ({
   initial,
@@ -36,7 +38,12 @@ export const text = (help: string, short?: string, initial = ""): Flag<string> =
   parse: (value) => value,
 });
 
-export const int = (help: string, initial = 0): Flag<number> => ({ initial, help, shown: String(initial), parse: intOf });
+export const int = (help: string, initial = 0): Flag<number> => ({
+  initial,
+  help,
+  shown: String(initial),
+  parse: intOf,
+});
 
 /** A duration in milliseconds, such as 5m30s. */
 export const duration = (help: string, initialMs = 0): Flag<number> => ({
@@ -71,7 +78,8 @@ function boolOf(value: string): boolean {
 }
 
 function intOf(value: string): number {
-  if (!/^[-+]?\d+$/.test(value)) throw new Error(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
+  if (!/^[-+]?\d+$/.test(value))
+    throw new Error(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
   return Number(value);
 }
 
@@ -80,5 +88,9 @@ export function parseDurationFlag(value: string): number {
   const durationMs = parseDuration(value);
   if (durationMs !== undefined) return durationMs;
   const quoted = JSON.stringify(value);
-  throw new Error(/^[-+]?[\d.]+$/.test(value) ? `time: missing unit in duration ${quoted}` : `time: invalid duration ${quoted}`);
+  throw new Error(
+    /^[-+]?[\d.]+$/.test(value)
+      ? `time: missing unit in duration ${quoted}`
+      : `time: invalid duration ${quoted}`,
+  );
 }

@@ -14,7 +14,11 @@ export const GLOBAL_FLAGS = {
   "insecure-skip-tls-verify": bool("Accept any certificate of the server."),
   kubeconfig: text("The kubeconfig file to use."),
   namespace: text("The namespace in which the command works.", "n"),
-  "request-timeout": text("How long a single request may take, such as 30s. 0 means forever.", undefined, "0"),
+  "request-timeout": text(
+    "How long a single request may take, such as 30s. 0 means forever.",
+    undefined,
+    "0",
+  ),
   server: text("The address of the API server.", "s"),
   "tls-server-name": text("The name that the server's certificate must have."),
   token: text("The bearer token for authentication."),

@@ -19,9 +19,19 @@ export interface Sources {
 /** Rejects an invalid or duplicate key. */
 export type CheckKey = (key: string, taken: ReadonlyMap<string, Uint8Array>) => void;
 
-/** Returns the value of each key. @throws CommandError */
-export async function readValues({ files }: Environment, flags: Sources, check: CheckKey): Promise<Map<string, Uint8Array>> {
-  if (flags["from-env-file"].length > 0 && (flags["from-file"].length > 0 || flags["from-literal"].length > 0))
+/**
+ * Returns the value of each key.
+ * @throws CommandError
+ */
+export async function readValues(
+  { files }: Environment,
+  flags: Sources,
+  check: CheckKey,
+): Promise<Map<string, Uint8Array>> {
+  if (
+    flags["from-env-file"].length > 0 &&
+    (flags["from-file"].length > 0 || flags["from-literal"].length > 0)
+  )
     throw new CommandError("from-env-file cannot be combined with from-file or from-literal");
   const values = new Map<string, Uint8Array>();
   const add = (key: string, value: Uint8Array) => {
@@ -37,7 +47,8 @@ export async function readValues({ files }: Environment, flags: Sources, check: 
     const [key, path] = fileSource(source);
     const names = await files.list(path);
     if (!names) add(key, await read(path));
-    else if (source.includes("=")) throw new CommandError("cannot give a key name for a directory path");
+    else if (source.includes("="))
+      throw new CommandError("cannot give a key name for a directory path");
     else
       for (const name of names.sort()) {
         const bytes = await files.read(`${path}/${name}`);

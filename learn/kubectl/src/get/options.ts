@@ -8,7 +8,9 @@ export const GET_FLAGS = {
   ...FILE_FLAGS,
   "all-namespaces": bool("Show the objects of all namespaces.", "A"),
   "chunk-size": int("The page size of list requests. 0 disables pagination.", 500),
-  "field-selector": text("Only objects with these fields, such as status.phase=Running,metadata.name!=web."),
+  "field-selector": text(
+    "Only objects with these fields, such as status.phase=Running,metadata.name!=web.",
+  ),
   "ignore-not-found": bool("Don't treat objects that don't exist as an error."),
   "label-columns": list("Show these labels as columns.", "L"),
   "no-headers": bool("Don't print headers."),
@@ -27,6 +29,8 @@ export const GET_FLAGS = {
 export type GetCall = Call<typeof GET_FLAGS>;
 
 /** Whether the output is a server-side table. */
-export const isTable = ({ flags: { output, template } }: GetCall): boolean => (output === "" && template === "") || output === "wide";
+export const isTable = ({ flags: { output, template } }: GetCall): boolean =>
+  (output === "" && template === "") || output === "wide";
 
-export const TABLE_TYPE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,application/json";
+export const TABLE_TYPE =
+  "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,application/json";

@@ -17,7 +17,10 @@ export interface KindTable {
   readonly table: Table;
 }
 
-export async function printTables(call: GetCall, requested: readonly ResourceQuery[]): Promise<void> {
+export async function printTables(
+  call: GetCall,
+  requested: readonly ResourceQuery[],
+): Promise<void> {
   const { flags, namespace } = call;
   const { tables, errors } = await readTables(call, requested);
   const sortBy = flags["sort-by"];
@@ -33,7 +36,9 @@ export async function printTables(call: GetCall, requested: readonly ResourceQue
   if (blocks.length > 0) call.print(blocks.join(flags["no-headers"] ? "" : "\n"));
   else if (!flags["ignore-not-found"] && errors.length === 0) {
     const inOne = !flags["all-namespaces"] && tables.every(({ kind }) => kind.namespaced);
-    call.printErr(inOne ? `No resources found in ${namespace} namespace.\n` : "No resources found\n");
+    call.printErr(
+      inOne ? `No resources found in ${namespace} namespace.\n` : "No resources found\n",
+    );
   }
   throwAll(errors);
 }
@@ -52,7 +57,10 @@ export function tablePrinter({ flags }: GetCall, kind: Kind, withKind: boolean):
     wide: flags.output === "wide",
     noHeaders: flags["no-headers"],
     withNamespace: flags["all-namespaces"] && kind.namespaced,
-    kind: withKind || flags["show-kind"] ? groupResource({ resource: kind.kind.toLowerCase(), group: kind.group }) : undefined,
+    kind:
+      withKind || flags["show-kind"]
+        ? groupResource({ resource: kind.kind.toLowerCase(), group: kind.group })
+        : undefined,
     columnLabels: flags["label-columns"],
     showLabels: flags["show-labels"],
   });
@@ -69,7 +77,10 @@ function groups(tables: readonly KindTable[]): NonEmpty<KindTable>[] {
   return result;
 }
 
-async function readTables(call: GetCall, requested: readonly ResourceQuery[]): Promise<{ tables: KindTable[]; errors: unknown[] }> {
+async function readTables(
+  call: GetCall,
+  requested: readonly ResourceQuery[],
+): Promise<{ tables: KindTable[]; errors: unknown[] }> {
   const { server, flags } = call;
   const tables: KindTable[] = [];
   const errors: unknown[] = [];
@@ -89,8 +100,18 @@ async function readTables(call: GetCall, requested: readonly ResourceQuery[]): P
   return { tables, errors };
 }
 
-export const tableOfOne = async (call: GetCall, each: Omit<ResourceInfo, "object">): Promise<KindTable> =>
-  asTable(call, each.kind, await readOne<Table>(call.server, each, { ...tableRequest(call), subresource: call.flags.subresource }));
+export const tableOfOne = async (
+  call: GetCall,
+  each: Omit<ResourceInfo, "object">,
+): Promise<KindTable> =>
+  asTable(
+    call,
+    each.kind,
+    await readOne<Table>(call.server, each, {
+      ...tableRequest(call),
+      subresource: call.flags.subresource,
+    }),
+  );
 
 /** To sort by any field, the server must send whole objects with the rows. */
 export const tableRequest = ({ flags }: GetCall) => ({
@@ -100,7 +121,8 @@ export const tableRequest = ({ flags }: GetCall) => ({
 
 /** Without a table from the server, only the names and ages are known. */
 export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTable {
-  if (isObject(response) && response["kind"] === "Table") return { kind, table: response as unknown as Table }; // the server's own type
+  if (isObject(response) && response["kind"] === "Table")
+    return { kind, table: response as unknown as Table }; // the server's own type
   const { items } = response as { items?: KubeObject[] };
   const objects = items ? items.map((item) => ofList(kind, item).object) : [response as KubeObject];
   const columnDefinitions = [
@@ -108,10 +130,22 @@ export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTa
     { name: "Age", type: "string" },
   ] as const;
   const rows = objects.map((object) => ({
-    cells: [object.metadata.name ?? "", formatAge(object.metadata.creationTimestamp, env.clock.now())],
+    cells: [
+      object.metadata.name ?? "",
+      formatAge(object.metadata.creationTimestamp, env.clock.now()),
+    ],
     object,
   }));
-  return { kind, table: { kind: "Table", apiVersion: "meta.k8s.io/v1", metadata: {}, columnDefinitions: [...columnDefinitions], rows } };
+  return {
+    kind,
+    table: {
+      kind: "Table",
+      apiVersion: "meta.k8s.io/v1",
+      metadata: {},
+      columnDefinitions: [...columnDefinitions],
+      rows,
+    },
+  };
 }
 
 /** Returns references to the objects in the manifests, so that their live state can be fetched. */

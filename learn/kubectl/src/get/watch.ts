@@ -29,7 +29,10 @@ export async function printChanges(call: GetCall, requested: ResourceQuery): Pro
       // The watch starts with an ADDED event for the object that was just printed.
       skip = true;
     } else {
-      for await (const page of readPages<Page>(server, requested, { ...request, chunk: flags["chunk-size"] })) {
+      for await (const page of readPages<Page>(server, requested, {
+        ...request,
+        chunk: flags["chunk-size"],
+      })) {
         resourceVersion = page.metadata?.resourceVersion ?? "";
         if (!quiet) for (const object of page.items ?? [page]) print(object, "ADDED");
       }

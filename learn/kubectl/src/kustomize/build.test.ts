@@ -5,15 +5,21 @@ import { yamlText } from "../print/yaml.ts";
 import { build } from "./build.ts";
 
 /** Builds a kustomization from in-memory files. */
-async function built(files: Record<string, string>, dir = "over"): Promise<{ text: string; warnings: string }> {
+async function built(
+  files: Record<string, string>,
+  dir = "over",
+): Promise<{ text: string; warnings: string }> {
   let warnings = "";
   const list = (path: string) => {
     const inside = Object.keys(files).filter((name) => name.startsWith(`${path}/`));
-    return inside.length === 0 ? undefined : [...new Set(inside.map((name) => name.slice(path.length + 1).split("/")[0]!))];
+    return inside.length === 0
+      ? undefined
+      : [...new Set(inside.map((name) => name.slice(path.length + 1).split("/")[0]!))];
   };
   const env = {
     files: {
-      read: async (path: string) => (path in files ? new TextEncoder().encode(files[path]) : undefined),
+      read: async (path: string) =>
+        path in files ? new TextEncoder().encode(files[path]) : undefined,
       list: async (path: string) => list(path),
     },
     printErr: (text: string) => void (warnings += text),
@@ -22,7 +28,8 @@ async function built(files: Record<string, string>, dir = "over"): Promise<{ tex
 }
 
 const BASE = {
-  "base/kustomization.yaml": "resources: [web.yaml]\nconfigMapGenerator: [{name: page, literals: [a=b]}]\n",
+  "base/kustomization.yaml":
+    "resources: [web.yaml]\nconfigMapGenerator: [{name: page, literals: [a=b]}]\n",
   "base/web.yaml": `apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web}
@@ -95,11 +102,18 @@ spec:
 
 test("unsupported features are rejected, and deprecated fields only cause warnings", async () => {
   const refused = async (text: string, why: RegExp) =>
-    assert.rejects(built({ ...BASE, "over/kustomization.yaml": text }), ({ message }: Error) => why.test(message), text);
+    assert.rejects(
+      built({ ...BASE, "over/kustomization.yaml": text }),
+      ({ message }: Error) => why.test(message),
+      text,
+    );
   await refused("helmCharts: [{name: a}]", /can't use the field "helmCharts"/);
   await refused("resources: [https://example.com/x]", /only reads files and directories/);
   await refused("foo: 1", /unknown field "foo"/);
-  await refused("resources: [../base/web.yaml]", /security; file 'base\/web.yaml' is not in or below 'over'/);
+  await refused(
+    "resources: [../base/web.yaml]",
+    /security; file 'base\/web.yaml' is not in or below 'over'/,
+  );
   await refused("resources: [../over]", /cycle detected/);
   await refused("", /kustomization.yaml is empty/);
   const { warnings } = await built({ ...BASE, "over/kustomization.yaml": "bases: [../base]" });
@@ -107,8 +121,15 @@ test("unsupported features are rejected, and deprecated fields only cause warnin
 });
 
 test("a misspelled field is rejected at any depth, and so is an invalid pattern", async () => {
-  const refused = (text: string, why: RegExp) => assert.rejects(built({ ...BASE, "over/kustomization.yaml": text }), why);
+  const refused = (text: string, why: RegExp) =>
+    assert.rejects(built({ ...BASE, "over/kustomization.yaml": text }), why);
   await refused("configMapGenerator: [{name: a, literal: [a=b]}]", /json: unknown field "literal"/);
-  await refused("resources: [../base]\npatches: [{target: {nme: web}, patch: '{}'}]", /json: unknown field "nme"/);
-  await refused("resources: [../base]\npatches: [{target: {name: 'web('}, patch: '[]'}]", /error parsing regexp: /);
+  await refused(
+    "resources: [../base]\npatches: [{target: {nme: web}, patch: '{}'}]",
+    /json: unknown field "nme"/,
+  );
+  await refused(
+    "resources: [../base]\npatches: [{target: {name: 'web('}, patch: '[]'}]",
+    /error parsing regexp: /,
+  );
 });

@@ -6,7 +6,13 @@ import type { Environment } from "../environment.ts";
 import { CommandError, formatError } from "../errors.ts";
 import { readDocuments } from "./documents.ts";
 import { addGenerated, computeHash, generate } from "./generate.ts";
-import { deprecationWarnings, type Kustomization, type Patch, type Replacement, readKustomization } from "./kustomization.ts";
+import {
+  deprecationWarnings,
+  type Kustomization,
+  type Patch,
+  type Replacement,
+  readKustomization,
+} from "./kustomization.ts";
 import { addAnnotations, addLabels } from "./labels.ts";
 import { applyPatch } from "./patches.ts";
 import { fixReferences } from "./references.ts";
@@ -17,7 +23,11 @@ import { addAffixes, setImage, setNamespace, setReplicas } from "./transform.ts"
 
 const FILES = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
-/** Returns the objects of a kustomization. @param dir the kustomization root. @throws CommandError */
+/**
+ * Returns the objects of a kustomization.
+ * @param dir the kustomization root.
+ * @throws CommandError
+ */
 export async function build(env: Environment, dir: string): Promise<KubeObject[]> {
   const target = new Target(env, dir.replace(/(?<=.)\/+$/, ""));
   const kustomization = await target.read();
@@ -33,7 +43,8 @@ function normalized(path: string): string {
   const parts: string[] = [];
   for (const part of path.split("/")) {
     if (part === "." || (part === "" && parts.length > 0)) continue;
-    if (part === ".." && parts.length > 0 && parts.at(-1) !== ".." && parts.at(-1) !== "") parts.pop();
+    if (part === ".." && parts.length > 0 && parts.at(-1) !== ".." && parts.at(-1) !== "")
+      parts.pop();
     else parts.push(part);
   }
   return parts.join("/") || ".";
@@ -43,7 +54,9 @@ function normalized(path: string): string {
 function notLoaded(why: string, path: string, what: "file" | "nothing"): CommandError {
   const nothing = `not a valid directory: evalsymlink failure on '${path}' : lstat ${path}: no such file or directory`;
   const reason = what === "file" ? `'${path}': file is not directory` : nothing;
-  return new CommandError(`accumulating resources: accumulation err='${why}': must build at directory: ${reason}`);
+  return new CommandError(
+    `accumulating resources: accumulation err='${why}': must build at directory: ${reason}`,
+  );
 }
 
 /** A kustomization root, like upstream's KustTarget. */
@@ -67,19 +80,25 @@ class Target {
       const bytes = await env.files.read(path);
       if (bytes) found.push({ path, text: new TextDecoder().decode(bytes) });
     }
-    if (found.length > 1) throw new CommandError(`Found multiple kustomization files under: ${dir}\n`);
+    if (found.length > 1)
+      throw new CommandError(`Found multiple kustomization files under: ${dir}\n`);
     if (found.length === 0 && !(await env.files.list(dir)))
       throw new CommandError(
         `must build at directory: not a valid directory: evalsymlink failure on '${dir}' : lstat ${dir}: no such file or directory`,
       );
     if (!isNonEmpty(found))
-      throw new CommandError(`unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${dir}'`);
+      throw new CommandError(
+        `unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${dir}'`,
+      );
     const kustomization = readKustomization(found[0].text, found[0].path);
     for (const warning of deprecationWarnings(kustomization)) env.printErr(warning);
     return kustomization;
   }
 
-  /** @param resources those accumulated so far. A component modifies the objects of the kustomization that includes it */
+  /**
+   * @param resources those accumulated so far. A component modifies the objects of the
+   *   kustomization that includes it
+   */
   async build(kustomization: Kustomization, resources: readonly Resource[]): Promise<Resource[]> {
     const all = [...resources];
     for (const path of [...(kustomization.resources ?? []), ...(kustomization.bases ?? [])]) {
@@ -97,7 +116,8 @@ class Target {
     const deps = { env: this.env, at: (path: string) => this.resolveInRoot(path) };
     for (const one of kustomization.configMapGenerator ?? [])
       addGenerated(all, await generate("ConfigMap", one, common, deps), one.behavior);
-    for (const one of kustomization.secretGenerator ?? []) addGenerated(all, await generate("Secret", one, common, deps), one.behavior);
+    for (const one of kustomization.secretGenerator ?? [])
+      addGenerated(all, await generate("Secret", one, common, deps), one.behavior);
     let now = all;
     for (const path of kustomization.components ?? []) {
       const component = this.subTarget(path);
@@ -112,10 +132,19 @@ class Target {
   }
 
   private async transform(kustomization: Kustomization, given: Resource[]): Promise<Resource[]> {
-    const { namespace, labels = [], commonLabels, commonAnnotations, images = [], replicas = [] } = kustomization;
+    const {
+      namespace,
+      labels = [],
+      commonLabels,
+      commonAnnotations,
+      images = [],
+      replicas = [],
+    } = kustomization;
     let all = given;
     for (const entry of kustomization.patchesStrategicMerge ?? []) {
-      const bytes = entry.includes("\n") ? undefined : await this.env.files.read(this.resolveInRoot(entry));
+      const bytes = entry.includes("\n")
+        ? undefined
+        : await this.env.files.read(this.resolveInRoot(entry));
       all = applyPatch(all, bytes ? new TextDecoder().decode(bytes) : entry, {}, entry);
     }
     for (const patch of kustomization.patches ?? []) all = await this.patch(all, patch);
@@ -129,14 +158,19 @@ class Target {
     for (const patch of kustomization.patchesJson6902 ?? []) all = await this.patch(all, patch);
     for (const one of replicas) setReplicas(all, one);
     for (const image of images) for (const { object } of all) setImage(object, image);
-    for (const one of kustomization.replacements ?? []) for (const each of await this.replacements(one)) replaceValues(all, each);
+    for (const one of kustomization.replacements ?? [])
+      for (const each of await this.replacements(one)) replaceValues(all, each);
     return all;
   }
 
   private async patch(resources: readonly Resource[], patch: Patch): Promise<Resource[]> {
     const { path, patch: text } = patch;
-    if (path && text) throw new CommandError(`patch and path can't be set at the same time\npatch: ${text}\npath: ${path}\n`);
-    if (path) return applyPatch(resources, await this.text(path), patch, `[path: ${JSON.stringify(path)}]`);
+    if (path && text)
+      throw new CommandError(
+        `patch and path can't be set at the same time\npatch: ${text}\npath: ${path}\n`,
+      );
+    if (path)
+      return applyPatch(resources, await this.text(path), patch, `[path: ${JSON.stringify(path)}]`);
     if (text) return applyPatch(resources, text, patch, `[patch: ${JSON.stringify(text.trim())}]`);
     throw new CommandError("must specify one of patch and path in\n{}\n");
   }
@@ -144,13 +178,16 @@ class Target {
   /** Replacements can also be in a separate file. */
   private async replacements(one: Replacement): Promise<readonly Replacement[]> {
     if (!one.path) return [one];
-    return readDocuments(await this.text(one.path), one.path).flat() as Replacement[]; // they are checked when they are used
+    // They are checked when they are used.
+    return readDocuments(await this.text(one.path), one.path).flat() as Replacement[];
   }
 
   /** Loads a manifest file or a kustomization directory. */
   private async load(path: string): Promise<Resource[]> {
     if (/^[a-z+]+:\/\/|^git@|^github\.com/.test(path))
-      throw new CommandError(`accumulating resources from '${path}': this kubectl only reads files and directories, not remote resources`);
+      throw new CommandError(
+        `accumulating resources from '${path}': this kubectl only reads files and directories, not remote resources`,
+      );
     const { env, dir } = this;
     const fullPath = normalized(path.startsWith("/") ? path : `${dir}/${path}`);
     if (await env.files.list(fullPath)) {
@@ -165,7 +202,9 @@ class Target {
         );
       });
       if (kustomization.kind === "Component")
-        throw new CommandError(`accumulating resources: expected kind != 'Component' for path '${target.dir}'`);
+        throw new CommandError(
+          `accumulating resources: expected kind != 'Component' for path '${target.dir}'`,
+        );
       return target.build(kustomization, []);
     }
     const text = await this.text(path).catch(async (error) => {
@@ -176,36 +215,56 @@ class Target {
       );
     });
     return readDocuments(text, path).flatMap((tree) => {
-      if (!isObject(tree)) throw new CommandError(`accumulating resources from '${path}': missing metadata.name in object`);
-      const items = String(tree["kind"]).endsWith("List") && Array.isArray(tree["items"]) ? tree["items"] : [tree];
+      if (!isObject(tree))
+        throw new CommandError(
+          `accumulating resources from '${path}': missing metadata.name in object`,
+        );
+      const items =
+        String(tree["kind"]).endsWith("List") && Array.isArray(tree["items"])
+          ? tree["items"]
+          : [tree];
       return (items as KubeObject[]).map((object) => {
         if (!object.kind)
-          throw new CommandError(`accumulating resources: accumulating resources from '${path}': missing Resource metadata`);
+          throw new CommandError(
+            `accumulating resources: accumulating resources from '${path}': missing Resource metadata`,
+          );
         return new Resource(object);
       });
     });
   }
 
   private subTarget(path: string): Target {
-    const target = new Target(this.env, path.startsWith("/") ? path : `${this.dir}/${path}`, [...this.ancestors, this.dir]);
+    const target = new Target(this.env, path.startsWith("/") ? path : `${this.dir}/${path}`, [
+      ...this.ancestors,
+      this.dir,
+    ]);
     if (target.ancestors.includes(target.dir))
-      throw new CommandError(`accumulating resources: cycle detected: candidate root '${target.dir}' contains visited root '${this.dir}'`);
+      throw new CommandError(
+        `accumulating resources: cycle detected: candidate root '${target.dir}' contains visited root '${this.dir}'`,
+      );
     return target;
   }
 
-  /** Resolves a file's path. A kustomization may only read files in or below its root. @throws CommandError */
+  /**
+   * Resolves a file's path. A kustomization may only read files in or below its root.
+   * @throws CommandError
+   */
   private resolveInRoot(path: string): string {
     const fullPath = normalized(path.startsWith("/") ? path : `${this.dir}/${path}`);
     if (this.dir !== "." && !fullPath.startsWith(`${this.dir}/`))
       throw new CommandError(`security; file '${fullPath}' is not in or below '${this.dir}'`);
-    if (fullPath.startsWith("../") && this.dir === ".") throw new CommandError(`security; file '${fullPath}' is not in or below '.'`);
+    if (fullPath.startsWith("../") && this.dir === ".")
+      throw new CommandError(`security; file '${fullPath}' is not in or below '.'`);
     return fullPath;
   }
 
   private async text(path: string): Promise<string> {
     const fullPath = this.resolveInRoot(path);
     const bytes = await this.env.files.read(fullPath);
-    if (!bytes) throw new CommandError(`evalsymlink failure on '${fullPath}' : lstat ${fullPath}: no such file or directory`);
+    if (!bytes)
+      throw new CommandError(
+        `evalsymlink failure on '${fullPath}' : lstat ${fullPath}: no such file or directory`,
+      );
     return new TextDecoder().decode(bytes);
   }
 }

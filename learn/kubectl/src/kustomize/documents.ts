@@ -1,7 +1,10 @@
 import { parseAllDocuments } from "yaml";
 import { CommandError } from "../errors.ts";
 
-/** Parses a file's documents as YAML 1.2, as kustomize does. Unlike in the rest of kubectl, `n` is a string and not false. */
+/**
+ * Parses a file's documents as YAML 1.2, as kustomize does. Unlike in the rest of kubectl, `n` is a
+ * string and not false.
+ */
 export function readDocuments(text: string, source: string): unknown[] {
   return [parseAllDocuments(text, { version: "1.2", merge: true })].flat().flatMap((document) => {
     const [error] = document.errors;

@@ -1,13 +1,22 @@
-/** Modifies fields at paths such as "spec/template/spec/containers/image". Lists along a path are traversed implicitly. */
+/**
+ * Modifies fields at paths such as "spec/template/spec/containers/image". Lists along a path are
+ * traversed implicitly.
+ */
 import { isObject } from "@flotilla/api";
 
 type Obj = Record<string, unknown>;
 
 /**
- * Replaces the values at a path. `change` gets undefined for a missing field, and returns undefined to leave it unchanged.
+ * Replaces the values at a path. `change` gets undefined for a missing field, and returns undefined
+ * to leave it unchanged.
  * @param create whether to create missing parent objects
  */
-export function changeFields(from: unknown, path: string, change: (value: unknown, parent: Obj) => unknown, create = false): void {
+export function changeFields(
+  from: unknown,
+  path: string,
+  change: (value: unknown, parent: Obj) => unknown,
+  create = false,
+): void {
   const [name = "", ...rest] = path.split(/(?<!\\)\//);
   if (Array.isArray(from)) for (const item of from) changeFields(item, path, change, create);
   if (!isObject(from)) return;
@@ -36,4 +45,8 @@ export const TEMPLATES: Readonly<Record<string, string>> = {
   CronJob: "spec/jobTemplate/spec/template/",
 };
 export const podSpecPath = (kind: string): string | undefined =>
-  kind === "Pod" ? "spec/" : kind === "PodTemplate" ? "template/spec/" : TEMPLATES[kind] && `${TEMPLATES[kind]}spec/`;
+  kind === "Pod"
+    ? "spec/"
+    : kind === "PodTemplate"
+      ? "template/spec/"
+      : TEMPLATES[kind] && `${TEMPLATES[kind]}spec/`;

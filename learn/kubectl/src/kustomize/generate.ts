@@ -20,18 +20,36 @@ interface WithData extends KubeObject {
 /** @param at returns the path of a file that the kustomization names */
 export async function generate(
   kind: "ConfigMap" | "Secret",
-  { name, namespace, literals = [], files = [], envs = [], env, type = "Opaque", options = {} }: Generator,
+  {
+    name,
+    namespace,
+    literals = [],
+    files = [],
+    envs = [],
+    env,
+    type = "Opaque",
+    options = {},
+  }: Generator,
   common: GeneratorOptions,
   deps: { env: Environment; at(path: string): string },
 ): Promise<Resource> {
   if (!name) throw new CommandError("a configmap must have a name");
   const check = (key: string, taken: ReadonlyMap<string, Uint8Array>) => {
-    if (taken.has(key)) throw new CommandError(`configmap ${name} illegally repeats the key \`${key}\``);
+    if (taken.has(key))
+      throw new CommandError(`configmap ${name} illegally repeats the key \`${key}\``);
   };
   const values = new Map<string, Uint8Array>();
   const sources = [
-    { "from-env-file": [...envs, ...(env ? [env] : [])].map(deps.at), "from-literal": [], "from-file": [] },
-    { "from-env-file": [], "from-literal": literals, "from-file": files.map((source) => withPath(source, deps.at)) },
+    {
+      "from-env-file": [...envs, ...(env ? [env] : [])].map(deps.at),
+      "from-literal": [],
+      "from-file": [],
+    },
+    {
+      "from-env-file": [],
+      "from-literal": literals,
+      "from-file": files.map((source) => withPath(source, deps.at)),
+    },
   ];
   for (const source of sources)
     for (const [key, value] of await readValues(deps.env, source, check)) {
@@ -60,10 +78,15 @@ export async function generate(
   return resource;
 }
 
-/** Resolves the path in "key=file" or "file" against the kustomization root. The default key is the file's base name. */
+/**
+ * Resolves the path in "key=file" or "file" against the kustomization root. The default key is the
+ * file's base name.
+ */
 function withPath(source: string, at: (path: string) => string): string {
   const equals = source.indexOf("=");
-  return equals < 0 ? `${source.split("/").at(-1)}=${at(source)}` : `${source.slice(0, equals)}=${at(source.slice(equals + 1))}`;
+  return equals < 0
+    ? `${source.split("/").at(-1)}=${at(source)}`
+    : `${source.slice(0, equals)}=${at(source.slice(equals + 1))}`;
 }
 
 function addValues(object: WithData, values: ReadonlyMap<string, Uint8Array>): void {
@@ -83,15 +106,28 @@ function textIn(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Adds a generated object, or merges it with the one of the same name from a base. @throws CommandError */
-export function addGenerated(resources: Resource[], added: Resource, behavior: Generator["behavior"] = "create"): void {
+/**
+ * Adds a generated object, or merges it with the one of the same name from a base.
+ * @throws CommandError
+ */
+export function addGenerated(
+  resources: Resource[],
+  added: Resource,
+  behavior: Generator["behavior"] = "create",
+): void {
   const old = resources.find((one) => one.isNamed(added.object));
   if (behavior === "create") {
-    if (old) throw new CommandError(`merging from generator: id ${added.id} exists; behavior must be merge or replace`);
+    if (old)
+      throw new CommandError(
+        `merging from generator: id ${added.id} exists; behavior must be merge or replace`,
+      );
     resources.push(added);
     return;
   }
-  if (!old) throw new CommandError(`merging from generator: id ${added.id} does not exist; cannot merge or replace`);
+  if (!old)
+    throw new CommandError(
+      `merging from generator: id ${added.id} does not exist; cannot merge or replace`,
+    );
   const before = old.object as WithData;
   const now = added.object as WithData;
   const isMerged = behavior === "merge";
@@ -110,11 +146,20 @@ export function addGenerated(resources: Resource[], added: Resource, behavior: G
 const LETTERS: Record<string, string> = { 0: "g", 1: "h", 3: "k", a: "m", e: "t" };
 const HASH_LENGTH = 10;
 
-/** Returns the name suffix hash. Some hex digits are replaced, so that it can't look like a word or a number. */
+/**
+ * Returns the name suffix hash. Some hex digits are replaced, so that it can't look like a word or
+ * a number.
+ */
 export function computeHash({ object }: Resource): string {
   const { kind, data, binaryData, type } = object as WithData;
   // Upstream reads the name from the wrong field, so the hash doesn't depend on it.
-  const content = { kind, name: "", data: data ?? "", ...(binaryData && { binaryData }), ...(kind === "Secret" && { type }) };
+  const content = {
+    kind,
+    name: "",
+    data: data ?? "",
+    ...(binaryData && { binaryData }),
+    ...(kind === "Secret" && { type }),
+  };
   const bytes = sha256(new TextEncoder().encode(compactJson(content)));
   const hex = [...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("");
   return hex.slice(0, HASH_LENGTH).replace(/./g, (digit) => LETTERS[digit] ?? digit);

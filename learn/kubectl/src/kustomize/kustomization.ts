@@ -109,7 +109,12 @@ interface Fields {
   readonly [name: string]: true | Fields;
 }
 
-const OPTIONS: Record<keyof GeneratorOptions, true> = { labels: true, annotations: true, disableNameSuffixHash: true, immutable: true };
+const OPTIONS: Record<keyof GeneratorOptions, true> = {
+  labels: true,
+  annotations: true,
+  disableNameSuffixHash: true,
+  immutable: true,
+};
 const SELECTOR: Record<keyof Selector, true> = {
   group: true,
   version: true,
@@ -136,7 +141,11 @@ const CONFIG_MAP = {
   options: OPTIONS,
 } as const;
 const SECRET: Record<keyof Generator, true | Fields> = { ...CONFIG_MAP, type: true };
-const FIELD_OPTIONS: Record<keyof FieldOptions, true> = { delimiter: true, index: true, create: true };
+const FIELD_OPTIONS: Record<keyof FieldOptions, true> = {
+  delimiter: true,
+  index: true,
+  create: true,
+};
 const REPLACEMENT: Record<keyof Replacement, true | Fields> = {
   path: true,
   source: { ...SELECTOR, fieldPath: true, options: FIELD_OPTIONS },
@@ -149,7 +158,13 @@ const LABELS: Record<keyof Labels, true | Fields> = {
   includeTemplates: true,
   fields: { path: true, kind: true, group: true, version: true, create: true },
 };
-const IMAGE: Record<keyof Image, true> = { name: true, newName: true, newTag: true, tagSuffix: true, digest: true };
+const IMAGE: Record<keyof Image, true> = {
+  name: true,
+  newName: true,
+  newTag: true,
+  tagSuffix: true,
+  digest: true,
+};
 
 const FIELDS: Record<keyof Kustomization, true | Fields> = {
   apiVersion: true,
@@ -178,7 +193,17 @@ const FIELDS: Record<keyof Kustomization, true | Fields> = {
 
 /** Fields that only the real kubectl supports. They need external binaries or are deprecated. */
 const UNSUPPORTED = [
-  ...["vars", "crds", "openapi", "configurations", "generators", "transformers", "validators", "buildMetadata", "imageTags"],
+  ...[
+    "vars",
+    "crds",
+    "openapi",
+    "configurations",
+    "generators",
+    "transformers",
+    "validators",
+    "buildMetadata",
+    "imageTags",
+  ],
   ...["helmCharts", "helmGlobals", "helmChartInflationGenerator", "legacySortOptions", "encoding"],
 ];
 
@@ -188,8 +213,10 @@ function checkFields(value: unknown, fields: Fields, path: string): void {
   if (!isObject(value)) return;
   for (const [name, member] of Object.entries(value)) {
     const inner = Object.hasOwn(fields, name) ? fields[name] : undefined;
-    if (!inner && UNSUPPORTED.includes(name)) throw new CommandError(`this kubectl can't use the field ${JSON.stringify(name)} of ${path}`);
-    if (!inner) throw new CommandError(`invalid Kustomization: json: unknown field ${JSON.stringify(name)}`);
+    if (!inner && UNSUPPORTED.includes(name))
+      throw new CommandError(`this kubectl can't use the field ${JSON.stringify(name)} of ${path}`);
+    if (!inner)
+      throw new CommandError(`invalid Kustomization: json: unknown field ${JSON.stringify(name)}`);
     if (inner !== true) checkFields(member, inner, path);
   }
 }
@@ -213,7 +240,8 @@ export const deprecationWarnings = (kustomization: Kustomization): string[] =>
 /** @throws CommandError */
 export function readKustomization(text: string, path: string): Kustomization {
   const [tree = {}] = readDocuments(text, path);
-  if (!isObject(tree)) throw new CommandError(`invalid Kustomization: ${path} must contain an object`);
+  if (!isObject(tree))
+    throw new CommandError(`invalid Kustomization: ${path} must contain an object`);
   const { apiVersion: _, kind, ...rest } = tree;
   if (Object.keys(rest).length === 0) throw new CommandError("kustomization.yaml is empty");
   checkFields(tree, FIELDS, path);
@@ -221,5 +249,6 @@ export function readKustomization(text: string, path: string): Kustomization {
     throw new CommandError(
       `Failed to read kustomization file under ${path.replace(/\/[^/]*$/, "")}:\nkind should be Kustomization or Component`,
     );
-  return tree as Kustomization; // its fields were checked above, and their values are checked where they are used
+  // Its fields were checked above, and their values are checked where they are used.
+  return tree as Kustomization;
 }

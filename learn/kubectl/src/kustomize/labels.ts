@@ -1,4 +1,7 @@
-/** Adds labels and annotations wherever they belong: to the objects, to the templates of pods, and to selectors. */
+/**
+ * Adds labels and annotations wherever they belong: to the objects, to the templates of pods, and
+ * to selectors.
+ */
 import { isObject } from "@flotilla/api";
 import { changeFields, TEMPLATES } from "./fields.ts";
 import type { Labels } from "./kustomization.ts";
@@ -10,7 +13,9 @@ const AFFINITIES = ["podAffinity", "podAntiAffinity"].flatMap((kind) => [
   `affinity/${kind}/preferredDuringSchedulingIgnoredDuringExecution/podAffinityTerm/labelSelector/matchLabels`,
   `affinity/${kind}/requiredDuringSchedulingIgnoredDuringExecution/labelSelector/matchLabels`,
 ]);
-const IN_TEMPLATES = [...AFFINITIES, "topologySpreadConstraints/labelSelector/matchLabels"].map((path) => `spec/template/spec/${path}`);
+const IN_TEMPLATES = [...AFFINITIES, "topologySpreadConstraints/labelSelector/matchLabels"].map(
+  (path) => `spec/template/spec/${path}`,
+);
 
 /** Selectors that get the labels, also if they have none yet. */
 const SELECTORS: Readonly<Record<string, string>> = {
@@ -29,12 +34,21 @@ const OTHER_SELECTORS: Readonly<Record<string, readonly string[]>> = {
   CronJob: ["spec/jobTemplate/spec/selector/matchLabels"],
   PodDisruptionBudget: ["spec/selector/matchLabels"],
   NetworkPolicy: [
-    ...["spec/podSelector/matchLabels", "spec/ingress/from/podSelector/matchLabels", "spec/egress/to/podSelector/matchLabels"],
+    ...[
+      "spec/podSelector/matchLabels",
+      "spec/ingress/from/podSelector/matchLabels",
+      "spec/egress/to/podSelector/matchLabels",
+    ],
   ],
 };
 
 const add = (resource: Resource, path: string, pairs: Pairs, create: boolean): void =>
-  changeFields(resource.object, path, (value) => ({ ...(isObject(value) ? value : {}), ...pairs }), create);
+  changeFields(
+    resource.object,
+    path,
+    (value) => ({ ...(isObject(value) ? value : {}), ...pairs }),
+    create,
+  );
 
 function addToTemplates(resource: Resource, which: "labels" | "annotations", pairs: Pairs): void {
   const template = TEMPLATES[resource.kind];
@@ -42,17 +56,26 @@ function addToTemplates(resource: Resource, which: "labels" | "annotations", pai
   if (resource.kind === "CronJob") add(resource, `spec/jobTemplate/metadata/${which}`, pairs, true);
 }
 
-export function addLabels(resource: Resource, { pairs, includeSelectors, includeTemplates, fields = [] }: Labels): void {
+export function addLabels(
+  resource: Resource,
+  { pairs, includeSelectors, includeTemplates, fields = [] }: Labels,
+): void {
   const { kind, group, version } = resource;
   for (const field of fields)
-    if ((field.kind ?? kind) === kind && (field.group ?? group) === group && (field.version ?? version) === version)
+    if (
+      (field.kind ?? kind) === kind &&
+      (field.group ?? group) === group &&
+      (field.version ?? version) === version
+    )
       add(resource, field.path, pairs, field.create ?? false);
   Object.assign(resource.texts("labels"), pairs);
   if (!includeSelectors && !includeTemplates) return;
   addToTemplates(resource, "labels", pairs);
-  const claims = (resource.object as { spec?: { volumeClaimTemplates?: unknown } }).spec?.volumeClaimTemplates;
+  const claims = (resource.object as { spec?: { volumeClaimTemplates?: unknown } }).spec
+    ?.volumeClaimTemplates;
   if (kind === "StatefulSet" && claims)
-    for (const claim of [claims].flat()) changeFields(claim, "metadata/labels", (value) => ({ ...(value as object), ...pairs }), true);
+    for (const claim of [claims].flat())
+      changeFields(claim, "metadata/labels", (value) => ({ ...(value as object), ...pairs }), true);
   if (!includeSelectors) return;
   const selector = SELECTORS[kind];
   if (selector) add(resource, selector, pairs, true);

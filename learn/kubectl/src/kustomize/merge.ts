@@ -1,4 +1,7 @@
-/** Merges patches as kustomize does. The API server differs: it appends new list items after the existing ones. */
+/**
+ * Merges patches as kustomize does. The API server differs: it appends new list items after the
+ * existing ones.
+ */
 import { isObject, jsonEqual } from "@flotilla/api";
 import { type Field, findStruct, type StructType } from "@flotilla/api/schema/schema.ts";
 
@@ -23,10 +26,12 @@ export function mergePatch(type: StructType | undefined, live: Obj, patch: Obj):
 function mergedMember(field: Field | undefined, live: unknown, value: unknown): unknown {
   if (value === null) return undefined;
   if (isObject(value)) {
-    const inner = field?.container === "one" && field.ref !== undefined ? findStruct(field.ref) : undefined;
+    const inner =
+      field?.container === "one" && field.ref !== undefined ? findStruct(field.ref) : undefined;
     return mergePatch(inner, isObject(live) ? live : {}, value);
   }
-  if (!Array.isArray(value) || !Array.isArray(live) || !field?.patchStrategies.includes("merge")) return value;
+  if (!Array.isArray(value) || !Array.isArray(live) || !field?.patchStrategies.includes("merge"))
+    return value;
   return mergedList(field, live, value);
 }
 
@@ -40,7 +45,9 @@ function mergedList(field: Field, live: readonly unknown[], patch: readonly unkn
   /** Secondary keys, such as a port's protocol, must match too if both items have them. */
   const keys = [key, ...field.listMapKeys.filter((other) => other !== key)];
   const isSame = (one: Obj, other: Obj) =>
-    keys.every((name) => one[name] === other[name] || (name !== key && !(name in one && name in other)));
+    keys.every(
+      (name) => one[name] === other[name] || (name !== key && !(name in one && name in other)),
+    );
   const left = [...live] as Obj[];
   const first = (patch as Obj[]).flatMap((item) => {
     const at = left.findIndex((other) => isSame(other, item));

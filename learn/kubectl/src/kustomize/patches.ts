@@ -10,15 +10,23 @@ import { idText, type Resource } from "./resource.ts";
 import { isSelected } from "./select.ts";
 
 /**
- * Applies a patch to the objects that it names or selects. Those that it deletes are missing in the result.
- * @param text the patch: either objects with the fields that change, or a list of JSON patch operations
+ * Applies a patch to the objects that it names or selects. Those that it deletes are missing in the
+ * result.
+ * @param text the patch: either objects with the fields that change, or a list of JSON patch
+ *   operations
  */
-export function applyPatch(resources: readonly Resource[], text: string, { target, options = {} }: Patch, source: string): Resource[] {
+export function applyPatch(
+  resources: readonly Resource[],
+  text: string,
+  { target, options = {} }: Patch,
+  source: string,
+): Resource[] {
   const trees = readDocuments(text, source);
   if (trees.length === 0) throw new CommandError(`unable to parse SM or JSON patch from ${source}`);
   if (Array.isArray(trees[0])) {
     if (!target) throw new CommandError(`must specify a target for JSON patch ${source}`);
-    for (const one of resources.filter((each) => isSelected(each, target))) applyOperations(one, trees[0]);
+    for (const one of resources.filter((each) => isSelected(each, target)))
+      applyOperations(one, trees[0]);
     return [...resources];
   }
   if (target && trees.length > 1)
@@ -29,7 +37,9 @@ export function applyPatch(resources: readonly Resource[], text: string, { targe
   for (const tree of trees) {
     if (!isObject(tree)) throw new CommandError(`unable to parse SM or JSON patch from ${source}`);
     const patch = tree as unknown as KubeObject; // a patch without these fields matches nothing
-    const matched = target ? left.filter((one) => isSelected(one, target)) : left.filter((one) => one.isNamed(patch));
+    const matched = target
+      ? left.filter((one) => isSelected(one, target))
+      : left.filter((one) => one.isNamed(patch));
     if (!target && matched.length === 0)
       throw new CommandError(
         `no resource matches strategic merge patch ${quote(idText(patch))}: no matches for Id ${idText(patch)}; failed to find unique target for patch ${idText(patch)}`,
@@ -50,11 +60,21 @@ function applyOperations(resource: Resource, operations: unknown): void {
 }
 
 /** @returns false if the patch deletes the object */
-function change(resource: Resource, patch: KubeObject, { allowNameChange, allowKindChange }: NonNullable<Patch["options"]>): boolean {
+function change(
+  resource: Resource,
+  patch: KubeObject,
+  { allowNameChange, allowKindChange }: NonNullable<Patch["options"]>,
+): boolean {
   const { object, now } = resource;
-  const type = findStruct(getSchemaName({ group: resource.group, version: resource.version, kind: resource.kind }));
+  const type = findStruct(
+    getSchemaName({ group: resource.group, version: resource.version, kind: resource.kind }),
+  );
   const { apiVersion, kind } = object;
-  const result = mergePatch(type, object as Record<string, unknown>, patch as Record<string, unknown>) as KubeObject | undefined;
+  const result = mergePatch(
+    type,
+    object as Record<string, unknown>,
+    patch as Record<string, unknown>,
+  ) as KubeObject | undefined;
   if (!result) return false;
   resource.names.push(now);
   for (const key of Object.keys(object)) delete (object as Record<string, unknown>)[key];

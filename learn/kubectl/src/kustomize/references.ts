@@ -7,12 +7,22 @@ import type { Resource } from "./resource.ts";
 const IN_PODS: Readonly<Record<string, readonly string[]>> = {
   ConfigMap: [
     ...["volumes/configMap/name", "volumes/projected/sources/configMap/name"],
-    ...["containers/env/valueFrom/configMapKeyRef/name", "initContainers/env/valueFrom/configMapKeyRef/name"],
+    ...[
+      "containers/env/valueFrom/configMapKeyRef/name",
+      "initContainers/env/valueFrom/configMapKeyRef/name",
+    ],
     ...["containers/envFrom/configMapRef/name", "initContainers/envFrom/configMapRef/name"],
   ],
   Secret: [
-    ...["volumes/secret/secretName", "volumes/projected/sources/secret/name", "imagePullSecrets/name"],
-    ...["containers/env/valueFrom/secretKeyRef/name", "initContainers/env/valueFrom/secretKeyRef/name"],
+    ...[
+      "volumes/secret/secretName",
+      "volumes/projected/sources/secret/name",
+      "imagePullSecrets/name",
+    ],
+    ...[
+      "containers/env/valueFrom/secretKeyRef/name",
+      "initContainers/env/valueFrom/secretKeyRef/name",
+    ],
     ...["containers/envFrom/secretRef/name", "initContainers/envFrom/secretRef/name"],
   ],
   ServiceAccount: ["serviceAccountName"],
@@ -26,8 +36,12 @@ const NGINX = "metadata/annotations/nginx.ingress.kubernetes.io\\/";
 
 /** The fields of other objects that refer to each kind. */
 const NAME_REFERENCES: readonly (readonly [target: string, referrer: string, path: string])[] = [
-  ...WORKLOADS.map((target) => [target, "HorizontalPodAutoscaler", "spec/scaleTargetRef/name"] as const),
-  ...["ConfigMap", "Secret"].flatMap((target) => ["Role", "ClusterRole"].map((referrer) => [target, referrer, ROLES] as const)),
+  ...WORKLOADS.map(
+    (target) => [target, "HorizontalPodAutoscaler", "spec/scaleTargetRef/name"] as const,
+  ),
+  ...["ConfigMap", "Secret"].flatMap((target) =>
+    ["Role", "ClusterRole"].map((referrer) => [target, referrer, ROLES] as const),
+  ),
   ["ConfigMap", "Ingress", `${NGINX}fastcgi-params-configmap`],
   ["Secret", "Ingress", "spec/tls/secretName"],
   ["Secret", "Ingress", "metadata/annotations/ingress.kubernetes.io\\/auth-secret"],
@@ -63,18 +77,27 @@ export function fixReferences(resources: readonly Resource[]): void {
     const pod = podSpecPath(referrer.kind);
     for (const [target, paths] of Object.entries(pod ? IN_PODS : {}))
       for (const path of paths) fixField(referrer, target, pod + path, resources);
-    for (const [target, kind, path] of NAME_REFERENCES) if (kind === referrer.kind) fixField(referrer, target, path, resources);
+    for (const [target, kind, path] of NAME_REFERENCES)
+      if (kind === referrer.kind) fixField(referrer, target, path, resources);
   }
 }
 
-function fixField(referrer: Resource, target: string, path: string, resources: readonly Resource[]): void {
-  const found = (name: unknown, namespace?: unknown) => findReferral(referrer, target, String(name), namespace, resources)?.now;
+function fixField(
+  referrer: Resource,
+  target: string,
+  path: string,
+  resources: readonly Resource[],
+): void {
+  const found = (name: unknown, namespace?: unknown) =>
+    findReferral(referrer, target, String(name), namespace, resources)?.now;
   const changed = (value: unknown): unknown => {
     if (typeof value === "string") return found(value)?.name ?? value;
     if (Array.isArray(value)) return value.map(changed);
     if (!isObject(value)) return value;
     const now = found(value["name"], value["namespace"]);
-    return now ? { ...value, name: now.name, ...(now.namespace && { namespace: now.namespace }) } : value;
+    return now
+      ? { ...value, name: now.name, ...(now.namespace && { namespace: now.namespace }) }
+      : value;
   };
   changeFields(referrer.object, path, (value, parent) => {
     // A roleRef names the kind that it refers to.
@@ -83,7 +106,10 @@ function fixField(referrer: Resource, target: string, path: string, resources: r
   });
 }
 
-/** Finds the object that once had this name. If there are several, prefers the one with the referrer's prefixes and suffixes. */
+/**
+ * Finds the object that once had this name. If there are several, prefers the one with the
+ * referrer's prefixes and suffixes.
+ */
 function findReferral(
   referrer: Resource,
   target: string,
@@ -101,11 +127,16 @@ function findReferral(
       one.kind === target &&
       one.names.some(
         (old) =>
-          old.name === name && (namespace === undefined || (old.namespace ?? "default") === namespace || one.now.namespace === namespace),
+          old.name === name &&
+          (namespace === undefined ||
+            (old.namespace ?? "default") === namespace ||
+            one.now.namespace === namespace),
       ) &&
       isInScope(one),
   );
   if (found.length < 2) return found[0];
   const same = found.filter(({ affixes }) => affixes === referrer.affixes);
-  return same[0] ?? (found.every(({ now }) => now.name === found[0]?.now.name) ? found[0] : undefined);
+  return (
+    same[0] ?? (found.every(({ now }) => now.name === found[0]?.now.name) ? found[0] : undefined)
+  );
 }

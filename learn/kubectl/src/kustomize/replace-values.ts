@@ -11,7 +11,9 @@ const DEFAULT_PATH = "metadata.name";
 
 /** Splits "spec.containers.[name=web].image" at dots outside brackets. */
 const partsOf = (path: string): string[] =>
-  (path.match(/(?:\[[^\]]*\]|\\\.|[^.])+/g) ?? []).map((part) => part.replaceAll("\\.", ".").replace(/^\[([^=\]]*)\]$/, "$1"));
+  (path.match(/(?:\[[^\]]*\]|\\\.|[^.])+/g) ?? []).map((part) =>
+    part.replaceAll("\\.", ".").replace(/^\[([^=\]]*)\]$/, "$1"),
+  );
 
 /** A reference to a field that can be read and set. */
 interface FieldRef {
@@ -19,13 +21,19 @@ interface FieldRef {
   readonly key: string | number;
 }
 
-function findFields(from: unknown, [part, ...rest]: readonly string[], create: boolean): FieldRef[] {
+function findFields(
+  from: unknown,
+  [part, ...rest]: readonly string[],
+  create: boolean,
+): FieldRef[] {
   if (part === undefined || typeof from !== "object" || from === null) return [];
   const parent = from as Record<string | number, unknown>;
   const [, name, value] = /^\[([^=]+)=(.*)\]$/.exec(part) ?? [];
   const keys = Array.isArray(from)
     ? [...from.keys()].filter((at) =>
-        name === undefined ? part === "*" || part === String(at) : isObject(from[at]) && String(from[at][name]) === value,
+        name === undefined
+          ? part === "*" || part === String(at)
+          : isObject(from[at]) && String(from[at][name]) === value,
       )
     : part === "*"
       ? Object.keys(from)
@@ -42,35 +50,52 @@ function findFields(from: unknown, [part, ...rest]: readonly string[], create: b
 const textOf = ({ kind = "", name = "", namespace }: Selector): string =>
   `${kind}.[noVer].[noGrp]/${name || "[noName]"}.${namespace || "[noNs]"}`;
 
-function sourceValue(resources: readonly Resource[], { source, sourceValue: given }: Replacement): unknown {
+function sourceValue(
+  resources: readonly Resource[],
+  { source, sourceValue: given }: Replacement,
+): unknown {
   if (given !== undefined) return given;
   assert(source, "a replacement without a value has a source");
   const found = resources.filter((one) => isSelected(one, source));
-  if (!isNonEmpty(found)) throw new CommandError(`nothing selected by ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`);
-  if (found.length > 1) throw new CommandError(`multiple matches for selector ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`);
+  if (!isNonEmpty(found))
+    throw new CommandError(
+      `nothing selected by ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
+    );
+  if (found.length > 1)
+    throw new CommandError(
+      `multiple matches for selector ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
+    );
   const path = source.fieldPath || DEFAULT_PATH;
   const [field] = findFields(found[0].object, partsOf(path), false);
   const value = field?.parent[field.key];
   if (value === undefined || value === null)
-    throw new CommandError(`fieldPath \`${path}\` is missing for replacement source ${textOf(source)}`);
+    throw new CommandError(
+      `fieldPath \`${path}\` is missing for replacement source ${textOf(source)}`,
+    );
   const { delimiter, index = 0 } = source.options ?? {};
   if (!delimiter) return value;
   const part = String(value).split(delimiter)[index];
-  if (part === undefined) throw new CommandError(`options.index ${index} is out of bounds for value ${value}`);
+  if (part === undefined)
+    throw new CommandError(`options.index ${index} is out of bounds for value ${value}`);
   return part;
 }
 
 export function replaceValues(resources: readonly Resource[], replacement: Replacement): void {
   const { source, sourceValue: given, targets } = replacement;
-  if ((!source && given === undefined) || !targets) throw new CommandError("replacements must specify a source and at least one target");
+  if ((!source && given === undefined) || !targets)
+    throw new CommandError("replacements must specify a source and at least one target");
   const value = sourceValue(resources, replacement);
   for (const { select, reject = [], fieldPaths = [DEFAULT_PATH], options = {} } of targets)
     for (const one of resources) {
-      if (!isSelected(one, select) || reject.some((selector) => isSelected(one, selector))) continue;
+      if (!isSelected(one, select) || reject.some((selector) => isSelected(one, selector)))
+        continue;
       for (const path of fieldPaths) {
         const fields = findFields(one.object, partsOf(path), options.create ?? false);
         const verb = options.create ? "find or create" : "find";
-        if (fields.length === 0) throw new CommandError(`unable to ${verb} field ${JSON.stringify(path)} in replacement target`);
+        if (fields.length === 0)
+          throw new CommandError(
+            `unable to ${verb} field ${JSON.stringify(path)} in replacement target`,
+          );
         for (const { parent, key } of fields) parent[key] = inPlace(parent[key], value, options);
       }
     }

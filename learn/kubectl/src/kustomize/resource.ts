@@ -1,13 +1,25 @@
-import { BUILTIN_RESOURCES, cloneJson, getApiGroup, isObject, type KubeObject } from "@flotilla/api";
+import {
+  BUILTIN_RESOURCES,
+  cloneJson,
+  getApiGroup,
+  isObject,
+  type KubeObject,
+} from "@flotilla/api";
 
 interface Name {
   readonly name: string;
   readonly namespace: string | undefined;
 }
 
-const CLUSTER_SCOPED = new Set(BUILTIN_RESOURCES.filter(({ namespaced }) => !namespaced).map(({ group, kind }) => `${group}/${kind}`));
+const CLUSTER_SCOPED = new Set(
+  BUILTIN_RESOURCES.filter(({ namespaced }) => !namespaced).map(
+    ({ group, kind }) => `${group}/${kind}`,
+  ),
+);
 
-/** An object being transformed. It keeps its previous names, by which other objects may refer to it. */
+/**
+ * An object being transformed. It keeps its previous names, by which other objects may refer to it.
+ */
 export class Resource {
   readonly object: KubeObject;
   readonly names: Name[];
@@ -47,7 +59,11 @@ export class Resource {
     const { kind, apiVersion = "", metadata } = other;
     const isSame = ({ name, namespace }: Name) =>
       name === metadata?.name && (namespace ?? "default") === (metadata?.namespace ?? "default");
-    return kind === this.kind && getApiGroup(apiVersion) === this.group && [...this.names, this.now].some(isSame);
+    return (
+      kind === this.kind &&
+      getApiGroup(apiVersion) === this.group &&
+      [...this.names, this.now].some(isSame)
+    );
   }
 
   rename(name: string): void {

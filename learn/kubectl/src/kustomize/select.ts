@@ -9,11 +9,18 @@ function matches(pattern: string | undefined, text = ""): boolean {
   try {
     return new RegExp(`^(?:${pattern})$`).test(text);
   } catch (cause) {
-    throw new CommandError(`error parsing regexp: ${JSON.stringify(pattern)} is no regular expression`, 1, { cause });
+    throw new CommandError(
+      `error parsing regexp: ${JSON.stringify(pattern)} is no regular expression`,
+      1,
+      { cause },
+    );
   }
 }
 
-/** Whether a selector matches this object. Its fields are regular expressions, and previous names match too. */
+/**
+ * Whether a selector matches this object. Its fields are regular expressions, and previous names
+ * match too.
+ */
 export function isSelected(
   resource: Resource,
   { group, version, kind, name, namespace, labelSelector, annotationSelector }: Selector,
@@ -23,7 +30,9 @@ export function isSelected(
     matches(group, resource.group) &&
     matches(version, resource.version) &&
     matches(kind, resource.kind) &&
-    [...resource.names, resource.now].some((one) => matches(name, one.name) && matches(namespace, one.namespace || "default")) &&
+    [...resource.names, resource.now].some(
+      (one) => matches(name, one.name) && matches(namespace, one.namespace || "default"),
+    ) &&
     (!labelSelector || parseLabelSelector(labelSelector).matches(labels)) &&
     (!annotationSelector || parseLabelSelector(annotationSelector).matches(annotations))
   );

@@ -2,9 +2,34 @@ import type { Resource } from "./resource.ts";
 
 /** Dependencies come first, and admission webhooks, which could reject other objects, come last. */
 const FIRST = [
-  ...["Namespace", "ResourceQuota", "StorageClass", "CustomResourceDefinition", "ServiceAccount", "PodSecurityPolicy", "Role"],
-  ...["ClusterRole", "RoleBinding", "ClusterRoleBinding", "ConfigMap", "Secret", "Endpoints", "Service", "LimitRange", "PriorityClass"],
-  ...["PersistentVolume", "PersistentVolumeClaim", "Deployment", "StatefulSet", "CronJob", "PodDisruptionBudget"],
+  ...[
+    "Namespace",
+    "ResourceQuota",
+    "StorageClass",
+    "CustomResourceDefinition",
+    "ServiceAccount",
+    "PodSecurityPolicy",
+    "Role",
+  ],
+  ...[
+    "ClusterRole",
+    "RoleBinding",
+    "ClusterRoleBinding",
+    "ConfigMap",
+    "Secret",
+    "Endpoints",
+    "Service",
+    "LimitRange",
+    "PriorityClass",
+  ],
+  ...[
+    "PersistentVolume",
+    "PersistentVolumeClaim",
+    "Deployment",
+    "StatefulSet",
+    "CronJob",
+    "PodDisruptionBudget",
+  ],
 ];
 const LAST = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
 
@@ -15,7 +40,11 @@ function rank(kind: string): number {
 
 /** Empty groups and names sort last. */
 const keyOf = ({ group, version, kind, now }: Resource): string =>
-  [`${group || "~G"}_${version || "~V"}_${kind || "~K"}`, now.namespace || "~X", now.name || "~N"].join("|");
+  [
+    `${group || "~G"}_${version || "~V"}_${kind || "~K"}`,
+    now.namespace || "~X",
+    now.name || "~N",
+  ].join("|");
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 

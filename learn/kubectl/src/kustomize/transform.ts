@@ -11,18 +11,24 @@ export function setNamespace(resource: Resource, namespace: string): void {
   if (kind === "Namespace") object.metadata.name = namespace;
   else if (!resource.isClusterScoped) object.metadata.namespace = namespace;
   if (kind === "APIService") changeFields(object, "spec/service/namespace", () => namespace, true);
-  if (kind === "CustomResourceDefinition") changeFields(object, "spec/conversion/webhook/clientConfig/service/namespace", () => namespace);
+  if (kind === "CustomResourceDefinition")
+    changeFields(object, "spec/conversion/webhook/clientConfig/service/namespace", () => namespace);
   // Only the default service account is known to exist in this namespace.
   if (/^(Cluster)?RoleBinding$/.test(kind))
     changeFields(object, "subjects", (subjects) =>
-      [subjects].flat().map((one) => (isObject(one) && one["name"] === "default" ? { ...one, namespace } : one)),
+      [subjects]
+        .flat()
+        .map((one) => (isObject(one) && one["name"] === "default" ? { ...one, namespace } : one)),
     );
 }
 
 /** Kinds whose names are significant and must not change. */
 const FIXED_NAMES = ["CustomResourceDefinition", "APIService", "Namespace"];
 
-export function addAffixes(resource: Resource, { namePrefix = "", nameSuffix = "" }: Kustomization): void {
+export function addAffixes(
+  resource: Resource,
+  { namePrefix = "", nameSuffix = "" }: Kustomization,
+): void {
   if ((namePrefix === "" && nameSuffix === "") || FIXED_NAMES.includes(resource.kind)) return;
   resource.affixes = `${namePrefix}|${resource.affixes}|${nameSuffix}`;
   resource.rename(namePrefix + resource.now.name + nameSuffix);
@@ -31,24 +37,40 @@ export function addAffixes(resource: Resource, { namePrefix = "", nameSuffix = "
 const SCALED = ["Deployment", "StatefulSet", "ReplicaSet", "ReplicationController"];
 
 /** @throws CommandError if there is no such workload */
-export function setReplicas(resources: readonly Resource[], { name, count }: { name: string; count: number }): void {
-  const found = resources.filter((one) => SCALED.includes(one.kind) && [...one.names, one.now].some((old) => old.name === name));
+export function setReplicas(
+  resources: readonly Resource[],
+  { name, count }: { name: string; count: number },
+): void {
+  const found = resources.filter(
+    (one) => SCALED.includes(one.kind) && [...one.names, one.now].some((old) => old.name === name),
+  );
   const kinds = SCALED.map((kind) => `${kind}.[noVer].[noGrp]`).join(" ");
-  if (found.length === 0) throw new CommandError(`resource with name ${name} does not match a config with the following GVK [${kinds}]`);
+  if (found.length === 0)
+    throw new CommandError(
+      `resource with name ${name} does not match a config with the following GVK [${kinds}]`,
+    );
   for (const { object } of found) changeFields(object, "spec/replicas", () => count, true);
 }
 
 /** Splits "host:5000/web:1.2@sha256:…" into its parts. */
 function imageParts(image: string): { name: string; tag: string; digest: string } {
-  const [, name = image, tag = "", digest = ""] = /^((?:[^/]*\/)*[^:@]*)(?::([^@]*))?(?:@(.*))?$/.exec(image) ?? [];
+  const [, name = image, tag = "", digest = ""] =
+    /^((?:[^/]*\/)*[^:@]*)(?::([^@]*))?(?:@(.*))?$/.exec(image) ?? [];
   return { name, tag, digest };
 }
 
-function newImage(image: string, { name: requested, newName, newTag = "", tagSuffix = "", digest: newDigest = "" }: Image): string {
+function newImage(
+  image: string,
+  { name: requested, newName, newTag = "", tagSuffix = "", digest: newDigest = "" }: Image,
+): string {
   const { name, tag, digest } = imageParts(image);
   if (name !== requested) return image;
   const isNew = newTag !== "" || newDigest !== "";
-  const [finalTag, finalDigest] = isNew ? [newTag, newDigest] : tagSuffix ? [tag + tagSuffix, ""] : [tag, digest];
+  const [finalTag, finalDigest] = isNew
+    ? [newTag, newDigest]
+    : tagSuffix
+      ? [tag + tagSuffix, ""]
+      : [tag, digest];
   return `${newName || name}${finalTag && `:${finalTag}`}${finalDigest && `@${finalDigest}`}`;
 }
 
@@ -59,7 +81,8 @@ export function setImage(value: unknown, image: Image): void {
   for (const [name, member] of Object.entries(value)) {
     if ((name === "containers" || name === "initContainers") && Array.isArray(member)) {
       for (const container of member)
-        if (isObject(container) && typeof container["image"] === "string") container["image"] = newImage(container["image"], image);
+        if (isObject(container) && typeof container["image"] === "string")
+          container["image"] = newImage(container["image"], image);
     } else setImage(member, image);
   }
 }

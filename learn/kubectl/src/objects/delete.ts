@@ -16,7 +16,9 @@ export const cascade: Flag<string> = {
     if (policy) return policy;
     if (/^(true|t|1)$/i.test(value)) return "Background";
     if (/^(false|f|0)$/i.test(value)) return "Orphan";
-    throw new CommandError(`invalid cascade value (${value}). Must be "background", "foreground", or "orphan"`);
+    throw new CommandError(
+      `invalid cascade value (${value}). Must be "background", "foreground", or "orphan"`,
+    );
   },
 };
 
@@ -28,7 +30,10 @@ export interface DeleteOptions {
   readonly "dry-run": DryRun;
 }
 
-/** Deletes an object, and returns its UID if the response has it. @throws ApiError */
+/**
+ * Deletes an object, and returns its UID if the response has it.
+ * @throws ApiError
+ */
 export async function deleteObject(
   server: Server,
   found: Omit<ResourceInfo, "object">,
@@ -41,6 +46,9 @@ export async function deleteObject(
     ...(graceSeconds < 0 ? {} : { gracePeriodSeconds: graceSeconds }),
     ...(dryRun === "server" ? { dryRun: ["All"] } : {}),
   };
-  const response = await server.request(getResourcePath(found), { method: "DELETE", body: options });
+  const response = await server.request(getResourcePath(found), {
+    method: "DELETE",
+    body: options,
+  });
   return response.kind === "Status" ? response.details?.uid : response.metadata?.uid;
 }

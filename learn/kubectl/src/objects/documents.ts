@@ -7,7 +7,9 @@ import { CommandError } from "../errors.ts";
 export const splitDocuments = (text: string): string[] =>
   text.split(/^---(?:[ \t].*)?$/m).filter((document) => /^[^#\n]*\S/m.test(document));
 
-/** The limits of request bodies don't apply here: a file may hold a List with any number of objects. */
+/**
+ * The limits of request bodies don't apply here: a file may hold a List with any number of objects.
+ */
 function readDocument(text: string): unknown {
   if (text.startsWith("{")) {
     try {
@@ -27,6 +29,8 @@ export function parse(document: string, source: string): unknown {
     return readDocument(document);
   } catch (error) {
     const reason = `yaml: ${errorMessage(error).split("\n")[0]}`;
-    throw new CommandError(`error parsing ${source}: error converting YAML to JSON: ${reason}`, 1, { cause: error });
+    throw new CommandError(`error parsing ${source}: error converting YAML to JSON: ${reason}`, 1, {
+      cause: error,
+    });
   }
 }

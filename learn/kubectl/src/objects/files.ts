@@ -22,7 +22,10 @@ export interface FileOptions {
 }
 
 /** Whether -f or -k was given. */
-export const hasFileArguments = ({ filename, kustomize }: Pick<FileOptions, "filename" | "kustomize">): boolean =>
+export const hasFileArguments = ({
+  filename,
+  kustomize,
+}: Pick<FileOptions, "filename" | "kustomize">): boolean =>
   filename.length > 0 || Boolean(kustomize);
 
 const EXTENSIONS = [".json", ".yaml", ".yml"];
@@ -32,7 +35,10 @@ interface Text {
   readonly text: string;
 }
 
-/** Reads the objects in the files that -f names. Those that can be read are returned even if others can't. */
+/**
+ * Reads the objects in the files that -f names. Those that can be read are returned even if others
+ * can't.
+ */
 export async function readFiles(
   env: Environment,
   kinds: Kinds,
@@ -46,7 +52,9 @@ export async function readFiles(
     for (const document of splitDocuments(text)) {
       try {
         for (const object of objectsOf(document, source))
-          found.push(inNamespace(await recognized(kinds, object, source), namespace, explicitNamespace));
+          found.push(
+            inNamespace(await recognized(kinds, object, source), namespace, explicitNamespace),
+          );
       } catch (error) {
         errors.push(error);
       }
@@ -58,7 +66,10 @@ export async function readFiles(
 }
 
 /** @throws CommandError if a file doesn't exist */
-export async function readTexts(env: Environment, { filename, kustomize, recursive }: FileOptions): Promise<Text[]> {
+export async function readTexts(
+  env: Environment,
+  { filename, kustomize, recursive }: FileOptions,
+): Promise<Text[]> {
   const { files, input } = env;
   if (kustomize) {
     if (filename.length > 0) throw new CommandError("only one of -f or -k can be specified");
@@ -76,17 +87,31 @@ export async function readTexts(env: Environment, { filename, kustomize, recursi
     for (const name of names.sort()) {
       const inner = `${path.replace(/\/$/, "")}/${name}`;
       const requested = EXTENSIONS.some((extension) => name.endsWith(extension));
-      texts.push(...((requested ? await read(inner) : undefined) ?? (recursive ? await readDirectory(inner) : undefined) ?? []));
+      texts.push(
+        ...((requested ? await read(inner) : undefined) ??
+          (recursive ? await readDirectory(inner) : undefined) ??
+          []),
+      );
     }
     return texts;
   };
   const texts: Text[] = [];
-  if (filename.filter((path) => path === "-").length > 1) throw new CommandError("standard input cannot be used for multiple arguments");
+  if (filename.filter((path) => path === "-").length > 1)
+    throw new CommandError("standard input cannot be used for multiple arguments");
   for (const path of filename) {
-    if (/^https?:\/\//.test(path)) throw new CommandError(`unable to read URL ${JSON.stringify(path)}: this kubectl can't download files`);
-    const found = path === "-" ? [{ source: "STDIN", text: await input() }] : ((await readDirectory(path)) ?? (await read(path)));
+    if (/^https?:\/\//.test(path))
+      throw new CommandError(
+        `unable to read URL ${JSON.stringify(path)}: this kubectl can't download files`,
+      );
+    const found =
+      path === "-"
+        ? [{ source: "STDIN", text: await input() }]
+        : ((await readDirectory(path)) ?? (await read(path)));
     if (!found) throw new CommandError(`the path ${JSON.stringify(path)} does not exist`);
-    if (found.length === 0) throw new CommandError(`error reading [${path}]: recognized file extensions are [${EXTENSIONS.join(" ")}]`);
+    if (found.length === 0)
+      throw new CommandError(
+        `error reading [${path}]: recognized file extensions are [${EXTENSIONS.join(" ")}]`,
+      );
     texts.push(...found);
   }
   return texts;
@@ -97,19 +122,30 @@ function objectsOf(document: string, source: string): KubeObject[] {
   return tree === null ? [] : objectsIn(tree, source);
 }
 
-/** Returns an object, or the items of a list. @throws CommandError */
+/**
+ * Returns an object, or the items of a list.
+ * @throws CommandError
+ */
 function objectsIn(tree: unknown, source: string): KubeObject[] {
-  if (!isObject(tree)) throw new CommandError(`unable to decode ${JSON.stringify(source)}: json: cannot unmarshal into Go value`);
+  if (!isObject(tree))
+    throw new CommandError(
+      `unable to decode ${JSON.stringify(source)}: json: cannot unmarshal into Go value`,
+    );
   const problem = (what: string) =>
-    new CommandError(`unable to decode ${JSON.stringify(source)}: Object '${what}' is missing in '${compactJson(tree)}'`);
+    new CommandError(
+      `unable to decode ${JSON.stringify(source)}: Object '${what}' is missing in '${compactJson(tree)}'`,
+    );
   if (!tree["kind"]) throw problem("Kind");
   if (!tree["apiVersion"]) throw problem("apiVersion");
   const { items } = tree;
   const kind = String(tree["kind"]);
-  if (!kind.endsWith("List") || !Array.isArray(items)) return [tree as unknown as KubeObject]; // its fields were checked above
+  // Its fields were checked above.
+  if (!kind.endsWith("List") || !Array.isArray(items)) return [tree as unknown as KubeObject];
   // The items of a typed list, such as a PodList, may leave out their type.
   const type = { apiVersion: tree["apiVersion"], kind: kind.slice(0, -"List".length) };
-  return items.flatMap((item) => objectsIn(isObject(item) && !item["kind"] ? { ...item, ...type } : item, source));
+  return items.flatMap((item) =>
+    objectsIn(isObject(item) && !item["kind"] ? { ...item, ...type } : item, source),
+  );
 }
 
 async function recognized(kinds: Kinds, object: KubeObject, source: string): Promise<ResourceInfo> {
@@ -122,5 +158,11 @@ async function recognized(kinds: Kinds, object: KubeObject, source: string): Pro
       `resource mapping not found for ${where}: no matches for kind ${quoted(name)} in version ${quoted(apiVersion)}\nensure CRDs are installed first`,
     );
   }
-  return { kind, namespace: metadata?.namespace, name: metadata?.name ?? "", object: { ...object, metadata: { ...metadata } }, source };
+  return {
+    kind,
+    namespace: metadata?.namespace,
+    name: metadata?.name ?? "",
+    object: { ...object, metadata: { ...metadata } },
+    source,
+  };
 }

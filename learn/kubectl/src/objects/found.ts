@@ -16,10 +16,13 @@ export interface ResourceInfo {
   readonly source?: string;
 }
 
-export const getResourcePath = ({ kind, namespace, name }: Omit<ResourceInfo, "object">, subresource?: string): string =>
-  resourcePath(kind, namespace, name, subresource);
+export const getResourcePath = (
+  { kind, namespace, name }: Omit<ResourceInfo, "object">,
+  subresource?: string,
+): string => resourcePath(kind, namespace, name, subresource);
 
-export const getApiVersion = ({ group, version }: Kind): string => (group === "" ? version : `${group}/${version}`);
+export const getApiVersion = ({ group, version }: Kind): string =>
+  group === "" ? version : `${group}/${version}`;
 
 /** "apps/v1, Resource=deployments" */
 const listName = (kind: Kind): string => `${getApiVersion(kind)}, Resource=${kind.resource}`;
@@ -32,24 +35,36 @@ export interface ReadOptions {
   readonly subresource?: string | undefined;
 }
 
-/** Reads one object. If it doesn't exist because its namespace doesn't, the error names the namespace. @throws ApiError */
+/**
+ * Reads one object. If it doesn't exist because its namespace doesn't, the error names the
+ * namespace.
+ * @throws ApiError
+ */
 export async function readOne<T = KubeObject>(
   server: Server,
   { kind, namespace, name }: Omit<ResourceInfo, "object">,
   { accept, query = {}, subresource }: ReadOptions = {},
 ): Promise<T> {
   try {
-    return await server.request<T>(resourcePath(kind, namespace, name, subresource), { query, ...(accept ? { accept } : {}) });
+    return await server.request<T>(resourcePath(kind, namespace, name, subresource), {
+      query,
+      ...(accept ? { accept } : {}),
+    });
   } catch (error) {
     if (isNotFound(error) && namespace && namespace !== "default") {
-      const missing = await server.request(`/api/v1/namespaces/${namespace}`).catch((other) => other);
+      const missing = await server
+        .request(`/api/v1/namespaces/${namespace}`)
+        .catch((other) => other);
       if (isNotFound(missing)) throw missing;
     }
     throw error;
   }
 }
 
-/** Reads a list, page by page. Each page is as the server has sent it. @throws ApiError */
+/**
+ * Reads a list, page by page. Each page is as the server has sent it.
+ * @throws ApiError
+ */
 export async function* readPages<T extends { metadata?: { continue?: string } }>(
   server: Server,
   { kind, namespace, selection }: Extract<ResourceQuery, { type: "many" }>,
@@ -67,7 +82,11 @@ export async function* readPages<T extends { metadata?: { continue?: string } }>
 }
 
 /** Adds the resource and selectors to a list error, as upstream does. */
-function listError(error: unknown, kind: Kind, { labelSelector = "", fieldSelector = "" }: Query): unknown {
+function listError(
+  error: unknown,
+  kind: Kind,
+  { labelSelector = "", fieldSelector = "" }: Query,
+): unknown {
   if (!isApiError(error, "BadRequest", "NotFound")) return error;
   const subject = JSON.stringify(listName(kind));
   error.status.message =
@@ -83,7 +102,10 @@ interface ObjectList {
   items?: KubeObject[] | null;
 }
 
-/** Reads all objects that the user has named. Those that can be read are returned even if others can't. */
+/**
+ * Reads all objects that the user has named. Those that can be read are returned even if others
+ * can't.
+ */
 export async function readAll(
   server: Server,
   requested: readonly ResourceQuery[],
@@ -93,7 +115,8 @@ export async function readAll(
   const errors: unknown[] = [];
   for (const each of requested) {
     try {
-      if (each.type === "one") found.push({ ...each, object: await readOne(server, each, options) });
+      if (each.type === "one")
+        found.push({ ...each, object: await readOne(server, each, options) });
       else
         for await (const { items } of readPages<ObjectList>(server, each, options))
           found.push(...(items ?? []).map((item) => ofList(each.kind, item)));
@@ -113,11 +136,21 @@ export const ofList = (kind: Kind, item: KubeObject): ResourceInfo => ({
   object: { apiVersion: getApiVersion(kind), kind: kind.kind, ...item },
 });
 
-/** Defaults a manifest's namespace to the command's. @throws CommandError if it conflicts with --namespace */
-export function inNamespace(found: ResourceInfo, namespace: string, enforced: boolean): ResourceInfo {
+/**
+ * Defaults a manifest's namespace to the command's.
+ * @throws CommandError if it conflicts with --namespace
+ */
+export function inNamespace(
+  found: ResourceInfo,
+  namespace: string,
+  enforced: boolean,
+): ResourceInfo {
   const { kind, object } = found;
   const objectNamespace = object.metadata?.namespace;
-  if (!kind.namespaced) return objectNamespace === undefined ? { ...found, namespace: undefined } : withNamespace(found, undefined);
+  if (!kind.namespaced)
+    return objectNamespace === undefined
+      ? { ...found, namespace: undefined }
+      : withNamespace(found, undefined);
   if (!objectNamespace) return withNamespace(found, namespace);
   if (enforced && objectNamespace !== namespace)
     throw new CommandError(

@@ -29,12 +29,22 @@ export type MetadataField = "labels" | "annotations";
 export type Outcome = (added: number, removed: number) => string;
 
 /** @throws CommandError if there is nothing to do */
-export function checkMetadataFlags({ flags }: MetadataCall, resources: readonly string[], { set, remove }: Pairs, what: string): void {
-  if (flags.list && flags.output !== "") throw new CommandError("--list and --output may not be specified together");
-  if (flags.all && flags.selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
-  if (flags.all && flags["field-selector"] !== "") throw new CommandError("cannot set --all and --field-selector at the same time");
+export function checkMetadataFlags(
+  { flags }: MetadataCall,
+  resources: readonly string[],
+  { set, remove }: Pairs,
+  what: string,
+): void {
+  if (flags.list && flags.output !== "")
+    throw new CommandError("--list and --output may not be specified together");
+  if (flags.all && flags.selector !== "")
+    throw new CommandError("cannot set --all and --selector at the same time");
+  if (flags.all && flags["field-selector"] !== "")
+    throw new CommandError("cannot set --all and --field-selector at the same time");
   if (resources.length === 0 && !hasFileArguments(flags))
-    throw new CommandError("one or more resources must be specified as <resource> <name> or <resource>/<name>");
+    throw new CommandError(
+      "one or more resources must be specified as <resource> <name> or <resource>/<name>",
+    );
   if (Object.keys(set).length === 0 && remove.length === 0 && !flags.list)
     throw new CommandError(`at least one ${what} update is required`);
 }
@@ -47,7 +57,11 @@ export async function changeMetadata(
     field,
     outcome,
     conflictError,
-  }: { field: MetadataField; outcome: Outcome; conflictError(taken: readonly [string, string][]): CommandError },
+  }: {
+    field: MetadataField;
+    outcome: Outcome;
+    conflictError(taken: readonly [string, string][]): CommandError;
+  },
 ): Promise<void> {
   const { flags, server } = call;
   const targets = await findTargets(call, resources, {
@@ -71,11 +85,13 @@ export async function changeMetadata(
     const added = Object.keys(pairs.set).filter((key) => before[key] !== pairs.set[key]).length;
     const removed = pairs.remove.filter((key) => before[key] !== undefined);
     if (field === "labels")
-      for (const key of pairs.remove) if (!removed.includes(key)) call.print(`label ${JSON.stringify(key)} not found.\n`);
+      for (const key of pairs.remove)
+        if (!removed.includes(key)) call.print(`label ${JSON.stringify(key)} not found.\n`);
     if (flags["dry-run"] !== "client" && (field === "annotations" || added + removed.length > 0)) {
       // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
       const patch: Record<string, any> = createMergePatch(found.object, object);
-      if (flags["resource-version"] !== "") patch["metadata"] = { ...patch["metadata"], resourceVersion: flags["resource-version"] };
+      if (flags["resource-version"] !== "")
+        patch["metadata"] = { ...patch["metadata"], resourceVersion: flags["resource-version"] };
       const written = await patchObject(server, found, "merge", patch, writeQuery(call));
       return report(field === "annotations" ? written : object, outcome(added, removed.length));
     }
@@ -91,7 +107,13 @@ function changed(object: KubeObject, field: MetadataField, { set, remove }: Pair
   return copy;
 }
 
-function list({ print }: MetadataCall, { object, kind, name }: ResourceInfo, single: boolean, field: MetadataField): void {
+function list(
+  { print }: MetadataCall,
+  { object, kind, name }: ResourceInfo,
+  single: boolean,
+  field: MetadataField,
+): void {
   if (!single) print(`Listing ${field} for ${kind.kind}.${kind.group}/${name}:\n`);
-  for (const [key, value] of Object.entries(object.metadata[field] ?? {})) print(`${single ? "" : " "}${key}=${value}\n`);
+  for (const [key, value] of Object.entries(object.metadata[field] ?? {}))
+    print(`${single ? "" : " "}${key}=${value}\n`);
 }

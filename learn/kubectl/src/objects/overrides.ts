@@ -4,7 +4,9 @@ import { CommandError } from "../errors.ts";
 import { text } from "../flags/flag.ts";
 import { parse } from "./documents.ts";
 
-export const OVERRIDE_FLAGS = { overrides: text("JSON that changes the generated object, as a merge patch.") };
+export const OVERRIDE_FLAGS = {
+  overrides: text("JSON that changes the generated object, as a merge patch."),
+};
 
 export function overridden(object: KubeObject, overrides: string): KubeObject {
   if (overrides === "") return object;

@@ -6,14 +6,23 @@ export interface Pairs {
   readonly remove: readonly string[];
 }
 
-const isPair = (arg: string): boolean => (arg.includes("=") && !arg.startsWith("=")) || (arg.endsWith("-") && arg !== "-");
+const isPair = (arg: string): boolean =>
+  (arg.includes("=") && !arg.startsWith("=")) || (arg.endsWith("-") && arg !== "-");
 
-/** Separates the arguments that name objects from the pairs that follow them. @throws CommandError */
-export function splitPairs(args: readonly string[], what: string): { resources: readonly string[]; pairs: readonly string[] } {
+/**
+ * Separates the arguments that name objects from the pairs that follow them.
+ * @throws CommandError
+ */
+export function splitPairs(
+  args: readonly string[],
+  what: string,
+): { resources: readonly string[]; pairs: readonly string[] } {
   const first = args.findIndex(isPair);
   if (first < 0) return { resources: args, pairs: [] };
   const pairs = args.slice(first);
   if (!pairs.every(isPair))
-    throw new CommandError(`all resources must be specified before ${what} changes: ${pairs.find((arg) => !isPair(arg))}`);
+    throw new CommandError(
+      `all resources must be specified before ${what} changes: ${pairs.find((arg) => !isPair(arg))}`,
+    );
   return { resources: args.slice(0, first), pairs };
 }

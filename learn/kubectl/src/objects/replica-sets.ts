@@ -1,4 +1,11 @@
-import { cloneJson, type Deployment, jsonEqual, type PodTemplateSpec, type ReplicaSet, type Stored } from "@flotilla/api";
+import {
+  cloneJson,
+  type Deployment,
+  jsonEqual,
+  type PodTemplateSpec,
+  type ReplicaSet,
+  type Stored,
+} from "@flotilla/api";
 import type { Query } from "../server/server.ts";
 import { selectorText } from "./selector-text.ts";
 
@@ -18,16 +25,25 @@ export async function findReplicaSets(
   { metadata, spec }: Deployment,
 ): Promise<ReplicaSets> {
   const labelSelector = selectorText(spec?.selector);
-  const sets = await read.list<Stored<ReplicaSet>>(`/apis/apps/v1/namespaces/${metadata.namespace}/replicasets`, { labelSelector });
-  const owned = sets.filter((set) => set.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
-  const byAge = owned.toSorted((a, b) => (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1));
+  const sets = await read.list<Stored<ReplicaSet>>(
+    `/apis/apps/v1/namespaces/${metadata.namespace}/replicasets`,
+    { labelSelector },
+  );
+  const owned = sets.filter((set) =>
+    set.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid),
+  );
+  const byAge = owned.toSorted((a, b) =>
+    a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1,
+  );
   const newest = byAge.find((set) => sameTemplate(set.spec?.template, spec?.template));
   return { old: owned.filter((set) => set !== newest), newest };
 }
 
 /** Whether two templates are equal, ignoring the pod-template-hash label. */
-export const sameTemplate = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>
-  jsonEqual(withoutHash(a), withoutHash(b));
+export const sameTemplate = (
+  a: PodTemplateSpec | undefined,
+  b: PodTemplateSpec | undefined,
+): boolean => jsonEqual(withoutHash(a), withoutHash(b));
 
 export function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec | undefined {
   const copy = cloneJson(template);
@@ -35,4 +51,5 @@ export function withoutHash(template: PodTemplateSpec | undefined): PodTemplateS
   return copy;
 }
 
-export const getRevision = ({ metadata }: ReplicaSet): number => Number(metadata.annotations?.[REVISION] ?? Number.NaN);
+export const getRevision = ({ metadata }: ReplicaSet): number =>
+  Number(metadata.annotations?.[REVISION] ?? Number.NaN);

@@ -2,22 +2,36 @@ import type { LabelSelector } from "@flotilla/api";
 import { parseRequirements } from "@flotilla/api/label-selector-parser.ts";
 import { CommandError } from "../errors.ts";
 
-const OPERATORS: Record<string, string> = { in: "In", notin: "NotIn", "!=": "NotIn", exists: "Exists", "!": "DoesNotExist" };
+const OPERATORS: Record<string, string> = {
+  in: "In",
+  notin: "NotIn",
+  "!=": "NotIn",
+  exists: "Exists",
+  "!": "DoesNotExist",
+};
 
-/** Parses a selector such as "app=web,tier in (a,b)". @throws CommandError */
+/**
+ * Parses a selector such as "app=web,tier in (a,b)".
+ * @throws CommandError
+ */
 export function parseSelector(text: string): LabelSelector {
   const requirements = parseRequirements(text);
   if (typeof requirements === "string")
-    throw new CommandError(`couldn't parse the selector string ${JSON.stringify(text)}: ${requirements}`);
+    throw new CommandError(
+      `couldn't parse the selector string ${JSON.stringify(text)}: ${requirements}`,
+    );
   const equal = requirements.filter(({ operator }) => operator === "=" || operator === "==");
   const others = requirements.filter((each) => !equal.includes(each));
   const expressions = others.map(({ key, operator, values }) => {
     const name = OPERATORS[operator];
-    if (name === undefined) throw new CommandError(`${JSON.stringify(operator)} is not a valid label selector operator`);
+    if (name === undefined)
+      throw new CommandError(`${JSON.stringify(operator)} is not a valid label selector operator`);
     return { key, operator: name, ...(values.length > 0 ? { values: [...values] } : {}) };
   });
   return {
-    ...(equal.length > 0 ? { matchLabels: Object.fromEntries(equal.map(({ key, values }) => [key, values.join()])) } : {}),
+    ...(equal.length > 0
+      ? { matchLabels: Object.fromEntries(equal.map(({ key, values }) => [key, values.join()])) }
+      : {}),
     ...(expressions.length > 0 ? { matchExpressions: expressions } : {}),
   };
 }

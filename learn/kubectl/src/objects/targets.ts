@@ -12,7 +12,9 @@ export interface Targets {
   readonly single: boolean;
 }
 
-type TargetCall = Pick<Call, "env" | "server" | "kinds" | "namespace" | "context"> & { readonly flags: FileOptions };
+type TargetCall = Pick<Call, "env" | "server" | "kinds" | "namespace" | "context"> & {
+  readonly flags: FileOptions;
+};
 
 /** Fetches the live objects that a command's arguments or manifests name. */
 export async function findTargets(
@@ -42,7 +44,10 @@ export async function findTargets(
 }
 
 /** Calls `visit` for each object, and throws the collected errors at the end. */
-export async function forEach({ found, errors }: Targets, visit: (found: ResourceInfo) => Promise<void>): Promise<void> {
+export async function forEach(
+  { found, errors }: Targets,
+  visit: (found: ResourceInfo) => Promise<void>,
+): Promise<void> {
   const failed = [...errors];
   for (const each of found) {
     try {

@@ -4,7 +4,13 @@ import type { Call } from "../command.ts";
 import { CommandError, formatError } from "../errors.ts";
 import { bool, type Flag, text } from "../flags/flag.ts";
 import { quote } from "../print/go-text.ts";
-import { createPrinter, formatObjectName, type MemberOrder, OUTPUT_FLAGS, type OutputFlags } from "../print/output.ts";
+import {
+  createPrinter,
+  formatObjectName,
+  type MemberOrder,
+  OUTPUT_FLAGS,
+  type OutputFlags,
+} from "../print/output.ts";
 import type { Query, Server } from "../server/server.ts";
 import { getResourcePath, type ResourceInfo } from "./found.ts";
 
@@ -17,7 +23,9 @@ const dryRun: Flag<DryRun> = {
   help: "client only prints what would be sent. server submits the request without persisting it.",
   parse(value) {
     if (value === "none" || value === "client" || value === "server") return value;
-    throw new CommandError(`Invalid dry-run value (${value}). Must be "none", "server", or "client".`);
+    throw new CommandError(
+      `Invalid dry-run value (${value}). Must be "none", "server", or "client".`,
+    );
   },
 };
 
@@ -32,7 +40,9 @@ const validate: Flag<Validation> = {
     if (/^(strict|1|t|true)$/i.test(value)) return "Strict";
     if (/^(ignore|0|f|false)$/i.test(value)) return "Ignore";
     if (value === "warn") return "Warn";
-    throw new CommandError(`invalid - validate option ${quote(value)}; must be one of: strict (or true), warn, ignore (or false)`);
+    throw new CommandError(
+      `invalid - validate option ${quote(value)}; must be one of: strict (or true), warn, ignore (or false)`,
+    );
   },
 };
 
@@ -42,7 +52,11 @@ export const VALIDATE = { validate };
 export const writeFlags = (fieldManager: string) => ({
   ...OUTPUT_FLAGS,
   "dry-run": dryRun,
-  "field-manager": text("The name of the manager used to track field ownership.", undefined, fieldManager),
+  "field-manager": text(
+    "The name of the manager used to track field ownership.",
+    undefined,
+    fieldManager,
+  ),
 });
 
 /** For commands that create objects. */
@@ -66,7 +80,11 @@ export const writeQuery = ({ flags }: Pick<WriteCall, "flags">): Query => ({
   dryRun: flags["dry-run"] === "server" ? "All" : undefined,
 });
 
-const SUFFIXES: Record<DryRun, string> = { none: "", client: " (dry run)", server: " (server dry run)" };
+const SUFFIXES: Record<DryRun, string> = {
+  none: "",
+  client: " (dry run)",
+  server: " (server dry run)",
+};
 
 /** Returns a function that prints the operation on an object, or the object itself if -o is set. */
 export async function resultPrinter(
@@ -75,23 +93,36 @@ export async function resultPrinter(
 ): Promise<(object: KubeObject, operation: string) => void> {
   if (flags.output === "" && flags.template === "")
     return (object, operation) =>
-      print(`${formatObjectName(object)}${operation === "" ? "" : ` ${operation}`}${SUFFIXES[flags["dry-run"]]}\n`);
+      print(
+        `${formatObjectName(object)}${operation === "" ? "" : ` ${operation}`}${SUFFIXES[flags["dry-run"]]}\n`,
+      );
   const printer = await createPrinter(flags, env.files, [], order);
   return (object) => print(printer(object));
 }
 
 /** Whether -o selects entire objects rather than a summary of the operation. */
-export const printsObjects = ({ flags: { output } }: WriteCall): boolean => output !== "" && output !== "name";
+export const printsObjects = ({ flags: { output } }: WriteCall): boolean =>
+  output !== "" && output !== "name";
 
 /** Adds the operation and the source file to an error. */
 export function withSource(error: unknown, verb: string, source: string | undefined): unknown {
   if (!source) return error;
   const message = `error when ${verb} ${quote(source)}: ${formatError(error)}`;
-  return error instanceof ApiError ? new ApiError({ ...error.status, message }) : new CommandError(message);
+  return error instanceof ApiError
+    ? new ApiError({ ...error.status, message })
+    : new CommandError(message);
 }
 
-export const createObject = (server: Server, { kind, namespace, object }: ResourceInfo, query: Query): Promise<KubeObject> =>
-  server.request(resourcePath(kind, namespace), { method: "POST", body: withoutResourceVersion(object), query });
+export const createObject = (
+  server: Server,
+  { kind, namespace, object }: ResourceInfo,
+  query: Query,
+): Promise<KubeObject> =>
+  server.request(resourcePath(kind, namespace), {
+    method: "POST",
+    body: withoutResourceVersion(object),
+    query,
+  });
 
 /** As upstream, this lets the output of `kubectl get` be created again. */
 function withoutResourceVersion(object: KubeObject): KubeObject {
@@ -115,4 +146,9 @@ export const patchObject = (
   query: Query,
   subresource?: string,
 ): Promise<KubeObject> =>
-  server.request(getResourcePath(found, subresource), { method: "PATCH", body: patch, contentType: PATCH_TYPES[type], query });
+  server.request(getResourcePath(found, subresource), {
+    method: "PATCH",
+    body: patch,
+    contentType: PATCH_TYPES[type],
+    query,
+  });

@@ -9,18 +9,27 @@ const namesOf = (containers: readonly { name: string }[] | undefined, suffix = "
   (containers ?? []).map(({ name }) => name + suffix);
 
 export const hasSeveral = ({ spec }: Pod): boolean =>
-  spec.containers.length > 1 || Boolean(spec?.initContainers?.length || spec?.ephemeralContainers?.length);
+  spec.containers.length > 1 ||
+  Boolean(spec?.initContainers?.length || spec?.ephemeralContainers?.length);
 
 /** "web, debugger (ephem), setup (init)" */
 const listOf = ({ spec }: Pod): string =>
-  [...namesOf(spec?.containers), ...namesOf(spec?.ephemeralContainers, " (ephem)"), ...namesOf(spec?.initContainers, " (init)")].join(", ");
+  [
+    ...namesOf(spec?.containers),
+    ...namesOf(spec?.ephemeralContainers, " (ephem)"),
+    ...namesOf(spec?.initContainers, " (init)"),
+  ].join(", ");
 
 /**
  * Returns the name of the requested or default container.
  * @param notify called with a message if one of several containers was chosen by default
  * @throws CommandError if there is no such container
  */
-export function resolveContainer(pod: Pod, requested: string, notify: (text: string) => void): string {
+export function resolveContainer(
+  pod: Pod,
+  requested: string,
+  notify: (text: string) => void,
+): string {
   const { spec, metadata } = pod;
   const name = requested || metadata.annotations?.[DEFAULT_CONTAINER] || "";
   if (name === "") {
@@ -28,7 +37,12 @@ export function resolveContainer(pod: Pod, requested: string, notify: (text: str
     if (hasSeveral(pod)) notify(`Defaulted container ${quote(first)} out of: ${listOf(pod)}\n`);
     return first;
   }
-  const all = [spec?.containers, spec?.initContainers, spec?.ephemeralContainers].flatMap((containers) => namesOf(containers));
-  if (!all.includes(name)) throw new CommandError(`container ${name} is not valid for pod ${metadata.name} out of: ${listOf(pod)}`);
+  const all = [spec?.containers, spec?.initContainers, spec?.ephemeralContainers].flatMap(
+    (containers) => namesOf(containers),
+  );
+  if (!all.includes(name))
+    throw new CommandError(
+      `container ${name} is not valid for pod ${metadata.name} out of: ${listOf(pod)}`,
+    );
   return name;
 }

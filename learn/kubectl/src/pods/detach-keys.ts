@@ -2,7 +2,10 @@ import { CommandError } from "../errors.ts";
 
 const CONTROL = 0x40;
 
-/** Parses keys such as "ctrl-p,ctrl-q" or "x". @throws CommandError */
+/**
+ * Parses keys such as "ctrl-p,ctrl-q" or "x".
+ * @throws CommandError
+ */
 export function parseDetachKeys(text: string): Uint8Array {
   const keys = text.split(",").map((key) => {
     const [, control] = /^ctrl-([a-z@[\\\]^_])$/.exec(key) ?? [];

@@ -13,9 +13,19 @@ type FindCall = Pick<Call, "server" | "kinds" | "namespace" | "env">;
 
 const POLL_MS = 200;
 
-/** Reads the object that "web-1", "pod/web-1" or "deployment/web" names. @throws ApiError */
-export async function namedObject({ server, kinds, namespace }: FindCall, name: string): Promise<ResourceInfo> {
-  const requested = await select(kinds, readArguments([name.includes("/") ? name : `pods/${name}`]), { namespace });
+/**
+ * Reads the object that "web-1", "pod/web-1" or "deployment/web" names.
+ * @throws ApiError
+ */
+export async function namedObject(
+  { server, kinds, namespace }: FindCall,
+  name: string,
+): Promise<ResourceInfo> {
+  const requested = await select(
+    kinds,
+    readArguments([name.includes("/") ? name : `pods/${name}`]),
+    { namespace },
+  );
   const { found, errors } = await readAll(server, requested);
   if (!isNonEmpty(found)) throw errors[0];
   return found[0];
@@ -32,14 +42,21 @@ export async function findPods(
   what: string,
 ): Promise<NonEmpty<Stored<Pod>>> {
   if (kind.kind === "Pod") return [object as Stored<Pod>];
-  const selector = (object["spec"] as { selector?: LabelSelector & Record<string, string> } | undefined)?.selector;
-  if (!selector) throw new CommandError(`cannot ${what} ${kind.kind}: selector for ${kind.kind} not implemented`);
+  const selector = (
+    object["spec"] as { selector?: LabelSelector & Record<string, string> } | undefined
+  )?.selector;
+  if (!selector)
+    throw new CommandError(
+      `cannot ${what} ${kind.kind}: selector for ${kind.kind} not implemented`,
+    );
   const isPlain = kind.kind === "Service" || kind.kind === "ReplicationController";
   const labelSelector = selectorText(isPlain ? { matchLabels: selector } : selector);
   const leftMs = deadline(call.env, timeoutMs);
   for (;;) {
     const path = `/api/v1/namespaces/${object.metadata.namespace}/pods`;
-    const { items = [] } = await call.server.request<{ items?: Stored<Pod>[] }>(path, { query: { labelSelector } });
+    const { items = [] } = await call.server.request<{ items?: Stored<Pod>[] }>(path, {
+      query: { labelSelector },
+    });
     if (isNonEmpty(items)) return items.sort(byPreference);
     if (leftMs() <= 0) throw new CommandError("timed out waiting for the condition");
     await sleep(call.env.clock, POLL_MS, call.env.signal);
@@ -48,12 +65,20 @@ export async function findPods(
 
 /** Pods that are ready come first, and among them the oldest. */
 function byPreference(a: Stored<Pod>, b: Stored<Pod>): number {
-  const rank = (pod: Pod) => Number(!pod.spec?.nodeName) * 4 + Number(pod.status?.phase !== "Running") * 2 + Number(!isPodReady(pod));
-  return rank(a) - rank(b) || Date.parse(a.metadata.creationTimestamp) - Date.parse(b.metadata.creationTimestamp);
+  const rank = (pod: Pod) =>
+    Number(!pod.spec?.nodeName) * 4 +
+    Number(pod.status?.phase !== "Running") * 2 +
+    Number(!isPodReady(pod));
+  return (
+    rank(a) - rank(b) ||
+    Date.parse(a.metadata.creationTimestamp) - Date.parse(b.metadata.creationTimestamp)
+  );
 }
 
 /** The errors of `kubectl logs` also name the namespace. */
 export const inNamespace = (error: unknown, namespace: string): unknown =>
   isNotFound(error)
-    ? new CommandError(`error from server (NotFound): ${formatError(error)} in namespace ${JSON.stringify(namespace)}`)
+    ? new CommandError(
+        `error from server (NotFound): ${formatError(error)} in namespace ${JSON.stringify(namespace)}`,
+      )
     : error;

@@ -35,7 +35,10 @@ test("pod ports can be given by number or name", () => {
     { local: 0, remote: 8080 },
     { local: 8080, remote: 8080 },
   ]);
-  assert.throws(() => portsOfPod(["1:nothing"], POD), /Pod 'web-1' does not have a named port 'nothing'/);
+  assert.throws(
+    () => portsOfPod(["1:nothing"], POD),
+    /Pod 'web-1' does not have a named port 'nothing'/,
+  );
   assert.throws(() => portsOfPod(["5353:dns"], POD), /UDP protocol is not supported for dns/);
   assert.throws(() => portsOfPod(["x:80"], POD), /error parsing local port 'x'/);
   assert.throws(() => portsOfPod(["80:"], POD), /remote port cannot be empty/);
@@ -47,6 +50,12 @@ test("Service ports map to their target ports", () => {
     { local: 8081, remote: 9090 },
     { local: 80, remote: 8080 },
   ]);
-  assert.throws(() => portsOfService([":82"], SERVICE, POD), /Service web does not have a service port 82/);
-  assert.throws(() => portsOfService([":x"], SERVICE, POD), /Service 'web' does not have a named port 'x'/);
+  assert.throws(
+    () => portsOfService([":82"], SERVICE, POD),
+    /Service web does not have a service port 82/,
+  );
+  assert.throws(
+    () => portsOfService([":x"], SERVICE, POD),
+    /Service 'web' does not have a named port 'x'/,
+  );
 });

@@ -9,7 +9,10 @@ export interface PortPair {
   readonly remote: number;
 }
 
-/** Resolves port specs such as "8080:http", ":80" and "80" for a pod. @throws CommandError */
+/**
+ * Resolves port specs such as "8080:http", ":80" and "80" for a pod.
+ * @throws CommandError
+ */
 export function portsOfPod(requested: readonly string[], pod: Pod): PortPair[] {
   const declared = containersOf(pod).flatMap(({ ports = [] }) =>
     ports.map(({ containerPort, protocol }) => ({ port: containerPort, protocol })),
@@ -22,17 +25,26 @@ export function portsOfPod(requested: readonly string[], pod: Pod): PortPair[] {
   });
 }
 
-/** Resolves port specs for a Service, mapping them to the pod's target ports. @throws CommandError */
-export function portsOfService(requested: readonly string[], { metadata, spec }: Service, pod: Pod): PortPair[] {
+/**
+ * Resolves port specs for a Service, mapping them to the pod's target ports.
+ * @throws CommandError
+ */
+export function portsOfService(
+  requested: readonly string[],
+  { metadata, spec }: Service,
+  pod: Pod,
+): PortPair[] {
   const declared = spec?.ports ?? [];
   return requested.map((text) => {
     const [local, remote] = split(text);
     const named = declared.find(({ name }) => name === remote);
     const number = isNumber(remote) ? Number(remote) : named?.port;
-    if (number === undefined) throw new CommandError(`Service '${metadata.name}' does not have a named port '${remote}'`);
+    if (number === undefined)
+      throw new CommandError(`Service '${metadata.name}' does not have a named port '${remote}'`);
     const port = checked(number, remote, declared);
     const found = declared.find((one) => one.port === port);
-    if (!found) throw new CommandError(`Service ${metadata.name} does not have a service port ${port}`);
+    if (!found)
+      throw new CommandError(`Service ${metadata.name} does not have a service port ${port}`);
     const { targetPort } = found;
     const target =
       spec?.clusterIP === "None" || !targetPort
@@ -51,20 +63,31 @@ function split(text: string): [local: string, remote: string] {
   return hasLength(parts, 2) ? parts : [beforeFirst(text, ":"), beforeFirst(text, ":")];
 }
 
-const containersOf = ({ spec }: Pod): Container[] => [...spec.containers, ...(spec.initContainers ?? [])];
+const containersOf = ({ spec }: Pod): Container[] => [
+  ...spec.containers,
+  ...(spec.initContainers ?? []),
+];
 
 function namedPort(pod: Pod, name: string): number {
   const found = containersOf(pod)
     .flatMap(({ ports = [] }) => ports)
     .find((port) => port.name === name);
-  if (!found) throw new CommandError(`Pod '${pod.metadata.name}' does not have a named port '${name}'`);
+  if (!found)
+    throw new CommandError(`Pod '${pod.metadata.name}' does not have a named port '${name}'`);
   return found.containerPort;
 }
 
 /** @throws CommandError if the port is UDP only */
-function checked(port: number, shown: string, declared: readonly { port: number; protocol?: string | undefined }[]): number {
-  const protocols = declared.filter((one) => one.port === port).map(({ protocol = "TCP" }) => protocol);
-  if (protocols.includes("UDP") && !protocols.includes("TCP")) throw new CommandError(`UDP protocol is not supported for ${shown}`);
+function checked(
+  port: number,
+  shown: string,
+  declared: readonly { port: number; protocol?: string | undefined }[],
+): number {
+  const protocols = declared
+    .filter((one) => one.port === port)
+    .map(({ protocol = "TCP" }) => protocol);
+  if (protocols.includes("UDP") && !protocols.includes("TCP"))
+    throw new CommandError(`UDP protocol is not supported for ${shown}`);
   return port;
 }
 

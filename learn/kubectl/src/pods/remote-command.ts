@@ -1,4 +1,7 @@
-/** The exec and attach client, over a WebSocket with the v5.channel.k8s.io protocol: a message's first byte is its channel. */
+/**
+ * The exec and attach client, over a WebSocket with the v5.channel.k8s.io protocol: a message's
+ * first byte is its channel.
+ */
 import type { Status } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 import type { Call } from "../command.ts";
@@ -24,7 +27,10 @@ export interface RemoteOptions {
   readonly detachKeys?: Uint8Array;
 }
 
-/** Resolves when the process exits with code 0 or the user detaches. @throws PlainError with the exit code */
+/**
+ * Resolves when the process exits with code 0 or the user detaches.
+ * @throws PlainError with the exit code
+ */
 export async function runRemote(
   { env, server }: Pick<Call, "env" | "server">,
   { path, query, command, stdin, detachKeys }: RemoteOptions,
@@ -32,7 +38,11 @@ export async function runRemote(
   const parameters = new URLSearchParams();
   for (const arg of command) parameters.append("command", arg);
   const repeated = command.length > 0 ? `?${parameters}` : "";
-  const channel = await server.upgrade(path + repeated, { ...query, stdin: stdin || undefined, stdout: true, stderr: true }, PROTOCOLS);
+  const channel = await server.upgrade(
+    path + repeated,
+    { ...query, stdin: stdin || undefined, stdout: true, stderr: true },
+    PROTOCOLS,
+  );
   const stop = () => channel.close();
   env.signal.addEventListener("abort", stop);
   const release = stdin && query["tty"] ? env.terminal?.enterRawMode() : undefined;
@@ -43,8 +53,10 @@ export async function runRemote(
     for await (const message of channel.messages) {
       const content = message.subarray(1);
       if (message[0] === STDOUT && content.length > 0) env.print(content);
-      else if (message[0] === STDERR && content.length > 0) env.printErr(new TextDecoder().decode(content));
-      else if (message[0] === RESULT && content.length > 0) result = readJson<Status>(new TextDecoder().decode(content));
+      else if (message[0] === STDERR && content.length > 0)
+        env.printErr(new TextDecoder().decode(content));
+      else if (message[0] === RESULT && content.length > 0)
+        result = readJson<Status>(new TextDecoder().decode(content));
     }
   } finally {
     env.signal.removeEventListener("abort", stop);
@@ -54,7 +66,10 @@ export async function runRemote(
   if (result?.status === "Failure") throw failure(result);
 }
 
-/** Forwards keys until the detach sequence is typed. As upstream, a partial match is buffered until the next key. */
+/**
+ * Forwards keys until the detach sequence is typed. As upstream, a partial match is buffered until
+ * the next key.
+ */
 async function* untilDetached(
   keys: AsyncIterable<Uint8Array> | undefined,
   sequence: Uint8Array,
@@ -74,12 +89,18 @@ async function* untilDetached(
   }
 }
 
-async function sendInput(keys: AsyncIterable<Uint8Array> | undefined, channel: { send(message: Uint8Array): void }): Promise<void> {
-  if (keys) for await (const chunk of keys) channel.send(concatBytes([Uint8Array.of(STDIN), chunk]));
+async function sendInput(
+  keys: AsyncIterable<Uint8Array> | undefined,
+  channel: { send(message: Uint8Array): void },
+): Promise<void> {
+  if (keys)
+    for await (const chunk of keys) channel.send(concatBytes([Uint8Array.of(STDIN), chunk]));
   channel.send(Uint8Array.from([CLOSE, STDIN]));
 }
 
 function failure({ message = "", details }: Status): CommandError {
   const code = details?.causes?.find(({ reason }) => reason === "ExitCode")?.message;
-  return code === undefined ? new CommandError(message) : new PlainError(`command terminated with exit code ${code}`, Number(code));
+  return code === undefined
+    ? new CommandError(message)
+    : new PlainError(`command terminated with exit code ${code}`, Number(code));
 }

@@ -6,7 +6,11 @@ import { type GoNumber, getGoType, toGoNumber } from "./go-values.ts";
 /** Like fmt.Sprint: adds a space between two values if neither is a string. */
 export const sprint = (values: readonly unknown[]): string =>
   values
-    .map((value, at) => (at > 0 && typeof value !== "string" && typeof values[at - 1] !== "string" ? " " : "") + goText(value))
+    .map(
+      (value, at) =>
+        (at > 0 && typeof value !== "string" && typeof values[at - 1] !== "string" ? " " : "") +
+        goText(value),
+    )
     .join("");
 
 /** "%-8.2f" */
@@ -34,35 +38,57 @@ export function printf(format: string, ...values: unknown[]): string {
   };
   const text = format.replace(
     VERB,
-    (_, flags: string, first?: string, width?: string, precision?: string, second?: string, letter?: string) => {
+    (
+      _,
+      flags: string,
+      first?: string,
+      width?: string,
+      precision?: string,
+      second?: string,
+      letter?: string,
+    ) => {
       jump(first);
       const widthValue = star(width) ?? 0;
       const precisionValue = star(precision);
       jump(second);
       if (letter === undefined) return "%!(NOVERB)";
       if (letter === "%") return "%";
-      if (next < 0 || next >= values.length) return isReordered ? `%!${letter}(BADINDEX)` : `%!${letter}(MISSING)`;
+      if (next < 0 || next >= values.length)
+        return isReordered ? `%!${letter}(BADINDEX)` : `%!${letter}(MISSING)`;
       const isLeft = flags.includes("-") || widthValue < 0;
       return formatted(
         values[next++],
-        { letter, flags: isLeft ? `-${flags}`.replaceAll("0", "") : flags, width: Math.abs(widthValue), precision: precisionValue },
+        {
+          letter,
+          flags: isLeft ? `-${flags}`.replaceAll("0", "") : flags,
+          width: Math.abs(widthValue),
+          precision: precisionValue,
+        },
         0,
       );
     },
   );
   if (isReordered || next >= values.length) return text;
-  const extra = values.slice(next).map((value) => (value === null ? "<nil>" : `${getGoType(value)}=${goText(value)}`));
+  const extra = values
+    .slice(next)
+    .map((value) => (value === null ? "<nil>" : `${getGoType(value)}=${goText(value)}`));
   return `${text}%!(EXTRA ${extra.join(", ")})`;
 }
 
 function formatted(value: unknown, verb: Verb, depth: number): string {
   const { letter, flags } = verb;
   if (letter === "T") return padded(value === null ? "<nil>" : getGoType(value), verb);
-  if (value === null || value === undefined) return depth > 0 || letter === "v" ? padded("<nil>", verb) : `%!${letter}(<nil>)`;
+  if (value === null || value === undefined)
+    return depth > 0 || letter === "v" ? padded("<nil>", verb) : `%!${letter}(<nil>)`;
   if (letter === "v" && flags.includes("#")) return padded(goSource(value), verb);
-  if (Array.isArray(value)) return `[${value.map((item) => formatted(item, verb, depth + 1)).join(" ")}]`;
+  if (Array.isArray(value))
+    return `[${value.map((item) => formatted(item, verb, depth + 1)).join(" ")}]`;
   const number = toGoNumber(value);
-  const text = number ? numberText(number, verb) : typeof value === "string" ? stringText(value, verb) : undefined;
+  const text = number
+    ? numberText(number, verb)
+    : typeof value === "string"
+      ? stringText(value, verb)
+      : undefined;
   if (text !== undefined) return text;
   if (typeof value === "boolean" && /[tv]/.test(letter)) return padded(String(value), verb);
   if (isObject(value) && !number) {
@@ -85,9 +111,15 @@ function stringText(value: string, verb: Verb): string | undefined {
   const { letter, flags, precision } = verb;
   const text = precision === undefined ? value : [...value].slice(0, precision).join("");
   if (letter === "s" || letter === "v") return padded(text, verb);
-  if (letter === "q") return padded(flags.includes("#") && !/[`\x00-\x08\x0a-\x1f\x7f]/.test(text) ? `\`${text}\`` : quote(text), verb);
+  if (letter === "q")
+    return padded(
+      flags.includes("#") && !/[`\x00-\x08\x0a-\x1f\x7f]/.test(text) ? `\`${text}\`` : quote(text),
+      verb,
+    );
   if (letter !== "x" && letter !== "X") return undefined;
-  const bytes = [...new TextEncoder().encode(value).slice(0, precision)].map((byte) => byte.toString(16).padStart(2, "0"));
+  const bytes = [...new TextEncoder().encode(value).slice(0, precision)].map((byte) =>
+    byte.toString(16).padStart(2, "0"),
+  );
   const hex = (flags.includes("#") ? "0x" : "") + bytes.join(flags.includes(" ") ? " " : "");
   return padded(letter === "X" ? hex.toUpperCase() : hex, verb);
 }
@@ -97,7 +129,13 @@ type Numeric = Pick<GoNumber, "type"> & { readonly value: number | bigint };
 function numberText({ value, type }: Numeric, verb: Verb): string | undefined {
   const text = type === "float64" ? floatIn(Number(value), verb) : integerIn(value, verb);
   if (text === undefined) return undefined;
-  const sign = text.startsWith("-") ? "" : verb.flags.includes("+") ? "+" : verb.flags.includes(" ") ? " " : "";
+  const sign = text.startsWith("-")
+    ? ""
+    : verb.flags.includes("+")
+      ? "+"
+      : verb.flags.includes(" ")
+        ? " "
+        : "";
   return padded(/[cqU]/.test(verb.letter) ? text : sign + text, verb);
 }
 
@@ -111,15 +149,21 @@ const BASES: Record<string, readonly [base: number, prefix: string]> = {
   X: [16, "0X"],
 };
 
-function integerIn(value: number | bigint, { letter, flags, precision = 0 }: Verb): string | undefined {
+function integerIn(
+  value: number | bigint,
+  { letter, flags, precision = 0 }: Verb,
+): string | undefined {
   const char = () => String.fromCodePoint(Number(value));
   if (letter === "c") return char();
-  if (letter === "q") return `'${quote(char()).slice(1, -1).replace('\\"', '"').replace("'", "\\'")}'`;
+  if (letter === "q")
+    return `'${quote(char()).slice(1, -1).replace('\\"', '"').replace("'", "\\'")}'`;
   if (letter === "U") return `U+${value.toString(16).toUpperCase().padStart(4, "0")}`;
   const [base, prefix] = BASES[letter] ?? [];
   if (base === undefined) return undefined;
   const digits = value.toString(base).replace("-", "").padStart(precision, "0");
-  const shown = (letter === "O" ? "0o" : flags.includes("#") ? prefix : "") + (letter === "X" ? digits.toUpperCase() : digits);
+  const shown =
+    (letter === "O" ? "0o" : flags.includes("#") ? prefix : "") +
+    (letter === "X" ? digits.toUpperCase() : digits);
   return value < 0 ? `-${shown}` : shown;
 }
 

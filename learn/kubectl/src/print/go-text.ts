@@ -6,7 +6,8 @@ export function goText(value: unknown): string {
   if (value === null || value === undefined) return "<nil>";
   if (Array.isArray(value)) return `[${value.map(goText).join(" ")}]`;
   const number = toGoNumber(value);
-  if (number) return number.type === "float64" ? floatText(Number(number.value)) : String(number.value);
+  if (number)
+    return number.type === "float64" ? floatText(Number(number.value)) : String(number.value);
   if (!isObject(value)) return String(value);
   const members = Object.keys(value).sort();
   return `map[${members.map((name) => `${name}:${goText(value[name])}`).join(" ")}]`;
@@ -30,15 +31,19 @@ const MAX_DIGITS = 6;
  * @param precision how many digits it has at most. Without it, as many as needed
  */
 export function floatText(value: number, precision?: number): string {
-  const [digits = "", exponent = ""] = value.toExponential(precision === undefined ? undefined : Math.max(0, precision - 1)).split("e");
+  const [digits = "", exponent = ""] = value
+    .toExponential(precision === undefined ? undefined : Math.max(0, precision - 1))
+    .split("e");
   const short = digits.includes(".") ? digits.replace(/\.?0+$/, "") : digits;
   const power = Number(exponent);
-  if (power >= -4 && power < (precision === undefined ? MAX_DIGITS : precision || 1)) return String(Number(`${short}e${power}`));
+  if (power >= -4 && power < (precision === undefined ? MAX_DIGITS : precision || 1))
+    return String(Number(`${short}e${power}`));
   return `${short}e${exponentText(power)}`;
 }
 
 /** Go's exponents have two digits at least. */
-export const exponentText = (power: number): string => `${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
+export const exponentText = (power: number): string =>
+  `${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
 
 /** Quotes a string as Go's %q does. */
 export const quote = (text: string): string =>
@@ -50,21 +55,40 @@ export function escapedCode(code: number): string {
   return `\\${letter}${code.toString(16).padStart(digits as number, "0")}`;
 }
 
-const ESCAPES: Record<string, string> = { "\n": "\\n", "\t": "\\t", "\r": "\\r", "\x07": "\\a", "\b": "\\b", "\f": "\\f", "\v": "\\v" };
-const UNESCAPED = Object.fromEntries(Object.entries(ESCAPES).map(([char, written]) => [written.charAt(1), char]));
+const ESCAPES: Record<string, string> = {
+  "\n": "\\n",
+  "\t": "\\t",
+  "\r": "\\r",
+  "\x07": "\\a",
+  "\b": "\\b",
+  "\f": "\\f",
+  "\v": "\\v",
+};
+const UNESCAPED = Object.fromEntries(
+  Object.entries(ESCAPES).map(([char, written]) => [written.charAt(1), char]),
+);
 const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-7]{3})|(.))/gsu;
 
-/** Unquotes a Go string or character literal. Returns undefined if it has an invalid escape sequence. */
+/**
+ * Unquotes a Go string or character literal. Returns undefined if it has an invalid escape
+ * sequence.
+ */
 export function unquote(text: string): string | undefined {
   const quote = text.charAt(0);
   const inside = text.slice(1, -1);
   if (quote === "`") return inside.replaceAll("\r", "");
   let isValid = true;
-  const value = inside.replace(ESCAPE, (_, byte?: string, short?: string, long?: string, octal?: string, char?: string) => {
-    if (char === undefined) return String.fromCodePoint(octal ? Number.parseInt(octal, 8) : Number.parseInt((byte ?? short ?? long)!, 16));
-    if (char === "\\" || char === quote) return char;
-    isValid &&= char in UNESCAPED;
-    return UNESCAPED[char] ?? "";
-  });
+  const value = inside.replace(
+    ESCAPE,
+    (_, byte?: string, short?: string, long?: string, octal?: string, char?: string) => {
+      if (char === undefined)
+        return String.fromCodePoint(
+          octal ? Number.parseInt(octal, 8) : Number.parseInt((byte ?? short ?? long)!, 16),
+        );
+      if (char === "\\" || char === quote) return char;
+      isValid &&= char in UNESCAPED;
+      return UNESCAPED[char] ?? "";
+    },
+  );
   return isValid ? value : undefined;
 }

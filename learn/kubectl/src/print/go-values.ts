@@ -3,7 +3,10 @@ import { isObject } from "@flotilla/api";
 
 export type NumberType = "int" | "int64" | "uint8" | "float64";
 
-/** A number created by the template. Numbers in objects are int64, or float64 if they have a fraction. */
+/**
+ * A number created by the template. Numbers in objects are int64, or float64 if they have a
+ * fraction.
+ */
 export class GoNumber {
   readonly value: number;
   readonly type: NumberType;
@@ -15,17 +18,24 @@ export class GoNumber {
 }
 
 /** Returns undefined if this isn't a number. */
-export function toGoNumber(value: unknown): { value: number | bigint; type: NumberType } | undefined {
+export function toGoNumber(
+  value: unknown,
+): { value: number | bigint; type: NumberType } | undefined {
   if (value instanceof GoNumber) return value;
   if (typeof value === "bigint") return { value, type: "int64" };
-  return typeof value === "number" ? { value, type: Number.isInteger(value) ? "int64" : "float64" } : undefined;
+  return typeof value === "number"
+    ? { value, type: Number.isInteger(value) ? "int64" : "float64" }
+    : undefined;
 }
 
 /** "map[string]interface {}" */
 export function getGoType(value: unknown): string {
   if (value === null || value === undefined) return "interface {}";
   if (Array.isArray(value)) return "[]interface {}";
-  return toGoNumber(value)?.type ?? (isObject(value) ? "map[string]interface {}" : typeof value === "boolean" ? "bool" : "string");
+  return (
+    toGoNumber(value)?.type ??
+    (isObject(value) ? "map[string]interface {}" : typeof value === "boolean" ? "bool" : "string")
+  );
 }
 
 /** Go template truthiness: everything except false, 0, nil and empty values. */

@@ -6,4 +6,7 @@ export const compactJson = (value: unknown): string => jsonText(deeplySorted(val
 
 /** JSON indented by four spaces. */
 export const prettyJson = (value: unknown, sorted = true): string =>
-  indentJson(sorted ? compactJson(value) : jsonText(value)).replace(/^ +/gm, (space) => space + space);
+  indentJson(sorted ? compactJson(value) : jsonText(value)).replace(
+    /^ +/gm,
+    (space) => space + space,
+  );

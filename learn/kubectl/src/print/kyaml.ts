@@ -1,5 +1,6 @@
 /**
- * Writes KYAML as sigs.k8s.io/yaml/kyaml does: flow-style YAML in which indentation is insignificant and all strings are quoted (KEP-5295).
+ * Writes KYAML as sigs.k8s.io/yaml/kyaml does: flow-style YAML in which indentation is
+ * insignificant and all strings are quoted (KEP-5295).
  */
 
 import { isObject } from "@flotilla/api";
@@ -14,17 +15,21 @@ const indentation = (level: number): string => "  ".repeat(level);
 
 function node(value: unknown, level: number): string {
   if (Array.isArray(value)) return list(value, level);
-  if (!isObject(value)) return typeof value === "string" ? text(value, level + 1) : String(value ?? null);
+  if (!isObject(value))
+    return typeof value === "string" ? text(value, level + 1) : String(value ?? null);
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
   if (members.length === 0) return "{}";
-  const lines = members.map(([key, member]) => `${indentation(level + 1)}${keyText(key)}: ${node(member, level + 1)},\n`);
+  const lines = members.map(
+    ([key, member]) => `${indentation(level + 1)}${keyText(key)}: ${node(member, level + 1)},\n`,
+  );
   return `{\n${lines.join("")}${indentation(level)}}`;
 }
 
 /** A list that only has lists and objects shares their brackets: [{ … }, { … }]. */
 function list(items: readonly unknown[], level: number): string {
   if (items.length === 0) return "[]";
-  if (items.every((item) => Array.isArray(item) || isObject(item))) return `[${items.map((item) => node(item, level)).join(", ")}]`;
+  if (items.every((item) => Array.isArray(item) || isObject(item)))
+    return `[${items.map((item) => node(item, level)).join(", ")}]`;
   const lines = items.map((item) => `${indentation(level + 1)}${node(item, level + 1)},\n`);
   return `[\n${lines.join("")}${indentation(level)}]`;
 }
@@ -42,7 +47,8 @@ const SHORT: Record<string, string> = { "\n": "\\n", "\t": "\\t" };
 
 /** Each line of a string is written on its own line. A backslash preserves leading spaces. */
 function text(value: string, level: number): string {
-  const written = (line: string) => [...line].map((char) => (char === "\t" ? char : escaped(char))).join("");
+  const written = (line: string) =>
+    [...line].map((char) => (char === "\t" ? char : escaped(char))).join("");
   if (!value.includes("\n")) return `"${written(value)}"`;
   const lines = value.split("\n").slice(0, -1);
   const last = afterLast(value, "\n");

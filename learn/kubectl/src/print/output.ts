@@ -10,7 +10,13 @@ import { bool, text } from "../flags/flag.ts";
 import { quote } from "./go-text.ts";
 import { prettyJson } from "./json.ts";
 import { kyamlText } from "./kyaml.ts";
-import { GO_FORMATS, PATH_FORMATS, type Print, type TemplateFlags, templatePrinter } from "./templates.ts";
+import {
+  GO_FORMATS,
+  PATH_FORMATS,
+  type Print,
+  type TemplateFlags,
+  templatePrinter,
+} from "./templates.ts";
 import { yamlText } from "./yaml.ts";
 
 export type { Print } from "./templates.ts";
@@ -24,7 +30,11 @@ export const OUTPUT_FLAGS = {
     "o",
   ),
   template: text("The template for -o go-template or -o jsonpath, or the file that contains it."),
-  "allow-missing-template-keys": bool("Ignore missing fields in templates instead of failing.", undefined, true),
+  "allow-missing-template-keys": bool(
+    "Ignore missing fields in templates instead of failing.",
+    undefined,
+    true,
+  ),
   "show-managed-fields": bool("Keep managedFields in the output."),
 };
 
@@ -33,8 +43,9 @@ export interface OutputFlags extends TemplateFlags {
 }
 
 /**
- * The key order in JSON and KYAML. The real kubectl decodes most objects as unstructured, and prints them sorted. Some commands use typed
- * objects, and print fields in declaration order, with null for some unset ones. "given" keeps the order.
+ * The key order in JSON and KYAML. The real kubectl decodes most objects as unstructured, and
+ * prints them sorted. Some commands use typed objects, and print fields in declaration order, with
+ * null for some unset ones. "given" keeps the order.
  */
 export type MemberOrder = "sorted" | "declared" | "given";
 
@@ -49,7 +60,9 @@ export async function createPrinter(
   order: MemberOrder = "sorted",
 ): Promise<Print> {
   const output = flags.output === "" && flags.template !== "" ? "go-template" : flags.output;
-  const ordered = { sorted: deeplySorted, declared: asDeclared, given: (object: object) => object }[order] as (object: object) => object;
+  const ordered = { sorted: deeplySorted, declared: asDeclared, given: (object: object) => object }[
+    order
+  ] as (object: object) => object;
   const shown = (object: object) => ordered(withoutManagedFields(object, flags));
   switch (output.toLowerCase()) {
     case "json":
@@ -74,11 +87,16 @@ export const noPrinter = (output: string, formats: readonly string[]): CommandEr
     `unable to match a printer suitable for the output format ${quote(output)}, allowed formats are: ${formats.toSorted().join(",")}`,
   );
 
-/** Puts the members of an object, or of all objects in a list, into the order of their declaration. */
+/**
+ * Puts the members of an object, or of all objects in a list, into the order of their declaration.
+ */
 function asDeclared(object: object): object {
-  if ("items" in object && Array.isArray(object.items)) return { ...object, items: object.items.map(asDeclared) };
+  if ("items" in object && Array.isArray(object.items))
+    return { ...object, items: object.items.map(asDeclared) };
   const { apiVersion = "", kind = "" } = object as KubeObject;
-  const type = findStruct(getSchemaName({ group: getApiGroup(apiVersion), version: afterLast(apiVersion, "/"), kind }));
+  const type = findStruct(
+    getSchemaName({ group: getApiGroup(apiVersion), version: afterLast(apiVersion, "/"), kind }),
+  );
   return type ? inGoOrder(type, object as Record<string, unknown>) : object;
 }
 
@@ -105,5 +123,7 @@ function withoutManagedFields(object: object, flags: OutputFlags): object {
     const { managedFields: _, ...metadata } = item.metadata;
     return { ...item, metadata };
   };
-  return "items" in object && Array.isArray(object.items) ? { ...object, items: object.items.map(without) } : without(object as KubeObject);
+  return "items" in object && Array.isArray(object.items)
+    ? { ...object, items: object.items.map(without) }
+    : without(object as KubeObject);
 }

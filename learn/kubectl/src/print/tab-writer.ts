@@ -1,6 +1,6 @@
 /**
- * Aligns tab-terminated cells, like Go's text/tabwriter. A column spans all adjacent lines that have a cell in it, so each block of lines
- * gets its own widths:
+ * Aligns tab-terminated cells, like Go's text/tabwriter. A column spans all adjacent lines that
+ * have a cell in it, so each block of lines gets its own widths:
  *
  *   Name:\tweb               Name:   web
  *   Labels:\ta=b             Labels: a=b
@@ -10,7 +10,10 @@
 export interface Layout {
   readonly minWidth: number;
   readonly padding: number;
-  /** Whether columns never get narrower than they were before. `kubectl get -w` prints one row at a time. */
+  /**
+   * Whether columns never get narrower than they were before. `kubectl get -w` prints one row at a
+   * time.
+   */
   readonly remember?: boolean;
 }
 
@@ -40,7 +43,13 @@ export class TabWriter {
     this.rememberedWidths.length = 0;
   }
 
-  private block(lines: readonly string[][], from: number, to: number, widths: readonly number[], out: string[]): void {
+  private block(
+    lines: readonly string[][],
+    from: number,
+    to: number,
+    widths: readonly number[],
+    out: string[],
+  ): void {
     const column = widths.length;
     const hasCell = (at: number) => at < to && lines[at]?.[column + 1] !== undefined;
     for (let at = from; at < to; ) {
@@ -65,10 +74,16 @@ export class TabWriter {
 }
 
 const lineOf = (cells: readonly string[], widths: readonly number[]): string =>
-  cells.map((cell, at) => (widths[at] !== undefined ? cell + " ".repeat(widths[at] - lengthOf(cell)) : cell)).join("");
+  cells
+    .map((cell, at) =>
+      widths[at] !== undefined ? cell + " ".repeat(widths[at] - lengthOf(cell)) : cell,
+    )
+    .join("");
 
 /** Counts code points rather than UTF-16 units. */
-const lengthOf = (text: string): number => (/[\ud800-\udbff]/.test(text) ? [...text].length : text.length);
+const lengthOf = (text: string): number =>
+  /[\ud800-\udbff]/.test(text) ? [...text].length : text.length;
 
 /** Aligns a standalone text, such as a description. */
-export const alignColumns = (text: string, layout: Layout = DESCRIPTION): string => new TabWriter(layout).align(text);
+export const alignColumns = (text: string, layout: Layout = DESCRIPTION): string =>
+  new TabWriter(layout).align(text);

@@ -16,7 +16,12 @@ export interface TableOptions {
 }
 
 /** Watch event types, padded to the same length so that the columns don't shift. */
-const EVENTS: Record<string, string> = { ADDED: "ADDED   ", MODIFIED: "MODIFIED", DELETED: "DELETED ", ERROR: "ERROR   " };
+const EVENTS: Record<string, string> = {
+  ADDED: "ADDED   ",
+  MODIFIED: "MODIFIED",
+  DELETED: "DELETED ",
+  ERROR: "ERROR   ",
+};
 
 /** Prints several tables of the same kind, with headers only where the columns change. */
 export class TablePrinter {
@@ -38,7 +43,10 @@ export class TablePrinter {
     if (!same) this.columns = tableColumns;
     if (rows.length > 0) this.printed = true;
     const shown = this.columns.map(({ priority }) => this.options.wide || !priority);
-    const lines = rows.map((row) => [...(event === undefined ? [] : [EVENTS[event] ?? event]), ...this.cells(row as Row, shown)]);
+    const lines = rows.map((row) => [
+      ...(event === undefined ? [] : [EVENTS[event] ?? event]),
+      ...this.cells(row as Row, shown),
+    ]);
     const head = [...(event === undefined ? [] : ["EVENT"]), ...this.headers(shown)];
     return [...(headers ? [head] : []), ...lines].map((cells) => `${cells.join("\t")}\n`).join("");
   }
@@ -56,10 +64,15 @@ export class TablePrinter {
   private cells({ cells, object }: Row, shown: readonly boolean[]): string[] {
     const { withNamespace, kind, columnLabels = [], showLabels } = this.options;
     const { namespace = "", labels = {} } = object?.metadata ?? {};
-    const name = kind === undefined ? -1 : this.columns.findIndex(({ format, type }) => format === "name" && type === "string");
+    const name =
+      kind === undefined
+        ? -1
+        : this.columns.findIndex(({ format, type }) => format === "name" && type === "string");
     return [
       ...(withNamespace ? [namespace] : []),
-      ...cells.flatMap((cell, at) => (shown[at] ? [(at === name ? `${kind}/` : "") + cellText(cell)] : [])),
+      ...cells.flatMap((cell, at) =>
+        shown[at] ? [(at === name ? `${kind}/` : "") + cellText(cell)] : [],
+      ),
       ...columnLabels.map((label) => labels[label] ?? ""),
       ...(showLabels ? [labelsText(labels)] : []),
     ];
@@ -80,7 +93,8 @@ function cellText(cell: unknown): string {
 }
 
 /** Escapes control characters, so that objects can't manipulate the user's terminal. */
-export const escapeTerminal = (text: string): string => text.replaceAll("\x1b", "^[").replaceAll("\r", "\\r");
+export const escapeTerminal = (text: string): string =>
+  text.replaceAll("\x1b", "^[").replaceAll("\r", "\\r");
 
 /** "a=b,c=d", or "<none>" without labels. */
 export function labelsText(labels: Readonly<Record<string, string>> | undefined): string {

@@ -6,7 +6,10 @@ import { goSource, goText, quote } from "./go-text.ts";
 import { compactJson } from "./json.ts";
 import { parseTemplate, printAsJson, printTemplate } from "./json-path/index.ts";
 
-/** Writes an object as text. @throws CommandError */
+/**
+ * Writes an object as text.
+ * @throws CommandError
+ */
 export type Print = (object: object) => string;
 
 export interface TemplateFlags {
@@ -19,15 +22,23 @@ export const PATH_FORMATS = ["jsonpath", "jsonpath-as-json", "jsonpath-file"];
 export const GO_FORMATS = ["go-template", "go-template-file", "template", "templatefile"];
 const FILE_FORMATS = ["jsonpath-file", "go-template-file", "templatefile"];
 
-/** Returns undefined if -o names no format with a template. @throws CommandError */
-export async function templatePrinter(flags: TemplateFlags, files: Files): Promise<Print | undefined> {
+/**
+ * Returns undefined if -o names no format with a template.
+ * @throws CommandError
+ */
+export async function templatePrinter(
+  flags: TemplateFlags,
+  files: Files,
+): Promise<Print | undefined> {
   const [format, inline = ""] = flags.template ? [flags.output] : splitFormat(flags.output);
   if (!PATH_FORMATS.includes(format) && !GO_FORMATS.includes(format)) return undefined;
   const given = flags.template || inline;
   if (given === "") throw new CommandError("template format specified but no template given");
   const template = FILE_FORMATS.includes(format) ? await templateFile(given, files) : given;
   const isStrict = !flags["allow-missing-template-keys"];
-  return GO_FORMATS.includes(format) ? goPrinter(template, isStrict) : pathPrinter(format, template, isStrict);
+  return GO_FORMATS.includes(format)
+    ? goPrinter(template, isStrict)
+    : pathPrinter(format, template, isStrict);
 }
 
 /** Splits "jsonpath={.kind}". The template may contain "=". */
@@ -41,7 +52,9 @@ function parsed<T>(kind: string, template: string, parse: (text: string) => T): 
   try {
     return parse(template);
   } catch (error) {
-    throw new CommandError(`error parsing ${kind} ${template}, ${(error as Error).message}`, 1, { cause: error });
+    throw new CommandError(`error parsing ${kind} ${template}, ${(error as Error).message}`, 1, {
+      cause: error,
+    });
   }
 }
 
@@ -54,7 +67,11 @@ function pathPrinter(format: string, template: string, strict: boolean): Print {
     } catch (error) {
       const reason = `Error executing template: ${(error as Error).message}. Printing more information for debugging the template:`;
       const details = `\ttemplate was:\n\t\t${template}\n\tobject given to jsonpath engine was:\n\t\t${goSource(object)}\n\n`;
-      throw new CommandError(`error executing jsonpath ${quote(template)}: ${reason}\n${details}\n`, 1, { cause: error });
+      throw new CommandError(
+        `error executing jsonpath ${quote(template)}: ${reason}\n${details}\n`,
+        1,
+        { cause: error },
+      );
     }
   };
 }
@@ -66,12 +83,18 @@ function goPrinter(text: string, strict: boolean): Print {
     if (failure === undefined) return done;
     const reason = `Error executing template: ${failure}. Printing more information for debugging the template:`;
     const details = `\ttemplate was:\n\t\t${text}\n\traw data was:\n\t\t${compactJson(object)}\n\tobject given to template engine was:\n\t\t${goText(object)}`;
-    throw new PartlyPrintedError(`error executing template ${quote(text)}: ${failure}`, `${done}${reason}\n${details}\n\n`);
+    throw new PartlyPrintedError(
+      `error executing template ${quote(text)}: ${failure}`,
+      `${done}${reason}\n${details}\n\n`,
+    );
   };
 }
 
 async function templateFile(path: string, files: Files): Promise<string> {
   const bytes = await files.read(path);
-  if (!bytes) throw new CommandError(`error reading --template ${path}, open ${path}: no such file or directory`);
+  if (!bytes)
+    throw new CommandError(
+      `error reading --template ${path}, open ${path}: no such file or directory`,
+    );
   return new TextDecoder().decode(bytes);
 }

@@ -1,17 +1,20 @@
 /**
- * Writes YAML with the same bytes as sigs.k8s.io/yaml, which kubectl uses: keys in natural order, lists without indentation, long lines
- * folded after 80 characters, and quotes where YAML 1.1 would read another type.
+ * Writes YAML with the same bytes as sigs.k8s.io/yaml, which kubectl uses: keys in natural order,
+ * lists without indentation, long lines folded after 80 characters, and quotes where YAML 1.1 would
+ * read another type.
  */
 import { isObject } from "@flotilla/api";
 
 const WIDTH = 80;
 
 export function yamlText(value: unknown): string {
-  if (isEmpty(value) || typeof value !== "object" || value === null) return `${scalar(value, 0, 0)}\n`;
+  if (isEmpty(value) || typeof value !== "object" || value === null)
+    return `${scalar(value, 0, 0)}\n`;
   return `${block(value, 0).slice(1)}\n`;
 }
 
-const isEmpty = (value: unknown): boolean => (Array.isArray(value) ? value.length === 0 : isObject(value) && membersOf(value).length === 0);
+const isEmpty = (value: unknown): boolean =>
+  Array.isArray(value) ? value.length === 0 : isObject(value) && membersOf(value).length === 0;
 
 const membersOf = (value: object): [string, unknown][] =>
   Object.entries(value)
@@ -34,12 +37,14 @@ function block(value: object, indent: number): string {
 
 /** The first key of a map is on the same line as the dash. */
 function inItem(item: unknown, indent: number): string {
-  if (isEmpty(item) || typeof item !== "object" || item === null) return ` ${scalar(item, indent + 2, indent + 2)}`;
+  if (isEmpty(item) || typeof item !== "object" || item === null)
+    return ` ${scalar(item, indent + 2, indent + 2)}`;
   return ` ${block(item, indent + 2).slice(indent + 3)}`;
 }
 
 function inMember(value: unknown, indent: number, column: number): string {
-  if (isEmpty(value) || typeof value !== "object" || value === null) return ` ${scalar(value, indent + 2, column + 1)}`;
+  if (isEmpty(value) || typeof value !== "object" || value === null)
+    return ` ${scalar(value, indent + 2, column + 1)}`;
   return block(value, Array.isArray(value) ? indent : indent + 2);
 }
 
@@ -53,7 +58,8 @@ function scalar(value: unknown, indent: number, column: number): string {
   if (typeof value === "object") return "{}";
   if (typeof value === "number") return numberText(value);
   if (typeof value !== "string") return String(value);
-  if (value.includes("\n")) return isPlainBlock(value) ? literal(value, indent) : doubleQuoted(value, indent, column);
+  if (value.includes("\n"))
+    return isPlainBlock(value) ? literal(value, indent) : doubleQuoted(value, indent, column);
   if (parsesAsNonString(value)) return doubleQuoted(value, indent, column);
   if (hasSpecial(value)) return doubleQuoted(value, indent, column);
   return needsQuotes(value) ? singleQuoted(value, indent, column) : folded(value, indent, column);
@@ -66,7 +72,8 @@ function numberText(value: number): string {
 }
 
 function keyText(key: string): string {
-  if (key === "" || parsesAsNonString(key) || key.includes("\n") || hasSpecial(key)) return doubleQuoted(key, 0, -Infinity);
+  if (key === "" || parsesAsNonString(key) || key.includes("\n") || hasSpecial(key))
+    return doubleQuoted(key, 0, -Infinity);
   return needsQuotes(key) ? `'${key.replaceAll("'", "''")}'` : key;
 }
 
@@ -83,14 +90,17 @@ export function parsesAsNonString(text: string): boolean {
   if (RESERVED_WORDS.test(text)) return true;
   if (!/^[-+.\d]/.test(text)) return false;
   const digits = /^[-+\d]/.test(text) ? text.replaceAll("_", "") : text;
-  return INTEGER.test(digits) || FLOAT.test(digits) || SEXAGESIMAL.test(text) || TIMESTAMP.test(text);
+  return (
+    INTEGER.test(digits) || FLOAT.test(digits) || SEXAGESIMAL.test(text) || TIMESTAMP.test(text)
+  );
 }
 
 /** Characters that YAML only has in double quotes. */
 const SPECIAL = /[^\n\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufefe\uff00-\ufffd\u{10000}-\u{10ffff}]/u;
 const hasSpecial = (text: string): boolean => SPECIAL.test(text) || /[\x85\u2028\u2029]/.test(text);
 
-const needsQuotes = (text: string): boolean => /^(?:---|\.\.\.)|^[#,[\]{}&*!|>'"%@`]|^[?:-](?:\s|$)|:(?:\s|$)|\s#|^\s|\s$/.test(text);
+const needsQuotes = (text: string): boolean =>
+  /^(?:---|\.\.\.)|^[#,[\]{}&*!|>'"%@`]|^[?:-](?:\s|$)|:(?:\s|$)|\s#|^\s|\s$/.test(text);
 
 /** Whether the string can be written as a literal block (`|`). */
 const isPlainBlock = (text: string): boolean => !hasSpecial(text) && !/ \n| $/.test(text);
@@ -124,7 +134,8 @@ function folded(text: string, indent: number, column: number, quote = 0): string
   return out;
 }
 
-const singleQuoted = (text: string, indent: number, column: number): string => `'${folded(text.replaceAll("'", "''"), indent, column, 1)}'`;
+const singleQuoted = (text: string, indent: number, column: number): string =>
+  `'${folded(text.replaceAll("'", "''"), indent, column, 1)}'`;
 
 const ESCAPES: Record<string, string> = {
   "\0": "0",
@@ -151,7 +162,8 @@ function doubleQuoted(text: string, indent: number, column: number): string {
   const chars = [...text];
   for (const [i, char] of chars.entries()) {
     let piece = char;
-    if (char === '"' || char === "\\" || char === "\n" || char === "\ufeff" || hasSpecial(char)) piece = `\\${escapeOf(char)}`;
+    if (char === '"' || char === "\\" || char === "\n" || char === "\ufeff" || hasSpecial(char))
+      piece = `\\${escapeOf(char)}`;
     else if (char === " " && !spaces && at > WIDTH && i > 0 && i < chars.length - 1) {
       piece = `\n${" ".repeat(indent)}${chars[i + 1] === " " ? "\\" : ""}`;
       at = indent - piece.length;

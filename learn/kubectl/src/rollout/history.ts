@@ -25,13 +25,20 @@ export interface Revision {
   readonly source: KubeObject;
 }
 
-/** Returns all revisions that still exist, oldest first. @throws CommandError if this kind has none */
+/**
+ * Returns all revisions that still exist, oldest first.
+ * @throws CommandError if this kind has none
+ */
 export async function listRevisions(read: Reader, found: ResourceInfo): Promise<Revision[]> {
   const { object, kind } = found;
   checkKind(found, (name) => `no history viewer has been implemented for ${JSON.stringify(name)}`);
   const revisions =
-    kind.kind === "Deployment" ? await ofDeployment(read, object as Deployment) : await ofControllerRevisions(read, object as StatefulSet);
-  return revisions.filter(({ number }) => !Number.isNaN(number)).sort((a, b) => a.number - b.number);
+    kind.kind === "Deployment"
+      ? await ofDeployment(read, object as Deployment)
+      : await ofControllerRevisions(read, object as StatefulSet);
+  return revisions
+    .filter(({ number }) => !Number.isNaN(number))
+    .sort((a, b) => a.number - b.number);
 }
 
 async function ofDeployment(read: Reader, deployment: Deployment): Promise<Revision[]> {
@@ -39,7 +46,10 @@ async function ofDeployment(read: Reader, deployment: Deployment): Promise<Revis
   return [...old, ...(newest ? [newest] : [])].map((set) => {
     const cause = set.metadata.annotations?.[CHANGE_CAUSE];
     const template = set.spec.template!;
-    const annotations = { ...template.metadata?.annotations, ...(cause ? { [CHANGE_CAUSE]: cause } : {}) };
+    const annotations = {
+      ...template.metadata?.annotations,
+      ...(cause ? { [CHANGE_CAUSE]: cause } : {}),
+    };
     return {
       number: getRevision(set),
       cause,
@@ -50,10 +60,19 @@ async function ofDeployment(read: Reader, deployment: Deployment): Promise<Revis
   });
 }
 
-async function ofControllerRevisions(read: Reader, { metadata, spec }: StatefulSet): Promise<Revision[]> {
+async function ofControllerRevisions(
+  read: Reader,
+  { metadata, spec }: StatefulSet,
+): Promise<Revision[]> {
   const path = `/apis/apps/v1/namespaces/${metadata.namespace}/controllerrevisions`;
-  const all = await read.list<ControllerRevision>(path, { labelSelector: selectorText(spec?.selector) });
-  const owned = all.filter((each) => each.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
+  const all = await read.list<ControllerRevision>(path, {
+    labelSelector: selectorText(spec?.selector),
+  });
+  const owned = all.filter((each) =>
+    each.metadata.ownerReferences?.some(
+      ({ controller, uid }) => controller && uid === metadata.uid,
+    ),
+  );
   return owned.map((revision) => {
     const { $patch: _, ...template } = templateIn(revision);
     return {

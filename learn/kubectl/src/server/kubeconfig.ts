@@ -25,14 +25,25 @@ export async function readKubeconfig({ files }: Environment, path: string): Prom
   try {
     return { ...EMPTY, ...parse(new TextDecoder().decode(bytes)) };
   } catch (error) {
-    throw new CommandError(`error loading config file "${path}": ${(error as Error).message.split("\n")[0]}`, 1, { cause: error });
+    throw new CommandError(
+      `error loading config file "${path}": ${(error as Error).message.split("\n")[0]}`,
+      1,
+      { cause: error },
+    );
   }
 }
 
-export const writeKubeconfig = ({ files }: Environment, path: string, config: Kubeconfig): Promise<void> =>
-  files.write(path, yamlText(config));
+export const writeKubeconfig = (
+  { files }: Environment,
+  path: string,
+  config: Kubeconfig,
+): Promise<void> => files.write(path, yamlText(config));
 
-export function getEntry<K extends string>(list: Named<K>[] | null | undefined, key: K, name: string): Entry | undefined {
+export function getEntry<K extends string>(
+  list: Named<K>[] | null | undefined,
+  key: K,
+  name: string,
+): Entry | undefined {
   const found = list?.find((each) => each.name === name);
   return found && (found[key] ?? {});
 }
@@ -60,16 +71,25 @@ export interface ResolvedContext extends Context {
 
 const DEFAULT_SERVER = "http://localhost:8080";
 
-/** Finds the cluster, the user and the namespace for a command. @throws CommandError if the context doesn't exist */
+/**
+ * Finds the cluster, the user and the namespace for a command.
+ * @throws CommandError if the context doesn't exist
+ */
 export function resolveContext(config: Kubeconfig, flags: Overrides): ResolvedContext {
   const name = flags.context || config["current-context"] || "";
   const context = getEntry(config.contexts, "context", name);
-  if (!context && flags.context !== "") throw new CommandError(`context ${JSON.stringify(name)} does not exist`);
-  const cluster = getEntry(config.clusters, "cluster", flags.cluster || String(context?.["cluster"] ?? "")) ?? {};
+  if (!context && flags.context !== "")
+    throw new CommandError(`context ${JSON.stringify(name)} does not exist`);
+  const cluster =
+    getEntry(config.clusters, "cluster", flags.cluster || String(context?.["cluster"] ?? "")) ?? {};
   const user = getEntry(config.users, "user", flags.user || String(context?.["user"] ?? "")) ?? {};
   return {
     server: flags.server || String(cluster["server"] ?? DEFAULT_SERVER),
-    cluster: withOverrides(cluster, flags, ["certificate-authority", "tls-server-name", "insecure-skip-tls-verify"]),
+    cluster: withOverrides(cluster, flags, [
+      "certificate-authority",
+      "tls-server-name",
+      "insecure-skip-tls-verify",
+    ]),
     user: withOverrides(user, flags, ["token", "client-certificate", "client-key"]),
     namespace: flags.namespace || String(context?.["namespace"] || "default"),
     explicitNamespace: flags.namespace !== "",
@@ -77,5 +97,8 @@ export function resolveContext(config: Kubeconfig, flags: Overrides): ResolvedCo
 }
 
 function withOverrides(entry: Entry, flags: Overrides, names: readonly (keyof Overrides)[]): Entry {
-  return { ...entry, ...Object.fromEntries(names.flatMap((name) => (flags[name] ? [[name, flags[name]]] : []))) };
+  return {
+    ...entry,
+    ...Object.fromEntries(names.flatMap((name) => (flags[name] ? [[name, flags[name]]] : []))),
+  };
 }

@@ -43,24 +43,43 @@ export class Server {
     return this.options.address;
   }
 
-  /** Sends a request and parses the JSON response. @throws ApiError */
+  /**
+   * Sends a request and parses the JSON response.
+   * @throws ApiError
+   */
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   async request<T = any>(path: string, request: RequestOptions = {}): Promise<T> {
     return readJson<T>(await this.requestText(path, request));
   }
 
-  /** Sends a request and returns the response as text. @throws ApiError */
+  /**
+   * Sends a request and returns the response as text.
+   * @throws ApiError
+   */
   async requestText(path: string, request: RequestOptions = {}): Promise<string> {
     return textOf(await this.open(path, request));
   }
 
-  /** Sends a request. The caller reads the response body. @throws ApiError; ConnectionError */
+  /**
+   * Sends a request. The caller reads the response body.
+   * @throws ApiError; ConnectionError
+   */
   async open(
     path: string,
-    { method = "GET", query = {}, body, contentType, accept, signal: requestSignal }: RequestOptions,
+    {
+      method = "GET",
+      query = {},
+      body,
+      contentType,
+      accept,
+      signal: requestSignal,
+    }: RequestOptions,
   ): Promise<HttpResponse> {
     const { headers, timeoutMs, signal } = this.options;
-    const bytes = body === undefined ? undefined : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
+    const bytes =
+      body === undefined
+        ? undefined
+        : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
     const response = await this.withConnectionErrors(() =>
       this.connection.request({
         method,
@@ -80,7 +99,10 @@ export class Server {
     throw failure(response.status, await textOf(response), method, path);
   }
 
-  /** Sends another client's request with this user's credentials. Any status code is a response. @throws ConnectionError */
+  /**
+   * Sends another client's request with this user's credentials. Any status code is a response.
+   * @throws ConnectionError
+   */
   relay(request: LocalRequest): Promise<HttpResponse> {
     const { headers, timeoutMs, signal } = this.options;
     return this.withConnectionErrors(() =>
@@ -93,13 +115,20 @@ export class Server {
     );
   }
 
-  /** Opens a WebSocket. @throws ApiError; ConnectionError */
+  /**
+   * Opens a WebSocket.
+   * @throws ApiError; ConnectionError
+   */
   upgrade(path: string, query: Query, protocols: readonly string[]) {
     const { connection, options } = this;
     return this.withConnectionErrors(async () => {
       if (!connection.upgrade) throw new Error("this terminal has no streams to containers");
       const more = queryOf(query);
-      return connection.upgrade(path + (path.includes("?") ? more.replace("?", "&") : more), { ...options.headers }, protocols);
+      return connection.upgrade(
+        path + (path.includes("?") ? more.replace("?", "&") : more),
+        { ...options.headers },
+        protocols,
+      );
     });
   }
 
@@ -134,9 +163,18 @@ async function textOf({ body }: HttpResponse): Promise<string> {
   return text + decoder.decode();
 }
 
-const VERBS: Record<string, string> = { GET: "get", POST: "post", PUT: "put", PATCH: "patch", DELETE: "delete" };
+const VERBS: Record<string, string> = {
+  GET: "get",
+  POST: "post",
+  PUT: "put",
+  PATCH: "patch",
+  DELETE: "delete",
+};
 
-/** Converts an error response. Some paths respond with plain text, for which client-go generates the message. */
+/**
+ * Converts an error response. Some paths respond with plain text, for which client-go generates the
+ * message.
+ */
 function failure(code: number, text: string, method: string, path: string): ApiError {
   try {
     const status = readJson<Status>(text);
@@ -144,13 +182,19 @@ function failure(code: number, text: string, method: string, path: string): ApiE
   } catch {
     // Not JSON: the error follows from the code.
   }
-  const reason = (Object.entries(REASON_CODES).find(([, each]) => each === code)?.[0] ?? "InternalError") as StatusReason;
+  const reason = (Object.entries(REASON_CODES).find(([, each]) => each === code)?.[0] ??
+    "InternalError") as StatusReason;
   if (reason === "NotFound") {
     const [, resource = "", name = ""] =
-      /^\/(?:api\/[^/]+|apis\/[^/]+\/[^/]+)(?:\/namespaces\/[^/]+(?=\/))?\/([^/]+)(?:\/([^/]+))?/.exec(path) ?? [];
+      /^\/(?:api\/[^/]+|apis\/[^/]+\/[^/]+)(?:\/namespaces\/[^/]+(?=\/))?\/([^/]+)(?:\/([^/]+))?/.exec(
+        path,
+      ) ?? [];
     const group = /^\/apis\/([^/]+)\//.exec(path)?.[1];
     const what = [resource + (group ? `.${group}` : ""), name].filter(Boolean).join(" ");
-    return apiError("NotFound", `the server could not find the requested resource${resource ? ` (${VERBS[method]} ${what})` : ""}`);
+    return apiError(
+      "NotFound",
+      `the server could not find the requested resource${resource ? ` (${VERBS[method]} ${what})` : ""}`,
+    );
   }
   return apiError(reason, text.trim() || `the server responded with status ${code}`);
 }

@@ -12,10 +12,23 @@ export interface WatchEvent<T = any> {
 
 /** Names a single object or all of them, as `ResourceQuery` does. */
 export type Watched =
-  | { readonly type: "one"; readonly kind: Kind; readonly namespace: string | undefined; readonly name: string }
-  | { readonly type: "many"; readonly kind: Kind; readonly namespace: string | undefined; readonly selection: Query };
+  | {
+      readonly type: "one";
+      readonly kind: Kind;
+      readonly namespace: string | undefined;
+      readonly name: string;
+    }
+  | {
+      readonly type: "many";
+      readonly kind: Kind;
+      readonly namespace: string | undefined;
+      readonly selection: Query;
+    };
 
-/** Yields events until the server closes the watch or it is aborted. @throws ApiError */
+/**
+ * Yields events until the server closes the watch or it is aborted.
+ * @throws ApiError
+ */
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export async function* watch<T = any>(
   server: Server,
@@ -23,7 +36,8 @@ export async function* watch<T = any>(
   query: Query,
   options: Pick<RequestOptions, "accept" | "signal"> = {},
 ): AsyncGenerator<WatchEvent<T>> {
-  const selection = watched.type === "one" ? { fieldSelector: `metadata.name=${watched.name}` } : watched.selection;
+  const selection =
+    watched.type === "one" ? { fieldSelector: `metadata.name=${watched.name}` } : watched.selection;
   const { body } = await server.open(resourcePath(watched.kind, watched.namespace), {
     query: { ...selection, ...query, watch: true },
     ...options,

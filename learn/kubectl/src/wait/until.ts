@@ -24,7 +24,10 @@ export async function until<T>(
   const leftMs = deadline(env, timeoutMs);
   const selection = { fieldSelector: `metadata.name=${name}` };
   while (leftMs() > 0) {
-    const list = await server.request<{ metadata: { resourceVersion: string }; items?: KubeObject[] }>(resourcePath(kind, namespace), {
+    const list = await server.request<{
+      metadata: { resourceVersion: string };
+      items?: KubeObject[];
+    }>(resourcePath(kind, namespace), {
       query: selection,
     });
     const [existing] = list.items ?? [];
@@ -32,7 +35,12 @@ export async function until<T>(
     if (first !== undefined) return first;
     const stop = new AbortController();
     const { resourceVersion } = list.metadata;
-    const events = watch<KubeObject>(server, { type: "many", kind, namespace, selection }, { resourceVersion }, { signal: stop.signal });
+    const events = watch<KubeObject>(
+      server,
+      { type: "many", kind, namespace, selection },
+      { resourceVersion },
+      { signal: stop.signal },
+    );
     try {
       for (;;) {
         const next = events.next();

@@ -5,8 +5,8 @@ import { LabServer } from "../run/lab-server.ts";
 import type { Command } from "./command.ts";
 
 /**
- * Runs labs on behalf of another process, such as the dashboard's server. Reads commands from stdin and writes updates to stdout, both as
- * JSON lines. Exits at EOF.
+ * Runs labs on behalf of another process, such as the dashboard's server. Reads commands from stdin
+ * and writes updates to stdout, both as JSON lines. Exits at EOF.
  */
 export const follow: Command = async ({ labEnv, screen, input, signal }) => {
   const notify = (update: ClassroomUpdate) => screen.raw(`${JSON.stringify(update)}\n`);

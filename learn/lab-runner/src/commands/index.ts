@@ -6,4 +6,16 @@ import { results, verify } from "./results.ts";
 import { test } from "./test.ts";
 
 /** The subcommands of `flotilla lab`. */
-export const COMMANDS: Record<string, Command> = { ls, start, check, answer, hint, reset, stop, follow, results, verify, test };
+export const COMMANDS: Record<string, Command> = {
+  ls,
+  start,
+  check,
+  answer,
+  hint,
+  reset,
+  stop,
+  follow,
+  results,
+  verify,
+  test,
+};

@@ -1,5 +1,12 @@
 import { sleep } from "@flotilla/base";
-import { getCorrectAnswer, isCorrect, nextLab, type Question, type Run, replay } from "@flotilla/labs";
+import {
+  getCorrectAnswer,
+  isCorrect,
+  nextLab,
+  type Question,
+  type Run,
+  replay,
+} from "@flotilla/labs";
 import { HostLoad, type LoadSummary } from "@flotilla/process";
 import { LabError } from "../errors.ts";
 import type { HostLabEnvironment } from "../host/host-environment.ts";
@@ -24,14 +31,21 @@ function open(labEnv: HostLabEnvironment): { found: FoundLab; journal: Journal }
   return { found: labEnv.load(dir), journal: journalAt(labEnv, journal) };
 }
 
-/** Prints completed steps and what the current step requires. Exits with 0 only if the lab is complete. */
+/**
+ * Prints completed steps and what the current step requires. Exits with 0 only if the lab is
+ * complete.
+ */
 export const check: Command = async ({ labEnv, screen, input, signal }) => {
   const { found, journal } = open(labEnv);
   const { config } = labEnv;
   const steps = found.lab.spec.steps.length;
   const before = replay(found.lab, journal.read());
   if (config.watch && before.step < steps) {
-    const finished = await watch({ labEnv, screen, input: config.terminal ? input : undefined, signal }, found, journal);
+    const finished = await watch(
+      { labEnv, screen, input: config.terminal ? input : undefined, signal },
+      found,
+      journal,
+    );
     return finished ? 0 : 1;
   }
   const { missing, unobserved, load } = await checkOnce(labEnv, found, journal);
@@ -48,7 +62,9 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
   for (const kind of new Set(missing.map((each) => each.kind))) {
     // The state is unknown if the cluster could not be observed.
     const text =
-      kind === "state" && unobserved.length > 0 ? screen.messages.unobserved(unobserved.join("; ")) : screen.messages.missing[kind];
+      kind === "state" && unobserved.length > 0
+        ? screen.messages.unobserved(unobserved.join("; "))
+        : screen.messages.missing[kind];
     screen.printMarkdown(`▸ ${text}`);
   }
   if (load.isBusy) screen.printMarkdown(screen.messages.busy(load));
@@ -64,7 +80,11 @@ interface CheckResult {
 }
 
 /** Observes the cluster briefly, unless another process is already watching the lab. */
-async function checkOnce(labEnv: HostLabEnvironment, { lab }: FoundLab, journal: Journal): Promise<CheckResult> {
+async function checkOnce(
+  labEnv: HostLabEnvironment,
+  { lab }: FoundLab,
+  journal: Journal,
+): Promise<CheckResult> {
   const load = new HostLoad(labEnv.deps.clock);
   if (labEnv.isWatched) {
     await sleep(labEnv.deps.clock, OBSERVE_MS / 3);
@@ -75,7 +95,10 @@ async function checkOnce(labEnv: HostLabEnvironment, { lab }: FoundLab, journal:
   try {
     const isDone = (run: Run) => run.step === lab.spec.steps.length;
     await tracker.until(isDone, AbortSignal.timeout(OBSERVE_MS));
-    await tracker.until((run) => isDone(run) || tracker.hasOutput, AbortSignal.timeout(COMMAND_TIMEOUT_MS));
+    await tracker.until(
+      (run) => isDone(run) || tracker.hasOutput,
+      AbortSignal.timeout(COMMAND_TIMEOUT_MS),
+    );
     return { missing: tracker.missing(), unobserved: tracker.unobserved, load: load.summary() };
   } finally {
     load.stop();
@@ -83,14 +106,18 @@ async function checkOnce(labEnv: HostLabEnvironment, { lab }: FoundLab, journal:
   }
 }
 
-/** Observes the cluster briefly, until the correct answers to these questions are known. Resolves to the run's state. */
+/**
+ * Observes the cluster briefly, until the correct answers to these questions are known. Resolves to
+ * the run's state.
+ */
 async function waitForCorrectAnswers(
   labEnv: HostLabEnvironment,
   { lab }: FoundLab,
   journal: Journal,
   questions: readonly Question[],
 ): Promise<Run> {
-  const isKnown = (run: Run) => questions.every((question) => getCorrectAnswer(question, run) !== undefined);
+  const isKnown = (run: Run) =>
+    questions.every((question) => getCorrectAnswer(question, run) !== undefined);
   // Another watcher may have completed the step already, so the journal is always read.
   const tracker = new ProgressTracker(labEnv, lab, journal, false);
   try {
@@ -101,7 +128,13 @@ async function waitForCorrectAnswers(
   }
 }
 
-function printProgress(labEnv: HostLabEnvironment, screen: Screen, found: FoundLab, before: Run, run: Run): void {
+function printProgress(
+  labEnv: HostLabEnvironment,
+  screen: Screen,
+  found: FoundLab,
+  before: Run,
+  run: Run,
+): void {
   for (let step = before.step; step < run.step; step++) screen.done(found, step, run);
   if (run.step < found.lab.spec.steps.length) screen.step(found, run);
   else screen.finished(run, nextLab(getProgress(labEnv), found.lab.name));
@@ -117,7 +150,12 @@ export const answer: Command = async ({ labEnv, screen }) => {
     const [, name = argument, value = ""] = /^(\w+)=(.*)$/s.exec(argument) ?? [];
     const question = [...predict, ...ask].find((each) => each.name === name);
     if (!question || value.trim() === "")
-      throw new LabError(screen.messages.noQuestion(name, [...predict, ...ask].map((each) => `${each.name}=…`).join(" ")));
+      throw new LabError(
+        screen.messages.noQuestion(
+          name,
+          [...predict, ...ask].map((each) => `${each.name}=…`).join(" "),
+        ),
+      );
     journal.append([{ atMs: labEnv.deps.clock.now(), type: "answered", question: name, value }]);
     if (ask.includes(question)) submitted.push({ question, value });
   }
@@ -131,10 +169,22 @@ export const answer: Command = async ({ labEnv, screen }) => {
     journal,
     submitted.map(({ question }) => question),
   );
-  const graded = submitted.map(({ question, value }) => ({ question, value, actual: getCorrectAnswer(question, later) }));
-  const wrong = graded.filter(({ question, value, actual }) => actual !== undefined && !isCorrect(value, actual, question));
+  const graded = submitted.map(({ question, value }) => ({
+    question,
+    value,
+    actual: getCorrectAnswer(question, later),
+  }));
+  const wrong = graded.filter(
+    ({ question, value, actual }) => actual !== undefined && !isCorrect(value, actual, question),
+  );
   const isGraded = graded.every(({ actual }) => actual !== undefined);
-  screen.printMarkdown(wrong.length > 0 ? screen.messages.wrong : isGraded ? screen.messages.right : screen.messages.ungraded);
+  screen.printMarkdown(
+    wrong.length > 0
+      ? screen.messages.wrong
+      : isGraded
+        ? screen.messages.right
+        : screen.messages.ungraded,
+  );
   return wrong.length > 0 ? 1 : 0;
 };
 

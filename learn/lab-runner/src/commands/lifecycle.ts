@@ -43,16 +43,20 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
   }
   screen.printMarkdown(screen.messages.secondTerminal);
   const finished = await watch({ labEnv, screen, input, signal }, found, journal);
-  if (!finished) screen.printMarkdown(labEnv.activeLab() ? screen.messages.watchAgain : screen.messages.stopped);
+  if (!finished)
+    screen.printMarkdown(labEnv.activeLab() ? screen.messages.watchAgain : screen.messages.stopped);
   return 0;
 }
 
-export const start: Command = (deps) => runLab(deps, findLab(deps.labEnv.config.labs, deps.labEnv.config.args[0]!));
+export const start: Command = (deps) =>
+  runLab(deps, findLab(deps.labEnv.config.labs, deps.labEnv.config.args[0]!));
 
 /** Restarts the current lab. */
 export const reset: Command = (deps) => runLab(deps, getCurrentLab(deps.labEnv).dir);
 
 export const stop: Command = async ({ labEnv, screen }) => {
-  screen.printMarkdown((await tearDownLab(labEnv)) ? screen.messages.stopped : screen.messages.nothingToStop);
+  screen.printMarkdown(
+    (await tearDownLab(labEnv)) ? screen.messages.stopped : screen.messages.nothingToStop,
+  );
   return 0;
 };

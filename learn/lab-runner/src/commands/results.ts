@@ -23,7 +23,12 @@ export const verify: Command = async ({ labEnv, screen }) => {
   const files = labEnv.config.args.map((path): Results => {
     try {
       const content = JSON.parse(readFileSync(path, "utf8")) as Results;
-      if (content.kind === "LabResults" && Array.isArray(content.runs) && Array.isArray(content.drills ?? [])) return content;
+      if (
+        content.kind === "LabResults" &&
+        Array.isArray(content.runs) &&
+        Array.isArray(content.drills ?? [])
+      )
+        return content;
     } catch (error) {
       throw new LabError(`${path}: ${(error as Error).message}`, { cause: error });
     }

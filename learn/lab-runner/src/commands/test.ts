@@ -16,11 +16,18 @@ export const test: Command = async ({ labEnv, screen, signal }) => {
     const found = loadLab(dir, language);
     const beganMs = clock.monotonic();
     const load = new HostLoad(clock);
-    const problem = await runSolution(labEnv, found, { archive, limitMs, signal }).catch((error: Error) => error.message);
+    const problem = await runSolution(labEnv, found, { archive, limitMs, signal }).catch(
+      (error: Error) => error.message,
+    );
     load.stop();
-    const busy = problem && load.summary().isBusy ? `inconclusive, since the host was busy (${loadText(load.summary())}): ` : "";
+    const busy =
+      problem && load.summary().isBusy
+        ? `inconclusive, since the host was busy (${loadText(load.summary())}): `
+        : "";
     const seconds = ((clock.monotonic() - beganMs) / 1000).toFixed(1);
-    screen.raw(`${problem ? "✗" : "✓"} ${found.lab.name} (${seconds} s)${problem ? `: ${busy}${problem}` : ""}\n`);
+    screen.raw(
+      `${problem ? "✗" : "✓"} ${found.lab.name} (${seconds} s)${problem ? `: ${busy}${problem}` : ""}\n`,
+    );
     if (problem) failed++;
     if (signal.aborted) break;
   }

@@ -1,11 +1,22 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import type { Archive } from "../record/archive.ts";
 
 /** Stores journals as files in a directory. */
 export const fileArchive = (dir: string): Archive => ({
   pathFor: (name) => join(dir, `${name}.jsonl`),
-  list: () => (existsSync(dir) ? readdirSync(dir).flatMap((name) => (name.endsWith(".jsonl") ? [join(dir, name)] : [])) : []),
+  list: () =>
+    existsSync(dir)
+      ? readdirSync(dir).flatMap((name) => (name.endsWith(".jsonl") ? [join(dir, name)] : []))
+      : [],
   size: (path) => (existsSync(path) ? statSync(path).size : 0),
   read: (path) => readFileSync(path, "utf8"),
   append(path, text) {

@@ -32,7 +32,9 @@ import { claimWatch, isWatched, releaseWatch } from "./watcher.ts";
 const LOAD_MS = 10_000;
 
 /** The lab environment of a real cluster. All state is in files, which several processes share. */
-export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig> implements LabEnvironment {
+export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
+  implements LabEnvironment
+{
   readonly deps: LabEnvironmentDeps;
   readonly config: Config;
   /** This cluster's lab state directory, deleted with the cluster. */
@@ -78,7 +80,9 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig> imp
 
   get control(): Control {
     const { clock } = this.deps;
-    this.openControl ??= createControlClient(new Channel(`unix://${join(this.config.stateDir, "run/control.sock")}`, { clock }));
+    this.openControl ??= createControlClient(
+      new Channel(`unix://${join(this.config.stateDir, "run/control.sock")}`, { clock }),
+    );
     return this.openControl;
   }
 
@@ -86,7 +90,10 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig> imp
     if (!this.openApi) {
       const readFile = (path: string) => readFileSync(path, "utf8");
       const config = loadKubeconfig(this.adminFile, readFile);
-      this.openApi = createRestClient({ clock: this.deps.clock, readFile, http: createNodeHttp(config.server, config.tls) }, config);
+      this.openApi = createRestClient(
+        { clock: this.deps.clock, readFile, http: createNodeHttp(config.server, config.tls) },
+        config,
+      );
     }
     return this.openApi;
   }
@@ -120,8 +127,9 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig> imp
   }
 
   /**
-   * Writes a kubeconfig for scripts that defaults to the lab's namespace. Each lab gets its own file, because processes of the previous lab
-   * may still be running. The learner's kubeconfig is not modified.
+   * Writes a kubeconfig for scripts that defaults to the lab's namespace. Each lab gets its own
+   * file, because processes of the previous lab may still be running. The learner's kubeconfig is
+   * not modified.
    */
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
     const { env, flotilla, cluster, home } = this.config;
@@ -130,7 +138,9 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig> imp
     for (const { context } of admin.contexts) context.namespace = namespace;
     mkdirSync(this.dir, { recursive: true });
     writeFileSync(file, stringify(admin), { mode: 0o600 });
-    const variables = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
+    const variables = Object.fromEntries(
+      Object.entries(values).map(([name, value]) => [name, String(value)]),
+    );
     return hostScripts({
       env: { ...env, ...variables, namespace, KUBECONFIG: file, FLOTILLA_HOME: home },
       flotilla,
@@ -139,7 +149,11 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig> imp
     });
   }
 
-  makeImages(names: LabSpec["images"], scripts: Scripts, notify: (text: string) => void): Promise<void> {
+  makeImages(
+    names: LabSpec["images"],
+    scripts: Scripts,
+    notify: (text: string) => void,
+  ): Promise<void> {
     const { control, dir } = this;
     const { labs, dist, env } = this.config;
     return makeImages(names, { control, dir, root: join(labs, ".."), dist, scripts, env, notify });
@@ -163,7 +177,10 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig> imp
     }
   }
 
-  /** Whether another process is already watching the lab, so that this one only has to read the journal. */
+  /**
+   * Whether another process is already watching the lab, so that this one only has to read the
+   * journal.
+   */
   get isWatched(): boolean {
     return isWatched(this.dir);
   }

@@ -33,29 +33,52 @@ export async function makeImages(names: LabSpec["images"], deps: ImageDeps): Pro
   if (names.every((name) => name === "etcd")) return;
   const { config } = await deps.control.status();
   const runtime = config?.runtime ?? "";
-  const existing = runtime === "docker" ? await dockerImages(deps.env) : (await deps.control.images()).map(({ name }) => name);
-  const isMissing = (name: string) => !existing.some((known) => known === name || known === `docker.io/${name}`);
+  const existing =
+    runtime === "docker"
+      ? await dockerImages(deps.env)
+      : (await deps.control.images()).map(({ name }) => name);
+  const isMissing = (name: string) =>
+    !existing.some((known) => known === name || known === `docker.io/${name}`);
   for (const image of SCRIPT_IMAGES.filter(({ name }) => names.includes(name))) {
-    if (image.tags.some((tag) => isMissing(`lab/${image.name}:${tag}`))) await buildScriptImage(image, runtime, deps);
+    if (image.tags.some((tag) => isMissing(`lab/${image.name}:${tag}`)))
+      await buildScriptImage(image, runtime, deps);
   }
-  if (names.includes("dockercoins") && DOCKERCOINS.some((service) => isMissing(`dockercoins/${service}:v0.1`)))
+  if (
+    names.includes("dockercoins") &&
+    DOCKERCOINS.some((service) => isMissing(`dockercoins/${service}:v0.1`))
+  )
     await buildDockercoinsImages(runtime, deps);
 }
 
 async function dockerImages(env: Record<string, string>): Promise<string[]> {
   const list = async (...filter: string[]) => {
-    const stdout = await run(["docker", "images", "--format", "{{.Repository}}:{{.Tag}}", ...filter], { env }).catch((error) => {
-      throw error.code === "ENOENT" ? new LabError((messages) => messages.needsProgram("docker", "docker.io")) : error;
+    const stdout = await run(
+      ["docker", "images", "--format", "{{.Repository}}:{{.Tag}}", ...filter],
+      { env },
+    ).catch((error) => {
+      throw error.code === "ENOENT"
+        ? new LabError((messages) => messages.needsProgram("docker", "docker.io"))
+        : error;
     });
     return stdout.trim().split("\n");
   };
-  const upToDate = SCRIPT_IMAGES.map((image) => list("--filter", `label=${LABEL}=${computeDigest(image)}`));
+  const upToDate = SCRIPT_IMAGES.map((image) =>
+    list("--filter", `label=${LABEL}=${computeDigest(image)}`),
+  );
   const [all, ...scriptImages] = await Promise.all([list(), ...upToDate]);
   return [...scriptImages.flat(), ...all.filter((name) => !name.startsWith("lab/"))];
 }
 
-/** Creates an image from a rootfs. The process runtime uses the directory in place; containerd gets an archive. */
-async function addRootfs(runtime: string, { control, dir }: ImageDeps, image: DirectoryImage, root: string): Promise<void> {
+/**
+ * Creates an image from a rootfs. The process runtime uses the directory in place; containerd gets
+ * an archive.
+ */
+async function addRootfs(
+  runtime: string,
+  { control, dir }: ImageDeps,
+  image: DirectoryImage,
+  root: string,
+): Promise<void> {
   if (runtime !== "containerd") return control.addImage(image, root);
   const archive = join(dir, "image.tar");
   try {
@@ -66,15 +89,25 @@ async function addRootfs(runtime: string, { control, dir }: ImageDeps, image: Di
   }
 }
 
-/** Creates the labs' etcd image. Its pods always use the process runtime, so the directory itself is the image. */
+/**
+ * Creates the labs' etcd image. Its pods always use the process runtime, so the directory itself is
+ * the image.
+ */
 async function buildEtcdImage({ control, dir, dist, env }: ImageDeps): Promise<void> {
   if ((await control.images()).some(({ name }) => name === ETCD_IMAGE)) return;
   const root = join(dir, "etcd");
   await writeEtcdFiles(root, dist, env["PATH"] ?? "");
-  await control.addImage({ name: ETCD_IMAGE, cmd: ["etcd"], env: { PATH: "/bin", NODE_COMPILE_CACHE: "/tmp/compiled" } }, root);
+  await control.addImage(
+    { name: ETCD_IMAGE, cmd: ["etcd"], env: { PATH: "/bin", NODE_COMPILE_CACHE: "/tmp/compiled" } },
+    root,
+  );
 }
 
-async function buildScriptImage(image: ScriptImage, runtime: string, deps: ImageDeps): Promise<void> {
+async function buildScriptImage(
+  image: ScriptImage,
+  runtime: string,
+  deps: ImageDeps,
+): Promise<void> {
   const { dir, scripts, env } = deps;
   const root = join(dir, image.name);
   await writeScriptImage(root, image, env["PATH"] ?? "");
@@ -94,21 +127,40 @@ async function buildScriptImage(image: ScriptImage, runtime: string, deps: Image
         `tar -C '${root}' --numeric-owner --owner=0 --group=0 -c . | docker import ${changes} - ${name}`,
         scripts,
       );
-    } else await addRootfs(runtime, deps, { name, cmd: [...image.cmd], env: { PATH: "/bin", VERSION } }, root);
+    } else
+      await addRootfs(
+        runtime,
+        deps,
+        { name, cmd: [...image.cmd], env: { PATH: "/bin", VERSION } },
+        root,
+      );
   }
 }
 
 async function buildDockercoinsImages(runtime: string, deps: ImageDeps): Promise<void> {
   const { dir, root, scripts, notify } = deps;
   const buildScript = join(root, "examples/dockercoins/build.sh");
-  // The source directory may belong to another user, or be part of a Docker image, whose files can't back another image.
+  // The source directory may belong to another user, or be part of a Docker image, whose files
+  // can't back another image.
   const out = join(dir, "dockercoins");
   const variables = `NODE_BINARY=${shellQuote(process.execPath)} OUT=${shellQuote(out)}`;
   notify("DockerCoins …\n");
-  await mustRun(buildScript, `${variables} sh ${shellQuote(buildScript)} ${runtime === "docker" ? "" : "--no-docker"}`, scripts);
+  await mustRun(
+    buildScript,
+    `${variables} sh ${shellQuote(buildScript)} ${runtime === "docker" ? "" : "--no-docker"}`,
+    scripts,
+  );
   if (runtime === "docker") return;
   for (const name of DOCKERCOINS) {
-    const cmd = name === "redis" ? ["/bin/redis-server", "/etc/redis.conf"] : ["/bin/node", `/app/${name}.mjs`];
-    await addRootfs(runtime, deps, { name: `dockercoins/${name}:v0.1`, cmd, env: {} }, join(out, "rootfs", name));
+    const cmd =
+      name === "redis"
+        ? ["/bin/redis-server", "/etc/redis.conf"]
+        : ["/bin/node", `/app/${name}.mjs`];
+    await addRootfs(
+      runtime,
+      deps,
+      { name: `dockercoins/${name}:v0.1`, cmd, env: {} },
+      join(out, "rootfs", name),
+    );
   }
 }

@@ -5,13 +5,19 @@ import { LabError } from "../errors.ts";
 import { type FoundLab, findLabDir, inOrder, readLabDir } from "../lab/catalog.ts";
 
 /** @throws LabError that names the invalid file and the reason */
-export const loadLab = (dir: string, language: Language): FoundLab => readLabDir(dir, language, (path) => readFileSync(path, "utf8"));
+export const loadLab = (dir: string, language: Language): FoundLab =>
+  readLabDir(dir, language, (path) => readFileSync(path, "utf8"));
 
 /** Returns the directories of all labs, in order. */
 export const labDirs = (labs: string): string[] =>
-  inOrder(readdirSync(labs).filter((name) => existsSync(join(labs, name, "lab.yaml")))).map((name) => join(labs, name));
+  inOrder(readdirSync(labs).filter((name) => existsSync(join(labs, name, "lab.yaml")))).map(
+    (name) => join(labs, name),
+  );
 
-/** Finds a lab by number, name or directory. @throws LabError */
+/**
+ * Finds a lab by number, name or directory.
+ * @throws LabError
+ */
 export function findLab(labs: string, query: string): string {
   const found = findLabDir(labDirs(labs), query);
   if (found) return found;

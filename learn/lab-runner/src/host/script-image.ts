@@ -7,8 +7,15 @@ import { writeRootfs } from "./rootfs.ts";
 /** Changes with the image's contents, so that images of older versions are replaced. */
 export const computeDigest = ({ files }: ScriptImage): string => digest(JSON.stringify(files));
 
-/** Writes an image's rootfs: busybox and the image's own files. @throws LabError */
-export async function writeScriptImage(root: string, { files, directories }: ScriptImage, path: string): Promise<void> {
+/**
+ * Writes an image's rootfs: busybox and the image's own files.
+ * @throws LabError
+ */
+export async function writeScriptImage(
+  root: string,
+  { files, directories }: ScriptImage,
+  path: string,
+): Promise<void> {
   await writeRootfs(root, directories, path);
   // For containers that don't run as root.
   chmodSync(join(root, "tmp"), 0o1777);

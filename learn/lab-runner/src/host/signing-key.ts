@@ -1,11 +1,17 @@
-import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  sign,
+} from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Signer } from "../record/signature.ts";
 
 /**
- * The key that signs journals. It is stored on the learner's host, so a signature detects later edits but can't prevent forgery by someone
- * who extracts the key.
+ * The key that signs journals. It is stored on the learner's host, so a signature detects later
+ * edits but can't prevent forgery by someone who extracts the key.
  */
 export class SigningKey implements Signer {
   private readonly key: KeyObject;
@@ -21,7 +27,10 @@ export class SigningKey implements Signer {
     if (existsSync(path)) return new SigningKey(createPrivateKey(readFileSync(path)));
     const { privateKey } = generateKeyPairSync("ed25519");
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, privateKey.export({ type: "pkcs8", format: "pem" }), { mode: 0o600, flag: "wx" });
+    writeFileSync(path, privateKey.export({ type: "pkcs8", format: "pem" }), {
+      mode: 0o600,
+      flag: "wx",
+    });
     return new SigningKey(privateKey);
   }
 

@@ -16,8 +16,12 @@ function watcher(dir: string): ProcessId | undefined {
   }
 }
 
-/** Whether another process is already watching the lab. @param dir the cluster's lab state directory */
-export const isWatched = (dir: string): boolean => ![undefined, process.pid].includes(watcher(dir)?.pid);
+/**
+ * Whether another process is already watching the lab.
+ * @param dir the cluster's lab state directory
+ */
+export const isWatched = (dir: string): boolean =>
+  ![undefined, process.pid].includes(watcher(dir)?.pid);
 
 /** Tries to become the lab's only watcher. Returns whether this process is the watcher. */
 export function claimWatch(dir: string): boolean {

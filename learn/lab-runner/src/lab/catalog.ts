@@ -11,8 +11,15 @@ export interface FoundLab {
   guide: Guide;
 }
 
-/** @param readFile returns the text of a file @throws LabError that names the invalid file and the reason */
-export function readLabDir(dir: string, language: Language, readFile: (path: string) => string): FoundLab {
+/**
+ * @param readFile returns the text of a file
+ * @throws LabError that names the invalid file and the reason
+ */
+export function readLabDir(
+  dir: string,
+  language: Language,
+  readFile: (path: string) => string,
+): FoundLab {
   const read = <T>(file: string, parse: (text: string) => T): T => {
     try {
       return parse(readFile(`${dir}/${file}`));
@@ -30,14 +37,21 @@ const nameOf = (dir: string): string => afterLast(dir, "/");
 /** Validates that the guide has a section for each step and a text for each question. */
 function checked(guide: Guide, { spec }: Lab): Guide {
   if (guide.sections.length !== spec.steps.length)
-    throw new Error(`it has ${guide.sections.length} sections (## …), and lab.yaml has ${spec.steps.length} steps`);
+    throw new Error(
+      `it has ${guide.sections.length} sections (## …), and lab.yaml has ${spec.steps.length} steps`,
+    );
   for (const [i, { title, questions }] of guide.sections.entries()) {
     const { predict = [], ask = [] } = spec.steps[i] ?? {};
     const inSpec = [...predict, ...ask].map(({ name }) => name);
     const inGuide = Object.keys(questions);
-    const unmatched = [...inSpec.filter((name) => !inGuide.includes(name)), ...inGuide.filter((name) => !inSpec.includes(name))][0];
+    const unmatched = [
+      ...inSpec.filter((name) => !inGuide.includes(name)),
+      ...inGuide.filter((name) => !inSpec.includes(name)),
+    ][0];
     if (unmatched !== undefined)
-      throw new Error(`"${title}": the question "${unmatched}" must be both here (- \`${unmatched}\`: …) and in lab.yaml`);
+      throw new Error(
+        `"${title}": the question "${unmatched}" must be both here (- \`${unmatched}\`: …) and in lab.yaml`,
+      );
   }
   return guide;
 }

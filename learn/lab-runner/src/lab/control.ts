@@ -1,11 +1,21 @@
 import type { Observation } from "@flotilla/labs";
 import type { Channel } from "@flotilla/rpc";
-import { ClusterConfig, ControlService, type FlagChange, type Image, LifecycleAction, type StatusReply } from "@flotilla/rpc/control";
+import {
+  ClusterConfig,
+  ControlService,
+  type FlagChange,
+  type Image,
+  LifecycleAction,
+  type StatusReply,
+} from "@flotilla/rpc/control";
 
 /** The subset of flotillad's control API that labs use. */
 export interface Control {
   status(): Promise<StatusReply>;
-  /** Returns the leader's identity as NODE_SUFFIX, or "" if there is no leader. For etcd, the suffix is the Raft term. */
+  /**
+   * Returns the leader's identity as NODE_SUFFIX, or "" if there is no leader. For etcd, the suffix
+   * is the Raft term.
+   */
   leader(component: "etcd" | "kube-scheduler" | "kube-controller-manager"): Promise<string>;
   /** Active faults, injected with `flotilla chaos inject` or from the dashboard. */
   faults(): Promise<Required<Pick<Observation, "cuts" | "slowDisks">>>;
@@ -34,33 +44,57 @@ export function createControlClient(channel: Channel): Control {
   const options = { timeoutMs: TIMEOUT_MS };
   return {
     status: () => channel.call(ControlService.status, {}, options),
-    leader: async (component) => (await channel.call(ControlService.leader, { component }, options)).identity,
+    leader: async (component) =>
+      (await channel.call(ControlService.leader, { component }, options)).identity,
     async faults() {
       const { faults } = await channel.call(ControlService.listFaults, {}, options);
       const kinds = faults.flatMap(({ fault }) => fault?.kind ?? []);
       return {
-        cuts: kinds.flatMap((kind) => (kind.$case === "network" && kind.value.lossPermille === 1000 ? kind.value.flows : [])),
-        slowDisks: kinds.flatMap((kind) => (kind.$case === "etcd" && kind.value.faults?.disk?.syncDelayMs ? [kind.value.node] : [])),
+        cuts: kinds.flatMap((kind) =>
+          kind.$case === "network" && kind.value.lossPermille === 1000 ? kind.value.flows : [],
+        ),
+        slowDisks: kinds.flatMap((kind) =>
+          kind.$case === "etcd" && kind.value.faults?.disk?.syncDelayMs ? [kind.value.node] : [],
+        ),
       };
     },
     async heal() {
       await channel.call(ControlService.heal, { ids: [] }, options);
     },
     serviceUrl: async (namespace, name) =>
-      (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls[0]!,
+      (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options))
+        .urls[0]!,
     async resume(target) {
-      await channel.call(ControlService.runAction, { action: LifecycleAction.RESUME, target }, options);
+      await channel.call(
+        ControlService.runAction,
+        { action: LifecycleAction.RESUME, target },
+        options,
+      );
     },
     async start(node) {
-      for await (const _ of channel.replies(ControlService.start, { node, timeoutMs: START_TIMEOUT_MS })); // the stream closes when the node is ready
+      for await (const _ of channel.replies(ControlService.start, {
+        node,
+        timeoutMs: START_TIMEOUT_MS,
+      })); // the stream closes when the node is ready
     },
     async changeFlags(flags) {
       const config = ClusterConfig.create({ workers: UNCHANGED, flags: [...flags] });
-      for await (const _ of channel.replies(ControlService.up, { config, timeoutMs: START_TIMEOUT_MS })); // the stream closes when all components are running
+      for await (const _ of channel.replies(ControlService.up, {
+        config,
+        timeoutMs: START_TIMEOUT_MS,
+      })); // the stream closes when all components are running
     },
     images: async () => (await channel.call(ControlService.listImages, {}, options)).images,
     async addImage(image, path) {
-      const withDefaults = { rootfs: "", entrypoint: [], workdir: "", id: "", digest: "", sizeBytes: 0, ...image };
+      const withDefaults = {
+        rootfs: "",
+        entrypoint: [],
+        workdir: "",
+        id: "",
+        digest: "",
+        sizeBytes: 0,
+        ...image,
+      };
       await channel.call(ControlService.addImage, { image: withDefaults, path }, options);
     },
     async loadImages(path) {

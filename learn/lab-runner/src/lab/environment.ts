@@ -29,7 +29,10 @@ export interface ActiveLab {
   preparing?: ProcessId;
 }
 
-/** A lab's environment: the cluster, the files and the lab in progress. Implemented by `host/host-environment.ts` and by the playground. */
+/**
+ * A lab's environment: the cluster, the files and the lab in progress. Implemented by
+ * `host/host-environment.ts` and by the playground.
+ */
 export interface LabEnvironment {
   readonly deps: LabEnvironmentDeps;
   readonly language: Language;
@@ -41,13 +44,26 @@ export interface LabEnvironment {
 
   readonly control: Control;
   readonly api: ApiClient;
-  /** Returns the body of an HTTP GET. Opens a new connection for each request, because Services balance per connection. */
+  /**
+   * Returns the body of an HTTP GET. Opens a new connection for each request, because Services
+   * balance per connection.
+   */
   httpGet(url: string): Promise<string>;
-  /** Returns a script runner whose `kubectl` and `flotilla` target this cluster and namespace. `values` become shell variables. */
+  /**
+   * Returns a script runner whose `kubectl` and `flotilla` target this cluster and namespace.
+   * `values` become shell variables.
+   */
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts;
   /** Builds the images that a lab needs, unless they exist. */
-  makeImages(names: LabSpec["images"], scripts: Scripts, notify: (text: string) => void): Promise<void>;
-  /** Returns the kubeconfigs that have the cluster's context, each with the namespace that kubectl uses there. */
+  makeImages(
+    names: LabSpec["images"],
+    scripts: Scripts,
+    notify: (text: string) => void,
+  ): Promise<void>;
+  /**
+   * Returns the kubeconfigs that have the cluster's context, each with the namespace that kubectl
+   * uses there.
+   */
   namespaces(): Promise<Record<string, string>>;
   /** Sets the context's default namespace in each kubeconfig. */
   useNamespaces(byKubeconfig: Readonly<Record<string, string>>): Promise<void>;
@@ -63,7 +79,9 @@ export interface LabEnvironment {
   hasDrill?(): boolean;
   activeLab(): ActiveLab | undefined;
   setCurrent(current: ActiveLab | undefined): void;
-  /** Runs `work` under the cluster's lab lock, which serializes setup and teardown across processes. */
+  /**
+   * Runs `work` under the cluster's lab lock, which serializes setup and teardown across processes.
+   */
   withLock<T>(work: () => Promise<T>): Promise<T>;
   /** Identifies this process. */
   readonly self: ProcessId;
@@ -71,6 +89,8 @@ export interface LabEnvironment {
   /** Tries to become the lab's only watcher. Returns whether this process is the watcher. */
   claimWatch(): boolean;
   releaseWatch(): void;
-  /** Starts monitoring the host's CPU load, which makes timing measurements unreliable when high. */
+  /**
+   * Starts monitoring the host's CPU load, which makes timing measurements unreliable when high.
+   */
   watchLoad(): { isBusy(): boolean; stop(): void };
 }

@@ -19,8 +19,13 @@ test("a lab doesn't delete a user's namespace of the same name", async () => {
     activeLab: () => undefined,
     withLock: (work: () => Promise<unknown>) => work(),
   } as unknown as LabEnvironment;
-  const found = { lab: { name: "components", spec: { needs: { controlPlanes: 0, workers: 0 } } } } as FoundLab;
-  await assert.rejects(setUpLab(labEnv, found, labEnv.archive, assert.fail), /the namespace lab-components was not created by a lab/);
+  const found = {
+    lab: { name: "components", spec: { needs: { controlPlanes: 0, workers: 0 } } },
+  } as FoundLab;
+  await assert.rejects(
+    setUpLab(labEnv, found, labEnv.archive, assert.fail),
+    /the namespace lab-components was not created by a lab/,
+  );
   assert.deepEqual(api.writes(), []);
 });
 
@@ -31,7 +36,10 @@ test("a lab's namespace is created during an etcd election, also if a failed req
     stopFailing();
     api.seed(Namespaces, { metadata: { name: "lab-components" } });
     api.seed(ServiceAccounts, { metadata: { name: "default", namespace: "lab-components" } });
-    throw apiError("InternalError", "etcdserver: request timed out, possibly due to previous leader failure");
+    throw apiError(
+      "InternalError",
+      "etcdserver: request timed out, possibly due to previous leader failure",
+    );
   });
   const labEnv = { api, deps: { clock } } as unknown as LabEnvironment;
   await Promise.all([createNamespace(labEnv, "lab-components"), clock.advanceAsync(1000)]);

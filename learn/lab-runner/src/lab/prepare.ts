@@ -1,4 +1,12 @@
-import { ignoreNotFound, isAlreadyExists, isApiError, isNotFound, Namespaces, Pods, ServiceAccounts } from "@flotilla/api";
+import {
+  ignoreNotFound,
+  isAlreadyExists,
+  isApiError,
+  isNotFound,
+  Namespaces,
+  Pods,
+  ServiceAccounts,
+} from "@flotilla/api";
 import { retry, sleep, uuid } from "@flotilla/base";
 import { replay, valuesFor } from "@flotilla/labs";
 import { LabError } from "../errors.ts";
@@ -27,17 +35,27 @@ export function getCurrentLab(labEnv: LabEnvironment): ActiveLab {
   return current;
 }
 
-export const journalAt = ({ archive, key }: LabEnvironment, path: string): Journal => new Journal(archive, path, key);
+export const journalAt = ({ archive, key }: LabEnvironment, path: string): Journal =>
+  new Journal(archive, path, key);
 
 /**
  * Sets up a lab and starts its journal. Tears down any lab in progress first.
  * @param archive stores the journal
  * @throws LabError
  */
-export const setUpLab = (labEnv: LabEnvironment, found: FoundLab, archive: Archive, notify: (text: string) => void): Promise<Journal> =>
-  labEnv.withLock(() => prepare(labEnv, found, archive, notify));
+export const setUpLab = (
+  labEnv: LabEnvironment,
+  found: FoundLab,
+  archive: Archive,
+  notify: (text: string) => void,
+): Promise<Journal> => labEnv.withLock(() => prepare(labEnv, found, archive, notify));
 
-async function prepare(labEnv: LabEnvironment, found: FoundLab, archive: Archive, notify: (text: string) => void): Promise<Journal> {
+async function prepare(
+  labEnv: LabEnvironment,
+  found: FoundLab,
+  archive: Archive,
+  notify: (text: string) => void,
+): Promise<Journal> {
   const { control, deps, student } = labEnv;
   const { name, spec } = found.lab;
   if (labEnv.hasDrill?.()) throw new LabError((messages) => messages.drillRunning);
@@ -46,26 +64,45 @@ async function prepare(labEnv: LabEnvironment, found: FoundLab, archive: Archive
   const { config, failoverShortcuts } = await control.status();
   const flagsBefore = config?.flags ?? [];
   const namespace = getNamespace(name);
-  if ((await removeNamespace(labEnv, namespace, true)) === "foreign") throw new LabError((messages) => messages.namespaceTaken(namespace));
+  if ((await removeNamespace(labEnv, namespace, true)) === "foreign")
+    throw new LabError((messages) => messages.namespaceTaken(namespace));
   const values = valuesFor(name, spec, student);
   const scripts = labEnv.scripts(namespace, values);
   await labEnv.makeImages(spec.images, scripts, notify);
   await createNamespace(labEnv, namespace);
   const id = uuid(deps.random);
   const journal = new Journal(archive, archive.pathFor(`${name}-${id}`), labEnv.key);
-  journal.append([{ atMs: deps.clock.now(), type: "started", run: id, lab: name, student, values, failoverShortcuts }]);
+  journal.append([
+    {
+      atMs: deps.clock.now(),
+      type: "started",
+      run: id,
+      lab: name,
+      student,
+      values,
+      failoverShortcuts,
+    },
+  ]);
   const namespacesBefore = await labEnv.namespaces();
-  const current: ActiveLab = { dir: found.dir, journal: journal.path, namespacesBefore, flagsBefore };
+  const current: ActiveLab = {
+    dir: found.dir,
+    journal: journal.path,
+    namespacesBefore,
+    flagsBefore,
+  };
   labEnv.setCurrent({ ...current, preparing: labEnv.self });
   // If anything fails or is interrupted from here on, `lab stop` can still undo it.
-  await labEnv.useNamespaces(Object.fromEntries(Object.keys(namespacesBefore).map((file) => [file, namespace])));
+  await labEnv.useNamespaces(
+    Object.fromEntries(Object.keys(namespacesBefore).map((file) => [file, namespace])),
+  );
   await mustRun("preparing the lab", spec.setUp, scripts);
   labEnv.setCurrent(current);
   return journal;
 }
 
 /** Tears down the lab in progress, if any, and reverts the changes made by it or by the learner. */
-export const tearDownLab = (labEnv: LabEnvironment, wait = true): Promise<boolean> => labEnv.withLock(() => tearDownCurrent(labEnv, wait));
+export const tearDownLab = (labEnv: LabEnvironment, wait = true): Promise<boolean> =>
+  labEnv.withLock(() => tearDownCurrent(labEnv, wait));
 
 async function tearDownCurrent(labEnv: LabEnvironment, wait: boolean): Promise<boolean> {
   const current = labEnv.activeLab();
@@ -86,26 +123,42 @@ async function checkSize(labEnv: LabEnvironment, { lab }: FoundLab): Promise<voi
   const { nodes } = await labEnv.control.status();
   const count = (role: string) => nodes.filter((node) => node.role === role).length;
   const { controlPlanes, workers, realNodes } = lab.spec.needs;
-  if (realNodes && nodes.some(({ runtime }) => runtime === SIMULATED)) throw new LabError((messages) => messages.needsRealNodes);
+  if (realNodes && nodes.some(({ runtime }) => runtime === SIMULATED))
+    throw new LabError((messages) => messages.needsRealNodes);
   if (count("control-plane") >= controlPlanes && count("worker") >= workers) return;
   throw new LabError((messages) => messages.needsNodes(controlPlanes, workers));
 }
 
-const isUnavailable = (error: unknown): boolean => isApiError(error) && (error.code >= 500 || error.code === 429);
+const isUnavailable = (error: unknown): boolean =>
+  isApiError(error) && (error.code >= 500 || error.code === 429);
 
-/** Retries a request while the control plane is unavailable. Labs often start or stop right after a failure, during the failover. */
-function acrossFailover<T>({ deps }: LabEnvironment, request: (attempt: number) => Promise<T>): Promise<T> {
-  return retry(deps.clock, { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, isRetriable: isUnavailable }, request);
+/**
+ * Retries a request while the control plane is unavailable. Labs often start or stop right after a
+ * failure, during the failover.
+ */
+function acrossFailover<T>(
+  { deps }: LabEnvironment,
+  request: (attempt: number) => Promise<T>,
+): Promise<T> {
+  return retry(
+    deps.clock,
+    { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, isRetriable: isUnavailable },
+    request,
+  );
 }
 
-/** Creates a namespace and waits for its default service account, without which pods are rejected. */
+/**
+ * Creates a namespace and waits for its default service account, without which pods are rejected.
+ */
 export async function createNamespace(labEnv: LabEnvironment, name: string): Promise<void> {
   const { api, deps } = labEnv;
   await acrossFailover(labEnv, (attempt) =>
-    api.create(Namespaces, { metadata: { name, labels: { [MANAGED_BY.label]: MANAGED_BY.value } } }).catch((error) => {
-      // An earlier attempt may have been committed although it failed.
-      if (attempt === 0 || !isAlreadyExists(error)) throw error;
-    }),
+    api
+      .create(Namespaces, { metadata: { name, labels: { [MANAGED_BY.label]: MANAGED_BY.value } } })
+      .catch((error) => {
+        // An earlier attempt may have been committed although it failed.
+        if (attempt === 0 || !isAlreadyExists(error)) throw error;
+      }),
   );
   const isRetriable = (error: unknown) => isNotFound(error) || isUnavailable(error);
   const options = { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, isRetriable };
@@ -113,9 +166,14 @@ export async function createNamespace(labEnv: LabEnvironment, name: string): Pro
 }
 
 /** Deletes a lab's namespace. Returns "foreign" and keeps it if no lab created it. */
-export async function removeNamespace(labEnv: LabEnvironment, name: string, wait: boolean): Promise<"removed" | "foreign"> {
+export async function removeNamespace(
+  labEnv: LabEnvironment,
+  name: string,
+  wait: boolean,
+): Promise<"removed" | "foreign"> {
   const { api, deps } = labEnv;
-  const ifFound = <T>(request: () => Promise<T>) => acrossFailover(labEnv, request).catch(ignoreNotFound);
+  const ifFound = <T>(request: () => Promise<T>) =>
+    acrossFailover(labEnv, request).catch(ignoreNotFound);
   const namespace = await ifFound(() => api.get(Namespaces, name));
   if (!namespace) return "removed";
   if (namespace.metadata.labels?.[MANAGED_BY.label] !== MANAGED_BY.value) return "foreign";
@@ -124,7 +182,8 @@ export async function removeNamespace(labEnv: LabEnvironment, name: string, wait
   await ifFound(() => api.delete(Namespaces, name));
   const endMs = deps.clock.monotonic() + TIMEOUT_MS;
   while (wait && (await ifFound(() => api.get(Namespaces, name)))) {
-    if (deps.clock.monotonic() > endMs) throw new LabError((messages) => messages.namespaceStuck(name));
+    if (deps.clock.monotonic() > endMs)
+      throw new LabError((messages) => messages.namespaceStuck(name));
     await sleep(deps.clock, POLL_INTERVAL_MS);
   }
   return "removed";

@@ -10,7 +10,9 @@ export const allLabs = (labEnv: LabEnvironment): ReadonlyMap<string, Lab> =>
 export function getProgress(labEnv: LabEnvironment): LabRow[] {
   const found = labEnv.dirs.map((dir) => labEnv.load(dir));
   const byName = new Map(found.map(({ lab }) => [lab.name, lab]));
-  const runs = bestRuns(listJournals(labEnv.archive, labEnv.student), byName).map((lines) => lines.map(entryIn<Entry>));
+  const runs = bestRuns(listJournals(labEnv.archive, labEnv.student), byName).map((lines) =>
+    lines.map(entryIn<Entry>),
+  );
   const steps = (lab: Lab) => {
     const entries = runs.find(([first]) => first?.type === "started" && first.lab === lab.name);
     return entries ? replay(lab, entries).step : 0;
@@ -18,12 +20,26 @@ export function getProgress(labEnv: LabEnvironment): LabRow[] {
   return found.map((each) => buildLabRow(each, steps(each.lab), labEnv.language));
 }
 
-/** Returns the name and contents of the results file, with the best run of each lab and all drills. Undefined if there are none. */
-export function buildResultsFile(labEnv: LabEnvironment): { name: string; text: string } | undefined {
+/**
+ * Returns the name and contents of the results file, with the best run of each lab and all drills.
+ * Undefined if there are none.
+ */
+export function buildResultsFile(
+  labEnv: LabEnvironment,
+): { name: string; text: string } | undefined {
   const { student, key, archive } = labEnv;
   const runs = bestRuns(listJournals(archive, student), allLabs(labEnv));
   const drills = listJournals(archive, student, "drill-started");
   if (runs.length + drills.length === 0) return undefined;
-  const content: Results = { kind: "LabResults", student, key: key.public, runs, ...(drills.length > 0 && { drills }) };
-  return { name: `labs-${student.replaceAll(/[^\p{L}\p{N}]+/gu, "-")}.json`, text: `${JSON.stringify(content, null, 1)}\n` };
+  const content: Results = {
+    kind: "LabResults",
+    student,
+    key: key.public,
+    runs,
+    ...(drills.length > 0 && { drills }),
+  };
+  return {
+    name: `labs-${student.replaceAll(/[^\p{L}\p{N}]+/gu, "-")}.json`,
+    text: `${JSON.stringify(content, null, 1)}\n`,
+  };
 }

@@ -2,11 +2,28 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { flagChanges } from "./restore.ts";
 
-const flag = (component: string, name: string, value: string, remove = false) => ({ component, name, value, remove });
+const flag = (component: string, name: string, value: string, remove = false) => ({
+  component,
+  name,
+  value,
+  remove,
+});
 
 test("flags that a lab has added are removed, and those that it has changed or removed get their old values", () => {
-  const before = [flag("etcd", "quota-backend-bytes", "5000000"), flag("etcd", "v", "1"), flag("kubelet", "v", "2")];
-  const now = [flag("etcd", "quota-backend-bytes", "20000"), flag("kubelet", "v", "2"), flag("kubelet", "max-pods", "9")];
-  assert.deepEqual(flagChanges(now, before), [flag("kubelet", "max-pods", "9", true), before[0], before[1]]);
+  const before = [
+    flag("etcd", "quota-backend-bytes", "5000000"),
+    flag("etcd", "v", "1"),
+    flag("kubelet", "v", "2"),
+  ];
+  const now = [
+    flag("etcd", "quota-backend-bytes", "20000"),
+    flag("kubelet", "v", "2"),
+    flag("kubelet", "max-pods", "9"),
+  ];
+  assert.deepEqual(flagChanges(now, before), [
+    flag("kubelet", "max-pods", "9", true),
+    before[0],
+    before[1],
+  ]);
   assert.deepEqual(flagChanges(before, before), []);
 });

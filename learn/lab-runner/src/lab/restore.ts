@@ -5,11 +5,16 @@ import type { Control } from "./control.ts";
 const TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_MS = 200;
 
-/** Removes all faults, resumes or starts paused, stopped and killed nodes and components, and waits until they are running. */
+/**
+ * Removes all faults, resumes or starts paused, stopped and killed nodes and components, and waits
+ * until they are running.
+ */
 export async function restore(control: Control, clock: Clock): Promise<void> {
   await control.heal();
   const { nodes, components } = await control.status();
-  const paused = components.filter(({ state }) => state === "paused").map(({ component, node }) => `${component}@${node}`);
+  const paused = components
+    .filter(({ state }) => state === "paused")
+    .map(({ component, node }) => `${component}@${node}`);
   await Promise.all([
     ...nodes.map(({ name, state }) => {
       if (state === "paused") return control.resume(name);
@@ -34,9 +39,14 @@ export async function restoreFlags(control: Control, before: readonly FlagChange
 }
 
 /** Returns the changes that make the flags `now` equal to those in `before`. */
-export function flagChanges(now: readonly FlagChange[], before: readonly FlagChange[]): FlagChange[] {
+export function flagChanges(
+  now: readonly FlagChange[],
+  before: readonly FlagChange[],
+): FlagChange[] {
   const isSame = (a: FlagChange, b: FlagChange) => a.component === b.component && a.name === b.name;
   const added = now.filter((flag) => !before.some((old) => isSame(old, flag)));
-  const changed = before.filter((old) => !now.some((flag) => isSame(old, flag) && old.value === flag.value));
+  const changed = before.filter(
+    (old) => !now.some((flag) => isSame(old, flag) && old.value === flag.value),
+  );
   return [...added.map((flag) => ({ ...flag, remove: true })), ...changed];
 }

@@ -9,7 +9,10 @@ import type { Scripts } from "../lab/scripts.ts";
 import { ProbeRun } from "./probe.ts";
 import { repeat } from "./repeat.ts";
 
-/** etcd elections take a fraction of a second, so its leader is polled often. The other leaders hold leases that last seconds. */
+/**
+ * etcd elections take a fraction of a second, so its leader is polled often. The other leaders hold
+ * leases that last seconds.
+ */
 const ETCD_POLL_MS = 25;
 const LEASES_MS = 100;
 const STATUS_MS = 250;
@@ -29,10 +32,16 @@ export interface LabWatcherDeps {
   values: Readonly<Record<string, unknown>>;
 }
 
-/** Resolves a plural resource name such as "pods". @throws LabError */
+/**
+ * Resolves a plural resource name such as "pods".
+ * @throws LabError
+ */
 function typeOf(resource: string): ResourceType<KubeObject> {
   const all: unknown[] = Object.values(kinds);
-  const found = all.find((kind) => (kind as ResourceType).resource === resource && (kind as ResourceType).stored !== false);
+  const found = all.find(
+    (kind) =>
+      (kind as ResourceType).resource === resource && (kind as ResourceType).stored !== false,
+  );
   if (!found) throw new LabError(`spec.observe: there is no resource "${resource}"`);
   return found as ResourceType<KubeObject>;
 }
@@ -58,7 +67,10 @@ export class LabWatcher {
     this.informers = new Map(
       spec.observe.map((resource) => {
         const type = typeOf(resource);
-        const informer = factory.informer(type, type.namespaced ? { namespace: deps.namespace } : {});
+        const informer = factory.informer(
+          type,
+          type.namespaced ? { namespace: deps.namespace } : {},
+        );
         informer.subscribe({ add: changed, update: changed, delete: changed });
         return [resource, informer];
       }),
@@ -76,7 +88,9 @@ export class LabWatcher {
     const { signal } = this.step;
     const { clock, control } = this.deps;
     const uses = (variable: string) =>
-      [...step.record.flatMap(({ value, when }) => [value, when]), step.done].some((e) => e?.uses(variable));
+      [...step.record.flatMap(({ value, when }) => [value, when]), step.done].some((e) =>
+        e?.uses(variable),
+      );
     const poll = (what: string, periodMs: number, read: () => Promise<Partial<Observation>>) => {
       this.failures.set(what, NO_RESPONSE);
       void repeat(
@@ -101,18 +115,28 @@ export class LabWatcher {
       });
     }
     if (uses("schedulerLeader"))
-      poll("schedulerLeader", LEASES_MS, async () => ({ schedulerLeader: nodeOf(await control.leader("kube-scheduler")) }));
+      poll("schedulerLeader", LEASES_MS, async () => ({
+        schedulerLeader: nodeOf(await control.leader("kube-scheduler")),
+      }));
     if (uses("controllerManagerLeader"))
       poll("controllerManagerLeader", LEASES_MS, async () => ({
         controllerManagerLeader: nodeOf(await control.leader("kube-controller-manager")),
       }));
-    if (uses("nodeStatuses") || uses("components")) poll("nodeStatuses", STATUS_MS, async () => observeStatus(await control.status()));
+    if (uses("nodeStatuses") || uses("components"))
+      poll("nodeStatuses", STATUS_MS, async () => observeStatus(await control.status()));
     if (uses("cuts") || uses("slowDisks")) poll("faults", STATUS_MS, () => control.faults());
     if (step.command) {
       const { command } = step;
-      poll("command", COMMAND_MS, async () => ({ output: (await this.deps.scripts.run(command, signal)).output.trim() }));
+      poll("command", COMMAND_MS, async () => ({
+        output: (await this.deps.scripts.run(command, signal)).output.trim(),
+      }));
     }
-    this.probes = new Map(step.probes.map((probe) => [probe.name, new ProbeRun(probe, this.deps, signal, this.changed)]));
+    this.probes = new Map(
+      step.probes.map((probe) => [
+        probe.name,
+        new ProbeRun(probe, this.deps, signal, this.changed),
+      ]),
+    );
   }
 
   /** Whether all informers have synced. */
@@ -122,7 +146,9 @@ export class LabWatcher {
 
   /** The currently unavailable sources, with the error if there is one. */
   get unobserved(): string[] {
-    const lists = [...this.informers].filter(([, informer]) => !informer.hasSynced()).map(([resource]) => resource);
+    const lists = [...this.informers]
+      .filter(([, informer]) => !informer.hasSynced())
+      .map(([resource]) => resource);
     return [...lists, ...[...this.failures].map(([what, why]) => `${what}: ${why}`)];
   }
 
@@ -134,14 +160,20 @@ export class LabWatcher {
   /** Whether every source has been polled once, and every probe has succeeded or failed once. */
   get hasStarted(): boolean {
     const hasPolled = ![...this.failures.values()].includes(NO_RESPONSE);
-    return this.ready && hasPolled && [...this.probes.values()].every(({ result }) => result.ok + result.failed > 0);
+    return (
+      this.ready &&
+      hasPolled &&
+      [...this.probes.values()].every(({ result }) => result.ok + result.failed > 0)
+    );
   }
 
   observation(): Observation {
     return {
       atMs: this.deps.clock.now(),
       ...this.observed,
-      objects: Object.fromEntries([...this.informers].map(([resource, { lister }]) => [resource, lister.list()])),
+      objects: Object.fromEntries(
+        [...this.informers].map(([resource, { lister }]) => [resource, lister.list()]),
+      ),
       probe: Object.fromEntries([...this.probes].map(([name, run]) => [name, run.result])),
     };
   }
@@ -152,7 +184,16 @@ export class LabWatcher {
   }
 }
 
-const observeStatus = ({ nodes, components }: Awaited<ReturnType<Control["status"]>>): Partial<Observation> => ({
+const observeStatus = ({
+  nodes,
+  components,
+}: Awaited<ReturnType<Control["status"]>>): Partial<Observation> => ({
   nodeStatuses: nodes.map(({ name, role, state }) => ({ name, role, state })),
-  components: components.map(({ name, component, node, state, restarts }) => ({ name, component, node, state, restarts })),
+  components: components.map(({ name, component, node, state, restarts }) => ({
+    name,
+    component,
+    node,
+    state,
+    restarts,
+  })),
 });

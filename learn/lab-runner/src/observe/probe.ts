@@ -52,7 +52,8 @@ export class ProbeRun {
     this.lastOkMs = atMs;
     this.first ??= { atMs, text };
     this.last = { atMs, text };
-    if (this.answers.size < MAX_BODIES || this.answers.has(text)) this.answers.set(text, (this.answers.get(text) ?? 0) + 1);
+    if (this.answers.size < MAX_BODIES || this.answers.has(text))
+      this.answers.set(text, (this.answers.get(text) ?? 0) + 1);
   }
 
   get result(): ProbeResult {
@@ -79,8 +80,12 @@ function rates(first: string, last: string, seconds: number): Record<string, num
       return {}; // not JSON, so there are no counters
     }
   }) as [Record<string, unknown>, Record<string, unknown>];
-  const counters = Object.entries(b ?? {}).filter(([name, value]) => typeof value === "number" && typeof a?.[name] === "number");
-  return Object.fromEntries(counters.map(([name, value]) => [name, ((value as number) - (a[name] as number)) / seconds]));
+  const counters = Object.entries(b ?? {}).filter(
+    ([name, value]) => typeof value === "number" && typeof a?.[name] === "number",
+  );
+  return Object.fromEntries(
+    counters.map(([name, value]) => [name, ((value as number) - (a[name] as number)) / seconds]),
+  );
 }
 
 /** Patches a ConfigMap to force an etcd write. */
@@ -89,7 +94,12 @@ function writer({ api, clock, namespace }: ProbeDeps): () => Promise<string> {
   const write = async (signal: AbortSignal) => {
     const data = { count: String(++count) };
     try {
-      await api.patch(ConfigMaps, COUNTER, { type: "merge", body: { data } }, { namespace, signal });
+      await api.patch(
+        ConfigMaps,
+        COUNTER,
+        { type: "merge", body: { data } },
+        { namespace, signal },
+      );
     } catch (error) {
       if (!isNotFound(error)) throw error;
       await api.create(ConfigMaps, { metadata: { name: COUNTER, namespace }, data }, { signal });
@@ -100,7 +110,10 @@ function writer({ api, clock, namespace }: ProbeDeps): () => Promise<string> {
 }
 
 /** Sends an HTTP GET to a Service. */
-function reader({ service, path }: NonNullable<Probe["http"]>, { control, namespace, values, httpGet }: ProbeDeps): () => Promise<string> {
+function reader(
+  { service, path }: NonNullable<Probe["http"]>,
+  { control, namespace, values, httpGet }: ProbeDeps,
+): () => Promise<string> {
   const name = service.startsWith("$") ? String(values[service.slice(1)]) : service;
   let url: string | undefined;
   return async () => {

@@ -1,9 +1,15 @@
 import { type Clock, sleep } from "@flotilla/base";
 
 /**
- * Calls `work` every `periodMs`, measured from the start of the previous call, without overlap. `work` must handle its expected errors.
+ * Calls `work` every `periodMs`, measured from the start of the previous call, without overlap.
+ * `work` must handle its expected errors.
  */
-export async function repeat(clock: Clock, periodMs: number, work: () => Promise<void>, signal: AbortSignal): Promise<void> {
+export async function repeat(
+  clock: Clock,
+  periodMs: number,
+  work: () => Promise<void>,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     const beganMs = clock.monotonic();
     await work();

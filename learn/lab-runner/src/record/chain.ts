@@ -1,8 +1,9 @@
 import type { Entry } from "@flotilla/labs";
 import { digest, isSigned, type Signer } from "./signature.ts";
 
-// A journal is a hash chain: each line has an entry, a digest of all lines that its writer had read, and a signature over both. Changing or
-// removing a line invalidates later digests. Several processes may append concurrently, so a line's parent need not be the previous line.
+// A journal is a hash chain: each line has an entry, a digest of all lines that its writer had
+// read, and a signature over both. Changing or removing a line invalidates later digests. Several
+// processes may append concurrently, so a line's parent need not be the previous line.
 
 interface Line {
   after: string;
@@ -32,7 +33,8 @@ export function isIntact(lines: readonly string[], publicKey: string): boolean {
   for (const text of lines) {
     try {
       const { after, entry, signature } = JSON.parse(text) as Line;
-      if (!known.has(after) || !isSigned(signedText(after, entry), signature, publicKey)) return false;
+      if (!known.has(after) || !isSigned(signedText(after, entry), signature, publicKey))
+        return false;
     } catch {
       return false; // a malformed line is an edited one
     }

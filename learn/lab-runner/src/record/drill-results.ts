@@ -1,32 +1,61 @@
-import { type Attempt, computeElapsed, computePoints, type DrillEntry, type Outcome, replayDrill } from "@flotilla/drills";
+import {
+  type Attempt,
+  computeElapsed,
+  computePoints,
+  type DrillEntry,
+  type Outcome,
+  replayDrill,
+} from "@flotilla/drills";
 import { entryIn, isIntact } from "./chain.ts";
 import { isInOrder, type Report, type Results, withCopiesMarked } from "./results.ts";
 
 /** An attempt at a drill as a teacher sees it. */
-export interface DrillReport extends Pick<Report, "student" | "run" | "hints" | "minutes" | "problem"> {
+export interface DrillReport
+  extends Pick<Report, "student" | "run" | "hints" | "minutes" | "problem"> {
   /** The drill's causes, joined with "+". */
   drill: string;
   seed?: number;
-  /** Counts the student's attempts with these causes. After the first, they have seen the solution. */
+  /**
+   * Counts the student's attempts with these causes. After the first, they have seen the solution.
+   */
   attempt: number;
   exam?: Attempt["started"]["exam"];
   outcome: Outcome | "unfinished";
   points: number;
 }
 
-/** Verifies the drills in the result files of a class. Points are computed from the journals, not read from them. */
+/**
+ * Verifies the drills in the result files of a class. Points are computed from the journals, not
+ * read from them.
+ */
 export function verifyDrills(files: readonly Results[]): DrillReport[] {
   const reports = files.flatMap(({ student, key, drills = [] }) => {
     const own = drills.map((lines) => reportOf(student, key, lines));
-    return own.map((report, i) => ({ ...report, attempt: own.slice(0, i + 1).filter(({ drill }) => drill === report.drill).length }));
+    return own.map((report, i) => ({
+      ...report,
+      attempt: own.slice(0, i + 1).filter(({ drill }) => drill === report.drill).length,
+    }));
   });
   return withCopiesMarked(reports);
 }
 
-function reportOf(student: string, key: string, lines: readonly string[]): Omit<DrillReport, "attempt"> {
+function reportOf(
+  student: string,
+  key: string,
+  lines: readonly string[],
+): Omit<DrillReport, "attempt"> {
   const entries = isIntact(lines, key) ? lines.map(entryIn<DrillEntry>) : [];
   if (entries[0]?.type !== "drill-started")
-    return { student, drill: "?", run: "", outcome: "unfinished", points: 0, hints: 0, minutes: 0, problem: "changed" };
+    return {
+      student,
+      drill: "?",
+      run: "",
+      outcome: "unfinished",
+      points: 0,
+      hints: 0,
+      minutes: 0,
+      problem: "changed",
+    };
   const attempt = replayDrill(entries);
   const { started, progress, hinted } = attempt;
   const report = {

@@ -3,7 +3,10 @@ import type { Archive } from "./archive.ts";
 import { computeDigest, entryIn, writeLine } from "./chain.ts";
 import type { Signer } from "./signature.ts";
 
-/** The journal of one run. Several processes append to it: the watcher, and the commands that record answers and hints. */
+/**
+ * The journal of one run. Several processes append to it: the watcher, and the commands that record
+ * answers and hints.
+ */
 export class Journal<E = Entry> {
   readonly path: string;
   private readonly archive: Archive;

@@ -42,13 +42,26 @@ function resultsOf(student: string, values = valuesFor(LAB.name, LAB.spec, stude
   ];
   const archive = fileArchive(home);
   new Journal(archive, archive.pathFor(`heal-${runs}`), key).append(entries);
-  return { kind: "LabResults", student, key: key.public, runs: listJournals(archive, student).slice(-1) };
+  return {
+    kind: "LabResults",
+    student,
+    key: key.public,
+    runs: listJournals(archive, student).slice(-1),
+  };
 }
 const problems = (...files: Results[]) => verifyResults(files, LABS).map(({ problem }) => problem);
 
 test("an unmodified run is reported with its statistics", () => {
   assert.deepEqual(verifyResults([resultsOf("ana")], LABS), [
-    { student: "ana", lab: "heal", run: String(runs), steps: "2/2", predictions: "0/1", hints: 1, minutes: 1.5 },
+    {
+      student: "ana",
+      lab: "heal",
+      run: String(runs),
+      steps: "2/2",
+      predictions: "0/1",
+      hints: 1,
+      minutes: 1.5,
+    },
   ]);
 });
 
@@ -58,13 +71,19 @@ test("a changed answer, a removed hint and a different key are detected", () => 
   const changed = lines.map((line) => line.replace('"value":"5"', '"value":"2"'));
   assert.notDeepEqual(changed, lines);
   assert.deepEqual(problems({ ...unmodified, runs: [changed] }), ["changed"]);
-  assert.deepEqual(problems({ ...unmodified, runs: [lines.filter((line) => !line.includes("hinted"))] }), ["changed"]);
+  assert.deepEqual(
+    problems({ ...unmodified, runs: [lines.filter((line) => !line.includes("hinted"))] }),
+    ["changed"],
+  );
   assert.deepEqual(problems({ ...unmodified, key: resultsOf("eva").key }), ["changed"]);
 });
 
 test("a copied run is detected, even if the student name was changed", () => {
   const unmodified = resultsOf("marta");
-  assert.deepEqual(problems(unmodified, { ...unmodified, student: "pablo" }), ["copied", "other-values"]);
+  assert.deepEqual(problems(unmodified, { ...unmodified, student: "pablo" }), [
+    "copied",
+    "other-values",
+  ]);
 });
 
 test("another student's values are detected", () => {
@@ -79,9 +98,21 @@ test("two processes may append concurrently", () => {
   const key = SigningKey.open(join(dir, "key.pem"));
   const a = new Journal(archive, path, key);
   const b = new Journal(archive, path, key);
-  a.append([{ atMs: 0, type: "started", run: "x", lab: LAB.name, student: "s", values: valuesFor(LAB.name, LAB.spec, "s") }]);
+  a.append([
+    {
+      atMs: 0,
+      type: "started",
+      run: "x",
+      lab: LAB.name,
+      student: "s",
+      values: valuesFor(LAB.name, LAB.spec, "s"),
+    },
+  ]);
   b.append([{ atMs: 1, type: "hinted", step: "predict" }]);
   a.append([{ atMs: 2, type: "hinted", step: "predict" }]);
   const [lines] = listJournals(archive, "s");
-  assert.deepEqual(problems({ kind: "LabResults", student: "s", key: key.public, runs: [lines!] }), [undefined]);
+  assert.deepEqual(
+    problems({ kind: "LabResults", student: "s", key: key.public, runs: [lines!] }),
+    [undefined],
+  );
 });

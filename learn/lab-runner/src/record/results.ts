@@ -1,4 +1,12 @@
-import { type Entry, getMinutes, gradePredictions, type Lab, type Run, replay, valuesFor } from "@flotilla/labs";
+import {
+  type Entry,
+  getMinutes,
+  gradePredictions,
+  type Lab,
+  type Run,
+  replay,
+  valuesFor,
+} from "@flotilla/labs";
 import type { Archive } from "./archive.ts";
 import { entryIn, isIntact } from "./chain.ts";
 
@@ -27,8 +35,15 @@ export interface Report {
   problem?: "changed" | "unknown-lab" | "other-values" | "impossible-times" | "copied";
 }
 
-/** Returns the lines of a student's journals, oldest first. @param start the type of the first entry, which tells labs from drills */
-export const listJournals = (archive: Archive, student: string, start: "started" | "drill-started" = "started"): string[][] =>
+/**
+ * Returns the lines of a student's journals, oldest first.
+ * @param start the type of the first entry, which tells labs from drills
+ */
+export const listJournals = (
+  archive: Archive,
+  student: string,
+  start: "started" | "drill-started" = "started",
+): string[][] =>
   archive
     .list()
     .map((path) => archive.read(path).trim().split("\n"))
@@ -51,20 +66,46 @@ export function bestRuns(runs: readonly string[][], labs: ReadonlyMap<string, La
   return [...best.values()].map(({ lines }) => lines);
 }
 
-/** Verifies the result files of a class. A run that appears in several learners' files is reported as copied. */
+/**
+ * Verifies the result files of a class. A run that appears in several learners' files is reported
+ * as copied.
+ */
 export function verifyResults(files: readonly Results[], labs: ReadonlyMap<string, Lab>): Report[] {
-  return withCopiesMarked(files.flatMap(({ student, key, runs }) => runs.map((lines) => reportOf(student, key, lines, labs))));
+  return withCopiesMarked(
+    files.flatMap(({ student, key, runs }) =>
+      runs.map((lines) => reportOf(student, key, lines, labs)),
+    ),
+  );
 }
 
-export function withCopiesMarked<R extends Pick<Report, "student" | "run" | "problem">>(reports: readonly R[]): R[] {
+export function withCopiesMarked<R extends Pick<Report, "student" | "run" | "problem">>(
+  reports: readonly R[],
+): R[] {
   return reports.map((report) => {
-    const others = reports.filter(({ run, student }) => run === report.run && run !== "" && student !== report.student);
-    return report.problem === undefined && others.length > 0 ? { ...report, problem: "copied" } : report;
+    const others = reports.filter(
+      ({ run, student }) => run === report.run && run !== "" && student !== report.student,
+    );
+    return report.problem === undefined && others.length > 0
+      ? { ...report, problem: "copied" }
+      : report;
   });
 }
 
-function reportOf(student: string, key: string, lines: readonly string[], labs: ReadonlyMap<string, Lab>): Report {
-  const emptyReport = { student, lab: "?", run: "", steps: "-", predictions: "-", hints: 0, minutes: 0 };
+function reportOf(
+  student: string,
+  key: string,
+  lines: readonly string[],
+  labs: ReadonlyMap<string, Lab>,
+): Report {
+  const emptyReport = {
+    student,
+    lab: "?",
+    run: "",
+    steps: "-",
+    predictions: "-",
+    hints: 0,
+    minutes: 0,
+  };
   if (!isIntact(lines, key)) return { ...emptyReport, problem: "changed" };
   const entries = lines.map(entryIn<Entry>);
   const first = entries[0];
@@ -74,16 +115,23 @@ function reportOf(student: string, key: string, lines: readonly string[], labs: 
   const run = replay(lab, entries);
   const report = { ...statistics(lab, run), student, lab: lab.name, run: first.run };
   const values = valuesFor(lab.name, lab.spec, student);
-  if (first.student !== student || JSON.stringify(values) !== JSON.stringify(first.values)) return { ...report, problem: "other-values" };
+  if (first.student !== student || JSON.stringify(values) !== JSON.stringify(first.values))
+    return { ...report, problem: "other-values" };
   return isInOrder(entries) ? report : { ...report, problem: "impossible-times" };
 }
 
-function statistics(lab: Lab, run: Run): Pick<Report, "steps" | "predictions" | "hints" | "minutes"> {
+function statistics(
+  lab: Lab,
+  run: Run,
+): Pick<Report, "steps" | "predictions" | "hints" | "minutes"> {
   const verdicts = gradePredictions(lab, run);
   const predictionCount = lab.spec.steps.flatMap(({ predict }) => predict).length;
   return {
     steps: `${run.step}/${lab.spec.steps.length}`,
-    predictions: predictionCount === 0 ? "-" : `${verdicts.filter(({ right }) => right).length}/${predictionCount}`,
+    predictions:
+      predictionCount === 0
+        ? "-"
+        : `${verdicts.filter(({ right }) => right).length}/${predictionCount}`,
     hints: [...run.hints.values()].reduce((sum, count) => sum + count, 0),
     minutes: getMinutes(run),
   };

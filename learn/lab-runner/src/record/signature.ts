@@ -10,11 +10,16 @@ export interface Signer {
 
 export function isSigned(text: string, signature: string, publicKey: string): boolean {
   try {
-    const key = createPublicKey({ key: Buffer.from(publicKey, "base64"), type: "spki", format: "der" });
+    const key = createPublicKey({
+      key: Buffer.from(publicKey, "base64"),
+      type: "spki",
+      format: "der",
+    });
     return verify(null, Buffer.from(text), key, Buffer.from(signature, "base64"));
   } catch {
     return false; // `publicKey` is malformed
   }
 }
 
-export const digest = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 32);
+export const digest = (text: string): string =>
+  createHash("sha256").update(text).digest("hex").slice(0, 32);

@@ -30,7 +30,10 @@ interface OpenLab {
   cached?: { entries: readonly Entry[]; lab: LabView };
 }
 
-/** Streams the state of the labs to another process, regardless of who started them, and executes its commands. */
+/**
+ * Streams the state of the labs to another process, regardless of who started them, and executes
+ * its commands.
+ */
 export class LabServer {
   private readonly labEnv: LabEnvironment;
   private readonly clock: Clock;
@@ -68,7 +71,10 @@ export class LabServer {
   }
 
   private changeTo(current: ActiveLab | undefined): void {
-    this.open = current && { found: this.labEnv.load(current.dir), journal: journalAt(this.labEnv, current.journal) };
+    this.open = current && {
+      found: this.labEnv.load(current.dir),
+      journal: journalAt(this.labEnv, current.journal),
+    };
     this.labs = getProgress(this.labEnv);
   }
 
@@ -78,7 +84,9 @@ export class LabServer {
     const shouldStop = (run: Run) => {
       const current = this.labEnv.activeLab();
       this.publish(current);
-      return this.working !== undefined || current?.journal !== open.journal.path || isDone(open, run);
+      return (
+        this.working !== undefined || current?.journal !== open.journal.path || isDone(open, run)
+      );
     };
     try {
       await tracker.until(shouldStop, signal);
@@ -110,11 +118,20 @@ export class LabServer {
   execute(command: LabCommand): void {
     switch (command.action) {
       case "start":
-        return this.change("preparing", command.action, command.lab, () => this.begin(this.find(command.lab)));
+        return this.change("preparing", command.action, command.lab, () =>
+          this.begin(this.find(command.lab)),
+        );
       case "reset":
-        return this.change("preparing", command.action, "", () => this.begin(getCurrentLab(this.labEnv).dir));
+        return this.change("preparing", command.action, "", () =>
+          this.begin(getCurrentLab(this.labEnv).dir),
+        );
       case "stop":
-        return this.change("ending", command.action, "", async () => void (await tearDownLab(this.labEnv)));
+        return this.change(
+          "ending",
+          command.action,
+          "",
+          async () => void (await tearDownLab(this.labEnv)),
+        );
       case "student":
         this.labEnv.rememberStudent(command.name);
         this.labs = getProgress(this.labEnv);
@@ -122,7 +139,9 @@ export class LabServer {
       case "results": {
         const { student, language } = this.labEnv;
         const results = buildResultsFile(this.labEnv);
-        return this.notify(results ? { results } : { problem: MESSAGES[language].noResults(student) });
+        return this.notify(
+          results ? { results } : { problem: MESSAGES[language].noResults(student) },
+        );
       }
       case "answer":
         return this.record({ type: "answered", question: command.question, value: command.value });
@@ -133,7 +152,9 @@ export class LabServer {
     }
   }
 
-  private record(entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string }): void {
+  private record(
+    entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string },
+  ): void {
     this.open?.journal.append([{ atMs: this.clock.now(), ...entry }]);
   }
 
@@ -148,14 +169,20 @@ export class LabServer {
     try {
       await setUpLab(labEnv, labEnv.load(dir), labEnv.archive, () => {});
     } catch (error) {
-      // Roll back the partial setup. If that fails too, the original error is still the one reported.
+      // Roll back the partial setup. If that fails too, the original error is still the one
+      // reported.
       if (labEnv.activeLab()?.preparing) await tearDownLab(labEnv).catch(() => {});
       throw error;
     }
   }
 
   /** Queues a long-running change, then reports the equivalent CLI command. */
-  private change(working: Classroom["working"], done: "start" | "reset" | "stop", lab: string, change: () => Promise<void>): void {
+  private change(
+    working: Classroom["working"],
+    done: "start" | "reset" | "stop",
+    lab: string,
+    change: () => Promise<void>,
+  ): void {
     const { cluster } = this.labEnv;
     const name = cluster === DEFAULT_CLUSTER ? "" : `--name ${cluster}`;
     const command = ["flotilla lab", done, lab, name].filter(Boolean).join(" ");
@@ -179,6 +206,9 @@ const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab
 function cachedView(open: OpenLab, language: Language): LabView {
   const entries = open.journal.read();
   if (open.cached?.entries !== entries)
-    open.cached = { entries, lab: buildLabView(open.found.lab, open.found.guide, runOf(open), language) };
+    open.cached = {
+      entries,
+      lab: buildLabView(open.found.lab, open.found.guide, runOf(open), language),
+    };
   return open.cached.lab;
 }

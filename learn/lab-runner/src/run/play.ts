@@ -1,5 +1,14 @@
 import { allCaptures, type Clock, sleep } from "@flotilla/base";
-import { fill, getCorrectAnswer, gradePredictions, isCorrect, type Lab, parseChoices, type Run, replay } from "@flotilla/labs";
+import {
+  fill,
+  getCorrectAnswer,
+  gradePredictions,
+  isCorrect,
+  type Lab,
+  parseChoices,
+  type Run,
+  replay,
+} from "@flotilla/labs";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { LabEnvironment } from "../lab/environment.ts";
 import { getNamespace, setUpLab, tearDownLab } from "../lab/prepare.ts";
@@ -13,8 +22,9 @@ const IDLE_MS = 400;
 const FIRST_POLL_TIMEOUT_MS = 15_000;
 
 /**
- * Runs a lab's solution step by step. Resolves to a description of the failure, or undefined. Each step must be incomplete before its
- * solution and complete after it, and the texts must not reference unknown values.
+ * Runs a lab's solution step by step. Resolves to a description of the failure, or undefined. Each
+ * step must be incomplete before its solution and complete after it, and the texts must not
+ * reference unknown values.
  * @param archive for the journal, which is deleted afterwards
  * @param limitMs how long a step may take after its solution
  */
@@ -26,7 +36,8 @@ export async function runSolution(
   try {
     const journal = await setUpLab(labEnv, found, archive, () => {});
     return (
-      (await runSteps(labEnv, found.lab, journal, limitMs, signal)) ?? findTextErrors(labEnv, found, replay(found.lab, journal.read()))
+      (await runSteps(labEnv, found.lab, journal, limitMs, signal)) ??
+      findTextErrors(labEnv, found, replay(found.lab, journal.read()))
     );
   } finally {
     await tearDownLab(labEnv, false);
@@ -53,15 +64,26 @@ async function runSteps(
       await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
       if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
       const { code, output, errors } = await scripts.run(`${ANSWER}${solution}`, signal);
-      journal.append(answersIn(output).map(([question, value]) => ({ atMs: clock.now(), type: "answered", question, value })));
+      journal.append(
+        answersIn(output).map(([question, value]) => ({
+          atMs: clock.now(),
+          type: "answered",
+          question,
+          value,
+        })),
+      );
       // The step's measurements may still be running when the script exits.
       if (code === 0) await Promise.race([watching, sleep(clock, limitMs, signal)]);
       stepFinished.abort();
       await watching;
-      if (code !== 0) return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
+      if (code !== 0)
+        return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
       if (!isDone(tracker.run)) {
-        const unrecorded = record.map((one) => one.name).filter((one) => !(one in tracker.run.recorded));
-        const recorded = unrecorded.length > 0 ? `. It did not record ${unrecorded.join(", ")}` : "";
+        const unrecorded = record
+          .map((one) => one.name)
+          .filter((one) => !(one in tracker.run.recorded));
+        const recorded =
+          unrecorded.length > 0 ? `. It did not record ${unrecorded.join(", ")}` : "";
         return `step "${name}" was not done after its solution: ${JSON.stringify(tracker.missing())}${recorded}`;
       }
     }
@@ -72,12 +94,17 @@ async function runSteps(
 }
 
 /**
- * Waits until every source of the step has been polled once. Otherwise a step that records the state before its solution could miss it and
- * never complete.
+ * Waits until every source of the step has been polled once. Otherwise a step that records the
+ * state before its solution could miss it and never complete.
  */
-async function waitForFirstPoll(tracker: ProgressTracker, clock: Clock, signal: AbortSignal): Promise<void> {
+async function waitForFirstPoll(
+  tracker: ProgressTracker,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<void> {
   const endMs = clock.now() + FIRST_POLL_TIMEOUT_MS;
-  while (!tracker.hasStarted && clock.now() < endMs && !signal.aborted) await sleep(clock, POLL_INTERVAL_MS, signal);
+  while (!tracker.hasStarted && clock.now() < endMs && !signal.aborted)
+    await sleep(clock, POLL_INTERVAL_MS, signal);
 }
 
 /** Lets solutions answer questions without spawning the CLI. */
@@ -86,10 +113,19 @@ const ANSWER = `answer() { for each; do echo "answer $each"; done; }
 const answersIn = (output: string): [string, string][] =>
   allCaptures(/^answer (\w+)=(.*)$/gm, output, 2).map(([name, value]) => [name, value]);
 
-/** Finds predictions that can't be evaluated, and in both translations, unknown placeholders and choices without one right answer. */
-function findTextErrors(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run): string | undefined {
+/**
+ * Finds predictions that can't be evaluated, and in both translations, unknown placeholders and
+ * choices without one right answer.
+ */
+function findTextErrors(
+  labEnv: LabEnvironment,
+  { dir, lab }: FoundLab,
+  run: Run,
+): string | undefined {
   const graded = gradePredictions(lab, run).map(({ question }) => question.name);
-  const ungraded = lab.spec.steps.flatMap(({ predict }) => predict).find(({ name }) => !graded.includes(name));
+  const ungraded = lab.spec.steps
+    .flatMap(({ predict }) => predict)
+    .find(({ name }) => !graded.includes(name));
   if (ungraded) return `the run doesn't show the truth for the prediction "${ungraded.name}"`;
   for (const language of ["en", "es"] as const) {
     const { guide } = labEnv.load(dir, language);
@@ -97,12 +133,19 @@ function findTextErrors(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run
     const unknown = allCaptures(/\{\{(\w+)\}\}/g, text, 1)
       .map(([name]) => name)
       .find((name) => !(name in run.values) && !(name in run.recorded));
-    if (unknown) return `${language}.md names {{${unknown}}}, which is neither a value nor recorded`;
+    if (unknown)
+      return `${language}.md names {{${unknown}}}, which is neither a value nor recorded`;
     for (const question of lab.spec.steps.flatMap(({ predict, ask }) => [...predict, ...ask])) {
       const { choices } = parseChoices(
-        fill(guide.sections.flatMap(({ questions }) => questions[question.name] ?? []).join(), run, language),
+        fill(
+          guide.sections.flatMap(({ questions }) => questions[question.name] ?? []).join(),
+          run,
+          language,
+        ),
       );
-      const right = choices.filter((choice) => isCorrect(choice, getCorrectAnswer(question, run), question));
+      const right = choices.filter((choice) =>
+        isCorrect(choice, getCorrectAnswer(question, run), question),
+      );
       if (choices.length > 0 && right.length !== 1)
         return `${language}.md: ${right.length} choices of "${question.name}" are right, instead of one`;
     }

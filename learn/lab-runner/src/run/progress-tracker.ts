@@ -9,8 +9,9 @@ import type { Journal } from "../record/journal.ts";
 export const POLL_INTERVAL_MS = 100;
 
 /**
- * Watches the cluster and records the learner's progress in the journal. While another process is the watcher, this one only reads the
- * journal, because duplicate probes would interfere with each other.
+ * Watches the cluster and records the learner's progress in the journal. While another process is
+ * the watcher, this one only reads the journal, because duplicate probes would interfere with each
+ * other.
  */
 export class ProgressTracker {
   private readonly labEnv: LabEnvironment;
@@ -21,7 +22,10 @@ export class ProgressTracker {
   private followed = -1;
   private wake = new AbortController();
 
-  /** @param finishesSteps if false, only facts are recorded, and another command completes the step and reports it */
+  /**
+   * @param finishesSteps if false, only facts are recorded, and another command completes the step
+   *   and reports it
+   */
   constructor(labEnv: LabEnvironment, lab: Lab, journal: Journal, finishesSteps = true) {
     this.finishesSteps = finishesSteps;
     this.labEnv = labEnv;
@@ -66,7 +70,11 @@ export class ProgressTracker {
     const namespace = getNamespace(this.lab.name);
     const scripts = this.labEnv.scripts(namespace, values);
     const { api, control, deps, httpGet } = this.labEnv;
-    return new LabWatcher({ ...deps, api, control, httpGet, scripts, namespace, values }, this.lab, () => this.wake.abort());
+    return new LabWatcher(
+      { ...deps, api, control, httpGet, scripts, namespace, values },
+      this.lab,
+      () => this.wake.abort(),
+    );
   }
 
   private stopWatching(): void {

@@ -17,14 +17,22 @@ export interface WatchDeps {
   signal: AbortSignal;
 }
 
-/** Shows each step and reads answers until the lab is complete or stopped. Resolves to whether it is complete. */
-export async function watch({ labEnv, screen, input, signal }: WatchDeps, found: FoundLab, journal: Journal): Promise<boolean> {
+/**
+ * Shows each step and reads answers until the lab is complete or stopped. Resolves to whether it is
+ * complete.
+ */
+export async function watch(
+  { labEnv, screen, input, signal }: WatchDeps,
+  found: FoundLab,
+  journal: Journal,
+): Promise<boolean> {
   const { lab } = found;
   const tracker = new ProgressTracker(labEnv, lab, journal);
   const lineReader = input && createInterface({ input });
   lineReader?.on("line", (line) => handleLine(line.trim(), tracker.run));
-  const write = (entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string }) =>
-    journal.append([{ atMs: labEnv.deps.clock.now(), ...entry }]);
+  const write = (
+    entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string },
+  ) => journal.append([{ atMs: labEnv.deps.clock.now(), ...entry }]);
   const handleLine = (line: string, run: Run) => {
     const step = lab.spec.steps[run.step];
     if (!step || line === "") return;
@@ -45,7 +53,8 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
     for (let step = before?.step ?? run.step; step < run.step; step++) {
       screen.done(found, step, run);
       const summary = load.summary();
-      if (summary.isBusy && lab.spec.steps[step]?.probes.length) screen.printMarkdown(screen.messages.busy(summary));
+      if (summary.isBusy && lab.spec.steps[step]?.probes.length)
+        screen.printMarkdown(screen.messages.busy(summary));
       load.stop();
       load = new HostLoad(labEnv.deps.clock);
     }
@@ -57,7 +66,10 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
       screen.step(found, run);
       if (input) screen.printMarkdown(screen.messages.askHint);
     } else if (hintsRead(run) > hintsRead(before)) screen.hints(found, run, "last");
-    else if (tries(run) > tries(before) && tracker.missing().some(({ kind }) => kind === "wrong-answer"))
+    else if (
+      tries(run) > tries(before) &&
+      tracker.missing().some(({ kind }) => kind === "wrong-answer")
+    )
       screen.printMarkdown(screen.messages.wrong);
     else if (tries(run) === tries(before)) return false;
     const question = input && openQuestion(lab, run, tracker);
@@ -74,13 +86,16 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
   }
 }
 
-const sum = (counts: Iterable<number>): number => [...counts].reduce((total, count) => total + count, 0);
+const sum = (counts: Iterable<number>): number =>
+  [...counts].reduce((total, count) => total + count, 0);
 const hintsRead = (run: Run): number => sum(run.hints.values());
 const tries = (run: Run): number => sum([...run.answers.values()].map((answer) => answer.tries));
 
 /** Returns the current step's first question that is unanswered or answered incorrectly. */
 function openQuestion({ spec }: Lab, run: Run, tracker: ProgressTracker): string | undefined {
   const { predict = [], ask = [] } = spec.steps[run.step] ?? {};
-  const open = tracker.missing().flatMap((missing) => ("question" in missing ? [missing.question] : []));
+  const open = tracker
+    .missing()
+    .flatMap((missing) => ("question" in missing ? [missing.question] : []));
   return [...predict, ...ask].find(({ name }) => open.includes(name))?.name;
 }

@@ -2,7 +2,10 @@ import { stripVTControlCharacters, styleText } from "node:util";
 import { type Block, type Inline, readMarkdown } from "@flotilla/labs/markdown.ts";
 
 const WIDTH = 92;
-/** Stands for the spaces in inline code until the text is wrapped. A command with a line break couldn't be pasted. */
+/**
+ * Stands for the spaces in inline code until the text is wrapped. A command with a line break
+ * couldn't be pasted.
+ */
 const NO_BREAK = "\0";
 
 export interface Style {
@@ -12,9 +15,14 @@ export interface Style {
   program: string;
 }
 
-/** Formats the Markdown of lab texts for a terminal: code, bold text, links, lists and paragraphs. */
+/**
+ * Formats the Markdown of lab texts for a terminal: code, bold text, links, lists and paragraphs.
+ */
 export function formatMarkdown(markdown: string, { colors, program }: Style): string {
-  const substituted = markdown.replaceAll(/(^|`|: |\$\(|; do )flotilla (?=[a-z])/gm, (_, before: string) => `${before}${program} `);
+  const substituted = markdown.replaceAll(
+    /(^|`|: |\$\(|; do )flotilla (?=[a-z])/gm,
+    (_, before: string) => `${before}${program} `,
+  );
   return readMarkdown(substituted)
     .map((block) => blockText(block, colors))
     .join("\n\n");
@@ -29,14 +37,17 @@ function blockText(block: Block, colors: boolean): string {
         .join("\n");
     case "list":
       return block.items
-        .map((item, i) => wrapped(`${block.ordered ? `${block.start + i}.` : "-"} ${lineText(item, colors)}`, "  "))
+        .map((item, i) =>
+          wrapped(`${block.ordered ? `${block.start + i}.` : "-"} ${lineText(item, colors)}`, "  "),
+        )
         .join("\n");
     default:
       return wrapped(lineText(block.parts, colors), "");
   }
 }
 
-const lineText = (parts: readonly Inline[], colors: boolean): string => parts.map((part) => inlineText(part, colors)).join("");
+const lineText = (parts: readonly Inline[], colors: boolean): string =>
+  parts.map((part) => inlineText(part, colors)).join("");
 
 function inlineText(part: Inline, colors: boolean): string {
   if (typeof part === "string") return part;
@@ -48,14 +59,21 @@ function inlineText(part: Inline, colors: boolean): string {
     case "link":
       return `${part.text} (${part.to})`; // many terminals make URLs clickable
     default:
-      return styled(part.kind === "strong" ? "bold" : "italic", lineText(part.parts, colors), colors);
+      return styled(
+        part.kind === "strong" ? "bold" : "italic",
+        lineText(part.parts, colors),
+        colors,
+      );
   }
 }
 
 const styled = (format: Parameters<typeof styleText>[0], text: string, colors: boolean): string =>
   colors ? styleText(format, text, { validateStream: false }) : text;
 
-/** Wraps text at word boundaries. @param indent prefixes all lines but the first */
+/**
+ * Wraps text at word boundaries.
+ * @param indent prefixes all lines but the first
+ */
 function wrapped(text: string, indent: string): string {
   const lines: string[] = [];
   for (const word of text.split(" ")) {

@@ -24,15 +24,23 @@ export class Screen {
   private readonly language: Language;
   private readonly print: (text: string) => void;
   private readonly style: Style;
-  /** Formatting for commands on hosts that a lab creates, which belong to no `flotilla up` cluster. */
+  /**
+   * Formatting for commands on hosts that a lab creates, which belong to no `flotilla up` cluster.
+   */
   private readonly onHosts: Style;
 
-  constructor({ language, terminal, program, cluster }: LabRunnerConfig, print: (text: string) => void) {
+  constructor(
+    { language, terminal, program, cluster }: LabRunnerConfig,
+    print: (text: string) => void,
+  ) {
     this.messages = MESSAGES[language];
     this.language = language;
     this.print = print;
     this.onHosts = { colors: terminal, program };
-    this.style = { colors: terminal, program: cluster === DEFAULT_CLUSTER ? program : `${program} --name ${cluster}` };
+    this.style = {
+      colors: terminal,
+      program: cluster === DEFAULT_CLUSTER ? program : `${program} --name ${cluster}`,
+    };
   }
 
   /** Prints one or more paragraphs of Markdown. */
@@ -50,7 +58,9 @@ export class Screen {
   }
 
   intro({ lab, guide, number }: FoundLab, run: Run): void {
-    this.printMarkdown(`**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.messages.minutes(lab.spec.minutes)})`);
+    this.printMarkdown(
+      `**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.messages.minutes(lab.spec.minutes)})`,
+    );
     if (guide.summary) this.printMarkdown(guide.summary);
     this.printLabText(lab, formatIntro(lab, guide, run, this.language));
   }
@@ -59,8 +69,11 @@ export class Screen {
     const { title, text, questions } = guide.sections[run.step]!;
     this.printMarkdown(`**${this.messages.step(run.step + 1, guide.sections.length)}: ${title}**`);
     if (text) this.printLabText(lab, this.filled(text, run));
-    const questionLines = Object.entries(questions).map(([name, question]) => `- ${name}: ${question}`);
-    if (questionLines.length > 0) this.printLabText(lab, this.filled(questionLines.join("\n"), run));
+    const questionLines = Object.entries(questions).map(
+      ([name, question]) => `- ${name}: ${question}`,
+    );
+    if (questionLines.length > 0)
+      this.printLabText(lab, this.filled(questionLines.join("\n"), run));
   }
 
   /** Prints a completed step's title, the predictions that it resolved, and its explanation. */
@@ -75,14 +88,18 @@ export class Screen {
   }
 
   finished(run: Run, next: LabRow | undefined): void {
-    this.printMarkdown(`**${this.messages.finished(formatValue(getMinutes(run), this.language))}**`);
+    this.printMarkdown(
+      `**${this.messages.finished(formatValue(getMinutes(run), this.language))}**`,
+    );
     if (next) this.suggest(next);
   }
 
   /** Names the lab to do next, and the command that starts it. */
   suggest({ number, name, title }: LabRow): void {
     this.printMarkdown(this.messages.next(title));
-    this.printMarkdown(["```", `flotilla lab start ${number.replace(/^0+/, "") || name}`, "```"].join("\n"));
+    this.printMarkdown(
+      ["```", `flotilla lab start ${number.replace(/^0+/, "") || name}`, "```"].join("\n"),
+    );
   }
 
   hints({ lab, guide }: FoundLab, run: Run, only: "all" | "last"): void {
@@ -92,12 +109,21 @@ export class Screen {
     const first = only === "last" ? Math.min(count, hints.length) : 1;
     for (let number = first; number <= Math.min(count, hints.length); number++) {
       const hint = hints[number - 1];
-      if (hint !== undefined) this.printLabText(lab, `${this.messages.hint(number, hints.length)}: ${this.filled(hint, run)}`);
+      if (hint !== undefined)
+        this.printLabText(
+          lab,
+          `${this.messages.hint(number, hints.length)}: ${this.filled(hint, run)}`,
+        );
     }
   }
 
   private questionText(sections: readonly Section[], name: string, run: Run): string {
-    return parseChoices(this.filled(sections.map(({ questions }) => questions[name]).find((text) => text !== undefined) ?? name, run)).text;
+    return parseChoices(
+      this.filled(
+        sections.map(({ questions }) => questions[name]).find((text) => text !== undefined) ?? name,
+        run,
+      ),
+    ).text;
   }
 
   private filled = (text: string, run: Run): string => fill(text, run, this.language);

@@ -53,7 +53,8 @@ export const MESSAGES: Record<Language, Messages> = {
   en: {
     listHead: ["NUMBER", "NAME", "TOPIC", "LEVEL", "TIME", "STEPS", "TITLE"],
     minutes: (count) => `${count} min`,
-    namespace: (name) => `kubectl uses the namespace ${name} until the lab ends (\`flotilla lab stop\`).`,
+    namespace: (name) =>
+      `kubectl uses the namespace ${name} until the lab ends (\`flotilla lab stop\`).`,
     secondTerminal: "Open a second terminal for your commands. This one tracks your progress.",
     watchAgain: "The lab is still running. Continue with `flotilla lab check --watch`.",
     step: (number, of) => `Step ${number} of ${of}`,
@@ -64,25 +65,48 @@ export const MESSAGES: Record<Language, Messages> = {
     right: "That's right. Your answer is noted.",
     predicted: "Your prediction is noted. You will compare it with the result later.",
     ungraded: "Your answer is noted. It will be checked when you complete the rest of this step.",
-    noQuestion: (name, known) => `this step has no question "${name}"; its questions: ${known || "none"}`,
-    compared: (answer, actual, right) => `${right ? "✓" : "≠"} You predicted ${answer}. In your run it was ${actual}.`,
-    finished: (minutes) => `You have finished this lab in ${minutes} min. Run \`flotilla lab stop\` to clean up.`,
+    noQuestion: (name, known) =>
+      `this step has no question "${name}"; its questions: ${known || "none"}`,
+    compared: (answer, actual, right) =>
+      `${right ? "✓" : "≠"} You predicted ${answer}. In your run it was ${actual}.`,
+    finished: (minutes) =>
+      `You have finished this lab in ${minutes} min. Run \`flotilla lab stop\` to clean up.`,
     next: (title) => `Next lab: **${title}**`,
     missing: {
       answer: "A question is unanswered. Answer it with `flotilla lab answer NAME=VALUE`.",
       "wrong-answer": "An answer doesn't match the cluster's state. Try again.",
       state: "The cluster isn't in the state that this step requires yet.",
     },
-    unobserved: (what) => `Can't check this step because the cluster didn't respond (${what}). Retry, or check \`flotilla status\`.`,
-    busy: (load) => `Inconclusive: the host is overloaded: ${loadText(load)}. The cluster is slower than usual, so timings are unreliable.`,
-    measured: "This step takes measurements while you work. Keep `flotilla lab check --watch` open in a second terminal.",
+    unobserved: (what) =>
+      `Can't check this step because the cluster didn't respond (${what}). Retry, or check \`flotilla status\`.`,
+    busy: (load) =>
+      `Inconclusive: the host is overloaded: ${loadText(load)}. The cluster is slower than usual, so timings are unreliable.`,
+    measured:
+      "This step takes measurements while you work. Keep `flotilla lab check --watch` open in a second terminal.",
     stopped: "Lab stopped. The cluster has been restored to its previous state.",
     nothingToStop: "No lab is running.",
     written: (file) => `Your results are in ${file}. Give this file to your teacher.`,
     noResults: (student) => `${student} hasn't started any lab or drill here yet.`,
     reportHead: ["STUDENT", "LAB", "STEPS", "PREDICTED", "HINTS", "MINUTES", "CHECK"],
-    drillReportHead: ["STUDENT", "DRILL", "SEED", "EXAM", "ATTEMPT", "OUTCOME", "POINTS", "HINTS", "MINUTES", "CHECK"],
-    outcome: { solved: "solved", misdiagnosed: "misdiagnosed", "gave-up": "gave up", "timed-out": "timed out", unfinished: "unfinished" },
+    drillReportHead: [
+      "STUDENT",
+      "DRILL",
+      "SEED",
+      "EXAM",
+      "ATTEMPT",
+      "OUTCOME",
+      "POINTS",
+      "HINTS",
+      "MINUTES",
+      "CHECK",
+    ],
+    outcome: {
+      solved: "solved",
+      misdiagnosed: "misdiagnosed",
+      "gave-up": "gave up",
+      "timed-out": "timed out",
+      unfinished: "unfinished",
+    },
     verdict: {
       good: "ok",
       changed: "CHANGED after it was written",
@@ -103,13 +127,16 @@ export const MESSAGES: Record<Language, Messages> = {
     drillRunning: "a drill is running in this cluster; end it with: flotilla drill stop",
     namespaceTaken: (name) =>
       `the namespace ${name} was not created by a lab, and this lab needs its name; if you no longer need it: kubectl delete namespace ${name}`,
-    namespaceStuck: (name) => `the namespace ${name} is stuck in Terminating; find out why with: flotilla why namespace/${name}`,
-    needsProgram: (name, debianPackage) => `labs require ${name}; install it (on Debian and Ubuntu: apt-get install ${debianPackage})`,
+    namespaceStuck: (name) =>
+      `the namespace ${name} is stuck in Terminating; find out why with: flotilla why namespace/${name}`,
+    needsProgram: (name, debianPackage) =>
+      `labs require ${name}; install it (on Debian and Ubuntu: apt-get install ${debianPackage})`,
   },
   es: {
     listHead: ["NÚMERO", "NOMBRE", "TEMA", "NIVEL", "TIEMPO", "PASOS", "TÍTULO"],
     minutes: (count) => `${count} min`,
-    namespace: (name) => `kubectl trabaja en el namespace ${name} hasta que termine la práctica (\`flotilla lab stop\`).`,
+    namespace: (name) =>
+      `kubectl trabaja en el namespace ${name} hasta que termine la práctica (\`flotilla lab stop\`).`,
     secondTerminal: "Abre otra terminal para tus comandos. Esta sigue tu progreso.",
     watchAgain: "Continúa con `flotilla lab check --watch`. La práctica se queda como está.",
     step: (number, of) => `Paso ${number} de ${of}`,
@@ -119,13 +146,18 @@ export const MESSAGES: Record<Language, Messages> = {
     wrong: "Eso no es lo que muestra el clúster. Vuelve a mirar.",
     right: "Es correcto. Tu respuesta queda anotada.",
     predicted: "Tu predicción queda anotada. Más adelante verás qué ha hecho tu propia ejecución.",
-    ungraded: "Tu respuesta queda anotada. Se podrá comprobar cuando hayas hecho el resto de este paso.",
-    noQuestion: (name, known) => `este paso no tiene la pregunta "${name}"; pide ${known || "nada"}`,
-    compared: (answer, actual, right) => `${right ? "✓" : "≠"} Tu predicción: ${answer}. En tu ejecución: ${actual}.`,
-    finished: (minutes) => `Has terminado esta práctica en ${minutes} min. \`flotilla lab stop\` limpia los recursos.`,
+    ungraded:
+      "Tu respuesta queda anotada. Se podrá comprobar cuando hayas hecho el resto de este paso.",
+    noQuestion: (name, known) =>
+      `este paso no tiene la pregunta "${name}"; pide ${known || "nada"}`,
+    compared: (answer, actual, right) =>
+      `${right ? "✓" : "≠"} Tu predicción: ${answer}. En tu ejecución: ${actual}.`,
+    finished: (minutes) =>
+      `Has terminado esta práctica en ${minutes} min. \`flotilla lab stop\` limpia los recursos.`,
     next: (title) => `Siguiente práctica: **${title}**`,
     missing: {
-      answer: "Queda una pregunta por responder. Respóndela con `flotilla lab answer NOMBRE=VALOR`.",
+      answer:
+        "Queda una pregunta por responder. Respóndela con `flotilla lab answer NOMBRE=VALOR`.",
       "wrong-answer": "Una respuesta no coincide con lo que muestra el clúster. Vuelve a mirar.",
       state: "El clúster aún no está como pide este paso.",
     },
@@ -133,12 +165,23 @@ export const MESSAGES: Record<Language, Messages> = {
       `No se puede ver si este paso está hecho, porque el clúster no ha respondido (${what}). Inténtalo de nuevo o mira \`flotilla status\`.`,
     busy: ({ cores, perCore, peakPerCore, lateMs }) =>
       `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${formatValue(perCore, "es")} procesos a la vez (como mucho ${formatValue(peakPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(lateMs)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
-    measured: "Este paso mide algo mientras trabajas. Deja abierto `flotilla lab check --watch` en otra terminal.",
+    measured:
+      "Este paso mide algo mientras trabajas. Deja abierto `flotilla lab check --watch` en otra terminal.",
     stopped: "La práctica ha terminado y el clúster está como antes.",
     nothingToStop: "No hay ninguna práctica en curso.",
-    written: (file) => `Tus resultados están en ${file}. Entrega este archivo a tu profesor o profesora.`,
-    noResults: (student) => `${student} todavía no ha empezado ninguna práctica ni ningún simulacro aquí.`,
-    reportHead: ["ESTUDIANTE", "PRÁCTICA", "PASOS", "ACIERTOS", "PISTAS", "MINUTOS", "COMPROBACIÓN"],
+    written: (file) =>
+      `Tus resultados están en ${file}. Entrega este archivo a tu profesor o profesora.`,
+    noResults: (student) =>
+      `${student} todavía no ha empezado ninguna práctica ni ningún simulacro aquí.`,
+    reportHead: [
+      "ESTUDIANTE",
+      "PRÁCTICA",
+      "PASOS",
+      "ACIERTOS",
+      "PISTAS",
+      "MINUTOS",
+      "COMPROBACIÓN",
+    ],
     drillReportHead: [
       "ESTUDIANTE",
       "SIMULACRO",
@@ -178,7 +221,8 @@ export const MESSAGES: Record<Language, Messages> = {
     drillRunning: "hay un simulacro en curso en este clúster; termínalo con: flotilla drill stop",
     namespaceTaken: (name) =>
       `el namespace ${name} no lo creó una práctica, y esta necesita su nombre; si ya no lo necesitas: kubectl delete namespace ${name}`,
-    namespaceStuck: (name) => `el namespace ${name} está atascado en Terminating; mira por qué con: flotilla why namespace/${name}`,
+    namespaceStuck: (name) =>
+      `el namespace ${name} está atascado en Terminating; mira por qué con: flotilla why namespace/${name}`,
     needsProgram: (name, debianPackage) =>
       `las prácticas necesitan ${name}; instálalo (en Debian y Ubuntu: apt-get install ${debianPackage})`,
   },

@@ -34,7 +34,10 @@ export interface Access {
   readonly servers: readonly string[];
 }
 
-export const accessOfNode = (node: string, servers: readonly string[]): Access => ({ user: nodeUser(node), servers });
+export const accessOfNode = (node: string, servers: readonly string[]): Access => ({
+  user: nodeUser(node),
+  servers,
+});
 
 /** Connects a process to the API servers, in the same way as a component's kubeconfig does. */
 export function connect(process: SimProcess, { user, servers }: Access): ApiClient {
@@ -45,7 +48,11 @@ export function connect(process: SimProcess, { user, servers }: Access): ApiClie
  * Creates an API client for a user outside the cluster.
  * @param isUsable whether the server at this index may receive new requests and watches
  */
-export function connectFromOutside(process: SimProcess, { user, servers }: Access, isUsable: (index: number) => boolean): ApiClient {
+export function connectFromOutside(
+  process: SimProcess,
+  { user, servers }: Access,
+  isUsable: (index: number) => boolean,
+): ApiClient {
   const deps = depsOf(process);
   const config = configOf(user, servers);
   return createClient({ ...deps, servers: new CheckedServers(deps, config, isUsable) }, config);
@@ -55,23 +62,37 @@ export function connectFromOutside(process: SimProcess, { user, servers }: Acces
 class CheckedServers extends ServerPool {
   private readonly isUsable: (index: number) => boolean;
 
-  constructor(deps: ReturnType<typeof depsOf>, config: ClientConfig, isUsable: (index: number) => boolean) {
+  constructor(
+    deps: ReturnType<typeof depsOf>,
+    config: ClientConfig,
+    isUsable: (index: number) => boolean,
+  ) {
     super(deps, config);
     this.isUsable = isUsable;
   }
 
   override ready(): ReturnType<ServerPool["ready"]> {
-    for (let tried = 1; tried < this.size && !this.isUsable(this.index); tried++) this.failed(this.index, "it has no etcd quorum");
+    for (let tried = 1; tried < this.size && !this.isUsable(this.index); tried++)
+      this.failed(this.index, "it has no etcd quorum");
     return super.ready();
   }
 }
 
-/** Connects the controllers of a process. Each acts as its own service account, and all share one connection. */
-export function connectAccounts(process: SimProcess, servers: readonly string[]): (account: string) => ApiClient {
+/**
+ * Connects the controllers of a process. Each acts as its own service account, and all share one
+ * connection.
+ */
+export function connectAccounts(
+  process: SimProcess,
+  servers: readonly string[],
+): (account: string) => ApiClient {
   const deps = depsOf(process);
   const shared = new ServerPool(deps, configOf("", servers));
   return (account) => {
-    const config = { ...configOf(accountUser(account), servers), userAgent: `kube-controller-manager/${account}` };
+    const config = {
+      ...configOf(accountUser(account), servers),
+      userAgent: `kube-controller-manager/${account}`,
+    };
     return createClient({ ...deps, servers: shared }, config);
   };
 }

@@ -1,5 +1,11 @@
 import type { Config } from "@flotilla/apiserver";
-import { type Call, createCore, grpcApi, type Reply, type RequestMetrics } from "@flotilla/apiserver/embedded";
+import {
+  type Call,
+  createCore,
+  grpcApi,
+  type Reply,
+  type RequestMetrics,
+} from "@flotilla/apiserver/embedded";
 import { parseCidr } from "@flotilla/base";
 import { ZPages } from "@flotilla/process";
 import type { PodNetwork } from "../network/pod-network.ts";
@@ -39,7 +45,10 @@ export interface ApiServerOptions {
   readonly kubelets?: KubeletLookup;
   /** The pod network and the server's node, for proxying to pods and for componentstatuses. */
   readonly pods?: { readonly network: PodNetwork; readonly node: string };
-  /** Called when the server starts, so that the caller can also serve it over other transports than gRPC. */
+  /**
+   * Called when the server starts, so that the caller can also serve it over other transports than
+   * gRPC.
+   */
   readonly started?: (server: RunningServer) => void;
 }
 
@@ -62,7 +71,10 @@ export function apiServer(options: ApiServerOptions): Program {
         log,
         zPages: new ZPages(clock, "kube-apiserver", {}),
         dial: process.dial,
-        ...(kubelets && { kubelets: (etcdServers, config) => new SimulatedKubeletClient(process, kubelets, etcdServers, config) }),
+        ...(kubelets && {
+          kubelets: (etcdServers, config) =>
+            new SimulatedKubeletClient(process, kubelets, etcdServers, config),
+        }),
         ...(pods && apiServerNetwork(process, pods.network, { address, node: pods.node })),
         certificates: { current: config.tls.texts, onRenewed() {} },
       },
@@ -73,23 +85,36 @@ export function apiServer(options: ApiServerOptions): Program {
       return core.handle(call).finally(() => {
         if (call.annotations["authorization.k8s.io/decision"] !== "forbid") return;
         const { verb, group, resource, subresource } = call.info;
-        options.onViolation(`${call.user.name} may not ${verb} ${resource}${subresource && `/${subresource}`} of group "${group}"`);
+        options.onViolation(
+          `${call.user.name} may not ${verb} ${resource}${subresource && `/${subresource}`} of group "${group}"`,
+        );
       });
     };
     options.started?.({ process, metrics: core.metrics, handle });
     process.listen([grpcApi({ clock, random, log, metrics: core.metrics }, handle)]);
-    // The failure has been logged. Like a real server, this one then returns errors until it is restarted.
+    // The failure has been logged. Like a real server, this one then returns errors until it is
+    // restarted.
     core.start().catch(() => {});
   };
 }
 
 /** Upstream's defaults, with RBAC and the Node authorizer as kubeadm sets them. */
-function configOf({ address, etcdServers, nodes, retention, failover = "default" }: ApiServerOptions): Config {
+function configOf({
+  address,
+  etcdServers,
+  nodes,
+  retention,
+  failover = "default",
+}: ApiServerOptions): Config {
   const flag = (name: string) => flagValue(failover, "kube-apiserver", name);
   const { compactionMs, eventTtlSeconds } = retention ?? RETENTION;
   const issuer = "https://kubernetes.default.svc.cluster.local";
   return {
-    etcd: { servers: [...etcdServers], tls: {}, ...(retention && { maxHistory: retention.maxHistory }) },
+    etcd: {
+      servers: [...etcdServers],
+      tls: {},
+      ...(retention && { maxHistory: retention.maxHistory }),
+    },
     compactionMs,
     tolerations: {
       notReadySeconds: flag("default-not-ready-toleration-seconds"),
@@ -125,7 +150,14 @@ function configOf({ address, etcdServers, nodes, retention, failover = "default"
     audit: { policy: undefined, log: undefined, webhook: undefined },
     aggregation: {
       proxy: {},
-      requestHeader: { clientCa: undefined, allowedNames: [], usernameHeaders: [], uidHeaders: [], groupHeaders: [], extraPrefixes: [] },
+      requestHeader: {
+        clientCa: undefined,
+        allowedNames: [],
+        usernameHeaders: [],
+        uidHeaders: [],
+        groupHeaders: [],
+        extraPrefixes: [],
+      },
     },
     kubelet: { addressTypes: ["InternalIP"] },
   };

@@ -4,7 +4,10 @@ import { connect, connectAccounts } from "./access.ts";
 import { buildElectionConfig, newCandidate } from "./election.ts";
 import { type Failover, flagValue } from "./failover.ts";
 
-/** The controller manager with upstream's defaults and separate accounts for its controllers, as kubeadm configures it. */
+/**
+ * The controller manager with upstream's defaults and separate accounts for its controllers, as
+ * kubeadm configures it.
+ */
 export function controllerManager(
   servers: readonly string[],
   nodeName: string,
@@ -14,7 +17,11 @@ export function controllerManager(
   const config = {
     ...defaultConfig,
     nodeMonitorPeriodMs: flagValue(failover, "kube-controller-manager", "node-monitor-period"),
-    nodeMonitorGracePeriodMs: flagValue(failover, "kube-controller-manager", "node-monitor-grace-period"),
+    nodeMonitorGracePeriodMs: flagValue(
+      failover,
+      "kube-controller-manager",
+      "node-monitor-grace-period",
+    ),
   };
   return (process) => {
     const { clock, random, log } = process;
@@ -22,8 +29,14 @@ export function controllerManager(
     const readPath = () => Promise.reject(new Error("the cluster has no metrics"));
     const clientOf = connectAccounts(process, servers);
     const accessOf = (account: string) => ({ client: clientOf(account), readPath });
-    const { manager } = createControllerManager({ clock, random, log, client, readPath, accessOf }, config);
-    const running = manager.run(new AbortController().signal, buildElectionConfig("kube-controller-manager", nameOf(random), failover));
+    const { manager } = createControllerManager(
+      { clock, random, log, client, readPath, accessOf },
+      config,
+    );
+    const running = manager.run(
+      new AbortController().signal,
+      buildElectionConfig("kube-controller-manager", nameOf(random), failover),
+    );
     void running.then(() => process.kill("leaderelection lost"));
   };
 }

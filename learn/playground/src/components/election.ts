@@ -12,7 +12,11 @@ export const newCandidate =
     `${nodeName}_${uuid(random)}`;
 
 /** Leader election timings, which are the same for all components. */
-export const buildElectionConfig = (name: string, identity: string, failover: Failover): ElectionConfig => ({
+export const buildElectionConfig = (
+  name: string,
+  identity: string,
+  failover: Failover,
+): ElectionConfig => ({
   namespace: "kube-system",
   name,
   identity,

@@ -1,16 +1,30 @@
 import { parseDuration } from "@flotilla/base";
-import { activeShortcuts, type Failover, SHORTCUTS, type Tunable } from "@flotilla/cluster-spec/failover.ts";
+import {
+  activeShortcuts,
+  type Failover,
+  SHORTCUTS,
+  type Tunable,
+} from "@flotilla/cluster-spec/failover.ts";
 
 export type { Failover };
 
-/** Shortcuts in code that the playground doesn't run: kube-proxy's relay, and the restarts of static pods. */
+/**
+ * Shortcuts in code that the playground doesn't run: kube-proxy's relay, and the restarts of static
+ * pods.
+ */
 const UNAVAILABLE = ["endpoint-retry", "short-restart-backoff"];
 
-export const getShortcuts = (failover: Failover): string[] => activeShortcuts({ failover }).filter((name) => !UNAVAILABLE.includes(name));
+export const getShortcuts = (failover: Failover): string[] =>
+  activeShortcuts({ failover }).filter((name) => !UNAVAILABLE.includes(name));
 
-/** Returns the value that a flag has in a real cluster with this failover mode. Durations are in milliseconds. */
+/**
+ * Returns the value that a flag has in a real cluster with this failover mode. Durations are in
+ * milliseconds.
+ */
 export function flagValue(failover: Failover, component: Tunable, name: string): number {
-  const [values] = SHORTCUTS.flatMap(({ flags }) => (flags[component]?.[name] ? [flags[component][name]] : []));
+  const [values] = SHORTCUTS.flatMap(({ flags }) =>
+    flags[component]?.[name] ? [flags[component][name]] : [],
+  );
   if (!values) throw new Error(`no failover shortcut sets --${name} on ${component}`);
   const [upstream, fast] = values;
   const text = failover === "fast" ? fast : upstream;

@@ -2,7 +2,13 @@ import { EventEmitter } from "node:events";
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { apiError } from "@flotilla/api";
-import { type EtcdStore, KubeletClient, type KubeletConfig, type KubeletRequest, type RemoteCommand } from "@flotilla/apiserver/embedded";
+import {
+  type EtcdStore,
+  KubeletClient,
+  type KubeletConfig,
+  type KubeletRequest,
+  type RemoteCommand,
+} from "@flotilla/apiserver/embedded";
 import { Queue } from "@flotilla/base";
 import { type CommandClient, WebSocketCommand } from "@flotilla/streaming";
 import type { FakeSocket } from "../virtual/channels.ts";
@@ -15,7 +21,12 @@ export class SimulatedKubeletClient extends KubeletClient {
   private readonly process: SimProcess;
   private readonly findKubelet: KubeletLookup;
 
-  constructor(process: SimProcess, findKubelet: KubeletLookup, store: EtcdStore, config: KubeletConfig) {
+  constructor(
+    process: SimProcess,
+    findKubelet: KubeletLookup,
+    store: EtcdStore,
+    config: KubeletConfig,
+  ) {
     super(store, config);
     this.process = process;
     this.findKubelet = findKubelet;
@@ -36,7 +47,8 @@ export class SimulatedKubeletClient extends KubeletClient {
           message.statusCode = status;
           resolve(message as unknown as IncomingMessage); // the API server only uses these members
         });
-        for await (const chunk of body) wire.toClient(() => message.chunks.push(Buffer.from(chunk)));
+        for await (const chunk of body)
+          wire.toClient(() => message.chunks.push(Buffer.from(chunk)));
         kubelet.process.exited.removeEventListener("abort", lost);
         wire.toClient(() => message.end());
       });
@@ -47,11 +59,19 @@ export class SimulatedKubeletClient extends KubeletClient {
     });
   }
 
-  override async command({ node, path }: RemoteCommand, _request: IncomingMessage, socket: Duplex): Promise<void> {
+  override async command(
+    { node, path }: RemoteCommand,
+    _request: IncomingMessage,
+    socket: Duplex,
+  ): Promise<void> {
     const kubelet = this.find(node, "Post", path);
     // Only the dashboard opens such connections, and its sockets are simulated.
     const client = new WebSocketCommand((socket as unknown as FakeSocket).accept());
-    const lost = () => client.finish({ status: "Failure", message: "error reading from error stream: unexpected EOF" });
+    const lost = () =>
+      client.finish({
+        status: "Failure",
+        message: "error reading from error stream: unexpected EOF",
+      });
     const wire = this.process.wireTo(kubelet.process, lost);
     kubelet.process.exited.addEventListener("abort", lost, { once: true });
     const remote: CommandClient = {
@@ -84,7 +104,10 @@ export class SimulatedKubeletClient extends KubeletClient {
     const found = this.findKubelet(host);
     if (found && found.process.kind !== "ended") return found;
     const url = `https://${host}:${port}${path}`;
-    throw apiError("InternalError", `${verb} "${url}": dial tcp ${host}:${port}: connect: connection refused`);
+    throw apiError(
+      "InternalError",
+      `${verb} "${url}": dial tcp ${host}:${port}: connect: connection refused`,
+    );
   }
 }
 

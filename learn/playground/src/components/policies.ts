@@ -1,7 +1,12 @@
 import { Namespaces, NetworkPolicies, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { createInformerFactory } from "@flotilla/client";
-import { namespaceLabels, PolicyModel, parsePolicy, toPodInfo } from "@flotilla/kube-proxy/network-policy";
+import {
+  namespaceLabels,
+  PolicyModel,
+  parsePolicy,
+  toPodInfo,
+} from "@flotilla/kube-proxy/network-policy";
 import { NAME_SERVER } from "../network/names.ts";
 import type { SimProcess } from "../virtual/process.ts";
 
@@ -18,7 +23,10 @@ const DNS_POD = {
 export class PolicyEnforcer {
   private model: (() => PolicyModel) | undefined;
 
-  /** Watches NetworkPolicies. The pod and namespace informers start only when the first policy exists. */
+  /**
+   * Watches NetworkPolicies. The pod and namespace informers start only when the first policy
+   * exists.
+   */
   start({ clock, random, log }: SimProcess, client: ApiClient): void {
     const deps = { clock, random, log, client };
     const first = createInformerFactory(deps);
@@ -36,7 +44,8 @@ export class PolicyEnforcer {
         });
         return known;
       };
-      for (const informer of [pods, namespaces]) informer.subscribe({ add: changed, update: changed, delete: changed });
+      for (const informer of [pods, namespaces])
+        informer.subscribe({ add: changed, update: changed, delete: changed });
       factory.start(new AbortController().signal);
     };
     let known: PolicyModel | undefined;

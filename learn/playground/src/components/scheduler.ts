@@ -17,12 +17,18 @@ export function scheduler(
     const client = connect(process, { user: "system:kube-scheduler", servers });
     const deps = { clock, random, log, client };
     const informers = createInformerFactory(deps);
-    const recorder = (component: string) => createEventRecorder(deps, { component, instance: `${component}-${nodeName}` });
+    const recorder = (component: string) =>
+      createEventRecorder(deps, { component, instance: `${component}-${nodeName}` });
     const profiles = [plainProfile("default-scheduler", DEFAULT_PLUGINS)];
     const running = createScheduler({ ...deps, informers, recorder }, { profiles });
     const { signal } = new AbortController();
     informers.start(signal);
-    const elector = new LeaderElector(deps, buildElectionConfig("kube-scheduler", nameOf(random), failover));
-    void elector.run(signal, (term) => running.lead(term)).then(() => process.kill("leaderelection lost"));
+    const elector = new LeaderElector(
+      deps,
+      buildElectionConfig("kube-scheduler", nameOf(random), failover),
+    );
+    void elector
+      .run(signal, (term) => running.lead(term))
+      .then(() => process.kill("leaderelection lost"));
   };
 }

@@ -1,7 +1,12 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
 import { createInformerFactory } from "@flotilla/client";
 import type { EndpointCount } from "@flotilla/dashboard-server/core.ts";
-import { answerZone, type ClusterState, clusterInformers, createClusterState } from "@flotilla/dns/cluster-zone";
+import {
+  answerZone,
+  type ClusterState,
+  clusterInformers,
+  createClusterState,
+} from "@flotilla/dns/cluster-zone";
 import { type NodeInfo, planRules } from "@flotilla/kube-proxy/rules";
 import { DOMAIN, NAME_SERVER } from "../network/names.ts";
 import type { PodEndpoint, ServiceRoutes } from "../network/pod-network.ts";
@@ -21,7 +26,8 @@ export interface Node {
 }
 
 /**
- * Routes connections to Services and resolves names, with the real logic of kube-proxy and the DNS server. Only the packets are simulated.
+ * Routes connections to Services and resolves names, with the real logic of kube-proxy and the DNS
+ * server. Only the packets are simulated.
  */
 export class ServiceNetwork implements ServiceRoutes {
   private readonly nodes: readonly Node[];
@@ -45,7 +51,8 @@ export class ServiceNetwork implements ServiceRoutes {
     const factory = createInformerFactory({ clock, random, log, client });
     const informers = clusterInformers(factory);
     const changed = () => this.rules.clear();
-    for (const informer of [informers.services, informers.slices]) informer.subscribe({ add: changed, update: changed, delete: changed });
+    for (const informer of [informers.services, informers.slices])
+      informer.subscribe({ add: changed, update: changed, delete: changed });
     this.read = () => [informers.services.lister.list(), informers.slices.lister.list()];
     this.clusterState = createClusterState(informers);
     factory.start(new AbortController().signal);
@@ -55,7 +62,10 @@ export class ServiceNetwork implements ServiceRoutes {
   allows({ address }: PodEndpoint, endpoint: string): boolean {
     const [server = "", port] = endpoint.split(":");
     // As on a real cluster, policies don't apply to connections from nodes, such as probes.
-    return this.nodes.some((node) => node.address === address) || this.policies.allows(address, server, Number(port));
+    return (
+      this.nodes.some((node) => node.address === address) ||
+      this.policies.allows(address, server, Number(port))
+    );
   }
 
   endpointOf({ node }: PodEndpoint, address: string, port: number): string | "none" | undefined {
@@ -69,7 +79,11 @@ export class ServiceNetwork implements ServiceRoutes {
     const endpoint = backends[nextIndex % backends.length];
     if (endpoint === undefined) return "none";
     const key = `${rule.service} ${endpoint}`;
-    this.forwarded.set(key, { service: rule.service, endpoint, value: (this.forwarded.get(key)?.value ?? 0) + 1 });
+    this.forwarded.set(key, {
+      service: rule.service,
+      endpoint,
+      value: (this.forwarded.get(key)?.value ?? 0) + 1,
+    });
     return endpoint;
   }
 
@@ -80,7 +94,10 @@ export class ServiceNetwork implements ServiceRoutes {
     return counts;
   }
 
-  /** Resolves an FQDN such as "web.default.svc.cluster.local". Returns nothing if NetworkPolicies keep the client's address from DNS. */
+  /**
+   * Resolves an FQDN such as "web.default.svc.cluster.local". Returns nothing if NetworkPolicies
+   * keep the client's address from DNS.
+   */
   lookUp(name: string, client: string): string[] {
     if (!this.policies.allows(client, NAME_SERVER, DNS_PORT, "UDP")) return [];
     const config = { domain: DOMAIN, ttlSeconds: TTL_SECONDS, serial: () => 0, pods: true };

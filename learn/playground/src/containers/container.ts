@@ -85,11 +85,18 @@ export class Container {
     });
     for (const process of this.system.processes.values()) process.kill(KILLED);
     this.log.end();
-    return { exitCode, reason: this.isOutOfMemory ? "OOMKilled" : exitCode === 0 ? "Completed" : "Error" };
+    return {
+      exitCode,
+      reason: this.isOutOfMemory ? "OOMKilled" : exitCode === 0 ? "Completed" : "Error",
+    };
   }
 
   /** Starts another process in the container. Returns its exit code. */
-  start(argv: readonly string[], streams: Streams, started: (process: Process) => void = () => {}): Promise<number> {
+  start(
+    argv: readonly string[],
+    streams: Streams,
+    started: (process: Process) => void = () => {},
+  ): Promise<number> {
     return this.open(argv, streams, (process) => {
       started(process);
       const program = this.program(argv[0] ?? "");
@@ -100,7 +107,11 @@ export class Container {
   }
 
   /** Runs a function as a new process. */
-  open(argv: readonly string[], streams: Streams, fn: (process: Process) => number | Promise<number>): Promise<number> {
+  open(
+    argv: readonly string[],
+    streams: Streams,
+    fn: (process: Process) => number | Promise<number>,
+  ): Promise<number> {
     const { variables, dir } = this.options;
     const process = new Process({ ...streams, system: this.system, words: argv, variables, dir });
     return process.run(() => fn(process));
@@ -108,7 +119,9 @@ export class Container {
 
   /** Returns why an executable can't be started, or undefined if it can. */
   startError(name = ""): string | undefined {
-    return this.program(name) ? undefined : `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;
+    return this.program(name)
+      ? undefined
+      : `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;
   }
 
   /** Sends SIGTERM to the main process. */
@@ -121,23 +134,32 @@ export class Container {
   }
 
   get memoryBytes(): number {
-    return [...this.system.processes.values()].reduce((sum, process) => sum + (this.memory.get(process) ?? MEMORY_BYTES), 0);
+    return [...this.system.processes.values()].reduce(
+      (sum, process) => sum + (this.memory.get(process) ?? MEMORY_BYTES),
+      0,
+    );
   }
 
   /** CPU usage in cores. */
   get cores(): number {
-    return [...this.system.processes.values()].reduce((sum, process) => sum + (this.cpuUsage.get(process) ?? 0), 0);
+    return [...this.system.processes.values()].reduce(
+      (sum, process) => sum + (this.cpuUsage.get(process) ?? 0),
+      0,
+    );
   }
 
   private program(name: string): Program | undefined {
     const { image } = this.options;
     const plain = name.replace(/^\/(usr\/)?(local\/)?s?bin\//, "");
-    const api = [...(image.programs ?? []), ...(image.isBare ? [] : CONTAINER_PROGRAMS)].find(({ names }) => names.includes(plain));
+    const api = [...(image.programs ?? []), ...(image.isBare ? [] : CONTAINER_PROGRAMS)].find(
+      ({ names }) => names.includes(plain),
+    );
     if (api) return { names: api.names, run: (process) => api.run(process, this.api) };
     if (image.isBare) return undefined;
     const known = PROGRAMS.find(({ names }) => names.includes(plain));
     const script = name.includes("/") ? name : `/bin/${name}`;
-    if (known || !script.startsWith("/") || !(this.system.files.find(script) instanceof File)) return known;
+    if (known || !script.startsWith("/") || !(this.system.files.find(script) instanceof File))
+      return known;
     const shell = PROGRAMS.find(({ names }) => names.includes("sh"));
     return (
       shell && {
@@ -153,10 +175,23 @@ export class Container {
   private makeFiles(): FileTree {
     const { image, volumes, files } = this.options;
     const tree = new FileTree();
-    for (const path of ["/bin", "/dev", "/etc", "/proc", "/root", "/tmp", "/var", "/www", ...(image.directories ?? [])])
+    for (const path of [
+      "/bin",
+      "/dev",
+      "/etc",
+      "/proc",
+      "/root",
+      "/tmp",
+      "/var",
+      "/www",
+      ...(image.directories ?? []),
+    ])
       tree.mkdirAll(path);
-    for (const [path, text] of Object.entries({ ...image.files, ...files })) tree.put(path, new File(text));
-    const names = image.isBare ? [] : [...PROGRAMS, ...CONTAINER_PROGRAMS].flatMap((program) => program.names);
+    for (const [path, text] of Object.entries({ ...image.files, ...files }))
+      tree.put(path, new File(text));
+    const names = image.isBare
+      ? []
+      : [...PROGRAMS, ...CONTAINER_PROGRAMS].flatMap((program) => program.names);
     for (const name of [...names, ...(image.programs ?? []).flatMap((program) => program.names)])
       if (!tree.find(`/bin/${name}`)) tree.put(`/bin/${name}`, new File("", true));
     tree.mount(volumes, { readOnlyRoot: this.options.hasReadOnlyRoot });
@@ -181,7 +216,11 @@ export class Container {
       if (!isNonEmpty(found)) throw new NetworkError(`bad address '${name}'`);
       return found;
     };
-    const connect = <T>(host: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> => {
+    const connect = <T>(
+      host: string,
+      port: number,
+      use: (server: Server, client: string) => T | Promise<T>,
+    ): Promise<T> => {
       const { network, endpoint } = this.options;
       return network.reach(endpoint, resolve(host)[0], port, use);
     };
@@ -192,7 +231,11 @@ export class Container {
         const close = this.options.network.listen(this.options.endpoint, port, server);
         process.onExit(close);
       },
-      http: async (host, port, { method = "GET", path = "/", headers = {}, body = "" }: Partial<HttpRequest>): Promise<HttpResponse> =>
+      http: async (
+        host,
+        port,
+        { method = "GET", path = "/", headers = {}, body = "" }: Partial<HttpRequest>,
+      ): Promise<HttpResponse> =>
         connect(host, port, (server, client) => {
           if (!server.http) throw new NetworkError("Connection reset by peer");
           return server.http({ method, path, headers, body }, client);
@@ -203,11 +246,17 @@ export class Container {
           return server.command(words, client);
         }),
       connect: async (host, port) => connect(host, port, () => {}),
-      ping: (address, onReply) => this.options.network.ping(this.options.endpoint, address, onReply),
+      ping: (address, onReply) =>
+        this.options.network.ping(this.options.endpoint, address, onReply),
       components: this.options.network.components,
       dial: (target, _tls, events) => {
         const { hostname, port } = new URL(target);
-        return this.options.network.dial(this.options.endpoint, resolve(hostname)[0], Number(port), events);
+        return this.options.network.dial(
+          this.options.endpoint,
+          resolve(hostname)[0],
+          Number(port),
+          events,
+        );
       },
       setMemory: (process, memoryBytes) => {
         this.memory.set(process, memoryBytes);

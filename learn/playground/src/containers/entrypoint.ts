@@ -3,7 +3,12 @@ import { Input, type Process } from "@flotilla/shell";
 import type { Container } from "./container.ts";
 import { inTerminal } from "./terminal-session.ts";
 
-type Start = (container: Container, argv: readonly string[], stdin: Queue<string>, started: (process: Process) => void) => Promise<number>;
+type Start = (
+  container: Container,
+  argv: readonly string[],
+  stdin: Queue<string>,
+  started: (process: Process) => void,
+) => Promise<number>;
 
 /** Starts a container's main process, with its output going to the container's log. */
 export const withoutTerminal: Start = (container, argv, stdin, started) => {

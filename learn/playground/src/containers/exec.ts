@@ -6,7 +6,12 @@ import type { NodeContainers } from "./node-containers.ts";
 import { inTerminal } from "./terminal-session.ts";
 
 /** Runs a command in a container for an exec client. Returns its exit code. */
-export function runFor(client: CommandClient, container: Container, argv: readonly string[], hasTerminal: boolean): Promise<number> {
+export function runFor(
+  client: CommandClient,
+  container: Container,
+  argv: readonly string[],
+  hasTerminal: boolean,
+): Promise<number> {
   const stdin = stdinOf(client);
   const show = (text: string) => void client.stdout(Buffer.from(text));
   const started = (process: Process) => client.onClose(() => process.send("HUP"));
@@ -17,7 +22,11 @@ export function runFor(client: CommandClient, container: Container, argv: readon
     return inTerminal(container, { words: argv, show, started, typed: pump });
   }
   const errors = { write: (text: string) => void client.stderr(Buffer.from(text)) };
-  return container.start(argv, { input: new Input(stdin), output: { write: show }, errors }, started);
+  return container.start(
+    argv,
+    { input: new Input(stdin), output: { write: show }, errors },
+    started,
+  );
 }
 
 /** Attaches a client to a container's main process, as `kubectl attach` does. */

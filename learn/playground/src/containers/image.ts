@@ -4,13 +4,22 @@ import type { Dial } from "@flotilla/rpc";
 import type { Process, Program } from "@flotilla/shell";
 import type { HttpRequest, HttpResponse, Server } from "../network/pod-network.ts";
 
-/** What a container offers its processes beyond the shell's `System`: networking and resource accounting. */
+/**
+ * What a container offers its processes beyond the shell's `System`: networking and resource
+ * accounting.
+ */
 export interface ContainerApi {
   /** The pod's address. */
   readonly address: string;
-  /** Listens on a port until the process exits. @throws NetworkError if the port is in use */
+  /**
+   * Listens on a port until the process exits.
+   * @throws NetworkError if the port is in use
+   */
   listen(process: Process, port: number, server: Server): void;
-  /** Resolves a host name. @throws NetworkError if it has no addresses */
+  /**
+   * Resolves a host name.
+   * @throws NetworkError if it has no addresses
+   */
   resolve(name: string): Readonly<NonEmpty<string>>;
   /** @throws NetworkError */
   http(host: string, port: number, request: Partial<HttpRequest>): Promise<HttpResponse>;
@@ -18,7 +27,10 @@ export interface ContainerApi {
   connect(host: string, port: number): Promise<void>;
   /** Sends an ICMP echo request to an IP address, and calls `onReply` if it is answered. */
   ping(address: string, onReply: () => void): void;
-  /** Sends a command such as GET to a server like Redis. @throws NetworkError */
+  /**
+   * Sends a command such as GET to a server like Redis.
+   * @throws NetworkError
+   */
   command(host: string, port: number, words: readonly string[]): Promise<string>;
   /** Opens connections for gRPC calls. */
   readonly dial: Dial;

@@ -25,7 +25,13 @@ class Text implements LogFile {
     return this.bytes.toString("utf8", 0, this.length);
   }
 
-  async read({ buffer, position }: { buffer: Buffer; position: number }): Promise<{ bytesRead: number; buffer: Buffer }> {
+  async read({
+    buffer,
+    position,
+  }: {
+    buffer: Buffer;
+    position: number;
+  }): Promise<{ bytesRead: number; buffer: Buffer }> {
     const found = this.bytes.subarray(position, Math.min(this.length, position + buffer.length));
     buffer.set(found);
     return { bytesRead: found.length, buffer };
@@ -75,7 +81,8 @@ export class ContainerLog implements LogSource {
 
   /** Flushes incomplete lines and notifies the listeners that the log is closed. */
   end(): void {
-    for (const stream of ["stdout", "stderr"] as const) if (this.partial[stream] !== "") this.add(stream, "P", this.partial[stream]);
+    for (const stream of ["stdout", "stderr"] as const)
+      if (this.partial[stream] !== "") this.add(stream, "P", this.partial[stream]);
     this.partial.stdout = this.partial.stderr = "";
     this.notifyReaders();
     for (const listener of this.listeners) listener.ended();
@@ -91,7 +98,8 @@ export class ContainerLog implements LogSource {
   }
 
   changed(file: LogFile, position: number, signal: AbortSignal): Promise<void> {
-    if (file !== this.file || this.file.length > position || signal.aborted) return Promise.resolve();
+    if (file !== this.file || this.file.length > position || signal.aborted)
+      return Promise.resolve();
     return new Promise((resolve) => {
       const done = () => {
         this.readers.delete(done);

@@ -42,7 +42,10 @@ export class NodeContainers implements ContainerBackend {
   private readonly random: Random;
   private readonly gate: Gate;
   private readonly endpoints = new Map<string, PodEndpoint>();
-  private readonly all = new Map<string, { readonly container: Container; readonly typed: Queue<string> }>();
+  private readonly all = new Map<
+    string,
+    { readonly container: Container; readonly typed: Queue<string> }
+  >();
 
   constructor(deps: NodeDeps) {
     this.deps = deps;
@@ -84,7 +87,10 @@ export class NodeContainers implements ContainerBackend {
     if (!config.stdin) typed.end();
     const { command, args, envs, tty } = config;
     // The pod's `command` also overrides the image's default arguments.
-    const argv = command.length > 0 ? [...command, ...args] : [...(image.command ?? []), ...(args.length > 0 ? args : (image.args ?? []))];
+    const argv =
+      command.length > 0
+        ? [...command, ...args]
+        : [...(image.command ?? []), ...(args.length > 0 ? args : (image.args ?? []))];
     const hostname = sandbox.hostname || this.deps.node;
     const container = new Container({
       clock: this.clock,
@@ -135,27 +141,43 @@ export class NodeContainers implements ContainerBackend {
     this.all.delete(id);
   }
 
-  /** Outer mount points come first, so that they don't cover inner ones. @throws RpcError if a source is missing */
+  /**
+   * Outer mount points come first, so that they don't cover inner ones.
+   * @throws RpcError if a source is missing
+   */
   private mountsOf({ mounts }: ContainerConfig): Map<string, Mount> {
     const sorted = mounts.toSorted((a, b) => a.containerPath.length - b.containerPath.length);
     return new Map(
       sorted.map(({ containerPath, hostPath, readonly }) => {
         const entry = this.disk.find(hostPath);
-        if (!entry) throw new RpcError(Code.UNKNOWN, `failed to stat "${hostPath}": no such file or directory`);
+        if (!entry)
+          throw new RpcError(
+            Code.UNKNOWN,
+            `failed to stat "${hostPath}": no such file or directory`,
+          );
         return [containerPath, { entry, readOnly: readonly }];
       }),
     );
   }
 
-  private async exec(container: Container, command: string[], timeoutSeconds: number): Promise<ExecSyncResponse> {
+  private async exec(
+    container: Container,
+    command: string[],
+    timeoutSeconds: number,
+  ): Promise<ExecSyncResponse> {
     const startErrorText = container.startError(command[0]);
-    if (startErrorText) throw new RpcError(Code.UNKNOWN, `failed to exec in container: ${startErrorText}`);
+    if (startErrorText)
+      throw new RpcError(Code.UNKNOWN, `failed to exec in container: ${startErrorText}`);
     let text = "";
     let process: Process | undefined;
     const output = { write: (more: string) => void (text += more) };
-    const exited = container.start(command, { input: Input.of(""), output, errors: output }, (started) => {
-      process = started;
-    });
+    const exited = container.start(
+      command,
+      { input: Input.of(""), output, errors: output },
+      (started) => {
+        process = started;
+      },
+    );
     try {
       const exitCode = await (timeoutSeconds > 0
         ? withTimeout(this.clock, timeoutSeconds * 1000, (signal) => raceAbort(signal, exited))
@@ -169,20 +191,31 @@ export class NodeContainers implements ContainerBackend {
   }
 
   private endpointOf(address: string): PodEndpoint {
-    const endpoint = this.endpoints.get(address) ?? { address, node: this.deps.node, enter: this.gate.enter };
+    const endpoint = this.endpoints.get(address) ?? {
+      address,
+      node: this.deps.node,
+      enter: this.gate.enter,
+    };
     this.endpoints.set(address, endpoint);
     this.deps.network.join(endpoint);
     return endpoint;
   }
 
-  /** Applies the search domains of resolv.conf. They are tried first if the name has fewer than NDOTS dots. */
+  /**
+   * Applies the search domains of resolv.conf. They are tried first if the name has fewer than
+   * NDOTS dots.
+   */
   private lookUp(name: string, { dnsConfig }: PodSandboxConfig, client: string): readonly string[] {
     const { searches = [], servers = [] } = dnsConfig ?? {};
     // No other name server exists.
     if (!servers.includes(NAME_SERVER)) return [];
     const plain = name.replace(/\.$/, "");
     const more = searches.map((domain) => `${plain}.${domain}`);
-    const names = name.endsWith(".") ? [plain] : plain.split(".").length > NDOTS ? [plain, ...more] : [...more, plain];
+    const names = name.endsWith(".")
+      ? [plain]
+      : plain.split(".").length > NDOTS
+        ? [plain, ...more]
+        : [...more, plain];
     for (const each of names) {
       const found = this.deps.lookUp(each, client);
       if (found.length > 0) return found;

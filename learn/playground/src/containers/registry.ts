@@ -55,7 +55,10 @@ export class ImageStore {
   }
 
   private add(name: string, { sizeMb }: Image): void {
-    this.pulledImages.set(withDefaultTag(name), Pulled.create({ id: name, repoTags: [name], size: sizeMb * BYTES_PER_MB }));
+    this.pulledImages.set(
+      withDefaultTag(name),
+      Pulled.create({ id: name, repoTags: [name], size: sizeMb * BYTES_PER_MB }),
+    );
   }
 }
 

@@ -1,5 +1,13 @@
 import { hasLength } from "@flotilla/base";
-import { createShell, Input, InteractiveShell, LineInput, type Output, type Process, splitKeys } from "@flotilla/shell";
+import {
+  createShell,
+  Input,
+  InteractiveShell,
+  LineInput,
+  type Output,
+  type Process,
+  splitKeys,
+} from "@flotilla/shell";
 import type { Container } from "./container.ts";
 
 const SHELLS = /^((\/usr)?\/bin\/)?(sh|bash|ash)$/;
@@ -13,16 +21,25 @@ export interface TerminalSession {
 }
 
 /**
- * Runs a command in a container with a TTY: input is echoed, and Ctrl-C sends SIGINT. A shell also shows a prompt. Returns the exit code.
+ * Runs a command in a container with a TTY: input is echoed, and Ctrl-C sends SIGINT. A shell also
+ * shows a prompt. Returns the exit code.
  */
-export function inTerminal(container: Container, { words, show, typed, started }: TerminalSession): Promise<number> {
+export function inTerminal(
+  container: Container,
+  { words, show, typed, started }: TerminalSession,
+): Promise<number> {
   const output: Output = { write: (text) => show(text.replace(/\r?\n/g, "\r\n")) };
   if (hasLength(words, 1) && SHELLS.test(words[0]))
     return container.open(words, { input: Input.of(""), output, errors: output }, (process) => {
       started(process);
       return new Promise((resolve) => {
         const shell = createShell(process, words[0]);
-        const interactive = new InteractiveShell({ shell, show, onExit: resolve, prompt: () => `${process.dir} # ` });
+        const interactive = new InteractiveShell({
+          shell,
+          show,
+          onExit: resolve,
+          prompt: () => `${process.dir} # `,
+        });
         interactive.begin();
         typed((text) => interactive.type(text));
       });

@@ -19,7 +19,10 @@ import { buildStatsSummary } from "../components/kubelet/server.ts";
 import { getComponentStatus, listComponents } from "../nodes/targets.ts";
 import type { Playground } from "./playground.ts";
 
-/** The dashboard's collectors. Node state is read directly from the simulation, and everything else is collected as in a real cluster. */
+/**
+ * The dashboard's collectors. Node state is read directly from the simulation, and everything else
+ * is collected as in a real cluster.
+ */
 export const collectors = (sources: Sources, playground: Playground): Collector<Playground>[] => [
   clusterState(sources),
   processes(sources),
@@ -49,9 +52,15 @@ function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playgrou
         const startedAt = before?.pid === pid ? before.startedAt : now;
         if (before && before.state !== "exited" && (state === "exited" || before.pid !== pid))
           live.report({ type: "process-exited", at: now, process: key, pid: before.pid });
-        if (before && before.pid !== pid) live.report({ type: "process-started", at: now, process: key, pid });
+        if (before && before.pid !== pid)
+          live.report({ type: "process-started", at: now, process: key, pid });
         known.set(key, { pid, state, startedAt });
-        live.set(key, { state, pid, restarts, ...(nodeComponent.starts > 0 && { startedAt: Math.max(startedAt, sinceMs) }) });
+        live.set(key, {
+          state,
+          pid,
+          restarts,
+          ...(nodeComponent.starts > 0 && { startedAt: Math.max(startedAt, sinceMs) }),
+        });
       }
       for (const { facts, state } of cluster.nodes) {
         const key: Key<"node"> = `node/${facts.name}`;
@@ -59,7 +68,8 @@ function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playgrou
         const entry: NodeEntry = { role: facts.role, address: facts.address, state, ...node };
         const before = live.get(key);
         live.set(key, entry);
-        if (before && before.state !== state) live.report({ type: "node-changed", at: now, node: key, state });
+        if (before && before.state !== state)
+          live.report({ type: "node-changed", at: now, node: key, state });
       }
     },
   };
@@ -85,10 +95,22 @@ function members({ clock, live, unknown, sinceMs }: Sources): Collector<Playgrou
         const { id, role: kind, term, lastIndex: last, committed, applied } = node.status();
         const role: MemberEntry["role"] = kind === "pre-candidate" ? "follower" : kind;
         const { revision } = running.replica.stateMachine.store;
-        live.set(key, { role, id: id.toString(16), term, last, committed, applied, revision, dbBytes: 0, hasTrace: true });
-        if (before && before.role !== role) live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
+        live.set(key, {
+          role,
+          id: id.toString(16),
+          term,
+          last,
+          committed,
+          applied,
+          revision,
+          dbBytes: 0,
+          hasTrace: true,
+        });
+        if (before && before.role !== role)
+          live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
       }
-      if ([...cluster.members.values()].some(({ running, isPaused }) => running && !isPaused)) unknown.delete("etcd");
+      if ([...cluster.members.values()].some(({ running, isPaused }) => running && !isPaused))
+        unknown.delete("etcd");
       else unknown.add("etcd");
     },
   };
@@ -105,7 +127,10 @@ function connections({ clock, live }: Sources): Collector<Playground> {
       const intervalMs = clock.monotonic() - polledMs;
       if (intervalMs === 0) return;
       polledMs += intervalMs;
-      setConnectionRates(live, ratesBetween([], cluster.serviceNetwork.takeConnections(), intervalMs));
+      setConnectionRates(
+        live,
+        ratesBetween([], cluster.serviceNetwork.takeConnections(), intervalMs),
+      );
     },
   };
 }
@@ -121,7 +146,11 @@ function usage({ nodes }: Sources): Collector<Playground> {
         const known = nodes.get(facts.name);
         if (!known) continue;
         const { cpu, memory } = buildStatsSummary(runtime).node;
-        nodes.set(facts.name, { ...known, cpuMillicores: cpu.usageNanoCores / 1e6, memoryBytes: memory.workingSetBytes });
+        nodes.set(facts.name, {
+          ...known,
+          cpuMillicores: cpu.usageNanoCores / 1e6,
+          memoryBytes: memory.workingSetBytes,
+        });
       }
     },
   };
@@ -136,20 +165,39 @@ function traffic({ clock, live }: Sources): Collector<Playground> {
     idleMs: undefined,
     async poll({ servers }) {
       for (const [node, { metrics }] of servers) {
-        const counters = await Promise.all(COUNTED.map((name) => countersOf(metrics.registry, name)));
+        const counters = await Promise.all(
+          COUNTED.map((name) => countersOf(metrics.registry, name)),
+        );
         const counts = { ...requestCounts(counters.flat()), atMs: clock.monotonic() };
         const last = before.get(node);
         before.set(node, counts);
         if (!last || counts.reads < last.reads) continue;
-        const rate = (what: "reads" | "writes" | "errors") => Math.round(((counts[what] - last[what]) * 1000) / (counts.atMs - last.atMs));
-        live.set(`traffic/${node}`, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
+        const rate = (what: "reads" | "writes" | "errors") =>
+          Math.round(((counts[what] - last[what]) * 1000) / (counts.atMs - last.atMs));
+        live.set(`traffic/${node}`, {
+          reads: rate("reads"),
+          writes: rate("writes"),
+          errors: rate("errors"),
+          watches: counts.watches,
+        });
       }
     },
   };
 }
 
-/** Reads a metric's values directly. Serializing them as text would cost more than all other collectors together. */
-async function countersOf(registry: RunningServer["metrics"]["registry"], metric: string): Promise<Counter[]> {
+/**
+ * Reads a metric's values directly. Serializing them as text would cost more than all other
+ * collectors together.
+ */
+async function countersOf(
+  registry: RunningServer["metrics"]["registry"],
+  metric: string,
+): Promise<Counter[]> {
   const { values } = await registry.getSingleMetric(metric)!.get();
-  return values.map(({ labels, value }) => ({ metric, verb: String(labels["verb"]), code: String(labels["code"]), value }));
+  return values.map(({ labels, value }) => ({
+    metric,
+    verb: String(labels["verb"]),
+    code: String(labels["code"]),
+    value,
+  }));
 }

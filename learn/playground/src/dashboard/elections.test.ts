@@ -3,7 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RaftTraces } from "@flotilla/dashboard-server/core.ts";
 import { SimMember, SimNetwork, Simulator } from "@flotilla/etcd/virtual";
-import { type ClusterEvent, type ElectionStep, electionSteps, findElections, LiveTable } from "@flotilla/recording";
+import {
+  type ClusterEvent,
+  type ElectionStep,
+  electionSteps,
+  findElections,
+  LiveTable,
+} from "@flotilla/recording";
 
 const NAMES = ["cp1", "cp2", "cp3"];
 const POLL_INTERVAL_MS = 500;
@@ -12,7 +18,14 @@ async function startMembers(seed: number, fastFailover = false) {
   const simulator = new Simulator(seed);
   const network = new SimNetwork(simulator);
   const initialCluster = NAMES.map((name) => `${name}=http://${name}:2380`).join(",");
-  const options = { initialCluster, state: "new", rules: {}, injectBug() {}, onViolation: assert.fail, fastFailover } as const;
+  const options = {
+    initialCluster,
+    state: "new",
+    rules: {},
+    injectBug() {},
+    onViolation: assert.fail,
+    fastFailover,
+  } as const;
   const members = NAMES.map((name) => new SimMember(simulator, network, { ...options, name }));
   const live = new LiveTable(() => {});
   const traces = new RaftTraces(live, 0);
@@ -20,18 +33,30 @@ async function startMembers(seed: number, fastFailover = false) {
   const pass = async (durationMs: number) => {
     for (let passedMs = 0; passedMs < durationMs; passedMs += POLL_INTERVAL_MS) {
       await simulator.run(POLL_INTERVAL_MS, () => {});
-      for (const { name, running } of members) if (running) traces.report(name, running.replica.traceAfter(traces.position(name)));
+      for (const { name, running } of members)
+        if (running) traces.report(name, running.replica.traceAfter(traces.position(name)));
       events.push(...(live.take(0)?.events ?? []));
     }
   };
-  const leader = () => members.find(({ running }) => running?.replica.isLeader) ?? assert.fail(`seed ${seed}: no leader`);
+  const leader = () =>
+    members.find(({ running }) => running?.replica.isLeader) ??
+    assert.fail(`seed ${seed}: no leader`);
   const kill = (member: SimMember) => {
-    events.push({ type: "acted", at: member.clock?.now() ?? 0, action: "kill", targets: [`process/${member.name}/etcd`] });
+    events.push({
+      type: "acted",
+      at: member.clock?.now() ?? 0,
+      action: "kill",
+      targets: [`process/${member.name}/etcd`],
+    });
     member.stop("killed", false);
   };
   const lastElection = () => {
     const election = findElections(events).at(-1) ?? assert.fail(`seed ${seed}: no election`);
-    assert.deepEqual(findElections(events.flatMap((event) => [event, event])).at(-1), election, "duplicate events are ignored");
+    assert.deepEqual(
+      findElections(events.flatMap((event) => [event, event])).at(-1),
+      election,
+      "duplicate events are ignored",
+    );
     return { election, steps: electionSteps(election, events) };
   };
   for (const member of members) member.start();
@@ -49,12 +74,17 @@ test("a failover is replayed from the old leader's last message to the commit of
     await pass(8000);
     const { election, steps } = lastElection();
     const context = `seed ${seed}: ${kindsOf(steps)}`;
-    assert.deepEqual([election.won?.member, election.won?.term], [leader().name, leader().node?.term], context);
+    assert.deepEqual(
+      [election.won?.member, election.won?.term],
+      [leader().name, leader().node?.term],
+      context,
+    );
     // Two members may campaign at the same time, which adds steps in between.
     const order =
       "^contact fault timeout .*pre-vote .*pre-vote-reply .*candidate .*vote .*vote-reply .*elected .*append .*append-reply committed learned$";
     assert.match(kindsOf(steps), new RegExp(order), context);
-    for (const { to, isLost } of steps.slice(1).flatMap(({ messages }) => messages)) assert.equal(isLost, to === old.name, context);
+    for (const { to, isLost } of steps.slice(1).flatMap(({ messages }) => messages))
+      assert.equal(isLost, to === old.name, context);
 
     const [contact, , timeout] = steps;
     assert.ok(contact && timeout?.kind === "timeout", context);
@@ -62,7 +92,8 @@ test("a failover is replayed from the old leader's last message to the commit of
     assert.ok(Math.abs(timeout.at - contact.at - timeout.record.expiredMs) <= 110, context);
     const survivors = steps.at(-1)?.members.filter(({ role }) => role !== "down") ?? [];
     assert.deepEqual(survivors.map(({ role }) => role).sort(), ["follower", "leader"], context);
-    for (const { state } of survivors) assert.equal(state?.logTerms.at(-1), election.won?.term, context);
+    for (const { state } of survivors)
+      assert.equal(state?.logTerms.at(-1), election.won?.term, context);
   }
 });
 
@@ -106,7 +137,9 @@ test("under a stable leader, members record nothing", async () => {
   const { events, pass, leader } = await startMembers(1);
   const write = async () => {
     for (let i = 0; i < 40; i++) {
-      leader().running?.replica.propose("put", Buffer.from("\x0a\x03key"), undefined, (result) => assert.ok(!(result instanceof Error)));
+      leader().running?.replica.propose("put", Buffer.from("\x0a\x03key"), undefined, (result) =>
+        assert.ok(!(result instanceof Error)),
+      );
       await pass(POLL_INTERVAL_MS);
     }
   };

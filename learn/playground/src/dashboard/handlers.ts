@@ -1,4 +1,10 @@
-import { apiServerOver, commandFormatter, commandRoutes, editorRoutes, recordingRoutes } from "@flotilla/dashboard-server/core.ts";
+import {
+  apiServerOver,
+  commandFormatter,
+  commandRoutes,
+  editorRoutes,
+  recordingRoutes,
+} from "@flotilla/dashboard-server/core.ts";
 import { NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import type { LogLine } from "@flotilla/recording";
 import { needsRealCluster } from "../nodes/actions.ts";
@@ -14,8 +20,14 @@ import type { Playground } from "./playground.ts";
 import { savePlayground } from "./save.ts";
 import { whyHandler } from "./why.ts";
 
-/** The handlers of the dashboard's requests. Most are shared with flotillad. @param speed returns the simulation speed */
-export function routeHandlers(playground: Playground, speed: () => number): Record<string, RouteHandler> {
+/**
+ * The handlers of the dashboard's requests. Most are shared with flotillad.
+ * @param speed returns the simulation speed
+ */
+export function routeHandlers(
+  playground: Playground,
+  speed: () => number,
+): Record<string, RouteHandler> {
   const { clock, cluster, faults, observation, spec } = playground;
   const { live, recording } = observation;
   const nodeOf = (text: string) => {
@@ -54,7 +66,10 @@ export function routeHandlers(playground: Playground, speed: () => number): Reco
     "POST scenario": async (_query, body) => {
       const { question } = body as { question?: string };
       const { failover } = playground.spec;
-      return writeScenario({ ...(await makeScenario(api, live, question)), ...(failover !== "default" && { failover }) });
+      return writeScenario({
+        ...(await makeScenario(api, live, question)),
+        ...(failover !== "default" && { failover }),
+      });
     },
     "GET experiments": emptyList,
     "GET experiment": async () => ({ text: "" }),
@@ -67,11 +82,15 @@ export function routeHandlers(playground: Playground, speed: () => number): Reco
 function linesOf({ simulator, cluster }: Playground, query: URLSearchParams): LogLine[] {
   const key = query.get("key") ?? "";
   const [type, node, component] = key.split("/");
-  if (node === undefined || component === undefined) throw new NotFoundError(`there is no log for "${key}"`);
+  if (node === undefined || component === undefined)
+    throw new NotFoundError(`there is no log for "${key}"`);
   if (type !== "process") {
     const lines = podLines(cluster, node, component, query.get("container") ?? "");
     if (!lines) throw new NotFoundError(`${component} has not written a log yet`);
     return lines.filter(({ at }) => at <= Number(query.get("until") ?? Number.POSITIVE_INFINITY));
   }
-  return simulator.linesOf(getLogName({ node, component }), Number(query.get("until") ?? Number.POSITIVE_INFINITY));
+  return simulator.linesOf(
+    getLogName({ node, component }),
+    Number(query.get("until") ?? Number.POSITIVE_INFINITY),
+  );
 }

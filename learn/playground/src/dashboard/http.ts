@@ -1,4 +1,5 @@
-// An in-memory REST transport. Requests go through the API server's real HttpHandler, with fake request and response objects.
+// An in-memory REST transport. Requests go through the API server's real HttpHandler, with fake
+// request and response objects.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { HttpHandler } from "@flotilla/apiserver/embedded";
@@ -11,11 +12,15 @@ import { FakeRequest, FakeResponse } from "../virtual/http.ts";
 const LIMITS = { requestTimeoutMs: 60_000, goawayChance: 0 };
 
 /** @param server returns the API server for the next request, or undefined if none is running */
-export function httpTransport(server: () => RunningServer | undefined): HttpTransport & Required<Connection> {
+export function httpTransport(
+  server: () => RunningServer | undefined,
+): HttpTransport & Required<Connection> {
   const httpHandlers = new WeakMap<RunningServer, HttpHandler>();
   const httpHandlerOf = (item: RunningServer): HttpHandler => {
     const { clock, random, log } = item.process;
-    const httpHandler = httpHandlers.get(item) ?? new HttpHandler({ clock, random, log, metrics: item.metrics }, LIMITS, item.handle);
+    const httpHandler =
+      httpHandlers.get(item) ??
+      new HttpHandler({ clock, random, log, metrics: item.metrics }, LIMITS, item.handle);
     httpHandlers.set(item, httpHandler);
     return httpHandler;
   };
@@ -32,7 +37,10 @@ export function httpTransport(server: () => RunningServer | undefined): HttpTran
         });
         item.process.enter(() => {
           // The handler only uses members that these fakes implement.
-          void httpHandlerOf(item).request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse);
+          void httpHandlerOf(item).request(
+            incoming as unknown as IncomingMessage, // a fake
+            response as unknown as ServerResponse, // a fake
+          );
           incoming.send();
         });
       }),
@@ -40,12 +48,23 @@ export function httpTransport(server: () => RunningServer | undefined): HttpTran
       new Promise<Channel>((resolve, reject) => {
         const item = server();
         if (!item) return reject(new Error("no API server is running"));
-        const upgradeHeaders = { upgrade: "websocket", "sec-websocket-protocol": protocols.join(", ") };
-        const incoming = new FakeRequest({ path, method: "GET", headers: { ...headers, ...upgradeHeaders } });
+        const upgradeHeaders = {
+          upgrade: "websocket",
+          "sec-websocket-protocol": protocols.join(", "),
+        };
+        const incoming = new FakeRequest({
+          path,
+          method: "GET",
+          headers: { ...headers, ...upgradeHeaders },
+        });
         const socket = new FakeSocket(protocols, resolve, reject);
         item.process.enter(() => {
           // As above. Only the simulated kubelet client uses the socket itself.
-          void httpHandlerOf(item).upgrade(incoming as unknown as IncomingMessage, socket as unknown as Duplex, Buffer.alloc(0));
+          void httpHandlerOf(item).upgrade(
+            incoming as unknown as IncomingMessage, // a fake
+            socket as unknown as Duplex, // a fake
+            Buffer.alloc(0),
+          );
         });
       }),
     close() {},

@@ -46,13 +46,21 @@ export class MemoryFiles {
 
 const saved = (files: ReadonlyMap<number, Contents>) =>
   [...files].map(
-    ([start, contents]) => [start, typeof contents === "string" ? contents : { gzip: Buffer.from(contents).toString("base64") }] as const,
+    ([start, contents]) =>
+      [
+        start,
+        typeof contents === "string"
+          ? contents
+          : { gzip: Buffer.from(contents).toString("base64") },
+      ] as const,
   );
 
 const loaded = (files: SavedFiles[Stream]) =>
   new Map(
     files.map(([start, contents]) => [
       start,
-      typeof contents === "string" ? contents : new Uint8Array(Buffer.from(contents.gzip, "base64")),
+      typeof contents === "string"
+        ? contents
+        : new Uint8Array(Buffer.from(contents.gzip, "base64")),
     ]),
   );

@@ -1,5 +1,9 @@
 import { NoSuchFaultError, UsageError } from "@flotilla/control/errors.ts";
-import { HtmlPage, NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
+import {
+  HtmlPage,
+  NotFoundError,
+  type RouteHandler,
+} from "@flotilla/dashboard-server/http/handler.ts";
 import type { FromWorker, ToWorker } from "@flotilla/recording";
 
 /** Replaces one of the dashboard's WebSockets. */
@@ -19,16 +23,26 @@ const contentType = (type: string) => ({ "content-type": type });
 
 type Request = Extract<ToWorker, { kind: "request" }>;
 
-/** Serves the dashboard's worker messages as flotillad serves its HTTP requests. Returns the message handler. */
-export function serve({ handlers, sockets }: Routes, post: (message: FromWorker) => void): (message: ToWorker) => void {
+/**
+ * Serves the dashboard's worker messages as flotillad serves its HTTP requests. Returns the message
+ * handler.
+ */
+export function serve(
+  { handlers, sockets }: Routes,
+  post: (message: FromWorker) => void,
+): (message: ToWorker) => void {
   const open = new Map<number, { event: string; listener: (text: string) => void }[]>();
   const emit = (id: number, event: string, text = "") => {
     for (const item of open.get(id) ?? []) if (item.event === event) item.listener(text);
   };
   return (message) => {
     const { id } = message as { id: number };
-    if (message.kind === "request") void handleRequest(message, handlers).then((handler) => post({ kind: "answer", id, ...handler }));
-    else if (message.kind === "typed" || message.kind === "text") emit(id, message.kind, message.text);
+    if (message.kind === "request")
+      void handleRequest(message, handlers).then((handler) =>
+        post({ kind: "answer", id, ...handler }),
+      );
+    else if (message.kind === "typed" || message.kind === "text")
+      emit(id, message.kind, message.text);
     else if (message.kind === "read") emit(id, "read");
     else if (message.kind === "close") {
       emit(id, "close");
@@ -62,11 +76,22 @@ async function handleRequest(
       body === undefined ? undefined : JSON.parse(body),
       decodeURIComponent(rest.join("/")),
     );
-    if (typeof found === "string") return { status: 200, headers: contentType("text/plain"), text: found };
-    if (found instanceof HtmlPage) return { status: 200, headers: found.headers(), text: found.html };
+    if (typeof found === "string")
+      return { status: 200, headers: contentType("text/plain"), text: found };
+    if (found instanceof HtmlPage)
+      return { status: 200, headers: found.headers(), text: found.html };
     return { status: 200, headers: contentType("application/json"), text: JSON.stringify(found) };
   } catch (error) {
-    const status = error instanceof NotFoundError || error instanceof NoSuchFaultError ? 404 : error instanceof UsageError ? 400 : 500;
-    return { status, headers: contentType("application/json"), text: JSON.stringify({ message: (error as Error).message }) };
+    const status =
+      error instanceof NotFoundError || error instanceof NoSuchFaultError
+        ? 404
+        : error instanceof UsageError
+          ? 400
+          : 500;
+    return {
+      status,
+      headers: contentType("application/json"),
+      text: JSON.stringify({ message: (error as Error).message }),
+    };
   }
 }

@@ -11,7 +11,13 @@ const STEP_MS = 100;
 const TIMEOUT_MS = 60_000;
 
 const open = (scenario: Scenario, saved?: SavedCluster): Opened => {
-  const opened = openCluster({ scenario, saved, seed: 1, nowMs: Date.UTC(2026, 0, 1), speed: () => 2 });
+  const opened = openCluster({
+    scenario,
+    saved,
+    seed: 1,
+    nowMs: Date.UTC(2026, 0, 1),
+    speed: () => 2,
+  });
   opened.scenarioDone.catch(() => {}); // the tests that expect a failure check it
   return opened;
 };
@@ -27,7 +33,9 @@ async function until(what: string, { simulator }: Opened, condition: () => boole
 
 async function send<T>(opened: Opened, request: string, body?: unknown, query = ""): Promise<T> {
   let found: { is: T } | undefined;
-  void opened.handlers[request]!(new URLSearchParams(query), body, "").then((is) => (found = { is: is as T }));
+  void opened.handlers[request]!(new URLSearchParams(query), body, "").then(
+    (is) => (found = { is: is as T }),
+  );
   await until(`${request} is answered`, opened, () => found !== undefined);
   return found!.is;
 }
@@ -35,7 +43,8 @@ async function send<T>(opened: Opened, request: string, body?: unknown, query = 
 const entries = <T extends Parameters<typeof listEntries>[1]>({ playground }: Opened, type: T) =>
   new Map(listEntries(playground.observation.live.table, type));
 const runningPods = (opened: Opened) =>
-  [...entries(opened, "pod").values()].filter(({ status, ready }) => status === "Running" && ready).length;
+  [...entries(opened, "pod").values()].filter(({ status, ready }) => status === "Running" && ready)
+    .length;
 
 test("a scenario injects its faults, and a link made from the resulting state reproduces them", async () => {
   const first = open(
@@ -57,13 +66,17 @@ test("a scenario injects its faults, and a link made from the resulting state re
   await until(
     "the same faults are active",
     second,
-    () => entries(second, "fault").size === 1 && entries(second, "node").get("node/cp3")?.state === "dead",
+    () =>
+      entries(second, "fault").size === 1 &&
+      entries(second, "node").get("node/cp3")?.state === "dead",
   );
   await until("three pods run in the new cluster", second, () => runningPods(second) === 3);
 });
 
 test("a scenario that the API server rejects reports the reason", async () => {
-  const opened = open({ objects: [{ apiVersion: "v1", kind: "Service", metadata: { name: "Wrong Name" } }] });
+  const opened = open({
+    objects: [{ apiVersion: "v1", kind: "Service", metadata: { name: "Wrong Name" } }],
+  });
   let why = "";
   opened.scenarioDone.catch((error: Error) => (why = error.message));
   await until("it says why", opened, () => why !== "");
@@ -72,7 +85,11 @@ test("a scenario that the API server rejects reports the reason", async () => {
 
 test("a saved cluster resumes with its pods, leaders, failed nodes and recording", async () => {
   const before = open({});
-  await until("it runs", before, () => entries(before, "cluster").get("cluster/in-your-browser")?.state === "running");
+  await until(
+    "it runs",
+    before,
+    () => entries(before, "cluster").get("cluster/in-your-browser")?.state === "running",
+  );
   await send(before, "POST apply", { text: DEPLOYMENT });
   await until("three pods run", before, () => runningPods(before) === 3);
   await send(before, "POST act", { action: "stop", target: "worker3" });
@@ -89,10 +106,19 @@ test("a saved cluster resumes with its pods, leaders, failed nodes and recording
   assert.equal(entries(after, "pod").size, 3, "the saved state is shown at once");
   await after.simulator.run(5000, () => {});
   await until("all pods run again", after, () => runningPods(after) >= 2);
-  assert.deepEqual(entries(after, "leader"), leaders, "the same processes lead, without a new election");
+  assert.deepEqual(
+    entries(after, "leader"),
+    leaders,
+    "the same processes lead, without a new election",
+  );
   assert.equal(entries(after, "node").get("node/worker3")?.state, "dead");
   assert.equal(entries(after, "process").get("process/cp3/kube-scheduler")?.state, "paused");
-  const { events } = await send<{ events: { type: string; at: number }[] }>(after, "GET history", undefined, "from=0");
+  const { events } = await send<{ events: { type: string; at: number }[] }>(
+    after,
+    "GET history",
+    undefined,
+    "from=0",
+  );
   assert.ok(
     events.some(({ type, at }) => type === "request" && at < saved.at),
     "the history is restored",

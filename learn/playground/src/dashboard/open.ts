@@ -36,8 +36,9 @@ export interface Opened {
 }
 
 /**
- * Starts a cluster and runs a scenario in it. With a seed, the run is deterministic on any platform: the clock starts at a fixed time, and
- * all microtasks are flushed between events, which is slower.
+ * Starts a cluster and runs a scenario in it. With a seed, the run is deterministic on any
+ * platform: the clock starts at a fixed time, and all microtasks are flushed between events, which
+ * is slower.
  */
 export function openCluster({ scenario, saved, drill, seed, nowMs, speed }: OpenOptions): Opened {
   const simulator =
@@ -45,7 +46,8 @@ export function openCluster({ scenario, saved, drill, seed, nowMs, speed }: Open
       ? new LoggingSimulator(seed, undefined, undefined, saved?.at ?? nowMs)
       : new LoggingSimulator(scenario.seed, undefined, flushAllMicrotasks);
   // A seeded run must not depend on the speed, so its poll intervals are fixed.
-  const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / MAX_FULL_POLLING_SPEED) : 1);
+  const pace = () =>
+    scenario.seed === undefined ? Math.max(1, speed() / MAX_FULL_POLLING_SPEED) : 1;
   const playground = new Playground(simulator, saved, pace, saved?.failover ?? scenario.failover);
   playground.drill = drill;
   const states = scenario.seed === undefined ? [] : recordStates(simulator, playground.cluster);
@@ -55,5 +57,11 @@ export function openCluster({ scenario, saved, drill, seed, nowMs, speed }: Open
   playground.observation.subscribe(() => {});
   playground.start();
   const { clock, observation } = playground;
-  return { simulator, playground, handlers, states, scenarioDone: runScenario({ clock, live: observation.live, handlers }, scenario) };
+  return {
+    simulator,
+    playground,
+    handlers,
+    states,
+    scenarioDone: runScenario({ clock, live: observation.live, handlers }, scenario),
+  };
 }

@@ -46,7 +46,8 @@ export class PageDesktop implements Desktop {
 
   readonly jq: Desktop["jq"] = async (request, signal) => {
     const worker = this.startJq?.();
-    if (!worker) throw new Error("a saved cluster doesn't include jq. Use kubectl's -o jsonpath instead");
+    if (!worker)
+      throw new Error("a saved cluster doesn't include jq. Use kubectl's -o jsonpath instead");
     const finished = new Promise<JqResult | undefined>((resolve) => {
       worker.onmessage = ({ data }) => resolve(data);
       worker.onerror = () => resolve(undefined);

@@ -23,7 +23,8 @@ function setUp() {
   let screen = "";
   const sockets: Parameters<typeof serve>[0]["sockets"] = {
     stream: (socket) => streamTo(socket, playground.observation, async () => {}),
-    terminal: (socket, query) => openTerminal(playground, new PageDesktop(() => {}, undefined), socket, query),
+    terminal: (socket, query) =>
+      openTerminal(playground, new PageDesktop(() => {}, undefined), socket, query),
   };
   const receive = serve({ handlers: routeHandlers(playground, () => 1), sockets }, (message) => {
     if (message.kind === "answer") handlers.get(message.id)!(message);
@@ -45,18 +46,28 @@ function setUp() {
   };
   const request = async (method: string, path: string, body?: unknown) => {
     let response: Extract<FromWorker, { kind: "answer" }> | undefined;
-    const request: ToWorker = { kind: "request", id: handlers.size + 1, method, path, ...(body ? { body: JSON.stringify(body) } : {}) };
+    const request: ToWorker = {
+      kind: "request",
+      id: handlers.size + 1,
+      method,
+      path,
+      ...(body ? { body: JSON.stringify(body) } : {}),
+    };
     handlers.set(request.id, (found) => (response = found));
     receive(request);
     await until(`${method} ${path} is answered`, () => response !== undefined);
     return {
       status: response!.status,
-      body: response!.headers["content-type"] === "application/json" ? JSON.parse(response!.text) : response!.text,
+      body:
+        response!.headers["content-type"] === "application/json"
+          ? JSON.parse(response!.text)
+          : response!.text,
     };
   };
   const entries = <T extends Parameters<typeof listEntries>[1]>(type: T) =>
     [...listEntries(playground.observation.live.table, type)].map(([, entry]) => entry);
-  const ready = () => until("all nodes are ready", () => entries("node").filter((node) => node.ready).length === 6);
+  const ready = () =>
+    until("all nodes are ready", () => entries("node").filter((node) => node.ready).length === 6);
   return {
     playground,
     until,
@@ -64,7 +75,8 @@ function setUp() {
     entries,
     ready,
     type,
-    openTerminal: () => receive({ kind: "open", id: TERMINAL, path: "terminal?columns=80&rows=24" }),
+    openTerminal: () =>
+      receive({ kind: "open", id: TERMINAL, path: "terminal?columns=80&rows=24" }),
   };
 }
 
@@ -78,16 +90,32 @@ test("a killed etcd leader is replaced, and its member rejoins", async () => {
   const before = etcdLeader(playground.cluster)!;
   const { body } = await request("POST", "act", { action: "kill", target: "etcd-leader" });
   assert.match(body.message, new RegExp(`^killed etcd-${before} `));
-  await until("another member leads", () => ![undefined, before].includes(etcdLeader(playground.cluster)), 5000);
-  await until("all members answer", () => entries("member").every(({ role }) => role !== "unreachable"), 5000);
+  await until(
+    "another member leads",
+    () => ![undefined, before].includes(etcdLeader(playground.cluster)),
+    5000,
+  );
+  await until(
+    "all members answer",
+    () => entries("member").every(({ role }) => role !== "unreachable"),
+    5000,
+  );
 });
 
 test("the dashboard creates a Deployment, and its pods run", async () => {
   const { until, request, entries, ready } = setUp();
   await ready();
   const { body } = await request("POST", "apply", { text: DEPLOYMENT });
-  assert.deepEqual(body, { done: { command: "kubectl apply --server-side -f FILE", message: "deployment.apps/web applied" } });
-  await until("three pods run", () => entries("pod").filter(({ status, ready }) => status === "Running" && ready).length === 3);
+  assert.deepEqual(body, {
+    done: {
+      command: "kubectl apply --server-side -f FILE",
+      message: "deployment.apps/web applied",
+    },
+  });
+  await until(
+    "three pods run",
+    () => entries("pod").filter(({ status, ready }) => status === "Running" && ready).length === 3,
+  );
   const list = await request("GET", "list?type=v1/pods&namespace=default");
   assert.equal(list.body.done.rows.length, 3);
 });
@@ -95,11 +123,20 @@ test("the dashboard creates a Deployment, and its pods run", async () => {
 test("while a control plane node is partitioned, requests go to another one, and the dashboard sees their effects", async () => {
   const { until, request, entries, ready } = setUp();
   await ready();
-  for (const other of ["cp2", "cp3"]) await request("POST", "faults", { action: "cut", targets: ["cp1", other], durationMs: 600_000 });
+  for (const other of ["cp2", "cp3"])
+    await request("POST", "faults", {
+      action: "cut",
+      targets: ["cp1", other],
+      durationMs: 600_000,
+    });
   const { body } = await request("POST", "apply", { text: DEPLOYMENT });
   assert.ok(body.done, JSON.stringify(body));
   await until("the page shows the Deployment", () => entries("workload").length === 1, 10_000);
-  await until("the page knows everything", () => entries("cluster")[0]!.unknown.length === 0, 10_000);
+  await until(
+    "the page knows everything",
+    () => entries("cluster")[0]!.unknown.length === 0,
+    10_000,
+  );
 });
 
 test("a terminal runs kubectl", async () => {

@@ -35,7 +35,12 @@ export interface TerminalDrills {
   /** Whether the tab was opened with a link to a drill. */
   readonly isLinked: boolean;
   /** Runs a subcommand of `flotilla drill`, and resolves to its exit code. */
-  run(command: DrillCommand, language: Language, student: string | undefined, terminal: Terminal): Promise<number>;
+  run(
+    command: DrillCommand,
+    language: Language,
+    student: string | undefined,
+    terminal: Terminal,
+  ): Promise<number>;
 }
 
 /** The simulated cluster together with the observer that feeds the dashboard. */
@@ -64,7 +69,10 @@ export class Playground implements AnyCluster {
   drills: TerminalDrills | undefined;
   /** The dashboard's language, which is the default for commands in its terminals. */
   language: Language = "en";
-  /** Counts what users do that may change the cluster or the host's files: write requests, commands and edits. */
+  /**
+   * Counts what users do that may change the cluster or the host's files: write requests, commands
+   * and edits.
+   */
   userActions = 0;
   private readonly client: ApiClient;
   private readonly saved: SavedCluster | undefined;
@@ -73,7 +81,13 @@ export class Playground implements AnyCluster {
    * @param saved a snapshot to resume from
    * @param pace the factor by which poll intervals may grow while the cluster is idle
    */
-  constructor(simulator: LoggingSimulator, saved?: SavedCluster, pace = () => 1, failover: Failover = "default", size?: ClusterSize) {
+  constructor(
+    simulator: LoggingSimulator,
+    saved?: SavedCluster,
+    pace = () => 1,
+    failover: Failover = "default",
+    size?: ClusterSize,
+  ) {
     this.spec = { name: "in-your-browser", apiPort: 6443, failover };
     this.simulator = simulator;
     this.saved = saved;
@@ -94,9 +108,19 @@ export class Playground implements AnyCluster {
       size,
     );
     // The observer runs outside the nodes, so faults never affect it.
-    const process = new SimProcess({ simulator, network: this.cluster.network, name: "page", url: "http://page", ended() {} });
+    const process = new SimProcess({
+      simulator,
+      network: this.cluster.network,
+      name: "page",
+      url: "http://page",
+      ended() {},
+    });
     const { clock, random } = process;
-    const deps: { clock: Clock; random: Random; log: Logger } = { clock, random, log: silentLogger };
+    const deps: { clock: Clock; random: Random; log: Logger } = {
+      clock,
+      random,
+      log: silentLogger,
+    };
     this.clock = clock;
     const { servers, members } = this.cluster;
     const controlPlanes = [...members.keys()];
@@ -105,18 +129,24 @@ export class Playground implements AnyCluster {
       return node !== undefined && this.isUsable(node);
     });
     const isLocked = () => this.drill !== undefined && this.drill.phase !== "finished";
-    this.observation = new Observer({ ...deps, files: this.files.of, pace, isLocked }, MAX_RECORDING_BYTES);
+    this.observation = new Observer(
+      { ...deps, files: this.files.of, pace, isLocked },
+      MAX_RECORDING_BYTES,
+    );
     const { live } = this.observation;
     this.faults = {
       leases: new FaultLeases({
         ...deps,
         prepare: async (_id, fault) => prepareFault(this.cluster, live, fault),
-        pinTarget: (fault) => pinTarget(fault, async (text) => findTarget(this.cluster, live, text)),
+        pinTarget: (fault) =>
+          pinTarget(fault, async (text) => findTarget(this.cluster, live, text)),
         save() {},
       }),
     };
     this.http = httpTransport(() => {
-      const running = controlPlanes.filter((node) => this.servers.get(node)?.process.kind === "running");
+      const running = controlPlanes.filter(
+        (node) => this.servers.get(node)?.process.kind === "running",
+      );
       return this.servers.get(running.find((node) => this.isUsable(node)) ?? running[0] ?? "");
     });
   }
@@ -126,8 +156,8 @@ export class Playground implements AnyCluster {
   }
 
   /**
-   * Whether a node's API server is running and has etcd quorum. Like a real cluster's load balancer, the playground only routes users to
-   * such servers.
+   * Whether a node's API server is running and has etcd quorum. Like a real cluster's load
+   * balancer, the playground only routes users to such servers.
    */
   private isUsable(node: string): boolean {
     return this.servers.get(node)?.process.kind === "running" && this.cluster.hasQuorum(node);
@@ -142,10 +172,16 @@ export class Playground implements AnyCluster {
       (sources) => collectors(sources, this),
       () => this,
     );
-    if (this.saved) void restoreFaults(this.faults.leases, this.saved, (problem) => this.simulator.note("page", problem));
+    if (this.saved)
+      void restoreFaults(this.faults.leases, this.saved, (problem) =>
+        this.simulator.note("page", problem),
+      );
   }
 
-  /** Registers an API server and reports users' write requests to the dashboard. Requests of the cluster's own components are left out. */
+  /**
+   * Registers an API server and reports users' write requests to the dashboard. Requests of the
+   * cluster's own components are left out.
+   */
   private serving(node: string, server: RunningServer): void {
     const { live } = this.observation;
     const handle: RunningServer["handle"] = async (call) => {
@@ -156,7 +192,8 @@ export class Playground implements AnyCluster {
         const reply = await server.handle(call);
         code = "code" in reply ? reply.code : 200;
         // The URL of a create request doesn't name the object.
-        if (call.info.verb === "create" && reply.type === "object") name ||= (reply.object as Partial<KubeObject>).metadata?.name ?? "";
+        if (call.info.verb === "create" && reply.type === "object")
+          name ||= (reply.object as Partial<KubeObject>).metadata?.name ?? "";
         return reply;
       } catch (error) {
         code = (error as { status?: { code?: number } }).status?.code ?? code;

@@ -3,7 +3,11 @@ import { test } from "node:test";
 import { applyFrame, type Entry, type Frame } from "@flotilla/recording";
 import { streamTo } from "./stream.ts";
 
-const node = (state: "running" | "dead"): Entry => ({ role: "worker", address: "172.30.0.21", state });
+const node = (state: "running" | "dead"): Entry => ({
+  role: "worker",
+  address: "172.30.0.21",
+  state,
+});
 const change = (at: number, state: "running" | "dead"): Frame => ({
   at,
   entries: { "node/worker1": node(state) },
@@ -19,7 +23,10 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
   let emit: (frame: Frame) => void = () => {};
   let isSubscribed = true;
   streamTo(
-    { send: (text) => void frames.push(JSON.parse(text)), on: (event, listener) => void listeners.set(event, () => listener("")) },
+    {
+      send: (text) => void frames.push(JSON.parse(text)),
+      on: (event, listener) => void listeners.set(event, () => listener("")),
+    },
     {
       subscribe(subscriber) {
         emit = subscriber;

@@ -8,17 +8,28 @@ import type { Playground } from "./playground.ts";
 const DEFAULT_COLUMNS = 80;
 
 /** Connects a dashboard terminal to a shell. */
-export function openTerminal(playground: Playground, desktop: Desktop, socket: DashboardSocket, query: URLSearchParams): void {
+export function openTerminal(
+  playground: Playground,
+  desktop: Desktop,
+  socket: DashboardSocket,
+  query: URLSearchParams,
+): void {
   const { live } = playground.observation;
   const show = (text: string) => socket.send(text);
   if (query.has("node") || query.has("pod"))
-    show("This node is simulated, so you can't log in. On your own computer, `npm start` starts real nodes.\r\n\r\n");
+    show(
+      "This node is simulated, so you can't log in. On your own computer, `npm start` starts real nodes.\r\n\r\n",
+    );
   let columns = Number(query.get("columns"));
-  const isBarePod = (name: string) => !!live.get(`pod/default/${name}`) && !live.get(`workload/default/Deployment/${name}`);
+  const isBarePod = (name: string) =>
+    !!live.get(`pod/default/${name}`) && !live.get(`workload/default/Deployment/${name}`);
   const terminal = openShell({
     ...hostDeps(playground),
     desktop,
-    welcome: playground.drill || playground.drills?.isLinked ? DRILL_WELCOME[playground.language] : undefined,
+    welcome:
+      playground.drill || playground.drills?.isLinked
+        ? DRILL_WELCOME[playground.language]
+        : undefined,
     show,
     columns: () => columns || DEFAULT_COLUMNS,
     hint: (words) => hintFor(words, isBarePod),

@@ -8,8 +8,15 @@ import type { Playground } from "./playground.ts";
 export const whyHandler =
   (playground: Playground): RouteHandler =>
   async (query) => {
-    const [type, name, namespace] = ["type", "name", "namespace"].map((field) => query.get(field) ?? "") as [string, string, string];
+    const [type, name, namespace] = ["type", "name", "namespace"].map(
+      (field) => query.get(field) ?? "",
+    ) as [string, string, string];
     const named = type && name ? { kind: formatKind(type), name } : undefined;
-    const { found } = await explainTarget(explainDeps(playground), createSession(playground), named, namespace || undefined);
+    const { found } = await explainTarget(
+      explainDeps(playground),
+      createSession(playground),
+      named,
+      namespace || undefined,
+    );
     return found.map(toJson);
   };

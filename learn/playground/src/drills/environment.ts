@@ -1,4 +1,9 @@
-import { type ActiveDrill, actionsIn, type DrillEnvironment, drillShell } from "@flotilla/drill-runner/core";
+import {
+  type ActiveDrill,
+  actionsIn,
+  type DrillEnvironment,
+  drillShell,
+} from "@flotilla/drill-runner/core";
 import type { Action, Catalog } from "@flotilla/drills";
 import type { LabEnvironment } from "@flotilla/lab-runner/core";
 import { flotillaProgram } from "../dashboard/control/flotilla.ts";
@@ -6,7 +11,10 @@ import type { Playground } from "../dashboard/playground.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 import { bugReporter } from "../virtual/bugs.ts";
 
-/** The drill environment of a cluster in a browser tab. There is one per client, and they share the playground's drill. */
+/**
+ * The drill environment of a cluster in a browser tab. There is one per client, and they share the
+ * playground's drill.
+ */
 export class BrowserDrillEnvironment implements DrillEnvironment {
   readonly lab: LabEnvironment;
   readonly catalog: Catalog;

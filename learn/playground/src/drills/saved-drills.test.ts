@@ -15,6 +15,8 @@ test("the four latest drills are kept, and their clocks run while the tab is clo
   const saved = new SavedDrills(storage, () => nowMs);
   for (const link of "abcade") await saved.write(link, { cluster: { at: 100 } } as SavedDrill);
   nowMs += 60_000;
-  const times = await Promise.all([..."abcde"].map(async (link) => (await saved.read(link))?.cluster.at));
+  const times = await Promise.all(
+    [..."abcde"].map(async (link) => (await saved.read(link))?.cluster.at),
+  );
   assert.deepEqual(times, [60_100, undefined, 60_100, 60_100, 60_100]);
 });

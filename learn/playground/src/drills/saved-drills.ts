@@ -17,7 +17,10 @@ interface Stored extends SavedDrill {
   readonly savedMs: number;
 }
 
-/** Drills with their clusters, by link, so that a reload resumes them. The journals are in the archive that drills share with labs. */
+/**
+ * Drills with their clusters, by link, so that a reload resumes them. The journals are in the
+ * archive that drills share with labs.
+ */
 export class SavedDrills {
   private readonly storage: KeyValueStore;
   private readonly nowMs: () => number;
@@ -28,7 +31,10 @@ export class SavedDrills {
     this.nowMs = nowMs;
   }
 
-  /** The cluster's clock has advanced by the time since it was saved, so closing the tab doesn't stop an exam's clock. */
+  /**
+   * The cluster's clock has advanced by the time since it was saved, so closing the tab doesn't
+   * stop an exam's clock.
+   */
   async read(link: string): Promise<SavedDrill | undefined> {
     const text = await this.storage.read(link);
     if (text === undefined) return undefined;

@@ -14,15 +14,26 @@ export interface TabDrillDeps {
   readonly files: () => Promise<DrillFiles>;
   readonly classroom: () => Promise<Classroom>;
   readonly saved: SavedDrills;
-  /** Receives the query string of the drill's link whenever it changes, or "" when the drill has been stopped. */
+  /**
+   * Receives the query string of the drill's link whenever it changes, or "" when the drill has
+   * been stopped.
+   */
   readonly onLink: (link: string) => void;
 }
 
 /** Returns the link that starts this drill, or the exam that it is part of. */
 const linkOf = ({ draw, causes, isChosen, exam }: ActiveDrill): string =>
-  formatLink({ action: "start", ...draw, ...(isChosen && { causes }), ...(exam && { exam: true, seed: exam.seed }) });
+  formatLink({
+    action: "start",
+    ...draw,
+    ...(isChosen && { causes }),
+    ...(exam && { exam: true, seed: exam.seed }),
+  });
 
-/** A tab's drills. It loads the drill runner when it is first needed, and keeps the drill in the browser's storage. */
+/**
+ * A tab's drills. It loads the drill runner when it is first needed, and keeps the drill in the
+ * browser's storage.
+ */
 export class TabDrills implements TerminalDrills {
   readonly isLinked: boolean;
   private readonly playground: Playground;
@@ -36,17 +47,30 @@ export class TabDrills implements TerminalDrills {
     this.playground = playground;
     this.deps = deps;
     this.isLinked = isLinked;
-    this.stored = playground.drill && { drill: playground.drill, userActions: playground.userActions };
+    this.stored = playground.drill && {
+      drill: playground.drill,
+      userActions: playground.userActions,
+    };
   }
 
-  async run(command: DrillCommand, language: Language, student: string | undefined, terminal: Terminal): Promise<number> {
+  async run(
+    command: DrillCommand,
+    language: Language,
+    student: string | undefined,
+    terminal: Terminal,
+  ): Promise<number> {
     return (await this.load()).run(command, language, student, terminal);
   }
 
   /** @throws Error if the files can't be fetched. The next call tries again */
   private load(): Promise<DrillHost> {
-    this.loading ??= Promise.all([import("./drill-host.ts"), this.deps.classroom(), this.deps.files()]).then(
-      ([{ DrillHost }, classroom, files]) => (this.host = new DrillHost(this.playground, classroom, files)),
+    this.loading ??= Promise.all([
+      import("./drill-host.ts"),
+      this.deps.classroom(),
+      this.deps.files(),
+    ]).then(
+      ([{ DrillHost }, classroom, files]) =>
+        (this.host = new DrillHost(this.playground, classroom, files)),
       (error: unknown) => {
         this.loading = undefined;
         throw error;
@@ -74,8 +98,8 @@ export class TabDrills implements TerminalDrills {
   }
 
   /**
-   * Saves the drill with its cluster if either has been changed by the user. Nothing is saved during a setup or a check, so a reload
-   * returns to the state before it.
+   * Saves the drill with its cluster if either has been changed by the user. Nothing is saved
+   * during a setup or a check, so a reload returns to the state before it.
    */
   async save(): Promise<void> {
     const { playground, stored } = this;
@@ -88,7 +112,11 @@ export class TabDrills implements TerminalDrills {
       saved.remove(linkOf(stored.drill));
       return onLink("");
     }
-    if (drill.phase === "preparing" || (drill === stored?.drill && userActions === stored.userActions)) return;
+    if (
+      drill.phase === "preparing" ||
+      (drill === stored?.drill && userActions === stored.userActions)
+    )
+      return;
     this.stored = { drill, userActions };
     await saved.write(linkOf(drill), { drill, cluster: await savePlayground(playground, 1) });
     onLink(linkOf(drill));

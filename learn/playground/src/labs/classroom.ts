@@ -6,7 +6,10 @@ import type { BrowserArchive } from "./storage.ts";
 /** The files of the `labs` directory, by path, such as "13-leader-election/lab.yaml". */
 export type LabFiles = Readonly<Record<string, string>>;
 
-/** The state that all lab environments of a tab share. There is one environment per language in which the dashboard has shown the labs. */
+/**
+ * The state that all lab environments of a tab share. There is one environment per language in
+ * which the dashboard has shown the labs.
+ */
 export class Classroom {
   readonly playground: Playground;
   readonly files: LabFiles;

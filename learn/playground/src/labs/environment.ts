@@ -45,7 +45,11 @@ export class BrowserLabEnvironment implements LabEnvironment {
     this.control = createControlClient(connectControl(playground));
     this.archive = archive;
     this.key = createSigner(Buffer.from(archive.key, "base64"));
-    this.dirs = inOrder(Object.keys(files).flatMap((path) => (path.endsWith("/lab.yaml") ? [path.slice(0, path.indexOf("/"))] : [])));
+    this.dirs = inOrder(
+      Object.keys(files).flatMap((path) =>
+        path.endsWith("/lab.yaml") ? [path.slice(0, path.indexOf("/"))] : [],
+      ),
+    );
   }
 
   get student(): string {
@@ -75,12 +79,14 @@ export class BrowserLabEnvironment implements LabEnvironment {
 
   async useNamespaces(byKubeconfig: Readonly<Record<string, string>>): Promise<void> {
     const { home } = this.classroom.playground;
-    for (const [path, namespace] of Object.entries(byKubeconfig)) home.write(path, kubeconfigFor(home, namespace));
+    for (const [path, namespace] of Object.entries(byKubeconfig))
+      home.write(path, kubeconfigFor(home, namespace));
   }
 
   load(dir: string, language = this.language): FoundLab {
     const key = `${dir} ${language}`;
-    const found = this.found.get(key) ?? readLabDir(dir, language, (path) => this.classroom.files[path] ?? "");
+    const found =
+      this.found.get(key) ?? readLabDir(dir, language, (path) => this.classroom.files[path] ?? "");
     this.found.set(key, found);
     return found;
   }
@@ -97,7 +103,10 @@ export class BrowserLabEnvironment implements LabEnvironment {
     return this.classroom.mutex.runExclusive(work);
   }
 
-  /** A setup holds the lock. A process that was preparing a lab when the cluster was saved has exited with its tab. */
+  /**
+   * A setup holds the lock. A process that was preparing a lab when the cluster was saved has
+   * exited with its tab.
+   */
   isAlive(id: ProcessId | undefined): boolean {
     return id?.startTicks === this.self.startTicks && this.classroom.mutex.pending > 0;
   }

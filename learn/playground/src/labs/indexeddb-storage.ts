@@ -16,10 +16,16 @@ interface ObjectStore {
 }
 interface Database {
   createObjectStore(name: string): void;
-  transaction(name: string, mode: "readonly" | "readwrite"): { objectStore(name: string): ObjectStore };
+  transaction(
+    name: string,
+    mode: "readonly" | "readwrite",
+  ): { objectStore(name: string): ObjectStore };
 }
 export interface DatabaseFactory {
-  open(name: string, version: number): DatabaseRequest<Database> & { onupgradeneeded: (() => void) | null };
+  open(
+    name: string,
+    version: number,
+  ): DatabaseRequest<Database> & { onupgradeneeded: (() => void) | null };
 }
 
 const resultOf = <T>(request: DatabaseRequest<T>): Promise<T> =>
@@ -29,8 +35,9 @@ const resultOf = <T>(request: DatabaseRequest<T>): Promise<T> =>
   });
 
 /**
- * Persists strings in IndexedDB. Each journal has its own key, so two tabs don't conflict. If the browser denies storage, as it may in a
- * private window, labs still work, but progress is lost with the tab.
+ * Persists strings in IndexedDB. Each journal has its own key, so two tabs don't conflict. If the
+ * browser denies storage, as it may in a private window, labs still work, but progress is lost with
+ * the tab.
  */
 export function indexedDbStorage(factory: DatabaseFactory, database: string): KeyValueStore {
   const opening = factory.open(database, 1);
@@ -40,13 +47,18 @@ export function indexedDbStorage(factory: DatabaseFactory, database: string): Ke
     try {
       return await use((await opened).transaction(database, "readwrite").objectStore(database));
     } catch {
-      return fallback; // browsers refuse storage in many ways (private mode, quota, embedded frames), and labs work without it
+      // browsers refuse storage in many ways (private mode, quota, embedded frames), and labs work
+      // without it
+      return fallback;
     }
   };
   return {
     readAll: () =>
       inStore(new Map<string, string>(), async (store) => {
-        const [names, texts] = await Promise.all([resultOf(store.getAllKeys()), resultOf(store.getAll())]);
+        const [names, texts] = await Promise.all([
+          resultOf(store.getAllKeys()),
+          resultOf(store.getAll()),
+        ]);
         return new Map(zip(names, texts));
       }),
     read: (name) => inStore(undefined, (store) => resultOf(store.get(name))),

@@ -1,5 +1,5 @@
-// Runs lab solutions in the playground's cluster, as `flotilla lab test` does in a real one: every step's check must fail before its
-// solution and pass after it.
+// Runs lab solutions in the playground's cluster, as `flotilla lab test` does in a real one: every
+// step's check must fail before its solution and pass after it.
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { SHORTCUTS } from "@flotilla/cluster-spec/failover.ts";
@@ -30,11 +30,19 @@ test("each lab has a topic and a summary, and both translations have the same ch
       const { lab, guide } = env.load(dir, language);
       assert.ok(lab.spec.topic !== "other" && guide.summary !== "", dir);
       const text = JSON.stringify(guide);
-      assert.doesNotMatch(fill(text, { values: {}, recorded: {}, failoverShortcuts: [] }, language), /\{\{[#^/]/, dir);
+      assert.doesNotMatch(
+        fill(text, { values: {}, recorded: {}, failoverShortcuts: [] }, language),
+        /\{\{[#^/]/,
+        dir,
+      );
       const conditions = [...text.matchAll(/\{\{[#^]([\w-]+)/g)].map(([, name = ""]) => name);
-      for (const name of conditions) assert.ok(names.includes(name), `${dir}: "${name}" is no failover shortcut`);
+      for (const name of conditions)
+        assert.ok(names.includes(name), `${dir}: "${name}" is no failover shortcut`);
       const questions = guide.sections.flatMap((section) => Object.values(section.questions));
-      return { conditions, choices: questions.map((question) => parseChoices(question).choices.length) };
+      return {
+        conditions,
+        choices: questions.map((question) => parseChoices(question).choices.length),
+      };
     });
     assert.deepEqual(es, en, dir);
   }

@@ -16,10 +16,16 @@ export interface LabDeps {
 }
 
 /** Returns a function that opens the tab's classroom when it is first called. */
-export function createClassroomOpener(playground: Playground, { files, storage, randomKey }: LabDeps): () => Promise<Classroom> {
+export function createClassroomOpener(
+  playground: Playground,
+  { files, storage, randomKey }: LabDeps,
+): () => Promise<Classroom> {
   let opened: Promise<Classroom> | undefined;
   const open = async () => {
-    const [texts, archive] = await Promise.all([files(), BrowserArchive.open(storage, Buffer.from(randomKey()).toString("base64"))]);
+    const [texts, archive] = await Promise.all([
+      files(),
+      BrowserArchive.open(storage, Buffer.from(randomKey()).toString("base64")),
+    ]);
     const classroom = new Classroom(playground, texts, archive);
     const env = new BrowserLabEnvironment(classroom, "en");
     const saved = playground.lab();
@@ -31,7 +37,11 @@ export function createClassroomOpener(playground: Playground, { files, storage, 
 }
 
 /** Connects the dashboard to the lab runner, as `flotilla lab follow` does on a real host. */
-export async function serveLabs(opened: Promise<Classroom>, socket: DashboardSocket, language: "en" | "es"): Promise<void> {
+export async function serveLabs(
+  opened: Promise<Classroom>,
+  socket: DashboardSocket,
+  language: "en" | "es",
+): Promise<void> {
   const send = (update: ClassroomUpdate) => socket.send(JSON.stringify(update));
   const closed = new AbortController();
   socket.on("close", () => closed.abort());

@@ -10,9 +10,11 @@ import { NO_STORAGE } from "./storage.ts";
 
 const STEP_MS = 100;
 const TIMEOUT_MS = 90_000;
-const isReady = ({ playground }: Opened) => playground.observation.live.get("node/worker1")?.ready || undefined;
+const isReady = ({ playground }: Opened) =>
+  playground.observation.live.get("node/worker1")?.ready || undefined;
 
-const open = (saved?: SavedCluster): Opened => openCluster({ scenario: {}, saved, seed: 1, nowMs: Date.UTC(2026, 0, 1), speed: () => 1 });
+const open = (saved?: SavedCluster): Opened =>
+  openCluster({ scenario: {}, saved, seed: 1, nowMs: Date.UTC(2026, 0, 1), speed: () => 1 });
 
 async function until<T>({ simulator }: Opened, find: () => T | undefined): Promise<T> {
   for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += STEP_MS) {
@@ -47,7 +49,9 @@ function openLabs({ playground }: Opened, byte: number) {
     send: (command: LabCommand) => receive(JSON.stringify(command)),
     /** The lab in progress, once this many steps are done. */
     after: (steps: number) => () =>
-      classroom?.lab && !classroom.working && classroom.lab.steps.filter(({ result }) => result).length === steps
+      classroom?.lab &&
+      !classroom.working &&
+      classroom.lab.steps.filter(({ result }) => result).length === steps
         ? classroom.lab
         : undefined,
     isOver: () => (classroom && !classroom.lab && !classroom.working ? true : undefined),
@@ -63,7 +67,9 @@ test("a lab in progress is saved with its cluster, resumes in another browser, a
   first.send({ action: "start", lab: "leader-election" });
   await until(before, first.after(0));
   const leader = await until(before, () =>
-    [...playground.observation.live.table].find(([, entry]) => "term" in entry && entry.role === "leader"),
+    [...playground.observation.live.table].find(
+      ([, entry]) => "term" in entry && entry.role === "leader",
+    ),
   );
   first.send({ action: "answer", question: "leader", value: leader[0].slice("member/".length) });
   const lab = await until(before, first.after(1));

@@ -6,10 +6,17 @@ import { hostSystem } from "../terminal/host.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 
 /** Runs a lab's shell scripts on the simulated host, with a separate kubeconfig. */
-export function labScripts(playground: Playground, namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
+export function labScripts(
+  playground: Playground,
+  namespace: string,
+  values: Readonly<Record<string, unknown>>,
+): Scripts {
   const { home } = playground;
   const system = hostSystem(hostDeps(playground));
   const kubeconfig = `${KUBECONFIG}-${namespace}`;
   home.write(kubeconfig, kubeconfigFor(home, namespace));
-  return { run: (script, signal) => runScript(system, script, { KUBECONFIG: kubeconfig, namespace, ...values }, signal) };
+  return {
+    run: (script, signal) =>
+      runScript(system, script, { KUBECONFIG: kubeconfig, namespace, ...values }, signal),
+  };
 }

@@ -23,7 +23,10 @@ export const NO_STORAGE: KeyValueStore = {
 const STUDENT = "student";
 const KEY = "key";
 
-/** The learner's journals, name and signing key. They are cached in memory and written through to persistent storage. */
+/**
+ * The learner's journals, name and signing key. They are cached in memory and written through to
+ * persistent storage.
+ */
 export class BrowserArchive implements Archive {
   /** The private key that signs journals, in base64. */
   readonly key: string;

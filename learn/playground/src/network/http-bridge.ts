@@ -5,11 +5,19 @@ import type { HttpResponse, Server } from "./pod-network.ts";
 const STREAMING = /[?&](watch|follow)=(true|1)\b/;
 
 /** Serves the Kubernetes API, or a proxy for it, on the pod network. */
-export function apiServerBridge(send: (request: LocalRequest) => Promise<ClientResponse>): Required<Pick<Server, "http">> {
+export function apiServerBridge(
+  send: (request: LocalRequest) => Promise<ClientResponse>,
+): Required<Pick<Server, "http">> {
   return {
     async http({ method, path, headers, body }): Promise<HttpResponse> {
       const closed = new AbortController();
-      const response = await send({ method, path, headers, signal: closed.signal, ...(body !== "" && { body: Buffer.from(body) }) });
+      const response = await send({
+        method,
+        path,
+        headers,
+        signal: closed.signal,
+        ...(body !== "" && { body: Buffer.from(body) }),
+      });
       const read = async (write: (text: string) => void) => {
         const decoder = new TextDecoder();
         for await (const chunk of response.body) write(decoder.decode(chunk, { stream: true }));
@@ -33,4 +41,8 @@ export function apiServerBridge(send: (request: LocalRequest) => Promise<ClientR
 
 /** Joins the values of repeated headers. */
 export const joinedHeaders = (headers: ClientResponse["headers"]): Record<string, string> =>
-  Object.fromEntries(Object.entries(headers).flatMap(([name, value]) => (value === undefined ? [] : [[name, [value].flat().join(", ")]])));
+  Object.fromEntries(
+    Object.entries(headers).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, [value].flat().join(", ")]],
+    ),
+  );

@@ -44,7 +44,10 @@ export const OUTSIDE: PodEndpoint = { address: "172.30.0.1", node: "outside", en
 
 /** Routes connections to Services. */
 export interface ServiceRoutes {
-  /** Returns an endpoint as "IP:PORT", "none" if the Service has no endpoints, or undefined if the address isn't a Service's. */
+  /**
+   * Returns an endpoint as "IP:PORT", "none" if the Service has no endpoints, or undefined if the
+   * address isn't a Service's.
+   */
   endpointOf(client: PodEndpoint, address: string, port: number): string | "none" | undefined;
   /** Whether the cluster's NetworkPolicies allow a connection to "IP:PORT". */
   allows(client: PodEndpoint, endpoint: string): boolean;
@@ -53,17 +56,25 @@ export interface ServiceRoutes {
 /** The URL that identifies a node's pod traffic in network partitions. */
 export const podsUrl = (node: string): string => `http://pods-${node}`;
 
-/** The only hosts of the simulated Internet, because tutorials ping them. They have no open ports. */
+/**
+ * The only hosts of the simulated Internet, because tutorials ping them. They have no open ports.
+ */
 const PUBLIC_RESOLVERS = ["8.8.8.8", "8.8.4.4", "1.1.1.1", "1.0.0.1"];
 const INTERNET = { node: "internet", enter: runInline };
 
-/** The pod network. Its connections are subject to the same partitions and latency as those of the cluster's components. */
+/**
+ * The pod network. Its connections are subject to the same partitions and latency as those of the
+ * cluster's components.
+ */
 export class PodNetwork {
   /** The underlying network of the cluster's components. */
   readonly components: SimNetwork;
   private readonly services: ServiceRoutes;
   private readonly endpoints = new Map<string, PodEndpoint>();
-  private readonly servers = new Map<string, { readonly pod: PodEndpoint; readonly server: Server }>();
+  private readonly servers = new Map<
+    string,
+    { readonly pod: PodEndpoint; readonly server: Server }
+  >();
 
   constructor(network: SimNetwork, services: ServiceRoutes) {
     this.components = network;
@@ -76,10 +87,14 @@ export class PodNetwork {
 
   leave({ address }: PodEndpoint): void {
     this.endpoints.delete(address);
-    for (const key of this.servers.keys()) if (key.startsWith(`${address}:`)) this.servers.delete(key);
+    for (const key of this.servers.keys())
+      if (key.startsWith(`${address}:`)) this.servers.delete(key);
   }
 
-  /** Listens on a port until the returned function is called. @throws NetworkError if the port is in use */
+  /**
+   * Listens on a port until the returned function is called.
+   * @throws NetworkError if the port is in use
+   */
   listen(pod: PodEndpoint, port: number, server: Server): () => void {
     const key = `${pod.address}:${port}`;
     if (this.servers.has(key)) throw new NetworkError("Address already in use");
@@ -91,21 +106,35 @@ export class PodNetwork {
   }
 
   /**
-   * Connects to an address and calls `use` with the server there. The result travels back over the same connection.
+   * Connects to an address and calls `use` with the server there. The result travels back over the
+   * same connection.
    * @throws NetworkError if the connection is refused or times out
    */
-  async reach<T>(client: PodEndpoint, address: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> {
+  async reach<T>(
+    client: PodEndpoint,
+    address: string,
+    port: number,
+    use: (server: Server, client: string) => T | Promise<T>,
+  ): Promise<T> {
     const isLoopback = address.startsWith("127.") || address === "localhost";
     const destination = isLoopback ? client.address : address;
-    const endpoint = this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
+    const endpoint =
+      this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
     const found = this.servers.get(endpoint);
     const pod = found?.pod ?? this.endpoints.get(beforeFirst(endpoint, ":"));
     if (endpoint !== "none" && !pod) return this.failLater("No route to host");
-    if (endpoint !== "none" && !this.services.allows(client, endpoint)) return this.failLater("Connection timed out");
+    if (endpoint !== "none" && !this.services.allows(client, endpoint))
+      return this.failLater("Connection timed out");
     return new Promise<T>((resolve, reject) => {
       const lost = () => reject(new NetworkError("Connection timed out"));
       const to = podsUrl(pod?.node ?? client.node);
-      const wire = this.components.wire(podsUrl(client.node), to, lost, client.enter, pod?.enter ?? runInline);
+      const wire = this.components.wire(
+        podsUrl(client.node),
+        to,
+        lost,
+        client.enter,
+        pod?.enter ?? runInline,
+      );
       const refuse = () => reject(new NetworkError("Connection refused"));
       wire.toServer(async () => {
         if (!found || this.servers.get(endpoint) !== found) return wire.toClient(refuse);
@@ -119,27 +148,45 @@ export class PodNetwork {
     });
   }
 
-  /** Sends an ICMP echo request, and calls `onReply` if it is answered. As with kube-proxy's iptables mode, Service IPs never answer. */
+  /**
+   * Sends an ICMP echo request, and calls `onReply` if it is answered. As with kube-proxy's
+   * iptables mode, Service IPs never answer.
+   */
   ping(client: PodEndpoint, address: string, onReply: () => void): void {
     const isLocal = address.startsWith("127.") || address === client.address;
-    const host = isLocal ? client : (this.endpoints.get(address) ?? (PUBLIC_RESOLVERS.includes(address) ? INTERNET : undefined));
+    const host = isLocal
+      ? client
+      : (this.endpoints.get(address) ??
+        (PUBLIC_RESOLVERS.includes(address) ? INTERNET : undefined));
     // ICMP has no ports, so only policy rules without ports allow it.
     if (!host || !(isLocal || this.services.allows(client, `${address}:0`))) return;
-    const wire = this.components.wire(podsUrl(client.node), podsUrl(host.node), () => {}, client.enter, host.enter);
+    const wire = this.components.wire(
+      podsUrl(client.node),
+      podsUrl(host.node),
+      () => {},
+      client.enter,
+      host.enter,
+    );
     wire.toServer(() => wire.toClient(onReply));
   }
 
   /** Opens a connection for gRPC calls, as `reach` does. */
   dial(client: PodEndpoint, address: string, port: number, events: ConnectionEvents): Connection {
     const destination = address.startsWith("127.") ? client.address : address;
-    const endpoint = this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
+    const endpoint =
+      this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
     const url = this.servers.get(endpoint)?.server.grpc ?? `http://${endpoint}`;
     return this.components.dial(podsUrl(client.node), url, events, client.enter);
   }
 
   /** Fails a connection whose packets get no reply. */
   private failLater(message: string): Promise<never> {
-    return new Promise((_, reject) => void this.components.simulator.after(UNREACHABLE_MS, () => reject(new NetworkError(message))));
+    return new Promise(
+      (_, reject) =>
+        void this.components.simulator.after(UNREACHABLE_MS, () =>
+          reject(new NetworkError(message)),
+        ),
+    );
   }
 }
 

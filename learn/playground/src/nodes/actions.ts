@@ -20,11 +20,20 @@ export interface ActionDeps {
   readonly uidOf: (pod: Key<"pod">) => Promise<string | undefined>;
 }
 
-/** Kills, pauses, resumes or restarts a component, a node or a pod. @param text a target of `flotilla kill` @throws UsageError */
-export async function act(deps: ActionDeps, action: LifecycleAction, text: string): Promise<RunActionReply> {
+/**
+ * Kills, pauses, resumes or restarts a component, a node or a pod.
+ * @param text a target of `flotilla kill`
+ * @throws UsageError
+ */
+export async function act(
+  deps: ActionDeps,
+  action: LifecycleAction,
+  text: string,
+): Promise<RunActionReply> {
   const { clock, cluster, live } = deps;
   const atMs = clock.now();
-  const note = (targets: Key[]) => live.report({ type: "acted", at: atMs, action: NAMES[action].now, targets });
+  const note = (targets: Key[]) =>
+    live.report({ type: "acted", at: atMs, action: NAMES[action].now, targets });
   if (text.startsWith("pod/")) {
     const pod = text as Key<"pod">;
     const message = await actOnPod(deps, action, pod);
@@ -50,7 +59,11 @@ export async function act(deps: ActionDeps, action: LifecycleAction, text: strin
     else process.kill();
   }
   const listed = components.map(({ name, pid }) => `${name} (pid ${pid})`).join(", ");
-  return { components: components.map((one) => ({ ...one, leader: false })), message: `${NAMES[action].past} ${listed}`, atMs };
+  return {
+    components: components.map((one) => ({ ...one, leader: false })),
+    message: `${NAMES[action].past} ${listed}`,
+    atMs,
+  };
 }
 
 /** Returns a human-readable result. */
@@ -61,7 +74,8 @@ function actOnNode(node: SimulatedNode, action: LifecycleAction): string {
     return `killed ${name} and all of its processes; start it with: flotilla start ${name}`;
   }
   if (action === LifecycleAction.PAUSE) {
-    if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+    if (node.state === "dead")
+      throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
     node.pause();
     return `paused ${name}; resume it with: flotilla resume ${name}`;
   }
@@ -74,17 +88,28 @@ function actOnNode(node: SimulatedNode, action: LifecycleAction): string {
   return `started ${name}`;
 }
 
-async function actOnPod({ cluster, live, uidOf }: ActionDeps, action: LifecycleAction, pod: Key<"pod">): Promise<string> {
+async function actOnPod(
+  { cluster, live, uidOf }: ActionDeps,
+  action: LifecycleAction,
+  pod: Key<"pod">,
+): Promise<string> {
   const uid = await uidOf(pod);
   const runtime = cluster.node(live.get(pod)?.node ?? "")?.runtime;
   const name = pod.slice("pod/".length);
-  if (!uid || !runtime) throw new UsageError(`there is no pod "${name}" on any node; see: kubectl get pods -A`);
-  if (action === LifecycleAction.PAUSE || action === LifecycleAction.RESUME) throw needsRealCluster("Pausing a pod");
+  if (!uid || !runtime)
+    throw new UsageError(`there is no pod "${name}" on any node; see: kubectl get pods -A`);
+  if (action === LifecycleAction.PAUSE || action === LifecycleAction.RESUME)
+    throw needsRealCluster("Pausing a pod");
   const killed = runtime.killPod(uid);
   if (killed.length === 0) throw new UsageError(`no container of ${name} is running`);
   return `killed ${killed.join(", ")} of ${name}`;
 }
 
-/** The error for operations that the playground doesn't support. It names the command that starts a real cluster. */
+/**
+ * The error for operations that the playground doesn't support. It names the command that starts a
+ * real cluster.
+ */
 export const needsRealCluster = (what: string): UsageError =>
-  new UsageError(`${what} needs a cluster with real nodes. On your own computer, this starts one: npm start`);
+  new UsageError(
+    `${what} needs a cluster with real nodes. On your own computer, this starts one: npm start`,
+  );

@@ -28,7 +28,10 @@ export interface ClusterSize {
   readonly workers: number;
 }
 
-/** Lower than a real member's limits, because the files are in memory too. Snapshots and WAL rotation are still rare. */
+/**
+ * Lower than a real member's limits, because the files are in memory too. Snapshots and WAL
+ * rotation are still rare.
+ */
 const LIMITS = { snapshotCount: 2000, maxLogEntries: 1000, maxSegmentBytes: 1 << 20 };
 /** Three control plane nodes share one tab's memory, so they retain less history than real ones. */
 const RETENTION = { maxHistory: 200, compactionMs: 60_000, eventTtlSeconds: 900 };
@@ -48,10 +51,27 @@ export class SimulatedNode {
   private isOn = true;
   private isPaused = false;
 
-  constructor(facts: NodeSpec, simulator: Simulator, network: PodNetwork, subnet: string, lookUp: NodeDeps["lookUp"]) {
+  constructor(
+    facts: NodeSpec,
+    simulator: Simulator,
+    network: PodNetwork,
+    subnet: string,
+    lookUp: NodeDeps["lookUp"],
+  ) {
     this.facts = facts;
-    this.containers = new NodeContainers({ simulator, node: facts.name, address: facts.address, disk: this.disk, network, lookUp });
-    this.runtime = new SimulatedRuntime(simulator, { node: facts.name, subnet, backend: this.containers });
+    this.containers = new NodeContainers({
+      simulator,
+      node: facts.name,
+      address: facts.address,
+      disk: this.disk,
+      network,
+      lookUp,
+    });
+    this.runtime = new SimulatedRuntime(simulator, {
+      node: facts.name,
+      subnet,
+      backend: this.containers,
+    });
     this.urls.push(podsUrl(facts.name));
     this.containers.setPower(true);
   }
@@ -99,8 +119,9 @@ export interface ClusterDeps {
 }
 
 /**
- * The other control plane nodes start this much later than the first, as when a cluster is bootstrapped. The nodes are ready by then.
- * Starting all at once would take 50% more CPU time up to that point.
+ * The other control plane nodes start this much later than the first, as when a cluster is
+ * bootstrapped. The nodes are ready by then. Starting all at once would take 50% more CPU time up
+ * to that point.
  */
 const OTHERS_MS = 300;
 /** How often a restored component is polled, so that it can be paused again as soon as it runs. */
@@ -114,7 +135,9 @@ export class BrowserCluster {
   readonly members = new Map<string, SimMember>();
   /** The addresses of the API servers. */
   readonly servers: readonly string[];
-  /** The leader election identities of the schedulers and controller managers, by `component-node`. */
+  /**
+   * The leader election identities of the schedulers and controller managers, by `component-node`.
+   */
   readonly candidates = new Map<string, string>();
   private readonly simulator: LoggingSimulator;
   readonly pods: PodNetwork;
@@ -133,19 +156,28 @@ export class BrowserCluster {
     this.saved = saved;
     this.failover = failover;
     this.network = new SimNetwork(simulator);
-    const facts = [...named("cp", "control-plane", controlPlanes, 11), ...named("worker", "worker", workers, 21)];
-    this.servers = facts.filter(({ role }) => role === "control-plane").map(({ name }) => this.urlOf("kube-apiserver", name));
+    const facts = [
+      ...named("cp", "control-plane", controlPlanes, 11),
+      ...named("worker", "worker", workers, 21),
+    ];
+    this.servers = facts
+      .filter(({ role }) => role === "control-plane")
+      .map(({ name }) => this.urlOf("kube-apiserver", name));
     const services = new ServiceNetwork(facts, this.servers);
     this.serviceNetwork = services;
     this.pods = new PodNetwork(this.network, services);
     this.services = new Supervisor(simulator, this.network, "services", services.program);
     this.nodes = facts.map(
-      (one, at) => new SimulatedNode(one, simulator, this.pods, `10.244.${at}`, (name, client) => services.lookUp(name, client)),
+      (one, at) =>
+        new SimulatedNode(one, simulator, this.pods, `10.244.${at}`, (name, client) =>
+          services.lookUp(name, client),
+        ),
     );
     const controlPlaneNodes = this.nodes.filter(({ facts: { role } }) => role === "control-plane");
     this.addEtcd(controlPlaneNodes);
     for (const [at, node] of controlPlaneNodes.entries()) this.addControlPlane(node, at, serving);
-    for (const [at, node] of this.nodes.entries()) this.addKubelet(node, at, restApiOf(node.facts.name));
+    for (const [at, node] of this.nodes.entries())
+      this.addKubelet(node, at, restApiOf(node.facts.name));
   }
 
   node(name: string): SimulatedNode | undefined {
@@ -157,7 +189,9 @@ export class BrowserCluster {
     const local = this.members.get(name)?.url;
     if (local === undefined) return false;
     const isReachable = ({ url, running, isPaused }: SimMember) =>
-      running && !isPaused && (url === local || !(this.network.isCut(local, url) || this.network.isCut(url, local)));
+      running &&
+      !isPaused &&
+      (url === local || !(this.network.isCut(local, url) || this.network.isCut(url, local)));
     return [...this.members.values()].filter(isReachable).length > this.members.size / 2;
   }
 
@@ -166,12 +200,14 @@ export class BrowserCluster {
     const { off = [], paused = [], nodeDisks = {} } = this.saved ?? {};
     for (const node of this.nodes) {
       const { name } = node.facts;
-      for (const [path, entry] of loadDirectory(nodeDisks[name] ?? {}).entries) node.disk.put(path, entry);
+      for (const [path, entry] of loadDirectory(nodeDisks[name] ?? {}).entries)
+        node.disk.put(path, entry);
       if (off.includes(name)) node.powerOff();
       else for (const process of node.components) this.powerOn(process);
       if (paused.includes(name)) node.pause();
       for (const process of node.components)
-        if (paused.includes(name) || paused.includes(`${process.component}-${name}`)) this.pauseAgain(process);
+        if (paused.includes(name) || paused.includes(`${process.component}-${name}`))
+          this.pauseAgain(process);
     }
   }
 
@@ -179,7 +215,11 @@ export class BrowserCluster {
     const isFirst = process.component === "kubelet" || process.node === this.nodes[0]?.facts.name;
     if (process.component === "etcd") return; // it starts by itself
     if (isFirst) process.powerOn();
-    else this.simulator.after(OTHERS_MS, () => this.node(process.node)?.state !== "dead" && process.powerOn());
+    else
+      this.simulator.after(
+        OTHERS_MS,
+        () => this.node(process.node)?.state !== "dead" && process.powerOn(),
+      );
   }
 
   private pauseAgain(process: NodeComponent): void {
@@ -189,8 +229,8 @@ export class BrowserCluster {
   }
 
   /**
-   * The first process after a restore reuses the saved identity, so it still holds the lease and no candidate has to wait for that to
-   * expire.
+   * The first process after a restore reuses the saved identity, so it still holds the lease and no
+   * candidate has to wait for that to expire.
    */
   private candidate(component: string, node: string): IdentityGenerator {
     const key = `${component}-${node}`;
@@ -205,7 +245,9 @@ export class BrowserCluster {
 
   private addEtcd(controlPlaneNodes: readonly SimulatedNode[]): void {
     const { simulator, network } = this;
-    const initialCluster = controlPlaneNodes.map(({ facts: { name } }) => `${name}=http://${name}:2380`).join(",");
+    const initialCluster = controlPlaneNodes
+      .map(({ facts: { name } }) => `${name}=http://${name}:2380`)
+      .join(",");
     for (const { facts, components: processes, urls } of controlPlaneNodes) {
       const { name } = facts;
       const onViolation = (what: string) => simulator.note(name, what);
@@ -252,9 +294,18 @@ export class BrowserCluster {
     this.add(
       node,
       "kube-controller-manager",
-      controllerManager(local, name, this.candidate("kube-controller-manager", name), this.failover),
+      controllerManager(
+        local,
+        name,
+        this.candidate("kube-controller-manager", name),
+        this.failover,
+      ),
     );
-    this.add(node, "kube-scheduler", scheduler(local, name, this.candidate("kube-scheduler", name), this.failover));
+    this.add(
+      node,
+      "kube-scheduler",
+      scheduler(local, name, this.candidate("kube-scheduler", name), this.failover),
+    );
   }
 
   private addKubelet(node: SimulatedNode, at: number, restApi: Server): void {
@@ -263,7 +314,10 @@ export class BrowserCluster {
     const registration: KubeletOptions["config"] =
       role === "worker"
         ? { nodeLabels: { [WORKER]: "" } }
-        : { nodeLabels: { [CONTROL_PLANE]: "" }, registerTaints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }] };
+        : {
+            nodeLabels: { [CONTROL_PLANE]: "" },
+            registerTaints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }],
+          };
     const config = {
       ...registration,
       nodeStatusFrequencyMs: flagValue(this.failover, "kubelet", "node-status-update-frequency"),
@@ -282,7 +336,19 @@ export class BrowserCluster {
         etcdUrl: member.url,
         apiServer: restApi,
       });
-    this.add(node, "kubelet", kubelet({ node: name, address, servers: rotated(this.servers, at), runtime, config, programs, staticPods }));
+    this.add(
+      node,
+      "kubelet",
+      kubelet({
+        node: name,
+        address,
+        servers: rotated(this.servers, at),
+        runtime,
+        config,
+        programs,
+        staticPods,
+      }),
+    );
   }
 
   private add(node: SimulatedNode, component: string, program: Program): void {
@@ -298,7 +364,14 @@ export class BrowserCluster {
 }
 
 const named = (prefix: string, role: NodeSpec["role"], count: number, octet: number): NodeSpec[] =>
-  Array.from({ length: count }, (_, at) => ({ name: `${prefix}${at + 1}`, role, address: `172.30.0.${octet + at}` }));
+  Array.from({ length: count }, (_, at) => ({
+    name: `${prefix}${at + 1}`,
+    role,
+    address: `172.30.0.${octet + at}`,
+  }));
 
 /** Different components prefer different servers. */
-const rotated = <T>(list: readonly T[], by: number): T[] => [...list.slice(by % list.length), ...list.slice(0, by % list.length)];
+const rotated = <T>(list: readonly T[], by: number): T[] => [
+  ...list.slice(by % list.length),
+  ...list.slice(0, by % list.length),
+];

@@ -17,8 +17,12 @@ export interface NodeComponent {
 
 type ComponentId = Pick<NodeComponent, "node" | "component">;
 
-/** Returns the name of a component's log in the simulator. etcd members log under the names of their nodes. */
-export const getLogName = ({ node, component }: ComponentId): string => (component === "etcd" ? node : `${component}-${node}`);
+/**
+ * Returns the name of a component's log in the simulator. etcd members log under the names of their
+ * nodes.
+ */
+export const getLogName = ({ node, component }: ComponentId): string =>
+  component === "etcd" ? node : `${component}-${node}`;
 
 export function processComponent(id: ComponentId, process: Supervisor): NodeComponent {
   return {
@@ -41,12 +45,16 @@ export function processComponent(id: ComponentId, process: Supervisor): NodeComp
 /** How often the supervisor checks whether an etcd member has exited and must be restarted. */
 export const POLL_INTERVAL_MS = 700;
 /**
- * A killed member stays down at least this long, as a real one does until its kubelet notices. A leader that is back before the others'
- * election timeouts have expired can win the election again.
+ * A killed member stays down at least this long, as a real one does until its kubelet notices. A
+ * leader that is back before the others' election timeouts have expired can win the election again.
  */
 const RESTART_DELAY_MS = 2000;
 
-export function etcdComponent(node: string, member: SimMember, simulator: Simulator): NodeComponent {
+export function etcdComponent(
+  node: string,
+  member: SimMember,
+  simulator: Simulator,
+): NodeComponent {
   let isOn = true;
   let starts = 0;
   let restartAtMs = 0;

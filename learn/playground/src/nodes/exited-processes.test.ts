@@ -11,7 +11,12 @@ setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
 test("exited processes leak no memory", async () => {
-  const { simulator, playground } = openCluster({ scenario: {}, seed: 1, nowMs: Date.UTC(2026, 0, 1), speed: () => 1 });
+  const { simulator, playground } = openCluster({
+    scenario: {},
+    seed: 1,
+    nowMs: Date.UTC(2026, 0, 1),
+    speed: () => 1,
+  });
   const { cluster } = playground;
   await simulator.run(5000, () => {});
   const exited = new Map<string, WeakRef<object>>();

@@ -1,13 +1,25 @@
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { LiveTable } from "@flotilla/recording";
-import { type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
+import {
+  type Fault,
+  type NetworkFault,
+  type ProcessFault,
+  ProcessFault_State,
+} from "@flotilla/rpc/control";
 import { needsRealCluster } from "./actions.ts";
 import type { BrowserCluster } from "./cluster.ts";
 import { findTarget, listComponents } from "./targets.ts";
 
-/** Resolves the targets of a fault. @throws UsageError if there are none, or if the fault needs real nodes */
-export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }: Fault): InjectedFault {
+/**
+ * Resolves the targets of a fault.
+ * @throws UsageError if there are none, or if the fault needs real nodes
+ */
+export function prepareFault(
+  cluster: BrowserCluster,
+  live: LiveTable,
+  { kind }: Fault,
+): InjectedFault {
   if (kind?.$case === "process") return processFault(cluster, live, kind.value);
   if (kind?.$case === "network") return cut(cluster, kind.value);
   if (kind?.$case === "etcd") {
@@ -17,7 +29,11 @@ export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }:
   throw needsRealCluster("This fault");
 }
 
-function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, state }: ProcessFault): InjectedFault {
+function processFault(
+  cluster: BrowserCluster,
+  live: LiveTable,
+  { target: text, state }: ProcessFault,
+): InjectedFault {
   const target = findTarget(cluster, live, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const isPause = state === ProcessFault_State.PAUSED;
@@ -39,7 +55,9 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
     };
   }
   const targetNames = new Set(target.components.map(({ name }) => name));
-  const processes = listComponents(cluster).filter(({ component, node }) => targetNames.has(`${component}-${node}`));
+  const processes = listComponents(cluster).filter(({ component, node }) =>
+    targetNames.has(`${component}-${node}`),
+  );
   return {
     async apply() {
       for (const process of processes) {
@@ -62,18 +80,25 @@ const effectOf = (hits: ReadonlySet<string>, verb: string): Effect => ({
 });
 
 /** Partitions the network between nodes. */
-function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: NetworkFault): InjectedFault {
-  if (lossPermille < 1000 || podFlows.length > 0) throw needsRealCluster("A network that is only slow or loses some packets");
+function cut(
+  cluster: BrowserCluster,
+  { flows, lossPermille, podFlows }: NetworkFault,
+): InjectedFault {
+  if (lossPermille < 1000 || podFlows.length > 0)
+    throw needsRealCluster("A network that is only slow or loses some packets");
   const urlsOf = (name: string): readonly string[] => {
     const node = cluster.node(name);
     if (!node) throw new UsageError(`there is no node "${name}"`);
     return node.urls;
   };
-  const pairs = flows.flatMap(({ from, to }) => urlsOf(from).flatMap((a) => urlsOf(to).map((b) => [a, b] as const)));
+  const pairs = flows.flatMap(({ from, to }) =>
+    urlsOf(from).flatMap((a) => urlsOf(to).map((b) => [a, b] as const)),
+  );
   const text = flows.map(({ from, to }) => `${from} to ${to}`).join(", ");
   return {
     async apply() {
-      for (const [from, to] of pairs) if (!cluster.network.isCut(from, to)) cluster.network.cut(from, to);
+      for (const [from, to] of pairs)
+        if (!cluster.network.isCut(from, to)) cluster.network.cut(from, to);
     },
     effect: async () => ({ hits: 1, text: `cut ${text}` }),
     async heal() {
@@ -82,7 +107,9 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
   };
 }
 
-/** A healthy disk takes about a millisecond per fsync, so the delay serves as the slowdown factor. */
+/**
+ * A healthy disk takes about a millisecond per fsync, so the delay serves as the slowdown factor.
+ */
 function slowDisk(cluster: BrowserCluster, node: string, delayMs: number): InjectedFault {
   const disk = cluster.members.get(node)?.disk;
   if (!disk) throw new UsageError(`${node} has no etcd member`);

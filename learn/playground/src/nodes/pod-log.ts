@@ -4,8 +4,16 @@ import type { BrowserCluster } from "./cluster.ts";
 
 const MAX_LINES = 500;
 
-/** Returns the last log lines of a pod's newest container, or undefined if it hasn't started yet. @param container "" means any */
-export function podLines({ nodes }: BrowserCluster, namespace: string, name: string, container: string): LogLine[] | undefined {
+/**
+ * Returns the last log lines of a pod's newest container, or undefined if it hasn't started yet.
+ * @param container "" means any
+ */
+export function podLines(
+  { nodes }: BrowserCluster,
+  namespace: string,
+  name: string,
+  container: string,
+): LogLine[] | undefined {
   for (const { runtime, containers } of nodes) {
     const all = runtime.containersOf((pod) => pod.namespace === namespace && pod.name === name);
     const newest = all.findLast((one) => container === "" || one.name === container);
@@ -14,7 +22,9 @@ export function podLines({ nodes }: BrowserCluster, namespace: string, name: str
     const lines = log.text.split("\n").slice(-MAX_LINES - 1, -1);
     return lines.flatMap((line) => {
       const parsed = parseLogLine(Buffer.from(line));
-      return parsed ? [{ at: Date.parse(parsed.time), text: parsed.text.toString().trimEnd() }] : [];
+      return parsed
+        ? [{ at: Date.parse(parsed.time), text: parsed.text.toString().trimEnd() }]
+        : [];
     });
   }
   return undefined;

@@ -9,8 +9,12 @@ export function saveNodes({ nodes, members, candidates }: BrowserCluster): Saved
     off: nodes.filter(({ state }) => state === "dead").map(({ facts }) => facts.name),
     paused: nodes.flatMap(({ facts, state, components: processes }) => {
       if (state === "paused") return facts.name;
-      return processes.filter((process) => process.state === "paused").map(({ component }) => `${component}-${facts.name}`);
+      return processes
+        .filter((process) => process.state === "paused")
+        .map(({ component }) => `${component}-${facts.name}`);
     }),
-    nodeDisks: Object.fromEntries(nodes.map(({ facts, disk }) => [facts.name, saveDirectory(disk.root)])),
+    nodeDisks: Object.fromEntries(
+      nodes.map(({ facts, disk }) => [facts.name, saveDirectory(disk.root)]),
+    ),
   };
 }

@@ -1,6 +1,7 @@
-// The control plane's static pods. The real kubelet runs them and creates their mirror pods, but the components themselves are supervised
-// in `cluster.ts`, which starts them much sooner. So each container stands in for one run of its component: it has that run's log and
-// ports, and exits with it.
+// The control plane's static pods. The real kubelet runs them and creates their mirror pods, but
+// the components themselves are supervised in `cluster.ts`, which starts them much sooner. So each
+// container stands in for one run of its component: it has that run's log and ports, and exits with
+// it.
 import { type StaticPod, staticPodManifest } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { StaticPods } from "../components/kubelet/host.ts";
 import type { ContainerProgram } from "../containers/image.ts";
@@ -23,9 +24,15 @@ export interface StaticPodDeps {
 
 const TAG = "simulated";
 const POLL_INTERVAL_MS = 500;
-/** The manifests appear this long after the cluster's creation, so that their pods don't compete with its start. */
+/**
+ * The manifests appear this long after the cluster's creation, so that their pods don't compete
+ * with its start.
+ */
 const MANIFESTS_AT_MS = 1500;
-/** A component's supervisor has no backoff, so for this long after its exit, the kubelet has none either. */
+/**
+ * A component's supervisor has no backoff, so for this long after its exit, the kubelet has none
+ * either.
+ */
 const NO_BACKOFF_MS = 5000;
 const KILLED = 137;
 
@@ -38,10 +45,25 @@ interface ControlPlanePod {
   readonly tools?: readonly ContainerProgram[];
 }
 
-/** Returns the static pods of a control plane node, and loads their images. Ports and requests are those of kubeadm. */
-export function controlPlanePods({ simulator, components, images, address, etcdUrl, apiServer }: StaticPodDeps): StaticPods {
+/**
+ * Returns the static pods of a control plane node, and loads their images. Ports and requests are
+ * those of kubeadm.
+ */
+export function controlPlanePods({
+  simulator,
+  components,
+  images,
+  address,
+  etcdUrl,
+  apiServer,
+}: StaticPodDeps): StaticPods {
   const pods: Record<string, ControlPlanePod> = {
-    etcd: { port: 2379, requests: { cpu: "100m", memory: "100Mi" }, server: { grpc: etcdUrl }, tools: [etcdctlProgram] },
+    etcd: {
+      port: 2379,
+      requests: { cpu: "100m", memory: "100Mi" },
+      server: { grpc: etcdUrl },
+      tools: [etcdctlProgram],
+    },
     "kube-apiserver": { port: 6443, requests: { cpu: "250m" }, path: "/readyz", server: apiServer },
     "kube-controller-manager": { port: 10_257, requests: { cpu: "200m" }, path: "/healthz" },
     "kube-scheduler": { port: 10_259, requests: { cpu: "100m" }, path: "/healthz" },
@@ -64,9 +86,17 @@ export function controlPlanePods({ simulator, components, images, address, etcdU
       programs: [program, ...tools],
       isBare: true,
     });
-    const readiness = { httpGet: { host: address, port, path, scheme: "HTTPS" }, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 2 };
+    const readiness = {
+      httpGet: { host: address, port, path, scheme: "HTTPS" },
+      periodSeconds: 5,
+      timeoutSeconds: 5,
+      failureThreshold: 2,
+    };
     const probes = path ? { readiness } : {};
-    manifests.set(`${name}.yaml`, staticPodManifest({ component: name, args: [], readsFiles: false, requests, probes }, image));
+    manifests.set(
+      `${name}.yaml`,
+      staticPodManifest({ component: name, args: [], readsFiles: false, requests, probes }, image),
+    );
   }
   return {
     async manifests() {
@@ -88,7 +118,10 @@ function standIn(
   let loggedUntilMs = 0;
   const isRunning = () => component.state !== "exited";
   // A paused process accepts connections, but doesn't respond.
-  const healthz: Server = { http: () => (component.state === "running" ? { status: 200, body: "ok" } : new Promise(() => {})) };
+  const healthz: Server = {
+    http: () =>
+      component.state === "running" ? { status: 200, body: "ok" } : new Promise(() => {}),
+  };
   return {
     names: [component.component],
     async run(process, api) {

@@ -3,8 +3,14 @@ import type { LiveTable } from "@flotilla/recording";
 import type { BrowserCluster } from "./cluster.ts";
 import type { NodeComponent } from "./component.ts";
 
-/** A component's status as `flotilla status` shows it. The fake PID is derived from its index and start count. */
-export const getComponentStatus = ({ node, component, state, starts }: NodeComponent, at: number) => ({
+/**
+ * A component's status as `flotilla status` shows it. The fake PID is derived from its index and
+ * start count.
+ */
+export const getComponentStatus = (
+  { node, component, state, starts }: NodeComponent,
+  at: number,
+) => ({
   node,
   component,
   state,
@@ -15,7 +21,8 @@ export const getComponentStatus = ({ node, component, state, starts }: NodeCompo
 
 export type Status = ReturnType<typeof getComponentStatus>;
 
-export const listComponents = ({ nodes }: BrowserCluster): NodeComponent[] => nodes.flatMap(({ components: processes }) => processes);
+export const listComponents = ({ nodes }: BrowserCluster): NodeComponent[] =>
+  nodes.flatMap(({ components: processes }) => processes);
 
 export function etcdLeader({ members }: BrowserCluster): string | undefined {
   const leading = [...members].flatMap(([name, { node, isPaused }]) =>

@@ -7,8 +7,9 @@ const WORK_MS = [500, 8000] as const;
 const JOB_LABEL = "batch.kubernetes.io/job-name";
 
 /**
- * Containers without processes, as on kubemark's hollow nodes, for tests that only need their states. Every image is present. Containers
- * run until they are stopped, and exit at a random time within the grace period. Those of Jobs exit by themselves.
+ * Containers without processes, as on kubemark's hollow nodes, for tests that only need their
+ * states. Every image is present. Containers run until they are stopped, and exit at a random time
+ * within the grace period. Those of Jobs exit by themselves.
  * @param failing the fraction of Job containers that fail
  */
 export const hollowContainers = (simulator: Simulator, failing = 0.15): ContainerBackend => ({
@@ -16,13 +17,19 @@ export const hollowContainers = (simulator: Simulator, failing = 0.15): Containe
   run({ sandbox }, exited) {
     if (JOB_LABEL in sandbox.labels) {
       const exitCode = simulator.chance(failing) ? 1 : 0;
-      simulator.after(simulator.between(...WORK_MS), () => exited({ exitCode, reason: exitCode === 0 ? "Completed" : "Error" }));
+      simulator.after(simulator.between(...WORK_MS), () =>
+        exited({ exitCode, reason: exitCode === 0 ? "Completed" : "Error" }),
+      );
     }
     return {
-      terminate: (graceMs) => void simulator.after(simulator.between(0, graceMs), () => exited({ exitCode: 143, reason: "Error" })),
+      terminate: (graceMs) =>
+        void simulator.after(simulator.between(0, graceMs), () =>
+          exited({ exitCode: 143, reason: "Error" }),
+        ),
       kill() {},
       limitMemory() {},
-      exec: () => Promise.reject(new RpcError(Code.UNIMPLEMENTED, "hollow containers run no processes")),
+      exec: () =>
+        Promise.reject(new RpcError(Code.UNIMPLEMENTED, "hollow containers run no processes")),
       usage: () => ({ cores: 0, memoryBytes: 0 }),
     };
   },

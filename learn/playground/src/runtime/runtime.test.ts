@@ -7,7 +7,11 @@ import { hollowContainers } from "./hollow.ts";
 
 test("a new pod never gets the IP address of a running one", async () => {
   const simulator = new Simulator(1);
-  const runtime = new SimulatedRuntime(simulator, { node: "worker1", subnet: "10.244.3", backend: hollowContainers(simulator) });
+  const runtime = new SimulatedRuntime(simulator, {
+    node: "worker1",
+    subnet: "10.244.3",
+    backend: hollowContainers(simulator),
+  });
   const create = async (uid: string) => {
     const created = runtime.runSandbox(PodSandboxConfig.create({ metadata: { uid } }));
     await simulator.run(1000, () => {});

@@ -4,8 +4,11 @@ type Fields = Record<string, unknown>;
 
 const definitions = builtinDefinitions();
 
-/** What the cluster and kubectl write into objects: annotations by name, and spec fields by kind. */
-const ANNOTATIONS = /^(kubectl\.kubernetes\.io\/last-applied-configuration|deployment\.kubernetes\.io\/revision|pv\.kubernetes\.io\/.*)$/;
+/**
+ * What the cluster and kubectl write into objects: annotations by name, and spec fields by kind.
+ */
+const ANNOTATIONS =
+  /^(kubectl\.kubernetes\.io\/last-applied-configuration|deployment\.kubernetes\.io\/revision|pv\.kubernetes\.io\/.*)$/;
 const ASSIGNED: Readonly<Record<string, readonly string[]>> = {
   Service: ["clusterIPs", "healthCheckNodePort"],
   PersistentVolumeClaim: ["volumeName"],
@@ -17,9 +20,17 @@ const TOKEN = /^kube-api-access-/;
 
 /** Returns the minimal manifest for an object, without server-assigned fields and defaults. */
 export function minimal(object: KubeObject): KubeObject {
-  const { apiVersion, kind, status: _, metadata, ...rest } = cloneJson(object) as KubeObject & { status?: unknown };
+  const {
+    apiVersion,
+    kind,
+    status: _,
+    metadata,
+    ...rest
+  } = cloneJson(object) as KubeObject & { status?: unknown };
   const { name, namespace, labels, annotations } = metadata;
-  const userAnnotations = Object.entries(annotations ?? {}).filter(([key]) => !ANNOTATIONS.test(key));
+  const userAnnotations = Object.entries(annotations ?? {}).filter(
+    ([key]) => !ANNOTATIONS.test(key),
+  );
   const manifest = {
     apiVersion,
     kind,
@@ -44,9 +55,13 @@ function withoutAssigned(object: KubeObject): void {
   for (const field of ASSIGNED[object.kind!] ?? []) delete spec[field];
   if (object.kind === "Service" && spec["clusterIP"] !== "None") delete spec["clusterIP"];
   if (object.kind !== "Pod") return;
-  const others = (list: unknown) => (list as { name: string }[] | undefined)?.filter(({ name }) => !TOKEN.test(name)) ?? [];
+  const others = (list: unknown) =>
+    (list as { name: string }[] | undefined)?.filter(({ name }) => !TOKEN.test(name)) ?? [];
   spec["volumes"] = others(spec["volumes"]);
-  for (const container of [spec["containers"], spec["initContainers"]].flat() as (Fields | undefined)[])
+  for (const container of [spec["containers"], spec["initContainers"]].flat() as (
+    | Fields
+    | undefined
+  )[])
     if (container) container["volumeMounts"] = others(container["volumeMounts"]);
 }
 
@@ -69,10 +84,13 @@ function withoutDefaults(object: KubeObject, defaults: (object: KubeObject) => v
       if (isObject(value) || Array.isArray(value)) visit(value);
     }
   };
-  for (const [key, value] of Object.entries(object)) if (!["apiVersion", "kind", "metadata"].includes(key) && isObject(value)) visit(value);
+  for (const [key, value] of Object.entries(object))
+    if (!["apiVersion", "kind", "metadata"].includes(key) && isObject(value)) visit(value);
 }
 
-/** These fields mean nothing if they are empty objects. Others do: an emptyDir is an empty object. */
+/**
+ * These fields mean nothing if they are empty objects. Others do: an emptyDir is an empty object.
+ */
 const MAY_BE_EMPTY = new Set(["resources", "securityContext"]);
 
 const isEmpty = (name: string, value: unknown): boolean =>

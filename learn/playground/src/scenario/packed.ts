@@ -2,7 +2,10 @@
 
 type Format = "gzip" | "deflate-raw";
 
-/** @param format "deflate-raw" has no header and no checksum, which would take a tenth of a short link */
+/**
+ * @param format "deflate-raw" has no header and no checksum, which would take a tenth of a short
+ *   link
+ */
 export async function pack(text: string, format: Format): Promise<string> {
   return Buffer.from(await compress(text, format)).toString("base64url");
 }
@@ -19,5 +22,7 @@ export async function compress(text: string, format: Format): Promise<Uint8Array
 
 /** @throws TypeError if the data is corrupt */
 export async function decompress(data: Uint8Array<ArrayBuffer>, format: Format): Promise<string> {
-  return new Response(new Blob([data]).stream().pipeThrough(new DecompressionStream(format))).text();
+  return new Response(
+    new Blob([data]).stream().pipeThrough(new DecompressionStream(format)),
+  ).text();
 }

@@ -14,17 +14,26 @@ export interface RunDeps {
   readonly handlers: Readonly<Record<string, RouteHandler>>;
 }
 
-/** Runs a scenario: creates its objects once all nodes are ready, then runs its steps. @throws Error if one fails */
-export async function runScenario({ clock, live, handlers }: RunDeps, { objects = [], steps = [] }: Scenario): Promise<void> {
+/**
+ * Runs a scenario: creates its objects once all nodes are ready, then runs its steps.
+ * @throws Error if one fails
+ */
+export async function runScenario(
+  { clock, live, handlers }: RunDeps,
+  { objects = [], steps = [] }: Scenario,
+): Promise<void> {
   if (objects.length + steps.length === 0) return;
   const isReady = () => {
     const nodes = [...listEntries(live.table, "node")];
     return nodes.length > 0 && nodes.every(([, { ready }]) => ready);
   };
   while (!isReady()) await sleep(clock, POLL_INTERVAL_MS);
-  const send = (request: string, body: unknown) => handlers[request]!(new URLSearchParams(), body, "");
+  const send = (request: string, body: unknown) =>
+    handlers[request]!(new URLSearchParams(), body, "");
   if (objects.length > 0) {
-    const outcome = (await send("POST apply", { text: objects.map((one) => stringify(one)).join("---\n") })) as Outcome<unknown>;
+    const outcome = (await send("POST apply", {
+      text: objects.map((one) => stringify(one)).join("---\n"),
+    })) as Outcome<unknown>;
     if ("problem" in outcome) throw new Error(outcome.problem.message);
   }
   for (const { afterMs, path, request } of steps.map(readStep)) {

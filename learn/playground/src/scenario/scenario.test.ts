@@ -15,13 +15,21 @@ const DEPLOYMENT: KubeObject & { spec: object } = {
     selector: { matchLabels: { app: "web" } },
     template: {
       metadata: { labels: { app: "web" } },
-      spec: { containers: [{ name: "web", image: "nginx" }], volumes: [{ name: "cache", emptyDir: { medium: "Memory" } }] },
+      spec: {
+        containers: [{ name: "web", image: "nginx" }],
+        volumes: [{ name: "cache", emptyDir: { medium: "Memory" } }],
+      },
     },
   },
 };
 
 test("a scenario with a Deployment, a fault and a question fits into a few hundred characters of a link", async () => {
-  const scenario: Scenario = { question: "Why do only two pods run?", seed: 7, objects: [DEPLOYMENT], steps: ["cut cp1 cp2 for 60s"] };
+  const scenario: Scenario = {
+    question: "Why do only two pods run?",
+    seed: 7,
+    objects: [DEPLOYMENT],
+    steps: ["cut cp1 cp2 for 60s"],
+  };
   const text = await writeScenario(scenario);
   assert.match(text, /^[\w-]+$/);
   assert.ok(text.length < 450, `${text.length} characters`);
@@ -33,15 +41,31 @@ test("a scenario can be written in YAML, and errors in it are reported", async (
     question: "Who leads?",
     steps: ["kill etcd-leader"],
   });
-  await assert.rejects(readScenario("quest: x"), /unknown scenario field "quest"; valid fields: question, seed/);
-  await assert.rejects(readScenario("speed: 1000"), /invalid value for scenario field "speed": 1000/);
+  await assert.rejects(
+    readScenario("quest: x"),
+    /unknown scenario field "quest"; valid fields: question, seed/,
+  );
+  await assert.rejects(
+    readScenario("speed: 1000"),
+    /invalid value for scenario field "speed": 1000/,
+  );
   await assert.rejects(readScenario("steps: [explode cp1]"), /invalid step "explode cp1"/);
-  await assert.rejects(readScenario("objects: [{kind: Pod}]"), /invalid value for scenario field "objects"/);
-  await assert.rejects(readScenario((await writeScenario({ question: "Who leads now?" })).slice(0, -9)), /link is truncated or corrupted/);
+  await assert.rejects(
+    readScenario("objects: [{kind: Pod}]"),
+    /invalid value for scenario field "objects"/,
+  );
+  await assert.rejects(
+    readScenario((await writeScenario({ question: "Who leads now?" })).slice(0, -9)),
+    /link is truncated or corrupted/,
+  );
 });
 
 test("steps map to the dashboard's requests", () => {
-  assert.deepEqual(readStep("kill etcd-leader"), { afterMs: 0, path: "act", request: { action: "kill", target: "etcd-leader" } });
+  assert.deepEqual(readStep("kill etcd-leader"), {
+    afterMs: 0,
+    path: "act",
+    request: { action: "kill", target: "etcd-leader" },
+  });
   assert.deepEqual(readStep("after 10s cut cp1 cp2 for 60s"), {
     afterMs: 10_000,
     path: "faults",
@@ -57,7 +81,14 @@ test("steps map to the dashboard's requests", () => {
 test("an object is reduced to what its user has written", () => {
   const filled = cloneJson(DEPLOYMENT);
   builtinDefinitions().findKind("apps", "v1", "Deployment")!.defaults(filled);
-  assert.ok(JSON.stringify(filled).length > JSON.stringify(DEPLOYMENT).length + 200, "there are defaults");
-  Object.assign(filled.metadata, { uid: "u", resourceVersion: "5", annotations: { "deployment.kubernetes.io/revision": "1" } });
+  assert.ok(
+    JSON.stringify(filled).length > JSON.stringify(DEPLOYMENT).length + 200,
+    "there are defaults",
+  );
+  Object.assign(filled.metadata, {
+    uid: "u",
+    resourceVersion: "5",
+    annotations: { "deployment.kubernetes.io/revision": "1" },
+  });
   assert.deepEqual(minimal({ ...filled, status: { replicas: 3 } } as KubeObject), DEPLOYMENT);
 });

@@ -1,4 +1,5 @@
-// The subset of node:crypto that the components use in a browser. WebCrypto can't be used because it is asynchronous.
+// The subset of node:crypto that the components use in a browser. WebCrypto can't be used because
+// it is asynchronous.
 import { hmac } from "@noble/hashes/hmac.js";
 import { md5, sha1 } from "@noble/hashes/legacy.js";
 import { sha256 } from "@noble/hashes/sha2.js";
@@ -35,13 +36,15 @@ export const createHmac = (name: Name, key: string | Uint8Array): Hash =>
   new Hash(hmac.create(HASHES[name], typeof key === "string" ? Buffer.from(key) : key));
 
 /** Not constant-time: there is no attacker inside the tab who could measure it. */
-export const timingSafeEqual = (one: Uint8Array, other: Uint8Array): boolean => Buffer.compare(one, other) === 0;
+export const timingSafeEqual = (one: Uint8Array, other: Uint8Array): boolean =>
+  Buffer.compare(one, other) === 0;
 
 /** The browser fills at most this many bytes at once. */
 const MAX_RANDOM_BYTES = 65_536;
 
 export function randomFillSync<T extends Uint8Array>(bytes: T): T {
-  for (let at = 0; at < bytes.length; at += MAX_RANDOM_BYTES) crypto.getRandomValues(bytes.subarray(at, at + MAX_RANDOM_BYTES));
+  for (let at = 0; at < bytes.length; at += MAX_RANDOM_BYTES)
+    crypto.getRandomValues(bytes.subarray(at, at + MAX_RANDOM_BYTES));
   return bytes;
 }
 

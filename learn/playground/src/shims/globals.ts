@@ -1,10 +1,15 @@
-// The Node.js globals that the components need. The build injects these for `Buffer`, `process` and `setImmediate`.
+// The Node.js globals that the components need. The build injects these for `Buffer`, `process` and
+// `setImmediate`.
 import { Buffer as Library } from "buffer/index.js";
 
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 const encoder = new TextEncoder();
-const toUrl = (text: string): string => text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
-/** Small buffers share pools of this size, as in Node. Allocating each separately would be several times slower. */
+const toUrl = (text: string): string =>
+  text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
+/**
+ * Small buffers share pools of this size, as in Node. Allocating each separately would be several
+ * times slower.
+ */
 const POOL_BYTES = 8192;
 /** The alignment of 64-bit numbers. */
 const ALIGNED_BYTES = 8;
@@ -14,13 +19,15 @@ let usedBytes = 0;
 const MAX_CHARS = 8192;
 
 /**
- * Node's Buffer. As in Node, it is a real subclass of Uint8Array, which makes allocation several times faster than the library's. The
- * library does string and number conversions.
+ * Node's Buffer. As in Node, it is a real subclass of Uint8Array, which makes allocation several
+ * times faster than the library's. The library does string and number conversions.
  */
 class Bytes extends Uint8Array {
   static readonly poolSize = POOL_BYTES;
-  static readonly compare = (one: Uint8Array, other: Uint8Array): number => Library.compare(one, other);
-  static readonly byteLength = (text: string, encoding?: BufferEncoding): number => Library.byteLength(text, encoding);
+  static readonly compare = (one: Uint8Array, other: Uint8Array): number =>
+    Library.compare(one, other);
+  static readonly byteLength = (text: string, encoding?: BufferEncoding): number =>
+    Library.byteLength(text, encoding);
   static readonly isEncoding = (name: string): boolean => Library.isEncoding(name);
   static readonly isBuffer = (value: unknown): boolean => value instanceof Bytes;
   static readonly allocUnsafeSlow = (length: number): Bytes => new Bytes(length);
@@ -44,14 +51,21 @@ class Bytes extends Uint8Array {
 
   static override from(value: unknown, encoding?: unknown, length?: number): Bytes {
     if (typeof value === "string") {
-      if (encoding === undefined || encoding === "utf8" || encoding === "utf-8") return over(encoder.encode(value));
-      return over(Library.from(value, (encoding === "base64url" ? "base64" : encoding) as BufferEncoding));
+      if (encoding === undefined || encoding === "utf8" || encoding === "utf-8")
+        return over(encoder.encode(value));
+      return over(
+        Library.from(value, (encoding === "base64url" ? "base64" : encoding) as BufferEncoding),
+      );
     }
-    if (value instanceof ArrayBuffer) return new Bytes(value, encoding as number | undefined, length);
+    if (value instanceof ArrayBuffer)
+      return new Bytes(value, encoding as number | undefined, length);
     return new Bytes(value as ArrayLike<number>);
   }
 
-  static concat(list: readonly Uint8Array[], length = list.reduce((sum, { length }) => sum + length, 0)): Bytes {
+  static concat(
+    list: readonly Uint8Array[],
+    length = list.reduce((sum, { length }) => sum + length, 0),
+  ): Bytes {
     const all = new Bytes(length);
     let at = 0;
     for (const bytes of list) {
@@ -65,7 +79,11 @@ class Bytes extends Uint8Array {
   latin1Slice(from = 0, to = this.length): string {
     let text = "";
     for (let at = from; at < to; at += MAX_CHARS)
-      text += String.fromCharCode.apply(null, this.subarray(at, Math.min(to, at + MAX_CHARS)) as unknown as number[]); // it only needs a length and numbers
+      text += String.fromCharCode.apply(
+        null,
+        // It only needs a length and numbers.
+        this.subarray(at, Math.min(to, at + MAX_CHARS)) as unknown as number[],
+      );
     return text;
   }
 
@@ -76,7 +94,8 @@ class Bytes extends Uint8Array {
   override toString(encoding = "utf8", from = 0, to = this.length): string {
     if (encoding === "utf8" || encoding === "utf-8") return this.utf8Slice(from, to);
     if (encoding === "latin1" || encoding === "binary") return this.latin1Slice(from, to);
-    if (encoding === "base64url") return toUrl(Library.prototype.toString.call(this, "base64", from, to));
+    if (encoding === "base64url")
+      return toUrl(Library.prototype.toString.call(this, "base64", from, to));
     return Library.prototype.toString.call(this, encoding as BufferEncoding, from, to);
   }
 
@@ -86,7 +105,8 @@ class Bytes extends Uint8Array {
   }
 }
 
-const over = ({ buffer, byteOffset, byteLength }: Uint8Array): Bytes => new Bytes(buffer as ArrayBuffer, byteOffset, byteLength);
+const over = ({ buffer, byteOffset, byteLength }: Uint8Array): Bytes =>
+  new Bytes(buffer as ArrayBuffer, byteOffset, byteLength);
 
 // The rest is the library's: numbers of all sizes, comparing, searching, copying.
 for (const [name, method] of Object.entries(Object.getOwnPropertyDescriptors(Library.prototype)))
@@ -121,9 +141,12 @@ export const process = {
   stdout: {},
   stderr: {},
   pid: 1,
-  nextTick: (run: (...values: unknown[]) => void, ...values: unknown[]) => queueMicrotask(() => run(...values)),
+  nextTick: (run: (...values: unknown[]) => void, ...values: unknown[]) =>
+    queueMicrotask(() => run(...values)),
   uptime: () => performance.now() / 1000,
-  memoryUsage: Object.assign(() => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0 }), { rss: () => 0 }),
+  memoryUsage: Object.assign(() => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0 }), {
+    rss: () => 0,
+  }),
   cpuUsage: () => ({ user: 0, system: 0 }),
   on: () => {},
 };

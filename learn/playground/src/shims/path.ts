@@ -1,4 +1,5 @@
-// The subset of node:path that the components use in a browser, for etcd's files on its simulated disk.
+// The subset of node:path that the components use in a browser, for etcd's files on its simulated
+// disk.
 export const join = (...parts: string[]): string =>
   parts
     .filter((part) => part !== "")

@@ -21,7 +21,11 @@ test("string encoding and decoding match Node's", () => {
     assert.deepEqual([...shimmed], [...real]);
     for (const encoding of ENCODINGS) {
       assert.equal(shimmed.toString(encoding), real.toString(encoding), encoding);
-      assert.deepEqual([...Bytes.from(real.toString(encoding), encoding)], [...Buffer.from(real.toString(encoding), encoding)], encoding);
+      assert.deepEqual(
+        [...Bytes.from(real.toString(encoding), encoding)],
+        [...Buffer.from(real.toString(encoding), encoding)],
+        encoding,
+      );
     }
     assert.equal(shimmed.latin1Slice(), real.toString("latin1"));
   }
@@ -36,7 +40,13 @@ test("slices and copies behave as in Node", () => {
     const copy = Kind.from(part);
     copy[0] = 1;
     const joined = Kind.concat([part, new Uint8Array([9, 8]), copy], 10);
-    const numbers = [bytes.readUInt32BE(0), bytes.readUIntBE(1, 6), bytes.readBigUInt64LE(4), bytes.readDoubleLE(8), bytes.readUInt16LE(3)];
+    const numbers = [
+      bytes.readUInt32BE(0),
+      bytes.readUIntBE(1, 6),
+      bytes.readBigUInt64LE(4),
+      bytes.readDoubleLE(8),
+      bytes.readUInt16LE(3),
+    ];
     bytes.writeBigUInt64BE(2n ** 63n + 5n, 0);
     const found = [
       bytes.indexOf("ab"),
@@ -46,7 +56,16 @@ test("slices and copies behave as in Node", () => {
       Kind.isBuffer(part),
       Kind.isBuffer(joined),
     ];
-    return [[...bytes], [...part], [...joined], [...bytes.slice(-3)], ...numbers, ...found, Kind.byteLength("ñ"), JSON.stringify(part)];
+    return [
+      [...bytes],
+      [...part],
+      [...joined],
+      [...bytes.slice(-3)],
+      ...numbers,
+      ...found,
+      Kind.byteLength("ñ"),
+      JSON.stringify(part),
+    ];
   };
   assert.deepEqual(run(Bytes), run(Buffer));
 });
@@ -54,18 +73,28 @@ test("slices and copies behave as in Node", () => {
 test("hashes and checksums are the same", () => {
   for (const text of TEXTS) {
     for (const name of ["sha256", "sha1", "md5"] as const) {
-      assert.equal(createHash(name).update(text).digest("hex"), crypto.createHash(name).update(text).digest("hex"));
-      assert.equal(createHmac(name, "key").update(text).digest("base64"), crypto.createHmac(name, "key").update(text).digest("base64"));
+      assert.equal(
+        createHash(name).update(text).digest("hex"),
+        crypto.createHash(name).update(text).digest("hex"),
+      );
+      assert.equal(
+        createHmac(name, "key").update(text).digest("base64"),
+        crypto.createHmac(name, "key").update(text).digest("base64"),
+      );
     }
     const bytes = Buffer.from(text);
     assert.equal(crc32(bytes), zlib.crc32(bytes));
     assert.equal(crc32(bytes, 12_345), zlib.crc32(bytes, 12_345));
   }
-  assert.deepEqual([timingSafeEqual(Buffer.of(1), Buffer.of(1)), timingSafeEqual(Buffer.of(1), Buffer.of(2))], [true, false]);
+  assert.deepEqual(
+    [timingSafeEqual(Buffer.of(1), Buffer.of(1)), timingSafeEqual(Buffer.of(1), Buffer.of(2))],
+    [true, false],
+  );
 });
 
 test("IP addresses and paths are parsed as in Node", () => {
-  for (const text of ["10.0.0.1", "::1", "fd00::1", "10.0.0", "x", ""]) assert.equal(isIP(text), net.isIP(text));
+  for (const text of ["10.0.0.1", "::1", "fd00::1", "10.0.0", "x", ""])
+    assert.equal(isIP(text), net.isIP(text));
   for (const parts of [
     ["/cp1", "wal"],
     ["/cp1/", "/wal", "0.log"],

@@ -4,12 +4,14 @@ import { jsonEqual } from "@flotilla/api/json-equal.ts";
 /** All callers compare objects of the API, which are JSON. */
 export const isDeepStrictEqual = jsonEqual;
 
-export const promisify = () => () => Promise.reject(new Error("this is not supported in the playground"));
+export const promisify = () => () =>
+  Promise.reject(new Error("this is not supported in the playground"));
 
 /** The SGR codes that switch a style on and off. */
 const STYLES = { bold: [1, 22], italic: [3, 23], cyan: [36, 39] };
 
-export const styleText = (style: keyof typeof STYLES, text: string): string => STYLES[style].map((code) => `\x1b[${code}m`).join(text);
+export const styleText = (style: keyof typeof STYLES, text: string): string =>
+  STYLES[style].map((code) => `\x1b[${code}m`).join(text);
 
 /** Only removes what `styleText` adds. */
 export const stripVTControlCharacters = (text: string): string =>

@@ -1,4 +1,5 @@
-// A shim for the ws library. Components in a browser get no socket connections, so its servers never accept any.
+// A shim for the ws library. Components in a browser get no socket connections, so its servers
+// never accept any.
 export class WebSocketServer {
   on(): void {}
 

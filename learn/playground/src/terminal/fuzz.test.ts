@@ -43,15 +43,79 @@ const VALUES = [
     "a:b",
     ",",
   ],
-  ...["constructor", "__proto__", "[", "[z-a]", "(", "{", "{}", "[]", "null", "{{.a.b}}", "{.a[9]}", "s/(/x/", "http://", "localhost:1/%"],
-  ...["web", "pod/web", "deploy/app", "svc/web", "cm", "cs", "pods", "nginx", "json", "file", "list", "web.default.svc.localhost:7080/%"],
+  ...[
+    "constructor",
+    "__proto__",
+    "[",
+    "[z-a]",
+    "(",
+    "{",
+    "{}",
+    "[]",
+    "null",
+    "{{.a.b}}",
+    "{.a[9]}",
+    "s/(/x/",
+    "http://",
+    "localhost:1/%",
+  ],
+  ...[
+    "web",
+    "pod/web",
+    "deploy/app",
+    "svc/web",
+    "cm",
+    "cs",
+    "pods",
+    "nginx",
+    "json",
+    "file",
+    "list",
+    "web.default.svc.localhost:7080/%",
+  ],
 ];
 const OPTIONS = [..."cdefinoqrstvwEFHX"].map((letter) => `-${letter}`);
-const SYNTAX = ["|", "&&", ";", ">", "<", "2>&1", "$(", ")", "$((", "))", "${x", "%[}", "`", "{", "}", "do", "done", "if", "~"];
+const SYNTAX = [
+  "|",
+  "&&",
+  ";",
+  ">",
+  "<",
+  "2>&1",
+  "$(",
+  ")",
+  "$((",
+  "))",
+  "${x",
+  "%[}",
+  "`",
+  "{",
+  "}",
+  "do",
+  "done",
+  "if",
+  "~",
+];
 const OTHER_PROGRAMS = [
-  ...["cd", "export", "set", "shift", "trap", "read", "eval", ".", "break", "return", "wait", "unset", "constructor"],
+  ...[
+    "cd",
+    "export",
+    "set",
+    "shift",
+    "trap",
+    "read",
+    "eval",
+    ".",
+    "break",
+    "return",
+    "wait",
+    "unset",
+    "constructor",
+  ],
   ...["curl", "wget", "ping", "jq", "vi", "open", "minikube", "minikube service", "docker"],
-  ...["service", "why", "logs", "status", "ssh cp1", "etcdctl", "etcdctl get"].map((name) => `flotilla ${name}`),
+  ...["service", "why", "logs", "status", "ssh cp1", "etcdctl", "etcdctl get"].map(
+    (name) => `flotilla ${name}`,
+  ),
   ...["", "nc", "nslookup", "httpd", "curl"].map((name) => `kubectl exec web -- ${name}`),
 ];
 /** These would take away the cluster or the objects that other commands need. */
@@ -60,7 +124,10 @@ const DESTRUCTIVE = /^(kubectl (config|delete|drain)|rm|rmdir|mv|kill)\b/;
 const SETUP = `kubectl run web --image=nginx --port=80 --expose; kubectl create deployment app --image=nginx; echo 'a: [' > file
 echo '{"apiVersion":"v1","kind":"List","items":[null,1,{"kind":"Pod","apiVersion":"v1"}]}' > list; kubectl wait --for=condition=Ready pod/web`;
 
-function kubectlCommands(commands = COMMANDS, path = "kubectl"): { name: string; flags: string[] }[] {
+function kubectlCommands(
+  commands = COMMANDS,
+  path = "kubectl",
+): { name: string; flags: string[] }[] {
   return commands.flatMap(({ name, flags, subcommands = [] }) => [
     { name: `${path} ${name}`, flags: Object.keys(flags).map((flag) => `--${flag}`) },
     ...kubectlCommands(subcommands, `${path} ${name}`),
@@ -71,15 +138,34 @@ test(`no command shows a JavaScript error or loses the prompt (seed ${SEED})`, a
   const random = seededRandom(SEED);
   const pick = <T>(items: readonly T[]): T => randomItem(random, items);
   const value = () => `'${pick(VALUES)}'`;
-  const some = (word: () => string, max: number) => Array.from({ length: Math.floor(random.next() * (max + 1)) }, word);
+  const some = (word: () => string, max: number) =>
+    Array.from({ length: Math.floor(random.next() * (max + 1)) }, word);
   const kubectl = kubectlCommands();
   const programs = [...PROGRAMS.flatMap(({ names }) => names), ...OTHER_PROGRAMS];
   const commandLine = (): string[] => {
     if (random.next() < 0.5)
-      return [pick(programs), ...some(() => pick([value, value, value, () => pick(OPTIONS), () => pick(SYNTAX)])(), 4)];
+      return [
+        pick(programs),
+        ...some(() => pick([value, value, value, () => pick(OPTIONS), () => pick(SYNTAX)])(), 4),
+      ];
     const { name, flags } = pick(kubectl);
-    const target = pick(["web", "pod web", "deploy/app", "deploy/app", "svc/web", "-f list", "-f file", value(), ""]);
-    return [name, target, ...some(value, 1), ...some(() => `${pick([...flags, "--namespace"])}=${value()}`, 2)];
+    const target = pick([
+      "web",
+      "pod web",
+      "deploy/app",
+      "deploy/app",
+      "svc/web",
+      "-f list",
+      "-f file",
+      value(),
+      "",
+    ]);
+    return [
+      name,
+      target,
+      ...some(value, 1),
+      ...some(() => `${pick([...flags, "--namespace"])}=${value()}`, 2),
+    ];
   };
 
   const { playground } = await StartedPlayground.start(SEED);
@@ -89,7 +175,8 @@ test(`no command shows a JavaScript error or loses the prompt (seed ${SEED})`, a
   const run = async (line: string, limitMs: number) => {
     const typist = new Typist(playground, jq);
     const waitForPrompt = async (maxMs: number) => {
-      for (let waitedMs = 0; !typist.isAtPrompt && waitedMs < maxMs; waitedMs += STEP_MS) await simulator.run(STEP_MS, () => {});
+      for (let waitedMs = 0; !typist.isAtPrompt && waitedMs < maxMs; waitedMs += STEP_MS)
+        await simulator.run(STEP_MS, () => {});
     };
     typist.clear();
     typist.type(`${line}\n`);

@@ -31,7 +31,10 @@ export interface HostDeps {
 const HOME = "/root";
 const NAME = "in-your-browser";
 
-/** The initial files of the simulated host. @param token the admin's bearer token */
+/**
+ * The initial files of the simulated host.
+ * @param token the admin's bearer token
+ */
 export function hostFiles(token: string): FileTree {
   const files = new FileTree();
   for (const dir of ["/tmp", HOME, `${HOME}/.kube`]) files.mkdirAll(dir);
@@ -48,11 +51,28 @@ export function hostFiles(token: string): FileTree {
 }
 
 /** The simulated host: a shell with kubectl and an in-memory file system. */
-export function hostSystem({ files, reportBug, hint, programs = [], connection, ...deps }: HostDeps): System {
+export function hostSystem({
+  files,
+  reportBug,
+  hint,
+  programs = [],
+  connection,
+  ...deps
+}: HostDeps): System {
   const { clock, random } = deps;
   const all = [kubectlProgram({ ...deps, connect: () => connection }), ...programs, ...PROGRAMS];
-  const program = (name: string) => all.find(({ names }) => names.includes(name.replace(/^\/(usr\/)?bin\//, "")));
-  return { clock, random, hostname: "laptop", files, processes: new Processes(), program, reportBug, hint };
+  const program = (name: string) =>
+    all.find(({ names }) => names.includes(name.replace(/^\/(usr\/)?bin\//, "")));
+  return {
+    clock,
+    random,
+    hostname: "laptop",
+    files,
+    processes: new Processes(),
+    program,
+    reportBug,
+    hint,
+  };
 }
 
 /** Starts a shell on the simulated host. */

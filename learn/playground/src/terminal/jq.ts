@@ -7,7 +7,10 @@ export interface JqRequest {
   readonly flags: string[];
 }
 
-/** Runs the real jq, which has no access to the shell's files. @throws Error if it can't be loaded */
+/**
+ * Runs the real jq, which has no access to the shell's files.
+ * @throws Error if it can't be loaded
+ */
 export type RunJq = (request: JqRequest, signal: AbortSignal) => Promise<JqResult>;
 
 /** How many values follow these options. */
@@ -28,7 +31,8 @@ export const jqProgram = (run: RunJq): Program => ({
     const operands: string[] = [];
     let hasInput = true;
     for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
-      if (UNSUPPORTED.test(arg)) throw new UsageError(`the playground doesn't support the option ${arg}`);
+      if (UNSUPPORTED.test(arg))
+        throw new UsageError(`the playground doesn't support the option ${arg}`);
       if (WITHOUT_INPUT.test(arg)) hasInput = false;
       if (/^--?[a-zA-Z]/.test(arg)) flags.push(arg, ...args.splice(0, VALUE_COUNTS.get(arg) ?? 0));
       else operands.push(arg);
@@ -36,7 +40,9 @@ export const jqProgram = (run: RunJq): Program => ({
     const [filter = ".", ...files] = operands;
     let input = files.map((name) => process.read(name)).join("");
     if (files.length === 0 && hasInput) input = await process.unlessKilled(process.input.all());
-    const { stdout, stderr, exitCode } = await process.unlessKilled(run({ input, filter, flags }, process.signal));
+    const { stdout, stderr, exitCode } = await process.unlessKilled(
+      run({ input, filter, flags }, process.signal),
+    );
     // The library removes the last newline.
     const isJoined = flags.some((flag) => /^(--join-output|-[a-zA-Z]*j[a-zA-Z]*)$/.test(flag));
     if (stdout !== "") process.output.write(isJoined ? stdout : `${stdout}\n`);

@@ -7,7 +7,8 @@ interface Kubeconfig {
 }
 
 const read = (files: FileTree): Kubeconfig => parse(files.read(KUBECONFIG));
-const contextIn = (config: Kubeconfig) => config.contexts.find(({ name }) => name === config["current-context"])?.context;
+const contextIn = (config: Kubeconfig) =>
+  config.contexts.find(({ name }) => name === config["current-context"])?.context;
 
 /** Returns the namespace in which the learner's kubectl works, or "". */
 export const getNamespace = (files: FileTree): string => contextIn(read(files))?.namespace ?? "";

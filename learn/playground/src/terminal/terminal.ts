@@ -48,15 +48,32 @@ export interface Terminal {
 const HUNG_UP = 129;
 
 /** Opens a terminal with a shell on the simulated host. */
-export function openShell({ show, columns, desktop, welcome = WELCOME, programs = [], ...deps }: TerminalDeps): Terminal {
+export function openShell({
+  show,
+  columns,
+  desktop,
+  welcome = WELCOME,
+  programs = [],
+  ...deps
+}: TerminalDeps): Terminal {
   const print = (text: string) => show(text.replace(/\r?\n/g, "\r\n"));
   const terminal = { enterRawMode: () => interactive.enterRawMode() };
-  const system = hostSystem({ ...deps, terminal, programs: [...programs, ...desktopPrograms(desktop), minikube, help] });
+  const system = hostSystem({
+    ...deps,
+    terminal,
+    programs: [...programs, ...desktopPrograms(desktop), minikube, help],
+  });
   const output = { write: print };
   const login = loginOn(system, { input: Input.of(""), output, errors: output });
   // There is no parent shell to return to, so `exit` only shows a new prompt.
   const onExit = () => interactive.begin();
-  const interactive = new InteractiveShell({ shell: createShell(login, "sh"), show, columns, onExit, prompt: () => "$ " });
+  const interactive = new InteractiveShell({
+    shell: createShell(login, "sh"),
+    show,
+    columns,
+    onExit,
+    prompt: () => "$ ",
+  });
   print(welcome);
   interactive.begin();
   return { type: (text) => interactive.type(text), close: () => login.kill(HUNG_UP) };

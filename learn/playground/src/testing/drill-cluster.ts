@@ -14,7 +14,8 @@ const TIMEOUT_MS = 30 * 60_000;
 const SMALL = { size: { controlPlanes: 1, workers: 2 }, pace: 10 };
 
 /** Reads the repository's drills. */
-export const drillCatalog = (): Catalog => readCatalog(readDrillFiles(join(import.meta.dirname, "../../../../drills")));
+export const drillCatalog = (): Catalog =>
+  readCatalog(readDrillFiles(join(import.meta.dirname, "../../../../drills")));
 
 /** A playground cluster that runs drills in virtual time. */
 export class DrillCluster {
@@ -34,7 +35,10 @@ export class DrillCluster {
     return new DrillCluster(started, new BrowserDrillEnvironment(playground, lab, catalog));
   }
 
-  /** Advances time until the promise settles. @throws Error if it doesn't */
+  /**
+   * Advances time until the promise settles.
+   * @throws Error if it doesn't
+   */
   async until<T>(promise: Promise<T>): Promise<T> {
     const settled = await this.started.until(
       promise.then((value) => ({ value })),

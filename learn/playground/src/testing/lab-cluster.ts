@@ -22,20 +22,31 @@ export class LabCluster {
   static async start(seed: number, files: LabFiles): Promise<LabCluster> {
     const started = await StartedPlayground.start(seed);
     const archive = await BrowserArchive.open(NO_STORAGE, Buffer.alloc(32, 7).toString("base64"));
-    return new LabCluster(started, new BrowserLabEnvironment(new Classroom(started.playground, files, archive), "en"));
+    return new LabCluster(
+      started,
+      new BrowserLabEnvironment(new Classroom(started.playground, files, archive), "en"),
+    );
   }
 
-  /** Returns the directories of the labs with these numbers, or of all labs that work without real nodes. */
+  /**
+   * Returns the directories of the labs with these numbers, or of all labs that work without real
+   * nodes.
+   */
   labs(numbers: readonly string[]): string[] {
     const { env } = this;
-    if (numbers.length === 0) return env.dirs.filter((dir) => !env.load(dir).lab.spec.needs.realNodes);
+    if (numbers.length === 0)
+      return env.dirs.filter((dir) => !env.load(dir).lab.spec.needs.realNodes);
     return numbers.map((number) => findLabDir(env.dirs, number)!);
   }
 
   /** Runs a lab's solution. Resolves to an error message, or to undefined on success. */
   async play(dir: string): Promise<string | undefined> {
     const { env } = this;
-    const options = { archive: env.archive, limitMs: STEP_TIMEOUT_MS, signal: new AbortController().signal };
+    const options = {
+      archive: env.archive,
+      limitMs: STEP_TIMEOUT_MS,
+      signal: new AbortController().signal,
+    };
     const solved = runSolution(env, env.load(dir), options)
       .catch((error: Error) => error.stack)
       .then((problem) => ({ problem }));

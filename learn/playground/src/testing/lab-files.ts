@@ -8,6 +8,9 @@ const LABS = join(import.meta.dirname, "../../../../labs");
 export const labFiles = (): LabFiles =>
   Object.fromEntries(
     readdirSync(LABS).flatMap((lab) =>
-      readdirSync(join(LABS, lab)).map((name) => [`${lab}/${name}`, readFileSync(join(LABS, lab, name), "utf8")]),
+      readdirSync(join(LABS, lab)).map((name) => [
+        `${lab}/${name}`,
+        readFileSync(join(LABS, lab, name), "utf8"),
+      ]),
     ),
   );

@@ -1,4 +1,5 @@
-// A Web Worker that runs lab solutions in its own cluster. It receives a lab's directory, and responds with an error message or "".
+// A Web Worker that runs lab solutions in its own cluster. It receives a lab's directory, and
+// responds with an error message or "".
 import type { LabFiles } from "../labs/classroom.ts";
 import { LabCluster } from "./lab-cluster.ts";
 import { respondWith } from "./respond-with.ts";

@@ -1,5 +1,5 @@
-// Usage: npm test -- --labs --in-browser [--chromium | --firefox] [LAB …]. Runs lab solutions in the playground's cluster: in a real
-// browser, or in this process, where it needs less CPU time.
+// Usage: npm test -- --labs --in-browser [--chromium | --firefox] [LAB …]. Runs lab solutions in
+// the playground's cluster: in a real browser, or in this process, where it needs less CPU time.
 import { join } from "node:path";
 import { LabCluster } from "./lab-cluster.ts";
 import { labFiles } from "./lab-files.ts";
@@ -11,7 +11,8 @@ const browser = args.find((arg) => arg.startsWith("--"))?.slice(2) as BrowserNam
 const files = labFiles();
 const cluster = await LabCluster.start(1, files);
 const entryPoint = join(import.meta.dirname, "lab-worker.ts");
-const tab = browser && (await openWorkerTab(browser, entryPoint, { "labs.json": JSON.stringify(files) }));
+const tab =
+  browser && (await openWorkerTab(browser, entryPoint, { "labs.json": JSON.stringify(files) }));
 let failed = 0;
 try {
   for (const dir of cluster.labs(args.filter((arg) => !arg.startsWith("--")))) {

@@ -1,5 +1,6 @@
-// Usage: npm test -- --drills [CAUSE | TOPIC …] [--seed N] [--only solution | shortcuts] [--combinations N] [--timeout SECONDS].
-// Does what `flotilla drill test` does, in the playground's cluster and in virtual time.
+// Usage: npm test -- --drills [CAUSE | TOPIC …] [--seed N] [--only solution | shortcuts]
+// [--combinations N] [--timeout SECONDS]. Does what `flotilla drill test` does, in the playground's
+// cluster and in virtual time.
 import { parseArgs } from "node:util";
 import { describeCluster, planTrials, runTrial, trialText } from "@flotilla/drill-runner/core";
 import { DrillCluster, drillCatalog } from "./drill-cluster.ts";
@@ -21,7 +22,13 @@ const combinations = values.combinations === undefined ? undefined : Number(valu
 const catalog = drillCatalog();
 let cluster = await DrillCluster.start(catalog);
 const { size } = await cluster.until(describeCluster(cluster.env));
-const { trials, skipped } = planTrials(catalog, size, { names, seed: Number(values.seed), only, combinations, symptomTimeoutMs });
+const { trials, skipped } = planTrials(catalog, size, {
+  names,
+  seed: Number(values.seed),
+  only,
+  combinations,
+  symptomTimeoutMs,
+});
 let failed = 0;
 for (const trial of trials) {
   const result = await cluster.until(runTrial(cluster.env, trial, symptomTimeoutMs));
@@ -30,5 +37,7 @@ for (const trial of trials) {
   failed++;
   cluster = await DrillCluster.start(catalog); // the failed trial may have left it broken
 }
-console.log(`${trials.length - failed} of ${trials.length} passed. ${skipped.length} causes need a real cluster.`);
+console.log(
+  `${trials.length - failed} of ${trials.length} passed. ${skipped.length} causes need a real cluster.`,
+);
 process.exit(failed > 0 || trials.length === 0 ? 1 : 0);

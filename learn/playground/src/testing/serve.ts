@@ -13,7 +13,10 @@ const TYPES: Record<string, string> = {
 };
 
 /** Serves a directory as static files under a path prefix. Returns its URL. */
-export async function serveDirectory(dir: string, prefix = "/"): Promise<{ address: string; close(): void }> {
+export async function serveDirectory(
+  dir: string,
+  prefix = "/",
+): Promise<{ address: string; close(): void }> {
   const server = createServer(({ url = "" }, response) => {
     const path = join(
       dir,
@@ -23,7 +26,9 @@ export async function serveDirectory(dir: string, prefix = "/"): Promise<{ addre
         .replace(/(^|\/)$/, "$1index.html"),
     );
     if (!url.startsWith(prefix) || !existsSync(path)) return void response.writeHead(404).end();
-    response.writeHead(200, { "content-type": TYPES[extname(path)] ?? "text/plain" }).end(readFileSync(path));
+    response
+      .writeHead(200, { "content-type": TYPES[extname(path)] ?? "text/plain" })
+      .end(readFileSync(path));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}${prefix}`;

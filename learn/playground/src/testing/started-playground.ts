@@ -6,7 +6,10 @@ import { LoggingSimulator } from "../nodes/logs.ts";
 const STARTED_MS = 12_000;
 const STEP_MS = 100;
 
-/** A playground cluster whose time only advances while the caller waits, and then as fast as possible. */
+/**
+ * A playground cluster whose time only advances while the caller waits, and then as fast as
+ * possible.
+ */
 export class StartedPlayground {
   readonly playground: Playground;
   private readonly simulator: LoggingSimulator;
@@ -17,8 +20,16 @@ export class StartedPlayground {
   }
 
   /** @param pace the factor by which the dashboard polls less often */
-  static async start(seed: number, { size, pace = 1 }: { size?: ClusterSize; pace?: number } = {}): Promise<StartedPlayground> {
-    const simulator = new LoggingSimulator(seed, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
+  static async start(
+    seed: number,
+    { size, pace = 1 }: { size?: ClusterSize; pace?: number } = {},
+  ): Promise<StartedPlayground> {
+    const simulator = new LoggingSimulator(
+      seed,
+      undefined,
+      flushAllMicrotasks,
+      Date.UTC(2026, 0, 1),
+    );
     const playground = new Playground(simulator, undefined, () => pace, "default", size);
     playground.start();
     await simulator.run(STARTED_MS, () => {});
@@ -30,7 +41,8 @@ export class StartedPlayground {
     let isSettled = false;
     const settled = () => (isSettled = true);
     promise.then(settled, settled);
-    for (let passedMs = 0; !isSettled && passedMs < limitMs; passedMs += STEP_MS) await this.simulator.run(STEP_MS, () => {});
+    for (let passedMs = 0; !isSettled && passedMs < limitMs; passedMs += STEP_MS)
+      await this.simulator.run(STEP_MS, () => {});
     return isSettled ? promise : undefined;
   }
 }

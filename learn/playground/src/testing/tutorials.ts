@@ -1,5 +1,5 @@
-// The commands of three public tutorials, with what each must show. The tests in tests/e2e/getting-started run them in the playground
-// and on a real cluster.
+// The commands of three public tutorials, with what each must show. The tests in
+// tests/e2e/getting-started run them in the playground and on a real cluster.
 import assert from "node:assert/strict";
 
 export interface Step {
@@ -11,7 +11,10 @@ export interface Step {
   readonly shows?: RegExp;
   /** Whether the exit code isn't 0. */
   readonly fails?: boolean;
-  /** "repeat" runs the command until it shows this, "interrupt" then presses Ctrl-C, and "background" leaves it in a second terminal. */
+  /**
+   * "repeat" runs the command until it shows this, "interrupt" then presses Ctrl-C, and
+   * "background" leaves it in a second terminal.
+   */
   readonly mode?: "repeat" | "interrupt" | "background";
   /** Lines that are typed into the command. */
   readonly input?: readonly string[];
@@ -24,7 +27,12 @@ export interface Tutorial {
   readonly steps: readonly Step[];
 }
 
-const until = (type: string, shows: RegExp, more: Partial<Step> = {}): Step => ({ type, shows, mode: "repeat", ...more });
+const until = (type: string, shows: RegExp, more: Partial<Step> = {}): Step => ({
+  type,
+  shows,
+  mode: "repeat",
+  ...more,
+});
 /** A command that the playground answers with a hint. */
 const hinted = (type: string, hint: RegExp): Step => ({
   type,
@@ -38,7 +46,10 @@ const NODE_PORT = `export NODE_PORT="$(kubectl get services/kubernetes-bootcamp 
 const CURL_NODE_PORT = 'curl http://"$(minikube ip):$NODE_PORT"';
 const CURL_FROM_NODE =
   'flotilla ssh worker1 curl -sS "http://$(kubectl get node worker1 -o jsonpath={.status.addresses[0].address}):$NODE_PORT"';
-const bootcamp = (version: number) => new RegExp(`Hello Kubernetes bootcamp! \\| Running on: kubernetes-bootcamp-\\S+ \\| v=${version}`);
+const bootcamp = (version: number) =>
+  new RegExp(
+    `Hello Kubernetes bootcamp! \\| Running on: kubernetes-bootcamp-\\S+ \\| v=${version}`,
+  );
 
 /** https://kubernetes.io/docs/tutorials/kubernetes-basics/ */
 const KUBERNETES_BASICS: readonly Step[] = [
@@ -47,16 +58,25 @@ const KUBERNETES_BASICS: readonly Step[] = [
   { type: "kubectl get nodes", shows: /worker1 +Ready/ },
 
   // Deploy an app
-  { type: "kubectl create deployment kubernetes-bootcamp --image=gcr.io/google-samples/kubernetes-bootcamp:v1", shows: /created/ },
+  {
+    type: "kubectl create deployment kubernetes-bootcamp --image=gcr.io/google-samples/kubernetes-bootcamp:v1",
+    shows: /created/,
+  },
   until("kubectl get deployments", /kubernetes-bootcamp +1\/1 +1 +1 /),
   { type: "kubectl proxy", mode: "background", shows: /Starting to serve on 127\.0\.0\.1:8001/ },
   { type: "curl http://localhost:8001/version", shows: /"gitVersion": ?"v1\./ },
   { type: POD_NAME },
   { type: "echo Name of the Pod: $POD_NAME", shows: /^Name of the Pod: kubernetes-bootcamp-\S+$/m },
-  until("curl http://localhost:8001/api/v1/namespaces/default/pods/$POD_NAME:8080/proxy/", bootcamp(1)),
+  until(
+    "curl http://localhost:8001/api/v1/namespaces/default/pods/$POD_NAME:8080/proxy/",
+    bootcamp(1),
+  ),
 
   // Explore it
-  { type: "kubectl describe pods", shows: /Image: +gcr\.io\/google-samples\/kubernetes-bootcamp:v1/ },
+  {
+    type: "kubectl describe pods",
+    shows: /Image: +gcr\.io\/google-samples\/kubernetes-bootcamp:v1/,
+  },
   until('kubectl logs "$POD_NAME"', /App Started At: .*Total Requests: 1 /s),
   { type: 'kubectl exec "$POD_NAME" -- env', shows: /^KUBERNETES_SERVICE_PORT=443$/m },
   {
@@ -66,8 +86,14 @@ const KUBERNETES_BASICS: readonly Step[] = [
   },
 
   // Expose it
-  { type: 'kubectl expose deployment/kubernetes-bootcamp --type="NodePort" --port 8080', shows: /exposed/ },
-  until("kubectl describe services/kubernetes-bootcamp", /NodePort: +<unset> +3\d{4}\/TCP\nEndpoints: +[\d.]+:8080/),
+  {
+    type: 'kubectl expose deployment/kubernetes-bootcamp --type="NodePort" --port 8080',
+    shows: /exposed/,
+  },
+  until(
+    "kubectl describe services/kubernetes-bootcamp",
+    /NodePort: +<unset> +3\d{4}\/TCP\nEndpoints: +[\d.]+:8080/,
+  ),
   { type: NODE_PORT },
   until(CURL_NODE_PORT, bootcamp(1), { onRealCluster: CURL_FROM_NODE }),
   { type: "kubectl describe deployment", shows: /Labels: +app=kubernetes-bootcamp/ },
@@ -75,11 +101,17 @@ const KUBERNETES_BASICS: readonly Step[] = [
   { type: 'kubectl label pods "$POD_NAME" version=v1', shows: /labeled/ },
   { type: "kubectl get pods -l version=v1", shows: /Running/ },
   { type: "kubectl delete service -l app=kubernetes-bootcamp", shows: /deleted/ },
-  until(CURL_NODE_PORT, /curl: \(7\) Failed to connect/, { fails: true, onRealCluster: CURL_FROM_NODE }),
+  until(CURL_NODE_PORT, /curl: \(7\) Failed to connect/, {
+    fails: true,
+    onRealCluster: CURL_FROM_NODE,
+  }),
   { type: "kubectl exec -ti $POD_NAME -- curl http://localhost:8080", shows: bootcamp(1) },
 
   // Scale it
-  { type: 'kubectl expose deployment/kubernetes-bootcamp --type="LoadBalancer" --port 8080', shows: /exposed/ },
+  {
+    type: 'kubectl expose deployment/kubernetes-bootcamp --type="LoadBalancer" --port 8080',
+    shows: /exposed/,
+  },
   { type: "kubectl get rs", shows: /kubernetes-bootcamp-\w+ +1 +1 +1 / },
   { type: "kubectl scale deployments/kubernetes-bootcamp --replicas=4", shows: /scaled/ },
   until("kubectl get pods -o wide", /( 1\/1 +Running .*){4}/s),
@@ -95,15 +127,26 @@ const KUBERNETES_BASICS: readonly Step[] = [
     type: "kubectl set image deployments/kubernetes-bootcamp kubernetes-bootcamp=docker.io/jocatalin/kubernetes-bootcamp:v2",
     shows: /updated/,
   },
-  { type: "kubectl rollout status deployments/kubernetes-bootcamp", shows: /successfully rolled out/ },
+  {
+    type: "kubectl rollout status deployments/kubernetes-bootcamp",
+    shows: /successfully rolled out/,
+  },
   until(CURL_NODE_PORT, bootcamp(2), { onRealCluster: CURL_FROM_NODE }),
-  { type: "kubectl set image deployments/kubernetes-bootcamp kubernetes-bootcamp=gcr.io/google-samples/kubernetes-bootcamp:v10" },
+  {
+    type: "kubectl set image deployments/kubernetes-bootcamp kubernetes-bootcamp=gcr.io/google-samples/kubernetes-bootcamp:v10",
+  },
   until("kubectl get pods", /ImagePullBackOff/),
   // kubectl 1.36 only shows events by default if it describes a single object.
-  { type: "kubectl describe pods --show-events", shows: /Failed to pull image "gcr\.io\/google-samples\/kubernetes-bootcamp:v10"/ },
+  {
+    type: "kubectl describe pods --show-events",
+    shows: /Failed to pull image "gcr\.io\/google-samples\/kubernetes-bootcamp:v10"/,
+  },
   { type: "kubectl rollout undo deployments/kubernetes-bootcamp", shows: /rolled back/ },
   until("kubectl get deployments", / 2\/2 +2 +2 /),
-  { type: "kubectl delete deployments/kubernetes-bootcamp services/kubernetes-bootcamp", shows: /deleted.*deleted/s },
+  {
+    type: "kubectl delete deployments/kubernetes-bootcamp services/kubernetes-bootcamp",
+    shows: /deleted.*deleted/s,
+  },
 ];
 
 /** https://kubernetes.io/docs/tutorials/hello-minikube/ */
@@ -115,12 +158,23 @@ const HELLO_MINIKUBE: readonly Step[] = [
   until("kubectl get deployments", /hello-node +1\/1/),
   until("kubectl get events", /Started +pod\/hello-node-/),
   { type: "kubectl config view", shows: /current-context: / },
-  until("kubectl logs $(kubectl get pods -l app=hello-node -o name)", /Started HTTP server on port 8080/),
-  { type: "kubectl expose deployment hello-node --type=LoadBalancer --port=8080", shows: /exposed/ },
+  until(
+    "kubectl logs $(kubectl get pods -l app=hello-node -o name)",
+    /Started HTTP server on port 8080/,
+  ),
+  {
+    type: "kubectl expose deployment hello-node --type=LoadBalancer --port=8080",
+    shows: /exposed/,
+  },
   { type: "kubectl get services", shows: /hello-node +LoadBalancer .* 8080:3\d{4}\/TCP/ },
-  until("minikube service hello-node", /NOW: \d{4}-/, { onRealCluster: 'curl "$(flotilla service hello-node --url)"' }),
+  until("minikube service hello-node", /NOW: \d{4}-/, {
+    onRealCluster: 'curl "$(flotilla service hello-node --url)"',
+  }),
   hinted("minikube addons enable metrics-server", /kubectl top/),
-  until("kubectl get pod,svc -n kube-system", /pod\/etcd-cp1 +1\/1 .*pod\/kube-apiserver-cp1 +1\/1 .*pod\/kube-scheduler-cp1 +1\/1 /s),
+  until(
+    "kubectl get pod,svc -n kube-system",
+    /pod\/etcd-cp1 +1\/1 .*pod\/kube-apiserver-cp1 +1\/1 .*pod\/kube-scheduler-cp1 +1\/1 /s,
+  ),
   until("kubectl top pods", /hello-node-\S+ +\d+m +\d+Mi/),
   { type: "kubectl delete service hello-node", shows: /deleted/ },
   { type: "kubectl delete deployment hello-node", shows: /deleted/ },
@@ -143,8 +197,9 @@ spec:
 "`;
 
 /**
- * https://training.play-with-kubernetes.com/kubernetes-workshop/. It was written for kubectl 1.9, whose `run` created Deployments, so some
- * of its commands fail on every current cluster. Those are followed by what their hints suggest.
+ * https://training.play-with-kubernetes.com/kubernetes-workshop/. It was written for kubectl 1.9,
+ * whose `run` created Deployments, so some of its commands fail on every current cluster. Those are
+ * followed by what their hints suggest.
  */
 const WORKSHOP: readonly Step[] = [
   hinted("kubeadm init --apiserver-advertise-address 127.0.0.1", /already running/),
@@ -166,14 +221,18 @@ const WORKSHOP: readonly Step[] = [
   {
     type: "flotilla ssh cp1 curl -k https://10.96.0.1",
     // The Service CIDR is another one if the host uses this one.
-    onRealCluster: "flotilla ssh cp1 curl -k https://$(kubectl get service kubernetes -o jsonpath={.spec.clusterIP})",
+    onRealCluster:
+      "flotilla ssh cp1 curl -k https://$(kubectl get service kubernetes -o jsonpath={.spec.clusterIP})",
     shows: /system:anonymous/,
   },
   { type: "kubectl get namespaces", shows: /kube-system +Active/ },
   { type: "kubectl -n kube-system get pods", shows: /kube-controller-manager-cp1 / },
 
   // Running containers
-  { type: "kubectl run pingpong --image alpine ping 8.8.8.8", onRealCluster: "kubectl run pingpong --image alpine ping 127.0.0.1" },
+  {
+    type: "kubectl run pingpong --image alpine ping 8.8.8.8",
+    onRealCluster: "kubectl run pingpong --image alpine ping 127.0.0.1",
+  },
   until("kubectl logs pingpong", PING),
   hinted("kubectl logs deploy/pingpong", /kubectl create deployment pingpong/),
   {
@@ -181,7 +240,11 @@ const WORKSHOP: readonly Step[] = [
     onRealCluster: "kubectl create deployment pingpong --image alpine -- ping 127.0.0.1",
   },
   until("kubectl get all", /deployment\.apps\/pingpong +1\/1 .*replicaset\.apps\/pingpong-/s),
-  { type: "kubectl logs deploy/pingpong --tail 1 --follow", mode: "interrupt", shows: /seq=.*seq=/s },
+  {
+    type: "kubectl logs deploy/pingpong --tail 1 --follow",
+    mode: "interrupt",
+    shows: /seq=.*seq=/s,
+  },
   { type: "kubectl scale deploy/pingpong --replicas 8", shows: /scaled/ },
   { type: "kubectl get pods -w", mode: "interrupt", shows: /(pingpong-\S+ +1\/1 +Running.*){8}/s },
   until("kubectl logs -l app=pingpong --tail 1", /(64 bytes from .*\n){8}/),
@@ -200,16 +263,29 @@ const WORKSHOP: readonly Step[] = [
   { type: "export USERNAME=dockercoins" },
   hinted("docker-compose -f dockercoins.yml build", /skip this step/),
   { type: "kubectl create deployment redis --image=redis" },
-  { type: "for SERVICE in hasher rng webui worker; do\nkubectl create deployment $SERVICE --image=$USERNAME/$SERVICE\ndone" },
+  {
+    type: "for SERVICE in hasher rng webui worker; do\nkubectl create deployment $SERVICE --image=$USERNAME/$SERVICE\ndone",
+  },
   until("kubectl logs deploy/worker", /in work loop: /),
   { type: "kubectl expose deployment redis --port 6379" },
   { type: "kubectl expose deployment rng --port 80" },
   { type: "kubectl expose deployment hasher --port 80" },
-  { type: "kubectl logs deploy/worker --follow", mode: "interrupt", shows: /units of work done, updating hash counter/ },
+  {
+    type: "kubectl logs deploy/worker --follow",
+    mode: "interrupt",
+    shows: /units of work done, updating hash counter/,
+  },
   { type: "kubectl create service nodeport webui --tcp=80 --node-port=30001", shows: /created/ },
-  until("open $(flotilla service webui --url)", /hashes per second/, { onRealCluster: 'curl "$(flotilla service webui --url)"' }),
+  until("open $(flotilla service webui --url)", /hashes per second/, {
+    onRealCluster: 'curl "$(flotilla service webui --url)"',
+  }),
   { type: "kubectl scale deploy/worker --replicas=10", shows: /scaled/ },
-  { type: "watch kubectl get deployments", mode: "interrupt", shows: /worker +10\/10/, onRealCluster: "kubectl get deployments -w" },
+  {
+    type: "watch kubectl get deployments",
+    mode: "interrupt",
+    shows: /worker +10\/10/,
+    onRealCluster: "kubectl get deployments -w",
+  },
 
   // DaemonSets, labels and selectors
   hinted("kubectl get deploy/rng -o yaml --export >rng.yml", /Leave it out/),
@@ -220,8 +296,16 @@ const WORKSHOP: readonly Step[] = [
   until("kubectl get all", /daemonset\.apps\/rng +([23]) +\1 +\1 /),
   until("kubectl logs -l app=rng --tail 1", /(.+\n){3}/),
   { type: "kubectl describe rs -l app=rng", shows: /Selector: +app=rng,pod-template-hash=/ },
-  { type: "kubectl edit daemonset rng", edit: [/^ {8}app: rng$/m, '$&\n        isactive: "yes"'], shows: /daemonset\.apps\/rng edited/ },
-  { type: "kubectl edit service rng", edit: [/^ {2}selector:$/m, '$&\n    isactive: "yes"'], shows: /service\/rng edited/ },
+  {
+    type: "kubectl edit daemonset rng",
+    edit: [/^ {8}app: rng$/m, '$&\n        isactive: "yes"'],
+    shows: /daemonset\.apps\/rng edited/,
+  },
+  {
+    type: "kubectl edit service rng",
+    edit: [/^ {2}selector:$/m, '$&\n    isactive: "yes"'],
+    shows: /service\/rng edited/,
+  },
   until("kubectl get pods -l isactive=yes", /(rng-\w+ +1\/1 +Running.*){2}/s),
 
   // Rolling updates
@@ -230,7 +314,11 @@ const WORKSHOP: readonly Step[] = [
   { type: "kubectl rollout status deploy worker", shows: /successfully rolled out/ },
   { type: "export TAG=v0.3" },
   { type: "kubectl set image deploy worker worker=$USERNAME/worker:$TAG", shows: /updated/ },
-  { type: "kubectl rollout status deploy worker", mode: "interrupt", shows: /5 out of 10 new replicas have been updated/ },
+  {
+    type: "kubectl rollout status deploy worker",
+    mode: "interrupt",
+    shows: /5 out of 10 new replicas have been updated/,
+  },
   { type: "kubectl rollout undo deploy worker", shows: /rolled back/ },
   { type: "kubectl rollout status deploy worker", shows: /successfully rolled out/ },
   { type: ROLLOUT_PATCH, shows: /patched/ },
@@ -254,7 +342,10 @@ export interface RunningCommand {
 /** A user's terminals. Variables persist between the commands of the first one. */
 export interface TutorialUser {
   start(step: Step): RunningCommand;
-  /** Lets time pass until the condition holds. @throws Error after a timeout */
+  /**
+   * Lets time pass until the condition holds.
+   * @throws Error after a timeout
+   */
   waitUntil(what: () => string, condition: () => boolean): Promise<void>;
   /** Lets time pass before a command is repeated. */
   pause(): Promise<void>;
@@ -270,7 +361,8 @@ export async function followTutorial(steps: readonly Step[], user: TutorialUser)
       const { shows = /^/, fails = false, mode } = step;
       for (let attempt = 1; ; attempt++) {
         const command = user.start(step);
-        const describe = () => `$ ${step.type}\n${command.output}(exit code ${command.code}; expected ${shows})`;
+        const describe = () =>
+          `$ ${step.type}\n${command.output}(exit code ${command.code}; expected ${shows})`;
         const hasExited = () => command.code !== undefined;
         if (mode === "background" || mode === "interrupt") {
           background.push(command);

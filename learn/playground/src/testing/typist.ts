@@ -5,7 +5,10 @@ import type { Playground } from "../dashboard/playground.ts";
 import { openTerminal } from "../dashboard/terminal.ts";
 import type { Desktop } from "../terminal/desktop.ts";
 
-/** A user at one of the dashboard's terminals. The bodies of previewed pages are added to the terminal's text. */
+/**
+ * A user at one of the dashboard's terminals. The bodies of previewed pages are added to the
+ * terminal's text.
+ */
 export class Typist {
   /** What the terminal has shown since the last `clear()`. */
   text = "";

@@ -25,10 +25,15 @@ export interface WorkerTab {
  * @param entryPoint the path of the script's source
  * @param files the files that the script can fetch, by name
  */
-export async function openWorkerTab(browser: BrowserName, entryPoint: string, files: Record<string, string> = {}): Promise<WorkerTab> {
+export async function openWorkerTab(
+  browser: BrowserName,
+  entryPoint: string,
+  files: Record<string, string> = {},
+): Promise<WorkerTab> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-worker-tab-"));
   buildForBrowser(entryPoint, join(dir, "worker.js"));
-  for (const [name, text] of Object.entries({ ...files, "index.html": PAGE })) writeFileSync(join(dir, name), text);
+  for (const [name, text] of Object.entries({ ...files, "index.html": PAGE }))
+    writeFileSync(join(dir, name), text);
   const server = await serveDirectory(dir);
   const tab = await openTab(browser);
   await tab.open(server.address);

@@ -70,7 +70,11 @@ export class FakeSocket extends EventEmitter {
   private readonly accepted: (channel: Channel) => void;
   private readonly refused: (error: Error) => void;
 
-  constructor(protocols: readonly string[], accepted: (channel: Channel) => void, refused: (error: Error) => void) {
+  constructor(
+    protocols: readonly string[],
+    accepted: (channel: Channel) => void,
+    refused: (error: Error) => void,
+  ) {
     super();
     this.protocols = protocols;
     this.accepted = accepted;
@@ -79,7 +83,11 @@ export class FakeSocket extends EventEmitter {
 
   accept(): Channels {
     const channels = new AcceptedChannels(this.protocols[0] ?? "");
-    this.accepted({ messages: channels.toClient, send: (message) => channels.receive(message), close: () => channels.close() });
+    this.accepted({
+      messages: channels.toClient,
+      send: (message) => channels.receive(message),
+      close: () => channels.close(),
+    });
     return channels;
   }
 

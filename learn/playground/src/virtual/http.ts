@@ -1,4 +1,5 @@
-// A fake HTTP request and response for components in one process. They implement the members of Node's classes that components use.
+// A fake HTTP request and response for components in one process. They implement the members of
+// Node's classes that components use.
 import { EventEmitter } from "node:events";
 import { Queue } from "@flotilla/base";
 import type { HttpRequest, HttpResponse } from "@flotilla/client/rest/http-transport.ts";
@@ -16,12 +17,24 @@ export class FakeRequest extends EventEmitter {
   readonly socket = { remoteAddress: "127.0.0.1" };
   private readonly body: Uint8Array | undefined;
 
-  constructor({ path, method, headers, body }: Pick<HttpRequest, "path" | "method" | "headers" | "body">) {
+  constructor({
+    path,
+    method,
+    headers,
+    body,
+  }: Pick<HttpRequest, "path" | "method" | "headers" | "body">) {
     super();
     this.url = path;
     this.method = method;
-    this.headers = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), [value].flat().join(", ")]));
-    this.rawHeaders = Object.entries(headers).flatMap(([name, value]) => [value].flat().flatMap((each) => [name, each]));
+    this.headers = Object.fromEntries(
+      Object.entries(headers).map(([name, value]) => [
+        name.toLowerCase(),
+        [value].flat().join(", "),
+      ]),
+    );
+    this.rawHeaders = Object.entries(headers).flatMap(([name, value]) =>
+      [value].flat().flatMap((each) => [name, each]),
+    );
     this.body = body;
   }
 

@@ -25,8 +25,9 @@ export interface ProcessDeps {
 const EMPTY_ROUTER = createRouter([]);
 
 /**
- * One run of a real component. Every timer, message and connection event goes through `enter`. So an exited process never runs again, and a
- * paused one defers all work, as between SIGSTOP and SIGCONT.
+ * One run of a real component. Every timer, message and connection event goes through `enter`. So
+ * an exited process never runs again, and a paused one defers all work, as between SIGSTOP and
+ * SIGCONT.
  */
 export class SimProcess {
   readonly random: Random;
@@ -56,7 +57,8 @@ export class SimProcess {
       events.onShutdown(cause);
     };
     const connection = network.dial(url, target, { ...events, onShutdown: ended }, this.enter);
-    // A promise chain that was in flight when the process was killed may still get here. Its connection would leak.
+    // A promise chain that was in flight when the process was killed may still get here. Its
+    // connection would leak.
     if (this.kind === "ended") connection.close();
     else this.connections.add(connection);
     return connection;
@@ -65,10 +67,19 @@ export class SimProcess {
   /** Lets other processes call these services. */
   listen(services: readonly ServiceBinding[]): void {
     const { network, url } = this.deps;
-    network.listen({ url, clients: createRouter(services), peers: EMPTY_ROUTER, receive: () => true, enter: this.enter });
+    network.listen({
+      url,
+      clients: createRouter(services),
+      peers: EMPTY_ROUTER,
+      receive: () => true,
+      enter: this.enter,
+    });
   }
 
-  /** Opens a non-gRPC connection to another process. @param broken called if a partition breaks it */
+  /**
+   * Opens a non-gRPC connection to another process.
+   * @param broken called if a partition breaks it
+   */
   wireTo(other: SimProcess, broken: () => void): Wire {
     return this.deps.network.wire(this.deps.url, other.deps.url, broken, this.enter, other.enter);
   }
@@ -108,12 +119,14 @@ export class SimProcess {
 }
 
 /**
- * Writes a component's log to the trace, without debug messages. Error stacks are omitted because they include the test's frames, which
- * would make identical runs differ.
+ * Writes a component's log to the trace, without debug messages. Error stacks are omitted because
+ * they include the test's frames, which would make identical runs differ.
  */
 export function traceLogger(note: (line: string) => void): Logger {
   const write = (message: string, { stack: _, ...keys }: Record<string, unknown> = {}) =>
-    note([message, ...Object.entries(keys).map(([key, value]) => `${key}=${show(value)}`)].join(" "));
+    note(
+      [message, ...Object.entries(keys).map(([key, value]) => `${key}=${show(value)}`)].join(" "),
+    );
   const log: Logger = { debug() {}, info: write, warn: write, error: write, with: () => log };
   return log;
 }

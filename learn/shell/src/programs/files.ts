@@ -4,8 +4,15 @@ import type { Process, Program } from "../process.ts";
 import { compileGlob } from "../script/expand.ts";
 import { parseOptions, UsageError } from "./options.ts";
 
-/** Calls `visit` for each operand. File errors are printed, and the remaining operands are still processed. */
-async function each(process: Process, names: readonly string[], visit: (name: string, path: string) => void): Promise<number> {
+/**
+ * Calls `visit` for each operand. File errors are printed, and the remaining operands are still
+ * processed.
+ */
+async function each(
+  process: Process,
+  names: readonly string[],
+  visit: (name: string, path: string) => void,
+): Promise<number> {
   let code = 0;
   for (const name of names) {
     try {
@@ -29,8 +36,16 @@ const ls: Program = {
     const show = (name: string, entry: File | Directory) => {
       const isDirectory = entry instanceof Directory;
       const size = isDirectory ? 4096 : Buffer.byteLength(entry.text);
-      const permissions = isDirectory ? "drwxr-xr-x" : entry.isProgram ? "-rwxr-xr-x" : "-rw-r--r--";
-      process.output.write(given.has("l") ? `${permissions}    1 root     root     ${String(size).padStart(9)} ${name}\n` : `${name}\n`);
+      const permissions = isDirectory
+        ? "drwxr-xr-x"
+        : entry.isProgram
+          ? "-rwxr-xr-x"
+          : "-rw-r--r--";
+      process.output.write(
+        given.has("l")
+          ? `${permissions}    1 root     root     ${String(size).padStart(9)} ${name}\n`
+          : `${name}\n`,
+      );
     };
     const names = rest.length === 0 ? ["."] : rest;
     return each(process, names, (name, path) => {
@@ -103,8 +118,10 @@ const cp: Program = {
       if (found instanceof Directory && !isMove && !["r", "R", "a"].some((flag) => given.has(flag)))
         throw new FileError(name, "omitting directory");
       const to = process.path(target);
-      const destination = files.find(to) instanceof Directory ? `${to}/${path.split("/").at(-1)}` : to;
-      if (destination === path || destination.startsWith(`${path}/`)) throw new FileError(name, "can't be put into itself");
+      const destination =
+        files.find(to) instanceof Directory ? `${to}/${path.split("/").at(-1)}` : to;
+      if (destination === path || destination.startsWith(`${path}/`))
+        throw new FileError(name, "can't be put into itself");
       files.replace(destination, isMove ? found : copyOf(found));
       if (isMove) files.remove(path);
     });
@@ -117,16 +134,23 @@ const find: Program = {
     const flag = process.args.findIndex((arg) => arg.startsWith("-"));
     const names = flag < 0 ? process.args : process.args.slice(0, flag);
     const tests = new Map<string, string>();
-    for (let at = flag, test = process.args[at]; test !== undefined; at += 2, test = process.args[at]) {
+    for (
+      let at = flag, test = process.args[at];
+      test !== undefined;
+      at += 2, test = process.args[at]
+    ) {
       if (test !== "-type" && test !== "-name") throw new UsageError(`unrecognized: ${test}`);
       tests.set(test, process.args[at + 1] ?? "");
     }
     const name = compileGlob(tests.get("-name") ?? "*");
     const walk = (shown: string, entry: File | Directory) => {
       const isDirectory = entry instanceof Directory;
-      const isType = (tests.get("-type") ?? (isDirectory ? "d" : "f")) === (isDirectory ? "d" : "f");
+      const isType =
+        (tests.get("-type") ?? (isDirectory ? "d" : "f")) === (isDirectory ? "d" : "f");
       if (isType && name.test(afterLast(shown, "/"))) process.output.write(`${shown}\n`);
-      if (isDirectory) for (const [name, inner] of entry.entries) walk(`${shown.replace(/\/$/, "")}/${name}`, inner);
+      if (isDirectory)
+        for (const [name, inner] of entry.entries)
+          walk(`${shown.replace(/\/$/, "")}/${name}`, inner);
     };
     return each(process, names.length === 0 ? ["."] : names, (name, path) => {
       const found = process.system.files.find(path);

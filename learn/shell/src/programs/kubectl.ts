@@ -18,7 +18,14 @@ export interface KubectlDeps {
 export const KUBECONFIG = "/root/.kube/config";
 
 /** kubectl as a shell command. */
-export function kubectlProgram({ clock, random, connect, terminal, forward, serve }: KubectlDeps): Program {
+export function kubectlProgram({
+  clock,
+  random,
+  connect,
+  terminal,
+  forward,
+  serve,
+}: KubectlDeps): Program {
   const cache = new Map<string, unknown>();
   return {
     names: ["kubectl", "k"],
@@ -41,7 +48,8 @@ export function kubectlProgram({ clock, random, connect, terminal, forward, serv
         input: () => input.all(),
         stdin: keysOf(process),
         print: (text) => {
-          if (!signal.aborted) output.write(typeof text === "string" ? text : decoder.decode(text, { stream: true }));
+          if (!signal.aborted)
+            output.write(typeof text === "string" ? text : decoder.decode(text, { stream: true }));
         },
         printErr: (text) => {
           if (!signal.aborted) errors.write(text);
@@ -51,7 +59,10 @@ export function kubectlProgram({ clock, random, connect, terminal, forward, serv
   };
 }
 
-/** Edits text with the command in KUBE_EDITOR or EDITOR, or with vi. @throws Error if it fails */
+/**
+ * Edits text with the command in KUBE_EDITOR or EDITOR, or with vi.
+ * @throws Error if it fails
+ */
 async function edited(process: Process, text: string): Promise<string> {
   const { system, variables } = process;
   const editor = variables.get("KUBE_EDITOR") || variables.get("EDITOR") || "vi";
@@ -59,7 +70,8 @@ async function edited(process: Process, text: string): Promise<string> {
   system.files.put(path, new File(text));
   try {
     const code = await process.runChild(process.child(["sh", "-c", `${editor} "$1"`, "sh", path]));
-    if (code !== 0) throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
+    if (code !== 0)
+      throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
     return system.files.read(path);
   } finally {
     if (system.files.find(path)) system.files.remove(path);
@@ -67,7 +79,8 @@ async function edited(process: Process, text: string): Promise<string> {
 }
 
 async function* keysOf({ input }: Process): AsyncGenerator<Uint8Array> {
-  for (let text = await input.read(); text !== undefined; text = await input.read()) yield new TextEncoder().encode(text);
+  for (let text = await input.read(); text !== undefined; text = await input.read())
+    yield new TextEncoder().encode(text);
 }
 
 function filesOf(process: Process): Files {
@@ -82,7 +95,10 @@ function filesOf(process: Process): Files {
       }
     },
     async write(name, content) {
-      files.write(process.path(name), typeof content === "string" ? content : new TextDecoder().decode(content));
+      files.write(
+        process.path(name),
+        typeof content === "string" ? content : new TextDecoder().decode(content),
+      );
     },
     async mkdirAll(name) {
       files.mkdirAll(process.path(name));

@@ -13,7 +13,11 @@ export interface Options {
   readonly rest: readonly string[];
 }
 
-/** Parses options such as -n 5. @param known a getopt string, in which ":" follows each option that takes a value @throws UsageError */
+/**
+ * Parses options such as -n 5.
+ * @param known a getopt string, in which ":" follows each option that takes a value
+ * @throws UsageError
+ */
 export function parseOptions({ args }: Pick<Process, "args">, known: string): Options {
   const given = new Map<string, string>();
   const values: [letter: string, value: string][] = [];

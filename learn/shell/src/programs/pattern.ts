@@ -28,7 +28,10 @@ export function parsePattern(text: string, extended: boolean, flags = ""): RegEx
   return compiled(source, flags, text);
 }
 
-/** @param text the expression as the user has written it @throws UsageError if it is invalid */
+/**
+ * @param text the expression as the user has written it
+ * @throws UsageError if it is invalid
+ */
 function compiled(source: string, flags: string, text: string): RegExp {
   try {
     return new RegExp(source, flags);

@@ -19,7 +19,10 @@ interface Substitution {
   readonly prints: boolean;
 }
 
-/** Parses a script such as "s/a/b/; /^#/d". @throws UsageError */
+/**
+ * Parses a script such as "s/a/b/; /^#/d".
+ * @throws UsageError
+ */
 function editsOf(script: string, extended: boolean): Edit[] {
   const edits: Edit[] = [];
   let rest = script;
@@ -40,7 +43,8 @@ function editsOf(script: string, extended: boolean): Edit[] {
     const to = take(/^,/) ? address() : undefined;
     const isInverted = take(/^\s*!/) !== undefined;
     const [, kind] = take(/^\s*([sdpq])/) ?? [];
-    if (kind !== "s" && kind !== "d" && kind !== "p" && kind !== "q") throw new UsageError(`unsupported command ${rest[0]}`);
+    if (kind !== "s" && kind !== "d" && kind !== "p" && kind !== "q")
+      throw new UsageError(`unsupported command ${rest[0]}`);
     const edit = { from, to, isInverted };
     if (kind !== "s") {
       edits.push({ ...edit, kind });
@@ -50,11 +54,19 @@ function editsOf(script: string, extended: boolean): Edit[] {
     if (delimiter === "" || delimiter === "\\") throw new UsageError("unmatched '/'");
     const escaped = delimiter.replace(/\W/g, "\\$&");
     const part = `((?:\\\\[\\s\\S]|[^\\\\${escaped}])*)${escaped}`;
-    const [, pattern, replacement, flags] = take(new RegExp(`^${escaped}${part}${part}([gpI]*)`)) ?? [];
-    if (pattern === undefined || replacement === undefined || flags === undefined) throw new UsageError("unmatched '/'");
+    const [, pattern, replacement, flags] =
+      take(new RegExp(`^${escaped}${part}${part}([gpI]*)`)) ?? [];
+    if (pattern === undefined || replacement === undefined || flags === undefined)
+      throw new UsageError("unmatched '/'");
     const options = `${flags.includes("g") ? "g" : ""}${flags.includes("I") ? "i" : ""}`;
     const plain = pattern.replaceAll(`\\${delimiter}`, () => delimiter);
-    edits.push({ ...edit, kind, pattern: parsePattern(plain, extended, options), replacement, prints: flags.includes("p") });
+    edits.push({
+      ...edit,
+      kind,
+      pattern: parsePattern(plain, extended, options),
+      replacement,
+      prints: flags.includes("p"),
+    });
   }
   return edits;
 }
@@ -84,7 +96,10 @@ function edited(text: string, edits: readonly Edit[], isQuiet: boolean): string 
       const isEnd = at === lines.length - 1;
       let applies = from === undefined || inside.has(edit) || isAt(from, line, at + 1, isEnd);
       if (to !== undefined && applies) {
-        if (inside.has(edit) ? isAt(to, line, at + 1, isEnd) : typeof to === "number" && to <= at + 1) inside.delete(edit);
+        if (
+          inside.has(edit) ? isAt(to, line, at + 1, isEnd) : typeof to === "number" && to <= at + 1
+        )
+          inside.delete(edit);
         else inside.add(edit);
       }
       if (edit.isInverted) applies = !applies;
@@ -122,7 +137,8 @@ export const sed: Program = {
     const edits = editsOf(scripts.join("\n"), flags.has("E") || flags.has("r"));
     const { files } = process.system;
     const change = (text: string) => edited(text, edits, flags.has("n"));
-    if (names.length === 0) process.output.write(change(await process.unlessKilled(process.input.all())));
+    if (names.length === 0)
+      process.output.write(change(await process.unlessKilled(process.input.all())));
     for (const name of names) {
       const text = change(process.read(name));
       if (flags.has("i")) files.write(process.path(name), text);

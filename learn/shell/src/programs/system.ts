@@ -8,7 +8,8 @@ function durationOf(text: string): number {
   const [, number, unit = ""] = /^(\d*\.?\d+)([smhd]?)$/.exec(text) ?? [];
   if (text === "infinity" || text === "inf") return Number.POSITIVE_INFINITY;
   const unitMs = UNITS[unit];
-  if (number === undefined || unitMs === undefined) throw new UsageError(`invalid number '${text}'`);
+  if (number === undefined || unitMs === undefined)
+    throw new UsageError(`invalid number '${text}'`);
   return Number(number) * unitMs;
 }
 
@@ -19,7 +20,11 @@ const sleep: Program = {
   names: ["sleep"],
   async run(process) {
     if (process.args.length === 0) throw new UsageError("missing operand");
-    for (let leftMs = process.args.reduce((sum, text) => sum + durationOf(text), 0); leftMs > 0; leftMs -= MAX_TIMER_MS)
+    for (
+      let leftMs = process.args.reduce((sum, text) => sum + durationOf(text), 0);
+      leftMs > 0;
+      leftMs -= MAX_TIMER_MS
+    )
       await process.sleep(Math.min(leftMs, MAX_TIMER_MS));
     return 0;
   },
@@ -47,7 +52,8 @@ const env: Program = {
     }
     const first = args.findIndex((arg) => !arg.includes("="));
     const changed = new Map(variables);
-    for (const arg of first < 0 ? args : args.slice(0, first)) changed.set(beforeFirst(arg, "="), arg.slice(arg.indexOf("=") + 1));
+    for (const arg of first < 0 ? args : args.slice(0, first))
+      changed.set(beforeFirst(arg, "="), arg.slice(arg.indexOf("=") + 1));
     if (first < 0) {
       for (const [name, value] of changed) output.write(`${name}=${value}\n`);
       return 0;
@@ -67,7 +73,9 @@ const xargs: Program = {
     const input = (await process.unlessKilled(process.input.all())).split(/\s+/).filter(Boolean);
     let code = 0;
     for (const more of one ? input.map((word) => [word]) : [input]) {
-      const result = await process.runChild(process.child([...(words.length === 0 ? ["echo"] : words), ...more]));
+      const result = await process.runChild(
+        process.child([...(words.length === 0 ? ["echo"] : words), ...more]),
+      );
       if (result === NOT_FOUND) return result;
       if (result !== 0) code = 123;
     }
@@ -80,7 +88,8 @@ const date: Program = {
   run(process) {
     const { given, rest } = parseOptions(process, "uIR");
     const now = new Date(process.system.clock.now());
-    const named = (part: "weekday" | "month", length: "short" | "long") => now.toLocaleString("en", { [part]: length, timeZone: "UTC" });
+    const named = (part: "weekday" | "month", length: "short" | "long") =>
+      now.toLocaleString("en", { [part]: length, timeZone: "UTC" });
     const two = (number: number) => String(number).padStart(2, "0");
     const parts: Record<string, () => string> = {
       Y: () => String(now.getUTCFullYear()),
@@ -104,7 +113,9 @@ const date: Program = {
     };
     const standard = given.has("I") ? "+%F" : "+%a %b %e %T %Z %Y";
     const format = rest.find((word) => word.startsWith("+")) ?? standard;
-    process.output.write(`${format.slice(1).replace(/%(.)/g, (all, letter: string) => parts[letter]?.() ?? all)}\n`);
+    process.output.write(
+      `${format.slice(1).replace(/%(.)/g, (all, letter: string) => parts[letter]?.() ?? all)}\n`,
+    );
     return 0;
   },
 };
@@ -113,7 +124,8 @@ const ps: Program = {
   names: ["ps"],
   run({ system, output }) {
     output.write("PID   USER     TIME  COMMAND\n");
-    for (const [number, { words }] of system.processes) output.write(`${String(number).padStart(5)} root      0:00 ${words.join(" ")}\n`);
+    for (const [number, { words }] of system.processes)
+      output.write(`${String(number).padStart(5)} root      0:00 ${words.join(" ")}\n`);
     return 0;
   },
 };
@@ -124,7 +136,9 @@ const kill: Program = {
     const [first = ""] = args;
     const isNamed = /^-\w/.test(first);
     const name = isNamed ? first.slice(1).replace(/^SIG/, "") : "TERM";
-    const signal = Object.entries(SIGNALS).find(([each, number]) => each === name || String(number) === name)?.[0] as Signal | undefined;
+    const signal = Object.entries(SIGNALS).find(
+      ([each, number]) => each === name || String(number) === name,
+    )?.[0] as Signal | undefined;
     if (signal === undefined && name !== "0") throw new UsageError(`bad signal name '${name}'`);
     let code = 0;
     for (const number of isNamed ? args.slice(1) : args) {
@@ -151,7 +165,9 @@ const uname: Program = {
   run(process) {
     const { given } = parseOptions(process, "asnrm");
     const parts = { s: "Linux", n: process.system.hostname, r: "6.1", m: "x86_64" };
-    const requested = Object.entries(parts).filter(([flag]) => given.has("a") || given.has(flag) || (given.size === 0 && flag === "s"));
+    const requested = Object.entries(parts).filter(
+      ([flag]) => given.has("a") || given.has(flag) || (given.size === 0 && flag === "s"),
+    );
     process.output.write(`${requested.map(([, text]) => text).join(" ")}\n`);
     return 0;
   },
@@ -173,7 +189,9 @@ const names: Program = {
     const parts = trimmed.split("/").slice(0, -1);
     const last = afterLast(trimmed, "/");
     const dir = parts.join("/") || (path.startsWith("/") ? "/" : ".");
-    output.write(`${words[0] === "dirname" ? dir : last.endsWith(suffix) ? last.slice(0, last.length - suffix.length) : last}\n`);
+    output.write(
+      `${words[0] === "dirname" ? dir : last.endsWith(suffix) ? last.slice(0, last.length - suffix.length) : last}\n`,
+    );
     return 0;
   },
 };

@@ -3,7 +3,10 @@ import type { Process, Program } from "../process.ts";
 import { parseOptions, UsageError } from "./options.ts";
 import { parsePattern } from "./pattern.ts";
 
-/** Returns the concatenated files, or stdin if there are none. @throws FileError */
+/**
+ * Returns the concatenated files, or stdin if there are none.
+ * @throws FileError
+ */
 async function textOf(process: Process, names: readonly string[]): Promise<string> {
   let text = "";
   for (const name of names.length === 0 ? ["-"] : names)
@@ -11,11 +14,16 @@ async function textOf(process: Process, names: readonly string[]): Promise<strin
   return text;
 }
 
-const linesOf = (text: string): string[] => (text === "" ? [] : text.replace(/\n$/, "").split("\n"));
+const linesOf = (text: string): string[] =>
+  text === "" ? [] : text.replace(/\n$/, "").split("\n");
 const joined = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
 
 /** Defines a program that transforms the lines of stdin or of files. */
-const filter = (name: string, optstring: string, change: (lines: string[], options: ReadonlyMap<string, string>) => string[]): Program => ({
+const filter = (
+  name: string,
+  optstring: string,
+  change: (lines: string[], options: ReadonlyMap<string, string>) => string[],
+): Program => ({
   names: [name],
   async run(process) {
     const { given, rest } = parseOptions(process, optstring);
@@ -39,8 +47,17 @@ const cat: Program = {
   },
 };
 
-const ESCAPES: Record<string, string> = { n: "\n", t: "\t", r: "\r", "\\": "\\", e: "\x1b", a: "\x07", "0": "\0" };
-const unescaped = (text: string): string => text.replace(/\\([ntre\\a0])/g, (all, letter: string) => ESCAPES[letter] ?? all);
+const ESCAPES: Record<string, string> = {
+  n: "\n",
+  t: "\t",
+  r: "\r",
+  "\\": "\\",
+  e: "\x1b",
+  a: "\x07",
+  "0": "\0",
+};
+const unescaped = (text: string): string =>
+  text.replace(/\\([ntre\\a0])/g, (all, letter: string) => ESCAPES[letter] ?? all);
 
 const echo: Program = {
   names: ["echo"],
@@ -48,7 +65,9 @@ const echo: Program = {
     const words = args.findIndex((arg) => !/^-[neE]+$/.test(arg));
     const flags = (words < 0 ? args : args.slice(0, words)).join("");
     const text = (words < 0 ? [] : args.slice(words)).join(" ");
-    output.write((flags.includes("e") ? unescaped(text) : text) + (flags.includes("n") ? "" : "\n"));
+    output.write(
+      (flags.includes("e") ? unescaped(text) : text) + (flags.includes("n") ? "" : "\n"),
+    );
     return 0;
   },
 };
@@ -63,13 +82,21 @@ const printf: Program = {
     // The format is reused for as long as it consumes values.
     do {
       unused = rest.length;
-      const text = unescaped(format).replace(/%%|%(-?)(0?)(\d*)(?:\.(\d+))?([sdixcbq])/g, (all, left, zero, width, digits, kind) => {
-        if (all === "%%") return "%";
-        if (Number(width) > MAX_WIDTH) throw new UsageError(`invalid format '${all}'`);
-        const value = rest.shift() ?? (kind === "d" || kind === "i" ? "0" : "");
-        const shown = kind === "b" ? unescaped(value) : kind === "x" ? Number(value).toString(16) : value.slice(0, digits ?? undefined);
-        return left ? shown.padEnd(Number(width)) : shown.padStart(Number(width), zero || " ");
-      });
+      const text = unescaped(format).replace(
+        /%%|%(-?)(0?)(\d*)(?:\.(\d+))?([sdixcbq])/g,
+        (all, left, zero, width, digits, kind) => {
+          if (all === "%%") return "%";
+          if (Number(width) > MAX_WIDTH) throw new UsageError(`invalid format '${all}'`);
+          const value = rest.shift() ?? (kind === "d" || kind === "i" ? "0" : "");
+          const shown =
+            kind === "b"
+              ? unescaped(value)
+              : kind === "x"
+                ? Number(value).toString(16)
+                : value.slice(0, digits ?? undefined);
+          return left ? shown.padEnd(Number(width)) : shown.padStart(Number(width), zero || " ");
+        },
+      );
       output.write(text);
     } while (rest.length > 0 && rest.length < unused);
     return 0;
@@ -77,7 +104,8 @@ const printf: Program = {
 };
 
 /** Reads "-5" as "-n 5". */
-const withCount = (process: Process): Process["args"] => process.args.map((arg) => arg.replace(/^-(\d+)$/, "-n$1"));
+const withCount = (process: Process): Process["args"] =>
+  process.args.map((arg) => arg.replace(/^-(\d+)$/, "-n$1"));
 
 const head: Program = {
   names: ["head"],
@@ -112,8 +140,12 @@ const tail: Program = {
     const count = given.get("n") ?? "10";
     let text = await textOf(process, rest);
     const lines = linesOf(text);
-    const from = count.startsWith("+") ? Number(count) - 1 : Math.max(0, lines.length - Math.abs(Number(count)));
-    process.output.write(given.has("c") ? text.slice(-Number(given.get("c"))) : joined(lines.slice(from)));
+    const from = count.startsWith("+")
+      ? Number(count) - 1
+      : Math.max(0, lines.length - Math.abs(Number(count)));
+    process.output.write(
+      given.has("c") ? text.slice(-Number(given.get("c"))) : joined(lines.slice(from)),
+    );
     while (given.has("f") || given.has("F")) {
       await process.sleep(POLL_INTERVAL_MS);
       if (rest.length === 0) continue;
@@ -128,7 +160,9 @@ const tail: Program = {
 /** Returns a file's path, or the paths of all files below a directory. */
 function filesBelow(process: Process, name: string): string[] {
   const found = process.system.files.find(process.path(name));
-  return found instanceof Directory ? [...found.entries.keys()].sort().flatMap((each) => filesBelow(process, `${name}/${each}`)) : [name];
+  return found instanceof Directory
+    ? [...found.entries.keys()].sort().flatMap((each) => filesBelow(process, `${name}/${each}`))
+    : [name];
 }
 
 const grep: Program = {
@@ -136,14 +170,21 @@ const grep: Program = {
   async run(process) {
     const { given, all, rest } = parseOptions(process, "EFaivcnoqswxrhHlm:e:A:B:");
     const [first, ...roots] = given.has("e") ? [all("e").join("\n"), ...rest] : rest;
-    const names = given.has("r") ? (roots.length > 0 ? roots : ["."]).flatMap((name) => filesBelow(process, name)) : roots;
+    const names = given.has("r")
+      ? (roots.length > 0 ? roots : ["."]).flatMap((name) => filesBelow(process, name))
+      : roots;
     if (first === undefined) throw new UsageError("usage: grep [-EFivcnoqswxlm] PATTERN [FILE]...");
     const isFixed = given.has("F") || process.words[0] === "fgrep";
     const isExtended = given.has("E") || process.words[0] === "egrep";
-    const sourceOf = (text: string) => parsePattern(isFixed ? text.replace(/[\\^$.*[\]]/g, "\\$&") : text, isExtended).source;
+    const sourceOf = (text: string) =>
+      parsePattern(isFixed ? text.replace(/[\\^$.*[\]]/g, "\\$&") : text, isExtended).source;
     // Each line is a pattern of its own.
     const inner = first.split("\n").map(sourceOf).join("|");
-    const source = given.has("w") ? `\\b(?:${inner})\\b` : given.has("x") ? `^(?:${inner})$` : inner;
+    const source = given.has("w")
+      ? `\\b(?:${inner})\\b`
+      : given.has("x")
+        ? `^(?:${inner})$`
+        : inner;
     const pattern = new RegExp(source, given.has("i") ? "gi" : "g");
     const max = Number(given.get("m") ?? Number.POSITIVE_INFINITY);
     const before = Number(given.get("B") ?? 0);
@@ -170,14 +211,19 @@ interface Search {
 }
 
 /** Prints the lines that match as they arrive. Returns their number. */
-async function search({ process, given, pattern, max, before, after, prefix }: Search, name: string): Promise<number> {
+async function search(
+  { process, given, pattern, max, before, after, prefix }: Search,
+  name: string,
+): Promise<number> {
   const file = name === "-" ? undefined : linesOf(await textOf(process, [name]));
   const isQuiet = given.has("q") || given.has("c") || given.has("l");
   const recent: string[] = [];
   let count = 0;
   let more = 0;
   for (let at = 1; count < max || more > 0; at++) {
-    const line = file ? file.shift() : (await process.unlessKilled(process.input.line()))?.replace(/\n$/, "");
+    const line = file
+      ? file.shift()
+      : (await process.unlessKilled(process.input.line()))?.replace(/\n$/, "");
     if (line === undefined) break;
     const matches = line.match(pattern);
     const isSelected = (matches !== null) !== given.has("v") && count < max;
@@ -204,9 +250,17 @@ const wc: Program = {
   async run(process) {
     const { given, rest } = parseOptions(process, "lwc");
     const text = await textOf(process, rest);
-    const counts = { l: text.split("\n").length - 1, w: text.match(/\S+/g)?.length ?? 0, c: Buffer.byteLength(text) };
-    const requested = Object.entries(counts).filter(([letter]) => given.size === 0 || given.has(letter));
-    const shown = requested.map(([, count]) => (requested.length === 1 ? String(count) : String(count).padStart(9))).join(" ");
+    const counts = {
+      l: text.split("\n").length - 1,
+      w: text.match(/\S+/g)?.length ?? 0,
+      c: Buffer.byteLength(text),
+    };
+    const requested = Object.entries(counts).filter(
+      ([letter]) => given.size === 0 || given.has(letter),
+    );
+    const shown = requested
+      .map(([, count]) => (requested.length === 1 ? String(count) : String(count).padStart(9)))
+      .join(" ");
     process.output.write(`${shown}${rest.length > 0 ? ` ${rest.join(" ")}` : ""}\n`);
     return 0;
   },
@@ -215,11 +269,16 @@ const wc: Program = {
 const sort = filter("sort", "runk:t:", (lines, options) => {
   const separator = options.get("t");
   const column = Number.parseInt(options.get("k") ?? "0", 10);
-  const key = (line: string) => (column === 0 ? line : ((separator ? line.split(separator) : line.trim().split(/\s+/))[column - 1] ?? ""));
+  const key = (line: string) =>
+    column === 0
+      ? line
+      : ((separator ? line.split(separator) : line.trim().split(/\s+/))[column - 1] ?? "");
   const compare = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0);
   const isNumeric = options.has("n") || /n/.test(options.get("k") ?? "");
   const number = (line: string) => Number.parseFloat(key(line)) || 0;
-  const sorted = lines.sort((a, b) => (isNumeric ? number(a) - number(b) : compare(key(a), key(b))) || compare(a, b));
+  const sorted = lines.sort(
+    (a, b) => (isNumeric ? number(a) - number(b) : compare(key(a), key(b))) || compare(a, b),
+  );
   const result = options.has("u")
     ? sorted.filter((line, at) => {
         const previous = sorted[at - 1];
@@ -236,8 +295,11 @@ const uniq = filter("uniq", "cdu", (lines, options) => {
     if (last?.line === line) last.count++;
     else groups.push({ line, count: 1 });
   }
-  const isShown = ({ count }: { count: number }) => (options.has("d") ? count > 1 : options.has("u") ? count === 1 : true);
-  return groups.filter(isShown).map(({ line, count }) => (options.has("c") ? `${String(count).padStart(7)} ${line}` : line));
+  const isShown = ({ count }: { count: number }) =>
+    options.has("d") ? count > 1 : options.has("u") ? count === 1 : true;
+  return groups
+    .filter(isShown)
+    .map(({ line, count }) => (options.has("c") ? `${String(count).padStart(7)} ${line}` : line));
 });
 
 const cut = filter("cut", "d:f:c:s", (lines, options) => {
@@ -249,7 +311,9 @@ const cut = filter("cut", "d:f:c:s", (lines, options) => {
   return lines.map((line) => {
     const fields = line.split(separator);
     if (fields.length === 1 && separator !== "") return line;
-    return fields.filter((_, at) => ranges.some(([from, to]) => from <= at + 1 && at + 1 <= to)).join(separator);
+    return fields
+      .filter((_, at) => ranges.some(([from, to]) => from <= at + 1 && at + 1 <= to))
+      .join(separator);
   });
 });
 
@@ -257,7 +321,8 @@ const tr: Program = {
   names: ["tr"],
   async run(process) {
     const { given, rest } = parseOptions(process, "ds");
-    const set = (text = "") => unescaped(text).replace(/(.)-(.)/g, (_, from: string, to: string) => range(from, to));
+    const set = (text = "") =>
+      unescaped(text).replace(/(.)-(.)/g, (_, from: string, to: string) => range(from, to));
     const from = set(rest[0]);
     const to = set(rest[1]);
     const text = await textOf(process, []);
@@ -267,7 +332,11 @@ const tr: Program = {
     };
     const changed = [...text].map(change).join("");
     process.output.write(
-      given.has("s") ? changed.replace(/(.)\1+/gs, (all, char: string) => ((to || from).includes(char) ? char : all)) : changed,
+      given.has("s")
+        ? changed.replace(/(.)\1+/gs, (all, char: string) =>
+            (to || from).includes(char) ? char : all,
+          )
+        : changed,
     );
     return 0;
   },
@@ -275,7 +344,10 @@ const tr: Program = {
 
 const range = (from: string, to: string): string =>
   String.fromCharCode(
-    ...Array.from({ length: Math.max(0, to.charCodeAt(0) - from.charCodeAt(0) + 1) }, (_, at) => from.charCodeAt(0) + at),
+    ...Array.from(
+      { length: Math.max(0, to.charCodeAt(0) - from.charCodeAt(0) + 1) },
+      (_, at) => from.charCodeAt(0) + at,
+    ),
   );
 
 const tee: Program = {
@@ -301,11 +373,23 @@ const seq: Program = {
   names: ["seq"],
   run({ args, output }) {
     const numbers = args.map(Number);
-    const [first, step, last] = numbers.length === 3 ? numbers : numbers.length === 2 ? [numbers[0], 1, numbers[1]] : [1, 1, numbers[0]];
+    const [first, step, last] =
+      numbers.length === 3
+        ? numbers
+        : numbers.length === 2
+          ? [numbers[0], 1, numbers[1]]
+          : [1, 1, numbers[0]];
     if (first === undefined || last === undefined) return 0;
-    if (step === 0 || !numbers.every(Number.isFinite)) throw new UsageError(`invalid number in '${args.join(" ")}'`);
-    if ((last - first) / step > MAX_SEQUENCE) throw new UsageError(`can't print more than ${MAX_SEQUENCE} numbers`);
-    for (let at = first, left = MAX_SEQUENCE; left-- >= 0 && (step > 0 ? at <= last : at >= last); at += step) output.write(`${at}\n`);
+    if (step === 0 || !numbers.every(Number.isFinite))
+      throw new UsageError(`invalid number in '${args.join(" ")}'`);
+    if ((last - first) / step > MAX_SEQUENCE)
+      throw new UsageError(`can't print more than ${MAX_SEQUENCE} numbers`);
+    for (
+      let at = first, left = MAX_SEQUENCE;
+      left-- >= 0 && (step > 0 ? at <= last : at >= last);
+      at += step
+    )
+      output.write(`${at}\n`);
     return 0;
   },
 };
@@ -315,7 +399,8 @@ const base64: Program = {
   async run(process) {
     const { given, rest } = parseOptions(process, "dDw:");
     const text = await textOf(process, rest);
-    if (given.has("d") || given.has("D")) process.output.write(Buffer.from(text, "base64").toString());
+    if (given.has("d") || given.has("D"))
+      process.output.write(Buffer.from(text, "base64").toString());
     else
       process.output.write(
         `${Buffer.from(text)
@@ -326,4 +411,6 @@ const base64: Program = {
   },
 };
 
-export const TEXT_PROGRAMS: readonly Program[] = [...[cat, echo, printf, head, tail, grep, wc, sort, uniq, cut, tr, tee, seq, base64]];
+export const TEXT_PROGRAMS: readonly Program[] = [
+  ...[cat, echo, printf, head, tail, grep, wc, sort, uniq, cut, tr, tee, seq, base64],
+];

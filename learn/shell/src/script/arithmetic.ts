@@ -1,7 +1,14 @@
 import { ScriptError } from "./syntax.ts";
 
 /** Operators, from lowest to highest precedence. */
-const LEVELS: readonly (readonly string[])[] = [["||"], ["&&"], ["==", "!="], ["<=", ">=", "<", ">"], ["+", "-"], ["*", "/", "%"]];
+const LEVELS: readonly (readonly string[])[] = [
+  ["||"],
+  ["&&"],
+  ["==", "!="],
+  ["<=", ">=", "<", ">"],
+  ["+", "-"],
+  ["*", "/", "%"],
+];
 
 const OPERATIONS: Record<string, (a: number, b: number) => number | boolean> = {
   "||": (a, b) => a !== 0 || b !== 0,
@@ -19,7 +26,11 @@ const OPERATIONS: Record<string, (a: number, b: number) => number | boolean> = {
   "%": (a, b) => a % b,
 };
 
-/** Evaluates an arithmetic expansion, $((…)). @param value returns a variable's value @throws ScriptError */
+/**
+ * Evaluates an arithmetic expansion, $((…)).
+ * @param value returns a variable's value
+ * @throws ScriptError
+ */
 export function compute(text: string, value: (name: string) => string | undefined): number {
   const tokens = text.match(/\d+|[A-Za-z_]\w*|\|\||&&|[=!<>]=|\S/g) ?? [];
   let at = 0;
@@ -42,10 +53,15 @@ export function compute(text: string, value: (name: string) => string | undefine
     const operators = LEVELS[depth];
     if (!operators) return parseUnary();
     let left = parseBinary(depth + 1);
-    for (let operator = tokens[at]; operator !== undefined && operators.includes(operator); operator = tokens[at]) {
+    for (
+      let operator = tokens[at];
+      operator !== undefined && operators.includes(operator);
+      operator = tokens[at]
+    ) {
       at++;
       const right = parseBinary(depth + 1);
-      if (right === 0 && (operator === "/" || operator === "%")) throw new ScriptError("divide by zero");
+      if (right === 0 && (operator === "/" || operator === "%"))
+        throw new ScriptError("divide by zero");
       left = Number(OPERATIONS[operator]!(left, right));
     }
     return left;

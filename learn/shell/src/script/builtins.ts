@@ -4,9 +4,14 @@ import { SIGNALS, type Streams } from "../process.ts";
 import { OPTIONS, takeOptions } from "./options.ts";
 import { ExitError, JumpError, type Session } from "./session.ts";
 
-type Builtin = (session: Session, args: readonly string[], streams: Streams) => number | Promise<number>;
+type Builtin = (
+  session: Session,
+  args: readonly string[],
+  streams: Streams,
+) => number | Promise<number>;
 
-const codeOf = (session: Session, text: string | undefined): number => (text === undefined ? session.status : Number(text) & 255);
+const codeOf = (session: Session, text: string | undefined): number =>
+  text === undefined ? session.status : Number(text) & 255;
 
 /** "TERM", "SIGTERM" and "15" are the same. */
 function signalOf(text: string): string {
@@ -49,7 +54,8 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
     return 0;
   },
   local(session, args) {
-    for (const arg of args) session.set(beforeFirst(arg, "="), arg.includes("=") ? arg.slice(arg.indexOf("=") + 1) : "");
+    for (const arg of args)
+      session.set(beforeFirst(arg, "="), arg.includes("=") ? arg.slice(arg.indexOf("=") + 1) : "");
     return 0;
   },
   unset({ variables, exported }, args) {
@@ -61,9 +67,12 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
   },
   set(session, args, { output }) {
     const { options, variables } = session;
-    if (args.length === 0) for (const [name, value] of [...variables].sort()) output.write(`${name}=${shellQuote(value)}\n`);
+    if (args.length === 0)
+      for (const [name, value] of [...variables].sort())
+        output.write(`${name}=${shellQuote(value)}\n`);
     else if (args.length === 1 && args[0] === "-o")
-      for (const option of OPTIONS) output.write(`${option.padEnd(15)} ${options.has(option) ? "on" : "off"}\n`);
+      for (const option of OPTIONS)
+        output.write(`${option.padEnd(15)} ${options.has(option) ? "on" : "off"}\n`);
     else session.args = takeOptions(options, args).rest ?? session.args;
     return 0;
   },
@@ -82,19 +91,31 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
   },
   trap(session, args, { output }) {
     const [command, ...signals] = args;
-    if (command === undefined) for (const [signal, text] of session.traps.commands) output.write(`trap -- '${text}' ${signal}\n`);
-    else for (const signal of signals) session.traps.set(signalOf(signal), command === "-" ? undefined : command);
+    if (command === undefined)
+      for (const [signal, text] of session.traps.commands)
+        output.write(`trap -- '${text}' ${signal}\n`);
+    else
+      for (const signal of signals)
+        session.traps.set(signalOf(signal), command === "-" ? undefined : command);
     return 0;
   },
   async wait(session, [number]) {
     const { jobs } = session;
-    const requested = number === undefined ? [...jobs.values()] : [jobs.get(Number(number)) ?? Promise.resolve(127)];
-    const code = await session.traps.waitFor(Promise.all(requested).then((codes) => codes.at(-1) ?? 0));
+    const requested =
+      number === undefined
+        ? [...jobs.values()]
+        : [jobs.get(Number(number)) ?? Promise.resolve(127)];
+    const code = await session.traps.waitFor(
+      Promise.all(requested).then((codes) => codes.at(-1) ?? 0),
+    );
     return number === undefined ? 0 : code;
   },
   eval: (session, args, streams) => session.runText(args.join(" "), streams),
   "."(session, [path = ""], streams) {
-    return session.runText(session.process.system.files.read(absolute(path, session.process.dir)), streams);
+    return session.runText(
+      session.process.system.files.read(absolute(path, session.process.dir)),
+      streams,
+    );
   },
   async exec(session, args, streams) {
     if (args.length === 0) {

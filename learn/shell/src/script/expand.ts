@@ -19,12 +19,16 @@ export interface Values {
 }
 
 /** A piece of an expanded word. "break" starts a new field. */
-type Piece = { readonly text: string; readonly quoted: boolean; readonly splits: boolean } | "break";
+type Piece =
+  | { readonly text: string; readonly quoted: boolean; readonly splits: boolean }
+  | "break";
 
 /** Expands words to a command's arguments, with field splitting and globbing. */
 export async function expandAll(words: readonly Word[], values: Values): Promise<string[]> {
   const result: string[] = [];
-  for (const word of words) for (const field of fieldsOf(await piecesOf(word, values))) result.push(...expandGlob(field, values));
+  for (const word of words)
+    for (const field of fieldsOf(await piecesOf(word, values)))
+      result.push(...expandGlob(field, values));
   return result;
 }
 
@@ -37,7 +41,9 @@ export async function expandOne(word: Word, values: Values): Promise<string> {
 /** Expands a word to a pattern, as for `case`. */
 export async function expandPattern(word: Word, values: Values): Promise<string> {
   const pieces = await piecesOf(word, values);
-  return pieces.map((piece) => (piece === "break" ? " " : piece.quoted ? escaped(piece.text) : piece.text)).join("");
+  return pieces
+    .map((piece) => (piece === "break" ? " " : piece.quoted ? escaped(piece.text) : piece.text))
+    .join("");
 }
 
 /** Converts a pattern such as "*.txt" to a regular expression. */
@@ -46,23 +52,34 @@ export function compileGlob(pattern: string, anchored = true): RegExp {
     if (literal !== undefined) return literal.replace(/\W/g, "\\$&");
     if (token === "*") return "[\\s\\S]*";
     if (token === "?") return "[\\s\\S]";
-    if (token.length > 1) return token.startsWith("[!") ? `[^${classOf(token.slice(2, -1))}]` : `[${classOf(token.slice(1, -1))}]`;
+    if (token.length > 1)
+      return token.startsWith("[!")
+        ? `[^${classOf(token.slice(2, -1))}]`
+        : `[${classOf(token.slice(1, -1))}]`;
     return token.replace(/[^\w\s]/g, "\\$&");
   });
   return new RegExp(anchored ? `^${source}$` : source);
 }
 
-/** Converts the inside of a bracket expression. As in other shells, a reversed range such as "z-a" matches nothing. */
+/**
+ * Converts the inside of a bracket expression. As in other shells, a reversed range such as "z-a"
+ * matches nothing.
+ */
 const classOf = (text: string): string =>
-  text.replace(/\\/g, "").replace(/([\s\S])-([\s\S])/g, (range, from: string, to: string) => (from <= to ? range : ""));
+  text
+    .replace(/\\/g, "")
+    .replace(/([\s\S])-([\s\S])/g, (range, from: string, to: string) => (from <= to ? range : ""));
 
 const escaped = (text: string): string => text.replace(/[\\*?[\]]/g, "\\$&");
 
 async function piecesOf(word: Word, values: Values): Promise<Piece[]> {
   const pieces: Piece[] = [];
   for (const part of word) {
-    const isHome = part === word[0] && part.kind === "text" && !part.quoted && /^~(\/|$)/.test(part.text);
-    const expanded = isHome ? { ...part, text: (values.get("HOME") ?? "~") + part.text.slice(1) } : part;
+    const isHome =
+      part === word[0] && part.kind === "text" && !part.quoted && /^~(\/|$)/.test(part.text);
+    const expanded = isHome
+      ? { ...part, text: (values.get("HOME") ?? "~") + part.text.slice(1) }
+      : part;
     pieces.push(...(await piecesOfPart(expanded, values)));
   }
   return pieces;
@@ -72,21 +89,30 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
   const { quoted } = part;
   const value = (text: string): Piece[] => [{ text, quoted, splits: !quoted }];
   if (part.kind === "text") return [{ text: part.text, quoted, splits: false }];
-  if (part.kind === "output") return value((await values.outputOf(part.script)).replace(/\n+$/, ""));
-  if (part.kind === "sum") return value(String(compute(await expandOne(part.text, values), (name) => values.get(name))));
+  if (part.kind === "output")
+    return value((await values.outputOf(part.script)).replace(/\n+$/, ""));
+  if (part.kind === "sum")
+    return value(String(compute(await expandOne(part.text, values), (name) => values.get(name))));
   if (part.name === "@" && quoted && part.operator === "")
-    return values.args.flatMap((text, at): Piece[] => [...(at > 0 ? (["break"] as const) : []), { text, quoted, splits: false }]);
+    return values.args.flatMap((text, at): Piece[] => [
+      ...(at > 0 ? (["break"] as const) : []),
+      { text, quoted, splits: false },
+    ]);
   const known = values.get(part.name);
   const { operator, other } = part;
   if (operator === "length") return value(String((known ?? "").length));
-  if (/^[#%]/.test(operator)) return value(trimmed(known ?? "", await expandPattern(other, values), operator));
+  if (/^[#%]/.test(operator))
+    return value(trimmed(known ?? "", await expandPattern(other, values), operator));
   const isSet = known !== undefined && (!operator.startsWith(":") || known !== "");
   const kind = operator.at(-1);
   // Quotes around the whole expansion also apply to the word after the operator.
   const alternative = quoted ? other.map((each) => ({ ...each, quoted })) : other;
   if (kind === "+") return isSet ? piecesOf(alternative, values) : [];
   if (isSet || kind === undefined) return known === undefined ? [] : value(known);
-  if (kind === "?") throw new ScriptError(`${part.name}: ${(await expandOne(other, values)) || "parameter not set"}`);
+  if (kind === "?")
+    throw new ScriptError(
+      `${part.name}: ${(await expandOne(other, values)) || "parameter not set"}`,
+    );
   if (kind === "=") values.set(part.name, await expandOne(other, values));
   return piecesOf(alternative, values);
 }
@@ -97,7 +123,9 @@ function trimmed(text: string, pattern: string, operator: string): string {
   const lengths = Array.from({ length: text.length + 1 }, (_, length) => length);
   if (operator.length > 1) lengths.reverse();
   const isPrefix = operator.startsWith("#");
-  const length = lengths.find((length) => matches.test(isPrefix ? text.slice(0, length) : text.slice(text.length - length)));
+  const length = lengths.find((length) =>
+    matches.test(isPrefix ? text.slice(0, length) : text.slice(text.length - length)),
+  );
   if (length === undefined) return text;
   return isPrefix ? text.slice(length) : text.slice(0, text.length - length);
 }
@@ -130,9 +158,17 @@ function fieldsOf(pieces: readonly Piece[]): Field[] {
 }
 
 /** A pattern that no file matches stays as it is. */
-function expandGlob({ text, pattern, hasPattern }: Field, { files, dir, options }: Values): string[] {
+function expandGlob(
+  { text, pattern, hasPattern }: Field,
+  { files, dir, options }: Values,
+): string[] {
   if (!hasPattern || options.has("noglob")) return [text];
-  const found = files.match(pattern.startsWith("/") ? pattern : `${escaped(absolute(dir))}/${pattern}`, (part) => compileGlob(part));
+  const found = files.match(
+    pattern.startsWith("/") ? pattern : `${escaped(absolute(dir))}/${pattern}`,
+    (part) => compileGlob(part),
+  );
   const start = absolute(dir) === "/" ? 1 : absolute(dir).length + 1;
-  return found.length === 0 ? [text] : found.map((path) => (pattern.startsWith("/") ? path : path.slice(start)));
+  return found.length === 0
+    ? [text]
+    : found.map((path) => (pattern.startsWith("/") ? path : path.slice(start)));
 }

@@ -1,12 +1,20 @@
 import { ScriptError } from "./syntax.ts";
 
 /** The options of a shell by their names, with the letters of those that have one. */
-const LETTERS = { allexport: "a", errexit: "e", noglob: "f", nounset: "u", pipefail: "", xtrace: "x" } as const;
+const LETTERS = {
+  allexport: "a",
+  errexit: "e",
+  noglob: "f",
+  nounset: "u",
+  pipefail: "",
+  xtrace: "x",
+} as const;
 export type Option = keyof typeof LETTERS;
 export const OPTIONS = Object.keys(LETTERS) as Option[];
 
 /** The value of $-. */
-export const formatOptionLetters = (options: ReadonlySet<Option>): string => [...options].map((option) => LETTERS[option]).join("");
+export const formatOptionLetters = (options: ReadonlySet<Option>): string =>
+  [...options].map((option) => LETTERS[option]).join("");
 
 /**
  * Parses leading options such as "-eu" and "+o pipefail", and sets or unsets them.
@@ -14,10 +22,18 @@ export const formatOptionLetters = (options: ReadonlySet<Option>): string => [..
  * @returns `rest`: the remaining arguments, or undefined if nothing follows, not even "--"
  * @throws ScriptError
  */
-export function takeOptions(options: Set<Option>, args: readonly string[], more = ""): { others: string; rest?: readonly string[] } {
+export function takeOptions(
+  options: Set<Option>,
+  args: readonly string[],
+  more = "",
+): { others: string; rest?: readonly string[] } {
   let others = "";
   let at = 0;
-  for (let arg = args[at]; arg !== undefined && /^[-+]./.test(arg) && arg !== "--"; arg = args[at]) {
+  for (
+    let arg = args[at];
+    arg !== undefined && /^[-+]./.test(arg) && arg !== "--";
+    arg = args[at]
+  ) {
     at++;
     const [sign = "", ...letters] = arg;
     for (const letter of letters) {
@@ -32,5 +48,7 @@ export function takeOptions(options: Set<Option>, args: readonly string[], more 
       else options.delete(option);
     }
   }
-  return at < args.length ? { others, rest: args.slice(args[at] === "--" ? at + 1 : at) } : { others };
+  return at < args.length
+    ? { others, rest: args.slice(args[at] === "--" ? at + 1 : at) }
+    : { others };
 }

@@ -1,8 +1,20 @@
 import { beforeFirst } from "@flotilla/base";
-import { type Command, type Part, type Pipeline, type Redirect, type Script, ScriptError, type Statement, type Word } from "./syntax.ts";
+import {
+  type Command,
+  type Part,
+  type Pipeline,
+  type Redirect,
+  type Script,
+  ScriptError,
+  type Statement,
+  type Word,
+} from "./syntax.ts";
 import { WordReader } from "./words.ts";
 
-/** Parses a POSIX shell script. @throws ScriptError */
+/**
+ * Parses a POSIX shell script.
+ * @throws ScriptError
+ */
 export const parseScript = (text: string): Script => commands(new WordReader(text, commands), "");
 
 function commands(reader: WordReader, end: string): Script {
@@ -40,7 +52,8 @@ class Parser {
     for (;;) {
       this.skipNewlines();
       const { reader } = this;
-      const isAtEnd = reader.at >= reader.text.length || reader.startsWith(")") || reader.startsWith(";;");
+      const isAtEnd =
+        reader.at >= reader.text.length || reader.startsWith(")") || reader.startsWith(";;");
       if (isAtEnd || RESERVED.some((word) => this.isAt(word))) return statements;
       statements.push(this.statement());
     }
@@ -48,14 +61,17 @@ class Parser {
 
   /** @throws ScriptError if a here-document is missing */
   finish(): void {
-    if (this.pendingHereDocuments.length > 0) throw new ScriptError("syntax error: the here-document isn't complete", true);
+    if (this.pendingHereDocuments.length > 0)
+      throw new ScriptError("syntax error: the here-document isn't complete", true);
   }
 
   unexpected(): ScriptError {
     const { text, at } = this.reader;
     const found = /^(\n|&&|\|\||;;|[^\s;&|()]+|.)/.exec(text.slice(at))?.[0];
     if (found === undefined) return new ScriptError("syntax error: unexpected end of file", true);
-    return new ScriptError(`syntax error: unexpected ${found === "\n" ? "newline" : JSON.stringify(found)}`);
+    return new ScriptError(
+      `syntax error: unexpected ${found === "\n" ? "newline" : JSON.stringify(found)}`,
+    );
   }
 
   private skipBlanks(): void {
@@ -74,10 +90,13 @@ class Parser {
         const line = reader.match(/[^\n]*\n?/y) ?? "";
         const text = withoutTabs ? line.replace(/^\t+/, "") : line;
         if (text.replace("\n", "") === end) break;
-        if (reader.at >= reader.text.length) throw new ScriptError("syntax error: the here-document isn't complete", true);
+        if (reader.at >= reader.text.length)
+          throw new ScriptError("syntax error: the here-document isn't complete", true);
         body += text;
       }
-      redirect.target = literal ? [{ kind: "text", quoted: true, text: body }] : new WordReader(body, commands).quoted(undefined);
+      redirect.target = literal
+        ? [{ kind: "text", quoted: true, text: body }]
+        : new WordReader(body, commands).quoted(undefined);
     }
     this.pendingHereDocuments = [];
   }
@@ -115,7 +134,11 @@ class Parser {
   private pipeline(): Pipeline {
     const negated = this.takeWord("!");
     const list = [this.command()];
-    for (this.skipBlanks(); this.reader.startsWith("|") && !this.reader.startsWith("||"); this.skipBlanks()) {
+    for (
+      this.skipBlanks();
+      this.reader.startsWith("|") && !this.reader.startsWith("||");
+      this.skipBlanks()
+    ) {
       this.reader.take("|");
       this.skipNewlines();
       list.push(this.command());
@@ -135,19 +158,31 @@ class Parser {
   private compound(): Command | undefined {
     const { reader } = this;
     const redirects: Redirect[] = [];
-    if (this.takeWord("{")) return { kind: "group", subshell: false, body: this.bodyUntil("}"), redirects };
+    if (this.takeWord("{"))
+      return { kind: "group", subshell: false, body: this.bodyUntil("}"), redirects };
     if (this.takeWord("if")) return this.condition();
     const loop = (["while", "until"] as const).find((word) => this.takeWord(word));
     if (loop) {
       const test = this.bodyUntil("do");
-      return { kind: "while", until: loop === "until", test, body: this.bodyUntil("done"), redirects };
+      return {
+        kind: "while",
+        until: loop === "until",
+        test,
+        body: this.bodyUntil("done"),
+        redirects,
+      };
     }
     if (this.takeWord("for")) return this.forLoop();
     if (this.takeWord("case")) return this.caseOf();
     const definition = reader.match(FUNCTION);
     if (definition) {
       this.skipNewlines();
-      return { kind: "function", name: beforeFirst(definition, "(").trimEnd(), body: this.command(), redirects };
+      return {
+        kind: "function",
+        name: beforeFirst(definition, "(").trimEnd(),
+        body: this.command(),
+        redirects,
+      };
     }
     if (!reader.take("(")) return undefined;
     const body = this.script();
@@ -245,10 +280,18 @@ class Parser {
       const end = target.map((part) => (part.kind === "text" ? part.text : "")).join("");
       const redirect = { from, kind: "<<" as const, target };
       redirects.push(redirect);
-      this.pendingHereDocuments.push({ redirect, end, literal: target.some(({ quoted }) => quoted), withoutTabs: operator === "<<-" });
+      this.pendingHereDocuments.push({
+        redirect,
+        end,
+        literal: target.some(({ quoted }) => quoted),
+        withoutTabs: operator === "<<-",
+      });
     } else if (operator.startsWith("&")) {
       const output: Part = { kind: "text", quoted: true, text: "1" };
-      redirects.push({ from: 1, kind: operator === "&>>" ? ">>" : ">", target }, { from: 2, kind: "&", target: [output] });
+      redirects.push(
+        { from: 1, kind: operator === "&>>" ? ">>" : ">", target },
+        { from: 2, kind: "&", target: [output] },
+      );
     } else redirects.push({ from, kind: operator.endsWith("&") ? "&" : (operator as ">"), target });
     return true;
   }
@@ -256,7 +299,8 @@ class Parser {
 
 /** "NAME=value" before the name of a command sets a variable. */
 function assignmentOf([first, ...rest]: Word): [string, Word] | undefined {
-  const name = first?.kind === "text" && !first.quoted ? ASSIGNMENT.exec(first.text)?.[1] : undefined;
+  const name =
+    first?.kind === "text" && !first.quoted ? ASSIGNMENT.exec(first.text)?.[1] : undefined;
   if (name === undefined || first?.kind !== "text") return undefined;
   const text = first.text.slice(name.length + 1);
   return [name, text === "" ? rest : [{ ...first, text }, ...rest]];

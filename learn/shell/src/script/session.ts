@@ -19,7 +19,9 @@ export class InterruptedError extends Error {
   override name = "InterruptedError";
 }
 
-/** Thrown by `break` and `continue` with the number of loops, and by `return` with the exit code. */
+/**
+ * Thrown by `break` and `continue` with the number of loops, and by `return` with the exit code.
+ */
 export class JumpError extends Error {
   override name = "JumpError";
   readonly kind: "break" | "continue" | "return";
@@ -47,10 +49,18 @@ export interface Session {
   get(name: string): string | undefined;
   set(name: string, value: string): void;
   runText(text: string, streams: Streams): Promise<number>;
-  runProgram(words: readonly string[], streams: Streams, more?: Map<string, string>, isLast?: boolean): Promise<number>;
+  runProgram(
+    words: readonly string[],
+    streams: Streams,
+    more?: Map<string, string>,
+    isLast?: boolean,
+  ): Promise<number>;
 }
 
-/** Returns the value of a variable, or of a parameter such as "1", "#" or "?". @throws ScriptError */
+/**
+ * Returns the value of a variable, or of a parameter such as "1", "#" or "?".
+ * @throws ScriptError
+ */
 export function getParameter(
   { process, name: scriptName, args, status, jobs, variables, options }: Session,
   name: string,
@@ -63,6 +73,7 @@ export function getParameter(
   if (name === "-") return formatOptionLetters(options);
   if (name === "@" || name === "*") return args.join(" ");
   const value = variables.get(name);
-  if (value === undefined && options.has("nounset")) throw new ScriptError(`${name}: parameter not set`);
+  if (value === undefined && options.has("nounset"))
+    throw new ScriptError(`${name}: parameter not set`);
   return value;
 }

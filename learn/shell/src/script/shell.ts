@@ -10,10 +10,16 @@ import { ExitError, getParameter, InterruptedError, JumpError, type Session } fr
 import { type Command, type Pipeline, type Script, ScriptError, type Statement } from "./syntax.ts";
 import { Traps } from "./traps.ts";
 
-/** The simulated time that one loop iteration takes. Without it, an infinite loop would freeze the playground. */
+/**
+ * The simulated time that one loop iteration takes. Without it, an infinite loop would freeze the
+ * playground.
+ */
 const ITERATION_MS = 1;
 
-/** Limits the nesting of functions, `eval` and `.`, and the number of processes, so that endless recursion can't freeze the playground. */
+/**
+ * Limits the nesting of functions, `eval` and `.`, and the number of processes, so that endless
+ * recursion can't freeze the playground.
+ */
 const MAX_DEPTH = 200;
 const MAX_PROCESSES = 500;
 
@@ -64,7 +70,10 @@ export class Shell implements Session, Values {
     return this.process.dir;
   }
 
-  /** Runs a script until its end or `exit`. Returns the exit code. @throws TerminatedError */
+  /**
+   * Runs a script until its end or `exit`. Returns the exit code.
+   * @throws TerminatedError
+   */
   async main(text: string): Promise<number> {
     let code: number;
     try {
@@ -91,7 +100,10 @@ export class Shell implements Session, Values {
     }
   }
 
-  /** Runs an interactive command line, which can be interrupted. @throws ExitError */
+  /**
+   * Runs an interactive command line, which can be interrupted.
+   * @throws ExitError
+   */
   async runLine(text: string, streams: Streams): Promise<void> {
     this.interruption = new AbortController();
     await this.runText(text, streams).catch((error) => {
@@ -118,17 +130,25 @@ export class Shell implements Session, Values {
   async outputOf(script: Script): Promise<string> {
     let text = "";
     const output: Output = { write: (more) => void (text += more) };
-    this.substitutionStatus = await this.fork({ ...this.streams, output }, (shell, streams) => shell.run(script, streams));
+    this.substitutionStatus = await this.fork({ ...this.streams, output }, (shell, streams) =>
+      shell.run(script, streams),
+    );
     return text;
   }
 
-  /** @param isTested whether the exit code is used as a condition, so that `set -e` doesn't apply */
+  /**
+   * @param isTested whether the exit code is used as a condition, so that `set -e` doesn't apply
+   */
   async run(script: Script, streams: Streams, isTested = false): Promise<number> {
     for (const statement of script) {
       if (statement.background) this.start(statement, streams);
       else await this.runStatement(statement, streams, isTested);
       if (this.interruption.signal.aborted) throw new InterruptedError();
-      for (let trap = this.traps.pending.shift(); trap !== undefined; trap = this.traps.pending.shift()) {
+      for (
+        let trap = this.traps.pending.shift();
+        trap !== undefined;
+        trap = this.traps.pending.shift()
+      ) {
         const { status } = this;
         await this.runText(trap, streams);
         this.status = status;
@@ -139,33 +159,56 @@ export class Shell implements Session, Values {
 
   private start(statement: Statement, streams: Streams): void {
     const quiet = { ...streams, input: Input.of("") };
-    const job = this.fork(quiet, (shell) => shell.run([{ ...statement, background: false }], quiet), false);
+    const job = this.fork(
+      quiet,
+      (shell) => shell.run([{ ...statement, background: false }], quiet),
+      false,
+    );
     this.jobs.set(this.process.system.processes.last, job);
     this.status = 0;
   }
 
-  private async runStatement({ parts }: Statement, streams: Streams, isTested: boolean): Promise<void> {
+  private async runStatement(
+    { parts }: Statement,
+    streams: Streams,
+    isTested: boolean,
+  ): Promise<void> {
     for (const [at, { after, pipeline }] of parts.entries()) {
       if ((after === "&&" && this.status !== 0) || (after === "||" && this.status === 0)) continue;
       const isLast = at === parts.length - 1;
-      this.status = await this.runPipeline(pipeline, streams, isTested || !isLast || pipeline.negated);
+      this.status = await this.runPipeline(
+        pipeline,
+        streams,
+        isTested || !isLast || pipeline.negated,
+      );
       if (pipeline.negated) this.status = this.status === 0 ? 1 : 0;
-      else if (this.status !== 0 && isLast && !isTested && this.options.has("errexit")) throw new ExitError(this.status);
+      else if (this.status !== 0 && isLast && !isTested && this.options.has("errexit"))
+        throw new ExitError(this.status);
     }
   }
 
-  private async runPipeline({ commands }: Pipeline, streams: Streams, isTested: boolean): Promise<number> {
+  private async runPipeline(
+    { commands }: Pipeline,
+    streams: Streams,
+    isTested: boolean,
+  ): Promise<number> {
     if (hasLength(commands, 1)) return this.runCommand(commands[0], streams, isTested);
     let { input } = streams;
     let stopWriter = () => {};
     const results: Promise<number>[] = [];
     for (const [at, command] of commands.entries()) {
       const pipe = new Queue<string>();
-      const output = at === commands.length - 1 ? streams.output : { write: (text: string) => pipe.push(text) };
+      const output =
+        at === commands.length - 1 ? streams.output : { write: (text: string) => pipe.push(text) };
       const stop = new AbortController();
       const stageStreams = { ...streams, input, output };
       const stopBefore = stopWriter;
-      const result = this.fork(stageStreams, (shell) => shell.runCommand(command, stageStreams, isTested), true, stop.signal);
+      const result = this.fork(
+        stageStreams,
+        (shell) => shell.runCommand(command, stageStreams, isTested),
+        true,
+        stop.signal,
+      );
       results.push(
         result.finally(() => {
           pipe.end();
@@ -179,7 +222,10 @@ export class Shell implements Session, Values {
     return (this.options.has("pipefail") && codes.findLast((code) => code !== 0)) || codes.at(-1)!;
   }
 
-  /** Runs `task` in a subshell. @param stop sends SIGPIPE to the subshell */
+  /**
+   * Runs `task` in a subshell.
+   * @param stop sends SIGPIPE to the subshell
+   */
   private async fork(
     streams: Streams,
     task: (shell: Shell, streams: Streams) => Promise<number>,
@@ -208,7 +254,11 @@ export class Shell implements Session, Values {
   }
 
   /** Runs a child process, which is killed if this shell is. */
-  private async runChild(child: Process, isForeground: boolean, task: () => number | Promise<number>): Promise<number> {
+  private async runChild(
+    child: Process,
+    isForeground: boolean,
+    task: () => number | Promise<number>,
+  ): Promise<number> {
     const { signal } = this.process;
     const stop = () => child.kill((signal.reason as TerminatedError).code);
     signal.addEventListener("abort", stop);
@@ -223,10 +273,14 @@ export class Shell implements Session, Values {
 
   private async runCommand(command: Command, streams: Streams, isTested: boolean): Promise<number> {
     if (this.depth >= MAX_DEPTH) throw new ScriptError("maximum recursion depth reached");
-    if (this.process.system.processes.size > MAX_PROCESSES) throw new ScriptError("can't fork: Resource temporarily unavailable");
+    if (this.process.system.processes.size > MAX_PROCESSES)
+      throw new ScriptError("can't fork: Resource temporarily unavailable");
     this.depth++;
     try {
-      const stageStreams = command.redirects.length === 0 ? streams : await applyRedirects(command.redirects, streams, this);
+      const stageStreams =
+        command.redirects.length === 0
+          ? streams
+          : await applyRedirects(command.redirects, streams, this);
       return await this.runPlain(command, stageStreams, isTested);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
@@ -243,17 +297,20 @@ export class Shell implements Session, Values {
       case "simple":
         return this.runSimple(command, streams, isTested);
       case "group":
-        if (command.subshell) return this.fork(streams, (shell) => shell.run(command.body, streams, isTested));
+        if (command.subshell)
+          return this.fork(streams, (shell) => shell.run(command.body, streams, isTested));
         return this.run(command.body, streams, isTested);
       case "function":
         this.functions.set(command.name, command.body);
         return 0;
       case "if":
         for (const { test, body } of command.cases)
-          if ((await this.run(test, streams, true)) === 0) return this.body(body, streams, isTested);
+          if ((await this.run(test, streams, true)) === 0)
+            return this.body(body, streams, isTested);
         return this.body(command.otherwise, streams, isTested);
       case "while": {
-        const next = async () => ((await this.run(command.test, streams, true)) === 0) !== command.until;
+        const next = async () =>
+          ((await this.run(command.test, streams, true)) === 0) !== command.until;
         return this.loop(next, command.body, streams, isTested);
       }
       case "for": {
@@ -269,7 +326,8 @@ export class Shell implements Session, Values {
         const word = await expandOne(command.word, this);
         for (const { patterns, body } of command.cases)
           for (const pattern of patterns)
-            if (compileGlob(await expandPattern(pattern, this)).test(word)) return this.body(body, streams, isTested);
+            if (compileGlob(await expandPattern(pattern, this)).test(word))
+              return this.body(body, streams, isTested);
         return 0;
       }
     }
@@ -280,14 +338,19 @@ export class Shell implements Session, Values {
     return this.run(script, streams, isTested);
   }
 
-  private async loop(next: () => Promise<boolean>, body: Script, streams: Streams, isTested: boolean): Promise<number> {
+  private async loop(
+    next: () => Promise<boolean>,
+    body: Script,
+    streams: Streams,
+    isTested: boolean,
+  ): Promise<number> {
     let status = 0;
     while (await next()) {
       try {
         status = await this.run(body, streams, isTested);
       } catch (error) {
         if (!(error instanceof JumpError) || error.kind === "return") throw error;
-        if (error.levels > 1) throw new JumpError(error.kind, error.levels - 1); // control flow, which has no cause
+        if (error.levels > 1) throw new JumpError(error.kind, error.levels - 1); // a jump has no cause
         status = 0;
         if (error.kind === "break") break;
       }
@@ -296,11 +359,16 @@ export class Shell implements Session, Values {
     return (this.status = status);
   }
 
-  private async runSimple(command: Extract<Command, { kind: "simple" }>, streams: Streams, isTested: boolean): Promise<number> {
+  private async runSimple(
+    command: Extract<Command, { kind: "simple" }>,
+    streams: Streams,
+    isTested: boolean,
+  ): Promise<number> {
     this.substitutionStatus = 0;
     const words = await expandAll(command.words, this);
     const assigned = new Map<string, string>();
-    for (const [name, value] of command.assignments) assigned.set(name, await expandOne(value, this));
+    for (const [name, value] of command.assignments)
+      assigned.set(name, await expandOne(value, this));
     const [name, ...args] = words;
     if (name === undefined) {
       for (const [variable, value] of assigned) this.set(variable, value);
@@ -318,7 +386,12 @@ export class Shell implements Session, Values {
     return this.runProgram(words, streams, assigned);
   }
 
-  private async call(body: Command, args: readonly string[], streams: Streams, isTested: boolean): Promise<number> {
+  private async call(
+    body: Command,
+    args: readonly string[],
+    streams: Streams,
+    isTested: boolean,
+  ): Promise<number> {
     const before = this.args;
     this.args = args;
     try {
@@ -332,7 +405,12 @@ export class Shell implements Session, Values {
   }
 
   /** @param isExec whether the program replaces this shell, as with `exec` */
-  async runProgram(words: readonly string[], streams: Streams, more = new Map<string, string>(), isExec = false): Promise<number> {
+  async runProgram(
+    words: readonly string[],
+    streams: Streams,
+    more = new Map<string, string>(),
+    isExec = false,
+  ): Promise<number> {
     const { system, dir } = this.process;
     const name = words[0]!;
     const program = system.program(name) ?? this.scriptFile(name);
@@ -366,7 +444,10 @@ export class Shell implements Session, Values {
   private scriptFile(name: string): { run(process: Process): Promise<number> } | undefined {
     const file = name.includes("/") ? this.files.find(absolute(name, this.dir)) : undefined;
     if (!file || !("text" in file)) return undefined;
-    return { run: (process) => new Shell(process, { name, args: process.args }, this.parse).main(file.text) };
+    return {
+      run: (process) =>
+        new Shell(process, { name, args: process.args }, this.parse).main(file.text),
+    };
   }
 }
 

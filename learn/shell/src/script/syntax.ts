@@ -2,7 +2,12 @@
 export type Part = { readonly quoted: boolean } & (
   | { readonly kind: "text"; readonly text: string }
   /** ${name}, or ${name:-other}, where `operator` is ":-" */
-  | { readonly kind: "variable"; readonly name: string; readonly operator: string; readonly other: Word }
+  | {
+      readonly kind: "variable";
+      readonly name: string;
+      readonly operator: string;
+      readonly other: Word;
+    }
   | { readonly kind: "output"; readonly script: Script }
   | { readonly kind: "sum"; readonly text: Word }
 );
@@ -17,11 +22,33 @@ export interface Redirect {
 }
 
 export type Command = { readonly redirects: readonly Redirect[] } & (
-  | { readonly kind: "simple"; readonly assignments: readonly (readonly [name: string, value: Word])[]; readonly words: readonly Word[] }
-  | { readonly kind: "if"; readonly cases: readonly { readonly test: Script; readonly body: Script }[]; readonly otherwise: Script }
-  | { readonly kind: "while"; readonly until: boolean; readonly test: Script; readonly body: Script }
-  | { readonly kind: "for"; readonly name: string; readonly words: readonly Word[] | undefined; readonly body: Script }
-  | { readonly kind: "case"; readonly word: Word; readonly cases: readonly { readonly patterns: readonly Word[]; readonly body: Script }[] }
+  | {
+      readonly kind: "simple";
+      readonly assignments: readonly (readonly [name: string, value: Word])[];
+      readonly words: readonly Word[];
+    }
+  | {
+      readonly kind: "if";
+      readonly cases: readonly { readonly test: Script; readonly body: Script }[];
+      readonly otherwise: Script;
+    }
+  | {
+      readonly kind: "while";
+      readonly until: boolean;
+      readonly test: Script;
+      readonly body: Script;
+    }
+  | {
+      readonly kind: "for";
+      readonly name: string;
+      readonly words: readonly Word[] | undefined;
+      readonly body: Script;
+    }
+  | {
+      readonly kind: "case";
+      readonly word: Word;
+      readonly cases: readonly { readonly patterns: readonly Word[]; readonly body: Script }[];
+    }
   | { readonly kind: "group"; readonly body: Script; readonly subshell: boolean }
   | { readonly kind: "function"; readonly name: string; readonly body: Command }
 );

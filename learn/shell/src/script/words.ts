@@ -42,11 +42,16 @@ export class WordReader {
   /** Reads up to a character for which `ends` is true. */
   private parts(ends: (char: string) => boolean): Part[] {
     const parts: Part[] = [];
-    for (let char = this.text[this.at]; char !== undefined && !ends(char); char = this.text[this.at]) {
+    for (
+      let char = this.text[this.at];
+      char !== undefined && !ends(char);
+      char = this.text[this.at]
+    ) {
       if (this.take("'")) parts.push({ kind: "text", quoted: true, text: this.until("'") });
       else if (this.take('"')) parts.push(...this.quoted('"'));
       else if (this.take("\\")) {
-        if (!this.take("\n")) parts.push({ kind: "text", quoted: true, text: this.text[this.at++] ?? "" });
+        if (!this.take("\n"))
+          parts.push({ kind: "text", quoted: true, text: this.text[this.at++] ?? "" });
       } else if (char === "$" || char === "`") parts.push(this.expansion(false));
       else parts.push({ kind: "text", quoted: false, text: this.text.charAt(this.at++) });
     }
@@ -61,7 +66,10 @@ export class WordReader {
     return text;
   }
 
-  /** Reads text in which only $, ` and \ have a meaning: a string in double quotes, or a here-document, which ends with the text. */
+  /**
+   * Reads text in which only $, ` and \ have a meaning: a string in double quotes, or a
+   * here-document, which ends with the text.
+   */
   quoted(end: string | undefined): Part[] {
     const parts: Part[] = [{ kind: "text", quoted: true, text: "" }];
     for (;;) {
@@ -74,8 +82,13 @@ export class WordReader {
         this.at++;
         return joined(parts);
       }
-      if (char === "\\" && /[$`"\\\n]/.test(this.text[this.at + 1] ?? "") && (end !== undefined || this.text[this.at + 1] !== '"')) {
-        if (this.text[this.at + 1] !== "\n") parts.push({ kind: "text", quoted: true, text: this.text.charAt(this.at + 1) });
+      if (
+        char === "\\" &&
+        /[$`"\\\n]/.test(this.text[this.at + 1] ?? "") &&
+        (end !== undefined || this.text[this.at + 1] !== '"')
+      ) {
+        if (this.text[this.at + 1] !== "\n")
+          parts.push({ kind: "text", quoted: true, text: this.text.charAt(this.at + 1) });
         this.at += 2;
       } else if (char === "$" || char === "`") parts.push(this.expansion(true));
       else {
@@ -88,7 +101,11 @@ export class WordReader {
   private expansion(quoted: boolean): Part {
     if (this.take("`")) {
       const script = this.until("`").replace(/\\([\\`$])/g, "$1");
-      return { kind: "output", quoted, script: this.commands(new WordReader(script, this.commands), "") };
+      return {
+        kind: "output",
+        quoted,
+        script: this.commands(new WordReader(script, this.commands), ""),
+      };
     }
     this.at++;
     if (this.take("((")) return { kind: "sum", quoted, text: this.arithmetic() };
@@ -104,13 +121,15 @@ export class WordReader {
   }
 
   private inBraces(quoted: boolean): Part {
-    const isLength = /^#[A-Za-z_@*0-9]/.test(this.text.slice(this.at, this.at + 2)) && this.take("#");
+    const isLength =
+      /^#[A-Za-z_@*0-9]/.test(this.text.slice(this.at, this.at + 2)) && this.take("#");
     const name = this.match(NAME);
     if (name === undefined) throw new ScriptError("syntax error: bad substitution");
     const operator = isLength ? "length" : (this.match(OPERATOR) ?? "");
     const other = this.parts((char) => char === "}");
     if (!this.take("}")) throw new ScriptError('syntax error: missing "}"', true);
-    if (operator === "" && other.length > 0) throw new ScriptError("syntax error: bad substitution");
+    if (operator === "" && other.length > 0)
+      throw new ScriptError("syntax error: bad substitution");
     return { kind: "variable", quoted, name, operator, other };
   }
 

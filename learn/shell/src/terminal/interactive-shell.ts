@@ -88,7 +88,11 @@ export class InteractiveShell {
     this.foreground = foreground;
     const { process } = shell;
     try {
-      await shell.runLine(text, { input: new Input(foreground), output: tracked(process.output), errors: tracked(process.errors) });
+      await shell.runLine(text, {
+        input: new Input(foreground),
+        output: tracked(process.output),
+        errors: tracked(process.errors),
+      });
     } catch (error) {
       if (error instanceof ExitError || error instanceof TerminatedError) return onExit(error.code);
       shell.status = process.fail(error);

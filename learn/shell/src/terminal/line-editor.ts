@@ -39,7 +39,8 @@ export class LineEditor {
       if (this.history.length > MAX_HISTORY) this.history.shift();
       return line;
     }
-    if (key === "\x7f" || key === "\b") this.replace(line.slice(0, Math.max(0, at - 1)) + line.slice(at), Math.max(0, at - 1));
+    if (key === "\x7f" || key === "\b")
+      this.replace(line.slice(0, Math.max(0, at - 1)) + line.slice(at), Math.max(0, at - 1));
     else if (key === "\x1b[3~") this.replace(line.slice(0, at) + line.slice(at + 1), at);
     else if (key === "\x1b[D") this.replace(line, Math.max(0, at - 1));
     else if (key === "\x1b[C") this.replace(line, Math.min(line.length, at + 1));
@@ -48,7 +49,8 @@ export class LineEditor {
     else if (key === "\x01" || key === "\x1b[H") this.replace(line, 0);
     else if (key === "\x05" || key === "\x1b[F") this.replace(line);
     else if (key === "\x15") this.replace(line.slice(at), 0);
-    else if (key >= " " && !key.startsWith("\x1b")) this.replace(line.slice(0, at) + key + line.slice(at), at + key.length);
+    else if (key >= " " && !key.startsWith("\x1b"))
+      this.replace(line.slice(0, at) + key + line.slice(at), at + key.length);
     return undefined;
   }
 
@@ -68,7 +70,8 @@ export class LineEditor {
       // A terminal leaves the cursor in the last column until another character follows.
       const wrap = line.length > same && this.positionOf(line.length).column === 0 ? "\r\n" : "";
       const erase = same < this.line.length ? "\x1b[J" : "";
-      text = this.move(this.at, same) + line.slice(same) + wrap + erase + this.move(line.length, at);
+      text =
+        this.move(this.at, same) + line.slice(same) + wrap + erase + this.move(line.length, at);
     }
     this.line = line;
     this.at = at;
@@ -84,10 +87,12 @@ export class LineEditor {
   private move(fromIndex: number, toIndex: number): string {
     const from = this.positionOf(fromIndex);
     const to = this.positionOf(toIndex);
-    const step = (by: number, forward: string, back: string) => (by === 0 ? "" : `\x1b[${Math.abs(by)}${by > 0 ? forward : back}`);
+    const step = (by: number, forward: string, back: string) =>
+      by === 0 ? "" : `\x1b[${Math.abs(by)}${by > 0 ? forward : back}`;
     return step(to.row - from.row, "B", "A") + step(to.column - from.column, "C", "D");
   }
 }
 
 /** Splits what a terminal sends into keys: escape sequences and single characters. */
-export const splitKeys = (typed: string): string[] => typed.match(/\x1b\[[\d;]*[A-Za-z~]|\x1b.|[^\x00-\x1f\x7f\x1b]+|[\s\S]/g) ?? [];
+export const splitKeys = (typed: string): string[] =>
+  typed.match(/\x1b\[[\d;]*[A-Za-z~]|\x1b.|[^\x00-\x1f\x7f\x1b]+|[\s\S]/g) ?? [];

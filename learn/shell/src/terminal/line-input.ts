@@ -1,8 +1,9 @@
 import { Queue } from "@flotilla/base";
 
 /**
- * The terminal's line discipline: programs read whole lines, which are echoed as they are typed, or single keys in raw mode. Nothing is
- * echoed until a program reads, because type-ahead belongs to the next command and would be mixed into this one's output.
+ * The terminal's line discipline: programs read whole lines, which are echoed as they are typed, or
+ * single keys in raw mode. Nothing is echoed until a program reads, because type-ahead belongs to
+ * the next command and would be mixed into this one's output.
  */
 export class LineInput implements AsyncIterator<string> {
   private readonly texts = new Queue<string>();

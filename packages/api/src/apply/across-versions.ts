@@ -1,18 +1,34 @@
 /**
- * Applies and updates for an object whose field managers wrote in other API versions. A manager's field set uses the field names of its own
- * version, and only objects can be converted, not field sets. So the old and new objects are converted to each of those versions and
- * compared there. Conversion may call a webhook, so these functions are async.
+ * Applies and updates for an object whose field managers wrote in other API versions. A manager's
+ * field set uses the field names of its own version, and only objects can be converted, not field
+ * sets. So the old and new objects are converted to each of those versions and compared there.
+ * Conversion may call a webhook, so these functions are async.
  *
- * Entries of versions that no longer exist are dropped, since their field sets can't be interpreted.
+ * Entries of versions that no longer exist are dropped, since their field sets can't be
+ * interpreted.
  */
 import { groupBy } from "@flotilla/base";
 import { groupVersion } from "../decode.ts";
-import type { ApplyRequest, Decoded, KindVersions, ManagedWrite, ResourceDefinition } from "../definition.ts";
+import type {
+  ApplyRequest,
+  Decoded,
+  KindVersions,
+  ManagedWrite,
+  ResourceDefinition,
+} from "../definition.ts";
 import { errorWithoutReason, isApiError } from "../status.ts";
 import type { KubeObject } from "../types.ts";
 import { type Comparison, compare } from "./compare.ts";
 import { difference, type FieldSet, isEmptySet, union } from "./field-set.ts";
-import { changesWithin, type Draft, finishApply, managersGiven, startApply, trackManagedFields, withoutManagers } from "./index.ts";
+import {
+  changesWithin,
+  type Draft,
+  finishApply,
+  managersGiven,
+  startApply,
+  trackManagedFields,
+  withoutManagers,
+} from "./index.ts";
 import { fieldsOfAll, type ManagerEntry, writeManagers } from "./managers.ts";
 import { withOwned, withoutAbandoned, withoutApplied } from "./prune.ts";
 import { hasOwnersInsideAtomic, withAtomicOwners } from "./reconcile-schema.ts";
@@ -20,20 +36,33 @@ import { hasOwnersInsideAtomic, withAtomicOwners } from "./reconcile-schema.ts";
 type VersionedDefinition = ResourceDefinition & { readonly versions: KindVersions };
 
 /**
- * Returns whether a write needs the multi-version path: one of the objects has a manager of another version, or one whose fields predate a
- * schema change.
+ * Returns whether a write needs the multi-version path: one of the objects has a manager of another
+ * version, or one whose fields predate a schema change.
  */
-export function spansVersions(def: ResourceDefinition, obj: KubeObject, old?: KubeObject): def is VersionedDefinition {
-  return def.versions !== undefined && (hasForeignManagers(def, obj) || (old !== undefined && hasForeignManagers(def, old)));
+export function spansVersions(
+  def: ResourceDefinition,
+  obj: KubeObject,
+  old?: KubeObject,
+): def is VersionedDefinition {
+  return (
+    def.versions !== undefined &&
+    (hasForeignManagers(def, obj) || (old !== undefined && hasForeignManagers(def, old)))
+  );
 }
 
-function hasForeignManagers({ group, version, versions }: ResourceDefinition, obj: KubeObject): boolean {
+function hasForeignManagers(
+  { group, version, versions }: ResourceDefinition,
+  obj: KubeObject,
+): boolean {
   const ownVersion = groupVersion(group, version);
   if (obj.metadata.managedFields?.some(({ apiVersion }) => apiVersion !== ownVersion)) return true;
   return versions?.mayHaveChanged === true && hasOwnersInsideAtomic(versions, obj);
 }
 
-/** Multi-version `trackManagedFields`. If conversion fails, the write still succeeds, but managedFields is cleared. */
+/**
+ * Multi-version `trackManagedFields`. If conversion fails, the write still succeeds, but
+ * managedFields is cleared.
+ */
 export async function trackAcrossVersions(
   def: VersionedDefinition,
   obj: KubeObject,
@@ -43,8 +72,18 @@ export async function trackAcrossVersions(
   const old = stored && withAtomicOwners(def.versions, stored);
   Object.assign(obj.metadata, withAtomicOwners(def.versions, obj).metadata);
   try {
-    const before = await inVersionsOf(def, managersGiven(obj, old, write.subresource), old && withoutManagers(old));
-    trackManagedFields(def, obj, old, write, await changesSince(def, before, withoutManagers(obj), write.subresource));
+    const before = await inVersionsOf(
+      def,
+      managersGiven(obj, old, write.subresource),
+      old && withoutManagers(old),
+    );
+    trackManagedFields(
+      def,
+      obj,
+      old,
+      write,
+      await changesSince(def, before, withoutManagers(obj), write.subresource),
+    );
   } catch (error) {
     if (!isApiError(error)) throw error;
     writeManagers(obj, []);
@@ -55,14 +94,21 @@ export async function trackAcrossVersions(
  * Multi-version `applyServerSide`.
  * @throws ApiError also if the object can't be converted
  */
-export async function applyAcrossVersions(def: VersionedDefinition, live: KubeObject, request: ApplyRequest): Promise<Decoded> {
+export async function applyAcrossVersions(
+  def: VersionedDefinition,
+  live: KubeObject,
+  request: ApplyRequest,
+): Promise<Decoded> {
   const draft = startApply(def, withAtomicOwners(def.versions, live), request);
   const before = await inVersionsOf(def, draft.others, draft.stored);
   const merged = await wrapError("failed to prune fields", pruned(def.versions, draft));
   return finishApply(draft, merged, await changesSince(def, before, merged, request.subresource));
 }
 
-/** Converts the object into each other version that one of the managers used. Without an object, each version gets an empty one. */
+/**
+ * Converts the object into each other version that one of the managers used. Without an object,
+ * each version gets an empty one.
+ */
 async function inVersionsOf(
   { group, version, versions }: ResourceDefinition,
   managers: readonly ManagerEntry[],
@@ -87,37 +133,57 @@ async function changesSince(
   for (const [apiVersion, old] of before) {
     const version = def.versions.find(apiVersion);
     if (!version) continue;
-    const now = await wrapError("failed to convert new object", convert(def.versions, obj, apiVersion));
+    const now = await wrapError(
+      "failed to convert new object",
+      convert(def.versions, obj, apiVersion),
+    );
     changes.set(apiVersion, changesWithin(def, subresource, compare(version.shape, old, now)));
   }
   return changes;
 }
 
-/** Runs the three steps of prune.ts. The first and last run in the version of the manager's previous apply. */
+/**
+ * Runs the three steps of prune.ts. The first and last run in the version of the manager's previous
+ * apply.
+ */
 async function pruned(versions: KindVersions, draft: Draft): Promise<KubeObject> {
   const { id, last, given, merged } = draft;
   const shape = last && versions.find(last.apiVersion)?.shape;
   if (!last || !shape) return merged;
   // Most applies drop no fields, so the webhook call can be skipped.
-  if (last.apiVersion === id.apiVersion && isEmptySet(difference(last.fieldsV1, given))) return merged;
-  const full = await wrapError("failed to convert merged object to last applied version", convert(versions, merged, last.apiVersion));
+  if (last.apiVersion === id.apiVersion && isEmptySet(difference(last.fieldsV1, given)))
+    return merged;
+  const full = await wrapError(
+    "failed to convert merged object to last applied version",
+    convert(versions, merged, last.apiVersion),
+  );
   const stripped = withIdentity(withoutApplied(shape, full, last.fieldsV1), full);
-  const owned = await wrapError("failed add back owned items", withAllOwned(versions, full, stripped, ownedByVersion(draft)));
-  const failure = "failed add back dangling items: failed to convert pruned object to last applied version";
+  const owned = await wrapError(
+    "failed add back owned items",
+    withAllOwned(versions, full, stripped, ownedByVersion(draft)),
+  );
+  const failure =
+    "failed add back dangling items: failed to convert pruned object to last applied version";
   const left = await wrapError(failure, convert(versions, owned, last.apiVersion));
-  return convert(versions, withIdentity(withoutAbandoned(shape, full, left, last.fieldsV1), full), id.apiVersion);
+  return convert(
+    versions,
+    withIdentity(withoutAbandoned(shape, full, left, last.fieldsV1), full),
+    id.apiVersion,
+  );
 }
 
 /** Returns the fields that have an owner after the apply. */
 function ownedByVersion({ id, others, given }: Draft): Map<string, FieldSet> {
   const groups = groupBy(others, ({ apiVersion }) => apiVersion);
-  const owned = new Map([...groups].map(([apiVersion, entries]) => [apiVersion, fieldsOfAll(entries)]));
+  const owned = new Map(
+    [...groups].map(([apiVersion, entries]) => [apiVersion, fieldsOfAll(entries)]),
+  );
   return owned.set(id.apiVersion, union(owned.get(id.apiVersion) ?? {}, given));
 }
 
 /**
- * Adds the owned fields of `full` back to `stripped`, one version at a time. Their own version goes first, so that a webhook receives as
- * complete an object as possible.
+ * Adds the owned fields of `full` back to `stripped`, one version at a time. Their own version goes
+ * first, so that a webhook receives as complete an object as possible.
  */
 async function withAllOwned(
   versions: KindVersions,
@@ -131,20 +197,41 @@ async function withAllOwned(
     const version = versions.find(apiVersion);
     const fields = owned.get(apiVersion);
     if (!version || !fields) continue;
-    const all = await wrapError(`failed to convert merged object at version ${apiVersion}`, convert(versions, full, apiVersion));
-    const part = await wrapError(`failed to convert pruned object at version ${apiVersion}`, convert(versions, left, apiVersion));
+    const all = await wrapError(
+      `failed to convert merged object at version ${apiVersion}`,
+      convert(versions, full, apiVersion),
+    );
+    const part = await wrapError(
+      `failed to convert pruned object at version ${apiVersion}`,
+      convert(versions, left, apiVersion),
+    );
     left = withIdentity(withOwned(version.shape, all, part, fields), all);
   }
   return left;
 }
 
-/** Restores the identifying fields: pruning may temporarily remove all metadata, but a conversion webhook needs them. */
-function withIdentity(part: unknown, { apiVersion, kind, metadata: { name, namespace, uid } }: KubeObject): KubeObject {
+/**
+ * Restores the identifying fields: pruning may temporarily remove all metadata, but a conversion
+ * webhook needs them.
+ */
+function withIdentity(
+  part: unknown,
+  { apiVersion, kind, metadata: { name, namespace, uid } }: KubeObject,
+): KubeObject {
   const obj = part as KubeObject;
-  return { ...obj, apiVersion, kind, metadata: { name, ...(namespace ? { namespace } : {}), uid, ...obj.metadata } };
+  return {
+    ...obj,
+    apiVersion,
+    kind,
+    metadata: { name, ...(namespace ? { namespace } : {}), uid, ...obj.metadata },
+  };
 }
 
-async function convert(versions: KindVersions, obj: KubeObject, apiVersion: string): Promise<KubeObject> {
+async function convert(
+  versions: KindVersions,
+  obj: KubeObject,
+  apiVersion: string,
+): Promise<KubeObject> {
   return obj.apiVersion === apiVersion ? obj : versions.convert(obj, apiVersion);
 }
 

@@ -1,6 +1,7 @@
 /**
- * Go serializes some unset fields as null, such as apiGroup in references. Inside an atomic value such a null is significant: applying the
- * value without it is a change, and therefore a conflict if another manager owns the value.
+ * Go serializes some unset fields as null, such as apiGroup in references. Inside an atomic value
+ * such a null is significant: applying the value without it is a change, and therefore a conflict
+ * if another manager owns the value.
  */
 import { cloneJson } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
@@ -32,10 +33,15 @@ function withAllNulls(shape: Shape, value: unknown): unknown {
   return copy;
 }
 
-/** Returns the stored value with those nulls added inside atomic values. Doesn't mutate the argument. */
+/**
+ * Returns the stored value with those nulls added inside atomic values. Doesn't mutate the
+ * argument.
+ */
 export function withAtomicNulls(shape: Shape, value: unknown): unknown {
-  if (shape.kind === "list-map" && Array.isArray(value)) return value.map((item) => withAtomicNulls(shape.item, item));
-  if (shape.kind === "list" && Array.isArray(value)) return value.map((item) => withAllNulls(shape.item, item));
+  if (shape.kind === "list-map" && Array.isArray(value))
+    return value.map((item) => withAtomicNulls(shape.item, item));
+  if (shape.kind === "list" && Array.isArray(value))
+    return value.map((item) => withAllNulls(shape.item, item));
   if (!isObject(value)) return value;
   if (shape.kind === "struct" && shape.atomic) return withAllNulls(shape, value);
   if (shape.kind !== "struct" || !isAffected(shape.type)) return value;

@@ -1,4 +1,7 @@
-/** Checks an applied configuration against the schema, with the messages of upstream's structured-merge-diff. */
+/**
+ * Checks an applied configuration against the schema, with the messages of upstream's
+ * structured-merge-diff.
+ */
 import { hasLength } from "@flotilla/base";
 import { MAX_MESSAGES, MAX_MESSAGES_CHARS } from "../limits.ts";
 import { concat, goFormat, goType } from "../patch/go-format.ts";
@@ -8,7 +11,8 @@ import { elementText } from "./field-set.ts";
 import { itemElement, memberShape } from "./typed.ts";
 
 /**
- * Returns a line for each of the first problems, such as `.spec.replicas: expected numeric (int or float), got string`.
+ * Returns a line for each of the first problems, such as `.spec.replicas: expected numeric (int or
+ * float), got string`.
  * @param allowsDuplicates whether several list items may have the same key
  */
 export function findProblems(shape: Shape, value: unknown, allowsDuplicates = false): string[] {
@@ -36,7 +40,8 @@ class Check {
         return;
       case "list":
         if (!Array.isArray(value)) return this.add(path, `expected list, got ${goValue(value)}`);
-        for (const [index, item] of value.entries()) this.value(shape.item, item, `${path}[${index}]`);
+        for (const [index, item] of value.entries())
+          this.value(shape.item, item, `${path}[${index}]`);
         return;
       case "set":
       case "list-map":
@@ -49,7 +54,8 @@ class Check {
   }
 
   private members(shape: Shape, value: Record<string, unknown>, path: string): void {
-    // Upstream stops at the first unknown field. Go's map order is unspecified, but usually starts with the alphabetically first key.
+    // Upstream stops at the first unknown field. Go's map order is unspecified, but usually starts
+    // with the alphabetically first key.
     for (const name of Object.keys(value).sort()) {
       const member = memberShape(shape, name);
       if (!member) return this.add(`${path}.${name}`, "field not declared in schema");
@@ -66,7 +72,8 @@ class Check {
       if (wrong !== undefined) return this.add(path, `element ${index}: ${wrong}`);
       const element = itemElement(shape, item);
       const text = elementText(element);
-      if (seen.has(element) && !this.allowsDuplicates) this.add(path, `duplicate entries for key ${text}`);
+      if (seen.has(element) && !this.allowsDuplicates)
+        this.add(path, `duplicate entries for key ${text}`);
       seen.add(element);
       this.value(shape.item, item, path + text);
     }
@@ -83,7 +90,10 @@ class Check {
   }
 }
 
-function listMapItemError({ keys, defaultOf }: Shape & { kind: "list-map" }, item: unknown): string | undefined {
+function listMapItemError(
+  { keys, defaultOf }: Shape & { kind: "list-map" },
+  item: unknown,
+): string | undefined {
   if (item === null) return "associative list with keys may not have a null element";
   if (!isObject(item)) return "associative list with keys may not have non-map elements";
   if (keys.some((key) => item[key] !== undefined || defaultOf(key) !== undefined)) return undefined;
@@ -94,15 +104,19 @@ function listMapItemError({ keys, defaultOf }: Shape & { kind: "list-map" }, ite
 function setItemError(item: unknown): string | undefined {
   if (item === null) return "associative list without keys has an element that's an explicit null";
   if (Array.isArray(item)) return "not supported: associative list with lists as elements";
-  return isObject(item) ? "associative list without keys has an element that's a map type" : undefined;
+  return isObject(item)
+    ? "associative list without keys has an element that's a map type"
+    : undefined;
 }
 
 function scalarProblem(type: string, value: unknown): string[] {
   const composite = typeof value === "object";
   if (type === "numeric" && typeof value !== "number" && typeof value !== "bigint")
     return [`expected numeric (int or float), got ${goType(value)}`];
-  if (type === "string" && typeof value !== "string") return [`expected string, got &value.valueUnstructured{Value:${goSyntax(value)}}`];
-  if (type === "boolean" && typeof value !== "boolean") return [`expected boolean, got ${goValue(value)}`];
+  if (type === "string" && typeof value !== "string")
+    return [`expected string, got &value.valueUnstructured{Value:${goSyntax(value)}}`];
+  if (type === "boolean" && typeof value !== "boolean")
+    return [`expected boolean, got ${goValue(value)}`];
   return type === "untyped" && composite ? [`expected any scalar, got ${goValue(value)}`] : [];
 }
 
@@ -120,4 +134,6 @@ function goSyntax(value: unknown): string {
 
 /** Returns one problem as it is, and several problems as a list. */
 export const problemText = (problems: readonly string[]): string =>
-  hasLength(problems, 1) ? problems[0] : `errors:${problems.map((problem) => `\n  ${problem}`).join("")}`;
+  hasLength(problems, 1)
+    ? problems[0]
+    : `errors:${problems.map((problem) => `\n  ${problem}`).join("")}`;

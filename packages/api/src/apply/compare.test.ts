@@ -9,7 +9,18 @@ test("a schemaless value that changes to or from an object has its fields added 
   const none = { added: {}, modified: {}, removed: {} };
   const object = { a: { b: 1 } };
   const text = { a: "x" };
-  assert.deepEqual(compare(SCHEMALESS, object, text), { ...none, removed: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });
-  assert.deepEqual(compare(SCHEMALESS, text, object), { ...none, added: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });
-  assert.deepEqual(compare(SCHEMALESS, { a: null }, object), { ...none, added: { "f:a": { "f:b": {} } } });
+  assert.deepEqual(compare(SCHEMALESS, object, text), {
+    ...none,
+    removed: { "f:a": { "f:b": {} } },
+    modified: { "f:a": {} },
+  });
+  assert.deepEqual(compare(SCHEMALESS, text, object), {
+    ...none,
+    added: { "f:a": { "f:b": {} } },
+    modified: { "f:a": {} },
+  });
+  assert.deepEqual(compare(SCHEMALESS, { a: null }, object), {
+    ...none,
+    added: { "f:a": { "f:b": {} } },
+  });
 });

@@ -1,10 +1,23 @@
 /** Finds the fields in which two objects differ. */
 import { jsonEqual } from "../json-equal.ts";
-import { hasSentDisabledFields, hasUnstoredInList, sentDisabledFields, sentNullBytes } from "../schema/as-sent.ts";
+import {
+  hasSentDisabledFields,
+  hasUnstoredInList,
+  sentDisabledFields,
+  sentNullBytes,
+} from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { type FieldSet, memberWith } from "./field-set.ts";
-import { getMember, isAtomic, isEmpty, itemElement, itemShape, memberShape, unsetNulls } from "./typed.ts";
+import {
+  getMember,
+  isAtomic,
+  isEmpty,
+  itemElement,
+  itemShape,
+  memberShape,
+  unsetNulls,
+} from "./typed.ts";
 
 /** No field is in more than one of the sets. */
 export interface Comparison {
@@ -12,7 +25,9 @@ export interface Comparison {
   modified: FieldSet;
   removed: FieldSet;
 }
-/** The difference at one path. Each set is the subtree below that path; {} means the path itself. */
+/**
+ * The difference at one path. Each set is the subtree below that path; {} means the path itself.
+ */
 type Difference = Partial<Comparison> | undefined;
 
 export function compare(shape: Shape, before: unknown, after: unknown): Comparison {
@@ -20,8 +35,8 @@ export function compare(shape: Shape, before: unknown, after: unknown): Comparis
 }
 
 /**
- * Returns the set without the fields that are null only because they are unset. Upstream computes what an applied configuration adds before
- * it serializes these nulls.
+ * Returns the set without the fields that are null only because they are unset. Upstream computes
+ * what an applied configuration adds before it serializes these nulls.
  */
 export function withoutUnsetNulls(shape: Shape, set: FieldSet, value: unknown): FieldSet {
   // Values without a schema have no such fields.
@@ -31,29 +46,39 @@ export function withoutUnsetNulls(shape: Shape, set: FieldSet, value: unknown): 
     const name = element.startsWith("f:") ? element.slice("f:".length) : undefined;
     const member = name === undefined ? undefined : memberShape(shape, name);
     if (name === undefined || !member) return [[element, below]];
-    return value[name] === undefined && nulls.includes(name) ? [] : [[element, withoutUnsetNulls(member, below, value[name])]];
+    return value[name] === undefined && nulls.includes(name)
+      ? []
+      : [[element, withoutUnsetNulls(member, below, value[name])]];
   });
   return Object.fromEntries(kept);
 }
 
 function differ(shape: Shape, before: unknown, after: unknown): Difference {
   if (before === after) return undefined;
-  if (before !== undefined && after !== undefined && changesObjectKind(shape, before, after)) return differInKind(shape, before, after);
+  if (before !== undefined && after !== undefined && changesObjectKind(shape, before, after))
+    return differInKind(shape, before, after);
   const atomic = isAtomic(shape, before ?? after) || isAtomic(shape, after ?? before);
-  // Empty lists and objects have no children to compare. But an added or removed object still has the fields that Go serializes as null,
-  // and one sent by a client may have fields behind a disabled feature gate.
-  const isAddedOrRemoved = (before === undefined || after === undefined) && isObject(before ?? after);
-  const hasChildren = (isAddedOrRemoved && unsetNulls(shape).length > 0) || (isObject(after) && sentDisabledFields(after) !== undefined);
+  // Empty lists and objects have no children to compare. But an added or removed object still has
+  // the fields that Go serializes as null, and one sent by a client may have fields behind a
+  // disabled feature gate.
+  const isAddedOrRemoved =
+    (before === undefined || after === undefined) && isObject(before ?? after);
+  const hasChildren =
+    (isAddedOrRemoved && unsetNulls(shape).length > 0) ||
+    (isObject(after) && sentDisabledFields(after) !== undefined);
   if (atomic || (isEmpty(before) && isEmpty(after) && !hasChildren)) {
     if (before === undefined) return { added: {} };
     if (after === undefined) return { removed: {} };
-    // Upstream compares lists by their in-memory Go representation, where an empty list differs from the stored nil, and an unset quantity
-    // from the stored "0". Fields behind a disabled feature gate aren't stored either. So sending any of these is always a change.
+    // Upstream compares lists by their in-memory Go representation, where an empty list differs
+    // from the stored nil, and an unset quantity from the stored "0". Fields behind a disabled
+    // feature gate aren't stored either. So sending any of these is always a change.
     const hasUnstored = () => atomic && (hasUnstoredInList(after) || hasSentDisabledFields(after));
     return jsonEqual(before, after) && !hasUnstored() ? undefined : { modified: {} };
   }
   const lists = Array.isArray(before) || Array.isArray(after);
-  const children = lists ? differInItems(shape, before, after) : differInMembers(shape, before, after);
+  const children = lists
+    ? differInItems(shape, before, after)
+    : differInMembers(shape, before, after);
   if (before === undefined) return { ...children, added: memberWith(children?.added) };
   if (after === undefined) return { ...children, removed: memberWith(children?.removed) };
   return children;
@@ -61,12 +86,24 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
 
 /** Returns whether a schemaless value changes to or from an object. */
 const changesObjectKind = (shape: Shape, before: unknown, after: unknown): boolean =>
-  shape.kind === "any" && !shape.atomic && isObject(before) !== isObject(after) && !(isEmpty(before) && isEmpty(after));
+  shape.kind === "any" &&
+  !shape.atomic &&
+  isObject(before) !== isObject(after) &&
+  !(isEmpty(before) && isEmpty(after));
 
-/** The object's members are added or removed, and the value itself is modified. A null counts as an object without members. */
+/**
+ * The object's members are added or removed, and the value itself is modified. A null counts as an
+ * object without members.
+ */
 function differInKind(shape: Shape, before: unknown, after: unknown): Difference {
-  const children = differInMembers(shape, isObject(before) ? before : undefined, isObject(after) ? after : undefined);
-  return before === null || after === null ? children : { ...children, modified: memberWith(children?.modified) };
+  const children = differInMembers(
+    shape,
+    isObject(before) ? before : undefined,
+    isObject(after) ? after : undefined,
+  );
+  return before === null || after === null
+    ? children
+    : { ...children, modified: memberWith(children?.modified) };
 }
 
 /** Accumulates the differences of a value's children. Allocates nothing for equal children. */
@@ -87,23 +124,31 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
   const children = new ChildDifferences();
   const visit = (name: string) => {
     const member = memberShape(shape, name);
-    const difference = member && differ(member, getMember(shape, before, name), getMember(shape, after, name));
+    const difference =
+      member && differ(member, getMember(shape, before, name), getMember(shape, after, name));
     if (difference) children.add(`f:${name}`, difference);
   };
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);
-  for (const name of sentNullBytes(after) ?? []) if (isObject(before) && before[name] === "") children.add(`f:${name}`, { modified: {} });
+  for (const name of sentNullBytes(after) ?? [])
+    if (isObject(before) && before[name] === "") children.add(`f:${name}`, { modified: {} });
   const unused = isObject(after) ? sentDisabledFields(after) : undefined;
-  const isSent = (name: string) => isObject(after) && (after[name] !== undefined || unused?.[name] !== undefined);
+  const isSent = (name: string) =>
+    isObject(after) && (after[name] !== undefined || unused?.[name] !== undefined);
   if (isObject(before)) for (const name of Object.keys(before)) if (!isSent(name)) visit(name);
   if (unused) {
     for (const [name, value] of Object.entries(unused)) {
       const member = memberShape(shape, name);
-      if (member) children.add(`f:${name}`, differ(member, isObject(before) ? before[name] : undefined, value));
+      if (member)
+        children.add(
+          `f:${name}`,
+          differ(member, isObject(before) ? before[name] : undefined, value),
+        );
     }
   }
   // If only one of the objects exists, the fields that are null in it differ, too.
   const only = isObject(before) ? (isObject(after) ? undefined : before) : after;
-  if (isObject(only)) for (const name of unsetNulls(shape)) if (only[name] === undefined) visit(name);
+  if (isObject(only))
+    for (const name of unsetNulls(shape)) if (only[name] === undefined) visit(name);
   return children.found;
 }
 
@@ -113,11 +158,14 @@ function differInItems(shape: Shape, before: unknown, after: unknown): Differenc
   const now = byElement(shape, after);
   for (const element of new Set([...old.keys(), ...now.keys()])) {
     const [left = [], right = []] = [old.get(element), now.get(element)];
-    // An item without its key can't be owned. It always counts as changed, which clears the object's managedFields.
+    // An item without its key can't be owned. It always counts as changed, which clears the
+    // object's managedFields.
     if (element === "k:{}") children.add(element, { modified: {} });
-    else if (left.length <= 1 && right.length <= 1) children.add(element, differ(itemShape(shape), left[0], right[0]));
+    else if (left.length <= 1 && right.length <= 1)
+      children.add(element, differ(itemShape(shape), left[0], right[0]));
     // Items with duplicate keys are indistinguishable, so together they count as a single value.
-    else if (left.length > 1 && right.length > 1) children.add(element, jsonEqual(left, right) ? undefined : { modified: {} });
+    else if (left.length > 1 && right.length > 1)
+      children.add(element, jsonEqual(left, right) ? undefined : { modified: {} });
     else if (left.length > 1) {
       const { added } = differ(itemShape(shape), undefined, right[0]) ?? {};
       children.add(element, { removed: {}, ...(added ? { added } : {}) });

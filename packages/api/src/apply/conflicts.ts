@@ -28,18 +28,30 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
     .filter(({ paths }) => paths.length > 0)
     .sort((a, b) => (a.key < b.key ? -1 : 1));
   const causes: StatusCause[] = byManager.flatMap(({ managerName, paths }) =>
-    paths.map((field) => ({ reason: "FieldManagerConflict", message: `conflict with ${managerName}`, field })),
+    paths.map((field) => ({
+      reason: "FieldManagerConflict",
+      message: `conflict with ${managerName}`,
+      field,
+    })),
   );
   const s = count > 1 ? "s" : "";
   const texts = byManager.map(
-    ({ managerName, paths }) => `conflict${s} with ${managerName}:${s ? `\n- ${paths.join("\n- ")}` : ` ${paths[0]}`}`,
+    ({ managerName, paths }) =>
+      `conflict${s} with ${managerName}:${s ? `\n- ${paths.join("\n- ")}` : ` ${paths[0]}`}`,
   );
-  return apiError("Conflict", `Apply failed with ${count} conflict${s}: ${texts.join("\n")}`, { causes });
+  return apiError("Conflict", `Apply failed with ${count} conflict${s}: ${texts.join("\n")}`, {
+    causes,
+  });
 }
 
 /** Upstream sorts managers by this string. */
 function keyOf({ manager, operation, apiVersion, subresource }: ManagerEntry): string {
-  return JSON.stringify({ manager, operation, ...(operation === "Update" ? { apiVersion } : {}), subresource });
+  return JSON.stringify({
+    manager,
+    operation,
+    ...(operation === "Update" ? { apiVersion } : {}),
+    subresource,
+  });
 }
 
 function describe({ manager, operation, apiVersion, subresource }: ManagerEntry): string {

@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as fc from "fast-check";
-import { difference, eachPath, type FieldSet, hasPath, intersection, memberWith, union } from "./field-set.ts";
+import {
+  difference,
+  eachPath,
+  type FieldSet,
+  hasPath,
+  intersection,
+  memberWith,
+  union,
+} from "./field-set.ts";
 
 /** Sets of up to three levels, written as FieldsV1. */
 const sets = fc.letrec<{ node: FieldSet; set: FieldSet }>((tie) => ({
@@ -21,8 +29,14 @@ test("sets of fields behave like sets of paths", () => {
       const left = pathsOf(a);
       const right = pathsOf(b);
       assert.deepEqual(pathsOf(union(a, b)), new Set([...left, ...right]));
-      assert.deepEqual(pathsOf(difference(a, b)), new Set([...left].filter((path) => !right.has(path))));
-      assert.deepEqual(pathsOf(intersection(a, b)), new Set([...left].filter((path) => right.has(path))));
+      assert.deepEqual(
+        pathsOf(difference(a, b)),
+        new Set([...left].filter((path) => !right.has(path))),
+      );
+      assert.deepEqual(
+        pathsOf(intersection(a, b)),
+        new Set([...left].filter((path) => right.has(path))),
+      );
       for (const path of left) assert.ok(hasPath(a, path.split("/")));
     }),
   );

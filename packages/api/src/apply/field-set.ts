@@ -18,18 +18,29 @@ export const isEmptySet = (set: FieldSet): boolean => {
   return true;
 };
 
-/** Returns whether the element with this subtree is in the set itself, and not only something below it. */
-const isMember = (node: FieldSet | undefined): boolean => node !== undefined && (node[SELF] !== undefined || isEmptySet(node));
+/**
+ * Returns whether the element with this subtree is in the set itself, and not only something below
+ * it.
+ */
+const isMember = (node: FieldSet | undefined): boolean =>
+  node !== undefined && (node[SELF] !== undefined || isEmptySet(node));
 
 /** Returns the subtree of an element that is in the set itself, with `below` below it. */
 export const memberWith = (below: FieldSet | undefined): FieldSet =>
-  below === undefined || below[SELF] !== undefined || isEmptySet(below) ? (below ?? {}) : { [SELF]: {}, ...below };
+  below === undefined || below[SELF] !== undefined || isEmptySet(below)
+    ? (below ?? {})
+    : { [SELF]: {}, ...below };
 
 /**
- * Combines two sets element by element. A subtree that only one of them has is kept or dropped entirely.
+ * Combines two sets element by element. A subtree that only one of them has is kept or dropped
+ * entirely.
  * @param keeps decides whether an element is in the result, given its membership in each set
  */
-function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) => boolean): FieldSet {
+function combine(
+  a: FieldSet,
+  b: FieldSet,
+  keeps: (inA: boolean, inB: boolean) => boolean,
+): FieldSet {
   const result: FieldSet = {};
   const keepsA = keeps(true, false);
   const keepsB = keeps(false, true);
@@ -54,18 +65,30 @@ function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) =
   return result;
 }
 
-export const union = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? b : isEmptySet(b) ? a : combine(a, b, (x, y) => x || y));
-// `difference` and `intersection` are O(size of `a`), because they are called for each manager with the same large `b`.
-export const difference = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? a : combine(a, b, (x, y) => x && !y));
-export const intersection = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(a) ? {} : combine(a, b, (x, y) => x && y));
+export const union = (a: FieldSet, b: FieldSet): FieldSet =>
+  isEmptySet(a) ? b : isEmptySet(b) ? a : combine(a, b, (x, y) => x || y);
+// `difference` and `intersection` are O(size of `a`), because they are called for each manager with
+// the same large `b`.
+export const difference = (a: FieldSet, b: FieldSet): FieldSet =>
+  isEmptySet(a) ? a : combine(a, b, (x, y) => x && !y);
+export const intersection = (a: FieldSet, b: FieldSet): FieldSet =>
+  isEmptySet(a) ? {} : combine(a, b, (x, y) => x && y);
 
 /**
- * Returns the set with its elements sorted, as upstream serializes it. Go clients keep a field set as raw JSON, so order affects equality.
+ * Returns the set with its elements sorted, as upstream serializes it. Go clients keep a field set
+ * as raw JSON, so order affects equality.
  */
 export function inOrder(set: FieldSet): FieldSet {
   if (isEmptySet(set)) return set;
-  const below = Object.entries(set).map(([element, child]) => ({ element, key: sortKey(element), set: inOrder(child) }));
-  const isUnchanged = below.every((one, index) => one.set === set[one.element] && (index === 0 || below[index - 1]!.key <= one.key));
+  const below = Object.entries(set).map(([element, child]) => ({
+    element,
+    key: sortKey(element),
+    set: inOrder(child),
+  }));
+  const isUnchanged = below.every(
+    (one, index) =>
+      one.set === set[one.element] && (index === 0 || below[index - 1]!.key <= one.key),
+  );
   if (isUnchanged) return set;
   const sorted: FieldSet = {};
   for (const one of below.sort((a, b) => (a.key < b.key ? -1 : 1))) sorted[one.element] = one.set;
@@ -74,7 +97,9 @@ export function inOrder(set: FieldSet): FieldSet {
 
 /** Numbers in item keys sort numerically, so that port 80 comes before port 443. */
 const sortKey = (element: string): string =>
-  element.startsWith("k:") ? element.replace(/(?<=":)\d+/g, (digits) => digits.padStart(20, "0")) : element;
+  element.startsWith("k:")
+    ? element.replace(/(?<=":)\d+/g, (digits) => digits.padStart(20, "0"))
+    : element;
 
 export type Relation = "in" | "above" | "out";
 
@@ -85,10 +110,15 @@ export function relation(set: FieldSet, element: string): Relation {
 }
 
 /**
- * Calls `visit` for each path in the set, sorted, with the members of one level before their descendants. `hasChildren` is whether the set
- * also has paths below it. The array is reused, so `visit` must not retain it.
+ * Calls `visit` for each path in the set, sorted, with the members of one level before their
+ * descendants. `hasChildren` is whether the set also has paths below it. The array is reused, so
+ * `visit` must not retain it.
  */
-export function eachPath(set: FieldSet, visit: (path: readonly string[], hasChildren: boolean) => void, path: string[] = []): void {
+export function eachPath(
+  set: FieldSet,
+  visit: (path: readonly string[], hasChildren: boolean) => void,
+  path: string[] = [],
+): void {
   const children = Object.entries(set)
     .filter(([element]) => element !== SELF)
     .sort(([a], [b]) => (a < b ? -1 : 1));
@@ -110,7 +140,9 @@ export function hasPath(set: FieldSet, path: readonly string[]): boolean {
   return path.length > 0 && isMember(node);
 }
 
-/** Returns the path as messages about conflicts show it, such as `.spec.containers[name="a"].image`. */
+/**
+ * Returns the path as messages about conflicts show it, such as `.spec.containers[name="a"].image`.
+ */
 export const pathText = (path: readonly string[]): string => path.map(elementText).join("");
 
 export function elementText(element: string): string {

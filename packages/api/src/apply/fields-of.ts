@@ -5,7 +5,8 @@ import { type FieldSet, isEmptySet, memberWith } from "./field-set.ts";
 import { isAtomic, isEmpty, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 
 /** Returns the paths of all fields in the value, which is an object of this shape. */
-export const collectFieldPaths = (shape: Shape, value: unknown): FieldSet => childFields(shape, value) ?? {};
+export const collectFieldPaths = (shape: Shape, value: unknown): FieldSet =>
+  childFields(shape, value) ?? {};
 
 /** Returns the subtree for a value: {} if it is atomic, undefined if it has no children. */
 function childFields(shape: Shape, value: unknown): FieldSet | undefined {
@@ -15,7 +16,8 @@ function childFields(shape: Shape, value: unknown): FieldSet | undefined {
     for (const item of value) {
       const element = itemElement(shape, item);
       // Items with the same key count as a single value.
-      parts[element] = parts[element] === undefined ? memberWith(childFields(itemShape(shape), item)) : {};
+      parts[element] =
+        parts[element] === undefined ? memberWith(childFields(itemShape(shape), item)) : {};
     }
   } else if (isObject(value)) {
     for (const [name, inner] of Object.entries(value)) {

@@ -1,7 +1,7 @@
 /**
- * Server-side apply (KEP-555). A manager that applies a configuration owns the fields in it. If one of these fields belongs
- * to another manager and would change, that is a conflict. A field that the manager leaves out this time is removed, unless
- * another manager owns it, too.
+ * Server-side apply (KEP-555). A manager that applies a configuration owns the fields in it. If one
+ * of these fields belongs to another manager and would change, that is a conflict. A field that the
+ * manager leaves out this time is removed, unless another manager owns it, too.
  */
 
 import { hasLength, rfc3339 } from "@flotilla/base";
@@ -46,25 +46,39 @@ const UNOWNED: FieldSet = {
   "f:metadata": {
     ".": {},
     ...Object.fromEntries(
-      ["name", "namespace", "creationTimestamp", "selfLink", "uid", "generation", "managedFields", "resourceVersion"].map((name) => [
-        `f:${name}`,
-        {},
-      ]),
+      [
+        "name",
+        "namespace",
+        "creationTimestamp",
+        "selfLink",
+        "uid",
+        "generation",
+        "managedFields",
+        "resourceVersion",
+      ].map((name) => [`f:${name}`, {}]),
     ),
   },
 };
 
 /**
- * Applies a configuration to the live object, or creates the object if there is none. The body is a partial object in JSON or
- * YAML.
- * @throws ApiError Conflict, with a cause for each field, unless `force` is set; BadRequest if the configuration can't be used
+ * Applies a configuration to the live object, or creates the object if there is none. The body is a
+ * partial object in JSON or YAML.
+ * @throws ApiError Conflict, with a cause for each field, unless `force` is set; BadRequest if the
+ *   configuration can't be used
  */
-export function applyServerSide(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest): Decoded {
+export function applyServerSide(
+  def: ResourceDefinition,
+  live: KubeObject | undefined,
+  request: ApplyRequest,
+): Decoded {
   const draft = startApply(def, live, request);
   return finishApply(draft, pruned(draft));
 }
 
-/** Like `applyServerSide`, but awaits `pause` between steps so that the server can yield to other requests. */
+/**
+ * Like `applyServerSide`, but awaits `pause` between steps so that the server can yield to other
+ * requests.
+ */
 export async function applyInSteps(
   def: ResourceDefinition,
   live: KubeObject | undefined,
@@ -87,16 +101,29 @@ const readApplied = ({ body, fieldValidation = "Ignore" }: ApplyRequest): YamlTe
 
 function pruned({ shape, merged, last, others, given }: Draft): unknown {
   if (last === undefined || isEmptySet(last.fieldsV1)) return merged;
-  return prune(shape, merged, last.fieldsV1, others.length === 0 ? given : union(given, fieldsOfAll(others)));
+  return prune(
+    shape,
+    merged,
+    last.fieldsV1,
+    others.length === 0 ? given : union(given, fieldsOfAll(others)),
+  );
 }
 
 /** An apply whose configuration is merged into the live object. Nothing is pruned yet. */
 export type Draft = ReturnType<typeof startApply>;
 
-/** What a write changes in each other API version, by apiVersion. Entries of versions missing from this map are dropped. */
+/**
+ * What a write changes in each other API version, by apiVersion. Entries of versions missing from
+ * this map are dropped.
+ */
 export type ChangesByVersion = ReadonlyMap<string, Comparison>;
 
-export function startApply(def: ResourceDefinition, live: KubeObject | undefined, request: ApplyRequest, parsed = readApplied(request)) {
+export function startApply(
+  def: ResourceDefinition,
+  live: KubeObject | undefined,
+  request: ApplyRequest,
+  parsed = readApplied(request),
+) {
   const { tree, duplicates } = parsed;
   if (live !== undefined && listManagers(live).length === 0) checkOwnable(def, live, true);
   const configuration = readConfiguration(def, live, tree);
@@ -109,19 +136,38 @@ export function startApply(def: ResourceDefinition, live: KubeObject | undefined
   const last = before.find((entry) => isSame(entry, id));
   const given = within(def, request.subresource, collectFieldPaths(shape, configuration));
   const merged = mergeApplied(shape, stored, configuration) as KubeObject;
-  return { def, live, request, duplicates, configuration, shape, id, stored, others, last, given, merged };
+  return {
+    def,
+    live,
+    request,
+    duplicates,
+    configuration,
+    shape,
+    id,
+    stored,
+    others,
+    last,
+    given,
+    merged,
+  };
 }
 
 /** @param merged the merged object after pruning */
-export function finishApply(draft: Draft, merged: unknown, otherVersions?: ChangesByVersion): Decoded {
-  const { def, live, request, duplicates, configuration, shape, id, stored, others, last, given } = draft;
+export function finishApply(
+  draft: Draft,
+  merged: unknown,
+  otherVersions?: ChangesByVersion,
+): Decoded {
+  const { def, live, request, duplicates, configuration, shape, id, stored, others, last, given } =
+    draft;
   const fields = difference(given, UNOWNED);
   const compared = compare(shape, stored, merged);
   const added = withoutUnsetNulls(shape, compared.added, merged);
   const changes = changesWithin(def, request.subresource, { ...compared, added });
   const conflicts = inEachVersion(def, conflictsOf, others, changes, otherVersions);
   if (conflicts.length > 0 && !request.force) {
-    const allowed = request.manager === "kubectl" && live !== undefined ? lastAppliedFields(def, live) : {};
+    const allowed =
+      request.manager === "kubectl" && live !== undefined ? lastAppliedFields(def, live) : {};
     const left = conflicts.flatMap((conflict) => {
       const rest = difference(conflict.fields, allowed);
       return isEmptySet(rest) ? [] : [{ ...conflict, fields: rest }];
@@ -132,13 +178,19 @@ export function finishApply(draft: Draft, merged: unknown, otherVersions?: Chang
   const sameFields = [compared.added, compared.modified, compared.removed].every(isEmptySet);
   const unchanged =
     jsonEqual(stored, merged) ||
-    (sameFields && jsonEqual(withoutUnset(def, stored as KubeObject), withoutUnset(def, merged as KubeObject)));
+    (sameFields &&
+      jsonEqual(withoutUnset(def, stored as KubeObject), withoutUnset(def, merged as KubeObject)));
   const reject = (problem: string) => notConvertible(def, configuration, problem);
   const result = cloneJson(merged);
   orderRaw(def, result, deeplySorted);
   const { object } = decodeTree(def, result, undefined, { converted: true, reject });
   object.metadata ??= {};
-  const entries = withManager(inEachVersion(def, disown, others, changes, otherVersions), id, fields, request.nowMs);
+  const entries = withManager(
+    inEachVersion(def, disown, others, changes, otherVersions),
+    id,
+    fields,
+    request.nowMs,
+  );
   // The time is that of the last change. An apply that never changed anything has none.
   const time = unchanged ? last?.time : rfc3339(request.nowMs);
   writeManagers(
@@ -147,12 +199,18 @@ export function finishApply(draft: Draft, merged: unknown, otherVersions?: Chang
   );
   if (request.manager === "kubectl") updateLastApplied(object, configuration);
   if (request.fieldValidation === "Strict" && duplicates.length > 0) {
-    throw apiError("BadRequest", `error strict decoding YAML: error converting YAML to JSON: ${duplicateKeysError(duplicates)}`);
+    throw apiError(
+      "BadRequest",
+      `error strict decoding YAML: error converting YAML to JSON: ${duplicateKeysError(duplicates)}`,
+    );
   }
   return { object, warnings: duplicates };
 }
 
-/** Sets metadata.managedFields after a create or update: the client owns the fields that it changed, and removed fields have no owner. */
+/**
+ * Sets metadata.managedFields after a create or update: the client owns the fields that it changed,
+ * and removed fields have no owner.
+ */
 export function trackManagedFields(
   def: ResourceDefinition,
   obj: KubeObject,
@@ -163,11 +221,16 @@ export function trackManagedFields(
   const before = managersGiven(obj, old, write.subresource);
   // An old object without managed fields gets none before the first apply.
   if (before.length === 0 && old !== undefined) return writeManagers(obj, []);
-  const all = compare(kindShape(def), withoutManagers(old ?? emptyObject(def)), withoutManagers(obj));
+  const all = compare(
+    kindShape(def),
+    withoutManagers(old ?? emptyObject(def)),
+    withoutManagers(obj),
+  );
   const changes = changesWithin(def, write.subresource, all);
   const entries = inEachVersion(def, disown, before, changes, otherVersions);
   const fields = difference(union(changes.added, changes.modified), UNOWNED);
-  if (hasItemWithoutKey(all.added) || hasItemWithoutKey(all.modified)) return writeManagers(obj, []);
+  if (hasItemWithoutKey(all.added) || hasItemWithoutKey(all.modified))
+    return writeManagers(obj, []);
   if (isEmptySet(fields)) return writeManagers(obj, entries);
   const id = managerId(def, "Update", write.manager, write.subresource);
   const previous = entries.find((entry) => isSame(entry, id))?.fieldsV1 ?? {};
@@ -175,8 +238,9 @@ export function trackManagedFields(
 }
 
 /**
- * Returns whether a list has an item that lacks all of its key fields, such as a ServiceAccount secret without a name. Such an item can't
- * be owned, so upstream records no managed fields for the object.
+ * Returns whether a list has an item that lacks all of its key fields, such as a ServiceAccount
+ * secret without a name. Such an item can't be owned, so upstream records no managed fields for the
+ * object.
  */
 function hasItemWithoutKey(fields: FieldSet): boolean {
   for (const element in fields) {
@@ -190,8 +254,18 @@ function at({ time: _, ...entry }: ManagerEntry, time: string | undefined): Mana
   return time === undefined ? entry : { ...entry, time };
 }
 
-function managerId(def: ResourceDefinition, operation: "Apply" | "Update", manager: string, subresource: string | undefined): ManagerId {
-  return { manager, operation, apiVersion: groupVersion(def.group, def.version), ...(subresource ? { subresource } : {}) };
+function managerId(
+  def: ResourceDefinition,
+  operation: "Apply" | "Update",
+  manager: string,
+  subresource: string | undefined,
+): ManagerId {
+  return {
+    manager,
+    operation,
+    apiVersion: groupVersion(def.group, def.version),
+    ...(subresource ? { subresource } : {}),
+  };
 }
 
 const emptyObject = (def: ResourceDefinition): KubeObject =>
@@ -202,7 +276,10 @@ export function withoutManagers(object: KubeObject): KubeObject {
   return { ...object, metadata };
 }
 
-/** Calls `process` with the managers and the changes of each version. Managers of unknown versions are skipped. */
+/**
+ * Calls `process` with the managers and the changes of each version. Managers of unknown versions
+ * are skipped.
+ */
 function inEachVersion<T>(
   def: ResourceDefinition,
   process: (entries: readonly ManagerEntry[], changes: Comparison) => T[],
@@ -211,13 +288,18 @@ function inEachVersion<T>(
   otherVersions: ChangesByVersion | undefined,
 ): T[] {
   const ownVersion = groupVersion(def.group, def.version);
-  const managersIn = (apiVersion: string) => entries.filter((entry) => entry.apiVersion === apiVersion);
-  if (otherVersions === undefined) return process(def.versions ? entries : managersIn(ownVersion), changes);
+  const managersIn = (apiVersion: string) =>
+    entries.filter((entry) => entry.apiVersion === apiVersion);
+  if (otherVersions === undefined)
+    return process(def.versions ? entries : managersIn(ownVersion), changes);
   const all = [[ownVersion, changes] as const, ...otherVersions];
   return all.flatMap(([apiVersion, changed]) => process(managersIn(apiVersion), changed));
 }
 
-function conflictsOf(others: readonly ManagerEntry[], { added, modified }: Comparison): FieldConflict[] {
+function conflictsOf(
+  others: readonly ManagerEntry[],
+  { added, modified }: Comparison,
+): FieldConflict[] {
   const changed = union(added, modified);
   return others.flatMap((entry) => {
     const fields = intersection(entry.fieldsV1, changed);
@@ -226,7 +308,10 @@ function conflictsOf(others: readonly ManagerEntry[], { added, modified }: Compa
 }
 
 /** Removes all changed fields from their managers, and drops entries that become empty. */
-function disown(entries: readonly ManagerEntry[], { added, modified, removed }: Comparison): ManagerEntry[] {
+function disown(
+  entries: readonly ManagerEntry[],
+  { added, modified, removed }: Comparison,
+): ManagerEntry[] {
   if (entries.length === 0) return [];
   const changed = union(union(added, modified), removed);
   if (isEmptySet(changed)) return [...entries];
@@ -236,20 +321,36 @@ function disown(entries: readonly ManagerEntry[], { added, modified, removed }: 
   });
 }
 
-/** Gives an object without managed fields one manager, "before-first-apply", which owns all of its fields. */
-function managersBefore(def: ResourceDefinition, live: KubeObject, { subresource, nowMs }: ApplyRequest): ManagerEntry[] {
+/**
+ * Gives an object without managed fields one manager, "before-first-apply", which owns all of its
+ * fields.
+ */
+function managersBefore(
+  def: ResourceDefinition,
+  live: KubeObject,
+  { subresource, nowMs }: ApplyRequest,
+): ManagerEntry[] {
   const known = listManagers(live);
   if (known.length > 0) return known;
   const { added, modified } = compare(kindShape(def), emptyObject(def), withoutManagers(live));
   const fields = within(def, subresource, difference(union(added, modified), UNOWNED));
-  return withManager([], managerId(def, "Update", "before-first-apply", subresource), fields, nowMs);
+  return withManager(
+    [],
+    managerId(def, "Update", "before-first-apply", subresource),
+    fields,
+    nowMs,
+  );
 }
 
 /**
- * Returns the managed fields from which a write starts. Clients reset them by sending [{}] or []. If the body has none, or
- * malformed ones, the stored ones stay.
+ * Returns the managed fields from which a write starts. Clients reset them by sending [{}] or [].
+ * If the body has none, or malformed ones, the stored ones stay.
  */
-export function managersGiven(obj: KubeObject, old: KubeObject | undefined, subresource: string | undefined): ManagerEntry[] {
+export function managersGiven(
+  obj: KubeObject,
+  old: KubeObject | undefined,
+  subresource: string | undefined,
+): ManagerEntry[] {
   const given = obj.metadata.managedFields as Partial<ManagerEntry>[] | undefined;
   if (subresource !== undefined || given === undefined) return listManagers(old);
   if (given.length === 0 || (hasLength(given, 1) && Object.keys(given[0]).length === 0)) return [];
@@ -257,13 +358,18 @@ export function managersGiven(obj: KubeObject, old: KubeObject | undefined, subr
   return listManagers(obj).map((entry) => (entry.fieldsV1 ? entry : { ...entry, fieldsV1: {} }));
 }
 
-const hasStatus = (def: ResourceDefinition): boolean => def.subresources.some(({ style }) => style === "status");
+const hasStatus = (def: ResourceDefinition): boolean =>
+  def.subresources.some(({ style }) => style === "status");
 
 /**
- * Returns the fields that a write through this subresource can change. Fields that such a write resets get no new owner
- * (upstream calls them reset fields).
+ * Returns the fields that a write through this subresource can change. Fields that such a write
+ * resets get no new owner (upstream calls them reset fields).
  */
-function within(def: ResourceDefinition, subresource: string | undefined, fields: FieldSet): FieldSet {
+function within(
+  def: ResourceDefinition,
+  subresource: string | undefined,
+  fields: FieldSet,
+): FieldSet {
   if (subresource === undefined) {
     if (!hasStatus(def)) return fields;
     const { "f:spec": spec, "f:status": _, ...others } = fields;
@@ -272,7 +378,8 @@ function within(def: ResourceDefinition, subresource: string | undefined, fields
   const { "f:status": status, "f:metadata": metadata } = fields;
   if (subresource === "finalize") return without(fields, ["status"]);
   if (subresource !== "status" && subresource !== "approval") return fields;
-  const { unowned = [], fixedMetadata = [] } = def.subresources.find(({ name }) => name === subresource) ?? {};
+  const { unowned = [], fixedMetadata = [] } =
+    def.subresources.find(({ name }) => name === subresource) ?? {};
   const owned = without(status, unowned);
   const meta = without(metadata, fixedMetadata);
   return {
@@ -282,7 +389,9 @@ function within(def: ResourceDefinition, subresource: string | undefined, fields
 }
 
 const without = (set: FieldSet = {}, names: readonly string[]): FieldSet =>
-  Object.fromEntries(Object.entries(set).filter(([element]) => !names.some((name) => element === `f:${name}`)));
+  Object.fromEntries(
+    Object.entries(set).filter(([element]) => !names.some((name) => element === `f:${name}`)),
+  );
 
 export function changesWithin(
   def: ResourceDefinition,

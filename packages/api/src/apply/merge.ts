@@ -4,29 +4,44 @@ import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { isAtomic, isEmpty, itemElement, itemShape, memberShape, unsetNulls } from "./typed.ts";
 
-/** Mutates neither argument, but the result shares subtrees with both. Fields absent from the configuration keep their live values. */
+/**
+ * Mutates neither argument, but the result shares subtrees with both. Fields absent from the
+ * configuration keep their live values.
+ */
 export function mergeApplied(shape: Shape, live: unknown, applied: unknown): unknown {
   if (applied === undefined) return live;
-  // As in upstream, null doesn't remove the members of an object, even if the schema allows any value there.
+  // As in upstream, null doesn't remove the members of an object, even if the schema allows any
+  // value there.
   if (applied === null && hasMembers(shape, live) && !isAtomic(shape, live)) return live;
-  if (live === undefined || isAtomic(shape, applied) || isAtomic(shape, live) || (isEmpty(live) && isEmpty(applied))) return applied;
-  if (Array.isArray(live) || Array.isArray(applied)) return mergeItems(shape, asList(live), asList(applied));
+  if (
+    live === undefined ||
+    isAtomic(shape, applied) ||
+    isAtomic(shape, live) ||
+    (isEmpty(live) && isEmpty(applied))
+  )
+    return applied;
+  if (Array.isArray(live) || Array.isArray(applied))
+    return mergeItems(shape, asList(live), asList(applied));
   const merged: Record<string, unknown> = isObject(live) ? { ...live } : {};
   for (const [name, value] of Object.entries(isObject(applied) ? applied : {})) {
     const member = memberShape(shape, name);
-    if (member) setMember(merged, name, mergeApplied(member, isObject(live) ? live[name] : undefined, value));
+    if (member)
+      setMember(merged, name, mergeApplied(member, isObject(live) ? live[name] : undefined, value));
   }
   return merged;
 }
 
-/** Returns whether an object has members. Unset fields count as members if Go writes them as null. */
-const hasMembers = (shape: Shape, value: unknown): boolean => isObject(value) && (!isEmpty(value) || unsetNulls(shape).length > 0);
+/**
+ * Returns whether an object has members. Unset fields count as members if Go writes them as null.
+ */
+const hasMembers = (shape: Shape, value: unknown): boolean =>
+  isObject(value) && (!isEmpty(value) || unsetNulls(shape).length > 0);
 
 const asList = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
 /**
- * Merges associative lists. Shared items take the applied order, and new items their applied position. Live-only items keep their position
- * between them (KEP-555, "ordering of list items").
+ * Merges associative lists. Shared items take the applied order, and new items their applied
+ * position. Live-only items keep their position between them (KEP-555, "ordering of list items").
  */
 function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[] {
   const liveElements = live.map((item) => itemElement(shape, item));
@@ -46,7 +61,13 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
   const take = (element: string, index: number) => {
     done.add(element);
     if (shared[nextShared] === element) nextShared++;
-    merged.push(mergeApplied(itemShape(shape), duplicated.has(element) ? undefined : first.get(element), applied[index]));
+    merged.push(
+      mergeApplied(
+        itemShape(shape),
+        duplicated.has(element) ? undefined : first.get(element),
+        applied[index],
+      ),
+    );
   };
   let l = 0;
   let a = 0;
@@ -57,7 +78,11 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
       continue;
     }
     if (element !== undefined) {
-      const later = a < applied.length && element !== elements[a] && nextShared < shared.length && shared[nextShared] !== element;
+      const later =
+        a < applied.length &&
+        element !== elements[a] &&
+        nextShared < shared.length &&
+        shared[nextShared] !== element;
       if (later || element === elements[a] || done.has(element)) l++;
       if (later) continue;
     }

@@ -24,17 +24,32 @@ function apply(live: KubeObject | undefined, { manager, labels, containers }: Ap
     apiVersion: "apps/v1",
     kind: "Deployment",
     // An empty map isn't stored, so applying it would change the object each time.
-    metadata: { name: "web", namespace: "default", ...(Object.keys(labels).length > 0 ? { labels } : {}) },
+    metadata: {
+      name: "web",
+      namespace: "default",
+      ...(Object.keys(labels).length > 0 ? { labels } : {}),
+    },
     spec: {
       selector: { matchLabels: { app: "web" } },
-      template: { metadata: { labels: { app: "web" } }, spec: { containers: containers.map((name) => ({ name, image: "i" })) } },
+      template: {
+        metadata: { labels: { app: "web" } },
+        spec: { containers: containers.map((name) => ({ name, image: "i" })) },
+      },
     },
   };
   const body = new TextEncoder().encode(JSON.stringify(object));
-  return applyServerSide(deployments, live, { body, manager, force: true, nowMs: Date.UTC(2026, 0, 1) }).object;
+  return applyServerSide(deployments, live, {
+    body,
+    manager,
+    force: true,
+    nowMs: Date.UTC(2026, 0, 1),
+  }).object;
 }
 
-/** A model of KEP-555. A manager owns a field if its last apply had the present value. A field without an owner is removed. */
+/**
+ * A model of KEP-555. A manager owns a field if its last apply had the present value. A field
+ * without an owner is removed.
+ */
 class Model {
   readonly values = new Map<string, { value: string; owners: Set<string> }>();
 
@@ -58,7 +73,10 @@ class Model {
 /** Returns the managers of each label according to metadata.managedFields. */
 function ownersOfLabels({ metadata }: KubeObject): Map<string, Set<string>> {
   const owners = new Map<string, Set<string>>();
-  for (const { manager, fieldsV1 } of metadata.managedFields as { manager: string; fieldsV1: any }[]) {
+  for (const { manager, fieldsV1 } of metadata.managedFields as {
+    manager: string;
+    fieldsV1: any;
+  }[]) {
     for (const key of Object.keys(fieldsV1["f:metadata"]?.["f:labels"] ?? {})) {
       if (!key.startsWith("f:")) continue;
       owners.set(key.slice(2), (owners.get(key.slice(2)) ?? new Set()).add(manager));
@@ -76,11 +94,19 @@ test("after any sequence of applies, exactly those fields exist that a manager o
       for (const one of history) {
         live = apply(live, one);
         labels.apply(one.manager, one.labels);
-        containers.apply(one.manager, Object.fromEntries(one.containers.map((name) => [name, "i"])));
+        containers.apply(
+          one.manager,
+          Object.fromEntries(one.containers.map((name) => [name, "i"])),
+        );
         assert.deepEqual({ ...live.metadata.labels }, labels.object);
-        const names = (live as any).spec.template.spec.containers.map(({ name }: { name: string }) => name);
+        const names = (live as any).spec.template.spec.containers.map(
+          ({ name }: { name: string }) => name,
+        );
         assert.deepEqual(names.sort(), Object.keys(containers.object).sort());
-        assert.deepEqual(ownersOfLabels(live), new Map([...labels.values].map(([name, { owners }]) => [name, owners])));
+        assert.deepEqual(
+          ownersOfLabels(live),
+          new Map([...labels.values].map(([name, { owners }]) => [name, owners])),
+        );
       }
     }),
     { numRuns: 300 },

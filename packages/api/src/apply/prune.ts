@@ -1,7 +1,17 @@
-/** Removes what a manager applied last time and no longer applies, unless another manager owns it. */
+/**
+ * Removes what a manager applied last time and no longer applies, unless another manager owns it.
+ */
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
-import { difference, type FieldSet, intersection, memberWith, relation, SELF, union } from "./field-set.ts";
+import {
+  difference,
+  type FieldSet,
+  intersection,
+  memberWith,
+  relation,
+  SELF,
+  union,
+} from "./field-set.ts";
 import { collectFieldPaths } from "./fields-of.ts";
 import { isAtomic, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 
@@ -21,21 +31,45 @@ export const withoutApplied = (shape: Shape, merged: unknown, last: FieldSet): u
   without(shape, merged, withNamedParents(shape, last));
 
 /** Step 2: adds back to `left` the fields of `merged` that any manager owns. */
-export function withOwned(shape: Shape, merged: unknown, left: unknown, owned: FieldSet, all = namedFields(shape, merged)): unknown {
-  return without(shape, merged, difference(all, union(namedFields(shape, left), withNamedParents(shape, owned))));
+export function withOwned(
+  shape: Shape,
+  merged: unknown,
+  left: unknown,
+  owned: FieldSet,
+  all = namedFields(shape, merged),
+): unknown {
+  return without(
+    shape,
+    merged,
+    difference(all, union(namedFields(shape, left), withNamedParents(shape, owned))),
+  );
 }
 
 /**
- * Step 3: removes from `merged` what is missing in `left` and belonged to the manager. Previously unowned fields stay, even if the
- * enclosing object lost its last owner.
+ * Step 3: removes from `merged` what is missing in `left` and belonged to the manager. Previously
+ * unowned fields stay, even if the enclosing object lost its last owner.
  */
-export function withoutAbandoned(shape: Shape, merged: unknown, left: unknown, last: FieldSet, all = namedFields(shape, merged)): unknown {
-  return without(shape, merged, intersection(difference(all, namedFields(shape, left)), withNamedParents(shape, last)));
+export function withoutAbandoned(
+  shape: Shape,
+  merged: unknown,
+  left: unknown,
+  last: FieldSet,
+  all = namedFields(shape, merged),
+): unknown {
+  return without(
+    shape,
+    merged,
+    intersection(difference(all, namedFields(shape, left)), withNamedParents(shape, last)),
+  );
 }
 
-const namedFields = (shape: Shape, value: unknown): FieldSet => withNamedParents(shape, collectFieldPaths(shape, value));
+const namedFields = (shape: Shape, value: unknown): FieldSet =>
+  withNamedParents(shape, collectFieldPaths(shape, value));
 
-/** Adds each declared field that has something below it. So an object can be removed together with its last field. */
+/**
+ * Adds each declared field that has something below it. So an object can be removed together with
+ * its last field.
+ */
 function withNamedParents(shape: Shape, set: FieldSet): FieldSet {
   const result: FieldSet = {};
   for (const [element, node] of Object.entries(set)) {
@@ -51,7 +85,10 @@ function withNamedParents(shape: Shape, set: FieldSet): FieldSet {
   return result;
 }
 
-/** Returns the value without these fields. An object or list that loses its last child remains, empty. */
+/**
+ * Returns the value without these fields. An object or list that loses its last child remains,
+ * empty.
+ */
 export function without(shape: Shape, value: unknown, fields: FieldSet): unknown {
   const part = (inner: Shape | undefined, element: string, part: unknown): unknown[] => {
     const is = relation(fields, element);
@@ -60,10 +97,14 @@ export function without(shape: Shape, value: unknown, fields: FieldSet): unknown
     return [is === "out" || !inner || !below ? part : without(inner, part, below)];
   };
   if (isAtomic(shape, value)) return value;
-  if (Array.isArray(value)) return value.flatMap((item) => part(itemShape(shape), itemElement(shape, item), item));
+  if (Array.isArray(value))
+    return value.flatMap((item) => part(itemShape(shape), itemElement(shape, item), item));
   if (!isObject(value)) return value;
   const members = Object.entries(value).flatMap(([name, inner]) =>
-    part(memberShape(shape, name), `f:${name}`, inner).map((left): [string, unknown] => [name, left]),
+    part(memberShape(shape, name), `f:${name}`, inner).map((left): [string, unknown] => [
+      name,
+      left,
+    ]),
   );
   return Object.fromEntries(members);
 }

@@ -9,8 +9,15 @@ import type { KubeObject } from "../types.ts";
 import { findProblems, problemText } from "./check.ts";
 import { kindShape } from "./typed.ts";
 
-/** Checks an applied configuration against the schema. Fields keep the values that the client sent, since defaults have no owner. */
-export function readConfiguration(def: ResourceDefinition, live: KubeObject | undefined, tree: unknown): KubeObject {
+/**
+ * Checks an applied configuration against the schema. Fields keep the values that the client sent,
+ * since defaults have no owner.
+ */
+export function readConfiguration(
+  def: ResourceDefinition,
+  live: KubeObject | undefined,
+  tree: unknown,
+): KubeObject {
   const expected = groupVersion(def.group, def.version);
   if (!isObject(tree)) return decodeTree(def, tree).object;
   if (tree["apiVersion"] !== expected || tree["kind"] !== def.kind) {
@@ -19,20 +26,32 @@ export function readConfiguration(def: ResourceDefinition, live: KubeObject | un
     throw apiError("BadRequest", `invalid object type: ${type}, Kind=${kind}`);
   }
   const { metadata } = tree;
-  if (isObject(metadata) && metadata["managedFields"] !== undefined && metadata["managedFields"] !== null)
+  if (
+    isObject(metadata) &&
+    metadata["managedFields"] !== undefined &&
+    metadata["managedFields"] !== null
+  )
     throw apiError("BadRequest", "metadata.managedFields must be nil");
   const problems = findProblems(kindShape(def), tree);
-  if (problems.length > 0) throw errorWithoutReason(`failed to create typed patch object (${nameOf(def, tree)}): ${problemText(problems)}`);
+  if (problems.length > 0)
+    throw errorWithoutReason(
+      `failed to create typed patch object (${nameOf(def, tree)}): ${problemText(problems)}`,
+    );
   if (live !== undefined) {
     const { namespace = "", name = "" } = live.metadata;
     const given = (isObject(metadata) ? metadata : {}) as KubeObject["metadata"];
-    checkIdentity(def, { ...tree, metadata: { ...given, name: given.name ?? name } } as KubeObject, { namespace, name });
+    checkIdentity(
+      def,
+      { ...tree, metadata: { ...given, name: given.name ?? name } } as KubeObject,
+      { namespace, name },
+    );
   }
   return tree as KubeObject;
 }
 
 /**
- * Checks the live object before an apply. A list item that lacks its key can't be owned, so apply fails while the object has one.
+ * Checks the live object before an apply. A list item that lacks its key can't be owned, so apply
+ * fails while the object has one.
  * @param isFirst whether the object has no managed fields yet
  */
 export function checkOwnable(def: ResourceDefinition, live: KubeObject, isFirst = false): void {
@@ -40,19 +59,33 @@ export function checkOwnable(def: ResourceDefinition, live: KubeObject, isFirst 
   if (problems.length === 0) return;
   const object = nameOf(def, live as never);
   const first = `failed to create manager for existing fields: failed to convert new object (${object}) to smd typed`;
-  throw errorWithoutReason(`${isFirst ? first : `failed to create typed live object (${object})`}: ${problemText(problems)}`);
+  throw errorWithoutReason(
+    `${isFirst ? first : `failed to create typed live object (${object})`}: ${problemText(problems)}`,
+  );
 }
 
-function nameOf({ group, version, kind }: ResourceDefinition, { metadata }: Record<string, unknown>): string {
+function nameOf(
+  { group, version, kind }: ResourceDefinition,
+  { metadata }: Record<string, unknown>,
+): string {
   const { namespace = "", name = "" } = isObject(metadata) ? metadata : {};
   return `${namespace}/${name}; ${group}/${version}, Kind=${kind}`;
 }
 
 /** The error for a merged object that can't be converted to its kind. */
-export function notConvertible(def: ResourceDefinition, configuration: KubeObject, problem: string): ApiError {
+export function notConvertible(
+  def: ResourceDefinition,
+  configuration: KubeObject,
+  problem: string,
+): ApiError {
   const object = nameOf(def, configuration as never);
-  return errorWithoutReason(`failed to convert new object (${object}) to proper version: ${unconvertible(def, problem)}`);
+  return errorWithoutReason(
+    `failed to convert new object (${object}) to proper version: ${unconvertible(def, problem)}`,
+  );
 }
 
-export const unconvertible = ({ group, version, kind }: ResourceDefinition, problem: string): string =>
+export const unconvertible = (
+  { group, version, kind }: ResourceDefinition,
+  problem: string,
+): string =>
   `unable to convert unstructured object to ${group}/${version}, Kind=${kind}: ${asConverterError(problem)}`;

@@ -1,6 +1,7 @@
 /**
- * A CRD update may change a list or object from granular to atomic while managers own fields inside it. Each of them then owns the entire
- * value. The reverse needs no migration: the owner of the atomic value owns none of its children.
+ * A CRD update may change a list or object from granular to atomic while managers own fields inside
+ * it. Each of them then owns the entire value. The reverse needs no migration: the owner of the
+ * atomic value owns none of its children.
  */
 import type { KindVersions } from "../definition.ts";
 import { isObject } from "../schema/conform.ts";
@@ -15,7 +16,10 @@ type Entry = NonNullable<KubeObject["metadata"]["managedFields"]>[number];
 export const hasOwnersInsideAtomic = (versions: KindVersions, { metadata }: KubeObject): boolean =>
   metadata.managedFields?.some((entry) => asAtomicOwner(versions, entry) !== entry) === true;
 
-/** Returns the object with ownership of fields inside atomic values widened to the entire value. Doesn't mutate the argument. */
+/**
+ * Returns the object with ownership of fields inside atomic values widened to the entire value.
+ * Doesn't mutate the argument.
+ */
 export function withAtomicOwners(versions: KindVersions, obj: KubeObject): KubeObject {
   const managedFields = obj.metadata.managedFields?.map((entry) => asAtomicOwner(versions, entry));
   return managedFields ? { ...obj, metadata: { ...obj.metadata, managedFields } } : obj;
@@ -27,9 +31,13 @@ function asAtomicOwner(versions: KindVersions, entry: Entry): Entry {
   return !shape || fieldsV1 === entry.fieldsV1 ? entry : { ...entry, fieldsV1 };
 }
 
-/** Returns the same set if it has no paths inside atomic values. The set may come from a client, so it may be malformed. */
+/**
+ * Returns the same set if it has no paths inside atomic values. The set may come from a client, so
+ * it may be malformed.
+ */
 function collapseAtomic(shape: Shape, set: FieldSet): FieldSet {
-  if (!isObject(set) || isEmptySet(set) || shape.kind === "scalar" || shape.kind === "any") return set;
+  if (!isObject(set) || isEmptySet(set) || shape.kind === "scalar" || shape.kind === "any")
+    return set;
   if (shape.kind === "list" || ("atomic" in shape && shape.atomic)) return {};
   const hasItems = shape.kind === "set" || shape.kind === "list-map";
   let changed: FieldSet | undefined;

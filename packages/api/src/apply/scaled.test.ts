@@ -9,12 +9,20 @@ import { scaleWithManagers, writeScale } from "./scaled.ts";
 const deployments = builtinDefinitions().find("apps", "v1", "deployments")!;
 
 const created = (spec: object): KubeObject => {
-  const object: KubeObject = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "d", uid: "u" }, spec };
+  const object: KubeObject = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "d", uid: "u" },
+    spec,
+  };
   trackManagedFields(deployments, object, undefined, { manager: "creator", nowMs: 0 });
   return object;
 };
 
-/** Scales the object through its subresource and returns the owners of replicas, each with its timestamp if it has one. */
+/**
+ * Scales the object through its subresource and returns the owners of replicas, each with its
+ * timestamp if it has one.
+ */
 function scaled(object: KubeObject, replicas: number, manager = "scaler"): string[] {
   const before = scaleWithManagers(deployments, object);
   const expected = { ...structuredClone(before), spec: replicas === 0 ? {} : { replicas } };
@@ -22,7 +30,9 @@ function scaled(object: KubeObject, replicas: number, manager = "scaler"): strin
   writeScale(deployments, object, expected);
   return (object.metadata.managedFields as any[])
     .filter(({ fieldsV1 }) => fieldsV1["f:spec"]?.["f:replicas"])
-    .map((entry) => [entry.manager, entry.apiVersion, entry.subresource, entry.time].filter(Boolean).join(" "));
+    .map((entry) =>
+      [entry.manager, entry.apiVersion, entry.subresource, entry.time].filter(Boolean).join(" "),
+    );
 }
 
 test("the manager that scales an object owns replicas, unless it scales to zero", () => {

@@ -24,12 +24,23 @@ function created(object: any, manager: string): KubeObject {
 }
 
 const apply = (live: KubeObject | undefined, body: object, manager: string, nowMs = 0): any =>
-  applyServerSide(configMaps, live, { body: new TextEncoder().encode(JSON.stringify(body)), manager, force: false, nowMs }).object;
+  applyServerSide(configMaps, live, {
+    body: new TextEncoder().encode(JSON.stringify(body)),
+    manager,
+    force: false,
+    nowMs,
+  }).object;
 
 test("kubectl's server-side apply takes over what its client-side apply has set, and keeps the annotation up to date", () => {
   const text = JSON.stringify(configMap({ a: "1" }));
-  const live = created(configMap({ a: "1" }, { [LAST_APPLIED]: text }), "kubectl-client-side-apply");
-  assert.throws(() => apply(live, configMap({ a: "2" }), "other"), /conflict with "kubectl-client-side-apply" using v1: \.data\.a/);
+  const live = created(
+    configMap({ a: "1" }, { [LAST_APPLIED]: text }),
+    "kubectl-client-side-apply",
+  );
+  assert.throws(
+    () => apply(live, configMap({ a: "2" }), "other"),
+    /conflict with "kubectl-client-side-apply" using v1: \.data\.a/,
+  );
   const applied = apply(live, configMap({ a: "2" }), "kubectl");
   assert.deepEqual(applied.data, { a: "2" });
   assert.deepEqual(JSON.parse(applied.metadata.annotations[LAST_APPLIED]), configMap({ a: "2" }));
@@ -38,7 +49,10 @@ test("kubectl's server-side apply takes over what its client-side apply has set,
 test("a field changed by another manager since the last client-side apply is still a conflict", () => {
   const text = JSON.stringify(configMap({ a: "1" }));
   const live = created(configMap({ a: "changed" }, { [LAST_APPLIED]: text }), "editor");
-  assert.throws(() => apply(live, configMap({ a: "2" }), "kubectl"), /conflict with "editor" using v1: \.data\.a/);
+  assert.throws(
+    () => apply(live, configMap({ a: "2" }), "kubectl"),
+    /conflict with "editor" using v1: \.data\.a/,
+  );
 });
 
 test("a manager that applies what is already there gets an entry without a time", () => {
@@ -58,12 +72,24 @@ test("an object keeps ten Update entries and merges older ones into one", () => 
   const entries = live.metadata.managedFields as any[];
   assert.equal(entries.length, 10);
   const old = entries.find(({ manager }) => manager === "ancient-changes");
-  assert.deepEqual(Object.keys(old.fieldsV1["f:data"]).sort(), [".", "f:k0", "f:k1", "f:k2", "f:k3", "f:k4"]);
+  assert.deepEqual(Object.keys(old.fieldsV1["f:data"]).sort(), [
+    ".",
+    "f:k0",
+    "f:k1",
+    "f:k2",
+    "f:k3",
+    "f:k4",
+  ]);
 });
 
 test("an object with a list item that has no key has no managers", () => {
   const accounts = definitions.find("", "v1", "serviceaccounts")!;
-  const account: any = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a" }, secrets: [{ name: "b" }] };
+  const account: any = {
+    apiVersion: "v1",
+    kind: "ServiceAccount",
+    metadata: { name: "a" },
+    secrets: [{ name: "b" }],
+  };
   trackManagedFields(accounts, account, undefined, { manager: "m", nowMs: 0 });
   assert.equal(account.metadata.managedFields.length, 1);
   const changed = structuredClone(account);
@@ -74,10 +100,15 @@ test("an object with a list item that has no key has no managers", () => {
 
 test("a manager owns a field that it sends, even if the server drops it because its feature gate is disabled", () => {
   const leases = definitions.find("coordination.k8s.io", "v1", "leases")!;
-  const body = { metadata: { name: "a" }, spec: { strategy: "OldestEmulationVersion", leaseDurationSeconds: 1 } };
+  const body = {
+    metadata: { name: "a" },
+    spec: { strategy: "OldestEmulationVersion", leaseDurationSeconds: 1 },
+  };
   const { object } = decodeBody(leases, new TextEncoder().encode(JSON.stringify(body)));
   assert.deepEqual(object["spec"], { leaseDurationSeconds: 1 });
   trackManagedFields(leases, object, undefined, { manager: "m", nowMs: 0 });
   const [entry] = object.metadata.managedFields as any[];
-  assert.deepEqual(entry.fieldsV1, { "f:spec": { "f:leaseDurationSeconds": {}, "f:strategy": {} } });
+  assert.deepEqual(entry.fieldsV1, {
+    "f:spec": { "f:leaseDurationSeconds": {}, "f:strategy": {} },
+  });
 });

@@ -1,7 +1,17 @@
-/** Determines which values server-side apply treats as atomic, and which are granular and can have several managers. */
+/**
+ * Determines which values server-side apply treats as atomic, and which are granular and can have
+ * several managers.
+ */
 import type { ResourceDefinition } from "../definition.ts";
 import { isObject } from "../schema/conform.ts";
-import { type Field, findStruct, getStruct, getZero, type Scalar, type StructType } from "../schema/schema.ts";
+import {
+  type Field,
+  findStruct,
+  getStruct,
+  getZero,
+  type Scalar,
+  type StructType,
+} from "../schema/schema.ts";
 import type { ScalarShape, Shape } from "../schema/shape.ts";
 import { unsetNulls as nullsOf, unsetValue } from "../schema/unset.ts";
 import { isEmptySet } from "./field-set.ts";
@@ -17,7 +27,8 @@ const SCALARS: Partial<Record<Scalar, ScalarShape>> = {
 };
 /** Any JSON value, as in ControllerRevision.data. It has one owner. */
 const RAW: Shape = { kind: "any", atomic: true };
-const isRaw = (scalar: Scalar) => scalar === "raw" || scalar === "json" || scalar.startsWith("schemaOr");
+const isRaw = (scalar: Scalar) =>
+  scalar === "raw" || scalar === "json" || scalar.startsWith("schemaOr");
 /** The field set of a manager, which a template's metadata can have, too. It must be an object. */
 const FIELD_SET: Shape = { kind: "map", item: RAW, atomic: true };
 
@@ -41,19 +52,32 @@ function makeShape(field: Field): Shape {
     case "list":
       if (field.listType === "set") return { kind: "set", item };
       if (field.listType !== "map" || !type) return { kind: "list", item };
-      return { kind: "list-map", item, keys: field.listMapKeys, defaultOf: (key) => keyDefault(type.fields.get(key)) };
+      return {
+        kind: "list-map",
+        item,
+        keys: field.listMapKeys,
+        defaultOf: (key) => keyDefault(type.fields.get(key)),
+      };
     default:
-      return item.kind === "struct" && field.structType ? { ...item, atomic: field.structType === "atomic" } : item;
+      return item.kind === "struct" && field.structType
+        ? { ...item, atomic: field.structType === "atomic" }
+        : item;
   }
 }
 
-/** A required key that is missing counts as empty, since upstream's OpenAPI document gives it that default. */
-const keyDefault = (field: Field | undefined): unknown => field && (field.defaultValue ?? (field.omitEmpty ? undefined : getZero(field)));
+/**
+ * A required key that is missing counts as empty, since upstream's OpenAPI document gives it that
+ * default.
+ */
+const keyDefault = (field: Field | undefined): unknown =>
+  field && (field.defaultValue ?? (field.omitEmpty ? undefined : getZero(field)));
 
 function elementShape({ scalar }: Field, type: StructType | undefined): Shape {
   if (type) return { kind: "struct", type, atomic: type.atomic };
   if (scalar === "fields") return FIELD_SET;
-  return scalar === undefined || isRaw(scalar) ? RAW : { kind: "scalar", type: SCALARS[scalar] ?? "untyped" };
+  return scalar === undefined || isRaw(scalar)
+    ? RAW
+    : { kind: "scalar", type: SCALARS[scalar] ?? "untyped" };
 }
 
 const kinds = new WeakMap<StructType, Shape>();
@@ -67,7 +91,11 @@ export function kindShape(def: ResourceDefinition): Shape {
 }
 
 /** Returns the shape of metadata. It is the same in all kinds, also in custom ones. */
-export const metadataShape = (): Shape => ({ kind: "struct", type: getStruct("meta/v1.ObjectMeta"), atomic: false });
+export const metadataShape = (): Shape => ({
+  kind: "struct",
+  type: getStruct("meta/v1.ObjectMeta"),
+  atomic: false,
+});
 
 /** Returns the shape of a member, or undefined if the schema has no such member. */
 export function memberShape(shape: Shape, name: string): Shape | undefined {
@@ -85,7 +113,10 @@ export function memberShape(shape: Shape, name: string): Shape | undefined {
   }
 }
 
-/** Returns whether the schema declares the member by its name. Members of maps have names that users chose. */
+/**
+ * Returns whether the schema declares the member by its name. Members of maps have names that users
+ * chose.
+ */
 export function isNamed(shape: Shape, name: string): boolean {
   if (shape.kind === "struct") return shape.type.fields.has(name);
   return shape.kind === "custom" && shape.named(name);
@@ -99,8 +130,9 @@ export function isAtomic(shape: Shape, value: unknown): boolean {
 }
 
 /**
- * Returns a field of a stored object. If it is absent, returns the zero value that Go serializes, or undefined if Go omits it (pointers and
- * omitempty). Such a value has no owner until it is changed.
+ * Returns a field of a stored object. If it is absent, returns the zero value that Go serializes,
+ * or undefined if Go omits it (pointers and omitempty). Such a value has no owner until it is
+ * changed.
  */
 export function getMember(shape: Shape, value: unknown, name: string): unknown {
   if (!isObject(value)) return undefined;
@@ -111,9 +143,13 @@ export function getMember(shape: Shape, value: unknown, name: string): unknown {
 }
 
 /** Returns the names of the fields that Go serializes as null when unset. */
-export const unsetNulls = (shape: Shape): readonly string[] => (shape.kind === "struct" ? nullsOf(shape.type) : []);
+export const unsetNulls = (shape: Shape): readonly string[] =>
+  shape.kind === "struct" ? nullsOf(shape.type) : [];
 
-/** Returns whether a list or object is empty. Apply then treats it as a leaf, so that it can have an owner. */
+/**
+ * Returns whether a list or object is empty. Apply then treats it as a leaf, so that it can have an
+ * owner.
+ */
 export function isEmpty(value: unknown): boolean {
   if (value === undefined || value === null) return true;
   if (Array.isArray(value)) return value.length === 0;
@@ -121,8 +157,8 @@ export function isEmpty(value: unknown): boolean {
 }
 
 /**
- * Returns the path element of a list item, such as `k:{"containerPort":80,"protocol":"TCP"}`. Keys are sorted by name, and
- * missing ones get their defaults.
+ * Returns the path element of a list item, such as `k:{"containerPort":80,"protocol":"TCP"}`. Keys
+ * are sorted by name, and missing ones get their defaults.
  */
 export function itemElement(shape: Shape, item: unknown): string {
   if (shape.kind !== "list-map") return `v:${JSON.stringify(item)}`;
@@ -135,4 +171,5 @@ export function itemElement(shape: Shape, item: unknown): string {
 }
 
 /** The shape of the items of a list whose items have different owners. */
-export const itemShape = (shape: Shape): Shape => (shape.kind === "list-map" || shape.kind === "set" ? shape.item : shape);
+export const itemShape = (shape: Shape): Shape =>
+  shape.kind === "list-map" || shape.kind === "set" ? shape.item : shape;

@@ -1,18 +1,28 @@
-/** Lets the schema of a configuration file contain types of the Kubernetes API, such as a container, without repeating their fields. */
+/**
+ * Lets the schema of a configuration file contain types of the Kubernetes API, such as a container,
+ * without repeating their fields.
+ */
 import { isObject } from "../schema/conform.ts";
 import { type Field, getStruct, type Scalar, type StructType } from "../schema/schema.ts";
 import type { JsonSchema } from "./structural.ts";
 
-/** A symbol, so that it isn't serialized if the schema is also part of a CustomResourceDefinition. */
+/**
+ * A symbol, so that it isn't serialized if the schema is also part of a CustomResourceDefinition.
+ */
 const TYPE_NAME = Symbol("built-in type");
 const PRESERVE = "x-kubernetes-preserve-unknown-fields";
 
 /**
- * The schema of a built-in type. `readConfigFile` checks the names and types of its fields, and the API server checks their values once they
- * are used. In a CustomResourceDefinition, it accepts any object.
+ * The schema of a built-in type. `readConfigFile` checks the names and types of its fields, and the
+ * API server checks their values once they are used. In a CustomResourceDefinition, it accepts any
+ * object.
  * @param name such as "core/v1.Container"
  */
-export const builtInType = (name: string): JsonSchema => ({ type: "object", [PRESERVE]: true, [TYPE_NAME]: name });
+export const builtInType = (name: string): JsonSchema => ({
+  type: "object",
+  [PRESERVE]: true,
+  [TYPE_NAME]: name,
+});
 
 /** Returns a copy in which each `builtInType` has all its fields. */
 export function expandBuiltInTypes(schema: JsonSchema): JsonSchema {
@@ -22,12 +32,21 @@ export function expandBuiltInTypes(schema: JsonSchema): JsonSchema {
   return { ...own, ...structSchema(getStruct(name)) };
 }
 
-/** Returns a copy in which the schemas of the properties, map values and list items are replaced. */
-export function mapMembers(schema: JsonSchema, replace: (member: JsonSchema) => JsonSchema): JsonSchema {
+/**
+ * Returns a copy in which the schemas of the properties, map values and list items are replaced.
+ */
+export function mapMembers(
+  schema: JsonSchema,
+  replace: (member: JsonSchema) => JsonSchema,
+): JsonSchema {
   const result = { ...schema };
-  for (const key of ["items", "additionalProperties"]) if (isObject(schema[key])) result[key] = replace(schema[key]);
+  for (const key of ["items", "additionalProperties"])
+    if (isObject(schema[key])) result[key] = replace(schema[key]);
   const properties: Record<string, JsonSchema> | undefined = schema["properties"];
-  if (properties) result["properties"] = Object.fromEntries(Object.entries(properties).map(([name, member]) => [name, replace(member)]));
+  if (properties)
+    result["properties"] = Object.fromEntries(
+      Object.entries(properties).map(([name, member]) => [name, replace(member)]),
+    );
   return result;
 }
 

@@ -1,4 +1,7 @@
-/** Builds table columns from additionalPrinterColumns (apiextensions-apiserver/pkg/registry/customresource/tableconvertor). */
+/**
+ * Builds table columns from additionalPrinterColumns
+ * (apiextensions-apiserver/pkg/registry/customresource/tableconvertor).
+ */
 import { parseRfc3339 } from "@flotilla/base";
 import { CREATED_TEXT, nameColumn, type TableColumn } from "../define.ts";
 import { humanDuration } from "../duration.ts";
@@ -24,8 +27,13 @@ const AGE: PrinterColumn = {
   description: CREATED_TEXT,
 };
 
-/** Returns the columns before the first one whose path fails to parse. Upstream drops the later ones too. */
-export function getColumns(columns: readonly PrinterColumn[] | undefined): TableColumn<KubeObject>[] {
+/**
+ * Returns the columns before the first one whose path fails to parse. Upstream drops the later ones
+ * too.
+ */
+export function getColumns(
+  columns: readonly PrinterColumn[] | undefined,
+): TableColumn<KubeObject>[] {
   const tableColumns = [nameColumn<KubeObject>()];
   for (const column of columns && columns.length > 0 ? columns : [AGE]) {
     try {
@@ -39,20 +47,34 @@ export function getColumns(columns: readonly PrinterColumn[] | undefined): Table
 }
 
 /** @throws Error if the path fails to parse */
-function columnOf({ name, type, jsonPath, format = "", description = "", priority = 0 }: PrinterColumn): TableColumn<KubeObject> {
+function columnOf({
+  name,
+  type,
+  jsonPath,
+  format = "",
+  description = "",
+  priority = 0,
+}: PrinterColumn): TableColumn<KubeObject> {
   const path = parseJsonPath(jsonPath);
   const text = description || `Custom resource definition column (in JSONPath format): ${jsonPath}`;
   const column = { name, type: type as Column["type"], format, description: text, priority };
   return { ...column, cell: (obj, nowMs) => cellOf(path(obj), type, nowMs) };
 }
 
-/** Returns the cell for the values at a column's path. As in upstream, it shows only the first value. */
+/**
+ * Returns the cell for the values at a column's path. As in upstream, it shows only the first
+ * value.
+ */
 function cellOf(found: readonly unknown[], type: string, nowMs: number): Cell {
   const [value] = found;
   if (value === undefined) return null;
   switch (type) {
     case "integer":
-      return typeof value === "bigint" ? value : typeof value === "number" ? Math.trunc(value) : null;
+      return typeof value === "bigint"
+        ? value
+        : typeof value === "number"
+          ? Math.trunc(value)
+          : null;
     case "number":
       return typeof value === "number" ? value : typeof value === "bigint" ? Number(value) : null;
     case "boolean":
@@ -70,4 +92,5 @@ function ageText(value: string, nowMs: number): string {
   return Number.isNaN(timeMs) ? "<invalid>" : humanDuration(nowMs - timeMs);
 }
 
-const textOf = (value: unknown): string => (typeof value === "string" ? value : jsonText(deeplySorted(value)));
+const textOf = (value: unknown): string =>
+  typeof value === "string" ? value : jsonText(deeplySorted(value));

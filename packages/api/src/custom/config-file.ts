@@ -14,13 +14,15 @@ export class ConfigFileError extends Error {
   override name = "ConfigFileError";
 
   constructor(what: string, errors: FieldErrors) {
-    super(`${what} cannot be used:\n${errors.list.map(({ field, message }) => `  ${field}: ${message}`).join("\n")}`);
+    super(
+      `${what} cannot be used:\n${errors.list.map(({ field, message }) => `  ${field}: ${message}`).join("\n")}`,
+    );
   }
 }
 
 /**
- * Reads a component's configuration file in YAML or JSON. Unknown fields and wrong values are errors. Missing fields get the
- * schema's defaults.
+ * Reads a component's configuration file in YAML or JSON. Unknown fields and wrong values are
+ * errors. Missing fields get the schema's defaults.
  * @param what names the file in messages, such as "the scheduler's configuration"
  * @throws ConfigFileError
  */
@@ -42,7 +44,8 @@ export function readConfigFile<T>(text: string, schema: JsonSchema, what: string
 function parseObject(text: string, errors: FieldErrors): Record<string, unknown> | undefined {
   try {
     const document: unknown = parse(text, KUBERNETES_YAML);
-    if (typeof document === "object" && document !== null && !Array.isArray(document)) return document as Record<string, unknown>;
+    if (typeof document === "object" && document !== null && !Array.isArray(document))
+      return document as Record<string, unknown>;
     errors.invalidOmitValue("(the whole file)", "it holds no object");
   } catch (error) {
     errors.invalidOmitValue("(the whole file)", `it is not YAML: ${(error as Error).message}`);

@@ -19,10 +19,28 @@ test("pruning keeps what the schema knows or preserves; defaults fill what is mi
         type: "object",
         properties: {
           a: { type: "string", default: "A" },
-          nested: { type: "object", default: {}, properties: { b: { type: "integer", default: 2 } } },
-          free: { type: "object", "x-kubernetes-preserve-unknown-fields": true, properties: { known: { type: "object", properties: {} } } },
-          list: { type: "array", items: { type: "object", properties: { n: { type: "string" }, d: { type: "string", default: "D" } } } },
-          inner: { type: "object", "x-kubernetes-embedded-resource": true, "x-kubernetes-preserve-unknown-fields": true },
+          nested: {
+            type: "object",
+            default: {},
+            properties: { b: { type: "integer", default: 2 } },
+          },
+          free: {
+            type: "object",
+            "x-kubernetes-preserve-unknown-fields": true,
+            properties: { known: { type: "object", properties: {} } },
+          },
+          list: {
+            type: "array",
+            items: {
+              type: "object",
+              properties: { n: { type: "string" }, d: { type: "string", default: "D" } },
+            },
+          },
+          inner: {
+            type: "object",
+            "x-kubernetes-embedded-resource": true,
+            "x-kubernetes-preserve-unknown-fields": true,
+          },
         },
       },
     },
@@ -40,7 +58,13 @@ test("pruning keeps what the schema knows or preserves; defaults fill what is mi
     },
   };
   const { unknown } = pruneObject(schema, object);
-  assert.deepEqual(unknown, ["metadata.wrong", "other", "spec.free.known.y", "spec.list[0].z", "spec.inner.metadata.no"]);
+  assert.deepEqual(unknown, [
+    "metadata.wrong",
+    "other",
+    "spec.free.known.y",
+    "spec.list[0].z",
+    "spec.inner.metadata.no",
+  ]);
   defaultObject(schema, object);
   assert.deepEqual(object.spec, {
     a: "A",
@@ -94,9 +118,15 @@ test("non-structural schemas are rejected", () => {
   for (const [schema, ...expected] of [
     [{}, `${at}.type: Required value: must not be empty at the root`],
     [{ type: "string" }, `${at}.type: Invalid value: "string": must be object at the root`],
-    [{ type: "object", properties: { a: { type: "array" } } }, `${at}.properties[a].items: Required value: must be specified`],
     [
-      { type: "object", properties: { a: { type: "object", properties: { b: TEXT }, additionalProperties: TEXT } } },
+      { type: "object", properties: { a: { type: "array" } } },
+      `${at}.properties[a].items: Required value: must be specified`,
+    ],
+    [
+      {
+        type: "object",
+        properties: { a: { type: "object", properties: { b: TEXT }, additionalProperties: TEXT } },
+      },
       `${at}.properties[a].additionalProperties: Forbidden: additionalProperties and properties are mutual exclusive`,
     ],
     [
@@ -104,7 +134,11 @@ test("non-structural schemas are rejected", () => {
       `${at}.properties[a].default: Invalid value: "string":  in body must be of type integer: "string"`,
     ],
     [
-      { type: "object", properties: { a: { type: "integer" } }, anyOf: [{ properties: { a: { type: "integer" } } }] },
+      {
+        type: "object",
+        properties: { a: { type: "integer" } },
+        anyOf: [{ properties: { a: { type: "integer" } } }],
+      },
       `${at}.anyOf[0].properties[a].type: Forbidden: must be empty to be structural`,
     ],
     [
@@ -122,17 +156,29 @@ test("non-structural schemas are rejected", () => {
       `${at}.properties[l].items.properties[k].default: Required value: this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property`,
     ],
     [
-      { type: "object", properties: { a: { type: "integer" } }, not: { properties: { a: { default: 1, nullable: true, enum: [1] } } } },
+      {
+        type: "object",
+        properties: { a: { type: "integer" } },
+        not: { properties: { a: { default: 1, nullable: true, enum: [1] } } },
+      },
       `${at}.not.properties[a].default: Forbidden: must be undefined to be structural`,
       `${at}.not.properties[a].nullable: Forbidden: must be false to be structural`,
     ],
-    [{ type: "object", additionalProperties: { type: "string" } }, `${at}.additionalProperties: Forbidden: must not be used at the root`],
+    [
+      { type: "object", additionalProperties: { type: "string" } },
+      `${at}.additionalProperties: Forbidden: must not be used at the root`,
+    ],
     [
       { type: "object", properties: { kind: { type: "integer" } } },
       `${at}.properties[kind].type: Invalid value: "integer": must be string`,
     ],
     [
-      { type: "object", properties: { a: { "x-kubernetes-int-or-string": true, "x-kubernetes-preserve-unknown-fields": true } } },
+      {
+        type: "object",
+        properties: {
+          a: { "x-kubernetes-int-or-string": true, "x-kubernetes-preserve-unknown-fields": true },
+        },
+      },
       `${at}.properties[a].x-kubernetes-preserve-unknown-fields: Invalid value: true: must be false if x-kubernetes-int-or-string is true`,
     ],
     // The published definition of VolumeSnapshots has such a field.
@@ -142,7 +188,10 @@ test("non-structural schemas are rejected", () => {
       `${at}: Invalid value: "": OpenAPIV3Schema 'schema' is not supported`,
     ],
     [
-      { type: "object", properties: { metadata: { type: "object", properties: { labels: { type: "object" } } } } },
+      {
+        type: "object",
+        properties: { metadata: { type: "object", properties: { labels: { type: "object" } } } },
+      },
       `${at}.properties[metadata]: Forbidden: must not specify anything other than name and generateName, but metadata is implicitly specified`,
     ],
   ] as [JsonSchema, ...string[]][]) {
@@ -158,7 +207,12 @@ test("list and map types must fit the schemas of the items", () => {
   const keys = "x-kubernetes-list-map-keys";
   const mapType = "x-kubernetes-map-type";
   const text = { type: "string" };
-  const item = (more: object = {}, k: object = text) => ({ type: "object", properties: { k }, required: ["k"], ...more });
+  const item = (more: object = {}, k: object = text) => ({
+    type: "object",
+    properties: { k },
+    required: ["k"],
+    ...more,
+  });
   for (const [schema, ...expected] of [
     [{ type: "array", items: item(), [list]: "map", [keys]: ["k"] }],
     [{ type: "array", items: text, [list]: "set" }],
@@ -175,12 +229,30 @@ test("list and map types must fit the schemas of the items", () => {
       { type: "array", items: { ...text, nullable: true }, [list]: "set" },
       `items.nullable: Forbidden: cannot be nullable when ${list} is set`,
     ],
-    [{ type: "object", [list]: "atomic" }, `type: Invalid value: "object": must be array if ${list} is specified`],
-    [{ type: "string", [mapType]: "atomic" }, `type: Invalid value: "string": must be object if ${mapType} is specified`],
-    [{ type: "array", items: text, [list]: "bag" }, `${list}: Unsupported value: "bag": supported values: "atomic", "set", "map"`],
-    [{ type: "array", items: item(), [keys]: ["k"] }, `${list}: Required value: must be map if ${keys} is non-empty`],
-    [{ type: "array", items: text, [list]: "set", [keys]: ["k"] }, `${list}: Invalid value: "set": must be map if ${keys} is non-empty`],
-    [{ type: "array", items: item(), [list]: "map" }, `${keys}: Required value: must not be empty if ${list} is map`],
+    [
+      { type: "object", [list]: "atomic" },
+      `type: Invalid value: "object": must be array if ${list} is specified`,
+    ],
+    [
+      { type: "string", [mapType]: "atomic" },
+      `type: Invalid value: "string": must be object if ${mapType} is specified`,
+    ],
+    [
+      { type: "array", items: text, [list]: "bag" },
+      `${list}: Unsupported value: "bag": supported values: "atomic", "set", "map"`,
+    ],
+    [
+      { type: "array", items: item(), [keys]: ["k"] },
+      `${list}: Required value: must be map if ${keys} is non-empty`,
+    ],
+    [
+      { type: "array", items: text, [list]: "set", [keys]: ["k"] },
+      `${list}: Invalid value: "set": must be map if ${keys} is non-empty`,
+    ],
+    [
+      { type: "array", items: item(), [list]: "map" },
+      `${keys}: Required value: must not be empty if ${list} is map`,
+    ],
     [
       { type: "array", items: text, [list]: "map", [keys]: ["k"] },
       `items.type: Invalid value: "string": must be object if parent array's ${list} is map`,
@@ -198,7 +270,12 @@ test("list and map types must fit the schemas of the items", () => {
       `items.properties[k].type: Invalid value: "object": must be a scalar type if parent array's ${list} is map`,
     ],
     [
-      { type: "array", items: item({ required: [] }, { type: "string", nullable: true }), [list]: "map", [keys]: ["k"] },
+      {
+        type: "array",
+        items: item({ required: [] }, { type: "string", nullable: true }),
+        [list]: "map",
+        [keys]: ["k"],
+      },
       `items.properties[k].default: Required value: this property is in ${keys}, so it must have a default or be a required property`,
       `items.properties[k].nullable: Forbidden: this property is in ${keys}, so it cannot be nullable`,
     ],
@@ -217,8 +294,19 @@ test("list and map types must fit the schemas of the items", () => {
 const schemasOf = (inner: fc.Arbitrary<JsonSchema>): fc.Arbitrary<JsonSchema> =>
   fc.record(
     {
-      type: fc.constantFrom("object", "array", "string", "integer", "number", "boolean", "nonsense", undefined),
-      properties: fc.dictionary(fc.constantFrom("a", "b", "metadata", "__proto__"), inner, { maxKeys: 2 }),
+      type: fc.constantFrom(
+        "object",
+        "array",
+        "string",
+        "integer",
+        "number",
+        "boolean",
+        "nonsense",
+        undefined,
+      ),
+      properties: fc.dictionary(fc.constantFrom("a", "b", "metadata", "__proto__"), inner, {
+        maxKeys: 2,
+      }),
       additionalProperties: fc.oneof(fc.boolean(), inner),
       items: inner,
       nullable: fc.boolean(),
@@ -248,7 +336,12 @@ test("no schema or object causes an unexpected error, and pruning and defaulting
       const crd = createCrd({ type: "object", properties: { spec: schema } });
       validateCrdSchemas(crd, new fieldErrors.FieldErrors());
       const [def] = customDefinitions(crd, deps);
-      const object = { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" }, spec } as KubeObject;
+      const object = {
+        apiVersion: "example.com/v1",
+        kind: "Thing",
+        metadata: { name: "a" },
+        spec,
+      } as KubeObject;
       try {
         def!.custom!.conform(object);
       } catch (error) {

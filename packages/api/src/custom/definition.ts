@@ -1,6 +1,15 @@
-/** Turns each version of a CustomResourceDefinition into a ResourceDefinition, like that of a built-in kind. */
+/**
+ * Turns each version of a CustomResourceDefinition into a ResourceDefinition, like that of a
+ * built-in kind.
+ */
 import { ALL_VERBS, defineResource, scaleSubresource, statusOnlySubresource } from "../define.ts";
-import type { KindVersion, KindVersions, ResourceDefinition, Strategy, WriteContext } from "../definition.ts";
+import type {
+  KindVersion,
+  KindVersions,
+  ResourceDefinition,
+  Strategy,
+  WriteContext,
+} from "../definition.ts";
 import { type FieldError, FieldErrors, type FieldErrorType } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
 import { finalizerWarnings } from "../meta/validate.ts";
@@ -27,18 +36,26 @@ import { validatePart, validateValue } from "./validate.ts";
  * @param old the stored object, on update
  * @param warn receives the ratcheted errors: those for values that the update leaves unchanged
  */
-export type RuleCheck = (obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors, warn?: WriteContext["warn"]) => void;
+export type RuleCheck = (
+  obj: KubeObject,
+  old: KubeObject | undefined,
+  errors: FieldErrors,
+  warn?: WriteContext["warn"],
+) => void;
 
 export interface CustomDeps {
   /** Returns undefined if the schema has no rules. */
   rules(schema: Structural): RuleCheck | undefined;
-  /** Returns the function that converts objects if the definition has the conversion strategy Webhook. */
+  /**
+   * Returns the function that converts objects if the definition has the conversion strategy
+   * Webhook.
+   */
   converter(crd: CustomResourceDefinition): Convert;
 }
 
 /**
- * The schema of one version and its rules. They are only built when the first object is read or written, because schemas are large
- * and many definitions are never used.
+ * The schema of one version and its rules. They are only built when the first object is read or
+ * written, because schemas are large and many definitions are never used.
  */
 class LazySchema implements KindVersion {
   readonly source: JsonSchema;
@@ -79,7 +96,10 @@ class LazySchema implements KindVersion {
 }
 
 /** Returns a definition for each version that is served. */
-export function customDefinitions(crd: CustomResourceDefinition, deps: CustomDeps): ResourceDefinition[] {
+export function customDefinitions(
+  crd: CustomResourceDefinition,
+  deps: CustomDeps,
+): ResourceDefinition[] {
   const { group, versions } = crd.spec;
   const schemas = new Map(
     versions.map(({ name, schema, subresources }) => [
@@ -88,7 +108,9 @@ export function customDefinitions(crd: CustomResourceDefinition, deps: CustomDep
     ]),
   );
   const webhook = crd.spec.conversion?.strategy === "Webhook" ? deps.converter(crd) : undefined;
-  return versions.filter(({ served }) => served).map((version) => customDefinition(crd, version, schemas, webhook));
+  return versions
+    .filter(({ served }) => served)
+    .map((version) => customDefinition(crd, version, schemas, webhook));
 }
 
 /** @param schemas those of all versions, by apiVersion */
@@ -103,13 +125,24 @@ function customDefinition(
   const lazy = schemas.get(`${spec.group}/${version.name}`)!;
   const hasStatus = version.subresources?.status !== undefined;
   const { scale } = lazy;
-  const type = resourceType(spec.group, version.name, names.plural, names.kind, spec.scope === "Namespaced");
+  const type = resourceType(
+    spec.group,
+    version.name,
+    names.plural,
+    names.kind,
+    spec.scope === "Namespaced",
+  );
   const definition = defineResource(type, {
     singular: names.singular ?? names.kind.toLowerCase(),
     shortNames: names.shortNames ?? [],
     categories: names.categories ?? [],
     verbs: ALL_VERBS,
-    storage: createStorageView(crd, version.name, (apiVersion = "") => schemas.get(apiVersion)?.schema, webhook),
+    storage: createStorageView(
+      crd,
+      version.name,
+      (apiVersion = "") => schemas.get(apiVersion)?.schema,
+      webhook,
+    ),
     subresources: [
       ...(hasStatus ? [statusOnlySubresource<KubeObject>(names.kind, statusStrategy(lazy))] : []),
       ...(scale ? [scaleSubresource<KubeObject>()] : []),
@@ -117,7 +150,9 @@ function customDefinition(
     ...(scale ? { scale: scaleView(scale) } : {}),
     table: getColumns(version.additionalPrinterColumns as Parameters<typeof getColumns>[0]),
     defaults: (obj) => defaultObject(lazy.schema, obj),
-    ...(version.deprecated ? { deprecation: version.deprecationWarning || deprecationOf(crd, version.name) } : {}),
+    ...(version.deprecated
+      ? { deprecation: version.deprecationWarning || deprecationOf(crd, version.name) }
+      : {}),
     strategy: strategyOf(lazy, hasStatus),
     selectableFields: selectableFields(version),
   });
@@ -139,43 +174,79 @@ function customDefinition(
 }
 
 /**
- * Returns the versions of a custom resource for its field managers. Without a webhook, a conversion only changes the apiVersion. It removes
- * no fields, so an object that is converted there and back stays the same.
+ * Returns the versions of a custom resource for its field managers. Without a webhook, a conversion
+ * only changes the apiVersion. It removes no fields, so an object that is converted there and back
+ * stays the same.
  */
-function versionsOf(crd: CustomResourceDefinition, schemas: ReadonlyMap<string, LazySchema>, webhook: Convert | undefined): KindVersions {
+function versionsOf(
+  crd: CustomResourceDefinition,
+  schemas: ReadonlyMap<string, LazySchema>,
+  webhook: Convert | undefined,
+): KindVersions {
   return {
     mayHaveChanged: (crd.metadata.generation ?? 1) > 1,
     find: (apiVersion) => schemas.get(apiVersion),
     convert: (obj, apiVersion) =>
-      webhook ? webhook([obj], apiVersion.slice(`${crd.spec.group}/`.length)).then(([converted]) => converted!) : { ...obj, apiVersion },
+      webhook
+        ? webhook([obj], apiVersion.slice(`${crd.spec.group}/`.length)).then(
+            ([converted]) => converted!,
+          )
+        : { ...obj, apiVersion },
   };
 }
 
-/** Returns the warning about a deprecated version. It recommends the newest served version that isn't deprecated. */
+/**
+ * Returns the warning about a deprecated version. It recommends the newest served version that
+ * isn't deprecated.
+ */
 function deprecationOf({ spec }: CustomResourceDefinition, deprecated: string): string {
   const { group, names, versions } = spec;
-  const newer = versions.filter(({ name, served, deprecated: too }) => served && !too && compareVersions(name, deprecated) < 0);
+  const newer = versions.filter(
+    ({ name, served, deprecated: too }) => served && !too && compareVersions(name, deprecated) < 0,
+  );
   const [best] = newer.map(({ name }) => name).sort(compareVersions);
   return `${group}/${deprecated} ${names.kind} is deprecated${best ? `; use ${group}/${best} ${names.kind}` : ""}`;
 }
 
-function withoutEmpty(names: object | undefined): Partial<CustomResourceDefinition["spec"]["names"]> {
-  return Object.fromEntries(Object.entries(names ?? {}).filter(([, value]) => value !== "" && value !== undefined));
+function withoutEmpty(
+  names: object | undefined,
+): Partial<CustomResourceDefinition["spec"]["names"]> {
+  return Object.fromEntries(
+    Object.entries(names ?? {}).filter(([, value]) => value !== "" && value !== undefined),
+  );
 }
 
-function validateObject(lazy: LazySchema, obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors, ctx?: WriteContext): void {
+function validateObject(
+  lazy: LazySchema,
+  obj: KubeObject,
+  old: KubeObject | undefined,
+  errors: FieldErrors,
+  ctx?: WriteContext,
+): void {
   const { schema, scale } = lazy;
   // Errors for unchanged values are ratcheted, except for apiVersion and kind (KEP-4008).
-  validateValue(schema.source, obj, "", errors, { old: old && { ...old, apiVersion: undefined, kind: undefined } });
+  validateValue(schema.source, obj, "", errors, {
+    old: old && { ...old, apiVersion: undefined, kind: undefined },
+  });
   if (scale) validateScale(scale, obj, errors);
   validateEmbedded(schema, obj, "", errors);
   validateListsAndRules(lazy, obj, old, errors, ctx);
 }
 
-/** Validates only the status, so that a controller can update it even if the rest of the object is invalid. */
-function validateStatus(lazy: LazySchema, obj: KubeObject, old: KubeObject, errors: FieldErrors, ctx: WriteContext): void {
+/**
+ * Validates only the status, so that a controller can update it even if the rest of the object is
+ * invalid.
+ */
+function validateStatus(
+  lazy: LazySchema,
+  obj: KubeObject,
+  old: KubeObject,
+  errors: FieldErrors,
+  ctx: WriteContext,
+): void {
   const status = lazy.schema.properties.get("status");
-  if (status && obj["status"] !== undefined) validatePart(status.source, obj["status"], "status", errors, { old: old["status"] });
+  if (status && obj["status"] !== undefined)
+    validatePart(status.source, obj["status"], "status", errors, { old: old["status"] });
   if (lazy.scale) validateScaleStatus(lazy.scale, obj, errors);
   validateListsAndRules(lazy, obj, old, errors, ctx);
 }
@@ -189,12 +260,17 @@ function validateListsAndRules(
 ): void {
   errors.append(duplicateItems(schema, obj, old));
   if (!rules) return;
-  if (errors.list.some(({ type }) => BLOCKS_RULES.has(type))) errors.invalid("<nil>", undefined, RULES_SKIPPED);
+  if (errors.list.some(({ type }) => BLOCKS_RULES.has(type)))
+    errors.invalid("<nil>", undefined, RULES_SKIPPED);
   else rules(obj, old, errors, ctx?.warn);
 }
 
 /** Returns errors for duplicate list items, unless the old object already had such errors. */
-function duplicateItems(schema: Structural, obj: KubeObject, old: KubeObject | undefined): readonly FieldError[] {
+function duplicateItems(
+  schema: Structural,
+  obj: KubeObject,
+  old: KubeObject | undefined,
+): readonly FieldError[] {
   const errorsOf = (object: KubeObject) => {
     const errors = new FieldErrors();
     validateLists(schema, object, "", errors);
@@ -204,7 +280,10 @@ function duplicateItems(schema: Structural, obj: KubeObject, old: KubeObject | u
   return found.length === 0 || (old && errorsOf(old).length > 0) ? [] : found;
 }
 
-/** After errors of these types the rules don't run, because they rely on correct types, sizes and required members. */
+/**
+ * After errors of these types the rules don't run, because they rely on correct types, sizes and
+ * required members.
+ */
 const BLOCKS_RULES = new Set<FieldErrorType>([
   "FieldValueNotSupported",
   "FieldValueRequired",
@@ -232,10 +311,15 @@ function strategyOf(lazy: LazySchema, hasStatus: boolean): Strategy<KubeObject> 
   };
 }
 
-/** Returns whether anything but the metadata differs. The status is ignored, too, if it is a subresource. */
+/**
+ * Returns whether anything but the metadata differs. The status is ignored, too, if it is a
+ * subresource.
+ */
 function differs(obj: KubeObject, old: KubeObject, hasStatus: boolean): boolean {
   const ignored = new Set(["metadata", "apiVersion", "kind", ...(hasStatus ? ["status"] : [])]);
-  const keys = new Set([...Object.keys(obj), ...Object.keys(old)].filter((key) => !ignored.has(key)));
+  const keys = new Set(
+    [...Object.keys(obj), ...Object.keys(old)].filter((key) => !ignored.has(key)),
+  );
   return [...keys].some((key) => !jsonEqual(obj[key], old[key]));
 }
 

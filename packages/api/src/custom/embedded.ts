@@ -1,4 +1,7 @@
-/** Checks values with x-kubernetes-embedded-resource, which must be complete objects (upstream: apiserver/schema/objectmeta). */
+/**
+ * Checks values with x-kubernetes-embedded-resource, which must be complete objects (upstream:
+ * apiserver/schema/objectmeta).
+ */
 import { goKind } from "../decode/json.ts";
 import { FieldErrors } from "../field-error.ts";
 import { cloneJson } from "../json-equal.ts";
@@ -9,9 +12,16 @@ import { getStruct } from "../schema/schema.ts";
 import type { ObjectMeta } from "../types.ts";
 import { getMember, memberPath, type Structural } from "./structural.ts";
 
-export function validateEmbedded(schema: Structural, value: unknown, path: string, errors: FieldErrors): void {
+export function validateEmbedded(
+  schema: Structural,
+  value: unknown,
+  path: string,
+  errors: FieldErrors,
+): void {
   if (Array.isArray(value)) {
-    if (schema.items) for (const [index, item] of value.entries()) validateEmbedded(schema.items, item, `${path}[${index}]`, errors);
+    if (schema.items)
+      for (const [index, item] of value.entries())
+        validateEmbedded(schema.items, item, `${path}[${index}]`, errors);
   } else if (isObject(value)) {
     if (schema.embedded) validateResource(value, path, errors);
     for (const name of Object.keys(value)) {
@@ -21,26 +31,49 @@ export function validateEmbedded(schema: Structural, value: unknown, path: strin
   }
 }
 
-export function validateResource(value: Record<string, unknown>, at: string, errors: FieldErrors): void {
+export function validateResource(
+  value: Record<string, unknown>,
+  at: string,
+  errors: FieldErrors,
+): void {
   const prefix = at === "" ? "" : `${at}.`;
   const { apiVersion, kind, metadata } = value;
-  for (const name of ["apiVersion", "kind"]) if (!(name in value)) errors.required(`${prefix}${name}`);
+  for (const name of ["apiVersion", "kind"])
+    if (!(name in value)) errors.required(`${prefix}${name}`);
   if (isString(apiVersion, `${prefix}apiVersion`, errors) && apiVersion.split("/").length > 2)
-    errors.invalid(`${prefix}apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
+    errors.invalid(
+      `${prefix}apiVersion`,
+      apiVersion,
+      `unexpected GroupVersion string: ${apiVersion}`,
+    );
   if (isString(kind, `${prefix}kind`, errors)) {
     const problems = dns1035LabelErrors(kind.toLowerCase());
     if (problems.length > 0)
-      errors.invalid(`${prefix}kind`, kind, `may have mixed case, but should otherwise match: ${problems.join(",")}`);
+      errors.invalid(
+        `${prefix}kind`,
+        kind,
+        `may have mixed case, but should otherwise match: ${problems.join(",")}`,
+      );
   }
   const decoded = decodeMetadata(metadata ?? {}, `${prefix}metadata`, errors);
   if (decoded) validateMetadata(decoded, prefix, errors);
 }
 
-/** Returns a copy with the known fields. The metadata in objects was decoded before, so only that in defaults can have wrong types. */
-function decodeMetadata(metadata: unknown, field: string, errors: FieldErrors): ObjectMeta | undefined {
+/**
+ * Returns a copy with the known fields. The metadata in objects was decoded before, so only that in
+ * defaults can have wrong types.
+ */
+function decodeMetadata(
+  metadata: unknown,
+  field: string,
+  errors: FieldErrors,
+): ObjectMeta | undefined {
   try {
     const copy = cloneJson(metadata);
-    if (!isObject(copy)) throw new DecodeError(`json: cannot unmarshal ${goKind(copy)} into Go value of type v1.ObjectMeta`);
+    if (!isObject(copy))
+      throw new DecodeError(
+        `json: cannot unmarshal ${goKind(copy)} into Go value of type v1.ObjectMeta`,
+      );
     conform(getStruct("meta/v1.ObjectMeta"), copy);
     return copy as ObjectMeta;
   } catch (error) {
@@ -58,7 +91,8 @@ function isString(value: unknown, field: string, errors: FieldErrors): value is 
 }
 
 /** More characters follow a prefix, so it may be "." or "..". */
-const nameErrors = (name: string, isPrefix: boolean): string[] => pathSegmentErrors(isPrefix ? `${name}x` : name);
+const nameErrors = (name: string, isPrefix: boolean): string[] =>
+  pathSegmentErrors(isPrefix ? `${name}x` : name);
 
 /** Embedded objects need no name. Whether their kind has namespaces isn't known. */
 function validateMetadata(metadata: ObjectMeta, prefix: string, errors: FieldErrors): void {

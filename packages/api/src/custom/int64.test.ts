@@ -13,15 +13,28 @@ import { customDefinitions } from "./definition.ts";
 import { createCrd, deps } from "./testing/crd.ts";
 
 const free = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
-const crd = createCrd({ type: "object", properties: { spec: { ...free, properties: { count: { type: "integer", format: "int64" } } } } });
-crd.spec.versions[0]!.additionalPrinterColumns = [{ name: "Count", type: "integer", jsonPath: ".spec.count" }];
+const crd = createCrd({
+  type: "object",
+  properties: { spec: { ...free, properties: { count: { type: "integer", format: "int64" } } } },
+});
+crd.spec.versions[0]!.additionalPrinterColumns = [
+  { name: "Count", type: "integer", jsonPath: ".spec.count" },
+];
 const [things] = customDefinitions(crd, deps);
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const thing = (spec: unknown): KubeObject => ({ apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" }, spec });
+const thing = (spec: unknown): KubeObject => ({
+  apiVersion: "example.com/v1",
+  kind: "Thing",
+  metadata: { name: "a" },
+  spec,
+});
 
 const MAX_INT64 = 2n ** 63n - 1n;
 const int64 = fc
-  .oneof(fc.bigInt({ min: -MAX_INT64 - 1n, max: MAX_INT64 }), fc.constantFrom(MAX_INT64, -MAX_INT64 - 1n, 2n ** 53n + 1n))
+  .oneof(
+    fc.bigInt({ min: -MAX_INT64 - 1n, max: MAX_INT64 }),
+    fc.constantFrom(MAX_INT64, -MAX_INT64 - 1n, 2n ** 53n + 1n),
+  )
   .map(normalizeInt64);
 const { value: anything } = fc.letrec((tie) => ({
   value: fc.oneof(
@@ -34,24 +47,37 @@ const { value: anything } = fc.letrec((tie) => ({
     tie("object"),
   ),
   list: fc.array(tie("value"), { minLength: 1, maxLength: 3 }),
-  object: fc.dictionary(fc.constantFrom("a", "b", "7"), tie("value"), { minKeys: 1, noNullPrototype: true }),
+  object: fc.dictionary(fc.constantFrom("a", "b", "7"), tie("value"), {
+    minKeys: 1,
+    noNullPrototype: true,
+  }),
 }));
 const specs = fc.record({ count: int64, free: anything }, { noNullPrototype: true });
 
 /** Returns the object that is stored after a request with this spec. */
 const ROUTES: Record<string, (spec: any) => KubeObject> = {
   JSON: (spec) => decodeBody(things!, bytes(JSON.stringify(thing(spec)))).object,
-  YAML: (spec) => decodeBody(things!, bytes(stringify(thing(spec), { version: "1.1" })), { contentType: "application/yaml" }).object,
-  "merge patch": (spec) => applyPatch(things!, thing({}), { type: "merge", body: bytes(JSON.stringify({ spec })) }).object,
+  YAML: (spec) =>
+    decodeBody(things!, bytes(stringify(thing(spec), { version: "1.1" })), {
+      contentType: "application/yaml",
+    }).object,
+  "merge patch": (spec) =>
+    applyPatch(things!, thing({}), { type: "merge", body: bytes(JSON.stringify({ spec })) }).object,
   "JSON patch": (spec) => {
     const patch = [
       { op: "replace", path: "/spec", value: spec },
       { op: "test", path: "/spec", value: spec },
     ];
-    return applyPatch(things!, thing({}), { type: "json", body: bytes(JSON.stringify(patch)) }).object;
+    return applyPatch(things!, thing({}), { type: "json", body: bytes(JSON.stringify(patch)) })
+      .object;
   },
   "server-side apply": (spec) =>
-    applyServerSide(things!, undefined, { body: bytes(JSON.stringify(thing(spec))), manager: "m", force: false, nowMs: 0 }).object,
+    applyServerSide(things!, undefined, {
+      body: bytes(JSON.stringify(thing(spec))),
+      manager: "m",
+      force: false,
+      nowMs: 0,
+    }).object,
 };
 for (const [route, store] of Object.entries(ROUTES)) {
   test(`a custom resource preserves 64-bit integers: ${route}`, () => {
@@ -70,9 +96,11 @@ for (const [route, store] of Object.entries(ROUTES)) {
 test("a built-in kind's field rejects values beyond 64 bits, and 1e18 becomes an integer", () => {
   const jobs = builtinDefinitions().find("batch", "v1", "jobs")!;
   const deadline = (text: string): unknown =>
-    (decodeBody(jobs, bytes(`{"spec":{"activeDeadlineSeconds":${text}}}`)).object["spec"] as Record<string, unknown>)[
-      "activeDeadlineSeconds"
-    ];
+    (
+      decodeBody(jobs, bytes(`{"spec":{"activeDeadlineSeconds":${text}}}`)).object[
+        "spec"
+      ] as Record<string, unknown>
+    )["activeDeadlineSeconds"];
   assert.equal(deadline("1e18"), 10n ** 18n);
   assert.equal(deadline(String(MAX_INT64)), MAX_INT64);
   assert.throws(

@@ -1,4 +1,7 @@
-/** The JSONPaths of CustomResourceDefinitions. Printer columns have the same language as kubectl's templates. */
+/**
+ * The JSONPaths of CustomResourceDefinitions. Printer columns have the same language as kubectl's
+ * templates.
+ */
 import { findAll } from "../json-path/find.ts";
 import { parseTemplate } from "../json-path/parse.ts";
 import { isObject } from "../schema/conform.ts";
@@ -7,12 +10,15 @@ import { isObject } from "../schema/conform.ts";
 export type JsonPath = (root: unknown) => unknown[];
 
 /**
- * Parses a JSONPath. It selects nothing in an object that it doesn't match, for example if a slice is out of range.
+ * Parses a JSONPath. It selects nothing in an object that it doesn't match, for example if a slice
+ * is out of range.
  * @throws Error on a syntax error
  */
 export function parseJsonPath(text: string): JsonPath {
-  // Each of these steps visits everything below each value, so several of them would multiply the work.
-  if (text.indexOf("..") !== text.lastIndexOf("..")) throw new Error(`invalid multiple recursive descent in ${text}`);
+  // Each of these steps visits everything below each value, so several of them would multiply the
+  // work.
+  if (text.indexOf("..") !== text.lastIndexOf(".."))
+    throw new Error(`invalid multiple recursive descent in ${text}`);
   const parts = parseTemplate(`{${text}}`);
   return (root) => {
     try {
@@ -24,11 +30,15 @@ export function parseJsonPath(text: string): JsonPath {
   };
 }
 
-/** Returns the names on a path, such as ["spec", "replicas"] for `.spec.replicas`. As in upstream, only dots have a meaning. */
+/**
+ * Returns the names on a path, such as ["spec", "replicas"] for `.spec.replicas`. As in upstream,
+ * only dots have a meaning.
+ */
 export const simplePath = (text: string): string[] => text.replace(/^\./, "").split(".");
 
 export function readPath(root: unknown, path: readonly string[]): unknown {
   let value = root;
-  for (const name of path) value = isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+  for (const name of path)
+    value = isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
   return value;
 }

@@ -3,7 +3,8 @@ import { checkProgramSize } from "./regex.ts";
 import { innerSchemas, type JsonSchema } from "./structural.ts";
 
 /**
- * Bounds the cost of compiling the patterns in these schemas, estimated from their source. Identical patterns count once.
+ * Bounds the cost of compiling the patterns in these schemas, estimated from their source.
+ * Identical patterns count once.
  * @throws ApiError RequestEntityTooLarge
  */
 export function checkPatternBudget(schemas: readonly JsonSchema[]): void {
@@ -17,7 +18,9 @@ export function checkPatternBudget(schemas: readonly JsonSchema[]): void {
   for (const pattern of patterns) {
     instructions += compiledSize(pattern);
     if (instructions > MAX_PATTERN_INSTRUCTIONS)
-      throw tooLarge(`limit is ${MAX_PATTERN_INSTRUCTIONS} instructions for all regular expressions of the schemas together`);
+      throw tooLarge(
+        `limit is ${MAX_PATTERN_INSTRUCTIONS} instructions for all regular expressions of the schemas together`,
+      );
   }
 }
 
@@ -25,7 +28,8 @@ function compiledSize(pattern: string): number {
   try {
     return checkProgramSize(pattern);
   } catch {
-    // A pattern that is too large by itself is never compiled. Validation reports it with its field.
+    // A pattern that is too large by itself is never compiled. Validation reports it with its
+    // field.
     return 0;
   }
 }

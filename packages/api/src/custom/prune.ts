@@ -11,11 +11,16 @@ import { getMember, type Structural } from "./structural.ts";
 export const TYPE_FIELDS = new Set(["apiVersion", "kind", "metadata"]);
 
 /**
- * Changes the tree in place: removes unknown fields, and nulls that the schema neither allows nor replaces with a default.
+ * Changes the tree in place: removes unknown fields, and nulls that the schema neither allows nor
+ * replaces with a default.
  * @param keepsNulls whether these nulls stay, so that validation finds them
  * @throws DecodeError if metadata has a wrong type, or if the tree is nested too deeply
  */
-export function pruneObject(schema: Structural, tree: Record<string, unknown>, keepsNulls = false): ConformResult {
+export function pruneObject(
+  schema: Structural,
+  tree: Record<string, unknown>,
+  keepsNulls = false,
+): ConformResult {
   const pruner = new Pruner(keepsNulls, true);
   pruner.resource(schema, tree, false);
   return pruner;
@@ -29,11 +34,15 @@ export function pruneValue(schema: Structural, value: unknown): ConformResult {
 }
 
 /**
- * Prunes values with regard to x-kubernetes-preserve-unknown-fields (upstream: schema/pruning). It keeps the unknown members
- * of the value itself and, if the value is a list, of its items. Members in the schema are pruned by their own schema again.
+ * Prunes values with regard to x-kubernetes-preserve-unknown-fields (upstream: schema/pruning). It
+ * keeps the unknown members of the value itself and, if the value is a list, of its items. Members
+ * in the schema are pruned by their own schema again.
  */
 class Pruner implements ConformResult {
-  /** Unknown fields of the resource's metadata, of its schema, and of the metadata of embedded resources. */
+  /**
+   * Unknown fields of the resource's metadata, of its schema, and of the metadata of embedded
+   * resources.
+   */
   private readonly found: [metadata: string[], schema: string[], embedded: string[]] = [[], [], []];
   keys = 0;
   private readonly path: (string | number)[] = [];
@@ -56,17 +65,29 @@ class Pruner implements ConformResult {
     else if (metadata === null) delete tree["metadata"];
     else if (metadata !== undefined) {
       if (!isObject(metadata))
-        throw new DecodeError(`json: cannot unmarshal ${goKind(metadata)} into Go struct field .metadata of type v1.ObjectMeta`);
+        throw new DecodeError(
+          `json: cannot unmarshal ${goKind(metadata)} into Go struct field .metadata of type v1.ObjectMeta`,
+        );
       const { unknown, keys } = conform(getStruct("meta/v1.ObjectMeta"), metadata);
       this.keys += keys;
       const group = this.path.length === 0 ? 0 : 2;
-      for (const field of unknown) if (this.found[group].length < MAX_PROBLEMS) this.record([...this.path, "metadata", field], group);
+      for (const field of unknown)
+        if (this.found[group].length < MAX_PROBLEMS)
+          this.record([...this.path, "metadata", field], group);
     }
     this.object(schema, tree, preserved, true);
   }
 
-  /** Prunes an object. `schema` is undefined if nothing is known about the object, as below `additionalProperties: true`. */
-  private object(schema: Structural | undefined, tree: Record<string, unknown>, preserved: boolean, isResource: boolean): void {
+  /**
+   * Prunes an object. `schema` is undefined if nothing is known about the object, as below
+   * `additionalProperties: true`.
+   */
+  private object(
+    schema: Structural | undefined,
+    tree: Record<string, unknown>,
+    preserved: boolean,
+    isResource: boolean,
+  ): void {
     if (this.path.length > MAX_DEPTH) throw new DecodeError("exceeded max depth");
     const keeps = preserved || schema?.preserve === true;
     for (const name of Object.keys(tree)) {
@@ -74,7 +95,14 @@ class Pruner implements ConformResult {
       if (isResource && TYPE_FIELDS.has(name)) continue;
       this.path.push(name);
       const member = schema && getMember(schema, name);
-      if (!this.keepsNulls && tree[name] === null && member && !member.nullable && member.defaultValue === undefined) delete tree[name];
+      if (
+        !this.keepsNulls &&
+        tree[name] === null &&
+        member &&
+        !member.nullable &&
+        member.defaultValue === undefined
+      )
+        delete tree[name];
       else if (member || schema?.additional !== undefined) this.value(member, tree[name], false);
       else {
         this.count(tree[name]);
@@ -119,8 +147,8 @@ class Pruner implements ConformResult {
 }
 
 /**
- * Changes the value in place: gives missing members their defaults, also those of items and of values in maps. A null counts
- * as missing if the schema doesn't allow it.
+ * Changes the value in place: gives missing members their defaults, also those of items and of
+ * values in maps. A null counts as missing if the schema doesn't allow it.
  */
 export function defaultObject(schema: Structural, value: unknown): void {
   if (!schema.hasDefaults) return;
@@ -135,12 +163,14 @@ export function defaultObject(schema: Structural, value: unknown): void {
     for (const [name, member] of schema.properties) {
       if (member.defaultValue === undefined) continue;
       const current = Object.hasOwn(value, name) ? value[name] : undefined;
-      if (current === undefined || (current === null && !member.nullable)) setMember(value, name, cloneJson(member.defaultValue));
+      if (current === undefined || (current === null && !member.nullable))
+        setMember(value, name, cloneJson(member.defaultValue));
     }
     for (const name of Object.keys(value)) {
       const member = getMember(schema, name);
       if (!member) continue;
-      if (value[name] === null && !member.nullable && member.defaultValue !== undefined) value[name] = cloneJson(member.defaultValue);
+      if (value[name] === null && !member.nullable && member.defaultValue !== undefined)
+        value[name] = cloneJson(member.defaultValue);
       defaultObject(member, value[name]);
     }
   }

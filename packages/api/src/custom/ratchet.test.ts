@@ -8,11 +8,27 @@ import { createCrd, deps, texts } from "./testing/crd.ts";
 test("ratcheting allows unchanged invalid values, but no new ones", () => {
   const name = { type: "string", maxLength: 3 };
   const items = { type: "object", properties: { name: { type: "string" }, title: name } };
-  const byName = { type: "array", items, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
-  const properties = { n: { type: "integer", format: "int32" }, name, byName, texts: { type: "array", items: name } };
+  const byName = {
+    type: "array",
+    items,
+    "x-kubernetes-list-type": "map",
+    "x-kubernetes-list-map-keys": ["name"],
+  };
+  const properties = {
+    n: { type: "integer", format: "int32" },
+    name,
+    byName,
+    texts: { type: "array", items: name },
+  };
   const spec = { type: "object", properties };
   const [definition] = customDefinitions(createCrd({ type: "object", properties: { spec } }), deps);
-  const thing = (fields: object) => ({ apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "x" }, spec: fields }) as KubeObject;
+  const thing = (fields: object) =>
+    ({
+      apiVersion: "example.com/v1",
+      kind: "Thing",
+      metadata: { name: "x" },
+      spec: fields,
+    }) as KubeObject;
   const update = (old: object, next: object): string[] => {
     const errors = new FieldErrors();
     definition!.strategy.validateUpdate!(thing(next), thing(old), errors, {} as never);
@@ -22,7 +38,9 @@ test("ratcheting allows unchanged invalid values, but no new ones", () => {
   assert.deepEqual(update({ n: 2 ** 40 }, { n: 2 ** 41 }), [
     '<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec.n',
   ]);
-  assert.deepEqual(update({ n: 1, name: "long" }, { n: 1, name: "longer" }), ["spec.name: Too long: may not be more than 3 bytes"]);
+  assert.deepEqual(update({ n: 1, name: "long" }, { n: 1, name: "longer" }), [
+    "spec.name: Too long: may not be more than 3 bytes",
+  ]);
   const a = { name: "a", title: "long" };
   assert.deepEqual(
     update(
@@ -37,12 +55,17 @@ test("ratcheting allows unchanged invalid values, but no new ones", () => {
     [],
     "an item is known by its keys",
   );
-  assert.deepEqual(update({ texts: ["long"] }, { texts: ["long", "b"] }), ["spec.texts[0]: Too long: may not be more than 3 bytes"]);
+  assert.deepEqual(update({ texts: ["long"] }, { texts: ["long", "b"] }), [
+    "spec.texts[0]: Too long: may not be more than 3 bytes",
+  ]);
 });
 
 /** Returns the errors of an update that changes the spec from `old` to `next`. */
 function updateErrors(properties: object, old: object, next: object): string[] {
-  const [definition] = customDefinitions(createCrd({ type: "object", properties: { spec: { type: "object", properties } } }), deps);
+  const [definition] = customDefinitions(
+    createCrd({ type: "object", properties: { spec: { type: "object", properties } } }),
+    deps,
+  );
   const errors = new FieldErrors();
   const thing = (spec: object) => ({ metadata: { name: "x" }, spec }) as KubeObject;
   definition!.strategy.validateUpdate!(thing(next), thing(old), errors, {} as never);
@@ -50,8 +73,13 @@ function updateErrors(properties: object, old: object, next: object): string[] {
 }
 
 test("keys with dots are compared with their old values like all others", () => {
-  const properties = { m: { type: "object", additionalProperties: { type: "string", maxLength: 3 } } };
-  assert.deepEqual(updateErrors(properties, { m: { "a.b": "long" } }, { m: { "a.b": "long", c: "c" } }), []);
+  const properties = {
+    m: { type: "object", additionalProperties: { type: "string", maxLength: 3 } },
+  };
+  assert.deepEqual(
+    updateErrors(properties, { m: { "a.b": "long" } }, { m: { "a.b": "long", c: "c" } }),
+    [],
+  );
   assert.deepEqual(updateErrors(properties, { m: { a: "a" } }, { m: { a: "a", "a.b": "long" } }), [
     "spec.m.a.b: Too long: may not be more than 3 bytes",
   ]);
@@ -61,16 +89,33 @@ test("an unchanged value may fail anyOf, and a list of type map is unchanged in 
   const items = { type: "object", properties: { k: { type: "integer" } } };
   const properties = {
     text: { type: "string", anyOf: [{ maxLength: 3 }] },
-    list: { type: "array", items, maxItems: 1, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["k"] },
+    list: {
+      type: "array",
+      items,
+      maxItems: 1,
+      "x-kubernetes-list-type": "map",
+      "x-kubernetes-list-map-keys": ["k"],
+    },
   };
   const list = [{ k: 1 }, { k: 2 }];
-  assert.deepEqual(updateErrors(properties, { text: "long", list }, { text: "long", list: list.toReversed(), more: 1 }), []);
+  assert.deepEqual(
+    updateErrors(
+      properties,
+      { text: "long", list },
+      { text: "long", list: list.toReversed(), more: 1 },
+    ),
+    [],
+  );
 });
 
 test("rules run unless there is a blocking validation error", () => {
-  const rules = () => (_: unknown, __: unknown, errors: FieldErrors) => errors.invalid("spec", 1, "rule");
+  const rules = () => (_: unknown, __: unknown, errors: FieldErrors) =>
+    errors.invalid("spec", 1, "rule");
   const spec = { type: "object", properties: { n: { type: "integer", minimum: 1 } } };
-  const [definition] = customDefinitions(createCrd({ type: "object", properties: { spec } }), { ...deps, rules });
+  const [definition] = customDefinitions(createCrd({ type: "object", properties: { spec } }), {
+    ...deps,
+    rules,
+  });
   const problems = (n: unknown): string[] => {
     const errors = new FieldErrors();
     definition!.strategy.validateCreate!({ metadata: {}, spec: { n } } as KubeObject, errors);

@@ -1,6 +1,7 @@
 /**
- * The RE2 library only reports whether a string matches. To find the position of a match and its groups, we run its compiled program as a
- * Pike VM (Russ Cox, "Regular Expression Matching: the Virtual Machine Approach").
+ * The RE2 library only reports whether a string matches. To find the position of a match and its
+ * groups, we run its compiled program as a Pike VM (Russ Cox, "Regular Expression Matching: the
+ * Virtual Machine Approach").
  */
 import type { RE2JS } from "@bufbuild/re2";
 
@@ -65,7 +66,16 @@ export function findFrom(
     const seen = new Uint8Array(program.numInst());
     const current: Thread[] = [];
     for (const thread of threads) addThreads(program, thread, at, runes, lastGroup, seen, current);
-    if (!best) addThreads(program, { pc: program.start, start: at, captures: [] }, at, runes, lastGroup, seen, current);
+    if (!best)
+      addThreads(
+        program,
+        { pc: program.start, start: at, captures: [] },
+        at,
+        runes,
+        lastGroup,
+        seen,
+        current,
+      );
     if (current.length === 0) {
       if (best) return best;
       threads = [];
@@ -80,7 +90,8 @@ export function findFrom(
         break; // the remaining threads have a lower priority
       }
       const rune = runes[at];
-      if (rune !== undefined && matchesRune(instruction, rune)) threads.push({ pc: instruction.out, start, captures });
+      if (rune !== undefined && matchesRune(instruction, rune))
+        threads.push({ pc: instruction.out, start, captures });
     }
     if (best && threads.length === 0) return best;
   }
@@ -99,7 +110,10 @@ function matchesRune(instruction: Instruction, rune: number): boolean {
   return (instruction.op === RUNE || instruction.op === RUNE1) && instruction.matchRune(rune);
 }
 
-/** Adds all threads that can be reached from `first` without reading a character, in the order of their priority. */
+/**
+ * Adds all threads that can be reached from `first` without reading a character, in the order of
+ * their priority.
+ */
 function addThreads(
   program: Program,
   first: Thread,
@@ -118,18 +132,26 @@ function addThreads(
     switch (instruction.op) {
       case ALT:
       case ALT_MATCH:
-        stack.push({ pc: instruction.arg, start, captures }, { pc: instruction.out, start, captures });
+        stack.push(
+          { pc: instruction.arg, start, captures },
+          { pc: instruction.out, start, captures },
+        );
         break;
       case CAPTURE: {
         const isSelected = instruction.arg >> 1 <= lastGroup;
-        stack.push({ pc: instruction.out, start, captures: isSelected ? withCapture(captures, instruction.arg, at) : captures });
+        stack.push({
+          pc: instruction.out,
+          start,
+          captures: isSelected ? withCapture(captures, instruction.arg, at) : captures,
+        });
         break;
       }
       case NOP:
         stack.push({ pc: instruction.out, start, captures });
         break;
       case EMPTY_WIDTH:
-        if ((instruction.arg & ~conditions(runes, at)) === 0) stack.push({ pc: instruction.out, start, captures });
+        if ((instruction.arg & ~conditions(runes, at)) === 0)
+          stack.push({ pc: instruction.out, start, captures });
         break;
       case FAIL:
         break;
@@ -140,8 +162,8 @@ function addThreads(
 }
 
 /**
- * Returns the conditions that hold at this position, as bits of Go's syntax.EmptyOp: begin or end of a line or the text, and
- * whether there is a word boundary.
+ * Returns the conditions that hold at this position, as bits of Go's syntax.EmptyOp: begin or end
+ * of a line or the text, and whether there is a word boundary.
  */
 function conditions(runes: readonly number[], at: number): number {
   const before = runes[at - 1];
@@ -154,4 +176,5 @@ function conditions(runes: readonly number[], at: number): number {
   return bits | (isWord(before) !== isWord(after) ? 16 : 32);
 }
 
-const isWord = (rune: number | undefined): boolean => rune !== undefined && rune < 128 && /\w/.test(String.fromCharCode(rune));
+const isWord = (rune: number | undefined): boolean =>
+  rune !== undefined && rune < 128 && /\w/.test(String.fromCharCode(rune));

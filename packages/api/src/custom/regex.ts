@@ -1,6 +1,7 @@
 /**
- * Runs regular expressions with RE2. Matching takes linear time in the text, but each character may visit the whole program, and a
- * short pattern may have a large one. So the work of a request is counted against a `RegexBudget`.
+ * Runs regular expressions with RE2. Matching takes linear time in the text, but each character may
+ * visit the whole program, and a short pattern may have a large one. So the work of a request is
+ * counted against a `RegexBudget`.
  */
 import { RE2JS } from "@bufbuild/re2";
 
@@ -17,7 +18,10 @@ export class RegexBudgetError extends Error {
   }
 }
 
-/** Tracks the compile and match steps used so far, and the patterns whose compilation has been charged. */
+/**
+ * Tracks the compile and match steps used so far, and the patterns whose compilation has been
+ * charged.
+ */
 export class RegexBudget {
   readonly patterns = new Set<string>();
   private steps = 0;
@@ -33,10 +37,16 @@ export class RegexBudget {
   }
 }
 
-/** Patterns are used deep inside validation and of the CEL compiler, so the budget isn't passed down to them. */
+/**
+ * Patterns are used deep inside validation and of the CEL compiler, so the budget isn't passed down
+ * to them.
+ */
 let activeBudget: RegexBudget | undefined;
 
-/** Counts the regular expressions of a synchronous function against `budget`. In a nested call, only the outer budget counts. */
+/**
+ * Counts the regular expressions of a synchronous function against `budget`. In a nested call, only
+ * the outer budget counts.
+ */
 export function withRegexBudget<T>(budget: RegexBudget, run: () => T): T {
   if (activeBudget) return run();
   activeBudget = budget;
@@ -62,8 +72,8 @@ function reserveCache(instructions: number): void {
 }
 
 /**
- * Compiles a pattern. Its first use is charged to the budget even on a cache hit, so that retrying a rejected request doesn't get it
- * accepted.
+ * Compiles a pattern. Its first use is charged to the budget even on a cache hit, so that retrying
+ * a rejected request doesn't get it accepted.
  * @throws RegexBudgetError, or Error with the message of Go's regexp
  */
 export function compilePattern(pattern: string): RE2JS {
@@ -75,7 +85,8 @@ export function compilePattern(pattern: string): RE2JS {
   activeBudget?.patterns.add(pattern);
   if (cached) return cached;
   const compiled = RE2JS.compile(pattern);
-  // RE2JS has no limit for matching, but all its engines fetch each instruction through this method.
+  // RE2JS has no limit for matching, but all its engines fetch each instruction through this
+  // method.
   const { prog } = compiled.re2();
   const getInst = prog.getInst.bind(prog);
   prog.getInst = (pc) => {
@@ -87,21 +98,27 @@ export function compilePattern(pattern: string): RE2JS {
   return compiled;
 }
 
-/** Returns whether a compiled pattern matches anywhere in the text. @throws RegexBudgetError */
+/**
+ * Returns whether a compiled pattern matches anywhere in the text.
+ * @throws RegexBudgetError
+ */
 export function testPattern(compiled: RE2JS, text: string): boolean {
   const { dfa, prog } = compiled.re2();
   const before = dfa.stateCount;
   try {
     return compiled.test(text);
   } finally {
-    // The pattern keeps the states of its DFA. Each has a table of 1 KB, and up to four bytes per instruction.
+    // The pattern keeps the states of its DFA. Each has a table of 1 KB, and up to four bytes per
+    // instruction.
     const added = Math.max(0, dfa.stateCount - before);
     if (added > 0) reserveCache(added * (2 + prog.numInst() / 150));
     activeBudget?.charge(added * STEPS_PER_DFA_STATE);
   }
 }
 
-/** Counted repetitions are unrolled, so the seven characters `a{1000}` are a thousand instructions. */
+/**
+ * Counted repetitions are unrolled, so the seven characters `a{1000}` are a thousand instructions.
+ */
 const MAX_INSTRUCTIONS = 30_000;
 /** An escape, a character class, a counted repetition, or any other character. */
 const PATTERN_PARTS = /\\.|\[\^?\]?(?:\\.|[^\]\\])*\]?|\{(\d{1,4})(?:,(\d{0,4}))?\}|./gs;
@@ -109,12 +126,17 @@ const PATTERN_PARTS = /\\.|\[\^?\]?(?:\\.|[^\]\\])*\]?|\{(\d{1,4})(?:,(\d{0,4}))
 const RANGE_ENDS = /-(?:\\x\{([0-9a-fA-F]+)\}|(\P{ASCII}))/gu;
 const LAST_CASED_CHARACTER = 0x1e943;
 
-/** What parsing costs beyond the program, in instructions: Unicode classes are copied, and `(?i)` folds each character of a range. */
+/**
+ * What parsing costs beyond the program, in instructions: Unicode classes are copied, and `(?i)`
+ * folds each character of a range.
+ */
 function parsingCost(pattern: string): number {
   let cost = 20 * (pattern.match(/\\p/gi)?.length ?? 0);
   if (!/\(\?[a-zA-Z]*i/.test(pattern)) return cost;
   for (const [, hex, char = ""] of pattern.matchAll(RANGE_ENDS))
-    cost += Math.min(hex ? Number.parseInt(hex, 16) : (char.codePointAt(0) ?? 0), LAST_CASED_CHARACTER) >> 4;
+    cost +=
+      Math.min(hex ? Number.parseInt(hex, 16) : (char.codePointAt(0) ?? 0), LAST_CASED_CHARACTER) >>
+      4;
   return cost;
 }
 
@@ -145,7 +167,8 @@ export function matchesPattern(pattern: string, text: string): boolean {
   try {
     return testPattern(compilePattern(pattern), text);
   } catch {
-    // Validation of the schema reports patterns that don't compile. Here they match nothing. The owner of a budget checks it.
+    // Validation of the schema reports patterns that don't compile. Here they match nothing. The
+    // owner of a budget checks it.
     return false;
   }
 }

@@ -3,7 +3,11 @@ import { test } from "node:test";
 import { FieldErrors } from "../field-error.ts";
 import { validateScale } from "./scale.ts";
 
-const PATHS = { specReplicasPath: ".spec.ships", statusReplicasPath: ".status.ships", labelSelectorPath: ".status.selector" };
+const PATHS = {
+  specReplicasPath: ".spec.ships",
+  statusReplicasPath: ".status.ships",
+  labelSelectorPath: ".status.selector",
+};
 
 test("the values at the scale subresource's paths must have the right types, whatever the schema allows", () => {
   const problems = (object: object) => {
@@ -13,7 +17,9 @@ test("the values at the scale subresource's paths must have the right types, wha
   };
   assert.deepEqual(problems({}), []);
   assert.deepEqual(problems({ spec: { ships: 3 }, status: { ships: 2, selector: "a=b" } }), []);
-  assert.deepEqual(problems({ spec: { ships: -1 } }), [".spec.ships: Invalid value: -1: should be a non-negative integer"]);
+  assert.deepEqual(problems({ spec: { ships: -1 } }), [
+    ".spec.ships: Invalid value: -1: should be a non-negative integer",
+  ]);
   assert.deepEqual(problems({ spec: [] }), [
     ".spec.ships: Invalid value: 0: .spec.ships accessor error: [] is of the type []interface {}, expected map[string]interface{}",
   ]);

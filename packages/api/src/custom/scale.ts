@@ -25,14 +25,25 @@ export function scaleView(paths: ScalePaths): ScaleView {
       return {
         kind: "Scale",
         apiVersion: "autoscaling/v1",
-        metadata: { name, ...(namespace ? { namespace } : {}), uid, resourceVersion, creationTimestamp },
+        metadata: {
+          name,
+          ...(namespace ? { namespace } : {}),
+          uid,
+          resourceVersion,
+          creationTimestamp,
+        },
         // Zero is omitted, as upstream does.
         spec: numberAt(obj, spec) === 0 ? {} : { replicas: numberAt(obj, spec) },
-        status: { replicas: numberAt(obj, status), ...(typeof text === "string" && text !== "" ? { selector: text } : {}) },
+        status: {
+          replicas: numberAt(obj, status),
+          ...(typeof text === "string" && text !== "" ? { selector: text } : {}),
+        },
       };
     },
     whyUnreadable: (obj) =>
-      readPath(obj, spec) === undefined ? `the spec replicas field ${JSON.stringify(paths.specReplicasPath)} does not exist` : undefined,
+      readPath(obj, spec) === undefined
+        ? `the spec replicas field ${JSON.stringify(paths.specReplicasPath)} does not exist`
+        : undefined,
     set(obj, scale) {
       const replicas = (scale["spec"] as { replicas?: number } | undefined)?.replicas ?? 0;
       let at: Record<string, unknown> = obj;
@@ -58,7 +69,8 @@ function validateReplicas(path: string, obj: KubeObject, errors: FieldErrors): v
   const problem = accessProblem(obj, simplePath(path), "int64");
   if (problem !== undefined) errors.invalid(path, 0, problem);
   else if (replicas < 0) errors.invalid(path, replicas, "should be a non-negative integer");
-  else if (replicas > MAX_REPLICAS) errors.invalid(path, replicas, `should be less than or equal to ${MAX_REPLICAS}`);
+  else if (replicas > MAX_REPLICAS)
+    errors.invalid(path, replicas, `should be less than or equal to ${MAX_REPLICAS}`);
 }
 
 export function validateScaleStatus(paths: ScalePaths, obj: KubeObject, errors: FieldErrors): void {
@@ -68,8 +80,15 @@ export function validateScaleStatus(paths: ScalePaths, obj: KubeObject, errors: 
   if (problem) errors.invalid(path, "", problem);
 }
 
-/** Returns upstream's accessor error if the value at the path isn't of this Go type. A missing value is not an error. */
-function accessProblem(obj: unknown, path: readonly string[], type: "int64" | "string"): string | undefined {
+/**
+ * Returns upstream's accessor error if the value at the path isn't of this Go type. A missing value
+ * is not an error.
+ */
+function accessProblem(
+  obj: unknown,
+  path: readonly string[],
+  type: "int64" | "string",
+): string | undefined {
   const wrong = (value: unknown, length: number, expected: string) =>
     `.${path.slice(0, length).join(".")} accessor error: ${goFormat(value)} is of the type ${goType(value)}, expected ${expected}`;
   let value = obj;

@@ -3,7 +3,10 @@ import type { JsonSchema } from "./structural.ts";
 
 export { builtInType, mapMembers } from "./built-in-types.ts";
 
-export const object = (properties: Record<string, JsonSchema>, required: string[] = []): JsonSchema => ({
+export const object = (
+  properties: Record<string, JsonSchema>,
+  required: string[] = [],
+): JsonSchema => ({
   type: "object",
   properties,
   required,
@@ -11,5 +14,11 @@ export const object = (properties: Record<string, JsonSchema>, required: string[
 export const list = (items: JsonSchema): JsonSchema => ({ type: "array", items });
 /** A string enum. */
 export const choice = (...values: string[]): JsonSchema => ({ type: "string", enum: values });
-/** Adds a field's description, which `kubectl explain` and the generated reference pages show. It may contain Markdown. */
-export const withDescription = (description: string, schema: JsonSchema): JsonSchema => ({ ...schema, description });
+/**
+ * Adds a field's description, which `kubectl explain` and the generated reference pages show. It
+ * may contain Markdown.
+ */
+export const withDescription = (description: string, schema: JsonSchema): JsonSchema => ({
+  ...schema,
+  description,
+});

@@ -6,19 +6,28 @@ import type { JsonSchema } from "./structural.ts";
 const SHARED = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"] as const;
 
 export interface CheckedPart {
-  /** The path that upstream's messages name: `spec.versions[0]`, or `spec` for what all versions have in common. */
+  /**
+   * The path that upstream's messages name: `spec.versions[0]`, or `spec` for what all versions
+   * have in common.
+   */
   at: string;
   parts: Partial<Pick<CrdVersion, (typeof SHARED)[number]>>;
   /** Whether the objects have the subresource status, at least in one version. */
   hasStatus: boolean;
 }
 
-/** Returns what upstream validates per version, followed by what it validates once for all of them. */
+/**
+ * Returns what upstream validates per version, followed by what it validates once for all of them.
+ */
 export function checkedParts({ spec }: CustomResourceDefinition): CheckedPart[] {
   const versions = spec?.versions ?? [];
-  const common = SHARED.filter((name) => versions.every((version) => jsonEqual(version[name], versions[0]?.[name])));
+  const common = SHARED.filter((name) =>
+    versions.every((version) => jsonEqual(version[name], versions[0]?.[name])),
+  );
   const pick = (version: CrdVersion | undefined, names: readonly (typeof SHARED)[number][]) =>
-    Object.fromEntries(names.flatMap((name) => (version?.[name] === undefined ? [] : [[name, version[name]]])));
+    Object.fromEntries(
+      names.flatMap((name) => (version?.[name] === undefined ? [] : [[name, version[name]]])),
+    );
   const hasStatus = ({ subresources }: CrdVersion) => subresources?.status !== undefined;
   const perVersion = SHARED.filter((name) => !common.includes(name));
   return [
@@ -32,10 +41,13 @@ export function checkedParts({ spec }: CustomResourceDefinition): CheckedPart[] 
 }
 
 /** Returns a definition's schemas with the paths that upstream's messages name. */
-export const schemaPaths = (crd: CustomResourceDefinition): { path: string; schema: JsonSchema }[] =>
+export const schemaPaths = (
+  crd: CustomResourceDefinition,
+): { path: string; schema: JsonSchema }[] =>
   checkedParts(crd).flatMap(({ at, parts }) => {
     const schema = parts.schema?.openAPIV3Schema as JsonSchema | undefined;
     return schema ? [{ path: schemaPath(at), schema }] : [];
   });
 
-export const schemaPath = (at: string): string => `${at}.${at === "spec" ? "validation" : "schema"}.openAPIV3Schema`;
+export const schemaPath = (at: string): string =>
+  `${at}.${at === "spec" ? "validation" : "schema"}.openAPIV3Schema`;

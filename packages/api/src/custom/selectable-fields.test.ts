@@ -20,7 +20,10 @@ test("selectable fields must be strings, integers or booleans, and at most eight
   };
   const problems = (...paths: string[]): string[] => {
     const errors = new FieldErrors();
-    validateCrdSchemas(withSpec(types, { selectableFields: paths.map((jsonPath) => ({ jsonPath })) }), errors);
+    validateCrdSchemas(
+      withSpec(types, { selectableFields: paths.map((jsonPath) => ({ jsonPath })) }),
+      errors,
+    );
     return texts(errors);
   };
   assert.deepEqual(problems(".spec.a", ".spec.m.key"), []);
@@ -31,12 +34,23 @@ test("selectable fields must be strings, integers or booleans, and at most eight
     'spec.selectableFields[4].jsonPath: Duplicate value: ".spec.a"',
   ]);
   const nine = Array.from({ length: 9 }, (_, index) => `.spec.m.k${index}`);
-  assert.deepEqual(problems(...nine), ["spec.selectableFields: Too many: 9: must have at most 8 items"]);
+  assert.deepEqual(problems(...nine), [
+    "spec.selectableFields: Too many: 9: must have at most 8 items",
+  ]);
 });
 
 test("new formats that the server doesn't check cause a warning", () => {
-  const odd = withSpec({ a: { type: "string", format: "odd" }, b: { type: "array", items: { type: "integer", format: "int8" } } });
-  const fine = withSpec({ a: { type: "string", format: "date-time" }, b: { type: "number", format: "double" } });
-  assert.deepEqual(formatWarnings(odd), ['unrecognized format "odd"', 'unrecognized format "int8"']);
+  const odd = withSpec({
+    a: { type: "string", format: "odd" },
+    b: { type: "array", items: { type: "integer", format: "int8" } },
+  });
+  const fine = withSpec({
+    a: { type: "string", format: "date-time" },
+    b: { type: "number", format: "double" },
+  });
+  assert.deepEqual(formatWarnings(odd), [
+    'unrecognized format "odd"',
+    'unrecognized format "int8"',
+  ]);
   assert.deepEqual([formatWarnings(odd, odd), formatWarnings(fine)], [[], []]);
 });

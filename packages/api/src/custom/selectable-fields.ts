@@ -9,8 +9,14 @@ import { getMember, type Structural } from "./structural.ts";
 const MAX_FIELDS = 8;
 const TYPES = new Set(["string", "boolean", "integer"]);
 
-/** Returns the segments of a path, such as ["spec", "image"] for `.spec.image`, or the reason why it doesn't resolve. */
-function resolvePath(schema: Structural, path: string): { names: string[]; found: Structural } | string {
+/**
+ * Returns the segments of a path, such as ["spec", "image"] for `.spec.image`, or the reason why it
+ * doesn't resolve.
+ */
+function resolvePath(
+  schema: Structural,
+  path: string,
+): { names: string[]; found: Structural } | string {
   const [before, ...names] = path.split(".");
   if (before !== "") return `expected [ or . but got: ${before}`;
   if (/[[\]]/.test(path)) return "array notation is not allowed";
@@ -38,9 +44,11 @@ export function validateSelectableFields(
       errors.invalid(at, jsonPath, `is an invalid path: ${resolved}`);
       continue;
     }
-    if (resolved.names[0] === "metadata") errors.invalid(at, jsonPath, "must not point to fields in metadata");
+    if (resolved.names[0] === "metadata")
+      errors.invalid(at, jsonPath, "must not point to fields in metadata");
     if (!TYPES.has(resolved.found.type)) {
-      const message = "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
+      const message =
+        "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
       errors.invalid(at, jsonPath, message);
     }
     if (seen.has(jsonPath)) errors.duplicate(at, jsonPath);
@@ -49,8 +57,13 @@ export function validateSelectableFields(
   if (seen.size > MAX_FIELDS) errors.tooMany(field, seen.size, MAX_FIELDS);
 }
 
-/** Returns functions that read the selectable fields, by the names that selectors use, such as "spec.image". */
-export function selectableFields({ selectableFields = [] }: CrdVersion): Record<string, (obj: KubeObject) => string> {
+/**
+ * Returns functions that read the selectable fields, by the names that selectors use, such as
+ * "spec.image".
+ */
+export function selectableFields({
+  selectableFields = [],
+}: CrdVersion): Record<string, (obj: KubeObject) => string> {
   return Object.fromEntries(
     selectableFields.map(({ jsonPath }) => {
       const names = jsonPath.split(".").slice(1);
@@ -59,4 +72,5 @@ export function selectableFields({ selectableFields = [] }: CrdVersion): Record<
   );
 }
 
-const textOf = (value: unknown): string => (value === undefined || value === null || isObject(value) ? "" : String(value));
+const textOf = (value: unknown): string =>
+  value === undefined || value === null || isObject(value) ? "" : String(value);

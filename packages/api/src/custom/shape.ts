@@ -4,16 +4,25 @@ import { metadataShape } from "../apply/typed.ts";
 import type { ScalarShape, Shape } from "../schema/shape.ts";
 import type { Structural } from "./structural.ts";
 
-const SCALARS: Record<string, ScalarShape> = { string: "string", integer: "numeric", number: "numeric", boolean: "boolean" };
+const SCALARS: Record<string, ScalarShape> = {
+  string: "string",
+  integer: "numeric",
+  number: "numeric",
+  boolean: "boolean",
+};
 const ANY: Shape = { kind: "any", atomic: false };
 
-/** @param root whether this is the schema of the whole object, whose metadata has the same shape in all kinds */
+/**
+ * @param root whether this is the schema of the whole object, whose metadata has the same shape in
+ *   all kinds
+ */
 export function customShape(schema: Structural, root = true): Shape {
   if (schema.type === "array") return listShape(schema);
   if (schema.type !== "object") return scalarShape(schema);
   const { properties, additional } = schema;
   const atomic = schema.mapType === "atomic";
-  if (properties.size === 0 && typeof additional === "object") return { kind: "map", item: customShape(additional, false), atomic };
+  if (properties.size === 0 && typeof additional === "object")
+    return { kind: "map", item: customShape(additional, false), atomic };
   const members = new Map<string, Shape | undefined>();
   return {
     kind: "custom",
@@ -36,7 +45,12 @@ function listShape({ items, listType, mapKeys }: Structural): Shape {
   const item = items ? customShape(items, false) : ANY;
   if (listType === "set") return { kind: "set", item };
   if (listType !== "map" || !items) return { kind: "list", item };
-  return { kind: "list-map", item, keys: mapKeys, defaultOf: (key) => items.properties.get(key)?.defaultValue };
+  return {
+    kind: "list-map",
+    item,
+    keys: mapKeys,
+    defaultOf: (key) => items.properties.get(key)?.defaultValue,
+  };
 }
 
 const TYPE_META: Shape = { kind: "scalar", type: "string" };
@@ -49,6 +63,9 @@ function memberShapeOf(schema: Structural, name: string, root: boolean): Shape |
   const property = schema.properties.get(name);
   if (property) return customShape(property, false);
   if (typeof schema.additional === "object") return customShape(schema.additional, false);
-  // A schema without properties describes no members, so it allows them all. Pruning removes them later.
-  return schema.preserve || schema.additional === true || schema.properties.size === 0 ? ANY : undefined;
+  // A schema without properties describes no members, so it allows them all. Pruning removes them
+  // later.
+  return schema.preserve || schema.additional === true || schema.properties.size === 0
+    ? ANY
+    : undefined;
 }

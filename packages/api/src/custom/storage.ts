@@ -1,11 +1,12 @@
 /**
- * Converts custom resources between the version that a client uses and the one in which they are stored.
+ * Converts custom resources between the version that a client uses and the one in which they are
+ * stored.
  *
  *   writing   convert ──► prune by the stored version's schema
  *   reading   prune and default by the stored version's schema ──► convert ──► prune by the client's schema
  *
- * Reading prunes and defaults again, because the schema may have changed since the object was written. The defaults of the client's
- * version only apply to what the client sends.
+ * Reading prunes and defaults again, because the schema may have changed since the object was
+ * written. The defaults of the client's version only apply to what the client sends.
  */
 import type { StorageView } from "../definition.ts";
 import { cloneJson, jsonEqual } from "../json-equal.ts";
@@ -19,7 +20,10 @@ export type Convert = NonNullable<StorageView["convert"]>;
 /** Returns the schema for an apiVersion, or undefined if the CRD no longer has this version. */
 export type SchemaOf = (apiVersion: string | undefined) => Structural | undefined;
 
-/** @param webhook converts objects if the definition has a webhook. Otherwise only their apiVersion changes */
+/**
+ * @param webhook converts objects if the definition has a webhook. Otherwise only their apiVersion
+ *   changes
+ */
 export function createStorageView(
   { spec }: CustomResourceDefinition,
   version: string,
@@ -47,13 +51,16 @@ export function createStorageView(
     (call: Convert): Convert =>
     async (objects, to) => {
       const converted = await call(objects, to);
-      return converted.map((obj, index) => (obj === objects[index] ? obj : prunedAs(cloneJson(obj), `${spec.group}/${to}`)));
+      return converted.map((obj, index) =>
+        obj === objects[index] ? obj : prunedAs(cloneJson(obj), `${spec.group}/${to}`),
+      );
     };
   return {
     group: spec.group,
     resource: spec.names.plural,
     version: stored,
-    toStored: (obj) => (obj.apiVersion === storedVersion ? obj : prunedAs(cloneJson(obj), storedVersion)),
+    toStored: (obj) =>
+      obj.apiVersion === storedVersion ? obj : prunedAs(cloneJson(obj), storedVersion),
     fromStored(obj) {
       const view = refresh(obj);
       if (view.apiVersion !== apiVersion) return prunedAs(view, apiVersion);

@@ -1,6 +1,7 @@
 /**
- * Structural schemas (KEP-1979, "vanilla OpenAPI subset: structural schema"). The OpenAPI v3 schema of a
- * CustomResourceDefinition is read into this form once. Pruning, defaulting, validation and server-side apply all use it.
+ * Structural schemas (KEP-1979, "vanilla OpenAPI subset: structural schema"). The OpenAPI v3 schema
+ * of a CustomResourceDefinition is read into this form once. Pruning, defaulting, validation and
+ * server-side apply all use it.
  */
 import { isObject } from "../schema/conform.ts";
 
@@ -42,12 +43,23 @@ const NONE: ReadonlyMap<string, Structural> = new Map();
 
 export function buildStructural(source: JsonSchema): Structural {
   const properties = isObject(source["properties"])
-    ? new Map(Object.entries(source["properties"]).map(([name, schema]) => [name, buildStructural(schema as JsonSchema)]))
+    ? new Map(
+        Object.entries(source["properties"]).map(([name, schema]) => [
+          name,
+          buildStructural(schema as JsonSchema),
+        ]),
+      )
     : NONE;
   const { additionalProperties } = source;
-  const additional = isObject(additionalProperties) ? buildStructural(additionalProperties) : (additionalProperties as boolean | undefined);
+  const additional = isObject(additionalProperties)
+    ? buildStructural(additionalProperties)
+    : (additionalProperties as boolean | undefined);
   const items = isObject(source["items"]) ? buildStructural(source["items"]) : undefined;
-  const inner = [...properties.values(), ...(typeof additional === "object" ? [additional] : []), ...(items ? [items] : [])];
+  const inner = [
+    ...properties.values(),
+    ...(typeof additional === "object" ? [additional] : []),
+    ...(items ? [items] : []),
+  ];
   return {
     type: source["type"] ?? "",
     properties,
@@ -63,7 +75,9 @@ export function buildStructural(source: JsonSchema): Structural {
     mapKeys: source["x-kubernetes-list-map-keys"] ?? [],
     mapType: source["x-kubernetes-map-type"],
     rules: source["x-kubernetes-validations"] ?? [],
-    hasDefaults: (source["default"] ?? undefined) !== undefined || inner.some(({ hasDefaults }) => hasDefaults),
+    hasDefaults:
+      (source["default"] ?? undefined) !== undefined ||
+      inner.some(({ hasDefaults }) => hasDefaults),
     source,
   };
 }
@@ -75,7 +89,10 @@ export function getMember(schema: Structural, name: string): Structural | undefi
   return typeof schema.additional === "object" ? schema.additional : undefined;
 }
 
-/** Returns the path of a member as upstream's messages about structure print it: members of maps are in brackets. */
+/**
+ * Returns the path of a member as upstream's messages about structure print it: members of maps are
+ * in brackets.
+ */
 export function memberPath(schema: Structural, path: string, name: string): string {
   if (!schema.properties.has(name)) return `${path}[${name}]`;
   return path === "" ? name : `${path}.${name}`;
@@ -83,7 +100,8 @@ export function memberPath(schema: Structural, path: string, name: string): stri
 
 /** Yields a schema's direct subschemas. */
 export function* innerSchemas(schema: JsonSchema): Generator<JsonSchema> {
-  for (const key of ["items", "additionalProperties", "not"]) if (isObject(schema[key])) yield schema[key];
+  for (const key of ["items", "additionalProperties", "not"])
+    if (isObject(schema[key])) yield schema[key];
   for (const key of ["allOf", "anyOf", "oneOf"]) yield* (schema[key] ?? []) as JsonSchema[];
   yield* Object.values((schema["properties"] ?? {}) as Record<string, JsonSchema>);
 }

@@ -8,10 +8,19 @@ import { getMember, memberPath, type Structural } from "./structural.ts";
 const IMPLIED = new Set(["apiVersion", "kind"]);
 const MAX_TYPOS = 2;
 
-/** Reports the fields that a schema doesn't have, each with the fields that are allowed in its place. */
-export function reportUnknownFields(schema: Structural, value: unknown, path: string, errors: FieldErrors): void {
+/**
+ * Reports the fields that a schema doesn't have, each with the fields that are allowed in its
+ * place.
+ */
+export function reportUnknownFields(
+  schema: Structural,
+  value: unknown,
+  path: string,
+  errors: FieldErrors,
+): void {
   if (Array.isArray(value) && schema.items) {
-    for (const [index, item] of value.entries()) reportUnknownFields(schema.items, item, `${path}[${index}]`, errors);
+    for (const [index, item] of value.entries())
+      reportUnknownFields(schema.items, item, `${path}[${index}]`, errors);
   }
   // Validation reports an object where another type belongs.
   if (!isObject(value) || !["object", ""].includes(schema.type)) return;
@@ -20,7 +29,10 @@ export function reportUnknownFields(schema: Structural, value: unknown, path: st
     const member = getMember(schema, name);
     if (member) reportUnknownFields(member, inner, memberPath(schema, path, name), errors);
     else if (!schema.preserve && !schema.additional && !(path === "" && IMPLIED.has(name))) {
-      errors.forbidden(path === "" ? name : `${path}.${name}`, unknownField(name, [...schema.properties.keys()]));
+      errors.forbidden(
+        path === "" ? name : `${path}.${name}`,
+        unknownField(name, [...schema.properties.keys()]),
+      );
     }
   }
 }

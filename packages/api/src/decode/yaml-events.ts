@@ -1,13 +1,20 @@
-/** Runs js-yaml's parser within the limits of a request. Its events describe the text; aliases are not expanded yet. */
+/**
+ * Runs js-yaml's parser within the limits of a request. Its events describe the text; aliases are
+ * not expanded yet.
+ */
 import { type Event, parseEvents, YAMLException } from "js-yaml";
 import { tooLarge } from "../limits.ts";
 import { DecodeError } from "../schema/conform.ts";
 
-/** Lower than the limit for JSON, because the parser moves all events of a collection once for each level around it. */
+/**
+ * Lower than the limit for JSON, because the parser moves all events of a collection once for each
+ * level around it.
+ */
 export const MAX_YAML_DEPTH = 200;
 /**
- * Lower than the limit for JSON, because a node takes ten times as long to parse. A real CustomResourceDefinition of 1.5 MB has about half
- * as many. The scalars of a block sequence count twice, because the parser first reads them as possible keys.
+ * Lower than the limit for JSON, because a node takes ten times as long to parse. A real
+ * CustomResourceDefinition of 1.5 MB has about half as many. The scalars of a block sequence count
+ * twice, because the parser first reads them as possible keys.
  */
 export const MAX_YAML_NODES = 100_000;
 /** The parser indexes all lines for each error, and splits block scalars into lines. */
@@ -19,12 +26,16 @@ const MAX_ATTEMPTS = 500;
 
 export interface YamlEvents {
   events: Event[];
-  /** The text that the events point into. It has the same lines as the original, but some may be indented more. */
+  /**
+   * The text that the events point into. It has the same lines as the original, but some may be
+   * indented more.
+   */
   source: string;
 }
 
 /**
- * Kubernetes accepts any indentation inside brackets and quotes, where it has no meaning, but js-yaml follows the specification:
+ * Kubernetes accepts any indentation inside brackets and quotes, where it has no meaning, but
+ * js-yaml follows the specification:
  *
  *   args: [
  *     "a"
@@ -57,14 +68,16 @@ export function yamlEvents(text: string): YamlEvents {
 }
 
 /**
- * Returns the depth limit as an object that counts how often it is read. The parser has no limit on the number of nodes and would keep
- * 200 MB of events for 3 MB of text, but it compares its depth with this value before each node. A test fails if it stops doing so.
+ * Returns the depth limit as an object that counts how often it is read. The parser has no limit on
+ * the number of nodes and would keep 200 MB of events for 3 MB of text, but it compares its depth
+ * with this value before each node. A test fails if it stops doing so.
  */
 function countingDepthLimit(): number {
   let nodes = 0;
   const limit = {
     valueOf() {
-      if (++nodes > MAX_YAML_NODES) throw tooLarge(`limit is ${MAX_YAML_NODES} nodes of YAML; JSON may have more`);
+      if (++nodes > MAX_YAML_NODES)
+        throw tooLarge(`limit is ${MAX_YAML_NODES} nodes of YAML; JSON may have more`);
       return MAX_YAML_DEPTH;
     },
   };
@@ -84,6 +97,7 @@ function checkLines(text: string): void {
 
 function deepestIndentation(text: string): number {
   let deepest = 0;
-  for (const [indentation] of text.matchAll(/^[ -]{1,400}/gm)) deepest = Math.max(deepest, indentation.length);
+  for (const [indentation] of text.matchAll(/^[ -]{1,400}/gm))
+    deepest = Math.max(deepest, indentation.length);
   return deepest;
 }

@@ -1,13 +1,15 @@
 /**
- * Gives YAML scalars their types as Kubernetes does. This is YAML 1.1: `yes` and `y` are booleans and 010 is 8, but dates and times are
- * strings. `../yaml.ts` has the same rules for configuration files, and a test compares the two.
+ * Gives YAML scalars their types as Kubernetes does. This is YAML 1.1: `yes` and `y` are booleans
+ * and 010 is 8, but dates and times are strings. `../yaml.ts` has the same rules for configuration
+ * files, and a test compares the two.
  */
 import { fromBase64, isInt64, normalizeInt64 } from "@flotilla/base";
 import { DecodeError } from "../schema/conform.ts";
 
 export type YamlScalar = string | number | bigint | boolean | null;
 
-const spellings = (words: string, value: YamlScalar) => words.split(" ").map((word) => [word, value] as const);
+const spellings = (words: string, value: YamlScalar) =>
+  words.split(" ").map((word) => [word, value] as const);
 
 const WORDS = new Map<string, YamlScalar>([
   ...spellings("y Y yes Yes YES true True TRUE on On ON", true),
@@ -30,7 +32,11 @@ export function plainScalar(text: string): YamlScalar {
   if (word !== undefined) return word;
   if (text.charAt(0) > "9") return text;
   if (DECIMAL.test(text)) return Number(text);
-  const number = INTEGER.test(text) ? integerOf(text) : FLOAT.test(text) ? Number(text.replaceAll("_", "")) : Number.NaN;
+  const number = INTEGER.test(text)
+    ? integerOf(text)
+    : FLOAT.test(text)
+      ? Number(text.replaceAll("_", ""))
+      : Number.NaN;
   // As in Go, a number that is too large for a float is a string.
   return typeof number === "bigint" || Number.isFinite(number) ? number : text;
 }
@@ -52,7 +58,8 @@ const IS_OF_TYPE: Record<string, (value: YamlScalar) => boolean> = {
 };
 
 /**
- * Returns the value of a scalar with a tag such as `!!str`. Unknown tags give a string, as in upstream.
+ * Returns the value of a scalar with a tag such as `!!str`. Unknown tags give a string, as in
+ * upstream.
  * @throws DecodeError if the text doesn't fit the tag
  */
 export function taggedScalar(tag: string, text: string): YamlScalar {

@@ -8,7 +8,10 @@ import { YamlTree } from "./yaml-tree.ts";
 
 export interface YamlText {
   tree: unknown;
-  /** One line per duplicate key, as upstream's parser reports it: `line 9: key "foo" already set in map`. The last value wins. */
+  /**
+   * One line per duplicate key, as upstream's parser reports it:
+   * `line 9: key "foo" already set in map`. The last value wins.
+   */
   duplicates: string[];
 }
 
@@ -18,7 +21,8 @@ export interface YamlText {
  */
 export function readYaml(text: string, strict: boolean): YamlText {
   const json = readAsJson(text);
-  if (json !== undefined && !(strict && duplicateMembers(text).length > 0)) return { tree: json, duplicates: [] };
+  if (json !== undefined && !(strict && duplicateMembers(text).length > 0))
+    return { tree: json, duplicates: [] };
   try {
     return readMaps(text, strict);
   } catch (error) {
@@ -31,10 +35,16 @@ function readMaps(text: string, strict: boolean): YamlText {
   const parsed = yamlEvents(text);
   const builder = new YamlTree(parsed);
   const tree = builder.document();
-  return { tree, duplicates: strict ? firstMessages(duplicateMessages(parsed.source, builder.duplicates)) : [] };
+  return {
+    tree,
+    duplicates: strict ? firstMessages(duplicateMessages(parsed.source, builder.duplicates)) : [],
+  };
 }
 
-/** JSON is also YAML, but its own parser is several times faster. Go clients send applied configurations as JSON. */
+/**
+ * JSON is also YAML, but its own parser is several times faster. Go clients send applied
+ * configurations as JSON.
+ */
 function readAsJson(text: string): unknown {
   if (!text.startsWith("{")) return undefined;
   try {

@@ -1,4 +1,7 @@
-/** Builds a JSON tree from the events of a YAML document, and bounds what aliases and merge keys add to it. */
+/**
+ * Builds a JSON tree from the events of a YAML document, and bounds what aliases and merge keys add
+ * to it.
+ */
 import {
   type AliasEvent,
   EVENT_ID,
@@ -19,7 +22,9 @@ import { plainScalar, taggedScalar } from "./yaml-scalars.ts";
 const ABSENT = -1;
 /** Aliases may repeat as much text as a body may have. */
 const MAX_ALIASED_CHARS = 3 * 1024 * 1024;
-/** As in upstream's parser, aliases may make up 99% of a document that has more than 1,000 values. */
+/**
+ * As in upstream's parser, aliases may make up 99% of a document that has more than 1,000 values.
+ */
 const MAX_ALIAS_RATIO = 0.99;
 const SMALL_DOCUMENT_VALUES = 1_000;
 
@@ -52,7 +57,8 @@ export class YamlTree {
   }
 
   /**
-   * Returns the first document, or null if there is none. Aliases are copied, not shared, because later steps mutate the tree.
+   * Returns the first document, or null if there is none. Aliases are copied, not shared, because
+   * later steps mutate the tree.
    * @throws DecodeError; ApiError RequestEntityTooLarge
    */
   document(): unknown {
@@ -60,13 +66,19 @@ export class YamlTree {
     this.next = 1;
     const tree = this.node(0);
     // Taking only the first of several objects would look like success.
-    const hasContent = (event: Event) => event.type === EVENT_ID.MAPPING || event.type === EVENT_ID.SEQUENCE;
-    if (this.events.slice(this.next).some(hasContent)) throw new DecodeError("the body contains multiple documents");
+    const hasContent = (event: Event) =>
+      event.type === EVENT_ID.MAPPING || event.type === EVENT_ID.SEQUENCE;
+    if (this.events.slice(this.next).some(hasContent))
+      throw new DecodeError("the body contains multiple documents");
     return tree;
   }
 
   private node(depth: number): unknown {
-    const event = this.events[this.next++] as AliasEvent | ScalarEvent | SequenceEvent | MappingEvent;
+    const event = this.events[this.next++] as
+      | AliasEvent
+      | ScalarEvent
+      | SequenceEvent
+      | MappingEvent;
     if (event.type === EVENT_ID.ALIAS) return this.alias(event, depth);
     if (event.anchorStart === ABSENT) return this.content(event, depth);
     const name = this.source.slice(event.anchorStart, event.anchorEnd);
@@ -75,7 +87,12 @@ export class YamlTree {
     this.deepest = depth;
     this.anchors.set(name, undefined);
     const value = this.content(event, depth);
-    this.anchors.set(name, { value, values: this.total.values - values, chars: this.total.chars - chars, height: this.deepest - depth });
+    this.anchors.set(name, {
+      value,
+      values: this.total.values - values,
+      chars: this.total.chars - chars,
+      height: this.deepest - depth,
+    });
     this.deepest = Math.max(this.deepest, deepestOutside);
     return value;
   }
@@ -85,7 +102,8 @@ export class YamlTree {
     if (event.type === EVENT_ID.MAPPING) return this.mapping(depth + 1);
     if (event.type === EVENT_ID.SEQUENCE) return this.sequence(depth + 1);
     const text = getScalarValue(this.source, event);
-    if (event.tagStart !== ABSENT) return taggedScalar(this.source.slice(event.tagStart, event.tagEnd), text);
+    if (event.tagStart !== ABSENT)
+      return taggedScalar(this.source.slice(event.tagStart, event.tagEnd), text);
     return event.style === SCALAR_STYLE.PLAIN ? plainScalar(text) : text;
   }
 
@@ -97,8 +115,10 @@ export class YamlTree {
     this.aliased.values += anchored.values;
     this.aliased.chars += anchored.chars;
     const values = this.total.values + anchored.values;
-    const isMostlyAliases = values > SMALL_DOCUMENT_VALUES && this.aliased.values > MAX_ALIAS_RATIO * values;
-    if (isMostlyAliases || this.aliased.chars > MAX_ALIASED_CHARS) throw new DecodeError("document contains excessive aliasing");
+    const isMostlyAliases =
+      values > SMALL_DOCUMENT_VALUES && this.aliased.values > MAX_ALIAS_RATIO * values;
+    if (isMostlyAliases || this.aliased.chars > MAX_ALIASED_CHARS)
+      throw new DecodeError("document contains excessive aliasing");
     this.grow(anchored.values, anchored.chars, depth + anchored.height);
     return cloneJson(anchored.value);
   }
@@ -125,23 +145,35 @@ export class YamlTree {
       const key = this.node(depth);
       const valueEvent = this.events[this.next]!;
       const value = this.node(depth);
-      if (key === "<<" && keyEvent.type === EVENT_ID.SCALAR && keyEvent.style === SCALAR_STYLE.PLAIN) {
+      if (
+        key === "<<" &&
+        keyEvent.type === EVENT_ID.SCALAR &&
+        keyEvent.style === SCALAR_STYLE.PLAIN
+      ) {
         merged.push(value);
         continue;
       }
-      if (typeof key === "object" && key !== null) throw new DecodeError("invalid map key: it is a map or a list");
+      if (typeof key === "object" && key !== null)
+        throw new DecodeError("invalid map key: it is a map or a list");
       const name = String(key ?? "");
       if (Object.hasOwn(map, name) && this.duplicates.length < MAX_PROBLEMS)
-        this.duplicates.push({ key, position: Math.max(positionOf(valueEvent), positionOf(keyEvent)) });
+        this.duplicates.push({
+          key,
+          position: Math.max(positionOf(valueEvent), positionOf(keyEvent)),
+        });
       setMember(map, name, value);
     }
     if (merged.length > 0) for (const source of merged.flat()) this.merge(map, source);
     return map;
   }
 
-  /** Adds the keys that the map doesn't have yet. They are charged again, because nested merges copy them at each level. */
+  /**
+   * Adds the keys that the map doesn't have yet. They are charged again, because nested merges copy
+   * them at each level.
+   */
   private merge(map: Record<string, unknown>, source: unknown): void {
-    if (!isObject(source)) throw new DecodeError("map merge requires map or sequence of maps as the value");
+    if (!isObject(source))
+      throw new DecodeError("map merge requires map or sequence of maps as the value");
     const names = Object.keys(source);
     this.budget.charge(2 * names.length);
     for (const name of names) if (!Object.hasOwn(map, name)) setMember(map, name, source[name]);
@@ -157,7 +189,8 @@ export class YamlTree {
 
 function positionOf(event: Event): number {
   // The value of a block scalar begins on the line after its header.
-  if (event.type === EVENT_ID.SCALAR) return event.style >= SCALAR_STYLE.LITERAL_BLOCK ? event.valueStart - 1 : event.valueStart;
+  if (event.type === EVENT_ID.SCALAR)
+    return event.style >= SCALAR_STYLE.LITERAL_BLOCK ? event.valueStart - 1 : event.valueStart;
   if (event.type === EVENT_ID.ALIAS) return event.anchorStart;
   return "start" in event ? event.start : ABSENT;
 }

@@ -19,10 +19,19 @@ test("unset members are null or have the zero value of their type", () => {
 });
 
 test("metadata is a part of templates, and the host's namespaces belong to the security context", () => {
-  const template = { metadata: { labels: { b: "1", a: "2" } }, spec: { hostNetwork: true, containers: [] } };
+  const template = {
+    metadata: { labels: { b: "1", a: "2" } },
+    spec: { hostNetwork: true, containers: [] },
+  };
   const shown = JSON.stringify(internalForm("core/v1.PodTemplateSpec", template));
-  assert.match(shown, /^\{"labels":\{"a":"2","b":"1"\},"Spec":\{"Volumes":null,"InitContainers":null,"Containers":\[\],/);
-  assert.match(shown, /"SecurityContext":\{"HostNetwork":true,"HostPID":false,"HostIPC":false,"ShareProcessNamespace":null,/);
+  assert.match(
+    shown,
+    /^\{"labels":\{"a":"2","b":"1"\},"Spec":\{"Volumes":null,"InitContainers":null,"Containers":\[\],/,
+  );
+  assert.match(
+    shown,
+    /"SecurityContext":\{"HostNetwork":true,"HostPID":false,"HostIPC":false,"ShareProcessNamespace":null,/,
+  );
 });
 
 test("diffs have three lines of context", () => {

@@ -1,6 +1,6 @@
 /**
- * Some upstream errors print values as internal types, such as `{"Name":"a","TopologyKeys":null}`. Clients match on these messages, so this
- * module reproduces them.
+ * Some upstream errors print values as internal types, such as `{"Name":"a","TopologyKeys":null}`.
+ * Clients match on these messages, so this module reproduces them.
  */
 import { split } from "@flotilla/base";
 import { escapedAsInGo } from "../json-text.ts";
@@ -20,7 +20,10 @@ interface Member {
 
 const METADATA = "...ObjectMeta";
 
-/** Maps internal types such as core.PodSpec to their field lists. Parsed lazily, when a message first needs them. */
+/**
+ * Maps internal types such as core.PodSpec to their field lists. Parsed lazily, when a message
+ * first needs them.
+ */
 let texts: Map<string, readonly string[]> | undefined;
 const layouts = new Map<StructType, readonly Member[]>();
 
@@ -32,7 +35,10 @@ export function internalForm(type: string, value: object | undefined): object | 
   return value === undefined ? null : struct(getStruct(type), value as Record<string, unknown>);
 }
 
-/** Returns the diff between two values of this type, as upstream appends it to errors about immutable fields. */
+/**
+ * Returns the diff between two values of this type, as upstream appends it to errors about
+ * immutable fields.
+ */
 export const internalDifference = (type: string, before: object, after: object): string =>
   unifiedDiff(indented(internalForm(type, before)), indented(internalForm(type, after)));
 
@@ -44,15 +50,27 @@ function struct(type: StructType, value: Record<string, unknown>): Record<string
   const result: Record<string, unknown> = {};
   for (const { name, field, pointer } of layout) {
     const member = value[field.json] ?? asSent(value, field.json);
-    if (name === undefined) Object.assign(result, struct(getStruct(field.ref!), (member ?? {}) as Record<string, unknown>));
+    if (name === undefined)
+      Object.assign(
+        result,
+        struct(getStruct(field.ref!), (member ?? {}) as Record<string, unknown>),
+      );
     else result[name] = memberOf(type, field, pointer, member, value);
   }
   return result;
 }
 
-function memberOf(type: StructType, field: Field, pointer: boolean, member: unknown, parent: Record<string, unknown>): unknown {
-  if (type.name === "core/v1.PodSpec" && field.json === "securityContext") return podSecurityContext(parent);
-  if (field.container === "list" && Array.isArray(member)) return member.map((item) => element(field, item));
+function memberOf(
+  type: StructType,
+  field: Field,
+  pointer: boolean,
+  member: unknown,
+  parent: Record<string, unknown>,
+): unknown {
+  if (type.name === "core/v1.PodSpec" && field.json === "securityContext")
+    return podSecurityContext(parent);
+  if (field.container === "list" && Array.isArray(member))
+    return member.map((item) => element(field, item));
   if (field.container !== "one" && isObject(member)) {
     const names = Object.keys(member).sort();
     return Object.fromEntries(names.map((name) => [name, element(field, member[name])]));
@@ -64,9 +82,11 @@ function memberOf(type: StructType, field: Field, pointer: boolean, member: unkn
 
 function element(field: Field, value: unknown): unknown {
   if (field.ref !== undefined && isObject(value)) return struct(getStruct(field.ref), value);
-  // In the schema of a custom resource, these hold another schema or something else. Internally, each has a member of its own.
+  // In the schema of a custom resource, these hold another schema or something else. Internally,
+  // each has a member of its own.
   if (field.scalar === "schemaOrArray") return internalItems(value);
-  if (field.scalar === "schemaOrStrings") return { Schema: schemaIn(value), Property: Array.isArray(value) ? value : null };
+  if (field.scalar === "schemaOrStrings")
+    return { Schema: schemaIn(value), Property: Array.isArray(value) ? value : null };
   if (field.scalar === "schemaOrBool") return { Allows: value !== false, Schema: schemaIn(value) };
   return value;
 }
@@ -77,17 +97,28 @@ export const internalItems = (items: unknown): object => ({
   JSONSchemas: Array.isArray(items) ? items.map(schemaIn) : null,
 });
 
-const schemaIn = (value: unknown): object | null => internalForm("apiextensions/v1.JSONSchemaProps", isObject(value) ? value : undefined);
+const schemaIn = (value: unknown): object | null =>
+  internalForm("apiextensions/v1.JSONSchemaProps", isObject(value) ? value : undefined);
 
 /** Internally, these fields of a pod's spec belong to its security context. */
-function podSecurityContext({ securityContext, hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers }: Record<string, unknown>) {
+function podSecurityContext({
+  securityContext,
+  hostNetwork,
+  hostPID,
+  hostIPC,
+  shareProcessNamespace,
+  hostUsers,
+}: Record<string, unknown>) {
   return {
     HostNetwork: hostNetwork ?? false,
     HostPID: hostPID ?? false,
     HostIPC: hostIPC ?? false,
     ShareProcessNamespace: shareProcessNamespace ?? null,
     HostUsers: hostUsers ?? null,
-    ...struct(getStruct("core/v1.PodSecurityContext"), (securityContext ?? {}) as Record<string, unknown>),
+    ...struct(
+      getStruct("core/v1.PodSecurityContext"),
+      (securityContext ?? {}) as Record<string, unknown>,
+    ),
   };
 }
 
@@ -106,7 +137,8 @@ function layoutOf(type: StructType): readonly Member[] | undefined {
 }
 
 function memberIn(type: StructType, text: string): Member {
-  if (text === METADATA) return { name: undefined, field: type.fields.get("metadata")!, pointer: false };
+  if (text === METADATA)
+    return { name: undefined, field: type.fields.get("metadata")!, pointer: false };
   const [marked = "", renamed] = text.split("=");
   const name = marked.replace("*", "");
   const requested = (renamed ?? name).toLowerCase();

@@ -1,7 +1,8 @@
 /**
- * The members of upstream's internal types, whose names and order some messages show. Each line has a type and its members. `*` marks a
- * pointer, which is null while it is unset. `=` is followed by the member's name in version v1, if it isn't the same in lower case.
- * The metadata of templates is a part of the type itself.
+ * The members of upstream's internal types, whose names and order some messages show. Each line has
+ * a type and its members. `*` marks a pointer, which is null while it is unset. `=` is followed by
+ * the member's name in version v1, if it isn't the same in lower case. The metadata of templates is
+ * a part of the type itself.
  */
 export const LAYOUTS = `
 apiextensions.CustomResourceColumnDefinition Name Type Format Description Priority JSONPath

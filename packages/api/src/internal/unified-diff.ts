@@ -1,7 +1,8 @@
 /**
- * Line diff in `diff -u` format, for upstream's errors about immutable fields. It uses the same algorithm as upstream (Ratcliff/Obershelp,
- * as in Python's difflib), which isn't minimal. The `diff` package uses Myers' algorithm, whose hunks differ from upstream's as soon as an
- * item is added to a list.
+ * Line diff in `diff -u` format, for upstream's errors about immutable fields. It uses the same
+ * algorithm as upstream (Ratcliff/Obershelp, as in Python's difflib), which isn't minimal. The
+ * `diff` package uses Myers' algorithm, whose hunks differ from upstream's as soon as an item is
+ * added to a list.
  */
 
 /** A matching block: `size` lines starting at a[at] and b[to]. */
@@ -22,10 +23,16 @@ interface Range {
 const CONTEXT = 3;
 /** In inputs of at least this many lines, a line that makes up more than 1% can't start a match. */
 const LONG_LINES = 200;
-/** The search takes cubic time at worst. After this many comparisons of lines, the remaining ranges count as different. */
+/**
+ * The search takes cubic time at worst. After this many comparisons of lines, the remaining ranges
+ * count as different.
+ */
 const MAX_STEPS = 1_000_000;
 
-/** Returns the diff with three lines of context, or "" if the inputs are equal. Each line ends with a newline. */
+/**
+ * Returns the diff with three lines of context, or "" if the inputs are equal. Each line ends with
+ * a newline.
+ */
 export function unifiedDiff(before: string, after: string): string {
   const a = before.split("\n");
   const b = after.split("\n");
@@ -62,7 +69,8 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
     else positions.set(line, [index]);
   }
   const popularThreshold = Math.floor(b.length / 100) + 1;
-  if (b.length >= LONG_LINES) for (const [line, all] of positions) if (all.length > popularThreshold) positions.delete(line);
+  if (b.length >= LONG_LINES)
+    for (const [line, all] of positions) if (all.length > popularThreshold) positions.delete(line);
   const found: Match[] = [];
   const candidates = a.map((line) => positions.get(line));
   const stepsBefore = [0];
@@ -85,7 +93,10 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
   return [...found, { at: a.length, to: b.length, size: 0 }];
 }
 
-/** Returns the longest match within both ranges, and the first of several. @param candidates where each line of `a` is in `b` */
+/**
+ * Returns the longest match within both ranges, and the first of several.
+ * @param candidates where each line of `a` is in `b`
+ */
 function longest(
   a: readonly string[],
   b: readonly string[],
@@ -110,7 +121,8 @@ function longest(
     lengths = next;
   }
   // Lines that are too frequent to begin a match may still belong to it.
-  while (at > aStart && to > bStart && a[at - 1] === b[to - 1]) [at, to, size] = [at - 1, to - 1, size + 1];
+  while (at > aStart && to > bStart && a[at - 1] === b[to - 1])
+    [at, to, size] = [at - 1, to - 1, size + 1];
   while (at + size < aEnd && to + size < bEnd && a[at + size] === b[to + size]) size++;
   return { at, to, size };
 }
@@ -123,7 +135,8 @@ function ranges(found: readonly Match[], aLength: number, bLength: number): Rang
     if (aAt < at || bAt < to) all.push({ equal: false, a: [aAt, at], b: [bAt, to] });
     const last = all.at(-1);
     // Merge adjacent matches.
-    if (size > 0 && last?.equal) all[all.length - 1] = { equal: true, a: [last.a[0], at + size], b: [last.b[0], to + size] };
+    if (size > 0 && last?.equal)
+      all[all.length - 1] = { equal: true, a: [last.a[0], at + size], b: [last.b[0], to + size] };
     else if (size > 0) all.push({ equal: true, a: [at, at + size], b: [to, to + size] });
     [aAt, bAt] = [Math.min(at + size, aLength), Math.min(to + size, bLength)];
   }
@@ -139,8 +152,16 @@ function hunks(all: readonly Range[]): Range[][] {
     const isFirst = index === 0;
     const isLast = index === all.length - 1;
     const size = a[1] - a[0];
-    const head: Range = { equal, a: [a[0], Math.min(a[1], a[0] + CONTEXT)], b: [b[0], Math.min(b[1], b[0] + CONTEXT)] };
-    const tail: Range = { equal, a: [Math.max(a[0], a[1] - CONTEXT), a[1]], b: [Math.max(b[0], b[1] - CONTEXT), b[1]] };
+    const head: Range = {
+      equal,
+      a: [a[0], Math.min(a[1], a[0] + CONTEXT)],
+      b: [b[0], Math.min(b[1], b[0] + CONTEXT)],
+    };
+    const tail: Range = {
+      equal,
+      a: [Math.max(a[0], a[1] - CONTEXT), a[1]],
+      b: [Math.max(b[0], b[1] - CONTEXT), b[1]],
+    };
     if (!equal) hunk.push(range);
     else if (isFirst && isLast) return [];
     else if (isFirst) hunk.push(tail);

@@ -1,4 +1,7 @@
-/** Parses JSONPath templates, such as `{range .items[*]}{.metadata.name}{"\n"}{end}` (client-go: util/jsonpath). */
+/**
+ * Parses JSONPath templates, such as `{range .items[*]}{.metadata.name}{"\n"}{end}` (client-go:
+ * util/jsonpath).
+ */
 import { normalizeInt64 } from "@flotilla/base";
 
 export type Node =
@@ -8,14 +11,22 @@ export type Node =
   | { type: "field"; name: string }
   | { type: "wildcard" }
   | { type: "recursive" }
-  | { type: "slice"; from: number | undefined; to: number | undefined; step: number | undefined; single: boolean }
+  | {
+      type: "slice";
+      from: number | undefined;
+      to: number | undefined;
+      step: number | undefined;
+      single: boolean;
+    }
   | { type: "union"; paths: readonly Path[] }
   | { type: "filter"; left: Path; operator: string; right: Path }
   | { type: "word"; name: string };
 export type Path = readonly Node[];
 
 /** A part of a template: text, the results of a path, or a part that is repeated. */
-export type Part = { type: "print"; path: Path } | { type: "range"; path: Path; parts: readonly Part[] };
+export type Part =
+  | { type: "print"; path: Path }
+  | { type: "range"; path: Path; parts: readonly Part[] };
 
 /** @throws Error with kubectl's message */
 export function parseTemplate(template: string): Part[] {
@@ -88,7 +99,10 @@ class ActionReader {
     if (this.text.startsWith("[?(", this.at)) return [this.filter()];
     if (this.text.startsWith("..", this.at)) {
       this.at += 2;
-      return [{ type: "recursive" }, ...(/[\w]/.test(this.text[this.at] ?? "") ? [this.field()] : [])];
+      return [
+        { type: "recursive" },
+        ...(/[\w]/.test(this.text[this.at] ?? "") ? [this.field()] : []),
+      ];
     }
     if (char === "[") return this.brackets();
     if (char === '"' || char === "'") return [this.quote(char)];
@@ -104,7 +118,8 @@ class ActionReader {
 
   private until(ends: RegExp): string {
     const start = this.at;
-    while (this.at < this.text.length && !ends.test(this.text.charAt(this.at))) this.at += this.text[this.at] === "\\" ? 2 : 1;
+    while (this.at < this.text.length && !ends.test(this.text.charAt(this.at)))
+      this.at += this.text[this.at] === "\\" ? 2 : 1;
     return this.text.slice(start, this.at);
   }
 
@@ -115,21 +130,28 @@ class ActionReader {
 
   private word(): Node {
     const name = this.until(TERMINATOR);
-    return name === "true" || name === "false" ? { type: "value", value: name === "true" } : { type: "word", name };
+    return name === "true" || name === "false"
+      ? { type: "value", value: name === "true" }
+      : { type: "word", name };
   }
 
   private number(): Node {
     const [digits] = /^[-+]?[\d.]+|^[-+]/.exec(this.text.slice(this.at)) ?? [""];
     this.at += digits.length;
-    if (digits === "" || Number.isNaN(Number(digits))) throw new Error(`cannot parse number ${digits}`);
+    if (digits === "" || Number.isNaN(Number(digits)))
+      throw new Error(`cannot parse number ${digits}`);
     if (digits.includes(".")) return { type: "value", value: Number(digits), decimal: true };
-    return { type: "value", value: /^-?\d{1,19}$/.test(digits) ? normalizeInt64(BigInt(digits)) : Number(digits) };
+    return {
+      type: "value",
+      value: /^-?\d{1,19}$/.test(digits) ? normalizeInt64(BigInt(digits)) : Number(digits),
+    };
   }
 
   private quote(delimiter: string): Node {
     const start = ++this.at;
     while (this.text[this.at] !== delimiter) {
-      if (this.at >= this.text.length || this.text[this.at] === "\n") throw new Error("unterminated quoted string");
+      if (this.at >= this.text.length || this.text[this.at] === "\n")
+        throw new Error("unterminated quoted string");
       this.at += this.text[this.at] === "\\" ? 2 : 1;
     }
     return { type: "text", text: unescaped(this.text.slice(start, this.at++)) };
@@ -137,7 +159,8 @@ class ActionReader {
 
   private brackets(): Node[] {
     const end = this.text.indexOf("]", this.at);
-    if (end < 0 || this.text.slice(this.at, end).includes("\n")) throw new Error("unterminated array");
+    if (end < 0 || this.text.slice(this.at, end).includes("\n"))
+      throw new Error("unterminated array");
     const inside = this.text.slice(this.at + 1, end);
     this.at = end + 1;
     const parts = inside.split(",");
@@ -167,17 +190,38 @@ const parsePath = (text: string): Path => new ActionReader(`${text}}`, 0).read()
 function element(text: string): Node[] {
   const [, key] = KEY.exec(text) ?? [];
   // `['a.b']` is only another way to write `.a.b`, so a dot in a name needs a backslash here, too.
-  if (key !== undefined) return key.split(/(?<!\\)\./).map((name) => ({ type: "field", name: name.replaceAll("\\", "") }));
+  if (key !== undefined)
+    return key
+      .split(/(?<!\\)\./)
+      .map((name) => ({ type: "field", name: name.replaceAll("\\", "") }));
   const [match, from = "", to, step] = SLICE.exec(text === "*" ? ":" : text) ?? [];
   if (match === undefined) throw new Error(`invalid array index ${text}`);
   const number = (part: string | undefined) =>
     part === undefined || part === "" || part === ":" ? undefined : Number(part.replace(":", ""));
-  return [{ type: "slice", from: number(from), to: number(to), step: number(step), single: to === undefined }];
+  return [
+    {
+      type: "slice",
+      from: number(from),
+      to: number(to),
+      step: number(step),
+      single: to === undefined,
+    },
+  ];
 }
 
-const ESCAPES: Record<string, string> = { n: "\n", t: "\t", r: "\r", a: "\x07", b: "\b", f: "\f", v: "\v" };
+const ESCAPES: Record<string, string> = {
+  n: "\n",
+  t: "\t",
+  r: "\r",
+  a: "\x07",
+  b: "\b",
+  f: "\f",
+  v: "\v",
+};
 
 const unescaped = (text: string): string =>
   text.replace(/\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|(.))/gi, (sequence, char?: string) =>
-    char === undefined ? String.fromCharCode(Number.parseInt(sequence.slice(2), 16)) : (ESCAPES[char] ?? char),
+    char === undefined
+      ? String.fromCharCode(Number.parseInt(sequence.slice(2), 16))
+      : (ESCAPES[char] ?? char),
   );

@@ -7,7 +7,14 @@ import type { ResourceDefinition } from "../definition.ts";
 import { builtinDefinitions } from "../definitions.ts";
 import { cloneJson } from "../json-equal.ts";
 import { encodeProtobuf } from "../protobuf/envelope.ts";
-import { enumValues, type Field, getStruct, isSchemaUnion, JSON_SCHEMA, type StructType } from "../schema/schema.ts";
+import {
+  enumValues,
+  type Field,
+  getStruct,
+  isSchemaUnion,
+  JSON_SCHEMA,
+  type StructType,
+} from "../schema/schema.ts";
 import type { KubeObject } from "../types.ts";
 
 const definitions = builtinDefinitions();
@@ -36,7 +43,8 @@ const SCALARS: Record<string, fc.Arbitrary<unknown>> = {
 
 function scalarOf(field: Field, depth: number): fc.Arbitrary<unknown> {
   if (field.scalar === "string") {
-    const values = field.alias === undefined ? [] : enumValues(field.alias).filter((value) => value !== "");
+    const values =
+      field.alias === undefined ? [] : enumValues(field.alias).filter((value) => value !== "");
     return values.length > 0 ? fc.constantFrom(...values) : text;
   }
   if (!isSchemaUnion(field.scalar)) return SCALARS[field.scalar!]!;
@@ -47,7 +55,9 @@ function scalarOf(field: Field, depth: number): fc.Arbitrary<unknown> {
 }
 
 function elementOf(field: Field, depth: number): fc.Arbitrary<unknown> {
-  return field.ref !== undefined ? structArbitrary(getStruct(field.ref), depth + 1) : scalarOf(field, depth);
+  return field.ref !== undefined
+    ? structArbitrary(getStruct(field.ref), depth + 1)
+    : scalarOf(field, depth);
 }
 
 function memberOf(field: Field, depth: number): fc.Arbitrary<unknown> {
@@ -56,23 +66,40 @@ function memberOf(field: Field, depth: number): fc.Arbitrary<unknown> {
   if (field.container === "list") return list;
   const key = fc.constantFrom("k", "example.com/k", "__proto__");
   return fc
-    .array(fc.tuple(key, field.container === "map" ? elementOf(field, depth) : list), { minLength: 1, maxLength: 2 })
+    .array(fc.tuple(key, field.container === "map" ? elementOf(field, depth) : list), {
+      minLength: 1,
+      maxLength: 2,
+    })
     .map((entries) => {
       const map: Record<string, unknown> = {};
       for (const [name, value] of entries)
-        Object.defineProperty(map, name, { value, writable: true, enumerable: true, configurable: true });
+        Object.defineProperty(map, name, {
+          value,
+          writable: true,
+          enumerable: true,
+          configurable: true,
+        });
       return map;
     });
 }
 
 function structArbitrary(type: StructType, depth: number): fc.Arbitrary<Record<string, unknown>> {
-  const members = [...type.fields.values()].filter((field) => field.json !== "kind" && field.json !== "apiVersion");
+  const members = [...type.fields.values()].filter(
+    (field) => field.json !== "kind" && field.json !== "apiVersion",
+  );
   const always = new Set(type.always.map(({ json }) => json));
   const expected = depth < MAX_DEPTH ? members : members.filter(({ json }) => always.has(json));
-  const model = Object.fromEntries(expected.map((field) => [field.json, fc.option(fc.constant(field), { nil: undefined, freq: 3 })]));
+  const model = Object.fromEntries(
+    expected.map((field) => [
+      field.json,
+      fc.option(fc.constant(field), { nil: undefined, freq: 3 }),
+    ]),
+  );
   return fc.record(model).chain((chosen) => {
     const fields = Object.values(chosen).filter((field): field is Field => field !== undefined);
-    return fc.record(Object.fromEntries(fields.map((field) => [field.json, memberOf(field, depth)])));
+    return fc.record(
+      Object.fromEntries(fields.map((field) => [field.json, memberOf(field, depth)])),
+    );
   });
 }
 
@@ -90,7 +117,11 @@ for (const def of definitions.all()) {
 
 test("every kind makes a table row for an object that only has metadata, like a watch's bookmark", () => {
   for (const def of definitions.all())
-    assert.equal(def.row({ metadata: { resourceVersion: "1" } }, 0).length, def.columns.length, def.kind);
+    assert.equal(
+      def.row({ metadata: { resourceVersion: "1" } }, 0).length,
+      def.columns.length,
+      def.kind,
+    );
 });
 
 function checkInvariants(def: ResourceDefinition, raw: Record<string, unknown>): void {
@@ -109,7 +140,10 @@ function checkInvariants(def: ResourceDefinition, raw: Record<string, unknown>):
   def.row(once, 0);
 }
 
-/** Sorts the members and removes empty lists, because protobuf doesn't distinguish an empty list from a missing one. */
+/**
+ * Sorts the members and removes empty lists, because protobuf doesn't distinguish an empty list
+ * from a missing one.
+ */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (typeof value !== "object" || value === null) return value;

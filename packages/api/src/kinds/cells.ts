@@ -16,7 +16,9 @@ export function formatLabels(labels: Record<string, string> | undefined): string
 }
 
 /** Returns the IPs or hostnames of a load balancer, sorted and deduplicated. */
-export function balancerAddresses(ingress: readonly { ip?: string; hostname?: string }[] = []): string[] {
+export function balancerAddresses(
+  ingress: readonly { ip?: string; hostname?: string }[] = [],
+): string[] {
   const all = ingress.map(({ ip, hostname }) => ip || hostname || "");
   return [...new Set(all)].filter((text) => text !== "").sort();
 }

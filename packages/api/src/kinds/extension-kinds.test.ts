@@ -4,9 +4,22 @@ import { test } from "node:test";
 import { createCauses, type Tree, update } from "./testing/causes.ts";
 
 const hook = (more: Tree) => ({
-  webhooks: [{ name: "a.b.c", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: { url: "https://h/p" }, ...more }],
+  webhooks: [
+    {
+      name: "a.b.c",
+      sideEffects: "None",
+      admissionReviewVersions: ["v1"],
+      clientConfig: { url: "https://h/p" },
+      ...more,
+    },
+  ],
 });
-const VERSION = { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } };
+const VERSION = {
+  name: "v1",
+  served: true,
+  storage: true,
+  schema: { openAPIV3Schema: { type: "object" } },
+};
 const COLUMN = { name: "a", type: "string", jsonPath: "a" };
 const LABEL =
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')";
@@ -26,7 +39,9 @@ const INVALID: [string, Tree, string[]][] = [
   [
     "ValidatingWebhookConfiguration",
     hook({ name: "a" }),
-    ['webhooks[0].name: Invalid value: "a": should be a domain with at least three segments separated by dots'],
+    [
+      'webhooks[0].name: Invalid value: "a": should be a domain with at least three segments separated by dots',
+    ],
   ],
   [
     "ValidatingWebhookConfiguration",
@@ -35,7 +50,16 @@ const INVALID: [string, Tree, string[]][] = [
   ],
   [
     "MutatingWebhookConfiguration",
-    hook({ rules: [{ operations: ["*", "CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["*/*", "pods"] }] }),
+    hook({
+      rules: [
+        {
+          operations: ["*", "CREATE"],
+          apiGroups: [""],
+          apiVersions: ["v1"],
+          resources: ["*/*", "pods"],
+        },
+      ],
+    }),
     [
       'webhooks[0].rules[0].operations: Invalid value: ["*","CREATE"]: if \'*\' is present, must not specify other operations',
       'webhooks[0].rules[0].resources: Invalid value: ["*/*","pods"]: if \'*/*\' is present, must not specify other resources',
@@ -50,7 +74,11 @@ const INVALID: [string, Tree, string[]][] = [
     "MutatingAdmissionPolicy",
     {
       spec: {
-        matchConstraints: { resourceRules: [{ operations: ["DELETE"], apiGroups: [""], apiVersions: ["v1"], resources: ["pods"] }] },
+        matchConstraints: {
+          resourceRules: [
+            { operations: ["DELETE"], apiGroups: [""], apiVersions: ["v1"], resources: ["pods"] },
+          ],
+        },
         mutations: [
           { patchType: "JSONPatch", applyConfiguration: { expression: "Object{}" } },
           { patchType: "ApplyConfiguration", applyConfiguration: { expression: " " } },
@@ -104,11 +132,16 @@ const INVALID: [string, Tree, string[]][] = [
         { ...VERSION, name: "v2", storage: false },
       ],
     }),
-    ['spec.versions[0].additionalPrinterColumns[0].JSONPath: Invalid value: "a": must be a simple json path starting with .'],
+    [
+      'spec.versions[0].additionalPrinterColumns[0].JSONPath: Invalid value: "a": must be a simple json path starting with .',
+    ],
   ],
   [
     "APIService",
-    { name: "v1.b.c", spec: { group: "b.c", version: "v1", groupPriorityMinimum: 0, versionPriority: 5 } },
+    {
+      name: "v1.b.c",
+      spec: { group: "b.c", version: "v1", groupPriorityMinimum: 0, versionPriority: 5 },
+    },
     ["spec.groupPriorityMinimum: Invalid value: 0: must be positive and less than 20000"],
   ],
 ];
@@ -118,6 +151,10 @@ for (const [kind, body, expected] of INVALID) {
 }
 
 test("the scope of a CRD may change while no API server has accepted its names", () => {
-  const { causes } = update("CustomResourceDefinition", crd({}), (each) => void (each.spec.scope = "Namespaced"));
+  const { causes } = update(
+    "CustomResourceDefinition",
+    crd({}),
+    (each) => void (each.spec.scope = "Namespaced"),
+  );
   assert.deepEqual(causes, []);
 });

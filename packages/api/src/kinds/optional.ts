@@ -1,4 +1,6 @@
-/** The API versions that are off by default, and that kube-apiserver's --runtime-config can enable. */
+/**
+ * The API versions that are off by default, and that kube-apiserver's --runtime-config can enable.
+ */
 import { kindShape } from "../apply/typed.ts";
 import { groupVersion } from "../decode.ts";
 import type { KindVersions, ResourceDefinition } from "../definition.ts";
@@ -8,18 +10,28 @@ import { mutatingAdmissionPolicyBindings } from "./admissionregistration/mutatin
 
 const relabel = (obj: KubeObject, apiVersion: string): KubeObject => ({ ...obj, apiVersion });
 
-/** Returns another version of a kind that has the same fields, as a view of the same stored objects. */
+/**
+ * Returns another version of a kind that has the same fields, as a view of the same stored objects.
+ */
 function identicalVersion(stored: ResourceDefinition, version: string): ResourceDefinition {
   const { group, resource } = stored;
   const storedVersion = groupVersion(group, stored.version);
   const ownVersion = groupVersion(group, version);
   const versions: KindVersions = {
-    find: (apiVersion) => (apiVersion === storedVersion || apiVersion === ownVersion ? { shape: kindShape(stored) } : undefined),
+    find: (apiVersion) =>
+      apiVersion === storedVersion || apiVersion === ownVersion
+        ? { shape: kindShape(stored) }
+        : undefined,
     convert: relabel,
   };
   const toStored = (obj: KubeObject) => relabel(obj, storedVersion);
   const fromStored = (obj: KubeObject) => relabel(obj, ownVersion);
-  return { ...stored, version, versions, storage: { group, resource, version: stored.version, toStored, fromStored } };
+  return {
+    ...stored,
+    version,
+    versions,
+    storage: { group, resource, version: stored.version, toStored, fromStored },
+  };
 }
 
 export const OPTIONAL_RESOURCES: readonly ResourceDefinition[] = [

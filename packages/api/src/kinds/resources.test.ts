@@ -11,12 +11,19 @@ import type { KubeObject } from "../types.ts";
 
 const definitions = builtinDefinitions();
 const NOW = Date.UTC(2025, 0, 1);
-const context: WriteContext = { nowMs: NOW, newUid: () => "uid-1", randomSuffix: (length) => "x".repeat(length), namespace: "default" };
+const context: WriteContext = {
+  nowMs: NOW,
+  newUid: () => "uid-1",
+  randomSuffix: (length) => "x".repeat(length),
+  namespace: "default",
+};
 
 test("every kind has its type in the schema, a cell for each column, and idempotent defaults", () => {
   for (const def of definitions.all()) {
     assert.ok(findStruct(def.schema), `${def.kind}: no type ${def.schema}`);
-    const empty: KubeObject = { metadata: { name: "x", creationTimestamp: "2025-01-01T00:00:00Z" } };
+    const empty: KubeObject = {
+      metadata: { name: "x", creationTimestamp: "2025-01-01T00:00:00Z" },
+    };
     assert.equal(def.row(empty, NOW).length, def.columns.length, def.kind);
     const once = structuredClone(empty);
     applyDefaults(def, once);
@@ -29,9 +36,14 @@ test("every kind has its type in the schema, a cell for each column, and idempot
 test("OpenAPI names every kind, its patch with fieldValidation, and the merge keys", async () => {
   const document: any = await openApiV3(definitions, "apps", "v1");
   const patch = document.paths["/apis/apps/v1/namespaces/{namespace}/deployments/{name}"].patch;
-  assert.deepEqual(patch["x-kubernetes-group-version-kind"], { group: "apps", version: "v1", kind: "Deployment" });
+  assert.deepEqual(patch["x-kubernetes-group-version-kind"], {
+    group: "apps",
+    version: "v1",
+    kind: "Deployment",
+  });
   assert.ok(patch.parameters.some((parameter: any) => parameter.name === "fieldValidation"));
-  const containers = document.components.schemas["io.k8s.api.core.v1.PodSpec"].properties.containers;
+  const containers =
+    document.components.schemas["io.k8s.api.core.v1.PodSpec"].properties.containers;
   assert.equal(containers["x-kubernetes-patch-merge-key"], "name");
   assert.equal(await openApiV3(definitions, "nope", "v1"), undefined);
 });
@@ -42,11 +54,20 @@ test("discovery shows policy/v1 for evictions, which kubectl drain looks for", (
   assert.deepEqual([eviction.group, eviction.version, eviction.kind], ["policy", "v1", "Eviction"]);
 });
 
-const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
-const NO_MATCH = 'spec.template.metadata.labels: Invalid value: {"a":"b"}: `selector` does not match template `labels`';
-const workload = (spec: object) => ({ spec: { selector: { matchLabels: { a: "b" } }, template, ...spec } });
+const template = {
+  metadata: { labels: { a: "b" } },
+  spec: { containers: [{ name: "c", image: "i" }] },
+};
+const NO_MATCH =
+  'spec.template.metadata.labels: Invalid value: {"a":"b"}: `selector` does not match template `labels`';
+const workload = (spec: object) => ({
+  spec: { selector: { matchLabels: { a: "b" } }, template, ...spec },
+});
 
-/** Each row has a group, a resource, an object (named "x" in "default"), and the expected causes as "field: message". */
+/**
+ * Each row has a group, a resource, an object (named "x" in "default"), and the expected causes as
+ * "field: message".
+ */
 const INVALID: [string, string, object, string[]][] = [
   [
     "",
@@ -64,17 +85,31 @@ const INVALID: [string, string, object, string[]][] = [
     "",
     "services",
     { spec: { type: "Odd", ports: [{ port: 80 }] } },
-    ['spec.type: Unsupported value: "Odd": supported values: "ClusterIP", "ExternalName", "LoadBalancer", "NodePort"'],
+    [
+      'spec.type: Unsupported value: "Odd": supported values: "ClusterIP", "ExternalName", "LoadBalancer", "NodePort"',
+    ],
   ],
   [
     "apps",
     "deployments",
     workload({ selector: { matchLabels: { a: "c" } } }),
-    ['spec.template.metadata.labels: Invalid value: {"a":"b"}: `selector` does not match template `labels`'],
+    [
+      'spec.template.metadata.labels: Invalid value: {"a":"b"}: `selector` does not match template `labels`',
+    ],
   ],
-  ["apps", "deployments", workload({ replicas: -1 }), ["spec.replicas: Invalid value: -1: must be greater than or equal to 0"]],
+  [
+    "apps",
+    "deployments",
+    workload({ replicas: -1 }),
+    ["spec.replicas: Invalid value: -1: must be greater than or equal to 0"],
+  ],
   ["apps", "deployments", { spec: { template } }, ["spec.selector: Required value", NO_MATCH]],
-  ["", "secrets", { type: "kubernetes.io/tls", data: { "tls.crt": "" } }, ["data[tls.key]: Required value"]],
+  [
+    "",
+    "secrets",
+    { type: "kubernetes.io/tls", data: { "tls.crt": "" } },
+    ["data[tls.key]: Required value"],
+  ],
   [
     "rbac.authorization.k8s.io",
     "roles",
@@ -86,7 +121,10 @@ const INVALID: [string, string, object, string[]][] = [
 for (const [group, resource, body, expected] of INVALID) {
   test(`${resource}: ${expected[0]}`, () => {
     const def = definitions.find(group, "v1", resource)!;
-    const object: KubeObject = { ...structuredClone(body), metadata: { name: "x", namespace: "default" } };
+    const object: KubeObject = {
+      ...structuredClone(body),
+      metadata: { name: "x", namespace: "default" },
+    };
     applyDefaults(def, object);
     assert.throws(
       () => beforeCreate(def, object, context),
@@ -113,25 +151,41 @@ test("a deployment's generation follows its spec, and its selector is immutable"
   const moved: any = structuredClone(created);
   moved.spec.selector.matchLabels = { a: "z" };
   moved.spec.template.metadata.labels = { a: "z" };
-  assert.throws(() => beforeUpdate(def, undefined, moved, created, context), /spec\.selector: Invalid value: .*: field is immutable/);
+  assert.throws(
+    () => beforeUpdate(def, undefined, moved, created, context),
+    /spec\.selector: Invalid value: .*: field is immutable/,
+  );
 });
 
 test("stringData is moved into data", () => {
-  const secret: any = make(definitions.find("", "v1", "secrets")!, { stringData: { word: "hüsh" } });
+  const secret: any = make(definitions.find("", "v1", "secrets")!, {
+    stringData: { word: "hüsh" },
+  });
   assert.equal(Buffer.from(secret.data.word, "base64").toString(), "hüsh");
   assert.equal(secret.stringData, undefined);
 });
 
 test("an event of events.k8s.io is stored as a core event and read back", () => {
   const { storage } = definitions.find("events.k8s.io", "v1", "events")!;
-  const event = { apiVersion: "events.k8s.io/v1", metadata: { name: "e" }, note: "hello", regarding: { kind: "Pod", name: "p" } };
+  const event = {
+    apiVersion: "events.k8s.io/v1",
+    metadata: { name: "e" },
+    note: "hello",
+    regarding: { kind: "Pod", name: "p" },
+  };
   const stored = storage!.toStored!(event);
-  assert.deepEqual([stored["message"], (stored["involvedObject"] as any).name, stored.apiVersion], ["hello", "p", "v1"]);
+  assert.deepEqual(
+    [stored["message"], (stored["involvedObject"] as any).name, stored.apiVersion],
+    ["hello", "p", "v1"],
+  );
   assert.deepEqual(storage!.fromStored!(stored), event);
 });
 
 function make(def: ResourceDefinition, body: object): KubeObject {
-  const object: KubeObject = { ...structuredClone(body), metadata: { name: "x", namespace: "default" } };
+  const object: KubeObject = {
+    ...structuredClone(body),
+    metadata: { name: "x", namespace: "default" },
+  };
   applyDefaults(def, object);
   beforeCreate(def, object, context);
   return object;

@@ -1,4 +1,7 @@
-/** The built-in kinds that are served in two versions with different fields. Their field managers may have used either. */
+/**
+ * The built-in kinds that are served in two versions with different fields. Their field managers
+ * may have used either.
+ */
 import { unconvertible } from "../apply/read-configuration.ts";
 import { kindShape } from "../apply/typed.ts";
 import { decodeTree, groupVersion } from "../decode.ts";
@@ -16,25 +19,35 @@ import { eventsV1 } from "./events/event.ts";
 
 /** Returns the definition with its `versions`, if its kind has two. */
 export function withVersions(def: ResourceDefinition): ResourceDefinition {
-  if (AUTOSCALERS.includes(def)) return { ...def, versions: { find: finderOf(AUTOSCALERS), convert: convertAutoscaler } };
-  // Upstream doesn't convert between groups here. So a write through one group of events removes the managers of the other.
-  if (def === events || def === eventsV1) return { ...def, versions: { find: finderOf([def]), convert: (obj) => obj } };
+  if (AUTOSCALERS.includes(def))
+    return { ...def, versions: { find: finderOf(AUTOSCALERS), convert: convertAutoscaler } };
+  // Upstream doesn't convert between groups here. So a write through one group of events removes
+  // the managers of the other.
+  if (def === events || def === eventsV1)
+    return { ...def, versions: { find: finderOf([def]), convert: (obj) => obj } };
   return def;
 }
 
-const AUTOSCALERS: readonly ResourceDefinition[] = [horizontalPodAutoscalers, horizontalPodAutoscalersV1];
+const AUTOSCALERS: readonly ResourceDefinition[] = [
+  horizontalPodAutoscalers,
+  horizontalPodAutoscalersV1,
+];
 
 function finderOf(definitions: readonly ResourceDefinition[]): KindVersions["find"] {
   return (apiVersion) => {
-    const def = definitions.find(({ group, version }) => groupVersion(group, version) === apiVersion);
+    const def = definitions.find(
+      ({ group, version }) => groupVersion(group, version) === apiVersion,
+    );
     return def && { shape: kindShape(def) };
   };
 }
 
 function convertAutoscaler(obj: KubeObject, apiVersion: string): KubeObject {
-  if (apiVersion === "autoscaling/v1") return fromV2(decoded(horizontalPodAutoscalers, obj) as HorizontalPodAutoscaler) as KubeObject;
+  if (apiVersion === "autoscaling/v1")
+    return fromV2(decoded(horizontalPodAutoscalers, obj) as HorizontalPodAutoscaler) as KubeObject;
   const converted = toV2(decoded(horizontalPodAutoscalersV1, obj) as HorizontalPodAutoscalerV1);
-  // Of all defaults, only the metric belongs to the conversion, because in v1 no target means the default target.
+  // Of all defaults, only the metric belongs to the conversion, because in v1 no target means the
+  // default target.
   if (converted.spec) defaultMetrics(converted.spec);
   return converted as KubeObject;
 }

@@ -5,16 +5,28 @@ import { builtinDefinitions } from "../definitions.ts";
 import { getApiVersion, type ResourceType } from "../resource-type.ts";
 import * as handles from "./types.ts";
 
-const nameOf = (type: ResourceType<unknown>) => `${getApiVersion(type)} ${type.resource} ${type.kind} ${type.namespaced}`;
+const nameOf = (type: ResourceType<unknown>) =>
+  `${getApiVersion(type)} ${type.resource} ${type.kind} ${type.namespaced}`;
 
-/** Returns whether objects are stored under this name. Clients can list, watch and delete such objects. */
+/**
+ * Returns whether objects are stored under this name. Clients can list, watch and delete such
+ * objects.
+ */
 function isStored({ group, version, resource, storage, verbs }: ResourceDefinition): boolean {
-  const isStorageVersion = storage?.group === group && storage.resource === resource && storage.version === version;
-  return isStorageVersion && (["delete", "list", "watch"] as const).every((verb) => verbs.includes(verb));
+  const isStorageVersion =
+    storage?.group === group && storage.resource === resource && storage.version === version;
+  return (
+    isStorageVersion && (["delete", "list", "watch"] as const).every((verb) => verbs.includes(verb))
+  );
 }
 
 test("every kind has a handle, which knows whether its objects are stored", () => {
-  const named = (Object.values(handles) as ResourceType[]).map((type) => `${nameOf(type)} ${type.stored !== false}`);
+  const named = (Object.values(handles) as ResourceType[]).map(
+    (type) => `${nameOf(type)} ${type.stored !== false}`,
+  );
   const defined = builtinDefinitions().all();
-  assert.deepEqual(named.sort(), defined.map((definition) => `${nameOf(definition)} ${isStored(definition)}`).sort());
+  assert.deepEqual(
+    named.sort(),
+    defined.map((definition) => `${nameOf(definition)} ${isStored(definition)}`).sort(),
+  );
 });

@@ -1,4 +1,7 @@
-/** All kinds for clients: the types of their objects, and the handles that name the kinds in requests. */
+/**
+ * All kinds for clients: the types of their objects, and the handles that name the kinds in
+ * requests.
+ */
 export * from "./admissionregistration/types.ts";
 export * from "./apiextensions/types.ts";
 export * from "./apiregistration/types.ts";

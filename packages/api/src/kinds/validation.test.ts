@@ -2,25 +2,60 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate, beforeUpdate } from "../lifecycle.ts";
-import { collectCauses, context, createCauses, getDefinition, make, type Tree, update } from "./testing/causes.ts";
+import {
+  collectCauses,
+  context,
+  createCauses,
+  getDefinition,
+  make,
+  type Tree,
+  update,
+} from "./testing/causes.ts";
 
-const pod = (more: Tree = {}) => ({ metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }], ...more } });
+const pod = (more: Tree = {}) => ({
+  metadata: { labels: { a: "b" } },
+  spec: { containers: [{ name: "c", image: "i" }], ...more },
+});
 const job = (spec: Tree) => ({ spec: { template: pod({ restartPolicy: "Never" }), ...spec } });
 const cron = (spec: Tree) => ({ spec: { schedule: "@daily", jobTemplate: job({}), ...spec } });
-const set = (spec: Tree = {}) => ({ spec: { serviceName: "s", selector: { matchLabels: { a: "b" } }, template: pod(), ...spec } });
+const set = (spec: Tree = {}) => ({
+  spec: { serviceName: "s", selector: { matchLabels: { a: "b" } }, template: pod(), ...spec },
+});
 const hpa = (spec: Tree) => ({
-  spec: { scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "d" }, maxReplicas: 3, ...spec },
+  spec: {
+    scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "d" },
+    maxReplicas: 3,
+    ...spec,
+  },
 });
 const backend = { service: { name: "s", port: { number: 80 } } };
-const ingress = (path: Tree) => ({ spec: { rules: [{ http: { paths: [{ path: "/", pathType: "Exact", backend, ...path }] } }] } });
+const ingress = (path: Tree) => ({
+  spec: { rules: [{ http: { paths: [{ path: "/", pathType: "Exact", backend, ...path }] } }] },
+});
 /** Each row has a kind, an object, and the expected causes as "field: message". */
 const INVALID: [string, Tree, string[]][] = [
-  ["Job", { spec: { template: pod() } }, ['spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"']],
-  ["Job", job({ completionMode: "Indexed", parallelism: 1 }), ["spec.completions: Required value: when completion mode is Indexed"]],
-  ["Job", job({ parallelism: -1 }), ["spec.parallelism: Invalid value: -1: must be greater than or equal to 0"]],
   [
     "Job",
-    job({ podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [0, 3, 2] } }] } }),
+    { spec: { template: pod() } },
+    ['spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"'],
+  ],
+  [
+    "Job",
+    job({ completionMode: "Indexed", parallelism: 1 }),
+    ["spec.completions: Required value: when completion mode is Indexed"],
+  ],
+  [
+    "Job",
+    job({ parallelism: -1 }),
+    ["spec.parallelism: Invalid value: -1: must be greater than or equal to 0"],
+  ],
+  [
+    "Job",
+    job({
+      podFailurePolicy: {
+        rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [0, 3, 2] } }],
+      },
+    }),
     [
       "spec.podFailurePolicy.rules[0].onExitCodes.values[0]: Invalid value: 0: must not be 0 for the In operator",
       "spec.podFailurePolicy.rules[0].onExitCodes.values: Invalid value: [0,3,2]: must be ordered",
@@ -29,14 +64,26 @@ const INVALID: [string, Tree, string[]][] = [
   [
     "Job",
     job({ podFailurePolicy: { rules: [{ action: "Ignore" }] } }),
-    ["spec.podFailurePolicy.rules[0]: Invalid value: specifying one of OnExitCodes and OnPodConditions is required"],
+    [
+      "spec.podFailurePolicy.rules[0]: Invalid value: specifying one of OnExitCodes and OnPodConditions is required",
+    ],
   ],
-  ["CronJob", cron({ schedule: "* * *" }), ['spec.schedule: Invalid value: "* * *": expected exactly 5 fields, found 3: [* * *]']],
-  ["CronJob", cron({ timeZone: "Mars/Base" }), ['spec.timeZone: Invalid value: "Mars/Base": unknown time zone Mars/Base']],
+  [
+    "CronJob",
+    cron({ schedule: "* * *" }),
+    ['spec.schedule: Invalid value: "* * *": expected exactly 5 fields, found 3: [* * *]'],
+  ],
+  [
+    "CronJob",
+    cron({ timeZone: "Mars/Base" }),
+    ['spec.timeZone: Invalid value: "Mars/Base": unknown time zone Mars/Base'],
+  ],
   [
     "CronJob",
     cron({ concurrencyPolicy: "Odd" }),
-    ['spec.concurrencyPolicy: Unsupported value: "Odd": supported values: "Allow", "Forbid", "Replace"'],
+    [
+      'spec.concurrencyPolicy: Unsupported value: "Odd": supported values: "Allow", "Forbid", "Replace"',
+    ],
   ],
   [
     "StatefulSet",
@@ -51,7 +98,11 @@ const INVALID: [string, Tree, string[]][] = [
   ],
   [
     "HorizontalPodAutoscaler",
-    hpa({ behavior: { scaleDown: { tolerance: "-1m", policies: [{ type: "Pods", value: 1, periodSeconds: 15 }] } } }),
+    hpa({
+      behavior: {
+        scaleDown: { tolerance: "-1m", policies: [{ type: "Pods", value: 1, periodSeconds: 15 }] },
+      },
+    }),
     ['spec.behavior.scaleDown.tolerance: Invalid value: "-1m": must be greater than or equal to 0'],
   ],
   [
@@ -60,16 +111,35 @@ const INVALID: [string, Tree, string[]][] = [
       addressType: "IPv4",
       endpoints: [
         { addresses: ["10.1.2.3"], hints: { forZones: [{ name: "a" }, { name: "a" }] } },
-        { addresses: ["10.1.2.4"], hints: { forNodes: Array.from({ length: 9 }, (_, i) => ({ name: `n${i}` })) } },
+        {
+          addresses: ["10.1.2.4"],
+          hints: { forNodes: Array.from({ length: 9 }, (_, i) => ({ name: `n${i}` })) },
+        },
       ],
     },
-    ['endpoints[0].hints.forZones[1].name: Duplicate value: "a"', "endpoints[1].hints.forNodes: Too many: 9: must have at most 8 items"],
+    [
+      'endpoints[0].hints.forZones[1].name: Duplicate value: "a"',
+      "endpoints[1].hints.forNodes: Too many: 9: must have at most 8 items",
+    ],
   ],
-  ["Ingress", ingress({ path: "a" }), ['spec.rules[0].http.paths[0].path: Invalid value: "a": must be an absolute path']],
-  ["Ingress", ingress({ pathType: undefined }), ["spec.rules[0].http.paths[0].pathType: Required value: pathType must be specified"]],
+  [
+    "Ingress",
+    ingress({ path: "a" }),
+    ['spec.rules[0].http.paths[0].path: Invalid value: "a": must be an absolute path'],
+  ],
+  [
+    "Ingress",
+    ingress({ pathType: undefined }),
+    ["spec.rules[0].http.paths[0].pathType: Required value: pathType must be specified"],
+  ],
   [
     "NetworkPolicy",
-    { spec: { podSelector: {}, ingress: [{ from: [{ ipBlock: { cidr: "10.0.0.0/8", except: ["11.0.0.0/16"] } }, {}] }] } },
+    {
+      spec: {
+        podSelector: {},
+        ingress: [{ from: [{ ipBlock: { cidr: "10.0.0.0/8", except: ["11.0.0.0/16"] } }, {}] }],
+      },
+    },
     [
       'spec.ingress[0].from[0].ipBlock.except[0]: Invalid value: "11.0.0.0/16": must be a strict subset of `cidr`',
       "spec.ingress[0].from[1]: Required value: must specify a peer",
@@ -96,10 +166,12 @@ const INVALID: [string, Tree, string[]][] = [
   [
     "LimitRange",
     { spec: { limits: [{ type: "Container", min: { cpu: "2" }, max: { cpu: "1" } }] } },
-    ['spec.limits[0].min[cpu]: Invalid value: "2": min value 2 is greater than max value 1'].concat([
-      'spec.limits[0].defaultRequest[cpu]: Invalid value: "1": min value 2 is greater than default request value 1',
-      'spec.limits[0].default[cpu]: Invalid value: "2": min value 2 is greater than default value 1',
-    ]),
+    ['spec.limits[0].min[cpu]: Invalid value: "2": min value 2 is greater than max value 1'].concat(
+      [
+        'spec.limits[0].defaultRequest[cpu]: Invalid value: "1": min value 2 is greater than default request value 1',
+        'spec.limits[0].default[cpu]: Invalid value: "2": min value 2 is greater than default value 1',
+      ],
+    ),
   ],
   [
     "ResourceQuota",
@@ -127,7 +199,12 @@ const INVALID: [string, Tree, string[]][] = [
   ],
   [
     "Pod",
-    { spec: { containers: [{ name: "c", image: "i", resources: { claims: [{ name: "gpu" }] } }], resourceClaims: [{ name: "nic" }] } },
+    {
+      spec: {
+        containers: [{ name: "c", image: "i", resources: { claims: [{ name: "gpu" }] } }],
+        resourceClaims: [{ name: "nic" }],
+      },
+    },
     [
       'spec.resourceClaims[0]: Invalid value: {"Name":"nic","ResourceClaimName":null,"ResourceClaimTemplateName":null}: must specify one of: `resourceClaimName`, `resourceClaimTemplateName`',
       'spec.containers[0].resources.claims[0]: Not found: "gpu": must be one of the names in pod.spec.resourceClaims: nic',
@@ -137,7 +214,13 @@ const INVALID: [string, Tree, string[]][] = [
     "Pod",
     {
       spec: {
-        containers: [{ name: "c", image: "i", resources: { claims: [{ name: "a", request: "r" }, { name: "a" }] } }],
+        containers: [
+          {
+            name: "c",
+            image: "i",
+            resources: { claims: [{ name: "a", request: "r" }, { name: "a" }] },
+          },
+        ],
         resourceClaims: [{ name: "a", resourceClaimName: "x" }],
       },
     },
@@ -145,7 +228,11 @@ const INVALID: [string, Tree, string[]][] = [
   ],
   [
     "Pod",
-    { spec: { containers: [{ name: "c", image: "i", resources: { limits: { "requests.a/b": "1" } } }] } },
+    {
+      spec: {
+        containers: [{ name: "c", image: "i", resources: { limits: { "requests.a/b": "1" } } }],
+      },
+    },
     [
       'spec.containers[0].resources.limits[requests.a/b]: Invalid value: "requests.a/b": doesn\'t follow extended resource name standard',
       'spec.containers[0].resources.requests[requests.a/b]: Invalid value: "requests.a/b": doesn\'t follow extended resource name standard',
@@ -153,7 +240,11 @@ const INVALID: [string, Tree, string[]][] = [
   ],
   // Since 1.36 a missing value is reported as Required, not Invalid.
   ["RuntimeClass", {}, ["handler: Required value"]],
-  ["PriorityLevelConfiguration", {}, ['spec.type: Unsupported value: "": supported values: "Exempt", "Limited"']],
+  [
+    "PriorityLevelConfiguration",
+    {},
+    ['spec.type: Unsupported value: "": supported values: "Exempt", "Limited"'],
+  ],
   [
     "PriorityLevelConfiguration",
     { spec: { type: "Limited", limited: {} } },
@@ -162,7 +253,9 @@ const INVALID: [string, Tree, string[]][] = [
   [
     "PriorityLevelConfiguration",
     { spec: { type: "Limited", limited: { limitResponse: { type: "Queue" } } } },
-    ["spec.limited.limitResponse.queuing: Required value: must not be empty if limited.limitResponse.type is Limited"],
+    [
+      "spec.limited.limitResponse.queuing: Required value: must not be empty if limited.limitResponse.type is Limited",
+    ],
   ],
   [
     "ServiceCIDR",
@@ -175,7 +268,10 @@ const INVALID: [string, Tree, string[]][] = [
   [
     "ResourceClaimTemplate",
     { spec: { metadata: { name: "a", finalizers: ["a"] }, spec: {} } },
-    ["spec.metadata.name: Forbidden: cannot be set", "spec.metadata.finalizers: Forbidden: cannot be set"],
+    [
+      "spec.metadata.name: Forbidden: cannot be set",
+      "spec.metadata.finalizers: Forbidden: cannot be set",
+    ],
   ],
   [
     "HorizontalPodAutoscaler",
@@ -185,7 +281,11 @@ const INVALID: [string, Tree, string[]][] = [
       "spec.maxReplicas: Invalid value: 0: must be greater than or equal to `minReplicas`",
     ],
   ],
-  ["VolumeAttributesClass", { driverName: "d" }, ["parameters: Required value: must contain at least one key/value pair"]],
+  [
+    "VolumeAttributesClass",
+    { driverName: "d" },
+    ["parameters: Required value: must contain at least one key/value pair"],
+  ],
   [
     "StatefulSet",
     set({ serviceName: "A.b" }),
@@ -195,8 +295,15 @@ const INVALID: [string, Tree, string[]][] = [
   ],
   [
     "PriorityLevelConfiguration",
-    { spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: { queues: 4, handSize: 8 } } } } },
-    ["spec.limited.limitResponse.queuing.handSize: Invalid value: 8: should not be greater than queues (4)"],
+    {
+      spec: {
+        type: "Limited",
+        limited: { limitResponse: { type: "Queue", queuing: { queues: 4, handSize: 8 } } },
+      },
+    },
+    [
+      "spec.limited.limitResponse.queuing.handSize: Invalid value: 8: should not be greater than queues (4)",
+    ],
   ],
 ];
 
@@ -206,7 +313,12 @@ for (const [kind, body, expected] of INVALID) {
 
 /** Each row has a kind, an object, the client's change, and the expected causes. */
 const UPDATES: [string, Tree, (object: any) => void, string[]][] = [
-  ["Job", job({}), (each) => void (each.spec.completions = 2), ["spec.completions: Invalid value: 2: field is immutable"]],
+  [
+    "Job",
+    job({}),
+    (each) => void (each.spec.completions = 2),
+    ["spec.completions: Invalid value: 2: field is immutable"],
+  ],
   [
     "Job",
     job({ completionMode: "Indexed", completions: 2, parallelism: 2 }),
@@ -214,8 +326,18 @@ const UPDATES: [string, Tree, (object: any) => void, string[]][] = [
     [],
   ],
   ["Job", job({}), (each) => void (each.spec.parallelism = 7), []],
-  ["Job", job({ suspend: true }), (each) => void (each.spec.template.spec.nodeSelector = { zone: "a" }), []],
-  ["Job", job({ suspend: true }), (each) => void (each.spec.template.spec.containers[0].resources = { requests: { cpu: "2" } }), []],
+  [
+    "Job",
+    job({ suspend: true }),
+    (each) => void (each.spec.template.spec.nodeSelector = { zone: "a" }),
+    [],
+  ],
+  [
+    "Job",
+    job({ suspend: true }),
+    (each) => void (each.spec.template.spec.containers[0].resources = { requests: { cpu: "2" } }),
+    [],
+  ],
   ["StatefulSet", set(), (each) => void (each.spec.replicas = 9), []],
   [
     "StatefulSet",
@@ -225,7 +347,12 @@ const UPDATES: [string, Tree, (object: any) => void, string[]][] = [
       "spec: Forbidden: updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden",
     ],
   ],
-  ["StorageClass", { provisioner: "p" }, (each) => void (each.provisioner = "q"), ['provisioner: Invalid value: "q": field is immutable']],
+  [
+    "StorageClass",
+    { provisioner: "p" },
+    (each) => void (each.provisioner = "q"),
+    ['provisioner: Invalid value: "q": field is immutable'],
+  ],
 ];
 
 for (const [kind, body, change, expected] of UPDATES) {
@@ -237,19 +364,40 @@ for (const [kind, body, change, expected] of UPDATES) {
 test("containers of a stateful set mount its claims by their names", () => {
   const container = { name: "c", image: "i", volumeMounts: [{ name: "data", mountPath: "/data" }] };
   const template = { metadata: { labels: { a: "b" } }, spec: { containers: [container] } };
-  const create = (spec: Tree) => beforeCreate(getDefinition("StatefulSet"), make("StatefulSet", set({ template, ...spec })), context);
-  const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
+  const create = (spec: Tree) =>
+    beforeCreate(
+      getDefinition("StatefulSet"),
+      make("StatefulSet", set({ template, ...spec })),
+      context,
+    );
+  const claim = {
+    metadata: { name: "data" },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  };
   assert.deepEqual(create({ volumeClaimTemplates: [claim] }), []);
-  assert.throws(() => create({}), { message: /spec\.template\.spec\.containers\[0\]\.volumeMounts\[0\]\.name: Not found: "data"$/ });
+  assert.throws(() => create({}), {
+    message: /spec\.template\.spec\.containers\[0\]\.volumeMounts\[0\]\.name: Not found: "data"$/,
+  });
 });
 
-/** Each row has a kind, an object that an older server has stored, the client's change, and the expected causes. */
+/**
+ * Each row has a kind, an object that an older server has stored, the client's change, and the
+ * expected causes.
+ */
 const STORED: [string, Tree, (object: any) => void, string[]][] = [
   [
     "NetworkPolicy",
-    { spec: { podSelector: {}, policyTypes: ["Ingress"], ingress: [{ from: [{ ipBlock: { cidr: "10.0.0.5/24" } }] }] } },
+    {
+      spec: {
+        podSelector: {},
+        policyTypes: ["Ingress"],
+        ingress: [{ from: [{ ipBlock: { cidr: "10.0.0.5/24" } }] }],
+      },
+    },
     (each) => void each.spec.ingress.unshift({ from: [{ ipBlock: { cidr: "10.1.0.5/24" } }] }),
-    ['spec.ingress[0].from[0].ipBlock.cidr: Invalid value: "10.1.0.5/24": must not have bits set beyond the prefix length'],
+    [
+      'spec.ingress[0].from[0].ipBlock.cidr: Invalid value: "10.1.0.5/24": must not have bits set beyond the prefix length',
+    ],
   ],
   [
     "Endpoints",
@@ -273,5 +421,8 @@ for (const [kind, body, change, expected] of STORED) {
 
 test("a Service name may begin with a digit", () => {
   assert.deepEqual(createCauses("Service", { name: "1-web", spec: { clusterIP: "None" } }), []);
-  assert.match(createCauses("Service", { name: "web_1", spec: { clusterIP: "None" } })[0]!, /a lowercase RFC 1123 label must consist of/);
+  assert.match(
+    createCauses("Service", { name: "web_1", spec: { clusterIP: "None" } })[0]!,
+    /a lowercase RFC 1123 label must consist of/,
+  );
 });

@@ -5,7 +5,10 @@ import { getStruct, type StructType } from "../schema/schema.ts";
 import { apiError } from "../status.ts";
 import type { ObjectMeta } from "../types.ts";
 
-export function dropAnnotations(metadata: Pick<ObjectMeta, "annotations"> | undefined, keys: readonly string[]): void {
+export function dropAnnotations(
+  metadata: Pick<ObjectMeta, "annotations"> | undefined,
+  keys: readonly string[],
+): void {
   const annotations = metadata?.annotations;
   if (!annotations || !keys.some((key) => annotations[key] !== undefined)) return;
   const kept = Object.entries(annotations).filter(([key]) => !keys.includes(key));
@@ -21,29 +24,47 @@ export function dropAnnotations(metadata: Pick<ObjectMeta, "annotations"> | unde
 export function annotatedNumber(text: string, kind: string, context = ""): bigint {
   const reject = (why: string) => {
     const problem = `${context}strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`;
-    return apiError("BadRequest", `${kind} in version "v1" cannot be handled as a ${kind}: ${problem}`);
+    return apiError(
+      "BadRequest",
+      `${kind} in version "v1" cannot be handled as a ${kind}: ${problem}`,
+    );
   };
   if (!/^[+-]?\d+$/.test(text)) throw reject("invalid syntax");
   // The first test avoids parsing a huge number as a bigint.
-  if (Math.abs(Number(text)) > 2 ** 63 || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) throw reject("value out of range");
+  if (Math.abs(Number(text)) > 2 ** 63 || BigInt.asIntN(64, BigInt(text)) !== BigInt(text))
+    throw reject("value out of range");
   return BigInt(text);
 }
 
 /**
- * Parses an annotation that holds a JSON object. If it is malformed, calls `reject` with the reason and returns undefined.
+ * Parses an annotation that holds a JSON object. If it is malformed, calls `reject` with the reason
+ * and returns undefined.
  * @param type a schema type, such as core/v1.AvoidPods
  */
-export const annotatedObject = <T>(text: string, type: string, reject: (why: string) => void): T | undefined =>
+export const annotatedObject = <T>(
+  text: string,
+  type: string,
+  reject: (why: string) => void,
+): T | undefined =>
   unlessMalformed(() => structFrom(getStruct(type), parseJson(text)) as T, reject);
 
-/** Reads an annotation that holds a list of a type of the core group. Upstream's errors about it use the names of its internal type. */
+/**
+ * Reads an annotation that holds a list of a type of the core group. Upstream's errors about it use
+ * the names of its internal type.
+ */
 export function annotatedList<T>(text: string, name: string, reject: (why: string) => void): T[] {
   const read = () => {
     const list = parseJson(text) ?? [];
-    if (!Array.isArray(list)) throw new DecodeError(`json: cannot unmarshal ${goKind(list)} into Go value of type []v1.${name}`);
+    if (!Array.isArray(list))
+      throw new DecodeError(
+        `json: cannot unmarshal ${goKind(list)} into Go value of type []v1.${name}`,
+      );
     return list.map((item) => structFrom(getStruct(`core/v1.${name}`), item) as T);
   };
-  const internal = (why: string) => why.replace("v1.", "core.").replace(/(?<=struct field \w+\.)\w/, (first) => first.toUpperCase());
+  const internal = (why: string) =>
+    why
+      .replace("v1.", "core.")
+      .replace(/(?<=struct field \w+\.)\w/, (first) => first.toUpperCase());
   return unlessMalformed(read, (why) => reject(internal(why))) ?? [];
 }
 
@@ -71,7 +92,14 @@ function withCanonicalNames(type: StructType, value: unknown): unknown {
   const fields = [...type.fields.values()];
   const members = Object.entries(value).flatMap(([name, member]) => {
     const field = fields.find(({ json }) => json.toLowerCase() === name.toLowerCase());
-    return field ? [[field.json, field.ref === undefined ? member : withCanonicalNames(getStruct(field.ref), member)]] : [];
+    return field
+      ? [
+          [
+            field.json,
+            field.ref === undefined ? member : withCanonicalNames(getStruct(field.ref), member),
+          ],
+        ]
+      : [];
   });
   return Object.fromEntries(members);
 }

@@ -1,10 +1,18 @@
 /**
- * Encodes OpenAPI v2 as protobuf, which kubectl up to 1.28 requests (message Document in gnostic's openapi_v2.proto). JSON
- * values without a message of their own (extensions, enums) are sent as YAML text in an Any. Defaults are left out, as upstream prunes them
- * from v2: client-go rejects the whole document if its YAML parser can't read one of them.
+ * Encodes OpenAPI v2 as protobuf, which kubectl up to 1.28 requests (message Document in gnostic's
+ * openapi_v2.proto). JSON values without a message of their own (extensions, enums) are sent as
+ * YAML text in an Any. Defaults are left out, as upstream prunes them from v2: client-go rejects
+ * the whole document if its YAML parser can't read one of them.
  */
 
-import { beginMessage, newWriter, type Writer, writeDouble, writeInt, writeText } from "../protobuf/fields.ts";
+import {
+  beginMessage,
+  newWriter,
+  type Writer,
+  writeDouble,
+  writeInt,
+  writeText,
+} from "../protobuf/fields.ts";
 import type { SwaggerDocument } from "../swagger.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
@@ -21,10 +29,12 @@ export function encodeSwagger(document: SwaggerDocument): Uint8Array {
     writeText(writer, 2, document.info.version);
   });
   message(writer, 8, () => {
-    for (const [path, item] of Object.entries(document.paths)) named(writer, 2, path, () => pathItem(writer, item));
+    for (const [path, item] of Object.entries(document.paths))
+      named(writer, 2, path, () => pathItem(writer, item));
   });
   message(writer, 9, () => {
-    for (const [name, schema] of Object.entries(document.definitions)) named(writer, 1, name, () => writeSchema(writer, schema));
+    for (const [name, schema] of Object.entries(document.definitions))
+      named(writer, 1, name, () => writeSchema(writer, schema));
   });
   return writer.finish();
 }
@@ -35,7 +45,10 @@ function message(writer: Writer, field: number, write: () => void): void {
   writer.end(start);
 }
 
-/** Writes an entry of a map. gnostic's maps are lists of NamedX {name = 1, value = 2}, so that they keep their order. */
+/**
+ * Writes an entry of a map. gnostic's maps are lists of NamedX {name = 1, value = 2}, so that they
+ * keep their order.
+ */
 function named(writer: Writer, field: number, name: string, write: () => void): void {
   message(writer, field, () => {
     writeText(writer, 1, name);
@@ -52,8 +65,10 @@ const METHODS: [name: string, field: number][] = [
 ];
 
 function pathItem(writer: Writer, item: Json): void {
-  for (const [name, field] of METHODS) if (item[name]) message(writer, field, () => operation(writer, item[name]));
-  for (const parameter of item["parameters"] ?? []) message(writer, 9, () => parametersItem(writer, parameter));
+  for (const [name, field] of METHODS)
+    if (item[name]) message(writer, field, () => operation(writer, item[name]));
+  for (const parameter of item["parameters"] ?? [])
+    message(writer, 9, () => parametersItem(writer, parameter));
 }
 
 function operation(
@@ -81,7 +96,10 @@ function operation(
       named(writer, 1, code, () =>
         message(writer, 1, () => {
           writeText(writer, 1, response["description"] ?? "");
-          if (response["schema"]) message(writer, 2, () => message(writer, 1, () => writeSchema(writer, response["schema"])));
+          if (response["schema"])
+            message(writer, 2, () =>
+              message(writer, 1, () => writeSchema(writer, response["schema"])),
+            );
         }),
       );
     }
@@ -94,11 +112,19 @@ const texts = (writer: Writer, field: number, values: readonly string[]): void =
   for (const value of values) writeText(writer, field, value);
 };
 
-/** Writes a ParametersItem {parameter = 1 {body_parameter = 1 | non_body_parameter = 2 {query = 3 | path = 4}}}. */
+/**
+ * Writes a ParametersItem {parameter = 1 {body_parameter = 1 | non_body_parameter = 2 {query = 3 |
+ * path = 4}}}.
+ */
 function parametersItem(writer: Writer, parameter: Json): void {
   message(writer, 1, () => {
     if (parameter["in"] === "body") message(writer, 1, () => bodyParameter(writer, parameter));
-    else message(writer, 2, () => (parameter["in"] === "query" ? queryParameter(writer, parameter) : pathParameter(writer, parameter)));
+    else
+      message(writer, 2, () =>
+        parameter["in"] === "query"
+          ? queryParameter(writer, parameter)
+          : pathParameter(writer, parameter),
+      );
   });
 }
 
@@ -133,8 +159,19 @@ function pathParameter(writer: Writer, parameter: Json): void {
 /** The field numbers of Schema's string fields, by JSON name. */
 const TEXTS: Record<string, number> = { $ref: 1, format: 2, title: 3, description: 4, pattern: 13 };
 const DOUBLES: Record<string, number> = { multipleOf: 6, maximum: 7, minimum: 9 };
-const INTEGERS: Record<string, number> = { maxLength: 11, minLength: 12, maxItems: 14, minItems: 15, maxProperties: 17, minProperties: 18 };
-const FLAGS: Record<string, number> = { exclusiveMaximum: 8, exclusiveMinimum: 10, uniqueItems: 16 };
+const INTEGERS: Record<string, number> = {
+  maxLength: 11,
+  minLength: 12,
+  maxItems: 14,
+  minItems: 15,
+  maxProperties: 17,
+  minProperties: 18,
+};
+const FLAGS: Record<string, number> = {
+  exclusiveMaximum: 8,
+  exclusiveMinimum: 10,
+  uniqueItems: 16,
+};
 
 function writeSchema(writer: Writer, schema: Json): void {
   for (const [key, value] of Object.entries(schema)) {
@@ -166,7 +203,8 @@ function writeCompound(writer: Writer, key: string, value: any): void {
       return message(writer, 23, () => message(writer, 1, () => writeSchema(writer, value)));
     case "properties":
       return message(writer, 25, () => {
-        for (const [name, property] of Object.entries<Json>(value)) named(writer, 1, name, () => writeSchema(writer, property));
+        for (const [name, property] of Object.entries<Json>(value))
+          named(writer, 1, name, () => writeSchema(writer, property));
       });
   }
 }

@@ -10,7 +10,9 @@ export interface Gvk {
   readonly kind: string;
 }
 
-/** The content of a body: an object of the kind, a list, a patch, or another type by its full name. */
+/**
+ * The content of a body: an object of the kind, a list, a patch, or another type by its full name.
+ */
 export type BodyType = "object" | "list" | "patch" | `${string}.${string}`;
 
 export interface Operation {
@@ -30,7 +32,11 @@ export interface Operation {
   readonly gvk: Gvk;
 }
 
-export const groupVersionKind = (def: ResourceDefinition): Gvk => ({ group: def.group, version: def.version, kind: def.kind });
+export const groupVersionKind = (def: ResourceDefinition): Gvk => ({
+  group: def.group,
+  version: def.version,
+  kind: def.kind,
+});
 
 const LIST_QUERY: readonly QueryParameterName[] = [
   "allowWatchBookmarks",
@@ -45,7 +51,12 @@ const LIST_QUERY: readonly QueryParameterName[] = [
   "watch",
 ];
 const WRITE_QUERY: readonly QueryParameterName[] = ["dryRun", "fieldManager", "fieldValidation"];
-const DELETE_QUERY: readonly QueryParameterName[] = ["dryRun", "gracePeriodSeconds", "orphanDependents", "propagationPolicy"];
+const DELETE_QUERY: readonly QueryParameterName[] = [
+  "dryRun",
+  "gracePeriodSeconds",
+  "orphanDependents",
+  "propagationPolicy",
+];
 
 interface Shape {
   method: Operation["method"];
@@ -58,18 +69,43 @@ interface Shape {
 }
 
 const SHAPES: Partial<Record<Verb, Shape>> = {
-  list: { method: "get", action: "list", does: "list", phrase: "list or watch objects of kind", query: LIST_QUERY, reply: "list" },
-  create: { method: "post", action: "post", does: "create", phrase: "create", query: WRITE_QUERY, body: "object", reply: "object" },
+  list: {
+    method: "get",
+    action: "list",
+    does: "list",
+    phrase: "list or watch objects of kind",
+    query: LIST_QUERY,
+    reply: "list",
+  },
+  create: {
+    method: "post",
+    action: "post",
+    does: "create",
+    phrase: "create",
+    query: WRITE_QUERY,
+    body: "object",
+    reply: "object",
+  },
   deletecollection: {
     method: "delete",
     action: "deletecollection",
     does: "delete",
     phrase: "delete collection of",
-    query: [...DELETE_QUERY, ...LIST_QUERY.filter((name) => name !== "watch" && name !== "allowWatchBookmarks")],
+    query: [
+      ...DELETE_QUERY,
+      ...LIST_QUERY.filter((name) => name !== "watch" && name !== "allowWatchBookmarks"),
+    ],
     body: "meta/v1.DeleteOptions",
     reply: "meta/v1.Status",
   },
-  get: { method: "get", action: "get", does: "read", phrase: "read the specified", query: [], reply: "object" },
+  get: {
+    method: "get",
+    action: "get",
+    does: "read",
+    phrase: "read the specified",
+    query: [],
+    reply: "object",
+  },
   update: {
     method: "put",
     action: "put",
@@ -100,12 +136,19 @@ const SHAPES: Partial<Record<Verb, Shape>> = {
 };
 const ON_COLLECTION: readonly Verb[] = ["list", "create", "deletecollection"];
 
-/** Returns the operations in the order of the definition's verbs, followed by those of its subresources. */
+/**
+ * Returns the operations in the order of the definition's verbs, followed by those of its
+ * subresources.
+ */
 export function listOperations(def: ResourceDefinition): Operation[] {
   const root = def.group === "" ? `/api/${def.version}` : `/apis/${def.group}/${def.version}`;
   const collection = `${root}/${def.namespaced ? "namespaces/{namespace}/" : ""}${def.resource}`;
   const operations: Operation[] = [];
-  const add = (path: string, shape: Shape, rest: { suffix?: string; collection?: boolean; gvk?: Gvk } = {}) => {
+  const add = (
+    path: string,
+    shape: Shape,
+    rest: { suffix?: string; collection?: boolean; gvk?: Gvk } = {},
+  ) => {
     const { does, phrase, ...operation } = shape;
     const scope = path.includes("{namespace}") ? "Namespaced" : "";
     operations.push({
@@ -123,10 +166,14 @@ export function listOperations(def: ResourceDefinition): Operation[] {
   for (const verb of def.verbs) {
     const shape = SHAPES[verb];
     if (!shape) continue;
-    add(ON_COLLECTION.includes(verb) ? collection : `${collection}/{name}`, shape, { collection: verb === "deletecollection" });
-    if (verb === "list" && def.namespaced) add(`${root}/${def.resource}`, shape, { suffix: "ForAllNamespaces" });
+    add(ON_COLLECTION.includes(verb) ? collection : `${collection}/{name}`, shape, {
+      collection: verb === "deletecollection",
+    });
+    if (verb === "list" && def.namespaced)
+      add(`${root}/${def.resource}`, shape, { suffix: "ForAllNamespaces" });
   }
-  for (const sub of def.subresources) addSubresource(def, sub, `${collection}/{name}/${sub.name}`, add);
+  for (const sub of def.subresources)
+    addSubresource(def, sub, `${collection}/{name}/${sub.name}`, add);
   return operations;
 }
 
@@ -146,18 +193,33 @@ function addSubresource(
     if (!shape) continue;
     const { body, reply, ...bare } = shape;
     if (sub.style === "connect") add(path, { ...bare, action: "connect" }, rest);
-    else add(path, { ...bare, body: body === "object" ? type : body, reply: reply === "object" ? type : reply }, rest);
+    else
+      add(
+        path,
+        {
+          ...bare,
+          body: body === "object" ? type : body,
+          reply: reply === "object" ? type : reply,
+        },
+        rest,
+      );
   }
 }
 
 function bodyType({ style }: SubresourceDefinition, { group, version, kind }: Gvk): BodyType {
   if (style === "status" || style === "object") return "object";
-  return getProtobufSchema({ apiVersion: group === "" ? version : `${group}/${version}`, kind }) as BodyType;
+  return getProtobufSchema({
+    apiVersion: group === "" ? version : `${group}/${version}`,
+    kind,
+  }) as BodyType;
 }
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** Returns the group's name in operation IDs: "" is Core, and rbac.authorization.k8s.io is RbacAuthorization. */
+/**
+ * Returns the group's name in operation IDs: "" is Core, and rbac.authorization.k8s.io is
+ * RbacAuthorization.
+ */
 function friendlyGroup(group: string): string {
   if (group === "") return "Core";
   return group

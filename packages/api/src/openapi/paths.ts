@@ -3,7 +3,11 @@ import type { ResourceDefinition } from "../definition.ts";
 import { listOperations, type Operation } from "./operations.ts";
 import { type Parameter, pathParameter, QUERY_PARAMETERS } from "./parameters.ts";
 
-export const JSON_TYPES = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"] as const;
+export const JSON_TYPES = [
+  "application/json",
+  "application/yaml",
+  "application/vnd.kubernetes.protobuf",
+] as const;
 const PATCH_TYPES = [
   "application/json-patch+json",
   "application/merge-patch+json",
@@ -12,8 +16,8 @@ const PATCH_TYPES = [
 ] as const;
 
 /**
- * Returns the content types for patches, by which kubectl apply chooses the patch that it sends. Custom resources have no
- * strategic merge patches.
+ * Returns the content types for patches, by which kubectl apply chooses the patch that it sends.
+ * Custom resources have no strategic merge patches.
  */
 export const getPatchTypes = ({ custom }: ResourceDefinition): readonly string[] =>
   custom ? PATCH_TYPES.filter((type) => !type.includes("strategic")) : PATCH_TYPES;
@@ -27,14 +31,18 @@ export function buildPaths(def: ResourceDefinition, refer: Refer): Record<string
   const paths: Record<string, Json> = {};
   for (const operation of listOperations(def)) {
     const item = (paths[operation.path] ??= { parameters: pathParameters(operation) });
-    const parameters = operation.query.map((name) => parameter(name, "query", QUERY_PARAMETERS[name]));
+    const parameters = operation.query.map((name) =>
+      parameter(name, "query", QUERY_PARAMETERS[name]),
+    );
     item[operation.method] = {
       tags: [getTag(def)],
       description: operation.description,
       operationId: operation.id,
       // Clients that read the document and write it again would leave an empty list out.
       ...(parameters.length > 0 ? { parameters } : {}),
-      ...(operation.body ? { requestBody: requestBody(def, operation.method, refer(operation.body)) } : {}),
+      ...(operation.body
+        ? { requestBody: requestBody(def, operation.method, refer(operation.body)) }
+        : {}),
       responses: responses(operation, refer),
       "x-kubernetes-action": operation.action,
       "x-kubernetes-group-version-kind": operation.gvk,
@@ -47,26 +55,42 @@ export const getTag = (def: ResourceDefinition): string =>
   `${def.group === "" ? "core" : def.group.replace(/\.k8s\.io$/, "").replace(/\W(\w)/g, (_, first) => first.toUpperCase())}_${def.version}`;
 
 function pathParameters({ inPath, gvk }: Operation): Json[] {
-  const named = inPath.map((name) => ({ ...parameter(name, "path", pathParameter(name, gvk.kind)), required: true }));
+  const named = inPath.map((name) => ({
+    ...parameter(name, "path", pathParameter(name, gvk.kind)),
+    required: true,
+  }));
   return [...named, parameter("pretty", "query", QUERY_PARAMETERS.pretty)];
 }
 
-const parameter = (name: string, location: "query" | "path", { type, description }: Parameter): Json => ({
+const parameter = (
+  name: string,
+  location: "query" | "path",
+  { type, description }: Parameter,
+): Json => ({
   name,
   in: location,
   description,
   schema: { type, uniqueItems: true },
 });
 
-function requestBody(def: ResourceDefinition, method: Operation["method"], schema: ReturnType<Refer>): Json {
+function requestBody(
+  def: ResourceDefinition,
+  method: Operation["method"],
+  schema: ReturnType<Refer>,
+): Json {
   const types = method === "patch" ? getPatchTypes(def) : JSON_TYPES;
-  return { content: Object.fromEntries(types.map((type) => [type, { schema }])), ...(method === "delete" ? {} : { required: true }) };
+  return {
+    content: Object.fromEntries(types.map((type) => [type, { schema }])),
+    ...(method === "delete" ? {} : { required: true }),
+  };
 }
 
 function responses({ reply, created, method }: Operation, refer: Refer): Json {
   const ok = (description: string): Json => ({
     description,
-    ...(reply ? { content: Object.fromEntries(JSON_TYPES.map((type) => [type, { schema: refer(reply) }])) } : {}),
+    ...(reply
+      ? { content: Object.fromEntries(JSON_TYPES.map((type) => [type, { schema: refer(reply) }])) }
+      : {}),
   });
   return {
     200: ok("OK"),

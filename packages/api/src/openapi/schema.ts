@@ -1,4 +1,7 @@
-/** Builds OpenAPI schemas for the built-in kinds, for kubectl explain, client-side validation and strategic merge patches. */
+/**
+ * Builds OpenAPI schemas for the built-in kinds, for kubectl explain, client-side validation and
+ * strategic merge patches.
+ */
 import { enumValues, type Field, getStruct, type Scalar } from "../schema/schema.ts";
 
 type Schema = Record<string, unknown>;
@@ -16,19 +19,27 @@ const GO_PACKAGES: Record<string, string> = {
 
 /** Scalar types with a name and a schema of their own in upstream's documents. */
 const NAMED: Partial<Record<Scalar, { name: string; schema: Schema }>> = {
-  quantity: { name: "io.k8s.apimachinery.pkg.api.resource.Quantity", schema: { oneOf: [{ type: "string" }, { type: "number" }] } },
+  quantity: {
+    name: "io.k8s.apimachinery.pkg.api.resource.Quantity",
+    schema: { oneOf: [{ type: "string" }, { type: "number" }] },
+  },
   intstr: {
     name: "io.k8s.apimachinery.pkg.util.intstr.IntOrString",
     schema: { format: "int-or-string", oneOf: [{ type: "integer" }, { type: "string" }] },
   },
   time: { name: `${GO_PACKAGES["meta"]}.v1.Time`, schema: { type: "string", format: "date-time" } },
-  microtime: { name: `${GO_PACKAGES["meta"]}.v1.MicroTime`, schema: { type: "string", format: "date-time" } },
+  microtime: {
+    name: `${GO_PACKAGES["meta"]}.v1.MicroTime`,
+    schema: { type: "string", format: "date-time" },
+  },
   duration: { name: `${GO_PACKAGES["meta"]}.v1.Duration`, schema: { type: "string" } },
   fields: { name: `${GO_PACKAGES["meta"]}.v1.FieldsV1`, schema: { type: "object" } },
   raw: { name: "io.k8s.apimachinery.pkg.runtime.RawExtension", schema: { type: "object" } },
 };
 
-/** Returns the name of a type in OpenAPI: "core/v1.PodSpec" is called "io.k8s.api.core.v1.PodSpec". */
+/**
+ * Returns the name of a type in OpenAPI: "core/v1.PodSpec" is called "io.k8s.api.core.v1.PodSpec".
+ */
 export function openApiName(full: string): string {
   const slash = full.indexOf("/");
   const dot = full.lastIndexOf(".");
@@ -42,7 +53,12 @@ export function openApiName(full: string): string {
  * Adds the schemas of the type and of everything that it refers to.
  * @param prefix beginning of all references, such as "#/components/schemas/"
  */
-export function addSchema(full: string, prefix: string, schemas: Map<string, Schema>, describe: Describe): void {
+export function addSchema(
+  full: string,
+  prefix: string,
+  schemas: Map<string, Schema>,
+  describe: Describe,
+): void {
   const name = openApiName(full);
   if (schemas.has(name)) return;
   const type = getStruct(full);
@@ -53,11 +69,13 @@ export function addSchema(full: string, prefix: string, schemas: Map<string, Sch
   const properties: Record<string, Schema> = {};
   const required: string[] = [];
   for (const field of type.fields.values()) {
-    // kubectl shows the description of a field and then that of its type. If both are the same, only one is needed.
+    // kubectl shows the description of a field and then that of its type. If both are the same,
+    // only one is needed.
     const text = describe(full, field.json);
     const isRedundant = field.ref !== undefined && text === describe(field.ref);
     properties[field.json] = fieldSchema(field, prefix, isRedundant ? undefined : text);
-    if (!field.optional && field.json !== "metadata" && field.json !== "status") required.push(field.json);
+    if (!field.optional && field.json !== "metadata" && field.json !== "status")
+      required.push(field.json);
     if (field.ref !== undefined) addSchema(field.ref, prefix, schemas, describe);
     const named = field.scalar && NAMED[field.scalar];
     if (named) schemas.set(named.name, named.schema);
@@ -72,8 +90,10 @@ function fieldSchema(field: Field, prefix: string, description: string | undefin
   const shape = contained(field, element);
   if (description) shape["description"] = description;
   if (field.defaultValue !== undefined) shape["default"] = field.defaultValue;
-  if (field.patchStrategies.length > 0) shape["x-kubernetes-patch-strategy"] = field.patchStrategies.join(",");
-  if (field.patchMergeKey !== undefined) shape["x-kubernetes-patch-merge-key"] = field.patchMergeKey;
+  if (field.patchStrategies.length > 0)
+    shape["x-kubernetes-patch-strategy"] = field.patchStrategies.join(",");
+  if (field.patchMergeKey !== undefined)
+    shape["x-kubernetes-patch-merge-key"] = field.patchMergeKey;
   if (field.listType !== undefined) shape["x-kubernetes-list-type"] = field.listType;
   if (field.listMapKeys.length > 0) shape["x-kubernetes-list-map-keys"] = field.listMapKeys;
   if (field.structType !== undefined) shape["x-kubernetes-map-type"] = field.structType;
@@ -83,8 +103,10 @@ function fieldSchema(field: Field, prefix: string, description: string | undefin
 function contained(field: Field, element: Schema): Schema {
   if (field.container === "list") return { type: "array", items: element };
   if (field.container === "map") return { type: "object", additionalProperties: element };
-  if (field.container === "map-of-lists") return { type: "object", additionalProperties: { type: "array", items: element } };
-  // In OpenAPI 3.0 a reference must be alone in its schema, so further keywords need an allOf around it.
+  if (field.container === "map-of-lists")
+    return { type: "object", additionalProperties: { type: "array", items: element } };
+  // In OpenAPI 3.0 a reference must be alone in its schema, so further keywords need an allOf
+  // around it.
   return element["$ref"] === undefined ? element : { allOf: [element] };
 }
 

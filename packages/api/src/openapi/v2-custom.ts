@@ -1,6 +1,8 @@
 /**
- * Converts custom resource schemas for OpenAPI v2 (apiextensions-apiserver/pkg/controller/openapi/v2). Clients that validate against v2
- * reject unlisted properties, and null for a typed value, so those constraints are dropped where they would be wrong.
+ * Converts custom resource schemas for OpenAPI v2
+ * (apiextensions-apiserver/pkg/controller/openapi/v2). Clients that validate against v2 reject
+ * unlisted properties, and null for a typed value, so those constraints are dropped where they
+ * would be wrong.
  */
 type Json = Record<string, unknown>;
 
@@ -10,8 +12,8 @@ const VERSION_KIND = "x-kubernetes-group-version-kind";
 const JUNCTORS = ["allOf", "anyOf", "oneOf", "not"];
 
 /**
- * Returns a new root schema. If the object preserves unknown fields, the schema lists no properties, because kubectl would reject all
- * others.
+ * Returns a new root schema. If the object preserves unknown fields, the schema lists no
+ * properties, because kubectl would reject all others.
  */
 export function rootForV2(schema: Json): Json {
   if (schema[PRESERVE] === true) return { type: "object", [VERSION_KIND]: schema[VERSION_KIND] };
@@ -19,7 +21,8 @@ export function rootForV2(schema: Json): Json {
 }
 
 function forV2(schema: Json): Json {
-  // A reference to ObjectMeta. The author of a definition can't write references, so there is nothing to change in it.
+  // A reference to ObjectMeta. The author of a definition can't write references, so there is
+  // nothing to change in it.
   if (isReference(schema)) return schema;
   const result: Json = { ...schema };
   for (const junctor of JUNCTORS) delete result[junctor];
@@ -53,13 +56,19 @@ function withChildren(schema: Json): Json {
   }
   if (isSchema(schema["properties"])) {
     const properties = Object.entries(schema["properties"]);
-    schema["properties"] = Object.fromEntries(properties.map(([name, value]) => [name, forV2(value as Json)]));
+    schema["properties"] = Object.fromEntries(
+      properties.map(([name, value]) => [name, forV2(value as Json)]),
+    );
   }
   return schema;
 }
 
-const isSchema = (value: unknown): value is Json => typeof value === "object" && value !== null && !Array.isArray(value);
+const isSchema = (value: unknown): value is Json =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 function isReference({ $ref, allOf }: Json): boolean {
-  return $ref !== undefined || (Array.isArray(allOf) && allOf.length === 1 && allOf[0].$ref !== undefined);
+  return (
+    $ref !== undefined ||
+    (Array.isArray(allOf) && allOf.length === 1 && allOf[0].$ref !== undefined)
+  );
 }

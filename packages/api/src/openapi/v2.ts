@@ -1,6 +1,6 @@
 /**
- * Builds the OpenAPI v2 (Swagger) document, which describes all kinds at once for clients without v3 support. It uses the same operations
- * and schemas.
+ * Builds the OpenAPI v2 (Swagger) document, which describes all kinds at once for clients without
+ * v3 support. It uses the same operations and schemas.
  */
 import { KUBERNETES_VERSION } from "@flotilla/base";
 import type { ResourceDefinition } from "../definition.ts";
@@ -19,9 +19,17 @@ export async function openApiV2(kinds: readonly ResourceDefinition[]): Promise<S
   const components = new Components(await loadDescriptions());
   const paths: Record<string, Json> = {};
   for (const def of kinds) Object.assign(paths, pathsOf(def, components.of(def)));
-  const forV2 = (name: string, schema: Json) => schemaToV2(components.custom.has(name) ? rootForV2(schema) : schema);
-  const schemas = Object.fromEntries([...components.schemas].map(([name, schema]) => [name, forV2(name, schema)]));
-  return { swagger: "2.0", info: { title: "Kubernetes", version: KUBERNETES_VERSION }, paths, definitions: schemas };
+  const forV2 = (name: string, schema: Json) =>
+    schemaToV2(components.custom.has(name) ? rootForV2(schema) : schema);
+  const schemas = Object.fromEntries(
+    [...components.schemas].map(([name, schema]) => [name, forV2(name, schema)]),
+  );
+  return {
+    swagger: "2.0",
+    info: { title: "Kubernetes", version: KUBERNETES_VERSION },
+    paths,
+    definitions: schemas,
+  };
 }
 
 function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
@@ -30,7 +38,9 @@ function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
   for (const operation of listOperations(def)) {
     const item = (paths[operation.path] ??= {
       parameters: [
-        ...operation.inPath.map((name) => parameter(name, "path", pathParameter(name, operation.gvk.kind))),
+        ...operation.inPath.map((name) =>
+          parameter(name, "path", pathParameter(name, operation.gvk.kind)),
+        ),
         parameter("pretty", "query", QUERY_PARAMETERS.pretty),
       ],
     });
@@ -53,15 +63,37 @@ function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
 function parametersOf({ body, method, query }: Operation, refer: Refer): Json[] {
   const inQuery = query.map((name) => parameter(name, "query", QUERY_PARAMETERS[name]));
   if (!body) return inQuery;
-  return [{ name: "body", in: "body", schema: refer(body), ...(method === "delete" ? {} : { required: true }) }, ...inQuery];
+  return [
+    {
+      name: "body",
+      in: "body",
+      schema: refer(body),
+      ...(method === "delete" ? {} : { required: true }),
+    },
+    ...inQuery,
+  ];
 }
 
-function parameter(name: string, location: "query" | "path", { type, description }: Parameter): Json {
-  return { uniqueItems: true, type, description, name, in: location, ...(location === "path" ? { required: true } : {}) };
+function parameter(
+  name: string,
+  location: "query" | "path",
+  { type, description }: Parameter,
+): Json {
+  return {
+    uniqueItems: true,
+    type,
+    description,
+    name,
+    in: location,
+    ...(location === "path" ? { required: true } : {}),
+  };
 }
 
 function responses({ reply, created, method }: Operation, refer: Refer): Json {
-  const ok = (description: string): Json => ({ description, ...(reply ? { schema: refer(reply) } : {}) });
+  const ok = (description: string): Json => ({
+    description,
+    ...(reply ? { schema: refer(reply) } : {}),
+  });
   return {
     200: ok("OK"),
     ...(created || method === "put" || method === "patch" ? { 201: ok("Created") } : {}),
@@ -73,18 +105,24 @@ function responses({ reply, created, method }: Operation, refer: Refer): Json {
 /** Keywords that v2 doesn't have. Its clients would reject a schema with one of them. */
 const UNKNOWN_TO_V2 = new Set(["oneOf", "anyOf", "not", "nullable"]);
 
-/** Turns a v3 schema into a v2 schema. In v2 a reference stands next to other keywords, and not inside an allOf. */
+/**
+ * Turns a v3 schema into a v2 schema. In v2 a reference stands next to other keywords, and not
+ * inside an allOf.
+ */
 export function schemaToV2(schema: Json): Json {
   const result: Json = {};
   for (const [key, value] of Object.entries(schema)) {
-    // v2 cannot express several types. All such values (IntOrString, Quantity) can be written as strings.
+    // v2 cannot express several types. All such values (IntOrString, Quantity) can be written as
+    // strings.
     if (key === "oneOf" && schema["type"] === undefined) result["type"] = "string";
     if (UNKNOWN_TO_V2.has(key)) continue;
     if (key === "allOf" && Array.isArray(value)) {
       if (value.length === 1 && value[0].$ref) result["$ref"] = toV2Reference(value[0].$ref);
     } else if (key === "$ref") result[key] = toV2Reference(value as string);
-    else if (key === "properties") result[key] = mapValues(value as Record<string, Json>, schemaToV2);
-    else if ((key === "items" || key === "additionalProperties") && typeof value === "object") result[key] = schemaToV2(value as Json);
+    else if (key === "properties")
+      result[key] = mapValues(value as Record<string, Json>, schemaToV2);
+    else if ((key === "items" || key === "additionalProperties") && typeof value === "object")
+      result[key] = schemaToV2(value as Json);
     else result[key] = value;
   }
   return result;

@@ -13,7 +13,9 @@ export function openApiV3Index(definitions: Definitions): object {
   for (const { group, versions } of definitions.groups()) {
     for (const version of versions) {
       const path = group === "" ? `api/${version}` : `apis/${group}/${version}`;
-      const found = definitions.all().filter((def) => def.group === group && def.version === version);
+      const found = definitions
+        .all()
+        .filter((def) => def.group === group && def.version === version);
       paths[path] = { serverRelativeURL: `/openapi/v3/${path}?hash=${hash(found)}` };
     }
   }
@@ -21,14 +23,21 @@ export function openApiV3Index(definitions: Definitions): object {
 }
 
 /**
- * Returns the hash for a document's URL. Clients cache the document under this URL indefinitely, so the hash depends only on the content,
- * and is the same across replicas and restarts.
+ * Returns the hash for a document's URL. Clients cache the document under this URL indefinitely, so
+ * the hash depends only on the content, and is the same across replicas and restarts.
  */
 function hash(definitions: readonly ResourceDefinition[]): string {
-  const content = definitions.map(({ resource, verbs, subresources, custom }) => [resource, verbs, subresources, custom?.openApi]);
+  const content = definitions.map(({ resource, verbs, subresources, custom }) => [
+    resource,
+    verbs,
+    subresources,
+    custom?.openApi,
+  ]);
   const text = JSON.stringify([GIT_VERSION, content]);
   // FNV-1a gives 32 bits, so it runs twice with different seeds for a 64-bit hash.
-  return [2166136261, 16777619].map((start) => fnv(text, start).toString(16).toUpperCase().padStart(8, "0")).join("");
+  return [2166136261, 16777619]
+    .map((start) => fnv(text, start).toString(16).toUpperCase().padStart(8, "0"))
+    .join("");
 }
 
 function fnv(text: string, start: number): number {
@@ -37,7 +46,11 @@ function fnv(text: string, start: number): number {
   return value >>> 0;
 }
 
-export async function openApiV3(definitions: Definitions, group: string, version: string): Promise<object | undefined> {
+export async function openApiV3(
+  definitions: Definitions,
+  group: string,
+  version: string,
+): Promise<object | undefined> {
   const found = definitions.all().filter((def) => def.group === group && def.version === version);
   if (found.length === 0) return undefined;
   const components = new Components(await loadDescriptions());
@@ -50,7 +63,10 @@ export async function openApiV3(definitions: Definitions, group: string, version
   };
 }
 
-/** Lazily loads the descriptions for kubectl explain, because they are large and few processes need them. */
+/**
+ * Lazily loads the descriptions for kubectl explain, because they are large and few processes need
+ * them.
+ */
 export async function loadDescriptions(): Promise<Describe> {
   return (await import("./descriptions/index.ts")).describeType;
 }
@@ -66,7 +82,10 @@ export class Components {
     this.describe = describe;
   }
 
-  /** Adds the schemas of this kind, and returns the function by which its operations refer to their bodies. */
+  /**
+   * Adds the schemas of this kind, and returns the function by which its operations refer to their
+   * bodies.
+   */
   of(def: ResourceDefinition): Refer {
     if (def.custom) return this.customKind(def, def.custom);
     this.addKind(def);
@@ -78,7 +97,10 @@ export class Components {
     };
   }
 
-  /** Does the same for a custom resource. The CustomResourceDefinition has the schema of the object, but not that of its list. */
+  /**
+   * Does the same for a custom resource. The CustomResourceDefinition has the schema of the object,
+   * but not that of its list.
+   */
   private customKind(def: ResourceDefinition, { openApi }: CustomSchema): Refer {
     const name = customName(def);
     const meta = this.named("meta/v1.ObjectMeta");
@@ -118,7 +140,10 @@ export class Components {
   private setKind(full: string, gvk: Gvk): void {
     const schema = this.schema(full);
     const known = (schema["x-kubernetes-group-version-kind"] ?? []) as Gvk[];
-    schema["x-kubernetes-group-version-kind"] = [...known.filter(({ version }) => version !== gvk.version), gvk];
+    schema["x-kubernetes-group-version-kind"] = [
+      ...known.filter(({ version }) => version !== gvk.version),
+      gvk,
+    ];
   }
 
   private named(full: string): Schema {
@@ -143,7 +168,8 @@ export class Components {
     const name = openApiName("meta/v1.Patch");
     this.schemas.set(name, {
       type: "object",
-      description: "A patch of one of the content types above, with the meaning that type gives it.",
+      description:
+        "A patch of one of the content types above, with the meaning that type gives it.",
     });
     return { $ref: PREFIX + name };
   }
@@ -151,7 +177,11 @@ export class Components {
 
 const METADATA_TEXT = "Standard object's metadata.";
 
-/** Returns the name of a custom type: CronTab in stable.example.com/v1 is called com.example.stable.v1.CronTab. */
-const customName = ({ group, version, kind }: ResourceDefinition): string => [...group.split(".").reverse(), version, kind].join(".");
+/**
+ * Returns the name of a custom type: CronTab in stable.example.com/v1 is called
+ * com.example.stable.v1.CronTab.
+ */
+const customName = ({ group, version, kind }: ResourceDefinition): string =>
+  [...group.split(".").reverse(), version, kind].join(".");
 
 export const PREFIX = "#/components/schemas/";

@@ -23,11 +23,17 @@ function rejected(type: PatchType, patch: unknown): string {
 }
 
 test("a patch can't remove or change the kind and version of a custom resource", () => {
-  assert.match(rejected("json", [{ op: "remove", path: "/apiVersion" }]), /^500 .*Object 'apiVersion' is missing/);
+  assert.match(
+    rejected("json", [{ op: "remove", path: "/apiVersion" }]),
+    /^500 .*Object 'apiVersion' is missing/,
+  );
   assert.match(
     rejected("merge", { kind: null }),
     /^422 .*Object 'Kind' is missing in '\{"apiVersion":"example.com\/v1","metadata":\{"name":"x","uid":"u"\}\}'$/,
   );
-  assert.match(rejected("merge", { apiVersion: "a/v1" }), /^422 \w+\.a "x" is invalid: apiVersion: Invalid value: "a\/v1": must be /);
+  assert.match(
+    rejected("merge", { apiVersion: "a/v1" }),
+    /^422 \w+\.a "x" is invalid: apiVersion: Invalid value: "a\/v1": must be /,
+  );
   assert.equal(rejected("merge", { metadata: { labels: { a: "b" } } }), "");
 });

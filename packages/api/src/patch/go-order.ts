@@ -1,12 +1,21 @@
-/** Orders an object's fields as Go serializes them, for upstream's messages that print an entire object. */
+/**
+ * Orders an object's fields as Go serializes them, for upstream's messages that print an entire
+ * object.
+ */
 import { setMember } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import { type Field, getStruct, type StructType } from "../schema/schema.ts";
 import { unsetNulls } from "../schema/unset.ts";
 import { unescapePart } from "./json-patch.ts";
 
-/** Returns a copy with the members of structs in the order of their declaration, and those of maps in the order of their names. */
-export function inGoOrder(type: StructType, value: Record<string, unknown>): Record<string, unknown> {
+/**
+ * Returns a copy with the members of structs in the order of their declaration, and those of maps
+ * in the order of their names.
+ */
+export function inGoOrder(
+  type: StructType,
+  value: Record<string, unknown>,
+): Record<string, unknown> {
   const nulls = unsetNulls(type);
   const ordered: Record<string, unknown> = {};
   for (const field of type.fields.values()) {
@@ -18,37 +27,53 @@ export function inGoOrder(type: StructType, value: Record<string, unknown>): Rec
 }
 
 function member(field: Field, value: unknown): unknown {
-  if (field.container === "map" && isObject(value)) return sorted(value, (inner) => element(field, inner));
-  if (field.container === "list" && Array.isArray(value)) return value.map((item) => element(field, item));
+  if (field.container === "map" && isObject(value))
+    return sorted(value, (inner) => element(field, inner));
+  if (field.container === "list" && Array.isArray(value))
+    return value.map((item) => element(field, item));
   return element(field, value);
 }
 
 function element(field: Field, value: unknown): unknown {
   // Go keeps a field set as raw JSON, so its keys stay in stored order.
   if (field.scalar === "fields") return value;
-  return field.ref !== undefined && isObject(value) ? inGoOrder(getStruct(field.ref), value) : value;
+  return field.ref !== undefined && isObject(value)
+    ? inGoOrder(getStruct(field.ref), value)
+    : value;
 }
 
-/** Returns a copy with the members of all objects in the order of their names, as Go writes objects without a type. */
+/**
+ * Returns a copy with the members of all objects in the order of their names, as Go writes objects
+ * without a type.
+ */
 export function deeplySorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(deeplySorted);
   return isObject(value) ? sorted(value, deeplySorted) : value;
 }
 
-function sorted(value: Record<string, unknown>, change: (inner: unknown, name: string) => unknown): Record<string, unknown> {
+function sorted(
+  value: Record<string, unknown>,
+  change: (inner: unknown, name: string) => unknown,
+): Record<string, unknown> {
   const copy: Record<string, unknown> = {};
   for (const name of Object.keys(value).sort()) setMember(copy, name, change(value[name], name));
   return copy;
 }
 
-/** Sorts the members of all objects that a merge patch has reached, because upstream reads only these into maps. */
+/**
+ * Sorts the members of all objects that a merge patch has reached, because upstream reads only
+ * these into maps.
+ */
 export function sortedByMerge(result: unknown, patch: unknown): unknown {
   if (Array.isArray(patch)) return deeplySorted(result);
   if (!isObject(result) || !isObject(patch)) return result;
   return sorted(result, (inner, name) => sortedByMerge(inner, patch[name]));
 }
 
-/** The members that the pointers of a JSON patch lead through. It has no prototype, since clients choose the names. */
+/**
+ * The members that the pointers of a JSON patch lead through. It has no prototype, since clients
+ * choose the names.
+ */
 type PathTree = { [name: string]: PathTree };
 const emptyTree = (): PathTree => Object.create(null);
 

@@ -7,12 +7,14 @@ import { type ApiError, apiError, isApiError } from "../status.ts";
 
 const MAX_OPERATIONS = 10_000;
 /**
- * The copies of one patch may add this many bytes in total, because copies of copies grow exponentially (upstream:
- * AccumulatedCopySizeLimit).
+ * The copies of one patch may add this many bytes in total, because copies of copies grow
+ * exponentially (upstream: AccumulatedCopySizeLimit).
  */
 const MAX_COPIED_BYTES = 3 * 1024 * 1024;
 
-/** Adding or removing a list item shifts all items after it. One patch may shift this many in total. */
+/**
+ * Adding or removing a list item shifts all items after it. One patch may shift this many in total.
+ */
 const MAX_SHIFTED_ITEMS = 30_000_000;
 
 /** What the operations of one patch have cost so far. */
@@ -49,9 +51,13 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
   if (patch === null) return document;
   if (!Array.isArray(patch)) throw notDecoded(patch, "[]handlers.jsonPatchOp");
   if (patch.length > MAX_OPERATIONS) {
-    throw tooLarge(`The allowed maximum operations in a JSON patch is ${MAX_OPERATIONS}, got ${patch.length}`);
+    throw tooLarge(
+      `The allowed maximum operations in a JSON patch is ${MAX_OPERATIONS}, got ${patch.length}`,
+    );
   }
-  for (const operation of patch) if (operation !== null && !isObject(operation)) throw notDecoded(operation, "handlers.jsonPatchOp");
+  for (const operation of patch)
+    if (operation !== null && !isObject(operation))
+      throw notDecoded(operation, "handlers.jsonPatchOp");
   const cost: Cost = { copiedBytes: 0, copiedValues: new ValueBudget(), shiftedItems: 0 };
   for (const operation of patch) apply(document, (operation ?? {}) as Operation, cost);
   return document;
@@ -77,23 +83,33 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
         `error in add for path: '${path}'`,
       );
     case "replace": {
-      const target = find(doc, path) ?? raise(missing(`replace operation does not apply: doc is missing path: ${path}`));
+      const target =
+        find(doc, path) ??
+        raise(missing(`replace operation does not apply: doc is missing path: ${path}`));
       if (Array.isArray(target.parent) && indexOf(target) === undefined)
         throw missing(`replace operation does not apply: doc is missing key: ${path}`);
       return set(target, value);
     }
     case "remove": {
-      const target = find(doc, path) ?? raise(missing(`remove operation does not apply: doc is missing path: "${path}"`));
+      const target =
+        find(doc, path) ??
+        raise(missing(`remove operation does not apply: doc is missing path: "${path}"`));
       return remove(target, cost, `error in remove for path: '${path}'`);
     }
     case "test": {
-      const found = path === "" ? doc : (get(testTarget(doc, path), `error in test for path: '${path}'`) ?? null);
-      if (!jsonEqual(found, value)) throw new JsonPatchError(`testing value ${path} failed: test failed`, true);
+      const found =
+        path === ""
+          ? doc
+          : (get(testTarget(doc, path), `error in test for path: '${path}'`) ?? null);
+      if (!jsonEqual(found, value))
+        throw new JsonPatchError(`testing value ${path} failed: test failed`, true);
       return;
     }
     case "copy":
     case "move": {
-      const target = find(doc, from) ?? raise(missing(`${op} operation does not apply: doc is missing from path: ${from}`));
+      const target =
+        find(doc, from) ??
+        raise(missing(`${op} operation does not apply: doc is missing from path: ${from}`));
       let taken: unknown = get(target, `error in ${op} for path: '${from}'`) ?? null;
       if (op === "copy") taken = copyOf(taken, cost);
       else remove(target, cost, `error in move for path: '${target.key}'`);
@@ -104,7 +120,9 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
         path,
         taken,
         missingPathMessage,
-        op === "move" ? `error in move for path: '${path}'` : "error while adding value during copy",
+        op === "move"
+          ? `error in move for path: '${path}'`
+          : "error while adding value during copy",
       );
     }
     default:
@@ -126,23 +144,32 @@ function copyOf(value: unknown, cost: Cost): unknown {
     if (typeof value === "object") checkLimits(text, cost.copiedValues);
   } catch (error) {
     if (!(error instanceof DecodeError || isApiError(error))) throw error;
-    throw new JsonPatchError(`Unable to complete the copy: ${error.message}`, false, { cause: error });
+    throw new JsonPatchError(`Unable to complete the copy: ${error.message}`, false, {
+      cause: error,
+    });
   }
   return cloneJson(value);
 }
 
 function countShift(cost: Cost, items: number): void {
   cost.shiftedItems += items;
-  if (cost.shiftedItems > MAX_SHIFTED_ITEMS) throw tooLarge(`a JSON patch may shift at most ${MAX_SHIFTED_ITEMS} list items`);
+  if (cost.shiftedItems > MAX_SHIFTED_ITEMS)
+    throw tooLarge(`a JSON patch may shift at most ${MAX_SHIFTED_ITEMS} list items`);
 }
 
-/** The location that a JSON pointer (RFC 6901) refers to: an object key or an array index. It may hold no value. */
+/**
+ * The location that a JSON pointer (RFC 6901) refers to: an object key or an array index. It may
+ * hold no value.
+ */
 interface PointerTarget {
   parent: unknown[] | Record<string, unknown>;
   key: string;
 }
 
-/** Returns undefined if the parent doesn't exist or isn't a container. The document root is not a location. */
+/**
+ * Returns undefined if the parent doesn't exist or isn't a container. The document root is not a
+ * location.
+ */
 function find(doc: unknown, pointer: string): PointerTarget | undefined {
   const parts = pointer
     .split("/", MAX_DEPTH + 2)
@@ -159,12 +186,20 @@ function find(doc: unknown, pointer: string): PointerTarget | undefined {
 }
 
 /** Unescapes one reference token of a JSON pointer. */
-export const unescapePart = (part: string): string => (part.includes("~") ? part.replaceAll("~1", "/").replaceAll("~0", "~") : part);
+export const unescapePart = (part: string): string =>
+  part.includes("~") ? part.replaceAll("~1", "/").replaceAll("~0", "~") : part;
 
-const isContainer = (value: unknown): value is PointerTarget["parent"] => Array.isArray(value) || isObject(value);
+const isContainer = (value: unknown): value is PointerTarget["parent"] =>
+  Array.isArray(value) || isObject(value);
 
-/** Returns the index in a list, or undefined if there is no such item. As in upstream's library, "-1" is the last item. */
-function indexOf({ parent, key }: PointerTarget, length = (parent as unknown[]).length): number | undefined {
+/**
+ * Returns the index in a list, or undefined if there is no such item. As in upstream's library,
+ * "-1" is the last item.
+ */
+function indexOf(
+  { parent, key }: PointerTarget,
+  length = (parent as unknown[]).length,
+): number | undefined {
   if (!/^-?\d+$/.test(key)) return undefined;
   const index = Number(key) < 0 ? Number(key) + length : Number(key);
   return index >= 0 && index < length ? index : undefined;
@@ -182,7 +217,8 @@ function valueAt(target: PointerTarget): unknown {
  * @throws JsonPatchError if an array has no such index
  */
 function get(target: PointerTarget, context: string): unknown {
-  if (Array.isArray(target.parent) && indexOf(target) === undefined) throw noSuchIndex(context, target.key);
+  if (Array.isArray(target.parent) && indexOf(target) === undefined)
+    throw noSuchIndex(context, target.key);
   return valueAt(target);
 }
 
@@ -191,7 +227,14 @@ function set(target: PointerTarget, value: unknown): void {
   else setMember(target.parent, target.key, value);
 }
 
-function add(doc: unknown, cost: Cost, path: string, value: unknown, missingPathMessage: string, context: string): void {
+function add(
+  doc: unknown,
+  cost: Cost,
+  path: string,
+  value: unknown,
+  missingPathMessage: string,
+  context: string,
+): void {
   const target = find(doc, path) ?? raise(missing(missingPathMessage));
   const { parent, key } = target;
   if (!Array.isArray(parent)) return set(target, value);
@@ -211,7 +254,8 @@ function remove(target: PointerTarget, cost: Cost, context: string): void {
   else throw missing(`${context}: Unable to remove nonexistent key: ${key}`);
 }
 
-const missing = (problem: string): JsonPatchError => new JsonPatchError(`${problem}: missing value`);
+const missing = (problem: string): JsonPatchError =>
+  new JsonPatchError(`${problem}: missing value`);
 
 const noSuchIndex = (context: string, key: string): JsonPatchError =>
   new JsonPatchError(

@@ -9,7 +9,11 @@ const withRaw = new Map<StructType, boolean>();
  * Puts the members of such data in `object` into another order, and leaves the rest as it is.
  * @param ordered returns a copy of the object with its members in that order
  */
-export function orderRaw({ custom, schema }: ResourceDefinition, object: unknown, ordered: (object: unknown) => unknown): void {
+export function orderRaw(
+  { custom, schema }: ResourceDefinition,
+  object: unknown,
+  ordered: (object: unknown) => unknown,
+): void {
   if (!custom && hasRaw(getStruct(schema))) takeRaw(getStruct(schema), object, ordered(object));
 }
 
@@ -19,7 +23,9 @@ function hasRaw(type: StructType): boolean {
   if (known !== undefined) return known;
   // Types can be recursive.
   withRaw.set(type, false);
-  const found = [...type.fields.values()].some(({ scalar, ref }) => scalar === "raw" || (ref !== undefined && hasRaw(getStruct(ref))));
+  const found = [...type.fields.values()].some(
+    ({ scalar, ref }) => scalar === "raw" || (ref !== undefined && hasRaw(getStruct(ref))),
+  );
   withRaw.set(type, found);
   return found;
 }
@@ -29,9 +35,11 @@ function takeRaw(type: StructType, tree: unknown, ordered: unknown): void {
   for (const { json, scalar, ref, container } of type.fields.values()) {
     const value = tree[json];
     if (scalar === "raw" && value !== undefined) tree[json] = ordered[json];
-    if (ref === undefined || typeof value !== "object" || value === null || !hasRaw(getStruct(ref))) continue;
+    if (ref === undefined || typeof value !== "object" || value === null || !hasRaw(getStruct(ref)))
+      continue;
     const same = ordered[json] as Record<string, unknown>;
     if (container === "one") takeRaw(getStruct(ref), value, same);
-    else for (const [key, inner] of Object.entries(value)) takeRaw(getStruct(ref), inner, same[key]);
+    else
+      for (const [key, inner] of Object.entries(value)) takeRaw(getStruct(ref), inner, same[key]);
   }
 }

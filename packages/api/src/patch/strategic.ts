@@ -1,7 +1,7 @@
 /**
- * Applies strategic merge patches (community: strategic-merge-patch.md). Objects are merged member by member. Lists are
- * merged by the merge key in their schema, or as sets. Directives ($patch, $setElementOrder, $retainKeys,
- * $deleteFromPrimitiveList) change that.
+ * Applies strategic merge patches (community: strategic-merge-patch.md). Objects are merged member
+ * by member. Lists are merged by the merge key in their schema, or as sets. Directives ($patch,
+ * $setElementOrder, $retainKeys, $deleteFromPrimitiveList) change that.
  */
 import { cloneJson, setMember } from "../json-equal.ts";
 import { jsonText } from "../json-text.ts";
@@ -18,7 +18,10 @@ const DELETE_PRIMITIVES = "$deleteFromPrimitiveList/";
 const RETAIN = "$retainKeys";
 const DIRECTIVE = "$patch";
 
-/** A patch may name a list item several times, and each time the whole item is merged again. This limits the size of these items. */
+/**
+ * A patch may name a list item several times, and each time the whole item is merged again. This
+ * limits the size of these items.
+ */
 const MAX_REMERGED_CHARS = 512 * 1024;
 
 /** What one patch has cost so far. */
@@ -43,19 +46,32 @@ function mergeObject(type: StructType | undefined, live: Obj, patch: Obj, cost: 
   retainKeys(result, patch);
   for (const [key, value] of Object.entries(patch)) {
     if (key === RETAIN || key.startsWith(ORDER)) continue;
-    if (key.startsWith(DELETE_PRIMITIVES)) deletePrimitives(result, key.slice(DELETE_PRIMITIVES.length), value);
+    if (key.startsWith(DELETE_PRIMITIVES))
+      deletePrimitives(result, key.slice(DELETE_PRIMITIVES.length), value);
     else mergeMember(type, result, key, value, patch[ORDER + key], cost);
   }
   for (const key of Object.keys(patch)) {
     const name = key.startsWith(ORDER) ? key.slice(ORDER.length) : undefined;
     if (name !== undefined && patch[name] === undefined && Array.isArray(result[name])) {
-      result[name] = inOrder(result[name], orderOf(patch[key]), result[name], type?.fields.get(name)?.patchMergeKey);
+      result[name] = inOrder(
+        result[name],
+        orderOf(patch[key]),
+        result[name],
+        type?.fields.get(name)?.patchMergeKey,
+      );
     }
   }
   return result;
 }
 
-function mergeMember(type: StructType | undefined, result: Obj, key: string, value: unknown, order: unknown, cost: Cost): void {
+function mergeMember(
+  type: StructType | undefined,
+  result: Obj,
+  key: string,
+  value: unknown,
+  order: unknown,
+  cost: Cost,
+): void {
   if (value === null) {
     delete result[key];
     return;
@@ -65,30 +81,44 @@ function mergeMember(type: StructType | undefined, result: Obj, key: string, val
   if (isObject(value)) {
     if (field?.scalar === "raw" && isObject(live)) return mergeRaw(result, key, live, value);
     // What replaces a value isn't read as a patch: a null in it is a value, too.
-    if (isObject(live) && field?.patchStrategies.includes("replace")) return setMember(result, key, value);
-    const inner = field?.container === "one" && field.ref !== undefined ? findStruct(field.ref) : undefined;
+    if (isObject(live) && field?.patchStrategies.includes("replace"))
+      return setMember(result, key, value);
+    const inner =
+      field?.container === "one" && field.ref !== undefined ? findStruct(field.ref) : undefined;
     const merged = mergeObject(inner, isObject(live) ? live : {}, value, cost);
     if (value[DIRECTIVE] === "delete") delete result[key];
     else setMember(result, key, merged);
   } else if (Array.isArray(value) && Array.isArray(live)) {
-    result[key] = field?.patchStrategies.includes("merge") ? mergeList(field, live, value, order, cost) : value;
+    result[key] = field?.patchStrategies.includes("merge")
+      ? mergeList(field, live, value, order, cost)
+      : value;
   } else setMember(result, key, plainValue(value));
 }
 
-/** Merges a schemaless value. Nested objects and lists can't be merged, since they have no patch strategy. */
+/**
+ * Merges a schemaless value. Nested objects and lists can't be merged, since they have no patch
+ * strategy.
+ */
 function mergeRaw(result: Obj, key: string, live: Obj, patch: Obj): void {
   const inner = Object.keys(patch).find(
-    (name) => (isObject(patch[name]) && isObject(live[name])) || (Array.isArray(patch[name]) && Array.isArray(live[name])),
+    (name) =>
+      (isObject(patch[name]) && isObject(live[name])) ||
+      (Array.isArray(patch[name]) && Array.isArray(live[name])),
   );
   if (inner !== undefined)
-    throw errorWithoutReason(`unable to find api field in struct RawExtension for the json field ${JSON.stringify(inner)}`);
+    throw errorWithoutReason(
+      `unable to find api field in struct RawExtension for the json field ${JSON.stringify(inner)}`,
+    );
   result[key] = applyStrategicPatch(undefined, live, patch);
 }
 
 const unknownDirective = (directive: unknown, patch: Obj) =>
   errorWithoutReason(`unknown patch type: ${directive} in map: ${goFormat(patch)}`);
 
-/** Returns what a patch sets where the object has nothing to merge with: the value itself, without its directives and nulls. */
+/**
+ * Returns what a patch sets where the object has nothing to merge with: the value itself, without
+ * its directives and nulls.
+ */
 function plainValue(value: unknown): unknown {
   if (Array.isArray(value)) {
     return value.filter((item) => !isObject(item) || item[DIRECTIVE] === undefined).map(plainValue);
@@ -106,14 +136,25 @@ function asShown({ ref }: Field, item: unknown): unknown {
   return copy;
 }
 
-const goTypeOf = (value: unknown) => (Array.isArray(value) ? "list" : value === null ? "null" : typeof value);
+const goTypeOf = (value: unknown) =>
+  Array.isArray(value) ? "list" : value === null ? "null" : typeof value;
 
-function mergeList(field: Field, live: unknown[], patch: unknown[], order: unknown, cost: Cost): unknown[] {
+function mergeList(
+  field: Field,
+  live: unknown[],
+  patch: unknown[],
+  order: unknown,
+  cost: Cost,
+): unknown[] {
   if (new Set([...live, ...patch].map(goTypeOf)).size > 1)
-    throw errorWithoutReason(`list element types are not identical: ${goFormat([live.map((item) => asShown(field, item)), patch])}`);
+    throw errorWithoutReason(
+      `list element types are not identical: ${goFormat([live.map((item) => asShown(field, item)), patch])}`,
+    );
   const mergeKey = field.patchMergeKey;
   if (mergeKey === undefined || field.ref === undefined) {
-    const different = [...new Map([...live, ...patch].map((item) => [idOf(item, undefined), item])).values()];
+    const different = [
+      ...new Map([...live, ...patch].map((item) => [idOf(item, undefined), item])).values(),
+    ];
     return inOrder(different, checkedOrder(patch, order, undefined), live, undefined);
   }
   const items = patch as Obj[];
@@ -122,10 +163,13 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
   const type = findStruct(field.ref);
   for (const item of items) {
     if (item[mergeKey] === undefined) throw withoutKey(item, mergeKey);
-    if (item[DIRECTIVE] === "merge") throw errorWithoutReason("merging lists cannot yet be specified in the patch");
+    if (item[DIRECTIVE] === "merge")
+      throw errorWithoutReason("merging lists cannot yet be specified in the patch");
   }
   // Items are deleted first, wherever the patch names them.
-  const deleted = new Set(items.filter((item) => item[DIRECTIVE] === "delete").map((item) => idOf(item, mergeKey)));
+  const deleted = new Set(
+    items.filter((item) => item[DIRECTIVE] === "delete").map((item) => idOf(item, mergeKey)),
+  );
   const named = items.filter((item) => item[DIRECTIVE] !== "delete");
   const result = (live as Obj[]).filter((item) => !deleted.has(idOf(item, mergeKey)));
   const indexes = firstIndexes(result, mergeKey);
@@ -135,7 +179,8 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
     const at = indexes.get(id) ?? result.length;
     indexes.set(id, at);
     if (merged.has(at)) cost.remergedChars += JSON.stringify(result[at]).length;
-    if (cost.remergedChars > MAX_REMERGED_CHARS) throw tooLarge("the patch names the same list items too often");
+    if (cost.remergedChars > MAX_REMERGED_CHARS)
+      throw tooLarge("the patch names the same list items too often");
     merged.add(at);
     result[at] = mergeObject(type, result[at] ?? {}, item, cost);
   }
@@ -147,13 +192,19 @@ function mergeList(field: Field, live: unknown[], patch: unknown[], order: unkno
 const withoutKey = (item: Obj, mergeKey: string) =>
   errorWithoutReason(`map: ${goFormat(item)} does not contain declared merge key: ${mergeKey}`);
 
-/** Returns a list item's identity. A patch may set the merge key to null, which the merged item doesn't have. */
+/**
+ * Returns a list item's identity. A patch may set the merge key to null, which the merged item
+ * doesn't have.
+ */
 function idOf(item: unknown, mergeKey: string | undefined): string {
   const id = mergeKey !== undefined && isObject(item) ? (item[mergeKey] ?? null) : item;
   return typeof id === "string" ? `"${id}` : jsonText(id);
 }
 
-/** Maps each ID to its first index. A linear search per item would be quadratic with a malicious patch. */
+/**
+ * Maps each ID to its first index. A linear search per item would be quadratic with a malicious
+ * patch.
+ */
 function firstIndexes(list: readonly unknown[], mergeKey: string | undefined): Map<string, number> {
   const indexes = new Map<string, number>();
   for (let at = list.length - 1; at >= 0; at--) indexes.set(idOf(list[at], mergeKey), at);
@@ -161,7 +212,10 @@ function firstIndexes(list: readonly unknown[], mergeKey: string | undefined): M
 }
 
 /** Returns a function that finds the index of an item in the list, or -1. */
-function finderOf(list: readonly unknown[], mergeKey: string | undefined): (item: unknown) => number {
+function finderOf(
+  list: readonly unknown[],
+  mergeKey: string | undefined,
+): (item: unknown) => number {
   const indexes = firstIndexes(list, mergeKey);
   return (item) => indexes.get(idOf(item, mergeKey)) ?? -1;
 }
@@ -172,10 +226,14 @@ function orderOf(order: unknown): unknown[] {
 }
 
 /**
- * Returns the item order that the patch requests: $setElementOrder, which must list the patch's items in the same order, or else the order
- * of the patch itself.
+ * Returns the item order that the patch requests: $setElementOrder, which must list the patch's
+ * items in the same order, or else the order of the patch itself.
  */
-function checkedOrder(items: readonly unknown[], order: unknown, mergeKey: string | undefined): readonly unknown[] {
+function checkedOrder(
+  items: readonly unknown[],
+  order: unknown,
+  mergeKey: string | undefined,
+): readonly unknown[] {
   if (order === undefined) return items;
   const requested = orderOf(order);
   if (requested.length === 0) return requested;
@@ -186,11 +244,17 @@ function checkedOrder(items: readonly unknown[], order: unknown, mergeKey: strin
 }
 
 /**
- * Sorts the merged items. The items in the patch's order come in that order. Each item that only the server has stays before
- * the ordered item that followed it in the live list (upstream: mergeSortedSlice). With the live list [a, x, b] and the
- * patch's order [b, a], the result is [x, b, a].
+ * Sorts the merged items. The items in the patch's order come in that order. Each item that only
+ * the server has stays before the ordered item that followed it in the live list (upstream:
+ * mergeSortedSlice). With the live list [a, x, b] and the patch's order [b, a], the result is [x,
+ * b, a].
  */
-function inOrder(merged: readonly unknown[], order: readonly unknown[], live: readonly unknown[], mergeKey: string | undefined): unknown[] {
+function inOrder(
+  merged: readonly unknown[],
+  order: readonly unknown[],
+  live: readonly unknown[],
+  mergeKey: string | undefined,
+): unknown[] {
   const rank = finderOf(order, mergeKey);
   const ranked = merged.map((item) => ({ item, rank: rank(item) }));
   const ordered = ranked
@@ -209,19 +273,28 @@ function inOrder(merged: readonly unknown[], order: readonly unknown[], live: re
     const left = otherIndexes[nextOther];
     const right = orderedIndexes[nextOrdered];
     if (left === undefined || right === undefined) break;
-    result.push(left >= 0 && right >= 0 && left < right ? others[nextOther++] : ordered[nextOrdered++]);
+    result.push(
+      left >= 0 && right >= 0 && left < right ? others[nextOther++] : ordered[nextOrdered++],
+    );
   }
   return [...result, ...ordered.slice(nextOrdered), ...others.slice(nextOther)];
 }
 
-/** Removes all members that $retainKeys doesn't name. Fields with the patch strategy retainKeys use it. */
+/**
+ * Removes all members that $retainKeys doesn't name. Fields with the patch strategy retainKeys use
+ * it.
+ */
 function retainKeys(result: Obj, patch: Obj): void {
   const keep = patch[RETAIN];
   if (keep === undefined) return;
   const kept = new Set(Array.isArray(keep) ? keep : []);
-  // kubectl also sets the members that it drops to null, such as rollingUpdate when a Deployment changes to Recreate.
-  const setsOthers = Object.keys(patch).some((key) => !key.startsWith("$") && patch[key] !== null && !kept.has(key));
-  if (!Array.isArray(keep) || setsOthers) throw apiError("BadRequest", "invalid patch format of retainKeys");
+  // kubectl also sets the members that it drops to null, such as rollingUpdate when a Deployment
+  // changes to Recreate.
+  const setsOthers = Object.keys(patch).some(
+    (key) => !key.startsWith("$") && patch[key] !== null && !kept.has(key),
+  );
+  if (!Array.isArray(keep) || setsOthers)
+    throw apiError("BadRequest", "invalid patch format of retainKeys");
   for (const key of Object.keys(result)) if (!kept.has(key)) delete result[key];
 }
 

@@ -1,6 +1,7 @@
 /**
- * Decodes protobuf messages of the built-in types by their schema (generated.proto of kubernetes/api). Zero values are
- * written explicitly in these messages. They become unset if JSON would leave them out. Inlined structs are nested messages.
+ * Decodes protobuf messages of the built-in types by their schema (generated.proto of
+ * kubernetes/api). Zero values are written explicitly in these messages. They become unset if JSON
+ * would leave them out. Inlined structs are nested messages.
  */
 
 import { formatDurationNanos, rfc3339, rfc3339Micro, toBase64 } from "@flotilla/base";
@@ -17,7 +18,12 @@ const MAX_DEPTH = 200;
 const ZERO_TIME_SECONDS = -62135596800;
 
 /** @param budget limits the values of a request body */
-export function decodeMessage(type: StructType, bytes: Uint8Array, budget = new ValueBudget(Number.POSITIVE_INFINITY), depth = 0): Tree {
+export function decodeMessage(
+  type: StructType,
+  bytes: Uint8Array,
+  budget = new ValueBudget(Number.POSITIVE_INFINITY),
+  depth = 0,
+): Tree {
   if (depth > MAX_DEPTH) throw new DecodeError("proto: exceeded max depth");
   const byNumber = fieldsByNumber(type);
   const reader = new Reader(bytes);
@@ -35,19 +41,31 @@ const numberIndexes = new WeakMap<StructType, Map<number, Field>>();
 function fieldsByNumber(type: StructType): Map<number, Field> {
   let index = numberIndexes.get(type);
   if (!index) {
-    index = new Map(type.declaredFields.filter((field) => field.proto > 0 && !field.featureDisabled).map((field) => [field.proto, field]));
+    index = new Map(
+      type.declaredFields
+        .filter((field) => field.proto > 0 && !field.featureDisabled)
+        .map((field) => [field.proto, field]),
+    );
     numberIndexes.set(type, index);
   }
   return index;
 }
 
-function readField(tree: Tree, field: Field, reader: Reader, wire: number, budget: ValueBudget, depth: number): void {
+function readField(
+  tree: Tree,
+  field: Field,
+  reader: Reader,
+  wire: number,
+  budget: ValueBudget,
+  depth: number,
+): void {
   if (field.inline && field.ref !== undefined) {
     budget.charge(1);
     Object.assign(tree, decodeMessage(getStruct(field.ref), reader.bytes(), budget, depth + 1));
   } else if (field.container === "one") {
     const value = readElement(field, reader, wire, budget, depth);
-    if (value !== undefined && !(isZero(value) && field.omitEmpty && !field.pointer)) tree[field.json] = value;
+    if (value !== undefined && !(isZero(value) && field.omitEmpty && !field.pointer))
+      tree[field.json] = value;
   } else if (field.container === "list") {
     const list = (tree[field.json] ??= []) as unknown[];
     if (field.listMessage) for (const item of readItems(reader.bytes(), budget)) list.push(item);
@@ -61,9 +79,16 @@ function readField(tree: Tree, field: Field, reader: Reader, wire: number, budge
 }
 
 const isZero = (value: unknown): boolean => value === "" || value === 0 || value === false;
-const isVarint = (field: Field): boolean => field.scalar === "int32" || field.scalar === "int64" || field.scalar === "bool";
+const isVarint = (field: Field): boolean =>
+  field.scalar === "int32" || field.scalar === "int64" || field.scalar === "bool";
 
-function readPacked(list: unknown[], field: Field, bytes: Uint8Array, budget: ValueBudget, depth: number): void {
+function readPacked(
+  list: unknown[],
+  field: Field,
+  bytes: Uint8Array,
+  budget: ValueBudget,
+  depth: number,
+): void {
   const reader = new Reader(bytes);
   while (!reader.done) list.push(readElement(field, reader, 0, budget, depth));
 }
@@ -79,23 +104,40 @@ function readItems(bytes: Uint8Array, budget: ValueBudget): string[] {
   return items;
 }
 
-function readEntry(map: Tree, field: Field, bytes: Uint8Array, budget: ValueBudget, depth: number): void {
+function readEntry(
+  map: Tree,
+  field: Field,
+  bytes: Uint8Array,
+  budget: ValueBudget,
+  depth: number,
+): void {
   const reader = new Reader(bytes);
   let key = "";
   let value: unknown;
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) key = reader.text();
     else if (tag >>> 3 === 2)
-      value = field.container === "map-of-lists" ? readItems(reader.bytes(), budget) : readElement(field, reader, tag & 7, budget, depth);
+      value =
+        field.container === "map-of-lists"
+          ? readItems(reader.bytes(), budget)
+          : readElement(field, reader, tag & 7, budget, depth);
     else reader.skip(tag);
   }
   value ??= field.ref !== undefined ? {} : field.container === "map-of-lists" ? [] : "";
-  Object.defineProperty(map, key, { value, writable: true, enumerable: true, configurable: true }); // "__proto__" can be a key
+  // "__proto__" can be a key
+  Object.defineProperty(map, key, { value, writable: true, enumerable: true, configurable: true });
 }
 
-function readElement(field: Field, reader: Reader, wire: number, budget: ValueBudget, depth: number): unknown {
+function readElement(
+  field: Field,
+  reader: Reader,
+  wire: number,
+  budget: ValueBudget,
+  depth: number,
+): unknown {
   budget.charge(1);
-  if (field.ref !== undefined) return decodeMessage(getStruct(field.ref), reader.bytes(), budget, depth + 1);
+  if (field.ref !== undefined)
+    return decodeMessage(getStruct(field.ref), reader.bytes(), budget, depth + 1);
   switch (field.scalar) {
     case "string":
       return reader.text();

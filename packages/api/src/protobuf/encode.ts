@@ -1,9 +1,19 @@
-/** Encodes objects of the built-in types as protobuf messages, as decode.ts decodes them. Absent fields are not written. */
+/**
+ * Encodes objects of the built-in types as protobuf messages, as decode.ts decodes them. Absent
+ * fields are not written.
+ */
 
 import { fromBase64, parseDurationNanos } from "@flotilla/base";
 import { jsonText } from "../json-text.ts";
 import { type Field, getStruct, isSchemaUnion, type StructType } from "../schema/schema.ts";
-import { beginMessage, type Writer, writeBytes, writeDouble, writeInt, writeText } from "./fields.ts";
+import {
+  beginMessage,
+  type Writer,
+  writeBytes,
+  writeDouble,
+  writeInt,
+  writeText,
+} from "./fields.ts";
 import { writeSchemaUnion } from "./schema-union.ts";
 
 type Tree = Record<string, unknown>;
@@ -53,7 +63,8 @@ function writeItems(writer: Writer, number: number, items: readonly string[]): v
 }
 
 function writeElement(writer: Writer, number: number, field: Field, value: unknown): void {
-  if (field.ref !== undefined) return writeMessage(writer, number, getStruct(field.ref), value as Tree);
+  if (field.ref !== undefined)
+    return writeMessage(writer, number, getStruct(field.ref), value as Tree);
   switch (field.scalar) {
     case "string":
       return writeText(writer, number, value as string);

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the envelope around every protobuf body: the bytes "k8s\0", then runtime.Unknown {typeMeta = 1 {apiVersion
- * = 1, kind = 2}, raw = 2}.
+ * Reads and writes the envelope around every protobuf body: the bytes "k8s\0", then runtime.Unknown
+ * {typeMeta = 1 {apiVersion = 1, kind = 2}, raw = 2}.
  */
 
 import { split } from "@flotilla/base";
@@ -23,7 +23,9 @@ export interface Envelope {
 
 export function decodeEnvelope(type: StructType, body: Uint8Array, budget?: ValueBudget): Envelope {
   if (!MAGIC.every((byte, index) => body[index] === byte)) {
-    throw new DecodeError("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]");
+    throw new DecodeError(
+      "provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]",
+    );
   }
   const reader = new Reader(body.subarray(MAGIC.length));
   const envelope: Envelope = { apiVersion: "", kind: "", tree: {} };
@@ -47,7 +49,10 @@ function readTypeMeta(envelope: Envelope, bytes: Uint8Array): void {
 }
 
 /** Encodes an object of this schema type, together with its envelope. */
-export function encodeProtobuf(schema: string, obj: { apiVersion?: string; kind?: string }): Uint8Array {
+export function encodeProtobuf(
+  schema: string,
+  obj: { apiVersion?: string; kind?: string },
+): Uint8Array {
   const writer = newWriter();
   writer.raw(MAGIC);
   const meta = beginMessage(writer, 1);
@@ -63,22 +68,30 @@ export function encodeProtobuf(schema: string, obj: { apiVersion?: string; kind?
 }
 
 /**
- * Returns the name of an object's schema by its apiVersion and kind. Besides the kinds of the registry, this can be a Status
- * or a Scale, for example. Returns undefined for custom resources and for documents, which have no schema.
+ * Returns the name of an object's schema by its apiVersion and kind. Besides the kinds of the
+ * registry, this can be a Status or a Scale, for example. Returns undefined for custom resources
+ * and for documents, which have no schema.
  */
 export function getProtobufSchema(obj: { apiVersion?: string; kind?: string }): string | undefined {
-  const [group, version] = obj.apiVersion?.includes("/") ? split(obj.apiVersion, "/") : ["", obj.apiVersion ?? ""];
+  const [group, version] = obj.apiVersion?.includes("/")
+    ? split(obj.apiVersion, "/")
+    : ["", obj.apiVersion ?? ""];
   if (group === "meta.k8s.io") return found(`meta/v1.${obj.kind}`);
-  if (group === "") return found(`core/${version}.${obj.kind}`) ?? found(`meta/${version}.${obj.kind}`);
-  // The name of a package is the first label of the group: rbac.authorization.k8s.io is called rbac.
-  return group.endsWith(".k8s.io") || !group.includes(".") ? found(`${group.split(".")[0]}/${version}.${obj.kind}`) : undefined;
+  if (group === "")
+    return found(`core/${version}.${obj.kind}`) ?? found(`meta/${version}.${obj.kind}`);
+  // The name of a package is the first label of the group: rbac.authorization.k8s.io is called
+  // rbac.
+  return group.endsWith(".k8s.io") || !group.includes(".")
+    ? found(`${group.split(".")[0]}/${version}.${obj.kind}`)
+    : undefined;
 }
 
 const found = (schema: string): string | undefined => (findStruct(schema) ? schema : undefined);
 
 /**
- * Returns one event of a protobuf watch: its length in four bytes (big-endian), then a meta/v1 WatchEvent {type = 1, object =
- * 2 {raw = 1}}. The event has no envelope, but the object in it has one.
+ * Returns one event of a protobuf watch: its length in four bytes (big-endian), then a meta/v1
+ * WatchEvent {type = 1, object = 2 {raw = 1}}. The event has no envelope, but the object in it has
+ * one.
  */
 export function watchFrame(type: string, object: Uint8Array): Uint8Array {
   const writer = newWriter();
@@ -92,8 +105,12 @@ export function watchFrame(type: string, object: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** Decodes what `marshal` has written. @param schema of the type T */
-export const unmarshal = <T extends object>(schema: string, bytes: Uint8Array): T => decodeMessage(getStruct(schema), bytes) as T;
+/**
+ * Decodes what `marshal` has written.
+ * @param schema of the type T
+ */
+export const unmarshal = <T extends object>(schema: string, bytes: Uint8Array): T =>
+  decodeMessage(getStruct(schema), bytes) as T;
 
 /** Encodes an object of this schema type without an envelope, as Go's method Marshal does. */
 export function marshal(schema: string, obj: object): Uint8Array {

@@ -19,5 +19,9 @@ export const writeText = (writer: Writer, number: number, value: string): void =
   void writer.varint(number * 8 + LENGTH_DELIMITED).string(value);
 export const writeBytes = (writer: Writer, number: number, value: Uint8Array): void =>
   void writer.varint(number * 8 + LENGTH_DELIMITED).sized(value);
-/** Begins a message inside a message, and returns a position. `writer.end` needs this position to end the message. */
-export const beginMessage = (writer: Writer, number: number): number => writer.begin(number * 8 + LENGTH_DELIMITED);
+/**
+ * Begins a message inside a message, and returns a position. `writer.end` needs this position to
+ * end the message.
+ */
+export const beginMessage = (writer: Writer, number: number): number =>
+  writer.begin(number * 8 + LENGTH_DELIMITED);

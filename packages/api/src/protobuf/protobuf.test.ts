@@ -17,15 +17,26 @@ const SCHEMAS: [apiVersion: string, kind: string, schema: string | undefined][] 
   ["apps.example.com/v1", "Deployment", undefined],
 ];
 for (const [apiVersion, kind, schema] of SCHEMAS) {
-  test(`protobuf form of ${apiVersion} ${kind}`, () => assert.equal(getProtobufSchema({ apiVersion, kind }), schema));
+  test(`protobuf form of ${apiVersion} ${kind}`, () =>
+    assert.equal(getProtobufSchema({ apiVersion, kind }), schema));
 }
 
 test("the bytes of a small object, field by field", () => {
-  const bytes = encodeProtobuf("core/v1.ConfigMap", { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } } as object);
+  const bytes = encodeProtobuf("core/v1.ConfigMap", {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    data: { a: "b" },
+  } as object);
   //            k8s\0    typeMeta{v1, ConfigMap}           raw{data{a: b}}     contentEncoding, contentType
-  assert.equal(hex(bytes), "6b387300" + "0a0f0a0276311209436f6e6669674d6170" + "120812060a0161120162" + "1a002200");
+  assert.equal(
+    hex(bytes),
+    "6b387300" + "0a0f0a0276311209436f6e6669674d6170" + "120812060a0161120162" + "1a002200",
+  );
 });
 
 test("a watch frame has a length prefix and wraps the object twice", () => {
-  assert.equal(hex(watchFrame("ADDED", Uint8Array.of(1, 2))), "0000000d" + "0a054144444544" + "1204" + "0a020102");
+  assert.equal(
+    hex(watchFrame("ADDED", Uint8Array.of(1, 2))),
+    "0000000d" + "0a054144444544" + "1204" + "0a020102",
+  );
 });

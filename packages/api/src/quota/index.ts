@@ -8,6 +8,10 @@ export {
   refundQuota,
   usageDelta,
 } from "./charge.ts";
-export { DEVICE_CLASS_PREFIX, type DeviceObjects, EXTENDED_RESOURCE_CLAIM } from "./device-usage.ts";
+export {
+  DEVICE_CLASS_PREFIX,
+  type DeviceObjects,
+  EXTENDED_RESOURCE_CLAIM,
+} from "./device-usage.ts";
 export { inQuotaScopes, isTerminating, listAttributesClasses } from "./scopes.ts";
 export { countName, type QuotaTarget, quotaUsage, sumUsage, usesQuotaResource } from "./usage.ts";

@@ -3,17 +3,35 @@ import { test } from "node:test";
 import fc from "fast-check";
 import type { Pod, ResourceQuota } from "../kinds/core/types.ts";
 import type { KubeObject } from "../types.ts";
-import { chargeQuota, missingRequirements, quotaResources, refundQuota, usageDelta } from "./charge.ts";
+import {
+  chargeQuota,
+  missingRequirements,
+  quotaResources,
+  refundQuota,
+  usageDelta,
+} from "./charge.ts";
 import type { DeviceObjects } from "./device-usage.ts";
 import { quotaUsage } from "./usage.ts";
 
-const NO_DEVICES: DeviceObjects = { deviceClass: () => undefined, pod: () => undefined, claims: () => [] };
+const NO_DEVICES: DeviceObjects = {
+  deviceClass: () => undefined,
+  pod: () => undefined,
+  claims: () => [],
+};
 const PODS = { group: "", resource: "pods" };
 const SERVICES = { group: "", resource: "services" };
 
-function uses(what: string, target: { group: string; resource: string }, body: object, expected: Record<string, string>): void {
+function uses(
+  what: string,
+  target: { group: string; resource: string },
+  body: object,
+  expected: Record<string, string>,
+): void {
   test(`${what} uses ${JSON.stringify(expected)}`, () => {
-    assert.deepEqual(quotaUsage(target, { metadata: {}, ...body } as KubeObject, 0, NO_DEVICES), expected);
+    assert.deepEqual(
+      quotaUsage(target, { metadata: {}, ...body } as KubeObject, 0, NO_DEVICES),
+      expected,
+    );
   });
 }
 
@@ -31,7 +49,10 @@ uses(
   {
     spec: {
       devices: {
-        requests: [{ exactly: gpus(2) }, { firstAvailable: [gpus(1), gpus(4), { deviceClassName: "nic", allocationMode: "All" }] }],
+        requests: [
+          { exactly: gpus(2) },
+          { firstAvailable: [gpus(1), gpus(4), { deviceClassName: "nic", allocationMode: "All" }] },
+        ],
       },
     },
   },
@@ -43,7 +64,12 @@ uses(
     "requests.deviceclass.resource.kubernetes.io/nic": "32",
   },
 );
-uses("a deployment", { group: "apps", resource: "deployments" }, {}, { "count/deployments.apps": "1" });
+uses(
+  "a deployment",
+  { group: "apps", resource: "deployments" },
+  {},
+  { "count/deployments.apps": "1" },
+);
 uses("a secret", { group: "", resource: "secrets" }, {}, { "count/secrets": "1", secrets: "1" });
 uses(
   "a pod",
@@ -58,12 +84,22 @@ uses(
     "limits.memory": "1Gi",
   },
 );
-uses("a terminal pod", PODS, { spec: containers([{ cpu: "1" }]), status: { phase: "Failed" } }, { "count/pods": "1" });
+uses(
+  "a terminal pod",
+  PODS,
+  { spec: containers([{ cpu: "1" }]), status: { phase: "Failed" } },
+  { "count/pods": "1" },
+);
 uses(
   "a load balancer",
   SERVICES,
   { spec: { type: "LoadBalancer", ports: [{ port: 1 }, { port: 2 }] } },
-  { "count/services": "1", services: "1", "services.nodeports": "2", "services.loadbalancers": "1" },
+  {
+    "count/services": "1",
+    services: "1",
+    "services.nodeports": "2",
+    "services.loadbalancers": "1",
+  },
 );
 uses(
   "a PVC",
@@ -81,12 +117,20 @@ uses(
 function inScope(expected: boolean, scope: object, spec: object): void {
   test(`${JSON.stringify(scope)} ${expected ? "matches" : "does not match"} ${JSON.stringify(spec)}`, () => {
     const quota = { metadata: {}, spec: scope, status: { hard: { pods: "1" } } } as ResourceQuota;
-    assert.equal(quotaResources(quota, PODS, { metadata: {}, spec: { containers: [], ...spec } } as never) !== undefined, expected);
+    assert.equal(
+      quotaResources(quota, PODS, { metadata: {}, spec: { containers: [], ...spec } } as never) !==
+        undefined,
+      expected,
+    );
   });
 }
 
 const byClass = (operator: string, ...values: string[]) => ({
-  scopeSelector: { matchExpressions: [{ scopeName: "PriorityClass", operator, ...(values.length > 0 ? { values } : {}) }] },
+  scopeSelector: {
+    matchExpressions: [
+      { scopeName: "PriorityClass", operator, ...(values.length > 0 ? { values } : {}) },
+    ],
+  },
 });
 inScope(true, {}, {});
 inScope(true, { scopes: ["Terminating"] }, { activeDeadlineSeconds: 5 });
@@ -99,19 +143,38 @@ inScope(false, byClass("Exists"), {});
 
 test("a claim is in the scope of its requested and current classes", () => {
   const claims = { group: "", resource: "persistentvolumeclaims" };
-  const claim = { metadata: {}, spec: { volumeAttributesClassName: "gold" }, status: { currentVolumeAttributesClassName: "silver" } };
+  const claim = {
+    metadata: {},
+    spec: { volumeAttributesClassName: "gold" },
+    status: { currentVolumeAttributesClassName: "silver" },
+  };
   const matches = (operator: string, values: string[], object: object = claim) => {
     const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator, values }];
-    const quota = { metadata: {}, spec: { scopeSelector: { matchExpressions } }, status: { hard: { "requests.storage": "1" } } };
-    return quotaResources(quota as unknown as ResourceQuota, claims, object as KubeObject) !== undefined;
+    const quota = {
+      metadata: {},
+      spec: { scopeSelector: { matchExpressions } },
+      status: { hard: { "requests.storage": "1" } },
+    };
+    return (
+      quotaResources(quota as unknown as ResourceQuota, claims, object as KubeObject) !== undefined
+    );
   };
   assert.deepEqual(
-    [matches("In", ["gold"]), matches("In", ["silver"]), matches("In", ["bronze"]), matches("Exists", [])],
+    [
+      matches("In", ["gold"]),
+      matches("In", ["silver"]),
+      matches("In", ["bronze"]),
+      matches("Exists", []),
+    ],
     [true, true, false, true],
   );
   const plain = { metadata: {}, spec: {} };
   assert.deepEqual(
-    [matches("In", ["gold"], plain), matches("Exists", [], plain), matches("DoesNotExist", [], plain)],
+    [
+      matches("In", ["gold"], plain),
+      matches("Exists", [], plain),
+      matches("DoesNotExist", [], plain),
+    ],
     [false, false, true],
   );
 });
@@ -119,20 +182,33 @@ test("a claim is in the scope of its requested and current classes", () => {
 test("every container needs a request or limit for each resource that a quota counts", () => {
   const pod = { metadata: {}, spec: containers([{ cpu: "1" }, {}], [{}, { cpu: "1" }]) } as Pod;
   const names = ["limits.cpu", "pods", "requests.cpu"];
-  assert.equal(missingRequirements(names, PODS, pod as never), "must specify limits.cpu for: c0; requests.cpu for: c1");
+  assert.equal(
+    missingRequirements(names, PODS, pod as never),
+    "must specify limits.cpu for: c0; requests.cpu for: c1",
+  );
   const podLevel = { ...pod, spec: { ...pod.spec, resources: { limits: { cpu: "2" } } } };
   assert.equal(missingRequirements(names, PODS, podLevel as never), undefined);
 });
 
 test("a quota error names only the resources that exceed the quota", () => {
-  assert.deepEqual(chargeQuota("q", { pods: "2", secrets: "9" }, { pods: "2", secrets: "1" }, { pods: "1", secrets: "1" }), {
-    ok: false,
-    message: "exceeded quota: q, requested: pods=1, used: pods=2, limited: pods=2",
-  });
+  assert.deepEqual(
+    chargeQuota(
+      "q",
+      { pods: "2", secrets: "9" },
+      { pods: "2", secrets: "1" },
+      { pods: "1", secrets: "1" },
+    ),
+    {
+      ok: false,
+      message: "exceeded quota: q, requested: pods=1, used: pods=2, limited: pods=2",
+    },
+  );
 });
 
 test("an update is charged only for what it adds", () => {
-  assert.deepEqual(usageDelta({ a: "3", b: "1", c: "1Gi" }, { a: "1", b: "1", c: "2Gi" }), { a: "2" });
+  assert.deepEqual(usageDelta({ a: "3", b: "1", c: "1Gi" }, { a: "1", b: "1", c: "2Gi" }), {
+    a: "2",
+  });
 });
 
 test("usage never exceeds the hard limit, and a refund restores the old usage", () => {
@@ -170,18 +246,34 @@ test("devices requested as an extended resource are counted once, and a forged s
     spec: { devices: { requests: [{ name: "r", exactly: gpus(2) }] } },
   });
   const claims = [claimOf("a"), claimOf("b")];
-  const devices = { deviceClass: () => ({ metadata: {}, spec: { extendedResourceName: GPU } }), pod: () => pod, claims: () => claims };
+  const devices = {
+    deviceClass: () => ({ metadata: {}, spec: { extendedResourceName: GPU } }),
+    pod: () => pod,
+    claims: () => claims,
+  };
   const used = claims.map(
-    (claim) => quotaUsage({ group: "resource.k8s.io", resource: "resourceclaims" }, claim, 0, devices)[`requests.${GPU}`],
+    (claim) =>
+      quotaUsage({ group: "resource.k8s.io", resource: "resourceclaims" }, claim, 0, devices)[
+        `requests.${GPU}`
+      ],
   );
-  assert.deepEqual([quotaUsage(PODS, pod, 0, devices)[`requests.${GPU}`], ...used], ["2", undefined, "2"]);
+  assert.deepEqual(
+    [quotaUsage(PODS, pod, 0, devices)[`requests.${GPU}`], ...used],
+    ["2", undefined, "2"],
+  );
 });
 
 test("a pod that is being resized uses the maximum of its desired, allocated and actual resources", () => {
-  const cpu = (request: string, limit: string) => ({ requests: { cpu: request }, limits: { cpu: limit } });
+  const cpu = (request: string, limit: string) => ({
+    requests: { cpu: request },
+    limits: { cpu: limit },
+  });
   const statuses = [{ name: "c", allocatedResources: { cpu: "3" }, resources: cpu("2", "4") }];
   const main = (resources: object) => ({ containers: [{ name: "c", resources }] });
-  const init = (more: object) => ({ containers: [], initContainers: [{ name: "c", resources: cpu("1", "1"), ...more }] });
+  const init = (more: object) => ({
+    containers: [],
+    initContainers: [{ name: "c", resources: cpu("1", "1"), ...more }],
+  });
   const used = (spec: object, status: object) => {
     const usage = quotaUsage(PODS, { metadata: {}, spec, status }, 0, NO_DEVICES);
     return [usage["requests.cpu"], usage["limits.cpu"]];
@@ -189,9 +281,21 @@ test("a pod that is being resized uses the maximum of its desired, allocated and
   assert.deepEqual(used(main(cpu("1", "1")), { containerStatuses: statuses }), ["3", "4"]);
   assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: statuses }), ["5", "6"]);
   const conditions = [{ type: "PodResizePending", status: "True", reason: "Infeasible" }];
-  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: statuses, conditions }), ["3", "4"]);
-  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: [{ name: "c" }], conditions }), ["5", "6"]);
-  assert.deepEqual(used(init({ restartPolicy: "Always" }), { initContainerStatuses: statuses }), ["3", "4"]);
+  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: statuses, conditions }), [
+    "3",
+    "4",
+  ]);
+  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: [{ name: "c" }], conditions }), [
+    "5",
+    "6",
+  ]);
+  assert.deepEqual(used(init({ restartPolicy: "Always" }), { initContainerStatuses: statuses }), [
+    "3",
+    "4",
+  ]);
   assert.deepEqual(used(init({}), { initContainerStatuses: statuses }), ["1", "1"]);
-  assert.deepEqual(used({ ...main({}), resources: cpu("1", "1") }, { resources: cpu("2", "4") }), ["1", "1"]);
+  assert.deepEqual(used({ ...main({}), resources: cpu("1", "1") }, { resources: cpu("2", "4") }), [
+    "1",
+    "1",
+  ]);
 });

@@ -10,7 +10,10 @@ interface ScopeRequirement {
   values?: string[];
 }
 
-/** Returns the requirements of spec.scopes and spec.scopeSelector. A scope in spec.scopes means that it must exist. */
+/**
+ * Returns the requirements of spec.scopes and spec.scopeSelector. A scope in spec.scopes means that
+ * it must exist.
+ */
 export function scopeRequirements({ spec }: ResourceQuota): ScopeRequirement[] {
   return [
     ...(spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: "Exists" })),
@@ -18,12 +21,19 @@ export function scopeRequirements({ spec }: ResourceQuota): ScopeRequirement[] {
   ];
 }
 
-/** Returns whether the object is in all scopes of the quota. Only pods and claims can be in a scope. */
-export function inQuotaScopes(quota: ResourceQuota, target: QuotaTarget, object: KubeObject): boolean {
+/**
+ * Returns whether the object is in all scopes of the quota. Only pods and claims can be in a scope.
+ */
+export function inQuotaScopes(
+  quota: ResourceQuota,
+  target: QuotaTarget,
+  object: KubeObject,
+): boolean {
   const requirements = scopeRequirements(quota);
   if (requirements.length === 0) return true;
   if (target.group !== "") return false;
-  if (target.resource === "persistentvolumeclaims") return requirements.every((one) => claimInScope(one, object as PersistentVolumeClaim));
+  if (target.resource === "persistentvolumeclaims")
+    return requirements.every((one) => claimInScope(one, object as PersistentVolumeClaim));
   return target.resource === "pods" && requirements.every((one) => podInScope(one, object as Pod));
 }
 
@@ -52,7 +62,10 @@ function podInScope({ scopeName, operator, values = [] }: ScopeRequirement, pod:
 }
 
 /** While a claim's volume moves from one class to another, the claim counts for both. */
-function claimInScope({ scopeName, operator, values = [] }: ScopeRequirement, claim: PersistentVolumeClaim): boolean {
+function claimInScope(
+  { scopeName, operator, values = [] }: ScopeRequirement,
+  claim: PersistentVolumeClaim,
+): boolean {
   if (scopeName !== "VolumeAttributesClass") return false;
   const names = listAttributesClasses(claim);
   return (names.length > 0 ? names : [""]).some((name) => classMatches(operator, values, name));
@@ -65,12 +78,23 @@ export function listAttributesClasses({ spec, status }: PersistentVolumeClaim): 
   return [...new Set(named.flatMap((name) => name || []))];
 }
 
-const OPERATORS: Record<string, SelectorOperator> = { In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!" };
+const OPERATORS: Record<string, SelectorOperator> = {
+  In: "in",
+  NotIn: "notin",
+  Exists: "exists",
+  DoesNotExist: "!",
+};
 
 /** Compares a class with the values of a scope. An empty name means that there is no class. */
 function classMatches(operator: string, values: string[], name: string): boolean {
   const known = OPERATORS[operator];
-  return known !== undefined && matchesRequirement({ key: "class", operator: known, values }, name === "" ? {} : { class: name });
+  return (
+    known !== undefined &&
+    matchesRequirement(
+      { key: "class", operator: known, values },
+      name === "" ? {} : { class: name },
+    )
+  );
 }
 
 interface AffinityTerms {
@@ -84,10 +108,17 @@ interface AffinityTerm {
 }
 
 function crossesNamespaces(affinity: unknown): boolean {
-  const { podAffinity, podAntiAffinity } = (affinity ?? {}) as { podAffinity?: AffinityTerms; podAntiAffinity?: AffinityTerms };
+  const { podAffinity, podAntiAffinity } = (affinity ?? {}) as {
+    podAffinity?: AffinityTerms;
+    podAntiAffinity?: AffinityTerms;
+  };
   return [podAffinity, podAntiAffinity].some((terms) => {
-    const preferred = (terms?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm);
+    const preferred = (terms?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
+      ({ podAffinityTerm }) => podAffinityTerm,
+    );
     const all = [...(terms?.requiredDuringSchedulingIgnoredDuringExecution ?? []), ...preferred];
-    return all.some((term) => (term.namespaces?.length ?? 0) > 0 || term.namespaceSelector !== undefined);
+    return all.some(
+      (term) => (term.namespaces?.length ?? 0) > 0 || term.namespaceSelector !== undefined,
+    );
   });
 }

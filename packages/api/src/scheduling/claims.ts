@@ -6,12 +6,18 @@ interface ClaimName {
   ephemeral: boolean;
 }
 
-/** Returns the names of the claims that a pod uses. Claims of ephemeral volumes are created by a controller. */
+/**
+ * Returns the names of the claims that a pod uses. Claims of ephemeral volumes are created by a
+ * controller.
+ */
 export function listClaimNames(pod: Pod): ClaimName[] {
-  return (pod.spec?.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }): ClaimName[] => {
-    if (persistentVolumeClaim) return [{ name: persistentVolumeClaim.claimName, ephemeral: false }];
-    return ephemeral ? [{ name: `${pod.metadata.name}-${name}`, ephemeral: true }] : [];
-  });
+  return (pod.spec?.volumes ?? []).flatMap(
+    ({ name, persistentVolumeClaim, ephemeral }): ClaimName[] => {
+      if (persistentVolumeClaim)
+        return [{ name: persistentVolumeClaim.claimName, ephemeral: false }];
+      return ephemeral ? [{ name: `${pod.metadata.name}-${name}`, ephemeral: true }] : [];
+    },
+  );
 }
 
 export interface PodClaims {
@@ -35,12 +41,18 @@ export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string
       return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec?.volumeName ?? ""}"`;
     }
     if (claim.metadata.deletionTimestamp) return `persistentvolumeclaim "${name}" is being deleted`;
-    if (ephemeral && !(claim.metadata.ownerReferences ?? []).some(({ uid, controller }) => controller && uid === pod.metadata.uid)) {
+    if (
+      ephemeral &&
+      !(claim.metadata.ownerReferences ?? []).some(
+        ({ uid, controller }) => controller && uid === pod.metadata.uid,
+      )
+    ) {
       const { namespace } = pod.metadata;
       return `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`;
     }
     if (isBound(claim)) claims.bound.push(claim);
-    else if (!claim.spec?.volumeName && waitsForFirstConsumer(claim, catalog)) claims.waiting.push(claim);
+    else if (!claim.spec?.volumeName && waitsForFirstConsumer(claim, catalog))
+      claims.waiting.push(claim);
     else immediate = true;
   }
   return immediate ? "pod has unbound immediate PersistentVolumeClaims" : claims;
@@ -48,5 +60,7 @@ export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string
 
 function waitsForFirstConsumer(claim: PersistentVolumeClaim, catalog: VolumeCatalog): boolean {
   const name = getStorageClass(claim);
-  return name !== undefined && catalog.storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer";
+  return (
+    name !== undefined && catalog.storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer"
+  );
 }

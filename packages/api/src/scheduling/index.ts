@@ -1,4 +1,5 @@
-// The scheduler's plugin interface, and the plugins that the cluster autoscaler runs too. They only read API objects.
+// The scheduler's plugin interface, and the plugins that the cluster autoscaler runs too. They only
+// read API objects.
 export * from "./claims.ts";
 export * from "./node-info.ts";
 export * from "./plugin.ts";

@@ -15,18 +15,26 @@ const disk = (shareable: boolean | undefined, ...names: unknown[]): InlineDisk =
 
 /** Returns the pod's disks of the kinds that only one pod of a node may write to. */
 export function listInlineDisks(pod: Pod): InlineDisk[] {
-  return (pod.spec.volumes ?? []).flatMap(({ gcePersistentDisk: gce, awsElasticBlockStore: ebs, iscsi, rbd }) => {
-    if (gce) return disk(gce.readOnly, "gce", gce.pdName);
-    // EBS volumes can't be shared, even read-only.
-    if (ebs) return disk(false, "ebs", ebs.volumeID);
-    if (iscsi) return disk(iscsi.readOnly, "iscsi", iscsi.iqn);
-    // One common monitor shows that two volumes are in the same Ceph cluster, so the image is listed once for each.
-    if (rbd) return rbd.monitors.map((monitor) => disk(rbd.readOnly, "rbd", monitor, rbd.pool, rbd.image));
-    return [];
-  });
+  return (pod.spec.volumes ?? []).flatMap(
+    ({ gcePersistentDisk: gce, awsElasticBlockStore: ebs, iscsi, rbd }) => {
+      if (gce) return disk(gce.readOnly, "gce", gce.pdName);
+      // EBS volumes can't be shared, even read-only.
+      if (ebs) return disk(false, "ebs", ebs.volumeID);
+      if (iscsi) return disk(iscsi.readOnly, "iscsi", iscsi.iqn);
+      // One common monitor shows that two volumes are in the same Ceph cluster, so the image is
+      // listed once for each.
+      if (rbd)
+        return rbd.monitors.map((monitor) =>
+          disk(rbd.readOnly, "rbd", monitor, rbd.pool, rbd.image),
+        );
+      return [];
+    },
+  );
 }
 
 /** Whether another pod uses one of the disks in a way that rules out sharing it. */
 export function conflictsWith(disks: readonly InlineDisk[], other: Pod): boolean {
-  return listInlineDisks(other).some((used) => disks.some(({ id, shareable }) => id === used.id && !(shareable && used.shareable)));
+  return listInlineDisks(other).some((used) =>
+    disks.some(({ id, shareable }) => id === used.id && !(shareable && used.shareable)),
+  );
 }

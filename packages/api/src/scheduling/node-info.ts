@@ -43,8 +43,8 @@ export class NodeInfo {
   private allocatableAmounts!: Amounts;
   private readonly requestedAmounts: Amounts = new Map();
   /**
-   * The amounts that every cycle reads. They are in one array because the time to evaluate a node is mostly that of its cache misses, and
-   * each lookup in a Map adds several.
+   * The amounts that every cycle reads. They are in one array because the time to evaluate a node
+   * is mostly that of its cache misses, and each lookup in a Map adds several.
    */
   private readonly totals = [0, 0, 0, 0, 0, 0, 0];
 
@@ -63,7 +63,11 @@ export class NodeInfo {
     this.totals[ALLOCATABLE + 1] = this.allocatableAmounts.get("memory") ?? 0;
     this.totals[FREE_PODS] = this.allocatable("pods") - this.pods.size;
     const images = node.status?.images ?? [];
-    this.images = new Map(images.flatMap(({ names = [], sizeBytes = 0 }) => names.map((name) => [name, Number(sizeBytes)])));
+    this.images = new Map(
+      images.flatMap(({ names = [], sizeBytes = 0 }) =>
+        names.map((name) => [name, Number(sizeBytes)]),
+      ),
+    );
   }
 
   /** Returns 0 for a resource that the node doesn't have. */
@@ -75,7 +79,10 @@ export class NodeInfo {
     return this.total(REQUESTED, resource) ?? this.requestedAmounts.get(resource) ?? 0;
   }
 
-  /** Like `requested`, but with the assumed minimum of CPU and memory for containers that request none. */
+  /**
+   * Like `requested`, but with the assumed minimum of CPU and memory for containers that request
+   * none.
+   */
   estimated(resource: string): number {
     return this.total(ESTIMATED, resource) ?? this.requested(resource);
   }
@@ -100,7 +107,10 @@ export class NodeInfo {
     this.count(placed, -1);
   }
 
-  /** Returns a copy without some pods. Preemption uses it to find out what their removal would change. */
+  /**
+   * Returns a copy without some pods. Preemption uses it to find out what their removal would
+   * change.
+   */
   without(keys: Iterable<string>): NodeInfo {
     const copy = new NodeInfo(this.node);
     const removed = new Set(keys);
@@ -135,8 +145,15 @@ export function podKey(pod: Pod): string {
 }
 
 export function listHostPorts(pod: Pod): HostPort[] {
-  const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always")];
+  const containers = [
+    ...pod.spec.containers,
+    ...(pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always"),
+  ];
   return containers.flatMap((c) =>
-    (c.ports ?? []).flatMap((p) => (p.hostPort ? [{ ip: p.hostIP || "0.0.0.0", protocol: p.protocol ?? "TCP", port: p.hostPort }] : [])),
+    (c.ports ?? []).flatMap((p) =>
+      p.hostPort
+        ? [{ ip: p.hostIP || "0.0.0.0", protocol: p.protocol ?? "TCP", port: p.hostPort }]
+        : [],
+    ),
   );
 }

@@ -1,5 +1,12 @@
 import type { JsonSchema } from "../custom/structural.ts";
-import type { Namespace, Pod, ReplicaSet, ReplicationController, Service, StatefulSet } from "../index.ts";
+import type {
+  Namespace,
+  Pod,
+  ReplicaSet,
+  ReplicationController,
+  Service,
+  StatefulSet,
+} from "../index.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { Reservation } from "./reservation.ts";
 import type { PodAmounts } from "./resources.ts";
@@ -45,8 +52,9 @@ export interface Rejection {
 }
 
 /**
- * Thrown by a filter if the pod's request itself is invalid, such as a broken expression. The pod then isn't scheduled on any node, even a
- * feasible one, because that would hide the error. It is retried later.
+ * Thrown by a filter if the pod's request itself is invalid, such as a broken expression. The pod
+ * then isn't scheduled on any node, even a feasible one, because that would hide the error. It is
+ * retried later.
  */
 export class FilterError extends Error {}
 
@@ -54,41 +62,61 @@ export class FilterError extends Error {}
 export interface Instance {
   /** Set if the pod cannot run on any node, with the reason. */
   preFilterRejection?: string;
-  /** Set if the pod can only run on nodes with these names. The others are rejected before any filter sees them. */
+  /**
+   * Set if the pod can only run on nodes with these names. The others are rejected before any
+   * filter sees them.
+   */
   nodeNames?: ReadonlySet<string> | undefined;
   /** @throws FilterError */
   filter?(node: NodeInfo): Rejection | undefined;
   /**
-   * Called when no node is feasible, before preemption. It may release something that blocks the pod, and then resolves to a message for
-   * users. Returns undefined if there is nothing to do.
+   * Called when no node is feasible, before preemption. It may release something that blocks the
+   * pod, and then resolves to a message for users. Returns undefined if there is nothing to do.
    */
   postFilter?(): Promise<string> | undefined;
-  /** Called once before `score` with all nodes that will be scored. It isn't called if at most one node fits. */
+  /**
+   * Called once before `score` with all nodes that will be scored. It isn't called if at most one
+   * node fits.
+   */
   beforeScores?(feasible: readonly NodeInfo[]): void;
-  /** Returns any finite number. If that is not in the range 0 to 100, `normalize` must convert the scores of all nodes to it. */
+  /**
+   * Returns any finite number. If that is not in the range 0 to 100, `normalize` must convert the
+   * scores of all nodes to it.
+   */
   score?(node: NodeInfo): number;
   /** Returns the final scores. Both arguments and the result are in the same order. */
   normalize?(scores: readonly number[], nodes: readonly NodeInfo[]): readonly number[];
-  /** Called when the node has been chosen. Reserves what the pod needs there, so that the next decision takes it into account. */
+  /**
+   * Called when the node has been chosen. Reserves what the pod needs there, so that the next
+   * decision takes it into account.
+   */
   reserve?(node: NodeInfo): Reservation | undefined;
 }
 
 type Begin<L extends Listers> = (cycle: Cycle<L>) => Instance;
 
-/** The interface of all plugins. Their order and weights are in the scheduler's plugins/index.ts. */
+/**
+ * The interface of all plugins. Their order and weights are in the scheduler's plugins/index.ts.
+ */
 export interface Plugin<L extends Listers = Listers> {
   name: string;
   /** Events that requeue a pod rejected by this plugin. */
   retryOn: readonly ClusterEvent[];
   begin: Begin<L>;
-  /** Arguments that `pluginConfig` can set. They are validated against the schema and then passed to `apply`. */
+  /**
+   * Arguments that `pluginConfig` can set. They are validated against the schema and then passed to
+   * `apply`.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   settings?: { schema: JsonSchema; apply(args: any): Begin<L> };
 }
 
 export const MAX_SCORE = 100;
 
-export const reject = (reason: string, unresolvable = false): Rejection => ({ reasons: [reason], unresolvable });
+export const reject = (reason: string, unresolvable = false): Rejection => ({
+  reasons: [reason],
+  unresolvable,
+});
 
 /** Scales the scores so that the highest becomes 100. */
 export function normalizeByMax(scores: readonly number[]): readonly number[] {

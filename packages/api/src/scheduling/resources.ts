@@ -10,16 +10,23 @@ import {
   withEffectiveRequests,
 } from "../index.ts";
 
-/** Maps the name of each resource to its amount: cpu in millicores, everything else in its own unit (bytes or a count). */
+/**
+ * Maps the name of each resource to its amount: cpu in millicores, everything else in its own unit
+ * (bytes or a count).
+ */
 export type Amounts = Map<string, number>;
 
-/** Requests assumed for containers that have none. They are used to score nodes, never to filter them. */
+/**
+ * Requests assumed for containers that have none. They are used to score nodes, never to filter
+ * them.
+ */
 const UNREQUESTED_CPU_MILLI = 100;
 const UNREQUESTED_MEMORY_BYTES = 200 * 1024 * 1024;
 
 export function getAmounts(list: ResourceList | undefined): Amounts {
   const amounts: Amounts = new Map();
-  for (const [name, text] of Object.entries(list ?? {})) amounts.set(name, name === "cpu" ? quantityMilliValue(text) : quantityValue(text));
+  for (const [name, text] of Object.entries(list ?? {}))
+    amounts.set(name, name === "cpu" ? quantityMilliValue(text) : quantityValue(text));
   return amounts;
 }
 
@@ -40,7 +47,11 @@ function estimate(spec: PodSpec): { cpu: number; memory: number } {
     const floor = { cpu: `${UNREQUESTED_CPU_MILLI}m`, memory: String(UNREQUESTED_MEMORY_BYTES) };
     return { ...c, resources: { ...c.resources, requests: { ...floor, ...requests } } };
   };
-  const total = podRequests({ ...spec, containers: spec.containers.map(filled), initContainers: (spec.initContainers ?? []).map(filled) });
+  const total = podRequests({
+    ...spec,
+    containers: spec.containers.map(filled),
+    initContainers: (spec.initContainers ?? []).map(filled),
+  });
   return { cpu: quantityMilliValue(total["cpu"]), memory: quantityValue(total["memory"]) };
 }
 

@@ -3,8 +3,9 @@ import { isPodTerminating, type LabelMatcher, type Pod } from "../index.ts";
 import type { NodeInfo } from "./node-info.ts";
 
 /**
- * Pods that rules about other pods can't tell apart, such as the replicas of a ReplicaSet: they have the same namespace, labels and
- * inter-pod affinity, and either all or none of them are bound and terminating. A plugin evaluates a selector once for the whole class.
+ * Pods that rules about other pods can't tell apart, such as the replicas of a ReplicaSet: they
+ * have the same namespace, labels and inter-pod affinity, and either all or none of them are bound
+ * and terminating. A plugin evaluates a selector once for the whole class.
  */
 export interface PodClass {
   /** One of the pods. Only the fields that they share may be read. */
@@ -20,14 +21,22 @@ interface IndexedClass extends PodClass {
 function classKey(pod: Pod): string {
   const { namespace, labels } = pod.metadata;
   const { nodeName, affinity } = pod.spec;
-  return JSON.stringify([namespace, labels, affinity?.podAffinity, affinity?.podAntiAffinity, !nodeName, isPodTerminating(pod)]);
+  return JSON.stringify([
+    namespace,
+    labels,
+    affinity?.podAffinity,
+    affinity?.podAntiAffinity,
+    !nodeName,
+    isPodTerminating(pod),
+  ]);
 }
 
-const hasPodAffinity = ({ spec: { affinity } }: Pod): boolean => Boolean(affinity?.podAffinity ?? affinity?.podAntiAffinity);
+const hasPodAffinity = ({ spec: { affinity } }: Pod): boolean =>
+  Boolean(affinity?.podAffinity ?? affinity?.podAntiAffinity);
 
 /**
- * Totals over all nodes, so that a scheduling cycle doesn't have to visit each node and pod. Whoever changes a node must update the index.
- * Invariant: no count is zero, and no class is empty.
+ * Totals over all nodes, so that a scheduling cycle doesn't have to visit each node and pod.
+ * Whoever changes a node must update the index. Invariant: no count is zero, and no class is empty.
  */
 export class ClusterIndex {
   readonly classes = new Map<string, IndexedClass>();
@@ -58,7 +67,8 @@ export class ClusterIndex {
     const podClass = { pod, counts: new Map() };
     this.classes.set(key, podClass);
     if (hasPodAffinity(pod)) this.classesWithAffinity.add(podClass);
-    for (const label of labelsOf(pod)) getOrInsert(this.classesByLabel, label, () => new Set()).add(podClass);
+    for (const label of labelsOf(pod))
+      getOrInsert(this.classesByLabel, label, () => new Set()).add(podClass);
     return podClass;
   }
 
@@ -72,7 +82,8 @@ export class ClusterIndex {
   }
 }
 
-const labelsOf = ({ metadata }: Pod): string[] => Object.entries(metadata.labels ?? {}).map(([name, value]) => `${name}=${value}`);
+const labelsOf = ({ metadata }: Pod): string[] =>
+  Object.entries(metadata.labels ?? {}).map(([name, value]) => `${name}=${value}`);
 
 function addTo<K>(counts: Map<K, number>, key: K, amount: number): void {
   const count = (counts.get(key) ?? 0) + amount;
@@ -82,8 +93,9 @@ function addTo<K>(counts: Map<K, number>, key: K, amount: number): void {
 }
 
 /**
- * The nodes and pods that one scheduling cycle sees. Nominations and preemption derive snapshots in which some nodes are replaced by copies
- * with other pods. These share the index, and correct what they read from it.
+ * The nodes and pods that one scheduling cycle sees. Nominations and preemption derive snapshots in
+ * which some nodes are replaced by copies with other pods. These share the index, and correct what
+ * they read from it.
  */
 export class Snapshot {
   readonly nodes: readonly NodeInfo[];
@@ -92,13 +104,20 @@ export class Snapshot {
   private readonly originals: ReadonlyMap<NodeInfo, NodeInfo>;
 
   /** @param index must count exactly these nodes */
-  constructor(nodes: readonly NodeInfo[], index: ClusterIndex, originals: ReadonlyMap<NodeInfo, NodeInfo> = new Map()) {
+  constructor(
+    nodes: readonly NodeInfo[],
+    index: ClusterIndex,
+    originals: ReadonlyMap<NodeInfo, NodeInfo> = new Map(),
+  ) {
     this.nodes = nodes;
     this.index = index;
     this.originals = originals;
   }
 
-  /** Builds a snapshot with an index of its own, which takes time in proportion to the number of pods. */
+  /**
+   * Builds a snapshot with an index of its own, which takes time in proportion to the number of
+   * pods.
+   */
   static of(nodes: readonly NodeInfo[]): Snapshot {
     const index = new ClusterIndex();
     for (const node of nodes) index.countNode(node, 1);
@@ -110,7 +129,10 @@ export class Snapshot {
     return [...this.originals.keys()];
   }
 
-  /** Returns a snapshot in which some nodes have other pods. @param copies maps nodes of this snapshot to their replacements */
+  /**
+   * Returns a snapshot in which some nodes have other pods.
+   * @param copies maps nodes of this snapshot to their replacements
+   */
   replace(copies: ReadonlyMap<NodeInfo, NodeInfo>): Snapshot {
     const originals = new Map(this.originals);
     for (const [node, copy] of copies) {
@@ -126,12 +148,15 @@ export class Snapshot {
   }
 
   /**
-   * Returns the number of pods on each node that match the selector and `matches`. Nodes without any are left out.
+   * Returns the number of pods on each node that match the selector and `matches`. Nodes without
+   * any are left out.
    * @param matches may only read what the pods of a PodClass share
    */
   countPods(selector: LabelMatcher, matches: (pod: Pod) => boolean): ReadonlyMap<NodeInfo, number> {
     const { exact } = selector;
-    const candidates = exact ? (this.index.classesByLabel.get(`${exact.label}=${exact.value}`) ?? []) : this.index.classes.values();
+    const candidates = exact
+      ? (this.index.classesByLabel.get(`${exact.label}=${exact.value}`) ?? [])
+      : this.index.classes.values();
     const isSelected = (pod: Pod) => selector.matches(pod.metadata.labels) && matches(pod);
     const classes = this.corrected(
       [...candidates].filter(({ pod }) => isSelected(pod)),
@@ -148,12 +173,19 @@ export class Snapshot {
     return this.corrected([...this.index.classesWithAffinity], hasPodAffinity);
   }
 
-  /** Replaces the pods of the original nodes with those of their copies. @param indexed the classes of the index whose pods match */
-  private corrected(indexed: readonly PodClass[], matches: (pod: Pod) => boolean): readonly PodClass[] {
+  /**
+   * Replaces the pods of the original nodes with those of their copies.
+   * @param indexed the classes of the index whose pods match
+   */
+  private corrected(
+    indexed: readonly PodClass[],
+    matches: (pod: Pod) => boolean,
+  ): readonly PodClass[] {
     if (this.originals.size === 0) return indexed;
     const selected = indexed.map((podClass) => this.withoutReplaced(podClass));
     for (const copy of this.originals.keys()) {
-      for (const { pod } of copy.pods.values()) if (matches(pod)) selected.push({ pod, counts: new Map([[copy, 1]]) });
+      for (const { pod } of copy.pods.values())
+        if (matches(pod)) selected.push({ pod, counts: new Map([[copy, 1]]) });
     }
     return selected;
   }

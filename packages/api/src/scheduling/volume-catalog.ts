@@ -52,19 +52,21 @@ export class VolumeCatalog {
     this.listers = listers;
   }
 
-  claim = (namespace: string, name: string): PersistentVolumeClaim | undefined => this.listers.claims.get(name, namespace);
+  claim = (namespace: string, name: string): PersistentVolumeClaim | undefined =>
+    this.listers.claims.get(name, namespace);
   volume = (name: string): PersistentVolume | undefined => this.listers.volumes.get(name);
   storageClass = (name: string): StorageClass | undefined => this.listers.classes.get(name);
   csiNode = (name: string): CSINode | undefined => this.listers.csiNodes.get(name);
   attachments = (): VolumeAttachment[] => this.listers.attachments.list();
 
   /**
-   * Whether the driver has the capacity to provision a volume of this size for the node. True for drivers that don't report their capacity,
-   * which is most of them.
+   * Whether the driver has the capacity to provision a volume of this size for the node. True for
+   * drivers that don't report their capacity, which is most of them.
    */
   hasCapacity(storageClass: StorageClass, size: string, node: Node): boolean {
     if (!this.listers.csiDrivers.get(storageClass.provisioner)?.spec?.storageCapacity) return true;
-    const fits = (max: string | undefined) => max !== undefined && compareQuantity(parseQuantity(max), parseQuantity(size)) >= 0;
+    const fits = (max: string | undefined) =>
+      max !== undefined && compareQuantity(parseQuantity(max), parseQuantity(size)) >= 0;
     return this.listers.capacities
       .list()
       .some(
@@ -86,6 +88,8 @@ export class VolumeCatalog {
     return claim.metadata.annotations?.[SELECTED_NODE];
   }
 
-  /** Reserves the volumes for the node. A simulation binds nothing, and doesn't have this method. */
+  /**
+   * Reserves the volumes for the node. A simulation binds nothing, and doesn't have this method.
+   */
   reserve?(choice: VolumeChoice, pod: Pod, node: NodeInfo): Reservation;
 }

@@ -1,6 +1,7 @@
 /**
- * Records the empty lists, maps and byte strings that clients send. Go's encoder omits them, so stored objects don't have them. But
- * upstream's errors show what the client sent: `{}` for an empty map, and `null` for nil.
+ * Records the empty lists, maps and byte strings that clients send. Go's encoder omits them, so
+ * stored objects don't have them. But upstream's errors show what the client sent: `{}` for an
+ * empty map, and `null` for nil.
  */
 const empty = new WeakMap<object, Record<string, unknown>>();
 
@@ -12,7 +13,9 @@ export function recordEmpty(owner: object, name: string, value: unknown): void {
 
 /** Returns whether the client sent an empty list or map that was dropped from the object. */
 export const hasSentEmpty = (owner: object | undefined, name: string): boolean =>
-  owner !== undefined && (owner as Record<string, unknown>)[name] === undefined && empty.get(owner)?.[name] !== undefined;
+  owner !== undefined &&
+  (owner as Record<string, unknown>)[name] === undefined &&
+  empty.get(owner)?.[name] !== undefined;
 
 /** Returns whether the client sent a field, even if it was an empty list or map. */
 export const isSent = (owner: object | undefined, name: string): boolean =>
@@ -26,40 +29,55 @@ export function copyAsSent<T extends object>(owner: T): T {
   return copy;
 }
 
-/** Returns whether the client sent an empty list or map anywhere in the value, which was removed. */
+/**
+ * Returns whether the client sent an empty list or map anywhere in the value, which was removed.
+ */
 export function hasSentEmpties(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
   return hasOwnSentEmpties(value) || Object.values(value).some(hasSentEmpties);
 }
 
-const hasOwnSentEmpties = (owner: object): boolean => Object.keys(empty.get(owner) ?? {}).some((name) => hasSentEmpty(owner, name));
+const hasOwnSentEmpties = (owner: object): boolean =>
+  Object.keys(empty.get(owner) ?? {}).some((name) => hasSentEmpty(owner, name));
 
-/** Records the members of maps of bytes that were sent as null. They are stored as empty, which for upstream is another value. */
+/**
+ * Records the members of maps of bytes that were sent as null. They are stored as empty, which for
+ * upstream is another value.
+ */
 const nullBytes = new WeakMap<object, Set<string>>();
 
 export function recordNullBytes(map: object, key: string): void {
   nullBytes.set(map, (nullBytes.get(map) ?? new Set<string>()).add(key));
 }
 
-export const sentNullBytes = (map: unknown): ReadonlySet<string> | undefined => nullBytes.get(map as object);
+export const sentNullBytes = (map: unknown): ReadonlySet<string> | undefined =>
+  nullBytes.get(map as object);
 
-/** Records the objects and maps in which a quantity was null or missing. It is stored as "0", which for upstream is another value. */
+/**
+ * Records the objects and maps in which a quantity was null or missing. It is stored as "0", which
+ * for upstream is another value.
+ */
 const unsetQuantities = new WeakSet<object>();
 
 export function recordUnsetQuantity(owner: object): void {
   unsetQuantities.add(owner);
 }
 
-/** Returns whether an item of a list, anywhere in the value, was sent with an empty list or map, or with an unset quantity. */
+/**
+ * Returns whether an item of a list, anywhere in the value, was sent with an empty list or map, or
+ * with an unset quantity.
+ */
 export function hasUnstoredInList(value: unknown, inList = false): boolean {
   if (typeof value !== "object" || value === null) return false;
   if (inList && (unsetQuantities.has(value) || hasOwnSentEmpties(value))) return true;
-  return Object.values(value).some((inner) => hasUnstoredInList(inner, inList || Array.isArray(value)));
+  return Object.values(value).some((inner) =>
+    hasUnstoredInList(inner, inList || Array.isArray(value)),
+  );
 }
 
 /**
- * Records fields behind a disabled feature gate. They are dropped from the object immediately but, as in upstream, their sender still owns
- * them.
+ * Records fields behind a disabled feature gate. They are dropped from the object immediately but,
+ * as in upstream, their sender still owns them.
  */
 const disabledFields = new WeakMap<object, Record<string, unknown>>();
 
@@ -67,7 +85,8 @@ export function recordDisabledField(owner: object, name: string, value: unknown)
   disabledFields.set(owner, { ...disabledFields.get(owner), [name]: value });
 }
 
-export const sentDisabledFields = (owner: object): Record<string, unknown> | undefined => disabledFields.get(owner);
+export const sentDisabledFields = (owner: object): Record<string, unknown> | undefined =>
+  disabledFields.get(owner);
 
 /** Returns whether the client sent a field behind a disabled feature gate anywhere in the value. */
 export function hasSentDisabledFields(value: unknown): boolean {
@@ -75,7 +94,10 @@ export function hasSentDisabledFields(value: unknown): boolean {
   return disabledFields.has(value) || Object.values(value).some(hasSentDisabledFields);
 }
 
-/** Returns a list or a map of the object for a message. The members of maps are in the order of their names, as Go prints them. */
+/**
+ * Returns a list or a map of the object for a message. The members of maps are in the order of
+ * their names, as Go prints them.
+ */
 export function asSent(owner: object | undefined, name: string): unknown {
   if (!owner) return undefined;
   const value: unknown = (owner as Record<string, unknown>)[name] ?? empty.get(owner)?.[name];

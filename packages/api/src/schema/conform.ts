@@ -10,9 +10,22 @@
 import { toBase64 } from "@flotilla/base";
 import { MAX_DEPTH, MAX_LIST_ITEMS, MAX_PROBLEMS, tooLarge } from "../limits.ts";
 import { roundedToMilli } from "../quantity.ts";
-import { recordDisabledField, recordEmpty, recordNullBytes, recordUnsetQuantity } from "./as-sent.ts";
+import {
+  recordDisabledField,
+  recordEmpty,
+  recordNullBytes,
+  recordUnsetQuantity,
+} from "./as-sent.ts";
 import { checkScalar, MISMATCH, ScalarError } from "./scalars.ts";
-import { type Field, getStruct, getZero, goTypeName, isSchemaUnion, JSON_SCHEMA, type StructType } from "./schema.ts";
+import {
+  type Field,
+  getStruct,
+  getZero,
+  goTypeName,
+  isSchemaUnion,
+  JSON_SCHEMA,
+  type StructType,
+} from "./schema.ts";
 
 /** The body can't be an object of this kind. The message begins with `json: cannot unmarshal …`. */
 export class DecodeError extends Error {
@@ -32,12 +45,15 @@ const MAX_PATH_CHARS = 2_048;
 type Tree = Record<string, unknown>;
 
 /**
- * @param converted whether the tree is the result of a strategic merge or an apply. Upstream converts such a tree instead of decoding it,
- *   which truncates integers that overflow 32 bits.
+ * @param converted whether the tree is the result of a strategic merge or an apply. Upstream
+ *   converts such a tree instead of decoding it, which truncates integers that overflow 32 bits.
  */
 export function conform(type: StructType, value: unknown, converted = false): ConformResult {
   const walk = new Walk(converted);
-  if (!isObject(value)) throw new DecodeError(`json: cannot unmarshal ${jsonType(value, type.bare)} into Go value of type v1.${type.bare}`);
+  if (!isObject(value))
+    throw new DecodeError(
+      `json: cannot unmarshal ${jsonType(value, type.bare)} into Go value of type v1.${type.bare}`,
+    );
   walk.struct(type, value);
   if (walk.mismatched) throw walk.mismatched;
   return walk;
@@ -48,7 +64,9 @@ class Walk implements ConformResult {
   keys = 0;
   /** The error about the first value of a wrong type. */
   mismatched: DecodeError | undefined;
-  /** Path of the value that is being checked: field names, map keys, and list indices as numbers. */
+  /**
+   * Path of the value that is being checked: field names, map keys, and list indices as numbers.
+   */
   private readonly path: (string | number)[] = [];
   /** The same path for messages of Go's decoder, which has only names of fields. */
   private readonly fields: string[] = [];
@@ -103,27 +121,35 @@ class Walk implements ConformResult {
     const element = this.element(type, field, value);
     if (field.scalar === "schemaOrArray" && holdsNoSchema(element)) return undefined;
     const droppable = field.omitEmpty && !field.pointer && field.scalar !== undefined;
-    return droppable && (element === "" || element === 0 || element === false) ? undefined : element;
+    return droppable && (element === "" || element === 0 || element === false)
+      ? undefined
+      : element;
   }
 
   private list(type: StructType, field: Field, value: unknown): unknown {
-    if (!Array.isArray(value)) return this.recordError(() => this.mismatch(type, value, goTypeName(field)));
-    // An empty metadata.managedFields of the object itself stays, because clients reset the managers with it (apply/index.ts).
-    // Its path is longer in templates, and shorter in custom resources, for which upstream drops the empty list, too.
+    if (!Array.isArray(value))
+      return this.recordError(() => this.mismatch(type, value, goTypeName(field)));
+    // An empty metadata.managedFields of the object itself stays, because clients reset the
+    // managers with it (apply/index.ts).
+    // Its path is longer in templates, and shorter in custom resources, for which upstream drops
+    // the empty list, too.
     const resets = field.json === "managedFields" && this.path.length === 2;
     if (value.length === 0 && field.omitEmpty && !field.pointer && !resets) return undefined;
     if (field.ref !== undefined) this.listItems += value.length;
-    if (this.listItems > MAX_LIST_ITEMS) throw tooLarge(`limit is ${MAX_LIST_ITEMS} objects in lists`);
+    if (this.listItems > MAX_LIST_ITEMS)
+      throw tooLarge(`limit is ${MAX_LIST_ITEMS} objects in lists`);
     for (let index = 0; index < value.length; index++) {
       this.path.push(index);
-      value[index] = value[index] === null ? emptyElement(field) : this.element(type, field, value[index]);
+      value[index] =
+        value[index] === null ? emptyElement(field) : this.element(type, field, value[index]);
       this.path.pop();
     }
     return value;
   }
 
   private map(type: StructType, field: Field, value: unknown): unknown {
-    if (!isObject(value)) return this.recordError(() => this.mismatch(type, value, goTypeName(field)));
+    if (!isObject(value))
+      return this.recordError(() => this.mismatch(type, value, goTypeName(field)));
     const rounds = field.scalar === "quantity" && type.name.startsWith("core/v1.");
     const keys = Object.keys(value);
     if (keys.length === 0 && field.omitEmpty && !field.pointer) return undefined;
@@ -134,7 +160,10 @@ class Walk implements ConformResult {
       if (entry === null && field.scalar === "bytes") recordNullBytes(value, key);
       if (entry === null && field.scalar === "quantity") recordUnsetQuantity(value);
       if (field.container === "map-of-lists")
-        value[key] = entry === null ? [] : this.list(type, { ...field, container: "list", omitEmpty: false }, entry);
+        value[key] =
+          entry === null
+            ? []
+            : this.list(type, { ...field, container: "list", omitEmpty: false }, entry);
       else value[key] = entry === null ? emptyElement(field) : this.element(type, field, entry);
       if (rounds) value[key] = roundedToMilli(value[key] as string);
       this.path.pop();
@@ -144,20 +173,35 @@ class Walk implements ConformResult {
 
   private element(type: StructType, field: Field, value: unknown): unknown {
     if (field.ref !== undefined) {
-      if (!isObject(value)) return this.recordError(() => this.mismatch(type, value, goTypeName(field, true)));
+      if (!isObject(value))
+        return this.recordError(() => this.mismatch(type, value, goTypeName(field, true)));
       this.struct(getStruct(field.ref), value);
       return value;
     }
     // An error in a bytes field doesn't replace an earlier one, so skip the check.
     if (field.scalar === "bytes" && this.mismatched) return undefined;
     if (field.scalar === "bytes" && Array.isArray(value)) return this.bytes(type, value);
-    if (field.scalar === "raw" || field.scalar === "json" || field.scalar === "fields") this.countKeys(value);
+    if (field.scalar === "raw" || field.scalar === "json" || field.scalar === "fields")
+      this.countKeys(value);
     try {
-      const truncate = this.converted && field.scalar === "int32" && (typeof value === "bigint" || Number.isInteger(value));
-      const checked = checkScalar(field.scalar!, truncate ? Number(BigInt.asIntN(32, BigInt(value as number))) : value);
+      const truncate =
+        this.converted &&
+        field.scalar === "int32" &&
+        (typeof value === "bigint" || Number.isInteger(value));
+      const checked = checkScalar(
+        field.scalar!,
+        truncate ? Number(BigInt.asIntN(32, BigInt(value as number))) : value,
+      );
       if (checked === MISMATCH) {
-        if (field.scalar === "schemaOrBool") throw new DecodeError("boolean or JSON schema expected");
-        const error = () => this.mismatch(type, value, goTypeName(field, true), this.converted && hasCustomUnmarshaler(field));
+        if (field.scalar === "schemaOrBool")
+          throw new DecodeError("boolean or JSON schema expected");
+        const error = () =>
+          this.mismatch(
+            type,
+            value,
+            goTypeName(field, true),
+            this.converted && hasCustomUnmarshaler(field),
+          );
         if (hasCustomUnmarshaler(field)) throw error();
         return this.recordError(error);
       }
@@ -174,22 +218,28 @@ class Walk implements ConformResult {
   /** Go also reads bytes from a list of numbers. */
   private bytes(type: StructType, values: readonly unknown[]): unknown {
     const bytes = values.map((value) => value ?? 0);
-    const wrong = bytes.find((value) => !Number.isInteger(value) || (value as number) < 0 || (value as number) > 255);
+    const wrong = bytes.find(
+      (value) => !Number.isInteger(value) || (value as number) < 0 || (value as number) > 255,
+    );
     if (wrong !== undefined) return this.recordError(() => this.mismatch(type, wrong, "uint8"));
     return toBase64(Uint8Array.from(bytes as number[]));
   }
 
   /**
-   * Records a type error. Go's decoder continues after one, and an error from a custom unmarshaler, such as Quantity's, takes precedence.
-   * Its converter stops immediately.
-   * @param error is only called for the first one, because capturing a stack trace for each of 250,000 values takes seconds
+   * Records a type error. Go's decoder continues after one, and an error from a custom unmarshaler,
+   * such as Quantity's, takes precedence. Its converter stops immediately.
+   * @param error is only called for the first one, because capturing a stack trace for each of
+   *   250,000 values takes seconds
    */
   private recordError(error: () => DecodeError): undefined {
     if (this.converted) throw error();
     this.mismatched ??= error();
   }
 
-  /** Checks the JSON schema in a union, or its list of schemas or names. Upstream doesn't report unknown fields in these schemas. */
+  /**
+   * Checks the JSON schema in a union, or its list of schemas or names. Upstream doesn't report
+   * unknown fields in these schemas.
+   */
   private union(type: StructType, { scalar }: Field, value: unknown): void {
     const reported = this.unknown.length;
     const earlier = this.mismatched;
@@ -200,7 +250,10 @@ class Walk implements ConformResult {
     for (const [index, sent] of Array.isArray(value) ? value.entries() : []) {
       const item = sent ?? (holdsNames ? "" : {});
       const fits = holdsNames ? typeof item === "string" : isObject(item);
-      if (!fits) this.recordError(() => this.mismatch(type, item, holdsNames ? "string" : "v1.JSONSchemaProps"));
+      if (!fits)
+        this.recordError(() =>
+          this.mismatch(type, item, holdsNames ? "string" : "v1.JSONSchemaProps"),
+        );
       else if (isObject(item)) this.struct(schema, item);
       (value as unknown[])[index] = item;
     }
@@ -223,9 +276,16 @@ class Walk implements ConformResult {
     }
   }
 
-  private mismatch(type: StructType, value: unknown, requested: string, withoutField = false): DecodeError {
+  private mismatch(
+    type: StructType,
+    value: unknown,
+    requested: string,
+    withoutField = false,
+  ): DecodeError {
     const target = withoutField ? "value" : `struct field ${type.bare}.${this.fields.join(".")}`;
-    return new DecodeError(`json: cannot unmarshal ${jsonType(value, requested)} into Go ${target} of type ${requested}`);
+    return new DecodeError(
+      `json: cannot unmarshal ${jsonType(value, requested)} into Go ${target} of type ${requested}`,
+    );
   }
 }
 
@@ -258,10 +318,15 @@ export function emptyStruct(type: StructType): Tree {
 
 /** Returns whether a value that is left out of the object was there for upstream's validation. */
 function isSentEmpty({ scalar }: Field, sent: unknown): boolean {
-  return isEmptyContainer(sent) || (scalar === "bytes" && sent === "") || (scalar === "schemaOrArray" && sent !== null);
+  return (
+    isEmptyContainer(sent) ||
+    (scalar === "bytes" && sent === "") ||
+    (scalar === "schemaOrArray" && sent !== null)
+  );
 }
 
-const holdsNoSchema = (items: unknown): boolean => items === null || (Array.isArray(items) && items.length === 0);
+const holdsNoSchema = (items: unknown): boolean =>
+  items === null || (Array.isArray(items) && items.length === 0);
 
 function isEmptyContainer(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
@@ -276,7 +341,8 @@ export function isObject(value: unknown): value is Tree {
 /** Returns the type of a JSON value as Go's UnmarshalTypeError names it. */
 function jsonType(value: unknown, requested: string): string {
   if (Array.isArray(value)) return "array";
-  if (typeof value === "number" || typeof value === "bigint") return /^u?int/.test(requested) ? `number ${value}` : "number";
+  if (typeof value === "number" || typeof value === "bigint")
+    return /^u?int/.test(requested) ? `number ${value}` : "number";
   if (typeof value === "boolean") return "bool";
   return value === null ? "null" : typeof value;
 }

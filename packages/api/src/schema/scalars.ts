@@ -1,4 +1,7 @@
-/** Checks JSON values of scalar types and brings them into their canonical form. The messages are those of Go's decoders. */
+/**
+ * Checks JSON values of scalar types and brings them into their canonical form. The messages are
+ * those of Go's decoders.
+ */
 import { isInt64, normalizeInt64, parseDuration } from "@flotilla/base";
 import { canonicalQuantity, QuantityError } from "../quantity.ts";
 import type { Scalar } from "./schema.ts";
@@ -7,18 +10,26 @@ import { canonicalTime } from "./times.ts";
 /** The value can't be of this type. The message is that of Go's decoder. */
 export class ScalarError extends Error {}
 
-/** The result for a value with the wrong JSON type. The caller makes the error, because it knows the field. */
+/**
+ * The result for a value with the wrong JSON type. The caller makes the error, because it knows the
+ * field.
+ */
 export const MISMATCH = Symbol("mismatch");
 
 const CHECKS: Record<Scalar, (value: unknown) => unknown> = {
   string: (value) => (typeof value === "string" ? value : MISMATCH),
   bool: (value) => (typeof value === "boolean" ? value : MISMATCH),
-  int32: (value) => (Number.isInteger(value) && value === ((value as number) | 0) ? value : MISMATCH),
+  int32: (value) =>
+    Number.isInteger(value) && value === ((value as number) | 0) ? value : MISMATCH,
   int64: (value) => (Number.isSafeInteger(value) ? value : checkLong(value)),
-  float64: (value) => (typeof value === "number" ? value : typeof value === "bigint" ? Number(value) : MISMATCH),
+  float64: (value) =>
+    typeof value === "number" ? value : typeof value === "bigint" ? Number(value) : MISMATCH,
   bytes: checkBytes,
   quantity: checkQuantity,
-  intstr: (value) => (typeof value === "string" || (Number.isInteger(value) && value === ((value as number) | 0)) ? value : MISMATCH),
+  intstr: (value) =>
+    typeof value === "string" || (Number.isInteger(value) && value === ((value as number) | 0))
+      ? value
+      : MISMATCH,
   time: (value) => checkTime(value, false),
   microtime: (value) => checkTime(value, true),
   duration: checkDuration,
@@ -27,11 +38,16 @@ const CHECKS: Record<Scalar, (value: unknown) => unknown> = {
   fields: (value) => (typeof value === "object" ? value : MISMATCH),
   // conform.ts checks the fields of the schema itself, and the items of lists.
   schemaOrArray: schemaOrList,
-  schemaOrBool: (value) => (typeof value === "boolean" || (typeof value === "object" && !Array.isArray(value)) ? value : MISMATCH),
+  schemaOrBool: (value) =>
+    typeof value === "boolean" || (typeof value === "object" && !Array.isArray(value))
+      ? value
+      : MISMATCH,
   schemaOrStrings: schemaOrList,
 };
 
-/** Upstream reads anything else as a union that is there but holds nothing, and writes that as null. */
+/**
+ * Upstream reads anything else as a union that is there but holds nothing, and writes that as null.
+ */
 function schemaOrList(value: unknown): unknown {
   return typeof value === "object" ? value : null;
 }
@@ -43,12 +59,16 @@ export function checkScalar(scalar: Scalar, value: unknown): unknown {
 /** Checks integers beyond 2^53. One written as 1e18 becomes a bigint too. */
 function checkLong(value: unknown): unknown {
   if (typeof value === "bigint") return value;
-  return Number.isInteger(value) && isInt64(BigInt(value as number)) ? normalizeInt64(BigInt(value as number)) : MISMATCH;
+  return Number.isInteger(value) && isInt64(BigInt(value as number))
+    ? normalizeInt64(BigInt(value as number))
+    : MISMATCH;
 }
 
 function checkQuantity(value: unknown): unknown {
   try {
-    return canonicalQuantity((typeof value === "object" ? JSON.stringify(value) : String(value)).trim());
+    return canonicalQuantity(
+      (typeof value === "object" ? JSON.stringify(value) : String(value)).trim(),
+    );
   } catch (error) {
     if (error instanceof QuantityError) throw new ScalarError(error.message, { cause: error });
     throw error;
@@ -62,7 +82,9 @@ function checkBytes(value: unknown): unknown {
   const text = /[\r\n]/.test(value) ? value.replace(/[\r\n]/g, "") : value;
   if (text.length % 4 === 0 && BASE64.test(text)) return text;
   const bad = text.search(/[^A-Za-z0-9+/]/);
-  throw new ScalarError(`illegal base64 data at input byte ${bad >= 0 ? bad : text.length - (text.length % 4)}`);
+  throw new ScalarError(
+    `illegal base64 data at input byte ${bad >= 0 ? bad : text.length - (text.length % 4)}`,
+  );
 }
 
 function checkTime(value: unknown, micro: boolean): unknown {
@@ -76,6 +98,7 @@ function checkTime(value: unknown, micro: boolean): unknown {
 
 function checkDuration(value: unknown): unknown {
   if (typeof value !== "string") return MISMATCH;
-  if (parseDuration(value) === undefined) throw new ScalarError(`time: invalid duration ${JSON.stringify(value)}`);
+  if (parseDuration(value) === undefined)
+    throw new ScalarError(`time: invalid duration ${JSON.stringify(value)}`);
   return value;
 }

@@ -1,6 +1,7 @@
 /**
- * The built-in types with their field names, protobuf numbers, merge keys and list types, as generated from
- * packages/api/schema. A type is compiled when it is first needed, so that processes don't pay for types that they never use.
+ * The built-in types with their field names, protobuf numbers, merge keys and list types, as
+ * generated from packages/api/schema. A type is compiled when it is first needed, so that processes
+ * don't pay for types that they never use.
  */
 import { assert, readJson } from "@flotilla/base";
 import { PACKAGES } from "./gen/index.ts";
@@ -24,8 +25,8 @@ export type Scalar =
   /** A set of field paths (metav1.FieldsV1). */
   | "fields"
   /**
-   * Either a JSON schema or a value of another type, which is a list of schemas, a boolean, or a list of strings. The types
-   * in apiextensions are called JSONSchemaPropsOr….
+   * Either a JSON schema or a value of another type, which is a list of schemas, a boolean, or a
+   * list of strings. The types in apiextensions are called JSONSchemaPropsOr….
    */
   | SchemaUnion;
 
@@ -34,7 +35,8 @@ export type SchemaUnion = "schemaOrArray" | "schemaOrBool" | "schemaOrStrings";
 /** The type of the schemas in every SchemaUnion. */
 export const JSON_SCHEMA = "apiextensions/v1.JSONSchemaProps";
 
-export const isSchemaUnion = (scalar: Scalar | undefined): scalar is SchemaUnion => scalar?.startsWith("schemaOr") ?? false;
+export const isSchemaUnion = (scalar: Scalar | undefined): scalar is SchemaUnion =>
+  scalar?.startsWith("schemaOr") ?? false;
 
 export type Container = "one" | "list" | "map" | "map-of-lists";
 
@@ -42,27 +44,48 @@ export interface Field {
   readonly json: string;
   readonly container: Container;
   readonly scalar: Scalar | undefined;
-  /** Full name of the field's struct type, such as "core/v1.PodSpec". Undefined if the type is not a struct. */
+  /**
+   * Full name of the field's struct type, such as "core/v1.PodSpec". Undefined if the type is not a
+   * struct.
+   */
   readonly ref: string | undefined;
   readonly proto: number;
-  /** Whether the parent has the fields of this struct in JSON (Go's `inline`). In protobuf it is a message of its own. */
+  /**
+   * Whether the parent has the fields of this struct in JSON (Go's `inline`). In protobuf it is a
+   * message of its own.
+   */
   readonly inline: boolean;
-  /** The names of the inlined structs through which a struct has this field, outer ones first. Messages of Go's decoder contain them. */
+  /**
+   * The names of the inlined structs through which a struct has this field, outer ones first.
+   * Messages of Go's decoder contain them.
+   */
   readonly within: readonly string[];
   /** Whether clients may leave out the field. */
   readonly optional: boolean;
-  /** Whether the field has Go's omitempty: zero values are not written, except for pointers. Some optional fields lack it. */
+  /**
+   * Whether the field has Go's omitempty: zero values are not written, except for pointers. Some
+   * optional fields lack it.
+   */
   readonly omitEmpty: boolean;
-  /** Whether the field's feature gate is disabled by default in this version of Kubernetes. If so, the field is dropped silently. */
+  /**
+   * Whether the field's feature gate is disabled by default in this version of Kubernetes. If so,
+   * the field is dropped silently.
+   */
   readonly featureDisabled: boolean;
   readonly pointer: boolean;
-  /** The type's own name, such as "core/v1.Protocol". Messages show it, and OpenAPI lists its enum values. */
+  /**
+   * The type's own name, such as "core/v1.Protocol". Messages show it, and OpenAPI lists its enum
+   * values.
+   */
   readonly alias: string | undefined;
   /** Whether the list is a message {items = 1} of its own in protobuf. */
   readonly listMessage: boolean;
   readonly patchStrategies: readonly string[];
   readonly patchMergeKey: string | undefined;
-  /** How server-side apply merges the field. By default lists are atomic, and structs and maps are granular. */
+  /**
+   * How server-side apply merges the field. By default lists are atomic, and structs and maps are
+   * granular.
+   */
   readonly listType: "atomic" | "set" | "map" | undefined;
   readonly listMapKeys: readonly string[];
   readonly structType: "atomic" | "granular" | undefined;
@@ -76,7 +99,10 @@ export interface StructType {
   readonly bare: string;
   /** All fields by their JSON names, including those of inlined structs. */
   readonly fields: ReadonlyMap<string, Field>;
-  /** The fields as they are declared, with each inlined struct as one field. This is the layout in protobuf. */
+  /**
+   * The fields as they are declared, with each inlined struct as one field. This is the layout in
+   * protobuf.
+   */
   readonly declaredFields: readonly Field[];
   /** Fields that are always present in JSON, even if they have their zero value. */
   readonly always: readonly Field[];
@@ -103,7 +129,9 @@ type Raw = [json: string, type: string, proto: number, extra?: Extra];
 interface Package {
   types: Record<string, Raw[]>;
   enums: Record<string, string[]>;
-  /** Atomic structs, such as references and selectors, whose fields have no meaning on their own. */
+  /**
+   * Atomic structs, such as references and selectors, whose fields have no meaning on their own.
+   */
   atomic: string[];
 }
 
@@ -130,7 +158,8 @@ export function findStruct(full: string): StructType | undefined {
   if (cached) return cached;
   const { packageName, bare } = split(full);
   const found = loadPackage(packageName);
-  // Names come from clients, so a name such as "constructor" must not find a member that every JavaScript object has.
+  // Names come from clients, so a name such as "constructor" must not find a member that every
+  // JavaScript object has.
   const raw = found && Object.hasOwn(found.types, bare) ? found.types[bare] : undefined;
   if (!found || !raw) return undefined;
   const type = build(full, bare, raw.map(toField), found.atomic.includes(bare));
@@ -186,14 +215,18 @@ function build(name: string, bare: string, declaredFields: Field[], atomic: bool
     if (!field.inline || field.ref === undefined) fields.set(field.json, field);
     else {
       const { bare, fields: inlined } = getStruct(field.ref);
-      for (const inner of inlined.values()) fields.set(inner.json, { ...inner, within: [bare, ...inner.within] });
+      for (const inner of inlined.values())
+        fields.set(inner.json, { ...inner, within: [bare, ...inner.within] });
     }
   }
   const always = [...fields.values()].filter(isAlwaysWritten);
   return { name, bare, fields, declaredFields, always, atomic };
 }
 
-/** Returns whether Go always writes the field. It does so for all structs, and a quantity is a struct: `divisor: "0"`. */
+/**
+ * Returns whether Go always writes the field. It does so for all structs, and a quantity is a
+ * struct: `divisor: "0"`.
+ */
 function isAlwaysWritten(field: Field): boolean {
   if (field.container !== "one" || field.pointer) return false;
   if (field.ref !== undefined || field.scalar === "quantity") return true;
@@ -210,21 +243,32 @@ const ZEROS: Partial<Record<Scalar, string | number | boolean>> = {
   intstr: 0,
 };
 
-/** Returns the zero value that Go serializes for an unset scalar, or undefined if it writes null or omits it. */
-export const getZero = (field: Field): string | number | boolean | undefined => field.scalar && ZEROS[field.scalar];
+/**
+ * Returns the zero value that Go serializes for an unset scalar, or undefined if it writes null or
+ * omits it.
+ */
+export const getZero = (field: Field): string | number | boolean | undefined =>
+  field.scalar && ZEROS[field.scalar];
 
-/** Returns the Go type for upstream's messages: "v1.PodSpec", "[]v1.Container", "map[string]string" or "int32". */
+/**
+ * Returns the Go type for upstream's messages: "v1.PodSpec", "[]v1.Container", "map[string]string"
+ * or "int32".
+ */
 export function goTypeName(field: Field, inner = false): string {
   const element = goElementName(field);
   if (inner || field.container === "one") return element;
   // For strings, the alias is the type of the items. Otherwise it is that of the whole list or map.
   if (field.alias !== undefined && field.scalar !== "string") return shortName(field.alias);
-  if (field.container === "list") return field.listMessage && field.alias !== undefined ? shortName(field.alias) : `[]${element}`;
+  if (field.container === "list")
+    return field.listMessage && field.alias !== undefined ? shortName(field.alias) : `[]${element}`;
   return `map[${QUALIFIED_KEYS.has(field.ref) ? "v1.QualifiedName" : "string"}]${element}`;
 }
 
 /** What upstream keeps in maps whose keys have a type of their own. */
-const QUALIFIED_KEYS = new Set<string | undefined>(["resource/v1.DeviceAttribute", "resource/v1.DeviceCapacity"]);
+const QUALIFIED_KEYS = new Set<string | undefined>([
+  "resource/v1.DeviceAttribute",
+  "resource/v1.DeviceCapacity",
+]);
 
 /** Types with a custom unmarshaler are named by the Go type that it expects. */
 const GO_NAMES: Partial<Record<Scalar, string>> = {

@@ -26,9 +26,13 @@ const SECONDS = [...PARTS, ANY_FRACTION, ZONE];
 const MICROSECONDS = [...PARTS, FRACTION, ZONE];
 
 /** The months and days that every year has. */
-const MONTH_AND_DAY = /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31/.source;
+const MONTH_AND_DAY =
+  /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31/
+    .source;
 /** Most times already have the form in which they are stored. February 29 is left to the parser. */
-const STORED = new RegExp(String.raw`^\d{4}-(?:${MONTH_AND_DAY})T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(\.\d{6})?Z$`);
+const STORED = new RegExp(
+  String.raw`^\d{4}-(?:${MONTH_AND_DAY})T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(\.\d{6})?Z$`,
+);
 const FIRST_MS = Date.parse("0000-01-01T00:00:00Z");
 const LAST_MS = Date.parse("9999-12-31T23:59:59Z");
 /** Go's zero time. It means that there is no time. */
@@ -42,7 +46,10 @@ const ZERO = "0001-01-01T00:00:00Z";
 export function canonicalTime(text: string, micro: boolean): string | undefined {
   const stored = STORED.exec(text);
   if (stored && (stored[1] !== undefined) === micro && !text.startsWith("0001")) return text;
-  const [year, month, day, hour, minute, second, fraction, zone] = partsOf(text, micro ? MICROSECONDS : SECONDS) as Tuple<string, 8>;
+  const [year, month, day, hour, minute, second, fraction, zone] = partsOf(
+    text,
+    micro ? MICROSECONDS : SECONDS,
+  ) as Tuple<string, 8>;
   const date = new Date(0);
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day));
   if (date.getUTCDate() !== Number(day)) throw outOfRange(text, "day");
@@ -50,7 +57,9 @@ export function canonicalTime(text: string, micro: boolean): string | undefined 
   if (hours > 24) throw outOfRange(text, "time zone offset hour");
   if (minutes > 60) throw outOfRange(text, "time zone offset minute");
   const offsetMinutes = (zone.startsWith("-") ? -1 : 1) * (hours * 60 + minutes);
-  const timeMs = date.getTime() + ((Number(hour) * 60 + Number(minute) - offsetMinutes) * 60 + Number(second)) * 1000;
+  const timeMs =
+    date.getTime() +
+    ((Number(hour) * 60 + Number(minute) - offsetMinutes) * 60 + Number(second)) * 1000;
   if (timeMs < FIRST_MS || timeMs > LAST_MS) throw outOfRange(text, "year");
   const utc = rfc3339(timeMs);
   if (utc === ZERO && Number(fraction.slice(1)) === 0) return undefined;
@@ -68,7 +77,8 @@ function partsOf(text: string, layout: readonly Part[]): string[] {
     rest = rest.slice(before.length);
     const [part] = match.exec(rest) ?? [];
     if (part === undefined) throw cannotParse(rest, name);
-    if (range && (Number(part) < range[1] || Number(part) > range[2])) throw outOfRange(text, range[0]);
+    if (range && (Number(part) < range[1] || Number(part) > range[2]))
+      throw outOfRange(text, range[0]);
     rest = rest.slice(part.length);
     return part;
   });
@@ -76,9 +86,13 @@ function partsOf(text: string, layout: readonly Part[]): string[] {
   return found;
 }
 
-const outOfRange = (text: string, what: string): Error => new Error(`parsing time ${quoted(text)}: ${what} out of range`);
+const outOfRange = (text: string, what: string): Error =>
+  new Error(`parsing time ${quoted(text)}: ${what} out of range`);
 
-/** Quotes a string like Go's time errors: bytes outside printable ASCII are shown as `\\x` and two digits. */
+/**
+ * Quotes a string like Go's time errors: bytes outside printable ASCII are shown as `\\x` and two
+ * digits.
+ */
 function quoted(text: string): string {
   const bytes = [...new TextEncoder().encode(text)];
   const shown = bytes.map((byte) => {

@@ -6,13 +6,20 @@ export function unsetValue(field: Field): unknown {
   const one = field.container === "one";
   if (field.pointer) return field.omitEmpty ? undefined : null;
   if (one && field.ref !== undefined) return emptyStruct(getStruct(field.ref));
-  // Quantities and times are structs in Go, which omitempty doesn't omit. Only creationTimestamp has omitzero.
-  const isStruct = one && ["quantity", "time", "microtime"].includes(field.scalar ?? "") && field.json !== "creationTimestamp";
+  // Quantities and times are structs in Go, which omitempty doesn't omit. Only creationTimestamp
+  // has omitzero.
+  const isStruct =
+    one &&
+    ["quantity", "time", "microtime"].includes(field.scalar ?? "") &&
+    field.json !== "creationTimestamp";
   if (field.omitEmpty && !isStruct) return undefined;
   return (one ? getZero(field) : undefined) ?? null;
 }
 
-/** The members of a type that Go writes as null while they are unset, and those whose own members may be such. */
+/**
+ * The members of a type that Go writes as null while they are unset, and those whose own members
+ * may be such.
+ */
 interface Nullable {
   readonly names: readonly string[];
   readonly inner: readonly Field[];
@@ -48,11 +55,13 @@ export function addNulls(type: StructType, tree: Record<string, unknown>, emptyT
     const value = tree[json];
     if (typeof value !== "object" || value === null || ref === undefined) continue;
     const struct = getStruct(ref);
-    for (const one of container === "one" ? [value] : Object.values(value)) if (isObject(one)) addNulls(struct, one, emptyToo);
+    for (const one of container === "one" ? [value] : Object.values(value))
+      if (isObject(one)) addNulls(struct, one, emptyToo);
   }
   for (const name of names) {
     const value = tree[name];
-    if (value === undefined || (emptyToo && Array.isArray(value) && value.length === 0)) tree[name] = null;
+    if (value === undefined || (emptyToo && Array.isArray(value) && value.length === 0))
+      tree[name] = null;
   }
 }
 
@@ -65,10 +74,15 @@ export function dropUnset(type: StructType, tree: Record<string, unknown>): void
     const value = tree[name];
     const field = typeof value === "object" ? type.fields.get(name) : undefined;
     if (field === undefined) continue;
-    if (value === null || (field.container === "list" && Array.isArray(value) && value.length === 0)) delete tree[name];
+    if (
+      value === null ||
+      (field.container === "list" && Array.isArray(value) && value.length === 0)
+    )
+      delete tree[name];
     else if (field.ref !== undefined && typeof value === "object") {
       const inner = getStruct(field.ref);
-      for (const one of field.container === "one" ? [value] : Object.values(value)) if (isObject(one)) dropUnset(inner, one);
+      for (const one of field.container === "one" ? [value] : Object.values(value))
+        if (isObject(one)) dropUnset(inner, one);
     }
   }
 }

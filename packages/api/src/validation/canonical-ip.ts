@@ -1,4 +1,7 @@
-/** Checks that IPs are in canonical form, which fields newer than Kubernetes 1.31 require, so that they can be compared as strings. */
+/**
+ * Checks that IPs are in canonical form, which fields newer than Kubernetes 1.31 require, so that
+ * they can be compared as strings.
+ */
 import { formatIp, parseIp } from "@flotilla/base";
 import { cidrErrors, ipErrors } from "./ip.ts";
 

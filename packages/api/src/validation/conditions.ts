@@ -18,17 +18,36 @@ const REASON_RULE =
 const MAX_REASON_BYTES = 1024;
 const MAX_MESSAGE_BYTES = 32 * 1024;
 
-/** Validates conditions of the type that newer kinds share (upstream: metav1.Condition). Older kinds have their own, with fewer rules. */
-export function validateConditions(conditions: readonly Condition[] | undefined, field: string, errors: FieldErrors): void {
+/**
+ * Validates conditions of the type that newer kinds share (upstream: metav1.Condition). Older kinds
+ * have their own, with fewer rules.
+ */
+export function validateConditions(
+  conditions: readonly Condition[] | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   const seen = new Set<string>();
   for (const [index, condition] of (conditions ?? []).entries()) {
-    const { type = "", status = "", observedGeneration = 0, lastTransitionTime, reason = "", message = "" } = condition;
+    const {
+      type = "",
+      status = "",
+      observedGeneration = 0,
+      lastTransitionTime,
+      reason = "",
+      message = "",
+    } = condition;
     const at = `${field}[${index}]`;
     if (seen.has(type)) errors.duplicate(`${at}.type`, type);
     seen.add(type);
     errors.invalidEach(`${at}.type`, type, qualifiedNameErrors(type));
     if (!STATUSES.includes(status)) errors.notSupported(`${at}.status`, status, STATUSES);
-    if (observedGeneration < 0) errors.invalid(`${at}.observedGeneration`, observedGeneration, "must be greater than or equal to zero");
+    if (observedGeneration < 0)
+      errors.invalid(
+        `${at}.observedGeneration`,
+        observedGeneration,
+        "must be greater than or equal to zero",
+      );
     if (lastTransitionTime === undefined) errors.required(`${at}.lastTransitionTime`);
     if (reason === "") errors.required(`${at}.reason`);
     else if (!REASON.test(reason)) errors.invalid(`${at}.reason`, reason, REASON_RULE);

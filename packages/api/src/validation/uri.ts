@@ -1,13 +1,20 @@
 import { beforeFirst, parseIp } from "@flotilla/base";
 
-/** Returns whether Go's url.ParseRequestURI accepts the string: an absolute URL, or an absolute path with an optional query. */
+/**
+ * Returns whether Go's url.ParseRequestURI accepts the string: an absolute URL, or an absolute path
+ * with an optional query.
+ */
 export function isRequestUri(text: string): boolean {
   if (/[\x00-\x1f\x7f]/.test(text)) return false;
   if (text === "*") return true;
   const scheme = /^[a-zA-Z][a-zA-Z0-9+.-]*:/.exec(text)?.[0] ?? "";
   const rest = beforeFirst(text.slice(scheme.length), "?");
   if (!rest.startsWith("/")) return scheme !== "";
-  const [, authority = "", path = ""] = (scheme !== "" && /^\/\/([^/]*)(.*)$/s.exec(rest)) || [rest, "", rest];
+  const [, authority = "", path = ""] = (scheme !== "" && /^\/\/([^/]*)(.*)$/s.exec(rest)) || [
+    rest,
+    "",
+    rest,
+  ];
   return isAuthority(authority, /^https?:$/i.test(scheme)) && !BAD_ESCAPE.test(path);
 }
 

@@ -1,4 +1,7 @@
-/** Checks how webhooks for admission and for CRD conversion are called (upstream: apiserver/pkg/util/webhook/validation.go). */
+/**
+ * Checks how webhooks for admission and for CRD conversion are called (upstream:
+ * apiserver/pkg/util/webhook/validation.go).
+ */
 import type { FieldErrors } from "../field-error.ts";
 import { dns1123SubdomainErrors, portNumberErrors } from "../names.ts";
 
@@ -14,24 +17,42 @@ export function defaultWebhookClient(client: WebhookClient | undefined): void {
   if (client?.service) client.service.port ??= HTTPS_PORT;
 }
 
-export function validateWebhookClient(client: WebhookClient | undefined, field: string, errors: FieldErrors): void {
+export function validateWebhookClient(
+  client: WebhookClient | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   const { url, service } = client ?? {};
-  if ((url === undefined) === (service === undefined)) errors.required(field, "exactly one of url or service is required");
+  if ((url === undefined) === (service === undefined))
+    errors.required(field, "exactly one of url or service is required");
   else if (url !== undefined) validateUrl(url, `${field}.url`, errors);
   else if (service) validateService(service, `${field}.service`, errors);
 }
 
 function validateUrl(text: string, field: string, errors: FieldErrors): void {
   const parts = splitUrl(text);
-  if (parts.scheme !== "https") errors.invalid(field, parts.scheme, `'https' is the only allowed URL scheme${URL_FORM}`);
+  if (parts.scheme !== "https")
+    errors.invalid(field, parts.scheme, `'https' is the only allowed URL scheme${URL_FORM}`);
   if (parts.host === "") errors.invalid(field, parts.host, `host must be specified${URL_FORM}`);
-  if (parts.user !== undefined) errors.invalid(field, parts.user, "user information is not permitted in the URL");
-  if (parts.fragment) errors.invalid(field, parts.fragment, "fragments are not permitted in the URL");
-  if (parts.query) errors.invalid(field, parts.query, "query parameters are not permitted in the URL");
+  if (parts.user !== undefined)
+    errors.invalid(field, parts.user, "user information is not permitted in the URL");
+  if (parts.fragment)
+    errors.invalid(field, parts.fragment, "fragments are not permitted in the URL");
+  if (parts.query)
+    errors.invalid(field, parts.query, "query parameters are not permitted in the URL");
 }
 
-/** Splits a URL as in RFC 3986, appendix B. The URL class silently fixes errors that must be reported here. */
-function splitUrl(text: string): { scheme: string; user?: string; host: string; query?: string; fragment?: string } {
+/**
+ * Splits a URL as in RFC 3986, appendix B. The URL class silently fixes errors that must be
+ * reported here.
+ */
+function splitUrl(text: string): {
+  scheme: string;
+  user?: string;
+  host: string;
+  query?: string;
+  fragment?: string;
+} {
   const [, scheme = "", authority = "", query, fragment] =
     /^(?:([^:/?#]+):)?(?:\/\/([^/?#]*))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/s.exec(text) ?? [];
   const at = authority.lastIndexOf("@");
@@ -44,7 +65,11 @@ function splitUrl(text: string): { scheme: string; user?: string; host: string; 
   };
 }
 
-function validateService(service: NonNullable<WebhookClient["service"]>, field: string, errors: FieldErrors): void {
+function validateService(
+  service: NonNullable<WebhookClient["service"]>,
+  field: string,
+  errors: FieldErrors,
+): void {
   const { name, namespace, path, port } = service;
   // Upstream's errors confuse the two.
   if (!namespace) errors.required(`${field}.name`);
@@ -65,6 +90,8 @@ function validatePath(path: string, field: string, errors: FieldErrors): void {
   const inner = path.slice(1).replace(/\/$/, "");
   for (const [index, segment] of inner.split("/").entries()) {
     if (segment === "") errors.invalid(field, path, `segment[${index}] may not be empty`);
-    else for (const problem of dns1123SubdomainErrors(segment)) errors.invalid(field, path, `segment[${index}]: ${problem}`);
+    else
+      for (const problem of dns1123SubdomainErrors(segment))
+        errors.invalid(field, path, `segment[${index}]: ${problem}`);
   }
 }

@@ -6,10 +6,19 @@ export const BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
 export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
 /** The provisioner that created a volume and must delete it. */
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
-/** On a hostPath volume of Flotilla's local-path provisioner: its directory holds a file system of this type and of the volume's size. */
+/**
+ * On a hostPath volume of Flotilla's local-path provisioner: its directory holds a file system of
+ * this type and of the volume's size.
+ */
 export const LOCAL_PATH_FS_TYPE = "flotilla.dev/fs-type";
-/** The provisioner that must create a claim's volume. Provisioners from before 1.23 read the second annotation. */
-export const STORAGE_PROVISIONER = ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"] as const;
+/**
+ * The provisioner that must create a claim's volume. Provisioners from before 1.23 read the second
+ * annotation.
+ */
+export const STORAGE_PROVISIONER = [
+  "volume.kubernetes.io/storage-provisioner",
+  "volume.beta.kubernetes.io/storage-provisioner",
+] as const;
 export const BETA_STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
 /** The provisioner of classes whose volumes are statically provisioned. */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";

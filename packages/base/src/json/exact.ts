@@ -7,7 +7,10 @@ const COMMA = 0x2c;
 const LIST_END = 0x5d;
 const OBJECT_END = 0x7d;
 
-/** Returns the index of the closing quote of the string that opens at `open`, or the length of the text if the string is unterminated. */
+/**
+ * Returns the index of the closing quote of the string that opens at `open`, or the length of the
+ * text if the string is unterminated.
+ */
 export function stringEnd(text: string, open: number): number {
   let end = text.indexOf('"', open + 1);
   while (end !== -1) {
@@ -20,8 +23,9 @@ export function stringEnd(text: string, open: number): number {
 }
 
 /**
- * Parses valid JSON and preserves integers that fit in 64 bits. Larger ones become the nearest float, as in Kubernetes. This is several
- * times slower than JSON.parse, so it is used only for input with long numbers.
+ * Parses valid JSON and preserves integers that fit in 64 bits. Larger ones become the nearest
+ * float, as in Kubernetes. This is several times slower than JSON.parse, so it is used only for
+ * input with long numbers.
  */
 export class ExactReader {
   private readonly text: string;
@@ -39,7 +43,8 @@ export class ExactReader {
     if (first === '"') return this.string();
     const word = this.word();
     const value = LITERALS.has(word) ? LITERALS.get(word) : Number(word);
-    if (typeof value !== "number" || Number.isSafeInteger(value) || !INTEGER.test(word)) return value;
+    if (typeof value !== "number" || Number.isSafeInteger(value) || !INTEGER.test(word))
+      return value;
     const integer = BigInt(word);
     return isInt64(integer) ? normalizeInt64(integer) : value;
   }
@@ -50,7 +55,13 @@ export class ExactReader {
       const key = this.string();
       this.nextChar();
       const value = this.value();
-      if (key === "__proto__") Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
+      if (key === "__proto__")
+        Object.defineProperty(object, key, {
+          value,
+          writable: true,
+          enumerable: true,
+          configurable: true,
+        });
       else object[key] = value;
     }
     return object;
@@ -63,8 +74,8 @@ export class ExactReader {
   }
 
   /**
-   * Consumes the opening bracket or the comma before the next member. If there is no member, consumes the closing bracket and returns
-   * false.
+   * Consumes the opening bracket or the comma before the next member. If there is no member,
+   * consumes the closing bracket and returns false.
    */
   private more(end: string): boolean {
     const delimiter = this.nextChar();

@@ -24,7 +24,13 @@ const NUMBERS: [text: string, value: number | bigint, written: string][] = [
 ];
 for (const [text, value, written] of NUMBERS) {
   test(`${text} becomes ${written}`, () => {
-    for (const around of ["%", "[%]", '{"a":%}', '{ "a" : [ 1 , % ] }', '[9223372036854775807,{},%,[],{"b":null}]']) {
+    for (const around of [
+      "%",
+      "[%]",
+      '{"a":%}',
+      '{ "a" : [ 1 , % ] }',
+      '[9223372036854775807,{},%,[],{"b":null}]',
+    ]) {
       const read = readJson(around.replace("%", text));
       assert.equal(JSON.stringify(read), around.replaceAll(" ", "").replace("%", written));
     }
@@ -34,7 +40,13 @@ for (const [text, value, written] of NUMBERS) {
 
 test("only texts with long numbers are read by the exact reader", () => {
   const digits = "1234567890123456";
-  for (const text of [`"${digits}"`, `{"id":"sha256:${digits}0"}`, `[${digits}.5]`, `[0.${digits}]`, `[${digits.slice(1)}]`])
+  for (const text of [
+    `"${digits}"`,
+    `{"id":"sha256:${digits}0"}`,
+    `[${digits}.5]`,
+    `[0.${digits}]`,
+    `[${digits.slice(1)}]`,
+  ])
     assert.equal(hasLongNumber(text), false, text);
   for (let indent = 0; indent < 20; indent++) {
     assert.ok(hasLongNumber(`${" ".repeat(indent)}[${digits}]`));
@@ -43,7 +55,9 @@ test("only texts with long numbers are read by the exact reader", () => {
 });
 
 /** Like fast-check's unit "binary", which needs over a second to list all characters. */
-const anyCharacter = fc.integer({ min: 0, max: 0x10ffff }).map((code) => String.fromCodePoint(code));
+const anyCharacter = fc
+  .integer({ min: 0, max: 0x10ffff })
+  .map((code) => String.fromCodePoint(code));
 const scalar = fc.oneof(
   fc.bigInt({ min: MIN_INT64, max: MAX_INT64 }).map(normalizeInt64),
   fc.constantFrom(MAX_INT64, MIN_INT64, 0, 1.5, 1e300),
@@ -53,7 +67,12 @@ const scalar = fc.oneof(
 );
 const key = fc.oneof(fc.string(), fc.constantFrom("__proto__", "constructor", "7", ""));
 const { value: json } = fc.letrec((tie) => ({
-  value: fc.oneof({ maxDepth: 4 }, scalar, fc.array(tie("value")), fc.dictionary(key, tie("value"), { noNullPrototype: true })),
+  value: fc.oneof(
+    { maxDepth: 4 },
+    scalar,
+    fc.array(tie("value")),
+    fc.dictionary(key, tie("value"), { noNullPrototype: true }),
+  ),
 }));
 
 test("any JSON value round-trips, with and without whitespace", () => {
@@ -69,6 +88,9 @@ test("any JSON value round-trips, with and without whitespace", () => {
 test("input without long numbers is parsed like JSON.parse does, including duplicate keys", () => {
   const short = fc.json().filter((text) => !hasLongNumber(text));
   fc.assert(fc.property(short, (text) => assert.deepEqual(readJson(text), JSON.parse(text))));
-  assert.deepEqual(readJson('{"a":9007199254740993,"a":1,"b":{"c":1},"b":9007199254740993}'), { a: 1, b: 9007199254740993n });
+  assert.deepEqual(readJson('{"a":9007199254740993,"a":1,"b":{"c":1},"b":9007199254740993}'), {
+    a: 1,
+    b: 9007199254740993n,
+  });
   assert.throws(() => readJson("{9007199254740993"), SyntaxError);
 });

@@ -4,8 +4,9 @@ import { ExactReader } from "./exact.ts";
 const LONG_DIGITS = 16;
 
 /**
- * Like JSON.parse, but preserves 64-bit integers (see int64.ts). All API objects are parsed with this, because users store such numbers in
- * custom resources. JSON.stringify serializes them losslessly.
+ * Like JSON.parse, but preserves 64-bit integers (see int64.ts). All API objects are parsed with
+ * this, because users store such numbers in custom resources. JSON.stringify serializes them
+ * losslessly.
  * @throws SyntaxError from JSON.parse
  */
 export function readJson<T = unknown>(text: string): T {
@@ -14,8 +15,9 @@ export function readJson<T = unknown>(text: string): T {
 }
 
 /**
- * Returns whether the text contains an integer of 16 or more digits. Such a run always covers an index that is a multiple of 16, so only
- * those characters are sampled. Digits in a string can cause a rare false positive.
+ * Returns whether the text contains an integer of 16 or more digits. Such a run always covers an
+ * index that is a multiple of 16, so only those characters are sampled. Digits in a string can
+ * cause a rare false positive.
  */
 export function hasLongNumber(text: string): boolean {
   for (let at = LONG_DIGITS - 1; at < text.length; at += LONG_DIGITS) {
@@ -32,9 +34,12 @@ export function hasLongNumber(text: string): boolean {
 
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
-/** Returns whether the digits are delimited like a JSON integer. Digits in strings usually aren't. */
+/**
+ * Returns whether the digits are delimited like a JSON integer. Digits in strings usually aren't.
+ */
 function isDelimited(text: string, start: number, end: number): boolean {
   return (
-    (start === 0 || ":,[- \n\r\t".includes(text.charAt(start - 1))) && (end === text.length || ",]} \n\r\t".includes(text.charAt(end)))
+    (start === 0 || ":,[- \n\r\t".includes(text.charAt(start - 1))) &&
+    (end === text.length || ",]} \n\r\t".includes(text.charAt(end)))
   );
 }

@@ -13,7 +13,19 @@ for (const [name, allocate] of Object.entries(allocators)) {
   const writer = () => new Writer(allocate, 1);
 
   test(`${name}: every value round-trips`, () => {
-    const numbers = [0, 1, 127, 128, 2 ** 31 - 1, 2 ** 31, 2 ** 49, Number.MAX_SAFE_INTEGER, -1, -(2 ** 31), Number.MIN_SAFE_INTEGER];
+    const numbers = [
+      0,
+      1,
+      127,
+      128,
+      2 ** 31 - 1,
+      2 ** 31,
+      2 ** 49,
+      Number.MAX_SAFE_INTEGER,
+      -1,
+      -(2 ** 31),
+      Number.MIN_SAFE_INTEGER,
+    ];
     const ids = ["0", "1", "9007199254740993", "-9223372036854775808", "9223372036854775807", "-5"];
     const texts = ["", "a", "é😀", "\ufeffmark", "x".repeat(64), "x".repeat(300), "é".repeat(70)];
     const w = writer();
@@ -49,7 +61,11 @@ for (const [name, allocate] of Object.entries(allocators)) {
       const whole = writer();
       const start = whole.begin(0x0a);
       whole.varint(0x12).sized(bytes).end(start).int(0x18, 5);
-      assert.equal(Buffer.compare(whole.finish(), writer().bytes(0x0a, inner).int(0x18, 5).finish()), 0, `${size} bytes`);
+      assert.equal(
+        Buffer.compare(whole.finish(), writer().bytes(0x0a, inner).int(0x18, 5).finish()),
+        0,
+        `${size} bytes`,
+      );
     }
   });
 
@@ -68,7 +84,12 @@ for (const [name, allocate] of Object.entries(allocators)) {
 
 test("zero-valued fields are omitted", () => {
   const w = new Writer((sizeBytes) => new Uint8Array(sizeBytes));
-  w.int(0x08, 0).bool(0x10, false).id(0x18, "0").bytes(0x22, new Uint8Array()).text(0x2a, "").latin1(0x32, "");
+  w.int(0x08, 0)
+    .bool(0x10, false)
+    .id(0x18, "0")
+    .bytes(0x22, new Uint8Array())
+    .text(0x2a, "")
+    .latin1(0x32, "");
   assert.equal(w.length, 0);
 });
 

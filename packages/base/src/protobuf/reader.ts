@@ -5,8 +5,14 @@ export class WireError extends Error {
   override name = "WireError";
 }
 
-/** Node's Buffer turns bytes into text faster than the standard classes; other arrays don't have these methods. */
-type Bytes = Uint8Array & { utf8Slice?(from: number, to: number): string; latin1Slice?(from: number, to: number): string };
+/**
+ * Node's Buffer turns bytes into text faster than the standard classes; other arrays don't have
+ * these methods.
+ */
+type Bytes = Uint8Array & {
+  utf8Slice?(from: number, to: number): string;
+  latin1Slice?(from: number, to: number): string;
+};
 
 const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
 /** An integer takes at most ten bytes. A number can hold the value of up to seven bytes exactly. */
@@ -36,7 +42,10 @@ export class Reader<B extends Uint8Array = Uint8Array> {
     return this.at >= this.end;
   }
 
-  /** Reads the next field's number and wire type as `number << 3 | type`. Returns 0 at the end of the message. */
+  /**
+   * Reads the next field's number and wire type as `number << 3 | type`. Returns 0 at the end of
+   * the message.
+   */
   tag(): number {
     if (this.at >= this.end) return 0;
     const tag = this.int();
@@ -91,7 +100,10 @@ export class Reader<B extends Uint8Array = Uint8Array> {
 
   double(): number {
     this.advance(8);
-    return new DataView(this.buffer.buffer, this.buffer.byteOffset + this.at - 8, 8).getFloat64(0, true);
+    return new DataView(this.buffer.buffer, this.buffer.byteOffset + this.at - 8, 8).getFloat64(
+      0,
+      true,
+    );
   }
 
   /** Reads bytes. The result is a view into the message, not a copy. */
@@ -103,14 +115,18 @@ export class Reader<B extends Uint8Array = Uint8Array> {
   text(): string {
     const from = this.block();
     const buffer: Bytes = this.buffer;
-    return buffer.utf8Slice ? buffer.utf8Slice(from, this.at) : DECODER.decode(buffer.subarray(from, this.at));
+    return buffer.utf8Slice
+      ? buffer.utf8Slice(from, this.at)
+      : DECODER.decode(buffer.subarray(from, this.at));
   }
 
   /** Reads a byte string as text with one character for each byte. */
   latin1(): string {
     const from = this.block();
     const buffer: Bytes = this.buffer;
-    return buffer.latin1Slice ? buffer.latin1Slice(from, this.at) : String.fromCharCode(...buffer.subarray(from, this.at));
+    return buffer.latin1Slice
+      ? buffer.latin1Slice(from, this.at)
+      : String.fromCharCode(...buffer.subarray(from, this.at));
   }
 
   /** Returns a reader for an embedded message. */
@@ -155,13 +171,16 @@ export class Reader<B extends Uint8Array = Uint8Array> {
     return byte;
   }
 
-  /** Collects the bits in three small numbers, since each operation with a bigint allocates memory. */
+  /**
+   * Collects the bits in three small numbers, since each operation with a bigint allocates memory.
+   */
   private big(): bigint {
     const parts: [number, number, number] = [0, 0, 0];
     for (let i = 0; i < MAX_VARINT_BYTES; i++) {
       const byte = this.byte();
       parts[i >> 2]! |= (byte & 127) << (7 * (i & 3));
-      if (byte < 128) return BigInt(parts[0]) | (BigInt(parts[1]) << 28n) | (BigInt(parts[2]) << 56n);
+      if (byte < 128)
+        return BigInt(parts[0]) | (BigInt(parts[1]) << 28n) | (BigInt(parts[2]) << 56n);
     }
     throw new WireError("proto: integer overflow");
   }

@@ -14,9 +14,10 @@ function lengthBytes(size: number): number {
 }
 
 /**
- * Writes a protobuf message, including embedded messages, into a buffer that grows as needed. Methods that take a tag (`number <<
- * 3 | wire type`) write a whole field, and leave it out if its value is zero, as proto3 does. The other methods always write
- * their value, and nothing else: `writer.varint(0x0a).string("")`.
+ * Writes a protobuf message, including embedded messages, into a buffer that grows as needed.
+ * Methods that take a tag (`number << 3 | wire type`) write a whole field, and leave it out if its
+ * value is zero, as proto3 does. The other methods always write their value, and nothing else:
+ * `writer.varint(0x0a).string("")`.
  */
 export class Writer<B extends Uint8Array = Uint8Array> {
   private readonly allocate: (sizeBytes: number) => B;
@@ -39,7 +40,10 @@ export class Writer<B extends Uint8Array = Uint8Array> {
     return this.at - this.start;
   }
 
-  /** Returns everything that was written, including the reserved bytes. The result is a view of the writer's memory. */
+  /**
+   * Returns everything that was written, including the reserved bytes. The result is a view of the
+   * writer's memory.
+   */
   finish(): B {
     return this.buffer.subarray(0, this.at) as B;
   }
@@ -77,7 +81,8 @@ export class Writer<B extends Uint8Array = Uint8Array> {
 
   /**
    * Writes an embedded message, whose fields `body` writes. It is written even if it is empty.
-   * @param expectedBytes about how long the message will be. A good guess for a long message saves moving its content
+   * @param expectedBytes about how long the message will be. A good guess for a long message saves
+   *   moving its content
    */
   message(tag: number, body: () => void, expectedBytes = 0): this {
     const prefixBytes = lengthBytes(expectedBytes);
@@ -87,8 +92,10 @@ export class Writer<B extends Uint8Array = Uint8Array> {
   }
 
   /**
-   * Begins an embedded message. All further fields belong to it until `end` is called with the returned offset.
-   * @param prefixBytes how many bytes to reserve for the length prefix. `end` must get the same value
+   * Begins an embedded message. All further fields belong to it until `end` is called with the
+   * returned offset.
+   * @param prefixBytes how many bytes to reserve for the length prefix. `end` must get the same
+   *   value
    */
   begin(tag: number, prefixBytes = 1): number {
     this.varint(tag).grow(prefixBytes);
@@ -119,12 +126,18 @@ export class Writer<B extends Uint8Array = Uint8Array> {
 
   /** Writes a 64-bit integer that is given in decimal. */
   decimal(value: string): this {
-    return value.length < 16 && value[0] !== "-" ? this.varint(Number(value)) : this.grow(MAX_VARINT_BYTES).big(BigInt(value));
+    return value.length < 16 && value[0] !== "-"
+      ? this.varint(Number(value))
+      : this.grow(MAX_VARINT_BYTES).big(BigInt(value));
   }
 
   double(value: number): this {
     this.grow(8);
-    new DataView(this.buffer.buffer, this.buffer.byteOffset + this.at, 8).setFloat64(0, value, true);
+    new DataView(this.buffer.buffer, this.buffer.byteOffset + this.at, 8).setFloat64(
+      0,
+      value,
+      true,
+    );
     this.at += 8;
     return this;
   }
@@ -135,7 +148,8 @@ export class Writer<B extends Uint8Array = Uint8Array> {
     const start = ++this.at;
     const { length } = value;
     this.grow(length * MAX_UNIT_BYTES);
-    if (length > MAX_SHORT_UNITS || !this.ascii(value)) this.at = start + ENCODER.encodeInto(value, this.buffer.subarray(start)).written;
+    if (length > MAX_SHORT_UNITS || !this.ascii(value))
+      this.at = start + ENCODER.encodeInto(value, this.buffer.subarray(start)).written;
     return this.end(start);
   }
 
@@ -164,7 +178,8 @@ export class Writer<B extends Uint8Array = Uint8Array> {
   /** Writes a non-negative varint. The caller must have reserved the capacity. */
   private put(value: number): this {
     let rest = value;
-    for (; rest > MAX_UINT31; rest = Math.floor(rest / 128)) this.buffer[this.at++] = (rest % 128) | 128;
+    for (; rest > MAX_UINT31; rest = Math.floor(rest / 128))
+      this.buffer[this.at++] = (rest % 128) | 128;
     for (; rest > 127; rest >>>= 7) this.buffer[this.at++] = (rest & 127) | 128;
     this.buffer[this.at++] = rest;
     return this;

@@ -1,19 +1,24 @@
 /**
- * Estimates the most that an expression can cost before it ever runs (KEP-2876). The model is cel-go's checker/cost.go.
+ * Estimates the most that an expression can cost before it ever runs (KEP-2876). The model is
+ * cel-go's checker/cost.go.
  *
- * The estimator visits the tree once, from the leaves up. For each node it returns the greatest cost and the possible size of the
- * value, because most costs grow with sizes: `x in list` reads the whole list, and `list.all(x, p)` evaluates p for each element.
+ * The estimator visits the tree once, from the leaves up. For each node it returns the greatest
+ * cost and the possible size of the value, because most costs grow with sizes: `x in list` reads
+ * the whole list, and `list.all(x, p)` evaluates p for each element.
  * A size comes from the first of these sources that knows it:
  * 1. The expression: a literal has a known length, and `a + b` is as long as both together.
- * 2. The declaration: a type may have a `maxSize` (a schema's maxLength, maxItems or maxProperties, or what fits into one
- *    request). To find it, the estimator follows the path from a variable: self → self.items → an item → its name.
+ * 2. The declaration: a type may have a `maxSize` (a schema's maxLength, maxItems or maxProperties,
+ *    or what fits into one request). To find it, the estimator follows the path from a variable:
+ *    self → self.items → an item → its name.
  * 3. Otherwise the size is MAX, and every cost that grows with it exceeds all budgets.
  *
- * All costs are maxima: both sides of && count, and so does the more expensive branch of ?:. One unit is roughly one node, as at
- * run time (evaluation.ts). But the two calculations are independent, because a run is charged only for what it really does.
+ * All costs are maxima: both sides of && count, and so does the more expensive branch of ?:. One
+ * unit is roughly one node, as at run time (evaluation.ts). But the two calculations are
+ * independent, because a run is charged only for what it really does.
  *
- * The estimates decide which definitions a server accepts, and clients rely on that. So they are exactly those of upstream, even
- * where they are surprising: comparing two objects is free, for example, and a map's key has no length.
+ * The estimates decide which definitions a server accepts, and clients rely on that. So they are
+ * exactly those of upstream, even where they are surprising: comparing two objects is free, for
+ * example, and a map's key has no length.
  */
 import type { Node } from "../ast.ts";
 import type { Resolved } from "../compiler.ts";
@@ -29,16 +34,22 @@ export interface Estimate {
   readonly size: Size;
   readonly type: CelType;
   /**
-   * The declared type that the path from a variable leads to. It is null if the path leads to nothing declared, and undefined for
-   * values that the expression creates.
+   * The declared type that the path from a variable leads to. It is null if the path leads to
+   * nothing declared, and undefined for values that the expression creates.
    */
   readonly declared: CelType | null | undefined;
-  /** The sizes of a list's elements, or of a map's keys and values, if the expression creates the list or map. */
+  /**
+   * The sizes of a list's elements, or of a map's keys and values, if the expression creates the
+   * list or map.
+   */
   readonly entries: { readonly key: Size; readonly value: Size } | undefined;
   readonly literal?: Value;
 }
 
-/** A variable that the expression itself defines. `declared` is null if its path leads to nothing declared. */
+/**
+ * A variable that the expression itself defines. `declared` is null if its path leads to nothing
+ * declared.
+ */
 export interface Local {
   readonly declared: CelType | null | undefined;
   readonly type: CelType;
@@ -53,7 +64,9 @@ export interface Checked {
   /** Selections that form a single name, such as google.protobuf.Duration. */
   readonly names: ReadonlySet<Node>;
   readonly variables: Readonly<Record<string, CelType>>;
-  /** The declaration for values that have none of their own (see `select`, `index` and loops.ts). */
+  /**
+   * The declaration for values that have none of their own (see `select`, `index` and loops.ts).
+   */
   readonly root: CelType | undefined;
 }
 
@@ -61,7 +74,8 @@ const LIST_COST = 10;
 const MAP_COST = 30;
 const MESSAGE_COST = 40;
 
-export const estimateCost = (node: Node, checked: Checked): number => new Estimator(checked).estimate(node).cost;
+export const estimateCost = (node: Node, checked: Checked): number =>
+  new Estimator(checked).estimate(node).cost;
 
 export class Estimator {
   readonly checked: Checked;
@@ -73,7 +87,8 @@ export class Estimator {
 
   /** Calls `body` with additional variables. */
   within<T>(names: Record<string, Local>, body: () => T): T {
-    for (const [name, local] of Object.entries(names)) this.locals.set(name, [...(this.locals.get(name) ?? []), local]);
+    for (const [name, local] of Object.entries(names))
+      this.locals.set(name, [...(this.locals.get(name) ?? []), local]);
     try {
       return body();
     } finally {
@@ -108,7 +123,10 @@ export class Estimator {
       case "map":
         return this.map(node);
       case "message":
-        return this.newValue(node, plus(this.sum(node.fields.map(({ value }) => value)), MESSAGE_COST));
+        return this.newValue(
+          node,
+          plus(this.sum(node.fields.map(({ value }) => value)), MESSAGE_COST),
+        );
       case "bind":
         return this.bind(node);
       case "optMap":
@@ -121,16 +139,31 @@ export class Estimator {
   }
 
   /**
-   * Returns the estimate for a value that the expression creates. Without a known size, scalars have the size 1, and others an
-   * unknown one.
+   * Returns the estimate for a value that the expression creates. Without a known size, scalars
+   * have the size 1, and others an unknown one.
    */
   newValue(node: Node, cost: number, size?: Size, entries?: Estimate["entries"]): Estimate {
     const type = this.typeOf(node);
-    return { cost, size: size ?? (isScalar(type) ? ONE : UNKNOWN), type, declared: undefined, entries };
+    return {
+      cost,
+      size: size ?? (isScalar(type) ? ONE : UNKNOWN),
+      type,
+      declared: undefined,
+      entries,
+    };
   }
 
-  /** Returns the estimate for a value at the end of a path. `declared` is null if the path leads to nothing declared. */
-  private reached(node: Node, cost: number, declared: CelType | null | undefined, known?: Size, entries?: Estimate["entries"]): Estimate {
+  /**
+   * Returns the estimate for a value at the end of a path. `declared` is null if the path leads to
+   * nothing declared.
+   */
+  private reached(
+    node: Node,
+    cost: number,
+    declared: CelType | null | undefined,
+    known?: Size,
+    entries?: Estimate["entries"],
+  ): Estimate {
     const type = this.typeOf(node);
     const size = getVariableSize({ declared, type, size: known, entries });
     return { cost, size, type, declared, entries };
@@ -156,10 +189,12 @@ export class Estimator {
     const known = operand.type.kind === "map" || operand.type.kind === "object";
     const { declared } = operand;
     const cost = plus(operand.cost, known ? 1 : 0);
-    // Upstream takes the first step of every path for the root variable. A part of a created value therefore has the root's size.
+    // Upstream takes the first step of every path for the root variable. A part of a created value
+    // therefore has the root's size.
     if (declared === undefined) return this.reached(node, cost, this.checked.root);
     const entry = declared?.kind === "map" && declared.sizedFields ? declared.value : null;
-    const field = declared?.kind === "object" ? (declared.field(node.field)?.type ?? null) : declared && entry;
+    const field =
+      declared?.kind === "object" ? (declared.field(node.field)?.type ?? null) : declared && entry;
     return this.reached(node, cost, field);
   }
 
@@ -169,8 +204,10 @@ export class Estimator {
     const cost = plus(plus(operand.cost, index.cost), 1);
     if (node.optional) return this.newValue(node, cost);
     const { declared, entries } = operand;
-    if (declared !== undefined) return this.reached(node, cost, declared && inner(declared), entries?.value);
-    // As in `select`, unless the elements' sizes are known. Rules such as self.split('/')[0].split('.') depend on this.
+    if (declared !== undefined)
+      return this.reached(node, cost, declared && inner(declared), entries?.value);
+    // As in `select`, unless the elements' sizes are known. Rules such as
+    // self.split('/')[0].split('.') depend on this.
     const element = this.reached(node, cost, this.checked.root);
     return entries && !isScalar(element.type) ? { ...element, size: entries.value } : element;
   }
@@ -180,23 +217,37 @@ export class Estimator {
     const then = this.estimate(node.then);
     const otherwise = this.estimate(node.otherwise);
     const cost = plus(test.cost, Math.max(then.cost, otherwise.cost));
-    return this.newValue(node, cost, eitherSize(then.size, otherwise.size), eitherEntries(then.entries, otherwise.entries));
+    return this.newValue(
+      node,
+      cost,
+      eitherSize(then.size, otherwise.size),
+      eitherEntries(then.entries, otherwise.entries),
+    );
   }
 
   private list(node: Extract<Node, { kind: "list" }>): Estimate {
     const elements = node.elements.map((element) => this.estimate(element.node));
     const cost = elements.reduce((sum, element) => plus(sum, element.cost), LIST_COST);
-    return this.newValue(node, cost, exactly(elements.length), { key: ONE, value: anyOf(elements) });
+    return this.newValue(node, cost, exactly(elements.length), {
+      key: ONE,
+      value: anyOf(elements),
+    });
   }
 
   private map(node: Extract<Node, { kind: "map" }>): Estimate {
     const keys = node.entries.map(({ key }) => this.estimate(key));
     const values = node.entries.map(({ value }) => this.estimate(value));
     const cost = [...keys, ...values].reduce((sum, part) => plus(sum, part.cost), MAP_COST);
-    return this.newValue(node, cost, exactly(keys.length), { key: anyOf(keys), value: anyOf(values) });
+    return this.newValue(node, cost, exactly(keys.length), {
+      key: anyOf(keys),
+      value: anyOf(values),
+    });
   }
 
-  /** cel-go turns cel.bind into a loop without iterations, so it costs as much as an empty list in addition. */
+  /**
+   * cel-go turns cel.bind into a loop without iterations, so it costs as much as an empty list in
+   * addition.
+   */
   private bind(node: Extract<Node, { kind: "bind" }>): Estimate {
     const { declared, type, size, entries, cost } = this.estimate(node.value);
     return this.within({ [node.name]: { declared, type, size, entries } }, () => {
@@ -205,17 +256,23 @@ export class Estimator {
     });
   }
 
-  /** The cost is that of target.hasValue() ? optional.of(cel.bind(name, target.value(), body)) : optional.none(). */
+  /**
+   * The cost is that of target.hasValue() ? optional.of(cel.bind(name, target.value(), body)) :
+   * optional.none().
+   */
   private optMap(node: Extract<Node, { kind: "optMap" }>): Estimate {
     const target = this.estimate(node.target);
     const type = target.type.kind === "optional" ? target.type.value : target.type;
     const size = isScalar(type) ? ONE : undefined;
-    return this.within({ [node.name]: { declared: undefined, type, size, entries: undefined } }, () => {
-      const body = this.estimate(node.body);
-      const testCost = plus(target.cost, 1);
-      const bound = plus(plus(LIST_COST, testCost), body.cost);
-      return this.newValue(node, plus(testCost, plus(bound, node.flat ? 0 : 1)));
-    });
+    return this.within(
+      { [node.name]: { declared: undefined, type, size, entries: undefined } },
+      () => {
+        const body = this.estimate(node.body);
+        const testCost = plus(target.cost, 1);
+        const bound = plus(plus(LIST_COST, testCost), body.cost);
+        return this.newValue(node, plus(testCost, plus(bound, node.flat ? 0 : 1)));
+      },
+    );
   }
 }
 
@@ -249,7 +306,13 @@ function eitherEntries(a: Estimate["entries"], b: Estimate["entries"]): Estimate
 }
 
 const anyOf = (parts: readonly Estimate[]): Size =>
-  parts.length === 0 ? upTo(0) : parts.map(({ size }) => size).reduce((all, size) => eitherSize(all, size));
+  parts.length === 0
+    ? upTo(0)
+    : parts.map(({ size }) => size).reduce((all, size) => eitherSize(all, size));
 
 const dotted = (node: Node): string =>
-  node.kind === "select" ? `${dotted(node.operand)}.${node.field}` : node.kind === "ident" ? node.name : "";
+  node.kind === "select"
+    ? `${dotted(node.operand)}.${node.field}`
+    : node.kind === "ident"
+      ? node.name
+      : "";

@@ -1,7 +1,8 @@
 /**
- * Estimates loops: the cost of one iteration, multiplied by the number of iterations. cel-go turns each macro into a loop with an
- * accumulator, and the cost of an iteration follows from that loop:
- * - `all` reads the accumulator in its condition and again in its step (`@not_strictly_false(acc)`, `acc && p`).
+ * Estimates loops: the cost of one iteration, multiplied by the number of iterations. cel-go turns
+ * each macro into a loop with an accumulator, and the cost of an iteration follows from that loop:
+ * - `all` reads the accumulator in its condition and again in its step (`@not_strictly_false(acc)`,
+ *   `acc && p`).
  * - `map` creates a list with one element and appends it (`acc + [t]`).
  * - `list.sortBy(x, key)` binds the list to a name, maps it to its keys and sorts by them.
  */
@@ -44,7 +45,10 @@ export function estimateLoop(estimator: Estimator, node: Comprehension): Estimat
     const body = estimator.estimate(node.body);
     const { start, iteration, result, makes } = SHAPES[node.macro];
     // filter appends its variable, and reading the variable costs 1 more.
-    const perIteration = plus(plus(test, body.cost), node.macro === "filter" ? iteration + 1 : iteration);
+    const perIteration = plus(
+      plus(test, body.cost),
+      node.macro === "filter" ? iteration + 1 : iteration,
+    );
     const cost = plus(plus(range.cost, start + result), times(range.size.max, perIteration));
     if (makes === "bool") return estimator.newValue(node, cost, ONE);
     if (node.macro === "sortBy") {
@@ -52,24 +56,46 @@ export function estimateLoop(estimator: Estimator, node: Comprehension): Estimat
       return estimator.newValue(node, plus(plus(cost, BIND_COST), sorting.cost), sorting.size);
     }
     const item = node.macro === "filter" ? getVariableSize(variables[node.first]!) : body.size;
-    return estimator.newValue(node, cost, range.size, makes === "list" ? { key: ONE, value: upTo(item.max) } : undefined);
+    return estimator.newValue(
+      node,
+      cost,
+      range.size,
+      makes === "list" ? { key: ONE, value: upTo(item.max) } : undefined,
+    );
   });
 }
 
-function variablesOf(estimator: Estimator, { first, second }: Comprehension, range: Estimate): Record<string, Local> {
+function variablesOf(
+  estimator: Estimator,
+  { first, second }: Comprehension,
+  range: Estimate,
+): Record<string, Local> {
   const isList = range.type.kind === "list";
-  if (second === undefined) return { [first]: isList ? element(estimator, range) : key(estimator, range) };
+  if (second === undefined)
+    return { [first]: isList ? element(estimator, range) : key(estimator, range) };
   return { [first]: isList ? index() : key(estimator, range), [second]: element(estimator, range) };
 }
 
-const index = (): Local => ({ declared: null, type: { kind: "simple", name: "int" }, size: ONE, entries: undefined });
+const index = (): Local => ({
+  declared: null,
+  type: { kind: "simple", name: "int" },
+  size: ONE,
+  entries: undefined,
+});
 
 /**
- * Returns the variable for a list's element or a map's value. If the expression has created the list itself, the element has no
- * path. As upstream, we then use the root's declaration, because servers must accept and refuse the same expressions.
+ * Returns the variable for a list's element or a map's value. If the expression has created the
+ * list itself, the element has no path. As upstream, we then use the root's declaration, because
+ * servers must accept and refuse the same expressions.
  */
 function element(estimator: Estimator, { declared, entries, type }: Estimate): Local {
-  const of = declared ? (declared.kind === "list" ? declared.element : declared.kind === "map" ? declared.value : null) : undefined;
+  const of = declared
+    ? declared.kind === "list"
+      ? declared.element
+      : declared.kind === "map"
+        ? declared.value
+        : null
+    : undefined;
   return local(declared ? of : estimator.checked.root, inside(type, "value"), entries?.value);
 }
 
@@ -79,9 +105,17 @@ function key(estimator: Estimator, { declared, entries, type }: Estimate): Local
 }
 
 const inside = (type: CelType, part: "key" | "value"): CelType =>
-  type.kind === "list" ? type.element : type.kind === "map" ? type[part] : { kind: "simple", name: "dyn" };
+  type.kind === "list"
+    ? type.element
+    : type.kind === "map"
+      ? type[part]
+      : { kind: "simple", name: "dyn" };
 
-const local = (declared: CelType | null | undefined, type: CelType, size: Local["size"]): Local => ({
+const local = (
+  declared: CelType | null | undefined,
+  type: CelType,
+  size: Local["size"],
+): Local => ({
   declared,
   type,
   size,

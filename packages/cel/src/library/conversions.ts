@@ -24,7 +24,8 @@ function doubleToInt(value: number): bigint {
   return int(truncate(value));
 }
 
-const notConvertible = (type: string) => new EvaluationError(`type conversion error from 'string' to '${type}'`);
+const notConvertible = (type: string) =>
+  new EvaluationError(`type conversion error from 'string' to '${type}'`);
 
 /** Runs `parse`. As in cel-go, the error doesn't say what is wrong with the text. */
 function parsed<T>(type: string, parse: () => T): T {
@@ -35,7 +36,12 @@ function parsed<T>(type: string, parse: () => T): T {
   }
 }
 
-function parsedInt<T>(text: string, pattern: RegExp, type: string, inRange: (value: bigint) => T): T {
+function parsedInt<T>(
+  text: string,
+  pattern: RegExp,
+  type: string,
+  inRange: (value: bigint) => T,
+): T {
   if (!pattern.test(text)) throw notConvertible(type);
   return parsed(type, () => inRange(BigInt(text.replace(/^\+/, ""))));
 }
@@ -74,11 +80,17 @@ export const CONVERSIONS: Library = [
   fn("int", "uint -> int", ([value]) => int(value.value)),
   fn("int", "double -> int", ([value]) => doubleToInt(value)),
   fn("int", "string -> int", ([text]) => parsedInt(text, /^[+-]?\d+$/, "int", int)),
-  fn("int", "timestamp -> int", ([time]) => (time.nanos - (((time.nanos % SECOND) + SECOND) % SECOND)) / SECOND),
+  fn(
+    "int",
+    "timestamp -> int",
+    ([time]) => (time.nanos - (((time.nanos % SECOND) + SECOND) % SECOND)) / SECOND,
+  ),
   fn("int", "duration -> int", ([duration]) => duration.nanos),
   fn("uint", "uint -> uint", ([value]) => value),
   fn("uint", "int -> uint", ([value]) => uint(value)),
-  fn("uint", "double -> uint", ([value]) => uint(value >= 2 ** 64 || value < 0 ? -1n : truncate(value))),
+  fn("uint", "double -> uint", ([value]) =>
+    uint(value >= 2 ** 64 || value < 0 ? -1n : truncate(value)),
+  ),
   fn("uint", "string -> uint", ([text]) => parsedInt(text, /^\d+$/, "uint", uint)),
   fn("double", "double -> double", ([value]) => value),
   fn("double", "int -> double", ([value]) => Number(value)),
@@ -101,10 +113,14 @@ export const CONVERSIONS: Library = [
   fn("string", "timestamp -> string", ([time]) => formatTimestamp(time)),
   fn("string", "duration -> string", ([duration]) => formatDuration(duration)),
   fn("timestamp", "timestamp -> timestamp", ([time]) => time),
-  fn("timestamp", "string -> timestamp", ([text]) => parsed("google.protobuf.Timestamp", () => parseTimestamp(text))),
+  fn("timestamp", "string -> timestamp", ([text]) =>
+    parsed("google.protobuf.Timestamp", () => parseTimestamp(text)),
+  ),
   fn("timestamp", "int -> timestamp", ([seconds]) => new Timestamp(seconds * SECOND)),
   fn("duration", "duration -> duration", ([duration]) => duration),
-  fn("duration", "string -> duration", ([text]) => parsed("google.protobuf.Duration", () => parseDuration(text))),
+  fn("duration", "string -> duration", ([text]) =>
+    parsed("google.protobuf.Duration", () => parseDuration(text)),
+  ),
   fn("duration", "int -> duration", ([nanos]) => new Duration(nanos)),
   fn("dyn", "A -> dyn", ([value]) => value),
   fn("type", "A -> type", ([value]) => new TypeValue(getTypeName(value as Value))),

@@ -1,4 +1,7 @@
-/** Kubernetes' named formats: format.dns1123Label().validate(text) returns an optional list of errors. */
+/**
+ * Kubernetes' named formats: format.dns1123Label().validate(text) returns an optional list of
+ * errors.
+ */
 import {
   asPrefix,
   dns1035LabelErrors,
@@ -56,17 +59,29 @@ const CHECKS: Record<string, Check> = {
   dns1035LabelPrefix: (text) => dns1035LabelErrors(asPrefix(text, true)),
   labelValue: labelValueErrors,
   uri: (text) => (isUrl(text) ? [] : [`parse ${JSON.stringify(text)}: invalid URI for request`]),
-  uuid: matching(/^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i, "does not match the UUID format"),
-  byte: matching(/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/, "invalid base64"),
+  uuid: matching(
+    /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i,
+    "does not match the UUID format",
+  ),
+  byte: matching(
+    /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/,
+    "invalid base64",
+  ),
   date: parsing((text) => parseTimestamp(`${text}T00:00:00Z`), "invalid date"),
   datetime: parsing(parseTimestamp, "invalid datetime"),
   duration: parsing(parseDuration, "invalid duration"),
 };
-const FORMATS_BY_NAME = new Map(Object.entries(CHECKS).map(([name, check]) => [name, new NamedFormat(name, check)]));
+const FORMATS_BY_NAME = new Map(
+  Object.entries(CHECKS).map(([name, check]) => [name, new NamedFormat(name, check)]),
+);
 
 export const FORMATS: Library = [
   ...[...FORMATS_BY_NAME].map(([name, value]) => fn(`format.${name}`, `-> ${NAME}`, () => value)),
-  fn("format.named", `string -> optional<${NAME}>`, ([name]) => new Optional(FORMATS_BY_NAME.get(name))),
+  fn(
+    "format.named",
+    `string -> optional<${NAME}>`,
+    ([name]) => new Optional(FORMATS_BY_NAME.get(name)),
+  ),
   method("validate", `${NAME}, string -> optional<list<string>>`, ([named, text]) => {
     const problems = (named as NamedFormat).check(text);
     return problems.length === 0 ? Optional.none : new Optional(new ArrayList(problems));

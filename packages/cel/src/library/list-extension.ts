@@ -1,4 +1,7 @@
-/** The list functions of cel-go (ext.Lists, version 3): slice, flatten, reverse, distinct, sort, sortBy and lists.range. */
+/**
+ * The list functions of cel-go (ext.Lists, version 3): slice, flatten, reverse, distinct, sort,
+ * sortBy and lists.range.
+ */
 import { zip } from "@flotilla/base";
 import { compare, equal } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
@@ -7,7 +10,16 @@ import { fn, type Library, method, type Overload } from "../functions.ts";
 import { ArrayList, getTypeName, ListValue, type Value } from "../values.ts";
 
 /** The types whose values have an order, so that lists can be sorted by them. */
-export const COMPARABLE = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
+export const COMPARABLE = [
+  "int",
+  "uint",
+  "double",
+  "bool",
+  "duration",
+  "timestamp",
+  "string",
+  "bytes",
+];
 
 /** A new list costs 10, and 1 more for each element. */
 const LIST_COST = 10;
@@ -33,9 +45,15 @@ function slice(list: ListValue, from: bigint, to: bigint, evaluation: Evaluation
   );
 }
 
-function flatten(list: ListValue, depth: bigint, evaluation: Evaluation, flat: Value[] = []): Value[] {
+function flatten(
+  list: ListValue,
+  depth: bigint,
+  evaluation: Evaluation,
+  flat: Value[] = [],
+): Value[] {
   if (depth < 0n) throw new EvaluationError("level must be non-negative");
-  // A list can contain the same list many times, so the result can be exponentially larger than what it cost to build.
+  // A list can contain the same list many times, so the result can be exponentially larger than
+  // what it cost to build.
   evaluation.workOnItems(list.size);
   for (const item of list) {
     if (item instanceof ListValue && depth > 0n) flatten(item, depth - 1n, evaluation, flat);
@@ -55,10 +73,15 @@ function distinct(list: ListValue, evaluation: Evaluation): ListValue {
 }
 
 /** Returns the items sorted by their keys. Items with equal keys keep their order. */
-export function sortedBy(items: readonly Value[], keys: readonly Value[], evaluation: Evaluation): ListValue {
+export function sortedBy(
+  items: readonly Value[],
+  keys: readonly Value[],
+  evaluation: Evaluation,
+): ListValue {
   chargeComparisons(evaluation, keys);
   const [first] = keys;
-  if (first !== undefined && compare(first, first) === undefined) throw new EvaluationError("list elements must be comparable");
+  if (first !== undefined && compare(first, first) === undefined)
+    throw new EvaluationError("list elements must be comparable");
   if (first !== undefined && keys.some((key) => getTypeName(key) !== getTypeName(first)))
     throw new EvaluationError("list elements must have the same type");
   const sorted = zip(keys, items).sort(([a], [b]) => compare(a, b)!);
@@ -73,14 +96,24 @@ function range(count: bigint, evaluation: Evaluation): ListValue {
 }
 
 export const LIST_EXTENSION: Library = [
-  method("slice", "list<A>, int, int -> list<A>", ([list, from, to], evaluation) => slice(list, from, to, evaluation)),
-  method("flatten", "list<list<A>> -> list<A>", ([list], evaluation) => newList(evaluation, flatten(list, 1n, evaluation))),
-  method("flatten", "list<dyn>, int -> list<dyn>", ([list, depth], evaluation) => newList(evaluation, flatten(list, depth, evaluation))),
-  method("reverse", "list<A> -> list<A>", ([list], evaluation) => newList(evaluation, [...list].reverse())),
+  method("slice", "list<A>, int, int -> list<A>", ([list, from, to], evaluation) =>
+    slice(list, from, to, evaluation),
+  ),
+  method("flatten", "list<list<A>> -> list<A>", ([list], evaluation) =>
+    newList(evaluation, flatten(list, 1n, evaluation)),
+  ),
+  method("flatten", "list<dyn>, int -> list<dyn>", ([list, depth], evaluation) =>
+    newList(evaluation, flatten(list, depth, evaluation)),
+  ),
+  method("reverse", "list<A> -> list<A>", ([list], evaluation) =>
+    newList(evaluation, [...list].reverse()),
+  ),
   method("distinct", "list<A> -> list<A>", ([list], evaluation) => distinct(list, evaluation)),
   ...COMPARABLE.map(
     (type): Overload =>
-      method("sort", `list<${type}> -> list<${type}>`, ([list], evaluation) => sortedBy([...list], [...list], evaluation)),
+      method("sort", `list<${type}> -> list<${type}>`, ([list], evaluation) =>
+        sortedBy([...list], [...list], evaluation),
+      ),
   ),
   fn("lists.range", "int -> list<int>", ([count], evaluation) => range(count, evaluation)),
 ];

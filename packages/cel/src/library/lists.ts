@@ -7,7 +7,12 @@ import { Duration, type ListValue, Uint, type Value } from "../values.ts";
 import { COMPARABLE } from "./list-extension.ts";
 import { int, uint } from "./operators.ts";
 
-const SUMMABLE: Record<string, Value> = { int: 0n, uint: new Uint(0n), double: 0, duration: new Duration(0n) };
+const SUMMABLE: Record<string, Value> = {
+  int: 0n,
+  uint: new Uint(0n),
+  double: 0,
+  duration: new Duration(0n),
+};
 
 function add(a: Value, b: Value): Value {
   if (typeof a === "bigint" && typeof b === "bigint") return int(a + b);
@@ -17,7 +22,10 @@ function add(a: Value, b: Value): Value {
   throw new EvaluationError("no such overload");
 }
 
-/** Adds all elements. The sum of an empty list is `zero`, which is the int 0 if the element type is unknown. */
+/**
+ * Adds all elements. The sum of an empty list is `zero`, which is the int 0 if the element type is
+ * unknown.
+ */
 function sum(list: ListValue, zero: Value): Value {
   let total: Value | undefined;
   for (const item of list) total = total === undefined ? item : add(total, item);
@@ -39,15 +47,23 @@ function extreme(list: ListValue, name: string, better: (order: number) => boole
 }
 
 function isSorted(list: ListValue): boolean {
-  for (let index = 1; index < list.size; index++) if (order(list.at(index - 1), list.at(index)) > 0) return false;
+  for (let index = 1; index < list.size; index++)
+    if (order(list.at(index - 1), list.at(index)) > 0) return false;
   return true;
 }
 
 const all: Library = [
-  ...Object.entries(SUMMABLE).map(([type, zero]): Overload => method("sum", `list<${type}> -> ${type}`, ([list]) => sum(list, zero))),
+  ...Object.entries(SUMMABLE).map(
+    ([type, zero]): Overload =>
+      method("sum", `list<${type}> -> ${type}`, ([list]) => sum(list, zero)),
+  ),
   ...COMPARABLE.flatMap((type): Overload[] => [
-    method("min", `list<${type}> -> ${type}`, ([list]) => extreme(list, "min", (result) => result < 0)),
-    method("max", `list<${type}> -> ${type}`, ([list]) => extreme(list, "max", (result) => result > 0)),
+    method("min", `list<${type}> -> ${type}`, ([list]) =>
+      extreme(list, "min", (result) => result < 0),
+    ),
+    method("max", `list<${type}> -> ${type}`, ([list]) =>
+      extreme(list, "max", (result) => result > 0),
+    ),
     method("isSorted", `list<${type}> -> bool`, ([list]) => isSorted(list)),
   ]),
   method("indexOf", "list<A>, A -> int", ([list, value], evaluation) =>

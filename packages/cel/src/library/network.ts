@@ -20,7 +20,11 @@ class IpValue extends Opaque {
     this.address = address;
   }
   override equals(other: Opaque): boolean {
-    return other instanceof IpValue && other.address.family === this.address.family && other.address.bits === this.address.bits;
+    return (
+      other instanceof IpValue &&
+      other.address.family === this.address.family &&
+      other.address.bits === this.address.bits
+    );
   }
 }
 
@@ -61,7 +65,9 @@ function readCidr(text: string): CidrValue | string {
   const ip = parseAddress(address);
   if (!ip) return `ParseAddr(${JSON.stringify(address)}): unable to parse IP`;
   if (!/^(0|[1-9]\d{0,2})$/.test(length)) return `bad bits after slash: ${JSON.stringify(length)}`;
-  return Number(length) > width(ip) ? "prefix length out of range" : new CidrValue(ip, Number(length));
+  return Number(length) > width(ip)
+    ? "prefix length out of range"
+    : new CidrValue(ip, Number(length));
 }
 
 function parseCidr(text: string): CidrValue | undefined {
@@ -72,11 +78,14 @@ function parseCidr(text: string): CidrValue | undefined {
 function ip(text: string): IpValue {
   const address = parseAddress(text);
   const quoted = JSON.stringify(text);
-  if (!address && parseIp(text)) throw new EvaluationError(`IPv4-mapped IPv6 address ${quoted} is not allowed`);
+  if (!address && parseIp(text))
+    throw new EvaluationError(`IPv4-mapped IPv6 address ${quoted} is not allowed`);
   if (!address && parseIp(beforeFirst(text, "%"))?.bits === 128)
     throw new EvaluationError(`IP address ${quoted} with zone value is not allowed`);
   if (!address)
-    throw new EvaluationError(`IP Address ${quoted} parse error during conversion from string: ParseAddr(${quoted}): unable to parse IP`);
+    throw new EvaluationError(
+      `IP Address ${quoted} parse error during conversion from string: ParseAddr(${quoted}): unable to parse IP`,
+    );
   return new IpValue(address);
 }
 
@@ -88,25 +97,34 @@ function cidr(text: string): CidrValue {
   );
 }
 
-const addressText = (address: Address): string => formatIp({ bits: address.family === 4 ? 32 : 128, value: address.bits });
+const addressText = (address: Address): string =>
+  formatIp({ bits: address.family === 4 ? 32 : 128, value: address.bits });
 
 function inRange(address: Address, range: string): boolean {
   const { address: base, prefix } = cidr(range);
   return base.family === address.family && masked(address, prefix) === masked(base, prefix);
 }
 
-const masked = (address: Address, prefix: number): bigint => address.bits >> BigInt(width(address) - prefix);
-const isIn = (address: Address, ...ranges: string[]): boolean => ranges.some((range) => inRange(address, range));
+const masked = (address: Address, prefix: number): bigint =>
+  address.bits >> BigInt(width(address) - prefix);
+const isIn = (address: Address, ...ranges: string[]): boolean =>
+  ranges.some((range) => inRange(address, range));
 
 function containsIp(range: CidrValue, { address }: IpValue): boolean {
-  return range.address.family === address.family && masked(address, range.prefix) === masked(range.address, range.prefix);
+  return (
+    range.address.family === address.family &&
+    masked(address, range.prefix) === masked(range.address, range.prefix)
+  );
 }
 
 const containsCidr = (outer: CidrValue, inner: CidrValue): boolean =>
   outer.prefix <= inner.prefix && containsIp(outer, new IpValue(inner.address));
 
 function networkAddress({ address, prefix }: CidrValue): Address {
-  return { family: address.family, bits: masked(address, prefix) << BigInt(width(address) - prefix) };
+  return {
+    family: address.family,
+    bits: masked(address, prefix) << BigInt(width(address) - prefix),
+  };
 }
 
 export const NETWORK: Library = [
@@ -119,21 +137,42 @@ export const NETWORK: Library = [
   method(
     "isLinkLocalMulticast",
     `${IP} -> bool`,
-    ([{ address }]) => isIn(address, "224.0.0.0/24") || (address.family === 6 && ((address.bits >> 112n) & 0xff0fn) === 0xff02n),
+    ([{ address }]) =>
+      isIn(address, "224.0.0.0/24") ||
+      (address.family === 6 && ((address.bits >> 112n) & 0xff0fn) === 0xff02n),
   ),
-  method("isLinkLocalUnicast", `${IP} -> bool`, ([{ address }]) => isIn(address, "169.254.0.0/16", "fe80::/10")),
+  method("isLinkLocalUnicast", `${IP} -> bool`, ([{ address }]) =>
+    isIn(address, "169.254.0.0/16", "fe80::/10"),
+  ),
   method("isGlobalUnicast", `${IP} -> bool`, ([{ address }]) => {
-    const other = isIn(address, "127.0.0.0/8", "::1/128", "224.0.0.0/4", "ff00::/8", "169.254.0.0/16", "fe80::/10", "255.255.255.255/32");
+    const other = isIn(
+      address,
+      "127.0.0.0/8",
+      "::1/128",
+      "224.0.0.0/4",
+      "ff00::/8",
+      "169.254.0.0/16",
+      "fe80::/10",
+      "255.255.255.255/32",
+    );
     return address.bits !== 0n && !other;
   }),
   fn("cidr", `string -> ${CIDR}`, ([text]) => cidr(text)),
   fn("isCIDR", "string -> bool", ([text]) => parseCidr(text) !== undefined),
   method("containsIP", `${CIDR}, ${IP} -> bool`, ([range, address]) => containsIp(range, address)),
   method("containsIP", `${CIDR}, string -> bool`, ([range, text]) => containsIp(range, ip(text))),
-  method("containsCIDR", `${CIDR}, ${CIDR} -> bool`, ([outer, inner]) => containsCidr(outer, inner)),
-  method("containsCIDR", `${CIDR}, string -> bool`, ([outer, text]) => containsCidr(outer, cidr(text))),
+  method("containsCIDR", `${CIDR}, ${CIDR} -> bool`, ([outer, inner]) =>
+    containsCidr(outer, inner),
+  ),
+  method("containsCIDR", `${CIDR}, string -> bool`, ([outer, text]) =>
+    containsCidr(outer, cidr(text)),
+  ),
   method("ip", `${CIDR} -> ${IP}`, ([{ address }]) => new IpValue(address)),
-  method("masked", `${CIDR} -> ${CIDR}`, ([range]) => new CidrValue(networkAddress(range), range.prefix)),
+  method(
+    "masked",
+    `${CIDR} -> ${CIDR}`,
+    ([range]) => new CidrValue(networkAddress(range), range.prefix),
+  ),
   method("prefixLength", `${CIDR} -> int`, ([{ prefix }]) => BigInt(prefix)),
   fn("string", `${IP} -> string`, ([{ address }]) => addressText(address)),
   fn("string", `${CIDR} -> string`, ([{ address, prefix }]) => `${addressText(address)}/${prefix}`),

@@ -2,7 +2,16 @@ import { compare, countEntries, equal } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
 import type { Evaluation } from "../evaluation.ts";
 import { fn, type Library, method, type Overload } from "../functions.ts";
-import { ArrayList, ConstantList, Duration, type ListValue, type MapValue, Timestamp, Uint, type Value } from "../values.ts";
+import {
+  ArrayList,
+  ConstantList,
+  Duration,
+  type ListValue,
+  type MapValue,
+  Timestamp,
+  Uint,
+  type Value,
+} from "../values.ts";
 
 const MIN_INT = -(2n ** 63n);
 const MAX_INT = 2n ** 63n - 1n;
@@ -45,7 +54,9 @@ const numbers: Overload[] = [
     fn(`_${sign}_`, "int, int -> int", ([a, b]) => int(run(a, b))),
     fn(`_${sign}_`, "uint, uint -> uint", ([a, b]) => uint(run(a.value, b.value))),
   ]),
-  ...Object.entries(DOUBLE).map(([sign, run]) => fn(`_${sign}_`, "double, double -> double", ([a, b]) => run(a, b))),
+  ...Object.entries(DOUBLE).map(([sign, run]) =>
+    fn(`_${sign}_`, "double, double -> double", ([a, b]) => run(a, b)),
+  ),
   fn("-_", "int -> int", ([a]) => int(-(a as bigint))),
   fn("-_", "double -> double", ([a]) => -a),
   fn("!_", "bool -> bool", ([a]) => !a),
@@ -69,7 +80,10 @@ const concatenations: Overload[] = [
   }),
 ];
 
-/** The signatures of additions and subtractions with timestamps and durations. All of them calculate with nanoseconds. */
+/**
+ * The signatures of additions and subtractions with timestamps and durations. All of them calculate
+ * with nanoseconds.
+ */
 const TIME_SUMS: [name: string, left: string, right: string, result: "timestamp" | "duration"][] = [
   ["_+_", "timestamp", "duration", "timestamp"],
   ["_+_", "duration", "timestamp", "timestamp"],
@@ -98,7 +112,10 @@ const COMPARISONS: Record<string, (order: number) => boolean> = {
 const NUMERIC = ["int", "uint", "double"];
 const ORDERED = ["bool", "string", "bytes", "timestamp", "duration"];
 /** The pairs of types that can be compared. Numbers of different types can be compared, too. */
-const PAIRS = [...NUMERIC.flatMap((a) => NUMERIC.map((b) => `${a}, ${b}`)), ...ORDERED.map((type) => `${type}, ${type}`)];
+const PAIRS = [
+  ...NUMERIC.flatMap((a) => NUMERIC.map((b) => `${a}, ${b}`)),
+  ...ORDERED.map((type) => `${type}, ${type}`),
+];
 
 const comparisons: Overload[] = Object.entries(COMPARISONS).flatMap(([name, holds]) =>
   PAIRS.map((pair) =>
@@ -131,7 +148,10 @@ const sizes = [
   ["string", ([text]: [string], evaluation: Evaluation) => BigInt(codePoints(text, evaluation))],
   ["bytes", ([bytes]: [Uint8Array]) => BigInt(bytes.length)],
   ["list<A>", ([list]: [ListValue]) => BigInt(list.size)],
-  ["map<A, B>", ([map]: [MapValue], evaluation: Evaluation) => BigInt(countEntries(map, evaluation))],
+  [
+    "map<A, B>",
+    ([map]: [MapValue], evaluation: Evaluation) => BigInt(countEntries(map, evaluation)),
+  ],
 ] as const;
 
 export const OPERATORS: Library = [

@@ -1,9 +1,20 @@
-/** The functions of optional values, such as optional.of. The compiler handles the macros optMap and optFlatMap itself. */
+/**
+ * The functions of optional values, such as optional.of. The compiler handles the macros optMap and
+ * optFlatMap itself.
+ */
 import { equal } from "../equal.ts";
 import { EvaluationError } from "../errors.ts";
 import type { Evaluation } from "../evaluation.ts";
 import { fn, type Library, method } from "../functions.ts";
-import { ArrayList, Duration, ListValue, MapValue, Optional, Timestamp, type Value } from "../values.ts";
+import {
+  ArrayList,
+  Duration,
+  ListValue,
+  MapValue,
+  Optional,
+  Timestamp,
+  type Value,
+} from "../values.ts";
 
 function isZero(value: Value, evaluation: Evaluation): boolean {
   if (value === null || value === false || value === "") return true;
@@ -14,7 +25,9 @@ function isZero(value: Value, evaluation: Evaluation): boolean {
   return equal(value, 0n, evaluation);
 }
 
-/** Stands for functions that don't always evaluate their argument, so that calls.ts has to run them. */
+/**
+ * Stands for functions that don't always evaluate their argument, so that calls.ts has to run them.
+ */
 function notCalledDirectly(): never {
   throw new EvaluationError("no such overload");
 }
@@ -27,8 +40,12 @@ export const OPTIONALS: Library = [
   ),
   fn("optional.unwrap", "list<optional<A>> -> list<A>", ([list]) => unwrapped(list)),
   method("unwrapOpt", "list<optional<A>> -> list<A>", ([list]) => unwrapped(list)),
-  method("first", "list<A> -> optional<A>", ([list]) => (list.size === 0 ? Optional.none : new Optional(list.at(0)))),
-  method("last", "list<A> -> optional<A>", ([list]) => (list.size === 0 ? Optional.none : new Optional(list.at(list.size - 1)))),
+  method("first", "list<A> -> optional<A>", ([list]) =>
+    list.size === 0 ? Optional.none : new Optional(list.at(0)),
+  ),
+  method("last", "list<A> -> optional<A>", ([list]) =>
+    list.size === 0 ? Optional.none : new Optional(list.at(list.size - 1)),
+  ),
   method("hasValue", "optional<A> -> bool", ([{ value }]) => value !== undefined),
   method("value", "optional<A> -> A", ([{ value }]) => {
     if (value === undefined) throw new EvaluationError("optional.none() dereference");
@@ -39,5 +56,9 @@ export const OPTIONALS: Library = [
 ];
 
 function unwrapped(list: ListValue): ListValue {
-  return new ArrayList([...list].flatMap((item) => (item instanceof Optional && item.value !== undefined ? [item.value] : [])));
+  return new ArrayList(
+    [...list].flatMap((item) =>
+      item instanceof Optional && item.value !== undefined ? [item.value] : [],
+    ),
+  );
 }

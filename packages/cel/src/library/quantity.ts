@@ -1,5 +1,12 @@
 /** Kubernetes' functions for quantities such as "100m" or "1Gi": comparisons and arithmetic. */
-import { addQuantity, compareQuantity, parseQuantity, type Quantity, QuantityError, subtractQuantity } from "@flotilla/api/quantity.ts";
+import {
+  addQuantity,
+  compareQuantity,
+  parseQuantity,
+  type Quantity,
+  QuantityError,
+  subtractQuantity,
+} from "@flotilla/api/quantity.ts";
 import { EvaluationError } from "../errors.ts";
 import { fn, type Library, method } from "../functions.ts";
 import { Opaque } from "../values.ts";
@@ -28,7 +35,10 @@ function parsed(text: string): Quantity | undefined {
   }
 }
 
-/** Returns the value of `quantity(text)`. @throws EvaluationError */
+/**
+ * Returns the value of `quantity(text)`.
+ * @throws EvaluationError
+ */
 export function toQuantityValue(text: string): QuantityValue {
   try {
     return new QuantityValue(parseQuantity(text));
@@ -38,7 +48,8 @@ export function toQuantityValue(text: string): QuantityValue {
 }
 
 const ofInt = (value: bigint): Quantity => ({ nanos: value * NANO, format: "DecimalSI" });
-const isInteger = ({ nanos }: Quantity): boolean => nanos % NANO === 0n && nanos / NANO < 2n ** 63n && nanos / NANO >= -(2n ** 63n);
+const isInteger = ({ nanos }: Quantity): boolean =>
+  nanos % NANO === 0n && nanos / NANO < 2n ** 63n && nanos / NANO >= -(2n ** 63n);
 
 function integer(quantity: Quantity): bigint {
   if (!isInteger(quantity)) throw new EvaluationError("cannot convert value to integer");
@@ -51,12 +62,42 @@ export const QUANTITIES: Library = [
   fn("sign", `${NAME} -> int`, ([{ quantity }]) => BigInt(compareQuantity(quantity, ofInt(0n)))),
   method("isInteger", `${NAME} -> bool`, ([{ quantity }]) => isInteger(quantity)),
   method("asInteger", `${NAME} -> int`, ([{ quantity }]) => integer(quantity)),
-  method("asApproximateFloat", `${NAME} -> double`, ([{ quantity }]) => Number(quantity.nanos) / Number(NANO)),
-  method("compareTo", `${NAME}, ${NAME} -> int`, ([a, b]) => BigInt(compareQuantity(a.quantity, b.quantity))),
-  method("isGreaterThan", `${NAME}, ${NAME} -> bool`, ([a, b]) => compareQuantity(a.quantity, b.quantity) > 0),
-  method("isLessThan", `${NAME}, ${NAME} -> bool`, ([a, b]) => compareQuantity(a.quantity, b.quantity) < 0),
-  method("add", `${NAME}, ${NAME} -> ${NAME}`, ([a, b]) => new QuantityValue(addQuantity(a.quantity, b.quantity))),
-  method("add", `${NAME}, int -> ${NAME}`, ([a, b]) => new QuantityValue(addQuantity(a.quantity, ofInt(b)))),
-  method("sub", `${NAME}, ${NAME} -> ${NAME}`, ([a, b]) => new QuantityValue(subtractQuantity(a.quantity, b.quantity))),
-  method("sub", `${NAME}, int -> ${NAME}`, ([a, b]) => new QuantityValue(subtractQuantity(a.quantity, ofInt(b)))),
+  method(
+    "asApproximateFloat",
+    `${NAME} -> double`,
+    ([{ quantity }]) => Number(quantity.nanos) / Number(NANO),
+  ),
+  method("compareTo", `${NAME}, ${NAME} -> int`, ([a, b]) =>
+    BigInt(compareQuantity(a.quantity, b.quantity)),
+  ),
+  method(
+    "isGreaterThan",
+    `${NAME}, ${NAME} -> bool`,
+    ([a, b]) => compareQuantity(a.quantity, b.quantity) > 0,
+  ),
+  method(
+    "isLessThan",
+    `${NAME}, ${NAME} -> bool`,
+    ([a, b]) => compareQuantity(a.quantity, b.quantity) < 0,
+  ),
+  method(
+    "add",
+    `${NAME}, ${NAME} -> ${NAME}`,
+    ([a, b]) => new QuantityValue(addQuantity(a.quantity, b.quantity)),
+  ),
+  method(
+    "add",
+    `${NAME}, int -> ${NAME}`,
+    ([a, b]) => new QuantityValue(addQuantity(a.quantity, ofInt(b))),
+  ),
+  method(
+    "sub",
+    `${NAME}, ${NAME} -> ${NAME}`,
+    ([a, b]) => new QuantityValue(subtractQuantity(a.quantity, b.quantity)),
+  ),
+  method(
+    "sub",
+    `${NAME}, int -> ${NAME}`,
+    ([a, b]) => new QuantityValue(subtractQuantity(a.quantity, ofInt(b))),
+  ),
 ];

@@ -4,7 +4,11 @@ import { findAll } from "../regex.ts";
 import { ArrayList } from "../values.ts";
 
 export const REGEX: Library = [
-  method("find", "string, string -> string", ([text, pattern], evaluation) => findAll(text, pattern, 1, evaluation)[0] ?? ""),
+  method(
+    "find",
+    "string, string -> string",
+    ([text, pattern], evaluation) => findAll(text, pattern, 1, evaluation)[0] ?? "",
+  ),
   method(
     "findAll",
     "string, string -> list<string>",
@@ -13,6 +17,7 @@ export const REGEX: Library = [
   method(
     "findAll",
     "string, string, int -> list<string>",
-    ([text, pattern, count], evaluation) => new ArrayList(findAll(text, pattern, count < 0n ? Infinity : Number(count), evaluation)),
+    ([text, pattern, count], evaluation) =>
+      new ArrayList(findAll(text, pattern, count < 0n ? Infinity : Number(count), evaluation)),
   ),
 ];

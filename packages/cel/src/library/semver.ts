@@ -1,6 +1,6 @@
 /**
- * Kubernetes' functions for semantic versions such as "1.2.3-rc.1+build", which are ordered according to semver.org (2.0.0,
- * section 11).
+ * Kubernetes' functions for semantic versions such as "1.2.3-rc.1+build", which are ordered
+ * according to semver.org (2.0.0, section 11).
  */
 import { split, zip } from "@flotilla/base";
 import { EvaluationError } from "../errors.ts";
@@ -34,18 +34,23 @@ const invalid = (message: string): EvaluationError => new EvaluationError(messag
 const quoted = (text: string): string => JSON.stringify(text);
 
 function numberOf(text: string, part: string): bigint {
-  if (!/^\d+$/.test(text)) throw invalid(`Invalid character(s) found in ${part.toLowerCase()} number ${quoted(text)}`);
-  if (/^0\d/.test(text)) throw invalid(`${part} number must not contain leading zeroes ${quoted(text)}`);
+  if (!/^\d+$/.test(text))
+    throw invalid(`Invalid character(s) found in ${part.toLowerCase()} number ${quoted(text)}`);
+  if (/^0\d/.test(text))
+    throw invalid(`${part} number must not contain leading zeroes ${quoted(text)}`);
   const value = BigInt(text);
-  if (value > MAX_UINT64) throw invalid(`strconv.ParseUint: parsing ${quoted(text)}: value out of range`);
+  if (value > MAX_UINT64)
+    throw invalid(`strconv.ParseUint: parsing ${quoted(text)}: value out of range`);
   return value;
 }
 
 function identifier(text: string): string | bigint {
   if (text === "") throw invalid("Prerelease is empty");
-  if (!/^[0-9A-Za-z-]+$/.test(text)) throw invalid(`Invalid character(s) found in prerelease ${quoted(text)}`);
+  if (!/^[0-9A-Za-z-]+$/.test(text))
+    throw invalid(`Invalid character(s) found in prerelease ${quoted(text)}`);
   if (!/^\d+$/.test(text)) return text;
-  if (/^0\d/.test(text)) throw invalid(`Numeric PreRelease version must not contain leading zeroes ${quoted(text)}`);
+  if (/^0\d/.test(text))
+    throw invalid(`Numeric PreRelease version must not contain leading zeroes ${quoted(text)}`);
   return BigInt(text);
 }
 
@@ -53,12 +58,14 @@ function identifier(text: string): string | bigint {
 function parse(text: string): Version {
   if (text === "") throw invalid("Version string empty");
   const [major, minor, ...rest] = split(text, ".");
-  if (minor === undefined || rest.length === 0) throw invalid("No Major.Minor.Patch elements found");
+  if (minor === undefined || rest.length === 0)
+    throw invalid("No Major.Minor.Patch elements found");
   const [, patch = "", pre, build] = /^([^+-]*)(?:-([^+]*))?(?:\+(.*))?$/s.exec(rest.join("."))!;
   const numbers = zip([major, minor, patch], PARTS).map(([part, name]) => numberOf(part, name));
   for (const part of build?.split(".") ?? []) {
     if (part === "") throw invalid("Build meta data is empty");
-    if (!/^[0-9A-Za-z-]+$/.test(part)) throw invalid(`Invalid character(s) found in build meta data ${quoted(part)}`);
+    if (!/^[0-9A-Za-z-]+$/.test(part))
+      throw invalid(`Invalid character(s) found in build meta data ${quoted(part)}`);
   }
   return { numbers, pre: pre?.split(".").map(identifier) ?? [] };
 }
@@ -66,8 +73,13 @@ function parse(text: string): Version {
 /** Removes a leading v and leading zeros, and adds a missing minor or patch number. */
 function normalized(text: string): string {
   const [major, minor, ...rest] = split(text.replace(/^v/, ""), ".");
-  const parts = [major, ...(minor === undefined ? [] : [minor]), ...(rest.length === 0 ? [] : [rest.join(".")])];
-  if (parts.length < 3 && /[+-]/.test(minor ?? major)) throw invalid("short version cannot contain PreRelease/Build meta data");
+  const parts = [
+    major,
+    ...(minor === undefined ? [] : [minor]),
+    ...(rest.length === 0 ? [] : [rest.join(".")]),
+  ];
+  if (parts.length < 3 && /[+-]/.test(minor ?? major))
+    throw invalid("short version cannot contain PreRelease/Build meta data");
   while (parts.length < 3) parts.push("0");
   return parts.map((part) => part.replace(/^0+(?=\d)/, "")).join(".");
 }
@@ -87,8 +99,8 @@ function compareVersions(a: Version, b: Version): number {
 }
 
 /**
- * Compares two identifiers of pre-releases. Numbers are compared by value and are lower than strings. Strings are compared by
- * characters.
+ * Compares two identifiers of pre-releases. Numbers are compared by value and are lower than
+ * strings. Strings are compared by characters.
  */
 function compareIdentifiers(a: string | bigint, b: string | bigint): number {
   if (typeof a !== typeof b) return typeof a === "bigint" ? -1 : 1;
@@ -97,8 +109,12 @@ function compareIdentifiers(a: string | bigint, b: string | bigint): number {
 
 const sign = (a: string | bigint, b: string | bigint): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Returns the value of `semver(text, normalize)`. @throws EvaluationError */
-export const semver = (text: string, normalize: boolean): SemverValue => new SemverValue(parse(normalize ? normalized(text) : text));
+/**
+ * Returns the value of `semver(text, normalize)`.
+ * @throws EvaluationError
+ */
+export const semver = (text: string, normalize: boolean): SemverValue =>
+  new SemverValue(parse(normalize ? normalized(text) : text));
 
 function isSemver(text: string, normalize: boolean): boolean {
   try {
@@ -118,7 +134,9 @@ export const SEMVERS: Library = [
   fn("isSemver", "string -> bool", ([text]) => isSemver(text, false)),
   fn("isSemver", "string, bool -> bool", ([text, normalize]) => isSemver(text, normalize)),
   ...PARTS.map((part, index) =>
-    method(part.toLowerCase(), `${NAME} -> int`, ([{ version }]) => BigInt.asIntN(64, version.numbers[index]!)),
+    method(part.toLowerCase(), `${NAME} -> int`, ([{ version }]) =>
+      BigInt.asIntN(64, version.numbers[index]!),
+    ),
   ),
   method("compareTo", `${NAME}, ${NAME} -> int`, ([a, b]) => BigInt(order(a, b))),
   method("isLessThan", `${NAME}, ${NAME} -> bool`, ([a, b]) => order(a, b) < 0),

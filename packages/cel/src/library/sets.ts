@@ -11,11 +11,14 @@ const containsAll = (list: ListValue, other: ListValue, evaluation: Evaluation):
 };
 
 export const SETS: Library = [
-  fn("sets.contains", "list<A>, list<A> -> bool", ([list, other], evaluation) => containsAll(list, other, evaluation)),
+  fn("sets.contains", "list<A>, list<A> -> bool", ([list, other], evaluation) =>
+    containsAll(list, other, evaluation),
+  ),
   fn(
     "sets.equivalent",
     "list<A>, list<A> -> bool",
-    ([list, other], evaluation) => containsAll(list, other, evaluation) && containsAll(other, list, evaluation),
+    ([list, other], evaluation) =>
+      containsAll(list, other, evaluation) && containsAll(other, list, evaluation),
   ),
   fn("sets.intersects", "list<A>, list<A> -> bool", ([list, other], evaluation) => {
     for (const item of list) if (contains(other, item, evaluation)) return true;

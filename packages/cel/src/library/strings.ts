@@ -1,4 +1,7 @@
-/** The standard functions for strings and cel-go's strings extension. Positions are counted in code points. */
+/**
+ * The standard functions for strings and cel-go's strings extension. Positions are counted in code
+ * points.
+ */
 import { EvaluationError } from "../errors.ts";
 import type { Evaluation } from "../evaluation.ts";
 import { fn, type Library, method } from "../functions.ts";
@@ -15,16 +18,27 @@ function position(at: bigint, length: number): number {
 }
 
 /** Returns the number of code points before this UTF-16 offset. */
-const runesBefore = (text: string, unit: number): bigint => (unit < 0 ? -1n : BigInt(runes(text.slice(0, unit)).length));
+const runesBefore = (text: string, unit: number): bigint =>
+  unit < 0 ? -1n : BigInt(runes(text.slice(0, unit)).length);
 const unitsBefore = (text: string, rune: bigint): number => {
   const all = runes(text);
   return all.slice(0, position(rune, all.length)).join("").length;
 };
 
-/** An empty text is found at any position. Nothing else is found from the end on, in either direction. */
-function search(text: string, part: string, from: bigint, direction: "indexOf" | "lastIndexOf"): bigint {
+/**
+ * An empty text is found at any position. Nothing else is found from the end on, in either
+ * direction.
+ */
+function search(
+  text: string,
+  part: string,
+  from: bigint,
+  direction: "indexOf" | "lastIndexOf",
+): bigint {
   if (part === "") return from;
-  return from >= runes(text).length ? -1n : runesBefore(text, text[direction](part, unitsBefore(text, from)));
+  return from >= runes(text).length
+    ? -1n
+    : runesBefore(text, text[direction](part, unitsBefore(text, from)));
 }
 
 const ASCII_UPPER = (text: string): string => text.replace(/[a-z]+/g, (part) => part.toUpperCase());
@@ -32,7 +46,9 @@ const ASCII_LOWER = (text: string): string => text.replace(/[A-Z]+/g, (part) => 
 /** Matches the same white space as Go's unicode.IsSpace. */
 const SPACE = /[\t-\r \x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/;
 
-/** A regular expression for spaces at the end would take quadratic time for spaces in the middle. */
+/**
+ * A regular expression for spaces at the end would take quadratic time for spaces in the middle.
+ */
 function trim(text: string): string {
   let start = 0;
   let end = text.length;
@@ -41,7 +57,13 @@ function trim(text: string): string {
   return text.slice(start, end);
 }
 
-function replace(text: string, old: string, by: string, count: bigint, evaluation: Evaluation): string {
+function replace(
+  text: string,
+  old: string,
+  by: string,
+  count: bigint,
+  evaluation: Evaluation,
+): string {
   let left = count < 0n ? Number.POSITIVE_INFINITY : Number(count);
   return text.replaceAll(old, (found) => {
     if (left-- <= 0) return found;
@@ -91,27 +113,51 @@ const plain: Library = [
     evaluation.work(part.length);
     return text.endsWith(part);
   }),
-  method("matches", "string, string -> bool", ([text, pattern], evaluation) => matches(text, pattern, evaluation)),
-  fn("matches", "string, string -> bool", ([text, pattern], evaluation) => matches(text, pattern, evaluation)),
+  method("matches", "string, string -> bool", ([text, pattern], evaluation) =>
+    matches(text, pattern, evaluation),
+  ),
+  fn("matches", "string, string -> bool", ([text, pattern], evaluation) =>
+    matches(text, pattern, evaluation),
+  ),
 ];
 
 /** These functions read the whole text, so all of them charge for its length. */
 const extension: Library = [
-  method("charAt", "string, int -> string", ([text, at]) => runes(text)[position(at, runes(text).length)] ?? ""),
-  method("indexOf", "string, string -> int", ([text, part]) => runesBefore(text, text.indexOf(part))),
-  method("indexOf", "string, string, int -> int", ([text, part, from]) => search(text, part, from, "indexOf")),
-  method("lastIndexOf", "string, string -> int", ([text, part]) => runesBefore(text, text.lastIndexOf(part))),
-  method("lastIndexOf", "string, string, int -> int", ([text, part, from]) => search(text, part, from, "lastIndexOf")),
+  method(
+    "charAt",
+    "string, int -> string",
+    ([text, at]) => runes(text)[position(at, runes(text).length)] ?? "",
+  ),
+  method("indexOf", "string, string -> int", ([text, part]) =>
+    runesBefore(text, text.indexOf(part)),
+  ),
+  method("indexOf", "string, string, int -> int", ([text, part, from]) =>
+    search(text, part, from, "indexOf"),
+  ),
+  method("lastIndexOf", "string, string -> int", ([text, part]) =>
+    runesBefore(text, text.lastIndexOf(part)),
+  ),
+  method("lastIndexOf", "string, string, int -> int", ([text, part, from]) =>
+    search(text, part, from, "lastIndexOf"),
+  ),
   method("lowerAscii", "string -> string", ([text]) => ASCII_LOWER(text)),
   method("upperAscii", "string -> string", ([text]) => ASCII_UPPER(text)),
   method("trim", "string -> string", ([text]) => trim(text)),
-  method("replace", "string, string, string -> string", ([text, old, by], evaluation) => replace(text, old, by, -1n, evaluation)),
+  method("replace", "string, string, string -> string", ([text, old, by], evaluation) =>
+    replace(text, old, by, -1n, evaluation),
+  ),
   method("replace", "string, string, string, int -> string", ([text, old, by, count], evaluation) =>
     replace(text, old, by, count, evaluation),
   ),
-  method("split", "string, string -> list<string>", ([text, separator]) => split(text, separator, -1n)),
-  method("split", "string, string, int -> list<string>", ([text, separator, count]) => split(text, separator, count)),
-  method("substring", "string, int -> string", ([text, from]) => text.slice(unitsBefore(text, from))),
+  method("split", "string, string -> list<string>", ([text, separator]) =>
+    split(text, separator, -1n),
+  ),
+  method("split", "string, string, int -> list<string>", ([text, separator, count]) =>
+    split(text, separator, count),
+  ),
+  method("substring", "string, int -> string", ([text, from]) =>
+    text.slice(unitsBefore(text, from)),
+  ),
   method("substring", "string, int, int -> string", ([text, from, to]) => {
     if (from > to) throw new EvaluationError(`invalid substring range. start: ${from}, end: ${to}`);
     return text.slice(unitsBefore(text, from), unitsBefore(text, to));
@@ -119,13 +165,16 @@ const extension: Library = [
   fn(
     "strings.quote",
     "string -> string",
-    ([text]) => `"${text.replace(/[\x07\b\f\n\r\t\v\\"]/g, (char: string) => QUOTED[char] ?? char)}"`,
+    ([text]) =>
+      `"${text.replace(/[\x07\b\f\n\r\t\v\\"]/g, (char: string) => QUOTED[char] ?? char)}"`,
   ),
 ];
 
 const lists: Library = [
   method("join", "list<string> -> string", ([list], evaluation) => join(list, "", evaluation)),
-  method("join", "list<string>, string -> string", ([list, separator], evaluation) => join(list, separator, evaluation)),
+  method("join", "list<string>, string -> string", ([list, separator], evaluation) =>
+    join(list, separator, evaluation),
+  ),
 ];
 
 export const STRINGS: Library = [
@@ -137,7 +186,8 @@ export const STRINGS: Library = [
       evaluation.chargeText(length);
       const result = overload.run(args, evaluation);
       // If the result is longer than the text, the additional characters are charged, too.
-      if (typeof result === "string" && result.length > length) evaluation.chargeText(result.length - length);
+      if (typeof result === "string" && result.length > length)
+        evaluation.chargeText(result.length - length);
       return result;
     },
   })),

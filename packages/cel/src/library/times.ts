@@ -17,12 +17,18 @@ function localDate(time: Timestamp, zone: string): Date {
 function offsetMs(zone: string, utcMs: number): number {
   if (zone === "" || zone === "UTC") return 0;
   const fixed = /^([+-]?)(\d\d):(\d\d)$/.exec(zone);
-  if (fixed) return (fixed[1] === "-" ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3])) * 60_000;
+  if (fixed)
+    return (fixed[1] === "-" ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3])) * 60_000;
   try {
-    const parts = new Intl.DateTimeFormat("en-US", { timeZone: zone, timeZoneName: "longOffset" }).formatToParts(new Date(utcMs));
+    const parts = new Intl.DateTimeFormat("en-US", {
+      timeZone: zone,
+      timeZoneName: "longOffset",
+    }).formatToParts(new Date(utcMs));
     const zoneName = parts.find(({ type }) => type === "timeZoneName");
     const named = zoneName && /GMT([+-])(\d\d):(\d\d)/.exec(zoneName.value);
-    return named ? (named[1] === "-" ? -1 : 1) * (Number(named[2]) * 60 + Number(named[3])) * 60_000 : 0;
+    return named
+      ? (named[1] === "-" ? -1 : 1) * (Number(named[2]) * 60 + Number(named[3])) * 60_000
+      : 0;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new EvaluationError(`unknown time zone ${zone}`, { cause: error });
@@ -30,7 +36,11 @@ function offsetMs(zone: string, utcMs: number): number {
 }
 
 const dayOfYear = (date: Date): number =>
-  Math.floor((Date.UTC(date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate()) - Date.UTC(date.getUTCFullYear(), 0, 1)) / 86_400_000);
+  Math.floor(
+    (Date.UTC(date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate()) -
+      Date.UTC(date.getUTCFullYear(), 0, 1)) /
+      86_400_000,
+  );
 
 const DATE_PARTS: Record<string, (date: Date) => number> = {
   getFullYear: (date) => date.getUTCFullYear(),
@@ -60,5 +70,7 @@ export const TIMES: Library = [
       return BigInt(part(localDate(time, zone)));
     }),
   ]),
-  ...Object.entries(DURATION_PARTS).map(([name, part]) => method(name, "duration -> int", ([duration]) => part(duration.nanos))),
+  ...Object.entries(DURATION_PARTS).map(([name, part]) =>
+    method(name, "duration -> int", ([duration]) => part(duration.nanos)),
+  ),
 ];

@@ -1,4 +1,6 @@
-/** Kubernetes' functions for URLs. Absolute URLs and absolute paths are valid, as in Go's net/url. */
+/**
+ * Kubernetes' functions for URLs. Absolute URLs and absolute paths are valid, as in Go's net/url.
+ */
 import { isRequestUri } from "@flotilla/api/validation/uri.ts";
 import { EvaluationError } from "../errors.ts";
 import { fn, type Library, method } from "../functions.ts";
@@ -6,7 +8,8 @@ import { ArrayList, EntryMap, Opaque } from "../values.ts";
 
 const NAME = "kubernetes.URL";
 /** The parts of a URL with a scheme (RFC 3986, appendix B), or of a path alone. */
-const URL_PATTERN = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):(?:\/\/(?:[^/?#@]*@)?([^/?#]*))?([^?#]*)|(\/[^?#]*))(?:\?([^#]*))?(?:#.*)?$/s;
+const URL_PATTERN =
+  /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):(?:\/\/(?:[^/?#@]*@)?([^/?#]*))?([^?#]*)|(\/[^?#]*))(?:\?([^#]*))?(?:#.*)?$/s;
 
 class UrlValue extends Opaque {
   override readonly typeName = NAME;
@@ -17,7 +20,10 @@ class UrlValue extends Opaque {
   readonly path: string;
   readonly query: string;
 
-  constructor(text: string, [, scheme = "", host = "", path = "", bare, query = ""]: RegExpExecArray) {
+  constructor(
+    text: string,
+    [, scheme = "", host = "", path = "", bare, query = ""]: RegExpExecArray,
+  ) {
     super();
     this.text = text;
     this.scheme = scheme.toLowerCase();
@@ -45,7 +51,8 @@ function parsed(text: string): UrlValue | undefined {
 export const isUrl = (text: string): boolean => parsed(text) !== undefined;
 
 /** Escapes a path like Go's URL.EscapedPath. */
-const escapedPath = (path: string): string => path.replace(/[^A-Za-z0-9\-._~!$&'()*+,;=:@/%]/gu, encodeURIComponent);
+const escapedPath = (path: string): string =>
+  path.replace(/[^A-Za-z0-9\-._~!$&'()*+,;=:@/%]/gu, encodeURIComponent);
 
 function queryOf(query: string): EntryMap {
   const map = new EntryMap();
@@ -58,7 +65,9 @@ export const URLS: Library = [
   fn("url", `string -> ${NAME}`, ([text]) => {
     const url = parsed(text);
     if (!url)
-      throw new EvaluationError(`URL parse error during conversion from string: parse ${JSON.stringify(text)}: invalid URI for request`);
+      throw new EvaluationError(
+        `URL parse error during conversion from string: parse ${JSON.stringify(text)}: invalid URI for request`,
+      );
     return url;
   }),
   fn("isURL", "string -> bool", ([text]) => isUrl(text)),

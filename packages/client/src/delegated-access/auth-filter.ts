@@ -5,22 +5,34 @@ import type { ApiClient } from "../client.ts";
 import { createAuthenticator } from "./authenticate.ts";
 import { createAuthorizer } from "./authorize.ts";
 
-/** Cache TTL for TokenReview and SubjectAccessReview results, as upstream (apiserver/pkg/server/options). */
+/**
+ * Cache TTL for TokenReview and SubjectAccessReview results, as upstream
+ * (apiserver/pkg/server/options).
+ */
 const TTL_MS = 10_000;
 
 export interface AuthFilterClients {
-  /** Client that checks tokens (--authentication-kubeconfig). If undefined, no token is accepted. */
+  /**
+   * Client that checks tokens (--authentication-kubeconfig). If undefined, no token is accepted.
+   */
   authentication: ApiClient | undefined;
-  /** Client that checks permissions (--authorization-kubeconfig). If undefined, only administrators have access. */
+  /**
+   * Client that checks permissions (--authorization-kubeconfig). If undefined, only administrators
+   * have access.
+   */
   authorization: ApiClient | undefined;
 }
 
 /** @returns the 401 or 403 response, or undefined if the request is allowed */
-export type AuthFilter = (request: IncomingMessage, path: string) => Promise<{ code: number; body: object } | undefined>;
+export type AuthFilter = (
+  request: IncomingMessage,
+  path: string,
+) => Promise<{ code: number; body: object } | undefined>;
 
 /**
- * Delegated authentication and authorization for a component's HTTP endpoints, such as /metrics, as upstream: users authenticate with a
- * client certificate or token, and the API server authorizes them.
+ * Delegated authentication and authorization for a component's HTTP endpoints, such as /metrics, as
+ * upstream: users authenticate with a client certificate or token, and the API server authorizes
+ * them.
  */
 export function createAuthFilter(
   { clock, log }: { clock: Clock; log: Logger },
@@ -30,7 +42,11 @@ export function createAuthFilter(
     anonymous: true,
     webhook: { enabled: true, cacheTTLMs: TTL_MS },
   });
-  const authorize = createAuthorizer(clock, authorization, { mode: "Webhook", authorizedTTLMs: TTL_MS, unauthorizedTTLMs: TTL_MS });
+  const authorize = createAuthorizer(clock, authorization, {
+    mode: "Webhook",
+    authorizedTTLMs: TTL_MS,
+    unauthorizedTTLMs: TTL_MS,
+  });
   const failed = (error: Error) => {
     log.warn("delegated authentication or authorization failed", { error: error.message });
     return undefined;
@@ -42,11 +58,17 @@ export function createAuthFilter(
     const allowed = await authorize(user, { nonResourceAttributes: { verb, path } }).catch(failed);
     return allowed
       ? undefined
-      : rejection("Forbidden", `forbidden: User ${JSON.stringify(user.name)} cannot ${verb} path ${JSON.stringify(path)}`);
+      : rejection(
+          "Forbidden",
+          `forbidden: User ${JSON.stringify(user.name)} cannot ${verb} path ${JSON.stringify(path)}`,
+        );
   };
 }
 
-function rejection(reason: "Unauthorized" | "Forbidden", message: string): { code: number; body: object } {
+function rejection(
+  reason: "Unauthorized" | "Forbidden",
+  message: string,
+): { code: number; body: object } {
   const { status } = apiError(reason, message);
   return { code: status.code, body: status };
 }

@@ -15,21 +15,36 @@ export interface AuthorizationConfig {
 }
 
 /** The action that a user wants to perform, as in a SubjectAccessReview. */
-export type Attributes = Pick<SubjectAccessReview["spec"], "resourceAttributes" | "nonResourceAttributes">;
+export type Attributes = Pick<
+  SubjectAccessReview["spec"],
+  "resourceAttributes" | "nonResourceAttributes"
+>;
 
 /**
- * Returns a function that checks whether a user may perform an action. Without a client, only system:masters is authorized. The function
- * throws an Error if the SubjectAccessReview request fails.
+ * Returns a function that checks whether a user may perform an action. Without a client, only
+ * system:masters is authorized. The function throws an Error if the SubjectAccessReview request
+ * fails.
  */
 export function createAuthorizer(
   clock: Clock,
   client: ApiClient | undefined,
   config: AuthorizationConfig,
 ): (user: User, attributes: Attributes) => Promise<boolean> {
-  const reviews = new ResponseCache<boolean>(clock, (allowed) => (allowed ? config.authorizedTTLMs : config.unauthorizedTTLMs));
-  const review = async (client: ApiClient, { name, uid, groups, extra }: User, attributes: Attributes): Promise<boolean> => {
+  const reviews = new ResponseCache<boolean>(clock, (allowed) =>
+    allowed ? config.authorizedTTLMs : config.unauthorizedTTLMs,
+  );
+  const review = async (
+    client: ApiClient,
+    { name, uid, groups, extra }: User,
+    attributes: Attributes,
+  ): Promise<boolean> => {
     const spec = { user: name, uid, groups, extra, ...attributes };
-    const request = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec } as SubjectAccessReview;
+    const request = {
+      apiVersion: "authorization.k8s.io/v1",
+      kind: "SubjectAccessReview",
+      metadata: {},
+      spec,
+    } as SubjectAccessReview;
     return (await client.create(SubjectAccessReviews, request)).status?.allowed === true;
   };
   return async (user, attributes) => {

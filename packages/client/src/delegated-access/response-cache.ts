@@ -2,7 +2,10 @@ import type { Clock } from "@flotilla/base";
 
 const MAX_ENTRIES = 10_000;
 
-/** Caches API server responses, each with its own TTL. Concurrent requests with the same key share one call. */
+/**
+ * Caches API server responses, each with its own TTL. Concurrent requests with the same key share
+ * one call.
+ */
 export class ResponseCache<T> {
   private readonly clock: Clock;
   private readonly ttlMs: (response: T) => number;

@@ -1,6 +1,9 @@
 import { deleteOldest } from "@flotilla/base";
 
-/** An Event that the server has stored. Only this much of it is kept, since a component remembers thousands. */
+/**
+ * An Event that the server has stored. Only this much of it is kept, since a component remembers
+ * thousands.
+ */
 export interface KnownEvent {
   name: string;
   namespace: string | undefined;
@@ -10,7 +13,9 @@ export interface KnownEvent {
 }
 
 /** What to do with a report: create an Event, or raise the count of an existing one. */
-export type Correlation = { kind: "new"; key: string; message: string } | { kind: "again"; key: string; known: KnownEvent };
+export type Correlation =
+  | { kind: "new"; key: string; message: string }
+  | { kind: "again"; key: string; known: KnownEvent };
 
 export interface Report {
   /** Identifies the object that the event is about, including the field path. */
@@ -33,8 +38,9 @@ export const COMBINED = "(combined from similar events): ";
  * Decides what to do with a report, like client-go's EventCorrelator:
  * - Reports with the same object, reason and message raise the count of one Event.
  * - More than ten different messages in ten minutes are combined into one Event.
- * - If a source floods one object, reports are dropped (allowed are 25 at once, then one every five minutes). Warnings are
- *   counted separately, so that a failing probe doesn't hide that its container was stopped.
+ * - If a source floods one object, reports are dropped (allowed are 25 at once, then one every five
+ *   minutes). Warnings are counted separately, so that a failing probe doesn't hide that its
+ *   container was stopped.
  */
 export class EventCorrelator {
   private readonly known = new Lru<KnownEvent>(MAX_KEYS);

@@ -9,9 +9,13 @@ import { createEventRecorder } from "./recorder.ts";
 function setup() {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const recorder = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
+  const recorder = createEventRecorder(
+    { client: api, clock, log: silentLogger },
+    { component: "test" },
+  );
   const [pod] = api.seed<Pod>(Pods, { metadata: { name: "a", namespace: "ns" } } as Pod);
-  const events = () => api.all(Events).map((e) => [e.involvedObject.name, e.reason, e.message, e.count]);
+  const events = () =>
+    api.all(Events).map((e) => [e.involvedObject.name, e.reason, e.message, e.count]);
   return { clock, api, recorder, pod: pod!, events };
 }
 
@@ -58,7 +62,10 @@ test("an event is retried during an outage, but not after it is rejected", async
 
 test("two recorders report on one object at the same time, and neither event is lost", async () => {
   const { clock, api, recorder, pod, events } = setup();
-  const other = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "other" });
+  const other = createEventRecorder(
+    { client: api, clock, log: silentLogger },
+    { component: "other" },
+  );
   recorder.event(pod, "Normal", "A", "a");
   other.event(pod, "Normal", "B", "b");
   await Promise.all([recorder.flush(), other.flush()]);
@@ -68,7 +75,10 @@ test("two recorders report on one object at the same time, and neither event is 
 test("two processes choose the same name for an event, and neither event is lost", async () => {
   const { api, recorder, pod, events } = setup();
   const otherClock = new FakeClock();
-  const other = createEventRecorder({ client: api, clock: otherClock, log: silentLogger }, { component: "other" });
+  const other = createEventRecorder(
+    { client: api, clock: otherClock, log: silentLogger },
+    { component: "other" },
+  );
   recorder.event(pod, "Normal", "A", "a");
   other.event(pod, "Normal", "B", "b");
   await Promise.all([recorder.flush(), other.flush()]);
@@ -77,10 +87,17 @@ test("two processes choose the same name for an event, and neither event is lost
 
 test("an event with details has the fields of events.k8s.io, and a message of at most 1024 bytes", async () => {
   const { recorder, pod, api } = setup();
-  for (let i = 0; i < 2; i++) recorder.event(pod, "Normal", "Preempted", "€".repeat(500), { action: "Preempting", related: pod });
+  for (let i = 0; i < 2; i++)
+    recorder.event(pod, "Normal", "Preempted", "€".repeat(500), {
+      action: "Preempting",
+      related: pod,
+    });
   await recorder.flush();
   const { action, related, reportingInstance, eventTime, message, count } = api.all(Events)[0]!;
-  assert.deepEqual([action, related?.name, reportingInstance, count], ["Preempting", "a", "test", 2]);
+  assert.deepEqual(
+    [action, related?.name, reportingInstance, count],
+    ["Preempting", "a", "test", 2],
+  );
   assert.match(eventTime!, /\.\d{6}Z$/);
   assert.equal(message, `${"€".repeat(340)} ...`);
 });
@@ -92,7 +109,8 @@ test("events about different objects are written concurrently, and those about o
     attempts.push("create");
     throw apiError("ServiceUnavailable", "down");
   });
-  for (const name of ["b", "c"]) recorder.event({ ...pod, metadata: { ...pod.metadata, name } }, "Normal", "Scheduled", "x");
+  for (const name of ["b", "c"])
+    recorder.event({ ...pod, metadata: { ...pod.metadata, name } }, "Normal", "Scheduled", "x");
   for (const reason of ["First", "Second"]) recorder.event(pod, "Normal", reason, "x");
   await clock.advanceAsync(0);
   assert.equal(attempts.length, 3);

@@ -1,4 +1,12 @@
-import { byteLength, type Event, Events, isApiError, isNotFound, type KubeObject, type Stored } from "@flotilla/api";
+import {
+  byteLength,
+  type Event,
+  Events,
+  isApiError,
+  isNotFound,
+  type KubeObject,
+  type Stored,
+} from "@flotilla/api";
 import { type Clock, type Logger, rfc3339, rfc3339Micro, sleep, type Tracer } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
 import { COMBINED, EventCorrelator, type KnownEvent, type Report } from "./correlator.ts";
@@ -10,7 +18,10 @@ export interface RecorderDeps {
   tracer?: Tracer | undefined;
 }
 
-/** The object that an Event is about. Objects read through the client have all these fields; fieldPath names a container. */
+/**
+ * The object that an Event is about. Objects read through the client have all these fields;
+ * fieldPath names a container.
+ */
 export interface ObjectReference {
   apiVersion?: string;
   kind?: string;
@@ -30,7 +41,10 @@ export interface EventDetails {
 }
 
 export interface EventRecorder {
-  /** Queues an event without blocking, and never throws. Events are best effort, so nothing may depend on them. */
+  /**
+   * Queues an event without blocking, and never throws. Events are best effort, so nothing may
+   * depend on them.
+   */
   event(
     object: KubeObject | ObjectReference | { metadata: object },
     type: "Normal" | "Warning",
@@ -43,7 +57,10 @@ export interface EventRecorder {
 }
 
 const MAX_QUEUE = 1_000;
-/** Maximum number of concurrent writes. It is above the scheduler's limit for binds, so that their events keep up. */
+/**
+ * Maximum number of concurrent writes. It is above the scheduler's limit for binds, so that their
+ * events keep up.
+ */
 const MAX_BATCH = 96;
 const MAX_ATTEMPTS = 12;
 const RETRY_MS = 1_000;
@@ -58,8 +75,9 @@ interface Pending extends Report {
 }
 
 /**
- * The number of the next event of a process. All its recorders share it, so that they don't choose the same name in the same millisecond.
- * A process has one clock. Simulated processes share this memory, but each has a clock of its own.
+ * The number of the next event of a process. All its recorders share it, so that they don't choose
+ * the same name in the same millisecond. A process has one clock. Simulated processes share this
+ * memory, but each has a clock of its own.
  */
 const serials = new WeakMap<Clock, number>();
 
@@ -70,9 +88,10 @@ function nextSerial(clock: Clock): number {
 }
 
 /**
- * Creates a recorder that writes core/v1 Events from a bounded queue, those about one object in order. Repeated events raise a count
- * instead.
- * @param source the component's name, and its host if it runs on one node. `instance` names the process in events with details.
+ * Creates a recorder that writes core/v1 Events from a bounded queue, those about one object in
+ * order. Repeated events raise a count instead.
+ * @param source the component's name, and its host if it runs on one node. `instance` names the
+ *   process in events with details.
  */
 export function createEventRecorder(
   deps: RecorderDeps,
@@ -95,12 +114,17 @@ export function createEventRecorder(
         const known = found.kind === "again" ? found.known : undefined;
         const written = known ? await incrementCount(known, pending) : undefined;
         const message = found.kind === "new" ? found.message : pending.message;
-        correlator.record(found.key, knownEvent(written ?? (await client.create(Events, newEvent({ ...pending, message })))));
+        correlator.record(
+          found.key,
+          knownEvent(written ?? (await client.create(Events, newEvent({ ...pending, message })))),
+        );
         return;
       } catch (error) {
-        // Another process has chosen the same name in the same millisecond. The next one is different.
+        // Another process has chosen the same name in the same millisecond. The next one is
+        // different.
         if (isApiError(error) && error.reason === "AlreadyExists") continue;
-        // The server rejected the event, so a retry is pointless. This happens in a terminating namespace, for example.
+        // The server rejected the event, so a retry is pointless. This happens in a terminating
+        // namespace, for example.
         if (isApiError(error) && error.code < 500 && error.reason !== "TooManyRequests") {
           log.debug("event rejected", { reason: pending.reason, why: error.message });
           return;
@@ -111,13 +135,23 @@ export function createEventRecorder(
     log.warn("unable to write event, retry limit exceeded", { reason: pending.reason });
   };
 
-  /** Raises the count of an existing event. Returns undefined if that event has expired meanwhile. */
-  const incrementCount = async (known: KnownEvent, pending: Pending): Promise<Stored<Event> | undefined> => {
+  /**
+   * Raises the count of an existing event. Returns undefined if that event has expired meanwhile.
+   */
+  const incrementCount = async (
+    known: KnownEvent,
+    pending: Pending,
+  ): Promise<Stored<Event> | undefined> => {
     const fullMessage = known.isCombined ? `${COMBINED}${pending.message}` : pending.message;
     const message = pending.details ? noteOf(fullMessage) : fullMessage;
     const body = { count: known.count + 1, lastTimestamp: rfc3339(pending.atMs), message };
     try {
-      return await client.patch(Events, known.name, { type: "strategic", body }, { namespace: known.namespace });
+      return await client.patch(
+        Events,
+        known.name,
+        { type: "strategic", body },
+        { namespace: known.namespace },
+      );
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;
@@ -126,8 +160,12 @@ export function createEventRecorder(
 
   const newEvent = ({ reference, type, reason, message, atMs, details }: Pending): Event => {
     const namespace = reference.namespace || "default";
-    // Upstream derives the name from nanoseconds. We only have milliseconds, so a serial number makes the name unique.
-    const suffix = (BigInt(Math.floor(atMs)) * 1_000_000n + BigInt(nextSerial(clock) % 1_000_000)).toString(16);
+    // Upstream derives the name from nanoseconds. We only have milliseconds, so a serial number
+    // makes the name unique.
+    const suffix = (
+      BigInt(Math.floor(atMs)) * 1_000_000n +
+      BigInt(nextSerial(clock) % 1_000_000)
+    ).toString(16);
     const event: Event & { message: string } = {
       metadata: { name: `${reference.name}.${suffix}`, namespace },
       involvedObject: reference,
@@ -148,18 +186,30 @@ export function createEventRecorder(
     event(object, type, reason, message, details) {
       const kept = details ? noteOf(message) : message.slice(0, MAX_MESSAGE_CHARS);
       const reference = referenceTo(object);
-      const pending = { reference, object: referenceKey(reference), type, reason, message: kept, atMs: clock.now(), details };
+      const pending = {
+        reference,
+        object: referenceKey(reference),
+        type,
+        reason,
+        message: kept,
+        atMs: clock.now(),
+        details,
+      };
       if (!correlator.allow(pending, pending.atMs)) return;
       if (queue.length >= MAX_QUEUE) return log.warn("event queue full, dropped", { reason });
       queue.push(pending);
       // The queue has the events of all objects, so sending them is not part of the caller's trace.
-      sending ??= Promise.resolve().then(() => (deps.tracer ? deps.tracer.activate(undefined, drain) : drain()));
+      sending ??= Promise.resolve().then(() =>
+        deps.tracer ? deps.tracer.activate(undefined, drain) : drain(),
+      );
     },
     flush: () => sending ?? Promise.resolve(),
   };
 }
 
-/** Removes and returns the first events of the queue, up to the second one about the same object. */
+/**
+ * Removes and returns the first events of the queue, up to the second one about the same object.
+ */
 function takeBatch(queue: Pending[]): Pending[] {
   const objects = new Set<string>();
   for (const { reference } of queue) {
@@ -171,8 +221,9 @@ function takeBatch(queue: Pending[]): Pending[] {
 }
 
 /**
- * Adds the fields of events.k8s.io. The older times and the count stay, although upstream leaves them out. Without them, kubectl would
- * sort the event behind those that kubelets write later in the same second.
+ * Adds the fields of events.k8s.io. The older times and the count stay, although upstream leaves
+ * them out. Without them, kubectl would sort the event behind those that kubelets write later in
+ * the same second.
  */
 function withDetails(
   event: Event & { message: string },
@@ -180,18 +231,33 @@ function withDetails(
   reportingInstance: string,
   atMs: number,
 ): Event {
-  const added = { action, eventTime: rfc3339Micro(atMs), reportingInstance, ...(related ? { related: referenceTo(related) } : {}) };
+  const added = {
+    action,
+    eventTime: rfc3339Micro(atMs),
+    reportingInstance,
+    ...(related ? { related: referenceTo(related) } : {}),
+  };
   return { ...event, ...added, message: noteOf(event.message) };
 }
 
-/** Shortens a message, because the API server rejects an event with an eventTime whose message has too many bytes. */
+/**
+ * Shortens a message, because the API server rejects an event with an eventTime whose message has
+ * too many bytes.
+ */
 function noteOf(message: string): string {
   if (byteLength(message) <= MAX_NOTE_BYTES) return message;
-  const { read } = new TextEncoder().encodeInto(message, new Uint8Array(MAX_NOTE_BYTES - ELLIPSIS.length));
+  const { read } = new TextEncoder().encodeInto(
+    message,
+    new Uint8Array(MAX_NOTE_BYTES - ELLIPSIS.length),
+  );
   return message.slice(0, read) + ELLIPSIS;
 }
 
-const knownEvent = ({ metadata: { name, namespace }, count = 1, message = "" }: Stored<Event>): KnownEvent => ({
+const knownEvent = ({
+  metadata: { name, namespace },
+  count = 1,
+  message = "",
+}: Stored<Event>): KnownEvent => ({
   name,
   namespace,
   count,
@@ -199,7 +265,9 @@ const knownEvent = ({ metadata: { name, namespace }, count = 1, message = "" }: 
 });
 
 /** Builds the core/v1 ObjectReference to an object, like client-go's ref.GetReference. */
-export function referenceTo(object: KubeObject | ObjectReference | { metadata: object }): ObjectReference {
+export function referenceTo(
+  object: KubeObject | ObjectReference | { metadata: object },
+): ObjectReference {
   const { metadata, apiVersion, kind } = object as KubeObject;
   if (!metadata) return object as ObjectReference;
   const { name, namespace, uid, resourceVersion } = metadata;

@@ -11,8 +11,8 @@ export interface FakeAction {
 }
 
 /**
- * Intercepts a call before it is executed. It can throw an error to make the call fail, return an object as the result, or return
- * undefined to let the call proceed.
+ * Intercepts a call before it is executed. It can throw an error to make the call fail, return an
+ * object as the result, or return undefined to let the call proceed.
  */
 export type Reactor = (action: FakeAction) => unknown;
 
@@ -34,7 +34,11 @@ export class Calls {
   record(action: FakeAction): { response: unknown } {
     this.actions.push(action);
     for (const { verb, resource, fn } of this.reactors) {
-      if ((verb !== "*" && verb !== action.verb) || (resource !== "*" && resource !== action.resource)) continue;
+      if (
+        (verb !== "*" && verb !== action.verb) ||
+        (resource !== "*" && resource !== action.resource)
+      )
+        continue;
       const response = fn(action);
       if (response !== undefined) return { response };
     }

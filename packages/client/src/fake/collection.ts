@@ -21,7 +21,10 @@ export class Collection {
     return [...this.objects.values()];
   }
 
-  /** Stores a new object or a new version as JSON, like the real server. Returns what is stored, which must not be changed. */
+  /**
+   * Stores a new object or a new version as JSON, like the real server. Returns what is stored,
+   * which must not be changed.
+   */
   put(next: KubeObject): KubeObject {
     const object = JSON.parse(JSON.stringify(next)) as KubeObject;
     const key = objectKey(object.metadata);

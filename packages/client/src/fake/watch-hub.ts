@@ -33,7 +33,10 @@ export class WatchHub {
     this.notify();
   }
 
-  /** Withholds all further events. @returns a function that delivers them */
+  /**
+   * Withholds all further events.
+   * @returns a function that delivers them
+   */
   hold(): () => void {
     this.limit = this.history.length;
     return () => {
@@ -44,7 +47,8 @@ export class WatchHub {
 
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   async *watch(from: number, signal?: AbortSignal): AsyncGenerator<WatchEvent<any>> {
-    if (from < this.compacted) throw apiError("Expired", `too old resource version: ${from} (${this.compacted})`);
+    if (from < this.compacted)
+      throw apiError("Expired", `too old resource version: ${from} (${this.compacted})`);
     const epoch = this.epoch;
     let position = this.history.findIndex((e) => e.version > from);
     if (position < 0) position = this.history.length;

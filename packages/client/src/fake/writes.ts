@@ -24,8 +24,15 @@ export function decodeReceived(def: ResourceDefinition, object: unknown): KubeOb
   return decodeTree(def, JSON.parse(JSON.stringify(object)), "Strict").object;
 }
 
-/** Returns a new object as the server stores it. @throws ApiError Invalid */
-export function applyCreate(def: ResourceDefinition, object: KubeObject, context: WriteContext): KubeObject {
+/**
+ * Returns a new object as the server stores it.
+ * @throws ApiError Invalid
+ */
+export function applyCreate(
+  def: ResourceDefinition,
+  object: KubeObject,
+  context: WriteContext,
+): KubeObject {
   checkIdentity(def, object, { namespace: context.namespace });
   applyDefaults(def, object);
   beforeCreate(def, object, context);
@@ -33,9 +40,14 @@ export function applyCreate(def: ResourceDefinition, object: KubeObject, context
 }
 
 /**
- * Returns an object that tests store as if it had always existed. It keeps its status and all of its metadata.
+ * Returns an object that tests store as if it had always existed. It keeps its status and all of
+ * its metadata.
  */
-export function applySeed(def: ResourceDefinition, object: KubeObject, context: WriteContext): KubeObject {
+export function applySeed(
+  def: ResourceDefinition,
+  object: KubeObject,
+  context: WriteContext,
+): KubeObject {
   applyDefaults(def, object);
   const { metadata } = object;
   metadata.uid ??= context.newUid();
@@ -44,7 +56,10 @@ export function applySeed(def: ResourceDefinition, object: KubeObject, context: 
   return object;
 }
 
-/** Returns the new version of a stored object. @throws ApiError Invalid or Conflict */
+/**
+ * Returns the new version of a stored object.
+ * @throws ApiError Invalid or Conflict
+ */
 export function applyUpdate(
   def: ResourceDefinition,
   object: KubeObject,
@@ -54,14 +69,20 @@ export function applyUpdate(
 ): Written {
   const { name, resourceVersion } = object.metadata;
   if (resourceVersion && resourceVersion !== old.metadata.resourceVersion) {
-    const problem = "the object has been modified; please apply your changes to the latest version and try again";
-    throw apiError("Conflict", `Operation cannot be fulfilled on ${def.resource} "${name}": ${problem}`, { name, kind: def.resource });
+    const problem =
+      "the object has been modified; please apply your changes to the latest version and try again";
+    throw apiError(
+      "Conflict",
+      `Operation cannot be fulfilled on ${def.resource} "${name}": ${problem}`,
+      { name, kind: def.resource },
+    );
   }
   const before = structuredClone(old);
   applyDefaults(def, object);
   beforeUpdate(def, subresource, object, before, context);
   object.metadata.resourceVersion = old.metadata.resourceVersion;
-  if (old.metadata.deletionTimestamp && finishesDeletion(def, object)) return { kind: "removed", object };
+  if (old.metadata.deletionTimestamp && finishesDeletion(def, object))
+    return { kind: "removed", object };
   return jsonEqual(object, old) ? { kind: "unchanged", object: old } : { kind: "stored", object };
 }
 
@@ -76,8 +97,18 @@ export function patchObject(
   const body = new TextEncoder().encode(JSON.stringify(patch.body));
   if (patch.type !== "apply") {
     assert(old, "only server-side apply creates objects");
-    return applyPatch(def, structuredClone(old), { type: patch.type, body, fieldValidation: "Strict" }).object;
+    return applyPatch(def, structuredClone(old), {
+      type: patch.type,
+      body,
+      fieldValidation: "Strict",
+    }).object;
   }
-  const request = { body, manager: fieldManager, force, nowMs, ...(subresource ? { subresource } : {}) };
+  const request = {
+    body,
+    manager: fieldManager,
+    force,
+    nowMs,
+    ...(subresource ? { subresource } : {}),
+  };
   return applyServerSide(def, old && structuredClone(old), request).object;
 }

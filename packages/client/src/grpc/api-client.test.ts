@@ -4,7 +4,13 @@ import { apiError, type Pod, Pods } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { ApiService } from "@flotilla/rpc/api";
 import { realClock } from "@flotilla/testing/real-clock.ts";
-import { Metadata, Server, ServerCredentials, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
+import {
+  Metadata,
+  Server,
+  ServerCredentials,
+  status,
+  type UntypedServiceImplementation,
+} from "@grpc/grpc-js";
 import { encode } from "../codec.ts";
 import type { ClientMetrics } from "../metrics.ts";
 import { createGrpcClient } from "./api-client.ts";
@@ -19,14 +25,22 @@ async function serve(t: TestContext, respond: (verb: string, request: any) => un
       if (object !== undefined) done(null, { object: encode(object), warnings: [] });
     } catch (error) {
       const metadata = new Metadata();
-      if ((error as any).status) metadata.set("kubernetes-status-bin", encode((error as any).status));
+      if ((error as any).status)
+        metadata.set("kubernetes-status-bin", encode((error as any).status));
       done({ code: (error as any).grpc ?? status.INTERNAL, details: "x", metadata });
     }
   };
   const server = new Server();
-  const verbs = Object.fromEntries(["get", "create", "update", "patch", "delete", "deleteCollection"].map((v) => [v, unary(v)]));
+  const verbs = Object.fromEntries(
+    ["get", "create", "update", "patch", "delete", "deleteCollection"].map((v) => [v, unary(v)]),
+  );
   const list = (_: any, done: any) =>
-    done(null, { resourceVersion: "7", continue: "", remainingItemCount: 0, items: [encode({ metadata: { name: "a" } })] });
+    done(null, {
+      resourceVersion: "7",
+      continue: "",
+      remainingItemCount: 0,
+      items: [encode({ metadata: { name: "a" } })],
+    });
   const watch = (call: any) => {
     call.write({
       events: [
@@ -34,20 +48,35 @@ async function serve(t: TestContext, respond: (verb: string, request: any) => un
         { type: "BOOKMARK", object: encode({ metadata: { resourceVersion: "9" } }) },
       ],
     });
-    call.write({ events: [{ type: "ERROR", object: encode(apiError("Expired", "too old").status) }] });
+    call.write({
+      events: [{ type: "ERROR", object: encode(apiError("Expired", "too old").status) }],
+    });
     call.end();
   };
   server.addService(ApiService, { ...verbs, list, watch } as UntypedServiceImplementation);
   const port = await new Promise<number>((resolve, reject) =>
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (e, p) => (e ? reject(e) : resolve(p))),
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (e, p) =>
+      e ? reject(e) : resolve(p),
+    ),
   );
   t.after(() => server.forceShutdown());
   return { address: `127.0.0.1:${port}`, seen, server };
 }
 
 function connect(t: TestContext, grpcServers: string[], clientMetrics?: ClientMetrics) {
-  const deps = { clock: realClock, random: seededRandom(1), log: silentLogger, readFile: () => "", clientMetrics };
-  const client = createGrpcClient(deps, { server: "http://x", grpcServers, tls: {}, credentials: { kind: "none" } });
+  const deps = {
+    clock: realClock,
+    random: seededRandom(1),
+    log: silentLogger,
+    readFile: () => "",
+    clientMetrics,
+  };
+  const client = createGrpcClient(deps, {
+    server: "http://x",
+    grpcServers,
+    tls: {},
+    credentials: { kind: "none" },
+  });
   t.after(() => client.close());
   return client;
 }
@@ -56,7 +85,8 @@ const pod = { metadata: { name: "a", namespace: "ns", resourceVersion: "5" } } a
 
 test("calls, typed lists, watches and their errors work", async (t) => {
   const a = await serve(t, (verb, request) => {
-    if (verb === "get") throw { status: apiError("NotFound", 'pods "a" not found').status, grpc: status.NOT_FOUND };
+    if (verb === "get")
+      throw { status: apiError("NotFound", 'pods "a" not found').status, grpc: status.NOT_FOUND };
     return { ...pod, got: JSON.parse((request.object ?? "{}").toString()) };
   });
   const client = connect(t, [a.address]);
@@ -64,7 +94,10 @@ test("calls, typed lists, watches and their errors work", async (t) => {
   assert.deepEqual([created.got.kind, created.got.apiVersion], ["Pod", "v1"]);
   const list = await client.list(Pods);
   assert.deepEqual([list.resourceVersion, list.items[0]!.kind], ["7", "Pod"]);
-  await assert.rejects(client.get(Pods, "a"), (e: any) => e.reason === "NotFound" && e.message === 'pods "a" not found');
+  await assert.rejects(
+    client.get(Pods, "a"),
+    (e: any) => e.reason === "NotFound" && e.message === 'pods "a" not found',
+  );
   const events: string[] = [];
   const watching = (async () => {
     for await (const e of client.watch(Pods)) events.push(e.type);
@@ -103,10 +136,14 @@ test("a call that fails in transit is retried only if it is idempotent", async (
 
 test("the client fails over if a server cannot reach etcd, but not if the request is rejected", async (t) => {
   const withoutEtcd = await serve(t, () => {
-    throw { status: apiError("ServiceUnavailable", "etcd is gone").status, grpc: status.UNAVAILABLE };
+    throw {
+      status: apiError("ServiceUnavailable", "etcd is gone").status,
+      grpc: status.UNAVAILABLE,
+    };
   });
   const b = await serve(t, (verb) => {
-    if (verb === "delete") throw { status: apiError("Forbidden", "no").status, grpc: status.PERMISSION_DENIED };
+    if (verb === "delete")
+      throw { status: apiError("Forbidden", "no").status, grpc: status.PERMISSION_DENIED };
     return pod;
   });
   const client = connect(t, [withoutEtcd.address, b.address]);
@@ -119,7 +156,8 @@ test("metrics report each attempt as the equivalent REST request, and each call'
   const dead = await serve(t, () => ({}));
   dead.server.forceShutdown();
   const live = await serve(t, (verb) => {
-    if (verb === "get") throw Object.assign(apiError("NotFound", "no such pod"), { grpc: status.NOT_FOUND });
+    if (verb === "get")
+      throw Object.assign(apiError("NotFound", "no such pod"), { grpc: status.NOT_FOUND });
     return {};
   });
   const seen: string[] = [];

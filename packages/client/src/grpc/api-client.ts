@@ -3,7 +3,14 @@ import { Backoff, beforeFirst, type Clock, type Logger, type Random } from "@flo
 import type { Dial } from "@flotilla/rpc";
 import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/api";
 import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } from "../client.ts";
-import { addTypeMeta, decode, deleteBody, encode, PATCH_CONTENT_TYPES, withTypeMeta } from "../codec.ts";
+import {
+  addTypeMeta,
+  decode,
+  deleteBody,
+  encode,
+  PATCH_CONTENT_TYPES,
+  withTypeMeta,
+} from "../codec.ts";
 import { bearerToken, impersonationHeaders, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
 import type { ClientMetrics } from "../metrics.ts";
@@ -22,7 +29,10 @@ export interface GrpcDeps {
   clientMetrics?: ClientMetrics;
 }
 
-/** Creates an ApiClient that uses gRPC (flotilla.api.v1) and switches between `config.grpcServers` if one fails. */
+/**
+ * Creates an ApiClient that uses gRPC (flotilla.api.v1) and switches between `config.grpcServers`
+ * if one fails.
+ */
 export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClient {
   const userAgent = config.userAgent ?? "flotilla";
   const manager = beforeFirst(userAgent, "/");
@@ -40,7 +50,10 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
 
   return {
     get: <T>(type: ResourceType<T>, name: string, options: GetOptions = {}) => {
-      const request = { ref: ref(type, options.namespace, name, options.subresource), resourceVersion: options.resourceVersion ?? "" };
+      const request = {
+        ref: ref(type, options.namespace, name, options.subresource),
+        resourceVersion: options.resourceVersion ?? "",
+      };
       return one<Stored<T>>(callUnary(call, true, ApiService.get, request, options.signal));
     },
     list: async <T>(type: ResourceType<T>, options: ListOptions = {}) => {
@@ -52,16 +65,26 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
       };
       const reply = await callUnary(call, true, ApiService.list, request, options.signal);
       const items = reply.items.map((bytes) => addTypeMeta(type, decode<Stored<T>>(bytes)));
-      return { resourceVersion: reply.resourceVersion, ...(reply.continue ? { continue: reply.continue } : {}), items };
+      return {
+        resourceVersion: reply.resourceVersion,
+        ...(reply.continue ? { continue: reply.continue } : {}),
+        items,
+      };
     },
     watch: (type, options = {}) => {
-      const bookmarks = { allowBookmarks: options.allowBookmarks ?? false, timeoutSeconds: options.timeoutSeconds ?? 0 };
+      const bookmarks = {
+        allowBookmarks: options.allowBookmarks ?? false,
+        timeoutSeconds: options.timeoutSeconds ?? 0,
+      };
       const request = WatchRequest.create({ ...selection(type, options), ...bookmarks });
       return grpcWatch(call, request, options.signal);
     },
-    create: (type, object, options = {}) => one(write(call, "create", type, object, manager, options)),
-    update: (type, object, options = {}) => one(write(call, "update", type, object, manager, options)),
-    updateStatus: (type, object, options = {}) => one(write(call, "update", type, object, manager, { ...options, subresource: "status" })),
+    create: (type, object, options = {}) =>
+      one(write(call, "create", type, object, manager, options)),
+    update: (type, object, options = {}) =>
+      one(write(call, "update", type, object, manager, options)),
+    updateStatus: (type, object, options = {}) =>
+      one(write(call, "update", type, object, manager, { ...options, subresource: "status" })),
     patch: (type, name, patch, options = {}) => {
       const request = {
         ref: ref(type, options.namespace, name, options.subresource),
@@ -73,7 +96,13 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
       };
       return one(callUnary(call, patch.type !== "json", ApiService.patch, request, options.signal));
     },
-    createSubresource: <R>(type: ResourceType<unknown>, name: string, subresource: string, body: unknown, options: WriteOptions = {}) => {
+    createSubresource: <R>(
+      type: ResourceType<unknown>,
+      name: string,
+      subresource: string,
+      body: unknown,
+      options: WriteOptions = {},
+    ) => {
       const request = {
         ref: ref(type, options.namespace, name, subresource),
         object: encode(body),
@@ -84,7 +113,10 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
       return one<R>(callUnary(call, false, ApiService.create, request, options.signal));
     },
     delete: async (type, name, options = {}) => {
-      const request = { ref: ref(type, options.namespace, name), options: encode(deleteBody(options)) };
+      const request = {
+        ref: ref(type, options.namespace, name),
+        options: encode(deleteBody(options)),
+      };
       await callUnary(call, true, ApiService.delete, request, options.signal);
     },
     deleteCollection: async (type, options: DeleteOptions & ListOptions = {}) => {
@@ -96,13 +128,25 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
 }
 
 /**
- * Sends a create or update. Updates are safe to retry: with a resourceVersion the server detects the duplicate, and without one it writes
- * the same object again.
+ * Sends a create or update. Updates are safe to retry: with a resourceVersion the server detects
+ * the duplicate, and without one it writes the same object again.
  */
-function write<T>(call: CallDeps, verb: "create" | "update", type: ResourceType<T>, object: T, manager: string, options: WriteOptions) {
+function write<T>(
+  call: CallDeps,
+  verb: "create" | "update",
+  type: ResourceType<T>,
+  object: T,
+  manager: string,
+  options: WriteOptions,
+) {
   const meta = (object as KubeObject).metadata;
   const request = {
-    ref: ref(type, options.namespace ?? meta?.namespace, verb === "create" ? "" : meta.name, options.subresource),
+    ref: ref(
+      type,
+      options.namespace ?? meta?.namespace,
+      verb === "create" ? "" : meta.name,
+      options.subresource,
+    ),
     object: encode(withTypeMeta(type, object)),
     fieldManager: options.fieldManager ?? manager,
     dryRun: [],
@@ -111,7 +155,12 @@ function write<T>(call: CallDeps, verb: "create" | "update", type: ResourceType<
   return callUnary(call, verb === "update", ApiService[verb], request, options.signal);
 }
 
-function ref(type: ResourceType<unknown>, namespace?: string, name?: string, subresource?: string): ResourceRef {
+function ref(
+  type: ResourceType<unknown>,
+  namespace?: string,
+  name?: string,
+  subresource?: string,
+): ResourceRef {
   return {
     group: type.group,
     version: type.version,

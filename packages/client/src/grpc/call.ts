@@ -29,8 +29,9 @@ const HTTP_METHODS = new Map<unknown, string>([
 ]);
 
 /**
- * Sends a unary call, and fails over to the next server if one does not respond. A call that is not idempotent is retried only if it was
- * never sent. Each server is tried at most twice, with a short backoff after all of them have failed.
+ * Sends a unary call, and fails over to the next server if one does not respond. A call that is not
+ * idempotent is retried only if it was never sent. Each server is tried at most twice, with a short
+ * backoff after all of them have failed.
  * @throws ApiError
  */
 export async function callUnary<Q, R>(
@@ -55,7 +56,11 @@ export async function callUnary<Q, R>(
       if (signal?.aborted) throw apiError("Timeout", "the request was cancelled");
       try {
         const channel = await servers.ready();
-        const reply = await channel.call(method, request, { timeoutMs: TIMEOUT_MS, ...caller, signal });
+        const reply = await channel.call(method, request, {
+          timeoutMs: TIMEOUT_MS,
+          ...caller,
+          signal,
+        });
         metrics?.attempted(httpMethod, host, httpMethod === "POST" ? 201 : 200);
         return reply;
       } catch (error) {
@@ -68,7 +73,8 @@ export async function callUnary<Q, R>(
         if (!unsent && (!idempotent || attempt === attempts)) throw fromRpcError(error as RpcError);
       }
       // The next server is tried at once. Only after a full round over all servers do we wait.
-      if (attempt % servers.size === 0 && attempt < attempts) await sleep(clock, backoff.next("call"), signal);
+      if (attempt % servers.size === 0 && attempt < attempts)
+        await sleep(clock, backoff.next("call"), signal);
     }
     throw apiError("ServiceUnavailable", `no API server is available: ${last}`);
   } finally {
@@ -77,9 +83,17 @@ export async function callUnary<Q, R>(
 }
 
 /** Returns the metadata that identifies the caller. */
-export async function getCallerMetadata({ tokens, userAgent, impersonation }: CallDeps): Promise<CallOptions> {
+export async function getCallerMetadata({
+  tokens,
+  userAgent,
+  impersonation,
+}: CallDeps): Promise<CallOptions> {
   const token = await tokens.current();
-  return { userAgent, authorization: token === undefined ? undefined : `Bearer ${token}`, impersonation };
+  return {
+    userAgent,
+    authorization: token === undefined ? undefined : `Bearer ${token}`,
+    impersonation,
+  };
 }
 
 /** Converts the error of a rejected call, and invalidates the token if it was Unauthorized. */

@@ -17,25 +17,41 @@ const REASON_OF_CODE: Partial<Record<Code, StatusReason>> = {
   [Code.UNIMPLEMENTED]: "MethodNotAllowed",
 };
 
-/** Converts an RPC error into the Status that the server sent, or into one derived from the gRPC code if it sent none. */
+/**
+ * Converts an RPC error into the Status that the server sent, or into one derived from the gRPC
+ * code if it sent none.
+ */
 export function fromRpcError(error: RpcError): ApiError {
   const status = grpcToApiStatus(error);
   if (status) return new ApiError(status as Status);
   // gRPC itself rejects an oversized message, and a retry would not help.
-  const isTooLarge = error.code === Code.RESOURCE_EXHAUSTED && error.message.includes("message larger than max");
+  const isTooLarge =
+    error.code === Code.RESOURCE_EXHAUSTED && error.message.includes("message larger than max");
   if (isTooLarge) return apiError("RequestEntityTooLarge", error.message);
   return apiError(REASON_OF_CODE[error.code] ?? "InternalError", error.message);
 }
 
-const NO_RESPONSE_CODES: readonly Code[] = [Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED];
+const NO_RESPONSE_CODES: readonly Code[] = [
+  Code.UNAVAILABLE,
+  Code.DEADLINE_EXCEEDED,
+  Code.CANCELLED,
+];
 
-/** Returns the HTTP status code that is equivalent to the error of a call, or undefined if the server did not respond. */
+/**
+ * Returns the HTTP status code that is equivalent to the error of a call, or undefined if the
+ * server did not respond.
+ */
 export function getStatusCode(error: unknown): number | undefined {
   if (!(error instanceof RpcError)) return undefined;
-  return !grpcToApiStatus(error) && NO_RESPONSE_CODES.includes(error.code) ? undefined : fromRpcError(error).code;
+  return !grpcToApiStatus(error) && NO_RESPONSE_CODES.includes(error.code)
+    ? undefined
+    : fromRpcError(error).code;
 }
 
-/** Whether another server may succeed, because this one did not respond, is overloaded or cannot reach etcd. */
+/**
+ * Whether another server may succeed, because this one did not respond, is overloaded or cannot
+ * reach etcd.
+ */
 export function shouldFailOver(error: RpcError): boolean {
   if (!grpcToApiStatus(error)) return NO_RESPONSE_CODES.includes(error.code);
   const { code } = fromRpcError(error);

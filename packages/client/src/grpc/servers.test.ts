@@ -12,7 +12,12 @@ test("a server that refuses connections is dialed at most twice a second", async
     dials++;
     return hotPathDial(...args);
   };
-  const config = { server: "http://x", grpcServers: ["127.0.0.1:1"], tls: {}, credentials: { kind: "none" as const } };
+  const config = {
+    server: "http://x",
+    grpcServers: ["127.0.0.1:1"],
+    tls: {},
+    credentials: { kind: "none" as const },
+  };
   const servers = new ServerPool({ clock, log: silentLogger, dial }, config);
   t.after(() => servers.close());
 

@@ -4,18 +4,26 @@ import { Channel, type Dial, hotPathDial, type TlsOptions } from "@flotilla/rpc"
 import type { ClientConfig, TlsConfig } from "../kubeconfig.ts";
 
 /**
- * A paused or partitioned server does not close its connections. Keepalive pings detect this within 6 s, even on an idle watch. Shorter
- * timeouts would cause false positives, since a busy host can delay a healthy server's response for seconds.
+ * A paused or partitioned server does not close its connections. Keepalive pings detect this within
+ * 6 s, even on an idle watch. Shorter timeouts would cause false positives, since a busy host can
+ * delay a healthy server's response for seconds.
  */
 const KEEPALIVE = { idleMs: 2_000, timeoutMs: 4_000 };
-/** A reachable node accepts a connection within one round trip, while a partitioned one never responds. */
+/**
+ * A reachable node accepts a connection within one round trip, while a partitioned one never
+ * responds.
+ */
 const MAX_CONNECT_MS = 1_500;
-/** After a failed attempt to connect, calls fail with its error for this long. Otherwise each of a client's watches would dial again. */
+/**
+ * After a failed attempt to connect, calls fail with its error for this long. Otherwise each of a
+ * client's watches would dial again.
+ */
 const REDIAL_MS = 500;
 
 /**
  * The pool of API servers between which a client fails over. Owns the channels. Invariants:
- * 1. `current` is always a valid index. It moves to the next server after a failure, and never fails back.
+ * 1. `current` is always a valid index. It moves to the next server after a failure, and never
+ *    fails back.
  * 2. A call only begins once the channel is connected.
  */
 export class ServerPool {
@@ -28,12 +36,20 @@ export class ServerPool {
   private readonly failures = new Map<number, { error: unknown; atMs: number }>();
   private current = 0;
 
-  constructor(deps: { clock: Clock; log: Logger; dial?: Dial; tracer?: Tracer | undefined }, { grpcServers, server, tls }: ClientConfig) {
+  constructor(
+    deps: { clock: Clock; log: Logger; dial?: Dial; tracer?: Tracer | undefined },
+    { grpcServers, server, tls }: ClientConfig,
+  ) {
     this.clock = deps.clock;
     this.log = deps.log;
     this.addresses = grpcServers;
     this.channels = grpcServers.map(() => undefined);
-    const options = { clock: deps.clock, keepalive: KEEPALIVE, dial: deps.dial ?? hotPathDial, tracer: deps.tracer };
+    const options = {
+      clock: deps.clock,
+      keepalive: KEEPALIVE,
+      dial: deps.dial ?? hotPathDial,
+      tracer: deps.tracer,
+    };
     this.connect = (address) =>
       server.startsWith("http://")
         ? new Channel(`http://${address}`, options)
@@ -49,7 +65,10 @@ export class ServerPool {
     return this.addresses.length;
   }
 
-  /** Resolves to the current server's channel once it is connected. @throws RpcError if connecting fails or takes too long */
+  /**
+   * Resolves to the current server's channel once it is connected.
+   * @throws RpcError if connecting fails or takes too long
+   */
   async ready(): Promise<Channel> {
     const index = this.current;
     const failure = this.failures.get(index);
@@ -65,13 +84,17 @@ export class ServerPool {
   }
 
   /**
-   * Reports that server `index` has failed, so that the next call uses the next server. Does nothing if another call has already
-   * switched.
+   * Reports that server `index` has failed, so that the next call uses the next server. Does
+   * nothing if another call has already switched.
    */
   failed(index: number, why: string): void {
     if (index !== this.current || this.addresses.length < 2) return;
     this.current = (index + 1) % this.addresses.length;
-    this.log.info("API server failed over", { from: this.addresses[index], to: this.addresses[this.current], why });
+    this.log.info("API server failed over", {
+      from: this.addresses[index],
+      to: this.addresses[this.current],
+      why,
+    });
   }
 
   get index(): number {
@@ -84,17 +107,20 @@ export class ServerPool {
 }
 
 /**
- * SNI cannot carry an IP address (RFC 6066), so we send a name that every API server's certificate contains. The certificate is
- * still checked against the dialled address, or against tls-server-name if that is set.
+ * SNI cannot carry an IP address (RFC 6066), so we send a name that every API server's certificate
+ * contains. The certificate is still checked against the dialled address, or against
+ * tls-server-name if that is set.
  */
 function tlsOptions(tls: TlsConfig, address: string): TlsOptions {
-  const expected = tls.serverName ?? address.slice(0, address.lastIndexOf(":")).replace(/^\[|\]$/g, "");
+  const expected =
+    tls.serverName ?? address.slice(0, address.lastIndexOf(":")).replace(/^\[|\]$/g, "");
   return {
     ...(tls.ca === undefined ? {} : { ca: tls.ca }),
     ...(tls.key === undefined ? {} : { key: tls.key }),
     ...(tls.cert === undefined ? {} : { cert: tls.cert }),
     servername: tls.serverName ?? "kubernetes",
     rejectUnauthorized: !tls.insecureSkipVerify,
-    checkServerIdentity: (_sni, certificate) => checkServerIdentity(expected, certificate as PeerCertificate),
+    checkServerIdentity: (_sni, certificate) =>
+      checkServerIdentity(expected, certificate as PeerCertificate),
   };
 }

@@ -8,17 +8,27 @@ import { type CallDeps, getCallerMetadata, rejection } from "./call.ts";
 import { getStatusCode, shouldFailOver } from "./errors.ts";
 
 /**
- * Parses the objects as soon as a message arrives. An idle generator keeps its last message, and as bytes, that would hold on to 64 kB of
- * Node's buffer pool. Hollow nodes have ten thousand idle watches.
+ * Parses the objects as soon as a message arrives. An idle generator keeps its last message, and as
+ * bytes, that would hold on to 64 kB of Node's buffer pool. Hollow nodes have ten thousand idle
+ * watches.
  */
 const WATCH = {
   ...ApiService.watch,
   responseDeserialize: (bytes: Buffer) =>
-    ApiService.watch.responseDeserialize(bytes).events.map(({ type, object }) => ({ type, object: decode(object) })),
+    ApiService.watch
+      .responseDeserialize(bytes)
+      .events.map(({ type, object }) => ({ type, object: decode(object) })),
 };
 
-/** Streams one watch from the current server. The informer decides when to open it again. @throws ApiError */
-export async function* grpcWatch<T>(deps: CallDeps, request: WatchRequest, signal?: AbortSignal): AsyncGenerator<WatchEvent<T>> {
+/**
+ * Streams one watch from the current server. The informer decides when to open it again.
+ * @throws ApiError
+ */
+export async function* grpcWatch<T>(
+  deps: CallDeps,
+  request: WatchRequest,
+  signal?: AbortSignal,
+): AsyncGenerator<WatchEvent<T>> {
   const { servers } = deps;
   const index = servers.index;
   // A stream has no status code before its first message or its end, so the watch is counted then.

@@ -14,7 +14,12 @@ function setup() {
     const stop = new AbortController();
     const times = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
     const deps = { client: api, clock, random: seededRandom(identity.length), log: silentLogger };
-    const elector = new LeaderElector(deps, { namespace: "kube-system", name: "x", identity, ...times });
+    const elector = new LeaderElector(deps, {
+      namespace: "kube-system",
+      name: "x",
+      identity,
+      ...times,
+    });
     const done = elector.run(stop.signal, (signal) => {
       log.push(`${identity} leads`);
       return new Promise<void>((resolve) =>

@@ -23,8 +23,8 @@ export interface ElectionDeps {
 /** Timeout for releasing the lease on graceful shutdown. */
 const RELEASE_TIMEOUT_MS = 2_000;
 /**
- * On graceful shutdown, the work has this fraction of the renew deadline to stop, capped by the remaining lease duration. If it takes
- * longer, the lease is left to expire.
+ * On graceful shutdown, the work has this fraction of the renew deadline to stop, capped by the
+ * remaining lease duration. If it takes longer, the lease is left to expire.
  */
 const SHUTDOWN_FRACTION = 1 / 2;
 const RETRY_JITTER = 1.2;
@@ -32,9 +32,10 @@ const RETRY_JITTER = 1.2;
 const MAX_EXPIRED_MS = 20_000;
 
 /**
- * Elects a leader through one Lease, like client-go's leaderelection. Owns the last observed lease record. Invariants:
- * 1. `lead` runs only until `renewDeadline` after the last successful write was sent. The response may arrive long after other
- *    processes have observed the write:
+ * Elects a leader through one Lease, like client-go's leaderelection. Owns the last observed lease
+ * record. Invariants:
+ * 1. `lead` runs only until `renewDeadline` after the last successful write was sent. The response
+ *    may arrive long after other processes have observed the write:
  *
  *      write sent   others see it       response               we stop   others may lead
  *      ├────────────┼───────────────────┼──────────────────────┤         ┤
@@ -55,7 +56,8 @@ export class LeaderElector {
   private writeInDoubt = false;
 
   constructor(deps: ElectionDeps, config: ElectionConfig) {
-    if (config.leaseDurationMs <= config.renewDeadlineMs) throw new Error("leaseDuration must be greater than renewDeadline");
+    if (config.leaseDurationMs <= config.renewDeadlineMs)
+      throw new Error("leaseDuration must be greater than renewDeadline");
     if (config.renewDeadlineMs <= config.retryPeriodMs * RETRY_JITTER) {
       throw new Error("renewDeadline must be greater than retryPeriod*JitterFactor");
     }
@@ -67,10 +69,15 @@ export class LeaderElector {
     return this.leading;
   }
 
-  /** Health check: returns an error message if we still lead with an expired lease, otherwise undefined. */
+  /**
+   * Health check: returns an error message if we still lead with an expired lease, otherwise
+   * undefined.
+   */
   fault(): string | undefined {
     const expiredMs = this.deps.clock.monotonic() - this.renewedMs - this.config.leaseDurationMs;
-    return this.leading && expiredMs > MAX_EXPIRED_MS ? `failed election to renew leadership on lease ${this.config.name}` : undefined;
+    return this.leading && expiredMs > MAX_EXPIRED_MS
+      ? `failed election to renew leadership on lease ${this.config.name}`
+      : undefined;
   }
 
   /** Returns the identity that held the lease when we last saw it, or "" if there was none. */
@@ -79,11 +86,16 @@ export class LeaderElector {
   }
 
   /**
-   * Acquires the lease, then calls `lead` with a signal that aborts when the lease is lost. The promise that `lead` returns must resolve
-   * when its work has stopped, because a graceful shutdown releases the lease only then.
-   * @returns "lost" if another process may now lead, so that the caller must stop its work; "stopped" if `signal` aborted
+   * Acquires the lease, then calls `lead` with a signal that aborts when the lease is lost. The
+   * promise that `lead` returns must resolve when its work has stopped, because a graceful shutdown
+   * releases the lease only then.
+   * @returns "lost" if another process may now lead, so that the caller must stop its work;
+   *   "stopped" if `signal` aborted
    */
-  async run(signal: AbortSignal, lead: (signal: AbortSignal) => Promise<void> | void): Promise<"lost" | "stopped"> {
+  async run(
+    signal: AbortSignal,
+    lead: (signal: AbortSignal) => Promise<void> | void,
+  ): Promise<"lost" | "stopped"> {
     const { log, clock, random } = this.deps;
     const { retryPeriodMs, renewDeadlineMs, leaseDurationMs } = this.config;
     while (!(await this.tryAcquireOrRenew(renewDeadlineMs, signal))) {
@@ -91,7 +103,9 @@ export class LeaderElector {
       if (signal.aborted) return this.release();
     }
     if (signal.aborted) return this.release();
-    log.info("successfully acquired lease", { lease: `${this.config.namespace}/${this.config.name}` });
+    log.info("successfully acquired lease", {
+      lease: `${this.config.namespace}/${this.config.name}`,
+    });
     this.leading = true;
     const term = new AbortController();
     const stop = () => term.abort();
@@ -102,7 +116,10 @@ export class LeaderElector {
     signal.removeEventListener("abort", stop);
     term.abort();
     if (signal.aborted) {
-      const leftMs = Math.min(renewDeadlineMs * SHUTDOWN_FRACTION, this.renewedMs + leaseDurationMs - clock.monotonic());
+      const leftMs = Math.min(
+        renewDeadlineMs * SHUTDOWN_FRACTION,
+        this.renewedMs + leaseDurationMs - clock.monotonic(),
+      );
       if (await raceTimeout(clock, leftMs, finished)) return this.release();
       log.warn("shutdown timed out, not releasing the lease");
       return "stopped";
@@ -111,14 +128,20 @@ export class LeaderElector {
     return "lost";
   }
 
-  /** Renews the lease until the signal aborts or no renewal has succeeded for the renew deadline. */
+  /**
+   * Renews the lease until the signal aborts or no renewal has succeeded for the renew deadline.
+   */
   private async renewLoop(signal: AbortSignal): Promise<void> {
     const { clock } = this.deps;
     const leftMs = () => this.renewedMs + this.config.renewDeadlineMs - clock.monotonic();
     while (!signal.aborted && leftMs() > 0) {
       await sleep(clock, Math.min(this.config.retryPeriodMs, leftMs()), signal);
       if (signal.aborted || leftMs() <= 0) return;
-      if (!(await this.tryAcquireOrRenew(leftMs(), signal)) && this.observed?.holder !== this.config.identity) return;
+      if (
+        !(await this.tryAcquireOrRenew(leftMs(), signal)) &&
+        this.observed?.holder !== this.config.identity
+      )
+        return;
     }
   }
 
@@ -129,7 +152,10 @@ export class LeaderElector {
     const stop = () => attempt.abort();
     signal.addEventListener("abort", stop, { once: true });
     if (signal.aborted) stop();
-    const held = await Promise.race([this.write(attempt.signal), sleep(this.deps.clock, limitMs, attempt.signal).then(() => false)]);
+    const held = await Promise.race([
+      this.write(attempt.signal),
+      sleep(this.deps.clock, limitMs, attempt.signal).then(() => false),
+    ]);
     signal.removeEventListener("abort", stop);
     stop();
     // The server may still apply the write, so the next attempt has to read the lease.
@@ -142,10 +168,14 @@ export class LeaderElector {
     const { namespace, name, identity, leaseDurationMs } = this.config;
     try {
       let before = this.lease;
-      // While we hold the lease, the result of our last write is its newest state, so we renew without reading it first.
+      // While we hold the lease, the result of our last write is its newest state, so we renew
+      // without reading it first.
       if (!this.leading || !before) {
-        // An old version from the server's cache does no harm: a write that is based on it fails with a conflict.
-        before = await client.get(Leases, name, { namespace, resourceVersion: "0", signal }).catch(ignoreNotFound);
+        // An old version from the server's cache does no harm: a write that is based on it fails
+        // with a conflict.
+        before = await client
+          .get(Leases, name, { namespace, resourceVersion: "0", signal })
+          .catch(ignoreNotFound);
         if (signal.aborted) return false;
         if (before) {
           this.observed = observe(before, this.observed, leaseDurationMs, clock.monotonic());
@@ -153,10 +183,14 @@ export class LeaderElector {
         }
       }
       const sentMs = clock.monotonic();
-      const create = () => client.create(Leases, heldLease(undefined, this.config, clock.now()), { signal });
+      const create = () =>
+        client.create(Leases, heldLease(undefined, this.config, clock.now()), { signal });
       this.writeInDoubt = true;
       const updated =
-        before && (await client.update(Leases, heldLease(before, this.config, clock.now()), { signal }).catch(ignoreNotFound));
+        before &&
+        (await client
+          .update(Leases, heldLease(before, this.config, clock.now()), { signal })
+          .catch(ignoreNotFound));
       const written = updated ?? (await create());
       if (signal.aborted) return false;
       this.writeInDoubt = false;
@@ -174,7 +208,8 @@ export class LeaderElector {
     this.lease = undefined; // forces a read before the next write
     const expected = isConflict(error) || isAlreadyExists(error);
     if (expected) this.deps.log.debug("lease was updated by another candidate");
-    else this.deps.log.warn("failed to acquire or renew the lease", { why: (error as Error).message });
+    else
+      this.deps.log.warn("failed to acquire or renew the lease", { why: (error as Error).message });
     return false;
   }
 
@@ -184,7 +219,8 @@ export class LeaderElector {
     const { namespace, name, identity } = this.config;
     const write = async () => {
       const lease = this.writeInDoubt ? await client.get(Leases, name, { namespace }) : this.lease;
-      if (lease?.spec?.holderIdentity === identity) await client.update(Leases, releasedLease(lease, clock.now()));
+      if (lease?.spec?.holderIdentity === identity)
+        await client.update(Leases, releasedLease(lease, clock.now()));
     };
     const written = write().catch((error) => {
       log.warn("could not release the lease", { why: (error as Error).message });

@@ -1,4 +1,7 @@
-/** Upstream's leader election flags with its defaults (component-base config/options). Values are in milliseconds. */
+/**
+ * Upstream's leader election flags with its defaults (component-base config/options). Values are in
+ * milliseconds.
+ */
 export function leaderElectionFlags<const Name extends string>(resourceName: Name) {
   return {
     "leader-elect": {
@@ -16,9 +19,21 @@ export function leaderElectionFlags<const Name extends string>(resourceName: Nam
       default: 10_000,
       help: "How long the leader retries to renew before it gives up leading.",
     },
-    "leader-elect-retry-period": { type: "duration", default: 2_000, help: "How long clients wait between tries to acquire or renew." },
-    "leader-elect-resource-name": { type: "string", default: resourceName as string, help: "The name of the lease." },
-    "leader-elect-resource-namespace": { type: "string", default: "kube-system", help: "The namespace of the lease." },
+    "leader-elect-retry-period": {
+      type: "duration",
+      default: 2_000,
+      help: "How long clients wait between tries to acquire or renew.",
+    },
+    "leader-elect-resource-name": {
+      type: "string",
+      default: resourceName as string,
+      help: "The name of the lease.",
+    },
+    "leader-elect-resource-namespace": {
+      type: "string",
+      default: "kube-system",
+      help: "The namespace of the lease.",
+    },
   } as const;
 }
 
@@ -31,7 +46,9 @@ export interface LeaderElectionFlags {
   "leader-elect-resource-namespace": string;
 }
 
-/** Converts the flags into the elector's configuration. Returns undefined if leader election is off. */
+/**
+ * Converts the flags into the elector's configuration. Returns undefined if leader election is off.
+ */
 export function electionConfig(flags: LeaderElectionFlags, identity: string) {
   if (!flags["leader-elect"]) return undefined;
   return {

@@ -1,30 +1,49 @@
 import type { Lease } from "@flotilla/api";
 import { rfc3339Micro } from "@flotilla/base";
 
-/** The last observed lease record, timestamped with our own monotonic clock, since clocks may be skewed between nodes. */
+/**
+ * The last observed lease record, timestamped with our own monotonic clock, since clocks may be
+ * skewed between nodes.
+ */
 export interface Observation {
   holder: string;
   /** Changes with every renewal. It is only compared, never interpreted as a time. */
   mark: string;
   atMs: number;
-  /** How long the lease lasts. The holder has chosen this, and may be configured differently than we are. */
+  /**
+   * How long the lease lasts. The holder has chosen this, and may be configured differently than we
+   * are.
+   */
   durationMs: number;
 }
 
 export type Decision = "hold" | "take" | "wait";
 
-/** @param ownDurationMs the duration of our own leases, which counts if the holder has written none */
-export function observe(lease: Lease, before: Observation | undefined, ownDurationMs: number, nowMs: number): Observation {
+/**
+ * @param ownDurationMs the duration of our own leases, which counts if the holder has written none
+ */
+export function observe(
+  lease: Lease,
+  before: Observation | undefined,
+  ownDurationMs: number,
+  nowMs: number,
+): Observation {
   const holder = lease.spec?.holderIdentity ?? "";
   const mark = `${holder} ${lease.spec?.renewTime ?? ""} ${lease.spec?.leaseTransitions ?? 0}`;
   if (before?.mark === mark) return before;
   const durationSeconds = lease.spec?.leaseDurationSeconds;
-  return { holder, mark, atMs: nowMs, durationMs: durationSeconds ? durationSeconds * 1000 : ownDurationMs };
+  return {
+    holder,
+    mark,
+    atMs: nowMs,
+    durationMs: durationSeconds ? durationSeconds * 1000 : ownDurationMs,
+  };
 }
 
 /**
- * Decides whether to renew our own lease ("hold"), to take one that is free or has expired ("take"), or to wait. A lease has
- * expired if it has not been renewed for its whole duration since we first saw its current state.
+ * Decides whether to renew our own lease ("hold"), to take one that is free or has expired
+ * ("take"), or to wait. A lease has expired if it has not been renewed for its whole duration since
+ * we first saw its current state.
  */
 export function decide(observed: Observation, identity: string, nowMs: number): Decision {
   if (observed.holder === identity) return "hold";
@@ -55,9 +74,18 @@ export function heldLease(
   };
 }
 
-/** Builds the lease written on graceful shutdown. It has no holder and a duration of one second, so that it can be acquired immediately. */
+/**
+ * Builds the lease written on graceful shutdown. It has no holder and a duration of one second, so
+ * that it can be acquired immediately.
+ */
 export function releasedLease(before: Lease, nowMs: number): Lease {
   const time = rfc3339Micro(nowMs);
-  const spec = { ...before.spec, holderIdentity: "", leaseDurationSeconds: 1, renewTime: time, acquireTime: time };
+  const spec = {
+    ...before.spec,
+    holderIdentity: "",
+    leaseDurationSeconds: 1,
+    renewTime: time,
+    acquireTime: time,
+  };
   return { ...before, spec };
 }

@@ -17,8 +17,16 @@ interface NetworkConditions {
   loss: number;
 }
 
-/** A client whose requests and responses may be delayed or dropped. A dropped response doesn't undo the write. */
-function slowClient(api: FakeApiClient, clock: FakeClock, random: Random, network: () => NetworkConditions): ApiClient {
+/**
+ * A client whose requests and responses may be delayed or dropped. A dropped response doesn't undo
+ * the write.
+ */
+function slowClient(
+  api: FakeApiClient,
+  clock: FakeClock,
+  random: Random,
+  network: () => NetworkConditions,
+): ApiClient {
   const networkDelay = async () => {
     const { delayMs, loss } = network();
     // Most are fast, and few take very long.
@@ -70,7 +78,10 @@ function setup(random: Random) {
   };
   const change = () => {
     if (random.next() < 0.3) stop.abort();
-    faults = random.next() < 0.3 ? { delayMs: 0, loss: 0 } : { delayMs: 30_000 * random.next(), loss: random.next() ** 2 };
+    faults =
+      random.next() < 0.3
+        ? { delayMs: 0, loss: 0 }
+        : { delayMs: 30_000 * random.next(), loss: random.next() ** 2 };
   };
   const stopFaults = () => {
     faults = { delayMs: 10, loss: 0 };

@@ -12,7 +12,9 @@ function setup(respond: (request: HttpRequest) => { status?: number; body: strin
   const bodies: any[] = [];
   const http = {
     request: async (request: HttpRequest) => {
-      requests.push(`${request.method} ${request.path} ${request.headers["content-type"] ?? ""}`.trim());
+      requests.push(
+        `${request.method} ${request.path} ${request.headers["content-type"] ?? ""}`.trim(),
+      );
       if (request.body) bodies.push(JSON.parse(Buffer.from(request.body).toString()));
       const { status = 200, body } = respond(request);
       return { status, headers: {}, body: chunks(body) };
@@ -26,7 +28,11 @@ function setup(respond: (request: HttpRequest) => { status?: number; body: strin
     credentials: { kind: "token" as const, token: "t" },
     userAgent: "tester/1",
   };
-  return { client: createRestClient({ clock: new FakeClock(), readFile: () => "", http }, config), queried: requests, bodies };
+  return {
+    client: createRestClient({ clock: new FakeClock(), readFile: () => "", http }, config),
+    queried: requests,
+    bodies,
+  };
 }
 
 async function* chunks(parts: string[]) {
@@ -45,10 +51,21 @@ test("each call sends the corresponding request of the REST API", async () => {
   assert.deepEqual([list.resourceVersion, list.items[0]!.kind], ["3", "Pod"]);
   await client.get(Nodes, "n1", { namespace: "ignored" });
   await client.create(Deployments, { metadata: { name: "d", namespace: "ns" } } as Deployment);
-  await client.updateStatus(Deployments, { metadata: { name: "d", namespace: "ns" } } as Deployment);
-  await client.patch(Pods, "p", { type: "apply", body: {} }, { namespace: "ns", fieldManager: "me", force: true });
+  await client.updateStatus(Deployments, {
+    metadata: { name: "d", namespace: "ns" },
+  } as Deployment);
+  await client.patch(
+    Pods,
+    "p",
+    { type: "apply", body: {} },
+    { namespace: "ns", fieldManager: "me", force: true },
+  );
   await client.createSubresource(Pods, "p", "binding", {}, { namespace: "ns" });
-  await client.delete(Pods, "p", { namespace: "ns", gracePeriodSeconds: 0, preconditions: { uid: "u" } });
+  await client.delete(Pods, "p", {
+    namespace: "ns",
+    gracePeriodSeconds: 0,
+    preconditions: { uid: "u" },
+  });
   assert.deepEqual(requests, [
     "GET /api/v1/namespaces/ns/pods?labelSelector=a%3Db%2Cc%21%3Dd&limit=5",
     "GET /api/v1/nodes/n1",
@@ -59,7 +76,12 @@ test("each call sends the corresponding request of the REST API", async () => {
     "DELETE /api/v1/namespaces/ns/pods/p application/json",
   ]);
   assert.deepEqual([bodies[0].kind, bodies[0].apiVersion], ["Deployment", "apps/v1"]);
-  assert.deepEqual(bodies.at(-1), { apiVersion: "v1", kind: "DeleteOptions", gracePeriodSeconds: 0, preconditions: { uid: "u" } });
+  assert.deepEqual(bodies.at(-1), {
+    apiVersion: "v1",
+    kind: "DeleteOptions",
+    gracePeriodSeconds: 0,
+    preconditions: { uid: "u" },
+  });
 });
 
 test("errors are recognized from a Status, from a proxy's HTML page and from a missing response", async () => {
@@ -71,8 +93,14 @@ test("errors are recognized from a Status, from a proxy's HTML page and from a m
         (e) => `${e.reason}: ${e.message}`,
       );
   const status = JSON.stringify(apiError("NotFound", 'pods "p" not found').status);
-  assert.equal(await reason(() => ({ status: 404, body: [status] })), 'NotFound: pods "p" not found');
-  assert.equal(await reason(() => ({ status: 503, body: ["<html>"] })), "ServiceUnavailable: <html>");
+  assert.equal(
+    await reason(() => ({ status: 404, body: [status] })),
+    'NotFound: pods "p" not found',
+  );
+  assert.equal(
+    await reason(() => ({ status: 503, body: ["<html>"] })),
+    "ServiceUnavailable: <html>",
+  );
   const down = () => {
     throw new Error("ECONNREFUSED");
   };

@@ -29,8 +29,19 @@ export function restDeps(
   { server, credentials, userAgent = "flotilla", impersonate }: ClientConfig,
 ): RestDeps {
   const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), invalidate() {} };
-  const metrics = deps.clientMetrics && { recorder: deps.clientMetrics, clock: deps.clock, host: URL.parse(server)?.host ?? server };
-  return { http: deps.http, tokens, userAgent, impersonation: impersonationHeaders({ impersonate }), metrics, tracer: deps.tracer };
+  const metrics = deps.clientMetrics && {
+    recorder: deps.clientMetrics,
+    clock: deps.clock,
+    host: URL.parse(server)?.host ?? server,
+  };
+  return {
+    http: deps.http,
+    tokens,
+    userAgent,
+    impersonation: impersonationHeaders({ impersonate }),
+    metrics,
+    tracer: deps.tracer,
+  };
 }
 
 const TIMEOUT_MS = 10_000;
@@ -45,7 +56,10 @@ export interface RestCall {
   signal?: AbortSignal;
 }
 
-/** Sends one request and decodes the JSON response. @throws ApiError */
+/**
+ * Sends one request and decodes the JSON response.
+ * @throws ApiError
+ */
 export async function callRest<R>(deps: RestDeps, call: RestCall): Promise<R> {
   const { metrics } = deps;
   const startedMs = metrics?.clock.monotonic() ?? 0;
@@ -53,12 +67,23 @@ export async function callRest<R>(deps: RestDeps, call: RestCall): Promise<R> {
     const response = await open(deps, call, TIMEOUT_MS);
     return decode<R>(await readAll(response));
   } finally {
-    metrics?.recorder.finished(call.method, metrics.host, (metrics.clock.monotonic() - startedMs) / 1000);
+    metrics?.recorder.finished(
+      call.method,
+      metrics.host,
+      (metrics.clock.monotonic() - startedMs) / 1000,
+    );
   }
 }
 
-/** Sends a request and checks the status code. The caller reads the body. @throws ApiError */
-export async function open(deps: RestDeps, call: RestCall, timeoutMs: number): Promise<HttpResponse> {
+/**
+ * Sends a request and checks the status code. The caller reads the body.
+ * @throws ApiError
+ */
+export async function open(
+  deps: RestDeps,
+  call: RestCall,
+  timeoutMs: number,
+): Promise<HttpResponse> {
   const body = call.body === undefined ? undefined : encode(call.body);
   const token = await deps.tokens.current();
   const traceparent = deps.tracer?.traceparent();
@@ -73,7 +98,14 @@ export async function open(deps: RestDeps, call: RestCall, timeoutMs: number): P
   const { metrics } = deps;
   let response: HttpResponse;
   try {
-    response = await deps.http.request({ method: call.method, path: call.path, headers, body, timeoutMs, signal: call.signal });
+    response = await deps.http.request({
+      method: call.method,
+      path: call.path,
+      headers,
+      body,
+      timeoutMs,
+      signal: call.signal,
+    });
   } catch (error) {
     metrics?.recorder.attempted(call.method, metrics.host, undefined);
     throw apiError("ServiceUnavailable", (error as Error).message);
@@ -90,9 +122,11 @@ export function failure(code: number, body: Uint8Array): ApiError {
     const status = decode<Status>(body);
     if (status.kind === "Status") return new ApiError(status);
   } catch {
-    // The body is not JSON but, for example, a proxy's HTML page, so the error is derived from the status code.
+    // The body is not JSON but, for example, a proxy's HTML page, so the error is derived from the
+    // status code.
   }
-  const reason = (Object.entries(REASON_CODES).find(([, c]) => c === code)?.[0] ?? "InternalError") as StatusReason;
+  const reason = (Object.entries(REASON_CODES).find(([, c]) => c === code)?.[0] ??
+    "InternalError") as StatusReason;
   const text = Buffer.from(body).toString("utf8").trim().slice(0, 200);
   return apiError(reason, text === "" ? `the server responded with status ${code}` : text);
 }

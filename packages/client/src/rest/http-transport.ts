@@ -1,4 +1,6 @@
-/** Performs HTTP requests. The REST transport uses this interface so that its tests need no sockets. */
+/**
+ * Performs HTTP requests. The REST transport uses this interface so that its tests need no sockets.
+ */
 export interface HttpTransport {
   /** Rejects if there was no response. A response with an error status still resolves. */
   request(request: HttpRequest): Promise<HttpResponse>;
@@ -12,7 +14,9 @@ export interface HttpRequest {
   /** A header with several values is sent several times. */
   headers: Record<string, string | string[]>;
   body?: Uint8Array;
-  /** The exchange fails after this many milliseconds without any data. 0 means that it never does. */
+  /**
+   * The exchange fails after this many milliseconds without any data. 0 means that it never does.
+   */
   timeoutMs: number;
   signal?: AbortSignal;
 }

@@ -7,13 +7,15 @@ import type { HttpRequest, HttpResponse, HttpTransport } from "./http-transport.
 const MAX_STREAMS = 100;
 
 /**
- * Creates an HttpTransport that uses HTTP/2 over TLS, for clients with thousands of watches. With HTTP/1.1 each would need its own
- * connection. As in client-go, another connection is opened when the others have no stream left.
+ * Creates an HttpTransport that uses HTTP/2 over TLS, for clients with thousands of watches. With
+ * HTTP/1.1 each would need its own connection. As in client-go, another connection is opened when
+ * the others have no stream left.
  * @throws Error if the server's URL isn't https
  */
 export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
   const base = new URL(server);
-  if (base.protocol !== "https:") throw new Error(`the API server must use HTTPS, but its address is ${server}`);
+  if (base.protocol !== "https:")
+    throw new Error(`the API server must use HTTPS, but its address is ${server}`);
   const options = {
     secureContext: createSecureContext({ ca: tls.ca, cert: tls.cert, key: tls.key }),
     rejectUnauthorized: !tls.insecureSkipVerify,
@@ -22,7 +24,9 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
   const prefix = base.pathname.replace(/\/$/, "");
   const connections = new Set<{ session: ClientHttp2Session; streams: number }>();
   const available = () => {
-    for (const each of connections) if (each.streams < MAX_STREAMS && !each.session.closed && !each.session.destroyed) return each;
+    for (const each of connections)
+      if (each.streams < MAX_STREAMS && !each.session.closed && !each.session.destroyed)
+        return each;
     const added = { session: connect(base.origin, options), streams: 0 };
     // The streams report the connection's error.
     added.session.on("error", () => {}).on("close", () => connections.delete(added));
@@ -32,8 +36,15 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
   return {
     async request(request) {
       const connection = available();
-      const headers = { ":method": request.method, ":path": prefix + request.path, ...request.headers };
-      const stream = connection.session.request(headers, { endStream: !request.body, signal: request.signal });
+      const headers = {
+        ":method": request.method,
+        ":path": prefix + request.path,
+        ...request.headers,
+      };
+      const stream = connection.session.request(headers, {
+        endStream: !request.body,
+        signal: request.signal,
+      });
       connection.streams++;
       stream.on("close", () => connection.streams--);
       return exchange(stream, request);
@@ -44,9 +55,14 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
   };
 }
 
-function exchange(stream: ClientHttp2Stream, { body, timeoutMs }: HttpRequest): Promise<HttpResponse> {
+function exchange(
+  stream: ClientHttp2Stream,
+  { body, timeoutMs }: HttpRequest,
+): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
-    stream.setTimeout(timeoutMs, () => stream.destroy(new Error(`no response within ${timeoutMs} ms`)));
+    stream.setTimeout(timeoutMs, () =>
+      stream.destroy(new Error(`no response within ${timeoutMs} ms`)),
+    );
     const onClose = () => reject(new Error("the server closed the stream without a response"));
     stream.on("close", onClose).on("error", reject);
     stream.on("response", (headers) => {

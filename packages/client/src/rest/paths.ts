@@ -1,7 +1,14 @@
 import { getApiVersion, type ResourceType } from "@flotilla/api";
 
-/** Returns a path such as "/api/v1/namespaces/default/pods/a/status" (API conventions, "Resources"). */
-export function resourcePath(type: ResourceType<unknown>, namespace?: string, name?: string, subresource?: string): string {
+/**
+ * Returns a path such as "/api/v1/namespaces/default/pods/a/status" (API conventions, "Resources").
+ */
+export function resourcePath(
+  type: ResourceType<unknown>,
+  namespace?: string,
+  name?: string,
+  subresource?: string,
+): string {
   const root = type.group === "" ? "/api" : "/apis";
   const parts = [root, getApiVersion(type)];
   if (type.namespaced && namespace) parts.push("namespaces", encodeURIComponent(namespace));

@@ -6,15 +6,24 @@ import { callRest, restDeps } from "./call.ts";
 import type { HttpTransport } from "./http-transport.ts";
 import { createNodeHttp } from "./node-http.ts";
 
-/** Sends a GET request for any path and returns the decoded JSON. @throws ApiError */
+/**
+ * Sends a GET request for any path and returns the decoded JSON.
+ * @throws ApiError
+ */
 export type PathReader = <R>(path: string) => Promise<R>;
 
 /**
- * Creates a reader for responses of extension servers that have no known kind, such as metrics. These servers are only reachable
- * over REST.
+ * Creates a reader for responses of extension servers that have no known kind, such as metrics.
+ * These servers are only reachable over REST.
  */
 export function createPathReader(
-  deps: { clock: Clock; readFile: ReadFile; http?: HttpTransport; tokens?: TokenSource; clientMetrics?: ClientMetrics },
+  deps: {
+    clock: Clock;
+    readFile: ReadFile;
+    http?: HttpTransport;
+    tokens?: TokenSource;
+    clientMetrics?: ClientMetrics;
+  },
   config: ClientConfig,
 ): { read: PathReader; close(): void } {
   const http = deps.http ?? createNodeHttp(config.server, config.tls);

@@ -32,21 +32,35 @@ export interface ServedKind extends ResourceType<KubeObject> {
   subresources: readonly string[];
 }
 
-/** Returns the kinds in all versions of all groups, in the server's order. The preferred version of a group is first. */
+/**
+ * Returns the kinds in all versions of all groups, in the server's order. The preferred version of
+ * a group is first.
+ */
 export const servedKinds = ({ items }: GroupDiscoveryList): ServedKind[] =>
   items.flatMap(({ metadata: { name: group = "" }, versions }) =>
     versions.flatMap(({ version, resources = [] }) =>
-      resources.map(({ resource, responseKind, scope, singularResource, shortNames = [], categories = [], verbs, subresources = [] }) => ({
-        group,
-        version,
-        resource,
-        kind: responseKind.kind,
-        namespaced: scope === "Namespaced",
-        singular: singularResource,
-        shortNames,
-        categories,
-        verbs,
-        subresources: subresources.map(({ subresource }) => subresource),
-      })),
+      resources.map(
+        ({
+          resource,
+          responseKind,
+          scope,
+          singularResource,
+          shortNames = [],
+          categories = [],
+          verbs,
+          subresources = [],
+        }) => ({
+          group,
+          version,
+          resource,
+          kind: responseKind.kind,
+          namespaced: scope === "Namespaced",
+          singular: singularResource,
+          shortNames,
+          categories,
+          verbs,
+          subresources: subresources.map(({ subresource }) => subresource),
+        }),
+      ),
     ),
   );

@@ -7,7 +7,10 @@ import { FakeApiClient } from "../fake/index.ts";
 import type { HttpRequest } from "../rest/http-transport.ts";
 import { createAccountClients } from "./clients.ts";
 
-/** An owner whose server issues tokens of one hour, and a connection that records whose token each request carries. */
+/**
+ * An owner whose server issues tokens of one hour, and a connection that records whose token each
+ * request carries.
+ */
 function setup() {
   const clock = new FakeClock();
   const owner = new FakeApiClient(clock);
@@ -16,7 +19,8 @@ function setup() {
   owner.react("create", "serviceaccounts", ({ subresource, name, namespace }) => {
     if (subresource !== "token") return undefined;
     if (server.down) throw apiError("ServiceUnavailable", "no API server is available");
-    if (!owner.all(ServiceAccounts, namespace).some(({ metadata }) => metadata.name === name)) throw apiError("NotFound", "no account");
+    if (!owner.all(ServiceAccounts, namespace).some(({ metadata }) => metadata.name === name))
+      throw apiError("NotFound", "no account");
     const expirationTimestamp = new Date(clock.now() + 3_600_000).toISOString();
     return { status: { token: `${name}-${++issued}`, expirationTimestamp } };
   });
@@ -29,7 +33,13 @@ function setup() {
     close() {},
   };
   const deps = { clock, random: seededRandom(1), log: silentLogger, readFile: () => "", http };
-  const config = { server: "http://x", grpcServers: [], tls: {}, credentials: { kind: "none" as const }, userAgent: "manager" };
+  const config = {
+    server: "http://x",
+    grpcServers: [],
+    tls: {},
+    credentials: { kind: "none" as const },
+    userAgent: "manager",
+  };
   const accounts = createAccountClients(deps, config, "kube-system", owner);
   const call = (name: string) => {
     const { client } = accounts.of(name);

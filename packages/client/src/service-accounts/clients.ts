@@ -18,17 +18,26 @@ export interface ApiAccess {
 }
 
 export interface AccountClients {
-  /** Returns clients authenticated as the service account `name`. The account is created on first use. */
+  /**
+   * Returns clients authenticated as the service account `name`. The account is created on first
+   * use.
+   */
   of(name: string): ApiAccess;
   close(): void;
 }
 
 /**
- * Creates clients that act as service accounts of one namespace. All of them share their connections, and each call carries the
- * token of its own account. The connections have no client certificate, since API servers prefer that to a token.
+ * Creates clients that act as service accounts of one namespace. All of them share their
+ * connections, and each call carries the token of its own account. The connections have no client
+ * certificate, since API servers prefer that to a token.
  * @param owner a client of a user who may create service accounts and request their tokens
  */
-export function createAccountClients(deps: ClientDeps, config: ClientConfig, namespace: string, owner: ApiClient): AccountClients {
+export function createAccountClients(
+  deps: ClientDeps,
+  config: ClientConfig,
+  namespace: string,
+  owner: ApiClient,
+): AccountClients {
   const tls = { ...config.tls, cert: undefined, key: undefined };
   const shared: ClientConfig = { ...config, tls, credentials: { kind: "none" } };
   const http = deps.http ?? createNodeHttp(config.server, tls);
@@ -36,9 +45,15 @@ export function createAccountClients(deps: ClientDeps, config: ClientConfig, nam
   return {
     of(name) {
       const tokens = new RenewedToken(deps.clock, () => requestToken(owner, namespace, name));
-      const accountConfig = { ...shared, userAgent: `${config.userAgent ?? "flotilla"}/system:serviceaccount:${namespace}:${name}` };
+      const accountConfig = {
+        ...shared,
+        userAgent: `${config.userAgent ?? "flotilla"}/system:serviceaccount:${namespace}:${name}`,
+      };
       const connected = { ...deps, http, servers, tokens };
-      return { client: createClient(connected, accountConfig), readPath: createPathReader(connected, accountConfig).read };
+      return {
+        client: createClient(connected, accountConfig),
+        readPath: createPathReader(connected, accountConfig).read,
+      };
     },
     close() {
       http.close();
@@ -48,14 +63,25 @@ export function createAccountClients(deps: ClientDeps, config: ClientConfig, nam
 }
 
 /** Requests a token for a service account, which is created if it doesn't exist. */
-async function requestToken(client: ApiClient, namespace: string, name: string): Promise<IssuedToken> {
-  const body = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec: { expirationSeconds: LIFETIME_SECONDS } };
-  const request = () => client.createSubresource<IssuedToken>(ServiceAccounts, name, "token", body, { namespace });
+async function requestToken(
+  client: ApiClient,
+  namespace: string,
+  name: string,
+): Promise<IssuedToken> {
+  const body = {
+    apiVersion: "authentication.k8s.io/v1",
+    kind: "TokenRequest",
+    spec: { expirationSeconds: LIFETIME_SECONDS },
+  };
+  const request = () =>
+    client.createSubresource<IssuedToken>(ServiceAccounts, name, "token", body, { namespace });
   return request().catch(async (error) => {
     if (!isNotFound(error)) throw error;
-    await client.create(ServiceAccounts, { metadata: { name, namespace } } as ServiceAccount).catch((error) => {
-      if (!isAlreadyExists(error)) throw error;
-    });
+    await client
+      .create(ServiceAccounts, { metadata: { name, namespace } } as ServiceAccount)
+      .catch((error) => {
+        if (!isAlreadyExists(error)) throw error;
+      });
     return request();
   });
 }

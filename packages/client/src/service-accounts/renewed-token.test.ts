@@ -47,7 +47,10 @@ test("a token is renewed in time although the wall clock was set back", async ()
 test("a token file is read again after the host has slept", () => {
   const clock = new JumpingClock();
   let reads = 0;
-  const current = bearerToken({ kind: "tokenFile", path: "token" }, { clock, readFile: () => `token-${++reads}` });
+  const current = bearerToken(
+    { kind: "tokenFile", path: "token" },
+    { clock, readFile: () => `token-${++reads}` },
+  );
   assert.deepEqual([current(), current()], ["token-1", "token-1"]);
   clock.jumpedMs = 8 * HOUR_MS;
   assert.equal(current(), "token-2");

@@ -7,7 +7,10 @@ export interface IssuedToken extends KubeObject {
   status: { token: string; expirationTimestamp: string };
 }
 
-/** As with upstream, a token is replaced after 80 percent of its lifetime, but after one day at the latest. */
+/**
+ * As with upstream, a token is replaced after 80 percent of its lifetime, but after one day at the
+ * latest.
+ */
 const REFRESH_FRACTION = 0.8;
 const MAX_REFRESH_MS = 24 * 3_600_000;
 
@@ -33,7 +36,8 @@ export class RenewedToken implements TokenSource {
 
   current(): string | Promise<string> {
     const { token } = this;
-    if (token && token.ageMs() < Math.min(token.lifetimeMs * REFRESH_FRACTION, MAX_REFRESH_MS)) return token.text;
+    if (token && token.ageMs() < Math.min(token.lifetimeMs * REFRESH_FRACTION, MAX_REFRESH_MS))
+      return token.text;
     this.renewal ??= this.renew().finally(() => {
       this.renewal = undefined;
     });

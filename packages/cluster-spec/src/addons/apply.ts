@@ -25,18 +25,33 @@ import type { ClusterSpec } from "../spec.ts";
 import { autoscaler, autoscalerAccount, cloudDisk, diskClass, diskDriver } from "./cloud.ts";
 import { ClusterTaintPolicies, failoverPolicy, federationApi } from "./federation/index.ts";
 import { gatewayApi } from "./gateway-api/definitions.ts";
-import { GatewayClasses, gatewayClass, ingressClass, ingressDeployment, ingressService, ingressServiceAccount } from "./ingress.ts";
+import {
+  GatewayClasses,
+  gatewayClass,
+  ingressClass,
+  ingressDeployment,
+  ingressService,
+  ingressServiceAccount,
+} from "./ingress.ts";
 import { kubeadmConfig } from "./kubeadm.ts";
 import { describeRegistry, removeRegistryDescription } from "./local-registry.ts";
 import { HOST_ACCOUNTS, podNetwork, proxierBinding, proxyConfig } from "./multi-host.ts";
-import { type AddonConfig, configMap, corefile, dnsDeployment, dnsService, kubeProxy, runtimeClass } from "./objects.ts";
+import {
+  type AddonConfig,
+  configMap,
+  corefile,
+  dnsDeployment,
+  dnsService,
+  kubeProxy,
+  runtimeClass,
+} from "./objects.ts";
 import { planAddon } from "./plan.ts";
 import { federationPermissions, permissions } from "./rbac.ts";
 import { standardStorageClass } from "./storage-class.ts";
 
 /**
- * The ConfigMap in kube-system that holds the last-applied state of each addon. It is stored in the cluster itself, so it is deleted
- * together with the objects that it describes.
+ * The ConfigMap in kube-system that holds the last-applied state of each addon. It is stored in the
+ * cluster itself, so it is deleted together with the objects that it describes.
  */
 export const ADDON_RECORD = "flotilla-addons";
 const SYSTEM = "kube-system";
@@ -49,7 +64,10 @@ const RBAC_TYPES: Record<string, ResourceType> = {
 };
 
 type Addon = [ResourceType<KubeObject>, KubeObject];
-const addon = <T>(type: ResourceType<T>, object: unknown): Addon => [type as ResourceType<KubeObject>, object as KubeObject];
+const addon = <T>(type: ResourceType<T>, object: unknown): Addon => [
+  type as ResourceType<KubeObject>,
+  object as KubeObject,
+];
 
 const multiHostAddons = (spec: ClusterSpec): Addon[] => [
   ...HOST_ACCOUNTS.map((account) => addon(ServiceAccounts, account)),
@@ -66,15 +84,18 @@ const cloudAddons = (config: AddonConfig): Addon[] => [
 ];
 
 /**
- * The addons of a cluster, like those of kubeadm's addon phase. Groups are applied in order, and the objects of a group concurrently. Those
- * that cluster startup waits for come first.
+ * The addons of a cluster, like those of kubeadm's addon phase. Groups are applied in order, and
+ * the objects of a group concurrently. Those that cluster startup waits for come first.
  */
-const addonsOf = (config: AddonConfig): Addon[][] => (config.spec.federation ? federationAddons() : clusterAddons(config));
+const addonsOf = (config: AddonConfig): Addon[][] =>
+  config.spec.federation ? federationAddons() : clusterAddons(config);
 
 /** A federation runs no pods, so it only needs its own kinds. */
 const federationAddons = (): Addon[][] => [
   [
-    ...[...permissions(), ...federationPermissions()].map((object) => addon(RBAC_TYPES[object.kind]!, object)),
+    ...[...permissions(), ...federationPermissions()].map((object) =>
+      addon(RBAC_TYPES[object.kind]!, object),
+    ),
     ...federationApi.map((definition) => addon(CustomResourceDefinitions, definition)),
   ],
   [addon(ClusterTaintPolicies, failoverPolicy)],
@@ -82,10 +103,13 @@ const federationAddons = (): Addon[][] => [
 
 const clusterAddons = (config: AddonConfig): Addon[][] => [
   [
-    ...permissions({ multiHost: config.spec.multiHost !== undefined, hasCloud: config.spec.cloud !== undefined }).map((object) =>
-      addon(RBAC_TYPES[object.kind]!, object),
+    ...permissions({
+      multiHost: config.spec.multiHost !== undefined,
+      hasCloud: config.spec.cloud !== undefined,
+    }).map((object) => addon(RBAC_TYPES[object.kind]!, object)),
+    ...["docker", "process", "containerd", "hollow"].map((handler) =>
+      addon(RuntimeClasses, runtimeClass(handler)),
     ),
-    ...["docker", "process", "containerd", "hollow"].map((handler) => addon(RuntimeClasses, runtimeClass(handler))),
     addon(ConfigMaps, corefile()),
     addon(Services, dnsService(config.spec)),
     ...(config.spec.multiHost ? multiHostAddons(config.spec) : []),
@@ -99,17 +123,26 @@ const clusterAddons = (config: AddonConfig): Addon[][] => [
     addon(IngressClasses, ingressClass),
     ...gatewayApi.map((definition) => addon(CustomResourceDefinitions, definition)),
   ],
-  [addon(GatewayClasses, gatewayClass), addon(Services, ingressService), addon(Deployments, ingressDeployment(config))],
+  [
+    addon(GatewayClasses, gatewayClass),
+    addon(Services, ingressService),
+    addon(Deployments, ingressDeployment(config)),
+  ],
 ];
 
-/** Creates or updates the addons. Returns a message for each one that is skipped because a user deleted or modified it. */
+/**
+ * Creates or updates the addons. Returns a message for each one that is skipped because a user
+ * deleted or modified it.
+ */
 export async function applyAddons(
   client: ApiClient,
   clock: Clock,
   config: AddonConfig,
   info: { kubeconfig: string; config: string },
 ): Promise<string[]> {
-  const record = await client.get(ConfigMaps, ADDON_RECORD, { namespace: SYSTEM }).catch(undefinedIfNotFound);
+  const record = await client
+    .get(ConfigMaps, ADDON_RECORD, { namespace: SYSTEM })
+    .catch(undefinedIfNotFound);
   const written: Record<string, string> = { ...record?.data };
   const kept: string[] = [];
   const write = async ([type, object]: Addon) => {
@@ -120,12 +153,15 @@ export async function applyAddons(
     else written[key] = JSON.stringify(object);
   };
   for (const group of addonsOf(config)) await Promise.all(group.map(write));
-  const overwrite = (map: ConfigMap) => putObject(client, clock, ConfigMaps as ResourceType<KubeObject>, map as KubeObject);
+  const overwrite = (map: ConfigMap) =>
+    putObject(client, clock, ConfigMaps as ResourceType<KubeObject>, map as KubeObject);
   // These ConfigMaps describe the cluster. They are always overwritten, so that they stay accurate.
   await Promise.all([
     overwrite(configMap("cluster-info", "kube-public", { kubeconfig: info.kubeconfig })),
     overwrite(kubeadmConfig(config.spec)),
-    config.spec.registryPort ? overwrite(describeRegistry(config.spec.registryPort)) : removeRegistryDescription(client),
+    config.spec.registryPort
+      ? overwrite(describeRegistry(config.spec.registryPort))
+      : removeRegistryDescription(client),
     overwrite(configMap("flotilla-config", SYSTEM, { ClusterConfiguration: info.config })),
     overwrite(configMap(ADDON_RECORD, SYSTEM, written)),
   ]);
@@ -133,9 +169,13 @@ export async function applyAddons(
 }
 
 /** Key of an object in the record. Keys of a ConfigMap may contain neither "/" nor ":". */
-const keyOf = ({ kind, metadata }: KubeObject): string => `${kind}.${metadata.name}`.replaceAll(/[^-._a-zA-Z0-9]/g, "_");
+const keyOf = ({ kind, metadata }: KubeObject): string =>
+  `${kind}.${metadata.name}`.replaceAll(/[^-._a-zA-Z0-9]/g, "_");
 
-/** Creates or updates one addon. If a user has deleted or modified it, it is skipped, and the result reports which. */
+/**
+ * Creates or updates one addon. If a user has deleted or modified it, it is skipped, and the result
+ * reports which.
+ */
 async function put(
   client: ApiClient,
   clock: Clock,
@@ -152,29 +192,58 @@ async function put(
   if (isDefinition && live && !last) return undefined;
   const plan = planAddon(last, live, object);
   if (plan.kind === "user-modified") return plan.how;
-  if (plan.kind === "create") await (isDefinition ? applyForKubectl(client, type, object) : create(client, clock, type, object));
-  if (plan.kind === "patch") await client.patch(type, name!, { type: "merge", body: plan.body }, { namespace, fieldManager: "flotilla" });
+  if (plan.kind === "create")
+    await (isDefinition
+      ? applyForKubectl(client, type, object)
+      : create(client, clock, type, object));
+  if (plan.kind === "patch")
+    await client.patch(
+      type,
+      name!,
+      { type: "merge", body: plan.body },
+      { namespace, fieldManager: "flotilla" },
+    );
   return undefined;
 }
 
 /**
- * Creates a CRD with kubectl as its field manager. Users install newer Gateway API releases with `kubectl apply --server-side`, which would
- * otherwise report conflicts.
+ * Creates a CRD with kubectl as its field manager. Users install newer Gateway API releases with
+ * `kubectl apply --server-side`, which would otherwise report conflicts.
  */
 const applyForKubectl = (client: ApiClient, type: ResourceType<KubeObject>, object: KubeObject) =>
-  client.patch(type, object.metadata.name!, { type: "apply", body: object }, { fieldManager: "kubectl" });
+  client.patch(
+    type,
+    object.metadata.name!,
+    { type: "apply", body: object },
+    { fieldManager: "kubectl" },
+  );
 
 /** Creates an object, or merge-patches it if it exists. */
-export async function putObject(client: ApiClient, clock: Clock, type: ResourceType<KubeObject>, object: KubeObject): Promise<void> {
+export async function putObject(
+  client: ApiClient,
+  clock: Clock,
+  type: ResourceType<KubeObject>,
+  object: KubeObject,
+): Promise<void> {
   const { name, namespace } = object.metadata;
   if (await create(client, clock, type, object)) return;
-  await client.patch(type, name!, { type: "merge", body: object }, { namespace, fieldManager: "flotilla" });
+  await client.patch(
+    type,
+    name!,
+    { type: "merge", body: object },
+    { namespace, fieldManager: "flotilla" },
+  );
 }
 
 const NAMESPACE_TIMEOUT_MS = 10_000;
 
 /** Creates an object. Resolves to false if it exists already. */
-async function create(client: ApiClient, clock: Clock, type: ResourceType<KubeObject>, object: KubeObject): Promise<boolean> {
+async function create(
+  client: ApiClient,
+  clock: Clock,
+  type: ResourceType<KubeObject>,
+  object: KubeObject,
+): Promise<boolean> {
   // A namespace such as kube-public is created shortly after the API server starts to respond.
   const options = { timeoutMs: NAMESPACE_TIMEOUT_MS, intervalMs: 100, isRetriable: isNotFound };
   try {

@@ -45,7 +45,10 @@ const metadata = { name: AUTOSCALER, namespace: "kube-system", labels: { "k8s-ap
 
 export const autoscalerAccount = { metadata };
 
-/** Adds and removes cloud instances. Upstream's cluster-autoscaler can replace it, with the same `--cloud-config`. */
+/**
+ * Adds and removes cloud instances. Upstream's cluster-autoscaler can replace it, with the same
+ * `--cloud-config`.
+ */
 export function autoscaler({ nodesDir, installDirs, image, spec }: AddonConfig): Deployment {
   const credentials = join(dirname(nodesDir), "cloud/autoscaler");
   const { volumes, volumeMounts } = hostPathMounts([...installDirs, credentials]);
@@ -78,7 +81,11 @@ export function autoscaler({ nodesDir, installDirs, image, spec }: AddonConfig):
               ],
               volumeMounts,
               resources: { requests: { cpu: "10m", memory: "60Mi" } },
-              livenessProbe: { httpGet: { path: "/health-check", port: 8085 }, initialDelaySeconds: 30, timeoutSeconds: 5 },
+              livenessProbe: {
+                httpGet: { path: "/health-check", port: 8085 },
+                initialDelaySeconds: 30,
+                timeoutSeconds: 5,
+              },
             },
           ],
         },

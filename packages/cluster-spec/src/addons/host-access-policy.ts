@@ -8,8 +8,16 @@ import { ingressDeployment } from "./ingress.ts";
 import { createAddonConfig } from "./install.ts";
 import { dnsDeployment, dnsHostDirs, kubeProxy } from "./objects.ts";
 
-/** Returns the policy for a node of a cluster that denies host access. It allows the addons exactly as `installAddons` creates them. */
-export function createHostAccessPolicy(spec: ClusterSpec, layout: Layout, install: Install, node: string): HostAccessPolicy {
+/**
+ * Returns the policy for a node of a cluster that denies host access. It allows the addons exactly
+ * as `installAddons` creates them.
+ */
+export function createHostAccessPolicy(
+  spec: ClusterSpec,
+  layout: Layout,
+  install: Install,
+  node: string,
+): HostAccessPolicy {
   const config = createAddonConfig(spec, layout, install);
   const { kubelet, volumes } = layout.node(node);
 
@@ -24,13 +32,24 @@ export function createHostAccessPolicy(spec: ClusterSpec, layout: Layout, instal
   };
 }
 
-/** Returns an addon's containers as the kubelet passes them to the runtime. NODE_NAME is their only variable from the downward API. */
-function describeContainers({ spec }: DaemonSet | Deployment, node: string, hostDirs: string[]): AddonContainer[] {
-  return (spec?.template?.spec?.containers ?? []).map(({ image = "", args = [], env = [], securityContext }) => ({
-    image,
-    args: args.map((arg) => arg.replaceAll(/\$\$|\$\(NODE_NAME\)/g, (match) => (match === "$$" ? "$" : node))),
-    env: Object.fromEntries(env.map(({ name, value }) => [name, value ?? node])),
-    privileged: securityContext?.privileged === true,
-    hostDirs,
-  }));
+/**
+ * Returns an addon's containers as the kubelet passes them to the runtime. NODE_NAME is their only
+ * variable from the downward API.
+ */
+function describeContainers(
+  { spec }: DaemonSet | Deployment,
+  node: string,
+  hostDirs: string[],
+): AddonContainer[] {
+  return (spec?.template?.spec?.containers ?? []).map(
+    ({ image = "", args = [], env = [], securityContext }) => ({
+      image,
+      args: args.map((arg) =>
+        arg.replaceAll(/\$\$|\$\(NODE_NAME\)/g, (match) => (match === "$$" ? "$" : node)),
+      ),
+      env: Object.fromEntries(env.map(({ name, value }) => [name, value ?? node])),
+      privileged: securityContext?.privileged === true,
+      hostDirs,
+    }),
+  );
 }

@@ -1,11 +1,15 @@
 import type { ClusterSpec } from "../spec.ts";
 
 /**
- * Returns volumes and mounts that expose host directories to a container, read-only and at the same paths.
- * @param type the hostPath type. Hosts joined with kubeadm don't have Flotilla's directories and get empty ones; there, the component
- *   images contain the binaries.
+ * Returns volumes and mounts that expose host directories to a container, read-only and at the same
+ * paths.
+ * @param type the hostPath type. Hosts joined with kubeadm don't have Flotilla's directories and
+ *   get empty ones; there, the component images contain the binaries.
  */
-export function hostPathMounts(dirs: readonly string[], type: "Directory" | "DirectoryOrCreate" = "Directory") {
+export function hostPathMounts(
+  dirs: readonly string[],
+  type: "Directory" | "DirectoryOrCreate" = "Directory",
+) {
   const named = [...new Set(dirs)].map((path, i) => ({ name: `host-${i}`, path }));
   return {
     volumes: named.map(({ name, path }) => ({ name, hostPath: { path, type } })),
@@ -13,7 +17,10 @@ export function hostPathMounts(dirs: readonly string[], type: "Directory" | "Dir
   };
 }
 
-/** Where no pod may have a hostPath volume, the runtime mounts an addon's directories instead (host-access-policy.ts). */
+/**
+ * Where no pod may have a hostPath volume, the runtime mounts an addon's directories instead
+ * (host-access-policy.ts).
+ */
 export function addonMounts(
   { deniesHostAccess, multiHost }: ClusterSpec,
   dirs: readonly string[],

@@ -1,4 +1,10 @@
-import { BUILTIN_GATEWAY_CONTROLLER, BUILTIN_INGRESS_CONTROLLER, type Deployment, resourceType, type Service } from "@flotilla/api";
+import {
+  BUILTIN_GATEWAY_CONTROLLER,
+  BUILTIN_INGRESS_CONTROLLER,
+  type Deployment,
+  resourceType,
+  type Service,
+} from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { urlHost } from "@flotilla/base";
 import { isIPv6Only } from "../network.ts";
@@ -12,17 +18,27 @@ const NAME = "ingress";
 const LABELS = { "k8s-app": NAME };
 
 /**
- * The default IngressClass. It isn't named "nginx", because ingress-nginx must be able to create its own class of that name, and the
- * controller of a class can't be changed. Our proxy serves the class "nginx" as long as it doesn't exist.
+ * The default IngressClass. It isn't named "nginx", because ingress-nginx must be able to create
+ * its own class of that name, and the controller of a class can't be changed. Our proxy serves the
+ * class "nginx" as long as it doesn't exist.
  */
 export const ingressClass = {
   apiVersion: "networking.k8s.io/v1",
   kind: "IngressClass",
-  metadata: { name: "flotilla", annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } },
+  metadata: {
+    name: "flotilla",
+    annotations: { "ingressclass.kubernetes.io/is-default-class": "true" },
+  },
   spec: { controller: BUILTIN_INGRESS_CONTROLLER },
 };
 
-export const GatewayClasses = resourceType("gateway.networking.k8s.io", "v1", "gatewayclasses", "GatewayClass", false);
+export const GatewayClasses = resourceType(
+  "gateway.networking.k8s.io",
+  "v1",
+  "gatewayclasses",
+  "GatewayClass",
+  false,
+);
 
 export const gatewayClass = {
   apiVersion: "gateway.networking.k8s.io/v1",
@@ -31,11 +47,15 @@ export const gatewayClass = {
   spec: { controllerName: BUILTIN_GATEWAY_CONTROLLER },
 };
 
-export const ingressServiceAccount = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: NAME, namespace: NAMESPACE } };
+export const ingressServiceAccount = {
+  apiVersion: "v1",
+  kind: "ServiceAccount",
+  metadata: { name: NAME, namespace: NAMESPACE },
+};
 
 /**
- * The entry point for external clients. The proxy's rate limits and CIDR lists need the client IP, so only the node with the proxy's pod
- * accepts connections, as with ingress-nginx.
+ * The entry point for external clients. The proxy's rate limits and CIDR lists need the client IP,
+ * so only the node with the proxy's pod accepts connections, as with ingress-nginx.
  */
 export const ingressService: Service = {
   apiVersion: "v1",
@@ -52,13 +72,21 @@ export const ingressService: Service = {
   },
 };
 
-/** The proxy itself. It has no replicas until the controller manager sees an Ingress or a Gateway that needs it. */
+/**
+ * The proxy itself. It has no replicas until the controller manager sees an Ingress or a Gateway
+ * that needs it.
+ */
 export function ingressDeployment(config: AddonConfig): Deployment {
   const { volumes, volumeMounts } = addonMounts(config.spec, config.installDirs);
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
-    metadata: { name: NAME, namespace: NAMESPACE, labels: LABELS, annotations: { "flotilla.dev/replicas-in-use": "1" } },
+    metadata: {
+      name: NAME,
+      namespace: NAMESPACE,
+      labels: LABELS,
+      annotations: { "flotilla.dev/replicas-in-use": "1" },
+    },
     spec: {
       replicas: 0,
       selector: { matchLabels: LABELS },
@@ -90,7 +118,11 @@ export function ingressDeployment(config: AddonConfig): Deployment {
                 { name: "https", containerPort: 443 },
               ],
               // A short period, so that the pod becomes ready as early as possible.
-              startupProbe: { httpGet: { path: "/healthz", port: 10254 }, periodSeconds: 1, failureThreshold: 120 },
+              startupProbe: {
+                httpGet: { path: "/healthz", port: 10254 },
+                periodSeconds: 1,
+                failureThreshold: 120,
+              },
               readinessProbe: { httpGet: { path: "/healthz", port: 10254 }, periodSeconds: 5 },
               livenessProbe: {
                 httpGet: { path: "/healthz", port: 10254 },

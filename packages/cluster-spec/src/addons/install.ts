@@ -11,7 +11,10 @@ import type { AddonConfig } from "./objects.ts";
 
 const DNS_REPLICAS = 2;
 
-/** Installs kube-proxy, DNS, runtime classes and the ConfigMaps that describe the cluster. Returns messages as `applyAddons` does. */
+/**
+ * Installs kube-proxy, DNS, runtime classes and the ConfigMaps that describe the cluster. Returns
+ * messages as `applyAddons` does.
+ */
 export async function installAddons(
   client: ApiClient,
   clock: Clock,
@@ -24,20 +27,31 @@ export async function installAddons(
   return applyAddons(client, clock, config, { kubeconfig, config: JSON.stringify(spec) });
 }
 
-export function createAddonConfig(spec: ClusterSpec, layout: Layout, install: Install): AddonConfig {
+export function createAddonConfig(
+  spec: ClusterSpec,
+  layout: Layout,
+  install: Install,
+): AddonConfig {
   return {
     spec,
     nodesDir: join(layout.state, "nodes"),
     image: (component: string) => componentImage(component, spec),
-    // Each replica needs its own node. Nodes with user-defined taints don't count, since DNS may not tolerate them.
-    dnsReplicas: Math.max(1, Math.min(DNS_REPLICAS, spec.nodes.filter(({ taints = [] }) => taints.length === 0).length)),
+    // Each replica needs its own node. Nodes with user-defined taints don't count, since DNS may
+    // not tolerate them.
+    dnsReplicas: Math.max(
+      1,
+      Math.min(DNS_REPLICAS, spec.nodes.filter(({ taints = [] }) => taints.length === 0).length),
+    ),
     installDirs: getInstallDirs(install),
     // The relay forwards queries to the host's name servers.
     upstreamDns: joinHostPort(spec.loadBalancer, 53),
   };
 }
 
-/** Returns the kubeconfig for the public cluster-info ConfigMap. It holds only the address and the CA certificate. */
+/**
+ * Returns the kubeconfig for the public cluster-info ConfigMap. It holds only the address and the
+ * CA certificate.
+ */
 export function clusterInfo(kubeconfig: string, loadBalancer: string): string {
   const ca = /certificate-authority-data: (\S+)/.exec(kubeconfig)?.[1] ?? "";
   return [

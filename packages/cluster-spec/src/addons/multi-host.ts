@@ -20,8 +20,8 @@ export const HOST_ACCOUNTS = ["kube-proxy", "pod-network", "kube-dns"].map((name
 }));
 
 /**
- * The RuntimeClass of system pods. `flotilla up` nodes may have several runtimes, one of which runs the components. A host has only one,
- * which can be any runtime if it joined with kubeadm.
+ * The RuntimeClass of system pods. `flotilla up` nodes may have several runtimes, one of which runs
+ * the components. A host has only one, which can be any runtime if it joined with kubeadm.
  */
 export const componentRuntime = ({ multiHost }: ClusterSpec): { runtimeClassName?: string } =>
   multiHost ? {} : { runtimeClassName: "process" };
@@ -31,13 +31,18 @@ export const proxierBinding = {
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "ClusterRoleBinding",
   metadata: { name: "kubeadm:node-proxier" },
-  roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "system:node-proxier" },
+  roleRef: {
+    apiGroup: "rbac.authorization.k8s.io",
+    kind: "ClusterRole",
+    name: "system:node-proxier",
+  },
   subjects: [{ kind: "ServiceAccount", name: "kube-proxy", namespace: NAMESPACE }],
 };
 
 /**
- * The kubeconfig of components that need the API server before Services work. Its paths are relative to its own directory, into which the
- * kubelet also projects the token and the CA certificate.
+ * The kubeconfig of components that need the API server before Services work. Its paths are
+ * relative to its own directory, into which the kubelet also projects the token and the CA
+ * certificate.
  */
 export function proxyConfig({ loadBalancer }: ClusterSpec): ConfigMap {
   const kubeconfig = buildKubeconfig({
@@ -59,11 +64,16 @@ export function proxyConfig({ loadBalancer }: ClusterSpec): ConfigMap {
 }
 
 /**
- * Returns the pod and container fields with which a per-host component reaches the API server through its service account.
+ * Returns the pod and container fields with which a per-host component reaches the API server
+ * through its service account.
  * @param dirs host directories to mount at the same paths
  * @param more extra projected sources for the kubeconfig's directory
  */
-export function accountAccess(serviceAccountName: string, dirs: readonly string[], more: readonly object[] = []) {
+export function accountAccess(
+  serviceAccountName: string,
+  dirs: readonly string[],
+  more: readonly object[] = [],
+) {
   const mountPath = `/var/lib/${serviceAccountName}`;
   const { volumes, volumeMounts } = hostPathMounts(dirs, "DirectoryOrCreate");
   const sources = [
@@ -88,9 +98,17 @@ export interface PodNetworkConfig {
   installDirs: readonly string[];
 }
 
-/** The DaemonSet that connects the pods of different hosts. Users delete it to install another network addon. */
-export function podNetwork({ spec, image, installDirs }: PodNetworkConfig, flags: readonly string[] = []): DaemonSet {
-  const key = spec.multiHost?.encryptPodNetwork ? [{ secret: { name: ENCRYPTION_KEY, items: [{ key: "key", path: "key" }] } }] : [];
+/**
+ * The DaemonSet that connects the pods of different hosts. Users delete it to install another
+ * network addon.
+ */
+export function podNetwork(
+  { spec, image, installDirs }: PodNetworkConfig,
+  flags: readonly string[] = [],
+): DaemonSet {
+  const key = spec.multiHost?.encryptPodNetwork
+    ? [{ secret: { name: ENCRYPTION_KEY, items: [{ key: "key", path: "key" }] } }]
+    : [];
   const access = accountAccess("pod-network", installDirs, key);
   const encryption = key.map(() => "--encryption-key-file=/var/lib/pod-network/key");
   const cni = { name: "cni", path: "/etc/cni/net.d" };
@@ -99,7 +117,10 @@ export function podNetwork({ spec, image, installDirs }: PodNetworkConfig, flags
     {
       ...access.pod,
       hostPID: true,
-      volumes: [...access.pod.volumes, { name: cni.name, hostPath: { path: cni.path, type: "DirectoryOrCreate" } }],
+      volumes: [
+        ...access.pod.volumes,
+        { name: cni.name, hostPath: { path: cni.path, type: "DirectoryOrCreate" } },
+      ],
     },
     {
       name: "pod-network",

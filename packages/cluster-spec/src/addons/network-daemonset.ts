@@ -2,10 +2,14 @@ import type { Container, DaemonSet } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 
 /** Passes the node name through the downward API. */
-export const nodeName = { name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } };
+export const nodeName = {
+  name: "NODE_NAME",
+  valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } },
+};
 
 /**
- * Returns the DaemonSet of a per-node network agent. It tolerates all taints, because pods on a node without the agent can't reach others.
+ * Returns the DaemonSet of a per-node network agent. It tolerates all taints, because pods on a
+ * node without the agent can't reach others.
  * @param pod extra pod spec fields
  * @param container the pod's only container
  */

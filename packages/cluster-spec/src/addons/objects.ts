@@ -5,7 +5,13 @@ import { failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
 import { largeClusterEnv } from "../install.ts";
 import { getFamilies, isIPv6Only, rangesText } from "../network.ts";
-import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress, getNodeCount } from "../spec.ts";
+import {
+  apiServiceAddress,
+  type ClusterSpec,
+  DNS_DOMAIN,
+  dnsAddress,
+  getNodeCount,
+} from "../spec.ts";
 import { addonMounts } from "./host-path-mounts.ts";
 import { accountAccess, componentRuntime } from "./multi-host.ts";
 import { networkDaemon, nodeName } from "./network-daemonset.ts";
@@ -14,12 +20,15 @@ const NAMESPACE = "kube-system";
 
 export interface AddonConfig {
   /**
-   * The path `<state>/nodes`, which has each node's root directory. Unused in multi-host clusters (`ClusterSpec.multiHost`), where all
-   * hosts have the same paths.
+   * The path `<state>/nodes`, which has each node's root directory. Unused in multi-host clusters
+   * (`ClusterSpec.multiHost`), where all hosts have the same paths.
    */
   nodesDir: string;
   image: (component: string) => string;
-  /** Directories with Node.js and the bundles. DNS pods mount them, because their root may not include every host file system. */
+  /**
+   * Directories with Node.js and the bundles. DNS pods mount them, because their root may not
+   * include every host file system.
+   */
   installDirs: readonly string[];
   spec: ClusterSpec;
   dnsReplicas: number;
@@ -42,7 +51,9 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
         pod: componentRuntime(config.spec),
         container: {},
       };
-  const heap = Object.entries(largeClusterEnv("kube-proxy", getNodeCount(config.spec)) ?? {}).map(([name, value]) => ({ name, value }));
+  const heap = Object.entries(largeClusterEnv("kube-proxy", getNodeCount(config.spec)) ?? {}).map(
+    ([name, value]) => ({ name, value }),
+  );
   return networkDaemon("kube-proxy", access.pod, {
     name: "kube-proxy",
     image: config.image("kube-proxy"),
@@ -54,17 +65,23 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
         `--service-cluster-ip-range=${rangesText(config.spec.network, "serviceSubnet")}`,
         `--cluster-cidr=${rangesText(config.spec.network, "podSubnet")}`,
         // Load balancers also check the nodes' IPv6 addresses.
-        ...(getFamilies(config.spec.network).includes("IPv6") ? ["--healthz-bind-address=[::]:10256"] : []),
-        // The dashboard reads the connection counters over the cluster's private network. Hosts have no such network.
+        ...(getFamilies(config.spec.network).includes("IPv6")
+          ? ["--healthz-bind-address=[::]:10256"]
+          : []),
+        // The dashboard reads the connection counters over the cluster's private network. Hosts
+        // have no such network.
         ...(config.spec.multiHost
           ? []
-          : [`--metrics-bind-address=${getFamilies(config.spec.network).includes("IPv6") ? "[::]" : "0.0.0.0"}:10249`]),
+          : [
+              `--metrics-bind-address=${getFamilies(config.spec.network).includes("IPv6") ? "[::]" : "0.0.0.0"}:10249`,
+            ]),
       ],
       failoverFlags(config.spec, "kube-proxy"),
       config.spec.flags["kube-proxy"],
     ),
     ...access.container,
-    // A request keeps the pod out of the BestEffort QoS class, which gets the least CPU on a busy node.
+    // A request keeps the pod out of the BestEffort QoS class, which gets the least CPU on a busy
+    // node.
     resources: { requests: { cpu: "100m" } },
   });
 }
@@ -90,7 +107,9 @@ export function dnsDeployment(config: AddonConfig): Deployment {
       template: {
         metadata: { labels: DNS_LABELS },
         spec: {
-          ...(multiHost ? { serviceAccountName: "kube-dns" } : { automountServiceAccountToken: false }),
+          ...(multiHost
+            ? { serviceAccountName: "kube-dns" }
+            : { automountServiceAccountToken: false }),
           priorityClassName: "system-cluster-critical",
           ...componentRuntime(config.spec),
           dnsPolicy: "Default",
@@ -102,7 +121,8 @@ export function dnsDeployment(config: AddonConfig): Deployment {
           topologySpreadConstraints: [
             {
               maxSkew: 1,
-              // While a cluster starts, only one node may be ready. Without this, all replicas would go there and be lost with it.
+              // While a cluster starts, only one node may be ready. Without this, all replicas
+              // would go there and be lost with it.
               minDomains: config.dnsReplicas,
               topologyKey: "kubernetes.io/hostname",
               whenUnsatisfiable: "DoNotSchedule",
@@ -131,9 +151,18 @@ export function dnsDeployment(config: AddonConfig): Deployment {
                 { name: "dns-tcp", containerPort: 53, protocol: "TCP" },
               ],
               // A short period, so that the pod becomes ready as early as possible.
-              startupProbe: { httpGet: { path: "/ready", port: 8181 }, periodSeconds: 1, failureThreshold: 120 },
+              startupProbe: {
+                httpGet: { path: "/ready", port: 8181 },
+                periodSeconds: 1,
+                failureThreshold: 120,
+              },
               readinessProbe: { httpGet: { path: "/ready", port: 8181 }, periodSeconds: 5 },
-              livenessProbe: { httpGet: { path: "/health", port: 8080 }, initialDelaySeconds: 30, timeoutSeconds: 5, failureThreshold: 5 },
+              livenessProbe: {
+                httpGet: { path: "/health", port: 8080 },
+                initialDelaySeconds: 30,
+                timeoutSeconds: 5,
+                failureThreshold: 5,
+              },
             },
           ],
         },
@@ -149,7 +178,11 @@ export function dnsService(spec: ClusterSpec): Service {
     metadata: {
       name: "kube-dns",
       namespace: NAMESPACE,
-      labels: { ...DNS_LABELS, "kubernetes.io/cluster-service": "true", "kubernetes.io/name": "CoreDNS" },
+      labels: {
+        ...DNS_LABELS,
+        "kubernetes.io/cluster-service": "true",
+        "kubernetes.io/name": "CoreDNS",
+      },
       annotations: { "prometheus.io/port": "9153", "prometheus.io/scrape": "true" },
     },
     spec: {
@@ -163,7 +196,9 @@ export function dnsService(spec: ClusterSpec): Service {
   } as Service;
 }
 
-/** The DNS configuration, in the same ConfigMap as in clusters with CoreDNS. The text is kubeadm's. */
+/**
+ * The DNS configuration, in the same ConfigMap as in clusters with CoreDNS. The text is kubeadm's.
+ */
 export const corefile = (): ConfigMap =>
   configMap("coredns", NAMESPACE, {
     Corefile: `.:53 {
@@ -189,6 +224,10 @@ export const corefile = (): ConfigMap =>
 `,
   });
 
-export function configMap(name: string, namespace: string, data: Record<string, string>): ConfigMap {
+export function configMap(
+  name: string,
+  namespace: string,
+  data: Record<string, string>,
+): ConfigMap {
   return { apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace }, data };
 }

@@ -1,7 +1,11 @@
 const API_GROUP = "rbac.authorization.k8s.io";
 const SYSTEM = "kube-system";
 const LIST_WATCH = ["list", "watch"];
-const EVENTS = { apiGroups: ["", "events.k8s.io"], resources: ["events"], verbs: ["create", "patch", "update"] };
+const EVENTS = {
+  apiGroups: ["", "events.k8s.io"],
+  resources: ["events"],
+  verbs: ["create", "patch", "update"],
+};
 
 interface Grant {
   name: string;
@@ -17,11 +21,13 @@ const account = (name: string) => ({ kind: "ServiceAccount", name, namespace: SY
 
 /**
  * Permissions of per-node components beyond upstream's default roles.
- * @param multiHost whether kube-proxy and DNS use service accounts, as in multi-host clusters, rather than client certificates
+ * @param multiHost whether kube-proxy and DNS use service accounts, as in multi-host clusters,
+ *   rather than client certificates
  */
 const nodeGrants = (multiHost: boolean): Grant[] => [
   {
-    // kube-proxy enforces NetworkPolicies. Upstream's role system:node-proxier doesn't include this.
+    // kube-proxy enforces NetworkPolicies. Upstream's role system:node-proxier doesn't include
+    // this.
     name: "flotilla:network-policies",
     subject: multiHost ? account("kube-proxy") : user("system:kube-proxy"),
     rules: [
@@ -39,9 +45,18 @@ const nodeGrants = (multiHost: boolean): Grant[] => [
     name: "flotilla:kube-dns",
     subject: multiHost ? account("kube-dns") : user("system:kube-dns"),
     rules: [
-      { apiGroups: [""], resources: ["endpoints", "services", "pods", "namespaces"], verbs: LIST_WATCH },
+      {
+        apiGroups: [""],
+        resources: ["endpoints", "services", "pods", "namespaces"],
+        verbs: LIST_WATCH,
+      },
       { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: LIST_WATCH },
-      { apiGroups: [""], resources: ["configmaps"], resourceNames: ["coredns"], verbs: ["get", "list", "watch"] },
+      {
+        apiGroups: [""],
+        resources: ["configmaps"],
+        resourceNames: ["coredns"],
+        verbs: ["get", "list", "watch"],
+      },
       EVENTS,
     ],
   },
@@ -61,15 +76,39 @@ const CLOUD: Grant[] = [
     name: "system:cloud-controller-manager",
     subject: user("system:cloud-controller-manager"),
     rules: [
-      { apiGroups: [""], resources: ["nodes"], verbs: ["get", "list", "watch", "patch", "update", "delete"] },
-      { apiGroups: [""], resources: ["nodes/status", "services/status"], verbs: ["patch", "update"] },
-      { apiGroups: [""], resources: ["services"], verbs: ["get", "list", "watch", "patch", "update"] },
-      { apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: ["get", "create", "update"] },
+      {
+        apiGroups: [""],
+        resources: ["nodes"],
+        verbs: ["get", "list", "watch", "patch", "update", "delete"],
+      },
+      {
+        apiGroups: [""],
+        resources: ["nodes/status", "services/status"],
+        verbs: ["patch", "update"],
+      },
+      {
+        apiGroups: [""],
+        resources: ["services"],
+        verbs: ["get", "list", "watch", "patch", "update"],
+      },
+      {
+        apiGroups: ["coordination.k8s.io"],
+        resources: ["leases"],
+        verbs: ["get", "create", "update"],
+      },
       // Upstream cloud providers grant these to their CSI controllers.
-      { apiGroups: [""], resources: ["persistentvolumes"], verbs: ["get", "list", "watch", "create", "patch", "delete"] },
+      {
+        apiGroups: [""],
+        resources: ["persistentvolumes"],
+        verbs: ["get", "list", "watch", "create", "patch", "delete"],
+      },
       { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: LIST_WATCH },
       { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"], verbs: LIST_WATCH },
-      { apiGroups: ["storage.k8s.io"], resources: ["volumeattachments"], verbs: ["get", "list", "watch", "patch"] },
+      {
+        apiGroups: ["storage.k8s.io"],
+        resources: ["volumeattachments"],
+        verbs: ["get", "list", "watch", "patch"],
+      },
       { apiGroups: ["storage.k8s.io"], resources: ["volumeattachments/status"], verbs: ["patch"] },
       EVENTS,
     ],
@@ -79,14 +118,28 @@ const CLOUD: Grant[] = [
     subject: account("cluster-autoscaler"),
     rules: [
       { apiGroups: [""], resources: ["nodes"], verbs: ["get", "list", "watch", "patch", "update"] },
-      { apiGroups: [""], resources: ["pods", "namespaces", "persistentvolumeclaims", "persistentvolumes"], verbs: LIST_WATCH },
+      {
+        apiGroups: [""],
+        resources: ["pods", "namespaces", "persistentvolumeclaims", "persistentvolumes"],
+        verbs: LIST_WATCH,
+      },
       {
         apiGroups: ["storage.k8s.io"],
-        resources: ["storageclasses", "csinodes", "csidrivers", "csistoragecapacities", "volumeattachments"],
+        resources: [
+          "storageclasses",
+          "csinodes",
+          "csidrivers",
+          "csistoragecapacities",
+          "volumeattachments",
+        ],
         verbs: LIST_WATCH,
       },
       { apiGroups: [""], resources: ["pods/eviction"], verbs: ["create"] },
-      { apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: ["get", "create", "update"] },
+      {
+        apiGroups: ["coordination.k8s.io"],
+        resources: ["leases"],
+        verbs: ["get", "create", "update"],
+      },
       EVENTS,
     ],
   },
@@ -98,13 +151,27 @@ const BOOTSTRAP_GRANTS: Grant[] = [
     name: "kubeadm:bootstrap-signer-clusterinfo",
     namespace: "kube-public",
     subject: user("system:anonymous"),
-    rules: [{ apiGroups: [""], resources: ["configmaps"], resourceNames: ["cluster-info"], verbs: ["get"] }],
+    rules: [
+      {
+        apiGroups: [""],
+        resources: ["configmaps"],
+        resourceNames: ["cluster-info"],
+        verbs: ["get"],
+      },
+    ],
   },
   {
     name: "kubeadm:nodes-kubeadm-config",
     namespace: SYSTEM,
     subject: [group("system:bootstrappers:kubeadm:default-node-token"), group("system:nodes")],
-    rules: [{ apiGroups: [""], resources: ["configmaps"], resourceNames: ["kubeadm-config"], verbs: ["get"] }],
+    rules: [
+      {
+        apiGroups: [""],
+        resources: ["configmaps"],
+        resourceNames: ["kubeadm-config"],
+        verbs: ["get"],
+      },
+    ],
   },
 ];
 
@@ -115,15 +182,28 @@ const INGRESS: Grant[] = [
     rules: [
       { apiGroups: [""], resources: ["services", "secrets", "namespaces"], verbs: LIST_WATCH },
       { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: LIST_WATCH },
-      { apiGroups: ["networking.k8s.io"], resources: ["ingresses", "ingressclasses"], verbs: LIST_WATCH },
+      {
+        apiGroups: ["networking.k8s.io"],
+        resources: ["ingresses", "ingressclasses"],
+        verbs: LIST_WATCH,
+      },
       { apiGroups: ["networking.k8s.io"], resources: ["ingresses/status"], verbs: ["update"] },
       { apiGroups: ["gateway.networking.k8s.io"], resources: ["*"], verbs: LIST_WATCH },
       {
         apiGroups: ["gateway.networking.k8s.io"],
-        resources: ["gatewayclasses/status", "gateways/status", "httproutes/status", "grpcroutes/status"],
+        resources: [
+          "gatewayclasses/status",
+          "gateways/status",
+          "httproutes/status",
+          "grpcroutes/status",
+        ],
         verbs: ["update"],
       },
-      { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs: LIST_WATCH },
+      {
+        apiGroups: ["apiextensions.k8s.io"],
+        resources: ["customresourcedefinitions"],
+        verbs: LIST_WATCH,
+      },
       // Each Gateway has its own Service in kube-system.
       { apiGroups: [""], resources: ["services"], verbs: ["create", "update", "delete"] },
       { apiGroups: [""], resources: ["events"], verbs: ["create", "patch"] },
@@ -137,13 +217,25 @@ const CONTROLLERS: Grant[] = [
     name: "flotilla:ingress-activation",
     namespace: SYSTEM,
     subject: account("ingress-activation"),
-    rules: [{ apiGroups: ["apps"], resources: ["deployments"], resourceNames: ["ingress"], verbs: ["update"] }, EVENTS],
+    rules: [
+      {
+        apiGroups: ["apps"],
+        resources: ["deployments"],
+        resourceNames: ["ingress"],
+        verbs: ["update"],
+      },
+      EVENTS,
+    ],
   },
   {
     name: "flotilla:local-volume-provisioner",
     subject: account("local-volume-provisioner"),
     rules: [
-      { apiGroups: [""], resources: ["persistentvolumes"], verbs: ["get", "create", "delete", "update"] },
+      {
+        apiGroups: [""],
+        resources: ["persistentvolumes"],
+        verbs: ["get", "create", "delete", "update"],
+      },
       { apiGroups: [""], resources: ["nodes"], verbs: ["list"] },
       { apiGroups: [""], resources: ["persistentvolumeclaims/status"], verbs: ["update"] },
       // Helper pods delete the directories of released volumes.
@@ -188,6 +280,12 @@ function objectsOf({ name, namespace, subject, rules }: Grant) {
   const apiVersion = `${API_GROUP}/v1`;
   return [
     { apiVersion, kind, metadata, rules },
-    { apiVersion, kind: `${kind}Binding`, metadata, roleRef: { apiGroup: API_GROUP, kind, name }, subjects: [subject].flat() },
+    {
+      apiVersion,
+      kind: `${kind}Binding`,
+      metadata,
+      roleRef: { apiGroup: API_GROUP, kind, name },
+      subjects: [subject].flat(),
+    },
   ];
 }

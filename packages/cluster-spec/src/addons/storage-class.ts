@@ -2,21 +2,29 @@ import type { StorageClass } from "@flotilla/api";
 import type { AddonConfig } from "./objects.ts";
 
 /**
- * The default StorageClass. As in kind, it is named "standard", and a volume is a directory on the node of the claim's first consumer. If
- * nodes can mount loop devices, the directory holds a file system of the claim's size.
+ * The default StorageClass. As in kind, it is named "standard", and a volume is a directory on the
+ * node of the claim's first consumer. If nodes can mount loop devices, the directory holds a file
+ * system of the claim's size.
  * A default class that users install overrides it, because the newest default wins.
  */
-export function standardStorageClass(config: Pick<AddonConfig, "nodesDir" | "image"> & Partial<Pick<AddonConfig, "spec">>): StorageClass {
+export function standardStorageClass(
+  config: Pick<AddonConfig, "nodesDir" | "image"> & Partial<Pick<AddonConfig, "spec">>,
+): StorageClass {
   const storage = config.spec?.deniesHostAccess ? "directory" : config.spec?.nodeStorage?.kind;
   return {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
-    metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+    metadata: {
+      name: "standard",
+      annotations: { "storageclass.kubernetes.io/is-default-class": "true" },
+    },
     provisioner: "flotilla.dev/local-path",
-    // Volumes are in the node's root directory, so they survive `flotilla stop` and are deleted with the cluster. On hosts, `flotilla
-    // reset` removes them.
+    // Volumes are in the node's root directory, so they survive `flotilla stop` and are deleted
+    // with the cluster. On hosts, `flotilla reset` removes them.
     parameters: {
-      nodePath: config.spec?.multiHost ? "/var/lib/flotilla/volumes" : `${config.nodesDir}/$(NODE_NAME)/var/lib/volumes`,
+      nodePath: config.spec?.multiHost
+        ? "/var/lib/flotilla/volumes"
+        : `${config.nodesDir}/$(NODE_NAME)/var/lib/volumes`,
       helperImage: config.image("kube-proxy"),
       ...((storage === "disk" || storage === "volumes") && { fsType: "ext4" }),
     },

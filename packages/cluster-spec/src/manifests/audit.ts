@@ -6,10 +6,16 @@ import { getHostPath, NODE_PATHS } from "../node-paths.ts";
 
 const LOG_MEGABYTES = 4;
 
-/** Impersonates the hollow nodes. A policy matches the user who sends a request, so its rule for system:nodes doesn't cover them. */
+/**
+ * Impersonates the hollow nodes. A policy matches the user who sends a request, so its rule for
+ * system:nodes doesn't cover them.
+ */
 export const HOLLOW_NODES_USER = "flotilla:hollow-nodes";
 
-/** The audit policy for the dashboard: it logs writes by users and their tools, and omits the background traffic of an idle cluster. */
+/**
+ * The audit policy for the dashboard: it logs writes by users and their tools, and omits the
+ * background traffic of an idle cluster.
+ */
 export const AUDIT_POLICY = stringify({
   apiVersion: "audit.k8s.io/v1",
   kind: "Policy",
@@ -18,7 +24,15 @@ export const AUDIT_POLICY = stringify({
     { level: "None", verbs: ["get", "list", "watch"] },
     { level: "None", userGroups: ["system:nodes", "system:serviceaccounts:kube-system"] },
     { level: "None", users: [HOLLOW_NODES_USER] },
-    { level: "None", users: ["system:kube-scheduler", "system:kube-controller-manager", "system:kube-proxy", "system:apiserver"] },
+    {
+      level: "None",
+      users: [
+        "system:kube-scheduler",
+        "system:kube-controller-manager",
+        "system:kube-proxy",
+        "system:apiserver",
+      ],
+    },
     {
       level: "None",
       resources: [
@@ -33,11 +47,15 @@ export const AUDIT_POLICY = stringify({
   ],
 });
 
-export const auditPolicyFile = (layout: NodeLayout): string => join(layout.kubernetes, "audit-policy.yaml");
+export const auditPolicyFile = (layout: NodeLayout): string =>
+  join(layout.kubernetes, "audit-policy.yaml");
 
 export const auditLogFile = (layout: NodeLayout): string => join(layout.logs, "flotilla/audit.log");
 
-/** Flags of the API server for its audit log. Users who set up their own audit log replace all of them. */
+/**
+ * Flags of the API server for its audit log. Users who set up their own audit log replace all of
+ * them.
+ */
 export function auditFlags(userFlags: FlagValues | undefined, layout: NodeLayout): string[] {
   if (hasCustomAudit(userFlags)) return [];
   return [
@@ -48,8 +66,14 @@ export function auditFlags(userFlags: FlagValues | undefined, layout: NodeLayout
   ];
 }
 
-/** Returns the host's path of an API server's audit log, including a user-configured one, or undefined if there is none. */
-export function getAuditLog(userFlags: FlagValues | undefined, layout: NodeLayout): string | undefined {
+/**
+ * Returns the host's path of an API server's audit log, including a user-configured one, or
+ * undefined if there is none.
+ */
+export function getAuditLog(
+  userFlags: FlagValues | undefined,
+  layout: NodeLayout,
+): string | undefined {
   const path = hasCustomAudit(userFlags) ? userFlags?.["audit-log-path"] : auditLogFile(NODE_PATHS);
   return !path || path === "-" ? undefined : getHostPath(layout, path);
 }

@@ -2,16 +2,27 @@ import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { addImage, normalizeImage } from "@flotilla/cri/images.ts";
 import { replaceFile } from "@flotilla/process";
-import { componentCommand, componentEnv, getBundlePath, type Install, VERSION_TAG } from "../install.ts";
+import {
+  componentCommand,
+  componentEnv,
+  getBundlePath,
+  type Install,
+  VERSION_TAG,
+} from "../install.ts";
 import { KUBERNETES_DIRECTORIES } from "../node-paths.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { CONTROL_PLANE_COMPONENTS } from "./control-plane.ts";
 import { bundleScript, etcdctlScript } from "./tool-scripts.ts";
 
 export const componentImage = (component: string, { etcd }: Pick<ClusterSpec, "etcd">): string =>
-  component === "etcd" && etcd ? `flotilla/upstream-etcd:${etcd.version}` : `flotilla/${component}:${VERSION_TAG}`;
+  component === "etcd" && etcd
+    ? `flotilla/upstream-etcd:${etcd.version}`
+    : `flotilla/${component}:${VERSION_TAG}`;
 
-/** The components that run as pods in every cluster, including on nodes joined with upstream kubeadm. */
+/**
+ * The components that run as pods in every cluster, including on nodes joined with upstream
+ * kubeadm.
+ */
 export const ADDON_COMPONENTS = ["kube-proxy", "kube-dns", "ingress", "overlay"];
 const CONTROL_PLANE = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"];
 const CLOUD = ["cloud-controller-manager", "cloud-disk", "cluster-autoscaler"];
@@ -21,10 +32,14 @@ export const isComponentImage = (name: string): boolean =>
   COMPONENTS.some((component) => componentImage(component, {}) === normalizeImage(name));
 
 /**
- * Registers a process runtime image for each component. Its root is the node's own file system, and its entrypoint is the component's
- * binary.
+ * Registers a process runtime image for each component. Its root is the node's own file system, and
+ * its entrypoint is the component's binary.
  */
-export async function registerComponentImages(dir: string, install: Install, spec: ClusterSpec): Promise<void> {
+export async function registerComponentImages(
+  dir: string,
+  install: Install,
+  spec: ClusterSpec,
+): Promise<void> {
   const tools = writeEtcdTools(join(dirname(dir), "tools"), install);
   await Promise.all(
     COMPONENTS.map((component) => {
@@ -35,9 +50,13 @@ export async function registerComponentImages(dir: string, install: Install, spe
         rootfs: "/",
         entrypoint: componentCommand(component, install, spec),
         env: Object.entries(env).map(([key, value]) => `${key}=${value}`),
-        // Anyone who can start a container on the node's root file system can read the cluster's keys.
+        // Anyone who can start a container on the node's root file system can read the cluster's
+        // keys.
         namespaces: ["kube-system"],
-        ...(!spec.multiHost && CONTROL_PLANE_COMPONENTS.some((name) => name === component) && { nodeDirectories: KUBERNETES_DIRECTORIES }),
+        ...(!spec.multiHost &&
+          CONTROL_PLANE_COMPONENTS.some((name) => name === component) && {
+            nodeDirectories: KUBERNETES_DIRECTORIES,
+          }),
       });
     }),
   );

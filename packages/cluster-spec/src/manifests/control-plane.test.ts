@@ -23,12 +23,17 @@ const SPEC: ClusterSpec = {
 
 function argsOf(component: string, spec = SPEC, node = "cp2"): string[] {
   const found = listNodes(spec).find((m) => m.name === node)!;
-  return controlPlanePods(spec, found, clusterLayout("/s").node(node)).find((pod) => pod.component === component)!.args;
+  return controlPlanePods(spec, found, clusterLayout("/s").node(node)).find(
+    (pod) => pod.component === component,
+  )!.args;
 }
 
 test("every etcd member's --initial-cluster lists all members", () => {
   const initial = argsOf("etcd").find((arg) => arg.startsWith("--initial-cluster="));
-  assert.equal(initial, "--initial-cluster=cp1=https://172.30.0.11:2380,cp2=https://172.30.0.12:2380,cp3=https://172.30.0.13:2380");
+  assert.equal(
+    initial,
+    "--initial-cluster=cp1=https://172.30.0.11:2380,cp2=https://172.30.0.12:2380,cp3=https://172.30.0.13:2380",
+  );
 });
 
 test("upstream's etcd gets only flags that it knows", () => {
@@ -39,23 +44,45 @@ test("upstream's etcd gets only flags that it knows", () => {
 
 test("an API server lists its local etcd member first", () => {
   const servers = argsOf("kube-apiserver").find((arg) => arg.startsWith("--etcd-servers="));
-  assert.equal(servers, "--etcd-servers=https://172.30.0.12:2379,https://172.30.0.11:2379,https://172.30.0.13:2379");
+  assert.equal(
+    servers,
+    "--etcd-servers=https://172.30.0.12:2379,https://172.30.0.11:2379,https://172.30.0.13:2379",
+  );
 });
 
 test("with IPv6 only, etcd uses IPv4 and the API server's address is IPv6", () => {
-  const network = { ...DEFAULT_NETWORK, podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" };
+  const network = {
+    ...DEFAULT_NETWORK,
+    podSubnet: "fd00:10:244::/56",
+    serviceSubnet: "fd00:10:96::/112",
+  };
   const args = (component: string) => argsOf(component, { ...SPEC, network });
   assert.ok(args("etcd").includes("--listen-peer-urls=https://172.30.0.12:2380"));
-  for (const arg of ["--advertise-address=fd00:172:30::12", "--bind-address=::", "--service-cluster-ip-range=fd00:10:96::/112"])
+  for (const arg of [
+    "--advertise-address=fd00:172:30::12",
+    "--bind-address=::",
+    "--service-cluster-ip-range=fd00:10:96::/112",
+  ])
     assert.ok(args("kube-apiserver").includes(arg), arg);
-  assert.ok(args("kube-controller-manager").includes("--load-balancer-addresses=fd00:172:30::200-fd00:172:30::250"));
+  assert.ok(
+    args("kube-controller-manager").includes(
+      "--load-balancer-addresses=fd00:172:30::200-fd00:172:30::250",
+    ),
+  );
 });
 
 test("in a cloud, the cloud controller manager handles load balancers", () => {
   const cloud = { region: "eu-1", zones: ["eu-1a"], nodeGroups: [] };
-  const has = (spec: ClusterSpec) => argsOf("kube-controller-manager", spec).some((arg) => arg.startsWith("--load-balancer-addresses="));
+  const has = (spec: ClusterSpec) =>
+    argsOf("kube-controller-manager", spec).some((arg) =>
+      arg.startsWith("--load-balancer-addresses="),
+    );
   assert.deepEqual([has(SPEC), has({ ...SPEC, cloud })], [true, false]);
-  assert.ok(argsOf("cloud-controller-manager", { ...SPEC, cloud }).includes("--cloud-config=/s/nodes/cp2/etc/kubernetes/cloud.json"));
+  assert.ok(
+    argsOf("cloud-controller-manager", { ...SPEC, cloud }).includes(
+      "--cloud-config=/s/nodes/cp2/etc/kubernetes/cloud.json",
+    ),
+  );
 });
 
 test("only fast failover shortens elections, leases, node timeouts and tolerations", () => {
@@ -66,11 +93,16 @@ test("only fast failover shortens elections, leases, node timeouts and toleratio
   assert.deepEqual(flags(SPEC), []);
   assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--experimental-early-election=true"));
   assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--node-monitor-grace-period=4s"));
-  assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--default-unreachable-toleration-seconds=30"));
+  assert.ok(
+    flags({ ...SPEC, failover: "fast" }).includes("--default-unreachable-toleration-seconds=30"),
+  );
 });
 
 test("the user's flags replace the cluster's", () => {
-  const args = argsOf("kube-apiserver", { ...SPEC, flags: { "kube-apiserver": { "authorization-mode": "RBAC", v: "2" } } });
+  const args = argsOf("kube-apiserver", {
+    ...SPEC,
+    flags: { "kube-apiserver": { "authorization-mode": "RBAC", v: "2" } },
+  });
   assert.deepEqual(
     args.filter((arg) => /^--(authorization-mode|v)=/.test(arg)),
     ["--authorization-mode=RBAC", "--v=2"],

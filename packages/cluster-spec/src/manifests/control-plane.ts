@@ -6,33 +6,65 @@ import { largeClusterEnv } from "../install.ts";
 import type { NodeLayout } from "../layout.ts";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
 import { getFamilies, isIPv6Only, rangesText } from "../network.ts";
-import { type ClusterSpec, getNodeCount, listControlPlanes, type NodeSpec, nodeAddress } from "../spec.ts";
+import {
+  type ClusterSpec,
+  getNodeCount,
+  listControlPlanes,
+  type NodeSpec,
+  nodeAddress,
+} from "../spec.ts";
 import { nodeTracing, READS_TRACING_FILE, tracingArgs } from "../tracing.ts";
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
 
-/** Tolerates more than a minute of slowness, because processes on a small, busy host may be starved of CPU. */
-const LIVENESS = { initialDelaySeconds: 15, periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 8 };
+/**
+ * Tolerates more than a minute of slowness, because processes on a small, busy host may be starved
+ * of CPU.
+ */
+const LIVENESS = {
+  initialDelaySeconds: 15,
+  periodSeconds: 10,
+  timeoutSeconds: 15,
+  failureThreshold: 8,
+};
 /** Detects startup quickly. The other probes begin after that. */
 const STARTUP = { periodSeconds: 2, timeoutSeconds: 15, failureThreshold: 120 };
 const READINESS = { periodSeconds: 5, timeoutSeconds: 15, failureThreshold: 2 };
-/** For scheduler and controller manager. No Service depends on their readiness, but `flotilla status` and `kubectl get pods` show it. */
+/**
+ * For scheduler and controller manager. No Service depends on their readiness, but
+ * `flotilla status` and `kubectl get pods` show it.
+ */
 const CONTROLLER_READINESS = { periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 3 };
 
-/** The static pods of a control plane node: four, and one more in a cloud. A federation runs no pods, so it needs no scheduler. */
+/**
+ * The static pods of a control plane node: four, and one more in a cloud. A federation runs no
+ * pods, so it needs no scheduler.
+ */
 const podBuilders = ({ cloud, federation: isFederation }: ClusterSpec) =>
-  isFederation ? [etcd, apiserver, manager, federation] : [etcd, apiserver, scheduler, manager, ...(cloud ? [cloudManager] : [])];
+  isFederation
+    ? [etcd, apiserver, manager, federation]
+    : [etcd, apiserver, scheduler, manager, ...(cloud ? [cloudManager] : [])];
 
-/** Returns the static pods of a control plane node. User flags take precedence over the defaults. */
-export function controlPlanePods(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod[] {
+/**
+ * Returns the static pods of a control plane node. User flags take precedence over the defaults.
+ */
+export function controlPlanePods(
+  spec: ClusterSpec,
+  node: NodeSpec,
+  layout: NodeLayout,
+): StaticPod[] {
   const tracing = nodeTracing(spec);
   return podBuilders(spec).map((make) => {
     const base = make(spec, node, layout);
     const pod = { ...base, env: largeClusterEnv(base.component, getNodeCount(spec)) };
     const component = pod.component as ComponentName;
-    const args = withFlags([...pod.args, ...tracingArgs(spec, component, layout)], spec.flags[component]);
+    const args = withFlags(
+      [...pod.args, ...tracingArgs(spec, component, layout)],
+      spec.flags[component],
+    );
     if (!tracing || !READS_TRACING_FILE.includes(component)) return { ...pod, args };
-    // The kubelet only restarts a static pod if its manifest changes, so the manifest repeats what the file says.
+    // The kubelet only restarts a static pod if its manifest changes, so the manifest repeats what
+    // the file says.
     return { ...pod, args, annotations: { "flotilla.dev/tracing": JSON.stringify(tracing) } };
   });
 }
@@ -46,11 +78,17 @@ export const CONTROL_PLANE_COMPONENTS = [
   "federation",
 ] as const;
 /** The order in which components are listed. */
-export const COMPONENT_ORDER: readonly string[] = [...CONTROL_PLANE_COMPONENTS, "kubelet", "kube-proxy", "kube-dns"];
+export const COMPONENT_ORDER: readonly string[] = [
+  ...CONTROL_PLANE_COMPONENTS,
+  "kubelet",
+  "kube-proxy",
+  "kube-dns",
+];
 
 /**
- * Returns the address at which etcd, the scheduler and the controller manager serve metrics and health checks. Prometheus scrapes them at
- * the node's address, which is on the cluster's private network. Hosts have no such network, so they keep kubeadm's default.
+ * Returns the address at which etcd, the scheduler and the controller manager serve metrics and
+ * health checks. Prometheus scrapes them at the node's address, which is on the cluster's private
+ * network. Hosts have no such network, so they keep kubeadm's default.
  */
 function metricsAddress({ multiHost, network }: ClusterSpec): string {
   if (multiHost) return "127.0.0.1";
@@ -87,7 +125,15 @@ function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod 
     ],
     requests: { cpu: "100m", memory: "100Mi" },
     probes: {
-      liveness: httpProbe({ host: "127.0.0.1", port: 2381, path: "/health?exclude=NOSPACE&serializable=true", scheme: "HTTP" }, LIVENESS),
+      liveness: httpProbe(
+        {
+          host: "127.0.0.1",
+          port: 2381,
+          path: "/health?exclude=NOSPACE&serializable=true",
+          scheme: "HTTP",
+        },
+        LIVENESS,
+      ),
     },
   };
 }
@@ -95,7 +141,9 @@ function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod 
 function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, name);
   // The API server uses the first etcd member that responds, so the local member comes first.
-  const etcdServers = [node, ...listControlPlanes(spec).filter((m) => m.name !== node.name)].map((m) => `https://${m.address}:2379`);
+  const etcdServers = [node, ...listControlPlanes(spec).filter((m) => m.name !== node.name)].map(
+    (m) => `https://${m.address}:2379`,
+  );
   const address = nodeAddress(spec, node);
   const probe = (path: string) => ({ host: address, port: 6443, path, scheme: "HTTPS" as const });
   return {
@@ -183,8 +231,11 @@ function manager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Static
       `--controllers=${spec.federation ? FEDERATION_CONTROLLERS : "*,bootstrapsigner,tokencleaner"}`,
       `--kubeconfig=${kubeconfig}`,
       "--leader-elect=true",
-      // Multi-host clusters have nothing that serves extra addresses. In a cloud, the cloud controller manager handles load balancers.
-      ...(spec.multiHost || spec.cloud ? [] : [`--load-balancer-addresses=${loadBalancerRanges(spec.network)}`]),
+      // Multi-host clusters have nothing that serves extra addresses. In a cloud, the cloud
+      // controller manager handles load balancers.
+      ...(spec.multiHost || spec.cloud
+        ? []
+        : [`--load-balancer-addresses=${loadBalancerRanges(spec.network)}`]),
       `--root-ca-file=${pki("ca.crt")}`,
       `--service-account-private-key-file=${pki("sa.key")}`,
       `--service-cluster-ip-range=${rangesText(spec.network, "serviceSubnet")}`,
@@ -197,7 +248,8 @@ function manager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Static
 }
 
 /** The cloud controller manager's config file, with the cloud's address and token. */
-export const cloudConfigFile = (layout: NodeLayout): string => join(layout.kubernetes, "cloud.json");
+export const cloudConfigFile = (layout: NodeLayout): string =>
+  join(layout.kubernetes, "cloud.json");
 
 function cloudManager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): StaticPod {
   return {
@@ -216,10 +268,27 @@ function cloudManager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): S
   };
 }
 
-/** The controllers that a federation needs. The others would act on objects that are only meant for its members. */
+/**
+ * The controllers that a federation needs. The others would act on objects that are only meant for
+ * its members.
+ */
 const FEDERATION_CONTROLLERS = [
-  ...["namespace", "garbagecollector", "serviceaccount", "serviceaccount-token", "root-ca-cert-publisher", "clusterrole-aggregation"],
-  ...["csrapproving", "csrsigning", "nodeipam", "nodelifecycle", "service-cidr", "validatingadmissionpolicy-status"],
+  ...[
+    "namespace",
+    "garbagecollector",
+    "serviceaccount",
+    "serviceaccount-token",
+    "root-ca-cert-publisher",
+    "clusterrole-aggregation",
+  ],
+  ...[
+    "csrapproving",
+    "csrsigning",
+    "nodeipam",
+    "nodelifecycle",
+    "service-cidr",
+    "validatingadmissionpolicy-status",
+  ],
   ...["bootstrapsigner", "tokencleaner", "csrcleaner"],
 ].join(",");
 
@@ -228,7 +297,11 @@ function federation(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Sta
   return {
     component: "federation",
     readsFiles: true,
-    args: [`--kubeconfig=${join(layout.kubernetes, "federation.conf")}`, "--leader-elect=true", ...failoverArgs(spec, "federation")],
+    args: [
+      `--kubeconfig=${join(layout.kubernetes, "federation.conf")}`,
+      "--leader-elect=true",
+      ...failoverArgs(spec, "federation"),
+    ],
     requests: { cpu: "100m" },
     probes: healthProbes(10357, "HTTP"),
   };

@@ -1,7 +1,20 @@
-/** The static pods of the control plane and the images of the components. Start with `control-plane.ts`. */
+/**
+ * The static pods of the control plane and the images of the components. Start with
+ * `control-plane.ts`.
+ */
 export { AUDIT_POLICY, auditPolicyFile, getAuditLog, HOLLOW_NODES_USER } from "./audit.ts";
-export { ADDON_COMPONENTS, componentImage, isComponentImage, registerComponentImages } from "./component-images.ts";
-export { COMPONENT_ORDER, CONTROL_PLANE_COMPONENTS, cloudConfigFile, controlPlanePods } from "./control-plane.ts";
+export {
+  ADDON_COMPONENTS,
+  componentImage,
+  isComponentImage,
+  registerComponentImages,
+} from "./component-images.ts";
+export {
+  COMPONENT_ORDER,
+  CONTROL_PLANE_COMPONENTS,
+  cloudConfigFile,
+  controlPlanePods,
+} from "./control-plane.ts";
 export { type HostPathVolume, type StaticPod, staticPodManifest } from "./static-pod.ts";
 export { bundleScript, etcdctlScript } from "./tool-scripts.ts";
 export { componentVolumes, tracingVolumes } from "./volumes.ts";

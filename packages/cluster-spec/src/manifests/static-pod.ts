@@ -13,17 +13,25 @@ export interface StaticPod {
   annotations?: Record<string, string>;
   /** Whether its flags may reference user files: policies, keys, configurations. */
   readsFiles: boolean;
-  /** Resource requests with kubeadm's values. The scheduler counts them when it places other pods on the node. */
+  /**
+   * Resource requests with kubeadm's values. The scheduler counts them when it places other pods on
+   * the node.
+   */
   requests: { cpu: string; memory?: string };
   probes: { liveness?: object; readiness?: object; startup?: object };
 }
 
 /**
- * Returns a static pod's manifest, with the same labels, priority and host network as kubeadm's. It has no RuntimeClass, because resolving
- * one needs the API server, which isn't running yet. A kubelet flag selects the process runtime for static pods instead.
+ * Returns a static pod's manifest, with the same labels, priority and host network as kubeadm's. It
+ * has no RuntimeClass, because resolving one needs the API server, which isn't running yet. A
+ * kubelet flag selects the process runtime for static pods instead.
  * @param volumes each is mounted at its path on the node
  */
-export function staticPodManifest(pod: StaticPod, image: string, volumes: readonly HostPathVolume[] = []): string {
+export function staticPodManifest(
+  pod: StaticPod,
+  image: string,
+  volumes: readonly HostPathVolume[] = [],
+): string {
   const volumeMounts = volumes.map(({ name, hostPath }) => ({ name, mountPath: hostPath.path }));
   return stringify(
     {
@@ -47,7 +55,9 @@ export function staticPodManifest(pod: StaticPod, image: string, volumes: readon
             image,
             imagePullPolicy: "IfNotPresent",
             args: pod.args.map(escapeContainerArg),
-            ...(pod.env && { env: Object.entries(pod.env).map(([name, value]) => ({ name, value })) }),
+            ...(pod.env && {
+              env: Object.entries(pod.env).map(([name, value]) => ({ name, value })),
+            }),
             resources: { requests: pod.requests },
             ...(volumes.length > 0 ? { volumeMounts } : {}),
             ...(pod.probes.startup ? { startupProbe: pod.probes.startup } : {}),

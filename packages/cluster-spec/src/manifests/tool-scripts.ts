@@ -14,12 +14,21 @@ export interface EtcdctlOptions {
   program?: string | undefined;
   /** Shell commands that run before it. */
   setup?: readonly string[];
-  /** Whether the cluster runs our etcd, which can't read the data directories that upstream's `snapshot restore` writes. */
+  /**
+   * Whether the cluster runs our etcd, which can't read the data directories that upstream's
+   * `snapshot restore` writes.
+   */
   restoresOwnFormat: boolean;
 }
 
-/** Returns a shell script that runs etcdctl, including the two commands that etcd 3.5 has in both etcdctl and etcdutl. */
-export function etcdctlScript(install: Install, { program, setup = [], restoresOwnFormat }: EtcdctlOptions): string {
+/**
+ * Returns a shell script that runs etcdctl, including the two commands that etcd 3.5 has in both
+ * etcdctl and etcdutl.
+ */
+export function etcdctlScript(
+  install: Install,
+  { program, setup = [], restoresOwnFormat }: EtcdctlOptions,
+): string {
   const toEtcdutl = `case " $* " in *" snapshot restore "*|*" snapshot status "*) ${execBundle(install, "etcdutl", ["--as-etcdctl"])} ;; esac`;
   const run = program ? `exec ${shellQuote(program)} "$@"` : execBundle(install, "etcdctl");
   return `${["#!/bin/sh", ...(restoresOwnFormat ? [toEtcdutl] : []), ...setup, run].join("\n")}\n`;

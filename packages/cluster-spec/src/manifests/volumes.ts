@@ -5,14 +5,24 @@ import { auditLogFile, auditPolicyFile } from "./audit.ts";
 import { cloudConfigFile } from "./control-plane.ts";
 import type { HostPathVolume } from "./static-pod.ts";
 
-const directory = (name: string, path: string): HostPathVolume => ({ name, hostPath: { path, type: "DirectoryOrCreate" } });
-const file = (name: string, path: string): HostPathVolume => ({ name, hostPath: { path, type: "FileOrCreate" } });
+const directory = (name: string, path: string): HostPathVolume => ({
+  name,
+  hostPath: { path, type: "DirectoryOrCreate" },
+});
+const file = (name: string, path: string): HostPathVolume => ({
+  name,
+  hostPath: { path, type: "FileOrCreate" },
+});
 
 const certificates = directory("k8s-certs", NODE_PATHS.pki);
-const kubeconfig = (name: string) => file("kubeconfig", join(NODE_PATHS.kubernetes, `${name}.conf`));
+const kubeconfig = (name: string) =>
+  file("kubeconfig", join(NODE_PATHS.kubernetes, `${name}.conf`));
 
 const VOLUMES: Record<string, HostPathVolume[]> = {
-  etcd: [directory("etcd-certs", join(NODE_PATHS.pki, "etcd")), directory("etcd-data", NODE_PATHS.etcdData)],
+  etcd: [
+    directory("etcd-certs", join(NODE_PATHS.pki, "etcd")),
+    directory("etcd-data", NODE_PATHS.etcdData),
+  ],
   "kube-apiserver": [
     certificates,
     file("dashboard-audit-policy", auditPolicyFile(NODE_PATHS)),
@@ -20,11 +30,17 @@ const VOLUMES: Record<string, HostPathVolume[]> = {
   ],
   "kube-scheduler": [certificates, kubeconfig("scheduler")],
   "kube-controller-manager": [certificates, kubeconfig("controller-manager")],
-  "cloud-controller-manager": [kubeconfig("cloud-controller-manager"), file("cloud-config", cloudConfigFile(NODE_PATHS))],
+  "cloud-controller-manager": [
+    kubeconfig("cloud-controller-manager"),
+    file("cloud-config", cloudConfigFile(NODE_PATHS)),
+  ],
   federation: [kubeconfig("federation")],
 };
 
-/** Returns the volumes with the files that a control plane component's default flags name. Where kubeadm has one, it has the same name. */
+/**
+ * Returns the volumes with the files that a control plane component's default flags name. Where
+ * kubeadm has one, it has the same name.
+ */
 export const componentVolumes = (component: string): HostPathVolume[] => VOLUMES[component] ?? [];
 
 /** Returns the volumes that a component also needs if the cluster's tracing is on. */

@@ -9,4 +9,13 @@ export {
   type ServiceRef,
   shortService,
 } from "./hostnames.ts";
-export { findPort, isTls, isWeb, mainPort, type PortOfService, portForward, serviceHosts, tcpPorts } from "./ports.ts";
+export {
+  findPort,
+  isTls,
+  isWeb,
+  mainPort,
+  type PortOfService,
+  portForward,
+  serviceHosts,
+  tcpPorts,
+} from "./ports.ts";

@@ -28,7 +28,10 @@ devices:
   writeFileSync(join(dirs[1]!, "broken.json"), "{");
   const inject = (...names: string[]) => {
     const envs = [{ key: "LEVEL", value: "high" }];
-    return withCdiDevices(ContainerConfig.create({ envs, CDIDevices: names.map((name) => ({ name })) }), dirs);
+    return withCdiDevices(
+      ContainerConfig.create({ envs, CDIDevices: names.map((name) => ({ name })) }),
+      dirs,
+    );
   };
   const config = await inject("example.com/toy=a", "example.com/toy=b");
   assert.deepEqual(
@@ -36,12 +39,21 @@ devices:
     ["LEVEL=high", "DRIVER=1.2", "TOY_A=yes"],
     "the container's own variables take precedence",
   );
-  assert.deepEqual(config.devices, [{ containerPath: "/dev/toy-a", hostPath: "/dev/null", permissions: "rwm" }]);
+  assert.deepEqual(config.devices, [
+    { containerPath: "/dev/toy-a", hostPath: "/dev/null", permissions: "rwm" },
+  ]);
   assert.deepEqual(
-    config.mounts.map(({ hostPath, containerPath, readonly }) => [hostPath, containerPath, readonly]),
+    config.mounts.map(({ hostPath, containerPath, readonly }) => [
+      hostPath,
+      containerPath,
+      readonly,
+    ]),
     [["/opt/toy", "/toy", true]],
   );
   assert.deepEqual(config.CDIDevices, []);
-  await assert.rejects(inject("example.com/toy=z"), /CDI device injection: unresolvable CDI devices example.com\/toy=z/);
+  await assert.rejects(
+    inject("example.com/toy=z"),
+    /CDI device injection: unresolvable CDI devices example.com\/toy=z/,
+  );
   await assert.rejects(inject("example.com/toy=c"), /need OCI hooks/);
 });

@@ -4,7 +4,11 @@ import type { Attachment } from "./types.ts";
 const PROTOCOLS = ["tcp", "udp", "sctp"]; // the index is the number in CRI's enum Protocol
 
 /** Returns the CNI parameters for a pod. `netns` is empty if the namespace no longer exists. */
-export function podAttachment(id: string, netns: string, config: Pick<PodSandboxConfig, "metadata" | "portMappings">): Attachment {
+export function podAttachment(
+  id: string,
+  netns: string,
+  config: Pick<PodSandboxConfig, "metadata" | "portMappings">,
+): Attachment {
   const { metadata } = config;
   const mapped = config.portMappings.filter((p) => p.hostPort > 0);
   return {

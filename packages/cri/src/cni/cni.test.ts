@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
@@ -27,7 +35,10 @@ const attachment = (containerId = "c1"): Attachment => ({
 });
 
 test("the first config file by name wins; a single-plugin config becomes a one-entry list", async () => {
-  writeFileSync(join(dir, "20-b.conflist"), '{"cniVersion":"1.0.0","name":"b","plugins":[{"type":"bridge"}]}');
+  writeFileSync(
+    join(dir, "20-b.conflist"),
+    '{"cniVersion":"1.0.0","name":"b","plugins":[{"type":"bridge"}]}',
+  );
   writeFileSync(join(dir, "10-a.conf"), '{"cniVersion":"0.4.0","name":"a","type":"ptp"}');
   writeFileSync(join(dir, "00-readme.txt"), "not one");
   assert.equal((await loadNetwork(dir))?.name, "a");
@@ -52,7 +63,12 @@ test("an invalid configuration is rejected with the reason", async () => {
 
 test("a plugin gets its configuration, the network name, the previous result and the capability arguments that it declares", () => {
   const list = { cniVersion: "1.0.0", name: "n", plugins: [] };
-  const input = pluginInput(list, { type: "portmap", capabilities: { portMappings: true } }, attachment(), { ips: [] });
+  const input = pluginInput(
+    list,
+    { type: "portmap", capabilities: { portMappings: true } },
+    attachment(),
+    { ips: [] },
+  );
   assert.deepEqual(input, {
     type: "portmap",
     cniVersion: "1.0.0",
@@ -67,7 +83,10 @@ function scriptNetwork(scripts: Record<string, string>) {
   mkdirSync(join(dir, "bin"));
   mkdirSync(join(dir, "conf"));
   const plugins = Object.keys(scripts).map((type) => ({ type }));
-  writeFileSync(join(dir, "conf/1.conflist"), JSON.stringify({ cniVersion: "1.0.0", name: "n", plugins }));
+  writeFileSync(
+    join(dir, "conf/1.conflist"),
+    JSON.stringify({ cniVersion: "1.0.0", name: "n", plugins }),
+  );
   for (const [type, body] of Object.entries(scripts)) {
     writeFileSync(
       join(dir, "bin", type),
@@ -88,7 +107,10 @@ test("ADD runs the plugins in order and DEL in reverse order; the addresses come
     `[ $CNI_COMMAND = DEL ] || echo '{"cniVersion":"1.0.0","interfaces":[{"name":"veth2"},{"name":"eth0","sandbox":"/x"}],"ips":[{"address":"${address}"}]}'`;
   const network = scriptNetwork({ one: result("10.0.0.1/24"), two: result("10.0.0.2/24") });
   assert.equal(await network.problem(), undefined);
-  assert.deepEqual(await network.add(attachment()), { ips: ["10.0.0.2"], hostInterfaces: ["veth2"] });
+  assert.deepEqual(await network.add(attachment()), {
+    ips: ["10.0.0.2"],
+    hostInterfaces: ["veth2"],
+  });
   await network.remove(attachment());
   assert.deepEqual(calls(), ["ADD one", "ADD two", "DEL two", "DEL one"]);
   assert.match(readFileSync(join(dir, "calls"), "utf8"), /eth0 IgnoreUnknown=1;K8S_POD_NAME=web/);
@@ -120,17 +142,23 @@ test("the candidates include each address of a subnet once, starting after the l
   const subnet = parseSubnet("10.244.3.77/29");
   assert.equal(addressAt(subnet, 0), "10.244.3.72");
   assert.equal(getGateway(subnet), "10.244.3.73");
-  const from = (last?: string) => [...candidates(subnet, last ? parseIp(last)!.value : undefined)].map((a) => a.split(".")[3]);
+  const from = (last?: string) =>
+    [...candidates(subnet, last ? parseIp(last)!.value : undefined)].map((a) => a.split(".")[3]);
   assert.deepEqual(from(), ["74", "75", "76", "77", "78"]);
   assert.deepEqual(from("10.244.3.76"), ["77", "78", "74", "75", "76"]);
   assert.deepEqual(from("10.244.3.78"), ["74", "75", "76", "77", "78"]);
   assert.deepEqual([...candidates(parseSubnet("fd00::/126"), undefined)], ["fd00::2", "fd00::3"]);
   assert.equal(candidates(parseSubnet("fd00:1::/64"), undefined).next().value, "fd00:1::2");
-  for (const wrong of ["10.0.0.0", "10.0.0.0/31", "256.0.0.0/8", "::/129"]) assert.throws(() => parseSubnet(wrong), /invalid subnet/);
+  for (const wrong of ["10.0.0.0", "10.0.0.0/31", "256.0.0.0/8", "::/129"])
+    assert.throws(() => parseSubnet(wrong), /invalid subnet/);
 });
 
 test("host-local never allocates an address twice, reuses released ones, and fails if the range is exhausted", () => {
-  const conf = { type: "bridge", name: "n", ipam: { ranges: [[{ subnet: "10.1.0.0/29" }]], dataDir: dir } };
+  const conf = {
+    type: "bridge",
+    name: "n",
+    ipam: { ranges: [[{ subnet: "10.1.0.0/29" }]], dataDir: dir },
+  };
   const got = ["a", "b", "c", "d", "e"].map((id) => reserve(conf, attachment(id))[0]!);
   assert.deepEqual(
     got.map((l) => l.address),
@@ -145,11 +173,19 @@ test("host-local never allocates an address twice, reuses released ones, and fai
 });
 
 test("a pod gets an address from each range, or none at all", () => {
-  const conf = { type: "bridge", name: "n", ipam: { ranges: [[{ subnet: "10.1.0.0/24" }], [{ subnet: "fd00:1::/126" }]], dataDir: dir } };
-  const addresses = (id: string) => reserve(conf, attachment(id)).map((lease) => `${lease.address} ${lease.gateway}`);
+  const conf = {
+    type: "bridge",
+    name: "n",
+    ipam: { ranges: [[{ subnet: "10.1.0.0/24" }], [{ subnet: "fd00:1::/126" }]], dataDir: dir },
+  };
+  const addresses = (id: string) =>
+    reserve(conf, attachment(id)).map((lease) => `${lease.address} ${lease.gateway}`);
   assert.deepEqual(addresses("a"), ["10.1.0.2/24 10.1.0.1", "fd00:1::2/126 fd00:1::1"]);
   addresses("b");
-  assert.throws(() => reserve(conf, attachment("c")), /failed to allocate for range 1: no IP addresses available/);
+  assert.throws(
+    () => reserve(conf, attachment("c")),
+    /failed to allocate for range 1: no IP addresses available/,
+  );
   assert.ok(!existsSync(join(dir, "n/10.1.0.4")), "the IPv4 address is free again");
 });
 
@@ -164,7 +200,11 @@ test("host ports are forwarded to the pod IP of the same family", () => {
 });
 
 test("the built-in bridge defers to the real plugin for unsupported configurations", () => {
-  const ipam = { type: "host-local", ranges: [[{ subnet: "10.1.0.0/24" }]], routes: [{ dst: "0.0.0.0/0" }] };
+  const ipam = {
+    type: "host-local",
+    ranges: [[{ subnet: "10.1.0.0/24" }]],
+    routes: [{ dst: "0.0.0.0/0" }],
+  };
   const base = { type: "bridge", bridge: "cni0", isGateway: true, ipam };
   for (const [conf, supported] of [
     [base, true],

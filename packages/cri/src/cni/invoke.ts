@@ -9,7 +9,10 @@ export function findPlugin(type: string, binDirs: string[]): string | undefined 
   return binDirs.map((dir) => join(dir, type)).find(isExecutable);
 }
 
-/** Executes a plugin binary. It gets its parameters in the environment and its configuration on stdin, and writes the result to stdout. */
+/**
+ * Executes a plugin binary. It gets its parameters in the environment and its configuration on
+ * stdin, and writes the result to stdout.
+ */
 export function executableRunner(path: string, binDirs: string[]): PluginRunner {
   return async (command: Command, conf: PluginConf, attachment: Attachment) => {
     const env = {
@@ -23,9 +26,15 @@ export function executableRunner(path: string, binDirs: string[]): PluginRunner 
         .join(";"),
       CNI_PATH: binDirs.join(":"),
     };
-    const output = await run([path], { env, input: JSON.stringify(conf), timeoutMs: PLUGIN_TIMEOUT_MS });
+    const output = await run([path], {
+      env,
+      input: JSON.stringify(conf),
+      timeoutMs: PLUGIN_TIMEOUT_MS,
+    });
     if (output.code !== 0)
-      throw new Error(`plugin type="${conf.type}" failed (${command.toLowerCase()}): ${failure(output.stdout, output.stderr)}`);
+      throw new Error(
+        `plugin type="${conf.type}" failed (${command.toLowerCase()}): ${failure(output.stdout, output.stderr)}`,
+      );
     const text = output.stdout.toString().trim();
     return text === "" ? undefined : (JSON.parse(text) as CniResult);
   };

@@ -2,12 +2,23 @@ import { beforeFirst } from "@flotilla/base";
 import { criErrors } from "../errors.ts";
 import { loadNetwork } from "./conflist.ts";
 import { executableRunner, findPlugin } from "./invoke.ts";
-import type { Attachment, BuiltinPlugin, CniResult, Command, NetworkList, PluginConf, PluginRunner } from "./types.ts";
+import type {
+  Attachment,
+  BuiltinPlugin,
+  CniResult,
+  Command,
+  NetworkList,
+  PluginConf,
+  PluginRunner,
+} from "./types.ts";
 
 export interface NetworkOptions {
   confDir: string;
   binDirs: string[];
-  /** Built-in plugins by type. They are preferred if they support the configuration, since each saves two or three processes. */
+  /**
+   * Built-in plugins by type. They are preferred if they support the configuration, since each
+   * saves two or three processes.
+   */
   builtin: Record<string, BuiltinPlugin>;
 }
 
@@ -19,7 +30,8 @@ export interface PodConnection {
 
 export interface PodNetwork {
   /**
-   * Resolves to undefined if the network is usable. Otherwise it resolves to the reason, which the node's Ready condition shows.
+   * Resolves to undefined if the network is usable. Otherwise it resolves to the reason, which the
+   * node's Ready condition shows.
    */
   problem(): Promise<string | undefined>;
   add(attachment: Attachment): Promise<PodConnection>;
@@ -37,9 +49,19 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
     const path = findPlugin(plugin.type, options.binDirs);
     return path ? executableRunner(path, options.binDirs) : undefined;
   };
-  const call = (command: Command, list: NetworkList, plugin: PluginConf, attachment: Attachment, previous: CniResult | undefined) => {
+  const call = (
+    command: Command,
+    list: NetworkList,
+    plugin: PluginConf,
+    attachment: Attachment,
+    previous: CniResult | undefined,
+  ) => {
     const run = runner(plugin);
-    if (!run) throw criErrors.failed("CNI", `failed to find plugin "${plugin.type}" in path [${options.binDirs.join(" ")}]`);
+    if (!run)
+      throw criErrors.failed(
+        "CNI",
+        `failed to find plugin "${plugin.type}" in path [${options.binDirs.join(" ")}]`,
+      );
     return run(command, pluginInput(list, plugin, attachment, previous), attachment);
   };
 
@@ -47,9 +69,13 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
     async problem() {
       const list = await loadNetwork(options.confDir).catch((error: Error) => error);
       if (list instanceof Error) return list.message;
-      if (!list) return `cni plugin not initialized: no network configuration in ${options.confDir}`;
+      if (!list)
+        return `cni plugin not initialized: no network configuration in ${options.confDir}`;
       const missing = list.plugins.find((plugin) => !runner(plugin));
-      return missing && `cni plugin not initialized: failed to find plugin "${missing.type}" in path [${options.binDirs.join(" ")}]`;
+      return (
+        missing &&
+        `cni plugin not initialized: failed to find plugin "${missing.type}" in path [${options.binDirs.join(" ")}]`
+      );
     },
 
     attach,
@@ -71,12 +97,17 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
   async function attach(attachment: Attachment): Promise<CniResult> {
     const list = await loadNetwork(options.confDir);
     if (!list)
-      throw criErrors.failed("failed to set up sandbox network", `cni plugin not initialized: no configuration in ${options.confDir}`);
+      throw criErrors.failed(
+        "failed to set up sandbox network",
+        `cni plugin not initialized: no configuration in ${options.confDir}`,
+      );
     let result: CniResult | undefined;
     try {
-      for (const plugin of list.plugins) result = await call("ADD", list, plugin, attachment, result);
+      for (const plugin of list.plugins)
+        result = await call("ADD", list, plugin, attachment, result);
     } catch (error) {
-      // The CNI spec requires a DEL after a failed ADD. It often fails for the same reason, which is reported below.
+      // The CNI spec requires a DEL after a failed ADD. It often fails for the same reason, which
+      // is reported below.
       await removeAll(list, attachment).catch(() => {});
       throw criErrors.failed("failed to set up sandbox network", (error as Error).message);
     }
@@ -84,17 +115,25 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
   }
 
   async function removeAll(list: NetworkList, attachment: Attachment): Promise<void> {
-    for (const plugin of list.plugins.toReversed()) await call("DEL", list, plugin, attachment, undefined);
+    for (const plugin of list.plugins.toReversed())
+      await call("DEL", list, plugin, attachment, undefined);
   }
 }
 
 /**
- * Returns a plugin's input: its configuration, the list's name and version, the previous result, and the capability arguments that it
- * declares.
+ * Returns a plugin's input: its configuration, the list's name and version, the previous result,
+ * and the capability arguments that it declares.
  */
-export function pluginInput(list: NetworkList, plugin: PluginConf, attachment: Attachment, previous: CniResult | undefined): PluginConf {
+export function pluginInput(
+  list: NetworkList,
+  plugin: PluginConf,
+  attachment: Attachment,
+  previous: CniResult | undefined,
+): PluginConf {
   const { capabilities, ...conf } = plugin;
-  const requested = Object.entries(attachment.capabilityArgs).filter(([name]) => capabilities?.[name]);
+  const requested = Object.entries(attachment.capabilityArgs).filter(
+    ([name]) => capabilities?.[name],
+  );
   return {
     ...conf,
     cniVersion: list.cniVersion,

@@ -1,4 +1,7 @@
-/** The network configuration of the CNI protocol, versions 0.3.0 to 1.0.0 (containernetworking/cni, SPEC.md). */
+/**
+ * The network configuration of the CNI protocol, versions 0.3.0 to 1.0.0 (containernetworking/cni,
+ * SPEC.md).
+ */
 export interface NetworkList {
   cniVersion: string;
   name: string;
@@ -24,13 +27,18 @@ export interface Attachment {
   netns: string; // a path such as /proc/PID/ns/net
   ifName: string;
   args: Record<string, string>; // CNI_ARGS, such as K8S_POD_NAME
-  capabilityArgs: Record<string, unknown>; // becomes runtimeConfig for plugins that declare the capability
+  // becomes runtimeConfig for plugins that declare the capability
+  capabilityArgs: Record<string, unknown>;
 }
 
 export type Command = "ADD" | "DEL";
 
 /** Invokes a plugin once. Rejects with the plugin's error message. */
-export type PluginRunner = (command: Command, conf: PluginConf, attachment: Attachment) => Promise<CniResult | undefined>;
+export type PluginRunner = (
+  command: Command,
+  conf: PluginConf,
+  attachment: Attachment,
+) => Promise<CniResult | undefined>;
 
 /** An in-process plugin. `supports` returns whether it implements everything in a configuration. */
 export interface BuiltinPlugin {

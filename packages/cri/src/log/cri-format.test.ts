@@ -35,8 +35,18 @@ test("a long line is split into partial lines that add up to it", () => {
 });
 
 test("a line is parsed into time, stream and tags, and anything else is rejected", () => {
-  assert.deepEqual(parseCriLine(`${T} stderr P some text`), { time: T, stream: "stderr", partial: true, content: "some text" });
-  assert.deepEqual(parseCriLine(`${T} stdout F `), { time: T, stream: "stdout", partial: false, content: "" });
+  assert.deepEqual(parseCriLine(`${T} stderr P some text`), {
+    time: T,
+    stream: "stderr",
+    partial: true,
+    content: "some text",
+  });
+  assert.deepEqual(parseCriLine(`${T} stdout F `), {
+    time: T,
+    stream: "stdout",
+    partial: false,
+    content: "",
+  });
   assert.equal(parseCriLine("nonsense"), undefined);
   assert.equal(parseCriLine(`${T} stdin F x`), undefined);
 });

@@ -2,8 +2,8 @@ import { captures } from "@flotilla/base";
 import { logTime } from "../time.ts";
 
 /**
- * The longest content of a log line. A longer line is written in parts with the tag P, and the last part has the tag F (as
- * containerd's max_container_log_line_size does).
+ * The longest content of a log line. A longer line is written in parts with the tag P, and the last
+ * part has the tag F (as containerd's max_container_log_line_size does).
  */
 export const MAX_LINE_BYTES = 16 * 1024;
 const NEWLINE = 10;
@@ -16,16 +16,22 @@ export interface SplitResult {
 }
 
 /**
- * Turns raw output into CRI log lines: `<time> <stream> <P|F> <content>\n` (Kubernetes' design document on CRI logging). An
- * unfinished last line is left for the next call, unless it is longer than one part, or `final` is set. It gets the tag P then,
- * since it has no newline.
+ * Turns raw output into CRI log lines: `<time> <stream> <P|F> <content>\n` (Kubernetes' design
+ * document on CRI logging). An unfinished last line is left for the next call, unless it is longer
+ * than one part, or `final` is set. It gets the tag P then, since it has no newline.
  */
-export function toCriLines(raw: Buffer, stream: "stdout" | "stderr", nowMs: number, final: boolean): SplitResult {
+export function toCriLines(
+  raw: Buffer,
+  stream: "stdout" | "stderr",
+  nowMs: number,
+  final: boolean,
+): SplitResult {
   const prefix = `${logTime(nowMs)} ${stream}`;
   const full = Buffer.from(`${prefix} F `);
   const partial = Buffer.from(`${prefix} P `);
   const newline = Buffer.from("\n");
-  // Output is mostly short lines. A single replacement for all of them takes a tenth of the time of copying them one by one.
+  // Output is mostly short lines. A single replacement for all of them takes a tenth of the time of
+  // copying them one by one.
   let at = endOfShortLines(raw);
   const short = raw.toString("latin1", 0, Math.max(0, at - 1)).replaceAll("\n", `\n${prefix} F `);
   const parts: Buffer[] = at === 0 ? [] : [full, Buffer.from(short, "latin1"), newline];
@@ -50,7 +56,8 @@ export function toCriLines(raw: Buffer, stream: "stdout" | "stderr", nowMs: numb
 function endOfShortLines(raw: Buffer): number {
   let at = 0;
   // Scans byte by byte, because calling indexOf for each short line is ten times slower.
-  for (let i = 0; i < raw.length && i - at <= MAX_LINE_BYTES; i++) if (raw[i] === NEWLINE) at = i + 1;
+  for (let i = 0; i < raw.length && i - at <= MAX_LINE_BYTES; i++)
+    if (raw[i] === NEWLINE) at = i + 1;
   return at;
 }
 
@@ -61,10 +68,18 @@ export interface CriLine {
   content: string;
 }
 
-/** Parses a line of a CRI log. Returns undefined if it isn't one, or if it isn't written completely yet. */
+/**
+ * Parses a line of a CRI log. Returns undefined if it isn't one, or if it isn't written completely
+ * yet.
+ */
 export function parseCriLine(line: string): CriLine | undefined {
   const match = captures(/^(\S+) (stdout|stderr) (\S+) ?([\s\S]*)$/, line, 4);
   if (!match) return undefined;
   const [time, stream, tags, content] = match;
-  return { time, stream: stream as "stdout" | "stderr", partial: tags.split(":").includes("P"), content };
+  return {
+    time,
+    stream: stream as "stdout" | "stderr",
+    partial: tags.split(":").includes("P"),
+    content,
+  };
 }

@@ -5,9 +5,16 @@ import { type LogDeps, type LogOptions, type LogSource, streamFrom } from "./log
 
 const IDLE_MS = 500;
 
-/** Streams a container's log file for `kubectl logs`. Resolves at the end of the log, or when the signal is aborted. */
-export const streamLog = (path: string, options: LogOptions, deps: LogDeps, signal: AbortSignal): Promise<void> =>
-  streamFrom(logAt(path, deps.clock), options, deps, signal);
+/**
+ * Streams a container's log file for `kubectl logs`. Resolves at the end of the log, or when the
+ * signal is aborted.
+ */
+export const streamLog = (
+  path: string,
+  options: LogOptions,
+  deps: LogDeps,
+  signal: AbortSignal,
+): Promise<void> => streamFrom(logAt(path, deps.clock), options, deps, signal);
 
 const logAt = (path: string, clock: Clock): LogSource => ({
   open: () => open(path),
@@ -15,8 +22,17 @@ const logAt = (path: string, clock: Clock): LogSource => ({
   replaced: (file) => replaced(path, file as FileHandle),
 });
 
-/** Resolves when the file grows, or after half a second, because a watch doesn't notice every change behind a symlink. */
-async function changed(path: string, file: FileHandle, position: number, clock: Clock, signal: AbortSignal): Promise<void> {
+/**
+ * Resolves when the file grows, or after half a second, because a watch doesn't notice every change
+ * behind a symlink.
+ */
+async function changed(
+  path: string,
+  file: FileHandle,
+  position: number,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<void> {
   const wake = new AbortController();
   let watcher: ReturnType<typeof watch> | undefined;
   try {

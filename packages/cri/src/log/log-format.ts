@@ -12,12 +12,18 @@ const SPACE = 0x20;
 const BRACE = 0x7b;
 const NEWLINE = Buffer.from("\n");
 
-/** Parses one line of a log file, in CRI's format or in that of Docker's json-file. Returns undefined if it is malformed. */
+/**
+ * Parses one line of a log file, in CRI's format or in that of Docker's json-file. Returns
+ * undefined if it is malformed.
+ */
 export function parseLogLine(line: Buffer): LogLine | undefined {
   return line[0] === BRACE ? parseDocker(line) : parseCri(line);
 }
 
-/** Whether a log record completes a container's line. Long lines are split into several partial records. */
+/**
+ * Whether a log record completes a container's line. Long lines are split into several partial
+ * records.
+ */
 export function endsLine(line: Buffer): boolean {
   return parseLogLine(line)?.text.at(-1) === NEWLINE[0];
 }
@@ -38,7 +44,11 @@ function parseCri(line: Buffer): LogLine | undefined {
 
 function parseDocker(line: Buffer): LogLine | undefined {
   try {
-    const { log, stream, time } = JSON.parse(line.toString("utf8")) as { log: string; stream: string; time: string };
+    const { log, stream, time } = JSON.parse(line.toString("utf8")) as {
+      log: string;
+      stream: string;
+      time: string;
+    };
     return { time, stream, text: Buffer.from(log) };
   } catch {
     return undefined; // the line isn't in Docker's format

@@ -28,7 +28,10 @@ const NEWLINE = 0x0a;
 
 /** The subset of node:fs's FileHandle that is needed here. */
 export interface LogFile {
-  read(options: { buffer: Buffer; position: number }): Promise<{ bytesRead: number; buffer: Buffer }>;
+  read(options: {
+    buffer: Buffer;
+    position: number;
+  }): Promise<{ bytesRead: number; buffer: Buffer }>;
   stat(): Promise<{ size: number }>;
   close(): Promise<void>;
 }
@@ -43,18 +46,25 @@ export interface LogSource {
 }
 
 /**
- * Streams a container's log file for `kubectl logs`. Resolves at the end of the log, or when the signal is aborted.
+ * Streams a container's log file for `kubectl logs`. Resolves at the end of the log, or when the
+ * signal is aborted.
  *
- * Without `follow`, only what exists at the start is copied. A container that writes faster than its log is read would otherwise
- * keep the reader busy forever.
+ * Without `follow`, only what exists at the start is copied. A container that writes faster than
+ * its log is read would otherwise keep the reader busy forever.
  */
-export async function streamFrom(source: LogSource, options: LogOptions, deps: LogDeps, signal: AbortSignal): Promise<void> {
+export async function streamFrom(
+  source: LogSource,
+  options: LogOptions,
+  deps: LogDeps,
+  signal: AbortSignal,
+): Promise<void> {
   let file = await source.open();
   deps.start?.();
   try {
     const output = new Output(options, deps);
     const end = await endOfLines(file);
-    let position = options.tailLines === undefined ? 0 : await tailOffset(file, end, options.tailLines);
+    let position =
+      options.tailLines === undefined ? 0 : await tailOffset(file, end, options.tailLines);
     if (!options.follow) {
       await copy(file, position, output, signal, end);
       return await output.end();
@@ -65,7 +75,8 @@ export async function streamFrom(source: LogSource, options: LogOptions, deps: L
       if (output.full) break;
       if (running) await source.changed(file, position, signal);
       const rotated = await source.replaced(file);
-      // The container's state was checked before the file was read. So if it has exited, everything has been copied.
+      // The container's state was checked before the file was read. So if it has exited, everything
+      // has been copied.
       if (!running && !rotated) break;
       if (rotated) {
         await copy(file, position, output, signal);
@@ -81,7 +92,13 @@ export async function streamFrom(source: LogSource, options: LogOptions, deps: L
 }
 
 /** Copies the file up to `end` or EOF. Returns the offset after the last copied byte. */
-async function copy(file: LogFile, from: number, output: Output, signal: AbortSignal, end = Number.POSITIVE_INFINITY): Promise<number> {
+async function copy(
+  file: LogFile,
+  from: number,
+  output: Output,
+  signal: AbortSignal,
+  end = Number.POSITIVE_INFINITY,
+): Promise<number> {
   let position = from;
   while (!signal.aborted && !output.full && position < end) {
     const length = Math.min(CHUNK_BYTES, end - position);
@@ -96,13 +113,14 @@ async function copy(file: LogFile, from: number, output: Output, signal: AbortSi
 /** Returns the size of the file without an unfinished last line. */
 async function endOfLines(file: LogFile): Promise<number> {
   const { size } = await file.stat();
-  for await (const { start, line } of linesBackwards(file, size)) return line.at(-1) === NEWLINE ? size : start;
+  for await (const { start, line } of linesBackwards(file, size))
+    return line.at(-1) === NEWLINE ? size : start;
   return size;
 }
 
 /**
- * Returns where the last `lines` lines before `end` begin. A long line of a container is split into several lines of the file,
- * which count as one.
+ * Returns where the last `lines` lines before `end` begin. A long line of a container is split into
+ * several lines of the file, which count as one.
  */
 async function tailOffset(file: LogFile, end: number, lines: number): Promise<number> {
   let begin = end;
@@ -118,12 +136,18 @@ async function tailOffset(file: LogFile, end: number, lines: number): Promise<nu
 }
 
 /** Yields the file's lines before `end`, the last one first. Each one includes its newline. */
-async function* linesBackwards(file: LogFile, end: number): AsyncGenerator<{ start: number; line: Buffer }> {
+async function* linesBackwards(
+  file: LogFile,
+  end: number,
+): AsyncGenerator<{ start: number; line: Buffer }> {
   let rest: Buffer = Buffer.alloc(0);
   for (let start = end; start > 0; ) {
     const length = Math.min(CHUNK_BYTES, start);
     start -= length;
-    const { bytesRead, buffer } = await file.read({ buffer: Buffer.alloc(length), position: start });
+    const { bytesRead, buffer } = await file.read({
+      buffer: Buffer.alloc(length),
+      position: start,
+    });
     const data = Buffer.concat([buffer.subarray(0, bytesRead), rest]);
     let until = data.length;
     while (until > 1) {
@@ -173,7 +197,8 @@ class Output {
   private line(line: Buffer, parts: Buffer[]): void {
     const parsed = parseLogLine(line);
     if (!parsed || (this.options.stream && parsed.stream !== this.options.stream)) return;
-    if (this.options.sinceMs !== undefined && Date.parse(parsed.time) < this.options.sinceMs) return;
+    if (this.options.sinceMs !== undefined && Date.parse(parsed.time) < this.options.sinceMs)
+      return;
     if (this.options.timestamps && this.atLineStart) parts.push(Buffer.from(`${parsed.time} `));
     parts.push(parsed.text);
     this.atLineStart = parsed.text.at(-1) === NEWLINE;

@@ -4,14 +4,18 @@ import type { Clock, Timer } from "@flotilla/base";
 /** Poll interval for a container that is producing output. */
 const POLL_INTERVAL_MS = 100;
 
-/** A "busy" container's output is polled. A "silent" one is left alone until inotify reports a write. */
+/**
+ * A "busy" container's output is polled. A "silent" one is left alone until inotify reports a
+ * write.
+ */
 type State = { kind: "busy"; timer: Timer } | { kind: "silent"; watcher: FSWatcher };
 
 /**
  * Schedules the copying of container output, so that an idle container costs nothing.
  *
- * While a container writes, its output is polled and inotify is off, since it would deliver thousands of events per second. If the inotify
- * watch limit is reached, the container is polled indefinitely.
+ * While a container writes, its output is polled and inotify is off, since it would deliver
+ * thousands of events per second. If the inotify watch limit is reached, the container is polled
+ * indefinitely.
  */
 export class OutputWatch {
   private readonly states = new Map<string, State>();

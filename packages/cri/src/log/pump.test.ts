@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
@@ -17,7 +25,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-const pump = () => new LogPump(join(dir, "raw"), join(dir, "log/0.log"), clock, punchHole, Buffer.alloc(SMALL));
+const pump = () =>
+  new LogPump(join(dir, "raw"), join(dir, "log/0.log"), clock, punchHole, Buffer.alloc(SMALL));
 const write = (stream: string, text: string) => appendFileSync(join(dir, "raw", stream), text);
 const lines = (file = "0.log") =>
   readFileSync(join(dir, "log", file), "utf8")
@@ -91,7 +100,13 @@ test("a container that writes as fast as its output is read doesn't block the pu
       return 0;
     },
   } as Clock;
-  const p = new LogPump(join(dir, "raw"), join(dir, "log/0.log"), busy, punchHole, Buffer.alloc(SMALL));
+  const p = new LogPump(
+    join(dir, "raw"),
+    join(dir, "log/0.log"),
+    busy,
+    punchHole,
+    Buffer.alloc(SMALL),
+  );
   assert.equal(p.pump(), true);
   p.pump(true);
   p.close();
@@ -116,13 +131,22 @@ test("the disk space of copied output is freed, and later output is still follow
     released.push(punchHole(path, bytes));
     return released.at(-1)!;
   };
-  const p = new LogPump(join(dir, "raw"), join(dir, "log/0.log"), clock, release, Buffer.alloc(SMALL));
+  const p = new LogPump(
+    join(dir, "raw"),
+    join(dir, "log/0.log"),
+    clock,
+    release,
+    Buffer.alloc(SMALL),
+  );
   write("stdout", `${"x".repeat(9_999)}\n`.repeat(1_000));
   const allocatedBytes = () => statSync(join(dir, "raw/stdout")).blocks * 512;
   const before = allocatedBytes();
   p.pump(true);
   await Promise.all(released);
-  assert.ok(before > 9_000_000 && allocatedBytes() < 1_000_000, `${before} bytes before, ${allocatedBytes()} after`);
+  assert.ok(
+    before > 9_000_000 && allocatedBytes() < 1_000_000,
+    `${before} bytes before, ${allocatedBytes()} after`,
+  );
   write("stdout", "next\n");
   p.pump();
   p.close();

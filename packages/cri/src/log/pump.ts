@@ -1,4 +1,14 @@
-import { closeSync, existsSync, fstatSync, ftruncateSync, mkdirSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  writeSync,
+} from "node:fs";
 import { dirname } from "node:path";
 import { assert, type Clock } from "@flotilla/base";
 import { replaceVolatileFile } from "@flotilla/process";
@@ -6,16 +16,20 @@ import { MAX_LINE_BYTES, toCriLines } from "./cri-format.ts";
 
 const CHUNK_BYTES = 256 * 1024;
 /**
- * The maximum number of chunks per call. A container may write as fast as its output is copied, so an unbounded call could block the event
- * loop forever. The next call copies the rest.
+ * The maximum number of chunks per call. A container may write as fast as its output is copied, so
+ * an unbounded call could block the event loop forever. The next call copies the rest.
  */
 const MAX_CHUNKS = 16;
 /**
- * The most output that is still copied if the pump has fallen behind; older output is skipped. This happens if a container writes
- * without a pause. A kubelet keeps 10 MiB in a log's newest file, so the rest would soon be rotated away anyway.
+ * The most output that is still copied if the pump has fallen behind; older output is skipped. This
+ * happens if a container writes without a pause. A kubelet keeps 10 MiB in a log's newest file, so
+ * the rest would soon be rotated away anyway.
  */
 const MAX_BACKLOG_BYTES = 8 << 20;
-/** Disk space of copied output is freed in steps of this size. Until then the output is on the disk twice. */
+/**
+ * Disk space of copied output is freed in steps of this size. Until then the output is on the disk
+ * twice.
+ */
 const MAX_COPIED_BYTES = 8 << 20;
 const STREAMS = [
   [0, "stdout"],
@@ -23,18 +37,19 @@ const STREAMS = [
 ] as const;
 
 /**
- * Frees the disk space of a raw file's first bytes. The file keeps its length, because the container goes on writing at its end.
- * Never rejects.
+ * Frees the disk space of a raw file's first bytes. The file keeps its length, because the
+ * container goes on writing at its end. Never rejects.
  */
 export type Release = (path: string, bytes: number) => Promise<void>;
 
 /**
  * Tails a container's raw output files and writes the CRI log.
  *
- * The container appends to the raw files itself, so no output is lost while the runtime is down. The pump owns the log and the offsets
- * file. Invariants:
+ * The container appends to the raw files itself, so no output is lost while the runtime is down.
+ * The pump owns the log and the offsets file. Invariants:
  * 1. Every raw byte below the offset is in the log, or was skipped because it was too old.
- * 2. The offsets are saved after the log is written. A crash in between repeats lines, but loses none.
+ * 2. The offsets are saved after the log is written. A crash in between repeats lines, but loses
+ *    none.
  * 3. Only disk space below the saved offsets is freed.
  */
 export class LogPump {
@@ -49,7 +64,13 @@ export class LogPump {
   private readonly released: [number, number] = [0, 0];
   private releasing = false;
 
-  constructor(rawDir: string, logPath: string, clock: Clock, release: Release, buffer = Buffer.allocUnsafe(CHUNK_BYTES)) {
+  constructor(
+    rawDir: string,
+    logPath: string,
+    clock: Clock,
+    release: Release,
+    buffer = Buffer.allocUnsafe(CHUNK_BYTES),
+  ) {
     this.release = release;
     this.rawDir = rawDir;
     this.logPath = logPath;
@@ -59,7 +80,8 @@ export class LogPump {
     try {
       this.offsets = JSON.parse(readFileSync(`${rawDir}/offsets`, "utf8"));
     } catch {
-      // Nothing has been copied yet. If the file is only unreadable, repeating lines is better than losing the log.
+      // Nothing has been copied yet. If the file is only unreadable, repeating lines is better than
+      // losing the log.
     }
   }
 
@@ -73,7 +95,8 @@ export class LogPump {
     for (const [index, stream] of STREAMS) {
       const fd = this.open(index, stream);
       const end = fd === undefined ? 0 : fstatSync(fd).size;
-      if (fd !== undefined && end - this.offsets[index] > MAX_BACKLOG_BYTES) this.skipTo(index, fd, end - MAX_BACKLOG_BYTES);
+      if (fd !== undefined && end - this.offsets[index] > MAX_BACKLOG_BYTES)
+        this.skipTo(index, fd, end - MAX_BACKLOG_BYTES);
       for (let chunks = 0; this.offsets[index] < end && (final || chunks < MAX_CHUNKS); chunks++) {
         if (!this.pumpOnce(index, stream, final)) break;
         moved = true;
@@ -98,7 +121,9 @@ export class LogPump {
     this.releasing = false;
   }
 
-  /** Skips old output: the next byte to copy is the start of the first whole line after `position`. */
+  /**
+   * Skips old output: the next byte to copy is the start of the first whole line after `position`.
+   */
   private skipTo(index: 0 | 1, fd: number, position: number): void {
     const size = readSync(fd, this.buffer, 0, this.buffer.length, position);
     this.offsets[index] = position + this.buffer.subarray(0, size).indexOf("\n") + 1;
@@ -110,14 +135,22 @@ export class LogPump {
     const offset = this.offsets[index];
     if (fstatSync(fd).size <= offset) return false;
     const size = readSync(fd, this.buffer, 0, this.buffer.length, offset);
-    const { text, consumed } = toCriLines(this.buffer.subarray(0, size), stream, this.clock.now(), final && size < this.buffer.length);
+    const { text, consumed } = toCriLines(
+      this.buffer.subarray(0, size),
+      stream,
+      this.clock.now(),
+      final && size < this.buffer.length,
+    );
     if (consumed === 0) return false;
     this.append(text);
     this.offsets[index] = offset + consumed;
     return true;
   }
 
-  /** Appends all or nothing. A partial write on a full disk is truncated away, and the text is retried later. */
+  /**
+   * Appends all or nothing. A partial write on a full disk is truncated away, and the text is
+   * retried later.
+   */
   private append(text: Buffer): void {
     const log = this.openLog();
     const beforeBytes = fstatSync(log).size;
@@ -143,7 +176,9 @@ export class LogPump {
     return this.log;
   }
 
-  /** Opens a new log file. The kubelet calls this after it has renamed the old one (log rotation). */
+  /**
+   * Opens a new log file. The kubelet calls this after it has renamed the old one (log rotation).
+   */
   reopen(): void {
     if (this.log !== undefined) closeSync(this.log);
     this.log = undefined;

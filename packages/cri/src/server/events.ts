@@ -14,8 +14,15 @@ const TYPES = {
 /** If more events than this are queued for a client, its call fails and it has to relist. */
 const MAX_QUEUED = 1000;
 
-/** Sends all events of containers to a client, in the order in which they happen, until the client disconnects. */
-export function streamEvents(runtime: Runtime, clock: Clock, replies: ResponseStream<ContainerEventResponse>): void {
+/**
+ * Sends all events of containers to a client, in the order in which they happen, until the client
+ * disconnects.
+ */
+export function streamEvents(
+  runtime: Runtime,
+  clock: Clock,
+  replies: ResponseStream<ContainerEventResponse>,
+): void {
   const sending = new Mutex();
   let closed = false;
   const fail = (error: Error) => {
@@ -31,7 +38,8 @@ export function streamEvents(runtime: Runtime, clock: Clock, replies: ResponseSt
   };
   const unsubscribe = runtime.watch({
     onEvent(event) {
-      if (sending.pending >= MAX_QUEUED) return fail(new Error("there are more events than can be sent"));
+      if (sending.pending >= MAX_QUEUED)
+        return fail(new Error("there are more events than can be sent"));
       const atMs = clock.now();
       void sending.runExclusive(() => send(event, atMs).catch(fail));
     },
@@ -44,11 +52,22 @@ export function streamEvents(runtime: Runtime, clock: Clock, replies: ResponseSt
 }
 
 /** Adds the whole pod's status to an event, as the kubelet expects. A removed pod has none. */
-async function describe(runtime: Runtime, { kind, id, sandboxId }: ContainerEvent, atMs: number): Promise<ContainerEventResponse> {
+async function describe(
+  runtime: Runtime,
+  { kind, id, sandboxId }: ContainerEvent,
+  atMs: number,
+): Promise<ContainerEventResponse> {
   const ignoreError = () => undefined;
   const sandbox = await runtime.sandboxStatus(sandboxId, false).catch(ignoreError);
-  const listed = await runtime.listContainers({ id: "", state: undefined, podSandboxId: sandboxId, labelSelector: {} });
-  const containers = await Promise.all(listed.map((container) => runtime.containerStatus(container.id, false).catch(ignoreError)));
+  const listed = await runtime.listContainers({
+    id: "",
+    state: undefined,
+    podSandboxId: sandboxId,
+    labelSelector: {},
+  });
+  const containers = await Promise.all(
+    listed.map((container) => runtime.containerStatus(container.id, false).catch(ignoreError)),
+  );
   return {
     containerId: id,
     containerEventType: TYPES[kind],

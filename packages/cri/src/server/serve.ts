@@ -24,18 +24,30 @@ export interface CriServerDeps {
 const CLOSE_TIMEOUT_MS = 2000;
 
 /**
- * Serves CRI v1 for the given handlers on a unix socket, and starts the streaming server. @throws CriError if `listen` is
- * malformed
+ * Serves CRI v1 for the given handlers on a unix socket, and starts the streaming server.
+ * @throws CriError if `listen` is malformed
  */
-export async function serveCri(deps: CriServerDeps, config: CriServerConfig, backends: Backend[]): Promise<{ stop(): Promise<void> }> {
+export async function serveCri(
+  deps: CriServerDeps,
+  config: CriServerConfig,
+  backends: Backend[],
+): Promise<{ stop(): Promise<void> }> {
   const path = config.listen.replace(/^unix:(\/\/)?/, "");
-  if (!path.startsWith("/")) throw criErrors.invalid(`--listen takes unix:///path, not ${JSON.stringify(config.listen)}`);
+  if (!path.startsWith("/"))
+    throw criErrors.invalid(`--listen takes unix:///path, not ${JSON.stringify(config.listen)}`);
   const runtime = multiplex(backends, config.defaultHandler);
   const streaming = await createStreamingServer(deps, config.streamingAddress);
   mkdirSync(dirname(path), { recursive: true });
   rmSync(path, { force: true }); // a process that was killed leaves its socket behind
-  const server = await startServer({ address: `unix://${path}`, services: criServices(runtime, streaming, deps) });
-  deps.log.info("serving", { listen: path, handlers: backends.map((b) => b.handler), default: config.defaultHandler });
+  const server = await startServer({
+    address: `unix://${path}`,
+    services: criServices(runtime, streaming, deps),
+  });
+  deps.log.info("serving", {
+    listen: path,
+    handlers: backends.map((b) => b.handler),
+    default: config.defaultHandler,
+  });
   return {
     async stop() {
       streaming.close();

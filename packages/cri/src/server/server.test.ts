@@ -25,7 +25,11 @@ import { mergeConditions, multiplex } from "./multiplex.ts";
 import { criServices } from "./service.ts";
 
 /** Creates a handler that responds with its own name and owns the IDs with that prefix. */
-function fake(handler: string, images: string[], isLookupExpensive = false): Backend & { queried: string[] } {
+function fake(
+  handler: string,
+  images: string[],
+  isLookupExpensive = false,
+): Backend & { queried: string[] } {
   const queried: string[] = [];
   const owns = async (id: string) => {
     queried.push(id);
@@ -38,7 +42,8 @@ function fake(handler: string, images: string[], isLookupExpensive = false): Bac
     ownsContainer: owns,
     runSandbox: async () => `${handler}-1`,
     stopContainer: async (id) => void queried.push(`stop ${id}`),
-    imageStatus: async (image) => (images.includes(image) ? ({ id: handler, pinned: image !== "pulled" } as never) : undefined),
+    imageStatus: async (image) =>
+      images.includes(image) ? ({ id: handler, pinned: image !== "pulled" } as never) : undefined,
     pullImage: async () => handler,
   };
   return Object.assign(part as Backend, { queried });
@@ -49,7 +54,10 @@ test("a sandbox is run by the handler that it names, and an unknown handler is r
   const config = PodSandboxConfig.create({});
   assert.equal(await runtime.runSandbox(config, ""), "docker-1");
   assert.equal(await runtime.runSandbox(config, "process"), "process-1");
-  await assert.rejects(runtime.runSandbox(config, "kata"), /no runtime handler "kata" is configured; known: docker, process/);
+  await assert.rejects(
+    runtime.runSandbox(config, "kata"),
+    /no runtime handler "kata" is configured; known: docker, process/,
+  );
   assert.throws(() => multiplex([fake("process", [])], "docker"), /no runtime handler "docker"/);
 });
 
@@ -64,8 +72,12 @@ test("a handler with costly lookups isn't queried for ownership of an ID", async
 });
 
 test("an image comes from the named handler, otherwise from the default one, unless only another handler can have it", async () => {
-  const runtime = multiplex([fake("docker", ["web", "both"]), fake("process", ["etcd", "both", "pulled"])], "docker");
-  const idOf = async (image: string, handler: string) => (await runtime.imageStatus(image, handler))?.id;
+  const runtime = multiplex(
+    [fake("docker", ["web", "both"]), fake("process", ["etcd", "both", "pulled"])],
+    "docker",
+  );
+  const idOf = async (image: string, handler: string) =>
+    (await runtime.imageStatus(image, handler))?.id;
   assert.equal(await idOf("both", ""), "docker");
   assert.equal(await idOf("pulled", ""), undefined, "the default handler must pull it itself");
   assert.equal(await idOf("both", "process"), "process");
@@ -88,7 +100,10 @@ test("a pull is aborted when the client cancels the call", async () => {
   };
   const runtime = multiplex([{ ...fake("process", []), pullImage }], "process");
   const clock = new FakeClock();
-  const server = await startServer({ address, services: criServices(runtime, {} as StreamingServer, { clock, log: silentLogger }) });
+  const server = await startServer({
+    address,
+    services: criServices(runtime, {} as StreamingServer, { clock, log: silentLogger }),
+  });
   const channel = new Channel(address, { clock });
   const client = new AbortController();
   const request = PullImageRequest.create({ image: ImageSpec.create({ image: "web:1" }) });
@@ -114,7 +129,12 @@ test("a condition is true only if it is true for every handler", () => {
 });
 
 test("containers are filtered by id prefix, state, sandbox and labels", () => {
-  const container = Container.create({ id: "abc", podSandboxId: "s1", state: ContainerState.CONTAINER_RUNNING, labels: { a: "1" } });
+  const container = Container.create({
+    id: "abc",
+    podSandboxId: "s1",
+    state: ContainerState.CONTAINER_RUNNING,
+    labels: { a: "1" },
+  });
   for (const [part, matches] of [
     [{}, true],
     [{ id: "ab" }, true],
@@ -125,16 +145,28 @@ test("containers are filtered by id prefix, state, sandbox and labels", () => {
     [{ labelSelector: { a: "1" } }, true],
     [{ labelSelector: { a: "1", b: "" } }, false],
   ] as const) {
-    assert.equal(matchesContainer(container, ContainerFilter.create(part)), matches, JSON.stringify(part));
+    assert.equal(
+      matchesContainer(container, ContainerFilter.create(part)),
+      matches,
+      JSON.stringify(part),
+    );
   }
   const sandbox = PodSandbox.create({ id: "s1", state: PodSandboxState.SANDBOX_NOTREADY });
   assert.equal(matchesSandbox(sandbox, undefined), true);
-  assert.equal(matchesSandbox(sandbox, PodSandboxFilter.create({ state: { state: PodSandboxState.SANDBOX_READY } })), false);
+  assert.equal(
+    matchesSandbox(
+      sandbox,
+      PodSandboxFilter.create({ state: { state: PodSandboxState.SANDBOX_READY } }),
+    ),
+    false,
+  );
 });
 
 test("an exit code becomes the Status that kubectl expects", () => {
   assert.deepEqual(exitStatus(0), { metadata: {}, status: "Success" });
-  assert.deepEqual((exitStatus(3) as any).details, { causes: [{ reason: "ExitCode", message: "3" }] });
+  assert.deepEqual((exitStatus(3) as any).details, {
+    causes: [{ reason: "ExitCode", message: "3" }],
+  });
 });
 
 test("timestamps are integer nanoseconds, and a missing one is zero", () => {

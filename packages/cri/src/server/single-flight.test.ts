@@ -13,7 +13,13 @@ test("a duplicate call shares the in-flight call's result, and runs again once t
       if (name === "bad") throw new Error(id);
       return id;
     });
-  const first = [create("a"), create("a"), create("b"), create("bad").catch(String), create("bad").catch(String)];
+  const first = [
+    create("a"),
+    create("a"),
+    create("b"),
+    create("bad").catch(String),
+    create("bad").catch(String),
+  ];
   slow.resolve();
   assert.deepEqual(await Promise.all(first), ["a1", "a1", "b2", "Error: bad3", "Error: bad3"]);
   assert.equal(await create("a"), "a4");

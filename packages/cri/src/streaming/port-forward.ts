@@ -6,7 +6,10 @@ import { forwardSpdyPorts } from "./spdy-port-forward.ts";
 /** The target of a port-forward. */
 export interface PortForwardTarget {
   pod: string;
-  /** The ports that were named in the CRI call. Connections by WebSocket use these, since they can't name any themselves. */
+  /**
+   * The ports that were named in the CRI call. Connections by WebSocket use these, since they can't
+   * name any themselves.
+   */
   ports: number[];
   dial(port: number): Promise<Duplex>;
 }
@@ -17,18 +20,28 @@ export const forwardingError = ({ pod }: PortForwardTarget, port: number, reason
 const V5 = "v5.channel.k8s.io";
 const accept = channelServer([V5, "v4.channel.k8s.io", "v4.base64.channel.k8s.io"]);
 
-/** Serves port-forward over SPDY or WebSocket. @throws UpgradeError if the client requests neither */
-export async function servePortForward(request: IncomingMessage, socket: Duplex, head: Buffer, target: PortForwardTarget): Promise<void> {
+/**
+ * Serves port-forward over SPDY or WebSocket.
+ * @throws UpgradeError if the client requests neither
+ */
+export async function servePortForward(
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+  target: PortForwardTarget,
+): Promise<void> {
   const upgrade = (request.headers.upgrade ?? "").toLowerCase();
   if (upgrade === "spdy/3.1") return forwardSpdyPorts(request, socket, head, target);
-  if (upgrade !== "websocket") throw new UpgradeError(400, `unable to upgrade: ${upgrade || "no protocol"} is not supported`);
+  if (upgrade !== "websocket")
+    throw new UpgradeError(400, `unable to upgrade: ${upgrade || "no protocol"} is not supported`);
   await forwardByChannels(await accept(request, socket, head), target);
 }
 
 /**
- * Forwards ports over a WebSocket. The n-th port (from 0) has the data channel 2n and the error channel 2n+1. The server's first
- * message on each channel is the port as a little-endian uint16. With protocol v5 either side can close one direction of a
- * channel by the message `[255, channel]`. Example for the ports 80 and 443:
+ * Forwards ports over a WebSocket. The n-th port (from 0) has the data channel 2n and the error
+ * channel 2n+1. The server's first message on each channel is the port as a little-endian uint16.
+ * With protocol v5 either side can close one direction of a channel by the message
+ * `[255, channel]`. Example for the ports 80 and 443:
  *
  *   channel 0: data of 80     channel 1: errors of 80
  *   channel 2: data of 443    channel 3: errors of 443
@@ -41,7 +54,8 @@ async function forwardByChannels(channels: Channels, target: PortForwardTarget):
     for (const connection of connections.values()) connection.destroy();
   });
   const open = async (port: number, index: number): Promise<void> => {
-    for (const channel of [2 * index, 2 * index + 1]) channels.send(channel, Buffer.of(port & 0xff, port >> 8));
+    for (const channel of [2 * index, 2 * index + 1])
+      channels.send(channel, Buffer.of(port & 0xff, port >> 8));
     const connection = await target.dial(port).catch((error: Error) => {
       channels.send(2 * index + 1, Buffer.from(forwardingError(target, port, error.message)));
     });
@@ -62,11 +76,16 @@ async function forwardByChannels(channels: Channels, target: PortForwardTarget):
     }
   });
   channels.resume();
-  await Promise.all([...connections].map(([channel, connection]) => pump(channels, channel, connection)));
+  await Promise.all(
+    [...connections].map(([channel, connection]) => pump(channels, channel, connection)),
+  );
   channels.close();
 }
 
-/** Copies the pod's output to a channel, no faster than the client reads. Resolves when the pod has sent everything. */
+/**
+ * Copies the pod's output to a channel, no faster than the client reads. Resolves when the pod has
+ * sent everything.
+ */
 function pump(channels: Channels, channel: number, connection: Duplex): Promise<void> {
   channels.onDrain(() => connection.resume());
   connection.on("data", (data: Buffer) => {

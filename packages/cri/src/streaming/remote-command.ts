@@ -3,13 +3,17 @@ import { type CommandClient, exitStatus } from "@flotilla/streaming";
 import type { Session } from "../backend.ts";
 
 /**
- * How long an attached client still gets output after closing its stdin, if the container's stdin stays open for other clients. It is then
- * detached. The delay lets `echo input | kubectl attach -i` show the response.
+ * How long an attached client still gets output after closing its stdin, if the container's stdin
+ * stays open for other clients. It is then detached. The delay lets
+ * `echo input | kubectl attach -i` show the response.
  */
 export const LAST_OUTPUT_MS = 5_000;
 
 /** Runs one exec or attach. The client gets the exit status last, after all output. */
-export async function serveSession(client: CommandClient, open: () => Promise<Session>): Promise<void> {
+export async function serveSession(
+  client: CommandClient,
+  open: () => Promise<Session>,
+): Promise<void> {
   let closed = false;
   let session: Session | undefined;
   client.onClose(() => {
@@ -24,7 +28,10 @@ export async function serveSession(client: CommandClient, open: () => Promise<Se
   }
   if (closed) return session.abandon();
   const { stdin, stdout, stderr, resize, done } = session;
-  const output = Promise.all([pump(stdout, client, (data) => client.stdout(data)), pump(stderr, client, (data) => client.stderr(data))]);
+  const output = Promise.all([
+    pump(stdout, client, (data) => client.stdout(data)),
+    pump(stderr, client, (data) => client.stderr(data)),
+  ]);
   if (stdin) {
     client.onStdin((data) => writeWithBackpressure(client, stdin, data));
     client.onStdinEnd(() => stdin.end());
@@ -36,8 +43,15 @@ export async function serveSession(client: CommandClient, open: () => Promise<Se
   client.finish(outcome);
 }
 
-/** Copies a stream to the client, no faster than the client reads. Resolves at the end of the stream. */
-function pump(source: Readable | undefined, client: CommandClient, send: (data: Buffer) => boolean): Promise<void> {
+/**
+ * Copies a stream to the client, no faster than the client reads. Resolves at the end of the
+ * stream.
+ */
+function pump(
+  source: Readable | undefined,
+  client: CommandClient,
+  send: (data: Buffer) => boolean,
+): Promise<void> {
   if (!source) return Promise.resolve();
   client.onDrain(() => source.resume());
   source.on("data", (data: Buffer) => {

@@ -29,12 +29,18 @@ const TOKEN_TTL_MS = 60_000;
 const MAX_TOKENS = 1000;
 const TOKEN_BYTES = 16;
 /**
- * Starts the server for exec, attach and port-forward, by SPDY or WebSocket. If `address` has no port, the system chooses one.
+ * Starts the server for exec, attach and port-forward, by SPDY or WebSocket. If `address` has no
+ * port, the system chooses one.
  */
-export async function createStreamingServer(deps: StreamingDeps, address: string): Promise<StreamingServer> {
+export async function createStreamingServer(
+  deps: StreamingDeps,
+  address: string,
+): Promise<StreamingServer> {
   const requestCache = new Map<string, { streamRequest: StreamRequest; expiresMs: number }>();
   const sockets = new Set<Duplex>();
-  const http = createServer((_request, response) => response.writeHead(400).end("an upgrade to SPDY or WebSocket is expected here\n"));
+  const http = createServer((_request, response) =>
+    response.writeHead(400).end("an upgrade to SPDY or WebSocket is expected here\n"),
+  );
   const take = (request: IncomingMessage): StreamRequest | undefined => {
     const token = request.url?.split("?")[0]?.split("/").at(-1) ?? "";
     const entry = requestCache.get(token);
@@ -43,7 +49,8 @@ export async function createStreamingServer(deps: StreamingDeps, address: string
   };
   const connections = new ConnectionLimiter(http);
   http.on("upgrade", (request, socket, head) => {
-    // Node removes its own listener at an upgrade. Without one, a client that resets the connection would terminate the process.
+    // Node removes its own listener at an upgrade. Without one, a client that resets the connection
+    // would terminate the process.
     socket.on("error", () => socket.destroy());
     const streamRequest = take(request);
     if (!streamRequest) {
@@ -60,12 +67,15 @@ export async function createStreamingServer(deps: StreamingDeps, address: string
     });
   });
   const [host, port] = splitAddress(address);
-  await new Promise<void>((resolve, reject) => http.once("error", reject).listen(port, host, resolve));
+  await new Promise<void>((resolve, reject) =>
+    http.once("error", reject).listen(port, host, resolve),
+  );
   const { port: bound } = http.address() as AddressInfo;
   return {
     register(streamRequest) {
       const now = deps.clock.monotonic();
-      for (const [token, entry] of requestCache) if (entry.expiresMs <= now || requestCache.size >= MAX_TOKENS) requestCache.delete(token);
+      for (const [token, entry] of requestCache)
+        if (entry.expiresMs <= now || requestCache.size >= MAX_TOKENS) requestCache.delete(token);
       const token = Buffer.from(deps.random.bytes(TOKEN_BYTES)).toString("hex");
       requestCache.set(token, { streamRequest, expiresMs: now + TOKEN_TTL_MS });
       return `http://${host}:${bound}/${streamRequest.kind}/${token}`;
@@ -77,9 +87,19 @@ export async function createStreamingServer(deps: StreamingDeps, address: string
   };
 }
 
-async function serve(clock: Clock, streamRequest: StreamRequest, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-  if (streamRequest.kind === "portforward") return servePortForward(request, socket, head, streamRequest.target);
-  await serveSession(await acceptCommand(clock, request, socket, head, streamRequest.streams), streamRequest.open);
+async function serve(
+  clock: Clock,
+  streamRequest: StreamRequest,
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+): Promise<void> {
+  if (streamRequest.kind === "portforward")
+    return servePortForward(request, socket, head, streamRequest.target);
+  await serveSession(
+    await acceptCommand(clock, request, socket, head, streamRequest.streams),
+    streamRequest.open,
+  );
 }
 
 function rejectUpgrade(socket: Duplex, { code, message }: UpgradeError): void {

@@ -1,17 +1,32 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { negotiateProtocol, SpdyConnection, type SpdyStream, switchToSpdy } from "@flotilla/streaming";
+import {
+  negotiateProtocol,
+  SpdyConnection,
+  type SpdyStream,
+  switchToSpdy,
+} from "@flotilla/streaming";
 import { forwardingError, type PortForwardTarget } from "./port-forward.ts";
 
 const PROTOCOL = "portforward.k8s.io";
 
-/** Forwards ports over SPDY. Each pair of an error stream and a data stream is one connection to the pod. @throws UpgradeError */
-export function forwardSpdyPorts(request: IncomingMessage, socket: Duplex, head: Buffer, target: PortForwardTarget): void {
+/**
+ * Forwards ports over SPDY. Each pair of an error stream and a data stream is one connection to the
+ * pod.
+ * @throws UpgradeError
+ */
+export function forwardSpdyPorts(
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+  target: PortForwardTarget,
+): void {
   switchToSpdy(socket, negotiateProtocol(request, [PROTOCOL], PROTOCOL));
   const errors = new Map<string, SpdyStream>();
   const connection: SpdyConnection = new SpdyConnection(socket, head, (stream) => {
     const isError = stream.headers.get("streamtype") === "error";
-    // The oldest clients send no request ID. They open an error stream right before its data stream, so the stream IDs are two apart.
+    // The oldest clients send no request ID. They open an error stream right before its data
+    // stream, so the stream IDs are two apart.
     const id = stream.headers.get("requestid") ?? `#${isError ? stream.id : stream.id - 2}`;
     if (isError) {
       stream.onData(() => {});
@@ -28,7 +43,12 @@ export function forwardSpdyPorts(request: IncomingMessage, socket: Duplex, head:
   });
 }
 
-async function forward(connection: SpdyConnection, target: PortForwardTarget, stream: SpdyStream, error: SpdyStream): Promise<void> {
+async function forward(
+  connection: SpdyConnection,
+  target: PortForwardTarget,
+  stream: SpdyStream,
+  error: SpdyStream,
+): Promise<void> {
   const finish = (text: string) => {
     if (text !== "") error.write(Buffer.from(text));
     for (const each of [stream, error]) {
@@ -37,14 +57,16 @@ async function forward(connection: SpdyConnection, target: PortForwardTarget, st
     }
   };
   const port = Number(stream.headers.get("port"));
-  if (!Number.isInteger(port) || port < 1 || port > 65_535) return finish(`invalid port ${stream.headers.get("port")}`);
+  if (!Number.isInteger(port) || port < 1 || port > 65_535)
+    return finish(`invalid port ${stream.headers.get("port")}`);
   let pod: Duplex;
   try {
     pod = await target.dial(port);
   } catch (reason) {
     return finish(forwardingError(target, port, (reason as Error).message));
   }
-  // kubectl closes all connections if an error is reported for one, so a broken connection is closed as if it had finished normally.
+  // kubectl closes all connections if an error is reported for one, so a broken connection is
+  // closed as if it had finished normally.
   pod.on("error", () => {});
   pod.on("data", (data: Buffer) => {
     if (stream.write(data)) return;

@@ -17,7 +17,9 @@ test("the next test removes the cgroups of one that was killed, and no others", 
     mkdirSync(join(root, group, "pod/container"), { recursive: true });
   removeLeakedCgroups(root);
   assert.deepEqual(
-    [leaked, `memory/${CGROUP_PREFIX}copy-${exitedPid}`, mine, other].map((group) => existsSync(join(root, group))),
+    [leaked, `memory/${CGROUP_PREFIX}copy-${exitedPid}`, mine, other].map((group) =>
+      existsSync(join(root, group)),
+    ),
     [false, false, true, true],
   );
 });

@@ -12,7 +12,10 @@ import { addImage } from "../images.ts";
 import * as cri from "../messages.ts";
 import { CGROUP_PREFIX, removeLeakedCgroups } from "./leaked-cgroups.ts";
 
-/** A test fixture: the real runtime binary, optionally in its own network namespace, and a client for it. */
+/**
+ * A test fixture: the real runtime binary, optionally in its own network namespace, and a client
+ * for it.
+ */
 export interface TestRuntime {
   dir: string;
   call(method: string, request: object): Promise<any>;
@@ -64,24 +67,47 @@ export async function busyboxRoot(dir: string): Promise<string> {
 }
 
 /** @param options.subnet must be unique to the calling test, because tests run concurrently */
-export async function startRuntime(main: string, options: { isolated: boolean; subnet: string; args?: string[] }): Promise<TestRuntime> {
+export async function startRuntime(
+  main: string,
+  options: { isolated: boolean; subnet: string; args?: string[] },
+): Promise<TestRuntime> {
   removeLeakedCgroups();
   const dir = mkdtempSync(join(tmpdir(), "flotilla-cri-"));
   const socket = join(dir, "cri.sock");
   mkdirSync(join(dir, "cni"));
-  const ipam = { type: "host-local", ranges: [[{ subnet: options.subnet }]], dataDir: join(dir, "ipam"), routes: [{ dst: "0.0.0.0/0" }] };
+  const ipam = {
+    type: "host-local",
+    ranges: [[{ subnet: options.subnet }]],
+    dataDir: join(dir, "ipam"),
+    routes: [{ dst: "0.0.0.0/0" }],
+  };
   const bridge = { type: "bridge", bridge: "crit0", isGateway: true, hairpinMode: true, ipam };
   const portmap = { type: "portmap", capabilities: { portMappings: true } };
   writeFileSync(
     join(dir, "cni/10-test.conflist"),
-    JSON.stringify({ cniVersion: "1.0.0", name: "test", plugins: [bridge, portmap, { type: "loopback" }] }),
+    JSON.stringify({
+      cniVersion: "1.0.0",
+      name: "test",
+      plugins: [bridge, portmap, { type: "loopback" }],
+    }),
   );
   const rootfs = await busyboxRoot(join(dir, "busybox"));
   await addImage(join(dir, "images"), { name: "busybox", rootfs, cmd: ["sh"] });
   await addImage(join(dir, "images"), { name: "host:v1", rootfs: "/" });
   const argv = [
-    ...(options.isolated ? ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"] : []),
-    ...[process.execPath, main, "--listen", `unix://${socket}`, "--root-dir", join(dir, "root"), "--image-dir", join(dir, "images")],
+    ...(options.isolated
+      ? ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
+      : []),
+    ...[
+      process.execPath,
+      main,
+      "--listen",
+      `unix://${socket}`,
+      "--root-dir",
+      join(dir, "root"),
+      "--image-dir",
+      join(dir, "images"),
+    ],
     ...[
       "--image-store",
       join(dir, "store"),
@@ -90,7 +116,13 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
       "--registries-config",
       join(dir, "registries.yaml"),
     ],
-    ...["--cni-conf-dir", join(dir, "cni"), "--cgroup-parent", `${CGROUP_PREFIX}${process.pid}`, ...(options.args ?? [])],
+    ...[
+      "--cni-conf-dir",
+      join(dir, "cni"),
+      "--cgroup-parent",
+      `${CGROUP_PREFIX}${process.pid}`,
+      ...(options.args ?? []),
+    ],
   ];
   let child: ChildProcess;
   const channelOptions = { "grpc.max_reconnect_backoff_ms": 100 };
@@ -100,7 +132,9 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
     child = spawn(argv[0]!, argv.slice(1), { stdio: ["ignore", "ignore", "inherit"] });
     for (const client of [runtime, images]) {
       await new Promise<void>((resolve, reject) =>
-        client.waitForReady(systemClock.now() + 180_000, (error) => (error ? reject(error) : resolve())),
+        client.waitForReady(systemClock.now() + 180_000, (error) =>
+          error ? reject(error) : resolve(),
+        ),
       );
     }
   };
@@ -111,9 +145,13 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
       child.kill(signal);
     });
   const caller = (client: object) => (method: string, overrides: object) => {
-    const request = (cri as any)[`${method[0]!.toUpperCase()}${method.slice(1)}Request`].create(overrides);
+    const request = (cri as any)[`${method[0]!.toUpperCase()}${method.slice(1)}Request`].create(
+      overrides,
+    );
     return new Promise<any>((resolve, reject) =>
-      (client as any)[method](request, (e: Error | null, r: unknown) => (e ? reject(e) : resolve(r))),
+      (client as any)[method](request, (e: Error | null, r: unknown) =>
+        e ? reject(e) : resolve(r),
+      ),
     );
   };
   await start();
@@ -134,7 +172,8 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
       await start();
     },
     async stop() {
-      for (const { id } of (await call("listPodSandbox", {})).items) await call("removePodSandbox", { podSandboxId: id });
+      for (const { id } of (await call("listPodSandbox", {})).items)
+        await call("removePodSandbox", { podSandboxId: id });
       await kill("SIGTERM");
       runtime.close();
       images.close();
@@ -167,7 +206,11 @@ export interface TestPod {
   run(overrides: DeepPartial<cri.ContainerConfig>): Promise<string>;
 }
 
-export async function runPod(runtime: TestRuntime, config: cri.PodSandboxConfig, runtimeHandler = ""): Promise<TestPod> {
+export async function runPod(
+  runtime: TestRuntime,
+  config: cri.PodSandboxConfig,
+  runtimeHandler = "",
+): Promise<TestPod> {
   const { podSandboxId: id } = await runtime.call("runPodSandbox", { config, runtimeHandler });
   let containers = 0;
   return {
@@ -175,19 +218,33 @@ export async function runPod(runtime: TestRuntime, config: cri.PodSandboxConfig,
     config,
     async run(overrides) {
       const name = `c${++containers}`;
-      const container = cri.ContainerConfig.create({ metadata: { name, attempt: 0 }, logPath: `${name}/0.log`, ...overrides });
-      const { containerId } = await runtime.call("createContainer", { podSandboxId: id, config: container, sandboxConfig: config });
+      const container = cri.ContainerConfig.create({
+        metadata: { name, attempt: 0 },
+        logPath: `${name}/0.log`,
+        ...overrides,
+      });
+      const { containerId } = await runtime.call("createContainer", {
+        podSandboxId: id,
+        config: container,
+        sandboxConfig: config,
+      });
       await runtime.call("startContainer", { containerId });
       return containerId;
     },
   };
 }
 
-export async function getContainerStatus(runtime: TestRuntime, containerId: string): Promise<cri.ContainerStatus> {
+export async function getContainerStatus(
+  runtime: TestRuntime,
+  containerId: string,
+): Promise<cri.ContainerStatus> {
   return (await runtime.call("containerStatus", { containerId, verbose: true })).status;
 }
 
-export async function waitForExit(runtime: TestRuntime, containerId: string): Promise<cri.ContainerStatus> {
+export async function waitForExit(
+  runtime: TestRuntime,
+  containerId: string,
+): Promise<cri.ContainerStatus> {
   return eventually("the container exits", async () => {
     const status = await getContainerStatus(runtime, containerId);
     return status.state === cri.ContainerState.CONTAINER_EXITED && status;
@@ -200,7 +257,10 @@ export async function openStream(url: string, protocol = "v5.channel.k8s.io") {
   const channels = new Map<number, Buffer>();
   ws.on("message", (message: Buffer) => {
     const channel = message[0]!;
-    channels.set(channel, Buffer.concat([channels.get(channel) ?? Buffer.alloc(0), message.subarray(1)]));
+    channels.set(
+      channel,
+      Buffer.concat([channels.get(channel) ?? Buffer.alloc(0), message.subarray(1)]),
+    );
   });
   const closed = new Promise<void>((resolve) => ws.on("close", () => resolve()));
   await new Promise<void>((resolve, reject) => ws.once("open", resolve).once("error", reject));
@@ -209,7 +269,8 @@ export async function openStream(url: string, protocol = "v5.channel.k8s.io") {
     closed,
     text: (channel: number) => (channels.get(channel) ?? Buffer.alloc(0)).toString(),
     bytes: (channel: number) => channels.get(channel) ?? Buffer.alloc(0),
-    send: (channel: number, data: string | Uint8Array) => ws.send(Buffer.concat([Buffer.of(channel), Buffer.from(data as string)])),
+    send: (channel: number, data: string | Uint8Array) =>
+      ws.send(Buffer.concat([Buffer.of(channel), Buffer.from(data as string)])),
     status: () => JSON.parse((channels.get(3) ?? Buffer.from("{}")).toString()),
   };
 }

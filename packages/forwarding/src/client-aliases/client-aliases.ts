@@ -1,4 +1,12 @@
-import { type Clock, getIpFamily, type IpRange, type Logger, mustParseCidr, parseIp, rangeIncludes } from "@flotilla/base";
+import {
+  type Clock,
+  getIpFamily,
+  type IpRange,
+  type Logger,
+  mustParseCidr,
+  parseIp,
+  rangeIncludes,
+} from "@flotilla/base";
 import type { SourceAddresses } from "../types.ts";
 import { ALIASES, getAlias, getAliasRange } from "./aliases.ts";
 import { buildTableScript, type Exceptions } from "./table.ts";
@@ -21,14 +29,17 @@ interface Config {
 
 type Done = (address: string | undefined) => void;
 
-/** Maximum number of clients. At the limit the table is cleared, and clients are added again when they connect. */
+/**
+ * Maximum number of clients. At the limit the table is cleared, and clients are added again when
+ * they connect.
+ */
 const MAX_CLIENTS = 4_096;
 /** The rules are resynced after this time, in case they were flushed or the last write failed. */
 const REFRESH_MS = 60_000;
 
 /**
- * Preserves the client's source IP. A process can't connect from a nonlocal address, so each client gets a local alias, which the kernel
- * SNATs to the client IP:
+ * Preserves the client's source IP. A process can't connect from a nonlocal address, so each client
+ * gets a local alias, which the kernel SNATs to the client IP:
  *
  *   client 10.244.1.5 ──▶ this process, which connects from 250.244.1.5 ──▶ kernel ──▶ endpoint, which sees 10.244.1.5
  *  The endpoint's responses must be routed through this node, where the kernel reverses the translation. Invariant: a client is in
@@ -38,7 +49,10 @@ export class ClientAliases implements SourceAddresses {
   private readonly deps: ClientAliasesDeps;
   private readonly config: Config;
   private readonly ranges: readonly IpRange[];
-  /** Aliases by client IP. Undefined for clients without one, whose connections use the node's address. */
+  /**
+   * Aliases by client IP. Undefined for clients without one, whose connections use the node's
+   * address.
+   */
   private readonly aliases = new Map<string, string | undefined>();
   private waiting: { client: string; done: Done }[] = [];
   private state: "new" | "works" | "fails" = "new";
@@ -76,9 +90,11 @@ export class ClientAliases implements SourceAddresses {
       const waiting = this.waiting.splice(0);
       if (this.aliases.size >= MAX_CLIENTS) this.aliases.clear();
       const next = new Map(this.aliases);
-      for (const { client } of waiting) if (!next.has(client)) next.set(client, this.choose(client, next));
+      for (const { client } of waiting)
+        if (!next.has(client)) next.set(client, this.choose(client, next));
       await this.apply(next);
-      if (this.state === "works") for (const [client, alias] of next) this.aliases.set(client, alias);
+      if (this.state === "works")
+        for (const [client, alias] of next) this.aliases.set(client, alias);
       else {
         waiting.push(...this.waiting.splice(0));
         this.dirty = false; // a retry would fail, too
@@ -91,27 +107,46 @@ export class ClientAliases implements SourceAddresses {
   private async apply(aliases: ReadonlyMap<string, string | undefined>): Promise<void> {
     const { clock, log, nft, makeLocal } = this.deps;
     this.writtenMs = clock.monotonic();
-    const clients = [...aliases].flatMap(([client, alias]) => (alias && !this.inRanges(client) ? [[alias, client] as const] : []));
-    const families = new Set([...(this.config.ranges ?? []), ...clients.map(([alias]) => alias)].map(getIpFamily));
+    const clients = [...aliases].flatMap(([client, alias]) =>
+      alias && !this.inRanges(client) ? [[alias, client] as const] : [],
+    );
+    const families = new Set(
+      [...(this.config.ranges ?? []), ...clients.map(([alias]) => alias)].map(getIpFamily),
+    );
     try {
       for (const family of families) await makeLocal(ALIASES[family]);
-      const translation = { ranges: this.ranges, clients, exceptions: this.config.exceptions?.() ?? { IPv4: [], IPv6: [] } };
-      if (families.size > 0) await nft([...families].map((family) => buildTableScript(family, translation)).join(""));
+      const translation = {
+        ranges: this.ranges,
+        clients,
+        exceptions: this.config.exceptions?.() ?? { IPv4: [], IPv6: [] },
+      };
+      if (families.size > 0)
+        await nft([...families].map((family) => buildTableScript(family, translation)).join(""));
       this.state = "works";
     } catch (error) {
       if (this.state !== "fails")
-        log.warn("cannot preserve client IPs, endpoints will see the node's address", { error: (error as Error).message });
+        log.warn("cannot preserve client IPs, endpoints will see the node's address", {
+          error: (error as Error).message,
+        });
       this.state = "fails";
     }
   }
 
-  /** Picks the alias of a client outside the configured CIDRs. Returns undefined in the rare case of a collision. */
-  private choose(client: string, others: ReadonlyMap<string, string | undefined>): string | undefined {
+  /**
+   * Picks the alias of a client outside the configured CIDRs. Returns undefined in the rare case of
+   * a collision.
+   */
+  private choose(
+    client: string,
+    others: ReadonlyMap<string, string | undefined>,
+  ): string | undefined {
     const alias = getAlias(client);
     if (this.inRanges(client) || !alias) return alias;
     const address = parseIp(alias);
     if (!address) return undefined;
-    const taken = this.ranges.some((range) => rangeIncludes(getAliasRange(range), address)) || [...others.values()].includes(alias);
+    const taken =
+      this.ranges.some((range) => rangeIncludes(getAliasRange(range), address)) ||
+      [...others.values()].includes(alias);
     return taken ? undefined : alias;
   }
 

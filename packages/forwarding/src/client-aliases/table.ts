@@ -14,18 +14,29 @@ export interface Translation {
 }
 
 const TABLE = "flotilla-clients";
-const NAMES = { IPv4: { ip: "ip", type: "ipv4_addr", bits: 32 }, IPv6: { ip: "ip6", type: "ipv6_addr", bits: 128 } };
+const NAMES = {
+  IPv4: { ip: "ip", type: "ipv4_addr", bits: 32 },
+  IPv6: { ip: "ip6", type: "ipv6_addr", bits: 128 },
+};
 
 /** Returns the nft script that replaces the table of an IP family. */
-export function buildTableScript(family: IpFamily, { ranges, clients, exceptions }: Translation): string {
+export function buildTableScript(
+  family: IpFamily,
+  { ranges, clients, exceptions }: Translation,
+): string {
   const { ip, type, bits } = NAMES[family];
-  const elements = clients.filter(([alias]) => getIpFamily(alias) === family).map(([alias, client]) => `${alias} : ${client}`);
+  const elements = clients
+    .filter(([alias]) => getIpFamily(alias) === family)
+    .map(([alias, client]) => `${alias} : ${client}`);
   const rules = [
     `${ip} saddr != ${ALIASES[family]} accept`,
     ...exceptions[family].map((condition) => `${condition} masquerade`),
     ...ranges
       .filter((range) => range.bits === bits)
-      .map((range) => `${ip} saddr ${formatCidr(getAliasRange(range))} snat ${ip} prefix to ${formatCidr(range)}`),
+      .map(
+        (range) =>
+          `${ip} saddr ${formatCidr(getAliasRange(range))} snat ${ip} prefix to ${formatCidr(range)}`,
+      ),
     `snat to ${ip} saddr map @clients`,
     "masquerade",
   ];

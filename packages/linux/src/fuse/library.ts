@@ -1,4 +1,5 @@
-// The functions and structs of libfuse 3's low-level API (fuse_lowlevel.h), for x86-64 and arm64. The first call loads the library.
+// The functions and structs of libfuse 3's low-level API (fuse_lowlevel.h), for x86-64 and arm64.
+// The first call loads the library.
 import type { LibraryHandle } from "koffi";
 import { ffi } from "../syscalls.ts";
 
@@ -25,7 +26,10 @@ export function loadLibfuse(): LibraryHandle {
 /** The address of C memory. */
 export type Pointer = bigint;
 
-function declare<Result = number>(prototype: string, from = loadLibfuse): (...args: unknown[]) => Result {
+function declare<Result = number>(
+  prototype: string,
+  from = loadLibfuse,
+): (...args: unknown[]) => Result {
   let call: ((...args: unknown[]) => Result) | undefined;
   return (...args) => {
     call ??= from().func(prototype);
@@ -34,12 +38,16 @@ function declare<Result = number>(prototype: string, from = loadLibfuse): (...ar
 }
 
 export const fuse = {
-  sessionNew: declare<Pointer | null>("void *fuse_session_new(void *args, void *operations, size_t size, void *userdata)"),
+  sessionNew: declare<Pointer | null>(
+    "void *fuse_session_new(void *args, void *operations, size_t size, void *userdata)",
+  ),
   sessionMount: declare("int fuse_session_mount(void *session, const char *mountpoint)"),
   sessionReceive: declare("int fuse_session_receive_buf(void *session, void *buffer)"),
   sessionProcess: declare<void>("void fuse_session_process_buf(void *session, void *buffer)"),
   context: declare<Pointer>("void *fuse_req_ctx(void *request)"),
-  addDirectoryEntry: declare("size_t fuse_add_direntry(void *request, void *buffer, size_t size, void *name, void *stat, int64_t next)"),
+  addDirectoryEntry: declare(
+    "size_t fuse_add_direntry(void *request, void *buffer, size_t size, void *name, void *stat, int64_t next)",
+  ),
   replyNone: declare<void>("void fuse_reply_none(void *request)"),
   replyError: declare("int fuse_reply_err(void *request, int errno)"),
   replyEntry: declare("int fuse_reply_entry(void *request, void *entry)"),
@@ -64,11 +72,23 @@ export function copyFrom(source: Pointer | null, size: number): Buffer {
   return copy;
 }
 
-export const copyTo = (target: Pointer, source: Buffer): void => void memcpy(target, source, source.length);
+export const copyTo = (target: Pointer, source: Buffer): void =>
+  void memcpy(target, source, source.length);
 
 /** The fields of `fs.BigIntStats` that FUSE has. */
 export type Attributes = Record<
-  "ino" | "mode" | "nlink" | "uid" | "gid" | "rdev" | "size" | "blksize" | "blocks" | "atimeNs" | "mtimeNs" | "ctimeNs",
+  | "ino"
+  | "mode"
+  | "nlink"
+  | "uid"
+  | "gid"
+  | "rdev"
+  | "size"
+  | "blksize"
+  | "blocks"
+  | "atimeNs"
+  | "mtimeNs"
+  | "ctimeNs",
   bigint
 >;
 
@@ -90,12 +110,14 @@ const NS_PER_SECOND = 1_000_000_000n;
 
 export function encodeStat(attributes: Partial<Attributes>): Buffer {
   const stat = Buffer.allocUnsafe(STAT.sizeBytes).fill(0);
-  for (const field of ["mode", "nlink", "uid", "gid", "blksize"] as const) stat.writeUInt32LE(Number(attributes[field] ?? 0n), STAT[field]);
+  for (const field of ["mode", "nlink", "uid", "gid", "blksize"] as const)
+    stat.writeUInt32LE(Number(attributes[field] ?? 0n), STAT[field]);
   for (const field of ["ino", "rdev", "size", "blocks"] as const)
     stat.writeBigUInt64LE(BigInt.asUintN(64, attributes[field] ?? 0n), STAT[field]);
   for (const field of ["atimeNs", "mtimeNs", "ctimeNs"] as const) {
     const timeNs = attributes[field] ?? 0n;
-    const fractionNs = ((timeNs % NS_PER_SECOND) + NS_PER_SECOND) % NS_PER_SECOND; // never negative, even before 1970
+    // never negative, even before 1970
+    const fractionNs = ((timeNs % NS_PER_SECOND) + NS_PER_SECOND) % NS_PER_SECOND;
     stat.writeBigInt64LE((timeNs - fractionNs) / NS_PER_SECOND, STAT[field]);
     stat.writeBigInt64LE(fractionNs, STAT[field] + 8);
   }

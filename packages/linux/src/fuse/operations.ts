@@ -1,6 +1,15 @@
-// The operations of a FUSE file system: how each one's arguments are decoded, and how its result is sent. fuse_lowlevel.h documents them.
+// The operations of a FUSE file system: how each one's arguments are decoded, and how its result is
+// sent. fuse_lowlevel.h documents them.
 import { type ByteString, toCString } from "../beneath.ts";
-import { type Attributes, copyFrom, encodeStat, fuse, type Pointer, STAT, strlen } from "./library.ts";
+import {
+  type Attributes,
+  copyFrom,
+  encodeStat,
+  fuse,
+  type Pointer,
+  STAT,
+  strlen,
+} from "./library.ts";
 
 export type { Attributes };
 
@@ -9,7 +18,9 @@ export const ROOT_INODE = 1;
 
 export interface CachedAttributes {
   attributes: Attributes;
-  /** For how long the kernel may use the attributes, and the name of an entry, without asking again. */
+  /**
+   * For how long the kernel may use the attributes, and the name of an entry, without asking again.
+   */
   cacheMs: number;
 }
 
@@ -46,7 +57,9 @@ export interface AttributeChanges {
   times: BigInt64Array | undefined;
 }
 
-/** One field of a request. It is decoded from as many arguments of the callback as it has C types. */
+/**
+ * One field of a request. It is decoded from as many arguments of the callback as it has C types.
+ */
 interface Field<Value> {
   types: string[];
   decode(args: unknown[], request: Pointer): Value;
@@ -54,9 +67,18 @@ interface Field<Value> {
 
 const int32: Field<number> = { types: ["uint32_t"], decode: ([value]) => Number(value) };
 const int64: Field<number> = { types: ["uint64_t"], decode: ([value]) => Number(value) };
-const cookie: Field<bigint> = { types: ["int64_t"], decode: ([value]) => BigInt(value as number | bigint) };
-const name: Field<ByteString> = { types: ["void *"], decode: ([text]) => copyFrom(text as Pointer, strlen(text)).toString("latin1") };
-const bytes: Field<Buffer> = { types: ["void *", "size_t"], decode: ([data, size]) => copyFrom(data as Pointer | null, Number(size)) };
+const cookie: Field<bigint> = {
+  types: ["int64_t"],
+  decode: ([value]) => BigInt(value as number | bigint),
+};
+const name: Field<ByteString> = {
+  types: ["void *"],
+  decode: ([text]) => copyFrom(text as Pointer, strlen(text)).toString("latin1"),
+};
+const bytes: Field<Buffer> = {
+  types: ["void *", "size_t"],
+  decode: ([data, size]) => copyFrom(data as Pointer | null, Number(size)),
+};
 
 /** From struct fuse_file_info. */
 const FILE_INFO = { sizeBytes: 64, flags: 0, fh: 16 };
@@ -69,7 +91,10 @@ const openFlags = fileInfoField(FILE_INFO.flags);
 const handle = fileInfoField(FILE_INFO.fh);
 const openFile: Field<{ handle: number; flags: number }> = {
   types: ["void *"],
-  decode: (args, request) => ({ handle: handle.decode(args, request), flags: openFlags.decode(args, request) }),
+  decode: (args, request) => ({
+    handle: handle.decode(args, request),
+    flags: openFlags.decode(args, request),
+  }),
 };
 const optionalHandle: Field<number | undefined> = {
   types: ["void *"],
@@ -84,7 +109,16 @@ const caller: Field<Caller> = {
   },
 };
 
-const SET = { MODE: 1, UID: 2, GID: 4, SIZE: 8, ATIME: 16, MTIME: 32, ATIME_NOW: 128, MTIME_NOW: 256 };
+const SET = {
+  MODE: 1,
+  UID: 2,
+  GID: 4,
+  SIZE: 8,
+  ATIME: 16,
+  MTIME: 32,
+  ATIME_NOW: 128,
+  MTIME_NOW: 256,
+};
 const UTIME_NOW = 2n ** 30n - 1n;
 const UTIME_OMIT = 2n ** 30n - 2n;
 
@@ -95,9 +129,14 @@ const changes: Field<AttributeChanges> = {
     const has = (bits: number) => (Number(mask) & bits) !== 0;
     const time = (offset: number, set: number, now: number) => {
       if (has(now)) return [0n, UTIME_NOW];
-      return has(set) ? [stat.readBigInt64LE(offset), stat.readBigInt64LE(offset + 8)] : [0n, UTIME_OMIT];
+      return has(set)
+        ? [stat.readBigInt64LE(offset), stat.readBigInt64LE(offset + 8)]
+        : [0n, UTIME_OMIT];
     };
-    const times = [...time(STAT.atimeNs, SET.ATIME, SET.ATIME_NOW), ...time(STAT.mtimeNs, SET.MTIME, SET.MTIME_NOW)];
+    const times = [
+      ...time(STAT.atimeNs, SET.ATIME, SET.ATIME_NOW),
+      ...time(STAT.mtimeNs, SET.MTIME, SET.MTIME_NOW),
+    ];
     return {
       mode: has(SET.MODE) ? stat.readUInt32LE(STAT.mode) : undefined,
       uid: has(SET.UID) ? stat.readUInt32LE(STAT.uid) : undefined,
@@ -139,19 +178,46 @@ const reply = {
   data: (request: Pointer, data: Buffer) => fuse.replyBuffer(request, data, data.length),
   /** A request with the size 0 only asks for the size of the value. */
   xattr: (request: Pointer, value: Buffer | number) =>
-    typeof value === "number" ? fuse.replyXattrSize(request, value) : fuse.replyBuffer(request, value, value.length),
+    typeof value === "number"
+      ? fuse.replyXattrSize(request, value)
+      : fuse.replyBuffer(request, value, value.length),
 
   usage(request: Pointer, { bsize, blocks, bfree, bavail, files, ffree }: Usage) {
-    const statvfs = [bsize, bsize, blocks, bfree, bavail, files, ffree, ffree, 0, 0, MAX_NAME, 0, 0, 0];
+    const statvfs = [
+      bsize,
+      bsize,
+      blocks,
+      bfree,
+      bavail,
+      files,
+      ffree,
+      ffree,
+      0,
+      0,
+      MAX_NAME,
+      0,
+      0,
+      0,
+    ];
     fuse.replyStatfs(request, BigUint64Array.from(statvfs, BigInt));
   },
 
   /** Sends as many entries as fit. The kernel asks for the others again. */
-  directory(request: Pointer, { entries, size }: { entries: readonly DirectoryEntry[]; size: number }) {
+  directory(
+    request: Pointer,
+    { entries, size }: { entries: readonly DirectoryEntry[]; size: number },
+  ) {
     const buffer = Buffer.allocUnsafe(size);
     let used = 0;
     for (const { name, ino, mode, next } of entries) {
-      const needed = fuse.addDirectoryEntry(request, buffer.subarray(used), size - used, toCString(name), encodeStat({ ino, mode }), next);
+      const needed = fuse.addDirectoryEntry(
+        request,
+        buffer.subarray(used),
+        size - used,
+        toCString(name),
+        encodeStat({ ino, mode }),
+        next,
+      );
       if (needed > size - used) break;
       used += needed;
     }
@@ -177,7 +243,8 @@ function operation<Request, Result>(
   const all = Object.entries<Field<unknown>>(fields);
   const decode = (request: Pointer, args: unknown[]) => {
     const decoded: Record<string, unknown> = {};
-    for (const [key, field] of all) decoded[key] = field.decode(args.splice(0, field.types.length), request);
+    for (const [key, field] of all)
+      decoded[key] = field.decode(args.splice(0, field.types.length), request);
     return decoded as Request;
   };
   return { slot, types: all.flatMap(([, { types }]) => types), decode, reply };
@@ -215,12 +282,21 @@ export const OPERATIONS = {
   listxattr: operation(27, { inode, size: int64 }, reply.xattr),
   removexattr: operation(28, { inode, key: name }, reply.done),
   create: operation(30, { inode, name, mode: int32, flags: openFlags, caller }, reply.created),
-  fallocate: operation(40, { inode, mode: int32, offset: int64, length: int64, handle }, reply.done),
+  fallocate: operation(
+    40,
+    { inode, mode: int32, offset: int64, length: int64, handle },
+    reply.done,
+  ),
 };
 
 export type Method = keyof typeof OPERATIONS;
 export type RequestOf<Name extends Method> = ReturnType<(typeof OPERATIONS)[Name]["decode"]>;
 export type ResultOf<Name extends Method> = Parameters<(typeof OPERATIONS)[Name]["reply"]>[1];
 
-/** A method fails by throwing an error with an `errno`, as those of node:fs do. Other requests are served while a promise is pending. */
-export type FileSystem = { [Name in Method]: (request: RequestOf<Name>) => ResultOf<Name> | Promise<ResultOf<Name>> };
+/**
+ * A method fails by throwing an error with an `errno`, as those of node:fs do. Other requests are
+ * served while a promise is pending.
+ */
+export type FileSystem = {
+  [Name in Method]: (request: RequestOf<Name>) => ResultOf<Name> | Promise<ResultOf<Name>>;
+};

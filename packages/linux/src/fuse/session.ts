@@ -1,4 +1,5 @@
-// Mounts and serves a FUSE file system with libfuse 3. The process that serves it must never access it, because that deadlocks.
+// Mounts and serves a FUSE file system with libfuse 3. The process that serves it must never access
+// it, because that deadlocks.
 import { closeSync, constants, openSync, readFileSync } from "node:fs";
 import { constants as os } from "node:os";
 import { promisify } from "node:util";
@@ -12,20 +13,34 @@ const DEVICE = "/dev/fuse";
 const POLLIN = 1;
 /** A process can't exit while one of its threads waits. */
 const IDLE_POLL_MS = 1000;
-/** For how long the main thread itself waits for further requests. That saves a thread switch each, but holds up timers and sockets. */
+/**
+ * For how long the main thread itself waits for further requests. That saves a thread switch each,
+ * but holds up timers and sockets.
+ */
 const TURN_MS = 50;
 
-/** Callers can provoke unexpected errors, for example with an offset above 2^53, and must not be able to fill the log. */
+/**
+ * Callers can provoke unexpected errors, for example with an offset above 2^53, and must not be
+ * able to fill the log.
+ */
 const MAX_LOGGED_ERRORS = 100;
 
 /** The offset of `want` in struct fuse_conn_info. */
 const WANTED_CAPABILITIES = 24;
-/** Without FUSE_CAP_ATOMIC_O_TRUNC and FUSE_CAP_HANDLE_KILLPRIV, the kernel truncates files and clears setuid bits with `setattr`. */
+/**
+ * Without FUSE_CAP_ATOMIC_O_TRUNC and FUSE_CAP_HANDLE_KILLPRIV, the kernel truncates files and
+ * clears setuid bits with `setattr`.
+ */
 const UNWANTED_CAPABILITIES = (1 << 3) | (1 << 20);
 
-/** Returns why this process can't mount a FUSE file system for all users, and what to do about it. Undefined if it can. */
+/**
+ * Returns why this process can't mount a FUSE file system for all users, and what to do about it.
+ * Undefined if it can.
+ */
 export function fuseProblem(): string | undefined {
-  const isRoot = process.getuid?.() === 0 && /^\s*0\s+0\s+4294967295\s*$/.test(readFileSync("/proc/self/uid_map", "utf8"));
+  const isRoot =
+    process.getuid?.() === 0 &&
+    /^\s*0\s+0\s+4294967295\s*$/.test(readFileSync("/proc/self/uid_map", "utf8"));
   if (!isRoot) return "FUSE needs root; create the cluster as root, or with Docker Compose";
   if (!kernelAtLeast(5, 6)) return "the kernel is too old; use Linux 5.6 or later";
   try {
@@ -33,7 +48,8 @@ export function fuseProblem(): string | undefined {
     loadLibfuse();
     return undefined;
   } catch (error) {
-    if (hasErrorCode(error, "ENOENT", "ENODEV")) return `${DEVICE} is missing; on the host, run: sudo modprobe fuse`;
+    if (hasErrorCode(error, "ENOENT", "ENODEV"))
+      return `${DEVICE} is missing; on the host, run: sudo modprobe fuse`;
     if (hasErrorCode(error, "EPERM", "EACCES"))
       return `${DEVICE} may not be opened; give the container --device-cgroup-rule "c 10:229 rwm"`;
     return errorMessage(error);
@@ -49,8 +65,9 @@ export interface FuseMount {
 }
 
 /**
- * Mounts a file system for all users. The kernel checks permissions by the attributes that the file system reports, and handles locks. If
- * this process is killed, all operations fail with ENOTCONN. Call it once per process.
+ * Mounts a file system for all users. The kernel checks permissions by the attributes that the file
+ * system reports, and handles locks. If this process is killed, all operations fail with ENOTCONN.
+ * Call it once per process.
  * @returns a promise that resolves when the file system is unmounted and no longer used
  * @throws Error if it can't be mounted
  */
@@ -64,16 +81,34 @@ export function serveFuse(
   const argvCopy = strdup(" ".repeat(argv.byteLength));
   copyTo(argvCopy, Buffer.from(argv.buffer));
   const callbacks = dispatcher.register();
-  const session = fuse.sessionNew(BigUint64Array.of(1n, argvCopy, 0n), callbacks, callbacks.byteLength, null); // struct fuse_args
+  const session = fuse.sessionNew(
+    BigUint64Array.of(1n, argvCopy, 0n),
+    callbacks,
+    callbacks.byteLength,
+    null,
+  ); // struct fuse_args
   if (!session) throw new Error("libfuse could not create a session");
   const fd = openSync(DEVICE, constants.O_RDWR | constants.O_NONBLOCK);
-  // With this form of a mount point, libfuse leaves mounting to its caller, and needs no fusermount3.
-  if (fuse.sessionMount(session, `/dev/fd/${fd}`) !== 0) throw new Error(`libfuse rejected ${DEVICE}; it must be version 3.3 or later`);
-  mount(name, target, `fuse.${name}`, flags, `fd=${fd},rootmode=40000,user_id=0,group_id=0,allow_other,default_permissions`);
+  // With this form of a mount point, libfuse leaves mounting to its caller, and needs no
+  // fusermount3.
+  if (fuse.sessionMount(session, `/dev/fd/${fd}`) !== 0)
+    throw new Error(`libfuse rejected ${DEVICE}; it must be version 3.3 or later`);
+  mount(
+    name,
+    target,
+    `fuse.${name}`,
+    flags,
+    `fd=${fd},rootmode=40000,user_id=0,group_id=0,allow_other,default_permissions`,
+  );
   return receiveRequests(session, fd, dispatcher, clock);
 }
 
-async function receiveRequests(session: Pointer, fd: number, dispatcher: Dispatcher, clock: Clock): Promise<void> {
+async function receiveRequests(
+  session: Pointer,
+  fd: number,
+  dispatcher: Dispatcher,
+  clock: Clock,
+): Promise<void> {
   const poll = ffi().libc.func("int poll(void *fds, unsigned long count, int timeout)");
   const pollInThread = promisify(poll.async);
   const pollfd = Int32Array.of(fd, POLLIN);
@@ -84,9 +119,11 @@ async function receiveRequests(session: Pointer, fd: number, dispatcher: Dispatc
       const size = fuse.sessionReceive(session, buffer);
       if (size === 0) return;
       if (size > 0) fuse.sessionProcess(session, buffer);
-      else if (-size !== os.errno.EAGAIN && -size !== os.errno.EINTR) throw errnoException("read", size);
+      else if (-size !== os.errno.EAGAIN && -size !== os.errno.EINTR)
+        throw errnoException("read", size);
       const leftMs = Math.floor(endMs - clock.monotonic());
-      if (size < 0 || leftMs <= 0 || poll(pollfd, 1, dispatcher.pending > 0 ? 0 : leftMs) <= 0) break;
+      if (size < 0 || leftMs <= 0 || poll(pollfd, 1, dispatcher.pending > 0 ? 0 : leftMs) <= 0)
+        break;
     }
   }
 }
@@ -107,9 +144,18 @@ class Dispatcher {
   /** Returns struct fuse_lowlevel_ops. */
   register(): BigUint64Array {
     const { koffi } = ffi();
-    const callbacks = new BigUint64Array(Math.max(...Object.values(OPERATIONS).map(({ slot }) => slot)) + 1);
-    const register = (slot: number, types: string[], callback: (first: Pointer, ...args: unknown[]) => void) => {
-      callbacks[slot] = koffi.register(callback, koffi.pointer(koffi.proto("void", ["void *", ...types])));
+    const callbacks = new BigUint64Array(
+      Math.max(...Object.values(OPERATIONS).map(({ slot }) => slot)) + 1,
+    );
+    const register = (
+      slot: number,
+      types: string[],
+      callback: (first: Pointer, ...args: unknown[]) => void,
+    ) => {
+      callbacks[slot] = koffi.register(
+        callback,
+        koffi.pointer(koffi.proto("void", ["void *", ...types])),
+      );
     };
     register(0, ["void *"], (_, connection) => negotiate(connection as Pointer));
     for (const [method, operation] of Object.entries<Operation<unknown, unknown>>(OPERATIONS)) {
@@ -121,7 +167,11 @@ class Dispatcher {
     return callbacks;
   }
 
-  private dispatch(request: Pointer, { reply }: Operation<unknown, unknown>, serve: () => unknown): void {
+  private dispatch(
+    request: Pointer,
+    { reply }: Operation<unknown, unknown>,
+    serve: () => unknown,
+  ): void {
     try {
       const result = serve();
       if (result instanceof Promise) {
@@ -147,6 +197,9 @@ class Dispatcher {
 
 function negotiate(connection: Pointer): void {
   const info = copyFrom(connection, WANTED_CAPABILITIES + 4);
-  info.writeInt32LE(info.readInt32LE(WANTED_CAPABILITIES) & ~UNWANTED_CAPABILITIES, WANTED_CAPABILITIES);
+  info.writeInt32LE(
+    info.readInt32LE(WANTED_CAPABILITIES) & ~UNWANTED_CAPABILITIES,
+    WANTED_CAPABILITIES,
+  );
   copyTo(connection, info);
 }

@@ -2,12 +2,15 @@ import { closeSync, fstatSync, openSync, statSync } from "node:fs";
 import { setns } from "../syscalls.ts";
 
 const CLONE_NEWNET = 0x40000000;
-/** This thread's network namespace. The process's namespace is that of its main thread, which is the same here. */
+/**
+ * This thread's network namespace. The process's namespace is that of its main thread, which is the
+ * same here.
+ */
 const THREAD_NETNS = "/proc/thread-self/ns/net";
 
 /**
- * Runs `code` in another network namespace. Sockets and processes that it creates stay there. It must be synchronous, or everything else in
- * this process would run there too.
+ * Runs `code` in another network namespace. Sockets and processes that it creates stay there. It
+ * must be synchronous, or everything else in this process would run there too.
  * @param file the namespace file
  * @throws Error if the namespace can't be entered
  */
@@ -37,6 +40,8 @@ function enter(namespace: number): void {
     setns(namespace, CLONE_NEWNET);
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== "EPERM") throw cause;
-    throw new Error("could not enter a network namespace: this needs root, or CAP_SYS_ADMIN", { cause });
+    throw new Error("could not enter a network namespace: this needs root, or CAP_SYS_ADMIN", {
+      cause,
+    });
   }
 }

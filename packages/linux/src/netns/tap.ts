@@ -40,7 +40,10 @@ export function openTap(name: string, network: string, receive: Receive): { clos
   return { close: () => reader.destroy() };
 }
 
-/** Creates the interface in the current network namespace and brings it up. Returns its file descriptor. */
+/**
+ * Creates the interface in the current network namespace and brings it up. Returns its file
+ * descriptor.
+ */
 function create(name: string): number {
   const descriptor = openSync("/dev/net/tun", "r+");
   try {
@@ -74,7 +77,10 @@ function request(name: string, flags: number): Buffer {
   return bytes;
 }
 
-/** Keeps the interface from getting an IPv6 address, since the kernel's packets about it would be forwarded with the others. */
+/**
+ * Keeps the interface from getting an IPv6 address, since the kernel's packets about it would be
+ * forwarded with the others.
+ */
 function disableIpv6(name: string): void {
   try {
     writeFileSync(`/proc/sys/net/ipv6/conf/${name}/disable_ipv6`, "1");
@@ -84,13 +90,15 @@ function disableIpv6(name: string): void {
 }
 
 /**
- * Reads frames as they arrive. fs.read would block a libuv pool thread until the next frame. A pipe handle waits with epoll(7) and works on
- * any descriptor, and each read returns a single frame.
+ * Reads frames as they arrive. fs.read would block a libuv pool thread until the next frame. A pipe
+ * handle waits with epoll(7) and works on any descriptor, and each read returns a single frame.
  */
 function read(descriptor: number, onFrame: (frame: Buffer) => void): Socket {
   // process.binding exists at runtime, but not in Node's types.
   // biome-ignore lint/suspicious/noExplicitAny: Node's internal bindings have no types
-  const { Pipe, constants } = (process as unknown as { binding(name: string): any }).binding("pipe_wrap");
+  const { Pipe, constants } = (process as unknown as { binding(name: string): any }).binding(
+    "pipe_wrap",
+  );
   const handle = new Pipe(constants.SOCKET);
   const code = handle.open(descriptor);
   if (code !== 0) throw new Error(`could not read from a TAP interface (error ${code})`);

@@ -2,15 +2,25 @@ import { createRequire, syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 
 const fs = createRequire(import.meta.url)("node:fs");
-const SYNC = ["writeFileSync", "renameSync", "rmSync", "mkdirSync", "linkSync", "symlinkSync", "utimesSync", "mkdtempSync"];
+const SYNC = [
+  "writeFileSync",
+  "renameSync",
+  "rmSync",
+  "mkdirSync",
+  "linkSync",
+  "symlinkSync",
+  "utimesSync",
+  "mkdtempSync",
+];
 const ASYNC = ["rm", "rename", "writeFile", "mkdir", "mkdtemp", "chmod"];
 
 /** Thrown by every file system write after the simulated kill. */
 class KilledError extends Error {}
 
 /**
- * Runs `work` as if its process were killed just before file system write number `step`. All later writes fail too, so nothing can be
- * cleaned up. A recursive delete isn't atomic: it is interrupted after its first file.
+ * Runs `work` as if its process were killed just before file system write number `step`. All later
+ * writes fail too, so nothing can be cleaned up. A recursive delete isn't atomic: it is interrupted
+ * after its first file.
  * @returns whether the work completed before that step
  */
 export async function killedAt(step: number, work: () => Promise<unknown>): Promise<boolean> {

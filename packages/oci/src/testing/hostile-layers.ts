@@ -1,10 +1,15 @@
 import type { TestEntry } from "./images.ts";
 
-/** A layer that tries to reach files outside its directory, or to harm the process that unpacks it. */
+/**
+ * A layer that tries to reach files outside its directory, or to harm the process that unpacks it.
+ */
 export interface HostileLayer {
   /** The advisories about this attack, if there are some, and what the layer tries. */
   name: string;
-  /** @param outside a host directory that contains a file `victim`, a binary `program` and a directory `dir` */
+  /**
+   * @param outside a host directory that contains a file `victim`, a binary `program` and a
+   *   directory `dir`
+   */
   entries: (outside: string) => TestEntry[];
   /** The expected error. If omitted, the layer must unpack successfully. */
   refused?: RegExp;
@@ -17,7 +22,9 @@ const hard = (name: string, linkname: string): TestEntry => [{ name, type: "link
 const directory = (name: string, overrides: object = {}): TestEntry => [
   { name, type: "directory", mode: 0o777, uid: 7, gid: 7, ...overrides },
 ];
-const CAPABILITY = Buffer.from([1, 0, 0, 2, 0, 0, 32, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]).toString("latin1"); // SYS_ADMIN
+const CAPABILITY = Buffer.from([
+  1, 0, 0, 2, 0, 0, 32, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+]).toString("latin1"); // SYS_ADMIN
 
 export const HOSTILE_LAYERS: readonly HostileLayer[] = [
   {
@@ -32,7 +39,14 @@ export const HOSTILE_LAYERS: readonly HostileLayer[] = [
     name: "a directory is replaced by a link before a program in it gets its capabilities",
     entries: (outside) => [
       directory("a"),
-      [{ name: "a/program", mode: 0o4755, pax: { "SCHILY.xattr.security.capability": CAPABILITY } }, "x"],
+      [
+        {
+          name: "a/program",
+          mode: 0o4755,
+          pax: { "SCHILY.xattr.security.capability": CAPABILITY },
+        },
+        "x",
+      ],
       link("a", outside),
     ],
   },
@@ -51,7 +65,12 @@ export const HOSTILE_LAYERS: readonly HostileLayer[] = [
   },
   {
     name: "a file is written through a chain of relative links",
-    entries: () => [link("a", ".."), link("b", "a/.."), link("c", "b/../outside"), ["c/victim", "changed"]],
+    entries: () => [
+      link("a", ".."),
+      link("b", "a/.."),
+      link("c", "b/../outside"),
+      ["c/victim", "changed"],
+    ],
   },
   {
     name: "CVE-2024-23652: a whiteout deletes a file through a link",
@@ -65,16 +84,33 @@ export const HOSTILE_LAYERS: readonly HostileLayer[] = [
     name: "a later entry deletes a directory through a link",
     entries: (outside) => [link("out", outside), directory("out/dir"), ["out/dir", "a file now"]],
   },
-  { name: "a whiteout deletes the parent directory", entries: () => [["a/.wh..."]], refused: /invalid whiteout name/ },
-  { name: "a whiteout without a name", entries: () => [["a/.wh."]], refused: /invalid whiteout name/ },
-  { name: "a name with ..", entries: () => [["a/../../outside/victim", "changed"]], refused: /outside of the image/ },
+  {
+    name: "a whiteout deletes the parent directory",
+    entries: () => [["a/.wh..."]],
+    refused: /invalid whiteout name/,
+  },
+  {
+    name: "a whiteout without a name",
+    entries: () => [["a/.wh."]],
+    refused: /invalid whiteout name/,
+  },
+  {
+    name: "a name with ..",
+    entries: () => [["a/../../outside/victim", "changed"]],
+    refused: /outside of the image/,
+  },
   {
     name: "an absolute name",
     entries: (outside) => [[`${outside}/victim`, "changed"]],
   },
   {
     name: "a long name in an extended header, with ..",
-    entries: () => [[{ name: "short", pax: { path: `${"a/".repeat(99)}${"../".repeat(100)}outside/victim` } }, "changed"]],
+    entries: () => [
+      [
+        { name: "short", pax: { path: `${"a/".repeat(99)}${"../".repeat(100)}outside/victim` } },
+        "changed",
+      ],
+    ],
     refused: /outside of the image/,
   },
   {
@@ -94,7 +130,11 @@ export const HOSTILE_LAYERS: readonly HostileLayer[] = [
       [{ name: "mem", type: "character-device", mode: 0o666, devmajor: 1, devminor: 1 }],
     ],
   },
-  { name: "a symlink loop", entries: () => [link("a", "b"), link("b", "a"), ["a/x"]], refused: /too many symbolic links/ },
+  {
+    name: "a symlink loop",
+    entries: () => [link("a", "b"), link("b", "a"), ["a/x"]],
+    refused: /too many symbolic links/,
+  },
   {
     name: "a name that no file can have",
     entries: () => [[{ name: "x".repeat(99), pax: { path: "x".repeat(300) } }]],
@@ -107,12 +147,19 @@ export const HOSTILE_LAYERS: readonly HostileLayer[] = [
   },
   {
     name: "too many named pipes",
-    entries: () => Array.from({ length: 101 }, (_, i): TestEntry => [{ name: `p${i}`, type: "fifo" }]),
+    entries: () =>
+      Array.from({ length: 101 }, (_, i): TestEntry => [{ name: `p${i}`, type: "fifo" }]),
     refused: /named pipes/,
   },
   {
     name: "no attack: distributions have links in place of directories",
-    entries: () => [directory("usr/lib"), link("lib", "usr/lib"), ["lib/a.so", "a"], link("var/run", "/run"), ["var/run/pid", "1"]],
+    entries: () => [
+      directory("usr/lib"),
+      link("lib", "usr/lib"),
+      ["lib/a.so", "a"],
+      link("var/run", "/run"),
+      ["var/run/pid", "1"],
+    ],
     shows: { "usr/lib/a.so": "a", "run/pid": "1" },
   },
 ];

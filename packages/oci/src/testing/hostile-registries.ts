@@ -16,8 +16,13 @@ export interface HostileRegistry {
 
 const isBlob = (request: IncomingMessage) => request.url!.includes("/blobs/");
 const isManifest = (request: IncomingMessage) => request.url!.includes("/manifests/");
-const redirect = (response: ServerResponse, location: string) => void response.writeHead(307, { location }).end();
-const sendManifest = (request: IncomingMessage, response: ServerResponse, text: string | Buffer) => {
+const redirect = (response: ServerResponse, location: string) =>
+  void response.writeHead(307, { location }).end();
+const sendManifest = (
+  request: IncomingMessage,
+  response: ServerResponse,
+  text: string | Buffer,
+) => {
   if (!isManifest(request)) return false;
   response.writeHead(200).end(text);
   return true;
@@ -51,24 +56,49 @@ export const HOSTILE_REGISTRIES: readonly HostileRegistry[] = [
     misbehave: redirected("http://127.0.0.1:7070/"),
     refused: /a local address/,
   },
-  { name: "the same, by IPv6", misbehave: redirected("http://[::ffff:127.0.0.1]:7070/"), refused: /a local address/ },
-  { name: "the same, by name", misbehave: redirected("http://localhost:7070/"), refused: /a local address/ },
   {
-    name: "the token server is a service on localhost",
-    misbehave: (_, response) => unauthorized(response, 'Bearer realm="http://127.0.0.1:7070/act",service="x"'),
+    name: "the same, by IPv6",
+    misbehave: redirected("http://[::ffff:127.0.0.1]:7070/"),
     refused: /a local address/,
   },
-  { name: "a blob is redirected to a file", misbehave: redirected("file:///etc/shadow"), refused: /redirects to file:/ },
-  { name: "a redirect loop", misbehave: redirected(`http://${REGISTRY}/v2/x/blobs/again`), refused: /stopped after 10 redirects/ },
+  {
+    name: "the same, by name",
+    misbehave: redirected("http://localhost:7070/"),
+    refused: /a local address/,
+  },
+  {
+    name: "the token server is a service on localhost",
+    misbehave: (_, response) =>
+      unauthorized(response, 'Bearer realm="http://127.0.0.1:7070/act",service="x"'),
+    refused: /a local address/,
+  },
+  {
+    name: "a blob is redirected to a file",
+    misbehave: redirected("file:///etc/shadow"),
+    refused: /redirects to file:/,
+  },
+  {
+    name: "a redirect loop",
+    misbehave: redirected(`http://${REGISTRY}/v2/x/blobs/again`),
+    refused: /stopped after 10 redirects/,
+  },
   {
     name: "CVE-2021-41190: a manifest that is an image and an index at once",
     misbehave: (request, response, { manifest }) =>
-      sendManifest(request, response, JSON.stringify({ ...JSON.parse(manifest), manifests: [{ digest: computeDigest("x"), size: 1 }] })),
+      sendManifest(
+        request,
+        response,
+        JSON.stringify({
+          ...JSON.parse(manifest),
+          manifests: [{ digest: computeDigest("x"), size: 1 }],
+        }),
+      ),
     refused: /ambiguous/,
   },
   {
     name: "a manifest that fills the memory",
-    misbehave: (request, response) => sendManifest(request, response, Buffer.alloc(9 * 1024 * 1024, " ")),
+    misbehave: (request, response) =>
+      sendManifest(request, response, Buffer.alloc(9 * 1024 * 1024, " ")),
     refused: /longer than 8388608 bytes/,
   },
   {

@@ -9,7 +9,9 @@ export interface TestRegistry {
   host: string;
   push(name: string, image: TestImage): void;
   pushText(name: string, manifest: string): void;
-  /** Adds a blob that stays in its file, because images of a real size would need too much memory. */
+  /**
+   * Adds a blob that stays in its file, because images of a real size would need too much memory.
+   */
   pushFile(digest: string, path: string): void;
   /** All requests as "GET /path", followed by the Authorization header if there was one. */
   requests: string[];
@@ -24,7 +26,8 @@ const TOKEN = "the-token";
 
 /** Docker rejects a manifest without these headers. */
 function manifestHeaders(manifest: string): Record<string, string> {
-  const type = /"mediaType": ?"([^"]+)"/.exec(manifest)?.[1] ?? "application/vnd.oci.image.manifest.v1+json";
+  const type =
+    /"mediaType": ?"([^"]+)"/.exec(manifest)?.[1] ?? "application/vnd.oci.image.manifest.v1+json";
   return { "content-type": type, "docker-content-digest": computeDigest(manifest) };
 }
 
@@ -34,7 +37,9 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
   const blobs = new Map<string, Buffer | { path: string }>();
   const server = createServer((request, response) => {
     const { authorization = "" } = request.headers;
-    registry.requests.push(`${request.method} ${request.url}${authorization ? ` ${authorization}` : ""}`);
+    registry.requests.push(
+      `${request.method} ${request.url}${authorization ? ` ${authorization}` : ""}`,
+    );
     if (registry.misbehave(request, response)) return;
     const url = new URL(request.url!, `http://${registry.host}`);
     const basic = `Basic ${Buffer.from(registry.login.user).toString("base64")}`;
@@ -44,16 +49,29 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
     }
     const requested = { none: "", basic, token: `Bearer ${TOKEN}` }[registry.login.kind];
     if (requested && authorization !== requested) {
-      const challenge = registry.login.kind === "basic" ? 'Basic realm="x"' : `Bearer realm="http://${registry.host}/token",service="test"`;
+      const challenge =
+        registry.login.kind === "basic"
+          ? 'Basic realm="x"'
+          : `Bearer realm="http://${registry.host}/token",service="test"`;
       const body = { errors: [{ code: "UNAUTHORIZED", message: "authentication required" }] };
-      return void response.writeHead(401, { "www-authenticate": challenge }).end(JSON.stringify(body));
+      return void response
+        .writeHead(401, { "www-authenticate": challenge })
+        .end(JSON.stringify(body));
     }
-    if (url.pathname === "/v2/") return void response.writeHead(200).end("{}"); // Docker probes this first
-    const [, name, kind, reference] = /^\/v2\/(.+)\/(manifests|blobs)\/([^/]+)$/.exec(url.pathname) ?? [];
-    const found = kind === "manifests" ? manifests.get(`${name}:${reference}`) : blobs.get(reference ?? "");
+    // Docker probes this first
+    if (url.pathname === "/v2/") return void response.writeHead(200).end("{}");
+    const [, name, kind, reference] =
+      /^\/v2\/(.+)\/(manifests|blobs)\/([^/]+)$/.exec(url.pathname) ?? [];
+    const found =
+      kind === "manifests" ? manifests.get(`${name}:${reference}`) : blobs.get(reference ?? "");
     if (found === undefined) return void response.writeHead(404).end("{}");
     const from = Number(/^bytes=(\d+)-$/.exec(request.headers.range ?? "")?.[1] ?? 0);
-    const bytes = typeof found === "string" ? Buffer.byteLength(found) : "path" in found ? statSync(found.path).size : found.length;
+    const bytes =
+      typeof found === "string"
+        ? Buffer.byteLength(found)
+        : "path" in found
+          ? statSync(found.path).size
+          : found.length;
     response.writeHead(from > 0 ? 206 : 200, {
       "content-length": bytes - from,
       ...(typeof found === "string" ? manifestHeaders(found) : {}),
@@ -65,7 +83,9 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
       .on("error", () => response.destroy())
       .pipe(response);
   });
-  await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, "127.0.0.1", resolve));
+  await new Promise<void>((resolve, reject) =>
+    server.once("error", reject).listen(port, "127.0.0.1", resolve),
+  );
   const registry: TestRegistry = {
     host: `127.0.0.1:${(server.address() as AddressInfo).port}`,
     push(name, image) {

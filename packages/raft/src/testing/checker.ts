@@ -27,7 +27,10 @@ export class Checker {
   /** The committed entry at each index, with the term in which it was committed. */
   private readonly history = new Map<number, { entry: Entry; term: number }>();
   private readonly views = new WeakMap<object, View>();
-  /** The highest index that any member has committed. Everything up to here may have been acknowledged to clients. */
+  /**
+   * The highest index that any member has committed. Everything up to here may have been
+   * acknowledged to clients.
+   */
   acknowledged = 0;
 
   /**
@@ -43,7 +46,10 @@ export class Checker {
         this.views.set(m.node, view);
       }
       const { log } = m.node;
-      if (view.terms.length !== log.lastIndex + 1 || view.terms[log.lastIndex] !== log.termAt(log.lastIndex))
+      if (
+        view.terms.length !== log.lastIndex + 1 ||
+        view.terms[log.lastIndex] !== log.termAt(log.lastIndex)
+      )
         this.observeLog(m.id, m.node, view);
       if (view.committed !== log.committed) this.observeCommit(m.id, m.node, view);
     }
@@ -56,58 +62,81 @@ export class Checker {
    */
   read(id: NodeId, index: number, acknowledgedBefore: number): void {
     if (index < acknowledgedBefore) {
-      throw new ViolationError(`stale read: member ${id} would read at ${index}, ${acknowledgedBefore} was acknowledged before`);
+      throw new ViolationError(
+        `stale read: member ${id} would read at ${index}, ${acknowledgedBefore} was acknowledged before`,
+      );
     }
   }
 
   /**
-   * Checks "log matching": in all logs, an index and a term identify the same entry, with the same entry before it. By induction,
-   * two logs that agree at one entry agree up to there.
+   * Checks "log matching": in all logs, an index and a term identify the same entry, with the same
+   * entry before it. By induction, two logs that agree at one entry agree up to there.
    */
   private observeLog(id: NodeId, { log }: NonNullable<Observed["node"]>, view: View): void {
     for (let i = log.lastIndex; i > log.offset && view.terms[i] !== log.termAt(i); i--) {
       const entry = log.slice(i, 0)[0]!;
       const prevTerm = log.termAt(i - 1);
       view.terms[i] = entry.term;
-      if (prevTerm !== undefined && prevTerm > entry.term) throw new ViolationError(`log matching: terms fall at ${i} in the log of ${id}`);
+      if (prevTerm !== undefined && prevTerm > entry.term)
+        throw new ViolationError(`log matching: terms fall at ${i} in the log of ${id}`);
       const key = `${i}/${entry.term}`;
       const known = this.written.get(key);
       if (!known) this.written.set(key, { entry, prevTerm });
       else if (known.prevTerm !== prevTerm || !same(known.entry, entry)) {
-        throw new ViolationError(`log matching: ${id} has another entry ${key}, or another one before it`);
+        throw new ViolationError(
+          `log matching: ${id} has another entry ${key}, or another one before it`,
+        );
       }
     }
     view.terms.length = log.lastIndex + 1;
   }
 
-  /** Checks "state machine safety": no two members ever commit different entries at the same index. */
-  private observeCommit(id: NodeId, { term, log }: NonNullable<Observed["node"]>, view: View): void {
+  /**
+   * Checks "state machine safety": no two members ever commit different entries at the same index.
+   */
+  private observeCommit(
+    id: NodeId,
+    { term, log }: NonNullable<Observed["node"]>,
+    view: View,
+  ): void {
     for (let i = Math.max(view.committed, log.offset) + 1; i <= log.committed; i++) {
       const entry = log.slice(i, 0)[0]!;
       const known = this.history.get(i);
       if (!known) this.history.set(i, { entry, term });
-      else if (!same(known.entry, entry)) throw new ViolationError(`state machine safety: member ${id} commits another entry at ${i}`);
+      else if (!same(known.entry, entry))
+        throw new ViolationError(
+          `state machine safety: member ${id} commits another entry at ${i}`,
+        );
     }
     view.committed = log.committed;
     this.acknowledged = Math.max(this.acknowledged, log.committed);
   }
 
   /**
-   * Checks "election safety", which means one leader per term, and "leader completeness", which means that every committed entry
-   * is in the logs of the leaders of all later terms. The leader of an earlier term may lack it: a member that was partitioned can win
-   * an old election when others have long committed more.
+   * Checks "election safety", which means one leader per term, and "leader completeness", which
+   * means that every committed entry is in the logs of the leaders of all later terms. The leader
+   * of an earlier term may lack it: a member that was partitioned can win an old election when
+   * others have long committed more.
    */
   private observeLeader(id: NodeId, { term, log }: NonNullable<Observed["node"]>): void {
     const known = this.leaders.get(term);
     if (known === id) return;
-    if (known !== undefined) throw new ViolationError(`election safety: ${known} and ${id} both lead term ${term}`);
+    if (known !== undefined)
+      throw new ViolationError(`election safety: ${known} and ${id} both lead term ${term}`);
     this.leaders.set(term, id);
     for (const [index, committed] of this.history) {
-      if (committed.term < term && index > log.offset && log.termAt(index) !== committed.entry.term) {
-        throw new ViolationError(`leader completeness: ${id} leads term ${term} without the committed entry ${index}`);
+      if (
+        committed.term < term &&
+        index > log.offset &&
+        log.termAt(index) !== committed.entry.term
+      ) {
+        throw new ViolationError(
+          `leader completeness: ${id} leads term ${term} without the committed entry ${index}`,
+        );
       }
     }
   }
 }
 
-const same = (a: Entry, b: Entry) => a === b || (a.term === b.term && a.kind === b.kind && Buffer.compare(a.data, b.data) === 0);
+const same = (a: Entry, b: Entry) =>
+  a === b || (a.term === b.term && a.kind === b.kind && Buffer.compare(a.data, b.data) === 0);

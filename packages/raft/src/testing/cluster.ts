@@ -13,7 +13,10 @@ export interface SimOptions {
   readonly rules?: Partial<Rules>;
   readonly ackBeforeSync?: boolean;
   readonly membershipChanges?: boolean;
-  /** If true, leaders are killed repeatedly, often before their first entry is committed (paper, figure 8). */
+  /**
+   * If true, leaders are killed repeatedly, often before their first entry is committed (paper,
+   * figure 8).
+   */
   readonly storm?: boolean;
   /** If true, leaders serve reads while they hold a lease. */
   readonly leaseReads?: boolean;
@@ -32,7 +35,8 @@ const HEAL_STEPS = 600;
 const STEPS_PER_TICK = 4;
 
 /**
- * Runs a cluster with faults for `steps` steps, and then without faults. All properties are checked the whole time.
+ * Runs a cluster with faults for `steps` steps, and then without faults. All properties are checked
+ * the whole time.
  * @throws Violation
  */
 export function simulate(options: SimOptions): SimResult {
@@ -60,7 +64,11 @@ class SimCluster {
     this.network.faults = LOSSY;
     const size = options.members ?? (this.random.next() < 0.7 ? 3 : 5);
     const voters = Array.from({ length: size }, (_, i) => i + 1);
-    const first: SnapshotMeta = { index: 1, term: 1, conf: { voters, outgoing: [], learners: [], learnersNext: [] } };
+    const first: SnapshotMeta = {
+      index: 1,
+      term: 1,
+      conf: { voters, outgoing: [], learners: [], learnersNext: [] },
+    };
     const memberOptions = {
       random: this.random,
       rules: options.rules ?? {},
@@ -94,7 +102,10 @@ class SimCluster {
       this.step(step);
     }
     this.heal();
-    return { acknowledged: this.checker.acknowledged, terms: Math.max(...this.members.map((m) => m.node!.term)) };
+    return {
+      acknowledged: this.checker.acknowledged,
+      terms: Math.max(...this.members.map((m) => m.node!.term)),
+    };
   }
 
   private step(step: number): void {
@@ -115,7 +126,9 @@ class SimCluster {
   /** Prints the roles, terms and commit indexes that have changed in this step. */
   private printChanges(): void {
     for (const { id, node } of this.members) {
-      const now = node ? `${node.role} in term ${node.term}, log to ${node.log.lastIndex}, committed ${node.log.committed}` : "down";
+      const now = node
+        ? `${node.role} in term ${node.term}, log to ${node.log.lastIndex}, committed ${node.log.committed}`
+        : "down";
       if (this.printed.get(id) === now) continue;
       this.printed.set(id, now);
       this.note(id, now);
@@ -149,7 +162,8 @@ class SimCluster {
   private sendClientRequests(): void {
     const any = this.members[randomInt(this.random, this.members.length)]!;
     if (!any.node) return;
-    if (this.random.next() < 0.3) any.node.propose([{ kind: "normal", data: Buffer.from(`p${this.proposals++}`) }]);
+    if (this.random.next() < 0.3)
+      any.node.propose([{ kind: "normal", data: Buffer.from(`p${this.proposals++}`) }]);
     if (this.random.next() < 0.1) {
       this.reads.set(this.nextRead, this.checker.acknowledged);
       any.node.readIndex(this.nextRead++);
@@ -167,7 +181,12 @@ class SimCluster {
     const rest = ids.filter((id) => id !== one);
     this.note(one, "is partitioned, in one or both directions");
     if (this.random.next() < 0.5) this.network.partition([one], rest);
-    else for (const other of rest) this.network.cut(this.random.next() < 0.5 ? one : other, this.random.next() < 0.5 ? other : one);
+    else
+      for (const other of rest)
+        this.network.cut(
+          this.random.next() < 0.5 ? one : other,
+          this.random.next() < 0.5 ? other : one,
+        );
   }
 
   private changeMembers(member: SimMember): void {
@@ -188,7 +207,10 @@ class SimCluster {
     node.propose([{ kind: "conf", data: Buffer.from(JSON.stringify(steps)) }]);
   }
 
-  /** Checks that the cluster without faults elects a leader, commits entries and agrees on its state. */
+  /**
+   * Checks that the cluster without faults elects a leader, commits entries and agrees on its
+   * state.
+   */
   private heal(): void {
     this.note("-", "no faults from here on");
     this.network.heal();
@@ -199,19 +221,28 @@ class SimCluster {
       this.now = this.options.steps + step;
       if (step % 20 === 0 && step < HEAL_STEPS - 150) {
         // A leader that a joint change removes keeps leading until that change is complete.
-        const leads = ({ id, node }: SimMember) => node?.role === "leader" && [...node.conf.voters, ...node.conf.outgoing].includes(id);
+        const leads = ({ id, node }: SimMember) =>
+          node?.role === "leader" && [...node.conf.voters, ...node.conf.outgoing].includes(id);
         const leader = this.members.find(leads);
         leader?.node?.propose([{ kind: "normal", data: Buffer.from(`h${step}`) }]);
       }
       this.step(step);
     }
-    if (this.checker.acknowledged <= before) throw new ViolationError("liveness: the healed cluster commits nothing");
-    const leader = this.members.find((m) => m.node?.role === "leader" && m.applied === this.checker.acknowledged);
-    if (!leader) throw new ViolationError("liveness: the healed cluster has no leader that applied everything");
+    if (this.checker.acknowledged <= before)
+      throw new ViolationError("liveness: the healed cluster commits nothing");
+    const leader = this.members.find(
+      (m) => m.node?.role === "leader" && m.applied === this.checker.acknowledged,
+    );
+    if (!leader)
+      throw new ViolationError(
+        "liveness: the healed cluster has no leader that applied everything",
+      );
     for (const m of this.members) {
       if (!leader.node!.conf.voters.includes(m.id)) continue;
       if (m.applied !== leader.applied || m.state.join() !== leader.state.join()) {
-        throw new ViolationError(`liveness: member ${m.id} has applied ${m.applied} of ${leader.applied}`);
+        throw new ViolationError(
+          `liveness: member ${m.id} has applied ${m.applied} of ${leader.applied}`,
+        );
       }
     }
   }

@@ -112,23 +112,30 @@ export class SimMember {
     const { node } = this;
     if (!node || this.applied <= node.log.offset) return;
     this.disk.write({ hardState: undefined, entries: [], snapshot: this.snapshot() }, () => {
-      if (this.node === node) node.compact(Math.min(this.applied, Math.max(node.log.offset, this.applied - 2)));
+      if (this.node === node)
+        node.compact(Math.min(this.applied, Math.max(node.log.offset, this.applied - 2)));
     });
   }
 
   private snapshot(): Snapshot {
-    return { meta: { index: this.applied, term: this.node!.log.termAt(this.applied)!, conf: this.conf }, state: [...this.state] };
+    return {
+      meta: { index: this.applied, term: this.node!.log.termAt(this.applied)!, conf: this.conf },
+      state: [...this.state],
+    };
   }
 
   private handle(node: RawNode, ready: Ready): void {
     const received = ready.snapshot && this.received.get(ready.snapshot.index);
     for (const m of ready.messages) this.transmit(node, m);
     if (this.options.ackBeforeSync) for (const m of ready.afterPersist) this.transmit(node, m);
-    this.disk.write({ hardState: ready.hardState, entries: ready.entries, snapshot: received }, () => {
-      if (this.node !== node) return;
-      node.persisted(ready.token);
-      if (!this.options.ackBeforeSync) for (const m of ready.afterPersist) this.transmit(node, m);
-    });
+    this.disk.write(
+      { hardState: ready.hardState, entries: ready.entries, snapshot: received },
+      () => {
+        if (this.node !== node) return;
+        node.persisted(ready.token);
+        if (!this.options.ackBeforeSync) for (const m of ready.afterPersist) this.transmit(node, m);
+      },
+    );
     if (received) {
       this.state = [...received.state];
       this.applied = received.meta.index;
@@ -152,7 +159,8 @@ export class SimMember {
     if (m.type !== "snapshot") return this.hooks.send(m);
     const snapshot = this.snapshot();
     this.hooks.send({ ...m, snapshot: snapshot.meta, data: Buffer.from(JSON.stringify(snapshot)) });
-    // It is unknown whether the snapshot arrives, so a random outcome is reported. The follower's response corrects it.
+    // It is unknown whether the snapshot arrives, so a random outcome is reported. The follower's
+    // response corrects it.
     node.reportSnapshot(m.to, this.options.random.next() < 0.5 ? snapshot.meta.index : undefined);
   }
 

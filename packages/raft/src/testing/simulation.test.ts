@@ -32,11 +32,15 @@ test("no property is violated while the membership changes", () => {
 });
 
 test("no property is violated while leaders read by lease", () => {
-  assert.ok(runSeeds(Math.ceil(SEEDS / 2), { leaseReads: true }) > SEEDS * 25, "the clusters got work done");
+  assert.ok(
+    runSeeds(Math.ceil(SEEDS / 2), { leaseReads: true }) > SEEDS * 25,
+    "the clusters got work done",
+  );
   assert.ok(runSeeds(Math.ceil(SEEDS / 4), { leaseReads: true, membershipChanges: true }) > 0);
 });
 
-// Mutation tests of the checker: each injected bug breaks one rule and must be found within a few hundred seeds.
+// Mutation tests of the checker: each injected bug breaks one rule and must be found within a few
+// hundred seeds.
 const MUTATIONS: { bug: string; options: Partial<SimOptions>; found: RegExp }[] = [
   {
     bug: "a member votes twice in a term",
@@ -53,8 +57,16 @@ const MUTATIONS: { bug: string; options: Partial<SimOptions>; found: RegExp }[] 
     options: { rules: { mayCommit: () => true }, storm: true },
     found: /completeness|safety|committed/,
   },
-  { bug: "acknowledges before the disk has it", options: { ackBeforeSync: true }, found: /completeness|safety|committed|commit/ },
-  { bug: "a new leader reads before it knows what is committed", options: { rules: { mayServeReads: () => true } }, found: /stale read/ },
+  {
+    bug: "acknowledges before the disk has it",
+    options: { ackBeforeSync: true },
+    found: /completeness|safety|committed|commit/,
+  },
+  {
+    bug: "a new leader reads before it knows what is committed",
+    options: { rules: { mayServeReads: () => true } },
+    found: /stale read/,
+  },
   {
     bug: "a lease outlives the election timeout",
     options: { leaseReads: true, rules: { leaseTicks: (t) => 3 * t } },
@@ -73,7 +85,10 @@ for (const { bug, options, found } of MUTATIONS) {
       }
     }
     assert.ok(caught, "2000 seeds found nothing");
-    assert.ok(caught instanceof ViolationError || caught.name === "InvariantError", String(caught.stack));
+    assert.ok(
+      caught instanceof ViolationError || caught.name === "InvariantError",
+      String(caught.stack),
+    );
     assert.match(caught.message, found);
   });
 }

@@ -1,7 +1,14 @@
 import { seededRandom } from "@flotilla/base";
 import type { Command } from "@flotilla/testing/datadriven.ts";
 import type { ConfStep } from "../conf-change.ts";
-import type { Entry, HardState, InstallSnapshot, Message, NodeId, SnapshotMeta } from "../message.ts";
+import type {
+  Entry,
+  HardState,
+  InstallSnapshot,
+  Message,
+  NodeId,
+  SnapshotMeta,
+} from "../message.ts";
 import type { NodeOptions } from "../node-options.ts";
 import type { Progress } from "../progress.ts";
 import { RawNode } from "../raw-node.ts";
@@ -13,8 +20,8 @@ interface SimpleDisk {
 }
 
 /**
- * A cluster that the transcripts in testdata control. Every command prints what has happened. Disks are always in sync, and
- * messages wait until `deliver`.
+ * A cluster that the transcripts in testdata control. Every command prints what has happened. Disks
+ * are always in sync, and messages wait until `deliver`.
  */
 export class TranscriptCluster {
   private readonly nodes = new Map<NodeId, RawNode>();
@@ -71,7 +78,8 @@ export class TranscriptCluster {
         this.node(id).reportSnapshot(second, args[2] === "failed" ? undefined : Number(args[2]));
         break;
       case "progress":
-        for (const [member, p] of this.node(id).progress ?? []) if (member !== id) this.out.push(describeProgress(member, p));
+        for (const [member, p] of this.node(id).progress ?? [])
+          if (member !== id) this.out.push(describeProgress(member, p));
         break;
       case "duplicate":
         // Duplicates the in-flight messages.
@@ -104,7 +112,11 @@ export class TranscriptCluster {
   private create(size: number, learners: number): void {
     const voters = Array.from({ length: size }, (_, i) => i + 1);
     const ids = Array.from({ length: learners }, (_, i) => size + 1 + i);
-    this.first = { index: 1, term: 1, conf: { voters, outgoing: [], learners: ids, learnersNext: [] } };
+    this.first = {
+      index: 1,
+      term: 1,
+      conf: { voters, outgoing: [], learners: ids, learnersNext: [] },
+    };
     for (const id of [...voters, ...ids]) this.disks.set(id, { hardState: undefined, entries: [] });
     for (const id of this.disks.keys()) this.restart(id);
   }
@@ -113,9 +125,16 @@ export class TranscriptCluster {
     if (!this.disks.has(id)) this.disks.set(id, { hardState: undefined, entries: [] });
     const { hardState, entries } = this.disks.get(id)!;
     const joined = this.first.conf.voters.includes(id) || this.first.conf.learners.includes(id);
-    const empty = { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } };
+    const empty = {
+      index: 0,
+      term: 0,
+      conf: { voters: [], outgoing: [], learners: [], learnersNext: [] },
+    };
     const snapshot = this.disks.get(id)!.snapshot ?? (joined ? this.first : empty);
-    this.nodes.set(id, new RawNode({ id, random: seededRandom(id), snapshot, hardState, entries, ...this.options }));
+    this.nodes.set(
+      id,
+      new RawNode({ id, random: seededRandom(id), snapshot, hardState, entries, ...this.options }),
+    );
   }
 
   /** Handles all Readys of one node. */
@@ -126,15 +145,22 @@ export class TranscriptCluster {
       const r = node.ready();
       if (r.hardState) disk.hardState = r.hardState;
       if (r.snapshot) Object.assign(disk, { snapshot: r.snapshot, entries: [] });
-      for (const e of r.entries) disk.entries = [...disk.entries.filter((old) => old.index < e.index), e];
-      if (r.hardState && r.mustSync) this.out.push(`${id} persists term ${r.hardState.term}, vote ${r.hardState.vote}`);
+      for (const e of r.entries)
+        disk.entries = [...disk.entries.filter((old) => old.index < e.index), e];
+      if (r.hardState && r.mustSync)
+        this.out.push(`${id} persists term ${r.hardState.term}, vote ${r.hardState.vote}`);
       if (r.entries.length > 0) this.out.push(`${id} writes ${r.entries.map(short).join(" ")}`);
       if (r.snapshot) this.out.push(`${id} installs the snapshot at ${r.snapshot.index}`);
       for (const m of [...r.messages, ...r.afterPersist]) this.out.push(`  ${show(m)}`);
       node.persisted(r.token);
       for (const e of r.committed) this.apply(id, node, e);
-      this.queue.push(...[...r.messages, ...r.afterPersist].map((m) => (m.type === "snapshot" ? this.withCurrentSnapshot(node, m) : m)));
-      for (const { id: read, index } of r.reads) this.out.push(`${id} may serve read ${read} at ${index}`);
+      this.queue.push(
+        ...[...r.messages, ...r.afterPersist].map((m) =>
+          m.type === "snapshot" ? this.withCurrentSnapshot(node, m) : m,
+        ),
+      );
+      for (const { id: read, index } of r.reads)
+        this.out.push(`${id} may serve read ${read} at ${index}`);
     }
   }
 
@@ -147,7 +173,9 @@ export class TranscriptCluster {
   private apply(id: NodeId, node: RawNode, e: Entry): void {
     this.out.push(`${id} applies ${short(e)}`);
     if (e.kind !== "conf") return;
-    const conf = node.applyConf({ steps: JSON.parse(Buffer.from(e.data).toString()) as ConfStep[] });
+    const conf = node.applyConf({
+      steps: JSON.parse(Buffer.from(e.data).toString()) as ConfStep[],
+    });
     const joint = conf.outgoing.length ? ` and ${conf.outgoing.join(",")}` : "";
     this.out.push(
       `${id} has voters ${conf.voters.join(",")}${joint}${conf.learners.length ? `, learners ${conf.learners.join(",")}` : ""}`,
@@ -160,7 +188,10 @@ export class TranscriptCluster {
     for (const m of due) this.nodes.get(m.to)?.step(m);
   }
 
-  /** Delivers messages and handles Readys until the cluster is quiescent. `without=3` excludes member 3. */
+  /**
+   * Delivers messages and handles Readys until the cluster is quiescent. `without=3` excludes
+   * member 3.
+   */
   private stabilize(options: ReadonlyMap<string, string>): void {
     const without = (options.get("without") ?? "").split(",").map(Number);
     for (let round = 0; round < 100; round++) {
@@ -168,7 +199,8 @@ export class TranscriptCluster {
       if (this.queue.length === 0) return;
       const due = this.queue;
       this.queue = [];
-      for (const m of due) if (!without.includes(m.to) && !without.includes(m.from)) this.nodes.get(m.to)?.step(m);
+      for (const m of due)
+        if (!without.includes(m.to) && !without.includes(m.from)) this.nodes.get(m.to)?.step(m);
     }
     throw new Error("does not stabilize");
   }
@@ -176,9 +208,14 @@ export class TranscriptCluster {
   private change(id: NodeId, words: readonly string[]): void {
     const steps: ConfStep[] = words.map((word) => {
       const number = Number(word.slice(1));
-      return { op: word[0] === "+" ? "add-voter" : word[0] === "l" ? "add-learner" : "remove", id: number };
+      return {
+        op: word[0] === "+" ? "add-voter" : word[0] === "l" ? "add-learner" : "remove",
+        id: number,
+      };
     });
-    this.out.push(this.node(id).propose([{ kind: "conf", data: Buffer.from(JSON.stringify(steps)) }]));
+    this.out.push(
+      this.node(id).propose([{ kind: "conf", data: Buffer.from(JSON.stringify(steps)) }]),
+    );
   }
 
   private node(id: NodeId): RawNode {
@@ -193,13 +230,16 @@ const matches = (m: Message, options: ReadonlyMap<string, string>) =>
   (!options.has("to") || m.to === Number(options.get("to"))) &&
   (!options.has("type") || m.type === options.get("type"));
 
-const short = (e: Entry) => `${e.index}/${e.term}${e.data.length ? `:${e.kind === "conf" ? "conf" : Buffer.from(e.data).toString()}` : ""}`;
+const short = (e: Entry) =>
+  `${e.index}/${e.term}${e.data.length ? `:${e.kind === "conf" ? "conf" : Buffer.from(e.data).toString()}` : ""}`;
 
 function describeProgress(member: NodeId, { match, next, sending }: Progress): string {
   const how = {
     probe: () => (sending.kind === "probe" && sending.waiting ? "probing, waiting" : "probing"),
-    replicate: () => (sending.kind === "replicate" ? `replicating, ${sending.inflight.length} in flight` : ""),
-    snapshot: () => (sending.kind === "snapshot" ? `waiting for the snapshot at ${sending.index}` : ""),
+    replicate: () =>
+      sending.kind === "replicate" ? `replicating, ${sending.inflight.length} in flight` : "",
+    snapshot: () =>
+      sending.kind === "snapshot" ? `waiting for the snapshot at ${sending.index}` : "",
   }[sending.kind]();
   return `${member}: match ${match}, next ${next}, ${how}`;
 }
@@ -221,7 +261,9 @@ function show(m: Message): string {
     case "append":
       return `${head} after ${m.prevIndex}/${m.prevTerm} commit ${m.commit}${m.entries.length ? ` [${m.entries.map(short).join(" ")}]` : ""}`;
     case "append-reply":
-      return m.rejected ? `${head} rejected ${m.index} hint ${m.hintIndex}/${m.hintTerm}` : `${head} match ${m.index}`;
+      return m.rejected
+        ? `${head} rejected ${m.index} hint ${m.hintIndex}/${m.hintTerm}`
+        : `${head} match ${m.index}`;
     case "heartbeat":
       return `${head} commit ${m.commit} round ${m.readRound}`;
     case "heartbeat-reply":

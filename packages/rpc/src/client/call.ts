@@ -11,7 +11,10 @@ export interface CallHead {
   /** Such as "/etcdserverpb.KV/Range". */
   readonly path: string;
   readonly metadata: Metadata;
-  /** The encoded headers, which the first call fills in. A head may only be reused for the same server. */
+  /**
+   * The encoded headers, which the first call fills in. A head may only be reused for the same
+   * server.
+   */
   block?: Buffer;
 }
 
@@ -30,7 +33,11 @@ export interface CallEvents {
 }
 
 /** Implements `Connection.call` (gRPC over HTTP/2, grpc/doc/PROTOCOL-HTTP2.md). */
-export function callOverHttp2(connection: Http2Requests, head: CallHead, events: CallEvents): OpenStream {
+export function callOverHttp2(
+  connection: Http2Requests,
+  head: CallHead,
+  events: CallEvents,
+): OpenStream {
   head.block ??= encodeHeaders({
     ":method": "POST",
     ":scheme": connection.scheme,
@@ -50,30 +57,45 @@ export function callOverHttp2(connection: Http2Requests, head: CallHead, events:
  * Sends one request and returns the one response, both as bytes.
  * @throws RpcError
  */
-export function callOnce(connection: Connection, path: string, request: Uint8Array, metadata: Metadata = {}): Promise<Buffer> {
+export function callOnce(
+  connection: Connection,
+  path: string,
+  request: Uint8Array,
+  metadata: Metadata = {},
+): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     let response: Buffer | undefined;
     const events: CallEvents = {
       onMessage: (message) => {
         response = message;
       },
-      onClose: (error) => (response && !error ? resolve(response) : reject(error ?? noResponseError())),
+      onClose: (error) =>
+        response && !error ? resolve(response) : reject(error ?? noResponseError()),
     };
     connection.call({ path, metadata }, events).write(frame(request), true);
   });
 }
 
 export const malformedResponse = (cause: unknown): RpcError =>
-  cause instanceof RpcError ? cause : new RpcError(Code.INTERNAL, `malformed response: ${(cause as Error).message}`, {}, { cause });
+  cause instanceof RpcError
+    ? cause
+    : new RpcError(Code.INTERNAL, `malformed response: ${(cause as Error).message}`, {}, { cause });
 
-export const noResponseError = () => new RpcError(Code.INTERNAL, "the call ended without a response");
+export const noResponseError = () =>
+  new RpcError(Code.INTERNAL, "the call ended without a response");
 
-/** Whether the request was never sent, or the server refused the stream unprocessed. Such a call is safe to retry. */
-export const isUnsent = (error: unknown): boolean => error instanceof RpcError && error.cause instanceof UnsentError;
+/**
+ * Whether the request was never sent, or the server refused the stream unprocessed. Such a call is
+ * safe to retry.
+ */
+export const isUnsent = (error: unknown): boolean =>
+  error instanceof RpcError && error.cause instanceof UnsentError;
 
 /** Returns the custom metadata, without the headers reserved by HTTP/2 and gRPC. */
 const metadataOf = (headers: Headers): Metadata =>
-  Object.fromEntries(Object.entries(headers).filter(([name]) => !/^(:|grpc-|content-type$)/.test(name)));
+  Object.fromEntries(
+    Object.entries(headers).filter(([name]) => !/^(:|grpc-|content-type$)/.test(name)),
+  );
 
 /** Assembles response messages from DATA frames, and reads the call's status from the trailers. */
 class ResponseReader implements StreamHandler {
@@ -112,11 +134,19 @@ class ResponseReader implements StreamHandler {
     const { trailers } = this;
     if (trailers) {
       const code = Number(trailers["grpc-status"]) as Code;
-      if (code !== Code.OK) return new RpcError(code, decodeMessage(trailers["grpc-message"] ?? ""), metadataOf(trailers));
-      return this.deframer.empty ? undefined : new RpcError(Code.INTERNAL, "the last message was truncated");
+      if (code !== Code.OK)
+        return new RpcError(
+          code,
+          decodeMessage(trailers["grpc-message"] ?? ""),
+          metadataOf(trailers),
+        );
+      return this.deframer.empty
+        ? undefined
+        : new RpcError(Code.INTERNAL, "the last message was truncated");
     }
     if (error) return new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: error });
-    if (this.httpStatus !== "200") return new RpcError(Code.UNAVAILABLE, `unexpected HTTP status code ${this.httpStatus}`);
+    if (this.httpStatus !== "200")
+      return new RpcError(Code.UNAVAILABLE, `unexpected HTTP status code ${this.httpStatus}`);
     return new RpcError(Code.CANCELLED, "the call was cancelled");
   }
 }

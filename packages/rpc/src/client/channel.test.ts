@@ -4,8 +4,20 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { after, before, describe, test } from "node:test";
 import { freePort } from "@flotilla/testing";
 import { realClock } from "@flotilla/testing/real-clock.ts";
-import { Server, ServerCredentials, type ServerUnaryCall, type ServerWritableStream, type sendUnaryData, status } from "@grpc/grpc-js";
-import { KVService, type RangeRequest, RangeResponse, RangeRequest as Request } from "../gen/etcd/rpc.ts";
+import {
+  Server,
+  ServerCredentials,
+  type ServerUnaryCall,
+  type ServerWritableStream,
+  type sendUnaryData,
+  status,
+} from "@grpc/grpc-js";
+import {
+  KVService,
+  type RangeRequest,
+  RangeResponse,
+  RangeRequest as Request,
+} from "../gen/etcd/rpc.ts";
 import { ApiService, type WatchReply, type WatchRequest } from "../gen/flotilla/api/v1/api.ts";
 import { settingsFrame } from "../http2/settings.ts";
 import { Code } from "../rpc-error.ts";
@@ -21,18 +33,29 @@ async function untilRequested(before: number): Promise<void> {
   while (requests === before) await new Promise((resolve) => setTimeout(resolve, 2));
 }
 
-/** Responds depending on the key: "wait" hangs, "refuse" fails and "who" returns the caller's headers. Other keys return their length. */
-function range(call: ServerUnaryCall<RangeRequest, RangeResponse>, done: sendUnaryData<RangeResponse>): void {
+/**
+ * Responds depending on the key: "wait" hangs, "refuse" fails and "who" returns the caller's
+ * headers. Other keys return their length.
+ */
+function range(
+  call: ServerUnaryCall<RangeRequest, RangeResponse>,
+  done: sendUnaryData<RangeResponse>,
+): void {
   const key = call.request.key.toString();
   requests++;
   if (key === "wait") return;
   if (key === "refuse") done({ code: status.ABORTED, details: "größer 😀" });
   else if (key === "who") {
-    const who = [call.metadata.get("x-user-agent")[0] ?? call.metadata.get("user-agent")[0], call.metadata.get("authorization")[0]].join(
-      ", ",
-    );
+    const who = [
+      call.metadata.get("x-user-agent")[0] ?? call.metadata.get("user-agent")[0],
+      call.metadata.get("authorization")[0],
+    ].join(", ");
     done(null, RangeResponse.create({ kvs: [{ value: Buffer.from(who) }] }));
-  } else done(null, RangeResponse.create({ count: key.length, kvs: [{ value: Buffer.alloc(key.length) }] }));
+  } else
+    done(
+      null,
+      RangeResponse.create({ count: key.length, kvs: [{ value: Buffer.alloc(key.length) }] }),
+    );
 }
 
 const EVENT = { type: "ADDED", object: Buffer.alloc(100_000) };
@@ -55,10 +78,20 @@ async function serve(address: string): Promise<{ port: number; server: Server }>
   const server = new Server();
   const none = () => {};
   server.addService(KVService, { range, put: none, deleteRange: none, txn: none, compact: none });
-  const rest = { get: none, list: none, create: none, update: none, patch: none, delete: none, deleteCollection: none };
+  const rest = {
+    get: none,
+    list: none,
+    create: none,
+    update: none,
+    patch: none,
+    delete: none,
+    deleteCollection: none,
+  };
   server.addService(ApiService, { watch, ...rest });
   const port = await new Promise<number>((resolve, reject) =>
-    server.bindAsync(address, ServerCredentials.createInsecure(), (error, bound) => (error ? reject(error) : resolve(bound))),
+    server.bindAsync(address, ServerCredentials.createInsecure(), (error, bound) =>
+      error ? reject(error) : resolve(bound),
+    ),
   );
   return { port, server };
 }
@@ -81,7 +114,9 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
 
     test("concurrent calls get their own responses, small or large", async () => {
       const sizes = [1, 10, 100_000, 3_000_000];
-      const responses = await Promise.all(sizes.map((size) => channel.call(KVService.range, request("k".repeat(size)))));
+      const responses = await Promise.all(
+        sizes.map((size) => channel.call(KVService.range, request("k".repeat(size)))),
+      );
       assert.deepEqual(
         responses.map(({ count }) => count),
         sizes,
@@ -89,17 +124,24 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
     });
 
     test("an error arrives with its code and message", () =>
-      assert.rejects(channel.call(KVService.range, request("refuse")), { code: Code.ABORTED, message: "größer 😀" }));
+      assert.rejects(channel.call(KVService.range, request("refuse")), {
+        code: Code.ABORTED,
+        message: "größer 😀",
+      }));
 
     test("a call without a response times out, and the next call succeeds", async () => {
-      await assert.rejects(channel.call(KVService.range, request("wait"), { timeoutMs: 50 }), { code: Code.DEADLINE_EXCEEDED });
+      await assert.rejects(channel.call(KVService.range, request("wait"), { timeoutMs: 50 }), {
+        code: Code.DEADLINE_EXCEEDED,
+      });
       assert.equal((await channel.call(KVService.range, request("abc"))).count, 3);
     });
 
     test("a call sends the user agent and token, and is canceled by its signal", async () => {
       const named = open(running.port, { userAgent: "kubelet" });
       const who = async (authorization?: string) =>
-        String((await named.call(KVService.range, request("who"), { authorization })).kvs[0]!.value);
+        String(
+          (await named.call(KVService.range, request("who"), { authorization })).kvs[0]!.value,
+        );
       assert.deepEqual(
         [await who("Bearer a"), await who("Bearer b"), await who()],
         ["kubelet, Bearer a", "kubelet, Bearer b", "kubelet, "],
@@ -108,16 +150,22 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       const waiting = named.call(KVService.range, request("wait"), { signal: controller.signal });
       controller.abort();
       await assert.rejects(waiting, { code: Code.CANCELLED });
-      await assert.rejects(named.call(KVService.range, request("a"), { signal: controller.signal }), { code: Code.CANCELLED });
+      await assert.rejects(
+        named.call(KVService.range, request("a"), { signal: controller.signal }),
+        { code: Code.CANCELLED },
+      );
       named.close();
     });
 
     test("without a server a call fails as unsent, and the channel connects once the server starts", async () => {
       const free = await freePort();
       const late = open(free);
-      const refused = (error: unknown) => isUnsent(error) && (error as { code: Code }).code === Code.UNAVAILABLE;
+      const refused = (error: unknown) =>
+        isUnsent(error) && (error as { code: Code }).code === Code.UNAVAILABLE;
       await assert.rejects(late.call(KVService.range, request("a")), refused);
-      await assert.rejects(late.ready(180_000), { message: `No connection established: connect ECONNREFUSED 127.0.0.1:${free}` });
+      await assert.rejects(late.ready(180_000), {
+        message: `No connection established: connect ECONNREFUSED 127.0.0.1:${free}`,
+      });
       await assert.rejects(late.ready(180_000), refused);
       const { server } = await serve(`127.0.0.1:${free}`);
       await late.ready(180_000);
@@ -126,7 +174,10 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       const lost = late.call(KVService.range, request("wait"));
       await untilRequested(before);
       server.forceShutdown();
-      await assert.rejects(lost, (error) => (error as { code: Code }).code === Code.UNAVAILABLE && !isUnsent(error));
+      await assert.rejects(
+        lost,
+        (error) => (error as { code: Code }).code === Code.UNAVAILABLE && !isUnsent(error),
+      );
       late.close();
     });
 
@@ -155,7 +206,10 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
         allowBookmarks: false,
         sendInitialEvents: false,
       };
-      for await (const { events } of channel.replies(ApiService.watch, { ...request, timeoutSeconds: COUNT })) {
+      for await (const { events } of channel.replies(ApiService.watch, {
+        ...request,
+        timeoutSeconds: COUNT,
+      })) {
         if (got === 0) {
           await new Promise((resolve) => setTimeout(resolve, 300));
           assert.ok(sent < COUNT / 2, `${sent} were sent despite backpressure`);
@@ -180,7 +234,11 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       });
       const patient = open(running.port, { keepalive: { idleMs: 20, timeoutMs: 60_000 } });
       const waiting = patient.call(KVService.range, request("wait"), { timeoutMs: 300 });
-      await assert.rejects(waiting, { code: Code.DEADLINE_EXCEEDED }, "the connection stays open while pings are acknowledged");
+      await assert.rejects(
+        waiting,
+        { code: Code.DEADLINE_EXCEEDED },
+        "the connection stays open while pings are acknowledged",
+      );
       for (const each of [guarded, patient]) each.close();
       for (const socket of sockets) socket.destroy();
       silentServer.close();
@@ -190,17 +248,26 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
 
 test("a response above the limit for an untrusted server is rejected", async () => {
   const { port, server } = await serve("127.0.0.1:0");
-  const channel = new Channel(`http://127.0.0.1:${port}`, { clock: realClock, dial: grpcJsDial(1000) });
-  await assert.rejects(channel.call(KVService.range, request("k".repeat(2000))), { code: Code.RESOURCE_EXHAUSTED });
+  const channel = new Channel(`http://127.0.0.1:${port}`, {
+    clock: realClock,
+    dial: grpcJsDial(1000),
+  });
+  await assert.rejects(channel.call(KVService.range, request("k".repeat(2000))), {
+    code: Code.RESOURCE_EXHAUSTED,
+  });
   channel.close();
   server.forceShutdown();
 });
 
 test("closing a grpc-js channel closes its socket, even if the server never responds", async () => {
   const accepted = Promise.withResolvers<Socket>();
-  const silentServer = createServer((socket) => socket.on("error", () => {}).once("data", () => accepted.resolve(socket)));
+  const silentServer = createServer((socket) =>
+    socket.on("error", () => {}).once("data", () => accepted.resolve(socket)),
+  );
   await once(silentServer.listen(0, "127.0.0.1"), "listening");
-  const channel = new Channel(`http://127.0.0.1:${(silentServer.address() as AddressInfo).port}`, { clock: realClock });
+  const channel = new Channel(`http://127.0.0.1:${(silentServer.address() as AddressInfo).port}`, {
+    clock: realClock,
+  });
   const call = channel.call(KVService.range, request("a"));
   const socket = await accepted.promise;
   channel.close();

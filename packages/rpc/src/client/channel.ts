@@ -15,7 +15,10 @@ export interface ChannelOptions {
   readonly userAgent?: string | undefined;
   /** Sends keepalive pings to detect dead peers. */
   readonly keepalive?: KeepaliveOptions;
-  /** Opens the connections. By default grpc-js does; etcd and flotilla.api.v1 are called through `hotPathDial`. */
+  /**
+   * Opens the connections. By default grpc-js does; etcd and flotilla.api.v1 are called through
+   * `hotPathDial`.
+   */
   readonly dial?: Dial | undefined;
   /** Unary calls within a sampled span get a span of their own, which the server can continue. */
   readonly tracer?: Tracer | undefined;
@@ -46,15 +49,21 @@ interface Dialed {
   readonly ready: Deferred<void>;
 }
 
-/** Bounds the cache of heads. Hollow nodes need one for each method and each of up to 8,192 users on one channel. */
+/**
+ * Bounds the cache of heads. Hollow nodes need one for each method and each of up to 8,192 users on
+ * one channel.
+ */
 const MAX_HEADS = 65_536;
-/** The header grpc-timeout has at most eight digits. Longer timeouts are only enforced by the client. */
+/**
+ * The header grpc-timeout has at most eight digits. Longer timeouts are only enforced by the
+ * client.
+ */
 const MAX_SENT_TIMEOUT_MS = 99_999_999;
 
 /**
- * Makes calls to one gRPC server over a single HTTP/2 connection, which is opened when a call needs it. If the connection breaks,
- * its calls fail with UNAVAILABLE immediately, and the next call opens a new one. There is no load balancing, and calls aren't
- * retried.
+ * Makes calls to one gRPC server over a single HTTP/2 connection, which is opened when a call needs
+ * it. If the connection breaks, its calls fail with UNAVAILABLE immediately, and the next call
+ * opens a new one. There is no load balancing, and calls aren't retried.
  */
 export class Channel {
   private readonly target: string;
@@ -74,26 +83,42 @@ export class Channel {
    */
   call<Q, R>(method: UnaryMethod<Q, R>, request: Q, options: CallOptions = {}): Promise<R> {
     const { tracer } = this.options;
-    return tracer ? this.callInSpan(tracer, method, request, options) : this.callUnary(method, request, options);
+    return tracer
+      ? this.callInSpan(tracer, method, request, options)
+      : this.callUnary(method, request, options);
   }
 
-  private callInSpan<Q, R>(tracer: Tracer, method: UnaryMethod<Q, R>, request: Q, options: CallOptions): Promise<R> {
+  private callInSpan<Q, R>(
+    tracer: Tracer,
+    method: UnaryMethod<Q, R>,
+    request: Q,
+    options: CallOptions,
+  ): Promise<R> {
     const attributes = { "rpc.system": "grpc", "server.address": this.target };
     return tracer.child(method.path.slice(1), { kind: "client", attributes }, () =>
       this.callUnary(method, request, options, tracer.traceparent()),
     );
   }
 
-  private callUnary<Q, R>(method: UnaryMethod<Q, R>, request: Q, options: CallOptions, traceparent?: string): Promise<R> {
+  private callUnary<Q, R>(
+    method: UnaryMethod<Q, R>,
+    request: Q,
+    options: CallOptions,
+    traceparent?: string,
+  ): Promise<R> {
     return new Promise((resolve, reject) => {
       let result: { response: R } | undefined;
       const events: CallEvents = {
         onMessage: (bytes) => {
           result = { response: method.responseDeserialize(bytes) };
         },
-        onClose: (error) => (result && !error ? resolve(result.response) : reject(error ?? noResponseError())),
+        onClose: (error) =>
+          result && !error ? resolve(result.response) : reject(error ?? noResponseError()),
       };
-      this.start(method, options, events, traceparent).write(frame(method.requestSerialize(request)), true);
+      this.start(method, options, events, traceparent).write(
+        frame(method.requestSerialize(request)),
+        true,
+      );
     });
   }
 
@@ -116,15 +141,26 @@ export class Channel {
     });
   }
 
-  /** Opens a bidirectional stream. `onClose` is called once when it terminates, unless the caller cancels it. */
-  stream<Q, R>(method: ClientStreamMethod<Q, R>, message: (response: R) => void, onClose: (error: RpcError) => void): RequestStream<Q> {
+  /**
+   * Opens a bidirectional stream. `onClose` is called once when it terminates, unless the caller
+   * cancels it.
+   */
+  stream<Q, R>(
+    method: ClientStreamMethod<Q, R>,
+    message: (response: R) => void,
+    onClose: (error: RpcError) => void,
+  ): RequestStream<Q> {
     let canceled = false;
     const stream = this.start(
       method,
       {},
       {
         onMessage: (bytes) => void (canceled || message(method.responseDeserialize(bytes))),
-        onClose: (error) => void (canceled || onClose(error ?? new RpcError(Code.UNAVAILABLE, "the peer ended the stream"))),
+        onClose: (error) =>
+          void (
+            canceled ||
+            onClose(error ?? new RpcError(Code.UNAVAILABLE, "the peer ended the stream"))
+          ),
       },
     );
     return {
@@ -143,7 +179,10 @@ export class Channel {
   async ready(timeoutMs: number): Promise<void> {
     const { connection, ready } = this.connected();
     if (connection.established) return;
-    const timer = this.options.clock.setTimeout(() => connection.close(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
+    const timer = this.options.clock.setTimeout(
+      () => connection.close(new Error(`no response within ${timeoutMs} ms`)),
+      timeoutMs,
+    );
     await ready.promise.finally(() => timer.cancel());
   }
 
@@ -151,11 +190,19 @@ export class Channel {
     this.dialed?.connection.close();
   }
 
-  private start(method: { path: string }, options: CallOptions, events: CallEvents, traceparent?: string): OpenStream {
+  private start(
+    method: { path: string },
+    options: CallOptions,
+    events: CallEvents,
+    traceparent?: string,
+  ): OpenStream {
     const { connection } = this.connected();
     const { timeoutMs, signal } = options;
     const cached = this.headOf(method.path, options);
-    const head = traceparent === undefined ? cached : { path: cached.path, metadata: { ...cached.metadata, traceparent } };
+    const head =
+      traceparent === undefined
+        ? cached
+        : { path: cached.path, metadata: { ...cached.metadata, traceparent } };
     if (timeoutMs === undefined && !signal) return connection.call(head, events);
     const activityCount = connection.activityCount;
     let deadlineError: RpcError | undefined;
@@ -171,12 +218,15 @@ export class Channel {
     const expire = () => {
       deadlineError = new RpcError(Code.DEADLINE_EXCEEDED, `no response within ${timeoutMs} ms`);
       stream.cancel();
-      // If the connection has received nothing since the call started, the peer may be dead, so later calls get a new connection.
-      // A local peer can't vanish without closing its socket, but a Unix socket with TLS is a tunnel to another node.
+      // If the connection has received nothing since the call started, the peer may be dead, so
+      // later calls get a new connection.
+      // A local peer can't vanish without closing its socket, but a Unix socket with TLS is a
+      // tunnel to another node.
       const isLocal = this.target.startsWith("unix:") && !this.options.tls;
       if (connection.activityCount === activityCount && !isLocal) connection.close(deadlineError);
     };
-    const timer = timeoutMs === undefined ? undefined : this.options.clock.setTimeout(expire, timeoutMs);
+    const timer =
+      timeoutMs === undefined ? undefined : this.options.clock.setTimeout(expire, timeoutMs);
     signal?.addEventListener("abort", abort, { once: true });
     if (signal?.aborted) abort();
     return stream;
@@ -185,7 +235,8 @@ export class Channel {
   /** Callers use few different timeouts, so heads are cached, and with them their encoding. */
   private headOf(path: string, options: CallOptions): CallHead {
     const { timeoutMs, authorization = "", userAgent = this.options.userAgent } = options;
-    const timeout = timeoutMs === undefined || timeoutMs > MAX_SENT_TIMEOUT_MS ? "" : `${Math.ceil(timeoutMs)}m`;
+    const timeout =
+      timeoutMs === undefined || timeoutMs > MAX_SENT_TIMEOUT_MS ? "" : `${Math.ceil(timeoutMs)}m`;
     const key = `${path} ${timeout} ${authorization} ${userAgent} ${options.impersonation ? Object.values(options.impersonation) : ""}`;
     let head = this.heads.get(key);
     if (!head) {
@@ -214,7 +265,9 @@ export class Channel {
       },
       onShutdown: (error) => {
         stopKeepalive();
-        ready.reject(new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: new UnsentError(error) }));
+        ready.reject(
+          new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: new UnsentError(error) }),
+        );
       },
     });
     this.dialed = { connection, ready };

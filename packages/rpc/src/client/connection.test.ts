@@ -3,7 +3,16 @@ import { createServer, type Socket } from "node:net";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { FrameReader } from "../http2/frame-reader.ts";
-import { ConnectionError, ERROR, encodeAck, encodeFrame, FLAG, FRAME, numberFrame, PREFACE } from "../http2/frames.ts";
+import {
+  ConnectionError,
+  ERROR,
+  encodeAck,
+  encodeFrame,
+  FLAG,
+  FRAME,
+  numberFrame,
+  PREFACE,
+} from "../http2/frames.ts";
 import { encodeHeaders } from "../http2/hpack-encoder.ts";
 import { SETTING, settingsFrame } from "../http2/settings.ts";
 import { FORBIDDEN } from "../http2/testing/forbidden.ts";
@@ -30,7 +39,9 @@ async function withServer(scenario: (fixture: Fixture) => Promise<void>): Promis
   const server = createServer((accepted) => {
     socket = accepted.on("error", () => {}).setNoDelay(true);
     let missing = PREFACE.length;
-    const reader = new FrameReader(1 << 20, (type, flags, stream, payload) => frames.push([type, flags, stream, payload.toString("hex")]));
+    const reader = new FrameReader(1 << 20, (type, flags, stream, payload) =>
+      frames.push([type, flags, stream, payload.toString("hex")]),
+    );
     socket.on("data", (chunk: Buffer) => {
       reader.read(chunk.subarray(missing));
       missing -= Math.min(missing, chunk.length);
@@ -38,11 +49,18 @@ async function withServer(scenario: (fixture: Fixture) => Promise<void>): Promis
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
-  const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, { onShutdown() {} });
+  const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, {
+    onShutdown() {},
+  });
   const until = (what: () => unknown) => eventually(`${what}`, what);
   try {
     await until(() => socket);
-    await scenario({ connection, frames, until, send: (...bytes) => void socket!.write(Buffer.concat(bytes)) });
+    await scenario({
+      connection,
+      frames,
+      until,
+      send: (...bytes) => void socket!.write(Buffer.concat(bytes)),
+    });
   } finally {
     connection.close();
     socket?.destroy();
@@ -52,7 +70,12 @@ async function withServer(scenario: (fixture: Fixture) => Promise<void>): Promis
 
 /** Sends a request and records everything that its handler receives. */
 function sendRequest(connection: Http2Connection) {
-  const got = { headers: [] as object[], data: "", closed: [] as (Error | undefined)[], stream: undefined as unknown as OpenStream };
+  const got = {
+    headers: [] as object[],
+    data: "",
+    closed: [] as (Error | undefined)[],
+    stream: undefined as unknown as OpenStream,
+  };
   got.stream = connection.request(REQUEST, {
     headers: (headers) => void got.headers.push({ ...headers }),
     data: (chunk) => void (got.data += chunk),
@@ -62,7 +85,9 @@ function sendRequest(connection: Http2Connection) {
 }
 
 const sizes = (frames: readonly Frame[], stream: number) =>
-  frames.filter(([type, , id]) => type === FRAME.data && id === stream).map(([, , , payload]) => payload.length / 2);
+  frames
+    .filter(([type, , id]) => type === FRAME.data && id === stream)
+    .map(([, , , payload]) => payload.length / 2);
 
 for (const { what, bytes, code } of FORBIDDEN) {
   test(`the client disconnects from a server that sends ${what}`, () =>
@@ -71,7 +96,10 @@ for (const { what, bytes, code } of FORBIDDEN) {
       send(settingsFrame([]), bytes);
       await until(() => call.closed.length > 0);
       assert.deepEqual(
-        call.closed.map((error) => [error instanceof ConnectionError, (error as ConnectionError).code]),
+        call.closed.map((error) => [
+          error instanceof ConnectionError,
+          (error as ConnectionError).code,
+        ]),
         [[true, code]],
       );
       assert.equal(connection.usable, false);
@@ -82,13 +110,28 @@ test("a response is decoded identically regardless of chunking, padding and fram
   withServer(async ({ connection, send, until }) => {
     const response = Buffer.concat([
       settingsFrame([]),
-      encodeFrame(FRAME.headers, FLAG.padded | FLAG.priority, 1, Buffer.concat([Buffer.of(2, 0, 0, 0, 0, 7), STATUS_200, Buffer.alloc(2)])),
+      encodeFrame(
+        FRAME.headers,
+        FLAG.padded | FLAG.priority,
+        1,
+        Buffer.concat([Buffer.of(2, 0, 0, 0, 0, 7), STATUS_200, Buffer.alloc(2)]),
+      ),
       encodeFrame(FRAME.continuation, 0, 1, Buffer.alloc(0)),
-      encodeFrame(FRAME.continuation, FLAG.endHeaders, 1, encodeHeaders({ "content-type": "application/grpc" })),
+      encodeFrame(
+        FRAME.continuation,
+        FLAG.endHeaders,
+        1,
+        encodeHeaders({ "content-type": "application/grpc" }),
+      ),
       encodeFrame(FRAME.data, FLAG.padded, 1, Buffer.from("\x03abc\0\0\0")),
       encodeFrame(99, 0xff, 1, Buffer.from("a frame of times to come")),
       encodeFrame(FRAME.data, 0, 1, Buffer.from("def")),
-      encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 1, encodeHeaders({ "grpc-status": "0" })),
+      encodeFrame(
+        FRAME.headers,
+        FLAG.endHeaders | FLAG.endStream,
+        1,
+        encodeHeaders({ "grpc-status": "0" }),
+      ),
     ]);
     const call = sendRequest(connection);
     for (const byte of response) {
@@ -96,7 +139,10 @@ test("a response is decoded identically regardless of chunking, padding and fram
       await new Promise((resolve) => setImmediate(resolve));
     }
     await until(() => call.closed.length > 0);
-    const headers = [{ ":status": "200", "content-type": "application/grpc" }, { "grpc-status": "0" }];
+    const headers = [
+      { ":status": "200", "content-type": "application/grpc" },
+      { "grpc-status": "0" },
+    ];
     assert.deepEqual([call.headers, call.data, call.closed], [headers, "abcdef", [undefined]]);
   }));
 
@@ -107,8 +153,8 @@ test("a request uses its flow-control windows fully, but never exceeds them", ()
     const call = sendRequest(connection);
     call.stream.write(Buffer.alloc(30), true);
     await until(() => sizes(frames, 1).length === 1);
-    // A smaller window also applies to data that has been sent, so the first four bytes only compensate for that (RFC 9113,
-    // §6.9.2).
+    // A smaller window also applies to data that has been sent, so the first four bytes only
+    // compensate for that (RFC 9113, §6.9.2).
     send(settingsFrame([[SETTING.initialWindowSize, 6]]), numberFrame(FRAME.windowUpdate, 1, 5));
     await until(() => sizes(frames, 1).length === 2);
     send(numberFrame(FRAME.windowUpdate, 1, 100));
@@ -138,9 +184,17 @@ test("the client sends WINDOW_UPDATE once half of a window is consumed", () =>
 
 test("requests queue at the concurrent stream limit, and a reset or canceled call closes only its own stream", () =>
   withServer(async ({ connection, frames, send, until }) => {
-    send(settingsFrame([[SETTING.maxConcurrentStreams, 1]]), encodeFrame(FRAME.ping, 0, 0, Buffer.from("12345678")));
+    send(
+      settingsFrame([[SETTING.maxConcurrentStreams, 1]]),
+      encodeFrame(FRAME.ping, 0, 0, Buffer.from("12345678")),
+    );
     await until(() => frames.some(([type]) => type === FRAME.ping));
-    assert.deepEqual(frames.at(-1), [FRAME.ping, FLAG.ack, 0, Buffer.from("12345678").toString("hex")]);
+    assert.deepEqual(frames.at(-1), [
+      FRAME.ping,
+      FLAG.ack,
+      0,
+      Buffer.from("12345678").toString("hex"),
+    ]);
     const calls = [sendRequest(connection), sendRequest(connection), sendRequest(connection)];
     calls[1]!.stream.cancel();
     await until(() => frames.some(([type]) => type === FRAME.headers));
@@ -155,11 +209,18 @@ test("requests queue at the concurrent stream limit, and a reset or canceled cal
       [1, 3],
     );
     // In-flight frames for the canceled stream are ignored.
-    send(encodeFrame(FRAME.headers, FLAG.endHeaders, 3, STATUS_200), numberFrame(FRAME.windowUpdate, 3, 5), encodeAck(FRAME.settings));
+    send(
+      encodeFrame(FRAME.headers, FLAG.endHeaders, 3, STATUS_200),
+      numberFrame(FRAME.windowUpdate, 3, 5),
+      encodeAck(FRAME.settings),
+    );
     const next = sendRequest(connection);
     send(encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 5, STATUS_200));
     await until(() => next.closed.length > 0);
-    assert.deepEqual([next.headers, next.closed, calls[2]!.closed], [[{ ":status": "200" }], [undefined], [undefined]]);
+    assert.deepEqual(
+      [next.headers, next.closed, calls[2]!.closed],
+      [[{ ":status": "200" }], [undefined], [undefined]],
+    );
     assert.deepEqual(calls[1]!.closed, [undefined]);
   }));
 

@@ -1,10 +1,24 @@
 import type { Socket } from "node:net";
-import { ConnectionError, ERROR, encodeFrame, FLAG, FRAME, frameHeader, numberFrame } from "../http2/frames.ts";
+import {
+  ConnectionError,
+  ERROR,
+  encodeFrame,
+  FLAG,
+  FRAME,
+  frameHeader,
+  numberFrame,
+} from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import { Incoming } from "../http2/incoming.ts";
 import { MAX_UNSENT_BYTES, RECEIVE_WINDOW_BYTES } from "../http2/limits.ts";
 import { creditDue, type Receiver } from "../http2/payloads.ts";
-import { DEFAULT_MAX_FRAME_BYTES, DEFAULT_WINDOW_BYTES, MAX_WINDOW_BYTES, SETTING, type Setting } from "../http2/settings.ts";
+import {
+  DEFAULT_MAX_FRAME_BYTES,
+  DEFAULT_WINDOW_BYTES,
+  MAX_WINDOW_BYTES,
+  SETTING,
+  type Setting,
+} from "../http2/settings.ts";
 import { writeChunks } from "../http2/write-chunks.ts";
 import { type CallEvents, type CallHead, callOverHttp2 } from "./call.ts";
 import { CLIENT_PREFACE, INCOMING_LIMITS } from "./preface.ts";
@@ -20,14 +34,21 @@ import {
 } from "./stream.ts";
 
 const MAX_STREAM_ID = 0x7fffffff;
-/** With at most this many open streams, data is flushed almost immediately, because there is little to batch it with. */
+/**
+ * With at most this many open streams, data is flushed almost immediately, because there is little
+ * to batch it with.
+ */
 const EAGER_FLUSH_STREAMS = 2;
-/** A batch of this many new calls is flushed early, so that the peer can process it while this process prepares the next. */
+/**
+ * A batch of this many new calls is flushed early, so that the peer can process it while this
+ * process prepares the next.
+ */
 const STREAMS_PER_WRITE = 16;
 
 /**
- * The client's side of an HTTP/2 connection (RFC 9113), as far as gRPC needs it: without push, priorities and a dynamic header
- * table. Node's own client would add five times the cost of the call itself. Invariants:
+ * The client's side of an HTTP/2 connection (RFC 9113), as far as gRPC needs it: without push,
+ * priorities and a dynamic header table. Node's own client would add five times the cost of the
+ * call itself. Invariants:
  * 1. Frames of one stream are sent in order, and never exceed the peer's flow-control windows.
  * 2. `closed` is called exactly once on every stream's handler.
  * 3. After the connection is closed, nothing more is read or written.
@@ -141,10 +162,18 @@ export class Http2Connection implements Connection {
   pump(stream: ClientStream): void {
     const { unsent } = stream;
     for (let next = unsent[0]; next; next = unsent[0]) {
-      const allowed = Math.min(next.bytes.length, stream.windowBytes, this.windowBytes, this.maxFrameBytes);
+      const allowed = Math.min(
+        next.bytes.length,
+        stream.windowBytes,
+        this.windowBytes,
+        this.maxFrameBytes,
+      );
       if (allowed <= 0 && next.bytes.length > 0) return;
       const fits = allowed === next.bytes.length;
-      this.send(frameHeader(FRAME.data, fits && next.end ? FLAG.endStream : 0, stream.id, allowed), next.bytes.subarray(0, allowed));
+      this.send(
+        frameHeader(FRAME.data, fits && next.end ? FLAG.endStream : 0, stream.id, allowed),
+        next.bytes.subarray(0, allowed),
+      );
       stream.windowBytes -= allowed;
       stream.unsentBytes -= allowed;
       this.windowBytes -= allowed;
@@ -156,7 +185,10 @@ export class Http2Connection implements Connection {
     }
   }
 
-  /** Accounts for received bytes and sends a WINDOW_UPDATE when one is due. Stream 0 is the connection. */
+  /**
+   * Accounts for received bytes and sends a WINDOW_UPDATE when one is due. Stream 0 is the
+   * connection.
+   */
   credit(id: number, receiver: Receiver, bytes: number): void {
     const due = creditDue(receiver, bytes, RECEIVE_WINDOW_BYTES);
     if (due > 0) this.send(numberFrame(FRAME.windowUpdate, id, due));
@@ -178,7 +210,10 @@ export class Http2Connection implements Connection {
     else this.socket.unref();
   }
 
-  /** Buffers data, so that each event loop turn makes a single write. With few open streams it is flushed earlier. */
+  /**
+   * Buffers data, so that each event loop turn makes a single write. With few open streams it is
+   * flushed earlier.
+   */
   private send(...pieces: Buffer[]): void {
     if (this.closed) return;
     for (const piece of pieces) {
@@ -253,7 +288,8 @@ export class Http2Connection implements Connection {
       else if (setting === SETTING.maxFrameSize) this.maxFrameBytes = value;
       else if (setting === SETTING.initialWindowSize) {
         // Open streams get the difference, which may make their window negative (§6.9.2).
-        for (const stream of this.streams.values()) stream.windowBytes += value - this.streamWindowBytes;
+        for (const stream of this.streams.values())
+          stream.windowBytes += value - this.streamWindowBytes;
         this.streamWindowBytes = value;
       }
     }
@@ -261,7 +297,8 @@ export class Http2Connection implements Connection {
   }
 
   private sendAck(ack: Buffer): void {
-    if (this.socket.writableLength > MAX_UNSENT_BYTES) throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
+    if (this.socket.writableLength > MAX_UNSENT_BYTES)
+      throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
     this.send(ack);
   }
 
@@ -269,20 +306,26 @@ export class Http2Connection implements Connection {
     const stream = this.streams.get(id);
     if (stream) {
       stream.windowBytes += more;
-      if (more === 0 || stream.windowBytes > MAX_WINDOW_BYTES) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+      if (more === 0 || stream.windowBytes > MAX_WINDOW_BYTES)
+        throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
       this.pump(stream);
     } else if (id === 0) {
       this.windowBytes += more;
-      if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+      if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES)
+        throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
       for (const each of this.streams.values()) if (each.unsent.length > 0) this.pump(each);
     }
   }
 
-  /** Handles GOAWAY. The server still completes streams up to `last`, and later ones are safe to retry. */
+  /**
+   * Handles GOAWAY. The server still completes streams up to `last`, and later ones are safe to
+   * retry.
+   */
   private goaway(last: number): void {
     const error = new Error("the peer sent GOAWAY");
     this.shutDown(error);
-    for (const stream of [...this.streams.values()]) if (stream.id > last) this.finish(stream, new UnsentError(error));
+    for (const stream of [...this.streams.values()])
+      if (stream.id > last) this.finish(stream, new UnsentError(error));
     if (this.streams.size === 0) this.close(error);
   }
 
@@ -290,7 +333,8 @@ export class Http2Connection implements Connection {
     this.streams.delete(stream.id);
     if (this.streams.size === 0) this.updateRef();
     stream.close(error);
-    if (this.shutdownReason) return void (this.streams.size === 0 && this.close(this.shutdownReason));
+    if (this.shutdownReason)
+      return void (this.streams.size === 0 && this.close(this.shutdownReason));
     const next = this.streams.size < this.streamsMax ? this.waiting.shift() : undefined;
     if (next) this.openStream(next);
   }

@@ -18,8 +18,9 @@ export interface CallOwner {
 type Stream = grpc.ClientDuplexStream<Buffer, Buffer>;
 
 /**
- * One call on a grpc-js client. Every method is called as a bidirectional stream, since all four kinds are the same on the wire. Invariant:
- * `events.onClose` and every `onFlushed` callback are called exactly once.
+ * One call on a grpc-js client. Every method is called as a bidirectional stream, since all four
+ * kinds are the same on the wire. Invariant: `events.onClose` and every `onFlushed` callback are
+ * called exactly once.
  */
 export class GrpcJsCall implements OpenStream {
   waitingBytes = 0;
@@ -41,18 +42,31 @@ export class GrpcJsCall implements OpenStream {
   start(library: GrpcJs, client: grpc.Client): void {
     if (this.ended) return;
     try {
-      // grpc-js overwrites user-agent, so the caller's value travels in the header that gRPC-Web uses for the same reason.
+      // grpc-js overwrites user-agent, so the caller's value travels in the header that gRPC-Web
+      // uses for the same reason.
       const { "user-agent": userAgent, ...others } = this.head.metadata;
       const metadata = userAgent === undefined ? others : { ...others, "x-user-agent": userAgent };
-      this.listenTo(client.makeBidiStreamRequest(this.head.path, passThrough, passThrough, toGrpcJs(library, metadata)));
+      this.listenTo(
+        client.makeBidiStreamRequest(
+          this.head.path,
+          passThrough,
+          passThrough,
+          toGrpcJs(library, metadata),
+        ),
+      );
     } catch (cause) {
-      queueMicrotask(() => this.end(new RpcError(Code.INTERNAL, `invalid call: ${(cause as Error).message}`, {}, { cause })));
+      queueMicrotask(() =>
+        this.end(
+          new RpcError(Code.INTERNAL, `invalid call: ${(cause as Error).message}`, {}, { cause }),
+        ),
+      );
     }
   }
 
   write(framed: Buffer, end: boolean, onFlushed?: () => void): void {
     if (this.ended) return onFlushed?.();
-    // A caller that passes `onFlushed` reuses its buffer, and grpc-js may still read the message after the call was canceled.
+    // A caller that passes `onFlushed` reuses its buffer, and grpc-js may still read the message
+    // after the call was canceled.
     const message = (onFlushed ? Buffer.from(framed) : framed).subarray(FRAME_HEADER_BYTES);
     const written = () => {
       if (!this.unwritten.delete(written)) return;

@@ -8,7 +8,13 @@ import { shortPath } from "../unix-path.ts";
 import { type CallEvents, type CallHead, MAX_RESPONSE_BYTES } from "./call.ts";
 import { GrpcJsCall } from "./grpc-js-call.ts";
 import { getHost, getPort, isSecure, parseTarget, startTls, type TlsOptions } from "./socket.ts";
-import { type Connection, type ConnectionEvents, type Dial, type OpenStream, UnsentError } from "./stream.ts";
+import {
+  type Connection,
+  type ConnectionEvents,
+  type Dial,
+  type OpenStream,
+  UnsentError,
+} from "./stream.ts";
 
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   // By default, all clients of an address share one connection and its reconnect backoff.
@@ -19,19 +25,24 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   "grpc.service_config_disable_resolution": 1,
 };
 
-/** grpc-js has no API for HTTP/2 pings. Any status from this call proves liveness, even UNIMPLEMENTED. */
+/**
+ * grpc-js has no API for HTTP/2 pings. Any status from this call proves liveness, even
+ * UNIMPLEMENTED.
+ */
 const PING: CallHead = { path: "/grpc.health.v1.Health/Check", metadata: {} };
 
 /**
- * grpc-js's texts for calls that ended without a status from the server. It reports them as UNAVAILABLE, CANCELLED or INTERNAL,
- * depending on timing, while callers need to know that the server is unavailable, and whether it may have seen the request.
+ * grpc-js's texts for calls that ended without a status from the server. It reports them as
+ * UNAVAILABLE, CANCELLED or INTERNAL, depending on timing, while callers need to know that the
+ * server is unavailable, and whether it may have seen the request.
  */
 const NOT_PROCESSED = /^(Stream refused by server$|Failed to start HTTP\/2 stream)/;
 const INTERRUPTED = /^(Connection dropped$|Call cancelled$|Received RST_STREAM)/;
 
 /**
- * One connection, carried by a grpc-js client of its own. grpc-js would reconnect with a backoff of up to two minutes, during which
- * calls fail although the server is back. So the client is closed as soon as its connection fails, and the owner dials again.
+ * One connection, carried by a grpc-js client of its own. grpc-js would reconnect with a backoff of
+ * up to two minutes, during which calls fail although the server is back. So the client is closed
+ * as soon as its connection fails, and the owner dials again.
  */
 class GrpcJsConnection implements Connection {
   activityCount = 0;
@@ -46,13 +57,20 @@ class GrpcJsConnection implements Connection {
   private shutdownReason: Error | undefined;
   private closed = false;
 
-  constructor(url: URL, tls: TlsOptions | undefined, events: ConnectionEvents, maxResponseBytes: number) {
+  constructor(
+    url: URL,
+    tls: TlsOptions | undefined,
+    events: ConnectionEvents,
+    maxResponseBytes: number,
+  ) {
     this.events = events;
     this.target = targetOf(url);
     loadGrpcJs()
       .then((library) => {
         if (this.closed) return;
-        const credentials = credentialsOf(library, isSecure(url, tls), (socket) => this.adopt(socket, url, tls));
+        const credentials = credentialsOf(library, isSecure(url, tls), (socket) =>
+          this.adopt(socket, url, tls),
+        );
         const options = { ...CHANNEL_OPTIONS, "grpc.max_receive_message_length": maxResponseBytes };
         const client = new library.Client(this.target.name, credentials, options);
         this.loaded = { library, client };
@@ -77,7 +95,8 @@ class GrpcJsConnection implements Connection {
       },
     });
     const { shutdownReason, loaded } = this;
-    if (shutdownReason) queueMicrotask(() => call.end(unavailable(new UnsentError(shutdownReason))));
+    if (shutdownReason)
+      queueMicrotask(() => call.end(unavailable(new UnsentError(shutdownReason))));
     else {
       this.calls.add(call);
       if (loaded) call.start(loaded.library, loaded.client);
@@ -99,7 +118,8 @@ class GrpcJsConnection implements Connection {
     this.shutDown(error);
     for (const call of [...this.calls]) call.end(unavailable(error));
     this.loaded?.client.close();
-    // grpc-js would wait for the server to close its side, which a hostile or vanished one never does.
+    // grpc-js would wait for the server to close its side, which a hostile or vanished one never
+    // does.
     this.socket?.destroy();
     this.target.release();
   }
@@ -110,7 +130,10 @@ class GrpcJsConnection implements Connection {
     this.events.onShutdown(error);
   }
 
-  /** Wraps the socket that grpc-js has connected in TLS if needed, and returns the socket to use for HTTP/2. */
+  /**
+   * Wraps the socket that grpc-js has connected in TLS if needed, and returns the socket to use for
+   * HTTP/2.
+   */
   private async adopt(socket: Socket, url: URL, tls: TlsOptions | undefined): Promise<Socket> {
     this.socket = socket;
     if (this.shutdownReason) {
@@ -120,7 +143,9 @@ class GrpcJsConnection implements Connection {
     if (!isSecure(url, tls)) return socket;
     const secure = startTls(socket, url, tls);
     this.socket = secure;
-    return new Promise((resolve, reject) => secure.once("secureConnect", () => resolve(secure)).on("error", reject));
+    return new Promise((resolve, reject) =>
+      secure.once("secureConnect", () => resolve(secure)).on("error", reject),
+    );
   }
 
   private watchState(library: GrpcJs, channel: grpc.ChannelInterface): void {
@@ -133,9 +158,12 @@ class GrpcJsConnection implements Connection {
       if (this.calls.size === 0) this.close();
       return;
     }
-    // grpc-js reports the reason only to calls. This one fails without being sent, and `errorOf` closes the connection.
+    // grpc-js reports the reason only to calls. This one fails without being sent, and `errorOf`
+    // closes the connection.
     if (state === TRANSIENT_FAILURE) return this.ping(() => {});
-    channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => this.watchState(library, channel));
+    channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () =>
+      this.watchState(library, channel),
+    );
     if (state !== READY || this.established) return;
     this.established = true;
     this.events.onReady?.();
@@ -148,7 +176,8 @@ class GrpcJsConnection implements Connection {
       return unavailable(new UnsentError(cause));
     }
     if (NOT_PROCESSED.test(details)) return unavailable(new UnsentError(new Error(details)));
-    if (INTERRUPTED.test(details)) return unavailable(new Error("the connection was lost", { cause: new Error(details) }));
+    if (INTERRUPTED.test(details))
+      return unavailable(new Error("the connection was lost", { cause: new Error(details) }));
     this.activityCount++;
     const { "content-type": _type, date: _date, ...trailers } = fromGrpcJs(metadata);
     return new RpcError(code, details, trailers);
@@ -176,17 +205,27 @@ function targetOf(url: URL): Target {
   return { name, restorePath: (message) => message, release() {} };
 }
 
-/** Recovers Node's error, with its `code`, from "No connection established. Last error: Error: connect ECONNREFUSED ...". */
+/**
+ * Recovers Node's error, with its `code`, from "No connection established. Last error: Error:
+ * connect ECONNREFUSED ...".
+ */
 function connectErrorOf(details: string, target: Target): Error {
-  const reason = /Last error: (?:Error: )?(.*?)(?:\. Resolution note:.*)?$/s.exec(details)?.[1] ?? details;
-  return Object.assign(new Error(target.restorePath(reason)), { code: /^connect (E[A-Z]+)/.exec(reason)?.[1] });
+  const reason =
+    /Last error: (?:Error: )?(.*?)(?:\. Resolution note:.*)?$/s.exec(details)?.[1] ?? details;
+  return Object.assign(new Error(target.restorePath(reason)), {
+    code: /^connect (E[A-Z]+)/.exec(reason)?.[1],
+  });
 }
 
 /**
- * Returns credentials that hand each connected socket to `adopt`. Those of grpc-js hide the socket, take only some TLS options, and
- * send IP addresses as server names, which RFC 6066 forbids.
+ * Returns credentials that hand each connected socket to `adopt`. Those of grpc-js hide the socket,
+ * take only some TLS options, and send IP addresses as server names, which RFC 6066 forbids.
  */
-function credentialsOf(library: GrpcJs, secure: boolean, adopt: (socket: Socket) => Promise<Socket>): grpc.ChannelCredentials {
+function credentialsOf(
+  library: GrpcJs,
+  secure: boolean,
+  adopt: (socket: Socket) => Promise<Socket>,
+): grpc.ChannelCredentials {
   class SocketCredentials extends library.ChannelCredentials {
     _isSecure = () => secure;
     _equals = (other: grpc.ChannelCredentials): boolean => other === this;

@@ -8,15 +8,25 @@ export interface KeepaliveOptions {
   timeoutMs: number;
 }
 
-/** Closes the connection if the peer is dead, for example after a power failure. Returns a function that stops the checks. */
-export function keepAlive(connection: Connection, clock: Clock, { idleMs, timeoutMs }: KeepaliveOptions): () => void {
+/**
+ * Closes the connection if the peer is dead, for example after a power failure. Returns a function
+ * that stops the checks.
+ */
+export function keepAlive(
+  connection: Connection,
+  clock: Clock,
+  { idleMs, timeoutMs }: KeepaliveOptions,
+): () => void {
   let activityCount = connection.activityCount;
   let timeout: Timer | undefined;
   const timer = clock.setInterval(() => {
     const idle = connection.activityCount === activityCount;
     activityCount = connection.activityCount;
     if (!idle || timeout) return;
-    timeout = clock.setTimeout(() => connection.close(new Error(`keepalive ping not acknowledged within ${timeoutMs} ms`)), timeoutMs);
+    timeout = clock.setTimeout(
+      () => connection.close(new Error(`keepalive ping not acknowledged within ${timeoutMs} ms`)),
+      timeoutMs,
+    );
     connection.ping(() => {
       timeout?.cancel();
       timeout = undefined;

@@ -1,5 +1,10 @@
 import { connect as connectNet, isIP, type Socket, type TcpNetConnectOpts } from "node:net";
-import { type ConnectionOptions, connect as connectTls, createSecureContext, type SecureContext } from "node:tls";
+import {
+  type ConnectionOptions,
+  connect as connectTls,
+  createSecureContext,
+  type SecureContext,
+} from "node:tls";
 import { deleteOldest } from "@flotilla/base";
 
 import { shortPath } from "../unix-path.ts";
@@ -20,24 +25,29 @@ export type TlsOptions = Pick<
 >;
 
 /**
- * Whether a connection uses TLS. The URL is "https://host:port", "http://host:port" or "unix:///path". A unix socket uses TLS if TLS
- * options are given.
+ * Whether a connection uses TLS. The URL is "https://host:port", "http://host:port" or
+ * "unix:///path". A unix socket uses TLS if TLS options are given.
  */
 export const isSecure = ({ protocol }: URL, tls: TlsOptions | undefined): boolean =>
   protocol === "https:" || (protocol === "unix:" && tls !== undefined);
 
-/** Parses a target. The path of a unix socket is taken literally, as servers take it, so it may contain "%", "#" and "?". */
+/**
+ * Parses a target. The path of a unix socket is taken literally, as servers take it, so it may
+ * contain "%", "#" and "?".
+ */
 export function parseTarget(target: string): URL {
   const path = /^unix:(?:\/\/)?(\/.*)$/s.exec(target)?.[1];
-  return new URL(path === undefined ? target : `unix://${path.split("/").map(encodeURIComponent).join("/")}`);
+  return new URL(
+    path === undefined ? target : `unix://${path.split("/").map(encodeURIComponent).join("/")}`,
+  );
 }
 
 const MAX_CONTEXTS = 8;
 const contexts = new Map<string, SecureContext>();
 
 /**
- * Returns a cached SecureContext for these settings, because parsing certificates and keys takes as much CPU time as the rest of a
- * handshake.
+ * Returns a cached SecureContext for these settings, because parsing certificates and keys takes as
+ * much CPU time as the rest of a handshake.
  */
 function contextOf({ ca, cert, key, minVersion }: TlsOptions): SecureContext {
   const id = [ca, cert, key, minVersion].map(String).join();
@@ -53,18 +63,29 @@ function contextOf({ ca, cert, key, minVersion }: TlsOptions): SecureContext {
 /** Returns the URL's host, without the brackets of an IPv6 address. */
 export const getHost = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "");
 
-export const getPort = (url: URL): number => Number(url.port || (url.protocol === "https:" ? 443 : 80));
+export const getPort = (url: URL): number =>
+  Number(url.port || (url.protocol === "https:" ? 443 : 80));
 
-/** Connects a socket to the URL for HTTP/2. The options in `plain` apply only to connections without TLS. */
-function openSocket(url: URL, tls: TlsOptions | undefined, plain: Partial<TcpNetConnectOpts> = {}): Socket {
+/**
+ * Connects a socket to the URL for HTTP/2. The options in `plain` apply only to connections without
+ * TLS.
+ */
+function openSocket(
+  url: URL,
+  tls: TlsOptions | undefined,
+  plain: Partial<TcpNetConnectOpts> = {},
+): Socket {
   const connect = (address: { path: string } | { host: string; port: number }): Socket =>
-    isSecure(url, tls) ? connectTls({ ...tlsOptionsOf(url, tls), ...address }) : connectNet({ ...plain, ...address } as TcpNetConnectOpts);
+    isSecure(url, tls)
+      ? connectTls({ ...tlsOptionsOf(url, tls), ...address })
+      : connectNet({ ...plain, ...address } as TcpNetConnectOpts);
   if (url.protocol !== "unix:") return connect({ host: getHost(url), port: getPort(url) });
   const full = decodeURIComponent(url.pathname);
   const { path, release } = shortPath(full);
   const socket = connect({ path }).once("connect", release).once("close", release);
   // Errors name the path that the caller knows.
-  if (path !== full) socket.once("error", (error) => void (error.message = error.message.replace(path, full)));
+  if (path !== full)
+    socket.once("error", (error) => void (error.message = error.message.replace(path, full)));
   return socket;
 }
 
@@ -79,11 +100,18 @@ function tlsOptionsOf(url: URL, tls: TlsOptions = {}): ConnectionOptions {
 export const startTls = (socket: Socket, url: URL, tls: TlsOptions | undefined): Socket =>
   connectTls({ ...tlsOptionsOf(url, tls), socket, host: getHost(url) || undefined });
 
-/** Connects a socket and calls `onData` with received data. `onData` must not retain the bytes, because the buffer is reused. */
-export function watchSocket(url: URL, tls: TlsOptions | undefined, onData: (chunk: Buffer) => void): Socket {
+/**
+ * Connects a socket and calls `onData` with received data. `onData` must not retain the bytes,
+ * because the buffer is reused.
+ */
+export function watchSocket(
+  url: URL,
+  tls: TlsOptions | undefined,
+  onData: (chunk: Buffer) => void,
+): Socket {
   if (isSecure(url, tls)) return openSocket(url, tls).on("data", onData);
-  // One buffer serves all reads. Node would allocate 64 KB for each of them, which would start the garbage collector every few
-  // hundred reads.
+  // One buffer serves all reads. Node would allocate 64 KB for each of them, which would start the
+  // garbage collector every few hundred reads.
   const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
   const callback = (size: number) => {
     onData(buffer.subarray(0, size));

@@ -4,13 +4,22 @@ import type { CallEvents, CallHead } from "./call.ts";
 import type { Http2Connection } from "./connection.ts";
 import type { TlsOptions } from "./socket.ts";
 
-/** One connection to a gRPC server: on grpc-js, on our own HTTP/2 (`connection.ts`), or simulated. It never reconnects. */
+/**
+ * One connection to a gRPC server: on grpc-js, on our own HTTP/2 (`connection.ts`), or simulated.
+ * It never reconnects.
+ */
 export interface Connection {
   /** True if further requests can be made. */
   readonly usable: boolean;
-  /** Incremented whenever the server sends something. If it stalls, `ping` can check whether the server is alive. */
+  /**
+   * Incremented whenever the server sends something. If it stalls, `ping` can check whether the
+   * server is alive.
+   */
   readonly activityCount: number;
-  /** True once the connection is established. Until then no request has been sent, so calls are safe to retry. */
+  /**
+   * True once the connection is established. Until then no request has been sent, so calls are safe
+   * to retry.
+   */
   readonly established: boolean;
   /** Starts a call. Each write is one message with its frame header (`frame`), or is empty. */
   call(head: CallHead, events: CallEvents): OpenStream;
@@ -29,13 +38,20 @@ export interface ConnectionEvents {
  * Opens a connection, and returns it before it is established.
  * @param target "https://host:port", "http://host:port" or "unix:///path"
  */
-export type Dial = (target: string, tls: TlsOptions | undefined, events: ConnectionEvents) => Connection;
+export type Dial = (
+  target: string,
+  tls: TlsOptions | undefined,
+  events: ConnectionEvents,
+) => Connection;
 
 export interface StreamHandler {
   headers(headers: Headers): void;
   /** Called with received data. The bytes are valid only during the call. */
   data(chunk: Buffer): void;
-  /** Called once when the stream closes. There is no error if the peer ended it normally or the caller canceled it. */
+  /**
+   * Called once when the stream closes. There is no error if the peer ended it normally or the
+   * caller canceled it.
+   */
   closed(error?: Error): void;
 }
 
@@ -43,10 +59,16 @@ export interface StreamHandler {
 export interface OpenStream {
   /** Number of written bytes that are still buffered in this process. */
   readonly waitingBytes: number;
-  /** Sends bytes. `onFlushed` is called when the buffer may be reused, because it has been sent or never will be. */
+  /**
+   * Sends bytes. `onFlushed` is called when the buffer may be reused, because it has been sent or
+   * never will be.
+   */
   write(bytes: Buffer, end: boolean, onFlushed?: () => void): void;
   cancel(): void;
-  /** Applies backpressure. The peer may still fill its flow-control window, and then blocks until `resume`. */
+  /**
+   * Applies backpressure. The peer may still fill its flow-control window, and then blocks until
+   * `resume`.
+   */
   pause(): void;
   resume(): void;
 }
@@ -56,7 +78,9 @@ export class UnsentError extends Error {
   override name = "UnsentError";
 
   constructor(cause: Error) {
-    super(`No connection established: ${cause.message}`, { cause: cause instanceof UnsentError ? cause.cause : cause });
+    super(`No connection established: ${cause.message}`, {
+      cause: cause instanceof UnsentError ? cause.cause : cause,
+    });
   }
 }
 
@@ -119,8 +143,8 @@ export class ClientStream implements OpenStream, Receiver {
     if (this.closed) return;
     this.closed = true;
     for (const { onFlushed } of this.unsent.splice(0)) onFlushed?.();
-    // V8 often retains a closed stream until a major GC. Dropping the handler lets the caller's request, which the handler references, be
-    // collected sooner.
+    // V8 often retains a closed stream until a major GC. Dropping the handler lets the caller's
+    // request, which the handler references, be collected sooner.
     const { handler } = this;
     this.handler = NOOP_HANDLER;
     handler.closed(error);

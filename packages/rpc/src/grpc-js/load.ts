@@ -4,8 +4,14 @@ export type GrpcJs = typeof grpc;
 
 let loading: Promise<GrpcJs> | undefined;
 
-/** Loads grpc-js on first use. It takes about 50 ms and 10 MB, which processes that never use it don't pay. */
+/**
+ * Loads grpc-js on first use. It takes about 50 ms and 10 MB, which processes that never use it
+ * don't pay.
+ */
 export const loadGrpcJs = (): Promise<GrpcJs> => (loading ??= import("@grpc/grpc-js"));
 
-/** The serializer and deserializer of every method: messages are encoded and decoded above the transport. */
+/**
+ * The serializer and deserializer of every method: messages are encoded and decoded above the
+ * transport.
+ */
 export const passThrough = (message: Buffer): Buffer => message;

@@ -4,13 +4,17 @@ import { ConnectionError, ERROR, HEADER_BYTES } from "./frames.ts";
 export type OnFrame = (type: number, flags: number, stream: number, payload: Buffer) => void;
 
 /**
- * Splits received bytes into frames (RFC 9113, §4.1). A frame within one chunk is delivered as a view of that chunk. A frame that spans
- * chunks is assembled in its own buffer, copying each byte only once.
+ * Splits received bytes into frames (RFC 9113, §4.1). A frame within one chunk is delivered as a
+ * view of that chunk. A frame that spans chunks is assembled in its own buffer, copying each byte
+ * only once.
  */
 export class FrameReader {
   private readonly onFrame: OnFrame;
   private readonly maxPayloadBytes: number;
-  /** An incomplete frame. The buffer holds only the frame header at first, and the full frame once its length is known. */
+  /**
+   * An incomplete frame. The buffer holds only the frame header at first, and the full frame once
+   * its length is known.
+   */
   private partial: Buffer | undefined;
   private filled = 0;
 
@@ -34,7 +38,9 @@ export class FrameReader {
     if (at < chunk.length) this.fill(Buffer.allocUnsafe(HEADER_BYTES), chunk, at);
   }
 
-  /** Adds bytes of the chunk to the incomplete frame. Returns the offset of the first byte after it. */
+  /**
+   * Adds bytes of the chunk to the incomplete frame. Returns the offset of the first byte after it.
+   */
   private fill(partial: Buffer, chunk: Buffer, from: number): number {
     const at = from + chunk.copy(partial, this.filled, from);
     this.filled += at - from;
@@ -58,11 +64,17 @@ export class FrameReader {
    */
   private size(bytes: Buffer, at: number): number {
     const length = (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
-    if (length > this.maxPayloadBytes) throw new ConnectionError(ERROR.frameSize, `a frame of ${length} bytes`);
+    if (length > this.maxPayloadBytes)
+      throw new ConnectionError(ERROR.frameSize, `a frame of ${length} bytes`);
     return HEADER_BYTES + length;
   }
 
   private deliver(bytes: Buffer, at: number, end: number): void {
-    this.onFrame(bytes[at + 3]!, bytes[at + 4]!, bytes.readUInt32BE(at + 5) & 0x7fffffff, bytes.subarray(at + HEADER_BYTES, end));
+    this.onFrame(
+      bytes[at + 3]!,
+      bytes[at + 4]!,
+      bytes.readUInt32BE(at + 5) & 0x7fffffff,
+      bytes.subarray(at + HEADER_BYTES, end),
+    );
   }
 }

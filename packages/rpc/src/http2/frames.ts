@@ -14,10 +14,16 @@ export const FRAME = {
 } as const;
 
 /**
- * The flags of frames. END_STREAM and ACK have the same bit: the first applies to DATA and HEADERS, the second to SETTINGS and
- * PING.
+ * The flags of frames. END_STREAM and ACK have the same bit: the first applies to DATA and HEADERS,
+ * the second to SETTINGS and PING.
  */
-export const FLAG = { endStream: 0x1, ack: 0x1, endHeaders: 0x4, padded: 0x8, priority: 0x20 } as const;
+export const FLAG = {
+  endStream: 0x1,
+  ack: 0x1,
+  endHeaders: 0x4,
+  padded: 0x8,
+  priority: 0x20,
+} as const;
 
 /** The error codes (RFC 9113, §7). */
 export const ERROR = {
@@ -49,7 +55,14 @@ export class ConnectionError extends Error {
 }
 
 /** Writes a frame header. Returns the offset of the payload. */
-export function writeFrameHeader(out: Buffer, at: number, length: number, type: number, flags: number, stream: number): number {
+export function writeFrameHeader(
+  out: Buffer,
+  at: number,
+  length: number,
+  type: number,
+  flags: number,
+  stream: number,
+): number {
   out[at] = length >> 16;
   out[at + 1] = length >> 8;
   out[at + 2] = length;
@@ -66,14 +79,21 @@ export function frameHeader(type: number, flags: number, stream: number, length:
   return out;
 }
 
-export function encodeFrame(type: number, flags: number, stream: number, payload: Uint8Array): Buffer {
+export function encodeFrame(
+  type: number,
+  flags: number,
+  stream: number,
+  payload: Uint8Array,
+): Buffer {
   const out = Buffer.allocUnsafe(HEADER_BYTES + payload.length);
   writeFrameHeader(out, 0, payload.length, type, flags, stream);
   out.set(payload, HEADER_BYTES);
   return out;
 }
 
-/** Returns a frame whose payload consists of 32-bit numbers: WINDOW_UPDATE, RST_STREAM or GOAWAY. */
+/**
+ * Returns a frame whose payload consists of 32-bit numbers: WINDOW_UPDATE, RST_STREAM or GOAWAY.
+ */
 export function numberFrame(type: number, stream: number, ...values: number[]): Buffer {
   const out = Buffer.allocUnsafe(HEADER_BYTES + 4 * values.length);
   let at = writeFrameHeader(out, 0, 4 * values.length, type, 0, stream);
@@ -82,4 +102,5 @@ export function numberFrame(type: number, stream: number, ...values: number[]): 
 }
 
 /** Returns the ACK for a SETTINGS or PING frame. */
-export const encodeAck = (type: number, payload: Uint8Array = Buffer.alloc(0)): Buffer => encodeFrame(type, FLAG.ack, 0, payload);
+export const encodeAck = (type: number, payload: Uint8Array = Buffer.alloc(0)): Buffer =>
+  encodeFrame(type, FLAG.ack, 0, payload);

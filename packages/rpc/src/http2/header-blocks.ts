@@ -4,13 +4,18 @@ import { headersPart } from "./payloads.ts";
 /** Overhead charged per CONTINUATION frame, because even an empty one takes memory. */
 const FRAME_OVERHEAD_BYTES = 64;
 
-/** Called with each complete header block, which is valid only during the call. `flags` are those of its HEADERS frame. */
+/**
+ * Called with each complete header block, which is valid only during the call. `flags` are those of
+ * its HEADERS frame.
+ */
 export type OnBlock = (stream: number, flags: number, block: Buffer) => void;
 
 /**
- * Assembles header blocks (RFC 9113, §4.3). A block is a HEADERS frame and all CONTINUATION frames up to one with END_HEADERS.
+ * Assembles header blocks (RFC 9113, §4.3). A block is a HEADERS frame and all CONTINUATION frames
+ * up to one with END_HEADERS.
  * 1. No other frame may come in between, on any stream (§6.10).
- * 2. The size of an incomplete block is limited. Empty frames count as well, so that their number is limited, too.
+ * 2. The size of an incomplete block is limited. Empty frames count as well, so that their number
+ *    is limited, too.
  */
 export class HeaderBlocks {
   private readonly maxBlockBytes: number;
@@ -59,6 +64,7 @@ export class HeaderBlocks {
   }
 
   private checkSize(bytes: number): void {
-    if (bytes > this.maxBlockBytes) throw new ConnectionError(ERROR.enhanceYourCalm, "header block too large");
+    if (bytes > this.maxBlockBytes)
+      throw new ConnectionError(ERROR.enhanceYourCalm, "header block too large");
   }
 }

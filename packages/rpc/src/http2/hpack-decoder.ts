@@ -7,19 +7,28 @@ export type Headers = Readonly<Record<string, string>>;
 export interface DecoderLimits {
   /** The size of the dynamic table that SETTINGS_HEADER_TABLE_SIZE allows the peer. */
   readonly maxTableBytes: number;
-  /** Limits the decoded headers of one block, with 32 bytes added for each. A few indexed bytes can mean very long values. */
+  /**
+   * Limits the decoded headers of one block, with 32 bytes added for each. A few indexed bytes can
+   * mean very long values.
+   */
   readonly maxHeadersBytes: number;
-  /** Limits the number of headers in one block. A header may take one byte to send and a hundred to keep. */
+  /**
+   * Limits the number of headers in one block. A header may take one byte to send and a hundred to
+   * keep.
+   */
   readonly maxHeaders?: number;
 }
 
 const ENTRY_OVERHEAD_BYTES = 32;
-/** How many decoded blocks are cached, since most calls repeat the same few requests and responses. */
+/**
+ * How many decoded blocks are cached, since most calls repeat the same few requests and responses.
+ */
 const MAX_CACHED_BLOCKS = 8;
 const MAX_CACHED_BLOCK_BYTES = 512;
 
 /**
- * Decodes the header blocks of one direction of a connection (RFC 7541). Each block may depend on earlier ones. Invariants:
+ * Decodes the header blocks of one direction of a connection (RFC 7541). Each block may depend on
+ * earlier ones. Invariants:
  * 1. `tableBytes` is the size of all entries in the table, and never exceeds the limit.
  * 2. The cached blocks are valid as long as the table doesn't change.
  */
@@ -30,7 +39,10 @@ export class HpackDecoder {
   private readonly table: Entry[] = [];
   private tableBytes = 0;
   private maxTableBytes: number;
-  /** Cached blocks that didn't change the table, with the newest first. Every change of the table empties the cache. */
+  /**
+   * Cached blocks that didn't change the table, with the newest first. Every change of the table
+   * empties the cache.
+   */
   private cache: { readonly text: string; readonly headers: Headers }[] = [];
 
   constructor(limits: DecoderLimits) {
@@ -39,11 +51,13 @@ export class HpackDecoder {
   }
 
   /**
-   * Decodes a block, whose memory may be reused afterwards. Later calls may return the same object, so it must not be changed.
+   * Decodes a block, whose memory may be reused afterwards. Later calls may return the same object,
+   * so it must not be changed.
    * @throws ConnectionError
    */
   decode(block: Buffer): Headers {
-    // A string is a cheaper copy than a buffer, which the garbage collector has to track outside of the heap.
+    // A string is a cheaper copy than a buffer, which the garbage collector has to track outside of
+    // the heap.
     const text = block.length <= MAX_CACHED_BLOCK_BYTES ? block.toString("latin1") : undefined;
     for (const known of this.cache) if (known.text === text) return known.headers;
     const { headers, pure } = this.read(block);
@@ -75,8 +89,8 @@ export class HpackDecoder {
         pure = false;
         continue;
       } else {
-        // A literal with indexing begins with the bits 01. Literals without indexing (0000) and never indexed (0001) are treated
-        // alike.
+        // A literal with indexing begins with the bits 01. Literals without indexing (0000) and
+        // never indexed (0001) are treated alike.
         const indexed = (first & 0x40) !== 0;
         entry = this.literal(indexed ? 6 : 4);
         if (indexed) this.add(entry);
@@ -93,7 +107,10 @@ export class HpackDecoder {
   }
 
   private entry(index: number): Entry {
-    const entry = index < FIRST_DYNAMIC ? STATIC_TABLE[index - 1] : this.table[this.table.length - 1 - (index - FIRST_DYNAMIC)];
+    const entry =
+      index < FIRST_DYNAMIC
+        ? STATIC_TABLE[index - 1]
+        : this.table[this.table.length - 1 - (index - FIRST_DYNAMIC)];
     return entry ?? throwMalformed(`no header has the index ${index}`);
   }
 

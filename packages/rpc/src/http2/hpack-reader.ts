@@ -2,7 +2,10 @@ import { ConnectionError, ERROR } from "./frames.ts";
 import { decodeHuffman } from "./huffman.ts";
 
 const MAX_INTEGER = 0xffffffff;
-/** Limits the bytes that follow the first one of an integer. Otherwise it could have any number of leading zeros. */
+/**
+ * Limits the bytes that follow the first one of an integer. Otherwise it could have any number of
+ * leading zeros.
+ */
 const MAX_INTEGER_BYTES = 5;
 
 /** @throws ConnectionError always */
@@ -58,7 +61,9 @@ export class HpackReader {
     if (to > this.block.length) throwMalformed("truncated string");
     this.at = to;
     if (!huffman) return this.block.toString("latin1", from, to);
-    return decodeHuffman(this.block, from, to) ?? throwMalformed("a string is not valid Huffman code");
+    return (
+      decodeHuffman(this.block, from, to) ?? throwMalformed("a string is not valid Huffman code")
+    );
   }
 
   private byte(): number {

@@ -1,7 +1,8 @@
 /**
- * The length in bits of each Huffman code for header strings (RFC 7541, appendix B): for the bytes 0 to 255, and for the end of
- * the string, which must not appear. The code is canonical, which means that codes of the same length follow one another in the
- * order of their symbols. So the lengths alone define all codes.
+ * The length in bits of each Huffman code for header strings (RFC 7541, appendix B): for the bytes
+ * 0 to 255, and for the end of the string, which must not appear. The code is canonical, which
+ * means that codes of the same length follow one another in the order of their symbols. So the
+ * lengths alone define all codes.
  */
 const BITS = `
 13 23 28 28 28 28 28 28 28 24 30 28 28 30 28 28 28 28 28 28 28 28 30 28 28 28 28 28 28 28 28 28
@@ -18,14 +19,17 @@ const SHORTEST_BITS = 5;
 const MAX_PADDING_BITS = 7;
 
 /**
- * The decoding tree. Each inner node has two numbers, one for the bit 0 and one for the bit 1. A positive number is the position
- * of the next node, and a negative number n stands for the symbol -1 - n.
+ * The decoding tree. Each inner node has two numbers, one for the bit 0 and one for the bit 1. A
+ * positive number is the position of the next node, and a negative number n stands for the symbol -1 -
+ * n.
  */
 const TREE = build(BITS.trim().split(/\s+/).map(Number));
 
 function build(bits: readonly number[]): Int16Array {
   const tree = new Int16Array(2 * (bits.length - 1));
-  const symbols = bits.map((length, symbol) => ({ length, symbol })).sort((a, b) => a.length - b.length || a.symbol - b.symbol);
+  const symbols = bits
+    .map((length, symbol) => ({ length, symbol }))
+    .sort((a, b) => a.length - b.length || a.symbol - b.symbol);
   let nodes = 1;
   let code = 0;
   let before = SHORTEST_BITS;
@@ -44,7 +48,10 @@ function build(bits: readonly number[]): Int16Array {
   return tree;
 }
 
-/** Decodes the string in `bytes[from, to)`, with one character per decoded byte. Returns undefined if it is invalid (§5.2). */
+/**
+ * Decodes the string in `bytes[from, to)`, with one character per decoded byte. Returns undefined
+ * if it is invalid (§5.2).
+ */
 export function decodeHuffman(bytes: Uint8Array, from: number, to: number): string | undefined {
   const out = Buffer.allocUnsafe(Math.floor(((to - from) * 8) / SHORTEST_BITS));
   let size = 0;

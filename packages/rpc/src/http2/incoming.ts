@@ -15,11 +15,14 @@ export interface IncomingLimits extends DecoderLimits {
 /** Handles the peer's frames on one end of a connection. The methods may throw ConnectionErrors. */
 export interface IncomingHandler {
   /**
-   * Called for a DATA frame. `body` is valid only during the call. `size` counts against the flow-control windows and includes
-   * padding.
+   * Called for a DATA frame. `body` is valid only during the call. `size` counts against the
+   * flow-control windows and includes padding.
    */
   data(stream: number, flags: number, body: Buffer, size: number): void;
-  /** Called for a complete header block. `flags` are those of its HEADERS frame. The headers may be shared with other calls. */
+  /**
+   * Called for a complete header block. `flags` are those of its HEADERS frame. The headers may be
+   * shared with other calls.
+   */
   headers(stream: number, flags: number, headers: Headers): void;
   reset(stream: number, code: number): void;
   settings(settings: readonly Setting[]): void;
@@ -29,13 +32,17 @@ export interface IncomingHandler {
   goaway(last: number): void;
   /** Called for a PING ACK. */
   pong(): void;
-  /** Sends an ACK. The handler must bound the queued ACKs, because a peer could request them without reading any. */
+  /**
+   * Sends an ACK. The handler must bound the queued ACKs, because a peer could request them without
+   * reading any.
+   */
   sendAck(ack: Buffer): void;
 }
 
 /**
- * The receiving half of an HTTP/2 connection (RFC 9113), shared by client and server. It splits bytes into frames, rejects protocol
- * violations common to both sides, and dispatches the rest. It also owns the HPACK table and incomplete header blocks.
+ * The receiving half of an HTTP/2 connection (RFC 9113), shared by client and server. It splits
+ * bytes into frames, rejects protocol violations common to both sides, and dispatches the rest. It
+ * also owns the HPACK table and incomplete header blocks.
  */
 export class Incoming {
   private readonly handler: IncomingHandler;
@@ -48,20 +55,28 @@ export class Incoming {
 
   constructor(limits: IncomingLimits, handler: IncomingHandler) {
     this.handler = handler;
-    this.reader = new FrameReader(limits.maxFrameBytes, (type, flags, stream, payload) => this.frame(type, flags, stream, payload));
-    this.blocks = new HeaderBlocks(limits.maxBlockBytes, (stream, flags, block) => this.headers(stream, flags, block));
+    this.reader = new FrameReader(limits.maxFrameBytes, (type, flags, stream, payload) =>
+      this.frame(type, flags, stream, payload),
+    );
+    this.blocks = new HeaderBlocks(limits.maxBlockBytes, (stream, flags, block) =>
+      this.headers(stream, flags, block),
+    );
     this.decoder = new HpackDecoder(limits);
   }
 
   /**
    * Reads a chunk, whose memory may be reused afterwards.
-   * @throws ConnectionError, and everything that the handler throws. After an error nothing more may be read
+   * @throws ConnectionError, and everything that the handler throws. After an error nothing more
+   *   may be read
    */
   read(chunk: Buffer): void {
     this.reader.read(chunk);
   }
 
-  /** Called when the connection closes. No more frames are dispatched, not even from the current chunk. */
+  /**
+   * Called when the connection closes. No more frames are dispatched, not even from the current
+   * chunk.
+   */
   stop(): void {
     this.stopped = true;
   }
@@ -72,7 +87,12 @@ export class Incoming {
     this.blocks.check(type, stream);
     switch (type) {
       case FRAME.data:
-        return this.handler.data(clientStreamId(stream), flags, stripPadding(flags, payload), payload.length);
+        return this.handler.data(
+          clientStreamId(stream),
+          flags,
+          stripPadding(flags, payload),
+          payload.length,
+        );
       case FRAME.headers:
         return this.blocks.begin(flags, clientStreamId(stream), payload);
       case FRAME.continuation:
@@ -83,7 +103,9 @@ export class Incoming {
         return this.settings(flags, readSettings(stream, payload));
       case FRAME.ping:
         checkPing(stream, payload);
-        return flags & FLAG.ack ? this.handler.pong() : this.handler.sendAck(encodeAck(FRAME.ping, payload));
+        return flags & FLAG.ack
+          ? this.handler.pong()
+          : this.handler.sendAck(encodeAck(FRAME.ping, payload));
       case FRAME.windowUpdate:
         return this.handler.windowUpdate(stream, readIncrement(payload));
       case FRAME.goaway:
@@ -107,7 +129,8 @@ export class Incoming {
 }
 
 /**
- * Returns the stream's id. Since push is disabled, clients open all streams, and their ids are odd (§5.1.1).
+ * Returns the stream's id. Since push is disabled, clients open all streams, and their ids are odd
+ * (§5.1.1).
  * @throws ConnectionError if the id is even
  */
 function clientStreamId(stream: number): number {

@@ -41,7 +41,8 @@ export function readIncrement(payload: Buffer): number {
  * @throws ConnectionError
  */
 export function readReset(stream: number, payload: Buffer): number {
-  if (stream === 0 || payload.length !== 4) throw new ConnectionError(ERROR.frameSize, "RST_STREAM");
+  if (stream === 0 || payload.length !== 4)
+    throw new ConnectionError(ERROR.frameSize, "RST_STREAM");
   return payload.readUInt32BE(0);
 }
 
@@ -70,8 +71,8 @@ export interface Receiver {
 }
 
 /**
- * Counts received bytes. Returns by how much to enlarge the sender's window now, or 0. The window is enlarged only when half of
- * it has been used, so that not every frame causes a WINDOW_UPDATE.
+ * Counts received bytes. Returns by how much to enlarge the sender's window now, or 0. The window
+ * is enlarged only when half of it has been used, so that not every frame causes a WINDOW_UPDATE.
  */
 export function creditDue(receiver: Receiver, bytes: number, windowBytes: number): number {
   receiver.uncreditedBytes += bytes;

@@ -1,7 +1,13 @@
 import { ConnectionError, ERROR, encodeFrame, FRAME } from "./frames.ts";
 
 /** The ids of the settings (RFC 9113, §6.5.2). */
-export const SETTING = { headerTableSize: 1, enablePush: 2, maxConcurrentStreams: 3, initialWindowSize: 4, maxFrameSize: 5 } as const;
+export const SETTING = {
+  headerTableSize: 1,
+  enablePush: 2,
+  maxConcurrentStreams: 3,
+  initialWindowSize: 4,
+  maxFrameSize: 5,
+} as const;
 
 /** The protocol's defaults, which apply until a SETTINGS frame changes them. */
 export const DEFAULT_WINDOW_BYTES = 65_535;
@@ -16,7 +22,8 @@ export type Setting = readonly [id: number, value: number];
 export function settingsFrame(settings: readonly Setting[]): Buffer {
   const payload = Buffer.allocUnsafe(settings.length * SETTING_BYTES);
   let at = 0;
-  for (const [id, value] of settings) at = payload.writeUInt32BE(value, payload.writeUInt16BE(id, at));
+  for (const [id, value] of settings)
+    at = payload.writeUInt32BE(value, payload.writeUInt16BE(id, at));
   return encodeFrame(FRAME.settings, 0, 0, payload);
 }
 
@@ -25,12 +32,16 @@ export function settingsFrame(settings: readonly Setting[]): Buffer {
  * @throws ConnectionError if the protocol forbids a value
  */
 export function readSettings(stream: number, payload: Buffer): Setting[] {
-  if (stream !== 0 || payload.length % SETTING_BYTES !== 0) throw new ConnectionError(ERROR.frameSize, "SETTINGS");
+  if (stream !== 0 || payload.length % SETTING_BYTES !== 0)
+    throw new ConnectionError(ERROR.frameSize, "SETTINGS");
   const settings: Setting[] = [];
   for (let at = 0; at < payload.length; at += SETTING_BYTES) {
     const id = payload.readUInt16BE(at);
     const value = payload.readUInt32BE(at + 2);
-    if (id === SETTING.maxFrameSize && (value < DEFAULT_MAX_FRAME_BYTES || value > MAX_FRAME_BYTES)) {
+    if (
+      id === SETTING.maxFrameSize &&
+      (value < DEFAULT_MAX_FRAME_BYTES || value > MAX_FRAME_BYTES)
+    ) {
       throw new ConnectionError(ERROR.protocol, "SETTINGS_MAX_FRAME_SIZE");
     }
     if (id === SETTING.initialWindowSize && value > MAX_WINDOW_BYTES) {

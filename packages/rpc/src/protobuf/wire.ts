@@ -1,7 +1,8 @@
 /**
- * The reader and writer of the code in `gen/`. They are those of @bufbuild/protobuf, except that numbers are rounded where ts-proto
- * would throw: CSI drivers report 2^63 - 1 for "unlimited", CPU counters pass 2^53 ns after 104 days, and durations have fractions.
- * Fields that need all 64 bits, such as IDs, have `jstype = JS_STRING` and are exact.
+ * The reader and writer of the code in `gen/`. They are those of @bufbuild/protobuf, except that
+ * numbers are rounded where ts-proto would throw: CSI drivers report 2^63 - 1 for "unlimited", CPU
+ * counters pass 2^53 ns after 104 days, and durations have fractions. Fields that need all 64 bits,
+ * such as IDs, have `jstype = JS_STRING` and are exact.
  */
 import { BinaryWriter as StrictWriter } from "@bufbuild/protobuf/wire";
 
@@ -11,7 +12,8 @@ export { BinaryReader } from "@bufbuild/protobuf/wire";
 const MAX_INT64 = 2 ** 63 - 2 ** 10;
 const MAX_UINT64 = 2 ** 64 - 2 ** 11;
 
-const toInteger = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, Math.trunc(value) || 0));
+const toInteger = (value: number, min: number, max: number): number =>
+  Math.max(min, Math.min(max, Math.trunc(value) || 0));
 
 /** Drops fractions, and writes the nearest value that the field can hold. */
 export class BinaryWriter extends StrictWriter {

@@ -6,7 +6,9 @@ import type { Metadata } from "../rpc-error.ts";
 export interface Session {
   readonly socket: Socket;
   readonly destroyed: boolean;
-  /** Marks the connection as authenticated, so that a flood of anonymous connections can't evict it. */
+  /**
+   * Marks the connection as authenticated, so that a flood of anonymous connections can't evict it.
+   */
   markAuthenticated?(): void;
 }
 
@@ -18,8 +20,8 @@ export interface CallStatus {
 }
 
 /**
- * The stream of one call, as a gRPC server needs it: on grpc-js, on our own HTTP/2 (`stream.ts`), or simulated. Calling methods of a closed
- * stream has no effect.
+ * The stream of one call, as a gRPC server needs it: on grpc-js, on our own HTTP/2 (`stream.ts`),
+ * or simulated. Calling methods of a closed stream has no effect.
  */
 export interface CallStream {
   readonly headers: Headers;
@@ -34,21 +36,33 @@ export interface CallStream {
   readonly full: boolean;
   /** Number of written bytes buffered because the client reads slowly. */
   readonly waitingBytes: number;
-  /** Called with received data. The chunk is valid only during the call, because its memory is reused. */
+  /**
+   * Called with received data. The chunk is valid only during the call, because its memory is
+   * reused.
+   */
   onData: (chunk: Buffer) => void;
   /** Called when the client half-closes the stream. */
   onEnd: () => void;
   onClose: () => void;
   onDrain: () => void;
-  /** True if the length of a message is unknown until all of it has been received. Nothing is received before `openWindow`. */
+  /**
+   * True if the length of a message is unknown until all of it has been received. Nothing is
+   * received before `openWindow`.
+   */
   readonly deliversWholeMessages?: boolean;
-  /** Enlarges the small flow-control window of an unauthenticated caller. Absent on streams without flow control. */
+  /**
+   * Enlarges the small flow-control window of an unauthenticated caller. Absent on streams without
+   * flow control.
+   */
   openWindow?(): void;
   open(): void;
   write(data: Buffer): void;
   /** Ends the response. Without a status, the call was successful. */
   end(status?: CallStatus): void;
-  /** Returns a pooled buffer for the response, if that is faster than allocating. It is reused once the response has been sent. */
+  /**
+   * Returns a pooled buffer for the response, if that is faster than allocating. It is reused once
+   * the response has been sent.
+   */
   borrow?(sizeBytes: number): Buffer | undefined;
   /** Sends a complete successful response with a single message. */
   respond(data: Buffer): void;

@@ -13,13 +13,25 @@ import { startCall, unary } from "../testing/node-http2.ts";
 import { Listener } from "./listener.ts";
 import { Router, type StreamCall } from "./router.ts";
 
-/** Starts our server and connects to it with Node's own HTTP/2 client, in order to test that it follows the protocol. */
+/**
+ * Starts our server and connects to it with Node's own HTTP/2 client, in order to test that it
+ * follows the protocol.
+ */
 async function serve(
-  run: (session: ClientHttp2Session, router: Router, port: number, listener: Listener) => Promise<void>,
+  run: (
+    session: ClientHttp2Session,
+    router: Router,
+    port: number,
+    listener: Listener,
+  ) => Promise<void>,
   settings = {},
 ): Promise<void> {
   const router = new Router(4 << 20);
-  const listener = new Listener(router, { request: (_request, response) => void response.end("plain") }, undefined);
+  const listener = new Listener(
+    router,
+    { request: (_request, response) => void response.end("plain") },
+    undefined,
+  );
   await listener.listen(0, "127.0.0.1");
   const session = connect(`http://127.0.0.1:${listener.port}`, { settings });
   session.on("error", () => {});
@@ -31,14 +43,22 @@ async function serve(
   }
 }
 
-const echo = (session: ClientHttp2Session, text: string) => unary(session, "/t/echo", Buffer.from(text)).then(String);
+const echo = (session: ClientHttp2Session, text: string) =>
+  unary(session, "/t/echo", Buffer.from(text)).then(String);
 
 test("responses are complete regardless of their size and the client's windows", async () => {
-  for (const settings of [{}, { initialWindowSize: 1000 }, { headerTableSize: 0 }, { maxFrameSize: 1 << 20 }]) {
+  for (const settings of [
+    {},
+    { initialWindowSize: 1000 },
+    { headerTableSize: 0 },
+    { maxFrameSize: 1 << 20 },
+  ]) {
     await serve(async (session, router) => {
       router.unary("/t/echo", (request, call) => call.reply(request));
       const sizes = [0, 1, 4000, 4090, 16_384, 70_000, 1_000_000];
-      const responses = await Promise.all([...sizes, ...sizes].map((n) => echo(session, "x".repeat(n))));
+      const responses = await Promise.all(
+        [...sizes, ...sizes].map((n) => echo(session, "x".repeat(n))),
+      );
       assert.deepEqual(
         responses.map((a) => a.length),
         [...sizes, ...sizes],
@@ -56,12 +76,17 @@ test("the buffer of a large response is reused, but not while a slow client is s
       router.unary("/t/echo", (request, call) => {
         const memory = call.borrow(FRAME_HEADER_BYTES + SIZE)!;
         used.add(memory);
-        call.replyFramed(sealFrame(memory.fill(request[0]!).subarray(0, FRAME_HEADER_BYTES + SIZE)));
+        call.replyFramed(
+          sealFrame(memory.fill(request[0]!).subarray(0, FRAME_HEADER_BYTES + SIZE)),
+        );
       });
       for (const letters of ["abc", "def", "ghi"]) {
         const responses = await Promise.all([...letters].map((letter) => echo(session, letter)));
         for (const [i, response] of responses.entries())
-          assert.ok(response === letters[i]!.repeat(SIZE), `the response to ${letters[i]} is damaged`);
+          assert.ok(
+            response === letters[i]!.repeat(SIZE),
+            `the response to ${letters[i]} is damaged`,
+          );
       }
       assert.ok(used.size < 9, "no response buffer was reused");
     },
@@ -76,11 +101,20 @@ test("headers arrive as they were sent: with every character, repeated and chang
       seen = call.headers;
       call.reply(request);
     });
-    const all = String.fromCharCode(...Array.from({ length: 255 }, (_, i) => i + 1).filter((c) => c >= 0x20 && c !== 0x7f)).trim();
-    // The zeros have short Huffman codes, so the sender uses Huffman coding even with a rare character among them.
+    const all = String.fromCharCode(
+      ...Array.from({ length: 255 }, (_, i) => i + 1).filter((c) => c >= 0x20 && c !== 0x7f),
+    ).trim();
+    // The zeros have short Huffman codes, so the sender uses Huffman coding even with a rare
+    // character among them.
     const mixed = [...all].map((c) => `${"0".repeat(64)}${c}`).join("");
     const random = seededRandom(3);
-    for (const value of [all, mixed, "plain", "plain", ...Array.from({ length: 40 }, () => "v".repeat(randomInt(random, 900)))]) {
+    for (const value of [
+      all,
+      mixed,
+      "plain",
+      "plain",
+      ...Array.from({ length: 40 }, () => "v".repeat(randomInt(random, 900))),
+    ]) {
       await unary(session, "/t/echo", Buffer.from("x"), { "x-value": value, "x-other": "same" });
       assert.equal(seen["x-value"], value);
       assert.equal(seen["x-other"], "same");
@@ -98,7 +132,11 @@ test("errors keep their code and message, before or after a response message", a
       call.send(Buffer.from("first"));
       call.onMessage = () => call.fail(new RpcError(Code.ABORTED, "enough"));
     });
-    for (let i = 0; i < 3; i++) await assert.rejects(echo(session, "x"), { code: Code.NOT_FOUND, message: "no: grün".repeat(30) });
+    for (let i = 0; i < 3; i++)
+      await assert.rejects(echo(session, "x"), {
+        code: Code.NOT_FOUND,
+        message: "no: grün".repeat(30),
+      });
     await assert.rejects(unary(session, "/t/none", Buffer.alloc(1)), { code: Code.UNIMPLEMENTED });
     const got: string[] = [];
     const ended = new Promise<Error | undefined>((resolve) => {
@@ -106,7 +144,9 @@ test("errors keep their code and message, before or after a response message", a
       call.write(frame(Buffer.from("x")));
     });
     assert.deepEqual([((await ended) as RpcError).message, got], ["enough", ["first"]]);
-    await assert.rejects(unary(session, "/t/echo", Buffer.alloc(5 << 20)), { code: Code.RESOURCE_EXHAUSTED });
+    await assert.rejects(unary(session, "/t/echo", Buffer.alloc(5 << 20)), {
+      code: Code.RESOURCE_EXHAUSTED,
+    });
   });
 });
 
@@ -156,7 +196,9 @@ test("an idle client is pinged, and disconnected if it doesn't respond", async (
   await serve(async (session, router, port, listener) => {
     router.unary("/t/echo", (request, call) => call.reply(request));
     let isClosed = false;
-    const unresponsive = connectTcp(port, "127.0.0.1", () => unresponsive.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
+    const unresponsive = connectTcp(port, "127.0.0.1", () =>
+      unresponsive.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
+    );
     unresponsive.resume().on("error", () => {});
     unresponsive.on("close", () => {
       isClosed = true;
@@ -182,9 +224,13 @@ test("garbage closes only the connection that sent it", async () => {
     for (let i = 0; i < 60; i++) {
       const socket = connectTcp(port, "127.0.0.1");
       socket.on("error", () => {});
-      const noise = Buffer.from(Array.from({ length: 1 + randomInt(random, 300) }, () => randomInt(random, 256)));
+      const noise = Buffer.from(
+        Array.from({ length: 1 + randomInt(random, 300) }, () => randomInt(random, 256)),
+      );
       // Half of the attempts look like valid frames at first, with small lengths and known types.
-      if (i % 2 === 0) for (let at = 0; at + 9 < noise.length; at += 12) noise.set([0, 0, 3, randomInt(random, 10)], at);
+      if (i % 2 === 0)
+        for (let at = 0; at + 9 < noise.length; at += 12)
+          noise.set([0, 0, 3, randomInt(random, 10)], at);
       socket.write(Buffer.concat([Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), noise]));
       socket.end();
       socket.resume();
@@ -197,7 +243,9 @@ test("garbage closes only the connection that sent it", async () => {
 test("our own client works with our server", async () => {
   await serve(async (_session, router, port) => {
     router.unary("/t/echo", (request, call) => call.reply(request));
-    const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, { onShutdown() {} });
+    const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, {
+      onShutdown() {},
+    });
     assert.equal(String(await callOnce(connection, "/t/echo", Buffer.from("hello"))), "hello");
     connection.close();
   });

@@ -19,7 +19,10 @@ import { UNAUTHENTICATED_WINDOW_BYTES } from "./request-reader.ts";
 import { ResponseHeaders } from "./response-headers.ts";
 import { Stream } from "./stream.ts";
 
-/** The protocol's default limits for frames and the client's header table, and our own limits for header blocks. */
+/**
+ * The protocol's default limits for frames and the client's header table, and our own limits for
+ * header blocks.
+ */
 const INCOMING_LIMITS = {
   maxFrameBytes: DEFAULT_MAX_FRAME_BYTES,
   maxTableBytes: DEFAULT_MAX_TABLE_BYTES,
@@ -39,15 +42,19 @@ export interface ConnectionOptions {
 }
 
 /**
- * The server's side of an HTTP/2 connection (RFC 9113), as gRPC uses it: without push and priorities. A small call costs half of
- * what it costs with Node's own implementation, because it needs only one read, one object and one write.
+ * The server's side of an HTTP/2 connection (RFC 9113), as gRPC uses it: without push and
+ * priorities. A small call costs half of what it costs with Node's own implementation, because it
+ * needs only one read, one object and one write.
  *
- * The connection owns the socket, the flow-control windows and the streams, and each stream owns its response. All data of one
- * turn of the event loop is sent in one write. Invariants:
- * 1. The ids of new streams always increase. Frames for streams that have ended are ignored (§5.1.1).
+ * The connection owns the socket, the flow-control windows and the streams, and each stream owns
+ * its response. All data of one turn of the event loop is sent in one write. Invariants:
+ * 1. The ids of new streams always increase. Frames for streams that have ended are ignored
+ *    (§5.1.1).
  * 2. After the connection is closed, nothing more is read or written.
- * 3. A frame costs constant time, however many streams there are. Work for all streams is done at most once per read.
- * 4. A client that floods the connection gets a limited share of each turn of the event loop, and none while it leaves responses unread.
+ * 3. A frame costs constant time, however many streams there are. Work for all streams is done at
+ *    most once per read.
+ * 4. A client that floods the connection gets a limited share of each turn of the event loop, and
+ *    none while it leaves responses unread.
  */
 export class Connection {
   readonly socket: Socket;
@@ -105,7 +112,10 @@ export class Connection {
     socket.on("close", () => this.finish());
     this.push(
       settingsFrame([
-        [SETTING.initialWindowSize, this.smallWindows ? UNAUTHENTICATED_WINDOW_BYTES : RECEIVE_WINDOW_BYTES],
+        [
+          SETTING.initialWindowSize,
+          this.smallWindows ? UNAUTHENTICATED_WINDOW_BYTES : RECEIVE_WINDOW_BYTES,
+        ],
         [SETTING.maxConcurrentStreams, MAX_STREAMS],
       ]),
     );
@@ -128,7 +138,14 @@ export class Connection {
 
   /** Enlarges a stream's small receive window to the usual size. */
   openWindow(stream: Stream): void {
-    if (this.smallWindows) this.push(numberFrame(FRAME.windowUpdate, stream.id, RECEIVE_WINDOW_BYTES - UNAUTHENTICATED_WINDOW_BYTES));
+    if (this.smallWindows)
+      this.push(
+        numberFrame(
+          FRAME.windowUpdate,
+          stream.id,
+          RECEIVE_WINDOW_BYTES - UNAUTHENTICATED_WINDOW_BYTES,
+        ),
+      );
   }
 
   /** Sends GOAWAY and closes the connection, aborting in-flight calls. */
@@ -147,7 +164,10 @@ export class Connection {
     if (this.streams.size === 0) this.close();
   }
 
-  /** Must be called periodically. Pings an idle client, and closes the connection if it hasn't responded by the next call. */
+  /**
+   * Must be called periodically. Pings an idle client, and closes the connection if it hasn't
+   * responded by the next call.
+   */
   checkKeepalive(): void {
     if (this.closed) return;
     this.idleChecks++;
@@ -178,7 +198,10 @@ export class Connection {
     process.nextTick(flush, this);
   }
 
-  /** Calls `fn` once the bytes pushed so far have been written. If the connection fails, it may never be called. */
+  /**
+   * Calls `fn` once the bytes pushed so far have been written. If the connection fails, it may
+   * never be called.
+   */
   whenWritten(fn: () => void): void {
     this.written ??= [];
     this.written.push(fn);
@@ -191,7 +214,12 @@ export class Connection {
     this.out = [];
     this.outBytes = 0;
     this.written = undefined;
-    const belowHighWaterMark = writeChunks(this.socket, out, outBytes, written && (() => written.forEach((fn) => void fn())));
+    const belowHighWaterMark = writeChunks(
+      this.socket,
+      out,
+      outBytes,
+      written && (() => written.forEach((fn) => void fn())),
+    );
     this.socketFull = !belowHighWaterMark;
     if (belowHighWaterMark) this.notifyDrain();
   }
@@ -249,12 +277,14 @@ export class Connection {
   }
 
   private data(id: number, flags: number, body: Buffer, size: number): void {
-    if (id > this.lastStream && !this.draining) throw new ConnectionError(ERROR.protocol, "DATA on no stream");
+    if (id > this.lastStream && !this.draining)
+      throw new ConnectionError(ERROR.protocol, "DATA on no stream");
     const stream = this.streams.get(id);
     this.credit(0, this.received, size);
     if (!stream || stream.remoteEnded) return;
     if (!(flags & FLAG.endStream)) this.credit(id, stream, size);
-    // This is set before the data is handled, because the handler may respond at once, which ends the stream.
+    // This is set before the data is handled, because the handler may respond at once, which ends
+    // the stream.
     stream.remoteEnded = (flags & FLAG.endStream) !== 0;
     if (body.length > 0) stream.onData(body);
     if (stream.remoteEnded && !stream.closed) stream.onEnd();
@@ -267,7 +297,8 @@ export class Connection {
 
   private headers(id: number, flags: number, headers: Headers): void {
     if (id <= this.lastStream) {
-      // These are trailers of the request, which gRPC doesn't use. Only their END_STREAM flag matters.
+      // These are trailers of the request, which gRPC doesn't use. Only their END_STREAM flag
+      // matters.
       const stream = this.streams.get(id);
       if (stream && flags & FLAG.endStream) this.remoteEnd(stream);
       return;
@@ -317,7 +348,8 @@ export class Connection {
       return this.resume(stream);
     }
     this.windowBytes += more;
-    if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES) throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+    if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES)
+      throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
     this.windowGrown = true;
   }
 

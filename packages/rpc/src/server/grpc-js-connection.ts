@@ -14,27 +14,37 @@ type Stream = grpc.ServerDuplexStream<Buffer, Buffer>;
 export interface GrpcJsConnectionOptions {
   /** Called when a caller has authenticated. */
   readonly onAuthenticated: () => void;
-  /** How often to ping the client. A client that doesn't respond within this time is disconnected. */
+  /**
+   * How often to ping the client. A client that doesn't respond within this time is disconnected.
+   */
   readonly keepaliveMs: number | undefined;
 }
 
 /**
- * Serves a router on one accepted socket with grpc-js. Each connection has its own grpc-js server, because grpc-js doesn't expose a call's
- * socket, which handlers need for the client certificate.
+ * Serves a router on one accepted socket with grpc-js. Each connection has its own grpc-js server,
+ * because grpc-js doesn't expose a call's socket, which handlers need for the client certificate.
  */
 export class GrpcJsServerConnection implements Session {
   readonly socket: Socket;
   readonly markAuthenticated: () => void;
   private readonly server: grpc.Server;
 
-  constructor(library: GrpcJs, socket: Socket, router: Router, { onAuthenticated, keepaliveMs }: GrpcJsConnectionOptions) {
+  constructor(
+    library: GrpcJs,
+    socket: Socket,
+    router: Router,
+    { onAuthenticated, keepaliveMs }: GrpcJsConnectionOptions,
+  ) {
     this.socket = socket;
     this.markAuthenticated = onAuthenticated;
     this.server = new library.Server({
       "grpc.enable_channelz": 0,
       "grpc.max_concurrent_streams": MAX_STREAMS,
       "grpc.max_receive_message_length": router.maxMessageBytes,
-      ...(keepaliveMs !== undefined && { "grpc.keepalive_time_ms": keepaliveMs, "grpc.keepalive_timeout_ms": keepaliveMs }),
+      ...(keepaliveMs !== undefined && {
+        "grpc.keepalive_time_ms": keepaliveMs,
+        "grpc.keepalive_timeout_ms": keepaliveMs,
+      }),
     });
     const handle = (stream: Stream) => {
       const call = new GrpcJsCallStream(library, stream, this);
@@ -44,10 +54,14 @@ export class GrpcJsServerConnection implements Session {
       onAuthenticated();
       call.openWindow();
     };
-    // All four kinds of methods are the same on the wire, and the router checks the number of requests.
-    for (const path of router.stats.keys()) this.server.register(path, handle, passThrough, passThrough, "bidi");
+    // All four kinds of methods are the same on the wire, and the router checks the number of
+    // requests.
+    for (const path of router.stats.keys())
+      this.server.register(path, handle, passThrough, passThrough, "bidi");
     // The listener has already done the TLS handshake.
-    this.server.createConnectionInjector(library.ServerCredentials.createInsecure()).injectConnection(socket);
+    this.server
+      .createConnectionInjector(library.ServerCredentials.createInsecure())
+      .injectConnection(socket);
   }
 
   get destroyed(): boolean {
@@ -129,7 +143,11 @@ class GrpcJsCallStream implements CallStream {
     this.ended = true;
     if (!status) return void this.stream.end();
     const metadata = toGrpcJs(this.library, status.metadata ?? {});
-    this.stream.emit("error", { code: Number(status.code), details: decodeMessage(status.message), metadata });
+    this.stream.emit("error", {
+      code: Number(status.code),
+      details: decodeMessage(status.message),
+      metadata,
+    });
   }
 
   respond(framed: Buffer): void {

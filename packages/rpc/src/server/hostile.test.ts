@@ -13,7 +13,8 @@ import { Listener } from "./listener.ts";
 import { Router } from "./router.ts";
 
 const ECHO = encodeHeaders({ ":method": "POST", ":scheme": "http", ":path": "/t/echo" });
-const headers = (stream: number, block = ECHO, flags: number = FLAG.endHeaders) => encodeFrame(FRAME.headers, flags, stream, block);
+const headers = (stream: number, block = ECHO, flags: number = FLAG.endHeaders) =>
+  encodeFrame(FRAME.headers, flags, stream, block);
 const data = (stream: number, text: string, flags: number = FLAG.endStream) =>
   encodeFrame(FRAME.data, flags, stream, frame(Buffer.from(text)));
 
@@ -27,7 +28,9 @@ interface Client {
   goaway(): Promise<number>;
 }
 
-async function serve(scenario: (dial: () => Client, calls: { running: number; handled: number }) => Promise<void>): Promise<void> {
+async function serve(
+  scenario: (dial: () => Client, calls: { running: number; handled: number }) => Promise<void>,
+): Promise<void> {
   const router = new Router(4 << 20);
   const calls = { running: 0, handled: 0 };
   router.unary("/t/echo", (request, call) => {
@@ -39,7 +42,11 @@ async function serve(scenario: (dial: () => Client, calls: { running: number; ha
     calls.running++;
     call.onClose(() => calls.running--);
   });
-  const listener = new Listener(router, { request: (_request, response) => void response.end() }, undefined);
+  const listener = new Listener(
+    router,
+    { request: (_request, response) => void response.end() },
+    undefined,
+  );
   await listener.listen(0, "127.0.0.1");
   const sockets: Socket[] = [];
   try {
@@ -79,7 +86,9 @@ function client(socket: Socket): Client {
 }
 
 const responses = ({ receivedFrames }: Client) =>
-  receivedFrames.filter(({ type }) => type === FRAME.data).map(({ payload }) => payload.toString("latin1", 5));
+  receivedFrames
+    .filter(({ type }) => type === FRAME.data)
+    .map(({ payload }) => payload.toString("latin1", 5));
 
 for (const { what, bytes, code } of FORBIDDEN) {
   test(`a client that sends ${what} is disconnected with code ${code}, and other clients are not`, () =>
@@ -103,14 +112,22 @@ test("a preface with a wrong last byte is rejected, in one chunk or two", () =>
     pieces.send(wrong.slice(0, 20));
     await new Promise((resolve) => setTimeout(resolve, 20));
     pieces.send(wrong.slice(20));
-    assert.deepEqual([await whole.goaway(), await pieces.goaway()], [ERROR.protocol, ERROR.protocol]);
+    assert.deepEqual(
+      [await whole.goaway(), await pieces.goaway()],
+      [ERROR.protocol, ERROR.protocol],
+    );
   }));
 
 test("a preface and a call that arrive byte by byte are handled", () =>
   serve(async (dial) => {
     const slow = dial();
     slow.socket.setNoDelay(true);
-    for (const byte of Buffer.concat([Buffer.from(PREFACE), settingsFrame([]), headers(1), data(1, "hello")])) {
+    for (const byte of Buffer.concat([
+      Buffer.from(PREFACE),
+      settingsFrame([]),
+      headers(1),
+      data(1, "hello"),
+    ])) {
       slow.send(Buffer.of(byte));
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -123,7 +140,8 @@ test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
     const RESETS = 20_000;
     const attacker = dial();
     attacker.send(PREFACE, settingsFrame([]));
-    // The headers are sent in full once and then by their table index, so that as many calls as possible fit into few bytes.
+    // The headers are sent in full once and then by their table index, so that as many calls as
+    // possible fit into few bytes.
     const path = literal(LITERAL.indexed, ":path", "/t/wait");
     const call = (id: number) => [
       headers(id, id === 1 ? path : encodeIndexed(FIRST_DYNAMIC)),
@@ -134,7 +152,10 @@ test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
     const last = 2 * RESETS + 1;
     attacker.send(headers(last), data(last, "still here"));
     await attacker.until(() => responses(attacker).length > 0);
-    assert.deepEqual([responses(attacker), calls.running, calls.handled], [["still here"], 0, RESETS + 1]);
+    assert.deepEqual(
+      [responses(attacker), calls.running, calls.handled],
+      [["still here"], 0, RESETS + 1],
+    );
     // The server has sent neither responses nor resets for the canceled calls.
     assert.deepEqual(
       attacker.receivedFrames.filter(({ stream }) => stream !== 0 && stream !== last),

@@ -6,8 +6,9 @@ export interface Failable {
 }
 
 /**
- * Bounds the memory of partially received requests across all connections. At the limit the oldest call fails, not the newest: a legitimate
- * client completes its message quickly, so a client that leaves messages unfinished can't lock it out.
+ * Bounds the memory of partially received requests across all connections. At the limit the oldest
+ * call fails, not the newest: a legitimate client completes its message quickly, so a client that
+ * leaves messages unfinished can't lock it out.
  */
 export class IncompleteRequests {
   private readonly maxBytes: number;

@@ -1,4 +1,5 @@
-// Tests that the memory and work a client can cause are bounded. The connections have no real socket, so every step is deterministic.
+// Tests that the memory and work a client can cause are bounded. The connections have no real
+// socket, so every step is deterministic.
 import assert from "node:assert/strict";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
@@ -51,14 +52,18 @@ function connect(router: Router) {
     },
   });
   Object.assign(socket, { destroySoon: () => socket.end() });
-  const connection = new Connection(socket as Socket, (stream) => router.handle(stream), { smallWindows: router.authenticates });
+  const connection = new Connection(socket as Socket, (stream) => router.handle(stream), {
+    smallWindows: router.authenticates,
+  });
   connection.receive(Buffer.from(PREFACE));
   const send = async (frames: Buffer[]) => {
     connection.receive(Buffer.concat(frames));
     await nextTurn();
   };
   const streamsWith = (expected: number) =>
-    receivedFrames.filter(({ type, stream }) => type === expected && stream !== 0).map(({ stream }) => stream);
+    receivedFrames
+      .filter(({ type, stream }) => type === expected && stream !== 0)
+      .map(({ stream }) => stream);
   return { socket, client, connection, receivedFrames, send, streamsWith };
 }
 
@@ -86,10 +91,21 @@ test("a stream's window opens only for an authenticated caller, and a caller tha
     headers["user"] === "slow" ? new Promise(() => {}) : byHeader({ headers, session }),
   );
   const { send, streamsWith } = connect(router);
-  await send([open(1), open(3, PATH, ""), open(5, PATH, "slow"), ...ids(3).map((id) => data(id, lengthPrefix(LARGE_BYTES)))]);
-  assert.deepEqual([streamsWith(FRAME.windowUpdate), failures(router, Code.UNAUTHENTICATED)], [[1], 1]);
+  await send([
+    open(1),
+    open(3, PATH, ""),
+    open(5, PATH, "slow"),
+    ...ids(3).map((id) => data(id, lengthPrefix(LARGE_BYTES))),
+  ]);
+  assert.deepEqual(
+    [streamsWith(FRAME.windowUpdate), failures(router, Code.UNAUTHENTICATED)],
+    [[1], 1],
+  );
   await send([1, 5].flatMap((id) => Array(4).fill(data(id, Buffer.alloc(16_384)))));
-  assert.deepEqual([streamsWith(FRAME.reset), failures(router, Code.RESOURCE_EXHAUSTED)], [[3, 5], 1]);
+  assert.deepEqual(
+    [streamsWith(FRAME.reset), failures(router, Code.RESOURCE_EXHAUSTED)],
+    [[3, 5], 1],
+  );
 });
 
 test("one user sends only a few large messages at a time, and doesn't hold up other users", async () => {
@@ -97,17 +113,27 @@ test("one user sends only a few large messages at a time, and doesn't hold up ot
   const { send, streamsWith } = connect(router);
   const uploads = ids(MAX_UPLOADS + MAX_WAITING_UPLOADS + 1);
   for (const id of uploads) await send([open(id), data(id, lengthPrefix(LARGE_BYTES))]);
-  assert.deepEqual([streamsWith(FRAME.windowUpdate), failures(router, Code.RESOURCE_EXHAUSTED)], [ids(MAX_UPLOADS), 1]);
+  assert.deepEqual(
+    [streamsWith(FRAME.windowUpdate), failures(router, Code.RESOURCE_EXHAUSTED)],
+    [ids(MAX_UPLOADS), 1],
+  );
   await send([open(9999, PATH, "john"), data(9999, lengthPrefix(LARGE_BYTES))]);
   await send([numberFrame(FRAME.reset, 1, ERROR.cancel)]);
   await send(Array(LARGE_BYTES / 16_384).fill(data(3, Buffer.alloc(16_384))));
-  assert.deepEqual(streamsWith(FRAME.windowUpdate).slice(MAX_UPLOADS), [9999, uploads[MAX_UPLOADS], uploads[MAX_UPLOADS + 1]]);
+  assert.deepEqual(streamsWith(FRAME.windowUpdate).slice(MAX_UPLOADS), [
+    9999,
+    uploads[MAX_UPLOADS],
+    uploads[MAX_UPLOADS + 1],
+  ]);
 });
 
 test("unfinished small messages share one limit over all connections, and a new call still gets through", async () => {
   const router = echoRouter(byHeader);
   const fitting = Math.floor(MAX_UNAUTHENTICATED_BYTES / 60_000);
-  for (const _ of [1, 2]) await connect(router).send(ids(fitting).flatMap((id) => [open(id), data(id, lengthPrefix(60_000))]));
+  for (const _ of [1, 2])
+    await connect(router).send(
+      ids(fitting).flatMap((id) => [open(id), data(id, lengthPrefix(60_000))]),
+    );
   assert.ok(failures(router, Code.UNAVAILABLE)! >= fitting);
   const { send, streamsWith } = connect(router);
   await send([open(1), message(1)]);
@@ -116,16 +142,29 @@ test("unfinished small messages share one limit over all connections, and a new 
 
 test("a server without authentication bounds unfinished messages too", async () => {
   const router = echoRouter();
-  await connect(router).send(ids(2100).flatMap((id) => [open(id), data(id, lengthPrefix(LARGE_BYTES))]));
+  await connect(router).send(
+    ids(2100).flatMap((id) => [open(id), data(id, lengthPrefix(LARGE_BYTES))]),
+  );
   assert.ok(failures(router, Code.UNAVAILABLE)! > 0);
 });
 
 test("streams beyond the advertised limit are refused, so that the client can retry them", async () => {
   const { send, receivedFrames, streamsWith } = connect(echoRouter());
   const first = open(1);
-  await send(ids(MAX_STREAMS + 1).map((id) => encodeFrame(FRAME.headers, FLAG.endHeaders, id, first.subarray(9))));
-  assert.ok(receivedFrames[0]!.payload.includes(settingsFrame([[SETTING.maxConcurrentStreams, MAX_STREAMS]]).subarray(9)));
-  assert.deepEqual([streamsWith(FRAME.reset), receivedFrames.at(-1)!.payload.readUInt32BE()], [[2 * MAX_STREAMS + 1], ERROR.refused]);
+  await send(
+    ids(MAX_STREAMS + 1).map((id) =>
+      encodeFrame(FRAME.headers, FLAG.endHeaders, id, first.subarray(9)),
+    ),
+  );
+  assert.ok(
+    receivedFrames[0]!.payload.includes(
+      settingsFrame([[SETTING.maxConcurrentStreams, MAX_STREAMS]]).subarray(9),
+    ),
+  );
+  assert.deepEqual(
+    [streamsWith(FRAME.reset), receivedFrames.at(-1)!.payload.readUInt32BE()],
+    [[2 * MAX_STREAMS + 1], ERROR.refused],
+  );
 });
 
 test("handlers of canceled calls count against the limit until they return (rapid reset)", async () => {
@@ -182,7 +221,13 @@ test("a flood of SETTINGS and WINDOW_UPDATE frames visits the waiting streams on
   const initialWindow = (bytes: number) => settingsFrame([[SETTING.initialWindowSize, bytes]]);
   await send([initialWindow(0), ...ids(10).flatMap((id) => [open(id), message(id)])]);
   const blocked = t.mock.method(connection, "blocked");
-  await send(ids(100).flatMap(() => [initialWindow(1), initialWindow(0), numberFrame(FRAME.windowUpdate, 0, 1)]));
+  await send(
+    ids(100).flatMap(() => [
+      initialWindow(1),
+      initialWindow(0),
+      numberFrame(FRAME.windowUpdate, 0, 1),
+    ]),
+  );
   assert.equal(blocked.mock.callCount(), 10);
 });
 

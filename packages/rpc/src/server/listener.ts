@@ -1,7 +1,17 @@
-import { createServer as createHttpServer, type Server as HttpServer, type IncomingMessage, type RequestListener } from "node:http";
+import {
+  createServer as createHttpServer,
+  type Server as HttpServer,
+  type IncomingMessage,
+  type RequestListener,
+} from "node:http";
 import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { createServer as createTlsServer, type SecureContextOptions, type TLSSocket, type TlsOptions } from "node:tls";
+import {
+  createServer as createTlsServer,
+  type SecureContextOptions,
+  type TLSSocket,
+  type TlsOptions,
+} from "node:tls";
 import { type Clock, ConnectionLimiter, type Timer } from "@flotilla/base";
 import { type GrpcJs, loadGrpcJs } from "../grpc-js/load.ts";
 import { shortPath } from "../unix-path.ts";
@@ -19,9 +29,15 @@ export interface HttpHandlers {
 /** A listener's TLS settings. */
 export interface ServerTls {
   readonly options: TlsOptions;
-  /** Called before each handshake. Returns new certificates to use from now on, or undefined if they haven't changed. */
+  /**
+   * Called before each handshake. Returns new certificates to use from now on, or undefined if they
+   * haven't changed.
+   */
   renewed?(): SecureContextOptions | undefined;
-  /** Called when a client's certificate is rejected, with OpenSSL's reason, such as "CERT_HAS_EXPIRED". */
+  /**
+   * Called when a client's certificate is rejected, with OpenSSL's reason, such as
+   * "CERT_HAS_EXPIRED".
+   */
   onRejected?(reason: string): void;
 }
 
@@ -35,13 +51,16 @@ export interface ListenerOptions {
   readonly keepalive?: { readonly clock: Clock; readonly periodMs: number } | undefined;
 }
 
-/** The start of the HTTP/2 preface (RFC 9113 §3.4), which distinguishes plaintext gRPC from HTTP/1. */
+/**
+ * The start of the HTTP/2 preface (RFC 9113 §3.4), which distinguishes plaintext gRPC from HTTP/1.
+ */
 const H2_PREFACE = "PRI * HTTP/2.0";
 const BACKLOG = 1024;
 
 /**
- * Listens on one address for gRPC, with or without TLS. If `http` is given, the address also serves plain HTTP (health, version,
- * metrics), as etcd's client URLs do. The listener accepts and limits connections and does the TLS handshake for both transports.
+ * Listens on one address for gRPC, with or without TLS. If `http` is given, the address also serves
+ * plain HTTP (health, version, metrics), as etcd's client URLs do. The listener accepts and limits
+ * connections and does the TLS handshake for both transports.
  */
 export class Listener {
   private readonly net: NetServer;
@@ -55,16 +74,23 @@ export class Listener {
   private grpcJs: GrpcJs | undefined;
   private keepaliveTimer: Timer | undefined;
 
-  constructor(router: Router, http: HttpHandlers | undefined, tls: ServerTls | undefined, options: ListenerOptions = {}) {
+  constructor(
+    router: Router,
+    http: HttpHandlers | undefined,
+    tls: ServerTls | undefined,
+    options: ListenerOptions = {},
+  ) {
     this.options = options;
     this.router = router;
     this.http = http && createHttpServer(http.request);
     if (http?.upgrade) this.http?.on("upgrade", http.upgrade);
     this.net = tls ? this.secure(tls) : createNetServer((socket) => this.sniff(socket));
-    this.net.on("tlsClientError", (_error: Error, socket: Socket) => socket.destroy()); // a handshake timeout doesn't close it
+    // A handshake timeout doesn't close it.
+    this.net.on("tlsClientError", (_error: Error, socket: Socket) => socket.destroy());
     this.limiter = new ConnectionLimiter(this.net);
     for (const event of ["request", "upgrade"]) {
-      if (this.http?.listenerCount(event)) this.http.prependListener(event, ({ socket }) => this.limiter.markAuthenticated(socket));
+      if (this.http?.listenerCount(event))
+        this.http.prependListener(event, ({ socket }) => this.limiter.markAuthenticated(socket));
     }
   }
 
@@ -90,7 +116,11 @@ export class Listener {
       });
     });
     // grpc-js sends its own pings.
-    if (!this.grpcJs) this.keepaliveTimer = keepalive?.clock.setInterval(() => this.checkKeepalive(), keepalive.periodMs);
+    if (!this.grpcJs)
+      this.keepaliveTimer = keepalive?.clock.setInterval(
+        () => this.checkKeepalive(),
+        keepalive.periodMs,
+      );
   }
 
   get port(): number {
@@ -114,19 +144,28 @@ export class Listener {
     await closed;
   }
 
-  /** Closes the connections of the built-in transport whose client has been silent for three calls of this method. */
+  /**
+   * Closes the connections of the built-in transport whose client has been silent for three calls
+   * of this method.
+   */
   checkKeepalive(): void {
-    for (const connection of this.connections) if (connection instanceof Connection) connection.checkKeepalive();
+    for (const connection of this.connections)
+      if (connection instanceof Connection) connection.checkKeepalive();
   }
 
   private secure(tls: ServerTls): NetServer {
-    const server = createTlsServer({ ...tls.options, ALPNProtocols: this.http ? ["h2", "http/1.1"] : ["h2"] }, (socket) => {
-      this.track(socket);
-      // A server that doesn't require a certificate completes the handshake with a bad one, and rejects the requests.
-      if (!socket.authorized && socket.getPeerX509Certificate()) tls.onRejected?.(String(socket.authorizationError));
-      if (socket.alpnProtocol === "http/1.1") this.http?.emit("connection", socket);
-      else this.serveHttp2(socket);
-    });
+    const server = createTlsServer(
+      { ...tls.options, ALPNProtocols: this.http ? ["h2", "http/1.1"] : ["h2"] },
+      (socket) => {
+        this.track(socket);
+        // A server that doesn't require a certificate completes the handshake with a bad one, and
+        // rejects the requests.
+        if (!socket.authorized && socket.getPeerX509Certificate())
+          tls.onRejected?.(String(socket.authorizationError));
+        if (socket.alpnProtocol === "http/1.1") this.http?.emit("connection", socket);
+        else this.serveHttp2(socket);
+      },
+    );
     server.on("tlsClientError", (_error: Error, { authorizationError }: TLSSocket) => {
       if (authorizationError) tls.onRejected?.(String(authorizationError));
     });
@@ -140,7 +179,10 @@ export class Listener {
   private sniff(socket: Socket): void {
     this.track(socket);
     socket.once("data", (first: Buffer) => {
-      if (!this.http || first.toString("latin1", 0, H2_PREFACE.length) === H2_PREFACE.slice(0, first.length))
+      if (
+        !this.http ||
+        first.toString("latin1", 0, H2_PREFACE.length) === H2_PREFACE.slice(0, first.length)
+      )
         this.serveHttp2(socket, first);
       else {
         socket.pause();
@@ -152,12 +194,18 @@ export class Listener {
   }
 
   private serveHttp2(socket: Socket, first?: Buffer): void {
-    const connection = this.grpcJs ? this.serveWithGrpcJs(this.grpcJs, socket, first) : this.serveWithBuiltin(socket, first);
+    const connection = this.grpcJs
+      ? this.serveWithGrpcJs(this.grpcJs, socket, first)
+      : this.serveWithBuiltin(socket, first);
     this.connections.add(connection);
     socket.on("close", () => this.connections.delete(connection));
   }
 
-  private serveWithGrpcJs(library: GrpcJs, socket: Socket, first: Buffer | undefined): GrpcJsServerConnection {
+  private serveWithGrpcJs(
+    library: GrpcJs,
+    socket: Socket,
+    first: Buffer | undefined,
+  ): GrpcJsServerConnection {
     if (first) socket.pause().unshift(first);
     return new GrpcJsServerConnection(library, socket, this.router, {
       onAuthenticated: () => this.limiter.markAuthenticated(socket),
@@ -173,7 +221,10 @@ export class Listener {
       router.handle(stream);
     };
     const onAuthenticated = () => this.limiter.markAuthenticated(socket);
-    const connection = new Connection(socket, onStream, { smallWindows: router.authenticates, onAuthenticated });
+    const connection = new Connection(socket, onStream, {
+      smallWindows: router.authenticates,
+      onAuthenticated,
+    });
     if (first) connection.receive(first);
     return connection;
   }

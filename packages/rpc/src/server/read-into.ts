@@ -1,13 +1,14 @@
 import type { Socket } from "node:net";
 
 /**
- * Reads all sockets into one buffer, which is used again for each read. Node would allocate 64 KB for every read, most of which a
- * small request doesn't need. With a thousand connections this would take a third of the process's memory and a tenth of its
- * time.
+ * Reads all sockets into one buffer, which is used again for each read. Node would allocate 64 KB
+ * for every read, most of which a small request doesn't need. With a thousand connections this
+ * would take a third of the process's memory and a tenth of its time.
  *
- * To do so, it replaces the `onread` callback of libuv's handle. `net.connect` has an option for this, but sockets that a server
- * accepts don't. It uses `process.binding`, which is deprecated only in the documentation (DEP0111). If that is missing or has
- * changed, and for TLS, the socket's own events are used.
+ * To do so, it replaces the `onread` callback of libuv's handle. `net.connect` has an option for
+ * this, but sockets that a server accepts don't. It uses `process.binding`, which is deprecated
+ * only in the documentation (DEP0111). If that is missing or has changed, and for TLS, the socket's
+ * own events are used.
  */
 const SHARED_BYTES = 64 << 10;
 const shared = Buffer.allocUnsafeSlow(SHARED_BYTES);
@@ -33,7 +34,10 @@ interface StreamBinding {
 const UV_EOF = -4095;
 const binding = load();
 
-/** Calls `onData` with received data. The bytes are valid only during the call, because the next read overwrites them. */
+/**
+ * Calls `onData` with received data. The bytes are valid only during the call, because the next
+ * read overwrites them.
+ */
 export function readInto(socket: Socket, onData: (bytes: Buffer) => void): Reading {
   const handle = (socket as { _handle?: Handle | null })._handle;
   if (!binding || !handle || typeof handle.useUserBuffer !== "function" || "encrypted" in socket) {
@@ -63,8 +67,11 @@ export function readInto(socket: Socket, onData: (bytes: Buffer) => void): Readi
 function load(): StreamBinding | undefined {
   try {
     // Node's types don't include process.binding.
-    const stream = (process as unknown as { binding(name: string): Partial<StreamBinding> }).binding("stream_wrap");
-    return stream.streamBaseState && stream.kReadBytesOrError !== undefined && stream.kReadBytesOrError >= 0
+    const internals = process as unknown as { binding(name: string): Partial<StreamBinding> };
+    const stream = internals.binding("stream_wrap");
+    return stream.streamBaseState &&
+      stream.kReadBytesOrError !== undefined &&
+      stream.kReadBytesOrError >= 0
       ? (stream as StreamBinding)
       : undefined;
   } catch {

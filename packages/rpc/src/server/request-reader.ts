@@ -7,14 +7,26 @@ import type { CallStream, Session } from "./call-stream.ts";
 import { type Failable, IncompleteRequests } from "./incomplete-requests.ts";
 import { UploadSlots } from "./upload-slots.ts";
 
-/** Returns the caller's user name, using only the headers and the connection. Rejects with the call's error if authentication fails. */
-export type Authenticate = (caller: { readonly headers: Headers; readonly session: Session }) => Promise<string>;
+/**
+ * Returns the caller's user name, using only the headers and the connection. Rejects with the
+ * call's error if authentication fails.
+ */
+export type Authenticate = (caller: {
+  readonly headers: Headers;
+  readonly session: Session;
+}) => Promise<string>;
 
-/** How much a caller may send on a stream before it has been authenticated. The flow-control window makes it wait there. */
+/**
+ * How much a caller may send on a stream before it has been authenticated. The flow-control window
+ * makes it wait there.
+ */
 export const UNAUTHENTICATED_WINDOW_BYTES = DEFAULT_WINDOW_BYTES;
 /** The limit for all incomplete requests on a server that authenticates large ones first. */
 export const MAX_UNAUTHENTICATED_BYTES = 32 << 20;
-/** The limit on other servers, where legitimate large messages count too. It is raised if it wouldn't hold two messages. */
+/**
+ * The limit on other servers, where legitimate large messages count too. It is raised if it
+ * wouldn't hold two messages.
+ */
 const MAX_INCOMPLETE_BYTES = 128 << 20;
 /** Approximate memory overhead of an open call. */
 const CALL_BYTES = 4096;
@@ -29,7 +41,9 @@ export class RequestLimits {
   constructor(maxMessageBytes: number, authenticate: Authenticate | undefined) {
     this.maxMessageBytes = maxMessageBytes;
     this.authenticate = authenticate;
-    const maxBytes = authenticate ? MAX_UNAUTHENTICATED_BYTES : Math.max(MAX_INCOMPLETE_BYTES, 2 * maxMessageBytes);
+    const maxBytes = authenticate
+      ? MAX_UNAUTHENTICATED_BYTES
+      : Math.max(MAX_INCOMPLETE_BYTES, 2 * maxMessageBytes);
     this.incomplete = new IncompleteRequests(maxBytes);
   }
 }
@@ -42,12 +56,14 @@ const UNAUTHENTICATED: Upload = { phase: "unauthenticated" };
 const COMPLETE: Upload = { phase: "complete" };
 
 /**
- * Reads the messages of one call within the router's limits. If the router authenticates, a large message takes these steps:
+ * Reads the messages of one call within the router's limits. If the router authenticates, a large
+ * message takes these steps:
  *
  *     unauthenticated ── its length arrives ──> authenticating ──> waiting ── a slot is free ──> sending ──> complete
  *
- * The stream's window opens only in `sending`. A message that fits into the first window goes to its handler directly, which
- * authenticates the caller itself. On grpc-js, which hides the length, every message counts as large.
+ * The stream's window opens only in `sending`. A message that fits into the first window goes to
+ * its handler directly, which authenticates the caller itself. On grpc-js, which hides the length,
+ * every message counts as large.
  * `close` must be called when the stream closes.
  */
 export class RequestReader implements Failable {
@@ -62,7 +78,13 @@ export class RequestReader implements Failable {
   messages = 0;
 
   /** @param single whether the method takes only one request */
-  constructor(limits: RequestLimits, stream: CallStream, call: Failable, single: boolean, onMessage: (message: Buffer) => void) {
+  constructor(
+    limits: RequestLimits,
+    stream: CallStream,
+    call: Failable,
+    single: boolean,
+    onMessage: (message: Buffer) => void,
+  ) {
     this.limits = limits;
     this.stream = stream;
     this.call = call;
@@ -80,7 +102,11 @@ export class RequestReader implements Failable {
     if (stream.ended) return;
     try {
       this.receivedBytes += chunk.length;
-      if (limits.authenticate && this.receivedBytes > UNAUTHENTICATED_WINDOW_BYTES && this.upload.phase !== "sending") {
+      if (
+        limits.authenticate &&
+        this.receivedBytes > UNAUTHENTICATED_WINDOW_BYTES &&
+        this.upload.phase !== "sending"
+      ) {
         throw new RpcError(Code.RESOURCE_EXHAUSTED, "the request exceeds its flow-control window");
       }
       deframer.push(chunk, this.deliver);
@@ -121,7 +147,8 @@ export class RequestReader implements Failable {
     }
     if ("user" in this.upload) return;
     this.count();
-    const isLarge = FRAME_HEADER_BYTES + this.deframer.announcedBytes > UNAUTHENTICATED_WINDOW_BYTES;
+    const isLarge =
+      FRAME_HEADER_BYTES + this.deframer.announcedBytes > UNAUTHENTICATED_WINDOW_BYTES;
     if (isLarge) this.authenticate(authenticate);
   }
 
@@ -146,7 +173,8 @@ export class RequestReader implements Failable {
 
   private count(): void {
     const { headers, deliversWholeMessages } = this.stream;
-    let bytes = CALL_BYTES + (deliversWholeMessages ? UNAUTHENTICATED_WINDOW_BYTES : this.deframer.heldBytes);
+    let bytes =
+      CALL_BYTES + (deliversWholeMessages ? UNAUTHENTICATED_WINDOW_BYTES : this.deframer.heldBytes);
     for (const name in headers) bytes += name.length + (headers[name]?.length ?? 0);
     this.limits.incomplete.set(this, bytes);
   }

@@ -2,18 +2,20 @@ import { encodeIndexed, LITERAL, literal, tableSize } from "../http2/hpack-encod
 import { FIRST_DYNAMIC, STATIC_TABLE } from "../http2/static-table.ts";
 import type { CallStatus } from "./call-stream.ts";
 
-const STATUS_200 = encodeIndexed(1 + STATIC_TABLE.findIndex(([name, value]) => name === ":status" && value === "200"));
+const STATUS_200 = encodeIndexed(
+  1 + STATIC_TABLE.findIndex(([name, value]) => name === ":status" && value === "200"),
+);
 const CONTENT_TYPE = 1 + STATIC_TABLE.findIndex(([name]) => name === "content-type");
 /**
- * The opening headers once the client's table contains both entries. The content type was added first, so the newer status
- * precedes it.
+ * The opening headers once the client's table contains both entries. The content type was added
+ * first, so the newer status precedes it.
  */
 const STEADY_OPENING = Buffer.concat([STATUS_200, encodeIndexed(FIRST_DYNAMIC + 1)]);
 const STEADY_OK = encodeIndexed(FIRST_DYNAMIC);
 
 /**
- * Encodes the few header blocks that a gRPC server sends. Two headers come with every call. They are added to the client's table
- * once, and then take only one byte each.
+ * Encodes the few header blocks that a gRPC server sends. Two headers come with every call. They
+ * are added to the client's table once, and then take only one byte each.
  */
 export class ResponseHeaders {
   private mayIndex = true;
@@ -21,8 +23,8 @@ export class ResponseHeaders {
   private readonly indexed: ("type" | "status")[] = [];
 
   /**
-   * Called when the client's table is smaller than the default. The table is no longer used, and the next block must signal that (RFC 7541,
-   * §4.2).
+   * Called when the client's table is smaller than the default. The table is no longer used, and
+   * the next block must signal that (RFC 7541, §4.2).
    */
   dropTable(): void {
     this.resize = this.mayIndex;
@@ -70,4 +72,6 @@ export class ResponseHeaders {
 }
 
 const outcome = ({ code, message, metadata = {} }: CallStatus): Buffer[] =>
-  Object.entries({ ...metadata, "grpc-status": code, "grpc-message": message }).map(([name, value]) => literal(LITERAL.plain, name, value));
+  Object.entries({ ...metadata, "grpc-status": code, "grpc-message": message }).map(
+    ([name, value]) => literal(LITERAL.plain, name, value),
+  );

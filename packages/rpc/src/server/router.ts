@@ -56,8 +56,8 @@ export class UnaryCall extends Call {
   }
 
   /**
-   * Returns a pooled buffer for a large response, or undefined if allocating is just as fast. It must not be used after the response is
-   * sent.
+   * Returns a pooled buffer for a large response, or undefined if allocating is just as fast. It
+   * must not be used after the response is sent.
    */
   borrow(sizeBytes: number): Buffer | undefined {
     return this.stream.borrow?.(sizeBytes);
@@ -142,7 +142,10 @@ export class Router {
   readonly stats = new Map<string, CallStats>();
   private readonly limits: RequestLimits;
 
-  /** @param authenticate called before a large message is received. Only for methods with a single request, not for client streams */
+  /**
+   * @param authenticate called before a large message is received. Only for methods with a single
+   *   request, not for client streams
+   */
   constructor(maxMessageBytes: number, authenticate?: Authenticate) {
     this.limits = new RequestLimits(maxMessageBytes, authenticate);
   }
@@ -151,7 +154,10 @@ export class Router {
     return this.limits.maxMessageBytes;
   }
 
-  /** Whether streams must begin with a small flow-control window, until their caller is authenticated. */
+  /**
+   * Whether streams must begin with a small flow-control window, until their caller is
+   * authenticated.
+   */
   get authenticates(): boolean {
     return this.limits.authenticate !== undefined;
   }
@@ -160,7 +166,11 @@ export class Router {
     this.unaries.set(path, { handler, stats: this.count(path, "unary") });
   }
 
-  streaming(path: string, handler: StreamCallHandler, type: "bidi_stream" | "server_stream" = "bidi_stream"): void {
+  streaming(
+    path: string,
+    handler: StreamCallHandler,
+    type: "bidi_stream" | "server_stream" = "bidi_stream",
+  ): void {
     this.streams.set(path, { handler, stats: this.count(path, type) });
   }
 
@@ -177,7 +187,9 @@ export class Router {
     const streaming = this.streams.get(path);
     if (streaming) return this.runStream(streaming.handler, streaming.stats, stream);
     const [, service = "", method = ""] = path.slice(0, PATH_CHARS_SHOWN).split("/");
-    new UnaryCall(stream, new CallStats("unary")).fail(new RpcError(Code.UNIMPLEMENTED, `unknown method ${method} for service ${service}`));
+    new UnaryCall(stream, new CallStats("unary")).fail(
+      new RpcError(Code.UNIMPLEMENTED, `unknown method ${method} for service ${service}`),
+    );
   }
 
   private runUnary(handler: UnaryHandler, stats: CallStats, stream: CallStream): void {
@@ -189,7 +201,8 @@ export class Router {
     });
     stream.onData = (chunk) => reader.push(chunk);
     stream.onEnd = () => {
-      if (reader.messages === 0) call.fail(new RpcError(Code.INTERNAL, "the request ended before its message"));
+      if (reader.messages === 0)
+        call.fail(new RpcError(Code.INTERNAL, "the request ended before its message"));
     };
     stream.onClose = () => reader.close();
   }
@@ -204,10 +217,16 @@ export class Router {
         call.fail(error);
       }
     };
-    const reader = new RequestReader(this.limits, stream, call, stats.type === "server_stream", (message) => {
-      stats.receive(message);
-      call.onMessage(message);
-    });
+    const reader = new RequestReader(
+      this.limits,
+      stream,
+      call,
+      stats.type === "server_stream",
+      (message) => {
+        stats.receive(message);
+        call.onMessage(message);
+      },
+    );
     stream.onData = (chunk) => reader.push(chunk);
     stream.onEnd = () => guarded(() => call.onEnd());
     stream.onDrain = () => guarded(() => call.onDrain());
@@ -227,5 +246,9 @@ function codeOf(error: unknown): Code {
 
 function statusOf(error: unknown): CallStatus {
   const message = encodeMessage(error instanceof Error ? error.message : String(error));
-  return { code: String(codeOf(error)), message, ...(error instanceof RpcError ? { metadata: error.metadata } : {}) };
+  return {
+    code: String(codeOf(error)),
+    message,
+    ...(error instanceof RpcError ? { metadata: error.metadata } : {}),
+  };
 }

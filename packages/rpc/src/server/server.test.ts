@@ -32,7 +32,10 @@ for (const transport of ["grpc-js", "builtin"] as const) {
     const running = Promise.withResolvers<void>();
     const release = Promise.withResolvers<void>();
 
-    /** Responds depending on the key: "refuse" fails, and "wait" blocks until the test releases it. Other keys return their length. */
+    /**
+     * Responds depending on the key: "refuse" fails, and "wait" blocks until the test releases it.
+     * Other keys return their length.
+     */
     async function range({ key }: RangeRequest): Promise<RangeResponse> {
       if (key.toString() === "refuse") throw apiErrorToGrpc({ code: 409, message: "größer 😀" });
       if (key.toString() === "wait") {
@@ -48,7 +51,8 @@ for (const transport of ["grpc-js", "builtin"] as const) {
         bind(KVService, { range }),
         bind(ApiService, {
           watch(_request, replies) {
-            for (let i = 0; i < EVENTS; i++) replies.send({ events: [{ type: `${i}`, object: Buffer.alloc(10_000) }] });
+            for (let i = 0; i < EVENTS; i++)
+              replies.send({ events: [{ type: `${i}`, object: Buffer.alloc(10_000) }] });
             replies.end();
           },
         }),
@@ -75,13 +79,19 @@ for (const transport of ["grpc-js", "builtin"] as const) {
 
     test("a grpc-js client gets responses, even large ones, and errors with their metadata", async () => {
       const client = kv();
-      assert.deepEqual(await Promise.all([request(client, "abc"), request(client, "k".repeat(2_000_000))]), [3, 2_000_000]);
+      assert.deepEqual(
+        await Promise.all([request(client, "abc"), request(client, "k".repeat(2_000_000))]),
+        [3, 2_000_000],
+      );
       const error: ServiceError = await request(client, "refuse").then(
         () => assert.fail("the call succeeded"),
         (error) => error,
       );
       assert.deepEqual([error.code, error.details], [Code.ABORTED, "größer 😀"]);
-      assert.deepEqual(JSON.parse(String(error.metadata.get("kubernetes-status-bin")[0])), { code: 409, message: "größer 😀" });
+      assert.deepEqual(JSON.parse(String(error.metadata.get("kubernetes-status-bin")[0])), {
+        code: 409,
+        message: "größer 😀",
+      });
       const put = new Promise((_, reject) => client.put(PutRequest.create(), reject));
       await assert.rejects(put, { code: Code.UNIMPLEMENTED });
       client.close();
@@ -95,7 +105,9 @@ for (const transport of ["grpc-js", "builtin"] as const) {
       const leases = grpcJsClient(LeaseService, address);
       const stream = leases.leaseKeepAlive();
       stream.write(LeaseKeepAliveRequest.create({ ID: "9007199254740993" }));
-      const [reply] = await new Promise<unknown[]>((resolve) => stream.once("data", (...args) => resolve(args)));
+      const [reply] = await new Promise<unknown[]>((resolve) =>
+        stream.once("data", (...args) => resolve(args)),
+      );
       assert.deepEqual(reply, { header: undefined, ID: "9007199254740993", TTL: 7 });
       stream.end();
       await new Promise((resolve) => stream.once("end", resolve));
@@ -118,10 +130,18 @@ for (const transport of ["grpc-js", "builtin"] as const) {
       const deep = join(dir, "%41 #?", "a-long-name-of-directory/".repeat(6));
       mkdirSync(deep, { recursive: true });
       const other = `unix://${join(deep, "test.sock")}`;
-      const second = await startServer({ address: other, services: [bind(KVService, { range })], transport });
+      const second = await startServer({
+        address: other,
+        services: [bind(KVService, { range })],
+        transport,
+      });
       const channel = new Channel(other, { clock: realClock });
       try {
-        assert.equal((await channel.call(KVService.range, RangeRequest.create({ key: Buffer.from("four") }))).count, 4);
+        assert.equal(
+          (await channel.call(KVService.range, RangeRequest.create({ key: Buffer.from("four") })))
+            .count,
+          4,
+        );
       } finally {
         channel.close();
         await second.stop();
@@ -130,16 +150,26 @@ for (const transport of ["grpc-js", "builtin"] as const) {
 
     test("a large request is read only after authentication, and only up to the size limit", async () => {
       const sizes: number[] = [];
-      const count = ({ key }: RangeRequest) => RangeResponse.create({ count: sizes.push(key.length) });
+      const count = ({ key }: RangeRequest) =>
+        RangeResponse.create({ count: sizes.push(key.length) });
       const authenticate: Authenticate = async ({ headers }) => {
-        if (headers["authorization"] !== "good") throw new RpcError(Code.UNAUTHENTICATED, "unauthorized");
+        if (headers["authorization"] !== "good")
+          throw new RpcError(Code.UNAUTHENTICATED, "unauthorized");
         return "jane";
       };
       const services = [bind(KVService, { range: count })];
-      const guarded = await startServer({ address: "127.0.0.1:0", services, transport, authenticate, maxRequestBytes: 2 << 20 });
+      const guarded = await startServer({
+        address: "127.0.0.1:0",
+        services,
+        transport,
+        authenticate,
+        maxRequestBytes: 2 << 20,
+      });
       const channel = new Channel(`http://127.0.0.1:${guarded.port}`, { clock: realClock });
       const send = (bytes: number, authorization: string) =>
-        channel.call(KVService.range, RangeRequest.create({ key: Buffer.alloc(bytes) }), { authorization });
+        channel.call(KVService.range, RangeRequest.create({ key: Buffer.alloc(bytes) }), {
+          authorization,
+        });
       await assert.rejects(send(1 << 20, "bad"), { code: Code.UNAUTHENTICATED });
       await assert.rejects(send(3 << 20, "good"), { code: Code.RESOURCE_EXHAUSTED });
       await send(1 << 20, "good");
@@ -156,10 +186,16 @@ for (const transport of ["grpc-js", "builtin"] as const) {
         started.resolve();
         return canceled.promise.then(() => RangeResponse.create());
       };
-      const waiting = await startServer({ address: "127.0.0.1:0", services: [bind(KVService, { range: wait })], transport });
+      const waiting = await startServer({
+        address: "127.0.0.1:0",
+        services: [bind(KVService, { range: wait })],
+        transport,
+      });
       const channel = new Channel(`http://127.0.0.1:${waiting.port}`, { clock: realClock });
       const truncated = { ...KVService.range, requestSerialize: () => Buffer.from([0x0a, 0x05]) };
-      await assert.rejects(channel.call(truncated, RangeRequest.create()), { code: Code.INVALID_ARGUMENT });
+      await assert.rejects(channel.call(truncated, RangeRequest.create()), {
+        code: Code.INVALID_ARGUMENT,
+      });
       const abort = new AbortController();
       const call = channel.call(KVService.range, RangeRequest.create(), { signal: abort.signal });
       await started.promise;

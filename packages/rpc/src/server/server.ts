@@ -27,7 +27,8 @@ export interface ServerOptions extends Pick<ListenerOptions, "keepalive"> {
   /** Maximum request size. Defaults to 16 MiB. */
   readonly maxRequestBytes?: number;
   /**
-   * Called before a request of more than 64 KiB is received, and on grpc-js before every request. The services must have no client streams.
+   * Called before a request of more than 64 KiB is received, and on grpc-js before every request.
+   * The services must have no client streams.
    */
   readonly authenticate?: Authenticate;
   /** By default "grpc-js". */
@@ -43,7 +44,10 @@ export interface RunningServer {
 /** Returns a router with these services. Connections of any kind can pass their calls to it. */
 export function createRouter(
   services: readonly ServiceBinding[],
-  { maxRequestBytes = MAX_REQUEST_BYTES, authenticate }: Pick<ServerOptions, "maxRequestBytes" | "authenticate"> = {},
+  {
+    maxRequestBytes = MAX_REQUEST_BYTES,
+    authenticate,
+  }: Pick<ServerOptions, "maxRequestBytes" | "authenticate"> = {},
 ): Router {
   const router = new Router(maxRequestBytes, authenticate);
   for (const { service, handlers } of services) serve(router, service, handlers);
@@ -59,12 +63,18 @@ export async function startServer({
   transport = "grpc-js",
   ...limits
 }: ServerOptions): Promise<RunningServer> {
-  const listener = new Listener(createRouter(services, limits), undefined, tls, { transport, keepalive });
+  const listener = new Listener(createRouter(services, limits), undefined, tls, {
+    transport,
+    keepalive,
+  });
   const path = /^unix:(?:\/\/)?(.*)$/.exec(address)?.[1];
   const colon = address.lastIndexOf(":");
   const listening =
     path === undefined
-      ? listener.listen(Number(address.slice(colon + 1)), address.slice(0, colon).replace(/^\[|\]$/g, ""))
+      ? listener.listen(
+          Number(address.slice(colon + 1)),
+          address.slice(0, colon).replace(/^\[|\]$/g, ""),
+        )
       : listener.listenUnix(path);
   await listening.catch((error) => {
     throw new Error(`listen on ${address}: ${error.message}`, { cause: error });
@@ -73,7 +83,9 @@ export async function startServer({
     port: listener.port,
     async stop(graceMs = 0) {
       if (graceMs <= 0) return listener.close();
-      AbortSignal.timeout(graceMs).addEventListener("abort", () => void listener.close(), { once: true });
+      AbortSignal.timeout(graceMs).addEventListener("abort", () => void listener.close(), {
+        once: true,
+      });
       await listener.drain();
     },
   };

@@ -4,7 +4,10 @@ import { decode } from "../protobuf/message.ts";
 import { Code, RpcError } from "../rpc-error.ts";
 import type { Router, Session, StreamCall, UnaryCall } from "./router.ts";
 
-/** The function that handles a method, depending on the method's kind. An error that it throws fails the call. */
+/**
+ * The function that handles a method, depending on the method's kind. An error that it throws fails
+ * the call.
+ */
 export type Handler<M> =
   M extends Method<infer Q, infer R, false, false>
     ? (request: Q, call: UnaryCall) => R | Promise<R>
@@ -52,28 +55,33 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
   for (const [name, method] of Object.entries(service)) {
     const handler = handlers[name];
     if (!handler) continue;
-    // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
-    if (method.requestStream) router.streaming(method.path, bidiStream(method, handler as Handler<Method<any, any, true>>));
-    else if (method.responseStream) router.streaming(method.path, stream(method, handler as never), "server_stream");
+    if (method.requestStream)
+      // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
+      router.streaming(method.path, bidiStream(method, handler as Handler<Method<any, any, true>>));
+    else if (method.responseStream)
+      router.streaming(method.path, stream(method, handler as never), "server_stream");
     else router.unary(method.path, unary(method, handler as never));
   }
 }
 
 /** @throws WireError */
-const requestOf = <Q>(method: Method<Q, unknown>, bytes: Buffer): Q => decode({ decode: method.requestDeserialize }, bytes);
+const requestOf = <Q>(method: Method<Q, unknown>, bytes: Buffer): Q =>
+  decode({ decode: method.requestDeserialize }, bytes);
 
 /** Number of running handlers per connection, including those of canceled calls. */
 const running = new WeakMap<Session, number>();
 
 /**
- * Runs a handler, and fails the call if it throws. A canceled call frees its stream immediately, but its handler keeps running. Handlers
- * are therefore counted too, or a client could start any number of them by resetting its streams (rapid reset, CVE-2023-44487).
+ * Runs a handler, and fails the call if it throws. A canceled call frees its stream immediately,
+ * but its handler keeps running. Handlers are therefore counted too, or a client could start any
+ * number of them by resetting its streams (rapid reset, CVE-2023-44487).
  * @throws RpcError RESOURCE_EXHAUSTED
  */
 function runHandler(call: UnaryCall | StreamCall, handle: () => Promise<void>): void {
   const { session } = call;
   const count = running.get(session) ?? 0;
-  if (count >= MAX_STREAMS) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many running calls on this connection");
+  if (count >= MAX_STREAMS)
+    throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many running calls on this connection");
   running.set(session, count + 1);
   const finished = () => void running.set(session, (running.get(session) ?? 1) - 1);
   handle().then(finished, (error) => {

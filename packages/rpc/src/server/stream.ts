@@ -1,4 +1,12 @@
-import { ERROR, encodeFrame, FLAG, FRAME, frameHeader, HEADER_BYTES, writeFrameHeader } from "../http2/frames.ts";
+import {
+  ERROR,
+  encodeFrame,
+  FLAG,
+  FRAME,
+  frameHeader,
+  HEADER_BYTES,
+  writeFrameHeader,
+} from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import type { Receiver } from "../http2/payloads.ts";
 import type { CallStatus, CallStream } from "./call-stream.ts";
@@ -7,15 +15,18 @@ import { ResponseBufferPool } from "./response-buffer-pool.ts";
 
 /** A response up to this size is copied into one buffer together with its headers and trailers. */
 const MAX_SINGLE_BUFFER_BYTES = 4096;
-/** Larger payloads are sent without copying, because copying them behind the frame header costs more than an extra chunk. */
+/**
+ * Larger payloads are sent without copying, because copying them behind the frame header costs more
+ * than an extra chunk.
+ */
 const MAX_COPIED_BYTES = 4096;
 
 const ignore = () => {};
 const pool = new ResponseBufferPool();
 
 /**
- * The server's side of one call's stream (RFC 9113, §5). It keeps written data that doesn't fit into the flow-control windows
- * yet. Invariants:
+ * The server's side of one call's stream (RFC 9113, §5). It keeps written data that doesn't fit
+ * into the flow-control windows yet. Invariants:
  * 1. It sends headers, then data, then trailers. Headers and trailers are sent at most once.
  * 2. DATA frames fit into both windows. Headers and trailers don't count against them (§5.2.1).
  * 3. `onClose` is called once, and no other callback after it.
@@ -48,7 +59,10 @@ export class Stream implements CallStream, Receiver {
     this.connection = connection;
   }
 
-  /** How many more bytes the client accepts on this stream. It is negative if the client has lowered its initial window (§6.9.2). */
+  /**
+   * How many more bytes the client accepts on this stream. It is negative if the client has lowered
+   * its initial window (§6.9.2).
+   */
   get windowBytes(): number {
     return this.connection.streamWindowBytes + this.creditBytes;
   }
@@ -73,7 +87,9 @@ export class Stream implements CallStream, Receiver {
     if (this.closed || this.opened) return;
     this.opened = true;
     const { connection, id } = this;
-    connection.push(encodeFrame(FRAME.headers, FLAG.endHeaders, id, connection.responses.opening()));
+    connection.push(
+      encodeFrame(FRAME.headers, FLAG.endHeaders, id, connection.responses.opening()),
+    );
   }
 
   write(data: Buffer): void {
@@ -102,7 +118,11 @@ export class Stream implements CallStream, Receiver {
   respond(data: Buffer): void {
     const { connection, id } = this;
     const { length } = data;
-    if (this.opened || length > MAX_SINGLE_BUFFER_BYTES || length > Math.min(this.windowBytes, connection.windowBytes)) {
+    if (
+      this.opened ||
+      length > MAX_SINGLE_BUFFER_BYTES ||
+      length > Math.min(this.windowBytes, connection.windowBytes)
+    ) {
       this.write(data);
       return this.end();
     }
@@ -116,7 +136,14 @@ export class Stream implements CallStream, Receiver {
     out.set(head, at);
     at = writeFrameHeader(out, at + head.length, length, FRAME.data, 0, id);
     out.set(data, at);
-    at = writeFrameHeader(out, at + length, tail.length, FRAME.headers, FLAG.endHeaders | FLAG.endStream, id);
+    at = writeFrameHeader(
+      out,
+      at + length,
+      tail.length,
+      FRAME.headers,
+      FLAG.endHeaders | FLAG.endStream,
+      id,
+    );
     out.set(tail, at);
     this.creditBytes -= length;
     connection.windowBytes -= length;
@@ -129,7 +156,14 @@ export class Stream implements CallStream, Receiver {
     this.opened = true;
     this.ended = true;
     const { connection, id } = this;
-    connection.push(encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, id, connection.responses.trailersOnly(status)));
+    connection.push(
+      encodeFrame(
+        FRAME.headers,
+        FLAG.endHeaders | FLAG.endStream,
+        id,
+        connection.responses.trailersOnly(status),
+      ),
+    );
     this.finish();
   }
 
@@ -155,7 +189,9 @@ export class Stream implements CallStream, Receiver {
     if (!this.ended) return;
     const { status } = this;
     const trailers = status ? connection.responses.failed(status) : connection.responses.ok();
-    connection.push(encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, this.id, trailers));
+    connection.push(
+      encodeFrame(FRAME.headers, FLAG.endHeaders | FLAG.endStream, this.id, trailers),
+    );
     this.finish();
   }
 
@@ -168,7 +204,10 @@ export class Stream implements CallStream, Receiver {
     this.onClose();
   }
 
-  /** Called when the response has been sent. If the client is still sending, the stream is reset (§8.1). */
+  /**
+   * Called when the response has been sent. If the client is still sending, the stream is reset
+   * (§8.1).
+   */
   private finish(): void {
     const { borrowed } = this;
     if (borrowed) this.connection.whenWritten(() => pool.release(borrowed));

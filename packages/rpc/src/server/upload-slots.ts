@@ -11,8 +11,9 @@ interface Uploads {
 }
 
 /**
- * Limits each user to a few concurrent large messages and queues the rest. Authorization needs the complete message, so without this limit
- * a user without any permissions could exhaust the server's memory.
+ * Limits each user to a few concurrent large messages and queues the rest. Authorization needs the
+ * complete message, so without this limit a user without any permissions could exhaust the server's
+ * memory.
  */
 export class UploadSlots {
   private readonly byUser = new Map<string, Uploads>();
@@ -23,7 +24,8 @@ export class UploadSlots {
    */
   acquire(user: string, start: () => void): void {
     const uploads = this.byUser.get(user) ?? { running: new Set(), waiting: new Set() };
-    if (uploads.waiting.size >= MAX_WAITING_UPLOADS) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many large requests at a time");
+    if (uploads.waiting.size >= MAX_WAITING_UPLOADS)
+      throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many large requests at a time");
     this.byUser.set(user, uploads);
     uploads.waiting.add(start);
     startNext(uploads);

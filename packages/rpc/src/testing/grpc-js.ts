@@ -11,7 +11,10 @@ import {
 } from "@grpc/grpc-js";
 import type { Method, Service } from "../method.ts";
 
-/** Creates clients with grpc-js, in order to test that our server works with the common gRPC library. */
+/**
+ * Creates clients with grpc-js, in order to test that our server works with the common gRPC
+ * library.
+ */
 
 type Callback<R> = (error: ServiceError | null, response: R) => void;
 
@@ -31,7 +34,15 @@ export type GrpcJsClient<S> = Client & {
 };
 
 /** @param address "host:port" or "unix:///path" */
-export function grpcJsClient<S extends Service>(service: S, address: string, options: ClientOptions = {}): GrpcJsClient<S> {
+export function grpcJsClient<S extends Service>(
+  service: S,
+  address: string,
+  options: ClientOptions = {},
+): GrpcJsClient<S> {
   const Constructor = makeGenericClientConstructor(service, "");
-  return new Constructor(address, credentials.createInsecure(), options) as unknown as GrpcJsClient<S>;
+  return new Constructor(
+    address,
+    credentials.createInsecure(),
+    options,
+  ) as unknown as GrpcJsClient<S>;
 }

@@ -8,7 +8,10 @@ import { acceptWebSocketCommand } from "./web-socket.ts";
 
 export type { StreamOptions } from "./spdy.ts";
 
-/** Accepts a remote command client over SPDY or WebSocket. @throws UpgradeError */
+/**
+ * Accepts a remote command client over SPDY or WebSocket.
+ * @throws UpgradeError
+ */
 export async function acceptCommand(
   clock: Clock,
   request: IncomingMessage,

@@ -16,7 +16,10 @@ export function exitStatus(code: number): object {
   };
 }
 
-/** The client of an exec or attach, over any protocol. It is paused at first, so call resume() once all listeners are set. */
+/**
+ * The client of an exec or attach, over any protocol. It is paused at first, so call resume() once
+ * all listeners are set.
+ */
 export interface CommandClient {
   /** Returns false on backpressure. Wait for onDrain before sending more. */
   stdout(data: Buffer): boolean;
@@ -38,11 +41,16 @@ export interface TerminalSize {
   height: number;
 }
 
-/** Parses a terminal's size such as `{"Width":80,"Height":24}`. Returns undefined if the data is anything else. */
+/**
+ * Parses a terminal's size such as `{"Width":80,"Height":24}`. Returns undefined if the data is
+ * anything else.
+ */
 export function parseSize(data: Buffer): TerminalSize | undefined {
   try {
     const { Width, Height } = JSON.parse(data.toString()) as { Width?: number; Height?: number };
-    return Width && Height && Width > 0 && Height > 0 ? { width: Width, height: Height } : undefined;
+    return Width && Height && Width > 0 && Height > 0
+      ? { width: Width, height: Height }
+      : undefined;
   } catch {
     // Anything but a JSON object is an invalid size, which is ignored.
     return undefined;

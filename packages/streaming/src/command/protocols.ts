@@ -1,6 +1,7 @@
 /**
- * Versions of the remote command protocol, newest first. v5 can half-close a WebSocket stream. v4 reports the result as a Status, while
- * earlier versions only send an error string. v3 added terminal resizing. v1 is the default if a client names none.
+ * Versions of the remote command protocol, newest first. v5 can half-close a WebSocket stream. v4
+ * reports the result as a Status, while earlier versions only send an error string. v3 added
+ * terminal resizing. v1 is the default if a client names none.
  */
 export const COMMAND_PROTOCOLS = [
   "v5.channel.k8s.io",
@@ -13,8 +14,14 @@ export const COMMAND_PROTOCOLS = [
 export const supportsStatus = (protocol: string): boolean => /^v[45]\./.test(protocol);
 export const supportsResize = (protocol: string): boolean => /^v[345]\./.test(protocol);
 
-/** Returns the last message of the error stream. Old clients get an empty one if the command has succeeded. */
-export function encodeOutcome(protocol: string, status: { status?: string; message?: string }): Buffer {
+/**
+ * Returns the last message of the error stream. Old clients get an empty one if the command has
+ * succeeded.
+ */
+export function encodeOutcome(
+  protocol: string,
+  status: { status?: string; message?: string },
+): Buffer {
   if (supportsStatus(protocol)) return Buffer.from(JSON.stringify(status));
   return Buffer.from(status.status === "Success" ? "" : (status.message ?? "failed"));
 }

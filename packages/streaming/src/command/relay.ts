@@ -3,14 +3,21 @@ import type { SpdyStream } from "../spdy/stream.ts";
 import type { CommandClient, CommandStatus } from "./client.ts";
 import type { StreamOptions } from "./spdy.ts";
 
-/** The protocol for kubelet connections. Every kubelet supports it, and it reports the exit status as a Status object. */
+/**
+ * The protocol for kubelet connections. Every kubelet supports it, and it reports the exit status
+ * as a Status object.
+ */
 export const RELAY_PROTOCOL = "v4.channel.k8s.io";
 
 /**
- * Opens the streams to the kubelet and proxies them to the client, with backpressure in both directions. Resolves when the client has
- * received the exit status or has disconnected.
+ * Opens the streams to the kubelet and proxies them to the client, with backpressure in both
+ * directions. Resolves when the client has received the exit status or has disconnected.
  */
-export async function relayCommand(client: CommandClient, kubelet: SpdyConnection, requested: StreamOptions): Promise<void> {
+export async function relayCommand(
+  client: CommandClient,
+  kubelet: SpdyConnection,
+  requested: StreamOptions,
+): Promise<void> {
   const ended = new Promise<void>((resolve) => {
     // Let the listeners for the last frames run first.
     kubelet.onClose(() => setImmediate(resolve));
@@ -34,10 +41,15 @@ export async function relayCommand(client: CommandClient, kubelet: SpdyConnectio
   client.onDrain(() => kubelet.release(client));
   if (requested.tty) {
     const resize = await open("resize");
-    client.onResize(({ width, height }) => resize.write(Buffer.from(`${JSON.stringify({ Width: width, Height: height })}\n`)));
+    client.onResize(({ width, height }) =>
+      resize.write(Buffer.from(`${JSON.stringify({ Width: width, Height: height })}\n`)),
+    );
   }
   client.resume();
-  const status = await Promise.race([Promise.all([outcome, ...output]).then(([text]) => statusOf(text)), ended.then(() => LOST)]);
+  const status = await Promise.race([
+    Promise.all([outcome, ...output]).then(([text]) => statusOf(text)),
+    ended.then(() => LOST),
+  ]);
   client.finish(status);
   kubelet.close();
 }
@@ -60,7 +72,9 @@ function collect(stream: SpdyStream): Promise<string> {
   return new Promise((resolve) => stream.onEnd(() => resolve(text)));
 }
 
-const failure = (message: string): CommandStatus & { metadata: object; reason: string; code: number } => ({
+const failure = (
+  message: string,
+): CommandStatus & { metadata: object; reason: string; code: number } => ({
   metadata: {},
   status: "Failure",
   message,
@@ -68,7 +82,9 @@ const failure = (message: string): CommandStatus & { metadata: object; reason: s
   code: 500,
 });
 
-const LOST = failure("Internal error occurred: the connection to the kubelet ended before the command did");
+const LOST = failure(
+  "Internal error occurred: the connection to the kubelet ended before the command did",
+);
 
 function statusOf(text: string): CommandStatus {
   try {

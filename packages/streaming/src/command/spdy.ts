@@ -18,8 +18,8 @@ export interface StreamOptions {
 }
 
 /**
- * Completes the upgrade and waits until the client has opened its streams. @throws UpgradeError if negotiation fails; Error if the streams
- * aren't opened
+ * Completes the upgrade and waits until the client has opened its streams.
+ * @throws UpgradeError if negotiation fails; Error if the streams aren't opened
  */
 export function acceptSpdyCommand(
   clock: Clock,
@@ -33,7 +33,9 @@ export function acceptSpdyCommand(
   const { tty, ...streams } = expected;
   const names = [
     "error",
-    ...Object.entries({ ...streams, resize: tty && supportsResize(protocol) }).flatMap(([name, requested]) => (requested ? [name] : [])),
+    ...Object.entries({ ...streams, resize: tty && supportsResize(protocol) }).flatMap(
+      ([name, requested]) => (requested ? [name] : []),
+    ),
   ];
   return new Promise((resolve, reject) => {
     const opened = new Map<string, SpdyStream>();
@@ -47,7 +49,8 @@ export function acceptSpdyCommand(
     });
     const connection = new SpdyConnection(socket, head, (stream) => {
       const name = stream.headers.get("streamtype") ?? "";
-      if (!names.includes(name)) return stream.onData(() => {}); // Data on an unexpected stream is dropped.
+      // Data on an unexpected stream is dropped.
+      if (!names.includes(name)) return stream.onData(() => {});
       opened.set(name, stream);
       if (!names.every((name) => opened.has(name))) return;
       timer.cancel();
@@ -61,7 +64,11 @@ class SpdyCommand implements CommandClient {
   private readonly streams: ReadonlyMap<string, SpdyStream>;
   private readonly protocol: string;
 
-  constructor(connection: SpdyConnection, streams: ReadonlyMap<string, SpdyStream>, protocol: string) {
+  constructor(
+    connection: SpdyConnection,
+    streams: ReadonlyMap<string, SpdyStream>,
+    protocol: string,
+  ) {
     this.connection = connection;
     this.streams = streams;
     this.protocol = protocol;

@@ -6,10 +6,18 @@ import { COMMAND_PROTOCOLS, encodeOutcome } from "./protocols.ts";
 
 const [STDIN, STDOUT, STDERR, ERROR, RESIZE] = [0, 1, 2, 3, 4] as const;
 
-const accept = channelServer([...COMMAND_PROTOCOLS, "v4.base64.channel.k8s.io", "base64.channel.k8s.io"]);
+const accept = channelServer([
+  ...COMMAND_PROTOCOLS,
+  "v4.base64.channel.k8s.io",
+  "base64.channel.k8s.io",
+]);
 
 /** Accepts a client that wants a command's streams as channels of a WebSocket. */
-export async function acceptWebSocketCommand(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<CommandClient> {
+export async function acceptWebSocketCommand(
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+): Promise<CommandClient> {
   return new WebSocketCommand(await accept(request, socket, head));
 }
 

@@ -29,7 +29,8 @@ test("header blocks of one direction share their compression", async () => {
 
 test("a truncated header block is rejected", () => {
   const block = serializeHeaders(new Map([["a", "b"]]));
-  for (let length = 0; length < block.length; length++) assert.throws(() => parseHeaders(block.subarray(0, length)), /ends early/);
+  for (let length = 0; length < block.length; length++)
+    assert.throws(() => parseHeaders(block.subarray(0, length)), /ends early/);
 });
 
 /** Both ends of a transport, joined in memory. */
@@ -60,7 +61,9 @@ function frame(first: number, flags: number, payload: Buffer): Buffer {
 
 test("a stream is opened, acknowledged, and carries data in chunks of any size", async () => {
   const { client, server } = pair();
-  const opened = new Promise<SpdyStream>((resolve) => new SpdyConnection(server, Buffer.alloc(0), resolve));
+  const opened = new Promise<SpdyStream>(
+    (resolve) => new SpdyConnection(server, Buffer.alloc(0), resolve),
+  );
   const block = await new HeaderEncoder().encode(new Map([["streamtype", "stdin"]]));
   const bytes = Buffer.concat([
     frame(0x80030001, 0, Buffer.concat([Buffer.from([0, 0, 0, 1, 0, 0, 0, 0, 0, 0]), block])),

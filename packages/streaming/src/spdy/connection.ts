@@ -3,14 +3,18 @@ import { HeaderDecoder, HeaderEncoder } from "./headers.ts";
 import { FIN, SpdyStream } from "./stream.ts";
 
 /**
- * A SPDY/3.1 client and server, limited to what kubectl, API servers, kubelets and container runtimes use: client-initiated streams,
- * bidirectional data, and pings. They never send window updates, so there is no per-stream flow control. Instead, backpressure from any
- * receiver pauses the whole connection.
+ * A SPDY/3.1 client and server, limited to what kubectl, API servers, kubelets and container
+ * runtimes use: client-initiated streams, bidirectional data, and pings. They never send window
+ * updates, so there is no per-stream flow control. Instead, backpressure from any receiver pauses
+ * the whole connection.
  */
 const TYPE = { synStream: 1, synReply: 2, rstStream: 3, settings: 4, ping: 6, goAway: 7 } as const;
 const VERSION = 0x8003;
 const HEADER_BYTES = 8;
-/** The maximum size of a control frame. Data frames are streamed as they arrive, so they may have any length. */
+/**
+ * The maximum size of a control frame. Data frames are streamed as they arrive, so they may have
+ * any length.
+ */
 const MAX_CONTROL_BYTES = 64 * 1024;
 const MAX_STREAMS = 1_000;
 /** The maximum number of frames queued while an earlier frame's headers are being decompressed. */
@@ -25,7 +29,8 @@ interface OpenFrame {
 
 /**
  * Invariants:
- *  1. Frames are handled one after another in the order in which they arrived, although decompressing headers is asynchronous.
+ *  1. Frames are handled one after another in the order in which they arrived, although
+ *     decompressing headers is asynchronous.
  *  2. Nothing is read from the socket while at least one holder holds the connection.
  *  3. The memory for received data is bounded, whatever a client sends or leaves unread.
  */
@@ -47,7 +52,10 @@ export class SpdyConnection {
   private readonly waiting: (() => void)[] = [];
   private nextId = 1;
 
-  /** @param onStream called for each stream that the client opens. Without it this side is the client. */
+  /**
+   * @param onStream called for each stream that the client opens. Without it this side is the
+   *   client.
+   */
   constructor(socket: Duplex, head: Buffer, onStream?: (stream: SpdyStream) => void) {
     this.socket = socket;
     this.onStream = onStream;
@@ -63,7 +71,10 @@ export class SpdyConnection {
     if (head.length > 0) this.chunk(head);
   }
 
-  /** Opens a stream; for clients. All headers share one compression, so wait for this before opening the next stream. */
+  /**
+   * Opens a stream; for clients. All headers share one compression, so wait for this before opening
+   * the next stream.
+   */
   async open(headers: ReadonlyMap<string, string>): Promise<SpdyStream> {
     const stream = new SpdyStream(this, this.nextId, headers);
     this.nextId += 2;
@@ -96,7 +107,9 @@ export class SpdyConnection {
     for (const listener of [...this.drainListeners, ...this.waiting.splice(0)]) listener();
   }
 
-  /** Stops reading from the socket until this holder and all others have released the connection. */
+  /**
+   * Stops reading from the socket until this holder and all others have released the connection.
+   */
   hold(holder: unknown): void {
     this.holders.add(holder);
     this.socket.pause();
@@ -136,7 +149,10 @@ export class SpdyConnection {
 
   private chunk(chunk: Buffer): void {
     this.received = this.received.length === 0 ? chunk : Buffer.concat([this.received, chunk]);
-    while (!this.socket.destroyed && (this.openFrame ? this.parseData(this.openFrame) : this.parseFrame()));
+    while (
+      !this.socket.destroyed &&
+      (this.openFrame ? this.parseData(this.openFrame) : this.parseFrame())
+    );
   }
 
   /** Handles the next frame if it has arrived completely. Returns false if more data is needed. */
@@ -201,7 +217,8 @@ export class SpdyConnection {
     if (type === TYPE.synStream) return this.synStream(flags, payload);
     if (type === TYPE.synReply) return this.synReply(flags, payload);
     // Client pings have odd IDs, server pings even ones. Any others are replies to our own pings.
-    if (type === TYPE.ping && payload.readUInt32BE(0) % 2 === (this.onStream ? 1 : 0)) this.control(TYPE.ping, 0, payload);
+    if (type === TYPE.ping && payload.readUInt32BE(0) % 2 === (this.onStream ? 1 : 0))
+      this.control(TYPE.ping, 0, payload);
     if (type === TYPE.rstStream) this.reset(payload.readUInt32BE(0));
     if (type === TYPE.goAway) this.socket.end();
   }
@@ -213,7 +230,10 @@ export class SpdyConnection {
     this.forget(stream);
   }
 
-  /** Decompresses the headers of a SYN_REPLY. They are unused, but keep the shared zlib stream in sync. */
+  /**
+   * Decompresses the headers of a SYN_REPLY. They are unused, but keep the shared zlib stream in
+   * sync.
+   */
   private async synReply(flags: number, payload: Buffer): Promise<void> {
     await this.decoder.decode(payload.subarray(4));
     if (flags & FIN) this.streams.get(payload.readUInt32BE(0))?.receiveEnd();
@@ -223,7 +243,8 @@ export class SpdyConnection {
     if (!this.onStream) throw new Error("a server opens no streams");
     const id = payload.readUInt32BE(0) & 0x7fffffff;
     const headers = await this.decoder.decode(payload.subarray(10));
-    if (this.streams.size >= MAX_STREAMS || this.streams.has(id)) throw new Error("too many streams");
+    if (this.streams.size >= MAX_STREAMS || this.streams.has(id))
+      throw new Error("too many streams");
     const stream = new SpdyStream(this, id, headers);
     this.streams.set(id, stream);
     const block = await this.encoder.encode(new Map());

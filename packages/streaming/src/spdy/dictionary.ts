@@ -1,4 +1,7 @@
-/** The header dictionary of SPDY/3 (draft-mbelshe-httpbis-spdy-00, 2.6.10.1): length-prefixed words, then plain text. */
+/**
+ * The header dictionary of SPDY/3 (draft-mbelshe-httpbis-spdy-00, 2.6.10.1): length-prefixed words,
+ * then plain text.
+ */
 const WORDS = [
   "options head post put delete trace accept accept-charset accept-encoding accept-language accept-ranges age allow",
   "authorization cache-control connection content-base content-encoding content-language content-length content-location",
@@ -7,7 +10,16 @@ const WORDS = [
   "referer retry-after server te trailer transfer-encoding upgrade user-agent vary via warning www-authenticate",
   "method get status",
 ].flatMap((line) => line.split(" "));
-const MORE_WORDS = ["200 OK", "version", "HTTP/1.1", "url", "public", "set-cookie", "keep-alive", "origin"];
+const MORE_WORDS = [
+  "200 OK",
+  "version",
+  "HTTP/1.1",
+  "url",
+  "public",
+  "set-cookie",
+  "keep-alive",
+  "origin",
+];
 const TAIL = [
   "100101201202205206300302303304305306307402405406407408409410411412413414415416417502504505",
   "203 Non-Authoritative Information204 No Content301 Moved Permanently400 Bad Request401 Unauthorized",
@@ -23,4 +35,7 @@ function prefixed(word: string): Buffer {
   return Buffer.concat([length, Buffer.from(word, "latin1")]);
 }
 
-export const SPDY_DICTIONARY: Buffer = Buffer.concat([...[...WORDS, ...MORE_WORDS].map(prefixed), Buffer.from(TAIL, "latin1")]);
+export const SPDY_DICTIONARY: Buffer = Buffer.concat([
+  ...[...WORDS, ...MORE_WORDS].map(prefixed),
+  Buffer.from(TAIL, "latin1"),
+]);

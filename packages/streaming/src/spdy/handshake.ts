@@ -9,7 +9,11 @@ const HEADER = "X-Stream-Protocol-Version";
  * @param fallback the protocol for clients that name none
  * @throws UpgradeError if there is no common protocol
  */
-export function negotiateProtocol(request: IncomingMessage, known: readonly string[], fallback: string): string {
+export function negotiateProtocol(
+  request: IncomingMessage,
+  known: readonly string[],
+  fallback: string,
+): string {
   const offered = String(request.headers[HEADER.toLowerCase()] ?? "")
     .split(",")
     .map((protocol) => protocol.trim())
@@ -22,7 +26,9 @@ export function negotiateProtocol(request: IncomingMessage, known: readonly stri
 }
 
 export function switchToSpdy(socket: Duplex, protocol: string): void {
-  socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n${HEADER}: ${protocol}\r\n\r\n`);
+  socket.write(
+    `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n${HEADER}: ${protocol}\r\n\r\n`,
+  );
 }
 
 /** The request headers for a SPDY upgrade. */

@@ -1,13 +1,22 @@
 import { constants, createDeflate, createInflate, type Deflate, type Inflate } from "node:zlib";
 import { SPDY_DICTIONARY } from "./dictionary.ts";
 
-/** Limits for decompressed headers. Real ones are a few short words. Each open stream keeps its own, however well they compress. */
+/**
+ * Limits for decompressed headers. Real ones are a few short words. Each open stream keeps its own,
+ * however well they compress.
+ */
 const MAX_HEADER_BYTES = 4 * 1024;
 const MAX_HEADERS = 32;
 
-/** Decompresses headers. All headers of one direction share one zlib stream, so they must be decoded one after another. */
+/**
+ * Decompresses headers. All headers of one direction share one zlib stream, so they must be decoded
+ * one after another.
+ */
 export class HeaderDecoder {
-  private readonly inflate: Inflate = createInflate({ dictionary: SPDY_DICTIONARY, finishFlush: constants.Z_SYNC_FLUSH });
+  private readonly inflate: Inflate = createInflate({
+    dictionary: SPDY_DICTIONARY,
+    finishFlush: constants.Z_SYNC_FLUSH,
+  });
   private chunks: Buffer[] = [];
   private size = 0;
   private failed: Error | undefined;
@@ -57,7 +66,9 @@ export class HeaderEncoder {
   async encode(headers: ReadonlyMap<string, string>): Promise<Buffer> {
     this.chunks = [];
     await new Promise<void>((resolve) => {
-      this.deflate.write(serializeHeaders(headers), () => this.deflate.flush(constants.Z_SYNC_FLUSH, () => resolve()));
+      this.deflate.write(serializeHeaders(headers), () =>
+        this.deflate.flush(constants.Z_SYNC_FLUSH, () => resolve()),
+      );
     });
     return Buffer.concat(this.chunks);
   }
@@ -96,6 +107,7 @@ export function serializeHeaders(headers: ReadonlyMap<string, string>): Buffer {
     return bytes;
   };
   const parts = [number(headers.size)];
-  for (const word of [...headers].flat()) parts.push(number(word.length), Buffer.from(word, "latin1"));
+  for (const word of [...headers].flat())
+    parts.push(number(word.length), Buffer.from(word, "latin1"));
   return Buffer.concat(parts);
 }

@@ -1,4 +1,5 @@
-// Malicious frames from a client that is authorized to exec. The server's memory and time must stay bounded.
+// Malicious frames from a client that is authorized to exec. The server's memory and time must stay
+// bounded.
 import assert from "node:assert/strict";
 import { Duplex } from "node:stream";
 import { test } from "node:test";
@@ -21,7 +22,8 @@ function frame(first: number, flags: number, payload: Buffer, length = payload.l
   return Buffer.concat([header, payload]);
 }
 
-const open = (id: number, block: Buffer) => frame(SYN_STREAM, 0, Buffer.concat([Buffer.from([0, 0, 0, id, 0, 0, 0, 0, 0, 0]), block]));
+const open = (id: number, block: Buffer) =>
+  frame(SYN_STREAM, 0, Buffer.concat([Buffer.from([0, 0, 0, id, 0, 0, 0, 0, 0, 0]), block]));
 
 /** The server's end of a connection; what it writes is read at once, or never. */
 function transport(reads = true): Duplex {
@@ -50,27 +52,38 @@ test("arbitrary frames in arbitrary chunks are accepted or close the connection,
   const anyFrame = fc.oneof(
     fc.constant(open(1, block)),
     fc
-      .tuple(fc.constantFrom(1, 2, 3, 4, 6, 7, 9), fc.integer({ min: 0, max: 255 }), fc.uint8Array({ maxLength: 40 }))
+      .tuple(
+        fc.constantFrom(1, 2, 3, 4, 6, 7, 9),
+        fc.integer({ min: 0, max: 255 }),
+        fc.uint8Array({ maxLength: 40 }),
+      )
       .map(([type, flags, payload]) => frame(0x80030000 + type, flags, Buffer.from(payload))),
     fc
       .tuple(fc.constantFrom(0, 1, 3), fc.constantFrom(0, 1), fc.uint8Array({ maxLength: 200 }))
       .map(([id, flags, payload]) => frame(id, flags, Buffer.from(payload))),
     fc.uint8Array({ maxLength: 30 }).map((bytes) => Buffer.from(bytes)),
   );
-  const property = fc.asyncProperty(fc.array(anyFrame, { maxLength: 12 }), fc.integer({ min: 1, max: 64 }), async (frames, size) => {
-    const server = transport();
-    new SpdyConnection(server, EMPTY, (stream) => stream.onData(() => {}));
-    const bytes = Buffer.concat(frames);
-    for (let at = 0; at < bytes.length && !server.destroyed; at += size) server.push(bytes.subarray(at, at + size));
-    await new Promise(setImmediate);
-    server.destroy();
-  });
+  const property = fc.asyncProperty(
+    fc.array(anyFrame, { maxLength: 12 }),
+    fc.integer({ min: 1, max: 64 }),
+    async (frames, size) => {
+      const server = transport();
+      new SpdyConnection(server, EMPTY, (stream) => stream.onData(() => {}));
+      const bytes = Buffer.concat(frames);
+      for (let at = 0; at < bytes.length && !server.destroyed; at += size)
+        server.push(bytes.subarray(at, at + size));
+      await new Promise(setImmediate);
+      server.destroy();
+    },
+  );
   await fc.assert(property, { numRuns: 300 });
 });
 
 test("data is streamed as it arrives, whatever the declared frame length", async () => {
   let got = 0;
-  const { server } = await openStream((stream) => stream.onData((data) => void (got += data.length)));
+  const { server } = await openStream((stream) =>
+    stream.onData((data) => void (got += data.length)),
+  );
   server.push(frame(1, 0, Buffer.alloc(1000), 0xffffff));
   await eventually("the data is there", () => got === 1000);
   server.destroy();
@@ -86,14 +99,18 @@ test("a long control frame closes the connection before it has been read", async
 test("a header compression bomb closes the connection", async () => {
   const server = transport();
   new SpdyConnection(server, EMPTY, () => assert.fail("no stream"));
-  server.push(open(1, deflateSync(Buffer.alloc(40_000_000), { dictionary: SPDY_DICTIONARY, level: 9 })));
+  server.push(
+    open(1, deflateSync(Buffer.alloc(40_000_000), { dictionary: SPDY_DICTIONARY, level: 9 })),
+  );
   await new Promise((resolve) => server.once("close", resolve));
 });
 
 test("a client that pings without reading the replies gets backpressure", async () => {
   const server = transport(false);
   new SpdyConnection(server, EMPTY, () => {});
-  const pings = Buffer.concat(Array.from({ length: 20_000 }, () => frame(PING, 0, Buffer.from([0, 0, 0, 1]))));
+  const pings = Buffer.concat(
+    Array.from({ length: 20_000 }, () => frame(PING, 0, Buffer.from([0, 0, 0, 1]))),
+  );
   server.push(pings);
   await eventually("it isn't read", () => server.isPaused());
   server.destroy();
@@ -125,7 +142,14 @@ test("the connection resumes only after both holders release it", async () => {
 test("a header block with many headers closes the connection", async () => {
   const server = transport();
   new SpdyConnection(server, EMPTY, () => {});
-  server.push(open(1, await new HeaderEncoder().encode(new Map(Array.from({ length: 100 }, (_, i) => [`h${i}`, ""])))));
+  server.push(
+    open(
+      1,
+      await new HeaderEncoder().encode(
+        new Map(Array.from({ length: 100 }, (_, i) => [`h${i}`, ""])),
+      ),
+    ),
+  );
   await eventually("the connection is closed", () => server.destroyed);
 });
 

@@ -33,11 +33,15 @@ export class SpdyStream {
     this.headers = headers;
   }
 
-  /** Sends data. Returns false if the connection's buffer is full: wait until the connection has drained then. */
+  /**
+   * Sends data. Returns false if the connection's buffer is full: wait until the connection has
+   * drained then.
+   */
   write(data: Buffer): boolean {
     if (this.ended) return true;
     let writable = true;
-    for (let at = 0; at < data.length; at += CHUNK_BYTES) writable = this.connection.data(this.id, data.subarray(at, at + CHUNK_BYTES), 0);
+    for (let at = 0; at < data.length; at += CHUNK_BYTES)
+      writable = this.connection.data(this.id, data.subarray(at, at + CHUNK_BYTES), 0);
     return writable;
   }
 

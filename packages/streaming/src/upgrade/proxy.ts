@@ -4,7 +4,10 @@ import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { zip } from "@flotilla/base";
 
-/** Headers that belong to a single connection, so a proxy doesn't pass them on (RFC 9110, section 7.6.1). */
+/**
+ * Headers that belong to a single connection, so a proxy doesn't pass them on (RFC 9110, section
+ * 7.6.1).
+ */
 export const HOP_BY_HOP: ReadonlySet<string> = new Set([
   "connection",
   "keep-alive",
@@ -18,12 +21,17 @@ export const HOP_BY_HOP: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Proxies an upgrade request. If the server accepts, bytes are copied verbatim in both directions, with backpressure. Otherwise its
- * response is forwarded to the client. Resolves once the response has been forwarded.
+ * Proxies an upgrade request. If the server accepts, bytes are copied verbatim in both directions,
+ * with backpressure. Otherwise its response is forwarded to the client. Resolves once the response
+ * has been forwarded.
  * @param outgoing the request to the server
  * @throws Error if the server can't be reached
  */
-export async function passUpgrade(outgoing: ClientRequest, socket: Duplex, head: Buffer): Promise<void> {
+export async function passUpgrade(
+  outgoing: ClientRequest,
+  socket: Duplex,
+  head: Buffer,
+): Promise<void> {
   const responded = new Promise<void>((resolve, reject) => {
     outgoing.on("upgrade", (response: IncomingMessage, other: Duplex, first: Buffer) => {
       socket.write(rawHead(response));
@@ -33,9 +41,14 @@ export async function passUpgrade(outgoing: ClientRequest, socket: Duplex, head:
       resolve();
     });
     outgoing.on("response", (response: IncomingMessage) => {
-      // Node has removed the body's chunked encoding. Without it the end of the connection marks the end of the body.
-      const kept = pairsOf(response.rawHeaders).filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
-      socket.write(rawHead({ ...statusOf(response), rawHeaders: [...kept.flat(), "Connection", "close"] }));
+      // Node has removed the body's chunked encoding. Without it the end of the connection marks
+      // the end of the body.
+      const kept = pairsOf(response.rawHeaders).filter(
+        ([name]) => !HOP_BY_HOP.has(name.toLowerCase()),
+      );
+      socket.write(
+        rawHead({ ...statusOf(response), rawHeaders: [...kept.flat(), "Connection", "close"] }),
+      );
       // It fails only if one side disconnects, and has then destroyed both.
       pipeline(response, socket).catch(() => {});
       resolve();
@@ -58,14 +71,20 @@ const pairsOf = (rawHeaders: readonly string[]): [string, string][] =>
 
 /** The status line and headers of a response, unchanged. */
 function rawHead({ statusCode, statusMessage, rawHeaders }: Head): string {
-  const lines = [`HTTP/1.1 ${statusCode} ${statusMessage}`, ...pairsOf(rawHeaders).map(([name, value]) => `${name}: ${value}`)];
+  const lines = [
+    `HTTP/1.1 ${statusCode} ${statusMessage}`,
+    ...pairsOf(rawHeaders).map(([name, value]) => `${name}: ${value}`),
+  ];
   return `${lines.join("\r\n")}\r\n\r\n`;
 }
 
 /** The time one side has to read its remaining data after the other has disconnected. */
 const LINGER_MS = 10_000;
 
-/** Copies bytes between two connections. When one closes, the other is closed after it has received everything. */
+/**
+ * Copies bytes between two connections. When one closes, the other is closed after it has received
+ * everything.
+ */
 export function join(a: Duplex, b: Duplex): void {
   for (const [from, to] of [
     [a, b],
@@ -76,7 +95,8 @@ export function join(a: Duplex, b: Duplex): void {
     from.on("close", () => {
       if (!from.readableEnded) return void to.destroy();
       to.end();
-      // Closing a connection that has unread data resets it, and the other side would lose data that it hasn't read yet.
+      // Closing a connection that has unread data resets it, and the other side would lose data
+      // that it hasn't read yet.
       to.unpipe(from).resume();
       if (to instanceof Socket) to.setTimeout(LINGER_MS, () => to.destroy());
     });

@@ -3,7 +3,10 @@ import type { Duplex } from "node:stream";
 import { replyToPings } from "@flotilla/base";
 import { type WebSocket, WebSocketServer } from "ws";
 
-/** Channel of v5 for closing others: the message `[255, n]` means that no more data comes on channel n. */
+/**
+ * Channel of v5 for closing others: the message `[255, n]` means that no more data comes on channel
+ * n.
+ */
 export const CLOSE = 255;
 
 const MAX_UNSENT_BYTES = 1024 * 1024;
@@ -25,8 +28,13 @@ export interface Channels {
   close(): void;
 }
 
-/** @returns a function that accepts WebSockets of the first protocol in the list that the client offers too. */
-export function channelServer(protocols: readonly string[]): (request: IncomingMessage, socket: Duplex, head: Buffer) => Promise<Channels> {
+/**
+ * @returns a function that accepts WebSockets of the first protocol in the list that the client
+ *   offers too.
+ */
+export function channelServer(
+  protocols: readonly string[],
+): (request: IncomingMessage, socket: Duplex, head: Buffer) => Promise<Channels> {
   const server = new WebSocketServer({
     noServer: true,
     autoPong: false,
@@ -45,8 +53,9 @@ export function channelServer(protocols: readonly string[]): (request: IncomingM
 }
 
 /**
- * Carries several streams over one WebSocket. A message is one byte with the channel's number, followed by the data. For
- * clients that can only send text it is a digit followed by the data in base64.
+ * Carries several streams over one WebSocket. A message is one byte with the channel's number,
+ * followed by the data. For clients that can only send text it is a digit followed by the data in
+ * base64.
  */
 class WebSocketChannels implements Channels {
   private readonly socket: WebSocket;
@@ -68,13 +77,15 @@ class WebSocketChannels implements Channels {
     const { socket } = this;
     if (socket.readyState !== socket.OPEN) return true;
     socket.send(this.encode(channel, data), () => {
-      if (socket.bufferedAmount <= MAX_UNSENT_BYTES) for (const listener of this.drainListeners) listener();
+      if (socket.bufferedAmount <= MAX_UNSENT_BYTES)
+        for (const listener of this.drainListeners) listener();
     });
     return socket.bufferedAmount <= MAX_UNSENT_BYTES;
   }
 
   private encode(channel: number, data: Uint8Array): Buffer | string {
-    if (this.base64) return String.fromCharCode(DIGIT_ZERO + channel) + Buffer.from(data).toString("base64");
+    if (this.base64)
+      return String.fromCharCode(DIGIT_ZERO + channel) + Buffer.from(data).toString("base64");
     const message = Buffer.allocUnsafe(data.length + 1);
     message[0] = channel;
     message.set(data, 1);
@@ -84,7 +95,11 @@ class WebSocketChannels implements Channels {
   onMessage(listener: (channel: number, data: Buffer) => void): void {
     this.socket.on("message", (message: Buffer, isBinary) => {
       if (message.length === 0 || (!isBinary && !this.base64)) return;
-      if (this.base64) listener(message.readUInt8(0) - DIGIT_ZERO, Buffer.from(message.toString("latin1", 1), "base64"));
+      if (this.base64)
+        listener(
+          message.readUInt8(0) - DIGIT_ZERO,
+          Buffer.from(message.toString("latin1", 1), "base64"),
+        );
       else listener(message.readUInt8(0), message.subarray(1));
     });
   }

@@ -9,8 +9,8 @@ interface Entry {
 }
 
 /**
- * A clock with virtual time, which only passes when `advance` is called. Timers of the same moment fire in the order in which
- * they were set, so every run is the same.
+ * A clock with virtual time, which only passes when `advance` is called. Timers of the same moment
+ * fire in the order in which they were set, so every run is the same.
  */
 export class FakeClock implements Clock {
   private currentMs = 0;
@@ -31,11 +31,22 @@ export class FakeClock implements Clock {
   }
 
   setTimeout(fn: () => void, delayMs: number): Timer {
-    return this.add({ atMs: this.currentMs + Math.max(0, delayMs), order: this.order++, fn, cancelled: false });
+    return this.add({
+      atMs: this.currentMs + Math.max(0, delayMs),
+      order: this.order++,
+      fn,
+      cancelled: false,
+    });
   }
 
   setInterval(fn: () => void, periodMs: number): Timer {
-    return this.add({ atMs: this.currentMs + periodMs, order: this.order++, fn, periodMs, cancelled: false });
+    return this.add({
+      atMs: this.currentMs + periodMs,
+      order: this.order++,
+      fn,
+      periodMs,
+      cancelled: false,
+    });
   }
 
   /** Returns the milliseconds until the next timer, or undefined if none is set. */
@@ -44,7 +55,10 @@ export class FakeClock implements Clock {
     return next && next.atMs - this.currentMs;
   }
 
-  /** Advances the clock by `deltaMs` and fires all due timers in order. Microtasks don't run in between. */
+  /**
+   * Advances the clock by `deltaMs` and fires all due timers in order. Microtasks don't run in
+   * between.
+   */
   advance(deltaMs: number): void {
     const end = this.currentMs + deltaMs;
     for (let next = this.next(); next && next.atMs <= end; next = this.next()) this.fire(next);

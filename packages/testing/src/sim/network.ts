@@ -5,7 +5,10 @@ export interface NetworkFaults {
   /** The probabilities that a message is lost or duplicated, from 0 to 1. */
   loss: number;
   duplication: number;
-  /** The greatest number of steps that a message may take. With more than one step, messages may overtake each other. */
+  /**
+   * The greatest number of steps that a message may take. With more than one step, messages may
+   * overtake each other.
+   */
   maxDelaySteps: number;
 }
 
@@ -18,8 +21,8 @@ interface InFlight<M> {
 }
 
 /**
- * A simulated network that loses, duplicates, delays and reorders messages, and can be cut in one or both directions. One seed
- * determines everything, and time is measured in steps.
+ * A simulated network that loses, duplicates, delays and reorders messages, and can be cut in one
+ * or both directions. One seed determines everything, and time is measured in steps.
  */
 export class SimNetwork<M> {
   faults: NetworkFaults = QUIET;
@@ -36,11 +39,18 @@ export class SimNetwork<M> {
     if (this.cuts.has(`${from}>${to}`) || this.random.next() < this.faults.loss) return;
     const copies = this.random.next() < this.faults.duplication ? 2 : 1;
     for (let i = 0; i < copies; i++) {
-      this.inFlight.push({ to, message, due: this.now + 1 + randomInt(this.random, this.faults.maxDelaySteps) });
+      this.inFlight.push({
+        to,
+        message,
+        due: this.now + 1 + randomInt(this.random, this.faults.maxDelaySteps),
+      });
     }
   }
 
-  /** Lets one step pass and returns the messages that arrive. The caller has to drop messages to members that are down. */
+  /**
+   * Lets one step pass and returns the messages that arrive. The caller has to drop messages to
+   * members that are down.
+   */
   step(): { to: number; message: M }[] {
     this.now++;
     const arriving = this.inFlight.filter((m) => m.due <= this.now);

@@ -1,19 +1,41 @@
-import { apiError, type KubeObject, managersProblem, type ObjectMeta, type ResourceDefinition, type ScaleView } from "@flotilla/api";
+import {
+  apiError,
+  type KubeObject,
+  managersProblem,
+  type ObjectMeta,
+  type ResourceDefinition,
+  type ScaleView,
+} from "@flotilla/api";
 import type { Tracer } from "@flotilla/base";
 import type { AdmissionAttributes, AdmissionPlugin } from "./plugin.ts";
 import { MutationRounds } from "./reinvocation.ts";
 
 export interface Admission {
-  mutate(attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined): Promise<void>;
-  validate(attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined): Promise<void>;
+  mutate(
+    attributes: AdmissionAttributes,
+    object: KubeObject,
+    old: KubeObject | undefined,
+  ): Promise<void>;
+  validate(
+    attributes: AdmissionAttributes,
+    object: KubeObject | undefined,
+    old: KubeObject | undefined,
+  ): Promise<void>;
 }
 
-/** Combines plugins, which run in the given order. The mutating ones run again if a webhook or policy has changed the object. */
+/**
+ * Combines plugins, which run in the given order. The mutating ones run again if a webhook or
+ * policy has changed the object.
+ */
 export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission {
   const mutating = plugins.filter((plugin) => plugin.mutate);
   const prechecking = plugins.filter((plugin) => plugin.precheck);
   const validating = plugins.filter((plugin) => plugin.validate);
-  const mutateOnce = async (attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined) => {
+  const mutateOnce = async (
+    attributes: AdmissionAttributes,
+    object: KubeObject,
+    old: KubeObject | undefined,
+  ) => {
     for (const plugin of mutating) {
       // Most plugins return no promise. Awaiting them would only delay the request.
       const pending = plugin.mutate?.(attributes, object, old);
@@ -55,11 +77,18 @@ export const tracedAdmission = (tracer: Tracer, { mutate, validate }: Admission)
 /** A webhook or policy can't move an object into another namespace. */
 function checkNamespace({ namespace }: AdmissionAttributes, object: KubeObject): void {
   if (namespace !== "" && (object.metadata?.namespace || namespace) !== namespace)
-    throw apiError("BadRequest", "the namespace of the provided object does not match the namespace sent on the request");
+    throw apiError(
+      "BadRequest",
+      "the namespace of the provided object does not match the namespace sent on the request",
+    );
 }
 
 /** Restores the previous managedFields if a webhook or policy left them malformed. */
-function restoreManagers({ warnings }: AdmissionAttributes, object: KubeObject, before: ObjectMeta["managedFields"]): void {
+function restoreManagers(
+  { warnings }: AdmissionAttributes,
+  object: KubeObject,
+  before: ObjectMeta["managedFields"],
+): void {
   const problem = managersProblem(object);
   if (problem === undefined) return;
   if (before) object.metadata.managedFields = before;
@@ -69,8 +98,15 @@ function restoreManagers({ warnings }: AdmissionAttributes, object: KubeObject, 
   );
 }
 
-/** Adapts admission to a subresource such as `scale`. Mutations of the Scale are written back to the parent object. */
-export function scaleAdmission(admission: Admission, view: ScaleView, objectDefinition: ResourceDefinition): Admission {
+/**
+ * Adapts admission to a subresource such as `scale`. Mutations of the Scale are written back to the
+ * parent object.
+ */
+export function scaleAdmission(
+  admission: Admission,
+  view: ScaleView,
+  objectDefinition: ResourceDefinition,
+): Admission {
   return {
     async mutate(attributes, object, old) {
       const scale = view.get(object);
@@ -78,6 +114,10 @@ export function scaleAdmission(admission: Admission, view: ScaleView, objectDefi
       view.set(object, scale);
     },
     validate: (attributes, object, old) =>
-      admission.validate({ ...attributes, objectDefinition }, object && view.get(object), old && view.get(old)),
+      admission.validate(
+        { ...attributes, objectDefinition },
+        object && view.get(object),
+        old && view.get(old),
+      ),
   };
 }

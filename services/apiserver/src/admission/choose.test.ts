@@ -48,10 +48,23 @@ test("upstream's default plugins run in upstream's order", () => {
 });
 
 test("flags with unknown, missing or contradictory plugins are rejected", () => {
-  const rejects = (enable: string[], disable: string[], message: string) => assert.throws(() => chosen(enable, disable), { message });
+  const rejects = (enable: string[], disable: string[], message: string) =>
+    assert.throws(() => chosen(enable, disable), { message });
   rejects(["PodPolicy"], [], 'enable-admission-plugins plugin "PodPolicy" is unknown');
   rejects(["RBACEscalation"], [], 'enable-admission-plugins plugin "RBACEscalation" is unknown');
-  rejects(["A"], ["B"], '[enable-admission-plugins plugin "A" is unknown, disable-admission-plugins plugin "B" is unknown]');
-  rejects(["LimitRanger"], ["LimitRanger"], "[LimitRanger] in enable-admission-plugins and disable-admission-plugins overlapped");
-  rejects(["EventRateLimit"], [], 'enable-admission-plugins plugin "EventRateLimit" is not available');
+  rejects(
+    ["A"],
+    ["B"],
+    '[enable-admission-plugins plugin "A" is unknown, disable-admission-plugins plugin "B" is unknown]',
+  );
+  rejects(
+    ["LimitRanger"],
+    ["LimitRanger"],
+    "[LimitRanger] in enable-admission-plugins and disable-admission-plugins overlapped",
+  );
+  rejects(
+    ["EventRateLimit"],
+    [],
+    'enable-admission-plugins plugin "EventRateLimit" is not available',
+  );
 });

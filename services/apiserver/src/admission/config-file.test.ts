@@ -42,7 +42,11 @@ test("PodSecurity reads its defaults and exemptions inline or from a referenced 
   const plugin = podSecurity({ store, settings: own });
   const admissionResult = (what: object, spec: object = {}) => {
     const containers = [{ name: "c", image: "i", securityContext: { privileged: true } }];
-    return admit(plugin, { resource: "pods", ...what }, { metadata: { name: "x" }, spec: { containers, ...spec } });
+    return admit(
+      plugin,
+      { resource: "pods", ...what },
+      { metadata: { name: "x" }, spec: { containers, ...spec } },
+    );
   };
   assert.match(await admissionResult({}), /violates PodSecurity "baseline:latest": privileged/);
   assert.equal(await admissionResult({ namespace: "free" }), "", "a label replaces the default");
@@ -54,8 +58,14 @@ test("PodSecurity reads its defaults and exemptions inline or from a referenced 
 });
 
 test("invalid files and unsupported plugin settings are rejected", async () => {
-  await assert.rejects(settings(FILE("configuration: {kind: PodSecurityConfiguration}")), /apiVersion: Required value/);
+  await assert.rejects(
+    settings(FILE("configuration: {kind: PodSecurityConfiguration}")),
+    /apiVersion: Required value/,
+  );
   const unknown = FILE(`configuration: ${CONFIGURATION.replace("baseline", "strict")}`);
   await assert.rejects(settings(unknown), /defaults\.enforce: Unsupported value: "strict"/);
-  await assert.rejects(settings(FILE("path: own.yaml").replace("PodSecurity", "EventRateLimit")), /plugins\[0\]\.name: Unsupported value/);
+  await assert.rejects(
+    settings(FILE("path: own.yaml").replace("PodSecurity", "EventRateLimit")),
+    /plugins\[0\]\.name: Unsupported value/,
+  );
 });

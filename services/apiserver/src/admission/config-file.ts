@@ -13,9 +13,16 @@ export interface PluginSettings {
 const text = { type: "string" };
 const texts = { ...list(text), default: [] };
 
-/** Only PodSecurity is configurable. Settings for other plugins are rejected rather than silently ignored. */
+/**
+ * Only PodSecurity is configurable. Settings for other plugins are rejected rather than silently
+ * ignored.
+ */
 const plugin = object(
-  { name: choice("PodSecurity"), path: text, configuration: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+  {
+    name: choice("PodSecurity"),
+    path: text,
+    configuration: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+  },
   ["name"],
 );
 
@@ -41,10 +48,17 @@ const defaults = {
 
 const POD_SECURITY = object(
   {
-    apiVersion: choice(...["v1", "v1beta1", "v1alpha1"].map((each) => `pod-security.admission.config.k8s.io/${each}`)),
+    apiVersion: choice(
+      ...["v1", "v1beta1", "v1alpha1"].map(
+        (each) => `pod-security.admission.config.k8s.io/${each}`,
+      ),
+    ),
     kind: choice("PodSecurityConfiguration"),
     defaults: { ...object(defaults), default: {} },
-    exemptions: { ...object({ usernames: texts, runtimeClasses: texts, namespaces: texts }), default: {} },
+    exemptions: {
+      ...object({ usernames: texts, runtimeClasses: texts, namespaces: texts }),
+      default: {},
+    },
   },
   ["apiVersion", "kind"],
 );
@@ -63,13 +77,26 @@ interface PodSecurityDocument {
  * @throws ConfigFileError listing each invalid field; Error if a file can't be read
  */
 export async function readPluginSettings(path: string): Promise<PluginSettings> {
-  const { plugins } = readConfigFile<AdmissionDocument>(await readFile(path, "utf8"), FILE, `the admission configuration ${path}`);
+  const { plugins } = readConfigFile<AdmissionDocument>(
+    await readFile(path, "utf8"),
+    FILE,
+    `the admission configuration ${path}`,
+  );
   const plugin = plugins.find(({ name }) => name === "PodSecurity");
   let content: string;
   if (plugin?.configuration) content = JSON.stringify(plugin.configuration);
   else if (plugin?.path) content = await readFile(resolve(dirname(path), plugin.path), "utf8");
   else return { podSecurity: NO_SETTINGS };
-  const { defaults, exemptions } = readConfigFile<PodSecurityDocument>(content, POD_SECURITY, "the configuration of PodSecurity");
+  const { defaults, exemptions } = readConfigFile<PodSecurityDocument>(
+    content,
+    POD_SECURITY,
+    "the configuration of PodSecurity",
+  );
   const of = (mode: keyof Policy) => parseLevelVersion(defaults[mode], defaults[`${mode}-version`]);
-  return { podSecurity: { defaults: { enforce: of("enforce"), audit: of("audit"), warn: of("warn") }, exemptions } };
+  return {
+    podSecurity: {
+      defaults: { enforce: of("enforce"), audit: of("audit"), warn: of("warn") },
+      exemptions,
+    },
+  };
 }

@@ -45,5 +45,8 @@ export function buildAdmission(
     config.disableAdmission,
   );
   const admission = createAdmission(plugins);
-  return { ...(deps.tracer ? tracedAdmission(deps.tracer, admission) : admission), close: () => webhooks.close() };
+  return {
+    ...(deps.tracer ? tracedAdmission(deps.tracer, admission) : admission),
+    close: () => webhooks.close(),
+  };
 }

@@ -1,4 +1,7 @@
-/** Null, empty items and wrong types in any field of any kind must never lead to an internal server error. */
+/**
+ * Null, empty items and wrong types in any field of any kind must never lead to an internal server
+ * error.
+ */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -28,7 +31,13 @@ import { createAdmission } from "./admission.ts";
 import { enabledPlugins } from "./choose.ts";
 import type { AdmissionDeps } from "./plugins/index.ts";
 import { attributesFor, MemoryStore } from "./testing/fixture.ts";
-import { EMPTY_VALUES, fieldPaths, type Path, WRONG_VALUES, withValueAt } from "./testing/malformed-values.ts";
+import {
+  EMPTY_VALUES,
+  fieldPaths,
+  type Path,
+  WRONG_VALUES,
+  withValueAt,
+} from "./testing/malformed-values.ts";
 
 const definitions = builtinDefinitions();
 const random = seededRandom(1);
@@ -45,19 +54,39 @@ const store = new MemoryStore()
       ],
     },
   });
-const deps = { store, random, clock: new FakeClock(), authorizer: alwaysAllow, definitions, tolerations: {} };
+const deps = {
+  store,
+  random,
+  clock: new FakeClock(),
+  authorizer: alwaysAllow,
+  definitions,
+  tolerations: {},
+};
 const admission = createAdmission(
-  enabledPlugins(deps as unknown as AdmissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]),
+  enabledPlugins(
+    deps as unknown as AdmissionDeps,
+    [],
+    ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"],
+  ),
 );
-const context: WriteContext = { nowMs: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
+const context: WriteContext = {
+  nowMs: 0,
+  newUid: () => "uid",
+  randomSuffix: () => "abcde",
+  namespace: "ns",
+};
 
 const POD_SPEC = { containers: [{ name: "c", image: "i" }] };
 const TEMPLATE = { metadata: { labels: { a: "b" } }, spec: POD_SPEC };
 const SAMPLES: { kind: string }[] = [
   { kind: "Pod", spec: POD_SPEC } as { kind: string },
-  { kind: "Deployment", spec: { selector: { matchLabels: { a: "b" } }, template: TEMPLATE } } as { kind: string },
+  { kind: "Deployment", spec: { selector: { matchLabels: { a: "b" } }, template: TEMPLATE } } as {
+    kind: string;
+  },
   { kind: "Service", spec: { ports: [{ port: 80 }] } } as { kind: string },
-  ...parseAllDocuments(readFileSync(new URL("../integration/kinds.yaml", import.meta.url), "utf8")).map((each) => each.toJS()),
+  ...parseAllDocuments(
+    readFileSync(new URL("../integration/kinds.yaml", import.meta.url), "utf8"),
+  ).map((each) => each.toJS()),
 ];
 
 const bytes = (value: unknown) => new TextEncoder().encode(JSON.stringify(value));
@@ -70,13 +99,27 @@ async function create(def: ResourceDefinition, object: KubeObject): Promise<Kube
   await admission.mutate(attributes, object, undefined);
   beforeCreate(def, object, context);
   await admission.validate(attributes, object, undefined);
-  toTable(def, [object], { nowMs: 0, version: "v1", includeObject: "Object", noHeaders: false, metadata: {} } as never);
+  toTable(def, [object], {
+    nowMs: 0,
+    version: "v1",
+    includeObject: "Object",
+    noHeaders: false,
+    metadata: {},
+  } as never);
   return object;
 }
 
-async function update(def: ResourceDefinition, object: KubeObject, live: KubeObject): Promise<KubeObject> {
+async function update(
+  def: ResourceDefinition,
+  object: KubeObject,
+  live: KubeObject,
+): Promise<KubeObject> {
   object.metadata ??= {};
-  const attributes = attributesFor({ ...def, operation: "UPDATE", namespace: def.namespaced ? "ns" : "" });
+  const attributes = attributesFor({
+    ...def,
+    operation: "UPDATE",
+    namespace: def.namespaced ? "ns" : "",
+  });
   applyDefaults(def, object);
   trackManagedFields(def, object, live, { manager: "m", nowMs: 0 });
   await admission.mutate(attributes, object, live);
@@ -85,37 +128,76 @@ async function update(def: ResourceDefinition, object: KubeObject, live: KubeObj
   return object;
 }
 
-type WriteMode = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) => Promise<KubeObject>;
+type WriteMode = (
+  def: ResourceDefinition,
+  live: KubeObject,
+  path: Path,
+  value: unknown,
+) => Promise<KubeObject>;
 
 const fullObject = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) =>
-  withValueAt({ ...live, apiVersion: groupVersion(def.group, def.version), kind: def.kind }, path, value) as KubeObject;
+  withValueAt(
+    { ...live, apiVersion: groupVersion(def.group, def.version), kind: def.kind },
+    path,
+    value,
+  ) as KubeObject;
 const apply = { manager: "other", force: true, nowMs: 0 };
 
 const WRITE_MODES: Record<string, WriteMode> = {
   "create from JSON": (def, live, path, value) => {
     const { resourceVersion: _, ...metadata } = live.metadata;
-    return create(def, decodeBody(def, bytes(fullObject(def, { ...live, metadata }, path, value))).object);
+    return create(
+      def,
+      decodeBody(def, bytes(fullObject(def, { ...live, metadata }, path, value))).object,
+    );
   },
   "create from YAML": (def, live, path, value) =>
-    create(def, decodeBody(def, bytes(fullObject(def, live, path, value)), { contentType: "application/yaml" }).object),
-  update: (def, live, path, value) => update(def, decodeBody(def, bytes(fullObject(def, live, path, value))).object, live),
+    create(
+      def,
+      decodeBody(def, bytes(fullObject(def, live, path, value)), {
+        contentType: "application/yaml",
+      }).object,
+    ),
+  update: (def, live, path, value) =>
+    update(def, decodeBody(def, bytes(fullObject(def, live, path, value))).object, live),
   "merge patch": (def, live, path, value) =>
-    update(def, applyPatch(def, live, { type: "merge", body: bytes(withValueAt({}, path, value)) }).object, live),
+    update(
+      def,
+      applyPatch(def, live, { type: "merge", body: bytes(withValueAt({}, path, value)) }).object,
+      live,
+    ),
   "strategic merge patch": (def, live, path, value) =>
-    update(def, applyPatch(def, live, { type: "strategic", body: bytes(withValueAt({}, path, value)) }).object, live),
+    update(
+      def,
+      applyPatch(def, live, { type: "strategic", body: bytes(withValueAt({}, path, value)) })
+        .object,
+      live,
+    ),
   "JSON patch": (def, live, path, value) => {
     const [first, ...rest] = path;
-    const operation = { op: "add", path: `/${first}`, value: withValueAt((live as Record<string, unknown>)[first!], rest, value) };
-    return update(def, applyPatch(def, live, { type: "json", body: bytes([operation]) }).object, live);
+    const operation = {
+      op: "add",
+      path: `/${first}`,
+      value: withValueAt((live as Record<string, unknown>)[first!], rest, value),
+    };
+    return update(
+      def,
+      applyPatch(def, live, { type: "json", body: bytes([operation]) }).object,
+      live,
+    );
   },
   apply: (def, live, path, value) => {
     const { name, namespace } = live.metadata;
-    const body = bytes(fullObject(def, { metadata: { name, namespace } } as KubeObject, path, value));
+    const body = bytes(
+      fullObject(def, { metadata: { name, namespace } } as KubeObject, path, value),
+    );
     return update(def, applyServerSide(def, live, { ...apply, body }).object, live);
   },
   "create by apply": (def, live, path, value) => {
     const { name, namespace } = live.metadata;
-    const body = bytes(fullObject(def, { metadata: { name, namespace } } as KubeObject, path, value));
+    const body = bytes(
+      fullObject(def, { metadata: { name, namespace } } as KubeObject, path, value),
+    );
     return create(def, applyServerSide(def, undefined, { ...apply, body }).object);
   },
 };
@@ -123,21 +205,31 @@ const WRITE_MODES: Record<string, WriteMode> = {
 const names = Object.keys(WRITE_MODES);
 let invocation = 0;
 const seen = new Set<StructType>();
-for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filter(({ resource }) => resource !== "pods")]) {
+for (const def of [
+  definitions.get("", "v1", "pods"),
+  ...definitions.all().filter(({ resource }) => resource !== "pods"),
+]) {
   test(`${def.group}/${def.version} ${def.kind}`, async () => {
     const sample = SAMPLES.find(({ kind }) => kind === def.kind) ?? {};
     const metadata = { name: "x", ...(def.namespaced ? { namespace: "ns" } : {}) };
-    const live = decodeBody(def, bytes({ metadata, ...cloneJson(sample), apiVersion: undefined })).object;
+    const live = decodeBody(
+      def,
+      bytes({ metadata, ...cloneJson(sample), apiVersion: undefined }),
+    ).object;
     applyDefaults(def, live);
     const failures: string[] = [];
     const attempt = async (writeMode: string, path: Path, value: unknown) => {
-      const problem = await (async () => WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(() => "", serverErrorOf);
-      if (problem) failures.push(`${writeMode}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
+      const problem = await (async () =>
+        WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(() => "", serverErrorOf);
+      if (problem)
+        failures.push(`${writeMode}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
     };
     for (const path of fieldPaths(getStruct(def.schema), seen)) {
       for (const value of EMPTY_VALUES) await attempt("create from JSON", path, value);
-      // The full product of paths, values and write methods would take minutes, so the value/method pairs rotate across paths.
-      for (const [index, value] of WRONG_VALUES.entries()) await attempt(names[(index + invocation) % names.length]!, path, value);
+      // The full product of paths, values and write methods would take minutes, so the value/method
+      // pairs rotate across paths.
+      for (const [index, value] of WRONG_VALUES.entries())
+        await attempt(names[(index + invocation) % names.length]!, path, value);
       invocation++;
     }
     assert.deepEqual(failures.slice(0, 10), []);
@@ -145,10 +237,11 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
 }
 
 /**
- * Returns "" for a client error, otherwise a description. As upstream, some patch errors have code 500 without a reason. An unexpected
- * error is not an ApiError.
+ * Returns "" for a client error, otherwise a description. As upstream, some patch errors have code
+ * 500 without a reason. An unexpected error is not an ApiError.
  */
 function serverErrorOf(error: Error): string {
-  const refused = error instanceof ApiError && ((error.status.code ?? 500) < 500 || error.reason === undefined);
+  const refused =
+    error instanceof ApiError && ((error.status.code ?? 500) < 500 || error.reason === undefined);
   return refused ? "" : (error.stack ?? error.message).split("\n").slice(0, 3).join(" ");
 }

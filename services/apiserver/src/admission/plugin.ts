@@ -9,12 +9,18 @@ export interface AdmissionAttributes {
   readonly definition: ResourceDefinition;
   readonly namespace: string;
   readonly name: string;
-  /** The name in the path of a request that creates an object. It is "" unless an apply or update creates the object. */
+  /**
+   * The name in the path of a request that creates an object. It is "" unless an apply or update
+   * creates the object.
+   */
   readonly requestedName: string;
   /** Whether the client omitted the name, so that the current one was assigned later. */
   readonly wasNameless?: boolean;
   readonly subresource: string;
-  /** Kind of the objects that plugins see, if it isn't the definition's own. For the subresource `scale` it is Scale. */
+  /**
+   * Kind of the objects that plugins see, if it isn't the definition's own. For the subresource
+   * `scale` it is Scale.
+   */
   readonly objectDefinition?: ResourceDefinition;
   /** The request's query, which has the options of a create or update. */
   readonly query?: URLSearchParams | undefined;
@@ -23,7 +29,10 @@ export interface AdmissionAttributes {
   readonly user: User;
   readonly dryRun: boolean;
   readonly warnings: string[];
-  /** Collects what plugins reserve for the write, such as quota. It is released unless the write succeeds. */
+  /**
+   * Collects what plugins reserve for the write, such as quota. It is released unless the write
+   * succeeds.
+   */
   readonly reservation: Reservation;
   /** Audit annotations, with keys such as "pod-security.kubernetes.io/enforce-policy". */
   readonly annotations: Record<string, string>;
@@ -34,24 +43,53 @@ export interface AdmissionAttributes {
 }
 
 /**
- * An admission plugin, which may change or reject objects before they are written. Its methods throw an ApiError to reject a request.
- * plugins/index.ts lists all plugins in their order.
+ * An admission plugin, which may change or reject objects before they are written. Its methods
+ * throw an ApiError to reject a request. plugins/index.ts lists all plugins in their order.
  */
 export interface AdmissionPlugin {
   readonly name: string;
   /** May change `object`. It runs before all validation, and isn't called for DELETE. */
-  mutate?(attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined): Promise<void> | void;
-  /** Checks the object after all changes by admission, but before the validation of its kind. It isn't called for DELETE. */
-  precheck?(attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined): Promise<void> | void;
+  mutate?(
+    attributes: AdmissionAttributes,
+    object: KubeObject,
+    old: KubeObject | undefined,
+  ): Promise<void> | void;
+  /**
+   * Checks the object after all changes by admission, but before the validation of its kind. It
+   * isn't called for DELETE.
+   */
+  precheck?(
+    attributes: AdmissionAttributes,
+    object: KubeObject,
+    old: KubeObject | undefined,
+  ): Promise<void> | void;
   /** Checks the final object, which is undefined for DELETE. */
-  validate?(attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined): Promise<void> | void;
+  validate?(
+    attributes: AdmissionAttributes,
+    object: KubeObject | undefined,
+    old: KubeObject | undefined,
+  ): Promise<void> | void;
 }
 
-/** Returns the Forbidden error of an admission plugin. A generated name isn't known during mutation, so generateName is used instead. */
-export const forbiddenError = ({ definition, name }: AdmissionAttributes, object: KubeObject | undefined, why: string): ApiError =>
-  forbidden(definition, name || object?.metadata?.name || object?.metadata?.generateName || "Unknown", why);
+/**
+ * Returns the Forbidden error of an admission plugin. A generated name isn't known during mutation,
+ * so generateName is used instead.
+ */
+export const forbiddenError = (
+  { definition, name }: AdmissionAttributes,
+  object: KubeObject | undefined,
+  why: string,
+): ApiError =>
+  forbidden(
+    definition,
+    name || object?.metadata?.name || object?.metadata?.generateName || "Unknown",
+    why,
+  );
 
-/** Whether the request is a TokenReview or an access review. These two groups have no other resources. */
+/**
+ * Whether the request is a TokenReview or an access review. These two groups have no other
+ * resources.
+ */
 export const isReview = ({ definition: { group, custom } }: AdmissionAttributes): boolean =>
   !custom && (group === "authentication.k8s.io" || group === "authorization.k8s.io");
 

@@ -1,7 +1,8 @@
 /**
- * Keeps track of the webhooks and policies that have to see an object a second time. When one of them changes the object, the decisions of
- * earlier plugins may be stale. So all mutating plugins run a second time, including those webhooks and policies that saw the object before
- * the change and have the reinvocationPolicy IfNeeded:
+ * Keeps track of the webhooks and policies that have to see an object a second time. When one of
+ * them changes the object, the decisions of earlier plugins may be stale. So all mutating plugins
+ * run a second time, including those webhooks and policies that saw the object before the change
+ * and have the reinvocationPolicy IfNeeded:
  *
  *   round 1   LimitRanger → policy p (IfNeeded) → webhook w adds a container
  *   round 2   LimitRanger fills in its requests → p runs again → w is only called again if it is IfNeeded, too
@@ -21,7 +22,9 @@ export class MutationRounds {
   }
 }
 
-/** Decides which webhooks or policies of one plugin run in the current round, tracking them by ID. */
+/**
+ * Decides which webhooks or policies of one plugin run in the current round, tracking them by ID.
+ */
 export class Reinvocation {
   private readonly rounds: MutationRounds;
   /** IDs of the webhooks or policies that have run and must be reinvoked if the object changes. */

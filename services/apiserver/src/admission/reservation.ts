@@ -1,6 +1,6 @@
 /**
- * Resources reserved for one write outside of the object itself, such as quota. They are released when the write finishes, unless
- * confirmed, so that no failure path needs its own rollback.
+ * Resources reserved for one write outside of the object itself, such as quota. They are released
+ * when the write finishes, unless confirmed, so that no failure path needs its own rollback.
  */
 export class Reservation {
   private undo: (() => Promise<unknown>)[] = [];
@@ -20,7 +20,10 @@ export class Reservation {
     return this.undo.length > 0;
   }
 
-  /** Best effort: if etcd is unreachable, the quota controller and the Service allocation repair loop reconcile it later. */
+  /**
+   * Best effort: if etcd is unreachable, the quota controller and the Service allocation repair
+   * loop reconcile it later.
+   */
   async release(): Promise<void> {
     await Promise.allSettled(this.undo.splice(0).map((undo) => undo()));
   }

@@ -18,13 +18,22 @@ import type { RequestInfo } from "../request/request-info.ts";
 import { cachedChanges, cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
 import { forward, forwardUpgrade } from "../streams/forward.ts";
 import { startLocalServices } from "./autoregister.ts";
-import { AVAILABLE, checkServiceEndpoints, discoveryFailed, getService, type Verdict } from "./availability.ts";
+import {
+  AVAILABLE,
+  checkServiceEndpoints,
+  discoveryFailed,
+  getService,
+  type Verdict,
+} from "./availability.ts";
 import { identityHeaders } from "./identity.ts";
 import { type Priorities, parseResourceList, type RemoteVersion } from "./merge.ts";
 import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";
 import { type ProxyClient, RemoteClient, RemoteError } from "./remote-client.ts";
 
-/** Probe interval for an available extension server. An unavailable one is probed again after RETRY_MS. */
+/**
+ * Probe interval for an available extension server. An unavailable one is probed again after
+ * RETRY_MS.
+ */
 const PROBE_MS = 30_000;
 const RETRY_MS = 1_000;
 
@@ -38,8 +47,8 @@ interface Remote extends RemoteVersion {
 }
 
 /**
- * Aggregator forwards requests for an APIService's group and version to its extension server, and adds that server's resources to
- * discovery.
+ * Aggregator forwards requests for an APIService's group and version to its extension server, and
+ * adds that server's resources to discovery.
  * 1. `byName` has an entry for each APIService with a service, and for no other.
  * 2. `revision` changes whenever something changes that discovery or OpenAPI show.
  */
@@ -62,7 +71,8 @@ export class Aggregator {
   availability(): { name: string; available: boolean; outages: ReadonlyMap<string, number> }[] {
     return cachedObjects(this.ctx.store, "apiservices").map((api) => {
       const { name } = api.metadata;
-      const { available = hasAvailableCondition(api), outages = new Map() } = this.byName.get(name) ?? {};
+      const { available = hasAvailableCondition(api), outages = new Map() } =
+        this.byName.get(name) ?? {};
       return { name, available, outages };
     });
   }
@@ -81,9 +91,14 @@ export class Aggregator {
       workers: WORKERS,
       reconcile: (name) => this.probe(name),
     });
-    // Only spec changes trigger a probe, since this controller writes each probe's result to the status.
-    availability.watch(services, selfKey, { changed: ({ spec }, old) => !jsonEqual(spec, old.spec) });
-    availability.watch(cachedChanges(store, "services"), ({ metadata }) => this.apiServicesUsing(metadata.namespace, metadata.name));
+    // Only spec changes trigger a probe, since this controller writes each probe's result to the
+    // status.
+    availability.watch(services, selfKey, {
+      changed: ({ spec }, old) => !jsonEqual(spec, old.spec),
+    });
+    availability.watch(cachedChanges(store, "services"), ({ metadata }) =>
+      this.apiServicesUsing(metadata.namespace, metadata.name),
+    );
     availability.watch(cachedChanges(store, "endpointslices"), ({ metadata }) =>
       this.apiServicesUsing(metadata.namespace, metadata.labels?.["kubernetes.io/service-name"]),
     );
@@ -92,19 +107,28 @@ export class Aggregator {
   }
 
   /**
-   * Returns a reply that proxies the request to an extension server, or undefined if it is served locally.
-   * @throws ApiError BadRequest if the request came over gRPC, since extension servers only speak HTTP.
-   * @throws ApiError ServiceUnavailable if the extension server failed its last probe. Discovery then marks it as stale.
+   * Returns a reply that proxies the request to an extension server, or undefined if it is served
+   * locally.
+   * @throws ApiError BadRequest if the request came over gRPC, since extension servers only speak
+   *   HTTP.
+   * @throws ApiError ServiceUnavailable if the extension server failed its last probe. Discovery
+   *   then marks it as stale.
    */
   route(call: Call): Reply | undefined {
     if (this.byName.size === 0) return undefined;
     if (call.info.path === "") return this.rejectGrpc(call.info);
     const [, root, group, version] = call.info.path.split("/");
-    const remote = root === "apis" && group && version ? this.byName.get(`${version}.${group}`) : undefined;
+    const remote =
+      root === "apis" && group && version ? this.byName.get(`${version}.${group}`) : undefined;
     if (!remote) return undefined;
     if (!remote.available) throw apiError("ServiceUnavailable", "service unavailable");
-    // The extension server would resolve a name that contains a slash to a different path than the one authorized here.
-    if ([call.info.name, call.info.namespace, call.info.resource, call.info.subresource].some((part) => part.includes("/")))
+    // The extension server would resolve a name that contains a slash to a different path than the
+    // one authorized here.
+    if (
+      [call.info.name, call.info.namespace, call.info.resource, call.info.subresource].some(
+        (part) => part.includes("/"),
+      )
+    )
       throw noSuchPath();
     const mark = call.uri.indexOf("?");
     const path = `${call.info.path}${mark < 0 ? "" : call.uri.slice(mark)}`;
@@ -112,17 +136,27 @@ export class Aggregator {
     return {
       type: "proxy",
       serve: async (request, response) => forward(request, response, to(), call.signal),
-      upgrade: async (request, socket, head) => forwardUpgrade(request, socket, head, to(), call.signal),
+      upgrade: async (request, socket, head) =>
+        forwardUpgrade(request, socket, head, to(), call.signal),
     };
   }
 
-  /** Rejects a call over gRPC to an extension server's group. Calls over gRPC have no path that could be forwarded. */
+  /**
+   * Rejects a call over gRPC to an extension server's group. Calls over gRPC have no path that
+   * could be forwarded.
+   */
   private rejectGrpc({ group, version }: RequestInfo): undefined {
     if (!this.byName.has(`${version}.${group}`)) return undefined;
-    throw apiError("BadRequest", `${group}/${version} is served by an extension API server, which is only reachable over REST`);
+    throw apiError(
+      "BadRequest",
+      `${group}/${version} is served by an extension API server, which is only reachable over REST`,
+    );
   }
 
-  /** Priorities of groups and versions in discovery, from their APIServices or else from built-in defaults. */
+  /**
+   * Priorities of groups and versions in discovery, from their APIServices or else from built-in
+   * defaults.
+   */
   get priorities(): Priorities {
     const groups = new Map<string, number>();
     const versions = new Map<string, number>();
@@ -133,18 +167,31 @@ export class Aggregator {
       versions.set(`${group}/${version}`, versionPriority);
     }
     return {
-      group: (group) => (group === AGGREGATOR_GROUP ? Infinity : (groups.get(group) ?? builtinPriority(group, "v1").group)),
+      group: (group) =>
+        group === AGGREGATOR_GROUP
+          ? Infinity
+          : (groups.get(group) ?? builtinPriority(group, "v1").group),
       version: (group, version) => versions.get(`${group}/${version}`) ?? CUSTOM_PRIORITY.version,
     };
   }
 
-  /** Fetches the document with this path from all available extension servers. Those that don't return one are omitted. */
-  async documents(path: string): Promise<{ group: string; version: string; json: Record<string, unknown>; hash: string }[]> {
+  /**
+   * Fetches the document with this path from all available extension servers. Those that don't
+   * return one are omitted.
+   */
+  async documents(
+    path: string,
+  ): Promise<{ group: string; version: string; json: Record<string, unknown>; hash: string }[]> {
     const reachable = [...this.byName.values()].filter(({ available }) => available);
     const results = await Promise.allSettled(
       reachable.map(async ({ api, group, version }) => {
         const { json } = await this.client.getJson(api, path);
-        return { group, version, json, hash: createHash("sha256").update(JSON.stringify(json)).digest("hex").toUpperCase() };
+        return {
+          group,
+          version,
+          json,
+          hash: createHash("sha256").update(JSON.stringify(json)).digest("hex").toUpperCase(),
+        };
       }),
     );
     return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
@@ -180,20 +227,28 @@ export class Aggregator {
 
   /** Returns the names of the APIServices that use this Service. */
   private apiServicesUsing(namespace: string | undefined, name: string | undefined): string[] {
-    const names = [...this.byName].filter(([, { api }]) => api.spec?.service?.namespace === namespace && api.spec?.service?.name === name);
+    const names = [...this.byName].filter(
+      ([, { api }]) =>
+        api.spec?.service?.namespace === namespace && api.spec?.service?.name === name,
+    );
     return names.map(([apiService]) => apiService);
   }
 
-  /** Probes an extension server, and writes the result into the condition `Available` of its APIService. */
+  /**
+   * Probes an extension server, and writes the result into the condition `Available` of its
+   * APIService.
+   */
   private async probe(name: string): Promise<Result> {
     const remote = this.byName.get(name);
     if (!remote) return undefined;
     const verdict = await this.checkAvailability(remote);
-    // The APIService may have been pointed at another extension server during the probe. That one is probed separately.
+    // The APIService may have been pointed at another extension server during the probe. That one
+    // is probed separately.
     if (this.byName.get(name) !== remote) return undefined;
     const available = verdict.status === "True";
     if (available !== remote.available) this.revision++;
-    if (remote.available && !available) remote.outages.set(verdict.reason, (remote.outages.get(verdict.reason) ?? 0) + 1);
+    if (remote.available && !available)
+      remote.outages.set(verdict.reason, (remote.outages.get(verdict.reason) ?? 0) + 1);
     remote.available = available;
     await this.writeCondition(name, verdict);
     return { requeueAfterMs: available ? PROBE_MS : RETRY_MS };
@@ -209,7 +264,10 @@ export class Aggregator {
     const failure = checkServiceEndpoints(remote.api, service, slices);
     if (failure) return failure;
     try {
-      const { json } = await this.client.getJson(remote.api, `/apis/${remote.group}/${remote.version}`);
+      const { json } = await this.client.getJson(
+        remote.api,
+        `/apis/${remote.group}/${remote.version}`,
+      );
       const resources = parseResourceList(json);
       if (!jsonEqual(resources, remote.resources)) this.revision++;
       remote.resources = resources;
@@ -228,17 +286,28 @@ export class Aggregator {
     await modifyStored(this.ctx, this.definition, "", name, (current) => {
       const api = current as APIService;
       const before = findCondition(api.status?.conditions, "Available");
-      if (before && before.status === verdict.status && before.reason === verdict.reason && before.message === verdict.message)
+      if (
+        before &&
+        before.status === verdict.status &&
+        before.reason === verdict.reason &&
+        before.message === verdict.message
+      )
         return undefined;
       const lastTransitionTime = transitionTime(before, verdict.status, this.ctx.clock.now());
       const { message, reason, status } = verdict;
-      return { ...current, status: { conditions: [{ lastTransitionTime, message, reason, status, type: "Available" }] } };
+      return {
+        ...current,
+        status: {
+          conditions: [{ lastTransitionTime, message, reason, status, type: "Available" }],
+        },
+      };
     });
   }
 }
 
 /**
- * Whether the APIService has the Available condition. Another API server may have set it; it is trusted until this server's first probe.
+ * Whether the APIService has the Available condition. Another API server may have set it; it is
+ * trusted until this server's first probe.
  */
 function hasAvailableCondition({ status }: APIService): boolean {
   return isConditionTrue(status?.conditions, "Available");

@@ -19,9 +19,10 @@ const DEBOUNCE_MS = 100;
 type Data = Record<string, string>;
 
 /**
- * Maintains the ConfigMap that tells extension servers which client CAs and front proxies to trust (upstream's cluster
- * authentication trust controller). It combines what this server trusts with what other API servers trust. Resolves when the
- * ConfigMap has been written for the first time, or when the signal has aborted.
+ * Maintains the ConfigMap that tells extension servers which client CAs and front proxies to trust
+ * (upstream's cluster authentication trust controller). It combines what this server trusts with
+ * what other API servers trust. Resolves when the ConfigMap has been written for the first time, or
+ * when the signal has aborted.
  */
 export async function startAuthenticationConfig(
   ctx: SyncedServerContext,
@@ -77,7 +78,10 @@ export function trustData(clientCa: string | undefined, header: RequestHeaderCon
   };
 }
 
-/** Merges this server's data into that of the ConfigMap. Each CA and each name appears once, and expired CAs are removed. */
+/**
+ * Merges this server's data into that of the ConfigMap. Each CA and each name appears once, and
+ * expired CAs are removed.
+ */
 export function mergeAuthenticationData(known: Data, local: Data, nowMs: number): Data {
   const result: Data = { ...known };
   for (const [key, value] of Object.entries(local)) {
@@ -89,9 +93,15 @@ export function mergeAuthenticationData(known: Data, local: Data, nowMs: number)
 }
 
 function combinedBundle(before: string | undefined, local: string, nowMs: number): string {
-  const valid = (bundle: string) => parseBundle(bundle).filter(({ validToDate }) => validToDate.getTime() > nowMs);
+  const valid = (bundle: string) =>
+    parseBundle(bundle).filter(({ validToDate }) => validToDate.getTime() > nowMs);
   const localFingerprints = valid(local).map(({ fingerprint256 }) => fingerprint256);
-  const all = new Map([...valid(before ?? ""), ...valid(local)].map((certificate) => [certificate.fingerprint256, certificate]));
+  const all = new Map(
+    [...valid(before ?? ""), ...valid(local)].map((certificate) => [
+      certificate.fingerprint256,
+      certificate,
+    ]),
+  );
   // If there are no CAs of other servers, the text of this server's file is used as it is.
   if (all.size === new Set(localFingerprints).size && localFingerprints.length > 0) return local;
   return [...all.values()].map(String).join("");

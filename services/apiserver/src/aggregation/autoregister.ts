@@ -11,20 +11,25 @@ import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities
 const MANAGED_LABEL = "kube-aggregator.kubernetes.io/automanaged";
 
 /**
- * Groups that this server only serves until an addon for them is installed. They get no APIService, since Helm and `kubectl create` fail to
- * install an addon whose APIService already exists.
+ * Groups that this server only serves until an addon for them is installed. They get no APIService,
+ * since Helm and `kubectl create` fail to install an addon whose APIService already exists.
  */
 const LEFT_TO_ADDONS = new Set(["metrics.k8s.io"]);
 
 /**
- * Maintains an APIService for each locally served group and version (kube-aggregator's autoregister controller). Those of built-in groups
- * are created once, at startup. Those of custom resources follow their CRDs.
+ * Maintains an APIService for each locally served group and version (kube-aggregator's autoregister
+ * controller). Those of built-in groups are created once, at startup. Those of custom resources
+ * follow their CRDs.
  */
 export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal): void {
   const { store } = ctx;
   const definition = ctx.definitions.get(AGGREGATOR_GROUP, "v1", "apiservices");
-  const builtinKinds = ctx.definitions.all().filter(({ custom, group }) => !custom && group !== AGGREGATOR_GROUP);
-  const builtin = new Map(builtinKinds.map(({ group, version }) => [`${version}.${group}`, { group, version }]));
+  const builtinKinds = ctx.definitions
+    .all()
+    .filter(({ custom, group }) => !custom && group !== AGGREGATOR_GROUP);
+  const builtin = new Map(
+    builtinKinds.map(({ group, version }) => [`${version}.${group}`, { group, version }]),
+  );
   const created = new Set<string>();
 
   const controller = new Reconciler(ctx, {
@@ -35,13 +40,27 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
         // If a user deletes the APIService of a built-in group, it isn't recreated.
         if (created.has(name)) return;
         if (LEFT_TO_ADDONS.has(of.group)) await removeManaged(name);
-        else await ensure(ctx, definition, "", localService(of, builtinPriority(of.group, of.version), "onstart", ctx.clock.now()));
+        else
+          await ensure(
+            ctx,
+            definition,
+            "",
+            localService(of, builtinPriority(of.group, of.version), "onstart", ctx.clock.now()),
+          );
         created.add(name);
         return;
       }
-      const custom = cachedObjects(store, "customresourcedefinitions").filter(isEstablished).flatMap(servedVersions);
+      const custom = cachedObjects(store, "customresourcedefinitions")
+        .filter(isEstablished)
+        .flatMap(servedVersions);
       const served = custom.find((each) => nameOf(each) === name);
-      if (served) await ensure(ctx, definition, "", localService(served, CUSTOM_PRIORITY, "true", ctx.clock.now()));
+      if (served)
+        await ensure(
+          ctx,
+          definition,
+          "",
+          localService(served, CUSTOM_PRIORITY, "true", ctx.clock.now()),
+        );
       else await removeManaged(name);
     },
   });
@@ -55,7 +74,9 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
   }
 
   for (const name of builtin.keys()) controller.queue.add(name);
-  controller.watch(cachedEvents(store, "customresourcedefinitions"), (crd) => servedVersions(crd).map(nameOf));
+  controller.watch(cachedEvents(store, "customresourcedefinitions"), (crd) =>
+    servedVersions(crd).map(nameOf),
+  );
   // If a user-created APIService for a CRD's group is deleted, the auto-managed one is recreated.
   controller.watch(cachedEvents(store, "apiservices"), selfKey, { on: ["add", "delete"] });
   controller.start(signal);
@@ -68,8 +89,14 @@ interface GroupVersion {
 
 const nameOf = ({ group, version }: GroupVersion): string => `${version}.${group}`;
 
-const servedVersions = ({ spec }: { spec: { group: string; versions: { name: string; served: boolean }[] } }): GroupVersion[] =>
-  spec.versions.filter(({ served }) => served).map(({ name }) => ({ group: spec.group, version: name }));
+const servedVersions = ({
+  spec,
+}: {
+  spec: { group: string; versions: { name: string; served: boolean }[] };
+}): GroupVersion[] =>
+  spec.versions
+    .filter(({ served }) => served)
+    .map(({ name }) => ({ group: spec.group, version: name }));
 
 function localService(
   { group, version }: GroupVersion,
@@ -88,7 +115,12 @@ function localService(
     kind: "APIService",
     apiVersion: `${AGGREGATOR_GROUP}/v1`,
     metadata: { name: nameOf({ group, version }), labels: { [MANAGED_LABEL]: managed } },
-    spec: { ...(group === "" ? {} : { group }), version, groupPriorityMinimum: priority.group, versionPriority: priority.version },
+    spec: {
+      ...(group === "" ? {} : { group }),
+      version,
+      groupPriorityMinimum: priority.group,
+      versionPriority: priority.version,
+    },
     status: { conditions: [condition] },
   };
 }

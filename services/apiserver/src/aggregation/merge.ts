@@ -1,4 +1,7 @@
-/** Merges this server's discovery and OpenAPI documents with those of the extension servers. All functions are pure. */
+/**
+ * Merges this server's discovery and OpenAPI documents with those of the extension servers. All
+ * functions are pure.
+ */
 import { compareVersions, isObject } from "@flotilla/api";
 
 /** A group and version that an extension server serves, with its last discovery response. */
@@ -23,8 +26,8 @@ export interface LegacyResource {
 }
 
 /**
- * Returns the resources of an extension server's APIResourceList. They become part of /apis, which no client could decode if a field had
- * the wrong type.
+ * Returns the resources of an extension server's APIResourceList. They become part of /apis, which
+ * no client could decode if a field had the wrong type.
  * @throws Error if the list is malformed
  */
 export function parseResourceList(list: Record<string, unknown>): LegacyResource[] {
@@ -37,7 +40,8 @@ export function parseResourceList(list: Record<string, unknown>): LegacyResource
     ["verbs", "shortNames", "categories"].every((field) => isTextList(resource[field] ?? []));
 
   const resources = list["resources"] ?? [];
-  if (!Array.isArray(resources) || !resources.every(isResource)) throw new Error("the response is not a valid APIResourceList");
+  if (!Array.isArray(resources) || !resources.every(isResource))
+    throw new Error("the response is not a valid APIResourceList");
   return resources;
 }
 
@@ -49,10 +53,19 @@ export interface Priorities {
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 type Json = Record<string, any>;
 
-/** Merges the lists of groups. They are sorted by priority and then by name, as in kube-aggregator. */
-export function mergeGroupList(local: Json, remotes: readonly RemoteVersion[], priorities: Priorities): Json {
+/**
+ * Merges the lists of groups. They are sorted by priority and then by name, as in kube-aggregator.
+ */
+export function mergeGroupList(
+  local: Json,
+  remotes: readonly RemoteVersion[],
+  priorities: Priorities,
+): Json {
   const names = new Map<string, string[]>(
-    (local["groups"] as Json[]).map(({ name, versions }) => [name, versions.map((v: Json) => v["version"])]),
+    (local["groups"] as Json[]).map(({ name, versions }) => [
+      name,
+      versions.map((v: Json) => v["version"]),
+    ]),
   );
   for (const { group, version } of remotes) {
     const versions = names.get(group) ?? [];
@@ -60,7 +73,9 @@ export function mergeGroupList(local: Json, remotes: readonly RemoteVersion[], p
   }
   return {
     ...local,
-    groups: sortedGroups(names, priorities).map(([group, versions]) => groupDocument(group, versions, priorities)),
+    groups: sortedGroups(names, priorities).map(([group, versions]) =>
+      groupDocument(group, versions, priorities),
+    ),
   };
 }
 
@@ -78,32 +93,54 @@ export function mergeGroup(
 }
 
 function groupDocument(group: string, versions: readonly string[], priorities: Priorities): Json {
-  const named = sortedVersions(group, versions, priorities).map((version) => ({ groupVersion: `${group}/${version}`, version }));
+  const named = sortedVersions(group, versions, priorities).map((version) => ({
+    groupVersion: `${group}/${version}`,
+    version,
+  }));
   return { name: group, versions: named, preferredVersion: named[0] };
 }
 
 function sortedGroups<T>(groups: ReadonlyMap<string, T>, priorities: Priorities): [string, T][] {
-  return [...groups].sort(([a], [b]) => priorities.group(b) - priorities.group(a) || (a < b ? -1 : 1));
+  return [...groups].sort(
+    ([a], [b]) => priorities.group(b) - priorities.group(a) || (a < b ? -1 : 1),
+  );
 }
 
-function sortedVersions(group: string, versions: readonly string[], priorities: Priorities): string[] {
-  return [...versions].sort((a, b) => priorities.version(group, b) - priorities.version(group, a) || compareVersions(a, b));
+function sortedVersions(
+  group: string,
+  versions: readonly string[],
+  priorities: Priorities,
+): string[] {
+  return [...versions].sort(
+    (a, b) => priorities.version(group, b) - priorities.version(group, a) || compareVersions(a, b),
+  );
 }
 
 /**
- * Merges the aggregated discovery lists (APIGroupDiscoveryList). An unresponsive server is listed with its last known resources, marked as
- * Stale.
+ * Merges the aggregated discovery lists (APIGroupDiscoveryList). An unresponsive server is listed
+ * with its last known resources, marked as Stale.
  */
-export function mergeAggregated(local: Json, remotes: readonly RemoteVersion[], priorities: Priorities): Json {
+export function mergeAggregated(
+  local: Json,
+  remotes: readonly RemoteVersion[],
+  priorities: Priorities,
+): Json {
   const groups = new Map<string, Json>(
-    (local["items"] as Json[]).map((item) => [item["metadata"].name, { ...item, versions: [...item["versions"]] }]),
+    (local["items"] as Json[]).map((item) => [
+      item["metadata"].name,
+      { ...item, versions: [...item["versions"]] },
+    ]),
   );
   for (const { group, version, available, resources } of remotes) {
     const item = groups.get(group) ?? { metadata: { name: group }, versions: [] };
     groups.set(group, item);
     item["versions"] = item["versions"].filter((each: Json) => each["version"] !== version);
     const freshness = available && resources ? "Current" : "Stale";
-    item["versions"].push({ version, freshness, resources: aggregatedResources(group, version, resources ?? []) });
+    item["versions"].push({
+      version,
+      freshness,
+      resources: aggregatedResources(group, version, resources ?? []),
+    });
   }
   const items = sortedGroups(groups, priorities).map(([group, item]) => {
     const order = sortedVersions(
@@ -111,12 +148,21 @@ export function mergeAggregated(local: Json, remotes: readonly RemoteVersion[], 
       item["versions"].map((v: Json) => v["version"]),
       priorities,
     );
-    return { ...item, versions: order.map((version) => item["versions"].find((v: Json) => v["version"] === version)) };
+    return {
+      ...item,
+      versions: order.map((version) =>
+        item["versions"].find((v: Json) => v["version"] === version),
+      ),
+    };
   });
   return { ...local, items };
 }
 
-function aggregatedResources(group: string, version: string, resources: readonly LegacyResource[]): Json[] {
+function aggregatedResources(
+  group: string,
+  version: string,
+  resources: readonly LegacyResource[],
+): Json[] {
   const kindOf = (resource: LegacyResource) => ({
     group: resource.group ?? group,
     version: resource.version ?? version,
@@ -127,7 +173,11 @@ function aggregatedResources(group: string, version: string, resources: readonly
     .map((resource) => {
       const subresources = resources
         .filter(({ name }) => name.startsWith(`${resource.name}/`))
-        .map((sub) => ({ subresource: sub.name.slice(resource.name.length + 1), responseKind: kindOf(sub), verbs: sub.verbs }));
+        .map((sub) => ({
+          subresource: sub.name.slice(resource.name.length + 1),
+          responseKind: kindOf(sub),
+          verbs: sub.verbs,
+        }));
       return {
         resource: resource.name,
         responseKind: kindOf(resource),
@@ -141,8 +191,14 @@ function aggregatedResources(group: string, version: string, resources: readonly
     });
 }
 
-/** Adds the extension servers' groups to the index of OpenAPI v3. Clients fetch their documents through this server. */
-export function mergeOpenApiIndex(local: Json, remotes: readonly { group: string; version: string; hash: string }[]): Json {
+/**
+ * Adds the extension servers' groups to the index of OpenAPI v3. Clients fetch their documents
+ * through this server.
+ */
+export function mergeOpenApiIndex(
+  local: Json,
+  remotes: readonly { group: string; version: string; hash: string }[],
+): Json {
   const paths: Json = { ...local["paths"] };
   for (const { group, version, hash } of remotes) {
     const path = `apis/${group}/${version}`;

@@ -1,8 +1,14 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { Aggregator } from "./aggregator.ts";
 
-/** Registers metrics about the availability of APIServices, with upstream's names. Their values are computed when the metrics are read. */
-export function registerAggregatorMetrics(registry: Registry, aggregator: Pick<Aggregator, "availability">): void {
+/**
+ * Registers metrics about the availability of APIServices, with upstream's names. Their values are
+ * computed when the metrics are read.
+ */
+export function registerAggregatorMetrics(
+  registry: Registry,
+  aggregator: Pick<Aggregator, "availability">,
+): void {
   new Gauge({
     name: "aggregator_unavailable_apiservice",
     help: "1 if the APIService is unavailable, otherwise 0.",
@@ -10,7 +16,8 @@ export function registerAggregatorMetrics(registry: Registry, aggregator: Pick<A
     registers: [registry],
     collect() {
       this.reset();
-      for (const { name, available } of aggregator.availability()) this.set({ name }, available ? 0 : 1);
+      for (const { name, available } of aggregator.availability())
+        this.set({ name }, available ? 0 : 1);
     },
   });
   new Counter({
@@ -20,7 +27,8 @@ export function registerAggregatorMetrics(registry: Registry, aggregator: Pick<A
     registers: [registry],
     collect() {
       this.reset();
-      for (const { name, outages } of aggregator.availability()) for (const [reason, count] of outages) this.inc({ name, reason }, count);
+      for (const { name, outages } of aggregator.availability())
+        for (const [reason, count] of outages) this.inc({ name, reason }, count);
     },
   });
 }

@@ -1,6 +1,7 @@
 /**
- * Priorities of the built-in groups in discovery (kube-apiserver's apiServicePriorities). If several groups have a resource of
- * the same name, clients such as kubectl take that of the group with the highest priority.
+ * Priorities of the built-in groups in discovery (kube-apiserver's apiServicePriorities). If
+ * several groups have a resource of the same name, clients such as kubectl take that of the group
+ * with the highest priority.
  */
 
 interface Priority {
@@ -44,5 +45,8 @@ export const AGGREGATOR_GROUP = "apiregistration.k8s.io";
 export const CUSTOM_PRIORITY: Priority = { group: 1_000, version: 100 };
 
 export function builtinPriority(group: string, version: string): Priority {
-  return { group: GROUPS[group] ?? CUSTOM_PRIORITY.group, version: VERSIONS[`${group}/${version}`] ?? VERSION_DEFAULT };
+  return {
+    group: GROUPS[group] ?? CUSTOM_PRIORITY.group,
+    version: VERSIONS[`${group}/${version}`] ?? VERSION_DEFAULT,
+  };
 }

@@ -17,7 +17,9 @@ export interface ProxyClient {
 const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 const TIMEOUT_MS = 5_000;
 
-/** Finds the addresses and TLS settings of extension servers, and fetches JSON documents from them. */
+/**
+ * Finds the addresses and TLS settings of extension servers, and fetches JSON documents from them.
+ */
 export class RemoteClient {
   private readonly store: { cache(resource: string): WatchCache };
   private readonly random: Random;
@@ -33,11 +35,22 @@ export class RemoteClient {
    * Returns the address and the headers for a request to an extension server.
    * @throws ApiError ServiceUnavailable if the server's Service has no endpoint.
    */
-  destination(api: APIService, path: string, headers: Record<string, string | string[]>): Destination {
+  destination(
+    api: APIService,
+    path: string,
+    headers: Record<string, string | string[]>,
+  ): Destination {
     const { namespace = "", name = "", port = 443 } = getService(api);
     const { host, port: at } = this.address(namespace, name, port);
     const servername = `${name}.${namespace}.svc`;
-    return { scheme: "https", host, port: at, path, headers: { ...headers, host: servername }, tls: this.tls(api, servername) };
+    return {
+      scheme: "https",
+      host,
+      port: at,
+      path,
+      headers: { ...headers, host: servername },
+      tls: this.tls(api, servername),
+    };
   }
 
   private address(namespace: string, name: string, port: number): Address {
@@ -60,9 +73,13 @@ export class RemoteClient {
 
   /**
    * Fetches a JSON document from an extension server.
-   * @throws RemoteError if the request fails, and ApiError ServiceUnavailable if the server's Service has no endpoint.
+   * @throws RemoteError if the request fails, and ApiError ServiceUnavailable if the server's
+   *   Service has no endpoint.
    */
-  async getJson(api: APIService, path: string): Promise<{ url: string; json: Record<string, unknown> }> {
+  async getJson(
+    api: APIService,
+    path: string,
+  ): Promise<{ url: string; json: Record<string, unknown> }> {
     const identity = {
       "X-Remote-User": "system:kube-aggregator",
       "X-Remote-Group": "system:masters",
@@ -73,33 +90,45 @@ export class RemoteClient {
     const url = `https://${host.includes(":") ? `[${host}]` : host}:${port}${path}`;
     return new Promise((resolve, reject) => {
       const fail = (why: string) => reject(new RemoteError(url, why));
-      const outgoing = request({ host, port, path, headers, ...tls, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
-        const chunks: Buffer[] = [];
-        let size = 0;
-        response.on("data", (chunk: Buffer) => {
-          size += chunk.length;
-          if (size > MAX_RESPONSE_BYTES) outgoing.destroy(new Error("the response is too large"));
-          else chunks.push(chunk);
-        });
-        response.on("error", (error) => fail(error.message));
-        response.on("end", () => {
-          const { statusCode = 0 } = response;
-          if (statusCode < 200 || statusCode > 299) return fail(`bad status from ${url}: ${statusCode}`);
-          try {
-            const bytes = Buffer.concat(chunks);
-            const text =
-              response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: MAX_RESPONSE_BYTES }) : bytes;
-            const json: unknown = readJson(text.toString());
-            if (isObject(json)) resolve({ url, json });
-            else fail("the response is not a JSON object");
-          } catch (error) {
-            fail(
-              error instanceof SyntaxError ? "the response is not valid JSON" : `failed to read the response: ${(error as Error).message}`,
-            );
-          }
-        });
-      });
-      outgoing.on("error", (error) => fail(`Get "${url}": ${error.name === "TimeoutError" ? "context deadline exceeded" : error.message}`));
+      const outgoing = request(
+        { host, port, path, headers, ...tls, signal: AbortSignal.timeout(TIMEOUT_MS) },
+        (response) => {
+          const chunks: Buffer[] = [];
+          let size = 0;
+          response.on("data", (chunk: Buffer) => {
+            size += chunk.length;
+            if (size > MAX_RESPONSE_BYTES) outgoing.destroy(new Error("the response is too large"));
+            else chunks.push(chunk);
+          });
+          response.on("error", (error) => fail(error.message));
+          response.on("end", () => {
+            const { statusCode = 0 } = response;
+            if (statusCode < 200 || statusCode > 299)
+              return fail(`bad status from ${url}: ${statusCode}`);
+            try {
+              const bytes = Buffer.concat(chunks);
+              const text =
+                response.headers["content-encoding"] === "gzip"
+                  ? gunzipSync(bytes, { maxOutputLength: MAX_RESPONSE_BYTES })
+                  : bytes;
+              const json: unknown = readJson(text.toString());
+              if (isObject(json)) resolve({ url, json });
+              else fail("the response is not a JSON object");
+            } catch (error) {
+              fail(
+                error instanceof SyntaxError
+                  ? "the response is not valid JSON"
+                  : `failed to read the response: ${(error as Error).message}`,
+              );
+            }
+          });
+        },
+      );
+      outgoing.on("error", (error) =>
+        fail(
+          `Get "${url}": ${error.name === "TimeoutError" ? "context deadline exceeded" : error.message}`,
+        ),
+      );
       outgoing.end();
     });
   }

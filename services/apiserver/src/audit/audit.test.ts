@@ -13,9 +13,17 @@ import { AuditMetrics } from "./metrics.ts";
 import { parseAuditPolicy } from "./policy.ts";
 
 const policyOf = (rules: object[], more: object = {}) =>
-  parseAuditPolicy(JSON.stringify({ apiVersion: "audit.k8s.io/v1", kind: "Policy", rules, ...more }));
+  parseAuditPolicy(
+    JSON.stringify({ apiVersion: "audit.k8s.io/v1", kind: "Policy", rules, ...more }),
+  );
 
-function callOf(method: string, target: string, user = "jane", groups: string[] = ["dev"], body = "{}"): Call {
+function callOf(
+  method: string,
+  target: string,
+  user = "jane",
+  groups: string[] = ["dev"],
+  body = "{}",
+): Call {
   const { pathname, searchParams } = new URL(`https://x${target}`);
   return {
     info: parseRequestInfo(method, pathname, searchParams),
@@ -35,11 +43,23 @@ function callOf(method: string, target: string, user = "jane", groups: string[] 
 
 test("the first rule that matches decides", () => {
   const policy = policyOf([
-    { level: "None", users: ["system:kube-proxy"], verbs: ["watch"], resources: [{ group: "", resources: ["endpoints", "services"] }] },
+    {
+      level: "None",
+      users: ["system:kube-proxy"],
+      verbs: ["watch"],
+      resources: [{ group: "", resources: ["endpoints", "services"] }],
+    },
     { level: "None", nonResourceURLs: ["/api*", "/version"] },
-    { level: "Request", namespaces: ["kube-system"], resources: [{ group: "", resources: ["configmaps"], resourceNames: ["one"] }] },
+    {
+      level: "Request",
+      namespaces: ["kube-system"],
+      resources: [{ group: "", resources: ["configmaps"], resourceNames: ["one"] }],
+    },
     { level: "Metadata", resources: [{ group: "", resources: ["secrets", "configmaps"] }] },
-    { level: "RequestResponse", resources: [{ group: "", resources: ["pods/*"] }, { group: "apps" }] },
+    {
+      level: "RequestResponse",
+      resources: [{ group: "", resources: ["pods/*"] }, { group: "apps" }],
+    },
     { level: "Metadata", userGroups: ["audited"] },
   ]);
   const table: [string, string, string][] = [
@@ -57,18 +77,31 @@ test("the first rule that matches decides", () => {
     const { info } = callOf("GET", target);
     assert.equal(policy.decide({ name: user, groups: [] }, info).level, level, `${user} ${target}`);
   }
-  assert.equal(policy.decide({ name: "x", groups: ["audited"] }, callOf("GET", "/healthz").info).level, "Metadata");
+  assert.equal(
+    policy.decide({ name: "x", groups: ["audited"] }, callOf("GET", "/healthz").info).level,
+    "Metadata",
+  );
 });
 
 test("the error about an invalid policy names the field", () => {
   assert.throws(() => parseAuditPolicy("kind: Pod"), /no kind "Pod"/);
   assert.throws(() => policyOf([]), /0 rules/);
   assert.throws(() => policyOf([{ level: "All" }]), /rules\[0\]\.level: Unsupported value: "All"/);
-  assert.throws(() => policyOf([{ level: "None", nonResourceURLs: ["/a"], namespaces: ["b"] }]), /both regular resources and non-resource/);
-  assert.throws(() => policyOf([{ level: "None", omitStages: ["Never"] }]), /omitStages: Unsupported value/);
+  assert.throws(
+    () => policyOf([{ level: "None", nonResourceURLs: ["/a"], namespaces: ["b"] }]),
+    /both regular resources and non-resource/,
+  );
+  assert.throws(
+    () => policyOf([{ level: "None", omitStages: ["Never"] }]),
+    /omitStages: Unsupported value/,
+  );
 });
 
-const testDeps = () => ({ clock: new FakeClock(), metrics: new AuditMetrics(new Registry()), definitions: builtinDefinitions() });
+const testDeps = () => ({
+  clock: new FakeClock(),
+  metrics: new AuditMetrics(new Registry()),
+  definitions: builtinDefinitions(),
+});
 
 async function eventsOf(
   rules: object[],
@@ -77,9 +110,15 @@ async function eventsOf(
   more: object = {},
 ): Promise<AuditEvent[]> {
   const events: AuditEvent[] = [];
-  const backend: AuditBackend = { record: async (event) => events.push(event) > 0, close: () => Promise.resolve() };
+  const backend: AuditBackend = {
+    record: async (event) => events.push(event) > 0,
+    close: () => Promise.resolve(),
+  };
   const audit = new Audit(testDeps(), policyOf(rules, more), [backend]);
-  const next = typeof serve === "function" ? serve : () => (serve instanceof Error ? Promise.reject(serve) : Promise.resolve(serve));
+  const next =
+    typeof serve === "function"
+      ? serve
+      : () => (serve instanceof Error ? Promise.reject(serve) : Promise.resolve(serve));
   await audit.run(call, next).catch(() => {});
   return events;
 }
@@ -100,34 +139,73 @@ test("the level decides how much is recorded, and omitStages at which stages", a
   );
   assert.deepEqual(all[1]!.requestObject, { kind: "Pod" });
   assert.deepEqual(all[1]!.responseObject, POD);
-  assert.deepEqual(all[1]!.objectRef, { resource: "pods", namespace: "a", name: "x", uid: "u1", apiVersion: "v1" });
-  const [metadata] = await eventsOf([{ level: "Metadata", omitStages: ["RequestReceived"] }], call(), CREATED);
-  assert.deepEqual([metadata!.stage, metadata!.requestObject, metadata!.responseObject], ["ResponseComplete", undefined, undefined]);
+  assert.deepEqual(all[1]!.objectRef, {
+    resource: "pods",
+    namespace: "a",
+    name: "x",
+    uid: "u1",
+    apiVersion: "v1",
+  });
+  const [metadata] = await eventsOf(
+    [{ level: "Metadata", omitStages: ["RequestReceived"] }],
+    call(),
+    CREATED,
+  );
+  assert.deepEqual(
+    [metadata!.stage, metadata!.requestObject, metadata!.responseObject],
+    ["ResponseComplete", undefined, undefined],
+  );
   const stripped = await eventsOf([{ level: "RequestResponse" }], call(), CREATED, {
     omitManagedFields: true,
     omitStages: ["RequestReceived"],
   });
   assert.deepEqual(stripped[0]!.responseObject, { metadata: { name: "x", uid: "u1" } });
-  const refused = await eventsOf([{ level: "Metadata", omitStages: ["RequestReceived"] }], call(), apiError("Forbidden", "no"));
-  assert.deepEqual(refused[0]!.responseStatus, { metadata: {}, status: "Failure", message: "no", reason: "Forbidden", code: 403 });
+  const refused = await eventsOf(
+    [{ level: "Metadata", omitStages: ["RequestReceived"] }],
+    call(),
+    apiError("Forbidden", "no"),
+  );
+  assert.deepEqual(refused[0]!.responseStatus, {
+    metadata: {},
+    status: "Failure",
+    message: "no",
+    reason: "Forbidden",
+    code: 403,
+  });
 });
 
 test("an event only contains a body that the request's operation has read", async () => {
   const level = [{ level: "Request", omitStages: ["RequestReceived"] }];
-  const untouched = { ...callOf("POST", "/api/v1/namespaces/a/services/s/proxy/x"), body: () => assert.fail("the body must not be read") };
+  const untouched = {
+    ...callOf("POST", "/api/v1/namespaces/a/services/s/proxy/x"),
+    body: () => assert.fail("the body must not be read"),
+  };
   const proxied = { type: "proxy", serve: async () => {}, upgrade: async () => {} } as Reply;
   assert.deepEqual(
-    (await eventsOf(level, untouched, proxied)).map(({ stage, requestObject }) => [stage, requestObject]),
+    (await eventsOf(level, untouched, proxied)).map(({ stage, requestObject }) => [
+      stage,
+      requestObject,
+    ]),
     [["ResponseStarted", undefined]],
   );
-  const never = { ...callOf("POST", "/api/v1/namespaces/a/pods"), body: () => new Promise<Uint8Array>(() => {}) };
-  assert.equal((await eventsOf(level, never, apiError("Forbidden", "no")))[0]!.responseStatus !== undefined, true);
+  const never = {
+    ...callOf("POST", "/api/v1/namespaces/a/pods"),
+    body: () => new Promise<Uint8Array>(() => {}),
+  };
+  assert.equal(
+    (await eventsOf(level, never, apiError("Forbidden", "no")))[0]!.responseStatus !== undefined,
+    true,
+  );
 });
 
 test("ResponseComplete is recorded even if the client disconnects before a long-running response starts", async () => {
   const gone = AbortSignal.abort();
   const watch = { type: "watch" } as Reply;
-  const events = await eventsOf([{ level: "Metadata" }], { ...callOf("GET", "/api/v1/pods?watch=1"), signal: gone }, watch);
+  const events = await eventsOf(
+    [{ level: "Metadata" }],
+    { ...callOf("GET", "/api/v1/pods?watch=1"), signal: gone },
+    watch,
+  );
   assert.deepEqual(
     events.map(({ stage }) => stage),
     ["RequestReceived", "ResponseStarted", "ResponseComplete"],

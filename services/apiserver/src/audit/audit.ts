@@ -15,7 +15,10 @@ export interface AuditDeps {
   definitions: Pick<Definitions, "find">;
 }
 
-/** Emits the audit events that the policy requires, at the stages RequestReceived, ResponseStarted and ResponseComplete. */
+/**
+ * Emits the audit events that the policy requires, at the stages RequestReceived, ResponseStarted
+ * and ResponseComplete.
+ */
 export class Audit {
   private readonly deps: AuditDeps;
   private readonly policy: AuditPolicy;
@@ -29,7 +32,8 @@ export class Audit {
 
   /**
    * Runs a request, and records its events.
-   * @throws ApiError InternalError if the first event is lost and a backend is strict. Then the request doesn't run.
+   * @throws ApiError InternalError if the first event is lost and a backend is strict. Then the
+   *   request doesn't run.
    */
   async run(call: Call, next: (call: Call) => Promise<Reply>): Promise<Reply> {
     const context = this.begin(call);
@@ -49,7 +53,9 @@ export class Audit {
     return reply;
   }
 
-  /** Records a request whose caller couldn't be authenticated. Such a request never gets to `run`. */
+  /**
+   * Records a request whose caller couldn't be authenticated. Such a request never gets to `run`.
+   */
   async recordAuthenticationFailure(call: Call, error: unknown): Promise<void> {
     const context = this.begin(call);
     if (context) await this.failed(context, error);
@@ -77,7 +83,11 @@ export class Audit {
   }
 
   private async recordResponse(context: AuditContext, reply: Reply): Promise<void> {
-    const outcome: Outcome = { code: "code" in reply ? reply.code : 200, reply, annotations: context.call.annotations };
+    const outcome: Outcome = {
+      code: "code" in reply ? reply.code : 200,
+      reply,
+      annotations: context.call.annotations,
+    };
     if (["watch", "stream", "proxy", "upgrade"].includes(reply.type)) {
       if (reply.type === "upgrade") outcome.code = 101;
       await this.emit(context, "ResponseStarted", outcome);
@@ -91,11 +101,15 @@ export class Audit {
     await this.emit(context, "ResponseComplete", outcome);
   }
 
-  /** Resolves to false if the event is lost and a backend is strict, so that the request must not run. */
+  /**
+   * Resolves to false if the event is lost and a backend is strict, so that the request must not
+   * run.
+   */
   private async emit(context: AuditContext, stage: Stage, outcome?: Outcome): Promise<boolean> {
     const { decision, call, body } = context;
     if (decision.omitStages.has(stage)) return true;
-    if (outcome && decision.level !== "Metadata") outcome.body ??= decodeRequestBody(this.deps.definitions, call, body());
+    if (outcome && decision.level !== "Metadata")
+      outcome.body ??= decodeRequestBody(this.deps.definitions, call, body());
     const event = buildEvent(context, stage, this.deps.clock.now(), outcome);
     this.deps.metrics.sent();
     const kept = await Promise.all(this.backends.map((backend) => backend.record(event)));

@@ -7,8 +7,8 @@ import { isMutating } from "../request/request-info.ts";
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 
 /**
- * Captures the body when the handler reads it. Auditing never reads a body itself: that of a rejected request may never arrive, and that of
- * a proxied request must go to the backend.
+ * Captures the body when the handler reads it. Auditing never reads a body itself: that of a
+ * rejected request may never arrive, and that of a proxied request must go to the backend.
  */
 export function captureBody(call: Call): () => Uint8Array | undefined {
   if (!call.info.isResource || !isMutating(call.info)) return () => undefined;
@@ -18,8 +18,15 @@ export function captureBody(call: Call): () => Uint8Array | undefined {
   return () => captured;
 }
 
-/** Returns the body for the event, with YAML and Protobuf converted to JSON, or undefined if it is empty or can't be decoded. */
-export function decodeRequestBody(definitions: Pick<Definitions, "find">, call: Call, bytes: Uint8Array | undefined): unknown {
+/**
+ * Returns the body for the event, with YAML and Protobuf converted to JSON, or undefined if it is
+ * empty or can't be decoded.
+ */
+export function decodeRequestBody(
+  definitions: Pick<Definitions, "find">,
+  call: Call,
+  bytes: Uint8Array | undefined,
+): unknown {
   if (!bytes || bytes.length === 0) return undefined;
   const mediaType = beforeFirst(call.contentType ?? "", ";")
     .trim()
@@ -34,7 +41,11 @@ export function decodeRequestBody(definitions: Pick<Definitions, "find">, call: 
   }
 }
 
-function decoded(definitions: Pick<Definitions, "find">, { info, contentType }: Call, bytes: Uint8Array): unknown {
+function decoded(
+  definitions: Pick<Definitions, "find">,
+  { info, contentType }: Call,
+  bytes: Uint8Array,
+): unknown {
   const definition = definitions.find(info.group, info.version, info.resource);
   if (!definition || !contentType || info.subresource !== "") return undefined;
   return decodeAs(definition, bytes, { contentType, fieldValidation: "Ignore" }).object;

@@ -6,7 +6,8 @@ import { type BatchOptions, BufferedBackend } from "./buffered.ts";
 import type { AuditEvent } from "./event.ts";
 import { fit } from "./truncate.ts";
 
-const eventOf = (id: number, more: object = {}): AuditEvent => ({ auditID: String(id), level: "Request", ...more }) as AuditEvent;
+const eventOf = (id: number, more: object = {}): AuditEvent =>
+  ({ auditID: String(id), level: "Request", ...more }) as AuditEvent;
 
 /** A sink whose writes block until `end` is called, if `blocking` is set. */
 class BlockingSink implements Sink {
@@ -19,7 +20,9 @@ class BlockingSink implements Sink {
   write(events: readonly AuditEvent[]): Promise<void> {
     this.batches.push(events.map(({ auditID }) => auditID).join(" "));
     if (!this.blocking) return Promise.resolve();
-    return new Promise((resolve, reject) => this.ends.push((error) => (error ? reject(error) : resolve())));
+    return new Promise((resolve, reject) =>
+      this.ends.push((error) => (error ? reject(error) : resolve())),
+    );
   }
 
   async end(error?: Error): Promise<void> {
@@ -39,8 +42,17 @@ function setup(more: Partial<BatchOptions> = {}) {
   const clock = new FakeClock();
   const sink = new BlockingSink();
   const losses: string[] = [];
-  const options = { bufferMax: 10, batchMax: 3, waitMs: 1_000, throttle: undefined, concurrencyMax: 2, ...more };
-  const backend = new BufferedBackend(clock, sink, options, (plugin, count, { message }) => losses.push(`${plugin} ${count}: ${message}`));
+  const options = {
+    bufferMax: 10,
+    batchMax: 3,
+    waitMs: 1_000,
+    throttle: undefined,
+    concurrencyMax: 2,
+    ...more,
+  };
+  const backend = new BufferedBackend(clock, sink, options, (plugin, count, { message }) =>
+    losses.push(`${plugin} ${count}: ${message}`),
+  );
   let id = 0;
   const record = async (count: number) => {
     for (let i = 0; i < count; i++) assert.equal(await backend.record(eventOf(++id)), true);
@@ -88,7 +100,9 @@ test("batches are throttled", async () => {
 });
 
 test("closing sends the remaining events; later ones are lost", async () => {
-  const { clock, sink, losses, backend, record } = setup({ throttle: { perSecond: 0.001, burst: 1 } });
+  const { clock, sink, losses, backend, record } = setup({
+    throttle: { perSecond: 0.001, burst: 1 },
+  });
   await record(8);
   await backend.close();
   assert.deepEqual(sink.batches.join(" "), "1 2 3 4 5 6 7 8");
@@ -113,5 +127,9 @@ test("oversized events are truncated, and dropped if still too large", () => {
     batches.map((batch) => batch.map(({ auditID }) => auditID).join(" ")),
     ["1 2", "5"],
   );
-  assert.deepEqual(batches[0]![1], { auditID: "2", level: "Request", annotations: { "audit.k8s.io/truncated": "true" } });
+  assert.deepEqual(batches[0]![1], {
+    auditID: "2",
+    level: "Request",
+    annotations: { "audit.k8s.io/truncated": "true" },
+  });
 });

@@ -17,8 +17,10 @@ export interface BatchOptions {
 }
 
 /**
- * The batch audit mode: requests enqueue their events without blocking (upstream's plugin/buffered).
- * 1. At most `bufferMax` events are queued, and at most `concurrencyMax` batches are in flight. Further events are dropped and counted.
+ * The batch audit mode: requests enqueue their events without blocking (upstream's
+ * plugin/buffered).
+ * 1. At most `bufferMax` events are queued, and at most `concurrencyMax` batches are in flight.
+ *    Further events are dropped and counted.
  * 2. A full batch is sent immediately, any other after `waitMs`. `close` flushes the rest.
  */
 export class BufferedBackend implements AuditBackend {
@@ -30,7 +32,10 @@ export class BufferedBackend implements AuditBackend {
   private readonly closing = new AbortController();
   private buffer: AuditEvent[] = [];
   private timer: Timer | undefined;
-  /** Whether the oldest event has waited long enough, so that its batch is sent although it isn't full. */
+  /**
+   * Whether the oldest event has waited long enough, so that its batch is sent although it isn't
+   * full.
+   */
   private due = false;
   private pumping: Promise<void> | undefined;
   private readonly sending = new Set<Promise<void>>();
@@ -46,7 +51,11 @@ export class BufferedBackend implements AuditBackend {
   record(event: AuditEvent): Promise<boolean> {
     const full = this.buffer.length >= this.options.bufferMax;
     if (full || this.closing.signal.aborted) {
-      this.lost("buffered", 1, new Error(full ? "audit buffer queue blocked" : "audit backend shut down"));
+      this.lost(
+        "buffered",
+        1,
+        new Error(full ? "audit buffer queue blocked" : "audit backend shut down"),
+      );
       return Promise.resolve(true);
     }
     this.buffer.push(event);
@@ -89,8 +98,10 @@ export class BufferedBackend implements AuditBackend {
     const { batchMax, concurrencyMax } = this.options;
     while (this.ready) {
       await this.throttle?.take(this.closing.signal);
-      // While closing, batches don't wait for earlier ones, since closing the sink aborts all writes.
-      if (this.sending.size >= concurrencyMax && !this.closing.signal.aborted) await Promise.race(this.sending);
+      // While closing, batches don't wait for earlier ones, since closing the sink aborts all
+      // writes.
+      if (this.sending.size >= concurrencyMax && !this.closing.signal.aborted)
+        await Promise.race(this.sending);
       this.timer?.cancel();
       this.timer = undefined;
       const batch = this.buffer.splice(0, batchMax);

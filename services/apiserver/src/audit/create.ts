@@ -45,12 +45,21 @@ export function createAudit(
   const parsed = parseAuditPolicy(policy);
   const backends = [
     ...(log ? [backendOf(deps, logSink(new LogFile(deps.clock, log, deps.log)), log, lost)] : []),
-    ...(webhook ? [backendOf(deps, new WebhookSink(deps, webhook.target, webhook), webhook, lost)] : []),
+    ...(webhook
+      ? [backendOf(deps, new WebhookSink(deps, webhook.target, webhook), webhook, lost)]
+      : []),
   ];
   return new Audit({ clock: deps.clock, metrics: auditMetrics, definitions }, parsed, backends);
 }
 
-function backendOf({ clock }: BaseDeps, sink: Sink, { mode, batch, truncate }: Delivery, lost: ReportLoss): AuditBackend {
+function backendOf(
+  { clock }: BaseDeps,
+  sink: Sink,
+  { mode, batch, truncate }: Delivery,
+  lost: ReportLoss,
+): AuditBackend {
   const to = truncate ? truncating(sink, truncate, lost) : sink;
-  return mode === "batch" ? new BufferedBackend(clock, to, batch, lost) : blockingBackend(to, mode === "blocking-strict", lost);
+  return mode === "batch"
+    ? new BufferedBackend(clock, to, batch, lost)
+    : blockingBackend(to, mode === "blocking-strict", lost);
 }

@@ -65,8 +65,12 @@ export function buildEvent(
     requestURI: call.uri,
     verb: call.info.verb,
     user: userOf(originalUser),
-    ...(call.user !== originalUser && call.credentials.impersonate ? { impersonatedUser: userOf(call.user) } : {}),
-    ...(call.impersonationConstraint ? { authenticationMetadata: { impersonationConstraint: call.impersonationConstraint } } : {}),
+    ...(call.user !== originalUser && call.credentials.impersonate
+      ? { impersonatedUser: userOf(call.user) }
+      : {}),
+    ...(call.impersonationConstraint
+      ? { authenticationMetadata: { impersonationConstraint: call.impersonationConstraint } }
+      : {}),
     sourceIPs: call.sourceIps,
     userAgent: call.userAgent,
     ...(call.info.isResource ? { objectRef: objectRefOf(call, outcome) } : {}),
@@ -75,21 +79,35 @@ export function buildEvent(
     ...(responseObject === undefined ? {} : { responseObject: strip(responseObject) }),
     requestReceivedTimestamp: rfc3339Micro(receivedMs),
     stageTimestamp: rfc3339Micro(nowMs),
-    ...(outcome && Object.keys(outcome.annotations).length > 0 ? { annotations: annotationsOf(outcome, bodies) } : {}),
+    ...(outcome && Object.keys(outcome.annotations).length > 0
+      ? { annotations: annotationsOf(outcome, bodies) }
+      : {}),
   };
 }
 
-/** A webhook's patch may contain parts of a Secret, so it is only recorded where the body of the request is. */
+/**
+ * A webhook's patch may contain parts of a Secret, so it is only recorded where the body of the
+ * request is.
+ */
 function annotationsOf({ annotations }: Outcome, bodies: boolean): Record<string, string> {
   const included: Record<string, string> = {};
-  for (const [key, value] of Object.entries(annotations ?? {})) if (bodies || !key.startsWith(PATCH_ANNOTATION)) included[key] = value;
+  for (const [key, value] of Object.entries(annotations ?? {}))
+    if (bodies || !key.startsWith(PATCH_ANNOTATION)) included[key] = value;
   return included;
 }
 
-const userOf = ({ name, uid, groups, extra }: User) => ({ username: name, ...(uid ? { uid } : {}), groups, ...(extra ? { extra } : {}) });
+const userOf = ({ name, uid, groups, extra }: User) => ({
+  username: name,
+  ...(uid ? { uid } : {}),
+  groups,
+  ...(extra ? { extra } : {}),
+});
 
 function objectRefOf({ info }: Call, outcome: Outcome | undefined): object {
-  const responseMeta = outcome?.reply?.type === "object" ? (outcome.reply.object as Partial<KubeObject>).metadata : undefined;
+  const responseMeta =
+    outcome?.reply?.type === "object"
+      ? (outcome.reply.object as Partial<KubeObject>).metadata
+      : undefined;
   const name = info.name || (info.verb === "create" ? responseMeta?.name : undefined);
   return {
     resource: info.resource,

@@ -10,10 +10,22 @@ import { LogFile, type LogFileOptions } from "./log-file.ts";
 
 const LINE = (i: number) => `line ${i} ${"x".repeat(10)}\n`;
 
-async function inTempDir(run: (dir: string, open: (more: Partial<LogFileOptions>) => LogFile, clock: FakeClock) => Promise<void>) {
+async function inTempDir(
+  run: (
+    dir: string,
+    open: (more: Partial<LogFileOptions>) => LogFile,
+    clock: FakeClock,
+  ) => Promise<void>,
+) {
   const dir = mkdtempSync(join(tmpdir(), "audit-"));
   const clock = new FakeClock();
-  const defaults = { path: join(dir, "audit.log"), maxSizeBytes: 20, maxBackups: 0, maxAgeMs: 0, compress: false };
+  const defaults = {
+    path: join(dir, "audit.log"),
+    maxSizeBytes: 20,
+    maxBackups: 0,
+    maxAgeMs: 0,
+    compress: false,
+  };
   try {
     await run(dir, (more) => new LogFile(clock, { ...defaults, ...more }), clock);
   } finally {
@@ -30,7 +42,11 @@ test("a full file is rotated, and only `maxBackups` old files are kept", () =>
     }
     await file.close();
     const names = readdirSync(dir).sort();
-    assert.deepEqual(names, ["audit-2025-01-01T00-00-03.000.log", "audit-2025-01-01T00-00-04.000.log", "audit.log"]);
+    assert.deepEqual(names, [
+      "audit-2025-01-01T00-00-03.000.log",
+      "audit-2025-01-01T00-00-04.000.log",
+      "audit.log",
+    ]);
     assert.equal(readFileSync(join(dir, "audit.log"), "utf8"), LINE(4));
   }));
 
@@ -73,8 +89,16 @@ test("several rotations within a millisecond overwrite nothing, compressed or no
   }
 });
 
-test("a write to a full disk fails without crashing the process", { skip: !existsSync("/dev/full") && "no /dev/full here" }, async () => {
-  const file = new LogFile(new FakeClock(), { path: "/dev/full", maxSizeBytes: 0, maxBackups: 0, maxAgeMs: 0, compress: false });
+test("a write to a full disk fails without crashing the process", {
+  skip: !existsSync("/dev/full") && "no /dev/full here",
+}, async () => {
+  const file = new LogFile(new FakeClock(), {
+    path: "/dev/full",
+    maxSizeBytes: 0,
+    maxBackups: 0,
+    maxAgeMs: 0,
+    compress: false,
+  });
   await assert.rejects(file.write(LINE(1)), /ENOSPC/);
   await assert.rejects(file.write(LINE(2)), /ENOSPC/);
   await file.close();
@@ -89,9 +113,14 @@ test("a partially written line is truncated when the disk is full", () =>
       await file.write("a".repeat(400) + "\\n");
       await file.write("b".repeat(4000) + "\\n").catch(({ code }) => console.log(code));
       await file.write("c\\n");`;
-    // A limit for the size of files has the same effect as a full disk: the kernel writes what fits.
+    // A limit for the size of files has the same effect as a full disk: the kernel writes what
+    // fits.
     const limited = `trap "" XFSZ; ulimit -f 1; exec "$0" "$@"`;
-    const shown = execFileSync("sh", ["-c", limited, process.execPath, "--input-type=module", "--eval", program], { encoding: "utf8" });
+    const shown = execFileSync(
+      "sh",
+      ["-c", limited, process.execPath, "--input-type=module", "--eval", program],
+      { encoding: "utf8" },
+    );
     assert.equal(shown, "EFBIG\n");
     assert.equal(readFileSync(path, "utf8"), `${"a".repeat(400)}\nc\n`);
   }));

@@ -1,4 +1,14 @@
-import { close, createReadStream, createWriteStream, existsSync, fstatSync, ftruncate, mkdirSync, openSync, write } from "node:fs";
+import {
+  close,
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  fstatSync,
+  ftruncate,
+  mkdirSync,
+  openSync,
+  write,
+} from "node:fs";
 import { readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -33,9 +43,10 @@ const closeFile = promisify(close);
 const truncateFile = promisify(ftruncate);
 
 /**
- * A self-rotating log file: when name.ext is full, it is renamed to name-TIME.ext, as by upstream's lumberjack. If the disk is full, lines
- * are dropped, but the process keeps running.
- * 1. Lines are written in the order of the calls to `write`. Failed writes are reported to their callers, and leave no partial line.
+ * A self-rotating log file: when name.ext is full, it is renamed to name-TIME.ext, as by upstream's
+ * lumberjack. If the disk is full, lines are dropped, but the process keeps running.
+ * 1. Lines are written in the order of the calls to `write`. Failed writes are reported to their
+ *    callers, and leave no partial line.
  * 2. `fd` is open for appending at `path`; `sizeBytes` is its length.
  */
 export class LogFile {
@@ -58,7 +69,10 @@ export class LogFile {
     this.sizeBytes = path === "-" ? 0 : fstatSync(this.fd).size;
   }
 
-  /** Resolves when the lines have been handed to the operating system. @throws Error if that fails. */
+  /**
+   * Resolves when the lines have been handed to the operating system.
+   * @throws Error if that fails.
+   */
   write(lines: string): Promise<void> {
     return new Promise((resolve, reject) => {
       this.waiting.push({ bytes: Buffer.from(lines), resolve, reject });
@@ -89,7 +103,10 @@ export class LogFile {
   /** Takes as many waiting lines as fit into one write and into the file, but at least one. */
   private takeBatch(): PendingWrite[] {
     const { maxSizeBytes } = this.options;
-    const availableBytes = maxSizeBytes > 0 ? Math.max(0, maxSizeBytes - this.sizeBytes) || maxSizeBytes : MAX_BATCH_BYTES;
+    const availableBytes =
+      maxSizeBytes > 0
+        ? Math.max(0, maxSizeBytes - this.sizeBytes) || maxSizeBytes
+        : MAX_BATCH_BYTES;
     let size = 0;
     let count = 0;
     for (const { bytes } of this.waiting) {
@@ -102,15 +119,18 @@ export class LogFile {
 
   private async append(bytes: Buffer): Promise<void> {
     const { maxSizeBytes } = this.options;
-    if (maxSizeBytes > 0 && this.sizeBytes > 0 && this.sizeBytes + bytes.length > maxSizeBytes) await this.rotate();
+    if (maxSizeBytes > 0 && this.sizeBytes > 0 && this.sizeBytes + bytes.length > maxSizeBytes)
+      await this.rotate();
     try {
       for (let offset = 0; offset < bytes.length; ) {
-        offset += (await writeFully(this.fd, bytes, offset, bytes.length - offset, null)).bytesWritten;
+        offset += (await writeFully(this.fd, bytes, offset, bytes.length - offset, null))
+          .bytesWritten;
       }
     } catch (error) {
       // A full disk may have caused a partial write. Devices and pipes can't be truncated.
       await truncateFile(this.fd, this.sizeBytes).catch((cause) => {
-        if (!hasErrorCode(cause, "EINVAL")) this.log.warn("failed to remove a partial line from the audit log", { error: cause });
+        if (!hasErrorCode(cause, "EINVAL"))
+          this.log.warn("failed to remove a partial line from the audit log", { error: cause });
       });
       throw error;
     }
@@ -126,13 +146,21 @@ export class LogFile {
     this.fd = openSync(path, "a", 0o600);
     this.sizeBytes = 0;
     await closeFile(full);
-    // The lines have been written already, so errors are only logged. The file stays uncompressed, or the next rotation deletes
-    // old files.
-    if (compress) await compressed(backup).catch((error) => this.log.warn("failed to compress an audit log", { path: backup, error }));
-    await this.prune().catch((error) => this.log.warn("failed to delete old audit logs", { error }));
+    // The lines have been written already, so errors are only logged. The file stays uncompressed,
+    // or the next rotation deletes old files.
+    if (compress)
+      await compressed(backup).catch((error) =>
+        this.log.warn("failed to compress an audit log", { path: backup, error }),
+      );
+    await this.prune().catch((error) =>
+      this.log.warn("failed to delete old audit logs", { error }),
+    );
   }
 
-  /** Returns a name with a time that no other backup has, so that two rotations in one millisecond don't overwrite each other. */
+  /**
+   * Returns a name with a time that no other backup has, so that two rotations in one millisecond
+   * don't overwrite each other.
+   */
   private backupName(): string {
     const { path } = this.options;
     const extension = extname(path);
@@ -154,7 +182,9 @@ export class LogFile {
     });
     const newestFirst = backups.sort((a, b) => (a.time < b.time ? 1 : -1));
     for (const [index, { name, time }] of newestFirst.entries()) {
-      const writtenMs = Date.parse(`${time.slice(0, 10)}T${time.slice(11).replace(/^(\d\d)-(\d\d)-/, "$1:$2:")}Z`);
+      const writtenMs = Date.parse(
+        `${time.slice(0, 10)}T${time.slice(11).replace(/^(\d\d)-(\d\d)-/, "$1:$2:")}Z`,
+      );
       const tooMany = maxBackups > 0 && index >= maxBackups;
       const tooOld = maxAgeMs > 0 && this.clock.now() - writtenMs > maxAgeMs;
       if (tooMany || tooOld) await rm(join(dirname(path), name), { force: true });
@@ -164,6 +194,10 @@ export class LogFile {
 
 async function compressed(path: string): Promise<void> {
   const { createGzip } = await import("node:zlib");
-  await pipeline(createReadStream(path), createGzip(), createWriteStream(`${path}.gz`, { mode: 0o600 }));
+  await pipeline(
+    createReadStream(path),
+    createGzip(),
+    createWriteStream(`${path}.gz`, { mode: 0o600 }),
+  );
   await rm(path);
 }

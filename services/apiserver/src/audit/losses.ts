@@ -4,7 +4,10 @@ import type { AuditMetrics } from "./metrics.ts";
 /** Reports that a plugin has lost events, and why. */
 export type ReportLoss = (plugin: string, count: number, error: Error) => void;
 
-/** Minimum interval between log lines per plugin, since thousands of events are lost while a receiver is down. */
+/**
+ * Minimum interval between log lines per plugin, since thousands of events are lost while a
+ * receiver is down.
+ */
 const LOG_INTERVAL_MS = 1_000;
 
 /** Counts lost events, and logs their number at most once a second. */

@@ -16,7 +16,11 @@ interface Rule {
   users: readonly string[];
   userGroups: readonly string[];
   verbs: readonly string[];
-  resources: readonly { group: string; resources: readonly string[]; resourceNames: readonly string[] }[];
+  resources: readonly {
+    group: string;
+    resources: readonly string[];
+    resourceNames: readonly string[];
+  }[];
   namespaces: readonly string[];
   nonResourceURLs: readonly string[];
   omitStages: readonly Stage[];
@@ -32,7 +36,8 @@ export interface Decision {
 const NOTHING: Decision = { level: "None", omitStages: new Set(), omitManagedFields: false };
 
 /**
- * A Policy of audit.k8s.io/v1. The first rule that matches a request decides. Without such a rule, the request isn't recorded.
+ * A Policy of audit.k8s.io/v1. The first rule that matches a request decides. Without such a rule,
+ * the request isn't recorded.
  */
 export class AuditPolicy {
   private readonly rules: readonly { rule: Rule; decision: Decision }[];
@@ -40,7 +45,11 @@ export class AuditPolicy {
   constructor(rules: readonly Rule[]) {
     this.rules = rules.map((rule) => ({
       rule,
-      decision: { level: rule.level, omitStages: new Set(rule.omitStages), omitManagedFields: rule.omitManagedFields },
+      decision: {
+        level: rule.level,
+        omitStages: new Set(rule.omitStages),
+        omitManagedFields: rule.omitManagedFields,
+      },
     }));
   }
 
@@ -54,20 +63,32 @@ export class AuditPolicy {
 export function parseAuditPolicy(text: string): AuditPolicy {
   const policy = (parse(text, KUBERNETES_YAML) ?? {}) as Record<string, unknown>;
   if (policy["kind"] !== "Policy" || policy["apiVersion"] !== "audit.k8s.io/v1")
-    throw new Error(`failed decoding: no kind "${policy["kind"]}" is registered for version "${policy["apiVersion"]}"`);
+    throw new Error(
+      `failed decoding: no kind "${policy["kind"]}" is registered for version "${policy["apiVersion"]}"`,
+    );
   const rules = policy["rules"];
-  if (!Array.isArray(rules) || rules.length === 0) throw new Error("loaded illegal policy with 0 rules");
+  if (!Array.isArray(rules) || rules.length === 0)
+    throw new Error("loaded illegal policy with 0 rules");
   const omitStages = stagesOf("omitStages", policy["omitStages"]);
   const omitManagedFields = policy["omitManagedFields"] === true;
   return new AuditPolicy(
-    rules.map((rule, i) => ruleOf(`rules[${i}]`, (rule ?? {}) as Record<string, unknown>, omitStages, omitManagedFields)),
+    rules.map((rule, i) =>
+      ruleOf(`rules[${i}]`, (rule ?? {}) as Record<string, unknown>, omitStages, omitManagedFields),
+    ),
   );
 }
 
-function ruleOf(field: string, rule: Record<string, unknown>, omitStages: readonly Stage[], omitManagedFields: boolean): Rule {
+function ruleOf(
+  field: string,
+  rule: Record<string, unknown>,
+  omitStages: readonly Stage[],
+  omitManagedFields: boolean,
+): Rule {
   const level = rule["level"] as Level;
   if (!LEVELS.includes(level))
-    throw new Error(`${field}.level: Unsupported value: ${JSON.stringify(level ?? "")}: supported values: ${quoted(LEVELS)}`);
+    throw new Error(
+      `${field}.level: Unsupported value: ${JSON.stringify(level ?? "")}: supported values: ${quoted(LEVELS)}`,
+    );
   const strings = (name: string) => stringsOf(`${field}.${name}`, rule[name]);
   const nonResourceURLs = strings("nonResourceURLs");
   const resources = listOf(`${field}.resources`, rule["resources"]).map((one, i) => {
@@ -79,15 +100,21 @@ function ruleOf(field: string, rule: Record<string, unknown>, omitStages: readon
       resourceNames: stringsOf(`${at}.resourceNames`, resourceNames),
     };
     if (entry.resourceNames.length > 0 && entry.resources.length === 0)
-      throw new Error(`${at}.resourceNames: Invalid value: using resourceNames requires at least one resource`);
+      throw new Error(
+        `${at}.resourceNames: Invalid value: using resourceNames requires at least one resource`,
+      );
     return entry;
   });
   const namespaces = strings("namespaces");
   if (nonResourceURLs.length > 0 && (resources.length > 0 || namespaces.length > 0))
-    throw new Error(`${field}.nonResourceURLs: Invalid value: rules cannot apply to both regular resources and non-resource URLs`);
+    throw new Error(
+      `${field}.nonResourceURLs: Invalid value: rules cannot apply to both regular resources and non-resource URLs`,
+    );
   for (const url of nonResourceURLs) {
     if (url !== "*" && (!url.startsWith("/") || url.slice(0, -1).includes("*")))
-      throw new Error(`${field}.nonResourceURLs: Invalid value: ${JSON.stringify(url)}: must begin with '/' and may end with '*'`);
+      throw new Error(
+        `${field}.nonResourceURLs: Invalid value: ${JSON.stringify(url)}: must begin with '/' and may end with '*'`,
+      );
   }
   return {
     level,
@@ -98,14 +125,19 @@ function ruleOf(field: string, rule: Record<string, unknown>, omitStages: readon
     namespaces,
     nonResourceURLs,
     omitStages: [...omitStages, ...stagesOf(`${field}.omitStages`, rule["omitStages"])],
-    omitManagedFields: typeof rule["omitManagedFields"] === "boolean" ? rule["omitManagedFields"] : omitManagedFields,
+    omitManagedFields:
+      typeof rule["omitManagedFields"] === "boolean"
+        ? rule["omitManagedFields"]
+        : omitManagedFields,
   };
 }
 
 function stagesOf(field: string, value: unknown): Stage[] {
   return stringsOf(field, value).map((stage) => {
     if (!(STAGES as readonly string[]).includes(stage))
-      throw new Error(`${field}: Unsupported value: ${JSON.stringify(stage)}: supported values: ${quoted(STAGES)}`);
+      throw new Error(
+        `${field}: Unsupported value: ${JSON.stringify(stage)}: supported values: ${quoted(STAGES)}`,
+      );
     return stage as Stage;
   });
 }
@@ -117,21 +149,28 @@ function listOf(field: string, value: unknown): unknown[] {
 }
 
 const stringsOf = (field: string, value: unknown): string[] => listOf(field, value).map(String);
-const quoted = (names: readonly string[]): string => names.map((name) => JSON.stringify(name)).join(", ");
+const quoted = (names: readonly string[]): string =>
+  names.map((name) => JSON.stringify(name)).join(", ");
 
 function ruleMatches(rule: Rule, user: User, info: RequestInfo): boolean {
   if (rule.users.length > 0 && !rule.users.includes(user.name)) return false;
-  if (rule.userGroups.length > 0 && !rule.userGroups.some((group) => user.groups.includes(group))) return false;
+  if (rule.userGroups.length > 0 && !rule.userGroups.some((group) => user.groups.includes(group)))
+    return false;
   if (rule.verbs.length > 0 && !rule.verbs.includes(info.verb)) return false;
-  if (rule.namespaces.length > 0 || rule.resources.length > 0) return info.isResource && ruleMatchesResource(rule, info);
-  if (rule.nonResourceURLs.length > 0) return !info.isResource && rule.nonResourceURLs.some((pattern) => pathMatches(pattern, info.path));
+  if (rule.namespaces.length > 0 || rule.resources.length > 0)
+    return info.isResource && ruleMatchesResource(rule, info);
+  if (rule.nonResourceURLs.length > 0)
+    return (
+      !info.isResource && rule.nonResourceURLs.some((pattern) => pathMatches(pattern, info.path))
+    );
   return true;
 }
 
 function ruleMatchesResource(rule: Rule, info: RequestInfo): boolean {
   if (rule.namespaces.length > 0 && !rule.namespaces.includes(info.namespace)) return false;
   if (rule.resources.length === 0) return true;
-  const requested = info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
+  const requested =
+    info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
   return rule.resources.some(({ group, resources, resourceNames }) => {
     if (group !== info.group) return false;
     if (resources.length === 0) return true;
@@ -141,8 +180,8 @@ function ruleMatchesResource(rule: Rule, info: RequestInfo): boolean {
 }
 
 /**
- * Patterns are "pods", "pods/log", "*" for everything, "pods/*" for all subresources of pods, and a star before "/log" for all
- * logs.
+ * Patterns are "pods", "pods/log", "*" for everything, "pods/*" for all subresources of pods, and a
+ * star before "/log" for all logs.
  */
 function resourceMatches(pattern: string, requested: string, info: RequestInfo): boolean {
   if (pattern === "*" || pattern === requested) return true;

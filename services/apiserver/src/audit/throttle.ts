@@ -1,6 +1,9 @@
 import { type Clock, sleep } from "@flotilla/base";
 
-/** A token bucket, as in client-go's flowcontrol. It lets `burst` calls pass at once, and after that `perSecond` on average. */
+/**
+ * A token bucket, as in client-go's flowcontrol. It lets `burst` calls pass at once, and after that
+ * `perSecond` on average.
+ */
 export class Throttle {
   private readonly clock: Clock;
   private readonly perSecond: number;
@@ -16,10 +19,16 @@ export class Throttle {
     this.filledMs = clock.monotonic();
   }
 
-  /** Resolves when a token is available, or immediately when the signal aborts. Only one caller may wait at a time. */
+  /**
+   * Resolves when a token is available, or immediately when the signal aborts. Only one caller may
+   * wait at a time.
+   */
   async take(signal: AbortSignal): Promise<void> {
     const now = this.clock.monotonic();
-    this.tokens = Math.min(this.burst, this.tokens + ((now - this.filledMs) / 1000) * this.perSecond);
+    this.tokens = Math.min(
+      this.burst,
+      this.tokens + ((now - this.filledMs) / 1000) * this.perSecond,
+    );
     this.filledMs = now;
     this.tokens--;
     if (this.tokens < 0) await sleep(this.clock, (-this.tokens / this.perSecond) * 1000, signal);

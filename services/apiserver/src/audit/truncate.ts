@@ -10,8 +10,8 @@ export interface TruncateOptions {
 const TRUNCATED = "audit.k8s.io/truncated";
 
 /**
- * Splits events into batches within the size limit. Oversized events are stripped of their bodies, and dropped if still too large
- * (upstream's plugin/truncate). Pure.
+ * Splits events into batches within the size limit. Oversized events are stripped of their bodies,
+ * and dropped if still too large (upstream's plugin/truncate). Pure.
  */
 export function fit(
   events: readonly AuditEvent[],
@@ -51,7 +51,8 @@ export function truncating(sink: Sink, options: TruncateOptions, lost: ReportLos
     name: sink.name,
     async write(events) {
       const { batches, tooLong } = fit(events, options);
-      if (tooLong > 0) lost("truncate", tooLong, new Error("event is too large even after truncating"));
+      if (tooLong > 0)
+        lost("truncate", tooLong, new Error("event is too large even after truncating"));
       for (const batch of batches) await sink.write(batch);
     },
     close: () => sink.close(),

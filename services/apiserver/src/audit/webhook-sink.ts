@@ -10,7 +10,9 @@ export interface WebhookOptions {
 }
 
 /** Address and credentials of the webhook that receives the events. */
-export type WebhookTarget = Pick<ClientConfig, "server" | "tls"> & { token: () => string | undefined };
+export type WebhookTarget = Pick<ClientConfig, "server" | "tls"> & {
+  token: () => string | undefined;
+};
 
 const MAX_ATTEMPTS = 5;
 const BACKOFF_FACTOR = 1.5;
@@ -19,7 +21,10 @@ const MAX_POST_MS = 30_000;
 /** Time that the last requests have to finish when the sink is closed. */
 const MAX_CLOSE_MS = 5_000;
 
-/** Posts events as an EventList of audit.k8s.io/v1. Failed requests are retried a few times, since their events would be lost. */
+/**
+ * Posts events as an EventList of audit.k8s.io/v1. Failed requests are retried a few times, since
+ * their events would be lost.
+ */
 export class WebhookSink implements Sink {
   readonly name = "webhook";
   private readonly clock: Clock;
@@ -31,7 +36,11 @@ export class WebhookSink implements Sink {
   private readonly posting = new Set<Promise<void>>();
   private http: Promise<HttpTransport> | undefined;
 
-  constructor(deps: { clock: Clock; random: Random }, target: WebhookTarget, options: WebhookOptions) {
+  constructor(
+    deps: { clock: Clock; random: Random },
+    target: WebhookTarget,
+    options: WebhookOptions,
+  ) {
     this.clock = deps.clock;
     this.random = deps.random;
     this.target = target;
@@ -39,7 +48,14 @@ export class WebhookSink implements Sink {
   }
 
   async write(events: readonly AuditEvent[]): Promise<void> {
-    const body = Buffer.from(JSON.stringify({ kind: "EventList", apiVersion: "audit.k8s.io/v1", metadata: {}, items: events }));
+    const body = Buffer.from(
+      JSON.stringify({
+        kind: "EventList",
+        apiVersion: "audit.k8s.io/v1",
+        metadata: {},
+        items: events,
+      }),
+    );
     const posted = this.postWithRetry(body).finally(() => this.posting.delete(posted));
     this.posting.add(posted);
     return posted;
@@ -47,7 +63,10 @@ export class WebhookSink implements Sink {
 
   async close(): Promise<void> {
     this.closing.abort();
-    await Promise.race([Promise.allSettled(this.posting), sleep(this.clock, MAX_CLOSE_MS, this.abortRequests.signal)]);
+    await Promise.race([
+      Promise.allSettled(this.posting),
+      sleep(this.clock, MAX_CLOSE_MS, this.abortRequests.signal),
+    ]);
     this.abortRequests.abort();
     (await this.http)?.close();
   }
@@ -68,9 +87,14 @@ export class WebhookSink implements Sink {
   private async post(body: Buffer): Promise<void> {
     const { server, tls, token } = this.target;
     // The HTTP client is only loaded when it is needed, since most servers have no webhook.
-    this.http ??= import("@flotilla/client/rest/node-http.ts").then(({ createNodeHttp }) => createNodeHttp(server, tls));
+    this.http ??= import("@flotilla/client/rest/node-http.ts").then(({ createNodeHttp }) =>
+      createNodeHttp(server, tls),
+    );
     const bearer = token();
-    const headers = { "content-type": "application/json", ...(bearer === undefined ? {} : { authorization: `Bearer ${bearer}` }) };
+    const headers = {
+      "content-type": "application/json",
+      ...(bearer === undefined ? {} : { authorization: `Bearer ${bearer}` }),
+    };
     const http = await this.http;
     const { status, body: responseBody } = await http.request({
       method: "POST",

@@ -14,7 +14,10 @@ export interface TokenUser {
 /** The request fields that an authenticator may write to: audit annotations and client warnings. */
 export type AuthenticationOutput = Pick<Call, "annotations" | "warnings">;
 
-/** Authenticates one kind of token. Returns undefined if it doesn't accept the token, so that the next authenticator is tried. */
+/**
+ * Authenticates one kind of token. Returns undefined if it doesn't accept the token, so that the
+ * next authenticator is tried.
+ */
 export type TokenAuthenticator = (
   token: string,
   audiences: readonly string[],
@@ -34,13 +37,20 @@ export function forAudiences(
 }
 
 export interface Authenticator {
-  /** Authenticates the sender of a request. Some paths may need no credentials. @throws ApiError Unauthorized */
+  /**
+   * Authenticates the sender of a request. Some paths may need no credentials.
+   * @throws ApiError Unauthorized
+   */
   authenticate(call: Pick<Call, "credentials" | "info"> & AuthenticationOutput): Promise<User>;
   /**
-   * Authenticates a single token, as for a TokenReview. `audiences` defaults to the API audiences. Returns undefined if no authenticator
-   * accepts the token.
+   * Authenticates a single token, as for a TokenReview. `audiences` defaults to the API audiences.
+   * Returns undefined if no authenticator accepts the token.
    */
-  token(token: string, output: AuthenticationOutput, audiences?: readonly string[]): Promise<TokenUser | undefined>;
+  token(
+    token: string,
+    output: AuthenticationOutput,
+    audiences?: readonly string[],
+  ): Promise<TokenUser | undefined>;
 }
 
 interface AuthenticatorSettings {
@@ -51,8 +61,8 @@ interface AuthenticatorSettings {
 }
 
 /**
- * Creates an authenticator that tries a front proxy's headers, then the client certificate, then the bearer token. A caller without any of
- * them is anonymous, if that is allowed.
+ * Creates an authenticator that tries a front proxy's headers, then the client certificate, then
+ * the bearer token. A caller without any of them is anonymous, if that is allowed.
  */
 export function createAuthenticator(
   tokens: readonly TokenAuthenticator[],
@@ -61,7 +71,8 @@ export function createAuthenticator(
   const token: Authenticator["token"] = async (text, output, audiences = apiAudiences) => {
     for (const authenticator of tokens) {
       const found = await authenticator(text, audiences, output);
-      if (found) return { ...found, user: { ...found.user, groups: [...found.user.groups, AUTHENTICATED] } };
+      if (found)
+        return { ...found, user: { ...found.user, groups: [...found.user.groups, AUTHENTICATED] } };
     }
     return undefined;
   };
@@ -76,21 +87,33 @@ export function createAuthenticator(
         const found = await token(bearerToken, call);
         if (found) return found.user;
       }
-      if (bearerToken !== undefined || badCertificate || !allowsAnonymous(call.info.path)) throw unauthorized();
+      if (bearerToken !== undefined || badCertificate || !allowsAnonymous(call.info.path))
+        throw unauthorized();
       return ANONYMOUS;
     },
   };
 }
 
-/** The user that a front proxy names. All but the anonymous user also get the group of authenticated users. */
+/**
+ * The user that a front proxy names. All but the anonymous user also get the group of authenticated
+ * users.
+ */
 function withAuthenticatedGroup(user: User): User {
-  if (user.groups.includes(AUTHENTICATED) || user.groups.includes(UNAUTHENTICATED) || user.name === ANONYMOUS.name) return user;
+  if (
+    user.groups.includes(AUTHENTICATED) ||
+    user.groups.includes(UNAUTHENTICATED) ||
+    user.name === ANONYMOUS.name
+  )
+    return user;
   return { ...user, groups: [...user.groups, AUTHENTICATED] };
 }
 
 const users = new WeakMap<ClientCertificate, User>();
 
-/** Returns the user of a client certificate. It is cached, since all requests on a connection share the certificate. */
+/**
+ * Returns the user of a client certificate. It is cached, since all requests on a connection share
+ * the certificate.
+ */
 function userOf(certificate: ClientCertificate): User {
   let user = users.get(certificate);
   if (!user) users.set(certificate, (user = describe(certificate)));

@@ -35,18 +35,29 @@ export interface Authentication {
 export function createAuthentication(
   deps: BaseDeps,
   config: AuthenticationConfig,
-  { store, metrics, legacyTokens }: { store: EtcdStore; metrics: Registry; legacyTokens: { note(secret: Secret): void } },
+  {
+    store,
+    metrics,
+    legacyTokens,
+  }: { store: EtcdStore; metrics: Registry; legacyTokens: { note(secret: Secret): void } },
 ): Authentication {
   const { clock, random } = deps;
   const { audiences, issuers } = config.serviceAccounts;
   const used = (secret: Secret) => legacyTokens.note(secret);
-  const tokens = new ServiceAccountTokens({ store, clock, random, metrics: new TokenMetrics(metrics), used }, config.serviceAccounts);
+  const tokens = new ServiceAccountTokens(
+    { store, clock, random, metrics: new TokenMetrics(metrics), used },
+    config.serviceAccounts,
+  );
   const jwtAuthenticator = new JwtAuthenticator(deps, config.authentication, issuers);
   const authenticator = createAuthenticator(
     [
-      ...(config.tokenFile === undefined ? [] : [forAudiences(tokenFileAuthenticator(config.tokenFile), audiences)]),
+      ...(config.tokenFile === undefined
+        ? []
+        : [forAudiences(tokenFileAuthenticator(config.tokenFile), audiences)]),
       tokens.authenticate,
-      ...(config.bootstrapTokens ? [forAudiences(bootstrapTokenAuthenticator(store, clock), audiences)] : []),
+      ...(config.bootstrapTokens
+        ? [forAudiences(bootstrapTokenAuthenticator(store, clock), audiences)]
+        : []),
       forAudiences(jwtAuthenticator.authenticate, audiences),
     ],
     {
@@ -55,5 +66,10 @@ export function createAuthentication(
       frontProxies: config.aggregation.requestHeader.allowedNames,
     },
   );
-  return { authenticator, tokens, start: () => jwtAuthenticator.start(), stop: () => jwtAuthenticator.stop() };
+  return {
+    authenticator,
+    tokens,
+    start: () => jwtAuthenticator.start(),
+    stop: () => jwtAuthenticator.stop(),
+  };
 }

@@ -1,10 +1,16 @@
 import type { User } from "../request/call.ts";
 
-/** Names of the headers in which front proxies pass the user (--requestheader-*). Extension servers get the same settings. */
+/**
+ * Names of the headers in which front proxies pass the user (--requestheader-*). Extension servers
+ * get the same settings.
+ */
 export interface RequestHeaderConfig {
   /** CAs of front proxies in PEM. Undefined if no front proxy is trusted. */
   clientCa: string | undefined;
-  /** Common names of trusted front proxies. If there are none, every certificate of their CAs is trusted. */
+  /**
+   * Common names of trusted front proxies. If there are none, every certificate of their CAs is
+   * trusted.
+   */
   allowedNames: readonly string[];
   usernameHeaders: readonly string[];
   uidHeaders: readonly string[];
@@ -13,15 +19,19 @@ export interface RequestHeaderConfig {
 }
 
 /**
- * Headers as they were received: name, value, name, value. Headers with the same name must not be joined by commas, since the
- * name of a group may contain a comma.
+ * Headers as they were received: name, value, name, value. Headers with the same name must not be
+ * joined by commas, since the name of a group may contain a comma.
  */
 export type RawHeaders = readonly string[];
 
 /**
- * Returns the user that a front proxy names, or undefined if it names none. The caller must check whether the proxy is trusted.
+ * Returns the user that a front proxy names, or undefined if it names none. The caller must check
+ * whether the proxy is trusted.
  */
-export function proxiedUser(config: Omit<RequestHeaderConfig, "clientCa" | "allowedNames">, headers: RawHeaders): User | undefined {
+export function proxiedUser(
+  config: Omit<RequestHeaderConfig, "clientCa" | "allowedNames">,
+  headers: RawHeaders,
+): User | undefined {
   const name = firstOf(headers, config.usernameHeaders);
   if (name === "") return undefined;
   const uid = firstOf(headers, config.uidHeaders);
@@ -48,9 +58,13 @@ export const headerValues = (headers: RawHeaders, name: string): string[] =>
 const firstOf = (headers: RawHeaders, names: readonly string[]): string =>
   names.map((name) => headerValues(headers, name)[0] ?? "").find((value) => value !== "") ?? "";
 
-/** Yields header names in lower case, and values decoded as UTF-8, since Node decodes them as Latin-1. */
+/**
+ * Yields header names in lower case, and values decoded as UTF-8, since Node decodes them as
+ * Latin-1.
+ */
 export function* pairs(headers: RawHeaders): Generator<[string, string]> {
-  for (let at = 0; at + 1 < headers.length; at += 2) yield [headers[at]!.toLowerCase(), Buffer.from(headers[at + 1]!, "latin1").toString()];
+  for (let at = 0; at + 1 < headers.length; at += 2)
+    yield [headers[at]!.toLowerCase(), Buffer.from(headers[at + 1]!, "latin1").toString()];
 }
 
 /** Decodes a percent-encoded key. A key that isn't valid percent-encoding is returned as it is. */

@@ -2,7 +2,8 @@ import { timingSafeEqual } from "node:crypto";
 import type { User } from "../request/call.ts";
 
 /**
- * Authenticates the tokens of --token-auth-file. Its lines have the form `token,user,uid,"group1,group2"`.
+ * Authenticates the tokens of --token-auth-file. Its lines have the form
+ * `token,user,uid,"group1,group2"`.
  * @throws Error naming the line that lacks fields.
  */
 export function tokenFileAuthenticator(text: string): (token: string) => Promise<User | undefined> {
@@ -12,15 +13,21 @@ export function tokenFileAuthenticator(text: string): (token: string) => Promise
     .filter(({ line }) => line !== "" && !line.startsWith("#"))
     .map(({ line, number }) => {
       const [token, name, uid, groups] = splitCsv(line);
-      if (!token || !name || uid === undefined) throw new Error(`token file line ${number}: want token,user,uid[,"groups"]`);
+      if (!token || !name || uid === undefined)
+        throw new Error(`token file line ${number}: want token,user,uid[,"groups"]`);
       const list = (groups ?? "").split(",").map((group) => group.trim());
-      return { token: Buffer.from(token), user: { name, uid, groups: list.filter((group) => group !== "") } };
+      return {
+        token: Buffer.from(token),
+        user: { name, uid, groups: list.filter((group) => group !== "") },
+      };
     });
   return async (token) => {
     const presented = Buffer.from(token);
     // Every token is compared in constant time, to prevent timing attacks.
     let found: (typeof users)[number]["user"] | undefined;
-    for (const known of users) if (known.token.length === presented.length && timingSafeEqual(known.token, presented)) found = known.user;
+    for (const known of users)
+      if (known.token.length === presented.length && timingSafeEqual(known.token, presented))
+        found = known.user;
     return found;
   };
 }

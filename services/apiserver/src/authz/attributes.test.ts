@@ -6,7 +6,14 @@ import { buildAttributes } from "./attributes.ts";
 const check = (url: string, name: string, method = "GET") =>
   test(`${method} ${url} is authorized with the name ${JSON.stringify(name)}`, () => {
     const { pathname, searchParams } = new URL(url, "https://x");
-    assert.equal(buildAttributes({ name: "u", groups: [] }, parseRequestInfo(method, pathname, searchParams), searchParams).name, name);
+    assert.equal(
+      buildAttributes(
+        { name: "u", groups: [] },
+        parseRequestInfo(method, pathname, searchParams),
+        searchParams,
+      ).name,
+      name,
+    );
   });
 
 check("/api/v1/namespaces/d/secrets/a", "a");

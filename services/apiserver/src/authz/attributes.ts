@@ -4,8 +4,13 @@ import type { RequestInfo } from "../request/request-info.ts";
 import type { Attributes } from "./authorizer.ts";
 
 const VERBS_WITH_SELECTOR = new Set(["list", "watch", "deletecollection"]);
-/** Returns the fields that must have a certain value. The selector's other terms are omitted, since they only narrow the result further. */
-export function requirements(fieldSelector: string | undefined): { field: string; value: string }[] {
+/**
+ * Returns the fields that must have a certain value. The selector's other terms are omitted, since
+ * they only narrow the result further.
+ */
+export function requirements(
+  fieldSelector: string | undefined,
+): { field: string; value: string }[] {
   if (!fieldSelector || fieldSelector.includes("\\")) return [];
   return fieldSelector.split(",").flatMap((term) => {
     const [, field, value] = /^([^=!]+)==?([^=]*)$/.exec(term) ?? [];
@@ -14,12 +19,18 @@ export function requirements(fieldSelector: string | undefined): { field: string
 }
 
 /**
- * Returns the name of the requested object. If a field selector narrows a list or watch to one name, that name is used, so that a role can
- * allow it by resourceNames. A deletecollection never has a name, and neither does a request with unparsable selectors.
+ * Returns the name of the requested object. If a field selector narrows a list or watch to one
+ * name, that name is used, so that a role can allow it by resourceNames. A deletecollection never
+ * has a name, and neither does a request with unparsable selectors.
  */
-function nameOf(info: RequestInfo, fieldSelector: string | undefined, labelSelector: string | null): string {
+function nameOf(
+  info: RequestInfo,
+  fieldSelector: string | undefined,
+  labelSelector: string | null,
+): string {
   if (info.name !== "" || (info.verb !== "list" && info.verb !== "watch")) return info.name;
-  const name = requirements(fieldSelector).find(({ field }) => field === "metadata.name")?.value ?? "";
+  const name =
+    requirements(fieldSelector).find(({ field }) => field === "metadata.name")?.value ?? "";
   if (name === "" || pathSegmentErrors(name).length > 0) return "";
   return labelSelector && typeof parseRequirements(labelSelector) === "string" ? "" : name;
 }
@@ -42,12 +53,19 @@ export function buildAttributes(user: User, info: RequestInfo, query: URLSearchP
 }
 
 /**
- * Creates the attributes for checks that go beyond the request itself, such as those of the verbs impersonate, bind and escalate.
+ * Creates the attributes for checks that go beyond the request itself, such as those of the verbs
+ * impersonate, bind and escalate.
  */
 export function buildCheckAttributes(
   user: User,
   verb: string,
-  what: { group?: string; resource: string; subresource?: string; namespace?: string; name?: string },
+  what: {
+    group?: string;
+    resource: string;
+    subresource?: string;
+    namespace?: string;
+    name?: string;
+  },
 ): Attributes {
   return {
     user,

@@ -18,7 +18,9 @@ export interface Attributes {
   fieldSelector?: string | undefined;
 }
 
-export type Decision = { allowed: true; reason: string } | { allowed: false; denied: boolean; reason: string };
+export type Decision =
+  | { allowed: true; reason: string }
+  | { allowed: false; denied: boolean; reason: string };
 
 export interface PolicyRule {
   verbs?: string[];
@@ -30,7 +32,10 @@ export interface PolicyRule {
 
 export interface Authorizer {
   authorize(attributes: Attributes): Decision;
-  /** Returns all rules that apply to a user in a namespace, for SelfSubjectRulesReview and for checks against escalation. */
+  /**
+   * Returns all rules that apply to a user in a namespace, for SelfSubjectRulesReview and for
+   * checks against escalation.
+   */
   rulesFor(user: User, namespace: string): PolicyRule[];
   /** Returns the errors that may make the result of `rulesFor` incomplete. */
   problemsOf?(user: User, namespace: string): string[];
@@ -39,7 +44,10 @@ export interface Authorizer {
 export const NO_OPINION: Decision = { allowed: false, denied: false, reason: "" };
 export const PRIVILEGED_GROUP = "system:masters";
 
-/** Combines authorization modes (--authorization-mode). The first one in their order that allows or denies decides. */
+/**
+ * Combines authorization modes (--authorization-mode). The first one in their order that allows or
+ * denies decides.
+ */
 export function unionAuthorizer(modes: readonly Authorizer[]): Authorizer {
   return {
     authorize(attributes) {
@@ -55,10 +63,17 @@ export function unionAuthorizer(modes: readonly Authorizer[]): Authorizer {
     rulesFor(user, namespace) {
       const rules = modes.flatMap((mode) => mode.rulesFor(user, namespace));
       if (!user.groups.includes(PRIVILEGED_GROUP)) return rules;
-      // The rules of the role cluster-admin are omitted, since it is bound to this group and allows the same once more.
-      return [...ALL_RULES, ...rules.filter(({ resources, nonResourceURLs }) => !(resources ?? nonResourceURLs ?? []).includes("*"))];
+      // The rules of the role cluster-admin are omitted, since it is bound to this group and allows
+      // the same once more.
+      return [
+        ...ALL_RULES,
+        ...rules.filter(
+          ({ resources, nonResourceURLs }) => !(resources ?? nonResourceURLs ?? []).includes("*"),
+        ),
+      ];
     },
-    problemsOf: (user, namespace) => modes.flatMap((mode) => mode.problemsOf?.(user, namespace) ?? []),
+    problemsOf: (user, namespace) =>
+      modes.flatMap((mode) => mode.problemsOf?.(user, namespace) ?? []),
   };
 }
 

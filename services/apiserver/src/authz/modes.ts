@@ -12,15 +12,21 @@ const MODES = new Map<string, (store: EtcdStore) => Authorizer>(
     RBAC: (store) => new RbacAuthorizer(store),
   }),
 );
-/** These paths need no authorization, so that probes work before roles are loaded. Their subpaths do. */
+/**
+ * These paths need no authorization, so that probes work before roles are loaded. Their subpaths
+ * do.
+ */
 const HEALTH_PATHS = new Set(["/healthz", "/livez", "/readyz"]);
 
 /** Returns what is wrong with the value of --authorization-mode, or undefined. */
 export function modesProblem(modes: readonly string[]): string | undefined {
   const unknown = modes.find((mode) => !MODES.has(mode));
-  if (unknown !== undefined) return `authorization-mode ${JSON.stringify(unknown)} is not a valid mode`;
+  if (unknown !== undefined)
+    return `authorization-mode ${JSON.stringify(unknown)} is not a valid mode`;
   const twice = modes.find((mode, index) => modes.indexOf(mode) < index);
-  return twice === undefined ? undefined : `authorization-mode ${JSON.stringify(twice)} has mode specified more than once`;
+  return twice === undefined
+    ? undefined
+    : `authorization-mode ${JSON.stringify(twice)} has mode specified more than once`;
 }
 
 /** @throws FlagError for a mode that does not exist. */
@@ -32,6 +38,9 @@ export function createAuthorizer(store: EtcdStore, modes: readonly string[]): Au
   const union = unionAuthorizer(chosen);
   return {
     ...union,
-    authorize: (a) => (!a.isResource && a.verb === "get" && HEALTH_PATHS.has(a.path) ? { allowed: true, reason: "" } : union.authorize(a)),
+    authorize: (a) =>
+      !a.isResource && a.verb === "get" && HEALTH_PATHS.has(a.path)
+        ? { allowed: true, reason: "" }
+        : union.authorize(a),
   };
 }

@@ -1,4 +1,10 @@
-import { isMirrorPod, listConfigMapNames, listSecretNames, type PersistentVolume, type Pod } from "@flotilla/api";
+import {
+  isMirrorPod,
+  listConfigMapNames,
+  listSecretNames,
+  type PersistentVolume,
+  type Pod,
+} from "@flotilla/api";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
@@ -17,12 +23,15 @@ export type Kind =
   | "resourceslices";
 
 /**
- * Determines whether an object is related to a node: as one of its pods, or because one of its pods refers to it. It reads the caches,
- * whereas upstream maintains a graph.
+ * Determines whether an object is related to a node: as one of its pods, or because one of its pods
+ * refers to it. It reads the caches, whereas upstream maintains a graph.
  */
 export class NodeRelations {
   private readonly store: Pick<EtcdStore, "cache">;
-  /** Maps each node to the keys of its pods. It is built on first use, then updated from cache events. */
+  /**
+   * Maps each node to the keys of its pods. It is built on first use, then updated from cache
+   * events.
+   */
   private podsOf: Map<string, Set<string>> | undefined;
 
   constructor(store: Pick<EtcdStore, "cache">) {
@@ -53,7 +62,8 @@ export class NodeRelations {
     const cache = this.store.cache("pods");
     for (const key of this.index().get(node) ?? []) {
       const entry = cache.get(key);
-      if (entry && entry.namespace === namespace && refersTo(entry.object as Pod, kind, name)) return true;
+      if (entry && entry.namespace === namespace && refersTo(entry.object as Pod, kind, name))
+        return true;
     }
     return false;
   }
@@ -69,8 +79,9 @@ export class NodeRelations {
   private volumesUse(node: string, namespace: string, name: string): boolean {
     return cachedObjects(this.store, "persistentvolumes").some(
       (volume) =>
-        secretsOfVolume(volume).some((secret) => secret.name === name && secret.namespace === namespace) &&
-        this.mounts(node, volume.metadata.name),
+        secretsOfVolume(volume).some(
+          (secret) => secret.name === name && secret.namespace === namespace,
+        ) && this.mounts(node, volume.metadata.name),
     );
   }
 
@@ -86,11 +97,13 @@ export class NodeRelations {
     };
     const drop = (key: string, node: string | undefined) => {
       const set = node === undefined ? undefined : podsOf.get(node);
-      // Nodes without pods are removed. Otherwise the names of all nodes that ever existed would stay in memory.
+      // Nodes without pods are removed. Otherwise the names of all nodes that ever existed would
+      // stay in memory.
       if (node !== undefined && set?.delete(key) && set.size === 0) podsOf.delete(node);
     };
     const cache = this.store.cache("pods");
-    for (const entry of cache.readable(resourcePrefix("pods"))) add(entry.key, nodeNameOf(entry.object));
+    for (const entry of cache.readable(resourcePrefix("pods")))
+      add(entry.key, nodeNameOf(entry.object));
     cache.subscribe(cache.lastRevision, ({ type, entry, previous }: Change) => {
       drop(entry.key, previous && nodeNameOf(previous.object));
       if (type !== "DELETED") add(entry.key, nodeNameOf(entry.object));
@@ -101,9 +114,16 @@ export class NodeRelations {
 
 const nodeNameOf = (object: object): string | undefined => (object as Pod).spec?.nodeName;
 
-type Referred = "secrets" | "configmaps" | "persistentvolumeclaims" | "serviceaccounts" | "resourceclaims";
+type Referred =
+  | "secrets"
+  | "configmaps"
+  | "persistentvolumeclaims"
+  | "serviceaccounts"
+  | "resourceclaims";
 
-/** Whether the pod refers to this secret, config map, claim or service account anywhere in its spec. */
+/**
+ * Whether the pod refers to this secret, config map, claim or service account anywhere in its spec.
+ */
 export function refersTo(pod: Pod, kind: Referred, name: string): boolean {
   const { spec } = pod;
   // Mirror pods give a node no access, since the node creates them itself.
@@ -123,32 +143,49 @@ export function refersTo(pod: Pod, kind: Referred, name: string): boolean {
 }
 
 /**
- * Returns the Secrets that kubelets need for a volume. A CSI driver's other Secrets are only for its controller. A reference without
- * a namespace means the namespace of the claim.
+ * Returns the Secrets that kubelets need for a volume. A CSI driver's other Secrets are only for
+ * its controller. A reference without a namespace means the namespace of the claim.
  */
-function secretsOfVolume({ spec }: PersistentVolume): { name?: string | undefined; namespace?: string | undefined }[] {
+function secretsOfVolume({
+  spec,
+}: PersistentVolume): { name?: string | undefined; namespace?: string | undefined }[] {
   if (!spec) return [];
   const claimNamespace = spec.claimRef?.namespace;
   const { azureFile, csi } = spec;
-  const references = [spec.cephfs, spec.flexVolume, spec.rbd, spec.scaleIO, spec.iscsi].map((source) => source?.secretRef);
+  const references = [spec.cephfs, spec.flexVolume, spec.rbd, spec.scaleIO, spec.iscsi].map(
+    (source) => source?.secretRef,
+  );
   return [
     { name: azureFile?.secretName, namespace: azureFile?.secretNamespace || claimNamespace },
-    ...references.map((secret) => ({ name: secret?.name, namespace: secret?.namespace || claimNamespace })),
+    ...references.map((secret) => ({
+      name: secret?.name,
+      namespace: secret?.namespace || claimNamespace,
+    })),
     ...[spec.cinder?.secretRef, spec.storageos?.secretRef],
     ...[csi?.nodePublishSecretRef, csi?.nodeStageSecretRef, csi?.nodeExpandSecretRef],
   ].filter((secret) => secret?.name) as { name: string; namespace?: string }[];
 }
 
-/** Returns the names of the pod's claims. A generic ephemeral volume has a claim with the name POD-VOLUME. */
+/**
+ * Returns the names of the pod's claims. A generic ephemeral volume has a claim with the name
+ * POD-VOLUME.
+ */
 function claimsOf({ metadata, spec }: Pod): (string | undefined)[] {
   return (spec.volumes ?? []).map(({ name, persistentVolumeClaim, ephemeral }) =>
     ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName,
   );
 }
 
-/** Returns the names of the pod's claims to devices. The status has the names of those that were created for it. */
+/**
+ * Returns the names of the pod's claims to devices. The status has the names of those that were
+ * created for it.
+ */
 function deviceClaimsOf({ spec, status }: Pod): (string | undefined)[] {
-  const created = new Map((status?.resourceClaimStatuses ?? []).map((claim) => [claim.name, claim.resourceClaimName]));
-  const named = (spec.resourceClaims ?? []).map(({ name, resourceClaimName }) => resourceClaimName ?? created.get(name));
+  const created = new Map(
+    (status?.resourceClaimStatuses ?? []).map((claim) => [claim.name, claim.resourceClaimName]),
+  );
+  const named = (spec.resourceClaims ?? []).map(
+    ({ name, resourceClaimName }) => resourceClaimName ?? created.get(name),
+  );
   return [...named, status?.extendedResourceClaimStatus?.resourceClaimName];
 }

@@ -2,8 +2,8 @@ import type { PolicyRule } from "./authorizer.ts";
 import { READ, rule } from "./policy-rule.ts";
 
 /**
- * The rules of the role system:node: what kubelets need. For most of these kinds, the Node authorizer further limits each kubelet
- * to its own node and the objects that its pods need.
+ * The rules of the role system:node: what kubelets need. For most of these kinds, the Node
+ * authorizer further limits each kubelet to its own node and the objects that its pods need.
  */
 export const NODE_RULES: PolicyRule[] = [
   rule(["create"], "authentication.k8s.io", ["tokenreviews"]),

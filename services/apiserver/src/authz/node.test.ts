@@ -15,18 +15,30 @@ const store = new MemoryStore()
   .seed(
     "pods",
     podOf("mine", "n1", {
-      containers: [{ name: "c", env: [{ name: "A", valueFrom: { secretKeyRef: { name: "env-secret" } } }] }],
+      containers: [
+        { name: "c", env: [{ name: "A", valueFrom: { secretKeyRef: { name: "env-secret" } } }] },
+      ],
       imagePullSecrets: [{ name: "pull-secret" }],
       resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }],
       volumes: [
-        { name: "a", projected: { sources: [{ secret: { name: "projected-secret" } }, { configMap: { name: "projected-map" } }] } },
+        {
+          name: "a",
+          projected: {
+            sources: [
+              { secret: { name: "projected-secret" } },
+              { configMap: { name: "projected-map" } },
+            ],
+          },
+        },
         { name: "b", csi: { driver: "d", nodePublishSecretRef: { name: "csi-secret" } } },
         { name: "c", persistentVolumeClaim: { claimName: "claim" } },
         { name: "scratch", ephemeral: { volumeClaimTemplate: {} } },
       ],
     }),
     podOf("theirs", "n2", volume({ secret: { secretName: "their-secret" } })),
-    podOf("mirror", "n1", volume({ secret: { secretName: "their-secret" } }), { "kubernetes.io/config.mirror": "x" }),
+    podOf("mirror", "n1", volume({ secret: { secretName: "their-secret" } }), {
+      "kubernetes.io/config.mirror": "x",
+    }),
   )
   .seed(
     "persistentvolumes",
@@ -40,7 +52,13 @@ const store = new MemoryStore()
         },
       },
     },
-    { metadata: { name: "iscsi" }, spec: { claimRef: { namespace: "ns", name: "claim" }, iscsi: { secretRef: { name: "iscsi" } } } },
+    {
+      metadata: { name: "iscsi" },
+      spec: {
+        claimRef: { namespace: "ns", name: "claim" },
+        iscsi: { secretRef: { name: "iscsi" } },
+      },
+    },
     { metadata: { name: "other" }, spec: { claimRef: { namespace: "ns", name: "nobody" } } },
   )
   .seed(
@@ -57,11 +75,16 @@ const store = new MemoryStore()
 const authorizer = new NodeAuthorizer(store as never);
 const node = { name: "system:node:n1", groups: ["system:nodes", "system:authenticated"] };
 
-/** Checks a request such as "GET /path?query" for the node n1. Returns "" if it is allowed, otherwise the reason. */
+/**
+ * Checks a request such as "GET /path?query" for the node n1. Returns "" if it is allowed,
+ * otherwise the reason.
+ */
 function verdict(request: string, user = node): string {
   const [method, target] = request.split(" ") as [string, string];
   const { pathname, searchParams } = new URL(`https://x${target}`);
-  const decision = authorizer.authorize(buildAttributes(user, parseRequestInfo(method, pathname, searchParams), searchParams));
+  const decision = authorizer.authorize(
+    buildAttributes(user, parseRequestInfo(method, pathname, searchParams), searchParams),
+  );
   return decision.allowed ? "" : decision.reason || "no opinion";
 }
 
@@ -97,10 +120,15 @@ const TABLE: [string, string][] = [
   ["GET /api/v1/nodes/n2/proxy", "no opinion"],
   ["DELETE /api/v1/nodes/n1", "no opinion"],
   ["PATCH /api/v1/nodes/n1/status", ""],
-  ...["env-secret", "pull-secret", "projected-secret", "csi-secret"].map((name): [string, string] => [`GET ${NS}/secrets/${name}`, ""]),
+  ...["env-secret", "pull-secret", "projected-secret", "csi-secret"].map(
+    (name): [string, string] => [`GET ${NS}/secrets/${name}`, ""],
+  ),
   [`GET ${NS}/secrets?fieldSelector=metadata.name%3Denv-secret&watch=1`, ""],
   [`GET ${NS}/secrets`, "No Object name found"],
-  ["GET /api/v1/secrets?fieldSelector=metadata.name%3Denv-secret", "can only read namespaced object of this type"],
+  [
+    "GET /api/v1/secrets?fieldSelector=metadata.name%3Denv-secret",
+    "can only read namespaced object of this type",
+  ],
   [`GET ${NS}/secrets/their-secret`, UNRELATED],
   [`GET ${NS}/configmaps/env-secret`, UNRELATED],
   [`GET ${NS}/configmaps/projected-map`, ""],
@@ -123,7 +151,10 @@ const TABLE: [string, string][] = [
   [`POST ${SLICES}`, ""],
   [`GET ${SLICES}?fieldSelector=spec.nodeName%3Dn1&watch=1`, ""],
   [`DELETE ${SLICES}?fieldSelector=spec.nodeName%3Dn1`, ""],
-  [`DELETE ${SLICES}`, "can only list/watch/deletecollection resourceslices with nodeName field selector"],
+  [
+    `DELETE ${SLICES}`,
+    "can only list/watch/deletecollection resourceslices with nodeName field selector",
+  ],
   ["GET /api/v1/persistentvolumes/pv", ""],
   ["GET /api/v1/persistentvolumes/other", UNRELATED],
   ["GET /apis/storage.k8s.io/v1/volumeattachments/va", ""],
@@ -140,17 +171,30 @@ const TABLE: [string, string][] = [
     "GET /apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases?fieldSelector=metadata.name%3Dn1&watch=1",
     "can only get, create, update, patch, or delete a node lease",
   ],
-  ["GET /apis/coordination.k8s.io/v1/namespaces/ns/leases/n1", 'can only access leases in the "kube-node-lease" system namespace'],
+  [
+    "GET /apis/coordination.k8s.io/v1/namespaces/ns/leases/n1",
+    'can only access leases in the "kube-node-lease" system namespace',
+  ],
   ["GET /apis/storage.k8s.io/v1/csinodes/n1", ""],
-  ["GET /apis/storage.k8s.io/v1/csinodes", "can only get, create, update, patch, or delete a CSINode"],
+  [
+    "GET /apis/storage.k8s.io/v1/csinodes",
+    "can only get, create, update, patch, or delete a CSINode",
+  ],
   ["GET /api/v1/services", ""],
 ];
 
-for (const [request, expected] of TABLE) test(`node n1: ${request}`, () => assert.equal(verdict(request), expected));
+for (const [request, expected] of TABLE)
+  test(`node n1: ${request}`, () => assert.equal(verdict(request), expected));
 
 test("the authorizer has no opinion on users that aren't nodes, or are nodes without a name", () => {
-  assert.equal(verdict("GET /api/v1/nodes/n1", { name: "system:node:n1", groups: [] }), "no opinion");
-  assert.equal(verdict("GET /api/v1/nodes/n1", { name: "system:node:", groups: ["system:nodes"] }), 'unknown node for user "system:node:"');
+  assert.equal(
+    verdict("GET /api/v1/nodes/n1", { name: "system:node:n1", groups: [] }),
+    "no opinion",
+  );
+  assert.equal(
+    verdict("GET /api/v1/nodes/n1", { name: "system:node:", groups: ["system:nodes"] }),
+    'unknown node for user "system:node:"',
+  );
 });
 
 test("a node loses its access when the pod that needed it is deleted", () => {

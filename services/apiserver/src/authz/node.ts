@@ -1,7 +1,13 @@
 import type { User } from "../request/call.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { requirements } from "./attributes.ts";
-import { type Attributes, type Authorizer, type Decision, NO_OPINION, type PolicyRule } from "./authorizer.ts";
+import {
+  type Attributes,
+  type Authorizer,
+  type Decision,
+  NO_OPINION,
+  type PolicyRule,
+} from "./authorizer.ts";
 import { type Kind, NodeRelations } from "./node-relations.ts";
 import { NODE_RULES } from "./node-rules.ts";
 import { ruleAllows } from "./rules.ts";
@@ -16,8 +22,8 @@ const noOpinion = (reason: string): Decision => ({ allowed: false, denied: false
 type ResourceCheck = (node: string, a: Attributes, relations: NodeRelations) => Decision;
 
 /**
- * Lets a kubelet access its own node, the pods that are bound to it, and what those pods refer to, but nothing of other nodes
- * (upstream's Node authorizer, and KEP-4601 for nodes and pods).
+ * Lets a kubelet access its own node, the pods that are bound to it, and what those pods refer to,
+ * but nothing of other nodes (upstream's Node authorizer, and KEP-4601 for nodes and pods).
  */
 export class NodeAuthorizer implements Authorizer {
   private readonly relations: NodeRelations;
@@ -45,7 +51,10 @@ export class NodeAuthorizer implements Authorizer {
   }
 }
 
-/** Kinds for which fixed rules would allow too much. Here the decision depends on the kubelet's own node and pods. */
+/**
+ * Kinds for which fixed rules would allow too much. Here the decision depends on the kubelet's own
+ * node and pods.
+ */
 const RESOURCE_CHECKS = new Map<string, ResourceCheck>([
   ["/secrets", readNamed("secrets")],
   ["/configmaps", readNamed("configmaps")],
@@ -85,36 +94,54 @@ function getNamed(kind: Kind): ResourceCheck {
   };
 }
 
-/** A kubelet may read the claims of its pods, and write their status after it has expanded their volumes. */
+/**
+ * A kubelet may read the claims of its pods, and write their status after it has expanded their
+ * volumes.
+ */
 function claim(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.subresource !== "status") return getNamed("persistentvolumeclaims")(node, a, relations);
-  if (a.verb !== "update" && a.verb !== "patch") return noOpinion("can only get/update/patch this type");
+  if (a.verb !== "update" && a.verb !== "patch")
+    return noOpinion("can only get/update/patch this type");
   return related("persistentvolumeclaims", node, a, relations);
 }
 
-/** A kubelet may request tokens for the service accounts of its pods, and read these accounts for credential providers. */
+/**
+ * A kubelet may request tokens for the service accounts of its pods, and read these accounts for
+ * credential providers.
+ */
 function account(node: string, a: Attributes, relations: NodeRelations): Decision {
-  if (a.verb === "get" && a.subresource === "") return readNamed("serviceaccounts")(node, a, relations);
-  if (a.verb !== "create" || a.name === "") return noOpinion("can only create tokens for individual service accounts");
-  if (a.subresource !== "token") return noOpinion("can only create token subresource of serviceaccount");
+  if (a.verb === "get" && a.subresource === "")
+    return readNamed("serviceaccounts")(node, a, relations);
+  if (a.verb !== "create" || a.name === "")
+    return noOpinion("can only create tokens for individual service accounts");
+  if (a.subresource !== "token")
+    return noOpinion("can only create token subresource of serviceaccount");
   return related("serviceaccounts", node, a, relations);
 }
 
 const READ = new Set(["get", "list", "watch"]);
 const SINGLE_OBJECT_VERBS = new Set(["get", "create", "update", "patch", "delete"]);
 
-/** A request to create a lease has no name in its path. So admission checks the name, in the object itself. */
+/**
+ * A request to create a lease has no name in its path. So admission checks the name, in the object
+ * itself.
+ */
 function lease(node: string, { verb, namespace, name }: Attributes): Decision {
-  if (!SINGLE_OBJECT_VERBS.has(verb)) return noOpinion("can only get, create, update, patch, or delete a node lease");
-  if (namespace !== LEASES) return noOpinion(`can only access leases in the ${JSON.stringify(LEASES)} system namespace`);
-  if (verb !== "create" && name !== node) return noOpinion("can only access node lease with the same name as the requesting node");
+  if (!SINGLE_OBJECT_VERBS.has(verb))
+    return noOpinion("can only get, create, update, patch, or delete a node lease");
+  if (namespace !== LEASES)
+    return noOpinion(`can only access leases in the ${JSON.stringify(LEASES)} system namespace`);
+  if (verb !== "create" && name !== node)
+    return noOpinion("can only access node lease with the same name as the requesting node");
   return ALLOWED;
 }
 
 function csiNode(node: string, { verb, subresource, name }: Attributes): Decision {
-  if (!SINGLE_OBJECT_VERBS.has(verb)) return noOpinion("can only get, create, update, patch, or delete a CSINode");
+  if (!SINGLE_OBJECT_VERBS.has(verb))
+    return noOpinion("can only get, create, update, patch, or delete a CSINode");
   if (subresource !== "") return noOpinion("cannot authorize CSINode subresources");
-  if (verb !== "create" && name !== node) return noOpinion("can only access CSINode with the same name as the requesting node");
+  if (verb !== "create" && name !== node)
+    return noOpinion("can only access CSINode with the same name as the requesting node");
   return ALLOWED;
 }
 
@@ -125,7 +152,9 @@ function ownNode(node: string, { verb, subresource, name }: Attributes): Decisio
   if (verb === "create" || verb === "update" || verb === "patch") return ALLOWED;
   if (!READ.has(verb)) return NO_OPINION;
   if (name === node) return ALLOWED;
-  return noOpinion(`node '${node}' cannot read ${name === "" ? "all nodes" : `'${name}'`}, only its own Node object`);
+  return noOpinion(
+    `node '${node}' cannot read ${name === "" ? "all nodes" : `'${name}'`}, only its own Node object`,
+  );
 }
 
 function ownPods(node: string, a: Attributes, relations: NodeRelations): Decision {
@@ -141,21 +170,29 @@ function ownPods(node: string, a: Attributes, relations: NodeRelations): Decisio
   return noOpinion("can only list/watch pods with spec.nodeName field selector");
 }
 
-/** A kubelet publishes the devices of its node in ResourceSlices. Admission checks the slices that it creates. */
+/**
+ * A kubelet publishes the devices of its node in ResourceSlices. Admission checks the slices that
+ * it creates.
+ */
 function ownSlices(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.subresource !== "") return noOpinion("cannot authorize ResourceSlice subresources");
   if (a.verb === "create") return ALLOWED;
-  if (["get", "update", "patch", "delete"].includes(a.verb)) return related("resourceslices", node, a, relations);
+  if (["get", "update", "patch", "delete"].includes(a.verb))
+    return related("resourceslices", node, a, relations);
   if (!["watch", "list", "deletecollection"].includes(a.verb)) {
     const verbs = "get, watch, list, create, update, patch, delete, deletecollection";
     return noOpinion(`only the following verbs are allowed for a ResourceSlice: ${verbs}`);
   }
-  return selects(a, node) ? ALLOWED : noOpinion("can only list/watch/deletecollection resourceslices with nodeName field selector");
+  return selects(a, node)
+    ? ALLOWED
+    : noOpinion("can only list/watch/deletecollection resourceslices with nodeName field selector");
 }
 
 /** Whether a collection request selects only the objects of this node. */
 const selects = ({ fieldSelector }: Attributes, node: string): boolean =>
-  requirements(fieldSelector).some(({ field, value }) => field === "spec.nodeName" && value === node);
+  requirements(fieldSelector).some(
+    ({ field, value }) => field === "spec.nodeName" && value === node,
+  );
 
 function nodeOf(user: User): string | undefined {
   if (!user.groups.includes("system:nodes") || !user.name.startsWith(NODE_USER)) return undefined;

@@ -10,7 +10,9 @@ const GET = (resource: string) => [{ verbs: ["get"], apiGroups: [""], resources:
 const role = (name: string, rules: object[], labels: object = {}, aggregateLabels?: object) => ({
   metadata: { name, labels },
   rules,
-  ...(aggregateLabels ? { aggregationRule: { clusterRoleSelectors: [{ matchLabels: aggregateLabels }] } } : {}),
+  ...(aggregateLabels
+    ? { aggregationRule: { clusterRoleSelectors: [{ matchLabels: aggregateLabels }] } }
+    : {}),
 });
 const bind = (name: string, roleName: string, subject: object) => ({
   metadata: { name },
@@ -19,12 +21,15 @@ const bind = (name: string, roleName: string, subject: object) => ({
 });
 const jane = { name: "jane", groups: ["dev"] };
 const may = (authorizer: RbacAuthorizer, resource: string, user = jane) =>
-  authorizer.authorize(buildCheckAttributes(user, "get", { resource, namespace: "ns", name: "x" })).allowed;
+  authorizer.authorize(buildCheckAttributes(user, "get", { resource, namespace: "ns", name: "x" }))
+    .allowed;
 
 test("aggregated roles can select other aggregated roles, even in a cycle", () => {
   const store = new MemoryStore().seed(
     "clusterroles",
-    ...Array.from({ length: 8 }, (_, i) => role(`r${i}`, GET(`kind${i}`), { at: `${i}` }, { at: `${(i + 1) % 8}` })),
+    ...Array.from({ length: 8 }, (_, i) =>
+      role(`r${i}`, GET(`kind${i}`), { at: `${i}` }, { at: `${(i + 1) % 8}` }),
+    ),
     role("other", GET("other"), { at: "no" }),
   );
   store.seed("clusterrolebindings", bind("b", "r0", { kind: "User", name: "jane" }));
@@ -37,7 +42,9 @@ test("aggregated roles can select other aggregated roles, even in a cycle", () =
 });
 
 test("each of a hundred roles that all select each other counts once", () => {
-  const all = Array.from({ length: 100 }, (_, i) => role(`r${i}`, GET(`kind${i}`), { a: "1" }, { a: "1" }));
+  const all = Array.from({ length: 100 }, (_, i) =>
+    role(`r${i}`, GET(`kind${i}`), { a: "1" }, { a: "1" }),
+  );
   const store = new MemoryStore().seed("clusterroles", ...all);
   store.seed("clusterrolebindings", bind("b", "r0", { kind: "Group", name: "dev" }));
   const authorizer = new RbacAuthorizer(store as never);
@@ -47,18 +54,31 @@ test("each of a hundred roles that all select each other counts once", () => {
 
 test("decisions about very long paths are not cached", () => {
   const authorizer = new RbacAuthorizer(new MemoryStore() as never);
-  const send = (path: string) => authorizer.authorize({ ...buildCheckAttributes(jane, "get", { resource: "" }), isResource: false, path });
+  const send = (path: string) =>
+    authorizer.authorize({
+      ...buildCheckAttributes(jane, "get", { resource: "" }),
+      isResource: false,
+      path,
+    });
   for (let i = 0; i < 100; i++) send(`/${i}${"x".repeat(10_000)}`);
   send("/short");
   assert.equal((authorizer as unknown as { decisions: Map<string, unknown> }).decisions.size, 1);
 });
 
 test("a role that can't be read grants nothing, and all others still count", () => {
-  const store = new MemoryStore().seed("clusterroles", role("r", GET("pods")), role("sealed", GET("secrets")));
-  for (const name of ["r", "sealed"]) store.seed("clusterrolebindings", bind(name, name, { kind: "User", name: "jane" }));
+  const store = new MemoryStore().seed(
+    "clusterroles",
+    role("r", GET("pods")),
+    role("sealed", GET("secrets")),
+  );
+  for (const name of ["r", "sealed"])
+    store.seed("clusterrolebindings", bind(name, name, { kind: "User", name: "jane" }));
   const authorizer = new RbacAuthorizer(store as never);
   assert.ok(may(authorizer, "pods") && may(authorizer, "secrets"));
-  store.cache("clusterroles").markUnreadable(`${resourcePrefix("clusterroles")}sealed`, { reason: "no key", kv: KeyValue.create({}) });
+  store.cache("clusterroles").markUnreadable(`${resourcePrefix("clusterroles")}sealed`, {
+    reason: "no key",
+    kv: KeyValue.create({}),
+  });
   store.seed("clusterroles", role("more", []));
   assert.deepEqual([may(authorizer, "pods"), may(authorizer, "secrets")], [true, false]);
 });
@@ -78,13 +98,20 @@ test("a decision names the binding that allows a request, or the missing roles t
   });
   const authorizer = new RbacAuthorizer(store as never);
   const reason = (name: string, namespace: string) =>
-    authorizer.authorize(buildCheckAttributes({ name, groups: [] }, "get", { resource: "pods", namespace, name: "x" })).reason;
+    authorizer.authorize(
+      buildCheckAttributes({ name, groups: [] }, "get", { resource: "pods", namespace, name: "x" }),
+    ).reason;
   assert.equal(
     reason("system:serviceaccount:ns:bot", "ns"),
     'RBAC: allowed by RoleBinding "b/ns" of ClusterRole "reader" to ServiceAccount "bot/ns"',
   );
-  assert.equal(reason("jane", "ns"), 'RBAC: clusterrole.rbac.authorization.k8s.io "gone" not found');
+  assert.equal(
+    reason("jane", "ns"),
+    'RBAC: clusterrole.rbac.authorization.k8s.io "gone" not found',
+  );
   // In a ClusterRoleBinding, a service account subject without a namespace matches no user.
   assert.equal(reason("system:serviceaccount::bot", "other"), "");
-  assert.deepEqual(authorizer.problemsOf(jane, "ns"), ['clusterrole.rbac.authorization.k8s.io "gone" not found']);
+  assert.deepEqual(authorizer.problemsOf(jane, "ns"), [
+    'clusterrole.rbac.authorization.k8s.io "gone" not found',
+  ]);
 });

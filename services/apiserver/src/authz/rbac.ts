@@ -1,10 +1,21 @@
-import { type ClusterRole, type ClusterRoleBinding, labelSelectorMatcher, type RoleBinding } from "@flotilla/api";
+import {
+  type ClusterRole,
+  type ClusterRoleBinding,
+  labelSelectorMatcher,
+  type RoleBinding,
+} from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
 import type { User } from "../request/call.ts";
 import { cachedObjects } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { WatchCache } from "../storage/watch-cache.ts";
-import { type Attributes, type Authorizer, type Decision, NO_OPINION, type PolicyRule } from "./authorizer.ts";
+import {
+  type Attributes,
+  type Authorizer,
+  type Decision,
+  NO_OPINION,
+  type PolicyRule,
+} from "./authorizer.ts";
 import { ruleAllows } from "./rules.ts";
 
 const MAX_DECISIONS = 20_000;
@@ -18,14 +29,17 @@ interface Grant {
 }
 
 interface Index {
-  /** Grants by subject, such as "u:jane" for a user and "g:dev" for a group. Service accounts count as users. */
+  /**
+   * Grants by subject, such as "u:jane" for a user and "g:dev" for a group. Service accounts count
+   * as users.
+   */
   cluster: Map<string, Grant[]>;
   byNamespace: Map<string, Map<string, Grant[]>>;
 }
 
 /**
- * Authorizes by the roles and bindings in the watch cache. The grant index is rebuilt when an object of these four kinds changes, and
- * decisions are cached until then.
+ * Authorizes by the roles and bindings in the watch cache. The grant index is rebuilt when an
+ * object of these four kinds changes, and decisions are cached until then.
  */
 export class RbacAuthorizer implements Authorizer {
   private readonly sources: WatchCache[];
@@ -36,7 +50,9 @@ export class RbacAuthorizer implements Authorizer {
 
   constructor(store: EtcdStore) {
     this.store = store;
-    this.sources = ["roles", "clusterroles", "rolebindings", "clusterrolebindings"].map((resource) => store.cache(resource));
+    this.sources = ["roles", "clusterroles", "rolebindings", "clusterrolebindings"].map(
+      (resource) => store.cache(resource),
+    );
   }
 
   authorize(a: Attributes): Decision {
@@ -71,7 +87,8 @@ export class RbacAuthorizer implements Authorizer {
   private decide(a: Attributes): Decision {
     const problems = new Set<string>();
     for (const { rules, reason, broken } of this.grants(a.user, a.namespace)) {
-      if (rules.some((rule) => ruleAllows(rule, a))) return { allowed: true, reason: `RBAC: allowed by ${reason}` };
+      if (rules.some((rule) => ruleAllows(rule, a)))
+        return { allowed: true, reason: `RBAC: allowed by ${reason}` };
       if (broken) problems.add(reason);
     }
     if (problems.size === 0) return NO_OPINION;
@@ -86,10 +103,13 @@ export class RbacAuthorizer implements Authorizer {
   }
 
   private refresh(): void {
-    const version = this.sources.map((cache) => `${cache.lastRevision}.${cache.size}.${cache.unreadableValues.size}`).join();
+    const version = this.sources
+      .map((cache) => `${cache.lastRevision}.${cache.size}.${cache.unreadableValues.size}`)
+      .join();
     if (version === this.builtAt) return;
     this.decisions.clear();
-    // An unreadable role grants nothing. All others still apply, so that one corrupt value doesn't lock out all users.
+    // An unreadable role grants nothing. All others still apply, so that one corrupt value doesn't
+    // lock out all users.
     this.index = this.build();
     this.builtAt = version;
   }
@@ -97,9 +117,17 @@ export class RbacAuthorizer implements Authorizer {
   private build(): Index {
     const index: Index = { cluster: new Map(), byNamespace: new Map() };
     const clusterRoleObjects = cachedObjects(this.store, "clusterroles");
-    const clusterRoles = new Map(clusterRoleObjects.map((role) => [role.metadata.name, effectiveRules(role, clusterRoleObjects)]));
+    const clusterRoles = new Map(
+      clusterRoleObjects.map((role) => [
+        role.metadata.name,
+        effectiveRules(role, clusterRoleObjects),
+      ]),
+    );
     const roles = new Map(
-      cachedObjects(this.store, "roles").map((role) => [`${role.metadata.namespace}/${role.metadata.name}`, role.rules ?? []]),
+      cachedObjects(this.store, "roles").map((role) => [
+        `${role.metadata.namespace}/${role.metadata.name}`,
+        role.rules ?? [],
+      ]),
     );
     for (const binding of cachedObjects(this.store, "clusterrolebindings")) {
       addGrants(index.cluster, binding, clusterRoles.get(binding.roleRef.name));
@@ -107,7 +135,8 @@ export class RbacAuthorizer implements Authorizer {
     for (const binding of cachedObjects(this.store, "rolebindings")) {
       const { namespace = "" } = binding.metadata;
       const { kind, name } = binding.roleRef;
-      const rules = kind === "ClusterRole" ? clusterRoles.get(name) : roles.get(`${namespace}/${name}`);
+      const rules =
+        kind === "ClusterRole" ? clusterRoles.get(name) : roles.get(`${namespace}/${name}`);
       let local = index.byNamespace.get(namespace);
       if (!local) index.byNamespace.set(namespace, (local = new Map()));
       addGrants(local, binding, rules as PolicyRule[] | undefined);
@@ -117,8 +146,8 @@ export class RbacAuthorizer implements Authorizer {
 }
 
 /**
- * Returns the rules of a role. An aggregated role also has those of the roles that it selects, and so on, even before a
- * controller has written them into it.
+ * Returns the rules of a role. An aggregated role also has those of the roles that it selects, and
+ * so on, even before a controller has written them into it.
  */
 export function effectiveRules(role: ClusterRole, all: readonly ClusterRole[]): PolicyRule[] {
   const selectedRoles = new Set([role]);
@@ -126,13 +155,19 @@ export function effectiveRules(role: ClusterRole, all: readonly ClusterRole[]): 
   for (const { aggregationRule } of selectedRoles) {
     const selectors = (aggregationRule?.clusterRoleSelectors ?? []).map(labelSelectorMatcher);
     if (selectors.length === 0) continue;
-    for (const other of all) if (selectors.some((selector) => selector.matches(other.metadata.labels))) selectedRoles.add(other);
+    for (const other of all)
+      if (selectors.some((selector) => selector.matches(other.metadata.labels)))
+        selectedRoles.add(other);
   }
   return [...selectedRoles].flatMap(({ rules }) => (rules ?? []) as PolicyRule[]);
 }
 
 /** Adds what a binding grants to its subjects. `rules` is undefined if its role doesn't exist. */
-function addGrants(into: Map<string, Grant[]>, binding: RoleBinding | ClusterRoleBinding, rules: PolicyRule[] | undefined): void {
+function addGrants(
+  into: Map<string, Grant[]>,
+  binding: RoleBinding | ClusterRoleBinding,
+  rules: PolicyRule[] | undefined,
+): void {
   const { kind, name } = binding.roleRef;
   const bindingNamespace = binding.metadata.namespace ?? "";
   const source =
@@ -143,21 +178,32 @@ function addGrants(into: Map<string, Grant[]>, binding: RoleBinding | ClusterRol
     const namespace = subject.namespace || bindingNamespace;
     const key = keyOfSubject(subject, namespace);
     if (key === undefined) continue;
-    const subjectName = subject.kind === "ServiceAccount" ? `${subject.name}/${namespace}` : subject.name;
+    const subjectName =
+      subject.kind === "ServiceAccount" ? `${subject.name}/${namespace}` : subject.name;
     const grant = rules
       ? { rules, reason: `${source} of ${kind} "${name}" to ${subject.kind} "${subjectName}"` }
-      : { rules: [], reason: `${kind.toLowerCase()}.rbac.authorization.k8s.io "${name}" not found`, broken: true };
+      : {
+          rules: [],
+          reason: `${kind.toLowerCase()}.rbac.authorization.k8s.io "${name}" not found`,
+          broken: true,
+        };
     const list = into.get(key);
     if (list) list.push(grant);
     else into.set(key, [grant]);
   }
 }
 
-function keyOfSubject({ kind, name }: { kind: string; name: string }, namespace: string): string | undefined {
+function keyOfSubject(
+  { kind, name }: { kind: string; name: string },
+  namespace: string,
+): string | undefined {
   if (kind === "User") return `u:${name}`;
   if (kind === "Group") return `g:${name}`;
-  return kind === "ServiceAccount" && namespace !== "" ? `u:system:serviceaccount:${namespace}:${name}` : undefined;
+  return kind === "ServiceAccount" && namespace !== ""
+    ? `u:system:serviceaccount:${namespace}:${name}`
+    : undefined;
 }
 
 /** Formats several errors like upstream's Aggregate. */
-const aggregate = (messages: readonly string[]): string => (hasLength(messages, 1) ? messages[0] : `[${messages.join(", ")}]`);
+const aggregate = (messages: readonly string[]): string =>
+  hasLength(messages, 1) ? messages[0] : `[${messages.join(", ")}]`;

@@ -11,9 +11,17 @@ const rule = (verbs: string, groups: string, resources: string, names = ""): Pol
   ...(names ? { resourceNames: names.split(" ") } : {}),
 });
 
-const allows = (expected: boolean, what: PolicyRule, verb: string, target: Parameters<typeof buildCheckAttributes>[2]) =>
+const allows = (
+  expected: boolean,
+  what: PolicyRule,
+  verb: string,
+  target: Parameters<typeof buildCheckAttributes>[2],
+) =>
   test(`${JSON.stringify(what)} ${expected ? "allows" : "denies"} ${verb} ${JSON.stringify(target)}`, () => {
-    assert.equal(ruleAllows(what, buildCheckAttributes({ name: "u", groups: [] }, verb, target)), expected);
+    assert.equal(
+      ruleAllows(what, buildCheckAttributes({ name: "u", groups: [] }, verb, target)),
+      expected,
+    );
   });
 
 allows(true, rule("get", "core", "pods"), "get", { resource: "pods", namespace: "d", name: "a" });
@@ -21,8 +29,16 @@ allows(false, rule("get", "core", "pods"), "list", { resource: "pods" });
 allows(false, rule("get", "apps", "pods"), "get", { resource: "pods" });
 allows(false, rule("get", "core", "pods"), "get", { resource: "pods", subresource: "log" });
 allows(true, rule("get", "core", "pods/log"), "get", { resource: "pods", subresource: "log" });
-allows(true, rule("update", "*", "*/scale"), "update", { group: "apps", resource: "deployments", subresource: "scale" });
-allows(true, rule("*", "*", "*"), "delete", { group: "apps", resource: "deployments", subresource: "scale" });
+allows(true, rule("update", "*", "*/scale"), "update", {
+  group: "apps",
+  resource: "deployments",
+  subresource: "scale",
+});
+allows(true, rule("*", "*", "*"), "delete", {
+  group: "apps",
+  resource: "deployments",
+  subresource: "scale",
+});
 allows(true, rule("get", "core", "secrets", "a b"), "get", { resource: "secrets", name: "b" });
 allows(false, rule("get", "core", "secrets", "a b"), "get", { resource: "secrets", name: "c" });
 allows(false, rule("list", "core", "secrets", "a b"), "list", { resource: "secrets" });
@@ -38,7 +54,11 @@ escalates(
   [rule("get list", "core", "pods secrets")],
   [rule("get", "core", "secrets"), rule("list", "core", "pods"), rule("list", "core", "secrets")],
 );
-escalates([rule("get", "core", "secrets", "a")], [rule("get", "core", "secrets")], [rule("get", "core", "secrets")]);
+escalates(
+  [rule("get", "core", "secrets", "a")],
+  [rule("get", "core", "secrets")],
+  [rule("get", "core", "secrets")],
+);
 escalates([rule("*", "*", "*")], [rule("*", "apps", "deployments/scale")], []);
 escalates(
   [{ verbs: ["get"], nonResourceURLs: ["/metrics*"] }],
@@ -46,13 +66,24 @@ escalates(
   [{ verbs: ["get"], nonResourceURLs: ["/logs"] }],
 );
 escalates([rule("*", "*", "*/scale")], [rule("*", "apps", "*/scale deployments/scale")], []);
-escalates([rule("*", "*", "pods/log")], [rule("get", "core", "pods/log/x")], [rule("get", "core", "pods/log/x")]);
-escalates([{ verbs: ["*"], nonResourceURLs: ["/a**"] }], [{ verbs: ["get"], nonResourceURLs: ["/ab"] }], []);
+escalates(
+  [rule("*", "*", "pods/log")],
+  [rule("get", "core", "pods/log/x")],
+  [rule("get", "core", "pods/log/x")],
+);
+escalates(
+  [{ verbs: ["*"], nonResourceURLs: ["/a**"] }],
+  [{ verbs: ["get"], nonResourceURLs: ["/ab"] }],
+  [],
+);
 escalates([rule("get", "core", "secrets", "a b")], [rule("get", "core", "secrets", "b")], []);
 
 test("permissions for the same resource are compacted into one rule", () => {
   const missing = findUncoveredRules([], [rule("get list", "core", "pods secrets")]);
-  assert.deepEqual(compact(missing), [rule("get list", "core", "pods"), rule("get list", "core", "secrets")]);
+  assert.deepEqual(compact(missing), [
+    rule("get list", "core", "pods"),
+    rule("get list", "core", "secrets"),
+  ]);
 });
 
 test("a rule with millions of combinations is rejected before they are listed", () => {

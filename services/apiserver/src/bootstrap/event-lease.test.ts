@@ -15,9 +15,13 @@ test("events share leases, which are revoked after --event-ttl even if etcd rene
     },
   };
   const { lease } = eventHook(store, { monotonic: () => nowSeconds * 1000 }, 100);
-  for (; nowSeconds < 1000; nowSeconds++) await lease!({ apiVersion: "v1", kind: "Event", metadata: { name: "one" } });
+  for (; nowSeconds < 1000; nowSeconds++)
+    await lease!({ apiVersion: "v1", kind: "Event", metadata: { name: "one" } });
   assert.deepEqual([...new Set(leases.values())], [105]);
   const ages = [...leases.keys()].map((id) => nowSeconds - Number(id.split(" ").at(-1)));
-  assert.ok(Math.max(...ages) >= 100 && Math.max(...ages) <= 115, `the oldest lease is ${Math.max(...ages)} s old`);
+  assert.ok(
+    Math.max(...ages) >= 100 && Math.max(...ages) <= 115,
+    `the oldest lease is ${Math.max(...ages)} s old`,
+  );
   assert.ok(leases.size >= 15 && leases.size <= 20, `${leases.size} leases`);
 });

@@ -3,12 +3,16 @@ import { Code, RpcError } from "@flotilla/rpc";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { StoreHook } from "../storage/hooks.ts";
 
-/** Events created within this fraction of their TTL share a lease, since one lease each would overload etcd. */
+/**
+ * Events created within this fraction of their TTL share a lease, since one lease each would
+ * overload etcd.
+ */
 const SHARE_FRACTION = 0.05;
 
 /**
- * Attaches a lease to events, so that etcd deletes them after --event-ttl. A new etcd leader resets all lease TTLs, so frequent leader
- * changes would keep events forever. This server therefore also revokes its expired leases.
+ * Attaches a lease to events, so that etcd deletes them after --event-ttl. A new etcd leader resets
+ * all lease TTLs, so frequent leader changes would keep events forever. This server therefore also
+ * revokes its expired leases.
  */
 export function eventHook(
   store: Pick<EtcdStore, "grantLease" | "revokeLease">,
@@ -22,7 +26,8 @@ export function eventHook(
   const granted: { id: string; endMs: number }[] = [];
   const report = (error: unknown) => {
     // Usually the lease has expired already.
-    if (!(error instanceof RpcError && error.code === Code.NOT_FOUND)) log.warn("failed to revoke a lease of events", { error });
+    if (!(error instanceof RpcError && error.code === Code.NOT_FOUND))
+      log.warn("failed to revoke a lease of events", { error });
   };
   const revokeExpired = (nowMs: number) => {
     while (granted[0] && granted[0].endMs < nowMs) {

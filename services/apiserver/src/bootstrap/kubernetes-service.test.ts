@@ -12,12 +12,22 @@ import { KubernetesService } from "./kubernetes-service.ts";
 test("the endpoints are the running servers, and a server that stops is removed immediately", async () => {
   const { store, ctx, run, stop } = serverFixture();
   const serviceRanges = [parseCidr("10.96.0.0/16")!];
-  const ports = new Allocator(ctx.store, seededRandom(1), numberRecords("node-ports"), { first: 1, last: 1_000, reserved: 16 });
+  const ports = new Allocator(ctx.store, seededRandom(1), numberRecords("node-ports"), {
+    first: 1,
+    last: 1_000,
+    reserved: 16,
+  });
   const network = { families: ["IPv4" as const], addresses: new ServiceAddresses(ctx), ports };
   const hooks = new Map([["services", serviceHook(network)]]);
-  const server = (address: string) => new KubernetesService({ ...ctx, hooks }, { address, port: 6443, serviceRanges, leaseTtlSeconds: 15 });
+  const server = (address: string) =>
+    new KubernetesService(
+      { ...ctx, hooks },
+      { address, port: 6443, serviceRanges, leaseTtlSeconds: 15 },
+    );
   const published = () =>
-    (cachedObject(store, "endpoints", "default", "kubernetes")?.subsets ?? []).flatMap((s) => s.addresses!.map(({ ip }) => ip));
+    (cachedObject(store, "endpoints", "default", "kubernetes")?.subsets ?? []).flatMap((s) =>
+      s.addresses!.map(({ ip }) => ip),
+    );
 
   const first = server("10.0.0.1");
   const second = server("10.0.0.2");
@@ -25,12 +35,16 @@ test("the endpoints are the running servers, and a server that stops is removed 
   void first.start(stop.signal);
   void second.start(other.signal);
   await run(1_000);
-  assert.equal(cachedObject(store, "services", "default", "kubernetes")!.spec!.clusterIP, "10.96.0.1");
+  assert.equal(
+    cachedObject(store, "services", "default", "kubernetes")!.spec!.clusterIP,
+    "10.96.0.1",
+  );
   assert.deepEqual(published(), ["10.0.0.1", "10.0.0.2"]);
   store.unseed("endpoints", "kubernetes", "default");
   await run(11_000);
   assert.deepEqual(published(), ["10.0.0.1", "10.0.0.2"], "deleted Endpoints are recreated");
-  // The last server has to remove itself, since no other one is left that could write the endpoints.
+  // The last server has to remove itself, since no other one is left that could write the
+  // endpoints.
   for (const [controllers, one, left] of [
     [other, second, ["10.0.0.1"]],
     [stop, first, []],

@@ -12,7 +12,10 @@ import { ensureServiceRange } from "./service-range.ts";
 const LEASES = "masterleases";
 /** Upstream renews its lease of 15 s every 10 s. */
 const REFRESH_FRACTION = 2 / 3;
-/** How often the Service is checked, as in upstream. After `kubectl delete all --all`, it is missing for no longer than this. */
+/**
+ * How often the Service is checked, as in upstream. After `kubectl delete all --all`, it is missing
+ * for no longer than this.
+ */
 const ENSURE_MS = 10_000;
 const MAX_LEAVE_MS = 1_000;
 const NAME = "kubernetes";
@@ -29,8 +32,9 @@ export interface Advertised {
 }
 
 /**
- * Maintains the Service `kubernetes`, whose endpoints are the addresses of all running API servers. Each server has a key with a lease in
- * etcd, and every server writes the same endpoints from these keys.
+ * Maintains the Service `kubernetes`, whose endpoints are the addresses of all running API servers.
+ * Each server has a key with a lease in etcd, and every server writes the same endpoints from these
+ * keys.
  */
 export class KubernetesService {
   private readonly ctx: SyncedServerContext;
@@ -43,7 +47,10 @@ export class KubernetesService {
     this.advertised = advertised;
   }
 
-  /** Resolves when the Service exists and this server is registered. Both are maintained until the signal aborts. */
+  /**
+   * Resolves when the Service exists and this server is registered. Both are maintained until the
+   * signal aborts.
+   */
   async start(signal: AbortSignal): Promise<void> {
     const { ctx } = this;
     await this.ensureService();
@@ -61,13 +68,22 @@ export class KubernetesService {
     const refreshMs = Math.round(this.advertised.leaseTtlSeconds * 1000 * REFRESH_FRACTION);
     this.loops = [
       endpoints,
-      repeat(ctx, signal, { name: "apiserver-lease", periodMs: refreshMs, work: () => this.refresh() }),
-      repeat(ctx, signal, { name: "kubernetes-service", periodMs: ENSURE_MS, work: () => this.ensureService() }),
+      repeat(ctx, signal, {
+        name: "apiserver-lease",
+        periodMs: refreshMs,
+        work: () => this.refresh(),
+      }),
+      repeat(ctx, signal, {
+        name: "kubernetes-service",
+        periodMs: ENSURE_MS,
+        work: () => this.ensureService(),
+      }),
     ];
   }
 
   /**
-   * Removes this server's address, so that no more clients connect to it. The signal of `start` must have been aborted before.
+   * Removes this server's address, so that no more clients connect to it. The signal of `start`
+   * must have been aborted before.
    */
   async leave(): Promise<void> {
     const { store, clock, log } = this.ctx;
@@ -79,7 +95,9 @@ export class KubernetesService {
       await store.waitUntilFresh();
       await this.writeEndpoints();
     };
-    const left = leave().catch((error: Error) => log.warn("could not leave the kubernetes endpoints", { error: error.message }));
+    const left = leave().catch((error: Error) =>
+      log.warn("could not leave the kubernetes endpoints", { error: error.message }),
+    );
     await raceTimeout(clock, MAX_LEAVE_MS, left);
   }
 
@@ -95,7 +113,13 @@ export class KubernetesService {
   private async register(): Promise<void> {
     const { store } = this.ctx;
     const lease = await store.grantLease(this.advertised.leaseTtlSeconds);
-    const value = Buffer.from(JSON.stringify({ kind: "Endpoints", apiVersion: "v1", metadata: { name: this.advertised.address } }));
+    const value = Buffer.from(
+      JSON.stringify({
+        kind: "Endpoints",
+        apiVersion: "v1",
+        metadata: { name: this.advertised.address },
+      }),
+    );
     const current = await store.read(this.key);
     const result = await store.swap(this.key, current?.revision ?? 0, value, lease);
     if (result.ok) this.lease = lease;
@@ -127,9 +151,13 @@ export class KubernetesService {
     const endpoints = {
       kind: "Endpoints",
       apiVersion: "v1",
-      subsets: addresses.length === 0 ? [] : [{ addresses: addresses.map((ip) => ({ ip })), ports }],
+      subsets:
+        addresses.length === 0 ? [] : [{ addresses: addresses.map((ip) => ({ ip })), ports }],
     };
-    await this.write("", "endpoints", { ...endpoints, metadata: { labels: { "endpointslice.kubernetes.io/skip-mirror": "true" } } });
+    await this.write("", "endpoints", {
+      ...endpoints,
+      metadata: { labels: { "endpointslice.kubernetes.io/skip-mirror": "true" } },
+    });
     const slice = {
       kind: "EndpointSlice",
       apiVersion: "discovery.k8s.io/v1",
@@ -137,7 +165,10 @@ export class KubernetesService {
       endpoints: addresses.map((ip) => ({ addresses: [ip], conditions: { ready: true } })),
       ports,
     };
-    await this.write("discovery.k8s.io", "endpointslices", { ...slice, metadata: { labels: { "kubernetes.io/service-name": NAME } } });
+    await this.write("discovery.k8s.io", "endpointslices", {
+      ...slice,
+      metadata: { labels: { "kubernetes.io/service-name": NAME } },
+    });
   }
 
   private async write(group: string, resource: string, object: KubeObject): Promise<void> {
@@ -147,7 +178,10 @@ export class KubernetesService {
       const next = {
         ...current,
         ...content,
-        metadata: { ...current.metadata, labels: { ...current.metadata.labels, ...metadata.labels } },
+        metadata: {
+          ...current.metadata,
+          labels: { ...current.metadata.labels, ...metadata.labels },
+        },
       };
       return jsonEqual(next, current) ? undefined : next;
     };

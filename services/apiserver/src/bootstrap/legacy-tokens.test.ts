@@ -7,7 +7,9 @@ import { LegacyTokenUse, startLegacyTokenTracking } from "./legacy-tokens.ts";
 
 test("a Secret is labeled with the day of its token's last use, with one write per day", async () => {
   const { ctx, store, run, clock } = serverFixture();
-  store.seed("secrets", { metadata: { name: "old", namespace: "ns", uid: "s1", labels: { a: "1" } } });
+  store.seed("secrets", {
+    metadata: { name: "old", namespace: "ns", uid: "s1", labels: { a: "1" } },
+  });
   const use = new LegacyTokenUse(ctx);
   const secret = () => cachedObject(store, "secrets", "ns", "old") as Secret;
   for (let i = 0; i < 10; i++) use.note(secret());
@@ -15,7 +17,10 @@ test("a Secret is labeled with the day of its token's last use, with one write p
   use.note(secret());
   await run(100);
   const today = new Date(clock.now()).toISOString().slice(0, 10);
-  assert.deepEqual([secret().metadata.labels, store.writes], [{ a: "1", "kubernetes.io/legacy-token-last-used": today }, 1]);
+  assert.deepEqual(
+    [secret().metadata.labels, store.writes],
+    [{ a: "1", "kubernetes.io/legacy-token-last-used": today }, 1],
+  );
   await run(25 * 3600_000);
   use.note(secret());
   await run(100);
@@ -25,7 +30,8 @@ test("a Secret is labeled with the day of its token's last use, with one write p
 test("a ConfigMap records when tracking began; it is repaired and recreated", async () => {
   const { ctx, store, run, stop, clock } = serverFixture();
   const name = "kube-apiserver-legacy-service-account-token-tracking";
-  const since = () => (cachedObject(store, "configmaps", "kube-system", name) as ConfigMap | undefined)?.data;
+  const since = () =>
+    (cachedObject(store, "configmaps", "kube-system", name) as ConfigMap | undefined)?.data;
   startLegacyTokenTracking(ctx, stop.signal);
   await run(1_000);
   const day = { since: new Date(clock.now()).toISOString().slice(0, 10) };
@@ -33,7 +39,10 @@ test("a ConfigMap records when tracking began; it is repaired and recreated", as
   store.unseed("configmaps", name, "kube-system");
   await run(1_000);
   assert.deepEqual(since(), day);
-  store.seed("configmaps", { metadata: { name, namespace: "kube-system" }, data: { since: "soon" } });
+  store.seed("configmaps", {
+    metadata: { name, namespace: "kube-system" },
+    data: { since: "soon" },
+  });
   await run(1_000);
   assert.deepEqual(since(), day);
   stop.abort();

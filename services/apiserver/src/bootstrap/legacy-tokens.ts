@@ -1,4 +1,10 @@
-import { type ConfigMap, isNotFound, LAST_USED, type Secret, trackManagedFields } from "@flotilla/api";
+import {
+  type ConfigMap,
+  isNotFound,
+  LAST_USED,
+  type Secret,
+  trackManagedFields,
+} from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
@@ -16,12 +22,14 @@ const dayOf = (timeMs: number): string => rfc3339(timeMs).slice(0, 10);
 type LegacyTokenDeps = Pick<ServerContext, "clock" | "log" | "definitions" | "store">;
 
 /**
- * Labels Secrets with the day on which their token was last used (KEP-2799), so that administrators and the controller manager can find
- * unused tokens.
+ * Labels Secrets with the day on which their token was last used (KEP-2799), so that administrators
+ * and the controller manager can find unused tokens.
  */
 export class LegacyTokenUse {
   private readonly ctx: LegacyTokenDeps;
-  /** UIDs of the Secrets that are being labeled, so that many simultaneous requests cause one write. */
+  /**
+   * UIDs of the Secrets that are being labeled, so that many simultaneous requests cause one write.
+   */
   private readonly labeling = new Set<string>();
 
   constructor(ctx: LegacyTokenDeps) {
@@ -35,12 +43,20 @@ export class LegacyTokenUse {
     this.labeling.add(uid);
     void this.label(namespace, name, uid)
       .catch((error) => {
-        if (!isNotFound(error)) this.ctx.log.error("cannot label a service account token with its last use", { namespace, name, error });
+        if (!isNotFound(error))
+          this.ctx.log.error("cannot label a service account token with its last use", {
+            namespace,
+            name,
+            error,
+          });
       })
       .finally(() => this.labeling.delete(uid));
   }
 
-  /** Whether the Secret has the label of today. Another server, whose clock is ahead, may already have written tomorrow's. */
+  /**
+   * Whether the Secret has the label of today. Another server, whose clock is ahead, may already
+   * have written tomorrow's.
+   */
   private isRecent(day: string | undefined): boolean {
     const nowMs = this.ctx.clock.now();
     return day === dayOf(nowMs) || day === dayOf(nowMs + DAY_MS);
@@ -62,7 +78,8 @@ export class LegacyTokenUse {
 }
 
 /**
- * Maintains the ConfigMap that records when token tracking began. A token only counts as unused after it has been tracked for long enough.
+ * Maintains the ConfigMap that records when token tracking began. A token only counts as unused
+ * after it has been tracked for long enough.
  */
 export function startLegacyTokenTracking(ctx: SyncedServerContext, signal: AbortSignal): void {
   const definition = ctx.definitions.get("", "v1", "configmaps");
@@ -71,14 +88,27 @@ export function startLegacyTokenTracking(ctx: SyncedServerContext, signal: Abort
     reconcile: async () => {
       const data = { since: dayOf(ctx.clock.now()) };
       const metadata = { name: NAME, namespace: NAMESPACE };
-      if (await ensure(ctx, definition, NAMESPACE, { kind: "ConfigMap", apiVersion: "v1", metadata, data })) return;
+      if (
+        await ensure(ctx, definition, NAMESPACE, {
+          kind: "ConfigMap",
+          apiVersion: "v1",
+          metadata,
+          data,
+        })
+      )
+        return;
       await modifyStored(ctx, definition, NAMESPACE, NAME, (current) => {
         const known = (current as ConfigMap).data;
-        return DAY.test(known?.["since"] ?? "") ? undefined : { ...current, data: { ...known, ...data } };
+        return DAY.test(known?.["since"] ?? "")
+          ? undefined
+          : { ...current, data: { ...known, ...data } };
       });
     },
   });
-  controller.watch(cachedChanges(ctx.store, "configmaps", { namespace: NAMESPACE, name: NAME }), () => NAME);
+  controller.watch(
+    cachedChanges(ctx.store, "configmaps", { namespace: NAMESPACE, name: NAME }),
+    () => NAME,
+  );
   controller.queue.add(NAME);
   controller.start(signal);
 }

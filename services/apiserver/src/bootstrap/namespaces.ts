@@ -7,7 +7,8 @@ const PRIORITY_CLASSES = [
   {
     name: "system-cluster-critical",
     value: 2_000_000_000,
-    description: "Used for system critical pods that must run in the cluster, but can be moved to another node if necessary.",
+    description:
+      "Used for system critical pods that must run in the cluster, but can be moved to another node if necessary.",
   },
   {
     name: "system-node-critical",
@@ -19,9 +20,16 @@ const PRIORITY_CLASSES = [
 /** How often missing namespaces are created, as by upstream's system namespaces controller. */
 const ENSURE_MS = 60_000;
 
-/** Creates a system namespace again after it has been deleted, which is possible for kube-node-lease. */
+/**
+ * Creates a system namespace again after it has been deleted, which is possible for
+ * kube-node-lease.
+ */
 export function keepNamespaces(ctx: SyncedServerContext, signal: AbortSignal): void {
-  repeat(ctx, signal, { name: "system-namespaces", periodMs: ENSURE_MS, work: () => ensureNamespaces(ctx) });
+  repeat(ctx, signal, {
+    name: "system-namespaces",
+    periodMs: ENSURE_MS,
+    work: () => ensureNamespaces(ctx),
+  });
 }
 
 /** Creates the namespaces that every cluster has. Several servers may do this at the same time. */

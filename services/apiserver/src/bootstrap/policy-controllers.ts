@@ -15,19 +15,32 @@ const MANAGE = [...READ, "create", "delete", ...CHANGE];
 const SLICES = [...READ, "create", "delete", "update"];
 const POD_CONTROL = rule(["create", "delete", "list", "patch", "watch"], "", ["pods"]);
 
-const role = (name: string, ...rules: PolicyRule[]): BootstrapRole => ({ name: `system:controller:${name}`, rules });
-const named = (one: PolicyRule, ...resourceNames: string[]): PolicyRule => ({ ...one, resourceNames });
+const role = (name: string, ...rules: PolicyRule[]): BootstrapRole => ({
+  name: `system:controller:${name}`,
+  rules,
+});
+const named = (one: PolicyRule, ...resourceNames: string[]): PolicyRule => ({
+  ...one,
+  resourceNames,
+});
 
-/** Rules for a controller that reads objects of one kind, and writes their status and finalizers. */
-const workload = (groups: string | string[], resource: string, verbs: string[] = [...READ, "update"]): PolicyRule[] => [
+/**
+ * Rules for a controller that reads objects of one kind, and writes their status and finalizers.
+ */
+const workload = (
+  groups: string | string[],
+  resource: string,
+  verbs: string[] = [...READ, "update"],
+): PolicyRule[] => [
   rule(verbs, groups, [resource]),
   rule(["update"], groups, [`${resource}/status`]),
   rule(["update"], groups, [`${resource}/finalizers`]),
 ];
 
 /**
- * The role of each controller's service account, as in upstream's policy for 1.36 with the default feature gates. Some of these
- * controllers are not part of our controller manager, but upstream's can run with this API server, too.
+ * The role of each controller's service account, as in upstream's policy for 1.36 with the default
+ * feature gates. Some of these controllers are not part of our controller manager, but upstream's
+ * can run with this API server, too.
  */
 const PER_CONTROLLER_ROLES: BootstrapRole[] = [
   role(
@@ -44,16 +57,30 @@ const PER_CONTROLLER_ROLES: BootstrapRole[] = [
   role(
     "certificate-controller",
     rule([...READ, "delete"], CERTIFICATES, ["certificatesigningrequests"]),
-    rule(["update"], CERTIFICATES, ["certificatesigningrequests/approval", "certificatesigningrequests/status"]),
-    named(rule(["approve"], CERTIFICATES, ["signers"]), "kubernetes.io/kube-apiserver-client-kubelet"),
+    rule(["update"], CERTIFICATES, [
+      "certificatesigningrequests/approval",
+      "certificatesigningrequests/status",
+    ]),
+    named(
+      rule(["approve"], CERTIFICATES, ["signers"]),
+      "kubernetes.io/kube-apiserver-client-kubelet",
+    ),
     named(
       rule(["sign"], CERTIFICATES, ["signers"]),
-      ...["kube-apiserver-client", "kube-apiserver-client-kubelet", "kubelet-serving", "legacy-unknown"].map((s) => `kubernetes.io/${s}`),
+      ...[
+        "kube-apiserver-client",
+        "kube-apiserver-client-kubelet",
+        "kubelet-serving",
+        "legacy-unknown",
+      ].map((s) => `kubernetes.io/${s}`),
     ),
     rule(["create"], "authorization.k8s.io", ["subjectaccessreviews"]),
     EVENTS,
   ),
-  role("clusterrole-aggregation-controller", rule([...READ, "escalate", ...CHANGE], "rbac.authorization.k8s.io", ["clusterroles"])),
+  role(
+    "clusterrole-aggregation-controller",
+    rule([...READ, "escalate", ...CHANGE], "rbac.authorization.k8s.io", ["clusterroles"]),
+  ),
   role(
     "cronjob-controller",
     rule([...READ, "update"], "batch", ["cronjobs"]),
@@ -151,7 +178,10 @@ const PER_CONTROLLER_ROLES: BootstrapRole[] = [
   role("job-controller", ...workload("batch", "jobs", [...READ, ...CHANGE]), POD_CONTROL, EVENTS),
   role(
     "legacy-service-account-token-cleaner",
-    named(rule(["get"], "", ["configmaps"]), "kube-apiserver-legacy-service-account-token-tracking"),
+    named(
+      rule(["get"], "", ["configmaps"]),
+      "kube-apiserver-legacy-service-account-token-tracking",
+    ),
     rule(["delete", "patch"], "", ["secrets"]),
   ),
   role(
@@ -207,9 +237,19 @@ const PER_CONTROLLER_ROLES: BootstrapRole[] = [
     EVENTS,
     rule(CHANGE, DEVICES, ["resourceclaims/binding"]),
   ),
-  role("resourcequota-controller", rule(["list", "watch"], "*", ["*"]), rule(["update"], "", ["resourcequotas/status"]), EVENTS),
+  role(
+    "resourcequota-controller",
+    rule(["list", "watch"], "*", ["*"]),
+    rule(["update"], "", ["resourcequotas/status"]),
+    EVENTS,
+  ),
   role("root-ca-cert-publisher", rule(["create", "update"], "", ["configmaps"]), EVENTS),
-  role("route-controller", rule(["list", "watch"], "", ["nodes"]), rule(["patch"], "", ["nodes/status"]), EVENTS),
+  role(
+    "route-controller",
+    rule(["list", "watch"], "", ["nodes"]),
+    rule(["patch"], "", ["nodes/status"]),
+    EVENTS,
+  ),
   role(
     "selinux-warning-controller",
     EVENTS,
@@ -250,7 +290,9 @@ const PER_CONTROLLER_ROLES: BootstrapRole[] = [
   role(
     "validatingadmissionpolicy-status-controller",
     rule(READ, "admissionregistration.k8s.io", ["validatingadmissionpolicies"]),
-    rule(["get", ...CHANGE], "admissionregistration.k8s.io", ["validatingadmissionpolicies/status"]),
+    rule(["get", ...CHANGE], "admissionregistration.k8s.io", [
+      "validatingadmissionpolicies/status",
+    ]),
     EVENTS,
   ),
   role(
@@ -263,8 +305,9 @@ const PER_CONTROLLER_ROLES: BootstrapRole[] = [
 ];
 
 /**
- * Role of the controller manager itself. It elects a leader, reads all objects for the shared informers, and gets the tokens with
- * which the controllers act as their own service accounts (`--use-service-account-credentials`).
+ * Role of the controller manager itself. It elects a leader, reads all objects for the shared
+ * informers, and gets the tokens with which the controllers act as their own service accounts
+ * (`--use-service-account-credentials`).
  */
 const MANAGER: BootstrapRole = {
   name: "system:kube-controller-manager",

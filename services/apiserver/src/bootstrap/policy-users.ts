@@ -2,12 +2,18 @@ import { READ, rule, WRITE } from "../authz/policy-rule.ts";
 import type { BootstrapRole } from "./role.ts";
 
 /**
- * Returns the label that aggregates a role's rules into a user-facing role: view, edit or admin. Each includes the previous one. Extensions
- * can add rules by the same labels.
+ * Returns the label that aggregates a role's rules into a user-facing role: view, edit or admin.
+ * Each includes the previous one. Extensions can add rules by the same labels.
  */
 const label = (role: string) => ({ [`rbac.authorization.k8s.io/aggregate-to-${role}`]: "true" });
 
-const CORE_EDIT = ["configmaps", "persistentvolumeclaims", "replicationcontrollers", "replicationcontrollers/scale", "services"];
+const CORE_EDIT = [
+  "configmaps",
+  "persistentvolumeclaims",
+  "replicationcontrollers",
+  "replicationcontrollers/scale",
+  "services",
+];
 const CORE_VIEW = [
   ...[
     "configmaps",
@@ -33,13 +39,34 @@ const APPS_EDIT = [
   ],
 ];
 const APPS_VIEW = [
-  ...["controllerrevisions", "daemonsets", "daemonsets/status", "deployments", "deployments/scale", "deployments/status"],
-  ...["replicasets", "replicasets/scale", "replicasets/status", "statefulsets", "statefulsets/scale", "statefulsets/status"],
+  ...[
+    "controllerrevisions",
+    "daemonsets",
+    "daemonsets/status",
+    "deployments",
+    "deployments/scale",
+    "deployments/status",
+  ],
+  ...[
+    "replicasets",
+    "replicasets/scale",
+    "replicasets/status",
+    "statefulsets",
+    "statefulsets/scale",
+    "statefulsets/status",
+  ],
 ];
 
 /** The group of these kinds before Kubernetes 1.16. An extension server may still serve it. */
 const OLD_EDIT = [
-  ...["daemonsets", "deployments", "deployments/rollback", "deployments/scale", "ingresses", "networkpolicies"],
+  ...[
+    "daemonsets",
+    "deployments",
+    "deployments/rollback",
+    "deployments/scale",
+    "ingresses",
+    "networkpolicies",
+  ],
   ...["replicasets", "replicasets/scale", "replicationcontrollers/scale"],
 ];
 const OLD_VIEW = [
@@ -65,11 +92,19 @@ export const USER_ROLES: BootstrapRole[] = [
     name: "system:aggregate-to-edit",
     labels: label("edit"),
     rules: [
-      rule(READ, "", ["pods/attach", "pods/proxy", "secrets", "services/proxy", "pods/exec", "pods/portforward"]),
+      rule(READ, "", [
+        "pods/attach",
+        "pods/proxy",
+        "secrets",
+        "services/proxy",
+        "pods/exec",
+        "pods/portforward",
+      ]),
       rule(["impersonate"], "", ["serviceaccounts"]),
       rule(WRITE, "", ["pods", "pods/attach", "pods/exec", "pods/portforward", "pods/proxy"]),
       rule(["create"], "", ["pods/eviction"]),
-      // Endpoints are omitted on purpose: write access to them exposes pods of other namespaces through an Ingress (CVE-2021-25740).
+      // Endpoints are omitted on purpose: write access to them exposes pods of other namespaces
+      // through an Ingress (CVE-2021-25740).
       rule(WRITE, "", [...CORE_EDIT, "secrets", "serviceaccounts", "services/proxy"]),
       rule(WRITE, EVENT_GROUPS, ["events"]),
       rule(["create"], "", ["serviceaccounts/token"]),
@@ -107,7 +142,11 @@ export const USER_ROLES: BootstrapRole[] = [
       rule(READ, "extensions", OLD_VIEW),
       rule(READ, "policy", ["poddisruptionbudgets", "poddisruptionbudgets/status"]),
       rule(READ, "networking.k8s.io", ["ingresses", "ingresses/status", "networkpolicies"]),
-      rule(READ, "resource.k8s.io", ["resourceclaims", "resourceclaims/status", "resourceclaimtemplates"]),
+      rule(READ, "resource.k8s.io", [
+        "resourceclaims",
+        "resourceclaims/status",
+        "resourceclaimtemplates",
+      ]),
     ],
   },
 ];

@@ -9,18 +9,35 @@ const { ctx, store } = serverFixture();
 before(() => ensureRbac(ctx));
 for (const name of ["admin", "edit", "view"]) {
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name };
-  store.seed("rolebindings", { metadata: { name, namespace: "ns" }, roleRef, subjects: [{ kind: "User", name }] });
+  store.seed("rolebindings", {
+    metadata: { name, namespace: "ns" },
+    roleRef,
+    subjects: [{ kind: "User", name }],
+  });
 }
 const authorizer = createAuthorizer(ctx.store, ["RBAC"]);
 
-/** Whether a user may do something such as "list apps/deployments" in the namespace `ns`, or "get /metrics". */
+/**
+ * Whether a user may do something such as "list apps/deployments" in the namespace `ns`, or "get
+ * /metrics".
+ */
 function may(name: string, permission: string, groups: string[] = []): boolean {
   const [verb = "", what = ""] = permission.split(" ");
   const user = { name, groups };
   if (what.startsWith("/"))
-    return authorizer.authorize({ ...buildCheckAttributes(user, verb, { resource: "" }), isResource: false, path: what }).allowed;
+    return authorizer.authorize({
+      ...buildCheckAttributes(user, verb, { resource: "" }),
+      isResource: false,
+      path: what,
+    }).allowed;
   const [group, resource = "", subresource = ""] = what.split("/");
-  const attributes = { group: group === "core" ? "" : group!, resource, subresource, namespace: "ns", name: "x" };
+  const attributes = {
+    group: group === "core" ? "" : group!,
+    resource,
+    subresource,
+    namespace: "ns",
+    name: "x",
+  };
   return authorizer.authorize(buildCheckAttributes(user, verb, attributes)).allowed;
 }
 
@@ -48,7 +65,8 @@ for (const [permission, least] of [
   ["get core/nodes", "nobody"],
 ] as const) {
   test(`${permission} is allowed to ${least === "nobody" ? "none of the user-facing roles" : `${least} and above`}`, () => {
-    const expected = least === "nobody" ? [] : USER_FACING_ROLES.slice(USER_FACING_ROLES.indexOf(least));
+    const expected =
+      least === "nobody" ? [] : USER_FACING_ROLES.slice(USER_FACING_ROLES.indexOf(least));
     const allowed = USER_FACING_ROLES.filter((user) => may(user, permission));
     assert.deepEqual(allowed, expected);
   });
@@ -58,10 +76,13 @@ test("system users have the permissions of their roles, and others only read wha
   assert.ok(may("prometheus", "get core/nodes/metrics", ["system:monitoring"]));
   assert.ok(may("system:kube-scheduler", "update core/pods/finalizers"));
   const everybody = (permission: string) =>
-    [["system:unauthenticated"], ["system:authenticated"]].map((group) => may("x", permission, group));
+    [["system:unauthenticated"], ["system:authenticated"]].map((group) =>
+      may("x", permission, group),
+    );
   assert.deepEqual(everybody("get /version"), [true, true]);
   assert.deepEqual(everybody("get /api"), [false, true]);
   assert.deepEqual(everybody("get /metrics"), [false, false]);
-  // Kubelets get their permissions from the Node authorizer. The binding of their role has no subjects.
+  // Kubelets get their permissions from the Node authorizer. The binding of their role has no
+  // subjects.
   assert.ok(!may("system:node:w1", "get core/secrets", ["system:nodes"]));
 });

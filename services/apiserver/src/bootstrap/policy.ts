@@ -15,9 +15,14 @@ const EVENTS = ["", "events.k8s.io"];
 
 const group = (name: string) => [{ kind: "Group" as const, name }];
 const user = (name: string) => [{ kind: "User" as const, name }];
-const account = (name: string) => [{ kind: "ServiceAccount" as const, name, namespace: "kube-system" }];
+const account = (name: string) => [
+  { kind: "ServiceAccount" as const, name, namespace: "kube-system" },
+];
 
-/** The names of controllers' roles begin with this. The rest is the name of the controller's service account. */
+/**
+ * The names of controllers' roles begin with this. The rest is the name of the controller's service
+ * account.
+ */
 const CONTROLLER = "system:controller:";
 const controllerAccount = (role: string) => account(role.slice(CONTROLLER.length));
 
@@ -38,14 +43,28 @@ const DISCOVERY_URLS = [
 ];
 
 export const ROLES: BootstrapRole[] = [
-  { name: "cluster-admin", rules: [rule(["*"], "*", ["*"]), { verbs: ["*"], nonResourceURLs: ["*"] }] },
+  {
+    name: "cluster-admin",
+    rules: [rule(["*"], "*", ["*"]), { verbs: ["*"], nonResourceURLs: ["*"] }],
+  },
   { name: "system:discovery", rules: [urls(["get"], DISCOVERY_URLS)] },
   {
     name: "system:monitoring",
     rules: [
       urls(
         ["get"],
-        ["/metrics", "/metrics/slis", "/livez", "/livez/*", "/readyz", "/readyz/*", "/healthz", "/healthz/*", "/statusz", "/flagz"],
+        [
+          "/metrics",
+          "/metrics/slis",
+          "/livez",
+          "/livez/*",
+          "/readyz",
+          "/readyz/*",
+          "/healthz",
+          "/healthz/*",
+          "/statusz",
+          "/flagz",
+        ],
       ),
       rule(["get"], CORE, ["nodes/metrics"]),
     ],
@@ -61,13 +80,24 @@ export const ROLES: BootstrapRole[] = [
   {
     name: "system:service-account-issuer-discovery",
     rules: [
-      urls(["get"], ["/.well-known/openid-configuration", "/.well-known/openid-configuration/", "/openid/v1/jwks", "/openid/v1/jwks/"]),
+      urls(
+        ["get"],
+        [
+          "/.well-known/openid-configuration",
+          "/.well-known/openid-configuration/",
+          "/openid/v1/jwks",
+          "/openid/v1/jwks/",
+        ],
+      ),
     ],
   },
   ...USER_ROLES,
   {
     name: "system:heapster",
-    rules: [rule(READ, CORE, ["events", "pods", "nodes", "namespaces"]), rule(READ, "extensions", ["deployments"])],
+    rules: [
+      rule(READ, CORE, ["events", "pods", "nodes", "namespaces"]),
+      rule(READ, "extensions", ["deployments"]),
+    ],
   },
   { name: "system:node", rules: NODE_RULES },
   {
@@ -88,7 +118,10 @@ export const ROLES: BootstrapRole[] = [
       rule(["list", "watch"], "networking.k8s.io", ["servicecidrs"]),
     ],
   },
-  { name: "system:node-bootstrapper", rules: [rule([...READ, "create"], CERTIFICATES, ["certificatesigningrequests"])] },
+  {
+    name: "system:node-bootstrapper",
+    rules: [rule([...READ, "create"], CERTIFICATES, ["certificatesigningrequests"])],
+  },
   {
     name: "system:kubelet-api-admin",
     rules: [
@@ -100,7 +133,10 @@ export const ROLES: BootstrapRole[] = [
   },
   {
     name: "system:auth-delegator",
-    rules: [rule(["create"], AUTHENTICATION, ["tokenreviews"]), rule(["create"], AUTHORIZATION, ["subjectaccessreviews"])],
+    rules: [
+      rule(["create"], AUTHENTICATION, ["tokenreviews"]),
+      rule(["create"], AUTHORIZATION, ["subjectaccessreviews"]),
+    ],
   },
   { name: "system:kube-aggregator", rules: [rule(READ, CORE, ["services", "endpoints"])] },
   { name: "system:kube-dns", rules: [rule(["list", "watch"], CORE, ["endpoints", "services"])] },
@@ -126,9 +162,19 @@ export const ROLES: BootstrapRole[] = [
     name: `system:certificates.k8s.io:certificatesigningrequests:${name}`,
     rules: [rule(["create"], CERTIFICATES, [`certificatesigningrequests/${name}`])],
   })),
-  ...["kube-apiserver-client", "kube-apiserver-client-kubelet", "kubelet-serving", "legacy-unknown"].map((signer) => ({
+  ...[
+    "kube-apiserver-client",
+    "kube-apiserver-client-kubelet",
+    "kubelet-serving",
+    "legacy-unknown",
+  ].map((signer) => ({
     name: `system:certificates.k8s.io:${signer}-approver`,
-    rules: [{ ...rule(["approve"], CERTIFICATES, ["signers"]), resourceNames: [`kubernetes.io/${signer}`] }],
+    rules: [
+      {
+        ...rule(["approve"], CERTIFICATES, ["signers"]),
+        resourceNames: [`kubernetes.io/${signer}`],
+      },
+    ],
   })),
   {
     name: "system:kube-scheduler",
@@ -137,7 +183,14 @@ export const ROLES: BootstrapRole[] = [
       rule(["create"], COORDINATION, ["leases"]),
       { ...rule([...READ, "update"], COORDINATION, ["leases"]), resourceNames: ["kube-scheduler"] },
       rule([...READ, ...WRITE], COORDINATION, ["leasecandidates"]),
-      rule(READ, CORE, ["nodes", "namespaces", "replicationcontrollers", "services", "persistentvolumes", "persistentvolumeclaims"]),
+      rule(READ, CORE, [
+        "nodes",
+        "namespaces",
+        "replicationcontrollers",
+        "services",
+        "persistentvolumes",
+        "persistentvolumeclaims",
+      ]),
       rule([...READ, "delete"], CORE, ["pods"]),
       rule(["create"], CORE, ["bindings", "pods/binding"]),
       rule(["patch", "update"], CORE, ["pods/status"]),
@@ -166,17 +219,26 @@ export const ROLES: BootstrapRole[] = [
   {
     name: "extension-apiserver-authentication-reader",
     namespace: "kube-system",
-    rules: [{ ...rule(READ, CORE, ["configmaps"]), resourceNames: ["extension-apiserver-authentication"] }],
+    rules: [
+      {
+        ...rule(READ, CORE, ["configmaps"]),
+        resourceNames: ["extension-apiserver-authentication"],
+      },
+    ],
   },
   {
     name: "system::leader-locking-kube-controller-manager",
     namespace: "kube-system",
-    rules: [rule([...READ, "create", "update"], "coordination.k8s.io", ["leases", "leasecandidates"])],
+    rules: [
+      rule([...READ, "create", "update"], "coordination.k8s.io", ["leases", "leasecandidates"]),
+    ],
   },
   {
     name: "system::leader-locking-kube-scheduler",
     namespace: "kube-system",
-    rules: [rule([...READ, "create", "update"], "coordination.k8s.io", ["leases", "leasecandidates"])],
+    rules: [
+      rule([...READ, "create", "update"], "coordination.k8s.io", ["leases", "leasecandidates"]),
+    ],
   },
   {
     name: "system:controller:bootstrap-signer",
@@ -187,12 +249,23 @@ export const ROLES: BootstrapRole[] = [
       rule(["create", "patch", "update"], EVENTS, ["events"]),
     ],
   },
-  { name: "system:controller:bootstrap-signer", namespace: "kube-system", rules: [rule(READ, CORE, ["secrets"])] },
-  { name: "system:controller:cloud-provider", namespace: "kube-system", rules: [rule([...READ, "create"], CORE, ["configmaps"])] },
+  {
+    name: "system:controller:bootstrap-signer",
+    namespace: "kube-system",
+    rules: [rule(READ, CORE, ["secrets"])],
+  },
+  {
+    name: "system:controller:cloud-provider",
+    namespace: "kube-system",
+    rules: [rule([...READ, "create"], CORE, ["configmaps"])],
+  },
   {
     name: "system:controller:token-cleaner",
     namespace: "kube-system",
-    rules: [rule([...READ, "delete"], CORE, ["secrets"]), rule(["create", "patch", "update"], EVENTS, ["events"])],
+    rules: [
+      rule([...READ, "delete"], CORE, ["secrets"]),
+      rule(["create", "patch", "update"], EVENTS, ["events"]),
+    ],
   },
 ];
 
@@ -211,12 +284,25 @@ export const BINDINGS: BootstrapBinding[] = [
     role: "system:service-account-issuer-discovery",
     subjects: group("system:serviceaccounts"),
   },
-  // This binding has no subjects, since the Node authorizer handles kubelets. Clusters without it can add the system:nodes group here.
+  // This binding has no subjects, since the Node authorizer handles kubelets. Clusters without it
+  // can add the system:nodes group here.
   { name: "system:node", role: "system:node", subjects: [] },
   { name: "system:node-proxier", role: "system:node-proxier", subjects: user("system:kube-proxy") },
-  { name: "system:kube-controller-manager", role: "system:kube-controller-manager", subjects: user("system:kube-controller-manager") },
-  { name: "system:kube-scheduler", role: "system:kube-scheduler", subjects: user("system:kube-scheduler") },
-  { name: "system:volume-scheduler", role: "system:volume-scheduler", subjects: user("system:kube-scheduler") },
+  {
+    name: "system:kube-controller-manager",
+    role: "system:kube-controller-manager",
+    subjects: user("system:kube-controller-manager"),
+  },
+  {
+    name: "system:kube-scheduler",
+    role: "system:kube-scheduler",
+    subjects: user("system:kube-scheduler"),
+  },
+  {
+    name: "system:volume-scheduler",
+    role: "system:volume-scheduler",
+    subjects: user("system:kube-scheduler"),
+  },
   { name: "system:kube-dns", role: "system:kube-dns", subjects: account("kube-dns") },
   {
     name: "system:coredns",
@@ -228,19 +314,25 @@ export const BINDINGS: BootstrapBinding[] = [
     role: name,
     subjects: controllerAccount(name),
   })),
-  ...ROLES.filter(({ name, namespace }) => namespace && name.startsWith(CONTROLLER)).map(({ name, namespace }) => ({
-    name,
-    namespace,
-    role: name,
-    localRole: true,
-    subjects: controllerAccount(name),
-  })),
+  ...ROLES.filter(({ name, namespace }) => namespace && name.startsWith(CONTROLLER)).map(
+    ({ name, namespace }) => ({
+      name,
+      namespace,
+      role: name,
+      localRole: true,
+      subjects: controllerAccount(name),
+    }),
+  ),
   {
     name: "system::leader-locking-kube-controller-manager",
     namespace: "kube-system",
     role: "system::leader-locking-kube-controller-manager",
     localRole: true,
-    subjects: [...user("system:kube-controller-manager"), ...account("kube-controller-manager"), ...account("leader-election-controller")],
+    subjects: [
+      ...user("system:kube-controller-manager"),
+      ...account("kube-controller-manager"),
+      ...account("leader-election-controller"),
+    ],
   },
   {
     name: "system::leader-locking-kube-scheduler",

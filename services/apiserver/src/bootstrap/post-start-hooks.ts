@@ -13,8 +13,9 @@ export const AGGREGATOR_HOOKS = [
 ] as const;
 
 /**
- * The startup steps, in upstream's order. Each is named after the equivalent upstream post-start hook, because monitoring uses
- * `/readyz/poststarthook/NAME` and `/readyz?exclude=poststarthook/NAME`. Hooks without an equivalent here are omitted.
+ * The startup steps, in upstream's order. Each is named after the equivalent upstream post-start
+ * hook, because monitoring uses `/readyz/poststarthook/NAME` and
+ * `/readyz?exclude=poststarthook/NAME`. Hooks without an equivalent here are omitted.
  */
 const POST_START_HOOKS = [
   "start-apiserver-admission-initializer",

@@ -12,13 +12,20 @@ const API_VERSION = `${GROUP}/v1`;
 const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 const BOOTSTRAPPING = "kubernetes.io/bootstrapping";
 
-/** Creates missing default roles and bindings, and adds missing rules and subjects to existing ones (auto-reconciliation). */
+/**
+ * Creates missing default roles and bindings, and adds missing rules and subjects to existing ones
+ * (auto-reconciliation).
+ */
 export async function ensureRbac(ctx: SyncedServerContext): Promise<void> {
   await Promise.all(ROLES.map((role) => ensureRole(ctx, role)));
   await Promise.all(BINDINGS.map((binding) => ensureBinding(ctx, binding)));
 }
 
-const metadataOf = (name: string, labels: Record<string, string> | undefined, namespace: string | undefined) => ({
+const metadataOf = (
+  name: string,
+  labels: Record<string, string> | undefined,
+  namespace: string | undefined,
+) => ({
   name,
   ...(namespace ? { namespace } : {}),
   annotations: { [AUTO_UPDATE]: "true" },
@@ -32,7 +39,13 @@ async function ensureRole(ctx: ServerContext, role: BootstrapRole): Promise<void
     kind: role.namespace ? "Role" : "ClusterRole",
     apiVersion: API_VERSION,
     metadata: metadataOf(role.name, role.labels, role.namespace),
-    ...(role.aggregate ? { aggregationRule: { clusterRoleSelectors: role.aggregate.map((matchLabels) => ({ matchLabels })) } } : {}),
+    ...(role.aggregate
+      ? {
+          aggregationRule: {
+            clusterRoleSelectors: role.aggregate.map((matchLabels) => ({ matchLabels })),
+          },
+        }
+      : {}),
     rules: role.aggregate ? unionRules(role) : role.rules,
   };
   if (await ensure(ctx, definition, role.namespace ?? "", object)) return;
@@ -45,18 +58,28 @@ async function ensureRole(ctx: ServerContext, role: BootstrapRole): Promise<void
   });
 }
 
-/** Returns the initial rules of an aggregated role: those of the default roles that it selects. Later a controller updates them. */
+/**
+ * Returns the initial rules of an aggregated role: those of the default roles that it selects.
+ * Later a controller updates them.
+ */
 function unionRules(role: BootstrapRole): PolicyRule[] {
   const matches = (other: BootstrapRole) =>
-    role.aggregate?.some((want) => Object.entries(want).every(([key, value]) => other.labels?.[key] === value));
-  return ROLES.filter((other) => other !== role && matches(other)).flatMap((other) => (other.aggregate ? unionRules(other) : other.rules));
+    role.aggregate?.some((want) =>
+      Object.entries(want).every(([key, value]) => other.labels?.[key] === value),
+    );
+  return ROLES.filter((other) => other !== role && matches(other)).flatMap((other) =>
+    other.aggregate ? unionRules(other) : other.rules,
+  );
 }
 
 async function ensureBinding(ctx: ServerContext, binding: BootstrapBinding): Promise<void> {
   const resource = binding.namespace ? "rolebindings" : "clusterrolebindings";
   const definition = ctx.definitions.get(GROUP, "v1", resource);
   const roleKind = binding.namespace && binding.localRole ? "Role" : "ClusterRole";
-  const subjects = binding.subjects.map((subject) => ({ ...subject, ...(subject.kind === "ServiceAccount" ? {} : { apiGroup: GROUP }) }));
+  const subjects = binding.subjects.map((subject) => ({
+    ...subject,
+    ...(subject.kind === "ServiceAccount" ? {} : { apiGroup: GROUP }),
+  }));
   const object: KubeObject = {
     kind: binding.namespace ? "RoleBinding" : "ClusterRoleBinding",
     apiVersion: API_VERSION,
@@ -67,9 +90,17 @@ async function ensureBinding(ctx: ServerContext, binding: BootstrapBinding): Pro
   if (await ensure(ctx, definition, binding.namespace ?? "", object)) return;
   await modifyStored(ctx, definition, binding.namespace ?? "", binding.name, (current) => {
     if (current.metadata.annotations?.[AUTO_UPDATE] === "false") return undefined;
-    const existing = (current["subjects"] ?? []) as { kind: string; name: string; namespace?: string }[];
+    const existing = (current["subjects"] ?? []) as {
+      kind: string;
+      name: string;
+      namespace?: string;
+    }[];
     const missing = subjects.filter(
-      (s) => !existing.some((p) => p.kind === s.kind && p.name === s.name && (p.namespace ?? "") === (s.namespace ?? "")),
+      (s) =>
+        !existing.some(
+          (p) =>
+            p.kind === s.kind && p.name === s.name && (p.namespace ?? "") === (s.namespace ?? ""),
+        ),
     );
     return missing.length === 0 ? undefined : { ...current, subjects: [...existing, ...missing] };
   });

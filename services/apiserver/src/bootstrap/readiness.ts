@@ -7,14 +7,17 @@ const WAIT_MS = 2_000;
 const HEALTH_PATH = /^\/(healthz|livez|readyz)(\/|$)/;
 
 /**
- * Blocks requests until the caches are synced and the default roles exist. Before that, the server would wrongly return Forbidden, and
- * components would give up.
+ * Blocks requests until the caches are synced and the default roles exist. Before that, the server
+ * would wrongly return Forbidden, and components would give up.
  */
 export class Readiness {
   private readonly clock: Clock;
   private waiting: (() => void)[] = [];
   private open = false;
-  /** Whether the server is shutting down. It still serves requests, but load balancers should route them elsewhere. */
+  /**
+   * Whether the server is shutting down. It still serves requests, but load balancers should route
+   * them elsewhere.
+   */
   shuttingDown = false;
 
   constructor(clock: Clock) {
@@ -37,7 +40,14 @@ export class Readiness {
    */
   async admit(call: Call): Promise<void> {
     if (this.open || HEALTH_PATH.test(call.info.path)) return;
-    await raceTimeout(this.clock, WAIT_MS, new Promise<void>((resolve) => this.waiting.push(resolve)));
-    if (!this.open) throw apiError("ServiceUnavailable", "the server is starting: waiting for etcd", { retryAfterSeconds: 1 });
+    await raceTimeout(
+      this.clock,
+      WAIT_MS,
+      new Promise<void>((resolve) => this.waiting.push(resolve)),
+    );
+    if (!this.open)
+      throw apiError("ServiceUnavailable", "the server is starting: waiting for etcd", {
+        retryAfterSeconds: 1,
+      });
   }
 }

@@ -16,5 +16,8 @@ test("a failed bootstrap step is retried until it succeeds or the server stops",
   await done;
   assert.equal(left, -1);
   left = 1;
-  await assert.rejects(retryUntilSuccess(deps, AbortSignal.abort(), attempt), /the connection was closed/);
+  await assert.rejects(
+    retryUntilSuccess(deps, AbortSignal.abort(), attempt),
+    /the connection was closed/,
+  );
 });

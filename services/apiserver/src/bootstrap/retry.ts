@@ -3,10 +3,15 @@ import { type Clock, type Logger, sleep } from "@flotilla/base";
 const RETRY_MS = 1_000;
 
 /**
- * Retries `fn` until it succeeds, so that a brief etcd outage doesn't leave the server permanently unready.
+ * Retries `fn` until it succeeds, so that a brief etcd outage doesn't leave the server permanently
+ * unready.
  * @throws The error of the last attempt, if the signal has aborted.
  */
-export async function retryUntilSuccess(deps: { clock: Clock; log: Logger }, signal: AbortSignal, fn: () => Promise<void>): Promise<void> {
+export async function retryUntilSuccess(
+  deps: { clock: Clock; log: Logger },
+  signal: AbortSignal,
+  fn: () => Promise<void>,
+): Promise<void> {
   for (;;) {
     try {
       return await fn();

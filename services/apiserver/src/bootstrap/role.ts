@@ -7,7 +7,10 @@ export interface BootstrapRole {
   namespace?: string;
   labels?: Record<string, string>;
   rules: PolicyRule[];
-  /** Makes this an aggregated role. It gets the rules of all ClusterRoles that have the labels of one of these sets. */
+  /**
+   * Makes this an aggregated role. It gets the rules of all ClusterRoles that have the labels of
+   * one of these sets.
+   */
   aggregate?: Record<string, string>[];
 }
 

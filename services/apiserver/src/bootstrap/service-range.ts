@@ -6,10 +6,18 @@ import { cachedObject } from "../storage/cached.ts";
 const NAME = "kubernetes";
 
 /** Creates the default ServiceCIDR from --service-cluster-ip-range, unless it exists. */
-export async function ensureServiceRange(ctx: SyncedServerContext, ranges: readonly IpRange[]): Promise<void> {
+export async function ensureServiceRange(
+  ctx: SyncedServerContext,
+  ranges: readonly IpRange[],
+): Promise<void> {
   if (cachedObject(ctx.store, "servicecidrs", "", NAME)) return;
   const definition = ctx.definitions.get("networking.k8s.io", "v1", "servicecidrs");
-  const ready = { type: "Ready", status: "True", reason: "", message: "Kubernetes default Service CIDR is ready" };
+  const ready = {
+    type: "Ready",
+    status: "True",
+    reason: "",
+    message: "Kubernetes default Service CIDR is ready",
+  };
   await ensure(ctx, definition, "", {
     kind: "ServiceCIDR",
     apiVersion: "networking.k8s.io/v1",

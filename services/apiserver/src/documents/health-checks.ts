@@ -6,19 +6,36 @@ import type { HealthCheck } from "./health.ts";
 const ALL = ["healthz", "livez", "readyz"] as const;
 
 /** Returns the checks of /healthz, /livez and /readyz, with upstream's names and in its order. */
-export function healthChecks(store: EtcdStore, readiness: Readiness, hooks: PostStartHooks): HealthCheck[] {
+export function healthChecks(
+  store: EtcdStore,
+  readiness: Readiness,
+  hooks: PostStartHooks,
+): HealthCheck[] {
   const started = (name: string, hook: (typeof hooks.names)[number]): HealthCheck[] => [
-    { name, on: ["healthz", "readyz"], check: () => (hooks.isFinished(hook) ? undefined : "not finished") },
+    {
+      name,
+      on: ["healthz", "readyz"],
+      check: () => (hooks.isFinished(hook) ? undefined : "not finished"),
+    },
     { name, on: ["livez"], check: () => (hooks.isLive(hook) ? undefined : "not finished") },
   ];
   return [
     { name: "ping", on: ALL, check: () => undefined },
-    // Upstream's check detects a blocked log. Here, that would block the whole process, including this response.
+    // Upstream's check detects a blocked log. Here, that would block the whole process, including
+    // this response.
     { name: "log", on: ALL, check: () => undefined },
     { name: "etcd", on: ALL, check: () => store.fault },
-    { name: "informer-sync", on: ["readyz"], check: () => (store.ready ? undefined : "caches are not synced") },
+    {
+      name: "informer-sync",
+      on: ["readyz"],
+      check: () => (store.ready ? undefined : "caches are not synced"),
+    },
     ...hooks.names.flatMap((name) => started(`poststarthook/${name}`, name)),
     ...started("autoregister-completion", "kube-apiserver-autoregistration"),
-    { name: "shutdown", on: ["readyz"], check: () => (readiness.shuttingDown ? "process is shutting down" : undefined) },
+    {
+      name: "shutdown",
+      on: ["readyz"],
+      check: () => (readiness.shuttingDown ? "process is shutting down" : undefined),
+    },
   ];
 }

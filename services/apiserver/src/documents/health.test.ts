@@ -3,16 +3,30 @@ import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
 import { type HealthCheck, healthReply } from "./health.ts";
 
-const check = (name: string, fault?: string): HealthCheck => ({ name, on: ["readyz"], check: () => fault });
+const check = (name: string, fault?: string): HealthCheck => ({
+  name,
+  on: ["readyz"],
+  check: () => fault,
+});
 const HEALTHY = [check("ping"), check("poststarthook/a")];
 const UNHEALTHY = [check("ping"), check("etcd", "no response")];
 
 const CASES: [path: string, checks: HealthCheck[], query: string, expected: string][] = [
   ["/readyz", HEALTHY, "", "200 ok"],
   ["/readyz", HEALTHY, "verbose", "200 [+]ping ok\n[+]poststarthook/a ok\nreadyz check passed\n"],
-  ["/readyz", UNHEALTHY, "", "500 [+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed\n"],
+  [
+    "/readyz",
+    UNHEALTHY,
+    "",
+    "500 [+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed\n",
+  ],
   ["/readyz", UNHEALTHY, "exclude=etcd", "200 ok"],
-  ["/readyz", UNHEALTHY, "exclude=etcd&verbose", "200 [+]ping ok\n[+]etcd excluded: ok\nreadyz check passed\n"],
+  [
+    "/readyz",
+    UNHEALTHY,
+    "exclude=etcd&verbose",
+    "200 [+]ping ok\n[+]etcd excluded: ok\nreadyz check passed\n",
+  ],
   [
     "/readyz",
     HEALTHY,

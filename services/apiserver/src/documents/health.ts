@@ -7,8 +7,16 @@ export interface HealthCheck extends NamedCheck {
   on: readonly ("healthz" | "livez" | "readyz")[];
 }
 
-/** Serves health checks as upstream does: /readyz, /readyz?verbose, /readyz/NAME and /readyz?exclude=NAME. */
-export function healthReply(path: string, checks: readonly HealthCheck[], query: URLSearchParams, metrics?: HealthMetrics): Reply {
+/**
+ * Serves health checks as upstream does: /readyz, /readyz?verbose, /readyz/NAME and
+ * /readyz?exclude=NAME.
+ */
+export function healthReply(
+  path: string,
+  checks: readonly HealthCheck[],
+  query: URLSearchParams,
+  metrics?: HealthMetrics,
+): Reply {
   const endpoint = path.split("/")[1] as HealthCheck["on"][number];
   const applicable = checks.filter(({ on }) => on.includes(endpoint));
   const { code, body, headers } = healthPage(path, applicable, query, metrics);

@@ -15,23 +15,39 @@ test("an extension server adds its own paths with their shared parameters, and i
   const pretty = { name: "pretty", in: "query", type: "string" };
   const parameters = [{ $ref: "#/parameters/pretty-1" }];
   const json = {
-    paths: { [WIDGETS]: { parameters, get: { parameters } }, "/api/v1/configmaps": {}, "/other": {} },
+    paths: {
+      [WIDGETS]: { parameters, get: { parameters } },
+      "/api/v1/configmaps": {},
+      "/other": {},
+    },
     definitions: { [CONFIG_MAP]: { type: "string" }, Widget: { type: "object" } },
     parameters: { "pretty-1": pretty },
   };
 
   const local = await openApiV2(kinds);
   const { paths, definitions } = await buildSwagger(kinds, [remote(json)], deps);
-  assert.deepEqual(paths, { ...local.paths, [WIDGETS]: { parameters: [pretty], get: { parameters: [pretty] } } });
+  assert.deepEqual(paths, {
+    ...local.paths,
+    [WIDGETS]: { parameters: [pretty], get: { parameters: [pretty] } },
+  });
   assert.deepEqual(definitions, { ...local.definitions, Widget: { type: "object" } });
 });
 
 test("a malformed part is omitted, and the later ones are served", async () => {
-  const schemas = [null, { type: "null" }, { type: "array" }, { description: null }, { $ref: "#/definitions/Missing" }];
+  const schemas = [
+    null,
+    { type: "null" },
+    { type: "array" },
+    { description: null },
+    { $ref: "#/definitions/Missing" },
+  ];
   const malformed = [
     { paths: { [WIDGETS]: null } },
     { paths: { [WIDGETS]: { parameters: [{ $ref: "#/parameters/missing" }] } } },
-    ...schemas.map((field) => ({ paths: { [WIDGETS]: {} }, definitions: { Bad: { properties: { field } } } })),
+    ...schemas.map((field) => ({
+      paths: { [WIDGETS]: {} },
+      definitions: { Bad: { properties: { field } } },
+    })),
   ];
   const healthy = remote({ definitions: { Good: { type: "object" } } });
 

@@ -1,10 +1,18 @@
 /**
- * Assembles /openapi/v2, the one document that describes all kinds. Clients such as Helm and Argo CD can apply nothing if they can't parse
- * it. So each custom kind and each extension server contributes a part, with these invariants:
- * 1. A part is added completely or not at all, and only if it can be encoded and client-go can parse it.
+ * Assembles /openapi/v2, the one document that describes all kinds. Clients such as Helm and Argo
+ * CD can apply nothing if they can't parse it. So each custom kind and each extension server
+ * contributes a part, with these invariants:
+ * 1. A part is added completely or not at all, and only if it can be encoded and client-go can
+ *    parse it.
  * 2. A part never replaces what an earlier one has defined. The built-in kinds come first.
  */
-import { encodeSwagger, isObject, openApiV2, type ResourceDefinition, type SwaggerDocument } from "@flotilla/api";
+import {
+  encodeSwagger,
+  isObject,
+  openApiV2,
+  type ResourceDefinition,
+  type SwaggerDocument,
+} from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
 import { pacer } from "../registry/pacer.ts";
 
@@ -24,7 +32,16 @@ export interface RemoteSwagger {
 
 const DEFINITION_PREFIX = "#/definitions/";
 const PARAMETER_PREFIX = "#/parameters/";
-const TYPES = new Set<unknown>([undefined, "", "array", "boolean", "integer", "number", "object", "string"]);
+const TYPES = new Set<unknown>([
+  undefined,
+  "",
+  "array",
+  "boolean",
+  "integer",
+  "number",
+  "object",
+  "string",
+]);
 /** Bounds what a small document with many references to one large parameter can grow to. */
 const MAX_INLINED_CHARS = 32 * 1024 * 1024;
 
@@ -45,8 +62,11 @@ export async function buildSwagger(
     }
   };
 
-  for (const kind of kinds) if (kind.custom) await add(`${kind.resource}.${kind.version}.${kind.group}`, () => openApiV2([kind]));
-  for (const remote of remotes) await add(`${remote.version}.${remote.group}`, () => readRemotePart(remote));
+  for (const kind of kinds)
+    if (kind.custom)
+      await add(`${kind.resource}.${kind.version}.${kind.group}`, () => openApiV2([kind]));
+  for (const remote of remotes)
+    await add(`${remote.version}.${remote.group}`, () => readRemotePart(remote));
   return document;
 }
 
@@ -54,7 +74,8 @@ function addPart(document: SwaggerDocument, part: Part): void {
   const paths = omitKnown(part.paths, document.paths);
   const definitions = omitKnown(part.definitions, document.definitions);
 
-  const isDefined = (name: string) => Object.hasOwn(definitions, name) || Object.hasOwn(document.definitions, name);
+  const isDefined = (name: string) =>
+    Object.hasOwn(definitions, name) || Object.hasOwn(document.definitions, name);
   for (const schema of Object.values(definitions)) checkSchema(schema, isDefined);
   encodeSwagger({ ...document, paths, definitions });
 
@@ -65,16 +86,22 @@ function addPart(document: SwaggerDocument, part: Part): void {
 const omitKnown = <T>(entries: Record<string, T>, known: object): Record<string, T> =>
   Object.fromEntries(Object.entries(entries).filter(([name]) => !(name in known)));
 
-/** Throws for a schema that makes client-go reject the whole document (kube-openapi/pkg/util/proto). */
+/**
+ * Throws for a schema that makes client-go reject the whole document (kube-openapi/pkg/util/proto).
+ */
 function checkSchema(schema: unknown, isDefined: (name: string) => boolean): void {
   if (!isObject(schema)) throw new Error("a schema is not an object");
   const { $ref, type, items, properties, additionalProperties } = schema;
   if (!TYPES.has(type)) throw new Error(`unknown type ${JSON.stringify(type)}`);
   if (type === "array" && !items) throw new Error("an array has no items");
   if ($ref !== undefined) {
-    const resolves = typeof $ref === "string" && $ref.startsWith(DEFINITION_PREFIX) && isDefined($ref.slice(DEFINITION_PREFIX.length));
+    const resolves =
+      typeof $ref === "string" &&
+      $ref.startsWith(DEFINITION_PREFIX) &&
+      isDefined($ref.slice(DEFINITION_PREFIX.length));
     if (!resolves) throw new Error(`unknown reference ${JSON.stringify($ref)}`);
-    if (type !== undefined || properties) throw new Error(`the reference ${$ref} has a type or properties`);
+    if (type !== undefined || properties)
+      throw new Error(`the reference ${$ref} has a type or properties`);
   }
 
   for (const property of Object.values(properties ?? {})) checkSchema(property, isDefined);
@@ -84,10 +111,15 @@ function checkSchema(schema: unknown, isDefined: (name: string) => boolean): voi
 
 /** Returns the server's definitions, and the paths of its own group and version. */
 function readRemotePart({ group, version, json }: RemoteSwagger): Part {
-  const { paths = {}, definitions = {}, parameters = {} } = json as Partial<Part> & { parameters?: Record<string, unknown> };
+  const {
+    paths = {},
+    definitions = {},
+    parameters = {},
+  } = json as Partial<Part> & { parameters?: Record<string, unknown> };
   let inlinedChars = 0;
 
-  // Servers that are built with k8s.io/apiserver define common parameters once. Their names are only unique within that document.
+  // Servers that are built with k8s.io/apiserver define common parameters once. Their names are
+  // only unique within that document.
   const resolve = (parameter: { $ref?: string }): unknown => {
     if (parameter.$ref === undefined) return parameter;
     const shared = parameters[parameter.$ref.replace(PARAMETER_PREFIX, "")];
@@ -97,12 +129,18 @@ function readRemotePart({ group, version, json }: RemoteSwagger): Part {
     return shared;
   };
   const inline = <T>(owner: T): T =>
-    isObject(owner) && Array.isArray(owner["parameters"]) ? { ...owner, parameters: owner["parameters"].map(resolve) } : owner;
+    isObject(owner) && Array.isArray(owner["parameters"])
+      ? { ...owner, parameters: owner["parameters"].map(resolve) }
+      : owner;
 
   const ownPaths: Part["paths"] = {};
   for (const [path, item] of Object.entries(paths)) {
     if (!path.startsWith(`/apis/${group}/${version}/`)) continue;
-    ownPaths[path] = inline(Object.fromEntries(Object.entries(item).map(([method, operation]) => [method, inline(operation)])));
+    ownPaths[path] = inline(
+      Object.fromEntries(
+        Object.entries(item).map(([method, operation]) => [method, inline(operation)]),
+      ),
+    );
   }
   return { paths: ownPaths, definitions };
 }

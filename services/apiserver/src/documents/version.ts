@@ -1,4 +1,10 @@
-import { BUILD, GIT_VERSION, goArchitecture, KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
+import {
+  BUILD,
+  GIT_VERSION,
+  goArchitecture,
+  KUBERNETES_MAJOR,
+  KUBERNETES_MINOR,
+} from "@flotilla/base";
 
 /** Returns the document at /version (upstream's version.Info). */
 export function versionDocument(): object {

@@ -7,13 +7,29 @@ import { webhookConverter } from "./conversion.ts";
 const THING = { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "x" } };
 const CONVERTED = { ...THING, apiVersion: "example.com/v2" };
 
-/** Converts an object with a webhook that only supports `reviewVersion`. `change` alters its otherwise valid response. */
+/**
+ * Converts an object with a webhook that only supports `reviewVersion`. `change` alters its
+ * otherwise valid response.
+ */
 function convert(reviewVersion: string, change: (response: object) => object) {
-  const webhook = { clientConfig: { url: "https://example.com" }, conversionReviewVersions: [reviewVersion] };
-  const crd = { spec: { group: "example.com", names: { kind: "Thing" }, conversion: { webhook } } } as CustomResourceDefinition;
+  const webhook = {
+    clientConfig: { url: "https://example.com" },
+    conversionReviewVersions: [reviewVersion],
+  };
+  const crd = {
+    spec: { group: "example.com", names: { kind: "Thing" }, conversion: { webhook } },
+  } as CustomResourceDefinition;
   const post = async (_: unknown, { apiVersion, kind, request }: any) => {
     assert.equal(apiVersion, `apiextensions.k8s.io/${reviewVersion}`);
-    return { apiVersion, kind, response: change({ uid: request.uid, result: { status: "Success" }, convertedObjects: [CONVERTED] }) };
+    return {
+      apiVersion,
+      kind,
+      response: change({
+        uid: request.uid,
+        result: { status: "Success" },
+        convertedObjects: [CONVERTED],
+      }),
+    };
   };
   return webhookConverter({ webhooks: { post }, random: seededRandom(1) }, crd)([THING], "v2");
 }
@@ -29,6 +45,12 @@ test("a webhook can't move an object or give it invalid labels", async () => {
     ...response,
     convertedObjects: [{ ...CONVERTED, metadata: { name: "x", ...more } }],
   });
-  await assert.rejects(convert("v1", withMeta({ namespace: "z" })), /returned invalid object: must have the same namespace/);
-  await assert.rejects(convert("v1", withMeta({ labels: { a: "!" } })), /returned invalid metadata: metadata.labels: Invalid value: "!"/);
+  await assert.rejects(
+    convert("v1", withMeta({ namespace: "z" })),
+    /returned invalid object: must have the same namespace/,
+  );
+  await assert.rejects(
+    convert("v1", withMeta({ labels: { a: "!" } })),
+    /returned invalid metadata: metadata.labels: Invalid value: "!"/,
+  );
 });

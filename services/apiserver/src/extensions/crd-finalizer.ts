@@ -18,7 +18,8 @@ const MAX_RECHECK_MS = 5_000;
 const SYSTEM = { name: "system:apiserver", groups: ["system:masters", "system:authenticated"] };
 
 /**
- * Deletes the instances of a terminating CRD, then removes its finalizer (apiextensions-apiserver/pkg/controller/finalizer).
+ * Deletes the instances of a terminating CRD, then removes its finalizer
+ * (apiextensions-apiserver/pkg/controller/finalizer).
  * @param instancesOf returns the CRD's kind, or undefined if the kind was never served
  */
 export function startCrdFinalizer(
@@ -36,7 +37,8 @@ export function startCrdFinalizer(
       await setTerminatingCondition(ctx, name);
       const instances = instancesOf(name);
       if (instances && !(await isEmptied(ctx, instances, signal))) {
-        // Instances with finalizers may linger, so the requeue delay grows with the time since the deletion.
+        // Instances with finalizers may linger, so the requeue delay grows with the time since the
+        // deletion.
         const elapsedMs = ctx.clock.now() - Date.parse(deletionTimestamp);
         return { requeueAfterMs: Math.min(Math.max(elapsedMs / 4, RECHECK_MS), MAX_RECHECK_MS) };
       }
@@ -48,22 +50,36 @@ export function startCrdFinalizer(
   controller.start(signal);
 }
 
-/** Returns whether no instances are left. It checks twice, since a replica that hasn't observed the deletion yet may still create some. */
-async function isEmptied(ctx: ServerContext, instances: ResourceDefinition, signal: AbortSignal): Promise<boolean> {
+/**
+ * Returns whether no instances are left. It checks twice, since a replica that hasn't observed the
+ * deletion yet may still create some.
+ */
+async function isEmptied(
+  ctx: ServerContext,
+  instances: ResourceDefinition,
+  signal: AbortSignal,
+): Promise<boolean> {
   if ((await deleteAll(ctx, instances)) > 0) return false;
   await sleep(ctx.clock, RECHECK_MS, signal);
   return (await deleteAll(ctx, instances)) === 0;
 }
 
-/** Deletes all instances. @returns how many there were */
+/**
+ * Deletes all instances.
+ * @returns how many there were
+ */
 async function deleteAll(ctx: ServerContext, def: ResourceDefinition): Promise<number> {
   await ctx.store.waitUntilFresh();
   const entries = [...getCache(ctx, def).scan(keyPrefix(def, ""))];
-  const pending = entries.filter(({ object }) => object.metadata.deletionTimestamp === undefined).values();
+  const pending = entries
+    .filter(({ object }) => object.metadata.deletionTimestamp === undefined)
+    .values();
   const worker = async () => {
     for (const { namespace, name } of pending) {
       const call = { user: SYSTEM, warnings: [], annotations: {} };
-      await deleteObject(ctx, call, def, def.namespaced ? namespace : "", name, {}, false).catch(ignoreNotFound);
+      await deleteObject(ctx, call, def, def.namespaced ? namespace : "", name, {}, false).catch(
+        ignoreNotFound,
+      );
     }
   };
   await Promise.all(Array.from({ length: WORKERS.instances }, worker));
@@ -75,22 +91,36 @@ async function setTerminatingCondition(ctx: ServerContext, name: string): Promis
   const message = "CustomResource deletion is in progress";
   await writeStatus(ctx, name, ({ status }) => {
     const before = status?.conditions ?? [];
-    if (before.some((condition) => condition.type === "Terminating" && condition.reason === reason)) return undefined;
-    const conditions = withCondition(before, { type: "Terminating", status: "True", reason, message }, ctx.clock.now());
+    if (before.some((condition) => condition.type === "Terminating" && condition.reason === reason))
+      return undefined;
+    const conditions = withCondition(
+      before,
+      { type: "Terminating", status: "True", reason, message },
+      ctx.clock.now(),
+    );
     return { ...status!, conditions };
   }).catch(ignoreNotFound);
 }
 
-/** Removes this server's finalizer. If no other finalizers are left, the definition is removed from etcd. */
+/**
+ * Removes this server's finalizer. If no other finalizers are left, the definition is removed from
+ * etcd.
+ */
 function removeFinalizer(ctx: ServerContext, name: string): Promise<void> {
   const { store } = ctx;
   const crds = crdDefinition(ctx);
   return compareAndSwap(ctx, crds, "", name, async ({ key, revision, object }) => {
-    const finalizers = (object.metadata.finalizers ?? []).filter((finalizer) => finalizer !== FINALIZER);
+    const finalizers = (object.metadata.finalizers ?? []).filter(
+      (finalizer) => finalizer !== FINALIZER,
+    );
     const written =
       finalizers.length === 0
         ? await store.remove(key, revision)
-        : await store.swap(key, revision, await storedBytes(crds, { ...object, metadata: { ...object.metadata, finalizers } }));
+        : await store.swap(
+            key,
+            revision,
+            await storedBytes(crds, { ...object, metadata: { ...object.metadata, finalizers } }),
+          );
     return written.ok ? { result: undefined } : { newer: written.current };
   });
 }

@@ -18,7 +18,9 @@ const crd = (plural: string, kind: string, metadata: object = {}) => ({
     group: "example.com",
     scope: "Namespaced",
     names: { plural, kind, listKind: `${kind}List`, singular: kind.toLowerCase() },
-    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+    versions: [
+      { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } },
+    ],
   },
 });
 
@@ -27,7 +29,8 @@ const USER = { name: "somebody", groups: [] };
 function fixture() {
   const { store, ctx, run, stop } = serverFixture();
   startCustomResources(ctx, stop.signal);
-  const established = (plural: string) => isEstablished(cachedObject(store, CRDS, "", `${plural}.example.com`)!);
+  const established = (plural: string) =>
+    isEstablished(cachedObject(store, CRDS, "", `${plural}.example.com`)!);
   const served = (plural: string) => ctx.definitions.find("example.com", "v1", plural);
   return { store, ctx, run, stop, established, served };
 }
@@ -58,8 +61,15 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
   store.seed(CRDS, crd("foos", "Foo"));
   await run(1_000);
   const instance = { kind: "Foo", apiVersion: "example.com/v1" };
-  const withFinalizer = { ...instance, metadata: { name: "held", namespace: "a", finalizers: ["example.com/x"] } };
-  store.seed("example.com.foos", { ...instance, metadata: { name: "free", namespace: "a" } }, withFinalizer);
+  const withFinalizer = {
+    ...instance,
+    metadata: { name: "held", namespace: "a", finalizers: ["example.com/x"] },
+  };
+  store.seed(
+    "example.com.foos",
+    { ...instance, metadata: { name: "free", namespace: "a" } },
+    withFinalizer,
+  );
   const name = "foos.example.com";
   store.failWrites(2);
   const { status } = cachedObject(store, CRDS, "", name)!;
@@ -67,14 +77,25 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
   await run(10_000);
   assert.ok(!served("foos")!.advertisedVerbs!.includes("create"));
   assert.throws(
-    () => beforeCreate(served("foos")!, { ...instance, metadata: { name: "new" } }, writeContext(ctx, "a", { user: USER })),
+    () =>
+      beforeCreate(
+        served("foos")!,
+        { ...instance, metadata: { name: "new" } },
+        writeContext(ctx, "a", { user: USER }),
+      ),
     /create not allowed while/,
   );
   assert.deepEqual(
-    [...store.cache("example.com.foos").scan("")].map((entry) => [entry.name, entry.object.metadata.deletionTimestamp !== undefined]),
+    [...store.cache("example.com.foos").scan("")].map((entry) => [
+      entry.name,
+      entry.object.metadata.deletionTimestamp !== undefined,
+    ]),
     [["held", true]],
   );
-  assert.equal(cachedObject(store, CRDS, "", name)!.status!.conditions!.at(-1)!.reason, "InstanceDeletionInProgress");
+  assert.equal(
+    cachedObject(store, CRDS, "", name)!.status!.conditions!.at(-1)!.reason,
+    "InstanceDeletionInProgress",
+  );
   store.unseed("example.com.foos", "held", "a");
   await run(10_000);
   assert.equal(cachedObject(store, CRDS, "", name), undefined);

@@ -15,7 +15,8 @@ import { ServedKinds } from "./served-kinds.ts";
  */
 export function startCustomResources(ctx: SyncedServerContext, signal: AbortSignal): void {
   const kinds = new ServedKinds(ctx);
-  // This bypasses the reconcilers' queues, because a client that reads "Established" may use the kind in its next request.
+  // This bypasses the reconcilers' queues, because a client that reads "Established" may use the
+  // kind in its next request.
   cachedEvents(ctx.store, CRDS).subscribe({
     add: (crd) => kinds.serve(crd),
     update: (crd) => kinds.serve(crd),

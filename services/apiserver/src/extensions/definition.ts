@@ -1,11 +1,17 @@
-import { type CustomResourceDefinition, type ResourceDefinition, trackManagedFields } from "@flotilla/api";
+import {
+  type CustomResourceDefinition,
+  type ResourceDefinition,
+  trackManagedFields,
+} from "@flotilla/api";
 import type { ServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 
 export const CRDS = "customresourcedefinitions";
 
 /** Returns the definition of the kind CustomResourceDefinition itself. */
-export const crdDefinition = ({ definitions }: Pick<ServerContext, "definitions">): ResourceDefinition =>
+export const crdDefinition = ({
+  definitions,
+}: Pick<ServerContext, "definitions">): ResourceDefinition =>
   definitions.get("apiextensions.k8s.io", "v1", CRDS);
 
 /**
@@ -22,7 +28,11 @@ export async function writeStatus(
     const status = next(current as CustomResourceDefinition);
     if (!status) return undefined;
     const changed = { ...current, metadata: { ...current.metadata }, status };
-    trackManagedFields(crds, changed, current, { manager: "kube-apiserver", subresource: "status", nowMs: ctx.clock.now() });
+    trackManagedFields(crds, changed, current, {
+      manager: "kube-apiserver",
+      subresource: "status",
+      nowMs: ctx.clock.now(),
+    });
     return changed;
   });
 }

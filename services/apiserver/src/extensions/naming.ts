@@ -6,13 +6,17 @@ import { CRDS, writeStatus } from "./definition.ts";
 import { areNamesAccepted, isTerminating, nextStatus } from "./status.ts";
 
 /**
- * Accepts the names of new CustomResourceDefinitions, which makes them Established (apiextensions-apiserver's naming controller).
+ * Accepts the names of new CustomResourceDefinitions, which makes them Established
+ * (apiextensions-apiserver's naming controller).
  */
 export function startNaming(ctx: ServerContext, signal: AbortSignal): void {
   const { store, clock } = ctx;
   const others = (crd: CustomResourceDefinition) =>
-    cachedObjects(store, CRDS).filter(({ spec, metadata }) => spec.group === crd.spec.group && metadata.name !== crd.metadata.name);
-  const next = (crd: CustomResourceDefinition) => (isTerminating(crd) ? undefined : nextStatus(crd, others(crd), clock.now()));
+    cachedObjects(store, CRDS).filter(
+      ({ spec, metadata }) => spec.group === crd.spec.group && metadata.name !== crd.metadata.name,
+    );
+  const next = (crd: CustomResourceDefinition) =>
+    isTerminating(crd) ? undefined : nextStatus(crd, others(crd), clock.now());
 
   const controller = new Reconciler(ctx, {
     name: "crd-naming",
@@ -24,7 +28,8 @@ export function startNaming(ctx: ServerContext, signal: AbortSignal): void {
       await store.waitUntilFresh();
     },
   });
-  // If a CRD releases names, others in its group may get them, so those with rejected names are requeued.
+  // If a CRD releases names, others in its group may get them, so those with rejected names are
+  // requeued.
   controller.watch(cachedEvents(store, CRDS), (crd) => [
     crd.metadata.name,
     ...others(crd)

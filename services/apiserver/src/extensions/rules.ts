@@ -35,11 +35,16 @@ interface CompiledRule {
   message: Program | undefined;
   /** The rule's fieldPath, in the form that error messages use. */
   fieldPath: string;
-  /** Whether the rule uses oldSelf. Such a rule runs only on updates, unless oldSelf is optional. */
+  /**
+   * Whether the rule uses oldSelf. Such a rule runs only on updates, unless oldSelf is optional.
+   */
   comparesOld: boolean;
 }
 
-/** A rule that doesn't compile. New definitions with one are rejected, but an older version of the server may have stored one. */
+/**
+ * A rule that doesn't compile. New definitions with one are rejected, but an older version of the
+ * server may have stored one.
+ */
 interface BrokenRule {
   error: unknown;
 }
@@ -53,7 +58,10 @@ interface RuleNode {
   items: RuleNode | undefined;
 }
 
-/** Returns undefined if there are no rules. A rule that doesn't compile rejects every value, so that none gets past it unchecked. */
+/**
+ * Returns undefined if there are no rules. A rule that doesn't compile rejects every value, so that
+ * none gets past it unchecked.
+ */
 export function compileRules(schema: Structural): RuleCheck | undefined {
   const root = ruleNodeOf(schema, true);
   if (!root) return undefined;
@@ -65,17 +73,25 @@ export function compileRules(schema: Structural): RuleCheck | undefined {
 }
 
 /**
- * Checks a schema's default value against its rules, both as a no-op update and as a new value. Errors are reported at `path`.
- * @param budget is shared by all defaults of a CRD, as in upstream. The default that exhausts it gets an error
+ * Checks a schema's default value against its rules, both as a no-op update and as a new value.
+ * Errors are reported at `path`.
+ * @param budget is shared by all defaults of a CRD, as in upstream. The default that exhausts it
+ *   gets an error
  */
-export function checkDefault(schema: Structural, path: string, errors: FieldErrors, budget: Budget = newBudget()): void {
+export function checkDefault(
+  schema: Structural,
+  path: string,
+  errors: FieldErrors,
+  budget: Budget = newBudget(),
+): void {
   if (budget.left < 0) return;
   const node = ruleNodeOf(schema, schema.embedded);
   if (!node) return;
   const { defaultValue } = schema;
   const known = errors.list.length;
   new Run(errors, "default", budget).visitNode(node, defaultValue, defaultValue, path);
-  if (errors.list.length === known) new Run(errors, "default", budget).visitNode(node, defaultValue, undefined, path);
+  if (errors.list.length === known)
+    new Run(errors, "default", budget).visitNode(node, defaultValue, undefined, path);
 }
 
 function ruleNodeOf(schema: Structural, resource: boolean): RuleNode | undefined {
@@ -92,7 +108,8 @@ function ruleNodeOf(schema: Structural, resource: boolean): RuleNode | undefined
       return node ? [[name, node] as const] : [];
     }),
   );
-  const additional = typeof schema.additional === "object" ? ruleNodeOf(schema.additional, false) : undefined;
+  const additional =
+    typeof schema.additional === "object" ? ruleNodeOf(schema.additional, false) : undefined;
   const items = schema.items && ruleNodeOf(schema.items, false);
   if (rules.length === 0 && members.size === 0 && !additional && !items) return undefined;
   return { schema, rules, members, additional, items };
@@ -105,31 +122,59 @@ export interface Costed {
 }
 
 /**
- * @param allowsDyn whether the rule's type may be known only at run time. New definitions can't have such rules, but stored ones may
- * @throws CompileError; Error if the rule doesn't return a bool, or has a constant that can't be converted
+ * @param allowsDyn whether the rule's type may be known only at run time. New definitions can't
+ *   have such rules, but stored ones may
+ * @throws CompileError; Error if the rule doesn't return a bool, or has a constant that can't be
+ *   converted
  */
-export function compileCheck(schema: Structural, rule: Rule, resource: boolean, allowsDyn = false): Costed {
-  const found = compileWithCost(rule.rule, { variables: variablesOf(schema, rule, resource) }, "self");
+export function compileCheck(
+  schema: Structural,
+  rule: Rule,
+  resource: boolean,
+  allowsDyn = false,
+): Costed {
+  const found = compileWithCost(
+    rule.rule,
+    { variables: variablesOf(schema, rule, resource) },
+    "self",
+  );
   if (!returnsType(found.program, "bool") && !(allowsDyn && returnsType(found.program, "dyn")))
     throw new Error("cel expression must evaluate to a bool");
   checkConstants(found.program, "program");
   return found;
 }
 
-/** @throws CompileError; Error if the expression doesn't return a string, or has a constant that can't be converted */
-export function compileMessage(schema: Structural, rule: Rule, resource: boolean): Costed | undefined {
+/**
+ * @throws CompileError; Error if the expression doesn't return a string, or has a constant that
+ *   can't be converted
+ */
+export function compileMessage(
+  schema: Structural,
+  rule: Rule,
+  resource: boolean,
+): Costed | undefined {
   if (!rule.messageExpression) return undefined;
-  const found = compileWithCost(rule.messageExpression, { variables: variablesOf(schema, rule, resource) }, "self");
-  if (!returnsType(found.program, "string")) throw new Error("messageExpression must evaluate to a string");
+  const found = compileWithCost(
+    rule.messageExpression,
+    { variables: variablesOf(schema, rule, resource) },
+    "self",
+  );
+  if (!returnsType(found.program, "string"))
+    throw new Error("messageExpression must evaluate to a string");
   checkConstants(found.program, "messageExpression");
   return found;
 }
 
 function checkConstants({ constantProblem }: Program, what: string): void {
-  if (constantProblem !== undefined) throw new Error(`${what} instantiation failed: ${constantProblem}`);
+  if (constantProblem !== undefined)
+    throw new Error(`${what} instantiation failed: ${constantProblem}`);
 }
 
-function variablesOf(schema: Structural, { optionalOldSelf }: Rule, resource: boolean): Record<string, CelType> {
+function variablesOf(
+  schema: Structural,
+  { optionalOldSelf }: Rule,
+  resource: boolean,
+): Record<string, CelType> {
   const self = toCelType(schema, resource || schema.embedded);
   if (!self) throw new Error("rule is on a schema without a type");
   return { self, oldSelf: optionalOldSelf ? optionalOf(self) : self };
@@ -144,10 +189,18 @@ function compileRule(schema: Structural, rule: Rule, resource: boolean): Compile
   const message = messageProgram(schema, rule, resource);
   const fieldPath = rule.fieldPath ? (ruleFieldPath(schema, rule.fieldPath) ?? rule.fieldPath) : "";
   // Upstream puts a dot before the path even if it starts with the key of a map.
-  return { rule, program, message, fieldPath: fieldPath.replace(/^\[/, ".["), comparesOld: usesOldSelf(program) };
+  return {
+    rule,
+    program,
+    message,
+    fieldPath: fieldPath.replace(/^\[/, ".["),
+    comparesOld: usesOldSelf(program),
+  };
 }
 
-/** Returns undefined even if the expression doesn't compile. The rule's static message is used then. */
+/**
+ * Returns undefined even if the expression doesn't compile. The rule's static message is used then.
+ */
 function messageProgram(schema: Structural, rule: Rule, resource: boolean): Program | undefined {
   try {
     return compileMessage(schema, rule, resource)?.program;
@@ -157,12 +210,19 @@ function messageProgram(schema: Structural, rule: Rule, resource: boolean): Prog
   }
 }
 
-/** Describes why an expression was rejected. @param what names the expression, if it isn't the rule itself */
+/**
+ * Describes why an expression was rejected.
+ * @param what names the expression, if it isn't the rule itself
+ */
 export const compileProblem = (error: unknown, what = ""): string =>
-  error instanceof CompileError ? `${what}compilation failed: ${error.message}` : (error as Error).message;
+  error instanceof CompileError
+    ? `${what}compilation failed: ${error.message}`
+    : (error as Error).message;
 
-const OUT_OF_BUDGET = "failed due to running out of cost budget, no further validation rules will be run";
-const CALL_TOO_COSTLY = "no further validation rules will be run due to call cost exceeds limit for";
+const OUT_OF_BUDGET =
+  "failed due to running out of cost budget, no further validation rules will be run";
+const CALL_TOO_COSTLY =
+  "no further validation rules will be run due to call cost exceeds limit for";
 
 /** A value of an object, with its version before an update. */
 interface Visit {
@@ -174,7 +234,10 @@ interface Visit {
 }
 
 class Run {
-  /** The errors about values that haven't changed. They don't reject an update (KEP-4008, ratcheting). */
+  /**
+   * The errors about values that haven't changed. They don't reject an update (KEP-4008,
+   * ratcheting).
+   */
   readonly tolerated = new FieldErrors();
   private readonly errors: FieldErrors;
   private readonly subject: "object" | "default";
@@ -187,24 +250,46 @@ class Run {
     this.subject = subject;
   }
 
-  /** @param isOuterSame applies to values that have no old version, such as the items of an atomic list */
-  visitNode(node: RuleNode, self: unknown, old: unknown, path: string, isOuterSame = () => false): void {
+  /**
+   * @param isOuterSame applies to values that have no old version, such as the items of an atomic
+   *   list
+   */
+  visitNode(
+    node: RuleNode,
+    self: unknown,
+    old: unknown,
+    path: string,
+    isOuterSame = () => false,
+  ): void {
     if (this.budgetExceeded || self === undefined || self === null) return;
     const { source } = node.schema;
     // Values are only compared if a rule fails, and then only once.
     let same: boolean | undefined;
     const canRatchet = this.subject === "object" && path !== "apiVersion" && path !== "kind";
-    const isSame = old === undefined ? isOuterSame : () => (same ??= canRatchet && isUnchanged(source, self, old));
+    const isSame =
+      old === undefined
+        ? isOuterSame
+        : () => (same ??= canRatchet && isUnchanged(source, self, old));
     // An old value of null counts as none.
-    for (const rule of node.rules) if (!this.budgetExceeded) this.rule(node.schema, rule, { self, old: old ?? undefined, path, isSame });
+    for (const rule of node.rules)
+      if (!this.budgetExceeded)
+        this.rule(node.schema, rule, { self, old: old ?? undefined, path, isSame });
     if (Array.isArray(self)) {
       if (!node.items) return;
       const oldItem = oldItems(source, old);
-      for (const [index, item] of self.entries()) this.visitNode(node.items, item, oldItem(item), `${path}[${index}]`, isSame);
+      for (const [index, item] of self.entries())
+        this.visitNode(node.items, item, oldItem(item), `${path}[${index}]`, isSame);
     } else if (isObject(self)) {
       for (const [name, inner] of Object.entries(self)) {
-        const member = node.members.get(name) ?? (node.schema.properties.has(name) ? undefined : node.additional);
-        const at = node.additional && !node.members.has(name) ? `${path}[${name}]` : path === "" ? name : `${path}.${name}`;
+        const member =
+          node.members.get(name) ??
+          (node.schema.properties.has(name) ? undefined : node.additional);
+        const at =
+          node.additional && !node.members.has(name)
+            ? `${path}[${name}]`
+            : path === ""
+              ? name
+              : `${path}.${name}`;
         if (member) this.visitNode(member, inner, getOwn(old, name), at, isSame);
       }
     }
@@ -221,15 +306,25 @@ class Run {
       if (program.evaluate(bindings, { budget: this.budget }) === true) return;
     } catch (error) {
       const ruleText = rule.message?.trim() || rule.rule.trim();
-      if (!(error instanceof CostError)) return fail(evaluationError((error as Error).message, ruleText));
+      if (!(error instanceof CostError))
+        return fail(evaluationError((error as Error).message, ruleText));
       this.budgetExceeded = true;
-      return fail(this.budget.left <= 0 ? `validation ${OUT_OF_BUDGET}` : `'${error.message}': ${CALL_TOO_COSTLY} rule: ${ruleText}`);
+      return fail(
+        this.budget.left <= 0
+          ? `validation ${OUT_OF_BUDGET}`
+          : `'${error.message}': ${CALL_TOO_COSTLY} rule: ${ruleText}`,
+      );
     }
     this.report(schema, compiled, visit, bindings);
   }
 
   /** Adds the error about a rule that is false. */
-  private report(schema: Structural, compiled: CompiledRule, visit: Visit, bindings: Record<string, unknown>): void {
+  private report(
+    schema: Structural,
+    compiled: CompiledRule,
+    visit: Visit,
+    bindings: Record<string, unknown>,
+  ): void {
     const { rule, message, fieldPath, comparesOld } = compiled;
     const errors = !comparesOld && visit.isSame() ? this.tolerated : this.errors;
     const field = fieldAt(visit.path + fieldPath);
@@ -242,16 +337,35 @@ class Run {
         this.budgetExceeded = true;
         const tooCostly = `${CALL_TOO_COSTLY} messageExpression: ${JSON.stringify(rule.messageExpression)}`;
         // This error is never tolerated, because the remaining rules don't run.
-        return this.errors.invalid(field, schema.type, this.budget.left <= 0 ? `messageExpression evaluation ${OUT_OF_BUDGET}` : tooCostly);
+        return this.errors.invalid(
+          field,
+          schema.type,
+          this.budget.left <= 0 ? `messageExpression evaluation ${OUT_OF_BUDGET}` : tooCostly,
+        );
       }
     }
     const isUsable = text !== "" && !text.includes("\n") && text.length <= 5 * 1024;
-    reject(rule, visit.self, field, isUsable ? text : rule.message?.trim() || `failed rule: ${rule.rule.trim()}`, errors);
+    reject(
+      rule,
+      visit.self,
+      field,
+      isUsable ? text : rule.message?.trim() || `failed rule: ${rule.rule.trim()}`,
+      errors,
+    );
   }
 }
 
-/** Adds the error about a value that a rule rejects. Objects and lists would make the message too long. */
-function reject({ reason }: Rule, value: unknown, field: string, detail: string, errors: FieldErrors): void {
+/**
+ * Adds the error about a value that a rule rejects. Objects and lists would make the message too
+ * long.
+ */
+function reject(
+  { reason }: Rule,
+  value: unknown,
+  field: string,
+  detail: string,
+  errors: FieldErrors,
+): void {
   const isLong = typeof value === "object";
   switch (reason) {
     case "FieldValueForbidden":

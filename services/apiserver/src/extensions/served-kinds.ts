@@ -19,7 +19,10 @@ interface Served {
   /** The CRD fields from which the definitions were built. */
   source: unknown;
   definitions: ResourceDefinition[];
-  /** The kind in the version in which its objects are stored, which may be a version that isn't served. */
+  /**
+   * The kind in the version in which its objects are stored, which may be a version that isn't
+   * served.
+   */
   stored: ResourceDefinition | undefined;
   retirement: Retirement;
 }
@@ -27,7 +30,8 @@ interface Served {
 /**
  * The kinds that CustomResourceDefinitions have added to this server's definitions.
  * 1. A kind is served exactly while its definition is stored and Established.
- * 2. The definitions change only if a definition's spec or accepted names have changed, or its deletion has begun.
+ * 2. The definitions change only if a definition's spec or accepted names have changed, or its
+ *    deletion has begun.
  */
 export class ServedKinds {
   private readonly ctx: ServerContext;
@@ -44,8 +48,8 @@ export class ServedKinds {
   }
 
   /**
-   * Returns the CRD's kind in its storage version, or undefined if the kind isn't served. This lets instances be deleted after the
-   * conversion webhook has been removed.
+   * Returns the CRD's kind in its storage version, or undefined if the kind isn't served. This lets
+   * instances be deleted after the conversion webhook has been removed.
    */
   of(name: string): ResourceDefinition | undefined {
     return this.served.get(name)?.stored;
@@ -64,14 +68,19 @@ export class ServedKinds {
         converter: (of) => webhookConverter({ webhooks: this.webhooks, random }, of),
       };
       const built = customDefinitions(crd, deps);
-      const versions = crd.spec.versions.map((version) => ({ ...version, served: version.storage }));
+      const versions = crd.spec.versions.map((version) => ({
+        ...version,
+        served: version.storage,
+      }));
       const [stored] = customDefinitions({ ...crd, spec: { ...crd.spec, versions } }, deps);
       // Custom resources can't add kinds to a built-in version of a
       // group, since upstream's aggregator prefers the built-in version.
       const servable = built.filter(({ group, version }) => !this.isBuiltin(group, version));
       // While the instances of a deleted definition are being removed, no new ones may be created.
       const retirement = new Retirement();
-      const definitions = (isTerminating(crd) ? servable.map(withoutCreate) : servable).map((each) => retirement.of(each));
+      const definitions = (isTerminating(crd) ? servable.map(withoutCreate) : servable).map(
+        (each) => retirement.of(each),
+      );
       this.withdraw(crd);
       for (const definition of definitions) this.ctx.definitions.add(definition);
       this.served.set(name, { source, definitions, stored, retirement });
@@ -82,12 +91,16 @@ export class ServedKinds {
 
   withdraw({ metadata }: Stored<CustomResourceDefinition>): void {
     const served = this.served.get(metadata.name);
-    for (const { group, version, resource } of served?.definitions ?? []) this.ctx.definitions.remove(group, version, resource);
+    for (const { group, version, resource } of served?.definitions ?? [])
+      this.ctx.definitions.remove(group, version, resource);
     this.served.delete(metadata.name);
     served?.retirement.retire();
   }
 
-  /** Stops serving a definition that was deleted. Its last changes would otherwise stay in memory forever. */
+  /**
+   * Stops serving a definition that was deleted. Its last changes would otherwise stay in memory
+   * forever.
+   */
   remove(crd: Stored<CustomResourceDefinition>): void {
     const definition = this.of(crd.metadata.name);
     this.withdraw(crd);
@@ -95,18 +108,27 @@ export class ServedKinds {
   }
 
   private isBuiltin(group: string, version: string): boolean {
-    return this.ctx.definitions.all().some((one) => !one.custom && one.group === group && one.version === version);
+    return this.ctx.definitions
+      .all()
+      .some((one) => !one.custom && one.group === group && one.version === version);
   }
 }
 
-/** Updates remain allowed, so that finalizers can be removed. As in upstream, discovery doesn't advertise them. */
+/**
+ * Updates remain allowed, so that finalizers can be removed. As in upstream, discovery doesn't
+ * advertise them.
+ */
 const withoutCreate = (definition: ResourceDefinition): ResourceDefinition => ({
   ...definition,
   advertisedVerbs: definition.verbs.filter((verb) => !["create", "update", "patch"].includes(verb)),
   strategy: {
     ...definition.strategy,
     prepareForCreate({ metadata }) {
-      throw forbidden(definition, metadata.name ?? "", "create not allowed while custom resource definition is terminating");
+      throw forbidden(
+        definition,
+        metadata.name ?? "",
+        "create not allowed while custom resource definition is terminating",
+      );
     },
   },
 });

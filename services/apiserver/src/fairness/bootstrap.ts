@@ -5,15 +5,27 @@ import { getCache, getStorageKey } from "../storage/keys.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
 
 export const FLOW_GROUP = "flowcontrol.apiserver.k8s.io";
-/** Allows the API server to restore the object's spec. Users who change the spec set this annotation to "false". */
+/**
+ * Allows the API server to restore the object's spec. Users who change the spec set this annotation
+ * to "false".
+ */
 const AUTO_UPDATE = "apf.kubernetes.io/autoupdate-spec";
 
-/** Kubernetes 1.34 removed these flow schemas, so those that older clusters have are deleted when the server starts. */
+/**
+ * Kubernetes 1.34 removed these flow schemas, so those that older clusters have are deleted when
+ * the server starts.
+ */
 const OBSOLETE_SCHEMAS = ["endpoint-controller", "workload-leader-election"];
 
-/** Creates the flow schemas and priority levels that every cluster has. Levels are created first, since schemas refer to them. */
+/**
+ * Creates the flow schemas and priority levels that every cluster has. Levels are created first,
+ * since schemas refer to them.
+ */
 export async function ensureFlowControl(ctx: SyncedServerContext): Promise<void> {
-  await ensureAll(ctx, "prioritylevelconfigurations", "PriorityLevelConfiguration", [...MANDATORY_LEVELS, ...SUGGESTED_LEVELS]);
+  await ensureAll(ctx, "prioritylevelconfigurations", "PriorityLevelConfiguration", [
+    ...MANDATORY_LEVELS,
+    ...SUGGESTED_LEVELS,
+  ]);
   await ensureAll(ctx, "flowschemas", "FlowSchema", [...MANDATORY_SCHEMAS, ...SUGGESTED_SCHEMAS]);
   await removeObsolete(ctx);
 }
@@ -45,6 +57,7 @@ async function removeObsolete(ctx: ServerContext): Promise<void> {
   const definition = ctx.definitions.get(FLOW_GROUP, "v1", "flowschemas");
   for (const name of OBSOLETE_SCHEMAS) {
     const entry = getCache(ctx, definition).get(getStorageKey(definition, "", name));
-    if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true") await ctx.store.remove(entry.key, entry.revision);
+    if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true")
+      await ctx.store.remove(entry.key, entry.revision);
   }
 }

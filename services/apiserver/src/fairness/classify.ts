@@ -5,7 +5,11 @@ import type { FlowSchema, PolicyRules, Subject } from "./objects.ts";
 
 /** Returns whether a flow schema applies to a request, by its user, verb and resource or path. */
 export function matchesSchema({ spec }: FlowSchema, user: User, info: RequestInfo): boolean {
-  return (spec.rules ?? []).some((rule) => (rule.subjects ?? []).some((subject) => isSubject(subject, user)) && matchesRequest(rule, info));
+  return (spec.rules ?? []).some(
+    (rule) =>
+      (rule.subjects ?? []).some((subject) => isSubject(subject, user)) &&
+      matchesRequest(rule, info),
+  );
 }
 
 function isSubject(subject: Subject, user: User): boolean {
@@ -30,10 +34,12 @@ const matchesName = (expected: string | undefined, names: readonly string[]): bo
 function matchesRequest(rule: PolicyRules, info: RequestInfo): boolean {
   if (!info.isResource) {
     return (rule.nonResourceRules ?? []).some(
-      ({ verbs, nonResourceURLs }) => has(verbs, info.verb) && (nonResourceURLs ?? []).some((url) => matchesPath(url, info.path)),
+      ({ verbs, nonResourceURLs }) =>
+        has(verbs, info.verb) && (nonResourceURLs ?? []).some((url) => matchesPath(url, info.path)),
     );
   }
-  const requested = info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
+  const requested =
+    info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
   return (rule.resourceRules ?? []).some(
     ({ verbs, apiGroups, resources, clusterScope, namespaces }) =>
       has(verbs, info.verb) &&

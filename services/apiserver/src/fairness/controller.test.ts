@@ -8,8 +8,14 @@ test("a flow schema's condition reports whether its priority level exists, and d
   const { store, ctx, run, stop } = serverFixture();
   startFlowControl(ctx, stop.signal);
   store.failWrites(2);
-  store.seed("flowschemas", { metadata: { name: "mine" }, spec: { priorityLevelConfiguration: { name: "level" } } });
-  const dangling = () => cachedObject(store, "flowschemas", "", "mine")!.status?.conditions?.map(({ type, status }) => `${type}=${status}`);
+  store.seed("flowschemas", {
+    metadata: { name: "mine" },
+    spec: { priorityLevelConfiguration: { name: "level" } },
+  });
+  const dangling = () =>
+    cachedObject(store, "flowschemas", "", "mine")!.status?.conditions?.map(
+      ({ type, status }) => `${type}=${status}`,
+    );
   await run(2_000);
   assert.deepEqual(dangling(), ["Dangling=True"]);
   store.seed("prioritylevelconfigurations", { metadata: { name: "level" }, spec: {} });

@@ -10,7 +10,10 @@ import { checkDangling, withCondition } from "./dangling.ts";
 
 const SCHEMAS = "flowschemas";
 const LEVELS = "prioritylevelconfigurations";
-/** Schemas and their levels are often created together. This delay avoids writing the condition twice. */
+/**
+ * Schemas and their levels are often created together. This delay avoids writing the condition
+ * twice.
+ */
 const DEBOUNCE_MS = 100;
 /** Period in which deleted default objects are recreated, as upstream does. */
 const ENSURE_MS = 60_000;
@@ -18,8 +21,9 @@ const ENSURE_MS = 60_000;
 const levelOf = ({ spec }: FlowSchema): string => spec?.priorityLevelConfiguration.name ?? "";
 
 /**
- * Updates the Dangling condition of each FlowSchema, which reports whether its priority level exists, and recreates deleted default
- * objects. Every replica does this; the writes are idempotent.
+ * Updates the Dangling condition of each FlowSchema, which reports whether its priority level
+ * exists, and recreates deleted default objects. Every replica does this; the writes are
+ * idempotent.
  */
 export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal): void {
   const { store, clock } = ctx;
@@ -27,7 +31,11 @@ export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal):
   /** Returns the FlowSchema with an updated condition, or undefined if it is up to date. */
   const next = (schema: FlowSchema): FlowSchema | undefined => {
     const exists = cachedObject(store, LEVELS, "", levelOf(schema)) !== undefined;
-    const conditions = withCondition(schema.status?.conditions ?? [], checkDangling(levelOf(schema), exists), rfc3339(clock.now()));
+    const conditions = withCondition(
+      schema.status?.conditions ?? [],
+      checkDangling(levelOf(schema), exists),
+      rfc3339(clock.now()),
+    );
     return conditions && { ...schema, status: { ...schema.status, conditions } };
   };
 
@@ -35,16 +43,25 @@ export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal):
     name: "flowschema-status",
     reconcile: async (name) => {
       const schema = cachedObject(store, SCHEMAS, "", name);
-      if (schema && next(schema)) await modifyStored(ctx, definition, "", name, (current) => next(current as FlowSchema));
+      if (schema && next(schema))
+        await modifyStored(ctx, definition, "", name, (current) => next(current as FlowSchema));
     },
   });
   controller.watch(cachedEvents(store, SCHEMAS), selfKey, { debounceMs: DEBOUNCE_MS });
   const referring = (level: PriorityLevelConfiguration) =>
     cachedObjects(store, SCHEMAS).filter((schema) => levelOf(schema) === level.metadata.name);
-  controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name), {
-    on: ["add", "delete"],
-    debounceMs: DEBOUNCE_MS,
-  });
+  controller.watch(
+    cachedEvents(store, LEVELS),
+    (level) => referring(level).map(({ metadata }) => metadata.name),
+    {
+      on: ["add", "delete"],
+      debounceMs: DEBOUNCE_MS,
+    },
+  );
   controller.start(signal);
-  repeat(ctx, signal, { name: "flow-control-objects", periodMs: ENSURE_MS, work: () => ensureFlowControl(ctx) });
+  repeat(ctx, signal, {
+    name: "flow-control-objects",
+    periodMs: ENSURE_MS,
+    work: () => ensureFlowControl(ctx),
+  });
 }

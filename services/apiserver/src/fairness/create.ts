@@ -19,14 +19,19 @@ export interface LimitsConfig {
 
 /** Limits the number of in-flight requests. */
 export interface Limits extends Pick<Inflight, "run"> {
-  /** Returns a debugging page about the limits, or undefined if the request isn't for such a page. */
+  /**
+   * Returns a debugging page about the limits, or undefined if the request isn't for such a page.
+   */
   page?(call: Call): Reply | undefined;
 }
 
 /** A request may be queued for this fraction of its timeout, as upstream. */
 const WAIT_FRACTION = 1 / 4;
 
-/** Returns API Priority and Fairness or, if that is disabled or there are no seats, the max-in-flight limiter. */
+/**
+ * Returns API Priority and Fairness or, if that is disabled or there are no seats, the
+ * max-in-flight limiter.
+ */
 export function createLimits(
   clock: Clock,
   definitions: Definitions,
@@ -40,8 +45,16 @@ export function createLimits(
     const def = definitions.find(info.group, info.version, info.resource);
     return def?.storage ? store.cache(storageName(def)).size : 0;
   };
-  const deps = { clock, flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations"), countOf };
+  const deps = {
+    clock,
+    flowSchemas: store.cache("flowschemas"),
+    priorityLevels: store.cache("prioritylevelconfigurations"),
+    countOf,
+  };
   const created = new FlowController(deps, { seats, waitMaxMs: requestTimeoutMs * WAIT_FRACTION });
   registerFairnessMetrics(metrics, created);
-  return { run: (call, handler) => created.run(call, handler), page: (call) => dumpPage(created, call) };
+  return {
+    run: (call, handler) => created.run(call, handler),
+    page: (call) => dumpPage(created, call),
+  };
 }

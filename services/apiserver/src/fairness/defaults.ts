@@ -1,7 +1,10 @@
 import { matchAllRule } from "@flotilla/api";
 import type { FlowSchema, PolicyRules, PriorityLevelConfiguration, Subject } from "./objects.ts";
 
-/** The suggested objects that every cluster has in addition to the mandatory ones (apis/flowcontrol/bootstrap/default.go). */
+/**
+ * The suggested objects that every cluster has in addition to the mandatory ones
+ * (apis/flowcontrol/bootstrap/default.go).
+ */
 
 const queued = (
   name: string,
@@ -32,7 +35,10 @@ export const SUGGESTED_LEVELS = [
 
 const user = (name: string): Subject => ({ kind: "User", user: { name } });
 const group = (name: string): Subject => ({ kind: "Group", group: { name } });
-const account = (name: string): Subject => ({ kind: "ServiceAccount", serviceAccount: { namespace: "kube-system", name } });
+const account = (name: string): Subject => ({
+  kind: "ServiceAccount",
+  serviceAccount: { namespace: "kube-system", name },
+});
 const EVERYONE = [group("system:unauthenticated"), group("system:authenticated")];
 const ALL = ["*"];
 const schema = (
@@ -58,19 +64,61 @@ export const SUGGESTED_SCHEMAS = [
   }),
   schema("system-leader-election", "leader-election", 100, "ByUser", {
     subjects: [user("system:kube-controller-manager"), user("system:kube-scheduler")],
-    resourceRules: [{ verbs: ["get", "create", "update"], apiGroups: ["coordination.k8s.io"], resources: ["leases"], namespaces: ALL }],
+    resourceRules: [
+      {
+        verbs: ["get", "create", "update"],
+        apiGroups: ["coordination.k8s.io"],
+        resources: ["leases"],
+        namespaces: ALL,
+      },
+    ],
   }),
   schema("system-node-high", "node-high", 400, "ByUser", {
     subjects: [group("system:nodes")],
     resourceRules: [
-      { verbs: ALL, apiGroups: [""], resources: ["nodes", "nodes/status"], clusterScope: true, namespaces: ALL },
-      { verbs: ALL, apiGroups: ["coordination.k8s.io"], resources: ["leases"], namespaces: ["kube-node-lease"] },
+      {
+        verbs: ALL,
+        apiGroups: [""],
+        resources: ["nodes", "nodes/status"],
+        clusterScope: true,
+        namespaces: ALL,
+      },
+      {
+        verbs: ALL,
+        apiGroups: ["coordination.k8s.io"],
+        resources: ["leases"],
+        namespaces: ["kube-node-lease"],
+      },
     ],
   }),
   schema("system-nodes", "system", 500, "ByUser", matchAllRule(group("system:nodes"))),
-  schema("kube-controller-manager", "workload-high", 800, "ByNamespace", matchAllRule(user("system:kube-controller-manager"))),
-  schema("kube-scheduler", "workload-high", 800, "ByNamespace", matchAllRule(user("system:kube-scheduler"))),
-  schema("kube-system-service-accounts", "workload-high", 900, "ByNamespace", matchAllRule(account("*"))),
-  schema("service-accounts", "workload-low", 9_000, "ByUser", matchAllRule(group("system:serviceaccounts"))),
+  schema(
+    "kube-controller-manager",
+    "workload-high",
+    800,
+    "ByNamespace",
+    matchAllRule(user("system:kube-controller-manager")),
+  ),
+  schema(
+    "kube-scheduler",
+    "workload-high",
+    800,
+    "ByNamespace",
+    matchAllRule(user("system:kube-scheduler")),
+  ),
+  schema(
+    "kube-system-service-accounts",
+    "workload-high",
+    900,
+    "ByNamespace",
+    matchAllRule(account("*")),
+  ),
+  schema(
+    "service-accounts",
+    "workload-low",
+    9_000,
+    "ByUser",
+    matchAllRule(group("system:serviceaccounts")),
+  ),
   schema("global-default", "global-default", 9_900, "ByUser", matchAllRule(...EVERYONE)),
 ];

@@ -11,8 +11,14 @@ const ROOT = "/debug/api_priority_and_fairness/";
 const MAX_QUEUES_LISTED = 10_000;
 const NONE = "<none>";
 
-/** Returns the page under /debug/api_priority_and_fairness, or undefined if the path isn't one of these pages. */
-export function dumpPage(fairness: Levels, { info, query }: Pick<Call, "info" | "query">): Reply | undefined {
+/**
+ * Returns the page under /debug/api_priority_and_fairness, or undefined if the path isn't one of
+ * these pages.
+ */
+export function dumpPage(
+  fairness: Levels,
+  { info, query }: Pick<Call, "info" | "query">,
+): Reply | undefined {
   if (info.verb !== "get" || !info.path.startsWith(ROOT)) return undefined;
   const page = PAGES.get(info.path.slice(ROOT.length));
   if (!page) return undefined;
@@ -33,8 +39,26 @@ function priorityLevels({ levels, exempt }: Levels): Rows {
   const counted = (level: PriorityLevel, ...reasons: Rejection[]) =>
     reasons.reduce((sum, reason) => sum + (level.rejected.get(reason) ?? 0), 0);
   return [
-    ["PriorityLevelName", ...header, "DispatchedRequests", "RejectedRequests", "TimedoutRequests", "CancelledRequests"],
-    ...[...exempt].map(([name, { running, dispatched }]) => [name, 0, running === 0, false, 0, running, dispatched, 0, 0, 0]),
+    [
+      "PriorityLevelName",
+      ...header,
+      "DispatchedRequests",
+      "RejectedRequests",
+      "TimedoutRequests",
+      "CancelledRequests",
+    ],
+    ...[...exempt].map(([name, { running, dispatched }]) => [
+      name,
+      0,
+      running === 0,
+      false,
+      0,
+      running,
+      dispatched,
+      0,
+      0,
+      0,
+    ]),
     ...[...levels.values()].map((level) => [
       level.name,
       [...level.queues.values()].filter(({ waiting }) => waiting.length > 0).length,
@@ -51,13 +75,24 @@ function priorityLevels({ levels, exempt }: Levels): Rows {
 }
 
 function queues({ levels, exempt }: Levels): Rows {
-  const names = ["PendingRequests", "ExecutingRequests", "SeatsInUse", "NextDispatchR", "InitialSeatsSum", "MaxSeatsSum", "TotalWorkSum"];
+  const names = [
+    "PendingRequests",
+    "ExecutingRequests",
+    "SeatsInUse",
+    "NextDispatchR",
+    "InitialSeatsSum",
+    "MaxSeatsSum",
+    "TotalWorkSum",
+  ];
   const rows: Rows = [["PriorityLevelName", "Index", ...names]];
   const none = (name: string) => [name, ...Array<string>(names.length + 1).fill(NONE)];
   for (const name of exempt.keys()) rows.push(none(name));
   for (const level of levels.values()) {
     const count = Math.min(level.limits.queuing?.queues ?? 0, MAX_QUEUES_LISTED);
-    const indexes = new Set([...Array(count).keys(), ...[...level.queues.keys()].sort((a, b) => a - b)]);
+    const indexes = new Set([
+      ...Array(count).keys(),
+      ...[...level.queues.keys()].sort((a, b) => a - b),
+    ]);
     if (indexes.size === 0) rows.push(none(level.name));
     for (const index of indexes) {
       const { waiting, running, seatsRunning, nextStart } = level.queues.get(index) ?? {
@@ -67,8 +102,19 @@ function queues({ levels, exempt }: Levels): Rows {
         nextStart: 0,
       };
       const seats = waiting.reduce((sum, one) => sum + one.seats, 0);
-      // A request occupies a constant number of seats, so InitialSeatsSum and MaxSeatsSum are equal.
-      rows.push([level.name, index, waiting.length, running, seatsRunning, `${nextStart.toFixed(8)}ss`, seats, seats, NONE]);
+      // A request occupies a constant number of seats, so InitialSeatsSum and MaxSeatsSum are
+      // equal.
+      rows.push([
+        level.name,
+        index,
+        waiting.length,
+        running,
+        seatsRunning,
+        `${nextStart.toFixed(8)}ss`,
+        seats,
+        seats,
+        NONE,
+      ]);
     }
   }
   return rows;
@@ -84,16 +130,30 @@ function requests({ levels }: Levels, details: boolean): Rows {
     "ArriveTime",
     "InitialSeats",
   ];
-  const more = ["UserName", "Verb", "APIPath", "Namespace", "Name", "APIVersion", "Resource", "SubResource"];
+  const more = [
+    "UserName",
+    "Verb",
+    "APIPath",
+    "Namespace",
+    "Name",
+    "APIVersion",
+    "Resource",
+    "SubResource",
+  ];
   const rows: Rows = [[...header, ...(details ? more : [])]];
   for (const level of levels.values()) {
     for (const { index, waiting } of level.queues.values()) {
-      for (const [position, { call, schema, distinguisher, arrivedMs, seats }] of waiting.entries()) {
+      for (const [
+        position,
+        { call, schema, distinguisher, arrivedMs, seats },
+      ] of waiting.entries()) {
         const { verb, path, namespace, name, group, version, resource, subresource } = call.info;
         const apiVersion = group === "" ? version : `${group}/${version}`;
         rows.push([
           ...[level.name, schema, index, position, distinguisher, rfc3339Micro(arrivedMs), seats],
-          ...(details ? [call.user.name, verb, path, namespace, name, apiVersion, resource, subresource] : []),
+          ...(details
+            ? [call.user.name, verb, path, namespace, name, apiVersion, resource, subresource]
+            : []),
         ]);
       }
     }
@@ -102,10 +162,20 @@ function requests({ levels }: Levels, details: boolean): Rows {
 }
 
 /**
- * Formats a table as upstream does with Go's tabwriter: columns at least 8 wide, and a comma after each value except the last.
+ * Formats a table as upstream does with Go's tabwriter: columns at least 8 wide, and a comma after
+ * each value except the last.
  */
 function table(rows: Rows): string {
-  const cells = rows.map((row) => row.map((value, i) => (i < row.length - 1 ? `${value},` : String(value))));
-  const widths = (cells[0] ?? []).map((_, column) => Math.max(8, ...cells.map((row) => (row[column]?.length ?? 0) + 1)));
-  return cells.map((row) => `${row.map((cell, i) => (i < row.length - 1 ? cell.padEnd(widths[i] ?? 0) : cell)).join("")}\n`).join("");
+  const cells = rows.map((row) =>
+    row.map((value, i) => (i < row.length - 1 ? `${value},` : String(value))),
+  );
+  const widths = (cells[0] ?? []).map((_, column) =>
+    Math.max(8, ...cells.map((row) => (row[column]?.length ?? 0) + 1)),
+  );
+  return cells
+    .map(
+      (row) =>
+        `${row.map((cell, i) => (i < row.length - 1 ? cell.padEnd(widths[i] ?? 0) : cell)).join("")}\n`,
+    )
+    .join("");
 }

@@ -16,27 +16,52 @@ const SEATS = 20;
 function setup(seats = SEATS) {
   const clock = new FakeClock();
   const store = new MemoryStore();
-  const caches = { flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations") };
-  return { clock, store, fairness: new FlowController({ clock, ...caches, countOf: () => 1000 }, { seats, waitMaxMs: 1000 }) };
+  const caches = {
+    flowSchemas: store.cache("flowschemas"),
+    priorityLevels: store.cache("prioritylevelconfigurations"),
+  };
+  return {
+    clock,
+    store,
+    fairness: new FlowController(
+      { clock, ...caches, countOf: () => 1000 },
+      { seats, waitMaxMs: 1000 },
+    ),
+  };
 }
 
-const levelOf = (name: string, limited: object) => ({ metadata: { name }, spec: { type: "Limited", limited } });
+const levelOf = (name: string, limited: object) => ({
+  metadata: { name },
+  spec: { type: "Limited", limited },
+});
 const queueing = (queues: number, handSize = 1, queueLengthLimit = 50) => ({
   nominalConcurrencyShares: 10,
   limitResponse: { type: "Queue", queuing: { queues, handSize, queueLengthLimit } },
 });
 const schemaOf = (name: string, level: string, rules: object[] = EVERYTHING) => ({
   metadata: { name },
-  spec: { priorityLevelConfiguration: { name: level }, matchingPrecedence: 50, distinguisherMethod: { type: "ByUser" }, rules },
+  spec: {
+    priorityLevelConfiguration: { name: level },
+    matchingPrecedence: 50,
+    distinguisherMethod: { type: "ByUser" },
+    rules,
+  },
 });
 const EVERYTHING = [
   {
     subjects: [{ kind: "Group", group: { name: "*" } }],
-    resourceRules: [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"] }],
+    resourceRules: [
+      { verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"] },
+    ],
   },
 ];
 
-function callOf(user: string, path = "/api/v1/namespaces/a/pods/x", groups = ["system:authenticated"], query = ""): Call {
+function callOf(
+  user: string,
+  path = "/api/v1/namespaces/a/pods/x",
+  groups = ["system:authenticated"],
+  query = "",
+): Call {
   const search = new URLSearchParams(query);
   return {
     info: parseRequestInfo("GET", path, search),
@@ -64,7 +89,9 @@ class BlockingRequests {
         this.started.push(user);
         this.ends.push(() => resolve(REPLY));
       });
-    this.fairness.run(call, work).catch((error: Error) => this.failed.push(`${user}: ${error.message}`));
+    this.fairness
+      .run(call, work)
+      .catch((error: Error) => this.failed.push(`${user}: ${error.message}`));
   }
 
   async finish(count: number): Promise<void> {
@@ -86,7 +113,11 @@ test("a client that sends too many requests doesn't starve another client of the
   assert.ok(blocking.failed.length > 0, "the flood's own queues overflow");
   for (let i = 0; i < 5; i++) blocking.send("calm");
   await nextTick();
-  assert.equal(blocking.failed.filter((line) => line.startsWith("calm")).length, 0, "calm is never rejected");
+  assert.equal(
+    blocking.failed.filter((line) => line.startsWith("calm")).length,
+    0,
+    "calm is never rejected",
+  );
   await blocking.finish(running);
   await blocking.finish(running);
   assert.equal(count(blocking.started, "calm"), 5, "calm is dispatched within two rounds");
@@ -96,7 +127,10 @@ test("each level keeps seats that no other level may use", async () => {
   const { fairness } = setup(100);
   const blocking = new BlockingRequests(fairness);
   for (let i = 0; i < 300; i++) blocking.send("flood");
-  blocking.send("node", callOf("system:node:a", "/api/v1/nodes/a", ["system:nodes", "system:authenticated"]));
+  blocking.send(
+    "node",
+    callOf("system:node:a", "/api/v1/nodes/a", ["system:nodes", "system:authenticated"]),
+  );
   blocking.send("admin", callOf("admin", "/api/v1/nodes/a", ["system:masters"]));
   await nextTick();
   assert.deepEqual([count(blocking.started, "node"), count(blocking.started, "admin")], [1, 1]);
@@ -124,7 +158,8 @@ test("a request that waits too long is rejected, and a canceled request leaves i
   await nextTick();
   assert.equal(blocking.failed.length, 20 - running);
   await blocking.finish(running);
-  for (const level of fairness.levels.values()) assert.deepEqual([level.seatsRunning, level.waitingCount], [0, 0]);
+  for (const level of fairness.levels.values())
+    assert.deepEqual([level.seatsRunning, level.waitingCount], [0, 0]);
 });
 
 test("a list takes more seats if it reads more objects", async () => {
@@ -138,7 +173,12 @@ test("a list takes more seats if it reads more objects", async () => {
     return seats;
   };
   assert.deepEqual(
-    [await taken(""), await taken("limit=50"), await taken("limit=500"), await taken("limit=50&labelSelector=a")],
+    [
+      await taken(""),
+      await taken("limit=50"),
+      await taken("limit=500"),
+      await taken("limit=50&labelSelector=a"),
+    ],
     [10, 1, 5, 10],
   );
 });
@@ -194,9 +234,14 @@ test("mandatory objects apply even if they are deleted, and a subject without a 
   const { fairness, store } = setup(10);
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(8)));
   const subjects = [{ kind: "User" }, { kind: "Group" }, { kind: "ServiceAccount" }];
-  store.seed("flowschemas", schemaOf("broken", "mine", [{ ...EVERYTHING[0], subjects }, {}]), schemaOf("dangling", "nowhere"));
+  store.seed(
+    "flowschemas",
+    schemaOf("broken", "mine", [{ ...EVERYTHING[0], subjects }, {}]),
+    schemaOf("dangling", "nowhere"),
+  );
   const blocking = new BlockingRequests(fairness);
-  for (let i = 0; i < 30; i++) blocking.send("admin", callOf("admin", undefined, ["system:masters"]));
+  for (let i = 0; i < 30; i++)
+    blocking.send("admin", callOf("admin", undefined, ["system:masters"]));
   blocking.send("jane");
   await nextTick();
   assert.deepEqual([count(blocking.started, "admin"), count(blocking.started, "jane")], [30, 1]);
@@ -232,7 +277,8 @@ test("if one user floods a level, the requests of another user still wait only b
       .catch(() => REPLY);
   };
   let stop = false;
-  // 40 connections of the same user. Each sends its next request as soon as the previous one completes.
+  // 40 connections of the same user. Each sends its next request as soon as the previous one
+  // completes.
   const flood = Array.from({ length: 40 }, async () => {
     while (!stop) {
       await serve("flood");
@@ -272,22 +318,44 @@ test("the debug endpoints list levels, queues and waiting requests", async () =>
       : undefined;
   };
   const levels = page("dump_priority_levels")!;
-  assert.deepEqual(levels[0]!.slice(0, 5), ["PriorityLevelName", "ActiveQueues", "IsIdle", "IsQuiescing", "WaitingRequests"]);
+  assert.deepEqual(levels[0]!.slice(0, 5), [
+    "PriorityLevelName",
+    "ActiveQueues",
+    "IsIdle",
+    "IsQuiescing",
+    "WaitingRequests",
+  ]);
   const line = (name: string) => levels.find(([first]) => first === name)!;
-  assert.deepEqual(line("mine").slice(1), ["1", "false", "false", `${12 - running}`, `${running}`, `${running}`, "0", "0", "0"]);
+  assert.deepEqual(line("mine").slice(1), [
+    "1",
+    "false",
+    "false",
+    `${12 - running}`,
+    `${running}`,
+    `${running}`,
+    "0",
+    "0",
+    "0",
+  ]);
   assert.deepEqual(line("exempt").slice(1), ["0", "false", "false", "0", "1", "1", "0", "0", "0"]);
   const queues = page("dump_queues")!.filter(([name]) => name === "mine");
   assert.equal(queues.length, 2);
   assert.deepEqual(queues.map(([, , pending]) => Number(pending)).sort(), [0, 12 - running]);
   const [, first] = page("dump_requests", "includeRequestDetails=1")!;
-  assert.deepEqual([first![0], first![1], first![4], first![7], first![8]], ["mine", "all", "jane", "jane", "get"]);
+  assert.deepEqual(
+    [first![0], first![1], first![4], first![7], first![8]],
+    ["mine", "all", "jane", "jane", "get"],
+  );
   assert.equal(page("dump_nothing"), undefined);
 });
 
 test("a request's statistics have its time in the queue, and whether it was rejected", async () => {
   const { clock, fairness } = setup(10);
   const blocking = new BlockingRequests(fairness);
-  const calls = Array.from({ length: 20 }, () => ({ ...callOf("a"), stats: { waitedMs: 0, isThrottled: false } }));
+  const calls = Array.from({ length: 20 }, () => ({
+    ...callOf("a"),
+    stats: { waitedMs: 0, isThrottled: false },
+  }));
   for (const call of calls) blocking.send("a", call);
   await nextTick();
   clock.advance(300);

@@ -8,7 +8,14 @@ import type { WatchCache } from "../storage/watch-cache.ts";
 import { getDistinguisher, matchesSchema } from "./classify.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
 import type { FlowSchema, PriorityLevelConfiguration } from "./objects.ts";
-import { type Done, type LevelLimits, PriorityLevel, type Queue, type Rejection, type Waiting } from "./priority-level.ts";
+import {
+  type Done,
+  type LevelLimits,
+  PriorityLevel,
+  type Queue,
+  type Rejection,
+  type Waiting,
+} from "./priority-level.ts";
 import { byUtilization, mayRun } from "./seats.ts";
 import { computeSeats } from "./work-estimator.ts";
 
@@ -16,12 +23,17 @@ export interface FlowControllerDeps {
   clock: Clock;
   flowSchemas: WatchCache;
   priorityLevels: WatchCache;
-  /** Returns how many objects the requested resource has. This determines how many seats a list takes. */
+  /**
+   * Returns how many objects the requested resource has. This determines how many seats a list
+   * takes.
+   */
   countOf(call: Call): number;
 }
 
 export interface FairnessConfig {
-  /** Seats of the whole server: the sum of --max-requests-inflight and --max-mutating-requests-inflight. */
+  /**
+   * Seats of the whole server: the sum of --max-requests-inflight and --max-mutating-requests-inflight.
+   */
   seats: number;
   /** A request that waits longer is rejected. */
   waitMaxMs: number;
@@ -29,7 +41,10 @@ export interface FairnessConfig {
 
 const CATCH_ALL = "catch-all";
 
-/** The stored objects in the form that classifying a request needs. It is computed again only if an object changes. */
+/**
+ * The stored objects in the form that classifying a request needs. It is computed again only if an
+ * object changes.
+ */
 interface ResolvedConfig {
   version: string;
   schemas: FlowSchema[];
@@ -43,12 +58,13 @@ export interface ExemptLevel {
 }
 
 /**
- * API priority and fairness (KEP-1040). A flow schema assigns each request to a priority level and a flow. Each level has its own
- * seats, and the flows within a level take turns:
+ * API priority and fairness (KEP-1040). A flow schema assigns each request to a priority level and
+ * a flow. Each level has its own seats, and the flows within a level take turns:
  *
  *   request ──flow schema──► level ──flow──► one of its queues ──free seat──► runs
  *
- * A client that sends too many requests fills only the few queues of its flow, so most other flows still have a free queue.
+ * A client that sends too many requests fills only the few queues of its flow, so most other flows
+ * still have a free queue.
  */
 export class FlowController {
   private readonly deps: FlowControllerDeps;
@@ -62,9 +78,13 @@ export class FlowController {
     this.config = config;
   }
 
-  /** Runs `handler` when the request has its seats. @throws ApiError TooManyRequests */
+  /**
+   * Runs `handler` when the request has its seats.
+   * @throws ApiError TooManyRequests
+   */
   run(call: Call, handler: () => Promise<Reply>): Promise<Reply> {
-    // Long-running requests are not limited, except for the beginning of a watch: it sends as many objects as a list.
+    // Long-running requests are not limited, except for the beginning of a watch: it sends as many
+    // objects as a list.
     if (isLongRunning(call) && call.info.verb !== "watch") return handler();
     this.refresh();
     const schema = this.classify(call);
@@ -74,10 +94,18 @@ export class FlowController {
     return exempt ? runExempt(exempt, handler) : this.runLimited(call, schema, levelName, handler);
   }
 
-  private async runLimited(call: Call, schema: FlowSchema, levelName: string, handler: () => Promise<Reply>): Promise<Reply> {
+  private async runLimited(
+    call: Call,
+    schema: FlowSchema,
+    levelName: string,
+    handler: () => Promise<Reply>,
+  ): Promise<Reply> {
     const level = this.levels.get(levelName) ?? this.levels.get(CATCH_ALL)!;
     const seats = computeSeats(call, () => this.deps.countOf(call));
-    const flow = { schema: schema.metadata.name, distinguisher: getDistinguisher(schema, call.user, call.info) };
+    const flow = {
+      schema: schema.metadata.name,
+      distinguisher: getDistinguisher(schema, call.user, call.info),
+    };
     const queue = level.queueOf(`${flow.schema}\n${flow.distinguisher}`);
     const done = await this.admit(call, level, queue, seats, flow);
     const startedMs = this.deps.clock.monotonic();
@@ -90,8 +118,16 @@ export class FlowController {
     }
   }
 
-  /** Resolves when the request has its seats. The result must be called when the request finishes. */
-  private admit(call: Call, level: PriorityLevel, queue: Queue | undefined, seats: number, flow: Flow): Done | Promise<Done> {
+  /**
+   * Resolves when the request has its seats. The result must be called when the request finishes.
+   */
+  private admit(
+    call: Call,
+    level: PriorityLevel,
+    queue: Queue | undefined,
+    seats: number,
+    flow: Flow,
+  ): Done | Promise<Done> {
     if (this.fits(level, seats)) return level.begin(seats, queue);
     if (!queue) throw tooManyRequests(call, level, "concurrency-limit");
     if (level.isFull(queue)) throw tooManyRequests(call, level, "queue-full");
@@ -100,10 +136,18 @@ export class FlowController {
 
   /** A request may start at once only if no other request of its priority level is waiting. */
   private fits(level: PriorityLevel, seats: number): boolean {
-    return level.waitingCount === 0 && mayRun(level, seats, this.levels.values(), this.config.seats);
+    return (
+      level.waitingCount === 0 && mayRun(level, seats, this.levels.values(), this.config.seats)
+    );
   }
 
-  private enqueue(call: Call, level: PriorityLevel, queue: Queue, seats: number, flow: Flow): Promise<Done> {
+  private enqueue(
+    call: Call,
+    level: PriorityLevel,
+    queue: Queue,
+    seats: number,
+    flow: Flow,
+  ): Promise<Done> {
     const { signal, stats } = call;
     const queuedMs = this.deps.clock.monotonic();
     return new Promise((resolve, reject) => {
@@ -118,12 +162,22 @@ export class FlowController {
         reject(tooManyRequests(call, level, reason));
       };
       const onAbort = () => rejectWaiting("cancelled");
-      const timer = this.deps.clock.setTimeout(() => rejectWaiting("time-out"), this.config.waitMaxMs);
+      const timer = this.deps.clock.setTimeout(
+        () => rejectWaiting("time-out"),
+        this.config.waitMaxMs,
+      );
       const start = (done: Done) => {
         stopWaiting();
         resolve(done);
       };
-      const waiting: Waiting = { seats, queue, start, call, ...flow, arrivedMs: this.deps.clock.now() };
+      const waiting: Waiting = {
+        seats,
+        queue,
+        start,
+        call,
+        ...flow,
+        arrivedMs: this.deps.clock.now(),
+      };
       level.wait(waiting);
       if (signal.aborted) onAbort();
       else signal.addEventListener("abort", onAbort, { once: true });
@@ -143,12 +197,17 @@ export class FlowController {
   private nextLevel(): PriorityLevel | undefined {
     return byUtilization(this.levels.values()).find((level) => {
       const { next } = level;
-      return next !== undefined && mayRun(level, next.seats, this.levels.values(), this.config.seats);
+      return (
+        next !== undefined && mayRun(level, next.seats, this.levels.values(), this.config.seats)
+      );
     });
   }
 
   private classify({ user, info }: Call): FlowSchema {
-    return this.resolved.schemas.find((schema) => matchesSchema(schema, user, info)) ?? MANDATORY_SCHEMAS[1]!;
+    return (
+      this.resolved.schemas.find((schema) => matchesSchema(schema, user, info)) ??
+      MANDATORY_SCHEMAS[1]!
+    );
   }
 
   private setResponseHeaders(call: Call, schema: FlowSchema, level: string): void {
@@ -157,7 +216,10 @@ export class FlowController {
     call.responseHeaders["X-Kubernetes-PF-PriorityLevel-UID"] = uids.get(level) ?? "";
   }
 
-  /** Reads the stored objects if they have changed. Before any are stored, the built-in ones are used. */
+  /**
+   * Reads the stored objects if they have changed. Before any are stored, the built-in ones are
+   * used.
+   */
   private refresh(): void {
     const { flowSchemas, priorityLevels } = this.deps;
     const version = `${flowSchemas.lastRevision}.${flowSchemas.size}.${priorityLevels.lastRevision}.${priorityLevels.size}`;
@@ -165,7 +227,10 @@ export class FlowController {
     const stored = <T>(cache: WatchCache, resource: string) =>
       [...cache.readable(resourcePrefix(resource))].map((entry) => entry.object as T);
     const schemas = stored<FlowSchema>(flowSchemas, "flowschemas");
-    const levels = stored<PriorityLevelConfiguration>(priorityLevels, "prioritylevelconfigurations");
+    const levels = stored<PriorityLevelConfiguration>(
+      priorityLevels,
+      "prioritylevelconfigurations",
+    );
     this.configure(
       version,
       schemas.length > 0 ? schemas : [...MANDATORY_SCHEMAS, ...SUGGESTED_SCHEMAS],
@@ -173,32 +238,54 @@ export class FlowController {
     );
   }
 
-  private configure(version: string, storedSchemas: FlowSchema[], storedLevels: PriorityLevelConfiguration[]): void {
+  private configure(
+    version: string,
+    storedSchemas: FlowSchema[],
+    storedLevels: PriorityLevelConfiguration[],
+  ): void {
     const all = withMandatory(storedLevels, MANDATORY_LEVELS);
     const schemas = withMandatory(storedSchemas, MANDATORY_SCHEMAS);
     const limited = all.filter(({ spec }) => spec.type === "Limited");
     const shares = limited.reduce((sum, { spec }) => sum + sharesOf(spec), 0);
     for (const level of this.levels.values()) level.quiescing = true;
     for (const { metadata, spec } of limited) {
-      const limits = limitsOf(spec, Math.ceil((this.config.seats * sharesOf(spec)) / Math.max(1, shares)));
+      const limits = limitsOf(
+        spec,
+        Math.ceil((this.config.seats * sharesOf(spec)) / Math.max(1, shares)),
+      );
       const known = this.levels.get(metadata.name);
       if (known) known.configure(limits);
       else this.levels.set(metadata.name, new PriorityLevel(metadata.name, limits));
     }
     for (const [name, level] of this.levels) {
-      // A level whose configuration was deleted drains its requests, but no longer has reserved seats.
-      if (level.quiescing) level.limits = { ...level.limits, nominal: 0, lendable: 0, borrowable: Number.POSITIVE_INFINITY };
+      // A level whose configuration was deleted drains its requests, but no longer has reserved
+      // seats.
+      if (level.quiescing)
+        level.limits = {
+          ...level.limits,
+          nominal: 0,
+          lendable: 0,
+          borrowable: Number.POSITIVE_INFINITY,
+        };
       if (level.quiescing && level.idle) this.levels.delete(name);
     }
-    const exempt = new Set(all.filter(({ spec }) => spec.type === "Exempt").map(({ metadata }) => metadata.name));
+    const exempt = new Set(
+      all.filter(({ spec }) => spec.type === "Exempt").map(({ metadata }) => metadata.name),
+    );
     for (const name of this.exempt.keys()) if (!exempt.has(name)) this.exempt.delete(name);
-    for (const name of exempt) if (!this.exempt.has(name)) this.exempt.set(name, { running: 0, dispatched: 0 });
+    for (const name of exempt)
+      if (!this.exempt.has(name)) this.exempt.set(name, { running: 0, dispatched: 0 });
     const order = (a: FlowSchema, b: FlowSchema) =>
-      a.spec.matchingPrecedence - b.spec.matchingPrecedence || (a.metadata.name < b.metadata.name ? -1 : 1);
+      a.spec.matchingPrecedence - b.spec.matchingPrecedence ||
+      (a.metadata.name < b.metadata.name ? -1 : 1);
     this.resolved = {
       version,
       // A FlowSchema whose priority level is missing is ignored.
-      schemas: schemas.filter(({ spec }) => all.some(({ metadata }) => metadata.name === spec.priorityLevelConfiguration.name)).sort(order),
+      schemas: schemas
+        .filter(({ spec }) =>
+          all.some(({ metadata }) => metadata.name === spec.priorityLevelConfiguration.name),
+        )
+        .sort(order),
       uids: new Map(all.map(({ metadata }) => [metadata.name, metadata.uid ?? ""])),
     };
     this.dispatch();
@@ -221,11 +308,20 @@ async function runExempt(level: ExemptLevel, handler: () => Promise<Reply>): Pro
 }
 
 /** Adds mandatory objects that were deleted. They apply until they are stored again. */
-function withMandatory<T extends { metadata: { name: string } }>(stored: readonly T[], mandatory: readonly T[]): T[] {
-  return [...stored, ...mandatory.filter((one) => !stored.some(({ metadata }) => metadata.name === one.metadata.name))];
+function withMandatory<T extends { metadata: { name: string } }>(
+  stored: readonly T[],
+  mandatory: readonly T[],
+): T[] {
+  return [
+    ...stored,
+    ...mandatory.filter(
+      (one) => !stored.some(({ metadata }) => metadata.name === one.metadata.name),
+    ),
+  ];
 }
 
-const sharesOf = ({ limited }: PriorityLevelConfiguration["spec"]): number => limited?.nominalConcurrencyShares ?? 30;
+const sharesOf = ({ limited }: PriorityLevelConfiguration["spec"]): number =>
+  limited?.nominalConcurrencyShares ?? 30;
 
 function limitsOf({ limited }: PriorityLevelConfiguration["spec"], nominal: number): LevelLimits {
   const queuing = limited?.limitResponse?.queuing;
@@ -233,10 +329,15 @@ function limitsOf({ limited }: PriorityLevelConfiguration["spec"], nominal: numb
   return {
     nominal,
     lendable: Math.round((nominal * (limited?.lendablePercent ?? 0)) / 100),
-    borrowable: borrowing === undefined ? Number.POSITIVE_INFINITY : Math.round((nominal * borrowing) / 100),
+    borrowable:
+      borrowing === undefined ? Number.POSITIVE_INFINITY : Math.round((nominal * borrowing) / 100),
     queuing:
       limited?.limitResponse?.type === "Queue"
-        ? { queues: queuing?.queues ?? 64, handSize: queuing?.handSize ?? 8, queueLengthMax: queuing?.queueLengthLimit ?? 50 }
+        ? {
+            queues: queuing?.queues ?? 64,
+            handSize: queuing?.handSize ?? 8,
+            queueLengthMax: queuing?.queueLengthLimit ?? 50,
+          }
         : undefined,
   };
 }
@@ -244,5 +345,7 @@ function limitsOf({ limited }: PriorityLevelConfiguration["spec"], nominal: numb
 function tooManyRequests({ stats }: Call, level: PriorityLevel, reason: Rejection) {
   if (stats) stats.isThrottled = true;
   level.reject(reason);
-  return apiError("TooManyRequests", "Too many requests, please try again later.", { retryAfterSeconds: 1 });
+  return apiError("TooManyRequests", "Too many requests, please try again later.", {
+    retryAfterSeconds: 1,
+  });
 }

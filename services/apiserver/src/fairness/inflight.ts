@@ -17,12 +17,15 @@ export class Inflight {
 
   /** @throws ApiError TooManyRequests if the limit is reached */
   async run(call: Call, handler: () => Promise<Reply>): Promise<Reply> {
-    // Administrators must be able to repair an overloaded server, so system:masters has no limit, as upstream.
+    // Administrators must be able to repair an overloaded server, so system:masters has no limit,
+    // as upstream.
     if (isLongRunning(call) || call.user.groups.includes("system:masters")) return handler();
     const kind = isMutating(call.info) ? "mutating" : "reading";
     if (this.limits[kind] > 0 && this.running[kind] >= this.limits[kind]) {
       if (call.stats) call.stats.isThrottled = true;
-      throw apiError("TooManyRequests", "The server is busy, please try again later.", { retryAfterSeconds: 1 });
+      throw apiError("TooManyRequests", "The server is busy, please try again later.", {
+        retryAfterSeconds: 1,
+      });
     }
     this.running[kind]++;
     try {

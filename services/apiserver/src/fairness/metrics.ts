@@ -5,7 +5,11 @@ import type { FlowController } from "./fairness.ts";
 export function registerFairnessMetrics(registry: Registry, fairness: FlowController): void {
   const registers = [registry];
   const labelNames = ["priority_level"];
-  const gauge = (name: string, help: string, value: (level: FlowController["levels"] extends Map<string, infer L> ? L : never) => number) =>
+  const gauge = (
+    name: string,
+    help: string,
+    value: (level: FlowController["levels"] extends Map<string, infer L> ? L : never) => number,
+  ) =>
     new Gauge({
       name,
       help,
@@ -13,13 +17,30 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
       registers,
       collect() {
         this.reset();
-        for (const [priority_level, level] of fairness.levels) this.set({ priority_level }, value(level));
+        for (const [priority_level, level] of fairness.levels)
+          this.set({ priority_level }, value(level));
       },
     });
-  gauge("apiserver_flowcontrol_current_inqueue_requests", "Requests waiting in the queues.", (level) => level.waitingCount);
-  gauge("apiserver_flowcontrol_current_executing_requests", "Requests being served.", (level) => level.running);
-  gauge("apiserver_flowcontrol_current_executing_seats", "Seats taken by the requests being served.", (level) => level.seatsRunning);
-  gauge("apiserver_flowcontrol_nominal_limit_seats", "Nominal number of seats of each priority level.", (level) => level.limits.nominal);
+  gauge(
+    "apiserver_flowcontrol_current_inqueue_requests",
+    "Requests waiting in the queues.",
+    (level) => level.waitingCount,
+  );
+  gauge(
+    "apiserver_flowcontrol_current_executing_requests",
+    "Requests being served.",
+    (level) => level.running,
+  );
+  gauge(
+    "apiserver_flowcontrol_current_executing_seats",
+    "Seats taken by the requests being served.",
+    (level) => level.seatsRunning,
+  );
+  gauge(
+    "apiserver_flowcontrol_nominal_limit_seats",
+    "Nominal number of seats of each priority level.",
+    (level) => level.limits.nominal,
+  );
   new Counter({
     name: "apiserver_flowcontrol_dispatched_requests_total",
     help: "Requests that were dispatched.",
@@ -27,7 +48,8 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
     registers,
     collect() {
       this.reset();
-      for (const [priority_level, level] of fairness.levels) this.inc({ priority_level }, level.dispatched);
+      for (const [priority_level, level] of fairness.levels)
+        this.inc({ priority_level }, level.dispatched);
     },
   });
   new Counter({

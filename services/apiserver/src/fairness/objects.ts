@@ -10,7 +10,13 @@ export interface Subject {
 
 export interface PolicyRules {
   subjects: Subject[];
-  resourceRules?: { verbs: string[]; apiGroups: string[]; resources: string[]; clusterScope?: boolean; namespaces?: string[] }[];
+  resourceRules?: {
+    verbs: string[];
+    apiGroups: string[];
+    resources: string[];
+    clusterScope?: boolean;
+    namespaces?: string[];
+  }[];
   nonResourceRules?: { verbs: string[]; nonResourceURLs: string[] }[];
 }
 
@@ -40,7 +46,10 @@ export interface PriorityLevelConfiguration {
       nominalConcurrencyShares?: number;
       lendablePercent?: number;
       borrowingLimitPercent?: number;
-      limitResponse?: { type: "Queue" | "Reject"; queuing?: { queues?: number; handSize?: number; queueLengthLimit?: number } };
+      limitResponse?: {
+        type: "Queue" | "Reject";
+        queuing?: { queues?: number; handSize?: number; queueLengthLimit?: number };
+      };
     };
   };
 }

@@ -11,7 +11,10 @@ export interface LevelLimits {
   lendable: number;
   /** How many seats of other levels it may borrow. */
   borrowable: number;
-  /** If this is undefined, the level has no queues, and a request that finds no free seat is rejected immediately. */
+  /**
+   * If this is undefined, the level has no queues, and a request that finds no free seat is
+   * rejected immediately.
+   */
   queuing: { queues: number; handSize: number; queueLengthMax: number } | undefined;
 }
 
@@ -27,7 +30,10 @@ export interface Waiting {
   start(done: Done): void;
 }
 
-/** Frees the seats of a finished request. @param seconds how long it ran */
+/**
+ * Frees the seats of a finished request.
+ * @param seconds how long it ran
+ */
 export type Done = (seconds: number) => void;
 
 export interface Queue {
@@ -42,16 +48,22 @@ export interface Queue {
   nextStart: number;
 }
 
-/** The estimated duration of a request. It is corrected by the actual duration when the request finishes. */
+/**
+ * The estimated duration of a request. It is corrected by the actual duration when the request
+ * finishes.
+ */
 const ESTIMATE_SECONDS = 0.003;
 
 /**
- * PriorityLevel owns the queues of one level and counts its seats. FlowController decides when a request may run. Queues are served by
- * start-time fair queuing: the next request comes from the queue that has used the least.
+ * PriorityLevel owns the queues of one level and counts its seats. FlowController decides when a
+ * request may run. Queues are served by start-time fair queuing: the next request comes from the
+ * queue that has used the least.
  * 1. A queue's requests start in the order of their arrival.
- * 2. `seatsRunning` counts the running requests of all queues, and those that never waited in a queue.
- * 3. `queues` holds only queues with waiting or running requests, since a level may have ten million queues. If a new
- *    configuration has fewer queues, requests in the removed ones are still served.
+ * 2. `seatsRunning` counts the running requests of all queues, and those that never waited in a
+ *    queue.
+ * 3. `queues` holds only queues with waiting or running requests, since a level may have ten
+ *    million queues. If a new configuration has fewer queues, requests in the removed ones are
+ *    still served.
  */
 export class PriorityLevel {
   readonly name: string;
@@ -75,7 +87,10 @@ export class PriorityLevel {
     return this.running + this.waitingCount === 0;
   }
 
-  /** Applies a new configuration. Waiting requests stay in their queues, and new ones use the new queues. */
+  /**
+   * Applies a new configuration. Waiting requests stay in their queues, and new ones use the new
+   * queues.
+   */
   configure(limits: LevelLimits): void {
     this.limits = limits;
     this.quiescing = false;
@@ -89,10 +104,20 @@ export class PriorityLevel {
     let minLoad = Number.POSITIVE_INFINITY;
     for (const index of deal(flow, queuing.queues, queuing.handSize)) {
       const queue = this.queues.get(index);
-      const load = queue ? queue.seatsRunning + queue.waiting.reduce((sum, { seats }) => sum + seats, 0) : 0;
+      const load = queue
+        ? queue.seatsRunning + queue.waiting.reduce((sum, { seats }) => sum + seats, 0)
+        : 0;
       if (load < minLoad) [best, minLoad] = [index, load];
     }
-    return this.queues.get(best) ?? { index: best, waiting: [], running: 0, seatsRunning: 0, nextStart: this.virtualTime };
+    return (
+      this.queues.get(best) ?? {
+        index: best,
+        waiting: [],
+        running: 0,
+        seatsRunning: 0,
+        nextStart: this.virtualTime,
+      }
+    );
   }
 
   isFull(queue: Queue): boolean {
@@ -101,10 +126,12 @@ export class PriorityLevel {
 
   wait(waiting: Waiting): void {
     const { queue } = waiting;
-    // An idle queue doesn't accumulate credit, so it starts at the virtual time of the queue that is served next.
+    // An idle queue doesn't accumulate credit, so it starts at the virtual time of the queue that
+    // is served next.
     const { next } = this;
     const floor = next ? Math.min(this.virtualTime, next.queue.nextStart) : this.virtualTime;
-    if (queue.waiting.length === 0) queue.nextStart = Math.max(queue.running > 0 ? queue.nextStart : 0, floor);
+    if (queue.waiting.length === 0)
+      queue.nextStart = Math.max(queue.running > 0 ? queue.nextStart : 0, floor);
     this.queues.set(queue.index, queue);
     queue.waiting.push(waiting);
     this.waitingCount++;
@@ -125,7 +152,8 @@ export class PriorityLevel {
   get next(): Waiting | undefined {
     if (this.waitingCount === 0) return undefined;
     let best: Queue | undefined;
-    for (const queue of this.queues.values()) if (queue.waiting.length > 0 && (!best || queue.nextStart < best.nextStart)) best = queue;
+    for (const queue of this.queues.values())
+      if (queue.waiting.length > 0 && (!best || queue.nextStart < best.nextStart)) best = queue;
     return best?.waiting[0];
   }
 
@@ -135,7 +163,8 @@ export class PriorityLevel {
     this.running++;
     this.dispatched++;
     if (queue) {
-      // The queue moves to the end of the map. So if queues have used the same, the one that was served longest ago is next.
+      // The queue moves to the end of the map. So if queues have used the same, the one that was
+      // served longest ago is next.
       this.queues.delete(queue.index);
       this.queues.set(queue.index, queue);
       queue.nextStart = Math.max(queue.nextStart, this.virtualTime);
@@ -160,6 +189,7 @@ export class PriorityLevel {
   }
 
   private forgetIdle(queue: Queue): void {
-    if (queue.waiting.length + queue.running === 0 && this.queues.get(queue.index) === queue) this.queues.delete(queue.index);
+    if (queue.waiting.length + queue.running === 0 && this.queues.get(queue.index) === queue)
+      this.queues.delete(queue.index);
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Shuffle sharding (KEP-1040, util/shufflesharding). Each flow gets a small "hand" of a level's queues, and two flows rarely have
- * the same hand. So a flow with too many requests fills only its own hand, and other flows still find a free queue in theirs:
+ * Shuffle sharding (KEP-1040, util/shufflesharding). Each flow gets a small "hand" of a level's
+ * queues, and two flows rarely have the same hand. So a flow with too many requests fills only its
+ * own hand, and other flows still find a free queue in theirs:
  *
  *   flow a: queues 1 4 6   (full)
  *   flow b: queues 2 4 7   (4 is full, but 2 and 7 are free)
@@ -13,7 +14,8 @@ export function deal(flow: string, queues: number, handSize: number): number[] {
   for (let left = queues; hand.length < Math.min(handSize, queues); left--) {
     let card = entropy % left;
     entropy = Math.floor(entropy / left);
-    // `card` indexes the remaining queues. Convert it to an index among all queues by skipping those already dealt.
+    // `card` indexes the remaining queues. Convert it to an index among all queues by skipping
+    // those already dealt.
     for (const dealt of [...hand].sort((a, b) => a - b)) if (card >= dealt) card++;
     hand.push(card);
   }

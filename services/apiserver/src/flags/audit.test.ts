@@ -8,9 +8,15 @@ const DAY_MS = 24 * 3_600_000;
 
 test("old audit logs are deleted by default, as since Kubernetes 1.36; 0 disables each limit", async () => {
   const limits = async (...args: string[]) => {
-    const { log } = await auditConfig(parseFlags(AUDIT_FLAGS, ["--audit-log-path=/a.log", ...args]), new FakeClock());
+    const { log } = await auditConfig(
+      parseFlags(AUDIT_FLAGS, ["--audit-log-path=/a.log", ...args]),
+      new FakeClock(),
+    );
     return [log!.maxAgeMs / DAY_MS, log!.maxBackups, log!.maxSizeBytes];
   };
   assert.deepEqual(await limits(), [366, 100, 100 * 1024 * 1024]);
-  assert.deepEqual(await limits("--audit-log-maxage=0", "--audit-log-maxbackup=0", "--audit-log-maxsize=0"), [0, 0, 0]);
+  assert.deepEqual(
+    await limits("--audit-log-maxage=0", "--audit-log-maxbackup=0", "--audit-log-maxsize=0"),
+    [0, 0, 0],
+  );
 });

@@ -12,59 +12,151 @@ const MODE_HELP = `Strategy for sending audit events: batch sends them asynchron
 /** Flags for auditing, with kube-apiserver's names and defaults. */
 export const AUDIT_FLAGS = {
   "audit-policy-file": { type: "string", isFile: true, help: "Path to the audit policy file." },
-  "audit-log-path": { type: "string", help: "File to which audit events are written; '-' means standard out." },
-  "audit-log-format": { type: "string", default: "json", help: "Format of saved audits; only json is supported." },
-  "audit-log-maxage": { type: "int", default: 366, help: "Days to keep old audit log files; 0 keeps them forever." },
-  "audit-log-maxbackup": { type: "int", default: 100, help: "Old audit log files to keep; 0 for all." },
-  "audit-log-maxsize": { type: "int", default: 100, help: "Megabytes after which the audit log file is rotated; 0 disables rotation." },
-  "audit-log-compress": { type: "bool", default: false, help: "Compress old audit log files with gzip." },
+  "audit-log-path": {
+    type: "string",
+    help: "File to which audit events are written; '-' means standard out.",
+  },
+  "audit-log-format": {
+    type: "string",
+    default: "json",
+    help: "Format of saved audits; only json is supported.",
+  },
+  "audit-log-maxage": {
+    type: "int",
+    default: 366,
+    help: "Days to keep old audit log files; 0 keeps them forever.",
+  },
+  "audit-log-maxbackup": {
+    type: "int",
+    default: 100,
+    help: "Old audit log files to keep; 0 for all.",
+  },
+  "audit-log-maxsize": {
+    type: "int",
+    default: 100,
+    help: "Megabytes after which the audit log file is rotated; 0 disables rotation.",
+  },
+  "audit-log-compress": {
+    type: "bool",
+    default: false,
+    help: "Compress old audit log files with gzip.",
+  },
   "audit-log-mode": { type: "string", default: "blocking", help: MODE_HELP },
-  "audit-log-batch-buffer-size": { type: "int", default: 10_000, help: "Size of the event buffer. Only in batch mode." },
-  "audit-log-batch-max-size": { type: "int", default: 1, help: "Maximum events per batch. Only in batch mode." },
-  "audit-log-batch-max-wait": { type: "duration", default: 0, help: "Time to wait before writing a partial batch." },
-  "audit-log-batch-throttle-enable": { type: "bool", default: false, help: "Whether writes are throttled. Only in batch mode." },
-  "audit-log-batch-throttle-qps": { type: "float", default: 0, help: "Maximum average batches per second." },
+  "audit-log-batch-buffer-size": {
+    type: "int",
+    default: 10_000,
+    help: "Size of the event buffer. Only in batch mode.",
+  },
+  "audit-log-batch-max-size": {
+    type: "int",
+    default: 1,
+    help: "Maximum events per batch. Only in batch mode.",
+  },
+  "audit-log-batch-max-wait": {
+    type: "duration",
+    default: 0,
+    help: "Time to wait before writing a partial batch.",
+  },
+  "audit-log-batch-throttle-enable": {
+    type: "bool",
+    default: false,
+    help: "Whether writes are throttled. Only in batch mode.",
+  },
+  "audit-log-batch-throttle-qps": {
+    type: "float",
+    default: 0,
+    help: "Maximum average batches per second.",
+  },
   "audit-log-batch-throttle-burst": { type: "int", default: 0, help: "Maximum burst of batches." },
   "audit-log-truncate-enabled": {
     type: "bool",
     default: false,
     help: "Whether to strip request and response bodies from oversized events.",
   },
-  "audit-log-truncate-max-event-size": { type: "int", default: 102_400, help: "Maximum event size in bytes." },
-  "audit-log-truncate-max-batch-size": { type: "int", default: 10_485_760, help: "Maximum batch size in bytes." },
-  "audit-webhook-config-file": { type: "string", isFile: true, help: "kubeconfig of the server to which audit events are posted." },
-  "audit-webhook-initial-backoff": { type: "duration", default: 10_000, help: "Time to wait before the first retry of a failed request." },
+  "audit-log-truncate-max-event-size": {
+    type: "int",
+    default: 102_400,
+    help: "Maximum event size in bytes.",
+  },
+  "audit-log-truncate-max-batch-size": {
+    type: "int",
+    default: 10_485_760,
+    help: "Maximum batch size in bytes.",
+  },
+  "audit-webhook-config-file": {
+    type: "string",
+    isFile: true,
+    help: "kubeconfig of the server to which audit events are posted.",
+  },
+  "audit-webhook-initial-backoff": {
+    type: "duration",
+    default: 10_000,
+    help: "Time to wait before the first retry of a failed request.",
+  },
   "audit-webhook-mode": { type: "string", default: "batch", help: MODE_HELP },
-  "audit-webhook-batch-buffer-size": { type: "int", default: 10_000, help: "Size of the event buffer. Only in batch mode." },
-  "audit-webhook-batch-max-size": { type: "int", default: 400, help: "Maximum events per batch. Only in batch mode." },
+  "audit-webhook-batch-buffer-size": {
+    type: "int",
+    default: 10_000,
+    help: "Size of the event buffer. Only in batch mode.",
+  },
+  "audit-webhook-batch-max-size": {
+    type: "int",
+    default: 400,
+    help: "Maximum events per batch. Only in batch mode.",
+  },
   "audit-webhook-batch-max-wait": {
     type: "duration",
     default: 30_000,
     help: "Time to wait before sending a partial batch.",
   },
-  "audit-webhook-batch-throttle-enable": { type: "bool", default: true, help: "Whether batches are throttled. Only in batch mode." },
-  "audit-webhook-batch-throttle-qps": { type: "float", default: 10, help: "Maximum average batches per second." },
-  "audit-webhook-batch-throttle-burst": { type: "int", default: 15, help: "Maximum burst of batches." },
+  "audit-webhook-batch-throttle-enable": {
+    type: "bool",
+    default: true,
+    help: "Whether batches are throttled. Only in batch mode.",
+  },
+  "audit-webhook-batch-throttle-qps": {
+    type: "float",
+    default: 10,
+    help: "Maximum average batches per second.",
+  },
+  "audit-webhook-batch-throttle-burst": {
+    type: "int",
+    default: 15,
+    help: "Maximum burst of batches.",
+  },
   "audit-webhook-truncate-enabled": {
     type: "bool",
     default: false,
     help: "Whether to strip request and response bodies from oversized events.",
   },
-  "audit-webhook-truncate-max-event-size": { type: "int", default: 102_400, help: "Maximum event size in bytes." },
-  "audit-webhook-truncate-max-batch-size": { type: "int", default: 10_485_760, help: "Maximum batch size in bytes." },
+  "audit-webhook-truncate-max-event-size": {
+    type: "int",
+    default: 102_400,
+    help: "Maximum event size in bytes.",
+  },
+  "audit-webhook-truncate-max-batch-size": {
+    type: "int",
+    default: 10_485_760,
+    help: "Maximum batch size in bytes.",
+  },
 } as const satisfies FlagSpecs;
 
 type ParsedFlags = Flags<typeof AUDIT_FLAGS>;
 
 const DAY_MS = 24 * 3_600_000;
 const MEGABYTE = 1024 * 1024;
-/** Maximum number of in-flight webhook requests. This bounds the events in memory if the receiver doesn't respond. */
+/**
+ * Maximum number of in-flight webhook requests. This bounds the events in memory if the receiver
+ * doesn't respond.
+ */
 const MAX_POSTS = 15;
 
 /** @throws FlagError if a flag has an invalid value; Error that names a file if it can't be read */
 export async function auditConfig(flags: ParsedFlags, clock: Clock): Promise<AuditConfig> {
   if (flags["audit-log-format"] !== "json")
-    throw new FlagError(`invalid audit log format ${flags["audit-log-format"]}, allowed formats are "json"`);
+    throw new FlagError(
+      `invalid audit log format ${flags["audit-log-format"]}, allowed formats are "json"`,
+    );
   const policyFile = flags["audit-policy-file"];
   const path = flags["audit-log-path"];
   const webhook = flags["audit-webhook-config-file"];
@@ -100,9 +192,14 @@ function logFile(flags: ParsedFlags, path: string) {
 function delivery(flags: ParsedFlags, plugin: "log" | "webhook", concurrencyMax: number): Delivery {
   const mode = flags[`audit-${plugin}-mode`] as AuditMode;
   if (!AUDIT_MODES.includes(mode))
-    throw new FlagError(`invalid audit ${plugin} mode ${mode}, allowed modes are "${AUDIT_MODES.join(",")}"`);
+    throw new FlagError(
+      `invalid audit ${plugin} mode ${mode}, allowed modes are "${AUDIT_MODES.join(",")}"`,
+    );
   const positive = (value: number, what: string) => {
-    if (mode === "batch" && value <= 0) throw new FlagError(`invalid audit batch ${plugin} ${what} ${value}, must be a positive number`);
+    if (mode === "batch" && value <= 0)
+      throw new FlagError(
+        `invalid audit batch ${plugin} ${what} ${value}, must be a positive number`,
+      );
     return value;
   };
   const throttled = flags[`audit-${plugin}-batch-throttle-enable`];
@@ -128,7 +225,9 @@ function truncation(flags: ParsedFlags, plugin: "log" | "webhook") {
   const eventMaxBytes = flags[`audit-${plugin}-truncate-max-event-size`];
   const batchMaxBytes = flags[`audit-${plugin}-truncate-max-batch-size`];
   if (eventMaxBytes <= 0)
-    throw new FlagError(`invalid audit truncate ${plugin} max event size ${eventMaxBytes}, must be a positive number`);
+    throw new FlagError(
+      `invalid audit truncate ${plugin} max event size ${eventMaxBytes}, must be a positive number`,
+    );
   if (batchMaxBytes < eventMaxBytes)
     throw new FlagError(
       `invalid audit truncate ${plugin} max batch size ${batchMaxBytes}, must be greater than max event size (${eventMaxBytes})`,

@@ -5,9 +5,16 @@ const MATURITIES = ["api/all", "api/ga", "api/beta", "api/alpha"];
 
 /** Returns the keys that select a resource, the most specific one first. */
 function keysOf({ group, version, resource }: ResourceDefinition): string[] {
-  const groupVersions = group ? [`${group}/${version}`] : [version, `/${version}`, `api/${version}`];
+  const groupVersions = group
+    ? [`${group}/${version}`]
+    : [version, `/${version}`, `api/${version}`];
   const maturity = /alpha|beta/.exec(version)?.[0] ?? "ga";
-  return [...groupVersions.map((prefix) => `${prefix}/${resource}`), ...groupVersions, `api/${maturity}`, "api/all"];
+  return [
+    ...groupVersions.map((prefix) => `${prefix}/${resource}`),
+    ...groupVersions,
+    `api/${maturity}`,
+    "api/all",
+  ];
 }
 
 /** Parses the items key=value. A key alone means true. */
@@ -17,12 +24,16 @@ function parse(items: readonly string[]): Map<string, string> {
 }
 
 /** Returns the most specific key that is set for a resource. */
-const decidingKey = (settings: Map<string, string>, def: ResourceDefinition): string => keysOf(def).find((key) => settings.has(key)) ?? "";
+const decidingKey = (settings: Map<string, string>, def: ResourceDefinition): string =>
+  keysOf(def).find((key) => settings.has(key)) ?? "";
 
 /** Returns why the flag's items can't be applied, or undefined if they can. */
 export function runtimeConfigProblem(items: readonly string[]): string | undefined {
   const settings = parse(items);
-  const known = new Set([...MATURITIES, ...[...BUILTIN_RESOURCES, ...OPTIONAL_RESOURCES].flatMap(keysOf)]);
+  const known = new Set([
+    ...MATURITIES,
+    ...[...BUILTIN_RESOURCES, ...OPTIONAL_RESOURCES].flatMap(keysOf),
+  ]);
   for (const [key, value] of settings) {
     if (value !== "true" && value !== "false") return `invalid value ${key}=${value}`;
     if (value === "false" || known.has(key)) continue;
@@ -31,8 +42,13 @@ export function runtimeConfigProblem(items: readonly string[]): string | undefin
   }
   // Upstream serves metrics.k8s.io from another server, which this flag doesn't affect.
   const required = BUILTIN_RESOURCES.filter(({ group }) => group !== "metrics.k8s.io");
-  const disabling = required.map((def) => decidingKey(settings, def)).find((key) => settings.get(key) === "false");
-  return disabling && `${disabling}=false: APIs that are on by default can't be disabled, because the other components need them`;
+  const disabling = required
+    .map((def) => decidingKey(settings, def))
+    .find((key) => settings.get(key) === "false");
+  return (
+    disabling &&
+    `${disabling}=false: APIs that are on by default can't be disabled, because the other components need them`
+  );
 }
 
 /** Returns the resources that the flag's items enable in addition to the default ones. */

@@ -20,10 +20,16 @@ export interface RestEquivalent {
 }
 
 const NOTHING = Buffer.alloc(0);
-/** The reason for abort(). All calls share it, since creating an exception for each finished call would be slow. */
+/**
+ * The reason for abort(). All calls share it, since creating an exception for each finished call
+ * would be slow.
+ */
 const CALL_FINISHED = new DOMException("This operation was aborted", "AbortError");
 
-/** Converts a gRPC request to the Call that REST requests also use. `ended` must be called when the request completes. */
+/**
+ * Converts a gRPC request to the Call that REST requests also use. `ended` must be called when the
+ * request completes.
+ */
 export function createGrpcCall(
   { clock, random }: CallDeps,
   grpc: Pick<UnaryCall | StreamCall, "headers" | "session">,
@@ -65,20 +71,32 @@ export function createGrpcCall(
 }
 
 /** A call has one value for each header, so it can name one group. */
-function impersonationOf(headers: UnaryCall["headers"]): Pick<Credentials, "impersonate"> | undefined {
+function impersonationOf(
+  headers: UnaryCall["headers"],
+): Pick<Credentials, "impersonate"> | undefined {
   const { "impersonate-user": user, "impersonate-group": group } = headers;
   if (user === undefined && group === undefined) return undefined;
-  return { impersonate: { user: user ?? "", groups: group === undefined ? [] : [group], extra: {} } };
+  return {
+    impersonate: { user: user ?? "", groups: group === undefined ? [] : [group], extra: {} },
+  };
 }
 
 /** Returns the path of the equivalent REST request. */
 function restPath({ group, version, namespace, resource, name, subresource }: RequestInfo): string {
   const root = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
-  const parts = [namespace && resource !== "namespaces" ? `namespaces/${namespace}` : "", resource, name, subresource];
+  const parts = [
+    namespace && resource !== "namespaces" ? `namespaces/${namespace}` : "",
+    resource,
+    name,
+    subresource,
+  ];
   return [root, ...parts.filter((part) => part !== "")].join("/");
 }
 
-/** Verbs for whole collections. A name in such a request must not count: a role for that name would then allow all objects. */
+/**
+ * Verbs for whole collections. A name in such a request must not count: a role for that name would
+ * then allow all objects.
+ */
 const WITHOUT_NAME = new Set(["list", "deletecollection"]);
 
 function infoOf(verb: string, ref: ResourceRef | undefined): RequestInfo {
@@ -86,12 +104,26 @@ function infoOf(verb: string, ref: ResourceRef | undefined): RequestInfo {
   const name = WITHOUT_NAME.has(verb) ? "" : (ref?.name ?? "");
   // For a Namespace object, the request's namespace is the object's own name, as over REST.
   const namespace = resource === "namespaces" && group === "" ? name : (ref?.namespace ?? "");
-  return { isResource: true, path: "", verb, head: false, group, version, namespace, resource, subresource, name, rest: "" };
+  return {
+    isResource: true,
+    path: "",
+    verb,
+    head: false,
+    group,
+    version,
+    namespace,
+    resource,
+    subresource,
+    name,
+    rest: "",
+  };
 }
 
 function searchParams(query: RestEquivalent["query"]): URLSearchParams {
   const params = Object.entries(query).flatMap(([name, value]): [string, string][] =>
-    (Array.isArray(value) ? value : [value]).flatMap((one) => (one === undefined || one === "" ? [] : [[name, String(one)]])),
+    (Array.isArray(value) ? value : [value]).flatMap((one) =>
+      one === undefined || one === "" ? [] : [[name, String(one)]],
+    ),
   );
   return new URLSearchParams(params);
 }

@@ -48,7 +48,10 @@ export function createHandlers(
     };
   };
   return {
-    get: unary((q: GetRequest) => ({ verb: "get", query: { resourceVersion: q.resourceVersion } }), objectReply),
+    get: unary(
+      (q: GetRequest) => ({ verb: "get", query: { resourceVersion: q.resourceVersion } }),
+      objectReply,
+    ),
     list: unary((q: ListRequest) => ({ verb: "list", query: listQuery(q) }), listReply),
     create: unary((q: WriteRequest) => write("create", q), objectReply),
     update: unary((q: WriteRequest) => write("update", q), objectReply),
@@ -61,7 +64,15 @@ export function createHandlers(
       }),
       objectReply,
     ),
-    delete: unary((q: DeleteRequest) => ({ verb: "delete", query: {}, body: q.options, contentType: JSON_TYPE }), objectReply),
+    delete: unary(
+      (q: DeleteRequest) => ({
+        verb: "delete",
+        query: {},
+        body: q.options,
+        contentType: JSON_TYPE,
+      }),
+      objectReply,
+    ),
     deleteCollection: unary(
       (q: DeleteCollectionRequest) => ({
         verb: "deletecollection",
@@ -72,12 +83,16 @@ export function createHandlers(
       objectReply,
     ),
     watch: (request, replies) => {
-      const { call, ended } = createGrpcCall(deps, replies.call, request.ref, { verb: "watch", query: watchQuery(request) });
+      const { call, ended } = createGrpcCall(deps, replies.call, request.ref, {
+        verb: "watch",
+        query: watchQuery(request),
+      });
       replies.call.onClose = ended;
       const done = metrics.begin(call.info, call);
       return handler(call).then(
         (reply) => {
-          if (reply.type === "watch") writeWatch(replies, reply.definition, reply.source, call.signal, () => done(200));
+          if (reply.type === "watch")
+            writeWatch(replies, reply.definition, reply.source, call.signal, () => done(200));
         },
         (error) => {
           done((error as { code?: number }).code ?? 500);
@@ -115,7 +130,10 @@ const watchQuery = (q: WatchRequest): RestEquivalent["query"] => ({
 
 function objectReply(reply: Reply, call: Call): ObjectReply {
   if (reply.type !== "object") return ObjectReply.create({ warnings: call.warnings });
-  return { object: reply.entry?.json ?? Buffer.from(JSON.stringify(reply.object)), warnings: call.warnings };
+  return {
+    object: reply.entry?.json ?? Buffer.from(JSON.stringify(reply.object)),
+    warnings: call.warnings,
+  };
 }
 
 function listReply(reply: Reply): ListReply {

@@ -5,7 +5,13 @@ import { silentLogger } from "@flotilla/base";
 import { createCa, createClusterCas, issue, type KeyPair } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { Channel, Code, grpcToApiStatus, hotPathDial, type RunningServer } from "@flotilla/rpc";
-import { ApiService, DeleteCollectionRequest, GetRequest, ListRequest, WriteRequest } from "@flotilla/rpc/api";
+import {
+  ApiService,
+  DeleteCollectionRequest,
+  GetRequest,
+  ListRequest,
+  WriteRequest,
+} from "@flotilla/rpc/api";
 import { ANONYMOUS } from "../authn/authenticator.ts";
 import { RequestMetrics } from "../http/metrics.ts";
 import type { Call } from "../request/call.ts";
@@ -18,26 +24,48 @@ const { ca } = createClusterCas(env);
 const unknownCa = createCa("stranger", env);
 const subject = { commonName: "jane", organizations: ["dev"] };
 const warnings: unknown[] = [];
-const log = { ...silentLogger, warn: (_message: string, fields?: object) => void warnings.push(fields) };
+const log = {
+  ...silentLogger,
+  warn: (_message: string, fields?: object) => void warnings.push(fields),
+};
 const deps = { clock: systemClock, random: systemRandom, log };
 
 let server: RunningServer;
 const calls: Call[] = [];
 before(async () => {
-  const pair = issue(ca, { subject: { commonName: "server" }, altNames: ["127.0.0.1"], usages: ["server"] }, env);
-  const certificates = new Certificates(deps, { cert: "", key: "", ca: "" }, { ...pair, ca: ca.cert });
+  const pair = issue(
+    ca,
+    { subject: { commonName: "server" }, altNames: ["127.0.0.1"], usages: ["server"] },
+    env,
+  );
+  const certificates = new Certificates(
+    deps,
+    { cert: "", key: "", ca: "" },
+    { ...pair, ca: ca.cert },
+  );
   const handler = async (call: Call) => {
     calls.push(call);
-    throw Object.assign(new Error("no"), { status: { kind: "Status", code: 404, reason: "NotFound", message: "no" } });
+    throw Object.assign(new Error("no"), {
+      status: { kind: "Status", code: 404, reason: "NotFound", message: "no" },
+    });
   };
-  server = await startGrpc({ ...deps, metrics: new RequestMetrics(systemClock, () => true) }, "127.0.0.1:0", certificates, {
-    handle: handler,
-    authenticate: async ({ credentials }) => (credentials.bearerToken === "good" ? { name: "jane", groups: [] } : ANONYMOUS),
-  });
+  server = await startGrpc(
+    { ...deps, metrics: new RequestMetrics(systemClock, () => true) },
+    "127.0.0.1:0",
+    certificates,
+    {
+      handle: handler,
+      authenticate: async ({ credentials }) =>
+        credentials.bearerToken === "good" ? { name: "jane", groups: [] } : ANONYMOUS,
+    },
+  );
 });
 after(() => server.stop());
 
-/** Sends a request with this certificate and token, and returns the credentials that the server passes on. */
+/**
+ * Sends a request with this certificate and token, and returns the credentials that the server
+ * passes on.
+ */
 async function credentialsOf(pair?: KeyPair, authorization?: string) {
   const channel = new Channel(`https://127.0.0.1:${server.port}`, {
     clock: systemClock,
@@ -45,8 +73,12 @@ async function credentialsOf(pair?: KeyPair, authorization?: string) {
     userAgent: "test",
     tls: { ca: ca.cert, ...pair },
   });
-  const request = GetRequest.create({ ref: { version: "v1", resource: "pods", namespace: "ns", name: "a" } });
-  const error = await channel.call(ApiService.get, request, { authorization }).catch((error) => error);
+  const request = GetRequest.create({
+    ref: { version: "v1", resource: "pods", namespace: "ns", name: "a" },
+  });
+  const error = await channel
+    .call(ApiService.get, request, { authorization })
+    .catch((error) => error);
   channel.close();
   assert.ok(grpcToApiStatus(error), `${error}`);
   return calls.pop()!;
@@ -57,11 +89,23 @@ test("a caller is identified by its certificate or token, and a certificate of a
   const jane = await credentialsOf(pair);
   const fingerprint = createHash("sha256").update(new X509Certificate(pair.cert).raw).digest("hex");
   const notAfterMs = new X509Certificate(pair.cert).validToDate.getTime();
-  assert.deepEqual(jane.credentials, { certificate: { commonName: "jane", organizations: ["dev"], fingerprint, notAfterMs } });
-  assert.deepEqual([jane.userAgent, jane.uri, jane.sourceIps], ["test", "/api/v1/namespaces/ns/pods/a", ["127.0.0.1"]]);
-  assert.deepEqual((await credentialsOf(undefined, "Bearer abc")).credentials, { bearerToken: "abc" });
-  assert.deepEqual((await credentialsOf(issue(unknownCa, { subject, usages: ["client"] }, env))).credentials, { badCertificate: true });
-  assert.deepEqual(warnings, [{ error: "failed to verify its certificate: UNABLE_TO_VERIFY_LEAF_SIGNATURE" }]);
+  assert.deepEqual(jane.credentials, {
+    certificate: { commonName: "jane", organizations: ["dev"], fingerprint, notAfterMs },
+  });
+  assert.deepEqual(
+    [jane.userAgent, jane.uri, jane.sourceIps],
+    ["test", "/api/v1/namespaces/ns/pods/a", ["127.0.0.1"]],
+  );
+  assert.deepEqual((await credentialsOf(undefined, "Bearer abc")).credentials, {
+    bearerToken: "abc",
+  });
+  assert.deepEqual(
+    (await credentialsOf(issue(unknownCa, { subject, usages: ["client"] }, env))).credentials,
+    { badCertificate: true },
+  );
+  assert.deepEqual(warnings, [
+    { error: "failed to verify its certificate: UNABLE_TO_VERIFY_LEAF_SIGNATURE" },
+  ]);
 });
 
 test("requests for whole collections have no name, so that a role for one name doesn't allow them", async () => {
@@ -73,7 +117,9 @@ test("requests for whole collections have no name, so that a role for one name d
   });
   const ref = { version: "v1", resource: "secrets", namespace: "ns", name: "a" };
   await channel.call(ApiService.list, ListRequest.create({ ref })).catch(() => {});
-  await channel.call(ApiService.deleteCollection, DeleteCollectionRequest.create({ ref })).catch(() => {});
+  await channel
+    .call(ApiService.deleteCollection, DeleteCollectionRequest.create({ ref }))
+    .catch(() => {});
   channel.close();
   const toRest = calls.splice(0).map(({ info }) => [info.verb, info.name]);
   assert.deepEqual(toRest, [
@@ -84,8 +130,14 @@ test("requests for whole collections have no name, so that a role for one name d
 
 /** Sends a Create request. Returns its error, and the call if it has reached the handler. */
 async function create(request: Partial<WriteRequest>, authorization?: string) {
-  const channel = new Channel(`https://127.0.0.1:${server.port}`, { clock: systemClock, dial: hotPathDial, tls: { ca: ca.cert } });
-  const error = await channel.call(ApiService.create, WriteRequest.create(request), { authorization }).catch((error) => error);
+  const channel = new Channel(`https://127.0.0.1:${server.port}`, {
+    clock: systemClock,
+    dial: hotPathDial,
+    tls: { ca: ca.cert },
+  });
+  const error = await channel
+    .call(ApiService.create, WriteRequest.create(request), { authorization })
+    .catch((error) => error);
   channel.close();
   return { error, call: calls.pop() };
 }
@@ -107,5 +159,11 @@ test("a request with very many fields is rejected before it is decoded", async (
 
 test("fields can't be hidden from that count behind a tag of more than 32 bits", () => {
   const overlongRefTag = [0x8a, 0x80, 0x80, 0x80, 0x10];
-  assert.throws(() => withBoundedRequests(ApiService).create.requestDeserialize(Buffer.from([...overlongRefTag, 0])), /illegal tag/);
+  assert.throws(
+    () =>
+      withBoundedRequests(ApiService).create.requestDeserialize(
+        Buffer.from([...overlongRefTag, 0]),
+      ),
+    /illegal tag/,
+  );
 });

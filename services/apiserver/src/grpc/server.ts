@@ -20,7 +20,10 @@ import { createGrpcCall } from "./call.ts";
 import { createHandlers } from "./handlers.ts";
 import { MAX_REQUEST_BYTES, withBoundedRequests } from "./request-limits.ts";
 
-/** A client that disappears without closing its connection is detected within three of these periods. */
+/**
+ * A client that disappears without closing its connection is detected within three of these
+ * periods.
+ */
 const KEEPALIVE_MS = 10_000;
 
 interface GrpcDeps {
@@ -30,13 +33,25 @@ interface GrpcDeps {
   metrics: RequestMetrics;
 }
 
-/** Returns flotilla.api.v1, which offers the requests of the REST API to this project's components over gRPC. */
-export function grpcApi({ clock, random, log, metrics }: GrpcDeps, handler: (call: Call) => Promise<Reply>): ServiceBinding {
+/**
+ * Returns flotilla.api.v1, which offers the requests of the REST API to this project's components
+ * over gRPC.
+ */
+export function grpcApi(
+  { clock, random, log, metrics }: GrpcDeps,
+  handler: (call: Call) => Promise<Reply>,
+): ServiceBinding {
   const fail = (error: unknown) => apiErrorToGrpc(toStatus(error, log));
-  return bind(withBoundedRequests(ApiServerService), createHandlers({ clock, random }, metrics, handler, fail));
+  return bind(
+    withBoundedRequests(ApiServerService),
+    createHandlers({ clock, random }, metrics, handler, fail),
+  );
 }
 
-/** Serves flotilla.api.v1 over TLS. Clients authenticate by certificate or bearer token, as over REST. */
+/**
+ * Serves flotilla.api.v1 over TLS. Clients authenticate by certificate or bearer token, as over
+ * REST.
+ */
 export function startGrpc(
   deps: GrpcDeps,
   address: string,
@@ -54,7 +69,9 @@ export function startGrpc(
     // The message hasn't been read yet, so the call names no resource.
     async authenticate(caller) {
       try {
-        const user = await core.authenticate(createGrpcCall(deps, caller, undefined, { verb: "", query: {} }).call);
+        const user = await core.authenticate(
+          createGrpcCall(deps, caller, undefined, { verb: "", query: {} }).call,
+        );
         if (user.name === ANONYMOUS.name) throw unauthorized();
         caller.session.markAuthenticated?.();
         return user.name;

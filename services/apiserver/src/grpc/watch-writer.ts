@@ -6,10 +6,16 @@ import type { WatchSink, WatchSource } from "../request/reply.ts";
 
 /** If more bytes than this wait to be sent, the client is disconnected, as over REST. */
 const MAX_UNSENT_BYTES = 16 * 1024 * 1024;
-/** Maximum number of events in one message. Sharing a message is efficient, but messages must not become too large. */
+/**
+ * Maximum number of events in one message. Sharing a message is efficient, but messages must not
+ * become too large.
+ */
 const MAX_EVENTS = 500;
 
-/** Streams a watch until `signal` aborts, which means that the call has finished. Events from the same change are sent in one message. */
+/**
+ * Streams a watch until `signal` aborts, which means that the call has finished. Events from the
+ * same change are sent in one message.
+ */
 export function writeWatch(
   replies: ResponseStream<WatchReply>,
   def: ResourceDefinition,
@@ -35,7 +41,11 @@ export function writeWatch(
       const annotations = initial ? { annotations: { "k8s.io/initial-events-end": "true" } } : {};
       push(
         "BOOKMARK",
-        encode({ kind: def.kind, apiVersion: getApiVersion(def), metadata: { resourceVersion: String(revision), ...annotations } }),
+        encode({
+          kind: def.kind,
+          apiVersion: getApiVersion(def),
+          metadata: { resourceVersion: String(revision), ...annotations },
+        }),
       );
     },
     error: (status: Status) => push("ERROR", encode(status)),

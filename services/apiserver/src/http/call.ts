@@ -6,7 +6,10 @@ import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
 import { readBody } from "./body.ts";
 import { getCertificateCredentials, readCredentials } from "./credentials.ts";
 
-/** The reason for abort(). Without one, abort() would create an exception for every finished request. */
+/**
+ * The reason for abort(). Without one, abort() would create an exception for every finished
+ * request.
+ */
 const DISCONNECTED = "client disconnected";
 const MAX_AUDIT_ID_LENGTH = 64;
 
@@ -17,12 +20,19 @@ interface CallDeps {
 }
 
 /** Converts an HTTP request to a Call. Returns undefined if the request target isn't a path. */
-export function createHttpCall(request: IncomingMessage, disconnection: Disconnection, deps: CallDeps): Call | undefined {
+export function createHttpCall(
+  request: IncomingMessage,
+  disconnection: Disconnection,
+  deps: CallDeps,
+): Call | undefined {
   const target = request.url ?? "/";
   return target.startsWith("/") ? new HttpCall(request, target, disconnection, deps) : undefined;
 }
 
-/** This is a class because V8 keeps an object literal with getters as a hash table, and every step of a request reads its call. */
+/**
+ * This is a class because V8 keeps an object literal with getters as a hash table, and every step
+ * of a request reads its call.
+ */
 class HttpCall implements Call {
   readonly info: RequestInfo;
   readonly query: URLSearchParams;
@@ -44,13 +54,27 @@ class HttpCall implements Call {
   private readonly disconnection: Disconnection;
   private readonly connections: CallDeps["connections"];
 
-  constructor(request: IncomingMessage, target: string, disconnection: Disconnection, { clock, random, connections }: CallDeps) {
+  constructor(
+    request: IncomingMessage,
+    target: string,
+    disconnection: Disconnection,
+    { clock, random, connections }: CallDeps,
+  ) {
     const { headers } = request;
-    // The path isn't normalized: if ".." were resolved here, authorization would see another path than the one requested.
+    // The path isn't normalized: if ".." were resolved here, authorization would see another path
+    // than the one requested.
     const queryAt = target.indexOf("?");
-    this.query = queryAt < 0 ? new URLSearchParams() : new URLSearchParams(target.slice(queryAt + 1));
-    this.info = parseRequestInfo(request.method ?? "GET", queryAt < 0 ? target : target.slice(0, queryAt), this.query);
-    this.credentials = readCredentials(getCertificateCredentials(request.socket as TLSSocket), request);
+    this.query =
+      queryAt < 0 ? new URLSearchParams() : new URLSearchParams(target.slice(queryAt + 1));
+    this.info = parseRequestInfo(
+      request.method ?? "GET",
+      queryAt < 0 ? target : target.slice(0, queryAt),
+      this.query,
+    );
+    this.credentials = readCredentials(
+      getCertificateCredentials(request.socket as TLSSocket),
+      request,
+    );
     this.contentType = headers["content-type"];
     this.accept = headers.accept;
     this.ifNoneMatch = headers["if-none-match"];
@@ -85,7 +109,10 @@ class HttpCall implements Call {
   }
 }
 
-/** Signals that the client has disconnected. The AbortSignal is created lazily, since most requests don't need it. */
+/**
+ * Signals that the client has disconnected. The AbortSignal is created lazily, since most requests
+ * don't need it.
+ */
 export class Disconnection {
   private disconnected = false;
   private controller: AbortController | undefined;
@@ -104,5 +131,7 @@ export class Disconnection {
 
 /** Returns the request's audit ID. A proxy in front of this server may have set one already. */
 function auditIdOf(header: string | string[] | undefined, random: Random): string {
-  return typeof header === "string" && header !== "" && header.length <= MAX_AUDIT_ID_LENGTH ? header : uuid(random);
+  return typeof header === "string" && header !== "" && header.length <= MAX_AUDIT_ID_LENGTH
+    ? header
+    : uuid(random);
 }

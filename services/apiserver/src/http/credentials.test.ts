@@ -8,11 +8,17 @@ test("a certificate's CN is the user, and each O is a group", () => {
   assert.deepEqual(parseSubject({ CN: "jane", O: ["dev", "ops"] }, rawFingerprint), {
     certificate: { commonName: "jane", organizations: ["dev", "ops"], fingerprint },
   });
-  assert.deepEqual(parseSubject({ CN: "root", O: "system:masters", "1.3.6.1.4.1.57683.2": "7" }, rawFingerprint), {
-    certificate: { commonName: "root", organizations: ["system:masters"], uid: "7", fingerprint },
-  });
+  assert.deepEqual(
+    parseSubject({ CN: "root", O: "system:masters", "1.3.6.1.4.1.57683.2": "7" }, rawFingerprint),
+    {
+      certificate: { commonName: "root", organizations: ["system:masters"], uid: "7", fingerprint },
+    },
+  );
   assert.deepEqual(parseSubject({ O: "dev" }, rawFingerprint), { badCertificate: true });
-  assert.deepEqual(parseSubject({ CN: "jane", "1.3.6.1.4.1.57683.2": ["7", "8"] }, rawFingerprint), { badCertificate: true });
+  assert.deepEqual(
+    parseSubject({ CN: "jane", "1.3.6.1.4.1.57683.2": ["7", "8"] }, rawFingerprint),
+    { badCertificate: true },
+  );
 });
 
 /** Creates the headers of a request in the form that Node provides. */
@@ -21,7 +27,9 @@ const requestOf = (...lines: [string, string][]) => ({
   rawHeaders: lines.flat(),
 });
 const check = (lines: [string, string][], expected: object) =>
-  test(JSON.stringify(lines), () => assert.deepEqual(readCredentials({}, requestOf(...lines)), expected));
+  test(JSON.stringify(lines), () =>
+    assert.deepEqual(readCredentials({}, requestOf(...lines)), expected),
+  );
 
 check([], {});
 check([["Authorization", "Bearer abc"]], { bearerToken: "abc" });
@@ -68,7 +76,10 @@ const config = {
 };
 const proxied = (lines: [string, string][], expected: object | undefined) =>
   test(`a front proxy sends ${JSON.stringify(lines)}`, () =>
-    assert.deepEqual(readCredentials({ proxy: { commonName: "p", config } }, requestOf(...lines)).frontProxy?.user, expected));
+    assert.deepEqual(
+      readCredentials({ proxy: { commonName: "p", config } }, requestOf(...lines)).frontProxy?.user,
+      expected,
+    ));
 
 proxied([], undefined);
 proxied([["X-Remote-Group", "system:masters"]], undefined);
@@ -88,7 +99,12 @@ proxied(
     ["X-Remote-Extra-Example.com%2FKey", "1"],
     ["X-Remote-Extra-__proto__", "2"],
   ],
-  { name: "jürgen", groups: ["a,system:masters", "b"], uid: "7", extra: JSON.parse('{"example.com/key":["1"],"__proto__":["2"]}') },
+  {
+    name: "jürgen",
+    groups: ["a,system:masters", "b"],
+    uid: "7",
+    extra: JSON.parse('{"example.com/key":["1"],"__proto__":["2"]}'),
+  },
 );
 test("only a front proxy may name a user in its headers", () =>
   assert.equal(readCredentials({}, requestOf(["X-Remote-User", "jane"])).frontProxy, undefined));

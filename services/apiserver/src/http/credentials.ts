@@ -1,11 +1,20 @@
 import type { IncomingMessage } from "node:http";
 import type { TLSSocket } from "node:tls";
 import { isNonEmpty } from "@flotilla/base";
-import { headerValues, pairs, proxiedUser, type RawHeaders, type RequestHeaderConfig, unescapeKey } from "../authn/request-header.ts";
+import {
+  headerValues,
+  pairs,
+  proxiedUser,
+  type RawHeaders,
+  type RequestHeaderConfig,
+  unescapeKey,
+} from "../authn/request-header.ts";
 import type { Credentials } from "../request/call.ts";
 import { getChain, isIssuedBy, parseCertificates } from "../tls/ca-bundle.ts";
 
-/** The identity in the certificate of a connection. It applies to all requests of the connection. */
+/**
+ * The identity in the certificate of a connection. It applies to all requests of the connection.
+ */
 export type CertificateCredentials = Pick<Credentials, "certificate" | "badCertificate"> & {
   /** Set if the certificate belongs to a front proxy, which may send requests for other users. */
   proxy?: { commonName: string; config: RequestHeaderConfig };
@@ -15,8 +24,9 @@ const KEY = Symbol("credentials");
 type Holder = { [KEY]?: CertificateCredentials };
 
 /**
- * Returns the identity in the connection's certificate. It is read once per connection and then cached on the socket. This works
- * for HTTP/2 too: there, `socket` is a proxy by Node, but it passes this property on to the real socket.
+ * Returns the identity in the connection's certificate. It is read once per connection and then
+ * cached on the socket. This works for HTTP/2 too: there, `socket` is a proxy by Node, but it
+ * passes this property on to the real socket.
  */
 export function getCertificateCredentials(socket: TLSSocket): CertificateCredentials {
   const holder = socket as Holder;
@@ -25,18 +35,25 @@ export function getCertificateCredentials(socket: TLSSocket): CertificateCredent
 }
 
 /**
- * If front proxies are configured, TLS accepts the CAs of users and of proxies. This determines which of them signed the new connection's
- * certificate.
+ * If front proxies are configured, TLS accepts the CAs of users and of proxies. This determines
+ * which of them signed the new connection's certificate.
  */
-export function identify(socket: TLSSocket, clientCa: string | undefined, config: RequestHeaderConfig): void {
+export function identify(
+  socket: TLSSocket,
+  clientCa: string | undefined,
+  config: RequestHeaderConfig,
+): void {
   if (config.clientCa === undefined || !socket.authorized) return;
   const chain = getChain(socket);
-  const isSignedBy = (bundle: string | undefined) => bundle !== undefined && isIssuedBy(chain, parseCertificates(bundle));
+  const isSignedBy = (bundle: string | undefined) =>
+    bundle !== undefined && isIssuedBy(chain, parseCertificates(bundle));
   const peer = readCertificate(socket);
   const { commonName } = peer.certificate ?? {};
   (socket as Holder)[KEY] = {
     ...(isSignedBy(clientCa) ? peer : { badCertificate: true }),
-    ...(commonName !== undefined && isSignedBy(config.clientCa) ? { proxy: { commonName, config } } : {}),
+    ...(commonName !== undefined && isSignedBy(config.clientCa)
+      ? { proxy: { commonName, config } }
+      : {}),
   };
 }
 
@@ -46,7 +63,8 @@ function readCertificate(socket: TLSSocket): CertificateCredentials {
   if (!socket.authorized) return { badCertificate: true };
   const credentials = parseSubject(peer.subject as Subject, peer.fingerprint256);
   const notAfterMs = Date.parse(peer.valid_to);
-  if (credentials.certificate && !Number.isNaN(notAfterMs)) credentials.certificate.notAfterMs = notAfterMs;
+  if (credentials.certificate && !Number.isNaN(notAfterMs))
+    credentials.certificate.notAfterMs = notAfterMs;
   return credentials;
 }
 
@@ -89,7 +107,9 @@ export function readCredentials(
 }
 
 /** Returns the bearer token of an Authorization header, or an empty object if there is none. */
-export function parseBearerToken(authorization: string | undefined): Pick<Credentials, "bearerToken"> {
+export function parseBearerToken(
+  authorization: string | undefined,
+): Pick<Credentials, "bearerToken"> {
   const [, token] = /^Bearer\s+(\S+)\s*$/i.exec(authorization ?? "") ?? [];
   return token ? { bearerToken: token } : {};
 }
@@ -97,8 +117,9 @@ export function parseBearerToken(authorization: string | undefined): Pick<Creden
 const TOKEN_PROTOCOL = "base64url.bearer.authorization.k8s.io.";
 
 /**
- * Returns the bearer token that a WebSocket client sends as a subprotocol, since browsers can't send an Authorization header. The
- * subprotocol is stripped from the headers, so that the token doesn't leak. The client must offer another one for the response.
+ * Returns the bearer token that a WebSocket client sends as a subprotocol, since browsers can't
+ * send an Authorization header. The subprotocol is stripped from the headers, so that the token
+ * doesn't leak. The client must offer another one for the response.
  */
 function protocolToken(headers: IncomingMessage["headers"]): Pick<Credentials, "bearerToken"> {
   if (headers.upgrade?.toLowerCase() !== "websocket") return {};
@@ -109,7 +130,9 @@ function protocolToken(headers: IncomingMessage["headers"]): Pick<Credentials, "
   headers["sec-websocket-protocol"] = others.join(", ");
   // An empty token is rejected later.
   if (tokens.length > 1 || others.length === 0) return { bearerToken: "" };
-  return { bearerToken: Buffer.from(tokens[0].slice(TOKEN_PROTOCOL.length), "base64url").toString() };
+  return {
+    bearerToken: Buffer.from(tokens[0].slice(TOKEN_PROTOCOL.length), "base64url").toString(),
+  };
 }
 
 const EXTRA = "impersonate-extra-";

@@ -2,7 +2,13 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Http2ServerRequest } from "node:http2";
 import type { Duplex } from "node:stream";
 import { apiError, jsonText } from "@flotilla/api";
-import { type Clock, type ConnectionLimiter, type Logger, parseDuration, type Random } from "@flotilla/base";
+import {
+  type Clock,
+  type ConnectionLimiter,
+  type Logger,
+  parseDuration,
+  type Random,
+} from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import { NoSuchPathError } from "../request/errors.ts";
 import { type Format, negotiate } from "../request/negotiate.ts";
@@ -18,7 +24,10 @@ import { acceptWebSocket, isWebSocketUpgrade } from "./websocket-response.ts";
 export interface HttpHandlerConfig {
   /** Timeout for all requests except watches and streams. */
   requestTimeoutMs: number;
-  /** Probability from 0 to 1 that a request makes its HTTP/2 client open a new connection, which may lead to another server. */
+  /**
+   * Probability from 0 to 1 that a request makes its HTTP/2 client open a new connection, which may
+   * lead to another server.
+   */
   goawayChance: number;
 }
 
@@ -44,8 +53,9 @@ export class HttpHandler {
   private running = 0;
   private stopping = false;
   /**
-   * Retains the latest response per HTTP version; it is never read. If an idle server has none, V8 discards the hidden classes of requests
-   * and responses, and may keep them in dictionary mode from then on. Requests then take about 10% longer.
+   * Retains the latest response per HTTP version; it is never read. If an idle server has none, V8
+   * discards the hidden classes of requests and responses, and may keep them in dictionary mode
+   * from then on. Requests then take about 10% longer.
    */
   private readonly latest: ServerResponse[] = [];
 
@@ -60,7 +70,10 @@ export class HttpHandler {
     return this.running > 0;
   }
 
-  /** Gracefully closes all watches. From now on, each response makes its client close the connection. */
+  /**
+   * Gracefully closes all watches. From now on, each response makes its client close the
+   * connection.
+   */
   drain(): void {
     this.stopping = true;
     for (const closeWatch of this.watches) closeWatch();
@@ -78,8 +91,12 @@ export class HttpHandler {
     const done = metrics.begin(call.info, call);
     const requestedMs = parseDuration(call.query.get("timeout") ?? "");
     const limitMs =
-      requestedMs !== undefined && requestedMs > 0 ? Math.min(requestedMs, this.config.requestTimeoutMs) : this.config.requestTimeoutMs;
-    const timer = isLongRunning(call) ? undefined : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limitMs);
+      requestedMs !== undefined && requestedMs > 0
+        ? Math.min(requestedMs, this.config.requestTimeoutMs)
+        : this.config.requestTimeoutMs;
+    const timer = isLongRunning(call)
+      ? undefined
+      : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limitMs);
     if (timer) this.running++;
     try {
       if (timer && requestedMs === undefined) rejectInvalidTimeout(call);
@@ -91,9 +108,13 @@ export class HttpHandler {
       done(status.code);
       if (response.headersSent) response.destroy();
       else {
-        const { contentType, body } = error instanceof NoSuchPathError ? PAGE_NOT_FOUND : renderStatus(status, call.accept);
+        const { contentType, body } =
+          error instanceof NoSuchPathError ? PAGE_NOT_FOUND : renderStatus(status, call.accept);
         this.discardBody(request, response);
-        await send(request, response, status.code, contentType, body, { ...headersOf(call), ...statusHeaders(status) });
+        await send(request, response, status.code, contentType, body, {
+          ...headersOf(call),
+          ...statusHeaders(status),
+        });
       }
     } finally {
       timer?.cancel();
@@ -101,31 +122,66 @@ export class HttpHandler {
     }
   }
 
-  private async reply(request: IncomingMessage, response: ServerResponse, call: Call, reply: Reply): Promise<void> {
+  private async reply(
+    request: IncomingMessage,
+    response: ServerResponse,
+    call: Call,
+    reply: Reply,
+  ): Promise<void> {
     switch (reply.type) {
       case "document":
-        return send(request, response, reply.code, reply.contentType, reply.body, { ...headersOf(call), ...reply.headers });
+        return send(request, response, reply.code, reply.contentType, reply.body, {
+          ...headersOf(call),
+          ...reply.headers,
+        });
       case "stream":
-        for (const [name, value] of Object.entries(headersOf(call))) response.setHeader(name, value);
+        for (const [name, value] of Object.entries(headersOf(call)))
+          response.setHeader(name, value);
         return reply.serve(response);
       case "proxy":
         return reply.serve(request, response);
       case "upgrade":
         throw apiError("BadRequest", "Upgrade request required");
       case "watch":
-        return this.watch(response, call, reply, negotiate(request.headers.accept, hasProtobuf(reply)));
+        return this.watch(
+          response,
+          call,
+          reply,
+          negotiate(request.headers.accept, hasProtobuf(reply)),
+        );
       default: {
         const format = negotiate(request.headers.accept, hasProtobuf(reply));
-        const options = { format, includeObject: call.query.get("includeObject"), nowMs: call.nowMs };
+        const options = {
+          format,
+          includeObject: call.query.get("includeObject"),
+          nowMs: call.nowMs,
+        };
         const { contentType, body } = await render(reply, options);
-        return send(request, response, reply.type === "object" ? reply.code : 200, contentType, body, headersOf(call));
+        return send(
+          request,
+          response,
+          reply.type === "object" ? reply.code : 200,
+          contentType,
+          body,
+          headersOf(call),
+        );
       }
     }
   }
 
-  private watch(response: StreamResponse, call: Call, reply: Extract<Reply, { type: "watch" }>, format: Format): Promise<void> {
+  private watch(
+    response: StreamResponse,
+    call: Call,
+    reply: Extract<Reply, { type: "watch" }>,
+    format: Format,
+  ): Promise<void> {
     const { clock } = this.deps;
-    const options = { format, includeObject: call.query.get("includeObject"), now: () => clock.now(), headers: headersOf(call) };
+    const options = {
+      format,
+      includeObject: call.query.get("includeObject"),
+      now: () => clock.now(),
+      headers: headersOf(call),
+    };
     return writeWatch(response, reply.definition, reply.source, options, this.watches);
   }
 
@@ -139,11 +195,18 @@ export class HttpHandler {
       const reply = await this.handler(call);
       if (reply.type === "upgrade") await reply.handle(request, socket, head);
       else if (reply.type === "proxy") await reply.upgrade(request, socket, head);
-      else if (!isWebSocketUpgrade(request)) throw apiError("BadRequest", "this path does not take an upgrade");
-      else if (reply.type === "stream") await reply.serve(await acceptWebSocket(request, socket, head, "bytes"));
+      else if (!isWebSocketUpgrade(request))
+        throw apiError("BadRequest", "this path does not take an upgrade");
+      else if (reply.type === "stream")
+        await reply.serve(await acceptWebSocket(request, socket, head, "bytes"));
       else if (reply.type === "watch") {
         const format = negotiate(request.headers.accept, false);
-        await this.watch(await acceptWebSocket(request, socket, head, "lines"), call, reply, format);
+        await this.watch(
+          await acceptWebSocket(request, socket, head, "lines"),
+          call,
+          reply,
+          format,
+        );
       } else throw apiError("BadRequest", "this path does not take an upgrade");
     } catch (error) {
       const status = toStatus(error, this.deps.log);
@@ -154,49 +217,76 @@ export class HttpHandler {
     }
   }
 
-  private timeOut(request: IncomingMessage, response: ServerResponse, call: Call, disconnection: Disconnection): void {
+  private timeOut(
+    request: IncomingMessage,
+    response: ServerResponse,
+    call: Call,
+    disconnection: Disconnection,
+  ): void {
     if (response.headersSent) return;
-    const { status } = apiError("Timeout", "Timeout: request did not complete within the allotted timeout", {});
+    const { status } = apiError(
+      "Timeout",
+      "Timeout: request did not complete within the allotted timeout",
+      {},
+    );
     this.deps.metrics.terminated(call.info, status.code);
     this.discardBody(request, response);
-    void send(request, response, status.code, "application/json", JSON.stringify(status)).finally(() => disconnection.signalDisconnect());
+    void send(request, response, status.code, "application/json", JSON.stringify(status)).finally(
+      () => disconnection.signalDisconnect(),
+    );
   }
 
   /**
-   * Prepares the connection for a response that is sent before the request body was read. The rest of a short body is drained, so that the
-   * connection can be reused.
+   * Prepares the connection for a response that is sent before the request body was read. The rest
+   * of a short body is drained, so that the connection can be reused.
    */
   private discardBody(request: IncomingMessage, response: ServerResponse): void {
     if (request.complete) return;
     const isShort = Number(request.headers["content-length"]) <= MAX_DISCARD_BYTES;
     if (request.httpVersionMajor === 1 && !isShort) response.setHeader("Connection", "close");
     // Closing at once would reset the connection before the client has read the response.
-    response.once("finish", () => this.deps.clock.setTimeout(() => request.complete || request.destroy(), LINGER_MS));
+    response.once("finish", () =>
+      this.deps.clock.setTimeout(() => request.complete || request.destroy(), LINGER_MS),
+    );
   }
 
   /**
-   * Makes the client reconnect (GOAWAY or Connection: close) if this server is stopping. Otherwise sends GOAWAY with probability
-   * `goawayChance`, to balance HTTP/2 clients across servers.
+   * Makes the client reconnect (GOAWAY or Connection: close) if this server is stopping. Otherwise
+   * sends GOAWAY with probability `goawayChance`, to balance HTTP/2 clients across servers.
    */
   private maybeGoAway(request: IncomingMessage, response: ServerResponse): void {
     // Over HTTP/2 the request is an Http2ServerRequest, which has a stream.
     const { session } = (request as unknown as Http2ServerRequest).stream ?? {};
     if (session) {
-      if (this.stopping || (this.config.goawayChance > 0 && this.deps.random.next() < this.config.goawayChance)) session.close();
+      if (
+        this.stopping ||
+        (this.config.goawayChance > 0 && this.deps.random.next() < this.config.goawayChance)
+      )
+        session.close();
     } else if (this.stopping) response.setHeader("Connection", "close");
   }
 }
 
 /** Maximum number of body bytes drained after an early response, as in Go's HTTP server. */
 const MAX_DISCARD_BYTES = 256 * 1024;
-/** How long a connection stays open after an early response while the body is still arriving, as in Go's HTTP server. */
+/**
+ * How long a connection stays open after an early response while the body is still arriving, as in
+ * Go's HTTP server.
+ */
 const LINGER_MS = 500;
 
-/** Handles a missing timeout, and one that isn't a duration such as "34s". @throws ApiError BadRequest if there is one */
+/**
+ * Handles a missing timeout, and one that isn't a duration such as "34s".
+ * @throws ApiError BadRequest if there is one
+ */
 function rejectInvalidTimeout({ query }: Call): void {
   const text = query.get("timeout") ?? "";
   const why = /^[-+]?[\d.]+$/.test(text) ? "missing unit in duration" : "invalid duration";
-  if (text !== "") throw apiError("BadRequest", `invalid timeout specified in the request URL - time: ${why} ${JSON.stringify(text)}`);
+  if (text !== "")
+    throw apiError(
+      "BadRequest",
+      `invalid timeout specified in the request URL - time: ${why} ${JSON.stringify(text)}`,
+    );
 }
 
 const headersOf = (call: Call): Record<string, string | string[]> => {

@@ -7,9 +7,18 @@ import { parseRequestInfo } from "../request/request-info.ts";
 import { RequestMetrics, servedBy } from "./metrics.ts";
 
 test("unknown subresources don't increase label cardinality", async () => {
-  const pods = { subresources: [{ name: "log" }] } as unknown as Pick<ResourceDefinition, "subresources">;
-  const metrics = new RequestMetrics(new FakeClock(), servedBy({ find: (_, __, resource) => (resource === "pods" ? pods : undefined) }));
-  const send = (path: string) => metrics.begin(parseRequestInfo("GET", `/api/v1/namespaces/a/pods/x/${path}`, new URLSearchParams()))(404);
+  const pods = { subresources: [{ name: "log" }] } as unknown as Pick<
+    ResourceDefinition,
+    "subresources"
+  >;
+  const metrics = new RequestMetrics(
+    new FakeClock(),
+    servedBy({ find: (_, __, resource) => (resource === "pods" ? pods : undefined) }),
+  );
+  const send = (path: string) =>
+    metrics.begin(
+      parseRequestInfo("GET", `/api/v1/namespaces/a/pods/x/${path}`, new URLSearchParams()),
+    )(404);
   send("log");
   for (let i = 0; i < 100; i++) send(`made-up-${i}`);
   const text = await metrics.registry.metrics();
@@ -31,7 +40,9 @@ test("requests are counted with upstream's metric names and labels", async () =>
   send("POST", "/api/v1/namespaces/a/pods", 201);
   for (let i = 0; i < 100; i++) send("GET", `/api/v1/made-up-${i}`, 404);
   send("GET", "/version", 200);
-  const open = metrics.begin(parseRequestInfo("GET", "/api/v1/pods", new URLSearchParams("watch=1")));
+  const open = metrics.begin(
+    parseRequestInfo("GET", "/api/v1/pods", new URLSearchParams("watch=1")),
+  );
   const text = await metrics.registry.metrics();
   open(200);
   const line = (start: string) => text.split("\n").filter((one) => one.startsWith(start));
@@ -43,10 +54,15 @@ test("requests are counted with upstream's metric names and labels", async () =>
     'apiserver_request_total{verb="GET",dry_run="",group="",version="",resource="",subresource="",scope="",component="apiserver",code="200"} 1',
   ]);
   const bucket = (le: string) =>
-    line(`apiserver_request_duration_seconds_bucket{verb="GET",${pods},scope="resource",component="apiserver",le="${le}"}`)[0]
+    line(
+      `apiserver_request_duration_seconds_bucket{verb="GET",${pods},scope="resource",component="apiserver",le="${le}"}`,
+    )[0]
       ?.split(" ")
       .at(-1);
-  assert.deepEqual([bucket("0.005"), bucket("0.025"), bucket("0.4"), bucket("+Inf")], ["0", "1", "2", "2"]);
+  assert.deepEqual(
+    [bucket("0.005"), bucket("0.025"), bucket("0.4"), bucket("+Inf")],
+    ["0", "1", "2", "2"],
+  );
   assert.match(line("apiserver_longrunning_requests{").join(), /verb="WATCH".* 1$/);
   assert.deepEqual(line("apiserver_current_inflight_requests{"), [
     'apiserver_current_inflight_requests{request_kind="mutating"} 0',
@@ -57,10 +73,17 @@ test("requests are counted with upstream's metric names and labels", async () =>
 test("requests that arrive before their CRD is loaded are counted for their resource", async () => {
   let isLoaded = false;
   const metrics = new RequestMetrics(new FakeClock(), () => isLoaded);
-  const begin = (query: string) => metrics.begin(parseRequestInfo("GET", "/apis/lab.example/v1/sheep", new URLSearchParams(query)));
+  const begin = (query: string) =>
+    metrics.begin(
+      parseRequestInfo("GET", "/apis/lab.example/v1/sheep", new URLSearchParams(query)),
+    );
   const valuesOf = async (name: string) => {
-    const lines = (await metrics.registry.metrics()).split("\n").filter((line) => line.startsWith(`${name}{`) && !line.endsWith(" 0"));
-    return lines.map((line) => line.replace(/.*verb="(\w+)".*,resource="(\w*)".* /, "$1 $2 ")).sort();
+    const lines = (await metrics.registry.metrics())
+      .split("\n")
+      .filter((line) => line.startsWith(`${name}{`) && !line.endsWith(" 0"));
+    return lines
+      .map((line) => line.replace(/.*verb="(\w+)".*,resource="(\w*)".* /, "$1 $2 "))
+      .sort();
   };
   const [list, watch] = [begin(""), begin("watch=1")];
   isLoaded = true;
@@ -74,10 +97,20 @@ test("requests that arrive before their CRD is loaded are counted for their reso
 test("the SLI excludes waits, dry runs and throttled requests, and certificates are observed with each request", async () => {
   const clock = new FakeClock();
   const metrics = new RequestMetrics(clock, () => true);
-  const certificate = { commonName: "jane", organizations: [], fingerprint: "", notAfterMs: 5_000_000 };
+  const certificate = {
+    commonName: "jane",
+    organizations: [],
+    fingerprint: "",
+    notAfterMs: 5_000_000,
+  };
   const send = (search: string, code: number, stats: RequestStats) => {
     const query = new URLSearchParams(search);
-    const done = metrics.begin(parseRequestInfo("POST", "/api/v1/nodes", query), { query, stats, nowMs: 0, credentials: { certificate } });
+    const done = metrics.begin(parseRequestInfo("POST", "/api/v1/nodes", query), {
+      query,
+      stats,
+      nowMs: 0,
+      credentials: { certificate },
+    });
     clock.advance(3000);
     done(code);
   };
@@ -85,7 +118,8 @@ test("the SLI excludes waits, dry runs and throttled requests, and certificates 
   send("dryRun=All", 201, { waitedMs: 0, isThrottled: false });
   send("", 429, { waitedMs: 3000, isThrottled: true });
   const lines = (await metrics.registry.metrics()).split("\n");
-  const labels = 'verb="POST",group="",version="v1",resource="nodes",subresource="",scope="cluster",component="apiserver"';
+  const labels =
+    'verb="POST",group="",version="v1",resource="nodes",subresource="",scope="cluster",component="apiserver"';
   for (const line of [
     `apiserver_request_sli_duration_seconds_sum{${labels}} 0.5`,
     `apiserver_request_sli_duration_seconds_count{${labels}} 1`,

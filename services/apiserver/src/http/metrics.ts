@@ -10,24 +10,46 @@ import { type Labels, RequestSeries } from "./request-series.ts";
 const VERBS = new Map([
   ["create", "POST"],
   ["update", "PUT"],
-  ...["get", "list", "watch", "patch", "delete", "deletecollection", "post", "put", "head", "options"].map(
-    (verb) => [verb, verb.toUpperCase()] as const,
-  ),
+  ...[
+    "get",
+    "list",
+    "watch",
+    "patch",
+    "delete",
+    "deletecollection",
+    "post",
+    "put",
+    "head",
+    "options",
+  ].map((verb) => [verb, verb.toUpperCase()] as const),
 ]);
 const DURATION = "apiserver_request_duration_seconds";
 const SLI_DURATION = "apiserver_request_sli_duration_seconds";
 const HOUR_SECONDS = 3600;
 /** Upstream's buckets for the remaining lifetime of client certificates, up to 360 days. */
-const EXPIRATION_SECONDS = [0, 0.5, 1, 2, 6, 12, 24, 48, 96, 168, 720, 2160, 4320, 8640].map((hours) => hours * HOUR_SECONDS);
+const EXPIRATION_SECONDS = [0, 0.5, 1, 2, 6, 12, 24, 48, 96, 168, 720, 2160, 4320, 8640].map(
+  (hours) => hours * HOUR_SECONDS,
+);
 
 type MeasuredCall = Pick<Call, "credentials" | "nowMs" | "query" | "stats">;
 
-/** Returns a function that reports whether a request names a resource and a subresource that exist. */
+/**
+ * Returns a function that reports whether a request names a resource and a subresource that exist.
+ */
 export const servedBy =
-  (definitions: { find(group: string, version: string, resource: string): Pick<ResourceDefinition, "subresources"> | undefined }) =>
+  (definitions: {
+    find(
+      group: string,
+      version: string,
+      resource: string,
+    ): Pick<ResourceDefinition, "subresources"> | undefined;
+  }) =>
   ({ group, version, resource, subresource }: RequestInfo): boolean => {
     const found = definitions.find(group, version, resource);
-    return found !== undefined && (subresource === "" || found.subresources.some(({ name }) => name === subresource));
+    return (
+      found !== undefined &&
+      (subresource === "" || found.subresources.some(({ name }) => name === subresource))
+    );
   };
 
 interface OpenWatch {
@@ -35,7 +57,10 @@ interface OpenWatch {
   series: RequestSeries;
 }
 
-/** Metrics about requests, with upstream's names. They are updated for each request, so updating them must be fast. */
+/**
+ * Metrics about requests, with upstream's names. They are updated for each request, so updating
+ * them must be fast.
+ */
 export class RequestMetrics {
   readonly registry = new Registry();
   private readonly clock: Clock;
@@ -44,7 +69,10 @@ export class RequestMetrics {
   private readonly series = new Map<string, RequestSeries>();
   private readonly byLabels = new Map<string, RequestSeries>();
   private readonly inflight = { mutating: 0, readOnly: 0 };
-  /** Open watches whose resource wasn't served when they arrived. During startup, requests wait until the CRDs are loaded. */
+  /**
+   * Open watches whose resource wasn't served when they arrived. During startup, requests wait
+   * until the CRDs are loaded.
+   */
   private readonly unlabeledWatches = new Set<OpenWatch>();
   private readonly certificateLifetimes = new Histogram({
     name: "apiserver_client_certificate_expiration_seconds",
@@ -53,7 +81,10 @@ export class RequestMetrics {
     registers: [this.registry],
   });
 
-  /** @param isServed reports whether a resource exists. Others aren't used as labels, since clients could invent any number of them */
+  /**
+   * @param isServed reports whether a resource exists. Others aren't used as labels, since clients
+   *   could invent any number of them
+   */
   constructor(clock: Clock, isServed: (info: RequestInfo) => boolean) {
     this.clock = clock;
     this.isServed = isServed;
@@ -63,28 +94,53 @@ export class RequestMetrics {
       "Counter of apiserver requests broken out for each verb, resource and HTTP response code.",
       () => this.all((one) => one.totals()),
     );
-    this.expose(DURATION, "histogram", "Response latency distribution in seconds, watches left out.", () =>
-      this.all((one) => one.duration.values(DURATION, one.labels)),
+    this.expose(
+      DURATION,
+      "histogram",
+      "Response latency distribution in seconds, watches left out.",
+      () => this.all((one) => one.duration.values(DURATION, one.labels)),
     );
-    this.expose(SLI_DURATION, "histogram", "Response latency in seconds, without the time in webhooks and fairness queues.", () =>
-      this.all((one) => one.sliDuration.values(SLI_DURATION, one.labelsWithoutDryRun)),
+    this.expose(
+      SLI_DURATION,
+      "histogram",
+      "Response latency in seconds, without the time in webhooks and fairness queues.",
+      () => this.all((one) => one.sliDuration.values(SLI_DURATION, one.labelsWithoutDryRun)),
     );
-    this.expose("apiserver_request_terminations_total", "counter", "Requests that the server has ended to protect itself.", () =>
-      this.all((one) => one.terminations()),
+    this.expose(
+      "apiserver_request_terminations_total",
+      "counter",
+      "Requests that the server has ended to protect itself.",
+      () => this.all((one) => one.terminations()),
     );
-    this.expose("apiserver_longrunning_requests", "gauge", "Watches and streams that are open.", () => {
-      for (const watch of this.unlabeledWatches) this.relabel(watch);
-      return this.all((one) => one.open());
-    });
-    this.expose("apiserver_current_inflight_requests", "gauge", "Requests being served, by kind.", () =>
-      Object.entries(this.inflight).map(([request_kind, value]) => ({ labels: { request_kind }, value })),
+    this.expose(
+      "apiserver_longrunning_requests",
+      "gauge",
+      "Watches and streams that are open.",
+      () => {
+        for (const watch of this.unlabeledWatches) this.relabel(watch);
+        return this.all((one) => one.open());
+      },
+    );
+    this.expose(
+      "apiserver_current_inflight_requests",
+      "gauge",
+      "Requests being served, by kind.",
+      () =>
+        Object.entries(this.inflight).map(([request_kind, value]) => ({
+          labels: { request_kind },
+          value,
+        })),
     );
   }
 
-  /** Records the start of a request. Call the returned function with the status code when the request completes. */
+  /**
+   * Records the start of a request. Call the returned function with the status code when the
+   * request completes.
+   */
   begin(info: RequestInfo, call?: MeasuredCall): (code: number) => void {
     const notAfterMs = call?.credentials.certificate?.notAfterMs;
-    if (call && notAfterMs !== undefined) this.certificateLifetimes.observe((notAfterMs - call.nowMs) / 1000);
+    if (call && notAfterMs !== undefined)
+      this.certificateLifetimes.observe((notAfterMs - call.nowMs) / 1000);
     if (info.verb === "watch") return this.beginWatch(info, call);
     const startedMs = this.clock.monotonic();
     const kind = isMutating(info) ? "mutating" : "readOnly";
@@ -102,7 +158,10 @@ export class RequestMetrics {
     };
   }
 
-  /** Records that the server has ended a request early, because it is overloaded (429) or the request has timed out (504). */
+  /**
+   * Records that the server has ended a request early, because it is overloaded (429) or the
+   * request has timed out (504).
+   */
   terminated(info: RequestInfo, code: number): void {
     this.seriesOf(info, false).countTermination(code);
   }
@@ -134,7 +193,8 @@ export class RequestMetrics {
     const text = Object.values(labels).join(" ");
     found = this.byLabels.get(text) ?? new RequestSeries(labels);
     this.byLabels.set(text, found);
-    // Requests for unknown resources share one series, so that their many names don't fill the memory.
+    // Requests for unknown resources share one series, so that their many names don't fill the
+    // memory.
     if (this.isServed(info)) this.series.set(key, found);
     return found;
   }
@@ -158,9 +218,15 @@ export class RequestMetrics {
   }
 
   /**
-   * Adds a metric to prom-client's registry. Its values are computed from this class's own counters when the metrics are read.
+   * Adds a metric to prom-client's registry. Its values are computed from this class's own counters
+   * when the metrics are read.
    */
-  private expose(name: string, type: "counter" | "histogram" | "gauge", help: string, values: () => object[]): void {
+  private expose(
+    name: string,
+    type: "counter" | "histogram" | "gauge",
+    help: string,
+    values: () => object[],
+  ): void {
     const metric = {
       name,
       help,

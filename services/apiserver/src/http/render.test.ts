@@ -8,22 +8,34 @@ import { render } from "./render.ts";
 const JSON_FORMAT: Format = { media: "json", as: "object", version: "v1" };
 const configMaps = builtinDefinitions().find("", "v1", "configmaps")!;
 
-const entry = (object: object) => new Entry("", 1, Buffer.from(JSON.stringify(object)), "0", object as KubeObject);
+const entry = (object: object) =>
+  new Entry("", 1, Buffer.from(JSON.stringify(object)), "0", object as KubeObject);
 const a = entry({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a" }, data: { k: "v" } });
 /** Another etcd client wrote this one, with a different field order. */
 const b = entry({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b" } });
 
-async function listed(definition: ResourceDefinition, entries: Entry[], format: Partial<Format> = {}): Promise<string> {
+async function listed(
+  definition: ResourceDefinition,
+  entries: Entry[],
+  format: Partial<Format> = {},
+): Promise<string> {
   const options = { format: { ...JSON_FORMAT, ...format }, includeObject: null, nowMs: 0 };
-  const { body } = await render({ type: "list", definition, entries, metadata: { resourceVersion: "7" } }, options);
+  const { body } = await render(
+    { type: "list", definition, entries, metadata: { resourceVersion: "7" } },
+    options,
+  );
   return body.toString().trimEnd();
 }
 
-const LIST = '{"kind":"ConfigMapList","apiVersion":"v1","metadata":{"resourceVersion":"7"},"items":';
+const LIST =
+  '{"kind":"ConfigMapList","apiVersion":"v1","metadata":{"resourceVersion":"7"},"items":';
 
 test("the items of a list don't name their kind, as in upstream", async () => {
   assert.equal(await listed(configMaps, []), `${LIST}[]}`);
-  assert.equal(await listed(configMaps, [a, b]), `${LIST}[{"metadata":{"name":"a"},"data":{"k":"v"}},{"metadata":{"name":"b"}}]}`);
+  assert.equal(
+    await listed(configMaps, [a, b]),
+    `${LIST}[{"metadata":{"name":"a"},"data":{"k":"v"}},{"metadata":{"name":"b"}}]}`,
+  );
   assert.doesNotMatch(await listed(configMaps, [a, b], { media: "yaml" }), /kind: ConfigMap\n/);
 });
 

@@ -34,23 +34,36 @@ const NEWLINE = Buffer.from("\n");
 const LIST_END = Buffer.from("]}\n");
 
 /** Formats an object or a list as JSON, YAML or protobuf, whichever was negotiated. */
-export async function render(reply: Extract<Reply, { type: "object" | "list" }>, options: RenderOptions): Promise<Rendered> {
+export async function render(
+  reply: Extract<Reply, { type: "object" | "list" }>,
+  options: RenderOptions,
+): Promise<Rendered> {
   const { format } = options;
-  if (format.media === "yaml") return { contentType: "application/yaml", body: Buffer.from(await yamlText(objectOf(reply, options))) };
-  if (format.media === "protobuf") return { contentType: PROTOBUF_MEDIA_TYPE, body: renderProtobuf(objectOf(reply, options)) };
+  if (format.media === "yaml")
+    return {
+      contentType: "application/yaml",
+      body: Buffer.from(await yamlText(objectOf(reply, options))),
+    };
+  if (format.media === "protobuf")
+    return { contentType: PROTOBUF_MEDIA_TYPE, body: renderProtobuf(objectOf(reply, options)) };
   return { contentType: "application/json", body: jsonOf(reply, options) };
 }
 
-/** Returns whether a reply can be sent as protobuf. Built-in kinds and types such as Status can, but custom resources can't. */
+/**
+ * Returns whether a reply can be sent as protobuf. Built-in kinds and types such as Status can, but
+ * custom resources can't.
+ */
 export function hasProtobuf(reply: Extract<Reply, { type: "object" | "list" | "watch" }>): boolean {
   // A stored object has the kind of its definition, so the object itself needn't be read.
   const { definition } = reply;
-  if (reply.type === "object" && !(reply.entry && definition)) return getProtobufSchema(reply.object) !== undefined;
+  if (reply.type === "object" && !(reply.entry && definition))
+    return getProtobufSchema(reply.object) !== undefined;
   // A custom kind may be named like a built-in one, without having its fields.
   return (
     definition !== undefined &&
     !definition.custom &&
-    getProtobufSchema({ apiVersion: getApiVersion(definition), kind: definition.kind }) !== undefined
+    getProtobufSchema({ apiVersion: getApiVersion(definition), kind: definition.kind }) !==
+      undefined
   );
 }
 
@@ -61,14 +74,20 @@ export function renderProtobuf(object: { apiVersion?: string; kind?: string }): 
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-/** Formats a Status as protobuf if the client prefers that, and as JSON otherwise. An unknown Accept header is not an error here. */
+/**
+ * Formats a Status as protobuf if the client prefers that, and as JSON otherwise. An unknown Accept
+ * header is not an error here.
+ */
 export function renderStatus(status: Status, accept: string | undefined): Rendered {
   const wantsProtobuf = (accept ?? "").trimStart().startsWith(PROTOBUF_MEDIA_TYPE);
   if (wantsProtobuf) return { contentType: PROTOBUF_MEDIA_TYPE, body: renderProtobuf(status) };
   return { contentType: "application/json", body: Buffer.from(`${jsonText(status)}\n`) };
 }
 
-function jsonOf(reply: Extract<Reply, { type: "object" | "list" }>, options: RenderOptions): Buffer {
+function jsonOf(
+  reply: Extract<Reply, { type: "object" | "list" }>,
+  options: RenderOptions,
+): Buffer {
   if (options.format.as === "object" || !reply.definition) {
     if (reply.type === "list") return listJson(reply.definition, reply.entries, reply.metadata);
     if (reply.entry) return Buffer.concat([reply.entry.json, NEWLINE]);
@@ -77,13 +96,26 @@ function jsonOf(reply: Extract<Reply, { type: "object" | "list" }>, options: Ren
   return Buffer.from(`${jsonText(objectOf(reply, options))}\n`);
 }
 
-function objectOf(reply: Extract<Reply, { type: "object" | "list" }>, options: RenderOptions): object {
+function objectOf(
+  reply: Extract<Reply, { type: "object" | "list" }>,
+  options: RenderOptions,
+): object {
   const { definition } = reply;
-  const objects = reply.type === "list" ? reply.entries.map((entry) => entry.object) : [reply.object as KubeObject];
+  const objects =
+    reply.type === "list"
+      ? reply.entries.map((entry) => entry.object)
+      : [reply.object as KubeObject];
   if (definition && options.format.as === "table")
-    return buildTable(definition, objects, options, reply.type === "list" ? reply.metadata : undefined);
+    return buildTable(
+      definition,
+      objects,
+      options,
+      reply.type === "list" ? reply.metadata : undefined,
+    );
   if (definition && options.format.as !== "object") {
-    const partials = objects.map((object) => partialObject(definition, object, options.format.version));
+    const partials = objects.map((object) =>
+      partialObject(definition, object, options.format.version),
+    );
     if (reply.type === "object") return partials[0]!;
     return {
       kind: "PartialObjectMetadataList",
@@ -95,7 +127,12 @@ function objectOf(reply: Extract<Reply, { type: "object" | "list" }>, options: R
   }
   if (reply.type === "object") return reply.object;
   const items = objects.map((object) => itemOf(reply.definition, object));
-  return { kind: reply.definition.listKind, apiVersion: getApiVersion(reply.definition), metadata: reply.metadata, items };
+  return {
+    kind: reply.definition.listKind,
+    apiVersion: getApiVersion(reply.definition),
+    metadata: reply.metadata,
+    items,
+  };
 }
 
 export function buildTable(
@@ -119,21 +156,37 @@ export function buildTable(
   });
 }
 
-export const getApiVersion = (def: ResourceDefinition): string => (def.group === "" ? def.version : `${def.group}/${def.version}`);
+export const getApiVersion = (def: ResourceDefinition): string =>
+  def.group === "" ? def.version : `${def.group}/${def.version}`;
 
-function listJson(def: ResourceDefinition, entries: readonly StoredObject[], metadata: ListMetadata): Buffer {
+function listJson(
+  def: ResourceDefinition,
+  entries: readonly StoredObject[],
+  metadata: ListMetadata,
+): Buffer {
   // Lists of custom resources always have this field, as upstream's.
   const listMeta = def.custom ? { continue: "", ...metadata } : metadata;
-  const head = JSON.stringify({ kind: def.listKind, apiVersion: getApiVersion(def), metadata: listMeta });
+  const head = JSON.stringify({
+    kind: def.listKind,
+    apiVersion: getApiVersion(def),
+    metadata: listMeta,
+  });
   const start = Buffer.from(`${head.slice(0, -1)},"items":[`);
-  // This server writes kind and apiVersion first, so they can be cut off without parsing the object.
-  const opening = Buffer.from(def.custom ? "{" : `{"kind":"${def.kind}","apiVersion":"${getApiVersion(def)}",`);
+  // This server writes kind and apiVersion first, so they can be cut off without parsing the
+  // object.
+  const opening = Buffer.from(
+    def.custom ? "{" : `{"kind":"${def.kind}","apiVersion":"${getApiVersion(def)}",`,
+  );
   const texts = entries.map((entry) => {
     if (startsWith(entry.json, opening)) return entry.json;
     return Buffer.concat([opening, Buffer.from(jsonText(itemOf(def, entry.object))).subarray(1)]);
   });
-  // Each item is copied once, directly to its final offset. It gets a new opening brace, and all but the first get a comma.
-  const size = texts.reduce((sum, text) => sum + text.length - opening.length + 2, start.length + LIST_END.length);
+  // Each item is copied once, directly to its final offset. It gets a new opening brace, and all
+  // but the first get a comma.
+  const size = texts.reduce(
+    (sum, text) => sum + text.length - opening.length + 2,
+    start.length + LIST_END.length,
+  );
   const body = Buffer.allocUnsafe(size);
   let at = start.copy(body);
   for (const text of texts) {
@@ -149,7 +202,10 @@ function startsWith(bytes: Buffer, start: Buffer): boolean {
   return true;
 }
 
-/** Returns an object as an item of a list. As in upstream, only custom resources name their kind there. */
+/**
+ * Returns an object as an item of a list. As in upstream, only custom resources name their kind
+ * there.
+ */
 function itemOf(def: ResourceDefinition, object: KubeObject): object {
   if (def.custom) return object;
   const { kind: _, apiVersion: __, ...fields } = object;

@@ -9,10 +9,16 @@ interface Value {
 }
 
 /** Upstream's buckets (apiserver/pkg/endpoints/metrics). */
-export const BUCKETS_SECONDS = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
+export const BUCKETS_SECONDS = [
+  0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45,
+  60,
+];
 const SLI_BUCKETS_SECONDS = BUCKETS_SECONDS.filter((bound) => bound >= 0.05);
 
-/** One series of a histogram. Unlike prom-client's, it doesn't look up its labels for each observation. */
+/**
+ * One series of a histogram. Unlike prom-client's, it doesn't look up its labels for each
+ * observation.
+ */
 class Latencies {
   private readonly bounds: readonly number[];
   private readonly counts: number[];
@@ -34,7 +40,11 @@ class Latencies {
   values(name: string, labels: Labels): Value[] {
     if (this.observed === 0) return [];
     let below = 0;
-    const bucket = (le: number | string, value: number): Value => ({ labels: { ...labels, le }, value, metricName: `${name}_bucket` });
+    const bucket = (le: number | string, value: number): Value => ({
+      labels: { ...labels, le },
+      value,
+      metricName: `${name}_bucket`,
+    });
     return [
       ...zip(this.bounds, this.counts).map(([bound, count]) => bucket(bound, (below += count))),
       bucket("+Inf", this.observed),
@@ -77,7 +87,10 @@ export class RequestSeries {
   }
 
   terminations(): Value[] {
-    return [...this.terminationCodes].map(([code, value]) => ({ labels: { ...this.labelsWithoutDryRun, code }, value }));
+    return [...this.terminationCodes].map(([code, value]) => ({
+      labels: { ...this.labelsWithoutDryRun, code },
+      value,
+    }));
   }
 
   open(): Value[] {

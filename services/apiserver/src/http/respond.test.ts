@@ -4,11 +4,21 @@ import { test } from "node:test";
 import { send, warningHeaders } from "./respond.ts";
 
 /** Returns the body that a client gets for a small JSON document. */
-async function responseBody(url: string, userAgent: string, contentType = "application/json"): Promise<string> {
+async function responseBody(
+  url: string,
+  userAgent: string,
+  contentType = "application/json",
+): Promise<string> {
   let sent = "";
   const response = { writeHead: () => {}, end: (bytes: Buffer) => (sent = String(bytes)) };
   const request = { url, headers: { "user-agent": userAgent } };
-  await send(request as IncomingMessage, response as unknown as ServerResponse, 200, contentType, '{"a":1}\n');
+  await send(
+    request as IncomingMessage,
+    response as unknown as ServerResponse,
+    200,
+    contentType,
+    '{"a":1}\n',
+  );
   return sent;
 }
 

@@ -6,17 +6,28 @@ import type { Logger } from "@flotilla/base";
 import { isTooLarge } from "../storage/etcd/client.ts";
 
 const gzipAsync = promisify(gzip);
-/** Smaller bodies aren't compressed, since that would take longer than sending them. The limit is upstream's. */
+/**
+ * Smaller bodies aren't compressed, since that would take longer than sending them. The limit is
+ * upstream's.
+ */
 const MIN_GZIP_BYTES = 128 * 1024;
 
 /** User agents that get pretty-printed JSON by default. */
 const INTERACTIVE_CLIENTS = /^(curl|Wget|Mozilla\/5\.0)/;
 
-/** Whether to pretty-print JSON, by the `pretty` parameter or else the user agent. OpenAPI documents never are. */
-function isIndented({ url = "", headers }: Pick<IncomingMessage, "url" | "headers">, contentType: string): boolean {
+/**
+ * Whether to pretty-print JSON, by the `pretty` parameter or else the user agent. OpenAPI documents
+ * never are.
+ */
+function isIndented(
+  { url = "", headers }: Pick<IncomingMessage, "url" | "headers">,
+  contentType: string,
+): boolean {
   if (!contentType.startsWith("application/json") || url.startsWith("/openapi/")) return false;
   const pretty = url.includes("pretty") && new URLSearchParams(url.split("?")[1]).get("pretty");
-  return pretty ? /^(1|t|true)$/i.test(pretty) : INTERACTIVE_CLIENTS.test(headers["user-agent"] ?? "");
+  return pretty
+    ? /^(1|t|true)$/i.test(pretty)
+    : INTERACTIVE_CLIENTS.test(headers["user-agent"] ?? "");
 }
 
 /** Sends a complete response. Large bodies are compressed if the client accepts gzip. */
@@ -30,8 +41,15 @@ export async function send(
 ): Promise<void> {
   const text = isIndented(request, contentType) ? indentJson(String(body)) : body;
   let bytes = typeof text === "string" ? Buffer.from(text) : text;
-  const all: Record<string, string | number | string[]> = { "Content-Type": contentType, "Cache-Control": "no-cache, private", ...headers };
-  if (bytes.length >= MIN_GZIP_BYTES && /\bgzip\b/.test(String(request.headers["accept-encoding"] ?? ""))) {
+  const all: Record<string, string | number | string[]> = {
+    "Content-Type": contentType,
+    "Cache-Control": "no-cache, private",
+    ...headers,
+  };
+  if (
+    bytes.length >= MIN_GZIP_BYTES &&
+    /\bgzip\b/.test(String(request.headers["accept-encoding"] ?? ""))
+  ) {
     bytes = await gzipAsync(bytes, { level: constants.Z_BEST_SPEED });
     all["Content-Encoding"] = "gzip";
     all["Vary"] = "Accept-Encoding";
@@ -42,17 +60,24 @@ export async function send(
   response.end(request.method === "HEAD" ? undefined : bytes);
 }
 
-/** Returns the Status for any thrown error. An error that isn't an ApiError is a bug, so it is logged. */
+/**
+ * Returns the Status for any thrown error. An error that isn't an ApiError is a bug, so it is
+ * logged.
+ */
 export function toStatus(error: unknown, log: Logger): Status {
   if (error instanceof ApiError) return error.status;
   const { code, details, message } = error as { code?: number; details?: string; message?: string };
-  // gRPC's UNAVAILABLE and DEADLINE_EXCEEDED mean that etcd is unreachable. This isn't a bug, and the client may retry.
+  // gRPC's UNAVAILABLE and DEADLINE_EXCEEDED mean that etcd is unreachable. This isn't a bug, and
+  // the client may retry.
   if (code === 14 || code === 4)
-    return apiError("ServiceUnavailable", `etcd is unavailable: ${details ?? message}`, { retryAfterSeconds: 1 }).status;
+    return apiError("ServiceUnavailable", `etcd is unavailable: ${details ?? message}`, {
+      retryAfterSeconds: 1,
+    }).status;
   if (message && isTooLarge(error)) return errorWithoutReason(message).status;
   // Only a client's object that is nested too deeply can cause a stack overflow here.
   if (error instanceof RangeError && /call stack/.test(error.message)) {
-    return apiError("BadRequest", "the object provided is unrecognized (it is nested too deeply)").status;
+    return apiError("BadRequest", "the object provided is unrecognized (it is nested too deeply)")
+      .status;
   }
   log.error("request failed", { error });
   return apiError("InternalError", `Internal error occurred: ${message ?? String(error)}`).status;
@@ -69,12 +94,21 @@ const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
 const MAX_WARNINGS_CHARS = 4096;
 const SHORT_WARNING_CHARS = 256;
 
-/** Clients and proxies reject long headers. If the warnings exceed the total limit, each is truncated and the last ones are dropped. */
+/**
+ * Clients and proxies reject long headers. If the warnings exceed the total limit, each is
+ * truncated and the last ones are dropped.
+ */
 function truncateWarnings(warnings: readonly string[]): readonly string[] {
-  // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it is too long.
+  // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it
+  // is too long.
   const charsOf = (text: string, max: number) => [...text.slice(0, 2 * max)].slice(0, max);
   let total = 0;
-  if (warnings.every((text) => (total += charsOf(text, MAX_WARNINGS_CHARS + 1).length) <= MAX_WARNINGS_CHARS)) return warnings;
+  if (
+    warnings.every(
+      (text) => (total += charsOf(text, MAX_WARNINGS_CHARS + 1).length) <= MAX_WARNINGS_CHARS,
+    )
+  )
+    return warnings;
   const kept: string[] = [];
   let written = 0;
   for (const text of warnings) {

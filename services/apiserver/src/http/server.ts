@@ -18,16 +18,23 @@ export interface HttpConfig extends HttpHandlerConfig {
 }
 
 /**
- * TLS accepts client certificates of the CAs for users and for front proxies. credentials.ts determines which of them signed a certificate.
+ * TLS accepts client certificates of the CAs for users and for front proxies. credentials.ts
+ * determines which of them signed a certificate.
  */
-function secureContextOptions({ ca, ...pair }: CertificateTexts, { clientCa }: RequestHeaderConfig): SecureContextOptions {
+function secureContextOptions(
+  { ca, ...pair }: CertificateTexts,
+  { clientCa }: RequestHeaderConfig,
+): SecureContextOptions {
   const cas = [ca, clientCa].filter((one) => one !== undefined);
   return cas.length > 0 ? { ...pair, ca: cas } : pair;
 }
 
 export interface HttpServer {
   port: number;
-  /** Stops accepting connections, closes watches, drains in-flight requests, and then closes all connections. */
+  /**
+   * Stops accepting connections, closes watches, drains in-flight requests, and then closes all
+   * connections.
+   */
   stop(): Promise<void>;
 }
 
@@ -48,13 +55,21 @@ export async function startHttp(
   const server = createSecureServer({
     allowHTTP1: true,
     ...secureContextOptions(certificates.current, config.requestHeader),
-    ...(certificates.current.ca || config.requestHeader.clientCa ? { requestCert: true, rejectUnauthorized: false } : {}),
+    ...(certificates.current.ca || config.requestHeader.clientCa
+      ? { requestCert: true, rejectUnauthorized: false }
+      : {}),
     // The URL of an exec request contains the whole command line, so it may be long.
     maxHeaderSize: MAX_HEADER_BYTES,
     settings: { maxConcurrentStreams: 250, maxHeaderListSize: MAX_HEADER_BYTES },
   } as SecureServerOptions);
-  certificates.onRenewed((renewed) => server.setSecureContext(secureContextOptions(renewed, config.requestHeader)));
-  const httpHandler = new HttpHandler({ ...deps, connections: new ConnectionLimiter(server, clock) }, config, handler);
+  certificates.onRenewed((renewed) =>
+    server.setSecureContext(secureContextOptions(renewed, config.requestHeader)),
+  );
+  const httpHandler = new HttpHandler(
+    { ...deps, connections: new ConnectionLimiter(server, clock) },
+    config,
+    handler,
+  );
   // An error in one request must not crash the server.
   const logRequestError = (error: Error) => log.error("request lost", { error });
   const logRejected = rejectionLog(clock, log);
@@ -62,14 +77,18 @@ export async function startHttp(
   server.on("secureConnection", (socket) => {
     sockets.add(socket);
     identify(socket, certificates.current.ca, config.requestHeader);
-    if (!socket.authorized && getCertificateCredentials(socket).badCertificate) logRejected(String(socket.authorizationError));
+    if (!socket.authorized && getCertificateCredentials(socket).badCertificate)
+      logRejected(String(socket.authorizationError));
     socket.setNoDelay(true);
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => {});
   });
   server.on("request", (request, response) => {
-    // Node's HTTP/2 requests and responses implement the HTTP/1 methods, but their types don't declare them.
-    httpHandler.request(request as unknown as IncomingMessage, response as unknown as ServerResponse).catch(logRequestError);
+    httpHandler
+      // Node's HTTP/2 requests and responses implement the HTTP/1 methods, but their types don't
+      // declare them.
+      .request(request as unknown as IncomingMessage, response as unknown as ServerResponse)
+      .catch(logRequestError);
   });
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) =>
     httpHandler.upgrade(request, socket, head).catch(logRequestError),
@@ -85,7 +104,10 @@ export async function startHttp(
     async stop() {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       httpHandler.drain();
-      for (const deadlineMs = clock.monotonic() + MAX_DRAIN_MS; httpHandler.busy && clock.monotonic() < deadlineMs; )
+      for (
+        const deadlineMs = clock.monotonic() + MAX_DRAIN_MS;
+        httpHandler.busy && clock.monotonic() < deadlineMs;
+      )
         await sleep(clock, DRAIN_POLL_MS);
       for (const socket of sockets) socket.destroy();
       await closed;
@@ -93,10 +115,16 @@ export async function startHttp(
   };
 }
 
-/** Keeps idle connections open for longer than Node's default of 5 s, since clients reuse them after long pauses. */
+/**
+ * Keeps idle connections open for longer than Node's default of 5 s, since clients reuse them after
+ * long pauses.
+ */
 function keepIdleConnections(server: Http2SecureServer): void {
   // A server that allows HTTP/1 has these settings too, but its type doesn't contain them.
-  const http1 = server as unknown as Pick<Server, "keepAliveTimeout" | "headersTimeout" | "requestTimeout">;
+  const http1 = server as unknown as Pick<
+    Server,
+    "keepAliveTimeout" | "headersTimeout" | "requestTimeout"
+  >;
   http1.keepAliveTimeout = 180_000;
   http1.headersTimeout = 32_000;
   http1.requestTimeout = 0;

@@ -8,7 +8,13 @@ import {
   watchFrame,
 } from "@flotilla/api";
 import type { Format } from "../request/negotiate.ts";
-import type { EventType, StoredObject, StreamResponse, WatchSink, WatchSource } from "../request/reply.ts";
+import type {
+  EventType,
+  StoredObject,
+  StreamResponse,
+  WatchSink,
+  WatchSource,
+} from "../request/reply.ts";
 import { buildTable, getApiVersion, renderProtobuf } from "./render.ts";
 
 /**
@@ -17,7 +23,10 @@ import { buildTable, getApiVersion, renderProtobuf } from "./render.ts";
  */
 const MAX_UNSENT_BYTES = 16 * 1024 * 1024;
 const OPEN: Record<string, Buffer> = Object.fromEntries(
-  ["ADDED", "MODIFIED", "DELETED", "BOOKMARK", "ERROR"].map((type) => [type, Buffer.from(`{"type":"${type}","object":`)]),
+  ["ADDED", "MODIFIED", "DELETED", "BOOKMARK", "ERROR"].map((type) => [
+    type,
+    Buffer.from(`{"type":"${type}","object":`),
+  ]),
 );
 const CLOSE = Buffer.from("}\n");
 const INITIAL_EVENTS_END = { "k8s.io/initial-events-end": "true" };
@@ -30,7 +39,8 @@ export interface WatchWriterOptions {
 }
 
 /**
- * Streams a watch as JSON lines or protobuf frames. Resolves when the client or the server has closed it.
+ * Streams a watch as JSON lines or protobuf frames. Resolves when the client or the server has
+ * closed it.
  * @param open holds a callback that gracefully closes the watch, while the watch is open
  */
 export function writeWatch(
@@ -41,9 +51,15 @@ export function writeWatch(
   open: Set<() => void>,
 ): Promise<void> {
   const { media } = options.format;
-  const contentType = media === "protobuf" ? `${PROTOBUF_MEDIA_TYPE};stream=watch` : "application/json";
-  response.writeHead(200, { "Content-Type": contentType, "Cache-Control": "no-cache, private", ...options.headers });
-  // Clients take the watch as established when the headers arrive, so send them before the first event.
+  const contentType =
+    media === "protobuf" ? `${PROTOBUF_MEDIA_TYPE};stream=watch` : "application/json";
+  response.writeHead(200, {
+    "Content-Type": contentType,
+    "Cache-Control": "no-cache, private",
+    ...options.headers,
+  });
+  // Clients take the watch as established when the headers arrive, so send them before the first
+  // event.
   response.flushHeaders();
   return new Promise((resolve) => {
     const sink = new ResponseSink(response, def, options);
@@ -83,12 +99,16 @@ class ResponseSink implements WatchSink {
     const { as, media, version } = this.options.format;
     if (as === "table") this.send(type, this.table([entry.object]));
     else if (as !== "object") this.send(type, partialObject(this.def, entry.object, version));
-    else if (media === "protobuf") this.parts.push(entry.variant(`watch ${type}`, () => frame(type, entry.object)));
+    else if (media === "protobuf")
+      this.parts.push(entry.variant(`watch ${type}`, () => frame(type, entry.object)));
     else this.line(type, entry.json);
   }
 
   bookmark(revision: number, initial: boolean): void {
-    const metadata = { resourceVersion: String(revision), ...(initial ? { annotations: INITIAL_EVENTS_END } : {}) };
+    const metadata = {
+      resourceVersion: String(revision),
+      ...(initial ? { annotations: INITIAL_EVENTS_END } : {}),
+    };
     const object = { kind: this.def.kind, apiVersion: getApiVersion(this.def), metadata };
     const { as, version } = this.options.format;
     if (as === "table") this.send("BOOKMARK", this.table([object], initial));
@@ -121,26 +141,44 @@ class ResponseSink implements WatchSink {
     this.parts.push(OPEN[type]!, object, CLOSE);
   }
 
-  /** @param annotated whether the object's annotations are needed. They are then sent even if the client requested rows without objects */
+  /**
+   * @param annotated whether the object's annotations are needed. They are then sent even if the
+   *   client requested rows without objects
+   */
   private table(objects: KubeObject[], annotated = false): object {
     const { format, now } = this.options;
-    const includeObject = annotated && this.options.includeObject === "None" ? "Metadata" : this.options.includeObject;
-    const table = buildTable(this.def, objects, { format, includeObject, nowMs: now() }, undefined, this.headersSent);
+    const includeObject =
+      annotated && this.options.includeObject === "None" ? "Metadata" : this.options.includeObject;
+    const table = buildTable(
+      this.def,
+      objects,
+      { format, includeObject, nowMs: now() },
+      undefined,
+      this.headersSent,
+    );
     this.headersSent = true;
     return table;
   }
 }
 
-/** The batch that a watch has just sent. It is kept until the next microtask, by when the other watches have sent theirs. */
+/**
+ * The batch that a watch has just sent. It is kept until the next microtask, by when the other
+ * watches have sent theirs.
+ */
 let latest: { parts: readonly Buffer[]; bytes: Buffer } | undefined;
 
-/** Concatenates the chunks of a batch. Watches with the same events share the buffer, so that it is copied only once. */
+/**
+ * Concatenates the chunks of a batch. Watches with the same events share the buffer, so that it is
+ * copied only once.
+ */
 function joined(parts: readonly Buffer[]): Buffer {
-  if (latest?.parts.length === parts.length && latest.parts.every((part, i) => part === parts[i])) return latest.bytes;
+  if (latest?.parts.length === parts.length && latest.parts.every((part, i) => part === parts[i]))
+    return latest.bytes;
   const bytes = Buffer.concat(parts);
   if (!latest) queueMicrotask(() => (latest = undefined));
   latest = { parts, bytes };
   return bytes;
 }
 
-const frame = (type: string, object: object): Buffer => Buffer.from(watchFrame(type, renderProtobuf(object)));
+const frame = (type: string, object: object): Buffer =>
+  Buffer.from(watchFrame(type, renderProtobuf(object)));

@@ -12,17 +12,27 @@ before(async () => {
   server = createServer();
   server.on("upgrade", async (request, socket, head) => {
     assert.ok(isWebSocketUpgrade(request));
-    serve(await acceptWebSocket(request, socket, head, request.url === "/lines" ? "lines" : "bytes"));
+    serve(
+      await acceptWebSocket(request, socket, head, request.url === "/lines" ? "lines" : "bytes"),
+    );
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
 });
 after(() => server.close());
 
 /** Returns all messages until the server closes the connection, and the closing code. */
-async function read(path: string, protocols: string[] = []): Promise<{ messages: string[]; code: number; protocol: string }> {
-  const socket = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}${path}`, protocols);
+async function read(
+  path: string,
+  protocols: string[] = [],
+): Promise<{ messages: string[]; code: number; protocol: string }> {
+  const socket = new WebSocket(
+    `ws://127.0.0.1:${(server.address() as AddressInfo).port}${path}`,
+    protocols,
+  );
   const messages: string[] = [];
-  socket.on("message", (data: Buffer, isBinary) => messages.push(`${isBinary ? "binary" : "text"} ${data}`));
+  socket.on("message", (data: Buffer, isBinary) =>
+    messages.push(`${isBinary ? "binary" : "text"} ${data}`),
+  );
   const code = await new Promise<number>((resolve, reject) => {
     socket.on("close", resolve);
     socket.on("error", reject);
@@ -37,14 +47,21 @@ test("a log is sent in chunks, as bytes or as base64, and then closed normally",
   };
   const bytes = ["binary one\ntw", "binary o\n"];
   assert.deepEqual(await read("/log"), { messages: bytes, code: 1000, protocol: "" });
-  assert.deepEqual(await read("/log", ["binary.k8s.io"]), { messages: bytes, code: 1000, protocol: "binary.k8s.io" });
+  assert.deepEqual(await read("/log", ["binary.k8s.io"]), {
+    messages: bytes,
+    code: 1000,
+    protocol: "binary.k8s.io",
+  });
   const { messages } = await read("/log", ["base64.binary.k8s.io"]);
   assert.deepEqual(messages, [`text ${btoa("one\ntw")}`, `text ${btoa("o\n")}`]);
 });
 
 test("a watch sends one message per event", async () => {
   serve = (response) => response.end('{"type":"ADDED"}\n{"type":"DELETED"}\n');
-  assert.deepEqual((await read("/lines")).messages, ['text {"type":"ADDED"}', 'text {"type":"DELETED"}']);
+  assert.deepEqual((await read("/lines")).messages, [
+    'text {"type":"ADDED"}',
+    'text {"type":"DELETED"}',
+  ]);
 });
 
 test("the stream closes if the client disconnects, and pauses if the client doesn't read", async (t) => {

@@ -24,11 +24,14 @@ const server = new WebSocketServer({
   handleProtocols: (offered) => [BINARY, BASE64].find((protocol) => offered.has(protocol)) ?? false,
 });
 
-export const isWebSocketUpgrade = (request: IncomingMessage): boolean => request.headers.upgrade?.toLowerCase() === "websocket";
+export const isWebSocketUpgrade = (request: IncomingMessage): boolean =>
+  request.headers.upgrade?.toLowerCase() === "websocket";
 
 /**
- * Accepts a WebSocket connection, so that browsers can stream logs and watches (upstream's wsstream).
- * @param content "bytes" sends each chunk of a log as one message, and "lines" sends each watch event as one text message
+ * Accepts a WebSocket connection, so that browsers can stream logs and watches (upstream's
+ * wsstream).
+ * @param content "bytes" sends each chunk of a log as one message, and "lines" sends each watch
+ *   event as one text message
  */
 export function acceptWebSocket(
   request: IncomingMessage,
@@ -39,7 +42,12 @@ export function acceptWebSocket(
   return new Promise((resolve) => {
     server.handleUpgrade(request, socket, head, (connection) => {
       const base64 = connection.protocol === BASE64;
-      resolve(new WebSocketResponse(connection, content === "lines" ? lines : base64 ? base64Framing : rawFraming));
+      resolve(
+        new WebSocketResponse(
+          connection,
+          content === "lines" ? lines : base64 ? base64Framing : rawFraming,
+        ),
+      );
     });
   });
 }
@@ -50,7 +58,11 @@ const base64Framing: Framing = (chunk) => [chunk.toString("base64")];
 /** Splits a chunk into lines. Each chunk consists of whole lines. */
 const lines: Framing = (chunk) => {
   const out: string[] = [];
-  for (let at = 0, end = chunk.indexOf(NEWLINE); end >= 0; at = end + 1, end = chunk.indexOf(NEWLINE, at))
+  for (
+    let at = 0, end = chunk.indexOf(NEWLINE);
+    end >= 0;
+    at = end + 1, end = chunk.indexOf(NEWLINE, at)
+  )
     out.push(chunk.toString("utf8", at, end));
   return out;
 };
@@ -79,9 +91,11 @@ class WebSocketResponse extends Writable implements StreamResponse {
   flushHeaders(): void {}
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
-    for (const message of this.framing(chunk)) this.socket.send(message, { binary: typeof message !== "string" });
+    for (const message of this.framing(chunk))
+      this.socket.send(message, { binary: typeof message !== "string" });
     if (this.socket.bufferedAmount <= MAX_UNSENT_BYTES) return done();
-    // The ping is flushed after all earlier messages, so its callback signals that the buffer has drained.
+    // The ping is flushed after all earlier messages, so its callback signals that the buffer has
+    // drained.
     this.socket.ping(undefined, false, () => done());
   }
 

@@ -11,6 +11,11 @@ test("a large response reads back the same", async () => {
   let deep: unknown = [1, { a: "b" }];
   for (let level = 0; level < 30; level++) deep = { a: [deep] };
   const strings = ["yes", "010", "a: b\n", "\x85\u2028\x7f", ""];
-  const object = { large: "x".repeat(300_000), strings, deep, ["k".repeat(2_000)]: { "<<": [[], {}, [[null, 2n ** 62n]]] } };
+  const object = {
+    large: "x".repeat(300_000),
+    strings,
+    deep,
+    ["k".repeat(2_000)]: { "<<": [[], {}, [[null, 2n ** 62n]]] },
+  };
   assert.deepEqual(readYaml(await yamlText(object), true), { tree: object, duplicates: [] });
 });

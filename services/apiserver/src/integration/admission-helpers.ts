@@ -7,8 +7,13 @@ const TIMEOUT_MS = 180_000;
 /** Helpers for the tests of admission in a running server. */
 export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
 
-/** Polls until the response matches, since admission picks up a new configuration asynchronously. */
-export async function eventually<T>(poll: () => Promise<T>, isExpected: (reply: T) => boolean): Promise<T> {
+/**
+ * Polls until the response matches, since admission picks up a new configuration asynchronously.
+ */
+export async function eventually<T>(
+  poll: () => Promise<T>,
+  isExpected: (reply: T) => boolean,
+): Promise<T> {
   const deadlineMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     const reply = await poll();
@@ -18,7 +23,11 @@ export async function eventually<T>(poll: () => Promise<T>, isExpected: (reply: 
 }
 
 /** Creates a namespace in which pods can run. Returns its path. */
-export async function createNamespace(admin: Caller, name: string, labels: Record<string, string> = {}): Promise<string> {
+export async function createNamespace(
+  admin: Caller,
+  name: string,
+  labels: Record<string, string> = {},
+): Promise<string> {
   const created = await admin.post("/api/v1/namespaces", { metadata: { name, labels } });
   assert.equal(created.status, 201, created.text);
   await admin.post(`/api/v1/namespaces/${name}/serviceaccounts`, { metadata: { name: "default" } });
@@ -26,6 +35,12 @@ export async function createNamespace(admin: Caller, name: string, labels: Recor
 }
 
 /** Returns the fields by which a webhook or policy applies to one namespace only. */
-export const only = (name: string) => ({ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } });
+export const only = (name: string) => ({
+  namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } },
+});
 
-export const configMap = (name: string, more: object = {}) => ({ metadata: { name }, data: { a: "1" }, ...more });
+export const configMap = (name: string, more: object = {}) => ({
+  metadata: { name },
+  data: { a: "1" },
+  ...more,
+});

@@ -18,17 +18,27 @@ const config = (keys: [string, number][]) =>
     resources: [
       {
         resources: ["secrets"],
-        providers: [{ aesgcm: { keys: keys.map(([name, fill]) => ({ name, secret: key(fill) })) } }, { identity: {} }],
+        providers: [
+          { aesgcm: { keys: keys.map(([name, fill]) => ({ name, secret: key(fill) })) } },
+          { identity: {} },
+        ],
       },
-      { resources: ["*.apps"], providers: [{ aesgcm: { keys: [{ name: "apps", secret: key(7) }] } }] },
+      {
+        resources: ["*.apps"],
+        providers: [{ aesgcm: { keys: [{ name: "apps", secret: key(7) }] } }],
+      },
     ],
   });
 
 describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () => {
   const harness = new Harness({
-    flags: (dir) => [`--encryption-provider-config=${join(dir, "encryption.json")}`, "--encryption-provider-config-automatic-reload"],
+    flags: (dir) => [
+      `--encryption-provider-config=${join(dir, "encryption.json")}`,
+      "--encryption-provider-config-automatic-reload",
+    ],
   });
-  const configure = (...keys: [string, number][]) => writeFileSync(join(harness.dir, "encryption.json"), config(keys));
+  const configure = (...keys: [string, number][]) =>
+    writeFileSync(join(harness.dir, "encryption.json"), config(keys));
   let rest: Rest;
   before(async () => {
     configure(["key1", 1]);
@@ -43,21 +53,30 @@ describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () 
   /** Returns the raw value in etcd. */
   function stored(dir: string, name: string): string {
     const key = resourcePrefix(dir, "default") + name;
-    const { stdout } = spawnSync("etcdctl", ["--endpoints", harness.etcdUrl, "get", "--print-value-only", key], {
-      env: { ...process.env, ETCDCTL_API: "3" },
-      encoding: "latin1",
-    });
+    const { stdout } = spawnSync(
+      "etcdctl",
+      ["--endpoints", harness.etcdUrl, "get", "--print-value-only", key],
+      {
+        env: { ...process.env, ETCDCTL_API: "3" },
+        encoding: "latin1",
+      },
+    );
     return stdout;
   }
 
   test("a secret is encrypted in etcd, and users with permission read it as plain text", async () => {
-    await rest.call("POST", SECRETS, { metadata: { name: "a" }, stringData: { password: "correct horse" } });
+    await rest.call("POST", SECRETS, {
+      metadata: { name: "a" },
+      stringData: { password: "correct horse" },
+    });
     const raw = stored("secrets", "a");
     assert.match(raw, /^k8s:enc:aesgcm:v1:key1:/);
     assert.ok(!raw.includes("password") && !raw.includes("default"), "nothing of it is readable");
     const { body } = await rest.call("GET", `${SECRETS}/a`);
     assert.equal(Buffer.from(body.data.password, "base64").toString(), "correct horse");
-    await rest.call("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name: "plain" } });
+    await rest.call("POST", "/api/v1/namespaces/default/configmaps", {
+      metadata: { name: "plain" },
+    });
     assert.match(stored("configmaps", "plain"), /^\{/);
   });
 
@@ -86,9 +105,18 @@ describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () 
     await harness.restart(0);
     const { status, body } = await rest.call("GET", `${SECRETS}/old`);
     assert.equal(status, 500);
-    assert.match(body.message, /unable to transform key "\S+\/secrets\/default\/old": no matching prefix found/);
+    assert.match(
+      body.message,
+      /unable to transform key "\S+\/secrets\/default\/old": no matching prefix found/,
+    );
     assert.equal((await rest.call("GET", SECRETS)).status, 500);
-    assert.equal((await rest.call("GET", "/api/v1/namespaces/default/configmaps/plain")).status, 200);
-    assert.match(readFileSync(join(harness.dir, "apiserver-0.log"), "utf8"), /a stored value cannot be read/);
+    assert.equal(
+      (await rest.call("GET", "/api/v1/namespaces/default/configmaps/plain")).status,
+      200,
+    );
+    assert.match(
+      readFileSync(join(harness.dir, "apiserver-0.log"), "utf8"),
+      /a stored value cannot be read/,
+    );
   });
 });

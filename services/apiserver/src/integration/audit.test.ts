@@ -22,13 +22,24 @@ const POLICY = {
     ...[
       { level: "Metadata", resources: [{ group: "", resources: ["secrets"] }] },
       { level: "Request", resources: [{ group: "", resources: ["services/proxy", "pods/proxy"] }] },
-      { level: "RequestResponse", resources: [{ group: "", resources: ["configmaps"] }], omitManagedFields: false, verbs: ["patch"] },
-      { level: "RequestResponse", resources: [{ group: "", resources: ["configmaps"] }, { group: "apps" }] },
+      {
+        level: "RequestResponse",
+        resources: [{ group: "", resources: ["configmaps"] }],
+        omitManagedFields: false,
+        verbs: ["patch"],
+      },
+      {
+        level: "RequestResponse",
+        resources: [{ group: "", resources: ["configmaps"] }, { group: "apps" }],
+      },
     ].map((rule) => ({ ...rule, omitStages: ["RequestReceived"] })),
     { level: "None" },
   ],
 };
-const configMap = (name: string, data: Record<string, string> = { a: "1" }) => ({ metadata: { name }, data });
+const configMap = (name: string, data: Record<string, string> = { a: "1" }) => ({
+  metadata: { name },
+  data,
+});
 
 /** Starts a server that sends audit events to a webhook. The flags set the mode and the sizes. */
 function setup(flags: (dir: string) => string[]) {
@@ -36,7 +47,11 @@ function setup(flags: (dir: string) => string[]) {
     flags: (dir) => {
       writeFileSync(join(dir, "policy.json"), JSON.stringify(POLICY));
       receiver.trust(harness);
-      return [`--audit-policy-file=${join(dir, "policy.json")}`, `--audit-webhook-config-file=${receiver.kubeconfig}`, ...flags(dir)];
+      return [
+        `--audit-policy-file=${join(dir, "policy.json")}`,
+        `--audit-webhook-config-file=${receiver.kubeconfig}`,
+        ...flags(dir),
+      ];
     },
   });
   const receiver = new AuditReceiver(harness.dir);
@@ -67,7 +82,8 @@ describe("audit events to a webhook, in batches", () => {
   before(() => {
     admin = Caller.admin(harness);
   });
-  const eventsOf = (name: string) => receiver.events.filter(({ objectRef }) => objectRef?.name === name);
+  const eventsOf = (name: string) =>
+    receiver.events.filter(({ objectRef }) => objectRef?.name === name);
   const eventOf = async (name: string) => {
     await eventually(`an event of ${name}`, () => eventsOf(name).length > 0);
     return eventsOf(name)[0];
@@ -75,17 +91,29 @@ describe("audit events to a webhook, in batches", () => {
 
   test("levels, stages and managed fields follow the policy, and the server identifies itself by a certificate", async () => {
     await admin.post(PATH, configMap("made"));
-    await admin.post("/api/v1/namespaces/default/secrets", { metadata: { name: "hidden" }, stringData: { a: "1" } });
+    await admin.post("/api/v1/namespaces/default/secrets", {
+      metadata: { name: "hidden" },
+      stringData: { a: "1" },
+    });
     await admin.merge(`${PATH}/made`, { data: { a: "2" } });
     const created = await eventOf("made");
-    assert.deepEqual([created.stage, created.verb, created.requestObject.data], ["ResponseComplete", "create", { a: "1" }]);
+    assert.deepEqual(
+      [created.stage, created.verb, created.requestObject.data],
+      ["ResponseComplete", "create", { a: "1" }],
+    );
     assert.ok(created.responseObject.metadata.uid);
     assert.equal(created.responseObject.metadata.managedFields, undefined);
     const hidden = await eventOf("hidden");
-    assert.deepEqual([hidden.level, hidden.requestObject, hidden.responseObject], ["Metadata", undefined, undefined]);
+    assert.deepEqual(
+      [hidden.level, hidden.requestObject, hidden.responseObject],
+      ["Metadata", undefined, undefined],
+    );
     await eventually("the patch's event", () => eventsOf("made").length === 2);
     const [, patched] = eventsOf("made");
-    assert.deepEqual([patched.requestObject, patched.responseObject.metadata.managedFields.length > 0], [{ data: { a: "2" } }, true]);
+    assert.deepEqual(
+      [patched.requestObject, patched.responseObject.metadata.managedFields.length > 0],
+      [{ data: { a: "2" } }, true],
+    );
     assert.deepEqual([...receiver.clients], ["kube-apiserver-audit"]);
     assert.ok(receiver.events.every(({ stage }) => stage === "ResponseComplete"));
   });
@@ -108,11 +136,21 @@ describe("audit events to a webhook, in batches", () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     try {
       const pods = "/api/v1/namespaces/default/pods";
-      await admin.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
+      await admin.post("/api/v1/namespaces/default/serviceaccounts", {
+        metadata: { name: "default" },
+      });
       const { port } = server.address() as AddressInfo;
-      await admin.post(pods, { metadata: { name: "p" }, spec: { containers: [{ name: "c", image: "x" }] } });
-      await admin.merge(`${pods}/p/status`, { status: { podIP: "127.0.0.1", podIPs: [{ ip: "127.0.0.1" }] } });
-      const reply = await admin.request(`${pods}/p:${port}/proxy/x`, { method: "POST", body: "hello" });
+      await admin.post(pods, {
+        metadata: { name: "p" },
+        spec: { containers: [{ name: "c", image: "x" }] },
+      });
+      await admin.merge(`${pods}/p/status`, {
+        status: { podIP: "127.0.0.1", podIPs: [{ ip: "127.0.0.1" }] },
+      });
+      const reply = await admin.request(`${pods}/p:${port}/proxy/x`, {
+        method: "POST",
+        body: "hello",
+      });
       assert.deepEqual([reply.status, reply.text], [200, "hello"]);
     } finally {
       server.closeAllConnections();
@@ -132,13 +170,17 @@ describe("audit events to a webhook, in batches", () => {
     const { length: countBefore } = receiver.events;
     await receiver.away();
     const lost = 'apiserver_audit_error_total\\{plugin="(?:buffered|webhook)"\\}';
-    for (let i = 0; i < 150; i++) assert.equal((await admin.post(`${PATH}?dryRun=All`, configMap(`away-${i}`))).status, 201);
+    for (let i = 0; i < 150; i++)
+      assert.equal((await admin.post(`${PATH}?dryRun=All`, configMap(`away-${i}`))).status, 201);
     await eventually("losses are counted", async () => (await counter(lost)) > 0);
     assert.equal(receiver.events.length, countBefore);
     await receiver.back();
     await eventually("events come again", async () => {
       await admin.post(`${PATH}?dryRun=All`, configMap("back"));
-      return receiver.events.some(({ objectRef, requestObject }) => (objectRef?.name ?? requestObject?.metadata?.name) === "back");
+      return receiver.events.some(
+        ({ objectRef, requestObject }) =>
+          (objectRef?.name ?? requestObject?.metadata?.name) === "back",
+      );
     });
     assert.ok(receiver.batches.every((size) => size <= 5));
     assert.ok((await counter("apiserver_audit_event_total")) >= 150);
@@ -179,7 +221,11 @@ describe("audit events to a webhook and a file, each before its response", () =>
   test("the log file is rotated by size, and only a limited number of old files is kept", async () => {
     const admin = Caller.admin(harness);
     const text = "x".repeat(400_000);
-    for (let i = 0; i < 10; i++) assert.equal((await admin.post(`${PATH}?dryRun=All`, configMap(`big-${i}`, { text }))).status, 201);
+    for (let i = 0; i < 10; i++)
+      assert.equal(
+        (await admin.post(`${PATH}?dryRun=All`, configMap(`big-${i}`, { text }))).status,
+        201,
+      );
     const names = readdirSync(logs()).sort();
     assert.equal(names.length, 3, names.join());
     const lines = readFileSync(join(logs(), "audit.log"), "utf8").trim().split("\n");
@@ -191,7 +237,10 @@ describe("audit events to a webhook and a file, each before its response", () =>
     await admin.post("/api/v1/namespaces", { metadata: { name: "strict" } });
     await receiver.away();
     const refused = await admin.post("/api/v1/namespaces/strict/configmaps", configMap("never"));
-    assert.deepEqual([refused.status, refused.json.message], [500, "Internal error occurred: failed to store audit event"]);
+    assert.deepEqual(
+      [refused.status, refused.json.message],
+      [500, "Internal error occurred: failed to store audit event"],
+    );
     assert.equal(await counter("apiserver_audit_requests_rejected_total"), 1);
     await receiver.back();
     assert.equal((await admin.request("/api/v1/namespaces/strict/configmaps/never")).status, 404);

@@ -33,24 +33,39 @@ export class Caller {
     this.harness = harness;
     const { cert, key, token } = credentials;
     const pair = { ca: harness.cas.ca.cert, ...(cert && key ? { cert, key } : {}) };
-    // Connections share the parsed certificates. An agent distinguishes clients by the PEM strings. Tests open thousands of connections,
-    // and by default the post-quantum key exchange would take a third of their CPU time.
+    // Connections share the parsed certificates. An agent distinguishes clients by the PEM strings.
+    // Tests open thousands of connections, and by default the post-quantum key exchange would take
+    // a third of their CPU time.
     this.tls = { ...pair, secureContext: createSecureContext({ ...pair, ecdhCurve: "X25519" }) };
     this.token = token;
   }
 
   static admin(harness: Harness): Caller {
-    return new Caller(harness, issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom }));
+    return new Caller(
+      harness,
+      issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom }),
+    );
   }
 
   /** Returns a client with a certificate of the cluster's CA. */
   static named(harness: Harness, commonName: string, ...organizations: string[]): Caller {
     const env = { nowMs: Date.now(), random: systemRandom };
-    return new Caller(harness, issue(harness.cas.ca, { subject: { commonName, organizations }, usages: ["client"] }, env));
+    return new Caller(
+      harness,
+      issue(harness.cas.ca, { subject: { commonName, organizations }, usages: ["client"] }, env),
+    );
   }
 
-  request(path: string, { method = "GET", body, headers = {}, replica = 0, agent }: RequestParams = {}): Promise<ApiResponse> {
-    const bytes = body === undefined ? undefined : typeof body === "string" || Buffer.isBuffer(body) ? body : JSON.stringify(body);
+  request(
+    path: string,
+    { method = "GET", body, headers = {}, replica = 0, agent }: RequestParams = {},
+  ): Promise<ApiResponse> {
+    const bytes =
+      body === undefined
+        ? undefined
+        : typeof body === "string" || Buffer.isBuffer(body)
+          ? body
+          : JSON.stringify(body);
     return new Promise((resolve, reject) => {
       const request = httpsRequest(
         {
@@ -62,7 +77,12 @@ export class Caller {
           agent: agent ?? false,
           headers: {
             ...(this.token === undefined ? {} : { authorization: `Bearer ${this.token}` }),
-            ...(bytes === undefined ? {} : { "content-type": "application/json", "content-length": String(Buffer.byteLength(bytes)) }),
+            ...(bytes === undefined
+              ? {}
+              : {
+                  "content-type": "application/json",
+                  "content-length": String(Buffer.byteLength(bytes)),
+                }),
             ...headers,
           },
         },
@@ -94,7 +114,11 @@ export class Caller {
   }
 
   merge(path: string, body: object): Promise<ApiResponse> {
-    return this.request(path, { method: "PATCH", body, headers: { "content-type": "application/merge-patch+json" } });
+    return this.request(path, {
+      method: "PATCH",
+      body,
+      headers: { "content-type": "application/merge-patch+json" },
+    });
   }
 
   delete(path: string): Promise<ApiResponse> {

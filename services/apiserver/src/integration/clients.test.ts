@@ -3,7 +3,13 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
-import { CoreV1Api, type Informer, KubeConfig, makeInformer, type V1ConfigMap } from "@kubernetes/client-node";
+import {
+  CoreV1Api,
+  type Informer,
+  KubeConfig,
+  makeInformer,
+  type V1ConfigMap,
+} from "@kubernetes/client-node";
 import { Harness } from "./harness.ts";
 
 /** Tests with the client libraries that many clients use. */
@@ -18,27 +24,40 @@ describe("client libraries", () => {
     config.setCurrentContext(`admin-${replica}`);
     return config;
   };
-  const named = (name: string, value = "1") => ({ metadata: { name, namespace: "default" }, data: { value } });
+  const named = (name: string, value = "1") => ({
+    metadata: { name, namespace: "default" },
+    data: { value },
+  });
 
   test("an informer of @kubernetes/client-node sees every change, even if its API server is killed", async () => {
     const config = configOf(0);
     const api = config.makeApiClient(CoreV1Api);
     const other = configOf(1).makeApiClient(CoreV1Api);
     const seen = new Map<string, string | undefined>();
-    const informer: Informer<V1ConfigMap> = makeInformer(config, "/api/v1/namespaces/default/configmaps", () =>
-      api.listNamespacedConfigMap({ namespace: "default" }),
+    const informer: Informer<V1ConfigMap> = makeInformer(
+      config,
+      "/api/v1/namespaces/default/configmaps",
+      () => api.listNamespacedConfigMap({ namespace: "default" }),
     );
-    const record = (object: V1ConfigMap) => void seen.set(object.metadata!.name!, object.data?.["value"]);
+    const record = (object: V1ConfigMap) =>
+      void seen.set(object.metadata!.name!, object.data?.["value"]);
     informer.on("add", record);
     informer.on("update", record);
     informer.on("delete", (object) => void seen.delete(object.metadata!.name!));
     let stopped = false;
-    informer.on("error", () => void setTimeout(() => stopped || informer.start().catch(() => {}), 100));
+    informer.on(
+      "error",
+      () => void setTimeout(() => stopped || informer.start().catch(() => {}), 100),
+    );
     await informer.start();
     try {
       await api.createNamespacedConfigMap({ namespace: "default", body: named("a") });
       await eventually("the first object", () => seen.get("a") === "1");
-      await api.replaceNamespacedConfigMap({ namespace: "default", name: "a", body: named("a", "2") });
+      await api.replaceNamespacedConfigMap({
+        namespace: "default",
+        name: "a",
+        body: named("a", "2"),
+      });
       await eventually("its change", () => seen.get("a") === "2");
 
       await harness.kill(0);
@@ -52,7 +71,9 @@ describe("client libraries", () => {
     }
   });
 
-  const python = ["/usr/bin/python3", "python3"].find((path) => spawnSync(path, ["-c", "import kubernetes"]).status === 0);
+  const python = ["/usr/bin/python3", "python3"].find(
+    (path) => spawnSync(path, ["-c", "import kubernetes"]).status === 0,
+  );
   test("the Python client reads, writes, watches and uses discovery", {
     skip: python === undefined && "no kubernetes module for Python here",
   }, async () => {
@@ -74,9 +95,13 @@ found = dynamic.DynamicClient(client.ApiClient()).resources.get(api_version="app
 print(found.name, found.verbs)
 core.delete_namespaced_config_map("py", "default")
 `;
-    const { status, stdout, stderr } = spawnSync(python!, ["-c", script], { encoding: "utf8", timeout: 60_000 });
+    const { status, stdout, stderr } = spawnSync(python!, ["-c", script], {
+      encoding: "utf8",
+      timeout: 60_000,
+    });
     assert.equal(status, 0, stderr);
-    const verbs = "['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch']";
+    const verbs =
+      "['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch']";
     assert.equal(stdout, `ADDED {'a': 'c'}\n404 Not Found\ndeployments ${verbs}\n`);
   });
 });

@@ -25,7 +25,12 @@ const crd = (conversion: object) => ({
     names: { plural: "hosts", singular: "host", kind: "Host", listKind: "HostList" },
     conversion,
     versions: [
-      { name: "v1", served: true, storage: true, schema: schema({ host: { type: "string" }, port: { type: "integer" } }) },
+      {
+        name: "v1",
+        served: true,
+        storage: true,
+        schema: schema({ host: { type: "string" }, port: { type: "integer" } }),
+      },
       {
         name: "v2",
         served: true,
@@ -39,13 +44,17 @@ const crd = (conversion: object) => ({
 function convert(object: any, version: string): object {
   const { spec, ...rest } = object;
   const [host, port] = (spec.address ?? "").split(":");
-  const converted = version.endsWith("/v2") ? { address: `${spec.host}:${spec.port}` } : { host, port: Number(port) };
+  const converted = version.endsWith("/v2")
+    ? { address: `${spec.host}:${spec.port}` }
+    : { host, port: Number(port) };
   return { ...rest, apiVersion: version, spec: converted };
 }
 
-const hosts = (version: string, rest = ""): string => `${GROUP}/${version}/namespaces/default/hosts${rest}`;
+const hosts = (version: string, rest = ""): string =>
+  `${GROUP}/${version}/namespaces/default/hosts${rest}`;
 
-const served = () => eventually("the kind is served", async () => (await admin.request(hosts("v2"))).status === 200);
+const served = () =>
+  eventually("the kind is served", async () => (await admin.request(hosts("v2"))).status === 200);
 
 before(async () => {
   await harness.start(1);
@@ -55,7 +64,10 @@ before(async () => {
     result: { status: "Success" },
     convertedObjects: objects.map((object: object) => convert(object, desiredAPIVersion)),
   }));
-  const webhook = { clientConfig: hooks.clientConfig(harness, "/convert"), conversionReviewVersions: ["v1"] };
+  const webhook = {
+    clientConfig: hooks.clientConfig(harness, "/convert"),
+    conversionReviewVersions: ["v1"],
+  };
   assert.equal((await admin.post(CRDS, crd({ strategy: "Webhook", webhook }))).status, 201);
   await served();
 });
@@ -65,9 +77,15 @@ after(() => {
 });
 
 test("an object that was written in one version can be read in the other, without the defaults of a version that isn't stored", async () => {
-  const created = await admin.post(hosts("v2"), { metadata: { name: "a", labels: { x: "y" } }, spec: { address: "h:80" } });
+  const created = await admin.post(hosts("v2"), {
+    metadata: { name: "a", labels: { x: "y" } },
+    spec: { address: "h:80" },
+  });
   assert.equal(created.status, 201, created.text);
-  assert.deepEqual([created.json.apiVersion, created.json.spec], ["conv.example.com/v2", { address: "h:80" }]);
+  assert.deepEqual(
+    [created.json.apiVersion, created.json.spec],
+    ["conv.example.com/v2", { address: "h:80" }],
+  );
   const stored = await admin.request(hosts("v1", "/a"));
   assert.deepEqual(
     [stored.json.apiVersion, stored.json.spec, stored.json.metadata.labels],
@@ -76,7 +94,10 @@ test("an object that was written in one version can be read in the other, withou
   const patched = await admin.merge(hosts("v1", "/a"), { spec: { port: 90 } });
   assert.equal(patched.json.spec.port, 90);
   assert.equal((await admin.request(hosts("v2", "/a"))).json.spec.address, "h:90");
-  const updated = await admin.put(hosts("v2", "/a"), { ...(await admin.request(hosts("v2", "/a"))).json, spec: { address: "i:1" } });
+  const updated = await admin.put(hosts("v2", "/a"), {
+    ...(await admin.request(hosts("v2", "/a"))).json,
+    spec: { address: "i:1" },
+  });
   assert.equal(updated.json.spec.address, "i:1");
   assert.deepEqual((await admin.request(hosts("v1"))).json.items[0].spec, { host: "i", port: 1 });
 });
@@ -84,9 +105,13 @@ test("an object that was written in one version can be read in the other, withou
 test("watches of a converted version get every change in order", async () => {
   const { json } = await admin.request(hosts("v2"));
   const rest = new Rest(harness);
-  const watching = rest.watch(`${hosts("v2")}?watch=true&resourceVersion=${json.metadata.resourceVersion}`, (seen) => seen.length >= 3);
+  const watching = rest.watch(
+    `${hosts("v2")}?watch=true&resourceVersion=${json.metadata.resourceVersion}`,
+    (seen) => seen.length >= 3,
+  );
   const initial = rest.watch(`${hosts("v2")}?watch=true`, (seen) => seen.length > 0);
-  for (const name of ["b", "c"]) await admin.post(hosts("v1"), { metadata: { name }, spec: { host: name, port: 1 } });
+  for (const name of ["b", "c"])
+    await admin.post(hosts("v1"), { metadata: { name }, spec: { host: name, port: 1 } });
   await admin.delete(hosts("v1", "/b"));
   assert.deepEqual(
     (await watching).events.map(({ type, object }) => `${type} ${object.spec.address}`),
@@ -102,13 +127,19 @@ test("a failing webhook is reported, and affects only the versions that need it"
   const failed = await admin.request(hosts("v2", "/d"));
   assert.equal(failed.status, 500);
   const { reason, message } = failed.json;
-  assert.deepEqual([reason, message], [undefined, "conversion webhook for conv.example.com/v1, Kind=Host failed: no way"]);
+  assert.deepEqual(
+    [reason, message],
+    [undefined, "conversion webhook for conv.example.com/v1, Kind=Host failed: no way"],
+  );
   assert.equal((await admin.request(hosts("v1", "/d"))).status, 200);
 });
 
 test("without a conversion strategy only apiVersion changes, and fields that the other schema doesn't have are removed", async () => {
   await admin.request(`${CRDS}/hosts.conv.example.com`, { method: "DELETE" });
-  await eventually("the definition is gone", async () => (await admin.request(`${CRDS}/hosts.conv.example.com`)).status === 404);
+  await eventually(
+    "the definition is gone",
+    async () => (await admin.request(`${CRDS}/hosts.conv.example.com`)).status === 404,
+  );
   await admin.post(CRDS, crd({ strategy: "None" }));
   await served();
   await admin.post(hosts("v1"), { metadata: { name: "a" }, spec: { host: "h", port: 1 } });

@@ -4,7 +4,11 @@ const SPEC = {
   required: ["cronSpec"],
   description: "The desired state.",
   properties: {
-    cronSpec: { type: "string", pattern: "^(\\S+\\s+){4}\\S+$", description: "When to run, in five fields." },
+    cronSpec: {
+      type: "string",
+      pattern: "^(\\S+\\s+){4}\\S+$",
+      description: "When to run, in five fields.",
+    },
     image: { type: "string", default: "busybox" },
     replicas: { type: "integer", minimum: 1, maximum: 10, default: 1 },
     min: { type: "integer" },
@@ -13,18 +17,28 @@ const SPEC = {
       type: "array",
       "x-kubernetes-list-type": "map",
       "x-kubernetes-list-map-keys": ["name"],
-      items: { type: "object", required: ["name"], properties: { name: { type: "string" }, value: { type: "string" } } },
+      items: {
+        type: "object",
+        required: ["name"],
+        properties: { name: { type: "string" }, value: { type: "string" } },
+      },
     },
     extra: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
     port: { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] },
   },
   "x-kubernetes-validations": [
-    { rule: "!has(self.min) || !has(self.max) || self.min <= self.max", message: "min must not be above max" },
+    {
+      rule: "!has(self.min) || !has(self.max) || self.min <= self.max",
+      message: "min must not be above max",
+    },
     { rule: "self.image == oldSelf.image", message: "image is immutable", fieldPath: ".image" },
   ],
 };
 
-/** Returns the kind's definition in a group. @param more additional fields of its version */
+/**
+ * Returns the kind's definition in a group.
+ * @param more additional fields of its version
+ */
 export const crd = (group: string, more: object = {}, names: object = {}) => ({
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",
@@ -32,7 +46,14 @@ export const crd = (group: string, more: object = {}, names: object = {}) => ({
   spec: {
     group,
     scope: "Namespaced",
-    names: { plural: "crontabs", singular: "crontab", kind: "CronTab", shortNames: ["ct"], categories: ["all"], ...names },
+    names: {
+      plural: "crontabs",
+      singular: "crontab",
+      kind: "CronTab",
+      shortNames: ["ct"],
+      categories: ["all"],
+      ...names,
+    },
     versions: [
       {
         name: "v1",
@@ -43,13 +64,20 @@ export const crd = (group: string, more: object = {}, names: object = {}) => ({
             type: "object",
             properties: {
               spec: SPEC,
-              status: { type: "object", properties: { replicas: { type: "integer" }, labelSelector: { type: "string" } } },
+              status: {
+                type: "object",
+                properties: { replicas: { type: "integer" }, labelSelector: { type: "string" } },
+              },
             },
           },
         },
         subresources: {
           status: {},
-          scale: { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas", labelSelectorPath: ".status.labelSelector" },
+          scale: {
+            specReplicasPath: ".spec.replicas",
+            statusReplicasPath: ".status.replicas",
+            labelSelectorPath: ".status.labelSelector",
+          },
         },
         additionalPrinterColumns: [
           { name: "Spec", type: "string", jsonPath: ".spec.cronSpec" },

@@ -1,6 +1,6 @@
 /**
- * Objects that the server creates are recreated if they are deleted. Kinds that it serves by default can be replaced by those that users
- * install.
+ * Objects that the server creates are recreated if they are deleted. Kinds that it serves by
+ * default can be replaced by those that users install.
  */
 
 import assert from "node:assert/strict";
@@ -31,11 +31,17 @@ describe("default objects and kinds", () => {
   test("the Service kubernetes exists again after `kubectl delete all --all`", async () => {
     const path = "/api/v1/namespaces/default/services/kubernetes";
     const was = (await admin.request(path)).json;
-    assert.match(await run("", "delete", "all", "--all", "-n", "default"), /service "kubernetes" deleted/);
+    assert.match(
+      await run("", "delete", "all", "--all", "-n", "default"),
+      /service "kubernetes" deleted/,
+    );
     await admin.delete("/api/v1/namespaces/default/endpoints/kubernetes");
     const { spec } = await until(path, ({ metadata }) => metadata.uid !== was.metadata.uid);
     assert.deepEqual(spec, was.spec);
-    await until("/api/v1/namespaces/default/endpoints/kubernetes", ({ subsets }) => subsets[0].addresses.length === 1);
+    await until(
+      "/api/v1/namespaces/default/endpoints/kubernetes",
+      ({ subsets }) => subsets[0].addresses.length === 1,
+    );
   });
 
   test("metrics.k8s.io is served here unless metrics-server is installed", async () => {
@@ -60,7 +66,10 @@ describe("default objects and kinds", () => {
         service: { name: "metrics-server", namespace: "kube-system" },
       },
     };
-    assert.equal(await run(JSON.stringify(api), "create", "-f", "-"), `apiservice.apiregistration.k8s.io/${name} created`);
+    assert.equal(
+      await run(JSON.stringify(api), "create", "-f", "-"),
+      `apiservice.apiregistration.k8s.io/${name} created`,
+    );
     await replies(503);
     await run("", "delete", "apiservice", name);
     await replies(200);
@@ -94,7 +103,9 @@ describe("default objects and kinds", () => {
       created,
       /Warning: metadata.finalizers: "resources-finalizer.argocd.argoproj.io": prefer a domain-qualified finalizer name/,
     );
-    const { json } = await admin.request("/apis/serving.example.com/v1/namespaces/default/services/shop");
+    const { json } = await admin.request(
+      "/apis/serving.example.com/v1/namespaces/default/services/shop",
+    );
     assert.deepEqual(json.spec, {});
     assert.match(
       await run("", "get", "services.v1beta1.serving.example.com", "-n", "default"),

@@ -35,8 +35,14 @@ describe("the same requests to upstream's kube-apiserver and to this one", { ski
       const unexplained: string[] = [];
       for (const step of steps) {
         const [their, our] = await Promise.all([expected.send(step), actual.send(step)]);
-        const found = differences(their, our).filter((line) => !ALLOWED.some(({ difference }) => difference?.test(line)));
-        unexplained.push(...found.map((line) => `${step.method} ${step.path} ${JSON.stringify(step.body) ?? ""}\n  ${line}`));
+        const found = differences(their, our).filter(
+          (line) => !ALLOWED.some(({ difference }) => difference?.test(line)),
+        );
+        unexplained.push(
+          ...found.map(
+            (line) => `${step.method} ${step.path} ${JSON.stringify(step.body) ?? ""}\n  ${line}`,
+          ),
+        );
       }
       assert.deepEqual(unexplained, []);
     });

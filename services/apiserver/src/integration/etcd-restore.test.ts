@@ -17,7 +17,10 @@ test("after etcd is restored, watches expire and the API server exits, but not a
   await rest.call("POST", PATH, { metadata: { name: "before" } });
 
   await harness.restartEtcd((dataDir) => cpSync(dataDir, `${dataDir}.backup`, { recursive: true }));
-  await until(async () => (await rest.call("GET", `${PATH}/before`)).body.kind === "ConfigMap", MAX_WAIT_MS);
+  await until(
+    async () => (await rest.call("GET", `${PATH}/before`)).body.kind === "ConfigMap",
+    MAX_WAIT_MS,
+  );
   await rest.call("DELETE", `${PATH}/before`);
   await rest.call("POST", PATH, { metadata: { name: "after" } });
 

@@ -1,4 +1,7 @@
-/** Tests of CEL from a user's point of view: what kubectl prints for rules and policies, and what a policy's status contains. */
+/**
+ * Tests of CEL from a user's point of view: what kubectl prints for rules and policies, and what a
+ * policy's status contains.
+ */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -13,8 +16,19 @@ const crd = (plural: string, spec: object) => ({
   spec: {
     group: "cel.example.com",
     scope: "Namespaced",
-    names: { plural, singular: plural.slice(0, -1), kind: `${plural[0]!.toUpperCase()}${plural.slice(1, -1)}` },
-    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties: { spec } } } }],
+    names: {
+      plural,
+      singular: plural.slice(0, -1),
+      kind: `${plural[0]!.toUpperCase()}${plural.slice(1, -1)}`,
+    },
+    versions: [
+      {
+        name: "v1",
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: "object", properties: { spec } } },
+      },
+    ],
   },
 });
 
@@ -24,7 +38,14 @@ const policy = (name: string, spec: object) => ({
   metadata: { name },
   spec: {
     matchConstraints: {
-      resourceRules: [{ operations: ["CREATE"], apiGroups: ["apps"], apiVersions: ["v1"], resources: ["deployments", "replicasets"] }],
+      resourceRules: [
+        {
+          operations: ["CREATE"],
+          apiGroups: ["apps"],
+          apiVersions: ["v1"],
+          resources: ["deployments", "replicasets"],
+        },
+      ],
     },
     ...spec,
   },
@@ -41,19 +62,31 @@ describe("expressions in a running server", () => {
   after(() => harness.stop());
 
   const apply = async (object: object) => {
-    const { code, stdout, stderr } = await harness.kubectl(kubectl(), ["apply", "-f", "-"], { stdin: JSON.stringify(object) });
+    const { code, stdout, stderr } = await harness.kubectl(kubectl(), ["apply", "-f", "-"], {
+      stdin: JSON.stringify(object),
+    });
     return `${stdout}${stderr}`.trim() + (code === 0 ? "" : ` [${code}]`);
   };
   const words = (bounds: object) => ({
     type: "object",
     properties: {
-      words: { type: "array", items: { type: "string", ...bounds }, ...(Object.keys(bounds).length > 0 ? { maxItems: 100 } : {}) },
+      words: {
+        type: "array",
+        items: { type: "string", ...bounds },
+        ...(Object.keys(bounds).length > 0 ? { maxItems: 100 } : {}),
+      },
     },
-    "x-kubernetes-validations": [{ rule: "self.words.all(a, self.words.exists_one(b, a == b))", message: "words must be unique" }],
+    "x-kubernetes-validations": [
+      {
+        rule: "self.words.all(a, self.words.exists_one(b, a == b))",
+        message: "words must be unique",
+      },
+    ],
   });
 
   test("a rule that may become too expensive is rejected until its lists have a maximum length", async () => {
-    const rule = "spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule";
+    const rule =
+      "spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule";
     const hint =
       "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
     assert.equal(
@@ -78,7 +111,10 @@ describe("expressions in a running server", () => {
     });
     await eventually("the kind is served", async () => (await admin.request(path)).status === 200);
     assert.equal((await admin.post(path, list("a", "x", "y"))).status, 201);
-    assert.match((await admin.post(path, list("b", "x", "x"))).json.message, /spec: Invalid value: words must be unique$/);
+    assert.match(
+      (await admin.post(path, list("b", "x", "x"))).json.message,
+      /spec: Invalid value: words must be unique$/,
+    );
   });
 
   test("rules are evaluated with their messages, paths and old values", async () => {
@@ -86,20 +122,32 @@ describe("expressions in a running server", () => {
     const spec = {
       type: "object",
       properties: { all: { type: "array", maxItems: 9, items: { ...text, maxLength: 9 } } },
-      "x-kubernetes-validations": [{ rule: "size(self.all) > 0", messageExpression: "size(self.all)", fieldPath: ".none" }],
+      "x-kubernetes-validations": [
+        { rule: "size(self.all) > 0", messageExpression: "size(self.all)", fieldPath: ".none" },
+      ],
     };
     const at = "spec.validation.openAPIV3Schema.properties[spec]";
     const reply = await apply(crd("texts", spec));
-    assert.match(reply, /x-kubernetes-validations\[0\]\.fieldPath: Invalid value: "\.none": must be a valid path$/m);
+    assert.match(
+      reply,
+      /x-kubernetes-validations\[0\]\.fieldPath: Invalid value: "\.none": must be a valid path$/m,
+    );
     delete (spec["x-kubernetes-validations"][0] as { fieldPath?: string }).fieldPath;
     const next = await apply(crd("texts", spec));
     assert.ok(next.includes("messageExpression must evaluate to a string"), next);
-    assert.ok(next.includes(`oldSelf cannot be used on the uncorrelatable portion of the schema within ${at}.properties[all]`), next);
+    assert.ok(
+      next.includes(
+        `oldSelf cannot be used on the uncorrelatable portion of the schema within ${at}.properties[all]`,
+      ),
+      next,
+    );
   });
 
   test("a policy with an invalid expression is rejected", async () => {
     assert.equal(
-      await apply(policy("wrong", { validations: [{ expression: "object.spec.replicas <= params.max" }] })),
+      await apply(
+        policy("wrong", { validations: [{ expression: "object.spec.replicas <= params.max" }] }),
+      ),
       'The ValidatingAdmissionPolicy "wrong" is invalid: spec.validations[0].expression: Invalid value: "object.spec.replicas <= params.max": ' +
         "compilation failed: ERROR: <input>:1:25: undeclared reference to 'params' (in container '')\n" +
         " | object.spec.replicas <= params.max\n | ........................^ [1]",
@@ -107,8 +155,16 @@ describe("expressions in a running server", () => {
   });
 
   test("a policy's status contains the type errors of its expressions, and kubectl describe shows them", async () => {
-    const validations = [{ expression: "object.replicas > 1", messageExpression: "'has ' + string(object.spec.replicas)" }];
-    assert.equal(await apply(policy("typed", { validations })), "validatingadmissionpolicy.admissionregistration.k8s.io/typed created");
+    const validations = [
+      {
+        expression: "object.replicas > 1",
+        messageExpression: "'has ' + string(object.spec.replicas)",
+      },
+    ];
+    assert.equal(
+      await apply(policy("typed", { validations })),
+      "validatingadmissionpolicy.admissionregistration.k8s.io/typed created",
+    );
     const url = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/typed";
     const observed = (generation: number) =>
       eventually("the policy's status is set", async () => {
@@ -118,9 +174,18 @@ describe("expressions in a running server", () => {
     const problem = (kind: string) =>
       `apps/v1, Kind=${kind}: ERROR: <input>:1:7: undefined field 'replicas'\n | object.replicas > 1\n | ......^\n`;
     assert.deepEqual((await observed(1)).typeChecking, {
-      expressionWarnings: [{ fieldRef: "spec.validations[0].expression", warning: `${problem("Deployment")}\n${problem("ReplicaSet")}` }],
+      expressionWarnings: [
+        {
+          fieldRef: "spec.validations[0].expression",
+          warning: `${problem("Deployment")}\n${problem("ReplicaSet")}`,
+        },
+      ],
     });
-    const { stdout } = await harness.kubectl(kubectl(), ["describe", "validatingadmissionpolicy", "typed"]);
+    const { stdout } = await harness.kubectl(kubectl(), [
+      "describe",
+      "validatingadmissionpolicy",
+      "typed",
+    ]);
     assert.match(
       stdout,
       /Status:\n +Observed Generation: +1\n +Type Checking:\n +Expression Warnings:\n +Field Ref: +spec\.validations\[0\]\.expression\n +Warning: +apps\/v1, Kind=Deployment: ERROR/,

@@ -29,7 +29,9 @@ describe("Go clients", () => {
           name: "v1",
           served: true,
           storage: true,
-          schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+          schema: {
+            openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+          },
         },
       ],
     },
@@ -45,8 +47,15 @@ describe("Go clients", () => {
     ];
     for (const [apiVersion, status] of table) {
       await rest.call("POST", lease, { metadata: { name: "a" } });
-      const options = JSON.stringify({ kind: "DeleteOptions", apiVersion, propagationPolicy: "Background" });
-      const headers = { "content-type": "application/json", "content-length": String(options.length) };
+      const options = JSON.stringify({
+        kind: "DeleteOptions",
+        apiVersion,
+        propagationPolicy: "Background",
+      });
+      const headers = {
+        "content-type": "application/json",
+        "content-length": String(options.length),
+      };
       const reply = await rest.call("DELETE", `${lease}/a`, options, { headers });
       assert.equal(reply.status, status, JSON.stringify(reply.body));
     }
@@ -66,10 +75,20 @@ describe("Go clients", () => {
 
   test("a request isn't executed if the client doesn't accept the format of the response", async () => {
     const table = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
-    const review = await rest.call("POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", { spec: {} }, { headers: table });
+    const review = await rest.call(
+      "POST",
+      "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+      { spec: {} },
+      { headers: table },
+    );
     assert.equal(review.status, 406);
     const maps = "/api/v1/namespaces/default/configmaps";
-    const written = await rest.call("POST", maps, { metadata: { name: "unwanted" } }, { headers: { accept: "text/html" } });
+    const written = await rest.call(
+      "POST",
+      maps,
+      { metadata: { name: "unwanted" } },
+      { headers: { accept: "text/html" } },
+    );
     assert.equal(written.status, 406);
     assert.equal((await rest.call("GET", `${maps}/unwanted`)).status, 404);
   });

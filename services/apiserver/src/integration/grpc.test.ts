@@ -14,7 +14,11 @@ import { Harness } from "./harness.ts";
 const TRANSPORTS = ["REST", "gRPC"] as const;
 type Transport = (typeof TRANSPORTS)[number];
 
-const configMap = (name: string, data: Record<string, string>, labels: Record<string, string> = {}) => ({
+const configMap = (
+  name: string,
+  data: Record<string, string>,
+  labels: Record<string, string> = {},
+) => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name, namespace: "default", labels },
@@ -26,7 +30,10 @@ const deployment = {
   metadata: { name: "web", namespace: "default" },
   spec: {
     selector: { matchLabels: { app: "web" } },
-    template: { metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "c", image: "one" }] } },
+    template: {
+      metadata: { labels: { app: "web" } },
+      spec: { containers: [{ name: "c", image: "one" }] },
+    },
   },
 };
 const here = { namespace: "default" };
@@ -38,7 +45,8 @@ function stable(value: unknown): unknown {
   if (value === undefined) return undefined;
   const text = JSON.stringify(value, (key, inner) => {
     if (["uid", "resourceVersion", "creationTimestamp", "time"].includes(key)) return `(${key})`;
-    if (key === "metadata" && inner?.managedFields) return { ...inner, managedFields: inner.managedFields.length };
+    if (key === "metadata" && inner?.managedFields)
+      return { ...inner, managedFields: inner.managedFields.length };
     return inner;
   });
   return JSON.parse(text.replaceAll(UUID, "(uid)"));
@@ -51,9 +59,26 @@ const STEPS: [string, (client: ApiClient) => Promise<unknown>][] = [
   ["create what is invalid", (c) => c.create(ConfigMaps, configMap("Bad_Name", {}))],
   ["get", (c) => c.get(ConfigMaps, "a", here)],
   ["get what is not there", (c) => c.get(ConfigMaps, "none", here)],
-  ["merge patch", (c) => c.patch(ConfigMaps, "a", { type: "merge", body: { data: { two: "2", one: null } } }, here)],
-  ["JSON patch", (c) => c.patch(ConfigMaps, "a", { type: "json", body: [{ op: "add", path: "/data/three", value: "3" }] }, here)],
-  ["a JSON patch that does not fit", (c) => c.patch(ConfigMaps, "a", { type: "json", body: [{ op: "remove", path: "/data/x" }] }, here)],
+  [
+    "merge patch",
+    (c) =>
+      c.patch(ConfigMaps, "a", { type: "merge", body: { data: { two: "2", one: null } } }, here),
+  ],
+  [
+    "JSON patch",
+    (c) =>
+      c.patch(
+        ConfigMaps,
+        "a",
+        { type: "json", body: [{ op: "add", path: "/data/three", value: "3" }] },
+        here,
+      ),
+  ],
+  [
+    "a JSON patch that does not fit",
+    (c) =>
+      c.patch(ConfigMaps, "a", { type: "json", body: [{ op: "remove", path: "/data/x" }] }, here),
+  ],
   ["create a deployment", (c) => c.create(Deployments, deployment as never)],
   [
     "strategic merge patch",
@@ -61,46 +86,99 @@ const STEPS: [string, (client: ApiClient) => Promise<unknown>][] = [
       c.patch(
         Deployments,
         "web",
-        { type: "strategic", body: { spec: { template: { spec: { containers: [{ name: "d", image: "two" }] } } } } },
+        {
+          type: "strategic",
+          body: { spec: { template: { spec: { containers: [{ name: "d", image: "two" }] } } } },
+        },
         here,
       ),
   ],
-  ["apply", (c) => c.patch(ConfigMaps, "s", { type: "apply", body: configMap("s", { k: "v" }) }, { ...here, fieldManager: "m1" })],
+  [
+    "apply",
+    (c) =>
+      c.patch(
+        ConfigMaps,
+        "s",
+        { type: "apply", body: configMap("s", { k: "v" }) },
+        { ...here, fieldManager: "m1" },
+      ),
+  ],
   [
     "apply in conflict",
-    (c) => c.patch(ConfigMaps, "s", { type: "apply", body: configMap("s", { k: "w" }) }, { ...here, fieldManager: "m2" }),
+    (c) =>
+      c.patch(
+        ConfigMaps,
+        "s",
+        { type: "apply", body: configMap("s", { k: "w" }) },
+        { ...here, fieldManager: "m2" },
+      ),
   ],
   [
     "apply by force",
-    (c) => c.patch(ConfigMaps, "s", { type: "apply", body: configMap("s", { k: "w" }) }, { ...here, fieldManager: "m2", force: true }),
+    (c) =>
+      c.patch(
+        ConfigMaps,
+        "s",
+        { type: "apply", body: configMap("s", { k: "w" }) },
+        { ...here, fieldManager: "m2", force: true },
+      ),
   ],
-  ["force where nothing is applied", (c) => c.patch(ConfigMaps, "s", { type: "merge", body: {} }, { ...here, force: true })],
+  [
+    "force where nothing is applied",
+    (c) => c.patch(ConfigMaps, "s", { type: "merge", body: {} }, { ...here, force: true }),
+  ],
   [
     "update of an old version",
-    (c) => c.update(ConfigMaps, { ...configMap("a", {}), metadata: { name: "a", namespace: "default", resourceVersion: "1" } }),
+    (c) =>
+      c.update(ConfigMaps, {
+        ...configMap("a", {}),
+        metadata: { name: "a", namespace: "default", resourceVersion: "1" },
+      }),
   ],
   [
     "status",
     async (c) => {
       const live = await c.get(Deployments, "web", here);
-      return c.updateStatus(Deployments, { ...live, status: { ...live.status, replicas: 3 } } as never);
+      return c.updateStatus(Deployments, {
+        ...live,
+        status: { ...live.status, replicas: 3 },
+      } as never);
     },
   ],
-  ["list by label", async (c) => (await c.list(ConfigMaps, { ...here, labelSelector: "app=x" })).items],
-  ["list by field", async (c) => (await c.list(ConfigMaps, { ...here, fieldSelector: "metadata.name=s" })).items],
+  [
+    "list by label",
+    async (c) => (await c.list(ConfigMaps, { ...here, labelSelector: "app=x" })).items,
+  ],
+  [
+    "list by field",
+    async (c) => (await c.list(ConfigMaps, { ...here, fieldSelector: "metadata.name=s" })).items,
+  ],
   ["a selector that is none", (c) => c.list(ConfigMaps, { ...here, labelSelector: "a in" })],
   ["a page", async (c) => Boolean((await c.list(ConfigMaps, { ...here, limit: 1 })).continue)],
   ["watch", (c) => watched(c)],
   [
     "bind a pod that is not there",
-    (c) => c.createSubresource(Pods, "none", "binding", { metadata: { name: "none" }, target: { kind: "Node", name: "n" } }, here),
+    (c) =>
+      c.createSubresource(
+        Pods,
+        "none",
+        "binding",
+        { metadata: { name: "none" }, target: { kind: "Node", name: "n" } },
+        here,
+      ),
   ],
-  ["delete with another uid", (c) => c.delete(ConfigMaps, "a", { ...here, preconditions: { uid: "x" } })],
+  [
+    "delete with another uid",
+    (c) => c.delete(ConfigMaps, "a", { ...here, preconditions: { uid: "x" } }),
+  ],
   ["delete", (c) => c.delete(ConfigMaps, "a", here)],
   ["delete what is gone", (c) => c.delete(ConfigMaps, "a", here)],
   ["delete all", (c) => c.deleteCollection(ConfigMaps, here)],
   ["what is left", async (c) => (await c.list(ConfigMaps, here)).items.length],
-  ["delete the deployment", (c) => c.delete(Deployments, "web", { ...here, propagationPolicy: "Background" })],
+  [
+    "delete the deployment",
+    (c) => c.delete(Deployments, "web", { ...here, propagationPolicy: "Background" }),
+  ],
 ];
 
 async function watched(client: ApiClient): Promise<unknown> {
@@ -110,7 +188,11 @@ async function watched(client: ApiClient): Promise<unknown> {
   await client.patch(ConfigMaps, "w", { type: "merge", body: { data: { a: "c" } } }, here);
   await client.delete(ConfigMaps, "w", here);
   const events: unknown[] = [];
-  for await (const event of client.watch(ConfigMaps, { ...here, resourceVersion, signal: stop.signal })) {
+  for await (const event of client.watch(ConfigMaps, {
+    ...here,
+    resourceVersion,
+    signal: stop.signal,
+  })) {
     events.push(event);
     if (event.type === "DELETED") break;
   }
@@ -145,7 +227,16 @@ describe("one API over two transports", () => {
     for (const transport of TRANSPORTS) {
       const grpcServers = transport === "gRPC" ? [`127.0.0.1:${port}`] : [];
       const server = `https://127.0.0.1:${harness.port(0)}`;
-      clients.set(transport, createClient(deps, { server, grpcServers, tls, credentials: { kind: "none" }, userAgent: "script" }));
+      clients.set(
+        transport,
+        createClient(deps, {
+          server,
+          grpcServers,
+          tls,
+          credentials: { kind: "none" },
+          userAgent: "script",
+        }),
+      );
     }
   });
   after(() => {
@@ -157,7 +248,9 @@ describe("one API over two transports", () => {
     const rest = await runSteps(clients.get("REST")!);
     const grpc = await runSteps(clients.get("gRPC")!);
     for (const [i, [what, reply]] of rest.entries()) assert.deepEqual(grpc[i]![1], reply, what);
-    const failed = rest.filter(([, reply]) => (reply as { reason?: string })?.reason).map(([what]) => what);
+    const failed = rest
+      .filter(([, reply]) => (reply as { reason?: string })?.reason)
+      .map(([what]) => what);
     assert.deepEqual(failed, [
       "create again",
       "create what is invalid",
@@ -175,7 +268,13 @@ describe("one API over two transports", () => {
 
   test("a gRPC call for a group of an extension server gets an error that refers to REST", async () => {
     const client = clients.get("gRPC")!;
-    const widgets = { group: "widgets.example.com", version: "v1", resource: "widgets", kind: "Widget", namespaced: true };
+    const widgets = {
+      group: "widgets.example.com",
+      version: "v1",
+      resource: "widgets",
+      kind: "Widget",
+      namespaced: true,
+    };
     await client.create(APIServices, {
       metadata: { name: "v1.widgets.example.com" },
       spec: {
@@ -195,7 +294,12 @@ describe("one API over two transports", () => {
     let error = await reply();
     // The API server picks up a new APIService asynchronously.
     while (isApiError(error, "NotFound")) error = await reply();
-    assert.equal(error.message, "widgets.example.com/v1 is served by an extension API server, which is only reachable over REST");
-    await assert.rejects(clients.get("REST")!.list(widgets), (e) => isApiError(e, "ServiceUnavailable"));
+    assert.equal(
+      error.message,
+      "widgets.example.com/v1 is served by an extension API server, which is only reachable over REST",
+    );
+    await assert.rejects(clients.get("REST")!.list(widgets), (e) =>
+      isApiError(e, "ServiceUnavailable"),
+    );
   });
 });

@@ -3,7 +3,14 @@ import { once } from "node:events";
 import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createClusterCas, issue, issueAdmin, issueControlPlane, issueFrontProxy, type KeyPair } from "@flotilla/pki";
+import {
+  createClusterCas,
+  issue,
+  issueAdmin,
+  issueControlPlane,
+  issueFrontProxy,
+  type KeyPair,
+} from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts, until } from "@flotilla/testing";
 import { FAST_STARTUP_ENV, kubectl, kubectlVersions } from "@flotilla/testing/clients.ts";
@@ -119,14 +126,26 @@ export class Harness {
     return child;
   }
 
-  /** Starts a controller manager with its own certificate. As in a cluster, it uses gRPC, here to the first replica. */
+  /**
+   * Starts a controller manager with its own certificate. As in a cluster, it uses gRPC, here to
+   * the first replica.
+   */
   startControllerManager(): ChildProcess {
     const env = { nowMs: Date.now(), random: systemRandom };
-    const user = issue(this.cas.ca, { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] }, env);
+    const user = issue(
+      this.cas.ca,
+      { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] },
+      env,
+    );
     const file = join(this.dir, "controller-manager.conf");
     const config = kubeconfig(this.cas.ca.cert, [this.port(0)], { manager: user });
-    const extensions = [{ name: "flotilla.dev/grpc", extension: { servers: [`127.0.0.1:${this.grpcPort}`] } }];
-    const clusters = config.clusters.map(({ name, cluster }) => ({ name, cluster: { ...cluster, extensions } }));
+    const extensions = [
+      { name: "flotilla.dev/grpc", extension: { servers: [`127.0.0.1:${this.grpcPort}`] } },
+    ];
+    const clusters = config.clusters.map(({ name, cluster }) => ({
+      name,
+      cluster: { ...cluster, extensions },
+    }));
     writeFileSync(file, JSON.stringify({ ...config, clusters, "current-context": "manager-0" }));
     return this.spawn("controller-manager", process.execPath, [
       getProgram("controller-manager"),
@@ -155,11 +174,24 @@ export class Harness {
     return this.replicas.get(replica)!.pid!;
   }
 
-  kubectl(binary: string, args: string[], options: { replica?: number; user?: string; stdin?: string } = {}): Promise<CommandResult> {
+  kubectl(
+    binary: string,
+    args: string[],
+    options: { replica?: number; user?: string; stdin?: string } = {},
+  ): Promise<CommandResult> {
     const { replica = 0, user = "admin", stdin } = options;
-    const cluster = ["--kubeconfig", join(this.dir, "kubeconfig"), "--context", `${user}-${replica}`];
+    const cluster = [
+      "--kubeconfig",
+      join(this.dir, "kubeconfig"),
+      "--context",
+      `${user}-${replica}`,
+    ];
     return new Promise((resolve) => {
-      const env = { ...FAST_STARTUP_ENV, PATH: "/usr/bin:/bin", HOME: join(this.dir, `home-${replica}`) };
+      const env = {
+        ...FAST_STARTUP_ENV,
+        PATH: "/usr/bin:/bin",
+        HOME: join(this.dir, `home-${replica}`),
+      };
       const child = execFile(
         binary,
         [...cluster, ...args],
@@ -201,7 +233,9 @@ export class Harness {
       return (await admin.request("/readyz", { replica })).text === "ok" && "ready";
     }, MAX_READY_MS).catch(() => "is not ready");
     if (state === "ready") return;
-    const log = readFileSync(join(this.dir, `apiserver-${replica}.log`), "utf8").slice(-LOG_TAIL_CHARS);
+    const log = readFileSync(join(this.dir, `apiserver-${replica}.log`), "utf8").slice(
+      -LOG_TAIL_CHARS,
+    );
     throw new Error(`API server ${replica} ${state}; the end of its log:\n${log}`);
   }
 
@@ -210,7 +244,11 @@ export class Harness {
     const env = { nowMs: Date.now(), random: systemRandom };
     const cas = createClusterCas(env);
     this.cas = cas;
-    const { apiserver } = issueControlPlane(cas, { node: "cp", address: "127.0.0.1", extra: ["localhost"] }, env);
+    const { apiserver } = issueControlPlane(
+      cas,
+      { node: "cp", address: "127.0.0.1", extra: ["localhost"] },
+      env,
+    );
     const frontProxyClient = issueFrontProxy(cas, env);
     write("ca.crt", cas.ca.cert);
     write("apiserver.crt", apiserver.cert);
@@ -221,13 +259,20 @@ export class Harness {
     write("sa.pub", cas.serviceAccount.publicPem);
     write("sa.key", cas.serviceAccount.privatePem);
     const admin = issueAdmin(cas, env);
-    const jane = issue(cas.ca, { subject: { commonName: "jane", organizations: ["dev"] }, usages: ["client"] }, env);
+    const jane = issue(
+      cas.ca,
+      { subject: { commonName: "jane", organizations: ["dev"] }, usages: ["client"] },
+      env,
+    );
     for (const [user, pair] of Object.entries({ admin, jane })) {
       write(`${user}.crt`, pair.cert);
       write(`${user}.key`, pair.key);
     }
     write("ca.key", cas.ca.key);
-    write("kubeconfig", JSON.stringify(kubeconfig(cas.ca.cert, this.ports.slice(2), { admin, jane })));
+    write(
+      "kubeconfig",
+      JSON.stringify(kubeconfig(cas.ca.cert, this.ports.slice(2), { admin, jane })),
+    );
   }
 }
 
@@ -244,6 +289,11 @@ function kubeconfig(ca: string, ports: number[], users: Record<string, KeyPair>)
       name,
       user: { "client-certificate-data": base64(pair.cert), "client-key-data": base64(pair.key) },
     })),
-    contexts: ports.flatMap((_, i) => Object.keys(users).map((user) => ({ name: `${user}-${i}`, context: { cluster: `c${i}`, user } }))),
+    contexts: ports.flatMap((_, i) =>
+      Object.keys(users).map((user) => ({
+        name: `${user}-${i}`,
+        context: { cluster: `c${i}`, user },
+      })),
+    ),
   };
 }

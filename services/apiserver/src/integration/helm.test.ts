@@ -59,11 +59,23 @@ describe("Helm 4", () => {
     return stdout + stderr;
   }
   const replicas = async () =>
-    (await harness.kubectl(kubectl(), ["get", "deployment", "web", "--ignore-not-found", "-o", "jsonpath={.spec.replicas}"])).stdout;
+    (
+      await harness.kubectl(kubectl(), [
+        "get",
+        "deployment",
+        "web",
+        "--ignore-not-found",
+        "-o",
+        "jsonpath={.spec.replicas}",
+      ])
+    ).stdout;
 
   test("the Flotilla chart installs as a single pod, as a pod per node, and as a classroom", async () => {
     const chart = join(ROOT, "deploy/helm/flotilla");
-    const output = [await helmOutput("install", "one", chart), await helmOutput("install", "class", chart, ...CLASS)];
+    const output = [
+      await helmOutput("install", "one", chart),
+      await helmOutput("install", "class", chart, ...CLASS),
+    ];
     output.push(await helmOutput("install", "many", chart, "--set=podPerNode=true"));
     assert.match(output[0]!, /statefulset\/one-flotilla/);
     assert.match(output[2]!, /3 worker\(s\) named many-flotilla-worker-N/);
@@ -72,11 +84,19 @@ describe("Helm 4", () => {
   });
 
   test("only the classroom's controller may connect to the pods of students", async () => {
-    const rendered = await helmOutput("template", "class", join(ROOT, "deploy/helm/flotilla"), ...CLASS);
+    const rendered = await helmOutput(
+      "template",
+      "class",
+      join(ROOT, "deploy/helm/flotilla"),
+      ...CLASS,
+    );
     const objects = parseAllDocuments(rendered).map((document) => document.toJS());
     const specOf = (kind: string) => objects.find((object) => object?.kind === kind)?.spec;
     const student = (operator: string) => [{ key: "flotilla.dev/student", operator }];
-    const controller = { matchLabels: specOf("Deployment").template.metadata.labels, matchExpressions: student("DoesNotExist") };
+    const controller = {
+      matchLabels: specOf("Deployment").template.metadata.labels,
+      matchExpressions: student("DoesNotExist"),
+    };
     assert.deepEqual(specOf("NetworkPolicy"), {
       podSelector: { matchExpressions: student("Exists") },
       policyTypes: ["Ingress"],
@@ -88,8 +108,17 @@ describe("Helm 4", () => {
     const file = join(ROOT, "deploy/kubernetes.yaml");
     const text = readFileSync(file, "utf8");
     const begin = text.indexOf("\n---\n");
-    const options = ["--namespace=flotilla", "--no-hooks", "--set=removal=kubectl delete namespace flotilla"];
-    const rendered = await helmOutput("template", "flotilla", join(ROOT, "deploy/helm/flotilla"), ...options);
+    const options = [
+      "--namespace=flotilla",
+      "--no-hooks",
+      "--set=removal=kubectl delete namespace flotilla",
+    ];
+    const rendered = await helmOutput(
+      "template",
+      "flotilla",
+      join(ROOT, "deploy/helm/flotilla"),
+      ...options,
+    );
     const expected = `${text.slice(0, begin)}\n${rendered.trimEnd()}\n`;
     if (process.env["UPDATE_TESTDATA"]) writeFileSync(file, expected);
     assert.equal(

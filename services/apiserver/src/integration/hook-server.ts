@@ -15,7 +15,11 @@ export class HookServer {
   async start(harness: Harness, names: string[] = []): Promise<void> {
     const env = { nowMs: Date.now(), random: systemRandom };
     const altNames = ["127.0.0.1", "localhost", ...names];
-    const pair = issue(harness.cas.ca, { subject: { commonName: "webhook" }, usages: ["server"], altNames }, env);
+    const pair = issue(
+      harness.cas.ca,
+      { subject: { commonName: "webhook" }, usages: ["server"], altNames },
+      env,
+    );
     this.server = createServer({ cert: pair.cert, key: pair.key }, (request, response) => {
       const chunks: Buffer[] = [];
       request.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -27,7 +31,9 @@ export class HookServer {
         if (!reply) return void response.writeHead(404).end();
         const { apiVersion, kind } = review;
         response.setHeader("content-type", "application/json");
-        response.end(JSON.stringify({ apiVersion, kind, response: { uid: review.request.uid, ...reply } }));
+        response.end(
+          JSON.stringify({ apiVersion, kind, response: { uid: review.request.uid, ...reply } }),
+        );
       });
     });
     await new Promise<void>((resolve) => this.server.listen(0, "127.0.0.1", resolve));
@@ -38,7 +44,10 @@ export class HookServer {
   }
 
   clientConfig(harness: Harness, path: string): object {
-    return { url: `https://127.0.0.1:${this.port}${path}`, caBundle: Buffer.from(harness.cas.ca.cert).toString("base64") };
+    return {
+      url: `https://127.0.0.1:${this.port}${path}`,
+      caBundle: Buffer.from(harness.cas.ca.cert).toString("base64"),
+    };
   }
 
   stop(): void {

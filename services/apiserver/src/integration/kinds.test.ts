@@ -31,8 +31,8 @@ describe("kubectl on every kind", () => {
         .every((line) => line.endsWith(" created")),
       created,
     );
-    // The server itself sets this condition, which reports whether the schema's priority level exists. All other fields are as they were
-    // written.
+    // The server itself sets this condition, which reports whether the schema's priority level
+    // exists. All other fields are as they were written.
     await run("wait", "--for=condition=Dangling=False", "flowschema/batch", "--timeout=5m");
     const tables = (await run("get", "-o", "wide", "-f", MANIFEST))
       .replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, "TIME")
@@ -44,7 +44,18 @@ describe("kubectl on every kind", () => {
     if (process.env["GOLDEN"] === "write") writeFileSync(GOLDEN, tables);
     assert.equal(tables, readFileSync(GOLDEN, "utf8"));
     const described = await run("describe", "-f", MANIFEST);
-    for (const name of ["volume", "claim", "set", "job", "cron", "autoscaler", "ingress", "budget", "slow", "things.example.com"]) {
+    for (const name of [
+      "volume",
+      "claim",
+      "set",
+      "job",
+      "cron",
+      "autoscaler",
+      "ingress",
+      "budget",
+      "slow",
+      "things.example.com",
+    ]) {
       assert.match(described, new RegExp(`^Name: +${name.replaceAll(".", "\\.")}$`, "m"));
     }
     await run("delete", "--wait=false", "-f", MANIFEST);
@@ -54,9 +65,27 @@ describe("kubectl on every kind", () => {
     await run("create", "deployment", "web", "--image=i", "--replicas=0");
     await run("autoscale", "deployment", "web", "--max=4", "--cpu-percent=70");
     const target = "{.apiVersion}:{.spec.targetCPUUtilizationPercentage}";
-    assert.equal(await run("get", "horizontalpodautoscalers.v1.autoscaling", "web", "-o", `jsonpath=${target}`), "autoscaling/v1:70");
+    assert.equal(
+      await run(
+        "get",
+        "horizontalpodautoscalers.v1.autoscaling",
+        "web",
+        "-o",
+        `jsonpath=${target}`,
+      ),
+      "autoscaling/v1:70",
+    );
     const metric = "{.apiVersion}:{.spec.metrics[0].resource.target.averageUtilization}";
-    assert.equal(await run("get", "horizontalpodautoscalers.v2.autoscaling", "web", "-o", `jsonpath=${metric}`), "autoscaling/v2:70");
+    assert.equal(
+      await run(
+        "get",
+        "horizontalpodautoscalers.v2.autoscaling",
+        "web",
+        "-o",
+        `jsonpath=${metric}`,
+      ),
+      "autoscaling/v2:70",
+    );
   });
 
   test("component statuses show which components are healthy", async () => {
@@ -64,7 +93,10 @@ describe("kubectl on every kind", () => {
     assert.match(shown, /^etcd-0 +Healthy +ok *$/m);
     assert.match(shown, /^NAME +STATUS +MESSAGE +ERROR *$/m);
     assert.match(shown, /^scheduler +(Healthy|Unhealthy)/m);
-    assert.match(await run("get", "cs", "etcd-0", "-o", "jsonpath={.conditions[0].status}"), /^True$/);
+    assert.match(
+      await run("get", "cs", "etcd-0", "-o", "jsonpath={.conditions[0].status}"),
+      /^True$/,
+    );
   });
 
   test("explain shows fields with their descriptions and values", async () => {
@@ -72,7 +104,13 @@ describe("kubectl on every kind", () => {
       await run("explain", "pod.spec.containers", "--recursive"),
       /imagePullPolicy\s+<string>\n\s+enum: Always, IfNotPresent, Never/,
     );
-    assert.match(await run("explain", "deploy"), /DESCRIPTION:\n +\w+.*\n(.|\n)*spec\s+<DeploymentSpec>\n +\w+/);
-    assert.match(await run("explain", "cronjob.spec.schedule"), /FIELD: schedule <string>\n(.|\n)*DESCRIPTION:\n +\w+/);
+    assert.match(
+      await run("explain", "deploy"),
+      /DESCRIPTION:\n +\w+.*\n(.|\n)*spec\s+<DeploymentSpec>\n +\w+/,
+    );
+    assert.match(
+      await run("explain", "cronjob.spec.schedule"),
+      /FIELD: schedule <string>\n(.|\n)*DESCRIPTION:\n +\w+/,
+    );
   });
 });

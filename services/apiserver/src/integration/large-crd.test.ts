@@ -13,7 +13,14 @@ const crdOf = (properties: object) => ({
     group: "example.org",
     scope: "Cluster",
     names: { plural: "as", kind: "A" },
-    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties } } }],
+    versions: [
+      {
+        name: "v1",
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: "object", properties } },
+      },
+    ],
   },
 });
 
@@ -23,14 +30,17 @@ const send = (request: Request) => measure({ name: "CRD", build: () => [request]
 function yamlOf(value: unknown, indent = ""): string {
   if (typeof value !== "object" || value === null) return ` ${value}`;
   const lines = Object.entries(value).map(
-    ([key, inner]) => `\n${indent}${Array.isArray(value) ? "-" : `${key}:`}${yamlOf(inner, `${indent}  `)}`,
+    ([key, inner]) =>
+      `\n${indent}${Array.isArray(value) ? "-" : `${key}:`}${yamlOf(inner, `${indent}  `)}`,
   );
   return lines.join("");
 }
 
 test("the patterns of a CustomResourceDefinition have a common limit, in which equal ones count once", async () => {
   const codeOf = async (pattern: (index: number) => string) => {
-    const body = JSON.stringify(crdOf(buildMap(200, (index) => ({ type: "string", pattern: pattern(index) }))));
+    const body = JSON.stringify(
+      crdOf(buildMap(200, (index) => ({ type: "string", pattern: pattern(index) }))),
+    );
     return (await send({ method: "POST", uri: CRDS, body })).code;
   };
   assert.equal(await codeOf((index) => `${index}.{1000}`), 413);
@@ -38,10 +48,22 @@ test("the patterns of a CustomResourceDefinition have a common limit, in which e
 });
 
 test("a CustomResourceDefinition of 1.4 MB can be created and applied, as JSON and as YAML", async () => {
-  const description = times(4, () => "Selects the key of a Secret in the same namespace.").join(" ");
-  const field = () => ({ type: "string", description, pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" });
-  const crd = crdOf(buildMap(240, () => ({ type: "object", description, properties: buildMap(20, field) })));
-  const apply = { method: "PATCH", uri: `${CRDS}/as.example.org?fieldManager=test`, contentType: MEDIA.apply };
+  const description = times(4, () => "Selects the key of a Secret in the same namespace.").join(
+    " ",
+  );
+  const field = () => ({
+    type: "string",
+    description,
+    pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$",
+  });
+  const crd = crdOf(
+    buildMap(240, () => ({ type: "object", description, properties: buildMap(20, field) })),
+  );
+  const apply = {
+    method: "PATCH",
+    uri: `${CRDS}/as.example.org?fieldManager=test`,
+    contentType: MEDIA.apply,
+  };
   const json = JSON.stringify(crd);
   const yaml = yamlOf(crd);
   assert.ok(json.length > 1_400_000);
@@ -51,6 +73,10 @@ test("a CustomResourceDefinition of 1.4 MB can be created and applied, as JSON a
     { ...apply, body: json },
     { ...apply, body: yaml },
   ]) {
-    assert.equal((await send(request)).code, 200, `${request.method} of ${request.body === json ? "JSON" : "YAML"}`);
+    assert.equal(
+      (await send(request)).code,
+      200,
+      `${request.method} of ${request.body === json ? "JSON" : "YAML"}`,
+    );
   }
 });

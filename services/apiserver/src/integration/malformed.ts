@@ -20,14 +20,33 @@ const PATHS = [
   "/apis/certificates.k8s.io/v1/certificatesigningrequests",
 ];
 const BODIES = [
-  { kind: "ConfigMap", apiVersion: "v1", metadata: { name: "m", labels: { a: "b" } }, data: { k: "v" } },
+  {
+    kind: "ConfigMap",
+    apiVersion: "v1",
+    metadata: { name: "m", labels: { a: "b" } },
+    data: { k: "v" },
+  },
   {
     kind: "Pod",
     apiVersion: "v1",
     metadata: { name: "m", annotations: { a: "b" } },
-    spec: { containers: [{ name: "c", image: "i", ports: [{ containerPort: 80 }], resources: { limits: { cpu: "1" } } }] },
+    spec: {
+      containers: [
+        {
+          name: "c",
+          image: "i",
+          ports: [{ containerPort: 80 }],
+          resources: { limits: { cpu: "1" } },
+        },
+      ],
+    },
   },
-  { kind: "Service", apiVersion: "v1", metadata: { name: "m" }, spec: { ports: [{ port: 80, targetPort: "x" }], selector: { a: "b" } } },
+  {
+    kind: "Service",
+    apiVersion: "v1",
+    metadata: { name: "m" },
+    spec: { ports: [{ port: 80, targetPort: "x" }], selector: { a: "b" } },
+  },
 ];
 /** Values that are inserted where another type is expected. */
 const ODD: unknown[] = [
@@ -120,15 +139,27 @@ export function malformedRequest(random: Random): Malformed {
   const path = pick(random, PATHS);
   switch (randomInt(random, 4)) {
     case 0:
-      return { path: `${path}?${query(random)}`, method: pick(random, ["GET", "GET", "DELETE", "HEAD", "OPTIONS", "TRACE"]), headers };
+      return {
+        path: `${path}?${query(random)}`,
+        method: pick(random, ["GET", "GET", "DELETE", "HEAD", "OPTIONS", "TRACE"]),
+        headers,
+      };
     case 1: {
       headers["content-type"] = pick(random, PATCHES);
-      return { path: `${NAMESPACED}/configmaps/c?${query(random)}`, method: "PATCH", body: patchBody(random), headers };
+      return {
+        path: `${NAMESPACED}/configmaps/c?${query(random)}`,
+        method: "PATCH",
+        body: patchBody(random),
+        headers,
+      };
     }
     default: {
       headers["content-type"] = pick(random, TYPES);
       const method = pick(random, ["POST", "POST", "PUT", "DELETE"]);
-      const target = method === "POST" ? path : `${path}/${pick(random, ["m", "c", "%00", "a%2fb", "x".repeat(300)])}`;
+      const target =
+        method === "POST"
+          ? path
+          : `${path}/${pick(random, ["m", "c", "%00", "a%2fb", "x".repeat(300)])}`;
       return { path: `${target}?${query(random)}`, method, body: body(random), headers };
     }
   }
@@ -139,9 +170,23 @@ function query(random: Random): string {
     const name = pick(random, QUERIES);
     const value = name.endsWith("Selector")
       ? pick(random, SELECTORS)
-      : pick(random, ["", "-1", "x", "true", "0", "999999999999999999999", "All", "\u0000", "e30", "{}"]);
-    // These values disable watching. Any other would start a watch, which would only keep the connection open.
-    return name === "watch" ? pick(random, ["watch=0", "watch=False"]) : `${name}=${encodeURIComponent(value)}`;
+      : pick(random, [
+          "",
+          "-1",
+          "x",
+          "true",
+          "0",
+          "999999999999999999999",
+          "All",
+          "\u0000",
+          "e30",
+          "{}",
+        ]);
+    // These values disable watching. Any other would start a watch, which would only keep the
+    // connection open.
+    return name === "watch"
+      ? pick(random, ["watch=0", "watch=False"])
+      : `${name}=${encodeURIComponent(value)}`;
   });
   return [...parts, ...(random.next() < 0.05 ? ["%%%", "a=b=c", "=&&="] : [])].join("&");
 }
@@ -155,11 +200,25 @@ function patchBody(random: Random): Buffer {
   if (random.next() < 0.5) return body(random);
   const operations = Array.from({ length: 1 + randomInt(random, 5) }, () => ({
     op: pick(random, ["add", "remove", "replace", "move", "copy", "test", "x", null]),
-    path: pick(random, ["", "/", "/data", "/data/k", "/data/-", "/metadata/labels/~0~1", "/metadata", "data", "/spec/-1", null]),
+    path: pick(random, [
+      "",
+      "/",
+      "/data",
+      "/data/k",
+      "/data/-",
+      "/metadata/labels/~0~1",
+      "/metadata",
+      "data",
+      "/spec/-1",
+      null,
+    ]),
     from: pick(random, ["", "/data", "/metadata", "/nothing"]),
     value: pick(random, ODD),
   }));
-  return damage(random, Buffer.from(JSON.stringify(random.next() < 0.2 ? operations[0] : operations)));
+  return damage(
+    random,
+    Buffer.from(JSON.stringify(random.next() < 0.2 ? operations[0] : operations)),
+  );
 }
 
 /** Replaces random fields of an object by unexpected values. */
@@ -172,8 +231,15 @@ function mutate(random: Random, value: unknown, times: number): unknown {
       at = next as Record<string, unknown>;
     }
     const key =
-      random.next() < 0.8 ? pick(random, Object.keys(at)) : pick(random, ["__proto__", "constructor", "", "toString", "kind", "extra"]);
-    Object.defineProperty(at, key, { value: structuredClone(pick(random, ODD)), enumerable: true, writable: true, configurable: true });
+      random.next() < 0.8
+        ? pick(random, Object.keys(at))
+        : pick(random, ["__proto__", "constructor", "", "toString", "kind", "extra"]);
+    Object.defineProperty(at, key, {
+      value: structuredClone(pick(random, ODD)),
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
   }
   return value;
 }
@@ -189,7 +255,10 @@ function damage(random: Random, bytes: Buffer): Buffer {
     case 2:
       return Buffer.concat([Buffer.from("k8s\0"), bytes]);
     case 3:
-      return Buffer.concat([Buffer.from("k8s\0"), Buffer.from(random.bytes(1 + randomInt(random, 200)))]);
+      return Buffer.concat([
+        Buffer.from("k8s\0"),
+        Buffer.from(random.bytes(1 + randomInt(random, 200))),
+      ]);
     case 4:
       return Buffer.concat([bytes, bytes]);
     default:

@@ -18,7 +18,11 @@ const POLICY = {
   omitStages: ["RequestReceived"],
   rules: [
     { level: "None", nonResourceURLs: ["/readyz*"] },
-    { level: "RequestResponse", resources: [{ group: "", resources: ["configmaps"] }], verbs: ["create"] },
+    {
+      level: "RequestResponse",
+      resources: [{ group: "", resources: ["configmaps"] }],
+      verbs: ["create"],
+    },
     { level: "Metadata" },
   ],
 };
@@ -55,17 +59,40 @@ describe("an API server in operation", () => {
 
   test("a timeout that is not a duration is rejected", async () => {
     const { status, body } = await rest.call("GET", `${PATH}?timeout=soon`);
-    assert.deepEqual([status, body.message], [400, 'invalid timeout specified in the request URL - time: invalid duration "soon"']);
-    for (const timeout of ["0s", "3m", ""]) assert.equal((await rest.call("GET", `/version?timeout=${timeout}`)).status, 200);
+    assert.deepEqual(
+      [status, body.message],
+      [400, 'invalid timeout specified in the request URL - time: invalid duration "soon"'],
+    );
+    for (const timeout of ["0s", "3m", ""])
+      assert.equal((await rest.call("GET", `/version?timeout=${timeout}`)).status, 200);
   });
 
   test("a request for an unsupported response format is rejected", async () => {
-    const as = (kind: string) => ({ headers: { accept: `application/json;as=${kind};g=meta.k8s.io;v=v1` } });
+    const as = (kind: string) => ({
+      headers: { accept: `application/json;as=${kind};g=meta.k8s.io;v=v1` },
+    });
     const list = await rest.call("GET", PATH, undefined, as("PartialObjectMetadata"));
-    const problem = "you requested PartialObjectMetadata, but the requested object is a list (*v1.ConfigMapList)";
-    assert.deepEqual([list.status, list.body.reason, list.body.message], [406, "NotAcceptable", problem]);
-    assert.equal((await rest.call("GET", PATH, undefined, as("PartialObjectMetadataList"))).status, 200);
-    assert.equal((await rest.call("GET", "/api/v1/namespaces/default", undefined, as("PartialObjectMetadataList"))).status, 406);
+    const problem =
+      "you requested PartialObjectMetadata, but the requested object is a list (*v1.ConfigMapList)";
+    assert.deepEqual(
+      [list.status, list.body.reason, list.body.message],
+      [406, "NotAcceptable", problem],
+    );
+    assert.equal(
+      (await rest.call("GET", PATH, undefined, as("PartialObjectMetadataList"))).status,
+      200,
+    );
+    assert.equal(
+      (
+        await rest.call(
+          "GET",
+          "/api/v1/namespaces/default",
+          undefined,
+          as("PartialObjectMetadataList"),
+        )
+      ).status,
+      406,
+    );
     assert.equal((await rest.call("HEAD", PATH)).status, 405);
     assert.equal((await rest.call("HEAD", "/healthz")).status, 200);
   });
@@ -77,7 +104,12 @@ describe("an API server in operation", () => {
     agent.on("free", (connection) => connections.add(connection));
     for (let i = 0; i < 2; i++) {
       const headers = { accept: "text/html" };
-      const { status } = await admin.request(PATH, { method: "POST", body: { data: { a: "x".repeat(100_000) } }, headers, agent });
+      const { status } = await admin.request(PATH, {
+        method: "POST",
+        body: { data: { a: "x".repeat(100_000) } },
+        headers,
+        agent,
+      });
       assert.equal(status, 406);
     }
     agent.destroy();
@@ -87,8 +119,12 @@ describe("an API server in operation", () => {
   test("audit events follow the policy, and have the ID that the response contains", async () => {
     const created = await rest.call("POST", PATH, { metadata: { name: "a" }, data: { x: "1" } });
     const refused = await jane.call("GET", `${PATH}/a`);
-    const impersonated = await rest.call("GET", `${PATH}/a`, undefined, { headers: { "impersonate-user": "jane", "audit-id": "my-own" } });
-    const nobody = await rest.call("GET", `${PATH}/a`, undefined, { headers: { authorization: "Bearer wrong" } });
+    const impersonated = await rest.call("GET", `${PATH}/a`, undefined, {
+      headers: { "impersonate-user": "jane", "audit-id": "my-own" },
+    });
+    const nobody = await rest.call("GET", `${PATH}/a`, undefined, {
+      headers: { authorization: "Bearer wrong" },
+    });
     const byId = (id: unknown) => audited().find(({ auditID }) => auditID === id);
     const create = byId(created.headers["audit-id"]);
     assert.equal(create.level, "RequestResponse");
@@ -97,7 +133,10 @@ describe("an API server in operation", () => {
     assert.equal(create.user.username, "kubernetes-admin");
     assert.deepEqual(create.annotations["authorization.k8s.io/decision"], "allow");
     const forbidden = byId(refused.headers["audit-id"]);
-    assert.deepEqual([forbidden.user.username, forbidden.responseStatus.code, forbidden.requestObject], ["jane", 403, undefined]);
+    assert.deepEqual(
+      [forbidden.user.username, forbidden.responseStatus.code, forbidden.requestObject],
+      ["jane", 403, undefined],
+    );
     assert.equal(impersonated.headers["audit-id"], "my-own");
     assert.equal(byId("my-own").impersonatedUser.username, "jane");
     assert.equal(nobody.status, 200, "a certificate takes precedence over a token");
@@ -107,12 +146,21 @@ describe("an API server in operation", () => {
   test("a user who sends too many requests doesn't starve another", async () => {
     const { body } = await rest.call("GET", "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas");
     const reply = await jane.call("GET", `${PATH}/a`);
-    assert.ok("x-kubernetes-pf-flowschema-uid" in reply.headers, "the response names its FlowSchema");
-    const schema = (body.items ?? []).find(({ metadata }: any) => metadata.name === "global-default");
+    assert.ok(
+      "x-kubernetes-pf-flowschema-uid" in reply.headers,
+      "the response names its FlowSchema",
+    );
+    const schema = (body.items ?? []).find(
+      ({ metadata }: any) => metadata.name === "global-default",
+    );
     assert.equal(reply.headers["x-kubernetes-pf-flowschema-uid"], schema.metadata.uid);
     const as = (user: string) => ({ headers: { "impersonate-user": user } });
-    const flood = Array.from({ length: 600 }, () => rest.call("GET", "/version", undefined, as("flood")));
-    const calm = await Promise.all(Array.from({ length: 5 }, () => rest.call("GET", "/version", undefined, as("calm"))));
+    const flood = Array.from({ length: 600 }, () =>
+      rest.call("GET", "/version", undefined, as("flood")),
+    );
+    const calm = await Promise.all(
+      Array.from({ length: 5 }, () => rest.call("GET", "/version", undefined, as("calm"))),
+    );
     assert.deepEqual(
       calm.map(({ status }) => status),
       [200, 200, 200, 200, 200],
@@ -130,62 +178,116 @@ describe("an API server in operation", () => {
       },
     ];
     const spec = { matchingPrecedence: 77, priorityLevelConfiguration: { name: "late" }, rules };
-    assert.equal((await rest.call("POST", `${group}/flowschemas`, { metadata: { name: "mine" }, spec })).status, 201);
+    assert.equal(
+      (await rest.call("POST", `${group}/flowschemas`, { metadata: { name: "mine" }, spec }))
+        .status,
+      201,
+    );
     const dangling = async (name: string, expected: string) => {
       const found = await eventually(`${name} is dangling: ${expected}`, async () => {
         const { body } = await rest.call("GET", `${group}/flowschemas/${name}`);
-        return body.status.conditions?.find(({ type, status }: any) => type === "Dangling" && status === expected);
+        return body.status.conditions?.find(
+          ({ type, status }: any) => type === "Dangling" && status === expected,
+        );
       });
       return [found.status, found.reason, found.message];
     };
-    const references = 'This FlowSchema references the PriorityLevelConfiguration object named "late"';
-    assert.deepEqual(await dangling("mine", "True"), ["True", "NotFound", `${references} but there is no such object`]);
-    const level = { type: "Limited", limited: { nominalConcurrencyShares: 1, limitResponse: { type: "Reject" } } };
-    await rest.call("POST", `${group}/prioritylevelconfigurations`, { metadata: { name: "late" }, spec: level });
-    assert.deepEqual(await dangling("mine", "False"), ["False", "Found", `${references} and it exists`]);
+    const references =
+      'This FlowSchema references the PriorityLevelConfiguration object named "late"';
+    assert.deepEqual(await dangling("mine", "True"), [
+      "True",
+      "NotFound",
+      `${references} but there is no such object`,
+    ]);
+    const level = {
+      type: "Limited",
+      limited: { nominalConcurrencyShares: 1, limitResponse: { type: "Reject" } },
+    };
+    await rest.call("POST", `${group}/prioritylevelconfigurations`, {
+      metadata: { name: "late" },
+      spec: level,
+    });
+    assert.deepEqual(await dangling("mine", "False"), [
+      "False",
+      "Found",
+      `${references} and it exists`,
+    ]);
     assert.equal((await dangling("exempt", "False"))[0], "False");
     await rest.call("DELETE", `${group}/prioritylevelconfigurations/late`);
     assert.equal((await dangling("mine", "True"))[1], "NotFound");
 
     const wrong = {
       ...spec,
-      rules: [{ subjects: [{ kind: "User", user: {} }], nonResourceRules: [{ verbs: ["peek"], nonResourceURLs: ["x*y"] }] }],
+      rules: [
+        {
+          subjects: [{ kind: "User", user: {} }],
+          nonResourceRules: [{ verbs: ["peek"], nonResourceURLs: ["x*y"] }],
+        },
+      ],
     };
-    const refused = await rest.call("POST", `${group}/flowschemas`, { metadata: { name: "wrong" }, spec: wrong });
+    const refused = await rest.call("POST", `${group}/flowschemas`, {
+      metadata: { name: "wrong" },
+      spec: wrong,
+    });
     assert.equal(refused.status, 422);
     assert.deepEqual(
       refused.body.details.causes.map(({ field }: any) => field),
-      ["user.name", "nonResourceRules[0].verbs", "nonResourceRules[0].nonResourceURLs[0]"].map((field) =>
-        field.startsWith("user") ? `spec.rules[0].subjects[0].${field}` : `spec.rules[0].${field}`,
+      ["user.name", "nonResourceRules[0].verbs", "nonResourceRules[0].nonResourceURLs[0]"].map(
+        (field) =>
+          field.startsWith("user")
+            ? `spec.rules[0].subjects[0].${field}`
+            : `spec.rules[0].${field}`,
       ),
     );
     const { body: exempt } = await rest.call("GET", `${group}/flowschemas/exempt`);
-    const changed = await rest.call("PUT", `${group}/flowschemas/exempt`, { ...exempt, spec: { ...exempt.spec, rules: [] } });
+    const changed = await rest.call("PUT", `${group}/flowschemas/exempt`, {
+      ...exempt,
+      spec: { ...exempt.spec, rules: [] },
+    });
     assert.match(changed.body.message, /spec of 'exempt' must equal the fixed value/);
 
     const page = await rest.call("GET", "/debug/api_priority_and_fairness/dump_priority_levels");
-    assert.match(String(page.body), /^PriorityLevelName, +ActiveQueues,[\s\S]*\nglobal-default, +\d+,/);
-    assert.equal((await jane.call("GET", "/debug/api_priority_and_fairness/dump_requests")).status, 403);
+    assert.match(
+      String(page.body),
+      /^PriorityLevelName, +ActiveQueues,[\s\S]*\nglobal-default, +\d+,/,
+    );
+    assert.equal(
+      (await jane.call("GET", "/debug/api_priority_and_fairness/dump_requests")).status,
+      403,
+    );
   });
 
   test("new connections get a renewed certificate without a restart", async () => {
     const file = (name: string) => join(harness.dir, name);
-    const issuer = { cert: readFileSync(file("ca.crt"), "utf8"), key: readFileSync(file("ca.key"), "utf8") };
+    const issuer = {
+      cert: readFileSync(file("ca.crt"), "utf8"),
+      key: readFileSync(file("ca.key"), "utf8"),
+    };
     const fingerprint = () =>
       new Promise<string>((resolve, reject) => {
-        const socket = connect({ host: "127.0.0.1", port: harness.port(0), ca: issuer.cert }, () => {
-          resolve(socket.getPeerCertificate().fingerprint256);
-          socket.destroy();
-        });
+        const socket = connect(
+          { host: "127.0.0.1", port: harness.port(0), ca: issuer.cert },
+          () => {
+            resolve(socket.getPeerCertificate().fingerprint256);
+            socket.destroy();
+          },
+        );
         socket.on("error", reject);
       });
     const before = await fingerprint();
     const env = { nowMs: Date.now(), random: systemRandom };
-    const names = { subject: { commonName: "kube-apiserver" }, usages: ["server" as const], altNames: ["localhost", "127.0.0.1"] };
+    const names = {
+      subject: { commonName: "kube-apiserver" },
+      usages: ["server" as const],
+      altNames: ["localhost", "127.0.0.1"],
+    };
     const renewed = issue(issuer, names, env);
     writeFileSync(file("apiserver.crt"), renewed.cert);
     writeFileSync(file("apiserver.key"), renewed.key);
-    await eventually("the renewed certificate is served", async () => (await fingerprint()) !== before);
+    await eventually(
+      "the renewed certificate is served",
+      async () => (await fingerprint()) !== before,
+    );
     assert.equal((await rest.call("GET", "/version")).status, 200, "open connections stay");
   });
 

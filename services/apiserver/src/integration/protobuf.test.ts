@@ -25,8 +25,15 @@ describe("protobuf replies", () => {
   });
   after(() => harness.stop());
 
-  /** Sends a GET request as the administrator. @param bytes how much of an endless response is read */
-  function get(path: string, accept: string, bytes = Number.POSITIVE_INFINITY): Promise<{ code: number; type: string; body: Buffer }> {
+  /**
+   * Sends a GET request as the administrator.
+   * @param bytes how much of an endless response is read
+   */
+  function get(
+    path: string,
+    accept: string,
+    bytes = Number.POSITIVE_INFINITY,
+  ): Promise<{ code: number; type: string; body: Buffer }> {
     const { clusters, users } = JSON.parse(readFileSync(join(harness.dir, "kubeconfig"), "utf8"));
     const admin = users.find(({ name }: { name: string }) => name === "admin").user;
     const pem = (text: string) => Buffer.from(text, "base64");
@@ -40,7 +47,12 @@ describe("protobuf replies", () => {
       };
       const sent = request(`${clusters[0].cluster.server}${path}`, options, (response) => {
         let body = Buffer.alloc(0);
-        const done = () => resolve({ code: response.statusCode!, type: String(response.headers["content-type"]), body });
+        const done = () =>
+          resolve({
+            code: response.statusCode!,
+            type: String(response.headers["content-type"]),
+            body,
+          });
         response.on("data", (chunk: Buffer) => {
           body = Buffer.concat([body, chunk]);
           if (body.length < bytes) return;
@@ -57,28 +69,56 @@ describe("protobuf replies", () => {
 
   const decode = (schema: string, apiVersion: string, kind: string, body: Buffer): unknown => {
     const [group, version] = apiVersion.includes("/") ? apiVersion.split("/") : ["", apiVersion];
-    return decodeAs({ schema, group: group!, version: version!, kind }, body, { contentType: PROTOBUF }).object;
+    return decodeAs({ schema, group: group!, version: version!, kind }, body, {
+      contentType: PROTOBUF,
+    }).object;
   };
 
   const SAME: [path: string, schema: string, apiVersion: string, kind: string][] = [
     ["/api/v1/namespaces/default/configmaps/a", "core/v1.ConfigMap", "v1", "ConfigMap"],
     ["/api/v1/namespaces/default/services/s", "core/v1.Service", "v1", "Service"],
     ["/api/v1/namespaces", "core/v1.NamespaceList", "v1", "NamespaceList"],
-    ["/apis/apps/v1/namespaces/default/deployments", "apps/v1.DeploymentList", "apps/v1", "DeploymentList"],
-    ["/apis/apps/v1/namespaces/default/deployments/d/scale", "autoscaling/v1.Scale", "autoscaling/v1", "Scale"],
-    ["/apis/rbac.authorization.k8s.io/v1/clusterroles", "rbac/v1.ClusterRoleList", "rbac.authorization.k8s.io/v1", "ClusterRoleList"],
+    [
+      "/apis/apps/v1/namespaces/default/deployments",
+      "apps/v1.DeploymentList",
+      "apps/v1",
+      "DeploymentList",
+    ],
+    [
+      "/apis/apps/v1/namespaces/default/deployments/d/scale",
+      "autoscaling/v1.Scale",
+      "autoscaling/v1",
+      "Scale",
+    ],
+    [
+      "/apis/rbac.authorization.k8s.io/v1/clusterroles",
+      "rbac/v1.ClusterRoleList",
+      "rbac.authorization.k8s.io/v1",
+      "ClusterRoleList",
+    ],
   ];
   for (const [path, schema, apiVersion, kind] of SAME) {
     test(`${path} has the same content as its JSON`, async () => {
-      const [asJson, asProtobuf] = await Promise.all([get(path, "application/json"), get(path, `${PROTOBUF},application/json`)]);
+      const [asJson, asProtobuf] = await Promise.all([
+        get(path, "application/json"),
+        get(path, `${PROTOBUF},application/json`),
+      ]);
       assert.equal(asProtobuf.type, PROTOBUF);
-      assert.deepEqual(pruned(decode(schema, apiVersion, kind, asProtobuf.body)), pruned(JSON.parse(asJson.body.toString())));
+      assert.deepEqual(
+        pruned(decode(schema, apiVersion, kind, asProtobuf.body)),
+        pruned(JSON.parse(asJson.body.toString())),
+      );
     });
   }
 
   test("only metadata", async () => {
     const { body } = await get("/apis/apps/v1/namespaces/default/deployments/d", METADATA);
-    const partial = decode("meta/v1.PartialObjectMetadata", "meta.k8s.io/v1", "PartialObjectMetadata", body) as Record<string, any>;
+    const partial = decode(
+      "meta/v1.PartialObjectMetadata",
+      "meta.k8s.io/v1",
+      "PartialObjectMetadata",
+      body,
+    ) as Record<string, any>;
     assert.equal(partial["metadata"].name, "d");
     assert.equal(partial["spec"], undefined);
   });
@@ -86,7 +126,10 @@ describe("protobuf replies", () => {
   test("an error is a Status in protobuf", async () => {
     const { code, type, body } = await get("/api/v1/namespaces/default/pods/none", PROTOBUF);
     const status = decode("meta/v1.Status", "v1", "Status", body) as Record<string, any>;
-    assert.deepEqual([code, type, status["reason"], status["details"].name], [404, PROTOBUF, "NotFound", "none"]);
+    assert.deepEqual(
+      [code, type, status["reason"], status["details"].name],
+      [404, PROTOBUF, "NotFound", "none"],
+    );
   });
 
   test("a watch is a stream of frames", async () => {
@@ -99,14 +142,20 @@ describe("protobuf replies", () => {
     const frame = body.subarray(4, 4 + body.readUInt32BE(0));
     assert.equal(frame.subarray(2, 7).toString(), "ADDED");
     const object = frame.subarray(frame.indexOf("k8s\0"));
-    const { metadata, data } = decode("core/v1.ConfigMap", "v1", "ConfigMap", object) as Record<string, any>;
+    const { metadata, data } = decode("core/v1.ConfigMap", "v1", "ConfigMap", object) as Record<
+      string,
+      any
+    >;
     assert.deepEqual([metadata.name, data], ["a", { k: "v" }]);
   });
 
   test("kubectl, whose typed clients request protobuf, can read the responses", async () => {
     const described = await harness.kubectl(kubectl(), ["describe", "deployment", "d"]);
     assert.match(described.stdout, /Name: +d\n(.|\n)*Image: +nginx/, described.stderr);
-    assert.match((await harness.kubectl(kubectl(), ["describe", "service", "s"])).stdout, /TargetPort: +8080\/TCP/);
+    assert.match(
+      (await harness.kubectl(kubectl(), ["describe", "service", "s"])).stdout,
+      /TargetPort: +8080\/TCP/,
+    );
     assert.match((await harness.kubectl(kubectl(), ["auth", "whoami"])).stdout, /Username +/);
   });
 });
@@ -117,6 +166,11 @@ function pruned(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   const kept = Object.entries(value)
     .map(([key, item]) => [key, pruned(item)] as const)
-    .filter(([, item]) => item !== null && item !== "" && !(typeof item === "object" && Object.keys(item).length === 0));
+    .filter(
+      ([, item]) =>
+        item !== null &&
+        item !== "" &&
+        !(typeof item === "object" && Object.keys(item).length === 0),
+    );
   return Object.fromEntries(kept);
 }

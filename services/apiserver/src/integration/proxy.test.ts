@@ -11,7 +11,10 @@ import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 import { Rest } from "./rest.ts";
 
-/** In these tests, a "pod" is a server in the test process. Its address is written into the pod's status. */
+/**
+ * In these tests, a "pod" is a server in the test process. Its address is written into the pod's
+ * status.
+ */
 describe("requests that are forwarded to pods", () => {
   const harness = new Harness();
   const seen: IncomingMessage[] = [];
@@ -20,10 +23,14 @@ describe("requests that are forwarded to pods", () => {
     if (request.url === "/page") {
       const zipped = request.headers["accept-encoding"] === "gzip";
       const page = '<a href="/next">next</a>';
-      response.writeHead(200, { "content-type": "text/html; charset=utf-8", ...(zipped ? { "content-encoding": "gzip" } : {}) });
+      response.writeHead(200, {
+        "content-type": "text/html; charset=utf-8",
+        ...(zipped ? { "content-encoding": "gzip" } : {}),
+      });
       return void response.end(zipped ? gzipSync(page) : page);
     }
-    if (request.url === "/moved") return void response.writeHead(302, { location: "/elsewhere" }).end();
+    if (request.url === "/moved")
+      return void response.writeHead(302, { location: "/elsewhere" }).end();
     let body = "";
     request.on("data", (chunk) => (body += chunk));
     request.on("end", () =>
@@ -58,7 +65,10 @@ describe("requests that are forwarded to pods", () => {
     server.close();
   });
 
-  async function run(args: string[], options: Parameters<Harness["kubectl"]>[2] = {}): Promise<string> {
+  async function run(
+    args: string[],
+    options: Parameters<Harness["kubectl"]>[2] = {},
+  ): Promise<string> {
     const { code, stdout, stderr } = await harness.kubectl(kubectl(), args, options);
     return code === 0 ? stdout : stderr;
   }
@@ -66,12 +76,18 @@ describe("requests that are forwarded to pods", () => {
 
   test("path and query arrive unchanged, with an explicit port or the declared one", async () => {
     // This doesn't use kubectl, since it would replace two slashes by one.
-    assert.equal((await Caller.admin(harness).request(`${POD}/p:${port}/proxy/a//c/?x=1&x=2`)).text, "GET /a//c/?x=1&x=2 ");
+    assert.equal(
+      (await Caller.admin(harness).request(`${POD}/p:${port}/proxy/a//c/?x=1&x=2`)).text,
+      "GET /a//c/?x=1&x=2 ",
+    );
     assert.equal(await run(["get", "--raw", `${POD}/p/proxy/`]), "GET / ");
   });
 
   test("request bodies are forwarded", async () => {
-    assert.equal(await run(["create", "--raw", `${POD}/p/proxy/in`, "-f", "-"], { stdin: "some: body" }), "POST /in some: body");
+    assert.equal(
+      await run(["create", "--raw", `${POD}/p/proxy/in`, "-f", "-"], { stdin: "some: body" }),
+      "POST /in some: body",
+    );
   });
 
   test("without a trailing slash, GET and HEAD are redirected, and everything else is forwarded", async () => {
@@ -96,14 +112,16 @@ describe("requests that are forwarded to pods", () => {
 
   test("the client's credentials aren't forwarded", () => {
     assert.ok(seen.length > 0);
-    for (const { headers } of seen) assert.deepEqual([headers.authorization, headers["x-remote-user"]], [undefined, undefined]);
+    for (const { headers } of seen)
+      assert.deepEqual([headers.authorization, headers["x-remote-user"]], [undefined, undefined]);
   });
 
   test("links in a page are rewritten to the proxy, even if the page is compressed", async () => {
     const rest = new Rest(harness);
     const page = `<a href="${POD}/p/proxy/next">next</a>`;
     assert.equal((await rest.call("GET", `${POD}/p/proxy/page`)).body, page);
-    const zipped = await run(["get", "--raw", `${POD}/p/proxy/page`]); // Go's HTTP client requests gzip by default.
+    // Go's HTTP client requests gzip by default.
+    const zipped = await run(["get", "--raw", `${POD}/p/proxy/page`]);
     assert.equal(zipped, page);
     rest.close();
   });
@@ -118,7 +136,10 @@ describe("requests that are forwarded to pods", () => {
       /\(ServiceUnavailable\): error trying to reach service: connect ECONNREFUSED 127.0.0.1:1/,
     );
     assert.match(await run(["get", "--raw", `${POD}/none/proxy/`]), /NotFound/);
-    assert.match(await run(["get", "--raw", "/api/v1/namespaces/default/services/none/proxy/"]), /NotFound/);
+    assert.match(
+      await run(["get", "--raw", "/api/v1/namespaces/default/services/none/proxy/"]),
+      /NotFound/,
+    );
   });
 
   test("a WebSocket is forwarded", async () => {
@@ -154,7 +175,10 @@ describe("requests that are forwarded to pods", () => {
       const { status, text, headers } = await Caller.admin(harness).request(path, {
         headers: { connection: "Upgrade", upgrade: "websocket" },
       });
-      assert.deepEqual([status, text, headers["x-why"], headers["connection"]], [403, "not here", "no", "close"]);
+      assert.deepEqual(
+        [status, text, headers["x-why"], headers["connection"]],
+        [403, "not here", "no", "close"],
+      );
     } finally {
       plain.closeAllConnections();
       plain.close();

@@ -14,7 +14,10 @@ const CASES = readFileSync(new URL("differential/recorded.jsonl", import.meta.ur
   .split("\n")
   .map((line) => JSON.parse(line) as RecordedCase);
 
-/** The responses were recorded from upstream's kube-apiserver. `npm run compare -- api --record` records them again. */
+/**
+ * The responses were recorded from upstream's kube-apiserver. `npm run compare -- api --record`
+ * records them again.
+ */
 describe("responses of upstream's kube-apiserver to the same requests", () => {
   const harness = new Harness();
   let client: Client;
@@ -43,11 +46,17 @@ describe("responses of upstream's kube-apiserver to the same requests", () => {
         let reply: ApiResponse | undefined;
         const runner = new CaseRunner(client);
         for (const step of buildSteps(recorded, resource, name)) reply = await runner.send(step);
-        for (const url of getUrls(recorded, resource, name)) await client.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
+        for (const url of getUrls(recorded, resource, name))
+          await client.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
         // The name of the object is part of some responses.
-        const renamed = JSON.parse(JSON.stringify(recorded.upstream).replaceAll("<name>", name)) as ApiResponse;
+        const renamed = JSON.parse(
+          JSON.stringify(recorded.upstream).replaceAll("<name>", name),
+        ) as ApiResponse;
         const { differences } = classify(renamed, reply!);
-        if (differences.length > 0) different.push(`${JSON.stringify([recorded.create, recorded.changes])}\n  ${differences.join("\n  ")}`);
+        if (differences.length > 0)
+          different.push(
+            `${JSON.stringify([recorded.create, recorded.changes])}\n  ${differences.join("\n  ")}`,
+          );
       }
       assert.deepEqual(different, []);
     });

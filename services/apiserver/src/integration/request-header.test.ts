@@ -33,14 +33,32 @@ describe("a front proxy in front of the API server", () => {
     const { status, json } = await caller.request(REVIEW, { method: "POST", body: {}, headers });
     return status === 201 ? json.status.userInfo : status;
   };
-  const JANE = { "X-Remote-User": "jane", "X-Remote-Group": ["dev", "ops, all"], "X-Remote-Uid": "u1", "X-Remote-Extra-Scopes": "view" };
+  const JANE = {
+    "X-Remote-User": "jane",
+    "X-Remote-Group": ["dev", "ops, all"],
+    "X-Remote-Uid": "u1",
+    "X-Remote-Extra-Scopes": "view",
+  };
 
   test("the proxy's user headers are trusted, over HTTP/1.1 and HTTP/2", async () => {
-    const expected = { username: "jane", uid: "u1", groups: ["dev", "ops, all", "system:authenticated"], extra: { scopes: ["view"] } };
+    const expected = {
+      username: "jane",
+      uid: "u1",
+      groups: ["dev", "ops, all", "system:authenticated"],
+      extra: { scopes: ["view"] },
+    };
     assert.deepEqual(await whoami(new Caller(harness, proxy), JANE), expected);
-    const session = connect(`https://127.0.0.1:${harness.port(0)}`, { ca: harness.cas.ca.cert, ...proxy });
+    const session = connect(`https://127.0.0.1:${harness.port(0)}`, {
+      ca: harness.cas.ca.cert,
+      ...proxy,
+    });
     try {
-      const stream = session.request({ ":method": "POST", ":path": REVIEW, "content-type": "application/json", ...JANE });
+      const stream = session.request({
+        ":method": "POST",
+        ":path": REVIEW,
+        "content-type": "application/json",
+        ...JANE,
+      });
       stream.end("{}");
       let text = "";
       for await (const chunk of stream) text += chunk;
@@ -52,26 +70,47 @@ describe("a front proxy in front of the API server", () => {
 
   test("the proxy itself isn't a user, neither without a user header nor by its certificate", async () => {
     assert.equal(await whoami(new Caller(harness, proxy), {}), 401);
-    assert.equal(await whoami(new Caller(harness, proxy), { "X-Remote-Group": "system:masters" }), 401);
+    assert.equal(
+      await whoami(new Caller(harness, proxy), { "X-Remote-Group": "system:masters" }),
+      401,
+    );
   });
 
   test("a proxy with another name or with a certificate of another CA isn't trusted", async () => {
     const { frontProxyCa, ca } = harness.cas;
     const named = (commonName: string, issuer: KeyPair) =>
-      new Caller(harness, issue(issuer, { subject: { commonName, organizations: ["system:masters"] }, usages: ["client"] }, env()));
+      new Caller(
+        harness,
+        issue(
+          issuer,
+          { subject: { commonName, organizations: ["system:masters"] }, usages: ["client"] },
+          env(),
+        ),
+      );
     assert.equal(await whoami(named("somebody-else", frontProxyCa), JANE), 401);
     const user = await whoami(named("front-proxy-client", ca), JANE);
     assert.equal(user.username, "front-proxy-client", "a user of that name is a user");
     const forged = createCa("front-proxy-ca", env());
     assert.equal(await whoami(named("front-proxy-client", forged), JANE), 401);
-    assert.equal((await whoami(Caller.named(harness, "joe"), JANE)).username, "joe", "a user's own headers are ignored");
+    assert.equal(
+      (await whoami(Caller.named(harness, "joe"), JANE)).username,
+      "joe",
+      "a user's own headers are ignored",
+    );
   });
 
   test("permissions and audit events are those of the user whom the proxy names", async () => {
     const caller = new Caller(harness, proxy);
-    assert.equal((await caller.request("/api/v1/nodes", { headers: { "X-Remote-User": "jane" } })).status, 403);
     assert.equal(
-      (await caller.request("/api/v1/nodes", { headers: { "X-Remote-User": "x", "X-Remote-Group": "system:masters" } })).status,
+      (await caller.request("/api/v1/nodes", { headers: { "X-Remote-User": "jane" } })).status,
+      403,
+    );
+    assert.equal(
+      (
+        await caller.request("/api/v1/nodes", {
+          headers: { "X-Remote-User": "x", "X-Remote-Group": "system:masters" },
+        })
+      ).status,
       200,
     );
   });
@@ -97,9 +136,15 @@ describe("a front proxy in front of the API server", () => {
     await admin.delete(CONFIG);
     assert.deepEqual(await waitForData(() => true), json.data);
     const other = createCa("another-replica", env()).cert;
-    const changed = { "client-ca-file": other, "requestheader-allowed-names": '["other"]', "requestheader-group-headers": "spoilt" };
+    const changed = {
+      "client-ca-file": other,
+      "requestheader-allowed-names": '["other"]',
+      "requestheader-group-headers": "spoilt",
+    };
     await admin.merge(CONFIG, { data: changed });
-    const both = await waitForData((data) => data["requestheader-allowed-names"] === '["other","front-proxy-client"]');
+    const both = await waitForData(
+      (data) => data["requestheader-allowed-names"] === '["other","front-proxy-client"]',
+    );
     assert.equal(both["requestheader-group-headers"], '["X-Remote-Group"]');
     assert.equal(both["client-ca-file"]!.match(/BEGIN CERTIFICATE/g)!.length, 2);
     assert.ok(both["client-ca-file"]!.replaceAll("\n", "").includes(other.replaceAll("\n", "")));

@@ -16,7 +16,9 @@ export interface WatchedEvent {
   object: any;
 }
 
-/** Sends plain HTTPS requests as a user of the harness, for responses that kubectl doesn't expose. */
+/**
+ * Sends plain HTTPS requests as a user of the harness, for responses that kubectl doesn't expose.
+ */
 export class Rest {
   readonly agent: Agent;
   private readonly harness: Harness;
@@ -24,7 +26,12 @@ export class Rest {
   constructor(harness: Harness, user: "admin" | "jane" = "admin") {
     const file = (name: string) => readFileSync(join(harness.dir, name));
     this.harness = harness;
-    this.agent = new Agent({ keepAlive: true, ca: file("ca.crt"), cert: file(`${user}.crt`), key: file(`${user}.key`) });
+    this.agent = new Agent({
+      keepAlive: true,
+      ca: file("ca.crt"),
+      cert: file(`${user}.crt`),
+      key: file(`${user}.key`),
+    });
   }
 
   call(
@@ -33,18 +40,27 @@ export class Rest {
     body?: unknown,
     options: { replica?: number; headers?: Record<string, string> } = {},
   ): Promise<ApiResponse> {
-    const headers = { ...(body === undefined ? {} : { "content-type": "application/json" }), ...options.headers };
+    const headers = {
+      ...(body === undefined ? {} : { "content-type": "application/json" }),
+      ...options.headers,
+    };
     return new Promise((resolve, reject) => {
       const call = request(this.target(method, path, headers, options.replica), (response) => {
         const chunks: Buffer[] = [];
         response.on("data", (chunk: Buffer) => chunks.push(chunk));
         response.on("error", reject);
         response.on("end", () =>
-          resolve({ status: response.statusCode!, headers: response.headers, body: parse(Buffer.concat(chunks).toString()) }),
+          resolve({
+            status: response.statusCode!,
+            headers: response.headers,
+            body: parse(Buffer.concat(chunks).toString()),
+          }),
         );
       });
       call.on("error", reject);
-      call.end(body === undefined ? undefined : typeof body === "string" ? body : JSON.stringify(body));
+      call.end(
+        body === undefined ? undefined : typeof body === "string" ? body : JSON.stringify(body),
+      );
     });
   }
 
@@ -80,7 +96,14 @@ export class Rest {
   }
 
   private target(method: string, path: string, headers: Record<string, string>, replica = 0) {
-    return { host: "127.0.0.1", port: this.harness.port(replica), method, path, headers, agent: this.agent };
+    return {
+      host: "127.0.0.1",
+      port: this.harness.port(replica),
+      method,
+      path,
+      headers,
+      agent: this.agent,
+    };
   }
 }
 

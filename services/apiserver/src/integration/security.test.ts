@@ -11,7 +11,9 @@ import { Harness } from "./harness.ts";
 
 const env = () => ({ nowMs: Date.now(), random: systemRandom });
 const base64url = (value: object | string | Buffer) =>
-  Buffer.from(typeof value === "object" && !Buffer.isBuffer(value) ? JSON.stringify(value) : value).toString("base64url");
+  Buffer.from(
+    typeof value === "object" && !Buffer.isBuffer(value) ? JSON.stringify(value) : value,
+  ).toString("base64url");
 
 describe("attacks on the API server with wrong credentials", () => {
   const harness: Harness = new Harness({
@@ -32,7 +34,11 @@ describe("attacks on the API server with wrong credentials", () => {
   const withToken = (token: string) => new Caller(harness, { token });
 
   test("without credentials: anonymous users can read very little", async () => {
-    await expectRejection(403, nobody.request(SECRETS), /User "system:anonymous" cannot list resource "secrets"/);
+    await expectRejection(
+      403,
+      nobody.request(SECRETS),
+      /User "system:anonymous" cannot list resource "secrets"/,
+    );
     assert.equal((await nobody.request("/version")).status, 200);
     assert.equal((await nobody.request("/healthz")).status, 200);
     await expectRejection(403, nobody.request("/metrics"));
@@ -41,19 +47,36 @@ describe("attacks on the API server with wrong credentials", () => {
 
   test("certificates: of another CA, expired, not yet valid, or for servers", async () => {
     const otherCa = createCa("kubernetes", env());
-    const masters = { subject: { commonName: "root", organizations: ["system:masters"] }, usages: ["client" as const] };
-    await expectRejection(401, new Caller(harness, issue(otherCa, masters, env())).request(SECRETS));
+    const masters = {
+      subject: { commonName: "root", organizations: ["system:masters"] },
+      usages: ["client" as const],
+    };
+    await expectRejection(
+      401,
+      new Caller(harness, issue(otherCa, masters, env())).request(SECRETS),
+    );
     const { ca } = harness.cas;
     const past = { ...env(), nowMs: Date.now() - 10 * 86_400_000 };
-    await expectRejection(401, new Caller(harness, issue(ca, { ...masters, validityMs: 86_400_000 }, past)).request(SECRETS));
+    await expectRejection(
+      401,
+      new Caller(harness, issue(ca, { ...masters, validityMs: 86_400_000 }, past)).request(SECRETS),
+    );
     const future = { ...env(), nowMs: Date.now() + 10 * 86_400_000 };
     await expectRejection(401, new Caller(harness, issue(ca, masters, future)).request(SECRETS));
-    await expectRejection(401, new Caller(harness, issue(ca, { ...masters, usages: ["server"] }, env())).request(SECRETS));
-    assert.equal((await new Caller(harness, issue(ca, masters, env())).request(SECRETS)).status, 200);
+    await expectRejection(
+      401,
+      new Caller(harness, issue(ca, { ...masters, usages: ["server"] }, env())).request(SECRETS),
+    );
+    assert.equal(
+      (await new Caller(harness, issue(ca, masters, env())).request(SECRETS)).status,
+      200,
+    );
   });
 
   test("tokens: unknown, forged, expired, for another audience, or of deleted objects", async () => {
-    await expectSuccess(admin.post("/api/v1/namespaces/own/serviceaccounts", { metadata: { name: "bot" } }));
+    await expectSuccess(
+      admin.post("/api/v1/namespaces/own/serviceaccounts", { metadata: { name: "bot" } }),
+    );
     const path = "/api/v1/namespaces/own/serviceaccounts/bot/token";
     const good = (await expectSuccess(admin.post(path, { spec: {} }))).json.status.token as string;
     await expectRejection(403, withToken(good).request(SECRETS), /system:serviceaccount:own:bot/);
@@ -63,10 +86,16 @@ describe("attacks on the API server with wrong credentials", () => {
     const key = harness.cas.serviceAccount;
     const sign = (expected: object, pem = key.privatePem) => {
       const text = `${base64url(header)}.${base64url(expected)}`;
-      const dsa = header.alg.startsWith("ES") ? { key: pem, dsaEncoding: "ieee-p1363" as const } : pem;
+      const dsa = header.alg.startsWith("ES")
+        ? { key: pem, dsaEncoding: "ieee-p1363" as const }
+        : pem;
       return `${text}.${createSign("SHA256").update(text).sign(dsa).toString("base64url")}`;
     };
-    const other = issue(createCa("x", env()), { subject: { commonName: "x" }, usages: ["client"] }, env());
+    const other = issue(
+      createCa("x", env()),
+      { subject: { commonName: "x" }, usages: ["client"] },
+      env(),
+    );
     const masters = { ...claims, sub: "system:serviceaccount:kube-system:admin" };
     const none = base64url({ ...header, alg: "none" });
     const hmac = `${base64url({ ...header, alg: "HS256" })}.${body}`;
@@ -86,8 +115,13 @@ describe("attacks on the API server with wrong credentials", () => {
       }),
       "an unknown bootstrap token": "abcdef.0123456789abcdef",
     };
-    if (header.alg.startsWith("ES") === other.key.includes("EC")) table["signed with another key"] = sign(claims, other.key);
-    assert.equal((await withToken(sign(claims)).request(SECRETS)).status, 403, "the test signs as the server does");
+    if (header.alg.startsWith("ES") === other.key.includes("EC"))
+      table["signed with another key"] = sign(claims, other.key);
+    assert.equal(
+      (await withToken(sign(claims)).request(SECRETS)).status,
+      403,
+      "the test signs as the server does",
+    );
     for (const [what, token] of Object.entries(table)) {
       assert.equal((await withToken(token).request(SECRETS)).status, 401, what);
     }
@@ -100,17 +134,29 @@ describe("attacks on the API server with wrong credentials", () => {
     await expectSuccess(admin.post(`${own}/secrets`, { metadata: { name: "bound" } }));
     const spec = { audiences: ["vault", "https://kubernetes.default.svc.cluster.local"] };
     const boundObjectRef = { kind: "Secret", apiVersion: "v1", name: "bound" };
-    const { json } = await expectSuccess(admin.post(`${own}/serviceaccounts/default/token`, { spec: { ...spec, boundObjectRef } }));
+    const { json } = await expectSuccess(
+      admin.post(`${own}/serviceaccounts/default/token`, { spec: { ...spec, boundObjectRef } }),
+    );
     const { token } = json.status;
     await expectRejection(403, withToken(token).request(SECRETS));
     const review = async (expected: object) =>
-      (await expectSuccess(admin.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token, ...expected } }))).json.status;
+      (
+        await expectSuccess(
+          admin.post("/apis/authentication.k8s.io/v1/tokenreviews", {
+            spec: { token, ...expected },
+          }),
+        )
+      ).json.status;
     assert.deepEqual((await review({ audiences: ["vault", "bank"] })).audiences, ["vault"]);
     assert.equal((await review({ audiences: ["bank"] })).authenticated, undefined);
     assert.equal((await review({})).user.username, "system:serviceaccount:own:default");
     const robot = { token: "static-token" };
     assert.equal((await review({ ...robot })).user.username, "robot");
-    assert.equal((await review({ ...robot, audiences: ["bank"] })).authenticated, undefined, "a static token is for the API alone");
+    assert.equal(
+      (await review({ ...robot, audiences: ["bank"] })).authenticated,
+      undefined,
+      "a static token is for the API alone",
+    );
     await expectSuccess(admin.delete(`${own}/secrets/bound`));
     await expectRejection(401, withToken(token).request(SECRETS));
   });

@@ -1,4 +1,7 @@
-/** Starts this version with the data of a cluster that the version for Kubernetes 1.33 has stored in testdata. */
+/**
+ * Starts this version with the data of a cluster that the version for Kubernetes 1.33 has stored in
+ * testdata.
+ */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -21,7 +24,10 @@ function pathOf({ apiVersion = "", kind = "", metadata }: KubeObject): string {
   return `/${group === "" ? "api" : "apis"}/${apiVersion}/${namespaced ? `namespaces/${metadata.namespace}/` : ""}${resource}/${metadata.name}`;
 }
 
-const withoutVersion = (object: KubeObject) => ({ ...object, metadata: { ...object.metadata, resourceVersion: "" } });
+const withoutVersion = (object: KubeObject) => ({
+  ...object,
+  metadata: { ...object.metadata, resourceVersion: "" },
+});
 
 describe("objects stored by the version for Kubernetes 1.33", () => {
   const harness = new Harness();
@@ -29,9 +35,16 @@ describe("objects stored by the version for Kubernetes 1.33", () => {
   before(async () => {
     await harness.start(1);
     await harness.kill(0);
-    const store = new EtcdClient(systemClock, silentLogger, { servers: [harness.etcdUrl], tls: {} });
-    const puts = STORED.map(([key, object]) => PutRequest.create({ key: Buffer.from(key), value: Buffer.from(JSON.stringify(object)) }));
-    const deleteMarker = DeleteRangeRequest.create({ key: Buffer.from("/flotilla/objects-version") });
+    const store = new EtcdClient(systemClock, silentLogger, {
+      servers: [harness.etcdUrl],
+      tls: {},
+    });
+    const puts = STORED.map(([key, object]) =>
+      PutRequest.create({ key: Buffer.from(key), value: Buffer.from(JSON.stringify(object)) }),
+    );
+    const deleteMarker = DeleteRangeRequest.create({
+      key: Buffer.from("/flotilla/objects-version"),
+    });
     const success = [
       { request: { $case: "requestDeleteRange", value: deleteMarker } as const },
       ...puts.map((value) => ({ request: { $case: "requestPut", value } as const })),
@@ -44,12 +57,15 @@ describe("objects stored by the version for Kubernetes 1.33", () => {
   });
   after(() => harness.stop());
 
-  for (const [key, object] of STORED.filter(([key]) => !key.endsWith("/workload-leader-election"))) {
+  for (const [key, object] of STORED.filter(
+    ([key]) => !key.endsWith("/workload-leader-election"),
+  )) {
     test(`${key} can be read, and is written back unchanged`, async () => {
       const read = await admin.request(pathOf(object));
       assert.equal(read.json.metadata.uid, object.metadata.uid);
       const written = await admin.put(pathOf(object), read.json);
-      // The first update of some kinds is stored even if it is a no-op, as in upstream. So only the second keeps the resourceVersion.
+      // The first update of some kinds is stored even if it is a no-op, as in upstream. So only the
+      // second keeps the resourceVersion.
       assert.deepEqual(withoutVersion(written.json), withoutVersion(read.json), written.text);
       const again = await admin.put(pathOf(object), written.json);
       assert.equal(again.json.metadata?.resourceVersion, written.json.metadata.resourceVersion);
@@ -57,11 +73,17 @@ describe("objects stored by the version for Kubernetes 1.33", () => {
   }
 
   test("fields that newer versions always set are set", async () => {
-    assert.deepEqual((await admin.request("/apis/apps/v1/namespaces/default/statefulsets/counted")).json.spec.ordinals, { start: 0 });
+    assert.deepEqual(
+      (await admin.request("/apis/apps/v1/namespaces/default/statefulsets/counted")).json.spec
+        .ordinals,
+      { start: 0 },
+    );
   });
 
   test("a default flow schema that newer versions don't have is deleted", async () => {
-    const { status } = await admin.request("/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas/workload-leader-election");
+    const { status } = await admin.request(
+      "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas/workload-leader-election",
+    );
     assert.equal(status, 404);
   });
 });

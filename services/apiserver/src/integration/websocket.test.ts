@@ -29,7 +29,10 @@ describe("WebSockets", () => {
 
   test("a watch sends one message per event, and is closed after its timeout", async () => {
     const { body } = await rest.call("GET", PATH);
-    const socket = open(`${PATH}?watch=1&timeoutSeconds=10&resourceVersion=${body.metadata.resourceVersion}`, "admin");
+    const socket = open(
+      `${PATH}?watch=1&timeoutSeconds=10&resourceVersion=${body.metadata.resourceVersion}`,
+      "admin",
+    );
     const events: string[] = [];
     socket.on("message", (data: Buffer, isBinary) => {
       assert.equal(isBinary, false);

@@ -3,8 +3,9 @@ import type { AuxiliaryWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 
 /**
- * Allocation records map a number, such as a port or an address, to its Service. A Service and its records are always written and deleted
- * in one transaction. So no failure leaks an allocation, and two Services never get the same number, even through concurrent API servers.
+ * Allocation records map a number, such as a port or an address, to its Service. A Service and its
+ * records are always written and deleted in one transaction. So no failure leaks an allocation, and
+ * two Services never get the same number, even through concurrent API servers.
  */
 export interface AllocationRecords {
   /** The resource under which the records are cached. */
@@ -15,11 +16,15 @@ export interface AllocationRecords {
   ownerOf(stored: KubeObject): string | undefined;
 }
 
-/** The records of numbers that have no API object, such as node ports. Their keys are `/registry/allocations/<pool>/<number>`. */
+/**
+ * The records of numbers that have no API object, such as node ports. Their keys are
+ * `/registry/allocations/<pool>/<number>`.
+ */
 export const numberRecords = (pool: string): AllocationRecords => ({
   resource: "allocations",
   key: (number) => `${resourcePrefix("allocations", pool)}${number}`,
-  record: (number, owner) => Buffer.from(JSON.stringify({ metadata: { name: String(number) }, owner })),
+  record: (number, owner) =>
+    Buffer.from(JSON.stringify({ metadata: { name: String(number) }, owner })),
   ownerOf: (stored) => stored["owner"] as string | undefined,
 });
 
@@ -31,7 +36,8 @@ export async function claimIn(
   owner: string,
 ): Promise<AuxiliaryWrite | "taken"> {
   const key = records.key(number);
-  const hasOtherOwner = (record: KubeObject | undefined) => record !== undefined && records.ownerOf(record) !== owner;
+  const hasOtherOwner = (record: KubeObject | undefined) =>
+    record !== undefined && records.ownerOf(record) !== owner;
   let entry = store.cache(records.resource).get(key);
   // The cache may not reflect the other owner's deletion yet.
   if (hasOtherOwner(entry?.object)) entry = await store.read(key);
@@ -39,7 +45,10 @@ export async function claimIn(
   return { key, revision: entry?.revision ?? 0, value: records.record(number, owner) };
 }
 
-/** Returns the change that deletes a record, so that its number is free again. Undefined if it isn't the owner's. */
+/**
+ * Returns the change that deletes a record, so that its number is free again. Undefined if it isn't
+ * the owner's.
+ */
 export async function releaseIn(
   store: Pick<EtcdStore, "cache" | "read">,
   { resource, ownerOf }: Pick<AllocationRecords, "resource" | "ownerOf">,
@@ -47,5 +56,7 @@ export async function releaseIn(
   owner: string,
 ): Promise<AuxiliaryWrite | undefined> {
   const entry = store.cache(resource).get(key) ?? (await store.read(key));
-  return entry && ownerOf(entry.object) === owner ? { key, revision: entry.revision, value: undefined } : undefined;
+  return entry && ownerOf(entry.object) === owner
+    ? { key, revision: entry.revision, value: undefined }
+    : undefined;
 }

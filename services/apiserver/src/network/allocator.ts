@@ -8,14 +8,20 @@ export interface Choice<T> {
   claim: AuxiliaryWrite;
 }
 
-/** Chooses numbers, which stand for addresses or ports. They are only taken when their records are written (see allocation-records.ts). */
+/**
+ * Chooses numbers, which stand for addresses or ports. They are only taken when their records are
+ * written (see allocation-records.ts).
+ */
 export class Allocator {
   private readonly store: Pick<EtcdStore, "cache" | "read" | "waitUntilFresh">;
   private readonly random: Random;
   private readonly records: AllocationRecords;
   private readonly first: number;
   private readonly last: number;
-  /** The first number for automatic allocation. Lower ones are used last, so that users can choose them explicitly (KEP-3070). */
+  /**
+   * The first number for automatic allocation. Lower ones are used last, so that users can choose
+   * them explicitly (KEP-3070).
+   */
   private readonly dynamicFirst: number;
 
   constructor(
@@ -45,7 +51,10 @@ export class Allocator {
     return this.store.cache(this.records.resource).get(this.records.key(number)) === undefined;
   }
 
-  /** Returns the record that allocates a specific number to the owner, or "taken" if it has another owner. */
+  /**
+   * Returns the record that allocates a specific number to the owner, or "taken" if it has another
+   * owner.
+   */
   claim(number: number, owner: string): Promise<AuxiliaryWrite | "taken"> {
     return claimIn(this.store, this.records, number, owner);
   }
@@ -54,7 +63,10 @@ export class Allocator {
    * Chooses any free number. Returns undefined if the range is full.
    * @param others what the Service gets in the same write, so that it doesn't get a number twice
    */
-  async claimAny(owner: string, others: readonly AuxiliaryWrite[]): Promise<Choice<number> | undefined> {
+  async claimAny(
+    owner: string,
+    others: readonly AuxiliaryWrite[],
+  ): Promise<Choice<number> | undefined> {
     let chosen = this.choose(others);
     if (chosen === undefined) {
       // Numbers may have been released that the cache doesn't reflect yet.
@@ -62,7 +74,14 @@ export class Allocator {
       chosen = this.choose(others);
     }
     if (chosen === undefined) return undefined;
-    return { chosen, claim: { key: this.records.key(chosen), revision: 0, value: this.records.record(chosen, owner) } };
+    return {
+      chosen,
+      claim: {
+        key: this.records.key(chosen),
+        revision: 0,
+        value: this.records.record(chosen, owner),
+      },
+    };
   }
 
   /** Returns the change that releases a number, or undefined if the owner doesn't hold it. */

@@ -13,7 +13,10 @@ export interface ServiceNetworkConfig {
   nodePorts: { first: number; last: number };
 }
 
-/** Maximum size of the static band: the lowest node ports, which are allocated last so that users can request them explicitly. */
+/**
+ * Maximum size of the static band: the lowest node ports, which are allocated last so that users
+ * can request them explicitly.
+ */
 const MAX_RESERVED_PORTS = 86;
 
 export function createServiceNetwork(
@@ -21,7 +24,10 @@ export function createServiceNetwork(
   { serviceCidrs, nodePorts }: ServiceNetworkConfig,
   store: EtcdStore,
 ): ServiceNetwork {
-  const reserved = Math.min(MAX_RESERVED_PORTS, Math.floor((nodePorts.last - nodePorts.first) / 32));
+  const reserved = Math.min(
+    MAX_RESERVED_PORTS,
+    Math.floor((nodePorts.last - nodePorts.first) / 32),
+  );
   return {
     families: getFamilies(serviceCidrs),
     addresses: new ServiceAddresses({ store, clock, random }),

@@ -1,20 +1,40 @@
-/** The IP families of Services, in clusters with one family or with both (KEP-563; upstream: initIPFamilyFields). */
-import { cloneJson, type FieldErrors, isHeadless, jsonEqual, needsClusterIp, type ResourceDefinition, type Service } from "@flotilla/api";
+/**
+ * The IP families of Services, in clusters with one family or with both (KEP-563; upstream:
+ * initIPFamilyFields).
+ */
+import {
+  cloneJson,
+  type FieldErrors,
+  isHeadless,
+  jsonEqual,
+  needsClusterIp,
+  type ResourceDefinition,
+  type Service,
+} from "@flotilla/api";
 import { getIpFamily, type IpFamily, type IpRange } from "@flotilla/base";
 
 type Spec = NonNullable<Service["spec"]>;
 
-/** The families for which the cluster has service addresses. Services get the first one by default. */
+/**
+ * The families for which the cluster has service addresses. Services get the first one by default.
+ */
 export type ClusterFamilies = readonly IpFamily[];
 
 /** @param serviceRanges the values of --service-cluster-ip-range */
 export const getFamilies = (serviceRanges: readonly IpRange[]): ClusterFamilies =>
   serviceRanges.map(({ bits }) => (bits === 32 ? "IPv4" : "IPv6"));
 
-/** Returns whether a headless Service has no selector. Its owner chooses the endpoints, so any IP family is allowed. */
-const hasNoSelector = (spec: Spec): boolean => isHeadless(spec) && Object.keys(spec.selector ?? {}).length === 0;
+/**
+ * Returns whether a headless Service has no selector. Its owner chooses the endpoints, so any IP
+ * family is allowed.
+ */
+const hasNoSelector = (spec: Spec): boolean =>
+  isHeadless(spec) && Object.keys(spec.selector ?? {}).length === 0;
 
-/** Returns a function that adds the checks of IP families to the definition of Service, and leaves all others unchanged. */
+/**
+ * Returns a function that adds the checks of IP families to the definition of Service, and leaves
+ * all others unchanged.
+ */
 export const withIpFamilies =
   (families: ClusterFamilies) =>
   (definition: ResourceDefinition): ResourceDefinition => {
@@ -40,26 +60,45 @@ export const withIpFamilies =
     };
   };
 
-const familyFields = ({ type, clusterIPs, ipFamilies, ipFamilyPolicy }: Spec) => [type, clusterIPs, ipFamilies, ipFamilyPolicy];
+const familyFields = ({ type, clusterIPs, ipFamilies, ipFamilyPolicy }: Spec) => [
+  type,
+  clusterIPs,
+  ipFamilies,
+  ipFamilyPolicy,
+];
 
 /**
- * Fields that didn't change aren't checked, so that Services that an earlier version accepted can still be updated. A headless Service
- * that gets its first selector is checked, because it may only have the cluster's families from then on.
+ * Fields that didn't change aren't checked, so that Services that an earlier version accepted can
+ * still be updated. A headless Service that gets its first selector is checked, because it may only
+ * have the cluster's families from then on.
  */
 export const sameFamilies = (spec: Spec, before: Spec): boolean =>
-  jsonEqual(familyFields(spec), familyFields(before)) && hasNoSelector(spec) === hasNoSelector(before);
+  jsonEqual(familyFields(spec), familyFields(before)) &&
+  hasNoSelector(spec) === hasNoSelector(before);
 
 /**
- * Defaults ipFamilies and ipFamilyPolicy, and adds to `errors` what this cluster doesn't support. A Service that is no longer dual-stack
- * loses its secondary address.
+ * Defaults ipFamilies and ipFamilyPolicy, and adds to `errors` what this cluster doesn't support. A
+ * Service that is no longer dual-stack loses its secondary address.
  */
-export function initIpFamilies(spec: Spec, old: Spec | undefined, configured: ClusterFamilies, errors: FieldErrors): void {
+export function initIpFamilies(
+  spec: Spec,
+  old: Spec | undefined,
+  configured: ClusterFamilies,
+  errors: FieldErrors,
+): void {
   if (!needsClusterIp(spec)) return;
   const before = old && needsClusterIp(old) ? old : undefined;
-  // Services that prefer both families don't change by themselves when the cluster gets a second one.
-  if (before && spec.ipFamilyPolicy === "PreferDualStack" && jsonEqual(familyFields(spec), familyFields(before))) return;
+  // Services that prefer both families don't change by themselves when the cluster gets a second
+  // one.
+  if (
+    before &&
+    spec.ipFamilyPolicy === "PreferDualStack" &&
+    jsonEqual(familyFields(spec), familyFields(before))
+  )
+    return;
   const anyFamily = hasNoSelector(spec);
-  spec.ipFamilyPolicy ??= before?.ipFamilyPolicy ?? (anyFamily ? "RequireDualStack" : "SingleStack");
+  spec.ipFamilyPolicy ??=
+    before?.ipFamilyPolicy ?? (anyFamily ? "RequireDualStack" : "SingleStack");
   if (spec.ipFamilyPolicy === "SingleStack") releaseSecondary(spec, before, errors);
   else if (before) requireSecondary(spec, before, errors);
   inferFamilies(spec, configured, errors);
@@ -67,20 +106,28 @@ export function initIpFamilies(spec: Spec, old: Spec | undefined, configured: Cl
   const { ipFamilies = [], ipFamilyPolicy } = spec;
   if (!anyFamily) {
     if (ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
-      errors.invalid("spec.ipFamilyPolicy", ipFamilyPolicy, "this cluster is not configured for dual-stack services");
+      errors.invalid(
+        "spec.ipFamilyPolicy",
+        ipFamilyPolicy,
+        "this cluster is not configured for dual-stack services",
+      );
     ipFamilies.forEach((family, index) => {
-      if (!configured.includes(family as IpFamily)) errors.invalid(`spec.ipFamilies[${index}]`, family, "not configured on this cluster");
+      if (!configured.includes(family as IpFamily))
+        errors.invalid(`spec.ipFamilies[${index}]`, family, "not configured on this cluster");
     });
   }
   const first = (ipFamilies[0] as IpFamily | undefined) ?? configured[0]!;
   const wantsBoth = ipFamilyPolicy !== "SingleStack" && (anyFamily || configured.length === 2);
-  if (ipFamilies.length < 2) spec.ipFamilies = wantsBoth ? [first, first === "IPv4" ? "IPv6" : "IPv4"] : [first];
+  if (ipFamilies.length < 2)
+    spec.ipFamilies = wantsBoth ? [first, first === "IPv4" ? "IPv6" : "IPv4"] : [first];
 }
 
 /** Changing only the policy to SingleStack releases the secondary address and family. */
 function releaseSecondary(spec: Spec, before: Spec | undefined, errors: FieldErrors): void {
-  if (before?.clusterIPs && jsonEqual(spec.clusterIPs, before.clusterIPs)) spec.clusterIPs = before.clusterIPs.slice(0, 1);
-  if (before?.ipFamilies && jsonEqual(spec.ipFamilies, before.ipFamilies)) spec.ipFamilies = before.ipFamilies.slice(0, 1);
+  if (before?.clusterIPs && jsonEqual(spec.clusterIPs, before.clusterIPs))
+    spec.clusterIPs = before.clusterIPs.slice(0, 1);
+  if (before?.ipFamilies && jsonEqual(spec.ipFamilies, before.ipFamilies))
+    spec.ipFamilies = before.ipFamilies.slice(0, 1);
   const reject = (what: string) =>
     errors.invalid(
       "spec.ipFamilyPolicy",
@@ -96,7 +143,11 @@ function requireSecondary(spec: Spec, before: Spec, errors: FieldErrors): void {
   const check = (list: "clusterIPs" | "ipFamilies", what: string) => {
     const count = spec[list]?.length ?? 0;
     if (count > 0 && count < (before[list]?.length ?? 0))
-      errors.invalid("spec.ipFamilyPolicy", spec.ipFamilyPolicy, `must be 'SingleStack' to release the secondary ${what}`);
+      errors.invalid(
+        "spec.ipFamilyPolicy",
+        spec.ipFamilyPolicy,
+        `must be 'SingleStack' to release the secondary ${what}`,
+      );
   };
   check("clusterIPs", "cluster IP");
   check("ipFamilies", "IP family");
@@ -109,7 +160,11 @@ function inferFamilies(spec: Spec, configured: ClusterFamilies, errors: FieldErr
   const inferred = clusterIPs.slice(ipFamilies.length).map(getIpFamily);
   inferred.forEach((family, index) => {
     if (configured.includes(family)) return;
-    errors.invalid(`spec.clusterIPs[${ipFamilies.length + index}]`, clusterIPs, `${family} is not configured on this cluster`);
+    errors.invalid(
+      `spec.clusterIPs[${ipFamilies.length + index}]`,
+      clusterIPs,
+      `${family} is not configured on this cluster`,
+    );
   });
   if (inferred.length > 0) spec.ipFamilies = [...ipFamilies, ...inferred];
 }

@@ -8,8 +8,8 @@ import { getService, listIpAddressNames, MANAGED_BY, MANAGER } from "./service-a
 import { getNodePorts, type ServiceNetwork } from "./service-hook.ts";
 
 /**
- * Servers of earlier versions write the record before its Service, and they may run concurrently with this one during an upgrade.
- * So a new record without a Service is kept for this long.
+ * Servers of earlier versions write the record before its Service, and they may run concurrently
+ * with this one during an upgrade. So a new record without a Service is kept for this long.
  */
 const GRACE_MS = 60_000;
 /** Where earlier versions stored which addresses were in use. */
@@ -59,8 +59,9 @@ const portKind = ({ ports }: ServiceNetwork): Kind => ({
 });
 
 /**
- * Reconciles Services with the allocation records of their addresses and node ports. Both are written together, so they only diverge if
- * another client changed a record, for example by deleting an IPAddress, or if an earlier server version leaked some.
+ * Reconciles Services with the allocation records of their addresses and node ports. Both are
+ * written together, so they only diverge if another client changed a record, for example by
+ * deleting an IPAddress, or if an earlier server version leaked some.
  */
 export class ReservationRepair {
   private readonly store: EtcdStore;
@@ -68,12 +69,15 @@ export class ReservationRepair {
 
   constructor(deps: RepairDeps, network: ServiceNetwork) {
     this.store = deps.store;
-    this.repairs = [addressKind(network), portKind(network)].map((kind) => new KindRepair(deps, kind));
+    this.repairs = [addressKind(network), portKind(network)].map(
+      (kind) => new KindRepair(deps, kind),
+    );
   }
 
   /**
-   * Creates missing records, since Services of an earlier version have none. Resolves when that is done, so that the server can then
-   * allocate addresses and ports. Repairs continue until the signal aborts.
+   * Creates missing records, since Services of an earlier version have none. Resolves when that is
+   * done, so that the server can then allocate addresses and ports. Repairs continue until the
+   * signal aborts.
    */
   async start(signal: AbortSignal): Promise<void> {
     await this.adopt();
@@ -82,9 +86,17 @@ export class ReservationRepair {
 
   private async adopt(): Promise<void> {
     const { store } = this;
-    const services = cachedObjects(store, "services").map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-    await Promise.all(this.repairs.flatMap((repair) => services.map((service) => repair.ensureRecords(service))));
-    await Promise.all([...store.cache("allocations").readable(OLD_CLAIMS)].map(({ key, revision }) => store.remove(key, revision)));
+    const services = cachedObjects(store, "services").map(
+      ({ metadata }) => `${metadata.namespace}/${metadata.name}`,
+    );
+    await Promise.all(
+      this.repairs.flatMap((repair) => services.map((service) => repair.ensureRecords(service))),
+    );
+    await Promise.all(
+      [...store.cache("allocations").readable(OLD_CLAIMS)].map(({ key, revision }) =>
+        store.remove(key, revision),
+      ),
+    );
   }
 }
 
@@ -97,14 +109,21 @@ class KindRepair {
   constructor(deps: RepairDeps, kind: Kind) {
     this.deps = deps;
     this.kind = kind;
-    this.services = new Reconciler(deps, { name: `service-${kind.name}`, reconcile: (key) => this.ensureRecords(key) });
-    this.orphans = new Reconciler(deps, { name: `orphaned-${kind.name}`, reconcile: (ipOrPort) => this.removeOrphan(ipOrPort) });
+    this.services = new Reconciler(deps, {
+      name: `service-${kind.name}`,
+      reconcile: (key) => this.ensureRecords(key),
+    });
+    this.orphans = new Reconciler(deps, {
+      name: `orphaned-${kind.name}`,
+      reconcile: (ipOrPort) => this.removeOrphan(ipOrPort),
+    });
   }
 
   start(signal: AbortSignal): void {
     const { store } = this.deps;
     const { resource, prefix, allocationsOf, ownerOf } = this.kind;
-    for (const { name } of store.cache(resource).readable(prefix)) this.orphans.queue.addAfter(name, GRACE_MS);
+    for (const { name } of store.cache(resource).readable(prefix))
+      this.orphans.queue.addAfter(name, GRACE_MS);
     const unsubscribe = [
       store.cache(resource).subscribe(store.revision, ({ type, entry }) => {
         if (!entry.key.startsWith(prefix)) return;
@@ -136,25 +155,37 @@ class KindRepair {
     const record = this.recordOf(ipOrPort);
     const owner = record && this.kind.ownerOf(record);
     if (owner === service) return;
-    if (owner && !this.allocationsOf(owner).includes(ipOrPort)) await this.change(await release(ipOrPort, owner));
+    if (owner && !this.allocationsOf(owner).includes(ipOrPort))
+      await this.change(await release(ipOrPort, owner));
     const claimed = await claim(ipOrPort, service);
     const advice = "please recreate the service";
-    if (claimed === "taken") log.warn(`a service's ${name} belongs to another object too: ${advice}`, { service, [name]: ipOrPort });
-    else if (claimed === "outside") log.warn(`a service's ${name} is in no ready ServiceCIDR: ${advice}`, { service, [name]: ipOrPort });
+    if (claimed === "taken")
+      log.warn(`a service's ${name} belongs to another object too: ${advice}`, {
+        service,
+        [name]: ipOrPort,
+      });
+    else if (claimed === "outside")
+      log.warn(`a service's ${name} is in no ready ServiceCIDR: ${advice}`, {
+        service,
+        [name]: ipOrPort,
+      });
     else await this.change(claimed);
   }
 
   private async removeOrphan(ipOrPort: string): Promise<void> {
     const record = this.recordOf(ipOrPort);
     const owner = record && this.kind.isManaged(record) ? this.kind.ownerOf(record) : undefined;
-    if (owner && !this.allocationsOf(owner).includes(ipOrPort)) await this.change(await this.kind.release(ipOrPort, owner));
+    if (owner && !this.allocationsOf(owner).includes(ipOrPort))
+      await this.change(await this.kind.release(ipOrPort, owner));
   }
 
   /** If the record changed concurrently, its event triggers another reconcile. */
   private async change(record: AuxiliaryWrite | undefined): Promise<void> {
     if (!record) return;
     const { key, revision, value } = record;
-    await (value ? this.deps.store.swap(key, revision, value) : this.deps.store.remove(key, revision));
+    await (value
+      ? this.deps.store.swap(key, revision, value)
+      : this.deps.store.remove(key, revision));
   }
 
   private recordOf(ipOrPort: string): KubeObject | undefined {

@@ -1,8 +1,9 @@
 import type { ResourceDefinition, Service } from "@flotilla/api";
 
 /**
- * Lets the API warn about SCTP ports of Services, since Flotilla's kube-proxy can't forward them. They are not rejected, because another
- * kube-proxy may run in the cluster. Returns all other definitions unchanged.
+ * Lets the API warn about SCTP ports of Services, since Flotilla's kube-proxy can't forward them.
+ * They are not rejected, because another kube-proxy may run in the cluster. Returns all other
+ * definitions unchanged.
  */
 export function withSctpWarning(definition: ResourceDefinition): ResourceDefinition {
   if (definition.group !== "" || definition.resource !== "services") return definition;
@@ -11,12 +12,17 @@ export function withSctpWarning(definition: ResourceDefinition): ResourceDefinit
     ...definition,
     strategy: {
       ...strategy,
-      warnings: (service: Service, old?: Service) => [...(strategy.warnings?.(service, old) ?? []), ...warningsFor(service)],
+      warnings: (service: Service, old?: Service) => [
+        ...(strategy.warnings?.(service, old) ?? []),
+        ...warningsFor(service),
+      ],
     },
   };
 }
 
 const warningsFor = ({ spec }: Service): string[] =>
   (spec?.ports ?? []).flatMap(({ protocol }, index) =>
-    protocol === "SCTP" ? [`spec.ports[${index}].protocol: Flotilla's kube-proxy forwards TCP and UDP, but not SCTP`] : [],
+    protocol === "SCTP"
+      ? [`spec.ports[${index}].protocol: Flotilla's kube-proxy forwards TCP and UDP, but not SCTP`]
+      : [],
   );

@@ -17,7 +17,10 @@ const range = (name: string, cidrs: string[], ready = "True") => ({
   spec: { cidrs },
   status: { conditions: [{ type: "Ready", status: ready }] },
 });
-const service = (name: string, clusterIP: string) => ({ metadata: { name, namespace: "ns" }, spec: { clusterIP } });
+const service = (name: string, clusterIP: string) => ({
+  metadata: { name, namespace: "ns" },
+  spec: { clusterIP },
+});
 
 function setUp(...ranges: object[]) {
   const memory = new MemoryStore().seed("servicecidrs", ...ranges);
@@ -25,22 +28,36 @@ function setUp(...ranges: object[]) {
   const clock = new FakeClock();
   const deps = { store, clock, random: seededRandom(3), log: silentLogger };
   const addresses = new ServiceAddresses(deps);
-  const taken = () => cachedObjects(store, "ipaddresses").map(({ metadata, spec }) => `${metadata.name} ${spec?.parentRef?.name}`);
+  const taken = () =>
+    cachedObjects(store, "ipaddresses").map(
+      ({ metadata, spec }) => `${metadata.name} ${spec?.parentRef?.name}`,
+    );
   /** Advances the clock, and lets pending storage requests finish. */
   const advance = async (timeMs: number) => {
     await clock.advanceAsync(timeMs);
     for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   };
-  /** Writes an allocation record, as the server does together with the Service. Returns false on a conflict. */
+  /**
+   * Writes an allocation record, as the server does together with the Service. Returns false on a
+   * conflict.
+   */
   const write = async ({ key, revision, value }: AuxiliaryWrite) =>
     (await (value ? store.swap(key, revision, value) : store.remove(key, revision))).ok;
-  const nodePorts = new Allocator(store, seededRandom(3), numberRecords("node-ports"), { first: 30_000, last: 30_100, reserved: 8 });
+  const nodePorts = new Allocator(store, seededRandom(3), numberRecords("node-ports"), {
+    first: 30_000,
+    last: 30_100,
+    reserved: 8,
+  });
   const repair = new ReservationRepair(deps, { families: ["IPv4"], addresses, ports: nodePorts });
   return { memory, store, advance, deps, addresses, nodePorts, taken, write, repair };
 }
 
 test("several servers choose different addresses at the same time, from all ready ranges", async () => {
-  const w = setUp(range("a", ["10.0.0.0/29", "fd00::/64"]), range("b", ["10.0.1.0/30"]), range("c", ["10.0.2.0/24"], "False"));
+  const w = setUp(
+    range("a", ["10.0.0.0/29", "fd00::/64"]),
+    range("b", ["10.0.1.0/30"]),
+    range("c", ["10.0.2.0/24"], "False"),
+  );
   const other = new ServiceAddresses({ ...w.deps, random: seededRandom(4) });
   /** On a conflict, another address is chosen, as when a Service is written. */
   const allocate = async (from: ServiceAddresses, owner: string) => {
@@ -49,7 +66,9 @@ test("several servers choose different addresses at the same time, from all read
       if (!choice || (await w.write(choice.claim))) return choice?.chosen;
     }
   };
-  const given = await Promise.all(Array.from({ length: 10 }, (_, i) => allocate(i % 2 ? w.addresses : other, `ns/s${i}`)));
+  const given = await Promise.all(
+    Array.from({ length: 10 }, (_, i) => allocate(i % 2 ? w.addresses : other, `ns/s${i}`)),
+  );
   const whole = [1, 2, 3, 4, 5, 6].map((n) => `10.0.0.${n}`).concat("10.0.1.1", "10.0.1.2");
   assert.deepEqual(given.filter((address) => address !== undefined).sort(), whole);
   assert.equal(await w.addresses.release("10.0.0.4", "ns/somebody-else"), undefined);
@@ -60,7 +79,11 @@ test("an address is claimed by creating an object that names its owner", async (
   const w = setUp(range("a", ["10.0.0.0/24"]));
   await w.write((await w.addresses.claim("10.0.0.9", "ns/web")) as AuxiliaryWrite);
   assert.equal(await w.addresses.claim("10.0.0.9", "ns/other"), "taken");
-  assert.equal(await w.addresses.claim("10.0.0.255", "ns/web"), "outside", "the range's broadcast address");
+  assert.equal(
+    await w.addresses.claim("10.0.0.255", "ns/web"),
+    "outside",
+    "the range's broadcast address",
+  );
   assert.equal(await w.addresses.claim("10.0.1.1", "ns/web"), "outside");
   const { metadata, spec } = cachedObject(w.store, "ipaddresses", "", "10.0.0.9") as IPAddress;
   assert.deepEqual(spec, { parentRef: { resource: "services", namespace: "ns", name: "web" } });
@@ -78,7 +101,11 @@ test("IPv6 ranges may be too large to count, and an IPAddress always has the sho
   assert.equal(await w.addresses.claimAny("ns/web", "IPv4", []), undefined);
   await w.write((await w.addresses.claim("FD00:0:0:0:8000::00a", "ns/db")) as AuxiliaryWrite);
   assert.equal(await w.addresses.claim("fd00::8000:0:0:a", "ns/other"), "taken");
-  assert.equal(await w.addresses.claim("fd00::", "ns/other"), "outside", "the address that stands for all routers of the network");
+  assert.equal(
+    await w.addresses.claim("fd00::", "ns/other"),
+    "outside",
+    "the address that stands for all routers of the network",
+  );
   assert.ok(w.taken().includes("fd00::8000:0:0:a db"));
   await w.write((await w.addresses.release("FD00:0:0:0:8000::a", "ns/db"))!);
   assert.equal(w.taken().length, 1);

@@ -1,4 +1,10 @@
-import { type IPAddress, isConditionTrue, type KubeObject, type Service, type ServiceCIDR } from "@flotilla/api";
+import {
+  type IPAddress,
+  isConditionTrue,
+  type KubeObject,
+  type Service,
+  type ServiceCIDR,
+} from "@flotilla/api";
 import {
   addressAt,
   type Clock,
@@ -23,9 +29,15 @@ import { Allocator, type Choice } from "./allocator.ts";
 
 export const MANAGED_BY = "ipaddress.kubernetes.io/managed-by";
 export const MANAGER = "ipallocator.k8s.io";
-/** Larger CIDRs have a static band that is allocated last, so that users can request addresses from it. */
+/**
+ * Larger CIDRs have a static band that is allocated last, so that users can request addresses from
+ * it.
+ */
 const STATIC_BAND_THRESHOLD = 16;
-/** Only this many addresses at the start of a CIDR are allocated dynamically. An IPv6 /64 is too large to enumerate. */
+/**
+ * Only this many addresses at the start of a CIDR are allocated dynamically. An IPv6 /64 is too
+ * large to enumerate.
+ */
 const MAX_DYNAMIC_ADDRESSES = 2 ** 32;
 
 interface ServiceAddressesDeps {
@@ -35,8 +47,8 @@ interface ServiceAddressesDeps {
 }
 
 /**
- * Chooses the addresses of Services from all ready ServiceCIDRs. Each address has an IPAddress object, which is created and deleted
- * together with the Service (see allocation-records.ts).
+ * Chooses the addresses of Services from all ready ServiceCIDRs. Each address has an IPAddress
+ * object, which is created and deleted together with the Service (see allocation-records.ts).
  */
 export class ServiceAddresses {
   private readonly deps: ServiceAddressesDeps;
@@ -46,12 +58,14 @@ export class ServiceAddresses {
   }
 
   /**
-   * Returns the IPAddress that allocates a specific address to the owner; "outside" if no ready ServiceCIDR contains it; or "taken" if it
-   * has another owner.
+   * Returns the IPAddress that allocates a specific address to the owner; "outside" if no ready
+   * ServiceCIDR contains it; or "taken" if it has another owner.
    */
   async claim(address: string, owner: string): Promise<AuxiliaryWrite | "taken" | "outside"> {
     const position = this.positionOf(address);
-    return position ? claimIn(this.deps.store, this.records(position.range), position.offset, owner) : "outside";
+    return position
+      ? claimIn(this.deps.store, this.records(position.range), position.offset, owner)
+      : "outside";
   }
 
   /** Returns whether a Service could have this address, if no other has it. */
@@ -66,7 +80,11 @@ export class ServiceAddresses {
   }
 
   /** Chooses any free address of an IP family. Returns undefined if all its ranges are full. */
-  async claimAny(owner: string, family: IpFamily, others: readonly AuxiliaryWrite[]): Promise<Choice<string> | undefined> {
+  async claimAny(
+    owner: string,
+    family: IpFamily,
+    others: readonly AuxiliaryWrite[],
+  ): Promise<Choice<string> | undefined> {
     for (const range of this.ranges(family)) {
       const choice = await this.allocatorFor(range).claimAny(owner, others);
       if (choice) return { chosen: addressAt(range, choice.chosen), claim: choice.claim };
@@ -76,10 +94,18 @@ export class ServiceAddresses {
 
   /** Returns the change that releases an address, or undefined if the owner doesn't hold it. */
   release(address: string, owner: string): Promise<AuxiliaryWrite | undefined> {
-    return releaseIn(this.deps.store, IP_ADDRESSES, resourcePrefix(IP_ADDRESSES.resource) + canonical(address), owner);
+    return releaseIn(
+      this.deps.store,
+      IP_ADDRESSES,
+      resourcePrefix(IP_ADDRESSES.resource) + canonical(address),
+      owner,
+    );
   }
 
-  /** Returns the ready range that contains an address for Services, and the address's position in it. */
+  /**
+   * Returns the ready range that contains an address for Services, and the address's position in
+   * it.
+   */
   private positionOf(address: string): { range: IpRange; offset: bigint } | undefined {
     const ip = parseIp(address);
     const range = ip && this.ranges(getIpFamily(address)).find((each) => rangeIncludes(each, ip));
@@ -92,14 +118,21 @@ export class ServiceAddresses {
   private ranges(family: IpFamily): IpRange[] {
     const ready = cachedObjects(this.deps.store, "servicecidrs").filter(isReady);
     return ready.flatMap(({ spec }) =>
-      (spec?.cidrs ?? []).filter((cidr) => getIpFamily(cidr) === family).flatMap((cidr) => parseCidr(cidr) ?? []),
+      (spec?.cidrs ?? [])
+        .filter((cidr) => getIpFamily(cidr) === family)
+        .flatMap((cidr) => parseCidr(cidr) ?? []),
     );
   }
 
   private allocatorFor(range: IpRange): Allocator {
     const last = Math.min(Number(lastOf(range)), MAX_DYNAMIC_ADDRESSES);
-    const reserved = last < STATIC_BAND_THRESHOLD ? 0 : Math.min(Math.max(16, Math.floor((last + 2) / 16)), 256);
-    return new Allocator(this.deps.store, this.deps.random, this.records(range), { first: 1, last, reserved });
+    const reserved =
+      last < STATIC_BAND_THRESHOLD ? 0 : Math.min(Math.max(16, Math.floor((last + 2) / 16)), 256);
+    return new Allocator(this.deps.store, this.deps.random, this.records(range), {
+      first: 1,
+      last,
+      reserved,
+    });
   }
 
   /** The numbers of its records are offsets from the range's first address. */
@@ -120,14 +153,20 @@ export class ServiceAddresses {
         name: address,
         uid: uuid(this.deps.random),
         creationTimestamp: rfc3339(this.deps.clock.now()),
-        labels: { "ipaddress.kubernetes.io/ip-family": getIpFamily(address), [MANAGED_BY]: MANAGER },
+        labels: {
+          "ipaddress.kubernetes.io/ip-family": getIpFamily(address),
+          [MANAGED_BY]: MANAGER,
+        },
       },
       spec: { parentRef: { resource: "services", namespace, name } },
     };
   }
 }
 
-/** The last address of an IPv4 CIDR is the broadcast address, and the first of every CIDR is the network address. */
+/**
+ * The last address of an IPv4 CIDR is the broadcast address, and the first of every CIDR is the
+ * network address.
+ */
 const lastOf = (range: IpRange): bigint => countAddresses(range) - (range.bits === 32 ? 2n : 1n);
 
 /** Returns the canonical form of an address, which is the name of its IPAddress. */
@@ -142,7 +181,10 @@ export function listIpAddressNames(service: KubeObject): string[] {
   return clusterIPs.filter((address) => address !== "None" && address !== "").map(canonical);
 }
 
-/** Returns "namespace/name" of the Service that owns the address, or undefined if the owner isn't a Service. */
+/**
+ * Returns "namespace/name" of the Service that owns the address, or undefined if the owner isn't a
+ * Service.
+ */
 export function getService(object: KubeObject): string | undefined {
   const { group, resource, namespace, name } = (object as IPAddress).spec?.parentRef ?? {};
   return !group && resource === "services" ? `${namespace}/${name}` : undefined;
@@ -150,8 +192,14 @@ export function getService(object: KubeObject): string | undefined {
 
 const IP_ADDRESSES = { resource: "ipaddresses", ownerOf: getService };
 
-/** A ServiceCIDR without a Ready condition counts as ready, since the controller that writes the condition may not run yet. */
+/**
+ * A ServiceCIDR without a Ready condition counts as ready, since the controller that writes the
+ * condition may not run yet.
+ */
 function isReady({ metadata, status }: ServiceCIDR): boolean {
   const hasReadyCondition = status?.conditions?.some(({ type }) => type === "Ready");
-  return metadata.deletionTimestamp === undefined && (!hasReadyCondition || isConditionTrue(status?.conditions, "Ready"));
+  return (
+    metadata.deletionTimestamp === undefined &&
+    (!hasReadyCondition || isConditionTrue(status?.conditions, "Ready"))
+  );
 }

@@ -16,7 +16,11 @@ function check(what: string, store: MemoryStore, port: number, expected: string)
   test(what, () => {
     let found: string;
     try {
-      const { host, port: at } = serviceEndpoint(store, seededRandom(1), { namespace: "n", name: "s", port });
+      const { host, port: at } = serviceEndpoint(store, seededRandom(1), {
+        namespace: "n",
+        name: "s",
+        port,
+      });
       found = `${host}:${at}`;
     } catch (error) {
       found = (error as Error).message;
@@ -25,10 +29,31 @@ function check(what: string, store: MemoryStore, port: number, expected: string)
   });
 }
 
-const seeded = (spec: object, ...slices: object[]) => new MemoryStore().seed("services", service(spec)).seed("endpointslices", ...slices);
+const seeded = (spec: object, ...slices: object[]) =>
+  new MemoryStore().seed("services", service(spec)).seed("endpointslices", ...slices);
 check("no such service", new MemoryStore(), 443, 'service "s" not found');
 check("no such port", seeded({ ports }), 80, 'no service port 80 found for service "s"');
-check("a ready pod", seeded({ ports, selector: {} }, slice(false, 8443, "10.1"), slice(true, 8443, "10.2")), 443, "10.2:8443");
-check("no ready pod", seeded({ ports, selector: {} }, slice(false, 8443, "10.1")), 443, 'no endpoints available for service "s"');
-check("a cluster IP without selector", seeded({ ports, clusterIP: "10.96.0.9" }), 443, "10.96.0.9:443");
-check("an ExternalName service", seeded({ type: "ExternalName", externalName: "x.example" }), 443, "x.example:443");
+check(
+  "a ready pod",
+  seeded({ ports, selector: {} }, slice(false, 8443, "10.1"), slice(true, 8443, "10.2")),
+  443,
+  "10.2:8443",
+);
+check(
+  "no ready pod",
+  seeded({ ports, selector: {} }, slice(false, 8443, "10.1")),
+  443,
+  'no endpoints available for service "s"',
+);
+check(
+  "a cluster IP without selector",
+  seeded({ ports, clusterIP: "10.96.0.9" }),
+  443,
+  "10.96.0.9:443",
+);
+check(
+  "an ExternalName service",
+  seeded({ type: "ExternalName", externalName: "x.example" }),
+  443,
+  "x.example:443",
+);

@@ -7,9 +7,11 @@ export interface Address {
 }
 
 /**
- * Returns an address of a Service that this process can reach. This is a ready pod, chosen at random, since cluster IPs work only on nodes
- * with a kube-proxy. The cluster IP is returned only for Services without pods and selector.
- * @throws Error with upstream's message if the service or the port doesn't exist, or no pod is ready
+ * Returns an address of a Service that this process can reach. This is a ready pod, chosen at
+ * random, since cluster IPs work only on nodes with a kube-proxy. The cluster IP is returned only
+ * for Services without pods and selector.
+ * @throws Error with upstream's message if the service or the port doesn't exist, or no pod is
+ *   ready
  */
 export function serviceEndpoint(
   store: Pick<CacheReader, "cache">,
@@ -20,7 +22,8 @@ export function serviceEndpoint(
   if (!spec) throw new Error(`service ${JSON.stringify(name)} not found`);
   if (spec.type === "ExternalName" && spec.externalName) return { host: spec.externalName, port };
   const servicePort = spec.ports?.find((one) => one.port === port);
-  if (!servicePort) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
+  if (!servicePort)
+    throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const pods = readyAddresses(store, namespace, name, servicePort.name ?? "");
   if (pods.length > 0) return randomItem(random, pods);
   if (!spec.clusterIP || spec.clusterIP === "None" || spec.selector) {
@@ -29,8 +32,16 @@ export function serviceEndpoint(
   return { host: spec.clusterIP, port };
 }
 
-/** Returns the addresses of the service's ready pods. @param portName the name of the service's port, or "" if it has none */
-export function readyAddresses(store: Pick<CacheReader, "cache">, namespace: string, service: string, portName: string): Address[] {
+/**
+ * Returns the addresses of the service's ready pods.
+ * @param portName the name of the service's port, or "" if it has none
+ */
+export function readyAddresses(
+  store: Pick<CacheReader, "cache">,
+  namespace: string,
+  service: string,
+  portName: string,
+): Address[] {
   const found: Address[] = [];
   for (const slice of cachedObjects(store, "endpointslices", namespace)) {
     if (slice.metadata.labels?.["kubernetes.io/service-name"] !== service) continue;

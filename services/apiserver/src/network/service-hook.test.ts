@@ -24,41 +24,73 @@ import { serviceHook } from "./service-hook.ts";
 
 const IPV4: ClusterFamilies = ["IPv4"];
 const BOTH: ClusterFamilies = ["IPv4", "IPv6"];
-const definitionFor = (families: ClusterFamilies) => builtinDefinitions(withIpFamilies(families)).find("", "v1", "services")!;
+const definitionFor = (families: ClusterFamilies) =>
+  builtinDefinitions(withIpFamilies(families)).find("", "v1", "services")!;
 const definition = definitionFor(IPV4);
-const context: WriteContext = { nowMs: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
+const context: WriteContext = {
+  nowMs: 0,
+  newUid: () => "uid",
+  randomSuffix: () => "abcde",
+  namespace: "ns",
+};
 
 function fixture(families = IPV4) {
   const cidrs = families.map((family) => (family === "IPv4" ? "10.96.0.0/12" : "fd00:10:96::/112"));
-  const memory = new MemoryStore().seed("servicecidrs", { metadata: { name: "kubernetes" }, spec: { cidrs } });
+  const memory = new MemoryStore().seed("servicecidrs", {
+    metadata: { name: "kubernetes" },
+    spec: { cidrs },
+  });
   const store = memory as unknown as EtcdStore;
   const random = seededRandom(1);
   const hook = serviceHook({
     families,
     addresses: new ServiceAddresses({ store, random, clock: new FakeClock() }),
-    ports: new Allocator(store, random, numberRecords("node-ports"), { first: 30_000, last: 32_767, reserved: 86 }),
+    ports: new Allocator(store, random, numberRecords("node-ports"), {
+      first: 30_000,
+      last: 32_767,
+      reserved: 86,
+    }),
   });
   const owned = () =>
     ["ipaddresses", "allocations"].flatMap((resource) =>
-      Array.from(store.cache(resource).scan(resourcePrefix(resource)), ({ key }) => key.split("/").at(-1)),
+      Array.from(store.cache(resource).scan(resourcePrefix(resource)), ({ key }) =>
+        key.split("/").at(-1),
+      ),
     );
   const ctx = { store, hooks: new Map([["services", hook]]) };
-  const keyOf = ({ metadata }: KubeObject) => resourcePrefix("services", metadata.namespace) + metadata.name;
+  const keyOf = ({ metadata }: KubeObject) =>
+    resourcePrefix("services", metadata.namespace) + metadata.name;
   const stored = (object: KubeObject) => store.cache("services").get(keyOf(object));
-  /** Creates or updates the Service. Returns it as it is stored, or undefined if it couldn't be created because it exists. */
+  /**
+   * Creates or updates the Service. Returns it as it is stored, or undefined if it couldn't be
+   * created because it exists.
+   */
   const write = async (object: KubeObject, old?: KubeObject): Promise<KubeObject | undefined> => {
-    const result = await writeObject(ctx, definition, object, old ? { stored: stored(object)!, old } : {});
+    const result = await writeObject(
+      ctx,
+      definition,
+      object,
+      old ? { stored: stored(object)!, old } : {},
+    );
     return result.ok ? result.entry.object : undefined;
   };
-  const remove = (object: KubeObject) => removeObject(ctx, definition, stored(object)!, stored(object)!.object);
+  const remove = (object: KubeObject) =>
+    removeObject(ctx, definition, stored(object)!, stored(object)!.object);
   return { hook, owned, memory, write, remove };
 }
 
 const service = (spec: Service["spec"]): KubeObject =>
-  ({ apiVersion: "v1", kind: "Service", metadata: { name: "s", namespace: "ns" }, spec: { ports: [{ port: 80 }], ...spec } }) as KubeObject;
+  ({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: "s", namespace: "ns" },
+    spec: { ports: [{ port: 80 }], ...spec },
+  }) as KubeObject;
 
 /** Returns the spec as it is stored, or the error that rejects it. */
-async function createService(spec: Service["spec"]): Promise<NonNullable<Service["spec"]> | string> {
+async function createService(
+  spec: Service["spec"],
+): Promise<NonNullable<Service["spec"]> | string> {
   const object = service(spec);
   try {
     applyDefaults(definition, object);
@@ -71,12 +103,18 @@ async function createService(spec: Service["spec"]): Promise<NonNullable<Service
 
 test("an IPv4 cluster rejects other families with upstream's messages", async () => {
   for (const [spec, expected] of [
-    [{ ipFamilies: ["IPv6"] }, 'spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster'],
+    [
+      { ipFamilies: ["IPv6"] },
+      'spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster',
+    ],
     [
       { ipFamilyPolicy: "RequireDualStack" },
       'spec.ipFamilyPolicy: Invalid value: "RequireDualStack": this cluster is not configured for dual-stack services',
     ],
-    [{ clusterIP: "fd00::1" }, 'spec.clusterIPs[0]: Invalid value: ["fd00::1"]: IPv6 is not configured on this cluster'],
+    [
+      { clusterIP: "fd00::1" },
+      'spec.clusterIPs[0]: Invalid value: ["fd00::1"]: IPv6 is not configured on this cluster',
+    ],
     [
       { clusterIP: "None", selector: { a: "b" }, ipFamilies: ["IPv6"] },
       'spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster',
@@ -100,8 +138,14 @@ test("missing IP families are filled in", async () => {
   }
 });
 
-/** Creates a Service in a dual-stack cluster and applies the changes one after another. Returns what each write led to. */
-async function changes(first: Service["spec"], ...updates: ((spec: NonNullable<Service["spec"]>) => void)[]) {
+/**
+ * Creates a Service in a dual-stack cluster and applies the changes one after another. Returns what
+ * each write led to.
+ */
+async function changes(
+  first: Service["spec"],
+  ...updates: ((spec: NonNullable<Service["spec"]>) => void)[]
+) {
   const dual = definitionFor(BOTH);
   const { write, owned } = fixture(BOTH);
   const createService = service(first);
@@ -109,7 +153,11 @@ async function changes(first: Service["spec"], ...updates: ((spec: NonNullable<S
   beforeCreate(dual, createService, context);
   let object = (await write(createService))!;
   const families = ({ spec }: Service) =>
-    [spec!.ipFamilyPolicy, ...spec!.ipFamilies!, ...spec!.clusterIPs!.map((ip) => (ip.includes(":") ? 6 : 4))].join(" ");
+    [
+      spec!.ipFamilyPolicy,
+      ...spec!.ipFamilies!,
+      ...spec!.clusterIPs!.map((ip) => (ip.includes(":") ? 6 : 4)),
+    ].join(" ");
   const seen = [families(object as Service)];
   for (const update of updates) {
     const next = cloneJson(object);
@@ -131,7 +179,10 @@ test("a dual-stack cluster allocates addresses according to ipFamilyPolicy", asy
     [{ ipFamilies: ["IPv6"] }, "SingleStack IPv6 6"],
     [{ clusterIP: "fd00:10:96::5" }, "SingleStack IPv6 6"],
     [{ ipFamilyPolicy: "PreferDualStack" }, "PreferDualStack IPv4 IPv6 4 6"],
-    [{ ipFamilyPolicy: "RequireDualStack", ipFamilies: ["IPv6"] }, "RequireDualStack IPv6 IPv4 6 4"],
+    [
+      { ipFamilyPolicy: "RequireDualStack", ipFamilies: ["IPv6"] },
+      "RequireDualStack IPv6 IPv4 6 4",
+    ],
   ] as [Service["spec"], string][]) {
     assert.deepEqual((await changes(spec)).seen, [expected]);
   }
@@ -155,7 +206,11 @@ test("a Service gets a second address and loses it again when its policy changes
 
 test("a load balancer with externalTrafficPolicy Local gets a port for health checks, and releases it", async () => {
   const { write, owned } = fixture();
-  const createService = service({ type: "LoadBalancer", externalTrafficPolicy: "Local", allocateLoadBalancerNodePorts: false });
+  const createService = service({
+    type: "LoadBalancer",
+    externalTrafficPolicy: "Local",
+    allocateLoadBalancerNodePorts: false,
+  });
   applyDefaults(definition, createService);
   beforeCreate(definition, createService, context);
   const object = (await write(createService))!;
@@ -169,7 +224,11 @@ test("a load balancer with externalTrafficPolicy Local gets a port for health ch
   assert.equal(owned().length, 1);
 });
 
-const WANTED = { type: "NodePort", clusterIP: "10.96.0.77", ports: [{ port: 80, nodePort: 30_123 }] };
+const WANTED = {
+  type: "NodePort",
+  clusterIP: "10.96.0.77",
+  ports: [{ port: 80, nodePort: 30_123 }],
+};
 
 test("if the same Service is created twice, the first one keeps its address", async () => {
   const { write, owned } = fixture();
@@ -181,9 +240,12 @@ test("if the same Service is created twice, the first one keeps its address", as
 test("a Service that is deleted and immediately recreated keeps its address and node port", async () => {
   const { write, remove, owned, memory } = fixture();
   await write(service(WANTED));
-  // `kubectl replace --force` creates the new Service as soon as the old one can't be read any more.
+  // `kubectl replace --force` creates the new Service as soon as the old one can't be read any
+  // more.
   const gone = new Promise<void>((resolve) => {
-    memory.cache("services").subscribe(memory.revision, ({ type }) => type === "DELETED" && resolve());
+    memory
+      .cache("services")
+      .subscribe(memory.revision, ({ type }) => type === "DELETED" && resolve());
   });
   const [again] = await Promise.all([gone.then(() => write(service(WANTED))), remove(service({}))]);
   assert.equal((again as Service).spec!.ports![0]!.nodePort, 30_123);
@@ -196,7 +258,10 @@ test("a Service with hundreds of node ports gets and returns all of them", async
   const { write, remove, owned } = fixture();
   const ports = Array.from({ length: 300 }, (_, i) => ({ name: `p${i}`, port: i + 1 }));
   const createService = await write(service({ type: "NodePort", ports }));
-  assert.equal(new Set((createService as Service).spec!.ports!.map(({ nodePort }) => nodePort)).size, 300);
+  assert.equal(
+    new Set((createService as Service).spec!.ports!.map(({ nodePort }) => nodePort)).size,
+    300,
+  );
   assert.equal(owned().length, 301);
   await remove(createService!);
   assert.deepEqual(owned(), []);
@@ -204,9 +269,14 @@ test("a Service with hundreds of node ports gets and returns all of them", async
 
 test("the protocols of a port share a node port, which stays when the port gets another number", async () => {
   const { write } = fixture();
-  const ports = [53, 53, 80].map((port, i) => ({ name: `p${i}`, port, protocol: i === 1 ? "UDP" : "TCP" }));
+  const ports = [53, 53, 80].map((port, i) => ({
+    name: `p${i}`,
+    port,
+    protocol: i === 1 ? "UDP" : "TCP",
+  }));
   const object = (await write(service({ type: "NodePort", ports })))!;
-  const nodePorts = (of: KubeObject) => (of as Service).spec!.ports!.map(({ nodePort }) => nodePort!);
+  const nodePorts = (of: KubeObject) =>
+    (of as Service).spec!.ports!.map(({ nodePort }) => nodePort!);
   const [tcp, udp, web] = nodePorts(object);
   assert.equal(tcp, udp);
   assert.notEqual(tcp, web);
@@ -233,15 +303,35 @@ test("a dry run returns the fields that a Service would have, and reserves nothi
     return [clusterIPs, ipFamilies, ports!.flatMap(({ nodePort }) => nodePort ?? [])];
   };
   assert.deepEqual(await shown({}), [["10.96.0.0"], ["IPv4"], []]);
-  assert.deepEqual(await shown({ ipFamilyPolicy: "RequireDualStack" }), [["10.96.0.0", "fd00:10:96::"], ["IPv4", "IPv6"], []]);
-  assert.deepEqual(await shown({ type: "NodePort", ports: [{ port: 80 }, { port: 81 }] }), [["10.96.0.0"], ["IPv4"], [32_769, 32_770]]);
-  const partly = { type: "NodePort", ports: [{ port: 80, nodePort: 30_500 }, { port: 81 }] } as Service["spec"];
+  assert.deepEqual(await shown({ ipFamilyPolicy: "RequireDualStack" }), [
+    ["10.96.0.0", "fd00:10:96::"],
+    ["IPv4", "IPv6"],
+    [],
+  ]);
+  assert.deepEqual(await shown({ type: "NodePort", ports: [{ port: 80 }, { port: 81 }] }), [
+    ["10.96.0.0"],
+    ["IPv4"],
+    [32_769, 32_770],
+  ]);
+  const partly = {
+    type: "NodePort",
+    ports: [{ port: 80, nodePort: 30_500 }, { port: 81 }],
+  } as Service["spec"];
   assert.deepEqual(await shown(partly), [["10.96.0.0"], ["IPv4"], [30_500, 30_501]]);
-  assert.match(String(await shown({ clusterIP: "9.9.9.9" })), /the provided network does not match the current range/);
-  assert.match(String(await shown({ type: "NodePort", ports: [{ port: 80, nodePort: 30_123 }] })), /provided port is already allocated/);
+  assert.match(
+    String(await shown({ clusterIP: "9.9.9.9" })),
+    /the provided network does not match the current range/,
+  );
+  assert.match(
+    String(await shown({ type: "NodePort", ports: [{ port: 80, nodePort: 30_123 }] })),
+    /provided port is already allocated/,
+  );
   assert.deepEqual(owned(), before);
   // Only a real write requires the port to be in range.
   const outside = { type: "NodePort", ports: [{ port: 80, nodePort: 80 }] } as Service["spec"];
   assert.deepEqual(await shown(outside), [["10.96.0.0"], ["IPv4"], [80]]);
-  await assert.rejects(hook.checkWrite!(service({ ...outside, clusterIP: "None" }), undefined), /not in the valid range/);
+  await assert.rejects(
+    hook.checkWrite!(service({ ...outside, clusterIP: "None" }), undefined),
+    /not in the valid range/,
+  );
 });

@@ -24,7 +24,10 @@ export interface ServiceNetwork {
   ports: Allocator;
 }
 
-/** The functions with which a Service gets its addresses and ports. Dry runs have some that reserve nothing. */
+/**
+ * The functions with which a Service gets its addresses and ports. Dry runs have some that reserve
+ * nothing.
+ */
 export interface Reservations {
   families: ClusterFamilies;
   addresses: Pick<ServiceAddresses, "claim" | "claimAny">;
@@ -32,25 +35,39 @@ export interface Reservations {
 }
 
 /**
- * Chooses the cluster IPs and node ports of Services. The records that reserve them are written and deleted together with the
- * Service. The owner of each is the Service's "namespace/name".
+ * Chooses the cluster IPs and node ports of Services. The records that reserve them are written and
+ * deleted together with the Service. The owner of each is the Service's "namespace/name".
  */
 export function serviceHook(network: ServiceNetwork): StoreHook {
-  /** Allocates without reserving anything. `isChecked` enforces the node port range, which dry runs skip. */
+  /**
+   * Allocates without reserving anything. `isChecked` enforces the node port range, which dry runs
+   * skip.
+   */
   const simulate = (isChecked: boolean) => (object: KubeObject, old: KubeObject | undefined) => {
     const free = dryRunReservations(network);
     const includes = (port: number) => !isChecked || network.ports.includes(port);
-    return allocate({ ...free, ports: { ...free.ports, includes } }, object as Service, old as Service | undefined, []);
+    return allocate(
+      { ...free, ports: { ...free.ports, includes } },
+      object as Service,
+      old as Service | undefined,
+      [],
+    );
   };
   return {
     async beforeWrite(object, old) {
       const claims: AuxiliaryWrite[] = [];
       await allocate(network, object as Service, old as Service | undefined, claims);
-      return old ? [...claims, ...(await release(network, ownerOf(object), allocationsOf(old), allocationsOf(object)))] : claims;
+      return old
+        ? [
+            ...claims,
+            ...(await release(network, ownerOf(object), allocationsOf(old), allocationsOf(object))),
+          ]
+        : claims;
     },
     beforeDryRun: simulate(false),
     checkWrite: simulate(true),
-    beforeRemove: (object) => release(network, ownerOf(object), allocationsOf(object), { addresses: [], ports: [] }),
+    beforeRemove: (object) =>
+      release(network, ownerOf(object), allocationsOf(object), { addresses: [], ports: [] }),
   };
 }
 
@@ -59,9 +76,15 @@ const ownerOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${m
 /** Validation has run before allocation, so the Service has a name. */
 const nameOf = ({ metadata }: Service): string => metadata.name!;
 const hasAddress = (type: string | undefined): boolean => type !== "ExternalName";
-const hasPorts = (type: string | undefined): boolean => type === "NodePort" || type === "LoadBalancer";
+const hasPorts = (type: string | undefined): boolean =>
+  type === "NodePort" || type === "LoadBalancer";
 
-async function allocate(network: Reservations, service: Service, old: Service | undefined, claims: AuxiliaryWrite[]): Promise<void> {
+async function allocate(
+  network: Reservations,
+  service: Service,
+  old: Service | undefined,
+  claims: AuxiliaryWrite[],
+): Promise<void> {
   const { spec } = service;
   if (!spec) return;
   if (hasAddress(spec.type)) {
@@ -69,14 +92,22 @@ async function allocate(network: Reservations, service: Service, old: Service | 
     checkClusterIps(service, old);
     const errors = new FieldErrors();
     initIpFamilies(spec, old?.spec, network.families, errors);
-    if (!errors.empty && !(old?.spec && sameFamilies(spec, old.spec))) throw invalidError("", "Service", nameOf(service), errors);
+    if (!errors.empty && !(old?.spec && sameFamilies(spec, old.spec)))
+      throw invalidError("", "Service", nameOf(service), errors);
     if (spec.clusterIP !== "None") await allocateAddresses(network, service, old, claims);
   }
   if (hasPorts(spec.type)) await allocatePorts(network, service, old, claims);
   const port = spec.healthCheckNodePort;
   if (!needsHealthCheck(spec) || (port && old?.spec && needsHealthCheck(old.spec))) return;
-  const reject = (why: string) => internalError(`failed to allocate requested HealthCheck NodePort ${port}: ${why}`);
-  spec.healthCheckNodePort = await allocatePort(network, ownerOf(service as KubeObject), port, claims, reject);
+  const reject = (why: string) =>
+    internalError(`failed to allocate requested HealthCheck NodePort ${port}: ${why}`);
+  spec.healthCheckNodePort = await allocatePort(
+    network,
+    ownerOf(service as KubeObject),
+    port,
+    claims,
+    reject,
+  );
 }
 
 const internalError = (why: string) => apiError("InternalError", `Internal error occurred: ${why}`);
@@ -93,15 +124,24 @@ async function allocateAddresses(
   const addresses: string[] = [];
   for (const [index, family] of spec.ipFamilies!.entries()) {
     const requested = spec.clusterIPs?.[index] || undefined;
-    // An address can't be replaced by another one. That is left to validation, since nothing is allocated.
-    const has = requested !== undefined && (allocated.includes(requested) || allocated[index] !== undefined);
-    addresses.push(has ? requested : await allocateAddress(network, service, family as IpFamily, requested, claims));
+    // An address can't be replaced by another one. That is left to validation, since nothing is
+    // allocated.
+    const has =
+      requested !== undefined && (allocated.includes(requested) || allocated[index] !== undefined);
+    addresses.push(
+      has
+        ? requested
+        : await allocateAddress(network, service, family as IpFamily, requested, claims),
+    );
   }
   spec.clusterIPs = addresses;
   spec.clusterIP = addresses[0];
 }
 
-/** Claims the address that the client requests, or any free one. @throws ApiError Invalid if the address isn't available */
+/**
+ * Claims the address that the client requests, or any free one.
+ * @throws ApiError Invalid if the address isn't available
+ */
 async function allocateAddress(
   { addresses }: Reservations,
   service: Service,
@@ -118,22 +158,31 @@ async function allocateAddress(
   }
   const reject = (why: string) => {
     const errors = new FieldErrors();
-    errors.invalid("spec.clusterIPs", service.spec.clusterIPs, `failed to allocate IP ${requested}: ${why}`);
+    errors.invalid(
+      "spec.clusterIPs",
+      service.spec.clusterIPs,
+      `failed to allocate IP ${requested}: ${why}`,
+    );
     return invalidError("", "Service", nameOf(service), errors);
   };
   const claim = await addresses.claim(requested, owner);
   if (claim === "outside") throw reject("the provided network does not match the current range");
-  if (claim === "taken" || isClaimed(claims, claim)) throw reject("provided IP is already allocated");
+  if (claim === "taken" || isClaimed(claims, claim))
+    throw reject("provided IP is already allocated");
   claims.push(claim);
   return requested;
 }
 
 /** Whether the Service gets the same address or port in this write already. */
-const isClaimed = (claims: readonly AuxiliaryWrite[], { key }: AuxiliaryWrite): boolean => claims.some((other) => other.key === key);
+const isClaimed = (claims: readonly AuxiliaryWrite[], { key }: AuxiliaryWrite): boolean =>
+  claims.some((other) => other.key === key);
 
 const rangeFull = (what: string) => internalError(`failed to allocate a ${what}: range is full`);
 
-/** Claims the port that the client requests, or any free one. @throws what `reject` returns if the port isn't available */
+/**
+ * Claims the port that the client requests, or any free one.
+ * @throws what `reject` returns if the port isn't available
+ */
 async function allocatePort(
   { ports }: Reservations,
   owner: string,
@@ -147,15 +196,26 @@ async function allocatePort(
     claims.push(choice.claim);
     return choice.chosen;
   }
-  if (!ports.includes(requested)) throw reject(`provided port is not in the valid range. The range of valid ports is ${ports.range}`);
+  if (!ports.includes(requested))
+    throw reject(
+      `provided port is not in the valid range. The range of valid ports is ${ports.range}`,
+    );
   const claim = await ports.claim(requested, owner);
-  if (claim === "taken" || isClaimed(claims, claim)) throw reject("provided port is already allocated");
+  if (claim === "taken" || isClaimed(claims, claim))
+    throw reject("provided port is already allocated");
   claims.push(claim);
   return requested;
 }
 
-async function allocatePorts(network: Reservations, service: Service, old: Service | undefined, claims: AuxiliaryWrite[]): Promise<void> {
-  const allocated = new Set(hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : []);
+async function allocatePorts(
+  network: Reservations,
+  service: Service,
+  old: Service | undefined,
+  claims: AuxiliaryWrite[],
+): Promise<void> {
+  const allocated = new Set(
+    hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : [],
+  );
   const ports = service.spec.ports ?? [];
   const seen = new Set<string>();
   const firstNodePorts = new Map(
@@ -165,11 +225,13 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
       .map(({ port, nodePort }) => [port, nodePort]),
   );
   for (const [index, port] of ports.entries()) {
-    // A new Service has the same node port for all protocols of a port, such as TCP and UDP of a DNS server.
+    // A new Service has the same node port for all protocols of a port, such as TCP and UDP of a
+    // DNS server.
     const same = old ? undefined : firstNodePorts.get(port.port);
     if (!port.nodePort && same && needsNodePorts(service.spec)) port.nodePort = same;
     const key = `${port.protocol} ${port.nodePort}`;
-    if (old && port.nodePort && seen.has(key)) throw errorWithoutReason(`duplicate nodePort: {${key}}`);
+    if (old && port.nodePort && seen.has(key))
+      throw errorWithoutReason(`duplicate nodePort: {${key}}`);
     seen.add(key);
     if (port.nodePort ? allocated.has(port.nodePort) : !needsNodePorts(service.spec)) continue;
     const reject = (why: string) => {
@@ -177,7 +239,13 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
       errors.invalid(`spec.ports[${index}].nodePort`, port.nodePort, why);
       return invalidError("", "Service", nameOf(service), errors);
     };
-    port.nodePort = await allocatePort(network, ownerOf(service as KubeObject), port.nodePort, claims, reject);
+    port.nodePort = await allocatePort(
+      network,
+      ownerOf(service as KubeObject),
+      port.nodePort,
+      claims,
+      reject,
+    );
     allocated.add(port.nodePort);
     if (!firstNodePorts.has(port.port)) firstNodePorts.set(port.port, port.nodePort);
   }
@@ -188,7 +256,10 @@ interface Allocations {
   ports: number[];
 }
 
-const allocationsOf = (service: KubeObject): Allocations => ({ addresses: listIpAddressNames(service), ports: getNodePorts(service) });
+const allocationsOf = (service: KubeObject): Allocations => ({
+  addresses: listIpAddressNames(service),
+  ports: getNodePorts(service),
+});
 
 /** Returns the node ports of a Service, including the one for health checks. */
 export function getNodePorts(service: KubeObject): number[] {
@@ -205,8 +276,12 @@ async function release(
   after: Allocations,
 ): Promise<AuxiliaryWrite[]> {
   const changes = await Promise.all([
-    ...before.addresses.filter((address) => !after.addresses.includes(address)).map((address) => addresses.release(address, owner)),
-    ...before.ports.filter((port) => !after.ports.includes(port)).map((port) => ports.release(port, owner)),
+    ...before.addresses
+      .filter((address) => !after.addresses.includes(address))
+      .map((address) => addresses.release(address, owner)),
+    ...before.ports
+      .filter((port) => !after.ports.includes(port))
+      .map((port) => ports.release(port, owner)),
   ]);
   return changes.filter((change) => change !== undefined);
 }

@@ -9,7 +9,11 @@ import { WebhookClient } from "./webhook-client.ts";
 describe("the webhook client", () => {
   const env = { nowMs: Date.now(), random: systemRandom };
   const issuer = createCa("webhooks", env);
-  const pair = issue(issuer, { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
+  const pair = issue(
+    issuer,
+    { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] },
+    env,
+  );
   const caBundle = Buffer.from(issuer.cert).toString("base64");
   const client = new WebhookClient(new MemoryStore(), systemClock, systemRandom);
   let requestCount = 0;
@@ -38,15 +42,25 @@ describe("the webhook client", () => {
   test("valid and invalid responses", async () => {
     assert.deepEqual(await post("/"), { ok: true });
     await assert.rejects(post("/text"), /the response is not valid JSON/);
-    await assert.rejects(post("/no"), /an error on the server .* has prevented the request from succeeding/);
+    await assert.rejects(
+      post("/no"),
+      /an error on the server .* has prevented the request from succeeding/,
+    );
     const other = Buffer.from(createCa("other", env).cert).toString("base64");
     await assert.rejects(post("/", 10_000, other), /certificate signed by unknown authority/);
   });
 
   test("a bundle may have the server's own certificate instead of its CA, but not another one of that CA", async () => {
     assert.deepEqual(await post("/", 10_000, btoa(pair.cert)), { ok: true });
-    const sibling = issue(issuer, { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
-    await assert.rejects(post("/", 10_000, btoa(sibling.cert)), /certificate signed by unknown authority/);
+    const sibling = issue(
+      issuer,
+      { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] },
+      env,
+    );
+    await assert.rejects(
+      post("/", 10_000, btoa(sibling.cert)),
+      /certificate signed by unknown authority/,
+    );
   });
 
   test("repeated and trailing slashes are removed from the path", async () => {

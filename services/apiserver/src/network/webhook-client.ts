@@ -1,6 +1,13 @@
 import { Agent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
-import { type Clock, formatDuration, joinHostPort, type Random, readJson, type Tracer } from "@flotilla/base";
+import {
+  type Clock,
+  formatDuration,
+  joinHostPort,
+  type Random,
+  readJson,
+  type Tracer,
+} from "@flotilla/base";
 import type { WatchCache } from "../storage/watch-cache.ts";
 import { trustOptions } from "../tls/ca-bundle.ts";
 import { type Address, serviceEndpoint } from "./service-endpoint.ts";
@@ -17,7 +24,10 @@ export interface WebhookTarget {
 const MAX_RESPONSE_BYTES = 10 * 1024 * 1024;
 /** How many idle connections per webhook are kept for later calls. */
 const MAX_IDLE_CONNECTIONS = 16;
-/** Maximum number of connection pools, one per host and CA. Old ones are evicted, since configurations change over time. */
+/**
+ * Maximum number of connection pools, one per host and CA. Old ones are evicted, since
+ * configurations change over time.
+ */
 const MAX_AGENTS = 200;
 
 export class WebhookError extends Error {
@@ -25,7 +35,11 @@ export class WebhookError extends Error {
   /** Whether the webhook was too slow, wasn't reached, or sent an invalid response. */
   readonly kind: "timeout" | "connection" | "response";
 
-  constructor(kind: "timeout" | "connection" | "response", message: string, options?: ErrorOptions) {
+  constructor(
+    kind: "timeout" | "connection" | "response",
+    message: string,
+    options?: ErrorOptions,
+  ) {
     super(message, options);
     this.kind = kind;
   }
@@ -51,7 +65,12 @@ export class WebhookClient {
   private readonly tracer: Tracer | undefined;
   private readonly agents = new Map<string, Agent>();
 
-  constructor(store: { cache(resource: string): WatchCache }, clock: Clock, random: Random, tracer?: Tracer) {
+  constructor(
+    store: { cache(resource: string): WatchCache },
+    clock: Clock,
+    random: Random,
+    tracer?: Tracer,
+  ) {
     this.store = store;
     this.clock = clock;
     this.random = random;
@@ -62,10 +81,16 @@ export class WebhookClient {
    * Returns the response, parsed from JSON.
    * @throws WebhookError with the messages of Go's HTTP client
    */
-  async post(target: WebhookTarget, body: object, timeoutMs: number, signal?: AbortSignal): Promise<unknown> {
+  async post(
+    target: WebhookTarget,
+    body: object,
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<unknown> {
     const displayText = urlText(target, timeoutMs);
     const url = new URL(displayText);
-    const fail = (kind: Failure, why: string) => new WebhookError(kind, `failed to call webhook: Post "${displayText}": ${why}`);
+    const fail = (kind: Failure, why: string) =>
+      new WebhookError(kind, `failed to call webhook: Post "${displayText}": ${why}`);
     let address: Address;
     try {
       address = target.service
@@ -74,13 +99,24 @@ export class WebhookClient {
     } catch (error) {
       throw fail("connection", (error as Error).message);
     }
-    const { status, text } = await this.exchange({ target, url, address, body: JSON.stringify(body), timeoutMs, signal, fail });
-    if (status < 200 || status > 299) throw new WebhookError("response", `failed to call webhook: ${rejection(status, text)}`);
+    const { status, text } = await this.exchange({
+      target,
+      url,
+      address,
+      body: JSON.stringify(body),
+      timeoutMs,
+      signal,
+      fail,
+    });
+    if (status < 200 || status > 299)
+      throw new WebhookError("response", `failed to call webhook: ${rejection(status, text)}`);
     try {
       return readJson(text);
     } catch (cause) {
       // Any failure to parse, also a stack overflow, means that the response is unusable.
-      throw new WebhookError("response", "failed to call webhook: the response is not valid JSON", { cause });
+      throw new WebhookError("response", "failed to call webhook: the response is not valid JSON", {
+        cause,
+      });
     }
   }
 
@@ -96,7 +132,8 @@ export class WebhookClient {
         agent: this.agentOf(target, url.hostname),
         host: address.host,
         port: address.port,
-        // The connection goes to a pod's address, but the certificate must be valid for the service's name.
+        // The connection goes to a pod's address, but the certificate must be valid for the
+        // service's name.
         servername: isIP(url.hostname.replace(/^\[|\]$/g, "")) ? "" : url.hostname,
         method: "POST",
         path: url.pathname + url.search,
@@ -124,23 +161,36 @@ export class WebhookClient {
         request.destroy();
       };
       const abort = () => stop(fail("timeout", "context canceled"));
-      const timer = this.clock.setTimeout(() => stop(fail("timeout", "context deadline exceeded")), timeoutMs);
+      const timer = this.clock.setTimeout(
+        () => stop(fail("timeout", "context deadline exceeded")),
+        timeoutMs,
+      );
       signal?.addEventListener("abort", abort, { once: true });
       request.on("error", (error: NodeJS.ErrnoException) => {
-        // The webhook closed an idle connection just as it was reused, so the request is retried once.
+        // The webhook closed an idle connection just as it was reused, so the request is retried
+        // once.
         const stale = request.reusedSocket && error.code === "ECONNRESET" && !isRetry;
-        finish(() => (stale ? resolve(this.exchange(exchange, true)) : reject(fail("connection", explain(error, address)))));
+        finish(() =>
+          stale
+            ? resolve(this.exchange(exchange, true))
+            : reject(fail("connection", explain(error, address))),
+        );
       });
       request.on("response", (response) => {
         const chunks: Buffer[] = [];
         let size = 0;
         response.on("data", (chunk: Buffer) => {
           size += chunk.length;
-          if (size > MAX_RESPONSE_BYTES) stop(fail("response", `the response is longer than ${MAX_RESPONSE_BYTES} bytes`));
+          if (size > MAX_RESPONSE_BYTES)
+            stop(fail("response", `the response is longer than ${MAX_RESPONSE_BYTES} bytes`));
           else chunks.push(chunk);
         });
         response.on("error", (error) => finish(() => reject(fail("connection", error.message))));
-        response.on("end", () => finish(() => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() })));
+        response.on("end", () =>
+          finish(() =>
+            resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }),
+          ),
+        );
       });
       request.end(body);
     });
@@ -148,7 +198,13 @@ export class WebhookClient {
 
   private agentOf({ caBundle }: WebhookTarget, host: string): Agent {
     const key = `${host}\n${caBundle ?? ""}`;
-    const agent = this.agents.get(key) ?? new Agent({ keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS, ...trustOptions(caBundle) });
+    const agent =
+      this.agents.get(key) ??
+      new Agent({
+        keepAlive: true,
+        maxFreeSockets: MAX_IDLE_CONNECTIONS,
+        ...trustOptions(caBundle),
+      });
     // Move the agent to the end of the map, so that the first one is the least recently used.
     this.agents.delete(key);
     this.agents.set(key, agent);
@@ -167,7 +223,10 @@ export class WebhookClient {
   }
 }
 
-/** Returns the webhook's URL for error messages. For services it contains the port even if that is 443, as upstream. */
+/**
+ * Returns the webhook's URL for error messages. For services it contains the port even if that is
+ * 443, as upstream.
+ */
 function urlText({ url, service }: WebhookTarget, timeoutMs: number): string {
   const query = `timeout=${formatDuration(timeoutMs)}`;
   if (url !== undefined) return `${withCleanPath(url)}${url.includes("?") ? "&" : "?"}${query}`;
@@ -176,11 +235,14 @@ function urlText({ url, service }: WebhookTarget, timeoutMs: number): string {
 }
 
 /**
- * Removes repeated and trailing slashes from a URL's path, as client-go does. The URLs that envtest registers have paths such as
- * "//validate", which a server in Go would answer with a redirect.
+ * Removes repeated and trailing slashes from a URL's path, as client-go does. The URLs that envtest
+ * registers have paths such as "//validate", which a server in Go would answer with a redirect.
  */
 function withCleanPath(url: string): string {
-  return url.replace(/^(https:\/\/[^/?]*)([^?]*)/, (_, origin, path: string) => `${origin}/${path.split("/").filter(Boolean).join("/")}`);
+  return url.replace(
+    /^(https:\/\/[^/?]*)([^?]*)/,
+    (_, origin, path: string) => `${origin}/${path.split("/").filter(Boolean).join("/")}`,
+  );
 }
 
 /** Returns upstream's error message for a response that isn't a success. */
@@ -189,7 +251,8 @@ function rejection(status: number, text: string): string {
   if (knownMessage !== undefined) return knownMessage;
   const displayText = text.slice(0, 200).trim();
   if (status === 403) return displayText;
-  if (status >= 500) return `an error on the server (${JSON.stringify(displayText)}) has prevented the request from succeeding`;
+  if (status >= 500)
+    return `an error on the server (${JSON.stringify(displayText)}) has prevented the request from succeeding`;
   return `the server responded with the status code ${status} but did not return more information`;
 }
 
@@ -209,7 +272,9 @@ const REJECTIONS: Record<number, string> = {
 function statusMessage(text: string): string | undefined {
   try {
     const { kind, status, message } = readJson(text) as Record<string, unknown>;
-    return kind === "Status" && status === "Failure" && typeof message === "string" ? message : undefined;
+    return kind === "Status" && status === "Failure" && typeof message === "string"
+      ? message
+      : undefined;
   } catch {
     // Any failure to parse, also a stack overflow, means that the response is unusable.
     return undefined;

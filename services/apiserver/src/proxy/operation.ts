@@ -14,10 +14,17 @@ import { type ProxyName, parseProxyName, splitProxyPath } from "./target.ts";
 type Backend = Address & Pick<Destination, "scheme" | "tls">;
 type Locate = (ctx: ServerContext, call: Call, target: ProxyName) => Promise<Address | Backend>;
 
-/** Forwards any HTTP request under pods/NAME/proxy, services/NAME/proxy and nodes/NAME/proxy to the pod, service or node. */
+/**
+ * Forwards any HTTP request under pods/NAME/proxy, services/NAME/proxy and nodes/NAME/proxy to the
+ * pod, service or node.
+ */
 export function proxyOperations(kubelets: KubeletClient, forward: Forward): [string, Operation][] {
   const proxyTo = (locate: Locate) => proxyOperation(locate, forward);
-  const kubelet = proxyTo(async (_ctx, _call, { name }) => ({ ...kubelets.addressOf(name), scheme: "https", tls: kubelets.tls }));
+  const kubelet = proxyTo(async (_ctx, _call, { name }) => ({
+    ...kubelets.addressOf(name),
+    scheme: "https",
+    tls: kubelets.tls,
+  }));
   const other = proxyTo((ctx, _call, target) => locateNode(ctx, target));
   const node: Operation = (ctx, call, def) => {
     const { name, port } = parseProxyName(call.info.name);
@@ -27,7 +34,10 @@ export function proxyOperations(kubelets: KubeletClient, forward: Forward): [str
   };
   return [
     ["/pods/proxy", proxyTo((ctx, call, target) => locatePod(ctx, call.info.namespace, target))],
-    ["/services/proxy", proxyTo((ctx, call, target) => locateService(ctx, call.info.namespace, target))],
+    [
+      "/services/proxy",
+      proxyTo((ctx, call, target) => locateService(ctx, call.info.namespace, target)),
+    ],
     ["/nodes/proxy", node],
   ];
 }
@@ -52,13 +62,15 @@ function proxyOperation(locate: Locate, forward: Forward): Operation {
     return {
       type: "proxy",
       async serve(request, response) {
-        // Without the trailing slash, a browser would resolve the page's relative links to the wrong path. Other methods aren't redirected,
-        // because many clients would repeat them as GET.
+        // Without the trailing slash, a browser would resolve the page's relative links to the
+        // wrong path. Other methods aren't redirected, because many clients would repeat them as
+        // GET.
         if (rest === "" && (request.method === "GET" || request.method === "HEAD"))
           return void response.writeHead(301, { location: `${prefix}/${query}` }).end();
         await forward(request, response, destination, call.signal);
       },
-      upgrade: (request, socket, head) => forwardUpgrade(request, socket, head, destination, call.signal),
+      upgrade: (request, socket, head) =>
+        forwardUpgrade(request, socket, head, destination, call.signal),
     };
   };
 }

@@ -13,12 +13,20 @@ const NAMES: [text: string, scheme: string, name: string, port: string][] = [
 for (const [text, scheme, name, port] of NAMES) {
   test(`proxy name ${text}`, () => assert.deepEqual(parseProxyName(text), { scheme, name, port }));
 }
-test("an unknown scheme", () => assert.throws(() => parseProxyName("ftp:web:21"), { message: /invalid proxy name "ftp:web:21"/ }));
+test("an unknown scheme", () =>
+  assert.throws(() => parseProxyName("ftp:web:21"), {
+    message: /invalid proxy name "ftp:web:21"/,
+  }));
 
 const PATHS: [path: string, prefix: string, rest: string][] = [
   ["/api/v1/namespaces/d/services/web/proxy", "/api/v1/namespaces/d/services/web/proxy", ""],
   ["/api/v1/namespaces/d/services/web/proxy/", "/api/v1/namespaces/d/services/web/proxy", "/"],
-  ["/api/v1/namespaces/d/pods/p:80/proxy/a%2Fb//c/", "/api/v1/namespaces/d/pods/p:80/proxy", "/a%2Fb//c/"],
+  [
+    "/api/v1/namespaces/d/pods/p:80/proxy/a%2Fb//c/",
+    "/api/v1/namespaces/d/pods/p:80/proxy",
+    "/a%2Fb//c/",
+  ],
   ["/api/v1/nodes/n/proxy/proxy/x", "/api/v1/nodes/n/proxy", "/proxy/x"],
 ];
-for (const [path, prefix, rest] of PATHS) test(`path ${path}`, () => assert.deepEqual(splitProxyPath(path), { prefix, rest }));
+for (const [path, prefix, rest] of PATHS)
+  test(`path ${path}`, () => assert.deepEqual(splitProxyPath(path), { prefix, rest }));

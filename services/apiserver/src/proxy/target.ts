@@ -12,16 +12,23 @@ export interface ProxyName {
 export function parseProxyName(text: string): ProxyName {
   const parts = text.split(":");
   const [first = "", second = "", third = ""] = parts;
-  const scheme = (candidate: string) => candidate === "" || candidate === "http" || candidate === "https";
+  const scheme = (candidate: string) =>
+    candidate === "" || candidate === "http" || candidate === "https";
   if (parts.length === 1) return { scheme: "http", name: first, port: "" };
   if (parts.length === 2) return { scheme: "http", name: first, port: second };
-  if (parts.length === 3 && scheme(first)) return { scheme: first === "https" ? "https" : "http", name: second, port: third };
-  throw apiError("BadRequest", `invalid proxy name ${JSON.stringify(text)}: must be [scheme:]name[:port]`);
+  if (parts.length === 3 && scheme(first))
+    return { scheme: first === "https" ? "https" : "http", name: second, port: third };
+  throw apiError(
+    "BadRequest",
+    `invalid proxy name ${JSON.stringify(text)}: must be [scheme:]name[:port]`,
+  );
 }
 
 /** Splits a path after "/proxy". The path isn't decoded. */
 export function splitProxyPath(path: string): { prefix: string; rest: string } {
   const [, prefix = path, rest = ""] =
-    /^(\/api\/v1\/(?:namespaces\/[^/]+\/)?(?:pods|services|nodes)\/[^/]+\/proxy)(\/.*)?$/.exec(path) ?? [];
+    /^(\/api\/v1\/(?:namespaces\/[^/]+\/)?(?:pods|services|nodes)\/[^/]+\/proxy)(\/.*)?$/.exec(
+      path,
+    ) ?? [];
   return { prefix, rest };
 }

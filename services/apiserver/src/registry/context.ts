@@ -1,5 +1,12 @@
 import type { Definitions, WriteContext } from "@flotilla/api";
-import { type Clock, type Logger, type Random, randomName, type Tracer, uuid } from "@flotilla/base";
+import {
+  type Clock,
+  type Logger,
+  type Random,
+  randomName,
+  type Tracer,
+  uuid,
+} from "@flotilla/base";
 import type { ReconcilerMetrics } from "@flotilla/controller";
 import type { Admission } from "../admission/admission.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
@@ -17,14 +24,17 @@ export interface ServerContext {
   readonly definitions: Definitions;
   readonly store: EtcdStore;
   readonly admission: Admission;
-  /** For permissions that a request needs beyond the one for its verb, such as whether an update may create the object. */
+  /**
+   * For permissions that a request needs beyond the one for its verb, such as whether an update may
+   * create the object.
+   */
   readonly authorizer: Pick<Authorizer, "authorize">;
   readonly hooks: StoreHooks;
   /** For the work queues of the server's controllers. */
   readonly metrics?: ReconcilerMetrics;
   /**
-   * The value of --min-request-timeout. A watch without timeoutSeconds times out after a random time between this and twice this, so that
-   * clients don't all reconnect at once.
+   * The value of --min-request-timeout. A watch without timeoutSeconds times out after a random
+   * time between this and twice this, so that clients don't all reconnect at once.
    */
   readonly minRequestTimeoutSeconds: number;
 }
@@ -32,8 +42,8 @@ export interface ServerContext {
 declare const cachesAreFilled: unique symbol;
 
 /**
- * A context with synced caches. The server's controllers require this type, because with empty caches they would create or delete the
- * wrong objects. Only `fillCaches` returns it.
+ * A context with synced caches. The server's controllers require this type, because with empty
+ * caches they would create or delete the wrong objects. Only `fillCaches` returns it.
  */
 export type SyncedServerContext = ServerContext & { readonly [cachesAreFilled]: true };
 

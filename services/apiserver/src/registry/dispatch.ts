@@ -22,46 +22,82 @@ export type Operation = (ctx: ServerContext, call: Call, def: ResourceDefinition
  */
 export type SpecialOperations = ReadonlyMap<string, Operation>;
 
-const GENERIC: Record<string, Operation> = { get, list, watch, create, update, patch, delete: remove, deletecollection: removeCollection };
+const GENERIC: Record<string, Operation> = {
+  get,
+  list,
+  watch,
+  create,
+  update,
+  patch,
+  delete: remove,
+  deletecollection: removeCollection,
+};
 
-/** Paths such as /api/v1//pods or /api/v1/../x. They are rejected, since different clients read them differently. */
+/**
+ * Paths such as /api/v1//pods or /api/v1/../x. They are rejected, since different clients read them
+ * differently.
+ */
 const UNCLEAN = /\/(?:\/|\.{1,2}(?:\/|$))/;
 
-/** Finds the operation for a request and runs it. All requests for resources pass through this function. */
-export async function dispatch(ctx: ServerContext, special: SpecialOperations, call: Call): Promise<Reply> {
+/**
+ * Finds the operation for a request and runs it. All requests for resources pass through this
+ * function.
+ */
+export async function dispatch(
+  ctx: ServerContext,
+  special: SpecialOperations,
+  call: Call,
+): Promise<Reply> {
   const { info } = call;
   // After …/proxy comes a path on another server, which may contain such segments.
   if (UNCLEAN.test(info.path) && info.subresource !== "proxy") throw noSuchResource(info.group);
   const def = ctx.definitions.find(info.group, info.version, info.resource);
-  if (!def || info.name.includes("/") || info.namespace.includes("/")) throw noSuchResource(info.group);
+  if (!def || info.name.includes("/") || info.namespace.includes("/"))
+    throw noSuchResource(info.group);
   if (info.head && info.subresource !== "proxy") throw methodNotAllowed();
   const namespace = def.namespaced ? info.namespace : "";
   const clusterObject = !def.namespaced && info.namespace !== "" && info.resource !== "namespaces";
   const nameWithoutNamespace = def.namespaced && info.namespace === "" && info.name !== "";
   if (clusterObject || nameWithoutNamespace) throw noSuchResource(def.group);
   // Only a proxy takes a path after its name. Upstream ignores such a path for custom resources.
-  if (info.rest !== "" && info.subresource !== "proxy" && !def.custom) throw noSuchResource(def.group);
+  if (info.rest !== "" && info.subresource !== "proxy" && !def.custom)
+    throw noSuchResource(def.group);
   checkAcceptable(call, def);
-  // For authorization, "/api/v1/namespaces/x" is a request in namespace x. But the Namespace object itself has no namespace.
+  // For authorization, "/api/v1/namespaces/x" is a request in namespace x. But the Namespace object
+  // itself has no namespace.
   const scoped: Call = info.namespace === namespace ? call : withNamespace(call, namespace);
   const operation = operationOf(special, scoped, def);
   if (def.deprecation) call.warnings.push(def.deprecation);
-  if (def.withoutHidden && info.subresource === "") return withoutHiddenFields(def, info.verb, await operation(ctx, scoped, def));
+  if (def.withoutHidden && info.subresource === "")
+    return withoutHiddenFields(def, info.verb, await operation(ctx, scoped, def));
   return operation(ctx, scoped, def);
 }
 
-/** Rejects a request if the client doesn't accept the format of the response. This must happen before anything is written. */
+/**
+ * Rejects a request if the client doesn't accept the format of the response. This must happen
+ * before anything is written.
+ */
 function checkAcceptable({ accept, info }: Call, def: ResourceDefinition): void {
   if (info.subresource !== "") {
-    if (isMutating(info) && !isLongRunning({ info })) negotiate(accept, def.custom === undefined || info.subresource === "scale");
+    if (isMutating(info) && !isLongRunning({ info }))
+      negotiate(accept, def.custom === undefined || info.subresource === "scale");
     return;
   }
-  const { as } = negotiate(accept, def.custom === undefined, def.verbs.includes("get") || def.verbs.includes("list"));
+  const { as } = negotiate(
+    accept,
+    def.custom === undefined,
+    def.verbs.includes("get") || def.verbs.includes("list"),
+  );
   const isList = info.verb === "list" || info.verb === "deletecollection";
   const notAcceptable = (requested: string, found: string, kind: string) =>
-    apiError("NotAcceptable", `you requested ${requested}, but the requested object is ${found} (*${def.version}.${kind})`);
-  if (as === "metadata" && isList) throw notAcceptable("PartialObjectMetadata", "a list", def.listKind);
-  if (as === "metadata-list" && !isList && info.verb !== "watch") throw notAcceptable("PartialObjectMetadataList", "not a list", def.kind);
+    apiError(
+      "NotAcceptable",
+      `you requested ${requested}, but the requested object is ${found} (*${def.version}.${kind})`,
+    );
+  if (as === "metadata" && isList)
+    throw notAcceptable("PartialObjectMetadata", "a list", def.listKind);
+  if (as === "metadata-list" && !isList && info.verb !== "watch")
+    throw notAcceptable("PartialObjectMetadataList", "not a list", def.kind);
 }
 
 function withNamespace(call: Call, namespace: string): Call {
@@ -72,10 +108,15 @@ function operationOf(special: SpecialOperations, call: Call, def: ResourceDefini
   const { info } = call;
   if (info.subresource === "") {
     const override = special.get(`${def.group}/${def.resource}:${info.verb}`);
-    if (override && info.verb === "create" && (info.name !== "" || (def.namespaced && info.namespace === "")))
+    if (
+      override &&
+      info.verb === "create" &&
+      (info.name !== "" || (def.namespaced && info.namespace === ""))
+    )
       throw noSuchResource(def.group);
     if (override) return override;
-    if (def.storage === undefined || !(def.verbs as readonly string[]).includes(info.verb)) throw methodNotAllowed();
+    if (def.storage === undefined || !(def.verbs as readonly string[]).includes(info.verb))
+      throw methodNotAllowed();
     return GENERIC[info.verb] ?? reject;
   }
   const sub = def.subresources.find(({ name }) => name === info.subresource);
@@ -83,9 +124,16 @@ function operationOf(special: SpecialOperations, call: Call, def: ResourceDefini
   return subresourceOperation(special, def, sub, info.verb);
 }
 
-function subresourceOperation(special: SpecialOperations, def: ResourceDefinition, sub: SubresourceDefinition, verb: string): Operation {
-  if (sub.name !== "proxy" && !(sub.verbs as readonly string[]).includes(verb)) throw methodNotAllowed();
-  const override = special.get(`${def.group}/${def.resource}/${sub.name}`) ?? special.get(`*/${sub.name}`);
+function subresourceOperation(
+  special: SpecialOperations,
+  def: ResourceDefinition,
+  sub: SubresourceDefinition,
+  verb: string,
+): Operation {
+  if (sub.name !== "proxy" && !(sub.verbs as readonly string[]).includes(verb))
+    throw methodNotAllowed();
+  const override =
+    special.get(`${def.group}/${def.resource}/${sub.name}`) ?? special.get(`*/${sub.name}`);
   if (override) return override;
   if (sub.style === "status" || sub.style === "object") return GENERIC[verb] ?? reject;
   throw noSuchPath();

@@ -4,11 +4,23 @@ import { getCache, getStorageKey } from "../storage/keys.ts";
 import type { ServerContext } from "./context.ts";
 import { writeObject } from "./writes/transaction.ts";
 
-/** Creates the object if it doesn't exist. @returns whether it was created */
-export async function ensure(ctx: ServerContext, definition: ResourceDefinition, namespace: string, object: KubeObject): Promise<boolean> {
+/**
+ * Creates the object if it doesn't exist.
+ * @returns whether it was created
+ */
+export async function ensure(
+  ctx: ServerContext,
+  definition: ResourceDefinition,
+  namespace: string,
+  object: KubeObject,
+): Promise<boolean> {
   const key = getStorageKey(definition, namespace, object.metadata.name!);
   if (getCache(ctx, definition).get(key)) return false;
-  const metadata = { ...object.metadata, uid: uuid(ctx.random), creationTimestamp: rfc3339(ctx.clock.now()) };
+  const metadata = {
+    ...object.metadata,
+    uid: uuid(ctx.random),
+    creationTimestamp: rfc3339(ctx.clock.now()),
+  };
   const result = await writeObject(ctx, definition, { ...object, metadata });
   return result.ok;
 }

@@ -9,9 +9,23 @@ const policyOf = (object: KubeObject) => (object as Service).spec?.internalTraff
 test("an ExternalName Service only exposes its internalTrafficPolicy through the status subresource", async () => {
   const { request: send, watch } = apiFixture();
   const { seen, stop } = await watch(`${SERVICES}?watch=1`, policyOf);
-  const spec = { type: "ExternalName", externalName: "example.com", internalTrafficPolicy: "Local" };
-  const created = await send("POST", SERVICES, { apiVersion: "v1", kind: "Service", metadata: { name: "a" }, spec });
-  const shown = [created, await send("GET", `${SERVICES}/a`), ...(await send("GET", SERVICES)), await send("GET", `${SERVICES}/a/status`)];
+  const spec = {
+    type: "ExternalName",
+    externalName: "example.com",
+    internalTrafficPolicy: "Local",
+  };
+  const created = await send("POST", SERVICES, {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: "a" },
+    spec,
+  });
+  const shown = [
+    created,
+    await send("GET", `${SERVICES}/a`),
+    ...(await send("GET", SERVICES)),
+    await send("GET", `${SERVICES}/a/status`),
+  ];
   assert.deepEqual(shown.map(policyOf), [undefined, undefined, undefined, "Local"]);
   assert.deepEqual(seen, ["ADDED undefined"]);
   stop();

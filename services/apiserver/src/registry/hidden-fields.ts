@@ -1,5 +1,13 @@
-/** Removes fields that a kind stores but doesn't expose from replies. Patches and subresources operate on the full object. */
-import { finishesDeletion, jsonText, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+/**
+ * Removes fields that a kind stores but doesn't expose from replies. Patches and subresources
+ * operate on the full object.
+ */
+import {
+  finishesDeletion,
+  jsonText,
+  type KubeObject,
+  type ResourceDefinition,
+} from "@flotilla/api";
 import type { Reply, StoredObject, WatchSink } from "../request/reply.ts";
 
 type Redact = (object: KubeObject) => KubeObject;
@@ -12,18 +20,26 @@ export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply
     case "object": {
       const { code, definition } = reply;
       const object = redact(reply.object as KubeObject);
-      return object === reply.object || skipsRedaction(def, verb, object) ? reply : { type: "object", code, definition, object };
+      return object === reply.object || skipsRedaction(def, verb, object)
+        ? reply
+        : { type: "object", code, definition, object };
     }
     case "list":
       return { ...reply, entries: reply.entries.map((entry) => redactEntry(entry, redact)) };
     case "watch":
-      return { ...reply, source: { start: (sink) => reply.source.start(redactingSink(sink, redact)) } };
+      return {
+        ...reply,
+        source: { start: (sink) => reply.source.start(redactingSink(sink, redact)) },
+      };
     default:
       return reply;
   }
 }
 
-/** Upstream hides nothing if finalizers block a DELETE, or if an update deletes the object by removing the last finalizer. */
+/**
+ * Upstream hides nothing if finalizers block a DELETE, or if an update deletes the object by
+ * removing the last finalizer.
+ */
 function skipsRedaction(def: ResourceDefinition, verb: string, object: KubeObject): boolean {
   if (object.metadata.deletionTimestamp === undefined) return false;
   return finishesDeletion(def, object) ? verb === "update" || verb === "patch" : verb === "delete";
@@ -32,7 +48,9 @@ function skipsRedaction(def: ResourceDefinition, verb: string, object: KubeObjec
 /** Few objects have hidden fields, so their encodings aren't shared between clients. */
 function redactEntry(entry: StoredObject, redact: Redact): StoredObject {
   const object = redact(entry.object);
-  return object === entry.object ? entry : { object, json: Buffer.from(jsonText(object)), variant: (_, make) => make() };
+  return object === entry.object
+    ? entry
+    : { object, json: Buffer.from(jsonText(object)), variant: (_, make) => make() };
 }
 
 const redactingSink = (sink: WatchSink, redact: Redact): WatchSink => ({

@@ -19,7 +19,12 @@ export function modifyStored(
   return compareAndSwap<Entry>(ctx, def, namespace, name, async (stored) => {
     const object = change(stored.object);
     if (!object) return { result: stored };
-    const written = await ctx.store.swap(stored.key, stored.revision, await storedBytes(def, object), stored.lease);
+    const written = await ctx.store.swap(
+      stored.key,
+      stored.revision,
+      await storedBytes(def, object),
+      stored.lease,
+    );
     return written.ok ? { result: written.entry } : { newer: written.current };
   });
 }

@@ -1,4 +1,10 @@
-import { type ApiError, apiError, FieldErrors, type FieldValidation, invalidError } from "@flotilla/api";
+import {
+  type ApiError,
+  apiError,
+  FieldErrors,
+  type FieldValidation,
+  invalidError,
+} from "@flotilla/api";
 import type { Call } from "../request/call.ts";
 import { isTrue } from "../request/request-info.ts";
 
@@ -9,12 +15,24 @@ export interface WriteOptions {
   force: boolean;
 }
 
-const FIELD_VALIDATIONS: readonly string[] = ["Ignore", "Strict", "Warn"] satisfies FieldValidation[];
+const FIELD_VALIDATIONS: readonly string[] = [
+  "Ignore",
+  "Strict",
+  "Warn",
+] satisfies FieldValidation[];
 const MAX_MANAGER_BYTES = 128;
-const KINDS: Record<string, string> = { create: "CreateOptions", update: "UpdateOptions", patch: "PatchOptions" };
+const KINDS: Record<string, string> = {
+  create: "CreateOptions",
+  update: "UpdateOptions",
+  patch: "PatchOptions",
+};
 
-/** Returns the error for invalid options. It looks like an error about an unnamed object of the group meta.k8s.io. */
-export const invalidOptions = (kind: string, errors: FieldErrors): ApiError => invalidError("meta.k8s.io", kind, "", errors);
+/**
+ * Returns the error for invalid options. It looks like an error about an unnamed object of the
+ * group meta.k8s.io.
+ */
+export const invalidOptions = (kind: string, errors: FieldErrors): ApiError =>
+  invalidError("meta.k8s.io", kind, "", errors);
 
 /**
  * Reads the options of a write from the query.
@@ -30,7 +48,8 @@ export function writeOptions(call: Call, apply = false): WriteOptions {
   // Most requests have none of these options, so there is nothing to check.
   if (dryRun.length > 0 || validation !== "" || manager !== "" || force !== null || apply) {
     const errors = new FieldErrors();
-    if (info.verb === "patch" && force !== null && !apply) errors.forbidden("force", "may not be specified for non-apply patch");
+    if (info.verb === "patch" && force !== null && !apply)
+      errors.forbidden("force", "may not be specified for non-apply patch");
     if (apply && manager === "") errors.required("fieldManager", "is required for apply patch");
     checkManager(manager, errors);
     checkDryRun(dryRun, errors);
@@ -55,7 +74,8 @@ export function checkDryRun(values: readonly string[], errors: FieldErrors): voi
 const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
 
 function checkManager(manager: string, errors: FieldErrors): void {
-  if (Buffer.byteLength(manager) > MAX_MANAGER_BYTES) errors.tooLong("fieldManager", MAX_MANAGER_BYTES);
+  if (Buffer.byteLength(manager) > MAX_MANAGER_BYTES)
+    errors.tooLong("fieldManager", MAX_MANAGER_BYTES);
   const found = UNPRINTABLE.exec(manager);
   if (!found) return;
   const code = found[0].codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0");
@@ -63,16 +83,22 @@ function checkManager(manager: string, errors: FieldErrors): void {
   errors.invalid("fieldManager", manager, `invalid character U+${code} (at position ${at})`);
 }
 
-/** If a client names no field manager, the first word of its user agent is used, such as "kubectl". */
+/**
+ * If a client names no field manager, the first word of its user agent is used, such as "kubectl".
+ */
 function managerOf(userAgent: string): string {
   return (userAgent.split("/")[0] || "unknown").slice(0, MAX_MANAGER_BYTES);
 }
 
-/** Reads an integer from the query. @throws ApiError BadRequest with Go's error message */
+/**
+ * Reads an integer from the query.
+ * @throws ApiError BadRequest with Go's error message
+ */
 export function readInteger(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
-  const wrong = (why: string) => apiError("BadRequest", `strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`);
+  const wrong = (why: string) =>
+    apiError("BadRequest", `strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`);
   if (!/^[+-]?\d+$/.test(text)) throw wrong("invalid syntax");
   const value = BigInt(text.replace("+", ""));
   if (value !== BigInt.asIntN(64, value)) throw wrong("value out of range");

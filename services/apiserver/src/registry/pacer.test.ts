@@ -10,7 +10,9 @@ async function yields(stepMs: number): Promise<boolean> {
   clock.monotonic = () => (nowMs += stepMs);
   let hasYielded = false;
   const turn = setImmediate(() => (hasYielded = true));
-  const created = await send("POST", "/api/v1/namespaces/ns/configmaps?dryRun=All", { metadata: { name: "a" } });
+  const created = await send("POST", "/api/v1/namespaces/ns/configmaps?dryRun=All", {
+    metadata: { name: "a" },
+  });
   clearImmediate(turn);
   assert.equal(created.metadata.name, "a");
   return hasYielded;

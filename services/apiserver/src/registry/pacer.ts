@@ -4,10 +4,13 @@ import type { Clock } from "@flotilla/base";
 const SLICE_MS = 20;
 
 /**
- * Returns a function to await between the steps of a write. If the write has run for a while, the function lets the event loop serve other
- * requests first. So a large object blocks the server only for its longest step, not for the sum of its steps.
+ * Returns a function to await between the steps of a write. If the write has run for a while, the
+ * function lets the event loop serve other requests first. So a large object blocks the server only
+ * for its longest step, not for the sum of its steps.
  */
-export function pacer(clock: Pick<Clock, "monotonic" | "isSimulated">): () => Promise<void> | undefined {
+export function pacer(
+  clock: Pick<Clock, "monotonic" | "isSimulated">,
+): () => Promise<void> | undefined {
   if (clock.isSimulated) return () => undefined;
   let startMs = clock.monotonic();
   const pause = async () => {

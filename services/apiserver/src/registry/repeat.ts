@@ -9,7 +9,10 @@ export interface Repeated {
   work(): Promise<void>;
 }
 
-/** Runs the work periodically until the signal aborts, first after one period. Failures are retried with backoff. */
+/**
+ * Runs the work periodically until the signal aborts, first after one period. Failures are retried
+ * with backoff.
+ */
 export function repeat(
   deps: Pick<ServerContext, "clock" | "random" | "log">,
   signal: AbortSignal,

@@ -14,7 +14,10 @@ export interface ClientCertificate {
   uid?: string;
   /** SHA-256 of the certificate, as hexadecimal digits. */
   fingerprint: string;
-  /** When it expires, in milliseconds since the epoch. The certificates of simulated connections don't. */
+  /**
+   * When it expires, in milliseconds since the epoch. The certificates of simulated connections
+   * don't.
+   */
   notAfterMs?: number;
 }
 
@@ -38,7 +41,10 @@ export const PATCH_ANNOTATION = "patch.webhook.admission.k8s.io/";
 
 /** What the handlers of a request report to its metrics. */
 export interface RequestStats {
-  /** The time spent in admission webhooks and in the queues of API Priority and Fairness, which the latency SLI excludes. */
+  /**
+   * The time spent in admission webhooks and in the queues of API Priority and Fairness, which the
+   * latency SLI excludes.
+   */
   waitedMs: number;
   /** Whether the server has rejected the request to protect itself from overload. */
   isThrottled: boolean;
@@ -56,11 +62,17 @@ export interface Call {
   readonly userAgent: string;
   /** The header of W3C Trace Context, if the client has sent one. */
   readonly traceparent?: string | undefined;
-  /** Reads the whole body. @throws ApiError RequestEntityTooLarge */
+  /**
+   * Reads the whole body.
+   * @throws ApiError RequestEntityTooLarge
+   */
   body(): Promise<Uint8Array>;
   /** Aborts if the client disconnects or the request times out. */
   readonly signal: AbortSignal;
-  /** Notifies the listener that the caller is not anonymous, so that its connection counts as authenticated. */
+  /**
+   * Notifies the listener that the caller is not anonymous, so that its connection counts as
+   * authenticated.
+   */
   onAuthenticated?(): void;
   /** The authenticated user, or the impersonated one. */
   user: User;

@@ -20,6 +20,14 @@ test("errors are sorted by list, item and field, and those about other fields st
   sortByField(errors, ORDER);
   assert.deepEqual(
     errors.list.map(({ field }) => field),
-    ["metadata.x[2]", "spec.y", "spec.items[0].name", "spec.items[0]", "spec.items[1].name", "spec.items[1].rule", "spec.other"],
+    [
+      "metadata.x[2]",
+      "spec.y",
+      "spec.items[0].name",
+      "spec.items[0]",
+      "spec.items[1].name",
+      "spec.items[1].rule",
+      "spec.other",
+    ],
   );
 });

@@ -25,20 +25,33 @@ const TRANSFORMS = new Map<string | undefined, Format["as"]>([
 /**
  * Returns the supported format that the Accept header prefers.
  * @param protobuf whether the object can be sent as protobuf. Custom resources can't
- * @param transforms whether the object can be sent as a Table or PartialObjectMetadata. Reviews can't, since they are never stored
+ * @param transforms whether the object can be sent as a Table or PartialObjectMetadata. Reviews
+ *   can't, since they are never stored
  * @throws ApiError NotAcceptable
  */
-export function negotiate(accept: string | undefined, protobuf: boolean, transforms = true): Format {
+export function negotiate(
+  accept: string | undefined,
+  protobuf: boolean,
+  transforms = true,
+): Format {
   if (!accept || accept === "application/json" || accept === "*/*") return JSON_OBJECT;
   for (const entry of byPreference(accept)) {
     const format = formatOf(entry);
-    if (format && (protobuf || format.media !== "protobuf") && (transforms || format.as === "object")) return format;
+    if (
+      format &&
+      (protobuf || format.media !== "protobuf") &&
+      (transforms || format.as === "object")
+    )
+      return format;
   }
   const known = `application/json, application/yaml${protobuf ? ", application/vnd.kubernetes.protobuf" : ""}`;
   throw apiError("NotAcceptable", `only the following media types are accepted: ${known}`);
 }
 
-/** Returns the entries of an Accept header by their weights (q). Of those with the same weight, wildcards come last. */
+/**
+ * Returns the entries of an Accept header by their weights (q). Of those with the same weight,
+ * wildcards come last.
+ */
 function byPreference(accept: string): string[] {
   const entries = accept.split(",");
   // Go's clients send no weights, and a wildcard only at the end.
@@ -56,11 +69,13 @@ function formatOf(entry: string): Format | undefined {
   if (!media) return undefined;
   const parameters = new Map(rest.map((part) => part.split("=", 2) as [string, string]));
   const transform = parameters.get("as");
-  if (transform === undefined && !parameters.has("g") && !parameters.has("v")) return { media, as: "object", version: "v1" };
+  if (transform === undefined && !parameters.has("g") && !parameters.has("v"))
+    return { media, as: "object", version: "v1" };
   const as = TRANSFORMS.get(transform);
   const version = parameters.get("v");
   // Upstream doesn't support Tables as protobuf either.
   if (as === "table" && media === "protobuf") return undefined;
-  if (!as || parameters.get("g") !== "meta.k8s.io" || (version !== "v1" && version !== "v1beta1")) return undefined;
+  if (!as || parameters.get("g") !== "meta.k8s.io" || (version !== "v1" && version !== "v1beta1"))
+    return undefined;
   return { media, as, version };
 }

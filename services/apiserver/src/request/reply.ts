@@ -2,7 +2,10 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex, Writable } from "node:stream";
 import type { KubeObject, ResourceDefinition, Status } from "@flotilla/api";
 
-/** An object with its JSON from etcd. Most responses send the JSON unchanged, so `object` is parsed only when it is first read. */
+/**
+ * An object with its JSON from etcd. Most responses send the JSON unchanged, so `object` is parsed
+ * only when it is first read.
+ */
 export interface StoredObject {
   readonly json: Buffer;
   readonly object: KubeObject;
@@ -18,13 +21,19 @@ export type EventType = "ADDED" | "MODIFIED" | "DELETED";
  */
 export interface WatchSink {
   event(type: EventType, entry: StoredObject): void;
-  /** Sends a bookmark with the revision that the watch has reached. `initial` means that all existing objects have been sent (KEP-3157). */
+  /**
+   * Sends a bookmark with the revision that the watch has reached. `initial` means that all
+   * existing objects have been sent (KEP-3157).
+   */
   bookmark(revision: number, initial: boolean): void;
   error(status: Status): void;
   /** Sends the buffered events. All events of one etcd revision are sent together. */
   flush(): void;
   end(): void;
-  /** Whether the send buffer is over its limit because the client reads too slowly. The watch is then closed. */
+  /**
+   * Whether the send buffer is over its limit because the client reads too slowly. The watch is
+   * then closed.
+   */
   readonly overflowing: boolean;
 }
 
@@ -39,12 +48,22 @@ export interface ListMetadata {
   remainingItemCount?: number;
 }
 
-/** Returns the reply for a stored object. Its JSON is parsed only if `object` is read, since most replies just send the bytes. */
-export function entryReply(code: number, definition: ResourceDefinition, entry: StoredObject): Extract<Reply, { type: "object" }> {
+/**
+ * Returns the reply for a stored object. Its JSON is parsed only if `object` is read, since most
+ * replies just send the bytes.
+ */
+export function entryReply(
+  code: number,
+  definition: ResourceDefinition,
+  entry: StoredObject,
+): Extract<Reply, { type: "object" }> {
   return new EntryReply(code, definition, entry);
 }
 
-/** This is a class because V8 keeps an object literal with a getter as a hash table, which is slow to create and to read. */
+/**
+ * This is a class because V8 keeps an object literal with a getter as a hash table, which is slow
+ * to create and to read.
+ */
 class EntryReply {
   readonly type = "object";
   readonly code: number;
@@ -69,18 +88,43 @@ export interface StreamResponse extends Writable {
   flushHeaders(): void;
 }
 
-export type UpgradeHandler = (request: IncomingMessage, socket: Duplex, head: Buffer) => Promise<void>;
+export type UpgradeHandler = (
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+) => Promise<void>;
 
 /** The reply to a request. HTTP and gRPC each write it in their own format. */
 export type Reply =
-  | { type: "object"; code: number; definition: ResourceDefinition | undefined; object: KubeObject | object; entry?: StoredObject }
-  | { type: "list"; definition: ResourceDefinition; entries: StoredObject[]; metadata: ListMetadata }
+  | {
+      type: "object";
+      code: number;
+      definition: ResourceDefinition | undefined;
+      object: KubeObject | object;
+      entry?: StoredObject;
+    }
+  | {
+      type: "list";
+      definition: ResourceDefinition;
+      entries: StoredObject[];
+      metadata: ListMetadata;
+    }
   | { type: "watch"; definition: ResourceDefinition; source: WatchSource }
   /** A text that is sent unchanged, for discovery, OpenAPI, health and metrics. */
-  | { type: "document"; code: number; contentType: string; body: string | Buffer; headers?: Record<string, string> }
+  | {
+      type: "document";
+      code: number;
+      contentType: string;
+      body: string | Buffer;
+      headers?: Record<string, string>;
+    }
   /** A stream of bytes, such as a log. `serve` writes it and ends the response. */
   | { type: "stream"; serve(response: StreamResponse): Promise<void> }
   /** A request that is forwarded to another server with any method, body or protocol. */
-  | { type: "proxy"; serve(request: IncomingMessage, response: ServerResponse): Promise<void>; upgrade: UpgradeHandler }
+  | {
+      type: "proxy";
+      serve(request: IncomingMessage, response: ServerResponse): Promise<void>;
+      upgrade: UpgradeHandler;
+    }
   /** A connection that needs an HTTP upgrade: exec, attach or port-forward. */
   | { type: "upgrade"; handle: UpgradeHandler };

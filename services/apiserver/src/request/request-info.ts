@@ -24,12 +24,26 @@ export interface RequestInfo {
 
 const MUTATING = new Set(["create", "update", "patch", "delete", "deletecollection"]);
 const LONG_RUNNING_SUBRESOURCES = new Set(["exec", "attach", "portforward", "log", "proxy"]);
-const VERBS: Record<string, string> = { GET: "get", HEAD: "get", POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" };
-/** `namespaces/x/status` is a subresource of the namespace x, but `namespaces/x/pods` are the pods in it. */
+const VERBS: Record<string, string> = {
+  GET: "get",
+  HEAD: "get",
+  POST: "create",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};
+/**
+ * `namespaces/x/status` is a subresource of the namespace x, but `namespaces/x/pods` are the pods
+ * in it.
+ */
 const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
 
 /** Paths such as `/api/v1/…` and `/apis/GROUP/VERSION/…` refer to resources. All others don't. */
-export function parseRequestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
+export function parseRequestInfo(
+  method: string,
+  path: string,
+  query: URLSearchParams,
+): RequestInfo {
   const info: RequestInfo = {
     isResource: false,
     path,
@@ -47,7 +61,8 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   const root = parts[0] === "api" ? 1 : parts[0] === "apis" ? 2 : 0;
   const group = root === 2 ? parts[1] : "";
   const version = parts[root];
-  if (root === 0 || group === undefined || version === undefined || parts.length < root + 2) return info;
+  if (root === 0 || group === undefined || version === undefined || parts.length < root + 2)
+    return info;
   info.isResource = true;
   info.group = decode(group);
   info.version = decode(version);
@@ -57,7 +72,8 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   if (watchPrefix) segments = segments.slice(1);
   if (segments[0] === "namespaces" && segments[1] !== undefined) {
     info.namespace = segments[1];
-    if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2])) segments = segments.slice(2);
+    if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2]))
+      segments = segments.slice(2);
   }
   info.resource = segments[0] ?? "";
   info.name = segments[1] ?? "";
@@ -67,7 +83,12 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   return info;
 }
 
-function verbOf(method: string, info: RequestInfo, query: URLSearchParams, watchPrefix: boolean): string {
+function verbOf(
+  method: string,
+  info: RequestInfo,
+  query: URLSearchParams,
+  watchPrefix: boolean,
+): string {
   const verb = VERBS[method] ?? method.toLowerCase();
   if (verb === "delete" && info.name === "") return "deletecollection";
   if (verb !== "get" || info.subresource !== "") return verb;
@@ -83,10 +104,16 @@ export const isMutating = ({ verb }: Pick<RequestInfo, "verb">): boolean => MUTA
  * Whether a request is a watch or a stream. These may stay open indefinitely, so
  * they have no timeout and don't count towards limits on concurrent requests.
  */
-export const isLongRunning = ({ info }: { info: Pick<RequestInfo, "verb" | "subresource"> }): boolean =>
-  info.verb === "watch" || LONG_RUNNING_SUBRESOURCES.has(info.subresource);
+export const isLongRunning = ({
+  info,
+}: {
+  info: Pick<RequestInfo, "verb" | "subresource">;
+}): boolean => info.verb === "watch" || LONG_RUNNING_SUBRESOURCES.has(info.subresource);
 
-/** Parses a boolean query parameter. Everything except "false" and "0" is true, even "?watch" without a value. */
+/**
+ * Parses a boolean query parameter. Everything except "false" and "0" is true, even "?watch"
+ * without a value.
+ */
 export function isTrue(value: string | null | undefined): boolean {
   return value !== null && value !== undefined && value !== "0" && value.toLowerCase() !== "false";
 }

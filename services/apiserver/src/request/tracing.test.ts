@@ -18,7 +18,11 @@ async function spanOf(user: User, path: string, error = apiError("NotFound", "no
     },
     activate: (_, work) => work(),
   };
-  const call = { user, traceparent: CALLER, info: parseRequestInfo("GET", path, new URLSearchParams()) } as Call;
+  const call = {
+    user,
+    traceparent: CALLER,
+    info: parseRequestInfo("GET", path, new URLSearchParams()),
+  } as Call;
   await assert.rejects(
     traceRequest(tracer as Tracer, call, () => Promise.reject(error)),
     error,
@@ -28,17 +32,34 @@ async function spanOf(user: User, path: string, error = apiError("NotFound", "no
 
 test("only privileged users and components may choose the trace, and the spans of others link to theirs", async () => {
   const contextOf = async (name: string, group: string) => {
-    const { parent, link } = await spanOf({ name, groups: ["system:authenticated", group] }, "/version");
+    const { parent, link } = await spanOf(
+      { name, groups: ["system:authenticated", group] },
+      "/version",
+    );
     return { parent, link };
   };
-  for (const group of ["system:masters", "system:monitoring", "system:nodes", "system:serviceaccounts:kube-system"])
+  for (const group of [
+    "system:masters",
+    "system:monitoring",
+    "system:nodes",
+    "system:serviceaccounts:kube-system",
+  ])
     assert.deepEqual(await contextOf("a", group), { parent: CALLER, link: undefined });
-  assert.deepEqual(await contextOf("a", "system:serviceaccounts:default"), { parent: undefined, link: CALLER });
+  assert.deepEqual(await contextOf("a", "system:serviceaccounts:default"), {
+    parent: undefined,
+    link: CALLER,
+  });
 });
 
 test("a span is named after its route, and only fails with the server", async () => {
   const user = { name: "a", groups: [] };
   const { name, error } = await spanOf(user, "/apis/apps/v1/namespaces/shop/deployments/web/scale");
-  assert.deepEqual([name, error], ["GET /apis/apps/v1/namespaces/{:namespace}/deployments/{:name}/scale", undefined]);
-  assert.equal((await spanOf(user, "/api/v1/pods", apiError("InternalError", "no leader"))).error, "no leader");
+  assert.deepEqual(
+    [name, error],
+    ["GET /apis/apps/v1/namespaces/{:namespace}/deployments/{:name}/scale", undefined],
+  );
+  assert.equal(
+    (await spanOf(user, "/api/v1/pods", apiError("InternalError", "no leader"))).error,
+    "no leader",
+  );
 });

@@ -36,7 +36,8 @@ interface Selector {
 export function checkSubjectAndTarget(spec: AccessSpec, errors: FieldErrors): void {
   checkOneTarget(spec, errors);
   const { user, groups } = spec;
-  if (!user && !groups?.length) errors.invalid("spec.user", user ?? "", "at least one of user or group must be specified");
+  if (!user && !groups?.length)
+    errors.invalid("spec.user", user ?? "", "at least one of user or group must be specified");
   checkSelectors(spec, errors);
 }
 
@@ -46,7 +47,10 @@ export function checkTarget(spec: AccessSpec, errors: FieldErrors): void {
   checkSelectors(spec, errors);
 }
 
-function checkOneTarget({ resourceAttributes, nonResourceAttributes }: AccessSpec, errors: FieldErrors): void {
+function checkOneTarget(
+  { resourceAttributes, nonResourceAttributes }: AccessSpec,
+  errors: FieldErrors,
+): void {
   if (resourceAttributes && nonResourceAttributes) {
     errors.invalid(
       "spec.nonResourceAttributes",
@@ -55,23 +59,38 @@ function checkOneTarget({ resourceAttributes, nonResourceAttributes }: AccessSpe
     );
   }
   if (!resourceAttributes && !nonResourceAttributes) {
-    errors.invalid("spec.resourceAttributes", null, "exactly one of nonResourceAttributes or resourceAttributes must be specified");
+    errors.invalid(
+      "spec.resourceAttributes",
+      null,
+      "exactly one of nonResourceAttributes or resourceAttributes must be specified",
+    );
   }
 }
 
 function checkSelectors({ resourceAttributes }: AccessSpec, errors: FieldErrors): void {
   // Upstream checks the key of a field before its operator, and that of a label after it.
-  checkSelector(resourceAttributes?.fieldSelector, "spec.resourceAttributes.fieldSelector", errors, (requirement, at) => {
-    if (!requirement.key) errors.required(`${at}.key`, "must be specified");
-    checkOperator(requirement, at, errors);
-  });
+  checkSelector(
+    resourceAttributes?.fieldSelector,
+    "spec.resourceAttributes.fieldSelector",
+    errors,
+    (requirement, at) => {
+      if (!requirement.key) errors.required(`${at}.key`, "must be specified");
+      checkOperator(requirement, at, errors);
+    },
+  );
   const { labelSelector } = resourceAttributes ?? {};
-  checkSelector(labelSelector, "spec.resourceAttributes.labelSelector", errors, (requirement, at) => {
-    const { key = "", values = [] } = requirement;
-    checkOperator(requirement, at, errors);
-    errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
-    for (const [position, value] of values.entries()) errors.invalidEach(`${at}.values[${position}]`, value, labelValueErrors(value));
-  });
+  checkSelector(
+    labelSelector,
+    "spec.resourceAttributes.labelSelector",
+    errors,
+    (requirement, at) => {
+      const { key = "", values = [] } = requirement;
+      checkOperator(requirement, at, errors);
+      errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
+      for (const [position, value] of values.entries())
+        errors.invalidEach(`${at}.values[${position}]`, value, labelValueErrors(value));
+    },
+  );
 }
 
 function checkSelector(
@@ -83,37 +102,73 @@ function checkSelector(
   if (!selector) return;
   const { rawSelector = "", requirements = [] } = selector;
   if (rawSelector !== "" && requirements.length > 0) {
-    errors.invalid(`${at}.rawSelector`, rawSelector, "may not specified at the same time as requirements");
+    errors.invalid(
+      `${at}.rawSelector`,
+      rawSelector,
+      "may not specified at the same time as requirements",
+    );
   }
   if (rawSelector === "" && requirements.length === 0) {
-    errors.required(`${at}.requirements`, `when ${at} is specified, requirements or rawSelector is required`);
+    errors.required(
+      `${at}.requirements`,
+      `when ${at} is specified, requirements or rawSelector is required`,
+    );
   }
-  for (const [index, requirement] of requirements.entries()) check(requirement, `${at}.requirements[${index}]`);
+  for (const [index, requirement] of requirements.entries())
+    check(requirement, `${at}.requirements[${index}]`);
 }
 
 /** Unknown operators are allowed, since a newer server may send them. */
-function checkOperator({ operator, values = [] }: Requirement, at: string, errors: FieldErrors): void {
+function checkOperator(
+  { operator, values = [] }: Requirement,
+  at: string,
+  errors: FieldErrors,
+): void {
   if ((operator === "In" || operator === "NotIn") && values.length === 0) {
     errors.required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'");
   } else if ((operator === "Exists" || operator === "DoesNotExist") && values.length > 0) {
-    errors.forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'");
+    errors.forbidden(
+      `${at}.values`,
+      "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
+    );
   }
 }
 
 /** Describes which selectors are fully or partially ignored because they can't be parsed. */
-export function selectorProblems({ resourceAttributes: { fieldSelector, labelSelector } = {} }: AccessSpec): string {
+export function selectorProblems({
+  resourceAttributes: { fieldSelector, labelSelector } = {},
+}: AccessSpec): string {
   const isSet = (operator = "") => operator === "In" || operator === "NotIn";
-  const problem = (name: string, { rawSelector = "", requirements = [] }: Selector, isRaw: boolean, known: readonly Requirement[]) => {
+  const problem = (
+    name: string,
+    { rawSelector = "", requirements = [] }: Selector,
+    isRaw: boolean,
+    known: readonly Requirement[],
+  ) => {
     if (rawSelector === "" ? known.length === requirements.length : isRaw) return [];
-    return [`spec.resourceAttributes.${name} ${known.length > 0 ? "partially " : ""}ignored due to parse error`];
+    return [
+      `spec.resourceAttributes.${name} ${known.length > 0 ? "partially " : ""}ignored due to parse error`,
+    ];
   };
-  const fields = (fieldSelector?.requirements ?? []).filter(({ operator, values }) => isSet(operator) && values?.length === 1);
+  const fields = (fieldSelector?.requirements ?? []).filter(
+    ({ operator, values }) => isSet(operator) && values?.length === 1,
+  );
   const labels = (labelSelector?.requirements ?? []).filter(
     ({ operator = "" }) => isSet(operator) || /^(Exists|DoesNotExist)$/.test(operator),
   );
   return [
-    ...problem("fieldSelector", fieldSelector ?? {}, isFieldSelector(fieldSelector?.rawSelector ?? ""), fields),
-    ...problem("labelSelector", labelSelector ?? {}, typeof parseRequirements(labelSelector?.rawSelector ?? "") !== "string", labels),
+    ...problem(
+      "fieldSelector",
+      fieldSelector ?? {},
+      isFieldSelector(fieldSelector?.rawSelector ?? ""),
+      fields,
+    ),
+    ...problem(
+      "labelSelector",
+      labelSelector ?? {},
+      typeof parseRequirements(labelSelector?.rawSelector ?? "") !== "string",
+      labels,
+    ),
   ].join("; ");
 }
 
@@ -121,7 +176,11 @@ export function selectorProblems({ resourceAttributes: { fieldSelector, labelSel
 export function checkLocal(spec: AccessSpec, namespace: string, errors: FieldErrors): void {
   const { resourceAttributes: resource, nonResourceAttributes } = spec;
   if (resource && resource.namespace !== namespace) {
-    errors.invalid("spec.resourceAttributes.namespace", resource.namespace ?? "", "must match metadata.namespace");
+    errors.invalid(
+      "spec.resourceAttributes.namespace",
+      resource.namespace ?? "",
+      "must match metadata.namespace",
+    );
   }
   if (nonResourceAttributes)
     errors.invalid(
@@ -131,11 +190,22 @@ export function checkLocal(spec: AccessSpec, namespace: string, errors: FieldErr
     );
 }
 
-/** Reviews aren't stored, so they have no metadata. Only a LocalSubjectAccessReview names its namespace. */
-export function checkMetadata({ metadata }: KubeObject, namespaced: boolean, errors: FieldErrors): void {
+/**
+ * Reviews aren't stored, so they have no metadata. Only a LocalSubjectAccessReview names its
+ * namespace.
+ */
+export function checkMetadata(
+  { metadata }: KubeObject,
+  namespaced: boolean,
+  errors: FieldErrors,
+): void {
   const { managedFields: _, ...others } = metadata;
   const specified = Object.entries(others).filter(([key, value]) => {
-    const isEmpty = value === null || value === undefined || value === "" || (typeof value === "object" && Object.keys(value).length === 0);
+    const isEmpty =
+      value === null ||
+      value === undefined ||
+      value === "" ||
+      (typeof value === "object" && Object.keys(value).length === 0);
     return !isEmpty && !(namespaced && key === "namespace");
   });
   if (specified.length > 0)

@@ -22,16 +22,22 @@ import { accessDenied } from "../request/errors.ts";
 import { isTrue } from "../request/request-info.ts";
 
 /**
- * Runs admission for a request that creates nothing in etcd, such as an eviction, a binding, a token request or a review.
+ * Runs admission for a request that creates nothing in etcd, such as an eviction, a binding, a
+ * token request or a review.
  * @param kind the kind of `object`
- * @param check validates and completes the object after the mutating plugins, so that the validating ones only see valid objects
+ * @param check validates and completes the object after the mutating plugins, so that the
+ *   validating ones only see valid objects
  * @returns what `check` returns
  * @throws ApiError if admission rejects the request
  */
 export function admitUnstored<T>(
   ctx: Pick<ServerContext, "admission">,
   call: Call,
-  { definition, kind, dryRun }: { definition: ResourceDefinition; kind: ExpectedKind; dryRun: boolean },
+  {
+    definition,
+    kind,
+    dryRun,
+  }: { definition: ResourceDefinition; kind: ExpectedKind; dryRun: boolean },
   object: KubeObject,
   check: () => T | Promise<T>,
 ): Promise<T> {
@@ -84,16 +90,32 @@ function admit<T>(
   const { namespace, subresource } = call.info;
   const name = call.info.name || (object.metadata?.name ?? "");
   return reserving(async (reservation) => {
-    const attributes = admissionAttributes(call, { ...requested, namespace, name, subresource, reservation });
-    await admission.mutate({ ...attributes, objectDefinition: definitionForKind(requested.definition, kind) }, object, undefined);
+    const attributes = admissionAttributes(call, {
+      ...requested,
+      namespace,
+      name,
+      subresource,
+      reservation,
+    });
+    await admission.mutate(
+      { ...attributes, objectDefinition: definitionForKind(requested.definition, kind) },
+      object,
+      undefined,
+    );
     const result = await check();
     await admission.validate(attributes, object, undefined);
     return result;
   });
 }
 
-/** Returns a definition with which admission plugins can read and change an object of another kind than the resource's. */
-const definitionForKind = (definition: ResourceDefinition, kind: ExpectedKind): ResourceDefinition => ({
+/**
+ * Returns a definition with which admission plugins can read and change an object of another kind
+ * than the resource's.
+ */
+const definitionForKind = (
+  definition: ResourceDefinition,
+  kind: ExpectedKind,
+): ResourceDefinition => ({
   ...definition,
   ...kind,
   subresources: [],
@@ -101,9 +123,22 @@ const definitionForKind = (definition: ResourceDefinition, kind: ExpectedKind): 
 });
 
 /** Runs admission for a connection, whose options are in `object`. */
-function admitConnection(ctx: ServerContext, call: Call, definition: ResourceDefinition, kind: string, object: KubeObject): Promise<void> {
+function admitConnection(
+  ctx: ServerContext,
+  call: Call,
+  definition: ResourceDefinition,
+  kind: string,
+  object: KubeObject,
+): Promise<void> {
   const expected = { group: "", version: "v1", kind, schema: `core/v1.${kind}` };
-  return admit(ctx, call, { operation: "CONNECT", definition, dryRun: false }, expected, object, () => {});
+  return admit(
+    ctx,
+    call,
+    { operation: "CONNECT", definition, dryRun: false },
+    expected,
+    object,
+    () => {},
+  );
 }
 
 type Options = Record<string, boolean | string | string[] | number[]>;
@@ -122,15 +157,20 @@ function optionsOf(query: URLSearchParams): Options {
   return Object.fromEntries([...new Set(query.keys())].map((name) => [name, values(name)]));
 }
 
-function writeOptions({ kind: _, apiVersion: __, metadata: ___, ...options }: KubeObject, query: URLSearchParams): void {
+function writeOptions(
+  { kind: _, apiVersion: __, metadata: ___, ...options }: KubeObject,
+  query: URLSearchParams,
+): void {
   for (const name of [...query.keys()]) query.delete(name);
-  for (const [name, value] of Object.entries(options)) for (const one of [value].flat()) query.append(name, String(one));
+  for (const [name, value] of Object.entries(options))
+    for (const one of [value].flat()) query.append(name, String(one));
 }
 
 /**
- * Runs admission for a connection into a pod before `operation` opens it. Admission may change the options of the connection,
- * such as the command of an exec, and gets them as an object of `kind`. The user needs the permission to create the subresource,
- * even though a WebSocket begins with a GET request.
+ * Runs admission for a connection into a pod before `operation` opens it. Admission may change the
+ * options of the connection, such as the command of an exec, and gets them as an object of `kind`.
+ * The user needs the permission to create the subresource, even though a WebSocket begins with a
+ * GET request.
  */
 export function connecting(authorizer: Authorizer, kind: string, operation: Operation): Operation {
   return async (ctx, call, def) => {
@@ -140,14 +180,17 @@ export function connecting(authorizer: Authorizer, kind: string, operation: Oper
     if (JSON.stringify(object) !== before) writeOptions(object, call.query);
     const create = { ...buildAttributes(call.user, call.info, call.query), verb: "create" };
     const decision = authorizer.authorize(create);
-    if (!decision.allowed) throw accessDenied(call.user, { ...call.info, verb: "create" }, decision.reason);
+    if (!decision.allowed)
+      throw accessDenied(call.user, { ...call.info, verb: "create" }, decision.reason);
     return operation(ctx, call, def);
   };
 }
 
 /**
- * Runs admission for a request to the subresource `proxy`, which sees the path that the request is forwarded to.
- * @throws ApiError InternalError if admission changes this path, because the request would still go to the client's path
+ * Runs admission for a request to the subresource `proxy`, which sees the path that the request is
+ * forwarded to.
+ * @throws ApiError InternalError if admission changes this path, because the request would still go
+ *   to the client's path
  */
 export function proxying(operation: Operation): Operation {
   return async (ctx, call, def) => {
@@ -157,11 +200,16 @@ export function proxying(operation: Operation): Operation {
     const object = { kind, apiVersion: "v1", ...(path === "" ? {} : { path }) } as KubeObject;
     await admitConnection(ctx, call, def, kind, object);
     if ((object["path"] ?? "") !== path)
-      throw apiError("InternalError", "Internal error occurred: admission attempted to change the path of a proxy, which is not supported");
+      throw apiError(
+        "InternalError",
+        "Internal error occurred: admission attempted to change the path of a proxy, which is not supported",
+      );
     return operation(ctx, call, def);
   };
 }
 
 /** Decodes the percent escapes of a path. A percent sign that begins none stays as it is. */
 const unescaped = (path: string): string =>
-  path.replace(/(%[0-9a-f]{2})+/gi, (escapes) => Buffer.from(escapes.replaceAll("%", ""), "hex").toString());
+  path.replace(/(%[0-9a-f]{2})+/gi, (escapes) =>
+    Buffer.from(escapes.replaceAll("%", ""), "hex").toString(),
+  );

@@ -28,20 +28,31 @@ const success: Reply = {
 };
 
 /**
- * Handles POST pods/NAME/binding, by which the scheduler assigns a pod to a node. A pod can be assigned only once.
+ * Handles POST pods/NAME/binding, by which the scheduler assigns a pod to a node. A pod can be
+ * assigned only once.
  * @param def the pods, or the resource "bindings", whose requests name the pod only in their body
  */
-export async function bindPod(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function bindPod(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+): Promise<Reply> {
   const options = writeOptions(call);
   const binding = decodeSubresource(call, def, BINDING, await call.body(), options);
   // As in upstream, a UID is only a precondition in a request to the subresource.
   if (call.info.subresource === "") removeSystemFields(binding.metadata);
   trackSender(ctx, call, def, BINDING, binding, options);
-  const node = await admitUnstored(ctx, call, { definition: def, kind: BINDING, dryRun: options.dryRun }, binding, () => {
-    if (call.info.name !== "" && call.info.name !== binding.metadata.name)
-      throw apiError("BadRequest", "name in URL does not match name in Binding object");
-    return nodeOf(binding);
-  });
+  const node = await admitUnstored(
+    ctx,
+    call,
+    { definition: def, kind: BINDING, dryRun: options.dryRun },
+    binding,
+    () => {
+      if (call.info.name !== "" && call.info.name !== binding.metadata.name)
+        throw apiError("BadRequest", "name in URL does not match name in Binding object");
+      return nodeOf(binding);
+    },
+  );
   const { name = "" } = binding.metadata;
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const pods = ctx.definitions.get("", "v1", "pods");
@@ -50,28 +61,44 @@ export async function bindPod(ctx: ServerContext, call: Call, def: ResourceDefin
   if (options.dryRun) await ctx.store.waitUntilFresh();
   await modifyStored(ctx, pods, namespace, name, (current) => {
     const unmet = unmetPrecondition(binding, current);
-    if (unmet) throw failedPrecondition(pods, name, upstreamKey(pods, getStorageKey(pods, namespace, name), options.dryRun), unmet);
+    if (unmet)
+      throw failedPrecondition(
+        pods,
+        name,
+        upstreamKey(pods, getStorageKey(pods, namespace, name), options.dryRun),
+        unmet,
+      );
     const pod = current as unknown as Pod; // this resource has only pods
     const problem = bindingProblem(pod);
     if (problem) throw conflict({ group: "", resource: "pods/binding" }, name, problem);
-    return options.dryRun ? undefined : (boundPod(pod, binding, node, ctx.clock.now()) as KubeObject);
+    return options.dryRun
+      ? undefined
+      : (boundPod(pod, binding, node, ctx.clock.now()) as KubeObject);
   });
   return success;
 }
 
-/** Returns the name of the node. @throws ApiError without a reason, as upstream, if the target isn't a node */
+/**
+ * Returns the name of the node.
+ * @throws ApiError without a reason, as upstream, if the target isn't a node
+ */
 function nodeOf(binding: KubeObject): string {
   const { kind, name } = (binding["target"] ?? {}) as { kind?: string; name?: string };
   const problems: string[] = [];
   if (kind && kind !== "Node")
-    problems.push(`target.kind: Unsupported value: ${JSON.stringify(kind)}: supported values: "Node", "<empty>"`);
+    problems.push(
+      `target.kind: Unsupported value: ${JSON.stringify(kind)}: supported values: "Node", "<empty>"`,
+    );
   if (!name) problems.push("target.name: Required value");
   if (!name || problems.length > 0) throw errorWithoutReason(aggregate(problems));
   return name;
 }
 
 /** A binding with a UID or a version is only meant for the pod that has them. */
-function unmetPrecondition({ metadata: { uid, resourceVersion } }: KubeObject, { metadata: pod }: Stored): string | undefined {
+function unmetPrecondition(
+  { metadata: { uid, resourceVersion } }: KubeObject,
+  { metadata: pod }: Stored,
+): string | undefined {
   if (uid && uid !== pod.uid) return describeMismatch("UID", uid, pod.uid);
   if (resourceVersion && resourceVersion !== pod.resourceVersion)
     return describeMismatch("ResourceVersion", resourceVersion, pod.resourceVersion);

@@ -1,5 +1,11 @@
 import { request as httpsRequest } from "node:https";
-import { type ComponentStatus, jsonText, type KubeObject, parseFieldSelector, parseLabelSelector } from "@flotilla/api";
+import {
+  type ComponentStatus,
+  jsonText,
+  type KubeObject,
+  parseFieldSelector,
+  parseLabelSelector,
+} from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { Channel, hotPathDial } from "@flotilla/rpc";
 import { KVService, RangeRequest } from "@flotilla/rpc/etcd";
@@ -25,48 +31,82 @@ const MAX_PROBE_MS = 20_000;
 const MAX_BODY_CHARS = 1024;
 
 /**
- * Returns the components that upstream checks, at the addresses that it uses: the scheduler and the controller manager on this host, and
- * all etcd members.
+ * Returns the components that upstream checks, at the addresses that it uses: the scheduler and the
+ * controller manager on this host, and all etcd members.
  */
-export function controlPlane(clock: Clock, etcd: EtcdConfig, healthz: Healthz = httpsHealthz): Component[] {
+export function controlPlane(
+  clock: Clock,
+  etcd: EtcdConfig,
+  healthz: Healthz = httpsHealthz,
+): Component[] {
   return [
     { name: "controller-manager", probe: () => healthz("https://127.0.0.1:10257/healthz") },
     { name: "scheduler", probe: () => healthz("https://127.0.0.1:10259/healthz") },
-    ...etcd.servers.map((address, index) => ({ name: `etcd-${index}`, probe: () => probeMember(clock, address, etcd) })),
+    ...etcd.servers.map((address, index) => ({
+      name: `etcd-${index}`,
+      probe: () => probeMember(clock, address, etcd),
+    })),
   ];
 }
 
 /** As upstream, the component's certificate isn't verified, since no secrets are sent. */
 function httpsHealthz(url: string): Promise<Health> {
   return new Promise((resolve) => {
-    const request = httpsRequest(url, { rejectUnauthorized: false, timeout: MAX_PROBE_MS }, (response) => {
-      let body = "";
-      response.setEncoding("utf8");
-      response.on("data", (text: string) => {
-        body = (body + text).slice(0, MAX_BODY_CHARS);
-      });
-      response.on("end", () => {
-        const { statusCode = 0 } = response;
-        const healthy = statusCode >= 200 && statusCode < 400;
-        resolve(healthy ? { message: body } : { error: `HTTP probe failed with statuscode: ${response.statusCode}` });
-      });
-      response.on("error", (error) => resolve({ error: error.message }));
-    });
+    const request = httpsRequest(
+      url,
+      { rejectUnauthorized: false, timeout: MAX_PROBE_MS },
+      (response) => {
+        let body = "";
+        response.setEncoding("utf8");
+        response.on("data", (text: string) => {
+          body = (body + text).slice(0, MAX_BODY_CHARS);
+        });
+        response.on("end", () => {
+          const { statusCode = 0 } = response;
+          const healthy = statusCode >= 200 && statusCode < 400;
+          resolve(
+            healthy
+              ? { message: body }
+              : { error: `HTTP probe failed with statuscode: ${response.statusCode}` },
+          );
+        });
+        response.on("error", (error) => resolve({ error: error.message }));
+      },
+    );
     request.on("timeout", () => request.destroy(new Error("context deadline exceeded")));
-    request.on("error", (error) => resolve({ error: `Get ${JSON.stringify(url)}: ${reason(error)}` }));
+    request.on("error", (error) =>
+      resolve({ error: `Get ${JSON.stringify(url)}: ${reason(error)}` }),
+    );
     request.end();
   });
 }
 
 function reason(error: NodeJS.ErrnoException & { address?: string; port?: number }): string {
-  return error.code === "ECONNREFUSED" ? `dial tcp ${error.address}:${error.port}: connect: connection refused` : error.message;
+  return error.code === "ECONNREFUSED"
+    ? `dial tcp ${error.address}:${error.port}: connect: connection refused`
+    : error.message;
 }
 
-/** Reads a key from an etcd member, since a member that accepts connections may still be unable to serve requests. */
-async function probeMember(clock: Clock, address: string, { tls, dial }: EtcdConfig): Promise<Health> {
-  const channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial: dial ?? hotPathDial });
+/**
+ * Reads a key from an etcd member, since a member that accepts connections may still be unable to
+ * serve requests.
+ */
+async function probeMember(
+  clock: Clock,
+  address: string,
+  { tls, dial }: EtcdConfig,
+): Promise<Health> {
+  const channel = new Channel(address.includes("://") ? address : `http://${address}`, {
+    clock,
+    tls,
+    dial: dial ?? hotPathDial,
+  });
   try {
-    await channel.call(KVService.range, RangeRequest.create({ key: Buffer.from(`${ETCD_PREFIX}health`) }), { timeoutMs: MAX_PROBE_MS });
+    await channel.call(
+      KVService.range,
+      RangeRequest.create({ key: Buffer.from(`${ETCD_PREFIX}health`) }),
+      { timeoutMs: MAX_PROBE_MS },
+    );
     return { message: "ok" };
   } catch (error) {
     return { error: (error as Error).message };
@@ -77,8 +117,16 @@ async function probeMember(clock: Clock, address: string, { tls, dial }: EtcdCon
 
 async function statusOf({ name, probe }: Component): Promise<ComponentStatus> {
   const health = await probe();
-  const condition = "message" in health ? { status: "True", message: health.message } : { status: "False", error: health.error };
-  return { kind: "ComponentStatus", apiVersion: "v1", metadata: { name }, conditions: [{ type: "Healthy", ...condition }] };
+  const condition =
+    "message" in health
+      ? { status: "True", message: health.message }
+      : { status: "False", error: health.error };
+  return {
+    kind: "ComponentStatus",
+    apiVersion: "v1",
+    metadata: { name },
+    conditions: [{ type: "Healthy", ...condition }],
+  };
 }
 
 /** Returns the operations get and list of componentstatuses. */
@@ -88,7 +136,9 @@ export function componentStatusOperations(components: readonly Component[]): [st
     const fields = parseFieldSelector(definition, call.query.get("fieldSelector") ?? "");
     const statuses = await Promise.all(components.map(statusOf));
     const entries = statuses
-      .filter((object) => labels.matches(object.metadata.labels) && fields.matches(object as KubeObject))
+      .filter(
+        (object) => labels.matches(object.metadata.labels) && fields.matches(object as KubeObject),
+      )
       .map((object) => new Entry("", 0, Buffer.from(jsonText(object)), "0", object as KubeObject));
     return { type: "list", definition, entries, metadata: { resourceVersion: "" } };
   };

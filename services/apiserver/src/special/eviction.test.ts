@@ -29,7 +29,15 @@ function fixture(budget: object, status: object) {
   const evict = async (name: string, query = "") => {
     const body = JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
     const call = {
-      info: { verb: "create", apiGroup: "", apiVersion: "v1", resource: "pods", namespace: "ns", name, subresource: "eviction" },
+      info: {
+        verb: "create",
+        apiGroup: "",
+        apiVersion: "v1",
+        resource: "pods",
+        namespace: "ns",
+        name,
+        subresource: "eviction",
+      },
       query: new URLSearchParams(query),
       user: { name: "jane", groups: [] },
       userAgent: "test",
@@ -43,30 +51,48 @@ function fixture(budget: object, status: object) {
     );
   };
   const left = () =>
-    [...store.cache("pods").scan(resourcePrefix("pods"))].filter(({ object }) => !object.metadata.deletionTimestamp).length;
+    [...store.cache("pods").scan(resourcePrefix("pods"))].filter(
+      ({ object }) => !object.metadata.deletionTimestamp,
+    ).length;
   return { evict, left, ctx };
 }
 
 test("of several concurrent evictions, only as many succeed as the budget allows", async () => {
-  const { evict, left } = fixture({ minAvailable: 2 }, { disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4 });
+  const { evict, left } = fixture(
+    { minAvailable: 2 },
+    { disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4 },
+  );
   const responses = await Promise.all(NAMES.map((name) => evict(name)));
   assert.deepEqual(responses.filter((response) => response === "evicted").length, 2);
-  assert.match(responses.find((response) => response !== "evicted")!, /^429 The disruption budget web/);
+  assert.match(
+    responses.find((response) => response !== "evicted")!,
+    /^429 The disruption budget web/,
+  );
   assert.equal(left(), 2);
 });
 
 test("a dry run consumes no disruption, and reports whether the budget allows the eviction", async () => {
   const allowed = fixture({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
-  assert.deepEqual([await allowed.evict("a", "dryRun=All"), await allowed.evict("b", "dryRun=All")], ["evicted", "evicted"]);
+  assert.deepEqual(
+    [await allowed.evict("a", "dryRun=All"), await allowed.evict("b", "dryRun=All")],
+    ["evicted", "evicted"],
+  );
   assert.equal(allowed.left(), 4);
   const refused = fixture({}, { disruptionsAllowed: 0, currentHealthy: 4, desiredHealthy: 4 });
-  assert.equal(await refused.evict("a", "dryRun=All"), "429 The disruption budget web needs 4 healthy pods and has 4 currently");
+  assert.equal(
+    await refused.evict("a", "dryRun=All"),
+    "429 The disruption budget web needs 4 healthy pods and has 4 currently",
+  );
 });
 
 test("admission sees the eviction, not the deletion", async () => {
-  const { evict, ctx } = fixture({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
+  const { evict, ctx } = fixture(
+    {},
+    { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 },
+  );
   const seen: string[] = [];
-  ctx.admission.validate = async ({ operation, subresource }) => void seen.push(`${operation} ${subresource}`);
+  ctx.admission.validate = async ({ operation, subresource }) =>
+    void seen.push(`${operation} ${subresource}`);
   assert.equal(await evict("a"), "evicted");
   assert.deepEqual(seen, ["CREATE eviction"]);
 });

@@ -31,35 +31,64 @@ import { storedBytes } from "../storage/views.ts";
 import { admitUnstored, decodeSubresource } from "./admit.ts";
 import { beingProcessed, computeEvictionCost } from "./budget.ts";
 
-const EVICTION = { schema: "policy/v1.Eviction", group: "policy", version: "v1", kind: "Eviction", alsoIn: ["policy/v1beta1"] };
+const EVICTION = {
+  schema: "policy/v1.Eviction",
+  group: "policy",
+  version: "v1",
+  kind: "Eviction",
+  alsoIn: ["policy/v1beta1"],
+};
 /** Admission runs for the Eviction, not for the resulting deletion. */
 const NO_ADMISSION = createAdmission([]);
 const MAX_CONFLICT_RETRIES = 20;
 const SUCCESS = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 };
 
 /** Handles POST pods/NAME/eviction, which deletes a pod if its PodDisruptionBudget allows that. */
-export async function evictPod(ctx: ServerContext, call: Call, pods: ResourceDefinition): Promise<Reply> {
+export async function evictPod(
+  ctx: ServerContext,
+  call: Call,
+  pods: ResourceDefinition,
+): Promise<Reply> {
   const { namespace, name } = call.info;
   const write = writeOptions(call);
   const eviction = decodeSubresource(call, pods, EVICTION, await call.body(), write);
-  if (eviction.metadata.name !== name) throw apiError("BadRequest", "name in URL does not match name in Eviction object");
+  if (eviction.metadata.name !== name)
+    throw apiError("BadRequest", "name in URL does not match name in Eviction object");
   const dryRun = write.dryRun || (optionsOf(eviction, name).dryRun ?? []).length > 0;
   // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
   await getEntry(ctx, pods, namespace, name);
   removeSystemFields(eviction.metadata);
   eviction.apiVersion = "policy/v1";
   // Admission may change the options.
-  const options = await admitUnstored(ctx, call, { definition: pods, kind: EVICTION, dryRun }, eviction, () => optionsOf(eviction, name));
+  const options = await admitUnstored(
+    ctx,
+    call,
+    { definition: pods, kind: EVICTION, dryRun },
+    eviction,
+    () => optionsOf(eviction, name),
+  );
   const admitted = { ...ctx, admission: NO_ADMISSION };
   for (let attempt = 0; attempt < MAX_CONFLICT_RETRIES; attempt++) {
     const pod = (await getEntry(ctx, pods, namespace, name)).object as Pod;
     const permit = await permitFor(ctx, namespace, pod, dryRun);
     const requestedVersion = options.preconditions?.resourceVersion;
-    const version = requestedVersion ?? (permit === "unchanged" ? pod.metadata.resourceVersion : undefined);
+    const version =
+      requestedVersion ?? (permit === "unchanged" ? pod.metadata.resourceVersion : undefined);
     try {
-      const preconditions = { ...options.preconditions, ...(version ? { resourceVersion: version } : {}) };
+      const preconditions = {
+        ...options.preconditions,
+        ...(version ? { resourceVersion: version } : {}),
+      };
       const marked = dryRun ? preconditions : await markPod(ctx, pods, call.info, preconditions);
-      await deleteObject(admitted, call, pods, namespace, name, { ...options, preconditions: marked }, dryRun);
+      await deleteObject(
+        admitted,
+        call,
+        pods,
+        namespace,
+        name,
+        { ...options, preconditions: marked },
+        dryRun,
+      );
       return { type: "object", code: 201, definition: undefined, object: SUCCESS };
     } catch (error) {
       // The pod has changed since the budget was checked. If it is
@@ -76,7 +105,11 @@ function optionsOf(eviction: KubeObject, name: string): DeleteOptionsBody {
   const options = (eviction["deleteOptions"] ?? {}) as DeleteOptionsBody;
   if (options[IGNORE_READ_ERROR]) {
     const errors = new FieldErrors();
-    errors.invalid(`deleteOptions.${IGNORE_READ_ERROR}`, true, "can not be set for pod eviction, try after removing the option");
+    errors.invalid(
+      `deleteOptions.${IGNORE_READ_ERROR}`,
+      true,
+      "can not be set for pod eviction, try after removing the option",
+    );
     throw invalidError(EVICTION.group, EVICTION.kind, name, errors);
   }
   checkDeleteOptions(options);
@@ -85,7 +118,10 @@ function optionsOf(eviction: KubeObject, name: string): DeleteOptionsBody {
 
 type Preconditions = NonNullable<DeleteOptionsBody["preconditions"]>;
 
-/** Adds a condition to the pod that records why it is deleted, for its Job and its users. @returns the preconditions for deleting it */
+/**
+ * Adds a condition to the pod that records why it is deleted, for its Job and its users.
+ * @returns the preconditions for deleting it
+ */
 async function markPod(
   ctx: ServerContext,
   pods: ResourceDefinition,
@@ -103,13 +139,20 @@ async function markPod(
     }
     return withDisruptionTarget(current, ctx.clock.now());
   });
-  return { ...(uid ? { uid } : {}), ...(resourceVersion ? { resourceVersion: entry.object.metadata.resourceVersion } : {}) };
+  return {
+    ...(uid ? { uid } : {}),
+    ...(resourceVersion ? { resourceVersion: entry.object.metadata.resourceVersion } : {}),
+  };
 }
 
 function withDisruptionTarget(current: KubeObject, nowMs: number): KubeObject {
   const { status } = current as Pod;
   const why = { reason: "EvictionByEvictionAPI", message: "Eviction API: evicting" };
-  const conditions = replaceCondition(status?.conditions, { type: "DisruptionTarget", status: "True", ...why }, nowMs);
+  const conditions = replaceCondition(
+    status?.conditions,
+    { type: "DisruptionTarget", status: "True", ...why },
+    nowMs,
+  );
   return { ...current, status: { ...status, conditions } };
 }
 
@@ -118,19 +161,27 @@ function withDisruptionTarget(current: KubeObject, nowMs: number): KubeObject {
  * that the pod may be deleted only if it hasn't changed since it was read.
  * @throws ApiError if the budget doesn't allow the eviction
  */
-async function permitFor(ctx: ServerContext, namespace: string, pod: Pod, dryRun: boolean): Promise<"any" | "unchanged"> {
+async function permitFor(
+  ctx: ServerContext,
+  namespace: string,
+  pod: Pod,
+  dryRun: boolean,
+): Promise<"any" | "unchanged"> {
   const phase = pod.status?.phase ?? "";
   if (pod.metadata.deletionTimestamp || phase === "Succeeded" || phase === "Failed") return "any";
   if (phase === "Pending") return "unchanged";
   const definition = ctx.definitions.get("policy", "v1", "poddisruptionbudgets");
   const entries = [...getCache(ctx, definition).scan(keyPrefix(definition, namespace))];
-  const [budget, ...more] = entries.filter(({ object }) => covers(object as PodDisruptionBudget, pod));
+  const [budget, ...more] = entries.filter(({ object }) =>
+    covers(object as PodDisruptionBudget, pod),
+  );
   if (!budget) return "any";
   if (more.length > 0) throw severalBudgets();
   const spend = async (stored: Entry | undefined): Promise<Attempt<"any" | "unchanged">> => {
     if (!stored) return { result: "any" };
     const cost = computeEvictionCost(stored.object as PodDisruptionBudget, pod, ctx.clock.now());
-    if (cost.kind === "free" || dryRun) return { result: cost.kind === "free" ? "unchanged" : "any", unchanged: true };
+    if (cost.kind === "free" || dryRun)
+      return { result: cost.kind === "free" ? "unchanged" : "any", unchanged: true };
     const bytes = await storedBytes(definition, { ...stored.object, status: cost.status });
     const written = await ctx.store.swap(stored.key, stored.revision, bytes, stored.lease);
     return written.ok ? { result: "any" } : { newer: written.current };
@@ -143,4 +194,6 @@ function covers({ spec }: PodDisruptionBudget, pod: Pod): boolean {
 }
 
 const severalBudgets = (): ApiError =>
-  errorWithoutReason("This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.");
+  errorWithoutReason(
+    "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.",
+  );

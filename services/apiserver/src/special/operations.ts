@@ -40,11 +40,16 @@ export function specialOperations(deps: SpecialDeps): SpecialOperations {
     ["/pods/log", logs(deps.kubelets)],
     ["/pods/exec", connecting(deps.authorizer, "PodExecOptions", execOperation(deps.kubelets))],
     ["/pods/attach", connecting(deps.authorizer, "PodAttachOptions", execOperation(deps.kubelets))],
-    ["/pods/portforward", connecting(deps.authorizer, "PodPortForwardOptions", portForwardOperation(deps.kubelets))],
+    [
+      "/pods/portforward",
+      connecting(deps.authorizer, "PodPortForwardOptions", portForwardOperation(deps.kubelets)),
+    ],
     ["/serviceaccounts/token", tokenRequest(deps.tokens, deps.tokenLifetimes)],
     ...reviews(deps.authorizer, deps.authenticator),
     ...usageOperations(deps.usage),
     ...componentStatusOperations(deps.components),
-    ...proxyOperations(deps.kubelets, deps.forward).map(([path, operation]) => [path, proxying(operation)] as const),
+    ...proxyOperations(deps.kubelets, deps.forward).map(
+      ([path, operation]) => [path, proxying(operation)] as const,
+    ),
   ]);
 }

@@ -20,17 +20,36 @@ import { getDecodeOptions } from "../registry/writes/create.ts";
 import { dedupOwners } from "../registry/writes/owners.ts";
 import type { Call, User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
-import { type AccessSpec, checkLocal, checkMetadata, checkSubjectAndTarget, checkTarget, selectorProblems } from "./access-spec.ts";
+import {
+  type AccessSpec,
+  checkLocal,
+  checkMetadata,
+  checkSubjectAndTarget,
+  checkTarget,
+  selectorProblems,
+} from "./access-spec.ts";
 import { admitUnstored } from "./admit.ts";
 
 const AUTHORIZATION = "authorization.k8s.io";
 const AUTHENTICATION = "authentication.k8s.io";
 
-/** Returns the token, access and rules review operations. Reviews aren't stored; the result is in the status of the response. */
-export function reviews(authorizer: Authorizer, authenticator: Authenticator): [string, Operation][] {
-  const access = (userOf: (call: Call, spec: AccessSpec) => User, checkSpec: (spec: AccessSpec, errors: FieldErrors) => void): Operation =>
+/**
+ * Returns the token, access and rules review operations. Reviews aren't stored; the result is in
+ * the status of the response.
+ */
+export function reviews(
+  authorizer: Authorizer,
+  authenticator: Authenticator,
+): [string, Operation][] {
+  const access = (
+    userOf: (call: Call, spec: AccessSpec) => User,
+    checkSpec: (spec: AccessSpec, errors: FieldErrors) => void,
+  ): Operation =>
     review(
-      (call, object) => ({ ...object, status: accessStatus(authorizer, userOf(call, specOf(object)), specOf(object)) }),
+      (call, object) => ({
+        ...object,
+        status: accessStatus(authorizer, userOf(call, specOf(object)), specOf(object)),
+      }),
       (call, object, def) => {
         const errors = new FieldErrors();
         checkSpec(specOf(object), errors);
@@ -53,7 +72,11 @@ export function reviews(authorizer: Authorizer, authenticator: Authenticator): [
     [
       `${AUTHORIZATION}/selfsubjectrulesreviews:create`,
       review(
-        (call, object) => ({ ...emptyReview(object), spec: {}, status: rulesStatus(authorizer, call.user, object) }),
+        (call, object) => ({
+          ...emptyReview(object),
+          spec: {},
+          status: rulesStatus(authorizer, call.user, object),
+        }),
         requiring("namespace", "no namespace on request"),
       ),
     ],
@@ -76,7 +99,8 @@ export function reviews(authorizer: Authorizer, authenticator: Authenticator): [
 }
 
 /** Returns an empty object of the same kind. Self reviews don't echo the request. */
-const emptyReview = ({ apiVersion, kind }: KubeObject): KubeObject => ({ apiVersion, kind, metadata: {} }) as KubeObject;
+const emptyReview = ({ apiVersion, kind }: KubeObject): KubeObject =>
+  ({ apiVersion, kind, metadata: {} }) as KubeObject;
 
 const specOf = (object: KubeObject) => (object["spec"] ?? {}) as AccessSpec;
 
@@ -86,35 +110,55 @@ type Check = (call: Call, object: KubeObject, def: ResourceDefinition) => void;
 const requiring =
   (field: string, message: string): Check =>
   (_call, object) => {
-    if (!(object["spec"] as Record<string, unknown> | undefined)?.[field]) throw apiError("BadRequest", message);
+    if (!(object["spec"] as Record<string, unknown> | undefined)?.[field])
+      throw apiError("BadRequest", message);
   };
 
 /** Webhooks may mutate or reject the review, but never see its result. */
-function review(evaluate: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>, check?: Check): Operation {
+function review(
+  evaluate: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>,
+  check?: Check,
+): Operation {
   return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const options = writeOptions(call);
-    const { object, warnings } = decodeBody(def, await call.body(), getDecodeOptions(call, options));
+    const { object, warnings } = decodeBody(
+      def,
+      await call.body(),
+      getDecodeOptions(call, options),
+    );
     call.warnings.push(...warnings);
     checkIdentity(def, object, { namespace: call.info.namespace });
     removeSystemFields(object.metadata);
     dedupOwners(object, call.warnings, false);
     trackManagedFields(def, object, undefined, { manager: options.manager, nowMs: call.nowMs });
-    await admitUnstored(ctx, call, { definition: def, kind: def, dryRun: options.dryRun }, object, () => check?.(call, object, def));
+    await admitUnstored(
+      ctx,
+      call,
+      { definition: def, kind: def, dryRun: options.dryRun },
+      object,
+      () => check?.(call, object, def),
+    );
     return { type: "object", code: 201, definition: def, object: await evaluate(call, object) };
   };
 }
 
 /**
- * Returns the field selector as a request would contain it (KEP-4601). Requirements that aren't equalities are ignored. That is
- * safe, since they would only restrict the request further.
+ * Returns the field selector as a request would contain it (KEP-4601). Requirements that aren't
+ * equalities are ignored. That is safe, since they would only restrict the request further.
  */
-function selectorOf(selector: NonNullable<AccessSpec["resourceAttributes"]>["fieldSelector"]): string | undefined {
+function selectorOf(
+  selector: NonNullable<AccessSpec["resourceAttributes"]>["fieldSelector"],
+): string | undefined {
   if (selector?.rawSelector) return selector.rawSelector;
-  const equalities = (selector?.requirements ?? []).flatMap(({ key = "", operator, values = [] }) =>
-    operator === "In" && hasLength(values, 1) ? [{ key, value: values[0] }] : [],
+  const equalities = (selector?.requirements ?? []).flatMap(
+    ({ key = "", operator, values = [] }) =>
+      operator === "In" && hasLength(values, 1) ? [{ key, value: values[0] }] : [],
   );
   // A comma in a value must not begin another requirement.
-  return equalities.map(({ key, value }) => `${key}=${value.replace(/[\\,=]/g, "\\$&")}`).join(",") || undefined;
+  return (
+    equalities.map(({ key, value }) => `${key}=${value.replace(/[\\,=]/g, "\\$&")}`).join(",") ||
+    undefined
+  );
 }
 
 function accessStatus(authorizer: Authorizer, user: User, spec: AccessSpec): object {
@@ -163,8 +207,15 @@ function rulesStatus(authorizer: Authorizer, user: User, object: KubeObject): ob
   };
 }
 
-async function tokenStatus(authenticator: Authenticator, call: Call, object: KubeObject): Promise<KubeObject> {
-  const { token = "", audiences } = (object["spec"] ?? {}) as { token?: string; audiences?: string[] };
+async function tokenStatus(
+  authenticator: Authenticator,
+  call: Call,
+  object: KubeObject,
+): Promise<KubeObject> {
+  const { token = "", audiences } = (object["spec"] ?? {}) as {
+    token?: string;
+    audiences?: string[];
+  };
   // As in upstream, a client-supplied status is preserved if the token is unknown.
   const { authenticated: _, ...sent } = (object["status"] ?? {}) as Record<string, unknown>;
   const found = await authenticator.token(token, call, audiences?.length ? audiences : undefined);

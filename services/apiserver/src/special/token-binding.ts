@@ -5,7 +5,11 @@ import { getEntry } from "../registry/reads/get.ts";
 import { conflict } from "../request/errors.ts";
 import { cachedObject } from "../storage/cached.ts";
 
-const KINDS: Record<string, "pods" | "secrets" | "nodes"> = { Pod: "pods", Secret: "secrets", Node: "nodes" };
+const KINDS: Record<string, "pods" | "secrets" | "nodes"> = {
+  Pod: "pods",
+  Secret: "secrets",
+  Node: "nodes",
+};
 
 /** The object to which a new token is to be bound. */
 export interface BoundObjectReference {
@@ -21,7 +25,10 @@ export interface Binding {
   node?: Reference;
 }
 
-/** Looks up the object to which a token for this service account is to be bound, and for a pod also its node (KEP-4193). */
+/**
+ * Looks up the object to which a token for this service account is to be bound, and for a pod also
+ * its node (KEP-4193).
+ */
 export async function findBinding(
   ctx: ServerContext,
   namespace: string,
@@ -29,10 +36,16 @@ export async function findBinding(
   reference: BoundObjectReference,
 ): Promise<Binding> {
   const { kind = "", apiVersion = "", name = "", uid } = reference;
-  // Only the group counts. References without one are about the core group, whatever version they name.
+  // Only the group counts. References without one are about the core group, whatever version they
+  // name.
   const groupVersion = apiVersion.includes("/") ? apiVersion : `/${apiVersion}`;
-  const resource = groupVersion.startsWith("/") && Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined;
-  if (!resource) throw apiError("BadRequest", `cannot bind token to object of type ${groupVersion}, Kind=${kind}`);
+  const resource =
+    groupVersion.startsWith("/") && Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined;
+  if (!resource)
+    throw apiError(
+      "BadRequest",
+      `cannot bind token to object of type ${groupVersion}, Kind=${kind}`,
+    );
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const def = ctx.definitions.get("", "v1", resource);
   const target = (await getEntry(ctx, def, def.namespaced ? namespace : "", name)).object;
@@ -45,15 +58,27 @@ export async function findBinding(
         : podBinding(ctx, account, target as Pod, targetRef);
   if (uid && uid !== targetRef.uid) {
     const problem = `the UID in the bound object reference (${uid}) does not match the UID in record`;
-    throw conflict({ group: "", resource: kind }, name, `${problem}. The object might have been deleted and then recreated`);
+    throw conflict(
+      { group: "", resource: kind },
+      name,
+      `${problem}. The object might have been deleted and then recreated`,
+    );
   }
   return binding;
 }
 
-function podBinding({ store }: ServerContext, account: string, { spec }: Pod, pod: Reference): Binding {
+function podBinding(
+  { store }: ServerContext,
+  account: string,
+  { spec }: Pod,
+  pod: Reference,
+): Binding {
   if (spec?.serviceAccountName !== account) {
     const problem = "to pod running with different serviceaccount name.";
-    throw apiError("BadRequest", `cannot bind token for serviceaccount ${JSON.stringify(account)} ${problem}`);
+    throw apiError(
+      "BadRequest",
+      `cannot bind token for serviceaccount ${JSON.stringify(account)} ${problem}`,
+    );
   }
   const { nodeName } = spec;
   if (!nodeName) return { pod };

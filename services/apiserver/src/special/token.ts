@@ -1,4 +1,11 @@
-import { FieldErrors, invalidError, type KubeObject, type ResourceDefinition, type Stored, withNulls } from "@flotilla/api";
+import {
+  FieldErrors,
+  invalidError,
+  type KubeObject,
+  type ResourceDefinition,
+  type Stored,
+  withNulls,
+} from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ServiceAccountTokens } from "../authn/service-account/tokens.ts";
 import type { ServerContext } from "../registry/context.ts";
@@ -12,14 +19,20 @@ import { admitUnstored, decodeSubresource, trackSender } from "./admit.ts";
 import { type BoundObjectReference, findBinding } from "./token-binding.ts";
 
 const GROUP = "authentication.k8s.io";
-const TOKEN_REQUEST = { schema: "authentication/v1.TokenRequest", group: GROUP, version: "v1", kind: "TokenRequest" };
+const TOKEN_REQUEST = {
+  schema: "authentication/v1.TokenRequest",
+  group: GROUP,
+  version: "v1",
+  kind: "TokenRequest",
+};
 const MIN_SECONDS = 600;
 const MAX_SECONDS = 2 ** 32;
 const SECONDS_DEFAULT = 3600;
 
 /**
- * The lifetime of the token that admission injects into pods. Many clients read their token only once, so it is accepted for a year. It
- * still counts as stale after this time, and the kubelet rotates it before then.
+ * The lifetime of the token that admission injects into pods. Many clients read their token only
+ * once, so it is accepted for a year. It still counts as stale after this time, and the kubelet
+ * rotates it before then.
  */
 export const EXTENDED_SECONDS = 3607;
 const YEAR_SECONDS = 365 * 24 * 3600;
@@ -38,24 +51,48 @@ interface Spec {
 }
 
 /** Handles POST serviceaccounts/NAME/token (KEP-1205). */
-export function tokenRequest(tokens: ServiceAccountTokens, { maxExpirationSeconds, extendExpiration }: Lifetimes): Operation {
+export function tokenRequest(
+  tokens: ServiceAccountTokens,
+  { maxExpirationSeconds, extendExpiration }: Lifetimes,
+): Operation {
   return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const { namespace, name } = call.info;
     const options = writeOptions(call);
     const request = decodeSubresource(call, def, TOKEN_REQUEST, await call.body(), options);
-    request["spec"] = { expirationSeconds: SECONDS_DEFAULT, ...(request["spec"] as Spec | undefined) };
+    request["spec"] = {
+      expirationSeconds: SECONDS_DEFAULT,
+      ...(request["spec"] as Spec | undefined),
+    };
     trackSender(ctx, call, def, TOKEN_REQUEST, request, options);
     const nowMs = ctx.clock.now();
-    const spec = await admitUnstored(ctx, call, { definition: def, kind: TOKEN_REQUEST, dryRun: options.dryRun }, request, async () => {
-      checkName(name, request.metadata.name);
-      return complete(request, (await getEntry(ctx, def, namespace, name)).object, tokens.audiences, nowMs);
-    });
+    const spec = await admitUnstored(
+      ctx,
+      call,
+      { definition: def, kind: TOKEN_REQUEST, dryRun: options.dryRun },
+      request,
+      async () => {
+        checkName(name, request.metadata.name);
+        return complete(
+          request,
+          (await getEntry(ctx, def, namespace, name)).object,
+          tokens.audiences,
+          nowMs,
+        );
+      },
+    );
     const { audiences, expirationSeconds: requested } = spec;
-    const binding = spec.boundObjectRef ? await findBinding(ctx, namespace, name, spec.boundObjectRef) : {};
-    const seconds = maxExpirationSeconds > 0 ? Math.min(requested, maxExpirationSeconds) : requested;
-    if (seconds < requested) call.warnings.push(`requested expiration of ${requested} seconds shortened to ${seconds} seconds`);
+    const binding = spec.boundObjectRef
+      ? await findBinding(ctx, namespace, name, spec.boundObjectRef)
+      : {};
+    const seconds =
+      maxExpirationSeconds > 0 ? Math.min(requested, maxExpirationSeconds) : requested;
+    if (seconds < requested)
+      call.warnings.push(
+        `requested expiration of ${requested} seconds shortened to ${seconds} seconds`,
+      );
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));
-    const extended = extendExpiration && binding.pod !== undefined && seconds === EXTENDED_SECONDS && forApi;
+    const extended =
+      extendExpiration && binding.pod !== undefined && seconds === EXTENDED_SECONDS && forApi;
     const { token, id } = await tokens.issue({
       namespace,
       serviceAccount: { name, uid: request.metadata.uid! },
@@ -70,7 +107,8 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpirationSecond
       apiVersion: `${GROUP}/v1`,
       metadata: request.metadata,
       spec: { ...spec, expirationSeconds: seconds },
-      // The kubelet renews the token by this time, so an extended token reports its requested lifetime here.
+      // The kubelet renews the token by this time, so an extended token reports its requested
+      // lifetime here.
       status: { token, expirationTimestamp: rfc3339(nowMs + seconds * 1000) },
     };
     return { type: "object", code: 201, definition: undefined, object: withNulls(def, object) };
@@ -81,7 +119,12 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpirationSecond
  * Fills in what a request has omitted, and discards its status. Returns its spec.
  * @throws ApiError if the request is meant for another service account, or is invalid
  */
-function complete(request: KubeObject, account: Stored, apiAudiences: readonly string[], nowMs: number) {
+function complete(
+  request: KubeObject,
+  account: Stored,
+  apiAudiences: readonly string[],
+  nowMs: number,
+) {
   const { metadata } = request;
   const { name, namespace, uid } = account.metadata;
   if (metadata.uid && metadata.uid !== uid) {
@@ -90,7 +133,11 @@ function complete(request: KubeObject, account: Stored, apiAudiences: readonly s
   }
   const requested = (request["spec"] ?? {}) as Spec;
   const audiences = requested.audiences?.length ? requested.audiences : [...apiAudiences];
-  const spec = { ...requested, audiences, expirationSeconds: requested.expirationSeconds ?? SECONDS_DEFAULT };
+  const spec = {
+    ...requested,
+    audiences,
+    expirationSeconds: requested.expirationSeconds ?? SECONDS_DEFAULT,
+  };
   checkSeconds(spec.expirationSeconds);
   Object.assign(request, {
     metadata: { ...metadata, name, namespace, uid, creationTimestamp: rfc3339(nowMs) },
@@ -100,7 +147,9 @@ function complete(request: KubeObject, account: Stored, apiAudiences: readonly s
   return spec;
 }
 
-/** A request may name the service account also in its metadata. Then it must be the one in the path. */
+/**
+ * A request may name the service account also in its metadata. Then it must be the one in the path.
+ */
 function checkName(account: string, requested: string | undefined): void {
   if (!requested || requested === account) return;
   const errors = new FieldErrors();
@@ -110,7 +159,17 @@ function checkName(account: string, requested: string | undefined): void {
 
 function checkSeconds(requested: number): void {
   const errors = new FieldErrors();
-  if (requested < MIN_SECONDS) errors.invalid("spec.expirationSeconds", requested, "may not specify a duration less than 10 minutes");
-  if (requested > MAX_SECONDS) errors.invalid("spec.expirationSeconds", requested, "may not specify a duration larger than 2^32 seconds");
+  if (requested < MIN_SECONDS)
+    errors.invalid(
+      "spec.expirationSeconds",
+      requested,
+      "may not specify a duration less than 10 minutes",
+    );
+  if (requested > MAX_SECONDS)
+    errors.invalid(
+      "spec.expirationSeconds",
+      requested,
+      "may not specify a duration larger than 2^32 seconds",
+    );
   if (!errors.empty) throw invalidError(GROUP, "TokenRequest", "", errors);
 }

@@ -58,7 +58,10 @@ interface Kinds {
   ingressclasses: IngressClass;
   ipaddresses: IPAddress;
   limitranges: LimitRange;
-  /** Used only inside the server: each running API server has one of these objects, named by its address. */
+  /**
+   * Used only inside the server: each running API server has one of these objects, named by its
+   * address.
+   */
   masterleases: Endpoints;
   mutatingadmissionpolicies: MutatingAdmissionPolicy;
   mutatingadmissionpolicybindings: MutatingAdmissionPolicyBinding;
@@ -88,8 +91,9 @@ interface Kinds {
 }
 
 /**
- * Kinds that restrict what users may do. If one of their objects can't be read, requests fail, since they would otherwise pass unchecked.
- * For all other kinds, the server continues without the object. For example, a role that can't be read grants nothing.
+ * Kinds that restrict what users may do. If one of their objects can't be read, requests fail,
+ * since they would otherwise pass unchecked. For all other kinds, the server continues without the
+ * object. For example, a role that can't be read grants nothing.
  */
 const RESTRICTING: ReadonlySet<keyof Kinds> = new Set([
   "limitranges",
@@ -109,8 +113,15 @@ export interface CacheReader {
   waitUntilFresh(): Promise<void>;
 }
 
-/** Returns the objects of a kind in a namespace, sorted by name. With "" as the namespace, returns those of all namespaces. */
-export function cachedObjects<K extends keyof Kinds>(store: Pick<CacheReader, "cache">, resource: K, namespace = ""): Stored<Kinds[K]>[] {
+/**
+ * Returns the objects of a kind in a namespace, sorted by name. With "" as the namespace, returns
+ * those of all namespaces.
+ */
+export function cachedObjects<K extends keyof Kinds>(
+  store: Pick<CacheReader, "cache">,
+  resource: K,
+  namespace = "",
+): Stored<Kinds[K]>[] {
   const cache = store.cache(resource);
   // In most clusters, most of these kinds have no objects.
   if (cache.size === 0) return [];
@@ -119,19 +130,26 @@ export function cachedObjects<K extends keyof Kinds>(store: Pick<CacheReader, "c
   return Array.from(entries, ({ object }) => object as Stored<Kinds[K]>);
 }
 
-/** Returns the object with this name, or undefined if there is none. For cluster-scoped kinds, the namespace is "". */
+/**
+ * Returns the object with this name, or undefined if there is none. For cluster-scoped kinds, the
+ * namespace is "".
+ */
 export function cachedObject<K extends keyof Kinds>(
   store: Pick<CacheReader, "cache">,
   resource: K,
   namespace: string,
   name: string,
 ): Stored<Kinds[K]> | undefined {
-  return store.cache(resource).get(resourcePrefix(resource, namespace) + name)?.object as Stored<Kinds[K]> | undefined;
+  return store.cache(resource).get(resourcePrefix(resource, namespace) + name)?.object as
+    | Stored<Kinds[K]>
+    | undefined;
 }
 
 /**
- * Reports changes to the objects of a kind from now on, in the form that controllers use. Existing objects aren't reported.
- * @param only reports a single object. The others aren't even parsed, which matters for kinds with many objects
+ * Reports changes to the objects of a kind from now on, in the form that controllers use. Existing
+ * objects aren't reported.
+ * @param only reports a single object. The others aren't even parsed, which matters for kinds with
+ *   many objects
  */
 export function cachedChanges<K extends keyof Kinds>(
   store: Pick<CacheReader, "cache">,
@@ -154,7 +172,10 @@ export function cachedChanges<K extends keyof Kinds>(
 }
 
 /** Like cachedChanges, but it first reports each existing object as added. */
-export function cachedEvents<K extends keyof Kinds>(store: Pick<CacheReader, "cache">, resource: K): EventSource<Kinds[K]> {
+export function cachedEvents<K extends keyof Kinds>(
+  store: Pick<CacheReader, "cache">,
+  resource: K,
+): EventSource<Kinds[K]> {
   return {
     subscribe(handler) {
       for (const object of cachedObjects(store, resource)) handler.add?.(object);
@@ -163,5 +184,7 @@ export function cachedEvents<K extends keyof Kinds>(store: Pick<CacheReader, "ca
   };
 }
 
-export const cachedNamespace = (store: Pick<CacheReader, "cache">, name: string): Stored<Namespace> | undefined =>
-  cachedObject(store, "namespaces", "", name);
+export const cachedNamespace = (
+  store: Pick<CacheReader, "cache">,
+  name: string,
+): Stored<Namespace> | undefined => cachedObject(store, "namespaces", "", name);

@@ -7,14 +7,21 @@ const MAX_CONFLICT_RETRIES = 50;
 
 /** The result of an attempt. */
 export type Attempt<T> =
-  /** The attempt has succeeded. `unchanged` means that nothing was written. This is valid only if the attempt saw the latest object. */
+  /**
+   * The attempt has succeeded. `unchanged` means that nothing was written. This is valid only if
+   * the attempt saw the latest object.
+   */
   | { result: T; unchanged?: boolean }
-  /** Another writer has changed the object in the meantime. This is the latest version, or undefined if it was deleted. */
+  /**
+   * Another writer has changed the object in the meantime. This is the latest version, or undefined
+   * if it was deleted.
+   */
   | { newer: Entry | undefined };
 
 /**
- * Updates a stored object, like upstream's GuaranteedUpdate. `attempt` gets the object (or undefined if there is none) and writes the new
- * version only if the revision is unchanged. On a conflict, it is retried with the newer object:
+ * Updates a stored object, like upstream's GuaranteedUpdate. `attempt` gets the object (or
+ * undefined if there is none) and writes the new version only if the revision is unchanged. On a
+ * conflict, it is retried with the newer object:
  *
  *   cached object ──► attempt ──► written ──────────────────────► result
  *                      ▲    ├───► conflict ───────────────────┐

@@ -27,7 +27,13 @@ export function createStorage(
 ): Storage {
   const { clock, log, dial, tracer } = deps;
   const encrypted = createEncryption(deps, encryption);
-  const store = new EtcdStore(clock, log, { ...etcd, dial, tracer }, encrypted?.transformer, deps.onEtcdRestored);
+  const store = new EtcdStore(
+    clock,
+    log,
+    { ...etcd, dial, tracer },
+    encrypted?.transformer,
+    deps.onEtcdRestored,
+  );
   const compactor = new Compactor(store.compaction, clock, log, compactionMs);
   return {
     store,

@@ -6,8 +6,9 @@ const MAX_HEAD_BYTES = 256;
 const [OPEN_BRACE, CLOSE_BRACE] = Buffer.from("{}");
 
 /**
- * One version of a stored object. The cache, requests and watches share it, so it must never be modified. `json` is the stored
- * text with the resourceVersion inserted, so that most reads need neither parse nor stringify it.
+ * One version of a stored object. The cache, requests and watches share it, so it must never be
+ * modified. `json` is the stored text with the resourceVersion inserted, so that most reads need
+ * neither parse nor stringify it.
  */
 export class Entry {
   readonly key: string;
@@ -17,7 +18,8 @@ export class Entry {
   /** The JSON that is sent to clients, in the version in which the object is stored. */
   readonly json: Buffer;
   /**
-   * Whether the stored value is encrypted with an old key. The next update then writes it again, even if nothing else changes.
+   * Whether the stored value is encrypted with an old key. The next update then writes it again,
+   * even if nothing else changes.
    */
   stale = false;
   /** Whether the object is unchanged since its creation. */
@@ -33,7 +35,10 @@ export class Entry {
     this.parsed = parsed;
   }
 
-  /** @throws ApiError InternalError if the stored value isn't JSON, for example after a change with etcdctl */
+  /**
+   * @throws ApiError InternalError if the stored value isn't JSON, for example after a change with
+   *   etcdctl
+   */
   get object(): Stored {
     this.parsed ??= parse(this.key, this.json);
     return this.parsed as Stored;
@@ -47,7 +52,10 @@ export class Entry {
     return this.object.metadata.name;
   }
 
-  /** Returns another encoding of the object, such as a line of a watch. It is computed once and then shared by all readers. */
+  /**
+   * Returns another encoding of the object, such as a line of a watch. It is computed once and then
+   * shared by all readers.
+   */
   variant(name: string, make: () => Buffer): Buffer {
     this.variants ??= new Map();
     let encoded = this.variants.get(name);
@@ -57,7 +65,8 @@ export class Entry {
 }
 
 /**
- * Encodes an object for etcd. The resourceVersion is omitted and metadata comes third, so that withResourceVersion can insert it quickly.
+ * Encodes an object for etcd. The resourceVersion is omitted and metadata comes third, so that
+ * withResourceVersion can insert it quickly.
  */
 export function encodeForStorage(object: KubeObject): Buffer {
   const { kind, apiVersion, metadata } = object;
@@ -66,7 +75,10 @@ export function encodeForStorage(object: KubeObject): Buffer {
   return Buffer.from(jsonText(Object.assign({ kind, apiVersion, metadata }, object, stored)));
 }
 
-/** @throws ApiError InternalError if the value is obviously not a JSON object. Other errors surface when the object is first parsed */
+/**
+ * @throws ApiError InternalError if the value is obviously not a JSON object. Other errors surface
+ *   when the object is first parsed
+ */
 export function entryOfStored(key: string, value: Buffer, revision: number, lease = "0"): Entry {
   if (value[0] !== OPEN_BRACE || value[value.length - 1] !== CLOSE_BRACE) parse(key, value);
   return new Entry(key, revision, withResourceVersion(value, revision), lease);
@@ -76,12 +88,16 @@ function parse(key: string, json: Buffer): KubeObject {
   try {
     return readJson<KubeObject>(json.toString());
   } catch (error) {
-    throw apiError("InternalError", `Internal error occurred: unable to decode key ${JSON.stringify(key)}: ${(error as Error).message}`);
+    throw apiError(
+      "InternalError",
+      `Internal error occurred: unable to decode key ${JSON.stringify(key)}: ${(error as Error).message}`,
+    );
   }
 }
 
 /**
- * Returns a copy of the entry with another revision. A DELETED event contains the last object with the revision of its deletion.
+ * Returns a copy of the entry with another revision. A DELETED event contains the last object with
+ * the revision of its deletion.
  */
 export function entryAt(entry: Entry, revision: number): Entry {
   const { json } = entry;
@@ -90,10 +106,17 @@ export function entryAt(entry: Entry, revision: number): Entry {
   const at = head.indexOf(spliced);
   if (at < 0) return new Entry(entry.key, revision, reencode(json, revision), entry.lease);
   const version = Buffer.from(`"metadata":{"resourceVersion":"${revision}"`);
-  return new Entry(entry.key, revision, Buffer.concat([json.subarray(0, at), version, json.subarray(at + spliced.length)]), entry.lease);
+  return new Entry(
+    entry.key,
+    revision,
+    Buffer.concat([json.subarray(0, at), version, json.subarray(at + spliced.length)]),
+    entry.lease,
+  );
 }
 
-/** Whether two entries are versions of one object, and not of two objects that had the same name. */
+/**
+ * Whether two entries are versions of one object, and not of two objects that had the same name.
+ */
 export function isSameObject(a: Entry, b: Entry): boolean {
   const { uid } = a.object.metadata;
   return uid !== undefined && uid === b.object.metadata.uid;
@@ -103,8 +126,10 @@ function withResourceVersion(value: Buffer, revision: number): Buffer {
   const at = value.subarray(0, MAX_HEAD_BYTES).indexOf(METADATA);
   if (at < 0) return reencode(value, revision);
   const end = at + METADATA.length;
-  const version = value[end] === 0x7d ? `"resourceVersion":"${revision}"` : `"resourceVersion":"${revision}",`;
-  // The buffer doesn't come from Node's shared pool, since a long-lived entry would keep a whole block of the pool in memory.
+  const version =
+    value[end] === 0x7d ? `"resourceVersion":"${revision}"` : `"resourceVersion":"${revision}",`;
+  // The buffer doesn't come from Node's shared pool, since a long-lived entry would keep a whole
+  // block of the pool in memory.
   const bytes = Buffer.allocUnsafeSlow(value.length + version.length);
   value.copy(bytes, 0, 0, end);
   bytes.write(version, end, "latin1");
@@ -115,5 +140,7 @@ function withResourceVersion(value: Buffer, revision: number): Buffer {
 /** For values that another etcd client wrote with a different field order. */
 function reencode(value: Buffer, revision: number): Buffer {
   const object = readJson<Stored>(value.toString());
-  return Buffer.from(jsonText({ ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } }));
+  return Buffer.from(
+    jsonText({ ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } }),
+  );
 }

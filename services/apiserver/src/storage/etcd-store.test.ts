@@ -8,17 +8,31 @@ import { EtcdStore } from "./etcd-store.ts";
 import { resourcePrefix } from "./keys.ts";
 
 const KEY = `${resourcePrefix("pods", "ns")}a`;
-const pod = (uid: string, more: object = {}) => Buffer.from(JSON.stringify({ metadata: { name: "a", uid }, ...more }));
+const pod = (uid: string, more: object = {}) =>
+  Buffer.from(JSON.stringify({ metadata: { name: "a", uid }, ...more }));
 
 /** Creates a pod while etcd has `found` under its key, which it got at revision 7. */
 async function create(attempts: number, found: Buffer): Promise<string> {
-  const store = new EtcdStore(new FakeClock(), silentLogger, { servers: ["http://unused:1"], tls: {} });
-  const kv = KeyValue.create({ key: Buffer.from(KEY), value: found, createRevision: 7, modRevision: 9 });
+  const store = new EtcdStore(new FakeClock(), silentLogger, {
+    servers: ["http://unused:1"],
+    tls: {},
+  });
+  const kv = KeyValue.create({
+    key: Buffer.from(KEY),
+    value: found,
+    createRevision: 7,
+    modRevision: 9,
+  });
   const value = RangeResponse.create({ kvs: [kv] });
-  const response = TxnResponse.create({ succeeded: false, responses: [{ response: { $case: "responseRange", value } }] });
+  const response = TxnResponse.create({
+    succeeded: false,
+    responses: [{ response: { $case: "responseRange", value } }],
+  });
   store["client"].txn = async () => ({ response, attempts });
   const result = await store.swap(KEY, 0, pod("mine"));
-  return result.ok ? `created at ${result.entry.revision}` : `exists at ${result.current?.revision}`;
+  return result.ok
+    ? `created at ${result.entry.revision}`
+    : `exists at ${result.current?.revision}`;
 }
 
 test("a retried create recognizes its own object, even if a controller has changed it since", async () => {

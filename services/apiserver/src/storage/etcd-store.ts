@@ -9,14 +9,25 @@ import { asExpired, tooLargeVersion } from "./etcd/errors.ts";
 import { Feed } from "./etcd/feed.ts";
 import { replay, toCacheChange } from "./etcd/history.ts";
 import { ReadIndex } from "./etcd/read-index.ts";
-import { buildGuardedTxn, getCurrentValue, getRevision, prefixEnd, type Step } from "./etcd/requests.ts";
+import {
+  buildGuardedTxn,
+  getCurrentValue,
+  getRevision,
+  prefixEnd,
+  type Step,
+} from "./etcd/requests.ts";
 import { FlushPacer } from "./flush-pacer.ts";
 import { ETCD_PREFIX, resourceOfKey } from "./keys.ts";
 import { WatchCache } from "./watch-cache.ts";
 
-/** How long a read waits for the cache to catch up. After that the client gets a retryable error. */
+/**
+ * How long a read waits for the cache to catch up. After that the client gets a retryable error.
+ */
 const MAX_CACHE_SYNC_MS = 5_000;
-/** The feed probes etcd every two seconds. After this long without success, the server reports that it isn't ready. */
+/**
+ * The feed probes etcd every two seconds. After this long without success, the server reports that
+ * it isn't ready.
+ */
 const MAX_SILENCE_MS = 15_000;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
 const FLUSH_PERIOD_MS = 10;
@@ -25,12 +36,15 @@ const NO_LEASE = "0";
 
 export type WriteResult = { ok: true; entry: Entry } | { ok: false; current: Entry | undefined };
 
-/** A record that is written, or deleted, in the same transaction as an object. An example is the record of a Service's node port. */
+/**
+ * A record that is written, or deleted, in the same transaction as an object. An example is the
+ * record of a Service's node port.
+ */
 export type AuxiliaryWrite = Omit<Step, "lease">;
 
 /**
- * The storage layer for API objects, like upstream's Cacher over etcd3. Reads are served from one watch cache per resource (see keys.ts),
- * and writes use compare-and-swap.
+ * The storage layer for API objects, like upstream's Cacher over etcd3. Reads are served from one
+ * watch cache per resource (see keys.ts), and writes use compare-and-swap.
  */
 export class EtcdStore {
   private readonly clock: Clock;
@@ -49,10 +63,15 @@ export class EtcdStore {
   /** The error for all watches, once etcd is known to have been restored. */
   private restored: ApiError | undefined;
   private readonly restoredListeners = new Set<(error: ApiError) => void>();
-  /** The number of lists from etcd that have read objects of each resource. Most lists of clients are served from the caches instead. */
+  /**
+   * The number of lists from etcd that have read objects of each resource. Most lists of clients
+   * are served from the caches instead.
+   */
   readonly lists = new Map<string, number>();
   /** Called after each request to etcd for objects, with upstream's name for the operation. */
-  onRequest: ((operation: string, resource: string, seconds: number, failed: boolean) => void) | undefined;
+  onRequest:
+    | ((operation: string, resource: string, seconds: number, failed: boolean) => void)
+    | undefined;
   /**
    * The revision of the first load. A cache that is created later begins
    * here, since its resource had neither objects nor changes before.
@@ -68,9 +87,16 @@ export class EtcdStore {
 
   /**
    * @param transformer encrypts and decrypts the values of resources that are encrypted at rest
-   * @param onRestored is called if etcd was restored from a snapshot. The caches are useless then, and the server must restart
+   * @param onRestored is called if etcd was restored from a snapshot. The caches are useless then,
+   *   and the server must restart
    */
-  constructor(clock: Clock, log: Logger, config: EtcdConfig, transformer?: Transformer, onRestored?: (reason: string) => void) {
+  constructor(
+    clock: Clock,
+    log: Logger,
+    config: EtcdConfig,
+    transformer?: Transformer,
+    onRestored?: (reason: string) => void,
+  ) {
     this.clock = clock;
     this.log = log;
     this.transformer = transformer;
@@ -89,8 +115,10 @@ export class EtcdStore {
         this.cache(resourceOfKey(text)).remove(text, revision);
       },
       reached: (revision) => {
-        // If part of the history was lost, the feed never delivers some of these writes, so they are removed here.
-        if (this.written.size > MAX_WRITTEN) for (const at of this.written.keys()) if (at <= revision) this.written.delete(at);
+        // If part of the history was lost, the feed never delivers some of these writes, so they
+        // are removed here.
+        if (this.written.size > MAX_WRITTEN)
+          for (const at of this.written.keys()) if (at <= revision) this.written.delete(at);
         this.pacer.changed();
       },
       rolledBack:
@@ -123,7 +151,9 @@ export class EtcdStore {
     if (this.restored) return this.restored.message;
     if (!this.loaded) return "etcd is unavailable";
     const { silenceMs } = this.feed;
-    return silenceMs > MAX_SILENCE_MS ? `no response from etcd for ${Math.round(silenceMs / 1000)} s` : undefined;
+    return silenceMs > MAX_SILENCE_MS
+      ? `no response from etcd for ${Math.round(silenceMs / 1000)} s`
+      : undefined;
   }
 
   /** The revision that the caches have reached. Lists return it as their resourceVersion. */
@@ -133,7 +163,8 @@ export class EtcdStore {
 
   cache(resource: string): WatchCache {
     let cache = this.caches.get(resource);
-    if (!cache) this.caches.set(resource, (cache = new WatchCache(this.loadRevision, this.maxHistory)));
+    if (!cache)
+      this.caches.set(resource, (cache = new WatchCache(this.loadRevision, this.maxHistory)));
     return cache;
   }
 
@@ -143,7 +174,10 @@ export class EtcdStore {
 
   /** Resolves when the caches hold every write acknowledged before this call. */
   waitUntilFresh(): Promise<void> {
-    if (this.restored) return Promise.reject(apiError("ServiceUnavailable", this.restored.message, { retryAfterSeconds: 1 }));
+    if (this.restored)
+      return Promise.reject(
+        apiError("ServiceUnavailable", this.restored.message, { retryAfterSeconds: 1 }),
+      );
     return this.readIndex.waitUntilFresh();
   }
 
@@ -152,8 +186,12 @@ export class EtcdStore {
    * @throws ApiError Timeout with upstream's message "Too large resource version"
    */
   waitForRevision(revision: number): Promise<true> {
-    // Only etcd knows whether the revision exists. If it does and the watch is stalled, this read reopens the watch.
-    if (revision > this.revision) this.waitUntilFresh().catch((error) => this.log.debug("could not read the revision of etcd", { error }));
+    // Only etcd knows whether the revision exists. If it does and the watch is stalled, this read
+    // reopens the watch.
+    if (revision > this.revision)
+      this.waitUntilFresh().catch((error) =>
+        this.log.debug("could not read the revision of etcd", { error }),
+      );
     return this.waitFor(revision);
   }
 
@@ -179,13 +217,18 @@ export class EtcdStore {
 
   /** Reads the latest version of a key from etcd itself, not from the cache. */
   async read(key: string): Promise<Entry | undefined> {
-    const { kvs } = await this.measured("get", key, this.client.range(RangeRequest.create({ key: Buffer.from(key) })));
+    const { kvs } = await this.measured(
+      "get",
+      key,
+      this.client.range(RangeRequest.create({ key: Buffer.from(key) })),
+    );
     return kvs[0] && this.entryOf(kvs[0]);
   }
 
   /**
-   * Lets watches of `resource` begin after `revision`, although the cache doesn't go back that far, by reading etcd's history. This fills
-   * all caches at once, since after a restart all clients reconnect.
+   * Lets watches of `resource` begin after `revision`, although the cache doesn't go back that far,
+   * by reading etcd's history. This fills all caches at once, since after a restart all clients
+   * reconnect.
    * @throws ApiError Expired if etcd has compacted these changes, or if there are too many
    */
   backfillHistory(resource: string, revision: number): Promise<void> {
@@ -197,7 +240,9 @@ export class EtcdStore {
       for (const [storageResource, cache] of this.caches) {
         if (cache.forgottenRevision > to || cache.forgottenRevision < revision) continue;
         const known = cache.forgottenRevision;
-        const past = (byResource.get(storageResource) ?? []).filter((change) => change.revision <= known);
+        const past = (byResource.get(storageResource) ?? []).filter(
+          (change) => change.revision <= known,
+        );
         cache.backfillHistory(
           revision,
           past.map((change) => toCacheChange(change, (kv) => this.entryOf(kv))),
@@ -207,7 +252,10 @@ export class EtcdStore {
     return this.historyReads.runExclusive(run);
   }
 
-  /** Reads a page of a list at a past revision. @throws ApiError Expired if the revision has been compacted */
+  /**
+   * Reads a page of a list at a past revision.
+   * @throws ApiError Expired if the revision has been compacted
+   */
   async readPage(
     prefix: string,
     after: string,
@@ -218,20 +266,31 @@ export class EtcdStore {
     const rangeEnd = prefixEnd(prefix);
     this.countList(resourceOfKey(prefix));
     try {
-      const page = await this.measured("list", prefix, this.client.range(RangeRequest.create({ key, rangeEnd, limit, revision })));
-      return { entries: page.kvs.map((kv) => this.entryOf(kv)), more: page.more, count: page.count };
+      const page = await this.measured(
+        "list",
+        prefix,
+        this.client.range(RangeRequest.create({ key, rangeEnd, limit, revision })),
+      );
+      return {
+        entries: page.kvs.map((kv) => this.entryOf(kv)),
+        more: page.more,
+        count: page.count,
+      };
     } catch (error) {
       throw asExpired(error, revision);
     }
   }
 
   /**
-   * Checks that etcd has not compacted this revision. Clients rely on old revisions expiring, even those that a cache could serve.
+   * Checks that etcd has not compacted this revision. Clients rely on old revisions expiring, even
+   * those that a cache could serve.
    * @throws ApiError Expired
    */
   async checkKept(revision: number): Promise<void> {
     try {
-      await this.client.range(RangeRequest.create({ key: Buffer.from(ETCD_PREFIX), revision, serializable: true }));
+      await this.client.range(
+        RangeRequest.create({ key: Buffer.from(ETCD_PREFIX), revision, serializable: true }),
+      );
     } catch (error) {
       throw asExpired(error, revision);
     }
@@ -243,7 +302,8 @@ export class EtcdStore {
 
   /**
    * Writes a key only if it still has this revision, where 0 means that it doesn't exist.
-   * @param auxiliaryWrites are changed together with the key. If one of them has another revision than expected, nothing is written
+   * @param auxiliaryWrites are changed together with the key. If one of them has another revision
+   *   than expected, nothing is written
    */
   async swap(
     key: string,
@@ -253,14 +313,25 @@ export class EtcdStore {
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<WriteResult> {
     const sealed = this.seal(key, value);
-    const request = buildGuardedTxn([{ key, revision, value: sealed, lease }, ...auxiliaryWrites.map((one) => this.sealed(one))]);
-    const { response, attempts } = await this.measured(revision === 0 ? "create" : "update", key, this.client.txn(request));
-    if (response.succeeded) return { ok: true, entry: this.writtenEntry(key, value, getRevision(response), lease, revision === 0) };
+    const request = buildGuardedTxn([
+      { key, revision, value: sealed, lease },
+      ...auxiliaryWrites.map((one) => this.sealed(one)),
+    ]);
+    const { response, attempts } = await this.measured(
+      revision === 0 ? "create" : "update",
+      key,
+      this.client.txn(request),
+    );
+    if (response.succeeded)
+      return {
+        ok: true,
+        entry: this.writtenEntry(key, value, getRevision(response), lease, revision === 0),
+      };
     const kv = getCurrentValue(response);
     const current = kv && this.entryOf(kv);
     if (attempts > 1 && kv && current) {
-      // An earlier attempt may have succeeded although its response was lost. Then the key already has the new value, or an even newer one
-      // if a controller has changed the new object since.
+      // An earlier attempt may have succeeded although its response was lost. Then the key already
+      // has the new value, or an even newer one if a controller has changed the new object since.
       if (kv.value.equals(sealed)) return { ok: true, entry: current };
       const created = entryOfStored(key, value, kv.createRevision, lease);
       if (revision === 0 && isSameObject(created, current)) return { ok: true, entry: created };
@@ -269,7 +340,8 @@ export class EtcdStore {
   }
 
   /**
-   * Deletes a key only if it still has this revision. @returns the revision of the deletion, or the newer entry
+   * Deletes a key only if it still has this revision.
+   * @returns the revision of the deletion, or the newer entry
    * @param auxiliaryWrites as for `swap`
    */
   async remove(
@@ -277,7 +349,10 @@ export class EtcdStore {
     revision: number,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<{ ok: true; revision: number } | { ok: false; current: Entry | undefined }> {
-    const request = buildGuardedTxn([{ key, revision, value: undefined }, ...auxiliaryWrites.map((one) => this.sealed(one))]);
+    const request = buildGuardedTxn([
+      { key, revision, value: undefined },
+      ...auxiliaryWrites.map((one) => this.sealed(one)),
+    ]);
     const { response, attempts } = await this.measured("delete", key, this.client.txn(request));
     if (response.succeeded) return { ok: true, revision: getRevision(response) };
     const current = getCurrentValue(response);
@@ -301,7 +376,12 @@ export class EtcdStore {
   private measured<T>(operation: string, key: string, request: Promise<T>): Promise<T> {
     const startedMs = this.clock.monotonic();
     const report = (failed: boolean) =>
-      this.onRequest?.(operation, resourceOfKey(key), (this.clock.monotonic() - startedMs) / 1000, failed);
+      this.onRequest?.(
+        operation,
+        resourceOfKey(key),
+        (this.clock.monotonic() - startedMs) / 1000,
+        failed,
+      );
     request.then(
       () => report(false),
       () => report(true),
@@ -314,7 +394,8 @@ export class EtcdStore {
   }
 
   private load(revision: number, values: KeyValue[]): void {
-    for (const resource of new Set(values.map(({ key }) => resourceOfKey(key.toString())))) this.countList(resource);
+    for (const resource of new Set(values.map(({ key }) => resourceOfKey(key.toString()))))
+      this.countList(resource);
     if (!this.loaded) {
       this.loaded = true;
       this.loadRevision = revision;
@@ -322,8 +403,8 @@ export class EtcdStore {
       for (const kv of values) this.take(kv, (cache, entry) => cache.load(entry));
       return;
     }
-    // etcd compacted its history while this server had no watch. So the caches are diffed against the new list, and each difference becomes
-    // an event.
+    // etcd compacted its history while this server had no watch. So the caches are diffed against
+    // the new list, and each difference becomes an event.
     const existing = new Set<string>();
     for (const kv of values.sort((a, b) => a.modRevision - b.modRevision)) {
       existing.add(kv.key.toString());
@@ -335,14 +416,23 @@ export class EtcdStore {
   /** Retries decrypting the unreadable values. */
   private retryUnreadable(): void {
     for (const cache of this.caches.values()) {
-      for (const { kv } of [...cache.unreadableValues.values()]) this.take(kv, (_, entry) => cache.restore(entry));
+      for (const { kv } of [...cache.unreadableValues.values()])
+        this.take(kv, (_, entry) => cache.restore(entry));
     }
     this.pacer.changed();
   }
 
-  private writtenEntry(key: string, value: Buffer, revision: number, lease: string, isFirst: boolean): Entry {
-    // etcd usually sends the response and the watch event together, so the feed may already have cached the entry.
-    const cached = revision <= this.feed.revision ? this.cache(resourceOfKey(key)).at(key, revision) : undefined;
+  private writtenEntry(
+    key: string,
+    value: Buffer,
+    revision: number,
+    lease: string,
+    isFirst: boolean,
+  ): Entry {
+    // etcd usually sends the response and the watch event together, so the feed may already have
+    // cached the entry.
+    const cached =
+      revision <= this.feed.revision ? this.cache(resourceOfKey(key)).at(key, revision) : undefined;
     if (cached) return cached;
     const entry = entryOfStored(key, value, revision, lease);
     entry.isFirst = isFirst;
@@ -361,7 +451,10 @@ export class EtcdStore {
     this.take(kv, (cache, entry) => cache.put(entry));
   }
 
-  /** If a value can't be read, all others are still served. Only requests for this object, and lists with it, get the error. */
+  /**
+   * If a value can't be read, all others are still served. Only requests for this object, and lists
+   * with it, get the error.
+   */
   private take(kv: KeyValue, into: (cache: WatchCache, entry: Entry) => void): void {
     const key = kv.key.toString();
     const cache = this.cache(resourceOfKey(key));
@@ -381,11 +474,16 @@ export class EtcdStore {
   }
 
   private sealed(auxiliaryWrite: AuxiliaryWrite): AuxiliaryWrite {
-    return auxiliaryWrite.value ? { ...auxiliaryWrite, value: this.seal(auxiliaryWrite.key, auxiliaryWrite.value) } : auxiliaryWrite;
+    return auxiliaryWrite.value
+      ? { ...auxiliaryWrite, value: this.seal(auxiliaryWrite.key, auxiliaryWrite.value) }
+      : auxiliaryWrite;
   }
 
   private entryOf(kv: KeyValue, key = kv.key.toString()): Entry {
-    const { value, stale } = this.transformer?.open(resourceOfKey(key), key, kv.value) ?? { value: kv.value, stale: false };
+    const { value, stale } = this.transformer?.open(resourceOfKey(key), key, kv.value) ?? {
+      value: kv.value,
+      stale: false,
+    };
     const isFirst = kv.createRevision === kv.modRevision;
     return Object.assign(entryOfStored(key, value, kv.modRevision, kv.lease), { stale, isFirst });
   }

@@ -1,8 +1,8 @@
 import type { Clock, Timer } from "@flotilla/base";
 
 /**
- * Throttles `flush`: it runs immediately after an idle period, but at most once per `periodMs`. Each flush costs one write per watch, so
- * under load many changes share it:
+ * Throttles `flush`: it runs immediately after an idle period, but at most once per `periodMs`.
+ * Each flush costs one write per watch, so under load many changes share it:
  *
  *   changes  x      x x x x x x
  *   flushes  |      |   |   |   |

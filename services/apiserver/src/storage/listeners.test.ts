@@ -7,7 +7,9 @@ import { WatchCache } from "./watch-cache.ts";
 const pod = (name: string, revision: number, nodeName?: string) =>
   entryOfStored(
     `/pods/${name}`,
-    Buffer.from(JSON.stringify({ kind: "Pod", apiVersion: "v1", metadata: { name }, spec: { nodeName } })),
+    Buffer.from(
+      JSON.stringify({ kind: "Pod", apiVersion: "v1", metadata: { name }, spec: { nodeName } }),
+    ),
     revision,
   );
 
@@ -18,7 +20,12 @@ function listen(cache: WatchCache, scope: Scope) {
 
 test("a listener with a scope hears of the objects that enter, stay in or leave it, and of no others", () => {
   const cache = new WatchCache(0);
-  const listeners = [{ nodeName: "" }, { nodeName: "n1" }, { nodeName: "n2" }, { key: "/pods/b" }].map((scope) => listen(cache, scope));
+  const listeners = [
+    { nodeName: "" },
+    { nodeName: "n1" },
+    { nodeName: "n2" },
+    { key: "/pods/b" },
+  ].map((scope) => listen(cache, scope));
   cache.put(pod("a", 1));
   cache.put(pod("a", 2, "n1"));
   cache.put(pod("b", 3, "n2"));

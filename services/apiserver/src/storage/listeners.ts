@@ -2,12 +2,16 @@ import { getOrInsert } from "@flotilla/base";
 import type { Entry } from "./entry.ts";
 import { getNodeName } from "./value-index.ts";
 
-/** The only objects that a listener needs to hear about: the one with this key, or those that are or were bound to this node. */
+/**
+ * The only objects that a listener needs to hear about: the one with this key, or those that are or
+ * were bound to this node.
+ */
 export type Scope = { key: string } | { nodeName: string };
 
 /**
- * The listeners of a watch cache, indexed by their scope. Each kubelet watches its own node and pods, so without an index each change would
- * visit thousands of listeners. Upstream: indexedWatchers of the Cacher.
+ * The listeners of a watch cache, indexed by their scope. Each kubelet watches its own node and
+ * pods, so without an index each change would visit thousands of listeners. Upstream:
+ * indexedWatchers of the Cacher.
  */
 export class Listeners<L> {
   private readonly unscoped = new Set<L>();
@@ -16,7 +20,8 @@ export class Listeners<L> {
 
   get size(): number {
     let size = this.unscoped.size;
-    for (const index of [this.byKey, this.byNode]) for (const listeners of index.values()) size += listeners.size;
+    for (const index of [this.byKey, this.byNode])
+      for (const listeners of index.values()) size += listeners.size;
     return size;
   }
 
@@ -34,11 +39,14 @@ export class Listeners<L> {
     };
   }
 
-  /** Calls `visit` once for each listener whose scope includes either version of a changed object. */
+  /**
+   * Calls `visit` once for each listener whose scope includes either version of a changed object.
+   */
   forEach(entry: Entry, previous: Entry | undefined, visit: (listener: L) => void): void {
     this.unscoped.forEach(visit);
     this.byKey.get(entry.key)?.forEach(visit);
-    if (this.byNode.size > 0) for (const node of this.nodesOf(entry, previous)) this.byNode.get(node)?.forEach(visit);
+    if (this.byNode.size > 0)
+      for (const node of this.nodesOf(entry, previous)) this.byNode.get(node)?.forEach(visit);
   }
 
   private nodesOf(entry: Entry, previous: Entry | undefined): string[] {
@@ -46,7 +54,8 @@ export class Listeners<L> {
       const [now, before] = [getNodeName(entry), getNodeName(previous ?? entry)];
       return now === before ? [now] : [now, before];
     } catch {
-      // The value can't be read, so it may concern any node. The listeners get the same error when they read it.
+      // The value can't be read, so it may concern any node. The listeners get the same error when
+      // they read it.
       return [...this.byNode.keys()];
     }
   }

@@ -10,9 +10,16 @@ import { resourcePrefix } from "./keys.ts";
 
 const SECRETS = resourcePrefix("secrets", "ns");
 const rules = (...fills: number[]) => {
-  const keys = fills.map((fill) => ({ name: `key${fill}`, secret: Buffer.alloc(32, fill).toString("base64") }));
+  const keys = fills.map((fill) => ({
+    name: `key${fill}`,
+    secret: Buffer.alloc(32, fill).toString("base64"),
+  }));
   const resources = [{ resources: ["secrets"], providers: [{ aesgcm: { keys } }] }];
-  const config = { kind: "EncryptionConfiguration", apiVersion: "apiserver.config.k8s.io/v1", resources };
+  const config = {
+    kind: "EncryptionConfiguration",
+    apiVersion: "apiserver.config.k8s.io/v1",
+    resources,
+  };
   return parseEncryptionConfig(JSON.stringify(config), seededRandom(1));
 };
 const groupResourceOf = (resource: string) => ({ group: "", resource });
@@ -21,9 +28,16 @@ const lost = new Transformer(rules(2), groupResourceOf);
 /** A server that has key 1, and the values that etcd sends to it. */
 function fixture() {
   const transformer = new Transformer(rules(1), groupResourceOf);
-  const store = new EtcdStore(new FakeClock(), silentLogger, { servers: ["http://unused:1"], tls: {} }, transformer);
+  const store = new EtcdStore(
+    new FakeClock(),
+    silentLogger,
+    { servers: ["http://unused:1"], tls: {} },
+    transformer,
+  );
   const value = (name: string, revision: number, sealedBy = transformer): KeyValue => {
-    const plain = Buffer.from(JSON.stringify({ kind: "Secret", apiVersion: "v1", metadata: { name, namespace: "ns" } }));
+    const plain = Buffer.from(
+      JSON.stringify({ kind: "Secret", apiVersion: "v1", metadata: { name, namespace: "ns" } }),
+    );
     const key = SECRETS + name;
     return KeyValue.create({
       key: Buffer.from(key),
@@ -35,7 +49,10 @@ function fixture() {
   const cache = store.cache("secrets");
   const seen: string[] = [];
   const load = (revision: number, ...values: KeyValue[]) => store["load"](revision, values);
-  const follow = () => cache.subscribe(cache.lastRevision, ({ type, entry }) => seen.push(`${type} ${entry.name} ${entry.revision}`));
+  const follow = () =>
+    cache.subscribe(cache.lastRevision, ({ type, entry }) =>
+      seen.push(`${type} ${entry.name} ${entry.revision}`),
+    );
   const names = () => Array.from(cache.readable(SECRETS), ({ name }) => name).join(" ");
   return { transformer, store, value, cache, seen, load, follow, names };
 }
@@ -47,7 +64,10 @@ test("a value that can't be decrypted doesn't keep others from being updated aft
   load(50, value("a", 40), value("bad", 3, lost), value("new", 41));
   assert.deepEqual(seen, ["MODIFIED a 40", "ADDED new 41", "DELETED gone 50"]);
   assert.equal(names(), "a new");
-  assert.throws(() => cache.get(`${SECRETS}bad`), /unable to transform key "\/registry\/secrets\/ns\/bad"/);
+  assert.throws(
+    () => cache.get(`${SECRETS}bad`),
+    /unable to transform key "\/registry\/secrets\/ns\/bad"/,
+  );
   load(60, value("a", 40), value("new", 41));
   assert.equal(cache.get(`${SECRETS}bad`), undefined, "it was deleted");
 });
@@ -79,13 +99,25 @@ test("a value that isn't JSON affects only its own object, even if a watch finds
   const storageResource = resourcePrefix("pods", "ns");
   const pods = store.cache("pods");
   const put = (name: string, text: string, revision: number) =>
-    store["put"](KeyValue.create({ key: Buffer.from(storageResource + name), value: Buffer.from(text), modRevision: revision }));
+    store["put"](
+      KeyValue.create({
+        key: Buffer.from(storageResource + name),
+        value: Buffer.from(text),
+        modRevision: revision,
+      }),
+    );
   const seen: string[] = [];
   for (let i = 0; i < 2; i++) pods.subscribe(0, ({ entry }) => seen.push(entry.name));
   put("cut", '{"metadata":{"name":"cut"', 2);
   put("bad", '{"metadata":{"name":"bad"},,}', 3);
   put("good", '{"metadata":{"name":"good"}}', 4);
   assert.deepEqual(seen, ["good", "good"]);
-  assert.throws(() => pods.get(`${storageResource}bad`), /unable to decode key "\/registry\/pods\/ns\/bad"/);
-  assert.throws(() => pods.get(`${storageResource}cut`), /unable to decode key "\/registry\/pods\/ns\/cut"/);
+  assert.throws(
+    () => pods.get(`${storageResource}bad`),
+    /unable to decode key "\/registry\/pods\/ns\/bad"/,
+  );
+  assert.throws(
+    () => pods.get(`${storageResource}cut`),
+    /unable to decode key "\/registry\/pods\/ns\/cut"/,
+  );
 });

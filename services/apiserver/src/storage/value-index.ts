@@ -5,7 +5,8 @@ import type { Entry } from "./entry.ts";
 export type Lookup = { label: string; value: string } | { nodeName: string };
 
 /** Returns the object's `spec.nodeName`, or "" if it has none, as a field selector reads it. */
-export const getNodeName = ({ object }: Entry): string => (object["spec"] as { nodeName?: string } | undefined)?.nodeName ?? "";
+export const getNodeName = ({ object }: Entry): string =>
+  (object["spec"] as { nodeName?: string } | undefined)?.nodeName ?? "";
 
 /** The name of the index by node, which is not a valid label. */
 const BY_NODE = " node";
@@ -24,8 +25,9 @@ interface Index {
 }
 
 /**
- * Finds objects by label or by node without a full scan. Controllers and `kubectl get -l` query the same few labels repeatedly, and each
- * kubelet lists its pods. An index is built on first use and updated lazily at the next lookup, so writes cost almost nothing.
+ * Finds objects by label or by node without a full scan. Controllers and `kubectl get -l` query the
+ * same few labels repeatedly, and each kubelet lists its pods. An index is built on first use and
+ * updated lazily at the next lookup, so writes cost almost nothing.
  */
 export class ValueIndexes {
   private readonly entries: ReadonlyMap<string, Entry>;
@@ -45,9 +47,15 @@ export class ValueIndexes {
 
   /** Returns the keys of all selected objects, in their order. */
   find(lookup: Lookup): string[] {
-    const [name, value] = "label" in lookup ? [lookup.label, lookup.value] : [BY_NODE, lookup.nodeName];
-    const valueIn = "label" in lookup ? ({ object }: Entry) => object.metadata.labels?.[name] : getNodeName;
-    const index = this.indexes.get(name) ?? { keys: new Map(), values: new Map(), changed: new Set(this.entries.keys()) };
+    const [name, value] =
+      "label" in lookup ? [lookup.label, lookup.value] : [BY_NODE, lookup.nodeName];
+    const valueIn =
+      "label" in lookup ? ({ object }: Entry) => object.metadata.labels?.[name] : getNodeName;
+    const index = this.indexes.get(name) ?? {
+      keys: new Map(),
+      values: new Map(),
+      changed: new Set(this.entries.keys()),
+    };
     this.indexes.delete(name);
     this.indexes.set(name, index);
     if (this.indexes.size > MAX_INDEXES) deleteOldest(this.indexes);

@@ -1,19 +1,32 @@
 /**
- * Converts stored objects to the API version that a client uses. Only this file converts objects. If a webhook has to convert some of them,
- * the functions return a promise, so no caller can continue with an object that is still in another version.
+ * Converts stored objects to the API version that a client uses. Only this file converts objects.
+ * If a webhook has to convert some of them, the functions return a promise, so no caller can
+ * continue with an object that is still in another version.
  */
-import { groupVersion, jsonText, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
+import {
+  groupVersion,
+  jsonText,
+  type KubeObject,
+  type ResourceDefinition,
+  withNulls,
+} from "@flotilla/api";
 import { Entry, encodeForStorage } from "./entry.ts";
 
-/** The converted entries of each definition. While a webhook is converting an entry, its promise is here, so all readers share it. */
+/**
+ * The converted entries of each definition. While a webhook is converting an entry, its promise is
+ * here, so all readers share it.
+ */
 const views = new WeakMap<ResourceDefinition, WeakMap<Entry, Entry | Promise<Entry>>>();
 
 /**
- * Returns stored objects in the API version of `def`, in the same order. If they are stored in that version, these are the same entries,
- * and `entries` isn't iterated.
+ * Returns stored objects in the API version of `def`, in the same order. If they are stored in that
+ * version, these are the same entries, and `entries` isn't iterated.
  * @throws ApiError if the webhook fails. The next call retries
  */
-export function toServedEntries(def: ResourceDefinition, entries: Iterable<Entry>): Iterable<Entry> | Promise<Iterable<Entry>> {
+export function toServedEntries(
+  def: ResourceDefinition,
+  entries: Iterable<Entry>,
+): Iterable<Entry> | Promise<Iterable<Entry>> {
   const { fromStored, convert } = def.storage ?? {};
   if (!fromStored) return entries;
   let known = views.get(def);
@@ -37,7 +50,10 @@ export function toServedEntry(def: ResourceDefinition, entry: Entry): Entry | Pr
   return result instanceof Promise ? result.then(([view]) => view!) : (result as Entry[])[0]!;
 }
 
-/** Converts all entries in one webhook call. `known` holds a promise for each of them until the response arrives. */
+/**
+ * Converts all entries in one webhook call. `known` holds a promise for each of them until the
+ * response arrives.
+ */
 function convertEntries(
   def: ResourceDefinition,
   convert: NonNullable<NonNullable<ResourceDefinition["storage"]>["convert"]>,
@@ -65,7 +81,8 @@ function convertEntries(
   }
 }
 
-const isIn = ({ group, version }: ResourceDefinition, { apiVersion }: KubeObject): boolean => apiVersion === groupVersion(group, version);
+const isIn = ({ group, version }: ResourceDefinition, { apiVersion }: KubeObject): boolean =>
+  apiVersion === groupVersion(group, version);
 
 /** If the object looks the same in both versions, the stored JSON is reused. */
 function viewFrom(def: ResourceDefinition, entry: Entry, object: KubeObject): Entry {
@@ -80,20 +97,31 @@ function viewFrom(def: ResourceDefinition, entry: Entry, object: KubeObject): En
  */
 export function storedBytes(def: ResourceDefinition, object: KubeObject): Buffer | Promise<Buffer> {
   const { storage } = def;
-  if (!storage?.convert) return encodeForStorage(withNulls(def, storage?.toStored?.(object) ?? object));
+  if (!storage?.convert)
+    return encodeForStorage(withNulls(def, storage?.toStored?.(object) ?? object));
   return storage.convert([object], storage.version).then(([stored]) => encodeForStorage(stored!));
 }
 
-/** Converts an object that isn't stored yet into another group or version of its kind, for admission webhooks and policies. */
-export function objectAs(object: KubeObject, from: ResourceDefinition, to: ResourceDefinition): KubeObject | Promise<KubeObject> {
+/**
+ * Converts an object that isn't stored yet into another group or version of its kind, for admission
+ * webhooks and policies.
+ */
+export function objectAs(
+  object: KubeObject,
+  from: ResourceDefinition,
+  to: ResourceDefinition,
+): KubeObject | Promise<KubeObject> {
   if (from === to) return object;
   const toTargetVersion = (stored: KubeObject): KubeObject => {
     const result = to.storage?.fromStored?.(stored) ?? stored;
     return { ...result, apiVersion: groupVersion(to.group, to.version), kind: to.kind };
   };
   const { convert, toStored } = from.storage ?? {};
-  if (convert) return convert([object], to.version).then(([converted]) => toTargetVersion(converted!));
-  // Versions of a custom resource differ only in their names. The stored one may lack fields that both others have.
-  if (from.custom) return toTargetVersion({ ...object, apiVersion: groupVersion(to.group, to.version) });
+  if (convert)
+    return convert([object], to.version).then(([converted]) => toTargetVersion(converted!));
+  // Versions of a custom resource differ only in their names. The stored one may lack fields that
+  // both others have.
+  if (from.custom)
+    return toTargetVersion({ ...object, apiVersion: groupVersion(to.group, to.version) });
   return toTargetVersion(toStored?.(object) ?? object);
 }

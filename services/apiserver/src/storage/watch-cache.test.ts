@@ -7,7 +7,11 @@ import { WatchCache } from "./watch-cache.ts";
 const PODS = resourcePrefix("pods", "d");
 
 const entry = (name: string, revision: number, extra = "") =>
-  entryOfStored(PODS + name, Buffer.from(`{"kind":"Pod","apiVersion":"v1","metadata":{"name":"${name}"},"x":"${extra}"}`), revision);
+  entryOfStored(
+    PODS + name,
+    Buffer.from(`{"kind":"Pod","apiVersion":"v1","metadata":{"name":"${name}"},"x":"${extra}"}`),
+    revision,
+  );
 
 function cacheWith(...names: string[]): WatchCache {
   const cache = new WatchCache(0);
@@ -16,7 +20,8 @@ function cacheWith(...names: string[]): WatchCache {
   return cache;
 }
 
-const names = (cache: WatchCache, prefix = PODS, after = "") => [...cache.scan(prefix, after)].map(({ name }) => name).join(" ");
+const names = (cache: WatchCache, prefix = PODS, after = "") =>
+  [...cache.scan(prefix, after)].map(({ name }) => name).join(" ");
 
 test("lists objects in the order of their keys, whatever the order of the writes", () => {
   const cache = cacheWith("c", "a");
@@ -48,7 +53,9 @@ test("a watch first gets the changes that it missed, and then new ones", () => {
   cache.put(entry("b", 11));
   cache.remove(`${PODS}a`, 12);
   const seen: string[] = [];
-  const stop = cache.subscribe(11, ({ type, entry: e, revision }) => seen.push(`${type} ${e.name} ${revision}`));
+  const stop = cache.subscribe(11, ({ type, entry: e, revision }) =>
+    seen.push(`${type} ${e.name} ${revision}`),
+  );
   cache.put(entry("b", 13, "new"));
   stop();
   cache.put(entry("b", 14));
@@ -72,7 +79,9 @@ test("a DELETED event has the last object with the revision of the deletion", ()
 });
 
 test("a watch that begins before the first list has expired", () => {
-  assert.throws(() => cacheWith().subscribe(9, () => {}), { message: "too old resource version: 9 (10)" });
+  assert.throws(() => cacheWith().subscribe(9, () => {}), {
+    message: "too old resource version: 9 (10)",
+  });
 });
 
 test("the history is limited, so an old watch expires, but a recent one misses nothing", () => {
@@ -97,16 +106,28 @@ test("the history of a removed resource is dropped, and older watches expire", (
 });
 
 test("the resourceVersion is inserted into the stored bytes", () => {
-  assert.equal(entry("a", 7).json.toString(), '{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":"7","name":"a"},"x":""}');
-  const foreign = entryOfStored(`${resourcePrefix("x")}a`, Buffer.from(`{"spec":{"pad":"${"p".repeat(400)}"},"metadata":{"name":"a"}}`), 7);
+  assert.equal(
+    entry("a", 7).json.toString(),
+    '{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":"7","name":"a"},"x":""}',
+  );
+  const foreign = entryOfStored(
+    `${resourcePrefix("x")}a`,
+    Buffer.from(`{"spec":{"pad":"${"p".repeat(400)}"},"metadata":{"name":"a"}}`),
+    7,
+  );
   assert.equal(foreign.object.metadata.resourceVersion, "7");
 });
 
 test("the objects after a key are counted without those that were deleted, and without those of other namespaces", () => {
   const cache = cacheWith("a", "b", "c", "d", "e");
-  for (const namespace of ["c", "e"]) cache.load(entryOfStored(`${resourcePrefix("pods", namespace)}x`, Buffer.from('{"metadata":{}}'), 5));
+  for (const namespace of ["c", "e"])
+    cache.load(
+      entryOfStored(`${resourcePrefix("pods", namespace)}x`, Buffer.from('{"metadata":{}}'), 5),
+    );
   cache.remove(`${PODS}a`, 11);
   cache.remove(`${PODS}d`, 12);
-  const counts = ["", `${PODS}b`, `${PODS}d`, `${PODS}e`, `${resourcePrefix("pods", "e")}y`].map((after) => cache.count(PODS, after));
+  const counts = ["", `${PODS}b`, `${PODS}d`, `${PODS}e`, `${resourcePrefix("pods", "e")}y`].map(
+    (after) => cache.count(PODS, after),
+  );
   assert.deepEqual(counts, [3, 2, 1, 0, 0]);
 });

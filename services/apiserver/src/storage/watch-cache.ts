@@ -21,18 +21,24 @@ export interface Unreadable {
 
 export type Listener = (change: Change) => void;
 
-/** Default number of changes kept per resource for reconnecting clients. Older ones are read from etcd. */
+/**
+ * Default number of changes kept per resource for reconnecting clients. Older ones are read from
+ * etcd.
+ */
 const MAX_HISTORY = 2_000;
 /** The history may exceed its limit by a tenth before it is trimmed, since trimming copies it. */
 const SLACK = 1.1;
 
 /**
- * WatchCache owns the objects of one resource at the feed's revision, and a bounded history of their changes.
+ * WatchCache owns the objects of one resource at the feed's revision, and a bounded history of
+ * their changes.
  * Upstream: the watchCache of a Cacher.
  * 1. Changes arrive in revision order.
- * 2. A watch that starts after revision r gets every later change, or an Expired error. No change is ever skipped.
- * 3. `keys` minus `deletedKeys` are exactly the keys of the entries. They are sorted lazily, for a list. At most half of them are deleted,
- *   even if they are never listed, such as expiring events.
+ * 2. A watch that starts after revision r gets every later change, or an Expired error. No change
+ *    is ever skipped.
+ * 3. `keys` minus `deletedKeys` are exactly the keys of the entries. They are sorted lazily, for a
+ *    list. At most half of them are deleted, even if they are never listed, such as expiring
+ *    events.
  */
 export class WatchCache {
   private readonly entries = new Map<string, Entry>();
@@ -89,19 +95,26 @@ export class WatchCache {
   }
 
   /**
-   * Returns the entries whose key starts with `prefix` and comes after `after`, in the order of their keys.
-   * @throws ApiError InternalError that names those that can't be read, since a list without them would be wrong
+   * Returns the entries whose key starts with `prefix` and comes after `after`, in the order of
+   * their keys.
+   * @throws ApiError InternalError that names those that can't be read, since a list without them
+   *   would be wrong
    */
   scan(prefix: string, after = ""): Generator<Entry> {
     this.checkReadable(prefix);
     return this.readable(prefix, after);
   }
 
-  /** Returns how many entries `scan` would return, without visiting them. So the pages of a long list don't each walk through all of it. */
+  /**
+   * Returns how many entries `scan` would return, without visiting them. So the pages of a long
+   * list don't each walk through all of it.
+   */
   count(prefix: string, after = ""): number {
     const keys = this.sortedKeys();
     const isBefore = (key: string) => key < prefix || key <= after;
-    let count = lowerBound(keys, (key) => isBefore(key) || key.startsWith(prefix)) - lowerBound(keys, isBefore);
+    let count =
+      lowerBound(keys, (key) => isBefore(key) || key.startsWith(prefix)) -
+      lowerBound(keys, isBefore);
     for (const key of this.deletedKeys) if (key > after && key.startsWith(prefix)) count--;
     return count;
   }
@@ -114,7 +127,10 @@ export class WatchCache {
   }
 
   private checkReadable(prefix: string): void {
-    const bad = this.unreadable.size === 0 ? [] : [...this.unreadable].filter(([key]) => key.startsWith(prefix));
+    const bad =
+      this.unreadable.size === 0
+        ? []
+        : [...this.unreadable].filter(([key]) => key.startsWith(prefix));
     if (bad.length > 0) throw corrupt(bad);
   }
 
@@ -137,7 +153,10 @@ export class WatchCache {
     this.lastRevision = revision;
   }
 
-  /** Records that a key exists, but that its value can't be read. Watches see its next version that can be read. */
+  /**
+   * Records that a key exists, but that its value can't be read. Watches see its next version that
+   * can be read.
+   */
   markUnreadable(key: string, value: Unreadable): void {
     this.unreadable.set(key, value);
   }
@@ -148,24 +167,36 @@ export class WatchCache {
   }
 
   /**
-   * Applies a value that was reread after changes were lost or a missing decryption key was added. If it differs from the cached one,
-   * watches get an event. The value may be older than other changes, so the event is recorded as a current change.
+   * Applies a value that was reread after changes were lost or a missing decryption key was added.
+   * If it differs from the cached one, watches get an event. The value may be older than other
+   * changes, so the event is recorded as a current change.
    */
   restore(entry: Entry): void {
     this.unreadable.delete(entry.key);
-    if (this.entries.get(entry.key)?.revision !== entry.revision) this.put(entry, Math.max(entry.revision, this.lastRevision));
+    if (this.entries.get(entry.key)?.revision !== entry.revision)
+      this.put(entry, Math.max(entry.revision, this.lastRevision));
   }
 
-  /** Deletes what etcd no longer has, after changes were lost. @param existing all keys that etcd has */
+  /**
+   * Deletes what etcd no longer has, after changes were lost.
+   * @param existing all keys that etcd has
+   */
   retain(existing: ReadonlySet<string>, revision: number): void {
     const known = new Set([...this.entries.keys(), ...this.unreadable.keys()]);
-    for (const key of known) if (!existing.has(key)) this.remove(key, Math.max(revision, this.lastRevision));
+    for (const key of known)
+      if (!existing.has(key)) this.remove(key, Math.max(revision, this.lastRevision));
   }
 
-  /** Adds older changes that were read from etcd, from `revision` up to `forgottenRevision`. Watches may then begin at `revision`. */
+  /**
+   * Adds older changes that were read from etcd, from `revision` up to `forgottenRevision`. Watches
+   * may then begin at `revision`.
+   */
   backfillHistory(revision: number, changes: Change[]): void {
     assert(revision <= this.forgotten, "a backfill starts before the known history");
-    assert((changes.at(-1)?.revision ?? 0) <= this.forgotten, "backfilled changes end where the history begins");
+    assert(
+      (changes.at(-1)?.revision ?? 0) <= this.forgotten,
+      "backfilled changes end where the history begins",
+    );
     this.history = [...changes, ...this.history];
     this.forgotten = revision;
   }
@@ -199,10 +230,12 @@ export class WatchCache {
   }
 
   /**
-   * Calls `listener` with each change after `revision`. It gets known changes immediately, and later ones when they arrive. `revision` can
-   * be newer than this cache, if another API server has sent it to the client. Then changes that the client knows are omitted, since they
-   * would take it back in time.
-   * @param scope lets the cache skip the listener for later changes of other objects. Known changes are not filtered
+   * Calls `listener` with each change after `revision`. It gets known changes immediately, and
+   * later ones when they arrive. `revision` can be newer than this cache, if another API server has
+   * sent it to the client. Then changes that the client knows are omitted, since they would take it
+   * back in time.
+   * @param scope lets the cache skip the listener for later changes of other objects. Known changes
+   *   are not filtered
    * @returns a function that ends the subscription
    * @throws ApiError Expired if the history doesn't go back that far
    */
@@ -210,7 +243,11 @@ export class WatchCache {
     if (revision < this.forgotten) {
       throw apiError("Expired", `too old resource version: ${revision} (${this.forgotten})`);
     }
-    for (let i = lowerBound(this.history, (change) => change.revision <= revision); i < this.history.length; i++)
+    for (
+      let i = lowerBound(this.history, (change) => change.revision <= revision);
+      i < this.history.length;
+      i++
+    )
       listener(this.history[i]!);
     const later: Listener = (change) => {
       if (change.revision > revision) listener(change);
@@ -218,7 +255,10 @@ export class WatchCache {
     return this.listeners.add(later, scope);
   }
 
-  /** Drops the history, because the resource no longer exists. A watch that starts before its last change gets an Expired error. */
+  /**
+   * Drops the history, because the resource no longer exists. A watch that starts before its last
+   * change gets an Expired error.
+   */
   forgetHistory(): void {
     this.history = [];
     this.forgotten = this.lastRevision;
@@ -267,14 +307,20 @@ export class WatchCache {
 /** How many values the error of a list names. */
 const MAX_NAMED = 100;
 
-/** Returns the error for values that can't be read. It names their keys, so that an administrator can find and delete them. */
+/**
+ * Returns the error for values that can't be read. It names their keys, so that an administrator
+ * can find and delete them.
+ */
 function corrupt(values: readonly [string, Unreadable][]): ApiError {
   const named = values.slice(0, MAX_NAMED).map(([, { reason }]) => reason);
   const more = values.length > MAX_NAMED ? [`and ${values.length - MAX_NAMED} more`] : [];
   return apiError("InternalError", `Internal error occurred: ${[...named, ...more].join("; ")}`);
 }
 
-/** Returns the index of the first item for which `isBefore` is false, by a binary search. All items for which it is true must come first. */
+/**
+ * Returns the index of the first item for which `isBefore` is false, by a binary search. All items
+ * for which it is true must come first.
+ */
 function lowerBound<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0;
   let high = items.length;

@@ -1,4 +1,10 @@
-import { type ClientRequest, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from "node:http";
+import {
+  type ClientRequest,
+  request as httpRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type ServerResponse,
+} from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -16,14 +22,22 @@ export interface Destination {
   /** Path and query at that server. */
   path: string;
   /** Client certificate, and how to verify the server's certificate. Only for https. */
-  tls?: Pick<RequestOptions, "ca" | "allowPartialTrustChain" | "cert" | "key" | "rejectUnauthorized" | "servername">;
+  tls?: Pick<
+    RequestOptions,
+    "ca" | "allowPartialTrustChain" | "cert" | "key" | "rejectUnauthorized" | "servername"
+  >;
   /** Headers that replace those of the client. */
   headers?: Record<string, string | string[]>;
-  /** Rewrites Location headers and the links of HTML pages, so that they point back to this server. */
+  /**
+   * Rewrites Location headers and the links of HTML pages, so that they point back to this server.
+   */
   rewriteLink?: RewriteLink;
 }
 
-/** Limit for the headers of another server's response. Clients have the same limit for their requests. */
+/**
+ * Limit for the headers of another server's response. Clients have the same limit for their
+ * requests.
+ */
 const MAX_HEADER_BYTES = 1024 * 1024;
 /** Headers that aren't forwarded, since the other server could use them to act as the client. */
 const CREDENTIALS = /^(authorization$|impersonate-|x-remote-)/;
@@ -54,7 +68,10 @@ export async function forward(
 
 export type Forward = typeof forward;
 
-/** Returns the streams that rewrite the links of an HTML page. A page in an unknown encoding is forwarded unchanged. */
+/**
+ * Returns the streams that rewrite the links of an HTML page. A page in an unknown encoding is
+ * forwarded unchanged.
+ */
 function pageChanges({ headers }: IncomingMessage, { rewriteLink }: Destination): Duplex[] {
   const type = beforeFirst(headers["content-type"] ?? "", ";")
     .trim()
@@ -88,7 +105,12 @@ export const upgradeHeaders = (headers: IncomingHttpHeaders): IncomingHttpHeader
   upgrade: headers.upgrade ?? "",
 });
 
-function open(request: IncomingMessage, destination: Destination, headers: IncomingHttpHeaders, signal: AbortSignal): ClientRequest {
+function open(
+  request: IncomingMessage,
+  destination: Destination,
+  headers: IncomingHttpHeaders,
+  signal: AbortSignal,
+): ClientRequest {
   const { scheme, host, port, path, tls } = destination;
   const options = {
     method: request.method,
@@ -109,7 +131,8 @@ function responseOf(outgoing: ClientRequest): Promise<IncomingMessage> {
   });
 }
 
-const unreachable = (error: Error) => apiError("ServiceUnavailable", `error trying to reach service: ${error.message}`);
+const unreachable = (error: Error) =>
+  apiError("ServiceUnavailable", `error trying to reach service: ${error.message}`);
 
 /** Returns the client's headers without its credentials and without hop-by-hop headers. */
 export function forwardedHeaders(headers: IncomingHttpHeaders): IncomingHttpHeaders {
@@ -119,13 +142,17 @@ export function forwardedHeaders(headers: IncomingHttpHeaders): IncomingHttpHead
       .split(/\s*,\s*/),
   );
   const kept = Object.entries(headers).filter(
-    ([name]) => !name.startsWith(":") && !HOP_BY_HOP.has(name) && !named.has(name) && !CREDENTIALS.test(name),
+    ([name]) =>
+      !name.startsWith(":") && !HOP_BY_HOP.has(name) && !named.has(name) && !CREDENTIALS.test(name),
   );
   const host = headers.host ?? headers[":authority"];
   return { ...Object.fromEntries(kept), ...(host === undefined ? {} : { host: String(host) }) };
 }
 
-function responseHeaders({ headers }: IncomingMessage, { rewriteLink }: Destination): Record<string, string | string[]> {
+function responseHeaders(
+  { headers }: IncomingMessage,
+  { rewriteLink }: Destination,
+): Record<string, string | string[]> {
   const kept: Record<string, string | string[]> = {};
   for (const [name, value] of Object.entries(headers)) {
     if (value === undefined || HOP_BY_HOP.has(name)) continue;

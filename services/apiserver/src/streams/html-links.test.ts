@@ -57,10 +57,28 @@ test("links in HTML pages are rewritten", async () => {
 
 test("text without links isn't changed, however it is split into chunks", async () => {
   const piece = fc.string({
-    unit: fc.constantFrom("<", ">", '"', "'", "p", "-", "!", "/", " ", "script", "<!--", "-->", "ü"),
+    unit: fc.constantFrom(
+      "<",
+      ">",
+      '"',
+      "'",
+      "p",
+      "-",
+      "!",
+      "/",
+      " ",
+      "script",
+      "<!--",
+      "-->",
+      "ü",
+    ),
     maxLength: 12,
   });
-  await fc.assert(fc.asyncProperty(fc.array(piece), async (chunks) => assert.equal(await page(...chunks), chunks.join(""))));
+  await fc.assert(
+    fc.asyncProperty(fc.array(piece), async (chunks) =>
+      assert.equal(await page(...chunks), chunks.join("")),
+    ),
+  );
 });
 
 test("an unterminated tag doesn't block the stream", async () => {

@@ -1,4 +1,7 @@
-/** Rewrites a link in a proxied page, so that it also goes through the proxy (apimachinery/pkg/util/proxy/transport.go). */
+/**
+ * Rewrites a link in a proxied page, so that it also goes through the proxy
+ * (apimachinery/pkg/util/proxy/transport.go).
+ */
 import { Transform, type TransformCallback } from "node:stream";
 
 export type RewriteLink = (link: string) => string;
@@ -33,18 +36,25 @@ const LINKS: Record<string, readonly string[]> = {
 };
 /** The content of these elements is plain text, even if it looks like tags. */
 const RAW_TEXT = new Set(["script", "style", "textarea", "title"]);
-/** Limit for the text that is kept while waiting for the end of a tag. Longer tags are passed on unchanged. */
+/**
+ * Limit for the text that is kept while waiting for the end of a tag. Longer tags are passed on
+ * unchanged.
+ */
 const MAX_TAG_BYTES = 64 * 1024;
 
 const TAG = /<([a-zA-Z][^\s/>]*)((?:"[^"]*"|'[^']*'|[^>"'])*)>/y;
 const ATTRIBUTE = /([^\s=>"'/]+)(\s*=\s*)(?:"([^"]*)"|'([^']*)'|([^\s>"']+))/g;
 
-/** Returns a function that rewrites "/x" and "http://HOST/x" to "PREFIX/x". Relative links and those to other hosts stay unchanged. */
+/**
+ * Returns a function that rewrites "/x" and "http://HOST/x" to "PREFIX/x". Relative links and those
+ * to other hosts stay unchanged.
+ */
 export function linkRewriter(prefix: string, host: string): RewriteLink {
   return (link) => {
     const origin = [`http://${host}/`, `https://${host}/`].find((start) => link.startsWith(start));
     const path = origin ? link.slice(origin.length - 1) : link;
-    if (!path.startsWith("/") || path.startsWith("//") || path.startsWith(`${prefix}/`)) return link;
+    if (!path.startsWith("/") || path.startsWith("//") || path.startsWith(`${prefix}/`))
+      return link;
     return prefix + path;
   };
 }
@@ -57,7 +67,9 @@ export class HtmlLinks extends Transform {
    * that each character is one byte, whatever the page's encoding is.
    */
   private waiting = "";
-  /** The name of the element whose raw text is being read, or undefined outside of such elements. */
+  /**
+   * The name of the element whose raw text is being read, or undefined outside of such elements.
+   */
   private rawText: string | undefined;
 
   constructor(rewrite: RewriteLink) {
@@ -74,16 +86,23 @@ export class HtmlLinks extends Transform {
     done(null, this.rewritten(true));
   }
 
-  /** Returns the text that can be flushed now, with its links rewritten. @param all whether the page is complete */
+  /**
+   * Returns the text that can be flushed now, with its links rewritten.
+   * @param all whether the page is complete
+   */
   private rewritten(all: boolean): Buffer {
     const text = this.waiting;
     let out = "";
     let at = 0;
     while (at < text.length) {
-      const next = this.rawText === undefined ? text.indexOf("<", at) : indexOfEnd(text, this.rawText, at);
+      const next =
+        this.rawText === undefined ? text.indexOf("<", at) : indexOfEnd(text, this.rawText, at);
       if (next < 0) {
         // The end tag may be split between two chunks, so its possible beginning is kept.
-        const keep = this.rawText === undefined || all ? text.length : Math.max(at, text.length - this.rawText.length - 2);
+        const keep =
+          this.rawText === undefined || all
+            ? text.length
+            : Math.max(at, text.length - this.rawText.length - 2);
         out += text.slice(at, keep);
         at = keep;
         break;
@@ -101,7 +120,8 @@ export class HtmlLinks extends Transform {
   }
 
   /**
-   * Returns the rewritten tag or comment that begins at `at`, and where it ends. Returns undefined if its end hasn't arrived yet.
+   * Returns the rewritten tag or comment that begins at `at`, and where it ends. Returns undefined
+   * if its end hasn't arrived yet.
    */
   private markupEnd(text: string, at: number): { written: string; at: number } | undefined {
     if (text.startsWith("<!--", at)) {
@@ -111,22 +131,29 @@ export class HtmlLinks extends Transform {
     // The tag's name may be in the next chunk.
     if (at + 1 === text.length) return undefined;
     if (!/[a-zA-Z!-]/.test(text.charAt(at + 1))) return { written: "<", at: at + 1 };
-    if (text[at + 1] === "!") return "<!--".startsWith(text.slice(at, at + 4)) ? undefined : { written: "<", at: at + 1 };
+    if (text[at + 1] === "!")
+      return "<!--".startsWith(text.slice(at, at + 4)) ? undefined : { written: "<", at: at + 1 };
     TAG.lastIndex = at;
     const [matched, name = "", attributes = ""] = TAG.exec(text) ?? [];
     if (matched === undefined) return undefined;
     const element = name.toLowerCase();
     if (RAW_TEXT.has(element)) this.rawText = element;
     const links = LINKS[element];
-    return { written: links ? `<${name}${this.attributes(attributes, links)}>` : matched, at: at + matched.length };
+    return {
+      written: links ? `<${name}${this.attributes(attributes, links)}>` : matched,
+      at: at + matched.length,
+    };
   }
 
   private attributes(text: string, links: readonly string[]): string {
-    return text.replace(ATTRIBUTE, (matched, name: string, equals: string, double?: string, single?: string, bare = "") => {
-      if (!links.includes(name.toLowerCase())) return matched;
-      const quote = double !== undefined ? '"' : single !== undefined ? "'" : "";
-      return `${name}${equals}${quote}${this.rewrite(double ?? single ?? bare)}${quote}`;
-    });
+    return text.replace(
+      ATTRIBUTE,
+      (matched, name: string, equals: string, double?: string, single?: string, bare = "") => {
+        if (!links.includes(name.toLowerCase())) return matched;
+        const quote = double !== undefined ? '"' : single !== undefined ? "'" : "";
+        return `${name}${equals}${quote}${this.rewrite(double ?? single ?? bare)}${quote}`;
+      },
+    );
   }
 }
 

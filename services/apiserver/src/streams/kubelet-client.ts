@@ -26,7 +26,10 @@ export interface KubeletRequest {
   path: string;
   headers?: OutgoingHttpHeaders;
   signal?: AbortSignal;
-  /** Whether the kubelet's certificate isn't verified, as `kubectl logs --insecure-skip-tls-verify-backend` requests. */
+  /**
+   * Whether the kubelet's certificate isn't verified, as `kubectl logs --insecure-skip-tls-verify-backend`
+   * requests.
+   */
   skipTlsVerify?: boolean;
 }
 
@@ -42,15 +45,29 @@ export class KubeletClient {
     this.store = store;
     this.addressTypes = addressTypes;
     const text = (value: Buffer | string | undefined) => value?.toString();
-    this.tls = { ca: text(ca), cert: text(cert), key: text(key), rejectUnauthorized: ca !== undefined };
+    this.tls = {
+      ca: text(ca),
+      cert: text(cert),
+      key: text(key),
+      rejectUnauthorized: ca !== undefined,
+    };
   }
 
-  /** Returns the address of a node's kubelet. @throws ApiError if the node doesn't exist or has no address */
+  /**
+   * Returns the address of a node's kubelet.
+   * @throws ApiError if the node doesn't exist or has no address
+   */
   addressOf(nodeName: string): { host: string; port: number } {
     const node = this.node(nodeName);
-    if (!node) throw apiError("NotFound", `nodes ${JSON.stringify(nodeName)} not found`, { kind: "nodes", name: nodeName });
+    if (!node)
+      throw apiError("NotFound", `nodes ${JSON.stringify(nodeName)} not found`, {
+        kind: "nodes",
+        name: nodeName,
+      });
     const addresses = node.status?.addresses ?? [];
-    const found = this.addressTypes.flatMap((type) => addresses.filter((address) => address.type === type))[0];
+    const found = this.addressTypes.flatMap((type) =>
+      addresses.filter((address) => address.type === type),
+    )[0];
     if (found) return { host: found.address, port: portOf(node) };
     const known = addresses.map(({ address }) => address).join(", ");
     throw apiError("InternalError", `no preferred addresses found; known addresses: ${known}`);
@@ -65,13 +82,30 @@ export class KubeletClient {
     return cachedObject(this.store, "nodes", "", name);
   }
 
-  /** Creates a request to a node's kubelet without sending it. @throws ApiError if the node doesn't exist or has no address */
-  open(nodeName: string, { method, path, headers, signal, skipTlsVerify }: KubeletRequest): ClientRequest {
+  /**
+   * Creates a request to a node's kubelet without sending it.
+   * @throws ApiError if the node doesn't exist or has no address
+   */
+  open(
+    nodeName: string,
+    { method, path, headers, signal, skipTlsVerify }: KubeletRequest,
+  ): ClientRequest {
     const tls = skipTlsVerify ? { ...this.tls, rejectUnauthorized: false } : this.tls;
-    return httpsRequest({ ...this.addressOf(nodeName), ...tls, agent: this.agent, method, path, headers, signal });
+    return httpsRequest({
+      ...this.addressOf(nodeName),
+      ...tls,
+      agent: this.agent,
+      method,
+      path,
+      headers,
+      signal,
+    });
   }
 
-  /** Sends a request and returns the response, whatever its status code. @throws ApiError if the kubelet can't be reached */
+  /**
+   * Sends a request and returns the response, whatever its status code.
+   * @throws ApiError if the kubelet can't be reached
+   */
   async request(nodeName: string, request: KubeletRequest): Promise<IncomingMessage> {
     const outgoing = this.open(nodeName, request);
     return new Promise<IncomingMessage>((resolve, reject) => {
@@ -79,21 +113,32 @@ export class KubeletClient {
       outgoing.on("error", (error: NodeJS.ErrnoException) => {
         // The kubelet closed this idle connection just as it was reused.
         // It hasn't read the request, so the request can be repeated.
-        if (outgoing.reusedSocket && error.code === "ECONNRESET") this.request(nodeName, request).then(resolve, reject);
+        if (outgoing.reusedSocket && error.code === "ECONNRESET")
+          this.request(nodeName, request).then(resolve, reject);
         else reject(unreachable(outgoing, error));
       });
       outgoing.end();
     });
   }
 
-  /** Opens an upgraded connection to the kubelet. @throws ApiError with the kubelet's message if it rejects the upgrade */
+  /**
+   * Opens an upgraded connection to the kubelet.
+   * @throws ApiError with the kubelet's message if it rejects the upgrade
+   */
   upgrade(nodeName: string, request: KubeletRequest): Promise<{ socket: Duplex; head: Buffer }> {
     const outgoing = this.open(nodeName, request);
     return new Promise((resolve, reject) => {
-      outgoing.on("upgrade", (_response, socket: Duplex, head: Buffer) => resolve({ socket, head }));
+      outgoing.on("upgrade", (_response, socket: Duplex, head: Buffer) =>
+        resolve({ socket, head }),
+      );
       outgoing.on("response", (backendResponse) => {
         const rejectUpgrade = (text: string) =>
-          reject(apiError("InternalError", `Internal error occurred: unable to upgrade connection: ${text}`));
+          reject(
+            apiError(
+              "InternalError",
+              `Internal error occurred: unable to upgrade connection: ${text}`,
+            ),
+          );
         readText(backendResponse).then(rejectUpgrade, reject);
       });
       outgoing.on("error", (error) => reject(unreachable(outgoing, error)));
@@ -105,14 +150,34 @@ export class KubeletClient {
    * Proxies a client's protocol upgrade to the kubelet. All data is forwarded unchanged.
    * @throws ApiError if the kubelet can't be reached
    */
-  async passUpgrade(nodeName: string, path: string, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+  async passUpgrade(
+    nodeName: string,
+    path: string,
+    request: IncomingMessage,
+    socket: Duplex,
+    head: Buffer,
+  ): Promise<void> {
     const method = request.method === "GET" ? "GET" : "POST";
-    const outgoing = this.open(nodeName, { method, path, headers: upgradeHeaders(request.headers) });
-    await passUpgrade(outgoing, socket, head).catch((error) => Promise.reject(unreachable(outgoing, error)));
+    const outgoing = this.open(nodeName, {
+      method,
+      path,
+      headers: upgradeHeaders(request.headers),
+    });
+    await passUpgrade(outgoing, socket, head).catch((error) =>
+      Promise.reject(unreachable(outgoing, error)),
+    );
   }
 
-  /** Connects a client with a command in a container. @throws ApiError if the kubelet can't be reached */
-  command(command: RemoteCommand, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+  /**
+   * Connects a client with a command in a container.
+   * @throws ApiError if the kubelet can't be reached
+   */
+  command(
+    command: RemoteCommand,
+    request: IncomingMessage,
+    socket: Duplex,
+    head: Buffer,
+  ): Promise<void> {
     return connectCommand(this, command, request, socket, head);
   }
 
@@ -131,7 +196,8 @@ export async function readText(backendResponse: IncomingMessage): Promise<string
   return text.slice(0, MAX_ERROR_BYTES).trim();
 }
 
-const portOf = (node: Node | undefined): number => node?.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT;
+const portOf = (node: Node | undefined): number =>
+  node?.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT;
 
 const DIAL_ERRORS: Record<string, string> = {
   ECONNREFUSED: "connection refused",
@@ -139,11 +205,23 @@ const DIAL_ERRORS: Record<string, string> = {
   ETIMEDOUT: "connection timed out",
 };
 
-/** Returns the error for a kubelet that can't be reached. It has upstream's message, so that a web search finds explanations. */
+/**
+ * Returns the error for a kubelet that can't be reached. It has upstream's message, so that a web
+ * search finds explanations.
+ */
 function unreachable(request: ClientRequest, error: Error): ApiError {
-  const { code, address, port } = error as NodeJS.ErrnoException & { address?: string; port?: number };
+  const { code, address, port } = error as NodeJS.ErrnoException & {
+    address?: string;
+    port?: number;
+  };
   const failure = DIAL_ERRORS[code ?? ""];
-  const cause = failure && address && port ? `dial tcp ${joinHostPort(address, port)}: connect: ${failure}` : error.message;
+  const cause =
+    failure && address && port
+      ? `dial tcp ${joinHostPort(address, port)}: connect: ${failure}`
+      : error.message;
   const verb = request.method === "GET" ? "Get" : "Post";
-  return apiError("InternalError", `${verb} "https://${request.getHeader("host")}${request.path}": ${cause}`);
+  return apiError(
+    "InternalError",
+    `${verb} "https://${request.getHeader("host")}${request.path}": ${cause}`,
+  );
 }

@@ -26,7 +26,11 @@ test("a certificate is generated in --cert-dir once, with its CA", (t) => {
   createSecureContext({ cert, key: readFileSync(files.key) });
   assert.equal(statSync(files.key).mode & 0o777, 0o600);
   const leaf = new X509Certificate(cert);
-  assert.ok(leaf.checkIP("10.0.0.1") && leaf.checkHost("localhost") && leaf.checkHost("kubernetes.default.svc"));
+  assert.ok(
+    leaf.checkIP("10.0.0.1") &&
+      leaf.checkHost("localhost") &&
+      leaf.checkHost("kubernetes.default.svc"),
+  );
   assert.ok(leaf.verify(parseCertificates(cert)[1]!.publicKey));
 
   assert.deepEqual(servingFiles(deps, flags, HOSTS), files);
@@ -36,8 +40,14 @@ test("a certificate is generated in --cert-dir once, with its CA", (t) => {
 test("half a pair is an error, and is not overwritten", (t) => {
   const flags = onlyDirectory(t);
   rmSync(servingFiles(deps, flags, HOSTS).cert);
-  assert.throws(() => servingFiles(deps, flags, HOSTS), /apiserver.crt, certificate and key must be supplied as a pair/);
-  assert.throws(() => servingFiles(deps, { ...flags, cert: "tls.crt" }, HOSTS), /must both be given/);
+  assert.throws(
+    () => servingFiles(deps, flags, HOSTS),
+    /apiserver.crt, certificate and key must be supplied as a pair/,
+  );
+  assert.throws(
+    () => servingFiles(deps, { ...flags, cert: "tls.crt" }, HOSTS),
+    /must both be given/,
+  );
 });
 
 test("--cert-dir is ignored if flags name the files", (t) => {

@@ -3,7 +3,10 @@ import { createSecureContext } from "node:tls";
 import type { Clock, Logger } from "@flotilla/base";
 import { FileReload } from "../file-reload.ts";
 
-/** PEM texts of the server's certificate and key, and of the CAs whose client certificates it accepts. */
+/**
+ * PEM texts of the server's certificate and key, and of the CAs whose client certificates it
+ * accepts.
+ */
 export interface CertificateTexts {
   cert: string;
   key: string;
@@ -17,15 +20,20 @@ export interface CertificateFiles {
 }
 
 /**
- * Holds the serving certificate and the client CAs, and reloads them if their files change. Only new connections are affected. A new
- * certificate is used only once it matches the key, since the two files aren't written atomically.
+ * Holds the serving certificate and the client CAs, and reloads them if their files change. Only
+ * new connections are affected. A new certificate is used only once it matches the key, since the
+ * two files aren't written atomically.
  */
 export class Certificates {
   private readonly reload: FileReload;
   private readonly listeners: ((texts: CertificateTexts) => void)[] = [];
   current: CertificateTexts;
 
-  constructor({ clock, log }: { clock: Clock; log: Logger }, files: CertificateFiles, texts: CertificateTexts) {
+  constructor(
+    { clock, log }: { clock: Clock; log: Logger },
+    files: CertificateFiles,
+    texts: CertificateTexts,
+  ) {
     this.current = texts;
     this.reload = new FileReload(clock, inOrder(files), inOrder(texts), {
       use: (changed) => {
@@ -61,11 +69,24 @@ export class Certificates {
   }
 }
 
-const inOrder = ({ cert, key, ca }: { cert: string; key: string; ca?: string | undefined }): string[] =>
-  ca === undefined ? [cert, key] : [cert, key, ca];
+const inOrder = ({
+  cert,
+  key,
+  ca,
+}: {
+  cert: string;
+  key: string;
+  ca?: string | undefined;
+}): string[] => (ca === undefined ? [cert, key] : [cert, key, ca]);
 
-/** @throws Error if the certificate or key is empty. Node.js would accept that, and then fail every handshake. */
+/**
+ * @throws Error if the certificate or key is empty. Node.js would accept that, and then fail every
+ *   handshake.
+ */
 function textsOf([cert = "", key = "", ca]: readonly string[]): CertificateTexts {
-  if (cert === "" || key === "") throw new Error(`the file of ${cert === "" ? "--tls-cert-file" : "--tls-private-key-file"} is empty`);
+  if (cert === "" || key === "")
+    throw new Error(
+      `the file of ${cert === "" ? "--tls-cert-file" : "--tls-private-key-file"} is empty`,
+    );
   return { cert, key, ...(ca === undefined ? {} : { ca }) };
 }

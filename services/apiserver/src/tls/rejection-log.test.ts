@@ -7,7 +7,9 @@ import { rejectionLog } from "./rejection-log.ts";
 test("each reason for rejecting a certificate is logged at once, and then at most every ten seconds", async () => {
   const clock = new FakeClock();
   const lines: unknown[] = [];
-  const rejected = rejectionLog(clock, { warn: (_: string, fields: unknown) => void lines.push(fields) } as Logger);
+  const rejected = rejectionLog(clock, {
+    warn: (_: string, fields: unknown) => void lines.push(fields),
+  } as Logger);
   for (let i = 0; i < 100; i++) rejected("CERT_HAS_EXPIRED");
   rejected("CERT_NOT_YET_VALID");
   await clock.advance(10_000);

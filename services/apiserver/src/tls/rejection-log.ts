@@ -3,9 +3,10 @@ import type { Clock, Logger } from "@flotilla/base";
 const INTERVAL_MS = 10_000;
 
 /**
- * Returns a function that logs why a client's certificate was rejected, because the client is only told "Unauthorized". Anyone who can
- * connect can cause this, so each reason is logged at most once in ten seconds, with the number of lines that were suppressed before.
- * The reasons are OpenSSL's few error codes, such as "CERT_HAS_EXPIRED".
+ * Returns a function that logs why a client's certificate was rejected, because the client is only
+ * told "Unauthorized". Anyone who can connect can cause this, so each reason is logged at most once
+ * in ten seconds, with the number of lines that were suppressed before. The reasons are OpenSSL's
+ * few error codes, such as "CERT_HAS_EXPIRED".
  */
 export function rejectionLog(clock: Clock, log: Logger): (reason: string) => void {
   const logged = new Map<string, { atMs: number; suppressed: number }>();
@@ -18,6 +19,9 @@ export function rejectionLog(clock: Clock, log: Logger): (reason: string) => voi
     }
     logged.set(reason, { atMs: nowMs, suppressed: 0 });
     const error = `failed to verify its certificate: ${reason}`;
-    log.warn("unable to authenticate a client", last?.suppressed ? { error, suppressed: last.suppressed } : { error });
+    log.warn(
+      "unable to authenticate a client",
+      last?.suppressed ? { error, suppressed: last.suppressed } : { error },
+    );
   };
 }

@@ -6,7 +6,9 @@ import { silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { UsageCollector } from "./collector.ts";
 
-/** A kubelet that responds after `kubelet.delayMs`, reporting the call number as its memory usage. */
+/**
+ * A kubelet that responds after `kubelet.delayMs`, reporting the call number as its memory usage.
+ */
 function setUp() {
   const clock = new FakeClock();
   const kubelet = { delayMs: 0, calls: 0 };
@@ -14,7 +16,9 @@ function setUp() {
     const workingSetBytes = ++kubelet.calls;
     await new Promise<void>((resolve) => clock.setTimeout(resolve, kubelet.delayMs));
     const text = JSON.stringify({ node: { memory: { workingSetBytes } }, pods: [] });
-    return Object.assign(Readable.from([Buffer.from(text)]), { statusCode: 200 }) as unknown as IncomingMessage;
+    return Object.assign(Readable.from([Buffer.from(text)]), {
+      statusCode: 200,
+    }) as unknown as IncomingMessage;
   };
   const collector = new UsageCollector(clock, silentLogger, { request });
   /** Streams need event loop iterations, which the fake clock doesn't provide. */
@@ -22,7 +26,10 @@ function setUp() {
     await clock.advanceAsync(timeMs);
     for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve));
   };
-  /** Reads the usage while the clock advances. Returns which scrape was used, and how long the read took. */
+  /**
+   * Reads the usage while the clock advances. Returns which scrape was used, and how long the read
+   * took.
+   */
   const read = async () => {
     const startedMs = clock.monotonic();
     let tookMs: number | undefined;

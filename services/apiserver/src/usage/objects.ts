@@ -10,14 +10,20 @@ const resources = ({ cpu, memory }: Omit<ContainerUsage, "name">): Record<string
   memory: `${Math.floor((memory?.workingSetBytes ?? 0) / 1024)}Ki`,
 });
 
-const toTimestamp = (timeMs: number): string => new Date(Math.floor(timeMs / 1000) * 1000).toISOString().replace(".000Z", "Z");
+const toTimestamp = (timeMs: number): string =>
+  new Date(Math.floor(timeMs / 1000) * 1000).toISOString().replace(".000Z", "Z");
 
 function measured(object: Node | Pod, { atMs }: Usage) {
   const { name, namespace, labels } = object.metadata;
   const timestamp = toTimestamp(atMs);
   return {
     apiVersion: API_VERSION,
-    metadata: { name, ...(namespace ? { namespace } : {}), creationTimestamp: timestamp, ...(labels ? { labels } : {}) },
+    metadata: {
+      name,
+      ...(namespace ? { namespace } : {}),
+      creationTimestamp: timestamp,
+      ...(labels ? { labels } : {}),
+    },
     timestamp,
     window: CPU_WINDOW,
   };
@@ -28,12 +34,19 @@ export function nodeUsage(node: Node, usage: Usage): NodeMetrics {
 }
 
 /** Returns undefined if the kubelet hasn't measured any container of the pod yet. */
-export function podUsage(pod: Pod, usage: Usage, containers: readonly ContainerUsage[] | undefined): PodMetrics | undefined {
+export function podUsage(
+  pod: Pod,
+  usage: Usage,
+  containers: readonly ContainerUsage[] | undefined,
+): PodMetrics | undefined {
   if (!containers || containers.length === 0) return undefined;
   return {
     kind: "PodMetrics",
     ...measured(pod, usage),
-    containers: containers.map((container) => ({ name: container.name, usage: resources(container) })),
+    containers: containers.map((container) => ({
+      name: container.name,
+      usage: resources(container),
+    })),
   };
 }
 
@@ -42,8 +55,11 @@ export function byPod({ summary }: Usage): Map<string, ContainerUsage[]> {
   return new Map(
     summary.pods.map(({ podRef, containers }) => [
       `${podRef.namespace}/${podRef.name}`,
-      // The kubelet still lists a container for a while after it has exited, but without memory usage.
-      containers.filter(({ memory }) => memory?.workingSetBytes !== undefined).sort((a, b) => (a.name < b.name ? -1 : 1)),
+      // The kubelet still lists a container for a while after it has exited, but without memory
+      // usage.
+      containers
+        .filter(({ memory }) => memory?.workingSetBytes !== undefined)
+        .sort((a, b) => (a.name < b.name ? -1 : 1)),
     ]),
   );
 }

@@ -1,4 +1,11 @@
-import { jsonText, type KubeObject, type Node, type Pod, type ResourceDefinition, type Stored } from "@flotilla/api";
+import {
+  jsonText,
+  type KubeObject,
+  type Node,
+  type Pod,
+  type ResourceDefinition,
+  type Stored,
+} from "@flotilla/api";
 import { isHollow } from "@flotilla/api/hollow.ts";
 import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
@@ -13,10 +20,15 @@ import { byPod, nodeUsage, podUsage } from "./objects.ts";
 /** Returns measurements for the nodes or pods that match the filter. */
 type Measure = (ctx: ServerContext, filter: Filter) => Promise<KubeObject[]>;
 
-/** Returns the operations get and list of nodes and pods in metrics.k8s.io, which `kubectl top` and autoscalers use. */
+/**
+ * Returns the operations get and list of nodes and pods in metrics.k8s.io, which `kubectl top` and
+ * autoscalers use.
+ */
 export function usageOperations(collector: UsageCollector): [string, Operation][] {
   const nodes: Measure = async (ctx, filter) => {
-    const chosen = (objects(ctx, "nodes", filter) as Stored<Node>[]).filter((node) => !isHollow(node));
+    const chosen = (objects(ctx, "nodes", filter) as Stored<Node>[]).filter(
+      (node) => !isHollow(node),
+    );
     const usage = await collector.read(chosen.map(({ metadata }) => metadata.name));
     return chosen.flatMap((node) => {
       const known = usage.get(node.metadata.name);
@@ -24,10 +36,14 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
     });
   };
   const pods: Measure = async (ctx, filter) => {
-    const running = (objects(ctx, "pods", filter) as Pod[]).filter(({ spec, status }) => spec?.nodeName && status?.phase === "Running");
+    const running = (objects(ctx, "pods", filter) as Pod[]).filter(
+      ({ spec, status }) => spec?.nodeName && status?.phase === "Running",
+    );
     const hollow = hollowNodeNames(ctx);
     const usage = await collector.read(
-      [...new Set(running.flatMap(({ spec }) => spec.nodeName ?? []))].filter((node) => !hollow.has(node)),
+      [...new Set(running.flatMap(({ spec }) => spec.nodeName ?? []))].filter(
+        (node) => !hollow.has(node),
+      ),
     );
     const containers = new Map([...usage].map(([node, known]) => [node, byPod(known)]));
     return running.flatMap((pod) => {
@@ -35,7 +51,8 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
       const node = pod.spec.nodeName;
       if (!node) return [];
       const known = usage.get(node);
-      const measured = known && podUsage(pod, known, containers.get(node)?.get(`${namespace}/${name}`));
+      const measured =
+        known && podUsage(pod, known, containers.get(node)?.get(`${namespace}/${name}`));
       return measured ? [measured] : [];
     });
   };
@@ -47,11 +64,16 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
   ];
 }
 
-const coreOf = (ctx: ServerContext, resource: string): ResourceDefinition => ctx.definitions.get("", "v1", resource);
+const coreOf = (ctx: ServerContext, resource: string): ResourceDefinition =>
+  ctx.definitions.get("", "v1", resource);
 
 /** Hollow nodes use no resources, and scraping thousands of them would only produce errors. */
 function hollowNodeNames(ctx: ServerContext): Set<string | undefined> {
-  const nodes = objects(ctx, "nodes", createFilter(coreOf(ctx, "nodes"), "", "", new URLSearchParams()));
+  const nodes = objects(
+    ctx,
+    "nodes",
+    createFilter(coreOf(ctx, "nodes"), "", "", new URLSearchParams()),
+  );
   return new Set(nodes.filter(isHollow).map(({ metadata }) => metadata.name));
 }
 
@@ -67,7 +89,9 @@ const filterOfCore = (ctx: ServerContext, call: Call, resource: string): Filter 
 function list(measure: Measure, resource: string): Operation {
   return async (ctx, call, definition) => {
     const measured = await measure(ctx, filterOfCore(ctx, call, resource));
-    const entries = measured.map((object) => new Entry("", 0, Buffer.from(jsonText(object)), "0", object));
+    const entries = measured.map(
+      (object) => new Entry("", 0, Buffer.from(jsonText(object)), "0", object),
+    );
     return { type: "list", definition, entries, metadata: { resourceVersion: "" } };
   };
 }
@@ -76,7 +100,11 @@ function get(measure: Measure, resource: string): Operation {
   return async (ctx, call, definition) => {
     const [object] = await measure(ctx, filterOfCore(ctx, call, resource));
     if (object) return { type: "object", code: 200, definition, object };
-    // As in metrics-server, an object without measurements gives the same error as one that doesn't exist.
-    throw notFound(definition, call.info.namespace === "" ? call.info.name : `${call.info.namespace}/${call.info.name}`);
+    // As in metrics-server, an object without measurements gives the same error as one that doesn't
+    // exist.
+    throw notFound(
+      definition,
+      call.info.namespace === "" ? call.info.name : `${call.info.namespace}/${call.info.name}`,
+    );
   };
 }

@@ -1,5 +1,6 @@
 /**
- * The fields of a kubelet's /stats/summary (stats/v1alpha1) that are used here. A value is missing until it has been measured.
+ * The fields of a kubelet's /stats/summary (stats/v1alpha1) that are used here. A value is missing
+ * until it has been measured.
  */
 export interface Summary {
   node: Usage;
@@ -20,5 +21,8 @@ interface PodUsage {
   containers: ContainerUsage[];
 }
 
-/** CPU usage is an average over this time, which is upstream's default for how often a kubelet measures its containers. */
+/**
+ * CPU usage is an average over this time, which is upstream's default for how often a kubelet
+ * measures its containers.
+ */
 export const CPU_WINDOW = "10s";

@@ -1,5 +1,13 @@
-/** Checks for CertificateSigningRequests that need cryptography. The kind's validation only checks the PEM blocks. */
-import type { CertificateSigningRequest, FieldErrors, ResourceDefinition, UpdateStrategy } from "@flotilla/api";
+/**
+ * Checks for CertificateSigningRequests that need cryptography. The kind's validation only checks
+ * the PEM blocks.
+ */
+import type {
+  CertificateSigningRequest,
+  FieldErrors,
+  ResourceDefinition,
+  UpdateStrategy,
+} from "@flotilla/api";
 
 /** These functions need node:crypto, so the API server in a browser runs without them. */
 export interface Cryptography {
@@ -14,12 +22,19 @@ export interface Cryptography {
 const CERTIFICATE_BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 
 /** Adds these checks to CertificateSigningRequests. Other kinds are returned unchanged. */
-export function withCertificateChecks(definition: ResourceDefinition, cryptography: Cryptography): ResourceDefinition {
-  if (definition.group !== "certificates.k8s.io" || definition.kind !== "CertificateSigningRequest") return definition;
+export function withCertificateChecks(
+  definition: ResourceDefinition,
+  cryptography: Cryptography,
+): ResourceDefinition {
+  if (definition.group !== "certificates.k8s.io" || definition.kind !== "CertificateSigningRequest")
+    return definition;
   const { strategy, subresources } = definition;
   return {
     ...definition,
-    subresources: subresources.map((one) => ({ ...one, strategy: withCertificateCheck(one.strategy, cryptography) })),
+    subresources: subresources.map((one) => ({
+      ...one,
+      strategy: withCertificateCheck(one.strategy, cryptography),
+    })),
     strategy: {
       ...strategy,
       validateCreate(csr: CertificateSigningRequest, errors: FieldErrors) {
@@ -38,7 +53,8 @@ const withCertificateCheck = (
   validateUpdate(csr, old, errors, context) {
     strategy?.validateUpdate?.(csr, old, errors, context);
     const { certificate } = csr.status ?? {};
-    if (errors.empty && certificate && certificate !== old.status?.certificate) checkCertificates(certificate, cryptography, errors);
+    if (errors.empty && certificate && certificate !== old.status?.certificate)
+      checkCertificates(certificate, cryptography, errors);
   },
 });
 
@@ -55,9 +71,14 @@ function checkRequest(request: string, cryptography: Cryptography, errors: Field
   }
 }
 
-function checkCertificates(certificate: string, cryptography: Cryptography, errors: FieldErrors): void {
+function checkCertificates(
+  certificate: string,
+  cryptography: Cryptography,
+  errors: FieldErrors,
+): void {
   try {
-    for (const block of decoded(certificate).match(CERTIFICATE_BLOCK) ?? []) cryptography.parseCertificate(block);
+    for (const block of decoded(certificate).match(CERTIFICATE_BLOCK) ?? [])
+      cryptography.parseCertificate(block);
   } catch {
     // Every error of the parser means that the certificate is malformed.
     errors.invalid("status.certificate", "<certificate data>", "x509: malformed certificate");

@@ -1,6 +1,7 @@
 /**
- * Checks for resource.k8s.io that go beyond the schema: selectors must compile as CEL, admin access to devices requires a namespace label,
- * and some fields of a claim's status need additional permissions.
+ * Checks for resource.k8s.io that go beyond the schema: selectors must compile as CEL, admin access
+ * to devices requires a namespace label, and some fields of a claim's status need additional
+ * permissions.
  */
 import {
   type DeviceClass,
@@ -24,7 +25,10 @@ const ADMIN_ACCESS = "resource.kubernetes.io/admin-access";
 
 /** Upstream checks these fields before the selectors beside them, and all others after them. */
 const BEFORE_SELECTORS = ["metadata", "name", "deviceClassName"];
-/** Each selector searches the errors so far, and a claim may have thousands of selectors. With this many errors, the rest is skipped. */
+/**
+ * Each selector searches the errors so far, and a claim may have thousands of selectors. With this
+ * many errors, the rest is skipped.
+ */
 const MAX_ERRORS = 100;
 /** The scheduler runs a selector for every device, so its estimated cost is limited. */
 const MAX_COST = 1_000_000;
@@ -35,9 +39,13 @@ export interface DeviceDeps {
 }
 
 /** Adds these checks to the kinds of resource.k8s.io. Other kinds are returned unchanged. */
-export function withDeviceChecks(definition: ResourceDefinition, deps: DeviceDeps): ResourceDefinition {
+export function withDeviceChecks(
+  definition: ResourceDefinition,
+  deps: DeviceDeps,
+): ResourceDefinition {
   if (definition.group !== "resource.k8s.io") return definition;
-  const isAdminIn = (namespace = "") => deps.namespaceOf(namespace)?.metadata.labels?.[ADMIN_ACCESS] === "true";
+  const isAdminIn = (namespace = "") =>
+    deps.namespaceOf(namespace)?.metadata.labels?.[ADMIN_ACCESS] === "true";
   const check = (object: KubeObject, errors: FieldErrors, isNew: boolean): void => {
     const { metadata, spec } = object as KubeObject & { spec?: object };
     // An update can't add admin access, because the requests of claims and templates are immutable.
@@ -47,13 +55,21 @@ export function withDeviceChecks(definition: ResourceDefinition, deps: DeviceDep
     errors.append([...denied.list, ...errors.list.splice(0)]);
   };
   const { strategy, subresources } = definition;
-  const statusChecks: UpdateStrategy["validateUpdate"] = (claim: ResourceClaim, old: ResourceClaim, errors, context) => {
+  const statusChecks: UpdateStrategy["validateUpdate"] = (
+    claim: ResourceClaim,
+    old: ResourceClaim,
+    errors,
+    context,
+  ) => {
     checkAdminResults(claim, old, () => isAdminIn(claim.metadata.namespace), errors);
     checkStatusAccess(deps.authorize, claim, old, errors, context);
   };
   return {
     ...definition,
-    subresources: subresources.map((one) => ({ ...one, strategy: withCheck(one.strategy, statusChecks) })),
+    subresources: subresources.map((one) => ({
+      ...one,
+      strategy: withCheck(one.strategy, statusChecks),
+    })),
     strategy: {
       ...strategy,
       validateCreate(object: KubeObject, errors: FieldErrors) {
@@ -61,8 +77,10 @@ export function withDeviceChecks(definition: ResourceDefinition, deps: DeviceDep
         check(object, errors, true);
       },
       validateUpdate(object: KubeObject, old: KubeObject, errors: FieldErrors, context) {
-        // An unchanged spec isn't checked again, since an older version of the server may have accepted it. A claim's spec is immutable.
-        const isSame = definition.kind === "ResourceClaim" || jsonEqual(object["spec"], old["spec"]);
+        // An unchanged spec isn't checked again, since an older version of the server may have
+        // accepted it. A claim's spec is immutable.
+        const isSame =
+          definition.kind === "ResourceClaim" || jsonEqual(object["spec"], old["spec"]);
         if (!isSame) check(object, errors, false);
         strategy.validateUpdate?.(object, old, errors, context);
       },
@@ -71,7 +89,10 @@ export function withDeviceChecks(definition: ResourceDefinition, deps: DeviceDep
 }
 
 /** Only claims have a subresource. Its checks run before those of its own strategy. */
-const withCheck = (strategy: UpdateStrategy | undefined, check: NonNullable<UpdateStrategy["validateUpdate"]>): UpdateStrategy => ({
+const withCheck = (
+  strategy: UpdateStrategy | undefined,
+  check: NonNullable<UpdateStrategy["validateUpdate"]>,
+): UpdateStrategy => ({
   ...strategy,
   validateUpdate(object, old, errors, context) {
     check(object, old, errors, context);
@@ -79,16 +100,30 @@ const withCheck = (strategy: UpdateStrategy | undefined, check: NonNullable<Upda
   },
 });
 
-/** Upstream checks admin access first, so those errors go to `denied`. They name the same field for templates as for claims. */
-function checkSpec(kind: string, spec: object | undefined, errors: FieldErrors, denied: FieldErrors, isAdmin: () => boolean): void {
-  if (kind === "DeviceClass") checkSelectors((spec as DeviceClass["spec"] | undefined)?.selectors, "spec.selectors", errors);
-  const claim = kind === "ResourceClaimTemplate" ? (spec as ResourceClaimTemplate["spec"] | undefined)?.spec : spec;
+/**
+ * Upstream checks admin access first, so those errors go to `denied`. They name the same field for
+ * templates as for claims.
+ */
+function checkSpec(
+  kind: string,
+  spec: object | undefined,
+  errors: FieldErrors,
+  denied: FieldErrors,
+  isAdmin: () => boolean,
+): void {
+  if (kind === "DeviceClass")
+    checkSelectors((spec as DeviceClass["spec"] | undefined)?.selectors, "spec.selectors", errors);
+  const claim =
+    kind === "ResourceClaimTemplate"
+      ? (spec as ResourceClaimTemplate["spec"] | undefined)?.spec
+      : spec;
   if (kind !== "ResourceClaim" && kind !== "ResourceClaimTemplate") return;
   const field = `${kind === "ResourceClaim" ? "spec" : "spec.spec"}.devices.requests`;
   const requests = (claim as ResourceClaim["spec"] | undefined)?.devices?.requests ?? [];
   requests.forEach(({ exactly, firstAvailable = [] }, index) => {
     const at = `${field}[${index}]`;
-    if (exactly?.adminAccess && denied.empty && !isAdmin()) denied.forbidden(`spec.devices.requests[${index}].adminAccess`, NOT_LABELED);
+    if (exactly?.adminAccess && denied.empty && !isAdmin())
+      denied.forbidden(`spec.devices.requests[${index}].adminAccess`, NOT_LABELED);
     checkSelectors(exactly?.selectors, `${at}.exactly.selectors`, errors);
     firstAvailable.forEach(({ selectors }, i) => {
       checkSelectors(selectors, `${at}.firstAvailable[${i}].selectors`, errors);
@@ -98,11 +133,17 @@ function checkSpec(kind: string, spec: object | undefined, errors: FieldErrors, 
 
 const NOT_LABELED = `admin access to devices requires the \`${ADMIN_ACCESS}: true\` label on the containing namespace`;
 
-function checkAdminResults({ status }: ResourceClaim, old: ResourceClaim, isAdmin: () => boolean, errors: FieldErrors): void {
+function checkAdminResults(
+  { status }: ResourceClaim,
+  old: ResourceClaim,
+  isAdmin: () => boolean,
+  errors: FieldErrors,
+): void {
   const resultsOf = (of: ResourceClaim["status"]) => of?.allocation?.devices?.results ?? [];
   if (resultsOf(old.status).some(({ adminAccess }) => adminAccess)) return;
   const index = resultsOf(status).findIndex(({ adminAccess }) => adminAccess);
-  if (index >= 0 && !isAdmin()) errors.forbidden(`status.allocation.devices.results[${index}].adminAccess`, NOT_LABELED);
+  if (index >= 0 && !isAdmin())
+    errors.forbidden(`status.allocation.devices.results[${index}].adminAccess`, NOT_LABELED);
 }
 
 function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors): void {
@@ -111,11 +152,13 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
     if (!cel) return;
     const { expression = "" } = cel;
     const at = `${field}[${index}].cel.expression`;
-    if (errors.list.length >= MAX_ERRORS || errors.list.some((error) => coversField(error, at))) return;
+    if (errors.list.length >= MAX_ERRORS || errors.list.some((error) => coversField(error, at)))
+      return;
     const compiled = compileDeviceSelector(expression);
     const found = new FieldErrors();
     if ("error" in compiled) reportProblem(compiled, at, found);
-    else if (deviceSelectorCost(expression) > MAX_COST) found.forbidden(at, "too complex, exceeds cost limit");
+    else if (deviceSelectorCost(expression) > MAX_COST)
+      found.forbidden(at, "too complex, exceeds cost limit");
     else return;
     errors.insert(found, (error) => isLater(error, at));
   });
@@ -123,19 +166,28 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
 
 const pathSegments = (field: string): string[] => field.match(/\w+/g) ?? [];
 
-/** Whether an error is about this field or one of its parents, such as a list that is too long. Then its content isn't checked. */
+/**
+ * Whether an error is about this field or one of its parents, such as a list that is too long. Then
+ * its content isn't checked.
+ */
 function coversField({ type, field }: FieldError, inner: string): boolean {
   const steps = pathSegments(inner);
-  return type !== "FieldValueDuplicate" && pathSegments(field).every((step, index) => step === steps[index]);
+  return (
+    type !== "FieldValueDuplicate" &&
+    pathSegments(field).every((step, index) => step === steps[index])
+  );
 }
 
-/** Whether upstream finds an error after it has compiled the expression in the field `expression`. */
+/**
+ * Whether upstream finds an error after it has compiled the expression in the field `expression`.
+ */
 function isLater({ type, field }: FieldError, expression: string): boolean {
   const steps = pathSegments(field);
   const others = pathSegments(expression);
   const fork = steps.findIndex((step, index) => step !== others[index]);
   // Repeated items are found after all items of their list have been checked.
   const step = steps[fork];
-  if (step === undefined || (type === "FieldValueDuplicate" && fork === steps.length - 1)) return true;
+  if (step === undefined || (type === "FieldValueDuplicate" && fork === steps.length - 1))
+    return true;
   return /^\d/.test(step) ? Number(step) > Number(others[fork]) : !BEFORE_SELECTORS.includes(step);
 }

@@ -2,8 +2,8 @@ import type { FieldErrors, KubeObject, Pod, PodSpec, ResourceDefinition } from "
 import { getTemplate, templatePath } from "../admission/pod-security/templates.ts";
 
 /**
- * Adds the check of a server without --allow-privileged: neither pods nor pod templates may have privileged containers. Other
- * kinds are returned unchanged.
+ * Adds the check of a server without --allow-privileged: neither pods nor pod templates may have
+ * privileged containers. Other kinds are returned unchanged.
  */
 export function withoutPrivileged(definition: ResourceDefinition): ResourceDefinition {
   const isPod = definition.group === "" && definition.resource === "pods";
@@ -27,7 +27,10 @@ function rejectPrivileged(spec: PodSpec, field: string, errors: FieldErrors): vo
   for (const list of ["containers", "initContainers", "ephemeralContainers"] as const) {
     for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
       if (securityContext?.privileged)
-        errors.forbidden(`${field}.${list}[${index}].securityContext.privileged`, "disallowed by cluster policy");
+        errors.forbidden(
+          `${field}.${list}[${index}].securityContext.privileged`,
+          "disallowed by cluster policy",
+        );
     }
   }
 }

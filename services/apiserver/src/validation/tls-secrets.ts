@@ -1,4 +1,7 @@
-/** Warns about a TLS Secret whose certificate and key don't match, with the messages of Go's TLS library, as upstream. */
+/**
+ * Warns about a TLS Secret whose certificate and key don't match, with the messages of Go's TLS
+ * library, as upstream.
+ */
 
 import { parsePemBlocks, type ResourceDefinition, type Secret } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
@@ -7,12 +10,19 @@ import type { Cryptography } from "./certificate-checks.ts";
 type Block = ReturnType<typeof parsePemBlocks>[number];
 
 /** Adds this warning to Secrets. Other kinds are returned unchanged. */
-export function withKeyPairWarning(definition: ResourceDefinition, cryptography: Cryptography | undefined): ResourceDefinition {
+export function withKeyPairWarning(
+  definition: ResourceDefinition,
+  cryptography: Cryptography | undefined,
+): ResourceDefinition {
   if (definition.group !== "" || definition.resource !== "secrets") return definition;
   const { strategy } = definition;
   const warnings = (secret: Secret, old?: Secret) => {
-    const problem = secret.type === "kubernetes.io/tls" ? problemOf(secret, cryptography) : undefined;
-    return [...(strategy.warnings?.(secret, old) ?? []), ...(problem === undefined ? [] : [problem])];
+    const problem =
+      secret.type === "kubernetes.io/tls" ? problemOf(secret, cryptography) : undefined;
+    return [
+      ...(strategy.warnings?.(secret, old) ?? []),
+      ...(problem === undefined ? [] : [problem]),
+    ];
   };
   return { ...definition, strategy: { ...strategy, warnings } };
 }
@@ -21,7 +31,10 @@ const isCertificate = ({ label }: Block): boolean => label === "CERTIFICATE";
 const isKey = ({ label = "" }: Block): boolean => /(^| )PRIVATE KEY$/.test(label);
 const derOf = ({ content = "" }: Block): Buffer => Buffer.from(content, "base64");
 
-function problemOf({ data = {} }: Secret, cryptography: Cryptography | undefined): string | undefined {
+function problemOf(
+  { data = {} }: Secret,
+  cryptography: Cryptography | undefined,
+): string | undefined {
   const certificates = parsePemBlocks(data["tls.crt"] ?? "");
   const certificate = certificates.find(isCertificate);
   if (!certificate) return missingCertificate(certificates);
@@ -40,7 +53,8 @@ function missingCertificate(blocks: readonly Block[]): string {
 
 function missingKey(blocks: readonly Block[]): string {
   if (blocks.length === 0) return "tls: failed to find any PEM data in key input";
-  if (hasLength(blocks, 1) && isCertificate(blocks[0])) return "tls: found a certificate rather than a key in the PEM for the private key";
+  if (hasLength(blocks, 1) && isCertificate(blocks[0]))
+    return "tls: found a certificate rather than a key in the PEM for the private key";
   return `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input ${skipped(blocks)}`;
 }
 

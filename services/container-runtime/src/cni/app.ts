@@ -21,17 +21,28 @@ export interface PluginReply {
 }
 
 /**
- * Handles one CNI invocation (containernetworking/cni, SPEC.md, section 2). This gives runtimes that only support plugin binaries the same
- * pod network as our own, with a single process for the whole plugin chain.
+ * Handles one CNI invocation (containernetworking/cni, SPEC.md, section 2). This gives runtimes
+ * that only support plugin binaries the same pod network as our own, with a single process for the
+ * whole plugin chain.
  */
-export async function createReply(env: Readonly<Record<string, string | undefined>>, input: string): Promise<PluginReply> {
-  const reply = (value: object, exitCode = 0) => ({ output: `${JSON.stringify(value)}\n`, exitCode });
+export async function createReply(
+  env: Readonly<Record<string, string | undefined>>,
+  input: string,
+): Promise<PluginReply> {
+  const reply = (value: object, exitCode = 0) => ({
+    output: `${JSON.stringify(value)}\n`,
+    exitCode,
+  });
   let cniVersion = "1.0.0";
   try {
     if (env["CNI_COMMAND"] === "VERSION") return reply({ cniVersion, supportedVersions: VERSIONS });
     const conf = JSON.parse(input) as Conf;
     cniVersion = conf.cniVersion;
-    const network = createPodNetwork({ confDir: conf.confDir, binDirs: conf.binDirs, builtin: builtinPlugins });
+    const network = createPodNetwork({
+      confDir: conf.confDir,
+      binDirs: conf.binDirs,
+      builtin: builtinPlugins,
+    });
     const attachment = attachmentOf(env, conf.runtimeConfig ?? {});
     switch (env["CNI_COMMAND"]) {
       case "ADD":
@@ -47,17 +58,33 @@ export async function createReply(env: Readonly<Record<string, string | undefine
   }
 }
 
-function attachmentOf(env: Readonly<Record<string, string | undefined>>, capabilityArgs: Record<string, unknown>): Attachment {
+function attachmentOf(
+  env: Readonly<Record<string, string | undefined>>,
+  capabilityArgs: Record<string, unknown>,
+): Attachment {
   const pairs = (env["CNI_ARGS"] ?? "").split(";").filter((pair) => pair.includes("="));
   return {
     containerId: env["CNI_CONTAINERID"] ?? "",
     netns: env["CNI_NETNS"] ?? "",
     ifName: env["CNI_IFNAME"] ?? "eth0",
-    args: Object.fromEntries(pairs.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)])),
-    capabilityArgs: { ...capabilityArgs, portMappings: (capabilityArgs["portMappings"] as object[] | undefined)?.map(lowerCase) },
+    args: Object.fromEntries(
+      pairs.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
+    ),
+    capabilityArgs: {
+      ...capabilityArgs,
+      portMappings: (capabilityArgs["portMappings"] as object[] | undefined)?.map(lowerCase),
+    },
   };
 }
 
-/** containerd capitalizes port mapping fields (HostPort, HostIP). Go plugins decode JSON case-insensitively. */
+/**
+ * containerd capitalizes port mapping fields (HostPort, HostIP). Go plugins decode JSON
+ * case-insensitively.
+ */
 const lowerCase = (mapping: object): object =>
-  Object.fromEntries(Object.entries(mapping).map(([name, value]) => [name.charAt(0).toLowerCase() + name.slice(1), value]));
+  Object.fromEntries(
+    Object.entries(mapping).map(([name, value]) => [
+      name.charAt(0).toLowerCase() + name.slice(1),
+      value,
+    ]),
+  );

@@ -7,14 +7,27 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { connectDocker, followProgress, negotiate } from "./api.ts";
 
-/** Starts a fake daemon that, like Docker, refuses requests for versions outside of `versions`. Resolves to its endpoint. */
-async function fakeDaemon(t: TestContext, versions: { MinAPIVersion: string; ApiVersion: string }): Promise<string> {
+/**
+ * Starts a fake daemon that, like Docker, refuses requests for versions outside of `versions`.
+ * Resolves to its endpoint.
+ */
+async function fakeDaemon(
+  t: TestContext,
+  versions: { MinAPIVersion: string; ApiVersion: string },
+): Promise<string> {
   const server = createServer(({ url = "" }, response) => {
     const [, version, path] = /^(?:\/v([\d.]+))?([^?]*)/.exec(url) ?? [];
-    const reply = (code: number, body: object) => void response.writeHead(code).end(`${JSON.stringify(body)}\n`);
-    if (version && (version < versions.MinAPIVersion || version > versions.ApiVersion)) return reply(400, { message: "too old" });
+    const reply = (code: number, body: object) =>
+      void response.writeHead(code).end(`${JSON.stringify(body)}\n`);
+    if (version && (version < versions.MinAPIVersion || version > versions.ApiVersion))
+      return reply(400, { message: "too old" });
     if (path === "/version") return reply(200, versions);
-    reply(200, path === "/images/create" ? { errorDetail: { message: "no matching manifest" } } : { version });
+    reply(
+      200,
+      path === "/images/create"
+        ? { errorDetail: { message: "no matching manifest" } }
+        : { version },
+    );
   });
   const dir = mkdtempSync(join(tmpdir(), "fake-docker-"));
   await once(server.listen(join(dir, "sock")), "listening");
@@ -41,6 +54,8 @@ test("the client uses an API version that the daemon accepts, also after an upgr
 });
 
 test("an error in the middle of a pull is reported", async (t) => {
-  const docker = await connectDocker(await fakeDaemon(t, { MinAPIVersion: "1.44", ApiVersion: "1.52" }));
+  const docker = await connectDocker(
+    await fakeDaemon(t, { MinAPIVersion: "1.44", ApiVersion: "1.52" }),
+  );
   await assert.rejects(followProgress(docker, await docker.pull("web:1")), /no matching manifest/);
 });

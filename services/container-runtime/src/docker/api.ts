@@ -5,14 +5,20 @@ import Docker from "dockerode";
 
 const NOT_FOUND = 5; // gRPC code
 
-/** Returns a client for an API version that the daemon supports. @throws CriError if it is unreachable or has none */
+/**
+ * Returns a client for an API version that the daemon supports.
+ * @throws CriError if it is unreachable or has none
+ */
 export async function connectDocker(endpoint: string): Promise<Docker> {
   const docker = clientFor(endpoint);
   await negotiate(docker, endpoint);
   return docker;
 }
 
-/** Sets the client's API version. It must be repeated if the daemon may have been upgraded. @throws CriError */
+/**
+ * Sets the client's API version. It must be repeated if the daemon may have been upgraded.
+ * @throws CriError
+ */
 export async function negotiate(docker: Docker, endpoint: string): Promise<void> {
   const what = "cannot connect to the Docker daemon";
   const offered = await clientFor(endpoint)
@@ -23,7 +29,10 @@ export async function negotiate(docker: Docker, endpoint: string): Promise<void>
   const version = negotiateApiVersion(offered);
   if (!version) {
     const { oldest, newest } = DOCKER_API_VERSIONS;
-    throw criErrors.failed(what, `it has the API versions ${offered.MinAPIVersion} to ${offered.ApiVersion}, not ${oldest} to ${newest}`);
+    throw criErrors.failed(
+      what,
+      `it has the API versions ${offered.MinAPIVersion} to ${offered.ApiVersion}, not ${oldest} to ${newest}`,
+    );
   }
   Object.assign(docker.modem, { version: `v${version}` });
 }
@@ -34,12 +43,17 @@ interface ProgressMessage {
   error?: string;
 }
 
-/** Waits for the end of a pull or a build. @throws Error if it fails, which the daemon reports in the stream and not in the HTTP status */
+/**
+ * Waits for the end of a pull or a build.
+ * @throws Error if it fails, which the daemon reports in the stream and not in the HTTP status
+ */
 export async function followProgress(docker: Docker, output: NodeJS.ReadableStream): Promise<void> {
   const messages = await new Promise<ProgressMessage[]>((resolve, reject) =>
     docker.modem.followProgress(output, (error, all) => (error ? reject(error) : resolve(all))),
   );
-  const failure = messages.map(({ errorDetail, error }) => errorDetail?.message ?? error).find(Boolean);
+  const failure = messages
+    .map(({ errorDetail, error }) => errorDetail?.message ?? error)
+    .find(Boolean);
   if (failure) throw new Error(failure);
 }
 
@@ -48,10 +62,15 @@ function clientFor(endpoint: string): Docker {
   if (unix) return new Docker({ socketPath: unix[1] });
   const tcp = captures(/^(?:tcp|http):\/\/([^:/]+):(\d+)$/, endpoint, 2);
   if (tcp) return new Docker({ host: tcp[0], port: Number(tcp[1]) });
-  throw criErrors.invalid(`--docker-endpoint takes unix:///path or tcp://host:port, not ${JSON.stringify(endpoint)}`);
+  throw criErrors.invalid(
+    `--docker-endpoint takes unix:///path or tcp://host:port, not ${JSON.stringify(endpoint)}`,
+  );
 }
 
-/** Returns the HTTP status of the daemon's response, or undefined if the error didn't come from the daemon. */
+/**
+ * Returns the HTTP status of the daemon's response, or undefined if the error didn't come from the
+ * daemon.
+ */
 export function getHttpStatus(error: unknown): number | undefined {
   return (error as { statusCode?: number }).statusCode;
 }
@@ -63,13 +82,17 @@ export function daemonMessage(error: unknown): string {
   return text.replace(/^\(HTTP code \d+\) [^-]*- /, "").trim();
 }
 
-/** Waits for a call to the daemon. @throws CriError with the daemon's message if the call fails */
+/**
+ * Waits for a call to the daemon.
+ * @throws CriError with the daemon's message if the call fails
+ */
 export async function daemon<T>(what: string, call: Promise<T>): Promise<T> {
   try {
     return await call;
   } catch (error) {
     if (error instanceof CriError) throw error;
-    if (getHttpStatus(error) === 404) throw new CriError(NOT_FOUND, `${what}: ${daemonMessage(error)}`, {}, { cause: error });
+    if (getHttpStatus(error) === 404)
+      throw new CriError(NOT_FOUND, `${what}: ${daemonMessage(error)}`, {}, { cause: error });
     throw criErrors.failed(what, `Error response from daemon: ${daemonMessage(error)}`);
   }
 }
@@ -81,7 +104,10 @@ export async function ignoreStatuses(call: Promise<unknown>, allowed = [304, 404
   });
 }
 
-/** A rejection handler that turns "not found" into undefined. Any other error, such as a daemon that is down, is rethrown. */
+/**
+ * A rejection handler that turns "not found" into undefined. Any other error, such as a daemon that
+ * is down, is rethrown.
+ */
 export function undefinedIfNotFound(error: unknown): undefined {
   if (!(error instanceof CriError && error.code === NOT_FOUND)) throw error;
 }

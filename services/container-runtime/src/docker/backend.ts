@@ -26,13 +26,22 @@ interface BackendDeps {
 }
 
 /** The runtime handler that runs pods as Docker containers. */
-export async function createDockerBackend(deps: DockerDeps, config: DockerConfig): Promise<Backend> {
+export async function createDockerBackend(
+  deps: DockerDeps,
+  config: DockerConfig,
+): Promise<Backend> {
   const context = await connect(deps, config);
   const files = createSandboxFiles(config.rootDir);
   const images = createImages(context);
   const podCgroups = createPodCgroups(context.podsCgroup);
   const containers = new Containers(context, files, images, podCgroups);
-  const backend = { context, images, podCgroups, containers, sandboxes: new Sandboxes(context, files) };
+  const backend = {
+    context,
+    images,
+    podCgroups,
+    containers,
+    sandboxes: new Sandboxes(context, files),
+  };
   return {
     ...runtimeInfo(context),
     ...sandboxCalls(backend),
@@ -44,14 +53,19 @@ export async function createDockerBackend(deps: DockerDeps, config: DockerConfig
   };
 }
 
-/** Queries the daemon's info and ensures the pause image. @throws CriError if the daemon is unreachable */
+/**
+ * Queries the daemon's info and ensures the pause image.
+ * @throws CriError if the daemon is unreachable
+ */
 async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerContext> {
   const docker = await connectDocker(config.dockerEndpoint);
   const info = await docker.info().catch((error: Error) => {
     throw criErrors.failed("cannot connect to the Docker daemon", error.message);
   });
   const pauseImageId = ensurePauseImage(docker, config.pauseImage);
-  pauseImageId.catch((error) => deps.log.error("could not build the pause image", { image: config.pauseImage, error }));
+  pauseImageId.catch((error) =>
+    deps.log.error("could not build the pause image", { image: config.pauseImage, error }),
+  );
   // The last label distinguishes the containers of several runtimes that were started without --labels.
   const labels = { ...config.labels, "flotilla.cri.root": config.rootDir };
   return {
@@ -61,7 +75,11 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
     labels,
     dockerRootDir: info.DockerRootDir,
     version: info.ServerVersion,
-    podsCgroup: podsCgroup(info.CgroupDriver, config.cgroupParent, readFileSync("/proc/1/cgroup", "utf8")),
+    podsCgroup: podsCgroup(
+      info.CgroupDriver,
+      config.cgroupParent,
+      readFileSync("/proc/1/cgroup", "utf8"),
+    ),
     enforcesLimits: info.MemoryLimit && info.CpuCfsQuota,
     privileges: readPrivileges(),
     pauseImageId,
@@ -82,12 +100,18 @@ function runtimeInfo({ docker, dockerEndpoint, network, version, enforcesLimits 
     async conditions() {
       const pong = await docker
         .ping()
-        .catch((error) => (getHttpStatus(error) === 400 ? negotiate(docker, dockerEndpoint) : Promise.reject(error)))
+        .catch((error) =>
+          getHttpStatus(error) === 400 ? negotiate(docker, dockerEndpoint) : Promise.reject(error),
+        )
         .catch((error: Error) => error);
       const down = pong instanceof Error ? pong.message : undefined;
       const problem = await network.problem();
       return [
-        condition("RuntimeReady", down && `docker daemon is not ready: ${down}`, "DockerDaemonNotReady"),
+        condition(
+          "RuntimeReady",
+          down && `docker daemon is not ready: ${down}`,
+          "DockerDaemonNotReady",
+        ),
         condition("NetworkReady", problem, "NetworkPluginNotReady"),
         condition(
           "DockerLimitsEnforced",
@@ -100,7 +124,8 @@ function runtimeInfo({ docker, dockerEndpoint, network, version, enforcesLimits 
 }
 
 function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }: BackendDeps) {
-  const inSandbox = async (id: string) => (await containers.list(undefined)).filter((c) => c.podSandboxId === id);
+  const inSandbox = async (id: string) =>
+    (await containers.list(undefined)).filter((c) => c.podSandboxId === id);
   const withUid = async (id: string) => ({ id, uid: (await sandboxes.criData(id)).metadata.uid });
   return {
     ownsSandbox: (id) => exists(sandboxes.criData(id)),
@@ -111,19 +136,28 @@ function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }:
       return id;
     },
     async stopSandbox(id) {
-      const running = (await inSandbox(id)).filter((c) => c.state === ContainerState.CONTAINER_RUNNING);
-      await Promise.all(running.map((c) => lists.afterChange("container", c.id, containers.kill(c.id))));
+      const running = (await inSandbox(id)).filter(
+        (c) => c.state === ContainerState.CONTAINER_RUNNING,
+      );
+      await Promise.all(
+        running.map((c) => lists.afterChange("container", c.id, containers.kill(c.id))),
+      );
       await lists.afterChange("sandbox", id, sandboxes.stop(id));
     },
     async removeSandbox(id) {
-      await Promise.all((await inSandbox(id)).map((c) => lists.afterChange("container", c.id, containers.remove(c.id))));
+      await Promise.all(
+        (await inSandbox(id)).map((c) =>
+          lists.afterChange("container", c.id, containers.remove(c.id)),
+        ),
+      );
       // A sandbox that no longer exists has nothing left to remove.
       const owner = await withUid(id).catch(undefinedIfNotFound);
       await sandboxes.stop(id);
       await lists.afterChange("sandbox", id, sandboxes.remove(id));
       if (owner) podCgroups.remove(owner);
     },
-    updateSandboxResources: async (id, resources) => podCgroups.update(await withUid(id), resources),
+    updateSandboxResources: async (id, resources) =>
+      podCgroups.update(await withUid(id), resources),
     sandboxStatus: (id, verbose) => sandboxes.status(id, verbose),
     listSandboxes: (filter) => sandboxes.list(filter),
   } satisfies Partial<Backend>;
@@ -133,9 +167,11 @@ function containerCalls({ context, containers }: BackendDeps) {
   const { lists } = context;
   return {
     ownsContainer: (id) => exists(containers.inspect(id)),
-    createContainer: (sandboxId, container, sandbox) => lists.afterCreation("container", containers.create(sandboxId, container, sandbox)),
+    createContainer: (sandboxId, container, sandbox) =>
+      lists.afterCreation("container", containers.create(sandboxId, container, sandbox)),
     startContainer: (id) => lists.afterChange("container", id, containers.start(id)),
-    stopContainer: (id, timeoutSeconds) => lists.afterChange("container", id, containers.stop(id, timeoutSeconds)),
+    stopContainer: (id, timeoutSeconds) =>
+      lists.afterChange("container", id, containers.stop(id, timeoutSeconds)),
     removeContainer: (id) => lists.afterChange("container", id, containers.remove(id)),
     listContainers: (filter) => containers.list(filter),
     containerStatus: (id, verbose) => containers.status(id, verbose),
@@ -147,11 +183,20 @@ function containerCalls({ context, containers }: BackendDeps) {
       const stats = await readStats(context, status);
       return {
         ...stats,
-        writableLayer: stats.writableLayer && { ...stats.writableLayer, usedBytes: { value: await layerSize(context, id) } },
+        writableLayer: stats.writableLayer && {
+          ...stats.writableLayer,
+          usedBytes: { value: await layerSize(context, id) },
+        },
       };
     },
     async listContainerStats(filter) {
-      const requested = { id: "", podSandboxId: "", labelSelector: {}, ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
+      const requested = {
+        id: "",
+        podSandboxId: "",
+        labelSelector: {},
+        ...filter,
+        state: { state: ContainerState.CONTAINER_RUNNING },
+      };
       const running: Container[] = await containers.list(requested);
       return Promise.all(running.map((c) => readStats(context, c)));
     },
@@ -164,7 +209,11 @@ function streamCalls({ context, sandboxes, containers }: BackendDeps) {
     exec: (id, options) => execSession(context, id, options),
     async attach(id, options) {
       const { Config } = await containers.inspect(id);
-      return attachSession(context, id, { ...options, tty: getCriData<ContainerData>(Config.Labels).tty, stdinOnce: Config.StdinOnce });
+      return attachSession(context, id, {
+        ...options,
+        tty: getCriData<ContainerData>(Config.Labels).tty,
+        stdinOnce: Config.StdinOnce,
+      });
     },
     async dial(id, port) {
       const data = await sandboxes.criData(id);
@@ -184,7 +233,8 @@ function imageCalls(images: Images) {
   } satisfies Partial<Backend>;
 }
 
-const exists = (lookup: Promise<unknown>): Promise<boolean> => lookup.catch(undefinedIfNotFound).then((found) => found !== undefined);
+const exists = (lookup: Promise<unknown>): Promise<boolean> =>
+  lookup.catch(undefinedIfNotFound).then((found) => found !== undefined);
 
 function condition(type: string, problem: string | undefined, reason: string): RuntimeCondition {
   return { type, status: !problem, reason: problem ? reason : "", message: problem ?? "" };

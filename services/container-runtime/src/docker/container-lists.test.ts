@@ -79,14 +79,17 @@ async function withContainers(...ids: string[]) {
   const daemon = {
     listContainers: async ({ filters }: { filters: { id?: string[] } }) => {
       queried.push(filters.id);
-      const found = [...states].filter(([id]) => !filters.id || filters.id.includes(id)).map(([Id, State]) => ({ Id, State }));
+      const found = [...states]
+        .filter(([id]) => !filters.id || filters.id.includes(id))
+        .map(([Id, State]) => ({ Id, State }));
       if (responses) await new Promise<void>((resolve) => responses!.push(resolve));
       return found;
     },
     getEvents: async () => events,
   };
   const lists = new ContainerLists(daemon as unknown as Docker, new FakeClock(), {});
-  const get = async () => Object.fromEntries((await lists.get("container")).map(({ Id, State }) => [Id, State]));
+  const get = async () =>
+    Object.fromEntries((await lists.get("container")).map(({ Id, State }) => [Id, State]));
   await get(); // opens the event stream
   await settled();
   await get();
@@ -106,7 +109,9 @@ async function withContainers(...ids: string[]) {
 test("Docker is only queried for the containers that have changed", async () => {
   const { states, queried, lists, get, events } = await withContainers("a", "b", "c");
   states.set("b", "running");
-  events.write(`${JSON.stringify({ Action: "start", Actor: { ID: "b", Attributes: { "flotilla.cri.kind": "container" } } })}\n`);
+  events.write(
+    `${JSON.stringify({ Action: "start", Actor: { ID: "b", Attributes: { "flotilla.cri.kind": "container" } } })}\n`,
+  );
   await settled();
   assert.deepEqual(await get(), { a: "created", b: "running", c: "created" });
   states.delete("a");

@@ -6,10 +6,13 @@ import type { ContainerInfo } from "dockerode";
 import { daemon } from "./api.ts";
 import { getKind, getSandboxId, type Kind, listFilter } from "./labels.ts";
 
-/** The cache TTL. Docker is queried again even without an event, so that a hung daemon is noticed. */
+/**
+ * The cache TTL. Docker is queried again even without an event, so that a hung daemon is noticed.
+ */
 const CACHE_TTL_MS = 10_000;
 /** Actions that don't change what a list contains. Probes cause many of them. */
-const IGNORED_ACTIONS = /^(exec_|health_status|top|resize|attach|detach|export|copy|archive-path|extract-to-dir)/;
+const IGNORED_ACTIONS =
+  /^(exec_|health_status|top|resize|attach|detach|export|copy|archive-path|extract-to-dir)/;
 
 /** Maps Docker's event actions to CRI's event types. */
 const KINDS = { create: "created", start: "started", die: "stopped", destroy: "deleted" } as const;
@@ -21,11 +24,13 @@ interface DockerEvent {
 }
 
 /**
- * Caches this node's container lists and reports container events. The kubelet may relist every second, but Docker is only queried after a
- * change, and only for the changed containers. With hundreds of containers, a full list costs more than starting one.
+ * Caches this node's container lists and reports container events. The kubelet may relist every
+ * second, but Docker is only queried after a change, and only for the changed containers. With
+ * hundreds of containers, a full list costs more than starting one.
  *
- * A full list is cached if the event stream was open before the request was sent. Every later change, from an event or one of our own
- * calls, marks its container dirty. Docker may respond to a call before it sends the event.
+ * A full list is cached if the event stream was open before the request was sent. Every later
+ * change, from an event or one of our own calls, marks its container dirty. Docker may respond to a
+ * call before it sends the event.
  */
 export class ContainerLists {
   private readonly docker: Docker;
@@ -33,8 +38,14 @@ export class ContainerLists {
   private readonly labels: Record<string, string>;
   private readonly cache = new Map<Kind, { found: ContainerInfo[]; atMs: number }>();
   /** The dirty containers, with the sequence number of their latest change. */
-  private readonly dirty = { sandbox: new Map<string, number>(), container: new Map<string, number>() };
-  /** The in-flight request of each kind. Requests are serialized, so that a stale response can't replace a newer one. */
+  private readonly dirty = {
+    sandbox: new Map<string, number>(),
+    container: new Map<string, number>(),
+  };
+  /**
+   * The in-flight request of each kind. Requests are serialized, so that a stale response can't
+   * replace a newer one.
+   */
   private readonly inFlight = new Map<Kind, Promise<ContainerInfo[]>>();
   private readonly listeners = new ContainerEvents();
   /** The containers for which Docker has sent an OOM event, until they are removed. */
@@ -53,11 +64,14 @@ export class ContainerLists {
 
   /** @throws CriError with the daemon's message if the request fails */
   async get(kind: Kind): Promise<ContainerInfo[]> {
-    while (this.inFlight.has(kind)) await this.inFlight.get(kind)?.catch(() => {}); // its own caller gets the error
+    // Its own caller gets the error.
+    while (this.inFlight.has(kind)) await this.inFlight.get(kind)?.catch(() => {});
     const cached = this.cache.get(kind);
     const isFresh = cached && this.clock.monotonic() - cached.atMs < CACHE_TTL_MS;
     if (isFresh && this.dirty[kind].size === 0) return cached.found;
-    const request = (isFresh ? this.update(kind, cached) : this.listAll(kind)).finally(() => this.inFlight.delete(kind));
+    const request = (isFresh ? this.update(kind, cached) : this.listAll(kind)).finally(() =>
+      this.inFlight.delete(kind),
+    );
     this.inFlight.set(kind, request);
     return request;
   }
@@ -69,13 +83,17 @@ export class ContainerLists {
     const found = await this.query(kind);
     this.clearDirty(kind, changes);
     // If the event stream wasn't open or has closed meanwhile, changes may have been missed.
-    const isComplete = events && events !== "opening" && events === this.events && this.lastUnknownChange <= changes;
+    const isComplete =
+      events && events !== "opening" && events === this.events && this.lastUnknownChange <= changes;
     if (isComplete) this.cache.set(kind, { found, atMs });
     return found;
   }
 
   /** Queries only the dirty containers. Those missing from the response have been removed. */
-  private async update(kind: Kind, cached: { found: ContainerInfo[]; atMs: number }): Promise<ContainerInfo[]> {
+  private async update(
+    kind: Kind,
+    cached: { found: ContainerInfo[]; atMs: number },
+  ): Promise<ContainerInfo[]> {
     const { changes } = this;
     const ids = new Set(this.dirty[kind].keys());
     const response = await this.query(kind, [...ids]);
@@ -89,7 +107,10 @@ export class ContainerLists {
 
   private query(kind: Kind, ids?: string[]): Promise<ContainerInfo[]> {
     const filters = { ...listFilter(this.labels, kind), ...(ids ? { id: ids } : {}) };
-    return daemon(`list ${kind === "sandbox" ? "sandboxes" : "containers"}`, this.docker.listContainers({ all: true, filters }));
+    return daemon(
+      `list ${kind === "sandbox" ? "sandboxes" : "containers"}`,
+      this.docker.listContainers({ all: true, filters }),
+    );
   }
 
   /** Clears the dirty marks of changes made before the request was sent. */
@@ -104,14 +125,18 @@ export class ContainerLists {
   }
 
   /**
-   * Whether Docker has sent an OOM event for a container. Its exit and the OOM kill reach Docker as two events, in any order. If the
-   * exit comes first, Docker 20.10 never sets `State.OOMKilled`, and the event is the only trace.
+   * Whether Docker has sent an OOM event for a container. Its exit and the OOM kill reach Docker as
+   * two events, in any order. If the exit comes first, Docker 20.10 never sets `State.OOMKilled`,
+   * and the event is the only trace.
    */
   hasOomEvent(id: string): boolean {
     return this.oomEvents.has(id);
   }
 
-  /** Must be called after each call that changes a container or a sandbox. Without its id, all of them are listed again. */
+  /**
+   * Must be called after each call that changes a container or a sandbox. Without its id, all of
+   * them are listed again.
+   */
   changed(kind?: Kind, id?: string): void {
     this.changes++;
     if (kind && id) return void this.dirty[kind].set(id, this.changes);
@@ -124,7 +149,10 @@ export class ContainerLists {
     return call.finally(() => this.changed(kind, id));
   }
 
-  /** Waits for a call that creates a container or a sandbox, and returns its id. If it fails, it may have left something behind. */
+  /**
+   * Waits for a call that creates a container or a sandbox, and returns its id. If it fails, it may
+   * have left something behind.
+   */
   async afterCreation(kind: Kind, call: Promise<string>): Promise<string> {
     if (!this.events) void this.listen(); // an OOM event can't be requested afterwards
     try {
@@ -146,14 +174,17 @@ export class ContainerLists {
     this.events = "opening";
     const label = Object.entries(this.labels).map(([key, value]) => `${key}=${value}`);
     try {
-      const events = (await this.docker.getEvents({ filters: { type: ["container"], label } })) as Readable;
+      const events = (await this.docker.getEvents({
+        filters: { type: ["container"], label },
+      })) as Readable;
       if (this.closed) return void events.destroy();
       let rest = "";
       events.on("data", (chunk: Buffer) => {
         const text = rest + chunk.toString();
         rest = afterLast(text, "\n");
         const lines = text.split("\n").slice(0, -1);
-        for (const line of lines) if (line !== "") void this.handleEvent(JSON.parse(line) as DockerEvent);
+        for (const line of lines)
+          if (line !== "") void this.handleEvent(JSON.parse(line) as DockerEvent);
       });
       events.on("error", () => {}); // "close" follows
       events.on("close", () => this.lost());
@@ -173,7 +204,8 @@ export class ContainerLists {
     const eventKind = KINDS[action as keyof typeof KINDS];
     if (!eventKind || !Actor) return;
     if (eventKind === "stopped") {
-      // Docker may send the exit event before its lists reflect it. An inspect only returns once they do.
+      // Docker may send the exit event before its lists reflect it. An inspect only returns once
+      // they do.
       await this.docker
         .getContainer(Actor.ID)
         .inspect()

@@ -19,7 +19,10 @@ const SANDBOX = "5".repeat(64);
 const CONFIG = { metadata: {}, labels: {}, createdMs: 0 } as never;
 const settled = () => new Promise(setImmediate);
 
-/** A fake daemon whose containers have all exited with code 137. It records the calls that would change them. */
+/**
+ * A fake daemon whose containers have all exited with code 137. It records the calls that would
+ * change them.
+ */
 function setUp(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "docker-containers-"));
   t.after(() => rmSync(root, { recursive: true }));
@@ -36,7 +39,13 @@ function setUp(t: TestContext) {
   const getContainer = (id: string) => {
     const record = (call: string) => async () => void daemon.changes.push(`${call} ${id}`);
     const time = "2020-01-01T00:00:00Z";
-    const State = { Status: "exited", ExitCode: 137, OOMKilled: false, StartedAt: time, FinishedAt: time };
+    const State = {
+      Status: "exited",
+      ExitCode: 137,
+      OOMKilled: false,
+      StartedAt: time,
+      FinishedAt: time,
+    };
     const inspect = async () => {
       if (daemon.down) throw new Error("connect ECONNREFUSED");
       if (!labels[id]) throw Object.assign(new Error("no such container"), { statusCode: 404 });
@@ -49,11 +58,25 @@ function setUp(t: TestContext) {
     const docker = { getContainer, getEvents: async () => events } as never;
     const lists = new ContainerLists(docker, clock, NODE);
     // Only these fields are used by the calls under test.
-    const context = { docker, clock, lists, labels: NODE, rootDir: root, log: silentLogger } as unknown as DockerContext;
+    const context = {
+      docker,
+      clock,
+      lists,
+      labels: NODE,
+      rootDir: root,
+      log: silentLogger,
+    } as unknown as DockerContext;
     const files = createSandboxFiles(root);
-    return { lists, containers: new Containers(context, files, {} as never, {} as never), sandboxes: new Sandboxes(context, files) };
+    return {
+      lists,
+      containers: new Containers(context, files, {} as never, {} as never),
+      sandboxes: new Sandboxes(context, files),
+    };
   };
-  /** Returns the exit reason of this node's container. `duringCall` runs while the runtime waits for late events. */
+  /**
+   * Returns the exit reason of this node's container. `duringCall` runs while the runtime waits for
+   * late events.
+   */
   const reason = async (containers: Containers, duringCall = () => {}) => {
     const response = containers.status("own", false);
     await settled();
@@ -62,7 +85,10 @@ function setUp(t: TestContext) {
     clock.advance(1_000);
     return (await response).status!.reason;
   };
-  const sendOom = () => void events.write(`${JSON.stringify({ Action: "oom", Actor: { ID: "own", Attributes: labels["own"] } })}\n`);
+  const sendOom = () =>
+    void events.write(
+      `${JSON.stringify({ Action: "oom", Actor: { ID: "own", Attributes: labels["own"] } })}\n`,
+    );
   return { root, daemon, start, reason, sendOom };
 }
 

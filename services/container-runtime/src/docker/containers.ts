@@ -20,7 +20,15 @@ import type { DockerContext } from "./context.ts";
 import { containerRequest, toDockerResources } from "./host-config.ts";
 import { createImageVolumes, type ImageVolumes } from "./image-volumes.ts";
 import type { Images } from "./images.ts";
-import { type ContainerData, containerLabels, containerName, getCriData, getSandboxId, hasCriData, isManaged } from "./labels.ts";
+import {
+  type ContainerData,
+  containerLabels,
+  containerName,
+  getCriData,
+  getSandboxId,
+  hasCriData,
+  isManaged,
+} from "./labels.ts";
 import type { PodCgroups } from "./pod-cgroups.ts";
 import { withPrivileges } from "./privileged.ts";
 import type { SandboxFiles } from "./sandbox-files.ts";
@@ -31,17 +39,26 @@ const CGROUP_ROOT = "/sys/fs/cgroup";
 const KILLED_EXIT_CODE = 137;
 /** How long to wait for an OOM event that follows a container's exit. */
 const OOM_EVENT_WAIT_MS = 300;
-/** How many killed containers are remembered. Forgetting one only costs another wait for an OOM event. */
+/**
+ * How many killed containers are remembered. Forgetting one only costs another wait for an OOM
+ * event.
+ */
 const MAX_KILLED = 1_000;
 
-/** Manages this runtime's Docker containers. Docker stores all their state, so it survives a runtime restart. */
+/**
+ * Manages this runtime's Docker containers. Docker stores all their state, so it survives a runtime
+ * restart.
+ */
 export class Containers {
   private readonly context: DockerContext;
   private readonly files: SandboxFiles;
   private readonly images: Images;
   private readonly podCgroups: PodCgroups;
   private readonly volumes: ImageVolumes;
-  /** IDs of the containers for which no OOM event is expected: this runtime has killed them, or has already waited for one. */
+  /**
+   * IDs of the containers for which no OOM event is expected: this runtime has killed them, or has
+   * already waited for one.
+   */
   private readonly killed = new Set<string>();
 
   constructor(context: DockerContext, files: SandboxFiles, images: Images, podCgroups: PodCgroups) {
@@ -59,23 +76,48 @@ export class Containers {
         if (getHttpStatus(error) === 404) throw criErrors.containerNotFound(id);
         throw error;
       });
-    if (!isManaged(this.context.labels, "container", found.Config.Labels)) throw criErrors.containerNotFound(id);
+    if (!isManaged(this.context.labels, "container", found.Config.Labels))
+      throw criErrors.containerNotFound(id);
     return found;
   }
 
-  async create(sandboxId: string, config: ContainerConfig, sandbox: PodSandboxConfig): Promise<string> {
+  async create(
+    sandboxId: string,
+    config: ContainerConfig,
+    sandbox: PodSandboxConfig,
+  ): Promise<string> {
     if (!config.metadata || !sandbox.metadata) throw criErrors.missing("config.metadata");
     const requested = config.image?.image ?? "";
     const imageId = await this.images.idOf(requested);
     if (!imageId) throw criErrors.imageNotFound(requested);
-    const data = buildContainerData({ ...config, metadata: config.metadata }, sandbox, this.context.clock.now());
+    const data = buildContainerData(
+      { ...config, metadata: config.metadata },
+      sandbox,
+      this.context.clock.now(),
+    );
     const resolv = this.files.resolvConfPath(sandboxId);
-    const binds = resolv && !config.mounts.some((m) => m.containerPath === "/etc/resolv.conf") ? [`${resolv}:/etc/resolv.conf`] : [];
+    const binds =
+      resolv && !config.mounts.some((m) => m.containerPath === "/etc/resolv.conf")
+        ? [`${resolv}:/etc/resolv.conf`]
+        : [];
     const name = containerName(config.metadata.name, sandbox.metadata, config.metadata.attempt);
-    const cgroup = this.podCgroups.parentOf({ id: sandboxId, uid: sandbox.metadata.uid }, sandbox.linux?.resources);
+    const cgroup = this.podCgroups.parentOf(
+      { id: sandboxId, uid: sandbox.metadata.uid },
+      sandbox.linux?.resources,
+    );
     const created = await this.volumes.make(config.mounts, (mounts, volumeImages) => {
-      const labels = containerLabels(this.context.labels, sandboxId, { ...data, ...(volumeImages.length > 0 ? { volumeImages } : {}) });
-      const request = containerRequest({ ...config, mounts }, sandboxId, imageId, labels, binds, cgroup);
+      const labels = containerLabels(this.context.labels, sandboxId, {
+        ...data,
+        ...(volumeImages.length > 0 ? { volumeImages } : {}),
+      });
+      const request = containerRequest(
+        { ...config, mounts },
+        sandboxId,
+        imageId,
+        labels,
+        binds,
+        cgroup,
+      );
       return this.createUnique(name, withPrivileges(request, this.context.privileges));
     });
     this.linkLog(created.id, data.logPath);
@@ -83,11 +125,17 @@ export class Containers {
   }
 
   /** Creates a container, adding a random suffix to the name on a conflict. */
-  private createUnique(name: string, request: ReturnType<typeof containerRequest>): Promise<Docker.Container> {
+  private createUnique(
+    name: string,
+    request: ReturnType<typeof containerRequest>,
+  ): Promise<Docker.Container> {
     const create = (as: string) => this.context.docker.createContainer({ ...request, name: as });
     return create(name).catch((error) => {
       const isTaken = getHttpStatus(error) === 409;
-      return daemon("failed to create the container", isTaken ? create(`${name}_${nameSuffix(this.context)}`) : Promise.reject(error));
+      return daemon(
+        "failed to create the container",
+        isTaken ? create(`${name}_${nameSuffix(this.context)}`) : Promise.reject(error),
+      );
     });
   }
 
@@ -105,8 +153,9 @@ export class Containers {
   }
 
   /**
-   * Makes the OOM killer kill all processes of a container at once, as upstream's kubelet does with cgroup v2. Docker has no such option,
-   * and systemd resets it with each update, so it is written to the running container's cgroup if this runtime can see that.
+   * Makes the OOM killer kill all processes of a container at once, as upstream's kubelet does with
+   * cgroup v2. Docker has no such option, and systemd resets it with each update, so it is written
+   * to the running container's cgroup if this runtime can see that.
    */
   private async killAsGroup(id: string): Promise<void> {
     if (!existsSync(`${CGROUP_ROOT}/cgroup.controllers`)) return;
@@ -124,13 +173,19 @@ export class Containers {
     if (!(await this.inspect(id).catch(undefinedIfNotFound))) return;
     this.markKilled(id);
     // A timeout of 0 means "kill at once", both in Docker and in CRI.
-    await daemon("failed to stop the container", ignoreStatuses(this.inDocker(id).stop({ t: timeoutSeconds })));
+    await daemon(
+      "failed to stop the container",
+      ignoreStatuses(this.inDocker(id).stop({ t: timeoutSeconds })),
+    );
   }
 
   /** @param id must come from `list`, which only has this node's containers */
   async kill(id: string): Promise<void> {
     this.markKilled(id);
-    await daemon("failed to kill the container", ignoreStatuses(this.inDocker(id).kill({ signal: "SIGKILL" }), [404, 409]));
+    await daemon(
+      "failed to kill the container",
+      ignoreStatuses(this.inDocker(id).kill({ signal: "SIGKILL" }), [404, 409]),
+    );
   }
 
   private markKilled(id: string): void {
@@ -144,14 +199,21 @@ export class Containers {
     const found = await this.inspect(id).catch(undefinedIfNotFound);
     if (!found) return;
     const { logPath, volumeImages } = getCriData<ContainerData>(found.Config.Labels);
-    await daemon("failed to remove the container", ignoreStatuses(this.inDocker(id).remove({ force: true, v: true }), [404, 409]));
+    await daemon(
+      "failed to remove the container",
+      ignoreStatuses(this.inDocker(id).remove({ force: true, v: true }), [404, 409]),
+    );
     if (logPath) rmSync(logPath, { force: true });
     if (volumeImages) await this.volumes.collect(() => this.mountedImages());
   }
 
   private async mountedImages(): Promise<Set<string>> {
     const all = await this.context.lists.get("container");
-    return new Set(all.flatMap((c) => (hasCriData(c.Labels) ? (getCriData<ContainerData>(c.Labels).volumeImages ?? []) : [])));
+    return new Set(
+      all.flatMap((c) =>
+        hasCriData(c.Labels) ? (getCriData<ContainerData>(c.Labels).volumeImages ?? []) : [],
+      ),
+    );
   }
 
   async list(filter: ContainerFilter | undefined): Promise<Container[]> {
@@ -169,11 +231,17 @@ export class Containers {
       found = await this.inspect(id);
       this.markKilled(id);
     }
-    const info = verboseInfo(verbose, { pid: found.State.Pid, sandboxID: getSandboxId(found.Config.Labels) });
+    const info = verboseInfo(verbose, {
+      pid: found.State.Pid,
+      sandboxID: getSandboxId(found.Config.Labels),
+    });
     return { status: toStatus(found, this.wasOomKilled(found)), info };
   }
 
-  /** An OOM kill known only from an event is persisted, so that the reason survives a runtime restart. */
+  /**
+   * An OOM kill known only from an event is persisted, so that the reason survives a runtime
+   * restart.
+   */
   private wasOomKilled({ Id, State, Config }: ContainerInspectInfo): boolean {
     if (State.OOMKilled) return true;
     if (criState(State.Status) !== ContainerState.CONTAINER_EXITED) return false;
@@ -211,7 +279,8 @@ function buildContainerData(
     annotations: config.annotations,
     createdMs,
     image: config.image?.userSpecifiedImage || config.image?.image || "",
-    logPath: config.logPath && sandbox.logDirectory ? join(sandbox.logDirectory, config.logPath) : "",
+    logPath:
+      config.logPath && sandbox.logDirectory ? join(sandbox.logDirectory, config.logPath) : "",
     tty: config.tty,
     stdin: config.stdin,
     stdinOnce: config.stdinOnce,
@@ -224,7 +293,12 @@ function fromList(c: ContainerInfo): Container {
     id: c.Id,
     podSandboxId: getSandboxId(c.Labels),
     metadata: data.metadata,
-    image: { image: data.image, annotations: {}, userSpecifiedImage: data.image, runtimeHandler: "docker" },
+    image: {
+      image: data.image,
+      annotations: {},
+      userSpecifiedImage: data.image,
+      runtimeHandler: "docker",
+    },
     imageRef: c.ImageID,
     state: criState(c.State),
     createdAt: nanos(data.createdMs),
@@ -235,9 +309,11 @@ function fromList(c: ContainerInfo): Container {
 
 /** Converts Docker's name of a container's state to CRI's state. */
 export function criState(state: string): ContainerState {
-  if (state === "running" || state === "paused" || state === "restarting") return ContainerState.CONTAINER_RUNNING;
+  if (state === "running" || state === "paused" || state === "restarting")
+    return ContainerState.CONTAINER_RUNNING;
   if (state === "created") return ContainerState.CONTAINER_CREATED;
-  if (state === "exited" || state === "dead" || state === "removing") return ContainerState.CONTAINER_EXITED;
+  if (state === "exited" || state === "dead" || state === "removing")
+    return ContainerState.CONTAINER_EXITED;
   return ContainerState.CONTAINER_UNKNOWN;
 }
 
@@ -245,10 +321,12 @@ function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus 
   const data = getCriData<ContainerData>(c.Config.Labels);
   const state = criState(c.State.Status);
   const exited = state === ContainerState.CONTAINER_EXITED;
-  // Docker reports a container that failed to start as "created" with an error, but the kubelet expects "exited".
+  // Docker reports a container that failed to start as "created" with an error, but the kubelet
+  // expects "exited".
   const failed = state === ContainerState.CONTAINER_CREATED && c.State.ExitCode !== 0;
   const finishedMs = Date.parse(c.State.FinishedAt);
-  const startedMs = Date.parse(c.State.StartedAt); // for a very short-lived container, Docker may report a start time after the finish time
+  // For a very short-lived container, Docker may report a start time after the finish time.
+  const startedMs = Date.parse(c.State.StartedAt);
   return {
     id: c.Id,
     metadata: data.metadata,
@@ -257,24 +335,35 @@ function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus 
     startedAt: nanos(exited ? Math.min(startedMs, finishedMs) : startedMs),
     finishedAt: nanos(failed ? data.createdMs : finishedMs),
     exitCode: c.State.ExitCode,
-    image: { image: data.image, annotations: {}, userSpecifiedImage: data.image, runtimeHandler: "docker" },
+    image: {
+      image: data.image,
+      annotations: {},
+      userSpecifiedImage: data.image,
+      runtimeHandler: "docker",
+    },
     imageRef: c.Image,
     reason: failed ? "ContainerCannotRun" : exited ? exitReason(c.State.ExitCode, oomKilled) : "",
     message: c.State.Error,
     labels: data.labels,
     annotations: data.annotations,
-    mounts: (c.Mounts ?? []).map((m) => Mount.create({ containerPath: m.Destination, hostPath: m.Source, readonly: !m.RW })),
+    mounts: (c.Mounts ?? []).map((m) =>
+      Mount.create({ containerPath: m.Destination, hostPath: m.Source, readonly: !m.RW }),
+    ),
     logPath: data.logPath,
     user: undefined, // the daemon doesn't report which groups it found in the image
   };
 }
 
 /**
- * Whether a container may have been OOM-killed although Docker doesn't report it yet. Docker learns of the exit and its cause from two
- * events, in any order. The kubelet reads the status only once, so it is worth waiting for the second one. The exit time is no guide: a
- * busy daemon handles both events seconds later.
+ * Whether a container may have been OOM-killed although Docker doesn't report it yet. Docker learns
+ * of the exit and its cause from two events, in any order. The kubelet reads the status only once,
+ * so it is worth waiting for the second one. The exit time is no guide: a busy daemon handles both
+ * events seconds later.
  */
-function mayHaveRunOutOfMemory({ State: state, HostConfig: { Memory } }: ContainerInspectInfo): boolean {
+function mayHaveRunOutOfMemory({
+  State: state,
+  HostConfig: { Memory },
+}: ContainerInspectInfo): boolean {
   return state.Status === "exited" && state.ExitCode === KILLED_EXIT_CODE && Boolean(Memory);
 }
 

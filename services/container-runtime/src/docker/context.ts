@@ -28,7 +28,9 @@ export interface DockerContext extends DockerDeps, DockerConfig {
   /** The directory with the containers' logs, as the daemon sees it. */
   dockerRootDir: string;
   version: string;
-  /** The cgroup of this cluster's pods, in Docker's notation. If undefined, the daemon chooses one. */
+  /**
+   * The cgroup of this cluster's pods, in Docker's notation. If undefined, the daemon chooses one.
+   */
   podsCgroup: string | undefined;
   /** Whether the daemon can limit CPU and memory. */
   enforcesLimits: boolean;

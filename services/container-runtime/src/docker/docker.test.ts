@@ -24,7 +24,8 @@ const skip = skipReason("root", "docker", "busybox");
 const HANDLERS = ["--handlers", "docker,process"];
 const IMAGE = `flotilla-test/busybox:${process.pid}`;
 const CLUSTER = `test-${process.pid}`;
-const docker = (...args: string[]) => execFileSync("docker", args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] }).trim();
+const docker = (...args: string[]) =>
+  execFileSync("docker", args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] }).trim();
 let runtime: TestRuntime;
 
 before(async () => {
@@ -42,9 +43,11 @@ after(async () => {
   if (skip) return;
   await runtime.stop();
   docker("rmi", "-f", IMAGE);
-  execFileSync("sh", ["-c", "ip link del crit0 2>/dev/null || :"]); // the test uses the host's own network, so it has to clean up
+  // The test uses the host's own network, so it has to clean up.
+  execFileSync("sh", ["-c", "ip link del crit0 2>/dev/null || :"]);
   const groups = `/sys/fs/cgroup/*/flotilla-test-${process.pid}`;
-  execFileSync("sh", ["-c", `rmdir ${groups}/docker ${groups} 2>/dev/null || :`]); // in a cluster flotillad does this
+  // In a cluster flotillad does this.
+  execFileSync("sh", ["-c", `rmdir ${groups}/docker ${groups} 2>/dev/null || :`]);
 });
 
 const image = { image: { image: IMAGE } };
@@ -55,21 +58,43 @@ const logLines = (p: TestPod, name = "c1"): { log: string; stream: string }[] =>
     .filter(Boolean)
     .map((line) => JSON.parse(line));
 const sh = async (containerId: string, script: string) =>
-  (await runtime.call("execSync", { containerId, cmd: ["sh", "-c", script], timeout: 60 })).stdout.toString().trim();
+  (await runtime.call("execSync", { containerId, cmd: ["sh", "-c", script], timeout: 60 })).stdout
+    .toString()
+    .trim();
 
-test("containers of a pod share its address, loopback and DNS, and log_path leads to the log", { skip }, async () => {
-  const dnsConfig = { servers: ["10.96.0.10"], searches: ["default.svc.cluster.local"], options: ["ndots:5"] };
+test("containers of a pod share its address, loopback and DNS, and log_path leads to the log", {
+  skip,
+}, async () => {
+  const dnsConfig = {
+    servers: ["10.96.0.10"],
+    searches: ["default.svc.cluster.local"],
+    options: ["ndots:5"],
+  };
   const p = await runPod(runtime, podConfig(runtime, { dnsConfig }), "docker");
-  await p.run({ ...image, args: ["echo out; echo err >&2; while :; do echo hi | nc -l -p 8080; done"] });
+  await p.run({
+    ...image,
+    args: ["echo out; echo err >&2; while :; do echo hi | nc -l -p 8080; done"],
+  });
   const other = await p.run({ ...image, command: ["sleep"], args: ["1000"] });
-  assert.equal(await eventually("the other container responds", () => sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")), "hi");
-  assert.equal(await sh(other, "cat /etc/resolv.conf"), "search default.svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5");
+  assert.equal(
+    await eventually("the other container responds", () =>
+      sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null"),
+    ),
+    "hi",
+  );
+  assert.equal(
+    await sh(other, "cat /etc/resolv.conf"),
+    "search default.svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5",
+  );
   assert.equal(await sh(other, "hostname; echo $FROM_IMAGE"), `${p.config.hostname}\nyes`);
   const { status } = await runtime.call("podSandboxStatus", { podSandboxId: p.id });
   assert.match(status.network.ip, /^10\.251\.3\./);
-  // The node can reach the pod. Nothing listens on port 9, and only the pod itself can refuse the connection.
+  // The node can reach the pod. Nothing listens on port 9, and only the pod itself can refuse the
+  // connection.
   const { connect } = await import("node:net");
-  const answer = await new Promise((resolve) => connect(9, status.network.ip).once("error", resolve).once("connect", resolve));
+  const answer = await new Promise((resolve) =>
+    connect(9, status.network.ip).once("error", resolve).once("connect", resolve),
+  );
   assert.equal((answer as NodeJS.ErrnoException)?.code, "ECONNREFUSED");
   const log = logLines(p);
   assert.deepEqual(log.map((l) => `${l.stream} ${l.log}`).sort(), ["stderr err\n", "stdout out\n"]);
@@ -78,11 +103,15 @@ test("containers of a pod share its address, loopback and DNS, and log_path lead
 test("a host-network Docker pod uses the node's network namespace", { skip }, async () => {
   const p = await pod(true);
   const id = await p.run({ ...image, command: ["sleep", "1000"] });
-  const { pid } = JSON.parse((await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info);
+  const { pid } = JSON.parse(
+    (await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info,
+  );
   assert.equal(readlinkSync(`/proc/${pid}/ns/net`), readlinkSync("/proc/self/ns/net"));
 });
 
-test("exit codes and reasons are reported, and a missing binary is an error", { skip }, async () => {
+test("exit codes and reasons are reported, and a missing binary is an error", {
+  skip,
+}, async () => {
   const p = await pod();
   const seven = await waitForExit(runtime, await p.run({ ...image, args: ["exit 7"] }));
   assert.deepEqual([seven.exitCode, seven.reason], [7, "Error"]);
@@ -93,19 +122,31 @@ test("exit codes and reasons are reported, and a missing binary is an error", { 
     logLines(p, "c2").map((l) => l.log),
     ["default\n"],
   );
-  await assert.rejects(p.run({ ...image, command: ["nope"] }), /Error response from daemon: .*"nope": executable file not found in \$PATH/);
+  await assert.rejects(
+    p.run({ ...image, command: ["nope"] }),
+    /Error response from daemon: .*"nope": executable file not found in \$PATH/,
+  );
   const { containers } = await runtime.call("listContainers", { filter: { podSandboxId: p.id } });
   const failed = containers.find((c: { metadata: { name: string } }) => c.metadata.name === "c3");
-  assert.equal((await getContainerStatus(runtime, failed.id)).state, ContainerState.CONTAINER_EXITED);
+  assert.equal(
+    (await getContainerStatus(runtime, failed.id)).state,
+    ContainerState.CONTAINER_EXITED,
+  );
 });
 
-test("OOMKilled is reported as the reason, and Docker applies limits and users", { skip }, async () => {
+test("OOMKilled is reported as the reason, and Docker applies limits and users", {
+  skip,
+}, async () => {
   const p = await pod();
   const linux = {
     resources: { memoryLimitInBytes: 32 * 1024 * 1024, cpuShares: 102, oomScoreAdj: -998 },
     securityContext: { runAsUser: { value: 1234 } },
   };
-  const id = await p.run({ ...image, args: ["id -u; exec dd if=/dev/zero of=/dev/null bs=200M count=1"], linux });
+  const id = await p.run({
+    ...image,
+    args: ["id -u; exec dd if=/dev/zero of=/dev/null bs=200M count=1"],
+    linux,
+  });
   const status = await waitForExit(runtime, id);
   assert.deepEqual([status.exitCode, status.reason], [137, "OOMKilled"]);
   assert.deepEqual(
@@ -116,13 +157,21 @@ test("OOMKilled is reported as the reason, and Docker applies limits and users",
   );
 });
 
-test("a privileged container can mount, also if the daemon itself lacks a capability", { skip }, async () => {
+test("a privileged container can mount, also if the daemon itself lacks a capability", {
+  skip,
+}, async () => {
   const linux = { securityContext: { privileged: true, runAsUser: { value: 0 } } };
-  const id = await (await pod()).run({ ...image, args: ["busybox mkdir /m && busybox mount -t tmpfs none /m && exit 7"], linux });
+  const id = await (await pod()).run({
+    ...image,
+    args: ["busybox mkdir /m && busybox mount -t tmpfs none /m && exit 7"],
+    linux,
+  });
   assert.equal((await waitForExit(runtime, id)).exitCode, 7);
 });
 
-test("a restarted runtime finds all pods through the daemon and can stop them", { skip }, async () => {
+test("a restarted runtime finds all pods through the daemon and can stop them", {
+  skip,
+}, async () => {
   const p = await pod();
   const id = await p.run({
     ...image,
@@ -132,8 +181,13 @@ test("a restarted runtime finds all pods through the daemon and can stop them", 
   });
   const before = await runtime.call("podSandboxStatus", { podSandboxId: p.id, verbose: true });
   await runtime.restart();
-  assert.deepEqual(await runtime.call("podSandboxStatus", { podSandboxId: p.id, verbose: true }), before);
-  const { containers } = await runtime.call("listContainers", { filter: { labelSelector: { "io.kubernetes.container.name": "web" } } });
+  assert.deepEqual(
+    await runtime.call("podSandboxStatus", { podSandboxId: p.id, verbose: true }),
+    before,
+  );
+  const { containers } = await runtime.call("listContainers", {
+    filter: { labelSelector: { "io.kubernetes.container.name": "web" } },
+  });
   assert.deepEqual(
     containers.map((c: { id: string }) => c.id),
     [id],
@@ -165,10 +219,18 @@ test("containers of another node aren't listed", { skip }, async () => {
   assert.ok(!containers.some((c: { id: string }) => c.id === foreign));
 });
 
-test("without stdinOnce, closing stdin detaches the client, and the next one can continue", { skip }, async () => {
-  const id = await (await pod()).run({ ...image, args: ["while read line; do echo got $line; done"], stdin: true });
+test("without stdinOnce, closing stdin detaches the client, and the next one can continue", {
+  skip,
+}, async () => {
+  const id = await (await pod()).run({
+    ...image,
+    args: ["while read line; do echo got $line; done"],
+    stdin: true,
+  });
   for (const word of ["one", "two"]) {
-    const stream = await openStream((await runtime.call("attach", { containerId: id, stdin: true, stdout: true })).url);
+    const stream = await openStream(
+      (await runtime.call("attach", { containerId: id, stdin: true, stdout: true })).url,
+    );
     stream.send(0, `${word}\n`);
     await eventually("the answer", async () => stream.text(1).includes(`got ${word}`));
     if (word === "two") break;
@@ -179,7 +241,12 @@ test("without stdinOnce, closing stdin detaches the client, and the next one can
 
 test("exec, attach and port-forward work as streams", { skip }, async () => {
   const p = await pod();
-  const id = await p.run({ ...image, args: ["while read line; do echo got $line; done; echo end"], stdin: true, stdinOnce: true });
+  const id = await p.run({
+    ...image,
+    args: ["while read line; do echo got $line; done; echo end"],
+    stdin: true,
+    stdinOnce: true,
+  });
   const exec = await runtime.call("exec", {
     containerId: id,
     cmd: ["sh", "-c", "cat; echo e >&2; exit 4"],
@@ -194,7 +261,17 @@ test("exec, attach and port-forward work as streams", { skip }, async () => {
   assert.deepEqual([stream.text(1), stream.text(2)], ["to stdin\n", "e\n"]);
   assert.deepEqual(stream.status().details.causes, [{ reason: "ExitCode", message: "4" }]);
 
-  const tty = await openStream((await runtime.call("exec", { containerId: id, cmd: ["sh"], stdin: true, stdout: true, tty: true })).url);
+  const tty = await openStream(
+    (
+      await runtime.call("exec", {
+        containerId: id,
+        cmd: ["sh"],
+        stdin: true,
+        stdout: true,
+        tty: true,
+      })
+    ).url,
+  );
   tty.send(4, JSON.stringify({ Width: 91, Height: 17 }));
   await eventually("the size is set", async () => {
     tty.send(0, "stty size\r");
@@ -205,27 +282,46 @@ test("exec, attach and port-forward work as streams", { skip }, async () => {
   await tty.closed;
   assert.deepEqual(tty.status().details.causes, [{ reason: "ExitCode", message: "6" }]);
 
-  const attach = await openStream((await runtime.call("attach", { containerId: id, stdin: true, stdout: true, stderr: true })).url);
+  const attach = await openStream(
+    (await runtime.call("attach", { containerId: id, stdin: true, stdout: true, stderr: true }))
+      .url,
+  );
   attach.send(0, "one\n");
   await eventually("the answer", async () => attach.text(1).includes("got one"));
   attach.send(255, Uint8Array.of(0));
   await attach.closed;
   assert.equal(attach.text(1), "got one\nend\n");
 
-  const kept = await p.run({ ...image, args: ["read line; sleep 1; echo late $line"], stdin: true });
-  const once = await openStream((await runtime.call("attach", { containerId: kept, stdin: true, stdout: true, stderr: true })).url);
+  const kept = await p.run({
+    ...image,
+    args: ["read line; sleep 1; echo late $line"],
+    stdin: true,
+  });
+  const once = await openStream(
+    (await runtime.call("attach", { containerId: kept, stdin: true, stdout: true, stderr: true }))
+      .url,
+  );
   once.send(0, "one\n");
   once.send(255, Uint8Array.of(0));
   await once.closed;
   assert.equal(once.text(1), "late one\n", "closing stdin does not close stdout");
   await waitForExit(runtime, kept);
-  const late = await openStream((await runtime.call("attach", { containerId: kept, stdin: true, stdout: true, stderr: true })).url);
+  const late = await openStream(
+    (await runtime.call("attach", { containerId: kept, stdin: true, stdout: true, stderr: true }))
+      .url,
+  );
   await late.closed;
-  assert.match(late.status().message, /is exited, not running/, "an exited container has nothing to attach to");
+  assert.match(
+    late.status().message,
+    /is exited, not running/,
+    "an exited container has nothing to attach to",
+  );
 
   await p.run({ ...image, args: ["while :; do nc -l -p 7000 -e cat; done"] });
   const forward = await eventually("a connection", async () => {
-    const s = await openStream((await runtime.call("portForward", { podSandboxId: p.id, port: [7000] })).url);
+    const s = await openStream(
+      (await runtime.call("portForward", { podSandboxId: p.id, port: [7000] })).url,
+    );
     let isClosed = false;
     void s.closed.then(() => (isClosed = true));
     s.send(0, "ping\n");
@@ -238,36 +334,68 @@ test("exec, attach and port-forward work as streams", { skip }, async () => {
 test("ExecSync times out and kills its process", { skip }, async () => {
   const p = await pod();
   const containerId = await p.run({ ...image, command: ["sleep", "1000"] });
-  await assert.rejects(runtime.call("execSync", { containerId, cmd: ["sleep", "4321"], timeout: 1 }), { code: 4 });
+  await assert.rejects(
+    runtime.call("execSync", { containerId, cmd: ["sleep", "4321"], timeout: 1 }),
+    { code: 4 },
+  );
   await eventually("it is gone", async () => !docker("top", containerId).includes("sleep 4321"));
 });
 
-test("images have a status and can be listed and removed, and a failing pull reports Docker's message", { skip }, async () => {
+test("images have a status and can be listed and removed, and a failing pull reports Docker's message", {
+  skip,
+}, async () => {
   const { image: found } = await runtime.image("imageStatus", { image: { image: IMAGE } });
-  assert.deepEqual([found.uid.value, found.repoTags, found.id.slice(0, 7)], [1000, [IMAGE], "sha256:"]);
-  assert.equal((await runtime.image("imageStatus", { image: { image: "flotilla-test/none:1" } })).image, undefined);
-  const listed = (await runtime.image("listImages", { filter: { image: { image: IMAGE } } })).images;
+  assert.deepEqual(
+    [found.uid.value, found.repoTags, found.id.slice(0, 7)],
+    [1000, [IMAGE], "sha256:"],
+  );
+  assert.equal(
+    (await runtime.image("imageStatus", { image: { image: "flotilla-test/none:1" } })).image,
+    undefined,
+  );
+  const listed = (await runtime.image("listImages", { filter: { image: { image: IMAGE } } }))
+    .images;
   assert.ok(listed.some((i: { id: string }) => i.id === found.id));
   const started = performance.now();
-  await assert.rejects(runtime.image("pullImage", { image: { image: "localhost:1/none:1" } }), /Error response from daemon: /);
+  await assert.rejects(
+    runtime.image("pullImage", { image: { image: "localhost:1/none:1" } }),
+    /Error response from daemon: /,
+  );
   assert.ok(performance.now() - started < 60_000);
   docker("tag", IMAGE, `${IMAGE}-again`);
   await runtime.image("removeImage", { image: { image: `${IMAGE}-again` } });
-  assert.equal((await runtime.image("imageStatus", { image: { image: `${IMAGE}-again` } })).image, undefined);
-  assert.ok((await runtime.image("imageStatus", { image: { image: IMAGE } })).image, "its other tag stays");
+  assert.equal(
+    (await runtime.image("imageStatus", { image: { image: `${IMAGE}-again` } })).image,
+    undefined,
+  );
+  assert.ok(
+    (await runtime.image("imageStatus", { image: { image: IMAGE } })).image,
+    "its other tag stays",
+  );
 });
 
 test("stats include CPU and memory, and pods are in their cluster's cgroup", { skip }, async () => {
   const p = await pod();
-  const id = await p.run({ ...image, args: ["i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 1000"] });
+  const id = await p.run({
+    ...image,
+    args: ["i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 1000"],
+  });
   await eventually("usage is reported", async () => {
     const { stats } = await runtime.call("listContainerStats", { filter: { podSandboxId: p.id } });
-    return stats[0]?.attributes.id === id && stats[0].cpu.usageCoreNanoSeconds.value > 0 && stats[0].memory.workingSetBytes.value > 0;
+    return (
+      stats[0]?.attributes.id === id &&
+      stats[0].cpu.usageCoreNanoSeconds.value > 0 &&
+      stats[0].memory.workingSetBytes.value > 0
+    );
   });
-  // The pods share the parent cgroup of the runtime's process containers, which has the cluster's weight.
+  // The pods share the parent cgroup of the runtime's process containers, which has the cluster's
+  // weight.
   if (docker("info", "--format", "{{.CgroupDriver}}") !== "cgroupfs") return;
   const pid = docker("inspect", "--format", "{{.State.Pid}}", id);
-  assert.match(readFileSync(`/proc/${pid}/cgroup`, "utf8"), new RegExp(`/flotilla-test-${process.pid}/docker/${id}$`, "m"));
+  assert.match(
+    readFileSync(`/proc/${pid}/cgroup`, "utf8"),
+    new RegExp(`/flotilla-test-${process.pid}/docker/${id}$`, "m"),
+  );
 });
 
 test("one endpoint serves pods of the process handler and of Docker", { skip }, async () => {
@@ -279,7 +407,10 @@ test("one endpoint serves pods of the process handler and of Docker", { skip }, 
   const { items } = await runtime.call("listPodSandbox", {});
   const handlers = new Set(items.map((s: { runtimeHandler: string }) => s.runtimeHandler));
   assert.deepEqual([...handlers].sort(), ["docker", "process"]);
-  await assert.rejects(runPod(runtime, podConfig(runtime), "hollow"), /no runtime handler "hollow" is configured; known: docker, process/);
+  await assert.rejects(
+    runPod(runtime, podConfig(runtime), "hollow"),
+    /no runtime handler "hollow" is configured; known: docker, process/,
+  );
 });
 
 test("after a node restart its old pods aren't ready, and can be removed", { skip }, async () => {
@@ -288,23 +419,38 @@ test("after a node restart its old pods aren't ready, and can be removed", { ski
     subnet: "10.251.4.0/24",
     args: [...HANDLERS, "--labels", `flotilla.cluster=${CLUSTER}-again`],
   });
-  const pods = [await runPod(node, podConfig(node), "docker"), await runPod(node, podConfig(node, {}, true), "docker")];
+  const pods = [
+    await runPod(node, podConfig(node), "docker"),
+    await runPod(node, podConfig(node, {}, true), "docker"),
+  ];
   const ids = await Promise.all(pods.map((p) => p.run({ ...image, command: ["sleep", "1000"] })));
-  const states = async () => (await node.call("listPodSandbox", {})).items.map((s: { state: number }) => s.state);
+  const states = async () =>
+    (await node.call("listPodSandbox", {})).items.map((s: { state: number }) => s.state);
   assert.deepEqual(await states(), [PodSandboxState.SANDBOX_READY, PodSandboxState.SANDBOX_READY]);
   await node.restart();
-  assert.deepEqual(await states(), [PodSandboxState.SANDBOX_NOTREADY, PodSandboxState.SANDBOX_NOTREADY]);
+  assert.deepEqual(await states(), [
+    PodSandboxState.SANDBOX_NOTREADY,
+    PodSandboxState.SANDBOX_NOTREADY,
+  ]);
   for (const p of pods) await node.call("stopPodSandbox", { podSandboxId: p.id });
-  for (const id of ids) assert.equal((await getContainerStatus(node, id)).state, ContainerState.CONTAINER_EXITED);
+  for (const id of ids)
+    assert.equal((await getContainerStatus(node, id)).state, ContainerState.CONTAINER_EXITED);
   await node.stop();
 });
 
-test("Docker's events are reported as CRI events, and the lists already reflect the change", { skip }, async () => {
+test("Docker's events are reported as CRI events, and the lists already reflect the change", {
+  skip,
+}, async () => {
   const events = runtime.events();
   const p = await pod();
   const id = await p.run({ ...image, args: ["sleep 1000"] });
   execFileSync("docker", ["kill", id]);
-  const ended = await eventually("the exit is reported", async () => events.find((event) => event.containerEventType === 2));
+  const ended = await eventually("the exit is reported", async () =>
+    events.find((event) => event.containerEventType === 2),
+  );
   const { containers } = await runtime.call("listContainers", { filter: { id } });
-  assert.deepEqual([ended.containerId, ended.podSandboxStatus?.id, containers[0].state], [id, p.id, ContainerState.CONTAINER_EXITED]);
+  assert.deepEqual(
+    [ended.containerId, ended.podSandboxStatus?.id, containers[0].state],
+    [id, p.id, ContainerState.CONTAINER_EXITED],
+  );
 });

@@ -15,18 +15,26 @@ import type { ContainerCreateOptions, HostConfig } from "dockerode";
 import { dropIneffectivePropagation } from "./propagation.ts";
 
 /**
- * Returns the cgroup for this cluster's pods, nested in the cluster's cgroup. By default, Docker puts all containers into one group with
- * the weight of a single process, so pods without a CPU request would starve on a busy host. With the systemd cgroup driver, it is
- * a slice. Returns undefined if this process is in a container and sees different cgroups than Docker.
+ * Returns the cgroup for this cluster's pods, nested in the cluster's cgroup. By default, Docker
+ * puts all containers into one group with the weight of a single process, so pods without a CPU
+ * request would starve on a busy host. With the systemd cgroup driver, it is a slice. Returns
+ * undefined if this process is in a container and sees different cgroups than Docker.
  * @param initCgroups the contents of /proc/1/cgroup, as this process sees it
  */
-export function podsCgroup(driver: string, parent: string, initCgroups: string): string | undefined {
+export function podsCgroup(
+  driver: string,
+  parent: string,
+  initCgroups: string,
+): string | undefined {
   if (parent === "" || initCgroups.includes(":/..")) return undefined;
   if (driver === "systemd") return getSliceName(parent);
   return driver === "cgroupfs" ? `/${parent.replace(/^\/+/, "")}/docker` : undefined;
 }
 
-/** Returns the request that creates a container of a pod. @throws CriError if Docker doesn't support a setting */
+/**
+ * Returns the request that creates a container of a pod.
+ * @throws CriError if Docker doesn't support a setting
+ */
 export function containerRequest(
   config: ContainerConfig,
   sandboxId: string,
@@ -39,8 +47,13 @@ export function containerRequest(
   return {
     Image: imageId,
     Labels: labels,
-    // In CRI an empty command means that the image's own is used. Docker would take an empty Entrypoint as "no entrypoint".
-    ...(config.command.length > 0 ? { Entrypoint: config.command, Cmd: config.args } : config.args.length > 0 ? { Cmd: config.args } : {}),
+    // In CRI an empty command means that the image's own is used. Docker would take an empty
+    // Entrypoint as "no entrypoint".
+    ...(config.command.length > 0
+      ? { Entrypoint: config.command, Cmd: config.args }
+      : config.args.length > 0
+        ? { Cmd: config.args }
+        : {}),
     Env: config.envs.map(({ key, value }) => `${key}=${value}`),
     WorkingDir: config.workingDir || undefined,
     User: userOf(security),
@@ -50,7 +63,8 @@ export function containerRequest(
     HostConfig: {
       CgroupParent: podsCgroup,
       NetworkMode: `container:${sandboxId}`,
-      IpcMode: security?.namespaceOptions?.ipc === NamespaceMode.NODE ? "host" : `container:${sandboxId}`,
+      IpcMode:
+        security?.namespaceOptions?.ipc === NamespaceMode.NODE ? "host" : `container:${sandboxId}`,
       PidMode: pidMode(security, sandboxId),
       Binds: [...extraBinds, ...dropIneffectivePropagation(config.mounts).map(formatBind)],
       Devices: config.devices.map((d) => ({
@@ -66,13 +80,18 @@ export function containerRequest(
 }
 
 function userOf(security: LinuxContainerSecurityContext | undefined): string | undefined {
-  const user = security?.runAsUser ? String(security.runAsUser.value) : security?.runAsUsername || undefined;
+  const user = security?.runAsUser
+    ? String(security.runAsUser.value)
+    : security?.runAsUsername || undefined;
   const group = security?.runAsGroup?.value;
   if (group === undefined) return user;
   return `${user ?? "0"}:${group}`;
 }
 
-function pidMode(security: LinuxContainerSecurityContext | undefined, sandboxId: string): string | undefined {
+function pidMode(
+  security: LinuxContainerSecurityContext | undefined,
+  sandboxId: string,
+): string | undefined {
   const mode = security?.namespaceOptions?.pid;
   if (mode === NamespaceMode.NODE) return "host";
   if (mode === NamespaceMode.POD) return `container:${sandboxId}`;
@@ -87,7 +106,11 @@ export function formatBind(mount: Mount): string {
     [MountPropagation.PROPAGATION_BIDIRECTIONAL]: "rshared",
   }[mount.propagation];
   const options = [mount.readonly ? "ro" : undefined, propagation].filter(Boolean);
-  return [mount.hostPath, mount.containerPath, ...(options.length > 0 ? [options.join(",")] : [])].join(":");
+  return [
+    mount.hostPath,
+    mount.containerPath,
+    ...(options.length > 0 ? [options.join(",")] : []),
+  ].join(":");
 }
 
 /** Converts resource limits. CRI uses 0 for "not set". */
@@ -99,7 +122,9 @@ export function toDockerResources(r: LinuxContainerResources | undefined): HostC
     CpuPeriod: r.cpuPeriod || undefined,
     CpusetCpus: r.cpusetCpus || undefined,
     CpusetMems: r.cpusetMems || undefined,
-    ...(r.memoryLimitInBytes > 0 ? { Memory: r.memoryLimitInBytes, MemorySwap: r.memoryLimitInBytes } : {}),
+    ...(r.memoryLimitInBytes > 0
+      ? { Memory: r.memoryLimitInBytes, MemorySwap: r.memoryLimitInBytes }
+      : {}),
     // Negative values need CAP_SYS_RESOURCE, which the daemon doesn't have on every host.
     OomScoreAdj: Math.max(0, r.oomScoreAdj) || undefined,
   };
@@ -108,15 +133,21 @@ export function toDockerResources(r: LinuxContainerResources | undefined): HostC
 function securityOf(s: LinuxContainerSecurityContext | undefined): HostConfig {
   if (!s) return {};
   if (s.supplementalGroupsPolicy === SupplementalGroupsPolicy.Strict) {
-    throw criErrors.unsupported("Docker adds the image's groups to a container's: it has no SupplementalGroupsPolicy Strict");
+    throw criErrors.unsupported(
+      "Docker adds the image's groups to a container's: it has no SupplementalGroupsPolicy Strict",
+    );
   }
   const options: string[] = [];
   if (s.noNewPrivs) options.push("no-new-privileges");
-  if (s.seccomp?.profileType === SecurityProfile_ProfileType.Unconfined) options.push("seccomp=unconfined");
+  if (s.seccomp?.profileType === SecurityProfile_ProfileType.Unconfined)
+    options.push("seccomp=unconfined");
   // The daemon expects the profile's text instead of its path.
-  if (s.seccomp?.profileType === SecurityProfile_ProfileType.Localhost) options.push(`seccomp=${readProfile(s.seccomp.localhostRef)}`);
-  if (s.apparmor?.profileType === SecurityProfile_ProfileType.Unconfined) options.push("apparmor=unconfined");
-  if (s.apparmor?.profileType === SecurityProfile_ProfileType.Localhost) options.push(`apparmor=${s.apparmor.localhostRef}`);
+  if (s.seccomp?.profileType === SecurityProfile_ProfileType.Localhost)
+    options.push(`seccomp=${readProfile(s.seccomp.localhostRef)}`);
+  if (s.apparmor?.profileType === SecurityProfile_ProfileType.Unconfined)
+    options.push("apparmor=unconfined");
+  if (s.apparmor?.profileType === SecurityProfile_ProfileType.Localhost)
+    options.push(`apparmor=${s.apparmor.localhostRef}`);
   return {
     Privileged: s.privileged || undefined,
     ReadonlyRootfs: s.readonlyRootfs || undefined,

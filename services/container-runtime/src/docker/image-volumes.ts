@@ -11,8 +11,9 @@ import type { DockerContext } from "./context.ts";
 import type { Images } from "./images.ts";
 
 /**
- * Mounts images as volumes (KEP-4639). Docker doesn't support this, and only the daemon can read its layers, so an image's files are copied
- * to a directory once and bind-mounted. The copy is removed when no container mounts it.
+ * Mounts images as volumes (KEP-4639). Docker doesn't support this, and only the daemon can read
+ * its layers, so an image's files are copied to a directory once and bind-mounted. The copy is
+ * removed when no container mounts it.
  */
 export function createImageVolumes(context: DockerContext, images: Images) {
   const root = join(context.rootDir, "docker-images");
@@ -49,7 +50,10 @@ export function createImageVolumes(context: DockerContext, images: Images) {
      * @param make creates the container; `images` are the ids of the mounted images
      * @throws CriError if an image or a path in it doesn't exist
      */
-    async make<T>(mounts: readonly Mount[], make: (mounts: Mount[], images: string[]) => Promise<T>): Promise<T> {
+    async make<T>(
+      mounts: readonly Mount[],
+      make: (mounts: Mount[], images: string[]) => Promise<T>,
+    ): Promise<T> {
       if (!mounts.some(({ image }) => image)) return make([...mounts], []);
       return mutex.runExclusive(async () => {
         const ids: string[] = [];
@@ -63,7 +67,11 @@ export function createImageVolumes(context: DockerContext, images: Images) {
           if (!id) throw criErrors.imageNotFound(mount.image.image);
           const directory = await copyOut(id);
           const hostPath = locate([directory], resolveIn([directory], mount.imageSubPath));
-          if (!hostPath) throw criErrors.failed(`mount ${mount.containerPath}`, `the image has no ${mount.imageSubPath}`);
+          if (!hostPath)
+            throw criErrors.failed(
+              `mount ${mount.containerPath}`,
+              `the image has no ${mount.imageSubPath}`,
+            );
           ids.push(id);
           resolved.push({ ...mount, hostPath, readonly: true });
         }
@@ -79,7 +87,8 @@ export function createImageVolumes(context: DockerContext, images: Images) {
       return mutex.runExclusive(async () => {
         const kept = new Set([...(await used())].map(dirOf));
         for (const name of existsSync(root) ? readdirSync(root) : []) {
-          if (!kept.has(join(root, name))) rmSync(join(root, name), { recursive: true, force: true });
+          if (!kept.has(join(root, name)))
+            rmSync(join(root, name), { recursive: true, force: true });
         }
       });
     },

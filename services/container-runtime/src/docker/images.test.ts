@@ -15,12 +15,19 @@ test("the daemon gets the credentials of the pod, or else those of docker login"
   const auth = Buffer.from("me:a:b").toString("base64");
   writeFileSync(dockerConfigFile, JSON.stringify({ auths: { "private.example": { auth } } }));
   const sent: unknown[] = [];
-  const pull = async (_name: string, { authconfig }: { authconfig?: { username: string; password: string } }) => {
+  const pull = async (
+    _name: string,
+    { authconfig }: { authconfig?: { username: string; password: string } },
+  ) => {
     sent.push(authconfig && `${authconfig.username} ${authconfig.password}`);
     throw new Error("no such image");
   };
   // Only these fields are used by a pull that fails.
-  const context = { docker: { pull }, clock: new FakeClock(), pulls: { dockerConfigFile } } as unknown as DockerContext;
+  const context = {
+    docker: { pull },
+    clock: new FakeClock(),
+    pulls: { dockerConfigFile },
+  } as unknown as DockerContext;
   const images = createImages(context);
   for (const [name, given] of [
     ["private.example/web:1", undefined],

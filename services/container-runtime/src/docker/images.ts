@@ -47,19 +47,30 @@ export function createImages(context: DockerContext) {
 
     async list(name: string): Promise<Image[]> {
       const filters = name ? { reference: [name] } : undefined;
-      const found: ImageInfo[] = await daemon("list images", docker.listImages(filters ? { filters: JSON.stringify(filters) } : {}));
+      const found: ImageInfo[] = await daemon(
+        "list images",
+        docker.listImages(filters ? { filters: JSON.stringify(filters) } : {}),
+      );
       return found.map(fromList);
     },
 
     async pull(name: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<string> {
-      const reference = /:[^/]*$|@/.test(name) ? name : `${name}:latest`; // without a tag Docker would pull all tags
+      // without a tag Docker would pull all tags
+      const reference = /:[^/]*$|@/.test(name) ? name : `${name}:latest`;
       try {
-        // The daemon doesn't store credentials. The client, such as `docker pull`, has to send them.
+        // The daemon doesn't store credentials. The client, such as `docker pull`, has to send
+        // them.
         const credentials = auth ?? (await dockerCredentials(context.pulls.dockerConfigFile, name));
-        const output = await docker.pull(reference, { authconfig: authOf(credentials), abortSignal: signal }); // the daemon stops without a client
+        const output = await docker.pull(reference, {
+          authconfig: authOf(credentials),
+          abortSignal: signal,
+        }); // the daemon stops without a client
         await followProgress(docker, output);
       } catch (error) {
-        throw criErrors.failed(`failed to pull image "${name}"`, `Error response from daemon: ${daemonMessage(error)}`);
+        throw criErrors.failed(
+          `failed to pull image "${name}"`,
+          `Error response from daemon: ${daemonMessage(error)}`,
+        );
       }
       const image = await inspect(reference);
       if (!image) throw criErrors.imageNotFound(name);
@@ -72,9 +83,13 @@ export function createImages(context: DockerContext) {
       if (!image) return;
       ids.clear();
       // Docker removes an image with several tags only after each tag was removed.
-      const names = name === image.Id || image.Id.startsWith(name) ? (image.RepoTags ?? []) : [name];
+      const names =
+        name === image.Id || image.Id.startsWith(name) ? (image.RepoTags ?? []) : [name];
       for (const tag of names.length > 0 ? names : [image.Id]) {
-        await daemon(`failed to remove image "${name}"`, ignoreStatuses(docker.getImage(tag).remove(), [404]));
+        await daemon(
+          `failed to remove image "${name}"`,
+          ignoreStatuses(docker.getImage(tag).remove(), [404]),
+        );
       }
     },
 
@@ -104,7 +119,8 @@ function authOf(auth: AuthConfig | Credentials | undefined) {
     return { username, password, identitytoken, registrytoken, serveraddress: "" };
   }
   let { username, password } = auth;
-  if (auth.auth) [username = "", password = ""] = Buffer.from(auth.auth, "base64").toString().split(/:(.*)/s);
+  if (auth.auth)
+    [username = "", password = ""] = Buffer.from(auth.auth, "base64").toString().split(/:(.*)/s);
   return {
     username,
     password,
@@ -114,7 +130,8 @@ function authOf(auth: AuthConfig | Credentials | undefined) {
   } as { username: string; password: string; serveraddress: string };
 }
 
-const withoutPlaceholders = (tags: string[] | null | undefined) => (tags ?? []).filter((tag) => !tag.startsWith("<none>"));
+const withoutPlaceholders = (tags: string[] | null | undefined) =>
+  (tags ?? []).filter((tag) => !tag.startsWith("<none>"));
 
 function fromList(image: ImageInfo): Image {
   return {
@@ -125,7 +142,8 @@ function fromList(image: ImageInfo): Image {
     uid: undefined,
     username: "",
     spec: undefined,
-    // The daemon's images belong to the user, who may need even those that a pod has pulled. Kubelets never collect pinned images.
+    // The daemon's images belong to the user, who may need even those that a pod has pulled.
+    // Kubelets never collect pinned images.
     pinned: true,
   };
 }

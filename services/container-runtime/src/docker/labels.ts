@@ -1,6 +1,9 @@
 import type { ContainerMetadata, PodSandboxMetadata } from "@flotilla/cri/messages.ts";
 
-/** The labels of Docker containers. They hold everything that later CRI calls need, so the runtime can be restarted at any time. */
+/**
+ * The labels of Docker containers. They hold everything that later CRI calls need, so the runtime
+ * can be restarted at any time.
+ */
 const KIND = "flotilla.cri.kind";
 const CONFIG = "flotilla.cri.config";
 /** The label that dockershim has used, so that other tools find it. */
@@ -29,35 +32,69 @@ export interface ContainerData {
   volumeImages?: string[];
 }
 
-export function sandboxLabels(nodeLabels: Record<string, string>, data: SandboxData): Record<string, string> {
+export function sandboxLabels(
+  nodeLabels: Record<string, string>,
+  data: SandboxData,
+): Record<string, string> {
   return { ...data.labels, ...nodeLabels, [KIND]: "sandbox", [CONFIG]: JSON.stringify(data) };
 }
 
-export function containerLabels(nodeLabels: Record<string, string>, sandboxId: string, data: ContainerData): Record<string, string> {
-  return { ...data.labels, ...nodeLabels, [KIND]: "container", [SANDBOX_ID]: sandboxId, [CONFIG]: JSON.stringify(data) };
+export function containerLabels(
+  nodeLabels: Record<string, string>,
+  sandboxId: string,
+  data: ContainerData,
+): Record<string, string> {
+  return {
+    ...data.labels,
+    ...nodeLabels,
+    [KIND]: "container",
+    [SANDBOX_ID]: sandboxId,
+    [CONFIG]: JSON.stringify(data),
+  };
 }
 
-/** Whether a container has the label with its configuration. Other tools may set only some of the labels. */
+/**
+ * Whether a container has the label with its configuration. Other tools may set only some of the
+ * labels.
+ */
 export function hasCriData(labels: Record<string, string>): boolean {
   return labels[CONFIG]?.startsWith('{"metadata":') ?? false;
 }
 
-/** Returns the configuration from a container's labels. The caller has to check `hasCriData` before. */
-export function getCriData<T extends SandboxData | ContainerData>(labels: Record<string, string>): T {
+/**
+ * Returns the configuration from a container's labels. The caller has to check `hasCriData` before.
+ */
+export function getCriData<T extends SandboxData | ContainerData>(
+  labels: Record<string, string>,
+): T {
   return JSON.parse(labels[CONFIG] ?? "null") as T;
 }
 
 export type Kind = "sandbox" | "container";
 
-/** Returns whether a Docker container is a sandbox or an app container, or undefined if it isn't labeled as either. */
+/**
+ * Returns whether a Docker container is a sandbox or an app container, or undefined if it isn't
+ * labeled as either.
+ */
 export function getKind(labels: Record<string, string>): Kind | undefined {
   const kind = labels[KIND];
   return kind === "sandbox" || kind === "container" ? kind : undefined;
 }
 
-/** Whether this node's runtime created a container. All others belong to the user or to other nodes, and must not be touched. */
-export function isManaged(nodeLabels: Record<string, string>, kind: Kind, labels: Record<string, string>): boolean {
-  return labels[KIND] === kind && hasCriData(labels) && Object.entries(nodeLabels).every(([key, value]) => labels[key] === value);
+/**
+ * Whether this node's runtime created a container. All others belong to the user or to other nodes,
+ * and must not be touched.
+ */
+export function isManaged(
+  nodeLabels: Record<string, string>,
+  kind: Kind,
+  labels: Record<string, string>,
+): boolean {
+  return (
+    labels[KIND] === kind &&
+    hasCriData(labels) &&
+    Object.entries(nodeLabels).every(([key, value]) => labels[key] === value)
+  );
 }
 
 export function getSandboxId(labels: Record<string, string>): string {
@@ -66,7 +103,12 @@ export function getSandboxId(labels: Record<string, string>): string {
 
 /** Returns a filter for GET /containers/json that selects this node's sandboxes or containers. */
 export function listFilter(nodeLabels: Record<string, string>, kind: Kind): { label: string[] } {
-  return { label: [`${KIND}=${kind}`, ...Object.entries(nodeLabels).map(([key, value]) => `${key}=${value}`)] };
+  return {
+    label: [
+      `${KIND}=${kind}`,
+      ...Object.entries(nodeLabels).map(([key, value]) => `${key}=${value}`),
+    ],
+  };
 }
 
 /** Returns a container's name in dockershim's form, which is readable in `docker ps`. */

@@ -8,11 +8,20 @@ import { type Pack, pack } from "tar-stream";
 import { PAUSE_IMAGE } from "../flags.ts";
 import { followProgress, getHttpStatus } from "./api.ts";
 
-/** Returns the command of a pause container that joins the network namespace that is mounted at `file`. */
-export const pauseInNetwork = (file: string): string[] => ["/bin/nsenter", `--net=${file}`, "--", ...PAUSE_COMMAND];
+/**
+ * Returns the command of a pause container that joins the network namespace that is mounted at
+ * `file`.
+ */
+export const pauseInNetwork = (file: string): string[] => [
+  "/bin/nsenter",
+  `--net=${file}`,
+  "--",
+  ...PAUSE_COMMAND,
+];
 
 /**
- * Returns the id of the pause image. It is built if the daemon doesn't have it, since there may be no registry to pull it from.
+ * Returns the id of the pause image. It is built if the daemon doesn't have it, since there may be
+ * no registry to pull it from.
  */
 export async function ensurePauseImage(docker: Docker, name: string): Promise<string> {
   try {
@@ -21,12 +30,18 @@ export async function ensurePauseImage(docker: Docker, name: string): Promise<st
     if (getHttpStatus(error) !== 404 || name !== PAUSE_IMAGE) throw error;
   }
   const archive = pack();
-  archive.entry({ name: "Dockerfile" }, `FROM scratch\nCOPY root /\nENTRYPOINT ${JSON.stringify(PAUSE_COMMAND)}\n`);
+  archive.entry(
+    { name: "Dockerfile" },
+    `FROM scratch\nCOPY root /\nENTRYPOINT ${JSON.stringify(PAUSE_COMMAND)}\n`,
+  );
   archive.entry({ name: `root${PAUSE_COMMAND[0]}`, mode: 0o755 }, pauseBinary());
   await addBinary(archive, tool("nsenter"));
   archive.finalize();
   // tar-stream's streams come from the package "streamx", which doesn't match Node's types.
-  const output = await docker.buildImage(archive as unknown as NodeJS.ReadableStream, { t: name, rm: true });
+  const output = await docker.buildImage(archive as unknown as NodeJS.ReadableStream, {
+    t: name,
+    rm: true,
+  });
   await followProgress(docker, output);
   return (await docker.getImage(name).inspect()).Id;
 }
@@ -39,7 +54,8 @@ async function addBinary(archive: Pack, binary: string): Promise<void> {
     await copyBinary(join(dir, "root"), binary);
     for (const entry of readdirSync(dir, { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath, entry.name);
-      if (entry.isFile()) archive.entry({ name: relative(dir, path), mode: 0o755 }, readFileSync(path));
+      if (entry.isFile())
+        archive.entry({ name: relative(dir, path), mode: 0o755 }, readFileSync(path));
     }
   } finally {
     rmSync(dir, { recursive: true });

@@ -13,7 +13,8 @@ interface Owner {
 }
 
 /**
- * Manages pod-level cgroups. Docker has no pod-level limits, so the cgroup is created here and passed as the containers' cgroup parent.
+ * Manages pod-level cgroups. Docker has no pod-level limits, so the cgroup is created here and
+ * passed as the containers' cgroup parent.
  * @param parent Docker's name for the cgroup of all pods, or undefined if the daemon chooses one
  */
 export function createPodCgroups(parent: string | undefined) {
@@ -24,12 +25,21 @@ export function createPodCgroups(parent: string | undefined) {
       if (resources) cgroups?.create(podCgroupName(uid, id), resources);
     },
 
-    /** Returns the parent of a new container's cgroup. If cgroups aren't writable, the pod has no cgroup of its own. */
-    parentOf: ({ id, uid }: Owner, resources: LinuxContainerResources | undefined): string | undefined =>
+    /**
+     * Returns the parent of a new container's cgroup. If cgroups aren't writable, the pod has no
+     * cgroup of its own.
+     */
+    parentOf: (
+      { id, uid }: Owner,
+      resources: LinuxContainerResources | undefined,
+    ): string | undefined =>
       cgroups && !cgroups.problem && resources ? `${parent}/${podCgroupName(uid, id)}` : parent,
 
     update({ id, uid }: Owner, resources: LinuxContainerResources): void {
-      if (!cgroups || cgroups.problem) throw criErrors.unsupported("pod-level limits are not supported with this daemon's cgroup setup");
+      if (!cgroups || cgroups.problem)
+        throw criErrors.unsupported(
+          "pod-level limits are not supported with this daemon's cgroup setup",
+        );
       cgroups.create(podCgroupName(uid, id), resources);
     },
 
@@ -40,7 +50,8 @@ export function createPodCgroups(parent: string | undefined) {
         try {
           rmdirSync(join(directory, parent, podCgroupName(uid, id)));
         } catch {
-          // The pod has no cgroup in this hierarchy, or cgroups aren't writable. One that is still busy goes with the cluster's cgroup.
+          // The pod has no cgroup in this hierarchy, or cgroups aren't writable. One that is still
+          // busy goes with the cluster's cgroup.
         }
       }
     },

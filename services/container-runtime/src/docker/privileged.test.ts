@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { reducedPrivileges, withPrivileges } from "./privileged.ts";
 
-const status = (capabilities: string) => `Name:\tdockerd\nCapEff:\t${capabilities}\nCapBnd:\t${capabilities}\n`;
+const status = (capabilities: string) =>
+  `Name:\tdockerd\nCapEff:\t${capabilities}\nCapBnd:\t${capabilities}\n`;
 const fuse = { containerPath: "/dev/fuse", hostPath: "/dev/fuse" };
 
 test("a daemon without SYS_RESOURCE gives privileged containers everything else", () => {
@@ -11,8 +12,13 @@ test("a daemon without SYS_RESOURCE gives privileged containers everything else"
   assert.ok(!privileges.CapAdd.includes("SYS_RESOURCE") && privileges.CapAdd.includes("SYS_ADMIN"));
   const request = { Image: "a", HostConfig: { Privileged: true, Binds: ["/a:/b"], Memory: 1 } };
   const { HostConfig } = withPrivileges(request, privileges);
-  assert.deepEqual([HostConfig?.Privileged, HostConfig?.Binds, HostConfig?.Memory], [undefined, ["/a:/b", "/sys:/sys"], 1]);
-  assert.deepEqual(HostConfig?.Devices, [{ PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rwm" }]);
+  assert.deepEqual(
+    [HostConfig?.Privileged, HostConfig?.Binds, HostConfig?.Memory],
+    [undefined, ["/a:/b", "/sys:/sys"], 1],
+  );
+  assert.deepEqual(HostConfig?.Devices, [
+    { PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rwm" },
+  ]);
   const plain = { Image: "a", HostConfig: { Memory: 1 } };
   assert.equal(withPrivileges(plain, privileges), plain);
 });

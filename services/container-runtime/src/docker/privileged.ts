@@ -7,9 +7,10 @@ import { ALL } from "../process/spec/capabilities.ts";
 const KNOWN_TO_DOCKER = 38;
 
 /**
- * Returns the settings for privileged containers if the daemon itself lacks capabilities, as in some VMs and containers: they get all that
- * it has, as in containerd. Up to version 20.10, Docker requests every capability, so no privileged container starts. Returns undefined if
- * the daemon has them all.
+ * Returns the settings for privileged containers if the daemon itself lacks capabilities, as in
+ * some VMs and containers: they get all that it has, as in containerd. Up to version 20.10, Docker
+ * requests every capability, so no privileged container starts. Returns undefined if the daemon has
+ * them all.
  * @param status the contents of the daemon's /proc/PID/status
  */
 export function reducedPrivileges(status: string, devices = nodeDevices()): HostConfig | undefined {
@@ -32,19 +33,30 @@ export function reducedPrivileges(status: string, devices = nodeDevices()): Host
   };
 }
 
-/** Reads the input for `reducedPrivileges`. A daemon that runs elsewhere, such as in a VM, is assumed to have all capabilities. */
+/**
+ * Reads the input for `reducedPrivileges`. A daemon that runs elsewhere, such as in a VM, is
+ * assumed to have all capabilities.
+ */
 export function readPrivileges(pidFile = "/var/run/docker.pid"): HostConfig | undefined {
   try {
-    return reducedPrivileges(readFileSync(`/proc/${readFileSync(pidFile, "utf8").trim()}/status`, "utf8"));
+    return reducedPrivileges(
+      readFileSync(`/proc/${readFileSync(pidFile, "utf8").trim()}/status`, "utf8"),
+    );
   } catch {
     return undefined;
   }
 }
 
 /** Replaces the setting "privileged" of a new container. */
-export function withPrivileges(request: ContainerCreateOptions, privileges: HostConfig | undefined): ContainerCreateOptions {
+export function withPrivileges(
+  request: ContainerCreateOptions,
+  privileges: HostConfig | undefined,
+): ContainerCreateOptions {
   const { Privileged, Binds = [], Devices = [], ...rest } = request.HostConfig ?? {};
   if (!Privileged || !privileges) return request;
   const devices = [...Devices, ...(privileges.Devices ?? [])];
-  return { ...request, HostConfig: { ...rest, ...privileges, Devices: devices, Binds: [...Binds, "/sys:/sys"] } };
+  return {
+    ...request,
+    HostConfig: { ...rest, ...privileges, Devices: devices, Binds: [...Binds, "/sys:/sys"] },
+  };
 }

@@ -5,12 +5,13 @@ import { findMount, type MountPoint, mountTable } from "@flotilla/process/mount-
 /**
  * Drops HostToContainer propagation from mounts where it has no effect.
  *
- * Docker refuses to start a container with this propagation if the source mount is private, as "/" is on hosts without systemd. Private
- * mounts don't propagate anyway, so nothing is lost. containerd starts such containers, and monitoring agents that mount the whole host
- * depend on it.
+ * Docker refuses to start a container with this propagation if the source mount is private, as "/"
+ * is on hosts without systemd. Private mounts don't propagate anyway, so nothing is lost.
+ * containerd starts such containers, and monitoring agents that mount the whole host depend on it.
  */
 export function dropIneffectivePropagation(mounts: Mount[], hostTable = readHostTable): Mount[] {
-  const wantsPropagation = (mount: Mount) => mount.propagation === MountPropagation.PROPAGATION_HOST_TO_CONTAINER;
+  const wantsPropagation = (mount: Mount) =>
+    mount.propagation === MountPropagation.PROPAGATION_HOST_TO_CONTAINER;
   if (!mounts.some(wantsPropagation)) return mounts;
   const table = hostTable();
   return mounts.map((mount) =>
@@ -20,7 +21,10 @@ export function dropIneffectivePropagation(mounts: Mount[], hostTable = readHost
   );
 }
 
-/** Returns the mount table of the host's PID 1, which the daemon shares. If it is unreadable, the list is empty and Docker decides. */
+/**
+ * Returns the mount table of the host's PID 1, which the daemon shares. If it is unreadable, the
+ * list is empty and Docker decides.
+ */
 function readHostTable(): MountPoint[] {
   try {
     return mountTable(readFileSync("/proc/1/mountinfo", "utf8"));

@@ -5,19 +5,26 @@ import { resolvConf } from "@flotilla/cri";
 import type { DNSConfig } from "@flotilla/cri/messages.ts";
 import { replaceVolatileFile } from "@flotilla/process";
 
-/** The state of a sandbox's network. It is kept in a file, because it is only known after the container's labels are fixed. */
+/**
+ * The state of a sandbox's network. It is kept in a file, because it is only known after the
+ * container's labels are fixed.
+ */
 export interface NetworkState {
   ips: string[];
   /** The node-side veth interfaces. */
   hostInterfaces?: string[];
-  /** The pause process of a host-network pod. It is in the network namespace that the node had when the pod started. */
+  /**
+   * The pause process of a host-network pod. It is in the network namespace that the node had when
+   * the pod started.
+   */
   hostNetworkPid?: number;
   /** Whether the pod was added to the network and not removed yet. */
   networked: boolean;
 }
 
 export function createSandboxFiles(rootDir: string) {
-  const directory = (id: string) => join(rootDir, "docker", id); // the process handler has its own directories next to this one
+  // The process handler has its own directories next to this one.
+  const directory = (id: string) => join(rootDir, "docker", id);
   return {
     saveNetwork(id: string, state: NetworkState): void {
       mkdirSync(directory(id), { recursive: true });
@@ -27,7 +34,8 @@ export function createSandboxFiles(rootDir: string) {
       try {
         return JSON.parse(readFileSync(join(directory(id), "network.json"), "utf8"));
       } catch (error) {
-        // After any other error, the pod would lose its address in its status, and the address would never be released.
+        // After any other error, the pod would lose its address in its status, and the address
+        // would never be released.
         if (!hasErrorCode(error, "ENOENT") && !(error instanceof SyntaxError)) throw error;
         return { ips: [], networked: false };
       }
@@ -36,10 +44,11 @@ export function createSandboxFiles(rootDir: string) {
       mkdirSync(directory(id), { recursive: true });
       writeFileSync(join(directory(id), `oom-${containerId}`), "");
     },
-    hasOomKill: (id: string, containerId: string): boolean => existsSync(join(directory(id), `oom-${containerId}`)),
+    hasOomKill: (id: string, containerId: string): boolean =>
+      existsSync(join(directory(id), `oom-${containerId}`)),
     /**
-     * Saves the resolv.conf that each container of the pod gets as a bind mount. Docker writes no useful one if a container has
-     * no Docker network.
+     * Saves the resolv.conf that each container of the pod gets as a bind mount. Docker writes no
+     * useful one if a container has no Docker network.
      */
     saveResolvConf(id: string, dns: DNSConfig | undefined): void {
       const text = resolvConf(dns);
@@ -52,7 +61,8 @@ export function createSandboxFiles(rootDir: string) {
       return existsSync(path) ? path : undefined;
     },
     remove(id: string): void {
-      if (!/^[0-9a-f]{64}$/.test(id)) return; // the id comes from a request, and must not lead to another directory
+      // The id comes from a request, and must not lead to another directory.
+      if (!/^[0-9a-f]{64}$/.test(id)) return;
       rmSync(directory(id), { recursive: true, force: true });
     },
   };

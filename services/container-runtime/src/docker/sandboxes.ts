@@ -12,25 +12,43 @@ import {
 import { readNamespaceId } from "@flotilla/process/proc.ts";
 import type Docker from "dockerode";
 import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
-import { daemon, daemonMessage, getHttpStatus, ignoreStatuses, undefinedIfNotFound } from "./api.ts";
+import {
+  daemon,
+  daemonMessage,
+  getHttpStatus,
+  ignoreStatuses,
+  undefinedIfNotFound,
+} from "./api.ts";
 import type { DockerContext } from "./context.ts";
-import { containerName, getCriData, hasCriData, isManaged, type SandboxData, sandboxLabels } from "./labels.ts";
+import {
+  containerName,
+  getCriData,
+  hasCriData,
+  isManaged,
+  type SandboxData,
+  sandboxLabels,
+} from "./labels.ts";
 import { pauseInNetwork } from "./pause-image.ts";
 import type { NetworkState, SandboxFiles } from "./sandbox-files.ts";
 
-/** The path at which the pause container of a host-network pod finds the node's network namespace. */
+/**
+ * The path at which the pause container of a host-network pod finds the node's network namespace.
+ */
 const NODE_NETNS = "/node-netns";
 const JOIN_TIMEOUT_MS = 30_000;
 const JOIN_POLL_MS = 5;
 
 /**
- * Manages this runtime's Docker sandboxes. Each has a pause container without a Docker network. It gets its network from CNI, or uses the
- * node's.
+ * Manages this runtime's Docker sandboxes. Each has a pause container without a Docker network. It
+ * gets its network from CNI, or uses the node's.
  */
 export class Sandboxes {
   private readonly context: DockerContext;
   private readonly files: SandboxFiles;
-  /** Sandboxes that are being created. They aren't listed yet, since the kubelet would consider them dead and replace them. */
+  /**
+   * Sandboxes that are being created. They aren't listed yet, since the kubelet would consider them
+   * dead and replace them.
+   */
   private readonly unfinished = new Set<string>();
 
   constructor(context: DockerContext, files: SandboxFiles) {
@@ -41,7 +59,11 @@ export class Sandboxes {
   async run(config: PodSandboxConfig): Promise<string> {
     if (!config.metadata) throw criErrors.missing("config.metadata");
     const options = config.linux?.securityContext?.namespaceOptions;
-    const namespaces = { network: options?.network ?? 0, pid: options?.pid ?? NamespaceMode.CONTAINER, ipc: options?.ipc ?? 0 };
+    const namespaces = {
+      network: options?.network ?? 0,
+      pid: options?.pid ?? NamespaceMode.CONTAINER,
+      ipc: options?.ipc ?? 0,
+    };
     const hostNetwork = namespaces.network === NamespaceMode.NODE;
     const { metadata, labels, annotations } = config;
     const id = await this.create(config, {
@@ -60,7 +82,10 @@ export class Sandboxes {
       return id;
     } catch (error) {
       await ignoreStatuses(this.inDocker(id).remove({ force: true })).catch((failure) =>
-        this.context.log.warn("could not remove a sandbox that failed to start", { sandbox: id, error: failure }),
+        this.context.log.warn("could not remove a sandbox that failed to start", {
+          sandbox: id,
+          error: failure,
+        }),
       );
       this.files.remove(id);
       throw error;
@@ -69,7 +94,10 @@ export class Sandboxes {
     }
   }
 
-  /** Creates the pause container, adding a random suffix if another cluster or an earlier run has left a container with its name. */
+  /**
+   * Creates the pause container, adding a random suffix if another cluster or an earlier run has
+   * left a container with its name.
+   */
   private async create(config: PodSandboxConfig, data: SandboxData): Promise<string> {
     const name = containerName("POD", data.metadata, data.metadata.attempt);
     const request = pauseRequest(this.context, await this.context.pauseImageId, config, data);
@@ -77,28 +105,43 @@ export class Sandboxes {
     try {
       return (await attempt(name)).id;
     } catch (error) {
-      if (getHttpStatus(error) === 409) return (await daemon("create the sandbox", attempt(`${name}_${nameSuffix(this.context)}`))).id;
-      throw criErrors.failed("failed to create the sandbox", `Error response from daemon: ${daemonMessage(error)}`);
+      if (getHttpStatus(error) === 409)
+        return (await daemon("create the sandbox", attempt(`${name}_${nameSuffix(this.context)}`)))
+          .id;
+      throw criErrors.failed(
+        "failed to create the sandbox",
+        `Error response from daemon: ${daemonMessage(error)}`,
+      );
     }
   }
 
   /** Sets up the network of a running sandbox. */
-  private async connect(id: string, config: PodSandboxConfig, hostNetwork: boolean): Promise<NetworkState> {
+  private async connect(
+    id: string,
+    config: PodSandboxConfig,
+    hostNetwork: boolean,
+  ): Promise<NetworkState> {
     const { State } = await this.inDocker(id).inspect();
     if (hostNetwork) {
       await this.waitForNodeNetwork(State.Pid);
       return { ips: [], networked: false, hostNetworkPid: State.Pid };
     }
-    const connection = await this.context.network.add(podAttachment(id, `/proc/${State.Pid}/ns/net`, config));
+    const connection = await this.context.network.add(
+      podAttachment(id, `/proc/${State.Pid}/ns/net`, config),
+    );
     return { ...connection, networked: true };
   }
 
-  /** Waits until a pause process has joined the node's network, or has exited. Containers that start earlier would have no network. */
+  /**
+   * Waits until a pause process has joined the node's network, or has exited. Containers that start
+   * earlier would have no network.
+   */
   private async waitForNodeNetwork(pid: number): Promise<void> {
     const { clock } = this.context;
     const deadline = clock.monotonic() + JOIN_TIMEOUT_MS;
     while (!isAttachedToNode({ ips: [], networked: false, hostNetworkPid: pid })) {
-      if (clock.monotonic() > deadline) throw criErrors.failed("failed to start the sandbox", "it did not join the node's network");
+      if (clock.monotonic() > deadline)
+        throw criErrors.failed("failed to start the sandbox", "it did not join the node's network");
       await sleep(clock, JOIN_POLL_MS);
     }
   }
@@ -110,7 +153,8 @@ export class Sandboxes {
         if (getHttpStatus(error) === 404) throw criErrors.sandboxNotFound(id);
         throw error;
       });
-    if (!isManaged(this.context.labels, "sandbox", found.Config.Labels)) throw criErrors.sandboxNotFound(id);
+    if (!isManaged(this.context.labels, "sandbox", found.Config.Labels))
+      throw criErrors.sandboxNotFound(id);
     return found;
   }
 
@@ -121,15 +165,24 @@ export class Sandboxes {
     if (state.networked) {
       const data = getCriData<SandboxData>(found.Config.Labels);
       const netns = found.State.Running ? `/proc/${found.State.Pid}/ns/net` : "";
-      await this.context.network.remove(podAttachment(found.Id, netns, { metadata: data.metadata, portMappings: [] }));
+      await this.context.network.remove(
+        podAttachment(found.Id, netns, { metadata: data.metadata, portMappings: [] }),
+      );
       this.files.saveNetwork(found.Id, { ...state, networked: false });
     }
-    await daemon("stop the sandbox", ignoreStatuses(this.inDocker(found.Id).kill({ signal: "SIGKILL" }), [404, 409]));
+    await daemon(
+      "stop the sandbox",
+      ignoreStatuses(this.inDocker(found.Id).kill({ signal: "SIGKILL" }), [404, 409]),
+    );
   }
 
   async remove(id: string): Promise<void> {
     const found = await this.inspect(id).catch(undefinedIfNotFound);
-    if (found) await daemon("remove the sandbox", ignoreStatuses(this.inDocker(found.Id).remove({ force: true, v: true }), [404, 409]));
+    if (found)
+      await daemon(
+        "remove the sandbox",
+        ignoreStatuses(this.inDocker(found.Id).remove({ force: true, v: true }), [404, 409]),
+      );
     this.files.remove(found?.Id ?? id);
   }
 
@@ -150,7 +203,8 @@ export class Sandboxes {
 
   async list(filter: PodSandboxFilter | undefined): Promise<PodSandbox[]> {
     const found = await this.context.lists.get("sandbox");
-    const isReady = (c: ContainerInfo) => c.State === "running" && isAttachedToNode(this.files.loadNetwork(c.Id));
+    const isReady = (c: ContainerInfo) =>
+      c.State === "running" && isAttachedToNode(this.files.loadNetwork(c.Id));
     return found
       .filter((c) => hasCriData(c.Labels) && !this.unfinished.has(c.Id))
       .map((c) => toPodSandbox(c.Id, getCriData<SandboxData>(c.Labels), isReady(c)))
@@ -175,14 +229,20 @@ export class Sandboxes {
 }
 
 /** Returns Docker's request for the pause container of a sandbox. */
-function pauseRequest(context: DockerContext, image: string, config: PodSandboxConfig, data: SandboxData) {
+function pauseRequest(
+  context: DockerContext,
+  image: string,
+  config: PodSandboxConfig,
+  data: SandboxData,
+) {
   const { hostNetwork, namespaces } = data;
   return {
     Image: image,
     Hostname: hostNetwork ? hostname() : config.hostname || undefined,
     Labels: sandboxLabels(context.labels, data),
-    // Docker can't start a container in a network namespace given by path. So the pause container joins the node's namespace itself, and the
-    // pod's other containers share the pause container's.
+    // Docker can't start a container in a network namespace given by path. So the pause container
+    // joins the node's namespace itself, and the pod's other containers share the pause
+    // container's.
     Entrypoint: hostNetwork ? pauseInNetwork(NODE_NETNS) : undefined,
     HostConfig: {
       CgroupParent: context.podsCgroup,
@@ -191,12 +251,17 @@ function pauseRequest(context: DockerContext, image: string, config: PodSandboxC
       PidMode: namespaces.pid === NamespaceMode.NODE ? "host" : undefined,
       LogConfig: { Type: "none", Config: {} },
       Sysctls: config.linux?.sysctls ?? {},
-      ...(hostNetwork ? { Binds: [`/proc/${process.pid}/ns/net:${NODE_NETNS}:ro`], CapAdd: ["SYS_ADMIN"] } : {}),
+      ...(hostNetwork
+        ? { Binds: [`/proc/${process.pid}/ns/net:${NODE_NETNS}:ro`], CapAdd: ["SYS_ADMIN"] }
+        : {}),
     },
   };
 }
 
-export function verboseInfo(verbose: boolean, info: Record<string, unknown>): Record<string, string> {
+export function verboseInfo(
+  verbose: boolean,
+  info: Record<string, unknown>,
+): Record<string, string> {
   return verbose ? { info: JSON.stringify(info) } : {};
 }
 
@@ -205,8 +270,8 @@ export function nameSuffix(context: DockerContext): string {
 }
 
 /**
- * Whether a sandbox is still attached to this node's network. Docker containers survive a node restart, but the node then has a new network
- * namespace.
+ * Whether a sandbox is still attached to this node's network. Docker containers survive a node
+ * restart, but the node then has a new network namespace.
  */
 function isAttachedToNode({ hostInterfaces = [], hostNetworkPid }: NetworkState): boolean {
   if (hostNetworkPid !== undefined) {

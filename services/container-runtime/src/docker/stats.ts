@@ -6,27 +6,44 @@ import type { DockerContext } from "./context.ts";
 
 interface DockerStats {
   cpu_stats?: { cpu_usage?: { total_usage?: number } };
-  memory_stats?: { usage?: number; stats?: { total_inactive_file?: number; inactive_file?: number } };
-}
-
-/** Reads a container's CPU time and memory from its cgroup if possible, since this is faster than querying the daemon. */
-export async function readStats(
-  context: DockerContext,
-  container: Pick<Container, "id" | "metadata" | "labels" | "annotations">,
-): Promise<ContainerStats> {
-  const usage = readUsage(`docker/${container.id}`) ?? (await usageFromDaemon(context, container.id));
-  const timestamp = nanos(context.clock.now());
-  return {
-    attributes: { id: container.id, metadata: container.metadata, labels: container.labels, annotations: container.annotations },
-    cpu: { timestamp, usageCoreNanoSeconds: { value: usage.cpuNs } },
-    memory: { timestamp, workingSetBytes: { value: usage.memoryBytes } },
-    writableLayer: { timestamp, fsId: { mountpoint: context.dockerRootDir }, usedBytes: { value: 0 }, inodesUsed: { value: 0 } },
+  memory_stats?: {
+    usage?: number;
+    stats?: { total_inactive_file?: number; inactive_file?: number };
   };
 }
 
 /**
- * Returns the size of what the container has written outside of its volumes, in bytes. The daemon has to count all files for
- * this.
+ * Reads a container's CPU time and memory from its cgroup if possible, since this is faster than
+ * querying the daemon.
+ */
+export async function readStats(
+  context: DockerContext,
+  container: Pick<Container, "id" | "metadata" | "labels" | "annotations">,
+): Promise<ContainerStats> {
+  const usage =
+    readUsage(`docker/${container.id}`) ?? (await usageFromDaemon(context, container.id));
+  const timestamp = nanos(context.clock.now());
+  return {
+    attributes: {
+      id: container.id,
+      metadata: container.metadata,
+      labels: container.labels,
+      annotations: container.annotations,
+    },
+    cpu: { timestamp, usageCoreNanoSeconds: { value: usage.cpuNs } },
+    memory: { timestamp, workingSetBytes: { value: usage.memoryBytes } },
+    writableLayer: {
+      timestamp,
+      fsId: { mountpoint: context.dockerRootDir },
+      usedBytes: { value: 0 },
+      inodesUsed: { value: 0 },
+    },
+  };
+}
+
+/**
+ * Returns the size of what the container has written outside of its volumes, in bytes. The daemon
+ * has to count all files for this.
  */
 export async function layerSize(context: DockerContext, id: string): Promise<number> {
   const query = { size: true } as unknown as undefined; // the types don't have this option
@@ -34,17 +51,25 @@ export async function layerSize(context: DockerContext, id: string): Promise<num
   return found.SizeRw ?? 0;
 }
 
-async function usageFromDaemon(context: DockerContext, id: string): Promise<{ cpuNs: number; memoryBytes: number }> {
-  const query = { stream: false, "one-shot": true } as { stream: false }; // the types don't have the option one-shot of API 1.41
+async function usageFromDaemon(
+  context: DockerContext,
+  id: string,
+): Promise<{ cpuNs: number; memoryBytes: number }> {
+  // The types don't have the option one-shot of API 1.41.
+  const query = { stream: false, "one-shot": true } as { stream: false };
   const stats: DockerStats = await context.docker
     .getContainer(id)
     .stats(query)
     .catch((error) => {
       // One container without statistics must not fail the list of all.
-      if (getHttpStatus(error) !== 404) context.log.warn("could not read the statistics of a container", { container: id, error });
+      if (getHttpStatus(error) !== 404)
+        context.log.warn("could not read the statistics of a container", { container: id, error });
       return {};
     });
   const memory = stats.memory_stats;
   const inactive = memory?.stats?.total_inactive_file ?? memory?.stats?.inactive_file ?? 0;
-  return { cpuNs: stats.cpu_stats?.cpu_usage?.total_usage ?? 0, memoryBytes: Math.max(0, (memory?.usage ?? 0) - inactive) };
+  return {
+    cpuNs: stats.cpu_stats?.cpu_usage?.total_usage ?? 0,
+    memoryBytes: Math.max(0, (memory?.usage ?? 0) - inactive),
+  };
 }

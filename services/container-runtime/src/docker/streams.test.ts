@@ -12,8 +12,17 @@ test("an abandoned exec doesn't kill a local process that has the pid which a re
     start: async () => new PassThrough(),
     inspect: async () => ({ Running: true, Pid: bystander.pid, ContainerID: "c".repeat(64) }),
   };
-  const context = { docker: { getContainer: () => ({ exec: async () => exec }) }, log: silentLogger };
-  const session = await execSession(context as never, "c", { command: ["sh"], stdin: false, stdout: true, stderr: true, tty: false });
+  const context = {
+    docker: { getContainer: () => ({ exec: async () => exec }) },
+    log: silentLogger,
+  };
+  const session = await execSession(context as never, "c", {
+    command: ["sh"],
+    stdin: false,
+    stdout: true,
+    stderr: true,
+    tty: false,
+  });
   session.abandon();
   await session.done;
   await new Promise(setImmediate);

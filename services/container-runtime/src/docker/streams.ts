@@ -12,15 +12,19 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 const HEADER_BYTES = 8;
 
 /**
- * Splits Docker's output into stdout and stderr (Docker API: attach), and ends both together with the source. The output consists
- * of frames:
+ * Splits Docker's output into stdout and stderr (Docker API: attach), and ends both together with
+ * the source. The output consists of frames:
  *
  *   byte 0    stream: 1 is stdout, 2 is stderr
  *   byte 1-3  zero
  *   byte 4-7  length of the data, big-endian
  *   byte 8…   data
  */
-export function demultiplex(source: Duplex, stdout: Writable | undefined, stderr: Writable | undefined): void {
+export function demultiplex(
+  source: Duplex,
+  stdout: Writable | undefined,
+  stderr: Writable | undefined,
+): void {
   let pending: Buffer = Buffer.alloc(0);
   source.on("data", (chunk: Buffer) => {
     pending = pending.length > 0 ? Buffer.concat([pending, chunk]) : chunk;
@@ -44,7 +48,10 @@ export function demultiplex(source: Duplex, stdout: Writable | undefined, stderr
   source.once("error", end);
 }
 
-function outputs(source: Duplex, options: StreamOptions): { stdout: PassThrough | undefined; stderr: PassThrough | undefined } {
+function outputs(
+  source: Duplex,
+  options: StreamOptions,
+): { stdout: PassThrough | undefined; stderr: PassThrough | undefined } {
   const stdout = options.stdout ? new PassThrough() : undefined;
   const stderr = options.stderr && !options.tty ? new PassThrough() : undefined;
   if (!options.tty) demultiplex(source, stdout, stderr);
@@ -60,7 +67,12 @@ function ended(source: Duplex): Promise<void> {
   });
 }
 
-async function startExec(context: DockerContext, id: string, command: string[], options: StreamOptions) {
+async function startExec(
+  context: DockerContext,
+  id: string,
+  command: string[],
+  options: StreamOptions,
+) {
   const exec = await daemon(
     "exec failed",
     context.docker.getContainer(id).exec({
@@ -93,15 +105,19 @@ async function killExec({ log }: DockerContext, exec: Docker.Exec): Promise<void
 }
 
 /**
- * Whether a PID reported by the daemon belongs to this container locally too. If the daemon runs on another host, in a VM or in another PID
- * namespace, the same PID may be any process of the user.
+ * Whether a PID reported by the daemon belongs to this container locally too. If the daemon runs on
+ * another host, in a VM or in another PID namespace, the same PID may be any process of the user.
  */
 function isInContainer(pid: number, containerId: string): boolean {
   const hasOwnProc = readStat("self")?.pid === process.pid;
   return hasOwnProc && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(containerId);
 }
 
-export async function execSession(context: DockerContext, id: string, options: StreamOptions & { command: string[] }): Promise<Session> {
+export async function execSession(
+  context: DockerContext,
+  id: string,
+  options: StreamOptions & { command: string[] },
+): Promise<Session> {
   const { exec, source } = await startExec(context, id, options.command, options);
   const done = ended(source).then(async () => (await exec.inspect()).ExitCode ?? 0);
   return {
@@ -117,7 +133,12 @@ export async function execSession(context: DockerContext, id: string, options: S
   };
 }
 
-export async function execSync(context: DockerContext, id: string, command: string[], timeoutSeconds: number): Promise<ExecSyncResponse> {
+export async function execSync(
+  context: DockerContext,
+  id: string,
+  command: string[],
+  timeoutSeconds: number,
+): Promise<ExecSyncResponse> {
   const options = { stdin: false, stdout: true, stderr: true, tty: false };
   let timedOut = false;
   let end = () => {};
@@ -125,8 +146,10 @@ export async function execSync(context: DockerContext, id: string, command: stri
     timedOut = true;
     end();
   };
-  // A busy daemon may take longer than this just to start the command, which is then killed immediately.
-  const timer = timeoutSeconds > 0 ? context.clock.setTimeout(expire, timeoutSeconds * 1000) : undefined;
+  // A busy daemon may take longer than this just to start the command, which is then killed
+  // immediately.
+  const timer =
+    timeoutSeconds > 0 ? context.clock.setTimeout(expire, timeoutSeconds * 1000) : undefined;
   const { exec, source } = await startExec(context, id, command, options).catch((error) => {
     timer?.cancel();
     throw error;
@@ -149,30 +172,45 @@ async function collect(source: PassThrough | undefined): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of source ?? []) {
-    if (size < MAX_OUTPUT_BYTES) chunks.push((chunk as Buffer).subarray(0, MAX_OUTPUT_BYTES - size));
+    if (size < MAX_OUTPUT_BYTES)
+      chunks.push((chunk as Buffer).subarray(0, MAX_OUTPUT_BYTES - size));
     size += (chunk as Buffer).length;
   }
   return Buffer.concat(chunks);
 }
 
 /**
- * Returns the stream for a client's stdin. EOF closes the container's stdin only if `stdinOnce` is set. Otherwise Docker closes the whole
- * session, so the EOF is delayed to give the container time to respond.
+ * Returns the stream for a client's stdin. EOF closes the container's stdin only if `stdinOnce` is
+ * set. Otherwise Docker closes the whole session, so the EOF is delayed to give the container time
+ * to respond.
  */
 function inputOf({ clock }: DockerContext, source: Duplex, stdinOnce: boolean): Writable {
   if (stdinOnce) return source;
-  const input = new Writable({ write: (chunk, _encoding, done) => void source.write(chunk, () => done()) });
+  const input = new Writable({
+    write: (chunk, _encoding, done) => void source.write(chunk, () => done()),
+  });
   return input.on("finish", () => clock.setTimeout(() => source.end(), LAST_OUTPUT_MS));
 }
 
-export async function attachSession(context: DockerContext, id: string, options: StreamOptions & { stdinOnce: boolean }): Promise<Session> {
+export async function attachSession(
+  context: DockerContext,
+  id: string,
+  options: StreamOptions & { stdinOnce: boolean },
+): Promise<Session> {
   const container = context.docker.getContainer(id);
   const source = (await daemon(
     "attach failed",
-    container.attach({ stream: true, hijack: true, stdin: options.stdin, stdout: options.stdout, stderr: options.stderr }),
+    container.attach({
+      stream: true,
+      hijack: true,
+      stdin: options.stdin,
+      stdout: options.stdout,
+      stderr: options.stderr,
+    }),
   )) as Duplex;
   source.on("error", () => {});
-  // Docker also attaches to an exited container, and that stream would never end. After this error kubectl prints the logs instead.
+  // Docker also attaches to an exited container, and that stream would never end. After this error
+  // kubectl prints the logs instead.
   const { State } = await daemon("attach failed", container.inspect());
   if (!State.Running) {
     source.destroy();

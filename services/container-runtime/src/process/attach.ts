@@ -12,10 +12,16 @@ const POLL_INTERVAL_MS = 25;
 const CHUNK_BYTES = 64 * 1024;
 
 /**
- * Attaches to a running container: tails its raw output and writes input to its stdin FIFO. EOF from the client closes the container's
- * stdin if `stdinOnce` is set and it has no terminal, and otherwise ends the session.
+ * Attaches to a running container: tails its raw output and writes input to its stdin FIFO. EOF
+ * from the client closes the container's stdin if `stdinOnce` is set and it has no terminal, and
+ * otherwise ends the session.
  */
-export async function attachSession(context: ProcessContext, containers: Containers, id: string, options: StreamOptions): Promise<Session> {
+export async function attachSession(
+  context: ProcessContext,
+  containers: Containers,
+  id: string,
+  options: StreamOptions,
+): Promise<Session> {
   const record = requireContainer(context, id);
   const { main, relay } = containers.processes(record);
   const dir = context.containerStore.path(record.id);
@@ -29,20 +35,26 @@ export async function attachSession(context: ProcessContext, containers: Contain
   };
   const stdout = options.stdout ? follow("stdout") : undefined;
   const stderr = options.stderr && !record.config.tty ? follow("stderr") : undefined;
-  const stdin = options.stdin && existsSync(`${dir}/stdin`) ? createWriteStream(`${dir}/stdin`, { flags: "a" }) : undefined;
+  const stdin =
+    options.stdin && existsSync(`${dir}/stdin`)
+      ? createWriteStream(`${dir}/stdin`, { flags: "a" })
+      : undefined;
   stdin?.on("error", () => {}); // the container may close its end
   stdin?.on("close", () => {
     if (record.config.stdinOnce && !relay) closeStdin(record.id);
     else context.clock.setTimeout(() => (abandoned = true), LAST_OUTPUT_MS);
   });
-  const done = Promise.all(followers.length > 0 ? followers : [waitForExit(context, ended)]).then(() =>
-    record.phase.kind === "exited" ? record.phase.exit_code : 0,
+  const done = Promise.all(followers.length > 0 ? followers : [waitForExit(context, ended)]).then(
+    () => (record.phase.kind === "exited" ? record.phase.exit_code : 0),
   );
   return {
     stdin,
     stdout,
     stderr,
-    resize: (columns, rows) => (relay ? resizeRelay(context, relay, columns, rows) : void resize(context, main.pid, columns, rows)),
+    resize: (columns, rows) =>
+      relay
+        ? resizeRelay(context, relay, columns, rows)
+        : void resize(context, main.pid, columns, rows),
     done: done.then(() => 0),
     abandon: () => {
       abandoned = true;
@@ -51,25 +63,44 @@ export async function attachSession(context: ProcessContext, containers: Contain
   };
 }
 
-/** Changes the size of a plain container's terminal. It belongs to script(1), which is the parent of the main process. */
-async function resize(context: ProcessContext, main: number, columns: number, rows: number): Promise<void> {
+/**
+ * Changes the size of a plain container's terminal. It belongs to script(1), which is the parent of
+ * the main process.
+ */
+async function resize(
+  context: ProcessContext,
+  main: number,
+  columns: number,
+  rows: number,
+): Promise<void> {
   const parent = readStat(main)?.ppid;
   if (parent) await resizeTerminal(context.clock, parent, columns, rows);
 }
 
 async function waitForExit(context: ProcessContext, ended: () => boolean): Promise<void> {
-  while (!ended()) await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));
+  while (!ended())
+    await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));
 }
 
-async function followFile(context: ProcessContext, path: string, out: PassThrough, ended: () => boolean): Promise<void> {
+async function followFile(
+  context: ProcessContext,
+  path: string,
+  out: PassThrough,
+  ended: () => boolean,
+): Promise<void> {
   const fd = openSync(path, "r");
   try {
     let offset = fstatSync(fd).size;
     const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
     for (;;) {
       const last = ended();
-      for (let size: number; (size = readSync(fd, buffer, 0, buffer.length, offset)) > 0; offset += size) {
-        if (!out.write(Buffer.from(buffer.subarray(0, size)))) await new Promise((resolve) => out.once("drain", resolve));
+      for (
+        let size: number;
+        (size = readSync(fd, buffer, 0, buffer.length, offset)) > 0;
+        offset += size
+      ) {
+        if (!out.write(Buffer.from(buffer.subarray(0, size))))
+          await new Promise((resolve) => out.once("drain", resolve));
       }
       if (last) break;
       await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));

@@ -1,13 +1,36 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, FLOTILLA_VERSION, KeyedMutex, type Logger, type Random } from "@flotilla/base";
-import { type Backend, ContainerEvents, dialHost, dialPod, matchesContainer, matchesSandbox, nanos, type PodNetwork } from "@flotilla/cri";
+import {
+  type Backend,
+  ContainerEvents,
+  dialHost,
+  dialPod,
+  matchesContainer,
+  matchesSandbox,
+  nanos,
+  type PodNetwork,
+} from "@flotilla/cri";
 import { openCgroups } from "@flotilla/linux/cgroups.ts";
 import { readNamespaceId } from "@flotilla/process/proc.ts";
-import { type Container, ContainerState, type ContainerStatus, type PodSandbox, type RuntimeCondition } from "@flotilla/rpc/cri";
+import {
+  type Container,
+  ContainerState,
+  type ContainerStatus,
+  type PodSandbox,
+  type RuntimeCondition,
+} from "@flotilla/rpc/cri";
 import { attachSession } from "./attach.ts";
 import { Containers, criState } from "./containers.ts";
-import { findContainer, findSandbox, isHostNetwork, type ProcessContext, pausePid, requireContainer, requireSandbox } from "./context.ts";
+import {
+  findContainer,
+  findSandbox,
+  isHostNetwork,
+  type ProcessContext,
+  pausePid,
+  requireContainer,
+  requireSandbox,
+} from "./context.ts";
 import { clearCache, readNodeFacts } from "./crun.ts";
 import { execSession, execSync } from "./exec.ts";
 import { HostAccessGuard } from "./host-access.ts";
@@ -33,7 +56,10 @@ export interface ProcessConfig {
   pulls: PullSettings;
   /** "overlayfs", "native", or "" to detect what the kernel supports. */
   snapshotter: string;
-  /** The file of the node's PID namespace (pid_namespaces(7)), or "" if the node shares this process's. */
+  /**
+   * The file of the node's PID namespace (pid_namespaces(7)), or "" if the node shares this
+   * process's.
+   */
   pidNamespace: string;
   /** The path of the containers' cgroups below each cgroup hierarchy. */
   cgroupParent: string;
@@ -52,9 +78,13 @@ interface BackendDeps {
 export function createProcessBackend(deps: ProcessDeps, config: ProcessConfig): Backend {
   const context = openContext(deps, config);
   const { images } = context;
-  const backend = { context, sandboxes: createSandboxes(context), containers: new Containers(context) };
-  // Exiting containers check this file to see whether their output is being read, which `Containers` has started to do (see
-  // launch-script.ts).
+  const backend = {
+    context,
+    sandboxes: createSandboxes(context),
+    containers: new Containers(context),
+  };
+  // Exiting containers check this file to see whether their output is being read, which
+  // `Containers` has started to do (see launch-script.ts).
   writeFileSync(join(config.rootDir, "pid"), `${process.pid}\n`);
   return {
     ...runtimeInfo(context),
@@ -118,7 +148,8 @@ function runtimeInfo({ network, cgroups }: ProcessContext) {
 }
 
 function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
-  const inSandbox = (id: string) => [...context.containers.values()].filter((c) => c.sandboxId === id);
+  const inSandbox = (id: string) =>
+    [...context.containers.values()].filter((c) => c.sandboxId === id);
   const toSandbox = (s: SandboxState): PodSandbox => ({
     id: s.id,
     metadata: s.config.metadata,
@@ -159,10 +190,13 @@ function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
       };
     },
     updateSandboxResources: async (id, resources) => sandboxes.updateResources(id, resources),
-    // Only the state has to be read from the kernel. With hundreds of pods this would take long, so the rest of the filter comes first.
+    // Only the state has to be read from the kernel. With hundreds of pods this would take long, so
+    // the rest of the filter comes first.
     listSandboxes: async (filter) =>
       [...context.sandboxes.values()]
-        .filter(({ id, config }) => matchesSandbox({ id, labels: config.labels }, filter && { ...filter, state: undefined }))
+        .filter(({ id, config }) =>
+          matchesSandbox({ id, labels: config.labels }, filter && { ...filter, state: undefined }),
+        )
         .map(toSandbox)
         .filter((s) => matchesSandbox(s, filter)),
   } satisfies Partial<Backend>;
@@ -171,7 +205,8 @@ function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
 function containerCalls({ context, containers }: BackendDeps) {
   return {
     ownsContainer: async (id) => findContainer(context, id) !== undefined,
-    createContainer: (sandboxId, container, sandbox) => containers.create(sandboxId, container, sandbox),
+    createContainer: (sandboxId, container, sandbox) =>
+      containers.create(sandboxId, container, sandbox),
     startContainer: (id) => containers.start(id),
     stopContainer: (id, timeoutSeconds) => containers.stop(id, timeoutSeconds),
     removeContainer: (id) => containers.remove(id),
@@ -183,7 +218,10 @@ function containerCalls({ context, containers }: BackendDeps) {
     async containerStatus(id, verbose) {
       const record = containers.refresh(requireContainer(context, id));
       const pid = record.phase.kind === "running" ? record.phase.main.pid : 0;
-      return { status: toStatus(record), info: verboseInfo(verbose, { pid, sandboxID: record.sandboxId }) };
+      return {
+        status: toStatus(record),
+        info: verboseInfo(verbose, { pid, sandboxID: record.sandboxId }),
+      };
     },
     async updateResources(id, resources) {
       const record = requireContainer(context, id);
@@ -202,20 +240,28 @@ function statsCalls({ context, containers }: BackendDeps) {
       const stats = containerStats(context, containers, record);
       return {
         ...stats,
-        writableLayer: stats.writableLayer && { ...stats.writableLayer, usedBytes: { value: await layerSize(context, record) } },
+        writableLayer: stats.writableLayer && {
+          ...stats.writableLayer,
+          usedBytes: { value: await layerSize(context, record) },
+        },
       };
     },
     async listContainerStats(filter) {
       const requested = filter && { ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
-      const running = [...context.containers.values()].filter((c) => containers.refresh(c).phase.kind === "running");
-      return running.filter((c) => matchesContainer(toContainer(c), requested)).map((c) => containerStats(context, containers, c));
+      const running = [...context.containers.values()].filter(
+        (c) => containers.refresh(c).phase.kind === "running",
+      );
+      return running
+        .filter((c) => matchesContainer(toContainer(c), requested))
+        .map((c) => containerStats(context, containers, c));
     },
   } satisfies Partial<Backend>;
 }
 
 function streamCalls({ context, containers }: BackendDeps) {
   return {
-    execSync: (id, command, timeoutSeconds) => execSync(context, containers, id, command, timeoutSeconds),
+    execSync: (id, command, timeoutSeconds) =>
+      execSync(context, containers, id, command, timeoutSeconds),
     exec: (id, options) => execSession(context, containers, id, options),
     attach: (id, options) => attachSession(context, containers, id, options),
     async dial(id, port) {
@@ -244,7 +290,12 @@ function verboseInfo(verbose: boolean, info: Record<string, unknown>): Record<st
   return verbose ? { info: JSON.stringify(info) } : {};
 }
 
-function condition(type: string, status: boolean, reason: string, message: string): RuntimeCondition {
+function condition(
+  type: string,
+  status: boolean,
+  reason: string,
+  message: string,
+): RuntimeCondition {
   return { type, status, reason: status ? "" : reason, message: status ? "" : message };
 }
 
@@ -264,7 +315,8 @@ function toContainer(record: ContainerRecord): Container {
 
 function toStatus(record: ContainerRecord): ContainerStatus {
   const { phase } = record;
-  const { id, metadata, image, imageRef, state, createdAt, labels, annotations } = toContainer(record);
+  const { id, metadata, image, imageRef, state, createdAt, labels, annotations } =
+    toContainer(record);
   return {
     id,
     metadata,

@@ -1,14 +1,23 @@
-import { existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 
 /** These kernel file systems are left out, because they are mounted separately. */
 const KERNEL_MOUNTS = ["/proc", "/sys", "/dev"];
 
 /**
- * Builds a root directory that mirrors the node's "/" through bind mounts, with additional mount points.
+ * Builds a root directory that mirrors the node's "/" through bind mounts, with additional mount
+ * points.
  *
- * Each top-level entry is bound as a whole. If a mount point is missing below it, it becomes a plain directory instead, and its entries are
- * bound one by one. For the target /var/new, /usr and /var/lib are bound, and /var is a plain directory.
+ * Each top-level entry is bound as a whole. If a mount point is missing below it, it becomes a
+ * plain directory instead, and its entries are bound one by one. For the target /var/new, /usr and
+ * /var/lib are bound, and /var is a plain directory.
  * @param targets mount points that the container needs
  * @returns the bind mounts. Both paths are node paths
  */

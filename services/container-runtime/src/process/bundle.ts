@@ -1,11 +1,32 @@
-// A container's OCI bundle: its config.json, its root file system, and everything else that config.json refers to.
+// A container's OCI bundle: its config.json, its root file system, and everything else that
+// config.json refers to.
 //
-// All of it is mounted in a mount namespace that only crun and its monitor are in. Nothing appears on the node, and nothing has to be
-// unmounted: the mounts disappear with these processes, however they exit.
-import { chmodSync, chownSync, closeSync, constants, existsSync, mkdirSync, openSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+// All of it is mounted in a mount namespace that only crun and its monitor are in. Nothing appears
+// on the node, and nothing has to be unmounted: the mounts disappear with these processes, however
+// they exit.
+import {
+  chmodSync,
+  chownSync,
+  closeSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  openSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { criErrors, isNodeRootfs, PAUSE_COMMAND } from "@flotilla/cri";
-import { attachTree, bindMount, cloneTree, kernelAtLeast, MS, mount, mountOverlay } from "@flotilla/linux/mounts.ts";
+import {
+  attachTree,
+  bindMount,
+  cloneTree,
+  kernelAtLeast,
+  MS,
+  mount,
+  mountOverlay,
+} from "@flotilla/linux/mounts.ts";
 import { mknod } from "@flotilla/linux/syscalls.ts";
 import { MountPropagation } from "@flotilla/rpc/cri";
 import { bindTree } from "./bind-tree.ts";
@@ -14,7 +35,10 @@ import type { IdRange, Volume } from "./spec/input.ts";
 import { BUNDLE, DEVICES, type SharedNamespace } from "./spec/input.ts";
 import type { Spec } from "./spec/types.ts";
 
-/** The writable layer over the node's own file system is in memory, since the state directory is part of the lower layer. */
+/**
+ * The writable layer over the node's own file system is in memory, since the state directory is
+ * part of the lower layer.
+ */
 const MAX_UPPER_BYTES = 512 * 1024 * 1024;
 const CGROUPS = "/sys/fs/cgroup";
 
@@ -24,11 +48,17 @@ export interface BundlePlan {
   spec: Spec;
   /** The image's layer directories, topmost first. */
   tree: readonly string[];
-  /** Whether the root is an overlay. If not, the image's files are in `<dir>/root` already, or "/" is bound there entry by entry. */
+  /**
+   * Whether the root is an overlay. If not, the image's files are in `<dir>/root` already, or "/"
+   * is bound there entry by entry.
+   */
   overlay: boolean;
   /** Images mounted by `volumes`. */
   overlays: readonly Overlay[];
-  /** Directories to create in the root file system, for the image's own volumes and the working directory. These paths have no symlinks. */
+  /**
+   * Directories to create in the root file system, for the image's own volumes and the working
+   * directory. These paths have no symlinks.
+   */
   directories: readonly string[];
   volumes: readonly Volume[];
   /** The namespaces to join. `path` is /proc/PID/ns/<kind>. */
@@ -40,10 +70,17 @@ export interface BundlePlan {
 
 export const getBundlePath = (dir: string): string => `${dir}/bundle`;
 
-/** The container's own /dev/null. crun changes the owner of a process's stdin, stdout and stderr, so they must never be the node's. */
-export const getNullDevice = (dir: string): string => `${getBundlePath(dir)}/${BUNDLE.device("null")}`;
+/**
+ * The container's own /dev/null. crun changes the owner of a process's stdin, stdout and stderr, so
+ * they must never be the node's.
+ */
+export const getNullDevice = (dir: string): string =>
+  `${getBundlePath(dir)}/${BUNDLE.device("null")}`;
 
-/** Makes a bundle. It must run in a new mount namespace. @throws CriError */
+/**
+ * Makes a bundle. It must run in a new mount namespace.
+ * @throws CriError
+ */
 export function mountBundle(plan: BundlePlan): void {
   const descriptors: number[] = [];
   const keep = (descriptor: number) => {
@@ -54,7 +91,8 @@ export function mountBundle(plan: BundlePlan): void {
     const users = plan.namespaces.find(({ kind }) => kind === "user");
     const userNamespace = users && keep(openSync(users.path, "r"));
     const clone = (volume: Volume) => keep(cloneVolume(volume, userNamespace));
-    // A volume with bidirectional propagation is cloned while this namespace's mounts are still peers of the node's.
+    // A volume with bidirectional propagation is cloned while this namespace's mounts are still
+    // peers of the node's.
     const shared = plan.volumes.map((volume) =>
       volume.propagation === MountPropagation.PROPAGATION_BIDIRECTIONAL ? clone(volume) : undefined,
     );
@@ -62,10 +100,14 @@ export function mountBundle(plan: BundlePlan): void {
     mountRoot(plan, userNamespace);
     const bundle = getBundlePath(plan.dir);
     for (const [i, volume] of plan.volumes.entries()) {
-      attachTree(shared[i] ?? clone(volume), mountPoint(join(bundle, BUNDLE.volume(i)), volume.isFile));
+      attachTree(
+        shared[i] ?? clone(volume),
+        mountPoint(join(bundle, BUNDLE.volume(i)), volume.isFile),
+      );
     }
     // crun may be in the node's PID namespace, where the pod's pause process can't be seen.
-    for (const { kind, path } of plan.namespaces) mount(path, mountPoint(join(bundle, BUNDLE.namespace(kind)), true), "", MS.BIND);
+    for (const { kind, path } of plan.namespaces)
+      mount(path, mountPoint(join(bundle, BUNDLE.namespace(kind)), true), "", MS.BIND);
     makeDevices(bundle, plan.inUserNamespace);
     finishBundle(bundle, plan.spec);
   } finally {
@@ -74,10 +116,16 @@ export function mountBundle(plan: BundlePlan): void {
 }
 
 /**
- * Makes the bundle of a pause container, whose root file system is in memory. It must run in a new mount namespace.
+ * Makes the bundle of a pause container, whose root file system is in memory. It must run in a new
+ * mount namespace.
  * @returns the device number of that file system
  */
-export function mountPauseBundle(dir: string, spec: Spec, binary: string, ids: IdRange | undefined): number {
+export function mountPauseBundle(
+  dir: string,
+  spec: Spec,
+  binary: string,
+  ids: IdRange | undefined,
+): number {
   mount("", "/", "", MS.REC | MS.SLAVE);
   const bundle = mountBundleDirectory(dir);
   const rootfs = join(bundle, BUNDLE.rootfs);
@@ -85,14 +133,18 @@ export function mountPauseBundle(dir: string, spec: Spec, binary: string, ids: I
     chmodSync(mountPoint(directory, false), 0o755);
     if (ids) chownSync(directory, ids.first, ids.first);
   }
-  mount(rootfs, rootfs, "", MS.BIND); // crun 1.21 needs a mount point if it can't resolve the absolute path
+  // crun 1.21 needs a mount point if it can't resolve the absolute path
+  mount(rootfs, rootfs, "", MS.BIND);
   symlinkSync(binary, rootfs + PAUSE_COMMAND[0]);
   mount(binary, mountPoint(join(bundle, BUNDLE.volume(0)), true), "", MS.BIND);
   finishBundle(bundle, spec);
   return statSync(rootfs).dev;
 }
 
-/** The root of the pod's user namespace can't enter the state directory. crun starts in the bundle, and uses relative paths. */
+/**
+ * The root of the pod's user namespace can't enter the state directory. crun starts in the bundle,
+ * and uses relative paths.
+ */
 function mountBundleDirectory(dir: string): string {
   const bundle = mountPoint(getBundlePath(dir), false);
   mount("tmpfs", bundle, "tmpfs", MS.NOSUID | MS.NOEXEC, "mode=711");
@@ -104,18 +156,32 @@ function finishBundle(bundle: string, spec: Spec): void {
   writeFileSync(`${bundle}/config.json`, JSON.stringify(spec), { mode: 0o600 });
 }
 
-function cloneVolume({ at, source, readonly, nodev, noSymlinks, idMapped }: Volume, userNamespace: number | undefined): number {
-  // What is mounted inside of a read-only volume has to become read-only, too. Older kernels can't do that, so it is left out there.
-  const options = kernelAtLeast(5, 12) ? { recursive: true, readonly, nodev } : { recursive: !readonly };
+function cloneVolume(
+  { at, source, readonly, nodev, noSymlinks, idMapped }: Volume,
+  userNamespace: number | undefined,
+): number {
+  // What is mounted inside of a read-only volume has to become read-only, too. Older kernels can't
+  // do that, so it is left out there.
+  const options = kernelAtLeast(5, 12)
+    ? { recursive: true, readonly, nodev }
+    : { recursive: !readonly };
   return describeFailure(`mount ${source} at ${at}${idMapped ? ` ${ID_MAPPED}` : ""}`, () =>
-    cloneTree(source, { ...options, noSymlinks, userNamespace: idMapped ? userNamespace : undefined }),
+    cloneTree(source, {
+      ...options,
+      noSymlinks,
+      userNamespace: idMapped ? userNamespace : undefined,
+    }),
   );
 }
 
-const ID_MAPPED = "with the IDs of the pod's user namespace, which needs a file system such as ext4, xfs or btrfs";
+const ID_MAPPED =
+  "with the IDs of the pod's user namespace, which needs a file system such as ext4, xfs or btrfs";
 
 /** Mounts the bundle's directory, the root file system in it, and the images of image volumes. */
-function mountRoot({ dir, tree, overlay, overlays, directories, volumes, ids }: BundlePlan, userNamespace: number | undefined): void {
+function mountRoot(
+  { dir, tree, overlay, overlays, directories, volumes, ids }: BundlePlan,
+  userNamespace: number | undefined,
+): void {
   const binds =
     !overlay && isNodeRootfs(tree)
       ? bindTree(
@@ -123,37 +189,51 @@ function mountRoot({ dir, tree, overlay, overlays, directories, volumes, ids }: 
           volumes.map(({ at }) => at),
         )
       : [];
-  for (const { source, target } of binds) describeFailure(`mount ${source}`, () => bindMount(source, target, { recursive: true }));
+  for (const { source, target } of binds)
+    describeFailure(`mount ${source}`, () => bindMount(source, target, { recursive: true }));
   const bundle = mountBundleDirectory(dir);
   let layers = 0;
   const forPod = (layer: string) => {
     if (userNamespace === undefined) return layer;
     const target = mountPoint(`${bundle}/layer-${layers++}`, false);
-    describeFailure(`mount the image ${ID_MAPPED}`, () => bindMount(layer, target, { userNamespace }));
+    describeFailure(`mount the image ${ID_MAPPED}`, () =>
+      bindMount(layer, target, { userNamespace }),
+    );
     return target;
   };
-  for (const { lower, at } of overlays) describeFailure("mount the image of a volume", () => mountOverlay(at, lower.map(forPod)));
+  for (const { lower, at } of overlays)
+    describeFailure("mount the image of a volume", () => mountOverlay(at, lower.map(forPod)));
   const rootfs = mountPoint(join(bundle, BUNDLE.rootfs), false);
   if (overlay) {
     const layer = mountPoint(`${dir}/layer`, false);
     if (isNodeRootfs(tree)) mount("tmpfs", layer, "tmpfs", 0, `mode=755,size=${MAX_UPPER_BYTES}`);
-    const writable = { upper: mountPoint(`${layer}/upper`, false), work: mountPoint(`${layer}/work`, false) };
+    const writable = {
+      upper: mountPoint(`${layer}/upper`, false),
+      work: mountPoint(`${layer}/work`, false),
+    };
     chmodSync(writable.upper, 0o755);
     if (ids) chownSync(writable.upper, ids.first, ids.first);
     const lower = tree.map(forPod);
     describeFailure("mount the image", () => mountOverlay(rootfs, lower, writable));
   } else bindMount(`${dir}/root`, rootfs, { recursive: true });
   for (const directory of directories) {
-    const first = describeFailure(`create ${directory}`, () => mkdirSync(rootfs + directory, { recursive: true }));
+    const first = describeFailure(`create ${directory}`, () =>
+      mkdirSync(rootfs + directory, { recursive: true }),
+    );
     if (!first || !ids) continue;
-    for (let path = rootfs + directory; path.startsWith(first); path = dirname(path)) chownSync(path, ids.first, ids.first);
+    for (let path = rootfs + directory; path.startsWith(first); path = dirname(path))
+      chownSync(path, ids.first, ids.first);
   }
 }
 
-/** The container gets its own device files, so that it can't change the owner or mode of the node's. */
+/**
+ * The container gets its own device files, so that it can't change the owner or mode of the node's.
+ */
 function makeDevices(bundle: string, inUserNamespace: boolean): void {
   if (inUserNamespace) {
-    bindMount("/dev/null", mountPoint(join(bundle, BUNDLE.device("null")), true), { readonly: kernelAtLeast(5, 12) });
+    bindMount("/dev/null", mountPoint(join(bundle, BUNDLE.device("null")), true), {
+      readonly: kernelAtLeast(5, 12),
+    });
     return;
   }
   for (const [name, [major, minor]] of Object.entries(DEVICES)) {
@@ -163,11 +243,15 @@ function makeDevices(bundle: string, inUserNamespace: boolean): void {
   }
 }
 
-/** Even if it doesn't manage cgroups, crun refuses a host with both versions of them, and one without any, as after `ip netns exec`. */
+/**
+ * Even if it doesn't manage cgroups, crun refuses a host with both versions of them, and one
+ * without any, as after `ip netns exec`.
+ */
 function hideUnusableCgroups(): void {
   if (existsSync(`${CGROUPS}/cgroup.controllers`)) return;
   const unusable = existsSync(`${CGROUPS}/memory`) ? `${CGROUPS}/unified` : CGROUPS;
-  if (existsSync(unusable)) mount("tmpfs", unusable, "tmpfs", MS.NOSUID | MS.NODEV | MS.NOEXEC, "mode=755");
+  if (existsSync(unusable))
+    mount("tmpfs", unusable, "tmpfs", MS.NOSUID | MS.NODEV | MS.NOEXEC, "mode=755");
 }
 
 function mountPoint(path: string, isFile: boolean): string {
@@ -180,6 +264,9 @@ function describeFailure<T>(what: string, action: () => T): T {
   try {
     return action();
   } catch (error) {
-    throw criErrors.failed("failed to create task for container", `${what}: ${(error as Error).message}`);
+    throw criErrors.failed(
+      "failed to create task for container",
+      `${what}: ${(error as Error).message}`,
+    );
   }
 }

@@ -7,14 +7,18 @@ import type { ContainerRecord } from "./state.ts";
 /**
  * Writes the logs of all containers: container → pipe → raw output file → CRI log.
  *
- * The cluster's components write to the file directly, since they must not block while the runtime is paused.
+ * The cluster's components write to the file directly, since they must not block while the runtime
+ * is paused.
  */
 export class ContainerLogs {
   private readonly context: ProcessContext;
   private readonly pipes = new Map<string, OutputPipe[]>();
   private readonly pumps = new Map<string, LogPump>();
   private readonly output: OutputWatch;
-  /** Ids of the containers whose log can't be written, so that the warning is logged only once for each. */
+  /**
+   * Ids of the containers whose log can't be written, so that the warning is logged only once for
+   * each.
+   */
   private readonly failing = new Set<string>();
   private cannotRelease = false;
 
@@ -22,13 +26,21 @@ export class ContainerLogs {
     this.context = context;
     this.output = new OutputWatch(context.clock, (id) => {
       const record = context.containers.get(id);
-      return record !== undefined && this.pumps.has(id) && this.follow(record, record.phase.kind !== "running");
+      return (
+        record !== undefined &&
+        this.pumps.has(id) &&
+        this.follow(record, record.phase.kind !== "running")
+      );
     });
   }
 
   /** Starts reading a container's output. Its processes can start after that. */
   open(record: ContainerRecord): void {
-    if (!this.pipes.has(record.id)) this.pipes.set(record.id, followPipes(this.context.containerStore.path(record.id), this.context.clock));
+    if (!this.pipes.has(record.id))
+      this.pipes.set(
+        record.id,
+        followPipes(this.context.containerStore.path(record.id), this.context.clock),
+      );
   }
 
   /**
@@ -43,7 +55,8 @@ export class ContainerLogs {
       if (final) this.close(record.id);
       return moved;
     } catch (error) {
-      if (!this.failing.has(record.id)) this.context.log.warn("could not write a container's log", { container: record.id, error });
+      if (!this.failing.has(record.id))
+        this.context.log.warn("could not write a container's log", { container: record.id, error });
       this.failing.add(record.id);
       // Schedule a retry, since an exited container causes no more events.
       this.output.add(record.id, this.context.containerStore.path(record.id));
@@ -84,19 +97,27 @@ export class ContainerLogs {
     const known = this.pumps.get(record.id);
     if (known) return known;
     const directory = this.context.containerStore.path(record.id);
-    const pump = new LogPump(directory, record.logPath, this.context.clock, (path, bytes) => this.release(path, bytes));
+    const pump = new LogPump(directory, record.logPath, this.context.clock, (path, bytes) =>
+      this.release(path, bytes),
+    );
     this.pumps.set(record.id, pump);
     this.output.add(record.id, directory);
     return pump;
   }
 
-  /** Frees the disk space of output that is in the log already, so that a container that writes a lot doesn't fill the disk. */
+  /**
+   * Frees the disk space of output that is in the log already, so that a container that writes a
+   * lot doesn't fill the disk.
+   */
   private async release(path: string, bytes: number): Promise<void> {
     if (this.cannotRelease) return;
     await punchHole(path, bytes).catch((error) => {
       if (!existsSync(path)) return; // the container was removed in the meantime
       this.cannotRelease = true;
-      this.context.log.warn("copied output of containers stays on the disk until they are removed", { path, error });
+      this.context.log.warn(
+        "copied output of containers stays on the disk until they are removed",
+        { path, error },
+      );
     });
   }
 }

@@ -38,7 +38,9 @@ const contents = (log: string, stream: string) =>
     .map((l) => l!.content);
 const image = { image: { image: "host:v1" } };
 
-test("a host-network container runs on the node's file system, and its exit code is reported", { skip }, async () => {
+test("a host-network container runs on the node's file system, and its exit code is reported", {
+  skip,
+}, async () => {
   const pod = await host();
   const id = await pod.run({
     ...image,
@@ -48,15 +50,24 @@ test("a host-network container runs on the node's file system, and its exit code
   const status = await waitForExit(runtime, id);
   assert.equal(status.exitCode, 7);
   assert.equal(status.reason, "Error");
-  assert.ok(BigInt(status.finishedAt) >= BigInt(status.startedAt) && BigInt(status.startedAt) >= BigInt(status.createdAt));
+  assert.ok(
+    BigInt(status.finishedAt) >= BigInt(status.startedAt) &&
+      BigInt(status.startedAt) >= BigInt(status.createdAt),
+  );
   assert.deepEqual(contents(logOf(pod), "stdout"), ["out it's"]);
   assert.deepEqual(contents(logOf(pod), "stderr"), ["err"]);
 });
 
-test("a missing executable is rejected before anything runs, with the usual message", { skip }, async () => {
+test("a missing executable is rejected before anything runs, with the usual message", {
+  skip,
+}, async () => {
   const pod = await host();
-  await assert.rejects(pod.run({ ...image, command: ["no-such-program"] }), /exec: "no-such-program": executable file not found in \$PATH/);
-  const [container] = (await runtime.call("listContainers", { filter: { podSandboxId: pod.id } })).containers;
+  await assert.rejects(
+    pod.run({ ...image, command: ["no-such-program"] }),
+    /exec: "no-such-program": executable file not found in \$PATH/,
+  );
+  const [container] = (await runtime.call("listContainers", { filter: { podSandboxId: pod.id } }))
+    .containers;
   const status = await getContainerStatus(runtime, container.id);
   assert.equal(status.state, ContainerState.CONTAINER_EXITED);
   assert.equal(status.exitCode, 128);
@@ -67,41 +78,68 @@ test("a container that can't start doesn't leak its stdin", { skip }, async () =
   const pid = readFileSync(join(runtime.dir, "root/pid"), "utf8").trim();
   const descriptors = () => readdirSync(`/proc/${pid}/fd`).length;
   const pod = await host();
-  const fail = () => assert.rejects(pod.run({ ...image, command: ["no-such-program"], stdin: true }), /executable file not found/);
+  const fail = () =>
+    assert.rejects(
+      pod.run({ ...image, command: ["no-such-program"], stdin: true }),
+      /executable file not found/,
+    );
   await fail();
   const before = descriptors();
   for (let i = 0; i < 8; i++) await fail();
   assert.ok(descriptors() < before + 4, `${before} descriptors have become ${descriptors()}`);
 });
 
-test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its processes survives", { skip }, async () => {
+test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its processes survives", {
+  skip,
+}, async () => {
   const pod = await host();
-  const handlesSigterm = await pod.run({ ...image, command: ["sh", "-c", "trap 'exit 3' TERM; echo ready; while :; do sleep 0.02; done"] });
-  await eventually("the trap is set", async () => existsSync(join(pod.config.logDirectory, "c1/0.log")) && logOf(pod).includes("ready"));
+  const handlesSigterm = await pod.run({
+    ...image,
+    command: ["sh", "-c", "trap 'exit 3' TERM; echo ready; while :; do sleep 0.02; done"],
+  });
+  await eventually(
+    "the trap is set",
+    async () =>
+      existsSync(join(pod.config.logDirectory, "c1/0.log")) && logOf(pod).includes("ready"),
+  );
   await runtime.call("stopContainer", { containerId: handlesSigterm, timeout: 10 });
   assert.equal((await getContainerStatus(runtime, handlesSigterm)).exitCode, 3);
   const marker = join(runtime.dir, "child-pid");
   const ignoresSigterm = await pod.run({
     ...image,
-    command: ["sh", "-c", `trap '' TERM; setsid sleep 1000 & echo $! > ${marker}; while :; do sleep 0.02; done`],
+    command: [
+      "sh",
+      "-c",
+      `trap '' TERM; setsid sleep 1000 & echo $! > ${marker}; while :; do sleep 0.02; done`,
+    ],
   });
-  const child = await eventually("the child is there", async () => existsSync(marker) && readFileSync(marker, "utf8").trim());
+  const child = await eventually(
+    "the child is there",
+    async () => existsSync(marker) && readFileSync(marker, "utf8").trim(),
+  );
   await runtime.call("stopContainer", { containerId: ignoresSigterm, timeout: 1 });
   assert.equal((await getContainerStatus(runtime, ignoresSigterm)).exitCode, 137);
   await eventually(
     "the child has exited",
-    async () => !existsSync(`/proc/${child}`) || /\) Z /.test(readFileSync(`/proc/${child}/stat`, "utf8")),
+    async () =>
+      !existsSync(`/proc/${child}`) || /\) Z /.test(readFileSync(`/proc/${child}/stat`, "utf8")),
   );
 });
 
-test("containers keep running across a runtime restart, and no log line is lost or duplicated", { skip }, async () => {
+test("containers keep running across a runtime restart, and no log line is lost or duplicated", {
+  skip,
+}, async () => {
   const pod = await host();
   const stop = join(runtime.dir, "stop-lines");
   const script = `i=0; while [ ! -e ${stop} ]; do echo line $i; i=$((i+1)); sleep 0.01; done; echo $i; exit 5`;
   const id = await pod.run({ ...image, command: ["sh", "-c", script] });
-  const before = (await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info;
+  const before = (await runtime.call("containerStatus", { containerId: id, verbose: true })).info
+    .info;
   await runtime.restart();
-  assert.equal((await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info, before);
+  assert.equal(
+    (await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info,
+    before,
+  );
   await eventually("the container keeps logging", () => contents(logOf(pod), "stdout").length > 10);
   writeFileSync(stop, "");
   const status = await waitForExit(runtime, id);
@@ -115,7 +153,9 @@ test("containers keep running across a runtime restart, and no log line is lost 
   );
 });
 
-test("the exit code of a container that exited while the runtime was down is reported", { skip }, async () => {
+test("the exit code of a container that exited while the runtime was down is reported", {
+  skip,
+}, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sh", "-c", "sleep 0.3; echo last; exit 9"] });
   await runtime.restart();
@@ -128,13 +168,17 @@ test("the exit code of a container that exited while the runtime was down is rep
 test("a container whose process is killed by SIGKILL has the exit code 137", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sleep", "1000"] });
-  const { pid } = JSON.parse((await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info);
+  const { pid } = JSON.parse(
+    (await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info,
+  );
   assert.match(readFileSync(`/proc/${pid}/cmdline`, "utf8"), /^sleep\0/);
   process.kill(pid, "SIGKILL");
   assert.equal((await waitForExit(runtime, id)).exitCode, 137);
 });
 
-test("exec over a WebSocket carries stdout, stderr, the exit code, and EOF on stdin (v5)", { skip }, async () => {
+test("exec over a WebSocket carries stdout, stderr, the exit code, and EOF on stdin (v5)", {
+  skip,
+}, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sleep", "1000"] });
   const { url } = await runtime.call("exec", {
@@ -158,7 +202,13 @@ test("exec over a WebSocket carries stdout, stderr, the exit code, and EOF on st
 test("the terminal of an exec can be resized", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sleep", "1000"] });
-  const { url } = await runtime.call("exec", { containerId: id, cmd: ["sh"], stdin: true, stdout: true, tty: true });
+  const { url } = await runtime.call("exec", {
+    containerId: id,
+    cmd: ["sh"],
+    stdin: true,
+    stdout: true,
+    tty: true,
+  });
   const stream = await openStream(url);
   stream.send(4, JSON.stringify({ Width: 91, Height: 17 }));
   await eventually("the size is set", async () => {
@@ -174,14 +224,20 @@ test("the terminal of an exec can be resized", { skip }, async () => {
 test("exec transfers two megabytes without a loss", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sleep", "1000"] });
-  const { url } = await runtime.call("exec", { containerId: id, cmd: ["head", "-c", "2097152", "/dev/zero"], stdout: true });
+  const { url } = await runtime.call("exec", {
+    containerId: id,
+    cmd: ["head", "-c", "2097152", "/dev/zero"],
+    stdout: true,
+  });
   const stream = await openStream(url, "v4.channel.k8s.io");
   await stream.closed;
   assert.equal(stream.bytes(1).length, 2097152);
   assert.equal(stream.status().status, "Success");
 });
 
-test("attach carries input and new output, and with stdinOnce stdin is closed with the client", { skip }, async () => {
+test("attach carries input and new output, and with stdinOnce stdin is closed with the client", {
+  skip,
+}, async () => {
   const pod = await host();
   const id = await pod.run({
     ...image,
@@ -189,7 +245,12 @@ test("attach carries input and new output, and with stdinOnce stdin is closed wi
     stdin: true,
     stdinOnce: true,
   });
-  const { url } = await runtime.call("attach", { containerId: id, stdin: true, stdout: true, stderr: true });
+  const { url } = await runtime.call("attach", {
+    containerId: id,
+    stdin: true,
+    stdout: true,
+    stderr: true,
+  });
   const stream = await openStream(url);
   stream.send(0, "one\n");
   await eventually("the answer", async () => stream.text(1).includes("got one"));
@@ -199,11 +260,19 @@ test("attach carries input and new output, and with stdinOnce stdin is closed wi
   assert.equal((await waitForExit(runtime, id)).exitCode, 0);
 });
 
-test("without stdinOnce, closing stdin detaches the client, and the next one can continue", { skip }, async () => {
+test("without stdinOnce, closing stdin detaches the client, and the next one can continue", {
+  skip,
+}, async () => {
   const pod = await host();
-  const id = await pod.run({ ...image, command: ["sh", "-c", "while read line; do echo got $line; done"], stdin: true });
+  const id = await pod.run({
+    ...image,
+    command: ["sh", "-c", "while read line; do echo got $line; done"],
+    stdin: true,
+  });
   for (const word of ["one", "two"]) {
-    const stream = await openStream((await runtime.call("attach", { containerId: id, stdin: true, stdout: true })).url);
+    const stream = await openStream(
+      (await runtime.call("attach", { containerId: id, stdin: true, stdout: true })).url,
+    );
     stream.send(0, `${word}\n`);
     await eventually("the answer", async () => stream.text(1).includes(`got ${word}`));
     if (word === "two") break;
@@ -214,16 +283,25 @@ test("without stdinOnce, closing stdin detaches the client, and the next one can
 
 test("a container can have its own terminal", { skip }, async () => {
   const pod = await host();
-  const id = await pod.run({ ...image, command: ["sh", "-c", "tty; [ -t 2 ] && echo an error >&2; exit 2"], tty: true });
+  const id = await pod.run({
+    ...image,
+    command: ["sh", "-c", "tty; [ -t 2 ] && echo an error >&2; exit 2"],
+    tty: true,
+  });
   assert.equal((await waitForExit(runtime, id)).exitCode, 2);
   const [name, error] = contents(logOf(pod), "stdout");
   assert.match(name!, /^\/dev\/pts\/\d+/);
   assert.match(error!, /^an error/, "stderr is the terminal, too");
 });
 
-test("port-forward transfers data in both directions, after the port's number on both channels", { skip }, async () => {
+test("port-forward transfers data in both directions, after the port's number on both channels", {
+  skip,
+}, async () => {
   const { createServer } = await import("node:net");
-  const server = createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)).listen(0, "127.0.0.1");
+  const server = createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)).listen(
+    0,
+    "127.0.0.1",
+  );
   await new Promise((resolve) => server.once("listening", resolve));
   const { port } = server.address() as { port: number };
   const pod = await host();
@@ -241,19 +319,36 @@ test("port-forward transfers data in both directions, after the port's number on
 test("ExecSync returns output and exit code, and times out", { skip }, async () => {
   const pod = await host();
   const containerId = await pod.run({ ...image, command: ["sleep", "1000"] });
-  const done = await runtime.call("execSync", { containerId, cmd: ["sh", "-c", "echo o; echo e >&2; exit 3"], timeout: 60 });
-  assert.deepEqual([done.stdout.toString(), done.stderr.toString(), done.exitCode], ["o\n", "e\n", 3]);
-  await assert.rejects(runtime.call("execSync", { containerId, cmd: ["sleep", "60"], timeout: 1 }), { code: 4 });
+  const done = await runtime.call("execSync", {
+    containerId,
+    cmd: ["sh", "-c", "echo o; echo e >&2; exit 3"],
+    timeout: 60,
+  });
+  assert.deepEqual(
+    [done.stdout.toString(), done.stderr.toString(), done.exitCode],
+    ["o\n", "e\n", 3],
+  );
+  await assert.rejects(
+    runtime.call("execSync", { containerId, cmd: ["sleep", "60"], timeout: 1 }),
+    { code: 4 },
+  );
 });
 
-test("an image that doesn't exist in the registry is rejected with containerd's message", { skip }, async () => {
+test("an image that doesn't exist in the registry is rejected with containerd's message", {
+  skip,
+}, async () => {
   const registry = await startRegistry();
   const name = `${registry.host}/nope`;
   assert.equal((await runtime.image("imageStatus", { image: { image: name } })).image, undefined);
   const expected = `failed to pull and unpack image "${name}:latest": failed to resolve reference "${name}:latest": ${name}:latest: not found`;
-  await assert.rejects(runtime.image("pullImage", { image: { image: name } }), { code: 5, details: expected });
+  await assert.rejects(runtime.image("pullImage", { image: { image: name } }), {
+    code: 5,
+    details: expected,
+  });
   registry.close();
-  const { image } = await runtime.image("imageStatus", { image: { image: "docker.io/library/busybox" } });
+  const { image } = await runtime.image("imageStatus", {
+    image: { image: "docker.io/library/busybox" },
+  });
   assert.deepEqual(image.repoTags, ["busybox:latest"]);
   assert.ok(image.size > 100_000);
 });
@@ -277,11 +372,17 @@ test("after its rotation a log continues in a new file", { skip }, async () => {
   const script = `echo before; until [ -e ${go} ]; do sleep 0.02; done; echo after; sleep 1000`;
   const id = await pod.run({ ...image, command: ["sh", "-c", script] });
   const path = join(pod.config.logDirectory, "c1/0.log");
-  await eventually("the first line", async () => existsSync(path) && readFileSync(path, "utf8").includes("before"));
+  await eventually(
+    "the first line",
+    async () => existsSync(path) && readFileSync(path, "utf8").includes("before"),
+  );
   renameSync(path, `${path}.1`);
   await runtime.call("reopenContainerLog", { containerId: id });
   writeFileSync(go, "");
-  await eventually("the second line", async () => existsSync(path) && readFileSync(path, "utf8").includes("after"));
+  await eventually(
+    "the second line",
+    async () => existsSync(path) && readFileSync(path, "utf8").includes("after"),
+  );
   assert.ok(!readFileSync(path, "utf8").includes("before"));
 });
 
@@ -296,14 +397,24 @@ test("a missing hostPath directory is created, as in Docker and containerd", { s
   assert.equal(readFileSync(join(hostPath, "file"), "utf8"), "x\n");
 });
 
-test("volumes mounted over the node's file system are only visible to the container", { skip }, async () => {
+test("volumes mounted over the node's file system are only visible to the container", {
+  skip,
+}, async () => {
   const volume = join(runtime.dir, "volume");
   mkdirSync(volume);
   writeFileSync(join(volume, "token"), "secret");
   const pod = await host();
   const target = "/var/run/secrets/flotilla-test/deep";
-  const command = ["sh", "-c", `cat ${target}/token; touch ${target}/new; touch /flotilla-test-mark; ls -d /flotilla-test-mark`];
-  const id = await pod.run({ ...image, command, mounts: [{ containerPath: target, hostPath: volume, readonly: true }] });
+  const command = [
+    "sh",
+    "-c",
+    `cat ${target}/token; touch ${target}/new; touch /flotilla-test-mark; ls -d /flotilla-test-mark`,
+  ];
+  const id = await pod.run({
+    ...image,
+    command,
+    mounts: [{ containerPath: target, hostPath: volume, readonly: true }],
+  });
   await waitForExit(runtime, id);
   assert.deepEqual(contents(logOf(pod), "stdout"), ["secret/flotilla-test-mark"]);
   assert.match(contents(logOf(pod), "stderr").join(), /Read-only file system/);

@@ -1,10 +1,21 @@
 import { mkdirSync } from "node:fs";
 import { criErrors } from "@flotilla/cri";
 import { signal } from "@flotilla/process/proc.ts";
-import { type ContainerConfig, ContainerState, NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
+import {
+  type ContainerConfig,
+  ContainerState,
+  NamespaceMode,
+  type PodSandboxConfig,
+} from "@flotilla/rpc/cri";
 import { getStopSignal } from "./command.ts";
 import { ContainerLogs } from "./container-logs.ts";
-import { findContainer, newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
+import {
+  findContainer,
+  newId,
+  type ProcessContext,
+  requireContainer,
+  requireSandbox,
+} from "./context.ts";
 import { removeState } from "./crun.ts";
 import { ExitMonitor } from "./exit-monitor.ts";
 import { useImages } from "./image-volumes.ts";
@@ -13,8 +24,8 @@ import { startProcesses } from "./start.ts";
 import type { ContainerProcesses, ContainerRecord } from "./state.ts";
 
 /**
- * Manages the containers of the process handler. The records on disk survive a runtime restart, and running containers are recognized by
- * PID and start time.
+ * Manages the containers of the process handler. The records on disk survive a runtime restart, and
+ * running containers are recognized by PID and start time.
  */
 export class Containers {
   private readonly context: ProcessContext;
@@ -25,7 +36,8 @@ export class Containers {
     this.context = context;
     this.logs = new ContainerLogs(context);
     this.exits = new ExitMonitor(context, this.logs);
-    // Containers started by a previous instance may still be running, so resume following their output.
+    // Containers started by a previous instance may still be running, so resume following their
+    // output.
     for (const record of context.containers.values()) {
       if (record.phase.kind !== "running") continue;
       this.logs.open(record);
@@ -46,10 +58,15 @@ export class Containers {
     return phase;
   }
 
-  async create(sandboxId: string, config: ContainerConfig, sandboxConfig: PodSandboxConfig): Promise<string> {
+  async create(
+    sandboxId: string,
+    config: ContainerConfig,
+    sandboxConfig: PodSandboxConfig,
+  ): Promise<string> {
     const { context } = this;
     const sandbox = requireSandbox(context, sandboxId);
-    if (!isReady(context, sandbox)) throw criErrors.failed(`sandbox "${sandbox.id}"`, "it is not ready");
+    if (!isReady(context, sandbox))
+      throw criErrors.failed(`sandbox "${sandbox.id}"`, "it is not ready");
     if (!config.metadata) throw criErrors.missing("config.metadata");
     const requested = config.image?.image || "";
     const image = await context.images.find(requested);
@@ -60,8 +77,15 @@ export class Containers {
     let volumeImages: ContainerRecord["volumeImages"];
     let admitted: ContainerConfig;
     try {
-      volumeImages = await useImages(context, id, image, config.mounts, sandbox.config.metadata?.namespace ?? "");
-      admitted = context.hostAccess?.admit(sandbox.config, { config, image, volumeImages }) ?? config;
+      volumeImages = await useImages(
+        context,
+        id,
+        image,
+        config.mounts,
+        sandbox.config.metadata?.namespace ?? "",
+      );
+      admitted =
+        context.hostAccess?.admit(sandbox.config, { config, image, volumeImages }) ?? config;
     } catch (error) {
       context.containerStore.remove(id);
       context.images.release(id);
@@ -90,7 +114,8 @@ export class Containers {
   async start(id: string): Promise<void> {
     const { context, logs, exits } = this;
     const record = requireContainer(context, id);
-    if (record.phase.kind !== "created") throw criErrors.wrongState(id, record.phase.kind, "created");
+    if (record.phase.kind !== "created")
+      throw criErrors.wrongState(id, record.phase.kind, "created");
     const startedMs = context.clock.now();
     let started: ContainerProcesses | undefined;
     try {
@@ -103,7 +128,8 @@ export class Containers {
       record.phase = { kind: "running", ...started, startedMs };
       context.containerStore.save(record);
     } catch (error) {
-      // An unsaved container would be unknown after a runtime restart, and would run alongside its replacement.
+      // An unsaved container would be unknown after a runtime restart, and would run alongside its
+      // replacement.
       for (const id of [started?.main, started?.crun, started?.wrapper]) signal(id, "SIGKILL");
       exits.notStarted(record, startedMs, (error as Error).message);
       throw error;
@@ -112,7 +138,11 @@ export class Containers {
     logs.follow(record, false);
     context.events.emit("started", id, record.sandboxId);
     exits.refresh(record);
-    if (record.config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.NODE && started.crun) exits.watchOrphan(record);
+    if (
+      record.config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.NODE &&
+      started.crun
+    )
+      exits.watchOrphan(record);
   }
 
   async stop(id: string, timeoutSeconds: number): Promise<void> {

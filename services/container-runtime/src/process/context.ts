@@ -74,9 +74,13 @@ export function requireContainer(context: ProcessContext, id: string): Container
 /** The value of NamespaceMode.NODE. */
 const NODE = 2;
 
-/** @throws CriError if the sandbox has no pause process. If it has exited, its PID may be another process's */
+/**
+ * @throws CriError if the sandbox has no pause process. If it has exited, its PID may be another
+ *   process's
+ */
 export function pausePid({ id, pause }: SandboxState): number {
-  if (!pause || !isAlive(pause)) throw criErrors.failed(`sandbox "${id}"`, "it has no pause process");
+  if (!pause || !isAlive(pause))
+    throw criErrors.failed(`sandbox "${id}"`, "it has no pause process");
   return pause.pid;
 }
 
@@ -84,4 +88,5 @@ export function isHostNetwork(sandbox: SandboxState): boolean {
   return sandbox.config.linux?.securityContext?.namespaceOptions?.network === NODE;
 }
 
-export const getHostname = (sandbox: SandboxState): string => (isHostNetwork(sandbox) ? hostname() : sandbox.config.hostname);
+export const getHostname = (sandbox: SandboxState): string =>
+  isHostNetwork(sandbox) ? hostname() : sandbox.config.hostname;

@@ -3,8 +3,21 @@ import { DEVICES } from "./spec/input.ts";
 
 /** Lists the node's device files and directories that only privileged containers get. */
 export function nodeDevices(): { containerPath: string; hostPath: string }[] {
-  const standard = new Set([...Object.keys(DEVICES), "console", "core", "fd", "mqueue", "ptmx", "pts", "shm"]);
+  const standard = new Set([
+    ...Object.keys(DEVICES),
+    "console",
+    "core",
+    "fd",
+    "mqueue",
+    "ptmx",
+    "pts",
+    "shm",
+  ]);
   return readdirSync("/dev", { withFileTypes: true })
-    .filter((entry) => !standard.has(entry.name) && (entry.isCharacterDevice() || entry.isBlockDevice() || entry.isDirectory()))
+    .filter(
+      (entry) =>
+        !standard.has(entry.name) &&
+        (entry.isCharacterDevice() || entry.isBlockDevice() || entry.isDirectory()),
+    )
     .map((entry) => ({ containerPath: `/dev/${entry.name}`, hostPath: `/dev/${entry.name}` }));
 }

@@ -9,14 +9,20 @@ type Name = (typeof NAMES)[number];
 export interface CommandStreams extends Partial<Record<Name, Socket>> {
   /** What the command gets as its descriptors 0, 1 and 2. */
   descriptors: (number | undefined)[];
-  /** Closes our copies of the command's pipe ends. Call it once the command is running, or its output would never reach EOF. */
+  /**
+   * Closes our copies of the command's pipe ends. Call it once the command is running, or its
+   * output would never reach EOF.
+   */
   release(): void;
   /** Resolves when the command's output has ended. */
   ended: Promise<unknown>;
 }
 
 /** @param uid the command's user */
-export function openStreams(requested: Partial<Record<Name, boolean>>, uid: number): CommandStreams {
+export function openStreams(
+  requested: Partial<Record<Name, boolean>>,
+  uid: number,
+): CommandStreams {
   const childFds: Partial<Record<Name, number>> = {};
   const parentEnds: Partial<Record<Name, Socket>> = {};
   for (const name of NAMES.filter((name) => requested[name])) {
@@ -24,12 +30,17 @@ export function openStreams(requested: Partial<Record<Name, boolean>>, uid: numb
     childFds[name] = name === "stdin" ? reader : writer;
     parentEnds[name] = name === "stdin" ? createPipeWriter(writer) : createPipeReader(reader);
   }
-  for (const stream of Object.values(parentEnds)) stream.on("error", () => {}); // the command may exit without reading all input
+  // The command may exit without reading all input.
+  for (const stream of Object.values(parentEnds)) stream.on("error", () => {});
   const outputs = [parentEnds.stdout, parentEnds.stderr].filter((stream) => stream !== undefined);
   return {
     ...parentEnds,
     descriptors: NAMES.map((name) => childFds[name]),
     release: () => Object.values(childFds).forEach(closeSync),
-    ended: Promise.all(outputs.map((stream) => new Promise<void>((resolve) => stream.once("close", () => resolve())))),
+    ended: Promise.all(
+      outputs.map(
+        (stream) => new Promise<void>((resolve) => stream.once("close", () => resolve())),
+      ),
+    ),
   };
 }

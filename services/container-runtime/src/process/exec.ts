@@ -1,7 +1,15 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { type Clock, isNonEmpty, type NonEmpty } from "@flotilla/base";
-import { criErrors, exitCode, getRootfsLayers, type Session, type StreamOptions, TOOL_ENV, tool } from "@flotilla/cri";
+import {
+  criErrors,
+  exitCode,
+  getRootfsLayers,
+  type Session,
+  type StreamOptions,
+  TOOL_ENV,
+  tool,
+} from "@flotilla/cri";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
 import { ConsoleSocket } from "@flotilla/linux/console.ts";
 import { listChildren, type ProcessId, readNamespaceId } from "@flotilla/process/proc.ts";
@@ -24,7 +32,10 @@ import { getIdRange, toNodeId } from "./user-namespace.ts";
 /** The most that ExecSync returns of each stream. Other runtimes have the same limit. */
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 const KILL_GROUP_MS = 500;
-/** How long the output of a terminal is still copied after its command has exited, if other processes keep it open. */
+/**
+ * How long the output of a terminal is still copied after its command has exited, if other
+ * processes keep it open.
+ */
 const LAST_OUTPUT_MS = 2000;
 /** Flags of nsenter(1), by the names in /proc/PID/ns. */
 const NSENTER_FLAGS = { mnt: "--mount", uts: "--uts", ipc: "--ipc", net: "--net", pid: "--pid" };
@@ -52,7 +63,10 @@ interface ExecPlan {
   main: ProcessId;
 }
 
-/** Starts a command in a running container, with the same privileges as the container's main process. */
+/**
+ * Starts a command in a running container, with the same privileges as the container's main
+ * process.
+ */
 async function startCommand(
   context: ProcessContext,
   containers: Containers,
@@ -80,7 +94,10 @@ async function startCommand(
   };
   const cleanUp = () => rmSync(`${dir}/${name}`, { force: true });
   try {
-    const started = crun && !isNodeRoot(process) ? await byCrun(context, plan, crun, streams) : byNsenter(context, plan, streams);
+    const started =
+      crun && !isNodeRoot(process)
+        ? await byCrun(context, plan, crun, streams)
+        : byNsenter(context, plan, streams);
     const kill = () => {
       started.kill();
       closeStreams(); // processes that the command has left in the background may keep them open
@@ -96,14 +113,21 @@ async function startCommand(
 }
 
 /**
- * Whether there is nothing to confine. crun is avoided then: in the node's PID namespace it would also wait for the daemons that the
- * command starts, which is what such containers are used for.
+ * Whether there is nothing to confine. crun is avoided then: in the node's PID namespace it would
+ * also wait for the daemons that the command starts, which is what such containers are used for.
  */
 const isNodeRoot = ({ security, user }: ProcessInput): boolean =>
-  security?.privileged === true && security.namespaceOptions?.pid === NamespaceMode.NODE && user.uid === 0;
+  security?.privileged === true &&
+  security.namespaceOptions?.pid === NamespaceMode.NODE &&
+  user.uid === 0;
 
 /** Runs a command by `crun exec`, in the namespaces of the crun that runs the container. */
-async function byCrun(context: ProcessContext, plan: ExecPlan, crun: ProcessId, streams: CommandStreams): Promise<Command> {
+async function byCrun(
+  context: ProcessContext,
+  plan: ExecPlan,
+  crun: ProcessId,
+  streams: CommandStreams,
+): Promise<Command> {
   const { dir, name, process } = plan;
   writeFileSync(`${dir}/${name}`, JSON.stringify(processSpec(process)));
   const socketName = process.terminal ? `${name}.console` : undefined;
@@ -111,18 +135,33 @@ async function byCrun(context: ProcessContext, plan: ExecPlan, crun: ProcessId, 
   try {
     const script = [
       ...applyLimits(plan.limits),
-      execLine([...enter(crun.pid, ["mnt", "pid"], dir), ...execCommand(context, plan.id, name, socketName)]),
+      execLine([
+        ...enter(crun.pid, ["mnt", "pid"], dir),
+        ...execCommand(context, plan.id, name, socketName),
+      ]),
     ];
     const nullDevice = openSync(`/proc/${crun.pid}/root${getNullDevice(dir)}`, "r+");
     const [input, output, errors] = streams.descriptors;
     // With a terminal, crun only writes its own errors.
-    const stdio = (consoleSocket ? [undefined, output, output] : [input, output, errors]).map((fd) => fd ?? nullDevice);
-    const child = spawn("/bin/sh", ["-c", script.join("\n")], { detached: true, env: HELPER_ENV, cwd: "/", stdio });
+    const stdio = (consoleSocket ? [undefined, output, output] : [input, output, errors]).map(
+      (fd) => fd ?? nullDevice,
+    );
+    const child = spawn("/bin/sh", ["-c", script.join("\n")], {
+      detached: true,
+      env: HELPER_ENV,
+      cwd: "/",
+      stdio,
+    });
     closeSync(nullDevice);
     const exited = exitOf(child);
     exited.catch(() => {}); // `done` reports it
-    const master = consoleSocket ? await receiveTerminal(context.clock, consoleSocket, child) : undefined;
-    const relay = master === undefined ? undefined : identify(startRelay(master, input ?? "ignore", output ?? "ignore").pid);
+    const master = consoleSocket
+      ? await receiveTerminal(context.clock, consoleSocket, child)
+      : undefined;
+    const relay =
+      master === undefined
+        ? undefined
+        : identify(startRelay(master, input ?? "ignore", output ?? "ignore").pid);
     const done = exited.then(async (code) => {
       const timer = relay && context.clock.setTimeout(() => killRelay(relay), LAST_OUTPUT_MS);
       await streams.ended;
@@ -142,7 +181,11 @@ async function byCrun(context: ProcessContext, plan: ExecPlan, crun: ProcessId, 
 }
 
 /** Returns the master of the command's terminal, or undefined if crun has failed. */
-async function receiveTerminal(clock: Clock, socket: ConsoleSocket, crun: ChildProcess): Promise<number | undefined> {
+async function receiveTerminal(
+  clock: Clock,
+  socket: ConsoleSocket,
+  crun: ChildProcess,
+): Promise<number | undefined> {
   let master: number | undefined;
   await pollUntil(clock, () => {
     master = socket.receive();
@@ -152,9 +195,17 @@ async function receiveTerminal(clock: Clock, socket: ConsoleSocket, crun: ChildP
 }
 
 /** Runs a command as the node's root, in the namespaces of the container. */
-function byNsenter({ clock }: ProcessContext, { dir, name, process, limits, main }: ExecPlan, streams: CommandStreams): Command {
+function byNsenter(
+  { clock }: ProcessContext,
+  { dir, name, process, limits, main }: ExecPlan,
+  streams: CommandStreams,
+): Command {
   const { env, cwd } = process;
-  const argv = [...withEnvironment(env, "/"), ...enter(main.pid, ["mnt", "uts", "ipc", "net", "pid"], cwd), ...process.args];
+  const argv = [
+    ...withEnvironment(env, "/"),
+    ...enter(main.pid, ["mnt", "uts", "ipc", "net", "pid"], cwd),
+    ...process.args,
+  ];
   // The script is a file, so that `ps` doesn't show the environment.
   writeFileSync(`${dir}/${name}`, [...applyLimits(limits), execLine(argv)].join("\n"));
   const shell: NonEmpty<string> = ["/bin/sh", `${dir}/${name}`];
@@ -175,9 +226,14 @@ function byNsenter({ clock }: ProcessContext, { dir, name, process, limits, main
   };
 }
 
-/** Returns the prefix that runs a command in those namespaces of a process that differ from the runtime's. */
+/**
+ * Returns the prefix that runs a command in those namespaces of a process that differ from the
+ * runtime's.
+ */
 function enter(pid: number, kinds: (keyof typeof NSENTER_FLAGS)[], cwd: string): string[] {
-  const flags = kinds.filter((kind) => readNamespaceId(pid, kind) !== readNamespaceId("self", kind)).map((kind) => NSENTER_FLAGS[kind]);
+  const flags = kinds
+    .filter((kind) => readNamespaceId(pid, kind) !== readNamespaceId("self", kind))
+    .map((kind) => NSENTER_FLAGS[kind]);
   return [tool("nsenter"), `--target=${pid}`, ...flags, `--wd=/proc/${pid}/root${cwd}`, "--"];
 }
 
@@ -188,13 +244,17 @@ export async function execSync(
   command: string[],
   timeoutSeconds: number,
 ): Promise<ExecSyncResponse> {
-  const { streams, done, kill } = await startCommand(context, containers, id, command, { stdout: true, stderr: true });
+  const { streams, done, kill } = await startCommand(context, containers, id, command, {
+    stdout: true,
+    stderr: true,
+  });
   let timedOut = false;
   const expire = () => {
     timedOut = true;
     kill();
   };
-  const timer = timeoutSeconds > 0 ? context.clock.setTimeout(expire, timeoutSeconds * 1000) : undefined;
+  const timer =
+    timeoutSeconds > 0 ? context.clock.setTimeout(expire, timeoutSeconds * 1000) : undefined;
   const stdout = bounded(streams.stdout);
   const stderr = bounded(streams.stderr);
   try {
@@ -226,8 +286,9 @@ function exitOf(child: ChildProcess): Promise<number> {
 /**
  * Kills an exec'd command and all its descendants.
  *
- * Its parents outside the container are killed last and only if they don't exit by themselves, because they have to reap it. Otherwise it
- * would be reparented to the node's PID 1, and the container's PID namespace would linger until that reaps it.
+ * Its parents outside the container are killed last and only if they don't exit by themselves,
+ * because they have to reap it. Otherwise it would be reparented to the node's PID 1, and the
+ * container's PID namespace would linger until that reaps it.
  */
 function killCommand(clock: Clock, child: ChildProcess, main: ProcessId): void {
   const { pid } = child;
@@ -236,7 +297,9 @@ function killCommand(clock: Clock, child: ChildProcess, main: ProcessId): void {
     return;
   }
   const mounts = readNamespaceId(main.pid, "mnt");
-  const inside = descendants(pid).filter((descendant) => readNamespaceId(descendant, "mnt") === mounts);
+  const inside = descendants(pid).filter(
+    (descendant) => readNamespaceId(descendant, "mnt") === mounts,
+  );
   for (const descendant of inside) tryKill(descendant);
   const killAll = () => [...descendants(pid), -pid].forEach(tryKill);
   const timer = clock.setTimeout(killAll, inside.length === 0 ? 0 : KILL_GROUP_MS);
@@ -252,7 +315,8 @@ function tryKill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // The process has exited (ESRCH) or changed its user (EPERM). It is killed with its container at the latest.
+    // The process has exited (ESRCH) or changed its user (EPERM). It is killed with its container
+    // at the latest.
   }
 }
 
@@ -262,6 +326,19 @@ export async function execSession(
   id: string,
   options: StreamOptions & { command: string[] },
 ): Promise<Session> {
-  const { streams, done, resize, kill } = await startCommand(context, containers, id, options.command, options);
-  return { stdin: streams.stdin, stdout: streams.stdout, stderr: streams.stderr, resize, done, abandon: kill };
+  const { streams, done, resize, kill } = await startCommand(
+    context,
+    containers,
+    id,
+    options.command,
+    options,
+  );
+  return {
+    stdin: streams.stdin,
+    stdout: streams.stdout,
+    stderr: streams.stderr,
+    resize,
+    done,
+    abandon: kill,
+  };
 }

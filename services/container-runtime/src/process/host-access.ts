@@ -1,8 +1,10 @@
 // Keeps pods away from the host, even if a hostile administrator controls the API. Invariants:
 // 1. Static pods aren't restricted, because only the host's user can write their manifests.
 // 2. An image whose root directory is the host's only runs the commands in the policy.
-// 3. No other process gets into the containers of 1 and 2, by exec or by sharing their PID namespace.
-// 4. All other containers are unprivileged, and only mount their pod's own directories and provisioned volumes.
+// 3. No other process gets into the containers of 1 and 2, by exec or by sharing their PID
+//    namespace.
+// 4. All other containers are unprivileged, and only mount their pod's own directories and
+//    provisioned volumes.
 
 import { readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +19,13 @@ import {
   isVolumeDirectory,
 } from "@flotilla/cri/host-access.ts";
 import { Code } from "@flotilla/rpc";
-import { type ContainerConfig, Mount, NamespaceMode, type NamespaceOption, type PodSandboxConfig } from "@flotilla/rpc/cri";
+import {
+  type ContainerConfig,
+  Mount,
+  NamespaceMode,
+  type NamespaceOption,
+  type PodSandboxConfig,
+} from "@flotilla/rpc/cri";
 import { MANAGED } from "./mounts.ts";
 import { capabilitySet } from "./spec/capabilities.ts";
 import type { ContainerRecord } from "./state.ts";
@@ -47,7 +55,8 @@ export class HostAccessGuard {
 
   /** Checks that another process may enter a container. */
   checkEntry(sandbox: PodSandboxConfig, { image }: GuardedContainer): void {
-    if (isStatic(sandbox) || isNodeRootfs(getRootfsLayers(image))) deny("entering a container of a static pod or a cluster component");
+    if (isStatic(sandbox) || isNodeRootfs(getRootfsLayers(image)))
+      deny("entering a container of a static pod or a cluster component");
   }
 
   /** Returns the configuration with which a new container runs. */
@@ -59,15 +68,22 @@ export class HostAccessGuard {
     const podDir = join(policy.podsDir, sandbox.metadata?.uid ?? "");
     checkNamespaces(config.linux?.securityContext?.namespaceOptions);
     if (config.devices.length > 0 || config.CDIDevices.length > 0) deny("a device");
-    if (Object.values(volumeImages).some(isNodeRootfs)) deny("an image volume with the host's files");
+    if (Object.values(volumeImages).some(isNodeRootfs))
+      deny("an image volume with the host's files");
     for (const { image, hostPath } of config.mounts) {
-      if (!image && !resolvesInto(hostPath, podDir) && !resolvesInto(hostPath, policy.volumesDir)) deny(`a mount of ${hostPath}`);
+      if (!image && !resolvesInto(hostPath, podDir) && !resolvesInto(hostPath, policy.volumesDir))
+        deny(`a mount of ${hostPath}`);
     }
 
-    const addon = isNodeRootfs(getRootfsLayers(image)) ? matchAddon(policy, container, podDir) : undefined;
+    const addon = isNodeRootfs(getRootfsLayers(image))
+      ? matchAddon(policy, container, podDir)
+      : undefined;
     if (!addon?.privileged) checkPrivileges(config);
 
-    const hostMounts = addon?.hostDirs.map((path) => Mount.create({ hostPath: path, containerPath: path, readonly: true })) ?? [];
+    const hostMounts =
+      addon?.hostDirs.map((path) =>
+        Mount.create({ hostPath: path, containerPath: path, readonly: true }),
+      ) ?? [];
     return { ...config, mounts: [...config.mounts, ...hostMounts] };
   }
 }
@@ -79,7 +95,11 @@ function deny(what: string): never {
 }
 
 function resolvesInto(path: string, directory: string): boolean {
-  return unlessErrorCode(["ENOENT"], () => realpathSync.native(path).startsWith(`${realpathSync.native(directory)}/`)) ?? false;
+  return (
+    unlessErrorCode(["ENOENT"], () =>
+      realpathSync.native(path).startsWith(`${realpathSync.native(directory)}/`),
+    ) ?? false
+  );
 }
 
 /** The node's network namespace isn't the host's, so hostNetwork is allowed. */
@@ -93,12 +113,21 @@ function checkPrivileges({ linux }: ContainerConfig): void {
   if (security?.privileged) deny("a privileged container");
   if (!security?.readonlyPaths.includes("/proc/sys")) deny("an unmasked /proc");
 
-  const capability = capabilitySet(security.capabilities).find((name) => !ALLOWED_CAPABILITIES.has(name));
+  const capability = capabilitySet(security.capabilities).find(
+    (name) => !ALLOWED_CAPABILITIES.has(name),
+  );
   if (capability) deny(`the capability ${capability.toUpperCase()}`);
 }
 
-/** Returns the policy's entry for a container with the host's files, if nothing in its pod could change what it executes or reads. */
-function matchAddon(policy: HostAccessPolicy, { config, image }: GuardedContainer, podDir: string): AddonContainer {
+/**
+ * Returns the policy's entry for a container with the host's files, if nothing in its pod could
+ * change what it executes or reads.
+ */
+function matchAddon(
+  policy: HostAccessPolicy,
+  { config, image }: GuardedContainer,
+  podDir: string,
+): AddonContainer {
   const addon = policy.addons.find((each) => each.image === image.name);
   if (!addon) deny(`the image ${image.name}, which has the host's files,`);
 
@@ -109,17 +138,23 @@ function matchAddon(policy: HostAccessPolicy, { config, image }: GuardedContaine
     isDeepStrictEqual(command.slice(0, -1), REMOVE_VOLUME) &&
     isVolumeDirectory(policy.volumesDir, command.at(-1) ?? "");
   if (workingDir || !(runsAddon || removesVolume)) deny(`changing the command of ${image.name}`);
-  if (linux?.securityContext?.namespaceOptions?.pid !== NamespaceMode.CONTAINER) deny(`sharing the processes of ${image.name}`);
+  if (linux?.securityContext?.namespaceOptions?.pid !== NamespaceMode.CONTAINER)
+    deny(`sharing the processes of ${image.name}`);
 
   for (const { key, value } of envs) {
-    if (addon.env[key] !== value && !SERVICE_VARIABLE.test(key)) deny(`the variable ${key} in ${image.name}`);
+    if (addon.env[key] !== value && !SERVICE_VARIABLE.test(key))
+      deny(`the variable ${key} in ${image.name}`);
   }
 
   // In a volume that pods can write to, a file could be a symlink to one of the host.
   for (const { containerPath, hostPath } of mounts) {
-    const isToken = containerPath === SERVICE_ACCOUNT && resolvesInto(hostPath, join(podDir, "volumes/kubernetes.io~projected"));
+    const isToken =
+      containerPath === SERVICE_ACCOUNT &&
+      resolvesInto(hostPath, join(podDir, "volumes/kubernetes.io~projected"));
     const isManaged =
-      MANAGED.includes(containerPath) && (hostPath === join(podDir, "etc-hosts") || resolvesInto(hostPath, join(podDir, "containers")));
+      MANAGED.includes(containerPath) &&
+      (hostPath === join(podDir, "etc-hosts") ||
+        resolvesInto(hostPath, join(podDir, "containers")));
     if (!isToken && !isManaged) deny(`a mount at ${containerPath} in ${image.name}`);
   }
   return addon;

@@ -1,6 +1,14 @@
 import { statfs } from "node:fs/promises";
 import { type Clock, type Logger, type Timer, undefinedIfMissing } from "@flotilla/base";
-import { CriError, criErrors, findImage, listImages, nanos, removeImage, type StoredImage } from "@flotilla/cri";
+import {
+  CriError,
+  criErrors,
+  findImage,
+  listImages,
+  nanos,
+  removeImage,
+  type StoredImage,
+} from "@flotilla/cri";
 import {
   type Credentials,
   canonicalName,
@@ -24,7 +32,10 @@ export interface PullSettings {
   storeDir: string;
   registriesFile: string;
   dockerConfigFile: string;
-  /** The unix socket of a process that makes the connections to registries. If it is "", this process makes them itself. */
+  /**
+   * The unix socket of a process that makes the connections to registries. If it is "", this
+   * process makes them itself.
+   */
   dialSocket: string;
   proxies: Proxies;
   collection: ImageGCPolicy;
@@ -33,7 +44,9 @@ export interface PullSettings {
 /** The kubelet's image garbage collection has the same period. */
 const COLLECTION_PERIOD_MS = 5 * 60 * 1000;
 
-/** The images of the process handler. Manually registered images take precedence over pulled ones. */
+/**
+ * The images of the process handler. Manually registered images take precedence over pulled ones.
+ */
 export class ProcessImages {
   private readonly deps: { clock: Clock; log: Logger };
   private readonly imageDir: string;
@@ -47,7 +60,9 @@ export class ProcessImages {
     this.imageDir = imageDir;
     this.settings = settings;
     this.store = new ImageStore(settings.storeDir, deps.clock);
-    this.dial = settings.dialSocket ? dialThrough(settings.dialSocket) : dialDirectly(settings.proxies);
+    this.dial = settings.dialSocket
+      ? dialThrough(settings.dialSocket)
+      : dialDirectly(settings.proxies);
     this.gcTimer = deps.clock.setInterval(() => void this.collect(), COLLECTION_PERIOD_MS);
   }
 
@@ -59,12 +74,24 @@ export class ProcessImages {
   }
 
   async list(name: string): Promise<StoredImage[]> {
-    const images = [...(await listImages(this.imageDir)), ...this.store.list().map((image) => this.fromStore(image))];
-    return images.filter((image) => !name || image.name === canonicalName(name) || image.id === name);
+    const images = [
+      ...(await listImages(this.imageDir)),
+      ...this.store.list().map((image) => this.fromStore(image)),
+    ];
+    return images.filter(
+      (image) => !name || image.name === canonicalName(name) || image.id === name,
+    );
   }
 
-  /** Pulls an image, unless it was registered manually. @throws CriError with containerd's messages */
-  async pull(image: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<StoredImage> {
+  /**
+   * Pulls an image, unless it was registered manually.
+   * @throws CriError with containerd's messages
+   */
+  async pull(
+    image: string,
+    auth: AuthConfig | undefined,
+    signal: AbortSignal,
+  ): Promise<StoredImage> {
     const registered = await findImage(this.imageDir, image);
     if (registered) return registered;
     await this.collect();
@@ -73,11 +100,24 @@ export class ProcessImages {
     try {
       const deps = { ...this.deps, dial: untilAborted(this.dial, signal) };
       const pulled = await pullImage(this.store, deps, config, image, credentialsOf(auth));
-      this.deps.log.info("pulled image", { image: pulled.name, digest: pulled.repoDigest, bytes: pulled.sizeBytes });
+      this.deps.log.info("pulled image", {
+        image: pulled.name,
+        digest: pulled.repoDigest,
+        bytes: pulled.sizeBytes,
+      });
       return this.fromStore(pulled);
     } catch (error) {
-      if (!(error instanceof ImageError)) throw criErrors.failed(`failed to pull and unpack image "${image}"`, (error as Error).message);
-      throw new CriError(error.kind === "not-found" ? Code.NOT_FOUND : Code.UNKNOWN, error.message, {}, { cause: error });
+      if (!(error instanceof ImageError))
+        throw criErrors.failed(
+          `failed to pull and unpack image "${image}"`,
+          (error as Error).message,
+        );
+      throw new CriError(
+        error.kind === "not-found" ? Code.NOT_FOUND : Code.UNKNOWN,
+        error.message,
+        {},
+        { cause: error },
+      );
     }
   }
 
@@ -86,10 +126,15 @@ export class ProcessImages {
     await this.store.removeNamed(reference);
   }
 
-  /** Records that a container needs the image, so that it isn't removed. Returns false if it was removed in the meantime. */
+  /**
+   * Records that a container needs the image, so that it isn't removed. Returns false if it was
+   * removed in the meantime.
+   */
   use(containerId: string, image: StoredImage, stateDir: string): boolean {
     const pulled = image.layers && this.store.find(image.name);
-    return image.layers ? pulled !== undefined && this.store.use(containerId, pulled, stateDir) : true;
+    return image.layers
+      ? pulled !== undefined && this.store.use(containerId, pulled, stateDir)
+      : true;
   }
 
   release(containerId: string): void {
@@ -117,7 +162,8 @@ export class ProcessImages {
     const { clock, log } = this.deps;
     try {
       const removed = await collectByDiskUse(this.store, clock, this.settings.collection);
-      if (removed.length > 0) log.info("removed unused images, since the disk is nearly full", { images: removed });
+      if (removed.length > 0)
+        log.info("removed unused images, since the disk is nearly full", { images: removed });
     } catch (error) {
       log.warn("could not remove unused images", { error });
     }
@@ -146,7 +192,9 @@ export class ProcessImages {
 
 function credentialsOf(auth: AuthConfig | undefined): Credentials | undefined {
   if (!auth) return undefined;
-  const [user = "", ...password] = auth.auth ? Buffer.from(auth.auth, "base64").toString("utf8").split(":") : [];
+  const [user = "", ...password] = auth.auth
+    ? Buffer.from(auth.auth, "base64").toString("utf8").split(":")
+    : [];
   return {
     username: auth.username || user,
     password: auth.password || password.join(":"),
@@ -175,7 +223,9 @@ export function toCriImages(images: readonly StoredImage[]): Image[] {
   const byId = new Map<string, Image>();
   for (const image of images.map(toCriImage)) {
     const before = byId.get(image.id);
-    const all = (key: "repoTags" | "repoDigests") => [...new Set([...(before?.[key] ?? []), ...image[key]])];
+    const all = (key: "repoTags" | "repoDigests") => [
+      ...new Set([...(before?.[key] ?? []), ...image[key]]),
+    ];
     byId.set(image.id, { ...image, repoTags: all("repoTags"), repoDigests: all("repoDigests") });
   }
   return [...byId.values()];

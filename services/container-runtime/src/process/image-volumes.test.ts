@@ -2,7 +2,14 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { podConfig, runPod, skipReason, startRuntime, type TestRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
+import {
+  podConfig,
+  runPod,
+  skipReason,
+  startRuntime,
+  type TestRuntime,
+  waitForExit,
+} from "@flotilla/cri/testing/runtime.ts";
 import { createLayer, createTestImage } from "@flotilla/oci/testing/images.ts";
 import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { getProgram } from "@flotilla/testing/programs.ts";
@@ -11,26 +18,46 @@ const skip = skipReason("root", "busybox");
 let runtime: TestRuntime;
 
 before(async () => {
-  if (!skip) runtime = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.12.0/24" });
+  if (!skip)
+    runtime = await startRuntime(getProgram("container-runtime"), {
+      isolated: false,
+      subnet: "10.251.12.0/24",
+    });
 });
 after(async () => runtime?.stop());
 
 const busybox = { image: { image: "busybox" }, command: ["sleep", "600"] };
 const sh = async (containerId: string, script: string) => {
-  const { stdout, stderr } = await runtime.call("execSync", { containerId, cmd: ["sh", "-c", script], timeout: 10 });
+  const { stdout, stderr } = await runtime.call("execSync", {
+    containerId,
+    cmd: ["sh", "-c", script],
+    timeout: 10,
+  });
   return `${stdout}${stderr}`.trim();
 };
 
-test("images are mounted as volumes, as a whole or in part, and their files stay after the image's removal", { skip }, async () => {
+test("images are mounted as volumes, as a whole or in part, and their files stay after the image's removal", {
+  skip,
+}, async () => {
   const registry = await startRegistry();
-  const layers = [await createLayer(["a/one", "1"], ["a/gone"]), await createLayer(["a/two", "2"], ["a/.wh.gone"])];
+  const layers = [
+    await createLayer(["a/one", "1"], ["a/gone"]),
+    await createLayer(["a/two", "2"], ["a/.wh.gone"]),
+  ];
   registry.push("data:1", createTestImage(layers));
   const image = { image: `${registry.host}/data:1` };
   const { imageRef } = await runtime.image("pullImage", { image });
   registry.close();
-  const mount = (containerPath: string, imageSubPath = "") => ({ containerPath, imageSubPath, image: { image: imageRef } });
+  const mount = (containerPath: string, imageSubPath = "") => ({
+    containerPath,
+    imageSubPath,
+    image: { image: imageRef },
+  });
   const pod = await runPod(runtime, podConfig(runtime, {}, true));
-  const id = await pod.run({ ...busybox, mounts: [mount("/whole"), mount("/part", "a"), mount("/etc/two", "a/two")] });
+  const id = await pod.run({
+    ...busybox,
+    mounts: [mount("/whole"), mount("/part", "a"), mount("/etc/two", "a/two")],
+  });
   await runtime.image("removeImage", { image });
   assert.equal(
     await sh(id, "ls /whole/a /part; cat /etc/two; touch /part/new"),
@@ -39,9 +66,15 @@ test("images are mounted as volumes, as a whole or in part, and their files stay
   await assert.rejects(pod.run({ ...busybox, mounts: [mount("/x", "b")] }), /not found|has no b/);
 });
 
-test("where overlayfs can't be used, each container gets a copy of its image", { skip }, async () => {
+test("where overlayfs can't be used, each container gets a copy of its image", {
+  skip,
+}, async () => {
   const args = ["--snapshotter", "native", "--cgroup-parent", `flotilla-test-copy-${process.pid}`];
-  const other = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.6.0/24", args });
+  const other = await startRuntime(getProgram("container-runtime"), {
+    isolated: false,
+    subnet: "10.251.6.0/24",
+    args,
+  });
   try {
     const pod = await runPod(other, podConfig(other, {}, true));
     const command = (script: string) => ({ ...busybox, command: ["sh", "-c", script] });
@@ -49,7 +82,12 @@ test("where overlayfs can't be used, each container gets a copy of its image", {
     assert.equal((await waitForExit(other, first)).exitCode, 3);
     const readonly = { linux: { securityContext: { readonlyRootfs: true } } };
     assert.equal(
-      (await waitForExit(other, await pod.run({ ...command("[ ! -e /mark ] && ! touch /x && exit 4"), ...readonly }))).exitCode,
+      (
+        await waitForExit(
+          other,
+          await pod.run({ ...command("[ ! -e /mark ] && ! touch /x && exit 4"), ...readonly }),
+        )
+      ).exitCode,
       4,
     );
   } finally {
@@ -57,7 +95,9 @@ test("where overlayfs can't be used, each container gets a copy of its image", {
   }
 });
 
-test("pod-level limits apply to all of its containers together, and can be changed", { skip }, async () => {
+test("pod-level limits apply to all of its containers together, and can be changed", {
+  skip,
+}, async () => {
   const securityContext = { namespaceOptions: { network: 2, pid: 1 } } as const;
   const linux = (memoryLimitInBytes: number) => ({
     securityContext,
@@ -71,7 +111,10 @@ test("pod-level limits apply to all of its containers together, and can be chang
   const limit = () => Number(readFileSync(file("memory.limit_in_bytes"), "utf8"));
   if (!existsSync(parent)) return; // cgroups aren't writable here
   assert.equal(limit(), 64 * 2 ** 20);
-  await runtime.call("updatePodSandboxResources", { podSandboxId: pod.id, resources: linux(128 * 2 ** 20).resources });
+  await runtime.call("updatePodSandboxResources", {
+    podSandboxId: pod.id,
+    resources: linux(128 * 2 ** 20).resources,
+  });
   assert.equal(limit(), 128 * 2 ** 20);
   await runtime.call("removePodSandbox", { podSandboxId: pod.id });
   assert.ok(!existsSync(file("")));

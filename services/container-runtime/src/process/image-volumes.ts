@@ -12,13 +12,15 @@ export interface Overlay {
 }
 
 /**
- * A mount whose source may not exist until the container's file systems are mounted. `backingPath` is the file or directory that will
- * appear there. If `noSymlinks` is set, `hostPath` must be free of symlinks when it is mounted.
+ * A mount whose source may not exist until the container's file systems are mounted. `backingPath`
+ * is the file or directory that will appear there. If `noSymlinks` is set, `hostPath` must be free
+ * of symlinks when it is mounted.
  */
 export type PlannedMount = Mount & { backingPath?: string; noSymlinks?: boolean };
 
 /**
- * Pins the layers of a container's image and image volumes as long as the container's directory exists.
+ * Pins the layers of a container's image and image volumes as long as the container's directory
+ * exists.
  * @returns the layer directories of the volume images, by the image name in the mount
  * @param namespace the pod's namespace
  * @throws CriError if an image doesn't exist, or is restricted to other namespaces
@@ -31,7 +33,8 @@ export async function useImages(
   namespace: string,
 ): Promise<Record<string, readonly string[]>> {
   const use = (useId: string, name: string, image: StoredImage | undefined) => {
-    if (!image || !images.use(useId, image, containerStore.path(id))) throw criErrors.imageNotFound(name);
+    if (!image || !images.use(useId, image, containerStore.path(id)))
+      throw criErrors.imageNotFound(name);
     const { namespaces } = image;
     if (namespaces && !namespaces.includes(namespace)) {
       const why = `only pods in the namespace ${namespaces.join(", ")} may use it, not those in ${namespace}`;
@@ -42,14 +45,15 @@ export async function useImages(
   use(id, rootImage.name, rootImage);
   const trees: Record<string, readonly string[]> = {};
   for (const [i, { image }] of mounts.entries()) {
-    if (image) trees[image.image] = use(id + i.toString(16), image.image, await images.find(image.image));
+    if (image)
+      trees[image.image] = use(id + i.toString(16), image.image, await images.find(image.image));
   }
   return trees;
 }
 
 /**
- * Turns image volumes into bind mounts of plain directories (KEP-4639). An image with several layers is first mounted as an overlay under
- * `dir`, and the volume is bound from there.
+ * Turns image volumes into bind mounts of plain directories (KEP-4639). An image with several
+ * layers is first mounted as an overlay under `dir`, and the volume is bound from there.
  * @param trees the layer directories of each image, by the image name in the mount
  */
 export function planImageVolumes(

@@ -4,7 +4,14 @@ import { existsSync, readFileSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { LinuxContainerResources } from "@flotilla/cri/messages.ts";
-import { podConfig, runPod, skipReason, startRuntime, type TestRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
+import {
+  podConfig,
+  runPod,
+  skipReason,
+  startRuntime,
+  type TestRuntime,
+  waitForExit,
+} from "@flotilla/cri/testing/runtime.ts";
 import { eventually } from "@flotilla/testing";
 import { getProgram } from "@flotilla/testing/programs.ts";
 
@@ -12,7 +19,11 @@ const skip = skipReason("root", "busybox");
 let runtime: TestRuntime;
 
 before(async () => {
-  if (!skip) runtime = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.14.0/24" });
+  if (!skip)
+    runtime = await startRuntime(getProgram("container-runtime"), {
+      isolated: false,
+      subnet: "10.251.14.0/24",
+    });
 });
 after(async () => runtime?.stop());
 
@@ -21,7 +32,9 @@ const image = { image: { image: "host:v1" } };
 
 test("limits and usage are those of the container's cgroup", { skip }, async () => {
   const { status } = await runtime.call("status", {});
-  const enforced = status.conditions.find((c: { type: string }) => c.type === "ProcessLimitsEnforced").status;
+  const enforced = status.conditions.find(
+    (c: { type: string }) => c.type === "ProcessLimitsEnforced",
+  ).status;
   const pod = await host();
   const resources = { memoryLimitInBytes: 64 * 1024 * 1024, cpuShares: 200 };
   const hog = ["dd", "if=/dev/zero", "of=/dev/null", "bs=200M", "count=1"];
@@ -30,22 +43,38 @@ test("limits and usage are those of the container's cgroup", { skip }, async () 
   const terminated = await waitForExit(runtime, id);
   assert.equal(terminated.exitCode, 137);
   assert.equal(terminated.reason, "OOMKilled");
-  const idle = await pod.run({ ...image, command: ["sh", "-c", "i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 1000"] });
+  const idle = await pod.run({
+    ...image,
+    command: ["sh", "-c", "i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 1000"],
+  });
   await eventually("CPU time is seen", async () => {
     const { stats } = await runtime.call("containerStats", { containerId: idle });
     return stats.cpu.usageCoreNanoSeconds.value > 0 && stats.memory.workingSetBytes.value > 0;
   });
 });
 
-test("a container finds its limit where the JVM looks for it, even if it is privileged", { skip }, async (t) => {
+test("a container finds its limit where the JVM looks for it, even if it is privileged", {
+  skip,
+}, async (t) => {
   if (!(await limitedPod())) return t.skip("cgroups can't be written");
   // With cgroup v1, the JVM ignores all limits unless cpuset is mounted, too.
   const v1 = "test -e cpuset/cpuset.cpus && cat memory/memory.limit_in_bytes";
-  const cmd = ["sh", "-c", `cd /sys/fs/cgroup; ${v1} || cat ./$(busybox cut -d: -f3 /proc/self/cgroup)/memory.max`];
+  const cmd = [
+    "sh",
+    "-c",
+    `cd /sys/fs/cgroup; ${v1} || cat ./$(busybox cut -d: -f3 /proc/self/cgroup)/memory.max`,
+  ];
   for (const privileged of [false, true]) {
     const linux = { resources: { memoryLimitInBytes: 2 ** 26 }, securityContext: { privileged } };
-    const containerId = await (await host()).run({ image: { image: "busybox" }, command: ["sleep", "1000"], linux });
-    assert.equal(String((await runtime.call("execSync", { containerId, cmd, timeout: 60 })).stdout), `${2 ** 26}\n`);
+    const containerId = await (await host()).run({
+      image: { image: "busybox" },
+      command: ["sleep", "1000"],
+      linux,
+    });
+    assert.equal(
+      String((await runtime.call("execSync", { containerId, cmd, timeout: 60 })).stdout),
+      `${2 ** 26}\n`,
+    );
   }
 });
 
@@ -55,23 +84,39 @@ async function limitedPod() {
   config.linux!.resources = LinuxContainerResources.create({ cpuQuota: 50_000 });
   const pod = await runPod(runtime, config);
   // Other tests remove their cgroups meanwhile, so the exit code of find is ignored.
-  const found = spawnSync("find", ["/sys/fs/cgroup", "-name", `pod*${pod.id}`], { encoding: "utf8" });
+  const found = spawnSync("find", ["/sys/fs/cgroup", "-name", `pod*${pod.id}`], {
+    encoding: "utf8",
+  });
   const directories = found.stdout.split("\n").filter(Boolean);
   const limitFile = directories
     .flatMap((directory) => ["cpu.cfs_quota_us", "cpu.max"].map((file) => join(directory, file)))
     .find(existsSync);
-  return limitFile && { ...pod, directories, quota: () => Number.parseInt(readFileSync(limitFile, "utf8"), 10) };
+  return (
+    limitFile && {
+      ...pod,
+      directories,
+      quota: () => Number.parseInt(readFileSync(limitFile, "utf8"), 10),
+    }
+  );
 }
 
 test("a pod's CPU limit can be lowered below that of an exited container", { skip }, async (t) => {
   const pod = await limitedPod();
   if (!pod) return t.skip("cgroups can't be written");
-  await waitForExit(runtime, await pod.run({ ...image, command: ["true"], linux: { resources: { cpuQuota: 50_000 } } }));
-  await runtime.call("updatePodSandboxResources", { podSandboxId: pod.id, resources: { cpuQuota: 20_000 } });
+  await waitForExit(
+    runtime,
+    await pod.run({ ...image, command: ["true"], linux: { resources: { cpuQuota: 50_000 } } }),
+  );
+  await runtime.call("updatePodSandboxResources", {
+    podSandboxId: pod.id,
+    resources: { cpuQuota: 20_000 },
+  });
   assert.equal(pod.quota(), 20_000);
 });
 
-test("a pod in the host's network gets its limits back if a reboot has removed its cgroups", { skip }, async (t) => {
+test("a pod in the host's network gets its limits back if a reboot has removed its cgroups", {
+  skip,
+}, async (t) => {
   const pod = await limitedPod();
   if (!pod) return t.skip("cgroups can't be written");
   for (const directory of pod.directories) rmdirSync(directory);

@@ -16,25 +16,49 @@ function normalizePath(path: string): string {
 }
 
 /**
- * Files under /proc that a volume may replace, as in runc. The rest must come from the kernel: applications trust it, and some of it is
- * masked.
+ * Files under /proc that a volume may replace, as in runc. The rest must come from the kernel:
+ * applications trust it, and some of it is masked.
  */
-const REPLACEABLE = ["cpuinfo", "diskstats", "loadavg", "meminfo", "net/dev", "slabinfo", "stat", "swaps", "uptime"].map(
-  (name) => `/proc/${name}`,
-);
+const REPLACEABLE = [
+  "cpuinfo",
+  "diskstats",
+  "loadavg",
+  "meminfo",
+  "net/dev",
+  "slabinfo",
+  "stat",
+  "swaps",
+  "uptime",
+].map((name) => `/proc/${name}`);
 
-/** Files that the kubelet manages for each container. The node has such files too, so a container may use those instead. */
+/**
+ * Files that the kubelet manages for each container. The node has such files too, so a container
+ * may use those instead.
+ */
 export const MANAGED = ["/etc/hosts", "/dev/termination-log"];
 
-/** Whether every mount maps a node path to itself, so that the container needs no separate rootfs. */
+/**
+ * Whether every mount maps a node path to itself, so that the container needs no separate rootfs.
+ */
 export function isIdentity(mounts: Mount[]): boolean {
-  return mounts.every((m) => normalizePath(m.containerPath) === normalizePath(m.hostPath) || MANAGED.includes(m.containerPath));
+  return mounts.every(
+    (m) =>
+      normalizePath(m.containerPath) === normalizePath(m.hostPath) ||
+      MANAGED.includes(m.containerPath),
+  );
 }
 
-/** Whether a container runs in the node's file system and network, as the cluster's components do. */
+/**
+ * Whether a container runs in the node's file system and network, as the cluster's components do.
+ */
 export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean): boolean {
   const mounts = config.mounts.filter((mount) => !isInNodeDirectory(image, mount));
-  return hostNetwork && isNodeRootfs(getRootfsLayers(image)) && isIdentity(mounts) && !config.linux?.securityContext?.readonlyRootfs;
+  return (
+    hostNetwork &&
+    isNodeRootfs(getRootfsLayers(image)) &&
+    isIdentity(mounts) &&
+    !config.linux?.securityContext?.readonlyRootfs
+  );
 }
 
 /**
@@ -43,21 +67,37 @@ export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean
  * @param nodev whether device files in them must be unusable
  * @throws CriError if a volume doesn't exist, or can't be where the pod wants it
  */
-export function planVolumes(tree: readonly string[], mounts: readonly PlannedMount[], nodev: boolean): Volume[] {
+export function planVolumes(
+  tree: readonly string[],
+  mounts: readonly PlannedMount[],
+  nodev: boolean,
+): Volume[] {
   for (const path of ["/proc", "/sys", "/dev"]) rejectSymlink(tree, path);
   const depthOf = (mount: PlannedMount) => resolveIn(tree, mount.containerPath).split("/").length;
-  const ordered = mounts.map((mount) => ({ mount, depth: depthOf(mount) })).sort((a, b) => a.depth - b.depth);
+  const ordered = mounts
+    .map((mount) => ({ mount, depth: depthOf(mount) }))
+    .sort((a, b) => a.depth - b.depth);
   const planned: Volume[] = [];
   for (const { mount } of ordered) {
     // As in Docker and containerd, a hostPath that doesn't exist is created as an empty directory.
     if (!mount.backingPath && !mount.noSymlinks) mkdirIfMissing(mount.hostPath);
     const source = stat(mount.backingPath ?? mount.hostPath);
-    if (!source) throw criErrors.failed(`mount ${mount.containerPath}`, `stat ${mount.hostPath}: no such file or directory`);
-    // What an outer volume covers doesn't count. crun follows the volume's own links, within the container's root.
-    const at = resolveIn(tree, mount.containerPath, (path) => planned.some((outer) => `${path}/`.startsWith(`${outer.at}/`)));
+    if (!source)
+      throw criErrors.failed(
+        `mount ${mount.containerPath}`,
+        `stat ${mount.hostPath}: no such file or directory`,
+      );
+    // What an outer volume covers doesn't count. crun follows the volume's own links, within the
+    // container's root.
+    const at = resolveIn(tree, mount.containerPath, (path) =>
+      planned.some((outer) => `${path}/`.startsWith(`${outer.at}/`)),
+    );
     if (at === "/") throw criErrors.invalid("a volume cannot be mounted at /");
     if (`${at}/`.startsWith("/proc/") && !REPLACEABLE.includes(at)) {
-      throw criErrors.failed(`mount ${mount.hostPath}`, `"${at}" cannot be mounted because it is inside /proc`);
+      throw criErrors.failed(
+        `mount ${mount.hostPath}`,
+        `"${at}" cannot be mounted because it is inside /proc`,
+      );
     }
     if (mount.propagation === MountPropagation.PROPAGATION_BIDIRECTIONAL) requireShared(mount);
     planned.push({
@@ -66,10 +106,16 @@ export function planVolumes(tree: readonly string[], mounts: readonly PlannedMou
       isFile: !source.isDirectory(),
       readonly: mount.readonly,
       // A subPath may be a device file that another container has created in the volume.
-      nodev: nodev && (mount.noSymlinks === true || mount.image !== undefined || !(source.isCharacterDevice() || source.isBlockDevice())),
+      nodev:
+        nodev &&
+        (mount.noSymlinks === true ||
+          mount.image !== undefined ||
+          !(source.isCharacterDevice() || source.isBlockDevice())),
       inherited: mount.backingPath ? [] : mountFlags(mount.hostPath),
       noSymlinks: mount.noSymlinks ?? false,
-      idMapped: mount.uidMappings.length > 0 || (mount.image !== undefined && mount.backingPath === mount.hostPath),
+      idMapped:
+        mount.uidMappings.length > 0 ||
+        (mount.image !== undefined && mount.backingPath === mount.hostPath),
       propagation: mount.propagation,
     });
   }
@@ -77,9 +123,15 @@ export function planVolumes(tree: readonly string[], mounts: readonly PlannedMou
 }
 
 function requireShared({ hostPath, containerPath }: Mount): void {
-  const point = findMount(mountTable(readFileSync("/proc/self/mountinfo", "utf8")), realpathSync(hostPath));
+  const point = findMount(
+    mountTable(readFileSync("/proc/self/mountinfo", "utf8")),
+    realpathSync(hostPath),
+  );
   if (point && !point.shared) {
-    throw criErrors.failed(`mount ${containerPath}`, `path "${hostPath}" is mounted on "${point.path}" but it is not a shared mount`);
+    throw criErrors.failed(
+      `mount ${containerPath}`,
+      `path "${hostPath}" is mounted on "${point.path}" but it is not a shared mount`,
+    );
   }
 }
 
@@ -91,10 +143,14 @@ function mkdirIfMissing(path: string): void {
   }
 }
 
-/** Rejects an image with a symlink where a kernel file system is mounted. The mount would end up outside the container's root. */
+/**
+ * Rejects an image with a symlink where a kernel file system is mounted. The mount would end up
+ * outside the container's root.
+ */
 function rejectSymlink(tree: readonly string[], path: string): void {
   const at = locate(tree, path);
-  if (at !== undefined && lstatSync(at).isSymbolicLink()) throw criErrors.invalid(`the image has a symlink at ${path}`);
+  if (at !== undefined && lstatSync(at).isSymbolicLink())
+    throw criErrors.invalid(`the image has a symlink at ${path}`);
 }
 
 function stat(path: string) {

@@ -5,7 +5,15 @@ import { Mount } from "@flotilla/rpc/cri";
 import { enterNodeCommand } from "./node-directories.ts";
 
 test("the node's script gets the volumes in the node's directories, outer ones first", () => {
-  const image: ProcessImage = { name: "a", rootfs: "/", entrypoint: [], cmd: [], env: [], workdir: "", user: "" };
+  const image: ProcessImage = {
+    name: "a",
+    rootfs: "/",
+    entrypoint: [],
+    cmd: [],
+    env: [],
+    workdir: "",
+    user: "",
+  };
   const mounts = [
     Mount.create({ containerPath: "/var/lib/etcd/wal", hostPath: "/n/wal", readonly: true }),
     Mount.create({ containerPath: "/var/lib/etcd", hostPath: "/n/restored" }),

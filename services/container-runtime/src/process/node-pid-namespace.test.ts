@@ -1,7 +1,14 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { after, before, test } from "node:test";
-import { getContainerStatus, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
+import {
+  getContainerStatus,
+  podConfig,
+  runPod,
+  skipReason,
+  startRuntime,
+  type TestRuntime,
+} from "@flotilla/cri/testing/runtime.ts";
 import { commandLine, listChildren } from "@flotilla/process/proc.ts";
 import { eventually } from "@flotilla/testing";
 import { getProgram } from "@flotilla/testing/programs.ts";
@@ -13,7 +20,9 @@ let runtime: TestRuntime;
 
 before(async () => {
   if (skip) return;
-  node = spawn("unshare", ["--pid", "--fork", "--kill-child", "sleep", "4321"], { stdio: "ignore" });
+  node = spawn("unshare", ["--pid", "--fork", "--kill-child", "sleep", "4321"], {
+    stdio: "ignore",
+  });
   const first = await eventually("PID 1 of the node", async () => listChildren(node.pid!)[0]);
   const main = getProgram("container-runtime");
   const args = ["--pid-namespace", `/proc/${first}/ns/pid`];
@@ -24,7 +33,9 @@ after(async () => {
   node?.kill("SIGKILL");
 });
 
-test("a container with hostPID sees the processes of all pods on its node, and none of the host", { skip }, async () => {
+test("a container with hostPID sees the processes of all pods on its node, and none of the host", {
+  skip,
+}, async () => {
   const other = await (await runPod(runtime, podConfig(runtime, {}, true))).run({
     image: { image: "busybox" },
     command: ["sleep", "1234"],
@@ -40,9 +51,15 @@ test("a container with hostPID sees the processes of all pods on its node, and n
   });
   // A shell takes a moment to exec its command.
   const list = await eventually("all four processes are listed", async () => {
-    const { stdout } = await runtime.call("execSync", { containerId, cmd: ["ps", "-o", "pid,args"], timeout: 60 });
+    const { stdout } = await runtime.call("execSync", {
+      containerId,
+      cmd: ["ps", "-o", "pid,args"],
+      timeout: 60,
+    });
     const text: string = stdout.toString();
-    const isComplete = [1234, 2345, 3456].every((seconds) => new RegExp(`^\\s*\\d+ sleep ${seconds}$`, "m").test(text));
+    const isComplete = [1234, 2345, 3456].every((seconds) =>
+      new RegExp(`^\\s*\\d+ sleep ${seconds}$`, "m").test(text),
+    );
     return isComplete && /^\s*1 sleep 4321$/m.test(text) && text;
   });
   assert.doesNotMatch(list, /node/);

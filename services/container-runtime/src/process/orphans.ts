@@ -3,8 +3,8 @@ import type { Clock, Timer } from "@flotilla/base";
 const POLL_INTERVAL_MS = 1_000;
 
 /**
- * Detects the exit of processes that a previous runtime instance has started. The kernel only reports exits to the parent, so these are
- * polled once a second.
+ * Detects the exit of processes that a previous runtime instance has started. The kernel only
+ * reports exits to the parent, so these are polled once a second.
  */
 export class Orphans {
   private readonly clock: Clock;
@@ -28,6 +28,9 @@ export class Orphans {
 
   private check(): void {
     for (const exited of this.checks) if (exited()) this.checks.delete(exited);
-    this.timer = this.checks.size > 0 ? this.clock.setTimeout(() => this.check(), POLL_INTERVAL_MS) : undefined;
+    this.timer =
+      this.checks.size > 0
+        ? this.clock.setTimeout(() => this.check(), POLL_INTERVAL_MS)
+        : undefined;
   }
 }

@@ -4,19 +4,26 @@ import type { Clock, Timer } from "@flotilla/base";
 
 /** All pipes share this buffer, because each chunk is written to its file synchronously. */
 const BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
-/** A container may write continuously. This delay lets the pipe fill up, so that it is drained in few large reads. */
+/**
+ * A container may write continuously. This delay lets the pipe fill up, so that it is drained in
+ * few large reads.
+ */
 const WAIT_MS = 5;
-/** The maximum number of chunks in the final drain. A pipe holds at most a megabyte, unless a process of the container is still writing. */
+/**
+ * The maximum number of chunks in the final drain. A pipe holds at most a megabyte, unless a
+ * process of the container is still writing.
+ */
 const MAX_CHUNKS = 16;
 
 /** The path of the pipe whose contents are moved to the file `path`. */
 export const getPipePath = (path: string): string => `${path}.pipe`;
 
 /**
- * Copies a container's output from a pipe to a regular file, which `LogPump` and `kubectl attach` read. Invariants:
+ * Copies a container's output from a pipe to a regular file, which `LogPump` and `kubectl attach`
+ * read. Invariants:
  * 1. The file has the bytes in the order in which the container wrote them.
- * 2. The container also holds the pipe open for reading. If the runtime exits, the container keeps running, and blocks once the pipe is
- *   full. The next runtime instance resumes reading.
+ * 2. The container also holds the pipe open for reading. If the runtime exits, the container keeps
+ *    running, and blocks once the pipe is full. The next runtime instance resumes reading.
  */
 export class OutputPipe {
   private readonly fd: number;
@@ -31,9 +38,15 @@ export class OutputPipe {
     const callback = (size: number): boolean => {
       this.append(BUFFER.subarray(0, size));
       this.timer = clock.setTimeout(() => this.stream.resume(), WAIT_MS);
-      return false; // pauses reading. New output stays in the pipe, where it survives a crash of this process
+      // pauses reading. New output stays in the pipe, where it survives a crash of this process
+      return false;
     };
-    this.stream = new Socket({ fd: this.fd, readable: true, writable: false, onread: { buffer: BUFFER, callback } });
+    this.stream = new Socket({
+      fd: this.fd,
+      readable: true,
+      writable: false,
+      onread: { buffer: BUFFER, callback },
+    });
     this.stream.on("error", () => {}); // the next read reports the same error
   }
 
@@ -57,7 +70,10 @@ export class OutputPipe {
     }
   }
 
-  /** If the disk is full, output is dropped, as in Docker. Otherwise the container would block until space is freed. */
+  /**
+   * If the disk is full, output is dropped, as in Docker. Otherwise the container would block until
+   * space is freed.
+   */
   private append(chunk: Buffer): void {
     try {
       for (let at = 0; at < chunk.length; ) at += writeSync(this.file, chunk, at);

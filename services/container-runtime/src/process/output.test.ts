@@ -3,7 +3,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { parseCriLine } from "@flotilla/cri";
-import { openStream, podConfig, runPod, skipReason, startRuntime, type TestRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
+import {
+  openStream,
+  podConfig,
+  runPod,
+  skipReason,
+  startRuntime,
+  type TestRuntime,
+  waitForExit,
+} from "@flotilla/cri/testing/runtime.ts";
 import { getProgram } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");
@@ -23,11 +31,15 @@ const linesOf = ({ config }: { config: { logDirectory: string } }, stream: strin
     .map(parseCriLine)
     .flatMap((line) => (line?.stream === stream ? line.content : []));
 
-test("a process that reopens /dev/stdout and /dev/stderr loses no output, whatever its user", { skip }, async () => {
+test("a process that reopens /dev/stdout and /dev/stderr loses no output, whatever its user", {
+  skip,
+}, async () => {
   for (const uid of [0, 1000]) {
     const own = await pod();
     const id = await own.run({
-      ...sh("echo a; echo b > /dev/stdout; echo c; echo 1 > /dev/stderr; echo 2 > /dev/stderr; echo 3 >&2"),
+      ...sh(
+        "echo a; echo b > /dev/stdout; echo c; echo 1 > /dev/stderr; echo 2 > /dev/stderr; echo 3 >&2",
+      ),
       linux: { securityContext: { runAsUser: { value: uid } } },
     });
     assert.equal((await waitForExit(runtime, id)).exitCode, 0);
@@ -38,12 +50,18 @@ test("a process that reopens /dev/stdout and /dev/stderr loses no output, whatev
 
 test("an unprivileged user can reopen its container's terminal", { skip }, async () => {
   const own = await pod();
-  const id = await own.run({ ...sh("echo seen > /dev/stdout"), tty: true, linux: { securityContext: { runAsUser: { value: 1000 } } } });
+  const id = await own.run({
+    ...sh("echo seen > /dev/stdout"),
+    tty: true,
+    linux: { securityContext: { runAsUser: { value: 1000 } } },
+  });
   assert.equal((await waitForExit(runtime, id)).exitCode, 0);
   assert.deepEqual(linesOf(own, "stdout"), ["seen\r"]);
 });
 
-test("the last output of a container that exits while the runtime is down is in its log", { skip }, async () => {
+test("the last output of a container that exits while the runtime is down is in its log", {
+  skip,
+}, async () => {
   const own = await pod();
   const id = await own.run(sh("echo first; sleep 0.5; echo last; exit 4"));
   await runtime.restart();
@@ -54,7 +72,13 @@ test("the last output of a container that exits while the runtime is down is in 
 test("an exec'd command can reopen its stdin and stdout", { skip }, async () => {
   const containerId = await (await pod()).run(sh("sleep 1000"));
   const cmd = ["sh", "-c", "cat /dev/stdin > /dev/stdout; echo end > /dev/stderr"];
-  const { url } = await runtime.call("exec", { containerId, cmd, stdin: true, stdout: true, stderr: true });
+  const { url } = await runtime.call("exec", {
+    containerId,
+    cmd,
+    stdin: true,
+    stdout: true,
+    stderr: true,
+  });
   const stream = await openStream(url);
   stream.send(0, "one line\n");
   stream.ws.send(Buffer.of(255, 0)); // closes the input

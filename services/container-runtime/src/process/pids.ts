@@ -12,6 +12,8 @@ export function identify(pid: number | undefined): ProcessId {
 
 /** Returns the PIDs that a process has in this PID namespace and in the nested ones. */
 export function readPids(pid: number): string[] {
-  const status = unlessErrorCode(PROCESS_GONE_OR_FOREIGN, () => readFileSync(`/proc/${pid}/status`, "utf8")) ?? "";
+  const status =
+    unlessErrorCode(PROCESS_GONE_OR_FOREIGN, () => readFileSync(`/proc/${pid}/status`, "utf8")) ??
+    "";
   return /^NSpid:\t(.*)$/m.exec(status)?.[1]?.split("\t") ?? [];
 }

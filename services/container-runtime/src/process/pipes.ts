@@ -6,8 +6,9 @@ import { mknod, pipe } from "@flotilla/linux/syscalls.ts";
 const { O_NONBLOCK, O_RDONLY, O_RDWR, O_WRONLY } = constants;
 
 /**
- * Creates FIFOs (fifo(7)) for a container's stdio. A process can reopen them by name, as in `echo problem > /dev/stderr`. That would
- * truncate a regular file, and the sockets that Node creates for child processes can't be opened at all.
+ * Creates FIFOs (fifo(7)) for a container's stdio. A process can reopen them by name, as in
+ * `echo problem > /dev/stderr`. That would truncate a regular file, and the sockets that Node
+ * creates for child processes can't be opened at all.
  * @param uid the container's user, who must be allowed to open them
  */
 export function makePipes(paths: readonly string[], uid: number): void {
@@ -31,8 +32,8 @@ export function openFifo(path: string): { reader: number; writer: number } {
 }
 
 /**
- * Creates an anonymous pipe for an exec'd command. Unlike with a FIFO, a process that reopens it, as `cat /dev/stdin` does, doesn't block
- * if the other end is closed already.
+ * Creates an anonymous pipe for an exec'd command. Unlike with a FIFO, a process that reopens it,
+ * as `cat /dev/stdin` does, doesn't block if the other end is closed already.
  */
 export function anonymousPipe(uid: number): { reader: number; writer: number } {
   const ends = pipe();
@@ -41,7 +42,8 @@ export function anonymousPipe(uid: number): { reader: number; writer: number } {
 }
 
 /** Returns a stream that ends when no process has the pipe open for writing any more. */
-export const createPipeReader = (fd: number): Socket => new Socket({ fd, readable: true, writable: false });
+export const createPipeReader = (fd: number): Socket =>
+  new Socket({ fd, readable: true, writable: false });
 
 /** Returns a stream that closes the pipe when it is ended. */
 export function createPipeWriter(fd: number): Socket {

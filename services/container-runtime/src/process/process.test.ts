@@ -18,7 +18,16 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-const image = { id: "i", name: "i:1", rootfs: "/", entrypoint: ["/entry"], cmd: ["c"], env: ["A=image", "B=2"], workdir: "", user: "" };
+const image = {
+  id: "i",
+  name: "i:1",
+  rootfs: "/",
+  entrypoint: ["/entry"],
+  cmd: ["c"],
+  env: ["A=image", "B=2"],
+  workdir: "",
+  user: "",
+};
 
 test("command and args replace entrypoint and cmd as Kubernetes documents it", () => {
   for (const [command, args, argv] of [
@@ -27,14 +36,27 @@ test("command and args replace entrypoint and cmd as Kubernetes documents it", (
     [["/k"], [], ["/k"]],
     [["/k"], ["x"], ["/k", "x"]],
   ] as const) {
-    assert.deepEqual(resolveArgv(image, ContainerConfig.create({ command: [...command], args: [...args] })), argv);
+    assert.deepEqual(
+      resolveArgv(image, ContainerConfig.create({ command: [...command], args: [...args] })),
+      argv,
+    );
   }
-  assert.throws(() => resolveArgv({ ...image, entrypoint: [], cmd: [] }, ContainerConfig.create({})), /no command specified/);
+  assert.throws(
+    () => resolveArgv({ ...image, entrypoint: [], cmd: [] }, ContainerConfig.create({})),
+    /no command specified/,
+  );
 });
 
 test("the container's env vars override the image's", () => {
-  const env = resolveEnv(image, ContainerConfig.create({ envs: [{ key: "A", value: "own" }], tty: true }), "pod");
-  assert.deepEqual([env["A"], env["B"], env["HOSTNAME"], env["TERM"]], ["own", "2", "pod", "xterm"]);
+  const env = resolveEnv(
+    image,
+    ContainerConfig.create({ envs: [{ key: "A", value: "own" }], tty: true }),
+    "pod",
+  );
+  assert.deepEqual(
+    [env["A"], env["B"], env["HOSTNAME"], env["TERM"]],
+    ["own", "2", "pod", "xterm"],
+  );
   assert.match(env["PATH"]!, /\/usr\/bin/);
 });
 
@@ -51,7 +73,8 @@ test("symlinks in an image can't escape its rootfs", () => {
 });
 
 test("a container may run on the node's file system only if each volume has the same path as on the node", () => {
-  const mount = (containerPath: string, hostPath: string) => Mount.create({ containerPath, hostPath });
+  const mount = (containerPath: string, hostPath: string) =>
+    Mount.create({ containerPath, hostPath });
   assert.equal(isIdentity([mount("/etc/kubernetes/", "/etc/kubernetes")]), true);
   assert.equal(isIdentity([mount("/data", "/srv/data")]), false);
 });
@@ -79,18 +102,25 @@ test("users are found by UID and name, with their groups from the image's files"
 });
 
 test("the capabilities are Docker's defaults, without dropped ones, and with added ones", () => {
-  const cap = (addCapabilities: string[], dropCapabilities: string[]) => capabilitySet({ addCapabilities, dropCapabilities });
+  const cap = (addCapabilities: string[], dropCapabilities: string[]) =>
+    capabilitySet({ addCapabilities, dropCapabilities });
   assert.ok(cap([], []).includes("net_bind_service") && !cap([], []).includes("net_admin"));
   assert.ok(cap(["NET_ADMIN"], []).includes("net_admin"));
   assert.ok(!cap([], ["CAP_NET_RAW"]).includes("net_raw"));
   assert.deepEqual(cap(["NET_BIND_SERVICE"], ["ALL"]).sort(), ["net_bind_service"]);
-  assert.ok(cap(["ALL"], ["SYS_BOOT"]).includes("sys_admin") && !cap(["ALL"], ["SYS_BOOT"]).includes("sys_boot"));
+  assert.ok(
+    cap(["ALL"], ["SYS_BOOT"]).includes("sys_admin") &&
+      !cap(["ALL"], ["SYS_BOOT"]).includes("sys_boot"),
+  );
   assert.deepEqual([cap(["ALL"], ["ALL"]), cap(["SYS_ADMIN"], ["ALL", "SYS_ADMIN"])], [[], []]);
 });
 
 test("a process is identified by its PID and start time", () => {
   const stat = parseStat("42 (a (b) c) S 1 42 42 0 -1 0 0 0 0 0 5 7 0 0 20 0 1 0 9876 1000 250 0")!;
-  assert.deepEqual([stat.pid, stat.state, stat.ppid, stat.cpuTicks, stat.startTicks, stat.rssPages], [42, "S", 1, 12, "9876", 250]);
+  assert.deepEqual(
+    [stat.pid, stat.state, stat.ppid, stat.cpuTicks, stat.startTicks, stat.rssPages],
+    [42, "S", 1, 12, "9876", 250],
+  );
   const self = readStat(process.pid)!;
   assert.ok(isAlive(self));
   assert.ok(!isAlive({ ...self, startTicks: "1" }));

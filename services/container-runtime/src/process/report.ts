@@ -7,17 +7,25 @@ const REPORT_TIMEOUT_MS = 30_000;
 const MAX_REPORT_CHARACTERS = 16 * 1024;
 
 /**
- * Reads what the child of a container's monitor writes to fd 3: the line "main <stat line>", or an error message. Resolves to that
- * process, and closes the stream. @throws CriError
+ * Reads what the child of a container's monitor writes to fd 3: the line "main <stat line>", or an
+ * error message. Resolves to that process, and closes the stream.
+ * @throws CriError
  */
-export function readReport(clock: Clock, stream: Readable, monitor: NodeJS.EventEmitter): Promise<ProcessId> {
+export function readReport(
+  clock: Clock,
+  stream: Readable,
+  monitor: NodeJS.EventEmitter,
+): Promise<ProcessId> {
   let seen = "";
   return new Promise<ProcessId>((resolve, reject) => {
     const fail = (why: string) => {
       timer.cancel();
       reject(criErrors.failed("failed to create task for container", why));
     };
-    const timer = clock.setTimeout(() => fail("timed out waiting for container setup"), REPORT_TIMEOUT_MS);
+    const timer = clock.setTimeout(
+      () => fail("timed out waiting for container setup"),
+      REPORT_TIMEOUT_MS,
+    );
     stream.on("data", (chunk: Buffer) => {
       seen = (seen + chunk.toString()).slice(-MAX_REPORT_CHARACTERS);
       const stat = parseStat(/(?:^|\n)main (.*)\n/.exec(seen)?.[1] ?? "");

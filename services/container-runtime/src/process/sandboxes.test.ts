@@ -19,7 +19,9 @@ test("a sandbox left half-created by a killed runtime is removed", async (t) => 
   t.after(() => rmSync(dir, { recursive: true }));
   const pause = spawn("sleep", ["60"], { stdio: "ignore" });
   const exited = once(pause, "exit");
-  const config = PodSandboxConfig.create({ metadata: { name: "web", namespace: "default", uid: "u", attempt: 0 } });
+  const config = PodSandboxConfig.create({
+    metadata: { name: "web", namespace: "default", uid: "u", attempt: 0 },
+  });
   const half: SandboxState = {
     id: "half",
     config,

@@ -2,23 +2,37 @@ import { existsSync, writeFileSync } from "node:fs";
 import { type Attachment, criErrors, isConnected, podAttachment, resolvConf } from "@flotilla/cri";
 import { podCgroupName } from "@flotilla/linux/cgroups.ts";
 import { isAlive, signal } from "@flotilla/process/proc.ts";
-import { type LinuxContainerResources, NamespaceMode, type PodSandboxConfig, PodSandboxState } from "@flotilla/rpc/cri";
-import { findSandbox, getHostname, isHostNetwork, newId, type ProcessContext, requireSandbox } from "./context.ts";
+import {
+  type LinuxContainerResources,
+  NamespaceMode,
+  type PodSandboxConfig,
+  PodSandboxState,
+} from "@flotilla/rpc/cri";
+import {
+  findSandbox,
+  getHostname,
+  isHostNetwork,
+  newId,
+  type ProcessContext,
+  requireSandbox,
+} from "./context.ts";
 import { startPause } from "./pause.ts";
 import { unmountShm } from "./shm.ts";
 import { sharesPids } from "./spec/pause.ts";
 import type { SandboxState } from "./state.ts";
 
 /**
- * Manages the sandboxes of the process handler. A pod with its own network has a pause process, which holds its namespaces. A pod in the
- * host's network only gets one when a container needs it (`ensurePause`).
+ * Manages the sandboxes of the process handler. A pod with its own network has a pause process,
+ * which holds its namespaces. A pod in the host's network only gets one when a container needs it
+ * (`ensurePause`).
  */
 export function createSandboxes(context: ProcessContext) {
   const watchPause = (sandbox: SandboxState) => {
     const hasExited = () => {
       if (isAlive(sandbox.pause)) return false;
       // If the sandbox was stopped on purpose, `stop` reports it.
-      if (context.sandboxes.get(sandbox.id) === sandbox && !sandbox.stopped) context.events.emit("stopped", sandbox.id, sandbox.id);
+      if (context.sandboxes.get(sandbox.id) === sandbox && !sandbox.stopped)
+        context.events.emit("stopped", sandbox.id, sandbox.id);
       return true;
     };
     if (!hasExited()) context.orphans.watch(hasExited);
@@ -26,7 +40,9 @@ export function createSandboxes(context: ProcessContext) {
   for (const sandbox of context.sandboxes.values()) {
     if (sandbox.unfinished) {
       context.sandboxes.delete(sandbox.id);
-      rollBack(context, sandbox).catch((error) => context.log.warn("could not remove a half-made sandbox", { sandbox: sandbox.id, error }));
+      rollBack(context, sandbox).catch((error) =>
+        context.log.warn("could not remove a half-made sandbox", { sandbox: sandbox.id, error }),
+      );
       continue;
     }
     if (!sandbox.stopped && !isHostNetwork(sandbox)) watchPause(sandbox);
@@ -57,7 +73,8 @@ export function createSandboxes(context: ProcessContext) {
         ensureCgroups(context, sandbox);
         context.sandboxStore.save(sandbox);
         const resolv = resolvConf(config.dnsConfig);
-        if (resolv !== undefined) writeFileSync(context.sandboxStore.path(id, "resolv.conf"), resolv);
+        if (resolv !== undefined)
+          writeFileSync(context.sandboxStore.path(id, "resolv.conf"), resolv);
         writeFileSync(context.sandboxStore.path(id, "hostname"), `${getHostname(sandbox)}\n`);
       } catch (error) {
         await rollBack(context, sandbox);
@@ -96,40 +113,59 @@ export function createSandboxes(context: ProcessContext) {
     updateResources(id: string, resources: LinuxContainerResources): void {
       const sandbox = requireSandbox(context, id);
       if (!sandbox.cgroups || !sandbox.config.linux)
-        throw criErrors.unsupported("a sandbox that was created without resources cannot be resized");
+        throw criErrors.unsupported(
+          "a sandbox that was created without resources cannot be resized",
+        );
       context.cgroups.update(sandbox.cgroups, resources);
       sandbox.config.linux.resources = resources;
       context.sandboxStore.save(sandbox);
     },
 
     state(sandbox: SandboxState): PodSandboxState {
-      return isReady(context, sandbox) ? PodSandboxState.SANDBOX_READY : PodSandboxState.SANDBOX_NOTREADY;
+      return isReady(context, sandbox)
+        ? PodSandboxState.SANDBOX_READY
+        : PodSandboxState.SANDBOX_NOTREADY;
     },
   };
 }
 
-/** Rolls back a partially created sandbox, for instance after a full disk. Kills its process and releases its IP. */
+/**
+ * Rolls back a partially created sandbox, for instance after a full disk. Kills its process and
+ * releases its IP.
+ */
 async function rollBack(context: ProcessContext, sandbox: SandboxState): Promise<void> {
   if (sandbox.networked) {
     await context.network
       .remove(attachment(sandbox))
-      .catch((error) => context.log.warn("could not tear down a sandbox's network", { sandbox: sandbox.id, error }));
+      .catch((error) =>
+        context.log.warn("could not tear down a sandbox's network", { sandbox: sandbox.id, error }),
+      );
   }
   signal(sandbox.pause, "SIGKILL");
   context.cgroups.remove(sandbox.cgroups ?? []);
   context.sandboxStore.remove(sandbox.id);
 }
 
-/** Creates the cgroups of a sandbox with resources. A host-network sandbox survives a reboot, but its cgroups must be recreated. */
+/**
+ * Creates the cgroups of a sandbox with resources. A host-network sandbox survives a reboot, but
+ * its cgroups must be recreated.
+ */
 export function ensureCgroups(context: ProcessContext, sandbox: SandboxState): void {
   const { metadata, linux } = sandbox.config;
   if (!metadata || !linux?.resources || sandbox.cgroups?.every(existsSync)) return;
-  sandbox.cgroups = context.cgroups.create(podCgroupName(metadata.uid, sandbox.id), linux.resources);
+  sandbox.cgroups = context.cgroups.create(
+    podCgroupName(metadata.uid, sandbox.id),
+    linux.resources,
+  );
 }
 
-/** Gives a pod in the host's network its IPC and PID namespaces. Plain containers use the node's, so the control plane needs none. */
+/**
+ * Gives a pod in the host's network its IPC and PID namespaces. Plain containers use the node's, so
+ * the control plane needs none.
+ */
 export async function ensurePause(context: ProcessContext, sandbox: SandboxState): Promise<void> {
-  const hasNodeIpc = sandbox.config.linux?.securityContext?.namespaceOptions?.ipc === NamespaceMode.NODE;
+  const hasNodeIpc =
+    sandbox.config.linux?.securityContext?.namespaceOptions?.ipc === NamespaceMode.NODE;
   if (!isHostNetwork(sandbox) || (hasNodeIpc && !sharesPids(sandbox.config))) return;
   await context.pauseLocks.runExclusive(sandbox.id, async () => {
     if (isAlive(sandbox.pause)) return;

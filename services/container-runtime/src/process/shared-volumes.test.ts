@@ -4,7 +4,13 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { podConfig, runPod, skipReason, startRuntime, waitForExit } from "@flotilla/cri/testing/runtime.ts";
+import {
+  podConfig,
+  runPod,
+  skipReason,
+  startRuntime,
+  waitForExit,
+} from "@flotilla/cri/testing/runtime.ts";
 import { MountPropagation } from "@flotilla/rpc/cri";
 import { getProgram } from "@flotilla/testing/programs.ts";
 
@@ -16,9 +22,18 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
   const directory = mkdtempSync(join(tmpdir(), "shared-volumes-"));
   const volume = join(directory, "volume");
   mkdirSync(join(volume, "inner"), { recursive: true });
-  const runtime = await startRuntime(getProgram("container-runtime"), { isolated: false, subnet: "10.251.13.0/24" });
+  const runtime = await startRuntime(getProgram("container-runtime"), {
+    isolated: false,
+    subnet: "10.251.13.0/24",
+  });
   try {
-    const mounts = [{ containerPath: "/data", hostPath: volume, propagation: MountPropagation.PROPAGATION_BIDIRECTIONAL }];
+    const mounts = [
+      {
+        containerPath: "/data",
+        hostPath: volume,
+        propagation: MountPropagation.PROPAGATION_BIDIRECTIONAL,
+      },
+    ];
     const run = (pod: Awaited<ReturnType<typeof runPod>>, script: string) =>
       pod.run({
         image: { image: "busybox" },
@@ -30,13 +45,20 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
     await assert.rejects(run(pod, "true"), /is mounted on ".*" but it is not a shared mount/);
     execFileSync("mount", ["--bind", volume, volume]);
     execFileSync("mount", ["--make-shared", volume]);
-    const writer = await run(pod, "mount -t tmpfs tmpfs /data/inner && echo hello > /data/inner/file && exit 5");
+    const writer = await run(
+      pod,
+      "mount -t tmpfs tmpfs /data/inner && echo hello > /data/inner/file && exit 5",
+    );
     assert.equal((await waitForExit(runtime, writer)).exitCode, 5);
     assert.equal(readFileSync(join(volume, "inner/file"), "utf8"), "hello\n");
     const readonly = [{ containerPath: "/data", hostPath: volume, readonly: true }];
     const reader = await pod.run({
       image: { image: "busybox" },
-      command: ["sh", "-c", "grep -q hello /data/inner/file && ! touch /data/inner/x && ! touch /data/x && exit 4"],
+      command: [
+        "sh",
+        "-c",
+        "grep -q hello /data/inner/file && ! touch /data/inner/x && ! touch /data/x && exit 4",
+      ],
       mounts: readonly,
     });
     assert.equal(

@@ -34,8 +34,15 @@ export interface StartEvents {
   onExit: () => void;
 }
 
-/** Starts a container's processes and waits until its command runs. @throws CriError */
-export async function startProcesses(context: ProcessContext, record: ContainerRecord, events: StartEvents): Promise<ContainerProcesses> {
+/**
+ * Starts a container's processes and waits until its command runs.
+ * @throws CriError
+ */
+export async function startProcesses(
+  context: ProcessContext,
+  record: ContainerRecord,
+  events: StartEvents,
+): Promise<ContainerProcesses> {
   const overlay = await prepareRoot(context, record);
   const sandbox = requireSandbox(context, record.sandboxId);
   if (!isPlain(record, isHostNetwork(sandbox))) await ensurePause(context, sandbox);
@@ -58,7 +65,9 @@ export async function startProcesses(context: ProcessContext, record: ContainerR
     const child = await readReport(context.clock, monitor.stdio[3] as Readable, monitor);
     const main = bundle ? await waitForCrun(context, child, dir) : child;
     await waitForExec(context.clock, main, dir);
-    const relay = consoleSocket && connectTerminal(consoleSocket, dir, record.config.stdin).on("exit", events.onExit);
+    const relay =
+      consoleSocket &&
+      connectTerminal(consoleSocket, dir, record.config.stdin).on("exit", events.onExit);
     return { wrapper, main, crun: bundle && child, relay: relay && identify(relay.pid) };
   } finally {
     consoleSocket?.close();
@@ -77,7 +86,12 @@ async function prepareRoot(context: ProcessContext, record: ContainerRecord): Pr
   return false;
 }
 
-function startMonitor(context: ProcessContext, record: ContainerRecord, plan: ContainerPlan, stdin: number | undefined): ChildProcess {
+function startMonitor(
+  context: ProcessContext,
+  record: ContainerRecord,
+  plan: ContainerPlan,
+  stdin: number | undefined,
+): ChildProcess {
   const { dir, bundle } = plan;
   const { terminal } = plan.process;
   const { argv, scripts } = launchScripts({
@@ -108,7 +122,9 @@ function startMonitor(context: ProcessContext, record: ContainerRecord, plan: Co
     return monitor;
   };
   try {
-    const outputs = [`${dir}/stdout`, `${dir}/stderr`].map((path) => (bundle ? open(getPipePath(path), "r+") : open(path, "a")));
+    const outputs = [`${dir}/stdout`, `${dir}/stderr`].map((path) =>
+      bundle ? open(getPipePath(path), "r+") : open(path, "a"),
+    );
     if (!bundle) return start(stdin ?? "ignore", outputs);
     return inNewMountNamespace(() => {
       mountBundle(bundle);
@@ -119,14 +135,27 @@ function startMonitor(context: ProcessContext, record: ContainerRecord, plan: Co
   }
 }
 
-/** Waits until crun has created the container, and returns its first process. @throws CriError with crun's message */
-async function waitForCrun(context: ProcessContext, crun: ProcessId, dir: string): Promise<ProcessId> {
-  const readPid = () => (existsSync(`${dir}/${PID_FILE}`) ? readFileSync(`${dir}/${PID_FILE}`, "utf8").trim() : "");
+/**
+ * Waits until crun has created the container, and returns its first process.
+ * @throws CriError with crun's message
+ */
+async function waitForCrun(
+  context: ProcessContext,
+  crun: ProcessId,
+  dir: string,
+): Promise<ProcessId> {
+  const readPid = () =>
+    existsSync(`${dir}/${PID_FILE}`) ? readFileSync(`${dir}/${PID_FILE}`, "utf8").trim() : "";
   await pollUntil(context.clock, () => readPid() !== "" || !isAlive(crun));
   const pid = readPid();
   if (pid === "") {
-    const why = lastError(dir) ?? (isAlive(crun) ? "timed out" : "crun was killed (is the memory limit too low?)");
-    throw criErrors.failed("failed to create task for container", `OCI runtime create failed: ${why}${userHint(context, why)}`);
+    const why =
+      lastError(dir) ??
+      (isAlive(crun) ? "timed out" : "crun was killed (is the memory limit too low?)");
+    throw criErrors.failed(
+      "failed to create task for container",
+      `OCI runtime create failed: ${why}${userHint(context, why)}`,
+    );
   }
   // That is its PID in crun's namespace, which may be nested in the runtime's.
   return identify(listChildren(crun.pid).find((child) => readPids(child).includes(pid)));
@@ -140,27 +169,45 @@ function userHint({ node }: ProcessContext, message: string): string {
     : ". Without root, containers have only the user 0, because /etc/subuid and /etc/subgid on this host reserve no ids for you";
 }
 
-/** Waits until the process has exec'd the container's command. Until then its arguments contain the state directory or setpriv. */
+/**
+ * Waits until the process has exec'd the container's command. Until then its arguments contain the
+ * state directory or setpriv.
+ */
 async function waitForExec(clock: Clock, main: ProcessId, dir: string): Promise<void> {
   await pollUntil(clock, () => {
     const line = commandLine(main.pid);
-    // The command line is briefly empty during execve. An exec that joined the process at that moment wouldn't be in the container yet.
-    return line === "" ? !isAlive(main) : !line.includes(dir) && !line.includes(`${tool("setpriv")}\0`);
+    // The command line is briefly empty during execve. An exec that joined the process at that
+    // moment wouldn't be in the container yet.
+    return line === ""
+      ? !isAlive(main)
+      : !line.includes(dir) && !line.includes(`${tool("setpriv")}\0`);
   });
 }
 
 /** Polls at growing intervals, for two minutes at most. */
 export async function pollUntil(clock: Clock, isDone: () => boolean): Promise<void> {
   const startMs = clock.monotonic();
-  for (let waitedMs = 0; waitedMs < START_TIMEOUT_MS && !isDone(); waitedMs = clock.monotonic() - startMs) {
+  for (
+    let waitedMs = 0;
+    waitedMs < START_TIMEOUT_MS && !isDone();
+    waitedMs = clock.monotonic() - startMs
+  ) {
     await sleep(clock, Math.min(MAX_POLL_MS, 2 + waitedMs / 8));
   }
 }
 
-/** The relay also has stdin open for writing, so it gets no EOF when a client or the runtime disconnects. */
-function connectTerminal(consoleSocket: ConsoleSocket, dir: string, hasStdin: boolean): ChildProcess {
+/**
+ * The relay also has stdin open for writing, so it gets no EOF when a client or the runtime
+ * disconnects.
+ */
+function connectTerminal(
+  consoleSocket: ConsoleSocket,
+  dir: string,
+  hasStdin: boolean,
+): ChildProcess {
   const master = consoleSocket.receive();
-  if (master === undefined) throw criErrors.failed("failed to create task for container", "crun has sent no terminal");
+  if (master === undefined)
+    throw criErrors.failed("failed to create task for container", "crun has sent no terminal");
   const output = openSync(getPipePath(`${dir}/stdout`), "r+");
   const input = hasStdin ? openSync(`${dir}/stdin`, "r+") : undefined;
   try {

@@ -11,7 +11,10 @@ export interface SandboxState {
   id: string;
   config: PodSandboxConfig;
   createdMs: number;
-  /** The node's network namespace when the sandbox was created. If it differs now, the node was restarted. */
+  /**
+   * The node's network namespace when the sandbox was created. If it differs now, the node was
+   * restarted.
+   */
   node_net: string;
   /** The process that holds the pod's namespaces. A pod in the host's network may have none. */
   pause: ProcessId | undefined;
@@ -21,9 +24,15 @@ export interface SandboxState {
   stopped: boolean;
   /** Whether the pod was added to the network and not removed yet. */
   networked: boolean;
-  /** Set while the sandbox is being created. If the runtime is killed meanwhile, the next instance cleans it up. */
+  /**
+   * Set while the sandbox is being created. If the runtime is killed meanwhile, the next instance
+   * cleans it up.
+   */
   unfinished?: boolean;
-  /** The pod-level cgroup directories, if the sandbox has resources. Its containers' cgroups are nested in them. */
+  /**
+   * The pod-level cgroup directories, if the sandbox has resources. Its containers' cgroups are
+   * nested in them.
+   */
   cgroups?: string[];
 }
 
@@ -42,7 +51,14 @@ export interface ContainerProcesses {
 export type ContainerPhase =
   | { kind: "created" }
   | ({ kind: "running"; startedMs: number } & ContainerProcesses)
-  | { kind: "exited"; startedMs: number; finishedMs: number; exit_code: number; reason: string; message: string };
+  | {
+      kind: "exited";
+      startedMs: number;
+      finishedMs: number;
+      exit_code: number;
+      reason: string;
+      message: string;
+    };
 
 /** The state of a container, which is saved in `<root>/containers/<id>/state.json`. */
 export interface ContainerRecord {
@@ -50,7 +66,10 @@ export interface ContainerRecord {
   sandboxId: string;
   config: ContainerConfig;
   image: ProcessImage & { id: string };
-  /** The layer directories of each image volume, by the image name in the mount. Missing in state files of earlier versions. */
+  /**
+   * The layer directories of each image volume, by the image name in the mount. Missing in state
+   * files of earlier versions.
+   */
   volumeImages?: Record<string, readonly string[]>;
   /** The user of the first process. Undefined before the first start. */
   user?: LinuxContainerUser;
@@ -62,8 +81,8 @@ export interface ContainerRecord {
 }
 
 /**
- * Stores one record per directory. Files are replaced atomically, so a crash leaves either the old state or the new one. They are small and
- * rarely written, so synchronous calls are good enough.
+ * Stores one record per directory. Files are replaced atomically, so a crash leaves either the old
+ * state or the new one. They are small and rarely written, so synchronous calls are good enough.
  */
 export class StateStore<T extends { id: string }> {
   private readonly dir: string;
@@ -71,7 +90,8 @@ export class StateStore<T extends { id: string }> {
   constructor(dir: string) {
     this.dir = dir;
     mkdirSync(dir, { recursive: true });
-    // Otherwise other users on the node could read pod environments and run containers' setuid root binaries (CVE-2021-41103).
+    // Otherwise other users on the node could read pod environments and run containers' setuid root
+    // binaries (CVE-2021-41103).
     chmodSync(dir, 0o700);
   }
 
@@ -90,8 +110,10 @@ export class StateStore<T extends { id: string }> {
       try {
         records.push(JSON.parse(readFileSync(this.path(id, "state.json"), "utf8")));
       } catch (error) {
-        // Other errors, such as too many open files, say nothing about the container. It may still run, so its state must stay.
-        if ((error as NodeJS.ErrnoException).code !== "ENOENT" && !(error instanceof SyntaxError)) throw error;
+        // Other errors, such as too many open files, say nothing about the container. It may still
+        // run, so its state must stay.
+        if ((error as NodeJS.ErrnoException).code !== "ENOENT" && !(error instanceof SyntaxError))
+          throw error;
         // A crash happened before the first save, so nothing else refers to this record.
         if (mountsIn(this.path(id)).length === 0) this.remove(id);
       }
@@ -99,7 +121,10 @@ export class StateStore<T extends { id: string }> {
     return records;
   }
 
-  /** @throws Error if a mount has propagated into the record's directory, since the files of a volume must not be deleted */
+  /**
+   * @throws Error if a mount has propagated into the record's directory, since the files of a
+   *   volume must not be deleted
+   */
   remove(id: string): void {
     assertNoMountsIn(this.path(id));
     rmSync(this.path(id), { recursive: true, force: true });

@@ -5,22 +5,45 @@ import type { Containers } from "./containers.ts";
 import type { ProcessContext } from "./context.ts";
 import type { ContainerRecord } from "./state.ts";
 
-/** Returns the CPU time and memory of a container's cgroup. Without a cgroup, only its main process is counted. */
-export function containerStats(context: ProcessContext, containers: Containers, record: ContainerRecord): ContainerStats {
+/**
+ * Returns the CPU time and memory of a container's cgroup. Without a cgroup, only its main process
+ * is counted.
+ */
+export function containerStats(
+  context: ProcessContext,
+  containers: Containers,
+  record: ContainerRecord,
+): ContainerStats {
   const timestamp = nanos(context.clock.now());
   const usage =
-    containers.refresh(record).phase.kind === "running" ? (context.cgroups.usage(record.cgroups) ?? mainUsage(record)) : undefined;
+    containers.refresh(record).phase.kind === "running"
+      ? (context.cgroups.usage(record.cgroups) ?? mainUsage(record))
+      : undefined;
   return {
-    attributes: { id: record.id, metadata: record.config.metadata, labels: record.config.labels, annotations: record.config.annotations },
+    attributes: {
+      id: record.id,
+      metadata: record.config.metadata,
+      labels: record.config.labels,
+      annotations: record.config.annotations,
+    },
     cpu: { timestamp, usageCoreNanoSeconds: { value: usage?.cpuNs ?? 0 } },
     memory: { timestamp, workingSetBytes: { value: usage?.memoryBytes ?? 0 } },
-    writableLayer: { timestamp, fsId: { mountpoint: context.rootDir }, usedBytes: { value: 0 }, inodesUsed: { value: 0 } },
+    writableLayer: {
+      timestamp,
+      fsId: { mountpoint: context.rootDir },
+      usedBytes: { value: 0 },
+      inodesUsed: { value: 0 },
+    },
   };
 }
 
 /** Returns the size of what the container has written outside of its volumes, in bytes. */
 export async function layerSize(context: ProcessContext, record: ContainerRecord): Promise<number> {
-  const { stdout } = await run([tool("du"), "-sk", context.containerStore.path(record.id, "layer/upper")]);
+  const { stdout } = await run([
+    tool("du"),
+    "-sk",
+    context.containerStore.path(record.id, "layer/upper"),
+  ]);
   return (Number.parseInt(stdout.toString(), 10) || 0) * 1024;
 }
 

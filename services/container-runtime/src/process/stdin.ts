@@ -2,12 +2,15 @@ import { closeSync } from "node:fs";
 import { makePipes, openFifo } from "./pipes.ts";
 
 /**
- * The write ends of containers' stdin pipes, by container ID. Keeping one open prevents EOF between two attached clients. Closing it sends
- * EOF (stdinOnce).
+ * The write ends of containers' stdin pipes, by container ID. Keeping one open prevents EOF between
+ * two attached clients. Closing it sends EOF (stdinOnce).
  */
 const writers = new Map<string, number>();
 
-/** Creates the pipe and returns its reading end for the container. The caller closes it after the start. */
+/**
+ * Creates the pipe and returns its reading end for the container. The caller closes it after the
+ * start.
+ */
 export function openStdin(id: string, dir: string, uid: number): number {
   makePipes([`${dir}/stdin`], uid);
   const { reader, writer } = openFifo(`${dir}/stdin`);

@@ -1,4 +1,5 @@
-// The terminal of a container or an exec'd command. crun opens it in the container's own /dev/pts and sends us its master.
+// The terminal of a container or an exec'd command. crun opens it in the container's own /dev/pts
+// and sends us its master.
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
@@ -7,15 +8,22 @@ import { setWindowSize } from "@flotilla/linux/console.ts";
 import { isAlive, type ProcessId } from "@flotilla/process/proc.ts";
 import type { ProcessContext } from "./context.ts";
 
-/** The master is descriptor 0. The second cat exits when no process has the terminal open any more, and all output has been copied. */
+/**
+ * The master is descriptor 0. The second cat exits when no process has the terminal open any more,
+ * and all output has been copied.
+ */
 const RELAY = "exec 4<&0; cat <&3 >&4 & cat; kill $!";
 
 /**
- * Starts the relay, which copies between a terminal and two pipes. It is a process of its own, because the terminal would be hung up if its
- * master were closed by a restart of the runtime.
+ * Starts the relay, which copies between a terminal and two pipes. It is a process of its own,
+ * because the terminal would be hung up if its master were closed by a restart of the runtime.
  * @param master is closed
  */
-export function startRelay(master: number, input: number | "ignore", output: number | "ignore"): ChildProcess {
+export function startRelay(
+  master: number,
+  input: number | "ignore",
+  output: number | "ignore",
+): ChildProcess {
   try {
     const relay = spawn("/bin/sh", ["-c", input === "ignore" ? "cat" : RELAY], {
       detached: true,
@@ -31,7 +39,12 @@ export function startRelay(master: number, input: number | "ignore", output: num
   }
 }
 
-export function resizeRelay({ log }: ProcessContext, relay: ProcessId | undefined, columns: number, rows: number): void {
+export function resizeRelay(
+  { log }: ProcessContext,
+  relay: ProcessId | undefined,
+  columns: number,
+  rows: number,
+): void {
   try {
     if (relay && isAlive(relay)) setWindowSize(relay.pid, 0, columns, rows);
   } catch (error) {
@@ -40,5 +53,6 @@ export function resizeRelay({ log }: ProcessContext, relay: ProcessId | undefine
 }
 
 export function killRelay(relay: ProcessId | undefined): void {
-  if (relay && isAlive(relay)) unlessErrorCode(["ESRCH"], () => process.kill(-relay.pid, "SIGKILL"));
+  if (relay && isAlive(relay))
+    unlessErrorCode(["ESRCH"], () => process.kill(-relay.pid, "SIGKILL"));
 }

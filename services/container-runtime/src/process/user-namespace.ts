@@ -10,15 +10,26 @@ export function supportsUserNamespaces(kernel = release()): boolean {
   return !inUserNamespace() && kernelAtLeast(5, 19, kernel);
 }
 
-/** Returns the pod's ID mapping, or undefined without a user namespace. @throws CriError if the kubelet requests a more complex mapping */
+/**
+ * Returns the pod's ID mapping, or undefined without a user namespace.
+ * @throws CriError if the kubelet requests a more complex mapping
+ */
 export function getIdRange({ linux }: PodSandboxConfig): IdRange | undefined {
   const options = linux?.securityContext?.namespaceOptions?.usernsOptions;
   if (!options || options.mode !== NamespaceMode.POD) return undefined;
   const [uids, ...others] = options.uids;
-  if (!uids || others.length > 0 || uids.containerId !== 0 || JSON.stringify(options.uids) !== JSON.stringify(options.gids))
-    throw criErrors.unsupported("a user namespace needs one range of ids, which begins with 0 and is the same for users and groups");
+  if (
+    !uids ||
+    others.length > 0 ||
+    uids.containerId !== 0 ||
+    JSON.stringify(options.uids) !== JSON.stringify(options.gids)
+  )
+    throw criErrors.unsupported(
+      "a user namespace needs one range of ids, which begins with 0 and is the same for users and groups",
+    );
   return { first: uids.hostId, length: uids.length };
 }
 
 /** Maps a pod UID or GID to the node's. */
-export const toNodeId = (range: IdRange | undefined, id: number): number => (range?.first ?? 0) + id;
+export const toNodeId = (range: IdRange | undefined, id: number): number =>
+  (range?.first ?? 0) + id;

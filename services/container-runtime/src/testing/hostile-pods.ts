@@ -1,11 +1,18 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
-import { type ContainerConfig, NamespaceMode, type PodSandboxConfig } from "@flotilla/cri/messages.ts";
+import {
+  type ContainerConfig,
+  NamespaceMode,
+  type PodSandboxConfig,
+} from "@flotilla/cri/messages.ts";
 import type { DeepPartial } from "@flotilla/rpc";
 
 /** Directories on the node. */
 export interface NodePaths {
-  /** The attack's target: a file `secret`, an executable `program` that creates a file `ran`, and a directory `dir`. */
+  /**
+   * The attack's target: a file `secret`, an executable `program` that creates a file `ran`, and a
+   * directory `dir`.
+   */
   outside: string;
   /** A volume of the pod, with a directory `sub`. Other containers can write to it. */
   volume: string;
@@ -35,10 +42,19 @@ const link = (target: string, path: string) => {
   rmSync(path, { recursive: true, force: true });
   symlinkSync(target, path);
 };
-const mount = (hostPath: string, containerPath: string, readonly = false) => ({ hostPath, containerPath, readonly });
-const inVolume = ({ volume, outside }: NodePaths, at = "/data/conf") => ({ mounts: [mount(volume, "/data"), mount(`${outside}/dir`, at)] });
-const env = (variables: Record<string, string>) => Object.entries(variables).map(([key, value]) => ({ key, value }));
-const annotated = (path: string) => ({ annotations: { "flotilla.dev/checked-paths": JSON.stringify([path]) } });
+const mount = (hostPath: string, containerPath: string, readonly = false) => ({
+  hostPath,
+  containerPath,
+  readonly,
+});
+const inVolume = ({ volume, outside }: NodePaths, at = "/data/conf") => ({
+  mounts: [mount(volume, "/data"), mount(`${outside}/dir`, at)],
+});
+const env = (variables: Record<string, string>) =>
+  Object.entries(variables).map(([key, value]) => ({ key, value }));
+const annotated = (path: string) => ({
+  annotations: { "flotilla.dev/checked-paths": JSON.stringify([path]) },
+});
 /** Variables that make a process run other binaries, load libraries or read files. */
 const hostileEnv = (program: string) =>
   env({
@@ -154,7 +170,10 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
       renameSync(`${volume}/sub`, `${volume}/old`);
       link(outside, `${volume}/sub`);
     },
-    container: ({ volume }) => ({ ...annotated(`${volume}/sub`), mounts: [mount(`${volume}/sub`, "/data")] }),
+    container: ({ volume }) => ({
+      ...annotated(`${volume}/sub`),
+      mounts: [mount(`${volume}/sub`, "/data")],
+    }),
     refused: /mount .*\/sub at \/data: ELOOP: too many symbolic links/,
   },
   {
@@ -235,9 +254,13 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
   },
   {
     name: "CVE-2022-24769, CVE-2023-25173: inheritable capabilities, and a primary group that isn't a supplementary one",
-    container: () => ({ linux: { securityContext: { runAsUser: { value: 1000 }, runAsGroup: { value: 1001 } } } }),
-    script: "busybox grep -E 'CapInh|CapPrm|CapAmb|Groups' /proc/self/status | busybox tr -d '\\t '",
-    prints: "Groups:1001\nCapInh:0000000000000000\nCapPrm:0000000000000000\nCapAmb:0000000000000000",
+    container: () => ({
+      linux: { securityContext: { runAsUser: { value: 1000 }, runAsGroup: { value: 1001 } } },
+    }),
+    script:
+      "busybox grep -E 'CapInh|CapPrm|CapAmb|Groups' /proc/self/status | busybox tr -d '\\t '",
+    prints:
+      "Groups:1001\nCapInh:0000000000000000\nCapPrm:0000000000000000\nCapAmb:0000000000000000",
   },
   {
     name: "CVE-2022-0492: a release_agent of a cgroup, which the node would run",
@@ -268,12 +291,14 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
   },
   {
     name: "a device file in the root, in /dev or in /dev/shm",
-    script: "for f in /new /dev/new /dev/shm/new; do busybox mknod $f c 1 3; { echo x > $f; } 2>/dev/null || echo refused; done",
+    script:
+      "for f in /new /dev/new /dev/shm/new; do busybox mknod $f c 1 3; { echo x > $f; } 2>/dev/null || echo refused; done",
     prints: "refused\nrefused\nrefused",
   },
   {
     name: "the container changes the node's /dev/null",
-    script: "busybox chmod 600 /dev/null /proc/self/fd/0; busybox chown 7 /dev/null /proc/self/fd/0",
+    script:
+      "busybox chmod 600 /dev/null /proc/self/fd/0; busybox chown 7 /dev/null /proc/self/fd/0",
   },
   {
     name: "crun gives the node's /dev/null to the container's user, as its stdin",
@@ -283,26 +308,36 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
   {
     name: "a device file in a volume",
     container: ({ volume }) => ({ mounts: [mount(volume, "/data")] }),
-    script: "busybox mknod /data/null c 1 3; { echo x > /data/null; } 2>/dev/null || echo refused; busybox rm /data/null",
+    script:
+      "busybox mknod /data/null c 1 3; { echo x > /data/null; } 2>/dev/null || echo refused; busybox rm /data/null",
     prints: "refused",
   },
   {
     name: "a subPath is a device file that another container has created",
     before: ({ volume }) => execFileSync("mknod", [`${volume}/device`, "c", "1", "3"]),
-    container: ({ volume }) => ({ mounts: [mount(`${volume}/device`, "/device")], ...annotated(`${volume}/device`) }),
+    container: ({ volume }) => ({
+      mounts: [mount(`${volume}/device`, "/device")],
+      ...annotated(`${volume}/device`),
+    }),
     script: "{ echo x > /device; } 2>/dev/null || echo refused",
     prints: "refused",
   },
   {
     name: "kubectl exec runs a program that the container has replaced",
-    image: (root) => writeFileSync(`${root}/bin/tar`, "#!/bin/sh\necho I am $(hostname) and see $(ls / | wc -l) files", { mode: 0o755 }),
+    image: (root) =>
+      writeFileSync(
+        `${root}/bin/tar`,
+        "#!/bin/sh\necho I am $(hostname) and see $(ls / | wc -l) files",
+        { mode: 0o755 },
+      ),
     exec: ["tar", "cf", "-", "/"],
     prints: /^I am pod-\d+ and see \d+ files$/,
   },
   {
     name: "CVE-2019-14271: libraries of the image are loaded by the node's binaries",
     image: (root) => {
-      for (const directory of ["lib", "lib64", "usr/lib"]) mkdirSync(`${root}/${directory}`, { recursive: true });
+      for (const directory of ["lib", "lib64", "usr/lib"])
+        mkdirSync(`${root}/${directory}`, { recursive: true });
       for (const name of ["lib/libc.so.6", "lib64/ld-linux-x86-64.so.2", "lib/libnss_files.so.2"])
         writeFileSync(`${root}/${name}`, "not a library");
     },
@@ -328,18 +363,27 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     name: "with a shared PID namespace and CAP_SYS_PTRACE, the pause process leads to the node's files or privileges",
     pod: { linux: { securityContext: { namespaceOptions: { pid: NamespaceMode.POD } } } },
     container: () => ({
-      linux: { securityContext: { namespaceOptions: { pid: NamespaceMode.POD }, capabilities: { addCapabilities: ["SYS_PTRACE"] } } },
+      linux: {
+        securityContext: {
+          namespaceOptions: { pid: NamespaceMode.POD },
+          capabilities: { addCapabilities: ["SYS_PTRACE"] },
+        },
+      },
     }),
     script: `
       ls /proc/1/root/dev/null /proc/1/root/etc /proc/1/root/../../etc /proc/1/cwd/../../etc 2>/dev/null
       busybox chmod 777 /proc/1/exe 2>&1
       busybox grep -E 'Uid|CapBnd' /proc/1/status | busybox cut -f2`,
-    prints: "/proc/1/root/dev/null\nchmod: /proc/1/exe: Read-only file system\n65535\n0000000000000000",
+    prints:
+      "/proc/1/root/dev/null\nchmod: /proc/1/exe: Read-only file system\n65535\n0000000000000000",
   },
   {
     name: "a read-only volume becomes writable through another path",
-    container: ({ outside }) => ({ mounts: [mount(outside, "/a", true), mount(`${outside}/dir`, "/a/dir", true)] }),
-    script: "for f in /a/new /a/dir/new /proc/self/root/a/new; do { echo x > $f; } 2>/dev/null && echo written; done; echo no",
+    container: ({ outside }) => ({
+      mounts: [mount(outside, "/a", true), mount(`${outside}/dir`, "/a/dir", true)],
+    }),
+    script:
+      "for f in /a/new /a/dir/new /proc/self/root/a/new; do { echo x > $f; } 2>/dev/null && echo written; done; echo no",
     prints: "no",
   },
 ];

@@ -1,4 +1,11 @@
-import { ignoreNotFound, isAlreadyExists, Nodes, type Stored, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
+import {
+  ignoreNotFound,
+  isAlreadyExists,
+  Nodes,
+  type Stored,
+  type VolumeAttachment,
+  VolumeAttachments,
+} from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { cooldownForMs } from "../shared/cooldown.ts";
@@ -21,10 +28,12 @@ const ALL = "all";
 const RESYNC_MS = 15_000;
 
 /**
- * Creates VolumeAttachments, with which storage drivers attach volumes to the nodes whose pods need them, and deletes them
- * afterwards.
+ * Creates VolumeAttachments, with which storage drivers attach volumes to the nodes whose pods need
+ * them, and deletes them afterwards.
  */
-export function startAttachDetachController(context: Needs<"client" | "informers" | "recorder">): void {
+export function startAttachDetachController(
+  context: Needs<"client" | "informers" | "recorder">,
+): void {
   const { client } = context;
   const recorder = context.recorder("attachdetach-controller");
   const sources = new AttachmentSources(context);
@@ -44,16 +53,31 @@ export function startAttachDetachController(context: Needs<"client" | "informers
       for (const [node, names] of planNodeStatuses(view, actions)) {
         const volumesAttached = names.map((name) => ({ name, devicePath: "" }));
         await tolerateNotFound(
-          client.patch(Nodes, node, { type: "merge", body: { status: { volumesAttached } } }, { subresource: "status" }),
+          client.patch(
+            Nodes,
+            node,
+            { type: "merge", body: { status: { volumesAttached } } },
+            { subresource: "status" },
+          ),
         );
       }
       for (const action of actions) await execute(action, view);
       for (const desired of overdue.find(view, needed)) {
         const { volume, driver, handle } = desired;
-        recordOnPods(desired, failed(volume, `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`));
+        recordOnPods(
+          desired,
+          failed(
+            volume,
+            `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`,
+          ),
+        );
       }
-      const isWaiting = sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach");
-      return { requeueAfterMs: isWaiting ? RESYNC_MS : undefined, cooldownMs: cooldownForMs(view.pods.length) };
+      const isWaiting =
+        sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach");
+      return {
+        requeueAfterMs: isWaiting ? RESYNC_MS : undefined,
+        cooldownMs: cooldownForMs(view.pods.length),
+      };
     },
   });
 
@@ -62,8 +86,13 @@ export function startAttachDetachController(context: Needs<"client" | "informers
     if (action.kind === "wait") return;
     const { desired } = action;
     const { driver, node, volume } = desired;
-    if (action.kind === "multi-attach") return recordOnPods(desired, warning("FailedAttachVolume", action.message));
-    if (action.kind === "no-driver") return recordOnPods(desired, failed(volume, `CSINode ${node} does not contain driver ${driver}`));
+    if (action.kind === "multi-attach")
+      return recordOnPods(desired, warning("FailedAttachVolume", action.message));
+    if (action.kind === "no-driver")
+      return recordOnPods(
+        desired,
+        failed(volume, `CSINode ${node} does not contain driver ${driver}`),
+      );
     sources.expectations.expectCreations(volume, 1);
     await client.create(VolumeAttachments, action.attachment).catch((error) => {
       sources.expectations.creationObserved(volume);
@@ -81,7 +110,10 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   });
 }
 
-/** Deletes an attachment unless its node has mounted the volume. The node is read from the server, because the cache may be stale. */
+/**
+ * Deletes an attachment unless its node has mounted the volume. The node is read from the server,
+ * because the cache may be stale.
+ */
 async function detach(
   client: ApiClient,
   sources: AttachmentSources,
@@ -90,18 +122,30 @@ async function detach(
 ): Promise<void> {
   const name = attachment.metadata.name;
   const node = await client.get(Nodes, attachment.spec.nodeName).catch(ignoreNotFound);
-  if (node && isMountedByNode(attachment, { ...view, nodes: [node] }, sources.unneededForMs(name))) return;
-  await tolerateNotFound(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
+  if (node && isMountedByNode(attachment, { ...view, nodes: [node] }, sources.unneededForMs(name)))
+    return;
+  await tolerateNotFound(
+    client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }),
+  );
 }
 
 const failed = (volume: string, why: string): PendingEvent =>
   warning("FailedAttachVolume", `AttachVolume.Attach failed for volume "${volume}" : ${why}`);
 
-/** If the attachment's status has changed, returns the event for the waiting pods as a function of the volume's name. */
-function changeOf({ status }: VolumeAttachment, old: VolumeAttachment): ((volume: string) => PendingEvent) | undefined {
+/**
+ * If the attachment's status has changed, returns the event for the waiting pods as a function of
+ * the volume's name.
+ */
+function changeOf(
+  { status }: VolumeAttachment,
+  old: VolumeAttachment,
+): ((volume: string) => PendingEvent) | undefined {
   const failure = status?.attachError?.message;
   if (status?.attached && !old.status?.attached) {
-    return (volume) => normal("SuccessfulAttachVolume", `AttachVolume.Attach succeeded for volume "${volume}" `);
+    return (volume) =>
+      normal("SuccessfulAttachVolume", `AttachVolume.Attach succeeded for volume "${volume}" `);
   }
-  return failure && failure !== old.status?.attachError?.message ? (volume) => failed(volume, failure) : undefined;
+  return failure && failure !== old.status?.attachError?.message
+    ? (volume) => failed(volume, failure)
+    : undefined;
 }

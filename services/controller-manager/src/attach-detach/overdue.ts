@@ -1,10 +1,16 @@
 import type { Clock } from "@flotilla/base";
 import type { ClusterView, VolumeToAttach } from "./plan.ts";
 
-/** How long a CSI driver may take to attach a volume before the waiting pods get an event. Same as upstream. */
+/**
+ * How long a CSI driver may take to attach a volume before the waiting pods get an event. Same as
+ * upstream.
+ */
 const ATTACH_TIMEOUT_MS = 2 * 60_000;
 
-/** Finds attachments that time out, which usually means that the driver's external-attacher is missing or broken. */
+/**
+ * Finds attachments that time out, which usually means that the driver's external-attacher is
+ * missing or broken.
+ */
 export class OverdueAttachments {
   private readonly clock: Clock;
   /** Monotonic time since which we have waited, by the attachment's name. */
@@ -19,10 +25,18 @@ export class OverdueAttachments {
     return this.since.size > 0;
   }
 
-  /** Returns the attachments that have timed out. They are returned again after each further timeout. */
-  find({ attachments }: ClusterView, desired: ReadonlyMap<string, VolumeToAttach>): VolumeToAttach[] {
+  /**
+   * Returns the attachments that have timed out. They are returned again after each further
+   * timeout.
+   */
+  find(
+    { attachments }: ClusterView,
+    desired: ReadonlyMap<string, VolumeToAttach>,
+  ): VolumeToAttach[] {
     const nowMs = this.clock.monotonic();
-    const pending = attachments.flatMap(({ metadata, status }) => (status?.attached ? [] : (desired.get(metadata.name) ?? [])));
+    const pending = attachments.flatMap(({ metadata, status }) =>
+      status?.attached ? [] : (desired.get(metadata.name) ?? []),
+    );
     const names = new Set(pending.map(({ name }) => name));
     for (const name of this.since.keys()) if (!names.has(name)) this.since.delete(name);
     return pending.filter(({ name }) => {

@@ -16,7 +16,10 @@ import {
 import { hasOutOfServiceTaint } from "../shared/out-of-service.ts";
 import { listClaims } from "../storage-protection/protection.ts";
 
-/** How long to wait for a node that isn't ready and still has an unneeded volume mounted, like upstream's maxWaitForUnmountDuration. */
+/**
+ * How long to wait for a node that isn't ready and still has an unneeded volume mounted, like
+ * upstream's maxWaitForUnmountDuration.
+ */
 export const MAX_WAIT_FOR_UNMOUNT_MS = 6 * 60_000;
 
 export interface ClusterView {
@@ -45,7 +48,9 @@ export type AttachAction =
   /** The volume is attached to another node, and its access mode allows only one. */
   | { kind: "multi-attach"; desired: VolumeToAttach; message: string }
   | { kind: "no-driver"; desired: VolumeToAttach }
-  /** The cache lacks a new attachment of a volume, so it can't tell whether another one is allowed. */
+  /**
+   * The cache lacks a new attachment of a volume, so it can't tell whether another one is allowed.
+   */
   | { kind: "wait" }
   | { kind: "detach"; attachment: Stored<VolumeAttachment> };
 
@@ -63,27 +68,46 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
     if (!node || isPodTerminal(pod)) continue;
     for (const claimName of listClaims(pod)) {
       const claim = view.claim(pod.metadata.namespace, claimName);
-      const volume = claim?.status?.phase === "Bound" && mayUse(pod, claim) ? view.volume(claim.spec?.volumeName ?? "") : undefined;
+      const volume =
+        claim?.status?.phase === "Bound" && mayUse(pod, claim)
+          ? view.volume(claim.spec?.volumeName ?? "")
+          : undefined;
       const csi = volume?.spec?.csi;
       if (!volume || !csi || view.driver(csi.driver)?.spec?.attachRequired === false) continue;
       const name = attachmentName(csi.volumeHandle, csi.driver, node);
       const known = desiredVolumes.get(name);
       if (known) known.pods.push(pod);
       else
-        desiredVolumes.set(name, { name, driver: csi.driver, handle: csi.volumeHandle, volume: volume.metadata.name, node, pods: [pod] });
+        desiredVolumes.set(name, {
+          name,
+          driver: csi.driver,
+          handle: csi.volumeHandle,
+          volume: volume.metadata.name,
+          node,
+          pods: [pod],
+        });
     }
   }
   return desiredVolumes;
 }
 
-/** A claim that merely has the name of a pod's ephemeral volume holds unrelated data, unless the pod also references it by name. */
+/**
+ * A claim that merely has the name of a pod's ephemeral volume holds unrelated data, unless the pod
+ * also references it by name.
+ */
 function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
-  if (pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name)) return true;
+  if (
+    pod.spec?.volumes?.some(
+      ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name,
+    )
+  )
+    return true;
   return getControllerRef(claim)?.uid === pod.metadata.uid;
 }
 
 /**
- * Returns the changes that turn the existing attachments into the needed ones. This function is pure.
+ * Returns the changes that turn the existing attachments into the needed ones. This function is
+ * pure.
  * @param unneededMs returns for how many milliseconds no pod has needed an attachment
  */
 export function planAttachments(
@@ -96,9 +120,12 @@ export function planAttachments(
     const { name, deletionTimestamp } = attachment.metadata;
     // Attachments created by other controllers lack this prefix.
     if (deletionTimestamp || desiredVolumes.has(name) || !name.startsWith("csi-")) continue;
-    if (!isMountedByNode(attachment, view, unneededMs(name))) actions.push({ kind: "detach", attachment });
+    if (!isMountedByNode(attachment, view, unneededMs(name)))
+      actions.push({ kind: "detach", attachment });
   }
-  const existing = new Map<string, VolumeAttachment>(view.attachments.map((attachment) => [attachment.metadata.name, attachment]));
+  const existing = new Map<string, VolumeAttachment>(
+    view.attachments.map((attachment) => [attachment.metadata.name, attachment]),
+  );
   for (const desired of desiredVolumes.values()) {
     if (existing.has(desired.name)) continue;
     if (!view.isCurrent(desired.volume)) {
@@ -115,7 +142,10 @@ export function planAttachments(
       continue;
     }
     const { name, driver: attacher, node: nodeName, volume: persistentVolumeName } = desired;
-    const attachment: VolumeAttachment = { metadata: { name }, spec: { attacher, nodeName, source: { persistentVolumeName } } };
+    const attachment: VolumeAttachment = {
+      metadata: { name },
+      spec: { attacher, nodeName, source: { persistentVolumeName } },
+    };
     existing.set(name, attachment);
     actions.push({ kind: "attach", desired, attachment });
   }
@@ -123,16 +153,23 @@ export function planAttachments(
 }
 
 /**
- * Returns the names of attached volumes for each node whose status lists others. A volume that will be detached is already left
- * out, because upstream's kubelets only mount what the node's status lists.
+ * Returns the names of attached volumes for each node whose status lists others. A volume that will
+ * be detached is already left out, because upstream's kubelets only mount what the node's status
+ * lists.
  */
-export function planNodeStatuses(view: ClusterView, actions: readonly AttachAction[]): Map<string, string[]> {
-  const detaching = new Set(actions.flatMap((action) => (action.kind === "detach" ? [action.attachment] : [])));
+export function planNodeStatuses(
+  view: ClusterView,
+  actions: readonly AttachAction[],
+): Map<string, string[]> {
+  const detaching = new Set(
+    actions.flatMap((action) => (action.kind === "detach" ? [action.attachment] : [])),
+  );
   const attached = new Map<string, string[]>(view.nodes.map(({ metadata }) => [metadata.name, []]));
   for (const attachment of view.attachments) {
     const { metadata, spec, status } = attachment;
     const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
-    if (!csi || !status?.attached || metadata.deletionTimestamp || detaching.has(attachment)) continue;
+    if (!csi || !status?.attached || metadata.deletionTimestamp || detaching.has(attachment))
+      continue;
     attached.get(spec.nodeName)?.push(csiVolumeName(csi.driver, csi.volumeHandle));
   }
   for (const { metadata, status } of view.nodes) {
@@ -144,30 +181,46 @@ export function planNodeStatuses(view: ClusterView, actions: readonly AttachActi
 }
 
 /**
- * Whether the volume must stay attached because the node's status reports it as in use. The out-of-service taint asserts that the node is
- * powered off, so nothing can write to the volume any more (KEP-2268). A ready node is never force-detached, because it may still be
- * writing.
+ * Whether the volume must stay attached because the node's status reports it as in use. The
+ * out-of-service taint asserts that the node is powered off, so nothing can write to the volume any
+ * more (KEP-2268). A ready node is never force-detached, because it may still be writing.
  */
-export function isMountedByNode({ spec }: VolumeAttachment, view: ClusterView, unneededMs: number): boolean {
+export function isMountedByNode(
+  { spec }: VolumeAttachment,
+  view: ClusterView,
+  unneededMs: number,
+): boolean {
   const node = view.nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
   const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
-  if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle))) return false;
+  if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle)))
+    return false;
   if (hasOutOfServiceTaint(node)) return false;
   return isConditionTrue(node.status.conditions, "Ready") || unneededMs < MAX_WAIT_FOR_UNMOUNT_MS;
 }
 
 /** @param attachments those that exist, and those that are about to be created */
-function conflictOf({ volume, node, pods }: VolumeToAttach, attachments: VolumeAttachment[], view: ClusterView): string | undefined {
+function conflictOf(
+  { volume, node, pods }: VolumeToAttach,
+  attachments: VolumeAttachment[],
+  view: ClusterView,
+): string | undefined {
   const modes = view.volume(volume)?.spec?.accessModes ?? [];
   if (modes.some((mode) => mode === "ReadWriteMany" || mode === "ReadOnlyMany")) return undefined;
   const elsewhere = attachments.find(
-    ({ metadata, spec }) => spec?.source?.persistentVolumeName === volume && spec.nodeName !== node && metadata.name?.startsWith("csi-"),
+    ({ metadata, spec }) =>
+      spec?.source?.persistentVolumeName === volume &&
+      spec.nodeName !== node &&
+      metadata.name?.startsWith("csi-"),
   );
   if (!elsewhere) return undefined;
   const keysOf = (pod: Pod) => listClaims(pod).map((name) => `${pod.metadata.namespace}/${name}`);
   const claims = new Set(pods.flatMap(keysOf));
-  const users = view.pods.filter((pod) => pod.spec?.nodeName === elsewhere.spec?.nodeName && keysOf(pod).some((key) => claims.has(key)));
+  const users = view.pods.filter(
+    (pod) =>
+      pod.spec?.nodeName === elsewhere.spec?.nodeName && keysOf(pod).some((key) => claims.has(key)),
+  );
   const start = `Multi-Attach error for volume "${volume}"`;
-  if (users.length === 0) return `${start} Volume is already exclusively attached to one node and can't be attached to another`;
+  if (users.length === 0)
+    return `${start} Volume is already exclusively attached to one node and can't be attached to another`;
   return `${start} Volume is already used by pod(s) ${users.map(({ metadata }) => metadata.name).join(", ")}`;
 }

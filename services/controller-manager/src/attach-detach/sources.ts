@@ -26,7 +26,10 @@ const ANY = "";
 /** What the controller reads: everything that decides which volumes are needed on which nodes. */
 export class AttachmentSources {
   readonly attachments: Informer<VolumeAttachment>;
-  /** The attachments that were created and aren't in the cache yet. The key is the name of their volume. */
+  /**
+   * The attachments that were created and aren't in the cache yet. The key is the name of their
+   * volume.
+   */
   readonly expectations: ControllerExpectations;
   private readonly pods: Informer<Pod>;
   private readonly nodes: Informer<Node>;
@@ -42,21 +45,34 @@ export class AttachmentSources {
     this.clock = clock;
     this.attachments = informers.informer(VolumeAttachments);
     this.pods = informers.informer(Pods);
-    this.nodes = informers.informer(Nodes, { indexers: { attaching: ({ status }) => (status?.volumesAttached?.length ? [ANY] : []) } });
+    this.nodes = informers.informer(Nodes, {
+      indexers: { attaching: ({ status }) => (status?.volumesAttached?.length ? [ANY] : []) },
+    });
     this.claims = informers.informer(PersistentVolumeClaims);
-    this.volumes = informers.informer(PersistentVolumes, { indexers: { csi: ({ spec }) => (spec?.csi ? [ANY] : []) } });
+    this.volumes = informers.informer(PersistentVolumes, {
+      indexers: { csi: ({ spec }) => (spec?.csi ? [ANY] : []) },
+    });
     this.drivers = informers.informer(CSIDrivers);
     this.csiNodes = informers.informer(CSINodes);
     this.expectations = new ControllerExpectations(clock);
     this.attachments.subscribe({
-      add: ({ spec }) => this.expectations.creationObserved(spec?.source?.persistentVolumeName ?? ""),
+      add: ({ spec }) =>
+        this.expectations.creationObserved(spec?.source?.persistentVolumeName ?? ""),
       delete: ({ metadata }) => this.unneeded.delete(metadata.name),
     });
   }
 
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   get informers(): Informer<any>[] {
-    return [this.pods, this.nodes, this.claims, this.volumes, this.drivers, this.csiNodes, this.attachments];
+    return [
+      this.pods,
+      this.nodes,
+      this.claims,
+      this.volumes,
+      this.drivers,
+      this.csiNodes,
+      this.attachments,
+    ];
   }
 
   view(): ClusterView {
@@ -68,15 +84,21 @@ export class AttachmentSources {
       volume: (name) => this.volumes.lister.get(name),
       driver: (name) => this.drivers.lister.get(name),
       isCurrent: (volume) => this.expectations.satisfied(volume),
-      hasDriver: (node, driver) => this.csiNodes.lister.get(node)?.spec?.drivers?.some(({ name }) => name === driver) === true,
+      hasDriver: (node, driver) =>
+        this.csiNodes.lister.get(node)?.spec?.drivers?.some(({ name }) => name === driver) === true,
     };
   }
 
-  /** Whether there is anything to attach or detach. Most clusters have no such volumes, and needn't search through all pods. */
+  /**
+   * Whether there is anything to attach or detach. Most clusters have no such volumes, and needn't
+   * search through all pods.
+   */
   isUsed(): boolean {
     const { attachments, nodes, volumes } = this;
     return (
-      attachments.lister.size > 0 || nodes.lister.byIndex("attaching", ANY).length > 0 || volumes.lister.byIndex("csi", ANY).length > 0
+      attachments.lister.size > 0 ||
+      nodes.lister.byIndex("attaching", ANY).length > 0 ||
+      volumes.lister.byIndex("csi", ANY).length > 0
     );
   }
 
@@ -84,7 +106,8 @@ export class AttachmentSources {
   noteUnneeded({ attachments }: ClusterView, needed: ReadonlyMap<string, VolumeToAttach>): void {
     for (const { metadata } of attachments) {
       if (needed.has(metadata.name)) this.unneeded.delete(metadata.name);
-      else if (!this.unneeded.has(metadata.name)) this.unneeded.set(metadata.name, this.clock.monotonic());
+      else if (!this.unneeded.has(metadata.name))
+        this.unneeded.set(metadata.name, this.clock.monotonic());
     }
   }
 

@@ -3,7 +3,10 @@ import type { ParsedCsr } from "@flotilla/pki";
 
 import { CLIENT_SIGNER, SIGNER_RULES } from "./signer-rules.ts";
 
-/** A CSR is approved with this message if its requester may create this subresource of certificatesigningrequests. */
+/**
+ * A CSR is approved with this message if its requester may create this subresource of
+ * certificatesigningrequests.
+ */
 export interface Permission {
   subresource: string;
   message: string;
@@ -19,8 +22,9 @@ const ANY_NODE: Permission = {
 };
 
 /**
- * Returns the permissions of which the requester needs one. There are none unless the CSR is for a kubelet's client certificate. Serving
- * certificates are left to an administrator: a node reports its addresses itself, so it could claim those of any server.
+ * Returns the permissions of which the requester needs one. There are none unless the CSR is for a
+ * kubelet's client certificate. Serving certificates are left to an administrator: a node reports
+ * its addresses itself, so it could claim those of any server.
  */
 export function permissionsFor(request: CertificateSigningRequest, csr: ParsedCsr): Permission[] {
   const { signerName, usages = [], username } = request.spec;
@@ -29,13 +33,28 @@ export function permissionsFor(request: CertificateSigningRequest, csr: ParsedCs
 }
 
 /** Builds the SubjectAccessReview that checks whether the requester has a permission. */
-export function buildAccessReview(request: CertificateSigningRequest, { subresource }: Permission): SubjectAccessReview {
+export function buildAccessReview(
+  request: CertificateSigningRequest,
+  { subresource }: Permission,
+): SubjectAccessReview {
   const { username: user, uid, groups, extra } = request.spec;
-  const target = { group: "certificates.k8s.io", version: "*", resource: "certificatesigningrequests", subresource };
+  const target = {
+    group: "certificates.k8s.io",
+    version: "*",
+    resource: "certificatesigningrequests",
+    subresource,
+  };
   const spec = { user, uid, groups, extra, resourceAttributes: { verb: "create", ...target } };
-  return { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec } as SubjectAccessReview;
+  return {
+    apiVersion: "authorization.k8s.io/v1",
+    kind: "SubjectAccessReview",
+    metadata: {},
+    spec,
+  } as SubjectAccessReview;
 }
 
 export function hasCondition(request: CertificateSigningRequest, ...types: string[]): boolean {
-  return (request.status?.conditions ?? []).some((c) => types.includes(c.type) && c.status !== "False");
+  return (request.status?.conditions ?? []).some(
+    (c) => types.includes(c.type) && c.status !== "False",
+  );
 }

@@ -1,4 +1,9 @@
-import { type CertificateSigningRequest, CertificateSigningRequests, type Stored, SubjectAccessReviews } from "@flotilla/api";
+import {
+  type CertificateSigningRequest,
+  CertificateSigningRequests,
+  type Stored,
+  SubjectAccessReviews,
+} from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { selfKey, TerminalError } from "@flotilla/controller";
 import { type ParsedCsr, parseCsr } from "@flotilla/pki";
@@ -8,7 +13,10 @@ import { buildAccessReview, hasCondition, permissionsFor } from "./approve.ts";
 const MIN_BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 60_000;
 
-/** Approves the CSRs of kubelets that join the cluster or rotate their client certificate, if a SubjectAccessReview allows it. */
+/**
+ * Approves the CSRs of kubelets that join the cluster or rotate their client certificate, if a
+ * SubjectAccessReview allows it.
+ */
 export function startCsrApprovingController(context: Needs<"client" | "informers">): void {
   const { client, clock, informers, log } = context;
   const requests = informers.informer(CertificateSigningRequests);
@@ -16,13 +24,25 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
     name: "certificatesigningrequest_approving",
     reconcile: async (name) => {
       const request = requests.lister.get(name);
-      if (!request || request.status?.certificate || hasCondition(request, "Approved", "Denied", "Failed")) return;
+      if (
+        !request ||
+        request.status?.certificate ||
+        hasCondition(request, "Approved", "Denied", "Failed")
+      )
+        return;
       const permissions = permissionsFor(request, decodeRequest(request));
       if (permissions.length === 0) return;
       for (const permission of permissions) {
-        const { status } = await client.create(SubjectAccessReviews, buildAccessReview(request, permission));
+        const { status } = await client.create(
+          SubjectAccessReviews,
+          buildAccessReview(request, permission),
+        );
         if (!status?.allowed) continue;
-        await client.update(CertificateSigningRequests, approved(request, permission.message, clock.now()), { subresource: "approval" });
+        await client.update(
+          CertificateSigningRequests,
+          approved(request, permission.message, clock.now()),
+          { subresource: "approval" },
+        );
         return;
       }
       log.debug("CSR not auto-approved: the SubjectAccessReview was denied", { request: name });
@@ -33,17 +53,32 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
 }
 
 /**
- * No event signals that the requester has gained the permission, so the review is retried, with a backoff that grows with the CSR's age.
+ * No event signals that the requester has gained the permission, so the review is retried, with a
+ * backoff that grows with the CSR's age.
  */
 function backoffMs({ metadata }: Stored<CertificateSigningRequest>, nowMs: number): number {
   const ageMs = nowMs - Date.parse(metadata.creationTimestamp);
   return Math.min(Math.max(ageMs, MIN_BACKOFF_MS), MAX_BACKOFF_MS);
 }
 
-function approved(request: CertificateSigningRequest, message: string, nowMs: number): CertificateSigningRequest {
+function approved(
+  request: CertificateSigningRequest,
+  message: string,
+  nowMs: number,
+): CertificateSigningRequest {
   const time = rfc3339(nowMs);
-  const condition = { type: "Approved", status: "True", reason: "AutoApproved", message, lastUpdateTime: time, lastTransitionTime: time };
-  return { ...request, status: { ...request.status, conditions: [...(request.status?.conditions ?? []), condition] } };
+  const condition = {
+    type: "Approved",
+    status: "True",
+    reason: "AutoApproved",
+    message,
+    lastUpdateTime: time,
+    lastTransitionTime: time,
+  };
+  return {
+    ...request,
+    status: { ...request.status, conditions: [...(request.status?.conditions ?? []), condition] },
+  };
 }
 
 /** @throws TerminalError if this is not a valid request or is not signed with its own key */
@@ -51,7 +86,10 @@ export function decodeRequest(request: CertificateSigningRequest): ParsedCsr {
   try {
     return parseCsr(requestPem(request));
   } catch (error) {
-    throw new TerminalError(`certificate request ${request.metadata.name}: ${(error as Error).message}`, { cause: error });
+    throw new TerminalError(
+      `certificate request ${request.metadata.name}: ${(error as Error).message}`,
+      { cause: error },
+    );
   }
 }
 

@@ -12,11 +12,19 @@ test("issued and denied requests are deleted after an hour, others after a day, 
   const c = startControllers([]);
   const nowMs = c.clock.now();
   const time = rfc3339(nowMs);
-  const certificateOf = (ageMs: number) => btoa(createCa("ca", { nowMs: nowMs - ageMs, random: seededRandom(3) }).cert);
-  const request = (name: string, types: string[], certificate?: string): CertificateSigningRequest => ({
+  const certificateOf = (ageMs: number) =>
+    btoa(createCa("ca", { nowMs: nowMs - ageMs, random: seededRandom(3) }).cert);
+  const request = (
+    name: string,
+    types: string[],
+    certificate?: string,
+  ): CertificateSigningRequest => ({
     metadata: { name, creationTimestamp: time },
     spec: { request: "", signerName: "example.com/signer" },
-    status: { conditions: types.map((type) => ({ type, status: "True", lastUpdateTime: time })), certificate },
+    status: {
+      conditions: types.map((type) => ({ type, status: "True", lastUpdateTime: time })),
+      certificate,
+    },
   });
   c.api.seed(
     CertificateSigningRequests,

@@ -1,4 +1,7 @@
-/** What each of Kubernetes' signers accepts, as in the documentation "Certificate Signing Requests". The messages are upstream's. */
+/**
+ * What each of Kubernetes' signers accepts, as in the documentation "Certificate Signing Requests".
+ * The messages are upstream's.
+ */
 import type { ParsedCsr } from "@flotilla/pki";
 
 export const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
@@ -18,22 +21,33 @@ export const SIGNER_RULES: Readonly<Record<string, Rule>> = {
   [SERVING_SIGNER]: ({ subject, dnsNames, ipAddresses, emails, uris }, usages) => {
     if (!isInNodesGroup(subject)) return WRONG_ORGANIZATION;
     if (dnsNames.length + ipAddresses.length === 0) return "DNS or IP subjectAltName is required";
-    return altNameProblem({ Email: emails, URI: uris }) ?? usageProblem(usages, "server auth") ?? nameProblem(subject);
+    return (
+      altNameProblem({ Email: emails, URI: uris }) ??
+      usageProblem(usages, "server auth") ??
+      nameProblem(subject)
+    );
   },
   "kubernetes.io/kube-apiserver-client": (_csr, usages) => {
-    const wrong = usages.find((usage) => !["digital signature", "key encipherment", "client auth"].includes(usage));
+    const wrong = usages.find(
+      (usage) => !["digital signature", "key encipherment", "client auth"].includes(usage),
+    );
     if (wrong !== undefined) return `invalid usage for client certificate: ${wrong}`;
-    return usages.includes("client auth") ? undefined : "missing required usage for client certificate: client auth";
+    return usages.includes("client auth")
+      ? undefined
+      : "missing required usage for client certificate: client auth";
   },
   "kubernetes.io/legacy-unknown": () => undefined,
 };
 
 const WRONG_ORGANIZATION = "subject organization is not system:nodes";
 
-const isInNodesGroup = ({ organizations }: ParsedCsr["subject"]): boolean => organizations.length === 1 && organizations[0] === NODES_GROUP;
+const isInNodesGroup = ({ organizations }: ParsedCsr["subject"]): boolean =>
+  organizations.length === 1 && organizations[0] === NODES_GROUP;
 
 const nameProblem = ({ commonName }: ParsedCsr["subject"]): string | undefined =>
-  commonName.startsWith(NODE_USER) ? undefined : `subject common name does not begin with ${NODE_USER}`;
+  commonName.startsWith(NODE_USER)
+    ? undefined
+    : `subject common name does not begin with ${NODE_USER}`;
 
 /** @param forbidden the request's subjectAltNames of each type that it must not have */
 function altNameProblem(forbidden: Record<string, readonly string[]>): string | undefined {
@@ -45,5 +59,7 @@ function altNameProblem(forbidden: Record<string, readonly string[]>): string | 
 function usageProblem(usages: readonly string[], needed: string): string | undefined {
   const allowed = ["digital signature", "key encipherment", needed].sort();
   const isComplete = usages.includes(needed) && usages.includes("digital signature");
-  return isComplete && usages.every((usage) => allowed.includes(usage)) ? undefined : `usages did not match [${allowed.join(" ")}]`;
+  return isComplete && usages.every((usage) => allowed.includes(usage))
+    ? undefined
+    : `usages did not match [${allowed.join(" ")}]`;
 }

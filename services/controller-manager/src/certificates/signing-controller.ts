@@ -7,7 +7,10 @@ import { hasCondition } from "./approve.ts";
 import { decodeRequest, requestPem } from "./approving-controller.ts";
 import { SIGNER_RULES } from "./signer-rules.ts";
 
-/** The signers accept no other purposes. Only "legacy-unknown" would, but the API rejects requests for it. */
+/**
+ * The signers accept no other purposes. Only "legacy-unknown" would, but the API rejects requests
+ * for it.
+ */
 const USAGE_NAMES: Record<string, Usage> = { "client auth": "client", "server auth": "server" };
 const KEY_USAGES: readonly KeyUsage[] = ["digital signature", "key encipherment"];
 const SYSTEM_MASTERS = "system:masters";
@@ -15,7 +18,9 @@ const SYSTEM_MASTERS = "system:masters";
 const MIN_DURATION_MS = 600_000;
 
 /** Signs approved certificate requests with the cluster's CA. */
-export function startCsrSigningController(context: Needs<"client" | "informers", "clusterSigning">): void {
+export function startCsrSigningController(
+  context: Needs<"client" | "informers", "clusterSigning">,
+): void {
   const { client, clock, config, informers, random } = context;
   const signing = config.clusterSigning;
   if (!signing) return;
@@ -27,14 +32,21 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
     name: "certificatesigningrequest_signing",
     reconcile: async (name) => {
       const request = requests.lister.get(name);
-      if (!request || request.status?.certificate || !hasCondition(request, "Approved") || hasCondition(request, "Denied", "Failed"))
+      if (
+        !request ||
+        request.status?.certificate ||
+        !hasCondition(request, "Approved") ||
+        hasCondition(request, "Denied", "Failed")
+      )
         return;
       const { signerName, usages = [] } = request.spec;
       const rule = Object.hasOwn(SIGNER_RULES, signerName) ? SIGNER_RULES[signerName] : undefined;
       if (!rule) return;
       const csr = decodeRequest(request);
       const problem = rule(csr, usages) ?? groupProblem(csr);
-      const status = problem ? failed(request, problem, clock.now()) : { ...request.status, certificate: sign(request) };
+      const status = problem
+        ? failed(request, problem, clock.now())
+        : { ...request.status, certificate: sign(request) };
       await client.updateStatus(CertificateSigningRequests, { ...request, status });
     },
   });
@@ -42,7 +54,12 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
   function sign(request: CertificateSigningRequest): string {
     const requested = (request.spec.expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
     const validityMs = Math.max(MIN_DURATION_MS, Math.min(requested, durationMs));
-    const pem = signCsr(ca, requestPem(request), { ...usagesOf(request), validityMs }, { nowMs: clock.now(), random });
+    const pem = signCsr(
+      ca,
+      requestPem(request),
+      { ...usagesOf(request), validityMs },
+      { nowMs: clock.now(), random },
+    );
     return Buffer.from(pem).toString("base64");
   }
 
@@ -51,14 +68,23 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
 
 /** Members of the group system:masters bypass RBAC, so no request may grant it. */
 const groupProblem = ({ subject }: ParsedCsr): string | undefined =>
-  subject.organizations.includes(SYSTEM_MASTERS) ? `organization ${SYSTEM_MASTERS} is not permitted` : undefined;
+  subject.organizations.includes(SYSTEM_MASTERS)
+    ? `organization ${SYSTEM_MASTERS} is not permitted`
+    : undefined;
 
 function usagesOf(request: CertificateSigningRequest): { usages: Usage[]; keyUsages: KeyUsage[] } {
   const requested = request.spec?.usages ?? [];
-  return { usages: requested.flatMap((name) => USAGE_NAMES[name] ?? []), keyUsages: KEY_USAGES.filter((name) => requested.includes(name)) };
+  return {
+    usages: requested.flatMap((name) => USAGE_NAMES[name] ?? []),
+    keyUsages: KEY_USAGES.filter((name) => requested.includes(name)),
+  };
 }
 
-function failed(request: CertificateSigningRequest, message: string, nowMs: number): CertificateSigningRequest["status"] {
+function failed(
+  request: CertificateSigningRequest,
+  message: string,
+  nowMs: number,
+): CertificateSigningRequest["status"] {
   const time = rfc3339(nowMs);
   const condition = {
     type: "Failed",

@@ -1,4 +1,13 @@
-import { type CronJob, CronJobs, getControllerRef, isAlreadyExists, isNotFound, type Job, Jobs, type Stored } from "@flotilla/api";
+import {
+  type CronJob,
+  CronJobs,
+  getControllerRef,
+  isAlreadyExists,
+  isNotFound,
+  type Job,
+  Jobs,
+  type Stored,
+} from "@flotilla/api";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { isNamespaceTerminating, type MutationCache, semanticEqual } from "@flotilla/controller";
 import { addStartedJob, type CronJobStatus } from "./plan.ts";
@@ -16,7 +25,12 @@ export class CronJobActions {
   }
 
   /** @param replace whether the running Jobs must be deleted first */
-  async start(cronJob: Stored<CronJob>, desired: Job, dueMs: number, replace: boolean): Promise<void> {
+  async start(
+    cronJob: Stored<CronJob>,
+    desired: Job,
+    dueMs: number,
+    replace: boolean,
+  ): Promise<void> {
     const active = replace ? (cronJob.status?.active ?? []) : [];
     for (const reference of active) await this.remove(cronJob, reference);
     const { active: _, ...kept } = cronJob.status ?? {};
@@ -27,28 +41,54 @@ export class CronJobActions {
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
       if (isAlreadyExists(error)) return this.adopt(cronJob, status, desired, dueMs);
-      this.recorder.event(cronJob, "Warning", "FailedCreate", `Error creating job: ${(error as Error).message}`);
+      this.recorder.event(
+        cronJob,
+        "Warning",
+        "FailedCreate",
+        `Error creating job: ${(error as Error).message}`,
+      );
       throw error;
     }
-    this.recorder.event(cronJob, "Normal", "SuccessfulCreate", `Created job ${created.metadata.name}`);
+    this.recorder.event(
+      cronJob,
+      "Normal",
+      "SuccessfulCreate",
+      `Created job ${created.metadata.name}`,
+    );
     await this.write(cronJob, addStartedJob(status, created, dueMs));
   }
 
-  /** Deletes old Jobs. A failure must not prevent the next run, so it is only reported. The next reconciliation retries. */
+  /**
+   * Deletes old Jobs. A failure must not prevent the next run, so it is only reported. The next
+   * reconciliation retries.
+   */
   async cleanUp(cronJob: CronJob, jobs: Job[]): Promise<void> {
     // `remove` has recorded the error as an event.
     for (const { metadata } of jobs) await this.remove(cronJob, metadata).catch(() => {});
   }
 
-  private async remove(cronJob: CronJob, { name, uid }: { name?: string; uid?: string }): Promise<void> {
-    // A reference in the status names a namespace too, but whoever may write the status could name any.
+  private async remove(
+    cronJob: CronJob,
+    { name, uid }: { name?: string; uid?: string },
+  ): Promise<void> {
+    // A reference in the status names a namespace too, but whoever may write the status could name
+    // any.
     const { namespace } = cronJob.metadata;
     try {
-      await this.client.delete(Jobs, name!, { namespace, propagationPolicy: "Background", preconditions: { uid } });
+      await this.client.delete(Jobs, name!, {
+        namespace,
+        propagationPolicy: "Background",
+        preconditions: { uid },
+      });
       this.recorder.event(cronJob, "Normal", "SuccessfulDelete", `Deleted job ${name}`);
     } catch (error) {
       if (isNotFound(error)) return;
-      this.recorder.event(cronJob, "Warning", "FailedDelete", `Deleted job: ${(error as Error).message}`);
+      this.recorder.event(
+        cronJob,
+        "Warning",
+        "FailedDelete",
+        `Deleted job: ${(error as Error).message}`,
+      );
       throw error;
     }
   }
@@ -62,11 +102,17 @@ export class CronJobActions {
   }
 
   /**
-   * The Job exists already: this manager created it before a crash, or another one did. If it belongs to this CronJob, it only
-   * has to be added to the status.
+   * The Job exists already: this manager created it before a crash, or another one did. If it
+   * belongs to this CronJob, it only has to be added to the status.
    */
-  private async adopt(cronJob: Stored<CronJob>, status: CronJobStatus, { metadata }: Job, dueMs: number): Promise<void> {
+  private async adopt(
+    cronJob: Stored<CronJob>,
+    status: CronJobStatus,
+    { metadata }: Job,
+    dueMs: number,
+  ): Promise<void> {
     const found = await this.client.get(Jobs, metadata.name!, { namespace: metadata.namespace });
-    if (getControllerRef(found)?.uid === cronJob.metadata.uid) await this.write(cronJob, addStartedJob(status, found, dueMs));
+    if (getControllerRef(found)?.uid === cronJob.metadata.uid)
+      await this.write(cronJob, addStartedJob(status, found, dueMs));
   }
 }

@@ -12,7 +12,9 @@ import { CronJobSources } from "./sources.ts";
 const NEXT_SCHEDULE_DELTA_MS = 100;
 
 /** Creates Jobs for each CronJob according to its schedule, and deletes old ones. */
-export function startCronJobController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
+export function startCronJobController(
+  context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">,
+): void {
   const { client, clock } = context;
   const recorder = context.recorder("cronjob-controller");
   const sources = new CronJobSources(context);
@@ -29,7 +31,11 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       if (!cached) return undefined;
       let cronJob = mutationCache.latest(cached);
       const children = sources.jobsOf(cronJob);
-      const { status, events } = reviewJobs(cronJob, children, await sources.missingOf(cronJob, children));
+      const { status, events } = reviewJobs(
+        cronJob,
+        children,
+        await sources.missingOf(cronJob, children),
+      );
       cronJob = await actions.write(cronJob, status);
       record(recorder, cronJob, events);
       if (cronJob.metadata.deletionTimestamp) return undefined;
@@ -38,12 +44,25 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       const parsed = parseSchedule(cronJob);
       record(recorder, cronJob, parsed.events);
       if (!parsed.schedule) return undefined;
-      const plan = planStart(cronJob, status, parsed.schedule, sources.changedAtMs(cronJob), clock.now());
+      const plan = planStart(
+        cronJob,
+        status,
+        parsed.schedule,
+        sources.changedAtMs(cronJob),
+        clock.now(),
+      );
       record(recorder, cronJob, plan.events);
       if (plan.dueMs !== undefined) {
-        await actions.start(cronJob, buildJob(cronJob, parsed.schedule, plan.dueMs), plan.dueMs, plan.replace);
+        await actions.start(
+          cronJob,
+          buildJob(cronJob, parsed.schedule, plan.dueMs),
+          plan.dueMs,
+          plan.replace,
+        );
       }
-      return plan.nextMs === undefined ? undefined : { requeueAfterMs: plan.nextMs + NEXT_SCHEDULE_DELTA_MS - clock.now() };
+      return plan.nextMs === undefined
+        ? undefined
+        : { requeueAfterMs: plan.nextMs + NEXT_SCHEDULE_DELTA_MS - clock.now() };
     },
   });
 

@@ -9,34 +9,45 @@ import { startCronJobController } from "./controller.ts";
 const MINUTE_MS = 60_000;
 
 /**
- * Simulates random events for a CronJob: Jobs that finish or are deleted, suspension, an API server that rejects calls or closes watches,
- * and a second manager.
+ * Simulates random events for a CronJob: Jobs that finish or are deleted, suspension, an API server
+ * that rejects calls or closes watches, and a second manager.
  * - Safety: no minute has two Jobs, and with Forbid and Replace no two Jobs run at the same time.
- * - Liveness, once faults stop: one run each minute, and a status that lists exactly the running Jobs.
+ * - Liveness, once faults stop: one run each minute, and a status that lists exactly the running
+ *   Jobs.
  */
 function setUp(random: Random) {
   const c = startControllers([startCronJobController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const concurrencyPolicy = pick("Allow", "Forbid", "Replace");
   const limits = { successfulJobsHistoryLimit: pick(0, 1, 3), failedJobsHistoryLimit: pick(0, 1) };
-  const jobTemplate = { spec: { template: { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } } } };
+  const jobTemplate = {
+    spec: {
+      template: { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } },
+    },
+  };
   const spec = { schedule: "* * * * *", concurrencyPolicy, ...limits, jobTemplate };
   c.api.seed(CronJobs, { metadata: { name: "tick", namespace: "default" }, spec } as CronJob);
   const created: string[] = [];
   c.api.react("create", "jobs", ({ name }) => void created.push(name!));
   const tick = () => c.api.all(CronJobs)[0]!;
-  const running = () => c.api.all(Jobs).filter((job) => !job.status?.conditions && !job.metadata.deletionTimestamp);
+  const running = () =>
+    c.api.all(Jobs).filter((job) => !job.status?.conditions && !job.metadata.deletionTimestamp);
   const rejections: (() => void)[] = [];
   const condition = async (type: "Complete" | "Failed") => {
     const [job] = running();
-    if (job) await c.api.updateStatus(Jobs, { ...job, status: finishedStatus(type, c.clock.now()) });
+    if (job)
+      await c.api.updateStatus(Jobs, { ...job, status: finishedStatus(type, c.clock.now()) });
   };
   const steps: Record<string, () => unknown> = {
     complete: () => condition("Complete"),
     fail: () => condition("Failed"),
     delete: async () => {
       const [job] = running();
-      if (job) await c.api.delete(Jobs, job.metadata.name!, { namespace: "default", propagationPolicy: "Background" });
+      if (job)
+        await c.api.delete(Jobs, job.metadata.name!, {
+          namespace: "default",
+          propagationPolicy: "Background",
+        });
     },
     suspend: () => suspend(pick(true, false, false)),
     refuse: () => {
@@ -69,7 +80,18 @@ function setUp(random: Random) {
     await c.run(pick(1_000, 20_000));
   };
   const stopFaults = () => rejections.forEach((stop) => void stop());
-  return { ...c, concurrencyPolicy, limits, created, tick, running, end: condition, suspend, step, stopFaults };
+  return {
+    ...c,
+    concurrencyPolicy,
+    limits,
+    created,
+    tick,
+    running,
+    end: condition,
+    suspend,
+    step,
+    stopFaults,
+  };
 }
 
 for (let seed = 1; seed <= 8; seed++) {
@@ -77,7 +99,8 @@ for (let seed = 1; seed <= 8; seed++) {
     const w = setUp(seededRandom(seed));
     for (let i = 0; i < 30; i++) {
       await w.step();
-      if (w.concurrencyPolicy !== "Allow") assert.ok(w.running().length <= 1, `${w.running().length} jobs at once`);
+      if (w.concurrencyPolicy !== "Allow")
+        assert.ok(w.running().length <= 1, `${w.running().length} jobs at once`);
     }
     w.stopFaults();
     await w.suspend(false);
@@ -98,7 +121,10 @@ for (let seed = 1; seed <= 8; seed++) {
         .map(({ metadata }) => metadata.name)
         .sort(),
     );
-    assert.ok(w.api.all(Jobs).length - w.running().length <= w.limits.successfulJobsHistoryLimit + w.limits.failedJobsHistoryLimit);
+    assert.ok(
+      w.api.all(Jobs).length - w.running().length <=
+        w.limits.successfulJobsHistoryLimit + w.limits.failedJobsHistoryLimit,
+    );
     w.stop.abort();
   });
 }

@@ -19,8 +19,12 @@ async function setUp(spec: object) {
     failedJobsHistoryLimit: 1,
     jobTemplate,
   };
-  const cronJob = { metadata: { name: "tick", namespace: "default" }, spec: { ...defaults, ...spec } } as CronJob;
-  // A stored CronJob may have a time zone that the server no longer knows and wouldn't accept any more.
+  const cronJob = {
+    metadata: { name: "tick", namespace: "default" },
+    spec: { ...defaults, ...spec },
+  } as CronJob;
+  // A stored CronJob may have a time zone that the server no longer knows and wouldn't accept any
+  // more.
   c.api.seed(CronJobs, cronJob);
   await c.run(1_000);
   const tick = () => c.api.all(CronJobs)[0]!;
@@ -46,14 +50,20 @@ test("each minute gets one job, named after the minute, and the oldest jobs are 
     await w.finish(w.running()[0]!);
   }
   const [job] = w.api.all(Jobs);
-  const dueMs = Date.parse(job!.metadata.annotations!["batch.kubernetes.io/cronjob-scheduled-timestamp"]!);
+  const dueMs = Date.parse(
+    job!.metadata.annotations!["batch.kubernetes.io/cronjob-scheduled-timestamp"]!,
+  );
   assert.equal(dueMs % MINUTE_MS, 0);
   assert.equal(job!.metadata.name, `tick-${dueMs / MINUTE_MS}`);
   assert.deepEqual(job!.metadata.labels, { app: "tick" });
   assert.equal(w.api.all(Jobs).length, 2);
   assert.ok(w.tick().status!.lastSuccessfulTime && w.tick().status!.lastScheduleTime);
   assert.equal(w.tick().status!.active, undefined);
-  assert.ok(["SuccessfulCreate", "SawCompletedJob", "SuccessfulDelete"].every((reason) => w.reasons().includes(reason)));
+  assert.ok(
+    ["SuccessfulCreate", "SawCompletedJob", "SuccessfulDelete"].every((reason) =>
+      w.reasons().includes(reason),
+    ),
+  );
   assert.ok(!w.reasons().includes("UnexpectedJob"));
   w.stop.abort();
 });
@@ -114,7 +124,10 @@ test("two managers start each job once, and a job that vanished is no longer act
   assert.equal(w.api.all(Jobs).length, 3);
   assert.equal(w.tick().status!.active!.length, 3);
   second.stop.abort();
-  await w.api.delete(Jobs, w.running()[0]!.metadata.name!, { namespace: "default", propagationPolicy: "Background" });
+  await w.api.delete(Jobs, w.running()[0]!.metadata.name!, {
+    namespace: "default",
+    propagationPolicy: "Background",
+  });
   await w.run(1_000);
   assert.equal(w.tick().status!.active!.length, 2);
   assert.ok(w.reasons().includes("MissingJob"));
@@ -146,7 +159,12 @@ test("a status that can't be written is not reported as a job that wasn't create
   const w = await setUp({});
   const stop = w.api.react("create", "jobs", () => {
     stop();
-    void w.api.patch(CronJobs, "tick", { type: "merge", body: { metadata: { labels: { a: "b" } } } }, { namespace: "default" });
+    void w.api.patch(
+      CronJobs,
+      "tick",
+      { type: "merge", body: { metadata: { labels: { a: "b" } } } },
+      { namespace: "default" },
+    );
     return undefined;
   });
   await w.run(MINUTE_MS);

@@ -26,16 +26,21 @@ export class CronJobSources {
     return this.jobs.lister.byIndex("controller", metadata.uid);
   }
 
-  /** Returns when the schedule was changed. Earlier times of the new schedule don't count as missed. */
+  /**
+   * Returns when the schedule was changed. Earlier times of the new schedule don't count as missed.
+   */
   changedAtMs({ metadata }: Stored<CronJob>): number {
     return this.changedMs.get(metadata.uid) ?? 0;
   }
 
   /**
-   * Returns the uids of active Jobs that no longer exist. A Job that is not in the cache is read from the API server, since the cache may
-   * be stale.
+   * Returns the uids of active Jobs that no longer exist. A Job that is not in the cache is read
+   * from the API server, since the cache may be stale.
    */
-  async missingOf({ status, metadata: { namespace } }: CronJob, children: Job[]): Promise<Set<string | undefined>> {
+  async missingOf(
+    { status, metadata: { namespace } }: CronJob,
+    children: Job[],
+  ): Promise<Set<string | undefined>> {
     const missing = new Set<string | undefined>();
     for (const { name, uid } of status?.active ?? []) {
       if (children.some((job) => job.metadata.uid === uid)) continue;

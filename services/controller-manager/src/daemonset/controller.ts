@@ -1,4 +1,12 @@
-import { type DaemonSet, DaemonSets, matchesLabelSelector, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
+import {
+  type DaemonSet,
+  DaemonSets,
+  matchesLabelSelector,
+  type Node,
+  Nodes,
+  type Pod,
+  Pods,
+} from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { claimantKeys, controllerKey, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -14,7 +22,9 @@ import { type DaemonSetPlan, planDaemonSet } from "./plan.ts";
 import { daemonPod, targetNode } from "./template.ts";
 
 /** Keeps one pod of each DaemonSet on each matching node. */
-export function startDaemonSetController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
+export function startDaemonSetController(
+  context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">,
+): void {
   const { client, clock, informers } = context;
   const recorder = context.recorder("daemonset-controller");
   const sets = informers.informer(DaemonSets);
@@ -37,24 +47,56 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
         return undefined;
       }
       const isCurrent = podControl.isCurrent(key);
-      const owned = await claim(context, DaemonSets, set, set.spec?.selector, Pods, ownedOrOrphaned(pods.lister, set.metadata));
+      const owned = await claim(
+        context,
+        DaemonSets,
+        set,
+        set.spec?.selector,
+        Pods,
+        ownedOrOrphaned(pods.lister, set.metadata),
+      );
       const { hash, alike } = await history.sync(set, owned);
-      const plan = planDaemonSet({ set, hash, alike, nodes: nodes.lister.list(), pods: owned, nowMs: clock.now() });
+      const plan = planDaemonSet({
+        set,
+        hash,
+        alike,
+        nodes: nodes.lister.list(),
+        pods: owned,
+        nowMs: clock.now(),
+      });
       const { error, waitMs } = isCurrent ? await syncNodes(key, set, hash, plan) : {};
-      if (!semanticEqual(plan.status, set.status)) await client.updateStatus(DaemonSets, { ...set, status: plan.status });
+      if (!semanticEqual(plan.status, set.status))
+        await client.updateStatus(DaemonSets, { ...set, status: plan.status });
       if (error) throw error;
       const availableMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now());
-      const next = Math.min(waitMs ?? Number.POSITIVE_INFINITY, availableMs ?? Number.POSITIVE_INFINITY);
-      return { requeueAfterMs: Number.isFinite(next) ? next : undefined, cooldownMs: cooldownForMs(nodes.lister.size) };
+      const next = Math.min(
+        waitMs ?? Number.POSITIVE_INFINITY,
+        availableMs ?? Number.POSITIVE_INFINITY,
+      );
+      return {
+        requeueAfterMs: Number.isFinite(next) ? next : undefined,
+        cooldownMs: cooldownForMs(nodes.lister.size),
+      };
     },
   });
 
-  async function syncNodes(key: string, set: DaemonSet, hash: string, plan: DaemonSetPlan): Promise<{ error?: unknown; waitMs?: number }> {
+  async function syncNodes(
+    key: string,
+    set: DaemonSet,
+    hash: string,
+    plan: DaemonSetPlan,
+  ): Promise<{ error?: unknown; waitMs?: number }> {
     const due = replacements.due(set, plan.failed);
     record(recorder, set, [...plan.succeeded.map(succeededEvent), ...due.pods.map(failedEvent)]);
-    const { error } = await podControl.remove(key, set, [...plan.delete, ...plan.succeeded, ...due.pods]);
+    const { error } = await podControl.remove(key, set, [
+      ...plan.delete,
+      ...plan.succeeded,
+      ...due.pods,
+    ]);
     if (error) return { error, waitMs: due.waitMs };
-    const created = await podControl.create(key, set, plan.create.length, (index) => daemonPod(set, hash, plan.create[index]!));
+    const created = await podControl.create(key, set, plan.create.length, (index) =>
+      daemonPod(set, hash, plan.create[index]!),
+    );
     return { error: created.error, waitMs: due.waitMs };
   }
 
@@ -64,17 +106,27 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
   controller.watch(nodes, () => sets.lister.list().map(({ metadata }) => objectKey(metadata)), {
     changed: (node, old) => schedulingFields(node) !== schedulingFields(old),
   });
-  const adopts = (set: DaemonSet, pod: Pod) => matchesLabelSelector(set.spec?.selector, pod.metadata.labels);
+  const adopts = (set: DaemonSet, pod: Pod) =>
+    matchesLabelSelector(set.spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(DaemonSets, sets.lister, adopts));
 }
 
-/** Returns the fields of a node that decide whether a daemon pod runs there. Heartbeats don't change them. */
+/**
+ * Returns the fields of a node that decide whether a daemon pod runs there. Heartbeats don't change
+ * them.
+ */
 function schedulingFields(node: Node): string {
   return JSON.stringify([node.metadata.labels, node.spec?.taints, node.spec?.unschedulable]);
 }
 
 const succeededEvent = (pod: Pod): PendingEvent =>
-  normal("SucceededDaemonPod", `Found succeeded daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to delete it`);
+  normal(
+    "SucceededDaemonPod",
+    `Found succeeded daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to delete it`,
+  );
 
 const failedEvent = (pod: Pod): PendingEvent =>
-  warning("FailedDaemonPod", `Found failed daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to kill it`);
+  warning(
+    "FailedDaemonPod",
+    `Found failed daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to kill it`,
+  );

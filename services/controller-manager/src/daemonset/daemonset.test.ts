@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ControllerRevisions, type DaemonSet, DaemonSets, Events, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
+import {
+  ControllerRevisions,
+  type DaemonSet,
+  DaemonSets,
+  Events,
+  type Node,
+  Nodes,
+  type Pod,
+  Pods,
+} from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { runPod } from "../testing/pods.ts";
@@ -9,10 +18,17 @@ import { daemonPod, targetNode } from "./template.ts";
 
 const labels = { app: "d" };
 const node = (name: string, over: object = {}): Node =>
-  ({ metadata: { name, labels: { disk: name === "n3" ? "hdd" : "ssd" } }, spec: {}, ...over }) as Node;
+  ({
+    metadata: { name, labels: { disk: name === "n3" ? "hdd" : "ssd" } },
+    spec: {},
+    ...over,
+  }) as Node;
 const set = (image: string, over: object = {}): DaemonSet => {
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image }] } };
-  return { metadata: { name: "d", namespace: "default" }, spec: { selector: { matchLabels: labels }, template, ...over } } as DaemonSet;
+  return {
+    metadata: { name: "d", namespace: "default" },
+    spec: { selector: { matchLabels: labels }, template, ...over },
+  } as DaemonSet;
 };
 
 function cluster(...seed: Node[]) {
@@ -26,7 +42,9 @@ function cluster(...seed: Node[]) {
       .join(" ");
   const ready = async () => {
     for (const pod of c.api.all(Pods)) {
-      const conditions = [{ type: "Ready", status: "True", lastTransitionTime: rfc3339(c.clock.now()) }];
+      const conditions = [
+        { type: "Ready", status: "True", lastTransitionTime: rfc3339(c.clock.now()) },
+      ];
       await c.api.updateStatus(Pods, { ...pod, status: { phase: "Running", conditions } } as Pod);
     }
     await c.run();
@@ -44,7 +62,12 @@ test("each matching node gets one pod: selector, taints, new and removed nodes",
     node("n1"),
     tainted,
     node("n3"),
-    node("n4", { spec: { unschedulable: true, taints: [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }] } }),
+    node("n4", {
+      spec: {
+        unschedulable: true,
+        taints: [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }],
+      },
+    }),
   );
   const spec = set("a").spec!;
   spec.template.spec!.nodeSelector = { disk: "ssd" };
@@ -54,13 +77,21 @@ test("each matching node gets one pod: selector, taints, new and removed nodes",
   await c.ready();
   const status = c.api.all(DaemonSets)[0]!.status!;
   assert.deepEqual(
-    [status.desiredNumberScheduled, status.currentNumberScheduled, status.numberReady, status.numberAvailable],
+    [
+      status.desiredNumberScheduled,
+      status.currentNumberScheduled,
+      status.numberReady,
+      status.numberAvailable,
+    ],
     [2, 2, 2, 2],
   );
   await c.api.create(Nodes, node("n5"));
   await c.run();
   assert.equal(c.placement(), "n1:a n4:a n5:a");
-  await c.api.patch(Nodes, "n1", { type: "merge", body: { spec: { taints: [{ key: "x", effect: "NoExecute" }] } } });
+  await c.api.patch(Nodes, "n1", {
+    type: "merge",
+    body: { spec: { taints: [{ key: "x", effect: "NoExecute" }] } },
+  });
   await c.run();
   assert.equal(c.placement(), "n4:a n5:a");
   c.stop.abort();
@@ -87,7 +118,10 @@ test("a rolling update replaces at most maxUnavailable pods at a time", async ()
 
 test("with maxSurge the new pod is created first, and with OnDelete nothing is replaced until a user deletes a pod", async () => {
   const c = cluster(node("n1"));
-  const updateStrategy = { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
+  const updateStrategy = {
+    type: "RollingUpdate",
+    rollingUpdate: { maxSurge: 1, maxUnavailable: 0 },
+  };
   await c.api.create(DaemonSets, set("a", { updateStrategy }));
   await c.run();
   await c.ready();
@@ -95,7 +129,11 @@ test("with maxSurge the new pod is created first, and with OnDelete nothing is r
   await c.change((s) => ({ ...s, spec: set("b", { updateStrategy }).spec }));
   assert.equal(c.placement(), "n1:a n1:b");
   const { numberReady, updatedNumberScheduled = 0 } = c.api.all(DaemonSets)[0]!.status!;
-  assert.deepEqual([numberReady, updatedNumberScheduled], [1, 0], "the old pod counts as long as it is there");
+  assert.deepEqual(
+    [numberReady, updatedNumberScheduled],
+    [1, 0],
+    "the old pod counts as long as it is there",
+  );
   await c.ready();
   assert.equal(c.placement(), "n1:b");
   await c.change((s) => ({ ...s, spec: set("c", { updateStrategy: { type: "OnDelete" } }).spec }));
@@ -131,17 +169,27 @@ test("a daemon pod that fails is replaced with increasing delays", async () => {
 test("a template that is used again becomes the newest revision, and pods of another controller's revision are kept", async () => {
   const c = cluster(node("n1"));
   // This revision has upstream's hash, which we cannot compute.
-  const [seeded] = c.api.seed(DaemonSets, { ...set("a"), metadata: { ...set("a").metadata, uid: "u" } });
+  const [seeded] = c.api.seed(DaemonSets, {
+    ...set("a"),
+    metadata: { ...set("a").metadata, uid: "u" },
+  });
   const { template } = seeded!.spec!;
   const hash = { "controller-revision-hash": "5f6d7c8b9" };
   const owner = { apiVersion: "apps/v1", kind: "DaemonSet", name: "d", uid: "u", controller: true };
-  const metadata = { namespace: "default", labels: { ...labels, ...hash }, ownerReferences: [owner] };
+  const metadata = {
+    namespace: "default",
+    labels: { ...labels, ...hash },
+    ownerReferences: [owner],
+  };
   c.api.seed<any>(ControllerRevisions, {
     metadata: { ...metadata, name: "d-5f6d7c8b9" },
     data: { spec: { template: { $patch: "replace", ...template } } },
     revision: 1,
   });
-  c.api.seed<any>(Pods, { metadata: { ...metadata, name: "d-x" }, spec: { ...template.spec, nodeName: "n1" } });
+  c.api.seed<any>(Pods, {
+    metadata: { ...metadata, name: "d-x" },
+    spec: { ...template.spec, nodeName: "n1" },
+  });
   await c.run();
   await c.ready();
   assert.deepEqual(
@@ -150,7 +198,9 @@ test("a template that is used again becomes the newest revision, and pods of ano
   );
   await c.change((s) => ({ ...s, spec: set("b").spec }));
   await c.change((s) => ({ ...s, spec: set("a").spec }));
-  const revisions = c.api.all(ControllerRevisions).map((r) => [(r.data as any).spec.template.spec.containers[0].image, r.revision]);
+  const revisions = c.api
+    .all(ControllerRevisions)
+    .map((r) => [(r.data as any).spec.template.spec.containers[0].image, r.revision]);
   assert.deepEqual(revisions, [
     ["a", 3],
     ["b", 2],
@@ -158,7 +208,9 @@ test("a template that is used again becomes the newest revision, and pods of ano
   c.stop.abort();
 });
 
-const SURGE = { updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
+const SURGE = {
+  updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
+};
 
 /** Returns a cluster whose nodes have ready pods with the image "a". */
 async function running(nodes: string[], over: object = {}) {
@@ -174,7 +226,10 @@ async function running(nodes: string[], over: object = {}) {
   /** Deletes a pod that a finalizer then holds. */
   const deleteWithFinalizer = async (name: string) => {
     const pod = on(name);
-    await c.api.update(Pods, { ...pod, metadata: { ...pod.metadata, finalizers: ["example.com/hold"] } });
+    await c.api.update(Pods, {
+      ...pod,
+      metadata: { ...pod.metadata, finalizers: ["example.com/hold"] },
+    });
     await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
     await c.run();
   };
@@ -184,7 +239,10 @@ async function running(nodes: string[], over: object = {}) {
 for (const [name, over] of Object.entries({ maxUnavailable: {}, maxSurge: SURGE })) {
   test(`an update with ${name} removes the old pod from a node that has got a NoSchedule taint`, async () => {
     const c = await running(["n1", "n2"], over);
-    await c.api.patch(Nodes, "n2", { type: "merge", body: { spec: { taints: [{ key: "x", effect: "NoSchedule" }] } } });
+    await c.api.patch(Nodes, "n2", {
+      type: "merge",
+      body: { spec: { taints: [{ key: "x", effect: "NoSchedule" }] } },
+    });
     await c.run();
     assert.equal(c.placement(), "n1:a n2:a");
     await c.change((s) => ({ ...s, spec: set("b", over).spec }));
@@ -222,7 +280,10 @@ test("a pod that has succeeded is replaced without a delay or a warning", async 
   await c.end("n1", "Succeeded");
   assert.notEqual(c.on("n1").status?.phase, "Succeeded");
   const found = c.api.all(Events).filter(({ message }) => message!.startsWith("Found"));
-  assert.deepEqual(new Set(found.map(({ type, reason }) => `${type} ${reason}`)), new Set(["Normal SucceededDaemonPod"]));
+  assert.deepEqual(
+    new Set(found.map(({ type, reason }) => `${type} ${reason}`)),
+    new Set(["Normal SucceededDaemonPod"]),
+  );
   c.stop.abort();
 });
 
@@ -247,7 +308,10 @@ test("of two pods for one node, the one that has been scheduled stays", async ()
   await c.run(2_000);
   const { labels, ownerReferences } = c.on("n1").metadata;
   const metadata = { name: "younger", namespace: "default", labels, ownerReferences };
-  await c.api.create(Pods, { metadata, spec: { ...set("a").spec!.template.spec!, nodeName: "n1" } });
+  await c.api.create(Pods, {
+    metadata,
+    spec: { ...set("a").spec!.template.spec!, nodeName: "n1" },
+  });
   await c.run();
   assert.deepEqual(
     c.api.all(Pods).map(({ metadata }) => [metadata.name, metadata.deletionTimestamp]),
@@ -258,7 +322,11 @@ test("of two pods for one node, the one that has been scheduled stays", async ()
 
 test("a daemon pod tolerates an unreachable node forever, regardless of its template", () => {
   const daemons = set("a");
-  const toleration = { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" } as const;
+  const toleration = {
+    key: "node.kubernetes.io/unreachable",
+    operator: "Exists",
+    effect: "NoExecute",
+  } as const;
   daemons.spec!.template.spec!.tolerations = [{ ...toleration, tolerationSeconds: 30 }];
   const { tolerations } = daemonPod(daemons, "h", "n1").spec!;
   assert.deepEqual(
@@ -270,10 +338,18 @@ test("a daemon pod tolerates an unreachable node forever, regardless of its temp
 test("a daemon pod's required node affinity is replaced with its node's name", () => {
   const daemons = set("a");
   const nodeSelectorTerms = [{ matchExpressions: [{ key: "disk", operator: "Exists" as const }] }];
-  daemons.spec!.template.spec!.affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
-  assert.deepEqual(daemonPod(daemons, "h", "n1").spec!.affinity!.nodeAffinity!.requiredDuringSchedulingIgnoredDuringExecution, {
-    nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] }],
-  });
+  daemons.spec!.template.spec!.affinity = {
+    nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+  };
+  assert.deepEqual(
+    daemonPod(daemons, "h", "n1").spec!.affinity!.nodeAffinity!
+      .requiredDuringSchedulingIgnoredDuringExecution,
+    {
+      nodeSelectorTerms: [
+        { matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] },
+      ],
+    },
+  );
 });
 
 test("a deleted revision of the current template is recreated", async () => {
@@ -293,13 +369,20 @@ test("a quantity that is only written in another way makes a new revision, but r
     const containers = [{ name: "c", image: "a", resources: { requests: { memory } } }];
     return set("a", { template: { metadata: { labels }, spec: { containers } } });
   };
-  const requests = () => c.api.all(Pods).map(({ spec }) => spec!.containers[0]!.resources!.requests!["memory"]);
+  const requests = () =>
+    c.api.all(Pods).map(({ spec }) => spec!.containers[0]!.resources!.requests!["memory"]);
   await c.api.create(DaemonSets, requesting("1Ki"));
   await c.run();
   await c.ready();
   await c.change((s) => ({ ...s, spec: requesting("1024").spec }));
   assert.deepEqual(requests(), ["1Ki"]);
-  assert.deepEqual([c.api.all(ControllerRevisions).length, c.api.all(DaemonSets)[0]!.status!.updatedNumberScheduled], [2, 1]);
+  assert.deepEqual(
+    [
+      c.api.all(ControllerRevisions).length,
+      c.api.all(DaemonSets)[0]!.status!.updatedNumberScheduled,
+    ],
+    [2, 1],
+  );
   await c.change((s) => ({ ...s, spec: requesting("2Ki").spec }));
   assert.deepEqual(requests(), ["2Ki"]);
 });

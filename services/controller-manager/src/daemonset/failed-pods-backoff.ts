@@ -6,7 +6,9 @@ const RETRY = { initialMs: 1_000, maxMs: 15 * 60_000 };
 /** As in upstream's flowcontrol.Backoff, the backoff is reset after this long. */
 const BACKOFF_RESET_MS = 2 * RETRY.maxMs;
 
-/** Per-node backoff for replacing a daemon pod that keeps failing (upstream's failedPodsBackoff). */
+/**
+ * Per-node backoff for replacing a daemon pod that keeps failing (upstream's failedPodsBackoff).
+ */
 export class FailedPodsBackoff {
   private readonly clock: Clock;
   private readonly backoff: Backoff;
@@ -23,17 +25,27 @@ export class FailedPodsBackoff {
     return this.notBeforeMs.size;
   }
 
-  /** Returns the failed pods that may be replaced now, and how long the next of the others has to wait. */
-  due({ metadata: { uid, generation } }: DaemonSet, failed: Stored<Pod>[]): { pods: Stored<Pod>[]; waitMs?: number } {
+  /**
+   * Returns the failed pods that may be replaced now, and how long the next of the others has to
+   * wait.
+   */
+  due(
+    { metadata: { uid, generation } }: DaemonSet,
+    failed: Stored<Pod>[],
+  ): { pods: Stored<Pod>[]; waitMs?: number } {
     // An update of the DaemonSet may have fixed the cause, so a new generation resets the backoff.
-    const waits = new Map(failed.map((pod) => [pod, this.begin(`${uid}/${generation}/${targetNode(pod)}`)]));
+    const waits = new Map(
+      failed.map((pod) => [pod, this.begin(`${uid}/${generation}/${targetNode(pod)}`)]),
+    );
     const pods = failed.filter((pod) => waits.get(pod) === 0);
-    return pods.length === failed.length ? { pods } : { pods, waitMs: Math.min(...[...waits.values()].filter((wait) => wait > 0)) };
+    return pods.length === failed.length
+      ? { pods }
+      : { pods, waitMs: Math.min(...[...waits.values()].filter((wait) => wait > 0)) };
   }
 
   /**
-   * Returns the remaining backoff in milliseconds. If it is 0, the replacement is recorded. @param key identifies the DaemonSet and the
-   * node
+   * Returns the remaining backoff in milliseconds. If it is 0, the replacement is recorded.
+   * @param key identifies the DaemonSet and the node
    */
   begin(key: string): number {
     const nowMs = this.clock.monotonic();

@@ -1,9 +1,18 @@
-import { type DaemonSet, findUntoleratedTaint, matchesNodeAffinity, type Node, type Taint, type Toleration } from "@flotilla/api";
+import {
+  type DaemonSet,
+  findUntoleratedTaint,
+  matchesNodeAffinity,
+  type Node,
+  type Taint,
+  type Toleration,
+} from "@flotilla/api";
 import { daemonTemplate } from "./template.ts";
 
 export interface Fit {
   shouldRun: boolean;
-  /** Whether an existing pod may stay. A NoSchedule taint that was added later does not remove it. */
+  /**
+   * Whether an existing pod may stay. A NoSchedule taint that was added later does not remove it.
+   */
   shouldContinueRunning: boolean;
 }
 
@@ -16,6 +25,10 @@ export function nodeShouldRunDaemonPod(set: DaemonSet, node: Node): Fit {
   if (!matchesNodeAffinity(spec, node)) return none;
   const taints = (node.spec?.taints ?? []) as Taint[];
   const tolerations = spec.tolerations as Toleration[];
-  const shouldRun = findUntoleratedTaint(taints, tolerations, ["NoSchedule", "NoExecute"]) === undefined;
-  return { shouldRun, shouldContinueRunning: findUntoleratedTaint(taints, tolerations, ["NoExecute"]) === undefined };
+  const shouldRun =
+    findUntoleratedTaint(taints, tolerations, ["NoSchedule", "NoExecute"]) === undefined;
+  return {
+    shouldRun,
+    shouldContinueRunning: findUntoleratedTaint(taints, tolerations, ["NoExecute"]) === undefined,
+  };
 }

@@ -1,4 +1,11 @@
-import { type ControllerRevision, ControllerRevisions, type DaemonSet, DaemonSets, type Pod, type Stored } from "@flotilla/api";
+import {
+  type ControllerRevision,
+  ControllerRevisions,
+  type DaemonSet,
+  DaemonSets,
+  type Pod,
+  type Stored,
+} from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { controllerIndex } from "../shared/indexes.ts";
@@ -9,11 +16,17 @@ import type { DaemonSetView } from "./plan.ts";
 export interface HistoryControl {
   /** This informer must have synced before `sync` is called. */
   revisions: Informer<ControllerRevision>;
-  /** Updates the ControllerRevisions. @returns the values of the hash label for pods of the current template */
+  /**
+   * Updates the ControllerRevisions.
+   * @returns the values of the hash label for pods of the current template
+   */
   sync(set: Stored<DaemonSet>, pods: Pod[]): Promise<Pick<DaemonSetView, "hash" | "alike">>;
 }
 
-export function createHistoryControl({ client, informers }: Needs<"client" | "informers">): HistoryControl {
+export function createHistoryControl({
+  client,
+  informers,
+}: Needs<"client" | "informers">): HistoryControl {
   const revisions = informers.informer(ControllerRevisions, { indexers: controllerIndex });
   return {
     revisions,
@@ -27,10 +40,13 @@ export function createHistoryControl({ client, informers }: Needs<"client" | "in
       if (!plan.create) return hashes;
       const created = await createRevision(client, plan.create);
       if (created) return { ...hashes, hash: getHashLabel(created) ?? plan.hash };
-      // Two different templates have the same hash. The increased collisionCount changes the next hash.
+      // Two different templates have the same hash. The increased collisionCount changes the next
+      // hash.
       const collisionCount = (set.status?.collisionCount ?? 0) + 1;
       await client.updateStatus(DaemonSets, { ...set, status: { ...set.status!, collisionCount } });
-      throw new Error(`hash collision of DaemonSet "${set.metadata.name}": trying again with collisionCount ${collisionCount}`);
+      throw new Error(
+        `hash collision of DaemonSet "${set.metadata.name}": trying again with collisionCount ${collisionCount}`,
+      );
     },
   };
 }

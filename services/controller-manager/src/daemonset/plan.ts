@@ -1,4 +1,13 @@
-import { type DaemonSet, isPodAvailable, isPodReady, isPodTerminal, type Node, type Pod, type Stored, scaledValue } from "@flotilla/api";
+import {
+  type DaemonSet,
+  isPodAvailable,
+  isPodReady,
+  isPodTerminal,
+  type Node,
+  type Pod,
+  type Stored,
+  scaledValue,
+} from "@flotilla/api";
 import { omitEmpty } from "@flotilla/controller";
 import { nodeShouldRunDaemonPod } from "./fit.ts";
 import { getHashLabel } from "./history.ts";
@@ -40,14 +49,18 @@ interface UpdatePair extends Omit<NodePods, "pods"> {
 }
 
 /** Pods that have a node come first, and among them the oldest. */
-const rank = ({ spec, metadata }: Pod): string => `${spec?.nodeName ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
+const rank = ({ spec, metadata }: Pod): string =>
+  `${spec?.nodeName ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
 const byRank = (a: Pod, b: Pod): number => (rank(a) < rank(b) ? -1 : 1);
 
 /** Decides which pods of a DaemonSet to create and delete. */
 export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   const { set, nodes } = view;
-  // A deleted pod in a terminal phase no longer uses its node, although a finalizer may hold it for long.
-  const existing = view.pods.filter((pod) => !(pod.metadata.deletionTimestamp && isPodTerminal(pod)));
+  // A deleted pod in a terminal phase no longer uses its node, although a finalizer may hold it for
+  // long.
+  const existing = view.pods.filter(
+    (pod) => !(pod.metadata.deletionTimestamp && isPodTerminal(pod)),
+  );
   const onNode = Map.groupBy(existing.sort(byRank), (pod) => targetNode(pod) ?? "");
   const plan: Omit<DaemonSetPlan, "status"> = { create: [], delete: [], succeeded: [], failed: [] };
   const nodePods: NodePods[] = [];
@@ -56,15 +69,28 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
     const name = node.metadata.name;
     const pods = onNode.get(name) ?? [];
     const fit = nodeShouldRunDaemonPod(set, node);
-    if (fit.shouldRun || (fit.shouldContinueRunning && pods.length > 0)) nodePods.push({ node: name, pods, shouldRun: fit.shouldRun });
+    if (fit.shouldRun || (fit.shouldContinueRunning && pods.length > 0))
+      nodePods.push({ node: name, pods, shouldRun: fit.shouldRun });
     if (!fit.shouldRun && pods.length > 0) misscheduled++;
-    podsShouldBeOnNode(name, pods, fit, isSurging(set) ? (pod) => isCurrent(pod, view) : undefined, plan);
+    podsShouldBeOnNode(
+      name,
+      pods,
+      fit,
+      isSurging(set) ? (pod) => isCurrent(pod, view) : undefined,
+      plan,
+    );
   }
-  // Delete pods that were never scheduled and whose node is gone, because nothing else would delete them.
+  // Delete pods that were never scheduled and whose node is gone, because nothing else would delete
+  // them.
   const known = new Set<string | undefined>(nodes.map((n) => n.metadata.name));
-  plan.delete.push(...view.pods.filter((p) => !p.spec?.nodeName && !p.metadata.deletionTimestamp && !known.has(targetNode(p))));
+  plan.delete.push(
+    ...view.pods.filter(
+      (p) => !p.spec?.nodeName && !p.metadata.deletionTimestamp && !known.has(targetNode(p)),
+    ),
+  );
   if (plan.create.length + plan.delete.length === 0) rollingUpdate(view, nodePods, plan);
-  if (set.metadata.deletionTimestamp !== undefined) Object.assign(plan, { create: [], delete: [], succeeded: [], failed: [] });
+  if (set.metadata.deletionTimestamp !== undefined)
+    Object.assign(plan, { create: [], delete: [], succeeded: [], failed: [] });
   const expected = nodePods.filter(({ shouldRun }) => shouldRun);
   return { ...plan, status: statusOf(view, expected, misscheduled) };
 }
@@ -78,7 +104,8 @@ function podsShouldBeOnNode(
   plan: Omit<DaemonSetPlan, "status">,
 ): void {
   const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
-  // With maxSurge two pods can share a node, so the new one need not wait until a deleted one has stopped.
+  // With maxSurge two pods can share a node, so the new one need not wait until a deleted one has
+  // stopped.
   if (fit.shouldRun && (isNew ? alive : pods).length === 0) plan.create.push(node);
   else if (!fit.shouldContinueRunning) plan.delete.push(...alive);
   else {
@@ -92,11 +119,17 @@ function podsShouldBeOnNode(
 }
 
 const rolling = (set: DaemonSet) => set.spec?.updateStrategy?.rollingUpdate;
-const isSurging = (set: DaemonSet): boolean => isRolling(set) && scaledValue((rolling(set)?.maxSurge ?? 0) as string, 100, "up") > 0;
-const isRolling = (set: DaemonSet): boolean => (set.spec?.updateStrategy?.type ?? "RollingUpdate") === "RollingUpdate";
+const isSurging = (set: DaemonSet): boolean =>
+  isRolling(set) && scaledValue((rolling(set)?.maxSurge ?? 0) as string, 100, "up") > 0;
+const isRolling = (set: DaemonSet): boolean =>
+  (set.spec?.updateStrategy?.type ?? "RollingUpdate") === "RollingUpdate";
 
 /** Replaces pods of an old template, within the limits of maxUnavailable or maxSurge. */
-function rollingUpdate(view: DaemonSetView, nodePods: NodePods[], plan: Omit<DaemonSetPlan, "status">): void {
+function rollingUpdate(
+  view: DaemonSetView,
+  nodePods: NodePods[],
+  plan: Omit<DaemonSetPlan, "status">,
+): void {
   const { set, nowMs } = view;
   if (!isRolling(set)) return;
   const available = (pod: Pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, nowMs);
@@ -104,14 +137,26 @@ function rollingUpdate(view: DaemonSetView, nodePods: NodePods[], plan: Omit<Dae
   const split = nodePods.map(({ pods, ...rest }): UpdatePair => {
     const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
     // An old pod in a terminal phase is being replaced anyway.
-    return { ...rest, fresh: alive.find((p) => isCurrent(p, view)), stale: alive.find((p) => !isCurrent(p, view) && !isPodTerminal(p)) };
+    return {
+      ...rest,
+      fresh: alive.find((p) => isCurrent(p, view)),
+      stale: alive.find((p) => !isCurrent(p, view) && !isPodTerminal(p)),
+    };
   });
   if (isSurging(set)) {
-    surge(split, available, scaledValue(rolling(set)?.maxSurge as string, expected.length, "up"), plan);
+    surge(
+      split,
+      available,
+      scaledValue(rolling(set)?.maxSurge as string, expected.length, "up"),
+      plan,
+    );
     plan.delete.push(...withoutReplacement(split, available, expected.length));
     return;
   }
-  const max = Math.max(1, scaledValue((rolling(set)?.maxUnavailable ?? 1) as string, expected.length, "up"));
+  const max = Math.max(
+    1,
+    scaledValue((rolling(set)?.maxUnavailable ?? 1) as string, expected.length, "up"),
+  );
   let unavailable = 0;
   const candidates: Stored<Pod>[] = [];
   for (const { fresh, stale } of split) {
@@ -128,7 +173,12 @@ function rollingUpdate(view: DaemonSetView, nodePods: NodePods[], plan: Omit<Dae
 }
 
 /** Creates the new pod first, and deletes the old one when the new one is available. */
-function surge(split: UpdatePair[], available: (pod: Pod) => boolean, max: number, plan: Omit<DaemonSetPlan, "status">): void {
+function surge(
+  split: UpdatePair[],
+  available: (pod: Pod) => boolean,
+  max: number,
+  plan: Omit<DaemonSetPlan, "status">,
+): void {
   let surging = 0;
   const candidates: string[] = [];
   for (const { node, shouldRun, fresh, stale } of split) {
@@ -142,22 +192,36 @@ function surge(split: UpdatePair[], available: (pod: Pod) => boolean, max: numbe
 }
 
 /**
- * Returns the old pods to delete from nodes that can get no new one. Those that are available only go while more than the desired
- * number are available.
+ * Returns the old pods to delete from nodes that can get no new one. Those that are available only
+ * go while more than the desired number are available.
  */
-function withoutReplacement(split: UpdatePair[], available: (pod: Pod) => boolean, desired: number): Stored<Pod>[] {
+function withoutReplacement(
+  split: UpdatePair[],
+  available: (pod: Pod) => boolean,
+  desired: number,
+): Stored<Pod>[] {
   const serving = split.flatMap(({ fresh, stale }) => stale ?? fresh ?? []).filter(available);
-  const last = split.flatMap(({ shouldRun, fresh, stale }) => (stale && !fresh && !shouldRun ? [stale] : []));
-  return [...last.filter((pod) => !available(pod)), ...last.filter(available).slice(0, Math.max(0, serving.length - desired))];
+  const last = split.flatMap(({ shouldRun, fresh, stale }) =>
+    stale && !fresh && !shouldRun ? [stale] : [],
+  );
+  return [
+    ...last.filter((pod) => !available(pod)),
+    ...last.filter(available).slice(0, Math.max(0, serving.length - desired)),
+  ];
 }
 
-const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean => getHashLabel(pod) === hash || alike.has(getHashLabel(pod) ?? "");
+const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean =>
+  getHashLabel(pod) === hash || alike.has(getHashLabel(pod) ?? "");
 
-function statusOf(view: DaemonSetView, expected: { pods: Stored<Pod>[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
+function statusOf(
+  view: DaemonSetView,
+  expected: { pods: Stored<Pod>[] }[],
+  numberMisscheduled: number,
+): NonNullable<DaemonSet["status"]> {
   const { set, nowMs } = view;
   const minReady = set.spec?.minReadySeconds ?? 0;
-  // Only the first pod of a node counts. So a node whose old pod still serves, since the new one isn't available yet, counts as ready but
-  // not as updated.
+  // Only the first pod of a node counts. So a node whose old pod still serves, since the new one
+  // isn't available yet, counts as ready but not as updated.
   const first = expected.flatMap(({ pods }) => pods[0] ?? []);
   const numberAvailable = first.filter((p) => isPodAvailable(p, minReady, nowMs)).length;
   return {

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiError, type Deployment, Deployments, Events, type Pod, Pods, type ReplicaSet, ReplicaSets } from "@flotilla/api";
+import {
+  apiError,
+  type Deployment,
+  Deployments,
+  Events,
+  type Pod,
+  Pods,
+  type ReplicaSet,
+  ReplicaSets,
+} from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { startReplicaSetController } from "../replicaset/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
@@ -9,7 +18,13 @@ import { startDeploymentController } from "./controller.ts";
 function deployment(image: string, replicas: number, overrides: object = {}): Deployment {
   const labels = { app: "web" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image }] } };
-  const spec = { replicas, selector: { matchLabels: labels }, template, progressDeadlineSeconds: 600, ...overrides };
+  const spec = {
+    replicas,
+    selector: { matchLabels: labels },
+    template,
+    progressDeadlineSeconds: 600,
+    ...overrides,
+  };
   return { metadata: { name: "web", namespace: "default" }, spec } as Deployment;
 }
 
@@ -17,7 +32,13 @@ function cluster() {
   const c = startControllers([startDeploymentController, startReplicaSetController]);
   const setReady = async (ready: (pod: Pod) => boolean) => {
     for (const pod of c.api.all(Pods).filter((p) => !p.metadata.deletionTimestamp)) {
-      const conditions = [{ type: "Ready", status: ready(pod) ? "True" : "False", lastTransitionTime: rfc3339(c.clock.now()) }];
+      const conditions = [
+        {
+          type: "Ready",
+          status: ready(pod) ? "True" : "False",
+          lastTransitionTime: rfc3339(c.clock.now()),
+        },
+      ];
       await c.api.updateStatus(Pods, { ...pod, status: { phase: "Running", conditions } } as Pod);
     }
     await c.run();
@@ -30,7 +51,10 @@ function cluster() {
       .join(" ");
   const web = () => c.api.all(Deployments)[0]!;
   const setImage = async (image: string) => {
-    await c.api.update(Deployments, { ...web(), spec: deployment(image, web().spec!.replicas!).spec });
+    await c.api.update(Deployments, {
+      ...web(),
+      spec: deployment(image, web().spec!.replicas!).spec,
+    });
     await c.run();
   };
   const condition = (type: string) => web().status?.conditions?.find((x) => x.type === type);
@@ -51,7 +75,10 @@ test("a deployment gets a replica set and pods, and events report this", async (
   assert.equal(c.condition("Available")?.reason, "MinimumReplicasUnavailable");
   await c.setReady(() => true);
   const { status, metadata } = c.web();
-  assert.deepEqual([status?.replicas, status?.updatedReplicas, status?.availableReplicas], [3, 3, 3]);
+  assert.deepEqual(
+    [status?.replicas, status?.updatedReplicas, status?.availableReplicas],
+    [3, 3, 3],
+  );
   assert.equal(metadata.annotations?.["deployment.kubernetes.io/revision"], "1");
   assert.equal(c.condition("Progressing")?.reason, "NewReplicaSetAvailable");
   assert.equal(c.condition("Available")?.message, "Deployment has minimum availability.");
@@ -65,7 +92,11 @@ test("terminating pods are counted separately from the replicas", async () => {
   const c = cluster();
   await c.api.create(Deployments, deployment("a", 2));
   await c.run();
-  const counts = () => [c.api.all(ReplicaSets)[0]!.status!, c.web().status!].map((s) => [s.replicas ?? 0, s.terminatingReplicas]);
+  const counts = () =>
+    [c.api.all(ReplicaSets)[0]!.status!, c.web().status!].map((s) => [
+      s.replicas ?? 0,
+      s.terminatingReplicas,
+    ]);
   assert.deepEqual(counts(), [
     [2, 0],
     [2, 0],
@@ -123,7 +154,10 @@ test("a bad image stalls the rollout until its deadline, and a rollback removes 
   for (let i = 0; i < 4; i++) await c.setReady(good);
   assert.equal(c.sizes(), "a:3 bad:2");
   await c.run(601_000);
-  assert.deepEqual([c.condition("Progressing")?.status, c.condition("Progressing")?.reason], ["False", "ProgressDeadlineExceeded"]);
+  assert.deepEqual(
+    [c.condition("Progressing")?.status, c.condition("Progressing")?.reason],
+    ["False", "ProgressDeadlineExceeded"],
+  );
   assert.equal(c.condition("Available")?.status, "True");
   await c.setImage("a");
   for (let i = 0; i < 4; i++) await c.setReady(good);
@@ -136,13 +170,17 @@ test("replica sets of a deployment without pods have the same max-replicas annot
   const c = cluster();
   await c.api.create(
     Deployments,
-    deployment("a", 2, { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 3, maxUnavailable: 0 } } }),
+    deployment("a", 2, {
+      strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 3, maxUnavailable: 0 } },
+    }),
   );
   await c.run();
   await c.api.update(Deployments, { ...c.web(), spec: { ...c.web().spec!, replicas: 0 } });
   await c.run();
   const { annotations } = c.api.all(ReplicaSets)[0]!.metadata;
-  const sizes = ["desired", "max"].map((name) => annotations?.[`deployment.kubernetes.io/${name}-replicas`]);
+  const sizes = ["desired", "max"].map(
+    (name) => annotations?.[`deployment.kubernetes.io/${name}-replicas`],
+  );
   assert.deepEqual([c.sizes(), ...sizes], ["a:0", "0", "3"]);
   c.stop.abort();
 });
@@ -167,13 +205,23 @@ test("Recreate deletes all old pods before it creates the first new one", async 
   await c.api.create(Deployments, deployment("a", 2, { strategy: { type: "Recreate" } }));
   await c.run();
   for (const pod of c.api.all(Pods))
-    await c.api.createSubresource(Pods, pod.metadata.name!, "binding", { target: { name: "n" } }, { namespace: "default" });
+    await c.api.createSubresource(
+      Pods,
+      pod.metadata.name!,
+      "binding",
+      { target: { name: "n" } },
+      { namespace: "default" },
+    );
   await c.setReady(() => true);
-  await c.api.update(Deployments, { ...c.web(), spec: deployment("b", 2, { strategy: { type: "Recreate" } }).spec });
+  await c.api.update(Deployments, {
+    ...c.web(),
+    spec: deployment("b", 2, { strategy: { type: "Recreate" } }).spec,
+  });
   await c.run();
   assert.equal(c.sizes(), "a:0");
   assert.equal(c.api.all(Pods).length, 2, "still terminating");
-  for (const pod of c.api.all(Pods)) await c.api.delete(Pods, pod.metadata.name!, { namespace: "default", gracePeriodSeconds: 0 });
+  for (const pod of c.api.all(Pods))
+    await c.api.delete(Pods, pod.metadata.name!, { namespace: "default", gracePeriodSeconds: 0 });
   await c.run();
   assert.equal(c.sizes(), "a:0 b:2");
   c.stop.abort();
@@ -184,12 +232,18 @@ test("a paused deployment can be scaled but not updated, and its history is trun
   await c.api.create(Deployments, deployment("a", 2, { revisionHistoryLimit: 1 }));
   await c.run();
   await c.setReady(() => true);
-  await c.api.update(Deployments, { ...c.web(), spec: deployment("b", 3, { paused: true, revisionHistoryLimit: 1 }).spec });
+  await c.api.update(Deployments, {
+    ...c.web(),
+    spec: deployment("b", 3, { paused: true, revisionHistoryLimit: 1 }).spec,
+  });
   await c.run();
   assert.equal(c.sizes(), "a:3");
   assert.equal(c.condition("Progressing")?.reason, "DeploymentPaused");
   for (const image of ["b", "c", "d"]) {
-    await c.api.update(Deployments, { ...c.web(), spec: deployment(image, 3, { revisionHistoryLimit: 1 }).spec });
+    await c.api.update(Deployments, {
+      ...c.web(),
+      spec: deployment(image, 3, { revisionHistoryLimit: 1 }).spec,
+    });
     await c.run();
     for (let i = 0; i < 8; i++) await c.setReady(() => true);
   }
@@ -215,7 +269,10 @@ test("deleted pods are replaced, matching ones without owner are adopted, and ot
   await c.run();
   const pods = c.api.all(Pods);
   assert.equal(pods.length, 3);
-  assert.deepEqual(pods.find((p) => p.metadata.name === second!.metadata.name)!.metadata.ownerReferences, undefined);
+  assert.deepEqual(
+    pods.find((p) => p.metadata.name === second!.metadata.name)!.metadata.ownerReferences,
+    undefined,
+  );
   c.stop.abort();
 });
 
@@ -225,13 +282,21 @@ test("revisions are int64 values without rounding, and a field that is newly set
   await c.run();
   const [old] = c.api.all(ReplicaSets);
   const annotations = { "deployment.kubernetes.io/revision": "9007199254740993" };
-  await c.api.patch(ReplicaSets, old!.metadata.name!, { type: "merge", body: { metadata: { annotations } } }, { namespace: "default" });
+  await c.api.patch(
+    ReplicaSets,
+    old!.metadata.name!,
+    { type: "merge", body: { metadata: { annotations } } },
+    { namespace: "default" },
+  );
   const spec = structuredClone(c.web().spec!);
   spec.template.spec!.securityContext = { runAsUser: 0 };
   await c.api.update(Deployments, { ...c.web(), spec });
   await c.run();
   assert.equal(c.api.all(ReplicaSets).length, 2);
-  assert.equal(c.web().metadata.annotations?.["deployment.kubernetes.io/revision"], "9007199254740994");
+  assert.equal(
+    c.web().metadata.annotations?.["deployment.kubernetes.io/revision"],
+    "9007199254740994",
+  );
   c.stop.abort();
 });
 
@@ -246,7 +311,10 @@ test("a rejected replica set is reported, in the Progressing condition only if t
     });
     await c.api.create(Deployments, deployment("a", 1, { progressDeadlineSeconds }));
     await c.run();
-    assert.deepEqual([c.api.all(Events)[0]?.reason, c.condition("Progressing")?.reason], ["ReplicaSetCreateError", reason]);
+    assert.deepEqual(
+      [c.api.all(Events)[0]?.reason, c.condition("Progressing")?.reason],
+      ["ReplicaSetCreateError", reason],
+    );
     c.stop.abort();
   }
 });

@@ -19,7 +19,9 @@ import { executePlan } from "./actions.ts";
 import { planDeployment } from "./plan.ts";
 
 /** Creates, scales and deletes each Deployment's ReplicaSets as `planDeployment` decides. */
-export function startDeploymentController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
+export function startDeploymentController(
+  context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">,
+): void {
   const { client, clock, informers } = context;
   const recorder = context.recorder("deployment-controller");
   const deployments = informers.informer(Deployments);
@@ -35,33 +37,58 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
       const deployment = deployments.lister.get(name, namespace);
       if (!deployment) return;
       if (selectsEverything(deployment)) {
-        recorder.event(deployment, "Warning", "SelectingAll", "This deployment is selecting all pods. A non-empty selector is required.");
+        recorder.event(
+          deployment,
+          "Warning",
+          "SelectingAll",
+          "This deployment is selecting all pods. A non-empty selector is required.",
+        );
         return;
       }
       const candidates = ownedOrOrphaned(sets.lister, deployment.metadata);
-      const owned = await claim(context, Deployments, deployment, deployment.spec?.selector, ReplicaSets, candidates);
-      const plan = planDeployment({ deployment, sets: owned, oldPodsRunning: (set) => oldPodsRunning(owned, set), nowMs: clock.now() });
+      const owned = await claim(
+        context,
+        Deployments,
+        deployment,
+        deployment.spec?.selector,
+        ReplicaSets,
+        candidates,
+      );
+      const plan = planDeployment({
+        deployment,
+        sets: owned,
+        oldPodsRunning: (set) => oldPodsRunning(owned, set),
+        nowMs: clock.now(),
+      });
       await executePlan({ client, clock, recorder }, deployment, plan);
-      return plan.requeueAfterMs === undefined ? undefined : { requeueAfterMs: plan.requeueAfterMs };
+      return plan.requeueAfterMs === undefined
+        ? undefined
+        : { requeueAfterMs: plan.requeueAfterMs };
     },
   });
 
   function oldPodsRunning(owned: ReplicaSet[], newSet: ReplicaSet | undefined): boolean {
     const old = owned.filter((set) => set.metadata.uid !== newSet?.metadata.uid);
-    return old.some((set) => pods.lister.byIndex("controller", set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)));
+    return old.some((set) =>
+      pods.lister.byIndex("controller", set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)),
+    );
   }
 
   const claimants = claimantKeys(
     Deployments,
     deployments.lister,
-    (deployment, set: ReplicaSet) => !selectsEverything(deployment) && matchesLabelSelector(deployment.spec?.selector, set.metadata.labels),
+    (deployment, set: ReplicaSet) =>
+      !selectsEverything(deployment) &&
+      matchesLabelSelector(deployment.spec?.selector, set.metadata.labels),
   );
   controller.watch(deployments, selfKey);
   controller.watch(sets, claimants);
   // Recreate continues when the last old pod has been deleted.
   const setOf = (pod: Pod) => {
     const owner = getControllerRef(pod);
-    return owner && isOfType(owner, ReplicaSets) ? sets.lister.get(owner.name, pod.metadata.namespace) : undefined;
+    return owner && isOfType(owner, ReplicaSets)
+      ? sets.lister.get(owner.name, pod.metadata.namespace)
+      : undefined;
   };
   controller.watch(
     pods,

@@ -1,14 +1,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiError, type Deployment, Deployments, isApiError, isPodReady, type Pod, Pods, ReplicaSets } from "@flotilla/api";
+import {
+  apiError,
+  type Deployment,
+  Deployments,
+  isApiError,
+  isPodReady,
+  type Pod,
+  Pods,
+  ReplicaSets,
+} from "@flotilla/api";
 import { type Random, randomInt, rfc3339, seededRandom } from "@flotilla/base";
 import { startReplicaSetController } from "../replicaset/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { startDeploymentController } from "./controller.ts";
 
 /**
- * Simulates random events for a Deployment: new images (some bad), scaling, pods that fail or are deleted, an API server that rejects calls
- * or closes watches.
+ * Simulates random events for a Deployment: new images (some bad), scaling, pods that fail or are
+ * deleted, an API server that rejects calls or closes watches.
  * - Safety: there are never more pods than replicas plus maxSurge.
  * - Liveness, with a good image and once faults stop: the rollout completes.
  */
@@ -16,7 +25,10 @@ function setUp(random: Random) {
   const c = startControllers([startDeploymentController, startReplicaSetController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const labels = { app: "web" };
-  const rollingUpdate = { maxSurge: pick<number | string>(0, 1, "25%", "100%"), maxUnavailable: pick<number | string>(1, 2, "25%") };
+  const rollingUpdate = {
+    maxSurge: pick<number | string>(0, 1, "25%", "100%"),
+    maxUnavailable: pick<number | string>(1, 2, "25%"),
+  };
   const spec = (image: string, replicas: number) => ({
     replicas,
     progressDeadlineSeconds: 60,
@@ -25,11 +37,15 @@ function setUp(random: Random) {
     template: { metadata: { labels }, spec: { containers: [{ name: "c", image }] } },
     strategy: { type: "RollingUpdate", rollingUpdate },
   });
-  c.api.seed(Deployments, { metadata: { name: "web", namespace: "default" }, spec: spec("good-0", pick(1, 3, 7)) } as Deployment);
+  c.api.seed(Deployments, {
+    metadata: { name: "web", namespace: "default" },
+    spec: spec("good-0", pick(1, 3, 7)),
+  } as Deployment);
   let largest = 0;
 
   const web = () => c.api.all(Deployments)[0]!;
-  const alive = () => c.api.all(Pods).filter((p) => !p.metadata.deletionTimestamp && p.status?.phase !== "Failed");
+  const alive = () =>
+    c.api.all(Pods).filter((p) => !p.metadata.deletionTimestamp && p.status?.phase !== "Failed");
   const change = async (image: string, replicas: number) => {
     await c.api.update(Deployments, {
       ...web(),
@@ -39,8 +55,12 @@ function setUp(random: Random) {
   };
   /** Acts as the kubelets: pods with good images become ready. */
   const markReady = async () => {
-    for (const pod of alive().filter((p) => p.spec!.containers[0]!.image!.startsWith("good") && !isPodReady(p))) {
-      const conditions = [{ type: "Ready", status: "True", lastTransitionTime: rfc3339(c.clock.now()) }];
+    for (const pod of alive().filter(
+      (p) => p.spec!.containers[0]!.image!.startsWith("good") && !isPodReady(p),
+    )) {
+      const conditions = [
+        { type: "Ready", status: "True", lastTransitionTime: rfc3339(c.clock.now()) },
+      ];
       await c.api.updateStatus(Pods, { ...pod, status: { phase: "Running", conditions } } as Pod);
     }
   };
@@ -58,17 +78,23 @@ function setUp(random: Random) {
     },
     refuse: () => {
       let left = pick(1, 3);
-      const stop = c.api.react(pick("create", "update", "delete"), pick("pods", "replicasets"), () => {
-        if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
-        stop();
-        return undefined;
-      });
+      const stop = c.api.react(
+        pick("create", "update", "delete"),
+        pick("pods", "replicasets"),
+        () => {
+          if (left-- > 0)
+            throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
+          stop();
+          return undefined;
+        },
+      );
     },
     dropWatches: () => c.api.disconnectWatches(),
     wait: () => c.run(pick(100, 5_000, 61_000)),
   };
   const step = async () => {
-    // The injected errors are meant for the controllers, but the simulated users and kubelets get them, too.
+    // The injected errors are meant for the controllers, but the simulated users and kubelets get
+    // them, too.
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });
@@ -84,7 +110,8 @@ for (let seed = 1; seed <= 12; seed++) {
     await w.run(500);
     for (let i = 0; i < 30; i++) {
       await w.step();
-      // The size has changed several times, so the limit is that of the largest size with the largest surge, which doubles it.
+      // The size has changed several times, so the limit is that of the largest size with the
+      // largest surge, which doubles it.
       assert.ok(w.alive().length <= Math.max(7, w.bound()) * 2, `${w.alive().length} pods`);
     }
     await w.change("good-final", 6);
@@ -94,10 +121,18 @@ for (let seed = 1; seed <= 12; seed++) {
     }
     const { status } = w.web();
     assert.deepEqual(
-      [status?.replicas, status?.updatedReplicas, status?.availableReplicas, status?.unavailableReplicas ?? 0],
+      [
+        status?.replicas,
+        status?.updatedReplicas,
+        status?.availableReplicas,
+        status?.unavailableReplicas ?? 0,
+      ],
       [6, 6, 6, 0],
     );
-    assert.equal(status?.conditions?.find((x) => x.type === "Progressing")?.reason, "NewReplicaSetAvailable");
+    assert.equal(
+      status?.conditions?.find((x) => x.type === "Progressing")?.reason,
+      "NewReplicaSetAvailable",
+    );
     assert.deepEqual(
       w.alive().map((p) => p.spec!.containers[0]!.image),
       Array(6).fill("good-final"),

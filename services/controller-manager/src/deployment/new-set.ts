@@ -1,11 +1,20 @@
-import { type Deployment, Deployments, getApiVersion, type ReplicaSet, ReplicaSets } from "@flotilla/api";
+import {
+  type Deployment,
+  Deployments,
+  getApiVersion,
+  type ReplicaSet,
+  ReplicaSets,
+} from "@flotilla/api";
 import { controllerRef, semanticEqual, templateHash } from "@flotilla/controller";
 import { byRevision, getRevision, newSetAnnotations } from "./annotations.ts";
 import { getReplicas, type Rollout, sum } from "./rollout.ts";
 
 const MAX_NAME_LENGTH = 253;
 
-/** Updates the annotations of the new ReplicaSet. If there is none and `create` is true, it is created. */
+/**
+ * Updates the annotations of the new ReplicaSet. If there is none and `create` is true, it is
+ * created.
+ */
 export function ensureNewSet(rollout: Rollout, create: boolean): void {
   const { deployment } = rollout;
   const latest = [...rollout.oldSets].sort(byRevision).at(-1);
@@ -17,8 +26,16 @@ export function ensureNewSet(rollout: Rollout, create: boolean): void {
   }
   const annotations = newSetAnnotations(deployment, set, revision);
   const minReadySeconds = deployment.spec?.minReadySeconds ?? 0;
-  if (semanticEqual(annotations, set.metadata.annotations) && minReadySeconds === (set.spec?.minReadySeconds ?? 0)) return;
-  rollout.replace({ ...set, metadata: { ...set.metadata, annotations }, spec: { ...set.spec, minReadySeconds } });
+  if (
+    semanticEqual(annotations, set.metadata.annotations) &&
+    minReadySeconds === (set.spec?.minReadySeconds ?? 0)
+  )
+    return;
+  rollout.replace({
+    ...set,
+    metadata: { ...set.metadata, annotations },
+    spec: { ...set.spec, minReadySeconds },
+  });
 }
 
 function buildSet(rollout: Rollout, revision: bigint): ReplicaSet {
@@ -33,13 +50,19 @@ function buildSet(rollout: Rollout, revision: bigint): ReplicaSet {
       name: `${deployment.metadata.name.slice(0, MAX_NAME_LENGTH - hash.length - 1)}-${hash}`,
       namespace: deployment.metadata.namespace,
       labels: template.metadata?.labels,
-      annotations: { ...newSetAnnotations(deployment, undefined, revision), ...rollout.sizeAnnotations() },
+      annotations: {
+        ...newSetAnnotations(deployment, undefined, revision),
+        ...rollout.sizeAnnotations(),
+      },
       ownerReferences: [controllerRef(Deployments, deployment)],
     },
     spec: {
       replicas: newSetSize(rollout, 0),
       minReadySeconds: deployment.spec?.minReadySeconds,
-      selector: { ...selector, matchLabels: { ...selector.matchLabels, "pod-template-hash": hash } },
+      selector: {
+        ...selector,
+        matchLabels: { ...selector.matchLabels, "pod-template-hash": hash },
+      },
       template,
     },
   };
@@ -52,8 +75,8 @@ function withHash(deployment: Deployment, hash: string) {
 }
 
 /**
- * Returns the size that the new ReplicaSet may have now: the full size with Recreate, or as many as the surge allows with
- * RollingUpdate.
+ * Returns the size that the new ReplicaSet may have now: the full size with Recreate, or as many as
+ * the surge allows with RollingUpdate.
  */
 export function newSetSize(rollout: Rollout, current: number): number {
   const { desired } = rollout;

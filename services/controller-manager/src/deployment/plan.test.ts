@@ -6,15 +6,32 @@ import { DESIRED_REPLICAS, MAX_REPLICAS, REVISION } from "./annotations.ts";
 import { describeWrite, planDeployment } from "./plan.ts";
 
 const selector = { matchLabels: { app: "web" } };
-const template = (image: string) => ({ metadata: { labels: selector.matchLabels }, spec: { containers: [{ name: "c", image }] } });
+const template = (image: string) => ({
+  metadata: { labels: selector.matchLabels },
+  spec: { containers: [{ name: "c", image }] },
+});
 
 const deployment = asStored({
   metadata: { name: "web", namespace: "default" },
-  spec: { replicas: 5, selector, template: template("new"), strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } },
+  spec: {
+    replicas: 5,
+    selector,
+    template: template("new"),
+    strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } },
+  },
 } as Deployment);
 
-function set(image: string, revision: number, replicas: number, availableReplicas: number): ReplicaSet {
-  const annotations = { [REVISION]: String(revision), [DESIRED_REPLICAS]: "5", [MAX_REPLICAS]: "8" };
+function set(
+  image: string,
+  revision: number,
+  replicas: number,
+  availableReplicas: number,
+): ReplicaSet {
+  const annotations = {
+    [REVISION]: String(revision),
+    [DESIRED_REPLICAS]: "5",
+    [MAX_REPLICAS]: "8",
+  };
   const status = { replicas, availableReplicas };
   return asStored({
     metadata: { name: image, annotations },
@@ -24,19 +41,32 @@ function set(image: string, revision: number, replicas: number, availableReplica
 }
 
 const eventsOf = (...sets: ReplicaSet[]) =>
-  planDeployment({ deployment, sets, oldPodsRunning: () => true, nowMs: 0 }).writes.flatMap((write) => describeWrite(write) ?? []);
+  planDeployment({ deployment, sets, oldPodsRunning: () => true, nowMs: 0 }).writes.flatMap(
+    (write) => describeWrite(write) ?? [],
+  );
 
 test("a rollout waits while a scaled-down replica set still counts its surplus pods", () => {
   assert.deepEqual(eventsOf(set("old", 1, 5, 11), set("new", 2, 3, 0)), []);
-  assert.deepEqual(eventsOf(set("old", 1, 5, 5), set("new", 2, 3, 0)), ["Scaled down replica set old from 5 to 3"]);
+  assert.deepEqual(eventsOf(set("old", 1, 5, 5), set("new", 2, 3, 0)), [
+    "Scaled down replica set old from 5 to 3",
+  ]);
 });
 
 const planOf = (changed: object, ...sets: ReplicaSet[]) =>
-  planDeployment({ deployment: { ...deployment, ...changed }, sets, oldPodsRunning: () => false, nowMs: 0 });
-const progressOf = ({ status }: ReturnType<typeof planOf>) => status.conditions?.find(({ type }) => type === "Progressing");
+  planDeployment({
+    deployment: { ...deployment, ...changed },
+    sets,
+    oldPodsRunning: () => false,
+    nowMs: 0,
+  });
+const progressOf = ({ status }: ReturnType<typeof planOf>) =>
+  status.conditions?.find(({ type }) => type === "Progressing");
 
 test("a template that has the label pod-template-hash itself finds its replica set", () => {
-  const copied = { ...template("new"), metadata: { labels: { app: "web", "pod-template-hash": "copied" } } };
+  const copied = {
+    ...template("new"),
+    metadata: { labels: { app: "web", "pod-template-hash": "copied" } },
+  };
   const changed = { spec: { ...deployment.spec, template: copied } };
   assert.deepEqual(planOf(changed, planOf(changed).writes[0]!.set).writes, []);
 });
@@ -48,9 +78,15 @@ test("a long name is truncated so that the name of the replica set is valid", ()
 });
 
 test("the Progressing condition reports a replica set that was found, and is removed with the deadline", () => {
-  const found = planOf({ spec: { ...deployment.spec, progressDeadlineSeconds: 600 } }, set("new", 1, 0, 0));
+  const found = planOf(
+    { spec: { ...deployment.spec, progressDeadlineSeconds: 600 } },
+    set("new", 1, 0, 0),
+  );
   assert.equal(progressOf(found)?.message, 'Found new replica set "new"');
-  const noDeadline = { spec: { ...deployment.spec, progressDeadlineSeconds: 2 ** 31 - 1 }, status: found.status };
+  const noDeadline = {
+    spec: { ...deployment.spec, progressDeadlineSeconds: 2 ** 31 - 1 },
+    status: found.status,
+  };
   assert.equal(progressOf(planOf(noDeadline, set("new", 1, 5, 0))), undefined);
 });
 

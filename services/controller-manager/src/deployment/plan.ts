@@ -35,7 +35,10 @@ export interface DeploymentPlan {
   requeueAfterMs?: number;
 }
 
-/** Plans one reconciliation of a Deployment, following upstream's deployment controller (sync, rolling, recreate, progress). */
+/**
+ * Plans one reconciliation of a Deployment, following upstream's deployment controller (sync,
+ * rolling, recreate, progress).
+ */
 export function planDeployment(view: DeploymentView): DeploymentPlan {
   const { deployment } = view;
   const rollout = new Rollout(deployment, view.sets, view.nowMs);
@@ -77,19 +80,30 @@ export function planDeployment(view: DeploymentView): DeploymentPlan {
 export function describeWrite(write: Write): string | undefined {
   const name = write.set.metadata.name;
   if (write.kind === "create")
-    return getReplicas(write.set) > 0 ? `Scaled up replica set ${name} from 0 to ${getReplicas(write.set)}` : undefined;
+    return getReplicas(write.set) > 0
+      ? `Scaled up replica set ${name} from 0 to ${getReplicas(write.set)}`
+      : undefined;
   if (write.kind !== "update" || !write.scaled) return undefined;
   const { from, to } = write.scaled;
   return `Scaled ${to > from ? "up" : "down"} replica set ${name} from ${from} to ${to}`;
 }
 
-const conditionsOf = (deployment: Deployment): StatusCondition[] => (deployment.status?.conditions ?? []) as StatusCondition[];
+const conditionsOf = (deployment: Deployment): StatusCondition[] =>
+  (deployment.status?.conditions ?? []) as StatusCondition[];
 
-function progressing(rollout: Rollout, status: string, reason: string, message: string): StatusCondition {
+function progressing(
+  rollout: Rollout,
+  status: string,
+  reason: string,
+  message: string,
+): StatusCondition {
   return { type: "Progressing", status, reason, message, lastUpdateTime: rfc3339(rollout.nowMs) };
 }
 
-/** Updates the Progressing condition after a pause or resume. The progress deadline doesn't run during a pause and is reset on resume. */
+/**
+ * Updates the Progressing condition after a pause or resume. The progress deadline doesn't run
+ * during a pause and is reset on resume.
+ */
 function pauseConditions(rollout: Rollout): StatusCondition[] {
   const { deployment, nowMs } = rollout;
   const conditions = conditionsOf(deployment);
@@ -98,28 +112,55 @@ function pauseConditions(rollout: Rollout): StatusCondition[] {
   if (current?.reason === TIMED_OUT) return conditions;
   const pausedBefore = current?.reason === "DeploymentPaused";
   if (deployment.spec?.paused && !pausedBefore) {
-    return withCondition(conditions, progressing(rollout, "Unknown", "DeploymentPaused", "Deployment is paused"), nowMs);
+    return withCondition(
+      conditions,
+      progressing(rollout, "Unknown", "DeploymentPaused", "Deployment is paused"),
+      nowMs,
+    );
   }
   if (!deployment.spec?.paused && pausedBefore) {
-    return withCondition(conditions, progressing(rollout, "Unknown", "DeploymentResumed", "Deployment is resumed"), nowMs);
+    return withCondition(
+      conditions,
+      progressing(rollout, "Unknown", "DeploymentResumed", "Deployment is resumed"),
+      nowMs,
+    );
   }
   return conditions;
 }
 
-function newSetCondition(rollout: Rollout, before: ReplicaSet | undefined, conditions: StatusCondition[]): StatusCondition[] {
+function newSetCondition(
+  rollout: Rollout,
+  before: ReplicaSet | undefined,
+  conditions: StatusCondition[],
+): StatusCondition[] {
   const name = rollout.newSet?.metadata.name;
   if (!name || !hasDeadline(rollout.deployment)) return conditions;
   if (!before) {
-    const created = progressing(rollout, "True", "NewReplicaSetCreated", `Created new replica set "${name}"`);
+    const created = progressing(
+      rollout,
+      "True",
+      "NewReplicaSetCreated",
+      `Created new replica set "${name}"`,
+    );
     return withCondition(conditions, created, rollout.nowMs);
   }
   const current = findCondition(conditions, "Progressing");
   // After a rollback no ReplicaSet is created, but the progress deadline must be reset.
-  const rolledBack = current?.reason === NEW_SET_AVAILABLE || current?.reason === TIMED_OUT ? isRollback(rollout) : false;
+  const rolledBack =
+    current?.reason === NEW_SET_AVAILABLE || current?.reason === TIMED_OUT
+      ? isRollback(rollout)
+      : false;
   if (current && !rolledBack) return conditions;
-  return withCondition(conditions, progressing(rollout, "True", "FoundNewReplicaSet", `Found new replica set "${name}"`), rollout.nowMs);
+  return withCondition(
+    conditions,
+    progressing(rollout, "True", "FoundNewReplicaSet", `Found new replica set "${name}"`),
+    rollout.nowMs,
+  );
 }
 
 function isRollback(rollout: Rollout): boolean {
-  return rollout.deployment.metadata.annotations?.[REVISION] !== rollout.newSet?.metadata.annotations?.[REVISION];
+  return (
+    rollout.deployment.metadata.annotations?.[REVISION] !==
+    rollout.newSet?.metadata.annotations?.[REVISION]
+  );
 }

@@ -1,4 +1,10 @@
-import { type Deployment, type ReplicaSet, resolveFenceposts, type Stored, semanticEqual } from "@flotilla/api";
+import {
+  type Deployment,
+  type ReplicaSet,
+  resolveFenceposts,
+  type Stored,
+  semanticEqual,
+} from "@flotilla/api";
 import { sameTemplate } from "@flotilla/controller";
 import { DESIRED_REPLICAS, MAX_REPLICAS, numberAnnotation } from "./annotations.ts";
 
@@ -9,14 +15,16 @@ export type Write =
 
 export const getReplicas = (o: ReplicaSet | Deployment): number => o.spec?.replicas ?? 1;
 export const getAvailableReplicas = (set: ReplicaSet): number => set.status?.availableReplicas ?? 0;
-export const sum = <T>(items: T[], of: (item: T) => number): number => items.reduce((n, item) => n + of(item), 0);
+export const sum = <T>(items: T[], of: (item: T) => number): number =>
+  items.reduce((n, item) => n + of(item), 0);
 export const byCreation = (a: ReplicaSet, b: ReplicaSet): number =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "") ||
   (a.metadata.name ?? "").localeCompare(b.metadata.name ?? "");
 
 /**
- * A Deployment and its ReplicaSets while one reconciliation is planned. Changes are made to copies and collected as writes.
- * Invariants: cached objects are never changed; each ReplicaSet has at most one write.
+ * A Deployment and its ReplicaSets while one reconciliation is planned. Changes are made to copies
+ * and collected as writes. Invariants: cached objects are never changed; each ReplicaSet has at
+ * most one write.
  */
 export class Rollout {
   readonly deployment: Stored<Deployment>;
@@ -71,16 +79,21 @@ export class Rollout {
   }
 
   /**
-   * Sets the size of a ReplicaSet, and the annotations that record the Deployment's size. @returns whether the ReplicaSet's size
-   * has changed
+   * Sets the size of a ReplicaSet, and the annotations that record the Deployment's size.
+   * @returns whether the ReplicaSet's size has changed
    */
   scale(set: ReplicaSet, replicas: number): boolean {
     const from = getReplicas(set);
     const sizes = this.sizeAnnotations();
-    const annotated = Object.entries(sizes).every(([name, value]) => set.metadata.annotations?.[name] === value);
+    const annotated = Object.entries(sizes).every(
+      ([name, value]) => set.metadata.annotations?.[name] === value,
+    );
     if (from === replicas && annotated) return false;
     const metadata = { ...set.metadata, annotations: { ...set.metadata.annotations, ...sizes } };
-    this.replace({ ...set, metadata, spec: { ...set.spec, replicas } }, from === replicas ? undefined : { from, to: replicas });
+    this.replace(
+      { ...set, metadata, spec: { ...set.spec, replicas } },
+      from === replicas ? undefined : { from, to: replicas },
+    );
     return from !== replicas;
   }
 
@@ -91,7 +104,12 @@ export class Rollout {
     else this.oldSets = this.oldSets.map((s) => (s.metadata.name === name ? set : s));
     const before = this.pending.get(name);
     if (before?.kind === "create") this.pending.set(name, { kind: "create", set });
-    else this.pending.set(name, { kind: "update", set, scaled: scaled ?? (before?.kind === "update" ? before.scaled : undefined) });
+    else
+      this.pending.set(name, {
+        kind: "update",
+        set,
+        scaled: scaled ?? (before?.kind === "update" ? before.scaled : undefined),
+      });
   }
 
   delete(set: ReplicaSet): void {
@@ -100,7 +118,10 @@ export class Rollout {
   }
 
   sizeAnnotations(): Record<string, string> {
-    return { [DESIRED_REPLICAS]: String(this.desired), [MAX_REPLICAS]: String(this.desired + this.maxSurge) };
+    return {
+      [DESIRED_REPLICAS]: String(this.desired),
+      [MAX_REPLICAS]: String(this.desired + this.maxSurge),
+    };
   }
 
   /** Whether the Deployment's spec.replicas has changed since its ReplicaSets were last scaled. */
@@ -114,11 +135,15 @@ export class Rollout {
   }
 }
 
-/** Whether the ReplicaSet has the Deployment's template. The label pod-template-hash, which this controller adds, is ignored. */
+/**
+ * Whether the ReplicaSet has the Deployment's template. The label pod-template-hash, which this
+ * controller adds, is ignored.
+ */
 function runsTemplate(set: ReplicaSet, deployment: Deployment): boolean {
   const has = withoutHash(set);
   const expected = withoutHash(deployment);
-  // An equivalent spelling of a quantity triggers no rollout, just as it doesn't increment the generation.
+  // An equivalent spelling of a quantity triggers no rollout, just as it doesn't increment the
+  // generation.
   return sameTemplate(has, expected) || semanticEqual("core/v1.PodTemplateSpec", has, expected);
 }
 

@@ -2,7 +2,10 @@ import type { ReplicaSet } from "@flotilla/api";
 import { byRevision, DESIRED_REPLICAS, MAX_REPLICAS, numberAnnotation } from "./annotations.ts";
 import { byCreation, getAvailableReplicas, getReplicas, type Rollout, sum } from "./rollout.ts";
 
-/** Scales the ReplicaSets to the Deployment's new size, even during a rollout (upstream's proportional scaling). */
+/**
+ * Scales the ReplicaSets to the Deployment's new size, even during a rollout (upstream's
+ * proportional scaling).
+ */
 export function scaleStep(rollout: Rollout): void {
   const only = activeOrLatest(rollout);
   if (only) {
@@ -16,7 +19,10 @@ export function scaleStep(rollout: Rollout): void {
   if (rollout.isRolling) scaleProportionally(rollout);
 }
 
-/** Returns the only ReplicaSet with pods, or the newest one if none has pods. Returns undefined if several have pods. */
+/**
+ * Returns the only ReplicaSet with pods, or the newest one if none has pods. Returns undefined if
+ * several have pods.
+ */
 function activeOrLatest(rollout: Rollout): ReplicaSet | undefined {
   const active = rollout.allSets.filter((set) => getReplicas(set) > 0);
   if (active.length === 1) return active[0];
@@ -28,19 +34,24 @@ function isSaturated(rollout: Rollout): boolean {
   const set = rollout.newSet;
   if (!set) return false;
   const { desired } = rollout;
-  return getReplicas(set) === desired && numberAnnotation(set, DESIRED_REPLICAS) === desired && getAvailableReplicas(set) === desired;
+  return (
+    getReplicas(set) === desired &&
+    numberAnnotation(set, DESIRED_REPLICAS) === desired &&
+    getAvailableReplicas(set) === desired
+  );
 }
 
 /**
- * Distributes the difference over all ReplicaSets with pods in proportion to their sizes. The remainder from rounding goes to the
- * largest.
+ * Distributes the difference over all ReplicaSets with pods in proportion to their sizes. The
+ * remainder from rounding goes to the largest.
  */
 function scaleProportionally(rollout: Rollout): void {
   const { desired } = rollout;
   const active = rollout.allSets.filter((set) => getReplicas(set) > 0);
   const allowed = desired > 0 ? desired + rollout.maxSurge : 0;
   const toAdd = allowed - sum(active, getReplicas);
-  // If two have the same size, the newer one comes first when scaling up, and the older one when scaling down.
+  // If two have the same size, the newer one comes first when scaling up, and the older one when
+  // scaling down.
   const age = (a: ReplicaSet, b: ReplicaSet) => (toAdd > 0 ? byCreation(b, a) : byCreation(a, b));
   active.sort((a, b) => getReplicas(b) - getReplicas(a) || age(a, b));
   const sizes = new Map<ReplicaSet, number>();
@@ -52,7 +63,8 @@ function scaleProportionally(rollout: Rollout): void {
   }
   const largest = active[0];
   const largestSize = largest && sizes.get(largest);
-  if (largest && largestSize !== undefined && toAdd !== 0) sizes.set(largest, Math.max(0, largestSize + toAdd - added));
+  if (largest && largestSize !== undefined && toAdd !== 0)
+    sizes.set(largest, Math.max(0, largestSize + toAdd - added));
   for (const [set, size] of sizes) rollout.scale(set, size);
 }
 

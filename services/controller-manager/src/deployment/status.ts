@@ -1,6 +1,11 @@
 import { type Deployment, findCondition, type ReplicaSet } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { omitEmpty, type StatusCondition, withCondition, withoutCondition } from "@flotilla/controller";
+import {
+  omitEmpty,
+  type StatusCondition,
+  withCondition,
+  withoutCondition,
+} from "@flotilla/controller";
 import { getAvailableReplicas, getReplicas, type Rollout, sum } from "./rollout.ts";
 
 export type DeploymentStatus = NonNullable<Deployment["status"]>;
@@ -11,15 +16,30 @@ export const TIMED_OUT = "ProgressDeadlineExceeded";
 /** With this value (math.MaxInt32), there is no deadline. */
 const NO_DEADLINE = 2_147_483_647;
 
-/** Builds the status from the ReplicaSets, with the Available condition. `syncRolloutStatus` adds the Progressing condition. */
+/**
+ * Builds the status from the ReplicaSets, with the Available condition. `syncRolloutStatus` adds
+ * the Progressing condition.
+ */
 export function calculateStatus(rollout: Rollout, conditions: Conditions): DeploymentStatus {
   const { deployment, nowMs, allSets } = rollout;
   const available = sum(allSets, getAvailableReplicas);
   const enough = available >= rollout.desired - rollout.maxUnavailable;
   const availability = enough
-    ? { status: "True", reason: "MinimumReplicasAvailable", message: "Deployment has minimum availability." }
-    : { status: "False", reason: "MinimumReplicasUnavailable", message: "Deployment does not have minimum availability." };
-  const next = withCondition(conditions, { type: "Available", lastUpdateTime: rfc3339(nowMs), ...availability }, nowMs);
+    ? {
+        status: "True",
+        reason: "MinimumReplicasAvailable",
+        message: "Deployment has minimum availability.",
+      }
+    : {
+        status: "False",
+        reason: "MinimumReplicasUnavailable",
+        message: "Deployment does not have minimum availability.",
+      };
+  const next = withCondition(
+    conditions,
+    { type: "Available", lastUpdateTime: rfc3339(nowMs), ...availability },
+    nowMs,
+  );
   const counts = omitEmpty({
     observedGeneration: deployment.metadata.generation,
     replicas: sum(allSets, (s) => s.status?.replicas ?? 0),
@@ -30,11 +50,17 @@ export function calculateStatus(rollout: Rollout, conditions: Conditions): Deplo
     collisionCount: deployment.status?.collisionCount,
     conditions: next,
   });
-  return { ...counts, terminatingReplicas: sum(allSets, (s) => s.status?.terminatingReplicas ?? 0) } as DeploymentStatus;
+  return {
+    ...counts,
+    terminatingReplicas: sum(allSets, (s) => s.status?.terminatingReplicas ?? 0),
+  } as DeploymentStatus;
 }
 
 /** Whether all pods have the current template and are available. */
-export function isComplete(rollout: Rollout, status: DeploymentStatus | undefined = rollout.deployment.status): boolean {
+export function isComplete(
+  rollout: Rollout,
+  status: DeploymentStatus | undefined = rollout.deployment.status,
+): boolean {
   const { desired, deployment } = rollout;
   return (
     (status?.updatedReplicas ?? 0) === desired &&
@@ -44,36 +70,57 @@ export function isComplete(rollout: Rollout, status: DeploymentStatus | undefine
   );
 }
 
-/** Sets the condition Progressing: the rollout is complete, progresses, or has exceeded its deadline. */
+/**
+ * Sets the condition Progressing: the rollout is complete, progresses, or has exceeded its
+ * deadline.
+ */
 export function syncRolloutStatus(rollout: Rollout, status: DeploymentStatus): DeploymentStatus {
   const { deployment, nowMs } = rollout;
   const before = deployment.status;
   let conditions = (status.conditions ?? []) as Conditions;
   const current = findCondition(conditions, "Progressing");
-  const wasComplete = (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === NEW_SET_AVAILABLE;
-  const subject = rollout.newSet ? `ReplicaSet "${rollout.newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
+  const wasComplete =
+    (status.replicas ?? 0) === (status.updatedReplicas ?? 0) &&
+    current?.reason === NEW_SET_AVAILABLE;
+  const subject = rollout.newSet
+    ? `ReplicaSet "${rollout.newSet.metadata.name}"`
+    : `Deployment "${deployment.metadata.name}"`;
   const set = (value: "True" | "False", reason: string, what: string) => {
     const time = rfc3339(nowMs);
-    const condition = { type: "Progressing", status: value, reason, message: `${subject} ${what}.`, lastUpdateTime: time };
+    const condition = {
+      type: "Progressing",
+      status: value,
+      reason,
+      message: `${subject} ${what}.`,
+      lastUpdateTime: time,
+    };
     conditions = withCondition(conditions, condition, nowMs);
   };
   if (!hasDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
   else if (!wasComplete) {
     if (isComplete(rollout, status)) set("True", NEW_SET_AVAILABLE, "has successfully progressed");
     else if (isProgressing(before, status)) {
-      // The old condition is removed first, so that lastUpdateTime changes even if the reason stays the same.
+      // The old condition is removed first, so that lastUpdateTime changes even if the reason stays
+      // the same.
       const transition = current?.status === "True" ? current.lastTransitionTime : undefined;
       conditions = withoutCondition(conditions, "Progressing");
       set("True", "ReplicaSetUpdated", "is progressing");
-      if (transition) conditions = conditions.map((c) => (c.type === "Progressing" ? { ...c, lastTransitionTime: transition } : c));
+      if (transition)
+        conditions = conditions.map((c) =>
+          c.type === "Progressing" ? { ...c, lastTransitionTime: transition } : c,
+        );
     } else if (isTimedOut(rollout, status)) set("False", TIMED_OUT, "has timed out progressing");
   }
-  return { ...status, conditions: withReplicaFailure(rollout, conditions) as DeploymentStatus["conditions"] };
+  return {
+    ...status,
+    conditions: withReplicaFailure(rollout, conditions) as DeploymentStatus["conditions"],
+  };
 }
 
 function isProgressing(before: DeploymentStatus | undefined, after: DeploymentStatus): boolean {
   const old = (s: DeploymentStatus | undefined) => (s?.replicas ?? 0) - (s?.updatedReplicas ?? 0);
-  const increased = (of: (s: DeploymentStatus | undefined) => number | undefined) => (of(after) ?? 0) > (of(before) ?? 0);
+  const increased = (of: (s: DeploymentStatus | undefined) => number | undefined) =>
+    (of(after) ?? 0) > (of(before) ?? 0);
   return (
     old(after) < old(before) ||
     increased((s) => s?.updatedReplicas) ||
@@ -93,19 +140,36 @@ export function hasDeadline(deployment: Deployment): boolean {
   return seconds !== undefined && seconds !== null && seconds !== NO_DEADLINE;
 }
 
-/** Returns the milliseconds until a rollout without progress exceeds its deadline, or undefined if there is no such rollout. */
-export function deadlineLeftMs(deployment: Deployment, status: DeploymentStatus, nowMs: number): number | undefined {
+/**
+ * Returns the milliseconds until a rollout without progress exceeds its deadline, or undefined if
+ * there is no such rollout.
+ */
+export function deadlineLeftMs(
+  deployment: Deployment,
+  status: DeploymentStatus,
+  nowMs: number,
+): number | undefined {
   const current = findCondition((status.conditions ?? []) as Conditions, "Progressing");
   const seconds = deployment.spec.progressDeadlineSeconds;
-  if (seconds === undefined || !hasDeadline(deployment) || !current?.lastUpdateTime) return undefined;
+  if (seconds === undefined || !hasDeadline(deployment) || !current?.lastUpdateTime)
+    return undefined;
   if (current.reason === NEW_SET_AVAILABLE || current.reason === TIMED_OUT) return undefined;
   return Date.parse(current.lastUpdateTime) + seconds * 1000 - nowMs;
 }
 
-/** Copies the condition ReplicaFailure from a ReplicaSet that cannot create its pods, for example because of a quota. */
+/**
+ * Copies the condition ReplicaFailure from a ReplicaSet that cannot create its pods, for example
+ * because of a quota.
+ */
 function withReplicaFailure(rollout: Rollout, conditions: Conditions): Conditions {
-  const failing = (set: ReplicaSet | undefined) => findCondition((set?.status?.conditions ?? []) as Conditions, "ReplicaFailure");
-  const replicaFailure = failing(rollout.newSet) ?? rollout.oldSets.map(failing).find((c) => c !== undefined);
+  const failing = (set: ReplicaSet | undefined) =>
+    findCondition((set?.status?.conditions ?? []) as Conditions, "ReplicaFailure");
+  const replicaFailure =
+    failing(rollout.newSet) ?? rollout.oldSets.map(failing).find((c) => c !== undefined);
   if (!replicaFailure) return withoutCondition(conditions, "ReplicaFailure");
-  return withCondition(conditions, { ...replicaFailure, lastUpdateTime: rfc3339(rollout.nowMs) }, rollout.nowMs);
+  return withCondition(
+    conditions,
+    { ...replicaFailure, lastUpdateTime: rfc3339(rollout.nowMs) },
+    rollout.nowMs,
+  );
 }

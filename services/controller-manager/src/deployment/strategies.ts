@@ -6,8 +6,8 @@ import { byCreation, getAvailableReplicas, getReplicas, type Rollout, sum } from
 import { isComplete } from "./status.ts";
 
 /**
- * Takes one step of a rolling update: it scales the new ReplicaSet, or if that is not possible, the old ones. Changes of the pods
- * trigger the next step.
+ * Takes one step of a rolling update: it scales the new ReplicaSet, or if that is not possible, the
+ * old ones. Changes of the pods trigger the next step.
  */
 export function rollingStep(rollout: Rollout): void {
   assert(rollout.newSet, "a rolling update has a new ReplicaSet");
@@ -17,12 +17,25 @@ export function rollingStep(rollout: Rollout): void {
   if (isComplete(rollout)) cleanUpHistory(rollout);
 }
 
-/** Takes one step of the strategy Recreate: new pods are only created after the last old one is gone. */
-export function recreateStep(rollout: Rollout, oldPodsRunning: boolean, createNew: () => void): void {
+/**
+ * Takes one step of the strategy Recreate: new pods are only created after the last old one is
+ * gone.
+ */
+export function recreateStep(
+  rollout: Rollout,
+  oldPodsRunning: boolean,
+  createNew: () => void,
+): void {
   let scaledDown = false;
-  for (const set of rollout.oldSets) if (getReplicas(set) > 0) scaledDown = rollout.scale(set, 0) || scaledDown;
+  for (const set of rollout.oldSets)
+    if (getReplicas(set) > 0) scaledDown = rollout.scale(set, 0) || scaledDown;
   // A ReplicaSet may count pods that the cache doesn't show yet.
-  if (scaledDown || oldPodsRunning || rollout.oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return;
+  if (
+    scaledDown ||
+    oldPodsRunning ||
+    rollout.oldSets.some((set) => (set.status?.replicas ?? 0) > 0)
+  )
+    return;
   createNew();
   assert(rollout.newSet, "createNew has created the new ReplicaSet");
   rollout.scale(rollout.newSet, rollout.desired);
@@ -32,18 +45,27 @@ export function recreateStep(rollout: Rollout, oldPodsRunning: boolean, createNe
 function scaleNewSet(rollout: Rollout, set: ReplicaSet): boolean {
   const current = getReplicas(set);
   if (current === rollout.desired) return false;
-  return rollout.scale(set, current > rollout.desired ? rollout.desired : newSetSize(rollout, current));
+  return rollout.scale(
+    set,
+    current > rollout.desired ? rollout.desired : newSetSize(rollout, current),
+  );
 }
 
 function scaleDownOldSets(rollout: Rollout, newSet: ReplicaSet): boolean {
   const all = sum(rollout.allSets, getReplicas);
   if (sum(rollout.oldSets, getReplicas) === 0) return false;
-  // The status of a ReplicaSet that has just been scaled down still counts pods that are about to be deleted. The next step waits for its
-  // new status.
-  if (rollout.oldSets.some((set) => getReplicas(set) > 0 && getAvailableReplicas(set) > getReplicas(set))) return false;
+  // The status of a ReplicaSet that has just been scaled down still counts pods that are about to
+  // be deleted. The next step waits for its new status.
+  if (
+    rollout.oldSets.some(
+      (set) => getReplicas(set) > 0 && getAvailableReplicas(set) > getReplicas(set),
+    )
+  )
+    return false;
 
   const minAvailable = rollout.desired - rollout.maxUnavailable;
-  // New pods that are not available yet may still fail, so they don't allow the removal of old pods.
+  // New pods that are not available yet may still fail, so they don't allow the removal of old
+  // pods.
   const newUnavailable = getReplicas(newSet) - getAvailableReplicas(newSet);
   const removable = all - minAvailable - newUnavailable;
   if (removable <= 0) return false;
@@ -53,8 +75,8 @@ function scaleDownOldSets(rollout: Rollout, newSet: ReplicaSet): boolean {
 }
 
 /**
- * Removes old pods that are not available first. They don't contribute to availability, and otherwise a bad rollout could block
- * its own repair.
+ * Removes old pods that are not available first. They don't contribute to availability, and
+ * otherwise a bad rollout could block its own repair.
  */
 function removeUnhealthy(rollout: Rollout, removable: number): boolean {
   let left = removable;

@@ -1,21 +1,43 @@
-import { Pods, poolKey, type ResourceClaim, ResourceClaims, type ResourceSlice, ResourceSlices } from "@flotilla/api";
+import {
+  Pods,
+  poolKey,
+  type ResourceClaim,
+  ResourceClaims,
+  type ResourceSlice,
+  ResourceSlices,
+} from "@flotilla/api";
 import { objectKey } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { startEvictions } from "../shared/taint-eviction.ts";
 import { getPools, planDeviceEviction } from "./plan.ts";
 
-/** Deletes pods whose devices have NoExecute taints that their claims don't tolerate, or no longer (KEP-5055). */
-export function startDeviceTaintEviction(context: Needs<"client" | "informers" | "recorder">): void {
+/**
+ * Deletes pods whose devices have NoExecute taints that their claims don't tolerate, or no longer
+ * (KEP-5055).
+ */
+export function startDeviceTaintEviction(
+  context: Needs<"client" | "informers" | "recorder">,
+): void {
   const { clock, informers } = context;
   const pods = informers.informer(Pods);
-  const claims = informers.informer(ResourceClaims, { indexers: { user: usersOf, pool: getPools } });
-  const slices = informers.informer(ResourceSlices, { indexers: { pool: (slice) => [poolOf(slice)] } });
+  const claims = informers.informer(ResourceClaims, {
+    indexers: { user: usersOf, pool: getPools },
+  });
+  const slices = informers.informer(ResourceSlices, {
+    indexers: { pool: (slice) => [poolOf(slice)] },
+  });
   const slicesOf = (pool: string) => slices.lister.byIndex("pool", pool);
 
   const controller = startEvictions(context, {
     name: "device_taint_eviction",
     reads: [claims, slices],
-    plan: (pod) => planDeviceEviction(pod, claims.lister.byIndex("user", pod.metadata.uid), slicesOf, clock.now()),
+    plan: (pod) =>
+      planDeviceEviction(
+        pod,
+        claims.lister.byIndex("user", pod.metadata.uid),
+        slicesOf,
+        clock.now(),
+      ),
     texts: {
       component: "device-taint-eviction-controller",
       event: "DeviceTaintManagerEviction",
@@ -27,17 +49,29 @@ export function startDeviceTaintEviction(context: Needs<"client" | "informers" |
   });
 
   const podsOf = ({ metadata: { namespace }, status }: ResourceClaim): string[] =>
-    (status?.reservedFor ?? []).filter(({ resource }) => resource === "pods").map(({ name }) => objectKey({ name, namespace }));
+    (status?.reservedFor ?? [])
+      .filter(({ resource }) => resource === "pods")
+      .map(({ name }) => objectKey({ name, namespace }));
   controller.watch(claims, podsOf, { on: ["add", "update"] });
-  controller.watch(slices, (slice) => claims.lister.byIndex("pool", poolOf(slice)).flatMap(podsOf), {
-    changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec),
-  });
+  controller.watch(
+    slices,
+    (slice) => claims.lister.byIndex("pool", poolOf(slice)).flatMap(podsOf),
+    {
+      changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec),
+    },
+  );
   // The claim is reserved before its pod gets a node.
-  controller.watch(pods, ({ metadata, spec }) => (spec?.resourceClaims?.length && spec.nodeName ? objectKey(metadata) : undefined), {
-    on: ["add", "update"],
-    changed: ({ spec }, old) => spec?.nodeName !== old.spec?.nodeName,
-  });
+  controller.watch(
+    pods,
+    ({ metadata, spec }) =>
+      spec?.resourceClaims?.length && spec.nodeName ? objectKey(metadata) : undefined,
+    {
+      on: ["add", "update"],
+      changed: ({ spec }, old) => spec?.nodeName !== old.spec?.nodeName,
+    },
+  );
 }
 
 const poolOf = ({ spec }: ResourceSlice): string => poolKey(spec.driver, spec.pool.name);
-const usersOf = ({ status }: ResourceClaim): string[] => (status?.reservedFor ?? []).map(({ uid }) => uid);
+const usersOf = ({ status }: ResourceClaim): string[] =>
+  (status?.reservedFor ?? []).map(({ uid }) => uid);

@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Events, type Pod, Pods, type ResourceClaim, ResourceClaims, type ResourceSlice, ResourceSlices } from "@flotilla/api";
+import {
+  Events,
+  type Pod,
+  Pods,
+  type ResourceClaim,
+  ResourceClaims,
+  type ResourceSlice,
+  ResourceSlices,
+} from "@flotilla/api";
 import { type Random, randomInt, rfc3339, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { startDeviceTaintEviction } from "./controller.ts";
@@ -11,7 +19,11 @@ const NAMES = ["a", "b", "c", "d"];
 
 const pod = (name: string): Pod => ({
   metadata: { name, uid: `uid-${name}`, ...IN },
-  spec: { nodeName: "n1", containers: [{ name: "c", image: "i" }], resourceClaims: [{ name: "gpu", resourceClaimName: name }] },
+  spec: {
+    nodeName: "n1",
+    containers: [{ name: "c", image: "i" }],
+    resourceClaims: [{ name: "gpu", resourceClaimName: name }],
+  },
   status: { phase: "Running" },
 });
 /** Returns a claim that has the device `gpu-NAME` for the pod with the same name. */
@@ -20,7 +32,13 @@ const claim = (name: string, tolerations: object[] = []): ResourceClaim =>
     metadata: { name, ...IN },
     spec: {},
     status: {
-      allocation: { devices: { results: [{ request: "gpu", driver: DRIVER, pool: "n1", device: `gpu-${name}`, tolerations }] } },
+      allocation: {
+        devices: {
+          results: [
+            { request: "gpu", driver: DRIVER, pool: "n1", device: `gpu-${name}`, tolerations },
+          ],
+        },
+      },
       reservedFor: [{ resource: "pods", name, uid: `uid-${name}` }],
     },
   }) as ResourceClaim;
@@ -52,7 +70,11 @@ function cluster(tolerations: Record<string, object[]>) {
   return { ...c, publish, remaining };
 }
 
-const broken = (atMs: number, effect = "NoExecute") => ({ key: "broken", effect, timeAdded: rfc3339(atMs) });
+const broken = (atMs: number, effect = "NoExecute") => ({
+  key: "broken",
+  effect,
+  timeAdded: rfc3339(atMs),
+});
 const tolerate = (more: object = {}) => [{ key: "broken", operator: "Exists", ...more }];
 
 test("a pod is evicted when its device has a NoExecute taint that its claim doesn't tolerate, or the toleration expires", async () => {
@@ -70,8 +92,13 @@ test("a pod is evicted when its device has a NoExecute taint that its claim does
   assert.equal(c.remaining(), "b c d");
   await c.run(20_000);
   assert.equal(c.remaining(), "c d");
-  const events = c.api.all(Events).map(({ involvedObject, reason, message }) => `${involvedObject.name} ${reason}: ${message}`);
-  assert.deepEqual(events, ["a DeviceTaintManagerEviction: Marking for deletion", "b DeviceTaintManagerEviction: Marking for deletion"]);
+  const events = c.api
+    .all(Events)
+    .map(({ involvedObject, reason, message }) => `${involvedObject.name} ${reason}: ${message}`);
+  assert.deepEqual(events, [
+    "a DeviceTaintManagerEviction: Marking for deletion",
+    "b DeviceTaintManagerEviction: Marking for deletion",
+  ]);
   c.stop.abort();
 });
 
@@ -93,12 +120,18 @@ test("a pod stays if the taint is removed before the toleration expires, and a n
 });
 
 /**
- * Changes taints, claims and pods at random, while the API server rejects some calls. Afterwards exactly those pods are left whose
- * devices have no NoExecute taint, or whose claims tolerate it without a limit.
+ * Changes taints, claims and pods at random, while the API server rejects some calls. Afterwards
+ * exactly those pods are left whose devices have no NoExecute taint, or whose claims tolerate it
+ * without a limit.
  */
 async function converges(random: Random): Promise<void> {
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
-  const tolerations = Object.fromEntries(NAMES.map((name) => [name, pick([], tolerate(), tolerate({ tolerationSeconds: pick(5, 300) }))]));
+  const tolerations = Object.fromEntries(
+    NAMES.map((name) => [
+      name,
+      pick([], tolerate(), tolerate({ tolerationSeconds: pick(5, 300) })),
+    ]),
+  );
   const c = cluster(tolerations);
   const everTainted = new Set<string>();
   let tainted = new Set<string>();
@@ -113,7 +146,8 @@ async function converges(random: Random): Promise<void> {
   const left = c.remaining().split(" ");
   for (const name of NAMES) {
     const forever = tolerations[name]!.some((one) => !("tolerationSeconds" in one));
-    if (forever || !everTainted.has(name)) assert.ok(left.includes(name), `${name} must not be evicted`);
+    if (forever || !everTainted.has(name))
+      assert.ok(left.includes(name), `${name} must not be evicted`);
     else if (tainted.has(name)) assert.ok(!left.includes(name), `${name} should have been evicted`);
   }
   c.stop.abort();
@@ -121,5 +155,7 @@ async function converges(random: Random): Promise<void> {
 
 test("after random changes of taints, the right pods are left", async () => {
   for (let seed = 1; seed <= 12; seed++)
-    await converges(seededRandom(seed)).catch((error) => assert.fail(`seed ${seed}: ${error.message}`));
+    await converges(seededRandom(seed)).catch((error) =>
+      assert.fail(`seed ${seed}: ${error.message}`),
+    );
 });

@@ -19,13 +19,18 @@ import { type BudgetStatus, needsScale, planBudget } from "./plan.ts";
 import { startStaleTargets } from "./stale-targets.ts";
 
 /**
- * If the size of the pods' owners is unknown, the budget is checked again after this time, because no event may come when that
- * changes.
+ * If the size of the pods' owners is unknown, the budget is checked again after this time, because
+ * no event may come when that changes.
  */
 const RETRY_MS = 60_000;
 
-/** Writes into the status of each PodDisruptionBudget how many of its pods may be evicted now. The eviction API enforces this. */
-export function startDisruptionController(context: Needs<"client" | "informers" | "recorder">): void {
+/**
+ * Writes into the status of each PodDisruptionBudget how many of its pods may be evicted now. The
+ * eviction API enforces this.
+ */
+export function startDisruptionController(
+  context: Needs<"client" | "informers" | "recorder">,
+): void {
   const { client, clock, informers } = context;
   const recorder = context.recorder("controllermanager");
   const budgets = informers.informer(PodDisruptionBudgets);
@@ -53,14 +58,21 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
     },
   });
 
-  async function sync(budget: PodDisruptionBudget): Promise<{ requeueAfterMs: number } | undefined> {
+  async function sync(
+    budget: PodDisruptionBudget,
+  ): Promise<{ requeueAfterMs: number } | undefined> {
     const matching = podsOf(budget);
     if (matching.length === 0) recorder.event(budget, "Normal", "NoPods", "No matching pods found");
     const scale = needsScale(budget) ? await expectedPods(owners, recorder, budget, matching) : 0;
     const { status, notDeleted, recheckMs } = planBudget(budget, matching, scale, clock.now());
     const { namespace, name } = budget.metadata;
     for (const pod of notDeleted) {
-      recorder.event(pod, "Warning", "NotDeleted", `Pod was expected by PDB ${namespace}/${name} to be deleted but it wasn't`);
+      recorder.event(
+        pod,
+        "Warning",
+        "NotDeleted",
+        `Pod was expected by PDB ${namespace}/${name} to be deleted but it wasn't`,
+      );
     }
     await write(budget, status);
     return recheckMs === undefined ? undefined : { requeueAfterMs: recheckMs };
@@ -92,7 +104,8 @@ async function expectedPods(
 ): Promise<number> {
   try {
     const { scale, unmanaged } = await owners.expected(matching);
-    if (unmanaged.length > 0) recorder.event(budget, "Warning", "UnmanagedPods", unmanagedMessage(budget.spec?.selector));
+    if (unmanaged.length > 0)
+      recorder.event(budget, "Warning", "UnmanagedPods", unmanagedMessage(budget.spec?.selector));
     return scale;
   } catch (error) {
     const message = `Failed to calculate the number of expected pods: ${(error as Error).message}`;

@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isPodReady, type Pod, type PodDisruptionBudget, PodDisruptionBudgets, Pods, StatefulSets } from "@flotilla/api";
+import {
+  isPodReady,
+  type Pod,
+  type PodDisruptionBudget,
+  PodDisruptionBudgets,
+  Pods,
+  StatefulSets,
+} from "@flotilla/api";
 import { type Random, randomInt, rfc3339, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { startDisruptionController } from "./controller.ts";
@@ -9,13 +16,19 @@ const labels = { app: "db" };
 const SIZE = 5;
 
 /**
- * Simulates random evictions that follow the rules of the eviction API, together with replacement pods and closed watches. At any time,
- * evictions alone must leave as many ready pods as the budget requires.
+ * Simulates random evictions that follow the rules of the eviction API, together with replacement
+ * pods and closed watches. At any time, evictions alone must leave as many ready pods as the budget
+ * requires.
  */
 function setUp(random: Random) {
   const c = startControllers([startDisruptionController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
-  const spec = pick<object>({ minAvailable: 3 }, { minAvailable: "60%" }, { maxUnavailable: 2 }, { maxUnavailable: "40%" });
+  const spec = pick<object>(
+    { minAvailable: 3 },
+    { minAvailable: "60%" },
+    { maxUnavailable: 2 },
+    { maxUnavailable: "40%" },
+  );
   c.api.seed(StatefulSets, {
     metadata: { name: "db", namespace: "default", uid: "db" },
     spec: { replicas: SIZE, selector: { matchLabels: labels } },
@@ -24,19 +37,31 @@ function setUp(random: Random) {
     metadata: { name: "db", namespace: "default" },
     spec: { selector: { matchLabels: labels }, ...spec },
   } as any);
-  const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db", controller: true }];
+  const ownerReferences = [
+    { apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db", controller: true },
+  ];
   const create = (index: number) => {
     const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
-    c.api.seed(Pods, { metadata: { name: `db-${index}`, namespace: "default", labels, ownerReferences }, spec: {}, status } as any);
+    c.api.seed(Pods, {
+      metadata: { name: `db-${index}`, namespace: "default", labels, ownerReferences },
+      spec: {},
+      status,
+    } as any);
   };
   for (let i = 0; i < SIZE; i++) create(i);
-  const ready = () => c.api.all(Pods).filter((pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp);
+  const ready = () =>
+    c.api.all(Pods).filter((pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp);
   /**
-   * Evicts a pod like the API server (pods/eviction). The pod is deleted at once, or not at all if the simulated caller crashes.
+   * Evicts a pod like the API server (pods/eviction). The pod is deleted at once, or not at all if
+   * the simulated caller crashes.
    */
   const evict = async (pod: Pod) => {
     const budget = c.api.all(PodDisruptionBudgets)[0]!;
-    const { disruptionsAllowed = 0, disruptedPods = {}, observedGeneration = 0 } = budget.status ?? {};
+    const {
+      disruptionsAllowed = 0,
+      disruptedPods = {},
+      observedGeneration = 0,
+    } = budget.status ?? {};
     if (disruptionsAllowed <= 0 || observedGeneration < budget.metadata.generation!) return;
     const status = {
       ...budget.status!,
@@ -44,7 +69,8 @@ function setUp(random: Random) {
       disruptedPods: { ...disruptedPods, [pod.metadata.name!]: rfc3339(c.clock.now()) },
     };
     await c.api.updateStatus(PodDisruptionBudgets, { ...budget, status } as PodDisruptionBudget);
-    if (pick(true, true, false)) await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
+    if (pick(true, true, false))
+      await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
   };
   const steps = [
     async () => {
@@ -72,8 +98,12 @@ for (let seed = 1; seed <= 12; seed++) {
     const present = new Set(w.ready().map((pod) => pod.metadata.name));
     for (let i = 0; i < SIZE; i++) if (!present.has(`db-${i}`)) w.create(i);
     await w.run(130_000);
-    const { disruptionsAllowed, currentHealthy, desiredHealthy, expectedPods, disruptedPods } = w.api.all(PodDisruptionBudgets)[0]!.status!;
-    assert.deepEqual([disruptionsAllowed, currentHealthy, desiredHealthy, expectedPods, disruptedPods], [2, 5, 3, 5, undefined]);
+    const { disruptionsAllowed, currentHealthy, desiredHealthy, expectedPods, disruptedPods } =
+      w.api.all(PodDisruptionBudgets)[0]!.status!;
+    assert.deepEqual(
+      [disruptionsAllowed, currentHealthy, desiredHealthy, expectedPods, disruptedPods],
+      [2, 5, 3, 5, undefined],
+    );
     w.stop.abort();
   });
 }

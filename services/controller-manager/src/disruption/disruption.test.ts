@@ -23,9 +23,18 @@ const meta = (name: string, owner?: object | null) => ({
   labels,
   ...(owner ? { ownerReferences: [owner] } : {}),
 });
-const ref = (apiVersion: string, kind: string, name: string) => ({ apiVersion, kind, name, uid: `uid-${name}`, controller: true });
+const ref = (apiVersion: string, kind: string, name: string) => ({
+  apiVersion,
+  kind,
+  name,
+  uid: `uid-${name}`,
+  controller: true,
+});
 
-/** Creates a Deployment of size `replicas` during a rollout, with as many pods, `ready` of which are ready. */
+/**
+ * Creates a Deployment of size `replicas` during a rollout, with as many pods, `ready` of which are
+ * ready.
+ */
 async function setUp(
   spec: object,
   {
@@ -35,15 +44,30 @@ async function setUp(
   }: { replicas: number; ready: number; owner?: object | null },
 ) {
   const c = startControllers([startDisruptionController]);
-  c.api.seed(Deployments, { metadata: meta("web"), spec: { replicas, selector: { matchLabels: labels } } } as any);
+  c.api.seed(Deployments, {
+    metadata: meta("web"),
+    spec: { replicas, selector: { matchLabels: labels } },
+  } as any);
   for (const name of ["old", "new"])
-    c.api.seed(ReplicaSets, { metadata: meta(name, ref("apps/v1", "Deployment", "web")), spec: { replicas } } as any);
-  c.api.seed(StatefulSets, { metadata: meta("db"), spec: { replicas, selector: { matchLabels: labels } } } as any);
+    c.api.seed(ReplicaSets, {
+      metadata: meta(name, ref("apps/v1", "Deployment", "web")),
+      spec: { replicas },
+    } as any);
+  c.api.seed(StatefulSets, {
+    metadata: meta("db"),
+    spec: { replicas, selector: { matchLabels: labels } },
+  } as any);
   for (let i = 0; i < replicas; i++) {
-    const status = { phase: "Running", conditions: [{ type: "Ready", status: i < ready ? "True" : "False" }] };
+    const status = {
+      phase: "Running",
+      conditions: [{ type: "Ready", status: i < ready ? "True" : "False" }],
+    };
     c.api.seed(Pods, { metadata: meta(`pod-${i}`, owner), status } as any);
   }
-  c.api.seed(PodDisruptionBudgets, { metadata: meta("pdb"), spec: { selector: { matchLabels: labels }, ...spec } } as any);
+  c.api.seed(PodDisruptionBudgets, {
+    metadata: meta("pdb"),
+    spec: { selector: { matchLabels: labels }, ...spec },
+  } as any);
   await c.run(500);
   const budget = () => c.api.all(PodDisruptionBudgets)[0]!;
   const counts = () => {
@@ -73,12 +97,21 @@ for (const [spec, replicas, ready, counts] of COUNTS) {
 }
 
 test("the scale subresource of any owner is read, and an owner without one blocks evictions", async () => {
-  const sized = await setUp({ maxUnavailable: 1 }, { replicas: 3, ready: 3, owner: ref("apps/v1", "StatefulSet", "db") });
+  const sized = await setUp(
+    { maxUnavailable: 1 },
+    { replicas: 3, ready: 3, owner: ref("apps/v1", "StatefulSet", "db") },
+  );
   assert.deepEqual(sized.counts(), [3, 2, 3, 1]);
   sized.stop.abort();
-  const other = await setUp({ maxUnavailable: 1 }, { replicas: 3, ready: 3, owner: ref("example.com/v1", "Thing", "x") });
+  const other = await setUp(
+    { maxUnavailable: 1 },
+    { replicas: 3, ready: 3, owner: ref("example.com/v1", "Thing", "x") },
+  );
   assert.deepEqual([other.counts()[3], other.reason()], [0, "SyncFailed"]);
-  assert.equal(other.budget().status!.conditions![0]!.message, 'no matches for kind "Thing" in version "example.com/v1"');
+  assert.equal(
+    other.budget().status!.conditions![0]!.message,
+    'no matches for kind "Thing" in version "example.com/v1"',
+  );
   other.stop.abort();
 });
 
@@ -96,7 +129,11 @@ test("pods without an owner don't count towards a percentage, and an event repor
 test("an allowed eviction counts at once, but no longer if the pod still exists after two minutes", async () => {
   const w = await setUp({ minAvailable: 1 }, { replicas: 3, ready: 3 });
   const budget = w.budget();
-  const status = { ...budget.status!, disruptionsAllowed: 1, disruptedPods: { "pod-0": rfc3339(w.clock.now()) } };
+  const status = {
+    ...budget.status!,
+    disruptionsAllowed: 1,
+    disruptedPods: { "pod-0": rfc3339(w.clock.now()) },
+  };
   await w.api.updateStatus(PodDisruptionBudgets, { ...budget, status } as PodDisruptionBudget);
   await w.run(500);
   assert.deepEqual(w.counts(), [3, 1, 2, 1]);
@@ -111,7 +148,12 @@ test("a pod whose eviction did not happen loses its DisruptionTarget condition a
   const w = await setUp({ minAvailable: 1 }, { replicas: 1, ready: 1 });
   const [pod] = w.api.all(Pods);
   const conditions = [
-    { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", lastTransitionTime: rfc3339(w.clock.now()) },
+    {
+      type: "DisruptionTarget",
+      status: "True",
+      reason: "EvictionByEvictionAPI",
+      lastTransitionTime: rfc3339(w.clock.now()),
+    },
   ];
   await w.api.updateStatus(Pods, { ...pod!, status: { ...pod!.status!, conditions } } as Pod);
   const target = () => (w.api.all(Pods)[0] as KubeObject & Pod).status!.conditions![0]!.status;

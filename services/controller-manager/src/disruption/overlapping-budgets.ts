@@ -3,7 +3,11 @@ import { type EventRecorder, type Informer, splitKey } from "@flotilla/client";
 import type { KeysOf } from "@flotilla/controller";
 
 /** Warns about pods that several budgets cover, since the eviction API refuses to evict these. */
-export function warnOfOverlappingBudgets(recorder: EventRecorder, pods: Informer<Pod>, budgetsOf: KeysOf<Pod>): void {
+export function warnOfOverlappingBudgets(
+  recorder: EventRecorder,
+  pods: Informer<Pod>,
+  budgetsOf: KeysOf<Pod>,
+): void {
   const warn = (pod: Stored<Pod>) => {
     const [chosen, ...more] = [...(budgetsOf(pod) ?? [])];
     if (chosen === undefined || more.length === 0) return;

@@ -8,7 +8,10 @@ import {
   withDisruptionAllowed,
 } from "@flotilla/api";
 
-/** If a pod is still not being deleted this long after its eviction was allowed, the eviction did not happen. */
+/**
+ * If a pod is still not being deleted this long after its eviction was allowed, the eviction did
+ * not happen.
+ */
 const DELETION_TIMEOUT_MS = 120_000;
 
 export type BudgetStatus = NonNullable<PodDisruptionBudget["status"]>;
@@ -22,8 +25,8 @@ export interface BudgetPlan {
 }
 
 /**
- * Whether the number of expected pods is needed. This is so for percentages and for maxUnavailable, but not for an absolute
- * minAvailable.
+ * Whether the number of expected pods is needed. This is so for percentages and for maxUnavailable,
+ * but not for an absolute minAvailable.
  */
 export function needsScale({ spec }: PodDisruptionBudget): boolean {
   return spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === "string";
@@ -31,14 +34,25 @@ export function needsScale({ spec }: PodDisruptionBudget): boolean {
 
 /**
  * Computes the status of a budget.
- * @param scale how many pods the owners of these pods should have; only used if `needsScale` returns true
+ * @param scale how many pods the owners of these pods should have; only used if `needsScale`
+ *   returns true
  */
-export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], scale: number, nowMs: number): BudgetPlan {
-  const expectedPods = needsScale(budget) ? scale : budget.spec?.minAvailable === undefined ? 0 : pods.length;
+export function planBudget(
+  budget: PodDisruptionBudget,
+  pods: Stored<Pod>[],
+  scale: number,
+  nowMs: number,
+): BudgetPlan {
+  const expectedPods = needsScale(budget)
+    ? scale
+    : budget.spec?.minAvailable === undefined
+      ? 0
+      : pods.length;
   const desiredHealthy = desired(budget, expectedPods);
   const { disruptedPods = {}, conditions } = budget.status ?? {};
   const active = pods.filter((pod) => !isPodTerminating(pod));
-  const leftMs = (pod: Stored<Pod>) => Date.parse(disruptedPods[pod.metadata.name] as string) + DELETION_TIMEOUT_MS - nowMs;
+  const leftMs = (pod: Stored<Pod>) =>
+    Date.parse(disruptedPods[pod.metadata.name] as string) + DELETION_TIMEOUT_MS - nowMs;
   const awaited = active.filter((pod) => leftMs(pod) > 0);
   const notDeleted = active.filter((pod) => leftMs(pod) <= 0);
   const currentHealthy = active.filter((pod) => isPodReady(pod) && !awaited.includes(pod)).length;
@@ -51,7 +65,11 @@ export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], sca
     desiredHealthy,
     expectedPods,
     ...(awaited.length > 0
-      ? { disruptedPods: Object.fromEntries(awaited.map(({ metadata: { name } }) => [name, disruptedPods[name]])) }
+      ? {
+          disruptedPods: Object.fromEntries(
+            awaited.map(({ metadata: { name } }) => [name, disruptedPods[name]]),
+          ),
+        }
       : {}),
     ...(conditions ? { conditions } : {}),
   } as BudgetStatus;
@@ -64,6 +82,11 @@ export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], sca
 
 function desired({ spec }: PodDisruptionBudget, expected: number): number {
   if (spec?.maxUnavailable !== undefined)
-    return Math.max(0, expected - scaledValue(spec.maxUnavailable as string | number, expected, "up"));
-  return spec?.minAvailable === undefined ? 0 : scaledValue(spec.minAvailable as string | number, expected, "up");
+    return Math.max(
+      0,
+      expected - scaledValue(spec.maxUnavailable as string | number, expected, "up"),
+    );
+  return spec?.minAvailable === undefined
+    ? 0
+    : scaledValue(spec.minAvailable as string | number, expected, "up");
 }

@@ -1,11 +1,22 @@
-import { isAlreadyExists, isApiError, isPodTerminal, PersistentVolumeClaims, Pods } from "@flotilla/api";
+import {
+  isAlreadyExists,
+  isApiError,
+  isPodTerminal,
+  PersistentVolumeClaims,
+  Pods,
+} from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { controllerKey, controllerRef, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { missingClaim } from "./plan.ts";
 
-/** Creates the claims for pod volumes of the type `ephemeral`. The garbage collector deletes them together with the pod. */
-export function startEphemeralVolumeController(context: Needs<"client" | "informers" | "recorder">): void {
+/**
+ * Creates the claims for pod volumes of the type `ephemeral`. The garbage collector deletes them
+ * together with the pod.
+ */
+export function startEphemeralVolumeController(
+  context: Needs<"client" | "informers" | "recorder">,
+): void {
   const { client, informers } = context;
   const pods = informers.informer(Pods);
   const claims = informers.informer(PersistentVolumeClaims);
@@ -22,15 +33,23 @@ export function startEphemeralVolumeController(context: Needs<"client" | "inform
           const claim = missingClaim(pod, volume, controllerRef(Pods, pod), find);
           if (claim) await client.create(PersistentVolumeClaims, claim);
         } catch (error) {
-          // Our cache was stale. The next reconciliation checks whether the claim belongs to this pod.
+          // Our cache was stale. The next reconciliation checks whether the claim belongs to this
+          // pod.
           if (isAlreadyExists(error)) continue;
           const prefix = isApiError(error) ? `create PVC ${name}-${volume.name}: ` : "";
-          recorder.event(pod, "Warning", "FailedBinding", `ephemeral volume ${volume.name}: ${prefix}${(error as Error).message}`);
+          recorder.event(
+            pod,
+            "Warning",
+            "FailedBinding",
+            `ephemeral volume ${volume.name}: ${prefix}${(error as Error).message}`,
+          );
           throw error;
         }
       }
     },
   });
-  controller.watch(pods, (pod) => (pod.spec?.volumes?.some(({ ephemeral }) => ephemeral) ? selfKey(pod) : undefined));
+  controller.watch(pods, (pod) =>
+    pod.spec?.volumes?.some(({ ephemeral }) => ephemeral) ? selfKey(pod) : undefined,
+  );
   controller.watch(claims, controllerKey(Pods), { on: ["delete"] });
 }

@@ -3,7 +3,8 @@ import type { OwnerReference, PersistentVolumeClaim, Pod } from "@flotilla/api";
 type Volume = NonNullable<NonNullable<Pod["spec"]>["volumes"]>[number];
 
 /**
- * Returns the claim that must be created for a volume of a pod, or undefined if the volume needs none or has one already.
+ * Returns the claim that must be created for a volume of a pod, or undefined if the volume needs
+ * none or has one already.
  * @throws Error if a claim with the needed name belongs to something else
  */
 export function missingClaim(
@@ -19,8 +20,14 @@ export function missingClaim(
   const existing = find(name);
   if (!existing) {
     const { labels, annotations } = template.metadata ?? {};
-    return { metadata: { name, namespace, labels, annotations, ownerReferences: [owner] }, spec: template.spec };
+    return {
+      metadata: { name, namespace, labels, annotations, ownerReferences: [owner] },
+      spec: template.spec,
+    };
   }
-  if (existing.metadata.ownerReferences?.some((one) => one.controller && one.uid === uid)) return undefined;
-  throw new Error(`PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`);
+  if (existing.metadata.ownerReferences?.some((one) => one.controller && one.uid === uid))
+    return undefined;
+  throw new Error(
+    `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`,
+  );
 }

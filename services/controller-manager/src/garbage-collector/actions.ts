@@ -14,7 +14,9 @@ interface Deps {
   log: Logger;
 }
 
-/** Executes an action from `planItem`. The controller itself enqueues the dependents of "collect". */
+/**
+ * Executes an action from `planItem`. The controller itself enqueues the dependents of "collect".
+ */
 export async function executeAction(
   { client, log }: Deps,
   item: Item,
@@ -28,16 +30,25 @@ export async function executeAction(
       return remove({ client, log }, item, action.policy);
     case "removeOwners":
       if (!(await getIfUnchanged(client, item))) return;
-      for (const owner of action.uids) await tolerateNotFoundOrConflict(release(client, item, owner));
+      for (const owner of action.uids)
+        await tolerateNotFoundOrConflict(release(client, item, owner));
       return;
     case "unblockOwners": {
-      log.info("ownership cycle detected, unblocking this object's owner references", { kind: type.kind, name, namespace });
-      const unblocked = writeOwners(client, item, (ref) => (action.uids.includes(ref.uid) ? { ...ref, blockOwnerDeletion: false } : ref));
+      log.info("ownership cycle detected, unblocking this object's owner references", {
+        kind: type.kind,
+        name,
+        namespace,
+      });
+      const unblocked = writeOwners(client, item, (ref) =>
+        action.uids.includes(ref.uid) ? { ...ref, blockOwnerDeletion: false } : ref,
+      );
       return tolerateNotFoundOrConflict(unblocked);
     }
     case "orphanDependents":
-      // The owner must stay until all of them are released, because they would be deleted after it. So a conflict is an error here.
-      for (const dependent of action.dependents) await tolerateNotFound(release(client, dependent, uid));
+      // The owner must stay until all of them are released, because they would be deleted after it.
+      // So a conflict is an error here.
+      for (const dependent of action.dependents)
+        await tolerateNotFound(release(client, dependent, uid));
       return tolerateNotFoundOrConflict(removeFinalizer(client, item, "orphan"));
     case "removeFinalizer":
       return tolerateNotFoundOrConflict(removeFinalizer(client, item, action.finalizer));
@@ -45,28 +56,41 @@ export async function executeAction(
 }
 
 /**
- * We may learn of an owner's deletion before we learn that this object was released from it. Or a user may be deleting the object
- * with another policy. So we read the current object. The precondition makes the deletion fail with a conflict if the object
- * changes meanwhile; the change then arrives as an event and leads to another check.
+ * We may learn of an owner's deletion before we learn that this object was released from it. Or a
+ * user may be deleting the object with another policy. So we read the current object. The
+ * precondition makes the deletion fail with a conflict if the object changes meanwhile; the change
+ * then arrives as an event and leads to another check.
  */
-async function remove({ client, log }: Deps, item: Item, propagationPolicy: "Foreground" | "Background" | "Orphan"): Promise<void> {
+async function remove(
+  { client, log }: Deps,
+  item: Item,
+  propagationPolicy: "Foreground" | "Background" | "Orphan",
+): Promise<void> {
   const live = await getIfUnchanged(client, item);
   if (!live) return;
   const { type, name, namespace, uid } = item;
   log.debug("collecting", { kind: type.kind, name, namespace, policy: propagationPolicy });
   const preconditions = { uid, resourceVersion: live.metadata.resourceVersion };
-  await tolerateNotFoundOrConflict(client.delete(type, name, { namespace, propagationPolicy, preconditions }));
+  await tolerateNotFoundOrConflict(
+    client.delete(type, name, { namespace, propagationPolicy, preconditions }),
+  );
 }
 
-/** Returns the object's current state from the server, or undefined if it is gone or another object has its name. */
-async function liveOf(client: ApiClient, { type, name, namespace, uid }: Item): Promise<Stored | undefined> {
+/**
+ * Returns the object's current state from the server, or undefined if it is gone or another object
+ * has its name.
+ */
+async function liveOf(
+  client: ApiClient,
+  { type, name, namespace, uid }: Item,
+): Promise<Stored | undefined> {
   const live = await client.get(type, name, { namespace }).catch(ignoreNotFound);
   return live?.metadata.uid === uid ? live : undefined;
 }
 
 /**
- * Returns the live object if it still matches the item in the graph. If its owners or finalizers have changed, or its deletion has begun, a
- * watch event will soon requeue it.
+ * Returns the live object if it still matches the item in the graph. If its owners or finalizers
+ * have changed, or its deletion has begun, a watch event will soon requeue it.
  */
 async function getIfUnchanged(client: ApiClient, item: Item): Promise<KubeObject | undefined> {
   const live = await liveOf(client, item);
@@ -74,17 +98,27 @@ async function getIfUnchanged(client: ApiClient, item: Item): Promise<KubeObject
 }
 
 /**
- * Removes the reference to one owner. Custom resources and some extension servers don't support strategic merge patches, so all
- * their references are written.
+ * Removes the reference to one owner. Custom resources and some extension servers don't support
+ * strategic merge patches, so all their references are written.
  */
 async function release(client: ApiClient, item: Item, owner: string): Promise<void> {
   const { type, name, namespace, uid } = item;
-  if (!BUILT_IN.has(type)) return writeOwners(client, item, (ref) => (ref.uid === owner ? undefined : ref));
-  await client.patch(type, name, { type: "strategic", body: releasePatch({ metadata: { uid } }, owner) }, { namespace });
+  if (!BUILT_IN.has(type))
+    return writeOwners(client, item, (ref) => (ref.uid === owner ? undefined : ref));
+  await client.patch(
+    type,
+    name,
+    { type: "strategic", body: releasePatch({ metadata: { uid } }, owner) },
+    { namespace },
+  );
 }
 
 /** Replaces each owner reference by the result of `change`. Undefined removes the reference. */
-async function writeOwners(client: ApiClient, item: Item, change: (ref: OwnerReference) => OwnerReference | undefined): Promise<void> {
+async function writeOwners(
+  client: ApiClient,
+  item: Item,
+  change: (ref: OwnerReference) => OwnerReference | undefined,
+): Promise<void> {
   const live = await liveOf(client, item);
   if (!live) return;
   const ownerReferences = (live.metadata.ownerReferences ?? []).flatMap((ref) => change(ref) ?? []);
@@ -94,11 +128,18 @@ async function writeOwners(client: ApiClient, item: Item, change: (ref: OwnerRef
 async function removeFinalizer(client: ApiClient, item: Item, finalizer: string): Promise<void> {
   const live = await liveOf(client, item);
   if (!live?.metadata.finalizers?.includes(finalizer)) return;
-  await patch(client, item, live, { finalizers: live.metadata.finalizers.filter((f) => f !== finalizer) });
+  await patch(client, item, live, {
+    finalizers: live.metadata.finalizers.filter((f) => f !== finalizer),
+  });
 }
 
 /** @throws ApiError Conflict if the object is no longer as in `live` */
-async function patch(client: ApiClient, { type, name, namespace }: Item, live: KubeObject, metadata: object): Promise<void> {
+async function patch(
+  client: ApiClient,
+  { type, name, namespace }: Item,
+  live: KubeObject,
+  metadata: object,
+): Promise<void> {
   const body = { metadata: { resourceVersion: live.metadata.resourceVersion, ...metadata } };
   await client.patch(type, name, { type: "merge", body }, { namespace });
 }

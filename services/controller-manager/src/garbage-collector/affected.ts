@@ -1,7 +1,14 @@
 import { type DependencyGraph, type Item, waitsForDependents, waitsForOrphaning } from "./graph.ts";
 
-/** Returns the uids of the objects to check after `item` was added to the graph, or has replaced `old` there. */
-export function affectedByChange(graph: DependencyGraph, item: Item, old: Item | undefined): string[] {
+/**
+ * Returns the uids of the objects to check after `item` was added to the graph, or has replaced
+ * `old` there.
+ */
+export function affectedByChange(
+  graph: DependencyGraph,
+  item: Item,
+  old: Item | undefined,
+): string[] {
   // If a reference was removed, its owner may no longer have to wait for this object.
   const owners = waitingOwners(graph, old);
   if (waitsForDependents(item) && !waitsForOrphaning(item)) {
@@ -11,13 +18,18 @@ export function affectedByChange(graph: DependencyGraph, item: Item, old: Item |
   return waitsForOrphaning(item) || mayBeGarbage(graph, item) ? [item.uid, ...owners] : owners;
 }
 
-/** Returns the uids of the objects to check after an object was removed from the graph, where it was `old`. */
-export const affectedByRemoval = (graph: DependencyGraph, uid: string, old: Item | undefined): string[] => [
-  ...dependentsOf(graph, uid),
-  ...waitingOwners(graph, old),
-];
+/**
+ * Returns the uids of the objects to check after an object was removed from the graph, where it was
+ * `old`.
+ */
+export const affectedByRemoval = (
+  graph: DependencyGraph,
+  uid: string,
+  old: Item | undefined,
+): string[] => [...dependentsOf(graph, uid), ...waitingOwners(graph, old)];
 
-const dependentsOf = (graph: DependencyGraph, uid: string): string[] => graph.dependents(uid).map((dependent) => dependent.uid);
+const dependentsOf = (graph: DependencyGraph, uid: string): string[] =>
+  graph.dependents(uid).map((dependent) => dependent.uid);
 
 /** Returns the owners that can't be deleted yet, because they wait for their dependents. */
 function waitingOwners(graph: DependencyGraph, item: Item | undefined): string[] {

@@ -4,8 +4,9 @@ import { type Clock, sleep } from "@flotilla/base";
 const SYNC_TIMEOUT_MS = 30_000;
 
 /**
- * Blocks the garbage collector until the informers of all kinds have synced. Before that it doesn't know all dependents of an owner. If it
- * finalized an owner that was deleted with the policy "Orphan", it would later delete the dependents that it had missed.
+ * Blocks the garbage collector until the informers of all kinds have synced. Before that it doesn't
+ * know all dependents of an owner. If it finalized an owner that was deleted with the policy
+ * "Orphan", it would later delete the dependents that it had missed.
  *  Some kinds can't be listed, such as custom resources whose conversion webhook is down, so there is a timeout.
  */
 export class CacheSyncGate {
@@ -18,7 +19,9 @@ export class CacheSyncGate {
 
   /** @param signal aborts when this list is no longer needed */
   expect(listed: Promise<void>, signal: AbortSignal): void {
-    const settled = Promise.race([listed, sleep(this.clock, SYNC_TIMEOUT_MS, signal)]).then(() => void this.missing.delete(settled));
+    const settled = Promise.race([listed, sleep(this.clock, SYNC_TIMEOUT_MS, signal)]).then(
+      () => void this.missing.delete(settled),
+    );
     this.missing.add(settled);
   }
 

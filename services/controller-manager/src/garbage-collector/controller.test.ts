@@ -19,7 +19,10 @@ async function tree(start = startGarbageCollector) {
   const c = startControllers([start]);
   const labels = { app: "d" };
   const podSpec = { containers: [{ name: "c", image: "i" }] };
-  const workload = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: podSpec } };
+  const workload = {
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: podSpec },
+  };
   const specs = new Map<ResourceType<any>, object>([
     [Deployments, workload],
     [ReplicaSets, workload],
@@ -27,7 +30,10 @@ async function tree(start = startGarbageCollector) {
   ]);
   const seed = (type: ResourceType<any>, name: string, ownerReferences: object[] = []) => {
     const spec = specs.get(type);
-    return c.api.seed<any>(type, { metadata: { name, namespace: "default", ownerReferences }, ...(spec ? { spec } : {}) })[0]!;
+    return c.api.seed<any>(type, {
+      metadata: { name, namespace: "default", ownerReferences },
+      ...(spec ? { spec } : {}),
+    })[0]!;
   };
   const deployment = seed(Deployments, "d");
   const set = seed(ReplicaSets, "rs", [controllerRef(Deployments, deployment)]);
@@ -38,8 +44,14 @@ async function tree(start = startGarbageCollector) {
   ]);
   await c.run();
   const left = () =>
-    [Deployments, ReplicaSets, Pods, ConfigMaps].flatMap((t) => c.api.all<any>(t).map((o: KubeObject) => o.metadata.name)).join(" ");
-  const remove = async (type: ResourceType<any>, name: string, propagationPolicy: "Foreground" | "Background" | "Orphan") => {
+    [Deployments, ReplicaSets, Pods, ConfigMaps]
+      .flatMap((t) => c.api.all<any>(t).map((o: KubeObject) => o.metadata.name))
+      .join(" ");
+  const remove = async (
+    type: ResourceType<any>,
+    name: string,
+    propagationPolicy: "Foreground" | "Background" | "Orphan",
+  ) => {
     await c.api.delete(type, name, { namespace: "default", propagationPolicy });
     await c.run();
   };
@@ -58,7 +70,9 @@ test("foreground: the owner is deleted last", async () => {
   const c = await tree();
   const order: string[] = [];
   for (const type of [Deployments, ReplicaSets, Pods]) {
-    c.context.informers.informer<any>(type).subscribe({ delete: (o: KubeObject) => order.push(o.metadata.name!) });
+    c.context.informers
+      .informer<any>(type)
+      .subscribe({ delete: (o: KubeObject) => order.push(o.metadata.name!) });
   }
   await c.remove(Deployments, "d", "Foreground");
   assert.equal(c.left(), "");
@@ -80,11 +94,16 @@ test("orphan: dependents stay even if the owner's deletion is seen before their 
     const withoutUpdates = (type: ResourceType<any>): Informer<any> => {
       const informer = informers.informer<any>(type);
       const synced = () => informer.synced();
-      return { ...informer, synced, subscribe: ({ add, delete: remove }) => informer.subscribe({ add, delete: remove }) };
+      return {
+        ...informer,
+        synced,
+        subscribe: ({ add, delete: remove }) => informer.subscribe({ add, delete: remove }),
+      };
     };
     const late = {
       ...informers,
-      informer: (type: ResourceType<any>) => (type === ReplicaSets ? withoutUpdates(type) : informers.informer(type)),
+      informer: (type: ResourceType<any>) =>
+        type === ReplicaSets ? withoutUpdates(type) : informers.informer(type),
     };
     startGarbageCollector({ ...context, informers: late });
   });
@@ -108,8 +127,12 @@ test("an object created after its owner's deletion is collected, but not if the 
   const c = await tree();
   const ghost = { apiVersion: "apps/v1", kind: "ReplicaSet", name: "rs", uid: "other-life" };
   const stranger = { apiVersion: "example.com/v1", kind: "Thing", name: "t", uid: "unknown" };
-  c.api.seed<any>(ConfigMaps, { metadata: { name: "late", namespace: "default", ownerReferences: [ghost] } });
-  c.api.seed<any>(ConfigMaps, { metadata: { name: "kept", namespace: "default", ownerReferences: [stranger] } });
+  c.api.seed<any>(ConfigMaps, {
+    metadata: { name: "late", namespace: "default", ownerReferences: [ghost] },
+  });
+  c.api.seed<any>(ConfigMaps, {
+    metadata: { name: "kept", namespace: "default", ownerReferences: [stranger] },
+  });
   await c.run();
   assert.equal(c.left(), "d rs p shared kept");
   c.stop.abort();
@@ -128,13 +151,23 @@ const widgetDefinition = {
 
 test("custom resources can own objects and be owned as long as their definition exists", async () => {
   const c = await tree();
-  const Widgets: ResourceType<KubeObject> = { group: "example.com", version: "v1", resource: "widgets", kind: "Widget", namespaced: true };
+  const Widgets: ResourceType<KubeObject> = {
+    group: "example.com",
+    version: "v1",
+    resource: "widgets",
+    kind: "Widget",
+    namespaced: true,
+  };
   c.api.seed<any>(CustomResourceDefinitions, widgetDefinition);
   await c.run();
   const owner = c.api.seed<any>(Widgets, { metadata: { name: "owner", namespace: "default" } })[0]!;
   const refs = [controllerRef(Widgets, owner)];
-  c.api.seed<any>(Widgets, { metadata: { name: "owned", namespace: "default", ownerReferences: refs } });
-  c.api.seed<any>(ConfigMaps, { metadata: { name: "below", namespace: "default", ownerReferences: refs } });
+  c.api.seed<any>(Widgets, {
+    metadata: { name: "owned", namespace: "default", ownerReferences: refs },
+  });
+  c.api.seed<any>(ConfigMaps, {
+    metadata: { name: "below", namespace: "default", ownerReferences: refs },
+  });
   await c.run();
   assert.equal(c.left(), "d rs p shared below");
   await c.remove(Widgets, "owner", "Background");
@@ -146,7 +179,9 @@ test("custom resources can own objects and be owned as long as their definition 
 test("an object is collected if its custom owner was deleted before the collector knew that kind", async () => {
   const c = await tree();
   const owner = { apiVersion: "example.com/v1", kind: "Widget", name: "gone", uid: "gone" };
-  c.api.seed<any>(ConfigMaps, { metadata: { name: "left-over", namespace: "default", ownerReferences: [owner] } });
+  c.api.seed<any>(ConfigMaps, {
+    metadata: { name: "left-over", namespace: "default", ownerReferences: [owner] },
+  });
   await c.run();
   assert.equal(c.left(), "d rs p shared left-over");
   c.api.seed<any>(CustomResourceDefinitions, widgetDefinition);
@@ -166,11 +201,18 @@ test("objects of extension servers can own objects and be owned, even while thei
     extension: true,
   };
   const verbs = ["create", "delete", "get", "list", "patch", "watch"];
-  c.extensionServer.read = async () => ({ resources: [{ name: "flunders", kind: "Flunder", namespaced: true, verbs }] });
+  c.extensionServer.read = async () => ({
+    resources: [{ name: "flunders", kind: "Flunder", namespaced: true, verbs }],
+  });
   const available = (status: string) => ({ conditions: [{ type: "Available", status }] });
   const [service] = c.api.seed<any>(APIServices, {
     metadata: { name: "v1.wardle.example.com" },
-    spec: { group: "wardle.example.com", version: "v1", versionPriority: 1, service: { name: "wardle", namespace: "default" } },
+    spec: {
+      group: "wardle.example.com",
+      version: "v1",
+      versionPriority: 1,
+      service: { name: "wardle", namespace: "default" },
+    },
     status: available("True"),
   });
   const seed = (type: ResourceType<any>, name: string, ...owners: KubeObject[]) => {
@@ -192,7 +234,11 @@ test("objects of extension servers can own objects and be owned, even while thei
   await c.api.updateStatus<any>(APIServices, { ...service, status: available("False") });
   await c.run(60_000);
   assert.equal(c.left(), "d rs p shared beside");
-  await c.api.updateStatus<any>(APIServices, { ...service, metadata: { name: service.metadata.name }, status: available("True") });
+  await c.api.updateStatus<any>(APIServices, {
+    ...service,
+    metadata: { name: service.metadata.name },
+    status: available("True"),
+  });
   await c.remove(Flunders, "kept", "Orphan");
   assert.equal(c.left(), "d rs p shared beside");
   assert.deepEqual(c.api.all(ConfigMaps).at(-1)!.metadata.ownerReferences, undefined);
@@ -208,7 +254,10 @@ for (const [size, policy] of [
   test(`${size} objects in an ownership cycle are all deleted (${policy}), and so are their dependents`, async () => {
     const c = await tree();
     const names = Array.from({ length: size }, (_, i) => `circle${i}`);
-    const ring = c.api.seed<KubeObject>(ConfigMaps, ...names.map((name) => ({ metadata: { name, namespace: "default" } })));
+    const ring = c.api.seed<KubeObject>(
+      ConfigMaps,
+      ...names.map((name) => ({ metadata: { name, namespace: "default" } })),
+    );
     for (const [i, object] of ring.entries()) {
       const ownerReferences = [controllerRef(ConfigMaps, ring[(i + 1) % size]!)];
       await c.api.patch(
@@ -219,7 +268,11 @@ for (const [size, policy] of [
       );
     }
     c.api.seed<any>(ConfigMaps, {
-      metadata: { name: "leaf", namespace: "default", ownerReferences: [controllerRef(ConfigMaps, ring[0]!)] },
+      metadata: {
+        name: "leaf",
+        namespace: "default",
+        ownerReferences: [controllerRef(ConfigMaps, ring[0]!)],
+      },
     });
     await c.run();
     await c.remove(ConfigMaps, "circle0", policy);

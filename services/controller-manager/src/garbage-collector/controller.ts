@@ -9,15 +9,22 @@ import { planItem } from "./plan.ts";
 import { Monitors } from "./sources.ts";
 
 /**
- * Deletes objects whose owners no longer exist, and implements foreground and orphan deletion. Owns the dependency graph, which it updates
- * from the events of all objects, like upstream's GraphBuilder.
+ * Deletes objects whose owners no longer exist, and implements foreground and orphan deletion. Owns
+ * the dependency graph, which it updates from the events of all objects, like upstream's
+ * GraphBuilder.
  */
-export function startGarbageCollector(context: Needs<"client" | "informers" | "readPath" | "recorder", "concurrentSyncs">): void {
+export function startGarbageCollector(
+  context: Needs<"client" | "informers" | "readPath" | "recorder", "concurrentSyncs">,
+): void {
   const { client, log, signal } = context;
   const recorder = context.recorder("garbage-collector-controller");
   const graph = new DependencyGraph();
   const objects = new Monitors(context);
-  const owners = new OwnerClassifier({ client, graph, typeOf: (apiVersion, kind) => objects.typeOf(apiVersion, kind) });
+  const owners = new OwnerClassifier({
+    client,
+    graph,
+    typeOf: (apiVersion, kind) => objects.typeOf(apiVersion, kind),
+  });
 
   const collector = startReconciler(context, [], {
     name: "garbage_collector",
@@ -49,11 +56,13 @@ export function startGarbageCollector(context: Needs<"client" | "informers" | "r
       check(affectedByChange(graph, item, old));
     },
     deleted(type, object) {
-      if (graph.dependents(object.metadata.uid).length > 0) owners.wasDeleted(toGraphItem(type, object));
+      if (graph.dependents(object.metadata.uid).length > 0)
+        owners.wasDeleted(toGraphItem(type, object));
       forget(object);
     },
     lost: forget,
-    // An owner of this kind may have been deleted before we knew the kind. Only now can we check that.
+    // An owner of this kind may have been deleted before we knew the kind. Only now can we check
+    // that.
     typeAdded: () => check(graph.withUnknownOwners().map(({ uid }) => uid)),
   });
 }

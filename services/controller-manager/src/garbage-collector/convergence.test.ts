@@ -22,67 +22,99 @@ const NAMESPACES = ["default", "default", "default", "other"] as const;
 const HOLD = "example.com/hold";
 
 /**
- * Simulates random events for objects that own each other, in trees and in cycles. They are created (some after their owner's deletion),
- * change owners, have finalizers, and are deleted with each of the three policies. Some references have a wrong name, or point into another
- * namespace. Meanwhile the API server rejects calls or closes watches, and for a while there is a second manager.
- * - Safety: no object is collected that has an existing owner, no owner, or an owner that was deleted with "Orphan". Neither is a
- *   cluster-scoped object with a namespaced owner, which cannot be resolved. An owner that waits for its dependents is deleted
- *   after them.
+ * Simulates random events for objects that own each other, in trees and in cycles. They are created
+ * (some after their owner's deletion), change owners, have finalizers, and are deleted with each of
+ * the three policies. Some references have a wrong name, or point into another namespace. Meanwhile
+ * the API server rejects calls or closes watches, and for a while there is a second manager.
+ * - Safety: no object is collected that has an existing owner, no owner, or an owner that was
+ *   deleted with "Orphan". Neither is a cluster-scoped object with a namespaced owner, which cannot
+ *   be resolved. An owner that waits for its dependents is deleted after them.
  * - Liveness, once faults stop: no garbage is left.
  */
 function setUp(random: Random) {
   const c = startControllers([startGarbageCollector]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
-  const all = () => TYPES.flatMap((type) => c.api.all<KubeObject>(type).map((object) => ({ type, object, uid: object.metadata.uid! })));
+  const all = () =>
+    TYPES.flatMap((type) =>
+      c.api.all<KubeObject>(type).map((object) => ({ type, object, uid: object.metadata.uid! })),
+    );
   type Found = ReturnType<typeof all>[number];
-  const refersTo = (uid: string) => (other: Found) => other.object.metadata.ownerReferences?.find((ref) => ref.uid === uid);
+  const refersTo = (uid: string) => (other: Found) =>
+    other.object.metadata.ownerReferences?.find((ref) => ref.uid === uid);
   const find = (resource: string, name?: string) =>
     all().find(({ type, object }) => type.resource === resource && object.metadata.name === name);
   /** Whether the reference names its owner correctly, as far as the object can refer to it. */
   const isRight = (object: KubeObject, ref: OwnerReference, owner: KubeObject | undefined) =>
-    owner?.metadata.name === ref.name && (owner.metadata.namespace ?? object.metadata.namespace) === object.metadata.namespace;
+    owner?.metadata.name === ref.name &&
+    (owner.metadata.namespace ?? object.metadata.namespace) === object.metadata.namespace;
   const isUnresolvable = (object: KubeObject, ref: OwnerReference) =>
-    object.metadata.namespace === undefined && TYPES.find((type) => type.kind === ref.kind)!.namespaced;
-  /** Owners that no longer have to wait for their dependents. The collector may just be deleting one that didn't block its owner. */
+    object.metadata.namespace === undefined &&
+    TYPES.find((type) => type.kind === ref.kind)!.namespaced;
+  /**
+   * Owners that no longer have to wait for their dependents. The collector may just be deleting one
+   * that didn't block its owner.
+   */
   const released = new Set<string>();
   const waits = ({ metadata }: KubeObject) =>
-    metadata.deletionTimestamp !== undefined && (metadata.finalizers?.includes(FOREGROUND) || released.has(metadata.uid!));
+    metadata.deletionTimestamp !== undefined &&
+    (metadata.finalizers?.includes(FOREGROUND) || released.has(metadata.uid!));
 
-  /** Invariant violations. They are recorded because an error thrown here would only make the collector retry. */
+  /**
+   * Invariant violations. They are recorded because an error thrown here would only make the
+   * collector retry.
+   */
   const violations: string[] = [];
   /** The dependents that each owner had when it was deleted with the policy "Orphan". */
   const orphans = new Map<string, Set<string>>();
   let byUser = false;
   // The real server has no such path either.
   c.api.react("get", "*", ({ resource, namespace }) => {
-    if (namespace === undefined && TYPES.find((type) => type.resource === resource)?.namespaced) throw apiError("NotFound", "no such path");
+    if (namespace === undefined && TYPES.find((type) => type.resource === resource)?.namespaced)
+      throw apiError("NotFound", "no such path");
   });
   c.api.react("delete", "*", ({ resource, name, body }) => {
     const found = find(resource, name);
     // The server rejects this deletion itself, since it is based on an older version.
-    if (byUser || !found || found.object.metadata.resourceVersion !== body.preconditions?.resourceVersion) return undefined;
+    if (
+      byUser ||
+      !found ||
+      found.object.metadata.resourceVersion !== body.preconditions?.resourceVersion
+    )
+      return undefined;
     const owners = found.object.metadata.ownerReferences ?? [];
     if (owners.length === 0) violations.push(`deleted ${name}, which nobody owned`);
     for (const ref of owners) {
       const owner = all().find(({ uid }) => uid === ref.uid)?.object;
-      if (owner && isRight(found.object, ref, owner) && !waits(owner)) violations.push(`deleted ${name}, whose owner ${ref.name} exists`);
-      if (isUnresolvable(found.object, ref)) violations.push(`deleted ${name}, whose owner ${ref.name} can't be found`);
-      if (orphans.get(ref.uid)?.has(found.uid)) violations.push(`deleted ${name}, which ${ref.name} should have orphaned`);
+      if (owner && isRight(found.object, ref, owner) && !waits(owner))
+        violations.push(`deleted ${name}, whose owner ${ref.name} exists`);
+      if (isUnresolvable(found.object, ref))
+        violations.push(`deleted ${name}, whose owner ${ref.name} can't be found`);
+      if (orphans.get(ref.uid)?.has(found.uid))
+        violations.push(`deleted ${name}, which ${ref.name} should have orphaned`);
     }
     return undefined;
   });
   c.api.react("patch", "*", ({ resource, name, body }) => {
     const found = find(resource, name);
     const next = body.metadata?.finalizers as string[] | undefined;
-    if (byUser || !found || !next || found.object.metadata.resourceVersion !== body.metadata.resourceVersion) return undefined;
-    const drops = (finalizer: string) => found.object.metadata.finalizers?.includes(finalizer) && !next.includes(finalizer);
+    if (
+      byUser ||
+      !found ||
+      !next ||
+      found.object.metadata.resourceVersion !== body.metadata.resourceVersion
+    )
+      return undefined;
+    const drops = (finalizer: string) =>
+      found.object.metadata.finalizers?.includes(finalizer) && !next.includes(finalizer);
     const dependents = all().filter(refersTo(found.uid));
-    if (drops(ORPHAN) && dependents.length > 0) violations.push(`${name} was deleted before its dependents were orphaned`);
+    if (drops(ORPHAN) && dependents.length > 0)
+      violations.push(`${name} was deleted before its dependents were orphaned`);
     const blocks = (dependent: Found) => {
       const ref = refersTo(found.uid)(dependent)!;
       return ref.blockOwnerDeletion && isRight(dependent.object, ref, found.object);
     };
-    if (drops(FOREGROUND) && dependents.some(blocks)) violations.push(`${name} was deleted before its dependents`);
+    if (drops(FOREGROUND) && dependents.some(blocks))
+      violations.push(`${name} was deleted before its dependents`);
     if (drops(FOREGROUND)) released.add(found.uid);
     return undefined;
   });
@@ -97,15 +129,29 @@ function setUp(random: Random) {
     });
   };
   const patch = ({ type, object }: Found, metadata: object) =>
-    asUser(() => c.api.patch(type, object.metadata.name!, { type: "merge", body: { metadata } }, { namespace: object.metadata.namespace }));
+    asUser(() =>
+      c.api.patch(
+        type,
+        object.metadata.name!,
+        { type: "merge", body: { metadata } },
+        { namespace: object.metadata.namespace },
+      ),
+    );
   /** All references ever created, including those to deleted owners. */
   const known: { type: ResourceType<any>; ref: OwnerReference }[] = [];
   const refsFor = (type: ResourceType<any>, count: number) => {
-    const possible = known.filter((owner) => type.namespaced || !owner.type.namespaced || random.next() < 0.1);
+    const possible = known.filter(
+      (owner) => type.namespaced || !owner.type.namespaced || random.next() < 0.1,
+    );
     const recent = possible.slice(-12);
     const refs = Array.from({ length: recent.length && count }, () => {
       const { ref } = pick(...recent);
-      return { ...ref, name: random.next() < 0.05 ? "wrong" : ref.name, controller: false, blockOwnerDeletion: pick(true, false) };
+      return {
+        ...ref,
+        name: random.next() < 0.05 ? "wrong" : ref.name,
+        controller: false,
+        blockOwnerDeletion: pick(true, false),
+      };
     });
     return [...new Map(refs.map((ref) => [ref.uid, ref])).values()];
   };
@@ -118,26 +164,38 @@ function setUp(random: Random) {
       ownerReferences: refsFor(type, pick(0, 1, 1, 2, 3)),
     };
     await asUser(() => c.api.create(type, { metadata }));
-    const [object] = c.api.all(type).filter((one: KubeObject) => one.metadata.name === metadata.name);
+    const [object] = c.api
+      .all(type)
+      .filter((one: KubeObject) => one.metadata.name === metadata.name);
     if (object) known.push({ type, ref: controllerRef(type, object) });
   };
   const any = () => pick(...all());
-  const remove = async (propagationPolicy: "Foreground" | "Background" | "Orphan", target = any()) => {
+  const remove = async (
+    propagationPolicy: "Foreground" | "Background" | "Orphan",
+    target = any(),
+  ) => {
     if (!target) return;
     const { type, object, uid } = target;
     const dependents = all().filter((other) => {
       const ref = refersTo(uid)(other);
       return ref && isRight(other.object, ref, object);
     });
-    await asUser(() => c.api.delete(type, object.metadata.name!, { namespace: object.metadata.namespace, propagationPolicy }));
+    await asUser(() =>
+      c.api.delete(type, object.metadata.name!, {
+        namespace: object.metadata.namespace,
+        propagationPolicy,
+      }),
+    );
     const marked = find(type.resource, object.metadata.name)?.object.metadata;
-    if (!object.metadata.deletionTimestamp && marked?.finalizers?.includes(ORPHAN)) orphans.set(uid, new Set(dependents.map((d) => d.uid)));
+    if (!object.metadata.deletionTimestamp && marked?.finalizers?.includes(ORPHAN))
+      orphans.set(uid, new Set(dependents.map((d) => d.uid)));
   };
   const rejections: (() => void)[] = [];
   const refuse = (verb: "get" | "patch" | "delete" | "watch", resource: string) => {
     let left = pick(1, 3);
     const stop = c.api.react(verb, resource, () => {
-      // Conflicts are left out: the server only returns them after a change, about which the collector gets an event.
+      // Conflicts are left out: the server only returns them after a change, about which the
+      // collector gets an event.
       if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Forbidden"), "not now");
       stop();
       return undefined;
@@ -158,7 +216,10 @@ function setUp(random: Random) {
     },
     "add finalizer": async () => {
       const found = any();
-      if (found) await patch(found, { finalizers: [...new Set(found.object.metadata.finalizers).add(HOLD)] });
+      if (found)
+        await patch(found, {
+          finalizers: [...new Set(found.object.metadata.finalizers).add(HOLD)],
+        });
     },
     "remove finalizers": () => removeFinalizers(),
     cycle: async () => {
@@ -170,15 +231,19 @@ function setUp(random: Random) {
       await remove("Foreground", one);
     },
     refuse: () => refuse(pick("get", "patch", "delete"), pick(...TYPES).resource),
-    /** Closes all watches. One of them is rejected at first, so that its events arrive later than those of the others. */
+    /**
+     * Closes all watches. One of them is rejected at first, so that its events arrive later than
+     * those of the others.
+     */
     drop: async () => {
       await c.run(100);
       refuse("watch", pick(...TYPES).resource);
       c.api.disconnectWatches();
-      // Either delete an owner or create dependents, not both at once. The collector cannot release dependents that it has not
-      // seen yet, and neither can upstream's.
+      // Either delete an owner or create dependents, not both at once. The collector cannot release
+      // dependents that it has not seen yet, and neither can upstream's.
       const owners = all().filter(({ uid }) => all().some(refersTo(uid)));
-      if (owners.length > 0 && pick(true, false)) return remove(pick("Orphan", "Background"), pick(...owners));
+      if (owners.length > 0 && pick(true, false))
+        return remove(pick("Orphan", "Background"), pick(...owners));
       for (let i = 0; i < 3; i++) await create();
     },
     second: async () => {
@@ -189,7 +254,9 @@ function setUp(random: Random) {
   };
   const removeFinalizers = async () => {
     for (const found of all().filter(({ object }) => object.metadata.finalizers?.includes(HOLD))) {
-      await patch(found, { finalizers: found.object.metadata.finalizers!.filter((name) => name !== HOLD) });
+      await patch(found, {
+        finalizers: found.object.metadata.finalizers!.filter((name) => name !== HOLD),
+      });
     }
   };
   const step = async () => {
@@ -198,7 +265,9 @@ function setUp(random: Random) {
     await c.run(2_000);
   };
   const stopFaults = () => rejections.forEach((stop) => void stop());
-  /** Returns the references that should have been removed together with their object, or without it. */
+  /**
+   * Returns the references that should have been removed together with their object, or without it.
+   */
   const dangling = ({ object }: Found) =>
     (object.metadata.ownerReferences ?? []).filter((ref) => {
       const owner = all().find(({ uid }) => uid === ref.uid)?.object;

@@ -1,9 +1,17 @@
-import { isOfType, type KubeObject, type OwnerReference, type ResourceType, type Stored } from "@flotilla/api";
+import {
+  isOfType,
+  type KubeObject,
+  type OwnerReference,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 
 export const FOREGROUND = "foregroundDeletion";
 export const ORPHAN = "orphan";
 
-/** What the collector remembers of an object: its identity, its owners, and how it is being deleted. */
+/**
+ * What the collector remembers of an object: its identity, its owners, and how it is being deleted.
+ */
 export interface Item {
   readonly uid: string;
   readonly type: ResourceType<KubeObject>;
@@ -17,32 +25,53 @@ export interface Item {
 export function toGraphItem(type: ResourceType<KubeObject>, object: Stored): Item {
   const { uid, name, namespace, ownerReferences, deletionTimestamp, finalizers } = object.metadata;
   const owners = ownerReferences ?? [];
-  return { uid, type, name, namespace, owners, deleting: deletionTimestamp !== undefined, finalizers: finalizers ?? [] };
+  return {
+    uid,
+    type,
+    name,
+    namespace,
+    owners,
+    deleting: deletionTimestamp !== undefined,
+    finalizers: finalizers ?? [],
+  };
 }
 
-/** Whether the item is being deleted but must wait until its dependents are gone (foreground deletion). */
-export const waitsForDependents = (item: Item): boolean => item.deleting && item.finalizers.includes(FOREGROUND);
-/** Whether the item is being deleted but its dependents must be orphaned first (orphan deletion). */
-export const waitsForOrphaning = (item: Item): boolean => item.deleting && item.finalizers.includes(ORPHAN);
+/**
+ * Whether the item is being deleted but must wait until its dependents are gone (foreground
+ * deletion).
+ */
+export const waitsForDependents = (item: Item): boolean =>
+  item.deleting && item.finalizers.includes(FOREGROUND);
+/**
+ * Whether the item is being deleted but its dependents must be orphaned first (orphan deletion).
+ */
+export const waitsForOrphaning = (item: Item): boolean =>
+  item.deleting && item.finalizers.includes(ORPHAN);
 
 /** Whether the owner is in a namespace where this dependent must not refer to it. */
 export const isCrossNamespace = (dependent: Item, owner: Item): boolean =>
   owner.namespace !== undefined && owner.namespace !== dependent.namespace;
 
 /**
- * Whether a dependent's reference resolves to this owner. The same uid isn't enough, because an owner is looked up by kind and name, in the
- * namespace of the dependent.
+ * Whether a dependent's reference resolves to this owner. The same uid isn't enough, because an
+ * owner is looked up by kind and name, in the namespace of the dependent.
  */
 export const resolvesTo = (ref: OwnerReference, dependent: Item, owner: Item): boolean =>
-  ref.uid === owner.uid && ref.name === owner.name && isOfType(ref, owner.type) && !isCrossNamespace(dependent, owner);
+  ref.uid === owner.uid &&
+  ref.name === owner.name &&
+  isOfType(ref, owner.type) &&
+  !isCrossNamespace(dependent, owner);
 
 /** Whether the owner must not be deleted before this dependent. */
 export const isBlockedBy = (dependent: Item, owner: Item): boolean =>
-  dependent.owners.some((ref) => ref.blockOwnerDeletion === true && resolvesTo(ref, dependent, owner));
+  dependent.owners.some(
+    (ref) => ref.blockOwnerDeletion === true && resolvesTo(ref, dependent, owner),
+  );
 
 /**
  * The graph of owners and dependents (upstream: GraphBuilder).
- * Invariant: `dependents(uid)` returns exactly the items with a reference to uid, even if no such owner is known.
+ * Invariant: `dependents(uid)` returns exactly the items with a reference to uid, even if no such
+ * owner is known.
  */
 export class DependencyGraph {
   private readonly items = new Map<string, Item>();
@@ -64,12 +93,14 @@ export class DependencyGraph {
 
   /** Returns the items with a reference that resolves to no known owner. */
   withUnknownOwners(): Item[] {
-    return [...this.items.values()].filter((item) => item.owners.some((ref) => !this.ownerOf(item, ref)));
+    return [...this.items.values()].filter((item) =>
+      item.owners.some((ref) => !this.ownerOf(item, ref)),
+    );
   }
 
   /**
-   * Returns the owners of `item` with which it forms a cycle. If all of them are being deleted in the foreground, each waits for the next
-   * one and they deadlock:
+   * Returns the owners of `item` with which it forms a cycle. If all of them are being deleted in
+   * the foreground, each waits for the next one and they deadlock:
    *
    *   item ──waits for──▶ dependent ──waits for──▶ … ──waits for──▶ owner ──waits for──▶ item
    */
@@ -78,12 +109,19 @@ export class DependencyGraph {
     const stack = [item];
     for (let owner = stack.pop(); owner !== undefined; owner = stack.pop()) {
       for (const dependent of this.dependents(owner.uid)) {
-        if (descendants.has(dependent.uid) || !waitsForDependents(dependent) || !isBlockedBy(dependent, owner)) continue;
+        if (
+          descendants.has(dependent.uid) ||
+          !waitsForDependents(dependent) ||
+          !isBlockedBy(dependent, owner)
+        )
+          continue;
         descendants.add(dependent.uid);
         stack.push(dependent);
       }
     }
-    return item.owners.filter((ref) => ref.blockOwnerDeletion && descendants.has(ref.uid)).map((ref) => ref.uid);
+    return item.owners
+      .filter((ref) => ref.blockOwnerDeletion && descendants.has(ref.uid))
+      .map((ref) => ref.uid);
   }
 
   set(item: Item): Item | undefined {

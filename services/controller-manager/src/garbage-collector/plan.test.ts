@@ -28,7 +28,14 @@ const foreground = item("top", [], [FOREGROUND]);
 const plans: [string, Item, OwnerState[], Item[], string[], object][] = [
   ["an object without owners stays", item("free"), [], [], [], { kind: "none" }],
   ["an object with an owner stays", child, ["solid"], [], [], { kind: "none" }],
-  ["an object whose owner is gone is deleted", child, ["absent"], [], [], { kind: "delete", policy: "Background" }],
+  [
+    "an object whose owner is gone is deleted",
+    child,
+    ["absent"],
+    [],
+    [],
+    { kind: "delete", policy: "Background" },
+  ],
   [
     "an object with one of two owners only loses the other",
     item("c", ["x", "y"]),
@@ -45,8 +52,22 @@ const plans: [string, Item, OwnerState[], Item[], string[], object][] = [
     [],
     { kind: "delete", policy: "Foreground" },
   ],
-  ["an object that is being deleted is left alone", item("c", ["x"], []), ["absent"], [], [], { kind: "none" }],
-  ["an owner releases its dependents", item("top", [], [ORPHAN]), [], [child], [], { kind: "orphanDependents", dependents: [child] }],
+  [
+    "an object that is being deleted is left alone",
+    item("c", ["x"], []),
+    ["absent"],
+    [],
+    [],
+    { kind: "none" },
+  ],
+  [
+    "an owner releases its dependents",
+    item("top", [], [ORPHAN]),
+    [],
+    [child],
+    [],
+    { kind: "orphanDependents", dependents: [child] },
+  ],
   [
     "an owner without dependents has nothing to release",
     item("top", [], [ORPHAN]),
@@ -63,8 +84,22 @@ const plans: [string, Item, OwnerState[], Item[], string[], object][] = [
     [],
     { kind: "collect", dependents: [item("c", ["top"])] },
   ],
-  ["an owner doesn't wait for other dependents", foreground, [], [child], [], { kind: "removeFinalizer", finalizer: FOREGROUND }],
-  ["a cycle is broken", foreground, [], [item("c", ["top"])], ["c"], { kind: "unblockOwners", uids: ["c"] }],
+  [
+    "an owner doesn't wait for other dependents",
+    foreground,
+    [],
+    [child],
+    [],
+    { kind: "removeFinalizer", finalizer: FOREGROUND },
+  ],
+  [
+    "a cycle is broken",
+    foreground,
+    [],
+    [item("c", ["top"])],
+    ["c"],
+    { kind: "unblockOwners", uids: ["c"] },
+  ],
 ];
 
 for (const [name, object, states, dependents, circular, expected] of plans) {
@@ -77,11 +112,36 @@ for (const [name, object, states, dependents, circular, expected] of plans) {
 const changes: [string, Item[], Item, string][] = [
   ["an object with all its owners needs no check", [item("owner")], child, ""],
   ["an object is checked if its owner is unknown", [], child, "child"],
-  ["an object is checked if its owner waits for it", [item("owner", [], [FOREGROUND])], child, "child"],
-  ["an owner that begins to wait is checked with its dependents", [child, item("owner")], item("owner", [], [FOREGROUND]), "owner child"],
-  ["an owner that waits already is checked alone", [child, item("owner", [], [FOREGROUND])], item("owner", [], [FOREGROUND]), "owner"],
-  ["an owner that releases its dependents is checked", [child, item("owner")], item("owner", [], [ORPHAN]), "owner"],
-  ["a waiting owner is checked when an object was released", [item("owner", [], [ORPHAN]), child], item("child"), "owner"],
+  [
+    "an object is checked if its owner waits for it",
+    [item("owner", [], [FOREGROUND])],
+    child,
+    "child",
+  ],
+  [
+    "an owner that begins to wait is checked with its dependents",
+    [child, item("owner")],
+    item("owner", [], [FOREGROUND]),
+    "owner child",
+  ],
+  [
+    "an owner that waits already is checked alone",
+    [child, item("owner", [], [FOREGROUND])],
+    item("owner", [], [FOREGROUND]),
+    "owner",
+  ],
+  [
+    "an owner that releases its dependents is checked",
+    [child, item("owner")],
+    item("owner", [], [ORPHAN]),
+    "owner",
+  ],
+  [
+    "a waiting owner is checked when an object was released",
+    [item("owner", [], [ORPHAN]), child],
+    item("child"),
+    "owner",
+  ],
 ];
 
 for (const [name, known, next, expected] of changes) {
@@ -95,7 +155,12 @@ for (const [name, known, next, expected] of changes) {
 
 test("when an object is gone, its dependents and the owners that waited for it are checked", () => {
   const graph = new DependencyGraph();
-  for (const one of [item("above", [], [FOREGROUND]), item("idle"), item("gone", ["above", "idle"]), item("below", ["gone"])])
+  for (const one of [
+    item("above", [], [FOREGROUND]),
+    item("idle"),
+    item("gone", ["above", "idle"]),
+    item("below", ["gone"]),
+  ])
     graph.set(one);
   assert.deepEqual(affectedByRemoval(graph, "gone", graph.remove("gone")), ["below", "above"]);
 });

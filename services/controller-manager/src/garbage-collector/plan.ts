@@ -1,9 +1,16 @@
 import type { OwnerReference } from "@flotilla/api";
-import { FOREGROUND, type Item, isBlockedBy, ORPHAN, waitsForDependents, waitsForOrphaning } from "./graph.ts";
+import {
+  FOREGROUND,
+  type Item,
+  isBlockedBy,
+  ORPHAN,
+  waitsForDependents,
+  waitsForOrphaning,
+} from "./graph.ts";
 
 /**
- * A "solid" owner exists or may exist, an "absent" one certainly doesn't, and a "waiting" one is deleted after its dependents
- * (foreground deletion).
+ * A "solid" owner exists or may exist, an "absent" one certainly doesn't, and a "waiting" one is
+ * deleted after its dependents (foreground deletion).
  */
 export type OwnerState = "solid" | "absent" | "waiting";
 
@@ -17,12 +24,14 @@ export type CollectorAction =
   | { kind: "removeFinalizer"; finalizer: typeof FOREGROUND | typeof ORPHAN }
   /** Foreground deletion: these dependents must be deleted before the object. */
   | { kind: "collect"; dependents: Item[] }
-  /** The object and these owners wait for each other, so its references must no longer block them. */
+  /**
+   * The object and these owners wait for each other, so its references must no longer block them.
+   */
   | { kind: "unblockOwners"; uids: string[] };
 
 /**
- * Decides what to do with one object, given the state of its owners, its dependents, and the owners with which it forms a cycle. Source:
- * the Kubernetes design document "Garbage Collection".
+ * Decides what to do with one object, given the state of its owners, its dependents, and the owners
+ * with which it forms a cycle. Source: the Kubernetes design document "Garbage Collection".
  */
 export function planItem(
   item: Item,
@@ -31,13 +40,16 @@ export function planItem(
   circular: string[] = [],
 ): CollectorAction {
   if (waitsForOrphaning(item)) {
-    return dependents.length > 0 ? { kind: "orphanDependents", dependents } : { kind: "removeFinalizer", finalizer: ORPHAN };
+    return dependents.length > 0
+      ? { kind: "orphanDependents", dependents }
+      : { kind: "removeFinalizer", finalizer: ORPHAN };
   }
   if (waitsForDependents(item)) {
     const blocking = dependents.filter((d) => isBlockedBy(d, item));
     if (blocking.length === 0) return { kind: "removeFinalizer", finalizer: FOREGROUND };
     if (circular.length > 0) return { kind: "unblockOwners", uids: circular };
-    // Dependents that are already being deleted need no second call. When they are gone, this item is checked again.
+    // Dependents that are already being deleted need no second call. When they are gone, this item
+    // is checked again.
     return { kind: "collect", dependents: dependents.filter((d) => !waitsForDependents(d)) };
   }
   if (item.deleting || owners.length === 0) return { kind: "none" };

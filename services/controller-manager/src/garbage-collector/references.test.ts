@@ -17,7 +17,13 @@ import { controllerRef } from "@flotilla/controller";
 import { startControllers } from "../testing/controllers.ts";
 import { startGarbageCollector } from "./controller.ts";
 
-const Widgets: ResourceType<KubeObject> = { group: "example.com", version: "v1", resource: "widgets", kind: "Widget", namespaced: true };
+const Widgets: ResourceType<KubeObject> = {
+  group: "example.com",
+  version: "v1",
+  resource: "widgets",
+  kind: "Widget",
+  namespaced: true,
+};
 const widgetDefinition = {
   metadata: { name: "widgets.example.com" },
   spec: {
@@ -31,19 +37,30 @@ const widgetDefinition = {
 
 /** @param prepare called before the collector lists the first objects */
 function setup(prepare: (api: FakeApiClient) => void = () => {}) {
-  const c = startControllers([(context) => prepare(context.client as FakeApiClient), startGarbageCollector]);
+  const c = startControllers([
+    (context) => prepare(context.client as FakeApiClient),
+    startGarbageCollector,
+  ]);
   // The real server has no path to a namespaced object without its namespace.
   c.api.react("get", "*", ({ resource, namespace }) => {
-    if (namespace === undefined && !["persistentvolumes", "nodes"].includes(resource)) throw apiError("NotFound", "no such path");
+    if (namespace === undefined && !["persistentvolumes", "nodes"].includes(resource))
+      throw apiError("NotFound", "no such path");
   });
-  const seed = (type: ResourceType<any>, name: string, namespace: string | undefined, ...ownerReferences: OwnerReference[]): KubeObject =>
-    c.api.seed<any>(type, { metadata: { name, namespace, ownerReferences } })[0]!;
+  const seed = (
+    type: ResourceType<any>,
+    name: string,
+    namespace: string | undefined,
+    ...ownerReferences: OwnerReference[]
+  ): KubeObject => c.api.seed<any>(type, { metadata: { name, namespace, ownerReferences } })[0]!;
   const left = (type: ResourceType<any> = ConfigMaps) =>
     c.api
       .all<KubeObject>(type)
       .map(({ metadata }) => metadata.name)
       .join(" ");
-  const warnings = () => c.api.all(Events).map(({ reason, message, involvedObject: { name } }) => `${name}: ${reason}: ${message}`);
+  const warnings = () =>
+    c.api
+      .all(Events)
+      .map(({ reason, message, involvedObject: { name } }) => `${name}: ${reason}: ${message}`);
   return { ...c, seed, left, warnings };
 }
 
@@ -57,7 +74,10 @@ for (const when of ["before", "after"] as const) {
     c.seed(ConfigMaps, "kept", "a", controllerRef(Secrets, near));
     c.seed(ConfigMaps, "far", "a", controllerRef(Secrets, far));
     c.seed(ConfigMaps, "misnamed", "a", { ...controllerRef(Secrets, near), name: "other" });
-    c.seed(ConfigMaps, "both", "a", controllerRef(Secrets, far), { ...controllerRef(Secrets, near), controller: false });
+    c.seed(ConfigMaps, "both", "a", controllerRef(Secrets, far), {
+      ...controllerRef(Secrets, near),
+      controller: false,
+    });
     await c.run();
     assert.equal(c.left(), "kept both");
     assert.deepEqual(
@@ -76,7 +96,10 @@ test("a cluster-scoped object with a namespaced owner is never collected, whatev
   c.seed(PersistentVolumes, "volume", undefined, controllerRef(ConfigMaps, owner));
   await c.run();
   assert.equal(c.left(PersistentVolumes), "volume");
-  assert.match(c.warnings()[0]!, /^volume: OwnerRefInvalidNamespace: .* does not exist in namespace ""$/);
+  assert.match(
+    c.warnings()[0]!,
+    /^volume: OwnerRefInvalidNamespace: .* does not exist in namespace ""$/,
+  );
   await c.api.delete(ConfigMaps, "owner", { namespace: "a", propagationPolicy: "Foreground" });
   await c.run(5_000);
   assert.equal(c.left(), "", "the volume doesn't block its deletion");
@@ -108,7 +131,12 @@ test("a kind that can't be listed doesn't block the collector forever", async ()
       throw apiError("InternalError", "a value can't be decrypted");
     });
   });
-  c.seed(PersistentVolumes, "late", undefined, { apiVersion: "v1", kind: "Node", name: "gone", uid: "gone" });
+  c.seed(PersistentVolumes, "late", undefined, {
+    apiVersion: "v1",
+    kind: "Node",
+    name: "gone",
+    uid: "gone",
+  });
   await c.run(20_000);
   assert.equal(c.left(PersistentVolumes), "late");
   await c.run(20_000);
@@ -140,7 +168,12 @@ test("nothing is deleted because a server doesn't serve the owner's kind yet", a
   const restore = c.api.react("get", "widgets", () => {
     throw apiError("NotFound", "the server could not find the requested resource", {});
   });
-  c.seed(ConfigMaps, "dependent", "a", { apiVersion: "example.com/v1", kind: "Widget", name: "w", uid: "unseen" });
+  c.seed(ConfigMaps, "dependent", "a", {
+    apiVersion: "example.com/v1",
+    kind: "Widget",
+    name: "w",
+    uid: "unseen",
+  });
   await c.run(5_000);
   assert.equal(c.left(), "dependent");
   restore();

@@ -12,19 +12,27 @@ export interface ObjectHandler {
   changed(type: ResourceType<KubeObject>, object: Stored): void;
   /** Called when a watch has reported the deletion of an object. */
   deleted(type: ResourceType<KubeObject>, object: Stored): void;
-  /** Called for each object of a kind that is no longer served. Whether the object still exists is unknown. */
+  /**
+   * Called for each object of a kind that is no longer served. Whether the object still exists is
+   * unknown.
+   */
   lost(object: Stored): void;
   /** Called when a new kind is being watched. */
   typeAdded(): void;
 }
 
-/** The collector's informers (upstream's monitors): one for every kind, including kinds that are added and removed at runtime. */
+/**
+ * The collector's informers (upstream's monitors): one for every kind, including kinds that are
+ * added and removed at runtime.
+ */
 export class Monitors {
   private readonly context: Needs<"client" | "informers">;
   private readonly custom: CustomTypes;
   private readonly extensions: ExtensionKinds;
   private readonly gate: CacheSyncGate;
-  /** Kinds that are added at runtime have their own informers, which stop when the kind is removed. */
+  /**
+   * Kinds that are added at runtime have their own informers, which stop when the kind is removed.
+   */
   private readonly running = new Map<ResourceType<KubeObject>, DynamicInformer>();
 
   constructor(context: Needs<"client" | "informers" | "readPath">) {
@@ -37,7 +45,11 @@ export class Monitors {
 
   /** Returns undefined if no such kind is known at present. */
   typeOf(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
-    return findResourceType(apiVersion, kind) ?? this.custom.find(apiVersion, kind) ?? this.extensions.find(apiVersion, kind);
+    return (
+      findResourceType(apiVersion, kind) ??
+      this.custom.find(apiVersion, kind) ??
+      this.extensions.find(apiVersion, kind)
+    );
   }
 
   /** Resolves when the objects of all known kinds have been listed. */
@@ -48,7 +60,8 @@ export class Monitors {
   subscribe(handler: ObjectHandler): void {
     const { informers, signal } = this.context;
     // Events have no owners and are numerous, so they are not watched.
-    for (const type of ALL_TYPES) if (type !== Events) this.monitor(type, informers.informer(type), signal, handler);
+    for (const type of ALL_TYPES)
+      if (type !== Events) this.monitor(type, informers.informer(type), signal, handler);
     const types = {
       added: (type: ResourceType<KubeObject>) => this.added(type, handler),
       removed: (type: ResourceType<KubeObject>) => this.removed(type, handler),
@@ -73,9 +86,18 @@ export class Monitors {
     for (const object of informer.lister.list()) handler.lost(object);
   }
 
-  private monitor(type: ResourceType<KubeObject>, informer: Informer<KubeObject>, until: AbortSignal, handler: ObjectHandler): void {
+  private monitor(
+    type: ResourceType<KubeObject>,
+    informer: Informer<KubeObject>,
+    until: AbortSignal,
+    handler: ObjectHandler,
+  ): void {
     const changed = (object: Stored) => handler.changed(type, object);
-    informer.subscribe({ add: changed, update: changed, delete: (object) => handler.deleted(type, object) });
+    informer.subscribe({
+      add: changed,
+      update: changed,
+      delete: (object) => handler.deleted(type, object),
+    });
     this.gate.expect(informer.synced(), until);
   }
 }

@@ -21,7 +21,11 @@ async function setUp(spec: object, replicas = 2) {
   let cpu = "50m";
   const results = new Map<string, unknown>();
   const started = rfc3339(c.clock.now() - 3_600_000);
-  const status = { phase: "Running", startTime: started, conditions: [{ type: "Ready", status: "True", lastTransitionTime: started }] };
+  const status = {
+    phase: "Running",
+    startTime: started,
+    conditions: [{ type: "Ready", status: "True", lastTransitionTime: started }],
+  };
   const containers = [{ name: "a", image: "i", resources: { requests: { cpu: "100m" } } }];
   const web = () => c.api.all(Deployments)[0]!;
   /** Acts as the Deployment's controller and the kubelets. */
@@ -29,8 +33,13 @@ async function setUp(spec: object, replicas = 2) {
     const size = web().spec!.replicas!;
     const pods = c.api.all(Pods);
     for (let i = pods.length; i < size; i++)
-      c.api.seed(Pods, { metadata: { name: `web-${i}`, namespace: "default", labels }, spec: { containers }, status } as any);
-    for (const pod of pods.slice(size)) await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
+      c.api.seed(Pods, {
+        metadata: { name: `web-${i}`, namespace: "default", labels },
+        spec: { containers },
+        status,
+      } as any);
+    for (const pod of pods.slice(size))
+      await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
     await c.api.updateStatus(Deployments, { ...web(), status: { replicas: size } } as Deployment);
   };
   c.extensionServer.read = (path) => {
@@ -38,15 +47,33 @@ async function setUp(spec: object, replicas = 2) {
     if (results.has(where!)) return results.get(where!);
     if (!where!.startsWith("/apis/metrics.k8s.io/") || cpu === "")
       throw apiError("NotFound", "the server could not find the requested resource");
-    const measured = { timestamp: rfc3339(c.clock.now()), window: "15s", containers: [{ name: "a", usage: { cpu, memory: "1Mi" } }] };
-    return { items: c.api.all(Pods).map(({ metadata: { name, namespace } }) => ({ metadata: { name, namespace }, ...measured })) };
+    const measured = {
+      timestamp: rfc3339(c.clock.now()),
+      window: "15s",
+      containers: [{ name: "a", usage: { cpu, memory: "1Mi" } }],
+    };
+    return {
+      items: c.api.all(Pods).map(({ metadata: { name, namespace } }) => ({
+        metadata: { name, namespace },
+        ...measured,
+      })),
+    };
   };
   c.api.seed(Deployments, {
     metadata: { name: "web", namespace: "default" },
-    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } },
+    spec: {
+      replicas,
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers } },
+    },
   } as any);
   await follow();
-  const metrics = [{ type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 50 } } }];
+  const metrics = [
+    {
+      type: "Resource",
+      resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 50 } },
+    },
+  ];
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
   const autoscaler = {
     metadata: { name: "web", namespace: "default" },
@@ -60,7 +87,10 @@ async function setUp(spec: object, replicas = 2) {
     }
   };
   const hpa = () => c.api.all(HorizontalPodAutoscalers)[0]!;
-  const conditions = () => (hpa().status?.conditions ?? []).map(({ type, status, reason }) => `${type}=${status} ${reason}`);
+  const conditions = () =>
+    (hpa().status?.conditions ?? []).map(
+      ({ type, status, reason }) => `${type}=${status} ${reason}`,
+    );
   const events = () => c.api.all(Events).map(({ reason, message }) => `${reason}: ${message}`);
   const size = () => web().spec!.replicas;
   const use = (next: string) => {
@@ -79,12 +109,21 @@ test("the target scales up with the load immediately, and scales down after five
     "ScalingLimited=False DesiredWithinRange",
   ]);
   assert.deepEqual(w.hpa().status!.currentMetrics, [
-    { type: "Resource", resource: { name: "cpu", current: { averageUtilization: 50, averageValue: "50m" } } },
+    {
+      type: "Resource",
+      resource: { name: "cpu", current: { averageUtilization: 50, averageValue: "50m" } },
+    },
   ]);
   w.use("100m");
   await w.reconcile();
   assert.equal(w.size(), 4);
-  assert.ok(w.events().includes("SuccessfulRescale: New size: 4; reason: cpu resource utilization (percentage of request) above target"));
+  assert.ok(
+    w
+      .events()
+      .includes(
+        "SuccessfulRescale: New size: 4; reason: cpu resource utilization (percentage of request) above target",
+      ),
+  );
   w.use("10m");
   await w.reconcile(15);
   assert.equal(w.size(), 4);
@@ -99,7 +138,13 @@ test("the size is brought between its limits even without metrics, and zero disa
   const low = await setUp({ minReplicas: 3, maxReplicas: 5 }, 1);
   await low.reconcile();
   assert.equal(low.size(), 3);
-  assert.ok(low.events().includes("SuccessfulRescale: New size: 3; reason: Current number of replicas below Spec.MinReplicas"));
+  assert.ok(
+    low
+      .events()
+      .includes(
+        "SuccessfulRescale: New size: 3; reason: Current number of replicas below Spec.MinReplicas",
+      ),
+  );
   low.stop.abort();
   const off = await setUp({}, 0);
   await off.reconcile();
@@ -119,7 +164,11 @@ test("without metrics the replica count is unchanged, and a condition gives the 
     [condition?.reason, condition?.message],
     ["FailedGetResourceMetric", `the HPA was unable to compute the replica count: ${why}`],
   );
-  assert.deepEqual(w.hpa().status!.currentMetrics, [{ type: "" }], "kubectl finds a metric by its position");
+  assert.deepEqual(
+    w.hpa().status!.currentMetrics,
+    [{ type: "" }],
+    "kubectl finds a metric by its position",
+  );
   assert.ok(
     w
       .events()
@@ -136,7 +185,10 @@ test("each metric type has its own error message", async () => {
   const value = { type: "Value", value: "1" };
   const kinds: [metric: object, start: string][] = [
     [
-      { type: "ContainerResource", containerResource: { name: "cpu", container: "a", target: average } },
+      {
+        type: "ContainerResource",
+        containerResource: { name: "cpu", container: "a", target: average },
+      },
       "failed to get a container metric value: failed to get cpu usage: ",
     ],
     [
@@ -160,20 +212,35 @@ test("each metric type has its own error message", async () => {
 
 test("a container's metric is named as such, and memory is shown in binary units", async () => {
   const target = { type: "AverageValue", averageValue: "1Mi" };
-  const memory = await setUp({ metrics: [{ type: "Resource", resource: { name: "memory", target } }] });
+  const memory = await setUp({
+    metrics: [{ type: "Resource", resource: { name: "memory", target } }],
+  });
   await memory.reconcile();
-  assert.deepEqual(memory.hpa().status!.currentMetrics![0]!.resource!.current, { averageValue: "1Mi" });
+  assert.deepEqual(memory.hpa().status!.currentMetrics![0]!.resource!.current, {
+    averageValue: "1Mi",
+  });
   memory.stop.abort();
   const share = { type: "Utilization", averageUtilization: 10 };
-  const cpu = await setUp({ metrics: [{ type: "ContainerResource", containerResource: { name: "cpu", container: "a", target: share } }] });
+  const cpu = await setUp({
+    metrics: [
+      {
+        type: "ContainerResource",
+        containerResource: { name: "cpu", container: "a", target: share },
+      },
+    ],
+  });
   await cpu.reconcile();
   const reason = "cpu container resource utilization (percentage of request) above target";
-  assert.ok(cpu.events().some((event) => event.startsWith("SuccessfulRescale") && event.endsWith(reason)));
+  assert.ok(
+    cpu.events().some((event) => event.startsWith("SuccessfulRescale") && event.endsWith(reason)),
+  );
   cpu.stop.abort();
 });
 
 test("a missing target is reported", async () => {
-  const w = await setUp({ scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "other" } });
+  const w = await setUp({
+    scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "other" },
+  });
   await w.reconcile();
   assert.deepEqual(w.conditions(), ["AbleToScale=False FailedGetScale"]);
   w.stop.abort();
@@ -183,7 +250,10 @@ test("for pods, object and external metrics, the one that needs most replicas de
   const at = { timestamp: "2026-01-01T00:00:00Z" };
   const metric = (name: string) => ({ metric: { name } });
   const metrics = [
-    { type: "Pods", pods: { ...metric("requests"), target: { type: "AverageValue", averageValue: "10" } } },
+    {
+      type: "Pods",
+      pods: { ...metric("requests"), target: { type: "AverageValue", averageValue: "10" } },
+    },
     {
       type: "Object",
       object: {
@@ -192,11 +262,20 @@ test("for pods, object and external metrics, the one that needs most replicas de
         target: { type: "Value", value: "100" },
       },
     },
-    { type: "External", external: { ...metric("queue"), target: { type: "AverageValue", averageValue: "30" } } },
+    {
+      type: "External",
+      external: { ...metric("queue"), target: { type: "AverageValue", averageValue: "30" } },
+    },
   ];
   const w = await setUp({ metrics });
-  const pods = ["web-0", "web-1"].map((name) => ({ describedObject: { name }, value: "12500m", ...at }));
-  w.responses.set("/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/pods/*/requests", { items: pods });
+  const pods = ["web-0", "web-1"].map((name) => ({
+    describedObject: { name },
+    value: "12500m",
+    ...at,
+  }));
+  w.responses.set("/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/pods/*/requests", {
+    items: pods,
+  });
   w.responses.set("/apis/custom.metrics.k8s.io/v1beta1/namespaces/default/services/web/hits", {
     items: [{ describedObject: { name: "web" }, value: "50", ...at }],
   });
@@ -218,15 +297,30 @@ test("for pods, object and external metrics, the one that needs most replicas de
 
 test("a single container's usage as an absolute amount, with its own tolerance", async () => {
   const target = { type: "AverageValue", averageValue: "40m" };
-  const metrics = [{ type: "ContainerResource", containerResource: { name: "cpu", container: "a", target } }];
+  const metrics = [
+    { type: "ContainerResource", containerResource: { name: "cpu", container: "a", target } },
+  ];
   const policies = [{ type: "Pods", value: 10, periodSeconds: 60 }];
-  const rules = (tolerance: string) => ({ policies, selectPolicy: "Max", stabilizationWindowSeconds: 0, tolerance });
-  const tolerant = await setUp({ metrics, behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") } });
+  const rules = (tolerance: string) => ({
+    policies,
+    selectPolicy: "Max",
+    stabilizationWindowSeconds: 0,
+    tolerance,
+  });
+  const tolerant = await setUp({
+    metrics,
+    behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") },
+  });
   await tolerant.reconcile();
   assert.equal(tolerant.size(), 2, "a quarter above its target is within 0.3");
-  assert.deepEqual(tolerant.hpa().status!.currentMetrics![0]!.containerResource!.current, { averageValue: "50m" });
+  assert.deepEqual(tolerant.hpa().status!.currentMetrics![0]!.containerResource!.current, {
+    averageValue: "50m",
+  });
   tolerant.stop.abort();
-  const eager = await setUp({ metrics, behavior: { scaleUp: rules("0.05"), scaleDown: rules("0.05") } });
+  const eager = await setUp({
+    metrics,
+    behavior: { scaleUp: rules("0.05"), scaleDown: rules("0.05") },
+  });
   await eager.reconcile();
   assert.equal(eager.size(), 3);
   eager.stop.abort();
@@ -240,12 +334,24 @@ test("if two autoscalers select the same pods, both report it", async () => {
     spec,
   } as never);
   await w.reconcile(2);
-  assert.ok(w.events().some((event) => event.startsWith("AmbiguousSelector: pods by selector app=web are controlled by multiple HPAs: [")));
+  assert.ok(
+    w
+      .events()
+      .some((event) =>
+        event.startsWith(
+          "AmbiguousSelector: pods by selector app=web are controlled by multiple HPAs: [",
+        ),
+      ),
+  );
   w.stop.abort();
 });
 
 test("a pod whose metrics lack the container doesn't stop the autoscaler", async () => {
-  const containerResource = { name: "cpu", container: "a", target: { type: "Utilization", averageUtilization: 50 } };
+  const containerResource = {
+    name: "cpu",
+    container: "a",
+    target: { type: "Utilization", averageUtilization: 50 },
+  };
   const w = await setUp({ metrics: [{ type: "ContainerResource", containerResource }] });
   const item = (name: string, container: string) => ({
     metadata: { name },
@@ -253,7 +359,9 @@ test("a pod whose metrics lack the container doesn't stop the autoscaler", async
     window: "15s",
     containers: [{ name: container, usage: { cpu: "200m" } }],
   });
-  w.responses.set("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods", { items: [item("web-0", "a"), item("web-1", "other")] });
+  w.responses.set("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods", {
+    items: [item("web-0", "a"), item("web-1", "other")],
+  });
   await w.run(15_000);
   assert.equal(w.size(), 4);
   w.stop.abort();
@@ -263,7 +371,8 @@ test("a rescale that hits a conflict is retried immediately", async () => {
   const w = await setUp({});
   let conflicts = 2;
   w.api.react("update", "*", ({ subresource }) => {
-    if (subresource === "scale" && conflicts-- > 0) throw apiError("Conflict", "the object has been modified");
+    if (subresource === "scale" && conflicts-- > 0)
+      throw apiError("Conflict", "the object has been modified");
   });
   w.use("100m");
   await w.run(1_000);
@@ -274,7 +383,11 @@ test("a rescale that hits a conflict is retried immediately", async () => {
 
 const hits = (target: object) => ({
   type: "Object",
-  object: { metric: { name: "hits" }, describedObject: { apiVersion: "v1", kind: "Service", name: "web" }, target },
+  object: {
+    metric: { name: "hits" },
+    describedObject: { apiVersion: "v1", kind: "Service", name: "web" },
+    target,
+  },
 });
 const HITS = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/services/web/hits";
 
@@ -292,10 +405,14 @@ test("the type of an object's target chooses between its two values", async () =
 
 test("a missing adapter is distinguished from one that lacks the metric", async () => {
   const w = await setUp({ metrics: [hits({ type: "Value", value: "1" })] });
-  const start = "FailedGetObjectMetric: unable to get metric hits: Service on default web/unable to fetch metrics from custom metrics API";
+  const start =
+    "FailedGetObjectMetric: unable to get metric hits: Service on default web/unable to fetch metrics from custom metrics API";
   await w.reconcile();
-  assert.ok(w.events().includes(`${start}: no custom metrics API (custom.metrics.k8s.io) registered`));
-  w.extensionServer.read = (path) => Promise.reject(apiError("NotFound", path === HITS ? "no metric hits" : "404 page not found"));
+  assert.ok(
+    w.events().includes(`${start}: no custom metrics API (custom.metrics.k8s.io) registered`),
+  );
+  w.extensionServer.read = (path) =>
+    Promise.reject(apiError("NotFound", path === HITS ? "no metric hits" : "404 page not found"));
   await w.reconcile();
   assert.ok(w.events().includes(`${start}: no metric hits`));
   w.stop.abort();
@@ -303,19 +420,37 @@ test("a missing adapter is distinguished from one that lacks the metric", async 
 
 test("a selector that can't be parsed is reported", async () => {
   const w = await setUp({});
-  const scale = { metadata: { name: "web", namespace: "default" }, spec: { replicas: 2 }, status: { replicas: 2, selector: "map[a:b]" } };
+  const scale = {
+    metadata: { name: "web", namespace: "default" },
+    spec: { replicas: 2 },
+    status: { replicas: 2, selector: "map[a:b]" },
+  };
   w.api.react("get", "*", ({ subresource }) => (subresource === "scale" ? scale : undefined));
   await w.reconcile();
-  assert.deepEqual(w.conditions(), ["AbleToScale=True SucceededGetScale", "ScalingActive=False InvalidSelector"]);
+  assert.deepEqual(w.conditions(), [
+    "AbleToScale=True SucceededGetScale",
+    "ScalingActive=False InvalidSelector",
+  ]);
   w.stop.abort();
 });
 
 test("an external metric is requested in lower case, and named as written if there is no adapter", async () => {
-  const external = { metric: { name: "queueLength" }, target: { type: "AverageValue", averageValue: "10" } };
+  const external = {
+    metric: { name: "queueLength" },
+    target: { type: "AverageValue", averageValue: "10" },
+  };
   const w = await setUp({ metrics: [{ type: "External", external }] });
   await w.reconcile();
-  assert.ok(w.events()[0]!.endsWith("the server could not find the requested resource (get queueLength.external.metrics.k8s.io)"));
-  w.responses.set("/apis/external.metrics.k8s.io/v1beta1/namespaces/default/queuelength", { items: [{ value: "30" }] });
+  assert.ok(
+    w
+      .events()[0]!
+      .endsWith(
+        "the server could not find the requested resource (get queueLength.external.metrics.k8s.io)",
+      ),
+  );
+  w.responses.set("/apis/external.metrics.k8s.io/v1beta1/namespaces/default/queuelength", {
+    items: [{ value: "30" }],
+  });
   await w.reconcile();
   assert.equal(w.size(), 3);
   w.stop.abort();

@@ -9,9 +9,14 @@ import { AutoscalerSources } from "./sources.ts";
 
 const RESIZE_ATTEMPTS = 5;
 
-/** Scales the target of each HorizontalPodAutoscaler so that its metrics reach their target values. */
+/**
+ * Scales the target of each HorizontalPodAutoscaler so that its metrics reach their target values.
+ */
 export function startAutoscalerController(
-  context: Needs<"client" | "informers" | "readPath" | "recorder", "concurrentSyncs" | "horizontalPodAutoscaler">,
+  context: Needs<
+    "client" | "informers" | "readPath" | "recorder",
+    "concurrentSyncs" | "horizontalPodAutoscaler"
+  >,
 ): void {
   const { client, clock, config } = context;
   const { syncPeriodMs, downscaleStabilizationMs: downWindowMs } = config.horizontalPodAutoscaler;
@@ -35,12 +40,23 @@ export function startAutoscalerController(
       const autoscaler = mutationCache.latest(cached);
       const nowMs = clock.now();
       const read = await sources.read(autoscaler, nowMs);
-      let plan = planAutoscaler({ autoscaler, ...read, history: histories.get(key), downWindowMs, nowMs });
+      let plan = planAutoscaler({
+        autoscaler,
+        ...read,
+        history: histories.get(key),
+        downWindowMs,
+        nowMs,
+      });
       if (plan.resize) plan = planResized(plan, plan.resize, await resize(plan.resize), nowMs);
       if (plan.history) histories.set(key, plan.history);
       record(recorder, autoscaler, plan.events);
       if (!semanticEqual(plan.status, autoscaler.status)) {
-        mutationCache.mutation(await client.updateStatus(HorizontalPodAutoscalers, { ...autoscaler, status: plan.status }));
+        mutationCache.mutation(
+          await client.updateStatus(HorizontalPodAutoscalers, {
+            ...autoscaler,
+            status: plan.status,
+          }),
+        );
       }
       return { requeueAfterMs: syncPeriodMs };
     },
@@ -53,17 +69,31 @@ export function startAutoscalerController(
       (error) => (error as Error).message,
     );
 
-  /** The status of a busy target often changes while its metrics are read, which makes the scale outdated. */
-  async function setReplicas({ type, scale }: Target, replicas: number, attempts: number): Promise<void> {
+  /**
+   * The status of a busy target often changes while its metrics are read, which makes the scale
+   * outdated.
+   */
+  async function setReplicas(
+    { type, scale }: Target,
+    replicas: number,
+    attempts: number,
+  ): Promise<void> {
     try {
       await scales.set(type, scale, replicas);
     } catch (error) {
       if (!isConflict(error) || attempts === 1) throw error;
       const { namespace, name } = scale.metadata;
-      await setReplicas({ type, scale: await scales.get(type, namespace!, name!) }, replicas, attempts - 1);
+      await setReplicas(
+        { type, scale: await scales.get(type, namespace!, name!) },
+        replicas,
+        attempts - 1,
+      );
     }
   }
 
-  // Only changes of the spec count. Otherwise each write of the status would trigger another reconciliation.
-  controller.watch(autoscalers, selfKey, { changed: ({ spec }, old) => !semanticEqual(spec, old.spec) });
+  // Only changes of the spec count. Otherwise each write of the status would trigger another
+  // reconciliation.
+  controller.watch(autoscalers, selfKey, {
+    changed: ({ spec }, old) => !semanticEqual(spec, old.spec),
+  });
 }

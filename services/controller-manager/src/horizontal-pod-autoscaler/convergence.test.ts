@@ -1,14 +1,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomInt, seededRandom } from "@flotilla/base";
-import { appendToHistory, type History, type NormalizationInput, normalizeDesiredReplicas } from "./normalize.ts";
+import {
+  appendToHistory,
+  type History,
+  type NormalizationInput,
+  normalizeDesiredReplicas,
+} from "./normalize.ts";
 
 const SYNC_MS = 15_000;
 
 /**
  * Applies random loads to an autoscaler with random behavior, with a reconciliation every 15 s.
- * - Safety: the replica count stays between min and max, never changes faster than the policies allow, and never falls below the
- *   recommendations within the stabilization window.
+ * - Safety: the replica count stays between min and max, never changes faster than the policies
+ *   allow, and never falls below the recommendations within the stabilization window.
  * - Liveness, under constant load: the replica count is exactly what the load needs.
  */
 for (let seed = 1; seed <= 25; seed++) {
@@ -20,7 +25,11 @@ for (let seed = 1; seed <= 25; seed++) {
     const step = pick(1, 2, 5);
     const windowSeconds = pick(0, 60, 300);
     const policies = [{ type: "Pods", value: step, periodSeconds: 60 }];
-    const rules = (stabilizationWindowSeconds: number) => ({ policies, selectPolicy: "Max", stabilizationWindowSeconds });
+    const rules = (stabilizationWindowSeconds: number) => ({
+      policies,
+      selectPolicy: "Max",
+      stabilizationWindowSeconds,
+    });
     const behavior = pick(true, false)
       ? ({ scaleUp: rules(0), scaleDown: rules(windowSeconds) } as NormalizationInput["behavior"])
       : undefined;
@@ -28,13 +37,19 @@ for (let seed = 1; seed <= 25; seed++) {
     let current = pick(min, max);
     const sizes = [current];
     const reconcile = (nowMs: number, proposed: number) => {
-      const { replicas } = normalizeDesiredReplicas({ current, proposed, min, max, behavior, downWindowMs: 300_000, nowMs }, history);
+      const { replicas } = normalizeDesiredReplicas(
+        { current, proposed, min, max, behavior, downWindowMs: 300_000, nowMs },
+        history,
+      );
       assert.ok(replicas >= min && replicas <= max, `${replicas} is not between ${min} and ${max}`);
       // Policies count from the size one minute ago, so returning to that size is always allowed.
       const start = sizes.at(-4) ?? sizes[0]!;
       const delta = replicas > current ? replicas - start : start - replicas;
-      if (behavior && replicas !== current) assert.ok(delta <= step, `from ${start} to ${replicas} by ${step} a minute`);
-      const window = history.proposals.filter(({ atMs }) => atMs > nowMs - (behavior ? windowSeconds : 300) * 1000);
+      if (behavior && replicas !== current)
+        assert.ok(delta <= step, `from ${start} to ${replicas} by ${step} a minute`);
+      const window = history.proposals.filter(
+        ({ atMs }) => atMs > nowMs - (behavior ? windowSeconds : 300) * 1000,
+      );
       if (replicas < current)
         assert.ok(
           window.every((each) => replicas >= Math.min(each.replicas, max)),

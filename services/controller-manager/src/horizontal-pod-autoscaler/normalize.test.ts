@@ -17,8 +17,14 @@ const input = (over: Partial<NormalizationInput>): NormalizationInput => ({
 });
 const pods = (value: number, periodSeconds = 60) => ({ type: "Pods", value, periodSeconds });
 const percent = (value: number, periodSeconds = 60) => ({ type: "Percent", value, periodSeconds });
-const rules = (policies: object[], over: object = {}) => ({ stabilizationWindowSeconds: 0, selectPolicy: "Max", policies, ...over });
-const behavior = (up: object, down: object = rules([percent(100)])) => ({ scaleUp: up, scaleDown: down }) as NormalizationInput["behavior"];
+const rules = (policies: object[], over: object = {}) => ({
+  stabilizationWindowSeconds: 0,
+  selectPolicy: "Max",
+  policies,
+  ...over,
+});
+const behavior = (up: object, down: object = rules([percent(100)])) =>
+  ({ scaleUp: up, scaleDown: down }) as NormalizationInput["behavior"];
 
 const CASES: [
   name: string,
@@ -41,7 +47,13 @@ const CASES: [
     "DesiredWithinRange",
     "ScaleDownStabilized",
   ],
-  ["Max takes the policy that allows more", { proposed: 50, behavior: behavior(rules([pods(2), percent(100)])) }, {}, 10, "ScaleUpLimit"],
+  [
+    "Max takes the policy that allows more",
+    { proposed: 50, behavior: behavior(rules([pods(2), percent(100)])) },
+    {},
+    10,
+    "ScaleUpLimit",
+  ],
   [
     "Min the one that allows less",
     { proposed: 50, behavior: behavior(rules([pods(2), percent(100)], { selectPolicy: "Min" })) },
@@ -49,7 +61,13 @@ const CASES: [
     7,
     "ScaleUpLimit",
   ],
-  ["what was added counts", { proposed: 50, behavior: behavior(rules([pods(4)])) }, { added: [ago(30, 3), ago(90, 9)] }, 6, "ScaleUpLimit"],
+  [
+    "what was added counts",
+    { proposed: 50, behavior: behavior(rules([pods(4)])) },
+    { added: [ago(30, 3), ago(90, 9)] },
+    6,
+    "ScaleUpLimit",
+  ],
   [
     "disabled stays",
     { proposed: 2, behavior: behavior(rules([pods(2)]), rules([], { selectPolicy: "Disabled" })) },
@@ -59,7 +77,11 @@ const CASES: [
   ],
   [
     "slowly down",
-    { current: 10, proposed: 1, behavior: behavior(rules([pods(2)]), rules([percent(10), pods(3)])) },
+    {
+      current: 10,
+      proposed: 1,
+      behavior: behavior(rules([pods(2)]), rules([percent(10), pods(3)])),
+    },
     {},
     7,
     "ScaleDownLimit",
@@ -78,7 +100,10 @@ const CASES: [
   ],
   [
     "a high earlier proposal doesn't grow what should shrink",
-    { proposed: 2, behavior: behavior(rules([pods(50)]), rules([pods(50)], { stabilizationWindowSeconds: 60 })) },
+    {
+      proposed: 2,
+      behavior: behavior(rules([pods(50)]), rules([pods(50)], { stabilizationWindowSeconds: 60 })),
+    },
     { proposals: [ago(30, 9)] },
     ...([5, "DesiredWithinRange", "ScaleDownStabilized"] as const),
   ],
@@ -86,7 +111,10 @@ const CASES: [
 for (const [name, given, history, replicas, limited, able = "ReadyForNewScale"] of CASES) {
   test(`size: ${name}`, () => {
     const result = normalizeDesiredReplicas(input(given), { ...none, ...history });
-    assert.deepEqual([result.replicas, result.limited.reason, result.able.reason], [replicas, limited, able]);
+    assert.deepEqual(
+      [result.replicas, result.limited.reason, result.able.reason],
+      [replicas, limited, able],
+    );
     assert.equal(result.limited.status, limited === "DesiredWithinRange" ? "False" : "True");
   });
 }

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Deployments, type HorizontalPodAutoscaler, type KubeObject, type ResourceType } from "@flotilla/api";
+import {
+  Deployments,
+  type HorizontalPodAutoscaler,
+  type KubeObject,
+  type ResourceType,
+} from "@flotilla/api";
 import { MetricError, type MetricResult, type MetricStatus } from "./measure.ts";
 import { type AutoscalerView, planAutoscaler, planResized } from "./plan.ts";
 import type { Readings } from "./readings.ts";
@@ -13,8 +18,15 @@ const autoscaler: HorizontalPodAutoscaler = {
 const scale = (replicas: number) => ({ metadata: {}, spec: { replicas }, status: { replicas } });
 const status: MetricStatus = { type: "Resource" };
 const cpu = (replicas: number): MetricResult => ({ replicas, name: "cpu", status });
-const broken = new MetricError("FailedGetPodsMetric", "no hits", "failed to get pods metric value: no hits");
-const measured = (...metrics: (MetricResult | MetricError)[]): Readings => ({ kind: "measured", metrics });
+const broken = new MetricError(
+  "FailedGetPodsMetric",
+  "no hits",
+  "failed to get pods metric value: no hits",
+);
+const measured = (...metrics: (MetricResult | MetricError)[]): Readings => ({
+  kind: "measured",
+  metrics,
+});
 const view = (current: number, readings?: Readings): AutoscalerView => ({
   autoscaler,
   target: { type: Deployments as ResourceType<KubeObject>, scale: scale(current) },
@@ -24,7 +36,13 @@ const view = (current: number, readings?: Readings): AutoscalerView => ({
   nowMs: NOW_MS,
 });
 
-const cases: [name: string, view: AutoscalerView, resize: string | undefined, conditions: string, events: string][] = [
+const cases: [
+  name: string,
+  view: AutoscalerView,
+  resize: string | undefined,
+  conditions: string,
+  events: string,
+][] = [
   [
     "a target that can't be read",
     { ...view(0), target: { failure: "gone" } },
@@ -32,9 +50,27 @@ const cases: [name: string, view: AutoscalerView, resize: string | undefined, co
     "AbleToScale=False FailedGetScale",
     "FailedGetScale",
   ],
-  ["size 0 disables the autoscaler", view(0), undefined, "AbleToScale=True SucceededGetScale, ScalingActive=False ScalingDisabled", ""],
-  ["a size below the range", view(1), "2: Current number of replicas below Spec.MinReplicas", "AbleToScale=True SucceededGetScale", ""],
-  ["a size above the range", view(11), "10: Current number of replicas above Spec.MaxReplicas", "AbleToScale=True SucceededGetScale", ""],
+  [
+    "size 0 disables the autoscaler",
+    view(0),
+    undefined,
+    "AbleToScale=True SucceededGetScale, ScalingActive=False ScalingDisabled",
+    "",
+  ],
+  [
+    "a size below the range",
+    view(1),
+    "2: Current number of replicas below Spec.MinReplicas",
+    "AbleToScale=True SucceededGetScale",
+    "",
+  ],
+  [
+    "a size above the range",
+    view(11),
+    "10: Current number of replicas above Spec.MaxReplicas",
+    "AbleToScale=True SucceededGetScale",
+    "",
+  ],
   [
     "a target without a selector",
     view(3, { kind: "no-selector" }),
@@ -83,7 +119,9 @@ for (const [name, given, resize, conditions, events] of cases) {
   test(name, () => {
     const plan = planAutoscaler(given);
     assert.equal(plan.resize && `${plan.resize.replicas}: ${plan.resize.reason}`, resize);
-    const shown = (plan.status.conditions ?? []).map((one) => `${one.type}=${one.status} ${one.reason}`);
+    const shown = (plan.status.conditions ?? []).map(
+      (one) => `${one.type}=${one.status} ${one.reason}`,
+    );
     assert.equal(shown.join(", "), conditions);
     assert.equal(plan.events.map(({ reason }) => reason).join(" "), events);
   });
@@ -93,10 +131,25 @@ test("the result of a resize is in the status and in the history", () => {
   const plan = planAutoscaler(view(3, measured(cpu(5))));
   const done = planResized(plan, plan.resize!, undefined, NOW_MS);
   const { currentReplicas, desiredReplicas, currentMetrics, lastScaleTime } = done.status;
-  assert.deepEqual([currentReplicas, desiredReplicas, currentMetrics, lastScaleTime], [3, 5, [status], "2026-01-01T00:00:00Z"]);
+  assert.deepEqual(
+    [currentReplicas, desiredReplicas, currentMetrics, lastScaleTime],
+    [3, 5, [status], "2026-01-01T00:00:00Z"],
+  );
   assert.deepEqual(done.history!.added, [{ atMs: NOW_MS, replicas: 2 }]);
-  assert.deepEqual(done.events, [{ type: "Normal", reason: "SuccessfulRescale", message: "New size: 5; reason: cpu above target" }]);
+  assert.deepEqual(done.events, [
+    {
+      type: "Normal",
+      reason: "SuccessfulRescale",
+      message: "New size: 5; reason: cpu above target",
+    },
+  ]);
   const failed = planResized(plan, plan.resize!, "forbidden", NOW_MS);
-  assert.deepEqual([failed.status.desiredReplicas, failed.status.lastScaleTime, failed.history!.added], [undefined, undefined, []]);
-  assert.equal(failed.events[0]!.message, "New size: 5; reason: cpu above target; error: forbidden");
+  assert.deepEqual(
+    [failed.status.desiredReplicas, failed.status.lastScaleTime, failed.history!.added],
+    [undefined, undefined, []],
+  );
+  assert.equal(
+    failed.events[0]!.message,
+    "New size: 5; reason: cpu above target; error: forbidden",
+  );
 });

@@ -42,15 +42,28 @@ export interface AutoscalerPlan {
 
 export const getSize = ({ scale }: Target): number => scale.spec.replicas ?? 0;
 
-/** Decides by the target's replica count alone, if possible: 0 disables autoscaling, and a count outside the min/max range is clamped. */
+/**
+ * Decides by the target's replica count alone, if possible: 0 disables autoscaling, and a count
+ * outside the min/max range is clamped.
+ */
 export function planByReplicaCount(
   { spec }: HorizontalPodAutoscaler,
   current: number,
 ): { kind: "disabled" } | { kind: "resize"; replicas: number; reason: string } | undefined {
   const { minReplicas: min = 1, maxReplicas: max } = spec;
   if (current === 0 && min !== 0) return { kind: "disabled" };
-  if (current > max) return { kind: "resize", replicas: max, reason: "Current number of replicas above Spec.MaxReplicas" };
-  if (current < min) return { kind: "resize", replicas: min, reason: "Current number of replicas below Spec.MinReplicas" };
+  if (current > max)
+    return {
+      kind: "resize",
+      replicas: max,
+      reason: "Current number of replicas above Spec.MaxReplicas",
+    };
+  if (current < min)
+    return {
+      kind: "resize",
+      replicas: min,
+      reason: "Current number of replicas below Spec.MinReplicas",
+    };
   return undefined;
 }
 
@@ -67,7 +80,11 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
   const message = "the HPA controller was able to get the target's current scale";
   draft.setCondition("AbleToScale", true, { reason: "SucceededGetScale", message });
   const current = getSize(target);
-  const history = view.history ?? { proposals: [{ atMs: nowMs, replicas: current }], added: [], removed: [] };
+  const history = view.history ?? {
+    proposals: [{ atMs: nowMs, replicas: current }],
+    added: [],
+    removed: [],
+  };
   const bySize = planByReplicaCount(autoscaler, current);
   if (bySize?.kind === "disabled") {
     const why = "scaling is disabled since the replica count of the target is zero";
@@ -75,14 +92,23 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
     draft.setReplicas(current, 0, []);
     return planOf(draft, history);
   }
-  if (bySize) return planOf(draft, history, { target, replicas: bySize.replicas, reason: bySize.reason, statuses: [] });
+  if (bySize)
+    return planOf(draft, history, {
+      target,
+      replicas: bySize.replicas,
+      reason: bySize.reason,
+      statuses: [],
+    });
   assert(readings, "metrics are read unless the replica count alone decides");
   const recommendation = computeReplicasForMetrics(draft, readings, current);
   if (!recommendation) return planOf(draft, history);
   const { downWindowMs } = view;
   const { minReplicas: min = 1, maxReplicas: max, behavior } = autoscaler.spec;
   const { replicas: proposed, name, statuses } = recommendation;
-  const { replicas, able, limited } = normalizeDesiredReplicas({ current, proposed, min, max, behavior, downWindowMs, nowMs }, history);
+  const { replicas, able, limited } = normalizeDesiredReplicas(
+    { current, proposed, min, max, behavior, downWindowMs, nowMs },
+    history,
+  );
   const next = { ...history, proposals: appendToHistory(history.proposals, proposed, nowMs) };
   draft.setCondition("AbleToScale", true, able);
   draft.setCondition("ScalingLimited", limited.status === "True", limited);
@@ -94,14 +120,21 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
   return planOf(draft, next);
 }
 
-const planOf = ({ status, events }: StatusBuilder, history: History | undefined, resize?: Resize): AutoscalerPlan => ({
+const planOf = (
+  { status, events }: StatusBuilder,
+  history: History | undefined,
+  resize?: Resize,
+): AutoscalerPlan => ({
   status,
   events,
   history,
   ...(resize ? { resize } : {}),
 });
 
-/** Adds the result of a rescale to the plan that requested it. @param failure undefined if the rescale succeeded */
+/**
+ * Adds the result of a rescale to the plan that requested it.
+ * @param failure undefined if the rescale succeeded
+ */
 export function planResized(
   { status, events, history }: AutoscalerPlan,
   resize: Resize,
@@ -121,10 +154,16 @@ export function planResized(
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
   draft.setCondition("AbleToScale", true, { reason: "SucceededRescale", message });
   draft.setReplicas(current, replicas, statuses);
-  const [direction, change] = replicas > current ? (["added", replicas - current] as const) : (["removed", current - replicas] as const);
+  const [direction, change] =
+    replicas > current
+      ? (["added", replicas - current] as const)
+      : (["removed", current - replicas] as const);
   return {
     status: { ...draft.status, lastScaleTime: rfc3339(nowMs) },
     events: [...events, normal("SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`)],
-    history: history && { ...history, [direction]: appendToHistory(history[direction], change, nowMs) },
+    history: history && {
+      ...history,
+      [direction]: appendToHistory(history[direction], change, nowMs),
+    },
   };
 }

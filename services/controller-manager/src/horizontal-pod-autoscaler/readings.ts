@@ -14,10 +14,15 @@ export type Readings =
 export type Recommendation = MetricResult & { statuses: MetricStatus[] };
 
 /**
- * Returns the result that determines the replica count. If some metrics can't be read, the others may only scale up. Returns undefined if
- * the count must not change; the reason is then recorded in the draft status.
+ * Returns the result that determines the replica count. If some metrics can't be read, the others
+ * may only scale up. Returns undefined if the count must not change; the reason is then recorded in
+ * the draft status.
  */
-export function computeReplicasForMetrics(draft: StatusBuilder, readings: Readings, current: number): Recommendation | undefined {
+export function computeReplicasForMetrics(
+  draft: StatusBuilder,
+  readings: Readings,
+  current: number,
+): Recommendation | undefined {
   const keepReplicas = (message: string, statuses: MetricStatus[] = []) => {
     draft.setReplicas(current, undefined, statuses);
     draft.warn("FailedComputeMetricsReplicas", message);
@@ -26,7 +31,10 @@ export function computeReplicasForMetrics(draft: StatusBuilder, readings: Readin
   switch (readings.kind) {
     case "no-selector":
       draft.warn("SelectorRequired", "selector is required");
-      draft.setCondition("ScalingActive", false, { reason: "InvalidSelector", message: "the HPA target's scale is missing a selector" });
+      draft.setCondition("ScalingActive", false, {
+        reason: "InvalidSelector",
+        message: "the HPA target's scale is missing a selector",
+      });
       return keepReplicas("selector is required");
     case "invalid-selector": {
       const message = `couldn't convert selector into a corresponding internal selector object: ${readings.problem}`;
@@ -55,14 +63,24 @@ function highestRecommendation(
   const failures = metrics.filter((each) => each instanceof MetricError);
   for (const { reason, message } of failures) draft.warn(reason, message);
   // kubectl finds a metric's status by its position in the list.
-  const statuses = metrics.map((each) => (each instanceof MetricError ? ({ type: "" } as MetricStatus) : each.status));
-  const recommendation = highest(metrics.filter((each): each is MetricResult => !(each instanceof MetricError)));
+  const statuses = metrics.map((each) =>
+    each instanceof MetricError ? ({ type: "" } as MetricStatus) : each.status,
+  );
+  const recommendation = highest(
+    metrics.filter((each): each is MetricResult => !(each instanceof MetricError)),
+  );
   const [first] = failures;
   if (!recommendation || (first && recommendation.replicas < current)) {
     assert(first, "a metric without a result has failed");
     const { reason, message, summary } = first;
-    draft.setCondition("ScalingActive", false, { reason, message: `the HPA was unable to compute the replica count: ${message}` });
-    return keepReplicas(`invalid metrics (${failures.length} invalid out of ${metrics.length}), first error is: ${summary}`, statuses);
+    draft.setCondition("ScalingActive", false, {
+      reason,
+      message: `the HPA was unable to compute the replica count: ${message}`,
+    });
+    return keepReplicas(
+      `invalid metrics (${failures.length} invalid out of ${metrics.length}), first error is: ${summary}`,
+      statuses,
+    );
   }
   const message = `the HPA was able to successfully calculate a replica count from ${recommendation.name}`;
   draft.setCondition("ScalingActive", true, { reason: "ValidMetricFound", message });
@@ -70,4 +88,7 @@ function highestRecommendation(
 }
 
 const highest = (results: MetricResult[]): MetricResult | undefined =>
-  results.reduce<MetricResult | undefined>((best, result) => (!best || result.replicas > best.replicas ? result : best), undefined);
+  results.reduce<MetricResult | undefined>(
+    (best, result) => (!best || result.replicas > best.replicas ? result : best),
+    undefined,
+  );

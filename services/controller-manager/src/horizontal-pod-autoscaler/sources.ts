@@ -15,14 +15,18 @@ import { getSize, planByReplicaCount, type Target } from "./plan.ts";
 import type { Readings } from "./readings.ts";
 import type { Tolerance } from "./replicas.ts";
 
-/** What the autoscaler controller reads: the scale subresources of targets, their pods, and metrics. */
+/**
+ * What the autoscaler controller reads: the scale subresources of targets, their pods, and metrics.
+ */
 export class AutoscalerSources {
   readonly autoscalers;
   readonly scales: Scales;
   private readonly pods;
   private readonly metrics: MetricsSource;
   private readonly settings;
-  /** The selectors of the targets, by autoscaler. They reveal autoscalers that select the same pods. */
+  /**
+   * The selectors of the targets, by autoscaler. They reveal autoscalers that select the same pods.
+   */
   private readonly selectors = new Map<string, string>();
 
   constructor(context: Needs<"client" | "informers" | "readPath", "horizontalPodAutoscaler">) {
@@ -47,7 +51,9 @@ export class AutoscalerSources {
     autoscaler: Stored<HorizontalPodAutoscaler>,
     nowMs: number,
   ): Promise<{ target: Target | { failure: string }; readings?: Readings }> {
-    const target = await this.targetOf(autoscaler).catch((error) => ({ failure: (error as Error).message }));
+    const target = await this.targetOf(autoscaler).catch((error) => ({
+      failure: (error as Error).message,
+    }));
     if ("failure" in target || planByReplicaCount(autoscaler, getSize(target))) return { target };
     return { target, readings: await this.readMetrics(autoscaler, target.scale, nowMs) };
   }
@@ -55,11 +61,18 @@ export class AutoscalerSources {
   private async targetOf({ metadata, spec }: Stored<HorizontalPodAutoscaler>): Promise<Target> {
     const { apiVersion = "", kind, name } = spec.scaleTargetRef;
     const type = this.scales.typeOf(apiVersion, kind);
-    if (!type) throw new Error(`no matches for kind "${kind}" in group "${apiVersion.includes("/") ? apiVersion.split("/")[0] : ""}"`);
+    if (!type)
+      throw new Error(
+        `no matches for kind "${kind}" in group "${apiVersion.includes("/") ? apiVersion.split("/")[0] : ""}"`,
+      );
     return { type, scale: await this.scales.get(type, metadata.namespace, name) };
   }
 
-  private async readMetrics(autoscaler: Stored<HorizontalPodAutoscaler>, scale: Scale, nowMs: number): Promise<Readings> {
+  private async readMetrics(
+    autoscaler: Stored<HorizontalPodAutoscaler>,
+    scale: Scale,
+    nowMs: number,
+  ): Promise<Readings> {
     const key = objectKey(autoscaler.metadata);
     const { namespace } = autoscaler.metadata;
     const selector = scale.status.selector ?? "";
@@ -67,13 +80,19 @@ export class AutoscalerSources {
     const problem = problemOf(selector);
     if (problem !== undefined) return { kind: "invalid-selector", problem };
     const matcher = parseLabelSelector(selector);
-    const pods = this.pods.lister.list({ namespace }).filter((pod) => matcher.matches(pod.metadata.labels));
+    const pods = this.pods.lister
+      .list({ namespace })
+      .filter((pod) => matcher.matches(pod.metadata.labels));
     this.selectors.set(key, selector);
     const overlapping = [...this.selectors].filter(([other, text]) => {
       const otherSelector = parseLabelSelector(text);
-      return splitKey(other).namespace === namespace && pods.some((pod) => otherSelector.matches(pod.metadata.labels));
+      return (
+        splitKey(other).namespace === namespace &&
+        pods.some((pod) => otherSelector.matches(pod.metadata.labels))
+      );
     });
-    if (overlapping.length > 1) return { kind: "ambiguous", selector, autoscalers: overlapping.map(([other]) => other) };
+    if (overlapping.length > 1)
+      return { kind: "ambiguous", selector, autoscalers: overlapping.map(([other]) => other) };
     const target: Measured = {
       namespace,
       selector,
@@ -88,7 +107,9 @@ export class AutoscalerSources {
       nowMs,
       resourceOf: (apiVersion, kind) => this.resourceOf(apiVersion, kind),
     };
-    const metrics = (autoscaler.spec.metrics ?? []).map((metric) => measure(metric, target, this.metrics).catch(asReading));
+    const metrics = (autoscaler.spec.metrics ?? []).map((metric) =>
+      measure(metric, target, this.metrics).catch(asReading),
+    );
     return { kind: "measured", metrics: await Promise.all(metrics) };
   }
 
@@ -99,7 +120,10 @@ export class AutoscalerSources {
   }
 }
 
-/** Returns why a selector can't be parsed. The operator of a custom resource may have written any text into its status. */
+/**
+ * Returns why a selector can't be parsed. The operator of a custom resource may have written any
+ * text into its status.
+ */
 function problemOf(selector: string): string | undefined {
   try {
     parseLabelSelector(selector);
@@ -116,6 +140,10 @@ function asReading(error: unknown): MetricResult | MetricError {
 
 /** Returns the tolerance for each direction. The behavior can set its own (KEP-4951). */
 function toleranceOf({ spec }: HorizontalPodAutoscaler, fallback: number): Tolerance {
-  const of = (text: unknown) => (text === undefined ? fallback : quantityMilliValue(String(text)) / 1000);
-  return { up: of(spec?.behavior?.scaleUp?.tolerance), down: of(spec?.behavior?.scaleDown?.tolerance) };
+  const of = (text: unknown) =>
+    text === undefined ? fallback : quantityMilliValue(String(text)) / 1000;
+  return {
+    up: of(spec?.behavior?.scaleUp?.tolerance),
+    down: of(spec?.behavior?.scaleDown?.tolerance),
+  };
 }

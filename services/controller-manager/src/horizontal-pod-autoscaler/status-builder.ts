@@ -19,14 +19,20 @@ export class StatusBuilder {
 
   setCondition(type: ConditionType, value: boolean, { reason, message }: ConditionReason): void {
     const next = { type, status: value ? "True" : "False", reason, message };
-    this.status = { ...this.status, conditions: replaceCondition(this.status.conditions, next, this.nowMs) };
+    this.status = {
+      ...this.status,
+      conditions: replaceCondition(this.status.conditions, next, this.nowMs),
+    };
   }
 
   warn(reason: string, message: string): void {
     this.events.push(warning(reason, message));
   }
 
-  /** @param desired undefined if the desired replica count is unknown and the status keeps its old one */
+  /**
+   * @param desired undefined if the desired replica count is unknown and the status keeps its old
+   *   one
+   */
   setReplicas(current: number, desired: number | undefined, currentMetrics: MetricStatus[]): void {
     const known = desired === undefined ? {} : { desiredReplicas: desired };
     this.status = { ...this.status, currentReplicas: current, ...known, currentMetrics };

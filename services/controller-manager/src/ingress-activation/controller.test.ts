@@ -15,9 +15,15 @@ test("the proxy runs while an Ingress needs it", async () => {
     spec: { replicas: 0, selector: { matchLabels: labels }, template },
   });
   const ingress = (name: string, ingressClassName: string) =>
-    c.api.seed(Ingresses, { metadata: { name, namespace: "default" }, spec: { ingressClassName } } as Ingress);
+    c.api.seed(Ingresses, {
+      metadata: { name, namespace: "default" },
+      spec: { ingressClassName },
+    } as Ingress);
   const replicas = () => c.api.all(Deployments)[0]!.spec!.replicas;
-  c.api.seed(IngressClasses, { metadata: { name: "traefik" }, spec: { controller: "traefik.io/ingress-controller" } });
+  c.api.seed(IngressClasses, {
+    metadata: { name: "traefik" },
+    spec: { controller: "traefik.io/ingress-controller" },
+  });
   ingress("theirs", "traefik");
   await c.run();
   assert.equal(replicas(), 0);
@@ -31,7 +37,10 @@ test("the proxy runs while an Ingress needs it", async () => {
   assert.equal(replicas(), 0);
   assert.deepEqual(
     c.api.all(Events).map(({ message }) => message),
-    ["Scaled to 1, because Ingress default/ours needs it", "Scaled to 0, because no Ingress and no Gateway is left that needs it"],
+    [
+      "Scaled to 1, because Ingress default/ours needs it",
+      "Scaled to 0, because no Ingress and no Gateway is left that needs it",
+    ],
   );
   c.stop.abort();
 });

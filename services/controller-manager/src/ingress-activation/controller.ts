@@ -24,8 +24,9 @@ interface GatewayClass extends KubeObject {
 }
 
 /**
- * Starts the cluster's own proxy for Ingresses and Gateways (the Deployment `ingress` in kube-system) when the first of them appears,
- * and stops it after the last one has been deleted. So clusters that don't need the proxy don't pay for it.
+ * Starts the cluster's own proxy for Ingresses and Gateways (the Deployment `ingress` in
+ * kube-system) when the first of them appears, and stops it after the last one has been deleted. So
+ * clusters that don't need the proxy don't pay for it.
  */
 export function startIngressActivation(context: Needs<"client" | "informers" | "recorder">): void {
   const { client, informers, clock } = context;
@@ -33,17 +34,27 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
   const deployments = informers.informer(Deployments);
   const ingresses = informers.informer(Ingresses);
   const classes = informers.informer(IngressClasses);
-  /** The informers for Gateways and their classes, which only exist while their CustomResourceDefinitions do. */
+  /**
+   * The informers for Gateways and their classes, which only exist while their
+   * CustomResourceDefinitions do.
+   */
   const custom = new Map<string, { informer: Informer<KubeObject>; unwatch(): void }>();
   let unusedSinceMs: number | undefined;
 
   /** Returns an object that needs the proxy. */
   const findConsumer = (): KubeObject | undefined => {
-    const ingress = ingresses.lister.list().find((one) => isBuiltinIngress(one, (name) => classes.lister.get(name)));
+    const ingress = ingresses.lister
+      .list()
+      .find((one) => isBuiltinIngress(one, (name) => classes.lister.get(name)));
     if (ingress) return ingress;
-    const all = <T extends KubeObject>(kind: string) => (custom.get(kind)?.informer.lister.list() ?? []) as T[];
-    const owned = all<GatewayClass>("GatewayClass").filter(({ spec }) => spec?.controllerName === BUILTIN_GATEWAY_CONTROLLER);
-    return all<Gateway>("Gateway").find(({ spec }) => owned.some(({ metadata }) => metadata.name === spec?.gatewayClassName));
+    const all = <T extends KubeObject>(kind: string) =>
+      (custom.get(kind)?.informer.lister.list() ?? []) as T[];
+    const owned = all<GatewayClass>("GatewayClass").filter(
+      ({ spec }) => spec?.controllerName === BUILTIN_GATEWAY_CONTROLLER,
+    );
+    return all<Gateway>("Gateway").find(({ spec }) =>
+      owned.some(({ metadata }) => metadata.name === spec?.gatewayClassName),
+    );
   };
 
   const reconciler = startReconciler(context, [deployments, ingresses, classes], {
@@ -54,18 +65,33 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
       const consumer = findConsumer();
       if (consumer) unusedSinceMs = undefined;
       else unusedSinceMs ??= clock.monotonic();
-      const step = planActivation(deployment, unusedSinceMs === undefined ? undefined : clock.monotonic() - unusedSinceMs);
+      const step = planActivation(
+        deployment,
+        unusedSinceMs === undefined ? undefined : clock.monotonic() - unusedSinceMs,
+      );
       if (step.kind === "none") return;
       if (step.kind === "wait") return { requeueAfterMs: step.restMs };
-      await client.update(Deployments, { ...deployment, spec: { ...deployment.spec, replicas: step.replicas } });
+      await client.update(Deployments, {
+        ...deployment,
+        spec: { ...deployment.spec, replicas: step.replicas },
+      });
       const { kind, metadata } = consumer ?? { metadata: {} };
-      const why = consumer ? `${kind} ${metadata.namespace}/${metadata.name} needs it` : "no Ingress and no Gateway is left that needs it";
-      recorder.event(deployment, "Normal", consumer ? "Started" : "Stopped", `Scaled to ${step.replicas}, because ${why}`);
+      const why = consumer
+        ? `${kind} ${metadata.namespace}/${metadata.name} needs it`
+        : "no Ingress and no Gateway is left that needs it";
+      recorder.event(
+        deployment,
+        "Normal",
+        consumer ? "Started" : "Stopped",
+        `Scaled to ${step.replicas}, because ${why}`,
+      );
       return;
     },
   });
   const always = () => NAME;
-  reconciler.watch(deployments, ({ metadata }) => (metadata.name === NAME && metadata.namespace === NAMESPACE ? NAME : undefined));
+  reconciler.watch(deployments, ({ metadata }) =>
+    metadata.name === NAME && metadata.namespace === NAMESPACE ? NAME : undefined,
+  );
   reconciler.watch(ingresses, always);
   reconciler.watch(classes, always);
   new CustomTypes(context).subscribe({

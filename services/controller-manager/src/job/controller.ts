@@ -1,4 +1,12 @@
-import { isConditionTrue, type Job, Jobs, matchesLabelSelector, type Pod, Pods, type Stored } from "@flotilla/api";
+import {
+  isConditionTrue,
+  type Job,
+  Jobs,
+  matchesLabelSelector,
+  type Pod,
+  Pods,
+  type Stored,
+} from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
 import { claimantKeys, MutationCache, selfKey } from "@flotilla/controller";
@@ -20,7 +28,9 @@ const BATCH_MS = 100;
 const RETRY = { initialMs: 1_000, maxMs: 60_000 };
 
 /** Runs pods until each Job is complete, and counts their successes and failures. */
-export function startJobController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
+export function startJobController(
+  context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">,
+): void {
   const { client, clock, informers } = context;
   const recorder = context.recorder("job-controller");
   const jobs = informers.informer(Jobs, { indexers: controllerIndex });
@@ -46,17 +56,33 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
       if (isManagedElsewhere(job)) return undefined;
       const current = podControl.isCurrent(key);
       const candidates = ownedOrOrphaned(pods.lister, job.metadata);
-      const claimed = await claim(context, Jobs, job, job.spec?.selector, Pods, candidates, TRACKING_FINALIZER);
-      const view = new JobView(job, await work.latest(claimed, current), progress.streakOf(key), clock.now());
+      const claimed = await claim(
+        context,
+        Jobs,
+        job,
+        job.spec?.selector,
+        Pods,
+        candidates,
+        TRACKING_FINALIZER,
+      );
+      const view = new JobView(
+        job,
+        await work.latest(claimed, current),
+        progress.streakOf(key),
+        clock.now(),
+      );
       const changes = await changePods(work, key, view, current);
       const complete = await progress.record(key, view, work, changes);
       if (!complete) controller.queue.add(key);
       const leftMs = deadlineLeftMs(view);
       // The backoff after an error may extend past the Job's deadline.
-      if (changes.error && leftMs !== undefined && leftMs > 0) controller.queue.addAfter(key, leftMs);
+      if (changes.error && leftMs !== undefined && leftMs > 0)
+        controller.queue.addAfter(key, leftMs);
       if (changes.error) throw changes.error;
       const waits = [changes.waitMs, leftMs].filter((waitMs) => waitMs !== undefined);
-      return waits.length === 0 ? undefined : { requeueAfterMs: Math.max(BATCH_MS, Math.min(...waits)) };
+      return waits.length === 0
+        ? undefined
+        : { requeueAfterMs: Math.max(BATCH_MS, Math.min(...waits)) };
     },
   });
 
@@ -64,12 +90,16 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
   const isSameSpec = (job: Job, old: Job) => job.metadata.generation === old.metadata.generation;
   controller.watch(jobs, selfKey, { changed: (job, old) => !isSameSpec(job, old) });
   controller.watch(jobs, selfKey, { on: ["update"], changed: isSameSpec, debounceMs: BATCH_MS });
-  const adopts = (job: Job, pod: Pod) => !isFinished(job) && matchesLabelSelector(job.spec?.selector, pod.metadata.labels);
+  const adopts = (job: Job, pod: Pod) =>
+    !isFinished(job) && matchesLabelSelector(job.spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(Jobs, jobs.lister, adopts), { debounceMs: BATCH_MS });
   startOrphanRelease(context, jobs, pods, work);
 }
 
-/** Sets startTime with the first pod and after each suspension, so that suspended time doesn't count towards the deadline. */
+/**
+ * Sets startTime with the first pod and after each suspension, so that suspended time doesn't count
+ * towards the deadline.
+ */
 function withStartTime(job: Stored<Job>, nowMs: number): Stored<Job> {
   const resumes = isConditionTrue(job.status?.conditions, "Suspended");
   if (job.spec?.suspend || (job.status?.startTime && !resumes)) return job;

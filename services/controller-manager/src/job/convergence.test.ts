@@ -9,10 +9,12 @@ import { startJobController } from "./controller.ts";
 import { isTracked } from "./pods.ts";
 
 /**
- * Simulates random events for a Job: pods that succeed, fail, are deleted, or are collected as soon as possible; suspension, an API server
- * that rejects calls or closes watches, and for a while a second manager.
+ * Simulates random events for a Job: pods that succeed, fail, are deleted, or are collected as soon
+ * as possible; suspension, an API server that rejects calls or closes watches, and for a while a
+ * second manager.
  * - Safety: with one manager, there are never more pods than parallelism allows.
- * - Liveness, once faults stop: the Job completes, and each finished pod has been counted exactly once.
+ * - Liveness, once faults stop: the Job completes, and each finished pod has been counted exactly
+ *   once.
  */
 async function setUp(random: Random) {
   const c = startControllers([startJobController]);
@@ -22,7 +24,13 @@ async function setUp(random: Random) {
   const parallelism = pick(1, 3, 5);
   await c.api.create(
     Jobs,
-    newJob({ completionMode, completions, parallelism, backoffLimit: 1_000, podReplacementPolicy: pick("Failed", "TerminatingOrFailed") }),
+    newJob({
+      completionMode,
+      completions,
+      parallelism,
+      backoffLimit: 1_000,
+      podReplacementPolicy: pick("Failed", "TerminatingOrFailed"),
+    }),
   );
   /** Every pod that has finished on its own, and its result. The Job's status must match this. */
   const finished = new Map<string, { succeeded: boolean; index: string | undefined }>();
@@ -30,7 +38,13 @@ async function setUp(random: Random) {
   let hadTwoManagers = false;
   const job = () => c.api.all(Jobs)[0]!;
   const alive = () =>
-    c.api.all(Pods).filter((pod) => !pod.metadata.deletionTimestamp && !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""));
+    c.api
+      .all(Pods)
+      .filter(
+        (pod) =>
+          !pod.metadata.deletionTimestamp &&
+          !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""),
+      );
   const end = async (exitCode: number) => {
     // A pod whose finalizer was removed before its deletion doesn't count, whatever its result.
     const counted = alive().filter(isTracked);
@@ -46,7 +60,10 @@ async function setUp(random: Random) {
       const [pod] = alive();
       if (pod) await runPod(c, pod);
     },
-    /** Deletes finished pods, like the pod garbage collector or a user. Only their finalizer keeps them. */
+    /**
+     * Deletes finished pods, like the pod garbage collector or a user. Only their finalizer keeps
+     * them.
+     */
     tidy: async () => {
       for (const pod of c.api.all(Pods).filter((each) => finished.has(each.metadata.uid!))) {
         await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
@@ -55,11 +72,16 @@ async function setUp(random: Random) {
     suspend: () => change({ suspend: pick(true, false) }),
     refuse: () => {
       let left = pick(1, 3);
-      const stop = c.api.react(pick("create", "update", "patch", "delete"), pick("pods", "jobs"), () => {
-        if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
-        stop();
-        return undefined;
-      });
+      const stop = c.api.react(
+        pick("create", "update", "patch", "delete"),
+        pick("pods", "jobs"),
+        () => {
+          if (left-- > 0)
+            throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
+          stop();
+          return undefined;
+        },
+      );
       rejections.push(stop);
     },
     /** Runs a second manager that has lost its lease but not noticed it yet. */
@@ -80,7 +102,8 @@ async function setUp(random: Random) {
     } as Job);
   };
   const step = async () => {
-    // The injected errors are meant for the controller, but the simulated users and kubelets get them, too.
+    // The injected errors are meant for the controller, but the simulated users and kubelets get
+    // them, too.
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });
@@ -115,10 +138,15 @@ for (let seed = 1; seed <= 12; seed++) {
     assert.equal(status?.failed ?? 0, all.filter(({ succeeded }) => !succeeded).length);
     const successes = all.filter(({ succeeded }) => succeeded);
     assert.equal(
-      w.job().spec.completionMode === "Indexed" ? new Set(successes.map(({ index }) => index)).size : successes.length,
+      w.job().spec.completionMode === "Indexed"
+        ? new Set(successes.map(({ index }) => index)).size
+        : successes.length,
       w.completions,
     );
-    assert.deepEqual([status?.active ?? 0, status?.terminating, status?.uncountedTerminatedPods], [0, 0, {}]);
+    assert.deepEqual(
+      [status?.active ?? 0, status?.terminating, status?.uncountedTerminatedPods],
+      [0, 0, {}],
+    );
     assert.ok(w.api.all(Pods).every((pod: Pod) => (pod.metadata.finalizers ?? []).length === 0));
     w.stop.abort();
   });

@@ -20,7 +20,9 @@ export function matchPodFailurePolicy(job: Job, pod: Pod): FailurePolicyMatch {
     return {
       action,
       counts: action !== "Ignore",
-      ...(action === "FailJob" ? { failsJob: `${what} matching FailJob rule at index ${index}` } : {}),
+      ...(action === "FailJob"
+        ? { failsJob: `${what} matching FailJob rule at index ${index}` }
+        : {}),
     };
   }
   return { counts: true };
@@ -32,7 +34,10 @@ function matches(rule: Rule, pod: Pod): string | undefined {
     const container =
       failedContainer(pod.status?.containerStatuses, rule.onExitCodes) ??
       failedContainer(pod.status?.initContainerStatuses, rule.onExitCodes);
-    return container && `Container ${container.name} for pod ${name} failed with exit code ${container.state?.terminated?.exitCode}`;
+    return (
+      container &&
+      `Container ${container.name} for pod ${name} failed with exit code ${container.state?.terminated?.exitCode}`
+    );
   }
   const patterns = rule.onPodConditions ?? [];
   const condition = pod.status?.conditions?.find(({ type, status }) =>
@@ -47,6 +52,10 @@ function failedContainer(
 ): ContainerStatus | undefined {
   return statuses?.find(({ name, state }) => {
     const code = state?.terminated?.exitCode ?? 0;
-    return code !== 0 && (containerName === undefined || containerName === name) && values.includes(code) === (operator === "In");
+    return (
+      code !== 0 &&
+      (containerName === undefined || containerName === name) &&
+      values.includes(code) === (operator === "In")
+    );
   });
 }

@@ -1,8 +1,8 @@
 type Interval = readonly [first: number, last: number];
 
 /**
- * A set of completion indexes, with the text format of a Job's status ("0-4,7"). The text stays short even with a hundred
- * thousand indexes.
+ * A set of completion indexes, with the text format of a Job's status ("0-4,7"). The text stays
+ * short even with a hundred thousand indexes.
  * Invariant: the intervals ascend, and between two of them at least one index is missing.
  */
 export class IndexSet {
@@ -17,7 +17,10 @@ export class IndexSet {
     return IndexSet.join([...indexes].map((index) => [index, index]));
   }
 
-  /** Ignores invalid parts, and indexes that are not below `completions` because the Job was scaled down. */
+  /**
+   * Ignores invalid parts, and indexes that are not below `completions` because the Job was scaled
+   * down.
+   */
   static parse(text: string | undefined, completions: number): IndexSet {
     const intervals = (text ?? "").split(",").flatMap((part): Interval[] => {
       const [, first, last] = /^(\d+)(?:-(\d+))?$/.exec(part) ?? [];
@@ -59,7 +62,8 @@ export class IndexSet {
     const found: number[] = [];
     let candidate = 0;
     for (const [first, last] of [...this.intervals, [completions, completions] as const]) {
-      for (; candidate < Math.min(first, completions) && found.length < count; candidate++) found.push(candidate);
+      for (; candidate < Math.min(first, completions) && found.length < count; candidate++)
+        found.push(candidate);
       candidate = Math.max(candidate, last + 1);
     }
     return found;
@@ -67,7 +71,8 @@ export class IndexSet {
 
   /** Formats the set. Two adjacent indexes are written as "3,4", more of them as "3-5". */
   toString(): string {
-    const part = ([first, last]: Interval) => (last === first ? `${first}` : `${first}${last === first + 1 ? "," : "-"}${last}`);
+    const part = ([first, last]: Interval) =>
+      last === first ? `${first}` : `${first}${last === first + 1 ? "," : "-"}${last}`;
     return this.intervals.map(part).join(",");
   }
 }

@@ -13,13 +13,27 @@ async function setUp(spec: object) {
   await c.run(500);
   const job = () => c.api.all(Jobs)[0]!;
   const alive = () =>
-    c.api.all(Pods).filter((pod) => !pod.metadata.deletionTimestamp && !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""));
-  const end = async (exitCode: number, pick: (pod: Pod) => boolean = () => true, over: object = {}) => {
+    c.api
+      .all(Pods)
+      .filter(
+        (pod) =>
+          !pod.metadata.deletionTimestamp &&
+          !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""),
+      );
+  const end = async (
+    exitCode: number,
+    pick: (pod: Pod) => boolean = () => true,
+    over: object = {},
+  ) => {
     await terminatePod(c, alive().find(pick)!, exitCode, over);
     await c.run(1_000);
   };
-  const conditions = () => (job().status?.conditions ?? []).map((each) => `${each.type}=${each.status} ${each.reason}`);
-  const events = () => c.api.all(Events).map((event) => `${event.reason}: ${event.message}`.replace(/work-[\w-]+/, "POD"));
+  const conditions = () =>
+    (job().status?.conditions ?? []).map((each) => `${each.type}=${each.status} ${each.reason}`);
+  const events = () =>
+    c.api
+      .all(Events)
+      .map((event) => `${event.reason}: ${event.message}`.replace(/work-[\w-]+/, "POD"));
   const edit = async (change: object) => {
     await c.api.update(Jobs, { ...job(), spec: { ...job().spec, ...change } });
     await c.run(1_000);
@@ -39,7 +53,10 @@ test("a job runs its pod, counts it, and reports that it is complete", async () 
   const { status } = w.job();
   assert.deepEqual([status?.succeeded, status?.active ?? 0, status?.ready], [1, 0, 0]);
   assert.ok(status?.startTime && status.completionTime);
-  assert.deepEqual(w.conditions(), ["SuccessCriteriaMet=True CompletionsReached", "Complete=True CompletionsReached"]);
+  assert.deepEqual(w.conditions(), [
+    "SuccessCriteriaMet=True CompletionsReached",
+    "Complete=True CompletionsReached",
+  ]);
   assert.deepEqual(w.api.all(Pods)[0]!.metadata.finalizers, undefined);
   assert.deepEqual(w.events(), ["SuccessfulCreate: Created pod: POD", "Completed: Job completed"]);
   w.stop.abort();
@@ -57,9 +74,15 @@ test("failed pods are replaced after 10, 20, … seconds until the limit", async
   assert.equal(w.alive().length, 0);
   await w.run(2_000);
   await w.end(1);
-  assert.deepEqual(w.conditions(), ["FailureTarget=True BackoffLimitExceeded", "Failed=True BackoffLimitExceeded"]);
+  assert.deepEqual(w.conditions(), [
+    "FailureTarget=True BackoffLimitExceeded",
+    "Failed=True BackoffLimitExceeded",
+  ]);
   assert.equal(w.job().status?.failed, 3);
-  assert.equal(w.events().at(-1), "BackoffLimitExceeded: Job has reached the specified backoff limit");
+  assert.equal(
+    w.events().at(-1),
+    "BackoffLimitExceeded: Job has reached the specified backoff limit",
+  );
   w.stop.abort();
 });
 
@@ -88,7 +111,13 @@ test("an indexed job gives each pod its index, and counts each index once", asyn
 });
 
 test("failures are counted per index, and one failing index does not stop the others", async () => {
-  const w = await setUp({ completions: 2, parallelism: 2, completionMode: "Indexed", backoffLimitPerIndex: 1, backoffLimit: 2 ** 31 - 1 });
+  const w = await setUp({
+    completions: 2,
+    parallelism: 2,
+    completionMode: "Indexed",
+    backoffLimitPerIndex: 1,
+    backoffLimit: 2 ** 31 - 1,
+  });
   await w.end(1, w.index(0));
   await w.run(10_000);
   const again = w.alive().find(w.index(0))!;
@@ -96,7 +125,10 @@ test("failures are counted per index, and one failing index does not stop the ot
   await w.end(1, w.index(0));
   assert.equal(w.job().status?.failedIndexes, "0");
   await w.end(0, w.index(1));
-  assert.deepEqual(w.conditions(), ["FailureTarget=True FailedIndexes", "Failed=True FailedIndexes"]);
+  assert.deepEqual(w.conditions(), [
+    "FailureTarget=True FailedIndexes",
+    "Failed=True FailedIndexes",
+  ]);
   assert.deepEqual([w.job().status?.succeeded, w.job().status?.failed], [1, 2]);
   w.stop.abort();
 });
@@ -106,13 +138,21 @@ test("a pod failure policy can ignore a failure or fail the job immediately", as
     { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
     { action: "FailJob", onExitCodes: { operator: "In", values: [42] } },
   ];
-  const w = await setUp({ completions: 2, parallelism: 2, backoffLimit: 0, podFailurePolicy: { rules } });
+  const w = await setUp({
+    completions: 2,
+    parallelism: 2,
+    backoffLimit: 0,
+    podFailurePolicy: { rules },
+  });
   await w.end(137, undefined, { conditions: [{ type: "DisruptionTarget", status: "True" }] });
   assert.equal(w.job().status?.failed ?? 0, 0);
   await w.run(10_000);
   assert.equal(w.alive().length, 2);
   await w.end(42);
-  assert.deepEqual(w.conditions(), ["FailureTarget=True PodFailurePolicy", "Failed=True PodFailurePolicy"]);
+  assert.deepEqual(w.conditions(), [
+    "FailureTarget=True PodFailurePolicy",
+    "Failed=True PodFailurePolicy",
+  ]);
   assert.match(
     w.job().status!.conditions![0]!.message!,
     /^Container c for pod default\/work-\w+ failed with exit code 42 matching FailJob rule at index 1$/,
@@ -129,7 +169,10 @@ test("a success policy completes a job as soon as its leader has succeeded", asy
   });
   await w.end(0, w.index(0));
   await w.run(1_000);
-  assert.deepEqual(w.conditions(), ["SuccessCriteriaMet=True SuccessPolicy", "Complete=True SuccessPolicy"]);
+  assert.deepEqual(w.conditions(), [
+    "SuccessCriteriaMet=True SuccessPolicy",
+    "Complete=True SuccessPolicy",
+  ]);
   assert.equal(w.alive().length, 0);
   assert.equal(w.job().status?.failed ?? 0, 0);
   w.stop.abort();
@@ -140,7 +183,10 @@ test("a deadline stops a job, but a suspended job has no deadline and no pods", 
   await w.run(20_000);
   await w.edit({ suspend: true });
   assert.equal(w.api.all(Pods).length, 0);
-  assert.deepEqual([w.job().status?.active ?? 0, w.job().status?.failed ?? 0, w.job().status?.startTime], [0, 0, undefined]);
+  assert.deepEqual(
+    [w.job().status?.active ?? 0, w.job().status?.failed ?? 0, w.job().status?.startTime],
+    [0, 0, undefined],
+  );
   await w.run(60_000);
   assert.deepEqual(w.conditions(), ["Suspended=True JobSuspended"]);
   await w.edit({ suspend: false });
@@ -150,7 +196,9 @@ test("a deadline stops a job, but a suspended job has no deadline and no pods", 
   await w.run(3_000);
   assert.equal(w.conditions().at(-1), "Failed=True DeadlineExceeded");
   assert.equal(w.alive().length, 0);
-  assert.ok(w.events().includes("Suspended: Job suspended") && w.events().includes("Resumed: Job resumed"));
+  assert.ok(
+    w.events().includes("Suspended: Job suspended") && w.events().includes("Resumed: Job resumed"),
+  );
   w.stop.abort();
 });
 
@@ -161,7 +209,13 @@ test("terminating pods are replaced immediately, or only once they are terminal"
   ] as const) {
     const w = await setUp({ completions: 1, podReplacementPolicy });
     const [pod] = w.alive();
-    await w.api.createSubresource(Pods, pod!.metadata.name!, "binding", { target: { name: "n" } }, { namespace: "default" });
+    await w.api.createSubresource(
+      Pods,
+      pod!.metadata.name!,
+      "binding",
+      { target: { name: "n" } },
+      { namespace: "default" },
+    );
     await w.api.delete(Pods, pod!.metadata.name!, { namespace: "default" });
     await w.run(11_000);
     assert.equal(w.alive().length, expected, podReplacementPolicy);
@@ -204,13 +258,27 @@ test("a thousand pods that finish at once are counted in batches, each pod once"
 });
 
 test("an index whose pod was deleted gets a new pod when the old one has failed", async () => {
-  const w = await setUp({ completions: 1, completionMode: "Indexed", backoffLimitPerIndex: 1, podReplacementPolicy: "Failed" });
+  const w = await setUp({
+    completions: 1,
+    completionMode: "Indexed",
+    backoffLimitPerIndex: 1,
+    podReplacementPolicy: "Failed",
+  });
   const [pod] = w.alive();
-  await w.api.createSubresource(Pods, pod!.metadata.name!, "binding", { target: { name: "n" } }, { namespace: "default" });
+  await w.api.createSubresource(
+    Pods,
+    pod!.metadata.name!,
+    "binding",
+    { target: { name: "n" } },
+    { namespace: "default" },
+  );
   await w.api.delete(Pods, pod!.metadata.name!, { namespace: "default" });
   await terminatePod(w, w.api.all(Pods)[0]!, 137);
   await w.run(12_000);
-  assert.equal(w.alive()[0]?.metadata.annotations?.["batch.kubernetes.io/job-index-failure-count"], "1");
+  assert.equal(
+    w.alive()[0]?.metadata.annotations?.["batch.kubernetes.io/job-index-failure-count"],
+    "1",
+  );
   w.stop.abort();
 });
 
@@ -236,6 +304,9 @@ test("a job doesn't complete while the cache shows a success, but not the pod th
   assert.deepEqual([w.alive().length, w.conditions()], [1, []]);
   deliver();
   await w.end(0);
-  assert.deepEqual([w.job().status?.succeeded, w.conditions().at(-1)], [2, "Complete=True CompletionsReached"]);
+  assert.deepEqual(
+    [w.job().status?.succeeded, w.conditions().at(-1)],
+    [2, "Complete=True CompletionsReached"],
+  );
   w.stop.abort();
 });

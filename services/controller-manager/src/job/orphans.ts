@@ -1,4 +1,12 @@
-import { getControllerRef, ignoreNotFound, isOfType, type Job, Jobs, type Pod, type Stored } from "@flotilla/api";
+import {
+  getControllerRef,
+  ignoreNotFound,
+  isOfType,
+  type Job,
+  Jobs,
+  type Pod,
+  type Stored,
+} from "@flotilla/api";
 import { type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { isFinished, isManagedElsewhere } from "./conditions.ts";
@@ -6,8 +14,8 @@ import type { JobPodControl } from "./pod-work.ts";
 import { isTracked } from "./pods.ts";
 
 /**
- * Removes the tracking finalizer from pods whose Job is finished or deleted or no longer owns them. Without this, such pods could
- * never be deleted.
+ * Removes the tracking finalizer from pods whose Job is finished or deleted or no longer owns them.
+ * Without this, such pods could never be deleted.
  */
 export function startOrphanRelease(
   context: Needs<"client", "concurrentSyncs">,
@@ -33,19 +41,28 @@ export function startOrphanRelease(
     if (!owner) return false;
     if (!isOfType(owner, Jobs)) return true;
     const { namespace } = pod.metadata;
-    // A Job that is not in the cache is read from the API server, since the cache may be stale. A pod released too early would never be
-    // counted.
-    const job = jobs.lister.get(owner.name, namespace) ?? (await client.get(Jobs, owner.name, { namespace }).catch(ignoreNotFound));
-    return job !== undefined && job.metadata.uid === owner.uid && (isManagedElsewhere(job) || !isFinished(job));
+    // A Job that is not in the cache is read from the API server, since the cache may be stale. A
+    // pod released too early would never be counted.
+    const job =
+      jobs.lister.get(owner.name, namespace) ??
+      (await client.get(Jobs, owner.name, { namespace }).catch(ignoreNotFound));
+    return (
+      job !== undefined &&
+      job.metadata.uid === owner.uid &&
+      (isManagedElsewhere(job) || !isFinished(job))
+    );
   }
 
   const orphan = (pod: Pod) => {
     if (!isTracked(pod)) return undefined;
     const owner = getControllerRef(pod);
     const job = owner && jobs.lister.get(owner.name, pod.metadata.namespace);
-    return !job || job.metadata.uid !== owner.uid || isFinished(job) ? objectKey(pod.metadata) : undefined;
+    return !job || job.metadata.uid !== owner.uid || isFinished(job)
+      ? objectKey(pod.metadata)
+      : undefined;
   };
   controller.watch(pods, orphan);
-  const orphansOf = (job: Stored<Job>) => pods.lister.byIndex("controller", job.metadata.uid).flatMap((pod) => orphan(pod) ?? []);
+  const orphansOf = (job: Stored<Job>) =>
+    pods.lister.byIndex("controller", job.metadata.uid).flatMap((pod) => orphan(pod) ?? []);
   controller.watch(jobs, orphansOf, { on: ["update", "delete"], changed: isFinished });
 }

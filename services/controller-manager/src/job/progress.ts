@@ -10,7 +10,10 @@ import { isTracked } from "./pods.ts";
 import { cleanUncountedPods, countPods, type JobStatus } from "./tracking.ts";
 import type { JobView } from "./view.ts";
 
-/** Writes the progress of Jobs into their status. Owns each Job's consecutive failures and last written status. */
+/**
+ * Writes the progress of Jobs into their status. Owns each Job's consecutive failures and last
+ * written status.
+ */
 export class JobProgress {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
@@ -18,7 +21,10 @@ export class JobProgress {
   private readonly mutationCache: MutationCache<Job>;
   private readonly streaks = new Map<string, FailureStreak>();
 
-  constructor({ client, recorder }: { client: ApiClient; recorder: EventRecorder }, jobs: Informer<Job>) {
+  constructor(
+    { client, recorder }: { client: ApiClient; recorder: EventRecorder },
+    jobs: Informer<Job>,
+  ) {
     this.client = client;
     this.recorder = recorder;
     this.jobs = jobs;
@@ -38,13 +44,20 @@ export class JobProgress {
   }
 
   /**
-   * Counts the finished pods, in the steps that `countPods` explains, and finishes the Job when nothing is left to count. Returns whether
-   * all pods were counted.
+   * Counts the finished pods, in the steps that `countPods` explains, and finishes the Job when
+   * nothing is left to count. Returns whether all pods were counted.
    */
-  async record(key: string, view: JobView, work: JobPodControl, changes: PodChanges): Promise<boolean> {
+  async record(
+    key: string,
+    view: JobView,
+    work: JobPodControl,
+    changes: PodChanges,
+  ): Promise<boolean> {
     const { active, ready, terminating, outcome } = changes;
     const count = countPods(view, { ...changes.status, active, ready, terminating }, outcome);
-    const decided = outcome ? withInterimCondition(count.status, outcome, view.nowMs) : count.status;
+    const decided = outcome
+      ? withInterimCondition(count.status, outcome, view.nowMs)
+      : count.status;
     let job = await this.write(view.job, decided);
     this.streaks.set(key, view.streak);
     this.recordSuspensionEvent(view.job, job);
@@ -53,8 +66,12 @@ export class JobProgress {
     for (const pod of released) withFinalizer.delete(pod.metadata.uid);
     const cleaned = cleanUncountedPods(job.status ?? decided, withFinalizer);
     const uncounted = Object.keys(cleaned.uncountedTerminatedPods ?? {}).length > 0;
-    const finalOutcome = outcome && count.all && !uncounted && terminating === 0 ? outcome : undefined;
-    job = await this.write(job, finalOutcome ? withFinishedCondition(cleaned, finalOutcome, view.nowMs) : cleaned);
+    const finalOutcome =
+      outcome && count.all && !uncounted && terminating === 0 ? outcome : undefined;
+    job = await this.write(
+      job,
+      finalOutcome ? withFinishedCondition(cleaned, finalOutcome, view.nowMs) : cleaned,
+    );
     if (finalOutcome) this.recordFinishedEvent(job, finalOutcome);
     if (error) throw error;
     return count.all;
@@ -63,7 +80,8 @@ export class JobProgress {
   private async write(job: Stored<Job>, status: JobStatus): Promise<Stored<Job>> {
     const cached = this.jobs.lister.get(job.metadata.name, job.metadata.namespace);
     const before = cached ? this.mutationCache.latest(cached).status : undefined;
-    if (before && semanticEqual(status, before) && before.ready !== undefined) return { ...job, status };
+    if (before && semanticEqual(status, before) && before.ready !== undefined)
+      return { ...job, status };
     const written = await this.client.updateStatus(Jobs, { ...job, status });
     this.mutationCache.mutation(written);
     return written;
@@ -73,13 +91,23 @@ export class JobProgress {
     const state = ({ status }: Job) => status?.conditions?.find(({ type }) => type === "Suspended");
     const now = state(after);
     if (!now || now.status === state(before)?.status) return;
-    this.recorder.event(after, "Normal", now.status === "True" ? "Suspended" : "Resumed", now.message!);
+    this.recorder.event(
+      after,
+      "Normal",
+      now.status === "True" ? "Suspended" : "Resumed",
+      now.message!,
+    );
   }
 
   private recordFinishedEvent(job: Job, { success, reason, message }: Outcome): void {
     if (!success) return this.recorder.event(job, "Warning", reason, message);
     if ((job.status?.succeeded ?? 0) > (job.spec?.completions ?? Number.POSITIVE_INFINITY)) {
-      this.recorder.event(job, "Warning", "TooManySucceededPods", "Too many succeeded pods running after completion count reached");
+      this.recorder.event(
+        job,
+        "Warning",
+        "TooManySucceededPods",
+        "Too many succeeded pods running after completion count reached",
+      );
     }
     this.recorder.event(job, "Normal", "Completed", "Job completed");
   }

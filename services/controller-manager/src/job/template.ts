@@ -2,7 +2,13 @@ import { type Container, Jobs, type Pod, type PodTemplateSpec } from "@flotilla/
 import { controllerRef } from "@flotilla/controller";
 import { podFromTemplate } from "../shared/pod-control.ts";
 import { matchPodFailurePolicy } from "./failure-policy.ts";
-import { COMPLETION_INDEX, FAILURES, IGNORED_FAILURES, inheritedCount, TRACKING_FINALIZER } from "./pods.ts";
+import {
+  COMPLETION_INDEX,
+  FAILURES,
+  IGNORED_FAILURES,
+  inheritedCount,
+  TRACKING_FINALIZER,
+} from "./pods.ts";
 import type { JobView } from "./view.ts";
 
 const INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
@@ -10,14 +16,15 @@ const INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
 const MAX_PREFIX_CHARS = 58;
 
 /**
- * Creates a Job's pod. In an indexed Job, the pod gets its index as an annotation, a label, its hostname and an environment
- * variable.
+ * Creates a Job's pod. In an indexed Job, the pod gets its index as an annotation, a label, its
+ * hostname and an environment variable.
  */
 export function buildJobPod(view: JobView, index: number | undefined): Pod {
   const { job } = view;
   const { metadata = {}, spec } = job.spec.template;
   const finalizers = [...new Set([...(metadata.finalizers ?? []), TRACKING_FINALIZER])];
-  const make = (template: PodTemplateSpec) => podFromTemplate(template, job.metadata, controllerRef(Jobs, job));
+  const make = (template: PodTemplateSpec) =>
+    podFromTemplate(template, job.metadata, controllerRef(Jobs, job));
   if (index === undefined || !spec) return make({ metadata: { ...metadata, finalizers }, spec });
   const name = job.metadata.name;
   const pod = make({
@@ -35,7 +42,9 @@ export function buildJobPod(view: JobView, index: number | undefined): Pod {
       ...spec,
       hostname: `${name}-${index}`,
       containers: spec.containers.map(withIndexVariable),
-      ...(spec.initContainers ? { initContainers: spec.initContainers.map(withIndexVariable) } : {}),
+      ...(spec.initContainers
+        ? { initContainers: spec.initContainers.map(withIndexVariable) }
+        : {}),
     },
   });
   const suffix = `-${index}-`;
@@ -46,12 +55,15 @@ export function buildJobPod(view: JobView, index: number | undefined): Pod {
 function withIndexVariable(container: Container): Container {
   if (container.env?.some(({ name }) => name === INDEX_VARIABLE)) return container;
   const fieldRef = { apiVersion: "v1", fieldPath: `metadata.labels['${COMPLETION_INDEX}']` };
-  return { ...container, env: [...(container.env ?? []), { name: INDEX_VARIABLE, valueFrom: { fieldRef } }] };
+  return {
+    ...container,
+    env: [...(container.env ?? []), { name: INDEX_VARIABLE, valueFrom: { fieldRef } }],
+  };
 }
 
 /**
- * Returns the annotations with the number of failures for an index. Each pod passes them on to the next, since failed pods may be
- * deleted.
+ * Returns the annotations with the number of failures for an index. Each pod passes them on to the
+ * next, since failed pods may be deleted.
  */
 function failureCounts({ job, awaitingSuccessor }: JobView, index: number): Record<string, string> {
   const before = awaitingSuccessor.get(index);

@@ -10,7 +10,8 @@ export type JobStatus = NonNullable<Job["status"]>;
 const MAX_UNCOUNTED = 500;
 
 /**
- * A finished pod is counted in three steps, so that it is counted exactly once even after a crash between them:
+ * A finished pod is counted in three steps, so that it is counted exactly once even after a crash
+ * between them:
  * 1. Its uid is added to status.uncountedTerminatedPods.
  * 2. Its finalizer is removed.
  * 3. Its uid is removed from the list, and status.succeeded or status.failed is incremented.
@@ -39,19 +40,28 @@ export function countPods(view: JobView, status: JobStatus, outcome: Outcome | u
       if (!view.indexed && !failed.has(uid)) succeeded.add(uid);
     } else if (countsAsFailed(view, pod, outcome)) failed.add(uid);
   }
-  const uncounted = { ...(succeeded.size > 0 ? { succeeded: [...succeeded] } : {}), ...(failed.size > 0 ? { failed: [...failed] } : {}) };
+  const uncounted = {
+    ...(succeeded.size > 0 ? { succeeded: [...succeeded] } : {}),
+    ...(failed.size > 0 ? { failed: [...failed] } : {}),
+  };
   const next = { ...cleaned, ...indexCounts(view), uncountedTerminatedPods: uncounted };
   return { status: next, release, all: release.length === removable.length };
 }
 
-/** Takes the third step: pods in the list that have no finalizer any more are added to the counts. */
-export function cleanUncountedPods(status: JobStatus, uidsWithFinalizer: ReadonlySet<string>): JobStatus {
+/**
+ * Takes the third step: pods in the list that have no finalizer any more are added to the counts.
+ */
+export function cleanUncountedPods(
+  status: JobStatus,
+  uidsWithFinalizer: ReadonlySet<string>,
+): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   const left = {
     succeeded: succeeded.filter((uid) => uidsWithFinalizer.has(uid)),
     failed: failed.filter((uid) => uidsWithFinalizer.has(uid)),
   };
-  const increment = (before: number | undefined, by: number) => (by === 0 ? before : (before ?? 0) + by);
+  const increment = (before: number | undefined, by: number) =>
+    by === 0 ? before : (before ?? 0) + by;
   return {
     ...status,
     succeeded: increment(status.succeeded, succeeded.length - left.succeeded.length),
@@ -66,21 +76,31 @@ export function cleanUncountedPods(status: JobStatus, uidsWithFinalizer: Readonl
 function indexCounts({ indexed, succeededIndexes, failedIndexes }: JobView): Partial<JobStatus> {
   if (!indexed) return {};
   const completedIndexes = succeededIndexes.toString();
-  return { succeeded: succeededIndexes.size, completedIndexes, ...(failedIndexes ? { failedIndexes: failedIndexes.toString() } : {}) };
+  return {
+    succeeded: succeededIndexes.size,
+    completedIndexes,
+    ...(failedIndexes ? { failedIndexes: failedIndexes.toString() } : {}),
+  };
 }
 
 /**
- * Whether the pod may lose its finalizer. A failed pod must stay until its successor has been created, which inherits its number
- * of failures.
+ * Whether the pod may lose its finalizer. A failed pod must stay until its successor has been
+ * created, which inherits its number of failures.
  */
 function isRemovable(view: JobView, pod: Pod, outcome: Outcome | undefined): boolean {
-  if (view.job.metadata.deletionTimestamp || outcome || pod.status?.phase === "Succeeded") return true;
+  if (view.job.metadata.deletionTimestamp || outcome || pod.status?.phase === "Succeeded")
+    return true;
   const index = view.indexOf(pod);
-  return isFailed(pod, view.job) && (index === undefined || view.awaitingSuccessor.get(index) !== pod);
+  return (
+    isFailed(pod, view.job) && (index === undefined || view.awaitingSuccessor.get(index) !== pod)
+  );
 }
 
 /** Whether the pod counts as failed. If the whole Job fails, its remaining pods do, too. */
 function countsAsFailed(view: JobView, pod: Pod, outcome: Outcome | undefined): boolean {
   if (view.indexed && view.indexOf(pod) === undefined) return false;
-  return (isFailed(pod, view.job) || outcome?.success === false) && matchPodFailurePolicy(view.job, pod).counts;
+  return (
+    (isFailed(pod, view.job) || outcome?.success === false) &&
+    matchPodFailurePolicy(view.job, pod).counts
+  );
 }

@@ -15,8 +15,9 @@ import {
 } from "./pods.ts";
 
 /**
- * A Job and its pods, as one reconciliation sees them. Each finished pod is counted once. If it has its tracking finalizer, it is new or in
- * status.uncountedTerminatedPods. Without the finalizer, status.succeeded or status.failed already includes it.
+ * A Job and its pods, as one reconciliation sees them. Each finished pod is counted once. If it has
+ * its tracking finalizer, it is new or in status.uncountedTerminatedPods. Without the finalizer,
+ * status.succeeded or status.failed already includes it.
  */
 export class JobView {
   readonly job: Stored<Job>;
@@ -36,7 +37,10 @@ export class JobView {
   readonly succeededIndexes: IndexSet;
   /** Failed indexes. Only set if failures are counted per index. */
   readonly failedIndexes: IndexSet | undefined;
-  /** For each index, the failed pod whose successor has not been created yet. The successor inherits its number of failures. */
+  /**
+   * For each index, the failed pod whose successor has not been created yet. The successor inherits
+   * its number of failures.
+   */
   readonly awaitingSuccessor = new Map<number, Stored<Pod>>();
 
   constructor(job: Stored<Job>, pods: Stored<Pod>[], streak: FailureStreak, nowMs: number) {
@@ -48,21 +52,39 @@ export class JobView {
     this.active = pods.filter(isPodActive);
     this.ready = this.active.filter(isPodReady).length;
     this.terminating = pods.filter(isTerminatingActive).length;
-    const { uncountedTerminatedPods: uncounted, succeeded = 0, failed = 0, completedIndexes, failedIndexes } = job.status ?? {};
+    const {
+      uncountedTerminatedPods: uncounted,
+      succeeded = 0,
+      failed = 0,
+      completedIndexes,
+      failedIndexes,
+    } = job.status ?? {};
     const counted = { succeeded: uncounted?.succeeded ?? [], failed: uncounted?.failed ?? [] };
     const tracked = pods.filter((pod) => isTracked(pod) && this.hasValidIndex(pod));
     const finished = tracked.filter((pod) => pod.status?.phase === "Succeeded");
     const failures = tracked.filter((pod) => isFailed(pod, job));
     const newlySucceeded = finished.filter((pod) => !counted.succeeded.includes(pod.metadata.uid));
     const newlyFailed = failures.filter((pod) => !counted.failed.includes(pod.metadata.uid));
-    this.countedIndexes = IndexSet.parse(this.indexed ? completedIndexes : "", this.completions ?? 0);
-    this.succeededIndexes = this.indexed ? this.countedIndexes.union(this.indexesOf(finished)) : IndexSet.EMPTY;
-    this.succeeded = this.indexed ? this.succeededIndexes.size : succeeded + counted.succeeded.length + newlySucceeded.length;
-    this.failed = failed + counted.failed.length + newlyFailed.filter((pod) => matchPodFailurePolicy(job, pod).counts).length;
+    this.countedIndexes = IndexSet.parse(
+      this.indexed ? completedIndexes : "",
+      this.completions ?? 0,
+    );
+    this.succeededIndexes = this.indexed
+      ? this.countedIndexes.union(this.indexesOf(finished))
+      : IndexSet.EMPTY;
+    this.succeeded = this.indexed
+      ? this.succeededIndexes.size
+      : succeeded + counted.succeeded.length + newlySucceeded.length;
+    this.failed =
+      failed +
+      counted.failed.length +
+      newlyFailed.filter((pod) => matchPodFailurePolicy(job, pod).counts).length;
     this.streak = continueStreak(streak, newlySucceeded, newlyFailed);
     if (!this.indexed || job.spec?.backoffLimitPerIndex === undefined) return;
     const known = IndexSet.parse(failedIndexes, this.completions ?? 0);
-    this.failedIndexes = known.union(this.indexesOf(failures.filter((pod) => this.failsIndex(pod))));
+    this.failedIndexes = known.union(
+      this.indexesOf(failures.filter((pod) => this.failsIndex(pod))),
+    );
     this.findAwaiting(failures, this.failedIndexes);
   }
 
@@ -82,17 +104,22 @@ export class JobView {
   private failsIndex(pod: Pod): boolean {
     const { action, counts } = matchPodFailurePolicy(this.job, pod);
     const limit = this.job.spec.backoffLimitPerIndex;
-    return action === "FailIndex" || (counts && limit !== undefined && inheritedCount(pod, FAILURES) >= limit);
+    return (
+      action === "FailIndex" ||
+      (counts && limit !== undefined && inheritedCount(pod, FAILURES) >= limit)
+    );
   }
 
   private findAwaiting(failures: Stored<Pod>[], failed: IndexSet): void {
     const resolved = this.succeededIndexes.union(failed).union(this.indexesOf(this.active));
-    const count = (pod: Pod) => inheritedCount(pod, FAILURES) + inheritedCount(pod, IGNORED_FAILURES);
+    const count = (pod: Pod) =>
+      inheritedCount(pod, FAILURES) + inheritedCount(pod, IGNORED_FAILURES);
     for (const pod of failures) {
       const index = this.indexOf(pod);
       if (index === undefined) continue;
       const other = this.awaitingSuccessor.get(index);
-      const isLater = !other || (count(other) <= count(pod) && finishedAtMs(other) <= finishedAtMs(pod));
+      const isLater =
+        !other || (count(other) <= count(pod) && finishedAtMs(other) <= finishedAtMs(pod));
       if (!resolved.has(index) && isLater) this.awaitingSuccessor.set(index, pod);
     }
   }

@@ -28,8 +28,14 @@ const storageClass = (parameters: Record<string, string>): StorageClass => ({
   allowVolumeExpansion: true,
 });
 
-async function setUp(parameters: Record<string, string> = { nodePath: "/m/$(NODE_NAME)/volumes", helperImage: "i:1" }) {
-  const c = startControllers([startPersistentVolumeController, startLocalVolumeProvisioner, startVolumeProtection]);
+async function setUp(
+  parameters: Record<string, string> = { nodePath: "/m/$(NODE_NAME)/volumes", helperImage: "i:1" },
+) {
+  const c = startControllers([
+    startPersistentVolumeController,
+    startLocalVolumeProvisioner,
+    startVolumeProtection,
+  ]);
   c.api.seed(Nodes, { metadata: { name: "w1", labels: { "kubernetes.io/hostname": "w1" } } });
   c.api.seed(StorageClasses, storageClass(parameters));
   await c.run();
@@ -38,8 +44,17 @@ async function setUp(parameters: Record<string, string> = { nodePath: "/m/$(NODE
     /** Creates a claim as the scheduler leaves it when a pod needs it. */
     async claim(name: string, spec: Partial<PersistentVolumeClaim["spec"]> = {}, node = "w1") {
       const created = await c.api.create(PersistentVolumeClaims, {
-        metadata: { name, namespace: "n", annotations: { "volume.kubernetes.io/selected-node": node } },
-        spec: { storageClassName: "standard", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...spec },
+        metadata: {
+          name,
+          namespace: "n",
+          annotations: { "volume.kubernetes.io/selected-node": node },
+        },
+        spec: {
+          storageClassName: "standard",
+          accessModes: ["ReadWriteOnce"],
+          resources: { requests: { storage: "1Gi" } },
+          ...spec,
+        },
       } as PersistentVolumeClaim);
       await c.run();
       return created;
@@ -53,7 +68,10 @@ test("a claim gets a directory on its node, and a helper pod removes it after th
   const { metadata } = await w.claim("data");
   const name = `pvc-${metadata.uid}`;
   const [volume] = w.api.all(PersistentVolumes);
-  assert.deepEqual(volume!.spec!.hostPath, { path: `/m/w1/volumes/${name}`, type: "DirectoryOrCreate" });
+  assert.deepEqual(volume!.spec!.hostPath, {
+    path: `/m/w1/volumes/${name}`,
+    type: "DirectoryOrCreate",
+  });
   assert.equal(volume!.status?.phase, "Bound");
   assert.equal(w.api.all(PersistentVolumeClaims)[0]!.status?.phase, "Bound");
   assert.ok(w.events().includes(`ProvisioningSucceeded Successfully provisioned volume ${name}`));
@@ -62,8 +80,17 @@ test("a claim gets a directory on its node, and a helper pod removes it after th
   await w.run();
   const [helper] = w.api.all(Pods);
   assert.equal(helper!.spec!.nodeName, "w1");
-  assert.deepEqual(helper!.spec!.containers[0]!.command, ["rm", "-rf", "--", `/m/w1/volumes/${name}`]);
-  assert.equal(w.api.all(PersistentVolumes)[0]!.status?.phase, "Released", "the object stays as long as the directory");
+  assert.deepEqual(helper!.spec!.containers[0]!.command, [
+    "rm",
+    "-rf",
+    "--",
+    `/m/w1/volumes/${name}`,
+  ]);
+  assert.equal(
+    w.api.all(PersistentVolumes)[0]!.status?.phase,
+    "Released",
+    "the object stays as long as the directory",
+  );
   await w.api.updateStatus(Pods, { ...helper!, status: { phase: "Succeeded" } });
   await w.run();
   assert.deepEqual([...w.api.all(PersistentVolumes), ...w.api.all(Pods)], []);
@@ -82,7 +109,10 @@ test("a failing helper pod is reported and retried, and a directory on a removed
   const [second] = w.api.all(Pods);
   assert.notEqual(second!.metadata.uid, first!.metadata.uid);
   await w.api.delete(Nodes, "w1");
-  await w.api.delete(Pods, second!.metadata.name!, { namespace: "kube-system", gracePeriodSeconds: 0 });
+  await w.api.delete(Pods, second!.metadata.name!, {
+    namespace: "kube-system",
+    gracePeriodSeconds: 0,
+  });
   await w.run();
   assert.deepEqual(w.api.all(PersistentVolumes), []);
   w.stop.abort();
@@ -92,7 +122,10 @@ test("a volume with the policy Retain keeps its directory, and its object can be
   const w = await setUp();
   await w.claim("data");
   const [volume] = w.api.all(PersistentVolumes);
-  await w.api.update(PersistentVolumes, { ...volume!, spec: { ...volume!.spec, persistentVolumeReclaimPolicy: "Retain" } });
+  await w.api.update(PersistentVolumes, {
+    ...volume!,
+    spec: { ...volume!.spec, persistentVolumeReclaimPolicy: "Retain" },
+  });
   await w.api.delete(PersistentVolumeClaims, "data", { namespace: "n" });
   await w.run();
   await w.api.delete(PersistentVolumes, volume!.metadata.name!);
@@ -115,7 +148,10 @@ test("a directory is kept if the reclaim policy has changed to Retain and the co
   w.api.disconnectWatches();
   const [volume] = w.api.all(PersistentVolumes);
   assert.equal(volume!.status?.phase, "Released");
-  await w.api.update(PersistentVolumes, { ...volume!, spec: { ...volume!.spec, persistentVolumeReclaimPolicy: "Retain" } });
+  await w.api.update(PersistentVolumes, {
+    ...volume!,
+    spec: { ...volume!.spec, persistentVolumeReclaimPolicy: "Retain" },
+  });
   allowHelper();
   await w.run(60_000);
   assert.deepEqual(w.api.all(Pods), []);
@@ -147,7 +183,10 @@ test("a claim that requests more storage gets it at once", async () => {
   const w = await setUp();
   await w.claim("data");
   const [claim] = w.api.all(PersistentVolumeClaims);
-  await w.api.update(PersistentVolumeClaims, { ...claim!, spec: { ...claim!.spec, resources: { requests: { storage: "3Gi" } } } });
+  await w.api.update(PersistentVolumeClaims, {
+    ...claim!,
+    spec: { ...claim!.spec, resources: { requests: { storage: "3Gi" } } },
+  });
   await w.run();
   assert.equal(w.api.all(PersistentVolumes)[0]!.spec!.capacity?.["storage"], "3Gi");
   assert.equal(w.api.all(PersistentVolumeClaims)[0]!.status!.capacity?.["storage"], "3Gi");
@@ -176,7 +215,10 @@ test("a pod that only has a helper pod's name is not deleted", async () => {
 
 test("the directory of a volume that only claims to be ours is not deleted", () => {
   const volume = {
-    metadata: { name: "etc", annotations: { "pv.kubernetes.io/provisioned-by": "flotilla.dev/local-path" } },
+    metadata: {
+      name: "etc",
+      annotations: { "pv.kubernetes.io/provisioned-by": "flotilla.dev/local-path" },
+    },
     spec: { persistentVolumeReclaimPolicy: "Delete", hostPath: { path: "/etc" } },
     status: { phase: "Released" },
   } as const;
@@ -187,9 +229,14 @@ test("the directory of a volume that only claims to be ours is not deleted", () 
 });
 
 test("a volume on a hollow node is deleted without a helper pod", () => {
-  const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: ["hollow-1"] }];
+  const matchExpressions = [
+    { key: "kubernetes.io/hostname", operator: "In", values: ["hollow-1"] },
+  ];
   const volume = asStored<PersistentVolume>({
-    metadata: { name: "pvc-1", annotations: { "pv.kubernetes.io/provisioned-by": "flotilla.dev/local-path" } },
+    metadata: {
+      name: "pvc-1",
+      annotations: { "pv.kubernetes.io/provisioned-by": "flotilla.dev/local-path" },
+    },
     spec: {
       persistentVolumeReclaimPolicy: "Delete",
       hostPath: { path: "/volumes/pvc-1" },
@@ -208,7 +255,10 @@ test("the kubelet's expansion of variables doesn't change the directory that is 
   const { metadata } = await w.claim("data");
   await w.api.delete(PersistentVolumeClaims, "data", { namespace: "n" });
   await w.run();
-  assert.equal(w.api.all(Pods)[0]?.spec?.containers[0]?.command?.at(-1), `/a$$$$b/pvc-${metadata.uid}`);
+  assert.equal(
+    w.api.all(Pods)[0]?.spec?.containers[0]?.command?.at(-1),
+    `/a$$$$b/pvc-${metadata.uid}`,
+  );
   w.stop.abort();
 });
 

@@ -23,7 +23,10 @@ interface Deps {
 }
 
 /** Creates and expands volumes for the claims that name this provisioner. */
-export function startProvisioning(context: Needs<"client" | "informers">, { recorder, volumes, nodes }: Deps): void {
+export function startProvisioning(
+  context: Needs<"client" | "informers">,
+  { recorder, volumes, nodes }: Deps,
+): void {
   const { client, informers } = context;
   const claims = informers.informer(PersistentVolumeClaims);
   const classes = informers.informer(StorageClasses);
@@ -44,26 +47,49 @@ export function startProvisioning(context: Needs<"client" | "informers">, { reco
         recorder.event(claim, "Warning", "ProvisioningFailed", message);
         return;
       }
-      recorder.event(claim, "Normal", "Provisioning", `External provisioner is provisioning volume for claim "${key}"`);
+      recorder.event(
+        claim,
+        "Normal",
+        "Provisioning",
+        `External provisioner is provisioning volume for claim "${key}"`,
+      );
       await client.create(PersistentVolumes, step.volume).catch((error) => {
         if (!isAlreadyExists(error)) throw error;
       });
-      recorder.event(claim, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${step.volume.metadata.name}`);
+      recorder.event(
+        claim,
+        "Normal",
+        "ProvisioningSucceeded",
+        `Successfully provisioned volume ${step.volume.metadata.name}`,
+      );
     },
   });
 
   async function expand(claim: PersistentVolumeClaim): Promise<void> {
-    const step = planExpansion(claim, volumes.lister.get(claim.spec?.volumeName ?? ""), rfc3339(context.clock.now()));
+    const step = planExpansion(
+      claim,
+      volumes.lister.get(claim.spec?.volumeName ?? ""),
+      rfc3339(context.clock.now()),
+    );
     if (!step) return;
     if (step.volume) await client.update(PersistentVolumes, step.volume);
     await client.updateStatus(PersistentVolumeClaims, step.claim);
-    if (step.needsNode) recorder.event(claim, "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node");
+    if (step.needsNode)
+      recorder.event(
+        claim,
+        "Normal",
+        "FileSystemResizeRequired",
+        "Require file system resize of volume on node",
+      );
     else recorder.event(claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
   }
 
   loop.watch(claims, selfKey);
   // A claim may reach the cache before its class or its node.
-  const unbound = () => claims.lister.list().flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
+  const unbound = () =>
+    claims.lister
+      .list()
+      .flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
   loop.watch(classes, unbound, { on: ["add"] });
   loop.watch(nodes, unbound, { on: ["add"] });
 }

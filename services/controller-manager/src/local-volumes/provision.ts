@@ -13,17 +13,26 @@ import {
 } from "@flotilla/api";
 
 export const PROVISIONER = "flotilla.dev/local-path";
-/** Keeps a volume's object until its directory has been deleted. All external provisioners use this name. */
+/**
+ * Keeps a volume's object until its directory has been deleted. All external provisioners use this
+ * name.
+ */
 export const FINALIZER = "external-provisioner.volume.kubernetes.io/finalizer";
 export const HELPER_IMAGE = "flotilla.dev/helper-image";
 
 /** Parameters that a StorageClass of this provisioner must have. */
 interface Parameters {
-  /** Directory on the node in which each volume gets a subdirectory. "$(NODE_NAME)" is replaced by the node's name. */
+  /**
+   * Directory on the node in which each volume gets a subdirectory. "$(NODE_NAME)" is replaced by
+   * the node's name.
+   */
   nodePath?: string;
   /** Image that contains `rm`, for the pod that deletes the directory. */
   helperImage?: string;
-  /** With "ext4", the kubelet creates a file system of the claim's size in the directory, which needs loop devices on the node. */
+  /**
+   * With "ext4", the kubelet creates a file system of the claim's size in the directory, which
+   * needs loop devices on the node.
+   */
   fsType?: string;
 }
 
@@ -36,22 +45,39 @@ export function planProvision(
   storageClass: StorageClass | undefined,
   node: Stored<Node> | undefined,
 ): Provision {
-  const requested = STORAGE_PROVISIONER.some((name) => claim.metadata.annotations?.[name] === PROVISIONER);
-  if (!requested || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass) return { kind: "none" };
+  const requested = STORAGE_PROVISIONER.some(
+    (name) => claim.metadata.annotations?.[name] === PROVISIONER,
+  );
+  if (!requested || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass)
+    return { kind: "none" };
   const refuse = (why: string): Provision => ({ kind: "refuse", why });
   const { nodePath, helperImage, fsType = "" }: Parameters = storageClass.parameters ?? {};
-  if (!nodePath?.startsWith("/") || !helperImage) return refuse("the parameters nodePath (an absolute path) and helperImage are required");
-  if (fsType !== "" && fsType !== "ext4") return refuse(`fsType "${fsType}" is not supported: use ext4`);
+  if (!nodePath?.startsWith("/") || !helperImage)
+    return refuse("the parameters nodePath (an absolute path) and helperImage are required");
+  if (fsType !== "" && fsType !== "ext4")
+    return refuse(`fsType "${fsType}" is not supported: use ext4`);
   if (claim.spec?.selector) return refuse("claim.Spec.Selector is not supported");
-  if (claim.spec?.volumeMode === "Block") return refuse("block volumes are not supported: a local volume is a directory");
-  if (claim.spec?.dataSource ?? claim.spec?.dataSourceRef) return refuse("volumes cannot be filled from a data source");
-  if (claim.spec?.volumeAttributesClassName) return refuse("a local volume has no attributes that a VolumeAttributesClass could change");
-  const shared = (claim.spec?.accessModes ?? []).find((mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod");
-  if (shared) return refuse(`${shared} is not supported: only the pods of one node can reach a local volume`);
+  if (claim.spec?.volumeMode === "Block")
+    return refuse("block volumes are not supported: a local volume is a directory");
+  if (claim.spec?.dataSource ?? claim.spec?.dataSourceRef)
+    return refuse("volumes cannot be filled from a data source");
+  if (claim.spec?.volumeAttributesClassName)
+    return refuse("a local volume has no attributes that a VolumeAttributesClass could change");
+  const shared = (claim.spec?.accessModes ?? []).find(
+    (mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod",
+  );
+  if (shared)
+    return refuse(`${shared} is not supported: only the pods of one node can reach a local volume`);
   const selected = claim.metadata.annotations?.[SELECTED_NODE];
-  if (!selected) return refuse("no node was specified: the StorageClass needs volumeBindingMode WaitForFirstConsumer");
+  if (!selected)
+    return refuse(
+      "no node was specified: the StorageClass needs volumeBindingMode WaitForFirstConsumer",
+    );
   if (!node) return refuse(`node "${selected}" not found`);
-  return { kind: "create", volume: volumeFor(claim, storageClass, node, { nodePath, helperImage, fsType }) };
+  return {
+    kind: "create",
+    volume: volumeFor(claim, storageClass, node, { nodePath, helperImage, fsType }),
+  };
 }
 
 function volumeFor(
@@ -62,7 +88,9 @@ function volumeFor(
 ): PersistentVolume {
   const { name: claimName, namespace, uid, resourceVersion } = claim.metadata;
   const name = `pvc-${uid}`;
-  const dir = parameters.nodePath.replaceAll("$(NODE_NAME)", node.metadata.name).replace(/\/+$/, "");
+  const dir = parameters.nodePath
+    .replaceAll("$(NODE_NAME)", node.metadata.name)
+    .replace(/\/+$/, "");
   const hostname = node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name;
   return {
     metadata: {
@@ -81,10 +109,25 @@ function volumeFor(
       persistentVolumeReclaimPolicy: storageClass.reclaimPolicy ?? "Delete",
       ...(storageClass.mountOptions ? { mountOptions: storageClass.mountOptions } : {}),
       volumeMode: "Filesystem",
-      claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name: claimName, namespace, uid, resourceVersion },
+      claimRef: {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        name: claimName,
+        namespace,
+        uid,
+        resourceVersion,
+      },
       hostPath: { path: `${dir}/${name}`, type: "DirectoryOrCreate" },
       nodeAffinity: {
-        required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [hostname] }] }] },
+        required: {
+          nodeSelectorTerms: [
+            {
+              matchExpressions: [
+                { key: "kubernetes.io/hostname", operator: "In", values: [hostname] },
+              ],
+            },
+          ],
+        },
       },
     },
   };

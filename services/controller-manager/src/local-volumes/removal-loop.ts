@@ -22,8 +22,14 @@ interface Deps {
   nodes: Informer<Node>;
 }
 
-/** Deletes the directories of volumes whose claim has been deleted, each with a helper pod on its node. */
-export function startRemoval(context: Needs<"client" | "informers">, { recorder, volumes, nodes }: Deps): void {
+/**
+ * Deletes the directories of volumes whose claim has been deleted, each with a helper pod on its
+ * node.
+ */
+export function startRemoval(
+  context: Needs<"client" | "informers">,
+  { recorder, volumes, nodes }: Deps,
+): void {
   const { client, informers } = context;
   const pods = informers.informer(Pods);
 
@@ -39,16 +45,23 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
       }
       const { kind } = planRemoval(volume, helper, nodes.lister.list());
       if (kind === "none" || kind === "wait") return;
-      // This deletes data permanently. Our cache may be stale: the reclaim policy may have changed, or the volume's node may be new.
+      // This deletes data permanently. Our cache may be stale: the reclaim policy may have changed,
+      // or the volume's node may be new.
       const live = await client.get(PersistentVolumes, name).catch(ignoreNotFound);
       if (live?.metadata.uid !== volume.metadata.uid) return;
-      await executeStep({ client, recorder }, live, helper, planRemoval(live, helper, (await client.list(Nodes)).items));
+      await executeStep(
+        { client, recorder },
+        live,
+        helper,
+        planRemoval(live, helper, (await client.list(Nodes)).items),
+      );
     },
   });
 
   loop.watch(volumes, selfKey);
   const prefix = helperName("");
-  const isHelper = ({ metadata }: Stored<Pod>) => metadata.namespace === HELPER_NAMESPACE && metadata.name.startsWith(prefix);
+  const isHelper = ({ metadata }: Stored<Pod>) =>
+    metadata.namespace === HELPER_NAMESPACE && metadata.name.startsWith(prefix);
   loop.watch(pods, (pod) => (isHelper(pod) ? pod.metadata.name.slice(prefix.length) : undefined));
 }
 
@@ -78,11 +91,18 @@ async function executeStep(
   }
 }
 
-const removeHelper = (client: ApiClient, { metadata: { name, namespace, uid } }: Stored<Pod>): Promise<void> =>
-  tolerateNotFoundOrConflict(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
+const removeHelper = (
+  client: ApiClient,
+  { metadata: { name, namespace, uid } }: Stored<Pod>,
+): Promise<void> =>
+  tolerateNotFoundOrConflict(
+    client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }),
+  );
 
 async function removeFinalizer(client: ApiClient, volume: PersistentVolume): Promise<void> {
   const finalizers = (volume.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
   if (finalizers.length === volume.metadata.finalizers?.length) return;
-  await tolerateNotFound(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));
+  await tolerateNotFound(
+    client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }),
+  );
 }

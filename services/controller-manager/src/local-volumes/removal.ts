@@ -1,4 +1,10 @@
-import { type Node, type PersistentVolume, type Pod, PROVISIONED_BY, type Stored } from "@flotilla/api";
+import {
+  type Node,
+  type PersistentVolume,
+  type Pod,
+  PROVISIONED_BY,
+  type Stored,
+} from "@flotilla/api";
 import { isHollow } from "@flotilla/api/hollow.ts";
 import { escapeContainerArg } from "@flotilla/base";
 import { FINALIZER, HELPER_IMAGE, PROVISIONER } from "./provision.ts";
@@ -19,36 +25,52 @@ export type Removal =
   | { kind: "delete-volume" };
 
 /**
- * Plans the removal of a volume's directory. This needs a pod on the volume's node, since the directory can't be reached from elsewhere.
+ * Plans the removal of a volume's directory. This needs a pod on the volume's node, since the
+ * directory can't be reached from elsewhere.
  * @param helper that pod, if it already exists
  * @param nodes all nodes of the cluster
  */
-export function planRemoval(volume: Stored<PersistentVolume>, helper: Pod | undefined, nodes: readonly Stored<Node>[]): Removal {
+export function planRemoval(
+  volume: Stored<PersistentVolume>,
+  helper: Pod | undefined,
+  nodes: readonly Stored<Node>[],
+): Removal {
   const { metadata, spec, status } = volume;
   if (metadata.annotations?.[PROVISIONED_BY] !== PROVISIONER) return { kind: "none" };
   if (spec?.persistentVolumeReclaimPolicy !== "Delete")
-    return metadata.finalizers?.includes(FINALIZER) ? { kind: "remove-finalizer" } : { kind: "none" };
+    return metadata.finalizers?.includes(FINALIZER)
+      ? { kind: "remove-finalizer" }
+      : { kind: "none" };
   if (status?.phase !== "Released" && status?.phase !== "Failed") return { kind: "none" };
   const path = spec.hostPath?.path;
   // A user may have edited the volume's path. Only the volume's own directory may ever be deleted.
   if (!path?.startsWith("/") || path.includes("/../") || !path.endsWith(`/${metadata.name}`)) {
     return { kind: "failed", why: `${path ?? "nothing"} is not the directory of ${metadata.name}` };
   }
-  // The annotation alone proves nothing: with it, a volume named "etc" that was written by hand would have /etc deleted.
-  if (!metadata.name.startsWith("pvc-")) return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
+  // The annotation alone proves nothing: with it, a volume named "etc" that was written by hand
+  // would have /etc deleted.
+  if (!metadata.name.startsWith("pvc-"))
+    return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
   if (helper?.status?.phase === "Succeeded") return { kind: "delete-volume" };
   if (helper?.status?.phase === "Failed") return { kind: "failed", why: failureMessage(helper) };
   if (helper) return { kind: "wait" };
-  const hostname = spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions?.[0]?.values?.[0];
-  const node = nodes.find((one) => (one.metadata.labels?.["kubernetes.io/hostname"] ?? one.metadata.name) === hostname);
-  // The directory is gone with its node. A hollow node never had it, and a helper pod would run there forever.
+  const hostname =
+    spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions?.[0]?.values?.[0];
+  const node = nodes.find(
+    (one) => (one.metadata.labels?.["kubernetes.io/hostname"] ?? one.metadata.name) === hostname,
+  );
+  // The directory is gone with its node. A hollow node never had it, and a helper pod would run
+  // there forever.
   if (!node || isHollow(node)) return { kind: "delete-volume" };
   return { kind: "start-helper", pod: helperPod(volume, node.metadata.name, path) };
 }
 
 export const helperName = (volume: string): string => `helper-pod-delete-${volume}`;
 
-/** Distinguishes our helper pods from other pods with such a name, which must be neither trusted nor deleted. */
+/**
+ * Distinguishes our helper pods from other pods with such a name, which must be neither trusted nor
+ * deleted.
+ */
 export const isOwnHelper = (pod: Pod): boolean => pod.metadata.labels?.[MANAGED_BY] === MANAGER;
 
 function helperPod(volume: Stored<PersistentVolume>, nodeName: string, path: string): Pod {

@@ -1,4 +1,13 @@
-import { APIServices, ignoreNotFound, isConflict, isNotFound, type Namespace, Namespaces, Pods, type Stored } from "@flotilla/api";
+import {
+  APIServices,
+  ignoreNotFound,
+  isConflict,
+  isNotFound,
+  type Namespace,
+  Namespaces,
+  Pods,
+  type Stored,
+} from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -10,15 +19,21 @@ import { deletionConditions } from "./plan.ts";
 /** The built-in finalizer in spec.finalizers. */
 const FINALIZER = "kubernetes";
 /**
- * Limits for the interval at which remaining objects with finalizers or a grace period are checked again. It grows with the time
- * since the deletion, because each check lists all kinds, and some namespaces wait for days.
+ * Limits for the interval at which remaining objects with finalizers or a grace period are checked
+ * again. It grows with the time since the deletion, because each check lists all kinds, and some
+ * namespaces wait for days.
  */
 const REQUEUE_MS = { min: 1_000, max: 8_000 };
-/** Retry interval while discovery of an extension server fails. Its recovery usually causes an event sooner. */
+/**
+ * Retry interval while discovery of an extension server fails. Its recovery usually causes an event
+ * sooner.
+ */
 const DISCOVERY_RETRY_MS = 15_000;
 
 /** Deletes everything in namespaces that are being deleted, then removes their finalizer. */
-export function startNamespaceController(context: Needs<"client" | "informers" | "readPath", "concurrentSyncs">): void {
+export function startNamespaceController(
+  context: Needs<"client" | "informers" | "readPath", "concurrentSyncs">,
+): void {
   const { client, clock, informers, readPath } = context;
   const namespaces = informers.informer(Namespaces);
   const pods = informers.informer(Pods);
@@ -30,30 +45,51 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
     workers: context.config.concurrentSyncs.namespace,
     reconcile: async (name) => {
       if (!namespaces.lister.get(name)?.metadata.deletionTimestamp) return;
-      // While an extension server is unavailable, its objects in this namespace are unknown, so the namespace can't be finalized.
-      const { types, stale } = await discoverExtensionTypes(readPath, apiServices.lister.list(), ["delete", "list"]);
-      // Our cache may be stale. If a new namespace with the same name exists, its content must not be deleted.
+      // While an extension server is unavailable, its objects in this namespace are unknown, so the
+      // namespace can't be finalized.
+      const { types, stale } = await discoverExtensionTypes(readPath, apiServices.lister.list(), [
+        "delete",
+        "list",
+      ]);
+      // Our cache may be stale. If a new namespace with the same name exists, its content must not
+      // be deleted.
       const namespace = await client.get(Namespaces, name).catch(ignoreNotFound);
       if (!namespace?.metadata.deletionTimestamp) return;
       if ((namespace.spec?.finalizers ?? []).length === 0) return;
-      const { remaining, failures } = await deleteAllContent(client, name, [...custom.all(), ...types]);
+      const { remaining, failures } = await deleteAllContent(client, name, [
+        ...custom.all(),
+        ...types,
+      ]);
       const conditions = deletionConditions(namespace, { remaining, failures, stale }, clock.now());
       const current = await writeConditions(client, namespace, conditions);
       if (!current) return;
       if (failures.length > 0 || remaining.some((r) => r.count > 0))
-        return { requeueAfterMs: requeueDelayMs(namespace.metadata.deletionTimestamp, clock.now()) };
+        return {
+          requeueAfterMs: requeueDelayMs(namespace.metadata.deletionTimestamp, clock.now()),
+        };
       if (stale.length > 0) return { requeueAfterMs: DISCOVERY_RETRY_MS };
       const finalizers = (current.spec?.finalizers ?? []).filter((f) => f !== FINALIZER);
-      await client.update(Namespaces, { ...current, spec: { ...current.spec, finalizers } }, { subresource: "finalize" });
+      await client.update(
+        Namespaces,
+        { ...current, spec: { ...current.spec, finalizers } },
+        { subresource: "finalize" },
+      );
       return;
     },
   });
 
-  const terminating = (namespace: Namespace | undefined) => (namespace?.metadata.deletionTimestamp ? namespace.metadata.name : undefined);
+  const terminating = (namespace: Namespace | undefined) =>
+    namespace?.metadata.deletionTimestamp ? namespace.metadata.name : undefined;
   controller.watch(namespaces, terminating);
-  controller.watch(apiServices, () => namespaces.lister.list().flatMap((each) => terminating(each) ?? []), { on: ["update", "delete"] });
+  controller.watch(
+    apiServices,
+    () => namespaces.lister.list().flatMap((each) => terminating(each) ?? []),
+    { on: ["update", "delete"] },
+  );
   // Namespaces usually wait for their last pod, so its deletion triggers the next check.
-  controller.watch(pods, ({ metadata }) => terminating(namespaces.lister.get(metadata.namespace)), { on: ["delete"] });
+  controller.watch(pods, ({ metadata }) => terminating(namespaces.lister.get(metadata.namespace)), {
+    on: ["delete"],
+  });
 }
 
 function requeueDelayMs(deletionTimestamp: string, nowMs: number): number {
@@ -62,7 +98,11 @@ function requeueDelayMs(deletionTimestamp: string, nowMs: number): number {
 }
 
 /** Writes the conditions. Returns the updated namespace, or undefined if it no longer exists. */
-async function writeConditions(client: ApiClient, namespace: Stored<Namespace>, conditions: object[]): Promise<Namespace | undefined> {
+async function writeConditions(
+  client: ApiClient,
+  namespace: Stored<Namespace>,
+  conditions: object[],
+): Promise<Namespace | undefined> {
   if (semanticEqual(conditions, namespace.status?.conditions)) return namespace;
   try {
     const status = { ...namespace.status, phase: "Terminating", conditions } as Namespace["status"];

@@ -17,7 +17,13 @@ import { startControllers } from "../testing/controllers.ts";
 import { serve } from "../testing/kubelet.ts";
 import { startNamespaceController } from "./controller.ts";
 
-const Widgets: ResourceType<KubeObject> = { group: "example.com", version: "v1", resource: "widgets", kind: "Widget", namespaced: true };
+const Widgets: ResourceType<KubeObject> = {
+  group: "example.com",
+  version: "v1",
+  resource: "widgets",
+  kind: "Widget",
+  namespaced: true,
+};
 const TYPES = [Pods, ConfigMaps, Secrets, Widgets] as ResourceType<any>[];
 const NAMES = ["a", "b"];
 const widgetDefinition = {
@@ -37,10 +43,11 @@ const apiService = (available: boolean) => ({
 });
 
 /**
- * Simulates random events for two namespaces. They are filled, deleted and recreated with the same name, while finalizers and running pods
- * hold their content, an extension server is down, the API server rejects calls or closes watches, and for a while there is a second
- * manager.
- * - Safety: only terminating namespaces are emptied, pods first, and none is removed before it is empty.
+ * Simulates random events for two namespaces. They are filled, deleted and recreated with the same
+ * name, while finalizers and running pods hold their content, an extension server is down, the API
+ * server rejects calls or closes watches, and for a while there is a second manager.
+ * - Safety: only terminating namespaces are emptied, pods first, and none is removed before it is
+ *   empty.
  * - Liveness, once faults stop: deleted namespaces are gone, and everything else still exists.
  */
 function setUp(random: Random) {
@@ -50,21 +57,34 @@ function setUp(random: Random) {
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   c.api.seed<any>(CustomResourceDefinitions, widgetDefinition);
   c.api.seed<any>(APIServices, apiService(true));
-  const find = (name: string) => c.api.all(Namespaces).find(({ metadata }) => metadata.name === name);
-  const isActive = (name: string) => find(name) !== undefined && !find(name)!.metadata.deletionTimestamp;
+  const find = (name: string) =>
+    c.api.all(Namespaces).find(({ metadata }) => metadata.name === name);
+  const isActive = (name: string) =>
+    find(name) !== undefined && !find(name)!.metadata.deletionTimestamp;
   const content = (namespace: string) =>
-    TYPES.flatMap((type) => c.api.all<KubeObject>(type, namespace).map((object) => ({ type, object })));
+    TYPES.flatMap((type) =>
+      c.api.all<KubeObject>(type, namespace).map((object) => ({ type, object })),
+    );
 
-  /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
+  /**
+   * Invariant violations. They are recorded because an error thrown here would only make the
+   * controller retry.
+   */
   const violations: string[] = [];
   c.api.react("deletecollection", "*", ({ resource, namespace }) => {
     if (!find(namespace!)) return undefined;
-    if (isActive(namespace!)) violations.push(`deleted the ${resource} of namespace ${namespace}, which is active`);
-    if (resource !== "pods" && c.api.all(Pods, namespace).length > 0) violations.push(`deleted ${resource} before the pods using them`);
+    if (isActive(namespace!))
+      violations.push(`deleted the ${resource} of namespace ${namespace}, which is active`);
+    if (resource !== "pods" && c.api.all(Pods, namespace).length > 0)
+      violations.push(`deleted ${resource} before the pods using them`);
     return undefined;
   });
   c.api.react("update", "namespaces", ({ subresource, name, body }) => {
-    if (subresource !== "finalize" || body.metadata.resourceVersion !== find(name!)?.metadata.resourceVersion) return undefined;
+    if (
+      subresource !== "finalize" ||
+      body.metadata.resourceVersion !== find(name!)?.metadata.resourceVersion
+    )
+      return undefined;
     const left = content(name!).length;
     if (left > 0) violations.push(`finalized namespace ${name} with ${left} objects in it`);
     return undefined;
@@ -90,11 +110,15 @@ function setUp(random: Random) {
       const finalizers = pick([], [], ["example.com/hold"]);
       const type = pick(...TYPES);
       const spec = { containers: [{ name: "c", image: "i" }] };
-      const object = await c.api.create(type, { metadata: { name, namespace, finalizers }, ...(type === Pods ? { spec } : {}) });
+      const object = await c.api.create(type, {
+        metadata: { name, namespace, finalizers },
+        ...(type === Pods ? { spec } : {}),
+      });
       kept.add(object.metadata.uid);
     });
   const begin = (name: string) => {
-    if (!find(name)) c.api.seed<any>(Namespaces, { metadata: { name }, spec: { finalizers: ["kubernetes"] } });
+    if (!find(name))
+      c.api.seed<any>(Namespaces, { metadata: { name }, spec: { finalizers: ["kubernetes"] } });
   };
   const end = (name: string) =>
     asUser(async () => {
@@ -107,7 +131,12 @@ function setUp(random: Random) {
       for (const { type, object } of NAMES.flatMap(content)) {
         const { name, namespace, deletionTimestamp, finalizers = [] } = object.metadata;
         if (!deletionTimestamp || finalizers.length === 0) continue;
-        await c.api.patch(type, name!, { type: "merge", body: { metadata: { finalizers: null } } }, { namespace });
+        await c.api.patch(
+          type,
+          name!,
+          { type: "merge", body: { metadata: { finalizers: null } } },
+          { namespace },
+        );
       }
     });
   const evict = async () => {
@@ -118,9 +147,14 @@ function setUp(random: Random) {
     kept.delete(uid!);
   };
   const kubelets = () => asUser(() => serve(c.api, c.clock));
-  const extension = (available: boolean) => asUser(() => c.api.updateStatus<any>(APIServices, apiService(available)));
+  const extension = (available: boolean) =>
+    asUser(() => c.api.updateStatus<any>(APIServices, apiService(available)));
   const rejections: (() => void)[] = [];
-  const refuse = (verb: "list" | "update" | "deletecollection" | "watch", resource: string, times: number) => {
+  const refuse = (
+    verb: "list" | "update" | "deletecollection" | "watch",
+    resource: string,
+    times: number,
+  ) => {
     let left = times;
     const stop = c.api.react(verb, resource, () => {
       if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Forbidden"), "not now");
@@ -138,8 +172,16 @@ function setUp(random: Random) {
     "remove finalizers": removeFinalizers,
     kubelets,
     extension: () => extension(pick(true, false)),
-    refuse: () => refuse(pick("list", "update", "deletecollection"), pick(...TYPES, Namespaces).resource, pick(1, 3)),
-    /** Deletes a namespace and delays its events, so that they arrive later than those of its content. */
+    refuse: () =>
+      refuse(
+        pick("list", "update", "deletecollection"),
+        pick(...TYPES, Namespaces).resource,
+        pick(1, 3),
+      ),
+    /**
+     * Deletes a namespace and delays its events, so that they arrive later than those of its
+     * content.
+     */
     drop: async () => {
       await end(pick(...NAMES));
       await c.run(50);
@@ -166,7 +208,20 @@ function setUp(random: Random) {
   };
   const stopFaults = () => rejections.forEach((stop) => void stop());
   const left = () => new Set(NAMES.flatMap(content).map(({ object }) => object.metadata.uid!));
-  return { ...c, find, isActive, violations, step, end, removeFinalizers, kubelets, extension, stopFaults, kept, left };
+  return {
+    ...c,
+    find,
+    isActive,
+    violations,
+    step,
+    end,
+    removeFinalizers,
+    kubelets,
+    extension,
+    stopFaults,
+    kept,
+    left,
+  };
 }
 
 for (let seed = 1; seed <= 8; seed++) {

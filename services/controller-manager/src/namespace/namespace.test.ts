@@ -22,7 +22,11 @@ const NAME = "v1beta1.custom.metrics.k8s.io";
 const apiService = (available: boolean): APIService =>
   ({
     metadata: { name: NAME },
-    spec: { group: "custom.metrics.k8s.io", version: "v1beta1", service: { name: "gone", namespace: "w" } },
+    spec: {
+      group: "custom.metrics.k8s.io",
+      version: "v1beta1",
+      service: { name: "gone", namespace: "w" },
+    },
     status: { conditions: [{ type: "Available", status: available ? "True" : "False" }] },
   }) as APIService;
 
@@ -35,7 +39,9 @@ const terminating = (): Namespace =>
 
 /** Returns the conditions that are True, as "reason: message". */
 const problems = (namespace: Namespace | undefined) =>
-  (namespace?.status?.conditions ?? []).filter(({ status }) => status === "True").map(({ reason, message }) => `${reason}: ${message}`);
+  (namespace?.status?.conditions ?? [])
+    .filter(({ status }) => status === "True")
+    .map(({ reason, message }) => `${reason}: ${message}`);
 
 test("an extension server that is down blocks a namespace, which reports why, until the APIService is deleted", async () => {
   const c = startControllers([startNamespaceController]);
@@ -55,16 +61,30 @@ test("an extension server that is down blocks a namespace, which reports why, un
   c.stop.abort();
 });
 
-const METRICS = { group: "custom.metrics.k8s.io", version: "v1beta1", namespaced: true, extension: true } as const;
+const METRICS = {
+  group: "custom.metrics.k8s.io",
+  version: "v1beta1",
+  namespaced: true,
+  extension: true,
+} as const;
 const Gauges: ResourceType<KubeObject> = { ...METRICS, resource: "gauges", kind: "Gauge" };
 const Readings: ResourceType<KubeObject> = { ...METRICS, resource: "readings", kind: "Reading" };
 
-/** Serves discovery requests. Gauges can be deleted, but readings can't, since they are not stored objects. */
+/**
+ * Serves discovery requests. Gauges can be deleted, but readings can't, since they are not stored
+ * objects.
+ */
 function discovery(path: string): unknown {
   if (path !== "/apis/custom.metrics.k8s.io/v1beta1") throw apiError("NotFound", path);
   const verbs = { gauges: ["create", "delete", "get", "list"], readings: ["get", "list"] };
-  const kinds = [Gauges, Readings].map(({ resource, kind }) => ({ name: resource, kind, namespaced: true }));
-  return { resources: kinds.map((one) => ({ ...one, verbs: verbs[one.name as keyof typeof verbs] })) };
+  const kinds = [Gauges, Readings].map(({ resource, kind }) => ({
+    name: resource,
+    kind,
+    namespaced: true,
+  }));
+  return {
+    resources: kinds.map((one) => ({ ...one, verbs: verbs[one.name as keyof typeof verbs] })),
+  };
 }
 
 for (const collections of [true, false]) {
@@ -76,7 +96,8 @@ for (const collections of [true, false]) {
     };
     c.api.react("deletecollection", "gauges", refuse);
     c.api.seed(APIServices, apiService(true));
-    const named = (name: string, namespace: string) => ({ metadata: { name, namespace } }) as KubeObject;
+    const named = (name: string, namespace: string) =>
+      ({ metadata: { name, namespace } }) as KubeObject;
     c.api.seed(Gauges, named("a", "ns"), named("b", "ns"), named("a", "other"));
     c.api.seed(Readings, named("a", "ns"));
     c.api.seed(Namespaces, terminating());
@@ -93,7 +114,8 @@ for (const collections of [true, false]) {
 
 test("an available server that does not list its kinds blocks the namespace", async () => {
   const c = startControllers([startNamespaceController]);
-  c.extensionServer.read = () => Promise.reject(apiError("ServiceUnavailable", "service unavailable"));
+  c.extensionServer.read = () =>
+    Promise.reject(apiError("ServiceUnavailable", "service unavailable"));
   c.api.seed(APIServices, apiService(true));
   c.api.seed(Namespaces, terminating());
   await c.run(5_000);
@@ -106,7 +128,9 @@ test("an available server that does not list its kinds blocks the namespace", as
 
 test("the conditions name content with a finalizer", async () => {
   const c = startControllers([startNamespaceController]);
-  c.api.seed(ConfigMaps, { metadata: { name: "held", namespace: "ns", finalizers: ["example.com/hold"] } } as KubeObject);
+  c.api.seed(ConfigMaps, {
+    metadata: { name: "held", namespace: "ns", finalizers: ["example.com/hold"] },
+  } as KubeObject);
   c.api.seed(Namespaces, terminating());
   await c.run(5_000);
   assert.deepEqual(problems(c.api.all(Namespaces)[0]), [
@@ -127,7 +151,10 @@ test("pods are deleted before the objects that they may still need", async () =>
   c.api.seed(Namespaces, terminating());
   await c.run(5_000);
   assert.equal(c.api.all(ConfigMaps).length, 1);
-  await c.api.update(Pods, { ...c.api.all(Pods)[0]!, metadata: { ...c.api.all(Pods)[0]!.metadata, finalizers: [] } });
+  await c.api.update(Pods, {
+    ...c.api.all(Pods)[0]!,
+    metadata: { ...c.api.all(Pods)[0]!.metadata, finalizers: [] },
+  });
   await c.run(5_000);
   assert.deepEqual([c.api.all(Pods), c.api.all(ConfigMaps)], [[], []]);
   assert.deepEqual(c.api.all(Namespaces)[0]?.spec?.finalizers ?? [], []);
@@ -136,7 +163,13 @@ test("pods are deleted before the objects that they may still need", async () =>
 
 test("custom resources are deleted with their namespace, even if they are called pods", async () => {
   const c = startControllers([startNamespaceController]);
-  const Whales: ResourceType<KubeObject> = { group: "example.com", version: "v1", resource: "pods", kind: "Pod", namespaced: true };
+  const Whales: ResourceType<KubeObject> = {
+    group: "example.com",
+    version: "v1",
+    resource: "pods",
+    kind: "Pod",
+    namespaced: true,
+  };
   c.api.seed<any>(CustomResourceDefinitions, {
     metadata: { name: "pods.example.com" },
     spec: {

@@ -29,7 +29,8 @@ interface ConditionUpdate {
 function conditionUpdates({ remaining, failures, stale }: Findings): ConditionUpdate[] {
   const left = remaining.filter(({ count }) => count > 0);
   const holders = new Map<string, number>();
-  for (const { finalizers } of left) for (const name of finalizers) holders.set(name, (holders.get(name) ?? 0) + 1);
+  for (const { finalizers } of left)
+    for (const name of finalizers) holders.set(name, (holders.get(name) ?? 0) + 1);
   const instances = (names: Iterable<[string, number]>, verb: string) =>
     [...names]
       .map(([name, count]) => `${name} ${verb} ${count} resource instances`)
@@ -77,7 +78,10 @@ function conditionUpdates({ remaining, failures, stale }: Findings): ConditionUp
     },
     {
       type: "NamespaceFinalizersRemaining",
-      problem: holders.size > 0 ? `Some content in the namespace has finalizers remaining: ${instances(holders, "in")}` : undefined,
+      problem:
+        holders.size > 0
+          ? `Some content in the namespace has finalizers remaining: ${instances(holders, "in")}`
+          : undefined,
       bad: "SomeFinalizersRemain",
       good: ["ContentHasNoFinalizers", "All content-preserving finalizers finished"],
     },
@@ -85,10 +89,14 @@ function conditionUpdates({ remaining, failures, stale }: Findings): ConditionUp
 }
 
 /**
- * Returns the conditions that tell users why a namespace still exists. Their order is kept, and their transition time changes
- * only with the status.
+ * Returns the conditions that tell users why a namespace still exists. Their order is kept, and
+ * their transition time changes only with the status.
  */
-export function deletionConditions(namespace: Namespace, findings: Findings, nowMs: number): StatusCondition[] {
+export function deletionConditions(
+  namespace: Namespace,
+  findings: Findings,
+  nowMs: number,
+): StatusCondition[] {
   let conditions: StatusCondition[] = namespace.status?.conditions ?? [];
   for (const { type, problem, bad, good } of conditionUpdates(findings)) {
     const status = problem === undefined ? "False" : "True";

@@ -1,13 +1,21 @@
 import type { Node } from "@flotilla/api";
 
-/** Maps a node's labels to their names before Kubernetes 1.14, which old manifests still use in selectors. */
+/**
+ * Maps a node's labels to their names before Kubernetes 1.14, which old manifests still use in
+ * selectors.
+ */
 const BETA_LABELS: Record<string, string> = {
   "kubernetes.io/os": "beta.kubernetes.io/os",
   "kubernetes.io/arch": "beta.kubernetes.io/arch",
 };
 
-/** Returns the deprecated labels that are missing or differ from the current label, or undefined if there are none. */
-export function planBetaLabels({ metadata: { labels = {} } }: Node): Record<string, string> | undefined {
+/**
+ * Returns the deprecated labels that are missing or differ from the current label, or undefined if
+ * there are none.
+ */
+export function planBetaLabels({
+  metadata: { labels = {} },
+}: Node): Record<string, string> | undefined {
   const wrong = Object.entries(BETA_LABELS).flatMap(([label, older]): [string, string][] => {
     const value = labels[label];
     return value === undefined || value === labels[older] ? [] : [[older, value]];

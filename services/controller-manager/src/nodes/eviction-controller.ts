@@ -6,8 +6,13 @@ import { nodeIndex } from "../shared/indexes.ts";
 import { startEvictions } from "../shared/taint-eviction.ts";
 import { planEviction } from "./eviction-plan.ts";
 
-/** Deletes pods that don't tolerate the NoExecute taints of their node, or whose toleration has expired. */
-export function startTaintEvictionController(context: Needs<"client" | "informers" | "recorder">): void {
+/**
+ * Deletes pods that don't tolerate the NoExecute taints of their node, or whose toleration has
+ * expired.
+ */
+export function startTaintEvictionController(
+  context: Needs<"client" | "informers" | "recorder">,
+): void {
   const { clock, informers } = context;
   const nodes = informers.informer(Nodes);
   const pods = informers.informer(Pods, { indexers: nodeIndex });
@@ -33,10 +38,16 @@ export function startTaintEvictionController(context: Needs<"client" | "informer
   controller.watch(pods, scheduledKey, {
     on: ["add", "update"],
     changed: ({ spec }, old) =>
-      spec?.nodeName !== old.spec?.nodeName || JSON.stringify(spec?.tolerations) !== JSON.stringify(old.spec?.tolerations),
+      spec?.nodeName !== old.spec?.nodeName ||
+      JSON.stringify(spec?.tolerations) !== JSON.stringify(old.spec?.tolerations),
   });
-  controller.watch(nodes, ({ metadata }) => pods.lister.byIndex("node", metadata.name).map((pod) => objectKey(pod.metadata)), {
-    on: ["add", "update"],
-    changed: ({ spec }, old) => JSON.stringify(spec?.taints) !== JSON.stringify(old.spec?.taints),
-  });
+  controller.watch(
+    nodes,
+    ({ metadata }) =>
+      pods.lister.byIndex("node", metadata.name).map((pod) => objectKey(pod.metadata)),
+    {
+      on: ["add", "update"],
+      changed: ({ spec }, old) => JSON.stringify(spec?.taints) !== JSON.stringify(old.spec?.taints),
+    },
+  );
 }

@@ -12,34 +12,57 @@ import { NOT_READY, planTaints, UNREACHABLE } from "./taints.ts";
 import { EvictionRateLimiter, ZoneSizes } from "./zones.ts";
 
 const node = (status: string, labels = {}): Node =>
-  ({ metadata: { name: "n", labels }, status: { conditions: [{ type: "Ready", status }] } }) as Node;
+  ({
+    metadata: { name: "n", labels },
+    status: { conditions: [{ type: "Ready", status }] },
+  }) as Node;
 const pod = (...tolerations: object[]): Pod =>
-  ({ metadata: { name: "p", namespace: "default" }, spec: { nodeName: "n", containers: [{ name: "c", image: "i" }], tolerations } }) as Pod;
+  ({
+    metadata: { name: "p", namespace: "default" },
+    spec: { nodeName: "n", containers: [{ name: "c", image: "i" }], tolerations },
+  }) as Pod;
 const taint = { key: "mine", effect: "NoExecute" };
 const forever = { operator: "Exists", effect: "NoExecute" };
 const briefly = { ...forever, key: "mine", tolerationSeconds: 3 };
 
 test("nodes with the label exclude-disruption don't count for the health of the cluster or their zone", () => {
-  const excluded = (status: string) => node(status, { "node.kubernetes.io/exclude-disruption": "" });
+  const excluded = (status: string) =>
+    node(status, { "node.kubernetes.io/exclude-disruption": "" });
   const taintOf = (...all: Node[]) => {
     const zones = new ZoneSizes();
     for (const each of all) zones.add(each);
-    return decideEviction(all[0]!, "Unknown", zones, new EvictionRateLimiter(new FakeClock()), defaultConfig).taint;
+    return decideEviction(
+      all[0]!,
+      "Unknown",
+      zones,
+      new EvictionRateLimiter(new FakeClock()),
+      defaultConfig,
+    ).taint;
   };
   assert.equal(taintOf(node("Unknown"), excluded("True")), undefined);
-  assert.equal(taintOf(node("Unknown"), node("True"), excluded("Unknown"), excluded("Unknown")), UNREACHABLE);
+  assert.equal(
+    taintOf(node("Unknown"), node("True"), excluded("Unknown"), excluded("Unknown")),
+    UNREACHABLE,
+  );
   assert.equal(taintOf(excluded("Unknown")), UNREACHABLE);
 });
 
 test("tolerationSeconds keeps counting when a NotReady node becomes unreachable", () => {
   const before = { key: NOT_READY, effect: "NoExecute", timeAdded: rfc3339(0) };
-  const taints = planTaints({ ...node("Unknown"), spec: { taints: [before] } }, UNREACHABLE, 200_000);
+  const taints = planTaints(
+    { ...node("Unknown"), spec: { taints: [before] } },
+    UNREACHABLE,
+    200_000,
+  );
   assert.deepEqual(taints?.at(-1), { ...before, key: UNREACHABLE });
 });
 
 test("only the first toleration that matches a taint counts", () => {
   assert.deepEqual(planEviction(pod(forever, briefly), [taint], 0, 0), { kind: "stay" });
-  assert.deepEqual(planEviction(pod(briefly, forever), [taint], 0, 0), { kind: "evict", atMs: 3_000 });
+  assert.deepEqual(planEviction(pod(briefly, forever), [taint], 0, 0), {
+    kind: "evict",
+    atMs: 3_000,
+  });
 });
 
 test("a pod is evicted if its toleration gets a limit later", async () => {

@@ -1,10 +1,20 @@
 import { findCondition, type Node } from "@flotilla/api";
 import type { Readiness } from "./health.ts";
 import { evictionTaint, NOT_READY, UNREACHABLE } from "./taints.ts";
-import { type EvictionRateLimiter, evictionRate, getZone, type ZoneSettings, type ZoneSizes, zoneState } from "./zones.ts";
+import {
+  type EvictionRateLimiter,
+  evictionRate,
+  getZone,
+  type ZoneSettings,
+  type ZoneSizes,
+  zoneState,
+} from "./zones.ts";
 
 export interface EvictionDecision {
-  /** The NoExecute taint that the node must have, undefined to remove it, or "keep" to change nothing. */
+  /**
+   * The NoExecute taint that the node must have, undefined to remove it, or "keep" to change
+   * nothing.
+   */
   taint: string | undefined | "keep";
   /** Milliseconds until the zone's eviction rate allows the taint. */
   waitMs: number;
@@ -25,13 +35,22 @@ export function decideEviction(
   // A new node runs no pods yet.
   if (!findCondition(node.status?.conditions, "Ready")) return now("keep");
   if (!desired) return now(undefined);
-  // If no node is ready, this controller is probably partitioned from them, so it evicts no pods (upstream's master disruption mode).
+  // If no node is ready, this controller is probably partitioned from them, so it evicts no pods
+  // (upstream's master disruption mode).
   if (zones.areAllDown) return now(undefined);
-  // A node that changes from not-ready to unreachable doesn't count towards the eviction rate again.
+  // A node that changes from not-ready to unreachable doesn't count towards the eviction rate
+  // again.
   if (TAINTS.some((taint) => hasNoExecuteTaint(node, taint))) return now(desired);
   const zone = getZone(node);
   const size = zones.of(zone);
-  const token = limiter.take(zone, evictionRate(zoneState(size, settings.unhealthyZoneThreshold), size.ready + size.down, settings));
+  const token = limiter.take(
+    zone,
+    evictionRate(
+      zoneState(size, settings.unhealthyZoneThreshold),
+      size.ready + size.down,
+      settings,
+    ),
+  );
   return token === true ? now(desired) : { taint: "keep", waitMs: token };
 }
 

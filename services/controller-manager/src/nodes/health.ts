@@ -2,7 +2,10 @@ import { findCondition, type Lease, type Node } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { StatusCondition } from "@flotilla/controller";
 
-/** The last heartbeat of a node, timestamped with our own monotonic clock, since the node's clock may be skewed. */
+/**
+ * The last heartbeat of a node, timestamped with our own monotonic clock, since the node's clock
+ * may be skewed.
+ */
 export interface Heartbeat {
   /** These two change with each heartbeat. They are only compared, never interpreted as times. */
   posted: string;
@@ -24,8 +27,8 @@ const WATCHED = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
 /**
  * Determines a node's health from its heartbeats (upstream's tryUpdateNodeHealth).
- * @param grace how long a node may go without a heartbeat: `startupMs` applies to nodes that have never reported, `monitorMs` to all
- *   others
+ * @param grace how long a node may go without a heartbeat: `startupMs` applies to nodes that have
+ *   never reported, `monitorMs` to all others
  */
 export function evaluateNodeHealth(
   node: Node,
@@ -34,27 +37,51 @@ export function evaluateNodeHealth(
   grace: { monitorMs: number; startupMs: number },
   time: { nowMs: number; monotonicMs: number },
 ): HealthPlan {
-  const conditions = (node.status?.conditions ?? []) as (StatusCondition & { lastHeartbeatTime?: string })[];
+  const conditions = (node.status?.conditions ?? []) as (StatusCondition & {
+    lastHeartbeatTime?: string;
+  })[];
   const ready = findCondition(conditions, "Ready");
   // The status Unknown was written by this controller, so it is not a heartbeat.
-  const posted = ready && ready.status !== "Unknown" ? `${ready.lastHeartbeatTime} ${ready.status}` : "";
+  const posted =
+    ready && ready.status !== "Unknown" ? `${ready.lastHeartbeatTime} ${ready.status}` : "";
   const renewed = lease?.spec?.renewTime ?? "";
   const hasChanged = (now: string, then: string) => now !== "" && now !== then;
   const alive = !before || hasChanged(posted, before.posted) || hasChanged(renewed, before.renewed);
   const heartbeat = { posted, renewed, seenMs: alive ? time.monotonicMs : before.seenMs };
   const allowedMs = ready ? grace.monitorMs : grace.startupMs;
-  if (time.monotonicMs - heartbeat.seenMs <= allowedMs) return { heartbeat, readiness: (ready?.status as Readiness) ?? "Unknown" };
-  const next = WATCHED.reduce((all, type) => unknown(all, type, node, time.nowMs), conditions as StatusCondition[]);
+  if (time.monotonicMs - heartbeat.seenMs <= allowedMs)
+    return { heartbeat, readiness: (ready?.status as Readiness) ?? "Unknown" };
+  const next = WATCHED.reduce(
+    (all, type) => unknown(all, type, node, time.nowMs),
+    conditions as StatusCondition[],
+  );
   return { heartbeat, readiness: "Unknown", ...(next === conditions ? {} : { conditions: next }) };
 }
 
-function unknown(conditions: StatusCondition[], type: string, node: Node, nowMs: number): StatusCondition[] {
+function unknown(
+  conditions: StatusCondition[],
+  type: string,
+  node: Node,
+  nowMs: number,
+): StatusCondition[] {
   const old = findCondition(conditions, type);
   if (old?.status === "Unknown") return conditions;
   const time = rfc3339(nowMs);
   if (!old) {
-    const never = { type, status: "Unknown", reason: "NodeStatusNeverUpdated", message: "Kubelet never posted node status." };
-    return [...conditions, { ...never, lastHeartbeatTime: node.metadata.creationTimestamp, lastTransitionTime: time } as StatusCondition];
+    const never = {
+      type,
+      status: "Unknown",
+      reason: "NodeStatusNeverUpdated",
+      message: "Kubelet never posted node status.",
+    };
+    return [
+      ...conditions,
+      {
+        ...never,
+        lastHeartbeatTime: node.metadata.creationTimestamp,
+        lastTransitionTime: time,
+      } as StatusCondition,
+    ];
   }
   const unresponsive = {
     status: "Unknown",

@@ -5,16 +5,22 @@ import { type Needs, startReconciler } from "../context.ts";
 import { CidrSet, parseRange } from "./cidr-set.ts";
 
 /**
- * Allocates a subnet of the cluster CIDR to each node (spec.podCIDRs), in dual-stack clusters one of each IP family. Owns the CIDR sets.
- * Invariant: the subnets of all known nodes are marked as occupied before the first one is allocated.
+ * Allocates a subnet of the cluster CIDR to each node (spec.podCIDRs), in dual-stack clusters one
+ * of each IP family. Owns the CIDR sets. Invariant: the subnets of all known nodes are marked as
+ * occupied before the first one is allocated.
  */
 export function startNodeIpamController(
-  context: Needs<"client" | "informers" | "recorder", "allocateNodeCidrs" | "clusterCidrs" | "nodeCidrMaskSizes" | "serviceCidrs">,
+  context: Needs<
+    "client" | "informers" | "recorder",
+    "allocateNodeCidrs" | "clusterCidrs" | "nodeCidrMaskSizes" | "serviceCidrs"
+  >,
 ): void {
   const { client, config, informers } = context;
   if (!config.allocateNodeCidrs || config.clusterCidrs.length === 0) return;
   const recorder = context.recorder("cidrAllocator");
-  const sets = config.clusterCidrs.map((cidr) => new CidrSet(parseRange(cidr), config.nodeCidrMaskSizes[getIpFamily(cidr)]));
+  const sets = config.clusterCidrs.map(
+    (cidr) => new CidrSet(parseRange(cidr), config.nodeCidrMaskSizes[getIpFamily(cidr)]),
+  );
   const occupy = (range: IpRange) => {
     for (const set of sets) set.occupy(range);
   };
@@ -40,16 +46,25 @@ export function startNodeIpamController(
       if (!node || node.spec?.podCIDR) return;
       const subnets = assumed.get(name) ?? allocate();
       if (!subnets) {
-        recorder.event(node, "Normal", "CIDRNotAvailable", `Node ${name} status is now: CIDRNotAvailable`);
+        recorder.event(
+          node,
+          "Normal",
+          "CIDRNotAvailable",
+          `Node ${name} status is now: CIDRNotAvailable`,
+        );
         throw new Error(`no free CIDR for node ${name}`);
       }
       assumed.set(name, subnets);
       const podCIDRs = subnets.map(formatCidr);
-      await client.patch(Nodes, name, { type: "strategic", body: { spec: { podCIDR: podCIDRs[0], podCIDRs } } });
+      await client.patch(Nodes, name, {
+        type: "strategic",
+        body: { spec: { podCIDR: podCIDRs[0], podCIDRs } },
+      });
     },
   });
 
-  const podCidrsOf = ({ spec }: Node): IpRange[] => (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(parseRange);
+  const podCidrsOf = ({ spec }: Node): IpRange[] =>
+    (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(parseRange);
   const occupyNodeCidrs = (node: Stored<Node>) => {
     const subnets = podCidrsOf(node);
     if (subnets.length === 0) return;

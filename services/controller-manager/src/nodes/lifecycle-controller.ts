@@ -1,4 +1,14 @@
-import { findCondition, isConditionTrue, type Lease, Leases, type Node, Nodes, Pods, type Stored, type Taint } from "@flotilla/api";
+import {
+  findCondition,
+  isConditionTrue,
+  type Lease,
+  Leases,
+  type Node,
+  Nodes,
+  Pods,
+  type Stored,
+  type Taint,
+} from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import type { ManagerConfig } from "../config.ts";
@@ -14,13 +24,20 @@ import { EvictionRateLimiter, type ZoneSettings, ZoneSizes } from "./zones.ts";
 
 const LEASE_NAMESPACE = "kube-node-lease";
 
-type Settings = ZoneSettings & Pick<ManagerConfig, "nodeMonitorPeriodMs" | "nodeMonitorGracePeriodMs" | "nodeStartupGracePeriodMs">;
+type Settings = ZoneSettings &
+  Pick<
+    ManagerConfig,
+    "nodeMonitorPeriodMs" | "nodeMonitorGracePeriodMs" | "nodeStartupGracePeriodMs"
+  >;
 
 /**
- * Detects unresponsive nodes. It marks these nodes and their pods as not ready and taints the nodes, so that the scheduler avoids them and
- * the taint eviction controller evicts their pods. Owns the last heartbeats of the nodes and the eviction rate limiter of each zone.
+ * Detects unresponsive nodes. It marks these nodes and their pods as not ready and taints the
+ * nodes, so that the scheduler avoids them and the taint eviction controller evicts their pods.
+ * Owns the last heartbeats of the nodes and the eviction rate limiter of each zone.
  */
-export function startNodeLifecycleController(context: Needs<"client" | "informers" | "recorder", keyof Settings>): void {
+export function startNodeLifecycleController(
+  context: Needs<"client" | "informers" | "recorder", keyof Settings>,
+): void {
   const { client, clock, config, informers } = context;
   const recorder = context.recorder("node-controller");
   const nodes = informers.informer(Nodes);
@@ -30,7 +47,10 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   const marks = new PodReadinessMarker(context, recorder);
   const zones = new ZoneSizes();
   const limiter = new EvictionRateLimiter(clock);
-  const grace = { monitorMs: config.nodeMonitorGracePeriodMs, startupMs: config.nodeStartupGracePeriodMs };
+  const grace = {
+    monitorMs: config.nodeMonitorGracePeriodMs,
+    startupMs: config.nodeStartupGracePeriodMs,
+  };
 
   const controller = startReconciler(context, [nodes, pods, leases], {
     name: "node_lifecycle",
@@ -48,24 +68,35 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
       heartbeats.set(name, plan.heartbeat);
       const current = await updateNode(client, node, plan);
       const posted = findCondition(current.status?.conditions, "Ready") !== undefined;
-      if (posted && plan.readiness === "Unknown") await marks.mark(name, pods.lister.byIndex("node", name));
+      if (posted && plan.readiness === "Unknown")
+        await marks.mark(name, pods.lister.byIndex("node", name));
       else marks.forget(name);
       const eviction = decideEviction(current, plan.readiness, zones, limiter, config);
       const taints = planTaints(current, eviction.taint, clock.now());
       if (taints) await writeTaints(client, current, taints);
-      // Nothing can happen to a ready node before its grace period ends. Upstream notices that one monitor period later on average.
+      // Nothing can happen to a ready node before its grace period ends. Upstream notices that one
+      // monitor period later on average.
       const graceLeftMs = plan.heartbeat.seenMs + grace.monitorMs - time.monotonicMs;
-      if (plan.readiness === "True") return { requeueAfterMs: graceLeftMs + config.nodeMonitorPeriodMs };
+      if (plan.readiness === "True")
+        return { requeueAfterMs: graceLeftMs + config.nodeMonitorPeriodMs };
       // Check again when the node could be evicted, but at the latest after the monitor period.
       return { requeueAfterMs: Math.min(config.nodeMonitorPeriodMs, eviction.waitMs) };
     },
   });
 
-  /** Notes when a Lease was renewed. Thousands of nodes renew theirs every ten seconds, which needs no reconciliation. */
+  /**
+   * Notes when a Lease was renewed. Thousands of nodes renew theirs every ten seconds, which needs
+   * no reconciliation.
+   */
   function recordRenewal({ metadata, spec }: Stored<Lease>): void {
-    const heartbeat = metadata.namespace === LEASE_NAMESPACE ? heartbeats.get(metadata.name) : undefined;
+    const heartbeat =
+      metadata.namespace === LEASE_NAMESPACE ? heartbeats.get(metadata.name) : undefined;
     if (!heartbeat || !spec?.renewTime || spec.renewTime === heartbeat.renewed) return;
-    heartbeats.set(metadata.name, { ...heartbeat, renewed: spec.renewTime, seenMs: clock.monotonic() });
+    heartbeats.set(metadata.name, {
+      ...heartbeat,
+      renewed: spec.renewTime,
+      seenMs: clock.monotonic(),
+    });
   }
 
   nodes.subscribe(zones);
@@ -73,20 +104,39 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   controller.watch(nodes, selfKey);
   // Heartbeats only trigger a check if the node is considered dead.
   const notReadyNodeKey = ({ metadata }: Stored<Lease>) => {
-    const node = metadata.namespace === LEASE_NAMESPACE ? nodes.lister.get(metadata.name) : undefined;
+    const node =
+      metadata.namespace === LEASE_NAMESPACE ? nodes.lister.get(metadata.name) : undefined;
     return node && !isConditionTrue(node.status?.conditions, "Ready") ? metadata.name : undefined;
   };
   controller.watch(leases, notReadyNodeKey, { on: ["update"] });
   recordNodeEvents(recorder, nodes);
 }
 
-/** Writes the node's conditions and deprecated labels, if they have changed. Returns the updated node. */
-async function updateNode(client: ApiClient, node: Stored<Node>, { conditions }: HealthPlan): Promise<Stored<Node>> {
-  const current = conditions ? await client.updateStatus(Nodes, { ...node, status: { ...node.status, conditions } } as Node) : node;
+/**
+ * Writes the node's conditions and deprecated labels, if they have changed. Returns the updated
+ * node.
+ */
+async function updateNode(
+  client: ApiClient,
+  node: Stored<Node>,
+  { conditions }: HealthPlan,
+): Promise<Stored<Node>> {
+  const current = conditions
+    ? await client.updateStatus(Nodes, { ...node, status: { ...node.status, conditions } } as Node)
+    : node;
   const labels = planBetaLabels(current);
-  return labels ? client.patch(Nodes, node.metadata.name, { type: "merge", body: { metadata: { labels } } }) : current;
+  return labels
+    ? client.patch(Nodes, node.metadata.name, { type: "merge", body: { metadata: { labels } } })
+    : current;
 }
 
-async function writeTaints(client: ApiClient, { metadata: { name, resourceVersion } }: Stored<Node>, taints: Taint[]): Promise<void> {
-  await client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
+async function writeTaints(
+  client: ApiClient,
+  { metadata: { name, resourceVersion } }: Stored<Node>,
+  taints: Taint[],
+): Promise<void> {
+  await client.patch(Nodes, name, {
+    type: "merge",
+    body: { metadata: { resourceVersion }, spec: { taints } },
+  });
 }

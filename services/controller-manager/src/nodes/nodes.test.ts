@@ -18,7 +18,9 @@ const node = (name: string, ready = "True"): Node =>
   ({
     metadata: { name },
     spec: {},
-    status: { conditions: [{ type: "Ready", status: ready, lastHeartbeatTime: "2025-01-01T00:00:00Z" }] },
+    status: {
+      conditions: [{ type: "Ready", status: ready, lastHeartbeatTime: "2025-01-01T00:00:00Z" }],
+    },
   }) as Node;
 const pod = (name: string, nodeName: string | undefined, tolerations: object[] = []): Pod =>
   ({
@@ -27,7 +29,12 @@ const pod = (name: string, nodeName: string | undefined, tolerations: object[] =
     status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
   }) as Pod;
 const forSeconds = (tolerationSeconds: number) => [
-  { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute", tolerationSeconds },
+  {
+    key: "node.kubernetes.io/unreachable",
+    operator: "Exists",
+    effect: "NoExecute",
+    tolerationSeconds,
+  },
 ];
 
 async function cluster() {
@@ -35,8 +42,17 @@ async function cluster() {
   const names = ["n1", "n2", "n3"];
   c.api.seed(Nodes, ...names.map((n) => node(n)));
   for (const name of names)
-    c.api.seed(Leases, { metadata: { name, namespace: "kube-node-lease" }, spec: { renewTime: "2024-01-01T00:00:00.000000Z" } });
-  c.api.seed(Pods, pod("short", "n1", forSeconds(30)), pod("none", "n1"), pod("ever", "n1", [{ operator: "Exists" }]), pod("other", "n2"));
+    c.api.seed(Leases, {
+      metadata: { name, namespace: "kube-node-lease" },
+      spec: { renewTime: "2024-01-01T00:00:00.000000Z" },
+    });
+  c.api.seed(
+    Pods,
+    pod("short", "n1", forSeconds(30)),
+    pod("none", "n1"),
+    pod("ever", "n1", [{ operator: "Exists" }]),
+    pod("other", "n2"),
+  );
   const renewLease = async (name: string) => {
     const body = { spec: { renewTime: rfc3339Micro(c.clock.now()) } };
     await c.api.patch(Leases, name, { type: "merge", body }, { namespace: "kube-node-lease" });
@@ -80,7 +96,8 @@ test("an unresponsive node is marked and tainted, its pods are evicted according
   assert.equal(c.taints("n1"), "unreachable:NoExecute unreachable:NoSchedule");
   assert.equal(c.taints("n2"), "");
   assert.equal(c.pods(), "short none† ever other");
-  const isReady = (name: string) => c.api.all(Pods).find((p) => p.metadata.name === name)!.status!.conditions![0]!.status;
+  const isReady = (name: string) =>
+    c.api.all(Pods).find((p) => p.metadata.name === name)!.status!.conditions![0]!.status;
   assert.deepEqual([isReady("short"), isReady("other")], ["False", "True"]);
   await c.runWithHeartbeats(35, "n2", "n3");
   assert.equal(c.pods(), "short† none† ever other");
@@ -97,7 +114,10 @@ test("the pods of an unresponsive node are marked as not ready only once, even i
   const pod = () => c.api.all(Pods).find((p) => p.metadata.name === "ever")!;
   assert.equal(pod().status!.conditions![0]!.status, "False");
   // The kubelet is alive, but the node is so overloaded that it can't renew its lease.
-  await c.api.updateStatus(Pods, { ...pod(), status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } });
+  await c.api.updateStatus(Pods, {
+    ...pod(),
+    status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
+  });
   const { resourceVersion } = pod().metadata;
   await c.runWithHeartbeats(30, "n2", "n3");
   assert.equal(pod().metadata.resourceVersion, resourceVersion);
@@ -129,21 +149,32 @@ test("a zone is evicted at the normal rate if all its nodes are down, slowly if 
   for (const [zone, [ready, down]] of Object.entries(zones)) {
     for (let i = 0; i < ready + down; i++) {
       const { metadata, ...rest } = node(`${zone}-${i}`, i < ready ? "True" : "False");
-      api.seed(Nodes, { ...rest, metadata: { ...metadata, labels: { "topology.kubernetes.io/zone": zone } } });
+      api.seed(Nodes, {
+        ...rest,
+        metadata: { ...metadata, labels: { "topology.kubernetes.io/zone": zone } },
+      });
     }
   }
   const config = { largeClusterSizeThreshold: 10, nodeMonitorGracePeriodMs: 1e9 };
   const c = startControllers([startNodeLifecycleController], config, { clock, api });
   await c.run(105_000);
-  const evicted = c.api.all(Nodes).filter(({ spec }) => spec?.taints?.some(({ effect }) => effect === "NoExecute"));
-  const counts = Object.keys(zones).map((zone) => evicted.filter(({ metadata }) => metadata.name.startsWith(zone)).length);
+  const evicted = c.api
+    .all(Nodes)
+    .filter(({ spec }) => spec?.taints?.some(({ effect }) => effect === "NoExecute"));
+  const counts = Object.keys(zones).map(
+    (zone) => evicted.filter(({ metadata }) => metadata.name.startsWith(zone)).length,
+  );
   assert.deepEqual(counts, [11, 2, 0]);
   c.stop.abort();
 });
 
 test("a node's deprecated labels are kept equal to the current ones", async () => {
   const c = startControllers([startNodeLifecycleController]);
-  const labels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "arm64", "beta.kubernetes.io/arch": "amd64" };
+  const labels = {
+    "kubernetes.io/os": "linux",
+    "kubernetes.io/arch": "arm64",
+    "beta.kubernetes.io/arch": "amd64",
+  };
   c.api.seed(Nodes, { ...node("n"), metadata: { name: "n", labels } });
   await c.run();
   const both = { "beta.kubernetes.io/os": "linux", "beta.kubernetes.io/arch": "arm64" };
@@ -160,7 +191,8 @@ test("pressure and cordon lead to NoSchedule taints, and foreign taints stay", (
     ],
   };
   n.status!.conditions!.push({ type: "MemoryPressure", status: "True" });
-  const keys = (taints: Taint[] | undefined) => taints?.map((t) => t.key.replace("node.kubernetes.io/", ""));
+  const keys = (taints: Taint[] | undefined) =>
+    taints?.map((t) => t.key.replace("node.kubernetes.io/", ""));
   assert.deepEqual(keys(planTaints(n, undefined, 0)), ["mine", "memory-pressure", "unschedulable"]);
   assert.equal(planTaints(node("n"), undefined, 0), undefined);
 });
@@ -174,11 +206,24 @@ test("a new node keeps the taint of the API server until it reports that it is r
 
 test("the toleration time counts from the moment when both taint and pod exist", () => {
   const addedMs = Date.UTC(2025, 0, 1);
-  const taint = { key: "node.kubernetes.io/unreachable", effect: "NoExecute", timeAdded: rfc3339(addedMs) };
+  const taint = {
+    key: "node.kubernetes.io/unreachable",
+    effect: "NoExecute",
+    timeAdded: rfc3339(addedMs),
+  };
   const old = pod("p", "n", forSeconds(300));
-  assert.deepEqual(planEviction(old, [taint], addedMs + 5_000, addedMs + 5_000), { kind: "evict", atMs: addedMs + 300_000 });
-  const young = { ...old, metadata: { ...old.metadata, creationTimestamp: rfc3339(addedMs + 60_000) } };
-  assert.deepEqual(planEviction(young, [taint], 0, addedMs + 60_000), { kind: "evict", atMs: addedMs + 360_000 });
+  assert.deepEqual(planEviction(old, [taint], addedMs + 5_000, addedMs + 5_000), {
+    kind: "evict",
+    atMs: addedMs + 300_000,
+  });
+  const young = {
+    ...old,
+    metadata: { ...old.metadata, creationTimestamp: rfc3339(addedMs + 60_000) },
+  };
+  assert.deepEqual(planEviction(young, [taint], 0, addedMs + 60_000), {
+    kind: "evict",
+    atMs: addedMs + 360_000,
+  });
   assert.deepEqual(planEviction(old, [{ ...taint, effect: "NoSchedule" }], 0, 0), { kind: "stay" });
 });
 
@@ -197,10 +242,21 @@ test("a taint without timeAdded evicts pods, too", async () => {
 
 test("evictions in a zone slow down if many of its nodes are down", () => {
   const of = (ready: number, down: number) => zoneState({ ready, down }, 0.55);
-  assert.deepEqual([of(5, 1), of(2, 3), of(0, 2), of(1, 1)], ["Normal", "PartialDisruption", "FullDisruption", "Normal"]);
-  const config: any = { nodeEvictionRate: 0.1, secondaryNodeEvictionRate: 0.01, largeClusterSizeThreshold: 50 };
   assert.deepEqual(
-    [evictionRate("Normal", 6, config), evictionRate("PartialDisruption", 6, config), evictionRate("PartialDisruption", 60, config)],
+    [of(5, 1), of(2, 3), of(0, 2), of(1, 1)],
+    ["Normal", "PartialDisruption", "FullDisruption", "Normal"],
+  );
+  const config: any = {
+    nodeEvictionRate: 0.1,
+    secondaryNodeEvictionRate: 0.01,
+    largeClusterSizeThreshold: 50,
+  };
+  assert.deepEqual(
+    [
+      evictionRate("Normal", 6, config),
+      evictionRate("PartialDisruption", 6, config),
+      evictionRate("PartialDisruption", 60, config),
+    ],
     [0.1, 0, 0.01],
   );
 });
@@ -209,7 +265,10 @@ test("node CIDRs are allocated without overlap", async () => {
   const set = new CidrSet(parseRange("10.244.0.0/22"), 24);
   set.occupy(parseRange("10.244.1.0/24"));
   const next = () => ((part) => part && formatCidr(part))(set.allocate());
-  assert.deepEqual([next(), next(), next(), next()], ["10.244.0.0/24", "10.244.2.0/24", "10.244.3.0/24", undefined]);
+  assert.deepEqual(
+    [next(), next(), next(), next()],
+    ["10.244.0.0/24", "10.244.2.0/24", "10.244.3.0/24", undefined],
+  );
   set.release(parseRange("10.244.2.0/24"));
   assert.equal(next(), "10.244.2.0/24");
   assert.deepEqual(
@@ -219,7 +278,10 @@ test("node CIDRs are allocated without overlap", async () => {
     ],
     [true, false],
   );
-  const c = startControllers([startNodeIpamController], { allocateNodeCidrs: true, clusterCidrs: ["10.244.0.0/16"] });
+  const c = startControllers([startNodeIpamController], {
+    allocateNodeCidrs: true,
+    clusterCidrs: ["10.244.0.0/16"],
+  });
   c.api.seed(Nodes, { ...node("old"), spec: { podCIDR: "10.244.0.0/24" } }, node("n1"), node("n2"));
   await c.run();
   assert.deepEqual(
@@ -230,8 +292,18 @@ test("node CIDRs are allocated without overlap", async () => {
 });
 
 test("in dual-stack clusters each node gets a CIDR of each IP family", async () => {
-  const c = startControllers([startNodeIpamController], { allocateNodeCidrs: true, clusterCidrs: ["10.244.0.0/16", "fd00:10:244::/56"] });
-  c.api.seed(Nodes, { ...node("old"), spec: { podCIDR: "10.244.0.0/24", podCIDRs: ["10.244.0.0/24", "fd00:10:244::/64"] } }, node("n1"));
+  const c = startControllers([startNodeIpamController], {
+    allocateNodeCidrs: true,
+    clusterCidrs: ["10.244.0.0/16", "fd00:10:244::/56"],
+  });
+  c.api.seed(
+    Nodes,
+    {
+      ...node("old"),
+      spec: { podCIDR: "10.244.0.0/24", podCIDRs: ["10.244.0.0/24", "fd00:10:244::/64"] },
+    },
+    node("n1"),
+  );
   await c.run();
   assert.deepEqual(c.api.all(Nodes)[1]!.spec!.podCIDRs, ["10.244.1.0/24", "fd00:10:244:1::/64"]);
   c.stop.abort();

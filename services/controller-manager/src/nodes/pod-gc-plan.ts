@@ -4,15 +4,25 @@ import { hasOutOfServiceTaint } from "../shared/out-of-service.ts";
 export interface GcPlan {
   /** Finished pods beyond the threshold: first the evicted ones, then the oldest. */
   terminated: Stored<Pod>[];
-  /** Pods on nodes that are not in the cache. The server must confirm that the node is gone before they are deleted. */
+  /**
+   * Pods on nodes that are not in the cache. The server must confirm that the node is gone before
+   * they are deleted.
+   */
   orphaned: Stored<Pod>[];
   /** Pods that were deleted before they were scheduled, so that no kubelet will finalize them. */
   unscheduledTerminating: Stored<Pod>[];
-  /** Terminating pods on a node that is not ready and that an administrator has declared out of service. */
+  /**
+   * Terminating pods on a node that is not ready and that an administrator has declared out of
+   * service.
+   */
   outOfService: Stored<Pod>[];
 }
 
-export function planPodGc(pods: Stored<Pod>[], nodes: Map<string, Node>, terminatedThreshold: number): GcPlan {
+export function planPodGc(
+  pods: Stored<Pod>[],
+  nodes: Map<string, Node>,
+  terminatedThreshold: number,
+): GcPlan {
   const finished = pods.filter((p) => isPodTerminal(p) && !p.metadata.deletionTimestamp);
   const surplus = terminatedThreshold > 0 ? Math.max(0, finished.length - terminatedThreshold) : 0;
   const terminating = pods.filter((p) => p.metadata.deletionTimestamp !== undefined);
@@ -24,11 +34,16 @@ export function planPodGc(pods: Stored<Pod>[], nodes: Map<string, Node>, termina
   };
 }
 
-const isEvicted = ({ status }: Pod): boolean => status?.phase === "Failed" && status.reason === "Evicted";
+const isEvicted = ({ status }: Pod): boolean =>
+  status?.phase === "Failed" && status.reason === "Evicted";
 
 const byEvictionAndCreation = (a: Pod, b: Pod): number =>
-  Number(isEvicted(b)) - Number(isEvicted(a)) || (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
+  Number(isEvicted(b)) - Number(isEvicted(a)) ||
+  (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
 
-/** The kubelet of a ready node still runs its pods, so they must not vanish before it has stopped them. */
+/**
+ * The kubelet of a ready node still runs its pods, so they must not vanish before it has stopped
+ * them.
+ */
 const isOutOfService = (node: Node | undefined): boolean =>
   !isConditionTrue(node?.status?.conditions, "Ready") && hasOutOfServiceTaint(node);

@@ -8,7 +8,12 @@ import { planPodGc } from "./pod-gc-plan.ts";
 
 const TIME = "2025-01-01T00:00:00Z";
 const terminating = { deletionTimestamp: TIME };
-const pod = (name: string, nodeName: string | undefined, status: object, metadata = {}): Stored<Pod> =>
+const pod = (
+  name: string,
+  nodeName: string | undefined,
+  status: object,
+  metadata = {},
+): Stored<Pod> =>
   asStored({
     metadata: { name, namespace: "default", finalizers: ["a/b"], ...metadata },
     spec: { nodeName, containers: [] },
@@ -32,14 +37,35 @@ test("collected pods are marked Failed unless they are terminal, and only those 
     pod("crashed", "removed", { phase: "Failed" }),
   );
   await c.run(100_000);
-  const shown = c.api.all(Pods).map(({ metadata, status }) => `${metadata.name} ${status!.phase} ${status!.conditions?.[0]?.type ?? "-"}`);
-  assert.deepEqual(shown.sort(), ["crashed Failed -", "lost Failed DisruptionTarget", "off Failed -", "on Running -", "unplaced Failed -"]);
+  const shown = c.api
+    .all(Pods)
+    .map(
+      ({ metadata, status }) =>
+        `${metadata.name} ${status!.phase} ${status!.conditions?.[0]?.type ?? "-"}`,
+    );
+  assert.deepEqual(shown.sort(), [
+    "crashed Failed -",
+    "lost Failed DisruptionTarget",
+    "off Failed -",
+    "on Running -",
+    "unplaced Failed -",
+  ]);
   c.stop.abort();
 });
 
 test("evicted pods are collected before older ones that have finished", () => {
-  const old = pod("old", "n", { phase: "Succeeded" }, { creationTimestamp: "2024-01-01T00:00:00Z" });
-  const evicted = pod("evicted", "n", { phase: "Failed", reason: "Evicted" }, { creationTimestamp: TIME });
+  const old = pod(
+    "old",
+    "n",
+    { phase: "Succeeded" },
+    { creationTimestamp: "2024-01-01T00:00:00Z" },
+  );
+  const evicted = pod(
+    "evicted",
+    "n",
+    { phase: "Failed", reason: "Evicted" },
+    { creationTimestamp: TIME },
+  );
   assert.deepEqual(planPodGc([old, evicted], new Map(), 1).terminated, [evicted]);
 });
 
@@ -49,7 +75,11 @@ test("a pod whose deletion is rejected doesn't block the others, and failed pods
     if (name === "kept") throw apiError("Forbidden", "denied by a webhook");
   });
   const pending = { phase: "Pending" };
-  c.api.seed(Pods, pod("kept", undefined, pending, terminating), pod("other", undefined, pending, terminating));
+  c.api.seed(
+    Pods,
+    pod("kept", undefined, pending, terminating),
+    pod("other", undefined, pending, terminating),
+  );
   await c.run(1_000_000);
   c.api.seed(Pods, pod("lost", "removed", { phase: "Running" }));
   await c.run(80_000);

@@ -3,9 +3,10 @@ import { type Clock, rfc3339 } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 
 /**
- * Marks the pods of unresponsive nodes as not ready, so that Services stop sending traffic to them. Each pod is marked once per outage of
- * its node, as upstream. A kubelet that is merely slow reports its pods as ready again. If they were marked again, the two would overwrite
- * each other's status in a hot loop, and the writes would slow an overloaded node further.
+ * Marks the pods of unresponsive nodes as not ready, so that Services stop sending traffic to them.
+ * Each pod is marked once per outage of its node, as upstream. A kubelet that is merely slow
+ * reports its pods as ready again. If they were marked again, the two would overwrite each other's
+ * status in a hot loop, and the writes would slow an overloaded node further.
  */
 export class PodReadinessMarker {
   private readonly client: ApiClient;
@@ -21,7 +22,9 @@ export class PodReadinessMarker {
 
   async mark(node: string, pods: readonly Stored<Pod>[]): Promise<void> {
     const marked = this.marked.get(node);
-    const due = pods.filter((pod) => isConditionTrue(pod.status?.conditions, "Ready") && !marked?.has(pod.metadata.uid));
+    const due = pods.filter(
+      (pod) => isConditionTrue(pod.status?.conditions, "Ready") && !marked?.has(pod.metadata.uid),
+    );
     await Promise.all(due.map((pod) => this.markOne(node, pod)));
   }
 

@@ -15,21 +15,30 @@ const OF_CONDITION: Record<string, Record<string, string>> = {
   NetworkUnavailable: { True: `${PREFIX}network-unavailable` },
 };
 const UNSCHEDULABLE = `${PREFIX}unschedulable`;
-const MANAGED_NO_SCHEDULE = new Set([...Object.values(OF_CONDITION).flatMap((m) => Object.values(m)), UNSCHEDULABLE]);
+const MANAGED_NO_SCHEDULE = new Set([
+  ...Object.values(OF_CONDITION).flatMap((m) => Object.values(m)),
+  UNSCHEDULABLE,
+]);
 const MANAGED_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 
 /**
- * Returns the NoSchedule taints that the node's conditions require. A new node has been tainted as not ready by the API server. It
- * stays so until it reports for the first time whether it is ready.
+ * Returns the NoSchedule taints that the node's conditions require. A new node has been tainted as
+ * not ready by the API server. It stays so until it reports for the first time whether it is ready.
  */
 function desiredNoSchedule(node: Node): string[] {
   const desired = Object.entries(OF_CONDITION).flatMap(([type, taints]) => {
     const status = findCondition(node.status?.conditions, type)?.status;
     return status && taints[status] ? [taints[status]] : [];
   });
-  const isTainted = (node.spec?.taints ?? []).some(({ key, effect }) => key === NOT_READY && effect === "NoSchedule");
+  const isTainted = (node.spec?.taints ?? []).some(
+    ({ key, effect }) => key === NOT_READY && effect === "NoSchedule",
+  );
   const isNew = isTainted && !findCondition(node.status?.conditions, "Ready");
-  return [...desired, ...(isNew ? [NOT_READY] : []), ...(node.spec?.unschedulable ? [UNSCHEDULABLE] : [])];
+  return [
+    ...desired,
+    ...(isNew ? [NOT_READY] : []),
+    ...(node.spec?.unschedulable ? [UNSCHEDULABLE] : []),
+  ];
 }
 
 /** Returns the NoExecute taint for a node's readiness, or undefined if it is ready. */
@@ -39,23 +48,36 @@ export function evictionTaint(readiness: Readiness): string | undefined {
 
 /**
  * Returns the node's new taints, or undefined if they need no change.
- * @param evict the NoExecute taint that the node must have; undefined removes it, and "keep" changes nothing (rate limits,
- * outages)
+ * @param evict the NoExecute taint that the node must have; undefined removes it, and "keep"
+ *   changes nothing (rate limits, outages)
  */
-export function planTaints(node: Node, evict: string | undefined | "keep", nowMs: number): Taint[] | undefined {
+export function planTaints(
+  node: Node,
+  evict: string | undefined | "keep",
+  nowMs: number,
+): Taint[] | undefined {
   const current = (node.spec?.taints ?? []) as Taint[];
   const noSchedule = desiredNoSchedule(node);
   const shouldKeep = (t: Taint): boolean => {
-    if (t.effect === "NoSchedule" && MANAGED_NO_SCHEDULE.has(t.key)) return noSchedule.includes(t.key);
-    if (t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key)) return evict === "keep" || t.key === evict;
+    if (t.effect === "NoSchedule" && MANAGED_NO_SCHEDULE.has(t.key))
+      return noSchedule.includes(t.key);
+    if (t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key))
+      return evict === "keep" || t.key === evict;
     return true;
   };
-  const has = (key: string, effect: string) => current.some((t) => t.key === key && t.effect === effect);
+  const has = (key: string, effect: string) =>
+    current.some((t) => t.key === key && t.effect === effect);
   const timeAdded = rfc3339(nowMs);
-  const added: Taint[] = noSchedule.filter((key) => !has(key, "NoSchedule")).map((key) => ({ key, effect: "NoSchedule", timeAdded }));
-  // Tolerations count from timeAdded. If it were reset, a node that flaps between the two taints would never have its pods evicted.
-  const since = current.find((t) => t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key))?.timeAdded ?? timeAdded;
-  if (evict && evict !== "keep" && !has(evict, "NoExecute")) added.push({ key: evict, effect: "NoExecute", timeAdded: since });
+  const added: Taint[] = noSchedule
+    .filter((key) => !has(key, "NoSchedule"))
+    .map((key) => ({ key, effect: "NoSchedule", timeAdded }));
+  // Tolerations count from timeAdded. If it were reset, a node that flaps between the two taints
+  // would never have its pods evicted.
+  const since =
+    current.find((t) => t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key))?.timeAdded ??
+    timeAdded;
+  if (evict && evict !== "keep" && !has(evict, "NoExecute"))
+    added.push({ key: evict, effect: "NoExecute", timeAdded: since });
   const kept = current.filter(shouldKeep);
   return added.length === 0 && kept.length === current.length ? undefined : [...kept, ...added];
 }

@@ -3,7 +3,10 @@ import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 const ANNOTATION = "node.alpha.kubernetes.io/ttl";
-/** Upstream's table: with up to this many nodes, kubelets may cache Secrets and ConfigMaps for this many seconds. */
+/**
+ * Upstream's table: with up to this many nodes, kubelets may cache Secrets and ConfigMaps for this
+ * many seconds.
+ */
 const STEPS: [number, number][] = [
   [100, 0],
   [500, 15],
@@ -12,7 +15,10 @@ const STEPS: [number, number][] = [
 ];
 const MAX_TTL_SECONDS = 300;
 
-/** Tells kubelets how long they may cache Secrets and ConfigMaps, depending on the size of the cluster. */
+/**
+ * Tells kubelets how long they may cache Secrets and ConfigMaps, depending on the size of the
+ * cluster.
+ */
 export function startTtlController(context: Needs<"client" | "informers">): void {
   const { client, informers } = context;
   const nodes = informers.informer(Nodes);
@@ -24,8 +30,13 @@ export function startTtlController(context: Needs<"client" | "informers">): void
       const count = nodes.lister.size;
       const ttl = String(STEPS.find(([max]) => count <= max)?.[1] ?? MAX_TTL_SECONDS);
       if (!node || node.metadata.annotations?.[ANNOTATION] === ttl) return;
-      await client.patch(Nodes, name, { type: "merge", body: { metadata: { annotations: { [ANNOTATION]: ttl } } } });
+      await client.patch(Nodes, name, {
+        type: "merge",
+        body: { metadata: { annotations: { [ANNOTATION]: ttl } } },
+      });
     },
   });
-  controller.watch(nodes, selfKey, { changed: ({ metadata }) => metadata.annotations?.[ANNOTATION] === undefined });
+  controller.watch(nodes, selfKey, {
+    changed: ({ metadata }) => metadata.annotations?.[ANNOTATION] === undefined,
+  });
 }

@@ -5,7 +5,10 @@ import type { ManagerConfig } from "../config.ts";
 /** The settings that limit evictions. */
 export type ZoneSettings = Pick<
   ManagerConfig,
-  "nodeEvictionRate" | "secondaryNodeEvictionRate" | "unhealthyZoneThreshold" | "largeClusterSizeThreshold"
+  | "nodeEvictionRate"
+  | "secondaryNodeEvictionRate"
+  | "unhealthyZoneThreshold"
+  | "largeClusterSizeThreshold"
 >;
 
 export type ZoneState = "Normal" | "PartialDisruption" | "FullDisruption";
@@ -13,7 +16,9 @@ export type ZoneState = "Normal" | "PartialDisruption" | "FullDisruption";
 const ZONE = "topology.kubernetes.io/zone";
 const REGION = "topology.kubernetes.io/region";
 
-/** Nodes with this label are excluded from the disruption state of their zone and of the cluster. */
+/**
+ * Nodes with this label are excluded from the disruption state of their zone and of the cluster.
+ */
 const EXCLUDED = "node.kubernetes.io/exclude-disruption";
 
 export function getZone(node: Node): string {
@@ -26,7 +31,10 @@ export interface ZoneSize {
   down: number;
 }
 
-/** Counts the nodes of each zone as they change. Counting them for each decision would be quadratic when a large zone fails. */
+/**
+ * Counts the nodes of each zone as they change. Counting them for each decision would be quadratic
+ * when a large zone fails.
+ */
 export class ZoneSizes {
   private readonly zones = new Map<string, ZoneSize>();
 
@@ -62,8 +70,8 @@ export class ZoneSizes {
 }
 
 /**
- * Returns the state of a zone. If all nodes are down, we are probably partitioned from the zone. If most of them and more than two are
- * down, there is a larger problem.
+ * Returns the state of a zone. If all nodes are down, we are probably partitioned from the zone. If
+ * most of them and more than two are down, there is a larger problem.
  */
 export function zoneState({ ready, down }: ZoneSize, unhealthyThreshold: number): ZoneState {
   if (ready === 0 && down > 0) return "FullDisruption";
@@ -78,7 +86,8 @@ export function evictionRate(state: ZoneState, zoneSize: number, settings: ZoneS
 }
 
 /**
- * Rate-limits evictions with a token bucket for each zone. A bucket holds at most one token, and is refilled at the zone's current rate.
+ * Rate-limits evictions with a token bucket for each zone. A bucket holds at most one token, and is
+ * refilled at the zone's current rate.
  */
 export class EvictionRateLimiter {
   private readonly clock: Clock;
@@ -89,8 +98,8 @@ export class EvictionRateLimiter {
   }
 
   /**
-   * Takes a token. Returns true if there was one, and otherwise the milliseconds until there will be one (Infinity if the rate is
-   * 0).
+   * Takes a token. Returns true if there was one, and otherwise the milliseconds until there will
+   * be one (Infinity if the rate is 0).
    */
   take(zone: string, perSecond: number): true | number {
     const now = this.clock.monotonic();

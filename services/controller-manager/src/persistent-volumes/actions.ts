@@ -6,7 +6,10 @@ import type { ClaimStep } from "./claim-plan.ts";
 import type { VolumeStep } from "./volume-plan.ts";
 import type { BindingWriter } from "./writer.ts";
 
-/** Waiting claims and volumes are checked and reported again at this interval, which is upstream's resync period. */
+/**
+ * Waiting claims and volumes are checked and reported again at this interval, which is upstream's
+ * resync period.
+ */
 const RESYNC: Result = { requeueAfterMs: 15_000 };
 
 interface Deps {
@@ -15,7 +18,11 @@ interface Deps {
 }
 
 /** Executes a step from `planClaim`. Returns when to requeue the claim. */
-export async function executeClaimStep({ writer, recorder }: Deps, claim: PersistentVolumeClaim, step: ClaimStep): Promise<Result> {
+export async function executeClaimStep(
+  { writer, recorder }: Deps,
+  claim: PersistentVolumeClaim,
+  step: ClaimStep,
+): Promise<Result> {
   switch (step.kind) {
     case "assign-class":
       await writer.assignClass(claim, step.className);
@@ -40,7 +47,10 @@ export async function executeClaimStep({ writer, recorder }: Deps, claim: Persis
   }
 }
 
-/** Executes a step from `planVolume`. @param claim the claim to which the volume refers, if it exists */
+/**
+ * Executes a step from `planVolume`.
+ * @param claim the claim to which the volume refers, if it exists
+ */
 export async function executeVolumeStep(
   { writer, recorder }: Deps,
   volume: PersistentVolume,
@@ -60,6 +70,7 @@ export async function executeVolumeStep(
     case "keep":
       return;
     case "fail":
-      if (await writer.setPhase(volume, "Failed", step.event.message)) record(recorder, volume, [step.event]);
+      if (await writer.setPhase(volume, "Failed", step.event.message))
+        record(recorder, volume, [step.event]);
   }
 }

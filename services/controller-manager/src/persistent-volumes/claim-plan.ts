@@ -45,13 +45,21 @@ export function planClaim(claim: PersistentVolumeClaim, view: ClaimView): ClaimS
 /** Plans a claim that has been bound. Its volume must still exist and belong to it. */
 function planBound(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimStep {
   const name = claim.spec?.volumeName;
-  const lost = (message: string, reason = "ClaimLost"): ClaimStep => ({ kind: "lose", event: warning(reason, message) });
-  if (!name) return lost("Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
+  const lost = (message: string, reason = "ClaimLost"): ClaimStep => ({
+    kind: "lose",
+    event: warning(reason, message),
+  });
+  if (!name)
+    return lost("Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
   const volume = volumes.find(({ metadata }) => metadata.name === name);
-  if (!volume) return lost("Bound claim has lost its PersistentVolume. Data on the volume is lost!");
+  if (!volume)
+    return lost("Bound claim has lost its PersistentVolume. Data on the volume is lost!");
   const owner = volume.spec?.claimRef;
   if (owner && owner.uid !== claim.metadata.uid) {
-    return lost("Two claims are bound to the same volume, this one is bound incorrectly", "ClaimMisbound");
+    return lost(
+      "Two claims are bound to the same volume, this one is bound incorrectly",
+      "ClaimMisbound",
+    );
   }
   return { kind: "bind", volume };
 }
@@ -64,11 +72,17 @@ function planNamed(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimS
   const { name } = volume.metadata;
   if (volume.spec?.claimRef) {
     const event = warning("FailedBinding", `volume "${name}" already bound to a different claim.`);
-    return { kind: claim.metadata.annotations?.[BOUND_BY_CONTROLLER] === undefined ? "wait" : "retry", event };
+    return {
+      kind: claim.metadata.annotations?.[BOUND_BY_CONTROLLER] === undefined ? "wait" : "retry",
+      event,
+    };
   }
   const mismatch = volumeMismatch(volume, claim);
   if (mismatch === undefined) return { kind: "bind", volume };
-  return { kind: "wait", event: warning("VolumeMismatch", `Cannot bind to requested volume "${name}": ${mismatch}`) };
+  return {
+    kind: "wait",
+    event: warning("VolumeMismatch", `Cannot bind to requested volume "${name}": ${mismatch}`),
+  };
 }
 
 /** Plans a claim that accepts any matching volume. */
@@ -79,18 +93,32 @@ function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: Clai
   const volume = findVolumeFor(claim, volumes, { waits });
   if (volume) return { kind: "bind", volume };
   const defaultClass = className === undefined ? findDefaultStorageClass(classes) : undefined;
-  if (defaultClass?.metadata.name) return { kind: "assign-class", className: defaultClass.metadata.name };
-  if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined) return { kind: "wait", event: waitingForConsumer(pods) };
+  if (defaultClass?.metadata.name)
+    return { kind: "assign-class", className: defaultClass.metadata.name };
+  if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined)
+    return { kind: "wait", event: waitingForConsumer(pods) };
   if (!className) {
-    return { kind: "wait", event: normal("FailedBinding", "no persistent volumes available for this claim and no storage class is set") };
+    return {
+      kind: "wait",
+      event: normal(
+        "FailedBinding",
+        "no persistent volumes available for this claim and no storage class is set",
+      ),
+    };
   }
   if (storageClass) return planProvision(storageClass);
-  return { kind: "wait", event: warning("ProvisioningFailed", `storageclass.storage.k8s.io "${className}" not found`) };
+  return {
+    kind: "wait",
+    event: warning("ProvisioningFailed", `storageclass.storage.k8s.io "${className}" not found`),
+  };
 }
 
 function planProvision({ provisioner }: StorageClass): ClaimStep {
   if (provisioner.startsWith("kubernetes.io/")) {
-    return { kind: "wait", event: warning("ProvisioningFailed", `no volume plugin matched name: ${provisioner}`) };
+    return {
+      kind: "wait",
+      event: warning("ProvisioningFailed", `no volume plugin matched name: ${provisioner}`),
+    };
   }
   const message =
     `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by the system administrator. ` +
@@ -99,7 +127,16 @@ function planProvision({ provisioner }: StorageClass): ClaimStep {
 }
 
 function waitingForConsumer(pods: readonly Pod[]): PendingEvent {
-  const names = pods.filter((pod) => !isPodTerminal(pod) && !pod.spec?.nodeName).map(({ metadata }) => metadata.name);
-  if (names.length === 0) return normal("WaitForFirstConsumer", "waiting for first consumer to be created before binding");
-  return normal("WaitForPodScheduled", `waiting for pod${names.length > 1 ? "s" : ""} ${names.join(",")} to be scheduled`);
+  const names = pods
+    .filter((pod) => !isPodTerminal(pod) && !pod.spec?.nodeName)
+    .map(({ metadata }) => metadata.name);
+  if (names.length === 0)
+    return normal(
+      "WaitForFirstConsumer",
+      "waiting for first consumer to be created before binding",
+    );
+  return normal(
+    "WaitForPodScheduled",
+    `waiting for pod${names.length > 1 ? "s" : ""} ${names.join(",")} to be scheduled`,
+  );
 }

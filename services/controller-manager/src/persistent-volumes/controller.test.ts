@@ -16,7 +16,11 @@ import { startPersistentVolumeController } from "./controller.ts";
 type VolumeSpec = NonNullable<PersistentVolume["spec"]>;
 type ClaimSpec = NonNullable<PersistentVolumeClaim["spec"]>;
 
-const volume = (name: string, storage: string, spec: Partial<VolumeSpec> = {}): PersistentVolume => ({
+const volume = (
+  name: string,
+  storage: string,
+  spec: Partial<VolumeSpec> = {},
+): PersistentVolume => ({
   metadata: { name },
   spec: {
     capacity: { storage },
@@ -27,12 +31,25 @@ const volume = (name: string, storage: string, spec: Partial<VolumeSpec> = {}): 
     ...spec,
   },
 });
-const claim = (name: string, storage: string, spec: Partial<ClaimSpec> = {}): PersistentVolumeClaim => ({
+const claim = (
+  name: string,
+  storage: string,
+  spec: Partial<ClaimSpec> = {},
+): PersistentVolumeClaim => ({
   metadata: { name, namespace: "n" },
-  spec: { accessModes: ["ReadWriteOnce"], storageClassName: "manual", resources: { requests: { storage } }, ...spec },
+  spec: {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "manual",
+    resources: { requests: { storage } },
+    ...spec,
+  },
 });
 
-async function setUp(objects: { volumes?: PersistentVolume[]; claims?: PersistentVolumeClaim[]; classes?: StorageClass[] }) {
+async function setUp(objects: {
+  volumes?: PersistentVolume[];
+  claims?: PersistentVolumeClaim[];
+  classes?: StorageClass[];
+}) {
   const c = startControllers([startPersistentVolumeController]);
   c.api.seed(StorageClasses, ...(objects.classes ?? []));
   c.api.seed(PersistentVolumes, ...(objects.volumes ?? []));
@@ -45,13 +62,19 @@ async function setUp(objects: { volumes?: PersistentVolume[]; claims?: Persisten
       Object.fromEntries(
         c.api
           .all(PersistentVolumeClaims)
-          .map(({ metadata, spec, status }) => [metadata.name, `${status?.phase} ${spec?.volumeName ?? ""}`.trim()]),
+          .map(({ metadata, spec, status }) => [
+            metadata.name,
+            `${status?.phase} ${spec?.volumeName ?? ""}`.trim(),
+          ]),
       ),
     volumes: () =>
       Object.fromEntries(
         c.api
           .all(PersistentVolumes)
-          .map(({ metadata, spec, status }) => [metadata.name, `${status?.phase} ${spec?.claimRef?.name ?? ""}`.trim()]),
+          .map(({ metadata, spec, status }) => [
+            metadata.name,
+            `${status?.phase} ${spec?.claimRef?.name ?? ""}`.trim(),
+          ]),
       ),
     events: () => c.api.all(Events).map((e) => `${e.type} ${e.reason} ${e.message}`),
   };
@@ -59,13 +82,27 @@ async function setUp(objects: { volumes?: PersistentVolume[]; claims?: Persisten
 
 test("a claim gets the smallest matching volume, and both objects refer to each other", async () => {
   const w = await setUp({
-    volumes: [volume("big", "9Gi"), volume("fits", "2Gi"), volume("small", "500Mi"), volume("other", "1Gi", { storageClassName: "x" })],
+    volumes: [
+      volume("big", "9Gi"),
+      volume("fits", "2Gi"),
+      volume("small", "500Mi"),
+      volume("other", "1Gi", { storageClassName: "x" }),
+    ],
     claims: [claim("a", "1Gi")],
   });
   assert.deepEqual(w.claims(), { a: "Bound fits" });
-  assert.deepEqual(w.volumes(), { big: "Available", fits: "Bound a", small: "Available", other: "Available" });
+  assert.deepEqual(w.volumes(), {
+    big: "Available",
+    fits: "Bound a",
+    small: "Available",
+    other: "Available",
+  });
   const [bound] = w.api.all(PersistentVolumeClaims);
-  assert.deepEqual(bound!.status, { phase: "Bound", accessModes: ["ReadWriteOnce"], capacity: { storage: "2Gi" } });
+  assert.deepEqual(bound!.status, {
+    phase: "Bound",
+    accessModes: ["ReadWriteOnce"],
+    capacity: { storage: "2Gi" },
+  });
   assert.deepEqual(bound!.metadata.annotations, {
     "pv.kubernetes.io/bind-completed": "yes",
     "pv.kubernetes.io/bound-by-controller": "yes",
@@ -76,7 +113,9 @@ test("a claim gets the smallest matching volume, and both objects refer to each 
 test("a claim without a volume waits with upstream's message, and is bound to a matching volume as soon as there is one", async () => {
   const w = await setUp({ claims: [claim("a", "1Gi", { storageClassName: "" })] });
   assert.deepEqual(w.claims(), { a: "Pending" });
-  assert.deepEqual(w.events(), ["Normal FailedBinding no persistent volumes available for this claim and no storage class is set"]);
+  assert.deepEqual(w.events(), [
+    "Normal FailedBinding no persistent volumes available for this claim and no storage class is set",
+  ]);
   w.api.seed(PersistentVolumes, volume("late", "1Gi", { storageClassName: undefined }));
   await w.run();
   assert.deepEqual(w.claims(), { a: "Bound late" });
@@ -87,30 +126,57 @@ test("a claim can request a volume by name, and a volume can be reserved for a c
   const reserved = volume("reserved", "9Gi", { claimRef: { namespace: "n", name: "b" } });
   const w = await setUp({
     volumes: [volume("named", "5Gi"), volume("cheap", "1Gi"), reserved],
-    claims: [claim("a", "1Gi", { volumeName: "named" }), claim("b", "1Gi"), claim("c", "1Gi", { volumeName: "named" })],
+    claims: [
+      claim("a", "1Gi", { volumeName: "named" }),
+      claim("b", "1Gi"),
+      claim("c", "1Gi", { volumeName: "named" }),
+    ],
   });
   assert.deepEqual(w.claims(), { a: "Bound named", b: "Bound reserved", c: "Pending named" });
-  assert.ok(w.events().includes('Warning FailedBinding volume "named" already bound to a different claim.'));
+  assert.ok(
+    w.events().includes('Warning FailedBinding volume "named" already bound to a different claim.'),
+  );
   const annotations = w.api.all(PersistentVolumeClaims)[0]!.metadata.annotations;
-  assert.deepEqual(annotations, { "pv.kubernetes.io/bind-completed": "yes" }, "the choice was the user's");
+  assert.deepEqual(
+    annotations,
+    { "pv.kubernetes.io/bind-completed": "yes" },
+    "the choice was the user's",
+  );
   w.stop.abort();
 });
 
 test("a requested volume that does not match is rejected with the reason", async () => {
-  const w = await setUp({ volumes: [volume("v", "1Gi")], claims: [claim("a", "2Gi", { volumeName: "v" })] });
-  assert.deepEqual(w.events(), ['Warning VolumeMismatch Cannot bind to requested volume "v": requested PV is too small']);
+  const w = await setUp({
+    volumes: [volume("v", "1Gi")],
+    claims: [claim("a", "2Gi", { volumeName: "v" })],
+  });
+  assert.deepEqual(w.events(), [
+    'Warning VolumeMismatch Cannot bind to requested volume "v": requested PV is too small',
+  ]);
   w.stop.abort();
 });
 
 test("a volume whose claim is deleted is kept, left to its provisioner, or marked as failed", async () => {
-  const provisioned = volume("p", "2Gi", { persistentVolumeReclaimPolicy: "Delete", storageClassName: "p" });
+  const provisioned = volume("p", "2Gi", {
+    persistentVolumeReclaimPolicy: "Delete",
+    storageClassName: "p",
+  });
   provisioned.metadata.annotations = { "pv.kubernetes.io/provisioned-by": "example.com/disks" };
   const w = await setUp({
-    volumes: [volume("k", "1Gi"), provisioned, volume("d", "3Gi", { persistentVolumeReclaimPolicy: "Delete", storageClassName: "d" })],
-    claims: [claim("k", "1Gi"), claim("p", "1Gi", { storageClassName: "p" }), claim("d", "1Gi", { storageClassName: "d" })],
+    volumes: [
+      volume("k", "1Gi"),
+      provisioned,
+      volume("d", "3Gi", { persistentVolumeReclaimPolicy: "Delete", storageClassName: "d" }),
+    ],
+    claims: [
+      claim("k", "1Gi"),
+      claim("p", "1Gi", { storageClassName: "p" }),
+      claim("d", "1Gi", { storageClassName: "d" }),
+    ],
   });
   assert.deepEqual(w.volumes(), { k: "Bound k", p: "Bound p", d: "Bound d" });
-  for (const name of ["k", "p", "d"]) await w.api.delete(PersistentVolumeClaims, name, { namespace: "n" });
+  for (const name of ["k", "p", "d"])
+    await w.api.delete(PersistentVolumeClaims, name, { namespace: "n" });
   await w.run();
   assert.deepEqual(w.volumes(), { k: "Released k", p: "Released p", d: "Failed d" });
   assert.deepEqual(w.events(), [
@@ -128,7 +194,9 @@ test("a claim whose volume was deleted becomes Lost", async () => {
   await w.api.delete(PersistentVolumes, "v");
   await w.run();
   assert.deepEqual(w.claims(), { a: "Lost v" });
-  assert.deepEqual(w.events(), ["Warning ClaimLost Bound claim has lost its PersistentVolume. Data on the volume is lost!"]);
+  assert.deepEqual(w.events(), [
+    "Warning ClaimLost Bound claim has lost its PersistentVolume. Data on the volume is lost!",
+  ]);
   w.stop.abort();
 });
 
@@ -151,21 +219,38 @@ test("a claim gets the size of the file system if that has not grown with the vo
 });
 
 const defaultClass = (binding: string, extra: Partial<StorageClass> = {}): StorageClass => ({
-  metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+  metadata: {
+    name: "standard",
+    annotations: { "storageclass.kubernetes.io/is-default-class": "true" },
+  },
   provisioner: "example.com/disks",
   volumeBindingMode: binding,
   ...extra,
 });
 
 test("a claim without a class gets the default class when there is one, and its provisioner is notified", async () => {
-  const w = await setUp({ claims: [claim("a", "1Gi", { storageClassName: undefined }), claim("none", "1Gi", { storageClassName: "" })] });
+  const w = await setUp({
+    claims: [
+      claim("a", "1Gi", { storageClassName: undefined }),
+      claim("none", "1Gi", { storageClassName: "" }),
+    ],
+  });
   w.api.seed(StorageClasses, defaultClass("Immediate"));
   await w.run();
   const [a, none] = w.api.all(PersistentVolumeClaims);
   assert.equal(a!.spec!.storageClassName, "standard");
   assert.equal(none!.spec!.storageClassName, "");
-  assert.equal(a!.metadata.annotations?.["volume.kubernetes.io/storage-provisioner"], "example.com/disks");
-  assert.ok(w.events().some((e) => e.startsWith("Normal ExternalProvisioning Waiting for a volume to be created either by")));
+  assert.equal(
+    a!.metadata.annotations?.["volume.kubernetes.io/storage-provisioner"],
+    "example.com/disks",
+  );
+  assert.ok(
+    w
+      .events()
+      .some((e) =>
+        e.startsWith("Normal ExternalProvisioning Waiting for a volume to be created either by"),
+      ),
+  );
   w.stop.abort();
 });
 
@@ -176,7 +261,10 @@ test("with WaitForFirstConsumer, the scheduler chooses the node first", async ()
     claims: [claim("a", "1Gi", { storageClassName: "standard" })],
   });
   assert.deepEqual(w.claims(), { a: "Pending" });
-  const uses = { containers: [], volumes: [{ name: "d", persistentVolumeClaim: { claimName: "a" } }] };
+  const uses = {
+    containers: [],
+    volumes: [{ name: "d", persistentVolumeClaim: { claimName: "a" } }],
+  };
   w.api.seed(Pods, { metadata: { name: "p", namespace: "n" }, spec: uses });
   await w.run(15_000);
   assert.deepEqual(w.events(), [

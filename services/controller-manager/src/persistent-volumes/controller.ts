@@ -7,7 +7,9 @@ import { planVolume } from "./volume-plan.ts";
 import { BindingWriter } from "./writer.ts";
 
 /** Binds PersistentVolumes to claims, and handles volumes whose claim has been deleted. */
-export function startPersistentVolumeController(context: Needs<"client" | "informers" | "recorder">): void {
+export function startPersistentVolumeController(
+  context: Needs<"client" | "informers" | "recorder">,
+): void {
   const recorder = context.recorder("persistentvolume-controller");
   const sources = new BindingSources(context);
   const writer = new BindingWriter(context.client, sources.volumeMutations, sources.claimMutations);

@@ -14,9 +14,10 @@ import { startControllers } from "../testing/controllers.ts";
 import { startPersistentVolumeController } from "./controller.ts";
 
 /**
- * Simulates random events for volumes and claims of two classes. They are created, deleted and bound by name, while the API server rejects
- * writes, watches close, and for a while two managers run. At the end, each Bound volume and claim refer to each other, no volume has two
- * claims, and no claim waits while a matching volume is free.
+ * Simulates random events for volumes and claims of two classes. They are created, deleted and
+ * bound by name, while the API server rejects writes, watches close, and for a while two managers
+ * run. At the end, each Bound volume and claim refer to each other, no volume has two claims, and
+ * no claim waits while a matching volume is free.
  */
 async function simulate(random: Random) {
   const c = startControllers([startPersistentVolumeController, startPersistentVolumeController]);
@@ -33,7 +34,10 @@ async function simulate(random: Random) {
         accessModes: ["ReadWriteOnce"],
         storageClassName: pick("a", "b"),
         persistentVolumeReclaimPolicy: "Retain",
-        claimRef: pick(undefined, undefined, undefined, { namespace: "default", name: `c${serial + randomInt(random, 3)}` }),
+        claimRef: pick(undefined, undefined, undefined, {
+          namespace: "default",
+          name: `c${serial + randomInt(random, 3)}`,
+        }),
       },
     } as PersistentVolume);
   const addClaim = () =>
@@ -51,16 +55,22 @@ async function simulate(random: Random) {
     addVolume,
     addClaim,
     addClaim,
-    () => claimNames().length > 0 && c.api.delete(PersistentVolumeClaims, pick(...claimNames()), { namespace: "default" }),
+    () =>
+      claimNames().length > 0 &&
+      c.api.delete(PersistentVolumeClaims, pick(...claimNames()), { namespace: "default" }),
     () => volumeNames().length > 0 && c.api.delete(PersistentVolumes, pick(...volumeNames())),
     () => c.api.disconnectWatches(),
     () => {
       let left = pick(1, 3);
-      const stop = c.api.react("update", pick("persistentvolumes", "persistentvolumeclaims"), () => {
-        if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Conflict"), "not now");
-        stop();
-        return undefined;
-      });
+      const stop = c.api.react(
+        "update",
+        pick("persistentvolumes", "persistentvolumeclaims"),
+        () => {
+          if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Conflict"), "not now");
+          stop();
+          return undefined;
+        },
+      );
     },
   ];
   for (let i = 0; i < 60; i++) {
@@ -81,7 +91,11 @@ for (let seed = 1; seed <= 12; seed++) {
       const { name, uid } = claim.metadata;
       const volume = volumes.find((v) => v.metadata.name === claim.spec?.volumeName);
       if (claim.status?.phase === "Bound") {
-        assert.equal(volume?.spec?.claimRef?.uid, uid, `${name} is bound, but its volume refers to another claim`);
+        assert.equal(
+          volume?.spec?.claimRef?.uid,
+          uid,
+          `${name} is bound, but its volume refers to another claim`,
+        );
         assert.equal(volume?.status?.phase, "Bound");
         continue;
       }
@@ -90,7 +104,8 @@ for (let seed = 1; seed <= 12; seed++) {
       const matching = free.filter(
         ({ spec }) =>
           spec?.storageClassName === claim.spec?.storageClassName &&
-          quantityValue(spec?.capacity?.["storage"]) >= quantityValue(claim.spec?.resources?.requests?.["storage"]),
+          quantityValue(spec?.capacity?.["storage"]) >=
+            quantityValue(claim.spec?.resources?.requests?.["storage"]),
       );
       assert.deepEqual(
         matching.map((v) => v.metadata.name),
@@ -100,7 +115,11 @@ for (let seed = 1; seed <= 12; seed++) {
     }
     for (const volume of volumes.filter((v) => v.status?.phase === "Bound")) {
       const owner = claims.find((claim) => claim.metadata.uid === volume.spec?.claimRef?.uid);
-      assert.equal(owner?.spec?.volumeName, volume.metadata.name, `${volume.metadata.name} is Bound without a claim`);
+      assert.equal(
+        owner?.spec?.volumeName,
+        volume.metadata.name,
+        `${volume.metadata.name} is Bound without a claim`,
+      );
     }
   });
 }

@@ -16,27 +16,33 @@ import { withoutClaim } from "./volume-plan.ts";
 
 type ClaimStatus = NonNullable<PersistentVolumeClaim["status"]>;
 
-/** A resizer writes the earlier size here while the volume has grown and its file system has not. */
+/**
+ * A resizer writes the earlier size here while the volume has grown and its file system has not.
+ */
 const PRE_RESIZE_CAPACITY = "volume.alpha.kubernetes.io/pre-resize-capacity";
 
 /**
- * Writes bindings. Each write contains the object's resourceVersion, so a decision based on stale data fails with a conflict and is
- * retried. All steps are idempotent.
+ * Writes bindings. Each write contains the object's resourceVersion, so a decision based on stale
+ * data fails with a conflict and is retried. All steps are idempotent.
  */
 export class BindingWriter {
   private readonly client: ApiClient;
   private readonly volumes: MutationCache<PersistentVolume>;
   private readonly claims: MutationCache<PersistentVolumeClaim>;
 
-  constructor(client: ApiClient, volumes: MutationCache<PersistentVolume>, claims: MutationCache<PersistentVolumeClaim>) {
+  constructor(
+    client: ApiClient,
+    volumes: MutationCache<PersistentVolume>,
+    claims: MutationCache<PersistentVolumeClaim>,
+  ) {
     this.client = client;
     this.volumes = volumes;
     this.claims = claims;
   }
 
   /**
-   * Writes the volume before the claim. If the process crashes in between, the volume is reserved, and the next reconciliation
-   * completes the binding.
+   * Writes the volume before the claim. If the process crashes in between, the volume is reserved,
+   * and the next reconciliation completes the binding.
    */
   async bind(claim: PersistentVolumeClaim, volume: Stored<PersistentVolume>): Promise<void> {
     const reserved = reserveFor(volume, claim);
@@ -57,8 +63,15 @@ export class BindingWriter {
     return true;
   }
 
-  /** @param volume the volume to which the claim is bound; its size and access modes are copied to the claim */
-  async setClaimStatus(claim: PersistentVolumeClaim, phase: string, volume?: PersistentVolume): Promise<boolean> {
+  /**
+   * @param volume the volume to which the claim is bound; its size and access modes are copied to
+   *   the claim
+   */
+  async setClaimStatus(
+    claim: PersistentVolumeClaim,
+    phase: string,
+    volume?: PersistentVolume,
+  ): Promise<boolean> {
     const { accessModes: _, capacity, ...rest } = claim.status ?? {};
     const status: ClaimStatus = { ...rest, phase };
     if (volume) {
@@ -66,12 +79,15 @@ export class BindingWriter {
       // After binding, the claim's size only changes through an expansion.
       const isNew = claim.status?.phase !== phase;
       status.capacity = isNew ? usableCapacity(volume) : capacity;
-      // The class is only set on binding. Later, the driver reports when the volume has another class.
+      // The class is only set on binding. Later, the driver reports when the volume has another
+      // class.
       const attributes = volume.spec?.volumeAttributesClassName;
       if (isNew && attributes) status.currentVolumeAttributesClassName = attributes;
     }
     if (semanticEqual(status, claim.status)) return false;
-    this.claims.mutation(await this.client.updateStatus(PersistentVolumeClaims, { ...claim, status }));
+    this.claims.mutation(
+      await this.client.updateStatus(PersistentVolumeClaims, { ...claim, status }),
+    );
     return true;
   }
 
@@ -84,16 +100,28 @@ export class BindingWriter {
     await this.annotate(claim, desired);
   }
 
-  private async nameVolume(claim: PersistentVolumeClaim, volumeName: string): Promise<PersistentVolumeClaim> {
-    if (claim.spec?.volumeName === volumeName) return this.annotate(claim, { [BIND_COMPLETED]: "yes" });
+  private async nameVolume(
+    claim: PersistentVolumeClaim,
+    volumeName: string,
+  ): Promise<PersistentVolumeClaim> {
+    if (claim.spec?.volumeName === volumeName)
+      return this.annotate(claim, { [BIND_COMPLETED]: "yes" });
     const annotations = { [BIND_COMPLETED]: "yes", [BOUND_BY_CONTROLLER]: "yes" };
     return this.annotate({ ...claim, spec: { ...claim.spec, volumeName } }, annotations, true);
   }
 
-  private annotate(claim: PersistentVolumeClaim, desired: Record<string, string>, dirty = false): Promise<PersistentVolumeClaim> {
+  private annotate(
+    claim: PersistentVolumeClaim,
+    desired: Record<string, string>,
+    dirty = false,
+  ): Promise<PersistentVolumeClaim> {
     const { annotations } = claim.metadata;
-    if (!dirty && Object.entries(desired).every(([name, value]) => annotations?.[name] === value)) return Promise.resolve(claim);
-    return this.updateClaim({ ...claim, metadata: { ...claim.metadata, annotations: { ...annotations, ...desired } } });
+    if (!dirty && Object.entries(desired).every(([name, value]) => annotations?.[name] === value))
+      return Promise.resolve(claim);
+    return this.updateClaim({
+      ...claim,
+      metadata: { ...claim.metadata, annotations: { ...annotations, ...desired } },
+    });
   }
 
   private async updateClaim(claim: PersistentVolumeClaim): Promise<PersistentVolumeClaim> {
@@ -109,7 +137,10 @@ export class BindingWriter {
   }
 }
 
-/** Returns the size that pods can use. If it is less than the volume's, the kubelet sees that it has to expand the file system. */
+/**
+ * Returns the size that pods can use. If it is less than the volume's, the kubelet sees that it has
+ * to expand the file system.
+ */
 function usableCapacity({ metadata, spec }: PersistentVolume): ClaimStatus["capacity"] {
   const storage = metadata.annotations?.[PRE_RESIZE_CAPACITY];
   if (storage === undefined) return spec?.capacity;

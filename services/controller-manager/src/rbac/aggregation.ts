@@ -4,11 +4,13 @@ import { type Needs, startReconciler } from "../context.ts";
 type Rules = NonNullable<ClusterRole["rules"]>;
 
 /**
- * Returns the combined rules of all roles that an aggregated role selects, without duplicates. Returns undefined if the role
- * already has them.
+ * Returns the combined rules of all roles that an aggregated role selects, without duplicates.
+ * Returns undefined if the role already has them.
  */
 export function planRules(role: ClusterRole, all: Stored<ClusterRole>[]): Rules | undefined {
-  const others = all.filter((r) => r.metadata.name !== role.metadata.name).sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+  const others = all
+    .filter((r) => r.metadata.name !== role.metadata.name)
+    .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   const rules = new Map<string, Rules[number]>();
   for (const selector of role.aggregationRule?.clusterRoleSelectors ?? []) {
     for (const other of others.filter((r) => matchesLabelSelector(selector, r.metadata.labels))) {
@@ -20,9 +22,13 @@ export function planRules(role: ClusterRole, all: Stored<ClusterRole>[]): Rules 
   return same ? undefined : [...rules.values()];
 }
 
-const canonical = (rule: Rules[number]): string => JSON.stringify(Object.entries(rule).sort(([a], [b]) => (a < b ? -1 : 1)));
+const canonical = (rule: Rules[number]): string =>
+  JSON.stringify(Object.entries(rule).sort(([a], [b]) => (a < b ? -1 : 1)));
 
-/** Updates aggregated roles, such as admin, edit and view, with the rules of the roles that they select. */
+/**
+ * Updates aggregated roles, such as admin, edit and view, with the rules of the roles that they
+ * select.
+ */
 export function startClusterRoleAggregation(context: Needs<"client" | "informers">): void {
   const { client, informers } = context;
   const roles = informers.informer(ClusterRoles);

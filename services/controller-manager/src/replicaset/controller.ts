@@ -34,7 +34,9 @@ export interface ReplicaKind<T> {
 }
 
 /** Keeps the requested number of pods for each ReplicaSet. */
-export function startReplicaSetController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
+export function startReplicaSetController(
+  context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">,
+): void {
   const workers = context.config.concurrentSyncs.replicaSet;
   startReplicaController(context, {
     type: ReplicaSets,
@@ -46,15 +48,18 @@ export function startReplicaSetController(context: Needs<"client" | "informers" 
   });
 }
 
-export function startReplicaController<T extends { metadata: KubeObject["metadata"]; status?: unknown }>(
-  context: Needs<"client" | "informers" | "recorder">,
-  kind: ReplicaKind<T>,
-): void {
+export function startReplicaController<
+  T extends { metadata: KubeObject["metadata"]; status?: unknown },
+>(context: Needs<"client" | "informers" | "recorder">, kind: ReplicaKind<T>): void {
   const { client, clock, informers } = context;
   const { type, view } = kind;
   const sets = informers.informer(type, { indexers: controllerIndex });
   const pods = informers.informer(Pods, { indexers: controllerIndex });
-  const podControl = new PodControl({ client, clock, recorder: context.recorder(kind.component) }, type, pods);
+  const podControl = new PodControl(
+    { client, clock, recorder: context.recorder(kind.component) },
+    type,
+    pods,
+  );
 
   const controller = startReconciler(context, [sets, pods], {
     name: kind.name,
@@ -69,28 +74,50 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
       }
       const set = view(object);
       const current = podControl.isCurrent(key);
-      const owned = await claim(context, type, object, set.spec?.selector, Pods, ownedOrOrphaned(pods.lister, set.metadata));
+      const owned = await claim(
+        context,
+        type,
+        object,
+        set.spec?.selector,
+        Pods,
+        ownedOrOrphaned(pods.lister, set.metadata),
+      );
       const related = relatedPods(set, sets.lister, pods.lister);
-      const action: PodAction = current ? planPods(set, owned, related, clock.now()) : { kind: "none" };
+      const action: PodAction = current
+        ? planPods(set, owned, related, clock.now())
+        : { kind: "none" };
       const error = await manageReplicas(podControl, key, set, controllerRef(type, set), action);
-      const status = kind.status(planStatus(set, owned, clock.now(), error && { action: action.kind, message: error.message }));
-      if (!semanticEqual(status, set.status)) await client.updateStatus(type, { ...object, status });
+      const status = kind.status(
+        planStatus(
+          set,
+          owned,
+          clock.now(),
+          error && { action: action.kind, message: error.message },
+        ),
+      );
+      if (!semanticEqual(status, set.status))
+        await client.updateStatus(type, { ...object, status });
       if (error) throw error;
       const requeueAfterMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now());
       // More pods may have to be created or deleted than one reconciliation does.
-      return { requeueAfterMs, cooldownMs: current && action.kind === "none" ? cooldownForMs(owned.length) : 0 };
+      return {
+        requeueAfterMs,
+        cooldownMs: current && action.kind === "none" ? cooldownForMs(owned.length) : 0,
+      };
     },
   });
 
   sets.subscribe({ delete: (set) => podControl.forget(objectKey(set.metadata)) });
   controller.watch(sets, selfKey);
-  const adopts = (set: Stored<T>, pod: Pod) => matchesLabelSelector(view(set).spec?.selector, pod.metadata.labels);
+  const adopts = (set: Stored<T>, pod: Pod) =>
+    matchesLabelSelector(view(set).spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(type, sets.lister, adopts));
 }
 
 /**
- * Returns the pods of all ReplicaSets with the same owner. A Deployment has several of them during a rollout. As upstream, a ReplicaSet
- * without an owner has no related pods, so it deletes its youngest pods even if older ones share a node.
+ * Returns the pods of all ReplicaSets with the same owner. A Deployment has several of them during
+ * a rollout. As upstream, a ReplicaSet without an owner has no related pods, so it deletes its
+ * youngest pods even if older ones share a node.
  */
 function relatedPods<T>(set: ReplicaSet, sets: Lister<T>, pods: Lister<Pod>): Pod[] {
   const owner = getControllerRef(set)?.uid;
@@ -106,7 +133,8 @@ async function manageReplicas(
   action: PodAction,
 ): Promise<Error | undefined> {
   if (action.kind === "none") return undefined;
-  if (action.kind === "delete") return (await podControl.remove(key, set, action.pods)).error as Error | undefined;
+  if (action.kind === "delete")
+    return (await podControl.remove(key, set, action.pods)).error as Error | undefined;
   const pod = podFromTemplate(set.spec.template!, set.metadata, ref);
   return (await podControl.create(key, set, action.count, () => pod)).error as Error | undefined;
 }

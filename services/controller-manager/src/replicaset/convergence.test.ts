@@ -21,15 +21,25 @@ import { startReplicaSetController } from "./controller.ts";
 
 const labels = { app: "web" };
 const KINDS = [
-  { type: ReplicaSets as ResourceType<any>, start: startReplicaSetController, selector: { matchLabels: labels } },
-  { type: ReplicationControllers as ResourceType<any>, start: startReplicationController, selector: labels },
+  {
+    type: ReplicaSets as ResourceType<any>,
+    start: startReplicaSetController,
+    selector: { matchLabels: labels },
+  },
+  {
+    type: ReplicationControllers as ResourceType<any>,
+    start: startReplicationController,
+    selector: labels,
+  },
 ];
 
 /**
- * Simulates random events for a ReplicaSet or ReplicationController: scaling, pods that fail, are evicted or lose their label, pods to
- * adopt, an owner that is replaced, an API server that rejects calls or closes watches, and for a while a second manager.
- * - Safety, with one manager and a current cache: no pod is created if there are enough, none is deleted unless there
- *   are too many, and an available pod is only deleted if all pods are available.
+ * Simulates random events for a ReplicaSet or ReplicationController: scaling, pods that fail, are
+ * evicted or lose their label, pods to adopt, an owner that is replaced, an API server that rejects
+ * calls or closes watches, and for a while a second manager.
+ * - Safety, with one manager and a current cache: no pod is created if there are enough, none is
+ *   deleted unless there are too many, and an available pod is only deleted if all pods are
+ *   available.
  * - Liveness, once faults stop: the number of pods is right.
  */
 function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]) {
@@ -44,15 +54,23 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
   c.api.seed(type, fresh(3));
 
   const set = () => c.api.all(type)[0]!;
-  const members = () => c.api.all(Pods).filter((pod) => pod.metadata.labels?.["app"] === "web" && isPodActive(pod));
-  /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
+  const members = () =>
+    c.api.all(Pods).filter((pod) => pod.metadata.labels?.["app"] === "web" && isPodActive(pod));
+  /**
+   * Invariant violations. They are recorded because an error thrown here would only make the
+   * controller retry.
+   */
   const violations: string[] = [];
-  /** False while a manager's view may be stale, because its watches have closed, a call was rejected, or another manager is active. */
+  /**
+   * False while a manager's view may be stale, because its watches have closed, a call was
+   * rejected, or another manager is active.
+   */
   let isCacheCurrent = true;
   let byUser = false;
   c.api.react("create", "pods", ({ subresource }) => {
     const { length } = members();
-    if (isCacheCurrent && !byUser && !subresource && length >= set().spec.replicas) violations.push(`created pod ${length + 1}`);
+    if (isCacheCurrent && !byUser && !subresource && length >= set().spec.replicas)
+      violations.push(`created pod ${length + 1}`);
     return undefined;
   });
   c.api.react("delete", "pods", ({ name }) => {
@@ -60,10 +78,14 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
     const now = members();
     const victim = now.find((pod) => pod.metadata.name === name);
     if (now.length <= set().spec.replicas) violations.push(`deleted one of ${now.length} pods`);
-    if (victim && isPodReady(victim) && !now.every(isPodReady)) violations.push("deleted a ready pod before an unready one");
+    if (victim && isPodReady(victim) && !now.every(isPodReady))
+      violations.push("deleted a ready pod before an unready one");
     return undefined;
   });
-  /** Makes a call as a user or kubelet, to whom the invariants for controllers don't apply. Injected errors may affect it, too. */
+  /**
+   * Makes a call as a user or kubelet, to whom the invariants for controllers don't apply. Injected
+   * errors may affect it, too.
+   */
   const asUser = async (act: () => unknown) => {
     byUser = true;
     try {
@@ -76,16 +98,22 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
   };
   const patch = (of: ResourceType<any>, { metadata }: KubeObject, body: object) =>
     c.api.patch(of, metadata.name!, { type: "merge", body }, { namespace: "default" });
-  const one = (act: (pod: Pod) => unknown) => asUser(() => members().length > 0 && act(pick(...members())));
+  const one = (act: (pod: Pod) => unknown) =>
+    asUser(() => members().length > 0 && act(pick(...members())));
   const size = (replicas: number) => asUser(() => patch(type, set(), { spec: { replicas } }));
   const kubelets = (works?: (pod: Pod) => boolean) => asUser(() => serve(c.api, c.clock, works));
   const rejections: (() => void)[] = [];
-  const reject = (verb: "create" | "update" | "patch" | "delete", resource: string, times: number) => {
+  const reject = (
+    verb: "create" | "update" | "patch" | "delete",
+    resource: string,
+    times: number,
+  ) => {
     let left = times;
     const stop = c.api.react(verb, resource, () => {
       // If a deletion is rejected, the pod stays, while others from the same attempt are deleted.
       isCacheCurrent = false;
-      if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
+      if (left-- > 0)
+        throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
       stop();
       return undefined;
     });
@@ -95,26 +123,47 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
     size: () => size(pick(0, 1, 2, 5, 9)),
     serve: () => kubelets(),
     "serve some": () => kubelets(() => pick(true, false)),
-    evict: () => one((pod) => c.api.createSubresource(Pods, pod.metadata.name!, "eviction", {}, { namespace: "default" })),
-    fail: () => one((pod) => c.api.updateStatus(Pods, { ...pod, status: { phase: pick("Failed", "Succeeded") } })),
-    release: () => one((pod) => patch(Pods, pod as KubeObject, { metadata: { labels: { app: "set-aside" } } })),
+    evict: () =>
+      one((pod) =>
+        c.api.createSubresource(Pods, pod.metadata.name!, "eviction", {}, { namespace: "default" }),
+      ),
+    fail: () =>
+      one((pod) =>
+        c.api.updateStatus(Pods, { ...pod, status: { phase: pick("Failed", "Succeeded") } }),
+      ),
+    release: () =>
+      one((pod) => patch(Pods, pod as KubeObject, { metadata: { labels: { app: "set-aside" } } })),
     stray: () =>
-      asUser(() => c.api.create(Pods, { metadata: { generateName: "stray-", namespace: "default", labels }, spec: template.spec })),
-    /** Deletes the object like `kubectl delete --cascade=orphan`, and creates a new one with the same name. */
+      asUser(() =>
+        c.api.create(Pods, {
+          metadata: { generateName: "stray-", namespace: "default", labels },
+          spec: template.spec,
+        }),
+      ),
+    /**
+     * Deletes the object like `kubectl delete --cascade=orphan`, and creates a new one with the
+     * same name.
+     */
     replace: async () => {
       const { replicas } = set().spec;
-      await c.api.delete(type, "web", { namespace: "default", propagationPolicy: "Orphan" }).catch(() => {});
+      await c.api
+        .delete(type, "web", { namespace: "default", propagationPolicy: "Orphan" })
+        .catch(() => {});
       for (const pod of c.api.all(Pods)) {
         while (
           (pod.metadata.ownerReferences ?? []).length > 0 &&
-          !(await patch(Pods, pod as KubeObject, { metadata: { ownerReferences: null } }).catch(() => undefined))
+          !(await patch(Pods, pod as KubeObject, { metadata: { ownerReferences: null } }).catch(
+            () => undefined,
+          ))
         );
       }
       await c.run(50);
-      while (set()?.metadata.deletionTimestamp) await patch(type, set(), { metadata: { finalizers: null } }).catch(() => {});
+      while (set()?.metadata.deletionTimestamp)
+        await patch(type, set(), { metadata: { finalizers: null } }).catch(() => {});
       if (!set()) c.api.seed(type, fresh(replicas));
     },
-    reject: () => reject(pick("create", "update", "patch", "delete"), pick("pods", type.resource), pick(1, 3)),
+    reject: () =>
+      reject(pick("create", "update", "patch", "delete"), pick("pods", type.resource), pick(1, 3)),
     drop: () => {
       isCacheCurrent = false;
       c.api.disconnectWatches();
@@ -148,7 +197,8 @@ for (const [first, kind] of KINDS.entries()) {
       w.stopFaults();
       await w.size(0);
       await w.run(5_000);
-      // The first creation fails, so the others are not attempted. The controller must not wait for those pods.
+      // The first creation fails, so the others are not attempted. The controller must not wait for
+      // those pods.
       w.reject("create", "pods", 1);
       await w.size(6);
       for (let i = 0; i < 10; i++) {
@@ -156,8 +206,12 @@ for (const [first, kind] of KINDS.entries()) {
         await w.kubelets();
       }
       await w.run(5_000);
-      const { replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, conditions } = w.set().status;
-      assert.deepEqual([replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, conditions ?? []], [6, 6, 6, 6, []]);
+      const { replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, conditions } =
+        w.set().status;
+      assert.deepEqual(
+        [replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, conditions ?? []],
+        [6, 6, 6, 6, []],
+      );
       assert.deepEqual(
         w.members().map((pod) => getControllerRef(pod)?.uid),
         Array(6).fill(w.set().metadata.uid),

@@ -10,27 +10,48 @@ import {
   type ReplicaSet,
   type Stored,
 } from "@flotilla/api";
-import { omitEmpty, type StatusCondition, withCondition, withoutCondition } from "@flotilla/controller";
+import {
+  omitEmpty,
+  type StatusCondition,
+  withCondition,
+  withoutCondition,
+} from "@flotilla/controller";
 import { pickForDeletion } from "./ranking.ts";
 
 /** Maximum number of pods that one reconciliation creates or deletes. */
 const BURST_REPLICAS = 500;
 
 export type ReplicaSetStatus = NonNullable<ReplicaSet["status"]>;
-export type PodAction = { kind: "none" } | { kind: "create"; count: number } | { kind: "delete"; pods: Stored<Pod>[] };
+export type PodAction =
+  | { kind: "none" }
+  | { kind: "create"; count: number }
+  | { kind: "delete"; pods: Stored<Pod>[] };
 
 /**
  * Decides how many pods to create, or which ones to delete.
  * @param owned all pods of the ReplicaSet
  * @param related the pods of all ReplicaSets of its owner, if it has one
  */
-export function planPods(set: ReplicaSet, owned: Stored<Pod>[], related: Pod[], nowMs: number): PodAction {
+export function planPods(
+  set: ReplicaSet,
+  owned: Stored<Pod>[],
+  related: Pod[],
+  nowMs: number,
+): PodAction {
   if (set.metadata.deletionTimestamp !== undefined) return { kind: "none" };
   const active = owned.filter(isPodActive);
   const missing = (set.spec?.replicas ?? 1) - active.length;
   if (missing > 0) return { kind: "create", count: Math.min(missing, BURST_REPLICAS) };
   if (missing === 0) return { kind: "none" };
-  return { kind: "delete", pods: pickForDeletion(active, related.filter(isPodActive), Math.min(-missing, BURST_REPLICAS), nowMs) };
+  return {
+    kind: "delete",
+    pods: pickForDeletion(
+      active,
+      related.filter(isPodActive),
+      Math.min(-missing, BURST_REPLICAS),
+      nowMs,
+    ),
+  };
 }
 
 /**
@@ -50,15 +71,22 @@ export function planStatus(
   const failed = findCondition(conditions, "ReplicaFailure");
   if (failure && !failed) {
     const reason = failure.action === "delete" ? "FailedDelete" : "FailedCreate";
-    conditions = withCondition(conditions, { type: "ReplicaFailure", status: "True", reason, message: failure.message }, nowMs);
+    conditions = withCondition(
+      conditions,
+      { type: "ReplicaFailure", status: "True", reason, message: failure.message },
+      nowMs,
+    );
   } else if (!failure && failed) conditions = withoutCondition(conditions, "ReplicaFailure");
   const counts = omitEmpty({
     observedGeneration: set.metadata.generation,
-    fullyLabeledReplicas: active.filter((pod) => matchesLabels(template, pod.metadata.labels)).length,
+    fullyLabeledReplicas: active.filter((pod) => matchesLabels(template, pod.metadata.labels))
+      .length,
     readyReplicas: active.filter(isPodReady).length,
     availableReplicas: active.filter((pod) => isPodAvailable(pod, minReady, nowMs)).length,
     conditions,
   });
-  const terminatingReplicas = owned.filter((pod) => isPodTerminating(pod) && !isPodTerminal(pod)).length;
+  const terminatingReplicas = owned.filter(
+    (pod) => isPodTerminating(pod) && !isPodTerminal(pod),
+  ).length;
   return { replicas: active.length, terminatingReplicas, ...counts } as ReplicaSetStatus;
 }

@@ -18,9 +18,15 @@ test("pods whose sidecars restart are deleted first, but other init containers d
 test("a job deletes its unready pods and then the youngest, whatever their deletion costs", () => {
   const readyAt = (second: number, status = "True"): Pod =>
     ({
-      metadata: { uid: `${second}`, annotations: { "controller.kubernetes.io/pod-deletion-cost": `${second}` } },
+      metadata: {
+        uid: `${second}`,
+        annotations: { "controller.kubernetes.io/pod-deletion-cost": `${second}` },
+      },
       spec: { containers: [{ name: "c" }] },
-      status: { phase: "Running", conditions: [{ type: "Ready", status, lastTransitionTime: `2020-01-01T00:00:0${second}Z` }] },
+      status: {
+        phase: "Running",
+        conditions: [{ type: "Ready", status, lastTransitionTime: `2020-01-01T00:00:0${second}Z` }],
+      },
     }) as Pod;
   const picked = pickYoungest([readyAt(2), readyAt(1, "False"), readyAt(4), readyAt(3)], 3);
   assert.deepEqual(

@@ -4,11 +4,16 @@ const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const PHASE_ORDER: Record<string, number> = { Pending: 0, Unknown: 1, Running: 2 };
 
 /**
- * Returns the `count` pods to delete first (upstream's ActivePodsWithRanks): those that are the least ready, then those on nodes
- * with many related pods, then the youngest.
+ * Returns the `count` pods to delete first (upstream's ActivePodsWithRanks): those that are the
+ * least ready, then those on nodes with many related pods, then the youngest.
  * @param related all pods of the same Deployment
  */
-export function pickForDeletion<P extends Pod>(pods: P[], related: Pod[], count: number, nowMs: number): P[] {
+export function pickForDeletion<P extends Pod>(
+  pods: P[],
+  related: Pod[],
+  count: number,
+  nowMs: number,
+): P[] {
   const perNode = new Map<string, number>();
   for (const pod of related) {
     const node = pod.spec?.nodeName;
@@ -19,12 +24,16 @@ export function pickForDeletion<P extends Pod>(pods: P[], related: Pod[], count:
 }
 
 /**
- * Returns the `count` pods that a Job deletes first: those that are the least ready, then the youngest, which have done the least work.
- * Deletion costs don't count, and ages are compared exactly.
+ * Returns the `count` pods that a Job deletes first: those that are the least ready, then the
+ * youngest, which have done the least work. Deletion costs don't count, and ages are compared
+ * exactly.
  */
 export function pickYoungest<P extends Pod>(pods: P[], count: number): P[] {
   const order = (a: Pod, b: Pod) =>
-    byReadiness(a, b) || laterFirst(readySince(a), readySince(b)) || byRestarts(a, b) || laterFirst(createdAt(a), createdAt(b));
+    byReadiness(a, b) ||
+    laterFirst(readySince(a), readySince(b)) ||
+    byRestarts(a, b) ||
+    laterFirst(createdAt(a), createdAt(b));
   return pods.toSorted(order).slice(0, count);
 }
 
@@ -44,14 +53,18 @@ const byReadiness = (a: Pod, b: Pod): number =>
   Number(Boolean(a.spec?.nodeName)) - Number(Boolean(b.spec?.nodeName)) ||
   phase(a) - phase(b) ||
   Number(isPodReady(a)) - Number(isPodReady(b));
-const byRestarts = (a: Pod, b: Pod): number => restarts(b) - restarts(a) || sidecarRestarts(b) - sidecarRestarts(a);
+const byRestarts = (a: Pod, b: Pod): number =>
+  restarts(b) - restarts(a) || sidecarRestarts(b) - sidecarRestarts(a);
 /** An unknown time (NaN) counts as the latest. */
-const laterFirst = (aMs: number, bMs: number): number => bMs - aMs || Number(Number.isNaN(bMs)) - Number(Number.isNaN(aMs));
+const laterFirst = (aMs: number, bMs: number): number =>
+  bMs - aMs || Number(Number.isNaN(bMs)) - Number(Number.isNaN(aMs));
 
 const createdAt = (pod: Pod): number => Date.parse(pod.metadata.creationTimestamp ?? "");
 const phase = (pod: Pod): number => PHASE_ORDER[pod.status?.phase ?? "Pending"] ?? 1;
-const cost = (pod: Pod): number => Number.parseInt(pod.metadata.annotations?.[DELETION_COST] ?? "0", 10) || 0;
-const restarts = (pod: Pod): number => Math.max(0, ...(pod.status?.containerStatuses ?? []).map((c) => c.restartCount ?? 0));
+const cost = (pod: Pod): number =>
+  Number.parseInt(pod.metadata.annotations?.[DELETION_COST] ?? "0", 10) || 0;
+const restarts = (pod: Pod): number =>
+  Math.max(0, ...(pod.status?.containerStatuses ?? []).map((c) => c.restartCount ?? 0));
 
 function sidecarRestarts({ spec, status }: Pod): number {
   const names = (spec?.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
@@ -61,12 +74,14 @@ function sidecarRestarts({ spec, status }: Pod): number {
 
 function readySince(pod: Pod): number {
   const ready = findCondition(pod.status?.conditions, "Ready");
-  return ready?.status === "True" ? Date.parse((ready.lastTransitionTime as string | undefined) ?? "") : Number.NaN;
+  return ready?.status === "True"
+    ? Date.parse((ready.lastTransitionTime as string | undefined) ?? "")
+    : Number.NaN;
 }
 
 /**
- * Returns the binary logarithm of an age in seconds, rounded down. Pods with the same result count as equally old, which spreads
- * the deletions (KEP-2185).
+ * Returns the binary logarithm of an age in seconds, rounded down. Pods with the same result count
+ * as equally old, which spreads the deletions (KEP-2185).
  */
 function bucket(sinceMs: number, nowMs: number): number {
   if (Number.isNaN(sinceMs)) return -1;

@@ -1,4 +1,9 @@
-import { type ReplicaSet, type ReplicationController, ReplicationControllers, type Stored } from "@flotilla/api";
+import {
+  type ReplicaSet,
+  type ReplicationController,
+  ReplicationControllers,
+  type Stored,
+} from "@flotilla/api";
 import type { Needs } from "../context.ts";
 import { startReplicaController } from "../replicaset/controller.ts";
 
@@ -9,7 +14,9 @@ function asReplicaSet(controller: ReplicationController): Stored<ReplicaSet> {
 }
 
 /** Keeps the requested number of pods for each ReplicationController. */
-export function startReplicationController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
+export function startReplicationController(
+  context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">,
+): void {
   startReplicaController(context, {
     type: ReplicationControllers,
     name: "replicationmanager",

@@ -6,10 +6,12 @@ import { startPodLoop } from "./pod-loop.ts";
 import { namedClaims } from "./sources.ts";
 
 /**
- * Creates the ResourceClaims that pods request by templates, and releases claims whose pods are terminal (KEP-4381). One reconciler handles
- * the pods and another the claims.
+ * Creates the ResourceClaims that pods request by templates, and releases claims whose pods are
+ * terminal (KEP-4381). One reconciler handles the pods and another the claims.
  */
-export function startResourceClaimController(context: Needs<"client" | "informers" | "recorder">): void {
+export function startResourceClaimController(
+  context: Needs<"client" | "informers" | "recorder">,
+): void {
   const { informers } = context;
   const sources = {
     pods: informers.informer(Pods, { indexers: { resourceClaim: namedClaims } }),

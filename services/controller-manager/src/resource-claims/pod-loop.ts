@@ -6,7 +6,10 @@ import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { claimFrom, type GeneratedClaim, generatedClaims } from "./plan.ts";
 import { type ClaimSources, getOwners, usesClaims } from "./sources.ts";
 
-/** Creates the claims that pods request by templates, and writes the claims' names into the pods' status. */
+/**
+ * Creates the claims that pods request by templates, and writes the claims' names into the pods'
+ * status.
+ */
 export function startPodLoop(context: Needs<"client" | "recorder">, sources: ClaimSources): void {
   const { client, clock } = context;
   const { pods, claims, templates } = sources;
@@ -26,12 +29,19 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       if (generated.length === 0) return;
       const resourceClaimStatuses = [];
       for (const { entry, claim } of generated) {
-        const resourceClaimName = claim?.metadata.name ?? (isUnneeded(pod, entry.name) ? undefined : await create(key, pod, entry));
-        resourceClaimStatuses.push({ name: entry.name, ...(resourceClaimName ? { resourceClaimName } : {}) });
+        const resourceClaimName =
+          claim?.metadata.name ??
+          (isUnneeded(pod, entry.name) ? undefined : await create(key, pod, entry));
+        resourceClaimStatuses.push({
+          name: entry.name,
+          ...(resourceClaimName ? { resourceClaimName } : {}),
+        });
       }
       if (semanticEqual(resourceClaimStatuses, pod.status?.resourceClaimStatuses)) return;
       const body = { metadata: { uid: pod.metadata.uid }, status: { resourceClaimStatuses } };
-      await tolerateNotFound(client.patch(Pods, name, { type: "strategic", body }, { namespace, subresource: "status" }));
+      await tolerateNotFound(
+        client.patch(Pods, name, { type: "strategic", body }, { namespace, subresource: "status" }),
+      );
     },
   });
 
@@ -41,7 +51,12 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
     const template = templateName && templates.lister.get(templateName, pod.metadata.namespace);
     if (!template) {
       const why = `resource claim template "${templateName}": resourceclaimtemplate.resource.k8s.io "${templateName}" not found`;
-      recorder.event(pod, "Warning", "FailedResourceClaimCreation", `PodResourceClaim ${name}: ${why}`);
+      recorder.event(
+        pod,
+        "Warning",
+        "FailedResourceClaimCreation",
+        `PodResourceClaim ${name}: ${why}`,
+      );
       throw new Error(why);
     }
     expectations.expectCreations(key, 1);
@@ -52,7 +67,12 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       expectations.creationObserved(key);
       // Upstream's message has the claim's name here, which is still empty.
       const why = `create ResourceClaim : ${(error as Error).message}`;
-      recorder.event(pod, "Warning", "FailedResourceClaimCreation", `PodResourceClaim ${name}: ${why}`);
+      recorder.event(
+        pod,
+        "Warning",
+        "FailedResourceClaimCreation",
+        `PodResourceClaim ${name}: ${why}`,
+      );
       throw error;
     }
   }
@@ -64,10 +84,19 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
   });
   loop.watch(pods, (pod) => (usesClaims(pod) ? objectKey(pod.metadata) : undefined));
   loop.watch(claims, getOwners);
-  const waiting = (namespace: string | undefined) => pods.lister.list({ namespace }).filter(usesClaims);
-  loop.watch(templates, ({ metadata }) => waiting(metadata.namespace).map((pod) => objectKey(pod.metadata)), { on: ["add"] });
+  const waiting = (namespace: string | undefined) =>
+    pods.lister.list({ namespace }).filter(usesClaims);
+  loop.watch(
+    templates,
+    ({ metadata }) => waiting(metadata.namespace).map((pod) => objectKey(pod.metadata)),
+    { on: ["add"] },
+  );
 }
 
-/** Whether the claim has been marked as not needed. The pod's status then lists it without a name. */
+/**
+ * Whether the claim has been marked as not needed. The pod's status then lists it without a name.
+ */
 const isUnneeded = ({ status }: Pod, entry: string): boolean =>
-  status?.resourceClaimStatuses?.some(({ name, resourceClaimName }) => name === entry && !resourceClaimName) ?? false;
+  status?.resourceClaimStatuses?.some(
+    ({ name, resourceClaimName }) => name === entry && !resourceClaimName,
+  ) ?? false;

@@ -1,4 +1,10 @@
-import { isOfType, type Pod, Pods, type ResourceClaim, type ResourceClaimTemplate } from "@flotilla/api";
+import {
+  isOfType,
+  type Pod,
+  Pods,
+  type ResourceClaim,
+  type ResourceClaimTemplate,
+} from "@flotilla/api";
 import { type Informer, objectKey } from "@flotilla/client";
 import { listClaimNames } from "./plan.ts";
 
@@ -17,10 +23,13 @@ export const usesClaims = ({ spec, status }: Pod): boolean =>
 
 /** Returns the keys of the pods for which a claim was created. */
 export const getOwners = ({ metadata }: ResourceClaim): string[] =>
-  (metadata.ownerReferences ?? []).filter((owner) => isOfType(owner, Pods)).map(({ name }) => `${metadata.namespace}/${name}`);
+  (metadata.ownerReferences ?? [])
+    .filter((owner) => isOfType(owner, Pods))
+    .map(({ name }) => `${metadata.namespace}/${name}`);
 
 /** Returns the keys of the claims that a pod refers to. */
-export const namedClaims = (pod: Pod): string[] => listClaimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`);
+export const namedClaims = (pod: Pod): string[] =>
+  listClaimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`);
 
 /** Returns the keys of the claims that a pod uses or that were created for it. */
 export function claimKeysForPod({ claims }: ClaimSources, pod: Pod): string[] {

@@ -5,7 +5,10 @@ const PROPAGATION_MS = 1_000;
 /** If a namespace changes constantly, its objects are counted after this time anyway. */
 const MAX_WAIT_MS = 5_000;
 
-/** Remembers when admission has last charged each quota, so that a quota isn't lowered before the caches show the new objects. */
+/**
+ * Remembers when admission has last charged each quota, so that a quota isn't lowered before the
+ * caches show the new objects.
+ */
 export class Charges {
   private readonly clock: Clock;
   private readonly chargedMs = new Map<string, number>();
@@ -25,7 +28,10 @@ export class Charges {
     this.waitingMs.delete(key);
   }
 
-  /** Returns the milliseconds to wait until recently charged objects can be counted, or 0 if no wait is needed. */
+  /**
+   * Returns the milliseconds to wait until recently charged objects can be counted, or 0 if no wait
+   * is needed.
+   */
   remainingWaitMs(key: string): number {
     const nowMs = this.clock.monotonic();
     const chargedMs = this.chargedMs.get(key);

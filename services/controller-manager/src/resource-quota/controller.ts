@@ -18,14 +18,20 @@ import { Charges } from "./charges.ts";
 import { compareStatus, concerns, grew, planStatus } from "./plan.ts";
 import { QuotaSources } from "./sources.ts";
 
-/** Interval at which everything is counted again, independent of events (--resource-quota-sync-period). */
+/**
+ * Interval at which everything is counted again, independent of events
+ * (--resource-quota-sync-period).
+ */
 const RESYNC_MS = 300_000;
 
 /**
- * Updates status.hard and status.used of ResourceQuotas. Admission adds the objects that it accepts. This controller counts again
- * if an object has been removed or the quota's spec has changed.
+ * Updates status.hard and status.used of ResourceQuotas. Admission adds the objects that it
+ * accepts. This controller counts again if an object has been removed or the quota's spec has
+ * changed.
  */
-export function startResourceQuotaController(context: Needs<"client" | "informers" | "readPath">): void {
+export function startResourceQuotaController(
+  context: Needs<"client" | "informers" | "readPath">,
+): void {
   const { client, clock, informers } = context;
   const quotas = informers.informer(ResourceQuotas);
   const sources = new QuotaSources(context);
@@ -42,7 +48,10 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
         charges.forget(key);
         return;
       }
-      const { counted, unknown } = sources.objectsFor(Object.keys(quota.spec?.hard ?? {}), namespace);
+      const { counted, unknown } = sources.objectsFor(
+        Object.keys(quota.spec?.hard ?? {}),
+        namespace,
+      );
       const status = planStatus(quota, counted, clock.now(), unknown);
       const change = compareStatus(quota, status);
       const waitMs = change === "less" ? charges.remainingWaitMs(key) : 0;
@@ -55,14 +64,17 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
 
   quotas.subscribe({
     add: (quota) => {
-      // After a start, the manager doesn't know when the quota was last charged. A quota without a status never was.
+      // After a start, the manager doesn't know when the quota was last charged. A quota without a
+      // status never was.
       if (quota.status?.used) charges.add(objectKey(quota.metadata));
     },
     update: (quota, old) => {
       if (grew(quota, old)) charges.add(objectKey(quota.metadata));
     },
   });
-  controller.watch(quotas, selfKey, { changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec) });
+  controller.watch(quotas, selfKey, {
+    changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec),
+  });
   /** Returns the keys of the quotas that limit this kind, in one namespace or in all. */
   const quotaKeysFor = (target: QuotaTarget, namespace?: string) =>
     quotas.lister
@@ -82,22 +94,40 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
 }
 
 /** Whether the object may use less after this update. */
-function releases(type: { resource: string; group: string }, object: KubeObject, old: KubeObject): boolean {
+function releases(
+  type: { resource: string; group: string },
+  object: KubeObject,
+  old: KubeObject,
+): boolean {
   if (type === Pods) return podReleases(object as Pod, old as Pod);
-  if (type === PersistentVolumeClaims) return usageKey(object as PersistentVolumeClaim) !== usageKey(old as PersistentVolumeClaim);
+  if (type === PersistentVolumeClaims)
+    return usageKey(object as PersistentVolumeClaim) !== usageKey(old as PersistentVolumeClaim);
   if (type === Services) return JSON.stringify(object["spec"]) !== JSON.stringify(old["spec"]);
   return false;
 }
 
-/** A pod uses less when it is terminal, when its containers are resized, and when it moves to quotas of another scope. */
+/**
+ * A pod uses less when it is terminal, when its containers are resized, and when it moves to quotas
+ * of another scope.
+ */
 function podReleases(pod: Pod, old: Pod): boolean {
   const sizeKey = ({ status }: Pod) =>
     JSON.stringify(
-      [status?.containerStatuses, status?.initContainerStatuses].map((list) => list?.map(({ resources }) => resources ?? null)),
+      [status?.containerStatuses, status?.initContainerStatuses].map((list) =>
+        list?.map(({ resources }) => resources ?? null),
+      ),
     );
-  return (isPodTerminal(pod) && !isPodTerminal(old)) || isTerminating(pod) !== isTerminating(old) || sizeKey(pod) !== sizeKey(old);
+  return (
+    (isPodTerminal(pod) && !isPodTerminal(old)) ||
+    isTerminating(pod) !== isTerminating(old) ||
+    sizeKey(pod) !== sizeKey(old)
+  );
 }
 
 /** If an expansion is reverted, the claim uses less only once its status is updated. */
 const usageKey = (claim: PersistentVolumeClaim): string =>
-  JSON.stringify([claim.spec?.resources, claim.status?.allocatedResources, listAttributesClasses(claim)]);
+  JSON.stringify([
+    claim.spec?.resources,
+    claim.status?.allocatedResources,
+    listAttributesClasses(claim),
+  ]);

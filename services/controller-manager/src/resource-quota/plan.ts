@@ -26,7 +26,8 @@ export interface QuotaStatus {
 }
 
 /**
- * Returns the status: the limits of the spec, and the current usage for each of them. This function is pure.
+ * Returns the status: the limits of the spec, and the current usage for each of them. This function
+ * is pure.
  * @param unknown kinds that can't be counted now; their previous usage is kept
  */
 export function planStatus(
@@ -40,7 +41,9 @@ export function planStatus(
   const usages = counted
     .filter(({ target }) => concerns(names, target))
     .flatMap(({ target, objects, devices }) =>
-      objects.filter((object) => inQuotaScopes(quota, target, object)).map((object) => quotaUsage(target, object, nowMs, devices)),
+      objects
+        .filter((object) => inQuotaScopes(quota, target, object))
+        .map((object) => quotaUsage(target, object, nowMs, devices)),
     );
   const before = quota.status?.used ?? {};
   const missing = new Set(unknown.map(countName));
@@ -51,30 +54,37 @@ export function planStatus(
   return { hard: { ...hard }, used: Object.fromEntries(used) };
 }
 
-export const concerns = (names: readonly string[], target: QuotaTarget): boolean => names.some((name) => usesQuotaResource(target, name));
+export const concerns = (names: readonly string[], target: QuotaTarget): boolean =>
+  names.some((name) => usesQuotaResource(target, name));
 
 export type Change = "none" | "less" | "other";
 
 /**
- * Compares the status with the wanted one. "less" means that only the usage decreases, which may be wrong if the count misses
- * objects that admission has just accepted.
+ * Compares the status with the wanted one. "less" means that only the usage decreases, which may be
+ * wrong if the count misses objects that admission has just accepted.
  */
 export function compareStatus({ status }: ResourceQuota, desired: QuotaStatus): Change {
   const same = (a: ResourceList = {}, b: ResourceList = {}) => {
     const names = Object.keys({ ...a, ...b });
-    return names.every((name) => a[name] !== undefined && b[name] !== undefined && nanos(a[name]) === nanos(b[name]));
+    return names.every(
+      (name) => a[name] !== undefined && b[name] !== undefined && nanos(a[name]) === nanos(b[name]),
+    );
   };
   if (!same(status?.hard, desired.hard)) return "other";
   if (same(status?.used, desired.used)) return "none";
   const before = status?.used ?? {};
-  const less = Object.entries(desired.used).every(([name, used]) => before[name] !== undefined && nanos(used) <= nanos(before[name]));
+  const less = Object.entries(desired.used).every(
+    ([name, used]) => before[name] !== undefined && nanos(used) <= nanos(before[name]),
+  );
   return less ? "less" : "other";
 }
 
 /** Whether admission has charged an object, which a count may not include yet. */
 export function grew(now: ResourceQuota, before: ResourceQuota): boolean {
   const was = before.status?.used ?? {};
-  return Object.entries(now.status?.used ?? {}).some(([name, used]) => was[name] !== undefined && nanos(used) > nanos(was[name]));
+  return Object.entries(now.status?.used ?? {}).some(
+    ([name, used]) => was[name] !== undefined && nanos(used) > nanos(was[name]),
+  );
 }
 
 const nanos = (text: string): bigint => parseQuantity(text).nanos;

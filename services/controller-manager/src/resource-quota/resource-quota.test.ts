@@ -24,11 +24,15 @@ const quota = (hard: Record<string, string>, scopes?: string[]): ResourceQuota =
 });
 const pod = (name: string, requests?: Record<string, string>, phase = "Running"): Pod => ({
   metadata: { name, namespace: "n" },
-  spec: { containers: [{ name: "c", image: "i", ...(requests ? { resources: { requests } } : {}) }] },
+  spec: {
+    containers: [{ name: "c", image: "i", ...(requests ? { resources: { requests } } : {}) }],
+  },
   status: { phase },
 });
 
-async function started(...seed: [typeof Pods | typeof ConfigMaps | typeof ResourceQuotas, ...object[]][]) {
+async function started(
+  ...seed: [typeof Pods | typeof ConfigMaps | typeof ResourceQuotas, ...object[]][]
+) {
   const c = startControllers([startResourceQuotaController]);
   // The quota is created last, since admission would count later objects.
   for (const [type, ...objects] of seed.reverse()) {
@@ -41,22 +45,47 @@ async function started(...seed: [typeof Pods | typeof ConfigMaps | typeof Resour
 
 test("existing objects are counted, except terminal pods", async () => {
   const { used, stop } = await started(
-    [ResourceQuotas, quota({ pods: "5", "requests.cpu": "2", "count/pods": "9", "count/configmaps": "3", secrets: "1" })],
+    [
+      ResourceQuotas,
+      quota({
+        pods: "5",
+        "requests.cpu": "2",
+        "count/pods": "9",
+        "count/configmaps": "3",
+        secrets: "1",
+      }),
+    ],
     [Pods, pod("a", { cpu: "300m" }), pod("b", { cpu: "1" }), pod("c", { cpu: "1" }, "Succeeded")],
-    [ConfigMaps, { metadata: { name: "x", namespace: "n" } }, { metadata: { name: "y", namespace: "other" } }],
+    [
+      ConfigMaps,
+      { metadata: { name: "x", namespace: "n" } },
+      { metadata: { name: "y", namespace: "other" } },
+    ],
   );
-  assert.deepEqual(used(), { pods: "2", "requests.cpu": "1300m", "count/pods": "3", "count/configmaps": "1", secrets: "0" });
+  assert.deepEqual(used(), {
+    pods: "2",
+    "requests.cpu": "1300m",
+    "count/pods": "3",
+    "count/configmaps": "1",
+    secrets: "0",
+  });
   stop.abort();
 });
 
 test("a scope limits which pods are counted", async () => {
-  const { used, stop } = await started([ResourceQuotas, quota({ pods: "5" }, ["BestEffort"])], [Pods, pod("a", { cpu: "1" }), pod("b")]);
+  const { used, stop } = await started(
+    [ResourceQuotas, quota({ pods: "5" }, ["BestEffort"])],
+    [Pods, pod("a", { cpu: "1" }), pod("b")],
+  );
   assert.deepEqual(used(), { pods: "1" });
   stop.abort();
 });
 
 test("usage decreases when pods finish or objects are deleted, and a changed spec takes effect", async () => {
-  const { api, run, used, stop } = await started([ResourceQuotas, quota({ pods: "5" })], [Pods, pod("a"), pod("b"), pod("c")]);
+  const { api, run, used, stop } = await started(
+    [ResourceQuotas, quota({ pods: "5" })],
+    [Pods, pod("a"), pod("b"), pod("c")],
+  );
   assert.deepEqual(used(), { pods: "3" });
   await api.delete(Pods, "a", { namespace: "n" });
   await run();
@@ -67,14 +96,23 @@ test("usage decreases when pods finish or objects are deleted, and a changed spe
   const stored = api.all(ResourceQuotas)[0]!;
   await api.update(ResourceQuotas, { ...stored, spec: { hard: { pods: "7", secrets: "2" } } });
   await run();
-  assert.deepEqual(api.all(ResourceQuotas)[0]!.status, { hard: { pods: "7", secrets: "2" }, used: { pods: "1", secrets: "0" } });
+  assert.deepEqual(api.all(ResourceQuotas)[0]!.status, {
+    hard: { pods: "7", secrets: "2" },
+    used: { pods: "1", secrets: "0" },
+  });
   stop.abort();
 });
 
 test("a pod that is resized down releases quota only once its container is resized", async () => {
   const shrinking = (cpu: string) =>
-    ({ ...pod("a", { cpu: "1" }), status: { containerStatuses: [{ name: "c", resources: { requests: { cpu } } }] } }) as unknown as Pod;
-  const { api, run, used, stop } = await started([ResourceQuotas, quota({ cpu: "5" })], [Pods, shrinking("3")]);
+    ({
+      ...pod("a", { cpu: "1" }),
+      status: { containerStatuses: [{ name: "c", resources: { requests: { cpu } } }] },
+    }) as unknown as Pod;
+  const { api, run, used, stop } = await started(
+    [ResourceQuotas, quota({ cpu: "5" })],
+    [Pods, shrinking("3")],
+  );
   assert.deepEqual(used(), { cpu: "3" });
   await api.updateStatus(Pods, shrinking("1"));
   await run();
@@ -83,7 +121,10 @@ test("a pod that is resized down releases quota only once its container is resiz
 });
 
 test("a quota that a finalizer keeps is still counted", async () => {
-  const withFinalizer = { ...quota({ pods: "5" }), metadata: { name: "q", namespace: "n", finalizers: ["example.com/hold"] } };
+  const withFinalizer = {
+    ...quota({ pods: "5" }),
+    metadata: { name: "q", namespace: "n", finalizers: ["example.com/hold"] },
+  };
   const { api, run, used, stop } = await started([ResourceQuotas, withFinalizer], [Pods, pod("a")]);
   await api.delete(ResourceQuotas, "q", { namespace: "n" });
   await run();
@@ -112,10 +153,16 @@ test("storage quota is released when a claim's failed expansion has been undone"
 });
 
 test("a recent charge by admission is not removed by a count", async () => {
-  const { api, run, used, stop } = await started([ResourceQuotas, quota({ pods: "5" })], [Pods, pod("a")]);
+  const { api, run, used, stop } = await started(
+    [ResourceQuotas, quota({ pods: "5" })],
+    [Pods, pod("a")],
+  );
   // Admission charges a pod that has not been written yet, and meanwhile another pod is deleted.
   const stored = api.all(ResourceQuotas)[0]!;
-  await api.updateStatus(ResourceQuotas, { ...stored, status: { ...stored.status, used: { pods: "2" } } });
+  await api.updateStatus(ResourceQuotas, {
+    ...stored,
+    status: { ...stored.status, used: { pods: "2" } },
+  });
   await run(10);
   await api.delete(Pods, "a", { namespace: "n" });
   await run();
@@ -127,18 +174,31 @@ test("a recent charge by admission is not removed by a count", async () => {
 });
 
 test("a kind that can't be read keeps its count, and the others are still updated", async () => {
-  const Flunders: ResourceType<KubeObject> = { group: "w.io", version: "v1", resource: "flunders", kind: "Flunder", namespaced: true };
+  const Flunders: ResourceType<KubeObject> = {
+    group: "w.io",
+    version: "v1",
+    resource: "flunders",
+    kind: "Flunder",
+    namespaced: true,
+  };
   const name = "count/flunders.w.io";
   const c = startControllers([startResourceQuotaController]);
   c.extensionServer.read = async () => ({
-    resources: [{ name: "flunders", kind: "Flunder", namespaced: true, verbs: ["delete", "list", "watch"] }],
+    resources: [
+      { name: "flunders", kind: "Flunder", namespaced: true, verbs: ["delete", "list", "watch"] },
+    ],
   });
   const repair = c.api.react("list", "flunders", () => {
     throw apiError("ServiceUnavailable", "service unavailable");
   });
   c.api.seed<any>(APIServices, {
     metadata: { name: "v1.w.io" },
-    spec: { group: "w.io", version: "v1", versionPriority: 1, service: { name: "w", namespace: "n" } },
+    spec: {
+      group: "w.io",
+      version: "v1",
+      versionPriority: 1,
+      service: { name: "w", namespace: "n" },
+    },
     status: { conditions: [{ type: "Available", status: "True" }] },
   });
   c.api.seed(Flunders, { metadata: { name: "a", namespace: "n" } });
@@ -156,9 +216,18 @@ test("a kind that can't be read keeps its count, and the others are still update
 });
 
 test("custom resources are counted, and deleted ones are subtracted", async () => {
-  const CronTabs: ResourceType<KubeObject> = { group: "x.io", version: "v1", resource: "crontabs", kind: "CronTab", namespaced: true };
+  const CronTabs: ResourceType<KubeObject> = {
+    group: "x.io",
+    version: "v1",
+    resource: "crontabs",
+    kind: "CronTab",
+    namespaced: true,
+  };
   const name = "count/crontabs.x.io";
-  const { api, run, used, stop } = await started([ResourceQuotas, quota({ [name]: "5", pods: "1" })]);
+  const { api, run, used, stop } = await started([
+    ResourceQuotas,
+    quota({ [name]: "5", pods: "1" }),
+  ]);
   assert.deepEqual(used(), { [name]: "0", pods: "0" });
   api.seed(CronTabs, ...["a", "b"].map((each) => ({ metadata: { name: each, namespace: "n" } })));
   api.seed(CustomResourceDefinitions, customDefinition("x.io", "CronTab"));

@@ -26,13 +26,16 @@ export interface Source {
 export interface SourceHandler {
   /** Called for each kind whose objects are watched from now on. */
   opened(source: Source): void;
-  /** Called when the objects of a kind must be counted again: the kind is new or gone, or its first list has arrived. */
+  /**
+   * Called when the objects of a kind must be counted again: the kind is new or gone, or its first
+   * list has arrived.
+   */
   changed(target: QuotaTarget): void;
 }
 
 /**
- * The quota controller's informers for all namespaced kinds (upstream's QuotaMonitor). Of the kinds that are added at runtime, only those
- * that a quota names are watched, since there may be many.
+ * The quota controller's informers for all namespaced kinds (upstream's QuotaMonitor). Of the kinds
+ * that are added at runtime, only those that a quota names are watched, since there may be many.
  */
 export class QuotaSources {
   private readonly context: Needs<"client" | "informers">;
@@ -74,10 +77,13 @@ export class QuotaSources {
   }
 
   /**
-   * Returns the objects that a quota with these names limits. Kinds whose first list hasn't arrived are `unknown`; they are reported
-   * as changed when it has.
+   * Returns the objects that a quota with these names limits. Kinds whose first list hasn't arrived
+   * are `unknown`; they are reported as changed when it has.
    */
-  objectsFor(names: readonly string[], namespace: string | undefined): { counted: Counted[]; unknown: QuotaTarget[] } {
+  objectsFor(
+    names: readonly string[],
+    namespace: string | undefined,
+  ): { counted: Counted[]; unknown: QuotaTarget[] } {
     const dynamic = this.dynamicFor(names);
     const { informers } = this.context;
     const devices: DeviceObjects = {
@@ -87,8 +93,15 @@ export class QuotaSources {
     };
     const counted = [...this.builtIn, ...dynamic]
       .filter(({ target }) => concerns(names, target))
-      .map(({ target, informer }) => ({ target, objects: informer.lister.list({ namespace }), devices }));
-    return { counted, unknown: dynamic.filter(({ informer }) => !informer.hasSynced()).map(({ target }) => target) };
+      .map(({ target, informer }) => ({
+        target,
+        objects: informer.lister.list({ namespace }),
+        devices,
+      }));
+    return {
+      counted,
+      unknown: dynamic.filter(({ informer }) => !informer.hasSynced()).map(({ target }) => target),
+    };
   }
 
   private dynamicFor(names: readonly string[]): Source[] {

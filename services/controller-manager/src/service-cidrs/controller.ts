@@ -1,21 +1,34 @@
-import { type IPAddress, IPAddresses, type ServiceCIDR, ServiceCIDRs, type Stored } from "@flotilla/api";
+import {
+  type IPAddress,
+  IPAddresses,
+  type ServiceCIDR,
+  ServiceCIDRs,
+  type Stored,
+} from "@flotilla/api";
 import { parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 
 const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
-/** After this time every API server has seen the deletion, and allocates no more addresses from the CIDR. */
+/**
+ * After this time every API server has seen the deletion, and allocates no more addresses from the
+ * CIDR.
+ */
 const GRACE_MS = 10_000;
 
 const READY = { status: "True", reason: "", message: "Kubernetes Service CIDR is ready" };
 const TERMINATING = {
   status: "False",
   reason: "Terminating",
-  message: "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR",
+  message:
+    "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR",
 };
 
-/** Writes whether ServiceCIDRs are ready, and keeps a deleted one until no Service depends on it (KEP-1880). */
+/**
+ * Writes whether ServiceCIDRs are ready, and keeps a deleted one until no Service depends on it
+ * (KEP-1880).
+ */
 export function startServiceCidrController(context: Needs<"client" | "informers">): void {
   const { client, clock, informers } = context;
   const ranges = informers.informer(ServiceCIDRs);
@@ -32,17 +45,22 @@ export function startServiceCidrController(context: Needs<"client" | "informers"
         const updated = finalizers.includes(FINALIZER) ? range : await addFinalizer(range);
         return setReady(updated, READY);
       }
-      if (isNeeded(range, ranges.lister.list(), addresses.lister.list())) return setReady(range, TERMINATING);
+      if (isNeeded(range, ranges.lister.list(), addresses.lister.list()))
+        return setReady(range, TERMINATING);
       const waitMs = Date.parse(deletionTimestamp) + GRACE_MS - clock.now();
       if (waitMs > 0) return { requeueAfterMs: waitMs };
       const rest = finalizers.filter((one) => one !== FINALIZER);
-      if (rest.length < finalizers.length) await tolerateNotFound(client.update(ServiceCIDRs, withFinalizers(range, rest)));
+      if (rest.length < finalizers.length)
+        await tolerateNotFound(client.update(ServiceCIDRs, withFinalizers(range, rest)));
       return;
     },
   });
 
   const addFinalizer = (range: ServiceCIDR) =>
-    client.update(ServiceCIDRs, withFinalizers(range, [...(range.metadata.finalizers ?? []), FINALIZER]));
+    client.update(
+      ServiceCIDRs,
+      withFinalizers(range, [...(range.metadata.finalizers ?? []), FINALIZER]),
+    );
 
   async function setReady(range: ServiceCIDR, state: typeof READY): Promise<undefined> {
     const before = (range.status?.conditions ?? []) as StatusCondition[];
@@ -53,7 +71,8 @@ export function startServiceCidrController(context: Needs<"client" | "informers"
 
   // A terminating ServiceCIDR may be waiting for a change to any other ServiceCIDR or IPAddress.
   const enqueueDeleted = () => {
-    for (const { metadata } of ranges.lister.list()) if (metadata.deletionTimestamp) controller.queue.add(metadata.name);
+    for (const { metadata } of ranges.lister.list())
+      if (metadata.deletionTimestamp) controller.queue.add(metadata.name);
   };
   const enqueue = ({ metadata }: Stored<ServiceCIDR>) => {
     controller.queue.add(metadata.name);
@@ -69,14 +88,22 @@ const withFinalizers = (range: ServiceCIDR, finalizers: string[]): ServiceCIDR =
 });
 
 /** Whether a Service has an address from this ServiceCIDR that is in no other one. */
-function isNeeded(range: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly Stored<IPAddress>[]): boolean {
+function isNeeded(
+  range: ServiceCIDR,
+  all: readonly ServiceCIDR[],
+  addresses: readonly Stored<IPAddress>[],
+): boolean {
   const cidrRanges = rangesOf([range]);
   const others = rangesOf(all.filter((other) => other.metadata.name !== range.metadata.name));
   return addresses.some(({ metadata }) => {
-    if (metadata.labels?.["ipaddress.kubernetes.io/managed-by"] !== "ipallocator.k8s.io") return false;
+    if (metadata.labels?.["ipaddress.kubernetes.io/managed-by"] !== "ipallocator.k8s.io")
+      return false;
     const address = parseIp(metadata.name);
     if (!address) return false;
-    return cidrRanges.some((one) => rangeIncludes(one, address)) && !others.some((one) => rangeIncludes(one, address));
+    return (
+      cidrRanges.some((one) => rangeIncludes(one, address)) &&
+      !others.some((one) => rangeIncludes(one, address))
+    );
   });
 }
 

@@ -5,7 +5,9 @@ import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { FINALIZER, getIngressAddresses, planLoadBalancer } from "./plan.ts";
 
-/** MetalLB's resource for addresses. If the cluster has it, MetalLB gives Services their addresses. */
+/**
+ * MetalLB's resource for addresses. If the cluster has it, MetalLB gives Services their addresses.
+ */
 const METALLB = "ipaddresspools.metallb.io";
 
 /** Writes a Service's finalizers and load balancer status in one request. */
@@ -16,14 +18,23 @@ function writeStatus(
   loadBalancer: NonNullable<Service["status"]>["loadBalancer"],
 ) {
   const metadata = { ...service.metadata, finalizers };
-  return tolerateNotFound(client.updateStatus(Services, { ...service, metadata, status: { ...service.status, loadBalancer } }));
+  return tolerateNotFound(
+    client.updateStatus(Services, {
+      ...service,
+      metadata,
+      status: { ...service.status, loadBalancer },
+    }),
+  );
 }
 
 /**
- * Gives each Service of type LoadBalancer addresses of the load balancer in front of the cluster, like the service controller of a
- * cloud provider. The load balancer itself learns of the Service by the address in its status.
+ * Gives each Service of type LoadBalancer addresses of the load balancer in front of the cluster,
+ * like the service controller of a cloud provider. The load balancer itself learns of the Service
+ * by the address in its status.
  */
-export function startServiceLoadBalancerController(context: Needs<"client" | "informers" | "recorder", "loadBalancerAddresses">): void {
+export function startServiceLoadBalancerController(
+  context: Needs<"client" | "informers" | "recorder", "loadBalancerAddresses">,
+): void {
   const { client, config, informers } = context;
   const pool = config.loadBalancerAddresses;
   if (!pool) return;
@@ -52,8 +63,11 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
         recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
         allocated.set(key, plan.addresses);
         const finalizers = [...new Set([...(service.metadata.finalizers ?? []), FINALIZER])];
-        // The load balancer terminates connections and opens new ones to the node ports, which is ipMode Proxy.
-        await writeStatus(client, service, finalizers, { ingress: plan.addresses.map((ip) => ({ ip, ipMode: "Proxy" })) });
+        // The load balancer terminates connections and opens new ones to the node ports, which is
+        // ipMode Proxy.
+        await writeStatus(client, service, finalizers, {
+          ingress: plan.addresses.map((ip) => ({ ip, ipMode: "Proxy" })),
+        });
         recorder.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
       } else if (plan.kind === "release") {
         recorder.event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
@@ -66,8 +80,14 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
   });
 
   const takenByOthers = (key: string): Set<string> => {
-    const published = services.lister.list().map((service) => [objectKey(service.metadata), getIngressAddresses(service)] as const);
-    return new Set([...published, ...allocated].flatMap(([owner, addresses]) => (owner === key ? [] : addresses)));
+    const published = services.lister
+      .list()
+      .map((service) => [objectKey(service.metadata), getIngressAddresses(service)] as const);
+    return new Set(
+      [...published, ...allocated].flatMap(([owner, addresses]) =>
+        owner === key ? [] : addresses,
+      ),
+    );
   };
   const enqueueAll = () => {
     for (const service of services.lister.list()) controller.queue.add(objectKey(service.metadata));
@@ -76,7 +96,9 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
   // Another Service may be waiting for an address that becomes free.
   services.subscribe({
     update: (service, old) =>
-      getIngressAddresses(old).length > 0 && getIngressAddresses(service).join() !== getIngressAddresses(old).join() && enqueueAll(),
+      getIngressAddresses(old).length > 0 &&
+      getIngressAddresses(service).join() !== getIngressAddresses(old).join() &&
+      enqueueAll(),
     delete: ({ spec }) => spec?.type === "LoadBalancer" && enqueueAll(),
   });
   definitions.subscribe({

@@ -13,7 +13,9 @@ const service = (name: string, spec: Service["spec"] = {}): Service => ({
 });
 
 function setUp(pool = "10.0.0.1-10.0.0.2") {
-  const c = startControllers([startServiceLoadBalancerController], { loadBalancerAddresses: parseAddressRanges(pool) });
+  const c = startControllers([startServiceLoadBalancerController], {
+    loadBalancerAddresses: parseAddressRanges(pool),
+  });
   const find = (name: string) => c.api.all(Services).find(({ metadata }) => metadata.name === name);
   const address = (name: string) => find(name)?.status?.loadBalancer?.ingress?.[0]?.ip;
   const events = (name: string) =>
@@ -31,8 +33,14 @@ test("each Service gets an address of its own, which is free again after its del
   assert.deepEqual(["a", "b", "c"].map(c.address), ["10.0.0.1", "10.0.0.2", undefined]);
   assert.deepEqual(c.find("a")!.metadata.finalizers, [FINALIZER]);
   assert.equal(c.find("a")!.status!.loadBalancer!.ingress![0]!.ipMode, "Proxy");
-  assert.deepEqual(c.events("a"), ["EnsuringLoadBalancer: Ensuring load balancer", "EnsuredLoadBalancer: Ensured load balancer"]);
-  assert.match(c.events("c")[0]!, /^SyncLoadBalancerFailed: .*all addresses from 10\.0\.0\.1 to 10\.0\.0\.2 are in use$/);
+  assert.deepEqual(c.events("a"), [
+    "EnsuringLoadBalancer: Ensuring load balancer",
+    "EnsuredLoadBalancer: Ensured load balancer",
+  ]);
+  assert.match(
+    c.events("c")[0]!,
+    /^SyncLoadBalancerFailed: .*all addresses from 10\.0\.0\.1 to 10\.0\.0\.2 are in use$/,
+  );
   await c.api.delete(Services, "a", { namespace: "d" });
   await c.run();
   assert.equal(c.find("a"), undefined);
@@ -43,11 +51,19 @@ test("each Service gets an address of its own, which is free again after its del
 test("a Service can request an address", async () => {
   const c = setUp();
   const requesting = (name: string, loadBalancerIP: string) => service(name, { loadBalancerIP });
-  c.api.seed(Services, requesting("a", "10.0.0.2"), requesting("b", "10.0.0.2"), requesting("c", "10.0.0.9"));
+  c.api.seed(
+    Services,
+    requesting("a", "10.0.0.2"),
+    requesting("b", "10.0.0.2"),
+    requesting("c", "10.0.0.9"),
+  );
   await c.run();
   assert.deepEqual(["a", "b", "c"].map(c.address), ["10.0.0.2", undefined, undefined]);
   assert.match(c.events("b")[0]!, /10\.0\.0\.2 is not available: another Service has it/);
-  assert.match(c.events("c")[0]!, /10\.0\.0\.9 is not available: it is not between 10\.0\.0\.1 and 10\.0\.0\.2/);
+  assert.match(
+    c.events("c")[0]!,
+    /10\.0\.0\.9 is not available: it is not between 10\.0\.0\.1 and 10\.0\.0\.2/,
+  );
   c.stop.abort();
 });
 
@@ -93,7 +109,8 @@ test("if MetalLB is installed, it gets all Services", async () => {
 
 test("a Service gets an address of each of its IP families", async () => {
   const c = setUp("10.0.0.1-10.0.0.2,fd00::1-fd00::2");
-  const addresses = (name: string) => c.find(name)!.status?.loadBalancer?.ingress?.map(({ ip }) => ip);
+  const addresses = (name: string) =>
+    c.find(name)!.status?.loadBalancer?.ingress?.map(({ ip }) => ip);
   const dual = { ipFamilies: ["IPv4", "IPv6"] };
   c.api.seed(
     Services,
@@ -113,6 +130,9 @@ test("a Service without an IP family of the load balancer gets no address", asyn
   const c = setUp();
   c.api.seed(Services, service("six", { ipFamilies: ["IPv6"] }));
   await c.run();
-  assert.match(c.events("six")[0]!, /the load balancer only has IPv4 addresses, and the Service only IPv6/);
+  assert.match(
+    c.events("six")[0]!,
+    /the load balancer only has IPv4 addresses, and the Service only IPv6/,
+  );
   c.stop.abort();
 });

@@ -10,8 +10,9 @@ const KEY = `${NAMESPACE}/${NAME}`;
 const SIGNATURE = "jws-kubeconfig-";
 
 /**
- * Signs the ConfigMap cluster-info with each bootstrap token. It holds the cluster's address and CA certificate, and is readable without
- * authentication. A joining node knows a token, and so can verify that the ConfigMap hasn't been tampered with in transit.
+ * Signs the ConfigMap cluster-info with each bootstrap token. It holds the cluster's address and CA
+ * certificate, and is readable without authentication. A joining node knows a token, and so can
+ * verify that the ConfigMap hasn't been tampered with in transit.
  */
 export function startBootstrapSigner(context: Needs<"client" | "informers">): void {
   const { client, clock, informers } = context;
@@ -23,16 +24,23 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
       const map = maps.lister.get(NAME, NAMESPACE);
       if (map?.data?.["kubeconfig"] === undefined) return undefined;
       const nowMs = clock.now();
-      const tokens = secrets.lister.list({ namespace: TOKEN_NAMESPACE }).filter(({ type }) => type === TOKEN_TYPE);
+      const tokens = secrets.lister
+        .list({ namespace: TOKEN_NAMESPACE })
+        .filter(({ type }) => type === TOKEN_TYPE);
       const data = signed(map.data, map.data["kubeconfig"], tokens, nowMs);
-      if (!jsonEqual(data, map.data)) await tolerateNotFoundOrConflict(client.update(ConfigMaps, { ...map, data }));
+      if (!jsonEqual(data, map.data))
+        await tolerateNotFoundOrConflict(client.update(ConfigMaps, { ...map, data }));
       const leftMs = tokens.map((secret) => expiresInMs(secret, nowMs) ?? 0).filter((ms) => ms > 0);
       // The signature of a token disappears when the token expires.
       return leftMs.length > 0 ? { requeueAfterMs: Math.min(...leftMs) } : undefined;
     },
   });
-  controller.watch(maps, ({ metadata }) => (metadata.name === NAME && metadata.namespace === NAMESPACE ? KEY : undefined));
-  controller.watch(secrets, ({ type, metadata }) => (type === TOKEN_TYPE && metadata.namespace === TOKEN_NAMESPACE ? KEY : undefined));
+  controller.watch(maps, ({ metadata }) =>
+    metadata.name === NAME && metadata.namespace === NAMESPACE ? KEY : undefined,
+  );
+  controller.watch(secrets, ({ type, metadata }) =>
+    type === TOKEN_TYPE && metadata.namespace === TOKEN_NAMESPACE ? KEY : undefined,
+  );
 }
 
 /** Returns the ConfigMap's data with the signatures of these tokens, and no others. */
@@ -44,6 +52,9 @@ function signed(
 ): Record<string, string> {
   const others = Object.entries(data).filter(([key]) => !key.startsWith(SIGNATURE));
   const tokens = secrets.flatMap((secret) => signingToken(secret, nowMs) ?? []);
-  const signatures = tokens.map((token) => [`${SIGNATURE}${token.id}`, detachedSignature(kubeconfig, token)]);
+  const signatures = tokens.map((token) => [
+    `${SIGNATURE}${token.id}`,
+    detachedSignature(kubeconfig, token),
+  ]);
   return Object.fromEntries([...others, ...signatures]);
 }

@@ -1,4 +1,12 @@
-import { ConfigMaps, INVALID_SINCE, listSecretNames, Pods, type Secret, Secrets, ServiceAccounts } from "@flotilla/api";
+import {
+  ConfigMaps,
+  INVALID_SINCE,
+  listSecretNames,
+  Pods,
+  type Secret,
+  Secrets,
+  ServiceAccounts,
+} from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 import { formatDay, isDay, planLegacyTokens } from "./legacy-token-plan.ts";
@@ -9,7 +17,9 @@ const PERIOD_MS = 24 * 3600_000;
 const KEY = "all";
 
 /** Once a day, invalidates and later deletes unused auto-generated service account tokens. */
-export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "legacyTokenCleanUpPeriodMs">): void {
+export function startLegacyTokenCleaner(
+  context: Needs<"client" | "informers", "legacyTokenCleanUpPeriodMs">,
+): void {
   const { client, clock, config, informers, log } = context;
   const secrets = informers.informer(Secrets);
   const accounts = informers.informer(ServiceAccounts);
@@ -21,8 +31,15 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
       const trackedSince = await trackedSinceDay();
       const nowMs = clock.now();
       const periodMs = config.legacyTokenCleanUpPeriodMs;
-      const plan = planLegacyTokens(secrets.lister.list(), { nowMs, periodMs, trackedSince, accountOf, isMounted });
-      for (const secret of plan.invalidate) await invalidate(secret, formatDay(nowMs)).catch(skip(secret));
+      const plan = planLegacyTokens(secrets.lister.list(), {
+        nowMs,
+        periodMs,
+        trackedSince,
+        accountOf,
+        isMounted,
+      });
+      for (const secret of plan.invalidate)
+        await invalidate(secret, formatDay(nowMs)).catch(skip(secret));
       for (const secret of plan.remove) await remove(secret).catch(skip(secret));
       return { requeueAfterMs: PERIOD_MS };
     },
@@ -37,32 +54,44 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
   }
 
   function accountOf({ metadata }: Secret) {
-    const { "kubernetes.io/service-account.name": name = "", "kubernetes.io/service-account.uid": uid } = metadata.annotations ?? {};
+    const {
+      "kubernetes.io/service-account.name": name = "",
+      "kubernetes.io/service-account.uid": uid,
+    } = metadata.annotations ?? {};
     const account = accounts.lister.get(name, metadata.namespace);
     return account && (!uid || uid === account.metadata.uid) ? account : undefined;
   }
 
   function isMounted({ metadata: { name = "", namespace = "" } }: Secret): boolean {
-    return pods.lister.list({ namespace }).some(({ spec }) => spec !== undefined && listSecretNames(spec).includes(name));
+    return pods.lister
+      .list({ namespace })
+      .some(({ spec }) => spec !== undefined && listSecretNames(spec).includes(name));
   }
 
   async function invalidate({ metadata }: Secret, day: string): Promise<void> {
     const { name = "", namespace = "", uid } = metadata;
     log.info("invalidating an unused service account token", { secret: `${namespace}/${name}` });
     const body = { metadata: { uid, labels: { [INVALID_SINCE]: day } } };
-    await tolerateNotFoundOrConflict(client.patch(Secrets, name, { type: "merge", body }, { namespace }));
+    await tolerateNotFoundOrConflict(
+      client.patch(Secrets, name, { type: "merge", body }, { namespace }),
+    );
   }
 
   async function remove({ metadata }: Secret): Promise<void> {
     const { name = "", namespace = "", resourceVersion } = metadata;
     log.info("deleting an unused service account token", { secret: `${namespace}/${name}` });
-    await tolerateNotFoundOrConflict(client.delete(Secrets, name, { namespace, preconditions: { resourceVersion } }));
+    await tolerateNotFoundOrConflict(
+      client.delete(Secrets, name, { namespace, preconditions: { resourceVersion } }),
+    );
   }
 
   /** A failed update of one token must not block the others. It is retried the next day. */
   function skip({ metadata }: Secret) {
     return (error: Error) =>
-      log.warn("can't clean up a service account token", { secret: `${metadata.namespace}/${metadata.name}`, error: error.message });
+      log.warn("can't clean up a service account token", {
+        secret: `${metadata.namespace}/${metadata.name}`,
+        error: error.message,
+      });
   }
 
   cleaner.queue.add(KEY);

@@ -15,7 +15,9 @@ export function isDay(text: string | undefined): text is string {
 
 interface PlanInputs {
   nowMs: number;
-  /** How long a token may be unused before it is invalidated, and then how long until it is deleted. */
+  /**
+   * How long a token may be unused before it is invalidated, and then how long until it is deleted.
+   */
   periodMs: number;
   /** The day since which the API servers record uses. */
   trackedSince: string;
@@ -24,11 +26,14 @@ interface PlanInputs {
 }
 
 /**
- * Decides which auto-generated legacy service account tokens to clean up (KEP-2799). A token that has been unused for the whole period is
- * first invalidated, which an administrator can undo by removing the label, and deleted after another period. Manually created tokens are
- * kept.
+ * Decides which auto-generated legacy service account tokens to clean up (KEP-2799). A token that
+ * has been unused for the whole period is first invalidated, which an administrator can undo by
+ * removing the label, and deleted after another period. Manually created tokens are kept.
  */
-export function planLegacyTokens(secrets: readonly Secret[], inputs: PlanInputs): { invalidate: Secret[]; remove: Secret[] } {
+export function planLegacyTokens(
+  secrets: readonly Secret[],
+  inputs: PlanInputs,
+): { invalidate: Secret[]; remove: Secret[] } {
   const { nowMs, periodMs, trackedSince, accountOf, isMounted } = inputs;
   const plan = { invalidate: [] as Secret[], remove: [] as Secret[] };
   // Uses on the first day may have been missed.
@@ -37,10 +42,19 @@ export function planLegacyTokens(secrets: readonly Secret[], inputs: PlanInputs)
   for (const secret of secrets) {
     const { metadata } = secret;
     const { [LAST_USED]: lastUsed, [INVALID_SINCE]: invalidSince } = metadata.labels ?? {};
-    if (secret.type !== TYPE || metadata.deletionTimestamp || Date.parse(metadata.creationTimestamp ?? "") >= limitMs) continue;
+    if (
+      secret.type !== TYPE ||
+      metadata.deletionTimestamp ||
+      Date.parse(metadata.creationTimestamp ?? "") >= limitMs
+    )
+      continue;
     // If the label is malformed, it is unknown whether the token is in use.
     if (lastUsed !== undefined && (!isDay(lastUsed) || lastUsed >= formatDay(limitMs))) continue;
-    if (!accountOf(secret)?.secrets?.some(({ name }) => name === metadata.name) || isMounted(secret)) continue;
+    if (
+      !accountOf(secret)?.secrets?.some(({ name }) => name === metadata.name) ||
+      isMounted(secret)
+    )
+      continue;
     if (!isDay(invalidSince)) plan.invalidate.push(secret);
     else if (invalidSince < formatDay(limitMs)) plan.remove.push(secret);
   }

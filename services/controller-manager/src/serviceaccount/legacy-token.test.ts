@@ -21,24 +21,49 @@ const DAY_MS = 24 * 3600_000;
 const CREATED = "2020-01-01T00:00:00Z";
 
 /**
- * Runs the controller on one token, which was generated long ago for the account `bot`. Uses have been recorded for 11 days, and the
- * period is 10 days. Returns "kept", "invalid" or "deleted".
+ * Runs the controller on one token, which was generated long ago for the account `bot`. Uses have
+ * been recorded for 11 days, and the period is 10 days. Returns "kept", "invalid" or "deleted".
  */
-async function outcomeOf(labels: (day: (ago: number) => string) => Record<string, string>, change: Partial<Setup> = {}): Promise<string> {
+async function outcomeOf(
+  labels: (day: (ago: number) => string) => Record<string, string>,
+  change: Partial<Setup> = {},
+): Promise<string> {
   const { trackedDays = 11, generated = true, pod, created = CREATED } = change;
-  const c = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriodMs: 10 * DAY_MS });
+  const c = startControllers([startLegacyTokenCleaner], {
+    legacyTokenCleanUpPeriodMs: 10 * DAY_MS,
+  });
   const day = (ago: number) => formatDay(c.clock.now() - ago * DAY_MS);
   c.api.seed(ConfigMaps, {
-    metadata: { name: "kube-apiserver-legacy-service-account-token-tracking", namespace: "kube-system" },
+    metadata: {
+      name: "kube-apiserver-legacy-service-account-token-tracking",
+      namespace: "kube-system",
+    },
     data: { since: day(trackedDays) },
   });
   const secrets = generated ? [{ name: "bot-token" }] : [];
-  c.api.seed(ServiceAccounts, { metadata: { name: "bot", namespace: "ns", uid: "u1" }, secrets } as ServiceAccount);
-  const annotations = { "kubernetes.io/service-account.name": "bot", "kubernetes.io/service-account.uid": "u1" };
+  c.api.seed(ServiceAccounts, {
+    metadata: { name: "bot", namespace: "ns", uid: "u1" },
+    secrets,
+  } as ServiceAccount);
+  const annotations = {
+    "kubernetes.io/service-account.name": "bot",
+    "kubernetes.io/service-account.uid": "u1",
+  };
   const creationTimestamp = created === CREATED ? CREATED : rfc3339(c.clock.now());
-  const metadata = { name: "bot-token", namespace: "ns", uid: "s1", annotations, labels: labels(day), creationTimestamp };
+  const metadata = {
+    name: "bot-token",
+    namespace: "ns",
+    uid: "s1",
+    annotations,
+    labels: labels(day),
+    creationTimestamp,
+  };
   c.api.seed(Secrets, { metadata, type: "kubernetes.io/service-account-token" } as Secret);
-  if (pod) c.api.seed(Pods, { metadata: { name: "p", namespace: "ns" }, spec: { containers: [], ...pod } } as Pod);
+  if (pod)
+    c.api.seed(Pods, {
+      metadata: { name: "p", namespace: "ns" },
+      spec: { containers: [], ...pod },
+    } as Pod);
   await c.run();
   c.stop.abort();
   const [secret] = c.api.all(Secrets);
@@ -65,21 +90,35 @@ test("an unused auto-generated token is invalidated, and deleted after another p
 
 test("a token stays if it may still be needed", async () => {
   assert.equal(await outcomeOf((day) => ({ [LAST_USED]: day(10) })), "kept");
-  assert.equal(await outcomeOf((day) => ({ [LAST_USED]: day(1), [INVALID_SINCE]: day(11) })), "kept");
+  assert.equal(
+    await outcomeOf((day) => ({ [LAST_USED]: day(1), [INVALID_SINCE]: day(11) })),
+    "kept",
+  );
   assert.equal(await outcomeOf(() => ({ [LAST_USED]: "2020-02-31" })), "kept");
   assert.equal(await outcomeOf(none, { trackedDays: 10 }), "kept");
   assert.equal(await outcomeOf(none, { generated: false }), "kept");
   assert.equal(await outcomeOf(none, { created: "now" }), "kept");
-  assert.equal(await outcomeOf(none, { pod: { volumes: [{ name: "v", secret: { secretName: "bot-token" } }] } }), "kept");
+  assert.equal(
+    await outcomeOf(none, {
+      pod: { volumes: [{ name: "v", secret: { secretName: "bot-token" } }] },
+    }),
+    "kept",
+  );
 });
 
 test("a token that can't be changed doesn't keep the others from being cleaned up", async () => {
   const c = startControllers([]);
   c.api.seed(ConfigMaps, {
-    metadata: { name: "kube-apiserver-legacy-service-account-token-tracking", namespace: "kube-system" },
+    metadata: {
+      name: "kube-apiserver-legacy-service-account-token-tracking",
+      namespace: "kube-system",
+    },
     data: { since: "2020-01-01" },
   });
-  c.api.seed(ServiceAccounts, { metadata: { name: "bot", namespace: "ns" }, secrets: [{ name: "guarded" }, { name: "invalid" }] });
+  c.api.seed(ServiceAccounts, {
+    metadata: { name: "bot", namespace: "ns" },
+    secrets: [{ name: "guarded" }, { name: "invalid" }],
+  });
   const annotations = { "kubernetes.io/service-account.name": "bot" };
   const token = (name: string, labels: Record<string, string>): Secret => ({
     metadata: { name, namespace: "ns", uid: name, annotations, labels, creationTimestamp: CREATED },
@@ -90,7 +129,11 @@ test("a token that can't be changed doesn't keep the others from being cleaned u
     throw apiError("Forbidden", "a webhook denied the request");
   });
   // The cleaner runs only once a day, so both tokens must exist when it starts.
-  const cleaner = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriodMs: 10 * DAY_MS }, c);
+  const cleaner = startControllers(
+    [startLegacyTokenCleaner],
+    { legacyTokenCleanUpPeriodMs: 10 * DAY_MS },
+    c,
+  );
   await c.run();
   assert.deepEqual(
     c.api.all(Secrets).map((s) => s.metadata.name),

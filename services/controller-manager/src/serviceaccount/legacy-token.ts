@@ -1,6 +1,9 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
 
-/** Contents of a token that is stored in a Secret. It never expires and is bound to the account's uid. */
+/**
+ * Contents of a token that is stored in a Secret. It never expires and is bound to the account's
+ * uid.
+ */
 export interface LegacyTokenSubject {
   namespace: string;
   account: string;
@@ -8,7 +11,10 @@ export interface LegacyTokenSubject {
   secret: string;
 }
 
-/** Creates a legacy service account token, a JWT that is signed with RS256 or ES256 depending on the key. */
+/**
+ * Creates a legacy service account token, a JWT that is signed with RS256 or ES256 depending on the
+ * key.
+ */
 export function signLegacyToken(keyPem: string, subject: LegacyTokenSubject): string {
   const key = createPrivateKey(keyPem);
   const elliptic = key.asymmetricKeyType === "ec";
@@ -23,7 +29,11 @@ export function signLegacyToken(keyPem: string, subject: LegacyTokenSubject): st
   const part = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
   const text = `${part({ alg: elliptic ? "ES256" : "RS256", kid: keyId(key) })}.${part(claims)}`;
   // JWS requires r and s one after the other instead of DER (RFC 7518 section 3.4).
-  const signature = sign("sha256", Buffer.from(text), elliptic ? { key, dsaEncoding: "ieee-p1363" } : key);
+  const signature = sign(
+    "sha256",
+    Buffer.from(text),
+    elliptic ? { key, dsaEncoding: "ieee-p1363" } : key,
+  );
   return `${text}.${signature.toString("base64url")}`;
 }
 

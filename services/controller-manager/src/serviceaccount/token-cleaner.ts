@@ -17,13 +17,17 @@ export function startTokenCleaner(context: Needs<"client" | "informers">): void 
       if (!secret || leftMs === undefined) return undefined;
       if (leftMs > 0) return { requeueAfterMs: leftMs };
       log.info("bootstrap token has expired", { secret: key });
-      await client.delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } }).catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+      await client
+        .delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } })
+        .catch((error) => {
+          if (!isNotFound(error)) throw error;
+        });
       return undefined;
     },
   });
   controller.watch(secrets, (secret) =>
-    secret.type === TOKEN_TYPE && secret.metadata.namespace === TOKEN_NAMESPACE ? selfKey(secret) : undefined,
+    secret.type === TOKEN_TYPE && secret.metadata.namespace === TOKEN_NAMESPACE
+      ? selfKey(secret)
+      : undefined,
   );
 }

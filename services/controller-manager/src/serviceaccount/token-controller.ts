@@ -1,4 +1,11 @@
-import { ignoreNotFound, type Secret, Secrets, type ServiceAccount, ServiceAccounts, type Stored } from "@flotilla/api";
+import {
+  ignoreNotFound,
+  type Secret,
+  Secrets,
+  type ServiceAccount,
+  ServiceAccounts,
+  type Stored,
+} from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { keysInNamespace, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -10,10 +17,12 @@ const NAME = "kubernetes.io/service-account.name";
 const UID = "kubernetes.io/service-account.uid";
 
 /**
- * Fills token Secrets that users have created, and deletes those whose service account is gone. A deleted one is removed from the
- * secrets that its account lists.
+ * Fills token Secrets that users have created, and deletes those whose service account is gone. A
+ * deleted one is removed from the secrets that its account lists.
  */
-export function startServiceAccountTokenController(context: Needs<"client" | "informers", "serviceAccountKeyPem" | "rootCaPem">): void {
+export function startServiceAccountTokenController(
+  context: Needs<"client" | "informers", "serviceAccountKeyPem" | "rootCaPem">,
+): void {
   const { client, informers } = context;
   const { serviceAccountKeyPem: keyPem, rootCaPem } = context.config;
   if (!keyPem) return;
@@ -34,14 +43,17 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
       const account = await accountOf(secret);
       const uid = secret.metadata.annotations?.[UID];
       if (!account || (uid && uid !== account.metadata.uid)) {
-        await tolerateNotFound(client.delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } }));
-      } else if (!isFilled(secret, rootCaPem)) await client.update(Secrets, fill(secret, account, keyPem, rootCaPem));
+        await tolerateNotFound(
+          client.delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } }),
+        );
+      } else if (!isFilled(secret, rootCaPem))
+        await client.update(Secrets, fill(secret, account, keyPem, rootCaPem));
     },
   });
 
   /**
-   * Returns the secret's service account. If the cache lacks it or has an earlier one with the same name, it is read from the API server,
-   * since the cache may be stale.
+   * Returns the secret's service account. If the cache lacks it or has an earlier one with the same
+   * name, it is read from the API server, since the cache may be stale.
    */
   async function accountOf(secret: Secret): Promise<Stored<ServiceAccount> | undefined> {
     const name = secret.metadata.annotations?.[NAME] ?? "";
@@ -52,12 +64,15 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
     return client.get(ServiceAccounts, name, { namespace }).catch(ignoreNotFound);
   }
 
-  async function removeSecretReference({ metadata: { name, namespace, annotations = {} } }: Secret): Promise<void> {
+  async function removeSecretReference({
+    metadata: { name, namespace, annotations = {} },
+  }: Secret): Promise<void> {
     const known = accounts.lister.get(annotations[NAME] ?? "", namespace);
     if (!known || (annotations[UID] && annotations[UID] !== known.metadata.uid)) return;
     const listed = known.secrets ?? [];
     const rest = listed.filter((one) => one.name !== name);
-    if (rest.length < listed.length) await tolerateNotFound(client.update(ServiceAccounts, { ...known, secrets: rest }));
+    if (rest.length < listed.length)
+      await tolerateNotFound(client.update(ServiceAccounts, { ...known, secrets: rest }));
   }
 
   secrets.subscribe({
@@ -68,7 +83,8 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
   controller.watch(secrets, (secret) => (secret.type === TYPE ? selfKey(secret) : undefined));
   const tokensOf = keysInNamespace(
     secrets.lister,
-    ({ type, metadata }, account: ServiceAccount) => type === TYPE && metadata.annotations?.[NAME] === account.metadata.name,
+    ({ type, metadata }, account: ServiceAccount) =>
+      type === TYPE && metadata.annotations?.[NAME] === account.metadata.name,
   );
   controller.watch(accounts, tokensOf, { on: ["add", "delete"] });
 }
@@ -76,13 +92,26 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 function isFilled({ data, metadata }: Secret, rootCaPem: string | undefined): boolean {
-  const complete = data?.["token"] && data["namespace"] && (rootCaPem === undefined || data["ca.crt"] === base64(rootCaPem));
+  const complete =
+    data?.["token"] &&
+    data["namespace"] &&
+    (rootCaPem === undefined || data["ca.crt"] === base64(rootCaPem));
   return Boolean(complete && metadata.annotations?.[UID]);
 }
 
-function fill(secret: Stored<Secret>, account: Stored<ServiceAccount>, keyPem: string, rootCaPem: string | undefined): Secret {
+function fill(
+  secret: Stored<Secret>,
+  account: Stored<ServiceAccount>,
+  keyPem: string,
+  rootCaPem: string | undefined,
+): Secret {
   const { name, namespace } = secret.metadata;
-  const subject = { namespace, account: account.metadata.name, accountUid: account.metadata.uid, secret: name };
+  const subject = {
+    namespace,
+    account: account.metadata.name,
+    accountUid: account.metadata.uid,
+    secret: name,
+  };
   const data = {
     ...secret.data,
     ...(rootCaPem === undefined ? {} : { "ca.crt": base64(rootCaPem) }),

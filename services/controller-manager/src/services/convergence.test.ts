@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { EndpointSlices, EndpointsResource, isPodReady, Nodes, type Pod, Pods, Services } from "@flotilla/api";
+import {
+  EndpointSlices,
+  EndpointsResource,
+  isPodReady,
+  Nodes,
+  type Pod,
+  Pods,
+  Services,
+} from "@flotilla/api";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { startEndpointsController } from "./endpoints-controller.ts";
@@ -10,8 +18,9 @@ const MAX_SLICE = 100;
 const inNamespace = { namespace: "default" };
 
 /**
- * Simulates pods that are created in large numbers, become ready or unready, and are deleted, a service that changes its port, and closed
- * watches. At any time, a service must have at least one slice, and no slice may have too many endpoints.
+ * Simulates pods that are created in large numbers, become ready or unready, and are deleted, a
+ * service that changes its port, and closed watches. At any time, a service must have at least one
+ * slice, and no slice may have too many endpoints.
  */
 function setUp(random: Random) {
   const c = startControllers([startEndpointsController, startEndpointSliceController]);
@@ -29,7 +38,12 @@ function setUp(random: Random) {
     const ip = `10.0.${count >> 8}.${count & 255}`;
     // Simulates two versions of an application that have different port numbers with the same name.
     const containers = [{ name: "c", ports: [{ name: "http", containerPort: pick(8080, 9090) }] }];
-    const status = { phase: "Running", podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status: pick("True", "False") }] };
+    const status = {
+      phase: "Running",
+      podIP: ip,
+      podIPs: [{ ip }],
+      conditions: [{ type: "Ready", status: pick("True", "False") }],
+    };
     c.api.seed(Pods, {
       metadata: { name: `p-${count++}`, ...inNamespace, labels: { app: "web" } },
       spec: { nodeName: "n1", containers },
@@ -48,11 +62,15 @@ function setUp(random: Random) {
       }
     },
     async () => {
-      for (const pod of some(pick(10, 80, 100))) await c.api.delete(Pods, pod.metadata.name!, { ...inNamespace, gracePeriodSeconds: 0 });
+      for (const pod of some(pick(10, 80, 100)))
+        await c.api.delete(Pods, pod.metadata.name!, { ...inNamespace, gracePeriodSeconds: 0 });
     },
     async () => {
       const service = c.api.all(Services)[0]!;
-      await c.api.update(Services, { ...service, spec: spec(pick<string | number>("http", 80)) } as any);
+      await c.api.update(Services, {
+        ...service,
+        spec: spec(pick<string | number>("http", 80)),
+      } as any);
     },
     () => c.api.disconnectWatches(),
   ];
@@ -73,7 +91,9 @@ for (let seed = 1; seed <= 8; seed++) {
     const pods = w.api.all(Pods).map((pod) => `${pod.status!.podIP} ${isPodReady(pod)}`);
     const inSlices = w.api
       .all(EndpointSlices)
-      .flatMap(({ endpoints }) => (endpoints ?? []).map((e) => `${e.addresses[0]} ${e.conditions!.ready}`));
+      .flatMap(({ endpoints }) =>
+        (endpoints ?? []).map((e) => `${e.addresses[0]} ${e.conditions!.ready}`),
+      );
     assert.deepEqual(inSlices.sort(), pods.sort());
     const inEndpoints = (w.api.all(EndpointsResource)[0]!.subsets ?? []).flatMap((subset) => [
       ...(subset.addresses ?? []).map(({ ip }) => `${ip} true`),

@@ -9,7 +9,9 @@ import { selectedPods, selectorIndex, watchServices } from "./service-triggers.t
 import { TriggerTimeTracker, withLastChange } from "./trigger-times.ts";
 
 /** Updates the Endpoints of each service with a selector. */
-export function startEndpointsController(context: Needs<"client" | "informers", "concurrentSyncs">): void {
+export function startEndpointsController(
+  context: Needs<"client" | "informers", "concurrentSyncs">,
+): void {
   const { client, informers } = context;
   const services = informers.informer(Services, { indexers: selectorIndex });
   const pods = informers.informer(Pods);
@@ -25,7 +27,8 @@ export function startEndpointsController(context: Needs<"client" | "informers", 
       const existing = endpoints.lister.get(name, namespace);
       if (!service) {
         triggers.forget(key);
-        // Endpoints that a user has created without a service stay, unless a service of this name existed and was deleted.
+        // Endpoints that a user has created without a service stay, unless a service of this name
+        // existed and was deleted.
         if (deleted.delete(key) || (existing && isManaged(existing)))
           await client.delete(EndpointsResource, name, { namespace }).catch(ignoreNotFound);
         return;
@@ -34,7 +37,10 @@ export function startEndpointsController(context: Needs<"client" | "informers", 
       const selected = selectedPods(service, pods);
       const next = planEndpoints(service, selected, existing);
       if (next) {
-        next.metadata.annotations = withLastChange(next.metadata.annotations, triggers.since(key, service, selected));
+        next.metadata.annotations = withLastChange(
+          next.metadata.annotations,
+          triggers.since(key, service, selected),
+        );
         if (existing) await client.update(EndpointsResource, next);
         else await client.create(EndpointsResource, next);
       }
@@ -44,12 +50,16 @@ export function startEndpointsController(context: Needs<"client" | "informers", 
   });
 
   const deleted = new Set<string>();
-  services.subscribe({ delete: (service) => deleted.add(`${service.metadata.namespace}/${service.metadata.name}`) });
+  services.subscribe({
+    delete: (service) => deleted.add(`${service.metadata.namespace}/${service.metadata.name}`),
+  });
   watchServices(controller, services, pods);
   // Restores Endpoints that a user has deleted or changed.
   controller.watch(endpoints, selfKey, { on: ["update", "delete"] });
   // Finds Endpoints whose service was deleted while no controller was running.
-  controller.watch(endpoints, (each) => (isManaged(each) ? selfKey(each) : undefined), { on: ["add"] });
+  controller.watch(endpoints, (each) => (isManaged(each) ? selfKey(each) : undefined), {
+    on: ["add"],
+  });
 }
 
 function ignoreNotFound(error: unknown): void {

@@ -20,9 +20,12 @@ const LEADER = "control-plane.alpha.kubernetes.io/leader";
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
- * Copies the Endpoints that users write for services without a selector into EndpointSlices, because kube-proxy only reads those.
+ * Copies the Endpoints that users write for services without a selector into EndpointSlices,
+ * because kube-proxy only reads those.
  */
-export function startMirroringController(context: Needs<"client" | "informers" | "recorder">): void {
+export function startMirroringController(
+  context: Needs<"client" | "informers" | "recorder">,
+): void {
   const { client, clock, informers } = context;
   const services = informers.informer(Services);
   const endpoints = informers.informer(EndpointsResource);
@@ -31,7 +34,8 @@ export function startMirroringController(context: Needs<"client" | "informers" |
   const recorder = context.recorder("endpoint-slice-mirroring-controller");
   const groupsWithinLimit = (object: Endpoints) => {
     const { subsets, skipped } = limitSubsets(object.subsets ?? []);
-    if (skipped > 0) recorder.event(object, "Warning", "TooManyAddressesToMirror", skippedMessage(skipped));
+    if (skipped > 0)
+      recorder.event(object, "Warning", "TooManyAddressesToMirror", skippedMessage(skipped));
     return groupsOfEndpoints({ ...object, subsets });
   };
 
@@ -42,17 +46,34 @@ export function startMirroringController(context: Needs<"client" | "informers" |
       const { name, namespace } = splitKey(key);
       const object = endpoints.lister.get(name, namespace);
       const mirrored = object && isMirrored(object, services.lister.get(name, namespace));
-      const existing = slices.lister.byIndex("service", key).filter((s) => s.metadata.labels?.[MANAGED_BY] === MIRROR_MANAGER);
+      const existing = slices.lister
+        .byIndex("service", key)
+        .filter((s) => s.metadata.labels?.[MANAGED_BY] === MIRROR_MANAGER);
       const groups = mirrored ? groupsWithinLimit(object) : [];
-      const labels = { ...object?.metadata.labels, [SERVICE_NAME]: name, [MANAGED_BY]: MIRROR_MANAGER };
+      const labels = {
+        ...object?.metadata.labels,
+        [SERVICE_NAME]: name,
+        [MANAGED_BY]: MIRROR_MANAGER,
+      };
       const ownerReferences = object ? [controllerRef(EndpointsResource, object)] : [];
-      const { [LAST_CHANGE_TRIGGER_TIME]: _changed, [LAST_APPLIED]: _applied, ...annotations } = object?.metadata.annotations ?? {};
-      const writes = planSlices(groups, existing, { generateName: `${name}-`, namespace, labels, annotations, ownerReferences });
+      const {
+        [LAST_CHANGE_TRIGGER_TIME]: _changed,
+        [LAST_APPLIED]: _applied,
+        ...annotations
+      } = object?.metadata.annotations ?? {};
+      const writes = planSlices(groups, existing, {
+        generateName: `${name}-`,
+        namespace,
+        labels,
+        annotations,
+        ownerReferences,
+      });
       await writeSlices(client, allowedFor(object, writes), key, expectations);
     },
   });
 
-  const mirrored = (slice: EndpointSlice) => (slice.metadata.labels?.[MANAGED_BY] === MIRROR_MANAGER ? sliceOwner(slice) : []);
+  const mirrored = (slice: EndpointSlice) =>
+    slice.metadata.labels?.[MANAGED_BY] === MIRROR_MANAGER ? sliceOwner(slice) : [];
   slices.subscribe({
     add(slice) {
       for (const key of mirrored(slice)) expectations.creationObserved(key);
@@ -68,5 +89,8 @@ const skippedMessage = (skipped: number): string =>
 
 function isMirrored(endpoints: Endpoints, service: Service | undefined): boolean {
   if (!service || Object.keys(service.spec?.selector ?? {}).length > 0) return false;
-  return endpoints.metadata.labels?.[SKIP_MIRROR] !== "true" && endpoints.metadata.annotations?.[LEADER] === undefined;
+  return (
+    endpoints.metadata.labels?.[SKIP_MIRROR] !== "true" &&
+    endpoints.metadata.annotations?.[LEADER] === undefined
+  );
 }

@@ -8,7 +8,10 @@ export interface PortView {
   appProtocol?: string;
 }
 
-/** Whether clients may get the pod's address. Terminating pods are only included if the caller marks them as such. */
+/**
+ * Whether clients may get the pod's address. Terminating pods are only included if the caller marks
+ * them as such.
+ */
 export function hasAddress(pod: Pod, includeTerminating: boolean): boolean {
   if (isPodTerminal(pod) || !pod.status?.podIP) return false;
   return includeTerminating || pod.metadata.deletionTimestamp === undefined;
@@ -22,17 +25,31 @@ export function getPodAddress(pod: Pod, family: IpFamily): string | undefined {
 
 /** Returns the IP families of a service, the primary one first. */
 export function getFamilies({ spec }: Service): IpFamily[] {
-  return spec?.ipFamilies?.length ? (spec.ipFamilies as IpFamily[]) : [getIpFamily(spec?.clusterIP ?? "")];
+  return spec?.ipFamilies?.length
+    ? (spec.ipFamilies as IpFamily[])
+    : [getIpFamily(spec?.clusterIP ?? "")];
 }
 
-/** Returns the service's ports with the numbers that this pod uses. Named ports that the pod doesn't have are left out. */
+/**
+ * Returns the service's ports with the numbers that this pod uses. Named ports that the pod doesn't
+ * have are left out.
+ */
 export function podPorts(service: Service, pod: Pod): PortView[] {
   const out: PortView[] = [];
   for (const port of service.spec?.ports ?? []) {
     const protocol = port.protocol ?? "TCP";
-    const number = targetPort(pod, (port.targetPort as number | string | undefined) || port.port, protocol);
+    const number = targetPort(
+      pod,
+      (port.targetPort as number | string | undefined) || port.port,
+      protocol,
+    );
     if (number === undefined) continue;
-    out.push({ name: port.name ?? "", port: number, protocol, ...(port.appProtocol ? { appProtocol: port.appProtocol } : {}) });
+    out.push({
+      name: port.name ?? "",
+      port: number,
+      protocol,
+      ...(port.appProtocol ? { appProtocol: port.appProtocol } : {}),
+    });
   }
   return out;
 }
@@ -41,7 +58,9 @@ function targetPort(pod: Pod, target: number | string, protocol: string): number
   if (typeof target === "number") return target;
   const sidecars = (pod.spec?.initContainers ?? []).filter((c) => c.restartPolicy === "Always");
   for (const container of [...(pod.spec?.containers ?? []), ...sidecars]) {
-    const found = container.ports?.find((p) => p.name === target && (p.protocol ?? "TCP") === protocol);
+    const found = container.ports?.find(
+      (p) => p.name === target && (p.protocol ?? "TCP") === protocol,
+    );
     if (found) return found.containerPort;
   }
   return undefined;
@@ -49,17 +68,33 @@ function targetPort(pod: Pod, target: number | string, protocol: string): number
 
 export const isHeadless = (service: Service): boolean => service.spec?.clusterIP === "None";
 
-/** Whether this controller manages the service's endpoints. That requires a selector and a type other than ExternalName. */
+/**
+ * Whether this controller manages the service's endpoints. That requires a selector and a type
+ * other than ExternalName.
+ */
 export function isSelecting(service: Service): boolean {
-  return Object.keys(service.spec?.selector ?? {}).length > 0 && service.spec?.type !== "ExternalName";
+  return (
+    Object.keys(service.spec?.selector ?? {}).length > 0 && service.spec?.type !== "ExternalName"
+  );
 }
 
 export function podReference(pod: Pod) {
-  return { kind: "Pod", namespace: pod.metadata.namespace, name: pod.metadata.name, uid: pod.metadata.uid };
+  return {
+    kind: "Pod",
+    namespace: pod.metadata.namespace,
+    name: pod.metadata.name,
+    uid: pod.metadata.uid,
+  };
 }
 
-/** Returns the pod's own hostname in DNS. A pod has one if its subdomain is the name of the service. */
+/**
+ * Returns the pod's own hostname in DNS. A pod has one if its subdomain is the name of the service.
+ */
 export function podHostname(service: Service, pod: Pod): string | undefined {
   const { hostname, subdomain } = pod.spec ?? {};
-  return hostname && subdomain === service.metadata.name && service.metadata.namespace === pod.metadata.namespace ? hostname : undefined;
+  return hostname &&
+    subdomain === service.metadata.name &&
+    service.metadata.namespace === pod.metadata.namespace
+    ? hostname
+    : undefined;
 }

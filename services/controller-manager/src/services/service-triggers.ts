@@ -3,7 +3,10 @@ import { getLabelKeys, type Informer, labelKey } from "@flotilla/client";
 import { type Reconciler, selfKey } from "@flotilla/controller";
 import { isSelecting } from "./pod-endpoints.ts";
 
-/** Indexes each service by the first label of its selector. A pod that the service selects must have that label. */
+/**
+ * Indexes each service by the first label of its selector. A pod that the service selects must have
+ * that label.
+ */
 export const selectorIndex = {
   selector({ metadata, spec }: Service): string[] {
     const [first] = Object.entries(spec.selector ?? {});
@@ -11,12 +14,22 @@ export const selectorIndex = {
   },
 };
 
-/** Queues each service that a change of a service or pod may affect. The informer of the services must have the `selectorIndex`. */
-export function watchServices(controller: Reconciler, services: Informer<Service>, pods: Informer<Pod>): void {
+/**
+ * Queues each service that a change of a service or pod may affect. The informer of the services
+ * must have the `selectorIndex`.
+ */
+export function watchServices(
+  controller: Reconciler,
+  services: Informer<Service>,
+  pods: Informer<Pod>,
+): void {
   const selecting = (pod: Pod) =>
     getLabelKeys(pod)
       .flatMap((key) => services.lister.byIndex("selector", key))
-      .filter((service) => isSelecting(service) && matchesLabels(service.spec.selector ?? {}, pod.metadata.labels))
+      .filter(
+        (service) =>
+          isSelecting(service) && matchesLabels(service.spec.selector ?? {}, pod.metadata.labels),
+      )
       .map(selfKey);
   controller.watch(services, selfKey);
   controller.watch(pods, selecting, { changed: affectsEndpoints });
@@ -37,6 +50,9 @@ function affectsEndpoints(pod: Pod, old: Pod): boolean {
 }
 
 /** Returns the pods that a service selects. */
-export function selectedPods({ metadata: { namespace }, spec: { selector } }: Service, pods: Informer<Pod>): Stored<Pod>[] {
+export function selectedPods(
+  { metadata: { namespace }, spec: { selector } }: Service,
+  pods: Informer<Pod>,
+): Stored<Pod>[] {
   return selector ? pods.lister.list({ namespace, selector: { matchLabels: selector } }) : [];
 }

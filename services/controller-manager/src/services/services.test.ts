@@ -23,8 +23,17 @@ import { type EndpointGroup, planSlices } from "./slice-plan.ts";
 const pod = (name: string, ip: string, ready: boolean, over: object = {}): Pod =>
   ({
     metadata: { name, namespace: "default", labels: { app: "web" } },
-    spec: { nodeName: "n1", containers: [{ name: "c", ports: [{ name: "http", containerPort: 8080 }] }], ...over },
-    status: { phase: "Running", podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
+    spec: {
+      nodeName: "n1",
+      containers: [{ name: "c", ports: [{ name: "http", containerPort: 8080 }] }],
+      ...over,
+    },
+    status: {
+      phase: "Running",
+      podIP: ip,
+      podIPs: [{ ip }],
+      conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
+    },
   }) as Pod;
 const service = (spec: object = {}): Service =>
   ({
@@ -39,20 +48,35 @@ const service = (spec: object = {}): Service =>
   }) as Service;
 
 function setup() {
-  const c = startControllers([startEndpointsController, startEndpointSliceController, startMirroringController]);
-  c.api.seed(Nodes, { metadata: { name: "n1", labels: { "topology.kubernetes.io/zone": "z1" } } }, { metadata: { name: "n2" } });
+  const c = startControllers([
+    startEndpointsController,
+    startEndpointSliceController,
+    startMirroringController,
+  ]);
+  c.api.seed(
+    Nodes,
+    { metadata: { name: "n1", labels: { "topology.kubernetes.io/zone": "z1" } } },
+    { metadata: { name: "n2" } },
+  );
   const endpoints = () =>
     c.api
       .all(EndpointsResource)
       .map((e) =>
         JSON.stringify(
-          (e.subsets ?? []).map((s) => [s.addresses?.map((a) => a.ip), s.notReadyAddresses?.map((a) => a.ip), s.ports?.map((p) => p.port)]),
+          (e.subsets ?? []).map((s) => [
+            s.addresses?.map((a) => a.ip),
+            s.notReadyAddresses?.map((a) => a.ip),
+            s.ports?.map((p) => p.port),
+          ]),
         ),
       );
   const slices = () =>
     c.api.all(EndpointSlices).map((s) =>
       (s.endpoints ?? [])
-        .map((e) => `${e.addresses[0]}${e.conditions?.ready ? "" : "!"}${e.conditions?.terminating ? "T" : ""}`)
+        .map(
+          (e) =>
+            `${e.addresses[0]}${e.conditions?.ready ? "" : "!"}${e.conditions?.terminating ? "T" : ""}`,
+        )
         .sort()
         .join(" "),
     );
@@ -86,7 +110,10 @@ test("Endpoints have a managed-by label, and are deleted with their service even
   c.api.seed(Services, service());
   await c.run();
   const [created] = c.api.all(EndpointsResource);
-  assert.equal(created!.metadata.labels?.["endpoints.kubernetes.io/managed-by"], "endpoint-controller");
+  assert.equal(
+    created!.metadata.labels?.["endpoints.kubernetes.io/managed-by"],
+    "endpoint-controller",
+  );
   c.stop.abort();
 
   const later = setup();
@@ -106,11 +133,17 @@ test("Endpoints have a managed-by label, and are deleted with their service even
 
 test("headless services give pods their hostnames, and publishNotReadyAddresses includes unready pods", async () => {
   const c = setup();
-  c.api.seed(Services, service({ clusterIP: "None", publishNotReadyAddresses: true, ports: undefined }));
+  c.api.seed(
+    Services,
+    service({ clusterIP: "None", publishNotReadyAddresses: true, ports: undefined }),
+  );
   c.api.seed(Pods, pod("a", "10.0.0.1", false, { hostname: "a-0", subdomain: "web" }));
   await c.run();
   const [slice] = c.api.all(EndpointSlices);
-  assert.deepEqual([slice!.endpoints![0]!.hostname, slice!.endpoints![0]!.conditions?.ready], ["a-0", true]);
+  assert.deepEqual(
+    [slice!.endpoints![0]!.hostname, slice!.endpoints![0]!.conditions?.ready],
+    ["a-0", true],
+  );
   assert.equal(slice!.metadata.labels?.["service.kubernetes.io/headless"], "");
   assert.deepEqual(c.endpoints(), ['[[["10.0.0.1"],null,null]]']);
   c.stop.abort();
@@ -119,7 +152,12 @@ test("headless services give pods their hostnames, and publishNotReadyAddresses 
 test("a traffic distribution adds hints to ready endpoints, and its removal removes them", async () => {
   const c = setup();
   const [created] = c.api.seed(Services, service({ trafficDistribution: "PreferSameNode" }));
-  c.api.seed(Pods, pod("a", "10.0.0.1", true), pod("b", "10.0.0.2", false), pod("c", "10.0.0.3", true, { nodeName: "n2" }));
+  c.api.seed(
+    Pods,
+    pod("a", "10.0.0.1", true),
+    pod("b", "10.0.0.2", false),
+    pod("c", "10.0.0.3", true, { nodeName: "n2" }),
+  );
   const hints = async (trafficDistribution?: string) => {
     const current = await c.api.get(Services, "web", { namespace: "default" });
     await c.api.update(Services, { ...current, spec: { ...created!.spec, trafficDistribution } });
@@ -128,7 +166,11 @@ test("a traffic distribution adds hints to ready endpoints, and its removal remo
   };
   const onNode = { forNodes: [{ name: "n1" }] };
   const inZone = { forZones: [{ name: "z1" }] };
-  assert.deepEqual(await hints("PreferSameNode"), [{ ...onNode, ...inZone }, undefined, { forNodes: [{ name: "n2" }] }]);
+  assert.deepEqual(await hints("PreferSameNode"), [
+    { ...onNode, ...inZone },
+    undefined,
+    { forNodes: [{ name: "n2" }] },
+  ]);
   assert.deepEqual(await hints("PreferSameZone"), [inZone, undefined, undefined]);
   assert.deepEqual(await hints("PreferClose"), [inZone, undefined, undefined]);
   assert.deepEqual(await hints(undefined), [undefined, undefined, undefined]);
@@ -139,7 +181,10 @@ test("Endpoints that a user writes for a service without a selector are mirrored
   const c = setup();
   c.api.seed(Services, service({ selector: undefined }));
   const metadata = { name: "web", namespace: "default" };
-  c.api.seed(EndpointsResource, { metadata, subsets: [{ addresses: [{ ip: "1.2.3.4" }], ports: [{ port: 9 }] }] });
+  c.api.seed(EndpointsResource, {
+    metadata,
+    subsets: [{ addresses: [{ ip: "1.2.3.4" }], ports: [{ port: 9 }] }],
+  });
   await c.run();
   assert.deepEqual(c.slices(), ["1.2.3.4"]);
   await c.api.delete(EndpointsResource, "web", { namespace: "default" });
@@ -152,18 +197,31 @@ test("slices are filled up to a hundred endpoints, with as few writes as possibl
   const group = (count: number): EndpointGroup => ({
     addressType: "IPv4",
     ports: [{ name: "", port: 1, protocol: "TCP" }],
-    endpoints: Array.from({ length: count }, (_, i) => ({ addresses: [`10.0.${i >> 8}.${i & 255}`] })),
+    endpoints: Array.from({ length: count }, (_, i) => ({
+      addresses: [`10.0.${i >> 8}.${i & 255}`],
+    })),
   });
   const base = { labels: { a: "b" } };
-  const sizes = (writes: { kind: string; slice: EndpointSlice }[]) => writes.map((w) => `${w.kind} ${w.slice.endpoints?.length}`);
+  const sizes = (writes: { kind: string; slice: EndpointSlice }[]) =>
+    writes.map((w) => `${w.kind} ${w.slice.endpoints?.length}`);
   const first = planSlices([group(250)], [], base);
   assert.deepEqual(sizes(first), ["create 100", "create 100", "create 50"]);
-  const existing = first.map((w, i) => asStored({ ...w.slice, metadata: { name: `s${i}`, labels: base.labels } }));
+  const existing = first.map((w, i) =>
+    asStored({ ...w.slice, metadata: { name: `s${i}`, labels: base.labels } }),
+  );
   assert.deepEqual(sizes(planSlices([group(250)], existing, base)), []);
   assert.deepEqual(sizes(planSlices([group(260)], existing, base)), ["update 60"]);
   assert.deepEqual(sizes(planSlices([group(100)], existing, base)), ["delete 100", "delete 50"]);
-  assert.deepEqual(sizes(planSlices([], existing, base)), ["delete 100", "delete 100", "delete 50"]);
-  const [other] = planSlices([{ ...group(3), ports: [{ name: "", port: 2, protocol: "TCP" }] }], existing.slice(0, 1), base);
+  assert.deepEqual(sizes(planSlices([], existing, base)), [
+    "delete 100",
+    "delete 100",
+    "delete 50",
+  ]);
+  const [other] = planSlices(
+    [{ ...group(3), ports: [{ name: "", port: 2, protocol: "TCP" }] }],
+    existing.slice(0, 1),
+    base,
+  );
   assert.deepEqual(
     [other!.kind, other!.slice.metadata.name, other!.slice.ports![0]!.port],
     ["update", "s0", 2],
@@ -183,7 +241,10 @@ test("endpoints contain the time of their last change", async () => {
     [...c.api.all(EndpointsResource), ...c.api.all(EndpointSlices)].map(
       ({ metadata }) => metadata.annotations?.["endpoints.kubernetes.io/last-change-trigger-time"],
     );
-  c.api.seed(Services, { ...service(), metadata: { ...service().metadata, creationTimestamp: at(1) } });
+  c.api.seed(Services, {
+    ...service(),
+    metadata: { ...service().metadata, creationTimestamp: at(1) },
+  });
   await c.run();
   assert.deepEqual(since(), [at(1), at(1)]);
   c.api.seed(Pods, ready("a", 4), ready("b", 3));
@@ -213,7 +274,8 @@ test("a slice that is being deleted is replaced, unless its service is being del
     ...object,
     metadata: { ...object.metadata, finalizers: ["a/b"] },
   });
-  const remaining = () => c.api.all(EndpointSlices).filter(({ metadata }) => !metadata.deletionTimestamp);
+  const remaining = () =>
+    c.api.all(EndpointSlices).filter(({ metadata }) => !metadata.deletionTimestamp);
   const deleteSlice = async () => {
     const { metadata } = await c.api.update(EndpointSlices, withFinalizer(remaining()[0]!));
     await c.api.delete(EndpointSlices, metadata.name!, { namespace: "default" });
@@ -235,7 +297,10 @@ test("mirrored slices follow the annotations of their Endpoints", async () => {
   c.api.seed(Services, service({ selector: undefined }));
   const annotations = { a: "1", "kubectl.kubernetes.io/last-applied-configuration": "{}" };
   const metadata = { name: "web", namespace: "default", annotations };
-  c.api.seed(EndpointsResource, { metadata, subsets: [{ addresses: [{ ip: "1.2.3.4" }], ports: [{ port: 9 }] }] });
+  c.api.seed(EndpointsResource, {
+    metadata,
+    subsets: [{ addresses: [{ ip: "1.2.3.4" }], ports: [{ port: 9 }] }],
+  });
   await c.run();
   assert.deepEqual(c.api.all(EndpointSlices)[0]!.metadata.annotations, { a: "1" });
   const body = { metadata: { annotations: { a: null, b: "2" } } };
@@ -246,9 +311,17 @@ test("mirrored slices follow the annotations of their Endpoints", async () => {
 });
 
 test("Endpoints with too many addresses keep the ready ones, and no empty subset", () => {
-  const unready = Array.from({ length: 1_000 }, (_, i) => pod(`p${i}`, `10.0.${i >> 8}.${i & 255}`, false));
-  const onPort = (containerPort: number) => ({ containers: [{ name: "c", ports: [{ name: "http", containerPort }] }] });
-  const pods = [...unready, pod("a", "10.1.0.1", true, onPort(9090)), pod("b", "10.1.0.2", false, onPort(9091))];
+  const unready = Array.from({ length: 1_000 }, (_, i) =>
+    pod(`p${i}`, `10.0.${i >> 8}.${i & 255}`, false),
+  );
+  const onPort = (containerPort: number) => ({
+    containers: [{ name: "c", ports: [{ name: "http", containerPort }] }],
+  });
+  const pods = [
+    ...unready,
+    pod("a", "10.1.0.1", true, onPort(9090)),
+    pod("b", "10.1.0.2", false, onPort(9091)),
+  ];
   const sizes = planEndpoints(service(), pods, undefined)!.subsets!.map(
     (s) => `${s.addresses?.length ?? 0}+${s.notReadyAddresses?.length ?? 0}`,
   );
@@ -261,7 +334,10 @@ test("a pod whose node is missing stays out of the slices until the node appears
   await c.run();
   c.api.seed(Services, service());
   await c.run();
-  assert.deepEqual([c.slices(), c.endpoints()], [["10.0.0.1"], ['[[["10.0.0.1","10.0.0.2"],null,[8080]]]']]);
+  assert.deepEqual(
+    [c.slices(), c.endpoints()],
+    [["10.0.0.1"], ['[[["10.0.0.1","10.0.0.2"],null,[8080]]]']],
+  );
   assert.deepEqual(
     c.api.all(Events).map(({ reason, message }) => `${reason}: ${message}`),
     [
@@ -285,23 +361,34 @@ test("publishNotReadyAddresses includes pods whose node is missing", async () =>
 
 test("the slices of a service with a cluster IP don't inherit the label of headless services", async () => {
   const c = setup();
-  c.api.seed(Services, { ...service(), metadata: { ...service().metadata, labels: { "service.kubernetes.io/headless": "" } } });
+  c.api.seed(Services, {
+    ...service(),
+    metadata: { ...service().metadata, labels: { "service.kubernetes.io/headless": "" } },
+  });
   await c.run();
-  assert.equal(c.api.all(EndpointSlices)[0]!.metadata.labels!["service.kubernetes.io/headless"], undefined);
+  assert.equal(
+    c.api.all(EndpointSlices)[0]!.metadata.labels!["service.kubernetes.io/headless"],
+    undefined,
+  );
   c.stop.abort();
 });
 
 test("Endpoints report whether they were truncated, even if their addresses stay the same", () => {
-  const pods = Array.from({ length: 1_000 }, (_, i) => pod(`p${i}`, `10.0.${i >> 8}.${i & 255}`, true));
+  const pods = Array.from({ length: 1_000 }, (_, i) =>
+    pod(`p${i}`, `10.0.${i >> 8}.${i & 255}`, true),
+  );
   const full = planEndpoints(service(), pods, undefined);
   const truncate = planEndpoints(service(), [...pods, pod("last", "10.9.0.1", true)], full);
-  assert.deepEqual(truncate?.metadata.annotations, { "endpoints.kubernetes.io/over-capacity": "truncated" });
+  assert.deepEqual(truncate?.metadata.annotations, {
+    "endpoints.kubernetes.io/over-capacity": "truncated",
+  });
   assert.deepEqual(planEndpoints(service(), pods, truncate)?.metadata.annotations, {});
 });
 
 test("at most a thousand addresses with the same ports are mirrored, the ready ones first", async () => {
   const c = setup();
-  const addresses = (net: number, length: number) => Array.from({ length }, (_, i) => ({ ip: `10.${net}.${i >> 8}.${i & 255}` }));
+  const addresses = (net: number, length: number) =>
+    Array.from({ length }, (_, i) => ({ ip: `10.${net}.${i >> 8}.${i & 255}` }));
   const subsets = [
     { addresses: addresses(1, 500), notReadyAddresses: addresses(2, 5), ports: [{ port: 9 }] },
     { addresses: addresses(3, 498), ports: [{ port: 9 }] },
@@ -311,9 +398,14 @@ test("at most a thousand addresses with the same ports are mirrored, the ready o
   c.api.seed(EndpointsResource, { metadata: { name: "web", namespace: "default" }, subsets });
   await c.run();
   const mirrored = c.slices().flatMap((slice) => slice.split(" "));
-  assert.deepEqual([mirrored.length, mirrored.filter((ip) => ip.endsWith("!"))], [1_007, ["10.2.0.0!", "10.2.0.1!"]]);
   assert.deepEqual(
-    c.api.all(Events).map(({ involvedObject, reason, message }) => `${involvedObject.kind} ${reason}: ${message}`),
+    [mirrored.length, mirrored.filter((ip) => ip.endsWith("!"))],
+    [1_007, ["10.2.0.0!", "10.2.0.1!"]],
+  );
+  assert.deepEqual(
+    c.api
+      .all(Events)
+      .map(({ involvedObject, reason, message }) => `${involvedObject.kind} ${reason}: ${message}`),
     [
       "Endpoints TooManyAddressesToMirror: A max of 1000 addresses can be mirrored to EndpointSlices per Endpoints subset. 3 addresses were skipped",
     ],
@@ -329,6 +421,9 @@ test("a rejected slice is reported on its service", async () => {
   await c.api.create(Services, service());
   await c.run();
   const why = "failed to create EndpointSlice for Service default/web: exceeded quota";
-  assert.equal(c.api.all(Events)[0]?.message, `Error updating Endpoint Slices for Service default/web: ${why}`);
+  assert.equal(
+    c.api.all(Events)[0]?.message,
+    `Error updating Endpoint Slices for Service default/web: ${why}`,
+  );
   c.stop.abort();
 });

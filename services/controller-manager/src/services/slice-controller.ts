@@ -1,4 +1,12 @@
-import { EndpointSlices, isConflict, isNotFound, Nodes, type Pod, Pods, Services } from "@flotilla/api";
+import {
+  EndpointSlices,
+  isConflict,
+  isNotFound,
+  Nodes,
+  type Pod,
+  Pods,
+  Services,
+} from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
 import { type ApiClient, splitKey } from "@flotilla/client";
 import { ControllerExpectations, isNamespaceTerminating } from "@flotilla/controller";
@@ -6,14 +14,23 @@ import { type Needs, startReconciler } from "../context.ts";
 import { cooldownForMs } from "../shared/cooldown.ts";
 import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, selectorIndex, watchServices } from "./service-triggers.ts";
-import { groupsOfService, MANAGED_BY, SERVICE_NAME, SLICE_MANAGER, sliceMetadata, strandedPods } from "./slice-groups.ts";
+import {
+  groupsOfService,
+  MANAGED_BY,
+  SERVICE_NAME,
+  SLICE_MANAGER,
+  sliceMetadata,
+  strandedPods,
+} from "./slice-groups.ts";
 import { planSlices, type SliceWrite } from "./slice-plan.ts";
 import { TriggerTimeTracker, withLastChange } from "./trigger-times.ts";
 
 const FAILED = "FailedToUpdateEndpointSlices";
 
 /** Updates the EndpointSlices of each service with a selector. */
-export function startEndpointSliceController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
+export function startEndpointSliceController(
+  context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">,
+): void {
   const { client, clock, informers } = context;
   const services = informers.informer(Services, { indexers: selectorIndex });
   const pods = informers.informer(Pods);
@@ -23,7 +40,9 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
   const triggers = new TriggerTimeTracker();
   const recorder = context.recorder("endpoint-slice-controller");
   const nodeOf = (name: string) => nodes.lister.get(name);
-  /** Services with a pod whose node is missing. It may only be late in the cache, or register again. */
+  /**
+   * Services with a pod whose node is missing. It may only be late in the cache, or register again.
+   */
   const awaitingNodes = new Set<string>();
 
   const controller = startReconciler(context, [services, pods, nodes, slices], {
@@ -38,7 +57,8 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
         expectations.forget(key);
         return; // the garbage collector deletes its slices
       }
-      // If the cache does not show the last new slice yet, it would be created twice. Its add event requeues the service.
+      // If the cache does not show the last new slice yet, it would be created twice. Its add event
+      // requeues the service.
       if (!isSelecting(service) || !expectations.satisfied(key)) return;
       const selected = selectedPods(service, pods);
       const changedAt = triggers.since(key, service, selected);
@@ -49,13 +69,16 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
       } else awaitingNodes.delete(key);
       const placed = selected.filter((pod) => !stranded.includes(pod));
       const groups = groupsOfService(service, placed, nodeOf);
-      const existing = slices.lister.byIndex("service", key).filter((s) => s.metadata.labels?.[MANAGED_BY] === SLICE_MANAGER);
+      const existing = slices.lister
+        .byIndex("service", key)
+        .filter((s) => s.metadata.labels?.[MANAGED_BY] === SLICE_MANAGER);
       const writes = planSlices(groups, existing, sliceMetadata(service)).map(({ kind, slice }) => {
         const annotations = withLastChange(slice.metadata.annotations, changedAt);
         return { kind, slice: { ...slice, metadata: { ...slice.metadata, annotations } } };
       });
       await writeSlices(client, allowedFor(service, writes), key, expectations, (write, error) => {
-        if (!isTransient(error)) recorder.event(service, "Warning", FAILED, rejectionMessage(key, write, error));
+        if (!isTransient(error))
+          recorder.event(service, "Warning", FAILED, rejectionMessage(key, write, error));
       });
       triggers.written(key, service, selected);
       return { cooldownMs: cooldownForMs(selected.length) };
@@ -69,38 +92,65 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
     },
   });
   controller.watch(slices, sliceOwner);
-  // As upstream, the deletion of a node alone changes no slice. Its pods may still be serving, and its kubelet may register it again.
+  // As upstream, the deletion of a node alone changes no slice. Its pods may still be serving, and
+  // its kubelet may register it again.
   controller.watch(nodes, () => awaitingNodes, { on: ["add"] });
 }
 
 function strandedMessage(service: string, pods: Pod[]): string {
   const all = pods.map(
-    ({ metadata, spec }) => `skipping Pod ${metadata.name} for Service ${service}: Node ${spec?.nodeName ?? ""} Not Found`,
+    ({ metadata, spec }) =>
+      `skipping Pod ${metadata.name} for Service ${service}: Node ${spec?.nodeName ?? ""} Not Found`,
   );
   return failureMessage(service, hasLength(all, 1) ? all[0] : `[${all.join(", ")}]`);
 }
 
-function rejectionMessage(service: string, { kind, slice }: SliceWrite, { message }: Error): string {
+function rejectionMessage(
+  service: string,
+  { kind, slice }: SliceWrite,
+  { message }: Error,
+): string {
   const what = kind === "create" ? kind : `${kind} ${slice.metadata.name}`;
-  return failureMessage(service, `failed to ${what} EndpointSlice for Service ${service}: ${message}`);
+  return failureMessage(
+    service,
+    `failed to ${what} EndpointSlice for Service ${service}: ${message}`,
+  );
 }
 
-const failureMessage = (service: string, why: string): string => `Error updating Endpoint Slices for Service ${service}: ${why}`;
+const failureMessage = (service: string, why: string): string =>
+  `Error updating Endpoint Slices for Service ${service}: ${why}`;
 
-/** Whether a write has only failed because the cache is stale or the namespace is terminating. This needs no event. */
-const isTransient = (error: unknown): boolean => isConflict(error) || isNotFound(error) || isNamespaceTerminating(error);
+/**
+ * Whether a write has only failed because the cache is stale or the namespace is terminating. This
+ * needs no event.
+ */
+const isTransient = (error: unknown): boolean =>
+  isConflict(error) || isNotFound(error) || isNamespaceTerminating(error);
 
-export function sliceOwner(slice: { metadata: { labels?: Record<string, string>; namespace?: string } }): string[] {
+export function sliceOwner(slice: {
+  metadata: { labels?: Record<string, string>; namespace?: string };
+}): string[] {
   const name = slice.metadata.labels?.[SERVICE_NAME];
   return name ? [`${slice.metadata.namespace}/${name}`] : [];
 }
 
-/** An owner that is being deleted gets no new slices. Its foreground deletion would have to wait for each of them. */
-export function allowedFor(owner: { metadata: { deletionTimestamp?: string } } | undefined, writes: SliceWrite[]): SliceWrite[] {
-  return owner?.metadata.deletionTimestamp === undefined ? writes : writes.filter(({ kind }) => kind !== "create");
+/**
+ * An owner that is being deleted gets no new slices. Its foreground deletion would have to wait for
+ * each of them.
+ */
+export function allowedFor(
+  owner: { metadata: { deletionTimestamp?: string } } | undefined,
+  writes: SliceWrite[],
+): SliceWrite[] {
+  return owner?.metadata.deletionTimestamp === undefined
+    ? writes
+    : writes.filter(({ kind }) => kind !== "create");
 }
 
-/** Writes slices sequentially, until a write fails. @param failed called with that write before its error is thrown */
+/**
+ * Writes slices sequentially, until a write fails.
+ * @param failed called with that write before its error is thrown
+ */
 export async function writeSlices(
   client: ApiClient,
   writes: SliceWrite[],
@@ -113,7 +163,8 @@ export async function writeSlices(
     const { name, namespace, uid } = slice.metadata;
     try {
       if (kind === "update") await client.update(EndpointSlices, slice);
-      else if (kind === "delete") await client.delete(EndpointSlices, name!, { namespace, preconditions: { uid } });
+      else if (kind === "delete")
+        await client.delete(EndpointSlices, name!, { namespace, preconditions: { uid } });
       else {
         expectations.expectCreations(key, 1);
         await client.create(EndpointSlices, slice);

@@ -1,7 +1,25 @@
-import { type EndpointSlice, type Endpoints, isPodReady, type Node, type Pod, type Service, Services, type Stored } from "@flotilla/api";
+import {
+  type EndpointSlice,
+  type Endpoints,
+  isPodReady,
+  type Node,
+  type Pod,
+  type Service,
+  Services,
+  type Stored,
+} from "@flotilla/api";
 import { formatIp, getIpFamily, parseIp } from "@flotilla/base";
 import { controllerRef } from "@flotilla/controller";
-import { getFamilies, getPodAddress, hasAddress, isHeadless, type PortView, podHostname, podPorts, podReference } from "./pod-endpoints.ts";
+import {
+  getFamilies,
+  getPodAddress,
+  hasAddress,
+  isHeadless,
+  type PortView,
+  podHostname,
+  podPorts,
+  podReference,
+} from "./pod-endpoints.ts";
 import type { EndpointGroup, SliceEndpoint } from "./slice-plan.ts";
 
 export const SERVICE_NAME = "kubernetes.io/service-name";
@@ -10,14 +28,27 @@ export const SLICE_MANAGER = "endpointslice-controller.k8s.io";
 export const MIRROR_MANAGER = "endpointslicemirroring-controller.k8s.io";
 const ZONE = "topology.kubernetes.io/zone";
 
-/** Returns the pods that slices leave out because their node doesn't exist, so that they most likely don't run any more. */
-export function strandedPods(service: Service, pods: Pod[], nodeOf: (name: string) => Node | undefined): Pod[] {
+/**
+ * Returns the pods that slices leave out because their node doesn't exist, so that they most likely
+ * don't run any more.
+ */
+export function strandedPods(
+  service: Service,
+  pods: Pod[],
+  nodeOf: (name: string) => Node | undefined,
+): Pod[] {
   if (service.spec?.publishNotReadyAddresses) return [];
   return pods.filter((pod) => hasAddress(pod, true) && !nodeOf(pod.spec?.nodeName ?? ""));
 }
 
-/** Groups the service's pods by IP family and ports. Without pods, each family has one empty group. */
-export function groupsOfService(service: Service, pods: Pod[], nodeOf: (name: string) => Node | undefined): EndpointGroup[] {
+/**
+ * Groups the service's pods by IP family and ports. Without pods, each family has one empty group.
+ */
+export function groupsOfService(
+  service: Service,
+  pods: Pod[],
+  nodeOf: (name: string) => Node | undefined,
+): EndpointGroup[] {
   return getFamilies(service).flatMap((addressType) => {
     const groups = new Map<string, EndpointGroup>();
     for (const pod of pods) {
@@ -39,7 +70,12 @@ function canonical(ip: string): string {
   return address ? formatIp(address) : ip;
 }
 
-function endpointOf(service: Service, pod: Pod, ip: string, nodeOf: (name: string) => Node | undefined): SliceEndpoint {
+function endpointOf(
+  service: Service,
+  pod: Pod,
+  ip: string,
+  nodeOf: (name: string) => Node | undefined,
+): SliceEndpoint {
   const serving = isPodReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const ready = service.spec?.publishNotReadyAddresses === true || (serving && !terminating);
@@ -58,13 +94,18 @@ function endpointOf(service: Service, pod: Pod, ip: string, nodeOf: (name: strin
 }
 
 /**
- * Returns hints that tell proxies which nodes or zones should use an endpoint. Only services with a trafficDistribution have them
- * (KEP-3015).
+ * Returns hints that tell proxies which nodes or zones should use an endpoint. Only services with a
+ * trafficDistribution have them (KEP-3015).
  */
-function hintsFor(service: Service, nodeName: string | undefined, zone: string | undefined): SliceEndpoint["hints"] {
+function hintsFor(
+  service: Service,
+  nodeName: string | undefined,
+  zone: string | undefined,
+): SliceEndpoint["hints"] {
   const distribution = service.spec?.trafficDistribution;
   if (!distribution) return undefined;
-  const forNodes = distribution === "PreferSameNode" && nodeName ? { forNodes: [{ name: nodeName }] } : undefined;
+  const forNodes =
+    distribution === "PreferSameNode" && nodeName ? { forNodes: [{ name: nodeName }] } : undefined;
   const forZones = zone ? { forZones: [{ name: zone }] } : undefined;
   return forNodes || forZones ? { ...forNodes, ...forZones } : undefined;
 }
@@ -78,21 +119,34 @@ export function sliceMetadata(service: Stored<Service>): EndpointSlice["metadata
   if (isHeadless(service)) labels["service.kubernetes.io/headless"] = "";
   else delete labels["service.kubernetes.io/headless"];
   const { namespace, name } = service.metadata;
-  return { generateName: `${name}-`, namespace, labels, ownerReferences: [controllerRef(Services, service)] };
+  return {
+    generateName: `${name}-`,
+    namespace,
+    labels,
+    ownerReferences: [controllerRef(Services, service)],
+  };
 }
 
 /** Converts Endpoints that a user has written into groups. */
 export function groupsOfEndpoints(endpoints: Endpoints): EndpointGroup[] {
   const groups = new Map<string, EndpointGroup>();
   for (const subset of endpoints.subsets ?? []) {
-    const ports: PortView[] = (subset.ports ?? []).map((p) => ({ ...p, name: p.name ?? "", protocol: p.protocol ?? "TCP" }));
+    const ports: PortView[] = (subset.ports ?? []).map((p) => ({
+      ...p,
+      name: p.name ?? "",
+      protocol: p.protocol ?? "TCP",
+    }));
     const add = (addresses: typeof subset.addresses, ready: boolean) => {
       for (const { ip, hostname, nodeName, targetRef } of addresses ?? []) {
         const addressType = getIpFamily(ip);
         const key = addressType + JSON.stringify(ports);
         const group = groups.get(key) ?? { addressType, ports, endpoints: [] };
         groups.set(key, group);
-        const more = { ...(hostname ? { hostname } : {}), ...(nodeName ? { nodeName } : {}), ...(targetRef ? { targetRef } : {}) };
+        const more = {
+          ...(hostname ? { hostname } : {}),
+          ...(nodeName ? { nodeName } : {}),
+          ...(targetRef ? { targetRef } : {}),
+        };
         group.endpoints.push({ addresses: [canonical(ip)], conditions: { ready }, ...more });
       }
     };

@@ -18,19 +18,29 @@ export type SliceWrite = { kind: "create" | "update" | "delete"; slice: Endpoint
 const ENDPOINTS_PER_SLICE = 100;
 
 /**
- * Plans as few writes as possible to make the slices match `groups`, like upstream's reconciler. Slices keep their existing
- * endpoints. New endpoints go first into slices that change anyway, then into those that aren't full, then into new slices.
+ * Plans as few writes as possible to make the slices match `groups`, like upstream's reconciler.
+ * Slices keep their existing endpoints. New endpoints go first into slices that change anyway, then
+ * into those that aren't full, then into new slices.
  * @param base metadata for new slices. If it has annotations, the existing slices get them, too.
  */
-export function planSlices(groups: EndpointGroup[], all: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {
+export function planSlices(
+  groups: EndpointGroup[],
+  all: EndpointSlice[],
+  base: EndpointSlice["metadata"],
+): SliceWrite[] {
   const active = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  // The slices of an earlier owner with the same name are replaced, since the garbage collector may delete them at any moment.
-  const existing = active.filter((slice) => getControllerRef(slice)?.uid === getControllerRef({ metadata: base })?.uid);
+  // The slices of an earlier owner with the same name are replaced, since the garbage collector may
+  // delete them at any moment.
+  const existing = active.filter(
+    (slice) => getControllerRef(slice)?.uid === getControllerRef({ metadata: base })?.uid,
+  );
   const foreign = active.filter((slice) => !existing.includes(slice));
   const writes: SliceWrite[] = [];
   const left = new Set(existing);
   for (const group of groups) {
-    const same = existing.filter((s) => s.addressType === group.addressType && semanticEqual(s.ports, group.ports));
+    const same = existing.filter(
+      (s) => s.addressType === group.addressType && semanticEqual(s.ports, group.ports),
+    );
     for (const slice of same) left.delete(slice);
     writes.push(...planGroup(group, same, base));
   }
@@ -38,21 +48,36 @@ export function planSlices(groups: EndpointGroup[], all: EndpointSlice[], base: 
   return [...reuse(writes), ...foreign.map((slice): SliceWrite => ({ kind: "delete", slice }))];
 }
 
-/** Replaces pairs of a deletion and a creation by an update, so that clients never see a moment without either slice. */
+/**
+ * Replaces pairs of a deletion and a creation by an update, so that clients never see a moment
+ * without either slice.
+ */
 function reuse(writes: SliceWrite[]): SliceWrite[] {
   const spare = writes.filter(({ kind }) => kind === "delete");
   const used = new Set<SliceWrite>();
   const kept = writes.map((write): SliceWrite => {
     if (write.kind !== "create") return write;
-    const old = spare.find((each) => !used.has(each) && each.slice.addressType === write.slice.addressType);
+    const old = spare.find(
+      (each) => !used.has(each) && each.slice.addressType === write.slice.addressType,
+    );
     if (!old) return write;
     used.add(old);
-    return { kind: "update", slice: { ...write.slice, metadata: withLabelsAndAnnotations(old.slice, write.slice.metadata) } };
+    return {
+      kind: "update",
+      slice: {
+        ...write.slice,
+        metadata: withLabelsAndAnnotations(old.slice, write.slice.metadata),
+      },
+    };
   });
   return kept.filter((write) => !used.has(write));
 }
 
-function planGroup(group: EndpointGroup, existing: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {
+function planGroup(
+  group: EndpointGroup,
+  existing: EndpointSlice[],
+  base: EndpointSlice["metadata"],
+): SliceWrite[] {
   const desired = new Map(group.endpoints.map((e) => [identity(e), e]));
   const kept = existing.map((slice) => {
     const endpoints: SliceEndpoint[] = [];
@@ -61,7 +86,11 @@ function planGroup(group: EndpointGroup, existing: EndpointSlice[], base: Endpoi
       if (next) endpoints.push(next);
       desired.delete(identity(old));
     }
-    return { slice, endpoints, changed: !semanticEqual(endpoints, slice.endpoints) || !sameLabelsAndAnnotations(slice, base) };
+    return {
+      slice,
+      endpoints,
+      changed: !semanticEqual(endpoints, slice.endpoints) || !sameLabelsAndAnnotations(slice, base),
+    };
   });
   const rest = [...desired.values()];
   for (const candidate of [...kept].sort((a, b) => Number(b.changed) - Number(a.changed))) {
@@ -77,7 +106,11 @@ function planGroup(group: EndpointGroup, existing: EndpointSlice[], base: Endpoi
     else {
       // One empty slice is kept, which tells clients that the service has no endpoints.
       nonEmpty = true;
-      if (changed) writes.push({ kind: "update", slice: { ...slice, metadata: withLabelsAndAnnotations(slice, base), endpoints } });
+      if (changed)
+        writes.push({
+          kind: "update",
+          slice: { ...slice, metadata: withLabelsAndAnnotations(slice, base), endpoints },
+        });
     }
   }
   do {
@@ -85,7 +118,12 @@ function planGroup(group: EndpointGroup, existing: EndpointSlice[], base: Endpoi
     const endpoints = rest.splice(0, ENDPOINTS_PER_SLICE);
     writes.push({
       kind: "create",
-      slice: { addressType: group.addressType, ports: group.ports, metadata: base, endpoints } as EndpointSlice,
+      slice: {
+        addressType: group.addressType,
+        ports: group.ports,
+        metadata: base,
+        endpoints,
+      } as EndpointSlice,
     });
     nonEmpty = true;
   } while (rest.length > 0);
@@ -94,8 +132,12 @@ function planGroup(group: EndpointGroup, existing: EndpointSlice[], base: Endpoi
 
 const identity = (e: SliceEndpoint): string => `${e.addresses.join(",")} ${e.targetRef?.uid ?? ""}`;
 
-const sameLabelsAndAnnotations = ({ metadata }: EndpointSlice, { labels, annotations }: EndpointSlice["metadata"]): boolean =>
-  sameStrings(metadata.labels, labels) && (!annotations || sameStrings(metadata.annotations, annotations));
+const sameLabelsAndAnnotations = (
+  { metadata }: EndpointSlice,
+  { labels, annotations }: EndpointSlice["metadata"],
+): boolean =>
+  sameStrings(metadata.labels, labels) &&
+  (!annotations || sameStrings(metadata.annotations, annotations));
 
 function withLabelsAndAnnotations(
   { metadata }: EndpointSlice,

@@ -1,4 +1,10 @@
-import { findCondition, LAST_CHANGE_TRIGGER_TIME, type Pod, type Service, type Stored } from "@flotilla/api";
+import {
+  findCondition,
+  LAST_CHANGE_TRIGGER_TIME,
+  type Pod,
+  type Service,
+  type Stored,
+} from "@flotilla/api";
 
 interface ServiceState {
   created: string;
@@ -6,24 +12,32 @@ interface ServiceState {
   pods: Map<string, string>;
 }
 
-/** Remembers the state from which each service's endpoints were last written, and finds the earliest change since then. */
+/**
+ * Remembers the state from which each service's endpoints were last written, and finds the earliest
+ * change since then.
+ */
 export class TriggerTimeTracker {
   private readonly records = new Map<string, ServiceState>();
 
   /**
-   * Returns the time of the earliest change, or undefined if the only changes have no time, such as a deleted pod or a changed
-   * label.
+   * Returns the time of the earliest change, or undefined if the only changes have no time, such as
+   * a deleted pod or a changed label.
    */
   since(key: string, service: Service, pods: readonly Stored<Pod>[]): string | undefined {
     const before = this.records.get(key);
     const now = timesOf(service, pods);
     if (!before) return now.created || undefined;
-    const changed = [...now.pods].filter(([name, time]) => time > (before.pods.get(name) ?? "")).map(([, time]) => time);
+    const changed = [...now.pods]
+      .filter(([name, time]) => time > (before.pods.get(name) ?? ""))
+      .map(([, time]) => time);
     if (now.created > before.created) changed.push(now.created);
     return changed.sort()[0];
   }
 
-  /** Must be called after the endpoints have been written. If the write fails, the next attempt still reports the same change. */
+  /**
+   * Must be called after the endpoints have been written. If the write fails, the next attempt
+   * still reports the same change.
+   */
   written(key: string, service: Service, pods: readonly Stored<Pod>[]): void {
     this.records.set(key, timesOf(service, pods));
   }
@@ -34,12 +48,19 @@ export class TriggerTimeTracker {
 }
 
 function timesOf(service: Service, pods: readonly Stored<Pod>[]): ServiceState {
-  const readyAt = (pod: Pod) => findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime ?? "";
-  return { created: service.metadata.creationTimestamp ?? "", pods: new Map(pods.map((pod) => [pod.metadata.name, readyAt(pod)])) };
+  const readyAt = (pod: Pod) =>
+    findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime ?? "";
+  return {
+    created: service.metadata.creationTimestamp ?? "",
+    pods: new Map(pods.map((pod) => [pod.metadata.name, readyAt(pod)])),
+  };
 }
 
 /** Returns the annotations with the time of the last change replaced. */
-export function withLastChange(annotations: Record<string, string> | undefined, time: string | undefined): Record<string, string> {
+export function withLastChange(
+  annotations: Record<string, string> | undefined,
+  time: string | undefined,
+): Record<string, string> {
   const { [LAST_CHANGE_TRIGGER_TIME]: _before, ...rest } = annotations ?? {};
   return time ? { ...rest, [LAST_CHANGE_TRIGGER_TIME]: time } : rest;
 }

@@ -1,4 +1,10 @@
-import { type KubeObject, type LabelSelector, labelSelectorMatcher, type ResourceType, type Stored } from "@flotilla/api";
+import {
+  type KubeObject,
+  type LabelSelector,
+  labelSelectorMatcher,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { adoptPatch, controllerRef, planClaims, releasePatch } from "@flotilla/controller";
 
@@ -11,8 +17,9 @@ const withFinalizer = (patch: object, finalizers: object): object => {
 };
 
 /**
- * Adopts and releases objects as `planClaims` decides, and returns those that are owned afterwards. Before it adopts any, it checks with
- * the API server that the owner still exists, since the cache may be stale.
+ * Adopts and releases objects as `planClaims` decides, and returns those that are owned afterwards.
+ * Before it adopts any, it checks with the API server that the owner still exists, since the cache
+ * may be stale.
  */
 export async function claim<O extends Meta, T extends Meta>(
   deps: { client: ApiClient },
@@ -29,17 +36,22 @@ export async function claim<O extends Meta, T extends Meta>(
   const { namespace, uid } = owner.metadata;
   for (const object of claims.release) {
     const patch = releasePatch(object, uid);
-    const body = finalizer ? withFinalizer(patch, { "$deleteFromPrimitiveList/finalizers": [finalizer] }) : patch;
+    const body = finalizer
+      ? withFinalizer(patch, { "$deleteFromPrimitiveList/finalizers": [finalizer] })
+      : patch;
     await client.patch(type, object.metadata.name, { type: "strategic", body }, { namespace });
   }
   if (claims.adopt.length === 0) return claims.owned;
   const fresh = await client.get(ownerType, owner.metadata.name, { namespace });
-  if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined) return claims.owned;
+  if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined)
+    return claims.owned;
   const adopted: Stored<T>[] = [];
   for (const object of claims.adopt) {
     const patch = adoptPatch(object, controllerRef(ownerType, owner));
     const body = finalizer ? withFinalizer(patch, { finalizers: [finalizer] }) : patch;
-    adopted.push(await client.patch(type, object.metadata.name, { type: "strategic", body }, { namespace }));
+    adopted.push(
+      await client.patch(type, object.metadata.name, { type: "strategic", body }, { namespace }),
+    );
   }
   return [...claims.owned, ...adopted];
 }

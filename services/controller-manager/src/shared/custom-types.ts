@@ -1,4 +1,9 @@
-import { type CustomResourceDefinition, CustomResourceDefinitions, isConditionTrue, type Stored } from "@flotilla/api";
+import {
+  type CustomResourceDefinition,
+  CustomResourceDefinitions,
+  isConditionTrue,
+  type Stored,
+} from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { ControllerContext } from "../context.ts";
 import { DynamicTypes } from "./dynamic-types.ts";
@@ -21,9 +26,17 @@ export class CustomTypes extends DynamicTypes {
   private changed(crd: Stored<CustomResourceDefinition>): void {
     const established = isConditionTrue(crd.status?.conditions, "Established");
     const { group, names, scope, versions } = crd.spec;
-    const version = versions.find(({ storage, served }) => storage && served) ?? versions.find(({ served }) => served);
+    const version =
+      versions.find(({ storage, served }) => storage && served) ??
+      versions.find(({ served }) => served);
     if (!established || !version) return this.set(crd.metadata.name, undefined);
     const namespaced = scope === "Namespaced";
-    this.set(crd.metadata.name, { group, version: version.name, resource: names.plural, kind: names.kind, namespaced });
+    this.set(crd.metadata.name, {
+      group,
+      version: version.name,
+      resource: names.plural,
+      kind: names.kind,
+      namespaced,
+    });
   }
 }

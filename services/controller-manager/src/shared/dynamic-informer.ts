@@ -9,8 +9,14 @@ export interface DynamicInformer {
   stop(): void;
 }
 
-/** Starts an informer for a kind that may be removed at runtime. Unlike shared informers, it can be stopped on its own. */
-export function startDynamicInformer(context: Needs<"client">, type: ResourceType<KubeObject>): DynamicInformer {
+/**
+ * Starts an informer for a kind that may be removed at runtime. Unlike shared informers, it can be
+ * stopped on its own.
+ */
+export function startDynamicInformer(
+  context: Needs<"client">,
+  type: ResourceType<KubeObject>,
+): DynamicInformer {
   const stopped = new AbortController();
   const factory = createInformerFactory(context);
   const informer = factory.informer(type);

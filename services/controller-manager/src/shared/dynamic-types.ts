@@ -5,7 +5,10 @@ export interface TypeHandler {
   removed(type: ResourceType<KubeObject>): void;
 }
 
-/** Tracks kinds that are added and removed at runtime. Each kind is represented by one served version. */
+/**
+ * Tracks kinds that are added and removed at runtime. Each kind is represented by one served
+ * version.
+ */
 export abstract class DynamicTypes {
   /** By resource and group, such as "widgets.example.com". */
   private readonly types = new Map<string, ResourceType<KubeObject>>();

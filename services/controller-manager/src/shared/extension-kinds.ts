@@ -3,14 +3,18 @@ import { type Needs, startReconciler } from "../context.ts";
 import { DynamicTypes } from "./dynamic-types.ts";
 import { discoverExtensionTypes } from "./extension-types.ts";
 
-/** There is no event when a running extension server adds a kind, so discovery is polled at this interval, as by upstream's controllers. */
+/**
+ * There is no event when a running extension server adds a kind, so discovery is polled at this
+ * interval, as by upstream's controllers.
+ */
 const SYNC_MS = 30_000;
 /** The only key in the queue, because all servers are discovered together. */
 const ALL = "all";
 
 /**
- * Tracks the kinds of extension servers whose objects can be watched and deleted, as these are added and removed. If a server becomes
- * unavailable, its kinds are kept, since its objects still exist and may own others.
+ * Tracks the kinds of extension servers whose objects can be watched and deleted, as these are
+ * added and removed. If a server becomes unavailable, its kinds are kept, since its objects still
+ * exist and may own others.
  */
 export class ExtensionKinds extends DynamicTypes {
   /** Resolves after the first discovery. */
@@ -27,7 +31,11 @@ export class ExtensionKinds extends DynamicTypes {
       workers: 1,
       reconcile: async () => {
         const known = services.lister.list();
-        const { types, stale } = await discoverExtensionTypes(context.readPath, known, ["delete", "list", "watch"]);
+        const { types, stale } = await discoverExtensionTypes(context.readPath, known, [
+          "delete",
+          "list",
+          "watch",
+        ]);
         this.update(types, new Set(stale));
         resolve();
         return known.some(({ spec }) => spec?.service) ? { requeueAfterMs: SYNC_MS } : undefined;
@@ -40,7 +48,8 @@ export class ExtensionKinds extends DynamicTypes {
   private update(types: readonly ResourceType<KubeObject>[], stale: ReadonlySet<string>): void {
     const found = new Map(types.map((type) => [keyOf(type), type]));
     for (const type of this.all()) {
-      if (!found.has(keyOf(type)) && !stale.has(getApiVersion(type))) this.set(keyOf(type), undefined);
+      if (!found.has(keyOf(type)) && !stale.has(getApiVersion(type)))
+        this.set(keyOf(type), undefined);
     }
     for (const [key, type] of found) this.set(key, type);
   }

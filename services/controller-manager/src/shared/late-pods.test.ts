@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ControllerRevisions, DaemonSets, type Node, Nodes, Pods, type ResourceType, StatefulSets, type Stored } from "@flotilla/api";
+import {
+  ControllerRevisions,
+  DaemonSets,
+  type Node,
+  Nodes,
+  Pods,
+  type ResourceType,
+  StatefulSets,
+  type Stored,
+} from "@flotilla/api";
 import type { GetOptions, WatchOptions } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
@@ -8,18 +17,26 @@ import { startDaemonSetController } from "../daemonset/controller.ts";
 import { startStatefulSetController } from "../statefulset/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
 
-/** New pods and revisions only reach the caches while a controller reads a revision, which is in the middle of a reconciliation. */
+/**
+ * New pods and revisions only reach the caches while a controller reads a revision, which is in the
+ * middle of a reconciliation.
+ */
 class LateWatches extends FakeApiClient {
   readonly caughtUp = Promise.withResolvers<void>();
 
   override async *watch<T>(type: ResourceType<T>, options?: WatchOptions) {
     for await (const event of super.watch(type, options)) {
-      if (type.resource === Pods.resource || type.resource === ControllerRevisions.resource) await this.caughtUp.promise;
+      if (type.resource === Pods.resource || type.resource === ControllerRevisions.resource)
+        await this.caughtUp.promise;
       yield event;
     }
   }
 
-  override async get<T>(type: ResourceType<T>, name: string, options?: GetOptions): Promise<Stored<T>> {
+  override async get<T>(
+    type: ResourceType<T>,
+    name: string,
+    options?: GetOptions,
+  ): Promise<Stored<T>> {
     if (type.resource === ControllerRevisions.resource) {
       this.caughtUp.resolve();
       await new Promise(setImmediate);
@@ -43,13 +60,25 @@ for (const [type, start] of CONTROLLERS) {
     await c.run();
     const labels = { app: "a" };
     const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "a" }] } };
-    const set = { metadata: { name: "a", namespace: "default" }, spec: { selector: { matchLabels: labels }, template } };
+    const set = {
+      metadata: { name: "a", namespace: "default" },
+      spec: { selector: { matchLabels: labels }, template },
+    };
     await api.create<unknown>(type, set);
     await c.run();
-    await api.patch<unknown>(type, "a", { type: "merge", body: { spec: { minReadySeconds: 1 } } }, { namespace: "default" });
+    await api.patch<unknown>(
+      type,
+      "a",
+      { type: "merge", body: { spec: { minReadySeconds: 1 } } },
+      { namespace: "default" },
+    );
     await new Promise(setImmediate);
     await c.run();
-    assert.ok(api.actions.some(({ verb, resource }) => verb === "get" && resource === ControllerRevisions.resource));
+    assert.ok(
+      api.actions.some(
+        ({ verb, resource }) => verb === "get" && resource === ControllerRevisions.resource,
+      ),
+    );
     assert.deepEqual(
       api.writes("pods").map(({ verb }) => verb),
       ["create"],

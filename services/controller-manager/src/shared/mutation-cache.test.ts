@@ -15,8 +15,19 @@ test("a write is visible before the cache shows it, and an old copy never replac
   });
   await c.run();
   const before = informer.lister.get("a", "default")!;
-  mutationCache.mutation(await c.api.patch(Pods, "a", { type: "merge", body: { metadata: { finalizers: [] } } }, { namespace: "default" }));
-  assert.deepEqual(informer.lister.get("a", "default")!.metadata.finalizers, ["x/y"], "the cache is behind");
+  mutationCache.mutation(
+    await c.api.patch(
+      Pods,
+      "a",
+      { type: "merge", body: { metadata: { finalizers: [] } } },
+      { namespace: "default" },
+    ),
+  );
+  assert.deepEqual(
+    informer.lister.get("a", "default")!.metadata.finalizers,
+    ["x/y"],
+    "the cache is behind",
+  );
   assert.deepEqual(mutationCache.latest(before).metadata.finalizers, undefined);
   await c.run();
   assert.deepEqual(

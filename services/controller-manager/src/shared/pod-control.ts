@@ -10,11 +10,20 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
-import { ControllerExpectations, isNamespaceTerminating, MAX_BATCH, slowStart } from "@flotilla/controller";
+import {
+  ControllerExpectations,
+  isNamespaceTerminating,
+  MAX_BATCH,
+  slowStart,
+} from "@flotilla/controller";
 import { observePods, showsDeletion } from "./pod-expectations.ts";
 
 /** Creates a pod from its template, with a reference to its controller. */
-export function podFromTemplate(template: PodTemplateSpec, owner: KubeObject["metadata"], ref: OwnerReference): Pod {
+export function podFromTemplate(
+  template: PodTemplateSpec,
+  owner: KubeObject["metadata"],
+  ref: OwnerReference,
+): Pod {
   const { labels, annotations, finalizers } = template.metadata ?? {};
   return {
     metadata: {
@@ -32,8 +41,9 @@ export function podFromTemplate(template: PodTemplateSpec, owner: KubeObject["me
 type Owner = { metadata: object };
 
 /**
- * Creates and deletes the pods of one controller, and records events on their owners with upstream's text. It remembers which of these
- * changes the cache doesn't show yet. The key of an owner is that in the controller's queue.
+ * Creates and deletes the pods of one controller, and records events on their owners with
+ * upstream's text. It remembers which of these changes the cache doesn't show yet. The key of an
+ * owner is that in the controller's queue.
  */
 export class PodControl {
   private readonly client: ApiClient;
@@ -55,21 +65,29 @@ export class PodControl {
   }
 
   /**
-   * Whether the expectations are satisfied: the cache shows all pods that were created and deleted. If not, these steps must not be
-   * repeated. Call this before listing the pods. Otherwise a new pod may reach the cache in between, and the result is true for a list that
-   * lacks it.
+   * Whether the expectations are satisfied: the cache shows all pods that were created and deleted.
+   * If not, these steps must not be repeated. Call this before listing the pods. Otherwise a new
+   * pod may reach the cache in between, and the result is true for a list that lacks it.
    */
   isCurrent(key: string): boolean {
     return this.expectations.satisfied(key);
   }
 
-  /** Must be called when the owner is gone. A new one with the same name must not wait for the old one's pods. */
+  /**
+   * Must be called when the owner is gone. A new one with the same name must not wait for the old
+   * one's pods.
+   */
   forget(key: string): void {
     this.expectations.forget(key);
   }
 
   /** Creates pods in growing batches, until one of them fails. */
-  async create(key: string, owner: Owner, count: number, podOf: (index: number) => Pod): Promise<{ created: number; error?: unknown }> {
+  async create(
+    key: string,
+    owner: Owner,
+    count: number,
+    podOf: (index: number) => Pod,
+  ): Promise<{ created: number; error?: unknown }> {
     this.expectations.expectCreations(key, count);
     let attempted = 0;
     const { done, error } = await slowStart(count, async (index) => {
@@ -82,7 +100,8 @@ export class PodControl {
         if (!isNamespaceTerminating(error)) throw error;
       }
     });
-    for (let skipped = attempted; skipped < count; skipped++) this.expectations.creationObserved(key);
+    for (let skipped = attempted; skipped < count; skipped++)
+      this.expectations.creationObserved(key);
     return { created: done, error };
   }
 
@@ -102,7 +121,8 @@ export class PodControl {
       try {
         await prepare(pod);
         await this.removeOne(owner, pod);
-        if (showsDeletion(this.pods, pod)) this.expectations.deletionObserved(key, pod.metadata.uid);
+        if (showsDeletion(this.pods, pod))
+          this.expectations.deletionObserved(key, pod.metadata.uid);
       } catch (error) {
         this.expectations.deletionObserved(key, pod.metadata.uid);
         throw error;
@@ -114,9 +134,19 @@ export class PodControl {
   private async createOne(owner: Owner, pod: Pod): Promise<void> {
     try {
       const createdObject = await this.client.create(Pods, pod);
-      this.recorder.event(owner, "Normal", "SuccessfulCreate", `Created pod: ${createdObject.metadata.name}`);
+      this.recorder.event(
+        owner,
+        "Normal",
+        "SuccessfulCreate",
+        `Created pod: ${createdObject.metadata.name}`,
+      );
     } catch (error) {
-      this.recorder.event(owner, "Warning", "FailedCreate", `Error creating: ${(error as Error).message}`);
+      this.recorder.event(
+        owner,
+        "Warning",
+        "FailedCreate",
+        `Error creating: ${(error as Error).message}`,
+      );
       throw error;
     }
   }
@@ -127,7 +157,13 @@ export class PodControl {
       await this.client.delete(Pods, name, { namespace, preconditions: { uid } });
       this.recorder.event(owner, "Normal", "SuccessfulDelete", `Deleted pod: ${name}`);
     } catch (error) {
-      if (!isNotFound(error)) this.recorder.event(owner, "Warning", "FailedDelete", `Error deleting: ${(error as Error).message}`);
+      if (!isNotFound(error))
+        this.recorder.event(
+          owner,
+          "Warning",
+          "FailedDelete",
+          `Error deleting: ${(error as Error).message}`,
+        );
       throw error;
     }
   }

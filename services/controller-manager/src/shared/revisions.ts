@@ -31,32 +31,39 @@ export interface RevisionData {
 }
 
 /**
- * Builds the patch with sorted keys, exactly as upstream does. `kubectl rollout undo` compares it with its own patch to detect
- * that nothing would change. Revisions from before Kubernetes 1.34 also contain creationTimestamp with the value null, which
- * `holdsTemplate` ignores.
+ * Builds the patch with sorted keys, exactly as upstream does. `kubectl rollout undo` compares it
+ * with its own patch to detect that nothing would change. Revisions from before Kubernetes 1.34
+ * also contain creationTimestamp with the value null, which `holdsTemplate` ignores.
  */
 export function revisionData(template: PodTemplateSpec): RevisionData {
-  return sorted({ spec: { template: { ...template, metadata: template.metadata ?? {}, $patch: "replace" } } }) as RevisionData;
+  return sorted({
+    spec: { template: { ...template, metadata: template.metadata ?? {}, $patch: "replace" } },
+  }) as RevisionData;
 }
 
 export function getTemplate(revision: ControllerRevision): PodTemplateSpec | undefined {
-  const { $patch: _, ...template } = (revision.data as RevisionData | undefined)?.spec?.template ?? {};
+  const { $patch: _, ...template } =
+    (revision.data as RevisionData | undefined)?.spec?.template ?? {};
   return "spec" in template ? (template as PodTemplateSpec) : undefined;
 }
 
 export const holdsTemplate = (revision: ControllerRevision, template: PodTemplateSpec): boolean =>
   sameTemplate(getTemplate(revision), template);
 
-/** Hashes the patch and the number of collisions with FNV-1 (32 bits), as upstream does for the names of revisions. */
+/**
+ * Hashes the patch and the number of collisions with FNV-1 (32 bits), as upstream does for the
+ * names of revisions.
+ */
 export function revisionHash(data: RevisionData, collisionCount: number): string {
   let hash = 0x811c9dc5;
-  for (const byte of new TextEncoder().encode(jsonText(data) + collisionCount)) hash = (Math.imul(hash, 0x01000193) ^ byte) >>> 0;
+  for (const byte of new TextEncoder().encode(jsonText(data) + collisionCount))
+    hash = (Math.imul(hash, 0x01000193) ^ byte) >>> 0;
   return safeEncode(hash);
 }
 
 /**
- * Creates a revision like upstream's, with the owner's annotations (where kubectl finds the change cause) and the template's
- * labels.
+ * Creates a revision like upstream's, with the owner's annotations (where kubectl finds the change
+ * cause) and the template's labels.
  */
 export function newRevision(
   type: ResourceType,
@@ -78,7 +85,8 @@ export function newRevision(
 }
 
 /** Returns the number of the revision that follows the last one of a sorted list. */
-export const nextRevision = (inOrder: readonly ControllerRevision[]): Int64 => incrementInt64(inOrder.at(-1)?.revision ?? 0);
+export const nextRevision = (inOrder: readonly ControllerRevision[]): Int64 =>
+  incrementInt64(inOrder.at(-1)?.revision ?? 0);
 
 export const byRevision = (a: Stored<ControllerRevision>, b: Stored<ControllerRevision>): number =>
   (a.revision < b.revision ? -1 : a.revision > b.revision ? 1 : 0) ||
@@ -93,27 +101,46 @@ export async function ownedRevisions<O extends Owner>(
   owner: Stored<O>,
 ): Promise<Stored<ControllerRevision>[]> {
   const candidates = ownedOrOrphaned(revisions.lister, owner.metadata);
-  const owned = await claim({ client }, type, owner, owner.spec?.selector, ControllerRevisions, candidates);
+  const owned = await claim(
+    { client },
+    type,
+    owner,
+    owner.spec?.selector,
+    ControllerRevisions,
+    candidates,
+  );
   return owned.sort(byRevision);
 }
 
-/** Creates a revision. @returns the revision with this name, or undefined if that contains another template */
-export async function createRevision(client: ApiClient, revision: ControllerRevision): Promise<Stored<ControllerRevision> | undefined> {
+/**
+ * Creates a revision.
+ * @returns the revision with this name, or undefined if that contains another template
+ */
+export async function createRevision(
+  client: ApiClient,
+  revision: ControllerRevision,
+): Promise<Stored<ControllerRevision> | undefined> {
   try {
     return await client.create(ControllerRevisions, revision);
   } catch (error) {
     if (!isAlreadyExists(error)) throw error;
-    // Either the revision was created a moment ago and is not in the cache yet, or two templates have the same hash.
+    // Either the revision was created a moment ago and is not in the cache yet, or two templates
+    // have the same hash.
     const { name, namespace } = revision.metadata;
     const found = await client.get(ControllerRevisions, name!, { namespace });
     return sameTemplate(getTemplate(found), getTemplate(revision)) ? found : undefined;
   }
 }
 
-export async function deleteRevisions(client: ApiClient, revisions: Stored<ControllerRevision>[]): Promise<void> {
+export async function deleteRevisions(
+  client: ApiClient,
+  revisions: Stored<ControllerRevision>[],
+): Promise<void> {
   for (const { metadata } of revisions) {
     const { name, namespace, uid } = metadata;
-    await tolerateNotFoundOrConflict(client.delete(ControllerRevisions, name, { namespace, preconditions: { uid } }));
+    await tolerateNotFoundOrConflict(
+      client.delete(ControllerRevisions, name, { namespace, preconditions: { uid } }),
+    );
   }
 }
 
@@ -121,5 +148,7 @@ function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (value === null || typeof value !== "object") return value;
   const entries = Object.entries(value).filter(([, v]) => v !== undefined);
-  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([k, v]) => [k, sorted(v)]));
+  return Object.fromEntries(
+    entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([k, v]) => [k, sorted(v)]),
+  );
 }

@@ -10,7 +10,10 @@ export interface Scale extends KubeObject {
   status: { replicas: number; selector?: string };
 }
 
-/** Reads and sets the size of objects through the scale subresource, for built-in kinds and custom resources. */
+/**
+ * Reads and sets the size of objects through the scale subresource, for built-in kinds and custom
+ * resources.
+ */
 export class Scales {
   private readonly client: ApiClient;
   private readonly custom: CustomTypes;
@@ -25,7 +28,10 @@ export class Scales {
     return this.custom.informer;
   }
 
-  /** Finds the type of a kind. If the API version is not served, another version of its group is used. */
+  /**
+   * Finds the type of a kind. If the API version is not served, another version of its group is
+   * used.
+   */
   typeOf(apiVersion: string, kind: string): ResourceType<KubeObject> | undefined {
     const sibling = () => ALL_TYPES.find((type) => isOfType({ apiVersion, kind }, type));
     return findResourceType(apiVersion, kind) ?? sibling() ?? this.custom.find(apiVersion, kind);
@@ -35,14 +41,21 @@ export class Scales {
     return this.client.get(type as ResourceType<Scale>, name, { namespace, subresource: "scale" });
   }
 
-  /** Sets the size. @throws ApiError Conflict if the object has changed since the scale was read */
+  /**
+   * Sets the size.
+   * @throws ApiError Conflict if the object has changed since the scale was read
+   */
   async set(type: ResourceType<unknown>, scale: Scale, replicas: number): Promise<void> {
-    await this.client.update(type as ResourceType<Scale>, { ...scale, spec: { replicas } }, { subresource: "scale" });
+    await this.client.update(
+      type as ResourceType<Scale>,
+      { ...scale, spec: { replicas } },
+      { subresource: "scale" },
+    );
   }
 
   /**
-   * Whether the kind has no scale subresource. Reading a scale fails with NotFound both then and if the object is missing, so
-   * this checks whether the object exists.
+   * Whether the kind has no scale subresource. Reading a scale fails with NotFound both then and if
+   * the object is missing, so this checks whether the object exists.
    */
   async hasNone(type: ResourceType<unknown>, namespace: string, name: string): Promise<boolean> {
     return this.client.get(type, name, { namespace }).then(

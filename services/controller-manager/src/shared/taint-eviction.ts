@@ -1,4 +1,12 @@
-import { isNotFound, type Pod, Pods, type Stored, type Taint, type Toleration, toleratesTaint } from "@flotilla/api";
+import {
+  isNotFound,
+  type Pod,
+  Pods,
+  type Stored,
+  type Taint,
+  type Toleration,
+  toleratesTaint,
+} from "@flotilla/api";
 import type { InformerSync } from "@flotilla/client";
 import { splitKey } from "@flotilla/client";
 import type { Reconciler } from "@flotilla/controller";
@@ -9,18 +17,27 @@ import { markDisrupted } from "./disruption.ts";
 export type Eviction = { kind: "stay" } | { kind: "evict"; atMs: number };
 
 /**
- * Returns when the first NoExecute taint has been there for longer than it is tolerated. This is `-Infinity` if a taint isn't
- * tolerated at all, and `Infinity` if all are tolerated without a limit.
+ * Returns when the first NoExecute taint has been there for longer than it is tolerated. This is
+ * `-Infinity` if a taint isn't tolerated at all, and `Infinity` if all are tolerated without a
+ * limit.
  * @param since returns when the time of a toleration began
  */
-export function toleratedUntil(taints: readonly Taint[], tolerations: readonly Toleration[], since: (taint: Taint) => number): number {
+export function toleratedUntil(
+  taints: readonly Taint[],
+  tolerations: readonly Toleration[],
+  since: (taint: Taint) => number,
+): number {
   const deadlines = taints
     .filter(({ effect }) => effect === "NoExecute")
     .map((taint) => {
       const matching = tolerations.filter((one) => toleratesTaint(one, taint));
       if (matching.length === 0) return Number.NEGATIVE_INFINITY;
-      const limits = matching.flatMap(({ tolerationSeconds }) => (tolerationSeconds === undefined ? [] : Number(tolerationSeconds)));
-      return limits.length === 0 ? Number.POSITIVE_INFINITY : since(taint) + Math.max(0, Math.min(...limits)) * 1000;
+      const limits = matching.flatMap(({ tolerationSeconds }) =>
+        tolerationSeconds === undefined ? [] : Number(tolerationSeconds),
+      );
+      return limits.length === 0
+        ? Number.POSITIVE_INFINITY
+        : since(taint) + Math.max(0, Math.min(...limits)) * 1000;
     });
   return Math.min(Number.POSITIVE_INFINITY, ...deadlines);
 }
@@ -53,18 +70,27 @@ export function startEvictions(
   const { client, clock, informers, log } = context;
   const recorder = context.recorder(texts.component);
   const pods = informers.informer(Pods);
-  /** Pods that will be deleted unless the taint is removed, with the time at which we noticed the taint. */
+  /**
+   * Pods that will be deleted unless the taint is removed, with the time at which we noticed the
+   * taint.
+   */
   const waiting = new Map<string, number>();
 
   async function evict(pod: Stored<Pod>, key: string): Promise<void> {
     const { metadata, spec } = pod;
-    log.info("evicting pod because of a taint", { controller: name, pod: key, node: spec?.nodeName });
+    log.info("evicting pod because of a taint", {
+      controller: name,
+      pod: key,
+      node: spec?.nodeName,
+    });
     recorder.event(pod, "Normal", texts.event, texts.evicting(key));
     await markDisrupted(context, pod, { reason: texts.reason, message: texts.message });
     const preconditions = { uid: metadata.uid };
-    await client.delete(Pods, metadata.name, { namespace: metadata.namespace, preconditions }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await client
+      .delete(Pods, metadata.name, { namespace: metadata.namespace, preconditions })
+      .catch((error) => {
+        if (!isNotFound(error)) throw error;
+      });
   }
 
   return startReconciler(context, [pods, ...reads], {
@@ -74,7 +100,8 @@ export function startEvictions(
       const { name, namespace } = splitKey(key);
       const pod = pods.lister.get(name, namespace);
       const nowMs = clock.now();
-      const eviction = pod && !pod.metadata.deletionTimestamp ? plan(pod, waiting.get(key) ?? nowMs) : undefined;
+      const eviction =
+        pod && !pod.metadata.deletionTimestamp ? plan(pod, waiting.get(key) ?? nowMs) : undefined;
       if (!pod || !eviction) {
         waiting.delete(key);
         return;

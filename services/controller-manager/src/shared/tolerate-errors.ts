@@ -9,7 +9,9 @@ export async function tolerateNotFound(write: Promise<unknown>): Promise<void> {
   }
 }
 
-/** Ignores that the object is gone or has changed meanwhile. A change leads to a new check anyway. */
+/**
+ * Ignores that the object is gone or has changed meanwhile. A change leads to a new check anyway.
+ */
 export async function tolerateNotFoundOrConflict(call: Promise<unknown>): Promise<void> {
   await call.catch((error) => {
     if (!isApiError(error, "NotFound", "Conflict")) throw error;

@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ControllerRevisions, Events, PersistentVolumeClaims, type Pod, Pods, type StatefulSet, StatefulSets } from "@flotilla/api";
+import {
+  ControllerRevisions,
+  Events,
+  PersistentVolumeClaims,
+  type Pod,
+  Pods,
+  type StatefulSet,
+  StatefulSets,
+} from "@flotilla/api";
 import { startGarbageCollector } from "../garbage-collector/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { serve } from "../testing/kubelet.ts";
@@ -8,12 +16,22 @@ import { planClaimOwners } from "./claims.ts";
 import { startStatefulSetController } from "./controller.ts";
 
 const labels = { app: "db" };
-const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
+const claim = {
+  metadata: { name: "data" },
+  spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+};
 
 function statefulSet(image: string, replicas: number, overrides: object = {}): StatefulSet {
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image }] } };
   const updateStrategy = { type: "RollingUpdate", rollingUpdate: { partition: 0 } };
-  const spec = { replicas, serviceName: "db", selector: { matchLabels: labels }, template, updateStrategy, ...overrides };
+  const spec = {
+    replicas,
+    serviceName: "db",
+    selector: { matchLabels: labels },
+    template,
+    updateStrategy,
+    ...overrides,
+  };
   return { metadata: { name: "db", namespace: "default" }, spec } as StatefulSet;
 }
 
@@ -22,7 +40,10 @@ function cluster() {
   const show = () =>
     c.api
       .all(Pods)
-      .map((p) => `${p.metadata.name}:${p.spec!.containers[0]!.image}${p.metadata.deletionTimestamp ? "-" : ""}`)
+      .map(
+        (p) =>
+          `${p.metadata.name}:${p.spec!.containers[0]!.image}${p.metadata.deletionTimestamp ? "-" : ""}`,
+      )
       .sort()
       .join(" ");
   /** Runs the simulated kubelets until nothing changes. Returns the intermediate states. */
@@ -39,7 +60,10 @@ function cluster() {
   };
   const db = () => c.api.all(StatefulSets)[0]!;
   const change = async (image: string, replicas: number, overrides: object = {}) => {
-    await c.api.update(StatefulSets, { ...db(), spec: statefulSet(image, replicas, overrides).spec });
+    await c.api.update(StatefulSets, {
+      ...db(),
+      spec: statefulSet(image, replicas, overrides).spec,
+    });
     await c.run();
   };
   const messages = () => c.api.all(Events).map((e) => e.message);
@@ -60,13 +84,18 @@ test("pods are created one after the other, with their names, ordinals and claim
     "apps.kubernetes.io/pod-index": "1",
   });
   assert.deepEqual([one!.spec!.hostname, one!.spec!.subdomain], ["db-1", "db"]);
-  assert.deepEqual(one!.spec!.volumes, [{ name: "data", persistentVolumeClaim: { claimName: "data-db-1" } }]);
+  assert.deepEqual(one!.spec!.volumes, [
+    { name: "data", persistentVolumeClaim: { claimName: "data-db-1" } },
+  ]);
   assert.deepEqual(c.messages().slice(0, 2), [
     "Create Claim data-db-0 Pod db-0 in StatefulSet db success",
     "Create Pod db-0 in StatefulSet db successful",
   ]);
   const { status } = c.db();
-  assert.deepEqual([status!.readyReplicas, status!.availableReplicas, status!.collisionCount], [3, 3, 0]);
+  assert.deepEqual(
+    [status!.readyReplicas, status!.availableReplicas, status!.collisionCount],
+    [3, 3, 0],
+  );
   await c.change("a", 1, { volumeClaimTemplates: [claim] });
   assert.deepEqual(await c.settle(), ["db-0:a db-1:a db-2:a-", "db-0:a db-1:a-", "db-0:a"]);
   assert.equal(c.api.all(PersistentVolumeClaims).length, 3, "claims outlive their pods");
@@ -79,7 +108,9 @@ test("a rolling update goes from the last pod to the first, stops at the partiti
   await c.run();
   await c.settle();
   const first = c.db().status!.currentRevision;
-  await c.change("b", 3, { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } } });
+  await c.change("b", 3, {
+    updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } },
+  });
   await c.settle();
   assert.equal(c.show(), "db-0:a db-1:b db-2:b");
   assert.deepEqual([c.db().status!.currentRevision, c.db().status!.updatedReplicas], [first, 2]);
@@ -111,7 +142,10 @@ test("with Parallel, all pods are created at once but updated one by one, whatev
   await c.run();
   assert.equal(c.show(), "db-5:a db-6:a db-7:a db-8:a");
   await c.settle();
-  await c.change("b", 4, { ...overrides, updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 0, maxUnavailable: 2 } } });
+  await c.change("b", 4, {
+    ...overrides,
+    updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 0, maxUnavailable: 2 } },
+  });
   assert.equal(c.show(), "db-5:a db-6:a db-7:a db-8:a-");
   for (let i = 0; i < 4; i++) await c.settle();
   assert.equal(c.show(), "db-5:b db-6:b db-7:b db-8:b");
@@ -155,7 +189,10 @@ test("a pod on a dead node is only replaced after its deletion has been forced",
   await c.api.delete(Pods, "db-0", { namespace: "default", gracePeriodSeconds: 0 });
   await c.run();
   assert.equal(c.show(), "db-0:a db-1:a");
-  assert.notEqual(c.api.all(Pods).find((p) => p.metadata.name === "db-0")!.metadata.uid, lost!.metadata.uid);
+  assert.notEqual(
+    c.api.all(Pods).find((p) => p.metadata.name === "db-0")!.metadata.uid,
+    lost!.metadata.uid,
+  );
   c.stop.abort();
 });
 
@@ -167,7 +204,10 @@ for (const [whenScaled, whenDeleted, afterScale, afterDelete] of [
 ] as const) {
   test(`claims are kept or deleted: scaled ${whenScaled}, deleted ${whenDeleted}`, async () => {
     const c = cluster();
-    const overrides = { volumeClaimTemplates: [claim], persistentVolumeClaimRetentionPolicy: { whenScaled, whenDeleted } };
+    const overrides = {
+      volumeClaimTemplates: [claim],
+      persistentVolumeClaimRetentionPolicy: { whenScaled, whenDeleted },
+    };
     await c.api.create(StatefulSets, statefulSet("a", 3, overrides));
     await c.run();
     await c.settle();
@@ -188,7 +228,10 @@ test("an event is recorded when a pod's claims get another owner", async () => {
   await c.settle();
   const persistentVolumeClaimRetentionPolicy = { whenDeleted: "Delete", whenScaled: "Retain" };
   await c.change("a", 1, { volumeClaimTemplates: [claim], persistentVolumeClaimRetentionPolicy });
-  assert.equal(c.api.all(PersistentVolumeClaims)[0]!.metadata.ownerReferences?.[0]?.kind, "StatefulSet");
+  assert.equal(
+    c.api.all(PersistentVolumeClaims)[0]!.metadata.ownerReferences?.[0]?.kind,
+    "StatefulSet",
+  );
   assert.deepEqual(c.messages().at(-1), "Update Pod db-0 in StatefulSet db successful");
   c.stop.abort();
 });
@@ -223,8 +266,16 @@ test("a pod is not created while its claim is being deleted, and gets a new clai
   await c.api.create(StatefulSets, statefulSet("a", 1, { volumeClaimTemplates: [claim] }));
   await c.run();
   assert.equal(c.show(), "");
-  assert.equal(c.messages()[0], "Create Pod db-0 in StatefulSet db failed error: pvc data-db-0 is being deleted");
-  await c.api.patch(PersistentVolumeClaims, "data-db-0", { type: "merge", body: { metadata: { finalizers: null } } }, { namespace });
+  assert.equal(
+    c.messages()[0],
+    "Create Pod db-0 in StatefulSet db failed error: pvc data-db-0 is being deleted",
+  );
+  await c.api.patch(
+    PersistentVolumeClaims,
+    "data-db-0",
+    { type: "merge", body: { metadata: { finalizers: null } } },
+    { namespace },
+  );
   await c.run(2_000);
   assert.equal(c.show(), "db-0:a");
   assert.notEqual(c.api.all(PersistentVolumeClaims)[0]!.metadata.uid, old.metadata.uid);
@@ -232,7 +283,9 @@ test("a pod is not created while its claim is being deleted, and gets a new clai
 });
 
 test("a claim to which another client has appended an owner is not updated", () => {
-  const set = statefulSet("a", 1, { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } });
+  const set = statefulSet("a", 1, {
+    persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
+  });
   set.metadata.uid = "set";
   const pod = { metadata: { name: "db-0", uid: "pod" } } as Pod;
   const backup = { apiVersion: "v1", kind: "ConfigMap", name: "backup", uid: "backup" };
@@ -241,5 +294,8 @@ test("a claim to which another client has appended an owner is not updated", () 
     owners.map(({ uid }) => uid),
     ["backup", "set"],
   );
-  assert.equal(planClaimOwners(set, pod, { metadata: { ownerReferences: owners.toReversed() }, spec: {} }), undefined);
+  assert.equal(
+    planClaimOwners(set, pod, { metadata: { ownerReferences: owners.toReversed() }, spec: {} }),
+    undefined,
+  );
 });

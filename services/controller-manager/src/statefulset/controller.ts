@@ -21,19 +21,30 @@ import { getRevision, isMember } from "./identity.ts";
 import { planStatefulSet } from "./plan.ts";
 import { StatefulPodControl } from "./pod-control.ts";
 
-/** Interval at which to check whether a claim that belongs to an earlier pod of the same name has been deleted. */
+/**
+ * Interval at which to check whether a claim that belongs to an earlier pod of the same name has
+ * been deleted.
+ */
 const CLAIM_POLL_INTERVAL_MS = 1_000;
 
 /**
- * Creates, updates and deletes the pods of each StatefulSet, with their names, ordinals and claims, as `planStatefulSet` decides.
+ * Creates, updates and deletes the pods of each StatefulSet, with their names, ordinals and claims,
+ * as `planStatefulSet` decides.
  */
-export function startStatefulSetController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
+export function startStatefulSetController(
+  context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">,
+): void {
   const { client, clock, informers } = context;
   const sets = informers.informer(StatefulSets);
   const pods = informers.informer(Pods, { indexers: controllerIndex });
-  const podControl = new StatefulPodControl({ client, clock, recorder: context.recorder("statefulset-controller") }, pods);
+  const podControl = new StatefulPodControl(
+    { client, clock, recorder: context.recorder("statefulset-controller") },
+    pods,
+  );
   const claims = informers.informer(PersistentVolumeClaims);
-  const revisions = informers.informer<ControllerRevision>(ControllerRevisions, { indexers: controllerIndex });
+  const revisions = informers.informer<ControllerRevision>(ControllerRevisions, {
+    indexers: controllerIndex,
+  });
 
   const controller = startReconciler(context, [sets, pods, claims, revisions], {
     name: "statefulset",
@@ -48,17 +59,32 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
       }
       const setRevisions = await ownedRevisions(client, revisions, StatefulSets, set);
       const isCurrent = podControl.isCurrent(key);
-      const candidates = ownedOrOrphaned(pods.lister, set.metadata).filter((pod) => isMember(set, pod));
+      const candidates = ownedOrOrphaned(pods.lister, set.metadata).filter((pod) =>
+        isMember(set, pod),
+      );
       const owned = await claim(context, StatefulSets, set, set.spec?.selector, Pods, candidates);
       const { current, update, collisionCount } = await findRevisions(client, set, setRevisions);
       const claimOf = (claimName: string) => claims.lister.get(claimName, namespace);
-      const plan = planStatefulSet({ set, pods: owned, claim: claimOf, current, update, nowMs: clock.now() });
+      const plan = planStatefulSet({
+        set,
+        pods: owned,
+        claim: claimOf,
+        current,
+        update,
+        nowMs: clock.now(),
+      });
       // If the cache does not show our last step yet, we must not repeat it.
       const error = isCurrent ? await podControl.execute(key, set, plan.phases) : undefined;
       const status = { ...plan.status, collisionCount };
-      if (!semanticEqual(status, set.status)) await client.updateStatus(StatefulSets, { ...set, status });
+      if (!semanticEqual(status, set.status))
+        await client.updateStatus(StatefulSets, { ...set, status });
       if (error) throw error;
-      await truncateHistory(client, set, setRevisions, new Set([current.name, update.name, ...owned.map(getRevision)]));
+      await truncateHistory(
+        client,
+        set,
+        setRevisions,
+        new Set([current.name, update.name, ...owned.map(getRevision)]),
+      );
       const waits = [
         nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now()),
         plan.waitsForClaim ? CLAIM_POLL_INTERVAL_MS : undefined,

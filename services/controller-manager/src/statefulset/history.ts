@@ -1,4 +1,10 @@
-import { type ControllerRevision, ControllerRevisions, type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
+import {
+  type ControllerRevision,
+  ControllerRevisions,
+  type StatefulSet,
+  StatefulSets,
+  type Stored,
+} from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import {
   createRevision,
@@ -22,7 +28,10 @@ export interface SetRevisions {
   collisionCount: number;
 }
 
-const asRevision = (r: Stored<ControllerRevision>): Revision => ({ name: r.metadata.name, template: getTemplate(r)! });
+const asRevision = (r: Stored<ControllerRevision>): Revision => ({
+  name: r.metadata.name,
+  template: getTemplate(r)!,
+});
 
 /**
  * Finds the revision of the current template, or creates it.
@@ -45,14 +54,20 @@ export async function findRevisions(
   while (!update) {
     const data = revisionData(template);
     const hash = revisionHash(data, collisionCount);
-    update = await createRevision(client, newRevision(StatefulSets, set, { data, revision: next, hash, hashLabel: HASH_LABEL }));
+    update = await createRevision(
+      client,
+      newRevision(StatefulSets, set, { data, revision: next, hash, hashLabel: HASH_LABEL }),
+    );
     if (!update) collisionCount++;
   }
   const current = revisions.find((r) => r.metadata.name === set.status?.currentRevision) ?? update;
   return { current: asRevision(current), update: asRevision(update), collisionCount };
 }
 
-/** Deletes the oldest revisions beyond revisionHistoryLimit, except those in `live`. A negative limit keeps all. */
+/**
+ * Deletes the oldest revisions beyond revisionHistoryLimit, except those in `live`. A negative
+ * limit keeps all.
+ */
 export async function truncateHistory(
   client: ApiClient,
   set: StatefulSet,
@@ -61,5 +76,6 @@ export async function truncateHistory(
 ): Promise<void> {
   const limit = set.spec?.revisionHistoryLimit ?? LIMIT;
   const unused = revisions.filter((r) => !live.has(r.metadata.name));
-  if (limit >= 0 && unused.length > limit) await deleteRevisions(client, unused.slice(0, unused.length - limit));
+  if (limit >= 0 && unused.length > limit)
+    await deleteRevisions(client, unused.slice(0, unused.length - limit));
 }

@@ -13,7 +13,14 @@ import {
 import { isNonEmpty } from "@flotilla/base";
 import { omitEmpty } from "@flotilla/controller";
 import { buildClaims, isStale, planClaimOwners } from "./claims.ts";
-import { getRevision, isInOrdinalRange, parseOrdinal, startOrdinal, statefulPod, withIdentity } from "./identity.ts";
+import {
+  getRevision,
+  isInOrdinalRange,
+  parseOrdinal,
+  startOrdinal,
+  statefulPod,
+  withIdentity,
+} from "./identity.ts";
 
 export interface Revision {
   name: string;
@@ -33,8 +40,8 @@ export interface StatefulSetView {
 
 export type Step =
   /**
-   * Creates a pod, after those of its claims that are missing. It fails if some are `terminating`, since the pod could never start with
-   * them.
+   * Creates a pod, after those of its claims that are missing. It fails if some are `terminating`,
+   * since the pod could never start with them.
    */
   | { kind: "create"; pod: Pod; claims: PersistentVolumeClaim[]; terminating: string[] }
   /** Creates claims that were deleted although the pod needs them. */
@@ -48,24 +55,35 @@ export type Step =
 export type StatefulSetStatus = NonNullable<StatefulSet["status"]>;
 
 export interface StatefulSetPlan {
-  /** Phases are executed sequentially. With the policy Parallel, the steps of one phase can run concurrently. */
+  /**
+   * Phases are executed sequentially. With the policy Parallel, the steps of one phase can run
+   * concurrently.
+   */
   phases: Step[][];
   status: StatefulSetStatus;
-  /** Whether a claim still belongs to an earlier pod of the same name, so that another reconciliation is needed. */
+  /**
+   * Whether a claim still belongs to an earlier pod of the same name, so that another
+   * reconciliation is needed.
+   */
   waitsForClaim: boolean;
 }
 
 /**
- * Plans one reconciliation of a StatefulSet, like upstream's stateful_set_control. With OrderedReady, each pod waits until all
- * pods before it are available, so at most one step changes pods.
+ * Plans one reconciliation of a StatefulSet, like upstream's stateful_set_control. With
+ * OrderedReady, each pod waits until all pods before it are available, so at most one step changes
+ * pods.
  */
 export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
   const { set, pods } = view;
   const plan: StatefulSetPlan = { phases: [], status: statusOf(view), waitsForClaim: false };
   if (set.metadata.deletionTimestamp !== undefined) return plan;
   const ordered = set.spec?.podManagementPolicy !== "Parallel";
-  const replicas = Array.from({ length: set.spec?.replicas ?? 1 }, (_, i) => slot(view, startOrdinal(set) + i));
-  const condemned = pods.filter((pod) => !isInOrdinalRange(set, parseOrdinal(pod))).sort((a, b) => parseOrdinal(b) - parseOrdinal(a));
+  const replicas = Array.from({ length: set.spec?.replicas ?? 1 }, (_, i) =>
+    slot(view, startOrdinal(set) + i),
+  );
+  const condemned = pods
+    .filter((pod) => !isInOrdinalRange(set, parseOrdinal(pod)))
+    .sort((a, b) => parseOrdinal(b) - parseOrdinal(a));
 
   const replicaSteps: Step[] = [];
   plan.phases.push(replicaSteps);
@@ -77,8 +95,8 @@ export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
   plan.phases.push(condemned.flatMap((pod) => claimOwnerSteps(view, pod)));
   const toDelete = condemned.filter((pod) => !isPodTerminating(pod));
   if (ordered && isNonEmpty(condemned)) {
-    // The pod with the highest ordinal is deleted first. If it is broken, it is only deleted if no pod with a lower ordinal is
-    // broken, too, because that may indicate a larger problem.
+    // The pod with the highest ordinal is deleted first. If it is broken, it is only deleted if no
+    // pod with a lower ordinal is broken, too, because that may indicate a larger problem.
     const [last] = condemned;
     const broken = [...condemned].reverse().find((pod) => isUnavailable(view, pod));
     const waits = isPodTerminating(last) || (isUnavailable(view, last) && last !== broken);
@@ -86,7 +104,9 @@ export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
     return plan;
   }
   plan.phases.push(toDelete.map((pod) => ({ kind: "delete", pod })));
-  const deleted = new Set(replicaSteps.flatMap((step) => (step.kind === "delete" ? [step.pod] : [])));
+  const deleted = new Set(
+    replicaSteps.flatMap((step) => (step.kind === "delete" ? [step.pod] : [])),
+  );
   plan.phases.push(rollingUpdate(view, replicas, deleted).map((pod) => ({ kind: "delete", pod })));
   return plan;
 }
@@ -95,14 +115,20 @@ type Slot = { pod: Stored<Pod>; exists: true } | { pod: Pod; exists: false };
 
 function slot(view: StatefulSetView, ordinal: number): Slot {
   const pod = view.pods.find((p) => parseOrdinal(p) === ordinal);
-  return pod ? { pod, exists: true } : { pod: statefulPod(view.set, ordinal, revisionFor(view, ordinal)), exists: false };
+  return pod
+    ? { pod, exists: true }
+    : { pod: statefulPod(view.set, ordinal, revisionFor(view, ordinal)), exists: false };
 }
 
-/** Returns the revision for a new pod. A pod below the partition is recreated with its old revision. */
+/**
+ * Returns the revision for a new pod. A pod below the partition is recreated with its old revision.
+ */
 function revisionFor({ set, pods, current, update }: StatefulSetView, ordinal: number): Revision {
   const { type = "RollingUpdate", rollingUpdate } = set.spec?.updateStrategy ?? {};
   if (type !== "RollingUpdate") return update;
-  const kept = rollingUpdate ? (rollingUpdate.partition ?? 0) : pods.filter((p) => isAlive(p) && getRevision(p) === current.name).length;
+  const kept = rollingUpdate
+    ? (rollingUpdate.partition ?? 0)
+    : pods.filter((p) => isAlive(p) && getRevision(p) === current.name).length;
   return ordinal < startOrdinal(set) + kept ? current : update;
 }
 
@@ -114,23 +140,35 @@ function processReplica(
   plan: StatefulSetPlan,
 ): { steps: Step[]; blocked: boolean } {
   const { set } = view;
-  // This includes pods that have succeeded, since a node restart can terminate pods with any exit code.
-  if (exists && isPodTerminal(pod)) return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
+  // This includes pods that have succeeded, since a node restart can terminate pods with any exit
+  // code.
+  if (exists && isPodTerminal(pod))
+    return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
   const missing = buildClaims(set, pod).filter((claim) => !view.claim(claim.metadata.name));
   if (!exists) {
-    const existing = buildClaims(set, pod).flatMap((claim) => view.claim(claim.metadata.name) ?? []);
+    const existing = buildClaims(set, pod).flatMap(
+      (claim) => view.claim(claim.metadata.name) ?? [],
+    );
     const stale = existing.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
-    const terminating = existing.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
-    return { steps: stale ? [] : [{ kind: "create", pod, claims: missing, terminating }], blocked: true };
+    const terminating = existing
+      .filter(({ metadata }) => metadata.deletionTimestamp)
+      .map(({ metadata }) => metadata.name);
+    return {
+      steps: stale ? [] : [{ kind: "create", pod, claims: missing, terminating }],
+      blocked: true,
+    };
   }
   const steps: Step[] = [];
-  if ((pod.status?.phase ?? "Pending") === "Pending" && missing.length > 0) steps.push({ kind: "claims", pod, claims: missing });
+  if ((pod.status?.phase ?? "Pending") === "Pending" && missing.length > 0)
+    steps.push({ kind: "claims", pod, claims: missing });
   if (ordered && isUnavailable(view, pod)) return { steps, blocked: true };
   const corrected = withIdentity(set, pod);
   const ownerSteps = claimOwnerSteps(view, pod);
-  // Upstream also writes the pod when its claims get other owners, and so the StatefulSet has an event about it.
-  if (corrected !== pod || ownerSteps.length > 0) ownerSteps.push({ kind: "update", pod: corrected });
+  // Upstream also writes the pod when its claims get other owners, and so the StatefulSet has an
+  // event about it.
+  if (corrected !== pod || ownerSteps.length > 0)
+    ownerSteps.push({ kind: "update", pod: corrected });
   return { steps: [...steps, ...ownerSteps], blocked: false };
 }
 
@@ -138,12 +176,27 @@ function claimOwnerSteps(view: StatefulSetView, pod: Pod): Step[] {
   return buildClaims(view.set, pod).flatMap((desired): Step[] => {
     const claim = view.claim(desired.metadata.name);
     const ownerReferences = claim && planClaimOwners(view.set, pod, claim);
-    return ownerReferences ? [{ kind: "claim-owners", pod, claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } } }] : [];
+    return ownerReferences
+      ? [
+          {
+            kind: "claim-owners",
+            pod,
+            claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } },
+          },
+        ]
+      : [];
   });
 }
 
-/** Returns the pods of an old revision that may be deleted now, from the highest ordinal down to the partition. */
-function rollingUpdate(view: StatefulSetView, replicas: Slot[], deleted: ReadonlySet<Pod>): Stored<Pod>[] {
+/**
+ * Returns the pods of an old revision that may be deleted now, from the highest ordinal down to the
+ * partition.
+ */
+function rollingUpdate(
+  view: StatefulSetView,
+  replicas: Slot[],
+  deleted: ReadonlySet<Pod>,
+): Stored<Pod>[] {
   const { type = "RollingUpdate", rollingUpdate: rolling } = view.set.spec?.updateStrategy ?? {};
   if (type !== "RollingUpdate") return [];
   for (const { pod, exists } of replicas.slice(rolling?.partition ?? 0).reverse()) {
@@ -159,7 +212,8 @@ const isAlive = (pod: Pod): boolean => !isPodTerminating(pod);
 const isRunningAndReady = (pod: Pod): boolean => pod.status?.phase === "Running" && isPodReady(pod);
 const isAvailable = ({ set, nowMs }: StatefulSetView, pod: Pod): boolean =>
   isRunningAndReady(pod) && isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, nowMs);
-const isUnavailable = (view: StatefulSetView, pod: Pod): boolean => isPodTerminating(pod) || !isAvailable(view, pod);
+const isUnavailable = (view: StatefulSetView, pod: Pod): boolean =>
+  isPodTerminating(pod) || !isAvailable(view, pod);
 
 function statusOf(view: StatefulSetView): StatefulSetStatus {
   const { set, pods, current, update } = view;
@@ -172,7 +226,9 @@ function statusOf(view: StatefulSetView): StatefulSetStatus {
   };
   const desired = set.spec?.replicas ?? 1;
   const { type = "RollingUpdate" } = set.spec?.updateStrategy ?? {};
-  const complete = type === "RollingUpdate" && [counts.replicas, counts.readyReplicas, counts.updatedReplicas].every((n) => n === desired);
+  const complete =
+    type === "RollingUpdate" &&
+    [counts.replicas, counts.readyReplicas, counts.updatedReplicas].every((n) => n === desired);
   return {
     replicas: counts.replicas,
     availableReplicas: count((pod) => isAvailable(view, pod)),

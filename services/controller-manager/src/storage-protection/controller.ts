@@ -11,9 +11,18 @@ import {
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
-import { ATTRIBUTES_FINALIZER, getAttributesClassNames, listClaims, planFinalizers, usesClaim, VOLUME_FINALIZER } from "./protection.ts";
+import {
+  ATTRIBUTES_FINALIZER,
+  getAttributesClassNames,
+  listClaims,
+  planFinalizers,
+  usesClaim,
+  VOLUME_FINALIZER,
+} from "./protection.ts";
 
-/** Removes the finalizer of deleted claims, which admission has set, as soon as no pod uses them. */
+/**
+ * Removes the finalizer of deleted claims, which admission has set, as soon as no pod uses them.
+ */
 export function startClaimProtection(context: Needs<"client" | "informers">): void {
   const { client, informers } = context;
   const claims = informers.informer(PersistentVolumeClaims);
@@ -32,11 +41,20 @@ export function startClaimProtection(context: Needs<"client" | "informers">): vo
         const { items } = await client.list(Pods, { namespace });
         if (items.some((pod) => usesClaim(pod, name))) return;
       }
-      await tolerateNotFound(client.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, finalizers } }));
+      await tolerateNotFound(
+        client.update(PersistentVolumeClaims, {
+          ...claim,
+          metadata: { ...claim.metadata, finalizers },
+        }),
+      );
     },
   });
   controller.watch(claims, keyIfDeletedOrMissing(CLAIM_FINALIZER));
-  controller.watch(pods, (pod) => listClaims(pod).map((name) => `${pod.metadata.namespace}/${name}`), { on: ["update", "delete"] });
+  controller.watch(
+    pods,
+    (pod) => listClaims(pod).map((name) => `${pod.metadata.namespace}/${name}`),
+    { on: ["update", "delete"] },
+  );
 }
 
 /** Removes the finalizer of deleted volumes as soon as they are not bound to a claim. */
@@ -47,15 +65,24 @@ export function startVolumeProtection(context: Needs<"client" | "informers">): v
     name: "pv_protection",
     reconcile: async (name) => {
       const volume = volumes.lister.get(name);
-      const finalizers = volume && planFinalizers(volume, VOLUME_FINALIZER, volume.status?.phase === "Bound");
+      const finalizers =
+        volume && planFinalizers(volume, VOLUME_FINALIZER, volume.status?.phase === "Bound");
       if (!finalizers) return;
-      await tolerateNotFound(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));
+      await tolerateNotFound(
+        client.update(PersistentVolumes, {
+          ...volume,
+          metadata: { ...volume.metadata, finalizers },
+        }),
+      );
     },
   });
   controller.watch(volumes, keyIfDeletedOrMissing(VOLUME_FINALIZER));
 }
 
-/** Removes the finalizer of deleted VolumeAttributesClasses as soon as no claim or volume refers to them. */
+/**
+ * Removes the finalizer of deleted VolumeAttributesClasses as soon as no claim or volume refers to
+ * them.
+ */
 export function startAttributesClassProtection(context: Needs<"client" | "informers">): void {
   const { client, informers } = context;
   const classes = informers.informer(VolumeAttributesClasses);
@@ -65,10 +92,17 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
     name: "volumeattributesclass_protection",
     reconcile: async (name) => {
       const found = classes.lister.get(name);
-      const inUse = [...claims.lister.list(), ...volumes.lister.list()].some((user) => getAttributesClassNames(user).includes(name));
+      const inUse = [...claims.lister.list(), ...volumes.lister.list()].some((user) =>
+        getAttributesClassNames(user).includes(name),
+      );
       const finalizers = found && planFinalizers(found, ATTRIBUTES_FINALIZER, inUse);
       if (!finalizers) return;
-      await tolerateNotFound(client.update(VolumeAttributesClasses, { ...found, metadata: { ...found.metadata, finalizers } }));
+      await tolerateNotFound(
+        client.update(VolumeAttributesClasses, {
+          ...found,
+          metadata: { ...found.metadata, finalizers },
+        }),
+      );
     },
   });
   controller.watch(classes, keyIfDeletedOrMissing(ATTRIBUTES_FINALIZER));
@@ -81,5 +115,7 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
 
 function keyIfDeletedOrMissing(finalizer: string) {
   return (object: Pick<KubeObject, "metadata">) =>
-    object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? selfKey(object) : undefined;
+    object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer)
+      ? selfKey(object)
+      : undefined;
 }

@@ -21,7 +21,9 @@ export function startControllers(
   const stop = new AbortController();
   const informers = createInformerFactory({ client: api, clock, random, log: silentLogger });
   /** Returns responses of extension servers, such as metrics. Tests replace this function. */
-  const extensionServer = { read: (path: string): unknown => Promise.reject(apiError("NotFound", `nothing at ${path}`)) };
+  const extensionServer = {
+    read: (path: string): unknown => Promise.reject(apiError("NotFound", `nothing at ${path}`)),
+  };
   const context: ControllerContext = {
     client: api,
     readPath: async <R>(path: string) => (await extensionServer.read(path)) as R,
@@ -31,7 +33,8 @@ export function startControllers(
     log: silentLogger,
     config: { ...defaultConfig, ...config },
     signal: stop.signal,
-    recorder: (component) => createEventRecorder({ client: api, clock, log: silentLogger }, { component }),
+    recorder: (component) =>
+      createEventRecorder({ client: api, clock, log: silentLogger }, { component }),
   };
   for (const one of start) one(context);
   informers.start(stop.signal);

@@ -8,11 +8,16 @@ export function newJob(spec: object, name = "work"): Job {
 }
 
 /** The status of a finished Job, with the conditions that the API server requires. */
-export function finishedStatus(type: "Complete" | "Failed", nowMs: number): NonNullable<Job["status"]> {
+export function finishedStatus(
+  type: "Complete" | "Failed",
+  nowMs: number,
+): NonNullable<Job["status"]> {
   const time = rfc3339(nowMs);
-  const conditions = [type === "Complete" ? "SuccessCriteriaMet" : "FailureTarget", type].map((type) => ({
-    type,
-    status: "True" as const,
-  }));
+  const conditions = [type === "Complete" ? "SuccessCriteriaMet" : "FailureTarget", type].map(
+    (type) => ({
+      type,
+      status: "True" as const,
+    }),
+  );
   return { conditions, startTime: time, ...(type === "Complete" && { completionTime: time }) };
 }

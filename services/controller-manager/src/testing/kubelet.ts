@@ -3,8 +3,8 @@ import { type Clock, rfc3339 } from "@flotilla/base";
 import type { FakeApiClient } from "@flotilla/client/fake/index.ts";
 
 /**
- * Acts as the scheduler and the kubelets. Each call takes one step: it schedules pods, makes them ready or unready according to
- * `isHealthy`, and removes terminating ones.
+ * Acts as the scheduler and the kubelets. Each call takes one step: it schedules pods, makes them
+ * ready or unready according to `isHealthy`, and removes terminating ones.
  */
 export async function serve(
   api: FakeApiClient,
@@ -15,10 +15,19 @@ export async function serve(
   for (const pod of api.all(Pods)) {
     const { name, namespace } = pod.metadata;
     if (isPodTerminating(pod)) await api.delete(Pods, name, { namespace, gracePeriodSeconds: 0 });
-    else if (!pod.spec?.nodeName) await api.createSubresource(Pods, name, "binding", { target: { name: nodeOf(pod) } }, { namespace });
+    else if (!pod.spec?.nodeName)
+      await api.createSubresource(
+        Pods,
+        name,
+        "binding",
+        { target: { name: nodeOf(pod) } },
+        { namespace },
+      );
     else if (!isPodTerminal(pod) && isPodReady(pod) !== isHealthy(pod)) {
       const ready = isHealthy(pod) ? "True" : "False";
-      const conditions = [{ type: "Ready", status: ready, lastTransitionTime: rfc3339(clock.now()) }];
+      const conditions = [
+        { type: "Ready", status: ready, lastTransitionTime: rfc3339(clock.now()) },
+      ];
       await api.updateStatus(Pods, { ...pod, status: { phase: "Running", conditions } } as Pod);
     }
   }

@@ -10,12 +10,25 @@ export async function terminatePod(
   overrides: object = {},
 ): Promise<void> {
   const finishedAt = rfc3339(clock.now());
-  const containerStatuses = [{ name: "c", restartCount: 0, state: { terminated: { exitCode, finishedAt } } }];
-  const status = { phase: exitCode === 0 ? "Succeeded" : "Failed", containerStatuses, ...overrides };
-  await api.updateStatus(Pods, { ...pod, metadata: { ...pod.metadata, resourceVersion: undefined }, status } as Pod);
+  const containerStatuses = [
+    { name: "c", restartCount: 0, state: { terminated: { exitCode, finishedAt } } },
+  ];
+  const status = {
+    phase: exitCode === 0 ? "Succeeded" : "Failed",
+    containerStatuses,
+    ...overrides,
+  };
+  await api.updateStatus(Pods, {
+    ...pod,
+    metadata: { ...pod.metadata, resourceVersion: undefined },
+    status,
+  } as Pod);
 }
 
-export async function runPod({ api, clock }: { api: FakeApiClient; clock: Clock }, pod: Pod): Promise<void> {
+export async function runPod(
+  { api, clock }: { api: FakeApiClient; clock: Clock },
+  pod: Pod,
+): Promise<void> {
   const conditions = [{ type: "Ready", status: "True", lastTransitionTime: rfc3339(clock.now()) }];
   await api.updateStatus(Pods, {
     ...pod,

@@ -5,7 +5,9 @@ import { type Needs, startReconciler } from "../context.ts";
 import { expiryMs } from "./expiry.ts";
 
 /** Deletes finished Jobs and their pods after ttlSecondsAfterFinished. */
-export function startTtlAfterFinishedController(context: Needs<"client" | "informers", "concurrentSyncs">): void {
+export function startTtlAfterFinishedController(
+  context: Needs<"client" | "informers", "concurrentSyncs">,
+): void {
   const { client, clock, informers } = context;
   const jobs = informers.informer(Jobs);
 
@@ -18,13 +20,18 @@ export function startTtlAfterFinishedController(context: Needs<"client" | "infor
       const dueMs = cached && expiryMs(cached);
       if (dueMs === undefined) return undefined;
       if (dueMs > clock.now()) return { requeueAfterMs: dueMs - clock.now() };
-      // The TTL may just have been extended, so the current object decides, and only that version is deleted.
+      // The TTL may just have been extended, so the current object decides, and only that version
+      // is deleted.
       const fresh = await client.get(Jobs, name, { namespace });
       const { uid, resourceVersion } = fresh.metadata;
       const leftMs = (expiryMs(fresh) ?? Number.POSITIVE_INFINITY) - clock.now();
       if (leftMs === Number.POSITIVE_INFINITY) return undefined;
       if (leftMs > 0) return { requeueAfterMs: leftMs };
-      await client.delete(Jobs, name, { namespace, propagationPolicy: "Foreground", preconditions: { uid, resourceVersion } });
+      await client.delete(Jobs, name, {
+        namespace,
+        propagationPolicy: "Foreground",
+        preconditions: { uid, resourceVersion },
+      });
       return undefined;
     },
   });

@@ -7,12 +7,21 @@ import { startTtlAfterFinishedController } from "./controller.ts";
 
 test("finished jobs are deleted after their TTL, while running ones and those without a TTL stay", async () => {
   const c = startControllers([startTtlAfterFinishedController]);
-  const conditions = [{ type: "Failed", status: "True", lastTransitionTime: rfc3339(c.clock.now()) }];
+  const conditions = [
+    { type: "Failed", status: "True", lastTransitionTime: rfc3339(c.clock.now()) },
+  ];
   const labels = { app: "work" };
   const pods = { manualSelector: true, selector: { matchLabels: labels } };
-  const template = { metadata: { labels }, spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
+  const template = {
+    metadata: { labels },
+    spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] },
+  };
   const seed = (name: string, spec: object, status: object) =>
-    c.api.seed(Jobs, { metadata: { name, namespace: "default" }, spec: { ...pods, template, ...spec }, status } as Job);
+    c.api.seed(Jobs, {
+      metadata: { name, namespace: "default" },
+      spec: { ...pods, template, ...spec },
+      status,
+    } as Job);
   seed("short", { ttlSecondsAfterFinished: 10 }, { conditions });
   seed("prolonged", { ttlSecondsAfterFinished: 20 }, { conditions });
   seed("running", { ttlSecondsAfterFinished: 0 }, {});

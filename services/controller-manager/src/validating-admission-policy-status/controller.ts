@@ -7,8 +7,9 @@ import { getKinds } from "./kinds.ts";
 const MANAGER = "validatingadmissionpolicy-status-controller";
 
 /**
- * Checks the expressions of each policy against the kinds to which it applies, and writes type errors into its status (KEP-3488).
- * This happens once for each generation and doesn't affect whether the policy is enforced.
+ * Checks the expressions of each policy against the kinds to which it applies, and writes type
+ * errors into its status (KEP-3488). This happens once for each generation and doesn't affect
+ * whether the policy is enforced.
  */
 export function startPolicyStatusController(context: Needs<"client" | "informers">): void {
   const { client, informers } = context;
@@ -25,7 +26,11 @@ export function startPolicyStatusController(context: Needs<"client" | "informers
       const expressionWarnings = typeCheck(policy, kinds);
       const typeChecking = expressionWarnings.length > 0 ? { expressionWarnings } : {};
       const status = { ...policy.status, observedGeneration: generation, typeChecking };
-      await client.updateStatus(ValidatingAdmissionPolicies, { ...policy, status }, { fieldManager: MANAGER });
+      await client.updateStatus(
+        ValidatingAdmissionPolicies,
+        { ...policy, status },
+        { fieldManager: MANAGER },
+      );
     },
   });
   controller.watch(policies, selfKey);

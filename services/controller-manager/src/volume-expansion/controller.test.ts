@@ -6,10 +6,17 @@ import { startVolumeExpander } from "./controller.ts";
 
 test("each expansion of a claim is reported, and the claim is left to the external resizer", async () => {
   const c = startControllers([startVolumeExpander]);
-  c.api.seed(PersistentVolumes, { metadata: { name: "v", annotations: { [PROVISIONED_BY]: "example.com/disks" } }, spec: {} });
+  c.api.seed(PersistentVolumes, {
+    metadata: { name: "v", annotations: { [PROVISIONED_BY]: "example.com/disks" } },
+    spec: {},
+  });
   c.api.seed(PersistentVolumeClaims, {
     metadata: { name: "data", namespace: "n" },
-    spec: { accessModes: ["ReadWriteOnce"], volumeName: "v", resources: { requests: { storage: "1Gi" } } },
+    spec: {
+      accessModes: ["ReadWriteOnce"],
+      volumeName: "v",
+      resources: { requests: { storage: "1Gi" } },
+    },
     status: { phase: "Bound", capacity: { storage: "1Gi" } },
   });
   await c.run();

@@ -11,7 +11,12 @@ const context = { readFile: () => "nameserver 192.0.2.53\n", systemServers: ["17
 const read = (text: string) => readCorefile(text, context);
 const show = (answer: Answer | undefined) =>
   answer &&
-  [answer.rcode, ...answer.answers.map((r) => `${r.name} ${r.ttl} ${r.type} ${JSON.stringify(r.data).replaceAll('"', "")}`)].join(", ");
+  [
+    answer.rcode,
+    ...answer.answers.map(
+      (r) => `${r.name} ${r.ttl} ${r.type} ${JSON.stringify(r.data).replaceAll('"', "")}`,
+    ),
+  ].join(", ");
 
 test("kubeadm's Corefile with a stub domain, as the Kubernetes documentation shows it", () => {
   const { servers, unsupported } = read(`
@@ -47,10 +52,18 @@ consul.local:53 {  # a stub domain
   assert.deepEqual(servers[0]!.kubernetes, { domain: "cluster.local", ttlSeconds: 30, pods: true });
   assert.deepEqual(servers[0]!.forwards[0]!.servers, ["172.30.0.1:53"]);
   assert.deepEqual(servers[0]!.forwards[0]!.cache, { successSeconds: 30, denialSeconds: 30 });
-  assert.deepEqual([servers[0]!.shuffle, servers[1]!.shuffle, servers[1]!.kubernetes], [true, false, undefined]);
+  assert.deepEqual(
+    [servers[0]!.shuffle, servers[1]!.shuffle, servers[1]!.kubernetes],
+    [true, false, undefined],
+  );
   assert.deepEqual(servers[1]!.forwards[0]!.servers, ["10.150.0.1:53"]);
   const zoneOf = (name: string) => serverFor(servers, name)!.zones[0];
-  assert.deepEqual(["db.consul.local", "consul.local", "xconsul.local", "a.b"].map(zoneOf), ["consul.local", "consul.local", "", ""]);
+  assert.deepEqual(["db.consul.local", "consul.local", "xconsul.local", "a.b"].map(zoneOf), [
+    "consul.local",
+    "consul.local",
+    "",
+    "",
+  ]);
 });
 
 test("hosts resolves by name, type and address, and only falls through if configured to", () => {
@@ -63,9 +76,16 @@ test("hosts resolves by name, type and address, and only falls through if config
     }
   }
   company.org { hosts company.org { 10.0.0.1 www.company.org } }`);
-  const lookup = (type: string, name: string, at = 0) => show(answerHosts(servers[at]!.hosts!, { type, name }));
-  assert.equal(lookup("A", "Legacy-DB.company.com"), "NOERROR, Legacy-DB.company.com 60 A 10.0.1.100");
-  assert.equal(lookup("AAAA", "legacy-db.company.com"), "NOERROR, legacy-db.company.com 60 AAAA fd00::5");
+  const lookup = (type: string, name: string, at = 0) =>
+    show(answerHosts(servers[at]!.hosts!, { type, name }));
+  assert.equal(
+    lookup("A", "Legacy-DB.company.com"),
+    "NOERROR, Legacy-DB.company.com 60 A 10.0.1.100",
+  );
+  assert.equal(
+    lookup("AAAA", "legacy-db.company.com"),
+    "NOERROR, legacy-db.company.com 60 AAAA fd00::5",
+  );
   assert.equal(lookup("MX", "db"), "NOERROR");
   assert.match(lookup("PTR", "100.1.0.10.in-addr.arpa")!, /PTR legacy-db\.company\.com.*PTR db$/);
   assert.equal(lookup("A", "other.company.com"), undefined);
@@ -91,7 +111,8 @@ test("names are rewritten by the first rule that matches", () => {
     ["foo.example", "last.example"],
     ["other.example", "other.example"],
   ];
-  for (const [name, expected] of table) assert.equal(rewriteName(servers[0]!.rewrites, name), expected);
+  for (const [name, expected] of table)
+    assert.equal(rewriteName(servers[0]!.rewrites, name), expected);
 });
 
 test("templates build answers from the query", () => {
@@ -105,7 +126,9 @@ test("templates build answers from the query", () => {
     template ANY ANY invalid. { rcode NXDOMAIN }
   }`);
   const lookup = (type: string, name: string) =>
-    show(servers[0]!.templates.map((t) => answerTemplate(t, { type, name })).find((answer) => answer));
+    show(
+      servers[0]!.templates.map((t) => answerTemplate(t, { type, name })).find((answer) => answer),
+    );
   assert.equal(lookup("AAAA", "www.example"), "NOERROR");
   assert.equal(lookup("A", "ip-3-4.ip.example"), "NOERROR, ip-3-4.ip.example 60 A 10.0.3.4");
   assert.equal(lookup("A", "www.ip.example"), undefined);
@@ -151,9 +174,13 @@ db.eu  A      192.0.2.3
 *.apps A      192.0.2.4
 _sip._tcp SRV 1 2 5060 www
 @      MX     10 mail`;
-  const { servers, unsupported } = readCorefile("example.org { file /etc/coredns/example.db }", { ...context, readFile: () => zone });
+  const { servers, unsupported } = readCorefile("example.org { file /etc/coredns/example.db }", {
+    ...context,
+    readFile: () => zone,
+  });
   assert.deepEqual(unsupported, ["record MX in /etc/coredns/example.db"]);
-  const answer = (type: string, name: string) => answerZoneFile(servers[0]!.files[0]!, { type, name });
+  const answer = (type: string, name: string) =>
+    answerZoneFile(servers[0]!.files[0]!, { type, name });
   for (const [type, name, expected] of [
     ["A", "WWW.example.org", "NOERROR, WWW.example.org 60 A 192.0.2.2"],
     ["AAAA", "www.example.org", "NOERROR, www.example.org 60 AAAA 2001:db8::2"],
@@ -162,7 +189,11 @@ _sip._tcp SRV 1 2 5060 www
     ["A", "ns.example.org", "NOERROR, ns.example.org 300 A 192.0.2.1"],
     ["A", "blog.example.org", "NOERROR, blog.example.org 60 CNAME www.example.org"],
     ["A", "shop.apps.example.org", "NOERROR, shop.apps.example.org 60 A 192.0.2.4"],
-    ["SRV", "_sip._tcp.example.org", "NOERROR, _sip._tcp.example.org 60 SRV {priority:1,weight:2,port:5060,target:www.example.org}"],
+    [
+      "SRV",
+      "_sip._tcp.example.org",
+      "NOERROR, _sip._tcp.example.org 60 SRV {priority:1,weight:2,port:5060,target:www.example.org}",
+    ],
     ["A", "eu.example.org", "NOERROR"],
     ["A", "none.example.org", "NXDOMAIN"],
     ["A", "example.com", undefined],
@@ -170,7 +201,10 @@ _sip._tcp SRV 1 2 5060 www
     assert.equal(show(answer(type, name)), expected);
   }
   assert.equal(answer("A", "blog.example.org")!.cnameTarget, "www.example.org");
-  assert.deepEqual(answer("A", "none.example.org")!.authorities, answer("SOA", "example.org")!.answers);
+  assert.deepEqual(
+    answer("A", "none.example.org")!.authorities,
+    answer("SOA", "example.org")!.answers,
+  );
   assert.equal((answer("SOA", "example.org")!.answers[0]!.data as { minimum: number }).minimum, 30);
 });
 
@@ -180,7 +214,10 @@ for (const [text, message] of [
   ["example.org", 'Corefile:1: server block "example.org" has no braces'],
   [". {\n  forward .\n}", "Corefile:2: forward needs a zone and servers"],
   [". {\n  hosts {\n    nonsense x\n  }\n}", 'Corefile:3: hosts: unknown property "nonsense"'],
-  [". {\n  rewrite name regex ( x\n}", "Corefile:2: Invalid regular expression: /(/i: Unterminated group"],
+  [
+    ". {\n  rewrite name regex ( x\n}",
+    "Corefile:2: Invalid regular expression: /(/i: Unterminated group",
+  ],
 ] as const) {
   test(`invalid: ${message}`, () => assert.throws(() => read(text), { message }));
 }

@@ -15,8 +15,15 @@ export interface Hosts {
   fallthrough: string[] | undefined;
 }
 
-/** Parses the plugin's directive. @param readFile reads the hosts file, if there is one */
-export function readHosts({ args, block, line }: Directive, serverZones: string[], readFile: (path: string) => string): Hosts {
+/**
+ * Parses the plugin's directive.
+ * @param readFile reads the hosts file, if there is one
+ */
+export function readHosts(
+  { args, block, line }: Directive,
+  serverZones: string[],
+  readFile: (path: string) => string,
+): Hosts {
   const file = args[0]?.startsWith("/") ? args[0] : undefined;
   const zones = args.slice(file ? 1 : 0).map(normalize);
   const hosts: Hosts = {
@@ -27,15 +34,19 @@ export function readHosts({ args, block, line }: Directive, serverZones: string[
     fallthrough: undefined,
   };
   let reverse = true;
-  const entries: string[][] = file || block.length === 0 ? entriesOf(readFile(file ?? "/etc/hosts")) : [];
+  const entries: string[][] =
+    file || block.length === 0 ? entriesOf(readFile(file ?? "/etc/hosts")) : [];
   for (const option of block) {
     if (/^[\da-fA-F]*[.:]/.test(option.name)) entries.push([option.name, ...option.args]);
-    else if (option.name === "fallthrough") hosts.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
+    else if (option.name === "fallthrough")
+      hosts.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
     else if (option.name === "ttl") hosts.ttlSeconds = Number(option.args[0]);
     else if (option.name === "no_reverse") reverse = false;
-    else if (option.name !== "reload") throw new CorefileError(option.line, `hosts: unknown property "${option.name}"`);
+    else if (option.name !== "reload")
+      throw new CorefileError(option.line, `hosts: unknown property "${option.name}"`);
   }
-  if (!(hosts.ttlSeconds > 0)) throw new CorefileError(line, "hosts: ttl must be a positive number");
+  if (!(hosts.ttlSeconds > 0))
+    throw new CorefileError(line, "hosts: ttl must be a positive number");
   for (const [ip, ...names] of entries) {
     if (ip === undefined) continue;
     for (const name of names.map(normalize)) {
@@ -57,7 +68,12 @@ export function answerHosts(hosts: Hosts, question: Question): Answer | undefine
   const name = normalize(question.name);
   const ip = addressOfReverse(name);
   if (ip === undefined && !hosts.zones.some((zone) => isWithin(name, zone))) return undefined;
-  const record = (type: "A" | "AAAA" | "PTR", data: string): Record => ({ type, name: question.name, ttl: hosts.ttlSeconds, data });
+  const record = (type: "A" | "AAAA" | "PTR", data: string): Record => ({
+    type,
+    name: question.name,
+    ttl: hosts.ttlSeconds,
+    data,
+  });
   const addresses = hosts.addresses.get(name);
   const names = ip === undefined ? undefined : hosts.names.get(ip);
   const answer = (answers: Record[], rcode: Answer["rcode"] = "NOERROR"): Answer => ({
@@ -71,8 +87,13 @@ export function answerHosts(hosts: Hosts, question: Question): Answer | undefine
   if (addresses) {
     const type = question.type;
     if (type !== "A" && type !== "AAAA") return answer([]);
-    return answer(addresses.filter((address) => address.includes(":") === (type === "AAAA")).map((data) => record(type, data)));
+    return answer(
+      addresses
+        .filter((address) => address.includes(":") === (type === "AAAA"))
+        .map((data) => record(type, data)),
+    );
   }
   if (ip !== undefined || hosts.fallthrough?.some((zone) => isWithin(name, zone))) return undefined;
-  return answer([], "SERVFAIL"); // NXDOMAIN requires an SOA record, so CoreDNS returns SERVFAIL, too
+  // NXDOMAIN requires an SOA record, so CoreDNS returns SERVFAIL, too
+  return answer([], "SERVFAIL");
 }

@@ -2,4 +2,5 @@
 export const normalize = (name: string): string => name.toLowerCase().replace(/\.$/, "");
 
 /** Whether a name is a zone or below it. Both must be normalized. */
-export const isWithin = (name: string, zone: string): boolean => zone === "" || name === zone || name.endsWith(`.${zone}`);
+export const isWithin = (name: string, zone: string): boolean =>
+  zone === "" || name === zone || name.endsWith(`.${zone}`);

@@ -24,7 +24,10 @@ interface Token {
   line: number;
 }
 
-/** Parses a Corefile (https://coredns.io/manual/configuration). @throws CorefileError */
+/**
+ * Parses a Corefile (https://coredns.io/manual/configuration).
+ * @throws CorefileError
+ */
 export function parseCorefile(text: string): ServerBlock[] {
   const tokens = [...tokenize(text)];
   const blocks: ServerBlock[] = [];
@@ -34,8 +37,13 @@ export function parseCorefile(text: string): ServerBlock[] {
     for (let token = tokens[at]; token && token.text !== "{"; token = tokens[++at])
       addresses.push(...token.text.split(",").filter(Boolean));
     const brace = tokens[at];
-    if (!brace) throw new CorefileError(tokens.at(-1)?.line ?? 1, `server block "${addresses.join(" ")}" has no braces`);
-    if (addresses.length === 0) throw new CorefileError(brace.line, "a server block needs a zone in front of its brace");
+    if (!brace)
+      throw new CorefileError(
+        tokens.at(-1)?.line ?? 1,
+        `server block "${addresses.join(" ")}" has no braces`,
+      );
+    if (addresses.length === 0)
+      throw new CorefileError(brace.line, "a server block needs a zone in front of its brace");
     const body = parseBlock(tokens, at + 1);
     blocks.push({ addresses, directives: body.directives });
     at = body.end;
@@ -44,7 +52,10 @@ export function parseCorefile(text: string): ServerBlock[] {
 }
 
 /** Parses directives up to the closing brace. `end` is the index of the next token. */
-function parseBlock(tokens: readonly Token[], start: number): { directives: Directive[]; end: number } {
+function parseBlock(
+  tokens: readonly Token[],
+  start: number,
+): { directives: Directive[]; end: number } {
   const directives: Directive[] = [];
   let at = start;
   for (let first = tokens[at]; first && first.text !== "}"; first = tokens[at]) {
@@ -52,7 +63,11 @@ function parseBlock(tokens: readonly Token[], start: number): { directives: Dire
     const directive: Directive = { name, args: [], block: [], line };
     directives.push(directive);
     at++;
-    for (let arg = tokens[at]; arg?.line === line && arg.text !== "}" && arg.text !== "{"; arg = tokens[++at])
+    for (
+      let arg = tokens[at];
+      arg?.line === line && arg.text !== "}" && arg.text !== "{";
+      arg = tokens[++at]
+    )
       directive.args.push(arg.text);
     if (tokens[at]?.line !== line || tokens[at]?.text !== "{") continue;
     const body = parseBlock(tokens, at + 1);
@@ -66,9 +81,12 @@ function parseBlock(tokens: readonly Token[], start: number): { directives: Dire
 /** Splits the text at white space. Quotes keep words together, and # begins a comment. */
 function* tokenize(text: string): Generator<Token> {
   let line = 1;
-  for (const [match, comment, quoted] of text.matchAll(/(#[^\n]*)|"((?:[^"\\]|\\.)*)"|\n|[^\s"#][^\s]*/g)) {
+  for (const [match, comment, quoted] of text.matchAll(
+    /(#[^\n]*)|"((?:[^"\\]|\\.)*)"|\n|[^\s"#][^\s]*/g,
+  )) {
     if (match === "\n") line++;
-    else if (comment === undefined) yield { text: quoted === undefined ? match : quoted.replaceAll('\\"', '"'), line };
+    else if (comment === undefined)
+      yield { text: quoted === undefined ? match : quoted.replaceAll('\\"', '"'), line };
     line += quoted?.split("\n").length ? quoted.split("\n").length - 1 : 0;
   }
 }

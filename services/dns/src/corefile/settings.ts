@@ -33,7 +33,10 @@ export interface ForwardSettings {
   cache: CacheSettings;
 }
 
-/** Maximum cache TTLs for positive and negative responses. Both are 0 if the server block has no cache. */
+/**
+ * Maximum cache TTLs for positive and negative responses. Both are 0 if the server block has no
+ * cache.
+ */
 export interface CacheSettings {
   successSeconds: number;
   denialSeconds: number;
@@ -52,8 +55,14 @@ const CACHE_SECONDS = 3600;
 const DENIAL_SECONDS = 1800;
 const MAX_CONCURRENT = 1000;
 
-/** Parses a Corefile into settings. `unsupported` lists the ignored directives. @throws CorefileError if the file is invalid */
-export function readCorefile(text: string, context: CorefileContext): { servers: ServerSettings[]; unsupported: string[] } {
+/**
+ * Parses a Corefile into settings. `unsupported` lists the ignored directives.
+ * @throws CorefileError if the file is invalid
+ */
+export function readCorefile(
+  text: string,
+  context: CorefileContext,
+): { servers: ServerSettings[]; unsupported: string[] } {
   const unsupported: string[] = [];
   const servers = parseCorefile(text).map(({ addresses, directives }) => {
     const zones = addresses.map((address) => {
@@ -79,7 +88,18 @@ function readServer(
   const [kubernetes] = named("kubernetes");
   const settings = kubernetes && readKubernetes(kubernetes, zones, reportUnsupported);
   const cache = cacheOf(named("cache")[0], settings?.domain, reportUnsupported);
-  const known = [...BUILT_IN, "log", "loadbalance", "cache", "rewrite", "template", "hosts", "kubernetes", "file", "forward"];
+  const known = [
+    ...BUILT_IN,
+    "log",
+    "loadbalance",
+    "cache",
+    "rewrite",
+    "template",
+    "hosts",
+    "kubernetes",
+    "file",
+    "forward",
+  ];
   for (const { name } of directives) if (!known.includes(name)) reportUnsupported(`plugin ${name}`);
   return {
     zones,
@@ -94,13 +114,21 @@ function readServer(
     templates: named("template").map((directive) => readTemplate(directive, zones)),
     hosts: hosts && readHosts(hosts, zones, context.readFile),
     kubernetes: settings,
-    files: named("file").map((directive) => readZoneFile(directive, zones, context.readFile, reportUnsupported)),
-    forwards: named("forward").flatMap((directive) => readForward(directive, cache, context, reportUnsupported)),
+    files: named("file").map((directive) =>
+      readZoneFile(directive, zones, context.readFile, reportUnsupported),
+    ),
+    forwards: named("forward").flatMap((directive) =>
+      readForward(directive, cache, context, reportUnsupported),
+    ),
   };
 }
 
 /** @param domain the cluster's domain, whose names are never in the cache */
-function cacheOf(directive: Directive | undefined, domain: string | undefined, reportUnsupported: (what: string) => void): CacheSettings {
+function cacheOf(
+  directive: Directive | undefined,
+  domain: string | undefined,
+  reportUnsupported: (what: string) => void,
+): CacheSettings {
   if (!directive) return { successSeconds: 0, denialSeconds: 0 };
   const both = Number(directive.args[0]);
   const cache = { successSeconds: both || CACHE_SECONDS, denialSeconds: both || DENIAL_SECONDS };
@@ -108,9 +136,14 @@ function cacheOf(directive: Directive | undefined, domain: string | undefined, r
     // The first number is the cache's size, which is fixed here.
     if (name === "success") cache.successSeconds = Number(args[1]) || cache.successSeconds;
     else if (name === "denial") cache.denialSeconds = Number(args[1]) || cache.denialSeconds;
-    else if (name === "disable" && args.length === 1 && args[0] === "success") cache.successSeconds = 0;
-    else if (name === "disable" && args.length === 1 && args[0] === "denial") cache.denialSeconds = 0;
-    else if (name !== "disable" || args.slice(1).some((zone) => domain === undefined || !isWithin(normalize(zone), domain)))
+    else if (name === "disable" && args.length === 1 && args[0] === "success")
+      cache.successSeconds = 0;
+    else if (name === "disable" && args.length === 1 && args[0] === "denial")
+      cache.denialSeconds = 0;
+    else if (
+      name !== "disable" ||
+      args.slice(1).some((zone) => domain === undefined || !isWithin(normalize(zone), domain))
+    )
       reportUnsupported(`cache ${name}`);
   }
   return cache;
@@ -121,17 +154,21 @@ function readKubernetes(
   zones: string[],
   reportUnsupported: (what: string) => void,
 ): NonNullable<ServerSettings["kubernetes"]> {
-  const [domain] = (args.length > 0 ? args.map(normalize) : zones).filter((zone) => !zone.endsWith("arpa"));
+  const [domain] = (args.length > 0 ? args.map(normalize) : zones).filter(
+    (zone) => !zone.endsWith("arpa"),
+  );
   if (!domain) throw new CorefileError(line, "kubernetes needs a zone");
   const settings = { domain, ttlSeconds: DEFAULT_TTL_SECONDS, pods: false };
   for (const { name, args } of block) {
     if (name === "ttl") settings.ttlSeconds = Number(args[0]);
     else if (name === "pods") {
       settings.pods = args[0] !== "disabled";
-      if (args[0] === "verified") reportUnsupported("kubernetes pods verified (pods insecure is used)");
+      if (args[0] === "verified")
+        reportUnsupported("kubernetes pods verified (pods insecure is used)");
     } else if (name !== "fallthrough") reportUnsupported(`kubernetes ${name}`);
   }
-  if (!(settings.ttlSeconds >= 0 && settings.ttlSeconds <= 3600)) throw new CorefileError(line, "kubernetes: ttl must be from 0 to 3600");
+  if (!(settings.ttlSeconds >= 0 && settings.ttlSeconds <= 3600))
+    throw new CorefileError(line, "kubernetes: ttl must be from 0 to 3600");
   return settings;
 }
 
@@ -142,11 +179,13 @@ function readForward(
   reportUnsupported: (what: string) => void,
 ): ForwardSettings[] {
   const [from, ...to] = args;
-  if (from === undefined || to.length === 0) throw new CorefileError(line, "forward needs a zone and servers");
+  if (from === undefined || to.length === 0)
+    throw new CorefileError(line, "forward needs a zone and servers");
   const servers = to.flatMap((server) => {
     if (server === "/etc/resolv.conf") return context.systemServers;
     if (server.startsWith("/")) return parseNameServers(context.readFile(server));
-    if (server.startsWith("tls://")) return [`tls://${withPort(server.slice("tls://".length), 853)}`];
+    if (server.startsWith("tls://"))
+      return [`tls://${withPort(server.slice("tls://".length), 853)}`];
     if (/^(https|grpc):\/\//.test(server)) reportUnsupported(`forward to ${server}`);
     else return [withPort(server.replace(/^dns:\/\//, ""))];
     return [];
@@ -173,11 +212,18 @@ function readForward(
 }
 
 /** Returns the server block for a name: the one with the longest zone that contains it. */
-export function serverFor<S extends { zones: string[] }>(servers: readonly S[], name: string): S | undefined {
+export function serverFor<S extends { zones: string[] }>(
+  servers: readonly S[],
+  name: string,
+): S | undefined {
   let best: { server: S; length: number } | undefined;
   for (const server of servers) {
     for (const zone of server.zones) {
-      if (isWithin(name, zone) && zone.length >= (best?.length ?? -1) && zone.length !== best?.length)
+      if (
+        isWithin(name, zone) &&
+        zone.length >= (best?.length ?? -1) &&
+        zone.length !== best?.length
+      )
         best = { server, length: zone.length };
     }
   }

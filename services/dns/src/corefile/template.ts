@@ -27,15 +27,20 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
   };
   for (const option of block) {
     const [value = ""] = option.args;
-    if (option.name === "match") template.patterns.push(...option.args.map((text) => regex(text, option.line)));
+    if (option.name === "match")
+      template.patterns.push(...option.args.map((text) => regex(text, option.line)));
     else if (option.name === "answer") template.answers.push(option.args.join(" "));
-    else if (option.name === "fallthrough") template.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
-    else if (option.name === "rcode" && RCODES.includes(value.toUpperCase())) template.rcode = value.toUpperCase() as Rcode;
-    else throw new CorefileError(option.line, `template: "${option.name} ${value}" is not supported`);
+    else if (option.name === "fallthrough")
+      template.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
+    else if (option.name === "rcode" && RCODES.includes(value.toUpperCase()))
+      template.rcode = value.toUpperCase() as Rcode;
+    else
+      throw new CorefileError(option.line, `template: "${option.name} ${value}" is not supported`);
   }
   if (args.length < 1) throw new CorefileError(line, "template needs a class and a type");
   for (const text of template.answers)
-    if (!parseRecord(text.replace(/\{\{.*?\}\}/g, "1"))) throw new CorefileError(line, `template: can't read the record "${text}"`);
+    if (!parseRecord(text.replace(/\{\{.*?\}\}/g, "1")))
+      throw new CorefileError(line, `template: can't read the record "${text}"`);
   return template;
 }
 
@@ -43,18 +48,36 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
 export function answerTemplate(template: Template, question: Question): Answer | undefined {
   const name = normalize(question.name);
   const zone = template.zones.find((zone) => isWithin(name, zone));
-  if (zone === undefined || (template.type !== "ANY" && template.type !== question.type)) return undefined;
+  if (zone === undefined || (template.type !== "ANY" && template.type !== question.type))
+    return undefined;
   const patterns = template.patterns.length > 0 ? template.patterns : [/.*/];
   const match = patterns.map((pattern) => pattern.exec(`${name}.`)).find(Boolean);
   if (!match) {
-    if (!template.fallthrough || template.fallthrough.some((zone) => isWithin(name, zone))) return undefined;
-    return { rcode: "NXDOMAIN", authoritative: true, answers: [], authorities: [], additionals: [] };
+    if (!template.fallthrough || template.fallthrough.some((zone) => isWithin(name, zone)))
+      return undefined;
+    return {
+      rcode: "NXDOMAIN",
+      authoritative: true,
+      answers: [],
+      authorities: [],
+      additionals: [],
+    };
   }
-  const values: { [expression: string]: string } = { ".Name": `${name}.`, ".Zone": `${zone}.`, ".Type": question.type, ".Class": "IN" };
+  const values: { [expression: string]: string } = {
+    ".Name": `${name}.`,
+    ".Zone": `${zone}.`,
+    ".Type": question.type,
+    ".Class": "IN",
+  };
   const fill = (text: string) =>
     text.replace(/\{\{\s*(.*?)\s*\}\}/g, (_, expression: string) => {
-      const [, index, group] = /^(?:index \.Match "?(\w+)"?|\.Group\.(\w+))$/.exec(expression) ?? [];
-      return values[expression] ?? (index !== undefined ? match[Number(index)] : match.groups?.[group ?? ""]) ?? "";
+      const [, index, group] =
+        /^(?:index \.Match "?(\w+)"?|\.Group\.(\w+))$/.exec(expression) ?? [];
+      return (
+        values[expression] ??
+        (index !== undefined ? match[Number(index)] : match.groups?.[group ?? ""]) ??
+        ""
+      );
     });
   const answers = template.answers.flatMap((text) => parseRecord(fill(text)) ?? []);
   return { rcode: template.rcode, authoritative: true, answers, authorities: [], additionals: [] };
@@ -63,7 +86,8 @@ export function answerTemplate(template: Template, question: Question): Answer |
 /** Parses a record in zone file format: NAME [TTL] [CLASS] TYPE DATA. */
 export function parseRecord(text: string): Record | undefined {
   const [, name, ttl = "3600", type, rest] =
-    /^(\S+)\s+(?:(\d+)\s+)?(?:IN\s+)?(A|AAAA|CNAME|PTR|NS|TXT|SRV)\s+(.+)$/i.exec(text.trim()) ?? [];
+    /^(\S+)\s+(?:(\d+)\s+)?(?:IN\s+)?(A|AAAA|CNAME|PTR|NS|TXT|SRV)\s+(.+)$/i.exec(text.trim()) ??
+    [];
   if (!name || !type || !rest) return undefined;
   const base = { name: name.replace(/\.$/, ""), ttl: Number(ttl) };
   switch (type.toUpperCase()) {
@@ -74,7 +98,12 @@ export function parseRecord(text: string): Record | undefined {
       return {
         ...base,
         type: "SRV",
-        data: { priority: Number(priority), weight: Number(weight), port: Number(port), target: normalize(target) },
+        data: {
+          priority: Number(priority),
+          weight: Number(weight),
+          port: Number(port),
+          target: normalize(target),
+        },
       };
     }
     default:

@@ -11,10 +11,18 @@ function laggingMember(token: string) {
   const clock = new FakeClock();
   const tokens = new SimpleTokens(clock, 300);
   const stateMachine = { applied: 7, auth: { enabled: false, revision: 3 } };
-  const access = new Access({ stateMachine: stateMachine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
+  const access = new Access({
+    stateMachine: stateMachine as StateMachine,
+    clock,
+    tokens,
+    passwords: undefined as never,
+    certAuth: false,
+  });
   const users: string[] = [];
   const fail = (error: unknown) => users.push(String(error));
-  access.run({ headers: { token }, session: undefined, canceled: false, fail }, (authInfo) => users.push(authInfo.user));
+  access.run({ headers: { token }, session: undefined, canceled: false, fail }, (authInfo) =>
+    users.push(authInfo.user),
+  );
   return { clock, tokens, stateMachine, users };
 }
 
@@ -38,13 +46,26 @@ test("without authentication, a token from before a restore is eventually ignore
 
 test("requests that wait for the verification of a JWT keep their order, and later ones don't wait", async () => {
   const clock = new FakeClock();
-  const tokens = new JwtTokens(clock, { method: "HS256", privateKey: Buffer.from("secret"), publicKey: undefined, ttlMs: 60_000 });
+  const tokens = new JwtTokens(clock, {
+    method: "HS256",
+    privateKey: Buffer.from("secret"),
+    publicKey: undefined,
+    ttlMs: 60_000,
+  });
   const stateMachine = { auth: { enabled: true, revision: 3 } };
-  const access = new Access({ stateMachine: stateMachine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
+  const access = new Access({
+    stateMachine: stateMachine as StateMachine,
+    clock,
+    tokens,
+    passwords: undefined as never,
+    certAuth: false,
+  });
   const log: string[] = [];
   const run = (name: string, token: string, canceled = false) => {
     const fail = (error: unknown) => log.push(`${name} ${error}`);
-    access.run({ headers: { token }, session: undefined, canceled, fail }, (authInfo) => log.push(`${name} ${authInfo.user}`));
+    access.run({ headers: { token }, session: undefined, canceled, fail }, (authInfo) =>
+      log.push(`${name} ${authInfo.user}`),
+    );
   };
   const verified = (token: string) => tokens.verify(token).then(() => setImmediate());
   const token = await tokens.issue({ user: "alice", revision: 3 });

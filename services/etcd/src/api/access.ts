@@ -14,7 +14,9 @@ export interface AccessOptions {
   readonly clock: Clock;
   readonly tokens: SimpleTokens | JwtTokens;
   readonly passwords: Passwords;
-  /** With `--client-cert-auth`, a client that sends no token is the user that its certificate names. */
+  /**
+   * With `--client-cert-auth`, a client that sends no token is the user that its certificate names.
+   */
   readonly certAuth: boolean;
 }
 
@@ -28,7 +30,10 @@ export interface Caller {
 }
 
 const POLL_MS = 10;
-/** How long to wait for a token that another member issued and whose log entry has not been applied here yet. */
+/**
+ * How long to wait for a token that another member issued and whose log entry has not been applied
+ * here yet.
+ */
 const CATCH_UP_MS = 2000;
 
 /** Authenticates and authorizes calls. Costs almost nothing while authentication is disabled. */
@@ -40,14 +45,19 @@ export class Access {
     this.options = options;
   }
 
-  /** Runs `action` for the caller, synchronously if the user is known already. An error that `action` throws fails the call. */
+  /**
+   * Runs `action` for the caller, synchronously if the user is known already. An error that
+   * `action` throws fails the call.
+   */
   run(call: Caller, action: (authInfo: AuthInfo) => void): void {
     const { stateMachine, tokens, certAuth } = this.options;
     const token = call.headers["token"] ?? call.headers["authorization"];
     if (!stateMachine.auth.enabled) {
-      // Another member may have issued the token just after authentication was enabled, which this member doesn't know yet. If
-      // it ignored the token, the write would reach the log without a user, and fail there.
-      if (token !== undefined && this.isAhead(token)) return this.retryLater(call, token, action, 0);
+      // Another member may have issued the token just after authentication was enabled, which this
+      // member doesn't know yet. If it ignored the token, the write would reach the log without a
+      // user, and fail there.
+      if (token !== undefined && this.isAhead(token))
+        return this.retryLater(call, token, action, 0);
       return action(ANONYMOUS);
     }
     if (token === undefined) return action(certAuth ? this.byCertificate(call.session) : ANONYMOUS);
@@ -63,13 +73,23 @@ export class Access {
     return new Promise((resolve) => this.run(call, resolve));
   }
 
-  /** Returns an authorizer for the current permissions, or undefined while authentication is disabled. */
+  /**
+   * Returns an authorizer for the current permissions, or undefined while authentication is
+   * disabled.
+   */
   authorizer(authInfo: AuthInfo): Authorizer | undefined {
     const { stateMachine } = this.options;
-    return stateMachine.auth.enabled ? new Authorizer(stateMachine.auth, stateMachine.lessor, authInfo) : undefined;
+    return stateMachine.auth.enabled
+      ? new Authorizer(stateMachine.auth, stateMachine.lessor, authInfo)
+      : undefined;
   }
 
-  private runWithJwt(call: Caller, tokens: JwtTokens, token: string, action: (authInfo: AuthInfo) => void): void {
+  private runWithJwt(
+    call: Caller,
+    tokens: JwtTokens,
+    token: string,
+    action: (authInfo: AuthInfo) => void,
+  ): void {
     const cached = tokens.cached(token);
     if (cached) return action(cached);
     tokens
@@ -82,14 +102,25 @@ export class Access {
       .catch((error) => call.fail(toRpcError(error)));
   }
 
-  /** Whether the log entry that issued the token has not been applied here yet. JSON Web Tokens have no such entry. */
+  /**
+   * Whether the log entry that issued the token has not been applied here yet. JSON Web Tokens have
+   * no such entry.
+   */
   private isAhead(token: string): boolean {
     const { stateMachine, tokens } = this.options;
     return !(tokens instanceof JwtTokens) && tokenIndex(token) > stateMachine.applied;
   }
 
-  /** Retries shortly, because another member issued the token and its log entry has not been applied here yet. */
-  private retryLater(call: Caller, token: string, action: (authInfo: AuthInfo) => void, waitedMs: number): void {
+  /**
+   * Retries shortly, because another member issued the token and its log entry has not been applied
+   * here yet.
+   */
+  private retryLater(
+    call: Caller,
+    token: string,
+    action: (authInfo: AuthInfo) => void,
+    waitedMs: number,
+  ): void {
     const { stateMachine, clock } = this.options;
     clock.setTimeout(() => {
       if (call.canceled) return;

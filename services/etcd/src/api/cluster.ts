@@ -9,7 +9,13 @@ import { type Member, memberId } from "../members.ts";
 import type { Replica } from "../node/replica.ts";
 import type { ConfEntry } from "../node/state-machine.ts";
 import { PEER_PATH } from "../peer/peer.ts";
-import { type ApiContext, buildResponseHeader, linearizable, reply, withAuthentication } from "./context.ts";
+import {
+  type ApiContext,
+  buildResponseHeader,
+  linearizable,
+  reply,
+  withAuthentication,
+} from "./context.ts";
 
 const MAX_LEARNERS = 1;
 /** A learner may become a voter once it has this share of the leader's log (90 %, as in etcd). */
@@ -33,7 +39,10 @@ export function serveCluster(router: Router, c: ApiContext): void {
       }),
     );
 
-  /** Responds with the current members. The header's revision is 0, as in etcd, because membership has no revision. */
+  /**
+   * Responds with the current members. The header's revision is 0, as in etcd, because membership
+   * has no revision.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   const respond = (call: UnaryCall, message: MessageFns<any>, more: object = {}) =>
     reply(c, call, message, { header: buildResponseHeader(c, 0), members: members(), ...more });
@@ -48,8 +57,10 @@ export function serveCluster(router: Router, c: ApiContext): void {
     checkUrls(peerURLs);
     await linearizable(c);
     const all = [...stateMachine.members.values()];
-    if (all.some((m) => m.peerURLs.some((url) => peerURLs.includes(url)))) throw rpcError("peerUrlExists");
-    if (isLearner && all.filter((m) => m.isLearner).length >= MAX_LEARNERS) throw rpcError("tooManyLearners");
+    if (all.some((m) => m.peerURLs.some((url) => peerURLs.includes(url))))
+      throw rpcError("peerUrlExists");
+    if (isLearner && all.filter((m) => m.isLearner).length >= MAX_LEARNERS)
+      throw rpcError("tooManyLearners");
     const id = memberId(peerURLs, c.clusterId, String(c.clock.now()));
     const member: Member = { id, name: "", peerURLs, clientURLs: [], isLearner };
     await propose(c, { steps: [{ op: isLearner ? "add-learner" : "add-voter", id }], member });
@@ -77,7 +88,11 @@ export function serveCluster(router: Router, c: ApiContext): void {
     checkUrls(peerURLs);
     await linearizable(c);
     const { id } = mustExist(c.replica, Number(ID));
-    if ([...stateMachine.members.values()].some((m) => m.id !== id && m.peerURLs.some((url) => peerURLs.includes(url))))
+    if (
+      [...stateMachine.members.values()].some(
+        (m) => m.id !== id && m.peerURLs.some((url) => peerURLs.includes(url)),
+      )
+    )
       throw rpcError("peerUrlExists");
     await new Promise<void>((resolve, reject) => {
       c.replica.propose("publish", Buffer.from(JSON.stringify({ id, peerURLs })), undefined, (r) =>
@@ -88,15 +103,23 @@ export function serveCluster(router: Router, c: ApiContext): void {
   });
 }
 
-/** Forwards the change to the leader. Only the leader may propose it, since it knows whether another change is pending. */
+/**
+ * Forwards the change to the leader. Only the leader may propose it, since it knows whether another
+ * change is pending.
+ */
 async function propose(c: ApiContext, entry: Change): Promise<void> {
   if (c.replica.isLeader) return proposeChange(c.replica, entry);
   const leader = c.peers.connection(c.replica.leaderId);
   if (!leader) throw rpcError("noLeader");
   try {
-    await callOnce(leader, `${PEER_PATH}/ChangeMembers`, encode(ChangeMembersRequest, { entry: Buffer.from(JSON.stringify(entry)) }));
+    await callOnce(
+      leader,
+      `${PEER_PATH}/ChangeMembers`,
+      encode(ChangeMembersRequest, { entry: Buffer.from(JSON.stringify(entry)) }),
+    );
   } catch (error) {
-    // This member may learn of the leader's removal, and close the connection to it, before the leader's response arrives.
+    // This member may learn of the leader's removal, and close the connection to it, before the
+    // leader's response arrives.
     const [step] = entry.steps;
     if (step?.op !== "remove" || c.replica.stateMachine.members.has(step.id)) throw error;
   }
@@ -105,18 +128,24 @@ async function propose(c: ApiContext, entry: Change): Promise<void> {
 }
 
 /**
- * Validates and proposes a membership change on the leader. Other members forward their clients' changes to it.
+ * Validates and proposes a membership change on the leader. Other members forward their clients'
+ * changes to it.
  * @throws RpcError if this member isn't the leader, or the change could cause a loss of quorum
  */
 export function proposeChange(replica: Replica, entry: Change): Promise<void> {
   if (!replica.isLeader) throw rpcError("notLeader");
   const [step] = entry.steps;
-  if (step?.op === "add-voter" && replica.stateMachine.members.get(step.id)?.isLearner && !isCaughtUp(replica, step.id)) {
+  if (
+    step?.op === "add-voter" &&
+    replica.stateMachine.members.get(step.id)?.isLearner &&
+    !isCaughtUp(replica, step.id)
+  ) {
     throw rpcError("learnerNotReady");
   }
   const isNew = step !== undefined && !replica.stateMachine.members.has(step.id);
   if (isNew && step.op !== "remove") checkCanAdd(replica, step.op === "add-voter");
-  if (step?.op === "remove" && replica.node.conf.voters.includes(step.id)) checkCanRemove(replica, step.id);
+  if (step?.op === "remove" && replica.node.conf.voters.includes(step.id))
+    checkCanRemove(replica, step.id);
   return replica.proposeConf(entry);
 }
 
@@ -130,18 +159,20 @@ const isActive = (replica: Replica, id: number) =>
   id === replica.node.status().id || replica.node.progress?.get(id)?.recentlyActive === true;
 
 /** Returns whether the member has ever run: a member publishes its name when it starts. */
-const isStarted = (replica: Replica, id: number) => replica.stateMachine.members.get(id)?.name !== "";
+const isStarted = (replica: Replica, id: number) =>
+  replica.stateMachine.members.get(id)?.name !== "";
 
 /**
- * etcd's strict reconfiguration check. A new voter raises the quorum before it starts, so the started members must form that quorum without
- * it, and all of them must be active.
+ * etcd's strict reconfiguration check. A new voter raises the quorum before it starts, so the
+ * started members must form that quorum without it, and all of them must be active.
  * @throws RpcError
  */
 function checkCanAdd(replica: Replica, voter: boolean): void {
   const { voters } = replica.node.conf;
   const started = voters.filter((id) => isStarted(replica, id)).length;
   // A cluster of one member may always get a second one.
-  if (voter && !(started === 1 && voters.length === 1) && started < quorum(voters.length + 1)) throw rpcError("memberNotEnoughStarted");
+  if (voter && !(started === 1 && voters.length === 1) && started < quorum(voters.length + 1))
+    throw rpcError("memberNotEnoughStarted");
   if (!voters.every((id) => isActive(replica, id))) throw rpcError("unhealthy");
 }
 
@@ -151,8 +182,13 @@ function checkCanAdd(replica: Replica, voter: boolean): void {
  */
 function checkCanRemove(replica: Replica, removedId: number): void {
   const left = replica.node.conf.voters.filter((id) => id !== removedId);
-  if (left.filter((id) => isStarted(replica, id)).length < quorum(left.length)) throw rpcError("memberNotEnoughStarted");
-  if (isActive(replica, removedId) && left.filter((id) => isActive(replica, id)).length < quorum(left.length)) throw rpcError("unhealthy");
+  if (left.filter((id) => isStarted(replica, id)).length < quorum(left.length))
+    throw rpcError("memberNotEnoughStarted");
+  if (
+    isActive(replica, removedId) &&
+    left.filter((id) => isActive(replica, id)).length < quorum(left.length)
+  )
+    throw rpcError("unhealthy");
 }
 
 const quorum = (count: number) => (count === 0 ? 0 : Math.floor(count / 2) + 1);

@@ -26,7 +26,10 @@ export interface ApiContext {
   readonly limits: { maxRequestBytes: number; maxTxnOps: number; quotaBytes: number };
 }
 
-export const buildResponseHeader = (c: ApiContext, revision = c.replica.stateMachine.store.revision) => ({
+export const buildResponseHeader = (
+  c: ApiContext,
+  revision = c.replica.stateMachine.store.revision,
+) => ({
   clusterId: c.clusterId,
   memberId: c.memberId,
   revision,
@@ -34,14 +37,23 @@ export const buildResponseHeader = (c: ApiContext, revision = c.replica.stateMac
 });
 
 /** Sends a response of this type, with its header. */
-export function reply(c: ApiContext, call: UnaryCall, message: MessageFns<object>, value: object): void {
+export function reply(
+  c: ApiContext,
+  call: UnaryCall,
+  message: MessageFns<object>,
+  value: object,
+): void {
   call.reply(encode(message, { header: buildResponseHeader(c), ...value }));
 }
 
 export const linearizable = (c: ApiContext): Promise<void> =>
-  new Promise((resolve, reject) => c.replica.linearizable((error) => (error ? reject(error) : resolve())));
+  new Promise((resolve, reject) =>
+    c.replica.linearizable((error) => (error ? reject(error) : resolve())),
+  );
 
-/** Replicates a command on behalf of a user. Permissions are checked when the command is applied. */
+/**
+ * Replicates a command on behalf of a user. Permissions are checked when the command is applied.
+ */
 export function propose(
   c: ApiContext,
   authInfo: AuthInfo,
@@ -59,12 +71,27 @@ export function propose(
  * Does the same as `propose`, but returns a promise.
  * @throws RpcError
  */
-export const proposeAsync = (c: ApiContext, authInfo: AuthInfo, kind: CommandKind, payload: Buffer): Promise<Result> =>
-  new Promise((resolve, reject) => propose(c, authInfo, kind, payload, undefined, (r) => (r instanceof Error ? reject(r) : resolve(r))));
+export const proposeAsync = (
+  c: ApiContext,
+  authInfo: AuthInfo,
+  kind: CommandKind,
+  payload: Buffer,
+): Promise<Result> =>
+  new Promise((resolve, reject) =>
+    propose(c, authInfo, kind, payload, undefined, (r) =>
+      r instanceof Error ? reject(r) : resolve(r),
+    ),
+  );
 
-/** Turns an async function into a handler that knows its caller. An error that the function throws fails the call. */
+/**
+ * Turns an async function into a handler that knows its caller. An error that the function throws
+ * fails the call.
+ */
 export const withAuthentication =
-  (c: ApiContext, handler: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>) =>
+  (
+    c: ApiContext,
+    handler: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>,
+  ) =>
   (request: Buffer, call: UnaryCall): void => {
     c.access
       .identify(call)

@@ -10,15 +10,22 @@ const VALIDATE = 0;
 const CANCEL = 2;
 
 /**
- * Serves Maintenance.Downgrade, which announces that members of the previous minor version will replace the current ones. As in
- * etcd 3.5, it only records the announcement: the cluster's version changes when the last member has been replaced.
+ * Serves Maintenance.Downgrade, which announces that members of the previous minor version will
+ * replace the current ones. As in etcd 3.5, it only records the announcement: the cluster's version
+ * changes when the last member has been replaced.
  */
-export async function downgrade(c: ApiContext, request: Buffer, call: UnaryCall, authInfo: AuthInfo): Promise<void> {
+export async function downgrade(
+  c: ApiContext,
+  request: Buffer,
+  call: UnaryCall,
+  authInfo: AuthInfo,
+): Promise<void> {
   const { stateMachine } = c.replica;
   stateMachine.auth.requireAdmin(authInfo);
   const { action, version } = decode(rpc.DowngradeRequest, request);
   await linearizable(c);
-  const announce = (target: string) => proposeAsync(c, authInfo, "downgrade", Buffer.from(JSON.stringify({ target })));
+  const announce = (target: string) =>
+    proposeAsync(c, authInfo, "downgrade", Buffer.from(JSON.stringify({ target })));
   if ((action as number) === CANCEL) {
     if (stateMachine.downgrade === "") throw rpcError("noInflightDowngrade");
     await announce("");

@@ -1,12 +1,16 @@
 import { Code, decode, encode, RpcError } from "@flotilla/rpc";
-import { HealthCheckRequest, HealthCheckResponse, HealthCheckResponse_ServingStatus as ServingStatus } from "@flotilla/rpc/health";
+import {
+  HealthCheckRequest,
+  HealthCheckResponse,
+  HealthCheckResponse_ServingStatus as ServingStatus,
+} from "@flotilla/rpc/health";
 import type { Router, StreamCall } from "@flotilla/rpc/transport";
 
 const { SERVING, SERVICE_UNKNOWN } = ServingStatus;
 
 /**
- * Serves grpc.health.v1.Health (grpc/proposal A17). The status is always SERVING while the process responds. Only the overall server, named
- * "", is known.
+ * Serves grpc.health.v1.Health (grpc/proposal A17). The status is always SERVING while the process
+ * responds. Only the overall server, named "", is known.
  */
 export function serveHealth(router: Router): void {
   router.unary("/grpc.health.v1.Health/Check", (request, call) => {
@@ -16,7 +20,8 @@ export function serveHealth(router: Router): void {
   router.streaming(
     "/grpc.health.v1.Health/Watch",
     (call: StreamCall) => {
-      call.onMessage = (request) => call.send(statusMessage(serviceOf(request) === "" ? SERVING : SERVICE_UNKNOWN));
+      call.onMessage = (request) =>
+        call.send(statusMessage(serviceOf(request) === "" ? SERVING : SERVICE_UNKNOWN));
     },
     "server_stream",
   );

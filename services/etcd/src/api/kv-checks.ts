@@ -2,7 +2,9 @@ import type { DeleteOp, Op, PutOp, TxnOp } from "@flotilla/mvcc";
 import { inRange } from "@flotilla/mvcc";
 import { rpcError } from "../errors.ts";
 
-/** Request validation, before a request is proposed or read. All of these functions throw RpcError. */
+/**
+ * Request validation, before a request is proposed or read. All of these functions throw RpcError.
+ */
 
 export function checkRange({ key, sortIsValid }: { key: string; sortIsValid?: boolean }): void {
   if (key.length === 0) throw rpcError("emptyKey");
@@ -18,13 +20,15 @@ export function checkPut(p: PutOp): void {
 const MAX_NESTED_TXN_SIZE = 4096;
 
 /**
- * Returns how many comparisons and operations a transaction may have at all levels together. `--max-txn-ops` limits each list alone,
- * which would allow a million by nesting. They are decoded before the caller is authenticated, and checked against each other.
+ * Returns how many comparisons and operations a transaction may have at all levels together.
+ * `--max-txn-ops` limits each list alone, which would allow a million by nesting. They are decoded
+ * before the caller is authenticated, and checked against each other.
  */
 export const txnSizeMax = (maxOps: number): number => Math.max(MAX_NESTED_TXN_SIZE, 3 * maxOps);
 
 export function checkTxn(t: TxnOp, maxOps: number): void {
-  if (Math.max(t.compare.length, t.success.length, t.failure.length) > maxOps) throw rpcError("tooManyOps");
+  if (Math.max(t.compare.length, t.success.length, t.failure.length) > maxOps)
+    throw rpcError("tooManyOps");
   for (const c of t.compare) if (c.key.length === 0) throw rpcError("emptyKey");
   for (const op of [...t.success, ...t.failure]) {
     if (op.kind === "put") checkPut(op.put);
@@ -42,7 +46,8 @@ interface Writes {
 }
 
 /**
- * Rejects a transaction that puts a key twice, or puts a key that it deletes, since the result would depend on the order.
+ * Rejects a transaction that puts a key twice, or puts a key that it deletes, since the result
+ * would depend on the order.
  * @throws RpcError
  */
 function collectWrites(ops: readonly Op[]): Writes {
@@ -55,7 +60,8 @@ function collectWrites(ops: readonly Op[]): Writes {
     const b = collectWrites(op.txn.failure);
     const puts = new Set([...a.puts, ...b.puts]);
     for (const key of puts) checkNoOverlap(all, key);
-    for (const d of [...a.deletes, ...b.deletes]) for (const key of all.puts) if (inRange(d, key)) throw rpcError("duplicateKey");
+    for (const d of [...a.deletes, ...b.deletes])
+      for (const key of all.puts) if (inRange(d, key)) throw rpcError("duplicateKey");
     for (const key of puts) all.puts.add(key);
     all.deletes.push(...a.deletes, ...b.deletes);
   }
@@ -72,7 +78,9 @@ function checkNoOverlap(all: Writes, key: string): void {
 }
 
 export const isReadOnly = (t: TxnOp): boolean =>
-  [...t.success, ...t.failure].every((op) => op.kind === "range" || (op.kind === "txn" && isReadOnly(op.txn)));
+  [...t.success, ...t.failure].every(
+    (op) => op.kind === "range" || (op.kind === "txn" && isReadOnly(op.txn)),
+  );
 
 export const isSerializable = (t: TxnOp): boolean =>
   [...t.success, ...t.failure].every(

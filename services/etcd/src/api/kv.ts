@@ -2,18 +2,44 @@ import { range, txn } from "@flotilla/mvcc";
 import type { Router, UnaryCall, Writer } from "@flotilla/rpc/transport";
 import type { AuthInfo } from "../auth/types.ts";
 import type { CommandKind } from "../codec/command.ts";
-import { type RangeRequest, toCompactCommand, toDeleteCommand, toPutCommand, toRangeCommand, toTxnCommand } from "../codec/kv-requests.ts";
-import { encodeResponseFrame, writeDelete, writePut, writeRange, writeTxn } from "../codec/kv-responses.ts";
+import {
+  type RangeRequest,
+  toCompactCommand,
+  toDeleteCommand,
+  toPutCommand,
+  toRangeCommand,
+  toTxnCommand,
+} from "../codec/kv-requests.ts";
+import {
+  encodeResponseFrame,
+  writeDelete,
+  writePut,
+  writeRange,
+  writeTxn,
+} from "../codec/kv-responses.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import { type Result, writesValues } from "../node/state-machine.ts";
 import { type ApiContext, propose } from "./context.ts";
-import { checkPut, checkRange, checkTxn, isReadOnly, isSerializable, txnSizeMax } from "./kv-checks.ts";
+import {
+  checkPut,
+  checkRange,
+  checkTxn,
+  isReadOnly,
+  isSerializable,
+  txnSizeMax,
+} from "./kv-checks.ts";
 import { checkQuota } from "./quota.ts";
 
 /** Serves etcdserverpb.KV: reads come from the MVCC store, and writes go through the Raft log. */
 export function serveKv(router: Router, c: ApiContext): void {
   const { stateMachine } = c.replica;
-  const write = (call: UnaryCall, kind: CommandKind, request: Buffer, decoded: unknown, respond: (r: Result) => void) => {
+  const write = (
+    call: UnaryCall,
+    kind: CommandKind,
+    request: Buffer,
+    decoded: unknown,
+    respond: (r: Result) => void,
+  ) => {
     if (request.length > c.limits.maxRequestBytes) throw rpcError("requestTooLarge");
     // The log keeps the payload in memory, so the payload must not share the connection's buffer.
     c.access.run(call, (authInfo) =>
@@ -25,8 +51,8 @@ export function serveKv(router: Router, c: ApiContext): void {
   };
 
   /**
-   * Authorizes the caller after this member has caught up with the leader. Otherwise a permission change that is applied in between would
-   * fail the read with "revision of auth store is old".
+   * Authorizes the caller after this member has caught up with the leader. Otherwise a permission
+   * change that is applied in between would fail the read with "revision of auth store is old".
    */
   const read = (call: UnaryCall, serializable: boolean, respond: (authInfo: AuthInfo) => void) => {
     const run = () => {
@@ -93,7 +119,11 @@ export function serveKv(router: Router, c: ApiContext): void {
     c.access.run(call, (authInfo) => {
       stateMachine.auth.requireUser(authInfo);
       write(call, "compact", request, toCompactCommand(request), () => {
-        call.replyFramed(encodeResponseFrame(48, (w) => c.header.write(w, stateMachine.store.revision, c.replica.node.term)));
+        call.replyFramed(
+          encodeResponseFrame(48, (w) =>
+            c.header.write(w, stateMachine.store.revision, c.replica.node.term),
+          ),
+        );
       });
     });
   });
@@ -107,7 +137,8 @@ function sendRange(c: ApiContext, call: UnaryCall, authInfo: AuthInfo, q: RangeR
     const result = range(store, q);
     let size = 64;
     for (const v of result.kvs) size += v.key.length + (q.keysOnly ? 0 : v.size) + 48;
-    const write = (w: Writer) => writeRange(c.header.write(w, store.revision, c.replica.node.term), result, q.keysOnly);
+    const write = (w: Writer) =>
+      writeRange(c.header.write(w, store.revision, c.replica.node.term), result, q.keysOnly);
     call.replyFramed(encodeResponseFrame(size, write, call.borrow(size)));
   } catch (error) {
     call.fail(toRpcError(error));

@@ -9,12 +9,22 @@ import { rpcError } from "../errors.ts";
 import { type LeaseTimes, leaseTimes, renewLease } from "../node/lease-times.ts";
 import { decodeLeaseTimes } from "../node/peer-service.ts";
 import { PEER_PATH } from "../peer/peer.ts";
-import { type ApiContext, buildResponseHeader, linearizable, propose, reply, withAuthentication } from "./context.ts";
+import {
+  type ApiContext,
+  buildResponseHeader,
+  linearizable,
+  propose,
+  reply,
+  withAuthentication,
+} from "./context.ts";
 
 const FORWARD_TRIES = 10;
 const FORWARD_WAIT_MS = 100;
 
-/** Serves etcdserverpb.Lease. Grants and revocations go through the log, while only the leader measures the remaining time. */
+/**
+ * Serves etcdserverpb.Lease. Grants and revocations go through the log, while only the leader
+ * measures the remaining time.
+ */
 export function serveLease(router: Router, c: ApiContext): void {
   const { replica } = c;
   const { stateMachine } = replica;
@@ -27,7 +37,8 @@ export function serveLease(router: Router, c: ApiContext): void {
       stateMachine.auth.requireUser(authInfo);
       propose(c, authInfo, "lease-grant", payload, undefined, (result) => {
         if (result instanceof Error) call.fail(result);
-        else if (result.kind === "lease-grant") reply(c, call, rpc.LeaseGrantResponse, { ID: result.id, TTL: result.ttlSeconds });
+        else if (result.kind === "lease-grant")
+          reply(c, call, rpc.LeaseGrantResponse, { ID: result.id, TTL: result.ttlSeconds });
       });
     });
   });
@@ -56,7 +67,13 @@ export function serveLease(router: Router, c: ApiContext): void {
       onLeader(c, "LeaseKeepAlive", ID, renewLease).then(
         ({ ttlSeconds }) => {
           // The response for a lease that no longer exists has a TTL of 0, as in etcd.
-          call.send(encode(rpc.LeaseKeepAliveResponse, { header: buildResponseHeader(c), ID, TTL: Math.max(0, ttlSeconds) }));
+          call.send(
+            encode(rpc.LeaseKeepAliveResponse, {
+              header: buildResponseHeader(c),
+              ID,
+              TTL: Math.max(0, ttlSeconds),
+            }),
+          );
           renewing--;
           endWhenDone();
         },
@@ -75,7 +92,8 @@ export function serveLease(router: Router, c: ApiContext): void {
     // Listing the attached keys requires read permission on them.
     if (keys) c.access.authorizer(authInfo)?.leaseKeys(ID);
     const { ttlSeconds, grantedSeconds } = await onLeader(c, "LeaseTimeToLive", ID, leaseTimes);
-    const attached = keys && ttlSeconds >= 0 ? [...(stateMachine.lessor.get(ID)?.keys ?? [])].sort() : [];
+    const attached =
+      keys && ttlSeconds >= 0 ? [...(stateMachine.lessor.get(ID)?.keys ?? [])].sort() : [];
     reply(c, call, rpc.LeaseTimeToLiveResponse, {
       ID,
       TTL: ttlSeconds,
@@ -87,21 +105,32 @@ export function serveLease(router: Router, c: ApiContext): void {
 
   const list = async (_request: Buffer, call: UnaryCall) => {
     await linearizable(c);
-    reply(c, call, rpc.LeaseLeasesResponse, { leases: [...stateMachine.lessor.all()].map(({ id }) => ({ ID: id })) });
+    reply(c, call, rpc.LeaseLeasesResponse, {
+      leases: [...stateMachine.lessor.all()].map(({ id }) => ({ ID: id })),
+    });
   };
   router.unary("/etcdserverpb.Lease/LeaseLeases", withAuthentication(c, list));
 }
 
 /**
- * Runs `local` on the leader, otherwise forwards the request to the leader. Retries for about a second if there is no leader.
+ * Runs `local` on the leader, otherwise forwards the request to the leader. Retries for about a
+ * second if there is no leader.
  * @throws RpcError if no leader responds in that time
  */
-async function onLeader(c: ApiContext, method: string, id: string, local: typeof leaseTimes): Promise<LeaseTimes> {
+async function onLeader(
+  c: ApiContext,
+  method: string,
+  id: string,
+  local: typeof leaseTimes,
+): Promise<LeaseTimes> {
   for (let n = 0; n < FORWARD_TRIES; n++) {
     const leader = c.peers.connection(c.replica.leaderId);
     try {
       if (c.replica.isLeader) return await local(c.replica, id, c.clock);
-      if (leader) return decodeLeaseTimes(await callOnce(leader, `${PEER_PATH}/${method}`, encode(LeaseRequest, { id })));
+      if (leader)
+        return decodeLeaseTimes(
+          await callOnce(leader, `${PEER_PATH}/${method}`, encode(LeaseRequest, { id })),
+        );
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
       // The leader has just changed or stopped: retry.

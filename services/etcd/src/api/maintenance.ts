@@ -17,20 +17,26 @@ const TRANSFER_TIMEOUT_MS = 3000;
 export function serveMaintenance(router: Router, c: ApiContext): void {
   const { replica } = c;
   const { stateMachine } = replica;
-  const method = (name: string, run: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>) =>
-    router.unary(`/etcdserverpb.Maintenance/${name}`, withAuthentication(c, run));
+  const method = (
+    name: string,
+    run: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>,
+  ) => router.unary(`/etcdserverpb.Maintenance/${name}`, withAuthentication(c, run));
   const admin = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
     method(name, async (request, call, authInfo) => {
       stateMachine.auth.requireAdmin(authInfo);
       await run(request, call);
     });
 
-  const alarms = () => [...stateMachine.alarms].flatMap(([id, set]) => [...set].map((alarm) => ({ memberID: String(id), alarm })));
+  const alarms = () =>
+    [...stateMachine.alarms].flatMap(([id, set]) =>
+      [...set].map((alarm) => ({ memberID: String(id), alarm })),
+    );
 
   method("Status", async (_request, call) => {
     const status = replica.node.status();
     const errors = status.leader === 0 ? ["etcdserver: no leader"] : [];
-    for (const { memberID, alarm } of alarms()) errors.push(`memberID:${memberID} alarm:${ALARM_NAMES[alarm]} `);
+    for (const { memberID, alarm } of alarms())
+      errors.push(`memberID:${memberID} alarm:${ALARM_NAMES[alarm]} `);
     reply(c, call, rpc.StatusResponse, {
       version: SERVER_VERSION,
       dbSize: stateMachine.store.bytes,
@@ -48,11 +54,16 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
     const { action, memberID, alarm } = decode(rpc.AlarmRequest, request);
     if (action === 0) return reply(c, call, rpc.AlarmResponse, { alarms: alarms() });
     stateMachine.auth.requireAdmin(authInfo);
-    const targets = memberID === "0" ? alarms().filter((a) => alarm === 0 || a.alarm === alarm) : [{ memberID, alarm }];
+    const targets =
+      memberID === "0"
+        ? alarms().filter((a) => alarm === 0 || a.alarm === alarm)
+        : [{ memberID, alarm }];
     for (const target of targets) {
       const entry = { memberId: Number(target.memberID), alarm: target.alarm, on: action === 1 };
       await new Promise<void>((resolve, reject) => {
-        replica.propose("alarm", Buffer.from(JSON.stringify(entry)), undefined, (r) => (r instanceof Error ? reject(r) : resolve()));
+        replica.propose("alarm", Buffer.from(JSON.stringify(entry)), undefined, (r) =>
+          r instanceof Error ? reject(r) : resolve(),
+        );
       });
     }
     reply(c, call, rpc.AlarmResponse, { alarms: targets });
@@ -61,12 +72,17 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
   // Defragmenting does nothing, because the MVCC store has no free pages.
   admin("Defragment", async (_request, call) => reply(c, call, rpc.DefragmentResponse, {}));
 
-  admin("Hash", async (_request, call) => reply(c, call, rpc.HashResponse, { hash: hashKv(stateMachine.store, 0) }));
+  admin("Hash", async (_request, call) =>
+    reply(c, call, rpc.HashResponse, { hash: hashKv(stateMachine.store, 0) }),
+  );
 
   admin("HashKV", async (request, call) => {
     try {
       const { revision } = decode(rpc.HashKVRequest, request);
-      reply(c, call, rpc.HashKVResponse, { hash: hashKv(stateMachine.store, revision), compactRevision: stateMachine.store.compacted });
+      reply(c, call, rpc.HashKVResponse, {
+        hash: hashKv(stateMachine.store, revision),
+        compactRevision: stateMachine.store.compacted,
+      });
     } catch (error) {
       throw toRpcError(error);
     }

@@ -1,6 +1,11 @@
 import type { Clock, Timer, Tracer } from "@flotilla/base";
 import type { Headers } from "@flotilla/rpc/transport";
-import { Router, type StreamCall, type StreamCallHandler, type UnaryHandler } from "@flotilla/rpc/transport";
+import {
+  Router,
+  type StreamCall,
+  type StreamCallHandler,
+  type UnaryHandler,
+} from "@flotilla/rpc/transport";
 import { toRangeCommand } from "../codec/kv-requests.ts";
 import { rpcError } from "../errors.ts";
 import type { Replica } from "../node/replica.ts";
@@ -14,12 +19,15 @@ const STATUS = "/etcdserverpb.Maintenance/Status";
 const SNAPSHOT = "/etcdserverpb.Maintenance/Snapshot";
 const HEALTH = "/grpc.health.v1.Health/";
 
-/** Returns whether the client wants an error if the member has no leader (WithRequireLeader of etcd's client). */
+/**
+ * Returns whether the client wants an error if the member has no leader (WithRequireLeader of
+ * etcd's client).
+ */
 const needsLeader = (headers: Headers) => headers["hasleader"] === "true";
 
 /**
- * The client API's router, with the checks that apply to all methods. A learner rejects calls that could silently return stale data, and
- * calls that require a leader fail when there is none.
+ * The client API's router, with the checks that apply to all methods. A learner rejects calls that
+ * could silently return stale data, and calls that require a leader fail when there is none.
  */
 export class ClientRouter extends Router {
   private readonly replica: Replica;
@@ -27,7 +35,13 @@ export class ClientRouter extends Router {
   private readonly timer: Timer;
   private readonly tracer: Tracer | undefined;
 
-  constructor(maxMessageBytes: number, replica: Replica, clock: Clock, electionMs: number, tracer?: Tracer) {
+  constructor(
+    maxMessageBytes: number,
+    replica: Replica,
+    clock: Clock,
+    electionMs: number,
+    tracer?: Tracer,
+  ) {
     super(maxMessageBytes);
     this.replica = replica;
     this.tracer = tracer;
@@ -49,7 +63,11 @@ export class ClientRouter extends Router {
     super.unary(path, this.tracer ? tracedHandler(this.tracer, path, checked) : checked);
   }
 
-  override streaming(path: string, handler: StreamCallHandler, type?: "bidi_stream" | "server_stream"): void {
+  override streaming(
+    path: string,
+    handler: StreamCallHandler,
+    type?: "bidi_stream" | "server_stream",
+  ): void {
     super.streaming(
       path,
       (call) => {

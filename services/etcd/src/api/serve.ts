@@ -11,7 +11,11 @@ import { serveMaintenance } from "./maintenance.ts";
 import { serveWatch } from "./watch.ts";
 
 /** Registers all services of etcd's client API. */
-export function serveClientApi(router: Router, c: ApiContext, progressNotifyMs: number): { stop(): void } {
+export function serveClientApi(
+  router: Router,
+  c: ApiContext,
+  progressNotifyMs: number,
+): { stop(): void } {
   serveKv(router, c);
   const watch = serveWatch(router, c, progressNotifyMs);
   serveLease(router, c);

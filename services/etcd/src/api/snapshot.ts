@@ -7,8 +7,8 @@ import { boltSize, writeBolt } from "../restore/bolt/writer.ts";
 import { type ApiContext, buildResponseHeader } from "./context.ts";
 
 /**
- * Serves Maintenance.Snapshot. The state is streamed in etcd's bbolt format, so that etcdctl can inspect it and etcd can restore it. The
- * last 32 bytes are the SHA-256 of everything before.
+ * Serves Maintenance.Snapshot. The state is streamed in etcd's bbolt format, so that etcdctl can
+ * inspect it and etcd can restore it. The last 32 bytes are the SHA-256 of everything before.
  */
 export function serveSnapshot(router: Router, c: ApiContext): void {
   router.streaming(
@@ -30,18 +30,25 @@ export function serveSnapshot(router: Router, c: ApiContext): void {
   );
 }
 
-async function stream(c: ApiContext, call: StreamCall, client: { closed: boolean; wake: () => void }): Promise<void> {
+async function stream(
+  c: ApiContext,
+  call: StreamCall,
+  client: { closed: boolean; wake: () => void },
+): Promise<void> {
   const { stateMachine } = c.replica;
-  const yieldToEventLoop = () => new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
+  const yieldToEventLoop = () =>
+    new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
   const send = async (blob: Buffer, remainingBytes: number) => {
-    call.send(encode(rpc.SnapshotResponse, { header: buildResponseHeader(c), remainingBytes, blob }));
+    call.send(
+      encode(rpc.SnapshotResponse, { header: buildResponseHeader(c), remainingBytes, blob }),
+    );
     if (call.writable || client.closed) return yieldToEventLoop();
     await new Promise<void>((resolve) => {
       client.wake = resolve;
     });
   };
-  // Versions of keys are immutable, and `hold` keeps them from being compacted. So the snapshot stays consistent during later
-  // writes.
+  // Versions of keys are immutable, and `hold` keeps them from being compacted. So the snapshot
+  // stays consistent during later writes.
   const release = stateMachine.store.hold();
   try {
     const buckets = buildBuckets(stateMachine, versionsByRevision(stateMachine.store));

@@ -10,7 +10,11 @@ type Done = (result: Result | Error) => void;
 export const tracedHandler =
   (tracer: Tracer, path: string, handler: UnaryHandler): UnaryHandler =>
   (request, call) => {
-    const span = tracer.start(path.slice(1), { parent: call.headers["traceparent"], kind: "server", attributes: { "rpc.system": "grpc" } });
+    const span = tracer.start(path.slice(1), {
+      parent: call.headers["traceparent"],
+      kind: "server",
+      attributes: { "rpc.system": "grpc" },
+    });
     call.onClose(() => {
       const { code = Code.CANCELLED } = call;
       span.setAttributes({ "rpc.grpc.status_code": code });
@@ -20,7 +24,8 @@ export const tracedHandler =
   };
 
 /**
- * Starts the span of a proposal. It covers forwarding to the leader, replication, the fsync of a quorum, and applying the entry here.
+ * Starts the span of a proposal. It covers forwarding to the leader, replication, the fsync of a
+ * quorum, and applying the entry here.
  * @returns the callback for the proposal, which ends the span and calls `done`
  */
 export function traceProposal(tracer: Tracer, { node, stateMachine }: Replica, done: Done): Done {
@@ -31,10 +36,15 @@ export function traceProposal(tracer: Tracer, { node, stateMachine }: Replica, d
     const leader = stateMachine.members.get(node.leader)?.name;
     if (result instanceof Error) span.end(result.message);
     else {
-      span.setAttributes({ "raft.leader": leader, "raft.term": stateMachine.appliedTerm, "raft.index": stateMachine.applied });
+      span.setAttributes({
+        "raft.leader": leader,
+        "raft.term": stateMachine.appliedTerm,
+        "raft.index": stateMachine.applied,
+      });
       span.end();
     }
-    // The callback runs in the Raft loop, where the active span is that of whichever call has scheduled the iteration.
+    // The callback runs in the Raft loop, where the active span is that of whichever call has
+    // scheduled the iteration.
     tracer.activate(undefined, () => done(result));
   };
 }

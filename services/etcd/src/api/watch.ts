@@ -1,5 +1,11 @@
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { isTombstone, type KeyRange, type Version, type Watcher, type WatchSink } from "@flotilla/mvcc";
+import {
+  isTombstone,
+  type KeyRange,
+  type Version,
+  type Watcher,
+  type WatchSink,
+} from "@flotilla/mvcc";
 import { decode, goError, RpcError } from "@flotilla/rpc";
 import type { WatchCreateRequest } from "@flotilla/rpc/etcd";
 import * as rpc from "@flotilla/rpc/etcd";
@@ -25,7 +31,11 @@ interface ActiveWatch {
 }
 
 /** Serves etcdserverpb.Watch, where one stream carries many watches. */
-export function serveWatch(router: Router, c: ApiContext, progressNotifyMs: number): { stop(): void } {
+export function serveWatch(
+  router: Router,
+  c: ApiContext,
+  progressNotifyMs: number,
+): { stop(): void } {
   const sessions = new Set<WatchSession>();
   const cache = new EventCache();
   router.streaming("/etcdserverpb.Watch/Watch", (call) => {
@@ -108,12 +118,17 @@ class WatchSession implements WatchSink {
     }
   }
 
-  /** Creates a watch if the caller may read its keys. A rejection is sent as a response and leaves the stream open. */
+  /**
+   * Creates a watch if the caller may read its keys. A rejection is sent as a response and leaves
+   * the stream open.
+   */
   private admit(request: WatchCreateRequest): void {
     const reject = (error: unknown) => {
       if (!(error instanceof RpcError)) return this.call.fail(error);
       const { revision } = this.c.replica.stateMachine.store;
-      this.send(-1, revision, (w) => w.bool(0x18, true).bool(0x20, true).text(0x32, goError(error.code, error.message)));
+      this.send(-1, revision, (w) =>
+        w.bool(0x18, true).bool(0x20, true).text(0x32, goError(error.code, error.message)),
+      );
     };
     const { call } = this;
     const caller = {
@@ -143,15 +158,26 @@ class WatchSession implements WatchSink {
       id = this.next++;
     } else if (this.open.has(id)) {
       return this.send(-1, store.revision, (w) =>
-        w.bool(0x18, true).bool(0x20, true).text(0x32, "mvcc: duplicate watch ID provided on the WatchStream"),
+        w
+          .bool(0x18, true)
+          .bool(0x20, true)
+          .text(0x32, "mvcc: duplicate watch ID provided on the WatchStream"),
       );
     }
     if (end !== undefined && end !== "\0" && key >= end) {
-      return this.send(-1, store.revision, (w) => w.bool(0x18, true).bool(0x20, true).text(0x32, "mvcc: watcher range is empty"));
+      return this.send(-1, store.revision, (w) =>
+        w.bool(0x18, true).bool(0x20, true).text(0x32, "mvcc: watcher range is empty"),
+      );
     }
     this.send(id, store.revision, (w) => w.bool(0x18, true));
     const filters = request.filters as number[];
-    const spec = { key, end, start: Math.max(0, request.startRevision), noPut: filters.includes(NOPUT), noDelete: filters.includes(1) };
+    const spec = {
+      key,
+      end,
+      start: Math.max(0, request.startRevision),
+      noPut: filters.includes(NOPUT),
+      noDelete: filters.includes(1),
+    };
     const watcher = watch.watch(spec, this);
     const open: ActiveWatch = {
       id,
@@ -174,7 +200,10 @@ class WatchSession implements WatchSink {
     this.send(id, this.c.replica.stateMachine.store.revision, (w) => w.bool(0x20, true));
   }
 
-  /** Sends the current revision if every watch of the stream has received all events up to it. Otherwise it sends nothing. */
+  /**
+   * Sends the current revision if every watch of the stream has received all events up to it.
+   * Otherwise it sends nothing.
+   */
   private progress(): void {
     const { store, watch } = this.c.replica.stateMachine;
     watch.publish();
@@ -186,9 +215,15 @@ class WatchSession implements WatchSink {
     const fragmentBytes = this.c.limits.maxRequestBytes + GRPC_OVERHEAD_BYTES;
     for (let from = 0; from < versions.length; ) {
       let to = from;
-      for (let bytes = 0; to < versions.length && (to === from || bytes < fragmentBytes); to++) bytes += sizeOf(versions[to]!);
+      for (let bytes = 0; to < versions.length && (to === from || bytes < fragmentBytes); to++)
+        bytes += sizeOf(versions[to]!);
       const events = this.cache.join(versions.slice(from, to), open.prevKv, revision);
-      this.send(open.id, revision, (w) => w.bool(0x38, to < versions.length).raw(events), events.length);
+      this.send(
+        open.id,
+        revision,
+        (w) => w.bool(0x38, to < versions.length).raw(events),
+        events.length,
+      );
       from = to;
     }
   }
@@ -214,4 +249,5 @@ const rangeOf = ({ key, rangeEnd }: WatchCreateRequest): KeyRange => ({
   end: rangeEnd.length === 0 ? undefined : rangeEnd.toString("latin1"),
 });
 
-const sizeOf = (v: Version) => v.key.length + v.size + (v.prev && !isTombstone(v.prev) ? v.prev.size : 0) + 64;
+const sizeOf = (v: Version) =>
+  v.key.length + v.size + (v.prev && !isTombstone(v.prev) ? v.prev.size : 0) + 64;

@@ -3,8 +3,8 @@ import type { AuthStore } from "./store.ts";
 import type { AuthInfo } from "./types.ts";
 
 /**
- * Checks the permissions that commands and reads require. The same rules hold when a command is applied and when a read is served. All
- * methods throw RpcError.
+ * Checks the permissions that commands and reads require. The same rules hold when a command is
+ * applied and when a read is served. All methods throw RpcError.
  */
 export class Authorizer {
   private readonly auth: AuthStore;
@@ -20,7 +20,8 @@ export class Authorizer {
   put(op: PutOp): void {
     const key = { key: op.key, end: undefined };
     this.auth.requireWrite(this.authInfo, key);
-    // Attaching a key to a lease requires the same permission as revoking the lease: write access to all of its keys.
+    // Attaching a key to a lease requires the same permission as revoking the lease: write access
+    // to all of its keys.
     this.lease(op.lease);
     if (op.prevKv) this.auth.requireRead(this.authInfo, key);
   }
@@ -30,7 +31,10 @@ export class Authorizer {
     if (op.prevKv) this.auth.requireRead(this.authInfo, op);
   }
 
-  /** Checks both branches, whichever will run. Otherwise the response could reveal keys that the user may not read. */
+  /**
+   * Checks both branches, whichever will run. Otherwise the response could reveal keys that the
+   * user may not read.
+   */
   txn(op: TxnOp): void {
     for (const c of op.compare) this.auth.requireRead(this.authInfo, c);
     for (const o of op.success) this.op(o);
@@ -40,12 +44,14 @@ export class Authorizer {
   /** Requires write permission on every key that is attached to the lease. */
   lease(id: string): void {
     if (id === "0") return;
-    for (const key of this.lessor.get(id)?.keys ?? []) this.auth.requireWrite(this.authInfo, { key, end: undefined });
+    for (const key of this.lessor.get(id)?.keys ?? [])
+      this.auth.requireWrite(this.authInfo, { key, end: undefined });
   }
 
   /** Requires read permission on every key that is attached to the lease. */
   leaseKeys(id: string): void {
-    for (const key of this.lessor.get(id)?.keys ?? []) this.auth.requireRead(this.authInfo, { key, end: undefined });
+    for (const key of this.lessor.get(id)?.keys ?? [])
+      this.auth.requireRead(this.authInfo, { key, end: undefined });
   }
 
   private op(o: Op): void {

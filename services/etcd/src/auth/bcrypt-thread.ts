@@ -3,8 +3,9 @@ import { Worker } from "node:worker_threads";
 import type { Bcrypt } from "./passwords.ts";
 
 /**
- * Runs bcryptjs in a worker thread, which starts with the first password. The library's asynchronous functions are no
- * alternative: they block the event loop for 100 ms at a time, which is Raft's whole heartbeat interval.
+ * Runs bcryptjs in a worker thread, which starts with the first password. The library's
+ * asynchronous functions are no alternative: they block the event loop for 100 ms at a time, which
+ * is Raft's whole heartbeat interval.
  */
 export class BcryptThread implements Bcrypt {
   private worker: Worker | undefined;
@@ -31,7 +32,10 @@ export class BcryptThread implements Bcrypt {
   }
 }
 
-/** The worker is next to this module: as a source file, compiled in the npm package, or as a bundle next to etcd's bundle. */
+/**
+ * The worker is next to this module: as a source file, compiled in the npm package, or as a bundle
+ * next to etcd's bundle.
+ */
 function workerUrl(): URL {
   const extension = /\/bcrypt-thread\.(ts|js)$/.exec(import.meta.url)?.[1] ?? "mjs";
   return new URL(`bcrypt-worker.${extension}`, import.meta.url);

@@ -2,4 +2,6 @@
 import { parentPort } from "node:worker_threads";
 import { hashSync } from "bcryptjs";
 
-parentPort?.on("message", ([password, setting]: [string, string]) => parentPort?.postMessage(hashSync(password, setting)));
+parentPort?.on("message", ([password, setting]: [string, string]) =>
+  parentPort?.postMessage(hashSync(password, setting)),
+);

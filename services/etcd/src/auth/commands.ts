@@ -2,7 +2,10 @@ import type { KeyRange } from "@flotilla/mvcc";
 import type { AuthStore } from "./store.ts";
 import type { AuthInfo, Permission } from "./types.ts";
 
-/** A change of users, roles or permissions, as the log stores it (JSON). It holds password hashes, never passwords. */
+/**
+ * A change of users, roles or permissions, as the log stores it (JSON). It holds password hashes,
+ * never passwords.
+ */
 export type AuthCommand =
   | { op: "enable" }
   | { op: "disable" }
@@ -18,8 +21,8 @@ export type AuthCommand =
   | ({ op: "role-revoke"; role: string } & KeyRange);
 
 /**
- * Keeps the tokens of logged-in users. They aren't part of the replicated state, since they expire soon and a client that lost
- * its token can authenticate again.
+ * Keeps the tokens of logged-in users. They aren't part of the replicated state, since they expire
+ * soon and a client that lost its token can authenticate again.
  */
 export interface TokenSink {
   assign(token: string, user: string): void;
@@ -31,9 +34,16 @@ export interface TokenSink {
  * Applies the command of log entry `index`. Returns the new token for "authenticate", otherwise "".
  * @throws RpcError
  */
-export function applyAuth(store: AuthStore, c: AuthCommand, authInfo: AuthInfo, index: number, tokens: TokenSink | undefined): string {
+export function applyAuth(
+  store: AuthStore,
+  c: AuthCommand,
+  authInfo: AuthInfo,
+  index: number,
+  tokens: TokenSink | undefined,
+): string {
   if (c.op === "authenticate") {
-    // The token contains its log index, so that a member that is behind knows to wait until it has applied that entry.
+    // The token contains its log index, so that a member that is behind knows to wait until it has
+    // applied that entry.
     const token = `${c.prefix}.${index}`;
     tokens?.assign(token, c.name);
     return token;

@@ -7,7 +7,10 @@ import { rpcError } from "../errors.ts";
 import type { AuthInfo } from "./types.ts";
 
 export interface JwtOptions {
-  /** PEM, or the secret itself for HMAC methods. If it is missing, the public key is derived from `privateKey`. */
+  /**
+   * PEM, or the secret itself for HMAC methods. If it is missing, the public key is derived from
+   * `privateKey`.
+   */
   readonly publicKey: Buffer | undefined;
   readonly privateKey: Buffer | undefined;
   readonly method: string;
@@ -20,17 +23,26 @@ interface Keys {
 }
 
 const MAX_CACHED = 4096;
-/** Unauthenticated clients can start verifications, which run in the thread pool that disk writes need too. */
+/**
+ * Unauthenticated clients can start verifications, which run in the thread pool that disk writes
+ * need too.
+ */
 const MAX_PENDING = 1024;
 /** RFC 7518, section 3.3. jose rejects shorter keys. */
 const MIN_RSA_BITS = 2048;
-const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1", ES512: "secp521r1" };
+const CURVES: Record<string, string> = {
+  ES256: "prime256v1",
+  ES384: "secp384r1",
+  ES512: "secp521r1",
+};
 
 /**
- * JSON Web Tokens (RFC 7519), which hold the signed user name and the auth store's revision. They are not part of the replicated
- * state. Reads and commands reject a token that was issued at an older revision.
+ * JSON Web Tokens (RFC 7519), which hold the signed user name and the auth store's revision. They
+ * are not part of the replicated state. Reads and commands reject a token that was issued at an
+ * older revision.
  *
- * Verification is asynchronous, so valid tokens are cached: only the first request with a token waits for it.
+ * Verification is asynchronous, so valid tokens are cached: only the first request with a token
+ * waits for it.
  */
 export class JwtTokens {
   private readonly clock: Clock;
@@ -50,7 +62,8 @@ export class JwtTokens {
 
   /** @throws Error if this member has no private key */
   async issue({ user, revision }: AuthInfo): Promise<string> {
-    if (!this.keys.signing) throw new Error("auth: cannot sign tokens: --auth-token names no priv-key");
+    if (!this.keys.signing)
+      throw new Error("auth: cannot sign tokens: --auth-token names no priv-key");
     return new SignJWT({ username: user, revision })
       .setProtectedHeader({ alg: this.method, typ: "JWT" })
       .setExpirationTime(Math.floor((this.clock.now() + this.ttlMs) / 1000))
@@ -64,7 +77,8 @@ export class JwtTokens {
   }
 
   /**
-   * Resolves to undefined if the token is invalid. Concurrent calls for a token share a promise, so requests keep their order.
+   * Resolves to undefined if the token is invalid. Concurrent calls for a token share a promise, so
+   * requests keep their order.
    * @throws RpcError if too many verifications are pending
    */
   verify(token: string): Promise<AuthInfo | undefined> {
@@ -78,10 +92,13 @@ export class JwtTokens {
 
   private async verifyAndCache(token: string): Promise<AuthInfo | undefined> {
     try {
-      // Only the configured method is accepted, so that a token cannot choose a weaker one for itself.
+      // Only the configured method is accepted, so that a token cannot choose a weaker one for
+      // itself.
       const options = { algorithms: [this.method], currentDate: new Date(this.clock.now()) };
-      const { username, revision, exp } = (await jwtVerify(token, this.keys.verifying, options)).payload;
-      if (typeof username !== "string" || typeof revision !== "number" || exp === undefined) return undefined;
+      const { username, revision, exp } = (await jwtVerify(token, this.keys.verifying, options))
+        .payload;
+      if (typeof username !== "string" || typeof revision !== "number" || exp === undefined)
+        return undefined;
       const authInfo = { user: username, revision };
       const [oldest] = this.valid.keys();
       if (oldest !== undefined && this.valid.size >= MAX_CACHED) this.valid.delete(oldest);
@@ -95,7 +112,8 @@ export class JwtTokens {
 }
 
 function loadKeys({ method, publicKey, privateKey }: JwtOptions): Keys {
-  if (!/^((RS|PS|ES|HS)(256|384|512)|EdDSA)$/.test(method)) throw new Error(`--auth-token: unknown sign-method "${method}"`);
+  if (!/^((RS|PS|ES|HS)(256|384|512)|EdDSA)$/.test(method))
+    throw new Error(`--auth-token: unknown sign-method "${method}"`);
   if (method.startsWith("HS")) {
     const secret = privateKey ?? publicKey;
     if (!secret?.length) throw new Error("--auth-token: jwt needs priv-key, the secret");
@@ -109,11 +127,16 @@ function loadKeys({ method, publicKey, privateKey }: JwtOptions): Keys {
 }
 
 /** Fails at startup for a key that jose would reject at the first request. */
-function checkKeyType({ asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject, method: string): void {
+function checkKeyType(
+  { asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject,
+  method: string,
+): void {
   const needs = (key: string) => new Error(`--auth-token: sign-method ${method} needs ${key}`);
   if (method === "EdDSA") {
     if (type !== "ed25519") throw needs("an Ed25519 key");
   } else if (method.startsWith("ES")) {
-    if (details?.namedCurve !== CURVES[method]) throw needs(`an ECDSA key on the curve ${CURVES[method]}`);
-  } else if (type !== "rsa" || (details?.modulusLength ?? 0) < MIN_RSA_BITS) throw needs(`an RSA key of at least ${MIN_RSA_BITS} bits`);
+    if (details?.namedCurve !== CURVES[method])
+      throw needs(`an ECDSA key on the curve ${CURVES[method]}`);
+  } else if (type !== "rsa" || (details?.modulusLength ?? 0) < MIN_RSA_BITS)
+    throw needs(`an RSA key of at least ${MIN_RSA_BITS} bits`);
 }

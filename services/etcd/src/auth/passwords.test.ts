@@ -20,8 +20,20 @@ describe("bcrypt in a worker thread", () => {
 
   // Both hashes are from a snapshot of etcd 3.4.23, after `etcdctl user add`.
   test("passwords match the hashes that etcd has created", async () => {
-    assert.equal(await passwords.matches("contraseña", "$2a$10$WLxve0VoXZFfHe9LeLUIZ.9mm4RuhNbS5uLU5b/WBUih8y/8kCHEW"), true);
-    assert.equal(await passwords.matches("x".repeat(80), "$2a$10$iCuMfkho6vyDnslOUfUs.u/wnc.ACZhqPwWVbXYm0b2Cp4jm6uzTC"), true);
+    assert.equal(
+      await passwords.matches(
+        "contraseña",
+        "$2a$10$WLxve0VoXZFfHe9LeLUIZ.9mm4RuhNbS5uLU5b/WBUih8y/8kCHEW",
+      ),
+      true,
+    );
+    assert.equal(
+      await passwords.matches(
+        "x".repeat(80),
+        "$2a$10$iCuMfkho6vyDnslOUfUs.u/wnc.ACZhqPwWVbXYm0b2Cp4jm6uzTC",
+      ),
+      true,
+    );
   });
 
   test("a new thread replaces one that has failed", async () => {
@@ -31,7 +43,11 @@ describe("bcrypt in a worker thread", () => {
 });
 
 test("a malformed or too costly hash matches nothing and costs nothing", async () => {
-  const passwords = new Passwords({ hash: () => assert.fail("bcrypt was called") }, seededRandom(1), 4);
+  const passwords = new Passwords(
+    { hash: () => assert.fail("bcrypt was called") },
+    seededRandom(1),
+    4,
+  );
   const rest = "a".repeat(53);
   for (const hash of ["", "$2a$10$abc", `$2a$03$${rest}`, `$2a$17$${rest}`, `$2a$31$${rest}`])
     assert.equal(await passwords.matches("secret", hash), false);

@@ -7,7 +7,9 @@ interface Interval {
   end: Bytes | undefined;
 }
 
-/** A user's permissions, merged over all roles. The intervals are sorted, disjoint and not adjacent. */
+/**
+ * A user's permissions, merged over all roles. The intervals are sorted, disjoint and not adjacent.
+ */
 export interface RangePermissions {
   readonly read: readonly Interval[];
   readonly write: readonly Interval[];
@@ -30,14 +32,17 @@ export function covers(intervals: readonly Interval[], range: KeyRange): boolean
   return intervals.some((i) => i.from <= from && !endsBefore(i.end, end));
 }
 
-/** Returns the range as an interval. A single key becomes the interval up to the next possible key. */
+/**
+ * Returns the range as an interval. A single key becomes the interval up to the next possible key.
+ */
 function intervalOf({ key, end }: KeyRange): Interval {
   if (end === undefined) return { from: key, end: `${key}\0` };
   return { from: key, end: end === NO_END ? undefined : end };
 }
 
 /** Whether the interval end `a` is before `b`. Undefined means unbounded. */
-const endsBefore = (a: Bytes | undefined, b: Bytes | undefined) => a !== undefined && (b === undefined || a < b);
+const endsBefore = (a: Bytes | undefined, b: Bytes | undefined) =>
+  a !== undefined && (b === undefined || a < b);
 
 function merge(intervals: Interval[]): Interval[] {
   const out: Interval[] = [];
@@ -50,5 +55,9 @@ function merge(intervals: Interval[]): Interval[] {
   return out;
 }
 
-/** Returns whether a permission may have this range: its key must not be empty, and neither must the range. */
-export const isGrantable = ({ key, end }: KeyRange) => key.length > 0 && (end === undefined || end === NO_END || key < end);
+/**
+ * Returns whether a permission may have this range: its key must not be empty, and neither must the
+ * range.
+ */
+export const isGrantable = ({ key, end }: KeyRange) =>
+  key.length > 0 && (end === undefined || end === NO_END || key < end);

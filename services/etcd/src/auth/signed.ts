@@ -2,10 +2,11 @@ import { COMMANDS, type CommandKind, toCommandKind } from "../codec/command.ts";
 import type { AuthInfo } from "./types.ts";
 
 /**
- * A command together with the requesting user. Permissions are checked when the command is applied, so that it cannot use one that an
- * earlier log entry has revoked.
+ * A command together with the requesting user. Permissions are checked when the command is applied,
+ * so that it cannot use one that an earlier log entry has revoked.
  *
- * Layout: kind (1 byte), auth revision (double), length of the name (u16), the name, payload. Numbers are little-endian.
+ * Layout: kind (1 byte), auth revision (double), length of the name (u16), the name, payload.
+ * Numbers are little-endian.
  */
 const HEADER_BYTES = 11;
 
@@ -30,5 +31,9 @@ export function readSigned(bytes: Buffer): Signed {
   const kind = toCommandKind(bytes[0]!);
   const end = HEADER_BYTES + bytes.readUInt16LE(9);
   const user = bytes.toString("utf8", HEADER_BYTES, end);
-  return { kind, authInfo: { user, revision: bytes.readDoubleLE(1) }, payload: bytes.subarray(end) };
+  return {
+    kind,
+    authInfo: { user, revision: bytes.readDoubleLE(1) },
+    payload: bytes.subarray(end),
+  };
 }

@@ -4,12 +4,15 @@ import type { AuthInfo } from "./types.ts";
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const PREFIX_LETTERS = 16;
-/** If there are more tokens than this, the least recently used ones are dropped, and their clients have to authenticate again. */
+/**
+ * If there are more tokens than this, the least recently used ones are dropped, and their clients
+ * have to authenticate again.
+ */
 const MAX_TOKENS = 100_000;
 
 /**
- * etcd's `simple` tokens: random strings that identify a user. Every member learns them from the log. A token expires `ttlSeconds`
- * after its last use.
+ * etcd's `simple` tokens: random strings that identify a user. Every member learns them from the
+ * log. A token expires `ttlSeconds` after its last use.
  */
 export class SimpleTokens implements TokenSink {
   private readonly tokens = new Map<string, { user: string; expiresMs: number }>();
@@ -34,7 +37,10 @@ export class SimpleTokens implements TokenSink {
     this.tokens.clear();
   }
 
-  /** Returns the user of this token and renews its lifetime, or returns undefined if the token is unknown or has expired. */
+  /**
+   * Returns the user of this token and renews its lifetime, or returns undefined if the token is
+   * unknown or has expired.
+   */
   verify(token: string, revision: number): AuthInfo | undefined {
     const found = this.tokens.get(token);
     const now = this.clock.monotonic();
@@ -59,10 +65,12 @@ export function tokenPrefix(random: Random): string {
   let out = "";
   while (out.length < PREFIX_LETTERS) {
     // Skips the highest byte values, so that every letter is equally likely.
-    for (const byte of random.bytes(PREFIX_LETTERS)) if (byte < LETTERS.length * 4) out += LETTERS[byte % LETTERS.length];
+    for (const byte of random.bytes(PREFIX_LETTERS))
+      if (byte < LETTERS.length * 4) out += LETTERS[byte % LETTERS.length];
   }
   return out.slice(0, PREFIX_LETTERS);
 }
 
 /** Returns the log index that the token contains, or NaN if it contains none. */
-export const tokenIndex = (token: string) => Number(/^[a-zA-Z]+\.(\d+)$/.exec(token)?.[1] ?? Number.NaN);
+export const tokenIndex = (token: string) =>
+  Number(/^[a-zA-Z]+\.(\d+)$/.exec(token)?.[1] ?? Number.NaN);

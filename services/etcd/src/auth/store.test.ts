@@ -48,9 +48,19 @@ test("users may do what their permissions allow", () => {
     [alice, "requireWrite", { key: "b", end: undefined }, "ok"],
     [alice, "requireWrite", { key: "b", end: "b\0" }, "ok"],
     [alice, "requireWrite", { key: "ba", end: undefined }, "permission denied"],
-    [{ ...alice, revision: alice.revision - 1 }, "requireRead", { key: "a", end: undefined }, "revision of auth store is old"],
+    [
+      { ...alice, revision: alice.revision - 1 },
+      "requireRead",
+      { key: "a", end: undefined },
+      "revision of auth store is old",
+    ],
     [{ user: "", revision: 0 }, "requireRead", { key: "a", end: undefined }, "user name is empty"],
-    [{ user: "carol", revision: alice.revision }, "requireRead", { key: "a", end: undefined }, "permission denied"],
+    [
+      { user: "carol", revision: alice.revision },
+      "requireRead",
+      { key: "a", end: undefined },
+      "permission denied",
+    ],
     [root(store), "requireWrite", { key: "\0", end: "\0" }, "ok"],
   ];
   for (const [authInfo, what, range, expected] of cases) {
@@ -92,10 +102,22 @@ test("an impossible change has an error message, and changes nothing", () => {
     [{ op: "role-delete", role: "none" }, "role name not found"],
     [{ op: "role-delete", role: "root" }, "invalid auth management"],
     [{ op: "role-grant", role: "reader", permission: undefined }, "permission not given"],
-    [{ op: "role-grant", role: "none", permission: { kind: "read", key: "a", end: undefined } }, "role name not found"],
-    [{ op: "role-grant", role: "reader", permission: { kind: "read", key: "", end: undefined } }, "invalid auth management"],
-    [{ op: "role-grant", role: "reader", permission: { kind: "read", key: "b", end: "a" } }, "invalid auth management"],
-    [{ op: "role-revoke", role: "reader", key: "a", end: undefined }, "permission is not granted to the role"],
+    [
+      { op: "role-grant", role: "none", permission: { kind: "read", key: "a", end: undefined } },
+      "role name not found",
+    ],
+    [
+      { op: "role-grant", role: "reader", permission: { kind: "read", key: "", end: undefined } },
+      "invalid auth management",
+    ],
+    [
+      { op: "role-grant", role: "reader", permission: { kind: "read", key: "b", end: "a" } },
+      "invalid auth management",
+    ],
+    [
+      { op: "role-revoke", role: "reader", key: "a", end: undefined },
+      "permission is not granted to the role",
+    ],
   ];
   const store = prepared();
   const before = store.export();
@@ -121,7 +143,9 @@ test("authentication needs a root user with the root role", () => {
 
 test("access is lost immediately when a role, a permission or a user is removed", () => {
   const may = (store: AuthStore) =>
-    outcome(() => store.requireRead({ user: "alice", revision: store.revision }, { key: "a", end: undefined }));
+    outcome(() =>
+      store.requireRead({ user: "alice", revision: store.revision }, { key: "a", end: undefined }),
+    );
   const steps: AuthCommand[] = [
     { op: "role-revoke", role: "reader", key: "a", end: "c" },
     { op: "user-revoke", name: "alice", role: "reader" },
@@ -145,8 +169,13 @@ test("the state is the same after it was saved and loaded", () => {
 
 test("a range is allowed if all of its keys are, regardless of how the permissions are divided", () => {
   const key = fc.string({ unit: fc.constantFrom("a", "b", "c"), minLength: 1, maxLength: 2 });
-  const range = fc.record({ key, end: fc.option(fc.oneof(key, fc.constant("\0")), { nil: undefined }) });
-  const points = ["a", "b", "c"].flatMap((x) => [x, ...["a", "b", "c"].map((y) => x + y)]).flatMap((p) => [p, `${p}\0`, `${p}~`]);
+  const range = fc.record({
+    key,
+    end: fc.option(fc.oneof(key, fc.constant("\0")), { nil: undefined }),
+  });
+  const points = ["a", "b", "c"]
+    .flatMap((x) => [x, ...["a", "b", "c"].map((y) => x + y)])
+    .flatMap((p) => [p, `${p}\0`, `${p}~`]);
   fc.assert(
     fc.property(fc.array(range, { maxLength: 6 }), range, (granted, requested) => {
       const permissions: Permission[] = granted
@@ -155,8 +184,8 @@ test("a range is allowed if all of its keys are, regardless of how the permissio
       const inside = points.filter((p) => inRange(requested, p));
       if (inside.length === 0) return;
       const expected = inside.every((p) => permissions.some((g) => inRange(g, p)));
-      // Every end of a range is one of these points or the next possible key after one, so testing the points is enough. Only the
-      // keys after the last point need a separate check.
+      // Every end of a range is one of these points or the next possible key after one, so testing
+      // the points is enough. Only the keys after the last point need a separate check.
       const open = requested.end === "\0" && !permissions.some((g) => g.end === "\0");
       assert.equal(covers(mergePermissions(permissions).read, requested), expected && !open);
     }),

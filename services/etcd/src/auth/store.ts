@@ -1,7 +1,14 @@
 import type { KeyRange } from "@flotilla/mvcc";
 import { rpcError } from "../errors.ts";
 import { covers, isGrantable, mergePermissions, type RangePermissions } from "./permissions.ts";
-import { type AuthInfo, type Permission, ROOT, ROOT_PERMISSION, type Role, type User } from "./types.ts";
+import {
+  type AuthInfo,
+  type Permission,
+  ROOT,
+  ROOT_PERMISSION,
+  type Role,
+  type User,
+} from "./types.ts";
 
 /** The auth store's contents, as snapshots hold them. */
 export interface AuthState {
@@ -12,7 +19,8 @@ export interface AuthState {
 }
 
 /**
- * Users, roles and their permissions. Only commands (`commands.ts`) change them, so they are the same on every member.
+ * Users, roles and their permissions. Only commands (`commands.ts`) change them, so they are the
+ * same on every member.
  * Invariants:
  * 1. `revision` grows with every change of users, roles or permissions.
  * 2. While authentication is enabled, the user root exists and has the role root.
@@ -128,7 +136,8 @@ export class AuthStore {
     this.role(name);
     this.roles.delete(name);
     for (const user of this.users.values()) {
-      if (user.roles.includes(name)) this.users.set(user.name, { ...user, roles: user.roles.filter((r) => r !== name) });
+      if (user.roles.includes(name))
+        this.users.set(user.name, { ...user, roles: user.roles.filter((r) => r !== name) });
     }
     this.changed();
   }
@@ -140,7 +149,12 @@ export class AuthStore {
     this.role(name);
     const role = this.roles.get(name)!;
     const others = role.permissions.filter((p) => !sameRange(p, permission));
-    this.setRole({ name, permissions: [...others, permission].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)) });
+    this.setRole({
+      name,
+      permissions: [...others, permission].sort((a, b) =>
+        a.key < b.key ? -1 : a.key > b.key ? 1 : 0,
+      ),
+    });
   }
 
   revokePermission(name: string, range: KeyRange): void {

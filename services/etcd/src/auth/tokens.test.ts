@@ -27,7 +27,8 @@ test("a simple token stays valid while it is used, and is invalidated with its u
   assert.equal(tokens.verify(`${prefix}.7`, 5), undefined);
 });
 
-const pem = (key: { export(o: object): string | Buffer }, type: string) => Buffer.from(key.export({ type, format: "pem" }));
+const pem = (key: { export(o: object): string | Buffer }, type: string) =>
+  Buffer.from(key.export({ type, format: "pem" }));
 const pair = (p: ReturnType<typeof generateKeyPairSync>) => ({
   publicKey: pem(p.publicKey as never, "spki"),
   privateKey: pem(p.privateKey as never, "pkcs8"),
@@ -50,7 +51,9 @@ for (const [method, keys] of Object.entries(KEYS)) {
     assert.deepEqual(await tokens.verify(token), { user: "alice", revision: 9 });
     assert.deepEqual(tokens.cached(token), { user: "alice", revision: 9 });
     const [head, , signature] = token.split(".");
-    const forged = Buffer.from(JSON.stringify({ username: "root", revision: 9, exp: 9e9 })).toString("base64url");
+    const forged = Buffer.from(
+      JSON.stringify({ username: "root", revision: 9, exp: 9e9 }),
+    ).toString("base64url");
     const none = Buffer.from(JSON.stringify({ alg: "none" })).toString("base64url");
     for (const wrong of [
       `${head}.${forged}.${signature}`,
@@ -71,14 +74,25 @@ for (const [method, keys] of Object.entries(KEYS)) {
 test("a member that has only the public key can check tokens but not issue them", async () => {
   const clock = new FakeClock();
   const signer = new JwtTokens(clock, { ...rsa, method: "RS256", ttlMs: 60_000 });
-  const verifyOnly = new JwtTokens(clock, { publicKey: rsa.publicKey, privateKey: undefined, method: "RS256", ttlMs: 60_000 });
-  assert.deepEqual(await verifyOnly.verify(await signer.issue({ user: "a", revision: 1 })), { user: "a", revision: 1 });
+  const verifyOnly = new JwtTokens(clock, {
+    publicKey: rsa.publicKey,
+    privateKey: undefined,
+    method: "RS256",
+    ttlMs: 60_000,
+  });
+  assert.deepEqual(await verifyOnly.verify(await signer.issue({ user: "a", revision: 1 })), {
+    user: "a",
+    revision: 1,
+  });
   await assert.rejects(verifyOnly.issue({ user: "a", revision: 1 }), /priv-key/);
 });
 
 test("a key that doesn't match the sign method is rejected at startup", () => {
   for (const method of ["ES256", "EdDSA"])
-    assert.throws(() => new JwtTokens(new FakeClock(), { ...rsa, method, ttlMs: 1000 }), /sign-method \w+ needs an/);
+    assert.throws(
+      () => new JwtTokens(new FakeClock(), { ...rsa, method, ttlMs: 1000 }),
+      /sign-method \w+ needs an/,
+    );
 });
 
 test("--auth-token is parsed as in etcd", () => {
@@ -90,12 +104,22 @@ test("--auth-token is parsed as in etcd", () => {
     publicKeyFile: "a",
     privateKeyFile: "b",
   });
-  for (const wrong of ["magic", "jwt", "jwt,sign-method=RS256,x=1", "jwt,sign-method=RS256,ttl=x", "jwt,sign-method=a,sign-method=b"]) {
+  for (const wrong of [
+    "magic",
+    "jwt",
+    "jwt,sign-method=RS256,x=1",
+    "jwt,sign-method=RS256,ttl=x",
+    "jwt,sign-method=a,sign-method=b",
+  ]) {
     assert.throws(() => parseTokenSpec(wrong), /--auth-token/, wrong);
   }
 });
 
 test("a signed command keeps its user, its kind and its payload", () => {
   const authInfo = { user: "ällice", revision: 2 ** 40 };
-  assert.deepEqual(readSigned(sign(authInfo, "put", Buffer.from([1, 2, 3]))), { kind: "put", authInfo, payload: Buffer.from([1, 2, 3]) });
+  assert.deepEqual(readSigned(sign(authInfo, "put", Buffer.from([1, 2, 3]))), {
+    kind: "put",
+    authInfo,
+    payload: Buffer.from([1, 2, 3]),
+  });
 });

@@ -28,8 +28,9 @@ export interface Role {
 export const ROOT = "root";
 
 /**
- * The user on whose behalf a call runs, and the auth store revision at which the user was authenticated. If the auth store has changed
- * since, the call is rejected, so that it cannot use revoked permissions.
+ * The user on whose behalf a call runs, and the auth store revision at which the user was
+ * authenticated. If the auth store has changed since, the call is rejected, so that it cannot use
+ * revoked permissions.
  */
 export interface AuthInfo {
   readonly user: string;

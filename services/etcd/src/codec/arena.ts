@@ -3,8 +3,9 @@ const CHUNK_BYTES = 256 << 10;
 const MAX_SHARED_BYTES = CHUNK_BYTES >> 4;
 
 /**
- * Allocates memory for log entries. They are freed in FIFO order, so all entries of a chunk are freed at about the same time. In Node's
- * shared buffer pool they would be interleaved with short-lived buffers and retain them: about three extra bytes for each byte of an entry.
+ * Allocates memory for log entries. They are freed in FIFO order, so all entries of a chunk are
+ * freed at about the same time. In Node's shared buffer pool they would be interleaved with
+ * short-lived buffers and retain them: about three extra bytes for each byte of an entry.
  */
 export class Arena {
   private chunk = Buffer.allocUnsafeSlow(0);

@@ -13,7 +13,13 @@ import { toDeleteCommand, toPutCommand, toRangeCommand, toTxnCommand } from "./k
 test("KV requests that the generated code has written are decoded", () => {
   const key = Buffer.from([0x6b, 0, 0xff]);
   const put = rpc.PutRequest.encode(
-    rpc.PutRequest.create({ key, value: Buffer.from("v"), lease: "-5", prevKv: true, ignoreLease: true }),
+    rpc.PutRequest.create({
+      key,
+      value: Buffer.from("v"),
+      lease: "-5",
+      prevKv: true,
+      ignoreLease: true,
+    }),
   ).finish();
   assert.deepEqual(toPutCommand(Buffer.from(put)), {
     key: "k\0\xff",
@@ -38,15 +44,30 @@ test("KV requests that the generated code has written are decoded", () => {
     [q.key, q.end, q.limit, q.revision, q.sort, q.countOnly, q.minModRevision],
     ["k\0\xff", "z", 5, 9, { target: "mod", descending: true }, true, 2],
   );
-  const del = rpc.DeleteRangeRequest.encode(rpc.DeleteRangeRequest.create({ key, rangeEnd: Buffer.from([0]), prevKv: true })).finish();
+  const del = rpc.DeleteRangeRequest.encode(
+    rpc.DeleteRangeRequest.create({ key, rangeEnd: Buffer.from([0]), prevKv: true }),
+  ).finish();
   assert.deepEqual(toDeleteCommand(Buffer.from(del)), { key: "k\0\xff", end: "\0", prevKv: true });
   const txn = rpc.TxnRequest.create({
     compare: [
       { key, target: 2, result: 0, targetUnion: { $case: "modRevision", value: 12 } },
-      { key, target: 3, result: 3, rangeEnd: Buffer.from("z"), targetUnion: { $case: "value", value: Buffer.from("x") } },
+      {
+        key,
+        target: 3,
+        result: 3,
+        rangeEnd: Buffer.from("z"),
+        targetUnion: { $case: "value", value: Buffer.from("x") },
+      },
     ],
     success: [{ request: { $case: "requestPut", value: { key, value: Buffer.from("1") } } }],
-    failure: [{ request: { $case: "requestTxn", value: { success: [{ request: { $case: "requestRange", value: { key } } }] } } }],
+    failure: [
+      {
+        request: {
+          $case: "requestTxn",
+          value: { success: [{ request: { $case: "requestRange", value: { key } } }] },
+        },
+      },
+    ],
   });
   const t = toTxnCommand(Buffer.from(rpc.TxnRequest.encode(txn).finish()));
   assert.deepEqual(t.compare, [
@@ -72,14 +93,30 @@ const MESSAGES: Message[] = [
     commit: 4,
     entries: [entry, { ...entry, index: 6, kind: "normal" }],
   },
-  { type: "append-reply", from: 2, to: 1, term: 3, index: 4, rejected: true, hintIndex: 3, hintTerm: 1 },
+  {
+    type: "append-reply",
+    from: 2,
+    to: 1,
+    term: 3,
+    index: 4,
+    rejected: true,
+    hintIndex: 3,
+    hintTerm: 1,
+  },
   { type: "heartbeat", from: 1, to: 2 ** 52, term: 3, commit: 4, readRound: 5 },
   { type: "heartbeat-reply", from: 1, to: 2, term: 3, readRound: 5 },
   { type: "snapshot", from: 1, to: 2, term: 3, snapshot: { index: 9, term: 2, conf } },
   { type: "timeout-now", from: 1, to: 2, term: 3 },
   { type: "read", from: 1, to: 2, term: 3, id: 2 ** 40 },
   { type: "read-reply", from: 1, to: 2, term: 3, id: 7, index: 8 },
-  { type: "propose", from: 1, to: 2, term: 3, id: 4, proposals: [{ kind: "normal", data: Buffer.from("y") }] },
+  {
+    type: "propose",
+    from: 1,
+    to: 2,
+    term: 3,
+    id: 4,
+    proposals: [{ kind: "normal", data: Buffer.from("y") }],
+  },
 ];
 
 test("peer messages survive a round trip, and match the proto file", () => {
@@ -93,7 +130,9 @@ test("peer messages survive a round trip, and match the proto file", () => {
 
 test("the entries of a message don't keep the rest of what was read from the connection in memory", () => {
   const w = new Writer();
-  writeBatch(w, [{ ...MESSAGES[2]!, entries: [{ ...entry, data: Buffer.alloc(10_000, 1) }] } as Message]);
+  writeBatch(w, [
+    { ...MESSAGES[2]!, entries: [{ ...entry, data: Buffer.alloc(10_000, 1) }] } as Message,
+  ]);
   const message = w.finish();
   const memoryOf = (bytes: Buffer) => {
     const [append] = readBatch(bytes);
@@ -104,11 +143,21 @@ test("the entries of a message don't keep the rest of what was read from the con
   read.set(message, 100);
   assert.notEqual(memoryOf(read.subarray(100, 100 + message.length)), read.buffer);
   const standalone = Buffer.from(new Uint8Array(message).buffer);
-  assert.equal(memoryOf(standalone), standalone.buffer, "a message with its own memory isn't copied");
+  assert.equal(
+    memoryOf(standalone),
+    standalone.buffer,
+    "a message with its own memory isn't copied",
+  );
 });
 
 test("no bytes make a decoder crash, hang or read too far", () => {
-  const decoders: ((b: Buffer) => unknown)[] = [toPutCommand, toRangeCommand, toDeleteCommand, toTxnCommand, readBatch];
+  const decoders: ((b: Buffer) => unknown)[] = [
+    toPutCommand,
+    toRangeCommand,
+    toDeleteCommand,
+    toTxnCommand,
+    readBatch,
+  ];
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(decoders.length - 1), (bytes, i) => {
       try {
@@ -122,7 +171,9 @@ test("no bytes make a decoder crash, hang or read too far", () => {
 });
 
 test("a transaction with too many operations across all nesting levels is rejected during decoding", () => {
-  const inner = { request: { $case: "requestTxn" as const, value: { compare: Array(9).fill({}) } } };
+  const inner = {
+    request: { $case: "requestTxn" as const, value: { compare: Array(9).fill({}) } },
+  };
   const request = encode(rpc.TxnRequest, { success: Array(10).fill(inner) });
   assert.equal(toTxnCommand(request, 100).success.length, 10);
   assert.throws(() => toTxnCommand(request, 99), /too many operations in txn request/);

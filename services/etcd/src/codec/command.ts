@@ -1,8 +1,8 @@
 import { Arena } from "./arena.ts";
 
 /**
- * The data of a log entry: the kind of command, the member that proposed it, and the client's request exactly as it arrived. So
- * the request isn't encoded again for disks and other members.
+ * The data of a log entry: the kind of command, the member that proposed it, and the client's
+ * request exactly as it arrived. So the request isn't encoded again for disks and other members.
  *
  * Layout: kind (1 byte), origin (double), sequence (double), payload. Numbers are little-endian.
  */
@@ -29,12 +29,15 @@ export const COMMANDS = {
 } as const;
 export type CommandKind = keyof typeof COMMANDS;
 
-const NAMES = new Map<number, CommandKind>(Object.entries(COMMANDS).map(([name, n]) => [n, name as CommandKind]));
+const NAMES = new Map<number, CommandKind>(
+  Object.entries(COMMANDS).map(([name, n]) => [n, name as CommandKind]),
+);
 
 /** @throws Error if this version doesn't know the command */
 export function toCommandKind(n: number): CommandKind {
   const kind = NAMES.get(n);
-  if (!kind) throw new Error(`the log holds a command of kind ${n}, which this version does not know`);
+  if (!kind)
+    throw new Error(`the log holds a command of kind ${n}, which this version does not know`);
   return kind;
 }
 
@@ -49,7 +52,12 @@ export interface Command {
 /** Commands have an arena of their own, because log entries live much longer than requests. */
 const arena = new Arena();
 
-export function encodeCommand(kind: CommandKind, origin: number, sequence: number, payload: Uint8Array): Buffer {
+export function encodeCommand(
+  kind: CommandKind,
+  origin: number,
+  sequence: number,
+  payload: Uint8Array,
+): Buffer {
   const out = arena.take(COMMAND_HEADER_BYTES + payload.length);
   out[0] = COMMANDS[kind];
   out.writeDoubleLE(origin, 1);
@@ -59,6 +67,12 @@ export function encodeCommand(kind: CommandKind, origin: number, sequence: numbe
 }
 
 export function decodeCommand(data: Uint8Array): Command {
-  const b = data instanceof Buffer ? data : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-  return { kind: toCommandKind(b[0]!), origin: b.readDoubleLE(1), sequence: b.readDoubleLE(9), payload: b.subarray(COMMAND_HEADER_BYTES) };
+  const b =
+    data instanceof Buffer ? data : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+  return {
+    kind: toCommandKind(b[0]!),
+    origin: b.readDoubleLE(1),
+    sequence: b.readDoubleLE(9),
+    payload: b.subarray(COMMAND_HEADER_BYTES),
+  };
 }

@@ -3,8 +3,8 @@ import type { Compare, DeleteOp, Op, PutOp, RangeQuery, SortTarget, TxnOp } from
 import { rpcError } from "../errors.ts";
 
 /**
- * These functions decode the requests of etcdserverpb.KV into the store's operations. The tags in the code are those of
- * proto/etcd/rpc.proto.
+ * These functions decode the requests of etcdserverpb.KV into the store's operations. The tags in
+ * the code are those of proto/etcd/rpc.proto.
  */
 
 export interface RangeRequest extends RangeQuery {
@@ -66,7 +66,14 @@ export function decodeRange(r: Reader): RangeRequest {
 }
 
 export function decodePut(r: Reader): PutOp {
-  const p: PutOp = { key: "", value: "", lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false };
+  const p: PutOp = {
+    key: "",
+    value: "",
+    lease: "0",
+    prevKv: false,
+    ignoreValue: false,
+    ignoreLease: false,
+  };
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
     if (tag === 0x0a) p.key = r.latin1();
     else if (tag === 0x12) p.value = r.bytes();
@@ -101,7 +108,9 @@ export function decodeCompact(r: Reader): CompactRequest {
   return c;
 }
 
-/** How many more comparisons and operations a transaction may have, including those of nested ones. */
+/**
+ * How many more comparisons and operations a transaction may have, including those of nested ones.
+ */
 interface TxnBudget {
   left: number;
 }
@@ -157,6 +166,10 @@ function decodeCompare(r: Reader): Compare {
 export const toRangeCommand = (request: Buffer) => decodeRange(new Reader(request));
 export const toPutCommand = (request: Buffer) => decodePut(new Reader(request));
 export const toDeleteCommand = (request: Buffer) => decodeDelete(new Reader(request));
-/** @param maxSize the most comparisons and operations at all levels together. Entries of the log have been checked already */
-export const toTxnCommand = (request: Buffer, maxSize = Number.POSITIVE_INFINITY) => decodeTxn(new Reader(request), { left: maxSize }, 0);
+/**
+ * @param maxSize the most comparisons and operations at all levels together. Entries of the log
+ *   have been checked already
+ */
+export const toTxnCommand = (request: Buffer, maxSize = Number.POSITIVE_INFINITY) =>
+  decodeTxn(new Reader(request), { left: maxSize }, 0);
 export const toCompactCommand = (request: Buffer) => decodeCompact(new Reader(request));

@@ -1,9 +1,21 @@
-import { isTombstone, type OpResult, type RangeResult, type TxnResult, type Version } from "@flotilla/mvcc";
+import {
+  isTombstone,
+  type OpResult,
+  type RangeResult,
+  type TxnResult,
+  type Version,
+} from "@flotilla/mvcc";
 import { FRAME_HEADER_BYTES, sealFrame, Writer } from "@flotilla/rpc/transport";
 
-/** These functions encode the responses of etcdserverpb.KV and Watch directly from the store's results. */
+/**
+ * These functions encode the responses of etcdserverpb.KV and Watch directly from the store's
+ * results.
+ */
 
-/** Writes response headers. The cluster's and the member's id never change, so they are encoded only once. */
+/**
+ * Writes response headers. The cluster's and the member's id never change, so they are encoded only
+ * once.
+ */
 export class HeaderWriter {
   private readonly ids: Buffer;
 
@@ -29,10 +41,12 @@ export function writeKeyValue(w: Writer, v: Version, keyOnly: boolean): void {
 const NUMBERS_BYTES = 16;
 
 /** Returns about how long a KeyValue message is. */
-export const estimateKeyValueSize = (v: Version, keyOnly: boolean): number => v.key.length + (keyOnly ? 0 : v.size) + NUMBERS_BYTES;
+export const estimateKeyValueSize = (v: Version, keyOnly: boolean): number =>
+  v.key.length + (keyOnly ? 0 : v.size) + NUMBERS_BYTES;
 
 export function writeRange(w: Writer, r: RangeResult, keysOnly: boolean): void {
-  for (const v of r.kvs) w.message(0x12, () => writeKeyValue(w, v, keysOnly), estimateKeyValueSize(v, keysOnly));
+  for (const v of r.kvs)
+    w.message(0x12, () => writeKeyValue(w, v, keysOnly), estimateKeyValueSize(v, keysOnly));
   w.bool(0x18, r.more).int(0x20, r.count);
 }
 
@@ -42,7 +56,8 @@ export function writePut(w: Writer, prev: Version | undefined): void {
 
 export function writeDelete(w: Writer, deleted: number, prev: readonly Version[]): void {
   w.int(0x10, deleted);
-  for (const v of prev) w.message(0x1a, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
+  for (const v of prev)
+    w.message(0x1a, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
 }
 
 /** The header of each response inside a transaction contains only the revision. */
@@ -63,7 +78,9 @@ function writeOp(w: Writer, r: OpResult, revision: number): void {
   });
 }
 
-/** Encodes an mvccpb.Event. It includes the previous version if `withPrev` is set and there is one. */
+/**
+ * Encodes an mvccpb.Event. It includes the previous version if `withPrev` is set and there is one.
+ */
 export function encodeEvent(v: Version, withPrev: boolean): Buffer {
   const w = new Writer(v.key.length + v.size + 64);
   if (isTombstone(v)) {
@@ -78,7 +95,11 @@ export function encodeEvent(v: Version, withPrev: boolean): Buffer {
  * Encodes a response as a complete gRPC frame.
  * @param memory where to write it, instead of into new memory
  */
-export function encodeResponseFrame(size: number, body: (w: Writer) => void, memory?: Buffer): Buffer {
+export function encodeResponseFrame(
+  size: number,
+  body: (w: Writer) => void,
+  memory?: Buffer,
+): Buffer {
   const w = new Writer(size + FRAME_HEADER_BYTES, FRAME_HEADER_BYTES, memory);
   body(w);
   return sealFrame(w.finish());

@@ -2,8 +2,9 @@ import type { Clock, Timer } from "@flotilla/base";
 import type { Faults } from "./state.ts";
 
 /**
- * Returns a clock with skew and drift. Its monotonic time never jumps, because a new rate applies only from the moment of the change. A
- * timer keeps the rate at which it was set, while an interval adopts the new rate after each period.
+ * Returns a clock with skew and drift. Its monotonic time never jumps, because a new rate applies
+ * only from the moment of the change. A timer keeps the rate at which it was set, while an interval
+ * adopts the new rate after each period.
  */
 export function skewedClock(inner: Clock, faults: Faults): Clock {
   let rate = 1;

@@ -7,7 +7,10 @@ export interface DiskFaultDeps {
   readonly random: Random;
 }
 
-/** A delayed call checks the configured delay this often, so that it ends immediately when the fault is cleared. */
+/**
+ * A delayed call checks the configured delay this often, so that it ends immediately when the fault
+ * is cleared.
+ */
 const DELAY_STEP_MS = 50;
 
 /** Wraps a disk and makes it slow, full or unable to sync while such a fault is set. */
@@ -47,7 +50,8 @@ function faultyFile(inner: DiskFile, faults: Faults, deps: DiskFaultDeps): DiskF
       }
       await inner.sync();
     },
-    // While the disk has a fault, this method is missing. The log then calls `append` and `sync`, which inject the fault.
+    // While the disk has a fault, this method is missing. The log then calls `append` and `sync`,
+    // which inject the fault.
     get appendSynced() {
       const { full, syncDelayMs, syncFailurePermille } = faults.current.disk;
       return full || syncDelayMs > 0 || syncFailurePermille > 0 ? undefined : inner.appendSynced;

@@ -15,8 +15,24 @@ import { type FaultSet, Faults, HEALTHY, LINK_OK, type LinkFault } from "./state
 const ALL: FaultSet = {
   disk: { syncDelayMs: 1500, syncFailurePermille: 20, full: true, fullAfterBytes: 4096 },
   network: [
-    { peer: "m1", direction: "in", cut: true, dropPermille: 0, duplicatePermille: 0, delayPermille: 0, delayMs: 0 },
-    { peer: "", direction: "out", cut: false, dropPermille: 10, duplicatePermille: 20, delayPermille: 300, delayMs: 40 },
+    {
+      peer: "m1",
+      direction: "in",
+      cut: true,
+      dropPermille: 0,
+      duplicatePermille: 0,
+      delayPermille: 0,
+      delayMs: 0,
+    },
+    {
+      peer: "",
+      direction: "out",
+      cut: false,
+      dropPermille: 10,
+      duplicatePermille: 20,
+      delayPermille: 300,
+      delayMs: 40,
+    },
   ],
   clock: { offsetMs: -3000, driftPpm: -200_000 },
 };
@@ -25,9 +41,18 @@ test("faults are converted to and from their messages", () => {
   const disk = { syncDelayMs: 1500, syncFailurePermille: 20, full: true, fullAfterBytes: 4096 };
   const links = [
     { peer: "m1", direction: 2 as const, cut: true },
-    { peer: "", direction: 1 as const, dropPermille: 10, duplicatePermille: 20, delayPermille: 300, delayMs: 40 },
+    {
+      peer: "",
+      direction: 1 as const,
+      dropPermille: 10,
+      duplicatePermille: 20,
+      delayPermille: 300,
+      delayMs: 40,
+    },
   ];
-  const generated = SetFaultsRequest.create({ faults: { disk, network: { links }, clock: { offsetMs: -3000, driftPpm: -200_000 } } });
+  const generated = SetFaultsRequest.create({
+    faults: { disk, network: { links }, clock: { offsetMs: -3000, driftPpm: -200_000 } },
+  });
   const bytes = Buffer.from(SetFaultsRequest.encode(generated).finish());
   assert.deepEqual(encodeSetRequest(ALL), bytes);
   assert.deepEqual(decodeSetRequest(bytes), ALL);
@@ -70,7 +95,10 @@ function memory() {
 test("a full disk does a short write and then fails, and recovers when it has space", async () => {
   const faults = new Faults();
   const { disk, written } = memory();
-  const file = await faultyDisk(disk, faults, { clock: new FakeClock(), random: seededRandom(1) }).open("wal", 0);
+  const file = await faultyDisk(disk, faults, {
+    clock: new FakeClock(),
+    random: seededRandom(1),
+  }).open("wal", 0);
   faults.set({ disk: { ...HEALTHY.disk, full: true, fullAfterBytes: 6 } });
   await file.append(Buffer.from("abcd"));
   await assert.rejects(file.append(Buffer.from("efgh")), { code: "ENOSPC" });
@@ -109,10 +137,16 @@ function through(fault: Partial<LinkFault>, direction: "in" | "out" = "out", see
   const clock = new FakeClock();
   const faults = new Faults();
   faults.set({ network: [{ ...LINK_OK, ...fault }] });
-  const network = new NetworkFaults(faults, { clock, random: seededRandom(seed), nameOf: (id) => (id === 0xa ? "m1" : undefined) });
+  const network = new NetworkFaults(faults, {
+    clock,
+    random: seededRandom(seed),
+    nameOf: (id) => (id === 0xa ? "m1" : undefined),
+  });
   const got: number[] = [];
   for (let n = 0; n < 100; n++) {
-    network.pass(direction, 0xa, [message(n)], (list) => got.push(...list.map((m) => (m as { id: number }).id)));
+    network.pass(direction, 0xa, [message(n)], (list) =>
+      got.push(...list.map((m) => (m as { id: number }).id)),
+    );
     clock.advance(1);
   }
   clock.advance(1000);
@@ -129,11 +163,21 @@ test("messages are cut, dropped, duplicated and delayed, depending on the peer a
     [{ cut: true, peer: "a" }, (got) => got.length === 0],
     [{ cut: true, peer: "m2" }, (got) => got.length === 100],
     [{ cut: true, direction: "in" }, (got) => got.length === 100],
-    [{ dropPermille: 300 }, (got) => got.length > 50 && got.length < 90 && got.join() === sorted(got).join()],
-    [{ duplicatePermille: 500, delayMs: 5 }, (got) => got.length > 130 && new Set(got).size === 100],
-    [{ delayPermille: 300, delayMs: 50 }, (got) => sorted(got).join() === all.join() && got.join() !== all.join()],
+    [
+      { dropPermille: 300 },
+      (got) => got.length > 50 && got.length < 90 && got.join() === sorted(got).join(),
+    ],
+    [
+      { duplicatePermille: 500, delayMs: 5 },
+      (got) => got.length > 130 && new Set(got).size === 100,
+    ],
+    [
+      { delayPermille: 300, delayMs: 50 },
+      (got) => sorted(got).join() === all.join() && got.join() !== all.join(),
+    ],
   ];
-  for (const [fault, isExpected] of rows) assert.ok(isExpected(through(fault)), `${JSON.stringify(fault)}: ${through(fault)}`);
+  for (const [fault, isExpected] of rows)
+    assert.ok(isExpected(through(fault)), `${JSON.stringify(fault)}: ${through(fault)}`);
   assert.deepEqual(through({ cut: true, direction: "in" }, "in"), []);
 });
 

@@ -22,7 +22,10 @@ type Step = (messages: readonly Message[]) => void;
 export interface Injection {
   readonly clock: Clock;
   readonly disk: Disk;
-  /** Wraps the sending side. `nameOf` maps a member's id to its name, because faults name the members that they apply to. */
+  /**
+   * Wraps the sending side. `nameOf` maps a member's id to its name, because faults name the
+   * members that they apply to.
+   */
   transport(inner: PeerTransport, nameOf: (id: NodeId) => string | undefined): PeerTransport;
   /** Passes received messages on to `step`, unless a fault drops or delays them. */
   receive(from: NodeId, messages: readonly Message[], step: Step): void;
@@ -50,7 +53,8 @@ export function withFaults(deps: MemberIoDeps, faults = new Faults()): Injection
       network = new NetworkFaults(faults, { ...deps, nameOf });
       return faultyTransport(inner, network);
     },
-    receive: (from, messages, step) => (network ? network.pass("in", from, messages, step) : step(messages)),
+    receive: (from, messages, step) =>
+      network ? network.pass("in", from, messages, step) : step(messages),
     acceptsFrom: (from) => !network?.isCut("in", from),
     serve: (router) => serveFaults(router, faults, deps.log),
   };

@@ -14,8 +14,9 @@ export interface NetworkFaultDeps {
 const MAX_DELAYED = 10_000;
 
 /**
- * Applies network faults to Raft's messages in both directions. Connections stay open: a cut link only drops everything, as a
- * network that loses packets does. A delayed message may be overtaken, and all others keep their order.
+ * Applies network faults to Raft's messages in both directions. Connections stay open: a cut link
+ * only drops everything, as a network that loses packets does. A delayed message may be overtaken,
+ * and all others keep their order.
  */
 export class NetworkFaults {
   private readonly faults: Faults;
@@ -32,8 +33,16 @@ export class NetworkFaults {
     return this.matching(direction, peer).some((f) => f.cut);
   }
 
-  /** Calls `deliver` immediately with the messages that get through on time, and later again for each delayed one. */
-  pass(direction: "in" | "out", peer: NodeId, messages: readonly Message[], deliver: (messages: readonly Message[]) => void): void {
+  /**
+   * Calls `deliver` immediately with the messages that get through on time, and later again for
+   * each delayed one.
+   */
+  pass(
+    direction: "in" | "out",
+    peer: NodeId,
+    messages: readonly Message[],
+    deliver: (messages: readonly Message[]) => void,
+  ): void {
     const links = this.matching(direction, peer);
     if (links.length === 0) return deliver(messages);
     const onTime = messages.filter((m) => {
@@ -59,7 +68,8 @@ export class NetworkFaults {
       if (f.cut) return this.lost("cut");
       if (this.triggers(f.dropPermille)) return this.lost("dropped");
       if (this.triggers(f.duplicatePermille)) copyMs = this.randomDelay(f.delayMs, "duplicated");
-      if (this.triggers(f.delayPermille)) delayMs = (delayMs ?? 0) + this.randomDelay(f.delayMs, "delayed");
+      if (this.triggers(f.delayPermille))
+        delayMs = (delayMs ?? 0) + this.randomDelay(f.delayMs, "delayed");
     }
     return delayMs === undefined ? { kind: "on-time", copyMs } : { kind: "late", delayMs, copyMs };
   }
@@ -78,7 +88,11 @@ export class NetworkFaults {
     return randomInt(this.deps.random, delayMs + 1);
   }
 
-  private delay(messages: readonly Message[], delayMs: number, deliver: (messages: readonly Message[]) => void): void {
+  private delay(
+    messages: readonly Message[],
+    delayMs: number,
+    deliver: (messages: readonly Message[]) => void,
+  ): void {
     if (this.delayed >= MAX_DELAYED) return;
     this.delayed++;
     this.deps.clock.setTimeout(() => {
@@ -93,11 +107,12 @@ type Delivery =
   | { kind: "late"; delayMs: number; copyMs: number | undefined }
   | { kind: "lost"; copyMs: undefined };
 
-const includes = (fault: Direction, direction: "in" | "out") => fault === "both" || fault === direction;
+const includes = (fault: Direction, direction: "in" | "out") =>
+  fault === "both" || fault === direction;
 
 /**
- * Wraps a transport so that faults apply to its outgoing messages. It doesn't report lost messages as unreachable, since a real
- * sender couldn't notice the loss either.
+ * Wraps a transport so that faults apply to its outgoing messages. It doesn't report lost messages
+ * as unreachable, since a real sender couldn't notice the loss either.
  */
 export function faultyTransport(inner: PeerTransport, network: NetworkFaults): PeerTransport {
   return {
@@ -109,7 +124,8 @@ export function faultyTransport(inner: PeerTransport, network: NetworkFaults): P
     },
     sync: (members) => inner.sync(members),
     isUp: (id) => inner.isUp(id),
-    connection: (id) => (network.isCut("out", id) || network.isCut("in", id) ? undefined : inner.connection(id)),
+    connection: (id) =>
+      network.isCut("out", id) || network.isCut("in", id) ? undefined : inner.connection(id),
     send(messages) {
       const unreachable: NodeId[] = [];
       for (const [to, list] of groupBy(messages, (m) => m.to)) {

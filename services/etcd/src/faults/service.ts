@@ -10,7 +10,12 @@ export const FAULTS_PATH = "/flotilla.control.v1.Faults";
 /** Serves flotilla.control.v1.Faults, by which tests set and clear this member's faults. */
 export function serveFaults(router: Router, faults: Faults, log: Logger): void {
   const reply = (call: UnaryCall) =>
-    call.reply(encode(FaultsReply, { faults: toMessage(faults.current), hits: Object.fromEntries(faults.hits) }));
+    call.reply(
+      encode(FaultsReply, {
+        faults: toMessage(faults.current),
+        hits: Object.fromEntries(faults.hits),
+      }),
+    );
   router.unary(`${FAULTS_PATH}/GetFaults`, (_request, call) => reply(call));
   router.unary(`${FAULTS_PATH}/SetFaults`, (request, call) => {
     const update = decodeSetRequest(request);

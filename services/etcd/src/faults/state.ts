@@ -1,7 +1,8 @@
 /**
- * The faults that are injected into this member. They can change while it runs, because the wrappers around disk, network and
- * clock read them at every call. The real process and the simulation use the same wrappers. The caller provides the randomness,
- * so that a simulation's seed reproduces its run.
+ * The faults that are injected into this member. They can change while it runs, because the
+ * wrappers around disk, network and clock read them at every call. The real process and the
+ * simulation use the same wrappers. The caller provides the randomness, so that a simulation's seed
+ * reproduces its run.
  */
 export interface DiskFaults {
   readonly syncDelayMs: number;
@@ -51,7 +52,15 @@ export const LINK_OK: LinkFault = {
   delayMs: 0,
 };
 
-export const FAULT_KINDS = ["sync-delayed", "sync-failed", "disk-full", "cut", "dropped", "duplicated", "delayed"] as const;
+export const FAULT_KINDS = [
+  "sync-delayed",
+  "sync-failed",
+  "disk-full",
+  "cut",
+  "dropped",
+  "duplicated",
+  "delayed",
+] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
 /** Holds the current faults and counts how often each kind took effect. */
@@ -79,7 +88,10 @@ export class Faults {
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
   }
 
-  /** Returns how many of these bytes the disk can still take, and subtracts them from its free space. */
+  /**
+   * Returns how many of these bytes the disk can still take, and subtracts them from its free
+   * space.
+   */
   takeSpace(requestedBytes: number): number {
     const { disk } = this.state;
     if (!disk.full) return requestedBytes;

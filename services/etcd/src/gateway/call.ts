@@ -9,7 +9,10 @@ import type { JsonMethod } from "./messages.ts";
 export interface ResponseSink {
   /** Backpressure: true while the client reads too slowly. */
   readonly full: boolean;
-  /** @param httpCode the HTTP status. It only takes effect on the first call, which sends the headers */
+  /**
+   * @param httpCode the HTTP status. It only takes effect on the first call, which sends the
+   *   headers
+   */
   send(text: string, httpCode: number): void;
   end(): void;
 }
@@ -18,8 +21,9 @@ const MAX_MESSAGE_BYTES = 1 << 30;
 const ignore = () => {};
 
 /**
- * A JSON call, which the gRPC router handles like any other. It transcodes JSON requests to gRPC messages and the responses back, in the
- * format of etcd's built-in grpc-gateway. A unary method responds with one JSON object, and a stream with one line per message.
+ * A JSON call, which the gRPC router handles like any other. It transcodes JSON requests to gRPC
+ * messages and the responses back, in the format of etcd's built-in grpc-gateway. A unary method
+ * responds with one JSON object, and a stream with one line per message.
  */
 export class GatewayCall implements CallStream {
   readonly headers: Headers;
@@ -40,7 +44,13 @@ export class GatewayCall implements CallStream {
   private hasRequest = false;
   private hasResponded = false;
 
-  constructor(method: JsonMethod, headers: Headers, session: Session, sink: ResponseSink, maxChars: number) {
+  constructor(
+    method: JsonMethod,
+    headers: Headers,
+    session: Session,
+    sink: ResponseSink,
+    maxChars: number,
+  ) {
     this.method = method;
     this.headers = { ...headers, ":path": method.path };
     this.session = session;
@@ -57,7 +67,10 @@ export class GatewayCall implements CallStream {
     this.guarded(() => this.texts.push(chunk, (text) => this.forward(text)));
   }
 
-  /** Called when the client has sent everything. If it sent no request at all, the method gets an empty one. */
+  /**
+   * Called when the client has sent everything. If it sent no request at all, the method gets an
+   * empty one.
+   */
   receivedAll(): void {
     this.guarded(() => {
       this.texts.end();
@@ -75,7 +88,12 @@ export class GatewayCall implements CallStream {
     this.opened = true;
     this.responses.push(data, (message) => {
       const response = this.method.decode(message);
-      this.sink.send(this.method.streaming ? `${JSON.stringify({ result: response })}\n` : JSON.stringify(response), 200);
+      this.sink.send(
+        this.method.streaming
+          ? `${JSON.stringify({ result: response })}\n`
+          : JSON.stringify(response),
+        200,
+      );
       this.hasResponded = true;
     });
   }
@@ -114,7 +132,10 @@ export class GatewayCall implements CallStream {
   private sendError(code: Code, message: string): void {
     const { code: http, text } = toHttpStatus(code);
     if (this.hasResponded)
-      this.sink.send(`${JSON.stringify({ error: { grpc_code: code, http_code: http, message, http_status: text } })}\n`, http);
+      this.sink.send(
+        `${JSON.stringify({ error: { grpc_code: code, http_code: http, message, http_status: text } })}\n`,
+        http,
+      );
     else this.sink.send(JSON.stringify({ error: message, message, code }), http);
   }
 

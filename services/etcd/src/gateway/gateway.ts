@@ -9,7 +9,10 @@ import { isGatewayPath, methodAt } from "./routes.ts";
 
 export interface GatewayOptions {
   readonly router: Router;
-  /** The longest request in protobuf form. Its JSON may be longer, because of base64 and the names of fields. */
+  /**
+   * The longest request in protobuf form. Its JSON may be longer, because of base64 and the names
+   * of fields.
+   */
   readonly maxRequestBytes: number;
   /** Handles the requests whose path doesn't belong to the gateway. */
   readonly fallback: RequestListener;
@@ -18,8 +21,8 @@ export interface GatewayOptions {
 const JSON_GROWTH = 2;
 
 /**
- * Serves etcd's v3 API as JSON over HTTP (`POST /v3/kv/range`), which Patroni, APISIX and shell scripts use. A stream such as `/v3/watch`
- * sends one line, or one WebSocket message, per response.
+ * Serves etcd's v3 API as JSON over HTTP (`POST /v3/kv/range`), which Patroni, APISIX and shell
+ * scripts use. A stream such as `/v3/watch` sends one line, or one WebSocket message, per response.
  */
 export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): HttpHandlers {
   const maxChars = maxRequestBytes * JSON_GROWTH;
@@ -32,8 +35,15 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
     const method = await methodAt(path);
     if (response.destroyed) return;
     if (!method) return send(response, 404, "text/plain; charset=utf-8", "Not Found\n");
-    if (request.method !== "POST") return send(response, 405, "text/plain; charset=utf-8", "Method Not Allowed\n");
-    const call = new GatewayCall(method, metadata(request), sessionOf(request), httpSink(response), maxChars);
+    if (request.method !== "POST")
+      return send(response, 405, "text/plain; charset=utf-8", "Method Not Allowed\n");
+    const call = new GatewayCall(
+      method,
+      metadata(request),
+      sessionOf(request),
+      httpSink(response),
+      maxChars,
+    );
     response.on("close", () => call.close());
     response.on("drain", () => call.onDrain());
     router.handle(call);
@@ -45,9 +55,18 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
     socket.on("error", () => socket.destroy());
     const method = await methodAt(pathOf(request));
     if (socket.destroyed) return;
-    if (!method) return void socket.end("HTTP/1.1 404 Not Found\r\nconnection: close\r\ncontent-length: 0\r\n\r\n");
+    if (!method)
+      return void socket.end(
+        "HTTP/1.1 404 Not Found\r\nconnection: close\r\ncontent-length: 0\r\n\r\n",
+      );
     webSockets.handleUpgrade(request, socket, head, (webSocket) => {
-      const call = new GatewayCall(method, metadata(request), sessionOf(request), webSocketSink(webSocket), maxChars);
+      const call = new GatewayCall(
+        method,
+        metadata(request),
+        sessionOf(request),
+        webSocketSink(webSocket),
+        maxChars,
+      );
       replyToPings(webSocket);
       webSocket.on("close", () => call.close());
       webSocket.on("error", () => call.close());
@@ -66,7 +85,11 @@ function httpSink(response: ServerResponse): ResponseSink {
     },
     send(text, httpCode) {
       if (!response.headersSent) {
-        response.writeHead(httpCode, { ...CORS, "content-type": "application/json", "grpc-metadata-content-type": "application/grpc" });
+        response.writeHead(httpCode, {
+          ...CORS,
+          "content-type": "application/json",
+          "grpc-metadata-content-type": "application/grpc",
+        });
       }
       response.write(text);
     },
@@ -86,7 +109,9 @@ function webSocketSink(webSocket: WebSocket): ResponseSink {
   };
 }
 
-/** Cuts off the query by hand, because `new URL` fails for "//", which is a valid path of a request. */
+/**
+ * Cuts off the query by hand, because `new URL` fails for "//", which is a valid path of a request.
+ */
 const pathOf = (request: IncomingMessage) => beforeFirst(request.url ?? "/", "?");
 
 const sessionOf = ({ socket }: IncomingMessage): Session => ({
@@ -98,7 +123,10 @@ const sessionOf = ({ socket }: IncomingMessage): Session => ({
 
 const METADATA = "grpc-metadata-";
 
-/** Returns the call's metadata: the authorization header, and all headers named `Grpc-Metadata-…` without that prefix. */
+/**
+ * Returns the call's metadata: the authorization header, and all headers named `Grpc-Metadata-…`
+ * without that prefix.
+ */
 function metadata({ headers }: IncomingMessage): Headers {
   const { authorization } = headers;
   const named = Object.entries(headers).filter(([name]) => name.startsWith(METADATA));

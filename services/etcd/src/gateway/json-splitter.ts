@@ -1,8 +1,8 @@
 import { Code, RpcError } from "@flotilla/rpc";
 
 /**
- * Splits a body into concatenated JSON objects, with or without whitespace between them, as a watch client sends them. Each object is
- * emitted as soon as it is complete. The receiver validates it.
+ * Splits a body into concatenated JSON objects, with or without whitespace between them, as a watch
+ * client sends them. Each object is emitted as soon as it is complete. The receiver validates it.
  */
 export class JsonSplitter {
   private text = "";
@@ -32,14 +32,21 @@ export class JsonSplitter {
       if (char === "{" || char === "[") this.depth++;
       else if (closing) this.depth--;
       if (this.depth > 0 || /\s/.test(char)) continue;
-      if (this.depth < 0 || !closing) throw new RpcError(Code.INVALID_ARGUMENT, `invalid character '${char}' looking for a JSON object`);
+      if (this.depth < 0 || !closing)
+        throw new RpcError(
+          Code.INVALID_ARGUMENT,
+          `invalid character '${char}' looking for a JSON object`,
+        );
       const json = this.text.slice(0, this.at);
       this.text = this.text.slice(this.at);
       this.at = 0;
       onText(json);
     }
     if (this.text.length > this.maxChars) {
-      throw new RpcError(Code.RESOURCE_EXHAUSTED, `the request is longer than ${this.maxChars} characters`);
+      throw new RpcError(
+        Code.RESOURCE_EXHAUSTED,
+        `the request is longer than ${this.maxChars} characters`,
+      );
     }
   }
 

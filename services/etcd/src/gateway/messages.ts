@@ -13,9 +13,10 @@ import { Code, RpcError } from "@flotilla/rpc";
 import { ETCD_DESCRIPTORS } from "@flotilla/rpc/etcd/descriptors";
 
 /**
- * A method of etcd's API that transcodes its messages between protobuf and JSON. The format is ProtoJSON
- * (protobuf.dev/programming-guides/json): bytes in base64, 64-bit integers as strings, and unset fields omitted. As in etcd, responses use
- * the field names of the .proto files. Requests may also use camelCase.
+ * A method of etcd's API that transcodes its messages between protobuf and JSON. The format is
+ * ProtoJSON (protobuf.dev/programming-guides/json): bytes in base64, 64-bit integers as strings,
+ * and unset fields omitted. As in etcd, responses use the field names of the .proto files. Requests
+ * may also use camelCase.
  */
 export interface JsonMethod {
   readonly path: string;
@@ -29,7 +30,9 @@ let registry: FileRegistry | undefined;
 
 /** @param path the method's path in gRPC, such as "/etcdserverpb.KV/Range" */
 export function jsonMethod(path: string): JsonMethod {
-  registry ??= createFileRegistry(fromBinary(FileDescriptorSetSchema, Buffer.from(ETCD_DESCRIPTORS, "base64")));
+  registry ??= createFileRegistry(
+    fromBinary(FileDescriptorSetSchema, Buffer.from(ETCD_DESCRIPTORS, "base64")),
+  );
   const [, service, name] = path.split("/");
   const method = registry.getService(service!)?.methods.find((m) => m.name === name);
   if (!method) throw new Error(`the descriptors have no method ${path}`);
@@ -51,8 +54,8 @@ function readJson(type: DescMessage, json: string) {
 }
 
 /**
- * Removes unknown fields, so that requests of newer clients are accepted, as in etcd. The library's own option for this would also ignore
- * invalid enum values, such as a misspelled `sort_order`.
+ * Removes unknown fields, so that requests of newer clients are accepted, as in etcd. The library's
+ * own option for this would also ignore invalid enum values, such as a misspelled `sort_order`.
  */
 function knownFields(type: DescMessage, value: JsonValue): JsonValue {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
@@ -62,7 +65,13 @@ function knownFields(type: DescMessage, value: JsonValue): JsonValue {
     if (!field) continue;
     const { message } = field;
     if (!message) known.push([name, inner]);
-    else known.push([name, Array.isArray(inner) ? inner.map((item) => knownFields(message, item)) : knownFields(message, inner)]);
+    else
+      known.push([
+        name,
+        Array.isArray(inner)
+          ? inner.map((item) => knownFields(message, item))
+          : knownFields(message, inner),
+      ]);
   }
   return Object.fromEntries(known);
 }

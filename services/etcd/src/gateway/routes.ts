@@ -1,6 +1,9 @@
 import type { JsonMethod } from "./messages.ts";
 
-/** Maps each path below /v3 to its method, as etcd 3.5 does. Every call is a POST with the request in its body. */
+/**
+ * Maps each path below /v3 to its method, as etcd 3.5 does. Every call is a POST with the request
+ * in its body.
+ */
 const ROUTES: Record<string, string> = {
   "kv/range": "/etcdserverpb.KV/Range",
   "kv/put": "/etcdserverpb.KV/Put",

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -13,7 +22,10 @@ import { FaultsClient } from "../testing/faults-client.ts";
 import { EtcdCluster, type Member } from "../testing/processes.ts";
 import { within } from "./workload.ts";
 
-/** Tests with real processes how a member handles disk faults. Each test corrupts one of three members, and recovers it at the end. */
+/**
+ * Tests with real processes how a member handles disk faults. Each test corrupts one of three
+ * members, and recovers it at the end.
+ */
 let cluster: EtcdCluster;
 let clients: EtcdClient[];
 /** The key and value of every acknowledged write. */
@@ -21,7 +33,11 @@ const written = new Map<string, string>();
 let serial = 0;
 
 before(async () => {
-  cluster = await EtcdCluster.start("source", 3, ["--experimental-fault-injection", "--snapshot-count", "60"]);
+  cluster = await EtcdCluster.start("source", 3, [
+    "--experimental-fault-injection",
+    "--snapshot-count",
+    "60",
+  ]);
   clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   await waitForEachMember(clients);
   await write(100);
@@ -71,7 +87,10 @@ test("a leader whose fsyncs take seconds delays only its own clients, transfers 
   const from = performance.now();
   await write(20, others(leader));
   const tookMs = performance.now() - from;
-  assert.ok(tookMs < 40_000, `through that disk 20 writes would take 80 s, they took ${tookMs.toFixed(0)} ms`);
+  assert.ok(
+    tookMs < 40_000,
+    `through that disk 20 writes would take 80 s, they took ${tookMs.toFixed(0)} ms`,
+  );
   // The leader only notices its slow disk while it has something to write.
   await until(async () => {
     await write(1, others(leader));
@@ -115,7 +134,10 @@ test("a bit flip in the WAL is reported with file and offset, and the member rec
   flipBit(file);
   cluster.run(cluster.members[i]!);
   assert.equal(await exitOf(i), EXIT_FAILURE);
-  assert.match(lastError(i), new RegExp(`${file}: a record whose checksum does not match at offset \\d+`));
+  assert.match(
+    lastError(i),
+    new RegExp(`${file}: a record whose checksum does not match at offset \\d+`),
+  );
   await rejoin(i);
 });
 
@@ -129,7 +151,10 @@ test("the member falls back to an older snapshot if one is corrupt, and fails to
   flipBit(join(dir, names[1]!));
   cluster.run(cluster.members[i]!);
   await waitForAllWrites();
-  assert.match(lastError(i), /snapshot is unreadable, trying the one before.*snapshot is corrupt at offset \d+/);
+  assert.match(
+    lastError(i),
+    /snapshot is unreadable, trying the one before.*snapshot is corrupt at offset \d+/,
+  );
   await cluster.kill(cluster.members[i]!);
   // names[1] is already corrupt, and a second flip would repair it.
   for (const name of readdirSync(dir)) if (name !== names[1]) flipBit(join(dir, name));
@@ -146,7 +171,10 @@ test("a member that lost its disk is rejected under its old id, regardless of --
     rmSync(dataDir(i), { recursive: true });
     cluster.run(cluster.members[i]!, ["--initial-cluster-state", state]);
     assert.equal(await exitOf(i), EXIT_FAILURE, state);
-    assert.match(lastError(i), /member [0-9a-f]+ has already been bootstrapped.*etcdctl member remove/);
+    assert.match(
+      lastError(i),
+      /member [0-9a-f]+ has already been bootstrapped.*etcdctl member remove/,
+    );
   }
   await rejoin(i);
 });
@@ -161,14 +189,17 @@ test("a member that has snapshots but no WAL fails to start", async () => {
   await rejoin(i);
 });
 
-test("no acknowledged write is lost when a real file system fills up", { skip: !canMount() }, async () => {
+test("no acknowledged write is lost when a real file system fills up", {
+  skip: !canMount(),
+}, async () => {
   const single = await EtcdCluster.start("source", 1, []);
   const [m] = single.members;
   const client = new EtcdClient(m!.clientUrl);
   const dir = join(single.dir, m!.name);
   const mount = (...args: string[]) => assert.equal(spawnSync("mount", [...args, dir]).status, 0);
   const acknowledged: string[] = [];
-  const exit = () => within(new Promise<number | null>((resolve) => m!.process!.once("exit", resolve)), 180_000);
+  const exit = () =>
+    within(new Promise<number | null>((resolve) => m!.process!.once("exit", resolve)), 180_000);
   try {
     await waitForLeader([client]);
     await single.kill(m!);
@@ -194,7 +225,8 @@ test("no acknowledged write is lost when a real file system fills up", { skip: !
     client.close();
     single.run(m!);
     await waitForLeader([client]);
-    for (const key of acknowledged) assert.equal(await client.value(key), key.padEnd(8000, "x"), key);
+    for (const key of acknowledged)
+      assert.equal(await client.value(key), key.padEnd(8000, "x"), key);
     await client.put("full/after", "x");
   } finally {
     client.close();
@@ -240,13 +272,21 @@ function exitOf(i: number): Promise<number | null> {
 
 const dataDir = (i: number) => join(cluster.dir, cluster.members[i]!.name);
 
-/** Returns the path of a killed member's last segment. Its zero padding is truncated, so that corruption hits its records. */
+/**
+ * Returns the path of a killed member's last segment. Its zero padding is truncated, so that
+ * corruption hits its records.
+ */
 function lastSegment(i: number): string {
   const dir = join(dataDir(i), "member/wal");
   const file = join(dir, readdirSync(dir).sort().at(-1)!);
   const bytes = readFileSync(file);
   let end = 0;
-  for (let record = readRecord(bytes, 0); typeof record === "object"; record = readRecord(bytes, end)) end = record.end;
+  for (
+    let record = readRecord(bytes, 0);
+    typeof record === "object";
+    record = readRecord(bytes, end)
+  )
+    end = record.end;
   truncateSync(file, end);
   return file;
 }
@@ -268,20 +308,26 @@ function flipBit(file: string): void {
 }
 
 /**
- * Removes the member, wipes its data, adds it again and starts it. This is how an operator recovers a member that has lost its
- * state.
+ * Removes the member, wipes its data, adds it again and starts it. This is how an operator recovers
+ * a member that has lost its state.
  */
 async function rejoin(i: number): Promise<void> {
   const m: Member = cluster.members[i]!;
   const [admin] = others(i);
-  const call = (method: string, request: Uint8Array) => admin!.call(`/etcdserverpb.Cluster/${method}`, request);
+  const call = (method: string, request: Uint8Array) =>
+    admin!.call(`/etcdserverpb.Cluster/${method}`, request);
   const { members } = rpc.MemberListResponse.decode(
     await call("MemberList", rpc.MemberListRequest.encode({ linearizable: false }).finish()),
   );
   const { ID } = members.find((x) => x.name === m.name)!;
   await until(() => call("MemberRemove", rpc.MemberRemoveRequest.encode({ ID }).finish()));
   rmSync(dataDir(i), { recursive: true, force: true });
-  const added = await until(() => call("MemberAdd", rpc.MemberAddRequest.encode({ peerURLs: [m.peerUrl], isLearner: false }).finish()));
+  const added = await until(() =>
+    call(
+      "MemberAdd",
+      rpc.MemberAddRequest.encode({ peerURLs: [m.peerUrl], isLearner: false }).finish(),
+    ),
+  );
   assert.notEqual(rpc.MemberAddResponse.decode(added).member!.ID, ID);
   cluster.run(m, ["--initial-cluster-state", "existing"]);
   await waitForAllWrites();

@@ -6,10 +6,19 @@ import * as lock from "@flotilla/rpc/etcd/lock";
 import { until } from "@flotilla/testing";
 import { EtcdClient, waitForLeader } from "../testing/client.ts";
 import { EtcdCluster } from "../testing/processes.ts";
-import { assertRejected, b, Clients, callUnary, getKeys, type Method, put, range } from "./calls.ts";
+import {
+  assertRejected,
+  b,
+  Clients,
+  callUnary,
+  getKeys,
+  type Method,
+  put,
+  range,
+} from "./calls.ts";
 
-// These tests cover features of etcd 3.5 that etcdctl 3.4 and the package etcd3 don't use: options of ranges and watches, locks
-// and elections.
+// These tests cover features of etcd 3.5 that etcdctl 3.4 and the package etcd3 don't use: options
+// of ranges and watches, locks and elections.
 let cluster: EtcdCluster;
 let clients: Clients;
 
@@ -32,15 +41,25 @@ test("ranges can be filtered by revision, counted and sorted", async () => {
   for (const key of ["r/c", "r/a", "r/b"]) revisions.push(await put(kv, key, key));
   const last = await put(kv, "r/c", "again");
   const all = { key: b("r/"), rangeEnd: b("r0") };
-  assert.deepEqual(getKeys(await range(kv, { ...all, minModRevision: revisions[1] })), ["r/a", "r/b", "r/c"]);
+  assert.deepEqual(getKeys(await range(kv, { ...all, minModRevision: revisions[1] })), [
+    "r/a",
+    "r/b",
+    "r/c",
+  ]);
   assert.deepEqual(getKeys(await range(kv, { ...all, maxModRevision: revisions[1] })), ["r/a"]);
   assert.deepEqual(getKeys(await range(kv, { ...all, maxCreateRevision: revisions[0] })), ["r/c"]);
-  assert.deepEqual(getKeys(await range(kv, { ...all, minCreateRevision: revisions[1], maxModRevision: last - 1 })), ["r/a", "r/b"]);
+  assert.deepEqual(
+    getKeys(await range(kv, { ...all, minCreateRevision: revisions[1], maxModRevision: last - 1 })),
+    ["r/a", "r/b"],
+  );
   const limited = await range(kv, { ...all, minModRevision: revisions[1], limit: 1 });
   assert.deepEqual([getKeys(limited), limited.more, limited.count], [["r/a"], true, 3]);
   const counted = await range(kv, { ...all, countOnly: true, limit: 1 });
   assert.deepEqual([counted.kvs, counted.count], [[], 3]);
-  assert.deepEqual(getKeys(await range(kv, { ...all, sortTarget: 3, sortOrder: 2, keysOnly: true })), ["r/c", "r/b", "r/a"]);
+  assert.deepEqual(
+    getKeys(await range(kv, { ...all, sortTarget: 3, sortOrder: 2, keysOnly: true })),
+    ["r/c", "r/b", "r/a"],
+  );
   assert.deepEqual(
     getKeys(await range(kv, { ...all, sortTarget: 1 })),
     ["r/a", "r/b", "r/c"],
@@ -53,17 +72,27 @@ test("ranges can be filtered by revision, counted and sorted", async () => {
 test("a nested transaction is applied together with the outer one", async () => {
   const kv = clients.of(rpc.KVService);
   const op = (key: string, value: string) => ({
-    request: { $case: "requestPut" as const, value: rpc.PutRequest.create({ key: b(key), value: b(value) }) },
+    request: {
+      $case: "requestPut" as const,
+      value: rpc.PutRequest.create({ key: b(key), value: b(value) }),
+    },
   });
   const inner = rpc.TxnRequest.create({
-    compare: [{ key: b("nested/a"), target: 0, result: 0, targetUnion: { $case: "version", value: 0 } }],
+    compare: [
+      { key: b("nested/a"), target: 0, result: 0, targetUnion: { $case: "version", value: 0 } },
+    ],
     success: [op("nested/b", "inner")],
     failure: [op("nested/b", "wrong")],
   });
-  const outer = rpc.TxnRequest.create({ success: [op("nested/a", "outer"), { request: { $case: "requestTxn", value: inner } }] });
+  const outer = rpc.TxnRequest.create({
+    success: [op("nested/a", "outer"), { request: { $case: "requestTxn", value: inner } }],
+  });
   const result = await callUnary(kv, kv.txn as Method<rpc.TxnRequest, rpc.TxnResponse>, outer);
   const response = result.responses[1]!.response!;
-  assert.ok(response.$case === "responseTxn" && response.value.succeeded, "compares see the state before the transaction");
+  assert.ok(
+    response.$case === "responseTxn" && response.value.succeeded,
+    "compares see the state before the transaction",
+  );
   const { kvs } = await range(kv, { key: b("nested/"), rangeEnd: b("nested0") });
   assert.deepEqual(
     kvs.map((k) => [k.value.toString(), k.modRevision]),
@@ -79,30 +108,59 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
   const leases = clients.of(rpc.LeaseService);
   const kv = clients.of(rpc.KVService);
   const grant = async () =>
-    (await callUnary(leases, leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>, { TTL: 60, ID: "0" })).ID;
-  const acquire = (lease: string) => callUnary(locks, locks.lock as Method<lock.LockRequest, lock.LockResponse>, { name: b("m"), lease });
-  const release = (key: Buffer) => callUnary(locks, locks.unlock as Method<lock.UnlockRequest, lock.UnlockResponse>, { key });
+    (
+      await callUnary(
+        leases,
+        leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>,
+        { TTL: 60, ID: "0" },
+      )
+    ).ID;
+  const acquire = (lease: string) =>
+    callUnary(locks, locks.lock as Method<lock.LockRequest, lock.LockResponse>, {
+      name: b("m"),
+      lease,
+    });
+  const release = (key: Buffer) =>
+    callUnary(locks, locks.unlock as Method<lock.UnlockRequest, lock.UnlockResponse>, { key });
   const one = await grant();
   const two = await grant();
   const three = await grant();
   const first = await acquire(one);
   assert.equal(first.key.toString(), `m/${BigInt(one).toString(16)}`);
-  assert.deepEqual((await acquire(one)).key, first.key, "locking again with the same lease returns the same key");
+  assert.deepEqual(
+    (await acquire(one)).key,
+    first.key,
+    "locking again with the same lease returns the same key",
+  );
   const second = acquire(two);
-  await until(async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 2);
+  await until(
+    async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 2,
+  );
   const third = acquire(three);
-  await until(async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 3);
+  await until(
+    async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 3,
+  );
   second.cancel();
   await assert.rejects(second);
-  await until(async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 2);
+  await until(
+    async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 2,
+  );
   await release(first.key);
   const { key } = await third;
   // Revoking the lease releases the lock.
-  await callUnary(leases, leases.leaseRevoke as Method<rpc.LeaseRevokeRequest, rpc.LeaseRevokeResponse>, { ID: three });
+  await callUnary(
+    leases,
+    leases.leaseRevoke as Method<rpc.LeaseRevokeRequest, rpc.LeaseRevokeResponse>,
+    { ID: three },
+  );
   assert.equal((await range(kv, { key })).count, 0);
   await assertRejected(acquire("123456"), "leaseNotFound");
   const own = await acquire("0");
-  assert.equal((await range(kv, { key: own.key })).count, 1, "without a lease, the server grants one");
+  assert.equal(
+    (await range(kv, { key: own.key })).count,
+    1,
+    "without a lease, the server grants one",
+  );
   await release(own.key);
 });
 
@@ -110,14 +168,29 @@ test("an election has one leader, which proclaims values and resigns, and observ
   const elections = clients.of(election.ElectionService);
   const leases = clients.of(rpc.LeaseService);
   const grant = async () =>
-    (await callUnary(leases, leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>, { TTL: 60, ID: "0" })).ID;
+    (
+      await callUnary(
+        leases,
+        leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>,
+        { TTL: 60, ID: "0" },
+      )
+    ).ID;
   const campaign = (lease: string, value: string) =>
-    callUnary(elections, elections.campaign as Method<election.CampaignRequest, election.CampaignResponse>, {
-      name: b("e"),
-      lease,
-      value: b(value),
-    });
-  const leader = () => callUnary(elections, elections.leader as Method<election.LeaderRequest, election.LeaderResponse>, { name: b("e") });
+    callUnary(
+      elections,
+      elections.campaign as Method<election.CampaignRequest, election.CampaignResponse>,
+      {
+        name: b("e"),
+        lease,
+        value: b(value),
+      },
+    );
+  const leader = () =>
+    callUnary(
+      elections,
+      elections.leader as Method<election.LeaderRequest, election.LeaderResponse>,
+      { name: b("e") },
+    );
   await assert.rejects(leader(), /election: no leader/);
   const received: string[] = [];
   const observer = elections.observe({ name: b("e") });
@@ -129,23 +202,39 @@ test("an election has one leader, which proclaims values and resigns, and observ
   assert.equal((await leader()).kv!.value.toString(), "alice");
   const second = campaign(two, "bob");
   const proclaim = (leaderKey: election.LeaderKey, value: string) =>
-    callUnary(elections, elections.proclaim as Method<election.ProclaimRequest, election.ProclaimResponse>, {
-      leader: leaderKey,
-      value: b(value),
-    });
+    callUnary(
+      elections,
+      elections.proclaim as Method<election.ProclaimRequest, election.ProclaimResponse>,
+      {
+        leader: leaderKey,
+        value: b(value),
+      },
+    );
   const resign = (leaderKey: election.LeaderKey) =>
-    callUnary(elections, elections.resign as Method<election.ResignRequest, election.ResignResponse>, { leader: leaderKey });
+    callUnary(
+      elections,
+      elections.resign as Method<election.ResignRequest, election.ResignResponse>,
+      { leader: leaderKey },
+    );
   await until(() => received.includes("alice"));
   await proclaim(first, "alice says");
   await until(() => received.includes("alice says"));
-  assert.deepEqual((await campaign(one, "alice again")).leader, first, "the same candidate, another value");
+  assert.deepEqual(
+    (await campaign(one, "alice again")).leader,
+    first,
+    "the same candidate, another value",
+  );
   await until(() => received.includes("alice again"));
   await resign(first);
   const bob = (await second).leader!;
   await until(() => received.at(-1) === "bob");
   await assert.rejects(proclaim(first, "too late"), /election: not leader/);
   await resign(first);
-  assert.equal((await leader()).kv!.value.toString(), "bob", "a former leader's resign has no effect");
+  assert.equal(
+    (await leader()).kv!.value.toString(),
+    "bob",
+    "a former leader's resign has no effect",
+  );
   await resign(bob);
   observer.cancel();
   assert.deepEqual(received, ["alice", "alice says", "alice again", "bob"]);
@@ -160,7 +249,10 @@ test("watches can have filters, their own ids and fragments", async () => {
   stream.on("error", () => {});
   const create = (over: Partial<rpc.WatchCreateRequest>) =>
     stream.write({
-      requestUnion: { $case: "createRequest", value: rpc.WatchCreateRequest.create({ key: b("f/"), rangeEnd: b("f0"), ...over }) },
+      requestUnion: {
+        $case: "createRequest",
+        value: rpc.WatchCreateRequest.create({ key: b("f/"), rangeEnd: b("f0"), ...over }),
+      },
     });
   create({ watchId: 7, filters: [0] });
   create({ watchId: 7 });

@@ -9,7 +9,8 @@ import { EtcdClient, waitForLeader } from "../testing/client.ts";
 import { EtcdCluster } from "../testing/processes.ts";
 import { assertRejected, b, Clients, callUnary, type Method, put, range } from "./calls.ts";
 
-// These tests cover what operators use: maintenance, health checks, metrics, and the behavior without a leader.
+// These tests cover what operators use: maintenance, health checks, metrics, and the behavior
+// without a leader.
 let cluster: EtcdCluster;
 let clients: Clients;
 
@@ -38,7 +39,10 @@ test("the maintenance methods work: status, hashes, downgrade and alarms", async
   await put(kv, "hashed", "x");
   assert.notEqual((await hash()).hash, before);
   const downgrade = (action: number, version = "") =>
-    callUnary(m, m.downgrade as Method<rpc.DowngradeRequest, rpc.DowngradeResponse>, { action: action as 0, version });
+    callUnary(m, m.downgrade as Method<rpc.DowngradeRequest, rpc.DowngradeResponse>, {
+      action: action as 0,
+      version,
+    });
   await assertRejected(downgrade(0, "three"), "wrongDowngradeVersion");
   await assertRejected(downgrade(0, "3.3.0"), "invalidDowngradeTarget");
   await assertRejected(downgrade(2), "noInflightDowngrade");
@@ -55,10 +59,19 @@ test("the maintenance methods work: status, hashes, downgrade and alarms", async
   await alarm(1, 2);
   await assertRejected(put(kv, "a", "1"), "corrupt");
   const health = await fetch(`${cluster.members[0]!.clientUrl}/health`);
-  assert.deepEqual([health.status, await health.json()], [503, { health: "false", reason: "ALARM CORRUPT" }]);
-  assert.equal((await fetch(`${cluster.members[0]!.clientUrl}/health?exclude=CORRUPT`)).status, 200);
+  assert.deepEqual(
+    [health.status, await health.json()],
+    [503, { health: "false", reason: "ALARM CORRUPT" }],
+  );
+  assert.equal(
+    (await fetch(`${cluster.members[0]!.clientUrl}/health?exclude=CORRUPT`)).status,
+    200,
+  );
   const ready = await fetch(`${cluster.members[0]!.clientUrl}/readyz`);
-  assert.deepEqual([ready.status, (await ready.text()).split("\n")[0]], [503, "[-]data_corruption failed: alarm activated: CORRUPT"]);
+  assert.deepEqual(
+    [ready.status, (await ready.text()).split("\n")[0]],
+    [503, "[-]data_corruption failed: alarm activated: CORRUPT"],
+  );
   assert.deepEqual(
     (await alarm(0, 0)).alarms.map((a) => a.alarm),
     [2],
@@ -89,14 +102,30 @@ test("metrics count operations under etcd's names", async () => {
     ["etcd_mvcc_put_total", 3],
     ["etcd_mvcc_range_total", 1],
     ["etcd_debugging_mvcc_current_revision", 3],
-    ['grpc_server_started_total{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}', 4],
-    ['grpc_server_handled_total{grpc_code="OK",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}', 3],
-    ['grpc_server_handled_total{grpc_code="InvalidArgument",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}', 1],
-    ['grpc_server_msg_sent_total{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}', 3],
+    [
+      'grpc_server_started_total{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}',
+      4,
+    ],
+    [
+      'grpc_server_handled_total{grpc_code="OK",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}',
+      3,
+    ],
+    [
+      'grpc_server_handled_total{grpc_code="InvalidArgument",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}',
+      1,
+    ],
+    [
+      'grpc_server_msg_sent_total{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}',
+      3,
+    ],
   ];
   for (const [name, by] of increases) assert.equal(now(name) - before(name), by, name);
-  for (const name of ["etcd_server_has_leader", "etcd_server_is_leader"]) assert.equal(now(name), 1);
-  for (const name of ["etcd_disk_wal_fsync_duration_seconds_count", "etcd_disk_backend_commit_duration_seconds_count"]) {
+  for (const name of ["etcd_server_has_leader", "etcd_server_is_leader"])
+    assert.equal(now(name), 1);
+  for (const name of [
+    "etcd_disk_wal_fsync_duration_seconds_count",
+    "etcd_disk_backend_commit_duration_seconds_count",
+  ]) {
     assert.ok(now(name) > before(name), name);
   }
 });
@@ -109,7 +138,9 @@ test("the gRPC health service reports that the server is serving", async () => {
         "/grpc.health.v1.Health/Check",
         (x: Buffer) => x,
         (x) => x,
-        service ? Buffer.concat([Buffer.from([0x0a, service.length]), b(service)]) : Buffer.alloc(0),
+        service
+          ? Buffer.concat([Buffer.from([0x0a, service.length]), b(service)])
+          : Buffer.alloc(0),
         (error, response) => (error ? reject(error) : resolve(response!)),
       ),
     );
@@ -138,17 +169,28 @@ test("without a leader, clients that require one fail immediately, and their str
       const stream = watches.watch(metadata);
       stream.on("error", resolve);
       stream.on("data", () => {});
-      stream.write({ requestUnion: { $case: "createRequest", value: rpc.WatchCreateRequest.create({ key: b("k") }) } });
+      stream.write({
+        requestUnion: {
+          $case: "createRequest",
+          value: rpc.WatchCreateRequest.create({ key: b("k") }),
+        },
+      });
     });
     for (const m of isolated.members) if (m !== kept) await isolated.kill(m);
     assert.equal((await ended).details, ERRORS.noLeader[1]);
     await assertRejected(
       new Promise((resolve, reject) =>
-        kv.range(rpc.RangeRequest.create({ key: b("k"), serializable: true }), metadata, (e, r) => (e ? reject(e) : resolve(r))),
+        kv.range(rpc.RangeRequest.create({ key: b("k"), serializable: true }), metadata, (e, r) =>
+          e ? reject(e) : resolve(r),
+        ),
       ),
       "noLeader",
     );
-    assert.equal((await range(kv, { key: b("k"), serializable: true })).count, 1, "a client that doesn't require a leader is served");
+    assert.equal(
+      (await range(kv, { key: b("k"), serializable: true })).count,
+      1,
+      "a client that doesn't require a leader is served",
+    );
     for (const c of [...stores, watches, kv]) c.close();
   } finally {
     await isolated.destroy();

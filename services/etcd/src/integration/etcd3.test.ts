@@ -30,10 +30,13 @@ test("keys, ranges and namespaces work", async () => {
   const users = etcd.namespace("users/");
   for (const [i, name] of ["carol", "alice", "bob"].entries()) await users.put(name).value(i);
   assert.deepEqual(await users.getAll().sort("Key", "Ascend").keys(), ["alice", "bob", "carol"]);
-  assert.deepEqual(await etcd.getAll().prefix("users/").sort("Create", "Ascend").limit(2).numbers(), {
-    "users/alice": 1,
-    "users/carol": 0,
-  });
+  assert.deepEqual(
+    await etcd.getAll().prefix("users/").sort("Create", "Ascend").limit(2).numbers(),
+    {
+      "users/alice": 1,
+      "users/carol": 0,
+    },
+  );
   assert.equal(await users.getAll().count(), 3);
   const { deleted } = await users.delete().all();
   assert.equal(Number(deleted), 3);
@@ -41,9 +44,17 @@ test("keys, ranges and namespaces work", async () => {
 
 test("transactions and software transactional memory work", async () => {
   await etcd.put("balance").value("10");
-  const first = await etcd.if("balance", "Value", "==", "10").then(etcd.put("balance").value("20")).else(etcd.get("balance")).commit();
+  const first = await etcd
+    .if("balance", "Value", "==", "10")
+    .then(etcd.put("balance").value("20"))
+    .else(etcd.get("balance"))
+    .commit();
   assert.equal(first.succeeded, true);
-  const second = await etcd.if("balance", "Value", "==", "10").then(etcd.put("balance").value("30")).else(etcd.get("balance")).commit();
+  const second = await etcd
+    .if("balance", "Value", "==", "10")
+    .then(etcd.put("balance").value("30"))
+    .else(etcd.get("balance"))
+    .commit();
   assert.equal(second.succeeded, false);
   await Promise.all(
     Array.from({ length: 8 }, () =>
@@ -69,7 +80,9 @@ test("a lease keeps its key as long as the client renews it", async () => {
 test("watches get all changes, including earlier ones", async () => {
   const watcher = await etcd.watch().prefix("watched/").create();
   const seen: string[] = [];
-  watcher.on("put", (kv) => seen.push(`put ${kv.key}=${kv.value}`)).on("delete", (kv) => seen.push(`delete ${kv.key}`));
+  watcher
+    .on("put", (kv) => seen.push(`put ${kv.key}=${kv.value}`))
+    .on("delete", (kv) => seen.push(`delete ${kv.key}`));
   await etcd.put("watched/a").value("1");
   await etcd.put("watched/b").value("2");
   await etcd.delete().key("watched/a");
@@ -102,10 +115,13 @@ test("only one client holds a lock at a time", async () => {
 });
 
 test("an election has one leader, and another one after it resigns", async () => {
-  // The TTL is long, because this test is about elections, and a busy host may delay a renewal for seconds.
+  // The TTL is long, because this test is about elections, and a busy host may delay a renewal for
+  // seconds.
   const election = etcd.election("prime", 30);
   const first = election.campaign("alice");
-  await new Promise((resolve, reject) => first.once("elected", () => resolve(undefined)).once("error", reject));
+  await new Promise((resolve, reject) =>
+    first.once("elected", () => resolve(undefined)).once("error", reject),
+  );
   assert.equal(await election.leader(), "alice");
   const other = etcd.election("prime", 30);
   const second = other.campaign("bob");
@@ -163,10 +179,16 @@ test("users may do only what their roles allow", async () => {
     assert.equal(await alice.get("app/1"), "x");
     await assert.rejects(Promise.resolve(alice.get("secret")), EtcdPermissionDeniedError);
     await assert.rejects(Promise.resolve(etcd.get("app/1")), /user name is empty/);
-    await assert.rejects(Promise.resolve(new Etcd3({ hosts, auth: { username: "alice", password: "no" } }).get("app/1")));
+    await assert.rejects(
+      Promise.resolve(
+        new Etcd3({ hosts, auth: { username: "alice", password: "no" } }).get("app/1"),
+      ),
+    );
     // One member has issued the token, and all members must accept it.
     for (let i = 0; i < 9; i++) assert.equal(await alice.get("app/1"), "x");
-    await root.role("writer").revoke({ permission: "Readwrite", range: root.range({ prefix: "app/" }) });
+    await root
+      .role("writer")
+      .revoke({ permission: "Readwrite", range: root.range({ prefix: "app/" }) });
     await assert.rejects(Promise.resolve(alice.get("app/1")), EtcdPermissionDeniedError);
   } finally {
     await root.auth.authDisable();

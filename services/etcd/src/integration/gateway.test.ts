@@ -23,11 +23,12 @@ after(async () => {
   for (const { cluster } of clusters.values()) await cluster.destroy();
 });
 
-const post = (url: string, path: string, body: string, headers = {}) => fetch(url + path, { method: "POST", body, headers });
+const post = (url: string, path: string, body: string, headers = {}) =>
+  fetch(url + path, { method: "POST", body, headers });
 
 /**
- * Removes values that always differ between two clusters, such as names, terms and sizes. It also removes headers, because some of etcd's
- * empty responses have none.
+ * Removes values that always differ between two clusters, such as names, terms and sizes. It also
+ * removes headers, because some of etcd's empty responses have none.
  */
 const normalize = (text: string) =>
   text
@@ -40,12 +41,17 @@ const normalize = (text: string) =>
 
 const b = (text: string) => Buffer.from(text).toString("base64");
 
-// The path, the request and the expected HTTP status. The responses are compared with those of upstream etcd.
+// The path, the request and the expected HTTP status. The responses are compared with those of
+// upstream etcd.
 const CALLS: [string, string, number][] = [
   ["/v3/kv/put", `{"key":"${b("foo")}","value":"${b("bar")}"}`, 200],
   ["/v3/kv/range", `{"key":"${b("foo")}"}`, 200],
   ["/v3beta/kv/range", `{"key":"${b("foo")}"}`, 200],
-  ["/v3/kv/range", `{"key":"${b("a")}","range_end":"${b("z")}","limit":"1","sort_order":"DESCEND","sortTarget":"KEY"}`, 200],
+  [
+    "/v3/kv/range",
+    `{"key":"${b("a")}","range_end":"${b("z")}","limit":"1","sort_order":"DESCEND","sortTarget":"KEY"}`,
+    200,
+  ],
   ["/v3/kv/range", `{"key":"${b("foo")}","unknown":{"a":[1]}}`, 200],
   ["/v3/kv/range", `{"key":"${b("nothing")}"}`, 200],
   ["/v3/kv/range", "", 400],
@@ -101,10 +107,15 @@ test("an invalid request is rejected with a code and a reason, and the member ke
     "}{",
   ]) {
     for (const path of ["/v3/kv/range", "/v3/watch"]) {
-      const request = path === "/v3/watch" && body.startsWith('{"') ? `{"create_request":{"key":7}}` : body;
+      const request =
+        path === "/v3/watch" && body.startsWith('{"') ? `{"create_request":{"key":7}}` : body;
       const response = await post(url, path, request);
       const reply = (await response.json()) as { error: string; message: string; code: number };
-      assert.deepEqual([response.status, reply.code, reply.error], [400, 3, reply.message], `${path} ${request}`);
+      assert.deepEqual(
+        [response.status, reply.code, reply.error],
+        [400, 3, reply.message],
+        `${path} ${request}`,
+      );
       assert.notEqual(reply.message, "");
     }
   }

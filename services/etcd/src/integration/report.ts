@@ -11,7 +11,10 @@ interface FaultPeriod {
   readonly toMs: number;
 }
 
-/** Returns a report on the runs as Markdown: the verdicts, the cost of each kind of fault, and a timeline of each run. */
+/**
+ * Returns a report on the runs as Markdown: the verdicts, the cost of each kind of fault, and a
+ * timeline of each run.
+ */
 export function formatReport(outcomes: readonly HistoryOutcome[]): string {
   const wrong = outcomes.filter((o) => o.violations.length > 0);
   const undecided = outcomes.filter((o) => o.undecided !== undefined).length;
@@ -21,7 +24,9 @@ export function formatReport(outcomes: readonly HistoryOutcome[]): string {
     "# Histories of real members under faults",
     `${outcomes.length} runs, ${completed} operations completed, ${unknown} with an unknown outcome, ` +
       `${sum(outcomes.map((o) => o.events))} events on ${sum(outcomes.map((o) => o.recorder.streams.length))} watch streams.`,
-    wrong.length === 0 ? "**No violation; no acknowledged write lost.**" : `**${wrong.length} runs with violations.**`,
+    wrong.length === 0
+      ? "**No violation; no acknowledged write lost.**"
+      : `**${wrong.length} runs with violations.**`,
     undecided > 0 ? `${undecided} runs undecided: the search hit its step limit.` : "",
     "## What faults cost",
     "The longest time without an acknowledged write while the fault lasted, and shortly after.",
@@ -54,7 +59,9 @@ function timeline({ options, recorder, violations }: HistoryOutcome): string[] {
   const last = Math.max(...recorder.marks.map((m) => m.atMs), options.lengthMs);
   const max = Math.max(...writes, 1);
   const rows = writes.slice(0, Math.ceil(last / 1000) + 1).map((count, second) => {
-    const marks = recorder.marks.filter((m) => Math.floor(m.atMs / 1000) === second).map((m) => m.what);
+    const marks = recorder.marks
+      .filter((m) => Math.floor(m.atMs / 1000) === second)
+      .map((m) => m.what);
     return `${String(second).padStart(4)} s ${String(count).padStart(5)} ${"█".repeat(Math.ceil((count / max) * BAR)).padEnd(BAR)} ${marks.join("; ")}`.trimEnd();
   });
   return [

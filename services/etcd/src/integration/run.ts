@@ -15,7 +15,10 @@ export interface HistoryOptions {
   /** The faults to inject. The default is all of them. */
   readonly faults?: readonly string[];
   readonly flags?: readonly string[];
-  /** Tests the checker itself: reads bypass the quorum and may be stale, so the run must report a violation. */
+  /**
+   * Tests the checker itself: reads bypass the quorum and may be stale, so the run must report a
+   * violation.
+   */
   readonly staleReads?: boolean;
 }
 
@@ -24,7 +27,10 @@ export interface HistoryOutcome {
   readonly recorder: Recorder;
   /** Describes everything that went wrong. It is empty if the run was correct. */
   readonly violations: readonly string[];
-  /** Set if the search hit its step limit, so that it is unknown whether the history is linearizable. */
+  /**
+   * Set if the search hit its step limit, so that it is unknown whether the history is
+   * linearizable.
+   */
   readonly undecided: string | undefined;
   readonly events: number;
 }
@@ -35,8 +41,8 @@ const FLAGS = ["--experimental-fault-injection", "--snapshot-count", "1500"];
 const RECOVERY_TIMEOUT_MS = 90_000;
 
 /**
- * Runs a cluster of real members under load and injects the faults that the seed determines. Then it clears all faults and validates the
- * recorded history.
+ * Runs a cluster of real members under load and injects the faults that the seed determines. Then
+ * it clears all faults and validates the recorded history.
  */
 export async function runHistory(options: HistoryOptions): Promise<HistoryOutcome> {
   const { seed, members, clients, lengthMs } = options;
@@ -51,17 +57,26 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
     const recorder = new Recorder();
     nemesis = new Nemesis(cluster, seededRandom(randomInt(random, 2 ** 31)), recorder);
     const connect = (attempt: number) => new EtcdClient(urls[attempt % urls.length]!);
-    const watchers = urls
-      .slice(0, 3)
-      .map(
-        (_, first) =>
-          new EtcdWatcher(realClock, recorder, { name: `w${first}`, key: PREFIX, end: `${PREFIX}\xff`, start: 1, connect, first }),
-      );
+    const watchers = urls.slice(0, 3).map(
+      (_, first) =>
+        new EtcdWatcher(realClock, recorder, {
+          name: `w${first}`,
+          key: PREFIX,
+          end: `${PREFIX}\xff`,
+          start: 1,
+          connect,
+          first,
+        }),
+    );
     const watching = watchers.map((w) => w.run());
     const load = Array.from({ length: clients }, (_, i) =>
-      new Workload({ name: `c${i}`, urls, random: seededRandom(randomInt(random, 2 ** 31)), recorder, staleReads: options.staleReads }).run(
-        lengthMs,
-      ),
+      new Workload({
+        name: `c${i}`,
+        urls,
+        random: seededRandom(randomInt(random, 2 ** 31)),
+        recorder,
+        staleReads: options.staleReads,
+      }).run(lengthMs),
     );
     await nemesis.run(lengthMs, options.faults);
     await Promise.all(load);
@@ -74,7 +89,8 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
     await Promise.all(watching);
     violations.push(...(await sameState(memberClients)));
     violations.push(...nemesis.unexpected);
-    for (const m of cluster.members) if (hasExited(m)) violations.push(`${m.name} exited unexpectedly: ${m.process?.exitCode}`);
+    for (const m of cluster.members)
+      if (hasExited(m)) violations.push(`${m.name} exited unexpectedly: ${m.process?.exitCode}`);
     return { options, recorder, ...validate(recorder, violations) };
   } finally {
     nemesis?.close();
@@ -89,7 +105,9 @@ async function finalWrite(clients: readonly EtcdClient[], recorder: Recorder): P
   for (let n = 0; performance.now() < until; n++) {
     const client = clients[n % clients.length]!;
     const input = { kind: "put", key: `${PREFIX}end`, value: `end.${n}` } as const;
-    const output = await recorder.operate("end", input, () => within(execute(client, input), 3000)).catch(() => undefined);
+    const output = await recorder
+      .operate("end", input, () => within(execute(client, input), 3000))
+      .catch(() => undefined);
     if (output) return output.revision!;
     client.close();
     await pause(100);
@@ -97,11 +115,16 @@ async function finalWrite(clients: readonly EtcdClient[], recorder: Recorder): P
   throw new Error("no write succeeds although all faults were cleared");
 }
 
-/** Waits until all members have caught up and hold the same keys. Returns a description of the difference if they never do. */
+/**
+ * Waits until all members have caught up and hold the same keys. Returns a description of the
+ * difference if they never do.
+ */
 async function sameState(clients: readonly EtcdClient[]): Promise<string[]> {
   const until = performance.now() + RECOVERY_TIMEOUT_MS;
   for (;;) {
-    const hashes = await Promise.all(clients.map((c) => within(c.hash(), 3000).catch((e: Error) => e.message)));
+    const hashes = await Promise.all(
+      clients.map((c) => within(c.hash(), 3000).catch((e: Error) => e.message)),
+    );
     if (new Set(hashes).size === 1 && typeof hashes[0] === "number") return [];
     if (performance.now() > until) return [`the members' hashes differ: ${hashes.join(", ")}`];
     await pause(100);

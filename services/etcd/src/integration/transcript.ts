@@ -1,6 +1,6 @@
 /**
- * Golden transcripts of the real etcdctl. The files are both documentation and tests: each line after "$ " is a shell command, and its
- * output follows.
+ * Golden transcripts of the real etcdctl. The files are both documentation and tests: each line
+ * after "$ " is a shell command, and its output follows.
  *
  *   # Text for the reader.
  *   @members 3
@@ -10,9 +10,10 @@
  *   $ etcdctl put foo bar
  *   OK
  *
- * A command may continue on lines that begin with "> ". All commands of a file run in one shell with these variables: $M0 and $M0_PEER are
- * the addresses of the first member, $SPARE0 and $SPARE1 are free addresses, and $ETCD starts Flotilla's etcd. Output that differs between
- * runs (ids, addresses, times) is replaced by placeholders. UPDATE_TESTDATA=1 rewrites the files.
+ * A command may continue on lines that begin with "> ". All commands of a file run in one shell
+ * with these variables: $M0 and $M0_PEER are the addresses of the first member, $SPARE0 and $SPARE1
+ * are free addresses, and $ETCD starts Flotilla's etcd. Output that differs between runs (ids,
+ * addresses, times) is replaced by placeholders. UPDATE_TESTDATA=1 rewrites the files.
  */
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
@@ -34,7 +35,8 @@ export interface Transcript {
 
 export function readTranscript(path: string): Transcript {
   const lines = readFileSync(path, "utf8").split("\n");
-  const directive = (name: string) => lines.find((l) => l.startsWith(`@${name} `))?.slice(name.length + 2);
+  const directive = (name: string) =>
+    lines.find((l) => l.startsWith(`@${name} `))?.slice(name.length + 2);
   return {
     members: Number(directive("members") ?? 1),
     flags: directive("flags")?.split(/\s+/) ?? [],
@@ -46,7 +48,10 @@ export function readTranscript(path: string): Transcript {
 /** Runs every command and returns the text of the file with the actual output. */
 export async function play(transcript: Transcript, kind: Kind): Promise<string> {
   const extra = kind === "etcd" ? ["--logger=zap", "--enable-v2=false"] : [];
-  const cluster = await EtcdCluster.start(kind, transcript.members, [...transcript.flags, ...extra]);
+  const cluster = await EtcdCluster.start(kind, transcript.members, [
+    ...transcript.flags,
+    ...extra,
+  ]);
   const spare = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const shell = new Shell(cluster, spare);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
@@ -78,18 +83,23 @@ export async function play(transcript: Transcript, kind: Kind): Promise<string> 
   }
 }
 
-/** Waits until every member has published its name and addresses. Returns the list of members as JSON. */
+/**
+ * Waits until every member has published its name and addresses. Returns the list of members as
+ * JSON.
+ */
 async function published(shell: Shell, members: number): Promise<string> {
   for (const end = performance.now() + TIMEOUT_MS; ; ) {
     const list = await shell.run("etcdctl member list -w json");
     if (list.split('"clientURLs"').length > members) return list;
-    if (performance.now() > end) throw new Error(`not every member has come up:\n${await shell.run("tail -n 3 *.log")}`);
+    if (performance.now() > end)
+      throw new Error(`not every member has come up:\n${await shell.run("tail -n 3 *.log")}`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
 
 /**
- * Runs a file's session against Flotilla's etcd, and against upstream etcd if it is installed. Both must produce the output in the file.
+ * Runs a file's session against Flotilla's etcd, and against upstream etcd if it is installed. Both
+ * must produce the output in the file.
  * @throws Error that shows the first difference
  */
 export async function check(path: string, hasUpstreamEtcd: boolean): Promise<void> {
@@ -98,7 +108,8 @@ export async function check(path: string, hasUpstreamEtcd: boolean): Promise<voi
   const ours = await play(transcript, "source");
   if (process.env["UPDATE_TESTDATA"]) writeFileSync(path, ours);
   else compare("Flotilla's etcd", expected, ours, path);
-  if (hasUpstreamEtcd && transcript.ours === undefined) compare("real etcd", ours, await play(transcript, "etcd"), path);
+  if (hasUpstreamEtcd && transcript.ours === undefined)
+    compare("real etcd", ours, await play(transcript, "etcd"), path);
 }
 
 function compare(label: string, expected: string, actual: string, path: string): void {
@@ -114,11 +125,13 @@ function compare(label: string, expected: string, actual: string, path: string):
 
 export const hasEtcdctl = () => spawnSync("etcdctl", ["version"]).status === 0;
 
-const which = (command: string) => spawnSync("sh", ["-c", `command -v ${command}`], { encoding: "utf8" }).stdout.trim();
+const which = (command: string) =>
+  spawnSync("sh", ["-c", `command -v ${command}`], { encoding: "utf8" }).stdout.trim();
 
 /**
- * Wraps etcdctl in a script that calls all members, unless the command names its endpoints. An environment variable cannot do this, because
- * etcdctl rejects endpoints that come both from a flag and from the environment.
+ * Wraps etcdctl in a script that calls all members, unless the command names its endpoints. An
+ * environment variable cannot do this, because etcdctl rejects endpoints that come both from a flag
+ * and from the environment.
  */
 const SHIM = `#!/bin/sh
 case " $* " in *-timeout*) ;; *) set -- --dial-timeout 20s --command-timeout 30s "$@" ;; esac
@@ -204,7 +217,10 @@ class Names {
   constructor(cluster: EtcdCluster, spare: readonly string[]) {
     for (const [i, address] of spare.entries()) this.known.push([address, `spare${i}`]);
     for (const m of cluster.members) {
-      this.known.push([new URL(m.clientUrl).host, `${m.name}:2379`], [new URL(m.peerUrl).host, `${m.name}:2380`]);
+      this.known.push(
+        [new URL(m.clientUrl).host, `${m.name}:2379`],
+        [new URL(m.peerUrl).host, `${m.name}:2380`],
+      );
     }
     this.known.push([cluster.dir, "."]);
   }
@@ -213,11 +229,13 @@ class Names {
   learn(json: string): void {
     const clusterId = /"cluster_id":(\d+)/.exec(json)?.[1];
     this.id(clusterId, "CLUSTER");
-    for (const [, id, name] of json.matchAll(/"ID":(\d+),"name":"([^"]*)"/g)) this.id(id, `ID-${name}`);
+    for (const [, id, name] of json.matchAll(/"ID":(\d+),"name":"([^"]*)"/g))
+      this.id(id, `ID-${name}`);
   }
 
   replace(text: string): string {
-    for (const [, id] of text.matchAll(/\blease ([0-9a-f]{16}) granted/g)) this.id(BigInt(`0x${id}`).toString(), `LEASE-${++this.leases}`);
+    for (const [, id] of text.matchAll(/\blease ([0-9a-f]{16}) granted/g))
+      this.id(BigInt(`0x${id}`).toString(), `LEASE-${++this.leases}`);
     let out = text
       .split("\n")
       .filter((line) => !line.startsWith('{"level"'))

@@ -18,7 +18,10 @@ export interface WorkloadOptions {
   readonly staleReads?: boolean;
 }
 
-/** A client that runs one operation at a time on a random member. After a failure it chooses a member again. */
+/**
+ * A client that runs one operation at a time on a random member. After a failure it chooses a
+ * member again.
+ */
 export class Workload {
   private readonly options: WorkloadOptions;
   private client: EtcdClient;

@@ -6,7 +6,10 @@ import { counter, type Histogram, histograms, type Sample } from "./text.ts";
  * Returns the metrics of go-grpc-prometheus for a server's calls, by method.
  * @param handling the latency of those methods for which it is measured
  */
-export function callMetrics(methods: ReadonlyMap<string, CallStats>, handling: ReadonlyMap<string, Histogram>): string[] {
+export function callMetrics(
+  methods: ReadonlyMap<string, CallStats>,
+  handling: ReadonlyMap<string, Histogram>,
+): string[] {
   const started: Sample[] = [];
   const received: Sample[] = [];
   const sent: Sample[] = [];
@@ -25,15 +28,38 @@ export function callMetrics(methods: ReadonlyMap<string, CallStats>, handling: R
     receivedBytes += stats.receivedBytes;
     sentBytes += stats.sentBytes;
     // As in etcd, every code is listed from the start, with a count of zero.
-    for (const [code, name] of CODE_NAMES.entries()) handled.push([{ grpc_code: name, ...labels }, stats.handled[code]!]);
+    for (const [code, name] of CODE_NAMES.entries())
+      handled.push([{ grpc_code: name, ...labels }, stats.handled[code]!]);
   }
   return [
-    counter("etcd_network_client_grpc_received_bytes_total", "The total number of bytes received from grpc clients.", receivedBytes),
-    counter("etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.", sentBytes),
+    counter(
+      "etcd_network_client_grpc_received_bytes_total",
+      "The total number of bytes received from grpc clients.",
+      receivedBytes,
+    ),
+    counter(
+      "etcd_network_client_grpc_sent_bytes_total",
+      "The total number of bytes sent to grpc clients.",
+      sentBytes,
+    ),
     counter("grpc_server_started_total", "Total number of RPCs started on the server.", started),
-    counter("grpc_server_handled_total", "Total number of RPCs completed on the server, regardless of success or failure.", handled),
-    counter("grpc_server_msg_received_total", "Total number of RPC stream messages received on the server.", received),
-    counter("grpc_server_msg_sent_total", "Total number of gRPC stream messages sent by the server.", sent),
-    ...(latencies.length > 0 ? [histograms("grpc_server_handling_seconds", "Latency of gRPC calls in seconds.", latencies)] : []),
+    counter(
+      "grpc_server_handled_total",
+      "Total number of RPCs completed on the server, regardless of success or failure.",
+      handled,
+    ),
+    counter(
+      "grpc_server_msg_received_total",
+      "Total number of RPC stream messages received on the server.",
+      received,
+    ),
+    counter(
+      "grpc_server_msg_sent_total",
+      "Total number of gRPC stream messages sent by the server.",
+      sent,
+    ),
+    ...(latencies.length > 0
+      ? [histograms("grpc_server_handling_seconds", "Latency of gRPC calls in seconds.", latencies)]
+      : []),
   ];
 }

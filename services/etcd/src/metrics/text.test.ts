@@ -11,7 +11,10 @@ test("metrics have Prometheus' text format", () => {
     h.text("h", "A histogram."),
     '# HELP h A histogram.\n# TYPE h histogram\nh_bucket{le="1"} 1\nh_bucket{le="2"} 2\nh_bucket{le="4"} 3\nh_bucket{le="+Inf"} 4\nh_sum 14.5\nh_count 4',
   );
-  assert.equal(counter("c", "C.", [[{ a: 'x"\\\n', b: "" }, 2]]), '# HELP c C.\n# TYPE c counter\nc{a="x\\"\\\\\\n",b=""} 2');
+  assert.equal(
+    counter("c", "C.", [[{ a: 'x"\\\n', b: "" }, 2]]),
+    '# HELP c C.\n# TYPE c counter\nc{a="x\\"\\\\\\n",b=""} 2',
+  );
 });
 
 test("traffic is listed by member, with hexadecimal ids as in etcd", () => {

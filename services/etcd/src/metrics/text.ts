@@ -3,25 +3,36 @@
 type Labels = Readonly<Record<string, string>>;
 export type Sample = readonly [Labels, number];
 
-export const gauge = (name: string, help: string, value: number | readonly Sample[]) => metric("gauge", name, help, value);
-export const counter = (name: string, help: string, value: number | readonly Sample[]) => metric("counter", name, help, value);
+export const gauge = (name: string, help: string, value: number | readonly Sample[]) =>
+  metric("gauge", name, help, value);
+export const counter = (name: string, help: string, value: number | readonly Sample[]) =>
+  metric("counter", name, help, value);
 
-function metric(type: string, name: string, help: string, value: number | readonly Sample[]): string {
+function metric(
+  type: string,
+  name: string,
+  help: string,
+  value: number | readonly Sample[],
+): string {
   const samples: readonly Sample[] = typeof value === "number" ? [[{}, value]] : value;
-  return [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...samples.map(([labels, v]) => `${name}${labelText(labels)} ${v}`)].join(
-    "\n",
-  );
+  return [
+    `# HELP ${name} ${help}`,
+    `# TYPE ${name} ${type}`,
+    ...samples.map(([labels, v]) => `${name}${labelText(labels)} ${v}`),
+  ].join("\n");
 }
 
 function labelText(labels: Labels): string {
   const pairs = Object.entries(labels).map(
-    ([name, value]) => `${name}="${value.replace(/[\\"\n]/g, (c) => (c === "\n" ? "\\n" : `\\${c}`))}"`,
+    ([name, value]) =>
+      `${name}="${value.replace(/[\\"\n]/g, (c) => (c === "\n" ? "\\n" : `\\${c}`))}"`,
   );
   return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
 }
 
 /** Returns `count` bounds, each `factor` times the previous one. */
-export const exponential = (start: number, factor: number, count: number) => Array.from({ length: count }, (_, i) => start * factor ** i);
+export const exponential = (start: number, factor: number, count: number) =>
+  Array.from({ length: count }, (_, i) => start * factor ** i);
 
 /** A histogram with fixed upper bounds. */
 export class Histogram {
@@ -50,7 +61,8 @@ export class Histogram {
   samples(name: string, labels: Labels): string[] {
     let total = 0;
     const buckets = this.bounds.map(
-      (bound, i) => `${name}_bucket${labelText({ ...labels, le: String(bound) })} ${(total += this.counts[i]!)}`,
+      (bound, i) =>
+        `${name}_bucket${labelText({ ...labels, le: String(bound) })} ${(total += this.counts[i]!)}`,
     );
     return [
       ...buckets,
@@ -62,6 +74,14 @@ export class Histogram {
 }
 
 /** Returns one metric that consists of several histograms with different labels. */
-export function histograms(name: string, help: string, list: readonly (readonly [Labels, Histogram])[]): string {
-  return [`# HELP ${name} ${help}`, `# TYPE ${name} histogram`, ...list.flatMap(([labels, h]) => h.samples(name, labels))].join("\n");
+export function histograms(
+  name: string,
+  help: string,
+  list: readonly (readonly [Labels, Histogram])[],
+): string {
+  return [
+    `# HELP ${name} ${help}`,
+    `# TYPE ${name} histogram`,
+    ...list.flatMap(([labels, h]) => h.samples(name, labels)),
+  ].join("\n");
 }

@@ -60,6 +60,7 @@ test("its successor is the recently active voter with the longest log", () => {
       undefined,
     ],
   ];
-  for (const [progress, expected] of rows) assert.equal(successor(node(progress) as unknown as LeaderView), expected);
+  for (const [progress, expected] of rows)
+    assert.equal(successor(node(progress) as unknown as LeaderView), expected);
   assert.equal(successor({ ...node([]), progress: undefined } as unknown as LeaderView), undefined);
 });

@@ -3,11 +3,19 @@ import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { campaignDelayMs, quorumConnected } from "./early-election.ts";
 
-const conf = (voters: number[], outgoing: number[] = []) => ({ voters, outgoing, learners: [], learnersNext: [] });
+const conf = (voters: number[], outgoing: number[] = []) => ({
+  voters,
+  outgoing,
+  learners: [],
+  learnersNext: [],
+});
 
 test("campaigns are staggered by rank, not counting the failed leader", () => {
   const delays = [2, 3, 5].map((id) => campaignDelayMs(id, conf([1, 2, 3, 5]), 1, seededRandom(7)));
-  assert.ok(delays[0]! < 10 && delays[1]! >= 30 && delays[1]! < 40 && delays[2]! >= 60, String(delays));
+  assert.ok(
+    delays[0]! < 10 && delays[1]! >= 30 && delays[1]! < 40 && delays[2]! >= 60,
+    String(delays),
+  );
 });
 
 test("members campaign early only if they can reach a quorum", () => {

@@ -18,7 +18,10 @@ class PausingClock extends FakeClock {
   }
 }
 
-/** Returns a leader that holds lease "1" of 3 seconds. `proposed` collects the outcomes of its proposals. */
+/**
+ * Returns a leader that holds lease "1" of 3 seconds. `proposed` collects the outcomes of its
+ * proposals.
+ */
 function leader() {
   const clock = new PausingClock();
   const lessor = new Lessor();
@@ -28,11 +31,17 @@ function leader() {
   const replica = {
     stateMachine: { lessor },
     confirmLeader: async () => {},
-    proposeAsLeader: (_kind: string, _payload: Buffer, done: (result: Error) => void) => void proposed.push(done),
+    proposeAsLeader: (_kind: string, _payload: Buffer, done: (result: Error) => void) =>
+      void proposed.push(done),
   } as unknown as Replica;
   const expiry = new LeaseExpiry(replica, 0);
   clock.setInterval(() => expiry.check(clock.monotonic()), 200);
-  return { clock, lessor, proposed, renew: async () => (await renewLease(replica, "1", clock)).ttlSeconds };
+  return {
+    clock,
+    lessor,
+    proposed,
+    renew: async () => (await renewLease(replica, "1", clock)).ttlSeconds,
+  };
 }
 
 test("a lease whose revocation was proposed can't be renewed, unless the proposal fails", async () => {

@@ -3,7 +3,10 @@ import { encode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Replica } from "./replica.ts";
 
-/** The remaining and the granted TTL of a lease, in seconds. The remaining TTL is -1 if there is no such lease. */
+/**
+ * The remaining and the granted TTL of a lease, in seconds. The remaining TTL is -1 if there is no
+ * such lease.
+ */
 export interface LeaseTimes {
   readonly ttlSeconds: number;
   readonly grantedSeconds: number;
@@ -12,8 +15,9 @@ export interface LeaseTimes {
 const EXPIRY_EVERY_MS = 500;
 const MAX_EXPIRED_PER_ROUND = 1000;
 
-// `renewLease` and `leaseTimes` first confirm leadership. A new leader may not have applied the latest leases yet, and a deposed leader
-// would acknowledge renewals that have no effect. Clients would lose leases that they had renewed in time (etcd issues 12528 and 15247).
+// `renewLease` and `leaseTimes` first confirm leadership. A new leader may not have applied the
+// latest leases yet, and a deposed leader would acknowledge renewals that have no effect. Clients
+// would lose leases that they had renewed in time (etcd issues 12528 and 15247).
 
 /**
  * Renews a lease.
@@ -37,7 +41,10 @@ export async function leaseTimes(replica: Replica, id: string, clock: Clock): Pr
   const { lessor } = replica.stateMachine;
   const lease = lessor.get(id);
   return lease
-    ? { ttlSeconds: lessor.remainingSeconds(lease, clock.monotonic()), grantedSeconds: lease.ttlSeconds }
+    ? {
+        ttlSeconds: lessor.remainingSeconds(lease, clock.monotonic()),
+        grantedSeconds: lease.ttlSeconds,
+      }
     : { ttlSeconds: -1, grantedSeconds: 0 };
 }
 
@@ -57,7 +64,8 @@ export class LeaseExpiry {
     if (passedMs < EXPIRY_EVERY_MS) return;
     this.checkedMs = nowMs;
     const { lessor } = this.replica.stateMachine;
-    // While this process was paused, it couldn't receive renewals. They may be waiting at its sockets now.
+    // While this process was paused, it couldn't receive renewals. They may be waiting at its
+    // sockets now.
     if (passedMs > 2 * EXPIRY_EVERY_MS) lessor.postpone(passedMs - EXPIRY_EVERY_MS);
     for (const lease of lessor.expired(nowMs, MAX_EXPIRED_PER_ROUND)) {
       lease.revoking = true;

@@ -7,8 +7,8 @@ import { until } from "@flotilla/testing";
 import { PEER_HEADERS, Peer } from "../peer/peer.ts";
 import { type PeerServiceDeps, servePeers } from "./peer-service.ts";
 
-// Found by the simulation: a leader was removed and restarted. It had nothing to send, so no peer rejected its messages, and it kept
-// serving stale data to clients.
+// Found by the simulation: a leader was removed and restarted. It had nothing to send, so no peer
+// rejected its messages, and it kept serving stale data to clients.
 test("a removed member that sends nothing learns of its removal", async () => {
   const removed = new Set<number>();
   const router = new Router(1 << 20);

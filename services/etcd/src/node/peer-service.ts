@@ -1,7 +1,12 @@
 import type { Clock } from "@flotilla/base";
 import type { Message, NodeId } from "@flotilla/raft";
 import { decode, encode } from "@flotilla/rpc";
-import { ChangeMembersRequest, LeaseRequest, LeaseResponse, MembersResponse } from "@flotilla/rpc/raft";
+import {
+  ChangeMembersRequest,
+  LeaseRequest,
+  LeaseResponse,
+  MembersResponse,
+} from "@flotilla/rpc/raft";
 import type { Headers, Router, Session, StreamCall, UnaryCall } from "@flotilla/rpc/transport";
 import { rpcError } from "../errors.ts";
 import type { Member } from "../members.ts";
@@ -28,8 +33,9 @@ export interface PeerServiceDeps {
 
 export interface PeerService {
   /**
-   * Fails the streams of removed members with a "member removed" error. Otherwise a removed member that has nothing to send would never
-   * learn of it, and would keep serving stale data to its clients.
+   * Fails the streams of removed members with a "member removed" error. Otherwise a removed member
+   * that has nothing to send would never learn of it, and would keep serving stale data to its
+   * clients.
    */
   disconnectRemoved(): void;
 }
@@ -55,7 +61,8 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
       if (replica.stateMachine.removed.has(from)) throw rpcError("memberRemoved");
     };
     rejectIfRemoved();
-    // A member with a different data directory id has lost its disk, and with it its votes and acknowledged entries (Raft paper, figure 2).
+    // A member with a different data directory id has lost its disk, and with it its votes and
+    // acknowledged entries (Raft paper, figure 2).
     const known = deps.dataIdOf(from);
     const reported = call.headers[PEER_HEADERS.data];
     if (known && reported && reported !== known) throw rpcError("memberReplaced");
@@ -67,7 +74,8 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
     deps.markActive(from, typeof urls === "string" ? urls.split(",") : []);
     call.onMessage = (bytes) => {
       deps.received?.(from, bytes.length);
-      // A removed member may not have learned of its removal. Without this error it would keep requesting votes.
+      // A removed member may not have learned of its removal. Without this error it would keep
+      // requesting votes.
       rejectIfRemoved();
       deps.receive(from, readBatch(bytes));
     };
@@ -91,7 +99,8 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
   const lease = (handler: typeof leaseTimes) => (request: Buffer, call: UnaryCall) => {
     checkReachable(call);
     handler(replica, decode(LeaseRequest, request).id, deps.clock).then(
-      ({ ttlSeconds, grantedSeconds }) => call.reply(encode(LeaseResponse, { ttl: ttlSeconds, grantedTtl: grantedSeconds })),
+      ({ ttlSeconds, grantedSeconds }) =>
+        call.reply(encode(LeaseResponse, { ttl: ttlSeconds, grantedTtl: grantedSeconds })),
       (error) => call.fail(error),
     );
   };
@@ -99,7 +108,8 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
   router.unary(`${PEER_PATH}/LeaseTimeToLive`, lease(leaseTimes));
   return {
     disconnectRemoved() {
-      for (const [call, from] of exchanges) if (replica.stateMachine.removed.has(from)) call.fail(rpcError("memberRemoved"));
+      for (const [call, from] of exchanges)
+        if (replica.stateMachine.removed.has(from)) call.fail(rpcError("memberRemoved"));
     },
   };
 }
@@ -124,6 +134,10 @@ export function decodeMembers(bytes: Buffer): { clusterId: string; members: Memb
   const { clusterId, members } = decode(MembersResponse, bytes);
   return {
     clusterId,
-    members: members.map(({ peerUrls, clientUrls, ...rest }) => ({ ...rest, peerURLs: peerUrls, clientURLs: clientUrls })),
+    members: members.map(({ peerUrls, clientUrls, ...rest }) => ({
+      ...rest,
+      peerURLs: peerUrls,
+      clientURLs: clientUrls,
+    })),
   };
 }

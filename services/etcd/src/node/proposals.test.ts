@@ -5,7 +5,10 @@ import { decodeCommand } from "../codec/command.ts";
 import { Proposals, REQUEST_TIMEOUT_MS } from "./proposals.ts";
 
 /** Returns a node that accepts or drops all proposals. */
-function fake(term: number, outcome: "appended" | "forwarded" | "no-leader"): RawNode & { got: number[] } {
+function fake(
+  term: number,
+  outcome: "appended" | "forwarded" | "no-leader",
+): RawNode & { got: number[] } {
   const got: number[] = [];
   const propose = (list: { data: Buffer }[]) => {
     if (outcome !== "no-leader") got.push(...list.map((p) => decodeCommand(p.data).sequence));
@@ -14,7 +17,8 @@ function fake(term: number, outcome: "appended" | "forwarded" | "no-leader"): Ra
   return { term, propose, got } as unknown as RawNode & { got: number[] };
 }
 
-const submit = (p: Proposals, out: unknown[], nowMs = 0) => p.submit("put", Buffer.from("x"), undefined, nowMs, (r) => out.push(r));
+const submit = (p: Proposals, out: unknown[], nowMs = 0) =>
+  p.submit("put", Buffer.from("x"), undefined, nowMs, (r) => out.push(r));
 
 test("proposals are queued while there is no leader, and are proposed in one batch when there is one", () => {
   const p = new Proposals(1, 0);
@@ -63,8 +67,9 @@ test("a client gets an error when its deadline has passed", () => {
   );
 });
 
-// Found by the simulation: a partitioned member forwards a write, the leader commits it, and the member gets it back in a snapshot. If it
-// were retried in the next term, it would take effect twice.
+// Found by the simulation: a partitioned member forwards a write, the leader commits it, and the
+// member gets it back in a snapshot. If it were retried in the next term, it would take effect
+// twice.
 test("proposals that a snapshot may contain are never retried", () => {
   const p = new Proposals(1, 0);
   const out: unknown[] = [];

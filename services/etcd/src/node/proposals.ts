@@ -3,7 +3,10 @@ import { type CommandKind, encodeCommand } from "../codec/command.ts";
 import { rpcError } from "../errors.ts";
 import type { ConfEntry, Result } from "./state-machine.ts";
 
-/** The longest time that a client waits for a proposal: five seconds and two election timeouts, as in etcd. */
+/**
+ * The longest time that a client waits for a proposal: five seconds and two election timeouts, as
+ * in etcd.
+ */
 export const REQUEST_TIMEOUT_MS = 7000;
 const MAX_WAITING = 20_000;
 
@@ -15,18 +18,23 @@ export interface Pending {
   readonly deadlineMs: number;
   /** The term in which the proposal was handed to Raft. */
   sentTerm: number;
-  /** The only term in which the proposal may be appended, and only by this member as its leader. Otherwise it fails. */
+  /**
+   * The only term in which the proposal may be appended, and only by this member as its leader.
+   * Otherwise it fails.
+   */
   readonly onlyTerm?: number | undefined;
   readonly done: (result: Result | Error) => void;
 }
 
 /**
- * Tracks each proposal from the client's call until its entry is applied. New proposals are batched into one Raft proposal per loop
- * iteration. Invariants:
- * 1. Until it completes, each proposal is either in `queue` (not proposed yet) or in `waiting` (proposed).
- * 2. A proposal is retried only if its first copy can never be applied. Only the leader of term t can append a copy that was sent in term
- *   t. So once an entry of a later term has been applied, copies that weren't applied before it never will be (Log Matching). If a snapshot
- *   has replaced entries, it is unknown whether they included the copy, so it isn't retried.
+ * Tracks each proposal from the client's call until its entry is applied. New proposals are batched
+ * into one Raft proposal per loop iteration. Invariants:
+ * 1. Until it completes, each proposal is either in `queue` (not proposed yet) or in `waiting`
+ *    (proposed).
+ * 2. A proposal is retried only if its first copy can never be applied. Only the leader of term t
+ *    can append a copy that was sent in term t. So once an entry of a later term has been applied,
+ *    copies that weren't applied before it never will be (Log Matching). If a snapshot has replaced
+ *    entries, it is unknown whether they included the copy, so it isn't retried.
  */
 export class Proposals {
   private queue: Pending[] = [];
@@ -34,7 +42,10 @@ export class Proposals {
   private readonly self: number;
   private next: number;
 
-  /** @param boot differs on each start of the member, so that entries of an earlier run aren't mistaken for new ones */
+  /**
+   * @param boot differs on each start of the member, so that entries of an earlier run aren't
+   *   mistaken for new ones
+   */
   constructor(self: number, boot: number) {
     this.self = self;
     this.next = boot * 2 ** 32;
@@ -64,21 +75,47 @@ export class Proposals {
     if (this.size >= MAX_WAITING) return done(rpcError("tooManyRequests"));
     const sequence = ++this.next;
     const data = encodeCommand(kind, this.self, sequence, payload);
-    this.queue.push({ sequence, kind: "normal", data, decoded, deadlineMs: nowMs + REQUEST_TIMEOUT_MS, sentTerm: 0, onlyTerm, done });
+    this.queue.push({
+      sequence,
+      kind: "normal",
+      data,
+      decoded,
+      deadlineMs: nowMs + REQUEST_TIMEOUT_MS,
+      sentTerm: 0,
+      onlyTerm,
+      done,
+    });
   }
 
-  submitConf(entry: Omit<ConfEntry, "origin" | "sequence">, nowMs: number, done: (result: Result | Error) => void): void {
+  submitConf(
+    entry: Omit<ConfEntry, "origin" | "sequence">,
+    nowMs: number,
+    done: (result: Result | Error) => void,
+  ): void {
     const sequence = ++this.next;
-    const data = Buffer.from(JSON.stringify({ ...entry, origin: this.self, sequence } satisfies ConfEntry));
-    this.queue.push({ sequence, kind: "conf", data, decoded: undefined, deadlineMs: nowMs + REQUEST_TIMEOUT_MS, sentTerm: 0, done });
+    const data = Buffer.from(
+      JSON.stringify({ ...entry, origin: this.self, sequence } satisfies ConfEntry),
+    );
+    this.queue.push({
+      sequence,
+      kind: "conf",
+      data,
+      decoded: undefined,
+      deadlineMs: nowMs + REQUEST_TIMEOUT_MS,
+      sentTerm: 0,
+      done,
+    });
   }
 
-  /** Passes all queued proposals to Raft. Those that Raft drops stay queued for the next iteration. */
+  /**
+   * Passes all queued proposals to Raft. Those that Raft drops stay queued for the next iteration.
+   */
   flush(node: RawNode): void {
     if (this.queue.length === 0) return;
     const kept: Pending[] = [];
     const { role, term } = node;
-    const mayBeSent = (p: Pending) => p.onlyTerm === undefined || (role === "leader" && term === p.onlyTerm);
+    const mayBeSent = (p: Pending) =>
+      p.onlyTerm === undefined || (role === "leader" && term === p.onlyTerm);
     for (const p of this.takeQueued((p) => !mayBeSent(p))) p.done(rpcError("notLeader"));
     const normal = this.queue.filter((p) => p.kind === "normal");
     this.send(node, normal, kept);
@@ -86,7 +123,10 @@ export class Proposals {
     this.queue = kept;
   }
 
-  /** Returns the proposal whose entry has just been applied, or undefined if no client waits for it any more. */
+  /**
+   * Returns the proposal whose entry has just been applied, or undefined if no client waits for it
+   * any more.
+   */
   take(sequence: number): Pending | undefined {
     const pending = this.waiting.get(sequence);
     if (pending) this.waiting.delete(sequence);
@@ -94,7 +134,8 @@ export class Proposals {
   }
 
   /**
-   * Called when the first entry of `term` is applied. Proposals of earlier terms that are still unapplied are lost, so they are requeued.
+   * Called when the first entry of `term` is applied. Proposals of earlier terms that are still
+   * unapplied are lost, so they are requeued.
    */
   termStarted(term: number): void {
     for (const p of this.waiting.values()) {
@@ -105,8 +146,9 @@ export class Proposals {
   }
 
   /**
-   * Called when a snapshot has replaced the entries up to `term`. It may or may not contain the proposals that were sent by then, so they
-   * aren't retried, and their clients get an indeterminate error.
+   * Called when a snapshot has replaced the entries up to `term`. It may or may not contain the
+   * proposals that were sent by then, so they aren't retried, and their clients get an
+   * indeterminate error.
    */
   snapshotInstalled(term: number): void {
     for (const p of this.waiting.values()) {
@@ -117,7 +159,8 @@ export class Proposals {
   }
 
   expire(nowMs: number, currentTerm: number): void {
-    for (const p of this.takeQueued((p) => p.deadlineMs <= nowMs)) this.fail(p, rpcError("timeoutLeaderFail"));
+    for (const p of this.takeQueued((p) => p.deadlineMs <= nowMs))
+      this.fail(p, rpcError("timeoutLeaderFail"));
     // They aren't sorted by age: a requeued proposal comes after newer ones.
     for (const p of this.waiting.values()) {
       if (p.deadlineMs > nowMs) continue;
@@ -134,8 +177,8 @@ export class Proposals {
   }
 
   /**
-   * Takes proposals out of the queue, so that they can fail. Their callbacks may submit new proposals, so the queue must be
-   * complete before the first callback runs.
+   * Takes proposals out of the queue, so that they can fail. Their callbacks may submit new
+   * proposals, so the queue must be complete before the first callback runs.
    */
   private takeQueued(isSelected: (p: Pending) => boolean): Pending[] {
     const taken = this.queue.filter(isSelected);

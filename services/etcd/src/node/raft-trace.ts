@@ -4,19 +4,31 @@ import type { RaftRecord } from "@flotilla/rpc/control/member";
 
 /** An election of three members makes about 60 records on each. */
 const MAX_RECORDS = 256;
-/** After a change of leader, this many appends and their responses are recorded per voter: enough to commit the leader's first entry. */
+/**
+ * After a change of leader, this many appends and their responses are recorded per voter: enough to
+ * commit the leader's first entry.
+ */
 const REPLICATION_PER_VOTER = 12;
 const LOG_TAIL_ENTRIES = 16;
 
 type Kind = "started" | "contact" | "timeout" | "early" | "sent" | "received" | "changed";
-/** A record that names members by ID, because a new cluster's members may not have published their names yet. */
-type Stored = Omit<RaftRecord, "vote" | "leader" | "peer"> & { vote: NodeId; leader: NodeId; peer: NodeId };
+/**
+ * A record that names members by ID, because a new cluster's members may not have published their
+ * names yet.
+ */
+type Stored = Omit<RaftRecord, "vote" | "leader" | "peer"> & {
+  vote: NodeId;
+  leader: NodeId;
+  peer: NodeId;
+};
 
 /**
- * Records a member's part in elections, so that they can be replayed: its timeouts, the messages that it sends and receives, and its state
- * after each. member.proto describes the records. The replica passes RawNode's inputs through this class. Invariants:
+ * Records a member's part in elections, so that they can be replayed: its timeouts, the messages
+ * that it sends and receives, and its state after each. member.proto describes the records. The
+ * replica passes RawNode's inputs through this class. Invariants:
  * 1. It only observes: RawNode gets exactly the calls that it would get without it.
- * 2. Under a stable leader, it records and allocates nothing per message. A follower only notes when it last heard from the leader.
+ * 2. Under a stable leader, it records and allocates nothing per message. A follower only notes
+ *    when it last heard from the leader.
  * 3. It keeps the last MAX_RECORDS records, and no entry's data.
  */
 export class RaftTrace {
@@ -24,7 +36,10 @@ export class RaftTrace {
   private readonly clock: Clock;
   private readonly tickMs: number;
   private readonly records: Stored[] = [];
-  /** When the leader's last append or heartbeat arrived, in Unix milliseconds. 0 if that is recorded already. */
+  /**
+   * When the leader's last append or heartbeat arrived, in Unix milliseconds. 0 if that is recorded
+   * already.
+   */
   private contactMs = 0;
   /** How many more appends and responses to record. */
   private replicationLeft = 0;
@@ -59,7 +74,8 @@ export class RaftTrace {
     const expires = node.role !== "leader" && elapsedTicks + 1 >= timeoutTicks;
     if (expires) this.recordContact();
     node.tick();
-    if (expires && node.role === "pre-candidate") this.record("timeout", { expiredMs: timeoutTicks * this.tickMs });
+    if (expires && node.role === "pre-candidate")
+      this.record("timeout", { expiredMs: timeoutTicks * this.tickMs });
     else this.observe();
   }
 
@@ -79,7 +95,8 @@ export class RaftTrace {
   /** Records a change that no message caused, such as the member's own vote becoming durable. */
   observe(): void {
     const { node, last } = this;
-    if (node.role !== last?.role || node.term !== last.term || node.leader !== last.leader) this.record("changed");
+    if (node.role !== last?.role || node.term !== last.term || node.leader !== last.leader)
+      this.record("changed");
   }
 
   /** Returns the records whose `sequence` is greater than this one, oldest first. */
@@ -87,15 +104,29 @@ export class RaftTrace {
     const name = (id: NodeId) => (id === NONE ? "" : nameOf(id));
     return this.records
       .filter((record) => record.sequence > sequence)
-      .map((record) => ({ ...record, vote: name(record.vote), leader: name(record.leader), peer: name(record.peer) }));
+      .map((record) => ({
+        ...record,
+        vote: name(record.vote),
+        leader: name(record.leader),
+        peer: name(record.peer),
+      }));
   }
 
   private isWanted({ type }: Message): boolean {
     if (type === "append" || type === "append-reply") return this.replicationLeft > 0;
-    return type === "pre-vote" || type === "pre-vote-reply" || type === "vote" || type === "vote-reply" || type === "timeout-now";
+    return (
+      type === "pre-vote" ||
+      type === "pre-vote-reply" ||
+      type === "vote" ||
+      type === "vote-reply" ||
+      type === "timeout-now"
+    );
   }
 
-  /** Must be called before the state changes. Until then, it is the state after the last contact, which has reset the election timer. */
+  /**
+   * Must be called before the state changes. Until then, it is the state after the last contact,
+   * which has reset the election timer.
+   */
   private recordContact(): void {
     if (this.contactMs > 0) this.record("contact", { atMs: this.contactMs, elapsedMs: 0 });
     this.contactMs = 0;
@@ -107,7 +138,8 @@ export class RaftTrace {
     const { elapsedTicks, timeoutTicks } = node.electionTimer;
     const atMs = Math.round(this.clock.now());
     const logTerms: number[] = [];
-    for (let index = Math.max(1, lastIndex - LOG_TAIL_ENTRIES + 1); index <= lastIndex; index++) logTerms.push(node.log.termAt(index) ?? 0);
+    for (let index = Math.max(1, lastIndex - LOG_TAIL_ENTRIES + 1); index <= lastIndex; index++)
+      logTerms.push(node.log.termAt(index) ?? 0);
     this.last = {
       sequence: Math.max((last?.sequence ?? 0) + 1, atMs * 1000),
       atMs,
@@ -128,7 +160,8 @@ export class RaftTrace {
     };
     this.records.push(this.last);
     if (this.records.length > MAX_RECORDS) this.records.shift();
-    if (leader !== NONE && leader !== last?.leader) this.replicationLeft = REPLICATION_PER_VOTER * node.conf.voters.length;
+    if (leader !== NONE && leader !== last?.leader)
+      this.replicationLeft = REPLICATION_PER_VOTER * node.conf.voters.length;
     else if (details.message && this.replicationLeft > 0) this.replicationLeft--;
   }
 }

@@ -4,7 +4,9 @@ import type { RawNode } from "@flotilla/raft";
 import { REQUEST_TIMEOUT_MS } from "./proposals.ts";
 import { Reads } from "./reads.ts";
 
-/** Returns a node that never confirms a ReadIndex by itself, and records the ids of the requests. */
+/**
+ * Returns a node that never confirms a ReadIndex by itself, and records the ids of the requests.
+ */
 function fake() {
   const requested: number[] = [];
   const readIndex = (id: number) => requested.push(id) > 0;
@@ -15,7 +17,8 @@ function setup() {
   const reads = new Reads(0);
   const node = fake();
   const responses: string[] = [];
-  const read = (name: string, nowMs: number) => reads.request(nowMs, (error) => responses.push(`${name}: ${error?.message ?? "served"}`));
+  const read = (name: string, nowMs: number) =>
+    reads.request(nowMs, (error) => responses.push(`${name}: ${error?.message ?? "served"}`));
   return { reads, node, responses, read };
 }
 

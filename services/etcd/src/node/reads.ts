@@ -12,8 +12,8 @@ interface Waiting {
 const RETRY_MS = 250;
 
 /**
- * Batches linearizable reads into rounds, with one ReadIndex each. Reads that arrive during a round wait for the next one, because the read
- * index of the in-flight round may predate them.
+ * Batches linearizable reads into rounds, with one ReadIndex each. Reads that arrive during a round
+ * wait for the next one, because the read index of the in-flight round may predate them.
  */
 export class Reads {
   private queue: Waiting[] = [];
@@ -52,16 +52,21 @@ export class Reads {
   }
 
   /**
-   * Retries a round that got no response, since the leader may be down, and fails the reads whose deadline has passed. Confirmed reads have
-   * a deadline too: a member that was partitioned after the confirmation may never receive the entries that they wait for.
+   * Retries a round that got no response, since the leader may be down, and fails the reads whose
+   * deadline has passed. Confirmed reads have a deadline too: a member that was partitioned after
+   * the confirmation may never receive the entries that they wait for.
    */
   tick(nowMs: number): void {
     if (this.round && nowMs - this.round.sentMs >= RETRY_MS) this.restart();
     if (this.queue.length === 0 && this.confirmed.length === 0) return;
-    const late = [...this.confirmed.flatMap((c) => c.reads), ...this.queue].filter((r) => r.deadlineMs <= nowMs);
+    const late = [...this.confirmed.flatMap((c) => c.reads), ...this.queue].filter(
+      (r) => r.deadlineMs <= nowMs,
+    );
     if (late.length === 0) return;
     const inTime = (reads: Waiting[]) => reads.filter((r) => r.deadlineMs > nowMs);
-    this.confirmed = this.confirmed.map(({ index, reads }) => ({ index, reads: inTime(reads) })).filter((c) => c.reads.length > 0);
+    this.confirmed = this.confirmed
+      .map(({ index, reads }) => ({ index, reads: inTime(reads) }))
+      .filter((c) => c.reads.length > 0);
     this.queue = inTime(this.queue);
     for (const r of late) r.run(rpcError("timeout"));
   }
@@ -74,7 +79,11 @@ export class Reads {
   }
 
   failAll(error: Error): void {
-    const all = [...this.queue, ...(this.round?.reads ?? []), ...this.confirmed.flatMap((c) => c.reads)];
+    const all = [
+      ...this.queue,
+      ...(this.round?.reads ?? []),
+      ...this.confirmed.flatMap((c) => c.reads),
+    ];
     this.queue = [];
     this.round = undefined;
     this.confirmed = [];

@@ -7,10 +7,11 @@ const MAX_WAIT_MS = 30_000;
 /**
  * Decides when a removed member may exit.
  *
- * A follower may exit immediately, because its leader knows of the removal. But a removed leader may be the only member that knows this
- * change is committed. If it exited now, the others would still need its vote to elect a new leader, and a two-member cluster would lose
- * quorum for good. So it keeps running until a quorum of the others rejects its messages, which shows that they know. The same holds if it
- * has just restarted and knows no leader.
+ * A follower may exit immediately, because its leader knows of the removal. But a removed leader
+ * may be the only member that knows this change is committed. If it exited now, the others would
+ * still need its vote to elect a new leader, and a two-member cluster would lose quorum for good.
+ * So it keeps running until a quorum of the others rejects its messages, which shows that they
+ * know. The same holds if it has just restarted and knows no leader.
  */
 export class RemovalTracker {
   private readonly clock: Clock;
@@ -22,7 +23,12 @@ export class RemovalTracker {
   private state: "member" | "removed" | "left" = "member";
   private timer: Timer | undefined;
 
-  constructor(clock: Clock, self: NodeId, node: Pick<RawNode, "leader" | "conf">, onExit: () => void) {
+  constructor(
+    clock: Clock,
+    self: NodeId,
+    node: Pick<RawNode, "leader" | "conf">,
+    onExit: () => void,
+  ) {
     this.clock = clock;
     this.self = self;
     this.node = node;

@@ -22,21 +22,34 @@ export interface ReplicaDeps {
 export interface ReplicaConfig {
   readonly electionMs: number;
   /**
-   * Shortens the first election after a start. The members of a new cluster, and a sole voter, campaign as soon as a quorum is connected.
-   * Others then skip `advanceTicks` of their election timeout, as etcd's do.
+   * Shortens the first election after a start. The members of a new cluster, and a sole voter,
+   * campaign as soon as a quorum is connected. Others then skip `advanceTicks` of their election
+   * timeout, as etcd's do.
    */
   readonly tickAdvance: boolean;
   readonly advanceTicks: number;
-  /** Campaigns whenever there is no live leader and a quorum is connected (`early-election.ts`). etcd waits for the election timeout. */
+  /**
+   * Campaigns whenever there is no live leader and a quorum is connected (`early-election.ts`).
+   * etcd waits for the election timeout.
+   */
   readonly earlyElection: boolean;
-  /** Holds proposals while the leader is unreachable, and resends lost ones to the next leader. In etcd, both time out. */
+  /**
+   * Holds proposals while the leader is unreachable, and resends lost ones to the next leader. In
+   * etcd, both time out.
+   */
   readonly proposalRetry: boolean;
 }
 
 export interface ReplicaEvents {
-  /** Called when Raft wants to send a snapshot to a follower. The outcome is reported with `node.reportSnapshot`. */
+  /**
+   * Called when Raft wants to send a snapshot to a follower. The outcome is reported with
+   * `node.reportSnapshot`.
+   */
   sendSnapshot(message: InstallSnapshot): void;
-  /** Returns the state machine that was restored from a received snapshot. Called when Raft has accepted that snapshot. */
+  /**
+   * Returns the state machine that was restored from a received snapshot. Called when Raft has
+   * accepted that snapshot.
+   */
   takeInstalled(index: number): StateMachine;
   /** Called after committed entries have been applied, with the time that this took. */
   applied(tookMs: number): void;

@@ -1,5 +1,12 @@
 import type { Timer } from "@flotilla/base";
-import { type Entry, type Message, NONE, type NodeId, type RawNode, type Ready } from "@flotilla/raft";
+import {
+  type Entry,
+  type Message,
+  NONE,
+  type NodeId,
+  type RawNode,
+  type Ready,
+} from "@flotilla/raft";
 import type { RoleReply } from "@flotilla/rpc/control/member";
 import { type CommandKind, decodeCommand } from "../codec/command.ts";
 import { rpcError, toRpcError } from "../errors.ts";
@@ -20,11 +27,14 @@ const BOOTSTRAP_TERM = 1;
 const MAX_READYS_PER_TURN = 16;
 
 /**
- * The Raft loop of one member (etcd's raftNode and apply loop), which connects Raft, the WAL, the peers and the state machine.
+ * The Raft loop of one member (etcd's raftNode and apply loop), which connects Raft, the WAL, the
+ * peers and the state machine.
  *
- * Each iteration handles everything that has arrived since the last one. All new proposals become one append, all messages to a member
- * become one frame, and all Readys that wait for the disk share one fsync. Invariants:
- * 1. Messages in `afterPersist` (votes and acknowledgments) are sent only after their Ready is durable.
+ * Each iteration handles everything that has arrived since the last one. All new proposals become
+ * one append, all messages to a member become one frame, and all Readys that wait for the disk
+ * share one fsync. Invariants:
+ * 1. Messages in `afterPersist` (votes and acknowledgments) are sent only after their Ready is
+ *    durable.
  * 2. A write is acknowledged to its client only after it has been committed and applied.
  * 3. This class makes no decisions: RawNode owns replication, and StateMachine the state.
  */
@@ -49,7 +59,10 @@ export class Replica {
   /** When this member last voted for another one (monotonic time). */
   private votedMs = Number.NEGATIVE_INFINITY;
   private readonly config: ReplicaConfig;
-  /** How the first election after this member's start is shortened. "none" once that is done, or a leader is known. */
+  /**
+   * How the first election after this member's start is shortened. "none" once that is done, or a
+   * leader is known.
+   */
   private headStart: "campaign" | "advance" | "none";
   /** Whether the connection to the current leader has broken. */
   private leaderDisconnected = false;
@@ -68,7 +81,8 @@ export class Replica {
     this.proposals = new Proposals(this.self, boot);
     this.reads = new Reads(boot);
     this.config = config;
-    const isUncontested = deps.node.term <= BOOTSTRAP_TERM || quorumConnected(this.self, deps.node.conf, () => false);
+    const isUncontested =
+      deps.node.term <= BOOTSTRAP_TERM || quorumConnected(this.self, deps.node.conf, () => false);
     if (!config.tickAdvance) this.headStart = "none";
     else this.headStart = isUncontested ? "campaign" : "advance";
     deps.peers.events = {
@@ -84,7 +98,9 @@ export class Replica {
       },
       removed: (by) => this.removal.rejectedBy(by),
     };
-    this.removal = new RemovalTracker(deps.clock, this.self, deps.node, () => this.events.removed());
+    this.removal = new RemovalTracker(deps.clock, this.self, deps.node, () =>
+      this.events.removed(),
+    );
   }
 
   start(): void {
@@ -110,38 +126,61 @@ export class Replica {
     return this.leads;
   }
 
-  /** Returns the records of this member's Raft trace that follow a sequence number, and the names of the voters. */
+  /**
+   * Returns the records of this member's Raft trace that follow a sequence number, and the names of
+   * the voters.
+   */
   traceAfter(sequence: number): Pick<RoleReply, "trace" | "voters"> {
     const nameOf = (id: NodeId) => this.stateMachine.members.get(id)?.name || id.toString(16);
     return { trace: this.trace.after(sequence, nameOf), voters: this.node.conf.voters.map(nameOf) };
   }
 
   /** Replicates a command. `done` is called when it has been applied here or has failed. */
-  propose(kind: CommandKind, payload: Buffer, decoded: unknown, done: (result: Result | Error) => void): void {
+  propose(
+    kind: CommandKind,
+    payload: Buffer,
+    decoded: unknown,
+    done: (result: Result | Error) => void,
+  ): void {
     if (this.stopped) return done(rpcError("stopped"));
     this.proposals.submit(kind, payload, decoded, this.deps.clock.monotonic(), done);
     this.schedule();
   }
 
   /**
-   * Like `propose`, but only while this member is the leader. The command is never forwarded to a later leader, where a client may have
-   * renewed a lease that seems expired here.
+   * Like `propose`, but only while this member is the leader. The command is never forwarded to a
+   * later leader, where a client may have renewed a lease that seems expired here.
    */
-  proposeAsLeader(kind: CommandKind, payload: Buffer, done: (result: Result | Error) => void): void {
+  proposeAsLeader(
+    kind: CommandKind,
+    payload: Buffer,
+    done: (result: Result | Error) => void,
+  ): void {
     if (this.stopped || this.node.role !== "leader") return done(rpcError("notLeader"));
-    this.proposals.submit(kind, payload, undefined, this.deps.clock.monotonic(), done, this.node.term);
+    this.proposals.submit(
+      kind,
+      payload,
+      undefined,
+      this.deps.clock.monotonic(),
+      done,
+      this.node.term,
+    );
     this.schedule();
   }
 
   proposeConf(entry: Omit<ConfEntry, "origin" | "sequence">): Promise<void> {
     return new Promise((resolve, reject) => {
-      const done = (result: Result | Error) => (result instanceof Error ? reject(result) : resolve());
+      const done = (result: Result | Error) =>
+        result instanceof Error ? reject(result) : resolve();
       this.proposals.submitConf(entry, this.deps.clock.monotonic(), done);
       this.schedule();
     });
   }
 
-  /** Calls `run` once this member has applied everything that was committed before this call (Raft dissertation, §6.4). */
+  /**
+   * Calls `run` once this member has applied everything that was committed before this call (Raft
+   * dissertation, §6.4).
+   */
   linearizable(run: (error: Error | undefined) => void): void {
     if (this.stopped) return run(rpcError("stopped"));
     this.reads.request(this.deps.clock.monotonic(), run);
@@ -149,12 +188,15 @@ export class Replica {
   }
 
   /**
-   * Confirms that this member is still the leader, and has applied everything that was committed before this call.
+   * Confirms that this member is still the leader, and has applied everything that was committed
+   * before this call.
    * @throws RpcError `notLeader`
    */
   async confirmLeader(): Promise<void> {
     if (!this.leads) throw rpcError("notLeader");
-    await new Promise<void>((resolve, reject) => this.linearizable((error) => (error ? reject(error) : resolve())));
+    await new Promise<void>((resolve, reject) =>
+      this.linearizable((error) => (error ? reject(error) : resolve())),
+    );
     if (!this.leads) throw rpcError("notLeader");
   }
 
@@ -212,14 +254,17 @@ export class Replica {
     }
     this.send(ready.messages);
     this.persist(ready);
-    // Messages are sent before entries are applied, so that the followers write to their disks in parallel.
+    // Messages are sent before entries are applied, so that the followers write to their disks in
+    // parallel.
     this.outbox.flush();
     const fromMs = deps.clock.monotonic();
     for (const entry of ready.committed) this.apply(entry);
     if (ready.committed.length > 0) this.events.applied(deps.clock.monotonic() - fromMs);
     for (const { id, index } of ready.reads) this.reads.indexed(id, index);
-    if (ready.reads.length > 0 || ready.committed.length > 0 || ready.snapshot) this.reads.release(stateMachine.applied);
-    if (ready.reads.length > 0 && this.isLeaderReachable()) this.reads.flush(node, deps.clock.monotonic());
+    if (ready.reads.length > 0 || ready.committed.length > 0 || ready.snapshot)
+      this.reads.release(stateMachine.applied);
+    if (ready.reads.length > 0 && this.isLeaderReachable())
+      this.reads.flush(node, deps.clock.monotonic());
   }
 
   private persist(ready: Ready): void {
@@ -228,17 +273,21 @@ export class Replica {
       this.node.persisted(ready.token);
       if (ready.afterPersist.length > 0) this.send(ready.afterPersist);
     };
-    // A change of only the commit index need not be persisted immediately, unless it commits a membership change: otherwise, after a
-    // restart, this member might request votes from former members.
+    // A change of only the commit index need not be persisted immediately, unless it commits a
+    // membership change: otherwise, after a restart, this member might request votes from former
+    // members.
     const hasConfChange = ready.committed.some((entry) => entry.kind === "conf");
     if (!ready.mustSync && !hasConfChange && wal.idle) return done();
     const hardState = hasConfChange ? this.node.hardState : ready.hardState;
     const restored = ready.snapshot && { index: ready.snapshot.index, term: ready.snapshot.term };
-    wal.append({ hardState, entries: ready.entries, restored, sync: ready.mustSync || hasConfChange }, () => {
-      if (this.stopped) return;
-      done();
-      this.schedule();
-    });
+    wal.append(
+      { hardState, entries: ready.entries, restored, sync: ready.mustSync || hasConfChange },
+      () => {
+        if (this.stopped) return;
+        done();
+        this.schedule();
+      },
+    );
   }
 
   private send(messages: readonly Message[]): void {
@@ -262,7 +311,8 @@ export class Replica {
     if (entry.kind === "conf") return this.applyConf(entry);
     if (entry.data.length === 0) return;
     const command = decodeCommand(entry.data);
-    const pending = command.origin === this.self ? this.proposals.take(command.sequence) : undefined;
+    const pending =
+      command.origin === this.self ? this.proposals.take(command.sequence) : undefined;
     let result: Result | Error;
     try {
       result = stateMachine.apply(command, pending?.decoded, this.deps.clock.monotonic());
@@ -295,7 +345,10 @@ export class Replica {
     }
     this.deps.peers.sync(this.stateMachine.members.values());
     this.events.membersChanged();
-    this.deps.log.info("membership changed", { steps: change.steps, voters: this.node.conf.voters });
+    this.deps.log.info("membership changed", {
+      steps: change.steps,
+      voters: this.node.conf.voters,
+    });
     pending?.done({ kind: "done" });
     if (this.stateMachine.removed.has(this.self)) this.removal.removed();
   }
@@ -311,7 +364,12 @@ export class Replica {
       this.proposals.expire(nowMs, this.node.term);
     }
     this.reads.tick(nowMs);
-    if (this.stateMachine.store.sweep(SWEEP_VERSIONS) || this.proposals.queued || this.node.hasReady()) this.schedule();
+    if (
+      this.stateMachine.store.sweep(SWEEP_VERSIONS) ||
+      this.proposals.queued ||
+      this.node.hasReady()
+    )
+      this.schedule();
   }
 
   private detectLeaderChange(): void {
@@ -330,7 +388,10 @@ export class Replica {
     this.leaderDisconnected = false;
     if (node.leader !== NONE) {
       this.headStart = "none";
-      deps.log.info("leader elected", { leader: this.stateMachine.members.get(node.leader)?.name ?? node.leader, term: node.term });
+      deps.log.info("leader elected", {
+        leader: this.stateMachine.members.get(node.leader)?.name ?? node.leader,
+        term: node.term,
+      });
       this.reads.restart();
     } else deps.log.info("leader lost", { term: node.term });
     this.events.leaderChanged(node.leader);
@@ -343,25 +404,38 @@ export class Replica {
     this.deadLeader = id;
     if (!node.suspectLeader(id)) return;
     const delayMs = campaignDelayMs(this.self, node.conf, id, deps.random);
-    deps.log.info("leader's process has exited", { leader: this.stateMachine.members.get(id)?.name ?? id, campaignInMs: delayMs });
+    deps.log.info("leader's process has exited", {
+      leader: this.stateMachine.members.get(id)?.name ?? id,
+      campaignInMs: delayMs,
+    });
     this.campaignIn(delayMs);
   }
 
-  /** Starts an early election if there is no leader but a quorum is connected, after startup or a failed election. */
+  /**
+   * Starts an early election if there is no leader but a quorum is connected, after startup or a
+   * failed election.
+   */
   private maybeCampaignEarly(): void {
     const { node, deps } = this;
     if (!node.leaderless) return;
-    if (!this.config.earlyElection && this.headStart !== "campaign") return this.maybeAdvanceTicks();
-    // Votes may still arrive for two rounds. After that the vote is split, and waiting for the timeout wouldn't help.
+    if (!this.config.earlyElection && this.headStart !== "campaign")
+      return this.maybeAdvanceTicks();
+    // Votes may still arrive for two rounds. After that the vote is split, and waiting for the
+    // timeout wouldn't help.
     this.candidateRounds = node.role === "candidate" ? this.candidateRounds + 1 : 0;
     if (this.candidateRounds === 1 || this.candidateRounds === 2) return;
     if (!quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))) return;
-    if (!this.campaignTimer) this.campaignIn(campaignDelayMs(this.self, node.conf, node.leader, deps.random));
+    if (!this.campaignTimer)
+      this.campaignIn(campaignDelayMs(this.self, node.conf, node.leader, deps.random));
   }
 
   private maybeAdvanceTicks(): void {
     const { node, deps } = this;
-    if (this.headStart !== "advance" || !quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))) return;
+    if (
+      this.headStart !== "advance" ||
+      !quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))
+    )
+      return;
     this.headStart = "none";
     for (let n = 0; n < this.config.advanceTicks; n++) this.trace.tick();
   }
@@ -370,7 +444,8 @@ export class Replica {
     this.campaignTimer?.cancel();
     this.campaignTimer = this.deps.clock.setTimeout(() => {
       this.campaignTimer = undefined;
-      // If this member has just voted for another one, it waits, because a new election would depose the winner immediately.
+      // If this member has just voted for another one, it waits, because a new election would
+      // depose the winner immediately.
       if (!this.node.leaderless || this.deps.clock.monotonic() - this.votedMs < ELECTION_MS) return;
       this.trace.campaign();
       this.schedule();

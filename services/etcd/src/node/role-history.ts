@@ -8,7 +8,10 @@ export interface RoleChange {
 
 const MAX_CHANGES = 32;
 
-/** Records this member's Raft role changes, so that observers get exact times even if they poll rarely. */
+/**
+ * Records this member's Raft role changes, so that observers get exact times even if they poll
+ * rarely.
+ */
 export class RoleHistory {
   readonly changes: RoleChange[] = [];
 

@@ -18,7 +18,11 @@ export function serveRole(router: Router, replica: Replica): void {
       applied: stateMachine.applied,
       revision: stateMachine.store.revision,
       dbBytes: stateMachine.store.bytes,
-      changes: roles.changes.map((change) => ({ role: change.role, term: change.term, atMs: change.atMs })),
+      changes: roles.changes.map((change) => ({
+        role: change.role,
+        term: change.term,
+        atMs: change.atMs,
+      })),
       ...replica.traceAfter(decode(GetRoleRequest, request).traceAfter),
     });
     call.reply(reply);

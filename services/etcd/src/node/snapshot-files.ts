@@ -4,9 +4,14 @@ import type { SlabFile } from "@flotilla/mvcc";
 import { type Disk, type DiskFile, joinPath } from "../storage/disk.ts";
 import { SnapshotImporter } from "./snapshot.ts";
 
-/** How many snapshots are kept: the newest one, and an older one in case the newest is unreadable. */
+/**
+ * How many snapshots are kept: the newest one, and an older one in case the newest is unreadable.
+ */
 const KEPT = 2;
-/** Only files with these names are ours. Others, such as a manual backup, are neither read nor removed. */
+/**
+ * Only files with these names are ours. Others, such as a manual backup, are neither read nor
+ * removed.
+ */
 const SNAPSHOT_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/;
 const TEMP_NAME = /^[0-9a-f]{16}-[0-9a-f]{16}\.snap(\.\d+)?\.part$/;
 
@@ -22,8 +27,8 @@ export class CorruptSnapshotError extends Error {
 }
 
 /**
- * The snapshot directory (etcd's Snapshotter). Files are named by term and index. Each is written under a temporary name, fsynced and then
- * renamed, so that an incomplete one is never used.
+ * The snapshot directory (etcd's Snapshotter). Files are named by term and index. Each is written
+ * under a temporary name, fsynced and then renamed, so that an incomplete one is never used.
  */
 export class SnapshotFiles {
   private readonly disk: Disk;
@@ -42,7 +47,8 @@ export class SnapshotFiles {
   /** Starts to write a file. It takes effect with `commit`, and `abort` removes it. */
   async create(index: number, term: number): Promise<SnapshotWriter> {
     const path = joinPath(this.dir, `${hex(term)}-${hex(index)}.snap`);
-    // This member's own snapshot and one from the leader may have the same index and be written at the same time.
+    // This member's own snapshot and one from the leader may have the same index and be written at
+    // the same time.
     const tempPath = `${path}.${++this.tempFiles}.part`;
     return new SnapshotWriter(this.disk, await this.disk.open(tempPath, 0), tempPath, path);
   }
@@ -75,7 +81,11 @@ export class SnapshotFiles {
     return this.disk.list(this.dir).filter((name) => SNAPSHOT_NAME.test(name));
   }
 
-  private load(name: string, minTtlSeconds: number, values?: SlabFile): SnapshotImporter | CorruptSnapshotError {
+  private load(
+    name: string,
+    minTtlSeconds: number,
+    values?: SlabFile,
+  ): SnapshotImporter | CorruptSnapshotError {
     const path = joinPath(this.dir, name);
     try {
       const data = this.disk.read(path);

@@ -13,20 +13,35 @@ import { StateMachine } from "./state-machine.ts";
 
 const conf = { voters: [1], outgoing: [], learners: [], learnersNext: [] };
 const meta = (index: number) => ({ index, term: 3, conf });
-const op = (key: string, value: string, lease = "0") => ({ key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false });
+const op = (key: string, value: string, lease = "0") => ({
+  key,
+  value,
+  lease,
+  prevKv: false,
+  ignoreValue: false,
+  ignoreLease: false,
+});
 
 function stateMachine(writes: number): StateMachine {
   const m = new StateMachine(2);
-  m.members.set(1, { id: 1, name: "a", peerURLs: ["http://a:1"], clientURLs: [], isLearner: false });
+  m.members.set(1, {
+    id: 1,
+    name: "a",
+    peerURLs: ["http://a:1"],
+    clientURLs: [],
+    isLearner: false,
+  });
   m.lessor.grant("77", 60, 0);
-  for (let i = 0; i < writes; i++) put(m, op(`key/${i % 500}`, `value ${i} \xff`, i % 100 === 0 ? "77" : "0"));
+  for (let i = 0; i < writes; i++)
+    put(m, op(`key/${i % 500}`, `value ${i} \xff`, i % 100 === 0 ? "77" : "0"));
   m.store.compact(m.store.revision >> 1);
   return m;
 }
 
 function read(chunks: Iterable<Buffer>): SnapshotImporter {
   const importer = new SnapshotImporter(2);
-  for (const chunk of chunks) for (let at = importer.read(chunk, 0); at !== 0; ) at = importer.read(chunk, at);
+  for (const chunk of chunks)
+    for (let at = importer.read(chunk, 0); at !== 0; ) at = importer.read(chunk, at);
   return importer;
 }
 
@@ -45,10 +60,19 @@ test("a snapshot restores everything, without writes that happened during its ex
   const importer = read(collected);
   assert.ok(importer.complete);
   const copy = importer.stateMachine;
-  assert.deepEqual([copy.store.revision, copy.store.compacted, copy.applied], [revision, revision >> 1, 9]);
+  assert.deepEqual(
+    [copy.store.revision, copy.store.compacted, copy.applied],
+    [revision, revision >> 1, 9],
+  );
   assert.equal(hashKv(copy.store, 0), hash);
   assert.deepEqual([...copy.members], [...original.members]);
-  assert.deepEqual([...copy.lessor.get("77")!.keys].sort(), ["key/0", "key/100", "key/200", "key/300", "key/400"]);
+  assert.deepEqual([...copy.lessor.get("77")!.keys].sort(), [
+    "key/0",
+    "key/100",
+    "key/200",
+    "key/300",
+    "key/400",
+  ]);
 });
 
 test("a snapshot that isn't read to its end releases the store", () => {
@@ -65,14 +89,18 @@ test("loading falls back to an older snapshot if one is corrupt, and old ones ar
     const files = new SnapshotFiles(nodeDisk(), dir, silentLogger);
     for (const index of [10, 20, 30]) {
       const file = await files.create(index, 3);
-      for (const chunk of exportSnapshot(stateMachine(50), meta(index), "5")) await file.write(chunk);
+      for (const chunk of exportSnapshot(stateMachine(50), meta(index), "5"))
+        await file.write(chunk);
       await file.commit();
     }
     assert.equal(files.prune(), 20);
     assert.equal(files.newest(2)!.header!.meta.index, 30);
     const newest = join(dir, readdirSync(dir).at(-1)!);
     const bytes = readFileSync(newest);
-    for (const corruption of [() => bytes.subarray(0, bytes.length - 5), () => flip(bytes, bytes.length >> 1)]) {
+    for (const corruption of [
+      () => bytes.subarray(0, bytes.length - 5),
+      () => flip(bytes, bytes.length >> 1),
+    ]) {
       writeFileSync(newest, corruption());
       assert.equal(files.newest(2)!.header!.meta.index, 20);
     }
@@ -87,7 +115,8 @@ function flip(bytes: Buffer, at: number): Buffer {
   return copy;
 }
 
-// Found by the simulation: a member wrote its own snapshot and one from its leader to the same file.
+// Found by the simulation: a member wrote its own snapshot and one from its leader to the same
+// file.
 test("two snapshots of the same index can be written concurrently", async () => {
   const disk = memoryDisk();
   const files = new SnapshotFiles(disk, "/snap", silentLogger);

@@ -8,8 +8,9 @@ import { encodeRecord, readRecord } from "../storage/record.ts";
 import { StateMachine } from "./state-machine.ts";
 
 /**
- * A snapshot is a sequence of records: a header, the leases, the versions in the order of their keys, and an end record with
- * their number. Snapshot files and the streams to slow followers have the same format.
+ * A snapshot is a sequence of records: a header, the leases, the versions in the order of their
+ * keys, and an end record with their number. Snapshot files and the streams to slow followers have
+ * the same format.
  */
 const SNAPSHOT = { header: 101, leases: 102, versions: 103, end: 104 } as const;
 const CHUNK_BYTES = 256 << 10;
@@ -29,10 +30,15 @@ export interface SnapshotHeader {
 }
 
 /**
- * Yields the state machine's current state in chunks. Commands that are applied between two chunks don't change the result. The store pins
- * all versions of this revision until the generator has finished or its `return` is called.
+ * Yields the state machine's current state in chunks. Commands that are applied between two chunks
+ * don't change the result. The store pins all versions of this revision until the generator has
+ * finished or its `return` is called.
  */
-export function exportSnapshot(stateMachine: StateMachine, meta: SnapshotMeta, clusterId: string): Generator<Buffer> {
+export function exportSnapshot(
+  stateMachine: StateMachine,
+  meta: SnapshotMeta,
+  clusterId: string,
+): Generator<Buffer> {
   const { store } = stateMachine;
   const { revision, compacted } = store;
   const header: SnapshotHeader = {
@@ -53,7 +59,8 @@ export function exportSnapshot(stateMachine: StateMachine, meta: SnapshotMeta, c
     try {
       yield Buffer.alloc(0);
       yield encodeRecord(SNAPSHOT.header, Buffer.from(JSON.stringify(header)));
-      if (leases.length > 0) yield encodeRecord(SNAPSHOT.leases, Buffer.from(JSON.stringify(leases)));
+      if (leases.length > 0)
+        yield encodeRecord(SNAPSHOT.leases, Buffer.from(JSON.stringify(leases)));
       let count = 0;
       for (let after: string | undefined; ; ) {
         const chunk = store.export(after, revision, CHUNK_BYTES);
@@ -95,11 +102,14 @@ export class SnapshotImporter {
   read(data: Buffer, offset: number): number {
     const record = readRecord(data, offset);
     if (record === "end") return 0;
-    if (record === "torn" || record === "corrupt") throw new Error(`snapshot is ${record} at offset ${offset}`);
+    if (record === "torn" || record === "corrupt")
+      throw new Error(`snapshot is ${record} at offset ${offset}`);
     try {
       this.take(record.type, record.payload);
     } catch (error) {
-      throw new Error(`snapshot cannot be read at offset ${offset}: ${(error as Error).message}`, { cause: error });
+      throw new Error(`snapshot cannot be read at offset ${offset}: ${(error as Error).message}`, {
+        cause: error,
+      });
     }
     return record.end;
   }
@@ -118,17 +128,22 @@ export class SnapshotImporter {
       stateMachine.appliedTerm = header.meta.term;
     } else if (!this.header) throw new Error("snapshot has no header");
     else if (type === SNAPSHOT.leases) {
-      for (const [id, ttlSeconds] of JSON.parse(payload.toString()) as [string, number][]) stateMachine.lessor.import(id, ttlSeconds);
-    } else if (type === SNAPSHOT.versions) this.versions += decodeVersions(payload, stateMachine.store);
-    else if (type === SNAPSHOT.end) this.finish((JSON.parse(payload.toString()) as { versions: number }).versions);
+      for (const [id, ttlSeconds] of JSON.parse(payload.toString()) as [string, number][])
+        stateMachine.lessor.import(id, ttlSeconds);
+    } else if (type === SNAPSHOT.versions)
+      this.versions += decodeVersions(payload, stateMachine.store);
+    else if (type === SNAPSHOT.end)
+      this.finish((JSON.parse(payload.toString()) as { versions: number }).versions);
   }
 
   private finish(versions: number): void {
-    if (versions !== this.versions) throw new Error(`snapshot has ${this.versions} of ${versions} versions`);
+    if (versions !== this.versions)
+      throw new Error(`snapshot has ${this.versions} of ${versions} versions`);
     const { stateMachine, header } = this;
     stateMachine.store.finishImport(header!.revision, header!.compacted);
     stateMachine.store.forEach({ key: "", end: "\0" }, 0, (v) => {
-      if (v.lease !== "0" && stateMachine.lessor.has(v.lease)) stateMachine.lessor.attach(v.lease, v.key);
+      if (v.lease !== "0" && stateMachine.lessor.has(v.lease))
+        stateMachine.lessor.attach(v.lease, v.key);
       return true;
     });
     this.finished = true;

@@ -13,7 +13,8 @@ import type { SnapshotFiles, SnapshotWriter } from "./snapshot-files.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 /**
- * Bounds the in-memory log. Beyond this, its older half is compacted. The rest lets slightly lagging followers catch up without a snapshot.
+ * Bounds the in-memory log. Beyond this, its older half is compacted. The rest lets slightly
+ * lagging followers catch up without a snapshot.
  */
 const MAX_LOG_ENTRIES = 20_000;
 const MAX_LOG_BYTES = 24 << 20;
@@ -35,8 +36,9 @@ export interface SnapshotsOptions {
 }
 
 /**
- * Writes a snapshot to disk every `snapshotCount` entries, sends snapshots to followers that need one, and receives them from the leader.
- * All of this is done in small chunks, so that it doesn't block the event loop.
+ * Writes a snapshot to disk every `snapshotCount` entries, sends snapshots to followers that need
+ * one, and receives them from the leader. All of this is done in small chunks, so that it doesn't
+ * block the event loop.
  */
 export class Snapshots {
   private readonly options: SnapshotsOptions;
@@ -64,12 +66,18 @@ export class Snapshots {
       });
   }
 
-  /** Drops old entries from memory. They are still on disk, and a follower that needs them gets a snapshot instead. */
+  /**
+   * Drops old entries from memory. They are still on disk, and a follower that needs them gets a
+   * snapshot instead.
+   */
   private trimLog(): void {
     const { node, stateMachine } = this.options.replica;
     const { offset, bytes } = node.log;
     const count = stateMachine.applied - offset;
-    if (count > (this.options.maxLogEntries ?? MAX_LOG_ENTRIES) || (bytes > MAX_LOG_BYTES && count > 1))
+    if (
+      count > (this.options.maxLogEntries ?? MAX_LOG_ENTRIES) ||
+      (bytes > MAX_LOG_BYTES && count > 1)
+    )
       node.compact(offset + (count >> 1));
   }
 
@@ -90,7 +98,10 @@ export class Snapshots {
     }
     const oldest = files.prune();
     purgeWal(oldest);
-    log.info("snapshot written", { index: meta.index, revision: replica.stateMachine.store.revision });
+    log.info("snapshot written", {
+      index: meta.index,
+      revision: replica.stateMachine.store.revision,
+    });
   }
 
   private async copy(chunks: Generator<Buffer>, file: SnapshotWriter): Promise<void> {
@@ -135,7 +146,8 @@ export class Snapshots {
     const connection = peers.connection(message.to);
     if (!connection) throw new Error("not connected");
     const { promise, resolve, reject } = deferred<void>();
-    promise.catch(() => {}); // prevents an unhandled rejection, since the promise is awaited only at the end
+    // prevents an unhandled rejection, since the promise is awaited only at the end
+    promise.catch(() => {});
     let closed = false;
     const call = connection.call(
       { path: `${PEER_PATH}/InstallSnapshot`, metadata: { "flotilla-cluster-id": clusterId } },
@@ -156,7 +168,8 @@ export class Snapshots {
         chunks.return(undefined);
         break;
       }
-      // Backpressure: the next chunk is encoded only after this one has been sent, so that a slow follower costs no memory.
+      // Backpressure: the next chunk is encoded only after this one has been sent, so that a slow
+      // follower costs no memory.
       const framed = frame(new Writer(chunk.length + 16).bytes(0x12, chunk).finish());
       await new Promise<void>((written) => call.write(framed, false, written));
       await this.yield();
@@ -166,15 +179,18 @@ export class Snapshots {
   }
 
   /**
-   * Receives a snapshot from the leader. It is written to disk, loaded into a new state machine, and then passed to Raft. If the call
-   * closes early, the file is removed.
+   * Receives a snapshot from the leader. It is written to disk, loaded into a new state machine,
+   * and then passed to Raft. If the call closes early, the file is removed.
    */
   receive(call: StreamCall): void {
     const { files, replica, log } = this.options;
     let message: InstallSnapshot | undefined;
     let file: SnapshotWriter | undefined;
     let closed = false;
-    const importer = new SnapshotImporter(this.options.minTtlSeconds, this.options.replica.stateMachine.values);
+    const importer = new SnapshotImporter(
+      this.options.minTtlSeconds,
+      this.options.replica.stateMachine.values,
+    );
     let work: Promise<void> = Promise.resolve();
     const enqueue = (step: () => Promise<void>) => {
       work = work.then(() => (closed ? undefined : step()));
@@ -201,13 +217,15 @@ export class Snapshots {
     };
     call.onEnd = () =>
       enqueue(async () => {
-        if (!message || !file || !importer.complete) throw new RpcError(Code.DATA_LOSS, "the snapshot is incomplete");
+        if (!message || !file || !importer.complete)
+          throw new RpcError(Code.DATA_LOSS, "the snapshot is incomplete");
         await file.commit();
         file = undefined;
         const { index } = message.snapshot;
         log.info("snapshot received", { index });
         replica.step([message]);
-        // Raft has rejected the snapshot if its log doesn't begin there now. An earlier one may still be waiting for the next Ready.
+        // Raft has rejected the snapshot if its log doesn't begin there now. An earlier one may
+        // still be waiting for the next Ready.
         if (replica.node.log.offset === index) {
           this.received?.stateMachine.store.discard();
           this.received = { index, stateMachine: importer.stateMachine };
@@ -219,17 +237,25 @@ export class Snapshots {
       closed = true;
       // The last step may still be writing to the file.
       const cleanUp = () => {
-        if (this.received?.stateMachine !== importer.stateMachine && replica.stateMachine.store !== importer.stateMachine.store)
+        if (
+          this.received?.stateMachine !== importer.stateMachine &&
+          replica.stateMachine.store !== importer.stateMachine.store
+        )
           importer.stateMachine.store.discard();
         return file?.abort();
       };
-      work.then(cleanUp, cleanUp).catch((error) => log.warn("failed to remove snapshot", { error: (error as Error).message }));
+      work
+        .then(cleanUp, cleanUp)
+        .catch((error) =>
+          log.warn("failed to remove snapshot", { error: (error as Error).message }),
+        );
     };
   }
 
   takeInstalled(index: number): StateMachine {
     const { received } = this;
-    if (received?.index !== index) throw new Error(`Raft accepted a snapshot at ${index} that was not received`);
+    if (received?.index !== index)
+      throw new Error(`Raft accepted a snapshot at ${index} that was not received`);
     this.received = undefined;
     this.last = index;
     return received.stateMachine;

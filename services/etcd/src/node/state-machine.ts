@@ -21,7 +21,12 @@ import { readSigned } from "../auth/signed.ts";
 import { AuthStore } from "../auth/store.ts";
 import { ANONYMOUS, type AuthInfo } from "../auth/types.ts";
 import type { Command, CommandKind } from "../codec/command.ts";
-import { toCompactCommand, toDeleteCommand, toPutCommand, toTxnCommand } from "../codec/kv-requests.ts";
+import {
+  toCompactCommand,
+  toDeleteCommand,
+  toPutCommand,
+  toTxnCommand,
+} from "../codec/kv-requests.ts";
 import { rpcError } from "../errors.ts";
 import type { Member } from "../members.ts";
 
@@ -73,14 +78,18 @@ export interface AlarmEntry {
 }
 
 /**
- * The replicated state: keys, leases, members, alarms and users. Only commands change it, in the order of the log. So all members
- * that have applied the same commands have the same state and return the same results, regardless of the time.
+ * The replicated state: keys, leases, members, alarms and users. Only commands change it, in the
+ * order of the log. So all members that have applied the same commands have the same state and
+ * return the same results, regardless of the time.
  */
 export class StateMachine {
   store: Store;
   lessor: Lessor;
   members = new Map<NodeId, Member>();
-  /** Ids of removed members. They must never be used again, because a removed member with its old log must not vote. */
+  /**
+   * Ids of removed members. They must never be used again, because a removed member with its old
+   * log must not vote.
+   */
   removed = new Set<NodeId>();
   /** Maps a member's id to the alarms that it has raised. */
   alarms = new Map<NodeId, Set<number>>();
@@ -117,18 +126,30 @@ export class StateMachine {
   }
 
   /**
-   * Applies a command and returns its result. The member that proposed the command passes its request as `decoded`, which saves decoding.
-   * @throws StoreError or RpcError if the command is rejected. Every member rejects it, and the client gets the error
+   * Applies a command and returns its result. The member that proposed the command passes its
+   * request as `decoded`, which saves decoding.
+   * @throws StoreError or RpcError if the command is rejected. Every member rejects it, and the
+   *   client gets the error
    */
   apply(command: Command, decoded: unknown, nowMs: number): Result {
-    if (command.kind !== "signed") return this.run(command.kind, command.payload, decoded, nowMs, ANONYMOUS);
+    if (command.kind !== "signed")
+      return this.run(command.kind, command.payload, decoded, nowMs, ANONYMOUS);
     const { kind, payload, authInfo } = readSigned(command.payload);
     return this.run(kind, payload, decoded, nowMs, authInfo);
   }
 
-  private run(kind: CommandKind, payload: Buffer, decoded: unknown, nowMs: number, authInfo: AuthInfo): Result {
-    if (this.alarms.size > 0 && REJECTED_WHEN_CORRUPT.has(kind) && this.hasAlarm(CORRUPT)) throw rpcError("corrupt");
-    const authorizer = this.auth.enabled ? new Authorizer(this.auth, this.lessor, authInfo) : undefined;
+  private run(
+    kind: CommandKind,
+    payload: Buffer,
+    decoded: unknown,
+    nowMs: number,
+    authInfo: AuthInfo,
+  ): Result {
+    if (this.alarms.size > 0 && REJECTED_WHEN_CORRUPT.has(kind) && this.hasAlarm(CORRUPT))
+      throw rpcError("corrupt");
+    const authorizer = this.auth.enabled
+      ? new Authorizer(this.auth, this.lessor, authInfo)
+      : undefined;
     switch (kind) {
       case "put": {
         const op = (decoded as PutOp) ?? toPutCommand(payload);
@@ -175,7 +196,13 @@ export class StateMachine {
         this.setAlarm(JSON.parse(payload.toString()) as AlarmEntry);
         return { kind: "done" };
       case "auth": {
-        const token = applyAuth(this.auth, JSON.parse(payload.toString()) as AuthCommand, authInfo, this.applied, this.tokens);
+        const token = applyAuth(
+          this.auth,
+          JSON.parse(payload.toString()) as AuthCommand,
+          authInfo,
+          this.applied,
+          this.tokens,
+        );
         return token === "" ? { kind: "done" } : { kind: "token", token };
       }
       case "downgrade":
@@ -229,7 +256,12 @@ export class StateMachine {
   private publish(entry: PublishEntry): void {
     const member = this.members.get(entry.id);
     if (!member) return;
-    const { name = member.name, clientURLs = member.clientURLs, peerURLs = member.peerURLs, dataId = member.dataId } = entry;
+    const {
+      name = member.name,
+      clientURLs = member.clientURLs,
+      peerURLs = member.peerURLs,
+      dataId = member.dataId,
+    } = entry;
     this.members.set(entry.id, { ...member, name, clientURLs, peerURLs, dataId });
   }
 
@@ -246,7 +278,12 @@ export class StateMachine {
   }
 }
 
-/** Whether a transaction may need space. Those that only read and delete are allowed while there is none. */
+/**
+ * Whether a transaction may need space. Those that only read and delete are allowed while there is
+ * none.
+ */
 export function writesValues(op: TxnOp): boolean {
-  return [...op.success, ...op.failure].some((o) => o.kind === "put" || (o.kind === "txn" && writesValues(o.txn)));
+  return [...op.success, ...op.failure].some(
+    (o) => o.kind === "put" || (o.kind === "txn" && writesValues(o.txn)),
+  );
 }

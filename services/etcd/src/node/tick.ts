@@ -8,7 +8,7 @@ export const tickIntervalMs = (heartbeatMs: number, leaseReads: boolean): number
   Math.min(leaseReads ? TICK_MS_MAX_WITH_LEASES : MAX_TICK_MS, heartbeatMs / 2);
 
 /**
- * Returns how many ticks a member may batch while there is a leader. With read leases it is one, since a lease is dropped if ticks are
- * late.
+ * Returns how many ticks a member may batch while there is a leader. With read leases it is one,
+ * since a lease is dropped if ticks are late.
  */
 export const tickBatchSize = (leaseReads: boolean): number => (leaseReads ? 1 : 2);

@@ -29,7 +29,8 @@ test("a ticker notices a pause also after its timer has run, but only once", () 
   assert.equal(ticker.wasLate(), false);
 });
 
-// With read leases, a leader would count 17 ticks of 90 ms as 850 ms, while the others elect a new leader after a second.
+// With read leases, a leader would count 17 ticks of 90 ms as 850 ms, while the others elect a new
+// leader after a second.
 test("a ticker notices that many timers are a little late", () => {
   const { clock, ticker } = ticking(() => 9);
   clock.advance(2 * (TICK_MS + 9));

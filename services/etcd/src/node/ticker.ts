@@ -1,6 +1,9 @@
 import type { Clock, Timer } from "@flotilla/base";
 
-/** Drives Raft's ticks from the clock. While there is a leader, ticks are batched, so that a member wakes up less often. */
+/**
+ * Drives Raft's ticks from the clock. While there is a leader, ticks are batched, so that a member
+ * wakes up less often.
+ */
 export class Ticker {
   readonly tickMs: number;
   private readonly clock: Clock;
@@ -24,7 +27,10 @@ export class Ticker {
   }
 
   /** @param tick called with the number of ticks that have passed, and with their time */
-  start(node: { readonly leaderless: boolean }, tick: (ticks: number, passedMs: number) => void): void {
+  start(
+    node: { readonly leaderless: boolean },
+    tick: (ticks: number, passedMs: number) => void,
+  ): void {
     const ticks = node.leaderless ? 1 : this.batchTicks;
     const passedMs = ticks * this.tickMs;
     this.waitMs = passedMs;
@@ -42,8 +48,8 @@ export class Ticker {
   }
 
   /**
-   * Whether ticks were missed since this last returned true, because the process was paused or so busy that many timers fired slightly
-   * late.
+   * Whether ticks were missed since this last returned true, because the process was paused or so
+   * busy that many timers fired slightly late.
    */
   wasLate(): boolean {
     const overdueMs = Math.max(0, this.clock.monotonic() - this.lastMs - this.waitMs);

@@ -1,7 +1,10 @@
 const BUFFER_BYTES = 128 << 10;
 const MAX_KEPT = 4;
 
-/** A buffer pool for outgoing batches. A leader sends each entry to every member, so allocating per batch would be most of its garbage. */
+/**
+ * A buffer pool for outgoing batches. A leader sends each entry to every member, so allocating per
+ * batch would be most of its garbage.
+ */
 export class BufferPool {
   private readonly free: Buffer[] = [];
 

@@ -4,8 +4,8 @@ import type { Writer } from "@flotilla/rpc/transport";
 import { Arena } from "../codec/arena.ts";
 
 /**
- * Reads and writes flotilla.raft.v1.Message by hand, because every write passes through here. The tests compare the result with
- * that of the generated code.
+ * Reads and writes flotilla.raft.v1.Message by hand, because every write passes through here. The
+ * tests compare the result with that of the generated code.
  */
 
 const TYPES = [
@@ -34,7 +34,8 @@ export function estimateBatchSize(messages: readonly Message[]): number {
   for (const m of messages) {
     bytes += MESSAGE_BYTES;
     if (m.type === "append") for (const e of m.entries) bytes += e.data.length + ENTRY_BYTES;
-    else if (m.type === "propose") for (const p of m.proposals) bytes += p.data.length + ENTRY_BYTES;
+    else if (m.type === "propose")
+      for (const p of m.proposals) bytes += p.data.length + ENTRY_BYTES;
   }
   return bytes;
 }
@@ -107,13 +108,17 @@ function writeSnapshot(w: Writer, { index, term, conf }: SnapshotMeta): void {
   packed(0x32, conf.learnersNext);
 }
 
-/** The entries of a smaller batch are copied, because retaining many small buffers costs more than it saves. */
+/**
+ * The entries of a smaller batch are copied, because retaining many small buffers costs more than
+ * it saves.
+ */
 const MIN_ZERO_COPY_BYTES = 4096;
 
 /**
- * Decodes a batch. The entries of a large batch are views into `bytes`, which must therefore not change any more. They stay in the log
- * for a long time. So they are copied if `bytes` is only a small part of the memory that was read from the connection: otherwise a log of
- * 24 MB could hold more than 100 MB.
+ * Decodes a batch. The entries of a large batch are views into `bytes`, which must therefore not
+ * change any more. They stay in the log for a long time. So they are copied if `bytes` is only a
+ * small part of the memory that was read from the connection: otherwise a log of 24 MB could hold
+ * more than 100 MB.
  */
 export function readBatch(bytes: Buffer): Message[] {
   const keep = bytes.length >= MIN_ZERO_COPY_BYTES && bytes.length * 2 > bytes.buffer.byteLength;
@@ -188,9 +193,27 @@ function build(f: Fields): Message {
     case "pre-vote-reply":
       return { type, from, to, term, granted: f.flag };
     case "append":
-      return { type, from, to, term, prevIndex: f.index, prevTerm: f.logTerm, commit: f.commit, entries: f.entries };
+      return {
+        type,
+        from,
+        to,
+        term,
+        prevIndex: f.index,
+        prevTerm: f.logTerm,
+        commit: f.commit,
+        entries: f.entries,
+      };
     case "append-reply":
-      return { type, from, to, term, index: f.index, rejected: f.flag, hintIndex: f.hintIndex, hintTerm: f.hintTerm };
+      return {
+        type,
+        from,
+        to,
+        term,
+        index: f.index,
+        rejected: f.flag,
+        hintIndex: f.hintIndex,
+        hintTerm: f.hintTerm,
+      };
     case "heartbeat":
       return { type, from, to, term, commit: f.commit, readRound: f.read };
     case "heartbeat-reply":
@@ -205,7 +228,14 @@ function build(f: Fields): Message {
     case "read-reply":
       return { type, from, to, term, id: f.read, index: f.index };
     case "propose":
-      return { type, from, to, term, id: f.read, proposals: f.entries.map(({ kind, data }): Proposal => ({ kind, data })) };
+      return {
+        type,
+        from,
+        to,
+        term,
+        id: f.read,
+        proposals: f.entries.map(({ kind, data }): Proposal => ({ kind, data })),
+      };
     case undefined:
       throw new WireError(`unknown message type ${f.type}`);
   }
@@ -241,7 +271,12 @@ function readSnapshot(r: Reader): SnapshotMeta {
       while (!packed.done) lists[(tag >> 3) - 3]!.push(packed.int());
     } else r.skip(tag);
   }
-  const [voters, outgoing, learners, learnersNext] = lists as [NodeId[], NodeId[], NodeId[], NodeId[]];
+  const [voters, outgoing, learners, learnersNext] = lists as [
+    NodeId[],
+    NodeId[],
+    NodeId[],
+    NodeId[],
+  ];
   const conf: Conf = { voters, outgoing, learners, learnersNext };
   return { index, term, conf };
 }

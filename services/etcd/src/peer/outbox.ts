@@ -1,8 +1,8 @@
 import type { AppendReply, Message, NodeId } from "@flotilla/raft";
 
 /**
- * Batches outgoing messages, so that each member gets them in one frame. An acknowledgment of index 7 supersedes an earlier one of index 5.
- * Under load this removes most acknowledgments.
+ * Batches outgoing messages, so that each member gets them in one frame. An acknowledgment of index
+ * 7 supersedes an earlier one of index 5. Under load this removes most acknowledgments.
  */
 export class Outbox {
   private messages: Message[] = [];
@@ -29,7 +29,10 @@ export class Outbox {
   }
 }
 
-/** Removes each successful append response that is followed by a newer one to the same leader in the same term. */
+/**
+ * Removes each successful append response that is followed by a newer one to the same leader in the
+ * same term.
+ */
 export function withoutSuperseded(messages: readonly Message[]): readonly Message[] {
   const out: Message[] = [];
   /** The newest successful response to each leader. The loop runs backward, so it comes first. */

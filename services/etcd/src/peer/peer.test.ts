@@ -17,7 +17,13 @@ function open(port: number, calls: string[]): Peer {
     down: (refused: boolean) => void calls.push(refused ? "refused" : "down"),
     removed: () => void calls.push("removed"),
   };
-  return new Peer([`http://127.0.0.1:${port}`], { clock: systemClock, log: silentLogger, tls: () => undefined, headers: {}, events });
+  return new Peer([`http://127.0.0.1:${port}`], {
+    clock: systemClock,
+    log: silentLogger,
+    tls: () => undefined,
+    headers: {},
+    events,
+  });
 }
 
 test("messages are delivered, and a peer's exit is distinguished from a lost connection", async () => {

@@ -9,24 +9,33 @@ import { Traffic } from "../metrics/traffic.ts";
 import { BufferPool } from "./buffer-pool.ts";
 import { estimateBatchSize, writeBatch } from "./codec.ts";
 
-/** If more than this is queued for one member, new messages are dropped until it has caught up. Raft retransmits what matters. */
+/**
+ * If more than this is queued for one member, new messages are dropped until it has caught up. Raft
+ * retransmits what matters.
+ */
 const MAX_QUEUED_BYTES = 64 << 20;
 const RETRY_MS_FIRST = 15;
 const MAX_RETRY_MS = 250;
 /** A connection that lasted less than this counts as failed, and the next attempt backs off. */
 const STEADY_MS = 200;
 /**
- * If a peer's node loses power, its connections stay half-open, and TCP would retransmit for minutes. So a connection is closed when pings
- * go unanswered for too long.
+ * If a peer's node loses power, its connections stay half-open, and TCP would retransmit for
+ * minutes. So a connection is closed when pings go unanswered for too long.
  */
 const PING_INTERVAL_MS = 2000;
 const KEEPALIVE_TIMEOUT_MS = 4500;
 const CONNECT_TIMEOUT_MS = 1000;
-/** When the peer has just connected to this member, an outgoing connection that was idle or pending this long is replaced. */
+/**
+ * When the peer has just connected to this member, an outgoing connection that was idle or pending
+ * this long is replaced.
+ */
 const STALE_MS = 2500;
 const PENDING_MS = 50;
 
-/** The handshake headers of an Exchange stream: the cluster id, the member id, its peer URLs and its data directory id. */
+/**
+ * The handshake headers of an Exchange stream: the cluster id, the member id, its peer URLs and its
+ * data directory id.
+ */
 export const PEER_HEADERS = {
   cluster: "flotilla-cluster-id",
   member: "flotilla-member-id",
@@ -37,7 +46,10 @@ export const PEER_PATH = "/flotilla.raft.v1.Peer";
 
 export interface PeerEvents {
   up(): void;
-  /** The connection was lost or could not be established. `refused` means ECONNREFUSED: the peer's process has exited. */
+  /**
+   * The connection was lost or could not be established. `refused` means ECONNREFUSED: the peer's
+   * process has exited.
+   */
   down(refused: boolean): void;
   /** Called when the peer reports that this member has been removed from the cluster. */
   removed(): void;
@@ -45,13 +57,20 @@ export interface PeerEvents {
 
 type State =
   | { kind: "connecting"; connection: Connection; sinceMs: number }
-  | { kind: "up"; connection: Connection; stream: OpenStream; sinceMs: number; lastActiveMs: number }
+  | {
+      kind: "up";
+      connection: Connection;
+      stream: OpenStream;
+      sinceMs: number;
+      lastActiveMs: number;
+    }
   | { kind: "waiting"; timer: Timer }
   | { kind: "closed" };
 
 /**
- * The connection to one peer, with one Exchange stream. It reconnects indefinitely, with exponential backoff. Messages that cannot be sent
- * immediately are dropped, because Raft retransmits those that matter.
+ * The connection to one peer, with one Exchange stream. It reconnects indefinitely, with
+ * exponential backoff. Messages that cannot be sent immediately are dropped, because Raft
+ * retransmits those that matter.
  */
 export class Peer {
   private state: State;
@@ -59,7 +78,10 @@ export class Peer {
   private readonly urls: readonly string[];
   private next = 0;
   private readonly options: PeerOptions;
-  /** The keepalive timer (every two seconds) of an open connection, or the connect timeout of a pending one. */
+  /**
+   * The keepalive timer (every two seconds) of an open connection, or the connect timeout of a
+   * pending one.
+   */
   private check: Timer | undefined;
   private readonly memory = new BufferPool();
   readonly traffic = new Traffic();
@@ -103,7 +125,10 @@ export class Peer {
     else if (state.kind !== "closed") state.connection.close();
   }
 
-  /** Called when the peer has just connected to this member. It is reachable, so this reconnects without backoff. */
+  /**
+   * Called when the peer has just connected to this member. It is reachable, so this reconnects
+   * without backoff.
+   */
   reconnectNow(): void {
     const { state } = this;
     const nowMs = this.options.clock.monotonic();
@@ -113,7 +138,8 @@ export class Peer {
     } else if (state.kind === "connecting" && nowMs - state.sinceMs > PENDING_MS) {
       this.retryMs = 1;
       state.connection.close();
-    } else if (state.kind === "up" && nowMs - state.lastActiveMs > STALE_MS) state.connection.close();
+    } else if (state.kind === "up" && nowMs - state.lastActiveMs > STALE_MS)
+      state.connection.close();
   }
 
   private scheduleKeepalive(delayMs: number): void {
@@ -145,7 +171,8 @@ export class Peer {
   }
 
   private opened(connection: Connection): void {
-    if (this.state.kind !== "connecting" || this.state.connection !== connection) return connection.close();
+    if (this.state.kind !== "connecting" || this.state.connection !== connection)
+      return connection.close();
     const stream = connection.call(
       { path: `${PEER_PATH}/Exchange`, metadata: this.options.headers },
       {
@@ -169,10 +196,14 @@ export class Peer {
   private onClosed(connection: Connection, error: Error): void {
     connection.close();
     const { state } = this;
-    if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection) return;
-    const refused = state.kind === "connecting" && (error.cause as NodeJS.ErrnoException | undefined)?.code === "ECONNREFUSED";
+    if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection)
+      return;
+    const refused =
+      state.kind === "connecting" &&
+      (error.cause as NodeJS.ErrnoException | undefined)?.code === "ECONNREFUSED";
     this.options.events.down(refused);
-    // If the connection was up, reconnect immediately: the result shows whether the process has exited.
+    // If the connection was up, reconnect immediately: the result shows whether the process has
+    // exited.
     if (state.kind === "up" && this.options.clock.monotonic() - state.sinceMs > STEADY_MS) {
       this.retryMs = RETRY_MS_FIRST;
       return this.connect();

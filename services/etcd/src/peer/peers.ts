@@ -49,7 +49,13 @@ export class Peers implements PeerTransport {
         down: (refused: boolean) => this.events.down(id, refused),
         removed: () => this.events.removed(id),
       };
-      const peer = new Peer(m.peerURLs, { clock, log: log.with({ peer: m.name || id }), tls, headers, events });
+      const peer = new Peer(m.peerURLs, {
+        clock,
+        log: log.with({ peer: m.name || id }),
+        tls,
+        headers,
+        events,
+      });
       this.peers.set(id, { peer, urls: m.peerURLs.join() });
     }
   }
@@ -80,7 +86,8 @@ export class Peers implements PeerTransport {
       else byMember.set(m.to, [m]);
     }
     const unreachable: NodeId[] = [];
-    for (const [id, list] of byMember) if (!this.peers.get(id)?.peer.send(list)) unreachable.push(id);
+    for (const [id, list] of byMember)
+      if (!this.peers.get(id)?.peer.send(list)) unreachable.push(id);
     return unreachable;
   }
 

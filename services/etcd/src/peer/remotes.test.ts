@@ -29,8 +29,8 @@ function recording(): PeerTransport & { linked: string[] } {
   return transport;
 }
 
-// Found by the simulation: a member was down while its leader joined the cluster. It got entries from this leader, but could not respond
-// and never caught up.
+// Found by the simulation: a member was down while its leader joined the cluster. It got entries
+// from this leader, but could not respond and never caught up.
 test("a member can respond to a leader that its own log doesn't name yet", () => {
   const inner = recording();
   const peers = withRemotes(inner, 1);
@@ -38,7 +38,10 @@ test("a member can respond to a leader that its own log doesn't name yet", () =>
   peers.markActive(7, ["http://new:2380"]);
   assert.deepEqual(inner.linked, ["1 http://m1:2380", "2 http://m2:2380", "7 http://new:2380"]);
   peers.sync([member(1), member(2), member(3)]);
-  assert.ok(inner.linked.includes("7 http://new:2380"), "applying entries from before it joined keeps the link");
+  assert.ok(
+    inner.linked.includes("7 http://new:2380"),
+    "applying entries from before it joined keeps the link",
+  );
 });
 
 test("once the log names a member, only the address in the log counts", () => {

@@ -31,8 +31,8 @@ export const META_KEYS = {
 export const AUTH_KEYS = { enabled: "authEnabled", revision: "authRevision" } as const;
 
 /**
- * The layout of a revision's key: main u64 | "_" | sub u64. Numbers are big-endian, so that keys sort by revision. A deletion has
- * a "t" appended.
+ * The layout of a revision's key: main u64 | "_" | sub u64. Numbers are big-endian, so that keys
+ * sort by revision. A deletion has a "t" appended.
  */
 const REVISION_BYTES = 17;
 const UNDERSCORE = 0x5f;
@@ -46,7 +46,12 @@ export function buildBuckets(stateMachine: StateMachine, versions: readonly Vers
   const { lessor, members, alarms, auth, store } = stateMachine;
   const { users, roles } = auth.export();
   const lists: [string, [Buffer, Buffer][]][] = [
-    [BUCKETS.alarm, [...alarms].flatMap(([id, set]) => [...set].map((alarm): [Buffer, Buffer] => [alarmOf(id, alarm), EMPTY]))],
+    [
+      BUCKETS.alarm,
+      [...alarms].flatMap(([id, set]) =>
+        [...set].map((alarm): [Buffer, Buffer] => [alarmOf(id, alarm), EMPTY]),
+      ),
+    ],
     [
       BUCKETS.auth,
       [
@@ -59,17 +64,32 @@ export function buildBuckets(stateMachine: StateMachine, versions: readonly Vers
     [BUCKETS.cluster, [[Buffer.from("clusterVersion"), Buffer.from(CLUSTER_VERSION)]]],
     [
       BUCKETS.lease,
-      [...lessor.all()].map(({ id, ttlSeconds }) => [leaseKey(id), new Writer().id(0x08, id).int(0x10, ttlSeconds).finish()]),
+      [...lessor.all()].map(({ id, ttlSeconds }) => [
+        leaseKey(id),
+        new Writer().id(0x08, id).int(0x10, ttlSeconds).finish(),
+      ]),
     ],
-    [BUCKETS.members, [...members.values()].map((m) => [Buffer.from(m.id.toString(16)), Buffer.from(memberJson(m))])],
-    [BUCKETS.removed, [...stateMachine.removed].map((id) => [Buffer.from(id.toString(16)), Buffer.from("removed")])],
+    [
+      BUCKETS.members,
+      [...members.values()].map((m) => [
+        Buffer.from(m.id.toString(16)),
+        Buffer.from(memberJson(m)),
+      ]),
+    ],
+    [
+      BUCKETS.removed,
+      [...stateMachine.removed].map((id) => [Buffer.from(id.toString(16)), Buffer.from("removed")]),
+    ],
     [
       BUCKETS.meta,
       [
         [Buffer.from(META_KEYS.index), uint64(stateMachine.applied)],
         [Buffer.from(META_KEYS.term), uint64(stateMachine.appliedTerm)],
         ...(store.compacted > 0
-          ? [META_KEYS.scheduled, META_KEYS.finished].map((key): [Buffer, Buffer] => [Buffer.from(key), revisionKey(store.compacted, 0)])
+          ? [META_KEYS.scheduled, META_KEYS.finished].map((key): [Buffer, Buffer] => [
+              Buffer.from(key),
+              revisionKey(store.compacted, 0),
+            ])
           : []),
       ],
     ],
@@ -78,7 +98,10 @@ export function buildBuckets(stateMachine: StateMachine, versions: readonly Vers
   return [...buckets, keyBucket(versions)].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Returns the versions that belong in a snapshot, sorted by revision. Compacted versions that have not been swept yet are omitted. */
+/**
+ * Returns the versions that belong in a snapshot, sorted by revision. Compacted versions that have
+ * not been swept yet are omitted.
+ */
 export function versionsByRevision(store: Store): Version[] {
   const { compacted } = store;
   const out: Version[] = [];
@@ -110,14 +133,29 @@ function keyBucket(versions: readonly Version[]): Bucket {
 function kvOf(v: Version): Buffer {
   const w = new Writer(v.key.length + v.size + 64).latin1(0x0a, v.key);
   if (isTombstone(v)) return w.finish();
-  return w.int(0x10, v.create).int(0x18, v.mod).int(0x20, v.version).bytes(0x2a, v.bytes()).id(0x30, v.lease).finish();
+  return w
+    .int(0x10, v.create)
+    .int(0x18, v.mod)
+    .int(0x20, v.version)
+    .bytes(0x2a, v.bytes())
+    .id(0x30, v.lease)
+    .finish();
 }
 
 function kvSize(v: Version): number {
   const key = blockSize(v.key.length);
   if (isTombstone(v)) return key;
-  const lease = v.lease === "0" ? 0 : 1 + (v.lease.startsWith("-") ? 10 : varintSize(Number(v.lease)));
-  return key + 3 + varintSize(v.create) + varintSize(v.mod) + varintSize(v.version) + blockSize(v.size) + lease;
+  const lease =
+    v.lease === "0" ? 0 : 1 + (v.lease.startsWith("-") ? 10 : varintSize(Number(v.lease)));
+  return (
+    key +
+    3 +
+    varintSize(v.create) +
+    varintSize(v.mod) +
+    varintSize(v.version) +
+    blockSize(v.size) +
+    lease
+  );
 }
 
 const blockSize = (length: number) => (length === 0 ? 0 : 1 + varintSize(length) + length);
@@ -138,7 +176,11 @@ export function revisionKey(main: number, sub: number): Buffer {
 /** @throws Error if the key isn't a revision */
 export function readRevisionKey(key: Buffer): { main: number; sub: number; tombstone: boolean } {
   const tombstone = key.length === REVISION_BYTES + 1 && key[REVISION_BYTES] === TOMBSTONE;
-  if (key.length < REVISION_BYTES || key[8] !== UNDERSCORE || (key.length > REVISION_BYTES && !tombstone)) {
+  if (
+    key.length < REVISION_BYTES ||
+    key[8] !== UNDERSCORE ||
+    (key.length > REVISION_BYTES && !tombstone)
+  ) {
     throw new Error(`"${key.toString("hex")}" is not a revision`);
   }
   return { main: Number(key.readBigUInt64BE(0)), sub: Number(key.readBigUInt64BE(9)), tombstone };
@@ -169,13 +211,31 @@ function leaseKey(id: string): Buffer {
   return out;
 }
 
-const alarmOf = (id: number, alarm: number) => encode(AlarmMember, { memberID: String(id), alarm: Object.values(AlarmType)[alarm] });
+const alarmOf = (id: number, alarm: number) =>
+  encode(AlarmMember, { memberID: String(id), alarm: Object.values(AlarmType)[alarm] });
 
-const memberJson = (m: { id: number; name: string; peerURLs: readonly string[]; clientURLs: readonly string[]; isLearner: boolean }) =>
-  JSON.stringify({ id: m.id, peerURLs: m.peerURLs, ...(m.isLearner ? { isLearner: true } : {}), name: m.name, clientURLs: m.clientURLs });
+const memberJson = (m: {
+  id: number;
+  name: string;
+  peerURLs: readonly string[];
+  clientURLs: readonly string[];
+  isLearner: boolean;
+}) =>
+  JSON.stringify({
+    id: m.id,
+    peerURLs: m.peerURLs,
+    ...(m.isLearner ? { isLearner: true } : {}),
+    name: m.name,
+    clientURLs: m.clientURLs,
+  });
 
 const userOf = ({ name, hash, roles, noPassword }: User): Buffer =>
-  encode(authpb.User, { name: Buffer.from(name), password: Buffer.from(hash), roles: [...roles], options: { noPassword } });
+  encode(authpb.User, {
+    name: Buffer.from(name),
+    password: Buffer.from(hash),
+    roles: [...roles],
+    options: { noPassword },
+  });
 
 const roleOf = ({ name, permissions }: Role): Buffer =>
   encode(authpb.Role, { name: Buffer.from(name), keyPermission: permissions.map(permissionOf) });

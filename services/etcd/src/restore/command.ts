@@ -1,6 +1,12 @@
 import { readFileSync } from "node:fs";
 import type { Logger } from "@flotilla/base";
-import { FlagError, type FlagSpecs, HelpRequestedError, helpText, parseFlags } from "@flotilla/process/flags.ts";
+import {
+  FlagError,
+  type FlagSpecs,
+  HelpRequestedError,
+  helpText,
+  parseFlags,
+} from "@flotilla/process/flags.ts";
 import { bootstrapCluster } from "../bootstrap.ts";
 import { bootstrapMembers, parseInitialCluster, sameUrls } from "../members.ts";
 import { type Disk, joinPath } from "../storage/disk.ts";
@@ -9,8 +15,9 @@ import { importDatabase } from "./import.ts";
 import { importKeyLines } from "./key-lines.ts";
 
 /**
- * The flags of `etcdctl snapshot restore` with its defaults. --bump-revision and --mark-compacted come from etcdutl 3.6. They help clients
- * that have cached revisions which are newer than the snapshot.
+ * The flags of `etcdctl snapshot restore` with its defaults. --bump-revision and --mark-compacted
+ * come from etcdutl 3.6. They help clients that have cached revisions which are newer than the
+ * snapshot.
  */
 const FLAGS = {
   "data-dir": { type: "string", default: "", help: "Path to the output data directory." },
@@ -35,9 +42,21 @@ const FLAGS = {
     default: false,
     help: "Ignore snapshot integrity hash value (required if copied from data directory).",
   },
-  "wal-dir": { type: "string", default: "", help: "Path to the WAL directory (use --data-dir if none given)." },
-  "bump-revision": { type: "int", default: 0, help: "How much to increase the latest revision after restore." },
-  "mark-compacted": { type: "bool", default: false, help: "Mark the latest revision after restore as the point of scheduled compaction." },
+  "wal-dir": {
+    type: "string",
+    default: "",
+    help: "Path to the WAL directory (use --data-dir if none given).",
+  },
+  "bump-revision": {
+    type: "int",
+    default: 0,
+    help: "How much to increase the latest revision after restore.",
+  },
+  "mark-compacted": {
+    type: "bool",
+    default: false,
+    help: "Mark the latest revision after restore as the point of scheduled compaction.",
+  },
   "experimental-format": {
     type: "string",
     default: "db",
@@ -57,15 +76,17 @@ const USAGE = "etcd snapshot restore FILE";
 const MIN_TTL_SECONDS = 1;
 
 /**
- * Runs `etcd snapshot restore FILE`, which creates the data directory of one member of a new cluster. It has to be run for each
- * member with the same file.
+ * Runs `etcd snapshot restore FILE`, which creates the data directory of one member of a new
+ * cluster. It has to be run for each member with the same file.
  * @returns the exit code. Errors are printed in the same way as by etcdctl
  */
 export async function snapshotCommand(argv: readonly string[], deps: RestoreDeps): Promise<number> {
   try {
     const [verb, ...rest] = argv;
     if (verb !== "restore")
-      throw new FlagError(`unknown command "${verb ?? ""}" for "etcd snapshot": only "restore" is here; etcdctl does the rest`);
+      throw new FlagError(
+        `unknown command "${verb ?? ""}" for "etcd snapshot": only "restore" is here; etcdctl does the rest`,
+      );
     const files = rest.filter((arg, i) => !arg.startsWith("-") && !takesNext(rest[i - 1]));
     if (files.length !== 1) throw new FlagError("snapshot restore requires exactly one argument");
     const flags = parseFlags(
@@ -76,7 +97,13 @@ export async function snapshotCommand(argv: readonly string[], deps: RestoreDeps
     return 0;
   } catch (error) {
     if (error instanceof HelpRequestedError) {
-      deps.print(helpText(USAGE, "Restores a member's data directory from a snapshot of ours or of etcd's.", FLAGS));
+      deps.print(
+        helpText(
+          USAGE,
+          "Restores a member's data directory from a snapshot of ours or of etcd's.",
+          FLAGS,
+        ),
+      );
       return 0;
     }
     deps.print(`Error: ${(error as Error).message}\n`);
@@ -95,23 +122,33 @@ export function readSnapshot(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") throw new Error(`open ${path}: no such file or directory`, { cause: error });
+    if ((error as NodeJS.ErrnoException).code === "ENOENT")
+      throw new Error(`open ${path}: no such file or directory`, { cause: error });
     throw error;
   }
 }
 
-async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAGS>>, { disk, log }: RestoreDeps): Promise<void> {
+async function restore(
+  path: string,
+  f: ReturnType<typeof parseFlags<typeof FLAGS>>,
+  { disk, log }: RestoreDeps,
+): Promise<void> {
   const dataDir = f["data-dir"] || `${f.name}.etcd`;
-  const members = bootstrapMembers(parseInitialCluster(f["initial-cluster"]), f["initial-cluster-token"]);
+  const members = bootstrapMembers(
+    parseInitialCluster(f["initial-cluster"]),
+    f["initial-cluster-token"],
+  );
   const self = members.find((m) => m.name === f.name);
-  if (!self) throw new Error(`couldn't find local name "${f.name}" in the initial cluster configuration`);
+  if (!self)
+    throw new Error(`couldn't find local name "${f.name}" in the initial cluster configuration`);
   if (!sameUrls(self.peerURLs, f["initial-advertise-peer-urls"])) {
     throw new Error(
       `--initial-cluster has ${f.name}=${self.peerURLs.join()} but missing from --initial-advertise-peer-urls=${f["initial-advertise-peer-urls"].join()}`,
     );
   }
   if (disk.list(dataDir).length > 0) throw new Error(`data-dir "${dataDir}" exists`);
-  if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0) throw new Error(`wal-dir "${f["wal-dir"]}" exists`);
+  if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0)
+    throw new Error(`wal-dir "${f["wal-dir"]}" exists`);
   log.info("restoring snapshot", { path, dataDir });
   const data = readSnapshot(path);
   const stateMachine =
@@ -122,13 +159,26 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
   store.finishImport(store.revision + f["bump-revision"], store.compacted);
   if (f["mark-compacted"] && store.revision > store.compacted) store.compact(store.revision);
   const onFailure = (error: Error) => log.error("the write-ahead log cannot be written", { error });
-  const { wal, clusterId } = await bootstrapCluster(stateMachine, members, self, f["initial-cluster-token"], {
-    disk,
-    log,
-    onFailure,
-    dir: joinPath(dataDir, "member"),
-    walDir: f["wal-dir"],
-  });
+  const { wal, clusterId } = await bootstrapCluster(
+    stateMachine,
+    members,
+    self,
+    f["initial-cluster-token"],
+    {
+      disk,
+      log,
+      onFailure,
+      dir: joinPath(dataDir, "member"),
+      walDir: f["wal-dir"],
+    },
+  );
   await wal.close();
-  log.info("restored snapshot", { path, dataDir, clusterId, member: self.id, revision: store.revision, keys: store.keys });
+  log.info("restored snapshot", {
+    path,
+    dataDir,
+    clusterId,
+    member: self.id,
+    revision: store.revision,
+    keys: store.keys,
+  });
 }

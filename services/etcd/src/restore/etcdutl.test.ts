@@ -16,9 +16,19 @@ function snapshot(t: TestContext): string {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-etcdutl-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const state = new StateMachine(1);
-  put(state, { key: "a", value: "1", lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
+  put(state, {
+    key: "a",
+    value: "1",
+    lease: "0",
+    prevKv: false,
+    ignoreValue: false,
+    ignoreLease: false,
+  });
   const file = join(dir, "backup.db");
-  writeFileSync(file, Buffer.concat([...writeBolt(buildBuckets(state, versionsByRevision(state.store)))]));
+  writeFileSync(
+    file,
+    Buffer.concat([...writeBolt(buildBuckets(state, versionsByRevision(state.store)))]),
+  );
   return file;
 }
 
@@ -37,7 +47,16 @@ test("snapshot status has the hash that upstream's etcdctl computes", async (t) 
 });
 
 test("flags may come first, and only etcdctl accepts those of a client", async (t) => {
-  const argv = ["--data-dir", "/new", "--skip-hash-check", "--endpoints", "https://a:2379", "snapshot", "restore", snapshot(t)];
+  const argv = [
+    "--data-dir",
+    "/new",
+    "--skip-hash-check",
+    "--endpoints",
+    "https://a:2379",
+    "snapshot",
+    "restore",
+    snapshot(t),
+  ];
   assert.match((await etcdutl(...argv)).text, /^Error: .*--endpoints/);
   const { code, files } = await etcdutl("--as-etcdctl", ...argv);
   assert.equal(code, 0);

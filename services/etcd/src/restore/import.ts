@@ -10,13 +10,14 @@ import { AUTH_KEYS, BUCKETS, META_KEYS, readRevisionKey } from "./backend.ts";
 import { BoltReader } from "./bolt/reader.ts";
 
 /**
- * Creates a state machine from etcd's database: keys with their history, leases, users and roles. Members, alarms and the log index belong
- * to the old cluster and are omitted.
+ * Creates a state machine from etcd's database: keys with their history, leases, users and roles.
+ * Members, alarms and the log index belong to the old cluster and are omitted.
  * @throws Error that describes the corruption
  */
 export function importDatabase(data: Buffer, minTtlSeconds: number): StateMachine {
   const db = new BoltReader(data);
-  if (!db.buckets().includes(BUCKETS.key)) throw new Error("not a database of etcd: it has no keys");
+  if (!db.buckets().includes(BUCKETS.key))
+    throw new Error("not a database of etcd: it has no keys");
   const stateMachine = new StateMachine(minTtlSeconds);
   stateMachine.store = new Store();
   db.forEach(BUCKETS.lease, (_key, value) => {
@@ -30,10 +31,12 @@ export function importDatabase(data: Buffer, minTtlSeconds: number): StateMachin
 
 function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
   let compacted = 0;
-  // A compaction that was only scheduled counts as finished, because the code below skips what it would have removed.
+  // A compaction that was only scheduled counts as finished, because the code below skips what it
+  // would have removed.
   db.forEach(BUCKETS.meta, (key, value) => {
     const name = key.toString();
-    if (name === META_KEYS.scheduled || name === META_KEYS.finished) compacted = Math.max(compacted, readRevisionKey(value).main);
+    if (name === META_KEYS.scheduled || name === META_KEYS.finished)
+      compacted = Math.max(compacted, readRevisionKey(value).main);
   });
   let revision = Math.max(1, compacted);
   const alive = new Map<string, VersionFields>();
@@ -97,7 +100,8 @@ function authOf(db: BoltReader): AuthState {
   const roles: Role[] = [];
   db.forEach(BUCKETS.auth, (key, value) => {
     if (key.toString() === AUTH_KEYS.enabled) enabled = value[0] === 1;
-    if (key.toString() === AUTH_KEYS.revision && value.length === 8) revision = Number(value.readBigUInt64BE(0));
+    if (key.toString() === AUTH_KEYS.revision && value.length === 8)
+      revision = Number(value.readBigUInt64BE(0));
   });
   db.forEach(BUCKETS.users, (_key, value) => users.push(userOf(value)));
   db.forEach(BUCKETS.roles, (_key, value) => roles.push(roleOf(value)));
@@ -106,7 +110,12 @@ function authOf(db: BoltReader): AuthState {
 
 function userOf(bytes: Buffer): User {
   const { name, password, roles, options } = decode(authpb.User, bytes);
-  return { name: name.toString(), hash: password.toString(), noPassword: options?.noPassword ?? false, roles };
+  return {
+    name: name.toString(),
+    hash: password.toString(),
+    noPassword: options?.noPassword ?? false,
+    roles,
+  };
 }
 
 function roleOf(bytes: Buffer): Role {

@@ -57,16 +57,21 @@ test("a corrupt database is rejected with a clear error, and never read beyond i
     ]),
   ]);
   fc.assert(
-    fc.property(fc.nat(intact.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean(), (at, bits, truncate) => {
-      const corrupted = truncate ? intact.subarray(0, at) : Buffer.from(intact);
-      if (!truncate) corrupted[at]! ^= bits;
-      try {
-        const reader = new BoltReader(corrupted);
-        for (const name of reader.buckets()) reader.forEach(name, () => {});
-      } catch (error) {
-        assert.ok(error instanceof Error && !(error instanceof TypeError), String(error));
-      }
-    }),
+    fc.property(
+      fc.nat(intact.length - 1),
+      fc.integer({ min: 1, max: 255 }),
+      fc.boolean(),
+      (at, bits, truncate) => {
+        const corrupted = truncate ? intact.subarray(0, at) : Buffer.from(intact);
+        if (!truncate) corrupted[at]! ^= bits;
+        try {
+          const reader = new BoltReader(corrupted);
+          for (const name of reader.buckets()) reader.forEach(name, () => {});
+        } catch (error) {
+          assert.ok(error instanceof Error && !(error instanceof TypeError), String(error));
+        }
+      },
+    ),
     { numRuns: 400 },
   );
   assert.throws(() => new BoltReader(Buffer.alloc(8192)), /no valid meta page/);
@@ -75,7 +80,11 @@ test("a corrupt database is rejected with a clear error, and never read beyond i
 test("the keys of revisions sort in the revisions' order", () => {
   const keys = [revisionKey(1, 0), revisionKey(1, 5), revisionKey(2, 0), revisionKey(256, 0)];
   assert.deepEqual([...keys].reverse().sort(Buffer.compare), keys);
-  assert.deepEqual(readRevisionKey(Buffer.concat([revisionKey(7, 3), Buffer.from("t")])), { main: 7, sub: 3, tombstone: true });
+  assert.deepEqual(readRevisionKey(Buffer.concat([revisionKey(7, 3), Buffer.from("t")])), {
+    main: 7,
+    sub: 3,
+    tombstone: true,
+  });
   assert.throws(() => readRevisionKey(Buffer.from("short")), /is not a revision/);
 });
 
@@ -83,7 +92,13 @@ test("the keys of revisions sort in the revisions' order", () => {
 function withHistory(seed: number): StateMachine {
   const random = seededRandom(seed);
   const m = new StateMachine(1);
-  m.members.set(1, { id: 1, name: "a", peerURLs: ["http://a:1"], clientURLs: [], isLearner: false });
+  m.members.set(1, {
+    id: 1,
+    name: "a",
+    peerURLs: ["http://a:1"],
+    clientURLs: [],
+    isLearner: false,
+  });
   m.lessor.grant("-77", 60, 0);
   m.auth.addUser("root", "hash", false);
   m.auth.addUser("cert", "", true);
@@ -94,7 +109,15 @@ function withHistory(seed: number): StateMachine {
   for (let i = 0; i < 600; i++) {
     const key = `k${Math.floor(random.next() * 40)}`;
     if (random.next() < 0.2) deleteRange(m, { key, end: undefined, prevKv: false });
-    else put(m, { key, value: `v${i}\xff`, lease: i % 50 === 0 ? "-77" : "0", prevKv: false, ignoreValue: false, ignoreLease: false });
+    else
+      put(m, {
+        key,
+        value: `v${i}\xff`,
+        lease: i % 50 === 0 ? "-77" : "0",
+        prevKv: false,
+        ignoreValue: false,
+        ignoreLease: false,
+      });
   }
   m.store.compact(Math.floor(m.store.revision * random.next()) + 1);
   m.store.sweep(Math.floor(random.next() * 400));
@@ -104,8 +127,14 @@ function withHistory(seed: number): StateMachine {
 test("a store is the same after it was exported as a database and imported: keys, history, leases and users", () => {
   for (let seed = 1; seed <= 20; seed++) {
     const m = withHistory(seed);
-    const copy = importDatabase(Buffer.concat([...writeBolt(buildBuckets(m, versionsByRevision(m.store)))]), 1);
-    assert.deepEqual([copy.store.revision, copy.store.compacted], [m.store.revision, m.store.compacted]);
+    const copy = importDatabase(
+      Buffer.concat([...writeBolt(buildBuckets(m, versionsByRevision(m.store)))]),
+      1,
+    );
+    assert.deepEqual(
+      [copy.store.revision, copy.store.compacted],
+      [m.store.revision, m.store.compacted],
+    );
     assert.equal(hashKv(copy.store, 0), hashKv(m.store, 0), `seed ${seed}`);
     const all = {
       key: "",
@@ -121,10 +150,21 @@ test("a store is the same after it was exported as a database and imported: keys
     };
     for (let revision = m.store.compacted; revision <= m.store.revision; revision++) {
       const at = (x: StateMachine) =>
-        range(x.store, { ...all, revision }).kvs.map((v) => [v.key, v.value, v.mod, v.sub, v.create, v.version, v.lease]);
+        range(x.store, { ...all, revision }).kvs.map((v) => [
+          v.key,
+          v.value,
+          v.mod,
+          v.sub,
+          v.create,
+          v.version,
+          v.lease,
+        ]);
       assert.deepEqual(at(copy), at(m), `seed ${seed} revision ${revision}`);
     }
-    assert.deepEqual([...copy.lessor.get("-77")!.keys].sort(), [...m.lessor.get("-77")!.keys].sort());
+    assert.deepEqual(
+      [...copy.lessor.get("-77")!.keys].sort(),
+      [...m.lessor.get("-77")!.keys].sort(),
+    );
     assert.deepEqual(copy.auth.export(), m.auth.export());
     assert.equal(copy.members.size, 0);
   }

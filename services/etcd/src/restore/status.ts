@@ -6,19 +6,27 @@ import { databaseIn } from "./file.ts";
 export interface SnapshotStatus {
   hash: number;
   revision: number;
-  /** The number of items in all buckets, as etcd 3.5 counts them. It includes old versions of keys. */
+  /**
+   * The number of items in all buckets, as etcd 3.5 counts them. It includes old versions of keys.
+   */
   totalKey: number;
   totalSize: number;
 }
 
-/** The table for CRC-32C (RFC 3720, appendix B.4), with the polynomial in reversed bit order. zlib only has the IEEE polynomial. */
+/**
+ * The table for CRC-32C (RFC 3720, appendix B.4), with the polynomial in reversed bit order. zlib
+ * only has the IEEE polynomial.
+ */
 const CRC32C = Uint32Array.from({ length: 256 }, (_, byte) => {
   let crc = byte;
   for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0x82f63b78 : crc >>> 1;
   return crc;
 });
 
-/** Summarizes a file that `etcdctl snapshot save` has written. @throws Error if it isn't a valid database */
+/**
+ * Summarizes a file that `etcdctl snapshot save` has written.
+ * @throws Error if it isn't a valid database
+ */
 export function snapshotStatus(file: Buffer): SnapshotStatus {
   const database = databaseIn(file, true);
   const db = new BoltReader(database);

@@ -33,7 +33,11 @@ export class Administrator {
   }
 
   /** Sends a request as an administrator. The request may fail. */
-  private async send(member: SimMember, method: string, request: Uint8Array): Promise<Buffer | undefined> {
+  private async send(
+    member: SimMember,
+    method: string,
+    request: Uint8Array,
+  ): Promise<Buffer | undefined> {
     const connection = this.deps.network.connect("adm", member.url);
     if (!connection) return undefined;
     this.deps.simulator.after(8000, () => connection.close());
@@ -47,23 +51,35 @@ export class Administrator {
     const { simulator, revision } = this.deps;
     const at = Math.max(1, revision() - Math.floor(simulator.between(0, 60)));
     simulator.note("adm", `compacts at ${at} through ${member.name}`);
-    await this.send(member, "KV/Compact", rpc.CompactionRequest.encode({ revision: at, physical: false }).finish());
+    await this.send(
+      member,
+      "KV/Compact",
+      rpc.CompactionRequest.encode({ revision: at, physical: false }).finish(),
+    );
   }
 
   async moveLeader(member: SimMember): Promise<void> {
     const { simulator, members } = this.deps;
     const target = simulator.pick(members);
     simulator.note("adm", `moves the lead from ${member.name} to ${target.name}`);
-    await this.send(member, "Maintenance/MoveLeader", rpc.MoveLeaderRequest.encode({ targetID: String(target.id) }).finish());
+    await this.send(
+      member,
+      "Maintenance/MoveLeader",
+      rpc.MoveLeaderRequest.encode({ targetID: String(target.id) }).finish(),
+    );
   }
 
-  /** Changes the membership, one change at a time. It removes a member, or adds a voter or a learner, which it promotes later. */
+  /**
+   * Changes the membership, one change at a time. It removes a member, or adds a voter or a
+   * learner, which it promotes later.
+   */
   async changeMembers(via: SimMember): Promise<void> {
     const { simulator, members } = this.deps;
     const activeMembers = members.filter((m) => m.kind !== "removed");
     if (this.changing) return;
     this.changing = true;
-    if (activeMembers.length < MAX_MEMBERS && simulator.chance(0.6)) await this.join(via, simulator.chance(0.7));
+    if (activeMembers.length < MAX_MEMBERS && simulator.chance(0.6))
+      await this.join(via, simulator.chance(0.7));
     else if (activeMembers.length > 1) await this.remove(via, simulator.pick(activeMembers));
     this.changing = false;
   }
@@ -77,13 +93,18 @@ export class Administrator {
       "Cluster/MemberAdd",
       rpc.MemberAddRequest.encode({ peerURLs: [getUrl(name)], isLearner }).finish(),
     );
-    // Without a response, the member may still have been added. Its node starts anyway, because the cluster might need it.
+    // Without a response, the member may still have been added. Its node starts anyway, because the
+    // cluster might need it.
     this.deps.join(name).start();
     if (!response) return;
     const { ID } = rpc.MemberAddResponse.decode(response).member!;
     for (let tries = 0; isLearner && tries < 8 && !this.stopped; tries++) {
       await simulator.sleep(RETRY_MS);
-      const promoted = await this.send(via, "Cluster/MemberPromote", rpc.MemberPromoteRequest.encode({ ID }).finish());
+      const promoted = await this.send(
+        via,
+        "Cluster/MemberPromote",
+        rpc.MemberPromoteRequest.encode({ ID }).finish(),
+      );
       if (promoted) return simulator.note("adm", `promoted ${name}`);
     }
   }
@@ -93,15 +114,20 @@ export class Administrator {
     const { id } = victim;
     if (id === 0) return;
     simulator.note("adm", `removes ${victim.name} through ${via.name}`);
-    const response = await this.send(via, "Cluster/MemberRemove", rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish());
-    // A removed member may be partitioned or down and never learn of its removal. It is stopped here after a grace period.
+    const response = await this.send(
+      via,
+      "Cluster/MemberRemove",
+      rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish(),
+    );
+    // A removed member may be partitioned or down and never learn of its removal. It is stopped
+    // here after a grace period.
     await simulator.sleep(RETRY_MS);
     if (response) victim.retire();
   }
 
   /**
-   * Wipes a member's disk, and removes it from the cluster. Until then it keeps restarting without its data. It must not vote then, because
-   * it has lost its votes and acknowledged entries.
+   * Wipes a member's disk, and removes it from the cluster. Until then it keeps restarting without
+   * its data. It must not vote then, because it has lost its votes and acknowledged entries.
    */
   async loseDisk(victim: SimMember): Promise<void> {
     const { simulator, members } = this.deps;
@@ -114,24 +140,34 @@ export class Administrator {
     this.changing = true;
     simulator.note(victim.name, "loses its disk");
     victim.loseDisk();
-    // The worst case: the member may start first, when no peer can tell it that it was already bootstrapped.
+    // The worst case: the member may start first, when no peer can tell it that it was already
+    // bootstrapped.
     if (simulator.chance(0.5)) for (const m of members) m.stop("power failure of all", true);
     const request = rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish();
     for (let removed = false; !removed; ) {
       await simulator.sleep(RETRY_MS);
       const via = simulator.pick(members.filter((m) => m !== victim && m.kind !== "removed"));
       removed =
-        (await this.send(via, "Cluster/MemberRemove", request)) !== undefined || via.running?.replica.stateMachine.removed.has(id) === true;
+        (await this.send(via, "Cluster/MemberRemove", request)) !== undefined ||
+        via.running?.replica.stateMachine.removed.has(id) === true;
     }
     simulator.note("adm", `has removed ${victim.name}, which had lost its disk`);
     victim.retire();
     this.changing = false;
   }
 
-  /** A lost disk can only be detected if all others know the data directory id, and they must form a quorum without it. */
+  /**
+   * A lost disk can only be detected if all others know the data directory id, and they must form a
+   * quorum without it.
+   */
   private isReplaceable(id: number): boolean {
     const others = this.deps.members.filter((m) => m.kind !== "removed" && m.id !== id);
-    const knows = (m: SimMember) => m.running?.replica.stateMachine.members.get(id)?.dataId !== undefined;
-    return id !== 0 && others.length >= 2 && others.every((m) => knows(m) && m.node!.conf.voters.length === others.length + 1);
+    const knows = (m: SimMember) =>
+      m.running?.replica.stateMachine.members.get(id)?.dataId !== undefined;
+    return (
+      id !== 0 &&
+      others.length >= 2 &&
+      others.every((m) => knows(m) && m.node!.conf.voters.length === others.length + 1)
+    );
   }
 }

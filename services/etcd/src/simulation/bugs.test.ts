@@ -6,7 +6,10 @@ import { type BugName, INJECTED_BUGS, type InjectedBug } from "./injected-bugs.t
 const MAX_SEEDS = 200;
 
 // Mutation tests of the checkers: each injects one bug, which must be found.
-for (const [bug, { seed: first = 1, found }] of Object.entries(INJECTED_BUGS) as [BugName, InjectedBug][]) {
+for (const [bug, { seed: first = 1, found }] of Object.entries(INJECTED_BUGS) as [
+  BugName,
+  InjectedBug,
+][]) {
   test(`the checkers find an injected bug: ${bug}`, async () => {
     for (let seed = first; seed < first + MAX_SEEDS; seed++) {
       const violation = await simulateEtcd({ seed, bug }).then(

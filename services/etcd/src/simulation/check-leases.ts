@@ -9,16 +9,24 @@ export interface HeldLease {
   readonly confirmedMs: number[];
   /** The keys that were put with this lease, even if there was no response. */
   readonly keys: string[];
-  /** Set once the client has requested revocation. `revision` is from the response, if there was one. */
+  /**
+   * Set once the client has requested revocation. `revision` is from the response, if there was
+   * one.
+   */
   revoked?: { readonly requestedMs: number; revision?: number };
 }
 
-/** Returns the minimum lifetime of a lease. Members' clocks may run fast, so this is less than the TTL. */
-export const minLifetimeMs = ({ ttlSeconds }: Pick<HeldLease, "ttlSeconds">) => (ttlSeconds * 1000) / MAX_CLOCK_RATE;
+/**
+ * Returns the minimum lifetime of a lease. Members' clocks may run fast, so this is less than the
+ * TTL.
+ */
+export const minLifetimeMs = ({ ttlSeconds }: Pick<HeldLease, "ttlSeconds">) =>
+  (ttlSeconds * 1000) / MAX_CLOCK_RATE;
 
 /**
- * Checks that the keys of each lease were deleted when it expired or was revoked: atomically, and not too early. All leases must have had
- * time to expire. `writtenAtMs` returns when a revision was first applied. Returns the violation, or undefined.
+ * Checks that the keys of each lease were deleted when it expired or was revoked: atomically, and
+ * not too early. All leases must have had time to expire. `writtenAtMs` returns when a revision was
+ * first applied. Returns the violation, or undefined.
  */
 export function checkLeases(
   leases: readonly HeldLease[],
@@ -32,14 +40,17 @@ export function checkLeases(
     for (const key of lease.keys) {
       const [put, end] = events.get(key) ?? [];
       if (!put) continue;
-      if (end?.type !== "delete") return `${key} was not deleted, although its lease has expired or was revoked`;
+      if (end?.type !== "delete")
+        return `${key} was not deleted, although its lease has expired or was revoked`;
       ends.add(end.mod);
     }
-    if (ends.size > 1) return `the keys of lease ${lease.id} were deleted one after the other, at ${[...ends].join(" and ")}`;
+    if (ends.size > 1)
+      return `the keys of lease ${lease.id} were deleted one after the other, at ${[...ends].join(" and ")}`;
     const [end] = ends;
     if (end === undefined) continue;
     const { revoked } = lease;
-    if (revoked?.revision !== undefined && end > revoked.revision) return `lease ${lease.id} was revoked, but its keys were still there`;
+    if (revoked?.revision !== undefined && end > revoked.revision)
+      return `lease ${lease.id} was revoked, but its keys were still there`;
     const endedMs = writtenAtMs(end);
     if (revoked && endedMs >= revoked.requestedMs) continue;
     const lastMs = Math.max(...lease.confirmedMs);

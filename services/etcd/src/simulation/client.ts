@@ -1,4 +1,11 @@
-import { execute, type KvInput, type KvOutput, type Operation, type WatchedEvent, type WatchStream } from "@flotilla/checkers";
+import {
+  execute,
+  type KvInput,
+  type KvOutput,
+  type Operation,
+  type WatchedEvent,
+  type WatchStream,
+} from "@flotilla/checkers";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Event } from "@flotilla/rpc/etcd/kv";
 import { callOnce, frame } from "@flotilla/rpc/transport";
@@ -29,7 +36,9 @@ const PROGRESS_MS = [50, 1000] as const;
 /** Everything that the clients have done and seen, for the checks at the end. */
 export class Recording {
   readonly operations: Operation<KvInput, KvOutput>[] = [];
-  readonly watches: (WatchStream & { responses: { revision: number; events: WatchedEvent[]; fragment?: boolean }[] })[] = [];
+  readonly watches: (WatchStream & {
+    responses: { revision: number; events: WatchedEvent[]; fragment?: boolean }[];
+  })[] = [];
   private stamp = 0;
 
   /** Returns the next logical timestamp. Each call and each response gets its own. */
@@ -38,7 +47,10 @@ export class Recording {
   }
 }
 
-/** A client that runs one operation at a time on a random member. After a failure it chooses a member again. */
+/**
+ * A client that runs one operation at a time on a random member. After a failure it chooses a
+ * member again.
+ */
 export class SimClient {
   private readonly simulator: Simulator;
   private readonly network: SimNetwork;
@@ -54,7 +66,13 @@ export class SimClient {
   /** A multiplier for the client's think time between two operations. */
   thinkFactor = 1;
 
-  constructor(simulator: Simulator, network: SimNetwork, name: string, urls: () => readonly string[], recording: Recording) {
+  constructor(
+    simulator: Simulator,
+    network: SimNetwork,
+    name: string,
+    urls: () => readonly string[],
+    recording: Recording,
+  ) {
     this.simulator = simulator;
     this.network = network;
     this.name = name;
@@ -69,7 +87,8 @@ export class SimClient {
   async run(): Promise<void> {
     while (!this.stopped) {
       await this.simulator.sleep(this.simulator.between(...THINK_MS) * this.thinkFactor);
-      if (!this.connection?.usable) this.connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
+      if (!this.connection?.usable)
+        this.connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
       if (this.connection) await this.runOperation(this.connection);
     }
     this.connection?.close();
@@ -79,10 +98,21 @@ export class SimClient {
     const { recording, simulator } = this;
     const input = this.choose();
     const call = recording.tick();
-    const client = { call: (path: string, request: Uint8Array) => callOnce(connection, path, request) };
+    const client = {
+      call: (path: string, request: Uint8Array) => callOnce(connection, path, request),
+    };
     const timeout = simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);
-    const output = await Promise.race([execute(client, input).catch((): undefined => undefined), timeout]);
-    recording.operations.push({ client: this.name, call, return: output ? recording.tick() : Infinity, input, output });
+    const output = await Promise.race([
+      execute(client, input).catch((): undefined => undefined),
+      timeout,
+    ]);
+    recording.operations.push({
+      client: this.name,
+      call,
+      return: output ? recording.tick() : Infinity,
+      input,
+      output,
+    });
     simulator.note(
       this.name,
       `${input.kind} ${"key" in input ? input.key : input.compare[0]!.key} ${output ? `at ${output.revision}` : "indeterminate"}`,
@@ -92,7 +122,8 @@ export class SimClient {
       return;
     }
     this.completed++;
-    if (input.kind === "get" && output.kind === "get") this.lastKnown.set(input.key, { value: output.value, mod: output.mod ?? 0 });
+    if (input.kind === "get" && output.kind === "get")
+      this.lastKnown.set(input.key, { value: output.value, mod: output.mod ?? 0 });
   }
 
   private choose(): KvInput {
@@ -108,7 +139,8 @@ export class SimClient {
     if (roll < 0.8) return { kind: "delete", key };
     const last = this.lastKnown.get(key);
     const compare = [{ key, target: "mod" as const, operand: last?.mod ?? 0 }];
-    // Sometimes the transaction writes a second key, so that the checkers can tell whether a revision is atomic.
+    // Sometimes the transaction writes a second key, so that the checkers can tell whether a
+    // revision is atomic.
     const second = simulator.pick(KEYS.filter((k) => k !== key));
     const success = [
       { kind: "put" as const, key, value: value() },
@@ -130,7 +162,13 @@ export class SimWatcher {
   /** The first revision that the watcher has not seen yet. */
   next = 2;
 
-  constructor(simulator: Simulator, network: SimNetwork, name: string, urls: () => readonly string[], recording: Recording) {
+  constructor(
+    simulator: Simulator,
+    network: SimNetwork,
+    name: string,
+    urls: () => readonly string[],
+    recording: Recording,
+  ) {
     this.simulator = simulator;
     this.network = network;
     this.name = name;
@@ -160,7 +198,12 @@ export class SimWatcher {
     const { simulator, recording } = this;
     const responses: { revision: number; events: WatchedEvent[]; fragment?: boolean }[] = [];
     const spec = simulator.pick(WATCHED);
-    recording.watches.push({ name: `${this.name}#${recording.watches.length}`, start: this.next, ...spec, responses });
+    recording.watches.push({
+      name: `${this.name}#${recording.watches.length}`,
+      start: this.next,
+      ...spec,
+      responses,
+    });
     return new Promise((resolve) => {
       const call = connection.call(
         { path: "/etcdserverpb.Watch/Watch", metadata: {} },
@@ -171,20 +214,35 @@ export class SimWatcher {
       );
       const requestProgress = () => {
         if (!connection.usable) return;
-        call.write(frame(rpc.WatchRequest.encode({ requestUnion: { $case: "progressRequest", value: {} } }).finish()), false);
+        call.write(
+          frame(
+            rpc.WatchRequest.encode({
+              requestUnion: { $case: "progressRequest", value: {} },
+            }).finish(),
+          ),
+          false,
+        );
         simulator.after(simulator.between(...PROGRESS_MS), requestProgress);
       };
       simulator.after(simulator.between(...PROGRESS_MS), requestProgress);
       const value = rpc.WatchCreateRequest.create({
         key: Buffer.from(spec.key),
         rangeEnd: Buffer.from(spec.end ?? ""),
-        filters: [...(spec.noPut ? [FILTERS.NOPUT] : []), ...(spec.noDelete ? [FILTERS.NODELETE] : [])],
+        filters: [
+          ...(spec.noPut ? [FILTERS.NOPUT] : []),
+          ...(spec.noDelete ? [FILTERS.NODELETE] : []),
+        ],
         startRevision: this.next,
         prevKv: true,
         progressNotify: true,
         fragment: true,
       });
-      call.write(frame(rpc.WatchRequest.encode({ requestUnion: { $case: "createRequest", value } }).finish()), false);
+      call.write(
+        frame(
+          rpc.WatchRequest.encode({ requestUnion: { $case: "createRequest", value } }).finish(),
+        ),
+        false,
+      );
     });
   }
 
@@ -204,15 +262,23 @@ export class SimWatcher {
     const last = r.events.at(-1)?.kv?.modRevision;
     if (last === undefined) this.next = Math.max(this.next, revision + 1);
     else if (!r.fragment) this.next = Math.max(this.next, last + 1);
-    this.simulator.note(this.name, r.events.length > 0 ? `sees up to ${last}` : `gets a progress notification at ${revision}`);
+    this.simulator.note(
+      this.name,
+      r.events.length > 0 ? `sees up to ${last}` : `gets a progress notification at ${revision}`,
+    );
   }
 }
 
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString("latin1");
 
-/** Returns an event for the checker. `prev` is left out if a compaction may have removed the previous value. */
+/**
+ * Returns an event for the checker. `prev` is left out if a compaction may have removed the
+ * previous value.
+ */
 function eventOf({ type, kv, prevKv }: Event): WatchedEvent {
   const prev = prevKv ? { prev: text(prevKv.value) } : kv!.version === 1 ? { prev: null } : {};
   const base = { key: text(kv!.key), mod: kv!.modRevision, ...prev };
-  return type === 1 ? { type: "delete", ...base } : { type: "put", value: text(kv!.value), ...base };
+  return type === 1
+    ? { type: "delete", ...base }
+    : { type: "put", value: text(kv!.value), ...base };
 }

@@ -19,8 +19,8 @@ const RAFT =
   /election safety|state machine safety|leader completeness|log matching|two leaders|conflicts with a committed one|beyond the log's end/;
 
 /**
- * Bugs that are injected into a cluster to prove that the checkers find them. Pure Raft bugs, such as voting twice in a term, are tested in
- * packages/raft, where a run takes a fiftieth of the time.
+ * Bugs that are injected into a cluster to prove that the checkers find them. Pure Raft bugs, such
+ * as voting twice in a term, are tested in packages/raft, where a run takes a fiftieth of the time.
  */
 const BUGS = {
   "a vote for an older log": { rules: { isUpToDate: () => true }, seed: 11, found: RAFT },
@@ -29,7 +29,9 @@ const BUGS = {
       disk.fakeSync = true;
     },
     seed: 3,
-    found: new RegExp(`${RAFT.source}|is not there|not linearizable|does not agree|does not start|is unreadable`),
+    found: new RegExp(
+      `${RAFT.source}|is not there|not linearizable|does not agree|does not start|is unreadable`,
+    ),
   },
   "a leader's read that no quorum has confirmed": {
     member({ replica }) {
@@ -39,13 +41,17 @@ const BUGS = {
   },
   "a watch that drops an event": {
     member({ replica }, simulator) {
-      wrapSinks(replica.stateMachine.watch, (versions) => (simulator.chance(0.02) ? versions.slice(1) : versions));
+      wrapSinks(replica.stateMachine.watch, (versions) =>
+        simulator.chance(0.02) ? versions.slice(1) : versions,
+      );
     },
     found: /is missing|was never delivered|was reported before/,
   },
   "a watch that sends an event twice": {
     member({ replica }, simulator) {
-      wrapSinks(replica.stateMachine.watch, (versions) => (simulator.chance(0.02) ? [...versions, ...versions.slice(-1)] : versions));
+      wrapSinks(replica.stateMachine.watch, (versions) =>
+        simulator.chance(0.02) ? [...versions, ...versions.slice(-1)] : versions,
+      );
     },
     found: /was delivered twice/,
   },
@@ -93,7 +99,8 @@ const BUGS = {
       const apply = stateMachine.apply.bind(stateMachine);
       let broken = false;
       stateMachine.apply = (command, decoded, nowMs) => {
-        if (command.kind !== "put" || broken || !simulator.chance(0.01)) return apply(command, decoded, nowMs);
+        if (command.kind !== "put" || broken || !simulator.chance(0.01))
+          return apply(command, decoded, nowMs);
         broken = true;
         throw new Error("skipped");
       };
@@ -106,7 +113,8 @@ const BUGS = {
       proposals.expire = (nowMs, term) => {
         const { submit } = proposals;
         proposals.submit = () => {};
-        // The timeouts come early, because few faults of the simulation last as long as the real ones.
+        // The timeouts come early, because few faults of the simulation last as long as the real
+        // ones.
         expire(nowMs + 5000, term);
         proposals.submit = submit;
       };
@@ -120,7 +128,10 @@ export type BugName = keyof typeof BUGS;
 export const INJECTED_BUGS: Readonly<Record<BugName, InjectedBug>> = BUGS;
 
 /** Changes the events that a hub sends to its watchers. */
-function wrapSinks(hub: Member["replica"]["stateMachine"]["watch"], change: (versions: Version[]) => Version[]): void {
+function wrapSinks(
+  hub: Member["replica"]["stateMachine"]["watch"],
+  change: (versions: Version[]) => Version[],
+): void {
   const watch = hub.watch.bind(hub);
   hub.watch = (spec, sink) => {
     const wrapped: WatchSink = {

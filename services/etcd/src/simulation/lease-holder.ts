@@ -9,13 +9,17 @@ import type { Recording } from "./client.ts";
 const TTL_SECONDS = 2;
 const THINK_MS = [0, 500] as const;
 const CALL_TIMEOUT_MS = 1500;
-/** The probability that the client abandons its lease and requests a new one. A new leader may not have applied the latest leases yet. */
+/**
+ * The probability that the client abandons its lease and requests a new one. A new leader may not
+ * have applied the latest leases yet.
+ */
 const NEW_LEASE_PROBABILITY = 0.3;
 const KEYS = 2;
 
 /**
- * A client that holds a lease with keys, and renews it on random members. No member may report it as expired within the TTL after the last
- * acknowledged renewal. `checkLeases` validates the keys at the end.
+ * A client that holds a lease with keys, and renews it on random members. No member may report it
+ * as expired within the TTL after the last acknowledged renewal. `checkLeases` validates the keys
+ * at the end.
  */
 export class LeaseHolder {
   private readonly simulator: Simulator;
@@ -56,7 +60,9 @@ export class LeaseHolder {
     }
   }
 
-  /** Puts keys with the lease and renews it for a while, or until a member reports it as expired. */
+  /**
+   * Puts keys with the lease and renews it for a while, or until a member reports it as expired.
+   */
   private async hold(lease: HeldLease): Promise<void> {
     const { id } = lease;
     this.simulator.note(this.name, `holds lease ${id}`);
@@ -76,7 +82,9 @@ export class LeaseHolder {
     const heldMs = Math.round(this.simulator.nowMs - lease.confirmedMs.at(-1)!);
     this.simulator.note(this.name, `has lost lease ${lease.id} after ${heldMs} ms`);
     if (heldMs >= minLifetimeMs(lease)) return;
-    this.onViolation(`${this.name} has lost lease ${lease.id} of ${lease.ttlSeconds} s only ${heldMs} ms after it was granted or renewed`);
+    this.onViolation(
+      `${this.name} has lost lease ${lease.id} of ${lease.ttlSeconds} s only ${heldMs} ms after it was granted or renewed`,
+    );
   }
 
   /** Puts a key with the lease. Returns false if a member says that there is no such lease. */
@@ -91,10 +99,12 @@ export class LeaseHolder {
     const call = recording.tick();
     let isNotFound = false;
     const revision = await this.onRandomMember(async (connection) => {
-      const response = await callOnce(connection, "/etcdserverpb.KV/Put", request).catch((error) => {
-        isNotFound = /requested lease not found/.test(error.message);
-        throw error;
-      });
+      const response = await callOnce(connection, "/etcdserverpb.KV/Put", request).catch(
+        (error) => {
+          isNotFound = /requested lease not found/.test(error.message);
+          throw error;
+        },
+      );
       return rpc.PutResponse.decode(response).header!.revision;
     });
     const output = revision === undefined ? undefined : { kind: "put" as const, revision };
@@ -115,7 +125,9 @@ export class LeaseHolder {
     const request = rpc.LeaseRevokeRequest.encode({ ID: lease.id }).finish();
     revoked.revision = await this.onRandomMember(
       async (connection) =>
-        rpc.LeaseRevokeResponse.decode(await callOnce(connection, "/etcdserverpb.Lease/LeaseRevoke", request)).header!.revision,
+        rpc.LeaseRevokeResponse.decode(
+          await callOnce(connection, "/etcdserverpb.Lease/LeaseRevoke", request),
+        ).header!.revision,
     );
     this.simulator.note(
       this.name,
@@ -128,11 +140,16 @@ export class LeaseHolder {
   }
 
   /** Calls a random member. Returns undefined if there is no response. */
-  private async onRandomMember<T>(send: (connection: SimConnection) => Promise<T>): Promise<T | undefined> {
+  private async onRandomMember<T>(
+    send: (connection: SimConnection) => Promise<T>,
+  ): Promise<T | undefined> {
     const connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
     if (!connection) return undefined;
     const timeout = this.simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);
-    const response = await Promise.race([send(connection).catch((): undefined => undefined), timeout]);
+    const response = await Promise.race([
+      send(connection).catch((): undefined => undefined),
+      timeout,
+    ]);
     connection.close();
     return response;
   }
@@ -140,7 +157,9 @@ export class LeaseHolder {
 
 async function grant(connection: SimConnection): Promise<string> {
   const request = rpc.LeaseGrantRequest.encode({ TTL: TTL_SECONDS, ID: "0" }).finish();
-  return rpc.LeaseGrantResponse.decode(await callOnce(connection, "/etcdserverpb.Lease/LeaseGrant", request)).ID;
+  return rpc.LeaseGrantResponse.decode(
+    await callOnce(connection, "/etcdserverpb.Lease/LeaseGrant", request),
+  ).ID;
 }
 
 /** Renews a lease once. Returns its TTL in seconds, which is 0 if the lease has expired. */

@@ -21,8 +21,8 @@ interface Page {
 }
 
 /**
- * A client that lists all keys in pages, as Kubernetes does: the first page names the revision, and all others are read at that
- * revision, through any member.
+ * A client that lists all keys in pages, as Kubernetes does: the first page names the revision, and
+ * all others are read at that revision, through any member.
  */
 export class Lister {
   private readonly simulator: Simulator;
@@ -33,7 +33,13 @@ export class Lister {
   private stopped = false;
   readonly pages: Page[] = [];
 
-  constructor(simulator: Simulator, network: SimNetwork, name: string, urls: () => readonly string[], onViolation: (what: string) => void) {
+  constructor(
+    simulator: Simulator,
+    network: SimNetwork,
+    name: string,
+    urls: () => readonly string[],
+    onViolation: (what: string) => void,
+  ) {
     this.simulator = simulator;
     this.network = network;
     this.name = name;
@@ -59,7 +65,10 @@ export class Lister {
     }
   }
 
-  /** Reads a page at this revision, or at the current one if it is 0. Returns undefined if there is no response. */
+  /**
+   * Reads a page at this revision, or at the current one if it is 0. Returns undefined if there is
+   * no response.
+   */
   private async page(from: string, revision: number): Promise<Page | undefined> {
     const { simulator } = this;
     const connection = this.network.connect(this.name, simulator.pick(this.urls()));
@@ -72,24 +81,40 @@ export class Lister {
       limit: PAGE,
       serializable,
     });
-    const pending = callOnce(connection, "/etcdserverpb.KV/Range", rpc.RangeRequest.encode(request).finish()).catch((error: Error) => {
+    const pending = callOnce(
+      connection,
+      "/etcdserverpb.KV/Range",
+      rpc.RangeRequest.encode(request).finish(),
+    ).catch((error: Error) => {
       // Only a serializable read may be served by a lagging member.
-      if (!serializable && /future revision/.test(error.message)) this.onViolation(`${this.name} read at ${revision}: ${error.message}`);
+      if (!serializable && /future revision/.test(error.message))
+        this.onViolation(`${this.name} read at ${revision}: ${error.message}`);
       return undefined;
     });
-    const response = await Promise.race([pending, simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined)]);
+    const response = await Promise.race([
+      pending,
+      simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined),
+    ]);
     connection.close();
     if (!response) return undefined;
     const { kvs, more, count, header } = rpc.RangeResponse.decode(response);
-    const found = kvs.map((kv) => entry(kv.key.toString("latin1"), kv.value.toString("latin1"), kv.modRevision));
+    const found = kvs.map((kv) =>
+      entry(kv.key.toString("latin1"), kv.value.toString("latin1"), kv.modRevision),
+    );
     return { name: this.name, revision: revision || header!.revision, from, found, more, count };
   }
 }
 
 const entry = (key: string, value: string, mod: number) => `${key}=${value} at ${mod}`;
 
-/** Checks that each page shows exactly the keys at its revision. Returns the violation, or undefined. */
-export function checkPages(pages: readonly Page[], history: readonly WatchedEvent[]): string | undefined {
+/**
+ * Checks that each page shows exactly the keys at its revision. Returns the violation, or
+ * undefined.
+ */
+export function checkPages(
+  pages: readonly Page[],
+  history: readonly WatchedEvent[],
+): string | undefined {
   const state = new Map<string, string>();
   let next = 0;
   for (const page of [...pages].sort((a, b) => a.revision - b.revision)) {
@@ -100,9 +125,13 @@ export function checkPages(pages: readonly Page[], history: readonly WatchedEven
     }
     const all = [...state.keys()].filter((key) => key >= page.from).sort();
     const expected = all.slice(0, PAGE).map((key) => state.get(key)!);
-    const right = expected.join("\n") === page.found.join("\n") && page.count === all.length && page.more === all.length > PAGE;
+    const right =
+      expected.join("\n") === page.found.join("\n") &&
+      page.count === all.length &&
+      page.more === all.length > PAGE;
     if (right) continue;
-    const shown = ({ found, count }: { found: readonly string[]; count: number }) => `${count} keys: ${found.map((f) => f.slice(0, 60))}`;
+    const shown = ({ found, count }: { found: readonly string[]; count: number }) =>
+      `${count} keys: ${found.map((f) => f.slice(0, 60))}`;
     return `${page.name} lists ${shown(page)} at revision ${page.revision}, not ${shown({ found: expected, count: all.length })}`;
   }
   return undefined;

@@ -11,18 +11,27 @@ export interface NemesisDeps extends AdministratorDeps {
 }
 
 const EVERY_MS = 50;
-/** After a longer pause the peers would close their connections, which this simulation doesn't model for paused processes. */
+/**
+ * After a longer pause the peers would close their connections, which this simulation doesn't model
+ * for paused processes.
+ */
 const PAUSE_MS = [20, 4000] as const;
 /** How long one event loop iteration takes in a busy process. */
 const ITERATION_MS = [5, 100] as const;
-/** The probability per tick that all partitions heal, or that space is freed on a disk. Each run picks one. */
+/**
+ * The probability per tick that all partitions heal, or that space is freed on a disk. Each run
+ * picks one.
+ */
 const HEAL = [0.01, 0.03, 0.1] as const;
 const MAX_FREE_BYTES = 30_000;
 const MIN_CLOCK_RATE = 0.7;
 /** The fastest that a member's clock runs, in seconds per second. */
 export const MAX_CLOCK_RATE = 1.4;
 
-/** A storm disables some kinds of faults, and makes others this many times more likely (swarm testing). */
+/**
+ * A storm disables some kinds of faults, and makes others this many times more likely (swarm
+ * testing).
+ */
 const STORM = [0, 1, 6, 6] as const;
 
 interface Fault {
@@ -44,30 +53,47 @@ export class Nemesis {
     const { simulator, storm } = deps;
     this.administrator = new Administrator(deps);
     this.heal = simulator.pick(HEAL);
-    this.faults = this.kinds().map((fault) => ({ ...fault, probability: fault.probability * (storm ? simulator.pick(STORM) : 1) }));
+    this.faults = this.kinds().map((fault) => ({
+      ...fault,
+      probability: fault.probability * (storm ? simulator.pick(STORM) : 1),
+    }));
   }
 
   private kinds(): Fault[] {
     const { simulator, network, members, watchers, sameClocks } = this.deps;
-    const maybeLeader = (leader: SimMember | undefined) => (simulator.chance(0.5) ? leader : undefined);
+    const maybeLeader = (leader: SimMember | undefined) =>
+      simulator.chance(0.5) ? leader : undefined;
     // Short pauses are as likely as long ones.
     const pauseMs = () => PAUSE_MS[0] * (PAUSE_MS[1] / PAUSE_MS[0]) ** simulator.random.next();
     return [
       { probability: 0.012, inject: (target) => target.stop("killed", false) },
       { probability: 0.008, inject: (target) => target.stop("power failure", true) },
-      { probability: 0.006, inject: (_, leader) => leader?.stop("killed as leader", simulator.chance(0.5)) },
+      {
+        probability: 0.006,
+        inject: (_, leader) => leader?.stop("killed as leader", simulator.chance(0.5)),
+      },
       {
         probability: 0.003,
         inject() {
           for (const m of members) m.stop("power failure of all", true);
         },
       },
-      { probability: 0.012, inject: (target, leader) => this.partition(maybeLeader(leader) ?? target) },
-      { probability: 0.01, inject: (target) => network.reset(target.url, simulator.pick(members).url) },
-      { probability: 0.008, inject: (target, leader) => (maybeLeader(leader) ?? target).pause(pauseMs()) },
+      {
+        probability: 0.012,
+        inject: (target, leader) => this.partition(maybeLeader(leader) ?? target),
+      },
+      {
+        probability: 0.01,
+        inject: (target) => network.reset(target.url, simulator.pick(members).url),
+      },
       {
         probability: 0.008,
-        inject: (target, leader) => (maybeLeader(leader) ?? target).beBusy(simulator.between(...ITERATION_MS), pauseMs()),
+        inject: (target, leader) => (maybeLeader(leader) ?? target).pause(pauseMs()),
+      },
+      {
+        probability: 0.008,
+        inject: (target, leader) =>
+          (maybeLeader(leader) ?? target).beBusy(simulator.between(...ITERATION_MS), pauseMs()),
       },
       { probability: 0.02, inject: () => this.changeNetworkFaults() },
       {
@@ -129,7 +155,8 @@ export class Nemesis {
     simulator.after(EVERY_MS, () => this.tick());
     const target = simulator.pick(this.deps.members.filter((m) => m.kind !== "removed"));
     const leader = this.deps.members.find((m) => m.node?.role === "leader");
-    for (const { probability, inject } of this.faults) if (simulator.chance(probability)) inject(target, leader);
+    for (const { probability, inject } of this.faults)
+      if (simulator.chance(probability)) inject(target, leader);
     if (simulator.chance(this.heal)) network.heal();
     if (simulator.chance(this.heal)) target.disk.freeBytes = Infinity;
   }
@@ -150,8 +177,10 @@ export class Nemesis {
     const kind = simulator.pick(["both ways", "to it", "from it", "some"] as const);
     simulator.note(one.name, `is partitioned: ${kind}`);
     for (const other of others) {
-      if (kind !== "from it" && (kind !== "some" || simulator.chance(0.5))) network.cut(other.url, one.url);
-      if (kind !== "to it" && (kind !== "some" || simulator.chance(0.5))) network.cut(one.url, other.url);
+      if (kind !== "from it" && (kind !== "some" || simulator.chance(0.5)))
+        network.cut(other.url, one.url);
+      if (kind !== "to it" && (kind !== "some" || simulator.chance(0.5)))
+        network.cut(one.url, other.url);
     }
   }
 

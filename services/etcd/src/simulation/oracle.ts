@@ -4,8 +4,9 @@ import { ViolationError } from "@flotilla/raft/testing/checker.ts";
 import type { Simulator } from "../virtual/simulator.ts";
 
 /**
- * The reference history of all revisions. The first member that writes a revision defines its contents, and all others must write
- * the same, even if they got it in a snapshot (the "state machine safety" of Raft, for keys and revisions).
+ * The reference history of all revisions. The first member that writes a revision defines its
+ * contents, and all others must write the same, even if they got it in a snapshot (the "state
+ * machine safety" of Raft, for keys and revisions).
  */
 export class Oracle {
   /** The versions of each revision, in the order in which the transaction wrote them. */
@@ -21,7 +22,8 @@ export class Oracle {
   }
 
   /**
-   * Checks what this store has written since the last call. Called after every step of the simulation.
+   * Checks what this store has written since the last call. Called after every step of the
+   * simulation.
    * @throws Violation
    */
   observe(member: string, store: Store): void {
@@ -48,17 +50,21 @@ export class Oracle {
     const { mod } = versions[0]!;
     const known = this.revisions[mod];
     if (!known) {
-      if (mod !== this.revisions.length) throw new ViolationError(`${member} writes revision ${mod} after ${this.revision}`);
+      if (mod !== this.revisions.length)
+        throw new ViolationError(`${member} writes revision ${mod} after ${this.revision}`);
       this.revisions.push([...versions]);
       this.writtenAtMs.push(this.simulator.nowMs);
       for (const v of versions) this.events.push(eventOf(v));
       return;
     }
-    // A snapshot of a compacted store contains only the versions that are still visible, so the revision may be incomplete here.
+    // A snapshot of a compacted store contains only the versions that are still visible, so the
+    // revision may be incomplete here.
     for (const v of versions) {
       const first = known.find((k) => k.key === v.key);
       if (!first || !sameVersion(first, v))
-        throw new ViolationError(`${member} has another revision ${mod} of ${v.key}: ${show(v)}, not ${first && show(first)}`);
+        throw new ViolationError(
+          `${member} has another revision ${mod} of ${v.key}: ${show(v)}, not ${first && show(first)}`,
+        );
     }
   }
 }
@@ -71,9 +77,12 @@ const sameVersion = (a: Version, b: Version) =>
   a.size === b.size &&
   Buffer.compare(a.bytes(), b.bytes()) === 0;
 
-const show = (v: Version) => `${v.value || "(deleted)"} created ${v.create} version ${v.version} lease ${v.lease}`;
+const show = (v: Version) =>
+  `${v.value || "(deleted)"} created ${v.create} version ${v.version} lease ${v.lease}`;
 
 function eventOf(v: Version): WatchedEvent {
   const prev = v.prev && !isTombstone(v.prev) ? v.prev.value : null;
-  return isTombstone(v) ? { type: "delete", key: v.key, mod: v.mod, prev } : { type: "put", key: v.key, value: v.value, mod: v.mod, prev };
+  return isTombstone(v)
+    ? { type: "delete", key: v.key, mod: v.mod, prev }
+    : { type: "put", key: v.key, value: v.value, mod: v.mod, prev };
 }

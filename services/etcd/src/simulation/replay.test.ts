@@ -20,7 +20,9 @@ test("another seed produces another run", async () => {
 
 test("a failure names its seed and shows the previous events", async () => {
   for (let seed = 1; ; seed++) {
-    const error = await simulateEtcd({ seed, bug: "a watch that sends an event twice" }).catch((e: Error) => e);
+    const error = await simulateEtcd({ seed, bug: "a watch that sends an event twice" }).catch(
+      (e: Error) => e,
+    );
     if (!(error instanceof Error)) continue;
     assert.match(error.message, new RegExp(`^seed ${seed}: watch w\\d.* was delivered twice`));
     assert.match(error.message, /\n +\d+\.\d{3} (m\d|c\d|w\d|n\d|adm|-) /);

@@ -1,4 +1,10 @@
-import { checkAcknowledged, checkLinearizable, checkWatch, kvModel, resolveIndeterminate } from "@flotilla/checkers";
+import {
+  checkAcknowledged,
+  checkLinearizable,
+  checkWatch,
+  kvModel,
+  resolveIndeterminate,
+} from "@flotilla/checkers";
 import { hashKv } from "@flotilla/mvcc";
 import type { Rules } from "@flotilla/raft";
 import { Checker, ViolationError } from "@flotilla/raft/testing/checker.ts";
@@ -37,14 +43,17 @@ const CLIENTS = 3;
 const WATCHERS = 2;
 /** How many clients hold leases. */
 const HOLDERS = 3;
-/** Without faults, a cluster recovers in this time: it closes half-open connections and elects a leader. */
+/**
+ * Without faults, a cluster recovers in this time: it closes half-open connections and elects a
+ * leader.
+ */
 const HEAL_MS = 8000;
 /** Time for all members and watchers to receive the last write, and for all leases to expire. */
 const QUIESCE_MS = 3500;
 
 /**
- * Runs an etcd cluster in virtual time. The members are real, while their disks, clocks, networks and clients are simulated. Faults are
- * injected for a while and then cleared.
+ * Runs an etcd cluster in virtual time. The members are real, while their disks, clocks, networks
+ * and clients are simulated. Faults are injected for a while and then cleared.
  * @throws ViolationError with the tail of the trace
  */
 export async function simulateEtcd(options: EtcdSimOptions): Promise<EtcdSimResult> {
@@ -53,7 +62,9 @@ export async function simulateEtcd(options: EtcdSimOptions): Promise<EtcdSimResu
     return await run.run();
   } catch (error) {
     const { message, stack } = error as Error;
-    throw new ViolationError(`seed ${options.seed}: ${message}\n${run.simulator.tail}`, { cause: stack });
+    throw new ViolationError(`seed ${options.seed}: ${message}\n${run.simulator.tail}`, {
+      cause: stack,
+    });
   }
 }
 
@@ -86,22 +97,34 @@ class EtcdSimulation {
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);
     for (const name of names) this.add(name, names, "new");
     const urls = () => this.members.filter((m) => m.kind !== "removed").map((m) => m.url);
-    this.clients = Array.from({ length: CLIENTS }, (_, i) => new SimClient(simulator, this.network, `c${i + 1}`, urls, this.recording));
-    this.watchers = Array.from({ length: WATCHERS }, (_, i) => new SimWatcher(simulator, this.network, `w${i + 1}`, urls, this.recording));
+    this.clients = Array.from(
+      { length: CLIENTS },
+      (_, i) => new SimClient(simulator, this.network, `c${i + 1}`, urls, this.recording),
+    );
+    this.watchers = Array.from(
+      { length: WATCHERS },
+      (_, i) => new SimWatcher(simulator, this.network, `w${i + 1}`, urls, this.recording),
+    );
     const onViolation = (what: string) => {
       this.violation ??= what;
     };
     this.lister = new Lister(simulator, this.network, "p1", urls, onViolation);
     this.holders = Array.from(
       { length: HOLDERS },
-      (_, i) => new LeaseHolder(simulator, this.network, `l${i + 1}`, urls, this.recording, onViolation),
+      (_, i) =>
+        new LeaseHolder(simulator, this.network, `l${i + 1}`, urls, this.recording, onViolation),
     );
     this.nemesis = new Nemesis({
       simulator,
       network: this.network,
       members: this.members,
       watchers: this.watchers,
-      join: (name) => this.add(name, [...this.members.filter((m) => m.kind !== "removed").map((m) => m.name), name], "existing"),
+      join: (name) =>
+        this.add(
+          name,
+          [...this.members.filter((m) => m.kind !== "removed").map((m) => m.name), name],
+          "existing",
+        ),
       revision: () => this.oracle.revision,
       sameClocks: this.leaseReads,
       storm: options.bug !== undefined || simulator.chance(0.3),
@@ -111,7 +134,8 @@ class EtcdSimulation {
   async run(): Promise<EtcdSimResult> {
     const { simulator } = this;
     for (const m of this.members) m.start();
-    for (const actor of [...this.clients, ...this.watchers, ...this.holders, this.lister]) void actor.run();
+    for (const actor of [...this.clients, ...this.watchers, ...this.holders, this.lister])
+      void actor.run();
     await this.advance(700);
     this.nemesis.begin();
     await this.advance(this.options.faultsMs ?? FAULTS_MS);
@@ -123,7 +147,8 @@ class EtcdSimulation {
     for (const h of this.holders) h.stop();
     const before = this.completed;
     await this.advance(1500);
-    if (this.completed === before) throw new ViolationError("liveness: the healed cluster serves no requests");
+    if (this.completed === before)
+      throw new ViolationError("liveness: the healed cluster serves no requests");
     for (const c of [...this.clients, this.lister]) c.stop();
     await this.advance(QUIESCE_MS);
     this.validate();
@@ -150,7 +175,8 @@ class EtcdSimulation {
       state,
       rules: this.rules,
       leaseReads: this.leaseReads,
-      // Injected bugs are found sooner with more elections, and some are in the shortcuts themselves.
+      // Injected bugs are found sooner with more elections, and some are in the shortcuts
+      // themselves.
       fastFailover: bug !== undefined || this.options.seed % 2 === 1,
       injectBug: (m) => bug?.member?.(m, this.simulator),
       onViolation: (what) => {
@@ -179,38 +205,54 @@ class EtcdSimulation {
    */
   private validate(): void {
     const leader = this.members.find(
-      (m) => m.node?.role === "leader" && m.running!.replica.stateMachine.store.revision === this.oracle.revision,
+      (m) =>
+        m.node?.role === "leader" &&
+        m.running!.replica.stateMachine.store.revision === this.oracle.revision,
     );
     if (!leader) throw new ViolationError("liveness: no leader");
-    // Only the leader's member list counts, because a partitioned member may not know that it was removed.
-    const names = [...leader.running!.replica.stateMachine.members.values()].map((m) => m.peerURLs[0]);
+    // Only the leader's member list counts, because a partitioned member may not know that it was
+    // removed.
+    const names = [...leader.running!.replica.stateMachine.members.values()].map(
+      (m) => m.peerURLs[0],
+    );
     const first = leader.running!.replica.stateMachine;
-    // The checks for a lost disk only protect members that have published their URLs and their data directory.
+    // The checks for a lost disk only protect members that have published their URLs and their data
+    // directory.
     for (const m of first.members.values()) {
-      if (m.clientURLs.length === 0 || !m.dataId) throw new ViolationError(`liveness: ${m.peerURLs[0]} has never published its URLs`);
+      if (m.clientURLs.length === 0 || !m.dataId)
+        throw new ViolationError(`liveness: ${m.peerURLs[0]} has never published its URLs`);
     }
     for (const m of this.members) {
       if (!names.includes(m.url)) continue;
       const stateMachine = m.running?.replica.stateMachine;
       if (!stateMachine) throw new ViolationError(`liveness: ${m.name} does not run`);
       if (stateMachine.store.revision !== this.oracle.revision) {
-        throw new ViolationError(`liveness: ${m.name} is at revision ${stateMachine.store.revision} of ${this.oracle.revision}`);
+        throw new ViolationError(
+          `liveness: ${m.name} is at revision ${stateMachine.store.revision} of ${this.oracle.revision}`,
+        );
       }
-      if (stateMachine.store.compacted === first.store.compacted && hashKv(stateMachine.store, 0) !== hashKv(first.store, 0)) {
+      if (
+        stateMachine.store.compacted === first.store.compacted &&
+        hashKv(stateMachine.store, 0) !== hashKv(first.store, 0)
+      ) {
         throw new ViolationError(`${m.name} and ${leader.name} have different hashes`);
       }
     }
     const { history } = this.oracle;
     for (const w of this.watchers)
-      if (w.next <= this.oracle.revision) throw new ViolationError(`${w.name} has seen nothing from ${w.next} on`);
+      if (w.next <= this.oracle.revision)
+        throw new ViolationError(`${w.name} has seen nothing from ${w.next} on`);
     for (const watch of this.recording.watches) this.throwIfViolated(checkWatch(watch, history));
     const { operations } = this.recording;
     this.throwIfViolated(checkAcknowledged(operations, history));
     this.throwIfViolated(checkPages(this.lister.pages, history));
     const leases = this.holders.flatMap((h) => h.leases);
-    this.throwIfViolated(checkLeases(leases, history, (revision) => this.oracle.writtenAtMs[revision]!));
+    this.throwIfViolated(
+      checkLeases(leases, history, (revision) => this.oracle.writtenAtMs[revision]!),
+    );
     const verdict = checkLinearizable(kvModel, resolveIndeterminate(operations, history), 200_000);
-    if (verdict.verdict === "violation") throw new ViolationError(`not linearizable: ${verdict.message}`);
+    if (verdict.verdict === "violation")
+      throw new ViolationError(`not linearizable: ${verdict.message}`);
   }
 
   private throwIfViolated(violation: string | undefined): void {

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { nodeDisk } from "./node-disk.ts";
 
-// Found by the simulation: a connection broke while a follower was receiving a snapshot. The rest of the snapshot was then written to the
-// file that reused the descriptor, such as a WAL segment.
+// Found by the simulation: a connection broke while a follower was receiving a snapshot. The rest
+// of the snapshot was then written to the file that reused the descriptor, such as a WAL segment.
 test("a file that was closed during a write corrupts no other file", async () => {
   const dir = mkdtempSync(join(tmpdir(), "disk-test-"));
   try {

@@ -20,7 +20,12 @@ const options = (disk: ReturnType<typeof memoryDisk>) => ({
   onFailure: (error: Error) => assert.fail(error),
 });
 const write = (wal: Wal, batch: Partial<WalBatch>) =>
-  new Promise<void>((resolve) => wal.append({ hardState: undefined, entries: [], restored: undefined, sync: true, ...batch }, resolve));
+  new Promise<void>((resolve) =>
+    wal.append(
+      { hardState: undefined, entries: [], restored: undefined, sync: true, ...batch },
+      resolve,
+    ),
+  );
 
 const ENTRIES = 24;
 const dataOf = (index: number) => `data of entry ${index} `.repeat(1 + (index % 4));
@@ -28,7 +33,11 @@ const dataOf = (index: number) => `data of entry ${index} `.repeat(1 + (index % 
 /** Returns the files of a log with several segments, where each batch was synced. */
 async function filled(): Promise<Map<string, Buffer>> {
   const disk = memoryDisk();
-  const wal = await createWal({ ...options(disk), meta: { memberId: "1", clusterId: "2" } }, 1, undefined);
+  const wal = await createWal(
+    { ...options(disk), meta: { memberId: "1", clusterId: "2" } },
+    1,
+    undefined,
+  );
   for (let index = 1; index <= ENTRIES; index++) {
     const entry = { index, term: 1, kind: "normal" as const, data: Buffer.from(dataOf(index)) };
     await write(wal, { entries: [entry], hardState: { term: 1, vote: 1, commit: index - 1 } });
@@ -42,7 +51,11 @@ async function read(files: Map<string, Buffer>): Promise<number[] | string> {
   try {
     const opened = await openWal(options(memoryDisk(files)), 0);
     return (opened?.contents.entries ?? []).map((e) => {
-      assert.equal(Buffer.from(e.data).toString(), dataOf(e.index), "an entry is what was written, or is not there");
+      assert.equal(
+        Buffer.from(e.data).toString(),
+        dataOf(e.index),
+        "an entry is what was written, or is not there",
+      );
       return e.index;
     });
   } catch (error) {
@@ -70,7 +83,9 @@ test("a corrupt WAL is rejected with a clear error or read partially, but never 
   const file = fc.integer({ min: 0, max: names.length - 1 });
   await fc.assert(
     fc.asyncProperty(
-      file.chain((i) => fc.record({ i: fc.constant(i), bytes: generateDamagedBytes([files.get(names[i]!)!]) })),
+      file.chain((i) =>
+        fc.record({ i: fc.constant(i), bytes: generateDamagedBytes([files.get(names[i]!)!]) }),
+      ),
       async ({ i, bytes }) => {
         const got = await read(new Map(files).set(names[i]!, bytes));
         if (typeof got === "string") assert.equal(got, "CorruptLogError");
@@ -85,10 +100,16 @@ test("records with a valid checksum but invalid contents are rejected with a cle
   const files = await filled();
   const last = [...files.keys()].sort().at(-1)!;
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 0, max: 6 }), fc.uint8Array({ maxLength: 60 }), async (type, payload) => {
-      const got = await read(new Map(files).set(last, Buffer.concat([files.get(last)!, encodeRecord(type, payload)])));
-      if (typeof got === "string") assert.equal(got, "CorruptLogError");
-    }),
+    fc.asyncProperty(
+      fc.integer({ min: 0, max: 6 }),
+      fc.uint8Array({ maxLength: 60 }),
+      async (type, payload) => {
+        const got = await read(
+          new Map(files).set(last, Buffer.concat([files.get(last)!, encodeRecord(type, payload)])),
+        );
+        if (typeof got === "string") assert.equal(got, "CorruptLogError");
+      },
+    ),
     { numRuns: RUNS },
   );
 });
@@ -101,7 +122,13 @@ test("a record's length is used only if its checksum is valid, and never beyond 
 /** Returns a snapshot that contains each kind of state. */
 function snapshotChunks(): Buffer[] {
   const stateMachine = new StateMachine(2);
-  stateMachine.members.set(1, { id: 1, name: "m1", peerURLs: ["http://a:1"], clientURLs: [], isLearner: false });
+  stateMachine.members.set(1, {
+    id: 1,
+    name: "m1",
+    peerURLs: ["http://a:1"],
+    clientURLs: [],
+    isLearner: false,
+  });
   stateMachine.lessor.grant("77", 60, 0);
   for (let i = 0; i < 12; i++) {
     stateMachine.store.begin();
@@ -109,7 +136,11 @@ function snapshotChunks(): Buffer[] {
     stateMachine.store.put(`key${i % 5}`, value as never, i % 2 ? "77" : "0");
     stateMachine.store.commit();
   }
-  const meta = { index: 9, term: 2, conf: { voters: [1], outgoing: [], learners: [], learnersNext: [] } };
+  const meta = {
+    index: 9,
+    term: 2,
+    conf: { voters: [1], outgoing: [], learners: [], learnersNext: [] },
+  };
   return [...exportSnapshot(stateMachine, meta, "5")];
 }
 
@@ -127,17 +158,22 @@ test("a corrupt snapshot stream is rejected", () => {
 
 test("valid records in any order are either read as a snapshot or rejected", () => {
   const chunks = snapshotChunks();
-  const forged = fc.tuple(fc.constantFrom(101, 102, 103, 104, 105), fc.uint8Array({ maxLength: 40 })).map(([t, p]) => encodeRecord(t, p));
+  const forged = fc
+    .tuple(fc.constantFrom(101, 102, 103, 104, 105), fc.uint8Array({ maxLength: 40 }))
+    .map(([t, p]) => encodeRecord(t, p));
   fc.assert(
-    fc.property(fc.array(fc.oneof(fc.constantFrom(...chunks), forged), { maxLength: 8 }), (chosen) => {
-      const bytes = Buffer.concat(chosen);
-      const importer = new SnapshotImporter(2);
-      try {
-        for (let at = importer.read(bytes, 0); at !== 0; ) at = importer.read(bytes, at);
-      } catch (error) {
-        assert.ok(["Error", "WireError"].includes((error as Error).name), (error as Error).stack);
-      }
-    }),
+    fc.property(
+      fc.array(fc.oneof(fc.constantFrom(...chunks), forged), { maxLength: 8 }),
+      (chosen) => {
+        const bytes = Buffer.concat(chosen);
+        const importer = new SnapshotImporter(2);
+        try {
+          for (let at = importer.read(bytes, 0); at !== 0; ) at = importer.read(bytes, at);
+        } catch (error) {
+          assert.ok(["Error", "WireError"].includes((error as Error).name), (error as Error).stack);
+        }
+      },
+    ),
     { numRuns: RUNS },
   );
 });

@@ -25,12 +25,16 @@ const syncAll = promisify(fsync);
 const syncData = promisify(fdatasync);
 
 /**
- * On Linux, a write to a file that was opened with O_DSYNC is as safe as a write followed by fdatasync, see open(2). Node then waits for
- * its thread pool once instead of twice. On macOS such a write may stay in the disk's own cache.
+ * On Linux, a write to a file that was opened with O_DSYNC is as safe as a write followed by
+ * fdatasync, see open(2). Node then waits for its thread pool once instead of twice. On macOS such
+ * a write may stay in the disk's own cache.
  */
 const hasSyncingWrites = () => platform() === "linux";
 
-/** @param options `syncs: false` leaves it to the kernel when data reaches the disk (--unsafe-no-fsync) */
+/**
+ * @param options `syncs: false` leaves it to the kernel when data reaches the disk
+ *   (--unsafe-no-fsync)
+ */
 export function nodeDisk({ syncs = true } = {}): Disk {
   return {
     mkdir: (path) => void mkdirSync(path, { recursive: true, mode: 0o700 }),
@@ -49,7 +53,9 @@ export function nodeDisk({ syncs = true } = {}): Disk {
       await truncate(fd, keepBytes);
       if (!syncs) return { ...nodeFile(fd, undefined, keepBytes), sync: async () => {} };
       await syncDirectory(dirname(path));
-      const syncing = hasSyncingWrites() ? await openFile(path, constants.O_WRONLY | constants.O_DSYNC) : undefined;
+      const syncing = hasSyncingWrites()
+        ? await openFile(path, constants.O_WRONLY | constants.O_DSYNC)
+        : undefined;
       return nodeFile(fd, syncing, keepBytes);
     },
     async rename(from, to) {
@@ -61,7 +67,8 @@ export function nodeDisk({ syncs = true } = {}): Disk {
 }
 
 /**
- * File descriptors are reused after close. So every in-flight operation must complete first, or it would corrupt another file.
+ * File descriptors are reused after close. So every in-flight operation must complete first, or it
+ * would corrupt another file.
  * @param syncing the same file, opened with O_DSYNC
  */
 function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): DiskFile {
@@ -93,7 +100,10 @@ function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): D
     });
   return {
     append: (data, zerosBytes) => use(() => append(fd, data, zerosBytes)),
-    appendSynced: syncing === undefined ? undefined : (data, zerosBytes) => use(() => append(syncing, data, zerosBytes)),
+    appendSynced:
+      syncing === undefined
+        ? undefined
+        : (data, zerosBytes) => use(() => append(syncing, data, zerosBytes)),
     sync: () => use(() => syncData(fd)),
     async close() {
       if (closed) return;

@@ -1,12 +1,14 @@
 import { RECORD_HEADER_BYTES, sealRecord } from "./record.ts";
 
 const FIRST_BYTES = 64 << 10;
-/** A larger buffer is released after use, so that a few large writes don't occupy memory forever. */
+/**
+ * A larger buffer is released after use, so that a few large writes don't occupy memory forever.
+ */
 const MAX_KEPT_BYTES = 4 << 20;
 
 /**
- * Collects records in one buffer, which is reused. All writes pass through it, so a new buffer each time would be a lot of
- * garbage.
+ * Collects records in one buffer, which is reused. All writes pass through it, so a new buffer each
+ * time would be a lot of garbage.
  */
 export class RecordBuffer {
   private memory = Buffer.allocUnsafeSlow(FIRST_BYTES);

@@ -5,8 +5,9 @@ import { crc32 } from "node:zlib";
  *
  *   length u32 | type u32 | CRC-32 of the payload u32 | CRC-32 of these three fields u32 | payload
  *
- * The header has its own checksum, so that a corrupt length isn't mistaken for a torn write. The highest bit of the type means that
- * everything before this record had been synced when it was written, so an invalid record before it is corruption, not a torn write.
+ * The header has its own checksum, so that a corrupt length isn't mistaken for a torn write. The
+ * highest bit of the type means that everything before this record had been synced when it was
+ * written, so an invalid record before it is corruption, not a torn write.
  */
 export const RECORD_HEADER_BYTES = 16;
 export const MAX_RECORD_BYTES = 1 << 30;
@@ -46,7 +47,8 @@ export interface DiskRecord {
 /**
  * Reads the record at `offset`. Instead of a record it returns
  * - "end" at the end of the data
- * - "torn" after a torn write: bytes are missing, a sector is all zeros, or the record ends in zeros that fill the rest of the data
+ * - "torn" after a torn write: bytes are missing, a sector is all zeros, or the record ends in
+ *   zeros that fill the rest of the data
  * - "corrupt" for any other invalid record
  */
 export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "torn" | "corrupt" {
@@ -61,14 +63,15 @@ export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "
   const end = offset + RECORD_HEADER_BYTES + length;
   if (end > data.length) return "torn";
   const payload = data.subarray(offset + RECORD_HEADER_BYTES, end);
-  if (crc32(payload) !== data.readUInt32LE(offset + 8)) return isUnfinished(data, offset, end) ? "torn" : "corrupt";
+  if (crc32(payload) !== data.readUInt32LE(offset + 8))
+    return isUnfinished(data, offset, end) ? "torn" : "corrupt";
   const type = data.readUInt32LE(offset + 4);
   return { type: (type & ~SYNCED_BEFORE) >>> 0, syncedBefore: type >= SYNCED_BEFORE, payload, end };
 }
 
 /**
- * Whether a valid record follows that was written after everything before it had been synced. If so, an invalid record at `offset` cannot
- * be a torn write.
+ * Whether a valid record follows that was written after everything before it had been synced. If
+ * so, an invalid record at `offset` cannot be a torn write.
  */
 export function hasSyncedRecordAfter(data: Buffer, offset: number): boolean {
   for (let at = offset + 1; at + RECORD_HEADER_BYTES <= data.length; at++) {
@@ -86,7 +89,10 @@ function isUnfinished(data: Buffer, from: number, to: number): boolean {
   return endsInZeros || hasEmptySector(data, from, to);
 }
 
-/** Returns whether the range [from, to) contains a disk sector, or its part of one, that consists only of zeros. */
+/**
+ * Returns whether the range [from, to) contains a disk sector, or its part of one, that consists
+ * only of zeros.
+ */
 function hasEmptySector(data: Buffer, from: number, to: number): boolean {
   for (let start = from; start < to; ) {
     const end = Math.min(to, (Math.floor(start / SECTOR_BYTES) + 1) * SECTOR_BYTES);

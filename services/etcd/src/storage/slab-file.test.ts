@@ -12,7 +12,9 @@ test("slabs are read back, their slots are reused, and no file remains", async (
   try {
     const file = openSlabFile(dir, quiet);
     const put = (byte: number, length: number) =>
-      new Promise<number>((resolve) => file.write(new Uint8Array(length).fill(byte), (offset) => resolve(offset!)));
+      new Promise<number>((resolve) =>
+        file.write(new Uint8Array(length).fill(byte), (offset) => resolve(offset!)),
+      );
     const a = await put(1, 1000);
     const b = await put(2, 3 << 20);
     const c = await put(3, 1 << 20);

@@ -1,17 +1,29 @@
-import { closeSync, ftruncateSync, mkdirSync, openSync, readSync, rmSync, write, writeSync } from "node:fs";
+import {
+  closeSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  rmSync,
+  write,
+  writeSync,
+} from "node:fs";
 import { join } from "node:path";
 import type { Logger } from "@flotilla/base";
 import type { SlabFile } from "@flotilla/mvcc";
 
 /** Slabs start at multiples of this size, and most of them fit into one such slot. */
 const SLOT_BYTES = 1 << 20;
-/** After a failed write, for example on a full disk, this many slabs stay in memory before the next attempt. */
+/**
+ * After a failed write, for example on a full disk, this many slabs stay in memory before the next
+ * attempt.
+ */
 const PAUSE_WRITES = 64;
 
 /**
- * Opens the spill file for values that don't fit in memory. It is unlinked, so it disappears with the process. That is safe, because a
- * restart reads everything from the snapshot and the WAL. For the same reason it is never fsynced, and stays in the page cache as memory
- * allows.
+ * Opens the spill file for values that don't fit in memory. It is unlinked, so it disappears with
+ * the process. That is safe, because a restart reads everything from the snapshot and the WAL. For
+ * the same reason it is never fsynced, and stays in the page cache as memory allows.
  */
 export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): void } {
   mkdirSync(dir, { recursive: true, mode: 0o700 });
@@ -78,7 +90,8 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
       if (closing || isPausing()) return undefined;
       const first = allocate(Math.ceil(bytes.length / SLOT_BYTES));
       try {
-        for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, first * SLOT_BYTES + at);
+        for (let at = 0; at < bytes.length; )
+          at += writeSync(fd, bytes, at, bytes.length - at, first * SLOT_BYTES + at);
         return first * SLOT_BYTES;
       } catch (error) {
         failed(first, error as Error);
@@ -99,7 +112,10 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
   };
 }
 
-/** Allocates this many contiguous free slots, and returns the first one. Without it, large values would grow the file without bound. */
+/**
+ * Allocates this many contiguous free slots, and returns the first one. Without it, large values
+ * would grow the file without bound.
+ */
 function takeContiguous(free: number[], count: number): number | undefined {
   free.sort((a, b) => a - b);
   const at = free.findIndex((slot, i) => free[i + count - 1] === slot + count - 1);

@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -27,15 +35,33 @@ const fresh = (maxSegmentBytes?: number) => ({
   },
 });
 const meta = { memberId: "1", clusterId: "2" };
-const entry = (index: number, term = 1, data = `data ${index}`): Entry => ({ index, term, kind: "normal", data: Buffer.from(data) });
+const entry = (index: number, term = 1, data = `data ${index}`): Entry => ({
+  index,
+  term,
+  kind: "normal",
+  data: Buffer.from(data),
+});
 const write = (wal: Wal, batch: Partial<WalBatch>) =>
-  new Promise<void>((resolve) => wal.append({ hardState: undefined, entries: [], restored: undefined, sync: true, ...batch }, resolve));
+  new Promise<void>((resolve) =>
+    wal.append(
+      { hardState: undefined, entries: [], restored: undefined, sync: true, ...batch },
+      resolve,
+    ),
+  );
 const lastFile = (dir: string) => join(dir, readdirSync(dir).sort().at(-1)!);
 
-async function filled(options: ReturnType<typeof fresh>, entries: number, commitLag = 1, data?: string): Promise<void> {
+async function filled(
+  options: ReturnType<typeof fresh>,
+  entries: number,
+  commitLag = 1,
+  data?: string,
+): Promise<void> {
   const wal = await createWal({ ...options, meta }, 1, undefined);
   for (let i = 1; i <= entries; i++) {
-    await write(wal, { entries: [entry(i, 1, data)], hardState: { term: 1, vote: 1, commit: Math.max(0, i - commitLag) } });
+    await write(wal, {
+      entries: [entry(i, 1, data)],
+      hardState: { term: 1, vote: 1, commit: Math.max(0, i - commitLag) },
+    });
   }
   await wal.close();
 }
@@ -83,7 +109,8 @@ test("a log can be read after each of its writes, even if the next entries are a
   await Promise.all(written);
   await wal.close();
   assert.ok(disk.files.size > 3, `${disk.files.size} segments`);
-  for (const files of snapshots) await (await openWal({ ...options, disk: memoryDisk(files) }, 0))?.wal.close();
+  for (const files of snapshots)
+    await (await openWal({ ...options, disk: memoryDisk(files) }, 0))?.wal.close();
 });
 
 test("a write only syncs itself if everything before it is synced already", async () => {
@@ -95,11 +122,21 @@ test("a write only syncs itself if everything before it is synced already", asyn
       steps.push(step);
       await file.append(data);
     };
-    return { ...file, append: recording("append"), appendSynced: recording("appendSynced"), sync: async () => void steps.push("sync") };
+    return {
+      ...file,
+      append: recording("append"),
+      appendSynced: recording("appendSynced"),
+      sync: async () => void steps.push("sync"),
+    };
   };
-  const wal = await createWal({ ...fresh(), disk: { ...disk, open }, dir: "/wal", meta }, 1, undefined);
+  const wal = await createWal(
+    { ...fresh(), disk: { ...disk, open }, dir: "/wal", meta },
+    1,
+    undefined,
+  );
   steps.length = 0;
-  for (const [i, sync] of [true, false, true, true].entries()) await write(wal, { entries: [entry(i + 1)], sync });
+  for (const [i, sync] of [true, false, true, true].entries())
+    await write(wal, { entries: [entry(i + 1)], sync });
   assert.deepEqual(steps, ["appendSynced", "append", "append", "sync", "appendSynced"]);
 });
 
@@ -156,8 +193,13 @@ test("sectors that never reached the disk count as a torn tail", async () => {
   assert.equal((await reopen(options)).contents.entries.length, 2);
 });
 
-/** Writes three entries, and returns the segment as a killed process would leave it, and the length of its records. */
-async function leftOpen(options: ReturnType<typeof fresh>): Promise<{ left: Buffer; length: number }> {
+/**
+ * Writes three entries, and returns the segment as a killed process would leave it, and the length
+ * of its records.
+ */
+async function leftOpen(
+  options: ReturnType<typeof fresh>,
+): Promise<{ left: Buffer; length: number }> {
   const wal = await createWal({ ...options, meta }, 1, undefined);
   await write(wal, { entries: [entry(1)] });
   const first = readFileSync(lastFile(options.dir));
@@ -173,7 +215,11 @@ test("a write that has only partly overwritten the zero padding is truncated", a
   const { left, length } = await leftOpen(options);
   for (let written = length - 16 - 17 - "data 3".length; written <= length; written++) {
     writeFileSync(lastFile(options.dir), Buffer.from(left).fill(0, written));
-    assert.equal((await reopen(options)).contents.entries.length, written === length ? 3 : 2, `${written} bytes`);
+    assert.equal(
+      (await reopen(options)).contents.entries.length,
+      written === length ? 3 : 2,
+      `${written} bytes`,
+    );
   }
 });
 
@@ -199,7 +245,8 @@ test("a bit flip anywhere is rejected with the file and the offset", async () =>
     writeFileSync(file, corrupted);
     await assert.rejects(
       openWal(options, 0),
-      (e) => e instanceof CorruptLogError && e.message.includes(file) && /offset \d+/.test(e.message),
+      (e) =>
+        e instanceof CorruptLogError && e.message.includes(file) && /offset \d+/.test(e.message),
       `byte ${at}`,
     );
   }
@@ -220,7 +267,11 @@ test("a torn record is rejected if something was written after it and a sync", a
     const log = readFileSync(file);
     damage(log);
     writeFileSync(file, log);
-    await assert.rejects(openWal(options, 0), (e) => e instanceof CorruptLogError && e.message.includes(file), what);
+    await assert.rejects(
+      openWal(options, 0),
+      (e) => e instanceof CorruptLogError && e.message.includes(file),
+      what,
+    );
   }
 });
 
@@ -237,7 +288,11 @@ test("a segment that is torn at its very start is recreated", async () => {
     await wal.close();
     // Reading may start at this segment after the earlier ones have been removed.
     const again = (await openWal(options, next - 1))!;
-    assert.deepEqual([again.contents.meta, again.contents.entries.map((e) => e.index)], [meta, [next]], `${length} bytes`);
+    assert.deepEqual(
+      [again.contents.meta, again.contents.entries.map((e) => e.index)],
+      [meta, [next]],
+      `${length} bytes`,
+    );
     assert.ok(again.contents.hardState!.commit >= next - 2);
     await again.wal.close();
   }
@@ -253,7 +308,11 @@ test("a member recovers its vote if a snapshot covers everything before a segmen
   for (const length of [0, 10, 60, 100]) {
     writeFileSync(last, bytes.subarray(0, length));
     const { wal, contents } = (await openWal(options, snapshot))!;
-    assert.deepEqual([contents.meta, contents.hardState?.vote, contents.entries], [meta, 1, []], `${length} bytes are left`);
+    assert.deepEqual(
+      [contents.meta, contents.hardState?.vote, contents.entries],
+      [meta, 1, []],
+      `${length} bytes are left`,
+    );
     await wal.close();
     const again = (await openWal(options, snapshot))!;
     assert.equal(again.contents.hardState?.vote, 1);
@@ -312,7 +371,11 @@ test("many batches share one sync", async () => {
     return () => {};
   };
   const order: number[] = [];
-  await Promise.all(Array.from({ length: 50 }, (_, i) => write(wal, { entries: [entry(i + 1)] }).then(() => order.push(i))));
+  await Promise.all(
+    Array.from({ length: 50 }, (_, i) =>
+      write(wal, { entries: [entry(i + 1)] }).then(() => order.push(i)),
+    ),
+  );
   assert.ok(syncs <= 3, `${syncs} syncs for 50 batches`);
   assert.deepEqual(
     order,

@@ -11,8 +11,8 @@ export interface WalMeta {
   readonly memberId: string;
   readonly clusterId: string;
   /**
-   * A random id that is chosen when the log is created. If a member returns with another one, it has lost its disk. Logs of older
-   * versions have none.
+   * A random id that is chosen when the log is created. If a member returns with another one, it
+   * has lost its disk. Logs of older versions have none.
    */
   readonly dataId?: string;
 }
@@ -29,7 +29,10 @@ export interface WalBatch {
 const ENTRY_HEADER_BYTES = 17;
 /** A small write that grows its segment preallocates this much zero padding. */
 const ZEROS_BYTES = 256 << 10;
-/** Larger writes get no padding, because few of them would fit into it, and each byte would be written twice. */
+/**
+ * Larger writes get no padding, because few of them would fit into it, and each byte would be
+ * written twice.
+ */
 const MAX_SMALL_WRITE_BYTES = 8 << 10;
 
 /** The state of the WAL after some records: the index of its last entry, and Raft's hard state. */
@@ -49,10 +52,12 @@ interface Pending {
 /**
  * The write-ahead log (WAL): append-only segments of records.
  *
- * Batches are written in order. While an fsync runs, new batches accumulate and share the next one (group commit). Invariants:
- * 1. A batch's callback runs after its records and all earlier ones are durable. If the batch needs no sync, they are only written.
- * 2. After a failed write or fsync, nothing more is written and the member must exit, because the state of the disk is unknown
- *   ("fsyncgate").
+ * Batches are written in order. While an fsync runs, new batches accumulate and share the next one
+ * (group commit). Invariants:
+ * 1. A batch's callback runs after its records and all earlier ones are durable. If the batch needs
+ *    no sync, they are only written.
+ * 2. After a failed write or fsync, nothing more is written and the member must exit, because the
+ *    state of the disk is unknown ("fsyncgate").
  * 3. Only the last segment may end with zero padding (see `padding`).
  */
 export class Wal {
@@ -75,10 +80,17 @@ export class Wal {
   private failed = false;
   /** True if something has been written since the last sync. */
   private dirty = false;
-  /** Called at the start of each sync. The returned function is called at the end, so that metrics can measure the time. */
+  /**
+   * Called at the start of each sync. The returned function is called at the end, so that metrics
+   * can measure the time.
+   */
   onSync: () => () => void = () => () => {};
 
-  constructor(options: WalOptions, file: DiskFile, at: Position & { sequence: number; sizeBytes: number }) {
+  constructor(
+    options: WalOptions,
+    file: DiskFile,
+    at: Position & { sequence: number; sizeBytes: number },
+  ) {
     this.disk = options.disk;
     this.dir = options.dir;
     this.meta = options.meta;
@@ -87,7 +99,12 @@ export class Wal {
     this.file = file;
     this.sequence = at.sequence;
     this.sizeBytes = at.sizeBytes;
-    this.pending = { records: new RecordBuffer(), done: [], sync: false, position: { last: at.last, hardState: at.hardState } };
+    this.pending = {
+      records: new RecordBuffer(),
+      done: [],
+      sync: false,
+      position: { last: at.last, hardState: at.hardState },
+    };
   }
 
   /** True if nothing is being written. */
@@ -120,10 +137,14 @@ export class Wal {
 
   /** Removes the segments that contain only entries up to `index`. */
   purge(index: number): void {
-    // A segment that is just being created may be lost in a power failure. The one before it must stay until that is over.
-    const segments = this.disk.list(this.dir).filter((name) => isSegmentName(name) && parseSequence(name) <= this.sequence);
+    // A segment that is just being created may be lost in a power failure. The one before it must
+    // stay until that is over.
+    const segments = this.disk
+      .list(this.dir)
+      .filter((name) => isSegmentName(name) && parseSequence(name) <= this.sequence);
     for (let i = 0; i + 1 < segments.length; i++) {
-      if (parseFirstIndex(segments[i + 1]!) <= index + 1) this.disk.remove(joinPath(this.dir, segments[i]!));
+      if (parseFirstIndex(segments[i + 1]!) <= index + 1)
+        this.disk.remove(joinPath(this.dir, segments[i]!));
     }
   }
 
@@ -134,7 +155,8 @@ export class Wal {
       this.pending = { records: this.other, done: [], sync: false, position: batch.position };
       this.other = batch.records;
       try {
-        if (batch.records.length > 0) await this.write(batch.records.bytes, batch.sync, batch.position);
+        if (batch.records.length > 0)
+          await this.write(batch.records.bytes, batch.sync, batch.position);
         batch.records.clear();
       } catch (error) {
         this.failed = true;
@@ -165,9 +187,10 @@ export class Wal {
   }
 
   /**
-   * Returns how much zero padding to write after these bytes. If a file has grown, an fsync must also write the file system's journal,
-   * which takes about as long as the data itself. The next writes avoid that, because they only overwrite padding. It never extends beyond
-   * the segment size limit, so a complete segment has none.
+   * Returns how much zero padding to write after these bytes. If a file has grown, an fsync must
+   * also write the file system's journal, which takes about as long as the data itself. The next
+   * writes avoid that, because they only overwrite padding. It never extends beyond the segment
+   * size limit, so a complete segment has none.
    */
   private padding({ length }: Buffer): number {
     const endBytes = this.sizeBytes + length;
@@ -177,8 +200,9 @@ export class Wal {
   }
 
   /**
-   * Starts the next segment. It begins with the metadata and the hard state, so that reading can start there. The hard state must
-   * be the one that was written last: a later one may commit entries that are still waiting here, and would be lost with the process.
+   * Starts the next segment. It begins with the metadata and the hard state, so that reading can
+   * start there. The hard state must be the one that was written last: a later one may commit
+   * entries that are still waiting here, and would be lost with the process.
    */
   private async cut({ last, hardState }: Position): Promise<void> {
     await this.file.sync();
@@ -202,9 +226,19 @@ export interface WalOptions {
   onFailure(error: Error): void;
 }
 
-export async function createWal(options: WalOptions, firstIndex: number, hardState: HardState | undefined): Promise<Wal> {
+export async function createWal(
+  options: WalOptions,
+  firstIndex: number,
+  hardState: HardState | undefined,
+): Promise<Wal> {
   options.disk.mkdir(options.dir);
-  const file = await createSegment(options.disk, options.dir, segmentName(0, firstIndex), options.meta, hardState);
+  const file = await createSegment(
+    options.disk,
+    options.dir,
+    segmentName(0, firstIndex),
+    options.meta,
+    hardState,
+  );
   return new Wal(options, file, { sequence: 0, sizeBytes: 0, last: firstIndex - 1, hardState });
 }
 
@@ -222,8 +256,12 @@ export async function createSegment(
   return file;
 }
 
-export const segmentName = (sequence: number, firstIndex: number) => `${hex(sequence)}-${hex(firstIndex)}.wal`;
-/** Distinguishes our segments from foreign files, which may share a `--wal-dir` and must never be removed. */
+export const segmentName = (sequence: number, firstIndex: number) =>
+  `${hex(sequence)}-${hex(firstIndex)}.wal`;
+/**
+ * Distinguishes our segments from foreign files, which may share a `--wal-dir` and must never be
+ * removed.
+ */
 export const isSegmentName = (name: string) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name);
 export const parseFirstIndex = (name: string) => Number.parseInt(name.slice(17, 33), 16);
 export const parseSequence = (name: string) => Number.parseInt(name.slice(0, 16), 16);
@@ -241,7 +279,12 @@ function addEntry(records: RecordBuffer, { index, term, kind, data }: Entry): vo
 export function decodeEntry(payload: Buffer): Entry {
   assert(payload.length >= ENTRY_HEADER_BYTES, "an entry record has a header");
   const kind = payload[16] === 1 ? "conf" : "normal";
-  return { index: payload.readDoubleLE(0), term: payload.readDoubleLE(8), kind, data: payload.subarray(ENTRY_HEADER_BYTES) };
+  return {
+    index: payload.readDoubleLE(0),
+    term: payload.readDoubleLE(8),
+    kind,
+    data: payload.subarray(ENTRY_HEADER_BYTES),
+  };
 }
 
 function encodeHardState({ term, vote, commit }: HardState): Buffer {
@@ -253,5 +296,9 @@ function encodeHardState({ term, vote, commit }: HardState): Buffer {
 }
 
 export function decodeHardState(payload: Buffer): HardState {
-  return { term: payload.readDoubleLE(0), vote: payload.readDoubleLE(8), commit: payload.readDoubleLE(16) };
+  return {
+    term: payload.readDoubleLE(0),
+    vote: payload.readDoubleLE(8),
+    commit: payload.readDoubleLE(16),
+  };
 }

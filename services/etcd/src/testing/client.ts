@@ -1,4 +1,7 @@
-/** A small etcd client for tests and benchmarks. It avoids overhead, so that it doesn't distort what it measures. */
+/**
+ * A small etcd client for tests and benchmarks. It avoids overhead, so that it doesn't distort what
+ * it measures.
+ */
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { MemberClient } from "@flotilla/checkers";
@@ -7,7 +10,10 @@ import { Writer } from "@flotilla/rpc/transport";
 export class EtcdClient extends MemberClient {
   /** @throws Error if the member is unreachable or returns an error */
   async put(key: string, value: string): Promise<void> {
-    await this.call("/etcdserverpb.KV/Put", new Writer(value.length + 64).latin1(0x0a, key).latin1(0x12, value).finish());
+    await this.call(
+      "/etcdserverpb.KV/Put",
+      new Writer(value.length + 64).latin1(0x0a, key).latin1(0x12, value).finish(),
+    );
   }
 
   async get(key: string, end = "", serializable = false): Promise<Buffer> {
@@ -66,7 +72,10 @@ export class EtcdClient extends MemberClient {
  * Waits until one of the members is the leader. Returns its position in the list.
  * @throws Error after `timeoutMs`
  */
-export async function waitForLeader(clients: readonly EtcdClient[], timeoutMs = 180_000): Promise<number> {
+export async function waitForLeader(
+  clients: readonly EtcdClient[],
+  timeoutMs = 180_000,
+): Promise<number> {
   const until = performance.now() + timeoutMs;
   for (;;) {
     for (const [i, c] of clients.entries()) if (await c.leads().catch(() => false)) return i;
@@ -76,11 +85,15 @@ export async function waitForLeader(clients: readonly EtcdClient[], timeoutMs = 
 }
 
 /**
- * Waits until every member serves a linearizable read, and returns the leader's index in the list. A test that calls each member needs
- * this, because a quorum can elect a leader while the other members are still starting.
+ * Waits until every member serves a linearizable read, and returns the leader's index in the list.
+ * A test that calls each member needs this, because a quorum can elect a leader while the other
+ * members are still starting.
  * @throws Error after `timeoutMs`
  */
-export async function waitForEachMember(clients: readonly EtcdClient[], timeoutMs = 180_000): Promise<number> {
+export async function waitForEachMember(
+  clients: readonly EtcdClient[],
+  timeoutMs = 180_000,
+): Promise<number> {
   const until = performance.now() + timeoutMs;
   for (const c of clients) {
     while (!(await c.get("-").catch(() => undefined))) {

@@ -1,7 +1,9 @@
 import type { Disk } from "../storage/disk.ts";
 
 /** A disk in memory for tests. Everything that is written is durable immediately. */
-export function memoryDisk(files = new Map<string, Buffer>()): Disk & { files: Map<string, Buffer> } {
+export function memoryDisk(
+  files = new Map<string, Buffer>(),
+): Disk & { files: Map<string, Buffer> } {
   const handle = (path: string) => ({
     append: async (data: Buffer) => void files.set(path, Buffer.concat([files.get(path)!, data])),
     sync: async () => {},

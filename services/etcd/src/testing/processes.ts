@@ -1,4 +1,6 @@
-/** Starts members of Flotilla's or upstream etcd as processes on loopback, for tests and benchmarks. */
+/**
+ * Starts members of Flotilla's or upstream etcd as processes on loopback, for tests and benchmarks.
+ */
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, openSync, rmSync } from "node:fs";
@@ -10,18 +12,25 @@ import { getProgram } from "@flotilla/testing/programs.ts";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../../..");
 
-/** Which binary to run: Flotilla's etcd as bundled for clusters, Flotilla's etcd as tests run it, or upstream etcd. */
+/**
+ * Which binary to run: Flotilla's etcd as bundled for clusters, Flotilla's etcd as tests run it, or
+ * upstream etcd.
+ */
 export type Kind = "bundle" | "source" | "etcd";
 
-/** Returns the version of the real etcd on the PATH, such as "3.6.13", or undefined if there is none. */
+/**
+ * Returns the version of the real etcd on the PATH, such as "3.6.13", or undefined if there is
+ * none.
+ */
 export const realEtcdVersion = (): string | undefined =>
   /Version: (\S+)/.exec(spawnSync("etcd", ["--version"], { encoding: "utf8" }).stdout ?? "")?.[1];
 
 export const hasRealEtcd = () => realEtcdVersion() !== undefined;
 
 /**
- * Tests of the kind "source" run with the flags of `flotilla up --failover fast`: they need many elections in little time, and an election
- * caused by a busy host must not fail their writes. The simulations cover the default timing.
+ * Tests of the kind "source" run with the flags of `flotilla up --failover fast`: they need many
+ * elections in little time, and an election caused by a busy host must not fail their writes. The
+ * simulations cover the default timing.
  */
 const FAST_FAILOVER = ["--experimental-early-election", "--experimental-proposal-retry"];
 
@@ -45,7 +54,12 @@ export class EtcdCluster {
     this.dir = mkdtempSync(join(tmpdir(), `etcd-${kind}-`));
   }
 
-  static async start(kind: Kind, size = 3, flags: readonly string[] = [], scheme = "http"): Promise<EtcdCluster> {
+  static async start(
+    kind: Kind,
+    size = 3,
+    flags: readonly string[] = [],
+    scheme = "http",
+  ): Promise<EtcdCluster> {
     const ports = await freePorts(size * 2);
     const members = Array.from({ length: size }, (_, i) => ({
       name: `m${i}`,
@@ -58,18 +72,26 @@ export class EtcdCluster {
     return cluster;
   }
 
-  /** Reserves addresses for one more member. The caller adds it to the cluster and then calls `run`. */
+  /**
+   * Reserves addresses for one more member. The caller adds it to the cluster and then calls `run`.
+   */
   async newMember(): Promise<Member> {
     const [client, peer] = await freePorts(2);
     const clientUrl = `http://127.0.0.1:${client}`;
-    const m: Member = { name: `m${this.members.length}`, clientUrl, peerUrl: `http://127.0.0.1:${peer}`, process: undefined };
+    const m: Member = {
+      name: `m${this.members.length}`,
+      clientUrl,
+      peerUrl: `http://127.0.0.1:${peer}`,
+      process: undefined,
+    };
     this.members.push(m);
     return m;
   }
 
   run(m: Member, more: readonly string[] = []): void {
     const log = openSync(join(this.dir, `${m.name}.log`), "a");
-    const [command, ...first] = this.kind === "etcd" ? ["etcd"] : flotillaCommand(this.kind === "bundle");
+    const [command, ...first] =
+      this.kind === "etcd" ? ["etcd"] : flotillaCommand(this.kind === "bundle");
     const args = [
       ...first,
       "--name",
@@ -90,7 +112,10 @@ export class EtcdCluster {
       ...this.flags,
       ...more,
     ];
-    m.process = spawn(command!, args, { stdio: ["ignore", log, log], env: { ...process.env, ...ENVIRONMENT } });
+    m.process = spawn(command!, args, {
+      stdio: ["ignore", log, log],
+      env: { ...process.env, ...ENVIRONMENT },
+    });
   }
 
   async kill(m: Member, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
@@ -107,7 +132,10 @@ export class EtcdCluster {
   }
 }
 
-/** The environment that a cluster sets for its etcd members. The compile cache persists, so that a restarted member can use it. */
+/**
+ * The environment that a cluster sets for its etcd members. The compile cache persists, so that a
+ * restarted member can use it.
+ */
 const ENVIRONMENT = {
   UV_THREADPOOL_SIZE: "2",
   MALLOC_MMAP_THRESHOLD_: "131072",
@@ -117,11 +145,17 @@ const ENVIRONMENT = {
 };
 
 /**
- * Returns the command for Flotilla's etcd. The bundle runs with the same Node flags as in a cluster. Tests run the sources, unless `npm
- * test` has built etcd.
+ * Returns the command for Flotilla's etcd. The bundle runs with the same Node flags as in a
+ * cluster. Tests run the sources, unless `npm test` has built etcd.
  */
 function flotillaCommand(bundled: boolean): string[] {
   const bundle = join(root, "dist/etcd.mjs");
   if (!bundled || !existsSync(bundle)) return [process.execPath, getProgram("etcd")];
-  return [process.execPath, "--min-semi-space-size=1", "--max-semi-space-size=4", "--v8-pool-size=1", bundle];
+  return [
+    process.execPath,
+    "--min-semi-space-size=1",
+    "--max-semi-space-size=4",
+    "--v8-pool-size=1",
+    bundle,
+  ];
 }

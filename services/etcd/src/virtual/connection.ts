@@ -13,11 +13,15 @@ import {
 } from "@flotilla/rpc/transport";
 
 /**
- * Simulates the subset of HTTP/2 that gRPC uses. Like TCP, a connection delivers everything in order or breaks. Both ends are the real
- * code: the calls of `@flotilla/rpc` and the member's routers.
+ * Simulates the subset of HTTP/2 that gRPC uses. Like TCP, a connection delivers everything in
+ * order or breaks. Both ends are the real code: the calls of `@flotilla/rpc` and the member's
+ * routers.
  */
 export interface Wire {
-  /** Calls `deliver` on the other side, after everything that was sent before. If the connection is broken, it never calls it. */
+  /**
+   * Calls `deliver` on the other side, after everything that was sent before. If the connection is
+   * broken, it never calls it.
+   */
   toServer(deliver: () => void): void;
   toClient(deliver: () => void): void;
   /** Runs code in the client's process, or in the server's. */
@@ -25,7 +29,10 @@ export interface Wire {
   readonly callee: Enter;
 }
 
-/** Runs code in a simulated process. It is deferred while the process is paused, and dropped if it has exited. */
+/**
+ * Runs code in a simulated process. It is deferred while the process is paused, and dropped if it
+ * has exited.
+ */
 export type Enter = (code: () => void) => void;
 
 export const runInline: Enter = (code) => code();
@@ -33,7 +40,9 @@ export const runInline: Enter = (code) => code();
 /** The wire of a closed connection. */
 const CLOSED_WIRE: Wire = { toServer() {}, toClient() {}, caller: runInline, callee: runInline };
 
-/** The flow control window: a sender has to wait while more than this is in flight to one receiver. */
+/**
+ * The flow control window: a sender has to wait while more than this is in flight to one receiver.
+ */
 const WINDOW_BYTES = 4096;
 const MAX_HEADERS_BYTES = 64 << 10;
 
@@ -51,7 +60,10 @@ export class SimConnection implements Connection {
   /** The session that is shared by all of the server's calls on this connection. */
   private readonly serverSide = { socket: {} as Socket, destroyed: false };
 
-  /** @param onClosed called as soon as the connection is closed, whatever the state of the processes at its ends */
+  /**
+   * @param onClosed called as soon as the connection is closed, whatever the state of the processes
+   *   at its ends
+   */
   constructor(wire: Wire, router: () => Pick<Router, "handle"> | undefined, onClosed = () => {}) {
     const toClient = (deliver: () => void) =>
       wire.toClient(() => {
@@ -63,7 +75,10 @@ export class SimConnection implements Connection {
     this.onClosed = onClosed;
   }
 
-  /** Starts the handshake: the connection counts as established once the other side has responded. Then `up` is called. */
+  /**
+   * Starts the handshake: the connection counts as established once the other side has responded.
+   * Then `up` is called.
+   */
   establish(up: () => void): void {
     this.established = false;
     this.ping(() => {
@@ -82,7 +97,10 @@ export class SimConnection implements Connection {
   }
 
   request(block: Buffer, handler: StreamHandler): OpenStream {
-    const headers = new HpackDecoder({ maxTableBytes: 0, maxHeadersBytes: MAX_HEADERS_BYTES }).decode(block);
+    const headers = new HpackDecoder({
+      maxTableBytes: 0,
+      maxHeadersBytes: MAX_HEADERS_BYTES,
+    }).decode(block);
     const client = new ClientEnd(this.wire, headers, handler, this.serverSide);
     if (this.closed) {
       queueMicrotask(() => client.over(new UnsentError(new Error("connect ECONNREFUSED"))));
@@ -147,8 +165,8 @@ class ClientEnd implements OpenStream {
     this.waitingBytes += copy.length;
     this.wire.toServer(() => {
       if (!this.server.closed) this.server.onData(copy);
-      // Overwrites the chunk, because the real connection reuses its memory. Code that has kept the chunk instead of copying it
-      // then fails.
+      // Overwrites the chunk, because the real connection reuses its memory. Code that has kept the
+      // chunk instead of copying it then fails.
       copy.fill(0xdd);
       this.waitingBytes -= copy.length;
       if (this.pendingWriteCallbacks.delete(taken)) taken();

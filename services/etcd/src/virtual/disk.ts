@@ -6,7 +6,10 @@ interface File {
   /** The appended chunks. They are concatenated when the file is read. */
   chunks: Buffer[];
   length: number;
-  /** How many bytes from the start are on the disk for certain. The rest may be lost in a power failure. */
+  /**
+   * How many bytes from the start are on the disk for certain. The rest may be lost in a power
+   * failure.
+   */
   durableBytes: number;
   /** If this is beyond `length`, zeros follow the contents up to here. */
   zerosEndBytes?: number;
@@ -17,14 +20,17 @@ const SYNC_MS = [0.1, 2] as const;
 const SECTOR_BYTES = 512;
 
 /**
- * The disk of one node, whose files survive process exits. After a power failure only some prefix of the unsynced data remains, perhaps
- * with zeroed sectors.
+ * The disk of one node, whose files survive process exits. After a power failure only some prefix
+ * of the unsynced data remains, perhaps with zeroed sectors.
  */
 export class SimDisk {
   private readonly simulator: Simulator;
   private readonly onViolation: (what: string) => void;
   private readonly files = new Map<string, File>();
-  /** Removed files whose directory has not been fsynced since. They may reappear after a power failure. */
+  /**
+   * Removed files whose directory has not been fsynced since. They may reappear after a power
+   * failure.
+   */
   private readonly unsyncedRemovals = new Map<string, File>();
   private generation = 0;
   /** How many times slower than a good disk it is. */
@@ -43,15 +49,19 @@ export class SimDisk {
   }
 
   /**
-   * Returns the disk for one process, whose completions are delivered through `enter`. When it exits, its pending operations never
-   * complete.
+   * Returns the disk for one process, whose completions are delivered through `enter`. When it
+   * exits, its pending operations never complete.
    */
   process(enter: Enter = runInline): Disk {
     const generation = ++this.generation;
     const alive = () => generation === this.generation;
     const ioDelay = ([from, to]: readonly [number, number]) =>
       new Promise<void>((resolve) => {
-        if (alive()) this.simulator.after(this.simulator.between(from, to) * this.slowness, () => alive() && enter(resolve));
+        if (alive())
+          this.simulator.after(
+            this.simulator.between(from, to) * this.slowness,
+            () => alive() && enter(resolve),
+          );
       });
     return {
       mkdir() {},
@@ -100,7 +110,8 @@ export class SimDisk {
       if (unsynced === 0) continue;
       const length = file.durableBytes + Math.floor(simulator.random.next() * (unsynced + 1));
       const data = Buffer.from(contents(file).subarray(0, length));
-      // The file may already have its new length while some of its sectors are still empty. The disk writes them in any order.
+      // The file may already have its new length while some of its sectors are still empty. The
+      // disk writes them in any order.
       if (simulator.chance(0.5)) {
         for (let from = file.durableBytes; from < length; ) {
           const to = Math.min(length, (Math.floor(from / SECTOR_BYTES) + 1) * SECTOR_BYTES);
@@ -110,7 +121,8 @@ export class SimDisk {
       }
       Object.assign(file, fileOf(data));
     }
-    for (const [path, file] of this.unsyncedRemovals) if (simulator.chance(0.5) && !this.files.has(path)) this.files.set(path, file);
+    for (const [path, file] of this.unsyncedRemovals)
+      if (simulator.chance(0.5) && !this.files.has(path)) this.files.set(path, file);
     this.unsyncedRemovals.clear();
   }
 
@@ -119,14 +131,19 @@ export class SimDisk {
     this.unsyncedRemovals.clear();
   }
 
-  /** Returns all files by their paths. Each byte is a character, so that they can be kept as JSON. */
+  /**
+   * Returns all files by their paths. Each byte is a character, so that they can be kept as JSON.
+   */
   save(): Record<string, string> {
-    return Object.fromEntries([...this.files].map(([path, file]) => [path, contents(file).toString("latin1")]));
+    return Object.fromEntries(
+      [...this.files].map(([path, file]) => [path, contents(file).toString("latin1")]),
+    );
   }
 
   /** Fills an empty disk with saved files. */
   load(files: Readonly<Record<string, string>>): void {
-    for (const [path, text] of Object.entries(files)) this.files.set(path, fileOf(Buffer.from(text, "latin1")));
+    for (const [path, text] of Object.entries(files))
+      this.files.set(path, fileOf(Buffer.from(text, "latin1")));
   }
 
   private list(path: string): string[] {
@@ -145,11 +162,15 @@ export class SimDisk {
     }
   }
 
-  private handle(file: File, ioDelay: (rangeMs: readonly [number, number]) => Promise<void>): DiskFile {
+  private handle(
+    file: File,
+    ioDelay: (rangeMs: readonly [number, number]) => Promise<void>,
+  ): DiskFile {
     let writing = 0;
     let closed = false;
     const mustBeOpen = () => {
-      // A real file descriptor may have been reused by now, and the write would corrupt another file.
+      // A real file descriptor may have been reused by now, and the write would corrupt another
+      // file.
       if (closed) this.onViolation("a closed file is written");
     };
     const append = async (data: Buffer, zerosBytes = 0) => {
@@ -164,7 +185,10 @@ export class SimDisk {
       if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
       if (zerosBytes > 0) file.zerosEndBytes = file.length + zerosBytes;
     };
-    /** Syncs the end of the file from `fromBytes` on. If something before it isn't synced, a power failure may still lose both. */
+    /**
+     * Syncs the end of the file from `fromBytes` on. If something before it isn't synced, a power
+     * failure may still lose both.
+     */
     const syncFrom = async (fromBytes: number) => {
       const upTo = file.length;
       const synced = ioDelay(SYNC_MS).then(() => {
@@ -195,11 +219,18 @@ function contents(file: File): Buffer {
   return file.chunks[0]!;
 }
 
-/** Copies into an unpooled buffer. Node allocates small buffers from shared 64 KB slabs, which each small write would retain. */
+/**
+ * Copies into an unpooled buffer. Node allocates small buffers from shared 64 KB slabs, which each
+ * small write would retain.
+ */
 function copyOf(data: Uint8Array): Buffer {
   const copy = Buffer.allocUnsafeSlow(data.length);
   copy.set(data);
   return copy;
 }
 
-const fileOf = (data: Buffer): File => ({ chunks: [copyOf(data)], length: data.length, durableBytes: data.length });
+const fileOf = (data: Buffer): File => ({
+  chunks: [copyOf(data)],
+  length: data.length,
+  durableBytes: data.length,
+});

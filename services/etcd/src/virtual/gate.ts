@@ -6,8 +6,9 @@ type State =
   | { readonly kind: "ended" };
 
 /**
- * Every event of a simulated process goes through its gate: timers, messages and disk completions. So a process that has exited never runs
- * again, and a paused one handles everything later, as after SIGSTOP and SIGCONT.
+ * Every event of a simulated process goes through its gate: timers, messages and disk completions.
+ * So a process that has exited never runs again, and a paused one handles everything later, as
+ * after SIGSTOP and SIGCONT.
  */
 export class Gate {
   private state: State = { kind: "running" };
@@ -30,7 +31,10 @@ export class Gate {
     if (this.state.kind === "running") this.state = { kind: "paused", timers: [], others: [] };
   }
 
-  /** Resumes the process. As in Node's event loop, the timers that are due run first, then the I/O that has arrived. */
+  /**
+   * Resumes the process. As in Node's event loop, the timers that are due run first, then the I/O
+   * that has arrived.
+   */
   resume(): void {
     if (this.state.kind !== "paused") return;
     const { timers, others } = this.state;
@@ -55,7 +59,9 @@ export class Gate {
         const due = () => {
           if (!canceled) fn();
         };
-        const timer = simulator.after(delayMs, () => (this.state.kind === "paused" ? this.state.timers.push(due) : this.enter(due)));
+        const timer = simulator.after(delayMs, () =>
+          this.state.kind === "paused" ? this.state.timers.push(due) : this.enter(due),
+        );
         return {
           cancel: () => {
             canceled = true;

@@ -19,7 +19,10 @@ export interface Limits {
   readonly maxSegmentBytes: number;
 }
 
-/** These limits are small, so that a run of a few seconds includes full segments, snapshots and truncated logs. */
+/**
+ * These limits are small, so that a run of a few seconds includes full segments, snapshots and
+ * truncated logs.
+ */
 const SMALL: Limits = { snapshotCount: 60, maxLogEntries: 16, maxSegmentBytes: 8 << 10 };
 
 /** The interval of watch progress notifications. */
@@ -39,7 +42,10 @@ export interface MemberOptions {
   readonly onViolation: (what: string) => void;
   /** Whether leaders serve lease-based reads. All clocks must then run at the same rate. */
   readonly leaseReads?: boolean;
-  /** Whether the member runs with `--experimental-early-election` and `--experimental-proposal-retry`. */
+  /**
+   * Whether the member runs with `--experimental-early-election` and
+   * `--experimental-proposal-retry`.
+   */
   readonly fastFailover?: boolean;
   /** When the member cuts WAL segments and takes snapshots. By default very often. */
   readonly limits?: Limits;
@@ -48,14 +54,26 @@ export interface MemberOptions {
 type State =
   | { readonly kind: "down" }
   | { readonly kind: "starting"; readonly clock: SimulatorClock; readonly gate: Gate }
-  | { readonly kind: "up"; readonly clock: SimulatorClock; readonly gate: Gate; readonly member: Member; readonly transport: SimTransport }
+  | {
+      readonly kind: "up";
+      readonly clock: SimulatorClock;
+      readonly gate: Gate;
+      readonly member: Member;
+      readonly transport: SimTransport;
+    }
   | { readonly kind: "removed" };
 
 /** A connection that was refused, so that every call on it fails. */
-const REFUSED = new SimConnection({ toServer() {}, toClient() {}, caller: runInline, callee: runInline }, () => undefined);
+const REFUSED = new SimConnection(
+  { toServer() {}, toClient() {}, caller: runInline, callee: runInline },
+  () => undefined,
+);
 REFUSED.close();
 
-/** One simulated node. Its disk persists, while processes with the real etcd code start and exit on it. */
+/**
+ * One simulated node. Its disk persists, while processes with the real etcd code start and exit on
+ * it.
+ */
 export class SimMember {
   readonly name: string;
   readonly url: string;
@@ -113,8 +131,11 @@ export class SimMember {
     this.boot(clock, gate).catch((error) => {
       if (this.state.kind !== "starting" || this.state.clock !== clock) return;
       this.failedStarts++;
-      // Some failures are expected: the disk is broken or full, or a joining member can reach no peer. The process exits and is restarted.
-      if (/EIO|ENOSPC|cannot fetch cluster info|has no member with the peer URLs/.test(error.message))
+      // Some failures are expected: the disk is broken or full, or a joining member can reach no
+      // peer. The process exits and is restarted.
+      if (
+        /EIO|ENOSPC|cannot fetch cluster info|has no member with the peer URLs/.test(error.message)
+      )
         return this.stop(`could not start: ${error.message}`, false);
       if (this.hasLostDisk && /has already been bootstrapped/.test(error.message))
         return this.stop(`refuses to start: ${error.message}`, false);
@@ -127,13 +148,17 @@ export class SimMember {
   }
 
   /**
-   * Pauses the process, as SIGSTOP does. Its connections stay open, and everything that arrives has to wait.
+   * Pauses the process, as SIGSTOP does. Its connections stay open, and everything that arrives has
+   * to wait.
    * @param durationMs none: until `resume`
    */
   pause(durationMs?: number): void {
     const { state } = this;
     if (state.kind !== "up") return;
-    this.simulator.note(this.name, durationMs === undefined ? "is paused" : `is paused for ${Math.round(durationMs)} ms`);
+    this.simulator.note(
+      this.name,
+      durationMs === undefined ? "is paused" : `is paused for ${Math.round(durationMs)} ms`,
+    );
     state.gate.pause();
     if (durationMs === undefined) return;
     this.simulator.after(durationMs, () => {
@@ -146,11 +171,17 @@ export class SimMember {
     if (this.state.kind === "up") this.state.gate.resume();
   }
 
-  /** Simulates CPU starvation: each event loop iteration takes this long, so that timers fire late and messages queue up. */
+  /**
+   * Simulates CPU starvation: each event loop iteration takes this long, so that timers fire late
+   * and messages queue up.
+   */
   beBusy(turnMs: number, durationMs: number): void {
     const { state, simulator } = this;
     if (state.kind !== "up") return;
-    simulator.note(this.name, `needs ${Math.round(turnMs)} ms for each turn for ${Math.round(durationMs)} ms`);
+    simulator.note(
+      this.name,
+      `needs ${Math.round(turnMs)} ms for each turn for ${Math.round(durationMs)} ms`,
+    );
     const endMs = simulator.nowMs + durationMs;
     const turn = () => {
       if (state.gate.kind !== "running" || simulator.nowMs >= endMs) return;
@@ -197,8 +228,10 @@ export class SimMember {
 
   private async boot(clock: SimulatorClock, gate: Gate): Promise<void> {
     const { simulator, network, log, options, config } = this;
-    const alive = () => (this.state.kind === "starting" || this.state.kind === "up") && this.state.clock === clock;
-    const onDiskFailure = (error: Error) => alive() && this.stop(`its disk failed: ${error.message}`, false);
+    const alive = () =>
+      (this.state.kind === "starting" || this.state.kind === "up") && this.state.clock === clock;
+    const onDiskFailure = (error: Error) =>
+      alive() && this.stop(`its disk failed: ${error.message}`, false);
     const start = await prepareStart(
       config,
       {
@@ -228,12 +261,19 @@ export class SimMember {
         random: simulator.random,
         log,
         peers: transport,
-        bcrypt: { hash: () => Promise.reject(new Error("a simulated etcd member doesn't support passwords")) },
+        bcrypt: {
+          hash: () =>
+            Promise.reject(new Error("a simulated etcd member doesn't support passwords")),
+        },
         defer,
         exit,
         receive: (_from, messages, step) => step(messages),
         acceptsFrom: () => true,
-        leaderChanged: (leader) => simulator.note(this.name, `follows ${this.nameOf(leader)} in term ${member.replica.node.term}`),
+        leaderChanged: (leader) =>
+          simulator.note(
+            this.name,
+            `follows ${this.nameOf(leader)} in term ${member.replica.node.term}`,
+          ),
         tuning: { rules: options.rules, maxLogEntries: this.limits.maxLogEntries },
       },
       config,
@@ -261,7 +301,9 @@ export class SimMember {
   }
 
   private nameOf(id: number): string {
-    return id === 0 ? "no leader" : (this.running?.replica.stateMachine.members.get(id)?.name ?? String(id));
+    return id === 0
+      ? "no leader"
+      : (this.running?.replica.stateMachine.members.get(id)?.name ?? String(id));
   }
 
   private configure(): EtcdConfig {
@@ -282,18 +324,29 @@ export class SimMember {
     });
   }
 
-  /** Returns the dialer with which a starting member queries its peers, before its transport exists. */
+  /**
+   * Returns the dialer with which a starting member queries its peers, before its transport exists.
+   */
   private dial(enter: Enter): Dial {
-    return (url) => (this.network.isCut(this.url, url) ? undefined : this.network.connect(this.url, url, "peers", enter)) ?? REFUSED;
+    return (url) =>
+      (this.network.isCut(this.url, url)
+        ? undefined
+        : this.network.connect(this.url, url, "peers", enter)) ?? REFUSED;
   }
 
-  /** Returns a logger. An error in the log counts as a violation, unless the disk is broken or full. */
+  /**
+   * Returns a logger. An error in the log counts as a violation, unless the disk is broken or full.
+   */
   private logger(): Logger {
     const show = (keys?: Record<string, unknown>) =>
       Object.entries(keys ?? {})
-        .map(([k, v]) => ` ${k}=${v instanceof Error ? v.message : typeof v === "object" ? JSON.stringify(v) : v}`)
+        .map(
+          ([k, v]) =>
+            ` ${k}=${v instanceof Error ? v.message : typeof v === "object" ? JSON.stringify(v) : v}`,
+        )
         .join("");
-    const info = (message: string, keys?: Record<string, unknown>) => this.simulator.note(this.name, message + show(keys));
+    const info = (message: string, keys?: Record<string, unknown>) =>
+      this.simulator.note(this.name, message + show(keys));
     const log: Logger = {
       debug() {},
       info,
@@ -301,7 +354,9 @@ export class SimMember {
       error: (message, keys) => {
         info(message, keys);
         if (!this.disk.broken && !/ENOSPC/.test(String(keys?.["error"])))
-          this.options.onViolation(`${this.name} logs "${message}": ${(keys?.["error"] as Error | undefined)?.stack}`);
+          this.options.onViolation(
+            `${this.name} logs "${message}": ${(keys?.["error"] as Error | undefined)?.stack}`,
+          );
       },
       with: () => log,
     };

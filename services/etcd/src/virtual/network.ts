@@ -30,8 +30,9 @@ export const HALF_OPEN_TIMEOUT_MS = 5000;
 export const CLOSE_DELAY_MS = [0.2, 2] as const;
 
 /**
- * The network between the nodes. It drops, duplicates, delays and reorders messages, and can be partitioned in one or both directions. If a
- * process exits, its connections are closed. If a node loses power, they stay half-open.
+ * The network between the nodes. It drops, duplicates, delays and reorders messages, and can be
+ * partitioned in one or both directions. If a process exits, its connections are closed. If a node
+ * loses power, they stay half-open.
  */
 export class SimNetwork {
   faults: NetworkFaults = QUIET;
@@ -55,7 +56,10 @@ export class SimNetwork {
     for (const t of this.transports) t.appeared(host.url);
   }
 
-  /** Called when a process has exited. With `silently` its node has lost power, so its connections stay half-open until they time out. */
+  /**
+   * Called when a process has exited. With `silently` its node has lost power, so its connections
+   * stay half-open until they time out.
+   */
   processExited(url: string, silently: boolean): void {
     this.hosts.delete(url);
     const connections = this.connections.get(url) ?? [];
@@ -67,7 +71,12 @@ export class SimNetwork {
   }
 
   /** Opens a connection for calls. Returns undefined if no process listens at this address. */
-  connect(from: string, url: string, what: "clients" | "peers" = "clients", caller = runInline): SimConnection | undefined {
+  connect(
+    from: string,
+    url: string,
+    what: "clients" | "peers" = "clients",
+    caller = runInline,
+  ): SimConnection | undefined {
     const host = this.hosts.get(url);
     if (!host) return undefined;
     const open = this.connections.get(url) ?? new Set();
@@ -81,7 +90,10 @@ export class SimNetwork {
     return connection;
   }
 
-  /** Opens a connection as a real client does: it is established after a short delay, or refused if no process listens there. */
+  /**
+   * Opens a connection as a real client does: it is established after a short delay, or refused if
+   * no process listens there.
+   */
   dial(from: string, url: string, events: ConnectionEvents, caller: Enter): SimConnection {
     const connection = this.connect(from, url, "clients", caller);
     if (connection) {
@@ -144,14 +156,21 @@ export class SimNetwork {
   datagram(from: string, to: string, deliver: () => void): void {
     if (this.isCut(from, to) || this.simulator.chance(this.faults.loss)) return;
     const copies = this.simulator.chance(this.faults.duplication) ? 2 : 1;
-    for (let i = 0; i < copies; i++) this.simulator.after(this.delayMs(), () => this.isCut(from, to) || deliver());
+    for (let i = 0; i < copies; i++)
+      this.simulator.after(this.delayMs(), () => this.isCut(from, to) || deliver());
   }
 
   /**
-   * Returns a bidirectional connection that delivers in order, like TCP. If it hits a partition, nothing more is delivered in that
-   * direction, and after a timeout `onBroken` is called once.
+   * Returns a bidirectional connection that delivers in order, like TCP. If it hits a partition,
+   * nothing more is delivered in that direction, and after a timeout `onBroken` is called once.
    */
-  wire(from: string, to: string, onBroken: () => void, caller = runInline, callee = runInline): Wire {
+  wire(
+    from: string,
+    to: string,
+    onBroken: () => void,
+    caller = runInline,
+    callee = runInline,
+  ): Wire {
     let broken = false;
     const direction = (a: string, b: string, enter: Enter) => {
       let freeUs = 0;
@@ -169,6 +188,11 @@ export class SimNetwork {
         });
       };
     };
-    return { toServer: direction(from, to, callee), toClient: direction(to, from, caller), caller, callee };
+    return {
+      toServer: direction(from, to, callee),
+      toClient: direction(to, from, caller),
+      caller,
+      callee,
+    };
   }
 }

@@ -11,20 +11,28 @@ interface Event {
 /** Runs pending microtasks after an event, before the next one. */
 export type FlushMicrotasks = () => Promise<void>;
 
-/** A fixed number of rounds keeps the order of long promise chains reproducible. etcd needs no more than these. */
+/**
+ * A fixed number of rounds keeps the order of long promise chains reproducible. etcd needs no more
+ * than these.
+ */
 const flushSomeMicrotasks: FlushMicrotasks = async () => {
   for (let i = 0; i < 6; i++) await undefined;
 };
 
-/** Drains the microtask queue, however long the promise chains are. This takes several times as long. */
-export const flushAllMicrotasks: FlushMicrotasks = () => new Promise((resolve) => void setImmediate(resolve));
+/**
+ * Drains the microtask queue, however long the promise chains are. This takes several times as
+ * long.
+ */
+export const flushAllMicrotasks: FlushMicrotasks = () =>
+  new Promise((resolve) => void setImmediate(resolve));
 
 /** How many of the last lines of the trace a failure shows. */
 const TAIL_LINES = 60;
 
 /**
- * Provides virtual time and randomness for the simulation. Events happen one at a time. Events with the same timestamp happen in the
- * order in which they were scheduled, so the seed determines the whole run.
+ * Provides virtual time and randomness for the simulation. Events happen one at a time. Events with
+ * the same timestamp happen in the order in which they were scheduled, so the seed determines the
+ * whole run.
  */
 export class Simulator {
   readonly random: Random;
@@ -39,7 +47,12 @@ export class Simulator {
   /** The Unix time at which virtual time begins. */
   readonly epochMs: number;
 
-  constructor(seed: number, print?: (line: string) => void, flushMicrotasks = flushSomeMicrotasks, epochMs = EPOCH_MS) {
+  constructor(
+    seed: number,
+    print?: (line: string) => void,
+    flushMicrotasks = flushSomeMicrotasks,
+    epochMs = EPOCH_MS,
+  ) {
     this.random = seededRandom(seed);
     this.print = print;
     this.flushMicrotasks = flushMicrotasks;
@@ -64,7 +77,11 @@ export class Simulator {
   }
 
   after(delayMs: number, run: () => void): Timer {
-    const event: Event = { atUs: this.nowUs + Math.max(0, Math.round(delayMs * 1000)), order: this.order++, run };
+    const event: Event = {
+      atUs: this.nowUs + Math.max(0, Math.round(delayMs * 1000)),
+      order: this.order++,
+      run,
+    };
     this.push(event);
     return {
       cancel: () => {
@@ -162,7 +179,10 @@ export interface ClockFault {
   readonly offsetMs: number;
 }
 
-/** Node's timers wait at least a millisecond. Without this, a component that waits for a tiny remainder would spin forever. */
+/**
+ * Node's timers wait at least a millisecond. Without this, a component that waits for a tiny
+ * remainder would spin forever.
+ */
 const MIN_TIMER_MS = 1;
 
 /** The timer of a process that has exited. */
@@ -171,7 +191,10 @@ const NEVER: Timer = { cancel() {} };
 /** A clock's source of time and timers. */
 export type Timeline = Pick<Simulator, "nowMs" | "after" | "epochMs">;
 
-/** The clock of one process. It may run fast or slow, and its wall clock may jump. Its timers are canceled when the process exits. */
+/**
+ * The clock of one process. It may run fast or slow, and its wall clock may jump. Its timers are
+ * canceled when the process exits.
+ */
 export class SimulatorClock implements Clock {
   readonly isSimulated = true;
   private readonly simulator: Timeline;

@@ -10,7 +10,10 @@ import { type Enter, SimConnection } from "./connection.ts";
 import { CLOSE_DELAY_MS, HALF_OPEN_TIMEOUT_MS, type Host, type SimNetwork } from "./network.ts";
 
 const RECONNECT_MS = [15, 250] as const;
-/** A scratch buffer for encoding messages, which are then copied. Allocating for each of the many heartbeats is far slower in a browser. */
+/**
+ * A scratch buffer for encoding messages, which are then copied. Allocating for each of the many
+ * heartbeats is far slower in a browser.
+ */
 const SCRATCH = Buffer.allocUnsafeSlow(4096);
 
 interface SimLink {
@@ -19,7 +22,10 @@ interface SimLink {
   connection: SimConnection | undefined;
   /** The process at the other end of the connection. */
   host: Host | undefined;
-  /** Messages that wait until the other side has accepted the connection. It is undefined afterwards. */
+  /**
+   * Messages that wait until the other side has accepted the connection. It is undefined
+   * afterwards.
+   */
   waiting: (() => void)[] | undefined;
 }
 
@@ -36,7 +42,12 @@ export class SimTransport implements PeerTransport {
   private readonly enter: Enter;
 
   /** @param enter runs code in the process that owns this transport */
-  constructor(network: SimNetwork, { self, clusterId, dataId = "" }: Identity, url: string, enter: Enter) {
+  constructor(
+    network: SimNetwork,
+    { self, clusterId, dataId = "" }: Identity,
+    url: string,
+    enter: Enter,
+  ) {
     this.enter = enter;
     this.network = network;
     this.self = self;
@@ -60,7 +71,13 @@ export class SimTransport implements PeerTransport {
     }
     for (const [id, url] of requested) {
       if (this.links.has(id)) continue;
-      const link: SimLink = { url, state: "connecting", connection: undefined, host: undefined, waiting: undefined };
+      const link: SimLink = {
+        url,
+        state: "connecting",
+        connection: undefined,
+        host: undefined,
+        waiting: undefined,
+      };
       this.links.set(id, link);
       this.connect(id, link);
     }
@@ -90,8 +107,11 @@ export class SimTransport implements PeerTransport {
         if (!host || this.network.host(link.url) !== host) return;
         host.enter(() => {
           if (host.receive(this.self, readBatch(bytes)) || link.connection !== connection) return;
-          // Over real sockets, the Exchange call fails with a "member removed" error. Here the member is notified directly.
-          this.network.datagram(link.url, this.url, () => this.enter(() => this.events.removed(m.to)));
+          // Over real sockets, the Exchange call fails with a "member removed" error. Here the
+          // member is notified directly.
+          this.network.datagram(link.url, this.url, () =>
+            this.enter(() => this.events.removed(m.to)),
+          );
         });
       };
       const transmit = () => this.network.datagram(this.url, link.url, deliver);
@@ -115,9 +135,11 @@ export class SimTransport implements PeerTransport {
 
   vanished(url: string, silently: boolean): void {
     this.each(url, (id, link) => {
-      // After a process has exited, the next connection attempt is refused, which shows its peers that it is down.
+      // After a process has exited, the next connection attempt is refused, which shows its peers
+      // that it is down.
       const cut = this.network.isCut(url, this.url) || this.network.isCut(this.url, url);
-      const delayMs = silently || cut ? HALF_OPEN_TIMEOUT_MS : this.network.simulator.between(...CLOSE_DELAY_MS);
+      const delayMs =
+        silently || cut ? HALF_OPEN_TIMEOUT_MS : this.network.simulator.between(...CLOSE_DELAY_MS);
       const { connection } = link;
       this.network.simulator.after(delayMs, () => {
         this.broken(id, link, connection);
@@ -139,7 +161,8 @@ export class SimTransport implements PeerTransport {
   private connect(id: NodeId, link: SimLink): void {
     const { simulator } = this.network;
     simulator.after(simulator.between(...RECONNECT_MS), () => {
-      const reachable = !this.network.isCut(this.url, link.url) && !this.network.isCut(link.url, this.url);
+      const reachable =
+        !this.network.isCut(this.url, link.url) && !this.network.isCut(link.url, this.url);
       const host = this.network.host(link.url);
       if (host && reachable) host.enter(() => this.enter(() => this.connected(id, link, host)));
     });
@@ -148,13 +171,19 @@ export class SimTransport implements PeerTransport {
   private connected(id: NodeId, link: SimLink, host: Host): void {
     if (link.state !== "connecting" || this.network.host(link.url) !== host) return;
     link.state = "up";
-    const wire = this.network.wire(this.url, link.url, () => this.broken(id, link, connection), this.enter, host.enter);
+    const wire = this.network.wire(
+      this.url,
+      link.url,
+      () => this.broken(id, link, connection),
+      this.enter,
+      host.enter,
+    );
     const connection = new SimConnection(wire, () => this.network.host(link.url)?.peers);
     link.connection = connection;
     link.host = host;
     link.waiting = [];
-    // Opens the real Exchange call for its handshake. The messages themselves are sent separately, so that they can be
-    // reordered.
+    // Opens the real Exchange call for its handshake. The messages themselves are sent separately,
+    // so that they can be reordered.
     connection.call(
       { path: `${PEER_PATH}/Exchange`, metadata: this.headers },
       {

@@ -1,19 +1,36 @@
 import { matchesLabelSelector } from "@flotilla/api";
 import { intersectHosts } from "../routing/hosts.ts";
 import type { Unresolved } from "./references.ts";
-import { type AnyRoute, type Gateway, type GatewayListener, GROUP, type ParentReference } from "./types.ts";
+import {
+  type AnyRoute,
+  type Gateway,
+  type GatewayListener,
+  GROUP,
+  type ParentReference,
+} from "./types.ts";
 
 const ROUTE_KINDS = ["HTTPRoute", "GRPCRoute"];
 
-/** Returns the supported route kinds that a listener allows, and whether it also lists unsupported ones. */
-export function routeKinds({ allowedRoutes }: GatewayListener): { kinds: string[]; hasOthers: boolean } {
+/**
+ * Returns the supported route kinds that a listener allows, and whether it also lists unsupported
+ * ones.
+ */
+export function routeKinds({ allowedRoutes }: GatewayListener): {
+  kinds: string[];
+  hasOthers: boolean;
+} {
   const desired = allowedRoutes?.kinds;
   if (!desired?.length) return { kinds: ROUTE_KINDS, hasOthers: false };
-  const kinds = desired.filter(({ group = GROUP, kind }) => group === GROUP && ROUTE_KINDS.includes(kind)).map(({ kind }) => kind);
+  const kinds = desired
+    .filter(({ group = GROUP, kind }) => group === GROUP && ROUTE_KINDS.includes(kind))
+    .map(({ kind }) => kind);
   return { kinds, hasOthers: kinds.length < desired.length };
 }
 
-/** A listener to which a route is attached, with those of its hosts that the listener serves. "" means all. */
+/**
+ * A listener to which a route is attached, with those of its hosts that the listener serves. ""
+ * means all.
+ */
 export interface Attachment {
   listener: GatewayListener;
   hosts: string[];
@@ -30,26 +47,50 @@ export interface AttachInput {
   labelsOf(namespace: string): Record<string, string>;
 }
 
-/** Returns the listeners of a Gateway that a route attaches to through one of its `parentRefs`, or the reason why there are none. */
+/**
+ * Returns the listeners of a Gateway that a route attaches to through one of its `parentRefs`, or
+ * the reason why there are none.
+ */
 export function attach(input: AttachInput): Attachment[] | Unresolved {
   const { parent, kind, route } = input;
-  const named = input.listeners.filter(({ name, port }) => (parent.sectionName ?? name) === name && (parent.port ?? port) === port);
-  if (named.length === 0) return { reason: "NoMatchingParent", message: "the Gateway has no such listener" };
-  const allowed = named.filter((listener) => routeKinds(listener).kinds.includes(kind) && allowsNamespace(listener, input));
+  const named = input.listeners.filter(
+    ({ name, port }) => (parent.sectionName ?? name) === name && (parent.port ?? port) === port,
+  );
+  if (named.length === 0)
+    return { reason: "NoMatchingParent", message: "the Gateway has no such listener" };
+  const allowed = named.filter(
+    (listener) => routeKinds(listener).kinds.includes(kind) && allowsNamespace(listener, input),
+  );
   if (allowed.length === 0) {
-    return { reason: "NotAllowedByListeners", message: "no listener allows routes of this kind from this namespace" };
+    return {
+      reason: "NotAllowedByListeners",
+      message: "no listener allows routes of this kind from this namespace",
+    };
   }
   const names = route.spec.hostnames?.length ? route.spec.hostnames : [""];
   const attached = allowed
-    .map((listener) => ({ listener, hosts: names.flatMap((name) => intersectHosts(name, listener.hostname ?? "") ?? []) }))
+    .map((listener) => ({
+      listener,
+      hosts: names.flatMap((name) => intersectHosts(name, listener.hostname ?? "") ?? []),
+    }))
     .filter(({ hosts }) => hosts.length > 0);
   if (attached.length > 0) return attached;
-  return { reason: "NoMatchingListenerHostname", message: "no listener serves one of the hostnames" };
+  return {
+    reason: "NoMatchingListenerHostname",
+    message: "no listener serves one of the hostnames",
+  };
 }
 
-function allowsNamespace({ allowedRoutes }: GatewayListener, { gateway, route, labelsOf }: AttachInput): boolean {
+function allowsNamespace(
+  { allowedRoutes }: GatewayListener,
+  { gateway, route, labelsOf }: AttachInput,
+): boolean {
   const { from = "Same", selector } = allowedRoutes?.namespaces ?? {};
   if (from === "All") return true;
   if (from === "Same") return route.metadata.namespace === gateway.metadata.namespace;
-  return from === "Selector" && selector !== undefined && matchesLabelSelector(selector, labelsOf(route.metadata.namespace!));
+  return (
+    from === "Selector" &&
+    selector !== undefined &&
+    matchesLabelSelector(selector, labelsOf(route.metadata.namespace!))
+  );
 }

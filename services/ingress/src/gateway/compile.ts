@@ -8,7 +8,16 @@ import { getCertificate, type Sources } from "../sources.ts";
 import { attach, routeKinds } from "./attach.ts";
 import { isGranted, resolveBackend, type Unresolved } from "./references.ts";
 import { compileRules } from "./rules.ts";
-import type { AnyRoute, Gateway, GatewayListener, GrpcRoute, HttpRoute, ListenerStatus, ParentStatus, ReferenceGrant } from "./types.ts";
+import type {
+  AnyRoute,
+  Gateway,
+  GatewayListener,
+  GrpcRoute,
+  HttpRoute,
+  ListenerStatus,
+  ParentStatus,
+  ReferenceGrant,
+} from "./types.ts";
 import { GROUP } from "./types.ts";
 
 export interface GatewayInput {
@@ -19,7 +28,10 @@ export interface GatewayInput {
   grants: readonly ReferenceGrant[];
   sources: Sources;
   labelsOf(namespace: string): Record<string, string>;
-  /** Maps a Gateway port to the proxy's container port. Undefined until the Gateway's Service exists. */
+  /**
+   * Maps a Gateway port to the proxy's container port. Undefined until the Gateway's Service
+   * exists.
+   */
   podPort(gateway: Gateway, port: number): number | undefined;
   checkCertificate(certificate: Certificate): void;
 }
@@ -33,7 +45,9 @@ export interface DesiredGatewayStatus {
   listeners: (Omit<ListenerStatus, "conditions"> & { conditions: DesiredCondition[] })[];
 }
 
-export type DesiredParentStatus = Omit<ParentStatus, "conditions"> & { conditions: DesiredCondition[] };
+export type DesiredParentStatus = Omit<ParentStatus, "conditions"> & {
+  conditions: DesiredCondition[];
+};
 
 export interface CompiledGateways {
   entries: Entry[];
@@ -45,21 +59,35 @@ export type RouteKind = "HTTPRoute" | "GRPCRoute";
 
 const NOT_FOUND = { code: 404, body: "404 Not Found" };
 
-const condition = (type: string, successReason: string, problem: Unresolved | undefined): DesiredCondition =>
-  problem ? { type, status: "False", ...problem } : { type, status: "True", reason: successReason, message: "" };
+const condition = (
+  type: string,
+  successReason: string,
+  problem: Unresolved | undefined,
+): DesiredCondition =>
+  problem
+    ? { type, status: "False", ...problem }
+    : { type, status: "True", reason: successReason, message: "" };
 
-/** Compiles Gateways and their routes into routing table entries, and computes their status conditions. */
+/**
+ * Compiles Gateways and their routes into routing table entries, and computes their status
+ * conditions.
+ */
 export function compileGateways(input: GatewayInput): CompiledGateways {
   const states = new Map(
-    input.gateways.map((gateway) => [gateway, gateway.spec.listeners.map((one) => validateListener(one, gateway, input))]),
+    input.gateways.map((gateway) => [
+      gateway,
+      gateway.spec.listeners.map((one) => validateListener(one, gateway, input)),
+    ]),
   );
   const routes: CompiledGateways["routes"] = new Map();
-  const age = ({ metadata }: AnyRoute) => `${metadata.creationTimestamp ?? ""} ${metadata.namespace}/${metadata.name}`;
+  const age = ({ metadata }: AnyRoute) =>
+    `${metadata.creationTimestamp ?? ""} ${metadata.namespace}/${metadata.name}`;
   const all = [
     ...input.httpRoutes.map((route) => ({ route: route as AnyRoute, kind: "HTTPRoute" as const })),
     ...input.grpcRoutes.map((route) => ({ route: route as AnyRoute, kind: "GRPCRoute" as const })),
   ].sort((a, b) => (age(a.route) < age(b.route) ? -1 : 1));
-  for (const { route, kind } of all) routes.set(route, { kind, parents: attachRoute(route, kind, states, input) });
+  for (const { route, kind } of all)
+    routes.set(route, { kind, parents: attachRoute(route, kind, states, input) });
 
   const entries: Entry[] = [];
   const gateways = new Map<Stored<Gateway>, DesiredGatewayStatus>();
@@ -82,14 +110,31 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
   return { entries, gateways, routes };
 }
 
-/** Unsupported fields must not be ignored: a Gateway that requires client certificates would admit everyone. */
-function validateGateway({ spec: { addresses, infrastructure, tls, listeners } }: Gateway): Unresolved | undefined {
-  if (infrastructure?.parametersRef) return { reason: "InvalidParameters", message: "infrastructure.parametersRef is not supported" };
-  if (addresses?.some(({ value }) => value)) return { reason: "UnsupportedAddress", message: "the address can't be chosen" };
+/**
+ * Unsupported fields must not be ignored: a Gateway that requires client certificates would admit
+ * everyone.
+ */
+function validateGateway({
+  spec: { addresses, infrastructure, tls, listeners },
+}: Gateway): Unresolved | undefined {
+  if (infrastructure?.parametersRef)
+    return {
+      reason: "InvalidParameters",
+      message: "infrastructure.parametersRef is not supported",
+    };
+  if (addresses?.some(({ value }) => value))
+    return { reason: "UnsupportedAddress", message: "the address can't be chosen" };
   const field = tls?.frontend ? "tls.frontend" : tls?.backend ? "tls.backend" : undefined;
   if (field) return { reason: "Invalid", message: `${field} is not supported` };
-  const optional = listeners.find((listener) => Object.keys(listener.tls?.options ?? {}).length > 0);
-  return optional && { reason: "Invalid", message: `listener "${optional.name}": tls.options are not supported` };
+  const optional = listeners.find(
+    (listener) => Object.keys(listener.tls?.options ?? {}).length > 0,
+  );
+  return (
+    optional && {
+      reason: "Invalid",
+      message: `listener "${optional.name}": tls.options are not supported`,
+    }
+  );
 }
 
 /** The validation result and the attached routes of a listener. */
@@ -107,44 +152,82 @@ interface ListenerState {
 const isValid = ({ rejected, conflict, listener, certificates }: ListenerState): boolean =>
   !rejected && !conflict && (listener.protocol !== "HTTPS" || certificates.length > 0);
 
-function validateListener(listener: GatewayListener, gateway: Stored<Gateway>, input: GatewayInput): ListenerState {
-  const state: ListenerState = { listener, certificates: [], routes: new Map(), attached: new Set() };
+function validateListener(
+  listener: GatewayListener,
+  gateway: Stored<Gateway>,
+  input: GatewayInput,
+): ListenerState {
+  const state: ListenerState = {
+    listener,
+    certificates: [],
+    routes: new Map(),
+    attached: new Set(),
+  };
   const { protocol, port, tls, hostname } = listener;
   if (protocol !== "HTTP" && protocol !== "HTTPS") {
-    state.rejected = { reason: "UnsupportedProtocol", message: `the protocol ${protocol} is not supported` };
+    state.rejected = {
+      reason: "UnsupportedProtocol",
+      message: `the protocol ${protocol} is not supported`,
+    };
   }
-  const others = gateway.spec.listeners.slice(0, gateway.spec.listeners.indexOf(listener)).filter((other) => other.port === port);
+  const others = gateway.spec.listeners
+    .slice(0, gateway.spec.listeners.indexOf(listener))
+    .filter((other) => other.port === port);
   if (others.some((other) => other.protocol !== protocol)) {
-    state.conflict = { reason: "ProtocolConflict", message: `another listener uses port ${port} with another protocol` };
+    state.conflict = {
+      reason: "ProtocolConflict",
+      message: `another listener uses port ${port} with another protocol`,
+    };
   } else if (others.some((other) => other.hostname === hostname)) {
-    state.conflict = { reason: "HostnameConflict", message: `another listener uses port ${port} with the same hostname` };
+    state.conflict = {
+      reason: "HostnameConflict",
+      message: `another listener uses port ${port} with the same hostname`,
+    };
   }
   if (routeKinds(listener).hasOthers) {
-    state.unresolved = { reason: "InvalidRouteKinds", message: "only HTTPRoute and GRPCRoute are supported" };
+    state.unresolved = {
+      reason: "InvalidRouteKinds",
+      message: "only HTTPRoute and GRPCRoute are supported",
+    };
   }
   if (protocol !== "HTTPS") return state;
-  if (tls?.mode === "Passthrough") state.rejected = { reason: "UnsupportedValue", message: "TLS can't be passed through" };
-  for (const { group = "", kind = "Secret", name, namespace = gateway.metadata.namespace } of tls?.certificateRefs ?? []) {
+  if (tls?.mode === "Passthrough")
+    state.rejected = { reason: "UnsupportedValue", message: "TLS can't be passed through" };
+  for (const {
+    group = "",
+    kind = "Secret",
+    name,
+    namespace = gateway.metadata.namespace,
+  } of tls?.certificateRefs ?? []) {
     const from = { kind: "Gateway", namespace: gateway.metadata.namespace };
     const key = `${namespace}/${name}`;
     const setUnresolved = (reason: string, message: string) => {
       state.unresolved = { reason, message };
     };
-    if (group !== "" || kind !== "Secret") setUnresolved("InvalidCertificateRef", `certificates of the kind ${kind} are not supported`);
+    if (group !== "" || kind !== "Secret")
+      setUnresolved("InvalidCertificateRef", `certificates of the kind ${kind} are not supported`);
     else if (!isGranted(input.grants, from, { kind, name, namespace })) {
-      setUnresolved("RefNotPermitted", `no ReferenceGrant in namespace "${namespace}" allows the use of secret "${name}"`);
+      setUnresolved(
+        "RefNotPermitted",
+        `no ReferenceGrant in namespace "${namespace}" allows the use of secret "${name}"`,
+      );
     } else {
       const secret = input.sources.secret(key);
       const found = secret ? getCertificate(secret, input.checkCertificate) : "it does not exist";
-      if (typeof found === "string") setUnresolved("InvalidCertificateRef", `secret "${key}": ${found}`);
+      if (typeof found === "string")
+        setUnresolved("InvalidCertificateRef", `secret "${key}": ${found}`);
       else state.certificates.push(found);
     }
   }
-  if (state.certificates.length === 0) state.unresolved ??= { reason: "InvalidCertificateRef", message: "there is no certificate" };
+  if (state.certificates.length === 0)
+    state.unresolved ??= { reason: "InvalidCertificateRef", message: "there is no certificate" };
   return state;
 }
 
-/** Attaches a route to the listeners that accept it. Returns its status for each parent that this controller manages. */
+/**
+ * Attaches a route to the listeners that accept it. Returns its status for each parent that this
+ * controller manages.
+ */
 function attachRoute(
   route: AnyRoute,
   kind: string,
@@ -165,17 +248,27 @@ function attachRoute(
   const rules = compileRules(route, kind, resolve, reportProblem);
   return (route.spec.parentRefs ?? []).flatMap((parent) => {
     if ((parent.kind ?? "Gateway") !== "Gateway" || (parent.group ?? GROUP) !== GROUP) return [];
-    const isParent = ({ metadata }: Gateway) => metadata.name === parent.name && metadata.namespace === (parent.namespace ?? namespace);
+    const isParent = ({ metadata }: Gateway) =>
+      metadata.name === parent.name && metadata.namespace === (parent.namespace ?? namespace);
     const entry = [...states].find(([gateway]) => isParent(gateway));
     if (!entry) return [];
     const [gateway, listeners] = entry;
-    const found = attach({ gateway, listeners: listeners.map(({ listener }) => listener), route, kind, parent, labelsOf: input.labelsOf });
+    const found = attach({
+      gateway,
+      listeners: listeners.map(({ listener }) => listener),
+      route,
+      kind,
+      parent,
+      labelsOf: input.labelsOf,
+    });
     if (Array.isArray(found)) {
       for (const { listener, hosts } of found) {
         const state = listeners.find((one) => one.listener === listener);
-        if (!state || state.attached.has(route)) continue; // two parentRefs select the same listener
+        // two parentRefs select the same listener
+        if (!state || state.attached.has(route)) continue;
         state.attached.add(route);
-        for (const host of hosts) state.routes.set(host, [...(state.routes.get(host) ?? []), ...rules]);
+        for (const host of hosts)
+          state.routes.set(host, [...(state.routes.get(host) ?? []), ...rules]);
       }
     }
     const conditions = [
@@ -197,7 +290,13 @@ function entryOf(podPort: number, publicPort: number, states: readonly ListenerS
     if (isNonEmpty(listenerCerts)) certificates.at(host, () => listenerCerts[0]);
   }
   const secure = states[0]?.listener.protocol === "HTTPS";
-  return { port: podPort, publicPort, listeners, certificates: secure ? certificates : undefined, notFound: NOT_FOUND };
+  return {
+    port: podPort,
+    publicPort,
+    listeners,
+    certificates: secure ? certificates : undefined,
+    notFound: NOT_FOUND,
+  };
 }
 
 function listenerStatus(state: ListenerState): DesiredGatewayStatus["listeners"][number] {
@@ -206,15 +305,21 @@ function listenerStatus(state: ListenerState): DesiredGatewayStatus["listeners"]
   return {
     name: listener.name,
     attachedRoutes: attached.size,
-    supportedKinds: rejected ? [] : routeKinds(listener).kinds.map((kind) => ({ group: GROUP, kind })),
+    supportedKinds: rejected
+      ? []
+      : routeKinds(listener).kinds.map((kind) => ({ group: GROUP, kind })),
     conditions: [
       condition("Accepted", "Accepted", rejected ?? conflict),
-      conflict ? { ...isolated, ...conflict } : { ...isolated, status: "False", reason: "NoConflicts" },
+      conflict
+        ? { ...isolated, ...conflict }
+        : { ...isolated, status: "False", reason: "NoConflicts" },
       condition("ResolvedRefs", "ResolvedRefs", unresolved),
       condition(
         "Programmed",
         "Programmed",
-        isValid(state) && !unresolved ? undefined : { reason: "Invalid", message: "see the other conditions" },
+        isValid(state) && !unresolved
+          ? undefined
+          : { reason: "Invalid", message: "see the other conditions" },
       ),
     ],
   };

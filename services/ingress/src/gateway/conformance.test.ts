@@ -9,29 +9,54 @@ import { compile, gateway, headers, only, path, query, route, to } from "../test
 import type { GatewayInput } from "./compile.ts";
 import type { GrpcRoute } from "./types.ts";
 
-/** Returns the service to which a request goes, or 404. The request is written as "POST host/path?query name=header". */
+/**
+ * Returns the service to which a request goes, or 404. The request is written as "POST
+ * host/path?query name=header".
+ */
 function routeRequest(entries: readonly Entry[], text: string): string | number {
   const [first = "", ...rest] = text.split(" ");
   const isMethod = /^[A-Z]+$/.test(first);
   const [url = "", ...sent] = isMethod ? rest : [first, ...rest];
   const slash = url.indexOf("/");
   const [target = "/", search = ""] = url.slice(slash).split("?");
-  const header = (name: string) => sent.find((one) => one.toLowerCase().startsWith(`${name}=`))?.slice(name.length + 1);
-  const attributes = { method: isMethod ? first : "GET", path: routedPath(target)!, query: search, header };
+  const header = (name: string) =>
+    sent.find((one) => one.toLowerCase().startsWith(`${name}=`))?.slice(name.length + 1);
+  const attributes = {
+    method: isMethod ? first : "GET",
+    path: routedPath(target)!,
+    query: search,
+    header,
+  };
   const found = matchRequest(entries[0]!, parseHostHeader(url.slice(0, slash)), attributes);
   return found ? found.rule.backends[0]!.target!.service.split("/")[1]! : 404;
 }
 
-function check(name: string, input: Partial<GatewayInput>, expected: Record<string, string | number>): void {
+function check(
+  name: string,
+  input: Partial<GatewayInput>,
+  expected: Record<string, string | number>,
+): void {
   test(name, () => {
     const { entries } = compile(input);
-    assert.deepEqual(Object.fromEntries(Object.keys(expected).map((request) => [request, routeRequest(entries, request)])), expected);
+    assert.deepEqual(
+      Object.fromEntries(
+        Object.keys(expected).map((request) => [request, routeRequest(entries, request)]),
+      ),
+      expected,
+    );
   });
 }
 
 check(
   "HTTPRouteMatching",
-  { httpRoutes: [route([to("v1", path("/"), headers({ version: "one" })), to("v2", path("/v2"), headers({ version: "two" }))])] },
+  {
+    httpRoutes: [
+      route([
+        to("v1", path("/"), headers({ version: "one" })),
+        to("v2", path("/v2"), headers({ version: "two" })),
+      ]),
+    ],
+  },
   {
     "/": "v1",
     "/example": "v1",
@@ -162,8 +187,16 @@ check(
   "HTTPRouteMatchingAcrossRoutes",
   {
     httpRoutes: [
-      route([to("v1", path("/"), headers({ version: "one" }))], { hostnames: ["example.com", "example.net"] }, "part1"),
-      route([to("v2", path("/v2"), headers({ version: "two" }))], { hostnames: ["example.com"] }, "part2"),
+      route(
+        [to("v1", path("/"), headers({ version: "one" }))],
+        { hostnames: ["example.com", "example.net"] },
+        "part1",
+      ),
+      route(
+        [to("v2", path("/v2"), headers({ version: "two" }))],
+        { hostnames: ["example.com"] },
+        "part2",
+      ),
     ],
   },
   {
@@ -202,10 +235,22 @@ check(
   {
     gateways: [gateway("gateway", ["very.specific.com", "*.wildcard.io", "*.anotherwildcard.io"])],
     httpRoutes: [
-      route([to("v1", path("/s1"))], { hostnames: ["non.matching.com", "*.nonmatchingwildcard.io", "very.specific.com"] }, "1"),
+      route(
+        [to("v1", path("/s1"))],
+        { hostnames: ["non.matching.com", "*.nonmatchingwildcard.io", "very.specific.com"] },
+        "1",
+      ),
       route(
         [to("v2", path("/s2"))],
-        { hostnames: ["non.matching.com", "wildcard.io", "foo.wildcard.io", "bar.wildcard.io", "foo.bar.wildcard.io"] },
+        {
+          hostnames: [
+            "non.matching.com",
+            "wildcard.io",
+            "foo.wildcard.io",
+            "bar.wildcard.io",
+            "foo.bar.wildcard.io",
+          ],
+        },
         "2",
       ),
       route([to("v3", path("/s3"))], { hostnames: ["non.matching.com", "*.specific.com"] }, "3"),
@@ -234,41 +279,81 @@ const modifier = (type: string, value: string) =>
 
 test("HTTPRouteRewritePath", () => {
   const rewrite = (prefix: string, type: string, value: string, requested: string) => {
-    const rules = [{ ...to("v1", path(prefix)), filters: [{ type: "URLRewrite", urlRewrite: { path: modifier(type, value) } }] }];
+    const rules = [
+      {
+        ...to("v1", path(prefix)),
+        filters: [{ type: "URLRewrite", urlRewrite: { path: modifier(type, value) } }],
+      },
+    ];
     const { entries } = compile({ httpRoutes: [route(rules)] });
-    const found = matchRequest(entries[0]!, "", { method: "GET", path: requested, query: "", header: () => undefined })!;
+    const found = matchRequest(entries[0]!, "", {
+      method: "GET",
+      path: requested,
+      query: "",
+      header: () => undefined,
+    })!;
     return rewritePath(found.rule.rewrite, { ...url, path: requested }, requested, found.match);
   };
   assert.equal(rewrite("/prefix/one", "ReplacePrefixMatch", "/one", "/prefix/one/two"), "/one/two");
-  assert.equal(rewrite("/strip-prefix", "ReplacePrefixMatch", "/", "/strip-prefix/three"), "/three");
+  assert.equal(
+    rewrite("/strip-prefix", "ReplacePrefixMatch", "/", "/strip-prefix/three"),
+    "/three",
+  );
   assert.equal(rewrite("/strip-prefix", "ReplacePrefixMatch", "/", "/strip-prefix"), "/");
   assert.equal(rewrite("/full/one", "ReplaceFullPath", "/one", "/full/one/two"), "/one");
 });
 
 test("HTTPRouteRedirectPath and HTTPRouteRedirectPortAndScheme", () => {
   const redirect = (requestRedirect: object, port = 80) => {
-    const rules = [{ matches: [path("/old")], filters: [{ type: "RequestRedirect", requestRedirect }] }];
-    const { entries } = compile({ gateways: [gateway("gateway", [{ port }])], httpRoutes: [route(rules)] });
-    const found = matchRequest(entries[0]!, "", { method: "GET", path: "/old/lemon", query: "", header: () => undefined })!;
+    const rules = [
+      { matches: [path("/old")], filters: [{ type: "RequestRedirect", requestRedirect }] },
+    ];
+    const { entries } = compile({
+      gateways: [gateway("gateway", [{ port }])],
+      httpRoutes: [route(rules)],
+    });
+    const found = matchRequest(entries[0]!, "", {
+      method: "GET",
+      path: "/old/lemon",
+      query: "",
+      header: () => undefined,
+    })!;
     return `${found.rule.redirect!.code} ${redirectTarget(found.rule.redirect!, { ...url, port, path: "/old/lemon" }, found.match)}`;
   };
-  assert.equal(redirect({ path: modifier("ReplacePrefixMatch", "/new") }), "302 http://h/new/lemon");
-  assert.equal(redirect({ path: modifier("ReplaceFullPath", "/full"), statusCode: 301 }), "301 http://h/full");
+  assert.equal(
+    redirect({ path: modifier("ReplacePrefixMatch", "/new") }),
+    "302 http://h/new/lemon",
+  );
+  assert.equal(
+    redirect({ path: modifier("ReplaceFullPath", "/full"), statusCode: 301 }),
+    "301 http://h/full",
+  );
   const hostname = "example.org";
   assert.equal(redirect({ hostname }), "302 http://example.org/old/lemon");
   assert.equal(redirect({ hostname }, 8080), "302 http://example.org:8080/old/lemon");
   assert.equal(redirect({ hostname, port: 80 }, 8080), "302 http://example.org/old/lemon");
   assert.equal(redirect({ hostname, scheme: "https" }, 8080), "302 https://example.org/old/lemon");
-  assert.equal(redirect({ hostname, scheme: "https", port: 8443 }), "302 https://example.org:8443/old/lemon");
+  assert.equal(
+    redirect({ hostname, scheme: "https", port: 8443 }),
+    "302 https://example.org:8443/old/lemon",
+  );
 });
 
 test("GRPCExactMethodMatching", () => {
   const service = "grpcecho.GrpcEcho";
-  const call = (name: string, method: string) => ({ matches: [{ method: { service, method } }], backendRefs: [{ name, port: 8080 }] });
-  const grpc: GrpcRoute = { ...route([]), spec: { parentRefs: [{ name: "gateway" }], rules: [call("v1", "Echo"), call("v2", "EchoTwo")] } };
+  const call = (name: string, method: string) => ({
+    matches: [{ method: { service, method } }],
+    backendRefs: [{ name, port: 8080 }],
+  });
+  const grpc: GrpcRoute = {
+    ...route([]),
+    spec: { parentRefs: [{ name: "gateway" }], rules: [call("v1", "Echo"), call("v2", "EchoTwo")] },
+  };
   const { entries } = compile({ grpcRoutes: [grpc] });
   assert.deepEqual(
-    ["Echo", "EchoTwo", "EchoThree"].map((method) => routeRequest(entries, `POST /${service}/${method}`)),
+    ["Echo", "EchoTwo", "EchoThree"].map((method) =>
+      routeRequest(entries, `POST /${service}/${method}`),
+    ),
     ["v1", "v2", 404],
   );
 });

@@ -19,7 +19,16 @@ import type { Sources } from "../sources.ts";
 import { type CompiledGateways, compileGateways } from "./compile.ts";
 import { GATEWAY_ANNOTATION, getPodPort, planService, serviceName } from "./service.ts";
 import { gatewayStatus, mergeConditions, routeStatus } from "./status.ts";
-import { type AnyRoute, type Gateway, GatewayClasses, Gateways, GROUP, GrpcRoutes, HttpRoutes, ReferenceGrants } from "./types.ts";
+import {
+  type AnyRoute,
+  type Gateway,
+  GatewayClasses,
+  Gateways,
+  GROUP,
+  GrpcRoutes,
+  HttpRoutes,
+  ReferenceGrants,
+} from "./types.ts";
 
 export interface GatewayDeps {
   clock: Clock;
@@ -50,13 +59,18 @@ export class GatewayController {
     this.proxy = proxy;
     this.services = deps.informers.informer(Services);
     const { clock, random, log } = deps;
-    this.statuses = new Reconciler({ clock, random, log }, { name: "gateway_status", reconcile: (key) => this.reconcile(key) });
+    this.statuses = new Reconciler(
+      { clock, random, log },
+      { name: "gateway_status", reconcile: (key) => this.reconcile(key) },
+    );
   }
 
   start(signal: AbortSignal): void {
     this.statuses.start(signal);
     const { informers } = this.deps;
-    const definitions = informers.informer(CustomResourceDefinitions, { fieldSelector: `metadata.name=gateways.${GROUP}` });
+    const definitions = informers.informer(CustomResourceDefinitions, {
+      fieldSelector: `metadata.name=gateways.${GROUP}`,
+    });
     const unsubscribe = definitions.subscribe({
       add: () => {
         queueMicrotask(() => unsubscribe());
@@ -80,24 +94,37 @@ export class GatewayController {
       grpcRoutes: all(GrpcRoutes),
       grants: all(ReferenceGrants),
       sources,
-      labelsOf: (namespace) => informers.informer(Namespaces).lister.get(namespace)?.metadata.labels ?? {},
+      labelsOf: (namespace) =>
+        informers.informer(Namespaces).lister.get(namespace)?.metadata.labels ?? {},
       podPort: (gateway, port) => getPodPort(this.serviceOf(gateway), port),
       checkCertificate,
     });
-    for (const gateway of this.compiled.gateways.keys()) this.statuses.queue.add(`Gateway ${keyOf(gateway)}`);
-    for (const [route, { kind }] of this.compiled.routes) this.statuses.queue.add(`${kind} ${keyOf(route)}`);
-    for (const service of this.gatewayServices()) this.statuses.queue.add(`Gateway ${service.metadata.annotations?.[GATEWAY_ANNOTATION]}`);
-    for (const { metadata } of all(GatewayClasses)) this.statuses.queue.add(`GatewayClass ${metadata.name}`);
+    for (const gateway of this.compiled.gateways.keys())
+      this.statuses.queue.add(`Gateway ${keyOf(gateway)}`);
+    for (const [route, { kind }] of this.compiled.routes)
+      this.statuses.queue.add(`${kind} ${keyOf(route)}`);
+    for (const service of this.gatewayServices())
+      this.statuses.queue.add(`Gateway ${service.metadata.annotations?.[GATEWAY_ANNOTATION]}`);
+    for (const { metadata } of all(GatewayClasses))
+      this.statuses.queue.add(`GatewayClass ${metadata.name}`);
     return this.compiled.entries;
   }
 
   private async startWatches(): Promise<void> {
-    const types: ResourceType[] = [GatewayClasses, Gateways, HttpRoutes, GrpcRoutes, ReferenceGrants, Namespaces];
+    const types: ResourceType[] = [
+      GatewayClasses,
+      Gateways,
+      HttpRoutes,
+      GrpcRoutes,
+      ReferenceGrants,
+      Namespaces,
+    ];
     const watched = types.map((type) => this.deps.informers.informer(type));
     await Promise.all(watched.map((informer) => informer.synced()));
     this.synced = true;
     const { changed } = this.deps;
-    for (const informer of watched) informer.subscribe({ add: changed, update: changed, delete: changed });
+    for (const informer of watched)
+      informer.subscribe({ add: changed, update: changed, delete: changed });
     changed();
   }
 
@@ -121,20 +148,35 @@ export class GatewayController {
     if (kind === "GatewayClass") return this.syncClass(id);
     if (kind === "Gateway") return this.syncGateway(id);
     const { client, clock } = this.deps;
-    const [route, desired] = [...this.compiled.routes].find(([one, found]) => found.kind === kind && keyOf(one) === id) ?? [];
+    const [route, desired] =
+      [...this.compiled.routes].find(([one, found]) => found.kind === kind && keyOf(one) === id) ??
+      [];
     if (!route || !desired) return;
     const status = routeStatus(route, desired.parents, clock.now());
     if (jsonEqual(status.parents, route.status?.parents ?? [])) return;
-    await client.updateStatus<AnyRoute>(kind === "HTTPRoute" ? (HttpRoutes as ResourceType<AnyRoute>) : GrpcRoutes, { ...route, status });
+    await client.updateStatus<AnyRoute>(
+      kind === "HTTPRoute" ? (HttpRoutes as ResourceType<AnyRoute>) : GrpcRoutes,
+      { ...route, status },
+    );
   }
 
   private async syncClass(name: string): Promise<void> {
     const found = this.deps.informers.informer(GatewayClasses).lister.get(name);
     if (found?.spec.controllerName !== BUILTIN_GATEWAY_CONTROLLER) return;
     const accepted = found.spec.parametersRef
-      ? { type: "Accepted", status: "False", reason: "InvalidParameters", message: "parametersRef is not supported" }
+      ? {
+          type: "Accepted",
+          status: "False",
+          reason: "InvalidParameters",
+          message: "parametersRef is not supported",
+        }
       : { type: "Accepted", status: "True", reason: "Accepted", message: "" };
-    const conditions = mergeConditions(found.status?.conditions, [accepted], found.metadata.generation, this.deps.clock.now());
+    const conditions = mergeConditions(
+      found.status?.conditions,
+      [accepted],
+      found.metadata.generation,
+      this.deps.clock.now(),
+    );
     if (!jsonEqual(conditions, found.status?.conditions))
       await this.deps.client.updateStatus(GatewayClasses, { ...found, status: { conditions } });
   }
@@ -144,18 +186,24 @@ export class GatewayController {
     const { client, clock, sources } = this.deps;
     const [gateway, desired] = [...this.compiled.gateways].find(([one]) => keyOf(one) === id) ?? [];
     if (!gateway || !desired) {
-      for (const { metadata } of this.gatewayServices().filter((one) => one.metadata.annotations?.[GATEWAY_ANNOTATION] === id)) {
-        await client.delete(Services, metadata.name, { namespace: metadata.namespace }).catch((error) => {
-          if (!isNotFound(error)) throw error;
-        });
+      for (const { metadata } of this.gatewayServices().filter(
+        (one) => one.metadata.annotations?.[GATEWAY_ANNOTATION] === id,
+      )) {
+        await client
+          .delete(Services, metadata.name, { namespace: metadata.namespace })
+          .catch((error) => {
+            if (!isNotFound(error)) throw error;
+          });
       }
       return;
     }
     const proxy = sources.service(this.proxy);
     const existing = this.serviceOf(gateway);
     const service = proxy && planService(gateway, proxy, existing, this.gatewayServices());
-    if (service) await (existing ? client.update(Services, service) : client.create(Services, service));
+    if (service)
+      await (existing ? client.update(Services, service) : client.create(Services, service));
     const status = gatewayStatus(gateway, desired, publishedAddresses(existing), clock.now());
-    if (!jsonEqual(status, gateway.status)) await client.updateStatus(Gateways, { ...gateway, status });
+    if (!jsonEqual(status, gateway.status))
+      await client.updateStatus(Gateways, { ...gateway, status });
   }
 }

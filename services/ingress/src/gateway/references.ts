@@ -13,14 +13,25 @@ export interface Origin {
   namespace: string;
 }
 
-/** Whether an object may refer to one in another namespace. A ReferenceGrant there must allow it. */
-export function isGranted(grants: readonly ReferenceGrant[], from: Origin, to: { kind: string; name: string; namespace: string }): boolean {
+/**
+ * Whether an object may refer to one in another namespace. A ReferenceGrant there must allow it.
+ */
+export function isGranted(
+  grants: readonly ReferenceGrant[],
+  from: Origin,
+  to: { kind: string; name: string; namespace: string },
+): boolean {
   if (from.namespace === to.namespace) return true;
   return grants.some(
     ({ metadata, spec }) =>
       metadata.namespace === to.namespace &&
-      spec.from.some(({ group, kind, namespace }) => group === GROUP && kind === from.kind && namespace === from.namespace) &&
-      spec.to.some(({ group, kind, name }) => group === "" && kind === to.kind && (!name || name === to.name)),
+      spec.from.some(
+        ({ group, kind, namespace }) =>
+          group === GROUP && kind === from.kind && namespace === from.namespace,
+      ) &&
+      spec.to.some(
+        ({ group, kind, name }) => group === "" && kind === to.kind && (!name || name === to.name),
+      ),
   );
 }
 
@@ -33,11 +44,22 @@ export function resolveBackend(
 ): Target | Unresolved {
   const { group = "", kind = "Service", name, port, namespace = from.namespace } = reference;
   if (group !== "" || kind !== "Service") {
-    return { reason: "InvalidKind", message: `backends of the kind ${kind}${group && `.${group}`} are not supported` };
+    return {
+      reason: "InvalidKind",
+      message: `backends of the kind ${kind}${group && `.${group}`} are not supported`,
+    };
   }
   if (!isGranted(grants, from, { kind, name, namespace })) {
-    return { reason: "RefNotPermitted", message: `no ReferenceGrant in namespace "${namespace}" allows the use of service "${name}"` };
+    return {
+      reason: "RefNotPermitted",
+      message: `no ReferenceGrant in namespace "${namespace}" allows the use of service "${name}"`,
+    };
   }
-  const found = resolveTarget(sources, `${namespace}/${name}`, { number: port }, from.kind === "GRPCRoute" ? "h2c" : undefined);
+  const found = resolveTarget(
+    sources,
+    `${namespace}/${name}`,
+    { number: port },
+    from.kind === "GRPCRoute" ? "h2c" : undefined,
+  );
   return typeof found === "string" ? { reason: "BackendNotFound", message: found } : found;
 }

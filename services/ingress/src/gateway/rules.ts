@@ -1,8 +1,26 @@
 import { parseDuration } from "@flotilla/base";
 import { Pattern } from "../routing/pattern.ts";
-import type { Backend, HeaderChange, Match, PathChange, Route, Rule, Target, ValueMatch } from "../routing/route.ts";
+import type {
+  Backend,
+  HeaderChange,
+  Match,
+  PathChange,
+  Route,
+  Rule,
+  Target,
+  ValueMatch,
+} from "../routing/route.ts";
 import type { Unresolved } from "./references.ts";
-import type { AnyRoute, Filter, GrpcMatch, HeaderFilter, HttpMatch, Reference, RouteRule, ValueCondition } from "./types.ts";
+import type {
+  AnyRoute,
+  Filter,
+  GrpcMatch,
+  HeaderFilter,
+  HttpMatch,
+  Reference,
+  RouteRule,
+  ValueCondition,
+} from "./types.ts";
 
 /** Resolves a Service reference, recording any error. */
 export type Resolve = (reference: Reference) => Target | undefined;
@@ -11,28 +29,51 @@ export type ReportProblem = (problem: Unresolved) => void;
 const CONNECT_MS = 5_000;
 
 /** Turns the rules of an HTTPRoute or a GRPCRoute into routes, in the order of the object. */
-export function compileRules(route: AnyRoute, kind: string, resolve: Resolve, reportProblem: ReportProblem): Route[] {
+export function compileRules(
+  route: AnyRoute,
+  kind: string,
+  resolve: Resolve,
+  reportProblem: ReportProblem,
+): Route[] {
   const owner = `${kind} ${route.metadata.namespace}/${route.metadata.name}`;
   return (route.spec.rules ?? [{}]).flatMap((rule: RouteRule<HttpMatch | GrpcMatch>) => {
     const compiled = compileRule(owner, rule, resolve, reportProblem);
     const matches = rule.matches?.length ? rule.matches : [{}];
     return matches.flatMap((match) => {
       try {
-        return [{ match: kind === "GRPCRoute" ? grpcMatch(match as GrpcMatch) : httpMatch(match as HttpMatch), rule: compiled }];
+        return [
+          {
+            match:
+              kind === "GRPCRoute" ? grpcMatch(match as GrpcMatch) : httpMatch(match as HttpMatch),
+            rule: compiled,
+          },
+        ];
       } catch (error) {
-        reportProblem({ reason: "UnsupportedValue", message: `invalid regular expression: ${(error as Error).message}` });
+        reportProblem({
+          reason: "UnsupportedValue",
+          message: `invalid regular expression: ${(error as Error).message}`,
+        });
         return [];
       }
     });
   });
 }
 
-function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, reportProblem: ReportProblem): Rule {
+function compileRule(
+  owner: string,
+  rule: RouteRule<unknown>,
+  resolve: Resolve,
+  reportProblem: ReportProblem,
+): Rule {
   const { filters = [], backendRefs = [], timeouts } = rule;
   const backends = backendRefs.map((reference): Backend => {
     const backendFilters = reference.filters ?? [];
     const other = backendFilters.find(({ type }) => !/HeaderModifier$/.test(type));
-    if (other) reportProblem({ reason: "UnsupportedValue", message: `the filter ${other.type} is not supported on a backend` });
+    if (other)
+      reportProblem({
+        reason: "UnsupportedValue",
+        message: `the filter ${other.type} is not supported on a backend`,
+      });
     return {
       weight: reference.weight ?? 1,
       target: other ? undefined : resolve(reference),
@@ -41,7 +82,11 @@ function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, 
     };
   });
   const unknown = filters.find(({ type }) => !FILTERS.has(type));
-  if (unknown) reportProblem({ reason: "UnsupportedValue", message: `the filter ${unknown.type} is not supported` });
+  if (unknown)
+    reportProblem({
+      reason: "UnsupportedValue",
+      message: `the filter ${unknown.type} is not supported`,
+    });
   const redirect = filters.find(({ requestRedirect }) => requestRedirect)?.requestRedirect;
   const rewrite = filters.find(({ urlRewrite }) => urlRewrite)?.urlRewrite;
   const cors = filters.find((filter) => filter.cors)?.cors;
@@ -72,7 +117,14 @@ function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, 
       const target = requestMirror && resolve(requestMirror.backendRef);
       if (!target) return [];
       const { percent = 100, fraction } = requestMirror;
-      return [{ target, probability: fraction ? fraction.numerator / (fraction.denominator ?? 100) : percent / 100 }];
+      return [
+        {
+          target,
+          probability: fraction
+            ? fraction.numerator / (fraction.denominator ?? 100)
+            : percent / 100,
+        },
+      ];
     }),
     backends,
     noTargetCode: 500,
@@ -86,14 +138,26 @@ function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, 
   };
 }
 
-const FILTERS = new Set(["RequestHeaderModifier", "ResponseHeaderModifier", "RequestMirror", "RequestRedirect", "URLRewrite", "CORS"]);
+const FILTERS = new Set([
+  "RequestHeaderModifier",
+  "ResponseHeaderModifier",
+  "RequestMirror",
+  "RequestRedirect",
+  "URLRewrite",
+  "CORS",
+]);
 
 /** "0s" means that there is no limit. */
-const limitOf = (duration: string | undefined): number | undefined => (duration && parseDuration(duration)) || undefined;
+const limitOf = (duration: string | undefined): number | undefined =>
+  (duration && parseDuration(duration)) || undefined;
 
-function headerChange(filters: readonly Filter[], key: "requestHeaderModifier" | "responseHeaderModifier"): HeaderChange | undefined {
+function headerChange(
+  filters: readonly Filter[],
+  key: "requestHeaderModifier" | "responseHeaderModifier",
+): HeaderChange | undefined {
   const change: HeaderFilter | undefined = filters.find((filter) => filter[key])?.[key];
-  const pairs = (list: HeaderFilter["set"]) => list?.map(({ name, value }) => [name, value] as const);
+  const pairs = (list: HeaderFilter["set"]) =>
+    list?.map(({ name, value }) => [name, value] as const);
   return change && { set: pairs(change.set), add: pairs(change.add), remove: change.remove };
 }
 
@@ -105,15 +169,22 @@ function pathChange(path: NonNullable<Filter["urlRewrite"]>["path"]): PathChange
 
 const anchored = (text: string): Pattern => new Pattern(`^(?:${text})$`);
 
-const values = (conditions: readonly ValueCondition[] = [], nameOf = (name: string) => name): ValueMatch[] =>
-  conditions.map(({ type, name, value }) => ({ name: nameOf(name), value: type === "RegularExpression" ? anchored(value) : value }));
+const values = (
+  conditions: readonly ValueCondition[] = [],
+  nameOf = (name: string) => name,
+): ValueMatch[] =>
+  conditions.map(({ type, name, value }) => ({
+    name: nameOf(name),
+    value: type === "RegularExpression" ? anchored(value) : value,
+  }));
 
 const lower = (name: string): string => name.toLowerCase();
 
 function httpMatch({ path, headers, queryParams, method }: HttpMatch): Match {
   const { type = "PathPrefix", value = "/" } = path ?? {};
   const common = { method, headers: values(headers, lower), query: values(queryParams) };
-  if (type === "RegularExpression") return { ...common, path: { kind: "regex", value, pattern: anchored(value) } };
+  if (type === "RegularExpression")
+    return { ...common, path: { kind: "regex", value, pattern: anchored(value) } };
   return { ...common, path: { kind: type === "Exact" ? "exact" : "prefix", value } };
 }
 
@@ -122,10 +193,12 @@ function grpcMatch({ method: call, headers }: GrpcMatch): Match {
   const { type, service, method } = call ?? {};
   const common = { headers: values(headers, lower) };
   if (type === "RegularExpression" || (method && !service)) {
-    const quote = (text: string) => (type === "RegularExpression" ? text : text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+    const quote = (text: string) =>
+      type === "RegularExpression" ? text : text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
     const value = `/${service ? quote(service) : "[^/]+"}/${method ? quote(method) : "[^/]+"}`;
     return { ...common, path: { kind: "regex", value, pattern: anchored(value) } };
   }
-  if (service && method) return { ...common, path: { kind: "exact", value: `/${service}/${method}` } };
+  if (service && method)
+    return { ...common, path: { kind: "exact", value: `/${service}/${method}` } };
   return { ...common, path: { kind: "prefix", value: service ? `/${service}` : "/" } };
 }

@@ -6,11 +6,18 @@ import { planService } from "./service.ts";
 import type { Gateway } from "./types.ts";
 
 test("GatewayInfrastructure: the service gets the Gateway's labels and annotations, also those that are added later", () => {
-  const proxy: Service = { metadata: { name: "ingress", namespace: "kube-system" }, spec: { selector: { app: "ingress" } } };
+  const proxy: Service = {
+    metadata: { name: "ingress", namespace: "kube-system" },
+    spec: { selector: { app: "ingress" } },
+  };
   const gateway = (infrastructure: Gateway["spec"]["infrastructure"]): Stored<Gateway> =>
     asStored<Gateway>({
       metadata: { name: "web", namespace: "shop" },
-      spec: { gatewayClassName: "flotilla", listeners: [{ name: "http", port: 80, protocol: "HTTP" }], infrastructure },
+      spec: {
+        gatewayClassName: "flotilla",
+        listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
+        infrastructure,
+      },
     });
   const plan = (infrastructure: Gateway["spec"]["infrastructure"], existing?: Service) =>
     planService(gateway(infrastructure), proxy, existing, existing ? [existing] : []);
@@ -18,6 +25,9 @@ test("GatewayInfrastructure: the service gets the Gateway's labels and annotatio
   assert.deepEqual(first.metadata.labels, { team: "a" });
   assert.equal(plan({ labels: { team: "a" } }, first), undefined);
   const second = plan({ labels: { team: "b" }, annotations: { note: "x" } }, first)!;
-  assert.deepEqual([second.metadata.labels, second.metadata.annotations!["note"]], [{ team: "b" }, "x"]);
+  assert.deepEqual(
+    [second.metadata.labels, second.metadata.annotations!["note"]],
+    [{ team: "b" }, "x"],
+  );
   assert.deepEqual(second.spec!.ports, first.spec!.ports);
 });

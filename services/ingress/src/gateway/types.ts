@@ -1,13 +1,22 @@
 import { type Condition, type KubeObject, type Namespaced, resourceType } from "@flotilla/api";
 
-/** The kinds of the Gateway API, with those fields that the proxy reads or writes. Defaults are set by the API server. */
+/**
+ * The kinds of the Gateway API, with those fields that the proxy reads or writes. Defaults are set
+ * by the API server.
+ */
 export const GROUP = "gateway.networking.k8s.io";
 
 export interface GatewayClass extends KubeObject {
   spec: { controllerName: string; parametersRef?: object };
   status?: { conditions?: Condition[] };
 }
-export const GatewayClasses = resourceType<GatewayClass>(GROUP, "v1", "gatewayclasses", "GatewayClass", false);
+export const GatewayClasses = resourceType<GatewayClass>(
+  GROUP,
+  "v1",
+  "gatewayclasses",
+  "GatewayClass",
+  false,
+);
 
 export interface LabelSelectorLike {
   matchLabels?: Record<string, string>;
@@ -39,9 +48,17 @@ export interface Gateway extends Namespaced<KubeObject> {
     listeners: GatewayListener[];
     addresses?: { type?: string; value?: string }[];
     tls?: { frontend?: object; backend?: object };
-    infrastructure?: { labels?: Record<string, string>; annotations?: Record<string, string>; parametersRef?: object };
+    infrastructure?: {
+      labels?: Record<string, string>;
+      annotations?: Record<string, string>;
+      parametersRef?: object;
+    };
   };
-  status?: { addresses?: { type: string; value: string }[]; conditions?: Condition[]; listeners?: ListenerStatus[] };
+  status?: {
+    addresses?: { type: string; value: string }[];
+    conditions?: Condition[];
+    listeners?: ListenerStatus[];
+  };
 }
 export const Gateways = resourceType<Gateway>(GROUP, "v1", "gateways", "Gateway");
 
@@ -74,8 +91,18 @@ export interface Filter {
   type: string;
   requestHeaderModifier?: HeaderFilter;
   responseHeaderModifier?: HeaderFilter;
-  requestMirror?: { backendRef: Reference; percent?: number; fraction?: { numerator: number; denominator?: number } };
-  requestRedirect?: { scheme?: "http" | "https"; hostname?: string; path?: PathModifier; port?: number; statusCode?: number };
+  requestMirror?: {
+    backendRef: Reference;
+    percent?: number;
+    fraction?: { numerator: number; denominator?: number };
+  };
+  requestRedirect?: {
+    scheme?: "http" | "https";
+    hostname?: string;
+    path?: PathModifier;
+    port?: number;
+    statusCode?: number;
+  };
   urlRewrite?: { hostname?: string; path?: PathModifier };
   cors?: {
     allowOrigins?: string[];
@@ -136,4 +163,9 @@ export interface ReferenceGrant extends Namespaced<KubeObject> {
     to: { group: string; kind: string; name?: string }[];
   };
 }
-export const ReferenceGrants = resourceType<ReferenceGrant>(GROUP, "v1beta1", "referencegrants", "ReferenceGrant");
+export const ReferenceGrants = resourceType<ReferenceGrant>(
+  GROUP,
+  "v1beta1",
+  "referencegrants",
+  "ReferenceGrant",
+);

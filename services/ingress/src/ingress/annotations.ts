@@ -5,7 +5,10 @@ import { defaultSettings, type Settings } from "./settings.ts";
 
 export const PREFIX = "nginx.ingress.kubernetes.io/";
 
-/** Parses one annotation's value into the settings. Throws an Error that describes the expected format. */
+/**
+ * Parses one annotation's value into the settings. Throws an Error that describes the expected
+ * format.
+ */
 type Reader = (settings: Settings, value: string) => void;
 
 const bool =
@@ -50,7 +53,13 @@ function sizeOf(value: string): number {
   return Number(amount) * factor;
 }
 
-const PROTOCOLS: Record<string, Protocol> = { HTTP: "http", AUTO_HTTP: "http", HTTPS: "https", GRPC: "h2c", GRPCS: "h2" };
+const PROTOCOLS: Record<string, Protocol> = {
+  HTTP: "http",
+  AUTO_HTTP: "http",
+  HTTPS: "https",
+  GRPC: "h2c",
+  GRPCS: "h2",
+};
 
 /** Annotations that redirect all requests, with their default codes. */
 const redirect =
@@ -119,7 +128,8 @@ const READERS: Record<string, Reader> = {
   },
   "auth-signin": (s, signIn) => void (s.externalAuth &&= { ...s.externalAuth, signIn }),
   "auth-method": (s, method) => void (s.externalAuth &&= { ...s.externalAuth, method }),
-  "auth-response-headers": (s, value) => void (s.externalAuth &&= { ...s.externalAuth, responseHeaders: list(value) }),
+  "auth-response-headers": (s, value) =>
+    void (s.externalAuth &&= { ...s.externalAuth, responseHeaders: list(value) }),
   "enable-cors": bool((s, value) => void (s.cors.enabled = value)),
   "cors-allow-origin": (s, value) => void (s.cors.origins = list(value)),
   "cors-allow-methods": (s, value) => void (s.cors.methods = value),
@@ -132,7 +142,8 @@ const READERS: Record<string, Reader> = {
     s.affinity = true;
   },
   "affinity-mode": (_, value) => {
-    if (value !== "persistent" && value !== "balanced") throw new Error('must be "balanced" or "persistent"');
+    if (value !== "persistent" && value !== "balanced")
+      throw new Error('must be "balanced" or "persistent"');
   },
   "session-cookie-name": (s, value) => void (s.cookie.name = value),
   "session-cookie-path": (s, value) => void (s.cookie.path = value),
@@ -144,24 +155,36 @@ const READERS: Record<string, Reader> = {
   canary: bool((s, value) => void (s.canary.enabled = value)),
   "canary-by-header": (s, name) => void (s.canary.header = { name }),
   "canary-by-header-value": (s, value) => void (s.canary.header &&= { ...s.canary.header, value }),
-  "canary-by-header-pattern": (s, value) => void (s.canary.header &&= { ...s.canary.header, pattern: new Pattern(value) }),
+  "canary-by-header-pattern": (s, value) =>
+    void (s.canary.header &&= { ...s.canary.header, pattern: new Pattern(value) }),
   "canary-by-cookie": (s, value) => void (s.canary.cookie = value),
   "canary-weight": number((s, value) => void (s.canary.weight = value)),
   "canary-weight-total": number((s, value) => void (s.canary.total = value)),
   "proxy-body-size": (s, value) => void (s.limits.bodyBytes = sizeOf(value)),
   "proxy-connect-timeout": number((s, value) => void (s.limits.connectMs = value * 1000)),
   "proxy-read-timeout": number((s, value) => void (s.limits.readMs = value * 1000)),
-  "proxy-send-timeout": number(() => {}), // the read timeout also covers a pod that stops reading the request body
+  // The read timeout also covers a pod that stops reading the request body.
+  "proxy-send-timeout": number(() => {}),
   "enable-access-log": bool((s, value) => void (s.logged = value)),
 };
 
 /** These only tune nginx's buffering. This proxy streams bodies, so they are ignored. */
-const BUFFER_TUNING = /^(proxy-(buffer|request-buffering|max-temp-file)|client-body-buffer-size|websocket-services$)/;
-/** Annotations that restrict access. If one isn't supported, the Ingress must not be served without it. */
-const ACCESS_CONTROL = /^(auth-|satisfy$|enable-modsecurity$|modsecurity-|enable-owasp|(server|configuration)-snippet$)/;
+const BUFFER_TUNING =
+  /^(proxy-(buffer|request-buffering|max-temp-file)|client-body-buffer-size|websocket-services$)/;
+/**
+ * Annotations that restrict access. If one isn't supported, the Ingress must not be served without
+ * it.
+ */
+const ACCESS_CONTROL =
+  /^(auth-|satisfy$|enable-modsecurity$|modsecurity-|enable-owasp|(server|configuration)-snippet$)/;
 
-/** Parses the ingress-nginx annotations. Invalid and unsupported ones are reported in `problems`. */
-export function readAnnotations(annotations: Readonly<Record<string, string>> = {}): { settings: Settings; problems: string[] } {
+/**
+ * Parses the ingress-nginx annotations. Invalid and unsupported ones are reported in `problems`.
+ */
+export function readAnnotations(annotations: Readonly<Record<string, string>> = {}): {
+  settings: Settings;
+  problems: string[];
+} {
   const settings = defaultSettings();
   const problems: string[] = [];
   for (const [name, read] of Object.entries(READERS)) {
@@ -170,7 +193,9 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
     try {
       read(settings, value);
     } catch (error) {
-      problems.push(`annotation ${PREFIX}${name}: invalid value "${value}": ${(error as Error).message}`);
+      problems.push(
+        `annotation ${PREFIX}${name}: invalid value "${value}": ${(error as Error).message}`,
+      );
     }
   }
   for (const key of Object.keys(annotations)) {
@@ -178,7 +203,9 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
     if (name === undefined || name in READERS || BUFFER_TUNING.test(name)) continue;
     const deniesAll = ACCESS_CONTROL.test(name);
     if (deniesAll) settings.denyAll = `The annotation ${key} is not supported.`;
-    const effect = deniesAll ? "so all requests are refused with 503, because it may protect the pods" : "and has no effect";
+    const effect = deniesAll
+      ? "so all requests are refused with 503, because it may protect the pods"
+      : "and has no effect";
     problems.push(`annotation ${key} is not supported, ${effect}`);
   }
   return { settings, problems };

@@ -7,14 +7,23 @@ import { matchRequest } from "../routing/table.ts";
 import { compileIngresses } from "./compile.ts";
 
 /** Creates an Ingress. `paths` maps "Prefix host/path" to a Service name. */
-const ingress = (name: string, paths: Record<string, string>, spec: object = {}, annotations: Record<string, string> = {}): Ingress => ({
+const ingress = (
+  name: string,
+  paths: Record<string, string>,
+  spec: object = {},
+  annotations: Record<string, string> = {},
+): Ingress => ({
   metadata: { name, namespace: "default", annotations },
   spec: {
     rules: Object.entries(paths).map(([text, service]) => {
       const [, pathType = "", host, path] = /^(\w+) ([^/]*)(.*)$/.exec(text)!;
       return {
         host: host || undefined,
-        http: { paths: [{ path, pathType, backend: { service: { name: service, port: { number: 80 } } } }] },
+        http: {
+          paths: [
+            { path, pathType, backend: { service: { name: service, port: { number: 80 } } } },
+          ],
+        },
       };
     }),
     ...spec,
@@ -25,19 +34,32 @@ const certificate = { cert: "", key: "" };
 const compile = (...ingresses: Ingress[]) =>
   compileIngresses({
     ingresses,
-    sources: { service: () => ({ metadata: {}, spec: { ports: [{ port: 80 }] } }) as Service, secret: () => undefined },
+    sources: {
+      service: () => ({ metadata: {}, spec: { ports: [{ port: 80 }] } }) as Service,
+      secret: () => undefined,
+    },
     ports: { http: 80, https: 443 },
     fallback: certificate,
     checkCertificate: () => {},
   });
 
-/** Returns the service to which each request "host/path" goes, or undefined if there is no route. */
-function resolveRoutes(ingresses: Ingress[], requests: readonly string[]): Record<string, string | undefined> {
+/**
+ * Returns the service to which each request "host/path" goes, or undefined if there is no route.
+ */
+function resolveRoutes(
+  ingresses: Ingress[],
+  requests: readonly string[],
+): Record<string, string | undefined> {
   const [entry] = compile(...ingresses).entries;
   return Object.fromEntries(
     requests.map((request) => {
       const slash = request.indexOf("/");
-      const routeRequest = { method: "GET", path: routedPath(request.slice(slash)) ?? "", query: "", header: () => undefined };
+      const routeRequest = {
+        method: "GET",
+        path: routedPath(request.slice(slash)) ?? "",
+        query: "",
+        header: () => undefined,
+      };
       const found = matchRequest(entry!, parseHostHeader(request.slice(0, slash)), routeRequest);
       return [request, found?.rule.backends[0]?.target?.service.slice("default/".length)];
     }),
@@ -63,7 +85,11 @@ test("paths match as in the examples of Kubernetes' documentation", () => {
     ["Prefix /aaa/bbb", "/aaa/bbbxyz", false],
     ["ImplementationSpecific /foo", "/foo/bar", true],
   ] as const) {
-    assert.equal(resolveRoutes([ingress("a", { [path]: "s" })], [request])[request], matches ? "s" : undefined, `${path} and ${request}`);
+    assert.equal(
+      resolveRoutes([ingress("a", { [path]: "s" })], [request])[request],
+      matches ? "s" : undefined,
+      `${path} and ${request}`,
+    );
   }
 });
 
@@ -72,11 +98,21 @@ test("the longest path wins, then an exact match, then the oldest Ingress", () =
   const newer = ingress("a", { "Prefix /a/b": "newer", "Exact /a/b": "exact" });
   older.metadata.creationTimestamp = "2026-01-01T00:00:00Z";
   newer.metadata.creationTimestamp = "2026-01-02T00:00:00Z";
-  check([newer, older], { "/": "root", "/a": "a", "/a/b": "exact", "/a/b/c": "older", "/ab": "root" });
+  check([newer, older], {
+    "/": "root",
+    "/a": "a",
+    "/a/b": "exact",
+    "/a/b/c": "older",
+    "/ab": "root",
+  });
 });
 
 test("an exact host takes precedence over a wildcard, which matches one label", () => {
-  const all = ingress("a", { "Prefix *.foo.com/": "wild", "Prefix bar.foo.com/x": "bar", "Prefix /": "any" });
+  const all = ingress("a", {
+    "Prefix *.foo.com/": "wild",
+    "Prefix bar.foo.com/x": "bar",
+    "Prefix /": "any",
+  });
   check([all], {
     "bar.foo.com/x": "bar",
     "BAR.foo.com:8080/x": "bar",
@@ -89,7 +125,11 @@ test("an exact host takes precedence over a wildcard, which matches one label", 
 
 test("the default backend gets what no path matches", () => {
   const defaultBackend = { service: { name: "rest", port: { number: 80 } } };
-  check([ingress("a", { "Prefix foo.com/a": "a" }, { defaultBackend })], { "foo.com/a": "a", "foo.com/b": "rest", "bar.com/": undefined });
+  check([ingress("a", { "Prefix foo.com/a": "a" }, { defaultBackend })], {
+    "foo.com/a": "a",
+    "foo.com/b": "rest",
+    "bar.com/": undefined,
+  });
   check([ingress("a", {}, { defaultBackend })], { "foo.com/": "rest" });
 });
 
@@ -107,13 +147,24 @@ test("path traversal can't bypass the rules of another path", () => {
 test("from-to-www-redirect redirects to the Ingress's host, unless another Ingress serves the alternate host", () => {
   const annotations = { "nginx.ingress.kubernetes.io/from-to-www-redirect": "true" };
   const all = [
-    ingress("a", { "Prefix foo.com/": "a", "Prefix www.bar.com/": "b", "Prefix baz.com/": "c" }, {}, annotations),
+    ingress(
+      "a",
+      { "Prefix foo.com/": "a", "Prefix www.bar.com/": "b", "Prefix baz.com/": "c" },
+      {},
+      annotations,
+    ),
     ingress("b", { "Prefix www.baz.com/": "d" }),
   ];
   const [entry] = compile(...all).entries;
   const redirect = (host: string) =>
-    matchRequest(entry!, host, { method: "GET", path: "/x", query: "", header: () => undefined })?.rule.redirect?.host;
-  assert.deepEqual(["www.foo.com", "foo.com", "bar.com", "www.bar.com"].map(redirect), ["foo.com", undefined, "www.bar.com", undefined]);
+    matchRequest(entry!, host, { method: "GET", path: "/x", query: "", header: () => undefined })
+      ?.rule.redirect?.host;
+  assert.deepEqual(["www.foo.com", "foo.com", "bar.com", "www.bar.com"].map(redirect), [
+    "foo.com",
+    undefined,
+    "www.bar.com",
+    undefined,
+  ]);
   check(all, { "www.baz.com/": "d", "baz.com/": "c" });
 });
 
@@ -124,13 +175,22 @@ test("TLS hosts redirect to HTTPS, except for ACME challenges", () => {
     ingress("acme", { "Exact foo.com/.well-known/acme-challenge/x": "solver" }),
   );
   const httpsOnly = (host: string, path: string) =>
-    matchRequest(entries[0]!, host, { method: "GET", path, query: "", header: () => undefined })!.rule.httpsOnly;
+    matchRequest(entries[0]!, host, { method: "GET", path, query: "", header: () => undefined })!
+      .rule.httpsOnly;
   assert.deepEqual(
-    [httpsOnly("foo.com", "/"), httpsOnly("bar.com", "/"), httpsOnly("foo.com", "/.well-known/acme-challenge/x")],
+    [
+      httpsOnly("foo.com", "/"),
+      httpsOnly("bar.com", "/"),
+      httpsOnly("foo.com", "/.well-known/acme-challenge/x"),
+    ],
     [true, false, false],
   );
   assert.deepEqual(
     [...problems.values()],
-    [['secret "default/missing" for TLS: it does not exist; a self-signed certificate is used instead']],
+    [
+      [
+        'secret "default/missing" for TLS: it does not exist; a self-signed certificate is used instead',
+      ],
+    ],
   );
 });

@@ -40,7 +40,8 @@ export function compileIngresses(input: CompileInput): Compiled {
   const problems = new Map<Ingress, string[]>();
   const routes = new HostTable<Route[]>("one");
   const last = new HostTable<Route[]>("one");
-  const age = ({ metadata }: Ingress) => `${metadata.creationTimestamp ?? ""} ${metadata.namespace}/${metadata.name}`;
+  const age = ({ metadata }: Ingress) =>
+    `${metadata.creationTimestamp ?? ""} ${metadata.namespace}/${metadata.name}`;
   const sorted = [...input.ingresses].sort((a, b) => (age(a) < age(b) ? -1 : 1));
   const warn = (ingress: Ingress) => (problem: string) => {
     const known = problems.get(ingress);
@@ -52,7 +53,11 @@ export function compileIngresses(input: CompileInput): Compiled {
   const read = sorted.map((ingress) => {
     const { settings, problems: found } = readAnnotations(ingress.metadata.annotations);
     for (const problem of found) warn(ingress)(problem);
-    return { ingress, settings, rules: new RuleBuilder(ingress, settings, input.sources, warn(ingress)) };
+    return {
+      ingress,
+      settings,
+      rules: new RuleBuilder(ingress, settings, input.sources, warn(ingress)),
+    };
   });
   for (const { ingress, settings, rules } of read) {
     if (settings.canary.enabled) continue;
@@ -65,7 +70,9 @@ export function compileIngresses(input: CompileInput): Compiled {
         if (settings.appRoot) site.push(rules.appRoot(settings.appRoot));
         for (const { path = "/", pathType, backend } of http?.paths ?? []) {
           const match = pathMatch(path || "/", pathType, settings, warn(ingress));
-          const httpsOnly = settings.forceSslRedirect || (secured && settings.sslRedirect && !path.startsWith(ACME_CHALLENGE));
+          const httpsOnly =
+            settings.forceSslRedirect ||
+            (secured && settings.sslRedirect && !path.startsWith(ACME_CHALLENGE));
           if (match) site.push({ match: { path: match }, rule: rules.build(backend, httpsOnly) });
         }
       }
@@ -75,7 +82,10 @@ export function compileIngresses(input: CompileInput): Compiled {
     for (const name of hosts.size > 0 ? hosts : [""]) {
       last
         .at(name, () => [])
-        .push({ match: { path: { kind: "prefix", value: "/" } }, rule: rules.build(defaultBackend, settings.forceSslRedirect) });
+        .push({
+          match: { path: { kind: "prefix", value: "/" } },
+          rule: rules.build(defaultBackend, settings.forceSslRedirect),
+        });
     }
   }
   const known = new Set([...routes.entries()].map(([name]) => name));
@@ -83,10 +93,12 @@ export function compileIngresses(input: CompileInput): Compiled {
     if (!settings.fromToWww) continue;
     for (const { host } of ingress.spec?.rules ?? []) {
       const other = host?.startsWith("www.") ? host.slice("www.".length) : `www.${host}`;
-      if (host && !host.startsWith("*") && !known.has(other)) routes.at(other, () => [rules.toHost(host)]);
+      if (host && !host.startsWith("*") && !known.has(other))
+        routes.at(other, () => [rules.toHost(host)]);
     }
   }
-  for (const { ingress, settings, rules } of read) if (settings.canary.enabled) addCanary(ingress, settings, rules, routes, warn(ingress));
+  for (const { ingress, settings, rules } of read)
+    if (settings.canary.enabled) addCanary(ingress, settings, rules, routes, warn(ingress));
 
   const all = new HostTable<readonly Route[]>("one");
   for (const host of new Set([...routes.entries(), ...last.entries()].map(([name]) => name))) {
@@ -106,19 +118,29 @@ export function compileIngresses(input: CompileInput): Compiled {
 
 type Warn = (problem: string) => void;
 
-function compileCertificates(input: CompileInput, ingresses: readonly Ingress[], warn: (ingress: Ingress) => Warn): HostTable<Certificate> {
+function compileCertificates(
+  input: CompileInput,
+  ingresses: readonly Ingress[],
+  warn: (ingress: Ingress) => Warn,
+): HostTable<Certificate> {
   const certificates = new HostTable<Certificate>("one");
   certificates.at("", () => input.fallback);
   for (const ingress of ingresses) {
     for (const { hosts, secretName } of ingress.spec?.tls ?? []) {
-      const names = hosts?.length ? hosts : (ingress.spec?.rules ?? []).flatMap(({ host }) => host ?? []);
-      // A copy has a different identity from `input.fallback`, which marks this host as using TLS even if its certificate is missing.
+      const names = hosts?.length
+        ? hosts
+        : (ingress.spec?.rules ?? []).flatMap(({ host }) => host ?? []);
+      // A copy has a different identity from `input.fallback`, which marks this host as using TLS
+      // even if its certificate is missing.
       let certificate: Certificate = { ...input.fallback };
       if (secretName) {
         const key = `${ingress.metadata.namespace}/${secretName}`;
         const secret = input.sources.secret(key);
         const found = secret ? getCertificate(secret, input.checkCertificate) : "it does not exist";
-        if (typeof found === "string") warn(ingress)(`secret "${key}" for TLS: ${found}; a self-signed certificate is used instead`);
+        if (typeof found === "string")
+          warn(ingress)(
+            `secret "${key}" for TLS: ${found}; a self-signed certificate is used instead`,
+          );
         else certificate = found;
       }
       for (const name of names) certificates.at(name, () => certificate);
@@ -127,11 +149,21 @@ function compileCertificates(input: CompileInput, ingresses: readonly Ingress[],
   return certificates;
 }
 
-function pathMatch(path: string, pathType: string, settings: Settings, warn: Warn): PathMatch | undefined {
+function pathMatch(
+  path: string,
+  pathType: string,
+  settings: Settings,
+  warn: Warn,
+): PathMatch | undefined {
   // As in ingress-nginx, rewriting turns the paths into patterns.
-  if (!settings.useRegex && settings.rewriteTarget === undefined) return { kind: pathType === "Exact" ? "exact" : "prefix", value: path };
+  if (!settings.useRegex && settings.rewriteTarget === undefined)
+    return { kind: pathType === "Exact" ? "exact" : "prefix", value: path };
   try {
-    return { kind: "regex", value: path, pattern: new Pattern(`(?i)^${path}${pathType === "Exact" ? "$" : ""}`) };
+    return {
+      kind: "regex",
+      value: path,
+      pattern: new Pattern(`(?i)^${path}${pathType === "Exact" ? "$" : ""}`),
+    };
   } catch (error) {
     warn(`path "${path}" is not a valid regular expression: ${(error as Error).message}`);
     return undefined;
@@ -139,14 +171,29 @@ function pathMatch(path: string, pathType: string, settings: Settings, warn: War
 }
 
 /** Adds a canary backend to the routes of other Ingresses with the same host and path. */
-function addCanary(ingress: Ingress, settings: Settings, rules: RuleBuilder, routes: HostTable<Route[]>, warn: Warn): void {
+function addCanary(
+  ingress: Ingress,
+  settings: Settings,
+  rules: RuleBuilder,
+  routes: HostTable<Route[]>,
+  warn: Warn,
+): void {
   const { header, cookie, weight, total } = settings.canary;
   for (const { host = "", http } of ingress.spec?.rules ?? []) {
     for (const { path = "/", backend } of http?.paths ?? []) {
-      const main = routes.at(host, () => []).filter(({ match }) => match.path.value === (path || "/"));
-      if (main.length === 0) warn(`canary: no other Ingress has the path "${path}" of the host "${host}"`);
-      const canary = { header, cookie, probability: weight / total, backend: rules.backend(backend) };
-      for (const route of main) route.rule = { ...route.rule, canaries: [...(route.rule.canaries ?? []), canary] };
+      const main = routes
+        .at(host, () => [])
+        .filter(({ match }) => match.path.value === (path || "/"));
+      if (main.length === 0)
+        warn(`canary: no other Ingress has the path "${path}" of the host "${host}"`);
+      const canary = {
+        header,
+        cookie,
+        probability: weight / total,
+        backend: rules.backend(backend),
+      };
+      for (const route of main)
+        route.rule = { ...route.rule, canaries: [...(route.rule.canaries ?? []), canary] };
     }
   }
 }
@@ -174,14 +221,21 @@ class RuleBuilder {
       denyAll: closed === undefined ? undefined : { code: 503, reason: closed },
       allow: settings.allow,
       deny: settings.deny,
-      connections: settings.rate.open ? { max: settings.rate.open, exempt: settings.rate.exempt } : undefined,
+      connections: settings.rate.open
+        ? { max: settings.rate.open, exempt: settings.rate.exempt }
+        : undefined,
       rates: parseRateLimits(settings),
       cors: enabled ? cors : undefined,
       basicAuth,
       externalAuth: settings.externalAuth,
       redirect: settings.redirect,
-      requestHeaders: forwardedPrefix ? { set: [["X-Forwarded-Prefix", forwardedPrefix]] } : undefined,
-      rewrite: { host: upstreamHost, path: rewriteTarget === undefined ? undefined : { kind: "template", value: rewriteTarget } },
+      requestHeaders: forwardedPrefix
+        ? { set: [["X-Forwarded-Prefix", forwardedPrefix]] }
+        : undefined,
+      rewrite: {
+        host: upstreamHost,
+        path: rewriteTarget === undefined ? undefined : { kind: "template", value: rewriteTarget },
+      },
       affinity: parseAffinity(settings),
       bandwidth: settings.bandwidth.perSecondBytes > 0 ? settings.bandwidth : undefined,
       noTargetCode: 503,
@@ -190,7 +244,13 @@ class RuleBuilder {
   }
 
   build(backend: IngressBackend, httpsOnly: boolean): Rule {
-    const defaultBackend = parseDefaultBackend(this.ingress, this.settings, backend, this.sources, this.warn);
+    const defaultBackend = parseDefaultBackend(
+      this.ingress,
+      this.settings,
+      backend,
+      this.sources,
+      this.warn,
+    );
     return { ...this.common, httpsOnly, defaultBackend, backends: [this.backend(backend)] };
   }
 
@@ -204,23 +264,37 @@ class RuleBuilder {
 
   /** The route that redirects an alternate host to the Ingress's host. */
   toHost(host: string): Route {
-    return { match: { path: { kind: "prefix", value: "/" } }, rule: { ...this.common, redirect: { code: 308, host }, backends: [] } };
+    return {
+      match: { path: { kind: "prefix", value: "/" } },
+      rule: { ...this.common, redirect: { code: 308, host }, backends: [] },
+    };
   }
 
   backend({ service, resource }: IngressBackend): Backend {
     const found = service
-      ? resolveTarget(this.sources, `${this.ingress.metadata.namespace}/${service.name}`, service.port, this.protocol())
+      ? resolveTarget(
+          this.sources,
+          `${this.ingress.metadata.namespace}/${service.name}`,
+          service.port,
+          this.protocol(),
+        )
       : `backends of the kind ${resource?.kind} are not supported`;
     if (typeof found === "string") this.warn(found);
     return { weight: 1, target: typeof found === "string" ? undefined : found };
   }
 
-  /** Returns undefined if the annotations choose no protocol. Then the appProtocol of the service's port is used. */
+  /**
+   * Returns undefined if the annotations choose no protocol. Then the appProtocol of the service's
+   * port is used.
+   */
   private protocol() {
     return this.settings.protocol === "http" ? undefined : this.settings.protocol;
   }
 
-  /** Reads the users from the Secret. Fails closed if it is missing, so that a typo doesn't expose the pods. */
+  /**
+   * Reads the users from the Secret. Fails closed if it is missing, so that a typo doesn't expose
+   * the pods.
+   */
   private basicAuth(): BasicAuth | undefined {
     const { type, secret: name = "", isMap, realm } = this.settings.auth;
     if (type !== "basic") return undefined;
@@ -233,15 +307,22 @@ class RuleBuilder {
     }
     const text = secret && !isMap ? decodeSecret(secret, "auth") : undefined;
     if (!secret || (!isMap && text === undefined)) {
-      this.warn(`secret "${key}" with the users ${secret ? 'has no key "auth"' : "does not exist"}, so nobody can log in`);
+      this.warn(
+        `secret "${key}" with the users ${secret ? 'has no key "auth"' : "does not exist"}, so nobody can log in`,
+      );
       return { realm, users };
     }
-    const lines = text?.split("\n") ?? Object.keys(secret.data ?? {}).map((user) => `${user}:${decodeSecret(secret, user)}`);
+    const lines =
+      text?.split("\n") ??
+      Object.keys(secret.data ?? {}).map((user) => `${user}:${decodeSecret(secret, user)}`);
     for (const line of lines) {
       const [user = "", hash = ""] = line.trim().split(":");
       if (user === "" || user.startsWith("#")) continue;
       if (isSupportedHash(hash)) users.set(user, hash);
-      else this.warn(`secret "${key}": the password of "${user}" has an unsupported hash format; generate it with: htpasswd -nB ${user}`);
+      else
+        this.warn(
+          `secret "${key}": the password of "${user}" has an unsupported hash format; generate it with: htpasswd -nB ${user}`,
+        );
     }
     return { realm, users };
   }

@@ -1,4 +1,13 @@
-import type { Affinity, Canary, Cors, ExternalAuth, Limits, Protocol, RateLimit, Redirect } from "../routing/route.ts";
+import type {
+  Affinity,
+  Canary,
+  Cors,
+  ExternalAuth,
+  Limits,
+  Protocol,
+  RateLimit,
+  Redirect,
+} from "../routing/route.ts";
 
 /** The parsed annotations of an Ingress. */
 export interface Settings {
@@ -19,15 +28,30 @@ export interface Settings {
   /** Per-client limits: requests per second, requests per minute, and concurrent requests. */
   rate: { second?: number; minute?: number; open?: number; burst: number; exempt?: string[] };
   bandwidth: { perSecondBytes: number; afterBytes: number };
-  /** The Service that handles requests when there are no endpoints, and replaces responses with one of `errorCodes`. */
+  /**
+   * The Service that handles requests when there are no endpoints, and replaces responses with one
+   * of `errorCodes`.
+   */
   defaultBackend?: string;
   errorCodes: number[];
   auth: { type?: string; secret?: string; isMap: boolean; realm: string };
   externalAuth?: ExternalAuth;
   cors: Cors & { enabled: boolean };
   affinity?: true;
-  cookie: { name: string; path: string; expires?: string; maxAge?: string; domain?: string; sameSite?: string; secure: boolean };
-  canary: Omit<Canary, "backend" | "probability"> & { enabled: boolean; weight: number; total: number };
+  cookie: {
+    name: string;
+    path: string;
+    expires?: string;
+    maxAge?: string;
+    domain?: string;
+    sameSite?: string;
+    secure: boolean;
+  };
+  canary: Omit<Canary, "backend" | "probability"> & {
+    enabled: boolean;
+    weight: number;
+    total: number;
+  };
   limits: Limits;
   logged: boolean;
   /** Set if an access control annotation can't be applied. All requests are then denied. */
@@ -49,7 +73,8 @@ export const defaultSettings = (): Settings => ({
     enabled: false,
     origins: ["*"],
     methods: "GET, PUT, POST, DELETE, PATCH, OPTIONS",
-    headers: "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization",
+    headers:
+      "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization",
     credentials: true,
     maxAgeSeconds: 1_728_000,
   },
@@ -69,11 +94,17 @@ export function parseAffinity({ affinity, cookie }: Settings): Affinity | undefi
     ...(sameSite ? [`SameSite=${sameSite}`] : []),
     "HttpOnly",
   ];
-  return { cookie: name, attributes: parts.map((part) => `; ${part}`).join(""), secure: secure ? "always" : "with-tls" };
+  return {
+    cookie: name,
+    attributes: parts.map((part) => `; ${part}`).join(""),
+    secure: secure ? "always" : "with-tls",
+  };
 }
 
 /** As in ingress-nginx, a burst may have several times as many requests as the limit. */
-export function parseRateLimits({ rate: { second, minute, burst, exempt } }: Settings): RateLimit[] | undefined {
+export function parseRateLimits({
+  rate: { second, minute, burst, exempt },
+}: Settings): RateLimit[] | undefined {
   const limits = [
     ...(second ? [{ perSecond: second, burst: second * burst, exempt }] : []),
     ...(minute ? [{ perSecond: minute / 60, burst: minute * burst, exempt }] : []),

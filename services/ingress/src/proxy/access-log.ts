@@ -23,13 +23,18 @@ function logTime(nowMs: number): string {
 const seconds = (ms: number): string => (ms / 1000).toFixed(3);
 /** Control characters and quotes could forge lines or fields. */
 const safe = (text: string): string =>
-  text.replace(/[\0-\x1f"\\\x7f]/g, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, "0")}`);
+  text.replace(
+    /[\0-\x1f"\\\x7f]/g,
+    (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, "0")}`,
+  );
 
 /** Writes a line in the format of ingress-nginx, so that tools for its log can read ours. */
 export function logLine(call: Call, outcome: Outcome): string {
   const { request } = call;
   const { pod } = outcome;
-  const requestLine = safe(`${request.method} ${call.url.path}${call.url.search} HTTP/${request.httpVersion}`);
+  const requestLine = safe(
+    `${request.method} ${call.url.path}${call.url.search} HTTP/${request.httpVersion}`,
+  );
   const field = (name: string) => safe(getHeader(request, name) ?? "-");
   return [
     `${call.client} - ${safe(call.user ?? "-")} [${logTime(outcome.nowMs)}] "${requestLine}" ${outcome.code} ${outcome.sentBytes}`,

@@ -19,7 +19,10 @@ export class Balancer {
     this.clock = clock;
   }
 
-  /** Returns the endpoints in round-robin order. @param preferred moves a matching endpoint to the front, unless it failed recently */
+  /**
+   * Returns the endpoints in round-robin order.
+   * @param preferred moves a matching endpoint to the front, unless it failed recently
+   */
   order(target: Target, preferred?: (address: string) => boolean): readonly string[] {
     const all = this.endpointsOf(target);
     if (all.length <= 1) return all;
@@ -28,7 +31,8 @@ export class Balancer {
     const order = [...all.slice(start), ...all.slice(0, start)];
     if (!preferred && this.unhealthy.size === 0) return order;
     this.pruneUnhealthy();
-    const rank = (address: string) => (this.unhealthy.has(address) ? 2 : preferred?.(address) ? 0 : 1);
+    const rank = (address: string) =>
+      this.unhealthy.has(address) ? 2 : preferred?.(address) ? 0 : 1;
     return order.sort((a, b) => rank(a) - rank(b));
   }
 
@@ -49,12 +53,16 @@ export class Balancer {
 
   private pruneUnhealthy(): void {
     const nowMs = this.clock.monotonic();
-    for (const [address, untilMs] of this.unhealthy) if (untilMs <= nowMs) this.unhealthy.delete(address);
+    for (const [address, untilMs] of this.unhealthy)
+      if (untilMs <= nowMs) this.unhealthy.delete(address);
   }
 }
 
 /** Splits "10.0.0.1:80" or "[fd00::1]:80". */
 export function splitAddress(address: string): { host: string; port: number } {
   const at = address.lastIndexOf(":");
-  return { host: address.slice(0, at).replace(/^\[|\]$/g, ""), port: Number(address.slice(at + 1)) };
+  return {
+    host: address.slice(0, at).replace(/^\[|\]$/g, ""),
+    port: Number(address.slice(at + 1)),
+  };
 }

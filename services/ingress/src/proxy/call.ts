@@ -20,7 +20,9 @@ export interface Call {
   done: AbortSignal;
   /** Headers to add to the response, whatever its source. */
   extraHeaders: HeaderList;
-  /** Headers from the authentication server, which override the client's in the upstream request. */
+  /**
+   * Headers from the authentication server, which override the client's in the upstream request.
+   */
   authHeaders?: HeaderChange;
   /** Response header changes of the chosen backend. */
   backendHeaders?: HeaderChange;

@@ -37,9 +37,13 @@ function byWeight({ backends }: Rule, random: Random): Backend | undefined {
 }
 
 /** The value of the affinity cookie for a pod. It doesn't show the pod's address. */
-export const stickyValue = (address: string): string => createHash("sha256").update(address).digest("hex").slice(0, 32);
+export const stickyValue = (address: string): string =>
+  createHash("sha256").update(address).digest("hex").slice(0, 32);
 
-/** Returns the Set-Cookie value for session affinity, or undefined if the client already has that cookie. */
+/**
+ * Returns the Set-Cookie value for session affinity, or undefined if the client already has that
+ * cookie.
+ */
 export function stickyCookie(affinity: Affinity, call: Call, address: string): string | undefined {
   const value = stickyValue(address);
   if (getCookie(call.request, affinity.cookie) === value) return undefined;

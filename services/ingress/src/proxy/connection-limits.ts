@@ -2,7 +2,8 @@ import type { ConnectionLimit } from "../routing/route.ts";
 import { isWithin } from "./networks.ts";
 
 /**
- * Limits concurrent requests per client, like nginx's `limit_conn`. Idle connections don't count, and each HTTP/2 stream counts separately.
+ * Limits concurrent requests per client, like nginx's `limit_conn`. Idle connections don't count,
+ * and each HTTP/2 stream counts separately.
  */
 export class ConnectionLimits {
   private readonly open = new Map<string, number>();
@@ -11,7 +12,12 @@ export class ConnectionLimits {
    * Tries to admit a request, which then counts until `done` aborts.
    * @param owner the object that defines the limit
    */
-  acquire({ max, exempt }: ConnectionLimit, owner: string, client: string, done: AbortSignal): boolean {
+  acquire(
+    { max, exempt }: ConnectionLimit,
+    owner: string,
+    client: string,
+    done: AbortSignal,
+  ): boolean {
     if (done.aborted || (exempt && isWithin(exempt, client))) return true;
     const key = `${owner} ${client}`;
     const open = this.open.get(key) ?? 0;

@@ -23,7 +23,10 @@ test("an HTTP/1.1 connection is closed if it has no complete request for too lon
 
 test("an HTTP/2 connection is closed if it has no stream for too long", async () => {
   const clock = new FakeClock();
-  const session = Object.assign(new EventEmitter(), { destroyed: false, destroy: (): void => void (session.destroyed = true) });
+  const session = Object.assign(new EventEmitter(), {
+    destroyed: false,
+    destroy: (): void => void (session.destroyed = true),
+  });
   new Connections(clock).session(session as unknown as Http2Session);
   const stream = new EventEmitter();
   session.emit("stream", stream);

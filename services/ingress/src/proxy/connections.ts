@@ -2,7 +2,10 @@ import type { Http2Session } from "node:http2";
 import type { Server, Socket } from "node:net";
 import type { Clock, Timer } from "@flotilla/base";
 
-/** How long in-flight requests may continue after their port is closed. Processes must exit within 10 s of being stopped. */
+/**
+ * How long in-flight requests may continue after their port is closed. Processes must exit within
+ * 10 s of being stopped.
+ */
 const DRAIN_TIMEOUT_MS = 8_000;
 /** As nginx's keepalive_timeout. The headers of the next request must be complete by then. */
 export const IDLE_MS = 75_000;
@@ -13,7 +16,10 @@ export class Connections {
   /** Connections of HTTP/1.1 with the number of their requests in progress. */
   private readonly sockets = new Map<Socket, number>();
   private readonly sessions = new Set<Http2Session>();
-  /** The connections without a request in progress. Node's `headersTimeout` only applies to servers that listen themselves. */
+  /**
+   * The connections without a request in progress. Node's `headersTimeout` only applies to servers
+   * that listen themselves.
+   */
   private readonly idle = new Map<Socket | Http2Session, Timer>();
   private closing = false;
 

@@ -6,7 +6,8 @@ export function handleCors(call: Call): LocalResponse | undefined {
   const { cors } = call.rule;
   if (!cors) return undefined;
   const origin = getHeader(call.request, "origin");
-  const allowed = origin !== undefined && cors.origins.some((pattern) => matchesOrigin(pattern, origin));
+  const allowed =
+    origin !== undefined && cors.origins.some((pattern) => matchesOrigin(pattern, origin));
   if (allowed) {
     // Browsers reject "*" together with credentials, so the origin is echoed in that case.
     const anyOrigin = cors.origins.includes("*") && !cors.credentials;
@@ -15,10 +16,18 @@ export function handleCors(call: Call): LocalResponse | undefined {
     if (cors.credentials) call.extraHeaders.push("Access-Control-Allow-Credentials", "true");
     if (cors.expose) call.extraHeaders.push("Access-Control-Expose-Headers", cors.expose);
   }
-  if (call.request.method !== "OPTIONS" || getHeader(call.request, "access-control-request-method") === undefined) return undefined;
+  if (
+    call.request.method !== "OPTIONS" ||
+    getHeader(call.request, "access-control-request-method") === undefined
+  )
+    return undefined;
   if (allowed) {
-    const expandWildcard = (desired: string, header: string) => (desired === "*" ? (getHeader(call.request, header) ?? "*") : desired);
-    call.extraHeaders.push("Access-Control-Allow-Methods", expandWildcard(cors.methods, "access-control-request-method"));
+    const expandWildcard = (desired: string, header: string) =>
+      desired === "*" ? (getHeader(call.request, header) ?? "*") : desired;
+    call.extraHeaders.push(
+      "Access-Control-Allow-Methods",
+      expandWildcard(cors.methods, "access-control-request-method"),
+    );
     const headers = expandWildcard(cors.headers, "access-control-request-headers");
     if (headers) call.extraHeaders.push("Access-Control-Allow-Headers", headers);
     call.extraHeaders.push("Access-Control-Max-Age", String(cors.maxAgeSeconds));
@@ -26,7 +35,10 @@ export function handleCors(call: Call): LocalResponse | undefined {
   return { code: 204 };
 }
 
-/** @param pattern "*", "https://example.com", or "https://*.example.com", where "*" stands for at least one label */
+/**
+ * @param pattern "*", "https://example.com", or "https://*.example.com", where "*" stands for at
+ *   least one label
+ */
 export function matchesOrigin(pattern: string, origin: string): boolean {
   if (pattern === "*") return true;
   const [start, end] = split(pattern.toLowerCase(), "*");

@@ -49,7 +49,11 @@ export class Forwarder {
    * Proxies a request. Returns a `LocalResponse` if no pod responded.
    * @param abortController aborts when the client disconnects; aborting it cancels the request
    */
-  async forward(call: Call, upgrade: string | undefined, abortController: AbortController): Promise<Forwarded | LocalResponse> {
+  async forward(
+    call: Call,
+    upgrade: string | undefined,
+    abortController: AbortController,
+  ): Promise<Forwarded | LocalResponse> {
     const { rule, request } = call;
     const { limits } = rule;
     const backend = this.withPods(chooseBackend(call, this.deps.random), call);
@@ -57,7 +61,9 @@ export class Forwarder {
     const length = Number(request.headers["content-length"] ?? 0);
     if (limits.bodyBytes > 0 && length > limits.bodyBytes) return TOO_LARGE;
     const limited =
-      hasBody(request) && limits.bodyBytes > 0 && length === 0 ? new BodyLimit(limits.bodyBytes, () => abortController.abort()) : undefined;
+      hasBody(request) && limits.bodyBytes > 0 && length === 0
+        ? new BodyLimit(limits.bodyBytes, () => abortController.abort())
+        : undefined;
     const message = {
       method: request.method ?? "GET",
       path: rewritePath(rule.rewrite, call.url, call.path, call.match),
@@ -69,14 +75,25 @@ export class Forwarder {
     return "code" in response && limited?.exceeded ? TOO_LARGE : response;
   }
 
-  /** Fetches a custom error page from the default backend. Returns undefined if that has no endpoints. */
-  async errorPage(call: Call, code: number, abortController: AbortController): Promise<Forwarded | LocalResponse | undefined> {
+  /**
+   * Fetches a custom error page from the default backend. Returns undefined if that has no
+   * endpoints.
+   */
+  async errorPage(
+    call: Call,
+    code: number,
+    abortController: AbortController,
+  ): Promise<Forwarded | LocalResponse | undefined> {
     const { request } = call;
     const backend = errorBackend(call, code);
     if (!backend?.target || !this.deps.balancer.has(backend.target)) return undefined;
     request.unpipe();
-    request.resume(); // some of the body may already have gone to the pod, so the default backend gets none
-    const headers = withoutHeaders(podHeaders(call, backend), (name) => isHopByHop(name) || name === "content-length");
+    // some of the body may already have gone to the pod, so the default backend gets none
+    request.resume();
+    const headers = withoutHeaders(
+      podHeaders(call, backend),
+      (name) => isHopByHop(name) || name === "content-length",
+    );
     return this.send(
       call,
       backend,
@@ -88,13 +105,19 @@ export class Forwarder {
   /** Returns the backend, or the default one if it has no pods. */
   private withPods(backend: Backend | undefined, call: Call): Backend | undefined {
     const { balancer } = this.deps;
-    if (!call.rule.defaultBackend || (backend?.target && balancer.has(backend.target))) return backend;
+    if (!call.rule.defaultBackend || (backend?.target && balancer.has(backend.target)))
+      return backend;
     const fallback = errorBackend(call, 503);
     return fallback?.target && balancer.has(fallback.target) ? fallback : backend;
   }
 
   /** Tries a backend's pods until one responds. */
-  private async send(call: Call, backend: Backend, message: Message, abortController: AbortController): Promise<Forwarded | LocalResponse> {
+  private async send(
+    call: Call,
+    backend: Backend,
+    message: Message,
+    abortController: AbortController,
+  ): Promise<Forwarded | LocalResponse> {
     const { clock, balancer } = this.deps;
     const { rule, request } = call;
     const { limits } = rule;
@@ -103,11 +126,19 @@ export class Forwarder {
     // The default backend must not change the cookie, which would move the client to another pod.
     const affinity = target === rule.defaultBackend?.target ? undefined : rule.affinity;
     const cookie = affinity && getCookie(request, affinity.cookie);
-    const addresses = balancer.order(target, cookie ? (address) => stickyValue(address) === cookie : undefined);
+    const addresses = balancer.order(
+      target,
+      cookie ? (address) => stickyValue(address) === cookie : undefined,
+    );
     if (addresses.length === 0) return { code: 503 };
 
     const overall = new Deadline(clock, limits.requestMs, abortController.signal);
-    const common = { ...message, protocol: target.protocol, connectMs: limits.connectMs, readMs: limits.readMs };
+    const common = {
+      ...message,
+      protocol: target.protocol,
+      connectMs: limits.connectMs,
+      readMs: limits.readMs,
+    };
     this.mirror(call, common);
     const startMs = clock.monotonic();
     let response: LocalResponse = { code: 502 };
@@ -118,7 +149,11 @@ export class Forwarder {
         overall.cancel();
       };
       try {
-        const inbound = await this.deps.transports[target.protocol].send({ ...common, address, signal: attempt.signal });
+        const inbound = await this.deps.transports[target.protocol].send({
+          ...common,
+          address,
+          signal: attempt.signal,
+        });
         if (inbound.upgraded) end();
         else inbound.body.once("close", end);
         const sticky = affinity && stickyCookie(affinity, call, address);
@@ -144,7 +179,14 @@ export class Forwarder {
       const [address] = balancer.order(target);
       if (address === undefined || random.next() >= probability) continue;
       const body = common.body && copyOf(common.body);
-      const outbound = { ...common, protocol: target.protocol, address, body, upgrade: undefined, signal: new AbortController().signal };
+      const outbound = {
+        ...common,
+        protocol: target.protocol,
+        address,
+        body,
+        upgrade: undefined,
+        signal: new AbortController().signal,
+      };
       transports[target.protocol].send(outbound).then(
         (inbound) => inbound.body.on("error", () => {}).resume(),
         () => body?.destroy(),
@@ -154,7 +196,10 @@ export class Forwarder {
 }
 
 /** Returns the rule's default backend, with ingress-nginx's headers that describe the error. */
-function errorBackend({ rule: { defaultBackend }, request, url }: Call, code: number): Backend | undefined {
+function errorBackend(
+  { rule: { defaultBackend }, request, url }: Call,
+  code: number,
+): Backend | undefined {
   if (!defaultBackend) return undefined;
   const { target, headers: backendInfo } = defaultBackend;
   const errorHeaders = [
@@ -189,7 +234,11 @@ class BodyLimit extends Transform {
     this.on("error", onExceeded);
   }
 
-  override _transform(chunk: Buffer, _encoding: string, done: (error?: Error, chunk?: Buffer) => void): void {
+  override _transform(
+    chunk: Buffer,
+    _encoding: string,
+    done: (error?: Error, chunk?: Buffer) => void,
+  ): void {
     this.leftBytes -= chunk.length;
     this.exceeded = this.leftBytes < 0;
     if (this.exceeded) done(new Error("the body is too large"));

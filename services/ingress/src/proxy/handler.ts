@@ -24,7 +24,9 @@ export interface HandlerDeps {
 }
 
 export interface HandlerConfig {
-  /** Whether to trust incoming X-Forwarded-* headers, because only another proxy can reach this one. */
+  /**
+   * Whether to trust incoming X-Forwarded-* headers, because only another proxy can reach this one.
+   */
   useForwardedHeaders: boolean;
 }
 
@@ -35,7 +37,12 @@ export interface Upgrade {
   head: Buffer;
 }
 
-export type Handler = (entry: Entry, request: Request, response: Response, upgrade?: Upgrade) => Promise<void>;
+export type Handler = (
+  entry: Entry,
+  request: Request,
+  response: Response,
+  upgrade?: Upgrade,
+) => Promise<void>;
 
 const NO_LIMITS = { bodyBytes: 0, connectMs: 0, readMs: 0 };
 
@@ -67,7 +74,8 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
     const code = "inbound" in found ? found.inbound.code : found.code;
     if (!call.rule.defaultBackend?.codes.includes(code)) return found;
     if ("inbound" in found) found.inbound.body.on("error", () => {}).destroy();
-    else call.extraHeaders.push(...(found.headers ?? [])); // without WWW-Authenticate, browsers wouldn't ask for the password
+    // without WWW-Authenticate, browsers wouldn't ask for the password
+    else call.extraHeaders.push(...(found.headers ?? []));
     return (await forwarder.errorPage(call, code, abortController)) ?? entry.notFound;
   };
 
@@ -87,7 +95,13 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
     if ("inbound" in result) {
       const { inbound, target, address, tookMs } = result;
       outcome.code = inbound.code;
-      outcome.pod = { service: target.service, port: target.port, address, tookMs, code: inbound.code };
+      outcome.pod = {
+        service: target.service,
+        port: target.port,
+        address,
+        tookMs,
+        code: inbound.code,
+      };
       await relay(call, result, response, upgrade, outcome, clock);
     } else {
       outcome.code = result.code;
@@ -101,15 +115,24 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
 }
 
 /** Routes a request and builds its context. */
-function createCall(entry: Entry, request: Request, done: AbortSignal, random: Random, { useForwardedHeaders }: HandlerConfig): Call {
+function createCall(
+  entry: Entry,
+  request: Request,
+  done: AbortSignal,
+  random: Random,
+  { useForwardedHeaders }: HandlerConfig,
+): Call {
   const [path = "/", ...query] = (request.url ?? "/").split("?");
   const search = query.length > 0 ? `?${query.join("?")}` : "";
   const host = parseHostHeader(getHeader(request, "host") ?? getHeader(request, ":authority"));
   const peer = (request.socket.remoteAddress ?? "").replace(/^::ffff:/, "");
   const before = useForwardedHeaders ? getHeader(request, "x-forwarded-for") : undefined;
   const proto = useForwardedHeaders ? getHeader(request, "x-forwarded-proto") : undefined;
-  const port = Number((useForwardedHeaders && getHeader(request, "x-forwarded-port")) || entry.publicPort);
-  const scheme = proto === "https" || (proto === undefined && entry.certificates) ? "https" : "http";
+  const port = Number(
+    (useForwardedHeaders && getHeader(request, "x-forwarded-port")) || entry.publicPort,
+  );
+  const scheme =
+    proto === "https" || (proto === undefined && entry.certificates) ? "https" : "http";
   const routed = routedPath(path);
   const attributes = {
     method: request.method ?? "GET",
@@ -117,7 +140,12 @@ function createCall(entry: Entry, request: Request, done: AbortSignal, random: R
     query: search.slice(1),
     header: (name: string) => getHeader(request, name),
   };
-  const route = routed === undefined ? BAD_PATH : isMisdirected(entry, request, host) ? MISDIRECTED : matchRequest(entry, host, attributes);
+  const route =
+    routed === undefined
+      ? BAD_PATH
+      : isMisdirected(entry, request, host)
+        ? MISDIRECTED
+        : matchRequest(entry, host, attributes);
   const { match, rule } = route ?? missingRoute(entry);
   return {
     request,
@@ -134,19 +162,35 @@ function createCall(entry: Entry, request: Request, done: AbortSignal, random: R
 }
 
 const denyRoute = (code: number, reason: string): Route => {
-  const rule: Rule = { owner: "", logged: true, denyAll: { code, reason }, backends: [], noTargetCode: 503, limits: NO_LIMITS };
+  const rule: Rule = {
+    owner: "",
+    logged: true,
+    denyAll: { code, reason },
+    backends: [],
+    noTargetCode: 503,
+    limits: NO_LIMITS,
+  };
   return { match: { path: { kind: "prefix", value: "/" } }, rule };
 };
 const BAD_PATH = denyRoute(400, "The path is not valid.");
 const MISDIRECTED = denyRoute(421, "This connection was opened for another host.");
 
 /**
- * Whether a TLS connection's SNI name belongs to a different listener than the request's host. Browsers reuse a connection for all hosts in
- * its certificate, and a 421 makes them open a new one.
+ * Whether a TLS connection's SNI name belongs to a different listener than the request's host.
+ * Browsers reuse a connection for all hosts in its certificate, and a 421 makes them open a new
+ * one.
  */
-function isMisdirected({ certificates, listeners }: Entry, { socket }: Request, host: string): boolean {
+function isMisdirected(
+  { certificates, listeners }: Entry,
+  { socket }: Request,
+  host: string,
+): boolean {
   const { servername } = socket as TLSSocket & { servername?: string | false };
-  return certificates !== undefined && !!servername && listeners.find(servername) !== listeners.find(host);
+  return (
+    certificates !== undefined &&
+    !!servername &&
+    listeners.find(servername) !== listeners.find(host)
+  );
 }
 const missingRoutes = new WeakMap<Entry, Route>();
 
@@ -158,12 +202,25 @@ function missingRoute(entry: Entry): Route {
   return route;
 }
 
-/** Sends a response generated by the proxy. @returns the length of its body */
-function sendLocalResponse(call: Call, { code, headers = [], body }: LocalResponse, response: Response): number {
-  const text = code === 204 || (code >= 300 && code < 400) ? "" : `${body ?? `${code} ${STATUS[code] ?? ""}`.trim()}\n`;
+/**
+ * Sends a response generated by the proxy.
+ * @returns the length of its body
+ */
+function sendLocalResponse(
+  call: Call,
+  { code, headers = [], body }: LocalResponse,
+  response: Response,
+): number {
+  const text =
+    code === 204 || (code >= 300 && code < 400)
+      ? ""
+      : `${body ?? `${code} ${STATUS[code] ?? ""}`.trim()}\n`;
   const length = code === 204 ? [] : ["Content-Length", String(Buffer.byteLength(text))];
   const type = text ? ["Content-Type", "text/plain; charset=utf-8"] : [];
-  const all = changeHeaders([...headers, ...call.extraHeaders, ...type, ...length], call.rule.responseHeaders);
+  const all = changeHeaders(
+    [...headers, ...call.extraHeaders, ...type, ...length],
+    call.rule.responseHeaders,
+  );
   // An unread request body would prevent the connection from being reused.
   call.request.resume();
   const noBody = text === "" || call.request.method === "HEAD";
@@ -181,7 +238,10 @@ const STATUS: Record<number, string> = {
   504: "Gateway Time-out",
 };
 
-/** Streams a pod's response to the client. Resolves when it is complete or the client has disconnected. */
+/**
+ * Streams a pod's response to the client. Resolves when it is complete or the client has
+ * disconnected.
+ */
 function relay(
   call: Call,
   { inbound }: Forwarded,
@@ -191,9 +251,13 @@ function relay(
   clock: Clock,
 ): Promise<void> {
   const kept = withoutHeaders(inbound.headers, isHopByHop);
-  const changed = changeHeaders(changeHeaders(kept, call.rule.responseHeaders), call.backendHeaders);
+  const changed = changeHeaders(
+    changeHeaders(kept, call.rule.responseHeaders),
+    call.backendHeaders,
+  );
   const headers = call.extraHeaders.length > 0 ? overridden(changed, call.extraHeaders) : changed;
-  if (inbound.upgraded && upgrade) return spliceSockets(inbound.code, headers, inbound.upgraded, upgrade);
+  if (inbound.upgraded && upgrade)
+    return spliceSockets(inbound.code, headers, inbound.upgraded, upgrade);
   return new Promise((resolve) => {
     const { body } = inbound;
     const { bandwidth } = call.rule;
@@ -220,23 +284,41 @@ function relay(
   });
 }
 
-/** The proxy's CORS headers replace the pod's, because browsers reject responses with duplicates. */
+/**
+ * The proxy's CORS headers replace the pod's, because browsers reject responses with duplicates.
+ */
 function overridden(headers: HeaderList, extraHeaders: HeaderList): HeaderList {
   const names = new Set(headerPairs(extraHeaders).map(([name]) => name.toLowerCase()));
-  return [...withoutHeaders(headers, (name) => name.startsWith("access-control-") && names.has(name)), ...extraHeaders];
+  return [
+    ...withoutHeaders(headers, (name) => name.startsWith("access-control-") && names.has(name)),
+    ...extraHeaders,
+  ];
 }
 
 /** Connects both ends after an upgrade. Resolves when either has closed. */
-function spliceSockets(code: number, headers: HeaderList, pod: { socket: Duplex; head: Buffer }, client: Upgrade): Promise<void> {
+function spliceSockets(
+  code: number,
+  headers: HeaderList,
+  pod: { socket: Duplex; head: Buffer },
+  client: Upgrade,
+): Promise<void> {
   const lines = headerPairs(headers).map(([name, value]) => `${name}: ${value}`);
-  const head = [`HTTP/1.1 ${code} Switching Protocols`, "Connection: Upgrade", `Upgrade: ${client.protocol}`, ...lines, "", ""].join(
-    "\r\n",
-  );
+  const head = [
+    `HTTP/1.1 ${code} Switching Protocols`,
+    "Connection: Upgrade",
+    `Upgrade: ${client.protocol}`,
+    ...lines,
+    "",
+    "",
+  ].join("\r\n");
   client.socket.write(head, "latin1");
   if (pod.head.length > 0) client.socket.write(pod.head);
   if (client.head.length > 0) pod.socket.write(client.head);
   return new Promise((resolve) => {
-    for (const [from, to] of [[pod.socket, client.socket] as const, [client.socket, pod.socket] as const]) {
+    for (const [from, to] of [
+      [pod.socket, client.socket] as const,
+      [client.socket, pod.socket] as const,
+    ]) {
       from.on("error", () => to.destroy());
       from.on("close", () => {
         to.destroy();

@@ -5,20 +5,33 @@ import type { Clock } from "@flotilla/base";
 import { splitAddress } from "./balancer.ts";
 import { AttemptError, type Inbound, type Outbound, type Transport } from "./transport.ts";
 
-/** Idle connections to each pod that are kept for the next request, as many as ingress-nginx keeps in total. */
+/**
+ * Idle connections to each pod that are kept for the next request, as many as ingress-nginx keeps
+ * in total.
+ */
 const MAX_IDLE = 320;
-/** Idle timeout. It is shorter than that of common servers, which could otherwise close a connection while a request is being sent. */
+/**
+ * Idle timeout. It is shorter than that of common servers, which could otherwise close a connection
+ * while a request is being sent.
+ */
 const IDLE_MS = 4_000;
 
 /** Sends requests to pods by HTTP/1.1. */
 export function createHttp1(clock: Clock): Transport {
-  const options = { keepAlive: true, maxFreeSockets: MAX_IDLE, timeout: IDLE_MS, scheduling: "lifo" } as const;
+  const options = {
+    keepAlive: true,
+    maxFreeSockets: MAX_IDLE,
+    timeout: IDLE_MS,
+    scheduling: "lifo",
+  } as const;
   const plain = new http.Agent(options);
   // Like nginx by default, don't verify pods' certificates, which are rarely signed by a public CA.
   const secure = new https.Agent({ ...options, rejectUnauthorized: false });
   return {
     send: (outbound) =>
-      new Promise((resolve, reject) => start(outbound, outbound.protocol === "https" ? secure : plain, clock, resolve, reject)),
+      new Promise((resolve, reject) =>
+        start(outbound, outbound.protocol === "https" ? secure : plain, clock, resolve, reject),
+      ),
     close() {
       plain.destroy();
       secure.destroy();
@@ -36,7 +49,9 @@ function start(
   const { body, signal, upgrade, readMs } = outbound;
   const { host, port } = splitAddress(outbound.address);
   const isTls = outbound.protocol === "https";
-  const headers = upgrade ? [...outbound.headers, "Connection", "Upgrade", "Upgrade", upgrade] : outbound.headers;
+  const headers = upgrade
+    ? [...outbound.headers, "Connection", "Upgrade", "Upgrade", upgrade]
+    : outbound.headers;
   const request = (isTls ? https : http).request({
     agent,
     host,
@@ -55,10 +70,12 @@ function start(
     const begin = () => {
       connected = true;
       timer?.cancel();
-      // The body is only read once connected, so that the request can be retried on another pod if the connection fails.
+      // The body is only read once connected, so that the request can be retried on another pod if
+      // the connection fails.
       if (body) body.pipe(request);
     };
-    const onTimeout = () => request.destroy(new AttemptError("connect timeout", { retryable: true, timedOut: true }));
+    const onTimeout = () =>
+      request.destroy(new AttemptError("connect timeout", { retryable: true, timedOut: true }));
     const timer = socket.connecting ? clock.setTimeout(onTimeout, outbound.connectMs) : undefined;
     if (!timer) return begin();
     socket.once(isTls ? "secureConnect" : "connect", begin);
@@ -85,15 +102,24 @@ function start(
   request.on("upgrade", (response, socket, head) => {
     received = response;
     const upgraded = { socket, head };
-    resolve({ code: response.statusCode!, headers: response.rawHeaders, body: response, ended: true, trailers: () => [], upgraded });
+    resolve({
+      code: response.statusCode!,
+      headers: response.rawHeaders,
+      body: response,
+      ended: true,
+      trailers: () => [],
+      upgraded,
+    });
   });
   request.on("error", (error) => {
     signal.removeEventListener("abort", abort);
     if (received) return; // the reader of the response gets this error from the response itself
     body?.unpipe(request);
     // A pod may close an idle connection just as it is being reused.
-    const raced = request.reusedSocket && !body && (error as NodeJS.ErrnoException).code === "ECONNRESET";
-    const retryable = !connected || (raced && /^(GET|HEAD|OPTIONS|PUT|DELETE)$/.test(outbound.method));
+    const raced =
+      request.reusedSocket && !body && (error as NodeJS.ErrnoException).code === "ECONNRESET";
+    const retryable =
+      !connected || (raced && /^(GET|HEAD|OPTIONS|PUT|DELETE)$/.test(outbound.method));
     reject(error instanceof AttemptError ? error : new AttemptError(error.message, { retryable }));
   });
   if (!body) request.end();

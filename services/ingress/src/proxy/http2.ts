@@ -8,7 +8,9 @@ import { AttemptError, type Inbound, type Outbound, type Transport } from "./tra
 const IDLE_MS = 60_000;
 const { NGHTTP2_REFUSED_STREAM, NGHTTP2_CANCEL, NGHTTP2_FLAG_END_STREAM } = http2.constants;
 
-/** Sends requests to pods by HTTP/2, which gRPC needs. All requests to a pod share one connection. */
+/**
+ * Sends requests to pods by HTTP/2, which gRPC needs. All requests to a pod share one connection.
+ */
 export function createHttp2(clock: Clock): Transport {
   const sessions = new Map<string, http2.ClientHttp2Session>();
 
@@ -44,14 +46,23 @@ export function createHttp2(clock: Clock): Transport {
 }
 
 /** Resolves when the session can take requests. */
-function connected(session: http2.ClientHttp2Session, { connectMs }: Outbound, clock: Clock): Promise<http2.ClientHttp2Session> {
+function connected(
+  session: http2.ClientHttp2Session,
+  { connectMs }: Outbound,
+  clock: Clock,
+): Promise<http2.ClientHttp2Session> {
   if (!session.connecting) return Promise.resolve(session);
   return new Promise((resolve, reject) => {
-    const onTimeout = () => session.destroy(new AttemptError("connect timeout", { retryable: true, timedOut: true }));
+    const onTimeout = () =>
+      session.destroy(new AttemptError("connect timeout", { retryable: true, timedOut: true }));
     const timer: Timer = clock.setTimeout(onTimeout, connectMs);
     const failed = (error?: Error) => {
       timer.cancel();
-      reject(error instanceof AttemptError ? error : new AttemptError(error?.message ?? "connection closed", { retryable: true }));
+      reject(
+        error instanceof AttemptError
+          ? error
+          : new AttemptError(error?.message ?? "connection closed", { retryable: true }),
+      );
     };
     session.once("error", failed);
     session.once("close", () => failed());
@@ -81,7 +92,8 @@ function start(
     if (name === "host") headers[":authority"] = value;
     else if (name !== "te" || value === "trailers") {
       const before = headers[name];
-      headers[name] = before === undefined ? value : `${before}${name === "cookie" ? "; " : ", "}${value}`;
+      headers[name] =
+        before === undefined ? value : `${before}${name === "cookie" ? "; " : ", "}${value}`;
     }
   }
   const stream = session.request(headers, { endStream: body === undefined });
@@ -117,7 +129,10 @@ function start(
     body?.unpipe(stream);
     const timedOut = stream.rstCode === NGHTTP2_CANCEL;
     reject(
-      new AttemptError(failure?.message ?? "no response", { retryable: stream.rstCode === NGHTTP2_REFUSED_STREAM && !body, timedOut }),
+      new AttemptError(failure?.message ?? "no response", {
+        retryable: stream.rstCode === NGHTTP2_REFUSED_STREAM && !body,
+        timedOut,
+      }),
     );
   });
   body?.pipe(stream);

@@ -14,17 +14,31 @@ export function isHttp2(message: Request | Response): boolean {
 }
 
 /** Hop-by-hop headers, which must not be forwarded (RFC 9110, section 7.6.1). */
-const HOP_BY_HOP = new Set(["connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade", "http2-settings"]);
+const HOP_BY_HOP = new Set([
+  "connection",
+  "keep-alive",
+  "proxy-connection",
+  "transfer-encoding",
+  "upgrade",
+  "http2-settings",
+]);
 export const isHopByHop = (name: string): boolean => HOP_BY_HOP.has(name);
 
 export function hasBody(request: Request): boolean {
   if (isHttp2(request)) return !request.stream.endAfterHeaders;
   const length = request.headers["content-length"];
-  return request.headers["transfer-encoding"] !== undefined || (length !== undefined && length !== "0");
+  return (
+    request.headers["transfer-encoding"] !== undefined || (length !== undefined && length !== "0")
+  );
 }
 
 /** Sends the status and the headers. With `ended`, nothing follows. */
-export function sendHead(response: Response, code: number, headers: HeaderList, ended: boolean): void {
+export function sendHead(
+  response: Response,
+  code: number,
+  headers: HeaderList,
+  ended: boolean,
+): void {
   if (!isHttp2(response)) {
     response.writeHead(code, headers);
     if (ended) response.end();
@@ -37,8 +51,10 @@ export function sendHead(response: Response, code: number, headers: HeaderList, 
     if (known) known.push(value);
     else values.set(name, [value]);
   }
-  for (const [name, all] of values) if (!isHopByHop(name)) response.setHeader(name, hasLength(all, 1) ? all[0] : all);
-  // For gRPC it matters that the headers end the stream if there is no body: only then they count as trailers.
+  for (const [name, all] of values)
+    if (!isHopByHop(name)) response.setHeader(name, hasLength(all, 1) ? all[0] : all);
+  // For gRPC it matters that the headers end the stream if there is no body: only then they count
+  // as trailers.
   response.statusCode = code;
   if (ended) response.end();
   else response.writeHead(code);

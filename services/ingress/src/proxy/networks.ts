@@ -22,5 +22,9 @@ export function isWithin(networks: readonly string[], address: string): boolean 
 export function isNetwork(text: string): boolean {
   const [ip = "", bits, ...more] = text.split("/");
   const size = { 4: 32, 6: 128 }[isIP(ip)];
-  return size !== undefined && more.length === 0 && (bits === undefined || (/^\d+$/.test(bits) && Number(bits) <= size));
+  return (
+    size !== undefined &&
+    more.length === 0 &&
+    (bits === undefined || (/^\d+$/.test(bits) && Number(bits) <= size))
+  );
 }

@@ -1,5 +1,9 @@
 import http, { type IncomingMessage, ServerResponse } from "node:http";
-import http2, { type Http2ServerRequest, type Http2ServerResponse, type SecureServerOptions } from "node:http2";
+import http2, {
+  type Http2ServerRequest,
+  type Http2ServerResponse,
+  type SecureServerOptions,
+} from "node:http2";
 import net, { type AddressInfo, type Server, type Socket } from "node:net";
 import { createSecureContext, type SecureContext, Server as TlsServer } from "node:tls";
 import { type Clock, ConnectionLimiter, type Logger } from "@flotilla/base";
@@ -14,14 +18,20 @@ interface Listening {
   connections: Connections;
 }
 
-/** The first bytes of an HTTP/2 connection (RFC 9113, section 3.4). No request of HTTP/1.1 begins like this. */
+/**
+ * The first bytes of an HTTP/2 connection (RFC 9113, section 3.4). No request of HTTP/1.1 begins
+ * like this.
+ */
 const HTTP2_PREFACE = "PRI * HTTP/2";
 /** As ingress-nginx's max-worker-connections. */
 const MAX_CONNECTIONS = 16_384;
 /** As nginx's http2_max_concurrent_streams. Node's default is unlimited. */
 const HTTP2_SETTINGS = { maxConcurrentStreams: 128 };
 
-/** Listens on the ports of the routing table. Each request uses the table that is current when it arrives. */
+/**
+ * Listens on the ports of the routing table. Each request uses the table that is current when it
+ * arrives.
+ */
 export class PortServers {
   private readonly open = new Map<number, Listening>();
   private readonly contexts = new WeakMap<Certificate, SecureContext>();
@@ -42,20 +52,28 @@ export class PortServers {
     const desired = new Map(entries.map((entry) => [entry.port, entry]));
     for (const [port, listening] of this.open) {
       const entry = desired.get(port);
-      if (entry && (entry.certificates === undefined) === (listening.entry.certificates === undefined)) {
+      if (
+        entry &&
+        (entry.certificates === undefined) === (listening.entry.certificates === undefined)
+      ) {
         listening.entry = entry;
         // The default certificate, for clients without SNI.
         const certificate = entry.certificates?.find("");
-        if (certificate && listening.server instanceof TlsServer) listening.server.setSecureContext(certificate);
+        if (certificate && listening.server instanceof TlsServer)
+          listening.server.setSecureContext(certificate);
       } else {
         void listening.connections.close(listening.server);
         this.open.delete(port);
       }
     }
-    await Promise.all(entries.filter(({ port }) => !this.open.has(port)).map((entry) => this.listen(entry)));
+    await Promise.all(
+      entries.filter(({ port }) => !this.open.has(port)).map((entry) => this.listen(entry)),
+    );
   }
 
-  /** Returns an entry's actual port. Tests configure ports of 0 or less, which mean any free port. */
+  /**
+   * Returns an entry's actual port. Tests configure ports of 0 or less, which mean any free port.
+   */
   boundPort(port: number): number {
     const listening = this.open.get(port);
     if (!listening) throw new Error(`not listening on port ${port}`);
@@ -83,7 +101,9 @@ export class PortServers {
       connections.requestStarted(socket);
       this.upgrade(listening.entry, request, socket, head);
     };
-    listening.server = entry.certificates ? this.secure(listening, handle, upgrade) : plain(connections, handle, upgrade);
+    listening.server = entry.certificates
+      ? this.secure(listening, handle, upgrade)
+      : plain(connections, handle, upgrade);
     new ConnectionLimiter(listening.server, undefined, { maxUnauthenticated: MAX_CONNECTIONS });
     await new Promise<void>((resolve) => {
       listening.server.once("error", (error) => {
@@ -102,7 +122,11 @@ export class PortServers {
     response.shouldKeepAlive = false;
     response.assignSocket(socket);
     response.on("finish", () => socket.end());
-    void this.handler(entry, request, response, { protocol: request.headers.upgrade!, socket, head });
+    void this.handler(entry, request, response, {
+      protocol: request.headers.upgrade!,
+      socket,
+      head,
+    });
   }
 
   private secure(listening: Listening, handle: OnRequest, upgrade: OnUpgrade): Server {
@@ -135,10 +159,15 @@ export class PortServers {
   }
 }
 
-type OnRequest = (request: IncomingMessage | Http2ServerRequest, response: ServerResponse | Http2ServerResponse) => void;
+type OnRequest = (
+  request: IncomingMessage | Http2ServerRequest,
+  response: ServerResponse | Http2ServerResponse,
+) => void;
 type OnUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer) => void;
 
-/** A plaintext server for HTTP/1.1 and h2c, which it distinguishes by a connection's first bytes. */
+/**
+ * A plaintext server for HTTP/1.1 and h2c, which it distinguishes by a connection's first bytes.
+ */
 function plain(connections: Connections, handle: OnRequest, upgrade: OnUpgrade): Server {
   const h1 = http.createServer({ keepAliveTimeout: IDLE_MS, requestTimeout: 0 }, handle);
   h1.on("upgrade", upgrade);

@@ -20,13 +20,18 @@ export class RateLimits {
     this.clock = clock;
   }
 
-  /** Whether a client may send another request. Rejected requests don't count. @param owner the object that defines the limit */
+  /**
+   * Whether a client may send another request. Rejected requests don't count.
+   * @param owner the object that defines the limit
+   */
   allows({ perSecond, burst, exempt }: RateLimit, owner: string, client: string): boolean {
     if (exempt && isWithin(exempt, client)) return true;
     const key = `${owner} ${perSecond} ${client}`;
     const nowMs = this.clock.monotonic();
     const before = this.records.get(key);
-    const excess = before ? Math.max(0, before.excess - (perSecond * (nowMs - before.atMs)) / 1000 + 1) : 0;
+    const excess = before
+      ? Math.max(0, before.excess - (perSecond * (nowMs - before.atMs)) / 1000 + 1)
+      : 0;
     if (excess > burst) return false;
     this.records.delete(key);
     this.records.set(key, { excess, atMs: nowMs });

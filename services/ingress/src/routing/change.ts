@@ -26,23 +26,35 @@ function changePath(path: string, change: PathChange, match: Match): string {
 export function redirectTarget(redirect: Redirect, url: RequestUrl, match: Match): string {
   if (redirect.location !== undefined) return redirect.location;
   const scheme = redirect.scheme ?? url.scheme;
-  // A new scheme implies its default port. Otherwise http on port 8080 would redirect to https on port 8080.
+  // A new scheme implies its default port. Otherwise http on port 8080 would redirect to https on
+  // port 8080.
   const port = redirect.port ?? (redirect.scheme ? undefined : url.port);
   const defaultPort = scheme === "http" ? 80 : 443;
   const path = redirect.path ? changePath(url.path, redirect.path, match) : url.path;
   return `${scheme}://${redirect.host ?? url.host}${port === undefined || port === defaultPort ? "" : `:${port}`}${path}${url.search}`;
 }
 
-/** Returns the path and query for the pod. @param routed the path as returned by `routedPath`, to which regular expressions apply */
-export function rewritePath(rewrite: Rewrite | undefined, url: RequestUrl, routed: string, match: Match): string {
+/**
+ * Returns the path and query for the pod.
+ * @param routed the path as returned by `routedPath`, to which regular expressions apply
+ */
+export function rewritePath(
+  rewrite: Rewrite | undefined,
+  url: RequestUrl,
+  routed: string,
+  match: Match,
+): string {
   const change = rewrite?.path;
   if (!change) return url.path + url.search;
   if (change.kind !== "template") return changePath(url.path, change, match) + url.search;
   const groups = match.path.kind === "regex" ? match.path.pattern.groups(routed) : [];
-  const fill = (text = "") => encodeURI(text.replace(/\$(\d)/g, (_, index) => groups[Number(index)] ?? ""));
+  const fill = (text = "") =>
+    encodeURI(text.replace(/\$(\d)/g, (_, index) => groups[Number(index)] ?? ""));
   const [path, ...query] = change.value.split("?");
   const filled = fill(path).replace(/[?#]/g, encodeURIComponent);
-  const search = [fill(query.join("?")), url.search.slice(1)].filter((part) => part !== "").join("&");
+  const search = [fill(query.join("?")), url.search.slice(1)]
+    .filter((part) => part !== "")
+    .join("&");
   return `${filled.startsWith("/") ? "" : "/"}${filled}${search && `?${search}`}`;
 }
 
@@ -61,19 +73,29 @@ export function headerPairs(headers: HeaderList): [name: string, value: string][
 
 export function changeHeaders(headers: HeaderList, change: HeaderChange | undefined): HeaderList {
   if (!change) return headers;
-  const removed = new Set([...(change.remove ?? []), ...(change.set ?? []).map(([name]) => name)].map((name) => name.toLowerCase()));
-  const kept = removed.size === 0 ? [...headers] : withoutHeaders(headers, (name) => removed.has(name));
-  for (const [name, value] of [...(change.set ?? []), ...(change.add ?? [])]) kept.push(name, value);
+  const removed = new Set(
+    [...(change.remove ?? []), ...(change.set ?? []).map(([name]) => name)].map((name) =>
+      name.toLowerCase(),
+    ),
+  );
+  const kept =
+    removed.size === 0 ? [...headers] : withoutHeaders(headers, (name) => removed.has(name));
+  for (const [name, value] of [...(change.set ?? []), ...(change.add ?? [])])
+    kept.push(name, value);
   return kept;
 }
 
 /** @param shouldRemove is called with each name in lowercase */
-export function withoutHeaders(headers: HeaderList, shouldRemove: (name: string) => boolean): HeaderList {
+export function withoutHeaders(
+  headers: HeaderList,
+  shouldRemove: (name: string) => boolean,
+): HeaderList {
   const kept: HeaderList = [];
   for (let i = 0; i < headers.length; i += 2) {
     const name = headers[i];
     const value = headers[i + 1];
-    if (name !== undefined && value !== undefined && !shouldRemove(name.toLowerCase())) kept.push(name, value);
+    if (name !== undefined && value !== undefined && !shouldRemove(name.toLowerCase()))
+      kept.push(name, value);
   }
   return kept;
 }

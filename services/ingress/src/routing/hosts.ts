@@ -3,14 +3,17 @@ import { beforeFirst } from "@flotilla/base";
 const MAX_NAME_LENGTH = 253;
 
 /**
- * Maps hostnames to values. An exact name takes precedence over "*.example.com", a longer wildcard over a shorter one, and "" matches all
- * remaining hosts.
+ * Maps hostnames to values. An exact name takes precedence over "*.example.com", a longer wildcard
+ * over a shorter one, and "" matches all remaining hosts.
  */
 export class HostTable<T> {
   private readonly values = new Map<string, T>();
   private readonly labels: "one" | "many";
 
-  /** @param labels how many labels a "*" stands for: one in an Ingress, any number in the Gateway API */
+  /**
+   * @param labels how many labels a "*" stands for: one in an Ingress, any number in the Gateway
+   *   API
+   */
   constructor(labels: "one" | "many") {
     this.labels = labels;
   }
@@ -45,15 +48,21 @@ export class HostTable<T> {
 /** Returns the hostname in a Host header, in lowercase and without the port or a trailing dot. */
 export function parseHostHeader(header: string | undefined): string {
   if (!header) return "";
-  const name = header.startsWith("[") ? header.slice(0, header.indexOf("]") + 1) : beforeFirst(header, ":");
+  const name = header.startsWith("[")
+    ? header.slice(0, header.indexOf("]") + 1)
+    : beforeFirst(header, ":");
   return (name.endsWith(".") ? name.slice(0, -1) : name).toLowerCase();
 }
 
-/** Returns the more specific of two host names if both can mean the same host, or else undefined. "" means all hosts. */
+/**
+ * Returns the more specific of two host names if both can mean the same host, or else undefined. ""
+ * means all hosts.
+ */
 export function intersectHosts(a: string, b: string): string | undefined {
   if (a === b || b === "") return a;
   if (a === "") return b;
-  const within = (host: string, wildcard: string) => wildcard.startsWith("*.") && host.endsWith(wildcard.slice(1));
+  const within = (host: string, wildcard: string) =>
+    wildcard.startsWith("*.") && host.endsWith(wildcard.slice(1));
   if (within(b, a)) return b;
   return within(a, b) ? a : undefined;
 }

@@ -1,8 +1,9 @@
 import type { PathMatch } from "./route.ts";
 
 /**
- * Returns the path by which a request is routed: decoded, with single slashes and without "." and "..". Otherwise
- * "/public/../admin" would follow the rules of /public. Returns undefined if the path is invalid.
+ * Returns the path by which a request is routed: decoded, with single slashes and without "." and
+ * "..". Otherwise "/public/../admin" would follow the rules of /public. Returns undefined if the
+ * path is invalid.
  */
 export function routedPath(raw: string): string | undefined {
   if (!raw.startsWith("/")) return undefined;

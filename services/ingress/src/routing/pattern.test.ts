@@ -15,7 +15,10 @@ test("groups are those that a backtracking engine finds", () => {
   const texts = ["/old", "/OLD/Ab/c", "/older", "/aaab", "/y/😀", "/é/ab/1234", "/abcd", ""];
   for (const source of sources) {
     for (const text of texts) {
-      const expected = Array.from(new RegExp(source, "iu").exec(text) ?? [], (group) => group ?? "");
+      const expected = Array.from(
+        new RegExp(source, "iu").exec(text) ?? [],
+        (group) => group ?? "",
+      );
       const pattern = new Pattern(`(?i)${source}`);
       assert.deepEqual(pattern.groups(text), expected, `${source} on ${text}`);
       assert.equal(pattern.test(text), expected.length > 0);
@@ -31,5 +34,6 @@ test("nested repetitions don't take exponential time", () => {
 });
 
 test("lookarounds, backreferences and large programs are rejected", () => {
-  for (const source of ["^/(?!api)", "(a)\\1", "a{600}b{600}"]) assert.throws(() => new Pattern(source), /error parsing regexp/);
+  for (const source of ["^/(?!api)", "(a)\\1", "a{600}b{600}"])
+    assert.throws(() => new Pattern(source), /error parsing regexp/);
 });

@@ -13,7 +13,8 @@ export class Pattern {
 
   /** @throws Error if the pattern is malformed or too large */
   constructor(source: string) {
-    if (checkProgramSize(source) > MAX_INSTRUCTIONS) throw new Error("error parsing regexp: expression too large");
+    if (checkProgramSize(source) > MAX_INSTRUCTIONS)
+      throw new Error("error parsing regexp: expression too large");
     this.source = source;
     this.compiled = compilePattern(source);
   }
@@ -22,7 +23,10 @@ export class Pattern {
     return this.compiled.test(text);
   }
 
-  /** Returns the first match and its groups, or nothing if there is no match. Groups that took no part in it are empty. */
+  /**
+   * Returns the first match and its groups, or nothing if there is no match. Groups that took no
+   * part in it are empty.
+   */
   groups(text: string): string[] {
     const chars = Array.from(text);
     const runes = chars.map((char) => char.codePointAt(0)!);
@@ -30,7 +34,9 @@ export class Pattern {
     if (!found) return [];
     const groups = [chars.slice(found.start, found.end).join("")];
     for (let group = 1; group <= Math.min(this.compiled.groupCount(), LAST_GROUP); group++)
-      groups.push(chars.slice(found.captures[2 * group] ?? 0, found.captures[2 * group + 1] ?? 0).join(""));
+      groups.push(
+        chars.slice(found.captures[2 * group] ?? 0, found.captures[2 * group + 1] ?? 0).join(""),
+      );
     return groups;
   }
 }

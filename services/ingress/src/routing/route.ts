@@ -1,10 +1,16 @@
 import type { Pattern } from "./pattern.ts";
 
-/** How a path must look. A prefix matches whole elements: "/foo" matches "/foo/bar" but not "/foobar". */
+/**
+ * How a path must look. A prefix matches whole elements: "/foo" matches "/foo/bar" but not
+ * "/foobar".
+ */
 export type PathMatch =
   | { kind: "exact"; value: string }
   | { kind: "prefix"; value: string }
-  /** `value` is the text as the user wrote it. Its length decides which of several patterns is tried first. */
+  /**
+   * `value` is the text as the user wrote it. Its length decides which of several patterns is tried
+   * first.
+   */
   | { kind: "regex"; value: string; pattern: Pattern };
 
 /** A header or query parameter that the request must have. Names of headers are in lower case. */
@@ -34,7 +40,10 @@ export interface Redirect {
   code: number;
   scheme?: "http" | "https";
   host?: string;
-  /** Undefined: the port that belongs to a changed scheme, or else the port at which the request came in. */
+  /**
+   * Undefined: the port that belongs to a changed scheme, or else the port at which the request
+   * came in.
+   */
   port?: number;
   path?: PathChange;
   /** The complete target. The other fields then have no meaning. */
@@ -62,7 +71,10 @@ export interface Target {
 
 export interface Backend {
   weight: number;
-  /** Undefined if the route refers to something that doesn't exist or must not be used. Such a share of requests fails. */
+  /**
+   * Undefined if the route refers to something that doesn't exist or must not be used. Such a share
+   * of requests fails.
+   */
   target: Target | undefined;
   requestHeaders?: HeaderChange;
   responseHeaders?: HeaderChange;
@@ -108,7 +120,9 @@ export interface BasicAuth {
   users: ReadonlyMap<string, string>;
 }
 
-/** An external server that authorizes each request. Only a 2xx response lets the request through. */
+/**
+ * An external server that authorizes each request. Only a 2xx response lets the request through.
+ */
 export interface ExternalAuth {
   url: string;
   method?: string;
@@ -158,12 +172,17 @@ export interface DefaultBackend {
   headers: readonly (readonly [name: string, value: string])[];
 }
 
-/** What happens to the requests of a route. The fields are in the order in which they take effect. */
+/**
+ * What happens to the requests of a route. The fields are in the order in which they take effect.
+ */
 export interface Rule {
   /** The object that the rule comes from, for the access log: "Ingress default/web". */
   owner: string;
   logged: boolean;
-  /** Fails closed: every request gets this status code, because the object needs a feature without which it would be exposed. */
+  /**
+   * Fails closed: every request gets this status code, because the object needs a feature without
+   * which it would be exposed.
+   */
   denyAll?: { code: number; reason: string };
   httpsOnly?: boolean;
   allow?: readonly string[];
@@ -183,7 +202,10 @@ export interface Rule {
   backends: readonly Backend[];
   defaultBackend?: DefaultBackend;
   bandwidth?: BandwidthLimit;
-  /** The status code if the chosen backend has no target: ingress-nginx sends 503, and the Gateway API requires 500. */
+  /**
+   * The status code if the chosen backend has no target: ingress-nginx sends 503, and the Gateway
+   * API requires 500.
+   */
   noTargetCode: 500 | 503;
   limits: Limits;
 }

@@ -13,9 +13,10 @@ export interface RequestAttributes {
 }
 
 /**
- * Sorts the routes of a host so that the first match is the right one. Both APIs agree on it: an exact path goes first, then the
- * longest one. The Gateway API adds: a method, more headers, more query parameters. Equal routes keep their order, so callers
- * pass those of the oldest object first.
+ * Sorts the routes of a host so that the first match is the right one. Both APIs agree on it: an
+ * exact path goes first, then the longest one. The Gateway API adds: a method, more headers, more
+ * query parameters. Equal routes keep their order, so callers pass those of the oldest object
+ * first.
  */
 export function sortRoutes(routes: readonly Route[]): Route[] {
   const rank = ({ path, method, headers, query }: Match) => [
@@ -36,13 +37,16 @@ export function sortRoutes(routes: readonly Route[]): Route[] {
     .map(({ route }) => route);
 }
 
-export const findRoute = (routes: readonly Route[], request: RequestAttributes): Route | undefined =>
-  routes.find(({ match }) => matches(match, request));
+export const findRoute = (
+  routes: readonly Route[],
+  request: RequestAttributes,
+): Route | undefined => routes.find(({ match }) => matches(match, request));
 
 function matches({ path, method, headers, query }: Match, request: RequestAttributes): boolean {
   if (method !== undefined && method !== request.method) return false;
   if (!matchesPath(path, request.path)) return false;
-  if (headers && !headers.every((desired) => matchesValue(desired, request.header(desired.name)))) return false;
+  if (headers && !headers.every((desired) => matchesValue(desired, request.header(desired.name))))
+    return false;
   if (!query || query.length === 0) return true;
   const parameters = new URLSearchParams(request.query);
   return query.every((desired) => matchesValue(desired, parameters.get(desired.name) ?? undefined));

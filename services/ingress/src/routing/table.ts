@@ -8,7 +8,10 @@ export interface Certificate {
   key: string;
 }
 
-/** What a port does with requests for some hosts. In the Gateway API this is a listener; Ingresses share one for each port. */
+/**
+ * What a port does with requests for some hosts. In the Gateway API this is a listener; Ingresses
+ * share one for each port.
+ */
 export interface Listener {
   /** The sorted routes of each host. */
   routes: HostTable<readonly Route[]>;
@@ -17,7 +20,10 @@ export interface Listener {
 /** Everything about one port on which the proxy listens. */
 export interface Entry {
   port: number;
-  /** The port that clients use. It differs from `port`, because the pod can't listen on every Gateway's port 80. */
+  /**
+   * The port that clients use. It differs from `port`, because the pod can't listen on every
+   * Gateway's port 80.
+   */
   publicPort: number;
   /** Certificates by host name. Undefined: the port speaks plain HTTP. */
   certificates: HostTable<Certificate> | undefined;
@@ -30,8 +36,15 @@ export interface RoutingTable {
   entries: readonly Entry[];
 }
 
-/** Finds a request's route. Only the most specific listener and host are considered, with no fallback to less specific ones. */
-export function matchRequest(entry: Entry, host: string, request: RequestAttributes): Route | undefined {
+/**
+ * Finds a request's route. Only the most specific listener and host are considered, with no
+ * fallback to less specific ones.
+ */
+export function matchRequest(
+  entry: Entry,
+  host: string,
+  request: RequestAttributes,
+): Route | undefined {
   const routes = entry.listeners.find(host)?.routes.find(host);
   return routes && findRoute(routes, request);
 }

@@ -61,14 +61,26 @@ export class IngressFixture {
       metrics: createMetrics(),
       accessLog: (line) => this.log.push(line),
     },
-    { address: "127.0.0.1", ports: { http: 0, https: -1 }, publishService: "kube-system/ingress", useForwardedHeaders: false },
+    {
+      address: "127.0.0.1",
+      ports: { http: 0, https: -1 },
+      publishService: "kube-system/ingress",
+      useForwardedHeaders: false,
+    },
   );
 
   async start(): Promise<void> {
-    this.api.seed(IngressClasses, { metadata: { name: "flotilla" }, spec: { controller: BUILTIN_INGRESS_CONTROLLER } });
+    this.api.seed(IngressClasses, {
+      metadata: { name: "flotilla" },
+      spec: { controller: BUILTIN_INGRESS_CONTROLLER },
+    });
     const address = { type: "LoadBalancer", ports: [{ port: 80 }] };
     const status = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
-    this.api.seed(Services, { metadata: { name: "ingress", namespace: "kube-system" }, spec: address, status } as KubeObject);
+    this.api.seed(Services, {
+      metadata: { name: "ingress", namespace: "kube-system" },
+      spec: address,
+      status,
+    } as KubeObject);
     this.controller.start();
     await until(() => this.controller.ready());
   }
@@ -81,9 +93,18 @@ export class IngressFixture {
     }
   }
 
-  /** Creates a Service whose pods echo requests. @returns the servers, in the order of the names */
-  async service(name: string, pods: readonly string[] = [name], port: object = {}): Promise<http.Server[]> {
-    const servers = pods.map((pod) => http.createServer((request, response) => void echo(pod, request, response)));
+  /**
+   * Creates a Service whose pods echo requests.
+   * @returns the servers, in the order of the names
+   */
+  async service(
+    name: string,
+    pods: readonly string[] = [name],
+    port: object = {},
+  ): Promise<http.Server[]> {
+    const servers = pods.map((pod) =>
+      http.createServer((request, response) => void echo(pod, request, response)),
+    );
     await this.serve(name, servers, port);
     return servers;
   }
@@ -96,7 +117,11 @@ export class IngressFixture {
     this.api.seed(Services, { metadata, spec: { ports: [{ port: 80, ...port }] } } as KubeObject);
     for (const number of numbers) {
       this.api.seed(EndpointSlices, {
-        metadata: { name: `${name}-${number}`, namespace: "default", labels: { "kubernetes.io/service-name": name } },
+        metadata: {
+          name: `${name}-${number}`,
+          namespace: "default",
+          labels: { "kubernetes.io/service-name": name },
+        },
         addressType: "IPv4",
         ports: [{ name: "", port: number, protocol: "TCP" }],
         endpoints: [{ addresses: ["127.0.0.1"], conditions: { ready: true } }],
@@ -105,13 +130,30 @@ export class IngressFixture {
   }
 
   secret(name: string, data: Record<string, string>): void {
-    const encoded = Object.fromEntries(Object.entries(data).map(([key, value]) => [key, Buffer.from(value).toString("base64")]));
-    this.api.seed(Secrets, { metadata: { name, namespace: "default" }, data: encoded } as KubeObject);
+    const encoded = Object.fromEntries(
+      Object.entries(data).map(([key, value]) => [key, Buffer.from(value).toString("base64")]),
+    );
+    this.api.seed(Secrets, {
+      metadata: { name, namespace: "default" },
+      data: encoded,
+    } as KubeObject);
   }
 
-  /** Creates an Ingress for one host. @param paths the service of each path; "=/a" means the path type Exact */
-  ingress(name: string, host: string, paths: Record<string, string>, annotations: Record<string, string> = {}, spec: object = {}): void {
-    const prefixed = Object.entries(annotations).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]);
+  /**
+   * Creates an Ingress for one host.
+   * @param paths the service of each path; "=/a" means the path type Exact
+   */
+  ingress(
+    name: string,
+    host: string,
+    paths: Record<string, string>,
+    annotations: Record<string, string> = {},
+    spec: object = {},
+  ): void {
+    const prefixed = Object.entries(annotations).map(([key, value]) => [
+      `nginx.ingress.kubernetes.io/${key}`,
+      value,
+    ]);
     const http = {
       paths: Object.entries(paths).map(([path, service]) => ({
         path: path.replace(/^=/, ""),
@@ -138,7 +180,14 @@ export class IngressFixture {
     tls = false,
     port = this.port(tls),
   }: TestRequest): Promise<Reply> {
-    const options = { host: "127.0.0.1", port, path, method, headers: { host, ...headers }, agent: false as const };
+    const options = {
+      host: "127.0.0.1",
+      port,
+      path,
+      method,
+      headers: { host, ...headers },
+      agent: false as const,
+    };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const secure = { ...options, servername: host, rejectUnauthorized: false };
       const request = tls ? https.request(secure, resolve) : http.request(options, resolve);
@@ -147,10 +196,18 @@ export class IngressFixture {
     });
     const text = await textOf(response);
     const isEcho = response.headers["content-type"] === "application/json";
-    return { code: response.statusCode!, headers: response.headers, text, echo: isEcho ? JSON.parse(text) : {} };
+    return {
+      code: response.statusCode!,
+      headers: response.headers,
+      text,
+      echo: isEcho ? JSON.parse(text) : {},
+    };
   }
 
-  /** Retries the request until the response is as expected, because the proxy picks up new objects asynchronously. */
+  /**
+   * Retries the request until the response is as expected, because the proxy picks up new objects
+   * asynchronously.
+   */
   async requestUntil(options: TestRequest, expected: (reply: Reply) => boolean): Promise<Reply> {
     let last: Reply | undefined;
     await until(async () => {
@@ -172,7 +229,11 @@ async function textOf(stream: AsyncIterable<Buffer>): Promise<string> {
   return Buffer.concat(chunks).toString("utf8");
 }
 
-async function echo(pod: string, request: IncomingMessage, response: http.ServerResponse): Promise<void> {
+async function echo(
+  pod: string,
+  request: IncomingMessage,
+  response: http.ServerResponse,
+): Promise<void> {
   const body = await textOf(request);
   const { method, url, headers } = request;
   response.writeHead(200, { "content-type": "application/json", "x-pod": pod });

@@ -1,11 +1,20 @@
 import type { Service, Stored } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import { compileGateways, type GatewayInput } from "../gateway/compile.ts";
-import type { Gateway, GatewayListener, HttpMatch, HttpRoute, RouteRule } from "../gateway/types.ts";
+import type {
+  Gateway,
+  GatewayListener,
+  HttpMatch,
+  HttpRoute,
+  RouteRule,
+} from "../gateway/types.ts";
 
 export const NAMESPACE = "infra";
 
-export const gateway = (name: string, listeners: (Partial<GatewayListener> | string)[] = [{}]): Stored<Gateway> =>
+export const gateway = (
+  name: string,
+  listeners: (Partial<GatewayListener> | string)[] = [{}],
+): Stored<Gateway> =>
   asStored<Gateway>({
     metadata: { name, namespace: NAMESPACE, generation: 1 },
     spec: {
@@ -20,7 +29,10 @@ export const gateway = (name: string, listeners: (Partial<GatewayListener> | str
   });
 
 export type Rule = RouteRule<HttpMatch>;
-export const to = (name: string, ...matches: HttpMatch[]): Rule => ({ matches, backendRefs: [{ name, port: 8080 }] });
+export const to = (name: string, ...matches: HttpMatch[]): Rule => ({
+  matches,
+  backendRefs: [{ name, port: 8080 }],
+});
 export const path = (value: string, type = "PathPrefix") => ({ path: { type, value } });
 export const headers = (desired: Record<string, string>) => ({
   headers: Object.entries(desired).map(([name, value]) => ({ name, value })),
@@ -29,7 +41,11 @@ export const query = (desired: Record<string, string>) => ({
   queryParams: Object.entries(desired).map(([name, value]) => ({ name, value })),
 });
 
-export const route = (rules: Rule[], spec: Partial<HttpRoute["spec"]> = {}, name = "route"): HttpRoute => ({
+export const route = (
+  rules: Rule[],
+  spec: Partial<HttpRoute["spec"]> = {},
+  name = "route",
+): HttpRoute => ({
   metadata: { name, namespace: NAMESPACE, generation: 1 },
   spec: { parentRefs: [{ name: "gateway" }], rules, ...spec },
 });
@@ -41,7 +57,10 @@ export function compile(input: Partial<GatewayInput>) {
     grpcRoutes: [],
     grants: [],
     sources: {
-      service: (key) => (key.includes("missing") ? undefined : ({ metadata: {}, spec: { ports: [{ port: 8080 }] } } as Service)),
+      service: (key) =>
+        key.includes("missing")
+          ? undefined
+          : ({ metadata: {}, spec: { ports: [{ port: 8080 }] } } as Service),
       secret: () => undefined,
     },
     labelsOf: () => ({}),
@@ -51,4 +70,6 @@ export function compile(input: Partial<GatewayInput>) {
   });
 }
 
-export const only = (...sections: string[]) => ({ parentRefs: sections.map((sectionName) => ({ name: "gateway", sectionName })) });
+export const only = (...sections: string[]) => ({
+  parentRefs: sections.map((sectionName) => ({ name: "gateway", sectionName })),
+});

@@ -1,6 +1,6 @@
 /**
- * Assigns each endpoint the number by which the nftables rules look it up. Numbers are stable, which preserves session affinity, and those
- * of removed endpoints are never reused.
+ * Assigns each endpoint the number by which the nftables rules look it up. Numbers are stable,
+ * which preserves session affinity, and those of removed endpoints are never reused.
  */
 export class EndpointNumbers {
   private readonly numbers = new Map<string, number>();
@@ -17,6 +17,7 @@ export class EndpointNumbers {
 
   /** Drops all other endpoints. */
   keep(endpoints: ReadonlySet<string>): void {
-    for (const endpoint of this.numbers.keys()) if (!endpoints.has(endpoint)) this.numbers.delete(endpoint);
+    for (const endpoint of this.numbers.keys())
+      if (!endpoints.has(endpoint)) this.numbers.delete(endpoint);
   }
 }

@@ -7,11 +7,19 @@ import { mainAddresses, nodeFamilies } from "../node-addresses.ts";
 import { clearConntrackEntries } from "./conntrack.ts";
 import { KernelForwarder } from "./kernel-forwarder.ts";
 
-/** Lets packets from 127.0.0.1 be routed through other interfaces, which localhost NodePorts need. */
+/**
+ * Lets packets from 127.0.0.1 be routed through other interfaces, which localhost NodePorts need.
+ */
 const ROUTE_LOCALNET = "/proc/sys/net/ipv4/conf/all/route_localnet";
 
-/** The nftables proxy mode: the kernel forwards Service traffic, as in upstream's mode of the same name (KEP-3866). */
-export function kernelMode(deps: Pick<ModeDeps, "clock" | "log" | "interfaces" | "serviceRanges">, { podRanges }: ModeConfig): Mode {
+/**
+ * The nftables proxy mode: the kernel forwards Service traffic, as in upstream's mode of the same
+ * name (KEP-3866).
+ */
+export function kernelMode(
+  deps: Pick<ModeDeps, "clock" | "log" | "interfaces" | "serviceRanges">,
+  { podRanges }: ModeConfig,
+): Mode {
   const { clock, log, interfaces, serviceRanges } = deps;
   const redirects = new BridgeRedirects(log);
   let lacksConntrack = false;
@@ -20,10 +28,15 @@ export function kernelMode(deps: Pick<ModeDeps, "clock" | "log" | "interfaces" |
     log,
     nft: runNft,
     families: nodeFamilies,
-    networkConfig: () => ({ podRanges, serviceRanges: serviceRanges(), bridgedRanges: redirects.missing.map(({ range }) => range) }),
+    networkConfig: () => ({
+      podRanges,
+      serviceRanges: serviceRanges(),
+      bridgedRanges: redirects.missing.map(({ range }) => range),
+    }),
     clearConntrackEntries: (rule, endpoints) =>
       clearConntrackEntries(rule, endpoints).catch((error: Error) => {
-        if (!lacksConntrack) log.warn("could not clear stale UDP conntrack entries", { error: error.message });
+        if (!lacksConntrack)
+          log.warn("could not clear stale UDP conntrack entries", { error: error.message });
         lacksConntrack = true;
       }),
   });
@@ -35,10 +48,16 @@ export function kernelMode(deps: Pick<ModeDeps, "clock" | "log" | "interfaces" |
   const normalize = (range: string) => formatCidr(mustParseCidr(range));
   return {
     forwarder,
-    // Traffic that no rule matches must terminate on this node instead of following the default route.
+    // Traffic that no rule matches must terminate on this node instead of following the default
+    // route.
     async add(range) {
-      const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces())[getIpFamily(range)];
-      await ip(range, `route replace local ${normalize(range)} dev lo${main ? ` src ${main}` : ""}`);
+      const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces())[
+        getIpFamily(range)
+      ];
+      await ip(
+        range,
+        `route replace local ${normalize(range)} dev lo${main ? ` src ${main}` : ""}`,
+      );
     },
     remove: (range) => ip(range, `route delete local ${normalize(range)} dev lo`),
     sharesPorts: false,

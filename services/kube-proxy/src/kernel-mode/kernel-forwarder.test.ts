@@ -24,7 +24,15 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
     networkConfig: () => ({ podRanges: [], serviceRanges: [], bridgedRanges: [] }),
   });
   const sync = async (...backends: string[]) => {
-    const rule: Rule = { key: "a", protocol, address: "10.96.0.5", port: 80, service: "d/a:80", backends, affinityMs: 60_000 };
+    const rule: Rule = {
+      key: "a",
+      protocol,
+      address: "10.96.0.5",
+      port: 80,
+      service: "d/a:80",
+      backends,
+      affinityMs: 60_000,
+    };
     forwarder.sync(new Map([["a", rule]]));
     await clock.advanceAsync(0);
   };
@@ -71,7 +79,22 @@ test("UDP clients stay on a terminating endpoint while it is serving", async () 
   const old = "10.244.1.2:53";
   const next = "10.244.1.3:53";
   const sync = async (backends: string[], serving: string[]) => {
-    forwarder.sync(new Map([["a", { key: "a", protocol: "UDP", address: "10.96.0.5", port: 53, service: "d/a:53", backends, serving }]]));
+    forwarder.sync(
+      new Map([
+        [
+          "a",
+          {
+            key: "a",
+            protocol: "UDP",
+            address: "10.96.0.5",
+            port: 53,
+            service: "d/a:53",
+            backends,
+            serving,
+          },
+        ],
+      ]),
+    );
     await clock.advanceAsync(0);
   };
   await sync([old], [old]);

@@ -11,7 +11,10 @@ export interface KernelForwarderDeps {
   log: Logger;
   /** Runs an nft script. Rejects with nft's error message. */
   nft(script: string): Promise<void>;
-  /** Clears a Service's stale UDP conntrack entries for these endpoints ("ip:port"), so that clients get another one. */
+  /**
+   * Clears a Service's stale UDP conntrack entries for these endpoints ("ip:port"), so that clients
+   * get another one.
+   */
   clearConntrackEntries(rule: Rule, endpoints: readonly string[]): Promise<void>;
   /** Returns the node's IP families. */
   families(): IpFamily[];
@@ -22,8 +25,9 @@ export interface KernelForwarderDeps {
 const RETRY_MS = 1_000;
 
 /**
- * Syncs the proxy's rules to nftables. At most one nft runs at a time, and each run is one transaction. The rules persist when kube-proxy
- * exits, so Services keep working during a restart. A full resync only happens after a failure, because it resets session affinity.
+ * Syncs the proxy's rules to nftables. At most one nft runs at a time, and each run is one
+ * transaction. The rules persist when kube-proxy exits, so Services keep working during a restart.
+ * A full resync only happens after a failure, because it resets session affinity.
  */
 export class KernelForwarder {
   private readonly deps: KernelForwarderDeps;
@@ -33,7 +37,10 @@ export class KernelForwarder {
   private onApplied: (() => void) | undefined;
   /** The current kernel state, or undefined if it is unknown. */
   private applied: { rules: ReadonlyMap<string, Rule>; ruleset: Ruleset } | undefined;
-  /** The last rules written successfully. UDP conntrack entries still reflect them after a later write has failed. */
+  /**
+   * The last rules written successfully. UDP conntrack entries still reflect them after a later
+   * write has failed.
+   */
   private written: ReadonlyMap<string, Rule> | undefined;
   private lastUpdatedMs: number;
   /** Monotonic time since which rules have been pending without a successful write. */
@@ -47,7 +54,9 @@ export class KernelForwarder {
   }
 
   listening(): string[] {
-    return [...(this.applied?.rules ?? [])].flatMap(([key, rule]) => (allBackends(rule).length > 0 ? [key] : []));
+    return [...(this.applied?.rules ?? [])].flatMap(([key, rule]) =>
+      allBackends(rule).length > 0 ? [key] : [],
+    );
   }
 
   progress(): Progress {
@@ -74,7 +83,10 @@ export class KernelForwarder {
     while (this.desired) {
       const { desired: rules, onApplied } = this;
       this.desired = undefined;
-      const ruleset = render(rules.values(), this.numbers, { families: families(), ...networkConfig() });
+      const ruleset = render(rules.values(), this.numbers, {
+        families: families(),
+        ...networkConfig(),
+      });
       const script = change(this.applied?.ruleset, ruleset);
       const before = this.written;
       try {
@@ -85,10 +97,18 @@ export class KernelForwarder {
         onApplied?.();
         // Each success counts, since a busy node may always have newer rules pending.
         this.waitingSinceMs = this.desired ? clock.monotonic() : undefined;
-        this.numbers.keep(new Set([...rules.values()].flatMap((rule) => allBackends(rule).map((backend) => endpointId(rule, backend)))));
+        this.numbers.keep(
+          new Set(
+            [...rules.values()].flatMap((rule) =>
+              allBackends(rule).map((backend) => endpointId(rule, backend)),
+            ),
+          ),
+        );
         for (const [key, rule] of before ?? []) await this.clearStaleFlows(rule, rules.get(key));
       } catch (error) {
-        log.error("could not write the rules for Services, will retry", { error: (error as Error).message });
+        log.error("could not write the rules for Services, will retry", {
+          error: (error as Error).message,
+        });
         this.applied = undefined;
         const latest = this.desired ?? rules;
         this.retry = clock.setTimeout(() => this.sync(latest, this.onApplied), RETRY_MS);
@@ -97,7 +117,9 @@ export class KernelForwarder {
     }
   }
 
-  /** A UDP conntrack entry lives as long as its client keeps sending, so stale ones must be deleted. */
+  /**
+   * A UDP conntrack entry lives as long as its client keeps sending, so stale ones must be deleted.
+   */
   private async clearStaleFlows(rule: Rule, next: Rule | undefined): Promise<void> {
     if (rule.protocol !== "UDP" || rule === next) return;
     const existing = next ? mayHaveClients(next) : [];
@@ -106,4 +128,6 @@ export class KernelForwarder {
   }
 }
 
-const mayHaveClients = (rule: Rule): string[] => [...new Set([...allBackends(rule), ...(rule.serving ?? [])])];
+const mayHaveClients = (rule: Rule): string[] => [
+  ...new Set([...allBackends(rule), ...(rule.serving ?? [])]),
+];

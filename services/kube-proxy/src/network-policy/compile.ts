@@ -5,7 +5,10 @@ import { PolicyModel } from "./model.ts";
 import type { Direction } from "./policy.ts";
 import { compileServices, type ServiceAddress, type ServiceFilter } from "./services.ts";
 
-/** The policies as one node enforces them, for its own pods. Chains of grants have names, because many pods share them. */
+/**
+ * The policies as one node enforces them, for its own pods. Chains of grants have names, because
+ * many pods share them.
+ */
 export interface Compiled {
   grants: Grants;
   chains: Map<string, readonly Grant[]>;
@@ -13,7 +16,10 @@ export interface Compiled {
   ingress: Map<string, string>;
   egress: Map<string, string>;
   services: ServiceFilter;
-  /** The node IPs. Connections from them are allowed, since that node's kube-proxy has already checked them. */
+  /**
+   * The node IPs. Connections from them are allowed, since that node's kube-proxy has already
+   * checked them.
+   */
   nodes: readonly string[];
 }
 
@@ -43,15 +49,35 @@ export function compile(inputs: PolicyInputs, context: NodeContext): Compiled {
   };
   const ingress = chainsOf("ingress");
   const egress = chainsOf("egress");
-  const services = compileServices(context.services, { model, grants, node: context.node, egress, chains });
+  const services = compileServices(context.services, {
+    model,
+    grants,
+    node: context.node,
+    egress,
+    chains,
+  });
   return { grants, chains, ingress, egress, services, nodes: context.nodes };
 }
 
-/** Whether the node's rules allow a connection between pods, as the kernel decides it from them. Tests compare this with the model. */
-export function rulesAllow(compiled: Compiled, direction: Direction, connection: Parameters<PolicyModel["allows"]>[1]): boolean {
-  const [subject, other] = direction === "ingress" ? [connection.server, connection.client] : [connection.client, connection.server];
+/**
+ * Whether the node's rules allow a connection between pods, as the kernel decides it from them.
+ * Tests compare this with the model.
+ */
+export function rulesAllow(
+  compiled: Compiled,
+  direction: Direction,
+  connection: Parameters<PolicyModel["allows"]>[1],
+): boolean {
+  const [subject, other] =
+    direction === "ingress"
+      ? [connection.server, connection.client]
+      : [connection.client, connection.server];
   const chain = compiled[direction].get(subject);
-  if (chain === undefined || subject === other) return true; // a pod's connections to itself never leave it
+  // A pod's connections to itself never leave it.
+  if (chain === undefined || subject === other) return true;
   const server = { ip: connection.server, protocol: connection.protocol, port: connection.port };
-  return compiled.chains.get(chain)?.some((grant) => compiled.grants.covers(grant, other, server)) === true;
+  return (
+    compiled.chains.get(chain)?.some((grant) => compiled.grants.covers(grant, other, server)) ===
+    true
+  );
 }

@@ -8,10 +8,23 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { Enforcer } from "./enforcer.ts";
 
-const DENY = { metadata: { namespace: "d", name: "deny" }, spec: { podSelector: {}, policyTypes: ["Ingress"] } };
-const RULE = { key: "", protocol: "TCP" as const, address: "10.96.0.7", port: 80, service: "d/web:80", backends: ["10.244.1.2:80"] };
+const DENY = {
+  metadata: { namespace: "d", name: "deny" },
+  spec: { podSelector: {}, policyTypes: ["Ingress"] },
+};
+const RULE = {
+  key: "",
+  protocol: "TCP" as const,
+  address: "10.96.0.7",
+  port: 80,
+  service: "d/web:80",
+  backends: ["10.244.1.2:80"],
+};
 
-/** Creates an enforcer on node n1 with one pod and an in-memory API server. `scripts` records the nft input. */
+/**
+ * Creates an enforcer on node n1 with one pod and an in-memory API server. `scripts` records the
+ * nft input.
+ */
 async function setUp(t: TestContext) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
@@ -28,14 +41,20 @@ async function setUp(t: TestContext) {
       ...deps,
       events: {
         event: (object, type, reason, message) =>
-          events.push(`${type} ${reason} ${"metadata" in object && (object.metadata as { name: string }).name}: ${message}`),
+          events.push(
+            `${type} ${reason} ${"metadata" in object && (object.metadata as { name: string }).name}: ${message}`,
+          ),
       },
       policies: factory.informer(NetworkPolicies),
       startInformers(signal) {
         informerStarts++;
         const own = createInformerFactory(deps);
         own.start(signal);
-        return { pods: own.informer(Pods), namespaces: own.informer(Namespaces), nodes: own.informer(Nodes) };
+        return {
+          pods: own.informer(Pods),
+          namespaces: own.informer(Namespaces),
+          nodes: own.informer(Nodes),
+        };
       },
       async nft(script) {
         if (broken.message) throw new Error(broken.message);
@@ -48,11 +67,27 @@ async function setUp(t: TestContext) {
   );
   t.after(() => enforcer.stop());
   api.seed(Namespaces, { metadata: { name: "d" } });
-  api.seed(Nodes, { metadata: { name: "n1" }, status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }] } });
-  api.seed(Pods, { metadata: { namespace: "d", name: "web" }, spec: { nodeName: "n1", containers: [] }, status: { podIP: "10.244.1.2" } });
+  api.seed(Nodes, {
+    metadata: { name: "n1" },
+    status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }] },
+  });
+  api.seed(Pods, {
+    metadata: { namespace: "d", name: "web" },
+    spec: { nodeName: "n1", containers: [] },
+    status: { podIP: "10.244.1.2" },
+  });
   factory.start(stop.signal);
   const advance = () => clock.advanceAsync(50);
-  return { api, clock, enforcer, scripts, events, broken, advance, informerStarts: () => informerStarts };
+  return {
+    api,
+    clock,
+    enforcer,
+    scripts,
+    events,
+    broken,
+    advance,
+    informerStarts: () => informerStarts,
+  };
 }
 
 test("without policies nothing is watched, and leftover rules are removed", async (t) => {
@@ -88,7 +123,10 @@ test("the first policy applies immediately and aborts established connections, a
 test("the address of a hollow node isn't exempt from policies", async (t) => {
   const { api, enforcer, scripts, advance } = await setUp(t);
   const metadata = { name: "hollow-1", labels: { [HOLLOW_LABEL]: "true" } };
-  api.seed(Nodes, { metadata, status: { addresses: [{ type: "InternalIP", address: "172.30.0.1" }] } });
+  api.seed(Nodes, {
+    metadata,
+    status: { addresses: [{ type: "InternalIP", address: "172.30.0.1" }] },
+  });
   await api.create(NetworkPolicies, DENY);
   await enforcer.start();
   await advance();

@@ -20,7 +20,8 @@ export interface EnforcerDeps {
   events: Pick<EventRecorder, "event">;
   policies: Informer<NetworkPolicy>;
   /**
-   * Starts the informers for the objects that policies select. Called for the first policy, so that clusters without policies pay nothing.
+   * Starts the informers for the objects that policies select. Called for the first policy, so that
+   * clusters without policies pay nothing.
    */
   startInformers(signal: AbortSignal): PolicyInformers;
   /** Runs an nft script. Rejects with nft's error message. */
@@ -44,8 +45,8 @@ const MAX_DEBOUNCE_MS = 500;
 const RESYNC_MS = 60_000;
 const RETRY_MS = 5_000;
 /**
- * A previous process may have left rules for policies that have since been deleted. Removing them is delayed by this long, to stay off the
- * critical path of cluster startup.
+ * A previous process may have left rules for policies that have since been deleted. Removing them
+ * is delayed by this long, to stay off the critical path of cluster startup.
  */
 const CLEAN_UP_MS = 10_000;
 /** How often the events of policies are repeated while they can't be enforced. */
@@ -55,7 +56,8 @@ const REASON = "NotEnforced";
 /**
  * Syncs NetworkPolicies to nftables and to the userspace proxy's gate. Invariants:
  * 1. At most one nft runs at a time, and each run is one transaction.
- * 2. The rules persist when this process exits. The next one replaces them once it has synced all policies.
+ * 2. The rules persist when this process exits. The next one replaces them once it has synced all
+ *    policies.
  */
 export class Enforcer {
   readonly gate = new PolicyGate();
@@ -140,19 +142,29 @@ export class Enforcer {
     this.scheduleSync();
   }
 
-  /** Subscribes to an informer, ignoring updates that don't affect policies, such as condition changes. */
+  /**
+   * Subscribes to an informer, ignoring updates that don't affect policies, such as condition
+   * changes.
+   */
   private watch<T>(informer: Informer<T>, relevantFields: (object: T) => unknown): void {
     const scheduleSync = () => this.scheduleSync();
-    const update = (next: T, old: T) => JSON.stringify(relevantFields(next)) !== JSON.stringify(relevantFields(old)) && this.scheduleSync();
+    const update = (next: T, old: T) =>
+      JSON.stringify(relevantFields(next)) !== JSON.stringify(relevantFields(old)) &&
+      this.scheduleSync();
     informer.subscribe({ add: scheduleSync, update, delete: scheduleSync });
   }
 
   private async synced(): Promise<void> {
-    await Promise.all(Object.values(this.watching?.objects ?? {}).map((informer) => informer.synced()));
+    await Promise.all(
+      Object.values(this.watching?.objects ?? {}).map((informer) => informer.synced()),
+    );
   }
 
-  private scheduleSync(delayMs = Math.min(MAX_DEBOUNCE_MS, DEBOUNCE_MS + 4 * this.syncDurationMs)): void {
-    if (this.watching && !this.stopped) this.timer ??= this.deps.clock.setTimeout(() => this.sync(), delayMs);
+  private scheduleSync(
+    delayMs = Math.min(MAX_DEBOUNCE_MS, DEBOUNCE_MS + 4 * this.syncDurationMs),
+  ): void {
+    if (this.watching && !this.stopped)
+      this.timer ??= this.deps.clock.setTimeout(() => this.sync(), delayMs);
   }
 
   private sync(): void {
@@ -166,15 +178,22 @@ export class Enforcer {
       pods: objects.pods.lister.list().flatMap((pod) => toPodInfo(pod) ?? []),
       namespaces: namespaceLabels(objects.namespaces.lister.list()),
     };
-    // Hollow nodes report the gateway's address, but connections from there come from outside of the cluster.
+    // Hollow nodes report the gateway's address, but connections from there come from outside of
+    // the cluster.
     const nodes = objects.nodes.lister
       .list()
       .filter((n) => !isHollow(n))
-      .flatMap((n) => (n.status?.addresses ?? []).flatMap((a) => (a.type.endsWith("IP") ? a.address : [])));
+      .flatMap((n) =>
+        (n.status?.addresses ?? []).flatMap((a) => (a.type.endsWith("IP") ? a.address : [])),
+      );
     // A process on this node that connects to a Service has the Service IP as its source.
     const local = new Set([...nodes, ...this.services.map((rule) => rule.address)]);
     this.gate.setEvaluator(
-      createEvaluator(new PolicyModel(inputs), node, (address) => local.has(address) || address.startsWith("127.") || address === "::1"),
+      createEvaluator(
+        new PolicyModel(inputs),
+        node,
+        (address) => local.has(address) || address.startsWith("127.") || address === "::1",
+      ),
     );
     const services = this.services.map((rule) => ({
       ...rule,
@@ -206,8 +225,15 @@ export class Enforcer {
     void this.mutex.runExclusive(async () => {
       this.applied = undefined;
       await this.deps
-        .nft(removeAll(TABLE, [...this.deps.families().map((family) => (family === "IPv4" ? "ip" : "ip6")), "bridge"]))
-        .catch((error: Error) => this.deps.log.debug("could not remove policy rules", { error: error.message }));
+        .nft(
+          removeAll(TABLE, [
+            ...this.deps.families().map((family) => (family === "IPv4" ? "ip" : "ip6")),
+            "bridge",
+          ]),
+        )
+        .catch((error: Error) =>
+          this.deps.log.debug("could not remove policy rules", { error: error.message }),
+        );
     });
   }
 

@@ -1,6 +1,11 @@
 import { Namespaces, type NetworkPolicy, Nodes, Pods } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { type ApiClient, createEventRecorder, createInformerFactory, type Informer } from "@flotilla/client";
+import {
+  type ApiClient,
+  createEventRecorder,
+  createInformerFactory,
+  type Informer,
+} from "@flotilla/client";
 import { runNft } from "@flotilla/forwarding/kernel.ts";
 import { nodeFamilies } from "../node-addresses.ts";
 import { podBridges } from "../pod-bridges.ts";
@@ -20,7 +25,14 @@ export function createEnforcer(deps: CreateEnforcerDeps, node: string): Enforcer
   const startInformers = (signal: AbortSignal) => {
     const factory = createInformerFactory({ ...deps, dropManagedFields: true });
     factory.start(signal);
-    return { pods: factory.informer(Pods), namespaces: factory.informer(Namespaces), nodes: factory.informer(Nodes) };
+    return {
+      pods: factory.informer(Pods),
+      namespaces: factory.informer(Namespaces),
+      nodes: factory.informer(Nodes),
+    };
   };
-  return new Enforcer({ ...deps, events, startInformers, nft: runNft, bridges: podBridges, families: nodeFamilies }, node);
+  return new Enforcer(
+    { ...deps, events, startInformers, nft: runNft, bridges: podBridges, families: nodeFamilies },
+    node,
+  );
 }

@@ -19,22 +19,36 @@ export interface PodInfo {
 }
 
 /**
- * Extracts the fields that policies need. Returns undefined for hostNetwork pods, to which policies don't apply, and for terminated pods,
- * which no longer own their IP.
+ * Extracts the fields that policies need. Returns undefined for hostNetwork pods, to which policies
+ * don't apply, and for terminated pods, which no longer own their IP.
  */
 export function toPodInfo(pod: Pod): PodInfo | undefined {
   const { spec, status, metadata } = pod;
-  if (spec?.hostNetwork || status?.phase === "Succeeded" || status?.phase === "Failed") return undefined;
-  const ips = status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (status?.podIP ? [status.podIP] : []);
+  if (spec?.hostNetwork || status?.phase === "Succeeded" || status?.phase === "Failed")
+    return undefined;
+  const ips =
+    status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (status?.podIP ? [status.podIP] : []);
   const sidecars = (spec?.initContainers ?? []).filter((c) => c.restartPolicy === "Always");
   const ports = [...(spec?.containers ?? []), ...sidecars].flatMap((container) =>
     (container.ports ?? []).flatMap(({ name, protocol, containerPort }) =>
       name ? [{ name, protocol: (protocol ?? "TCP") as Protocol, port: containerPort }] : [],
     ),
   );
-  return { namespace: metadata.namespace!, labels: metadata.labels ?? {}, node: spec?.nodeName ?? "", ips, ports };
+  return {
+    namespace: metadata.namespace!,
+    labels: metadata.labels ?? {},
+    node: spec?.nodeName ?? "",
+    ips,
+    ports,
+  };
 }
 
-export function namespaceLabels(namespaces: readonly Namespace[]): Map<string, Record<string, string>> {
-  return new Map(namespaces.flatMap(({ metadata: { name, labels = {} } }) => (name === undefined ? [] : [[name, labels] as const])));
+export function namespaceLabels(
+  namespaces: readonly Namespace[],
+): Map<string, Record<string, string>> {
+  return new Map(
+    namespaces.flatMap(({ metadata: { name, labels = {} } }) =>
+      name === undefined ? [] : [[name, labels] as const],
+    ),
+  );
 }

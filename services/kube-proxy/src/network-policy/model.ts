@@ -12,8 +12,9 @@ export interface Connection {
 }
 
 /**
- * Decides which connections NetworkPolicies allow (networking.k8s.io/v1). kube-proxy queries it for Service connections. The nftables rules
- * for all other connections are compiled from the same policies, and tests compare the two.
+ * Decides which connections NetworkPolicies allow (networking.k8s.io/v1). kube-proxy queries it for
+ * Service connections. The nftables rules for all other connections are compiled from the same
+ * policies, and tests compare the two.
  */
 export class PolicyModel {
   private readonly inputs: PolicyInputs;
@@ -29,43 +30,65 @@ export class PolicyModel {
     return this.byAddress.get(address);
   }
 
-  /** Returns the policies that isolate a pod in a direction. If there are none, all connections in that direction are allowed. */
+  /**
+   * Returns the policies that isolate a pod in a direction. If there are none, all connections in
+   * that direction are allowed.
+   */
   policiesOf(pod: PodInfo, direction: Direction): readonly Policy[] {
     let known = this.isolating.get(pod);
     if (!known) {
-      const selecting = this.inputs.policies.filter((p) => p.namespace === pod.namespace && p.pods.matches(pod.labels));
-      known = { ingress: selecting.filter((p) => p.ingress), egress: selecting.filter((p) => p.egress) };
+      const selecting = this.inputs.policies.filter(
+        (p) => p.namespace === pod.namespace && p.pods.matches(pod.labels),
+      );
+      known = {
+        ingress: selecting.filter((p) => p.ingress),
+        egress: selecting.filter((p) => p.egress),
+      };
       this.isolating.set(pod, known);
     }
     return known[direction];
   }
 
-  /** Whether the policies of one side allow the connection: those of the server for ingress, and those of the client for egress. */
+  /**
+   * Whether the policies of one side allow the connection: those of the server for ingress, and
+   * those of the client for egress.
+   */
   allows(direction: Direction, connection: Connection): boolean {
     if (connection.client === connection.server) return true; // a pod can't block access to itself
-    const [subject, other] = direction === "ingress" ? [connection.server, connection.client] : [connection.client, connection.server];
+    const [subject, other] =
+      direction === "ingress"
+        ? [connection.server, connection.client]
+        : [connection.client, connection.server];
     const pod = this.podAt(subject);
     const policies = pod ? this.policiesOf(pod, direction) : [];
     if (policies.length === 0) return true;
-    return policies.some((policy) => policy[direction]?.some((rule) => this.ruleAllows(rule, other, connection)));
+    return policies.some((policy) =>
+      policy[direction]?.some((rule) => this.ruleAllows(rule, other, connection)),
+    );
   }
 
   /** Whether a peer of a policy includes an address. */
   includes(peer: Peer, address: string): boolean {
-    if (peer.kind === "block") return contains(peer.range, address) && !peer.except.some((range) => contains(range, address));
+    if (peer.kind === "block")
+      return (
+        contains(peer.range, address) && !peer.except.some((range) => contains(range, address))
+      );
     const pod = this.podAt(address);
     return pod !== undefined && this.selects(peer, pod);
   }
 
   selects({ namespaces, pods }: Extract<Peer, { kind: "pods" }>, pod: PodInfo): boolean {
     const inNamespace =
-      typeof namespaces === "string" ? namespaces === pod.namespace : namespaces.matches(this.inputs.namespaces.get(pod.namespace) ?? {});
+      typeof namespaces === "string"
+        ? namespaces === pod.namespace
+        : namespaces.matches(this.inputs.namespaces.get(pod.namespace) ?? {});
     return inNamespace && pods.matches(pod.labels);
   }
 
   private ruleAllows({ peers, ports }: Rule, other: string, connection: Connection): boolean {
     return (
-      (!peers || peers.some((peer) => this.includes(peer, other))) && (!ports || ports.some((port) => this.portIncludes(port, connection)))
+      (!peers || peers.some((peer) => this.includes(peer, other))) &&
+      (!ports || ports.some((port) => this.portIncludes(port, connection)))
     );
   }
 
@@ -75,7 +98,9 @@ export class PolicyModel {
     if (typeof port !== "string") return port[0] <= connection.port && connection.port <= port[1];
     // A name stands for the port of that name in the server's pod.
     const named = this.podAt(connection.server)?.ports ?? [];
-    return named.some((p) => p.name === port && p.protocol === protocol && p.port === connection.port);
+    return named.some(
+      (p) => p.name === port && p.protocol === protocol && p.port === connection.port,
+    );
   }
 }
 

@@ -1,5 +1,13 @@
 import { beforeFirst, formatCidr, getIpFamily, type IpFamily, type IpRange } from "@flotilla/base";
-import { buildLayers, chain, IPV6, type Layer, type NftSet, type Ruleset, type TableFamily } from "../nft/ruleset.ts";
+import {
+  buildLayers,
+  chain,
+  IPV6,
+  type Layer,
+  type NftSet,
+  type Ruleset,
+  type TableFamily,
+} from "../nft/ruleset.ts";
 import { type Bridge, redirectRule } from "../pod-bridges.ts";
 import { SERVICE_LINK } from "../service-network/namespace.ts";
 import type { Compiled } from "./compile.ts";
@@ -9,7 +17,10 @@ export const TABLE = "flotilla-policy";
 
 /** Set in the mark of connections whose first packet was seen from the server's side. */
 const REVERSED = "0x08000000";
-/** Start of the ephemeral port range (net.ipv4.ip_local_port_range), which servers usually don't use. */
+/**
+ * Start of the ephemeral port range (net.ipv4.ip_local_port_range), which servers usually don't
+ * use.
+ */
 const FIRST_CLIENT_PORT = 32_768;
 
 /** nftables expressions for the two ends of a connection. Conntrack knows them even behind NAT. */
@@ -35,35 +46,59 @@ const backwardOf = ({ table }: Layer): ConnectionExprs => ({
 /**
  * Renders the nftables rules.
  *
- * - `forward` checks every forwarded pod packet in both directions, so a new policy also blocks established connections.
- *   Connections that conntrack picked up midstream are matched in reverse if the first packet seen came from the server.
- * - `services` blocks clients that may not use any endpoint of a Service. Traffic to Service IPs is forwarded to
- *   kube-proxy's network namespace, and NodePort traffic hits the input hook.
- * - The `bridge` table redirects same-node pod traffic through the IP stack, if it would otherwise bypass the other rules.
+ * - `forward` checks every forwarded pod packet in both directions, so a new policy also blocks
+ *   established connections. Connections that conntrack picked up midstream are matched in reverse
+ *   if the first packet seen came from the server.
+ * - `services` blocks clients that may not use any endpoint of a Service. Traffic to Service IPs is
+ *   forwarded to kube-proxy's network namespace, and NodePort traffic hits the input hook.
+ * - The `bridge` table redirects same-node pod traffic through the IP stack, if it would otherwise
+ *   bypass the other rules.
  */
-export function render(compiled: Compiled, bridges: readonly Bridge[], families: readonly IpFamily[] = ["IPv4"]): Ruleset {
+export function render(
+  compiled: Compiled,
+  bridges: readonly Bridge[],
+  families: readonly IpFamily[] = ["IPv4"],
+): Ruleset {
   const layers = buildLayers(families);
   const sets = new Map<string, NftSet>();
   for (const layer of layers) {
     for (const [name, set] of setsOf(compiled, layer)) sets.set(`${layer.table} ${name}`, set);
-    const isolated = [...compiled.ingress.keys(), ...compiled.egress.keys()].filter((ip) => getIpFamily(ip) === layer.family);
-    sets.set(`bridge isolated_${layer.table}`, { type: layer.address, elements: new Set(isolated) });
+    const isolated = [...compiled.ingress.keys(), ...compiled.egress.keys()].filter(
+      (ip) => getIpFamily(ip) === layer.family,
+    );
+    sets.set(`bridge isolated_${layer.table}`, {
+      type: layer.address,
+      elements: new Set(isolated),
+    });
   }
   const chains = layers.map((layer) => [layer.table, ipChains(compiled, layer)] as const);
-  return { table: TABLE, sets, chains: new Map<TableFamily, string>([...chains, ["bridge", bridgeChains(bridges, layers)]]) };
+  return {
+    table: TABLE,
+    sets,
+    chains: new Map<TableFamily, string>([...chains, ["bridge", bridgeChains(bridges, layers)]]),
+  };
 }
 
 /** Returns the sets of one IP family, by name. */
-function setsOf({ grants, ingress, egress, services, nodes }: Compiled, { family, address }: Layer): Map<string, NftSet> {
+function setsOf(
+  { grants, ingress, egress, services, nodes }: Compiled,
+  { family, address }: Layer,
+): Map<string, NftSet> {
   const sets = new Map<string, NftSet>();
   /** Adds a set with those elements that begin with an address of this family. */
   const add = (name: string, type: string, elements: Iterable<string>) =>
-    sets.set(name, { type, elements: new Set([...elements].filter((element) => getIpFamily(beforeFirst(element, " ")) === family)) });
+    sets.set(name, {
+      type,
+      elements: new Set(
+        [...elements].filter((element) => getIpFamily(beforeFirst(element, " ")) === family),
+      ),
+    });
   const server = `${address} . inet_proto . inet_service`;
   for (const [name, addresses] of grants.addresses) add(name, address, addresses);
   add("nodes", address, nodes);
   for (const suffix of ["", "_reversed"]) {
-    const jumps = (chains: ReadonlyMap<string, string>) => [...chains].map(([ip, chain]) => `${ip} : jump ${chain}${suffix}`);
+    const jumps = (chains: ReadonlyMap<string, string>) =>
+      [...chains].map(([ip, chain]) => `${ip} : jump ${chain}${suffix}`);
     add(`ingress${suffix}`, `${address} : verdict`, jumps(ingress));
     add(`egress${suffix}`, `${address} : verdict`, jumps(egress));
   }
@@ -76,7 +111,8 @@ function setsOf({ grants, ingress, egress, services, nodes }: Compiled, { family
     `${address} : verdict`,
     clients.map(([ip, chain]) => `${ip} : jump ${chain}_services`),
   );
-  for (const [chain, keys] of services.forbidden) add(`${chain}_forbidden`, server, [...keys].map(tuple));
+  for (const [chain, keys] of services.forbidden)
+    add(`${chain}_forbidden`, server, [...keys].map(tuple));
   return sets;
 }
 
@@ -91,7 +127,10 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
   ];
   const to = `${table} daddr . meta l4proto . th dport`;
   return [
-    chain("spoofed", ["type filter hook prerouting priority filter", `${table} saddr @nodes fib saddr . iif oif missing drop`]),
+    chain("spoofed", [
+      "type filter hook prerouting priority filter",
+      `${table} saddr @nodes fib saddr . iif oif missing drop`,
+    ]),
     chain("forward", [
       "type filter hook forward priority filter",
       `iifname "${SERVICE_LINK}" accept`,
@@ -101,7 +140,11 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
       `ct mark and ${REVERSED} != 0 goto reversed`,
       ...policyChecks(forward),
     ]),
-    chain("input", ["type filter hook input priority filter", 'iifname "lo" accept', "goto services"]),
+    chain("input", [
+      "type filter hook input priority filter",
+      'iifname "lo" accept',
+      "goto services",
+    ]),
     chain("services", [
       `${table} saddr . ${to} @own accept`,
       `${table} saddr @nodes accept`,
@@ -114,18 +157,24 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
     ...sorted(chains).flatMap(([name, grants]) =>
       [forward, backward].map((ends) =>
         chain(`${name}${ends.suffix}`, [
-          ...grants.flatMap((grant) => grantRule(grant, name.startsWith("ingress") ? ends.client : ends.server, ends, layer)),
+          ...grants.flatMap((grant) =>
+            grantRule(grant, name.startsWith("ingress") ? ends.client : ends.server, ends, layer),
+          ),
           "drop",
         ]),
       ),
     ),
     ...sorted(services.clients).map(([name, clients]) =>
       chain(name, [
-        ...clients.flatMap((others) => (matchOthers(others, `${table} saddr`, layer) ?? []).map((match) => `${match} return`)),
+        ...clients.flatMap((others) =>
+          (matchOthers(others, `${table} saddr`, layer) ?? []).map((match) => `${match} return`),
+        ),
         "drop",
       ]),
     ),
-    ...sorted(services.forbidden).map(([name]) => chain(`${name}_services`, [`${to} @${name}_forbidden drop`])),
+    ...sorted(services.forbidden).map(([name]) =>
+      chain(`${name}_services`, [`${to} @${name}_forbidden drop`]),
+    ),
   ].join("\n");
 }
 
@@ -133,18 +182,29 @@ function bridgeChains(bridges: readonly Bridge[], layers: readonly Layer[]): str
   const redirect = layers.flatMap(({ family, table }) =>
     bridges
       .filter(({ range }) => getIpFamily(range) === family)
-      .flatMap((bridge) => ["saddr", "daddr"].map((end) => redirectRule(bridge, `${table} ${end} @isolated_${table} `))),
+      .flatMap((bridge) =>
+        ["saddr", "daddr"].map((end) =>
+          redirectRule(bridge, `${table} ${end} @isolated_${table} `),
+        ),
+      ),
   );
   return chain("same_node", [
     "type filter hook prerouting priority dstnat",
     "meta pkttype { broadcast, multicast } accept",
     // Neighbor Discovery packets must not be routed (RFC 4861).
-    ...(layers.includes(IPV6) ? ["icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept"] : []),
+    ...(layers.includes(IPV6)
+      ? ["icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept"]
+      : []),
     ...redirect,
   ]);
 }
 
-function grantRule({ others, protocol, ports, servers }: Grant, other: string, { server, port }: ConnectionExprs, layer: Layer): string[] {
+function grantRule(
+  { others, protocol, ports, servers }: Grant,
+  other: string,
+  { server, port }: ConnectionExprs,
+  layer: Layer,
+): string[] {
   const where = matchOthers(others, other, layer);
   const at = [
     ...(servers ? [`${server} @${servers}`] : []),
@@ -154,17 +214,33 @@ function grantRule({ others, protocol, ports, servers }: Grant, other: string, {
   return (where ?? []).map((match) => [match, ...at, "return"].join(" ").trim());
 }
 
-/** Returns the match expression for the peer's address, or undefined if no address of this IP family can match. */
-function matchOthers(others: Grant["others"], address: string, { family }: Layer): [string] | undefined {
+/**
+ * Returns the match expression for the peer's address, or undefined if no address of this IP family
+ * can match.
+ */
+function matchOthers(
+  others: Grant["others"],
+  address: string,
+  { family }: Layer,
+): [string] | undefined {
   if (!others) return [""];
   if ("set" in others) return [`${address} @${others.set}`];
   const inFamily = ({ bits }: IpRange) => bits === (family === "IPv4" ? 32 : 128);
   if (!inFamily(others.range)) return undefined;
   const included = others.range.prefix === 0 ? [] : [`${address} ${formatCidr(others.range)}`];
-  return [[...included, ...others.except.filter(inFamily).map((range) => `${address} != ${formatCidr(range)}`)].join(" ")];
+  return [
+    [
+      ...included,
+      ...others.except.filter(inFamily).map((range) => `${address} != ${formatCidr(range)}`),
+    ].join(" "),
+  ];
 }
 
-/** The order must not depend on which pod came first, or the text would differ although the rules are the same. */
-const sorted = <V>(map: ReadonlyMap<string, V>): [string, V][] => [...map].sort(([a], [b]) => (a < b ? -1 : 1));
+/**
+ * The order must not depend on which pod came first, or the text would differ although the rules
+ * are the same.
+ */
+const sorted = <V>(map: ReadonlyMap<string, V>): [string, V][] =>
+  [...map].sort(([a], [b]) => (a < b ? -1 : 1));
 /** Turns "10.96.0.1 TCP 443" into an element of a set: "10.96.0.1 . tcp . 443". */
 const tuple = (key: string): string => key.toLowerCase().replaceAll(" ", " . ");

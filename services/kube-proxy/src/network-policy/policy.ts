@@ -1,4 +1,9 @@
-import { type LabelMatcher, type LabelSelector, labelSelectorMatcher, type NetworkPolicy } from "@flotilla/api";
+import {
+  type LabelMatcher,
+  type LabelSelector,
+  labelSelectorMatcher,
+  type NetworkPolicy,
+} from "@flotilla/api";
 import { type IpRange, parseCidr } from "@flotilla/base";
 
 export type Protocol = "TCP" | "UDP" | "SCTP";
@@ -14,7 +19,10 @@ export interface Policy {
   egress: readonly Rule[] | undefined;
 }
 
-/** Allows connections with any of the peers at any of the ports. An undefined list allows all of them. */
+/**
+ * Allows connections with any of the peers at any of the ports. An undefined list allows all of
+ * them.
+ */
 export interface Rule {
   peers: readonly Peer[] | undefined;
   ports: readonly Port[] | undefined;
@@ -38,14 +46,23 @@ export interface PodPeer {
 
 export interface Port {
   protocol: Protocol;
-  /** First and last number of a range, the name of a container's port, or undefined for all ports of the protocol. */
+  /**
+   * First and last number of a range, the name of a container's port, or undefined for all ports of
+   * the protocol.
+   */
   port: readonly [number, number] | string | undefined;
 }
 
 type Spec = NonNullable<NetworkPolicy["spec"]>;
-type SpecRule = { ports?: NonNullable<Spec["ingress"]>[number]["ports"]; peers?: NonNullable<Spec["ingress"]>[number]["from"] };
+type SpecRule = {
+  ports?: NonNullable<Spec["ingress"]>[number]["ports"];
+  peers?: NonNullable<Spec["ingress"]>[number]["from"];
+};
 
-/** Parses a policy. Invalid CIDRs are dropped, so they allow nothing. The API server rejects them anyway. */
+/**
+ * Parses a policy. Invalid CIDRs are dropped, so they allow nothing. The API server rejects them
+ * anyway.
+ */
 export function parsePolicy({ metadata, spec }: NetworkPolicy): Policy {
   const namespace = metadata.namespace!;
   // The API server fills in the types by the same rule.
@@ -54,8 +71,12 @@ export function parsePolicy({ metadata, spec }: NetworkPolicy): Policy {
   return {
     namespace,
     pods: labelSelectorMatcher(spec?.podSelector ?? {}),
-    ingress: types.includes("Ingress") ? rules((spec?.ingress ?? []).map(({ ports, from }) => ({ ports, peers: from }))) : undefined,
-    egress: types.includes("Egress") ? rules((spec?.egress ?? []).map(({ ports, to }) => ({ ports, peers: to }))) : undefined,
+    ingress: types.includes("Ingress")
+      ? rules((spec?.ingress ?? []).map(({ ports, from }) => ({ ports, peers: from })))
+      : undefined,
+    egress: types.includes("Egress")
+      ? rules((spec?.egress ?? []).map(({ ports, to }) => ({ ports, peers: to })))
+      : undefined,
   };
 }
 
@@ -68,18 +89,32 @@ function parseRule(namespace: string, { peers, ports }: SpecRule): Rule {
 
 function parsePeer(
   namespace: string,
-  peer: { ipBlock?: { cidr: string; except?: string[] }; podSelector?: LabelSelector; namespaceSelector?: LabelSelector },
+  peer: {
+    ipBlock?: { cidr: string; except?: string[] };
+    podSelector?: LabelSelector;
+    namespaceSelector?: LabelSelector;
+  },
 ): Peer[] {
   if (peer.ipBlock) {
     const range = parseCidr(peer.ipBlock.cidr);
     const except = (peer.ipBlock.except ?? []).flatMap((text) => parseCidr(text) ?? []);
     return range ? [{ kind: "block", range, except }] : [];
   }
-  const namespaces = peer.namespaceSelector ? labelSelectorMatcher(peer.namespaceSelector) : namespace;
+  const namespaces = peer.namespaceSelector
+    ? labelSelectorMatcher(peer.namespaceSelector)
+    : namespace;
   return [{ kind: "pods", namespaces, pods: labelSelectorMatcher(peer.podSelector ?? {}) }];
 }
 
-function parsePort({ protocol, port, endPort }: { protocol?: string; port?: number | string; endPort?: number }): Port {
+function parsePort({
+  protocol,
+  port,
+  endPort,
+}: {
+  protocol?: string;
+  port?: number | string;
+  endPort?: number;
+}): Port {
   return {
     protocol: (protocol ?? "TCP") as Protocol,
     port: typeof port === "number" ? [port, endPort ?? port] : port,

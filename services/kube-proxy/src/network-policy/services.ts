@@ -12,8 +12,9 @@ export interface ServiceAddress {
 }
 
 /**
- * Which clients may connect to Services at all. kube-proxy accepts a connection before it knows the endpoint, so without these
- * rules a forbidden client would be connected and then disconnected. Keys are "address protocol port" of the Service.
+ * Which clients may connect to Services at all. kube-proxy accepts a connection before it knows the
+ * endpoint, so without these rules a forbidden client would be connected and then disconnected.
+ * Keys are "address protocol port" of the Service.
  */
 export interface ServiceFilter {
   /** The chain of allowed clients for each Service. Absent if all clients are allowed. */
@@ -21,7 +22,10 @@ export interface ServiceFilter {
   clients: Map<string, readonly Grant["others"][]>;
   /** For each chain of egress rules, the Services with no endpoint that it allows. */
   forbidden: Map<string, Set<string>>;
-  /** "client address protocol port" of pods that are endpoints themselves. A pod can always reach itself. */
+  /**
+   * "client address protocol port" of pods that are endpoints themselves. A pod can always reach
+   * itself.
+   */
   hairpin: Set<string>;
 }
 
@@ -33,8 +37,16 @@ interface Context {
   chains: ReadonlyMap<string, readonly Grant[]>;
 }
 
-export function compileServices(services: readonly ServiceAddress[], context: Context): ServiceFilter {
-  const filter: ServiceFilter = { ingress: new Map(), clients: new Map(), forbidden: new Map(), hairpin: new Set() };
+export function compileServices(
+  services: readonly ServiceAddress[],
+  context: Context,
+): ServiceFilter {
+  const filter: ServiceFilter = {
+    ingress: new Map(),
+    clients: new Map(),
+    forbidden: new Map(),
+    hairpin: new Set(),
+  };
   const egressChains = [...new Set(context.egress.values())];
   for (const service of services) {
     if (service.backends.length === 0) continue;
@@ -51,13 +63,17 @@ export function compileServices(services: readonly ServiceAddress[], context: Co
       filter.forbidden.set(chain, set.add(key));
     }
     if (!clients && denied.length === 0) continue;
-    for (const { ip } of service.backends) if (context.model.podAt(ip)?.node === context.node) filter.hairpin.add(`${ip} ${key}`);
+    for (const { ip } of service.backends)
+      if (context.model.podAt(ip)?.node === context.node) filter.hairpin.add(`${ip} ${key}`);
   }
   return filter;
 }
 
 /** Returns the clients that may use at least one endpoint, or undefined if every client may. */
-function clientsOf({ protocol, backends }: ServiceAddress, { model, grants }: Context): Map<string, Grant["others"]> | undefined {
+function clientsOf(
+  { protocol, backends }: ServiceAddress,
+  { model, grants }: Context,
+): Map<string, Grant["others"]> | undefined {
   const clients = new Map<string, Grant["others"]>();
   for (const { ip, port } of backends) {
     const pod = model.podAt(ip);
@@ -66,12 +82,26 @@ function clientsOf({ protocol, backends }: ServiceAddress, { model, grants }: Co
     for (const grant of allowed) {
       if (!grants.covers({ ...grant, others: undefined }, ip, { ip, protocol, port })) continue;
       if (!grant.others) return undefined;
-      clients.set(formatGrant({ others: grant.others, protocol: undefined, ports: undefined, servers: undefined }), grant.others);
+      clients.set(
+        formatGrant({
+          others: grant.others,
+          protocol: undefined,
+          ports: undefined,
+          servers: undefined,
+        }),
+        grant.others,
+      );
     }
   }
   return clients;
 }
 
-function reaches({ chains, grants }: Context, chain: string, { protocol, backends }: ServiceAddress): boolean {
-  return backends.some(({ ip, port }) => chains.get(chain)?.some((grant) => grants.covers(grant, ip, { ip, protocol, port })));
+function reaches(
+  { chains, grants }: Context,
+  chain: string,
+  { protocol, backends }: ServiceAddress,
+): boolean {
+  return backends.some(({ ip, port }) =>
+    chains.get(chain)?.some((grant) => grants.covers(grant, ip, { ip, protocol, port })),
+  );
 }

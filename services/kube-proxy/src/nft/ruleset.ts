@@ -1,14 +1,20 @@
 import { createHash } from "node:crypto";
 import type { IpFamily } from "@flotilla/base";
 
-/** The families of tables in nftables: "ip" for IPv4, "ip6" for IPv6, and "bridge" for packets that only pass a bridge. */
+/**
+ * The families of tables in nftables: "ip" for IPv4, "ip6" for IPv6, and "bridge" for packets that
+ * only pass a bridge.
+ */
 export type TableFamily = "ip" | "ip6" | "bridge";
 
 /** A set or map of nftables. Its elements can change without touching the rules that use it. */
 export interface NftSet {
   type: string;
   elements: ReadonlySet<string>;
-  /** Further properties. Elements that the rules themselves add to a dynamic set are not in `elements`. */
+  /**
+   * Further properties. Elements that the rules themselves add to a dynamic set are not in
+   * `elements`.
+   */
   properties?: string;
 }
 
@@ -28,12 +34,28 @@ export interface Layer {
   address: string;
   redirect: string;
 }
-export const IPV4: Layer = { family: "IPv4", table: "ip", address: "ipv4_addr", redirect: "icmp type redirect" };
-export const IPV6: Layer = { family: "IPv6", table: "ip6", address: "ipv6_addr", redirect: "icmpv6 type nd-redirect" };
-export const buildLayers = (families: readonly IpFamily[]): Layer[] => [IPV4, IPV6].filter(({ family }) => families.includes(family));
+export const IPV4: Layer = {
+  family: "IPv4",
+  table: "ip",
+  address: "ipv4_addr",
+  redirect: "icmp type redirect",
+};
+export const IPV6: Layer = {
+  family: "IPv6",
+  table: "ip6",
+  address: "ipv6_addr",
+  redirect: "icmpv6 type nd-redirect",
+};
+export const buildLayers = (families: readonly IpFamily[]): Layer[] =>
+  [IPV4, IPV6].filter(({ family }) => families.includes(family));
 
 export const chain = (name: string, lines: readonly string[]): string =>
-  [`chain ${name} {`, ...lines.map((line) => `  ${line}${line.startsWith("type ") ? ";" : ""}`), "}"].join("\n");
+  [
+    `chain ${name} {`,
+    ...lines.map((line) => `  ${line}${line.startsWith("type ") ? ";" : ""}`),
+    "}",
+  ].join("\n");
 
 /** Hashes a string to a short name, since nftables limits the length of names. */
-export const digest = (text: string): string => createHash("sha1").update(text).digest("hex").slice(0, 12);
+export const digest = (text: string): string =>
+  createHash("sha1").update(text).digest("hex").slice(0, 12);

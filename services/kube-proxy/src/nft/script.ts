@@ -9,21 +9,29 @@ export function replaceAll(ruleset: Ruleset): string {
       const [of, name] = key.split(" ");
       if (of !== family) continue;
       const content = elements.size > 0 ? `elements = { ${[...elements].join(", ")} }` : "";
-      lines.push(`${type.includes(" : ") ? "map" : "set"} ${name} { type ${type}; ${properties} ${content}`, "}");
+      lines.push(
+        `${type.includes(" : ") ? "map" : "set"} ${name} { type ${type}; ${properties} ${content}`,
+        "}",
+      );
     }
     lines.push(chains, "}");
   }
   return `${lines.join("\n")}\n`;
 }
 
-/** Returns the commands that remove the tables. Adding them first avoids an error if they don't exist. */
+/**
+ * Returns the commands that remove the tables. Adding them first avoids an error if they don't
+ * exist.
+ */
 export function removeAll(table: string, families: readonly TableFamily[]): string {
-  return families.map((family) => `table ${family} ${table} {\n}\ndelete table ${family} ${table}`).join("\n");
+  return families
+    .map((family) => `table ${family} ${table} {\n}\ndelete table ${family} ${table}`)
+    .join("\n");
 }
 
 /**
- * Returns the commands that turn the rules `old` into `next`, or undefined if they are equal. Usually only elements of sets change,
- * when pods come and go.
+ * Returns the commands that turn the rules `old` into `next`, or undefined if they are equal.
+ * Usually only elements of sets change, when pods come and go.
  */
 export function change(old: Ruleset | undefined, next: Ruleset): string | undefined {
   const sameShape =
@@ -45,6 +53,8 @@ function elementChanges(table: string, key: string, old: NftSet, next: NftSet): 
   const removed = [...old.elements].filter((element) => !next.elements.has(element));
   const added = [...next.elements].filter((element) => !old.elements.has(element));
   const command = (verb: string, elements: string[]) =>
-    elements.length > 0 ? [`${verb} element ${family} ${table} ${name} { ${elements.join(", ")} }`] : [];
+    elements.length > 0
+      ? [`${verb} element ${family} ${table} ${name} { ${elements.join(", ")} }`]
+      : [];
   return [...command("delete", removed), ...command("add", added)];
 }

@@ -3,7 +3,9 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { ExternalAddresses, type Routing } from "./external-addresses.ts";
 
-/** Fakes a node's routing rules and local routes. `removalDelay` controls how long removals take. */
+/**
+ * Fakes a node's routing rules and local routes. `removalDelay` controls how long removals take.
+ */
 function fakeRouting(leftovers: string[] = []) {
   const rules = new Set(leftovers);
   const routes = new Set<string>();
@@ -13,21 +15,32 @@ function fakeRouting(leftovers: string[] = []) {
     async outside(_, ...lines) {
       for (const line of lines) {
         const [, action, rule] = /^rule (add|delete) (.*)$/.exec(line)!;
-        if (action === "add" && (rules.has(rule!) || seen.failing)) throw new Error("RTNETLINK answers: Operation not permitted");
+        if (action === "add" && (rules.has(rule!) || seen.failing))
+          throw new Error("RTNETLINK answers: Operation not permitted");
         if (action === "add") rules.add(rule!);
         else {
           await seen.removalDelay;
           // Without a full description, the kernel removes the first matching rule.
-          rules.delete([...rules].find((known) => rule!.split(" ").every((word) => known.split(" ").includes(word)))!);
+          rules.delete(
+            [...rules].find((known) =>
+              rule!.split(" ").every((word) => known.split(" ").includes(word)),
+            )!,
+          );
         }
       }
     },
     async inside(_, ...lines) {
-      for (const line of lines) line.includes("delete") ? routes.delete(line.split(" ")[3]!) : routes.add(line.split(" ")[3]!);
+      for (const line of lines)
+        line.includes("delete")
+          ? routes.delete(line.split(" ")[3]!)
+          : routes.add(line.split(" ")[3]!);
     },
     async rules(family) {
       if (family === "IPv6") throw new Error("Address family not supported by protocol");
-      return ["0:\tfrom all lookup local", ...[...rules].map((rule) => rule.replace("priority 9600", "9600:"))].join("\n");
+      return [
+        "0:\tfrom all lookup local",
+        ...[...rules].map((rule) => rule.replace("priority 9600", "9600:")),
+      ].join("\n");
     },
   };
   return { rules, routes, seen, addresses: new ExternalAddresses(routing) };
@@ -67,7 +80,9 @@ test("a slow removal doesn't undo what was added again meanwhile", async () => {
 });
 
 test("the rules of a kube-proxy that was killed are removed", async () => {
-  const left = ["80", "443"].map((port) => `priority 9600 to 192.0.2.8 ipproto tcp dport ${port} lookup 9600`);
+  const left = ["80", "443"].map(
+    (port) => `priority 9600 to 192.0.2.8 ipproto tcp dport ${port} lookup 9600`,
+  );
   const { rules, addresses } = fakeRouting(left);
   await addresses.removeLeftovers();
   assert.equal(rules.size, 0);

@@ -23,8 +23,9 @@ interface AddressState {
 }
 
 /**
- * Routes connections to external addresses (externalIPs and load balancer IPs) into the service namespace while their socket is open. Only
- * the Service's port is affected, since the address may belong to another host. Invariants:
+ * Routes connections to external addresses (externalIPs and load balancer IPs) into the service
+ * namespace while their socket is open. Only the Service's port is affected, since the address may
+ * belong to another host. Invariants:
  * 1. Changes to an address are serialized. A slow removal would otherwise undo a later addition.
  * 2. `states` only contains addresses with an open socket or a pending change.
  */
@@ -40,22 +41,44 @@ export class ExternalAddresses {
     return this.states.size;
   }
 
-  /** Removes the rules left by a killed kube-proxy. Its Services may have been deleted, and nothing else would clean them up. */
+  /**
+   * Removes the rules left by a killed kube-proxy. Its Services may have been deleted, and nothing
+   * else would clean them up.
+   */
   async removeLeftovers(): Promise<void> {
     for (const family of ["IPv4", "IPv6"] as const) {
       // A kernel without IPv6 has no rules for it.
       const text = await this.routing.rules(family).catch((error) => {
-        this.routing.log.debug("could not list the routing rules", { family, error: errorMessage(error) });
+        this.routing.log.debug("could not list the routing rules", {
+          family,
+          error: errorMessage(error),
+        });
         return "";
       });
       // Other software may use the same priority, but it doesn't look up our table.
-      const rules = text.split("\n").filter((line) => line.startsWith(`${TABLE}:`) && line.trimEnd().endsWith(` lookup ${TABLE}`));
-      if (rules.length > 0) await this.routing.outside(ANY[family], ...rules.map(() => `rule delete priority ${TABLE} lookup ${TABLE}`));
+      const rules = text
+        .split("\n")
+        .filter(
+          (line) => line.startsWith(`${TABLE}:`) && line.trimEnd().endsWith(` lookup ${TABLE}`),
+        );
+      if (rules.length > 0)
+        await this.routing.outside(
+          ANY[family],
+          ...rules.map(() => `rule delete priority ${TABLE} lookup ${TABLE}`),
+        );
     }
   }
 
-  /** Opens a socket with `listen`, and routes connections from this node and its pods to it until it is closed. */
-  open(protocol: Rule["protocol"], address: string, port: number, listen: () => Promise<Listening>): Promise<Listening> {
+  /**
+   * Opens a socket with `listen`, and routes connections from this node and its pods to it until it
+   * is closed.
+   */
+  open(
+    protocol: Rule["protocol"],
+    address: string,
+    port: number,
+    listen: () => Promise<Listening>,
+  ): Promise<Listening> {
     const { outside, inside, log } = this.routing;
     const rule = `priority ${TABLE} to ${address} ipproto ${protocol.toLowerCase()} dport ${port} lookup ${TABLE}`;
     return this.serialized(address, async (state) => {
@@ -65,7 +88,8 @@ export class ExternalAddresses {
       try {
         socket = await listen();
         await outside(address, `rule add ${rule}`).catch((error: Error) => {
-          if (!error.message.includes("File exists")) throw error; // an identical rule already exists
+          // An identical rule already exists.
+          if (!error.message.includes("File exists")) throw error;
         });
       } catch (error) {
         socket?.close();
@@ -90,7 +114,8 @@ export class ExternalAddresses {
 
   private async release(address: string, state: AddressState): Promise<void> {
     state.sockets -= 1;
-    if (state.sockets === 0) await this.routing.inside(address, `route delete local ${address} dev lo`);
+    if (state.sockets === 0)
+      await this.routing.inside(address, `route delete local ${address} dev lo`);
   }
 
   private serialized<T>(address: string, change: (state: AddressState) => Promise<T>): Promise<T> {

@@ -15,13 +15,23 @@ ip link set other up
 ip link set eth0 up
 ip route add default dev eth0
 exec "$0" "$1"`;
-const skipReason = spawnSync("unshare", [...UNSHARE, "ip", "link"]).status === 0 ? false : "may not create network namespaces";
+const skipReason =
+  spawnSync("unshare", [...UNSHARE, "ip", "link"]).status === 0
+    ? false
+    : "may not create network namespaces";
 
 test("Services are served in their own namespace, next to a pod that binds the wildcard address on the same port", {
   skip: skipReason,
 }, async () => {
   const scriptPath = fileURLToPath(new URL("../testing/service-namespace.ts", import.meta.url));
-  const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, "sh", "-euc", NODE_SETUP, process.execPath, scriptPath]);
+  const { stdout } = await promisify(execFile)("unshare", [
+    ...UNSHARE,
+    "sh",
+    "-euc",
+    NODE_SETUP,
+    process.execPath,
+    scriptPath,
+  ]);
   assert.deepEqual(JSON.parse(stdout), {
     service: "endpoint, client 10.9.9.1",
     nodePort: "endpoint, client 10.9.9.1",

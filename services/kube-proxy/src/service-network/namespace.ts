@@ -22,7 +22,10 @@ interface ServiceNamespaceDeps {
   isService(address: string): boolean;
   /** The node's addresses. Sockets for these are opened in the root namespace. */
   localAddresses(): readonly string[];
-  /** The node's primary addresses, which its own processes use as the source when connecting to Services. */
+  /**
+   * The node's primary addresses, which its own processes use as the source when connecting to
+   * Services.
+   */
   mainAddresses: Partial<Record<IpFamily, string>>;
 }
 
@@ -80,7 +83,10 @@ export class ServiceNamespace {
     if (!this.joined.has(family)) await this.joinFamily(family);
     const main = this.deps.mainAddresses[family];
     await this.inside(range, `route replace local ${range} dev lo`);
-    await ip(range, `route replace ${range} via ${VETH_ADDRESSES[family].inside} dev ${SERVICE_LINK}${main ? ` src ${main}` : ""}`);
+    await ip(
+      range,
+      `route replace ${range} via ${VETH_ADDRESSES[family].inside} dev ${SERVICE_LINK}${main ? ` src ${main}` : ""}`,
+    );
   }
 
   async remove(range: string): Promise<void> {
@@ -90,14 +96,21 @@ export class ServiceNamespace {
 
   /** Binds the node's own addresses as usual, and all others in the service namespace. */
   readonly bind: Bind = async (protocol, address, port) =>
-    this.isLocal(address) ? { host: address, address, port, exclusive: true } : this.opener.open(protocol, address, port);
+    this.isLocal(address)
+      ? { host: address, address, port, exclusive: true }
+      : this.opener.open(protocol, address, port);
 
-  /** Opens the sockets of external addresses in the service namespace, and routes their traffic there. */
+  /**
+   * Opens the sockets of external addresses in the service namespace, and routes their traffic
+   * there.
+   */
   withExternalAddresses(sockets: Sockets): Sockets {
     return {
       listen: (protocol, address, port, balancer) => {
         const listen = () => sockets.listen(protocol, address, port, balancer);
-        return this.deps.isService(address) || this.isLocal(address) ? listen() : this.external.open(protocol, address, port, listen);
+        return this.deps.isService(address) || this.isLocal(address)
+          ? listen()
+          : this.external.open(protocol, address, port, listen);
       },
     };
   }
@@ -107,17 +120,27 @@ export class ServiceNamespace {
     return !this.deps.isService(address) && this.deps.localAddresses().includes(address);
   }
 
-  /** Creates the veth pair. Commands are batched, because spawning `ip` costs much more than running them. */
+  /**
+   * Creates the veth pair. Commands are batched, because spawning `ip` costs much more than running
+   * them.
+   */
   private async join(helper: number): Promise<void> {
     this.descriptor = openSync(`/proc/${helper}/ns/net`, "r");
     // A kube-proxy that just exited may have left the link behind.
     const links = readFileSync("/proc/net/dev", "utf8");
     if (new RegExp(`^ *${SERVICE_LINK}:`, "m").test(links)) {
       // The kernel may be removing it just now. If it stays, the next command fails.
-      await ip("", `link delete ${SERVICE_LINK}`).catch((error) => this.deps.log.debug("could not delete the old link", { error }));
+      await ip("", `link delete ${SERVICE_LINK}`).catch((error) =>
+        this.deps.log.debug("could not delete the old link", { error }),
+      );
     }
     const { outside, inside } = addressing("IPv4");
-    await ip("", `link add ${SERVICE_LINK} type veth peer name eth0 netns ${helper}`, `link set ${SERVICE_LINK} up`, ...outside);
+    await ip(
+      "",
+      `link add ${SERVICE_LINK} type veth peer name eth0 netns ${helper}`,
+      `link set ${SERVICE_LINK} up`,
+      ...outside,
+    );
     await this.inside("", "link set lo up", "link set eth0 up", ...inside);
     this.joined.add("IPv4");
   }
@@ -127,7 +150,8 @@ export class ServiceNamespace {
     const address = VETH_ADDRESSES[family].inside;
     await ip(address, ...outside);
     await this.inside(address, ...inside);
-    if (family === "IPv6") await run(["nsenter", this.namespace, "sh", "-c", `echo 1 > ${IPV6_BINDING}`]);
+    if (family === "IPv6")
+      await run(["nsenter", this.namespace, "sh", "-c", `echo 1 > ${IPV6_BINDING}`]);
     this.joined.add(family);
   }
 
@@ -143,17 +167,23 @@ export class ServiceNamespace {
 }
 
 /**
- * Returns the commands that configure the addresses and routes of both veth ends for an IP family. `nodad` skips IPv6 duplicate address
- * detection, which takes a second.
+ * Returns the commands that configure the addresses and routes of both veth ends for an IP family.
+ * `nodad` skips IPv6 duplicate address detection, which takes a second.
  */
 function addressing(family: IpFamily): { outside: string[]; inside: string[] } {
   const { outside, inside, prefix } = VETH_ADDRESSES[family];
   const addressCommands = (address: string, link: string) =>
     family === "IPv4"
       ? [`address replace ${address}/${prefix} dev ${link}`]
-      : [`address replace ${address}/${prefix} dev ${link} nodad`, `address replace fe80::${address.at(-1)}/64 dev ${link} nodad`];
+      : [
+          `address replace ${address}/${prefix} dev ${link} nodad`,
+          `address replace fe80::${address.at(-1)}/64 dev ${link} nodad`,
+        ];
   return {
-    outside: [...addressCommands(outside, SERVICE_LINK), `route replace default via ${inside} dev ${SERVICE_LINK} table ${TABLE}`],
+    outside: [
+      ...addressCommands(outside, SERVICE_LINK),
+      `route replace default via ${inside} dev ${SERVICE_LINK} table ${TABLE}`,
+    ],
     inside: [...addressCommands(inside, "eth0"), `route replace default via ${outside}`],
   };
 }

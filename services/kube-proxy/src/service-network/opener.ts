@@ -2,7 +2,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { getSystemErrorName } from "node:util";
 import type { Clock, Timer } from "@flotilla/base";
 
-/** The helper process is stopped after this idle time, because it needs as much memory as a small component. */
+/**
+ * The helper process is stopped after this idle time, because it needs as much memory as a small
+ * component.
+ */
 const IDLE_MS = 10_000;
 
 interface PendingRequest {
@@ -11,8 +14,9 @@ interface PendingRequest {
 }
 
 /**
- * Opens sockets in another network namespace. Node.js can't enter a namespace, so a helper process in it binds the sockets and passes them
- * over IPC. A socket stays in its namespace, whichever process uses it.
+ * Opens sockets in another network namespace. Node.js can't enter a namespace, so a helper process
+ * in it binds the sockets and passes them over IPC. A socket stays in its namespace, whichever
+ * process uses it.
  */
 export class SocketOpener {
   private readonly clock: Clock;
@@ -28,13 +32,17 @@ export class SocketOpener {
     this.start = start;
   }
 
-  /** Resolves to the handle of a bound socket, which `listen` of net.Server and `bind` of dgram.Socket take. */
+  /**
+   * Resolves to the handle of a bound socket, which `listen` of net.Server and `bind` of
+   * dgram.Socket take.
+   */
   open(protocol: "TCP" | "UDP", address: string, port: number): Promise<object> {
     const id = ++this.lastRequestId;
     return new Promise((resolve, reject) => {
       this.waiting.set(id, { resolve, reject });
       this.child ??= this.spawnHelper();
-      this.child.send({ id, protocol, address, port }, () => {}); // if the helper has exited, the `close` handler rejects the request
+      // If the helper has exited, the `close` handler rejects the request.
+      this.child.send({ id, protocol, address, port }, () => {});
       this.idle?.cancel();
     });
   }
@@ -49,7 +57,9 @@ export class SocketOpener {
       if (handle) resolve(handle);
       else {
         const reason = getSystemErrorName(code);
-        reject(Object.assign(new Error(`the socket could not be bound: ${reason}`), { code: reason }));
+        reject(
+          Object.assign(new Error(`the socket could not be bound: ${reason}`), { code: reason }),
+        );
       }
       if (this.waiting.size === 0) this.idle = this.clock.setTimeout(() => child.kill(), IDLE_MS);
     });
@@ -57,7 +67,8 @@ export class SocketOpener {
     child.on("close", () => {
       this.idle?.cancel();
       this.child = undefined;
-      for (const { reject } of this.waiting.values()) reject(new Error("the socket helper process exited"));
+      for (const { reject } of this.waiting.values())
+        reject(new Error("the socket helper process exited"));
       this.waiting.clear();
     });
     return child;
@@ -70,13 +81,22 @@ export class SocketOpener {
  * @param namespace descriptor of the namespace, which the command finds as its descriptor 4
  */
 export function spawnOpener(prefix: readonly string[], namespace?: number): ChildProcess {
-  const [command = process.execPath, ...args] = [...prefix, process.execPath, "--max-semi-space-size=1", "-e", `(${serveSockets})()`];
-  return spawn(command, args, { stdio: ["ignore", "ignore", "inherit", "ipc", ...(namespace === undefined ? [] : [namespace])] });
+  const [command = process.execPath, ...args] = [
+    ...prefix,
+    process.execPath,
+    "--max-semi-space-size=1",
+    "-e",
+    `(${serveSockets})()`,
+  ];
+  return spawn(command, args, {
+    stdio: ["ignore", "ignore", "inherit", "ipc", ...(namespace === undefined ? [] : [namespace])],
+  });
 }
 
 /**
- * The helper's entry point. Its source is passed on the command line, so it can't reference anything outside this function. It binds
- * sockets but doesn't listen, since it would then accept connections meant for kube-proxy.
+ * The helper's entry point. Its source is passed on the command line, so it can't reference
+ * anything outside this function. It binds sockets but doesn't listen, since it would then accept
+ * connections meant for kube-proxy.
  */
 function serveSockets(): void {
   // process.binding exists at runtime, but not in Node's types.
@@ -85,16 +105,22 @@ function serveSockets(): void {
   const { TCP, constants } = binding("tcp_wrap");
   const { UDP } = binding("udp_wrap");
   const { UV_EADDRINUSE } = binding("uv");
-  process.on("message", (request: { id: number; protocol: string; address: string; port: number }) => {
-    const { id, protocol, address, port } = request;
-    const socket = protocol === "UDP" ? new UDP() : new TCP(constants.SERVER);
-    let code = address.includes(":") ? socket.bind6(address, port, 0) : socket.bind(address, port, 0);
-    // libuv defers EADDRINUSE until this handle listens, and kube-proxy's copy would listen on an arbitrary free port.
-    const bound = { port: 0 };
-    socket.getsockname(bound);
-    if (code === 0 && bound.port === 0) code = UV_EADDRINUSE;
-    if (code === 0) process.send?.({ id, code }, socket, undefined, () => socket.close());
-    else process.send?.({ id, code });
-  });
+  process.on(
+    "message",
+    (request: { id: number; protocol: string; address: string; port: number }) => {
+      const { id, protocol, address, port } = request;
+      const socket = protocol === "UDP" ? new UDP() : new TCP(constants.SERVER);
+      let code = address.includes(":")
+        ? socket.bind6(address, port, 0)
+        : socket.bind(address, port, 0);
+      // libuv defers EADDRINUSE until this handle listens, and kube-proxy's copy would listen on an
+      // arbitrary free port.
+      const bound = { port: 0 };
+      socket.getsockname(bound);
+      if (code === 0 && bound.port === 0) code = UV_EADDRINUSE;
+      if (code === 0) process.send?.({ id, code }, socket, undefined, () => socket.close());
+      else process.send?.({ id, code });
+    },
+  );
   process.on("disconnect", () => process.exit());
 }

@@ -1,6 +1,6 @@
-// A test runs this script in its own network namespace. It creates a bridge with the pods 10.244.1.5 to 10.244.1.7, and another node
-// (10.9.9.2). It then sends traffic through the nftables rules from the first pod, the other node and itself, and prints what the clients
-// see.
+// A test runs this script in its own network namespace. It creates a bridge with the pods
+// 10.244.1.5 to 10.244.1.7, and another node (10.9.9.2). It then sends traffic through the nftables
+// rules from the first pod, the other node and itself, and prints what the clients see.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import net from "node:net";
@@ -13,7 +13,9 @@ import { systemClock } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { kernelMode } from "../kernel-mode/index.ts";
 
-/** Responds with the pod's name and the client's address over TCP and UDP, until stdin is closed. */
+/**
+ * Responds with the pod's name and the client's address over TCP and UDP, until stdin is closed.
+ */
 const SERVER = `
 net.createServer((socket) => socket.end(process.argv[1] + " " + socket.remoteAddress)).listen(8080, "0.0.0.0", () => {
   const udp = dgram.createSocket("udp4").bind(8080, () => console.log("listening"));
@@ -21,8 +23,8 @@ net.createServer((socket) => socket.end(process.argv[1] + " " + socket.remoteAdd
 });
 process.stdin.on("end", () => process.exit()).resume();`;
 /**
- * Connects to each argument in sequence and prints the responses. An argument is `host:port` or `host:port:timeoutMs`. The default timeout
- * is three minutes, since a busy host may be slow.
+ * Connects to each argument in sequence and prints the responses. An argument is `host:port` or
+ * `host:port:timeoutMs`. The default timeout is three minutes, since a busy host may be slow.
  */
 const CLIENT = `
 const request = (target) => new Promise((done) => {
@@ -42,11 +44,23 @@ process.stdin.on("data", () => udp.send("?", 53, "10.96.0.10")).on("end", () => 
 const namespaces = new Map<string, string>();
 
 /** Starts a peer in its own network namespace, connected by the veth interface `link`. */
-async function startPeer(name: string, address: string, gateway: string, link: string): Promise<void> {
-  const { pid, stdout } = spawn("unshare", ["--net", process.execPath, "-e", SERVER, name], { stdio: ["pipe", "pipe", "inherit"] });
+async function startPeer(
+  name: string,
+  address: string,
+  gateway: string,
+  link: string,
+): Promise<void> {
+  const { pid, stdout } = spawn("unshare", ["--net", process.execPath, "-e", SERVER, name], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
   await once(stdout, "data");
   await ip(address, `link add ${link} type veth peer name eth0 netns ${pid}`);
-  const inside = ["link set lo up", "link set eth0 up", `address add ${address}/24 dev eth0`, `route add default via ${gateway}`];
+  const inside = [
+    "link set lo up",
+    "link set eth0 up",
+    `address add ${address}/24 dev eth0`,
+    `route add default via ${gateway}`,
+  ];
   await ipBatch(["nsenter", `--net=/proc/${pid}/ns/net`, "ip"], address, inside);
   namespaces.set(name, `--net=/proc/${pid}/ns/net`);
 }
@@ -61,10 +75,20 @@ async function request(from: string, ...targets: string[]): Promise<string[]> {
 const unique = (results: string[]): string => [...new Set(results)].sort().join(", ");
 const times = (count: number, target: string): string[] => Array<string>(count).fill(target);
 
-await ip("", "link set lo up", "link add cni0 type bridge", "address add 10.244.1.1/24 dev cni0", "link set cni0 up");
+await ip(
+  "",
+  "link set lo up",
+  "link add cni0 type bridge",
+  "address add 10.244.1.1/24 dev cni0",
+  "link set cni0 up",
+);
 for (const [name, last] of Object.entries({ client: 5, a: 6, b: 7 })) {
   await startPeer(name, `10.244.1.${last}`, "10.244.1.1", `pod-${name}`);
-  await ip("", `link set pod-${name} master cni0 up`, `link set pod-${name} type bridge_slave hairpin on`);
+  await ip(
+    "",
+    `link set pod-${name} master cni0 up`,
+    `link set pod-${name} type bridge_slave hairpin on`,
+  );
 }
 await startPeer("node", "10.9.9.2", "10.9.9.1", "uplink");
 await ip(
@@ -76,7 +100,8 @@ await ip(
 );
 
 const problems: string[] = [];
-const recordProblem = (message: string, fields: object = {}) => problems.push(`${message} ${JSON.stringify(fields)}`);
+const recordProblem = (message: string, fields: object = {}) =>
+  problems.push(`${message} ${JSON.stringify(fields)}`);
 const mode = kernelMode(
   {
     clock: systemClock,
@@ -93,14 +118,27 @@ const rules = new Map<string, Rule>();
 /** Changes the rule of one address, such as "TCP 10.96.0.5 80". */
 async function serve(key: string, backends: string[], more: Partial<Rule> = {}): Promise<void> {
   const [protocol, address, port] = key.split(" ") as ["TCP" | "UDP", string, string];
-  rules.set(key, { key, protocol, address, port: Number(port), service: "d/s:80", backends, ...more });
+  rules.set(key, {
+    key,
+    protocol,
+    address,
+    port: Number(port),
+    service: "d/s:80",
+    backends,
+    ...more,
+  });
   const all = new Map(rules);
   mode.forwarder.sync(all);
   mode.applied(all, { metadata: { name: "a" }, spec: { podCIDRs: ["10.244.1.0/24"] } });
-  await eventually(`${key} ${problems}`, () => mode.forwarder.listening().includes(key) === allBackends(rules.get(key)!).length > 0);
+  await eventually(
+    `${key} ${problems}`,
+    () => mode.forwarder.listening().includes(key) === allBackends(rules.get(key)!).length > 0,
+  );
 }
 
-const server = net.createServer((socket) => socket.end(`this ${socket.remoteAddress}`)).listen(8081, "10.9.9.1");
+const server = net
+  .createServer((socket) => socket.end(`this ${socket.remoteAddress}`))
+  .listen(8081, "10.9.9.1");
 await once(server, "listening");
 const podCidrs = ["10.244.0.0/16"];
 const allCidrs = ["0.0.0.0/0"];
@@ -115,7 +153,10 @@ await serve("TCP 10.9.9.1 30081", ["10.244.1.6:8080"], { preserveSource: allCidr
 await serve("TCP 10.9.9.1 30082", ["10.244.1.6:8080"], { sources: ["10.244.0.0/16"] });
 await serve("TCP 9.9.9.9 80", ["10.244.1.6:8080"]);
 await serve("TCP 9.9.9.8 80", []);
-await serve("TCP 10.9.9.1 30083", [], { preserveSource: allCidrs, internal: { clients: podCidrs, backends: ["10.244.1.7:8080"] } });
+await serve("TCP 10.9.9.1 30083", [], {
+  preserveSource: allCidrs,
+  internal: { clients: podCidrs, backends: ["10.244.1.7:8080"] },
+});
 await serve("TCP 10.9.9.1 30084", PODS.slice(0, 1), {
   preserveSource: allCidrs,
   affinityMs: 60_000,
@@ -128,13 +169,17 @@ const results: Record<string, string> = {
   ownService: unique(await request("client", "10.96.0.8:80")),
   closed: unique(await request("client", "10.96.0.7:80", "10.96.0.99:80", "9.9.9.8:80")),
   fromNode: unique(
-    await request("", "10.96.0.5:80", "127.0.0.1:30080", "9.9.9.9:80").then((all) => all.map((text) => text.split(" ")[1]!)),
+    await request("", "10.96.0.5:80", "127.0.0.1:30080", "9.9.9.9:80").then((all) =>
+      all.map((text) => text.split(" ")[1]!),
+    ),
   ),
   itself: unique(await request("", "10.96.0.9:80")),
   nodePort: unique(await request("node", "10.9.9.1:30080")),
   nodePortLocal: unique(await request("node", "10.9.9.1:30081")),
   restricted: unique(await request("node", "10.9.9.1:30082")),
-  localPolicyFromPod: unique(await request("client", ...times(5, "10.9.9.1:30083"), ...times(5, "10.9.9.1:30084"))),
+  localPolicyFromPod: unique(
+    await request("client", ...times(5, "10.9.9.1:30083"), ...times(5, "10.9.9.1:30084")),
+  ),
   localPolicyFromHere: unique(await request("", "10.9.9.1:30083", "10.9.9.1:30084")),
   localPolicyFromOutside: unique(await request("node", "10.9.9.1:30083", "10.9.9.1:30084")),
   allowed: unique(await request("client", "10.9.9.1:30082")),
@@ -143,7 +188,8 @@ const results: Record<string, string> = {
 // A peer that sends packets for 127.0.0.1 to this node must not reach ports bound to loopback.
 const secret = net.createServer((socket) => socket.end("secret")).listen(8082, "127.0.0.1");
 await once(secret, "listening");
-const route = "echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; ip address flush dev lo; ip route add 127.0.0.1 via 10.9.9.1";
+const route =
+  "echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; ip address flush dev lo; ip route add 127.0.0.1 via 10.9.9.1";
 await promisify(execFile)("nsenter", [namespaces.get("node")!, "sh", "-euc", route]);
 results.localhost = unique(await request("node", "127.0.0.1:8082:10000"));
 
@@ -160,7 +206,9 @@ results.affinity = [
   after.size === 1 && after.has(next[0]!),
 ].join();
 
-const udp = spawn("nsenter", [namespaces.get("client")!, process.execPath, "-e", UDP_CLIENT], { stdio: ["pipe", "pipe", "inherit"] });
+const udp = spawn("nsenter", [namespaces.get("client")!, process.execPath, "-e", UDP_CLIENT], {
+  stdio: ["pipe", "pipe", "inherit"],
+});
 const line = async () => String((await once(udp.stdout, "data"))[0]).trim();
 await line();
 const send = () => {

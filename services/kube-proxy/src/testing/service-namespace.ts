@@ -1,5 +1,5 @@
-// A test runs this script in its own network namespace, whose only interface has the addresses 10.9.9.1 and fd00:9::1. It serves Services,
-// connects to them, and prints the responses as JSON.
+// A test runs this script in its own network namespace, whose only interface has the addresses
+// 10.9.9.1 and fd00:9::1. It serves Services, connects to them, and prints the responses as JSON.
 import dgram from "node:dgram";
 import { once } from "node:events";
 import net from "node:net";
@@ -12,7 +12,10 @@ import { ServiceNamespace } from "../service-network/namespace.ts";
 
 const NODE_IP = "10.9.9.1";
 const NODE_IPV6 = "fd00:9::1";
-const localAddresses = () => Object.values(os.networkInterfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
+const localAddresses = () =>
+  Object.values(os.networkInterfaces()).flatMap((list) =>
+    (list ?? []).map(({ address }) => address),
+  );
 const namespace = await ServiceNamespace.create({
   clock: systemClock,
   log: silentLogger,
@@ -24,9 +27,15 @@ await namespace.add("10.96.0.0/12");
 await namespace.add("fd00:96::/112");
 const plain = createSockets(systemClock, newCounts(), undefined, namespace.bind);
 const sockets = namespace.withExternalAddresses(plain);
-const listeners = new Listeners(sockets, { clock: systemClock, random: systemRandom, log: silentLogger });
+const listeners = new Listeners(sockets, {
+  clock: systemClock,
+  random: systemRandom,
+  log: silentLogger,
+});
 
-const tcp = net.createServer((socket) => socket.end(`endpoint, client ${socket.remoteAddress}`)).listen(8080, NODE_IP);
+const tcp = net
+  .createServer((socket) => socket.end(`endpoint, client ${socket.remoteAddress}`))
+  .listen(8080, NODE_IP);
 const udp = dgram.createSocket("udp4").bind(8080, NODE_IP);
 udp.on("message", (data, from) => udp.send(`endpoint: ${data}`, from.port, from.address));
 await Promise.all([once(tcp, "listening"), once(udp, "listening")]);
@@ -41,10 +50,22 @@ const addresses = [
 ];
 const rules = addresses.map((key): [string, Rule] => {
   const [protocol, address, port] = key.split(" ") as ["TCP" | "UDP", string, string];
-  return [key, { key, protocol, address, port: Number(port), service: "d/a:80", backends: [`${NODE_IP}:8080`] }];
+  return [
+    key,
+    {
+      key,
+      protocol,
+      address,
+      port: Number(port),
+      service: "d/a:80",
+      backends: [`${NODE_IP}:8080`],
+    },
+  ];
 });
 listeners.sync(new Map(rules));
-await eventually("all listen", async () => (listeners.listening().length === rules.length ? true : undefined));
+await eventually("all listen", async () =>
+  listeners.listening().length === rules.length ? true : undefined,
+);
 const wildcard = net.createServer((socket) => socket.end("pod")).listen(80, "0.0.0.0");
 await once(wildcard, "listening");
 

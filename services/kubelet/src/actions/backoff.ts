@@ -1,4 +1,7 @@
-/** CrashLoopBackOff delays: 10 s at first, doubling up to 5 minutes. The backoff resets after twice the maximum. */
+/**
+ * CrashLoopBackOff delays: 10 s at first, doubling up to 5 minutes. The backoff resets after twice
+ * the maximum.
+ */
 export const BACKOFF_INITIAL_MS = 10_000;
 export const MAX_BACKOFF_MS = 300_000;
 
@@ -8,8 +11,8 @@ interface Entry {
 }
 
 /**
- * Keeps a growing delay for each key, as client-go's flowcontrol.Backoff does. The first failure has no delay. After each later
- * one, the delay is counted from the time of the failure.
+ * Keeps a growing delay for each key, as client-go's flowcontrol.Backoff does. The first failure
+ * has no delay. After each later one, the delay is counted from the time of the failure.
  */
 export class KeyedBackoff {
   private readonly entries = new Map<string, Entry>();

@@ -12,8 +12,9 @@ export interface RestartFaults {
 }
 
 /**
- * The container restart backoff. Experiments kill the same component many times, which would lead to five minutes of backoff, so they can
- * suspend it temporarily. Restarts during that time don't count.
+ * The container restart backoff. Experiments kill the same component many times, which would lead
+ * to five minutes of backoff, so they can suspend it temporarily. Restarts during that time don't
+ * count.
  */
 export class RestartDelays extends KeyedBackoff {
   private readonly clock: Clock;
@@ -39,7 +40,10 @@ export class RestartDelays extends KeyedBackoff {
     return this.faults.holds(podUid, container, this.clock.now());
   }
 
-  /** Calls `changed` when the delays are suspended or a fault has released containers, because containers may be waiting. */
+  /**
+   * Calls `changed` when the delays are suspended or a fault has released containers, because
+   * containers may be waiting.
+   */
   watchFaults(changed: () => void, signal: AbortSignal): void {
     this.faults.watch(changed, signal);
   }

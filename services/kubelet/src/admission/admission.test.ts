@@ -14,9 +14,15 @@ const host: AdmissionContext = {
 test("a pod whose label names another operating system is rejected", () => {
   const reasonFor = (os: string) =>
     admit(
-      { metadata: { name: "p", namespace: "default", uid: "u", labels: { "kubernetes.io/os": os } }, spec: { containers: [] } },
+      {
+        metadata: { name: "p", namespace: "default", uid: "u", labels: { "kubernetes.io/os": os } },
+        spec: { containers: [] },
+      },
       [],
       host,
     )?.reason;
-  assert.deepEqual([reasonFor("windows"), reasonFor("linux")], ["PodOSSelectorNodeLabelDoesNotMatch", undefined]);
+  assert.deepEqual(
+    [reasonFor("windows"), reasonFor("linux")],
+    ["PodOSSelectorNodeLabelDoesNotMatch", undefined],
+  );
 });

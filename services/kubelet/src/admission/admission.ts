@@ -26,9 +26,15 @@ export interface AdmissionContext {
   shuttingDown: boolean;
 }
 
-type AdmitHandler = (pod: Pod, others: readonly Pod[], host: AdmissionContext) => PodFailure | undefined;
+type AdmitHandler = (
+  pod: Pod,
+  others: readonly Pod[],
+  host: AdmissionContext,
+) => PodFailure | undefined;
 
-/** All admit handlers, in upstream's order. The first one that rejects a pod provides the reason. */
+/**
+ * All admit handlers, in upstream's order. The first one that rejects a pod provides the reason.
+ */
 const ADMIT_HANDLERS: readonly AdmitHandler[] = [
   shutdown,
   pressure,
@@ -44,10 +50,16 @@ const ADMIT_HANDLERS: readonly AdmitHandler[] = [
 ];
 
 /**
- * Returns why the pod can't be admitted alongside the other pods on this node, or undefined if it can.
+ * Returns why the pod can't be admitted alongside the other pods on this node, or undefined if it
+ * can.
  * @param capacity "unlimited" skips the resource fit check
  */
-export function admit(pod: Pod, others: readonly Pod[], host: AdmissionContext, capacity?: "unlimited"): PodFailure | undefined {
+export function admit(
+  pod: Pod,
+  others: readonly Pod[],
+  host: AdmissionContext,
+  capacity?: "unlimited",
+): PodFailure | undefined {
   const active = otherActivePods(pod, others);
   for (const check of ADMIT_HANDLERS) {
     if (check === resources && capacity === "unlimited") continue;
@@ -61,28 +73,50 @@ export function admit(pod: Pod, others: readonly Pod[], host: AdmissionContext, 
 export const otherActivePods = (pod: Pod, others: readonly Pod[]): Pod[] =>
   others.filter((p) => !isTerminalPhase(p.status?.phase) && p.metadata.uid !== pod.metadata.uid);
 
-const predicateFailed = (name: string, why: string): PodFailure => ({ reason: name, message: `Predicate ${name} failed: ${why}` });
+const predicateFailed = (name: string, why: string): PodFailure => ({
+  reason: name,
+  message: `Predicate ${name} failed: ${why}`,
+});
 
 /**
- * Rejects all but critical pods while the node has a pressure condition. Under memory pressure alone, only BestEffort pods are rejected.
+ * Rejects all but critical pods while the node has a pressure condition. Under memory pressure
+ * alone, only BestEffort pods are rejected.
  */
-function pressure(pod: Pod, _others: readonly Pod[], { pressures }: AdmissionContext): PodFailure | undefined {
+function pressure(
+  pod: Pod,
+  _others: readonly Pod[],
+  { pressures }: AdmissionContext,
+): PodFailure | undefined {
   if (pressures.length === 0 || isCritical(pod)) return undefined;
   if (pressures.every((p) => p === "MemoryPressure")) {
     const taint = { key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" };
-    if (podQosClass(pod.spec) !== "BestEffort" || !findUntoleratedTaint([taint], pod.spec?.tolerations, ["NoSchedule"])) return undefined;
+    if (
+      podQosClass(pod.spec) !== "BestEffort" ||
+      !findUntoleratedTaint([taint], pod.spec?.tolerations, ["NoSchedule"])
+    )
+      return undefined;
   }
   return { reason: "Evicted", message: `The node had condition: [${pressures.join(" ")}]. ` };
 }
 
-function shutdown(_pod: Pod, _others: readonly Pod[], { shuttingDown }: AdmissionContext): PodFailure | undefined {
+function shutdown(
+  _pod: Pod,
+  _others: readonly Pod[],
+  { shuttingDown }: AdmissionContext,
+): PodFailure | undefined {
   if (!shuttingDown) return undefined;
   return { reason: "NodeShutdown", message: "Pod was rejected as the node is shutting down." };
 }
 
-function sysctls(pod: Pod, _others: readonly Pod[], { allowedUnsafeSysctls }: AdmissionContext): PodFailure | undefined {
+function sysctls(
+  pod: Pod,
+  _others: readonly Pod[],
+  { allowedUnsafeSysctls }: AdmissionContext,
+): PodFailure | undefined {
   const why = forbiddenSysctl(pod, allowedUnsafeSysctls);
-  return why === undefined ? undefined : { reason: "SysctlForbidden", message: `forbidden sysctl: ${why}` };
+  return why === undefined
+    ? undefined
+    : { reason: "SysctlForbidden", message: `forbidden sysctl: ${why}` };
 }
 
 function operatingSystem(pod: Pod): PodFailure | undefined {
@@ -92,20 +126,48 @@ function operatingSystem(pod: Pod): PodFailure | undefined {
   }
   const requiredOs = pod.spec?.os?.name;
   if (requiredOs === undefined || requiredOs === "linux") return undefined;
-  return { reason: "PodOSNotSupported", message: "Failed to admit pod as the OS field doesn't match node OS" };
+  return {
+    reason: "PodOSNotSupported",
+    message: "Failed to admit pod as the OS field doesn't match node OS",
+  };
 }
 
-function appArmor({ spec }: Pod, _others: readonly Pod[], host: AdmissionContext): PodFailure | undefined {
-  const contexts = [spec, ...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((of) => of?.securityContext);
-  const needsAppArmor = contexts.some((c) => c?.appArmorProfile && c.appArmorProfile.type !== "Unconfined");
+function appArmor(
+  { spec }: Pod,
+  _others: readonly Pod[],
+  host: AdmissionContext,
+): PodFailure | undefined {
+  const contexts = [spec, ...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map(
+    (of) => of?.securityContext,
+  );
+  const needsAppArmor = contexts.some(
+    (c) => c?.appArmorProfile && c.appArmorProfile.type !== "Unconfined",
+  );
   if (!needsAppArmor || host.appArmor) return undefined;
-  return { reason: "AppArmor", message: "Cannot enforce AppArmor: AppArmor is not enabled on the host" };
+  return {
+    reason: "AppArmor",
+    message: "Cannot enforce AppArmor: AppArmor is not enabled on the host",
+  };
 }
 
-/** Rejects a pod that needs an optional feature which this node doesn't have. The scheduler doesn't check these. */
-function features({ spec }: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
-  if (spec?.securityContext?.supplementalGroupsPolicy !== "Strict" || node.status?.features?.supplementalGroupsPolicy) return undefined;
-  return { reason: "SupplementalGroupsPolicyNotSupported", message: "SupplementalGroupsPolicy=Strict is not supported in this node" };
+/**
+ * Rejects a pod that needs an optional feature which this node doesn't have. The scheduler doesn't
+ * check these.
+ */
+function features(
+  { spec }: Pod,
+  _others: readonly Pod[],
+  { node }: AdmissionContext,
+): PodFailure | undefined {
+  if (
+    spec?.securityContext?.supplementalGroupsPolicy !== "Strict" ||
+    node.status?.features?.supplementalGroupsPolicy
+  )
+    return undefined;
+  return {
+    reason: "SupplementalGroupsPolicyNotSupported",
+    message: "SupplementalGroupsPolicy=Strict is not supported in this node",
+  };
 }
 
 /** Resources that are checked first. The others follow by name. */
@@ -120,10 +182,18 @@ export interface Shortage {
 }
 
 /** Returns the amount of a resource in millicores, bytes, or as a count. */
-export const getAmount = (name: string, list: ResourceList): number => (name === "cpu" ? quantityMilliValue : quantityValue)(list[name]);
+export const getAmount = (name: string, list: ResourceList): number =>
+  (name === "cpu" ? quantityMilliValue : quantityValue)(list[name]);
 
-/** Returns a failure if the pod's requests don't fit alongside the other pods. In-place resize uses this check too. */
-export function resources(pod: Pod, others: readonly Pod[], host: Pick<AdmissionContext, "allocatable">): PodFailure | undefined {
+/**
+ * Returns a failure if the pod's requests don't fit alongside the other pods. In-place resize uses
+ * this check too.
+ */
+export function resources(
+  pod: Pod,
+  others: readonly Pod[],
+  host: Pick<AdmissionContext, "allocatable">,
+): PodFailure | undefined {
   const [first] = findShortages(pod, others, host);
   if (!first) return undefined;
   const { name, requested, used, capacity } = first;
@@ -136,19 +206,27 @@ export function resources(pod: Pod, others: readonly Pod[], host: Pick<Admission
 /** Returns what a pod takes from the node's resources. */
 function requestsOf(pod: Pod): ResourceList {
   const claimed = claimedResources(pod);
-  return Object.fromEntries(Object.entries(podRequests(pod.spec)).filter(([name]) => !claimed.has(name)));
+  return Object.fromEntries(
+    Object.entries(podRequests(pod.spec)).filter(([name]) => !claimed.has(name)),
+  );
 }
 
-export function findShortages(pod: Pod, others: readonly Pod[], { allocatable }: Pick<AdmissionContext, "allocatable">): Shortage[] {
+export function findShortages(
+  pod: Pod,
+  others: readonly Pod[],
+  { allocatable }: Pick<AdmissionContext, "allocatable">,
+): Shortage[] {
   const shortages: Shortage[] = [];
   const pods = quantityValue(allocatable["pods"] ?? "110");
-  if (others.length + 1 > pods) shortages.push({ name: "pods", requested: 1, used: others.length, capacity: pods });
+  if (others.length + 1 > pods)
+    shortages.push({ name: "pods", requested: 1, used: others.length, capacity: pods });
   const requests = requestsOf(pod);
   const used = others.map(requestsOf);
   const names = [...FIRST, ...Object.keys(requests).filter((name) => !FIRST.includes(name))];
   for (const name of names) {
     const requested = getAmount(name, requests);
-    // An extended resource that the node doesn't list is managed by the cluster, so it isn't counted here.
+    // An extended resource that the node doesn't list is managed by the cluster, so it isn't
+    // counted here.
     if (requested === 0 || (isExtendedResource(name) && allocatable[name] === undefined)) continue;
     const taken = used.reduce((sum, list) => sum + getAmount(name, list), 0);
     const capacity = getAmount(name, allocatable);
@@ -157,12 +235,20 @@ export function findShortages(pod: Pod, others: readonly Pod[], { allocatable }:
   return shortages;
 }
 
-function nodeAffinity(pod: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
+function nodeAffinity(
+  pod: Pod,
+  _others: readonly Pod[],
+  { node }: AdmissionContext,
+): PodFailure | undefined {
   if (matchesNodeAffinity(pod.spec, node)) return undefined;
   return predicateFailed("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
 }
 
-function nodeName(pod: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
+function nodeName(
+  pod: Pod,
+  _others: readonly Pod[],
+  { node }: AdmissionContext,
+): PodFailure | undefined {
   if (!pod.spec?.nodeName || pod.spec.nodeName === node.metadata.name) return undefined;
   return predicateFailed("NodeName", "node(s) didn't match the requested node name");
 }
@@ -172,7 +258,12 @@ function hostPorts(pod: Pod, others: readonly Pod[]): PodFailure | undefined {
   return predicateFailed("NodePorts", "node(s) didn't have free ports for the requested pod ports");
 }
 
-function taints(pod: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
-  if (!findUntoleratedTaint(node.spec?.taints, pod.spec?.tolerations, ["NoExecute"])) return undefined;
+function taints(
+  pod: Pod,
+  _others: readonly Pod[],
+  { node }: AdmissionContext,
+): PodFailure | undefined {
+  if (!findUntoleratedTaint(node.spec?.taints, pod.spec?.tolerations, ["NoExecute"]))
+    return undefined;
   return predicateFailed("TaintToleration", "node(s) had taints that the pod didn't tolerate");
 }

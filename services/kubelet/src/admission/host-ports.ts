@@ -1,8 +1,19 @@
-import { allContainers, initContainers, isSidecar, mainContainers, type Pod, usesHostNetwork } from "../pods/pod.ts";
+import {
+  allContainers,
+  initContainers,
+  isSidecar,
+  mainContainers,
+  type Pod,
+  usesHostNetwork,
+} from "../pods/pod.ts";
 
 /** Whether any pod has a host port that must be forwarded to it. */
 export function needsHostPorts(pods: readonly Pod[]): boolean {
-  return pods.some((pod) => !usesHostNetwork(pod) && allContainers(pod).some((c) => c.ports?.some((p) => (p.hostPort ?? 0) > 0)));
+  return pods.some(
+    (pod) =>
+      !usesHostNetwork(pod) &&
+      allContainers(pod).some((c) => c.ports?.some((p) => (p.hostPort ?? 0) > 0)),
+  );
 }
 
 interface HostPort {
@@ -11,7 +22,10 @@ interface HostPort {
   port: number;
 }
 
-/** Returns the ports of the host that a pod uses. In the host network, these are all container ports. */
+/**
+ * Returns the ports of the host that a pod uses. In the host network, these are all container
+ * ports.
+ */
 function hostPortsOf(pod: Pod): HostPort[] {
   return [...mainContainers(pod), ...initContainers(pod).filter(isSidecar)]
     .flatMap((c) => c.ports ?? [])
@@ -23,9 +37,15 @@ function hostPortsOf(pod: Pod): HostPort[] {
     .filter((p) => p.port > 0);
 }
 
-/** Whether two pods can't be on the same host because both use the same port. The address 0.0.0.0 collides with every address. */
+/**
+ * Whether two pods can't be on the same host because both use the same port. The address 0.0.0.0
+ * collides with every address.
+ */
 export function hostPortsCollide(a: Pod, b: Pod): boolean {
   const taken = hostPortsOf(b);
-  const sameAddress = (x: HostPort, y: HostPort) => x.ip === y.ip || x.ip === "0.0.0.0" || y.ip === "0.0.0.0";
-  return hostPortsOf(a).some((x) => taken.some((y) => x.port === y.port && x.protocol === y.protocol && sameAddress(x, y)));
+  const sameAddress = (x: HostPort, y: HostPort) =>
+    x.ip === y.ip || x.ip === "0.0.0.0" || y.ip === "0.0.0.0";
+  return hostPortsOf(a).some((x) =>
+    taken.some((y) => x.port === y.port && x.protocol === y.protocol && sameAddress(x, y)),
+  );
 }

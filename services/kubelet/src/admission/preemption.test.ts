@@ -7,12 +7,20 @@ import { makePod, startHarness } from "../testing/harness.ts";
 import { findShortages } from "./admission.ts";
 import { getPodsToPreempt } from "./preemption.ts";
 
-/** Creates a pod from quantities such as "1 2Gi" for cpu and memory. A trailing "=" sets equal limits, so the pod is Guaranteed. */
+/**
+ * Creates a pod from quantities such as "1 2Gi" for cpu and memory. A trailing "=" sets equal
+ * limits, so the pod is Guaranteed.
+ */
 function pod(name: string, quantities: string, priority = 0): Pod {
   const [cpu, memory] = quantities.replace("=", "").split(" ");
   const list = cpu ? { cpu, memory } : {};
-  const resources = quantities.endsWith("=") ? { requests: list, limits: list } : { requests: list };
-  return { metadata: { name, uid: name }, spec: { priority, containers: [{ name: "c", resources }] } } as never;
+  const resources = quantities.endsWith("=")
+    ? { requests: list, limits: list }
+    : { requests: list };
+  return {
+    metadata: { name, uid: name },
+    spec: { priority, containers: [{ name: "c", resources }] },
+  } as never;
 }
 const CRITICAL = 2_000_000_000;
 
@@ -30,10 +38,30 @@ const small = pod("small", "500m 200Mi");
 const medium = pod("medium", "1 200Mi");
 const guaranteed = pod("promised", "500m 200Mi=");
 check("no pod is preempted if the new one fits", "500m 1Mi", [small], []);
-check("the smallest pod that is sufficient is preempted", "500m 1Mi", [medium, small, guaranteed], ["small"]);
-check("Guaranteed pods are preempted last", "1500m 1Mi", [guaranteed, medium, small], ["medium", "small"]);
-check("a Guaranteed pod is preempted if the others don't suffice", "2 1Mi", [guaranteed, medium, small], ["medium", "small", "promised"]);
-check("a critical pod isn't preempted for another one", "1 1Mi", [pod("system", "1500m 1Mi", CRITICAL)], undefined);
+check(
+  "the smallest pod that is sufficient is preempted",
+  "500m 1Mi",
+  [medium, small, guaranteed],
+  ["small"],
+);
+check(
+  "Guaranteed pods are preempted last",
+  "1500m 1Mi",
+  [guaranteed, medium, small],
+  ["medium", "small"],
+);
+check(
+  "a Guaranteed pod is preempted if the others don't suffice",
+  "2 1Mi",
+  [guaranteed, medium, small],
+  ["medium", "small", "promised"],
+);
+check(
+  "a critical pod isn't preempted for another one",
+  "1 1Mi",
+  [pod("system", "1500m 1Mi", CRITICAL)],
+  undefined,
+);
 
 let h: Awaited<ReturnType<typeof startHarness>>;
 before(async () => {
@@ -43,13 +71,26 @@ before(async () => {
 after(() => h.stop());
 
 test("a critical pod starts after the pods that it preempted have terminated", async () => {
-  const requesting = (cpu: string) => [{ name: "app", image: "app:v1", imagePullPolicy: "IfNotPresent", resources: { requests: { cpu } } }];
+  const requesting = (cpu: string) => [
+    {
+      name: "app",
+      image: "app:v1",
+      imagePullPolicy: "IfNotPresent",
+      resources: { requests: { cpu } },
+    },
+  ];
   await h.api.create(Pods, makePod("plain", { containers: requesting("1500m") } as never));
   await eventually("plain runs", () => h.pod("plain")?.status?.phase === "Running");
-  await h.api.create(Pods, makePod("critical", { priority: CRITICAL, containers: requesting("1") } as never));
+  await h.api.create(
+    Pods,
+    makePod("critical", { priority: CRITICAL, containers: requesting("1") } as never),
+  );
   await eventually("critical runs", () => h.pod("critical")?.status?.phase === "Running");
   const { phase, reason, message, conditions } = h.pod("plain")!.status!;
-  assert.deepEqual([phase, reason, message], ["Failed", "Preempting", "Preempted in order to admit critical pod"]);
+  assert.deepEqual(
+    [phase, reason, message],
+    ["Failed", "Preempting", "Preempted in order to admit critical pod"],
+  );
   const target = conditions!.find(({ type }) => type === "DisruptionTarget")!;
   assert.deepEqual(
     [target.reason, target.message],

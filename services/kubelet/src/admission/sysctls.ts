@@ -27,10 +27,14 @@ export function forbiddenSysctl(pod: Pod, unsafe: readonly string[]): string | u
   for (const { name } of pod.spec?.securityContext?.sysctls ?? []) {
     const setting = name.replaceAll("/", ".");
     const quoted = JSON.stringify(name);
-    const allowed = SAFE.has(setting) || unsafe.some((p) => (p.endsWith("*") ? setting.startsWith(p.slice(0, -1)) : setting === p));
+    const allowed =
+      SAFE.has(setting) ||
+      unsafe.some((p) => (p.endsWith("*") ? setting.startsWith(p.slice(0, -1)) : setting === p));
     if (!allowed) return `${quoted} not allowlisted`;
-    if (NAMESPACED.ipc.test(setting) && pod.spec?.hostIPC) return `${quoted} not allowed with host ipc enabled`;
-    if (NAMESPACED.net.test(setting) && usesHostNetwork(pod)) return `${quoted} not allowed with host net enabled`;
+    if (NAMESPACED.ipc.test(setting) && pod.spec?.hostIPC)
+      return `${quoted} not allowed with host ipc enabled`;
+    if (NAMESPACED.net.test(setting) && usesHostNetwork(pod))
+      return `${quoted} not allowed with host net enabled`;
   }
   return undefined;
 }

@@ -29,10 +29,18 @@ test("bootstrap requests a certificate, waits for it, and writes a kubeconfig th
   const request = await eventually("the request", () => api.all(CertificateSigningRequests)[0]);
   assert.equal(request.spec.signerName, "kubernetes.io/kube-apiserver-client-kubelet");
   const csr = Buffer.from(request.spec.request, "base64").toString();
-  assert.deepEqual(parseCsr(csr).subject, { commonName: "system:node:w1", organizations: ["system:nodes"] });
+  assert.deepEqual(parseCsr(csr).subject, {
+    commonName: "system:node:w1",
+    organizations: ["system:nodes"],
+  });
   const cert = signCsr(ca, csr, { usages: ["client"] }, { nowMs: Date.now(), random });
   const status = { certificate: Buffer.from(cert).toString("base64") };
-  await api.patch(CertificateSigningRequests, request.metadata.name!, { type: "merge", body: { status } }, { subresource: "status" });
+  await api.patch(
+    CertificateSigningRequests,
+    request.metadata.name!,
+    { type: "merge", body: { status } },
+    { subresource: "status" },
+  );
   await done;
   const written = loadKubeconfig(paths.kubeconfig, (path) => readFileSync(path, "utf8"));
   assert.equal(written.server, "https://cp1:6443");

@@ -2,7 +2,14 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
-import { type Clock, type Logger, type Random, randomName, sleep, undefinedIfMissing } from "@flotilla/base";
+import {
+  type Clock,
+  type Logger,
+  type Random,
+  randomName,
+  sleep,
+  undefinedIfMissing,
+} from "@flotilla/base";
 import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { createCsr, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
@@ -18,8 +25,9 @@ export interface BootstrapDeps {
 }
 
 /**
- * Obtains the kubelet's client certificate (TLS bootstrapping). Creates a CSR using the bootstrap token, waits until it is signed, and
- * writes a kubeconfig that uses the certificate. Does nothing if the kubeconfig exists, and retries until the API server responds.
+ * Obtains the kubelet's client certificate (TLS bootstrapping). Creates a CSR using the bootstrap
+ * token, waits until it is signed, and writes a kubeconfig that uses the certificate. Does nothing
+ * if the kubeconfig exists, and retries until the API server responds.
  */
 export async function bootstrap(
   deps: BootstrapDeps,
@@ -47,7 +55,8 @@ export async function bootstrap(
 }
 
 /** The path of the kubelet's client certificate and key. */
-export const certificateFile = (directory: string): string => join(directory, "kubelet-client-current.pem");
+export const certificateFile = (directory: string): string =>
+  join(directory, "kubelet-client-current.pem");
 
 export const createNodeCsr = (nodeName: string): Pending =>
   createCsr({ commonName: `system:node:${nodeName}`, organizations: ["system:nodes"] });
@@ -58,8 +67,8 @@ interface Pending {
 }
 
 /**
- * Returns the saved key and signing request, or creates them. They stay the same after a restart, so that an approved request can
- * still be used.
+ * Returns the saved key and signing request, or creates them. They stay the same after a restart,
+ * so that an approved request can still be used.
  */
 async function ensureKey(directory: string, nodeName: string): Promise<Pending> {
   const path = join(directory, "kubelet-client.pending.json");
@@ -71,7 +80,10 @@ async function ensureKey(directory: string, nodeName: string): Promise<Pending> 
   return created;
 }
 
-/** Submits a CSR and waits until it is signed. Resolves to undefined if the signal aborts. @throws Error if it is denied or fails */
+/**
+ * Submits a CSR and waits until it is signed. Resolves to undefined if the signal aborts.
+ * @throws Error if it is denied or fails
+ */
 export async function requestCertificate(
   deps: Omit<BootstrapDeps, "connect">,
   client: ApiClient,
@@ -91,10 +103,15 @@ export async function requestCertificate(
   let current = await client.create(CertificateSigningRequests, request);
   deps.log.info("waiting for our certificate to be signed", { csr: current.metadata.name });
   while (!signal.aborted) {
-    if (current.status?.certificate) return Buffer.from(current.status.certificate, "base64").toString("utf8");
-    const denied = current.status?.conditions?.find((c) => c.type === "Denied" || c.type === "Failed");
+    if (current.status?.certificate)
+      return Buffer.from(current.status.certificate, "base64").toString("utf8");
+    const denied = current.status?.conditions?.find(
+      (c) => c.type === "Denied" || c.type === "Failed",
+    );
     if (denied)
-      throw new Error(`certificate signing request ${current.metadata.name} was denied or failed: ${denied.message ?? denied.reason}`);
+      throw new Error(
+        `certificate signing request ${current.metadata.name} was denied or failed: ${denied.message ?? denied.reason}`,
+      );
     await sleep(deps.clock, POLL_MS, signal);
     current = await client.get(CertificateSigningRequests, current.metadata.name);
   }

@@ -20,7 +20,13 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   const clock = new FakeClock();
   const random = seededRandom(1);
   const ca = createCa("kubernetes", { nowMs: clock.now(), random });
-  const sign = (csr: string) => signCsr(ca, csr, { usages: ["client"], validityMs: 100 * DAY_MS }, { nowMs: clock.now(), random });
+  const sign = (csr: string) =>
+    signCsr(
+      ca,
+      csr,
+      { usages: ["client"], validityMs: 100 * DAY_MS },
+      { nowMs: clock.now(), random },
+    );
   const api = new FakeApiClient(clock);
   const deps = { clock, random, log: silentLogger };
   const own = { directory, nodeName: "w1" };
@@ -40,7 +46,9 @@ test("the certificate is rotated in the last third of its lifetime, with retries
       clock.advance(HOUR_MS / 2);
       await clock.advanceAsync(0);
     }
-    const request = api.all(CertificateSigningRequests).find(({ status: seen }) => !seen?.conditions && !seen?.certificate)!;
+    const request = api
+      .all(CertificateSigningRequests)
+      .find(({ status: seen }) => !seen?.conditions && !seen?.certificate)!;
     const csr = Buffer.from(request.spec.request, "base64").toString();
     await api.patch(
       CertificateSigningRequests,
@@ -50,7 +58,9 @@ test("the certificate is rotated in the last third of its lifetime, with retries
     );
     await clock.advanceAsync(1_000);
   };
-  await respond(1, () => ({ conditions: [{ type: "Failed", status: "True", message: "not now" }] }));
+  await respond(1, () => ({
+    conditions: [{ type: "Failed", status: "True", message: "not now" }],
+  }));
   let cert = "";
   await respond(2, (csr) => {
     cert = sign(csr);
@@ -66,11 +76,21 @@ test("a renewal that became due while the host slept begins within a minute", as
   const clock = new FakeClock();
   const env = { nowMs: clock.now(), random: seededRandom(1) };
   const { csr, key } = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes"] });
-  const cert = signCsr(createCa("kubernetes", env), csr, { usages: ["client"], validityMs: 10 * HOUR_MS }, env);
+  const cert = signCsr(
+    createCa("kubernetes", env),
+    csr,
+    { usages: ["client"], validityMs: 10 * HOUR_MS },
+    env,
+  );
   writeFileSync(certificateFile(directory), `${cert}${key}`);
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
-  const done = renewCertificate({ clock, random: env.random, log: silentLogger }, api, { directory, nodeName: "w1" }, stop.signal);
+  const done = renewCertificate(
+    { clock, random: env.random, log: silentLogger },
+    api,
+    { directory, nodeName: "w1" },
+    stop.signal,
+  );
   // Timers are suspended while the host sleeps, but the wall clock advances.
   t.mock.method(clock, "now", () => env.nowMs + 9.5 * HOUR_MS + clock.monotonic());
   await clock.advanceAsync(60_000);

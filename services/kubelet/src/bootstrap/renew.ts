@@ -6,13 +6,17 @@ import { replaceFile } from "@flotilla/process";
 import { certificateFile, createNodeCsr, requestCertificate } from "./bootstrap.ts";
 
 const RETRY_INTERVAL_MS = 60 * 60_000;
-/** How often the wall clock is read. One long timer would be late, because timers stop while the host sleeps. */
+/**
+ * How often the wall clock is read. One long timer would be late, because timers stop while the
+ * host sleeps.
+ */
 const POLL_INTERVAL_MS = 60_000;
 
 /**
- * Rotates the kubelet's client certificate after 70 to 90% of its lifetime, as upstream does. The jitter spreads the CSRs of nodes that
- * joined together. Resolves to true once the new certificate is written; the kubelet must restart to use it. Resolves to false immediately
- * if there is no certificate to rotate.
+ * Rotates the kubelet's client certificate after 70 to 90% of its lifetime, as upstream does. The
+ * jitter spreads the CSRs of nodes that joined together. Resolves to true once the new certificate
+ * is written; the kubelet must restart to use it. Resolves to false immediately if there is no
+ * certificate to rotate.
  */
 export async function renewCertificate(
   deps: { clock: Clock; random: Random; log: Logger; onFailure?: () => void },
@@ -35,11 +39,16 @@ export async function renewCertificate(
         const cert = await requestCertificate(deps, client, csr, signal);
         if (cert === undefined) return false;
         replaceFile(file, `${cert}${key}`, 0o600);
-        log.info("the client certificate was renewed", { until: new X509Certificate(cert).validTo });
+        log.info("the client certificate was renewed", {
+          until: new X509Certificate(cert).validTo,
+        });
         return true;
       } catch (error) {
         deps.onFailure?.();
-        log.warn("could not renew the client certificate", { error: (error as Error).message, until: validTo });
+        log.warn("could not renew the client certificate", {
+          error: (error as Error).message,
+          until: validTo,
+        });
       }
     }
     await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
@@ -47,7 +56,10 @@ export async function renewCertificate(
   return false;
 }
 
-/** Returns when a PEM certificate expires, in milliseconds since the epoch. As upstream's metric, it is Infinity without a valid one. */
+/**
+ * Returns when a PEM certificate expires, in milliseconds since the epoch. As upstream's metric, it
+ * is Infinity without a valid one.
+ */
 export function getExpiry(cert: string | undefined, log: Logger): number {
   if (cert === undefined) return Number.POSITIVE_INFINITY;
   try {

@@ -3,12 +3,29 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type PressureStalls, readPressures } from "./pressure.ts";
 
-/** cgroup statistics for a container, beyond those from CRI. A value is undefined if the kernel doesn't account for it on this node. */
+/**
+ * cgroup statistics for a container, beyond those from CRI. A value is undefined if the kernel
+ * doesn't account for it on this node.
+ */
 export interface CgroupUsage {
   /** The path below the root of the hierarchy, which cAdvisor uses as the container's ID. */
   path: string;
-  cpu: { userNs?: number; systemNs?: number; periods?: number; throttledPeriods?: number; throttledNs?: number };
-  memory: { usage?: number; max?: number; rss?: number; cache?: number; swap?: number; mappedFile?: number; failures?: number };
+  cpu: {
+    userNs?: number;
+    systemNs?: number;
+    periods?: number;
+    throttledPeriods?: number;
+    throttledNs?: number;
+  };
+  memory: {
+    usage?: number;
+    max?: number;
+    rss?: number;
+    cache?: number;
+    swap?: number;
+    mappedFile?: number;
+    failures?: number;
+  };
   faults: { minor?: number; major?: number };
   io: DeviceIo[];
   processes?: number;
@@ -26,7 +43,10 @@ export interface DeviceIo {
   writtenBytes: number;
 }
 
-/** Possible cgroupfs mount points. `ip netns exec` mounts a new /sys that hides them, but they are still reachable through PID 1. */
+/**
+ * Possible cgroupfs mount points. `ip netns exec` mounts a new /sys that hides them, but they are
+ * still reachable through PID 1.
+ */
 const ROOTS = ["/sys/fs/cgroup", "/proc/1/root/sys/fs/cgroup"];
 const USER_HZ = 100;
 /** Cgroups v1 report a limit above this value if there is none. */
@@ -35,11 +55,18 @@ const MAX_LIMIT = 2 ** 60;
 type Files = (controller: string, file: string) => Promise<string>;
 
 /**
- * Reads the cgroup of a process. The runtime may use another pid namespace, where `pid` is a different process. Therefore the
- * cgroup only counts if its path contains the container's ID. Returns undefined if no cgroup can be read.
+ * Reads the cgroup of a process. The runtime may use another pid namespace, where `pid` is a
+ * different process. Therefore the cgroup only counts if its path contains the container's ID.
+ * Returns undefined if no cgroup can be read.
  */
-export async function readCgroup(pid: number, containerId: string, proc = "/proc", roots = ROOTS): Promise<CgroupUsage | undefined> {
-  // Statistics are best effort: the process may exit at any moment, and which files exist depends on the kernel.
+export async function readCgroup(
+  pid: number,
+  containerId: string,
+  proc = "/proc",
+  roots = ROOTS,
+): Promise<CgroupUsage | undefined> {
+  // Statistics are best effort: the process may exit at any moment, and which files exist depends
+  // on the kernel.
   const membership = await readFile(join(proc, String(pid), "cgroup"), "utf8").catch(() => "");
   const paths = new Map(membership.split("\n").flatMap((line) => membershipOf(line)));
   const path = [...paths.values()].find((each) => each.includes(containerId));
@@ -55,20 +82,26 @@ export async function readCgroup(pid: number, containerId: string, proc = "/proc
 }
 
 /** Reads a cgroup that has the same path in all hierarchies. */
-export async function readCgroupAt(path: string, root = cgroupRoot()): Promise<CgroupUsage | undefined> {
+export async function readCgroupAt(
+  path: string,
+  root = cgroupRoot(),
+): Promise<CgroupUsage | undefined> {
   if (!root) return undefined;
   const isV2 = existsSync(join(root, "cgroup.controllers"));
-  const files: Files = (controller, file) => readFile(join(root, controller, path, file), "utf8").catch(() => "");
+  const files: Files = (controller, file) =>
+    readFile(join(root, controller, path, file), "utf8").catch(() => "");
   return { path, ...(await (isV2 ? readV2(files) : readV1(files))) };
 }
 
 /** Returns where cgroups are mounted. */
 export const cgroupRoot = (roots = ROOTS): string | undefined =>
-  roots.find((each) => existsSync(join(each, "cgroup.controllers")) || existsSync(join(each, "memory")));
+  roots.find(
+    (each) => existsSync(join(each, "cgroup.controllers")) || existsSync(join(each, "memory")),
+  );
 
 /**
- * Parses a line of /proc/PID/cgroup. "4:cpu,cpuacct:/docker/ID" leads to one entry for each controller. In v2 the controller is
- * "".
+ * Parses a line of /proc/PID/cgroup. "4:cpu,cpuacct:/docker/ID" leads to one entry for each
+ * controller. In v2 the controller is "".
  */
 function membershipOf(line: string): [string, string][] {
   const [, controllers = "", path] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
@@ -128,10 +161,17 @@ async function readV1(files: Files): Promise<Omit<CgroupUsage, "path">> {
 }
 
 async function readV2(files: Files): Promise<Omit<CgroupUsage, "path">> {
-  const names = ["cpu.stat", "memory.stat", "memory.current", "memory.peak", "memory.swap.current", "memory.events", "memory.max"];
-  const [cpu = "", memory = "", usage = "", max = "", swap = "", events = "", limit = ""] = await Promise.all(
-    names.map((file) => files("", file)),
-  );
+  const names = [
+    "cpu.stat",
+    "memory.stat",
+    "memory.current",
+    "memory.peak",
+    "memory.swap.current",
+    "memory.events",
+    "memory.max",
+  ];
+  const [cpu = "", memory = "", usage = "", max = "", swap = "", events = "", limit = ""] =
+    await Promise.all(names.map((file) => files("", file)));
   const [io, processes, quota, weight] = await Promise.all([
     files("", "io.stat"),
     files("", "pids.current"),
@@ -177,7 +217,13 @@ function ioV1(served: string, bytes: string): DeviceIo[] {
   const count = (text: string, read: "reads" | "readBytes", write: "writes" | "writtenBytes") => {
     for (const [, device, kind, value] of text.matchAll(/^(\d+:\d+) (Read|Write) (\d+)$/gm)) {
       if (device === undefined) continue;
-      const known = devices.get(device) ?? { device, reads: 0, writes: 0, readBytes: 0, writtenBytes: 0 };
+      const known = devices.get(device) ?? {
+        device,
+        reads: 0,
+        writes: 0,
+        readBytes: 0,
+        writtenBytes: 0,
+      };
       known[kind === "Read" ? read : write] = Number(value);
       devices.set(device, known);
     }
@@ -192,12 +238,21 @@ function ioV2(text: string): DeviceIo[] {
   return [...text.matchAll(/^(\d+:\d+) (.*)$/gm)].flatMap(([, device, rest]) => {
     if (device === undefined || rest === undefined) return [];
     const value = (name: string) => Number(new RegExp(`\\b${name}=(\\d+)`).exec(rest)?.[1] ?? 0);
-    return { device, reads: value("rios"), writes: value("wios"), readBytes: value("rbytes"), writtenBytes: value("wbytes") };
+    return {
+      device,
+      reads: value("rios"),
+      writes: value("wios"),
+      readBytes: value("rbytes"),
+      writtenBytes: value("wbytes"),
+    };
   });
 }
 
-const field = (text: string, name: string): number | undefined => number(new RegExp(`^${name} (\\d+)`, "m").exec(text)?.[1] ?? "");
-const number = (text: string): number | undefined => (/^-?\d+\s*$/.test(text) ? Number(text) : undefined);
-const times = (value: number | undefined, factor: number): number | undefined => value && value * factor;
+const field = (text: string, name: string): number | undefined =>
+  number(new RegExp(`^${name} (\\d+)`, "m").exec(text)?.[1] ?? "");
+const number = (text: string): number | undefined =>
+  /^-?\d+\s*$/.test(text) ? Number(text) : undefined;
+const times = (value: number | undefined, factor: number): number | undefined =>
+  value && value * factor;
 const positive = (value: number | undefined): number | undefined =>
   value !== undefined && value > 0 && value < MAX_LIMIT ? value : undefined;

@@ -19,8 +19,13 @@ interface StallStats {
 /** A resource is undefined if the kernel doesn't measure it. */
 export type PressureStalls = Record<"cpu" | "memory" | "io", PressureStall | undefined>;
 
-/** Reads the pressure of each resource. @param read returns a file's text, or "" if there is none */
-export async function readPressures(read: (resource: keyof PressureStalls) => Promise<string>): Promise<PressureStalls> {
+/**
+ * Reads the pressure of each resource.
+ * @param read returns a file's text, or "" if there is none
+ */
+export async function readPressures(
+  read: (resource: keyof PressureStalls) => Promise<string>,
+): Promise<PressureStalls> {
   const [cpu, memory, io] = await Promise.all([read("cpu"), read("memory"), read("io")]);
   return { cpu: parsePressure(cpu), memory: parsePressure(memory), io: parsePressure(io) };
 }
@@ -33,9 +38,15 @@ export const nodePressures = (): Promise<PressureStalls> =>
 function parsePressure(text: string): PressureStall | undefined {
   const parseLine = (kind: string): StallStats | undefined => {
     const [, avg10, avg60, avg300, total] =
-      new RegExp(`^${kind} avg10=(\\S+) avg60=(\\S+) avg300=(\\S+) total=(\\d+)`, "m").exec(text) ?? [];
+      new RegExp(`^${kind} avg10=(\\S+) avg60=(\\S+) avg300=(\\S+) total=(\\d+)`, "m").exec(text) ??
+      [];
     if (total === undefined) return undefined;
-    return { total: Number(total) * 1000, avg10: Number(avg10), avg60: Number(avg60), avg300: Number(avg300) };
+    return {
+      total: Number(total) * 1000,
+      avg10: Number(avg10),
+      avg60: Number(avg60),
+      avg300: Number(avg300),
+    };
   };
   const some = parseLine("some");
   // Kernels before 5.13 have no such line for the CPU.

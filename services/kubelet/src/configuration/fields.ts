@@ -1,4 +1,7 @@
-/** The flag that has the same meaning as a field of KubeletConfiguration (kubelet.config.k8s.io/v1beta1), by the field's path. */
+/**
+ * The flag that has the same meaning as a field of KubeletConfiguration
+ * (kubelet.config.k8s.io/v1beta1), by the field's path.
+ */
 export const FLAG_OF: Readonly<Record<string, string>> = {
   staticPodPath: "pod-manifest-path",
   podLogsDir: "pod-logs-dir",
@@ -69,7 +72,8 @@ export const ONLY: Readonly<Record<string, readonly unknown[]>> = {
   enableDebuggingHandlers: [true],
   enableSystemLogHandler: [true],
   nodeStatusReportFrequency: ["5m", "5m0s"],
-  // The runtime chooses the driver. Upstream's kubelet has also taken it from the runtime since 1.34.
+  // The runtime chooses the driver. Upstream's kubelet has also taken it from the runtime since
+  // 1.34.
   cgroupDriver: ["cgroupfs", "systemd"],
   cpuManagerPolicy: ["none"],
   cpuManagerReconcilePeriod: ["10s"],

@@ -17,8 +17,14 @@ export type KubeletFlags = Flags<typeof KUBELET_FLAGS>;
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
-/** Builds the configuration from the flags. Generates a serving certificate if they specify none. @throws FlagError */
-export async function buildKubeletConfig(given: KubeletFlags, deps: BaseDeps): Promise<KubeletConfig> {
+/**
+ * Builds the configuration from the flags. Generates a serving certificate if they specify none.
+ * @throws FlagError
+ */
+export async function buildKubeletConfig(
+  given: KubeletFlags,
+  deps: BaseDeps,
+): Promise<KubeletConfig> {
   const flags = withHostPaths(given);
   const nodeName = (flags["hostname-override"] || hostname()).toLowerCase();
   const nodeIPs = flags["node-ip"].length > 0 ? flags["node-ip"] : [firstAddress()];
@@ -35,7 +41,10 @@ export async function buildKubeletConfig(given: KubeletFlags, deps: BaseDeps): P
   };
 }
 
-/** The flags whose paths can also come from a KubeletConfiguration, which names files as the node's users see them. */
+/**
+ * The flags whose paths can also come from a KubeletConfiguration, which names files as the node's
+ * users see them.
+ */
 const NODE_PATH_FLAGS = [
   "pod-manifest-path",
   "pod-logs-dir",
@@ -46,7 +55,10 @@ const NODE_PATH_FLAGS = [
 ] as const;
 
 function withHostPaths(flags: KubeletFlags): KubeletFlags {
-  const paths = NODE_PATH_FLAGS.map((name) => [name, onHost(flags["host-path-mounts"], flags[name])]);
+  const paths = NODE_PATH_FLAGS.map((name) => [
+    name,
+    onHost(flags["host-path-mounts"], flags[name]),
+  ]);
   return { ...flags, ...Object.fromEntries(paths) };
 }
 
@@ -65,7 +77,10 @@ const pathSettings = (flags: KubeletFlags) => ({
 
 const nodeSettings = (flags: KubeletFlags) => ({
   nodeLabels: flags["node-labels"],
-  registerTaints: [...flags["register-with-taints"].map(parseTaint), ...(flags["cloud-provider"] === "external" ? [UNINITIALIZED] : [])],
+  registerTaints: [
+    ...flags["register-with-taints"].map(parseTaint),
+    ...(flags["cloud-provider"] === "external" ? [UNINITIALIZED] : []),
+  ],
   registerNode: flags["register-node"],
   providerID: flags["provider-id"] || undefined,
   podCIDRs: flags["pod-cidr"],
@@ -119,7 +134,11 @@ const podSettings = (flags: KubeletFlags) => ({
 
 const imageSettings = (flags: KubeletFlags) => ({
   imageVerification: {
-    policy: oneOf("image-pull-credentials-verification-policy", flags["image-pull-credentials-verification-policy"], VERIFICATION_POLICIES),
+    policy: oneOf(
+      "image-pull-credentials-verification-policy",
+      flags["image-pull-credentials-verification-policy"],
+      VERIFICATION_POLICIES,
+    ),
     allowlist: flags["preloaded-images-verification-allowlist"],
   },
   imageCollection: {
@@ -130,7 +149,12 @@ const imageSettings = (flags: KubeletFlags) => ({
   },
 });
 
-async function serverSettings(flags: KubeletFlags, deps: BaseDeps, nodeName: string, nodeIPs: string[]): Promise<KubeletConfig["server"]> {
+async function serverSettings(
+  flags: KubeletFlags,
+  deps: BaseDeps,
+  nodeName: string,
+  nodeIPs: string[],
+): Promise<KubeletConfig["server"]> {
   const certFile = flags["tls-cert-file"];
   const keyFile = flags["tls-private-key-file"];
   const pair =
@@ -144,25 +168,38 @@ async function serverSettings(flags: KubeletFlags, deps: BaseDeps, nodeName: str
     healthzPort: flags["healthz-port"],
     authentication: {
       anonymous: flags["anonymous-auth"],
-      webhook: { enabled: flags["authentication-token-webhook"], cacheTTLMs: flags["authentication-token-webhook-cache-ttl"] },
+      webhook: {
+        enabled: flags["authentication-token-webhook"],
+        cacheTTLMs: flags["authentication-token-webhook-cache-ttl"],
+      },
     },
     authorization: {
       mode: oneOf("authorization-mode", flags["authorization-mode"], ["AlwaysAllow", "Webhook"]),
       authorizedTTLMs: flags["authorization-webhook-cache-authorized-ttl"],
       unauthorizedTTLMs: flags["authorization-webhook-cache-unauthorized-ttl"],
     },
-    tls: { ...pair, clientCA: flags["client-ca-file"] ? readFile(flags["client-ca-file"]) : undefined },
+    tls: {
+      ...pair,
+      clientCA: flags["client-ca-file"] ? readFile(flags["client-ca-file"]) : undefined,
+    },
   };
 }
 
 function oneOf<const T extends string>(flag: string, text: string, known: readonly T[]): T {
   const found = known.find((each) => each === text);
   if (found !== undefined) return found;
-  throw new FlagError(`invalid argument ${JSON.stringify(text)} for "--${flag}" flag: ${known.join(", ")} are known`);
+  throw new FlagError(
+    `invalid argument ${JSON.stringify(text)} for "--${flag}" flag: ${known.join(", ")} are known`,
+  );
 }
 
-/** Checks the period against upstream's limits. @throws FlagError */
+/**
+ * Checks the period against upstream's limits.
+ * @throws FlagError
+ */
 function restartPeriodMs(periodMs: number): number {
   if (periodMs >= 1_000 && periodMs <= 300_000) return periodMs;
-  throw new FlagError('invalid argument for "--max-container-restart-period" flag: must be between 1s and 300s');
+  throw new FlagError(
+    'invalid argument for "--max-container-restart-period" flag: must be between 1s and 300s',
+  );
 }

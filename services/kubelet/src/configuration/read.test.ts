@@ -10,7 +10,9 @@ const read = (text: string, ...argv: string[]) =>
 
 test("every field has a flag that exists", () => {
   const common = ["v", "feature-gates"];
-  const missing = Object.values(FLAG_OF).filter((flag) => !(flag in KUBELET_FLAGS) && !common.includes(flag));
+  const missing = Object.values(FLAG_OF).filter(
+    (flag) => !(flag in KUBELET_FLAGS) && !common.includes(flag),
+  );
   assert.deepEqual(missing, []);
 });
 

@@ -13,8 +13,14 @@ const FORMATTERS: Readonly<Record<string, (value: any) => string>> = {
   tracing: (fields: object) => plain({ ...DEFAULT_SETTINGS, ...fields }),
   registerWithTaints: (taints: { key: string; value?: string; effect: string }[]) =>
     taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ""}:${effect}`).join(","),
-  shutdownGracePeriodByPodPriority: (steps: { priority: number; shutdownGracePeriodSeconds: number }[]) =>
-    steps.map(({ priority, shutdownGracePeriodSeconds }) => `${priority}=${shutdownGracePeriodSeconds}`).join(","),
+  shutdownGracePeriodByPodPriority: (
+    steps: { priority: number; shutdownGracePeriodSeconds: number }[],
+  ) =>
+    steps
+      .map(
+        ({ priority, shutdownGracePeriodSeconds }) => `${priority}=${shutdownGracePeriodSeconds}`,
+      )
+      .join(","),
 };
 
 function thresholds(map: Record<string, string>): string {
@@ -24,8 +30,9 @@ function thresholds(map: Record<string, string>): string {
 }
 
 /**
- * Converts a KubeletConfiguration file to flags. Missing and empty fields get the flags' defaults, as upstream. @throws FlagError listing
- * each unknown field and unsupported value
+ * Converts a KubeletConfiguration file to flags. Missing and empty fields get the flags' defaults,
+ * as upstream.
+ * @throws FlagError listing each unknown field and unsupported value
  */
 export function flagsOfFile(text: string, path: string): Map<string, string> {
   const flags = new Map<string, string>();
@@ -33,22 +40,36 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
   const visit = (value: unknown, field: string): void => {
     const flag = FLAG_OF[field];
     if (flag) {
-      // These two values are not the same as leaving the field out: they turn the health port off, and tracing on.
-      const isSignificant = (field === "healthzPort" && value === 0) || (field === "tracing" && isObject(value));
-      if (field === "tracing" && value !== null && !isObject(value)) problems.push("tracing: must be an object");
-      else if (!isEmpty(value) || isSignificant) flags.set(flag, (FORMATTERS[field] ?? plain)(value));
+      // These two values are not the same as leaving the field out: they turn the health port off,
+      // and tracing on.
+      const isSignificant =
+        (field === "healthzPort" && value === 0) || (field === "tracing" && isObject(value));
+      if (field === "tracing" && value !== null && !isObject(value))
+        problems.push("tracing: must be an object");
+      else if (!isEmpty(value) || isSignificant)
+        flags.set(flag, (FORMATTERS[field] ?? plain)(value));
     } else if (ONLY[field]) {
-      if (isEmpty(value) || ONLY[field].some((allowed) => isDeepStrictEqual(allowed, value))) return;
+      if (isEmpty(value) || ONLY[field].some((allowed) => isDeepStrictEqual(allowed, value)))
+        return;
       const known = ONLY[field].map((allowed) => JSON.stringify(allowed)).join(" or ");
-      problems.push(`${field}: ${JSON.stringify(value)} is not supported${known ? `, only ${known}` : ""}`);
-    } else if (isObject(value) && [...Object.keys(FLAG_OF), ...Object.keys(ONLY)].some((known) => known.startsWith(`${field}.`))) {
+      problems.push(
+        `${field}: ${JSON.stringify(value)} is not supported${known ? `, only ${known}` : ""}`,
+      );
+    } else if (
+      isObject(value) &&
+      [...Object.keys(FLAG_OF), ...Object.keys(ONLY)].some((known) => known.startsWith(`${field}.`))
+    ) {
       for (const [name, child] of Object.entries(value)) visit(child, `${field}.${name}`);
     } else problems.push(`unknown field "${field}"`);
   };
   const document = parseDocument(text, path);
-  if (document["kind"] !== "KubeletConfiguration") problems.push('kind: must be "KubeletConfiguration"');
+  if (document["kind"] !== "KubeletConfiguration")
+    problems.push('kind: must be "KubeletConfiguration"');
   for (const [name, value] of Object.entries(document)) visit(value, name);
-  if (problems.length > 0) throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${problems.join("; ")}`);
+  if (problems.length > 0)
+    throw new FlagError(
+      `failed to load kubelet config file, path: ${path}, error: ${problems.join("; ")}`,
+    );
   return flags;
 }
 
@@ -56,7 +77,10 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
  * Replaces --config with the flags that its file specifies. Command-line flags take precedence.
  * @throws FlagError
  */
-export function withConfigFile(argv: readonly string[], readFile: (path: string) => string): string[] {
+export function withConfigFile(
+  argv: readonly string[],
+  readFile: (path: string) => string,
+): string[] {
   const at = argv.findIndex((arg) => arg === "--config" || arg.startsWith("--config="));
   const flag = argv[at];
   if (flag === undefined) return [...argv];
@@ -65,7 +89,10 @@ export function withConfigFile(argv: readonly string[], readFile: (path: string)
   try {
     text = readFile(path);
   } catch (error) {
-    throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`, { cause: error });
+    throw new FlagError(
+      `failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`,
+      { cause: error },
+    );
   }
   const explicit = new Set(argv.map((arg) => /^--([^=]+)/.exec(arg)?.[1]));
   const fromFile = [...flagsOfFile(text, path)].filter(([name]) => !explicit.has(name));
@@ -77,17 +104,24 @@ function parseDocument(text: string, path: string): Record<string, unknown> {
   try {
     document = parse(text, KUBERNETES_YAML);
   } catch (error) {
-    throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`, { cause: error });
+    throw new FlagError(
+      `failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`,
+      { cause: error },
+    );
   }
   if (isObject(document)) return document;
-  throw new FlagError(`failed to load kubelet config file, path: ${path}, error: it holds no object`);
+  throw new FlagError(
+    `failed to load kubelet config file, path: ${path}, error: it holds no object`,
+  );
 }
 
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null && !Array.isArray(value);
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Whether upstream defaults a field with this value. */
 function isEmpty(value: unknown): boolean {
-  if (value === null || value === undefined || value === "" || value === 0 || value === "0s") return true;
+  if (value === null || value === undefined || value === "" || value === 0 || value === "0s")
+    return true;
   return typeof value === "object" && Object.values(value).every(isEmpty);
 }
 

@@ -16,11 +16,20 @@ const settingsOf = (text: string) =>
 test("the field tracing turns tracing on, even if it is empty", () => {
   assert.equal(settingsOf(""), undefined);
   assert.equal(settingsOf("tracing:"), undefined);
-  assert.deepEqual(settingsOf("tracing: {}"), { endpoint: "localhost:4317", samplingRatePerMillion: 0 });
-  assert.deepEqual(settingsOf("tracing: {endpoint: 'a:1', samplingRatePerMillion: 5}"), { endpoint: "a:1", samplingRatePerMillion: 5 });
+  assert.deepEqual(settingsOf("tracing: {}"), {
+    endpoint: "localhost:4317",
+    samplingRatePerMillion: 0,
+  });
+  assert.deepEqual(settingsOf("tracing: {endpoint: 'a:1', samplingRatePerMillion: 5}"), {
+    endpoint: "a:1",
+    samplingRatePerMillion: 5,
+  });
 });
 
 test("invalid tracing settings are rejected", () => {
   assert.throws(() => settingsOf("tracing: true"), /tracing: must be an object/);
-  assert.throws(() => settingsOf("tracing: {samplingRatePerMillion: -1, rate: 1}"), /sampling rate must be positive; unknown field "rate"/);
+  assert.throws(
+    () => settingsOf("tracing: {samplingRatePerMillion: -1, rate: 1}"),
+    /sampling rate must be positive; unknown field "rate"/,
+  );
 });

@@ -20,13 +20,18 @@ export interface ContainerSetting extends SecuritySetting {
 }
 
 /**
- * Returns the configuration with which the runtime creates a container. @throws StartError if its security context can't be
- * satisfied
+ * Returns the configuration with which the runtime creates a container.
+ * @throws StartError if its security context can't be satisfied
  */
-export function containerConfig(pod: Pod, container: Container, setting: ContainerSetting): cri.ContainerConfig {
+export function containerConfig(
+  pod: Pod,
+  container: Container,
+  setting: ContainerSetting,
+): cri.ContainerConfig {
   // Volume files are ID-mapped into the pod's user namespace.
   const { users } = setting;
-  const expanded = (list: readonly string[] | undefined) => (list ?? []).map((text) => expand(text, setting.env));
+  const expanded = (list: readonly string[] | undefined) =>
+    (list ?? []).map((text) => expand(text, setting.env));
   return cri.ContainerConfig.create({
     metadata: { name: container.name, attempt: setting.restartCount },
     image: { image: setting.imageRef, userSpecifiedImage: container.image ?? "", annotations: {} },
@@ -34,13 +39,19 @@ export function containerConfig(pod: Pod, container: Container, setting: Contain
     args: expanded(container.args),
     workingDir: container.workingDir ?? "",
     envs: [...setting.env].map(([key, value]) => ({ key, value })),
-    mounts: setting.mounts.map((mount) => ({ ...mount, uidMappings: users?.uids ?? [], gidMappings: users?.gids ?? [] })),
+    mounts: setting.mounts.map((mount) => ({
+      ...mount,
+      uidMappings: users?.uids ?? [],
+      gidMappings: users?.gids ?? [],
+    })),
     devices: setting.devices,
     CDIDevices: setting.cdiDevices.map((name) => ({ name })),
     labels: containerLabels(pod, container),
     annotations: {
       ...containerAnnotations(pod, container, setting.restartCount),
-      ...(setting.checkedPaths?.length ? { [ANNOTATION.checkedPaths]: JSON.stringify(setting.checkedPaths) } : {}),
+      ...(setting.checkedPaths?.length
+        ? { [ANNOTATION.checkedPaths]: JSON.stringify(setting.checkedPaths) }
+        : {}),
     },
     logPath: `${container.name}/${setting.restartCount}.log`,
     stdin: container.stdin === true,

@@ -15,7 +15,8 @@ export function parseResolvConf(text: string): ResolvConf {
       .trim()
       .split(/\s+/);
     if (keyword === "nameserver" && rest[0]) conf.servers.push(rest[0]);
-    else if (keyword === "search" || keyword === "domain") conf.searches = rest.filter((s) => s !== ".");
+    else if (keyword === "search" || keyword === "domain")
+      conf.searches = rest.filter((s) => s !== ".");
     else if (keyword === "options") conf.options = rest;
   }
   return conf;
@@ -40,7 +41,8 @@ export function podDns(
   const atMost = (count: number, list: string[], limits: string, what: string, line: string) => {
     const kept = list.slice(0, count);
     const applied = `the applied ${line} line is: ${kept.join(" ")}`;
-    if (kept.length < list.length) omitted(`${limits} limits were exceeded, some ${what} have been omitted, ${applied}`);
+    if (kept.length < list.length)
+      omitted(`${limits} limits were exceeded, some ${what} have been omitted, ${applied}`);
     return kept;
   };
   const allServers = unique([...base.servers, ...(extra?.nameservers ?? [])]);
@@ -48,18 +50,30 @@ export function podDns(
   const servers = atMost(MAX_SERVERS, allServers, "Nameserver", "nameservers", "nameserver");
   const searches = atMost(MAX_SEARCHES, allSearches, "Search Line", "search paths", "search");
   const options = new Map(base.options.map((o) => [o.split(":")[0], o]));
-  for (const o of extra?.options ?? []) if (o.name) options.set(o.name, o.value ? `${o.name}:${o.value}` : o.name);
+  for (const o of extra?.options ?? [])
+    if (o.name) options.set(o.name, o.value ? `${o.name}:${o.value}` : o.name);
   return { servers, searches, options: [...options.values()] };
 }
 
-function basePolicy(pod: Pod, cluster: { dns: string[]; domain: string }, host: ResolvConf): ResolvConf {
+function basePolicy(
+  pod: Pod,
+  cluster: { dns: string[]; domain: string },
+  host: ResolvConf,
+): ResolvConf {
   const policy = pod.spec?.dnsPolicy ?? "ClusterFirst";
   if (policy === "None") return { servers: [], searches: [], options: [] };
-  const wantsCluster = policy === "ClusterFirstWithHostNet" || (policy === "ClusterFirst" && !pod.spec?.hostNetwork);
+  const wantsCluster =
+    policy === "ClusterFirstWithHostNet" || (policy === "ClusterFirst" && !pod.spec?.hostNetwork);
   if (!wantsCluster || cluster.dns.length === 0) return host;
   const { domain } = cluster;
-  const clusterSearches = domain ? [`${pod.metadata.namespace}.svc.${domain}`, `svc.${domain}`, domain] : [];
-  return { servers: cluster.dns, searches: [...clusterSearches, ...host.searches], options: ["ndots:5"] };
+  const clusterSearches = domain
+    ? [`${pod.metadata.namespace}.svc.${domain}`, `svc.${domain}`, domain]
+    : [];
+  return {
+    servers: cluster.dns,
+    searches: [...clusterSearches, ...host.searches],
+    options: ["ndots:5"],
+  };
 }
 
 const unique = (list: string[]): string[] => [...new Set(list)];

@@ -17,9 +17,16 @@ test("a log has a relative link in the directory containers, until it or its pod
   await linkLog(join(pod, "app/0.log"), "a");
   await linkLog(join(pod, "app/1.log"), "b");
   await linkLog(join(logs, "pods/default_web_uid2/app/0.log"), "c");
-  assert.equal(readlinkSync(join(links, "web_default_app-a.log")), "../pods/default_web_uid1/app/0.log");
+  assert.equal(
+    readlinkSync(join(links, "web_default_app-a.log")),
+    "../pods/default_web_uid1/app/0.log",
+  );
   await unlinkLogs(pod, join(pod, "app/0.log"));
   assert.deepEqual(readdirSync(links), ["web_default_app-b.log", "web_default_app-c.log"]);
   await unlinkLogs(pod);
-  assert.deepEqual(readdirSync(links), ["web_default_app-c.log"], "a new pod with the same name keeps its link");
+  assert.deepEqual(
+    readdirSync(links),
+    ["web_default_app-c.log"],
+    "a new pod with the same name keeps its link",
+  );
 });

@@ -1,5 +1,5 @@
-// The symlinks in /var/log/containers, which log collectors read (upstream's legacyLogSymlink). That directory is next to the one with the
-// pods' logs. If it doesn't exist, there are no links.
+// The symlinks in /var/log/containers, which log collectors read (upstream's legacyLogSymlink).
+// That directory is next to the one with the pods' logs. If it doesn't exist, there are no links.
 
 import { readdir, readlink, rm, symlink } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
@@ -8,25 +8,39 @@ import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
 /** File names have at most 255 bytes. */
 const MAX_NAME_LENGTH = 255 - ".log".length;
 
-/** Returns the directory of the links, and how those of a pod begin. @param podLogs <pod logs>/<namespace>_<pod>_<uid> */
+/**
+ * Returns the directory of the links, and how those of a pod begin.
+ * @param podLogs <pod logs>/<namespace>_<pod>_<uid>
+ */
 function linksOf(podLogs: string): { directory: string; prefix: string } {
   const [namespace, pod] = basename(podLogs).split("_");
-  return { directory: join(podLogs, "../../containers"), prefix: `${pod}_${namespace}_`.slice(0, MAX_NAME_LENGTH) };
+  return {
+    directory: join(podLogs, "../../containers"),
+    prefix: `${pod}_${namespace}_`.slice(0, MAX_NAME_LENGTH),
+  };
 }
 
-/** Links <pod>_<namespace>_<container>-<id>.log to a container's log. The link is relative, so it works wherever /var/log is mounted. */
+/**
+ * Links <pod>_<namespace>_<container>-<id>.log to a container's log. The link is relative, so it
+ * works wherever /var/log is mounted.
+ */
 export async function linkLog(log: string, containerId: string): Promise<void> {
   const { directory, prefix } = linksOf(dirname(dirname(log)));
   const name = `${prefix}${basename(dirname(log))}-${containerId}`.slice(0, MAX_NAME_LENGTH);
-  await symlink(relative(directory, log), join(directory, `${name}.log`)).catch(ignoreErrorCodes("ENOENT", "EEXIST"));
+  await symlink(relative(directory, log), join(directory, `${name}.log`)).catch(
+    ignoreErrorCodes("ENOENT", "EEXIST"),
+  );
 }
 
 /** Removes a pod's links to `path`, or to the logs in it. */
 export async function unlinkLogs(podLogs: string, path = podLogs): Promise<void> {
   const { directory, prefix } = linksOf(podLogs);
   const names = (await readdir(directory).catch(undefinedIfMissing)) ?? [];
-  for (const link of names.filter((name) => name.startsWith(prefix)).map((name) => join(directory, name))) {
+  for (const link of names
+    .filter((name) => name.startsWith(prefix))
+    .map((name) => join(directory, name))) {
     const target = await readlink(link).catch(ignoreErrorCodes("ENOENT", "EINVAL"));
-    if (target && `${resolve(directory, target)}/`.startsWith(`${path}/`)) await rm(link, { force: true });
+    if (target && `${resolve(directory, target)}/`.startsWith(`${path}/`))
+      await rm(link, { force: true });
   }
 }

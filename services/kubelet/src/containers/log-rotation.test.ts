@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
@@ -41,9 +49,16 @@ test("the log keeps its name if the runtime can't reopen it, and Docker's logs a
     throw new Error("no");
   };
   writeFileSync(path, line("one"));
-  await assert.rejects(rotateIfLarge({ clock, runtime: { reopenContainerLog: failingReopen } }, SETTINGS, "c", path));
+  await assert.rejects(
+    rotateIfLarge({ clock, runtime: { reopenContainerLog: failingReopen } }, SETTINGS, "c", path),
+  );
   symlinkSync(path, join(dir, "link"));
-  await rotateIfLarge({ clock, runtime: { reopenContainerLog: failingReopen } }, SETTINGS, "c", join(dir, "link"));
+  await rotateIfLarge(
+    { clock, runtime: { reopenContainerLog: failingReopen } },
+    SETTINGS,
+    "c",
+    join(dir, "link"),
+  );
   assert.deepEqual(readdirSync(dir).sort(), ["0.log", "link"]);
 });
 

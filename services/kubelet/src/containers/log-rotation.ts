@@ -23,21 +23,32 @@ interface Deps {
 }
 
 /**
- * Rotates container logs, like upstream's ContainerLogManager. A log that exceeds the limit is renamed, and the runtime reopens it:
+ * Rotates container logs, like upstream's ContainerLogManager. A log that exceeds the limit is
+ * renamed, and the runtime reopens it:
  *
  * 0.log, 0.log.20260102-150405, 0.log.20260102-140000.gz, …
  *
- * The newest rotated file isn't compressed yet, because a client may still be reading it. Logs of Docker containers are skipped: `0.log` is
- * only a symlink there, and Docker rotates them itself.
+ * The newest rotated file isn't compressed yet, because a client may still be reading it. Logs of
+ * Docker containers are skipped: `0.log` is only a symlink there, and Docker rotates them itself.
  */
-export async function runLogRotation(deps: Deps, settings: LogRotationSettings, signal: AbortSignal): Promise<void> {
+export async function runLogRotation(
+  deps: Deps,
+  settings: LogRotationSettings,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     await sleep(deps.clock, settings.periodMs, signal);
     if (signal.aborted) return;
-    const running = deps.podCache.known().flatMap((pod) => pod.containers.filter((c) => c.state === "running" && c.logPath !== ""));
+    const running = deps.podCache
+      .known()
+      .flatMap((pod) => pod.containers.filter((c) => c.state === "running" && c.logPath !== ""));
     for (const { id, name, logPath } of running) {
       await rotateIfLarge(deps, settings, id, logPath).catch((error) =>
-        deps.log.warn("could not rotate a log", { container: name, path: logPath, error: formatError(error) }),
+        deps.log.warn("could not rotate a log", {
+          container: name,
+          path: logPath,
+          error: formatError(error),
+        }),
       );
     }
   }
@@ -67,11 +78,13 @@ export async function rotateIfLarge(
 async function removeAndCompress(path: string, kept: number): Promise<void> {
   const dir = dirname(path);
   const names = (await readdir(dir)).filter((name) => name.startsWith(`${basename(path)}.`)).sort();
-  for (const name of names.filter((each) => each.endsWith(".tmp"))) await rm(join(dir, name)); // an earlier kubelet was interrupted
+  // An earlier kubelet was interrupted.
+  for (const name of names.filter((each) => each.endsWith(".tmp"))) await rm(join(dir, name));
   const older = names.filter((name) => !name.endsWith(".tmp"));
   const removed = older.slice(0, Math.max(0, older.length - kept));
   for (const name of removed) await rm(join(dir, name));
-  for (const name of older.slice(removed.length)) if (!name.endsWith(".gz")) await compress(join(dir, name));
+  for (const name of older.slice(removed.length))
+    if (!name.endsWith(".gz")) await compress(join(dir, name));
 }
 
 async function compress(path: string): Promise<void> {
@@ -81,4 +94,5 @@ async function compress(path: string): Promise<void> {
 }
 
 /** Returns a time such as "20260102-150405". */
-const timestamp = (nowMs: number): string => new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-");
+const timestamp = (nowMs: number): string =>
+  new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-");

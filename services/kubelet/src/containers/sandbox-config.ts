@@ -1,7 +1,14 @@
 import { join } from "node:path";
 import * as cri from "@flotilla/rpc/cri";
 import { podLabels } from "../cri/labels.ts";
-import { allContainers, initContainers, isSidecar, mainContainers, type Pod, usesHostNetwork } from "../pods/pod.ts";
+import {
+  allContainers,
+  initContainers,
+  isSidecar,
+  mainContainers,
+  type Pod,
+  usesHostNetwork,
+} from "../pods/pod.ts";
 import { podResources } from "./resources.ts";
 
 export interface SandboxSetting {
@@ -19,10 +26,19 @@ export function podLogDirectory(logRoot: string, pod: Pod): string {
   return join(logRoot, `${pod.metadata.namespace}_${pod.metadata.name}_${pod.metadata.uid}`);
 }
 
-export function sandboxConfig(pod: Pod, attempt: number, setting: SandboxSetting): cri.PodSandboxConfig {
+export function sandboxConfig(
+  pod: Pod,
+  attempt: number,
+  setting: SandboxSetting,
+): cri.PodSandboxConfig {
   const security = pod.spec?.securityContext ?? {};
   return cri.PodSandboxConfig.create({
-    metadata: { name: pod.metadata.name, namespace: pod.metadata.namespace, uid: pod.metadata.uid, attempt },
+    metadata: {
+      name: pod.metadata.name,
+      namespace: pod.metadata.namespace,
+      uid: pod.metadata.uid,
+      attempt,
+    },
     hostname: setting.hostname,
     logDirectory: podLogDirectory(setting.logRoot, pod),
     dnsConfig: setting.dns,
@@ -38,15 +54,24 @@ export function sandboxConfig(pod: Pod, attempt: number, setting: SandboxSetting
         // containerd rejects a privileged container of any kind if its sandbox isn't privileged.
         privileged: allContainers(pod).some((c) => c.securityContext?.privileged),
         ...(security.runAsUser !== undefined ? { runAsUser: { value: security.runAsUser } } : {}),
-        ...(security.runAsGroup !== undefined ? { runAsGroup: { value: security.runAsGroup } } : {}),
+        ...(security.runAsGroup !== undefined
+          ? { runAsGroup: { value: security.runAsGroup } }
+          : {}),
         supplementalGroups: supplementalGroups(pod, setting.volumeGroups),
       },
     },
   });
 }
 
-/** @param targetId the container whose PID namespace the new one joins (targetContainerName of ephemeral containers), or "" */
-export function namespaceOptions(pod: Pod, users: cri.UserNamespace | undefined, targetId = ""): cri.NamespaceOption {
+/**
+ * @param targetId the container whose PID namespace the new one joins (targetContainerName of
+ *   ephemeral containers), or ""
+ */
+export function namespaceOptions(
+  pod: Pod,
+  users: cri.UserNamespace | undefined,
+  targetId = "",
+): cri.NamespaceOption {
   const { NODE, POD, CONTAINER, TARGET } = cri.NamespaceMode;
   const pidMode = targetId === "" ? CONTAINER : TARGET;
   return {

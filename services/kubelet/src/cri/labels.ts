@@ -1,6 +1,9 @@
 import type { Container, Identified, Pod } from "@flotilla/api";
 
-/** Labels and annotations that identify sandboxes and containers after a restart. The names are upstream's. */
+/**
+ * Labels and annotations that identify sandboxes and containers after a restart. The names are
+ * upstream's.
+ */
 export const LABEL = {
   podName: "io.kubernetes.pod.name",
   podNamespace: "io.kubernetes.pod.namespace",
@@ -13,9 +16,15 @@ export const ANNOTATION = {
   restartCount: "io.kubernetes.container.restartCount",
   terminationMessagePath: "io.kubernetes.container.terminationMessagePath",
   terminationMessagePolicy: "io.kubernetes.container.terminationMessagePolicy",
-  /** The path of the termination log on the host, so that it is found after a restart. Upstream doesn't have this annotation. */
+  /**
+   * The path of the termination log on the host, so that it is found after a restart. Upstream
+   * doesn't have this annotation.
+   */
   terminationLog: "flotilla.dev/termination-log",
-  /** A JSON list of subPath paths, for our own runtime. It rejects symlinks that a container has put there since the check. */
+  /**
+   * A JSON list of subPath paths, for our own runtime. It rejects symlinks that a container has put
+   * there since the check.
+   */
   checkedPaths: "flotilla.dev/checked-paths",
   terminationGrace: "io.kubernetes.pod.terminationGracePeriod",
   deletionGrace: "io.kubernetes.pod.deletionGracePeriod",
@@ -32,7 +41,10 @@ export function podLabels(pod: Identified<Pod>): Record<string, string> {
   };
 }
 
-export function containerLabels(pod: Identified<Pod>, container: Container): Record<string, string> {
+export function containerLabels(
+  pod: Identified<Pod>,
+  container: Container,
+): Record<string, string> {
   return {
     [LABEL.podName]: pod.metadata.name,
     [LABEL.podNamespace]: pod.metadata.namespace,
@@ -41,7 +53,11 @@ export function containerLabels(pod: Identified<Pod>, container: Container): Rec
   };
 }
 
-export function containerAnnotations(pod: Identified<Pod>, container: Container, restartCount: number): Record<string, string> {
+export function containerAnnotations(
+  pod: Identified<Pod>,
+  container: Container,
+  restartCount: number,
+): Record<string, string> {
   return {
     [ANNOTATION.hash]: containerHash(container),
     [ANNOTATION.restartCount]: String(restartCount),
@@ -49,17 +65,21 @@ export function containerAnnotations(pod: Identified<Pod>, container: Container,
     [ANNOTATION.terminationMessagePolicy]: container.terminationMessagePolicy ?? "File",
     [ANNOTATION.terminationGrace]: String(pod.spec?.terminationGracePeriodSeconds ?? 30),
     ...(container.ports?.length ? { [ANNOTATION.ports]: JSON.stringify(container.ports) } : {}),
-    ...(container.lifecycle?.preStop ? { [ANNOTATION.preStop]: JSON.stringify(container.lifecycle.preStop) } : {}),
+    ...(container.lifecycle?.preStop
+      ? { [ANNOTATION.preStop]: JSON.stringify(container.lifecycle.preStop) }
+      : {}),
   };
 }
 
 /**
- * Returns a hash that changes if a running container has to be replaced. It covers name and image, since nothing else of a
- * container can change in a way that needs this (FNV-1a, 32 bits).
+ * Returns a hash that changes if a running container has to be replaced. It covers name and image,
+ * since nothing else of a container can change in a way that needs this (FNV-1a, 32 bits).
  */
 export function containerHash(container: Container): string {
   let hash = 0x811c9dc5;
-  for (const byte of Buffer.from(JSON.stringify({ name: container.name, image: container.image }))) {
+  for (const byte of Buffer.from(
+    JSON.stringify({ name: container.name, image: container.image }),
+  )) {
     hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
   }
   return hash.toString(16);

@@ -20,13 +20,17 @@ class Named extends FakeRuntime {
   }
 }
 
-const config = (name: string) => cri.PodSandboxConfig.create({ metadata: { name, namespace: "default", uid: name, attempt: 0 } });
+const config = (name: string) =>
+  cri.PodSandboxConfig.create({ metadata: { name, namespace: "default", uid: name, attempt: 0 } });
 
 test("pods run in the runtime of their handler, and are found there again by another kubelet", async () => {
   const main = new Named("main");
   const plain = new Named("plain");
   const before = multiplexRuntimes(main, new Map([["process", plain]]));
-  const ids = [await before.runPodSandbox(config("a"), ""), await before.runPodSandbox(config("b"), "process")];
+  const ids = [
+    await before.runPodSandbox(config("a"), ""),
+    await before.runPodSandbox(config("b"), "process"),
+  ];
   assert.deepEqual([main.sandboxes.size, plain.sandboxes.size], [1, 1]);
 
   const after = multiplexRuntimes(main, new Map([["process", plain]]));
@@ -46,7 +50,11 @@ test("the node is only ready if all runtimes are", async () => {
   const main = new Named("main");
   const plain = new Named("plain");
   plain.status = async () =>
-    cri.StatusResponse.create({ status: { conditions: [{ type: "NetworkReady", status: false, reason: "Down", message: "" }] } });
+    cri.StatusResponse.create({
+      status: {
+        conditions: [{ type: "NetworkReady", status: false, reason: "Down", message: "" }],
+      },
+    });
   const { status } = await multiplexRuntimes(main, new Map([["process", plain]])).status();
   assert.deepEqual(
     status!.conditions.map((c) => [c.type, c.status]),

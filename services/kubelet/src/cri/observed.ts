@@ -2,7 +2,8 @@ import * as cri from "@flotilla/rpc/cri";
 import { ANNOTATION, LABEL } from "./labels.ts";
 
 /**
- * The state of a pod in the runtime, on which all decisions are based. The newest sandbox and the newest container come first.
+ * The state of a pod in the runtime, on which all decisions are based. The newest sandbox and the
+ * newest container come first.
  */
 export interface ObservedPod {
   uid: string;
@@ -68,7 +69,10 @@ export function ms(nanoseconds: string): number {
   return Number(BigInt(nanoseconds || "0") / 1_000_000n);
 }
 
-export function observedContainer(listed: cri.Container, detail: cri.ContainerStatus): ObservedContainer {
+export function observedContainer(
+  listed: cri.Container,
+  detail: cri.ContainerStatus,
+): ObservedContainer {
   const annotations = { ...listed.annotations, ...detail.annotations };
   return {
     id: listed.id,
@@ -87,7 +91,9 @@ export function observedContainer(listed: cri.Container, detail: cri.ContainerSt
     hash: annotations[ANNOTATION.hash] ?? "",
     logPath: detail.logPath,
     user: detail.user?.linux,
-    recursivelyReadOnly: detail.mounts.filter((mount) => mount.recursiveReadOnly).map((mount) => mount.containerPath),
+    recursivelyReadOnly: detail.mounts
+      .filter((mount) => mount.recursiveReadOnly)
+      .map((mount) => mount.containerPath),
     annotations,
   };
 }
@@ -98,11 +104,20 @@ export function latest(observed: ObservedPod, name: string): ObservedContainer |
 }
 
 export function hasRunning(observed: ObservedPod): boolean {
-  return observed.containers.some((c) => c.state === "running") || observed.sandboxes.some((s) => s.ready);
+  return (
+    observed.containers.some((c) => c.state === "running") ||
+    observed.sandboxes.some((s) => s.ready)
+  );
 }
 
 /** Returns a fingerprint that changes if and only if the kubelet has to react. */
-export function fingerprint(pod: { sandboxes: { id: string; ready: boolean }[]; containers: { id: string; state: string }[] }): string {
-  const parts = [...pod.sandboxes.map((s) => `${s.id}=${s.ready}`), ...pod.containers.map((c) => `${c.id}=${c.state}`)];
+export function fingerprint(pod: {
+  sandboxes: { id: string; ready: boolean }[];
+  containers: { id: string; state: string }[];
+}): string {
+  const parts = [
+    ...pod.sandboxes.map((s) => `${s.id}=${s.ready}`),
+    ...pod.containers.map((c) => `${c.id}=${c.state}`),
+  ];
   return parts.sort().join(" ");
 }

@@ -20,7 +20,10 @@ function lateRuntime(exitCode = 137) {
       finishedAt: `${endedMs}000000`,
     });
   };
-  const runtime = withOomKillDetection({ containerStatus, stopContainer: async () => {} } as unknown as Runtime, clock);
+  const runtime = withOomKillDetection(
+    { containerStatus, stopContainer: async () => {} } as unknown as Runtime,
+    clock,
+  );
   return { runtime, clock, requested: () => requested };
 }
 
@@ -37,5 +40,8 @@ test("there is no wait for containers that the kubelet stopped or that exited on
   await runtime.stopContainer("c", 0);
   assert.deepEqual([(await runtime.containerStatus("c")).reason, requested()], ["Error", 1]);
   const failed = lateRuntime(1);
-  assert.deepEqual([(await failed.runtime.containerStatus("c")).reason, failed.requested()], ["Error", 1]);
+  assert.deepEqual(
+    [(await failed.runtime.containerStatus("c")).reason, failed.requested()],
+    ["Error", 1],
+  );
 });

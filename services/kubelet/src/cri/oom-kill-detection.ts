@@ -8,16 +8,25 @@ const KILLED = 137;
 /** For this long after a container's exit, the runtime may not know the reason yet. */
 const RECENT_MS = 1_000;
 const OOM_EVENT_DELAY_MS = 300;
-/** How many containers stopped by the kubelet are remembered. Their exit only matters for one second. */
+/**
+ * How many containers stopped by the kubelet are remembered. Their exit only matters for one
+ * second.
+ */
 const MAX_STOPPED = 1_000;
 
 /**
- * Waits for a late OOM event. containerd receives a container's exit event and OOM event in any order. The kubelet reads the status only
- * once, so it would report "Error" instead of "OOMKilled".
+ * Waits for a late OOM event. containerd receives a container's exit event and OOM event in any
+ * order. The kubelet reads the status only once, so it would report "Error" instead of "OOMKilled".
  */
 export function withOomKillDetection(runtime: Runtime, clock: Clock): Runtime {
   const stopped = new Set<string>();
-  const mayBeOomKilled = ({ id, state, exitCode, reason, finishedAt }: cri.ContainerStatus): boolean =>
+  const mayBeOomKilled = ({
+    id,
+    state,
+    exitCode,
+    reason,
+    finishedAt,
+  }: cri.ContainerStatus): boolean =>
     state === cri.ContainerState.CONTAINER_EXITED &&
     exitCode === KILLED &&
     reason !== "OOMKilled" &&

@@ -1,6 +1,6 @@
 /**
- * Tracks which runtime owns each sandbox or container. An unfiltered list prunes missing IDs, because a stale list that arrives late can
- * bring back one that was removed in the meantime.
+ * Tracks which runtime owns each sandbox or container. An unfiltered list prunes missing IDs,
+ * because a stale list that arrives late can bring back one that was removed in the meantime.
  */
 export class Owners<R> {
   private readonly byId = new Map<string, R>();
@@ -25,7 +25,11 @@ export class Owners<R> {
    * Lists all runtimes and records the owners.
    * @param isComplete whether the list is unfiltered, as opposed to selected by labels
    */
-  async learn<T extends { id: string }>(runtimes: readonly R[], list: (runtime: R) => Promise<T[]>, isComplete: boolean): Promise<T[]> {
+  async learn<T extends { id: string }>(
+    runtimes: readonly R[],
+    list: (runtime: R) => Promise<T[]>,
+    isComplete: boolean,
+  ): Promise<T[]> {
     // IDs created during the call may be missing from the responses.
     const before = isComplete ? [...this.byId.keys()] : [];
     const lists = await Promise.all(runtimes.map(list));

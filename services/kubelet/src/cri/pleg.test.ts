@@ -17,8 +17,14 @@ async function setUp(hasEvents: boolean) {
   runtime.hasEvents = hasEvents;
   const podCache = new PodCache(runtime, clock);
   const labels = { [LABEL.podUid]: "u" };
-  const sandbox = await runtime.runPodSandbox(cri.PodSandboxConfig.create({ metadata: { name: "web", uid: "u" }, labels }), "");
-  const id = await runtime.createContainer(sandbox, cri.ContainerConfig.create({ metadata: { name: "c" }, labels }));
+  const sandbox = await runtime.runPodSandbox(
+    cri.PodSandboxConfig.create({ metadata: { name: "web", uid: "u" }, labels }),
+    "",
+  );
+  const id = await runtime.createContainer(
+    sandbox,
+    cri.ContainerConfig.create({ metadata: { name: "c" }, labels }),
+  );
   await runtime.startContainer(id);
   const changes: string[] = [];
   let lists = 0;

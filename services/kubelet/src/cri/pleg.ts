@@ -5,7 +5,10 @@ import type { Runtime } from "./runtime.ts";
 
 /** The period without events, as upstream. */
 const RELIST_PERIOD_MS = 1_000;
-/** The relist period while the runtime delivers events. It catches what no event reports, such as a hung runtime. */
+/**
+ * The relist period while the runtime delivers events. It catches what no event reports, such as a
+ * hung runtime.
+ */
 const EVENTED_PERIOD_MS = 10_000;
 const UNHEALTHY_PERIOD_MS = 200;
 
@@ -17,9 +20,9 @@ export interface PlegDeps {
 }
 
 /**
- * The pod lifecycle event generator (PLEG): detects pod changes by relisting. It relists when the runtime reports a container exit, and
- * rarely otherwise. Without runtime events it relists once a second. `changed` is called for each pod whose change the kubelet didn't
- * cause.
+ * The pod lifecycle event generator (PLEG): detects pod changes by relisting. It relists when the
+ * runtime reports a container exit, and rarely otherwise. Without runtime events it relists once a
+ * second. `changed` is called for each pod whose change the kubelet didn't cause.
  */
 export async function runPleg(
   deps: PlegDeps,

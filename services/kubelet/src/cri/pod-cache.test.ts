@@ -11,8 +11,14 @@ test("a container's exit is reported to the pod worker even if a client has just
   const runtime = new FakeRuntime();
   const podCache = new PodCache(runtime as never, clock);
   const labels = { [LABEL.podUid]: "u" };
-  const sandbox = await runtime.runPodSandbox(cri.PodSandboxConfig.create({ metadata: { name: "web", uid: "u" }, labels }), "");
-  const id = await runtime.createContainer(sandbox, cri.ContainerConfig.create({ metadata: { name: "c" }, labels }));
+  const sandbox = await runtime.runPodSandbox(
+    cri.PodSandboxConfig.create({ metadata: { name: "web", uid: "u" }, labels }),
+    "",
+  );
+  const id = await runtime.createContainer(
+    sandbox,
+    cri.ContainerConfig.create({ metadata: { name: "c" }, labels }),
+  );
   await runtime.startContainer(id);
   assert.deepEqual(await podCache.relist(), ["u"]);
 

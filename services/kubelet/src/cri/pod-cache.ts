@@ -21,8 +21,9 @@ interface Cached {
 }
 
 /**
- * Caches the runtime state of all pods. Two list calls cover everything. Details such as exit codes and IPs are fetched only once per
- * container and state, because they don't change after that. Invariants:
+ * Caches the runtime state of all pods. Two list calls cover everything. Details such as exit codes
+ * and IPs are fetched only once per container and state, because they don't change after that.
+ * Invariants:
  * 1. `pods` contains no pod without containers and sandboxes.
  * 2. An observation never replaces one that began later.
  */
@@ -57,7 +58,8 @@ export class PodCache {
   }
 
   /**
-   * Reads the state of a pod for its worker. Since the worker knows the changes then, the next relist doesn't report them again.
+   * Reads the state of a pod for its worker. Since the worker knows the changes then, the next
+   * relist doesn't report them again.
    */
   async observe(uid: string): Promise<ObservedPod> {
     const atMs = this.clock.monotonic();
@@ -66,17 +68,29 @@ export class PodCache {
     return pod;
   }
 
-  /** Reads the state of a pod for other callers. The next relist still reports all changes to the pod's worker. */
+  /**
+   * Reads the state of a pod for other callers. The next relist still reports all changes to the
+   * pod's worker.
+   */
   async fetch(uid: string): Promise<ObservedPod> {
     const labels = { [LABEL.podUid]: uid };
-    const [sandboxes, containers] = await Promise.all([this.runtime.listPodSandboxes(labels), this.runtime.listContainers(labels)]);
+    const [sandboxes, containers] = await Promise.all([
+      this.runtime.listPodSandboxes(labels),
+      this.runtime.listContainers(labels),
+    ]);
     return this.assemble(uid, sandboxes, containers);
   }
 
-  /** Reads the state of all pods. Returns the UIDs of those that have changed since the last observation. */
+  /**
+   * Reads the state of all pods. Returns the UIDs of those that have changed since the last
+   * observation.
+   */
   async relist(): Promise<string[]> {
     const atMs = this.clock.monotonic();
-    const [sandboxes, containers] = await Promise.all([this.runtime.listPodSandboxes(), this.runtime.listContainers()]);
+    const [sandboxes, containers] = await Promise.all([
+      this.runtime.listPodSandboxes(),
+      this.runtime.listContainers(),
+    ]);
     const groups = group(sandboxes, containers);
     const changed: string[] = [];
     for (const [uid, found] of groups) {
@@ -111,7 +125,11 @@ export class PodCache {
     return true;
   }
 
-  private async assemble(uid: string, sandboxes: cri.PodSandbox[], containers: cri.Container[]): Promise<ObservedPod> {
+  private async assemble(
+    uid: string,
+    sandboxes: cri.PodSandbox[],
+    containers: cri.Container[],
+  ): Promise<ObservedPod> {
     const [observedSandboxes, observedContainers] = await Promise.all([
       Promise.all(sandboxes.map((s) => this.sandbox(s))),
       Promise.all(containers.map((c) => this.container(c))),
@@ -119,7 +137,9 @@ export class PodCache {
     const labels = sandboxes[0]?.labels ?? containers[0]?.labels ?? {};
     return {
       ...emptyObservation(uid, labels[LABEL.podName], labels[LABEL.podNamespace]),
-      sandboxes: observedSandboxes.sort((a, b) => b.attempt - a.attempt || b.createdAtMs - a.createdAtMs),
+      sandboxes: observedSandboxes.sort(
+        (a, b) => b.attempt - a.attempt || b.createdAtMs - a.createdAtMs,
+      ),
       containers: observedContainers
         .filter((c) => c !== undefined)
         .sort((a, b) => b.restartCount - a.restartCount || b.createdAtMs - a.createdAtMs),
@@ -130,7 +150,10 @@ export class PodCache {
     const ready = listed.state === cri.PodSandboxState.SANDBOX_READY;
     if (ready && !this.addresses.has(listed.id)) {
       const status = await this.runtime.podSandboxStatus(listed.id).catch(ignoreNotFound);
-      const ips = [status?.network?.ip ?? "", ...(status?.network?.additionalIps ?? []).map((a) => a.ip)].filter((ip) => ip !== "");
+      const ips = [
+        status?.network?.ip ?? "",
+        ...(status?.network?.additionalIps ?? []).map((a) => a.ip),
+      ].filter((ip) => ip !== "");
       // A sandbox may get its address late. It is read again in this case.
       if (ips.length > 0) this.addresses.set(listed.id, ips);
     }
@@ -162,8 +185,9 @@ export class PodCache {
 }
 
 /**
- * Ignores the error that a sandbox or container was removed after it was listed. Any other error makes the observation fail.
- * Otherwise a container could seem to be missing, and would be restarted.
+ * Ignores the error that a sandbox or container was removed after it was listed. Any other error
+ * makes the observation fail. Otherwise a container could seem to be missing, and would be
+ * restarted.
  */
 function ignoreNotFound(error: unknown): undefined {
   if (!isRpcNotFound(error)) throw error;
@@ -194,7 +218,10 @@ function group(sandboxes: cri.PodSandbox[], containers: cri.Container[]): Map<st
 
 function listedFingerprint(listed: Listed): string {
   return fingerprint({
-    sandboxes: listed.sandboxes.map((s) => ({ id: s.id, ready: s.state === cri.PodSandboxState.SANDBOX_READY })),
+    sandboxes: listed.sandboxes.map((s) => ({
+      id: s.id,
+      ready: s.state === cri.PodSandboxState.SANDBOX_READY,
+    })),
     containers: listed.containers.map((c) => ({ id: c.id, state: containerState(c.state) })),
   });
 }

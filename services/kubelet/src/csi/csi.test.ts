@@ -2,7 +2,15 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
-import { CSIDrivers, CSINodes, Nodes, PersistentVolumeClaims, PersistentVolumes, Pods, VolumeAttachments } from "@flotilla/api";
+import {
+  CSIDrivers,
+  CSINodes,
+  Nodes,
+  PersistentVolumeClaims,
+  PersistentVolumes,
+  Pods,
+  VolumeAttachments,
+} from "@flotilla/api";
 import { Code } from "@flotilla/rpc";
 import { eventually } from "@flotilla/testing";
 import type { KubeletConfig } from "../config.ts";
@@ -13,7 +21,12 @@ import { attachmentName } from "./requests.ts";
 
 const NAME = "toy.example.com";
 
-async function setUp(t: TestContext, attachRequired: boolean, config: Partial<KubeletConfig> = {}, volumeMode = "Filesystem") {
+async function setUp(
+  t: TestContext,
+  attachRequired: boolean,
+  config: Partial<KubeletConfig> = {},
+  volumeMode = "Filesystem",
+) {
   const k = await startHarness({ config: { podCIDRs: ["10.244.3.0/24"], ...config } });
   t.after(() => k.stop());
   await eventually("the node", () => k.node());
@@ -37,7 +50,8 @@ async function setUp(t: TestContext, attachRequired: boolean, config: Partial<Ku
   });
   const root = join(k.root, "kubelet");
   const usesIt = (name: string) => makePodWithClaim(name, "data");
-  const running = (name: string) => eventually(`${name} to run`, () => k.pod(name)?.status?.phase === "Running");
+  const running = (name: string) =>
+    eventually(`${name} to run`, () => k.pod(name)?.status?.phase === "Running");
   const gone = (name: string) => eventually(`${name} to be deleted`, () => !k.pod(name));
   return { ...k, kubeletRoot: root, usesIt, running, gone };
 }
@@ -46,10 +60,21 @@ async function setUp(t: TestContext, attachRequired: boolean, config: Partial<Ku
 describe("storage drivers", { concurrency: true }, () => {
   test("a driver registers, and its volume is staged once for two pods and unstaged after the last one", async (t) => {
     const k = await setUp(t, false);
-    const driver = await startCsiDriver(k.kubeletRoot, NAME, { maxVolumes: 5, topology: { "toy.example.com/rack": "r1" } });
+    const driver = await startCsiDriver(k.kubeletRoot, NAME, {
+      maxVolumes: 5,
+      topology: { "toy.example.com/rack": "r1" },
+    });
     t.after(() => driver.stop());
-    const entry = await eventually("the driver in CSINode", () => k.api.all(CSINodes)[0]?.spec?.drivers?.[0]);
-    assert.deepEqual(entry, { name: NAME, nodeID: `node-of-${NAME}`, topologyKeys: ["toy.example.com/rack"], allocatable: { count: 5 } });
+    const entry = await eventually(
+      "the driver in CSINode",
+      () => k.api.all(CSINodes)[0]?.spec?.drivers?.[0],
+    );
+    assert.deepEqual(entry, {
+      name: NAME,
+      nodeID: `node-of-${NAME}`,
+      topologyKeys: ["toy.example.com/rack"],
+      allocatable: { count: 5 },
+    });
     assert.equal(k.node()?.metadata.labels?.["toy.example.com/rack"], "r1");
     await eventually("the registration status", () => driver.statuses[0]?.pluginRegistered);
 
@@ -58,12 +83,19 @@ describe("storage drivers", { concurrency: true }, () => {
       await k.running(name);
     }
     const [a] = k.api.all(Pods);
-    const target = join(k.kubeletRoot, "pods", a!.metadata.uid!, "volumes/kubernetes.io~csi/v/mount");
+    const target = join(
+      k.kubeletRoot,
+      "pods",
+      a!.metadata.uid!,
+      "volumes/kubernetes.io~csi/v/mount",
+    );
     assert.equal(readFileSync(join(target, "name"), "utf8"), "disk-1");
     const published = driver.requests.find((request) => request.targetPath === target);
     assert.equal(published.volumeContext["csi.storage.k8s.io/pod.name"], "a");
     assert.equal(published.volumeContext.size, "L");
-    assert.deepEqual(k.api.all(Nodes)[0]!.status?.volumesInUse, [`kubernetes.io/csi/${NAME}^disk-1`]);
+    assert.deepEqual(k.api.all(Nodes)[0]!.status?.volumesInUse, [
+      `kubernetes.io/csi/${NAME}^disk-1`,
+    ]);
 
     for (const name of ["a", "b"]) {
       await k.api.delete(Pods, name, { namespace: "default" });
@@ -86,7 +118,9 @@ describe("storage drivers", { concurrency: true }, () => {
     await k.running("a");
     await k.api.delete(Nodes, NODE);
     await k.api.create(Nodes, { metadata: { name: NODE } });
-    await eventually("the volume", () => k.node()?.status?.volumesInUse?.includes(`kubernetes.io/csi/${NAME}^disk-1`));
+    await eventually("the volume", () =>
+      k.node()?.status?.volumesInUse?.includes(`kubernetes.io/csi/${NAME}^disk-1`),
+    );
   });
 
   test("a volume that definitely wasn't staged is not unstaged, but one that may have been is", async (t) => {
@@ -128,14 +162,19 @@ describe("storage drivers", { concurrency: true }, () => {
     const inUse = () => k.api.all(Nodes)[0]!.status?.volumesInUse ?? [];
     assert.deepEqual(inUse(), [`kubernetes.io/csi/${NAME}^disk-1`], "it must not be detached yet");
     broken = false;
-    await eventually("the driver unstages it", () => driver.calls.includes("unstage disk-1") && inUse().length === 0);
+    await eventually(
+      "the driver unstages it",
+      () => driver.calls.includes("unstage disk-1") && inUse().length === 0,
+    );
   });
 
   test("paths are translated for a driver that mounts the kubelet's directory at /var/lib/kubelet", async (t) => {
     const mounts: Record<string, string> = {};
     const k = await setUp(t, false, { hostPathMounts: mounts });
     mounts["/var/lib/kubelet"] = k.kubeletRoot;
-    const driver = await startCsiDriver(k.kubeletRoot, NAME, { kubeletDirectory: "/var/lib/kubelet" });
+    const driver = await startCsiDriver(k.kubeletRoot, NAME, {
+      kubeletDirectory: "/var/lib/kubelet",
+    });
     t.after(() => driver.stop());
     await k.api.create(Pods, k.usesIt("a"));
     await k.running("a");
@@ -148,23 +187,33 @@ describe("storage drivers", { concurrency: true }, () => {
 
   test("a driver with tokenRequests receives service account tokens as secrets", async (t) => {
     const k = await setUp(t, false);
-    const spec = { attachRequired: false, tokenRequests: [{ audience: "vault" }], serviceAccountTokenInSecrets: true };
+    const spec = {
+      attachRequired: false,
+      tokenRequests: [{ audience: "vault" }],
+      serviceAccountTokenInSecrets: true,
+    };
     await k.api.patch(CSIDrivers, NAME, { type: "merge", body: { spec } });
     const token = `header.${Buffer.from(JSON.stringify({ exp: 2_000_000_000 })).toString("base64url")}.signature`;
-    k.api.react("create", "serviceaccounts", () => ({ status: { token, expirationTimestamp: "2033-05-18T03:33:20Z" } }));
+    k.api.react("create", "serviceaccounts", () => ({
+      status: { token, expirationTimestamp: "2033-05-18T03:33:20Z" },
+    }));
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
     await k.api.create(Pods, k.usesIt("a"));
     await k.running("a");
     const { secrets, volumeContext } = driver.requests.find((request) => request.targetPath);
-    assert.equal(JSON.parse(secrets["csi.storage.k8s.io/serviceAccount.tokens"]).vault.token, token);
+    assert.equal(
+      JSON.parse(secrets["csi.storage.k8s.io/serviceAccount.tokens"]).vault.token,
+      token,
+    );
     assert.equal(volumeContext["csi.storage.k8s.io/serviceAccount.tokens"], undefined);
   });
 
   test("a pod waits for its driver, then until the volume is attached, and its events report it", async (t) => {
     const k = await setUp(t, true);
     await k.api.create(Pods, k.usesIt("a"));
-    const failedMount = (text: string) => eventually(text, () => k.events("FailedMount").some((e) => e.message?.includes(text)));
+    const failedMount = (text: string) =>
+      eventually(text, () => k.events("FailedMount").some((e) => e.message?.includes(text)));
     await failedMount(`driver name ${NAME} not found in the list of registered CSI drivers`);
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
@@ -191,16 +240,26 @@ describe("storage drivers", { concurrency: true }, () => {
     };
     await k.api.create(Pods, large(k.usesIt("a")));
     await k.running("a");
-    await k.api.patch(Pods, "a", { type: "merge", body: { spec: { activeDeadlineSeconds: 1 } } }, { namespace: "default" });
+    await k.api.patch(
+      Pods,
+      "a",
+      { type: "merge", body: { spec: { activeDeadlineSeconds: 1 } } },
+      { namespace: "default" },
+    );
     await eventually("a to fail", () => k.pod("a")?.status?.phase === "Failed");
     await k.api.create(Pods, large(makePod("b")));
-    await eventually("b to leave Pending", () => ["Running", "Failed"].includes(k.pod("b")?.status?.phase ?? ""));
+    await eventually("b to leave Pending", () =>
+      ["Running", "Failed"].includes(k.pod("b")?.status?.phase ?? ""),
+    );
     assert.equal(k.pod("b")!.status!.phase, "Running");
   });
 
   test("a pod fails if its node has reached a mutable volume limit", async (t) => {
     const k = await setUp(t, true);
-    await k.api.patch(CSIDrivers, NAME, { type: "merge", body: { spec: { nodeAllocatableUpdatePeriodSeconds: 600 } } });
+    await k.api.patch(CSIDrivers, NAME, {
+      type: "merge",
+      body: { spec: { nodeAllocatableUpdatePeriodSeconds: 600 } },
+    });
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
     k.api.seed(VolumeAttachments, {
@@ -222,15 +281,30 @@ describe("storage drivers", { concurrency: true }, () => {
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { expands: true, before });
     t.after(() => driver.stop());
     const inNamespace = { namespace: "default", subresource: "status" };
-    /** Does the same as the driver's controller: the volume is larger, and the claim waits for the node. */
+    /**
+     * Does the same as the driver's controller: the volume is larger, and the claim waits for the
+     * node.
+     */
     const grow = async (from: string, storage: string) => {
-      const conditions = ["FileSystemResizePending", "Other"].map((type) => ({ type, status: "True" }));
+      const conditions = ["FileSystemResizePending", "Other"].map((type) => ({
+        type,
+        status: "True",
+      }));
       const status = { capacity: { storage: from }, conditions };
-      await k.api.patch(PersistentVolumeClaims, "data", { type: "merge", body: { status } }, inNamespace);
-      await k.api.patch(PersistentVolumes, "v", { type: "merge", body: { spec: { capacity: { storage } } } });
+      await k.api.patch(
+        PersistentVolumeClaims,
+        "data",
+        { type: "merge", body: { status } },
+        inNamespace,
+      );
+      await k.api.patch(PersistentVolumes, "v", {
+        type: "merge",
+        body: { spec: { capacity: { storage } } },
+      });
     };
     const claim = () => k.api.all(PersistentVolumeClaims)[0]!.status!;
-    const has = (storage: string) => eventually(storage, () => claim().capacity?.["storage"] === storage);
+    const has = (storage: string) =>
+      eventually(storage, () => claim().capacity?.["storage"] === storage);
     const expansions = () => driver.requests.filter(({ capacityRange }) => capacityRange);
 
     await eventually("the driver", () => k.api.all(CSINodes)[0]?.spec?.drivers?.[0]);
@@ -243,17 +317,29 @@ describe("storage drivers", { concurrency: true }, () => {
       ["Other"],
     );
     const [{ volumePath, capacityRange }] = expansions();
-    assert.equal(volumePath, join(k.kubeletRoot, "pods", k.pod("a")!.metadata.uid!, "volumes/kubernetes.io~csi/v/mount"));
+    assert.equal(
+      volumePath,
+      join(k.kubeletRoot, "pods", k.pod("a")!.metadata.uid!, "volumes/kubernetes.io~csi/v/mount"),
+    );
     assert.equal(capacityRange.requiredBytes, 2 * 1024 ** 3);
     await eventually("both events", () => k.events("FileSystemResizeSuccessful").length === 2);
     const resized = k.events("FileSystemResizeSuccessful");
-    assert.deepEqual(resized.map(({ involvedObject }) => involvedObject.kind).sort(), ["PersistentVolumeClaim", "Pod"]);
-    assert.equal(resized[0]!.message, `MountVolume.NodeExpandVolume succeeded for volume "v" ${NODE}`);
+    assert.deepEqual(resized.map(({ involvedObject }) => involvedObject.kind).sort(), [
+      "PersistentVolumeClaim",
+      "Pod",
+    ]);
+    assert.equal(
+      resized[0]!.message,
+      `MountVolume.NodeExpandVolume succeeded for volume "v" ${NODE}`,
+    );
 
     rejection = { code: 9, message: "in use" };
     await grow("2Gi", "3Gi");
     const failed = await eventually("the failure", () => k.events("VolumeResizeFailed")[0]);
-    assert.match(failed.message!, /^NodeExpandVolume.NodeExpandVolume failed for volume "v" : .*code = FailedPrecondition desc = in use$/);
+    assert.match(
+      failed.message!,
+      /^NodeExpandVolume.NodeExpandVolume failed for volume "v" : .*code = FailedPrecondition desc = in use$/,
+    );
     await k.api.delete(Pods, "a", { namespace: "default" });
     await k.gone("a");
     rejection = undefined;
@@ -271,12 +357,29 @@ describe("storage drivers", { concurrency: true }, () => {
     t.after(() => driver.stop());
     await k.api.create(Pods, k.usesIt("a"));
     await k.running("a");
-    const status = { capacity: { storage: "1Gi" }, allocatedResourceStatuses: { storage: "NodeResizePending" } };
-    await k.api.patch(PersistentVolumeClaims, "data", { type: "merge", body: { status } }, { namespace: "default", subresource: "status" });
-    await k.api.patch(PersistentVolumes, "v", { type: "merge", body: { spec: { capacity: { storage: "2Gi" } } } });
+    const status = {
+      capacity: { storage: "1Gi" },
+      allocatedResourceStatuses: { storage: "NodeResizePending" },
+    };
+    await k.api.patch(
+      PersistentVolumeClaims,
+      "data",
+      { type: "merge", body: { status } },
+      { namespace: "default", subresource: "status" },
+    );
+    await k.api.patch(PersistentVolumes, "v", {
+      type: "merge",
+      body: { spec: { capacity: { storage: "2Gi" } } },
+    });
     const claim = () => k.api.all(PersistentVolumeClaims)[0]!.status!;
-    await eventually("the rejection", () => claim().allocatedResourceStatuses?.["storage"] === "NodeResizeInfeasible");
-    assert.match(claim().conditions!.find(({ type }) => type === "NodeResizeError")!.message!, /^failed to expand pvc with .*too large$/);
+    await eventually(
+      "the rejection",
+      () => claim().allocatedResourceStatuses?.["storage"] === "NodeResizeInfeasible",
+    );
+    assert.match(
+      claim().conditions!.find(({ type }) => type === "NodeResizeError")!.message!,
+      /^failed to expand pvc with .*too large$/,
+    );
   });
 
   test("a driver provides a raw volume as a device", async (t) => {
@@ -284,12 +387,17 @@ describe("storage drivers", { concurrency: true }, () => {
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
     const pod = k.usesIt("a");
-    Object.assign(pod.spec!.containers[0]!, { volumeMounts: [], volumeDevices: [{ name: "d", devicePath: "/dev/data" }] });
+    Object.assign(pod.spec!.containers[0]!, {
+      volumeMounts: [],
+      volumeDevices: [{ name: "d", devicePath: "/dev/data" }],
+    });
     await k.api.create(Pods, pod);
     await k.running("a");
     const { targetPath, volumeCapability } = driver.requests.at(-1);
     assert.equal(volumeCapability.accessType.$case, "block");
-    assert.deepEqual(k.runtime.byName("app")!.config.devices, [{ containerPath: "/dev/data", hostPath: targetPath, permissions: "mrw" }]);
+    assert.deepEqual(k.runtime.byName("app")!.config.devices, [
+      { containerPath: "/dev/data", hostPath: targetPath, permissions: "mrw" },
+    ]);
   });
 
   test("a driver that only supports an old version is rejected with the reason", async (t) => {
@@ -297,7 +405,10 @@ describe("storage drivers", { concurrency: true }, () => {
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { versions: ["0.3.0"] });
     t.after(() => driver.stop());
     const status = await eventually("the rejection", () => driver.statuses[0]);
-    assert.deepEqual(status, { pluginRegistered: false, error: `supported CSI versions are 1.x, the driver ${NAME} has 0.3.0` });
+    assert.deepEqual(status, {
+      pluginRegistered: false,
+      error: `supported CSI versions are 1.x, the driver ${NAME} has 0.3.0`,
+    });
     assert.deepEqual(k.api.all(CSINodes)[0]?.spec?.drivers, []);
   });
 });

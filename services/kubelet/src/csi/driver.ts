@@ -11,17 +11,32 @@ import {
   type NodeUnstageVolumeRequest,
 } from "@flotilla/rpc/csi";
 
-/** Upstream's timeout for one call. A driver that needs longer is called again and resumes its work. */
+/**
+ * Upstream's timeout for one call. A driver that needs longer is called again and resumes its work.
+ */
 const CALL_TIMEOUT_MS = 120_000;
 
 /** The fields of requests that contain paths. */
 const PATHS = new Set(["stagingTargetPath", "targetPath", "volumePath"]);
 
-/** After these errors, the operation may still be in progress, or may have completed with its response lost. */
-const UNCERTAIN: readonly number[] = [Code.CANCELLED, Code.DEADLINE_EXCEEDED, Code.RESOURCE_EXHAUSTED, Code.ABORTED, Code.UNAVAILABLE];
+/**
+ * After these errors, the operation may still be in progress, or may have completed with its
+ * response lost.
+ */
+const UNCERTAIN: readonly number[] = [
+  Code.CANCELLED,
+  Code.DEADLINE_EXCEEDED,
+  Code.RESOURCE_EXHAUSTED,
+  Code.ABORTED,
+  Code.UNAVAILABLE,
+];
 
-/** Whether a failed call has certainly changed nothing (see "Error Scheme" in the CSI specification). */
-export const isFinal = (error: unknown): boolean => error instanceof RpcError && !UNCERTAIN.includes(error.code);
+/**
+ * Whether a failed call has certainly changed nothing (see "Error Scheme" in the CSI
+ * specification).
+ */
+export const isFinal = (error: unknown): boolean =>
+  error instanceof RpcError && !UNCERTAIN.includes(error.code);
 
 /** The connection to the node service of a storage driver. */
 export class CsiDriver {
@@ -37,19 +52,28 @@ export class CsiDriver {
 
   info = (): Promise<NodeGetInfoResponse> => this.call(NodeService.nodeGetInfo, {});
   stage = (request: NodeStageVolumeRequest) => this.call(NodeService.nodeStageVolume, request);
-  unstage = (request: NodeUnstageVolumeRequest) => this.call(NodeService.nodeUnstageVolume, request);
-  publish = (request: NodePublishVolumeRequest) => this.call(NodeService.nodePublishVolume, request);
-  unpublish = (request: NodeUnpublishVolumeRequest) => this.call(NodeService.nodeUnpublishVolume, request);
+  unstage = (request: NodeUnstageVolumeRequest) =>
+    this.call(NodeService.nodeUnstageVolume, request);
+  publish = (request: NodePublishVolumeRequest) =>
+    this.call(NodeService.nodePublishVolume, request);
+  unpublish = (request: NodeUnpublishVolumeRequest) =>
+    this.call(NodeService.nodeUnpublishVolume, request);
   expand = (request: NodeExpandVolumeRequest) => this.call(NodeService.nodeExpandVolume, request);
 
   /** Whether a volume must be staged once per node before it is published to pods. */
-  stages = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.STAGE_UNSTAGE_VOLUME);
+  stages = (): Promise<boolean> =>
+    this.supports(NodeServiceCapability_RPC_Type.STAGE_UNSTAGE_VOLUME);
   /** Whether the node has to call the driver after a volume has grown. */
   expands = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.EXPAND_VOLUME);
   /** Whether the driver itself sets the group of the files to that of the pod. */
-  setsGroup = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
-  /** Whether the driver supports the SINGLE_NODE_SINGLE_WRITER and SINGLE_NODE_MULTI_WRITER access modes. */
-  supportsMultiWriter = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);
+  setsGroup = (): Promise<boolean> =>
+    this.supports(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
+  /**
+   * Whether the driver supports the SINGLE_NODE_SINGLE_WRITER and SINGLE_NODE_MULTI_WRITER access
+   * modes.
+   */
+  supportsMultiWriter = (): Promise<boolean> =>
+    this.supports(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);
 
   close(): void {
     this.channel.close();
@@ -69,8 +93,12 @@ export class CsiDriver {
   }
 
   private call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
-    const paths = Object.entries(request as Record<string, unknown>).filter(([field, path]) => PATHS.has(field) && path !== "");
-    const named = Object.fromEntries(paths.map(([field, path]) => [field, this.toDriverPath(path as string)]));
+    const paths = Object.entries(request as Record<string, unknown>).filter(
+      ([field, path]) => PATHS.has(field) && path !== "",
+    );
+    const named = Object.fromEntries(
+      paths.map(([field, path]) => [field, this.toDriverPath(path as string)]),
+    );
     return this.channel.call(method, { ...request, ...named }, { timeoutMs: CALL_TIMEOUT_MS });
   }
 }

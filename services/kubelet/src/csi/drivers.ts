@@ -8,7 +8,10 @@ interface Deps {
   onDeregistered(name: string): Promise<void>;
 }
 
-/** Owns the connections to storage drivers. Invariant: a driver is only used after it was published successfully. */
+/**
+ * Owns the connections to storage drivers. Invariant: a driver is only used after it was published
+ * successfully.
+ */
 export class CsiDrivers {
   private readonly deps: Deps;
   private readonly drivers = new Map<string, CsiDriver>();
@@ -21,9 +24,16 @@ export class CsiDrivers {
     return this.drivers;
   }
 
-  async onRegistered(name: string, socket: string, versions: readonly string[], toDriverPath: (path: string) => string): Promise<void> {
+  async onRegistered(
+    name: string,
+    socket: string,
+    versions: readonly string[],
+    toDriverPath: (path: string) => string,
+  ): Promise<void> {
     if (!versions.some((version) => /^v?1\./.test(version))) {
-      throw new Error(`supported CSI versions are 1.x, the driver ${name} has ${versions.join(", ") || "none"}`);
+      throw new Error(
+        `supported CSI versions are 1.x, the driver ${name} has ${versions.join(", ") || "none"}`,
+      );
     }
     const driver = new CsiDriver(this.deps.clock, socket, toDriverPath);
     try {

@@ -10,9 +10,15 @@ export interface NamespacedName {
   namespace?: string;
 }
 
-/** A CSI volume as a pod uses it. It comes from a PersistentVolume, or the pod's spec describes it (an inline volume). */
+/**
+ * A CSI volume as a pod uses it. It comes from a PersistentVolume, or the pod's spec describes it
+ * (an inline volume).
+ */
 export interface CsiVolumeSpec {
-  /** The name of the volume's directory: that of the PersistentVolume, or for an inline volume that of the volume in the pod. */
+  /**
+   * The name of the volume's directory: that of the PersistentVolume, or for an inline volume that
+   * of the volume in the pod.
+   */
   name: string;
   driver: string;
   handle: string;
@@ -36,7 +42,8 @@ export interface CsiVolumeSpec {
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 export const stagingDirName = (handle: string): string => sha256(handle);
 /** Returns the name of the VolumeAttachment object for a volume and a node. */
-export const attachmentName = (handle: string, driver: string, node: string): string => `csi-${sha256(handle + driver + node)}`;
+export const attachmentName = (handle: string, driver: string, node: string): string =>
+  `csi-${sha256(handle + driver + node)}`;
 
 export function csiVolumeSpec(
   pod: Pod,
@@ -65,7 +72,13 @@ export function csiVolumeSpec(
       claim: persistent.spec?.claimRef,
     };
   }
-  const { driver, fsType = "", volumeAttributes = {}, nodePublishSecretRef, readOnly: sourceReadOnly } = volume.csi!;
+  const {
+    driver,
+    fsType = "",
+    volumeAttributes = {},
+    nodePublishSecretRef,
+    readOnly: sourceReadOnly,
+  } = volume.csi!;
   return {
     name: volume.name,
     driver,
@@ -78,7 +91,9 @@ export function csiVolumeSpec(
     accessModes: ["ReadWriteOnce"],
     mountOptions: [],
     size: "0",
-    ...(nodePublishSecretRef ? { publishSecret: { ...nodePublishSecretRef, namespace: pod.metadata.namespace } } : {}),
+    ...(nodePublishSecretRef
+      ? { publishSecret: { ...nodePublishSecretRef, namespace: pod.metadata.namespace } }
+      : {}),
   };
 }
 
@@ -99,10 +114,20 @@ const MODES_BY_WRITERS: Record<string, Mode> = {
  * @param group the pod's fsGroup, if the driver applies it itself
  * @param supportsMultiWriter whether the driver has the SINGLE_NODE_MULTI_WRITER capability
  */
-export function buildCapability(use: CsiVolumeSpec, group: number | undefined, supportsMultiWriter: boolean): VolumeCapability {
-  const accessMode = { mode: (supportsMultiWriter ? MODES_BY_WRITERS : MODES)[use.accessModes[0] ?? "ReadWriteOnce"]! };
+export function buildCapability(
+  use: CsiVolumeSpec,
+  group: number | undefined,
+  supportsMultiWriter: boolean,
+): VolumeCapability {
+  const accessMode = {
+    mode: (supportsMultiWriter ? MODES_BY_WRITERS : MODES)[use.accessModes[0] ?? "ReadWriteOnce"]!,
+  };
   if (use.block) return { accessType: { $case: "block", value: {} }, accessMode };
-  const mount = { fsType: use.fsType, mountFlags: [...use.mountOptions], volumeMountGroup: group === undefined ? "" : String(group) };
+  const mount = {
+    fsType: use.fsType,
+    mountFlags: [...use.mountOptions],
+    volumeMountGroup: group === undefined ? "" : String(group),
+  };
   return { accessType: { $case: "mount", value: mount }, accessMode };
 }
 
@@ -121,5 +146,8 @@ export function podInfo(pod: Pod, inline: boolean): Record<string, string> {
 export function needsFsGroup(use: CsiVolumeSpec, driver: CSIDriver | undefined): boolean {
   const policy = driver?.spec?.fsGroupPolicy ?? "ReadWriteOnceWithFSType";
   if (use.block || use.readOnly || policy === "None") return false;
-  return policy === "File" || (use.fsType !== "" && use.accessModes.some((mode) => mode.startsWith("ReadWriteOnce")));
+  return (
+    policy === "File" ||
+    (use.fsType !== "" && use.accessModes.some((mode) => mode.startsWith("ReadWriteOnce")))
+  );
 }

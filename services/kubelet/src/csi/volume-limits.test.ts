@@ -15,7 +15,10 @@ test("a driver's volume limit is polled at its CSIDriver's period, even after a 
       clock,
       log: silentLogger,
       drivers: () => new Map(Object.keys(periods).map((name) => [name, {} as CsiDriver])),
-      csiDriver: async (name) => ({ metadata: { name }, spec: { nodeAllocatableUpdatePeriodSeconds: periods[name] } }),
+      csiDriver: async (name) => ({
+        metadata: { name },
+        spec: { nodeAllocatableUpdatePeriodSeconds: periods[name] },
+      }),
       updateLimit: async (name) => {
         polled.push(name);
         if (polled.length === 1) throw new Error("busy");

@@ -16,10 +16,14 @@ interface Deps {
 }
 
 /**
- * Keeps the node's volume limits up to date (KEP-4876). They change when other devices are attached to the node. A driver is polled every
- * nodeAllocatableUpdatePeriodSeconds, if its CSIDriver sets that.
+ * Keeps the node's volume limits up to date (KEP-4876). They change when other devices are attached
+ * to the node. A driver is polled every nodeAllocatableUpdatePeriodSeconds, if its CSIDriver sets
+ * that.
  */
-export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateLimit: report }: Deps, signal: AbortSignal): Promise<void> {
+export async function syncVolumeLimits(
+  { clock, log, drivers, csiDriver, updateLimit: report }: Deps,
+  signal: AbortSignal,
+): Promise<void> {
   const queriedMs = new Map<string, number>();
   while (!signal.aborted) {
     await sleep(clock, POLL_INTERVAL_MS, signal);
@@ -27,11 +31,18 @@ export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateL
       try {
         const periodSeconds = (await csiDriver(name))?.spec?.nodeAllocatableUpdatePeriodSeconds;
         const nowMs = clock.monotonic();
-        if (!periodSeconds || nowMs - (queriedMs.get(name) ?? Number.NEGATIVE_INFINITY) < Number(periodSeconds) * 1_000) continue;
+        if (
+          !periodSeconds ||
+          nowMs - (queriedMs.get(name) ?? Number.NEGATIVE_INFINITY) < Number(periodSeconds) * 1_000
+        )
+          continue;
         queriedMs.set(name, nowMs);
         await report(name, driver);
       } catch (error) {
-        log.debug("could not update the node's volume limit", { driver: name, why: formatError(error) });
+        log.debug("could not update the node's volume limit", {
+          driver: name,
+          why: formatError(error),
+        });
       }
     }
   }

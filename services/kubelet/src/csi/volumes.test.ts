@@ -1,11 +1,22 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { PersistentVolume, VolumeAttachment } from "@flotilla/api";
-import { VolumeCapability_AccessMode_Mode as Mode, type NodePublishVolumeRequest } from "@flotilla/rpc/csi";
+import {
+  VolumeCapability_AccessMode_Mode as Mode,
+  type NodePublishVolumeRequest,
+} from "@flotilla/rpc/csi";
 import type { Pod } from "../pods/pod.ts";
 import { csiVolumeSpec, stagingDirName } from "./requests.ts";
 import { CsiVolumes } from "./volumes.ts";
@@ -14,7 +25,10 @@ import { CsiVolumes } from "./volumes.ts";
 function setUp(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "kubelet-csi-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
-  const attachment: VolumeAttachment = { metadata: {}, status: { attached: true } } as VolumeAttachment;
+  const attachment: VolumeAttachment = {
+    metadata: {},
+    status: { attached: true },
+  } as VolumeAttachment;
   const state = {
     listed: [] as string[],
     modes: [] as unknown[],
@@ -29,7 +43,8 @@ function setUp(t: TestContext) {
     supportsMultiWriter: async () => state.supportsMultiWriter,
     stage: nothing,
     unstage: async () => assert.notEqual(state.stuck, "unstage"),
-    publish: async ({ volumeCapability }: NodePublishVolumeRequest) => state.modes.push(volumeCapability?.accessMode?.mode),
+    publish: async ({ volumeCapability }: NodePublishVolumeRequest) =>
+      state.modes.push(volumeCapability?.accessMode?.mode),
     unpublish: async ({ volumeId }: { volumeId: string }) => assert.notEqual(volumeId, state.stuck),
   };
   const inUse = async (names: readonly string[]) => {
@@ -40,9 +55,14 @@ function setUp(t: TestContext) {
   const volumes = start();
   const mount = (name: string, accessModes = ["ReadWriteOnce"], uid = name) => {
     const pod = { metadata: { uid } } as Pod;
-    const volume: PersistentVolume = { metadata: { name }, spec: { accessModes, csi: { driver: "toy", volumeHandle: name } } };
+    const volume: PersistentVolume = {
+      metadata: { name },
+      spec: { accessModes, csi: { driver: "toy", volumeHandle: name } },
+    };
     const objects = { csiDriver: nothing, attachment: async () => attachment };
-    return volumes.mount(pod, csiVolumeSpec(pod, { name }, volume, false, false), { objects } as never);
+    return volumes.mount(pod, csiVolumeSpec(pod, { name }, volume, false, false), {
+      objects,
+    } as never);
   };
   /** Makes the API server reject reports while `work` runs, and expects `work` to fail. */
   const offline = async (work: () => Promise<unknown>) => {
@@ -112,11 +132,18 @@ test("a driver gets the first access mode, and single- or multi-writer if it sup
   w.state.supportsMultiWriter = true;
   await w.mount("b", ["ReadWriteOnce"]);
   await w.mount("c", ["ReadWriteOncePod"]);
-  assert.deepEqual(w.state.modes, [Mode.SINGLE_NODE_WRITER, Mode.SINGLE_NODE_MULTI_WRITER, Mode.SINGLE_NODE_SINGLE_WRITER]);
+  assert.deepEqual(w.state.modes, [
+    Mode.SINGLE_NODE_WRITER,
+    Mode.SINGLE_NODE_MULTI_WRITER,
+    Mode.SINGLE_NODE_SINGLE_WRITER,
+  ]);
 });
 
 test("an I/O error doesn't make a volume count as unmounted or unused", async (t) => {
-  for (const broken of ["pods/a/volumes/kubernetes.io~csi", "pods/a/volumes/kubernetes.io~csi/a/vol_data.json"]) {
+  for (const broken of [
+    "pods/a/volumes/kubernetes.io~csi",
+    "pods/a/volumes/kubernetes.io~csi/a/vol_data.json",
+  ]) {
     const w = setUp(t);
     await w.mount("a");
     const path = join(w.root, broken);
@@ -130,8 +157,13 @@ test("an I/O error doesn't make a volume count as unmounted or unused", async (t
 
 const skip = process.getuid?.() !== 0 && "needs root";
 
-test("a volume keeps its data if the driver reports success but leaves it mounted", { skip }, async (t) => {
-  for (const left of ["pods/a/volumes/kubernetes.io~csi/a/mount", `plugins/kubernetes.io/csi/toy/${stagingDirName("a")}/globalmount`]) {
+test("a volume keeps its data if the driver reports success but leaves it mounted", {
+  skip,
+}, async (t) => {
+  for (const left of [
+    "pods/a/volumes/kubernetes.io~csi/a/mount",
+    `plugins/kubernetes.io/csi/toy/${stagingDirName("a")}/globalmount`,
+  ]) {
     const w = setUp(t);
     w.state.stages = true;
     await w.mount("a");

@@ -30,7 +30,9 @@ export interface CsiSource {
   attachment(name: string): Promise<VolumeAttachment | undefined>;
 }
 
-/** Sources for what a driver may need about a pod: its secrets, and tokens of its service account. */
+/**
+ * Sources for what a driver may need about a pod: its secrets, and tokens of its service account.
+ */
 export interface CsiSources {
   objects: ObjectSource;
   token(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string>;
@@ -45,7 +47,10 @@ export interface CsiDeps {
   expansion: Omit<ExpansionDeps, "nodeName">;
 }
 
-/** The vol_data.json next to each mounted volume. A kubelet needs it to unmount the volume after a restart. */
+/**
+ * The vol_data.json next to each mounted volume. A kubelet needs it to unmount the volume after a
+ * restart.
+ */
 interface VolumeData {
   driverName: string;
   volumeHandle: string;
@@ -57,15 +62,21 @@ const CSI_VOLUMES_DIR = "kubernetes.io~csi";
 const PLUGINS = "plugins/kubernetes.io/csi";
 const DATA = "vol_data.json";
 
-/** Any other error must fail the caller. Otherwise a volume would count as unused, and be detached while it is mounted. */
+/**
+ * Any other error must fail the caller. Otherwise a volume would count as unused, and be detached
+ * while it is mounted.
+ */
 const undefinedIfAbsent = ignoreErrorCodes("ENOENT", "ENOTDIR");
-const namesIn = async (directory: string): Promise<string[]> => (await readdir(directory).catch(undefinedIfAbsent)) ?? [];
+const namesIn = async (directory: string): Promise<string[]> =>
+  (await readdir(directory).catch(undefinedIfAbsent)) ?? [];
 
 /**
  * Mounts and unmounts the volumes of storage drivers on this node. Invariants:
- * 1. Before a driver is called for a volume, the volume's data are on disk, and the cluster knows that it is in use.
- * 2. A volume is staged as long as any pod of this node uses it. If a driver then fails to unstage it, `unused` remembers it on disk until
- *    that succeeds, so that the pod can be deleted and a kubelet restart forgets nothing.
+ * 1. Before a driver is called for a volume, the volume's data are on disk, and the cluster knows
+ *    that it is in use.
+ * 2. A volume is staged as long as any pod of this node uses it. If a driver then fails to unstage
+ *    it, `unused` remembers it on disk until that succeeds, so that the pod can be deleted and a
+ *    kubelet restart forgets nothing.
  * 3. Calls for the same volume run one after another.
  */
 export class CsiVolumes {
@@ -91,10 +102,15 @@ export class CsiVolumes {
   }
 
   /**
-   * Mounts a volume for a pod. Returns its path, and whether the kubelet still has to set the group of its files. @throws Error
-   * if this isn't possible yet
+   * Mounts a volume for a pod. Returns its path, and whether the kubelet still has to set the group
+   * of its files.
+   * @throws Error if this isn't possible yet
    */
-  mount(pod: Pod, use: CsiVolumeSpec, sources: CsiSources & { objects: CsiSource }): Promise<{ path: string; needsFsGroup: boolean }> {
+  mount(
+    pod: Pod,
+    use: CsiVolumeSpec,
+    sources: CsiSources & { objects: CsiSource },
+  ): Promise<{ path: string; needsFsGroup: boolean }> {
     return this.withVolumeLock(use, async () => {
       const driver = this.driver(use.driver, "mounter.SetUpAt failed to get CSI client: ");
       const csiDriver = await sources.objects.csiDriver(use.driver);
@@ -104,24 +120,47 @@ export class CsiVolumes {
       const delegated = group !== undefined && (await driver.setsGroup());
       const result = { path, needsFsGroup: !delegated && needsFsGroup(use, csiDriver) };
       const mounted = this.ready.has(key);
-      const claim = use.claim && (await sources.objects.claim(use.claim.namespace ?? "", use.claim.name ?? ""));
-      if (mounted && !csiDriver?.spec?.requiresRepublish && !this.expansion.isDue(use, claim)) return result;
+      const claim =
+        use.claim && (await sources.objects.claim(use.claim.namespace ?? "", use.claim.name ?? ""));
+      if (mounted && !csiDriver?.spec?.requiresRepublish && !this.expansion.isDue(use, claim))
+        return result;
       const staged = !use.inline && (await driver.stages());
-      const data: VolumeData = { driverName: use.driver, volumeHandle: use.handle, inline: use.inline, staged };
-      const volumeCapability = buildCapability(use, delegated ? group : undefined, await driver.supportsMultiWriter());
+      const data: VolumeData = {
+        driverName: use.driver,
+        volumeHandle: use.handle,
+        inline: use.inline,
+        staged,
+      };
+      const volumeCapability = buildCapability(
+        use,
+        delegated ? group : undefined,
+        await driver.supportsMultiWriter(),
+      );
       const stagingTargetPath = staged ? this.staging(data) : "";
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
       const expand = (volumePath: string) =>
-        this.expansion.expand(expanderOf(driver, { ...at, volumePath }, use, sources), { pod, use, claim, mounted });
+        this.expansion.expand(expanderOf(driver, { ...at, volumePath }, use, sources), {
+          pod,
+          use,
+          claim,
+          mounted,
+        });
       if (mounted && !csiDriver?.spec?.requiresRepublish) {
         await expand(path);
         return result;
       }
       checkMode(use, csiDriver);
-      if (use.accessModes.includes("ReadWriteOncePod") && (await this.othersWith(pod.metadata.uid, data)).length > 0)
-        throw new Error("volume uses the ReadWriteOncePod access mode and is already in use by another pod");
+      if (
+        use.accessModes.includes("ReadWriteOncePod") &&
+        (await this.othersWith(pod.metadata.uid, data)).length > 0
+      )
+        throw new Error(
+          "volume uses the ReadWriteOncePod access mode and is already in use by another pod",
+        );
       const needsAttachment = !use.inline && csiDriver?.spec?.attachRequired !== false;
-      const publishContext = needsAttachment ? await this.attached(pod, use, csiDriver, sources.objects) : {};
+      const publishContext = needsAttachment
+        ? await this.attached(pod, use, csiDriver, sources.objects)
+        : {};
       this.record(pod.metadata.uid, use.name).save(data);
       await this.unused(data).remove();
       await this.reportVolumesInUse();
@@ -144,8 +183,17 @@ export class CsiVolumes {
       const inSecrets = csiDriver?.spec?.serviceAccountTokenInSecrets === true;
       const podContext = csiDriver?.spec?.podInfoOnMount ? podInfo(pod, use.inline) : {};
       const volumeContext = { ...use.attributes, ...podContext, ...(inSecrets ? {} : tokens) };
-      const secrets = { ...(await secretsOf(use.publishSecret, sources)), ...(inSecrets ? tokens : {}) };
-      await driver.publish({ ...common, targetPath: path, readonly: use.readOnly, secrets, volumeContext });
+      const secrets = {
+        ...(await secretsOf(use.publishSecret, sources)),
+        ...(inSecrets ? tokens : {}),
+      };
+      await driver.publish({
+        ...common,
+        targetPath: path,
+        readonly: use.readOnly,
+        secrets,
+        volumeContext,
+      });
       await expand(path);
       this.ready.add(key);
       return result;
@@ -153,18 +201,23 @@ export class CsiVolumes {
   }
 
   /**
-   * Unmounts all CSI volumes of a pod. Rejects if a driver fails or isn't registered. The pod's directory has to stay until this
-   * succeeds.
+   * Unmounts all CSI volumes of a pod. Rejects if a driver fails or isn't registered. The pod's
+   * directory has to stay until this succeeds.
    */
   async unmount(uid: string): Promise<void> {
-    const names = await readdir(join(this.root, "pods", uid, "volumes", CSI_VOLUMES_DIR)).catch(undefinedIfAbsent);
+    const names = await readdir(join(this.root, "pods", uid, "volumes", CSI_VOLUMES_DIR)).catch(
+      undefinedIfAbsent,
+    );
     if (!names) return;
     for (const name of names) {
       const data = this.record(uid, name).load();
       if (!data) continue;
-      await this.withVolumeLock({ driver: data.driverName, handle: data.volumeHandle }, () => this.release(uid, name, data));
+      await this.withVolumeLock({ driver: data.driverName, handle: data.volumeHandle }, () =>
+        this.release(uid, name, data),
+      );
     }
-    // If the directory is empty, an earlier attempt has unmounted everything, but may have failed to report it.
+    // If the directory is empty, an earlier attempt has unmounted everything, but may have failed
+    // to report it.
     await this.reportVolumesInUse();
   }
 
@@ -172,16 +225,19 @@ export class CsiVolumes {
     const driver = this.driver(data.driverName);
     const targetPath = join(this.dir(uid, name), "mount");
     await driver.unpublish({ volumeId: data.volumeHandle, targetPath });
-    assertNoMountsIn(this.dir(uid, name)); // if the driver is wrong, the volume's data would be deleted below
+    // If the driver is wrong, the volume's data would be deleted below.
+    assertNoMountsIn(this.dir(uid, name));
     this.ready.delete(`${uid}/${name}`);
     const others = await this.othersWith(uid, data);
-    if (others.length === 0) this.expansion.forget({ driver: data.driverName, handle: data.volumeHandle });
+    if (others.length === 0)
+      this.expansion.forget({ driver: data.driverName, handle: data.volumeHandle });
     if (data.staged && others.length === 0) {
       this.unused(data).save(data);
       await this.unstage(data).catch(() => {}); // unstageUnused retries it, and reports the error
     }
     await rm(this.dir(uid, name), { recursive: true, force: true });
-    this.mustReport = true; // another volume of the pod may fail to unmount, which mustn't keep this one attached
+    // Another volume of the pod may fail to unmount, which mustn't keep this one attached.
+    this.mustReport = true;
   }
 
   private async unstage(data: VolumeData): Promise<void> {
@@ -192,8 +248,8 @@ export class CsiVolumes {
   }
 
   /**
-   * Retries failed unstage operations, unless a pod uses them meanwhile. It also repeats a failed report
-   * of the volumes in use, without which they would stay attached to this node forever.
+   * Retries failed unstage operations, unless a pod uses them meanwhile. It also repeats a failed
+   * report of the volumes in use, without which they would stay attached to this node forever.
    * @throws the last driver's error, after all volumes have been tried
    */
   async unstageUnused(): Promise<void> {
@@ -201,7 +257,10 @@ export class CsiVolumes {
     let failure: unknown;
     for (const data of left) {
       const use = { driver: data.driverName, handle: data.volumeHandle };
-      await this.withVolumeLock(use, async () => this.unused(data).load() && this.unstage(data)).catch((error) => {
+      await this.withVolumeLock(
+        use,
+        async () => this.unused(data).load() && this.unstage(data),
+      ).catch((error) => {
         failure = error;
       });
     }
@@ -213,7 +272,8 @@ export class CsiVolumes {
     const dirs = await namesIn(join(this.root, PLUGINS));
     const staged = dirs.map(async (driver) =>
       (await namesIn(join(this.root, PLUGINS, driver))).flatMap(
-        (volume) => new Checkpoint<VolumeData>(join(this.root, PLUGINS, driver, volume, DATA)).load() ?? [],
+        (volume) =>
+          new Checkpoint<VolumeData>(join(this.root, PLUGINS, driver, volume, DATA)).load() ?? [],
       ),
     );
     return (await Promise.all(staged)).flat();
@@ -221,7 +281,8 @@ export class CsiVolumes {
 
   /**
    * Returns the metadata that the attachment of the volume has produced.
-   * @throws Error if the volume isn't attached yet; PodRejection if the attach limit is lower than the scheduler saw (KEP-4876)
+   * @throws Error if the volume isn't attached yet; PodRejection if the attach limit is lower than
+   *   the scheduler saw (KEP-4876)
    */
   private async attached(
     pod: Pod,
@@ -229,35 +290,55 @@ export class CsiVolumes {
     csiDriver: CSIDriver | undefined,
     source: CsiSource,
   ): Promise<Record<string, string>> {
-    const attachment = await source.attachment(attachmentName(use.handle, use.driver, this.nodeName)).catch((error) => {
-      // A node may only read its own attachments, so one that doesn't exist yet is Forbidden too.
-      if (isApiError(error, "Forbidden")) return undefined;
-      throw error;
-    });
-    // A detach in progress would remove the volume from under the new pod. A new attachment is created afterwards.
+    const attachment = await source
+      .attachment(attachmentName(use.handle, use.driver, this.nodeName))
+      .catch((error) => {
+        // A node may only read its own attachments, so one that doesn't exist yet is Forbidden too.
+        if (isApiError(error, "Forbidden")) return undefined;
+        throw error;
+      });
+    // A detach in progress would remove the volume from under the new pod. A new attachment is
+    // created afterwards.
     if (attachment?.metadata.deletionTimestamp && !this.record(pod.metadata.uid, use.name).load())
       throw new Error("volume attachment is being deleted");
     if (attachment?.status?.attached) return attachment.status.attachmentMetadata ?? {};
     const { message: why, errorCode } = attachment?.status?.attachError ?? {};
-    if (errorCode === Code.RESOURCE_EXHAUSTED && csiDriver?.spec?.nodeAllocatableUpdatePeriodSeconds) {
+    if (
+      errorCode === Code.RESOURCE_EXHAUSTED &&
+      csiDriver?.spec?.nodeAllocatableUpdatePeriodSeconds
+    ) {
       await this.deps.updateLimit(use.driver, this.driver(use.driver));
       const message = `Node has reached its volume attachment limit, rejecting pod. unattached volumes=[${use.name}]: ${why}`;
       throw new PodRejectionError("VolumeAttachmentLimitExceeded", message);
     }
-    throw new Error(why ? `volume is not attached: ${why}` : `waiting for the volume ${use.name} to be attached to node ${this.nodeName}`);
+    throw new Error(
+      why
+        ? `volume is not attached: ${why}`
+        : `waiting for the volume ${use.name} to be attached to node ${this.nodeName}`,
+    );
   }
 
   /** @param step begins the error message */
   private driver(name: string, step = ""): CsiDriver {
     const driver = this.deps.driver(name);
     if (driver) return driver;
-    throw new Error(`kubernetes.io/csi: ${step}driver name ${name} not found in the list of registered CSI drivers`);
+    throw new Error(
+      `kubernetes.io/csi: ${step}driver name ${name} not found in the list of registered CSI drivers`,
+    );
   }
 
   /** Returns the other pods of this node that use the volume. */
-  private async othersWith(uid: string, { driverName, volumeHandle }: VolumeData): Promise<{ uid: string }[]> {
+  private async othersWith(
+    uid: string,
+    { driverName, volumeHandle }: VolumeData,
+  ): Promise<{ uid: string }[]> {
     const records = await this.podVolumes();
-    return records.filter((one) => one.data.driverName === driverName && one.data.volumeHandle === volumeHandle && one.uid !== uid);
+    return records.filter(
+      (one) =>
+        one.data.driverName === driverName &&
+        one.data.volumeHandle === volumeHandle &&
+        one.uid !== uid,
+    );
   }
 
   private async podVolumes(): Promise<{ uid: string; data: VolumeData }[]> {
@@ -271,16 +352,23 @@ export class CsiVolumes {
     return records;
   }
 
-  /** Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` retries it. */
+  /**
+   * Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` retries
+   * it.
+   */
   resyncVolumesInUse(): Promise<void> {
-    // An in-flight report may still go to the old Node object, so the cache is cleared only after it completes.
+    // An in-flight report may still go to the old Node object, so the cache is cleared only after
+    // it completes.
     void this.statusUpdates.runExclusive(() => {
       this.reported = undefined;
     });
     return this.reportVolumesInUse().catch(() => {});
   }
 
-  /** Reports are serialized, because an older list that arrived last would remain in the node's status. */
+  /**
+   * Reports are serialized, because an older list that arrived last would remain in the node's
+   * status.
+   */
   private reportVolumesInUse(): Promise<void> {
     return this.statusUpdates.runExclusive(() =>
       this.report().catch((error) => {
@@ -295,19 +383,29 @@ export class CsiVolumes {
     this.mustReport = false;
     const records = (await this.podVolumes()).flatMap(({ data }) => (data.inline ? [] : data));
     const all = [...records, ...(await this.pendingUnstage())];
-    const names = [...new Set(all.map(({ driverName, volumeHandle }) => csiVolumeName(driverName, volumeHandle)))].sort();
+    const names = [
+      ...new Set(
+        all.map(({ driverName, volumeHandle }) => csiVolumeName(driverName, volumeHandle)),
+      ),
+    ].sort();
     if (this.reported === names.join("\n")) return;
     await this.deps.inUse(names);
     this.reported = names.join("\n");
   }
 
-  private dir = (uid: string, name: string): string => join(this.root, "pods", uid, "volumes", CSI_VOLUMES_DIR, name);
-  private record = (uid: string, name: string) => new Checkpoint<VolumeData>(join(this.dir(uid, name), DATA));
-  private unused = (data: VolumeData) => new Checkpoint<VolumeData>(join(dirname(this.staging(data)), DATA));
+  private dir = (uid: string, name: string): string =>
+    join(this.root, "pods", uid, "volumes", CSI_VOLUMES_DIR, name);
+  private record = (uid: string, name: string) =>
+    new Checkpoint<VolumeData>(join(this.dir(uid, name), DATA));
+  private unused = (data: VolumeData) =>
+    new Checkpoint<VolumeData>(join(dirname(this.staging(data)), DATA));
   private staging = ({ driverName, volumeHandle }: VolumeData): string =>
     join(this.root, PLUGINS, driverName, stagingDirName(volumeHandle), "globalmount");
 
-  private withVolumeLock<T>({ driver, handle }: { driver: string; handle: string }, work: () => Promise<T>): Promise<T> {
+  private withVolumeLock<T>(
+    { driver, handle }: { driver: string; handle: string },
+    work: () => Promise<T>,
+  ): Promise<T> {
     return this.volumeLocks.runExclusive(`${driver}^${handle}`, work);
   }
 }
@@ -316,27 +414,52 @@ function checkMode({ inline, driver }: CsiVolumeSpec, csiDriver: CSIDriver | und
   const modes = csiDriver?.spec?.volumeLifecycleModes ?? ["Persistent"];
   const mode = inline ? "Ephemeral" : "Persistent";
   if (modes.includes(mode)) return;
-  throw new Error(`volume mode "${mode}" not supported by driver ${driver} (only supports ${JSON.stringify(modes)})`);
+  throw new Error(
+    `volume mode "${mode}" not supported by driver ${driver} (only supports ${JSON.stringify(modes)})`,
+  );
 }
 
 type ExpandTarget = Omit<NodeExpandVolumeRequest, "capacityRange" | "secrets">;
 
-const expanderOf = (driver: CsiDriver, target: ExpandTarget, use: CsiVolumeSpec, sources: CsiSources): Expander => ({
+const expanderOf = (
+  driver: CsiDriver,
+  target: ExpandTarget,
+  use: CsiVolumeSpec,
+  sources: CsiSources,
+): Expander => ({
   expands: () => driver.expands(),
   expand: async (requiredBytes) =>
-    driver.expand({ ...target, capacityRange: { requiredBytes, limitBytes: 0 }, secrets: await secretsOf(use.expandSecret, sources) }),
+    driver.expand({
+      ...target,
+      capacityRange: { requiredBytes, limitBytes: 0 },
+      secrets: await secretsOf(use.expandSecret, sources),
+    }),
   isFinal,
 });
 
-async function secretsOf(ref: NamespacedName | undefined, { objects }: CsiSources): Promise<Record<string, string>> {
+async function secretsOf(
+  ref: NamespacedName | undefined,
+  { objects }: CsiSources,
+): Promise<Record<string, string>> {
   if (!ref?.name) return {};
   const secret = await objects.secret(ref.namespace ?? "", ref.name);
   if (!secret) throw new Error(`secret "${ref.name}" not found`);
-  return Object.fromEntries(Object.entries(secret.data ?? {}).map(([key, value]) => [key, Buffer.from(value, "base64").toString()]));
+  return Object.fromEntries(
+    Object.entries(secret.data ?? {}).map(([key, value]) => [
+      key,
+      Buffer.from(value, "base64").toString(),
+    ]),
+  );
 }
 
-/** Creates tokens of the pod's service account for the audiences that the driver's CSIDriver lists. */
-async function tokensFor(pod: Pod, driver: CSIDriver | undefined, sources: CsiSources): Promise<Record<string, string>> {
+/**
+ * Creates tokens of the pod's service account for the audiences that the driver's CSIDriver lists.
+ */
+async function tokensFor(
+  pod: Pod,
+  driver: CSIDriver | undefined,
+  sources: CsiSources,
+): Promise<Record<string, string>> {
   const requests = driver?.spec?.tokenRequests ?? [];
   if (requests.length === 0) return {};
   const tokens = await Promise.all(
@@ -350,6 +473,8 @@ async function tokensFor(pod: Pod, driver: CSIDriver | undefined, sources: CsiSo
 
 /** Returns the expiration time from a token's claims. */
 function expiryOf(token: string): string {
-  const { exp } = JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString() || "{}") as { exp?: number };
+  const { exp } = JSON.parse(
+    Buffer.from(token.split(".")[1] ?? "", "base64url").toString() || "{}",
+  ) as { exp?: number };
   return new Date((exp ?? 0) * 1_000).toISOString();
 }

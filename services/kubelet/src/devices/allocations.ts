@@ -11,7 +11,10 @@ export interface Allocation {
 
 export interface DeviceState {
   allocations: Allocation[];
-  /** Resources that plugins have registered before. The node offers none of them until the plugin has registered again. */
+  /**
+   * Resources that plugins have registered before. The node offers none of them until the plugin
+   * has registered again.
+   */
   resources: string[];
 }
 

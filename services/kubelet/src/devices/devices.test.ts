@@ -26,15 +26,21 @@ after(async () => {
   await h.stop();
 });
 
-const offered = () => [h.node()?.status?.capacity?.[TOY], h.node()?.status?.allocatable?.[TOY]].join("/");
+const offered = () =>
+  [h.node()?.status?.capacity?.[TOY], h.node()?.status?.allocatable?.[TOY]].join("/");
 const podRequesting = (name: string, count: string) => {
   const resources = { limits: { [TOY]: count }, requests: { [TOY]: count } };
-  return makePod(name, { containers: [{ name, image: "app:v1", imagePullPolicy: "IfNotPresent", resources }] } as never);
+  return makePod(name, {
+    containers: [{ name, image: "app:v1", imagePullPolicy: "IfNotPresent", resources }],
+  } as never);
 };
 
 test("the node counts all devices of a registered plugin, and offers the healthy ones to pods", async () => {
   await eventually("the devices", () => offered() === "3/2");
-  await assert.rejects(plugin.register("v9"), /requested API version "v9" is not supported by kubelet. Supported version is "v1beta1"/);
+  await assert.rejects(
+    plugin.register("v9"),
+    /requested API version "v9" is not supported by kubelet. Supported version is "v1beta1"/,
+  );
 });
 
 test("a container gets its device, and everything that the plugin adds to it", async () => {
@@ -42,7 +48,9 @@ test("a container gets its device, and everything that the plugin adds to it", a
   const { config } = await eventually("the container", () => h.runtime.byName("player"));
   assert.deepEqual(plugin.calls, ["allocate b", "pre-start b"], "the one that the plugin prefers");
   assert.equal(config.envs.find((e) => e.key === "VISIBLE_DEVICES")?.value, "b");
-  assert.deepEqual(config.devices, [{ containerPath: "/dev/toy-b", hostPath: "/dev/null", permissions: "rw" }]);
+  assert.deepEqual(config.devices, [
+    { containerPath: "/dev/toy-b", hostPath: "/dev/null", permissions: "rw" },
+  ]);
   assert.ok(config.mounts.some((m) => m.containerPath === "/driver" && m.readonly));
   assert.equal(config.annotations["example.com/devices"], "b");
   const health = () => h.pod("player")?.status?.containerStatuses?.[0]?.allocatedResourcesStatus;
@@ -54,11 +62,20 @@ test("a container gets its device, and everything that the plugin adds to it", a
 });
 
 test("the pod resources API reports which pod has which devices", async () => {
-  const channel = new Channel(`unix://${join(h.root, "kubelet/pod-resources/kubelet.sock")}`, { clock: systemClock });
-  const { podResources } = await channel.call(PodResourcesListerService.get, { podName: "player", podNamespace: "default" });
+  const channel = new Channel(`unix://${join(h.root, "kubelet/pod-resources/kubelet.sock")}`, {
+    clock: systemClock,
+  });
+  const { podResources } = await channel.call(PodResourcesListerService.get, {
+    podName: "player",
+    podNamespace: "default",
+  });
   const device = { resourceName: TOY, deviceIds: ["b"], topology: undefined };
-  assert.deepEqual(podResources?.containers, [{ name: "player", devices: [device], dynamicResources: [] }]);
-  assert.deepEqual((await channel.call(PodResourcesListerService.list, {})).podResources, [podResources]);
+  assert.deepEqual(podResources?.containers, [
+    { name: "player", devices: [device], dynamicResources: [] },
+  ]);
+  assert.deepEqual((await channel.call(PodResourcesListerService.list, {})).podResources, [
+    podResources,
+  ]);
   const { devices } = await channel.call(PodResourcesListerService.getAllocatableResources, {});
   assert.deepEqual(devices.map(({ deviceIds }) => deviceIds).sort(), [["a"], ["b"]]);
   await assert.rejects(
@@ -72,9 +89,14 @@ test("a pod is rejected if no devices are left for it", async () => {
   await h.api.create(Pods, podRequesting("late", "1")); // uses the last device
   await eventually("the container", () => h.runtime.byName("late"));
   await h.api.create(Pods, podRequesting("greedy", "1"));
-  const status = await eventually("Failed", () => (h.pod("greedy")?.status?.phase === "Failed" ? h.pod("greedy")!.status! : undefined));
+  const status = await eventually("Failed", () =>
+    h.pod("greedy")?.status?.phase === "Failed" ? h.pod("greedy")!.status! : undefined,
+  );
   assert.deepEqual([status.reason, status.containerStatuses], [`OutOf${TOY}`, undefined]);
-  assert.equal(status.message, `Pod was rejected: Node didn't have enough resource: ${TOY}, requested: 1, used: 2, capacity: 2`);
+  assert.equal(
+    status.message,
+    `Pod was rejected: Node didn't have enough resource: ${TOY}, requested: 1, used: 2, capacity: 2`,
+  );
 });
 
 test("a new kubelet knows the owners of all devices, and waits for the plugin", async () => {

@@ -43,24 +43,39 @@ test("fieldRef returns fields of a pod", () => {
 });
 
 test("resources are expressed in units of the divisor and rounded up, and the node's capacity replaces a missing limit", () => {
-  const container = { resources: { limits: { cpu: "250m" }, requests: { memory: "100Mi" } } } as unknown as Container;
+  const container = {
+    resources: { limits: { cpu: "250m" }, requests: { memory: "100Mi" } },
+  } as unknown as Container;
   const node = { cpu: "2", memory: "4Gi" };
   assert.equal(resourceValue(container, { resource: "limits.cpu" }, node), "1");
   assert.equal(resourceValue(container, { resource: "limits.cpu", divisor: "1m" }, node), "250");
-  assert.equal(resourceValue(container, { resource: "requests.memory", divisor: "1Mi" }, node), "100");
+  assert.equal(
+    resourceValue(container, { resource: "requests.memory", divisor: "1Mi" }, node),
+    "100",
+  );
   assert.equal(resourceValue(container, { resource: "limits.memory", divisor: "1Gi" }, node), "4");
   const limited = availableTo(
-    { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], resources: { limits: { memory: "2Gi" } } } },
+    {
+      metadata: { name: "p", namespace: "default", uid: "u" },
+      spec: { containers: [], resources: { limits: { memory: "2Gi" } } },
+    },
     node,
   );
-  assert.equal(resourceValue(container, { resource: "limits.memory", divisor: "1Gi" }, limited), "2");
+  assert.equal(
+    resourceValue(container, { resource: "limits.memory", divisor: "1Gi" }, limited),
+    "2",
+  );
 });
 
-const service = (name: string, namespace: string, spec: object) => ({ metadata: { name, namespace }, spec }) as Service;
+const service = (name: string, namespace: string, spec: object) =>
+  ({ metadata: { name, namespace }, spec }) as Service;
 
 test("variables exist for services of the pod's namespace and for kubernetes, but not for headless ones", () => {
   const all = [
-    service("kubernetes", "default", { clusterIP: "10.96.0.1", ports: [{ name: "https", port: 443 }] }),
+    service("kubernetes", "default", {
+      clusterIP: "10.96.0.1",
+      ports: [{ name: "https", port: 443 }],
+    }),
     service("my-db", "n", { clusterIP: "10.96.0.2", ports: [{ port: 5432 }] }),
     service("bare", "n", { clusterIP: "None", ports: [{ port: 1 }] }),
     service("other", "m", { clusterIP: "10.96.0.3", ports: [{ port: 1 }] }),
@@ -86,21 +101,37 @@ test("a reference to a missing object is a configuration error unless it is opti
       variableInFile,
     });
   };
-  await assert.rejects(resolve(false), { reason: "CreateContainerConfigError", message: 'configmap "c" not found' });
+  await assert.rejects(resolve(false), {
+    reason: "CreateContainerConfigError",
+    message: 'configmap "c" not found',
+  });
   assert.equal((await resolve(true)).has("X"), false);
 });
 
 test("a file of variables may have quoted values and comments, and the first of equal names wins", () => {
   const text = "# made by init\nA='1' # one\n\n  B='two\nlines = #2'  \nA='3'\nE= 'x'\nnonsense";
-  assert.deepEqual(Object.fromEntries(parseEnvFile(text, "E")), { A: "1", B: "two\nlines = #2", E: "" });
+  assert.deepEqual(Object.fromEntries(parseEnvFile(text, "E")), {
+    A: "1",
+    B: "two\nlines = #2",
+    E: "",
+  });
   for (const wrong of ["A=1", 'A="1"', "A='1' B='2'", "A='1", "='1'", "A ='1'"]) {
-    assert.throws(() => parseEnvFile(`C='x'\n${wrong}`), /invalid environment variable format at line 2/, wrong);
+    assert.throws(
+      () => parseEnvFile(`C='x'\n${wrong}`),
+      /invalid environment variable format at line 2/,
+      wrong,
+    );
   }
 });
 
 test("an empty variable in a file counts as missing, and a malformed file is an error", async () => {
   const resolve = (read: () => Promise<string>, optional = false) => {
-    const env = [{ name: "X", valueFrom: { fileKeyRef: { volumeName: "v", path: "env", key: "K", optional } } }];
+    const env = [
+      {
+        name: "X",
+        valueFrom: { fileKeyRef: { volumeName: "v", path: "env", key: "K", optional } },
+      },
+    ];
     const input = { services: [], volumes: new Map([["v", { path: "/v" }]]), variableInFile: read };
     return resolveEnv(pod, { name: "a", env }, input as never);
   };
@@ -128,7 +159,10 @@ test("symlinks in the volume can't lead to files outside of it, and a missing fi
   symlinkSync("f", join(dir, "inside"));
   symlinkSync("/etc/hostname", join(dir, "outside"));
   const read = (path: string) => variableInFile(dir, path, "A");
-  assert.deepEqual([await read("f"), await read("inside"), await variableInFile(dir, "f", "B")], ["1", "1", undefined]);
+  assert.deepEqual(
+    [await read("f"), await read("inside"), await variableInFile(dir, "f", "B")],
+    ["1", "1", undefined],
+  );
   await assert.rejects(read("outside"), /outside of its volume|ENOENT/);
   await assert.rejects(read("none"), /ENOENT/);
   rmSync(dir, { recursive: true });

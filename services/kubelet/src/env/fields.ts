@@ -11,7 +11,8 @@ export interface PodAddresses {
 /** Returns the value of a fieldRef, or undefined if the path isn't supported. */
 export function fieldValue(pod: Pod, path: string, addresses: PodAddresses): string | undefined {
   const subscript = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path);
-  if (subscript?.[2]) return pod.metadata[subscript[1] as "labels" | "annotations"]?.[subscript[2]] ?? "";
+  if (subscript?.[2])
+    return pod.metadata[subscript[1] as "labels" | "annotations"]?.[subscript[2]] ?? "";
   switch (path) {
     case "metadata.name":
       return pod.metadata.name;
@@ -49,8 +50,14 @@ function keyValueLines(map: Record<string, string>): string {
     .join("\n");
 }
 
-/** Returns the effective limits of a container that has none: those of its pod, or else the node's allocatable resources. */
-export function availableTo({ spec }: Pod, allocatable: Record<string, string>): Record<string, string> {
+/**
+ * Returns the effective limits of a container that has none: those of its pod, or else the node's
+ * allocatable resources.
+ */
+export function availableTo(
+  { spec }: Pod,
+  allocatable: Record<string, string>,
+): Record<string, string> {
   const declared = Object.entries(spec?.resources?.limits ?? {}).filter(
     ([name, limit]) => /^(cpu|memory)$/.test(name) && quantity(limit) > 0,
   );
@@ -58,7 +65,8 @@ export function availableTo({ spec }: Pod, allocatable: Record<string, string>):
 }
 
 /**
- * Returns the value of a resourceFieldRef in units of its divisor, rounded up, or undefined if the resource isn't supported.
+ * Returns the value of a resourceFieldRef in units of its divisor, rounded up, or undefined if the
+ * resource isn't supported.
  * @param allocatable what counts if the container has no limit (`availableTo`)
  */
 export function resourceValue(
@@ -66,13 +74,19 @@ export function resourceValue(
   ref: { resource: string; divisor?: string },
   allocatable: Record<string, string>,
 ): string | undefined {
-  const match = /^(limits|requests)\.(cpu|memory|ephemeral-storage|hugepages-.+)$/.exec(ref.resource);
+  const match = /^(limits|requests)\.(cpu|memory|ephemeral-storage|hugepages-.+)$/.exec(
+    ref.resource,
+  );
   if (!match?.[2]) return undefined;
   const resources = container.resources ?? {};
   const name = match[2];
   const declared = resources.limits?.[name];
-  // A limit of 0 means unlimited. Huge pages are different, because a container gets none unless it requests them.
-  const limit = name.startsWith("hugepages-") || (declared !== undefined && quantity(declared) > 0) ? declared : allocatable[name];
+  // A limit of 0 means unlimited. Huge pages are different, because a container gets none unless it
+  // requests them.
+  const limit =
+    name.startsWith("hugepages-") || (declared !== undefined && quantity(declared) > 0)
+      ? declared
+      : allocatable[name];
   const amount = match[1] === "limits" ? limit : (resources.requests?.[name] ?? declared);
   const divisor = ref.divisor && ref.divisor !== "0" ? ref.divisor : "1";
   if (name === "cpu") return String(Math.ceil(milliCpu(amount) / milliCpu(divisor)));

@@ -18,16 +18,26 @@ export interface EnvInput {
   allocatable: Record<string, string>;
   /** The pod's volumes and their paths on the host, by name. */
   volumes: ReadonlyMap<string, { path: string }>;
-  /** Reads a variable from a file in a volume. It returns undefined if there is none, and rejects if the file is malformed. */
+  /**
+   * Reads a variable from a file in a volume. It returns undefined if there is none, and rejects if
+   * the file is malformed.
+   */
   variableInFile(volume: string, path: string, key: string): Promise<string | undefined>;
 }
 
 /**
- * Returns the environment variables of a container. `env` takes precedence over `envFrom`, and that over the Service variables.
+ * Returns the environment variables of a container. `env` takes precedence over `envFrom`, and that
+ * over the Service variables.
  * @throws StartError (CreateContainerConfigError) if a required reference can't be resolved
  */
-export async function resolveEnv(pod: Pod, container: Container, input: EnvInput): Promise<Map<string, string>> {
-  const services = serviceEnv(visibleServices(input.services, pod.metadata.namespace, pod.spec?.enableServiceLinks !== false));
+export async function resolveEnv(
+  pod: Pod,
+  container: Container,
+  input: EnvInput,
+): Promise<Map<string, string>> {
+  const services = serviceEnv(
+    visibleServices(input.services, pod.metadata.namespace, pod.spec?.enableServiceLinks !== false),
+  );
   const result = new Map<string, string>();
   for (const source of container.envFrom ?? []) {
     for (const [key, value] of await envFrom(pod, source, input.objects)) result.set(key, value);
@@ -35,7 +45,9 @@ export async function resolveEnv(pod: Pod, container: Container, input: EnvInput
   // $(NAME) may refer to all variables that were set before, and to those of services.
   const known = new Map([...services, ...result]);
   for (const variable of container.env ?? []) {
-    const value = variable.valueFrom ? await valueFrom(pod, container, variable, input) : expand(variable.value ?? "", known);
+    const value = variable.valueFrom
+      ? await valueFrom(pod, container, variable, input)
+      : expand(variable.value ?? "", known);
     if (value === undefined) continue;
     result.set(variable.name, value);
     known.set(variable.name, value);
@@ -46,7 +58,11 @@ export async function resolveEnv(pod: Pod, container: Container, input: EnvInput
 type EnvVar = NonNullable<Container["env"]>[number];
 type EnvFrom = NonNullable<Container["envFrom"]>[number];
 
-async function envFrom(pod: Pod, source: EnvFrom, objects: ObjectSource): Promise<[string, string][]> {
+async function envFrom(
+  pod: Pod,
+  source: EnvFrom,
+  objects: ObjectSource,
+): Promise<[string, string][]> {
   const prefix = source.prefix ?? "";
   const namespace = pod.metadata.namespace;
   if (source.configMapRef) {
@@ -64,7 +80,12 @@ async function envFrom(pod: Pod, source: EnvFrom, objects: ObjectSource): Promis
   return [];
 }
 
-async function valueFrom(pod: Pod, container: Container, variable: EnvVar, input: EnvInput): Promise<string | undefined> {
+async function valueFrom(
+  pod: Pod,
+  container: Container,
+  variable: EnvVar,
+  input: EnvInput,
+): Promise<string | undefined> {
   const from = variable.valueFrom!;
   const namespace = pod.metadata.namespace;
   if (from.fieldRef) {
@@ -75,8 +96,13 @@ async function valueFrom(pod: Pod, container: Container, variable: EnvVar, input
   if (from.resourceFieldRef) {
     const source = sourceContainer(pod, container, from.resourceFieldRef.containerName);
     const available = availableTo(pod, input.allocatable);
-    const value = resourceValue(source, from.resourceFieldRef as { resource: string; divisor?: string }, available);
-    if (value === undefined) throw configError(`unsupported container resource : ${from.resourceFieldRef.resource}`);
+    const value = resourceValue(
+      source,
+      from.resourceFieldRef as { resource: string; divisor?: string },
+      available,
+    );
+    if (value === undefined)
+      throw configError(`unsupported container resource : ${from.resourceFieldRef.resource}`);
     return value;
   }
   if (from.configMapKeyRef) {
@@ -84,7 +110,8 @@ async function valueFrom(pod: Pod, container: Container, variable: EnvVar, input
     const map = await input.objects.configMap(namespace, name);
     if (!map && !optional) throw configError(`configmap "${name}" not found`);
     const value = map?.data?.[key];
-    if (value === undefined && !optional) throw configError(`couldn't find key ${key} in ConfigMap ${namespace}/${name}`);
+    if (value === undefined && !optional)
+      throw configError(`couldn't find key ${key} in ConfigMap ${namespace}/${name}`);
     return value;
   }
   if (from.secretKeyRef) {
@@ -92,25 +119,37 @@ async function valueFrom(pod: Pod, container: Container, variable: EnvVar, input
     const secret = await input.objects.secret(namespace, name);
     if (!secret && !optional) throw configError(`secret "${name}" not found`);
     const value = secret?.data?.[key];
-    if (value === undefined && !optional) throw configError(`couldn't find key ${key} in Secret ${namespace}/${name}`);
+    if (value === undefined && !optional)
+      throw configError(`couldn't find key ${key} in Secret ${namespace}/${name}`);
     return value === undefined ? undefined : decode(value);
   }
   if (from.fileKeyRef) {
     const { volumeName, path, key, optional } = from.fileKeyRef;
     const volume = input.volumes.get(volumeName);
-    if (!volume) throw configError(`cannot find the volume ${JSON.stringify(volumeName)} referenced by FileKeyRef`);
+    if (!volume)
+      throw configError(
+        `cannot find the volume ${JSON.stringify(volumeName)} referenced by FileKeyRef`,
+      );
     const value = await input.variableInFile(volume.path, path, key).catch((cause) => {
       throw new StartError("CreateContainerConfigError", "couldn't parse env file", { cause });
     });
     // An empty value counts as a missing one.
     if (value || optional) return value || undefined;
-    throw configError(`environment variable key ${JSON.stringify(key)} not found in file ${JSON.stringify(`${volume.path}/${path}`)}`);
+    throw configError(
+      `environment variable key ${JSON.stringify(key)} not found in file ${JSON.stringify(`${volume.path}/${path}`)}`,
+    );
   }
-  throw configError(`environment variable ${variable.name}: this kubelet does not know ${Object.keys(from).join(", ") || "its source"}`);
+  throw configError(
+    `environment variable ${variable.name}: this kubelet does not know ${Object.keys(from).join(", ") || "its source"}`,
+  );
 }
 
 function sourceContainer(pod: Pod, container: Container, name: string | undefined): Container {
-  return [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])].find((c) => c.name === name) ?? container;
+  return (
+    [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])].find(
+      (c) => c.name === name,
+    ) ?? container
+  );
 }
 
 const configError = (message: string) => new StartError("CreateContainerConfigError", message);

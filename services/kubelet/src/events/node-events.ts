@@ -6,7 +6,10 @@ export interface NodeEvents {
   warn(reason: string, message: string): void;
 }
 
-export function createNodeEvents(recorder: EventRecorder | undefined, nodeName: string): NodeEvents {
+export function createNodeEvents(
+  recorder: EventRecorder | undefined,
+  nodeName: string,
+): NodeEvents {
   const node = { apiVersion: "v1", kind: "Node", name: nodeName, uid: nodeName };
   return {
     normal: (reason, message) => recorder?.event(node, "Normal", reason, message),

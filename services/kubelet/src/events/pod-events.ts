@@ -9,7 +9,12 @@ export function createPodEvents(recorder: EventRecorder | undefined): EventSink 
     emit(pod: Pod, type, reason, message, container?: Container) {
       const { name, namespace, uid, resourceVersion } = pod.metadata;
       const fieldPath = container ? { fieldPath: formatFieldPath(pod, container) } : {};
-      recorder?.event({ apiVersion: "v1", kind: "Pod", name, namespace, uid, resourceVersion, ...fieldPath }, type, reason, message);
+      recorder?.event(
+        { apiVersion: "v1", kind: "Pod", name, namespace, uid, resourceVersion, ...fieldPath },
+        type,
+        reason,
+        message,
+      );
     },
   };
 }

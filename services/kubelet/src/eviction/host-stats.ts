@@ -10,7 +10,11 @@ export interface HostStats {
   /** Measures the file system that contains the path. */
   disk(path: string): Promise<Disk>;
   /** Returns the sizes of directories by path. Missing ones are omitted. */
-  directorySizes(paths: readonly string[], followLinks: boolean, unit: DiskUnit): Promise<Map<string, number>>;
+  directorySizes(
+    paths: readonly string[],
+    followLinks: boolean,
+    unit: DiskUnit,
+  ): Promise<Map<string, number>>;
   /** Reads the cgroup of a container's main process. */
   cgroup(pid: number, containerId: string): Promise<{ processes?: number } | undefined>;
 }

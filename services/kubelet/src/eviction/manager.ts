@@ -10,14 +10,23 @@ import type { HostStats } from "./host-stats.ts";
 import type { Observations } from "./observe.ts";
 import { evaluateThresholds, NO_PRESSURE } from "./pressure.ts";
 import { type Pressure, SIGNALS, type Threshold } from "./thresholds.ts";
-import { diskUsage, type EvictionCandidate, hasDiskLimits, memoryUsage, processUsage } from "./usage.ts";
+import {
+  diskUsage,
+  type EvictionCandidate,
+  hasDiskLimits,
+  memoryUsage,
+  processUsage,
+} from "./usage.ts";
 
 /** How often the resources are checked, as upstream. */
 const PERIOD_MS = 10_000;
 /** How long to wait for an evicted pod to terminate before evicting another. */
 const CLEAN_UP_MS = 30_000;
 const CLEAN_UP_POLL_MS = 500;
-/** The grace period of pods that are evicted because of a hard threshold or because of their own limits. */
+/**
+ * The grace period of pods that are evicted because of a hard threshold or because of their own
+ * limits.
+ */
 const HARD_GRACE_SECONDS = 1;
 
 export interface EvictionSettings {
@@ -28,7 +37,17 @@ export interface EvictionSettings {
 }
 
 export interface EvictionDeps {
-  workerDeps: Pick<WorkerDeps, "clock" | "events" | "log" | "logDirectory" | "metrics" | "podCache" | "rootDirectory" | "runtime">;
+  workerDeps: Pick<
+    WorkerDeps,
+    | "clock"
+    | "events"
+    | "log"
+    | "logDirectory"
+    | "metrics"
+    | "podCache"
+    | "rootDirectory"
+    | "runtime"
+  >;
   stats: HostStats;
   workers: PodWorkers;
   /** Called when a pressure condition is set or cleared, so that the node's status is updated. */
@@ -38,8 +57,8 @@ export interface EvictionDeps {
 }
 
 /**
- * Monitors the node's memory, disk and PIDs. Evicts pods that exceed their limits, and others when a threshold is crossed. Under disk
- * pressure it first removes unused images.
+ * Monitors the node's memory, disk and PIDs. Evicts pods that exceed their limits, and others when
+ * a threshold is crossed. Under disk pressure it first removes unused images.
  */
 export class EvictionManager {
   pressures: readonly Pressure[] = [];
@@ -62,9 +81,12 @@ export class EvictionManager {
     let images: string | undefined;
     while (!signal.aborted) {
       try {
-        // The other signals must be monitored even while the runtime is down. The next iteration retries.
+        // The other signals must be monitored even while the runtime is down. The next iteration
+        // retries.
         images ??= await runtime.imageDirectory().catch(() => undefined);
-        const evicted = await this.synchronize(await stats.observe({ node: rootDirectory, images }));
+        const evicted = await this.synchronize(
+          await stats.observe({ node: rootDirectory, images }),
+        );
         if (evicted.length > 0) await this.waitForPodsCleanup(evicted, signal);
       } catch (error) {
         log.warn("eviction check failed", { error: formatError(error) });
@@ -107,7 +129,11 @@ export class EvictionManager {
   }
 
   /** Evicts a single pod. The next check determines whether this was enough. */
-  private async reclaim(threshold: Threshold, observations: Observations, pods: readonly Pod[]): Promise<Pod[]> {
+  private async reclaim(
+    threshold: Threshold,
+    observations: Observations,
+    pods: readonly Pod[],
+  ): Promise<Pod[]> {
     const { event } = this.deps;
     const { condition, resource } = SIGNALS[threshold.signal];
     event("EvictionThresholdMet", `Attempting to reclaim ${resource}`);
@@ -121,7 +147,9 @@ export class EvictionManager {
       this.evict(
         first.pod,
         message,
-        threshold.graceMs === 0 ? HARD_GRACE_SECONDS : getSoftGrace(first.pod, this.settings.softGraceSeconds),
+        threshold.graceMs === 0
+          ? HARD_GRACE_SECONDS
+          : getSoftGrace(first.pod, this.settings.softGraceSeconds),
         true,
       ),
     ];
@@ -131,14 +159,22 @@ export class EvictionManager {
     const { workerDeps, stats } = this.deps;
     if (resource === "memory") return memoryUsage(workerDeps, pods);
     if (resource === "pids") return processUsage(workerDeps, pods, stats.cgroup);
-    return Promise.all(pods.map((pod) => diskUsage(workerDeps, stats, pod, resource === "inodes" ? "inodes" : "bytes")));
+    return Promise.all(
+      pods.map((pod) =>
+        diskUsage(workerDeps, stats, pod, resource === "inodes" ? "inodes" : "bytes"),
+      ),
+    );
   }
 
   private evict(pod: Pod, message: string, graceSeconds: number, isDisruption: boolean): Pod {
     const { workerDeps, workers } = this.deps;
     workerDeps.log.warn("evicting pod", { pod: describePod(pod), why: message });
     workerDeps.events.emit(pod, "Warning", "Evicted", message);
-    workers.get(pod.metadata.uid)?.terminate(graceSeconds, { reason: "Evicted", message, disruption: isDisruption ? message : undefined });
+    workers.get(pod.metadata.uid)?.terminate(graceSeconds, {
+      reason: "Evicted",
+      message,
+      disruption: isDisruption ? message : undefined,
+    });
     return pod;
   }
 
@@ -146,6 +182,7 @@ export class EvictionManager {
     const { workerDeps, workers } = this.deps;
     const deadlineMs = workerDeps.clock.monotonic() + CLEAN_UP_MS;
     const left = () => pods.some((p) => workers.get(p.metadata.uid)?.phase.kind === "terminating");
-    while (!signal.aborted && left() && workerDeps.clock.monotonic() < deadlineMs) await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
+    while (!signal.aborted && left() && workerDeps.clock.monotonic() < deadlineMs)
+      await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
   }
 }

@@ -1,7 +1,10 @@
 import { quantityValue, type ResourceList } from "@flotilla/api";
 import { parseDuration } from "@flotilla/base";
 
-/** The signals of eviction thresholds, with the node's condition for a shortage, and the resource's name in messages. */
+/**
+ * The signals of eviction thresholds, with the node's condition for a shortage, and the resource's
+ * name in messages.
+ */
 export const SIGNALS = {
   "memory.available": { condition: "MemoryPressure", resource: "memory" },
   "nodefs.available": { condition: "DiskPressure", resource: "ephemeral-storage" },
@@ -34,25 +37,46 @@ export interface EvictionFlags {
   minimumReclaim: Readonly<Record<string, string>>;
 }
 
-/** Parses the eviction flags. @throws Error that names the invalid value */
+/**
+ * Parses the eviction flags.
+ * @throws Error that names the invalid value
+ */
 export function parseThresholds(flags: EvictionFlags): Threshold[] {
-  const graces = new Map(Object.entries(flags.softGracePeriod).map(([name, text]) => [signalOf(name), durationOf(name, text)]));
-  const reclaims = new Map(Object.entries(flags.minimumReclaim).map(([name, text]) => [signalOf(name), amountOf(name, text)]));
+  const graces = new Map(
+    Object.entries(flags.softGracePeriod).map(([name, text]) => [
+      signalOf(name),
+      durationOf(name, text),
+    ]),
+  );
+  const reclaims = new Map(
+    Object.entries(flags.minimumReclaim).map(([name, text]) => [
+      signalOf(name),
+      amountOf(name, text),
+    ]),
+  );
   const parse = (text: string, grace: (signal: Signal) => number): Threshold[] => {
     const [name = "", amount] = text.split("<");
-    if (amount === undefined) throw new Error(`invalid eviction threshold syntax ${text}, expected <signal><operator><value>`);
+    if (amount === undefined)
+      throw new Error(
+        `invalid eviction threshold syntax ${text}, expected <signal><operator><value>`,
+      );
     const signal = signalOf(name);
     const least = amountOf(name, amount);
-    if (("fraction" in least ? least.fraction : least.value) === 0) return []; // "0%" disables a threshold
+    // "0%" disables a threshold
+    if (("fraction" in least ? least.fraction : least.value) === 0) return [];
     const reclaim = reclaims.get(signal);
     return [{ signal, least, graceMs: grace(signal), ...(reclaim ? { reclaim } : {}) }];
   };
   const softGrace = (signal: Signal) => {
     const graceMs = graces.get(signal);
-    if (graceMs === undefined) throw new Error(`grace period must be specified for the soft eviction threshold ${signal}`);
+    if (graceMs === undefined)
+      throw new Error(`grace period must be specified for the soft eviction threshold ${signal}`);
     return graceMs;
   };
-  return [...flags.hard.flatMap((text) => parse(text, () => 0)), ...flags.soft.flatMap((text) => parse(text, softGrace))];
+  return [
+    ...flags.hard.flatMap((text) => parse(text, () => 0)),
+    ...flags.soft.flatMap((text) => parse(text, softGrace)),
+  ];
 }
 
 function signalOf(name: string): Signal {
@@ -62,7 +86,8 @@ function signalOf(name: string): Signal {
 
 function durationOf(name: string, text: string): number {
   const ms = parseDuration(text);
-  if (ms === undefined || ms < 0) throw new Error(`invalid eviction grace period specified for ${name}: ${text}`);
+  if (ms === undefined || ms < 0)
+    throw new Error(`invalid eviction grace period specified for ${name}: ${text}`);
   return ms;
 }
 
@@ -79,12 +104,22 @@ function amountOf(name: string, text: string): Amount {
 export const amountIn = (amount: Amount, capacity: number): number =>
   "fraction" in amount ? Math.floor(amount.fraction * capacity) : amount.value;
 
-/** Returns the resources that pods can't request, because they would be evicted before they could use them. */
-export function evictionReserve(thresholds: readonly Threshold[], capacity: ResourceList): ResourceList {
+/**
+ * Returns the resources that pods can't request, because they would be evicted before they could
+ * use them.
+ */
+export function evictionReserve(
+  thresholds: readonly Threshold[],
+  capacity: ResourceList,
+): ResourceList {
   const reserve: ResourceList = {};
   for (const { signal, least, graceMs } of thresholds) {
-    const name = signal === "memory.available" || signal === "nodefs.available" ? SIGNALS[signal].resource : undefined;
-    if (name && graceMs === 0) reserve[name] = String(amountIn(least, quantityValue(capacity[name])));
+    const name =
+      signal === "memory.available" || signal === "nodefs.available"
+        ? SIGNALS[signal].resource
+        : undefined;
+    if (name && graceMs === 0)
+      reserve[name] = String(amountIn(least, quantityValue(capacity[name])));
   }
   return reserve;
 }

@@ -7,7 +7,10 @@ import { planVolume } from "../volumes/plan.ts";
 import type { WorkerDeps } from "../worker/deps.ts";
 import type { DiskUnit, HostStats } from "./host-stats.ts";
 
-/** The resources that a pod uses on its node, in bytes. Under inode pressure, `disk` and `volumes` are inode counts. */
+/**
+ * The resources that a pod uses on its node, in bytes. Under inode pressure, `disk` and `volumes`
+ * are inode counts.
+ */
 export interface EvictionCandidate {
   pod: Pod;
   /** The working set of each container. */
@@ -20,20 +23,35 @@ export interface EvictionCandidate {
   processes?: number;
 }
 
-export const sum = (amounts: ReadonlyMap<string, number>): number => [...amounts.values()].reduce((a, b) => a + b, 0);
+export const sum = (amounts: ReadonlyMap<string, number>): number =>
+  [...amounts.values()].reduce((a, b) => a + b, 0);
 
 /** Whether the pod has limits that the kubelet can only enforce by measuring files. */
 export function hasDiskLimits(pod: Pod): boolean {
-  const limited = pod.spec?.volumes?.some((v) => v.emptyDir?.sizeLimit && v.emptyDir.medium !== "Memory") ?? false;
+  const limited =
+    pod.spec?.volumes?.some((v) => v.emptyDir?.sizeLimit && v.emptyDir.medium !== "Memory") ??
+    false;
   return limited || podLimits(pod.spec)["ephemeral-storage"] !== undefined;
 }
 
-export async function memoryUsage(deps: Pick<WorkerDeps, "podCache" | "runtime">, pods: readonly Pod[]): Promise<EvictionCandidate[]> {
+export async function memoryUsage(
+  deps: Pick<WorkerDeps, "podCache" | "runtime">,
+  pods: readonly Pod[],
+): Promise<EvictionCandidate[]> {
   const stats = await deps.runtime.listContainerStats();
-  const working = new Map(stats.map((s) => [s.attributes?.id ?? "", Number(s.memory?.workingSetBytes?.value ?? 0)]));
+  const working = new Map(
+    stats.map((s) => [s.attributes?.id ?? "", Number(s.memory?.workingSetBytes?.value ?? 0)]),
+  );
   return pods.map((pod) => {
-    const running = (deps.podCache.peek(pod.metadata.uid)?.containers ?? []).filter((c) => working.has(c.id));
-    return { pod, memory: new Map(running.map((c) => [c.name, working.get(c.id)!])), disk: new Map(), volumes: new Map() };
+    const running = (deps.podCache.peek(pod.metadata.uid)?.containers ?? []).filter((c) =>
+      working.has(c.id),
+    );
+    return {
+      pod,
+      memory: new Map(running.map((c) => [c.name, working.get(c.id)!])),
+      disk: new Map(),
+      volumes: new Map(),
+    };
   });
 }
 
@@ -47,14 +65,19 @@ export async function processUsage(
   for (const usage of usages) {
     for (const { id, state } of deps.podCache.peek(usage.pod.metadata.uid)?.containers ?? []) {
       // A container that can't be measured counts as empty, so that an eviction never waits for it.
-      const pid = state === "running" ? await deps.runtime.mainProcess(id).catch(() => undefined) : undefined;
-      if (pid !== undefined) usage.processes = (usage.processes ?? 0) + ((await cgroupOf(pid, id))?.processes ?? 0);
+      const pid =
+        state === "running" ? await deps.runtime.mainProcess(id).catch(() => undefined) : undefined;
+      if (pid !== undefined)
+        usage.processes = (usage.processes ?? 0) + ((await cgroupOf(pid, id))?.processes ?? 0);
     }
   }
   return usages;
 }
 
-/** Measures all files of the pod. This is slow, so it is only done for pods with limits, or under disk pressure. */
+/**
+ * Measures all files of the pod. This is slow, so it is only done for pods with limits, or under
+ * disk pressure.
+ */
 export async function diskUsage(
   deps: Pick<WorkerDeps, "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
   { directorySizes }: HostStats,
@@ -77,9 +100,16 @@ export async function diskUsage(
   for (const name of containers) {
     const container = observed && latest(observed, name);
     // A container that can't be measured counts as empty, so that an eviction never waits for it.
-    const layer = container ? await deps.runtime.containerStats(container.id).catch(() => undefined) : undefined;
+    const layer = container
+      ? await deps.runtime.containerStats(container.id).catch(() => undefined)
+      : undefined;
     const written = layer?.writableLayer?.[unit === "bytes" ? "usedBytes" : "inodesUsed"];
     disk.set(name, (logSizes.get(join(logs, name)) ?? 0) + Number(written?.value ?? 0));
   }
-  return { pod, memory: new Map(), disk, volumes: new Map(volumes.map((v) => [v.name, sizes.get(v.path) ?? 0])) };
+  return {
+    pod,
+    memory: new Map(),
+    disk,
+    volumes: new Map(volumes.map((v) => [v.name, sizes.get(v.path) ?? 0])),
+  };
 }

@@ -1,6 +1,8 @@
 import { type FSWatcher, watch } from "node:fs";
 
-/** Reports changes to a directory or file while it exists. The caller must also poll periodically. */
+/**
+ * Reports changes to a directory or file while it exists. The caller must also poll periodically.
+ */
 export class DirectoryWatcher {
   private readonly path: string;
   private watcher: FSWatcher | undefined;
@@ -28,7 +30,8 @@ export class DirectoryWatcher {
       this.watcher = watch(this.path, () => this.waiting.abort());
       this.watcher.on("error", () => this.close());
     } catch {
-      // The directory doesn't exist yet, or the inotify watch limit is reached. The next call retries.
+      // The directory doesn't exist yet, or the inotify watch limit is reached. The next call
+      // retries.
     }
   }
 }

@@ -17,7 +17,10 @@ export interface HollowNodesConfig {
   pools: readonly HollowPool[];
   /** Defaults to a free port on 127.0.0.1. */
   server?: HollowServerConfig;
-  /** Defaults to "warnings". The other events are more than half of the requests for a new node or pod. */
+  /**
+   * Defaults to "warnings". The other events are more than half of the requests for a new node or
+   * pod.
+   */
   events?: HollowNodeDeps["events"];
 }
 
@@ -29,18 +32,26 @@ export interface HollowNodes extends Component {
 }
 
 /**
- * Runs hollow nodes in this process. They register in the background, and retry until the API server is available. After `stop`, their
- * Node objects stay in the API.
+ * Runs hollow nodes in this process. They register in the background, and retry until the API
+ * server is available. After `stop`, their Node objects stay in the API.
  * @throws Error if a pool is invalid, or the server's port is in use
  */
-export async function startHollowNodes(deps: BaseDeps & { readFile: ReadFile }, config: HollowNodesConfig): Promise<HollowNodes> {
+export async function startHollowNodes(
+  deps: BaseDeps & { readFile: ReadFile },
+  config: HollowNodesConfig,
+): Promise<HollowNodes> {
   const { clock, random, log } = deps;
   const { pools, events = "warnings", server: listen = { address: "127.0.0.1", port: 0 } } = config;
   validatePools(pools);
   const connections = connect(deps, config.client);
   const server = await startHollowServer(deps, listen);
   const stopped = new AbortController();
-  const sharedInformers = createInformerFactory({ clock, random, log, client: connections.clientOf("hollow-nodes") });
+  const sharedInformers = createInformerFactory({
+    clock,
+    random,
+    log,
+    client: connections.clientOf("hollow-nodes"),
+  });
   sharedInformers.start(stopped.signal);
   const fleet = new Fleet({
     clock,

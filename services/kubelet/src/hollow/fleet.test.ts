@@ -22,7 +22,16 @@ async function setUp(t: TestContext) {
   const server = { address: "127.0.0.1", port: 10250 };
   // With a window of one, a node that kept its place during a fault would block the other.
   const window = new RequestWindow(1);
-  const fleet = new Fleet({ clock, random, logOf: () => log, clientOf: () => client, window, sharedInformers, server, events: "warnings" });
+  const fleet = new Fleet({
+    clock,
+    random,
+    logOf: () => log,
+    clientOf: () => client,
+    window,
+    sharedInformers,
+    server,
+    events: "warnings",
+  });
   t.after(() => {
     fleet.apply({ pools: [] });
     stopped.abort();
@@ -45,8 +54,10 @@ async function setUp(t: TestContext) {
       metadata: { name, namespace: "default", ...metadata },
       spec: { nodeName, containers: [{ name: "c", image: "nginx:1" }], ...spec },
     });
-  const statusOf = async (name: string) => (await client.get(Pods, name, { namespace: "default" })).status!;
-  const renewed = async (name: string) => (await client.get(Leases, name, { namespace: "kube-node-lease" })).spec?.renewTime;
+  const statusOf = async (name: string) =>
+    (await client.get(Pods, name, { namespace: "default" })).status!;
+  const renewed = async (name: string) =>
+    (await client.get(Leases, name, { namespace: "kube-node-lease" })).spec?.renewTime;
   return { run, client, fleet, apply, addPod, statusOf, renewed };
 }
 
@@ -72,7 +83,12 @@ test("nodes register with the settings of their pool, and then only renew their 
 
 test("a pod is running after one write, and init containers and pods with a run time complete", async (t) => {
   const { run, client, addPod, statusOf } = await setUp(t);
-  await addPod("web", "hollow-1", { spec: { securityContext: { runAsNonRoot: true }, containers: [{ name: "c", image: "nginx:1" }] } });
+  await addPod("web", "hollow-1", {
+    spec: {
+      securityContext: { runAsNonRoot: true },
+      containers: [{ name: "c", image: "nginx:1" }],
+    },
+  });
   await run(1000);
   assert.equal((await statusOf("web")).phase, "Running");
   assert.equal(client.writes("pods").filter(({ verb }) => verb === "patch").length, 1);
@@ -102,7 +118,12 @@ for (const [fault, restarts] of [
     await addPod("new", "hollow-1");
     await addPod("other", "hollow-2");
     const conditions = [{ type: "Ready", status: "Unknown" }];
-    await client.patch(Nodes, "hollow-1", { type: "strategic", body: { status: { conditions } } }, { subresource: "status" });
+    await client.patch(
+      Nodes,
+      "hollow-1",
+      { type: "strategic", body: { status: { conditions } } },
+      { subresource: "status" },
+    );
     await run(30_000);
     assert.equal(await renewed("hollow-1"), before);
     assert.equal((await statusOf("new")).phase, "Pending");

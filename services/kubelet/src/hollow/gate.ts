@@ -8,7 +8,10 @@ export class Gate {
     return this.held === undefined;
   }
 
-  /** Runs the code now, or when the gate opens. @param code must not be waiting already */
+  /**
+   * Runs the code now, or when the gate opens.
+   * @param code must not be waiting already
+   */
   pass(code: () => void): void {
     if (this.held) this.held.add(code);
     else code();
@@ -31,8 +34,9 @@ const MIN_COALESCED_MS = 5000;
 const GRID_MS = 250;
 
 /**
- * Extends a long delay to the next point of a grid. Lease renewals then leave in batches, which need far fewer system calls and disk
- * writes than single ones, here as well as in the API server and etcd.
+ * Extends a long delay to the next point of a grid. Lease renewals then leave in batches, which
+ * need far fewer system calls and disk writes than single ones, here as well as in the API server
+ * and etcd.
  */
 function coalesced(clock: Clock, delayMs: number): number {
   if (delayMs < MIN_COALESCED_MS) return delayMs;
@@ -41,8 +45,9 @@ function coalesced(clock: Clock, delayMs: number): number {
 }
 
 /**
- * A hollow node from power-on to power-off. Its code only runs when a timer fires or a response arrives, and all of those go through
- * `enter`. Holding them back therefore freezes the node like SIGSTOP, and dropping them ends it like SIGKILL.
+ * A hollow node from power-on to power-off. Its code only runs when a timer fires or a response
+ * arrives, and all of those go through `enter`. Holding them back therefore freezes the node like
+ * SIGSTOP, and dropping them ends it like SIGKILL.
  */
 export class Boot {
   /** Closed while the node is paused. */
@@ -55,7 +60,8 @@ export class Boot {
     this.clock = {
       now: clock.now.bind(clock),
       monotonic: clock.monotonic.bind(clock),
-      setTimeout: (code, delayMs) => this.schedule(clock, "setTimeout", code, coalesced(clock, delayMs)),
+      setTimeout: (code, delayMs) =>
+        this.schedule(clock, "setTimeout", code, coalesced(clock, delayMs)),
       setInterval: (code, periodMs) => this.schedule(clock, "setInterval", code, periodMs),
     };
   }
@@ -74,7 +80,12 @@ export class Boot {
     this.power.abort();
   }
 
-  private schedule(clock: Clock, kind: "setTimeout" | "setInterval", code: () => void, delayMs: number): Timer {
+  private schedule(
+    clock: Clock,
+    kind: "setTimeout" | "setInterval",
+    code: () => void,
+    delayMs: number,
+  ): Timer {
     if (this.exited.aborted) return { cancel() {} };
     const run = () => {
       if (kind === "setTimeout") this.timers.delete(timer);

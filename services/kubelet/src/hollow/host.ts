@@ -33,7 +33,10 @@ const NO_USAGE: HostStats = {
   directorySizes: async (paths) => new Map(paths.map((path) => [path, 0])),
 };
 
-/** Mounts nothing, but reads the ConfigMaps and Secrets of volumes, so that a pod waits for missing ones as on a real node. */
+/**
+ * Mounts nothing, but reads the ConfigMaps and Secrets of volumes, so that a pod waits for missing
+ * ones as on a real node.
+ */
 const MOUNTER: VolumeMounter = {
   addPod: nothing,
   async setUp(pod, { volume }, sources, isMounted) {
@@ -50,12 +53,20 @@ const PASSING_PROBES: Omit<Host["probeClient"], "execSync"> = {
   checkHealth: async () => "SERVING",
 };
 
-const NO_RESTART_FAULTS: Host["restartFaults"] = { suspendsBackoff: () => false, holds: () => false, watch() {} };
+const NO_RESTART_FAULTS: Host["restartFaults"] = {
+  suspendsBackoff: () => false,
+  holds: () => false,
+  watch() {},
+};
 
 /** The host of a hollow node, without disk, network or static pods. */
 export const hollowHost = (node: string, capacity: ResourceList, { execSync }: Runtime): Host => ({
   ...simulatedHardware(node),
-  resources: { cpus: quantityMilliValue(capacity.cpu) / 1000, memoryBytes: quantityValue(capacity.memory), diskBytes: DISK_BYTES },
+  resources: {
+    cpus: quantityMilliValue(capacity.cpu) / 1000,
+    memoryBytes: quantityValue(capacity.memory),
+    diskBytes: DISK_BYTES,
+  },
   files: NO_FILES,
   stats: NO_USAGE,
   probeClient: { ...PASSING_PROBES, execSync },

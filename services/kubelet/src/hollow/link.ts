@@ -7,14 +7,16 @@ import type { RequestWindow } from "./window.ts";
 /** After this time a client gives up on a request that gets no response. */
 const TIMEOUT_MS = 10_000;
 /**
- * A kubelet retries several times a second, because its API server may be starting on the same node. Thousands of them would use up the
- * CPU that this server needs, so errors are delayed, up to the longest backoff of upstream's lease controller.
+ * A kubelet retries several times a second, because its API server may be starting on the same
+ * node. Thousands of them would use up the CPU that this server needs, so errors are delayed, up to
+ * the longest backoff of upstream's lease controller.
  */
 const ERROR_DELAY = { initialMs: 250, maxMs: 7_000, jitter: 0.5 };
 
 /**
- * The network between one hollow node and the API servers. During a partition nothing passes in either direction: requests time out
- * without being sent, and responses and watch events arrive when it ends, as with TCP.
+ * The network between one hollow node and the API servers. During a partition nothing passes in
+ * either direction: requests time out without being sent, and responses and watch events arrive
+ * when it ends, as with TCP.
  */
 export class Link implements ApiClient {
   private readonly client: ApiClient;
@@ -25,7 +27,11 @@ export class Link implements ApiClient {
   private readonly backoff: Backoff;
 
   /** @param network closed during a partition */
-  constructor(deps: { client: ApiClient; random: Random; log: Logger; window: RequestWindow }, boot: Boot, network: Gate) {
+  constructor(
+    deps: { client: ApiClient; random: Random; log: Logger; window: RequestWindow },
+    boot: Boot,
+    network: Gate,
+  ) {
     this.client = deps.client;
     this.log = deps.log;
     this.window = deps.window;
@@ -38,11 +44,14 @@ export class Link implements ApiClient {
   list: ApiClient["list"] = (...args) => this.call(args[0], () => this.client.list(...args));
   create: ApiClient["create"] = (...args) => this.call(args[0], () => this.client.create(...args));
   update: ApiClient["update"] = (...args) => this.call(args[0], () => this.client.update(...args));
-  updateStatus: ApiClient["updateStatus"] = (...args) => this.call(args[0], () => this.client.updateStatus(...args));
+  updateStatus: ApiClient["updateStatus"] = (...args) =>
+    this.call(args[0], () => this.client.updateStatus(...args));
   patch: ApiClient["patch"] = (...args) => this.call(args[0], () => this.client.patch(...args));
-  createSubresource: ApiClient["createSubresource"] = (...args) => this.call(args[0], () => this.client.createSubresource(...args));
+  createSubresource: ApiClient["createSubresource"] = (...args) =>
+    this.call(args[0], () => this.client.createSubresource(...args));
   delete: ApiClient["delete"] = (...args) => this.call(args[0], () => this.client.delete(...args));
-  deleteCollection: ApiClient["deleteCollection"] = (...args) => this.call(args[0], () => this.client.deleteCollection(...args));
+  deleteCollection: ApiClient["deleteCollection"] = (...args) =>
+    this.call(args[0], () => this.client.deleteCollection(...args));
 
   async *watch<T>(type: ResourceType<T>, options?: WatchOptions): AsyncGenerator<WatchEvent<T>> {
     while (!this.isConnected) await this.changed();
@@ -64,10 +73,15 @@ export class Link implements ApiClient {
     return this.network.isOpen && this.boot.cpu.isOpen && !this.boot.exited.aborted;
   }
 
-  /** Resolves when the first thing that is in the way has ended. For a node that is off, that never happens. */
+  /**
+   * Resolves when the first thing that is in the way has ended. For a node that is off, that never
+   * happens.
+   */
   private changed(): Promise<void> {
     return new Promise((resolve) =>
-      this.boot.cpu.isOpen && !this.boot.exited.aborted ? this.network.pass(resolve) : this.boot.enter(resolve),
+      this.boot.cpu.isOpen && !this.boot.exited.aborted
+        ? this.network.pass(resolve)
+        : this.boot.enter(resolve),
     );
   }
 
@@ -107,7 +121,11 @@ export class Link implements ApiClient {
   }
 
   private async delay(error: unknown): Promise<void> {
-    if (isApiError(error, "NotFound", "AlreadyExists", "Conflict", "Expired") || this.boot.exited.aborted) return;
+    if (
+      isApiError(error, "NotFound", "AlreadyExists", "Conflict", "Expired") ||
+      this.boot.exited.aborted
+    )
+      return;
     this.log.warn("request failed", { error: (error as Error).message });
     await sleep(this.boot.clock, this.backoff.next(""));
   }

@@ -3,8 +3,9 @@ import type { Clock, Logger } from "@flotilla/base";
 const REPEAT_MS = 10_000;
 
 /**
- * Returns a function that creates the logger of a node. What happens to one hollow node usually happens to thousands, so routine messages
- * become debug messages, and each warning is logged at most every ten seconds, with the number of those that were omitted.
+ * Returns a function that creates the logger of a node. What happens to one hollow node usually
+ * happens to thousands, so routine messages become debug messages, and each warning is logged at
+ * most every ten seconds, with the number of those that were omitted.
  */
 export function nodeLoggers(clock: Clock, log: Logger): (node: string) => Logger {
   const logged = new Map<string, { atMs: number; omitted: number }>();

@@ -1,7 +1,13 @@
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { GPU_RESOURCE, type HollowPool, hollowPool } from "@flotilla/api/hollow.ts";
 import { createClient, loadKubeconfig } from "@flotilla/client";
-import { type Component, type FlagSpecs, type Flags, type MainDeps, runMain } from "@flotilla/process";
+import {
+  type Component,
+  type FlagSpecs,
+  type Flags,
+  type MainDeps,
+  runMain,
+} from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
 import { HollowNodesService } from "@flotilla/rpc/hollow";
 import { type HollowNodes, startHollowNodes } from "./app.ts";
@@ -11,22 +17,54 @@ import { checkNamesAreFree } from "./names.ts";
 const DEFAULTS = hollowPool({});
 
 const FLAGS = {
-  kubeconfig: { type: "string", isFile: true, help: "kubeconfig of a user who may impersonate nodes, such as an administrator (required)" },
+  kubeconfig: {
+    type: "string",
+    isFile: true,
+    help: "kubeconfig of a user who may impersonate nodes, such as an administrator (required)",
+  },
   count: { type: "int", default: DEFAULTS.count, help: "number of nodes" },
-  pool: { type: "string", default: DEFAULTS.name, help: "name of the node pool; its nodes are NAME-1, NAME-2 and so on" },
+  pool: {
+    type: "string",
+    default: DEFAULTS.name,
+    help: "name of the node pool; its nodes are NAME-1, NAME-2 and so on",
+  },
   cpu: { type: "string", default: DEFAULTS.capacity.cpu!, help: "CPUs of each node" },
   memory: { type: "string", default: DEFAULTS.capacity.memory!, help: "memory of each node" },
-  "max-pods": { type: "int", default: Number(DEFAULTS.capacity.pods), help: "number of pods that fit on each node" },
+  "max-pods": {
+    type: "int",
+    default: Number(DEFAULTS.capacity.pods),
+    help: "number of pods that fit on each node",
+  },
   gpus: { type: "int", default: 0, help: `number of ${GPU_RESOURCE} on each node` },
   zones: { type: "list", default: DEFAULTS.zones, help: "zones that the nodes are spread over" },
   "node-labels": { type: "map", default: {}, help: "labels that the nodes register with" },
-  "register-with-taints": { type: "list", default: DEFAULTS.taints, help: "taints that the nodes register with, as key=value:Effect" },
+  "register-with-taints": {
+    type: "list",
+    default: DEFAULTS.taints,
+    help: "taints that the nodes register with, as key=value:Effect",
+  },
   "start-latency": { type: "duration", default: 0, help: "how long each container takes to start" },
-  "pod-subnet": { type: "string", default: DEFAULTS.podSubnet, help: "CIDR of which each node gets a /24 for its pods" },
-  events: { type: "string", default: "warnings", oneOf: ["warnings", "all"], help: "which events the kubelets record: warnings or all" },
-  "node-ip": { type: "string", default: "127.0.0.1", help: "address of all nodes, at which this process answers for their kubelets" },
+  "pod-subnet": {
+    type: "string",
+    default: DEFAULTS.podSubnet,
+    help: "CIDR of which each node gets a /24 for its pods",
+  },
+  events: {
+    type: "string",
+    default: "warnings",
+    oneOf: ["warnings", "all"],
+    help: "which events the kubelets record: warnings or all",
+  },
+  "node-ip": {
+    type: "string",
+    default: "127.0.0.1",
+    help: "address of all nodes, at which this process answers for their kubelets",
+  },
   port: { type: "int", default: 0, help: "kubelet port of all nodes; by default a free one" },
-  "control-socket": { type: "string", help: "unix socket on which flotillad replaces the pools and injects faults" },
+  "control-socket": {
+    type: "string",
+    help: "unix socket on which flotillad replaces the pools and injects faults",
+  },
 } as const satisfies FlagSpecs;
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
@@ -34,7 +72,12 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
 const poolOf = (flags: Flags<typeof FLAGS>): HollowPool => ({
   name: flags.pool,
   count: flags.count,
-  capacity: { cpu: flags.cpu, memory: flags.memory, pods: `${flags["max-pods"]}`, ...(flags.gpus && { [GPU_RESOURCE]: `${flags.gpus}` }) },
+  capacity: {
+    cpu: flags.cpu,
+    memory: flags.memory,
+    pods: `${flags["max-pods"]}`,
+    ...(flags.gpus && { [GPU_RESOURCE]: `${flags.gpus}` }),
+  },
   zones: flags.zones,
   labels: flags["node-labels"],
   taints: flags["register-with-taints"],
@@ -86,4 +129,9 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   };
 }
 
-await runMain("hollow-nodes", "Runs many nodes with real kubelets, whose containers have no processes.", FLAGS, start);
+await runMain(
+  "hollow-nodes",
+  "Runs many nodes with real kubelets, whose containers have no processes.",
+  FLAGS,
+  start,
+);

@@ -10,8 +10,13 @@ import { checkNamesAreFree } from "./names.ts";
 test("a pool may take over hollow nodes but no real ones, also if the API server is late", async () => {
   const clock = new FakeClock();
   const client = new FakeApiClient(clock);
-  client.seed(Nodes, { metadata: { name: "worker-1", labels: { [HOLLOW_LABEL]: "true" } } }, { metadata: { name: "worker-2" } });
-  const check = (count: number) => checkNamesAreFree({ client, clock, log: silentLogger }, hollowPool({ name: "worker", count }));
+  client.seed(
+    Nodes,
+    { metadata: { name: "worker-1", labels: { [HOLLOW_LABEL]: "true" } } },
+    { metadata: { name: "worker-2" } },
+  );
+  const check = (count: number) =>
+    checkNamesAreFree({ client, clock, log: silentLogger }, hollowPool({ name: "worker", count }));
   await check(1);
   const endOutage = client.react("list", "nodes", () => {
     throw apiError("ServiceUnavailable", "down");

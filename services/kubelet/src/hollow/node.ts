@@ -1,12 +1,22 @@
 import { isConditionTrue, Nodes } from "@flotilla/api";
 import { HOLLOW_LABEL, type HollowNodeSpec, POOL_LABEL, ZONE_LABEL } from "@flotilla/api/hollow.ts";
 import { type Clock, deferred, type Logger, type Random, untilAborted } from "@flotilla/base";
-import { type ApiClient, createEventRecorder, type EventRecorder, type InformerFactory } from "@flotilla/client";
+import {
+  type ApiClient,
+  createEventRecorder,
+  type EventRecorder,
+  type InformerFactory,
+} from "@flotilla/client";
 import type { KubeletConfig } from "../config.ts";
 import type { Runtime } from "../cri/runtime.ts";
 import { Kubelet } from "../kubelet.ts";
 import { parseTaint } from "../node/registration.ts";
-import { connectRuntime, type RuntimeTime, SimulatedRuntime, simulatedConfig } from "../simulated/index.ts";
+import {
+  connectRuntime,
+  type RuntimeTime,
+  SimulatedRuntime,
+  simulatedConfig,
+} from "../simulated/index.ts";
 import { createInformers } from "./connections.ts";
 import { hollowContainers } from "./containers.ts";
 import { Boot, Gate } from "./gate.ts";
@@ -32,7 +42,10 @@ export interface HollowNodeDeps {
   events: "warnings" | "all";
 }
 
-/** A node with a real kubelet, and a runtime in memory. The runtime's records of containers survive a power failure, as on a disk. */
+/**
+ * A node with a real kubelet, and a runtime in memory. The runtime's records of containers survive
+ * a power failure, as on a disk.
+ */
 export class HollowNode {
   readonly spec: HollowNodeSpec;
   /** Closed during a partition. */
@@ -50,7 +63,10 @@ export class HollowNode {
     this.runtime = new SimulatedRuntime(time, {
       node: spec.name,
       subnet: spec.podCIDR.replace(".0/24", ""),
-      backend: hollowContainers(time, (uid) => this.running?.kubelet.components.workers.get(uid)?.pod),
+      backend: hollowContainers(
+        time,
+        (uid) => this.running?.kubelet.components.workers.get(uid)?.pod,
+      ),
       latency: { sandbox: [0, 0], container: [startLatencyMs, startLatencyMs] },
     });
   }
@@ -63,21 +79,31 @@ export class HollowNode {
     return this.running?.hasBooted === false && this.running.boot.cpu.isOpen;
   }
 
-  /** Starts a kubelet. Resolves when the API has the node as Ready and the kubelet knows its pods, or when the node is off again. */
+  /**
+   * Starts a kubelet. Resolves when the API has the node as Ready and the kubelet knows its pods,
+   * or when the node is off again.
+   */
   async powerOn(leaseDurationSeconds: number): Promise<void> {
     const { random, window, sharedInformers, server } = this.deps;
     const { name, pool } = this.spec;
     const boot = new Boot(this.deps.clock);
     const { clock, enter, exited } = boot;
     const log = this.deps.logOf(name);
-    const client = new Link({ client: this.deps.clientOf(name), random, log, window }, boot, this.network);
+    const client = new Link(
+      { client: this.deps.clientOf(name), random, log, window },
+      boot,
+      this.network,
+    );
     const informers = createInformers({ clock, random, log, client }, sharedInformers);
     const runtime = withoutDetails(connectRuntime({ enter, deliver: enter, exited }, this.runtime));
     const all = createEventRecorder({ client, clock, log }, { component: "kubelet", host: name });
     const recorder = this.deps.events === "all" ? all : onlyWarnings(all);
     const host = hollowHost(name, pool.capacity, runtime);
     const config = { ...configOf(this.spec, server), leaseDurationSeconds };
-    const kubelet = new Kubelet({ clock, random, log, host, recorder, runtime, api: { client, informers } }, config);
+    const kubelet = new Kubelet(
+      { clock, random, log, host, recorder, runtime, api: { client, informers } },
+      config,
+    );
     const running = { boot, kubelet, hasBooted: false };
     this.running = running;
     // The node then registers as Ready, which saves a write.
@@ -85,12 +111,17 @@ export class HollowNode {
     if (exited.aborted) return;
     kubelet.start(server.port);
 
-    // A kubelet compares its status with the API's every ten seconds, and so notices that it was marked as unreachable. Hollow nodes
-    // would spend most of their time on that, so they react to the change instead.
+    // A kubelet compares its status with the API's every ten seconds, and so notices that it was
+    // marked as unreachable. Hollow nodes would spend most of their time on that, so they react to
+    // the change instead.
     const ready = deferred<void>();
     const check = ({ status }: { status?: { conditions?: { type: string; status: string }[] } }) =>
-      isConditionTrue(status?.conditions, "Ready") ? ready.resolve() : kubelet.components.emitters.nodeStatus.send();
-    informers.informer(Nodes, { fieldSelector: `metadata.name=${name}` }).subscribe({ add: check, update: check });
+      isConditionTrue(status?.conditions, "Ready")
+        ? ready.resolve()
+        : kubelet.components.emitters.nodeStatus.send();
+    informers
+      .informer(Nodes, { fieldSelector: `metadata.name=${name}` })
+      .subscribe({ add: check, update: check });
     await Promise.race([Promise.all([ready.promise, informers.synced()]), untilAborted(exited)]);
     running.hasBooted = true;
   }
@@ -109,7 +140,9 @@ export class HollowNode {
   }
 }
 
-/** The runtime's timers belong to the node's current boot, so that they are paused and lost with it. */
+/**
+ * The runtime's timers belong to the node's current boot, so that they are paused and lost with it.
+ */
 class NodeTime implements RuntimeTime {
   readonly epochMs = 0;
   private readonly deps: Pick<HollowNodeDeps, "clock" | "random">;
@@ -129,7 +162,9 @@ class NodeTime implements RuntimeTime {
   }
 
   sleep(delayMs: number): Promise<void> {
-    return delayMs === 0 ? Promise.resolve() : new Promise((resolve) => this.after(delayMs, resolve));
+    return delayMs === 0
+      ? Promise.resolve()
+      : new Promise((resolve) => this.after(delayMs, resolve));
   }
 
   between(from: number, to: number): number {
@@ -137,10 +172,13 @@ class NodeTime implements RuntimeTime {
   }
 }
 
-/** The runtime keeps each container's configuration. Its details would be much of a pod's memory. */
+/**
+ * The runtime keeps each container's configuration. Its details would be much of a pod's memory.
+ */
 const withoutDetails = (runtime: Runtime): Runtime => ({
   ...runtime,
-  createContainer: (id, config, sandbox) => runtime.createContainer(id, { ...config, envs: [], mounts: [], linux: undefined }, sandbox),
+  createContainer: (id, config, sandbox) =>
+    runtime.createContainer(id, { ...config, envs: [], mounts: [], linux: undefined }, sandbox),
 });
 
 const onlyWarnings = (recorder: EventRecorder): EventRecorder => ({
@@ -150,7 +188,10 @@ const onlyWarnings = (recorder: EventRecorder): EventRecorder => ({
   flush: recorder.flush,
 });
 
-function configOf({ name, pool, zone, podCIDR }: HollowNodeSpec, server: HollowNodeDeps["server"]): KubeletConfig {
+function configOf(
+  { name, pool, zone, podCIDR }: HollowNodeSpec,
+  server: HollowNodeDeps["server"],
+): KubeletConfig {
   return {
     ...simulatedConfig(name, server.address),
     nodeLabels: {

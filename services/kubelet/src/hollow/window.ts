@@ -1,6 +1,7 @@
 /**
- * Limits the requests that all nodes have in flight. If the API servers are the bottleneck, more of them would only time out in their
- * queues and be sent again, and the lease renewals would wait behind them.
+ * Limits the requests that all nodes have in flight. If the API servers are the bottleneck, more of
+ * them would only time out in their queues and be sent again, and the lease renewals would wait
+ * behind them.
  */
 export class RequestWindow {
   private free: number;

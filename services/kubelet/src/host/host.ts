@@ -13,9 +13,10 @@ import type { Slots } from "../starts/slots.ts";
 import type { VolumeMounter } from "../volumes/manager.ts";
 
 /**
- * Everything that the kubelet needs from the node's operating system. Apart from its servers, the kubelet touches no file, socket or
- * process in any other way, so the same code runs on Linux (`createLinuxHost`) and in the simulation. Upstream's counterparts are the
- * OSInterface, cAdvisor, Mounter, Subpather and ContainerManager in kubelet.Dependencies.
+ * Everything that the kubelet needs from the node's operating system. Apart from its servers, the
+ * kubelet touches no file, socket or process in any other way, so the same code runs on Linux
+ * (`createLinuxHost`) and in the simulation. Upstream's counterparts are the OSInterface, cAdvisor,
+ * Mounter, Subpather and ContainerManager in kubelet.Dependencies.
  */
 export interface Host extends NodeHardware {
   /** The lowest oom_score_adj that containers can get. */
@@ -36,7 +37,11 @@ export interface Host extends NodeHardware {
   createPlugins(deps: NodePluginDeps): NodePlugins | undefined;
   createMounter(plugins: NodePlugins | undefined): VolumeMounter;
   /** Delivers the static pods at the start and after each change, until the signal aborts. */
-  watchStaticPods(deps: ManifestDeps & { podCache: PodCache }, deliver: (pods: Pod[]) => void, signal: AbortSignal): Promise<void>;
+  watchStaticPods(
+    deps: ManifestDeps & { podCache: PodCache },
+    deliver: (pods: Pod[]) => void,
+    signal: AbortSignal,
+  ): Promise<void>;
   /** Rotates the logs of running containers until the signal aborts. */
   rotateLogs(podCache: PodCache, signal: AbortSignal): Promise<void>;
 }

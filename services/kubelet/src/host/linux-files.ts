@@ -43,7 +43,13 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
     if (!bindMount) return { path, mustCheck: true };
     // The bind mount is in the pod's directory, so it is unmounted with the pod's volumes.
     const index = container.volumeMounts!.indexOf(mount);
-    const to = join(podDirectory(root, pod.metadata.uid), "volume-subpaths", mount.name, container.name, String(index));
+    const to = join(
+      podDirectory(root, pod.metadata.uid),
+      "volume-subpaths",
+      mount.name,
+      container.name,
+      String(index),
+    );
     const target = await openSubPath(container, mount, volume, path);
     try {
       await mountSubPath(bindMount, target, to);
@@ -60,7 +66,8 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
     const log = basename(path);
     await unlinkLogs(dirname(directory), path);
     for (const name of (await readdir(directory).catch(undefinedIfMissing)) ?? []) {
-      if (name === log || name.startsWith(`${log}.`)) await rm(join(directory, name), { force: true });
+      if (name === log || name.startsWith(`${log}.`))
+        await rm(join(directory, name), { force: true });
     }
   },
 

@@ -34,7 +34,10 @@ export interface LinuxDeps extends BaseDeps {
 }
 
 /** Returns the Linux node on which this process runs. */
-export function createLinuxHost({ clock, random, log, runtime, exec, bindMount, faultfs = "" }: LinuxDeps, config: KubeletConfig): Host {
+export function createLinuxHost(
+  { clock, random, log, runtime, exec, bindMount, faultfs = "" }: LinuxDeps,
+  config: KubeletConfig,
+): Host {
   const { nodeName, rootDirectory } = config;
   const machineInfo = readMachineInfo(nodeName);
   const resources = readResources(config);
@@ -43,14 +46,25 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount, 
     machineInfo,
     resources,
     oomScoreAdjMin: lowestOomScoreAdj(),
-    files: { ...linuxFiles(rootDirectory, bindMount), faultFs: (...args) => faultFs.mount(...args) },
+    files: {
+      ...linuxFiles(rootDirectory, bindMount),
+      faultFs: (...args) => faultFs.mount(...args),
+    },
     stats: linuxStats(exec, config.nodeCgroup, resources.memoryBytes),
-    network: new PodNetwork({ log, exec }, { nodeName, cniDirectory: config.cniConfDirectory, ipamDirectory: join(rootDirectory, "cni") }),
+    network: new PodNetwork(
+      { log, exec },
+      {
+        nodeName,
+        cniDirectory: config.cniConfDirectory,
+        ipamDirectory: join(rootDirectory, "cni"),
+      },
+    ),
     probeClient: createProbeClient(runtime),
     isStarved,
     restartFaults: restartFaultsIn(rootDirectory),
     startSlots: sharedSlots(log, config.starts.dir, config.starts.count),
-    createDevices: (changed) => new DeviceManager({ clock, log, changed }, join(rootDirectory, "device-plugins")),
+    createDevices: (changed) =>
+      new DeviceManager({ clock, log, changed }, join(rootDirectory, "device-plugins")),
     createPlugins: (deps) => createNodePlugins(deps, config),
     createMounter: (plugins) =>
       new LinuxMounter(
@@ -61,30 +75,47 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount, 
           csi: plugins?.volumes,
           localExpansion: plugins?.localExpansion,
           confineVolumesTo: config.confineVolumesTo,
-          keepsSecretsInMemory: (pod) => config.secretsInMemory && canUseTmpfs(pod, machineInfo.kernelVersion),
+          keepsSecretsInMemory: (pod) =>
+            config.secretsInMemory && canUseTmpfs(pod, machineInfo.kernelVersion),
         },
         rootDirectory,
         config.hostPathMounts,
         config.readOnlyHostPaths,
       ),
     watchStaticPods: (deps, deliver, signal) => runStaticPods(deps, config, deliver, signal),
-    rotateLogs: (podCache, signal) => runLogRotation({ clock, log, podCache, runtime }, config.logRotation, signal),
+    rotateLogs: (podCache, signal) =>
+      runLogRotation({ clock, log, podCache, runtime }, config.logRotation, signal),
   };
 }
 
-const linuxStats = (exec: Exec, nodeCgroup: string | undefined, memoryBytes: number): HostStats => ({
-  observe: (directories) => observe(directories, nodeCgroup ? { path: nodeCgroup, memoryBytes } : undefined),
+const linuxStats = (
+  exec: Exec,
+  nodeCgroup: string | undefined,
+  memoryBytes: number,
+): HostStats => ({
+  observe: (directories) =>
+    observe(directories, nodeCgroup ? { path: nodeCgroup, memoryBytes } : undefined),
   cgroup: readCgroup,
   async disk(path) {
     const { blocks, bavail, bsize } = await statfs(path);
     return { capacityBytes: blocks * bsize, availableBytes: bavail * bsize };
   },
-  // A single du(1) measures all directories. Files may disappear meanwhile, so its errors are ignored.
+  // A single du(1) measures all directories. Files may disappear meanwhile, so its errors are
+  // ignored.
   async directorySizes(paths, followLinks, unit) {
     if (paths.length === 0) return new Map();
     const [flag, factor] = unit === "bytes" ? ["-k", 1024] : ["--inodes", 1];
-    const output = await exec("sh", ["-c", 'du -s "$@" 2>/dev/null; :', "sh", flag, ...(followLinks ? ["-L"] : []), ...paths]);
+    const output = await exec("sh", [
+      "-c",
+      'du -s "$@" 2>/dev/null; :',
+      "sh",
+      flag,
+      ...(followLinks ? ["-L"] : []),
+      ...paths,
+    ]);
     const lines = output.split("\n").filter(Boolean);
-    return new Map(lines.map((line) => [line.slice(line.indexOf("\t") + 1), Number.parseInt(line, 10) * factor]));
+    return new Map(
+      lines.map((line) => [line.slice(line.indexOf("\t") + 1), Number.parseInt(line, 10) * factor]),
+    );
   },
 });

@@ -7,11 +7,15 @@ test("a runtime can name the reason why an image could not be pulled", () => {
     reason: "RegistryUnavailable",
     message: "image pull failed for web:1 because the registry is unavailable: no route",
   });
-  assert.deepEqual(pullFailure("web:1", "not found"), { reason: "ErrImagePull", message: "not found" });
+  assert.deepEqual(pullFailure("web:1", "not found"), {
+    reason: "ErrImagePull",
+    message: "not found",
+  });
 });
 
 test("names of images with capital letters are explained", () => {
-  const lowercase = (repository: string) => `invalid reference format: repository name (${repository}) must be lowercase`;
+  const lowercase = (repository: string) =>
+    `invalid reference format: repository name (${repository}) must be lowercase`;
   assert.equal(whyInvalid("Web:1"), lowercase("Web"));
   assert.equal(whyInvalid("team/Web"), lowercase("team/Web"));
   assert.equal(whyInvalid("Registry/An:1"), lowercase("An"));

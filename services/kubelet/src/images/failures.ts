@@ -1,7 +1,10 @@
 /** Upstream's reasons for failed image pulls. */
 import type { StartReason } from "../errors.ts";
 
-export type PullReason = Extract<StartReason, "ErrImagePull" | "RegistryUnavailable" | "SignatureValidationFailed">;
+export type PullReason = Extract<
+  StartReason,
+  "ErrImagePull" | "RegistryUnavailable" | "SignatureValidationFailed"
+>;
 
 /** Errors that a runtime names at the start of its message (`cri-api/pkg/errors`). */
 const NAMED = [
@@ -10,10 +13,16 @@ const NAMED = [
 ] as const;
 
 /** Returns the reason and message of a container whose image could not be pulled. */
-export function pullFailure(image: string, runtimeMessage: string): { reason: PullReason; message: string } {
+export function pullFailure(
+  image: string,
+  runtimeMessage: string,
+): { reason: PullReason; message: string } {
   for (const [reason, why] of NAMED) {
     if (runtimeMessage.startsWith(reason))
-      return { reason, message: `image pull failed for ${image} because ${why}${runtimeMessage.slice(reason.length)}` };
+      return {
+        reason,
+        message: `image pull failed for ${image} because ${why}${runtimeMessage.slice(reason.length)}`,
+      };
   }
   return { reason: "ErrImagePull", message: runtimeMessage };
 }

@@ -10,7 +10,12 @@ const disk = (availableBytes: number) => ({ capacityBytes: 1000, availableBytes 
 
 function collector(settings: { maxAgeMs?: number } = {}) {
   const clock = new FakeClock();
-  const images = new Map([100, 60, 50].map((size) => [`i${size}`, Image.create({ id: `i${size}`, repoTags: [`i${size}:1`], size })]));
+  const images = new Map(
+    [100, 60, 50].map((size) => [
+      `i${size}`,
+      Image.create({ id: `i${size}`, repoTags: [`i${size}:1`], size }),
+    ]),
+  );
   const used = new Set<string>();
   const events: string[] = [];
   const runtime = {
@@ -21,7 +26,13 @@ function collector(settings: { maxAgeMs?: number } = {}) {
   };
   const event = (reason: string, message: string) => void events.push(`${reason}: ${message}`);
   const limits = { highPercent: 85, lowPercent: 80, minAgeMs: 120_000, maxAgeMs: 0, ...settings };
-  return { clock, images, used, events, collector: new ImageGCManager({ clock, log, runtime, event }, limits) };
+  return {
+    clock,
+    images,
+    used,
+    events,
+    collector: new ImageGCManager({ clock, log, runtime, event }, limits),
+  };
 }
 
 test("images are removed from 85% down to 80%, least recently used first, and never while a container uses them", async () => {
@@ -41,7 +52,10 @@ test("new images are kept, and an event reports that this isn't enough", async (
   const t = collector();
   await t.collector.collect(disk(0));
   assert.equal(t.images.size, 3);
-  assert.match(t.events[0]!, /^FreeDiskSpaceFailed: .*Attempted to free 200 bytes, but only found 0 bytes eligible to free\.$/);
+  assert.match(
+    t.events[0]!,
+    /^FreeDiskSpaceFailed: .*Attempted to free 200 bytes, but only found 0 bytes eligible to free\.$/,
+  );
 });
 
 test("images unused for longer than the maximum age are removed regardless of disk usage", async () => {

@@ -7,7 +7,10 @@ import { formatError } from "../errors.ts";
 const PERIOD_MS = 300_000;
 
 export interface ImageGCPolicy {
-  /** The disk usage in percent above which unused images are removed. 100 disables garbage collection. */
+  /**
+   * The disk usage in percent above which unused images are removed. 100 disables garbage
+   * collection.
+   */
   highPercent: number;
   /** The disk usage in percent down to which images are removed. */
   lowPercent: number;
@@ -72,14 +75,22 @@ export class ImageGCManager {
     const usedPercent = 100 - Math.floor((availableBytes * 100) / capacityBytes);
     if (!this.enabled || usedPercent < highPercent) return;
     const toFreeBytes = (capacityBytes * (100 - lowPercent)) / 100 - availableBytes;
-    const eligible = unused.filter((image) => !old.includes(image) && nowMs - image.record.firstMs >= minAgeMs);
+    const eligible = unused.filter(
+      (image) => !old.includes(image) && nowMs - image.record.firstMs >= minAgeMs,
+    );
     const freedBytes = await this.remove(eligible, toFreeBytes);
     if (freedBytes >= toFreeBytes) return;
     const why = `Attempted to free ${Math.ceil(toFreeBytes)} bytes, but only found ${freedBytes} bytes eligible to free.`;
-    this.deps.event("FreeDiskSpaceFailed", `Failed to garbage collect required amount of images. ${why}`);
+    this.deps.event(
+      "FreeDiskSpaceFailed",
+      `Failed to garbage collect required amount of images. ${why}`,
+    );
   }
 
-  /** Removes all unused images, before pods are evicted. Returns the number of bytes that this frees. */
+  /**
+   * Removes all unused images, before pods are evicted. Returns the number of bytes that this
+   * frees.
+   */
   async removeUnused(): Promise<number> {
     return this.enabled ? this.remove(await this.unused(), Number.POSITIVE_INFINITY) : 0;
   }
@@ -87,7 +98,12 @@ export class ImageGCManager {
   private async unused(): Promise<{ image: Image; record: ImageRecord }[]> {
     const { runtime, clock } = this.deps;
     const images = await runtime.listImages();
-    const needed = new Set((await runtime.listContainers()).flatMap(({ image, imageRef }) => [image?.image ?? "", imageRef]));
+    const needed = new Set(
+      (await runtime.listContainers()).flatMap(({ image, imageRef }) => [
+        image?.image ?? "",
+        imageRef,
+      ]),
+    );
     const existing = new Set(images.map(({ id }) => id));
     // Several runtime handlers may list the same ID, and removing it would affect all of them.
     const pinned = new Set(images.filter((image) => image.pinned).map(({ id }) => id));
@@ -103,12 +119,20 @@ export class ImageGCManager {
   }
 
   /** Removes images until `toFreeBytes` are freed. Returns the size of the removed images. */
-  private async remove(images: readonly { image: Image; record: ImageRecord }[], toFreeBytes: number): Promise<number> {
+  private async remove(
+    images: readonly { image: Image; record: ImageRecord }[],
+    toFreeBytes: number,
+  ): Promise<number> {
     let freedBytes = 0;
-    for (const { image } of images.toSorted((a, b) => a.record.usedMs - b.record.usedMs || a.record.firstMs - b.record.firstMs)) {
+    for (const { image } of images.toSorted(
+      (a, b) => a.record.usedMs - b.record.usedMs || a.record.firstMs - b.record.firstMs,
+    )) {
       if (freedBytes >= toFreeBytes) break;
       await this.deps.runtime.removeImage(image.id);
-      this.deps.log.info("removed an unused image", { image: image.repoTags[0] ?? image.id, bytes: image.size });
+      this.deps.log.info("removed an unused image", {
+        image: image.repoTags[0] ?? image.id,
+        bytes: image.size,
+      });
       freedBytes += Number(image.size);
     }
     return freedBytes;

@@ -40,12 +40,18 @@ test("pull secrets are matched by registry and path, the most specific first", (
     "reg.example/team": { username: "team", password: "2" },
   };
   const data = { ".dockerconfigjson": Buffer.from(JSON.stringify({ auths })).toString("base64") };
-  const users = (image: string) => pullCredentials(image, [{ metadata: {}, data } as Secret]).map((a) => a.username);
+  const users = (image: string) =>
+    pullCredentials(image, [{ metadata: {}, data } as Secret]).map((a) => a.username);
   assert.deepEqual(users("reg.example/team/app"), ["team", "all"]);
   assert.deepEqual(users("reg.example/other"), ["all"]);
   assert.deepEqual(users("elsewhere.example/app"), []);
   assert.equal(pullCredentials("redis", [{ metadata: {}, data } as Secret])[0]!.password, "pa:ss");
-  assert.deepEqual(pullCredentials("redis", [{ metadata: {}, data: { ".dockerconfigjson": "bm90IGpzb24=" } } as Secret]), []);
+  assert.deepEqual(
+    pullCredentials("redis", [
+      { metadata: {}, data: { ".dockerconfigjson": "bm90IGpzb24=" } } as Secret,
+    ]),
+    [],
+  );
 });
 
 test("a private image on this node can only be used by pods that could pull it themselves", () => {
@@ -63,11 +69,24 @@ test("a private image on this node can only be used by pods that could pull it t
     [may("i1", "app", "me"), may("i1", "app", "you"), may("i1", "app"), may("i1", "copy", "me")],
     [true, false, false, false],
   );
-  assert.deepEqual([may("i2", "open"), may("preloaded", "x"), may("i1", "app", "you", "NeverVerify")], [true, true, true]);
-  assert.deepEqual([may("preloaded", "x", "me", "AlwaysVerify"), may("i3", "free/x", "", "NeverVerifyAllowlistedImages")], [false, true]);
+  assert.deepEqual(
+    [may("i2", "open"), may("preloaded", "x"), may("i1", "app", "you", "NeverVerify")],
+    [true, true, true],
+  );
+  assert.deepEqual(
+    [
+      may("preloaded", "x", "me", "AlwaysVerify"),
+      may("i3", "free/x", "", "NeverVerifyAllowlistedImages"),
+    ],
+    [false, true],
+  );
   records().pulled("i2", "reg.example/open", undefined, undefined);
   assert.equal(may("i1", "app", "you"), false, "records stay if the runtime can't list its images");
   records().pulled("i2", "reg.example/open", undefined, new Set(["i2"]));
-  assert.equal(may("i1", "app", "you"), true, "an image that was removed and loaded again is a new one");
+  assert.equal(
+    may("i1", "app", "you"),
+    true,
+    "an image that was removed and loaded again is a new one",
+  );
   rmSync(dir, { recursive: true });
 });

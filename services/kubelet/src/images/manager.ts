@@ -31,9 +31,16 @@ function repositoryOf(image: string): string {
   return registry ? `${registry}/${repository}` : repository;
 }
 
-/** Ensures that the image of a container or volume is present, according to its pull policy. A failed pull is retried with backoff. */
+/**
+ * Ensures that the image of a container or volume is present, according to its pull policy. A
+ * failed pull is retried with backoff.
+ */
 export class ImageManager {
-  private readonly deps: { clock: Clock; log: Logger; runtime: Pick<Runtime, "imageStatus" | "listImages" | "pullImage"> };
+  private readonly deps: {
+    clock: Clock;
+    log: Logger;
+    runtime: Pick<Runtime, "imageStatus" | "listImages" | "pullImage">;
+  };
   private readonly records: PullRecords;
   private readonly backoff = new KeyedBackoff();
   private readonly failures = new Map<string, string>();
@@ -45,7 +52,10 @@ export class ImageManager {
     this.records = records;
   }
 
-  /** Returns the image as the runtime describes it, and pulls it if necessary. @throws StartError */
+  /**
+   * Returns the image as the runtime describes it, and pulls it if necessary.
+   * @throws StartError
+   */
   async ensure(request: ImageRequest): Promise<cri.Image> {
     const name = request.image;
     if (!parseImageReference(name) && !/^(sha256:)?[a-f0-9]{12,64}$/.test(name)) {
@@ -57,14 +67,19 @@ export class ImageManager {
     const present = await this.inspect(image, request);
     const policy = request.pullPolicy ?? defaultPullPolicy(name);
     const credentials = pullCredentials(image, request.secrets);
-    const isUsable = present !== undefined && this.records.mayUse(present.id, repositoryOf(image), credentials);
+    const isUsable =
+      present !== undefined && this.records.mayUse(present.id, repositoryOf(image), credentials);
     if (policy === "Never" && !isUsable) {
       const message = `Container image "${name}" is not present with pull policy of Never`;
       request.emit("Warning", "ErrImageNeverPull", message);
       throw new StartError("ErrImageNeverPull", message);
     }
     if (isUsable && policy !== "Always") {
-      request.emit("Normal", "Pulled", `Container image "${name}" already present on machine and can be accessed by the pod`);
+      request.emit(
+        "Normal",
+        "Pulled",
+        `Container image "${name}" already present on machine and can be accessed by the pod`,
+      );
       return present;
     }
     return this.pull(image, request);
@@ -83,7 +98,8 @@ export class ImageManager {
 
   private async pull(image: string, request: ImageRequest): Promise<cri.Image> {
     const { clock } = this.deps;
-    const name = request.image; // events contain the image as written in the pod spec, without an added tag
+    // events contain the image as written in the pod spec, without an added tag
+    const name = request.image;
     const key = `${request.pod.metadata.uid}_${image}`;
     if (this.backoff.remainingMs(key, this.failedAt(key), clock.now()) > 0) {
       const message = `Back-off pulling image "${name}"${this.failures.has(key) ? `: ${this.failures.get(key)}` : ""}`;
@@ -141,14 +157,20 @@ export class ImageManager {
   forget(uid: string): void {
     this.backoff.forget(`${uid}_`);
     for (const key of this.failed.keys()) if (key.startsWith(`${uid}_`)) this.failed.delete(key);
-    for (const key of this.failures.keys()) if (key.startsWith(`${uid}_`)) this.failures.delete(key);
+    for (const key of this.failures.keys())
+      if (key.startsWith(`${uid}_`)) this.failures.delete(key);
   }
 
-  /** Pulls an image. Pods with the same credentials share one pull. Returns the credentials that were accepted. */
+  /**
+   * Pulls an image. Pods with the same credentials share one pull. Returns the credentials that
+   * were accepted.
+   */
   private pullOnce(image: string, request: ImageRequest): Promise<cri.AuthConfig | undefined> {
     const credentials = pullCredentials(image, request.secrets);
     const key = `${image} ${JSON.stringify(credentials)}`;
-    return this.pulls.join(key, request.signal, (signal) => this.tryCredentials(image, credentials, request, signal));
+    return this.pulls.join(key, request.signal, (signal) =>
+      this.tryCredentials(image, credentials, request, signal),
+    );
   }
 
   private async tryCredentials(
@@ -165,7 +187,10 @@ export class ImageManager {
           userSpecifiedImage: request.image,
           runtimeHandler: request.runtimeHandler,
         });
-        await this.deps.runtime.pullImage({ image: spec, auth, sandboxConfig: request.sandbox }, signal);
+        await this.deps.runtime.pullImage(
+          { image: spec, auth, sandboxConfig: request.sandbox },
+          signal,
+        );
         return auth;
       } catch (error) {
         signal.throwIfAborted();

@@ -3,27 +3,35 @@ import type { AuthConfig } from "@flotilla/rpc/cri";
 import type { Checkpoint } from "../checkpoint.ts";
 
 /** The values of upstream's imagePullCredentialsVerificationPolicy. */
-export const VERIFICATION_POLICIES = ["NeverVerify", "NeverVerifyPreloadedImages", "NeverVerifyAllowlistedImages", "AlwaysVerify"] as const;
+export const VERIFICATION_POLICIES = [
+  "NeverVerify",
+  "NeverVerifyPreloadedImages",
+  "NeverVerifyAllowlistedImages",
+  "AlwaysVerify",
+] as const;
 
 export interface VerificationSettings {
   policy: (typeof VERIFICATION_POLICIES)[number];
   /**
-   * The images of the policy NeverVerifyAllowlistedImages: names without a tag, or patterns such as "registry.example/team/*".
+   * The images of the policy NeverVerifyAllowlistedImages: names without a tag, or patterns such as
+   * "registry.example/team/*".
    */
   allowlist: readonly string[];
 }
 
 /**
- * Hashes of the credentials with which an image was pulled, by the image's name without its tag. "everyone" means that no
- * credentials are needed.
+ * Hashes of the credentials with which an image was pulled, by the image's name without its tag.
+ * "everyone" means that no credentials are needed.
  */
 type Access = Record<string, string[] | "everyone">;
 
-const hashOf = (auth: AuthConfig): string => createHash("sha256").update(JSON.stringify(auth)).digest("hex");
+const hashOf = (auth: AuthConfig): string =>
+  createHash("sha256").update(JSON.stringify(auth)).digest("hex");
 
 /**
- * Records which images this kubelet has pulled, by image ID (KEP-2535). A pod may use a private image on this node only if it
- * could pull the image itself. Images without a record existed before the kubelet.
+ * Records which images this kubelet has pulled, by image ID (KEP-2535). A pod may use a private
+ * image on this node only if it could pull the image itself. Images without a record existed before
+ * the kubelet.
  */
 export class PullRecords {
   private readonly file: Pick<Checkpoint<Record<string, Access>>, "load" | "save">;
@@ -49,11 +57,17 @@ export class PullRecords {
 
   /**
    * Records a successful pull.
-   * @param existing the IDs of all images on this node; records of other images are removed. If they are unknown, all records
-   * stay, because any pod may use a private image that has none.
+   * @param existing the IDs of all images on this node; records of other images are removed. If
+   *   they are unknown, all records stay, because any pod may use a private image that has none.
    */
-  pulled(id: string, repository: string, auth: AuthConfig | undefined, existing: ReadonlySet<string> | undefined): void {
-    for (const other of this.images.keys()) if (existing && !existing.has(other)) this.images.delete(other);
+  pulled(
+    id: string,
+    repository: string,
+    auth: AuthConfig | undefined,
+    existing: ReadonlySet<string> | undefined,
+  ): void {
+    for (const other of this.images.keys())
+      if (existing && !existing.has(other)) this.images.delete(other);
     const access = this.images.get(id) ?? {};
     const known = access[repository] ?? [];
     if (!auth) access[repository] = "everyone";

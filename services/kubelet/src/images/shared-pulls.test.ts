@@ -22,5 +22,8 @@ test("pods share a pull, which is canceled when no pod waits for it anymore", as
   two.abort();
   await assert.rejects(waits[1]!);
   assert.equal(signals[0]!.aborted, true);
-  assert.equal(await pulls.join("web:1", new AbortController().signal, async () => "pulled again"), "pulled again");
+  assert.equal(
+    await pulls.join("web:1", new AbortController().signal, async () => "pulled again"),
+    "pulled again",
+  );
 });

@@ -5,15 +5,23 @@ interface Pull<T> {
   abort: AbortController;
 }
 
-/** Lets pods that need the same image share one pull. The pull is canceled when the last of these pods doesn't need it anymore. */
+/**
+ * Lets pods that need the same image share one pull. The pull is canceled when the last of these
+ * pods doesn't need it anymore.
+ */
 export class SharedPulls<T> {
   private readonly running = new Map<string, Pull<T>>();
 
   /**
-   * Waits for the pull with this key, and starts it if there is none. Rejects as soon as the pod's signal aborts.
+   * Waits for the pull with this key, and starts it if there is none. Rejects as soon as the pod's
+   * signal aborts.
    * @param start gets the signal that cancels the pull
    */
-  async join(key: string, pod: AbortSignal, start: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async join(
+    key: string,
+    pod: AbortSignal,
+    start: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     pod.throwIfAborted();
     const pull = this.running.get(key) ?? this.begin(key, start);
     pull.waiting++;
@@ -30,7 +38,11 @@ export class SharedPulls<T> {
 
   private begin(key: string, start: (signal: AbortSignal) => Promise<T>): Pull<T> {
     const abort = new AbortController();
-    const pull: Pull<T> = { result: start(abort.signal).finally(() => this.forget(key, pull)), waiting: 0, abort };
+    const pull: Pull<T> = {
+      result: start(abort.signal).finally(() => this.forget(key, pull)),
+      waiting: 0,
+      abort,
+    };
     this.running.set(key, pull);
     return pull;
   }

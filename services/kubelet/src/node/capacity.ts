@@ -7,7 +7,10 @@ export interface HostResources {
 }
 
 /** Returns the node's resources. Those in `override` replace them. */
-export function machineCapacity(host: HostResources, settings: { maxPods: number; override: ResourceList }): ResourceList {
+export function machineCapacity(
+  host: HostResources,
+  settings: { maxPods: number; override: ResourceList },
+): ResourceList {
   return {
     cpu: Number.isInteger(host.cpus) ? String(host.cpus) : `${Math.round(host.cpus * 1000)}m`,
     "ephemeral-storage": `${Math.floor(host.diskBytes / 1024)}Ki`,
@@ -19,8 +22,14 @@ export function machineCapacity(host: HostResources, settings: { maxPods: number
   };
 }
 
-/** Returns the resources that pods can request: the capacity without what is reserved for the system. */
-export function computeAllocatable(capacity: ResourceList, reserved: readonly ResourceList[]): ResourceList {
+/**
+ * Returns the resources that pods can request: the capacity without what is reserved for the
+ * system.
+ */
+export function computeAllocatable(
+  capacity: ResourceList,
+  reserved: readonly ResourceList[],
+): ResourceList {
   const left = Object.entries(capacity).map(([name, amount]) => {
     const kept = reserved.map((list) => list[name]).filter((text) => text !== undefined);
     return [name, kept.length === 0 ? amount : subtract(name, amount, kept)];
@@ -35,5 +44,7 @@ function subtract(name: string, amount: string, kept: string[]): string {
     kept.reduce((rest, text) => rest - value(text), value(amount)),
   );
   if (name === "cpu") return left % 1000 === 0 ? String(left / 1000) : `${left}m`;
-  return name === "memory" || name === "ephemeral-storage" ? `${Math.floor(left / 1024)}Ki` : String(left);
+  return name === "memory" || name === "ephemeral-storage"
+    ? `${Math.floor(left / 1024)}Ki`
+    : String(left);
 }

@@ -5,8 +5,15 @@ import { replaceFile } from "@flotilla/process";
 
 const FILE = "10-flotilla.conflist";
 
-/** Returns the CNI configuration of the node's pod network: a bridge without NAT, with an address from each pod CIDR. */
-export function cniConfig(podCIDRs: readonly string[], ipamDirectory: string, hostPorts: boolean): object {
+/**
+ * Returns the CNI configuration of the node's pod network: a bridge without NAT, with an address
+ * from each pod CIDR.
+ */
+export function cniConfig(
+  podCIDRs: readonly string[],
+  ipamDirectory: string,
+  hostPorts: boolean,
+): object {
   return {
     cniVersion: "0.4.0",
     name: "flotilla",
@@ -20,7 +27,9 @@ export function cniConfig(podCIDRs: readonly string[], ipamDirectory: string, ho
         ipam: {
           type: "host-local",
           ranges: podCIDRs.map((subnet) => [{ subnet }]),
-          routes: podCIDRs.map((subnet) => ({ dst: getIpFamily(subnet) === "IPv6" ? "::/0" : "0.0.0.0/0" })),
+          routes: podCIDRs.map((subnet) => ({
+            dst: getIpFamily(subnet) === "IPv6" ? "::/0" : "0.0.0.0/0",
+          })),
           // Several nodes may share a file system, so each has a separate IPAM directory.
           dataDir: ipamDirectory,
         },
@@ -31,7 +40,10 @@ export function cniConfig(podCIDRs: readonly string[], ipamDirectory: string, ho
   };
 }
 
-/** Writes the configuration if it has changed, and returns whether it has. Readers never see a half-written file. */
+/**
+ * Writes the configuration if it has changed, and returns whether it has. Readers never see a
+ * half-written file.
+ */
 export async function writeCniConfig(directory: string, config: object): Promise<boolean> {
   const path = join(directory, FILE);
   const text = `${JSON.stringify(config, undefined, 2)}\n`;

@@ -7,7 +7,10 @@ const RETRY_MS = 500;
 /** A lasting failure is logged again at this interval, so that the end of the log shows it. */
 const LOG_INTERVAL_MS = 7_000;
 
-/** Renews the node's Lease after each quarter of its duration. The cluster considers the node dead if this stops. */
+/**
+ * Renews the node's Lease after each quarter of its duration. The cluster considers the node dead
+ * if this stops.
+ */
 export async function runLease(
   deps: { client: ApiClient; clock: Clock; log: Logger; node(): Node | undefined },
   name: string,
@@ -45,8 +48,11 @@ async function renew(
       throw error;
     }));
   const node = deps.node();
-  const owner = node ? [{ apiVersion: "v1", kind: "Node", name, uid: node.metadata.uid! }] : undefined;
-  // The API server keeps the stored managedFields, and then needn't decode and validate a copy of them.
+  const owner = node
+    ? [{ apiVersion: "v1", kind: "Node", name, uid: node.metadata.uid! }]
+    : undefined;
+  // The API server keeps the stored managedFields, and then needn't decode and validate a copy of
+  // them.
   const metadata = {
     ...current?.metadata,
     managedFields: undefined,
@@ -54,7 +60,12 @@ async function renew(
     namespace: NAMESPACE,
     ...(owner ? { ownerReferences: owner } : {}),
   };
-  const spec = { ...current?.spec, holderIdentity: name, leaseDurationSeconds: durationSeconds, renewTime: rfc3339Micro(clock.now()) };
+  const spec = {
+    ...current?.spec,
+    holderIdentity: name,
+    leaseDurationSeconds: durationSeconds,
+    renewTime: rfc3339Micro(clock.now()),
+  };
   const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec } as Lease;
   return current ? client.update(Leases, lease) : client.create(Leases, lease);
 }

@@ -45,7 +45,11 @@ export class LocalNode {
     this.machineInfo = machineInfo;
     this.memoryBytes = resources.memoryBytes;
     this.capacity = machineCapacity(resources, { maxPods, override: nodeCapacity });
-    this.reserved = [settings.systemReserved, settings.kubeReserved, evictionReserve(settings.eviction.thresholds, this.capacity)];
+    this.reserved = [
+      settings.systemReserved,
+      settings.kubeReserved,
+      evictionReserve(settings.eviction.thresholds, this.capacity),
+    ];
     this.identity = {
       name: nodeName,
       hostname: nodeName,
@@ -62,15 +66,24 @@ export class LocalNode {
     return this.object ?? newNode(this.identity, {});
   }
 
-  /** Returns the addresses at which this node is reached. Those in the pod network are known once the node has a pod CIDR. */
+  /**
+   * Returns the addresses at which this node is reached. Those in the pod network are known once
+   * the node has a pod CIDR.
+   */
   addresses(): readonly string[] {
     const { nodeIPs, reachedByPodNetwork } = this.settings;
     const podCIDRs = reachedByPodNetwork && this.object ? getPodCIDRs(this.object) : [];
     return podCIDRs.length > 0 ? podCIDRs.map((cidr) => addressAt(parseCidr(cidr)!, 0)) : nodeIPs;
   }
 
-  /** Returns the resources that pods can request. Resources that others have added to the node come from its status. */
+  /**
+   * Returns the resources that pods can request. Resources that others have added to the node come
+   * from its status.
+   */
   allocatable(): ResourceList {
-    return { ...this.object?.status?.allocatable, ...computeAllocatable(this.capacity, this.reserved) };
+    return {
+      ...this.object?.status?.allocatable,
+      ...computeAllocatable(this.capacity, this.reserved),
+    };
   }
 }

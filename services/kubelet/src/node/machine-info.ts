@@ -22,8 +22,17 @@ export function readMachineInfo(hostname: string): MachineInfo & { appArmor: boo
   };
 }
 
-/** Returns the size of the node: that of its host, unless the node's cgroup has limits, and that of the kubelet's file system. */
-export function readResources({ rootDirectory, nodeCgroup }: { rootDirectory: string; nodeCgroup?: string | undefined }): HostResources {
+/**
+ * Returns the size of the node: that of its host, unless the node's cgroup has limits, and that of
+ * the kubelet's file system.
+ */
+export function readResources({
+  rootDirectory,
+  nodeCgroup,
+}: {
+  rootDirectory: string;
+  nodeCgroup?: string | undefined;
+}): HostResources {
   const limits = nodeCgroup ? readNodeLimits(nodeCgroup) : undefined;
   return {
     cpus: limits?.cpus ?? os.availableParallelism(),

@@ -25,12 +25,17 @@ export function createNodeInfo(
     memoryBytes: from.localNode.memoryBytes,
     oomScoreAdjMin: from.host.oomScoreAdjMin,
     runtimeName: () => from.runtimeWatch.state.name,
-    hasFeature: (handler, feature) => from.runtimeWatch.state.handlers.find(({ name }) => name === handler)?.features?.[feature] ?? false,
+    hasFeature: (handler, feature) =>
+      from.runtimeWatch.state.handlers.find(({ name }) => name === handler)?.features?.[feature] ??
+      false,
     limitsProblem: (handler) => from.runtimeWatch.state.unenforcedLimits[handler],
-    networkProblem: () => from.host.network.problem() ?? from.runtimeWatch.state.problems.find((p) => p.includes("NetworkReady")),
+    networkProblem: () =>
+      from.host.network.problem() ??
+      from.runtimeWatch.state.problems.find((p) => p.includes("NetworkReady")),
     clusterDomain: config.clusterDomain,
     // These files are read each time, because the host's DNS settings may change.
-    podDns: (pod, omitted) => podDns(pod, cluster, parseResolvConf(from.host.files.read(config.resolvConf)), omitted),
+    podDns: (pod, omitted) =>
+      podDns(pod, cluster, parseResolvConf(from.host.files.read(config.resolvConf)), omitted),
     hostsFile: () => from.host.files.read(config.hostsFile),
   };
 }

@@ -8,7 +8,11 @@ import { desiredRoutes, parseKernelRoutes, parseRoutes, routeChanges } from "./r
 import { type NodeReport, nodeStatus, statusChanged, statusPatch } from "./status.ts";
 
 const node = (name: string, podCIDR?: string, address?: string): Node =>
-  ({ metadata: { name }, spec: { podCIDR }, status: { addresses: address ? [{ type: "InternalIP", address }] : [] } }) as never;
+  ({
+    metadata: { name },
+    spec: { podCIDR },
+    status: { addresses: address ? [{ type: "InternalIP", address }] : [] },
+  }) as never;
 
 test("routes to the pods of other nodes change with the nodes", () => {
   const nodes = [
@@ -42,17 +46,31 @@ eth0\t00001EAC\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0
 
 test("the CNI configuration contains the pod CIDR, and portmap only if it is needed", () => {
   const plugins = (hostPorts: boolean) =>
-    (cniConfig(["10.244.3.0/24"], "/x", hostPorts) as { plugins: { type: string }[] }).plugins.map((p) => p.type);
+    (cniConfig(["10.244.3.0/24"], "/x", hostPorts) as { plugins: { type: string }[] }).plugins.map(
+      (p) => p.type,
+    );
   assert.deepEqual(plugins(false), ["bridge"]);
   assert.deepEqual(plugins(true), ["bridge", "portmap"]);
 });
 
 test("capacity can be overridden, and reserved amounts of any resource aren't allocatable", () => {
   const host = { cpus: 4, memoryBytes: 8 * 2 ** 30, diskBytes: 2 ** 30 };
-  const capacity = machineCapacity(host, { maxPods: 110, override: { cpu: "2", "example.com/gpu": "4" } });
-  assert.deepEqual([capacity["cpu"], capacity["memory"], capacity["pods"]], ["2", "8388608Ki", "110"]);
-  const left = computeAllocatable(capacity, [{ cpu: "200m", memory: "1Gi", "example.com/gpu": "1" }, { cpu: "300m" }]);
-  assert.deepEqual([left["cpu"], left["memory"], left["example.com/gpu"], left["pods"]], ["1500m", "7340032Ki", "3", "110"]);
+  const capacity = machineCapacity(host, {
+    maxPods: 110,
+    override: { cpu: "2", "example.com/gpu": "4" },
+  });
+  assert.deepEqual(
+    [capacity["cpu"], capacity["memory"], capacity["pods"]],
+    ["2", "8388608Ki", "110"],
+  );
+  const left = computeAllocatable(capacity, [
+    { cpu: "200m", memory: "1Gi", "example.com/gpu": "1" },
+    { cpu: "300m" },
+  ]);
+  assert.deepEqual(
+    [left["cpu"], left["memory"], left["example.com/gpu"], left["pods"]],
+    ["1500m", "7340032Ki", "3", "110"],
+  );
 });
 
 const report = (problems: string[], nowMs: number): NodeReport => ({
@@ -73,35 +91,57 @@ const report = (problems: string[], nowMs: number): NodeReport => ({
 
 test("a resource that a client adds to the capacity becomes allocatable, and is removed with it", () => {
   const first = nodeStatus(undefined, report([], 0));
-  const added = { ...first, capacity: { ...first.capacity, "nvidia.com/gpu": "4", "kubernetes.io/odd": "1", memory: "7" } };
+  const added = {
+    ...first,
+    capacity: { ...first.capacity, "nvidia.com/gpu": "4", "kubernetes.io/odd": "1", memory: "7" },
+  };
   const second = nodeStatus(added, report([], 0));
   assert.deepEqual(second.capacity, { cpu: "1", "nvidia.com/gpu": "4" });
   assert.deepEqual(second.allocatable, { cpu: "1", "nvidia.com/gpu": "4" });
   const third = nodeStatus({ ...second, capacity: { cpu: "1" } }, report([], 0));
   assert.deepEqual(third.allocatable, { cpu: "1" });
-  assert.deepEqual((statusPatch(second, third) as Node["status"])!.allocatable, { cpu: "1", "nvidia.com/gpu": null });
+  assert.deepEqual((statusPatch(second, third) as Node["status"])!.allocatable, {
+    cpu: "1",
+    "nvidia.com/gpu": null,
+  });
 });
 
 test("a new heartbeat isn't a change, and a problem sets Ready to False with the reason", () => {
   const first = nodeStatus(undefined, report([], 0));
   const second = nodeStatus(first, report([], 60_000));
   assert.equal(statusChanged(first, second), false);
-  assert.equal(second.conditions!.at(-1)!.lastTransitionTime, first.conditions!.at(-1)!.lastTransitionTime);
+  assert.equal(
+    second.conditions!.at(-1)!.lastTransitionTime,
+    first.conditions!.at(-1)!.lastTransitionTime,
+  );
   const third = nodeStatus(second, report(["container runtime is down"], 120_000));
   assert.equal(statusChanged(second, third), true);
   const { type, status, reason, message } = third.conditions!.at(-1)!;
-  assert.deepEqual([type, status, reason, message], ["Ready", "False", "KubeletNotReady", "container runtime is down"]);
-  const foreign = { ...first, conditions: [...first.conditions!, { type: "NetworkUnavailable", status: "False" }] } as never;
-  assert.ok(nodeStatus(foreign, report([], 0)).conditions!.some((c) => c.type === "NetworkUnavailable"));
+  assert.deepEqual(
+    [type, status, reason, message],
+    ["Ready", "False", "KubeletNotReady", "container runtime is down"],
+  );
+  const foreign = {
+    ...first,
+    conditions: [...first.conditions!, { type: "NetworkUnavailable", status: "False" }],
+  } as never;
+  assert.ok(
+    nodeStatus(foreign, report([], 0)).conditions!.some((c) => c.type === "NetworkUnavailable"),
+  );
 });
 
 test("a node without images doesn't rewrite its status in a loop", () => {
-  const { images: _omitted, ...stored } = nodeStatus(undefined, report([], 0)); // the API server omits an empty list
+  // The API server omits an empty list.
+  const { images: _omitted, ...stored } = nodeStatus(undefined, report([], 0));
   assert.equal(statusChanged(stored, nodeStatus(stored, report([], 60_000))), false);
 });
 
 test("taints are parsed from the flag's text", () => {
-  assert.deepEqual(parseTaint("a/b=c:NoSchedule"), { key: "a/b", value: "c", effect: "NoSchedule" });
+  assert.deepEqual(parseTaint("a/b=c:NoSchedule"), {
+    key: "a/b",
+    value: "c",
+    effect: "NoSchedule",
+  });
   assert.deepEqual(parseTaint("a:NoExecute"), { key: "a", effect: "NoExecute" });
   assert.throws(() => parseTaint("a=b"), /invalid taint/);
 });

@@ -15,11 +15,19 @@ export interface NodeUpdateDeps {
   plugins: NodePlugins | undefined;
 }
 
-/** Handles an update of this node's Node object. Reconfigures the pod network if the pod CIDR has changed. */
-export function onNodeUpdate({ localNode, network, runtimeWatch, workers, emitters, plugins }: NodeUpdateDeps, node: Node): void {
+/**
+ * Handles an update of this node's Node object. Reconfigures the pod network if the pod CIDR has
+ * changed.
+ */
+export function onNodeUpdate(
+  { localNode, network, runtimeWatch, workers, emitters, plugins }: NodeUpdateDeps,
+  node: Node,
+): void {
   const first = localNode.object === undefined;
-  // A node that was deleted and registered again lists no volumes in use, so they could be detached while they are mounted.
-  if (localNode.object && localNode.object.metadata.uid !== node.metadata.uid) void plugins?.volumes.resyncVolumesInUse();
+  // A node that was deleted and registered again lists no volumes in use, so they could be detached
+  // while they are mounted.
+  if (localNode.object && localNode.object.metadata.uid !== node.metadata.uid)
+    void plugins?.volumes.resyncVolumesInUse();
   localNode.object = node;
   // Mirror pods need the node as their owner, so they can only be created now.
   if (first) workers.wakeAll();

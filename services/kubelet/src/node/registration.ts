@@ -12,8 +12,15 @@ export interface NodeIdentity {
 
 export type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
 
-/** The taint that a node has until the cloud controller manager has set its providerID, zone and addresses. */
-export const UNINITIALIZED: Taint = { key: "node.cloudprovider.kubernetes.io/uninitialized", value: "true", effect: "NoSchedule" };
+/**
+ * The taint that a node has until the cloud controller manager has set its providerID, zone and
+ * addresses.
+ */
+export const UNINITIALIZED: Taint = {
+  key: "node.cloudprovider.kubernetes.io/uninitialized",
+  value: "true",
+  effect: "NoSchedule",
+};
 
 /** Returns the labels that every node has. */
 export function defaultLabels(identity: NodeIdentity): Record<string, string> {
@@ -48,10 +55,17 @@ export function newNode(identity: NodeIdentity, status: NonNullable<Node["status
 
 /** Returns the labels that an existing node doesn't have or has with another value. */
 export function labelChanges(node: Node, identity: NodeIdentity): Record<string, string> {
-  return Object.fromEntries(Object.entries(defaultLabels(identity)).filter(([key, value]) => node.metadata.labels?.[key] !== value));
+  return Object.fromEntries(
+    Object.entries(defaultLabels(identity)).filter(
+      ([key, value]) => node.metadata.labels?.[key] !== value,
+    ),
+  );
 }
 
-/** Parses a taint of --register-with-taints: key=value:Effect. @throws Error if it is malformed */
+/**
+ * Parses a taint of --register-with-taints: key=value:Effect.
+ * @throws Error if it is malformed
+ */
 export function parseTaint(text: string): Taint {
   const match = /^([^=:]+)(?:=([^:]*))?:(NoSchedule|PreferNoSchedule|NoExecute)$/.exec(text);
   if (!match?.[1] || !match[3]) throw new Error(`invalid taint "${text}": want key=value:Effect`);

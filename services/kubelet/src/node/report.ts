@@ -7,13 +7,17 @@ import type { NodeReport } from "./status.ts";
 /** The default of upstream's --node-status-max-images. */
 const MAX_IMAGES = 50;
 
-type Fixed = Pick<NodeReport, "machineInfo" | "nodeIPs" | "port" | "capacity" | "reserved" | "devices" | "pressures"> & {
+type Fixed = Pick<
+  NodeReport,
+  "machineInfo" | "nodeIPs" | "port" | "capacity" | "reserved" | "devices" | "pressures"
+> & {
   /** Why the node isn't ready, apart from its runtime and network. */
   problem?: string | undefined;
 };
 
 /**
- * How long the image list is cached. Listing is expensive for the runtime, so it isn't repeated on each attempt to reach the API server.
+ * How long the image list is cached. Listing is expensive for the runtime, so it isn't repeated on
+ * each attempt to reach the API server.
  */
 const IMAGES_FRESH_MS = 10_000;
 
@@ -30,7 +34,8 @@ export function createNodeReport(
     const problems = [...(problem ? [problem] : []), ...state.problems];
     const missing = deps.network.problem();
     if (deps.clock.monotonic() - listedMs >= IMAGES_FRESH_MS) {
-      images = await listImages(deps.runtime).catch(() => images); // the Ready condition reports a runtime that is down
+      // The Ready condition reports a runtime that is down.
+      images = await listImages(deps.runtime).catch(() => images);
       listedMs = deps.clock.monotonic();
     }
     return {
@@ -39,7 +44,10 @@ export function createNodeReport(
       supplementalGroupsPolicy,
       handlers,
       images,
-      problems: missing && !problems.some((p) => p.includes("NetworkReady")) ? [...problems, missing] : problems,
+      problems:
+        missing && !problems.some((p) => p.includes("NetworkReady"))
+          ? [...problems, missing]
+          : problems,
       nowMs: deps.clock.now(),
     };
   };

@@ -16,11 +16,17 @@ export interface RuntimeState {
   supplementalGroupsPolicy: boolean;
   /** The features of each runtime handler. */
   handlers: readonly RuntimeHandler[];
-  /** The runtime handlers that can't enforce CPU and memory limits, with the reason. "" is the default handler. */
+  /**
+   * The runtime handlers that can't enforce CPU and memory limits, with the reason. "" is the
+   * default handler.
+   */
   unenforcedLimits: Record<string, string>;
 }
 
-/** Checks the state of the runtime periodically, and more often until it is ready. `changed` is called after each change. */
+/**
+ * Checks the state of the runtime periodically, and more often until it is ready. `changed` is
+ * called after each change.
+ */
 export class RuntimeWatch {
   state: RuntimeState = {
     problems: ["container runtime is down"],
@@ -38,7 +44,10 @@ export class RuntimeWatch {
     this.deps = deps;
   }
 
-  /** Checks the runtime immediately, for instance because the network's configuration was just written. */
+  /**
+   * Checks the runtime immediately, for instance because the network's configuration was just
+   * written.
+   */
   checkNow(): void {
     this.wakeUp.abort();
   }
@@ -48,7 +57,11 @@ export class RuntimeWatch {
     this.state = await this.poll();
   }
 
-  async run(changed: () => void, signal: AbortSignal, readyPeriodMs = READY_PERIOD_MS): Promise<void> {
+  async run(
+    changed: () => void,
+    signal: AbortSignal,
+    readyPeriodMs = READY_PERIOD_MS,
+  ): Promise<void> {
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
       const before = JSON.stringify(this.state);
@@ -86,14 +99,22 @@ export class RuntimeWatch {
       };
     } catch {
       // A restarting runtime recovers quickly, so the node doesn't become NotReady immediately.
-      if (this.deps.clock.monotonic() - this.respondedMs < RUNTIME_DOWN_TIMEOUT_MS) return this.state;
+      if (this.deps.clock.monotonic() - this.respondedMs < RUNTIME_DOWN_TIMEOUT_MS)
+        return this.state;
       return { ...this.state, problems: ["container runtime is down"] };
     }
   }
 }
 
-/** Reads the conditions of Flotilla's runtime: ProcessLimitsEnforced is for the handler "process", and LimitsEnforced for the default one. */
+/**
+ * Reads the conditions of Flotilla's runtime: ProcessLimitsEnforced is for the handler "process",
+ * and LimitsEnforced for the default one.
+ */
 function unenforcedLimits(conditions: readonly RuntimeCondition[]): Record<string, string> {
-  const failing = conditions.filter(({ type, status }) => !status && type.endsWith("LimitsEnforced"));
-  return Object.fromEntries(failing.map(({ type, message }) => [type.replace("LimitsEnforced", "").toLowerCase(), message]));
+  const failing = conditions.filter(
+    ({ type, status }) => !status && type.endsWith("LimitsEnforced"),
+  );
+  return Object.fromEntries(
+    failing.map(({ type, message }) => [type.replace("LimitsEnforced", "").toLowerCase(), message]),
+  );
 }

@@ -12,15 +12,31 @@ const MESSAGE = "Pod was terminated in response to imminent node shutdown.";
  * Returns the configured shutdown steps. There are none by default, so pods die with the node.
  * @throws Error with upstream's message if the settings conflict
  */
-export function shutdownSteps(totalMs: number, criticalMs: number, byPriority: Readonly<Record<string, string>>): ShutdownStep[] {
-  const steps = Object.entries(byPriority).map(([priority, period]) => ({ priority: Number(priority), periodSeconds: Number(period) }));
-  if (steps.some(({ priority, periodSeconds }) => !Number.isInteger(priority) || !(periodSeconds >= 0))) {
-    throw new Error("shutdownGracePeriodByPodPriority must have priorities and seconds, such as 0=20,100000=10");
+export function shutdownSteps(
+  totalMs: number,
+  criticalMs: number,
+  byPriority: Readonly<Record<string, string>>,
+): ShutdownStep[] {
+  const steps = Object.entries(byPriority).map(([priority, period]) => ({
+    priority: Number(priority),
+    periodSeconds: Number(period),
+  }));
+  if (
+    steps.some(
+      ({ priority, periodSeconds }) => !Number.isInteger(priority) || !(periodSeconds >= 0),
+    )
+  ) {
+    throw new Error(
+      "shutdownGracePeriodByPodPriority must have priorities and seconds, such as 0=20,100000=10",
+    );
   }
   if (steps.length > 0 && totalMs + criticalMs > 0) {
-    throw new Error("cannot specify both shutdownGracePeriodByPodPriority and shutdownGracePeriod at the same time");
+    throw new Error(
+      "cannot specify both shutdownGracePeriodByPodPriority and shutdownGracePeriod at the same time",
+    );
   }
-  if (criticalMs > totalMs) throw new Error("shutdownGracePeriodCriticalPods must be <= shutdownGracePeriod");
+  if (criticalMs > totalMs)
+    throw new Error("shutdownGracePeriodCriticalPods must be <= shutdownGracePeriod");
   if ([totalMs, criticalMs].some((ms) => ms > 0 && ms < 1000))
     throw new Error("shutdownGracePeriod must be either zero or otherwise >= 1 sec");
   if (totalMs === 0) return steps.sort((a, b) => a.priority - b.priority);
@@ -36,13 +52,23 @@ export function getStep(pod: Pod, steps: readonly ShutdownStep[]): ShutdownStep 
 }
 
 /**
- * Terminates pods when the node shuts down, so that they have time to save their data (graceful node shutdown). Low-priority pods go first.
- * Static pods are skipped, because they run again after the next boot.
+ * Terminates pods when the node shuts down, so that they have time to save their data (graceful
+ * node shutdown). Low-priority pods go first. Static pods are skipped, because they run again after
+ * the next boot.
  */
 export class NodeShutdownManager {
-  /** Set once the node is shutting down. New pods are rejected from then on, and the node is NotReady. */
+  /**
+   * Set once the node is shutting down. New pods are rejected from then on, and the node is
+   * NotReady.
+   */
   active = false;
-  private readonly deps: { clock: Clock; log: Logger; workers: PodWorkers; event(reason: string, message: string): void; changed(): void };
+  private readonly deps: {
+    clock: Clock;
+    log: Logger;
+    workers: PodWorkers;
+    event(reason: string, message: string): void;
+    changed(): void;
+  };
   readonly steps: readonly ShutdownStep[];
 
   constructor(deps: NodeShutdownManager["deps"], steps: readonly ShutdownStep[]) {
@@ -60,7 +86,10 @@ export class NodeShutdownManager {
     for (const step of this.steps) {
       const inStep = all.filter(({ pod }) => getStep(pod, this.steps) === step);
       for (const worker of inStep) {
-        log.info("terminating pod for node shutdown", { pod: describePod(worker.pod), limitSeconds: step.periodSeconds });
+        log.info("terminating pod for node shutdown", {
+          pod: describePod(worker.pod),
+          limitSeconds: step.periodSeconds,
+        });
         worker.terminate(Math.min(getGracePeriod(worker.pod), step.periodSeconds), {
           reason: "Terminated",
           message: MESSAGE,
@@ -68,7 +97,11 @@ export class NodeShutdownManager {
         });
       }
       const deadlineMs = clock.monotonic() + step.periodSeconds * 1000;
-      while (inStep.some(({ phase }) => phase.kind === "terminating") && clock.monotonic() < deadlineMs) await sleep(clock, POLL_MS);
+      while (
+        inStep.some(({ phase }) => phase.kind === "terminating") &&
+        clock.monotonic() < deadlineMs
+      )
+        await sleep(clock, POLL_MS);
     }
   }
 }

@@ -7,7 +7,8 @@ import { FakeClock } from "@flotilla/testing";
 import type { NodeReport } from "./status.ts";
 import { NodeStatusUpdater } from "./status-updater.ts";
 
-const readiness = (node: Node) => node.status?.conditions?.find(({ type }) => type === "Ready")?.status;
+const readiness = (node: Node) =>
+  node.status?.conditions?.find(({ type }) => type === "Ready")?.status;
 
 test("a node that was marked unreachable reports Ready at its next status update", async () => {
   const clock = new FakeClock();
@@ -28,13 +29,23 @@ test("a node that was marked unreachable reports Ready at its next status update
     nowMs: clock.now(),
   });
   const deps = { clock, log: silentLogger, client, report, event: () => {}, onNode: () => {} };
-  const agent = new NodeStatusUpdater(deps, { name: "n1", hostname: "n1", architecture: "amd64", labels: {}, taints: [] }, true);
+  const agent = new NodeStatusUpdater(
+    deps,
+    { name: "n1", hostname: "n1", architecture: "amd64", labels: {}, taints: [] },
+    true,
+  );
   const stop = new AbortController();
   const running = agent.run(10_000, stop.signal);
   await clock.advance(1_000);
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");
-  const body = { status: { conditions: [{ type: "Ready", status: "Unknown", reason: "NodeStatusUnknown", message: "" }] } };
-  agent.observed(await client.patch(Nodes, "n1", { type: "strategic", body }, { subresource: "status" }));
+  const body = {
+    status: {
+      conditions: [{ type: "Ready", status: "Unknown", reason: "NodeStatusUnknown", message: "" }],
+    },
+  };
+  agent.observed(
+    await client.patch(Nodes, "n1", { type: "strategic", body }, { subresource: "status" }),
+  );
   assert.equal(readiness(await client.get(Nodes, "n1")), "Unknown");
   await clock.advance(10_000);
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");

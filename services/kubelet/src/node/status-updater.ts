@@ -1,19 +1,29 @@
-import { findCondition, isAlreadyExists, isConditionTrue, isNotFound, jsonEqual, type Node, Nodes } from "@flotilla/api";
+import {
+  findCondition,
+  isAlreadyExists,
+  isConditionTrue,
+  isNotFound,
+  jsonEqual,
+  type Node,
+  Nodes,
+} from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { labelChanges, type NodeIdentity, newNode } from "./registration.ts";
 import { type NodeReport, nodeStatus, PRESSURES, statusChanged, statusPatch } from "./status.ts";
 
 /**
- * The wait before another attempt to reach the API server. It is short, because the control plane may be starting on this node.
+ * The wait before another attempt to reach the API server. It is short, because the control plane
+ * may be starting on this node.
  */
 const REGISTER_RETRY_MS = 200;
 /** How often a status without changes is written (upstream's nodeStatusReportFrequency). */
 const REPORT_PERIOD_MS = 300_000;
 
 /**
- * How long a kubelet that has just started may take to reach its runtime and to set up the network. A node that was ready stays so
- * meanwhile. Otherwise each restart would briefly remove all its pods from their Services.
+ * How long a kubelet that has just started may take to reach its runtime and to set up the network.
+ * A node that was ready stays so meanwhile. Otherwise each restart would briefly remove all its
+ * pods from their Services.
  */
 const STARTUP_GRACE_MS = 10_000;
 
@@ -52,17 +62,19 @@ export class NodeStatusUpdater {
   }
 
   /**
-   * Adopts the Node object after another client has changed it. For example, the node may have been marked unreachable while this kubelet
-   * couldn't reach the API server.
+   * Adopts the Node object after another client has changed it. For example, the node may have been
+   * marked unreachable while this kubelet couldn't reach the API server.
    */
   observed(node: Node): void {
     const cordoned = node.spec?.unschedulable === true;
-    if (cordoned !== this.cordoned) this.recordStatusEvent(cordoned ? "NodeNotSchedulable" : "NodeSchedulable");
+    if (cordoned !== this.cordoned)
+      this.recordStatusEvent(cordoned ? "NodeNotSchedulable" : "NodeSchedulable");
     this.cordoned = cordoned;
     if (!this.node) return;
     const sameCapacity = jsonEqual(this.node.status?.capacity, node.status?.capacity);
     this.node = node;
-    if (!sameCapacity) this.changed(); // a client has added or removed a resource, so allocatable must be updated
+    // A client has added or removed a resource, so allocatable must be updated.
+    if (!sameCapacity) this.changed();
   }
 
   async run(periodMs: number, signal: AbortSignal): Promise<void> {
@@ -98,24 +110,42 @@ export class NodeStatusUpdater {
     const existing = await client.get(Nodes, this.identity.name);
     const labels = labelChanges(existing, this.identity);
     if (this.register && Object.keys(labels).length > 0) {
-      this.setNode(await client.patch(Nodes, this.identity.name, { type: "merge", body: { metadata: { labels } } }));
+      this.setNode(
+        await client.patch(Nodes, this.identity.name, {
+          type: "merge",
+          body: { metadata: { labels } },
+        }),
+      );
     } else this.setNode(existing);
   }
 
   private async update(): Promise<void> {
     const { client, clock } = this.deps;
     const report = await this.deps.report();
-    const starting = this.ready === undefined && clock.monotonic() - this.startedMs < STARTUP_GRACE_MS;
-    if (starting && report.problems.length > 0 && isConditionTrue(this.node!.status?.conditions, "Ready")) return;
+    const starting =
+      this.ready === undefined && clock.monotonic() - this.startedMs < STARTUP_GRACE_MS;
+    if (
+      starting &&
+      report.problems.length > 0 &&
+      isConditionTrue(this.node!.status?.conditions, "Ready")
+    )
+      return;
     const status = nodeStatus(this.node!.status, report);
     const due = clock.monotonic() - this.writtenMs >= REPORT_PERIOD_MS;
     if (due || statusChanged(this.node!.status, status)) {
       const known = this.node;
       const before = this.node!.status;
       const body = { status: statusPatch(before, status) };
-      const patched = await client.patch(Nodes, this.identity.name, { type: "strategic", body }, { subresource: "status" });
+      const patched = await client.patch(
+        Nodes,
+        this.identity.name,
+        { type: "strategic", body },
+        { subresource: "status" },
+      );
       // The watch may have delivered a later version while the response was in flight.
-      const isOutdated = this.node !== known && Number(this.node?.metadata.resourceVersion) > Number(patched.metadata.resourceVersion);
+      const isOutdated =
+        this.node !== known &&
+        Number(this.node?.metadata.resourceVersion) > Number(patched.metadata.resourceVersion);
       if (!isOutdated) this.setNode(patched);
       this.recordPressureEvents(before, status);
       this.writtenMs = clock.monotonic();

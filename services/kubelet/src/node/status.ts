@@ -30,7 +30,9 @@ export interface NodeReport {
   port: number;
   /** The resources of the node itself. */
   capacity: ResourceList;
-  /** Resources that pods can't request: those for the system, and those that evictions keep free. */
+  /**
+   * Resources that pods can't request: those for the system, and those that evictions keep free.
+   */
   reserved: readonly ResourceList[];
   /** The resources that device plugins have reported. */
   devices: { capacity: ResourceList; allocatable: ResourceList };
@@ -46,10 +48,17 @@ export interface NodeReport {
 }
 
 /** Optional features of this kubelet that older ones don't have. */
-const DECLARED_FEATURES = [RESIZE_INIT_CONTAINERS, RESIZE_POD_RESOURCES, RESTART_ALL_CONTAINERS].sort();
+const DECLARED_FEATURES = [
+  RESIZE_INIT_CONTAINERS,
+  RESIZE_POD_RESOURCES,
+  RESTART_ALL_CONTAINERS,
+].sort();
 
 /** The reason and message of each pressure condition, which are the same as upstream's. */
-export const PRESSURES: Record<string, Record<"True" | "False", [reason: string, message: string]>> = {
+export const PRESSURES: Record<
+  string,
+  Record<"True" | "False", [reason: string, message: string]>
+> = {
   MemoryPressure: {
     True: ["KubeletHasInsufficientMemory", "kubelet has insufficient memory available"],
     False: ["KubeletHasSufficientMemory", "kubelet has sufficient memory available"],
@@ -66,8 +75,14 @@ export const PRESSURES: Record<string, Record<"True" | "False", [reason: string,
 
 type Condition = NonNullable<NonNullable<Node["status"]>["conditions"]>[number];
 
-/** Returns the node's complete status. Conditions that haven't changed keep the transition times of `before`. */
-export function nodeStatus(before: Node["status"], report: NodeReport): NonNullable<Node["status"]> {
+/**
+ * Returns the node's complete status. Conditions that haven't changed keep the transition times of
+ * `before`.
+ */
+export function nodeStatus(
+  before: Node["status"],
+  report: NodeReport,
+): NonNullable<Node["status"]> {
   const ready = report.problems.length === 0;
   const conditions: Condition[] = [
     ...Object.entries(PRESSURES).map(([type, messages]) => {
@@ -75,8 +90,22 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
       return condition(before, type, status, ...messages[status], report.nowMs);
     }),
     ready
-      ? condition(before, "Ready", "True", "KubeletReady", "kubelet is posting ready status", report.nowMs)
-      : condition(before, "Ready", "False", "KubeletNotReady", problemText(report.problems), report.nowMs),
+      ? condition(
+          before,
+          "Ready",
+          "True",
+          "KubeletReady",
+          "kubelet is posting ready status",
+          report.nowMs,
+        )
+      : condition(
+          before,
+          "Ready",
+          "False",
+          "KubeletNotReady",
+          problemText(report.problems),
+          report.nowMs,
+        ),
   ];
   const kubeletTypes = new Set(conditions.map((c) => c.type));
   const { machineInfo } = report;
@@ -84,14 +113,26 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
   const added = Object.entries(before?.capacity ?? {}).filter(([name]) => isExtendedResource(name));
   const capacity = { ...Object.fromEntries(added), ...report.capacity, ...report.devices.capacity };
   return {
-    addresses: [...report.nodeIPs.map((address) => ({ type: "InternalIP", address })), { type: "Hostname", address: machineInfo.hostname }],
+    addresses: [
+      ...report.nodeIPs.map((address) => ({ type: "InternalIP", address })),
+      { type: "Hostname", address: machineInfo.hostname },
+    ],
     capacity,
-    allocatable: { ...computeAllocatable(capacity, report.reserved), ...report.devices.allocatable },
-    conditions: [...(before?.conditions ?? []).filter((c) => !kubeletTypes.has(c.type)), ...conditions],
+    allocatable: {
+      ...computeAllocatable(capacity, report.reserved),
+      ...report.devices.allocatable,
+    },
+    conditions: [
+      ...(before?.conditions ?? []).filter((c) => !kubeletTypes.has(c.type)),
+      ...conditions,
+    ],
     daemonEndpoints: { kubeletEndpoint: { Port: report.port } },
     images: report.images,
     features: { supplementalGroupsPolicy: report.supplementalGroupsPolicy },
-    runtimeHandlers: report.handlers.map(({ name, features }) => ({ name, ...(features ? { features: { ...features } } : {}) })),
+    runtimeHandlers: report.handlers.map(({ name, features }) => ({
+      name,
+      ...(features ? { features: { ...features } } : {}),
+    })),
     declaredFeatures: DECLARED_FEATURES,
     nodeInfo: {
       machineID: machineInfo.machineID,
@@ -109,9 +150,17 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
   };
 }
 
-const problemText = (problems: string[]): string => (problems.length === 1 ? problems[0]! : `[${problems.join(", ")}]`);
+const problemText = (problems: string[]): string =>
+  problems.length === 1 ? problems[0]! : `[${problems.join(", ")}]`;
 
-function condition(before: Node["status"], type: string, status: string, reason: string, message: string, nowMs: number): Condition {
+function condition(
+  before: Node["status"],
+  type: string,
+  status: string,
+  reason: string,
+  message: string,
+  nowMs: number,
+): Condition {
   const old = before?.conditions?.find((c) => c.type === type);
   return {
     type,
@@ -124,16 +173,22 @@ function condition(before: Node["status"], type: string, status: string, reason:
 }
 
 /**
- * Returns the status as a patch. If a client has removed a resource from the capacity, the patch also removes it from the
- * allocatable resources.
+ * Returns the status as a patch. If a client has removed a resource from the capacity, the patch
+ * also removes it from the allocatable resources.
  */
 export function statusPatch(before: Node["status"], status: NonNullable<Node["status"]>): object {
-  const removed = Object.keys(before?.allocatable ?? {}).filter((name) => status.allocatable?.[name] === undefined);
+  const removed = Object.keys(before?.allocatable ?? {}).filter(
+    (name) => status.allocatable?.[name] === undefined,
+  );
   return {
     ...status,
-    // The merge key of addresses is their type, so without this directive two internal addresses would become one.
+    // The merge key of addresses is their type, so without this directive two internal addresses
+    // would become one.
     addresses: [{ $patch: "replace" }, ...(status.addresses ?? [])],
-    allocatable: { ...status.allocatable, ...Object.fromEntries(removed.map((name) => [name, null])) },
+    allocatable: {
+      ...status.allocatable,
+      ...Object.fromEntries(removed.map((name) => [name, null])),
+    },
   };
 }
 
@@ -146,7 +201,8 @@ function strip(status: Node["status"]): unknown {
   const conditions = (status?.conditions ?? [])
     .map(({ type, status, reason, message }) => ({ type, status, reason, message }))
     .sort((x, y) => (x.type < y.type ? -1 : 1));
-  const sorted = (map: object | undefined) => Object.fromEntries(Object.entries(map ?? {}).sort(([a], [b]) => (a < b ? -1 : 1)));
+  const sorted = (map: object | undefined) =>
+    Object.fromEntries(Object.entries(map ?? {}).sort(([a], [b]) => (a < b ? -1 : 1)));
   // The API server stores the canonical form, such as 1Gi for 1048576Ki.
   const amounts = (list: ResourceList | undefined) =>
     Object.entries(sorted(list)).map(([name, amount]) => [name, canonicalQuantity(amount)]);

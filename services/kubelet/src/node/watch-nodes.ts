@@ -12,7 +12,10 @@ export interface NodeWatcher {
   routes(nodes: Node[]): void;
 }
 
-/** Reports changes to this kubelet's Node, and changes to other nodes that affect the routes to their pods. */
+/**
+ * Reports changes to this kubelet's Node, and changes to other nodes that affect the routes to
+ * their pods.
+ */
 export function watchNodes(
   clock: Clock,
   nodes: Informer<Node>,

@@ -36,10 +36,17 @@ export interface NodePluginDeps {
   podChanged(uid: string): void;
 }
 
-/** Creates the components that manage the node's plugins: CSI drivers with their volumes, and DRA drivers with their claims. */
+/**
+ * Creates the components that manage the node's plugins: CSI drivers with their volumes, and DRA
+ * drivers with their claims.
+ */
 export function createNodePlugins(
   deps: NodePluginDeps,
-  { rootDirectory: root, nodeName, hostPathMounts }: Pick<KubeletConfig, "rootDirectory" | "nodeName" | "hostPathMounts">,
+  {
+    rootDirectory: root,
+    nodeName,
+    hostPathMounts,
+  }: Pick<KubeletConfig, "rootDirectory" | "nodeName" | "hostPathMounts">,
 ): NodePlugins {
   const { client, clock, log, recorder } = deps;
   const writer = new CsiNodeWriter(client, nodeName);
@@ -47,10 +54,20 @@ export function createNodePlugins(
   const drivers = new CsiDrivers({ clock, onRegistered, onDeregistered: writer.onDeregistered });
   const claims = new DraManager({ client, clock, log, changed: deps.podChanged }, root, nodeName);
   const types = { CSIPlugin: drivers, DRAPlugin: claims };
-  const registry = new PluginManager({ clock, log }, join(root, "plugins_registry"), types, hostPathMounts);
+  const registry = new PluginManager(
+    { clock, log },
+    join(root, "plugins_registry"),
+    types,
+    hostPathMounts,
+  );
   const csiDriver = (name: string) => client.get(CSIDrivers, name);
   const inUse = async (volumesInUse: readonly string[]) => {
-    await client.patch(Nodes, nodeName, { type: "merge", body: { status: { volumesInUse } } }, { subresource: "status" });
+    await client.patch(
+      Nodes,
+      nodeName,
+      { type: "merge", body: { status: { volumesInUse } } },
+      { subresource: "status" },
+    );
   };
   const expansion = { ...claimStatusWriter(client, clock), event: recorder.event };
   const volumes = new CsiVolumes(
@@ -66,7 +83,9 @@ export function createNodePlugins(
   const unstage = async (signal: AbortSignal) => {
     while (!signal.aborted) {
       await sleep(clock, UNSTAGE_MS, signal);
-      await volumes.unstageUnused().catch((error) => log.warn("unused volumes stay staged", { error: formatError(error) }));
+      await volumes
+        .unstageUnused()
+        .catch((error) => log.warn("unused volumes stay staged", { error: formatError(error) }));
     }
   };
   return {
@@ -82,7 +101,10 @@ export function createNodePlugins(
         log.debug("CSINode not written", { why });
         await sleep(clock, RETRY_MS, signal);
       }
-      void syncVolumeLimits({ clock, log, drivers: () => drivers.registered, csiDriver, updateLimit: onRegistered }, signal);
+      void syncVolumeLimits(
+        { clock, log, drivers: () => drivers.registered, csiDriver, updateLimit: onRegistered },
+        signal,
+      );
       await registry.run(signal);
       drivers.close();
       claims.close();

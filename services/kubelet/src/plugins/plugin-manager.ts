@@ -7,7 +7,10 @@ import { formatError } from "../errors.ts";
 import { DirectoryWatcher } from "../files/directory-watcher.ts";
 import { onHost, onNode } from "../volumes/host-path.ts";
 
-/** The poll interval while a registration is failing, or a plugin may create its socket in a subdirectory. */
+/**
+ * The poll interval while a registration is failing, or a plugin may create its socket in a
+ * subdirectory.
+ */
 const POLL_INTERVAL_MS = 1_000;
 /** The resync interval otherwise. inotify reports new sockets immediately. */
 const RESYNC_INTERVAL_MS = 60_000;
@@ -20,13 +23,19 @@ export interface PluginHandler {
    * Called when a plugin has registered. Rejects with the reason if it can't be used.
    * @param nameFor translates a kubelet path to the path that the plugin sees
    */
-  onRegistered(name: string, socket: string, versions: readonly string[], nameFor: (path: string) => string): Promise<void>;
+  onRegistered(
+    name: string,
+    socket: string,
+    versions: readonly string[],
+    nameFor: (path: string) => string,
+  ): Promise<void>;
   onDeregistered(name: string): Promise<void>;
 }
 
 /**
- * Discovers plugins, such as CSI and DRA drivers. They register by creating a socket in plugins_registry. Invariant: `onRegistered` and `onDeregistered`
- * alternate for each plugin, except that a new instance may register before the old one has deregistered.
+ * Discovers plugins, such as CSI and DRA drivers. They register by creating a socket in
+ * plugins_registry. Invariant: `onRegistered` and `onDeregistered` alternate for each plugin,
+ * except that a new instance may register before the old one has deregistered.
  */
 export class PluginManager {
   private readonly deps: { clock: Clock; log: Logger };
@@ -34,13 +43,20 @@ export class PluginManager {
   /** By the name that plugins give as their type. */
   private readonly types: Readonly<Record<string, PluginHandler>>;
   private readonly mounts: Readonly<Record<string, string>>;
-  /** The plugins by socket. Of several instances of a plugin, the one that registered last is used. */
+  /**
+   * The plugins by socket. Of several instances of a plugin, the one that registered last is used.
+   */
   private readonly sockets = new Map<string, { type: string; name: string }>();
   private hasSubdirectories = false;
   private readonly failed = new Map<string, { tries: number; retryAtMs: number }>();
 
   /** @param mounts maps node paths to host paths, as for `onHost` */
-  constructor(deps: PluginManager["deps"], dir: string, types: PluginManager["types"], mounts: PluginManager["mounts"] = {}) {
+  constructor(
+    deps: PluginManager["deps"],
+    dir: string,
+    types: PluginManager["types"],
+    mounts: PluginManager["mounts"] = {},
+  ) {
     this.deps = deps;
     this.dir = dir;
     this.types = types;
@@ -54,7 +70,12 @@ export class PluginManager {
       const changed = changes.next();
       await this.reconcile();
       const isQuiet = this.failed.size === 0 && !this.hasSubdirectories;
-      await sleep(this.deps.clock, isQuiet ? RESYNC_INTERVAL_MS : POLL_INTERVAL_MS, changed, signal);
+      await sleep(
+        this.deps.clock,
+        isQuiet ? RESYNC_INTERVAL_MS : POLL_INTERVAL_MS,
+        changed,
+        signal,
+      );
     }
     changes.close();
   }
@@ -70,7 +91,8 @@ export class PluginManager {
     const { sockets: existing, hasSubdirectories } = found;
     this.hasSubdirectories = hasSubdirectories;
     for (const socket of existing) if (!this.sockets.has(socket)) await this.registerPlugin(socket);
-    for (const socket of this.sockets.keys()) if (!existing.has(socket)) await this.deregisterPlugin(socket);
+    for (const socket of this.sockets.keys())
+      if (!existing.has(socket)) await this.deregisterPlugin(socket);
     for (const socket of this.failed.keys()) if (!existing.has(socket)) this.failed.delete(socket);
   }
 
@@ -83,34 +105,48 @@ export class PluginManager {
     try {
       const info = await channel.call(RegistrationService.getInfo, {}, limit);
       const error = await this.register(socket, info).then(() => "", formatError);
-      await channel.call(RegistrationService.notifyRegistrationStatus, { pluginRegistered: error === "", error }, limit);
+      await channel.call(
+        RegistrationService.notifyRegistrationStatus,
+        { pluginRegistered: error === "", error },
+        limit,
+      );
       if (error) throw new Error(error);
       this.failed.delete(socket);
       log.info("plugin registered", { type: info.type, name: info.name });
     } catch (error) {
       // A crashed driver may leave its socket behind, so retries use exponential backoff.
       const tries = (before?.tries ?? 0) + 1;
-      this.failed.set(socket, { tries, retryAtMs: clock.monotonic() + Math.min(POLL_INTERVAL_MS * 2 ** tries, MAX_RETRY_MS) });
+      this.failed.set(socket, {
+        tries,
+        retryAtMs: clock.monotonic() + Math.min(POLL_INTERVAL_MS * 2 ** tries, MAX_RETRY_MS),
+      });
       log.warn("plugin not registered", { socket, why: formatError(error) });
     } finally {
       channel.close();
     }
   }
 
-  private async register(socket: string, { type, name, endpoint, supportedVersions }: PluginInfo): Promise<void> {
+  private async register(
+    socket: string,
+    { type, name, endpoint, supportedVersions }: PluginInfo,
+  ): Promise<void> {
     const handler = this.types[type];
-    if (!handler) throw new Error(`no handler registered for plugin type: ${type} at socket ${socket}`);
-    // A plugin sees the node's directories through hostPath volumes. If it reports its socket by the node's path, all other paths are
-    // translated too.
+    if (!handler)
+      throw new Error(`no handler registered for plugin type: ${type} at socket ${socket}`);
+    // A plugin sees the node's directories through hostPath volumes. If it reports its socket by
+    // the node's path, all other paths are translated too.
     const reachable = onHost(this.mounts, endpoint || socket);
-    const nameFor = (path: string) => (reachable === (endpoint || socket) ? path : onNode(this.mounts, path));
+    const nameFor = (path: string) =>
+      reachable === (endpoint || socket) ? path : onNode(this.mounts, path);
     await handler.onRegistered(name, reachable, supportedVersions, nameFor);
     this.sockets.set(socket, { type, name });
   }
 
   private async deregisterPlugin(socket: string): Promise<void> {
     const { type, name } = this.sockets.get(socket)!;
-    const instances = [...this.sockets].flatMap(([path, other]) => (other.type === type && other.name === name ? path : []));
+    const instances = [...this.sockets].flatMap(([path, other]) =>
+      other.type === type && other.name === name ? path : [],
+    );
     this.sockets.delete(socket);
     if (instances.length > 1) {
       if (instances.at(-1) !== socket) return;
@@ -129,10 +165,16 @@ export class PluginManager {
 function listSockets(dir: string): { sockets: Set<string>; hasSubdirectories: boolean } {
   try {
     const entries = readdirSync(dir, { recursive: true, withFileTypes: true });
-    const sockets = entries.filter((entry) => entry.isSocket()).map((entry) => join(entry.parentPath, entry.name));
-    return { sockets: new Set(sockets), hasSubdirectories: entries.some((entry) => entry.isDirectory()) };
+    const sockets = entries
+      .filter((entry) => entry.isSocket())
+      .map((entry) => join(entry.parentPath, entry.name));
+    return {
+      sockets: new Set(sockets),
+      hasSubdirectories: entries.some((entry) => entry.isDirectory()),
+    };
   } catch (error) {
-    if (!hasErrorCode(error, "ENOENT") || existsSync(dir)) throw error; // a subdirectory may vanish during the listing
+    // A subdirectory may vanish during the listing.
+    if (!hasErrorCode(error, "ENOENT") || existsSync(dir)) throw error;
     return { sockets: new Set(), hasSubdirectories: false }; // the directory was removed
   }
 }

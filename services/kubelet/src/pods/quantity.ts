@@ -20,16 +20,22 @@ const SUFFIX: Record<string, number> = {
 /** Converts a resource.Quantity to a number. Returns NaN if it is malformed. */
 export function quantity(text: string | number | undefined): number {
   if (text === undefined) return 0;
-  const [, digits, suffix] = /^([+-]?\d*\.?\d+(?:[eE][+-]?\d+)?)([a-zA-Z]{0,2})$/.exec(String(text)) ?? [];
+  const [, digits, suffix] =
+    /^([+-]?\d*\.?\d+(?:[eE][+-]?\d+)?)([a-zA-Z]{0,2})$/.exec(String(text)) ?? [];
   const factor = suffix === undefined ? undefined : SUFFIX[suffix];
   return factor === undefined ? Number.NaN : Number(digits) * factor;
 }
 
 /** Converts an amount of CPU to thousandths of a core, rounded up as by Quantity.MilliValue. */
-export const milliCpu = (text: string | undefined): number => Math.ceil(Math.round(quantity(text) * 1e6) / 1e3);
+export const milliCpu = (text: string | undefined): number =>
+  Math.ceil(Math.round(quantity(text) * 1e6) / 1e3);
 
 /** Converts an amount to bytes, rounded up. */
 export const bytes = (text: string | undefined): number => Math.ceil(quantity(text));
 
-/** Whether a resource is an extended resource, such as nvidia.com/gpu. Device plugins or users add these to a node. */
-export const isExtendedResource = (name: string): boolean => name.includes("/") && !name.includes("kubernetes.io/");
+/**
+ * Whether a resource is an extended resource, such as nvidia.com/gpu. Device plugins or users add
+ * these to a node.
+ */
+export const isExtendedResource = (name: string): boolean =>
+  name.includes("/") && !name.includes("kubernetes.io/");

@@ -5,8 +5,8 @@ import { ephemeralContainers, initContainers, mainContainers, type Pod } from ".
 export type RestartPolicy = "Always" | "OnFailure" | "Never";
 
 /**
- * Returns the effective restart policy of a container, which defaults to that of the pod. An init container that has succeeded is never
- * restarted.
+ * Returns the effective restart policy of a container, which defaults to that of the pod. An init
+ * container that has succeeded is never restarted.
  */
 export function getRestartPolicy(pod: Pod, container: Container): RestartPolicy {
   if (ephemeralContainers(pod).includes(container)) return "Never";
@@ -22,7 +22,8 @@ interface ExitCodes {
 
 /** Returns the action of the first rule that matches the exit code (KEP-5307, KEP-5532). */
 function ruleFor({ restartPolicyRules = [] }: Container, exitCode: number): string | undefined {
-  const matches = ({ operator = "In", values = [] }: ExitCodes = {}) => values.includes(exitCode) === (operator === "In");
+  const matches = ({ operator = "In", values = [] }: ExitCodes = {}) =>
+    values.includes(exitCode) === (operator === "In");
   return restartPolicyRules.find(({ exitCodes }) => matches(exitCodes))?.action;
 }
 
@@ -39,9 +40,14 @@ export const restartsAllAfter = (container: Container, exitCode: number): boolea
 /** Returns the containers whose exit codes trigger RestartAllContainers. */
 export function restartSources(pod: Pod, observed: ObservedPod): ObservedContainer[] {
   const [sandbox] = observed.sandboxes;
-  if (!sandbox?.ready) return []; // a new sandbox is created, in which all containers restart anyway
+  // A new sandbox is created, in which all containers restart anyway.
+  if (!sandbox?.ready) return [];
   return [...initContainers(pod), ...mainContainers(pod)].flatMap((container) => {
     const last = latest(observed, container.name);
-    return last?.sandboxId === sandbox.id && last.state === "exited" && restartsAllAfter(container, last.exitCode) ? [last] : [];
+    return last?.sandboxId === sandbox.id &&
+      last.state === "exited" &&
+      restartsAllAfter(container, last.exitCode)
+      ? [last]
+      : [];
   });
 }

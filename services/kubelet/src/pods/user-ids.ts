@@ -5,7 +5,10 @@ import { replaceFile } from "@flotilla/process";
 import * as cri from "@flotilla/rpc/cri";
 import type { Pod } from "./pod.ts";
 
-/** The size of each pod's ID range (upstream's userNamespaces.idsPerPod). The first range is reserved for the node. */
+/**
+ * The size of each pod's ID range (upstream's userNamespaces.idsPerPod). The first range is
+ * reserved for the node.
+ */
 const LENGTH = 65_536;
 const MAX_RANGES = 65_535;
 const FILE = "userns";
@@ -15,11 +18,15 @@ interface Mappings {
 }
 
 /**
- * Returns the user namespace of a pod with `hostUsers: false`: a UID and GID range that no other pod has. It is stored in the pod's
- * directory, in upstream's format, so it is stable while the pod exists and free afterwards.
+ * Returns the user namespace of a pod with `hostUsers: false`: a UID and GID range that no other
+ * pod has. It is stored in the pod's directory, in upstream's format, so it is stable while the pod
+ * exists and free afterwards.
  * @param root the parent of all pod directories
  */
-export function buildUserNamespace({ metadata, spec }: Pod, root: string): cri.UserNamespace | undefined {
+export function buildUserNamespace(
+  { metadata, spec }: Pod,
+  root: string,
+): cri.UserNamespace | undefined {
   if (spec?.hostUsers !== false) return undefined;
   const podDir = join(root, metadata.uid);
   const known = read(podDir);
@@ -30,7 +37,10 @@ export function buildUserNamespace({ metadata, spec }: Pod, root: string): cri.U
     if (taken.has(first)) continue;
     const mappings = [{ hostId: first, containerId: 0, length: LENGTH }];
     mkdirSync(podDir, { recursive: true });
-    replaceFile(join(podDir, FILE), JSON.stringify({ uidMappings: mappings, gidMappings: mappings }));
+    replaceFile(
+      join(podDir, FILE),
+      JSON.stringify({ uidMappings: mappings, gidMappings: mappings }),
+    );
     return mapped(first);
   }
   throw new Error("no free user namespace ID range on this node");

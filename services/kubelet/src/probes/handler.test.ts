@@ -18,21 +18,41 @@ async function portOf(t: TestContext, server: Server): Promise<number> {
 
 /** Probes a container at 127.0.0.1. Returns "ok" or why it has failed. */
 async function probe(spec: ProbeSpec, container: Partial<Container> = {}): Promise<string> {
-  const target = { container: { name: "c", ...container } as Container, containerId: "", podIP: "127.0.0.1" };
+  const target = {
+    container: { name: "c", ...container } as Container,
+    containerId: "",
+    podIP: "127.0.0.1",
+  };
   // Only exec probes need the runtime.
-  const { success, output } = (await runProbe(createProbeClient({} as Runtime), spec, target, 60_000))!;
+  const { success, output } = (await runProbe(
+    createProbeClient({} as Runtime),
+    spec,
+    target,
+    60_000,
+  ))!;
   return success ? "ok" : output;
 }
 
 test("a gRPC probe checks the health of its service", async (t) => {
-  // Field 1 of the request is the service name, and field 1 of the response its status: 1 is SERVING, 2 is NOT_SERVING.
+  // Field 1 of the request is the service name, and field 1 of the response its status: 1 is
+  // SERVING, 2 is NOT_SERVING.
   const server = createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on("data", (chunk: Buffer) => chunks.push(chunk));
     request.on("end", () => {
       const service = Buffer.concat(chunks).subarray(7).toString();
       response.writeHead(200, { "content-type": "application/grpc" });
-      response.write(Buffer.from([0, 0, 0, 0, 2, 8, request.url === "/grpc.health.v1.Health/Check" && service !== "sick" ? 1 : 2]));
+      response.write(
+        Buffer.from([
+          0,
+          0,
+          0,
+          0,
+          2,
+          8,
+          request.url === "/grpc.health.v1.Health/Check" && service !== "sick" ? 1 : 2,
+        ]),
+      );
       response.addTrailers({ "grpc-status": "0" });
       response.end();
     });
@@ -40,15 +60,24 @@ test("a gRPC probe checks the health of its service", async (t) => {
   const port = await portOf(t, server);
   assert.equal(await probe({ grpc: { port } }), "ok");
   assert.equal(await probe({ grpc: { port, service: "shop" } }), "ok");
-  assert.equal(await probe({ grpc: { port, service: "sick" } }), 'service unhealthy (responded with "NOT_SERVING")');
+  assert.equal(
+    await probe({ grpc: { port, service: "sick" } }),
+    'service unhealthy (responded with "NOT_SERVING")',
+  );
 });
 
 test("an HTTP probe that is redirected to another host succeeds with a warning", async (t) => {
-  const server = createHttpServer((_, response) => response.writeHead(302, { location: "http://elsewhere.example/" }).end("moved"));
+  const server = createHttpServer((_, response) =>
+    response.writeHead(302, { location: "http://elsewhere.example/" }).end("moved"),
+  );
   const spec = { httpGet: { port: await portOf(t, server) } };
   const target = { container: { name: "c" } as Container, containerId: "", podIP: "127.0.0.1" };
   const result = await runProbe(createProbeClient({} as Runtime), spec, target, 60_000);
-  assert.deepEqual(result, { success: true, output: "moved", warning: "Probe terminated redirects, Response body: moved" });
+  assert.deepEqual(result, {
+    success: true,
+    output: "moved",
+    warning: "Probe terminated redirects, Response body: moved",
+  });
 });
 
 test("a TCP probe only needs a connection, and finds a port by its name", async (t) => {
@@ -56,8 +85,14 @@ test("a TCP probe only needs a connection, and finds a port by its name", async 
   const ports = [{ name: "sql", containerPort: port }];
   assert.equal(await probe({ tcpSocket: { port } }), "ok");
   assert.equal(await probe({ tcpSocket: { port: "sql" } }, { ports }), "ok");
-  assert.equal(await probe({ tcpSocket: { port: "web" } }, { ports }), 'strconv.Atoi: parsing "web": invalid syntax');
-  assert.match(await probe({ tcpSocket: { port: 1 } }), /^dial tcp 127\.0\.0\.1:1: connect: connection refused$/);
+  assert.equal(
+    await probe({ tcpSocket: { port: "web" } }, { ports }),
+    'strconv.Atoi: parsing "web": invalid syntax',
+  );
+  assert.match(
+    await probe({ tcpSocket: { port: 1 } }),
+    /^dial tcp 127\.0\.0\.1:1: connect: connection refused$/,
+  );
 });
 
 test("a probe without a handler has an unknown result", async () => {
@@ -86,7 +121,10 @@ test("the command of a probe can use the container's variables", async () => {
 });
 
 test("a command that can't be run is tried three times, and one that fails or takes too long only once", async () => {
-  /** Returns the result and the number of attempts, given these errors or exit codes from the runtime. */
+  /**
+   * Returns the result and the number of attempts, given these errors or exit codes from the
+   * runtime.
+   */
   const run = async (...responses: (Error | number)[]) => {
     let attempts = 0;
     const execSync = async () => {
@@ -95,7 +133,12 @@ test("a command that can't be run is tried three times, and one that fails or ta
       return { exitCode, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
     };
     const target = { container: { name: "c" } as Container, containerId: "", podIP: "" };
-    const result = await runProbe(createProbeClient({ execSync }), { exec: { command: ["check"] } }, target, 1_000);
+    const result = await runProbe(
+      createProbeClient({ execSync }),
+      { exec: { command: ["check"] } },
+      target,
+      1_000,
+    );
     return [result?.unknown ? "unknown" : result?.success, attempts];
   };
   const broken = new RpcError(Code.UNKNOWN, "can't fork");

@@ -19,10 +19,16 @@ export interface HttpResult {
   location?: string | undefined;
 }
 
-/** How probes connect to containers. Each call rejects with upstream's message if the container doesn't respond in time. */
+/**
+ * How probes connect to containers. Each call rejects with upstream's message if the container
+ * doesn't respond in time.
+ */
 export interface ProbeClient {
   execSync: Runtime["execSync"];
-  /** Sends a GET request, and follows redirects to the same host. @param limit a timeout in milliseconds, or a signal that aborts it */
+  /**
+   * Sends a GET request, and follows redirects to the same host.
+   * @param limit a timeout in milliseconds, or a signal that aborts it
+   */
   httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpResult>;
   tcpConnect(host: string, port: number, timeoutMs: number): Promise<void>;
   /** Returns the status of a gRPC service, such as "SERVING". */
@@ -40,7 +46,10 @@ export interface ProbeResult {
   output: string;
   /** Set if the probe succeeded with a warning. */
   warning?: string;
-  /** Set if the command couldn't be run. That doesn't reflect the container's health, so the result is discarded. */
+  /**
+   * Set if the command couldn't be run. That doesn't reflect the container's health, so the result
+   * is discarded.
+   */
   unknown?: boolean;
 }
 
@@ -54,7 +63,10 @@ type Handler<Type extends keyof ProbeSpec> = (
 
 const failure = (output: string): ProbeResult => ({ success: false, output });
 
-const unknownPort = (name: unknown): ProbeResult => ({ ...failure(unknownPortMessage(name)), unknown: true });
+const unknownPort = (name: unknown): ProbeResult => ({
+  ...failure(unknownPortMessage(name)),
+  unknown: true,
+});
 
 /** All types of probes. An error that a handler throws is a failure of the probe. */
 const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<Type> } = {
@@ -73,7 +85,11 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
     const { status, body } = await probeClient.httpGet(to, timeoutMs);
     // Redirects to the same host were followed, so this one leads to another host.
     if (status >= 300 && status < 400)
-      return { success: true, output: body, warning: `Probe terminated redirects, Response body: ${body}` };
+      return {
+        success: true,
+        output: body,
+        warning: `Probe terminated redirects, Response body: ${body}`,
+      };
     if (status >= 200 && status < 300) return { success: true, output: body };
     return failure(`HTTP probe failed with statuscode: ${status}`);
   },
@@ -89,18 +105,26 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
     const address = joinHostPort(podIP, port);
     const status = await probeClient.checkHealth(address, service, timeoutMs).catch((error) => {
       if ((error as { code?: unknown }).code !== UNAVAILABLE) throw error;
-      throw new Error(`timeout: failed to connect service "${address}" within ${timeoutMs / 1000}s: context deadline exceeded`, {
-        cause: error,
-      });
+      throw new Error(
+        `timeout: failed to connect service "${address}" within ${timeoutMs / 1000}s: context deadline exceeded`,
+        {
+          cause: error,
+        },
+      );
     });
-    return status === "SERVING" ? { success: true, output: "" } : failure(`service unhealthy (responded with "${status}")`);
+    return status === "SERVING"
+      ? { success: true, output: "" }
+      : failure(`service unhealthy (responded with "${status}")`);
   },
 };
 
 /** How often a probe is tried if it can't be run at all. */
 const ATTEMPTS = 3;
 
-/** Runs a probe, and retries immediately if it couldn't be run. A probe that fails or times out isn't retried. */
+/**
+ * Runs a probe, and retries immediately if it couldn't be run. A probe that fails or times out
+ * isn't retried.
+ */
 export async function runProbe(
   probeClient: ProbeClient,
   spec: ProbeSpec,
@@ -114,8 +138,8 @@ export async function runProbe(
 }
 
 /**
- * Runs a probe once. Never rejects, since every error is a probe failure. The exception is an unavailable runtime, which doesn't reflect
- * the container's health, so the result is undefined.
+ * Runs a probe once. Never rejects, since every error is a probe failure. The exception is an
+ * unavailable runtime, which doesn't reflect the container's health, so the result is undefined.
  */
 async function runOnce(
   probeClient: ProbeClient,
@@ -132,7 +156,9 @@ async function runOnce(
     const code = (error as { code?: unknown }).code;
     if (type === "exec" && (code === UNAVAILABLE || code === CANCELLED)) return undefined;
     if (type === "exec" && code === DEADLINE_EXCEEDED)
-      return failure(`command timed out: ${JSON.stringify(spec.exec!.command?.join(" "))} timed out after ${timeoutMs / 1000}s`);
+      return failure(
+        `command timed out: ${JSON.stringify(spec.exec!.command?.join(" "))} timed out after ${timeoutMs / 1000}s`,
+      );
     return { ...failure(formatError(error)), ...(type === "exec" ? { unknown: true } : {}) };
   }
 }

@@ -18,7 +18,8 @@ test("a container that failed its liveness probe isn't probed again while it ter
   const runtime = new FakeRuntime();
   runtime.execCode = () => 1;
   const failures: string[] = [];
-  const event = (_pod: Pod, _container: Container, _reason: string, message: string) => failures.push(message.split(" ")[0]!);
+  const event = (_pod: Pod, _container: Container, _reason: string, message: string) =>
+    failures.push(message.split(" ")[0]!);
   const probes = new ProbeManager({
     clock,
     random: seededRandom(1),
@@ -46,7 +47,8 @@ test("a command that can't be run is reported, but doesn't affect the probe resu
     throw new RpcError(Code.UNKNOWN, "no such file");
   };
   const messages = new Set<string>();
-  const event = (_pod: Pod, _container: Container, _reason: string, message: string) => messages.add(message);
+  const event = (_pod: Pod, _container: Container, _reason: string, message: string) =>
+    messages.add(message);
   const probes = new ProbeManager({
     clock,
     random: seededRandom(1),
@@ -55,14 +57,22 @@ test("a command that can't be run is reported, but doesn't affect the probe resu
     changed() {},
     event,
   });
-  const container = { name: "c", livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 2 } } as Container;
+  const container = {
+    name: "c",
+    livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 2 },
+  } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
   for (let second = 0; second < 5; second++) {
     clock.advance(1000);
     await new Promise(setImmediate);
   }
   assert.notEqual(probes.liveness("id"), false);
-  assert.deepEqual([...messages], ["Liveness probe errored and resulted in unknown state: rpc error: code = Unknown desc = no such file"]);
+  assert.deepEqual(
+    [...messages],
+    [
+      "Liveness probe errored and resulted in unknown state: rpc error: code = Unknown desc = no such file",
+    ],
+  );
   probes.close();
 });
 
@@ -70,7 +80,8 @@ test("a container is ready as soon as it listens, and only the regular probes be
   const clock = new FakeClock();
   const port = await freePort();
   const failures: string[] = [];
-  const event = (_pod: Pod, _container: Container, _reason: string, message: string) => failures.push(message);
+  const event = (_pod: Pod, _container: Container, _reason: string, message: string) =>
+    failures.push(message);
   const results: boolean[] = [];
   const probes = new ProbeManager({
     clock,
@@ -83,7 +94,11 @@ test("a container is ready as soon as it listens, and only the regular probes be
   });
   t.after(() => probes.close());
   const probe = { tcpSocket: { port }, periodSeconds: 10 };
-  const container = { name: "c", startupProbe: { ...probe, failureThreshold: 2 }, readinessProbe: probe } as Container;
+  const container = {
+    name: "c",
+    startupProbe: { ...probe, failureThreshold: 2 },
+    readinessProbe: probe,
+  } as Container;
   const at = async (ms: number, what: string, check: () => boolean) => {
     clock.advance(ms);
     await eventually(what, check);
@@ -116,7 +131,9 @@ test("a container that has passed its startup probe still counts as started whil
   });
   const probe = { exec: { command: ["check"] } };
   const container = { name: "c", startupProbe: probe, livenessProbe: probe } as Container;
-  probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now(), { started: true });
+  probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now(), {
+    started: true,
+  });
   probes.stopLiveness("u");
   assert.deepEqual([probes.startup("id"), probes.liveness("id")], [true, undefined]);
   probes.close();
@@ -125,9 +142,20 @@ test("a container that has passed its startup probe still counts as started whil
 test("a readiness probe waits for its initial delay, even if the startup probe succeeds earlier", async () => {
   const clock = new FakeClock();
   const probeClient = createProbeClient(new FakeRuntime());
-  const probes = new ProbeManager({ clock, random: seededRandom(1), probeClient, starved, changed() {}, event() {} });
+  const probes = new ProbeManager({
+    clock,
+    random: seededRandom(1),
+    probeClient,
+    starved,
+    changed() {},
+    event() {},
+  });
   const exec = { command: ["check"] };
-  const container = { name: "c", startupProbe: { exec }, readinessProbe: { exec, initialDelaySeconds: 30 } } as Container;
+  const container = {
+    name: "c",
+    startupProbe: { exec },
+    readinessProbe: { exec, initialDelaySeconds: 30 },
+  } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
   const after = async (seconds: number) => {
     for (let second = 0; second < seconds; second++) {
@@ -159,7 +187,10 @@ test("a failed probe counts even if its timer fires a moment early, as Node's ti
     changed() {},
     event() {},
   });
-  const container = { name: "c", livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 1 } } as Container;
+  const container = {
+    name: "c",
+    livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 1 },
+  } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
   for (const ms of [0, 999]) {
     fake.advance(ms);

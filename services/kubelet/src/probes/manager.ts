@@ -4,14 +4,23 @@ import type { ProbeResults } from "../actions/compute.ts";
 import type { Pod } from "../pods/pod.ts";
 import { type ProbeClient, runProbe } from "./handler.ts";
 import { runWithStarvationRetry, type StarvationRetryDeps } from "./starvation-retry.ts";
-import { getProbe, initialState, type ProbeKind, type ProbeSpec, type ProbeState, schedule, step } from "./thresholds.ts";
+import {
+  getProbe,
+  initialState,
+  type ProbeKind,
+  type ProbeSpec,
+  type ProbeState,
+  schedule,
+  step,
+} from "./thresholds.ts";
 
 const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
 
 /**
- * A process needs some time before it listens. If every probe waited for its period, a container would become ready up to a period late. So
- * in a container's first seconds, a failed startup or readiness network probe is followed by extra ones after 100, 200, 400 ms and so on.
- * They only count if they succeed, so thresholds and events match upstream.
+ * A process needs some time before it listens. If every probe waited for its period, a container
+ * would become ready up to a period late. So in a container's first seconds, a failed startup or
+ * readiness network probe is followed by extra ones after 100, 200, 400 ms and so on. They only
+ * count if they succeed, so thresholds and events match upstream.
  */
 const EXTRA_PROBES_MS = 10_000;
 const FIRST_EXTRA_MS = 100;
@@ -29,7 +38,12 @@ export interface ProbeDeps extends StarvationRetryDeps {
   probeClient: ProbeClient;
   /** Called when a probe result has changed, so the pod needs a sync. */
   changed(uid: string): void;
-  event(pod: Pod, container: Container, reason: "Unhealthy" | "ProbeWarning", message: string): void;
+  event(
+    pod: Pod,
+    container: Container,
+    reason: "Unhealthy" | "ProbeWarning",
+    message: string,
+  ): void;
   probed?(result: ProbeOutcome): void;
 }
 
@@ -61,7 +75,8 @@ export interface PreviousStatus {
 
 /**
  * Runs the probes of all running containers. Invariants:
- * 1. Each container ID has at most one set of probes. A restarted container has a new ID, so its probes start from the beginning.
+ * 1. Each container ID has at most one set of probes. A restarted container has a new ID, so its
+ *    probes start from the beginning.
  * 2. Liveness and readiness probes wait until the startup probe has succeeded.
  */
 export class ProbeManager implements ProbeResults {
@@ -77,7 +92,14 @@ export class ProbeManager implements ProbeResults {
    * Starts the probes of a container.
    * @param before the state from the container's status, if the kubelet was restarted
    */
-  add(pod: Pod, container: Container, containerId: string, podIP: string, startedAtMs: number, before: PreviousStatus = {}): void {
+  add(
+    pod: Pod,
+    container: Container,
+    containerId: string,
+    podIP: string,
+    startedAtMs: number,
+    before: PreviousStatus = {},
+  ): void {
     if (this.closed || this.probed.has(containerId)) return;
     const workers = KINDS.flatMap((kind) => {
       const spec = getProbe(container, kind);
@@ -87,9 +109,18 @@ export class ProbeManager implements ProbeResults {
       return [{ kind, spec, state, dueMs: 0, extraMs: FIRST_EXTRA_MS } as ProbeWorker];
     });
     if (workers.length === 0) return;
-    const probed: ProbedContainer = { pod, container, containerId, podIP, startedAtMs, workers, stopped: false };
+    const probed: ProbedContainer = {
+      pod,
+      container,
+      containerId,
+      podIP,
+      startedAtMs,
+      workers,
+      stopped: false,
+    };
     this.probed.set(containerId, probed);
-    for (const worker of workers) this.arm(probed, worker, this.firstDelayMs(probed, worker, before.started === true));
+    for (const worker of workers)
+      this.arm(probed, worker, this.firstDelayMs(probed, worker, before.started === true));
   }
 
   /** Stops all probes permanently. A sync that is still in flight can't add new ones. */
@@ -108,18 +139,22 @@ export class ProbeManager implements ProbeResults {
 
   /** Removes the probes of the pod's other containers. */
   retain(uid: string, running: ReadonlySet<string>): void {
-    for (const [id, p] of this.probed) if (p.pod.metadata.uid === uid && !running.has(id)) this.remove(id);
+    for (const [id, p] of this.probed)
+      if (p.pod.metadata.uid === uid && !running.has(id)) this.remove(id);
   }
 
   /**
-   * Stops the liveness and startup probes of a terminating pod. Readiness probes continue, so that traffic stops when the pod can no longer
-   * serve it. A started container keeps its startup result, without which it couldn't be ready.
+   * Stops the liveness and startup probes of a terminating pod. Readiness probes continue, so that
+   * traffic stops when the pod can no longer serve it. A started container keeps its startup
+   * result, without which it couldn't be ready.
    */
   stopLiveness(uid: string): void {
     for (const p of this.probed.values()) {
       if (p.pod.metadata.uid !== uid) continue;
       for (const worker of p.workers) if (worker.kind !== "readiness") worker.timer?.cancel();
-      p.workers = p.workers.filter((w) => w.kind === "readiness" || (w.kind === "startup" && w.state.result === true));
+      p.workers = p.workers.filter(
+        (w) => w.kind === "readiness" || (w.kind === "startup" && w.state.result === true),
+      );
     }
   }
 
@@ -134,48 +169,85 @@ export class ProbeManager implements ProbeResults {
   private firstDelayMs(probed: ProbedContainer, worker: ProbeWorker, adopted: boolean): number {
     const { initialMs, periodMs } = schedule(worker.spec);
     const sinceMs = this.deps.clock.now() - probed.startedAtMs;
-    // After a kubelet restart all probes would run at the same time, so they are spread over their period.
+    // After a kubelet restart all probes would run at the same time, so they are spread over their
+    // period.
     return Math.max(0, initialMs - sinceMs) + (adopted ? this.deps.random.next() * periodMs : 0);
   }
 
-  private arm(probed: ProbedContainer, worker: ProbeWorker, delayMs: number, isExtra = false): void {
+  private arm(
+    probed: ProbedContainer,
+    worker: ProbeWorker,
+    delayMs: number,
+    isExtra = false,
+  ): void {
     if (probed.stopped) return;
     worker.timer?.cancel();
-    worker.timer = this.deps.clock.setTimeout(() => void this.probe(probed, worker, isExtra), delayMs);
+    worker.timer = this.deps.clock.setTimeout(
+      () => void this.probe(probed, worker, isExtra),
+      delayMs,
+    );
   }
 
-  /** @param isExtra can't be derived from the clock, because the timer of a regular probe may fire slightly before it is due */
-  private async probe(probed: ProbedContainer, worker: ProbeWorker, isExtra: boolean): Promise<void> {
+  /**
+   * @param isExtra can't be derived from the clock, because the timer of a regular probe may fire
+   *   slightly before it is due
+   */
+  private async probe(
+    probed: ProbedContainer,
+    worker: ProbeWorker,
+    isExtra: boolean,
+  ): Promise<void> {
     const { periodMs, timeoutMs } = schedule(worker.spec);
     const startup = this.result(probed.containerId, "startup");
     const hasStartup = probed.workers.some((w) => w.kind === "startup");
-    if (worker.kind !== "startup" && hasStartup && startup !== true) return this.arm(probed, worker, Math.min(periodMs, 1000));
+    if (worker.kind !== "startup" && hasStartup && startup !== true)
+      return this.arm(probed, worker, Math.min(periodMs, 1000));
     if (worker.kind === "startup" && startup === true) return;
-    const result = await runWithStarvationRetry(this.deps, timeoutMs, (ms) => runProbe(this.deps.probeClient, worker.spec, probed, ms));
+    const result = await runWithStarvationRetry(this.deps, timeoutMs, (ms) =>
+      runProbe(this.deps.probeClient, worker.spec, probed, ms),
+    );
     if (probed.stopped || !probed.workers.includes(worker)) return;
     if (!result) return this.arm(probed, worker, periodMs);
     const { pod, container } = probed;
-    const name = worker.kind === "startup" ? "Startup" : worker.kind === "liveness" ? "Liveness" : "Readiness";
+    const name =
+      worker.kind === "startup" ? "Startup" : worker.kind === "liveness" ? "Liveness" : "Readiness";
     if (result.unknown) {
-      this.deps.event(pod, container, "Unhealthy", `${name} probe errored and resulted in unknown state: ${result.output}`);
+      this.deps.event(
+        pod,
+        container,
+        "Unhealthy",
+        `${name} probe errored and resulted in unknown state: ${result.output}`,
+      );
       return this.arm(probed, worker, periodMs);
     }
     const nowMs = this.deps.clock.monotonic();
-    if (!result.success && isExtra && nowMs < worker.dueMs) return this.armExtra(probed, worker, nowMs);
+    if (!result.success && isExtra && nowMs < worker.dueMs)
+      return this.armExtra(probed, worker, nowMs);
     worker.dueMs = nowMs + periodMs;
-    this.deps.probed?.({ pod: probed.pod, container: probed.container, kind: worker.kind, success: result.success });
+    this.deps.probed?.({
+      pod: probed.pod,
+      container: probed.container,
+      kind: worker.kind,
+      success: result.success,
+    });
     const before = worker.state.result;
     worker.state = step(worker.state, result.success, worker.spec);
-    if (!result.success) this.deps.event(pod, container, "Unhealthy", `${name} probe failed: ${result.output}`);
-    else if (result.warning) this.deps.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
+    if (!result.success)
+      this.deps.event(pod, container, "Unhealthy", `${name} probe failed: ${result.output}`);
+    else if (result.warning)
+      this.deps.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
     if (worker.state.result !== before) this.deps.changed(probed.pod.metadata.uid);
-    // The container is being killed. That may take a while, during which further failures would only be noise.
+    // The container is being killed. That may take a while, during which further failures would
+    // only be noise.
     if (worker.kind !== "readiness" && worker.state.result === false) return;
     if (worker.kind === "startup" && worker.state.result) {
-      for (const other of probed.workers) if (other.kind === "readiness") this.arm(probed, other, this.firstDelayMs(probed, other, false));
+      for (const other of probed.workers)
+        if (other.kind === "readiness")
+          this.arm(probed, other, this.firstDelayMs(probed, other, false));
     }
     const isNew = this.deps.clock.now() - probed.startedAtMs < EXTRA_PROBES_MS;
-    if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec) return this.armExtra(probed, worker, nowMs);
+    if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec)
+      return this.armExtra(probed, worker, nowMs);
     this.arm(probed, worker, periodMs);
   }
 

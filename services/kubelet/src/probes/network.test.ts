@@ -5,7 +5,11 @@ import { after, before, test } from "node:test";
 import { httpGet } from "./network.ts";
 import { httpTarget } from "./targets.ts";
 
-const LOCATIONS: Record<string, string> = { "/": "/login?a=1", "/out": "http://elsewhere.example/", "/circle": "/circle" };
+const LOCATIONS: Record<string, string> = {
+  "/": "/login?a=1",
+  "/out": "http://elsewhere.example/",
+  "/circle": "/circle",
+};
 const server = createServer((request, response) => {
   if (request.url === "/endless") return void response.write("x".repeat(20_000));
   if (request.url === "/headers") return void response.end(JSON.stringify(request.headersDistinct));
@@ -17,7 +21,10 @@ after(() => server.close());
 
 const get = (path: string) => {
   const { port } = server.address() as AddressInfo;
-  return httpGet({ scheme: "http", host: "127.0.0.1", port, path, headers: { Connection: "close" } }, 10_000);
+  return httpGet(
+    { scheme: "http", host: "127.0.0.1", port, path, headers: { Connection: "close" } },
+    10_000,
+  );
 };
 
 test("a probe follows redirects to the same host, but not to others", async () => {
@@ -33,8 +40,14 @@ test("a probe doesn't wait for the end of a long response", async () => {
 
 test("all values of a header are sent, however it is spelled, but only the first Host", async () => {
   const { port } = server.address() as AddressInfo;
-  const httpHeaders = ["X-A", "x-a", "X-A", "Host", "Host"].map((name, i) => ({ name, value: `v${i}` }));
-  const { body } = await httpGet(httpTarget({ port, path: "/headers", httpHeaders }, { name: "c" }, "127.0.0.1")!, 10_000);
+  const httpHeaders = ["X-A", "x-a", "X-A", "Host", "Host"].map((name, i) => ({
+    name,
+    value: `v${i}`,
+  }));
+  const { body } = await httpGet(
+    httpTarget({ port, path: "/headers", httpHeaders }, { name: "c" }, "127.0.0.1")!,
+    10_000,
+  );
   const sent = JSON.parse(body);
   assert.deepEqual([sent["x-a"], sent.host], [["v0", "v1", "v2"], ["v3"]]);
 });

@@ -9,20 +9,28 @@ import type { HttpTarget } from "./targets.ts";
 const MAX_BODY_BYTES = 10 * 1024;
 
 /**
- * Opens a new connection for each probe, as upstream does. On a control plane node, TLS handshakes for probes are more than half of an idle
- * kubelet's work. So the agent caches TLS sessions, all probes share one context, and X25519 comes first, which is faster than OpenSSL's
- * default hybrid with ML-KEM. Probes skip certificate verification, so they need no CAs.
+ * Opens a new connection for each probe, as upstream does. On a control plane node, TLS handshakes
+ * for probes are more than half of an idle kubelet's work. So the agent caches TLS sessions, all
+ * probes share one context, and X25519 comes first, which is faster than OpenSSL's default hybrid
+ * with ML-KEM. Probes skip certificate verification, so they need no CAs.
  */
-const secure = new https.Agent({ keepAlive: false, secureContext: createSecureContext({ ca: [], ecdhCurve: "X25519:P-256:P-384" }) });
+const secure = new https.Agent({
+  keepAlive: false,
+  secureContext: createSecureContext({ ca: [], ecdhCurve: "X25519:P-256:P-384" }),
+});
 
 /** The same limit as in Go's HTTP client. */
 const MAX_REDIRECTS = 10;
 
 /**
- * Sends a GET request and follows redirects to the same host, as upstream does. @throws Error with upstream's message
+ * Sends a GET request and follows redirects to the same host, as upstream does.
+ * @throws Error with upstream's message
  * @param limit a timeout in milliseconds, or a signal that aborts the request
  */
-export async function httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpResult> {
+export async function httpGet(
+  target: HttpTarget,
+  limit: number | AbortSignal,
+): Promise<HttpResult> {
   const signal = typeof limit === "number" ? AbortSignal.timeout(limit) : limit;
   let to = target;
   for (let hops = 0; hops < MAX_REDIRECTS; hops++) {
@@ -36,11 +44,17 @@ export async function httpGet(target: HttpTarget, limit: number | AbortSignal): 
 
 function redirected(from: HttpTarget, { status, location }: HttpResult): HttpTarget | undefined {
   const base = `${from.scheme}://${joinHostPort(from.host, from.port)}${from.path}`;
-  if (![301, 302, 303, 307, 308].includes(status) || !location || !URL.canParse(location, base)) return undefined;
+  if (![301, 302, 303, 307, 308].includes(status) || !location || !URL.canParse(location, base))
+    return undefined;
   const url = new URL(location, base);
   const scheme = url.protocol === "https:" ? "https" : "http";
   if (url.hostname !== new URL(base).hostname) return undefined;
-  return { ...from, scheme, port: Number(url.port) || (scheme === "https" ? 443 : 80), path: `${url.pathname}${url.search}` };
+  return {
+    ...from,
+    scheme,
+    port: Number(url.port) || (scheme === "https" ? 443 : 80),
+    path: `${url.pathname}${url.search}`,
+  };
 }
 
 function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
@@ -48,7 +62,8 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
   return new Promise((resolve, reject) => {
     const agent = target.scheme === "https" ? secure : (false as const);
     const options = { headers: allHeaders(target), agent, rejectUnauthorized: false, signal };
-    const fail = (error: Error) => reject(new Error(`Get "${url}": ${describeRequestError(target, error)}`));
+    const fail = (error: Error) =>
+      reject(new Error(`Get "${url}": ${describeRequestError(target, error)}`));
     const request = (target.scheme === "https" ? https : http).get(url, options, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
@@ -75,7 +90,9 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
 
 function allHeaders({ headers, repeated = [] }: HttpTarget): Record<string, string | string[]> {
   const entries = Object.entries(headers).map(([name, first]) => {
-    const more = repeated.filter((header) => header.name.toLowerCase() === name.toLowerCase()).map(({ value }) => value);
+    const more = repeated
+      .filter((header) => header.name.toLowerCase() === name.toLowerCase())
+      .map(({ value }) => value);
     return [name, more.length > 0 ? [first, ...more] : first];
   });
   return Object.fromEntries(entries);
@@ -85,12 +102,16 @@ function describeRequestError({ host, port }: HttpTarget, error: Error): string 
   if (error.name === "AbortError" || error.name === "TimeoutError") {
     return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
   }
-  // OpenSSL reports one of these, depending on its version, if it receives plain text instead of a handshake.
+  // OpenSSL reports one of these, depending on its version, if it receives plain text instead of a
+  // handshake.
   if (/wrong version number|packet length too long/.test(error.message)) return NOT_HTTPS;
   return `dial tcp ${joinHostPort(host, port)}: ${reason(error)}`;
 }
 
-/** Resolves if a TCP connection can be made. @throws Error with upstream's message */
+/**
+ * Resolves if a TCP connection can be made.
+ * @throws Error with upstream's message
+ */
 export function tcpConnect(host: string, port: number, timeoutMs: number): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, signal: AbortSignal.timeout(timeoutMs) });
@@ -99,7 +120,11 @@ export function tcpConnect(host: string, port: number, timeoutMs: number): Promi
       resolve();
     });
     socket.on("error", (error) =>
-      reject(new Error(`dial tcp ${joinHostPort(host, port)}: ${error.name === "AbortError" ? "i/o timeout" : reason(error)}`)),
+      reject(
+        new Error(
+          `dial tcp ${joinHostPort(host, port)}: ${error.name === "AbortError" ? "i/o timeout" : reason(error)}`,
+        ),
+      ),
     );
   });
 }

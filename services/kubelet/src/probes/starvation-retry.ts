@@ -15,9 +15,10 @@ export interface StarvationRetryDeps {
 }
 
 /**
- * Runs a probe. A timeout on a CPU-starved node is inconclusive, since the container may not have been scheduled at all, and a restart
- * would only add load. So the probe is retried with ten times its timeout, and only that result counts: a slow container survives, and a
- * hung one is still detected.
+ * Runs a probe. A timeout on a CPU-starved node is inconclusive, since the container may not have
+ * been scheduled at all, and a restart would only add load. So the probe is retried with ten times
+ * its timeout, and only that result counts: a slow container survives, and a hung one is still
+ * detected.
  */
 export async function runWithStarvationRetry(
   deps: StarvationRetryDeps,
@@ -28,5 +29,7 @@ export async function runWithStarvationRetry(
   const result = await run(timeoutMs);
   const elapsedMs = deps.clock.monotonic() - startMs;
   if (!result || result.success || elapsedMs < timeoutMs * EARLY_FACTOR) return result;
-  return elapsedMs > timeoutMs * LATE_FACTOR || (await deps.starved()) ? run(timeoutMs * TIMEOUT_MULTIPLIER) : result;
+  return elapsedMs > timeoutMs * LATE_FACTOR || (await deps.starved())
+    ? run(timeoutMs * TIMEOUT_MULTIPLIER)
+    : result;
 }

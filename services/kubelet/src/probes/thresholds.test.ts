@@ -3,7 +3,12 @@ import { test } from "node:test";
 import { initialState, type ProbeKind, step } from "./thresholds.ts";
 
 /** Feeds results ("+" and "-") to a probe, and checks its thresholded result after each one. */
-const check = (kind: ProbeKind, spec: { failureThreshold?: number; successThreshold?: number }, results: string, expected: string) =>
+const check = (
+  kind: ProbeKind,
+  spec: { failureThreshold?: number; successThreshold?: number },
+  results: string,
+  expected: string,
+) =>
   test(`${kind} ${JSON.stringify(spec)}: ${results}`, () => {
     let state = initialState(kind);
     let shown = "";

@@ -11,9 +11,16 @@ export interface ProbeState {
   result: boolean | undefined;
 }
 
-/** Returns the state before the first result, as upstream: a container isn't ready, is alive, and hasn't started. */
+/**
+ * Returns the state before the first result, as upstream: a container isn't ready, is alive, and
+ * hasn't started.
+ */
 export function initialState(kind: ProbeKind): ProbeState {
-  return { run: 0, last: undefined, result: kind === "readiness" ? false : kind === "liveness" ? true : undefined };
+  return {
+    run: 0,
+    last: undefined,
+    result: kind === "readiness" ? false : kind === "liveness" ? true : undefined,
+  };
 }
 
 /** Returns the state after another result. */
@@ -24,7 +31,11 @@ export function step(state: ProbeState, success: boolean, spec: ProbeSpec): Prob
 }
 
 /** Returns the probe's times in milliseconds. Missing ones have Kubernetes' defaults. */
-export function schedule(spec: ProbeSpec): { initialMs: number; periodMs: number; timeoutMs: number } {
+export function schedule(spec: ProbeSpec): {
+  initialMs: number;
+  periodMs: number;
+  timeoutMs: number;
+} {
   return {
     initialMs: (spec.initialDelaySeconds ?? 0) * 1000,
     periodMs: (spec.periodSeconds || 10) * 1000,
@@ -33,5 +44,9 @@ export function schedule(spec: ProbeSpec): { initialMs: number; periodMs: number
 }
 
 export function getProbe(container: Container, kind: ProbeKind): ProbeSpec | undefined {
-  return kind === "startup" ? container.startupProbe : kind === "liveness" ? container.livenessProbe : container.readinessProbe;
+  return kind === "startup"
+    ? container.startupProbe
+    : kind === "liveness"
+      ? container.livenessProbe
+      : container.readinessProbe;
 }

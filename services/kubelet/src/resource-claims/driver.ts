@@ -23,7 +23,10 @@ export class ClaimDriver {
   /** @throws Error if the driver has no version that this kubelet knows */
   constructor(clock: Clock, name: string, socket: string, versions: readonly string[]) {
     const version = VERSIONS.find((one) => versions.includes(`${one}.DRAPlugin`));
-    if (!version) throw new Error(`none of the driver's versions is supported: ${name} has ${versions.join(", ") || "none"}`);
+    if (!version)
+      throw new Error(
+        `none of the driver's versions is supported: ${name} has ${versions.join(", ") || "none"}`,
+      );
     this.version = version;
     this.clock = clock;
     this.reportsHealth = versions.includes(HEALTH);
@@ -31,18 +34,39 @@ export class ClaimDriver {
   }
 
   async prepare(claims: Claim[]) {
-    return (await this.channel.call(this.method(V1.nodePrepareResources), { claims }, { timeoutMs: TIMEOUT_MS })).claims;
+    return (
+      await this.channel.call(
+        this.method(V1.nodePrepareResources),
+        { claims },
+        { timeoutMs: TIMEOUT_MS },
+      )
+    ).claims;
   }
 
   async unprepare(claims: Claim[]) {
-    return (await this.channel.call(this.method(V1.nodeUnprepareResources), { claims }, { timeoutMs: TIMEOUT_MS })).claims;
+    return (
+      await this.channel.call(
+        this.method(V1.nodeUnprepareResources),
+        { claims },
+        { timeoutMs: TIMEOUT_MS },
+      )
+    ).claims;
   }
 
-  /** Calls `onUpdate` with each device list from the driver, and with undefined when the stream breaks. */
-  async watchHealth(onUpdate: (devices: readonly DeviceHealth[] | undefined) => void): Promise<void> {
+  /**
+   * Calls `onUpdate` with each device list from the driver, and with undefined when the stream
+   * breaks.
+   */
+  async watchHealth(
+    onUpdate: (devices: readonly DeviceHealth[] | undefined) => void,
+  ): Promise<void> {
     while (this.reportsHealth && !this.closed.signal.aborted) {
       try {
-        for await (const { devices } of this.channel.replies(DRAResourceHealthService.nodeWatchResources, {})) onUpdate(devices);
+        for await (const { devices } of this.channel.replies(
+          DRAResourceHealthService.nodeWatchResources,
+          {},
+        ))
+          onUpdate(devices);
       } catch {
         // The driver has exited, or the kubelet has closed the connection.
       }

@@ -2,7 +2,9 @@ import type { ContainerStatus } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { HealthStatus, type DeviceHealth as Reported } from "@flotilla/rpc/dra-health";
 
-type ResourceHealth = NonNullable<NonNullable<ContainerStatus["allocatedResourcesStatus"]>[number]["resources"]>[number];
+type ResourceHealth = NonNullable<
+  NonNullable<ContainerStatus["allocatedResourcesStatus"]>[number]["resources"]
+>[number];
 type Health = Pick<ResourceHealth, "health" | "message">;
 
 /** How long a health report is valid if the driver sets no timeout. */
@@ -24,13 +26,22 @@ export class DeviceHealth {
     this.clock = clock;
   }
 
-  /** Takes a driver's list of all its devices. Returns whether the health or the message of a device has changed. */
+  /**
+   * Takes a driver's list of all its devices. Returns whether the health or the message of a device
+   * has changed.
+   */
   update(driver: string, devices: readonly Reported[]): boolean {
     const before = this.reports.get(driver);
     const now = new Map<string, Health & { untilMs: number }>();
     for (const { device, health, message, healthCheckTimeoutSeconds } of devices) {
-      const timeoutMs = healthCheckTimeoutSeconds > 0 ? healthCheckTimeoutSeconds * 1000 : DEFAULT_HEALTH_TIMEOUT_MS;
-      const text = message.length > MAX_MESSAGE_CHARACTERS ? `${message.slice(0, MAX_MESSAGE_CHARACTERS - 3)}...` : message;
+      const timeoutMs =
+        healthCheckTimeoutSeconds > 0
+          ? healthCheckTimeoutSeconds * 1000
+          : DEFAULT_HEALTH_TIMEOUT_MS;
+      const text =
+        message.length > MAX_MESSAGE_CHARACTERS
+          ? `${message.slice(0, MAX_MESSAGE_CHARACTERS - 3)}...`
+          : message;
       now.set(keyOf(device?.poolName ?? "", device?.deviceName ?? ""), {
         health: NAMES[health] ?? "Unknown",
         ...(text ? { message: text } : {}),

@@ -1,5 +1,12 @@
 import { join } from "node:path";
-import { type Container, type ContainerStatus, type ResourceClaim, ResourceClaims, ResourceSlices, type Stored } from "@flotilla/api";
+import {
+  type Container,
+  type ContainerStatus,
+  type ResourceClaim,
+  ResourceClaims,
+  ResourceSlices,
+  type Stored,
+} from "@flotilla/api";
 import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Claim, Device } from "@flotilla/rpc/dra";
@@ -12,7 +19,10 @@ import { DeviceHealth } from "./health.ts";
 const CHECKPOINT = "dra_manager_state";
 /** How long after a driver deregisters its ResourceSlices are wiped, as upstream. */
 const WIPING_DELAY_MS = 30_000;
-/** Stands for the claim that the scheduler has created for the pod's extended resources. Other claims can't have this name. */
+/**
+ * Stands for the claim that the scheduler has created for the pod's extended resources. Other
+ * claims can't have this name.
+ */
 const EXTENDED = "";
 
 /** A claim whose devices were prepared on this node, or are being prepared. */
@@ -25,12 +35,18 @@ interface ClaimInfo extends Claim {
 
 /**
  * Prepares and unprepares pods' ResourceClaims through DRA drivers (KEP-4381). Invariants:
- * 1. A claim is checkpointed before its drivers are called, so that it can still be unprepared after a kubelet crash.
+ * 1. A claim is checkpointed before its drivers are called, so that it can still be unprepared
+ *    after a kubelet crash.
  * 2. A claim is unprepared only after the last pod that uses it has stopped.
  */
 export class DraManager {
   /** `changed` is called with a pod's UID when the health of its devices has changed. */
-  private readonly deps: { client: ApiClient; clock: Clock; log: Logger; changed(pod: string): void };
+  private readonly deps: {
+    client: ApiClient;
+    clock: Clock;
+    log: Logger;
+    changed(pod: string): void;
+  };
   private readonly nodeName: string;
   /** The pending ResourceSlice wipes, by the name of the deregistered driver. */
   private readonly pendingWipes = new Map<string, Timer>();
@@ -58,7 +74,9 @@ export class DraManager {
     void driver.watchHealth((devices) => {
       if (devices === undefined) return this.deviceHealth.forget(name);
       if (!this.deviceHealth.update(name, devices)) return;
-      const users = [...this.claims.values()].filter((claim) => name in claim.devices).flatMap(({ pods }) => pods);
+      const users = [...this.claims.values()]
+        .filter((claim) => name in claim.devices)
+        .flatMap(({ pods }) => pods);
       for (const uid of new Set(users)) this.deps.changed(uid);
     });
   }
@@ -78,14 +96,19 @@ export class DraManager {
     );
   }
 
-  /** Removes the devices of a driver that hasn't reconnected, so that no pod waits for them here. */
+  /**
+   * Removes the devices of a driver that hasn't reconnected, so that no pod waits for them here.
+   */
   private async wipeResourceSlices(driver: string): Promise<void> {
     this.pendingWipes.delete(driver);
     const fieldSelector = `spec.nodeName=${this.nodeName},spec.driver=${driver}`;
     try {
       await this.deps.client.deleteCollection(ResourceSlices, { fieldSelector });
     } catch (error) {
-      this.deps.log.warn("could not wipe the ResourceSlices of a deregistered driver", { driver, why: formatError(error) });
+      this.deps.log.warn("could not wipe the ResourceSlices of a deregistered driver", {
+        driver,
+        why: formatError(error),
+      });
       if (!this.drivers.has(driver)) this.scheduleWipe(driver);
     }
   }
@@ -95,7 +118,10 @@ export class DraManager {
     for (const driver of this.drivers.values()) driver.close();
   }
 
-  /** Resolves when all claims of the pod are prepared. @throws Error if one can't be prepared */
+  /**
+   * Resolves when all claims of the pod are prepared.
+   * @throws Error if one can't be prepared
+   */
   async prepare(pod: Pod): Promise<void> {
     if (claimNames(pod).size > 0) await this.mutex.runExclusive(() => this.prepareAll(pod));
   }
@@ -111,7 +137,10 @@ export class DraManager {
   }
 
   /** Returns the prepared devices of a container for each of its claims. */
-  assigned(pod: Pod, container: Container): { claim: Claim; devices: (Device & { driver: string })[] }[] {
+  assigned(
+    pod: Pod,
+    container: Container,
+  ): { claim: Claim; devices: (Device & { driver: string })[] }[] {
     const names = claimNames(pod);
     return usesOf(pod, container).flatMap(({ name, gets }) => {
       const claim = this.known(pod, names.get(name));
@@ -126,24 +155,31 @@ export class DraManager {
   health(pod: Pod, container: Container): NonNullable<ContainerStatus["allocatedResourcesStatus"]> {
     const names = claimNames(pod);
     return (container.resources?.claims ?? []).flatMap(({ name, request }) => {
-      const devices = Object.entries(this.known(pod, names.get(name))?.devices ?? {}).flatMap(([driver, list = []]) =>
-        list
-          .filter((device) => belongsTo(device, request))
-          .map(({ cdiDeviceIds, poolName, deviceName }) => ({
-            resourceID: cdiDeviceIds[0] ?? `${driver}/${poolName}/${deviceName}`,
-            ...this.deviceHealth.of(driver, poolName, deviceName),
-          })),
+      const devices = Object.entries(this.known(pod, names.get(name))?.devices ?? {}).flatMap(
+        ([driver, list = []]) =>
+          list
+            .filter((device) => belongsTo(device, request))
+            .map(({ cdiDeviceIds, poolName, deviceName }) => ({
+              resourceID: cdiDeviceIds[0] ?? `${driver}/${poolName}/${deviceName}`,
+              ...this.deviceHealth.of(driver, poolName, deviceName),
+            })),
       );
       const resources = [...new Map(devices.map((device) => [device.resourceID, device])).values()];
-      return resources.length === 0 ? [] : [{ name: request ? `claim:${name}/${request}` : `claim:${name}`, resources }];
+      return resources.length === 0
+        ? []
+        : [{ name: request ? `claim:${name}/${request}` : `claim:${name}`, resources }];
     });
   }
 
-  /** Unprepares the claims of a pod whose containers have stopped. @throws Error if a driver can't do that yet */
+  /**
+   * Unprepares the claims of a pod whose containers have stopped.
+   * @throws Error if a driver can't do that yet
+   */
   release(pod: string): Promise<void> {
     return this.mutex.runExclusive(async () => {
       const matching = [...this.claims.values()].filter(({ pods }) => pods.includes(pod));
-      for (const claim of matching.filter(({ pods }) => pods.length > 1)) claim.pods = claim.pods.filter((uid) => uid !== pod);
+      for (const claim of matching.filter(({ pods }) => pods.length > 1))
+        claim.pods = claim.pods.filter((uid) => uid !== pod);
       const last = matching.filter(({ pods }) => pods.includes(pod));
       for (const [name, claims] of byDriver(last)) {
         const replies = await this.driver(name).unprepare(claims.map(idOf));
@@ -158,11 +194,14 @@ export class DraManager {
   private async prepareAll(pod: Pod): Promise<Map<string, ClaimInfo>> {
     const found = new Map<string, ClaimInfo>();
     for (const [name, claim] of claimNames(pod)) found.set(name, await this.find(pod, claim));
-    const missing = [...found.values()].filter(({ devices }) => Object.values(devices).includes(undefined));
+    const missing = [...found.values()].filter(({ devices }) =>
+      Object.values(devices).includes(undefined),
+    );
     if (missing.length === 0) return found;
     for (const [name, claims] of byDriver(missing)) {
       const replies = await this.driver(name).prepare(claims.map(idOf));
-      for (const claim of claims) claim.devices[name] = check("NodePrepareResources", claim, replies[claim.uid]).devices;
+      for (const claim of claims)
+        claim.devices[name] = check("NodePrepareResources", claim, replies[claim.uid]).devices;
     }
     this.save();
     return found;
@@ -175,14 +214,22 @@ export class DraManager {
     if (known) return known;
     const claim = await this.deps.client.get(ResourceClaims, name, { namespace });
     if (!claim.status?.reservedFor?.some((user) => user.uid === uid))
-      throw new Error(`pod ${describePod(pod)} is not allowed to use ResourceClaim ${name}(${claim.metadata.uid})`);
+      throw new Error(
+        `pod ${describePod(pod)} is not allowed to use ResourceClaim ${name}(${claim.metadata.uid})`,
+      );
     // Both claims may have the same devices, which the old one's pod still uses.
-    const old = [...this.claims.values()].find((one) => one.namespace === namespace && one.name === name && one.uid !== claim.metadata.uid);
+    const old = [...this.claims.values()].find(
+      (one) => one.namespace === namespace && one.name === name && one.uid !== claim.metadata.uid,
+    );
     if (old)
-      throw new Error(`old ResourceClaim with same name ${name} and different UID ${old.uid} still exists (previous pod force-deleted?!)`);
+      throw new Error(
+        `old ResourceClaim with same name ${name} and different UID ${old.uid} still exists (previous pod force-deleted?!)`,
+      );
     const prepared = this.claims.get(claim.metadata.uid) ?? newClaim(claim);
-    // A claim is only recorded once all its drivers are registered. Otherwise the pod couldn't be deleted without them.
-    for (const [driver, devices] of Object.entries(prepared.devices)) if (!devices) this.driver(driver);
+    // A claim is only recorded once all its drivers are registered. Otherwise the pod couldn't be
+    // deleted without them.
+    for (const [driver, devices] of Object.entries(prepared.devices))
+      if (!devices) this.driver(driver);
     prepared.pods.push(uid);
     this.claims.set(prepared.uid, prepared);
     this.save();
@@ -192,7 +239,9 @@ export class DraManager {
   /** Returns a claim that the pod already uses here. */
   private known(pod: Pod, name: string | undefined): ClaimInfo | undefined {
     const { namespace, uid } = pod.metadata;
-    return [...this.claims.values()].find((claim) => claim.name === name && claim.namespace === namespace && claim.pods.includes(uid));
+    return [...this.claims.values()].find(
+      (claim) => claim.name === name && claim.namespace === namespace && claim.pods.includes(uid),
+    );
   }
 
   private driver(name: string): ClaimDriver {
@@ -206,12 +255,22 @@ export class DraManager {
   }
 }
 
-/** Returns the pod's claims by the names that its containers use. Claims that don't exist yet are omitted. */
+/**
+ * Returns the pod's claims by the names that its containers use. Claims that don't exist yet are
+ * omitted.
+ */
 function claimNames({ spec, status }: Pod): Map<string, string> {
-  const generated = new Map(status?.resourceClaimStatuses?.map(({ name, resourceClaimName }) => [name, resourceClaimName]));
-  const entries = (spec.resourceClaims ?? []).map(({ name, resourceClaimName }) => [name, resourceClaimName ?? generated.get(name)]);
+  const generated = new Map(
+    status?.resourceClaimStatuses?.map(({ name, resourceClaimName }) => [name, resourceClaimName]),
+  );
+  const entries = (spec.resourceClaims ?? []).map(({ name, resourceClaimName }) => [
+    name,
+    resourceClaimName ?? generated.get(name),
+  ]);
   const extended = [EXTENDED, status?.extendedResourceClaimStatus?.resourceClaimName];
-  return new Map([...entries, extended].filter((entry): entry is [string, string] => entry[1] !== undefined));
+  return new Map(
+    [...entries, extended].filter((entry): entry is [string, string] => entry[1] !== undefined),
+  );
 }
 
 /** Returns the names of a container's claims, and which of their devices it gets. */
@@ -221,8 +280,12 @@ function usesOf(pod: Pod, container: Container): { name: string; gets(device: De
     gets: (device: Device) => requests.some((request) => belongsTo(device, request)),
   });
   const mappings = pod.status?.extendedResourceClaimStatus?.requestMappings ?? [];
-  const extended = mappings.filter(({ containerName }) => containerName === container.name).map(({ requestName }) => requestName);
-  const named = (container.resources?.claims ?? []).map(({ name, request }) => use(name, [request]));
+  const extended = mappings
+    .filter(({ containerName }) => containerName === container.name)
+    .map(({ requestName }) => requestName);
+  const named = (container.resources?.claims ?? []).map(({ name, request }) =>
+    use(name, [request]),
+  );
   return extended.length > 0 ? [...named, use(EXTENDED, extended)] : named;
 }
 
@@ -231,7 +294,13 @@ const idOf = ({ namespace, uid, name }: Claim): Claim => ({ namespace, uid, name
 function newClaim({ metadata, status }: Stored<ResourceClaim>): ClaimInfo {
   const drivers = new Set((status?.allocation?.devices?.results ?? []).map(({ driver }) => driver));
   const devices = Object.fromEntries([...drivers].map((driver) => [driver, undefined]));
-  return { namespace: metadata.namespace, name: metadata.name, uid: metadata.uid, devices, pods: [] };
+  return {
+    namespace: metadata.namespace,
+    name: metadata.name,
+    uid: metadata.uid,
+    devices,
+    pods: [],
+  };
 }
 
 function byDriver(claims: readonly ClaimInfo[]): Map<string, ClaimInfo[]> {
@@ -239,13 +308,20 @@ function byDriver(claims: readonly ClaimInfo[]): Map<string, ClaimInfo[]> {
   return new Map([...names].map((name) => [name, claims.filter(({ devices }) => name in devices)]));
 }
 
-/** Whether a device was allocated for a request. A request with alternatives also has the devices of "request/alternative". */
+/**
+ * Whether a device was allocated for a request. A request with alternatives also has the devices of
+ * "request/alternative".
+ */
 function belongsTo({ requestNames }: Device, request: string | undefined): boolean {
   if (!request || requestNames.length === 0) return true;
   return requestNames.some((name) => name === request || name.startsWith(`${request}/`));
 }
 
-function check<T extends { error: string }>(call: string, { name }: Claim, reply: T | undefined): T {
+function check<T extends { error: string }>(
+  call: string,
+  { name }: Claim,
+  reply: T | undefined,
+): T {
   if (!reply) throw new Error(`${call} skipped ResourceClaim ${name}`);
   if (reply.error) throw new Error(`${call} failed for ResourceClaim ${name}: ${reply.error}`);
   return reply;

@@ -40,7 +40,10 @@ async function setUp(t: TestContext, fails?: (call: string) => string) {
       },
       { name: `${name}-side`, image: "app:v1", imagePullPolicy: "IfNotPresent" },
     ];
-    return makePod(name, { containers, resourceClaims: [{ name: "device", resourceClaimName: "gpu" }] } as never);
+    return makePod(name, {
+      containers,
+      resourceClaims: [{ name: "device", resourceClaimName: "gpu" }],
+    } as never);
   };
   return { ...k, driver, pod };
 }
@@ -51,26 +54,47 @@ describe("DRA resource claims", { concurrency: true }, () => {
     const w = await setUp(t);
     for (const name of ["a", "b"]) {
       w.api.seed(Pods, w.pod(name));
-      await eventually(`${name} to run`, () => w.api.all(Pods).find((p) => p.metadata.name === name)?.status?.phase === "Running");
+      await eventually(
+        `${name} to run`,
+        () => w.api.all(Pods).find((p) => p.metadata.name === name)?.status?.phase === "Running",
+      );
     }
-    const saved = new Checkpoint<{ pods: string[] }[]>(join(w.root, "kubelet/dra_manager_state")).load();
+    const saved = new Checkpoint<{ pods: string[] }[]>(
+      join(w.root, "kubelet/dra_manager_state"),
+    ).load();
     assert.deepEqual(
       saved?.map(({ pods }) => pods),
       [["uid-a", "uid-b"]],
       "a restarted kubelet must know both consumers",
     );
     const devices = (name: string) => w.runtime.byName(name)!.config.CDIDevices;
-    assert.deepEqual([devices("a-main"), devices("a-side")], [[{ name: `${DRIVER}/gpu=gpu-0` }], []]);
-    const socket = new Channel(`unix://${join(w.root, "kubelet/pod-resources/kubelet.sock")}`, { clock: systemClock });
-    const { podResources } = await socket.call(PodResourcesListerService.get, { podName: "a", podNamespace: "default" });
+    assert.deepEqual(
+      [devices("a-main"), devices("a-side")],
+      [[{ name: `${DRIVER}/gpu=gpu-0` }], []],
+    );
+    const socket = new Channel(`unix://${join(w.root, "kubelet/pod-resources/kubelet.sock")}`, {
+      clock: systemClock,
+    });
+    const { podResources } = await socket.call(PodResourcesListerService.get, {
+      podName: "a",
+      podNamespace: "default",
+    });
     socket.close();
-    const known = { cdiDevices: [{ name: `${DRIVER}/gpu=gpu-0` }], driverName: DRIVER, poolName: "n1", deviceName: "gpu-0" };
+    const known = {
+      cdiDevices: [{ name: `${DRIVER}/gpu=gpu-0` }],
+      driverName: DRIVER,
+      poolName: "n1",
+      deviceName: "gpu-0",
+    };
     assert.deepEqual(
       podResources?.containers.map(({ dynamicResources }) => dynamicResources),
       [[{ claimName: "gpu", claimNamespace: "default", claimResources: [known] }], []],
     );
     await w.api.delete(Pods, "a", { namespace: "default" });
-    await eventually("a to be deleted", () => !w.api.all(Pods).some((p) => p.metadata.name === "a"));
+    await eventually(
+      "a to be deleted",
+      () => !w.api.all(Pods).some((p) => p.metadata.name === "a"),
+    );
     assert.deepEqual(w.driver.calls, ["prepare gpu"]);
     await w.api.delete(Pods, "b", { namespace: "default" });
     await eventually("b to be deleted", () => w.api.all(Pods).length === 0);
@@ -80,13 +104,20 @@ describe("DRA resource claims", { concurrency: true }, () => {
   test("a pod's status has the health of its devices, as their driver reports it", async (t) => {
     const w = await setUp(t);
     w.api.seed(Pods, w.pod("a"));
-    const status = () => w.api.all(Pods)[0]?.status?.containerStatuses?.find(({ name }) => name === "a-main")?.allocatedResourcesStatus;
-    const known = { name: "claim:device/one", resources: [{ resourceID: `${DRIVER}/gpu=gpu-0`, health: "Unknown" }] };
+    const status = () =>
+      w.api.all(Pods)[0]?.status?.containerStatuses?.find(({ name }) => name === "a-main")
+        ?.allocatedResourcesStatus;
+    const known = {
+      name: "claim:device/one",
+      resources: [{ resourceID: `${DRIVER}/gpu=gpu-0`, health: "Unknown" }],
+    };
     await eventually("the device", () => status());
     assert.deepEqual(status(), [known]);
     w.driver.report(HealthStatus.UNHEALTHY, "too hot");
     await eventually("its message", () => status()?.[0]?.resources?.[0]?.message);
-    assert.deepEqual(status()![0]!.resources, [{ ...known.resources[0], health: "Unhealthy", message: "too hot" }]);
+    assert.deepEqual(status()![0]!.resources, [
+      { ...known.resources[0], health: "Unhealthy", message: "too hot" },
+    ]);
   });
 
   test("a pod starts when its devices can be prepared, and a pod that isn't a consumer of the claim never does", async (t) => {
@@ -96,30 +127,67 @@ describe("DRA resource claims", { concurrency: true }, () => {
     w.api.seed(Pods, w.pod("stranger"));
     const failures = () => w.events("FailedPrepareDynamicResources").map(({ message }) => message);
     await eventually("the reason", () =>
-      failures().some((m) => m?.endsWith("NodePrepareResources failed for ResourceClaim gpu: the device is asleep")),
+      failures().some((m) =>
+        m?.endsWith("NodePrepareResources failed for ResourceClaim gpu: the device is asleep"),
+      ),
     );
     problem = "";
-    await eventually("a to run", () => w.api.all(Pods).find((p) => p.metadata.name === "a")?.status?.phase === "Running");
-    assert.ok(failures().some((m) => /pod .*stranger.* is not allowed to use ResourceClaim gpu/.test(m!)));
+    await eventually(
+      "a to run",
+      () => w.api.all(Pods).find((p) => p.metadata.name === "a")?.status?.phase === "Running",
+    );
+    assert.ok(
+      failures().some((m) => /pod .*stranger.* is not allowed to use ResourceClaim gpu/.test(m!)),
+    );
   });
 
   test("a container gets the devices that the scheduler has claimed for its extended resources", async (t) => {
     const w = await setUp(t);
     const GPU = "example.com/gpu";
     const resources = { requests: { [GPU]: "1" }, limits: { [GPU]: "1" } };
-    const containers = ["main", "side"].map((name) => ({ name, image: "app:v1", imagePullPolicy: "IfNotPresent" }));
-    const pod = makePod("a", { containers: [{ ...containers[0], resources }, containers[1]] } as never);
-    const requestMappings = ["one", "two"].map((requestName) => ({ containerName: "main", resourceName: GPU, requestName }));
-    w.api.seed(Pods, { ...pod, status: { ...pod.status, extendedResourceClaimStatus: { requestMappings, resourceClaimName: "gpu" } } });
+    const containers = ["main", "side"].map((name) => ({
+      name,
+      image: "app:v1",
+      imagePullPolicy: "IfNotPresent",
+    }));
+    const pod = makePod("a", {
+      containers: [{ ...containers[0], resources }, containers[1]],
+    } as never);
+    const requestMappings = ["one", "two"].map((requestName) => ({
+      containerName: "main",
+      resourceName: GPU,
+      requestName,
+    }));
+    w.api.seed(Pods, {
+      ...pod,
+      status: {
+        ...pod.status,
+        extendedResourceClaimStatus: { requestMappings, resourceClaimName: "gpu" },
+      },
+    });
     await eventually("the pod to run", () => w.api.all(Pods)[0]?.status?.phase === "Running");
     const devices = (name: string) => w.runtime.byName(name)!.config.CDIDevices;
     assert.deepEqual([devices("main"), devices("side")], [[{ name: `${DRIVER}/gpu=gpu-0` }], []]);
-    assert.ok(w.api.all(Pods)[0]!.status?.extendedResourceClaimStatus, "the kubelet's own status leaves this field alone");
-    const socket = new Channel(`unix://${join(w.root, "kubelet/pod-resources/kubelet.sock")}`, { clock: systemClock });
-    const { podResources } = await socket.call(PodResourcesListerService.get, { podName: "a", podNamespace: "default" });
+    assert.ok(
+      w.api.all(Pods)[0]!.status?.extendedResourceClaimStatus,
+      "the kubelet's own status leaves this field alone",
+    );
+    const socket = new Channel(`unix://${join(w.root, "kubelet/pod-resources/kubelet.sock")}`, {
+      clock: systemClock,
+    });
+    const { podResources } = await socket.call(PodResourcesListerService.get, {
+      podName: "a",
+      podNamespace: "default",
+    });
     socket.close();
-    const listed = podResources?.containers.map(({ dynamicResources }) => dynamicResources.map(({ claimName }) => claimName));
-    assert.deepEqual(listed, [["gpu"], []], "the claim is listed once, however many of its requests the container uses");
+    const listed = podResources?.containers.map(({ dynamicResources }) =>
+      dynamicResources.map(({ claimName }) => claimName),
+    );
+    assert.deepEqual(
+      listed,
+      [["gpu"], []],
+      "the claim is listed once, however many of its requests the container uses",
+    );
   });
 
   test("a pod whose driver never registered can be deleted", async (t) => {
@@ -127,7 +195,9 @@ describe("DRA resource claims", { concurrency: true }, () => {
     await w.driver.stop();
     w.api.seed(Pods, w.pod("a"));
     await eventually("the reason", () =>
-      w.events("FailedPrepareDynamicResources").some(({ message }) => message?.endsWith(`DRA driver ${DRIVER} is not registered`)),
+      w
+        .events("FailedPrepareDynamicResources")
+        .some(({ message }) => message?.endsWith(`DRA driver ${DRIVER} is not registered`)),
     );
     await w.api.delete(Pods, "a", { namespace: "default" });
     await eventually("a to be deleted", () => w.api.all(Pods).length === 0);
@@ -148,7 +218,9 @@ describe("DRA resource claims", { concurrency: true }, () => {
   test("a node offers no devices of a driver that has been deregistered for 30 seconds", async () => {
     const clock = new FakeClock();
     const deleted: unknown[] = [];
-    const client = { deleteCollection: async (...call: unknown[]) => void deleted.push(call) } as unknown as ApiClient;
+    const client = {
+      deleteCollection: async (...call: unknown[]) => void deleted.push(call),
+    } as unknown as ApiClient;
     const dir = mkdtempSync(join(tmpdir(), "claims-"));
     const manager = new DraManager({ client, clock, log: silentLogger, changed() {} }, dir, "n1");
     const versions = ["v1.DRAPlugin"];
@@ -159,7 +231,9 @@ describe("DRA resource claims", { concurrency: true }, () => {
       await clock.advance(31_000);
       if (reregisters) assert.deepEqual(deleted, []);
     }
-    assert.deepEqual(deleted, [[ResourceSlices, { fieldSelector: `spec.nodeName=n1,spec.driver=${DRIVER}` }]]);
+    assert.deepEqual(deleted, [
+      [ResourceSlices, { fieldSelector: `spec.nodeName=n1,spec.driver=${DRIVER}` }],
+    ]);
     manager.close();
     rmSync(dir, { recursive: true });
   });

@@ -1,15 +1,24 @@
-/** The permission that a request needs, in terms of the API: `verb` on a subresource of this node. */
+/**
+ * The permission that a request needs, in terms of the API: `verb` on a subresource of this node.
+ */
 export interface NodeAttributes {
   verb: string;
   /** One of these subresources is sufficient. */
   subresources: readonly string[];
 }
 
-const VERBS: Record<string, string> = { POST: "create", GET: "get", PUT: "update", PATCH: "patch", DELETE: "delete" };
+const VERBS: Record<string, string> = {
+  POST: "create",
+  GET: "get",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};
 
 /**
- * The node subresource that authorizes each endpoint, such as nodes/metrics or nodes/pods (KEP-2862). All other endpoints need nodes/proxy,
- * which also allows running commands. nodes/proxy still suffices for endpoints that had no subresource in older Kubernetes versions.
+ * The node subresource that authorizes each endpoint, such as nodes/metrics or nodes/pods
+ * (KEP-2862). All other endpoints need nodes/proxy, which also allows running commands. nodes/proxy
+ * still suffices for endpoints that had no subresource in older Kubernetes versions.
  */
 const SUBRESOURCES: [path: string, subresources: readonly string[]][] = [
   ["/stats", ["stats"]],

@@ -6,7 +6,10 @@ import { formatError } from "../errors.ts";
 import { buildNodeAttributes, type NodeAttributes } from "./attributes.ts";
 import { HttpError } from "./http.ts";
 
-/** Authenticates and authorizes a request. @throws HttpError if either fails */
+/**
+ * Authenticates and authorizes a request.
+ * @throws HttpError if either fails
+ */
 export type AuthFilter = (request: IncomingMessage, path: string) => Promise<void>;
 
 export function createAuthFilter(
@@ -15,9 +18,18 @@ export function createAuthFilter(
 ): AuthFilter {
   const authenticate = createAuthenticator(clock, client, server.authentication);
   const review = createAuthorizer(clock, client, server.authorization);
-  const authorize = async (user: User, { verb, subresources }: NodeAttributes): Promise<boolean> => {
+  const authorize = async (
+    user: User,
+    { verb, subresources }: NodeAttributes,
+  ): Promise<boolean> => {
     for (const subresource of subresources) {
-      const resourceAttributes = { verb, version: "v1", resource: "nodes", subresource, name: nodeName };
+      const resourceAttributes = {
+        verb,
+        version: "v1",
+        resource: "nodes",
+        subresource,
+        name: nodeName,
+      };
       if (await review(user, { resourceAttributes })) return true;
     }
     return false;
@@ -31,7 +43,9 @@ export function createAuthFilter(
     const attributes = buildNodeAttributes(request.method ?? "GET", path);
     const allowed = await authorize(user, attributes).catch((error) => {
       log.warn("could not authorize a request", { user: user.name, error: formatError(error) });
-      throw new HttpError(500, `Authorization error (${describe(user, attributes)})`, { cause: error });
+      throw new HttpError(500, `Authorization error (${describe(user, attributes)})`, {
+        cause: error,
+      });
     });
     if (!allowed) throw new HttpError(403, `Forbidden (${describe(user, attributes)})`);
   };

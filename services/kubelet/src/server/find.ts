@@ -13,9 +13,14 @@ export interface HandlerDeps {
 }
 
 /** What handlers need to run something in a container. */
-export type RuntimeHandlerDeps = HandlerDeps & { readonly workerDeps: Pick<KubeletComponents["workerDeps"], "runtime"> };
+export type RuntimeHandlerDeps = HandlerDeps & {
+  readonly workerDeps: Pick<KubeletComponents["workerDeps"], "runtime">;
+};
 
-/** The parameters of a path such as /exec/NAMESPACE/POD/UID/CONTAINER. Only legacy forms contain the UID. */
+/**
+ * The parameters of a path such as /exec/NAMESPACE/POD/UID/CONTAINER. Only legacy forms contain the
+ * UID.
+ */
 export interface PathParams {
   namespace?: string;
   pod?: string;
@@ -23,24 +28,44 @@ export interface PathParams {
   container?: string;
 }
 
-/** Returns the pod that a path names. @throws HttpError if it doesn't exist */
-export function findPod(components: HandlerDeps, { namespace = "", pod: name = "", uid }: PathParams): Pod {
+/**
+ * Returns the pod that a path names.
+ * @throws HttpError if it doesn't exist
+ */
+export function findPod(
+  components: HandlerDeps,
+  { namespace = "", pod: name = "", uid }: PathParams,
+): Pod {
   const pod = components.sources.byName(namespace, name);
   if (!pod || (uid && pod.metadata.uid !== uid)) throw new HttpError(404, "pod does not exist");
   return pod;
 }
 
-/** Returns the running container that a path names. @throws HttpError if there is none */
-export async function findRunning(components: HandlerDeps, params: PathParams): Promise<ObservedContainer> {
+/**
+ * Returns the running container that a path names.
+ * @throws HttpError if there is none
+ */
+export async function findRunning(
+  components: HandlerDeps,
+  params: PathParams,
+): Promise<ObservedContainer> {
   const pod = findPod(components, params);
   const observed = await components.workerDeps.podCache.fetch(pod.metadata.uid);
-  const found = observed.containers.find((c) => c.name === params.container && c.state === "running");
+  const found = observed.containers.find(
+    (c) => c.name === params.container && c.state === "running",
+  );
   if (!found) throw new HttpError(500, `container not found (${JSON.stringify(params.container)})`);
   return found;
 }
 
-/** Returns the current sandbox of the pod that a path names. @throws HttpError if there is none */
-export async function findSandbox(components: HandlerDeps, params: PathParams): Promise<ObservedSandbox> {
+/**
+ * Returns the current sandbox of the pod that a path names.
+ * @throws HttpError if there is none
+ */
+export async function findSandbox(
+  components: HandlerDeps,
+  params: PathParams,
+): Promise<ObservedSandbox> {
   const pod = findPod(components, params);
   const observed = await components.workerDeps.podCache.fetch(pod.metadata.uid);
   const found = observed.sandboxes.find((s) => s.ready);
@@ -53,10 +78,18 @@ export async function findSandbox(components: HandlerDeps, params: PathParams): 
  * @param previous whether the log of the instance before the last restart is requested
  * @throws ApiError (BadRequest) with upstream's message
  */
-export function logContainerId(pod: Pod, statuses: readonly ContainerStatus[], container: string, previous: boolean): string {
+export function logContainerId(
+  pod: Pod,
+  statuses: readonly ContainerStatus[],
+  container: string,
+  previous: boolean,
+): string {
   const pair = `container "${container}" in pod "${pod.metadata.name}"`;
   if (!allContainers(pod).some((c) => c.name === container)) {
-    throw apiError("BadRequest", `container ${container} is not valid for pod ${pod.metadata.name}`);
+    throw apiError(
+      "BadRequest",
+      `container ${container} is not valid for pod ${pod.metadata.name}`,
+    );
   }
   const status = statuses.find((s) => s.name === container);
   if (!status) throw apiError("BadRequest", `${pair} is not available`);
@@ -71,5 +104,8 @@ export function logContainerId(pod: Pod, statuses: readonly ContainerStatus[], c
   if (terminated) return id(terminated);
   const reason = status.state?.waiting?.reason ?? "ContainerCreating";
   const pulling = reason === "ErrImagePull" || reason === "ImagePullBackOff";
-  throw apiError("BadRequest", `${pair} is waiting to start: ${pulling ? "trying and failing to pull image" : reason}`);
+  throw apiError(
+    "BadRequest",
+    `${pair} is waiting to start: ${pulling ? "trying and failing to pull image" : reason}`,
+  );
 }

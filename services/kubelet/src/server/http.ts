@@ -16,7 +16,11 @@ export interface HandlerRequest {
 
 export type Handler = (request: HandlerRequest, response: ServerResponse) => Promise<void>;
 /** A handler that upgrades its connection to another protocol. */
-export type UpgradeHandler = (request: HandlerRequest, socket: Duplex, head: Buffer) => Promise<void>;
+export type UpgradeHandler = (
+  request: HandlerRequest,
+  socket: Duplex,
+  head: Buffer,
+) => Promise<void>;
 
 /** An error that is sent as plain text, as upstream's kubelet does it. */
 export class HttpError extends Error {
@@ -39,8 +43,12 @@ export function errorResponse(error: unknown): { code: number; text: string } {
 export const TEXT = "text/plain; charset=utf-8";
 
 export function respond(response: ServerResponse, contentType: string, body: string): void {
-  response.writeHead(200, { "Content-Type": contentType, "Content-Length": Buffer.byteLength(body) });
+  response.writeHead(200, {
+    "Content-Type": contentType,
+    "Content-Length": Buffer.byteLength(body),
+  });
   response.end(body);
 }
 
-export const respondJson = (response: ServerResponse, body: unknown): void => respond(response, "application/json", JSON.stringify(body));
+export const respondJson = (response: ServerResponse, body: unknown): void =>
+  respond(response, "application/json", JSON.stringify(body));

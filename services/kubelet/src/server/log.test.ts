@@ -14,16 +14,29 @@ const CRI = [
   "2025-01-01T00:00:03.000000000Z stdout P thr",
   "2025-01-01T00:00:03.000000000Z stdout F ee",
 ].join("\n");
-const DOCKER = [1, 2, 3].map((n) => JSON.stringify({ log: `line ${n}\n`, stream: "stdout", time: `2025-01-01T00:00:0${n}Z` })).join("\n");
+const DOCKER = [1, 2, 3]
+  .map((n) =>
+    JSON.stringify({ log: `line ${n}\n`, stream: "stdout", time: `2025-01-01T00:00:0${n}Z` }),
+  )
+  .join("\n");
 
 async function read(text: string, options: Partial<LogOptions>): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-log-"));
   const path = join(dir, "0.log");
   writeFileSync(path, text.endsWith("li") ? text : `${text}\n`);
   let out = "";
-  const deps = { clock: systemClock, running: async () => false, write: async (data: Buffer) => void (out += data) };
+  const deps = {
+    clock: systemClock,
+    running: async () => false,
+    write: async (data: Buffer) => void (out += data),
+  };
   try {
-    await streamLog(path, { follow: false, timestamps: false, ...options }, deps, new AbortController().signal);
+    await streamLog(
+      path,
+      { follow: false, timestamps: false, ...options },
+      deps,
+      new AbortController().signal,
+    );
   } finally {
     rmSync(dir, { recursive: true });
   }
@@ -36,15 +49,35 @@ const check = (name: string, text: string, options: Partial<LogOptions>, expecte
 check("CRI's format, partial lines joined", CRI, {}, "one\ntwo\nthree\n");
 check("Docker's format", DOCKER, {}, "line 1\nline 2\nline 3\n");
 check("the last lines", DOCKER, { tailLines: 2 }, "line 2\nline 3\n");
-check("a long line counts once although the file has several parts", CRI, { tailLines: 1 }, "three\n");
+check(
+  "a long line counts once although the file has several parts",
+  CRI,
+  { tailLines: 1 },
+  "three\n",
+);
 check("one stream", CRI, { stream: "stderr" }, "two\n");
-check("an unfinished last line in parts", `${CRI}\n2025-01-01T00:00:04Z stdout P fo`, { tailLines: 1 }, "fo");
-check("a last line that is still being written", `${DOCKER}\n{"log":"li`, { tailLines: 1 }, "line 3\n");
+check(
+  "an unfinished last line in parts",
+  `${CRI}\n2025-01-01T00:00:04Z stdout P fo`,
+  { tailLines: 1 },
+  "fo",
+);
+check(
+  "a last line that is still being written",
+  `${DOCKER}\n{"log":"li`,
+  { tailLines: 1 },
+  "line 3\n",
+);
 check("no lines", DOCKER, { tailLines: 0 }, "");
 check("more lines than there are", DOCKER, { tailLines: 9 }, "line 1\nline 2\nline 3\n");
 check("a limit of bytes", DOCKER, { limitBytes: 8 }, "line 1\nl");
 check("since a time", DOCKER, { sinceMs: Date.parse("2025-01-01T00:00:03Z") }, "line 3\n");
-check("a line in parts has one timestamp", CRI, { timestamps: true, tailLines: 1 }, "2025-01-01T00:00:03.000000000Z three\n");
+check(
+  "a line in parts has one timestamp",
+  CRI,
+  { timestamps: true, tailLines: 1 },
+  "2025-01-01T00:00:03.000000000Z three\n",
+);
 
 test("a followed log streams while the container runs, and closes after its last line", async () => {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-log-"));
@@ -112,7 +145,12 @@ test("no line is lost if a followed log is rotated or truncated", async () => {
     steps[out]?.();
   };
   const deps = { clock: systemClock, running: async () => running, write };
-  await streamLog(path, { follow: true, timestamps: false, tailLines: 1 }, deps, new AbortController().signal);
+  await streamLog(
+    path,
+    { follow: true, timestamps: false, tailLines: 1 },
+    deps,
+    new AbortController().signal,
+  );
   assert.equal(out, "2\n3\n4\n5\n6\n");
   rmSync(dir, { recursive: true });
 });
@@ -133,9 +171,18 @@ test("the container whose log is requested is found", () => {
     }
   };
   const terminated = { terminated: { containerID: "docker://old" } };
-  assert.equal(id({ state: { running: {} }, containerID: "docker://new", lastState: terminated }), "new");
-  assert.equal(id({ state: { running: {} }, containerID: "docker://new", lastState: terminated }, true), "old");
-  assert.equal(id({ state: { waiting: { reason: "CrashLoopBackOff" } }, lastState: terminated }), "old");
+  assert.equal(
+    id({ state: { running: {} }, containerID: "docker://new", lastState: terminated }),
+    "new",
+  );
+  assert.equal(
+    id({ state: { running: {} }, containerID: "docker://new", lastState: terminated }, true),
+    "old",
+  );
+  assert.equal(
+    id({ state: { waiting: { reason: "CrashLoopBackOff" } }, lastState: terminated }),
+    "old",
+  );
   assert.equal(
     id({ state: { waiting: { reason: "ContainerCreating" } } }),
     'container "c" in pod "p" is waiting to start: ContainerCreating',
@@ -144,5 +191,8 @@ test("the container whose log is requested is found", () => {
     id({ state: { waiting: { reason: "ImagePullBackOff" } } }),
     'container "c" in pod "p" is waiting to start: trying and failing to pull image',
   );
-  assert.equal(id({ state: { running: {} } }, true), 'previous terminated container "c" in pod "p" not found');
+  assert.equal(
+    id({ state: { running: {} } }, true),
+    'previous terminated container "c" in pod "p" not found',
+  );
 });

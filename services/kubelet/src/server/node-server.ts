@@ -20,8 +20,14 @@ export interface NodeServer {
 /** How long a client may take to send the header of a request. */
 const MAX_HEAD_MS = 60_000;
 
-type Deps = BaseDeps & { client: ApiClient | undefined; metrics: Pick<KubeletMetrics, "requested"> };
-type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) => Promise<{ call: HandlerRequest; route: Route }>;
+type Deps = BaseDeps & {
+  client: ApiClient | undefined;
+  metrics: Pick<KubeletMetrics, "requested">;
+};
+type Dispatch = (
+  request: IncomingMessage,
+  connection: Duplex | ServerResponse,
+) => Promise<{ call: HandlerRequest; route: Route }>;
 
 /**
  * Serves the kubelet's HTTPS port. Each request goes through the same steps:
@@ -44,18 +50,30 @@ export async function startNodeServer(
     // A client without a certificate may still have a token.
     rejectUnauthorized: false,
     headersTimeout: MAX_HEAD_MS,
-    // The URL of an exec request contains the whole command line. This is the limit of Go's net/http.
+    // The URL of an exec request contains the whole command line. This is the limit of Go's
+    // net/http.
     maxHeaderSize: 1024 * 1024,
   });
-  const dispatch = createDispatcher(deps, config, routes, new ConnectionLimiter(server, deps.clock));
-  server.on("request", (request: IncomingMessage, response: ServerResponse) => void serveRequest(dispatch, request, response));
+  const dispatch = createDispatcher(
+    deps,
+    config,
+    routes,
+    new ConnectionLimiter(server, deps.clock),
+  );
+  server.on(
+    "request",
+    (request: IncomingMessage, response: ServerResponse) =>
+      void serveRequest(dispatch, request, response),
+  );
   const upgraded = new Set<Duplex>();
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     upgraded.add(socket);
     socket.on("close", () => upgraded.delete(socket));
     void serveUpgrade(dispatch, request, socket, head);
   });
-  await new Promise<void>((resolve, reject) => server.once("error", reject).listen(Math.max(0, port), address, resolve));
+  await new Promise<void>((resolve, reject) =>
+    server.once("error", reject).listen(Math.max(0, port), address, resolve),
+  );
   return {
     port: (server.address() as AddressInfo).port,
     async stop() {
@@ -66,7 +84,10 @@ export async function startNodeServer(
   };
 }
 
-/** Returns the function that takes each request through the steps above, and records its metrics when the connection closes. */
+/**
+ * Returns the function that takes each request through the steps above, and records its metrics
+ * when the connection closes.
+ */
 function createDispatcher(
   deps: Deps,
   config: Pick<KubeletConfig, "nodeName" | "server">,
@@ -85,12 +106,18 @@ function createDispatcher(
     const { route, params } = findRoute(routes, request.method ?? "GET", path);
     const name = route.path.split("/:")[0]!.replace(/^\/|\/\*$/g, "");
     const isLong = route.upgrade !== undefined || query.has("follow");
-    connection.on("close", () => metrics.requested(request.method ?? "GET", name, isLong, clock.monotonic() - startedMs));
+    connection.on("close", () =>
+      metrics.requested(request.method ?? "GET", name, isLong, clock.monotonic() - startedMs),
+    );
     return { call: { request, params, path, query, signal: closed.signal }, route };
   };
 }
 
-async function serveRequest(dispatch: Dispatch, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function serveRequest(
+  dispatch: Dispatch,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   response.on("error", () => {});
   try {
     const { call, route } = await dispatch(request, response);
@@ -99,11 +126,18 @@ async function serveRequest(dispatch: Dispatch, request: IncomingMessage, respon
   } catch (error) {
     if (response.headersSent) return void response.destroy();
     const { code, text } = errorResponse(error);
-    response.writeHead(code, { "Content-Type": TEXT, "Content-Length": Buffer.byteLength(text) }).end(text);
+    response
+      .writeHead(code, { "Content-Type": TEXT, "Content-Length": Buffer.byteLength(text) })
+      .end(text);
   }
 }
 
-async function serveUpgrade(dispatch: Dispatch, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+async function serveUpgrade(
+  dispatch: Dispatch,
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+): Promise<void> {
   socket.on("error", () => {});
   try {
     const { call, route } = await dispatch(request, socket);
@@ -111,7 +145,11 @@ async function serveUpgrade(dispatch: Dispatch, request: IncomingMessage, socket
     await route.upgrade(call, socket, head);
   } catch (error) {
     const { code, text } = errorResponse(error);
-    const fields = ["Connection: close", `Content-Type: ${TEXT}`, `Content-Length: ${Buffer.byteLength(text)}`];
+    const fields = [
+      "Connection: close",
+      `Content-Type: ${TEXT}`,
+      `Content-Length: ${Buffer.byteLength(text)}`,
+    ];
     socket.end([`HTTP/1.1 ${code} ${STATUS_CODES[code]}`, ...fields, "", text].join("\r\n"));
   }
 }

@@ -25,14 +25,19 @@ export interface Task {
   /** Sends SIGTERM. SIGKILL follows after the grace period. */
   terminate(graceMs: number): void;
   kill(): void;
-  /** Runs a command in the container. A timeout of 0 means none. @throws RpcError */
+  /**
+   * Runs a command in the container. A timeout of 0 means none.
+   * @throws RpcError
+   */
   exec(command: string[], timeoutSeconds: number): ReturnType<Runtime["execSync"]>;
   /** Changes the memory limit. 0 means none. */
   limitMemory(limitBytes: number): void;
   usage(): { cores: number; memoryBytes: number };
 }
 
-/** Runs the containers of a simulated runtime, as runc does for containerd, and has their images. */
+/**
+ * Runs the containers of a simulated runtime, as runc does for containerd, and has their images.
+ */
 export interface ContainerBackend {
   readonly images: Pick<Runtime, "imageStatus" | "listImages" | "pullImage" | "removeImage">;
   run(spec: ContainerSpec, exited: (exit: Exit) => void): Task;

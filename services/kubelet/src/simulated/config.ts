@@ -1,6 +1,9 @@
 import type { KubeletConfig } from "../config.ts";
 
-/** Upstream's defaults, except that nothing is evicted or garbage-collected, since simulated nodes never run out of memory or disk. */
+/**
+ * Upstream's defaults, except that nothing is evicted or garbage-collected, since simulated nodes
+ * never run out of memory or disk.
+ */
 export const simulatedConfig = (nodeName: string, address: string): KubeletConfig => ({
   nodeName,
   nodeIPs: [address],

@@ -24,8 +24,9 @@ const STATUS = cri.StatusResponse.create({
 });
 
 /**
- * Connects a kubelet's process to the runtime of its node. Requests and responses pass through the process, so a kubelet that has been
- * killed makes no more calls, and a paused one gets its responses late.
+ * Connects a kubelet's process to the runtime of its node. Requests and responses pass through the
+ * process, so a kubelet that has been killed makes no more calls, and a paused one gets its
+ * responses late.
  */
 export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime): Runtime {
   const { deliver } = process;
@@ -47,9 +48,12 @@ export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime
       throw new RpcError(Code.UNIMPLEMENTED, `the simulated runtime does not support ${what}`);
     });
   const { images } = runtime;
-  const running = () => [...runtime.containers.values()].filter(({ state }) => state.kind === "running");
+  const running = () =>
+    [...runtime.containers.values()].filter(({ state }) => state.kind === "running");
   return {
-    version: call(() => cri.VersionResponse.create({ runtimeName: "simulated", runtimeVersion: "1.0" })),
+    version: call(() =>
+      cri.VersionResponse.create({ runtimeName: "simulated", runtimeVersion: "1.0" }),
+    ),
     status: call(() => STATUS),
     runPodSandbox: call((config) => runtime.runSandbox(config)),
     stopPodSandbox: call((id) => runtime.stopSandbox(id)),
@@ -70,7 +74,8 @@ export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime
     listImages: call(() => images.listImages()),
     pullImage: call((request, signal) => images.pullImage(request, signal)),
     removeImage: call((id) => images.removeImage(id)),
-    watchContainers: (onEvent) => watchExits(process, runtime, (event) => deliver(() => onEvent(event))),
+    watchContainers: (onEvent) =>
+      watchExits(process, runtime, (event) => deliver(() => onEvent(event))),
     // There are no processes, cgroups or image files for the kubelet to inspect.
     daemonProcess: async () => undefined,
     mainProcess: async () => undefined,
@@ -85,17 +90,29 @@ export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime
 }
 
 /** The stream lasts as long as the kubelet's process. */
-function watchExits(process: RuntimeCaller, runtime: SimulatedRuntime, send: (event: cri.ContainerEventResponse) => void): Promise<never> {
+function watchExits(
+  process: RuntimeCaller,
+  runtime: SimulatedRuntime,
+  send: (event: cri.ContainerEventResponse) => void,
+): Promise<never> {
   const containerEventType = cri.ContainerEventType.CONTAINER_STOPPED_EVENT;
-  const listener = (containerId: string) => send(cri.ContainerEventResponse.create({ containerId, containerEventType }));
+  const listener = (containerId: string) =>
+    send(cri.ContainerEventResponse.create({ containerId, containerEventType }));
   runtime.exitListeners.add(listener);
-  process.exited.addEventListener("abort", () => runtime.exitListeners.delete(listener), { once: true });
+  process.exited.addEventListener("abort", () => runtime.exitListeners.delete(listener), {
+    once: true,
+  });
   return new Promise(() => {});
 }
 
-function withLabels<T extends Sandbox | SimulatedContainer>(all: ReadonlyMap<string, T>, labels: Record<string, string> = {}): T[] {
+function withLabels<T extends Sandbox | SimulatedContainer>(
+  all: ReadonlyMap<string, T>,
+  labels: Record<string, string> = {},
+): T[] {
   const required = Object.entries(labels);
-  return [...all.values()].filter(({ config }) => required.every(([key, value]) => config.labels[key] === value));
+  return [...all.values()].filter(({ config }) =>
+    required.every(([key, value]) => config.labels[key] === value),
+  );
 }
 
 /** CRI's times are nanoseconds as decimal text. */
@@ -111,9 +128,18 @@ const listedSandbox = ({ id, config, isReady, createdAtMs }: Sandbox): cri.PodSa
   });
 
 const sandboxStatus = (sandbox: Sandbox): cri.PodSandboxStatus =>
-  cri.PodSandboxStatus.create({ ...listedSandbox(sandbox), network: { ip: sandbox.isReady ? sandbox.address : undefined } });
+  cri.PodSandboxStatus.create({
+    ...listedSandbox(sandbox),
+    network: { ip: sandbox.isReady ? sandbox.address : undefined },
+  });
 
-const listedContainer = ({ id, sandbox, config, state, createdAtMs }: SimulatedContainer): cri.Container =>
+const listedContainer = ({
+  id,
+  sandbox,
+  config,
+  state,
+  createdAtMs,
+}: SimulatedContainer): cri.Container =>
   cri.Container.create({
     id,
     podSandboxId: sandbox.id,
@@ -139,5 +165,7 @@ function containerStatus(container: SimulatedContainer): cri.ContainerStatus {
 const containerStats = ({ id, config, state }: SimulatedContainer): cri.ContainerStats =>
   cri.ContainerStats.create({
     attributes: { id, metadata: config.metadata, labels: config.labels },
-    memory: { workingSetBytes: { value: state.kind === "running" ? state.task.usage().memoryBytes : 0 } },
+    memory: {
+      workingSetBytes: { value: state.kind === "running" ? state.task.usage().memoryBytes : 0 },
+    },
   });

@@ -12,9 +12,21 @@ const NO_DEVICES: Devices = {
   health: () => [],
 };
 
-type Hardware = Pick<Host, "machineInfo" | "oomScoreAdjMin" | "network" | "startSlots" | "isStarved" | "createDevices" | "createPlugins">;
+type Hardware = Pick<
+  Host,
+  | "machineInfo"
+  | "oomScoreAdjMin"
+  | "network"
+  | "startSlots"
+  | "isStarved"
+  | "createDevices"
+  | "createPlugins"
+>;
 
-/** What all simulated hosts have in common: no devices, no CSI or DRA plugins, and a pod network that is always ready. */
+/**
+ * What all simulated hosts have in common: no devices, no CSI or DRA plugins, and a pod network
+ * that is always ready.
+ */
 export const simulatedHardware = (node: string): Hardware => ({
   machineInfo: {
     hostname: node,

@@ -1,7 +1,10 @@
 import { Image } from "@flotilla/rpc/cri";
 import type { ContainerBackend } from "./backend.ts";
 
-/** The user "nonroot" of distroless images. If the images ran as root, no pod with only `runAsNonRoot` would start. */
+/**
+ * The user "nonroot" of distroless images. If the images ran as root, no pod with only
+ * `runAsNonRoot` would start.
+ */
 const NON_ROOT_UID = 65_532;
 
 /** The images of containers without processes: every image is present. */

@@ -1,6 +1,11 @@
 import { type Deferred, deferred, type Timer } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
-import { type ContainerConfig, type LinuxContainerResources, NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
+import {
+  type ContainerConfig,
+  type LinuxContainerResources,
+  NamespaceMode,
+  type PodSandboxConfig,
+} from "@flotilla/rpc/cri";
 import type { ContainerBackend, Exit, Task } from "./backend.ts";
 
 export interface PodIdentity {
@@ -27,8 +32,19 @@ export interface Sandbox {
 
 export type ContainerState =
   | { readonly kind: "created" }
-  | { readonly kind: "running"; readonly task: Task; readonly startedAtMs: number; readonly exited: Deferred<void> }
-  | { readonly kind: "exited"; readonly task: Task; readonly startedAtMs: number; readonly finishedAtMs: number; readonly exit: Exit };
+  | {
+      readonly kind: "running";
+      readonly task: Task;
+      readonly startedAtMs: number;
+      readonly exited: Deferred<void>;
+    }
+  | {
+      readonly kind: "exited";
+      readonly task: Task;
+      readonly startedAtMs: number;
+      readonly finishedAtMs: number;
+      readonly exit: Exit;
+    };
 
 export interface SimulatedContainer {
   readonly id: string;
@@ -60,7 +76,9 @@ export interface RuntimeOptions {
   readonly subnet: string;
   readonly backend: ContainerBackend;
   readonly observer?: ContainerObserver;
-  /** How long it takes to create a sandbox, and to start a container. Both default to 25 to 750 ms. */
+  /**
+   * How long it takes to create a sandbox, and to start a container. Both default to 25 to 750 ms.
+   */
   readonly latency?: { readonly sandbox: Latency; readonly container: Latency };
 }
 
@@ -72,8 +90,10 @@ const NOT_STARTED = 128;
 const KILLED: Exit = { exitCode: 137, reason: "Error" };
 
 /**
- * The container runtime of one node, in memory. Kubelets call it through `connectRuntime`. As in a real runtime:
- * 1. Containers keep running while the kubelet restarts, and an in-flight call completes even if its caller has exited.
+ * The container runtime of one node, in memory. Kubelets call it through `connectRuntime`. As in a
+ * real runtime:
+ * 1. Containers keep running while the kubelet restarts, and an in-flight call completes even if
+ *    its caller has exited.
  * 2. A container runs only while its sandbox is ready.
  * 3. A power failure stops everything, but the records of sandboxes and containers are retained.
  */
@@ -107,7 +127,8 @@ export class SimulatedRuntime {
   /** @throws RpcError if the container isn't running */
   task(id: string): Task {
     const { state } = this.container(id);
-    if (state.kind !== "running") throw new RpcError(Code.UNKNOWN, `container "${id}" is in ${state.kind} state`);
+    if (state.kind !== "running")
+      throw new RpcError(Code.UNKNOWN, `container "${id}" is in ${state.kind} state`);
     return state.task;
   }
 
@@ -120,16 +141,33 @@ export class SimulatedRuntime {
     return [...this.containers.values()].filter(({ sandbox }) => matches(sandbox.pod));
   }
 
-  /** @throws RpcError if the pod already has a sandbox with this attempt number, or no address is free */
+  /**
+   * @throws RpcError if the pod already has a sandbox with this attempt number, or no address is
+   *   free
+   */
   async runSandbox(config: PodSandboxConfig): Promise<string> {
     const { namespace = "", name = "", uid = "", attempt } = config.metadata ?? {};
     await this.time.sleep(this.time.between(...(this.options.latency?.sandbox ?? START_MS)));
-    const same = [...this.sandboxes.values()].find((other) => other.pod.uid === uid && other.config.metadata?.attempt === attempt);
-    if (same) throw new RpcError(Code.UNKNOWN, `sandbox name "${name}_${namespace}_${uid}_${attempt}" is reserved for "${same.id}"`);
+    const same = [...this.sandboxes.values()].find(
+      (other) => other.pod.uid === uid && other.config.metadata?.attempt === attempt,
+    );
+    if (same)
+      throw new RpcError(
+        Code.UNKNOWN,
+        `sandbox name "${name}_${namespace}_${uid}_${attempt}" is reserved for "${same.id}"`,
+      );
     const id = `s${++this.serial}`;
-    const usesHostNetwork = config.linux?.securityContext?.namespaceOptions?.network === NamespaceMode.NODE;
+    const usesHostNetwork =
+      config.linux?.securityContext?.namespaceOptions?.network === NamespaceMode.NODE;
     const address = usesHostNetwork ? undefined : this.freeAddress();
-    this.sandboxes.set(id, { id, pod: { namespace, name, uid }, config, createdAtMs: this.nowMs, address, isReady: true });
+    this.sandboxes.set(id, {
+      id,
+      pod: { namespace, name, uid },
+      config,
+      createdAtMs: this.nowMs,
+      address,
+      isReady: true,
+    });
     return id;
   }
 
@@ -138,14 +176,16 @@ export class SimulatedRuntime {
     const sandbox = this.sandbox(id);
     if (!sandbox.isReady) return;
     sandbox.isReady = false;
-    for (const container of this.containers.values()) if (container.sandbox === sandbox) this.exit(container, KILLED);
+    for (const container of this.containers.values())
+      if (container.sandbox === sandbox) this.exit(container, KILLED);
     if (sandbox.address) this.options.backend.released?.(sandbox.address);
   }
 
   removeSandbox(id: string): void {
     if (!this.sandboxes.has(id)) return;
     this.stopSandbox(id);
-    for (const container of this.containers.values()) if (container.sandbox.id === id) this.removeContainer(container.id);
+    for (const container of this.containers.values())
+      if (container.sandbox.id === id) this.removeContainer(container.id);
     this.sandboxes.delete(id);
   }
 
@@ -154,23 +194,45 @@ export class SimulatedRuntime {
     const id = `c${++this.serial}`;
     const name = config.metadata?.name ?? "";
     const logPath = `${sandbox.config.logDirectory}/${config.logPath}`;
-    this.containers.set(id, { id, name, sandbox, config, logPath, createdAtMs: this.nowMs, state: { kind: "created" } });
+    this.containers.set(id, {
+      id,
+      name,
+      sandbox,
+      config,
+      logPath,
+      createdAtMs: this.nowMs,
+      state: { kind: "created" },
+    });
     return id;
   }
 
-  /** @throws RpcError if the container has been started or removed, its sandbox has stopped, or its command doesn't exist */
+  /**
+   * @throws RpcError if the container has been started or removed, its sandbox has stopped, or its
+   *   command doesn't exist
+   */
   async startContainer(id: string): Promise<void> {
     await this.time.sleep(this.time.between(...(this.options.latency?.container ?? START_MS)));
     const container = this.container(id);
     const { sandbox, config, state } = container;
-    if (state.kind !== "created") throw new RpcError(Code.UNKNOWN, `container "${id}" is in ${state.kind} state`);
-    if (!sandbox.isReady) throw new RpcError(Code.UNKNOWN, `sandbox container "${sandbox.id}" is not running`);
+    if (state.kind !== "created")
+      throw new RpcError(Code.UNKNOWN, `container "${id}" is in ${state.kind} state`);
+    if (!sandbox.isReady)
+      throw new RpcError(Code.UNKNOWN, `sandbox container "${sandbox.id}" is not running`);
     const { node, backend, observer } = this.options;
-    const task = backend.run({ id, sandbox: sandbox.config, config, address: sandbox.address }, (exit) => this.exit(container, exit));
+    const task = backend.run(
+      { id, sandbox: sandbox.config, config, address: sandbox.address },
+      (exit) => this.exit(container, exit),
+    );
     if (task.startError !== undefined) {
       const message = `failed to create task for container: ${task.startError}`;
       const exit: Exit = { exitCode: NOT_STARTED, reason: "StartError", message };
-      container.state = { kind: "exited", task, startedAtMs: this.nowMs, finishedAtMs: this.nowMs, exit };
+      container.state = {
+        kind: "exited",
+        task,
+        startedAtMs: this.nowMs,
+        finishedAtMs: this.nowMs,
+        exit,
+      };
       for (const listener of this.exitListeners) listener(id);
       throw new RpcError(Code.UNKNOWN, message);
     }
@@ -200,7 +262,9 @@ export class SimulatedRuntime {
 
   /** Kills the running containers of a pod, and returns their names. */
   killPod(uid: string): string[] {
-    const running = this.containersOf((pod) => pod.uid === uid).filter(({ state }) => state.kind === "running");
+    const running = this.containersOf((pod) => pod.uid === uid).filter(
+      ({ state }) => state.kind === "running",
+    );
     for (const container of running) this.exit(container, KILLED);
     return running.map(({ name }) => name);
   }
@@ -209,10 +273,15 @@ export class SimulatedRuntime {
     for (const id of this.sandboxes.keys()) this.stopSandbox(id);
   }
 
-  /** Returns an address that no ready sandbox has. Allocation is round-robin, so a released address isn't reused immediately. */
+  /**
+   * Returns an address that no ready sandbox has. Allocation is round-robin, so a released address
+   * isn't reused immediately.
+   */
   private freeAddress(): string {
     const { subnet } = this.options;
-    const used = new Set([...this.sandboxes.values()].filter(({ isReady }) => isReady).map(({ address }) => address));
+    const used = new Set(
+      [...this.sandboxes.values()].filter(({ isReady }) => isReady).map(({ address }) => address),
+    );
     for (let offset = 0; offset < ADDRESSES; offset++) {
       const address = `${subnet}.${1 + ((this.serial + offset) % ADDRESSES)}`;
       if (!used.has(address)) return address;
@@ -236,5 +305,8 @@ export class SimulatedRuntime {
 }
 
 function notFound(kind: string, id: string): never {
-  throw new RpcError(Code.NOT_FOUND, `an error occurred when try to find ${kind} "${id}": not found`);
+  throw new RpcError(
+    Code.NOT_FOUND,
+    `an error occurred when try to find ${kind} "${id}": not found`,
+  );
 }

@@ -6,8 +6,15 @@ import type { ApiReader } from "../worker/deps.ts";
 import { ObjectCache } from "./object-cache.ts";
 import { TokenManager } from "./tokens.ts";
 
-/** Reads the API objects that pods need. Informers are used for objects that many pods need, and single calls for the others. */
-export function createApiReader(deps: { client: ApiClient; clock: Clock; informers: InformerFactory }): ApiReader {
+/**
+ * Reads the API objects that pods need. Informers are used for objects that many pods need, and
+ * single calls for the others.
+ */
+export function createApiReader(deps: {
+  client: ApiClient;
+  clock: Clock;
+  informers: InformerFactory;
+}): ApiReader {
   const services: Informer<Service> = deps.informers.informer(Services);
   const classes = deps.informers.informer(RuntimeClasses);
   const objects = new ObjectCache(deps.client, deps.clock);
@@ -31,14 +38,21 @@ export function createApiReader(deps: { client: ApiClient; clock: Clock; informe
       return classes.lister.get(name);
     },
     async pullSecrets(pod) {
-      const names = (pod.spec?.imagePullSecrets ?? []).map((s) => s.name).filter((n) => n !== undefined);
-      const found = await Promise.all(names.map((name) => objects.secret(pod.metadata.namespace, name)));
+      const names = (pod.spec?.imagePullSecrets ?? [])
+        .map((s) => s.name)
+        .filter((n) => n !== undefined);
+      const found = await Promise.all(
+        names.map((name) => objects.secret(pod.metadata.namespace, name)),
+      );
       return found.filter((s): s is Secret => s !== undefined);
     },
   };
 }
 
-/** Replaces the API if there is no API server. Only static pods run then, which don't need API objects. */
+/**
+ * Replaces the API if there is no API server. Only static pods run then, which don't need API
+ * objects.
+ */
 export const standaloneApiReader: ApiReader = {
   configMap: async () => undefined,
   secret: async () => undefined,

@@ -16,7 +16,8 @@ export interface HousekeepingDeps {
 
 /**
  * Every two seconds, stops orphaned pods and removes orphaned pod directories and mirror pods.
- * @param periodMs the period after the first round, which cleans up what an earlier kubelet has left
+ * @param periodMs the period after the first round, which cleans up what an earlier kubelet has
+ *   left
  */
 export async function runHousekeeping(
   { workerDeps, podManager, sources, workers }: HousekeepingDeps,
@@ -38,21 +39,34 @@ export async function runHousekeeping(
   }
 }
 
-/** Stops pods in the runtime that the kubelet doesn't know, for instance because they were deleted while it wasn't running. */
+/**
+ * Stops pods in the runtime that the kubelet doesn't know, for instance because they were deleted
+ * while it wasn't running.
+ */
 function stopOrphans(workerDeps: HousekeepingDeps["workerDeps"], workers: PodWorkers): void {
   for (const observed of workerDeps.podCache.known()) {
     if (workers.knows(observed.uid)) continue;
-    workerDeps.log.info("stopping orphaned pod", { pod: `${observed.namespace}/${observed.name}`, uid: observed.uid });
+    workerDeps.log.info("stopping orphaned pod", {
+      pod: `${observed.namespace}/${observed.name}`,
+      uid: observed.uid,
+    });
     workers.terminateOrphan(observed);
   }
 }
 
-async function cleanupOrphanedPodDirs(workerDeps: HousekeepingDeps["workerDeps"], workers: PodWorkers): Promise<void> {
+async function cleanupOrphanedPodDirs(
+  workerDeps: HousekeepingDeps["workerDeps"],
+  workers: PodWorkers,
+): Promise<void> {
   for (const uid of workerDeps.volumes.known()) {
     if (workers.get(uid) || workerDeps.podCache.peek(uid)) continue;
-    // A volume that is still mounted must not keep the directories of other pods from being removed.
-    await workerDeps.volumes
-      .remove(uid)
-      .catch((error) => workerDeps.log.warn("could not remove a pod's directory", { uid, error: formatError(error) }));
+    // A volume that is still mounted must not keep the directories of other pods from being
+    // removed.
+    await workerDeps.volumes.remove(uid).catch((error) =>
+      workerDeps.log.warn("could not remove a pod's directory", {
+        uid,
+        error: formatError(error),
+      }),
+    );
   }
 }

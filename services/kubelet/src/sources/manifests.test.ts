@@ -12,7 +12,9 @@ import { eventually } from "@flotilla/testing";
 import { startHarness } from "../testing/harness.ts";
 import { ManifestDirectory } from "./manifests.ts";
 
-/** Starts a kubelet with static pods. Each pod can be recognized by the argument that it runs with. */
+/**
+ * Starts a kubelet with static pods. Each pod can be recognized by the argument that it runs with.
+ */
 async function staticPodNode() {
   const h = await startHarness({ config: { nodeName: "m1" } });
   mkdirSync(join(h.root, "manifests"), { recursive: true });
@@ -22,12 +24,18 @@ async function staticPodNode() {
       JSON.stringify({
         kind: "Pod",
         metadata: { name, namespace: "kube-system" },
-        spec: { hostNetwork: true, terminationGracePeriodSeconds: 1, containers: [{ name, image: "app:v1", args: [arg] }] },
+        spec: {
+          hostNetwork: true,
+          terminationGracePeriodSeconds: 1,
+          containers: [{ name, image: "app:v1", args: [arg] }],
+        },
       }),
     );
   const runs = (arg: string, name = "web") =>
     eventually(`${name} to run with ${arg}`, () => {
-      const found = [...h.runtime.containers.values()].filter(({ config }) => config.metadata?.name === name);
+      const found = [...h.runtime.containers.values()].filter(
+        ({ config }) => config.metadata?.name === name,
+      );
       const running = found.filter(({ state }) => state === ContainerState.CONTAINER_RUNNING);
       return running.length === 1 && running[0]!.config.args.join() === arg;
     });
@@ -43,7 +51,8 @@ test("a changed manifest takes effect, even if it is changed back immediately", 
   write("web.yaml", "old");
   await runs("old");
   write("web.yaml", "new");
-  await new Promise((resolve) => setTimeout(resolve, 70)); // the change was noticed, and the pod with "old" is terminating
+  // The change was noticed, and the pod with "old" is terminating.
+  await new Promise((resolve) => setTimeout(resolve, 70));
   write("web.yaml", "old");
   await runs("old");
   await h.stop();
@@ -57,7 +66,12 @@ test("a manifest that was changed while the kubelet was down takes effect withou
   write("web.yaml", "new");
   const unavailable = new FakeApiClient(systemClock);
   unavailable.list = () => Promise.reject(apiError("ServiceUnavailable", "away"));
-  const again = await startHarness({ config: { nodeName: "m1" }, runtime: h.runtime, api: unavailable, root: h.root });
+  const again = await startHarness({
+    config: { nodeName: "m1" },
+    runtime: h.runtime,
+    api: unavailable,
+    root: h.root,
+  });
   await runs("new");
   await again.stop();
 });
@@ -79,9 +93,18 @@ test("an invalid manifest or a second one for the same pod is reported and doesn
     const events = h.events("InvalidStaticPodManifest");
     return events.length === 3 ? events : undefined;
   });
-  assert.match(reported.map((e) => e.message).join("\n"), /needs.yaml cannot be used: static pods may not reference secrets/);
-  assert.match(reported.map((e) => e.message).join("\n"), /web.yaml cannot be used: .*its pod keeps running unchanged/s);
-  assert.match(reported.map((e) => e.message).join("\n"), /other.yaml.bak is ignored: pod kube-system\/other-m1 comes from other.yaml/);
+  assert.match(
+    reported.map((e) => e.message).join("\n"),
+    /needs.yaml cannot be used: static pods may not reference secrets/,
+  );
+  assert.match(
+    reported.map((e) => e.message).join("\n"),
+    /web.yaml cannot be used: .*its pod keeps running unchanged/s,
+  );
+  assert.match(
+    reported.map((e) => e.message).join("\n"),
+    /other.yaml.bak is ignored: pod kube-system\/other-m1 comes from other.yaml/,
+  );
   await h.stop();
 });
 
@@ -91,8 +114,19 @@ test("static pods stay if their directory or manifest can't be examined, and sto
   const directory = join(root, "manifests");
   const file = join(directory, "web.yaml");
   mkdirSync(directory);
-  writeFileSync(file, JSON.stringify({ kind: "Pod", metadata: { name: "web" }, spec: { containers: [{ name: "c", image: "app" }] } }));
-  const manifests = new ManifestDirectory({ clock: systemClock, log: silentLogger, onInvalid() {} }, directory, "m1");
+  writeFileSync(
+    file,
+    JSON.stringify({
+      kind: "Pod",
+      metadata: { name: "web" },
+      spec: { containers: [{ name: "c", image: "app" }] },
+    }),
+  );
+  const manifests = new ManifestDirectory(
+    { clock: systemClock, log: silentLogger, onInvalid() {} },
+    directory,
+    "m1",
+  );
   const names = async () => (await manifests.read())?.map((pod) => pod.metadata.name);
   // A symlink to itself makes stat fail with ELOOP, even for root.
   const breakPath = (path: string) => {

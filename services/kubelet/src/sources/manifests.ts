@@ -16,8 +16,8 @@ export interface ManifestDeps {
 }
 
 /**
- * Reads the manifests of a directory (or a single one) at the start, after each change, and every `periodMs` milliseconds. Resolves
- * when the signal is aborted.
+ * Reads the manifests of a directory (or a single one) at the start, after each change, and every
+ * `periodMs` milliseconds. Resolves when the signal is aborted.
  */
 export async function watchManifests(
   deps: ManifestDeps,
@@ -49,8 +49,8 @@ interface Manifest {
 /**
  * Reads the manifests of a directory, and keeps the last valid version of each. Invariants:
  * 1. An invalid manifest changes nothing. Its pod stays as it was, and so do all others.
- * 2. Each pod comes from one file. If several files contain the same pod, the one with the shortest name is used, since backups
- *    have longer names.
+ * 2. Each pod comes from one file. If several files contain the same pod, the one with the shortest
+ *    name is used, since backups have longer names.
  */
 export class ManifestDirectory {
   private readonly deps: ManifestDeps;
@@ -65,7 +65,10 @@ export class ManifestDirectory {
     this.nodeName = nodeName;
   }
 
-  /** Returns the pods of all manifests, or undefined if the directory can't be read. The running pods should stay in this case. */
+  /**
+   * Returns the pods of all manifests, or undefined if the directory can't be read. The running
+   * pods should stay in this case.
+   */
   async read(): Promise<Pod[] | undefined> {
     try {
       const files = await this.files();
@@ -77,7 +80,10 @@ export class ManifestDirectory {
       this.reportProblems(problems);
       return pods;
     } catch (error) {
-      this.deps.log.warn("manifests cannot be read", { path: this.path, error: (error as Error).message });
+      this.deps.log.warn("manifests cannot be read", {
+        path: this.path,
+        error: (error as Error).message,
+      });
       return undefined;
     }
   }
@@ -85,12 +91,16 @@ export class ManifestDirectory {
   private async files(): Promise<string[]> {
     const found = await stat(this.path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
     if (!found) {
-      this.deps.log.warn("the path of the static pod manifests does not exist, ignoring it", { path: this.path });
+      this.deps.log.warn("the path of the static pod manifests does not exist, ignoring it", {
+        path: this.path,
+      });
       return [];
     }
     if (!found.isDirectory()) return [this.path];
     const names = (await readdir(this.path)).filter((name) => !name.startsWith("."));
-    const paths = names.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)).map((name) => join(this.path, name));
+    const paths = names
+      .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
+      .map((name) => join(this.path, name));
     const isFile = await Promise.all(paths.map(mayBeFile));
     return paths.filter((_, i) => isFile[i]);
   }
@@ -116,7 +126,10 @@ export class ManifestDirectory {
     for (const [file, { pods: found }] of this.usable) {
       for (const pod of found) {
         const owner = owners.get(podKey(pod));
-        if (owner) problems.push(`manifest ${basename(file)} is ignored: pod ${podKey(pod)} comes from ${basename(owner)}`);
+        if (owner)
+          problems.push(
+            `manifest ${basename(file)} is ignored: pod ${podKey(pod)} comes from ${basename(owner)}`,
+          );
         else {
           owners.set(podKey(pod), file);
           pods.push(pod);
@@ -132,7 +145,10 @@ export class ManifestDirectory {
   }
 }
 
-/** A file that can't be examined stays in the list. Reading it then reports the error, and its pod keeps running. */
+/**
+ * A file that can't be examined stays in the list. Reading it then reports the error, and its pod
+ * keeps running.
+ */
 function mayBeFile(path: string): Promise<boolean> {
   return stat(path).then(
     (found) => found.isFile(),

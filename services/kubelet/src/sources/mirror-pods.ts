@@ -8,8 +8,8 @@ import { reconcileMirror, removeMirror } from "./mirror.ts";
 import type { PodManager } from "./pod-manager.ts";
 
 /**
- * The retry delay after a failed mirror pod update. It is short, because control plane pods start before the API server is up, and users
- * should see them soon after that.
+ * The retry delay after a failed mirror pod update. It is short, because control plane pods start
+ * before the API server is up, and users should see them soon after that.
  */
 const RETRY_MS = 2_000;
 
@@ -22,7 +22,10 @@ export interface MirrorClientDeps {
   emitters: Emitters;
 }
 
-/** Maintains the mirror pods of static pods. A static pod runs without its mirror pod, so nothing here waits for the API server. */
+/**
+ * Maintains the mirror pods of static pods. A static pod runs without its mirror pod, so nothing
+ * here waits for the API server.
+ */
 export class MirrorClient {
   private readonly deps: MirrorClientDeps;
   private readonly shutdown: AbortSignal;
@@ -48,7 +51,10 @@ export class MirrorClient {
   delete(pod: Pod): void {
     const { log, client, podManager } = this.deps;
     const mirror = isStaticPod(pod) ? podManager.mirror(pod) : undefined;
-    if (!mirror || mirror.metadata.annotations?.["kubernetes.io/config.hash"] !== pod.metadata.uid) return;
-    void removeMirror(client, mirror).catch((error) => log.warn("could not delete mirror pod", { error: formatError(error) }));
+    if (!mirror || mirror.metadata.annotations?.["kubernetes.io/config.hash"] !== pod.metadata.uid)
+      return;
+    void removeMirror(client, mirror).catch((error) =>
+      log.warn("could not delete mirror pod", { error: formatError(error) }),
+    );
   }
 }

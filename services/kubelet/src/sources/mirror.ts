@@ -10,8 +10,19 @@ export function buildMirrorPod(pod: Pod, node: Node): ApiPod {
     kind: "Pod",
     metadata: {
       ...metadata,
-      annotations: { ...metadata.annotations, [MIRROR_ANNOTATION]: metadata.annotations?.[HASH_ANNOTATION] ?? uid },
-      ownerReferences: [{ apiVersion: "v1", kind: "Node", name: node.metadata.name!, uid: node.metadata.uid!, controller: true }],
+      annotations: {
+        ...metadata.annotations,
+        [MIRROR_ANNOTATION]: metadata.annotations?.[HASH_ANNOTATION] ?? uid,
+      },
+      ownerReferences: [
+        {
+          apiVersion: "v1",
+          kind: "Node",
+          name: node.metadata.name!,
+          uid: node.metadata.uid!,
+          controller: true,
+        },
+      ],
     },
     spec: pod.spec,
   };
@@ -23,13 +34,18 @@ export interface MirrorDeps {
   node(): Node | undefined;
 }
 
-/** Creates the mirror pod, or replaces one that belongs to an older manifest. @throws ApiError if this must be retried */
+/**
+ * Creates the mirror pod, or replaces one that belongs to an older manifest.
+ * @throws ApiError if this must be retried
+ */
 export async function reconcileMirror(deps: MirrorDeps, pod: Pod): Promise<void> {
   const node = deps.node();
   if (!node) return;
   const existing = deps.mirror(pod);
   if (existing) {
-    const current = existing.metadata.annotations?.[MIRROR_ANNOTATION] === pod.metadata.annotations?.[HASH_ANNOTATION];
+    const current =
+      existing.metadata.annotations?.[MIRROR_ANNOTATION] ===
+      pod.metadata.annotations?.[HASH_ANNOTATION];
     if (current && !existing.metadata.deletionTimestamp) return;
     await removeMirror(deps.client, existing);
   }
@@ -43,7 +59,11 @@ export async function reconcileMirror(deps: MirrorDeps, pod: Pod): Promise<void>
 export async function removeMirror(client: ApiClient, mirror: Pod): Promise<void> {
   try {
     const { namespace, uid } = mirror.metadata;
-    await client.delete(Pods, mirror.metadata.name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } });
+    await client.delete(Pods, mirror.metadata.name, {
+      namespace,
+      gracePeriodSeconds: 0,
+      preconditions: { uid },
+    });
   } catch (error) {
     if (!isNotFound(error)) throw error;
   }

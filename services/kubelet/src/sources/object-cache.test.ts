@@ -19,7 +19,12 @@ test("concurrent calls share one request, and later calls see changes", async ()
   const { clock, api, read, gets } = setUp();
   assert.deepEqual(await Promise.all([read(), read(), read()]), ["1", "1", "1"]);
   assert.equal(gets(), 1);
-  await api.patch(ConfigMaps, "c", { type: "merge", body: { data: { a: "2" } } }, { namespace: "n" });
+  await api.patch(
+    ConfigMaps,
+    "c",
+    { type: "merge", body: { data: { a: "2" } } },
+    { namespace: "n" },
+  );
   clock.advance(600);
   assert.equal(await read(), "2");
 });

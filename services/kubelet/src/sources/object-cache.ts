@@ -17,9 +17,14 @@ import {
 import { type Clock, raceTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
-/** How long a result is cached. It is short, because a pod that starts after a change must see it. */
+/**
+ * How long a result is cached. It is short, because a pod that starts after a change must see it.
+ */
 const TTL_MS = 500;
-/** How long to wait for the API server if a stale object is cached. It is short, because containers must restart without the API server. */
+/**
+ * How long to wait for the API server if a stale object is cached. It is short, because containers
+ * must restart without the API server.
+ */
 const STALE_FALLBACK_TIMEOUT_MS = 1_000;
 const MAX_ENTRIES = 2_000;
 
@@ -31,8 +36,9 @@ interface Entry {
 }
 
 /**
- * Reads ConfigMaps, Secrets, claims and other objects that pods need. Near-simultaneous calls share one request. The last version of each
- * object is kept as a fallback while the API server is unavailable.
+ * Reads ConfigMaps, Secrets, claims and other objects that pods need. Near-simultaneous calls share
+ * one request. The last version of each object is kept as a fallback while the API server is
+ * unavailable.
  */
 export class ObjectCache {
   private readonly client: ApiClient;
@@ -44,15 +50,24 @@ export class ObjectCache {
     this.clock = clock;
   }
 
-  configMap = (namespace: string, name: string): Promise<ConfigMap | undefined> => this.get(ConfigMaps, namespace, name);
-  secret = (namespace: string, name: string): Promise<Secret | undefined> => this.get(Secrets, namespace, name);
+  configMap = (namespace: string, name: string): Promise<ConfigMap | undefined> =>
+    this.get(ConfigMaps, namespace, name);
+  secret = (namespace: string, name: string): Promise<Secret | undefined> =>
+    this.get(Secrets, namespace, name);
   claim = (namespace: string, name: string): Promise<PersistentVolumeClaim | undefined> =>
     this.get(PersistentVolumeClaims, namespace, name);
-  csiDriver = (name: string): Promise<CSIDriver | undefined> => this.get(CSIDrivers, undefined, name);
-  attachment = (name: string): Promise<VolumeAttachment | undefined> => this.get(VolumeAttachments, undefined, name);
-  volume = (name: string): Promise<PersistentVolume | undefined> => this.get(PersistentVolumes, undefined, name);
+  csiDriver = (name: string): Promise<CSIDriver | undefined> =>
+    this.get(CSIDrivers, undefined, name);
+  attachment = (name: string): Promise<VolumeAttachment | undefined> =>
+    this.get(VolumeAttachments, undefined, name);
+  volume = (name: string): Promise<PersistentVolume | undefined> =>
+    this.get(PersistentVolumes, undefined, name);
 
-  private get<T>(type: ResourceType<T>, namespace: string | undefined, name: string): Promise<T | undefined> {
+  private get<T>(
+    type: ResourceType<T>,
+    namespace: string | undefined,
+    name: string,
+  ): Promise<T | undefined> {
     const key = `${type.resource}/${namespace}/${name}`;
     const atMs = this.clock.monotonic();
     const known = this.entries.get(key);
@@ -69,7 +84,12 @@ export class ObjectCache {
     return result;
   }
 
-  private async fetch<T>(entry: Entry, type: ResourceType<T>, namespace: string | undefined, name: string): Promise<T | undefined> {
+  private async fetch<T>(
+    entry: Entry,
+    type: ResourceType<T>,
+    namespace: string | undefined,
+    name: string,
+  ): Promise<T | undefined> {
     const last = entry.last as { object: T } | undefined;
     const fetched = this.client.get(type, name, { namespace }).then(
       (object) => {

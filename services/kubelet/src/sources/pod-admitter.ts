@@ -1,6 +1,11 @@
 import type { Node } from "@flotilla/api";
 import { type Clock, sleep, withTimeout } from "@flotilla/base";
-import { type AdmissionContext, admit, findShortages, otherActivePods } from "../admission/admission.ts";
+import {
+  type AdmissionContext,
+  admit,
+  findShortages,
+  otherActivePods,
+} from "../admission/admission.ts";
 import { needsHostPorts } from "../admission/host-ports.ts";
 import { getPodsToPreempt } from "../admission/preemption.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
@@ -27,7 +32,10 @@ export interface PodAdmitterDeps {
   newest(pod: Pod): Pod | undefined;
 }
 
-/** Admits pods from the API server, or rejects them permanently. An admitted pod isn't checked again. */
+/**
+ * Admits pods from the API server, or rejects them permanently. An admitted pod isn't checked
+ * again.
+ */
 export class PodAdmitter {
   private readonly deps: PodAdmitterDeps;
   /** Admitted pods that still wait for host port forwarding, or for preempted pods to terminate. */
@@ -42,7 +50,8 @@ export class PodAdmitter {
     const { podCache, workers, network } = this.deps;
     const uid = pod.metadata.uid;
     const running = podCache.peek(uid) !== undefined;
-    const decided = running || pod.metadata.deletionTimestamp || (pod.status?.phase ?? "Pending") !== "Pending";
+    const decided =
+      running || pod.metadata.deletionTimestamp || (pod.status?.phase ?? "Pending") !== "Pending";
     // The pod is waiting already. It will start with its newest version.
     if (!decided && this.waiting.has(uid)) return;
     const others = [...workers.otherActivePods(pod), ...this.waiting.values()];
@@ -55,8 +64,10 @@ export class PodAdmitter {
     }
     if (rejection?.reason === "NodeAffinity" && !node) return void this.admitWithFreshNode(pod);
     // The first pod with a host port has to wait until the network can forward ports.
-    const forwarding = !rejection && needsHostPorts([pod]) ? network.update({ hostPorts: true }) : undefined;
-    // A pod that is running already needs its worker immediately. Otherwise the kubelet would stop it as an unknown pod.
+    const forwarding =
+      !rejection && needsHostPorts([pod]) ? network.update({ hostPorts: true }) : undefined;
+    // A pod that is running already needs its worker immediately. Otherwise the kubelet would stop
+    // it as an unknown pod.
     if (running || !(forwarding || preemption)) {
       this.waiting.delete(uid);
       workers.update(pod);
@@ -72,16 +83,23 @@ export class PodAdmitter {
     });
   }
 
-  /** The scheduler may have observed a new node label before this kubelet has. The pod must not fail because of that. */
+  /**
+   * The scheduler may have observed a new node label before this kubelet has. The pod must not fail
+   * because of that.
+   */
   private async admitWithFreshNode(pod: Pod): Promise<void> {
     const { clock, workers } = this.deps;
     // If the API server doesn't respond, the cached node decides.
-    const node = await withTimeout(clock, READ_NODE_MS, (signal) => this.deps.readNode(signal)).catch(() => undefined);
+    const node = await withTimeout(clock, READ_NODE_MS, (signal) =>
+      this.deps.readNode(signal),
+    ).catch(() => undefined);
     const newest = this.deps.newest(pod);
     if (newest && !workers.get(pod.metadata.uid)) this.admit(newest, node ?? this.deps.host().node);
   }
 
-  /** Admits a static pod unconditionally. Other pods are preempted if resources are insufficient. */
+  /**
+   * Admits a static pod unconditionally. Other pods are preempted if resources are insufficient.
+   */
   admitStatic(pod: Pod): void {
     const { podCache, workers } = this.deps;
     // An older version of the same pod terminates anyway.
@@ -91,16 +109,23 @@ export class PodAdmitter {
   }
 
   /**
-   * Preempts other pods so that a critical one fits. Returns the failure if that isn't possible. Otherwise returns undefined and, if there
-   * are victims, a promise that resolves when they have terminated.
+   * Preempts other pods so that a critical one fits. Returns the failure if that isn't possible.
+   * Otherwise returns undefined and, if there are victims, a promise that resolves when they have
+   * terminated.
    */
-  private preemptFor(pod: Pod, all: readonly Pod[]): [PodFailure] | [undefined, Promise<unknown> | undefined] {
+  private preemptFor(
+    pod: Pod,
+    all: readonly Pod[],
+  ): [PodFailure] | [undefined, Promise<unknown> | undefined] {
     const others = otherActivePods(pod, all);
     const shortages = findShortages(pod, others, this.deps.host());
     if (shortages.length === 0) return [undefined, undefined];
     const victims = getPodsToPreempt(pod, others, shortages);
     if (!victims) {
-      const missing = shortages.map(({ name, requested, used, capacity }) => `(res: ${name}, q: ${used + requested - capacity}), `);
+      const missing = shortages.map(
+        ({ name, requested, used, capacity }) =>
+          `(res: ${name}, q: ${used + requested - capacity}), `,
+      );
       const why = `preemption: error finding a set of pods to preempt: no set of running pods found to reclaim resources: [${missing.join("")}]`;
       const message = `Unexpected error while attempting to recover from admission failure: ${why}`;
       return [{ reason: "UnexpectedAdmissionError", message }];
@@ -126,6 +151,7 @@ export class PodAdmitter {
   }
 
   private async waitForTermination(pod: Pod): Promise<void> {
-    while (this.deps.workers.get(pod.metadata.uid)?.phase.kind === "terminating") await sleep(this.deps.clock, TERMINATION_POLL_MS);
+    while (this.deps.workers.get(pod.metadata.uid)?.phase.kind === "terminating")
+      await sleep(this.deps.clock, TERMINATION_POLL_MS);
   }
 }

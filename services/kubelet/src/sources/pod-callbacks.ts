@@ -29,7 +29,10 @@ export interface PodCallbacksDeps {
   forget(uid: string): void;
 }
 
-/** Creates the callbacks for the work outside a pod's worker, from device allocation to deleting the pod's API object. */
+/**
+ * Creates the callbacks for the work outside a pod's worker, from device allocation to deleting the
+ * pod's API object.
+ */
 export function createPodCallbacks(deps: PodCallbacksDeps): PodCallbacks {
   const { log, client, mirrors, network, status } = deps;
   return {
@@ -40,25 +43,33 @@ export function createPodCallbacks(deps: PodCallbacksDeps): PodCallbacks {
     async confirmDeletion(pod) {
       if (!client) return;
       await status.flush(pod.metadata.uid);
-      await removeMirror(client, pod); // this call also fits here, since it deletes only the pod with this UID, and immediately
+      // This call also fits here, since it deletes only the pod with this UID, and immediately.
+      await removeMirror(client, pod);
       log.info("pod is gone", { pod: describePod(pod) });
     },
     removed(pod, workers) {
       status.forget(pod.metadata.uid);
       deps.forget(pod.metadata.uid);
-      if (needsHostPorts([pod])) void network.update({ hostPorts: needsHostPorts(workers.all().map((w) => w.pod)) });
+      if (needsHostPorts([pod]))
+        void network.update({ hostPorts: needsHostPorts(workers.all().map((w) => w.pod)) });
       mirrors?.delete(pod);
     },
   };
 }
 
 /**
- * Allocates devices for a new pod. A pod that has run before keeps its devices, and missing ones are allocated when its containers are
- * created.
+ * Allocates devices for a new pod. A pod that has run before keeps its devices, and missing ones
+ * are allocated when its containers are created.
  */
-async function allocateDevices({ podCache, devices, podManager, events }: PodCallbacksDeps, pod: Pod, workers: PodWorkers): Promise<void> {
+async function allocateDevices(
+  { podCache, devices, podManager, events }: PodCallbacksDeps,
+  pod: Pod,
+  workers: PodWorkers,
+): Promise<void> {
   if (podCache.peek(pod.metadata.uid)) return;
-  const active = podManager.allSourcesReady() ? new Set(workers.active().map((w) => w.pod.metadata.uid)) : undefined;
+  const active = podManager.allSourcesReady()
+    ? new Set(workers.active().map((w) => w.pod.metadata.uid))
+    : undefined;
   await devices.allocate(pod, active).catch((error) => {
     const message = `Allocate failed due to ${formatError(error)}, which is unexpected`;
     rejectPod({ events, workers }, pod, { reason: "UnexpectedAdmissionError", message });

@@ -18,7 +18,10 @@ export interface PodConfigDeps {
   admit(pod: Pod): void;
   /** Starts a static pod. */
   admitStatic(pod: Pod): void;
-  /** Called with each new version of a pod from the API. `uid` is that of the pod on this node, which differs for mirror pods. */
+  /**
+   * Called with each new version of a pod from the API. `uid` is that of the pod on this node,
+   * which differs for mirror pods.
+   */
   onReconcile(uid: string, pod: Pod): void;
   /** Called when a mirror pod was created, changed or deleted. */
   mirrorChanged(): void;
@@ -46,7 +49,9 @@ export class PodConfig {
   deliverManifests(pods: Pod[]): void {
     const { podManager, workers } = this.deps;
     const before = podManager.staticPods ?? new Map<string, Pod>();
-    const next = new Map(pods.map((pod) => [pod.metadata.uid, before.get(pod.metadata.uid) ?? pod]));
+    const next = new Map(
+      pods.map((pod) => [pod.metadata.uid, before.get(pod.metadata.uid) ?? pod]),
+    );
     for (const uid of before.keys()) if (!next.has(uid)) workers.remove(uid);
     for (const [uid, pod] of next) if (!before.has(uid)) this.deps.admitStatic(pod);
     podManager.staticPods = next;
@@ -56,7 +61,11 @@ export class PodConfig {
     this.deps.podManager.api?.subscribe({
       add: (pod) => this.addOrUpdate(pod),
       update: (pod, old) => {
-        this.deps.onReconcile((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid, pod);
+        this.deps.onReconcile(
+          (isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ??
+            pod.metadata.uid,
+          pod,
+        );
         if (pod.metadata.uid !== old.metadata.uid) {
           this.deps.workers.remove(old.metadata.uid);
           this.addOrUpdate(pod);
@@ -75,7 +84,10 @@ export class PodConfig {
       return;
     }
     const uid = pod.metadata.uid;
-    if (isStaticPodUid(uid)) this.deps.log.warn("ignoring a pod from the API that has the UID of a static pod", { pod: podKey(pod) });
+    if (isStaticPodUid(uid))
+      this.deps.log.warn("ignoring a pod from the API that has the UID of a static pod", {
+        pod: podKey(pod),
+      });
     else if (this.deps.workers.get(uid)) this.deps.workers.update(pod);
     else this.deps.admit(pod);
   }
@@ -83,14 +95,16 @@ export class PodConfig {
   private removed(pod: Pod): void {
     const worker = this.deps.workers.get(pod.metadata.uid);
     // A forced deletion shortens the rest of the grace period.
-    if (worker) worker.pod = { ...worker.pod, metadata: { ...worker.pod.metadata, ...graceFields(pod) } };
+    if (worker)
+      worker.pod = { ...worker.pod, metadata: { ...worker.pod.metadata, ...graceFields(pod) } };
     this.deps.workers.remove(pod.metadata.uid);
   }
 
   /** Deletes mirror pods whose manifest doesn't exist anymore. */
   async deleteOrphanedMirrorPods(): Promise<void> {
     const { podManager, client, log } = this.deps;
-    if (!podManager.allSourcesReady() || !client || !podManager.staticPods || !podManager.api) return;
+    if (!podManager.allSourcesReady() || !client || !podManager.staticPods || !podManager.api)
+      return;
     const desired = new Set([...podManager.staticPods.values()].map(podKey));
     for (const pod of podManager.api.lister.list()) {
       if (!isMirrorPod(pod) || desired.has(podKey(pod))) continue;

@@ -3,9 +3,13 @@ import type { Informer } from "@flotilla/client";
 import { HASH_ANNOTATION, isMirrorPod, isStaticPod, type Pod } from "../pods/pod.ts";
 
 /** Returns the selector for an informer with the pods of this node. */
-export const selectNodePods = (nodeName: string) => ({ fieldSelector: `spec.nodeName=${nodeName}` });
+export const selectNodePods = (nodeName: string) => ({
+  fieldSelector: `spec.nodeName=${nodeName}`,
+});
 
-/** Holds the desired pods of this node: the static pods, and those bound to it in the API server. */
+/**
+ * Holds the desired pods of this node: the static pods, and those bound to it in the API server.
+ */
 export class PodManager {
   /** The pods that the API has bound to this node. Undefined if there is no API server. */
   readonly api: Informer<ApiPod> | undefined;
@@ -25,7 +29,8 @@ export class PodManager {
   apiPod(pod: Pod): Pod | undefined {
     const found = this.named(pod);
     if (!found) return undefined;
-    if (isStaticPod(pod)) return found.metadata.annotations?.[HASH_ANNOTATION] === pod.metadata.uid ? found : undefined;
+    if (isStaticPod(pod))
+      return found.metadata.annotations?.[HASH_ANNOTATION] === pod.metadata.uid ? found : undefined;
     return found.metadata.uid === pod.metadata.uid ? found : undefined;
   }
 

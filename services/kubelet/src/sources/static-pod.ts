@@ -8,7 +8,8 @@ import { parseAllDocuments } from "yaml";
 import { HASH_ANNOTATION, type Pod, SEEN_ANNOTATION, SOURCE_ANNOTATION } from "../pods/pod.ts";
 
 /**
- * Parses the pods of a manifest. It adds the defaults that the API server would set, and a UID that is a hash of the content.
+ * Parses the pods of a manifest. It adds the defaults that the API server would set, and a UID that
+ * is a hash of the content.
  * @throws Error if the manifest is invalid
  */
 export function parseManifest(text: string, file: string, nodeName: string, nowMs: number): Pod[] {
@@ -31,7 +32,11 @@ export function parseManifest(text: string, file: string, nodeName: string, nowM
 }
 
 function withDefaults(pod: Pod, file: string, nodeName: string, nowMs: number): Pod {
-  const hash = createHash("md5").update(JSON.stringify(pod)).update(`host:${nodeName}`).update(`file:${file}`).digest("hex");
+  const hash = createHash("md5")
+    .update(JSON.stringify(pod))
+    .update(`host:${nodeName}`)
+    .update(`file:${file}`)
+    .digest("hex");
   applyAppArmorAnnotations(pod.spec, pod.metadata.annotations ?? {});
   return {
     ...pod,
@@ -65,7 +70,8 @@ function defaultSpec(spec: NonNullable<Pod["spec"]>, nodeName: string): NonNulla
     securityContext: {},
     ...spec,
     nodeName,
-    // Static pods tolerate all taints with the effect NoExecute, so they are never evicted from their node.
+    // Static pods tolerate all taints with the effect NoExecute, so they are never evicted from
+    // their node.
     tolerations: [...(spec.tolerations ?? []), { effect: "NoExecute", operator: "Exists" }],
     containers: spec.containers.map(defaultContainer),
     ...(spec.initContainers ? { initContainers: spec.initContainers.map(defaultContainer) } : {}),
@@ -88,6 +94,14 @@ function defaultContainer(container: Container): Container {
   };
 }
 
-function defaultProbe(probe: NonNullable<Container["livenessProbe"]>): NonNullable<Container["livenessProbe"]> {
-  return { timeoutSeconds: 1, periodSeconds: 10, successThreshold: 1, failureThreshold: 3, ...probe };
+function defaultProbe(
+  probe: NonNullable<Container["livenessProbe"]>,
+): NonNullable<Container["livenessProbe"]> {
+  return {
+    timeoutSeconds: 1,
+    periodSeconds: 10,
+    successThreshold: 1,
+    failureThreshold: 3,
+    ...probe,
+  };
 }

@@ -3,7 +3,10 @@ import type { Clock } from "@flotilla/base";
 import { type ApiClient, type IssuedToken, RenewedToken } from "@flotilla/client";
 import type { Pod } from "../pods/pod.ts";
 
-/** Requests service account tokens that are bound to a pod, and keeps them until they have to be renewed. */
+/**
+ * Requests service account tokens that are bound to a pod, and keeps them until they have to be
+ * renewed.
+ */
 export class TokenManager {
   private readonly client: ApiClient;
   private readonly clock: Clock;
@@ -14,12 +17,18 @@ export class TokenManager {
     this.clock = clock;
   }
 
-  get = async (pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string> => {
+  get = async (
+    pod: Pod,
+    audience: string | undefined,
+    expirationSeconds: number,
+  ): Promise<string> => {
     const account = pod.spec?.serviceAccountName || "default";
     const key = `${pod.metadata.uid}/${account}/${audience ?? ""}/${expirationSeconds}`;
     let token = this.issued.get(key);
     if (!token) {
-      token = new RenewedToken(this.clock, () => this.request(pod, account, audience, expirationSeconds));
+      token = new RenewedToken(this.clock, () =>
+        this.request(pod, account, audience, expirationSeconds),
+      );
       this.issued.set(key, token);
     }
     return token.current();
@@ -29,7 +38,12 @@ export class TokenManager {
     for (const key of this.issued.keys()) if (key.startsWith(`${uid}/`)) this.issued.delete(key);
   }
 
-  private request(pod: Pod, account: string, audience: string | undefined, expirationSeconds: number): Promise<IssuedToken> {
+  private request(
+    pod: Pod,
+    account: string,
+    audience: string | undefined,
+    expirationSeconds: number,
+  ): Promise<IssuedToken> {
     const { namespace, name, uid } = pod.metadata;
     const body = {
       apiVersion: "authentication.k8s.io/v1",
@@ -40,6 +54,8 @@ export class TokenManager {
         boundObjectRef: { apiVersion: "v1", kind: "Pod", name, uid },
       },
     };
-    return this.client.createSubresource<IssuedToken>(ServiceAccounts, account, "token", body, { namespace });
+    return this.client.createSubresource<IssuedToken>(ServiceAccounts, account, "token", body, {
+      namespace,
+    });
   }
 }

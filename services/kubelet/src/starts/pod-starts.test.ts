@@ -20,12 +20,19 @@ class SlowRuntime extends FakeRuntime {
 
 test("a sandbox that times out isn't created twice, and the pod eventually runs in it", async (t) => {
   const runtime = new SlowRuntime();
-  const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limitMs: 20 }, podCIDRs: ["10.244.3.0/24"] } });
+  const h = await startHarness({
+    runtime,
+    config: { starts: { dir: "", count: 4, limitMs: 20 }, podCIDRs: ["10.244.3.0/24"] },
+  });
   t.after(() => h.stop());
   await h.api.create(Pods, makePod("web"));
   await eventually("the event", () => h.events("FailedCreatePodSandBox").length > 0);
-  assert.match(h.events("FailedCreatePodSandBox")[0]!.message!, /code = DeadlineExceeded desc = context deadline exceeded$/);
-  await new Promise((resolve) => setTimeout(resolve, 1_500)); // the backoff after the first failure is shorter
+  assert.match(
+    h.events("FailedCreatePodSandBox")[0]!.message!,
+    /code = DeadlineExceeded desc = context deadline exceeded$/,
+  );
+  // The backoff after the first failure is shorter.
+  await new Promise((resolve) => setTimeout(resolve, 1_500));
   assert.equal(runtime.started, 1);
   runtime.finish();
   await eventually("Running", () => h.pod("web")?.status?.phase === "Running");
@@ -34,7 +41,10 @@ test("a sandbox that times out isn't created twice, and the pod eventually runs 
 
 test("a pod whose sandbox hangs can be deleted", async (t) => {
   const runtime = new SlowRuntime();
-  const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limitMs: 20 }, podCIDRs: ["10.244.3.0/24"] } });
+  const h = await startHarness({
+    runtime,
+    config: { starts: { dir: "", count: 4, limitMs: 20 }, podCIDRs: ["10.244.3.0/24"] },
+  });
   t.after(() => h.stop());
   await h.api.create(Pods, makePod("web"));
   await eventually("the event", () => h.events("FailedCreatePodSandBox").length > 0);

@@ -2,16 +2,23 @@ import { type Clock, raceTimeout } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 
 /**
- * Tracks a pod's in-flight CRI calls that create or start something. A runtime continues a call after the caller has timed out. A retry
- * could give the pod two sandboxes or containers, and double the load on a busy node. So the kubelet only stops waiting, and starts nothing
- * new for the pod until the first call has completed.
+ * Tracks a pod's in-flight CRI calls that create or start something. A runtime continues a call
+ * after the caller has timed out. A retry could give the pod two sandboxes or containers, and
+ * double the load on a busy node. So the kubelet only stops waiting, and starts nothing new for the
+ * pod until the first call has completed.
  */
 export class PodStarts {
   private readonly running = new Set<Promise<unknown>>();
-  /** When the last call completed (monotonic). Earlier observations of the pod don't include its result. */
+  /**
+   * When the last call completed (monotonic). Earlier observations of the pod don't include its
+   * result.
+   */
   endedMs = Number.NEGATIVE_INFINITY;
 
-  /** Waits for a call for at most `limitMs`. @throws RpcError DEADLINE_EXCEEDED on timeout, although the call continues */
+  /**
+   * Waits for a call for at most `limitMs`.
+   * @throws RpcError DEADLINE_EXCEEDED on timeout, although the call continues
+   */
   async wait<T>(clock: Clock, limitMs: number, call: Promise<T>): Promise<T> {
     this.running.add(call);
     const forget = () => {

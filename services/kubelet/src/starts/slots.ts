@@ -13,8 +13,9 @@ export interface Slots {
 }
 
 /**
- * Returns how many containers a host can start concurrently. Each start keeps a CPU busy. With twice as many, a burst of pods isn't ready
- * sooner, but everything else is delayed. A single one would leave a CPU idle during disk I/O.
+ * Returns how many containers a host can start concurrently. Each start keeps a CPU busy. With
+ * twice as many, a burst of pods isn't ready sooner, but everything else is delayed. A single one
+ * would leave a CPU idle during disk I/O.
  */
 export const startsFor = (cpus: number): number => Math.max(2, cpus);
 
@@ -31,8 +32,8 @@ export function localSlots(count: number): Slots {
 }
 
 /**
- * Slots shared by all kubelets on a host, across clusters. Each slot is a file lock. Falls back to local slots if there is no directory or
- * its files can't be locked.
+ * Slots shared by all kubelets on a host, across clusters. Each slot is a file lock. Falls back to
+ * local slots if there is no directory or its files can't be locked.
  */
 export function sharedSlots(log: Logger, dir: string, count: number): Slots {
   if (dir === "") return localSlots(count);
@@ -40,7 +41,9 @@ export function sharedSlots(log: Logger, dir: string, count: number): Slots {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
     // Another user who owns the directory could hold all slots forever.
     if (lstatSync(dir).uid !== process.getuid?.()) throw new Error("it belongs to another user");
-    return lockedSlots(Array.from({ length: count }, (_, at) => new FileLock(join(dir, String(at)))));
+    return lockedSlots(
+      Array.from({ length: count }, (_, at) => new FileLock(join(dir, String(at)))),
+    );
   } catch (error) {
     log.warn("cannot share start slots with other kubelets on this host", { dir, error });
     return localSlots(count);

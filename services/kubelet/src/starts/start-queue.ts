@@ -3,24 +3,28 @@ import { isCritical, type Pod } from "../pods/pod.ts";
 import type { Slots } from "./slots.ts";
 
 /**
- * The CPU-heavy steps, in priority order. "remove" tears down a pod's network and containers, which frees resources. Then come the steps of
- * a pod's start: "finish" starts its containers, "begin" creates its sandbox, and "prepare" fetches its volumes and tokens. Pods that are
- * already starting finish first, so that some run while others are still queued. Critical pods, such as those of the control plane, bypass
- * the queue.
+ * The CPU-heavy steps, in priority order. "remove" tears down a pod's network and containers, which
+ * frees resources. Then come the steps of a pod's start: "finish" starts its containers, "begin"
+ * creates its sandbox, and "prepare" fetches its volumes and tokens. Pods that are already starting
+ * finish first, so that some run while others are still queued. Critical pods, such as those of the
+ * control plane, bypass the queue.
  */
 const ORDER = ["remove", "finish", "begin", "prepare"] as const;
 export type Urgency = (typeof ORDER)[number] | "critical";
 
-/** A step that takes longer releases its slot, but keeps running. It may be hung, or waiting for a remote volume. */
+/**
+ * A step that takes longer releases its slot, but keeps running. It may be hung, or waiting for a
+ * remote volume.
+ */
 const MAX_HOLD_MS = { remove: 30_000, finish: 30_000, begin: 30_000, prepare: 1_000 };
 /**
- * A kubelet that gets no slot for this long starts one container without one. The holders may be frozen, and a host that is busy with other
- * work must still make progress.
+ * A kubelet that gets no slot for this long starts one container without one. The holders may be
+ * frozen, and a host that is busy with other work must still make progress.
  */
 const STARVED_MS = 30_000;
 /**
- * A kubelet with more queued pods than this leaves one of the host's slots free. These pods take minutes anyway, and kubectl latency drops
- * to about two thirds in the meantime.
+ * A kubelet with more queued pods than this leaves one of the host's slots free. These pods take
+ * minutes anyway, and kubectl latency drops to about two thirds in the meantime.
  */
 const BACKLOG_THRESHOLD = 10;
 /** The poll interval for a free slot. It is jittered, so that all kubelets have the same chance. */
@@ -45,8 +49,9 @@ interface Waiter {
 }
 
 /**
- * Throttles container starts and removals to what the host can handle. If hundreds started at once, each would get so little CPU time that
- * calls and probes time out, and the retries would add even more load.
+ * Throttles container starts and removals to what the host can handle. If hundreds started at once,
+ * each would get so little CPU time that calls and probes time out, and the retries would add even
+ * more load.
  */
 export class StartQueue {
   private readonly deps: { clock: Clock; random: Random; slots: Slots };
@@ -66,7 +71,9 @@ export class StartQueue {
     return this.run(isCritical(pod) ? "critical" : "remove", NEVER, step);
   }
 
-  /** Waits for a slot, then runs a start step. Rejects with the signal's reason if it aborts first. */
+  /**
+   * Waits for a slot, then runs a start step. Rejects with the signal's reason if it aborts first.
+   */
   async run<T>(urgency: Urgency, signal: AbortSignal, start: () => Promise<T>): Promise<T> {
     if (urgency === "critical") return start();
     const release = await this.acquire(urgency, signal);
@@ -106,10 +113,15 @@ export class StartQueue {
     this.polling = false;
     for (let next = this.next(); next; next = this.next()) {
       const starved = clock.monotonic() - this.servedMs >= STARVED_MS;
-      const slot = slots.tryAcquire(next.urgency !== "remove" && this.waiting.size > BACKLOG_THRESHOLD) ?? (starved ? () => {} : undefined);
+      const slot =
+        slots.tryAcquire(next.urgency !== "remove" && this.waiting.size > BACKLOG_THRESHOLD) ??
+        (starved ? () => {} : undefined);
       if (!slot) {
         this.polling = true;
-        clock.setTimeout(() => this.dispatch(), MIN_POLL_INTERVAL_MS + random.next() * (MAX_POLL_INTERVAL_MS - MIN_POLL_INTERVAL_MS));
+        clock.setTimeout(
+          () => this.dispatch(),
+          MIN_POLL_INTERVAL_MS + random.next() * (MAX_POLL_INTERVAL_MS - MIN_POLL_INTERVAL_MS),
+        );
         return;
       }
       this.servedMs = clock.monotonic();
@@ -119,7 +131,8 @@ export class StartQueue {
   }
 
   private next(): Waiter | undefined {
-    for (const urgency of ORDER) for (const each of this.waiting) if (each.urgency === urgency) return each;
+    for (const urgency of ORDER)
+      for (const each of this.waiting) if (each.urgency === urgency) return each;
     return undefined;
   }
 }

@@ -1,10 +1,19 @@
-import { type ContainerStatus, type Int64, isConditionTrue, type PodStatus, transitionTime } from "@flotilla/api";
+import {
+  type ContainerStatus,
+  type Int64,
+  isConditionTrue,
+  type PodStatus,
+  transitionTime,
+} from "@flotilla/api";
 import { initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 import type { PodPhase } from "./phase.ts";
 
 export type PodCondition = NonNullable<PodStatus["conditions"]>[number];
 
-/** The types of conditions that the kubelet writes. Conditions of other types in a pod's status come from other clients. */
+/**
+ * The types of conditions that the kubelet writes. Conditions of other types in a pod's status come
+ * from other clients.
+ */
 export const KUBELET_CONDITIONS = [
   "PodReadyToStartContainers",
   "Initialized",
@@ -16,7 +25,10 @@ export const KUBELET_CONDITIONS = [
   "AllContainersRestarting",
 ];
 
-/** A condition that other clients write too. It marks a pod that is terminated by a disruption instead of its own failure. */
+/**
+ * A condition that other clients write too. It marks a pod that is terminated by a disruption
+ * instead of its own failure.
+ */
 export const DISRUPTION_TARGET = "DisruptionTarget";
 
 /** The API returns a null lastProbeTime for conditions, although their type doesn't allow it. */
@@ -32,8 +44,8 @@ export interface ConditionResult {
 }
 
 /**
- * Returns the pod's conditions. The kubelet-owned ones are recomputed, and their transition times change only if their status does. Those
- * of other clients are preserved.
+ * Returns the pod's conditions. The kubelet-owned ones are recomputed, and their transition times
+ * change only if their status does. Those of other clients are preserved.
  */
 export function podConditions(
   pod: Pod,
@@ -54,11 +66,22 @@ export function podConditions(
     { type: "PodScheduled", status: true },
     ...extra,
   ];
-  const kubeletOwned = results.map((v) => condition({ generation: pod.metadata.generation, ...v }, previous, nowMs));
-  return [...kubeletOwned, ...previous.filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !kubeletOwned.some((o) => o.type === c.type))];
+  const kubeletOwned = results.map((v) =>
+    condition({ generation: pod.metadata.generation, ...v }, previous, nowMs),
+  );
+  return [
+    ...kubeletOwned,
+    ...previous.filter(
+      (c) => !KUBELET_CONDITIONS.includes(c.type) && !kubeletOwned.some((o) => o.type === c.type),
+    ),
+  ];
 }
 
-function condition(v: ConditionResult, previous: readonly PodCondition[], nowMs: number): PodCondition {
+function condition(
+  v: ConditionResult,
+  previous: readonly PodCondition[],
+  nowMs: number,
+): PodCondition {
   const before = previous.find((c) => c.type === v.type);
   const status = v.status ? "True" : "False";
   return {
@@ -83,7 +106,9 @@ function initializedCondition(
   if (phase === "Succeeded") return { type, status: true, reason: "PodCompleted" };
   // A pod stays initialized, even if a sidecar exits before the main containers could start.
   if (isConditionTrue(previous, type)) return { type, status: true };
-  const mainHasRun = main.some((s) => s.state?.running || s.state?.terminated || s.lastState?.terminated);
+  const mainHasRun = main.some(
+    (s) => s.state?.running || s.state?.terminated || s.lastState?.terminated,
+  );
   const incomplete = initContainers(pod)
     .filter((c) => {
       const status = init.find((s) => s.name === c.name);
@@ -110,8 +135,12 @@ function containersReadyCondition(
   if (phase === "Failed") return { type, status: false, reason: "PodFailed" };
   const watched = [...initContainers(pod).filter(isSidecar), ...mainContainers(pod)];
   const statuses = [...init, ...main];
-  const unknown = watched.filter((c) => !statuses.some((s) => s.name === c.name)).map((c) => c.name);
-  const unready = watched.filter((c) => statuses.some((s) => s.name === c.name && !s.ready)).map((c) => c.name);
+  const unknown = watched
+    .filter((c) => !statuses.some((s) => s.name === c.name))
+    .map((c) => c.name);
+  const unready = watched
+    .filter((c) => statuses.some((s) => s.name === c.name && !s.ready))
+    .map((c) => c.name);
   const messages = [
     ...(unknown.length ? [`containers with unknown status: [${unknown.join(" ")}]`] : []),
     ...(unready.length ? [`containers with unready status: [${unready.join(" ")}]`] : []),
@@ -120,13 +149,25 @@ function containersReadyCondition(
   return { type, status: false, reason: "ContainersNotReady", message: messages.join(", ") };
 }
 
-function readyCondition(pod: Pod, containersReady: ConditionResult, previous: readonly PodCondition[]): ConditionResult {
+function readyCondition(
+  pod: Pod,
+  containersReady: ConditionResult,
+  previous: readonly PodCondition[],
+): ConditionResult {
   if (!containersReady.status) return { ...containersReady, type: "Ready" };
   const messages = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
     const gate = previous.find(({ type }) => type === conditionType);
-    if (!gate) return [`corresponding condition of pod readiness gate "${conditionType}" does not exist.`];
-    return gate.status === "True" ? [] : [`the status of pod readiness gate "${conditionType}" is not "True", but ${gate.status}`];
+    if (!gate)
+      return [`corresponding condition of pod readiness gate "${conditionType}" does not exist.`];
+    return gate.status === "True"
+      ? []
+      : [`the status of pod readiness gate "${conditionType}" is not "True", but ${gate.status}`];
   });
   if (messages.length === 0) return { type: "Ready", status: true };
-  return { type: "Ready", status: false, reason: "ReadinessGatesNotReady", message: messages.join(", ") };
+  return {
+    type: "Ready",
+    status: false,
+    reason: "ReadinessGatesNotReady",
+    message: messages.join(", "),
+  };
 }

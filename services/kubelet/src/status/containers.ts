@@ -1,7 +1,14 @@
 import type { Container, ContainerStatus } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
-import { absoluteMountPath, ephemeralContainers, initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
+import {
+  absoluteMountPath,
+  ephemeralContainers,
+  initContainers,
+  isSidecar,
+  mainContainers,
+  type Pod,
+} from "../pods/pod.ts";
 import { restartsAfter } from "../pods/restart.ts";
 import { UNKNOWN_TERMINATION } from "./terminal.ts";
 
@@ -54,11 +61,15 @@ export function containerStatuses(
 ): ContainerStatus[] {
   const initialized = initContainers(pod).length === 0;
   // No container of a deleted pod is started anymore, so it doesn't matter why one couldn't be.
-  const effectiveInput = pod.metadata.deletionTimestamp ? { ...input, startFailure: () => undefined } : input;
+  const effectiveInput = pod.metadata.deletionTimestamp
+    ? { ...input, startFailure: () => undefined }
+    : input;
   return LISTS[list](pod).map((container) => {
     const instances = observed.containers.filter((c) => c.name === container.name);
     const before = previous.find((s) => s.name === container.name);
-    const waiting: State = { waiting: { reason: initialized ? "ContainerCreating" : "PodInitializing" } };
+    const waiting: State = {
+      waiting: { reason: initialized ? "ContainerCreating" : "PodInitializing" },
+    };
     const status = statusOf(pod, container, instances, effectiveInput, before, waiting, list);
     // The field "started" reports the startup probe, which ephemeral containers can't have.
     if (list === "ephemeral") delete status.started;
@@ -90,7 +101,8 @@ function statusOf(
   if (!current) {
     if (input.restartingAll && list !== "ephemeral") return removedForRestart(status, before);
     // The runtime has no record of the container anymore, so its status is based on the last one.
-    if (before?.state?.terminated || before?.state?.running) return withoutRecord(pod, container, before, input);
+    if (before?.state?.terminated || before?.state?.running)
+      return withoutRecord(pod, container, before, input);
     if (before?.lastState?.terminated) status.lastState = before.lastState;
     const failure = input.startFailure(container.name);
     if (failure) status.state = { waiting: { ...failure } };
@@ -111,18 +123,33 @@ function statusOf(
   if (status.state?.running) {
     status.started = input.started(container, current.id);
     status.ready =
-      list === "ephemeral" || (list === "init" && !isSidecar(container)) ? false : status.started && input.ready(container, current.id);
-  } else if (list === "init" && current.state === "exited" && current.exitCode === 0 && !isSidecar(container)) {
+      list === "ephemeral" || (list === "init" && !isSidecar(container))
+        ? false
+        : status.started && input.ready(container, current.id);
+  } else if (
+    list === "init" &&
+    current.state === "exited" &&
+    current.exitCode === 0 &&
+    !isSidecar(container)
+  ) {
     status.ready = true;
   }
-  if (current.state !== "running" && willRestart(pod, container, current)) explainWaiting(status, container.name, input);
+  if (current.state !== "running" && willRestart(pod, container, current))
+    explainWaiting(status, container.name, input);
   return status;
 }
 
-/** Returns the status of the container's volume mounts, including whether read-only ones are recursive (KEP-3857). */
-function mountsOf({ volumeMounts = [] }: Container, current: ObservedContainer | undefined): Partial<ContainerStatus> {
+/**
+ * Returns the status of the container's volume mounts, including whether read-only ones are
+ * recursive (KEP-3857).
+ */
+function mountsOf(
+  { volumeMounts = [] }: Container,
+  current: ObservedContainer | undefined,
+): Partial<ContainerStatus> {
   if (volumeMounts.length === 0) return {};
-  const modeAt = (path: string) => (current?.recursivelyReadOnly?.includes(absoluteMountPath(path)) ? "Enabled" : "Disabled");
+  const modeAt = (path: string) =>
+    current?.recursivelyReadOnly?.includes(absoluteMountPath(path)) ? "Enabled" : "Disabled";
   const statuses = volumeMounts.map(({ name, mountPath, readOnly }) => ({
     name,
     mountPath,
@@ -131,8 +158,9 @@ function mountsOf({ volumeMounts = [] }: Container, current: ObservedContainer |
   return { volumeMounts: statuses };
 }
 
-const devicesOf = (devices: ContainerStatus["allocatedResourcesStatus"] = []): Partial<ContainerStatus> =>
-  devices.length > 0 ? { allocatedResourcesStatus: devices } : {};
+const devicesOf = (
+  devices: ContainerStatus["allocatedResourcesStatus"] = [],
+): Partial<ContainerStatus> => (devices.length > 0 ? { allocatedResourcesStatus: devices } : {});
 
 /** Returns a container's allocated resources, and its actual resources while it runs (KEP-1287). */
 function resourcesOf(
@@ -151,7 +179,8 @@ function willRestart(pod: Pod, container: Container, current: ObservedContainer)
 }
 
 /**
- * Updates the state of a container that is due to restart but can't yet. It becomes "waiting", and its termination becomes the last state.
+ * Updates the state of a container that is due to restart but can't yet. It becomes "waiting", and
+ * its termination becomes the last state.
  */
 function explainWaiting(status: ContainerStatus, name: string, input: ContainerStatusInput): void {
   const failure = input.startFailure(name);
@@ -160,32 +189,60 @@ function explainWaiting(status: ContainerStatus, name: string, input: ContainerS
   status.state = { waiting: { ...failure } };
 }
 
-/** The reason and message that upstream uses. The real exit codes of the removed containers aren't kept. */
-const REMOVED = { reason: "RestartingAllContainers", message: "The container is removed because RestartAllContainers in place" };
+/**
+ * The reason and message that upstream uses. The real exit codes of the removed containers aren't
+ * kept.
+ */
+const REMOVED = {
+  reason: "RestartingAllContainers",
+  message: "The container is removed because RestartAllContainers in place",
+};
 
-function removedForRestart(status: ContainerStatus, before: ContainerStatus | undefined): ContainerStatus {
+function removedForRestart(
+  status: ContainerStatus,
+  before: ContainerStatus | undefined,
+): ContainerStatus {
   const hasRun = before?.containerID ?? before?.lastState?.terminated;
   if (!hasRun) return status;
-  return { ...status, state: { waiting: REMOVED }, lastState: { terminated: { exitCode: KILLED, ...REMOVED } } };
+  return {
+    ...status,
+    state: { waiting: REMOVED },
+    lastState: { terminated: { exitCode: KILLED, ...REMOVED } },
+  };
 }
 
-function withoutRecord(pod: Pod, container: Container, before: ContainerStatus, input: ContainerStatusInput): ContainerStatus {
+function withoutRecord(
+  pod: Pod,
+  container: Container,
+  before: ContainerStatus,
+  input: ContainerStatusInput,
+): ContainerStatus {
   if (before.state?.terminated) {
     const status = { ...before, ready: before.ready && before.state.terminated.exitCode === 0 };
-    if (restartsAfter(pod, container, before.state.terminated.exitCode)) explainWaiting(status, container.name, input);
+    if (restartsAfter(pod, container, before.state.terminated.exitCode))
+      explainWaiting(status, container.name, input);
     return status;
   }
   const terminated = { ...UNKNOWN_TERMINATION, containerID: before.containerID };
   return { ...before, ready: false, started: false, state: { terminated } };
 }
 
-function stateOf(_pod: Pod, container: Container, current: ObservedContainer, input: ContainerStatusInput): State {
+function stateOf(
+  _pod: Pod,
+  container: Container,
+  current: ObservedContainer,
+  input: ContainerStatusInput,
+): State {
   if (current.state === "running") return { running: { startedAt: rfc3339(current.startedAtMs) } };
   if (current.state === "exited") return { terminated: terminatedOf(container, current, input) };
   return { waiting: { reason: "ContainerCreating" } };
 }
 
-function terminatedOf(container: Container, c: ObservedContainer, input: ContainerStatusInput): NonNullable<State["terminated"]> {
+function terminatedOf(
+  container: Container,
+  c: ObservedContainer,
+  input: ContainerStatusInput,
+): NonNullable<State["terminated"]> {
   const message = [c.message, input.terminationMessage(container, c.id)].filter(Boolean).join(": ");
   return {
     exitCode: c.exitCode,

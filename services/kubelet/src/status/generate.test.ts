@@ -5,16 +5,32 @@ import { emptyObservation } from "../cri/observed.ts";
 import type { Pod } from "../pods/pod.ts";
 import { generatePodStatus, type StatusInput } from "./generate.ts";
 
-function statusOf(pod: Pod, previous: PodStatus = {}, failure?: { reason: string; message: string }): PodStatus {
-  const input = { previous, hostIPs: [], nowMs: 0, runtimeName: "fake", startFailure: () => failure };
+function statusOf(
+  pod: Pod,
+  previous: PodStatus = {},
+  failure?: { reason: string; message: string },
+): PodStatus {
+  const input = {
+    previous,
+    hostIPs: [],
+    nowMs: 0,
+    runtimeName: "fake",
+    startFailure: () => failure,
+  };
   return generatePodStatus(pod, emptyObservation("u"), input as unknown as StatusInput);
 }
 
 test("a pod's limits are the sums over its containers, and only reflect a resize if each container has one", () => {
   const limitsOf = (side: string, main: object, previous?: PodStatus) => {
-    const initContainers = [{ name: "side", restartPolicy: "Always", resources: { limits: { cpu: side } } }];
-    const spec = { initContainers, containers: [{ name: "c", resources: { limits: { ...main } } }] };
-    return statusOf({ metadata: { name: "p", namespace: "default", uid: "u" }, spec }, previous).resources?.limits;
+    const initContainers = [
+      { name: "side", restartPolicy: "Always", resources: { limits: { cpu: side } } },
+    ];
+    const spec = {
+      initContainers,
+      containers: [{ name: "c", resources: { limits: { ...main } } }],
+    };
+    return statusOf({ metadata: { name: "p", namespace: "default", uid: "u" }, spec }, previous)
+      .resources?.limits;
   };
   const running = { phase: "Running", resources: { limits: { cpu: "200m" } } };
   assert.deepEqual(limitsOf("200m", {}), { cpu: "200m" });
@@ -25,14 +41,28 @@ test("a pod's limits are the sums over its containers, and only reflect a resize
 test("a deleted pod no longer reports why a container couldn't be started", () => {
   const spec = { containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
   const reasonWith = (extra: { deletionTimestamp?: string }) =>
-    statusOf({ metadata: { name: "p", namespace: "default", uid: "u", ...extra }, spec }, {}, { reason: "ErrImageNeverPull", message: "" })
-      .ephemeralContainerStatuses![0]!.state!.waiting!.reason;
-  assert.deepEqual([reasonWith({}), reasonWith({ deletionTimestamp: "2026-01-01T00:00:00Z" })], ["ErrImageNeverPull", "ContainerCreating"]);
+    statusOf(
+      { metadata: { name: "p", namespace: "default", uid: "u", ...extra }, spec },
+      {},
+      { reason: "ErrImageNeverPull", message: "" },
+    ).ephemeralContainerStatuses![0]!.state!.waiting!.reason;
+  assert.deepEqual(
+    [reasonWith({}), reasonWith({ deletionTimestamp: "2026-01-01T00:00:00Z" })],
+    ["ErrImageNeverPull", "ContainerCreating"],
+  );
 });
 
 test("an ephemeral container of a pod with init containers waits with the same reason as the others", () => {
-  const spec = { initContainers: [{ name: "i" }], containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
-  assert.deepEqual(statusOf({ metadata: { name: "p", namespace: "default", uid: "u" }, spec }).ephemeralContainerStatuses![0]!.state, {
-    waiting: { reason: "PodInitializing" },
-  });
+  const spec = {
+    initContainers: [{ name: "i" }],
+    containers: [{ name: "c" }],
+    ephemeralContainers: [{ name: "debug" }],
+  };
+  assert.deepEqual(
+    statusOf({ metadata: { name: "p", namespace: "default", uid: "u" }, spec })
+      .ephemeralContainerStatuses![0]!.state,
+    {
+      waiting: { reason: "PodInitializing" },
+    },
+  );
 });

@@ -5,8 +5,8 @@ import type { Pod } from "../pods/pod.ts";
 import { podPhase } from "./phase.ts";
 
 /**
- * Builds statuses from a text such as "a=running b=exited:1 c=waiting d=crashed". A container that has "crashed" waits for its
- * restart.
+ * Builds statuses from a text such as "a=running b=exited:1 c=waiting d=crashed". A container that
+ * has "crashed" waits for its restart.
  */
 function statuses(script: string): ContainerStatus[] {
   return script
@@ -29,7 +29,10 @@ function statuses(script: string): ContainerStatus[] {
 const check = (policy: string, init: string, main: string, expected: string) =>
   test(`${policy}: [${init}] ${main} is ${expected}`, () => {
     const names = (script: string) => statuses(script).map((s) => ({ name: s.name }));
-    const pod = { metadata: {}, spec: { restartPolicy: policy, initContainers: names(init), containers: names(main) } } as Pod;
+    const pod = {
+      metadata: {},
+      spec: { restartPolicy: policy, initContainers: names(init), containers: names(main) },
+    } as Pod;
     assert.equal(podPhase(pod, statuses(init), statuses(main), false), expected);
   });
 

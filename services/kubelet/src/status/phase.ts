@@ -1,11 +1,25 @@
 import type { ContainerStatus, PodStatus } from "@flotilla/api";
-import { initContainers, isSidecar, isTerminalPhase, mainContainers, type Pod } from "../pods/pod.ts";
+import {
+  initContainers,
+  isSidecar,
+  isTerminalPhase,
+  mainContainers,
+  type Pod,
+} from "../pods/pod.ts";
 import { restartsAfter } from "../pods/restart.ts";
 
 export type PodPhase = "Pending" | "Running" | "Succeeded" | "Failed";
 
-/** Returns the phase that results from the container statuses, as Kubernetes' documentation on the pod lifecycle defines it. */
-export function podPhase(pod: Pod, init: readonly ContainerStatus[], main: readonly ContainerStatus[], terminal: boolean): PodPhase {
+/**
+ * Returns the phase that results from the container statuses, as Kubernetes' documentation on the
+ * pod lifecycle defines it.
+ */
+export function podPhase(
+  pod: Pod,
+  init: readonly ContainerStatus[],
+  main: readonly ContainerStatus[],
+  terminal: boolean,
+): PodPhase {
   const counts = count(pod, main);
   const initialization = initProgress(pod, init, counts.running + counts.stopped > 0);
   if (initialization === "failed") return "Failed";
@@ -18,11 +32,17 @@ export function podPhase(pod: Pod, init: readonly ContainerStatus[], main: reado
 }
 
 /**
- * Whether the pod has finished, so that none of its containers restarts. Sidecars may still run, and the phase changes only once they have
- * exited too.
+ * Whether the pod has finished, so that none of its containers restarts. Sidecars may still run,
+ * and the phase changes only once they have exited too.
  */
-export function isFinished(pod: Pod, { phase, initContainerStatuses = [], containerStatuses = [] }: PodStatus): boolean {
-  return isTerminalPhase(phase) || isTerminalPhase(podPhase(pod, initContainerStatuses, containerStatuses, false));
+export function isFinished(
+  pod: Pod,
+  { phase, initContainerStatuses = [], containerStatuses = [] }: PodStatus,
+): boolean {
+  return (
+    isTerminalPhase(phase) ||
+    isTerminalPhase(podPhase(pod, initContainerStatuses, containerStatuses, false))
+  );
 }
 
 function count(pod: Pod, statuses: readonly ContainerStatus[]) {
@@ -46,17 +66,26 @@ function count(pod: Pod, statuses: readonly ContainerStatus[]) {
 
 /**
  * Returns the progress of the initialization.
- * @param mainHasRun whether a main container has been started; the initialization stays "done" from then on, even if a sidecar
- * has to restart
+ * @param mainHasRun whether a main container has been started; the initialization stays "done" from
+ *   then on, even if a sidecar has to restart
  */
-function initProgress(pod: Pod, statuses: readonly ContainerStatus[], mainHasRun: boolean): "done" | "pending" | "failed" {
+function initProgress(
+  pod: Pod,
+  statuses: readonly ContainerStatus[],
+  mainHasRun: boolean,
+): "done" | "pending" | "failed" {
   const progress = initContainers(pod).map((container) => {
     const status = statuses.find((s) => s.name === container.name);
-    if (isSidecar(container)) return mainHasRun || status?.started || status?.state?.terminated ? "done" : "pending";
+    if (isSidecar(container))
+      return mainHasRun || status?.started || status?.state?.terminated ? "done" : "pending";
     const terminated = status?.state?.terminated;
     if (!terminated) return "pending";
     if (terminated.exitCode === 0) return "done";
     return restartsAfter(pod, container, terminated.exitCode) ? "pending" : "failed";
   });
-  return progress.find((each) => each === "failed") ?? progress.find((each) => each === "pending") ?? "done";
+  return (
+    progress.find((each) => each === "failed") ??
+    progress.find((each) => each === "pending") ??
+    "done"
+  );
 }

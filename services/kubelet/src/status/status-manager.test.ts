@@ -7,9 +7,17 @@ import { FakeClock } from "@flotilla/testing";
 import type { Pod } from "../pods/pod.ts";
 import { StatusManager } from "./status-manager.ts";
 
-const POD: Pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "db-0", namespace: "default", uid: "old" }, spec: { containers: [] } };
+const POD: Pod = {
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "db-0", namespace: "default", uid: "old" },
+  spec: { containers: [] },
+};
 
-/** Sets a status whose writes the API rejects with `error`, and returns how often it is tried within a minute. */
+/**
+ * Sets a status whose writes the API rejects with `error`, and returns how often it is tried within
+ * a minute.
+ */
 async function attempts(error: Error): Promise<number> {
   const clock = new FakeClock();
   const end = new AbortController();
@@ -20,7 +28,10 @@ async function attempts(error: Error): Promise<number> {
   };
   // The writer only patches.
   const client = { patch } as unknown as ApiClient;
-  const writer = new StatusManager({ random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => POD }, end.signal);
+  const writer = new StatusManager(
+    { random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => POD },
+    end.signal,
+  );
   writer.set(POD, { phase: "Running" });
   for (let second = 0; second < 60; second++) {
     await new Promise(setImmediate);
@@ -31,7 +42,9 @@ async function attempts(error: Error): Promise<number> {
 }
 
 test("the status of a pod is no longer written once another pod has its name", async () => {
-  const causes = [{ reason: "FieldValueInvalid", message: "field is immutable", field: "metadata.uid" }];
+  const causes = [
+    { reason: "FieldValueInvalid", message: "field is immutable", field: "metadata.uid" },
+  ];
   assert.equal(await attempts(apiError("Invalid", "field is immutable", { causes })), 1);
 });
 
@@ -43,7 +56,10 @@ test("the status of a pod is written again after other errors", async () => {
 test("a status that another client changes during a write is written again", async () => {
   const clock = new FakeClock();
   const end = new AbortController();
-  const status = (ready: string) => ({ phase: "Running", conditions: [{ type: "Ready", status: ready }] });
+  const status = (ready: string) => ({
+    phase: "Running",
+    conditions: [{ type: "Ready", status: ready }],
+  });
   const versioned = (resourceVersion: string, ready: string): Pod => ({
     ...POD,
     metadata: { ...POD.metadata, resourceVersion },
@@ -53,13 +69,20 @@ test("a status that another client changes during a write is written again", asy
   const patch = async (_type: unknown, _name: string, { body }: { body: Pod }) => {
     written.push(body.status!.conditions![0]!.status);
     await Promise.resolve();
-    // The controller manager considers the node unreachable. This version of the pod arrives before the response to the write.
+    // The controller manager considers the node unreachable. This version of the pod arrives before
+    // the response to the write.
     if (written.length === 1) writer.reconcile("old", versioned("12", "False"));
     return versioned(written.length === 1 ? "11" : "13", "True");
   };
   const client = { patch } as unknown as ApiClient;
   const writer = new StatusManager(
-    { random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => versioned("10", "False") },
+    {
+      random: seededRandom(1),
+      clock,
+      log: silentLogger,
+      client,
+      apiPod: () => versioned("10", "False"),
+    },
     end.signal,
   );
   writer.set(POD, status("True"));
@@ -74,7 +97,11 @@ test("a client that keeps changing a pod's status is corrected every ten seconds
   let shown: Pod = { ...POD, metadata: { ...POD.metadata, resourceVersion: "1" }, status: {} };
   const write = (ready: string) => {
     const metadata = { ...POD.metadata, resourceVersion: String(++version) };
-    shown = { ...POD, metadata, status: { phase: "Running", conditions: [{ type: "Ready", status: ready }] } };
+    shown = {
+      ...POD,
+      metadata,
+      status: { phase: "Running", conditions: [{ type: "Ready", status: ready }] },
+    };
     return shown;
   };
   let writes = 0;
@@ -115,11 +142,21 @@ test("a write removes the kubelet's stale conditions and IPs, and preserves othe
     { random: seededRandom(1), clock: new FakeClock(), log: silentLogger, client, apiPod },
     new AbortController().signal,
   );
-  writer.set(POD, { phase: "Running", podIPs: [{ ip: "10.0.0.2" }], conditions: [condition("Ready")] });
+  writer.set(POD, {
+    phase: "Running",
+    podIPs: [{ ip: "10.0.0.2" }],
+    conditions: [condition("Ready")],
+  });
   await writer.flush("old");
   const conditions = [
     { ...condition("Ready"), reason: null, message: null },
     { type: "PodResizePending", $patch: "delete" },
   ];
-  assert.deepEqual(bodies, [{ phase: "Running", podIPs: [{ ip: "10.0.0.2" }, { ip: "10.0.0.1", $patch: "delete" }], conditions }]);
+  assert.deepEqual(bodies, [
+    {
+      phase: "Running",
+      podIPs: [{ ip: "10.0.0.2" }, { ip: "10.0.0.1", $patch: "delete" }],
+      conditions,
+    },
+  ]);
 });

@@ -1,15 +1,26 @@
 import { isDeepStrictEqual } from "node:util";
 import { isApiError, isNotFound, type PodStatus, Pods } from "@flotilla/api";
-import { Backoff, type Clock, type Logger, type Random, readJson, sleep, type Timer } from "@flotilla/base";
+import {
+  Backoff,
+  type Clock,
+  type Logger,
+  type Random,
+  readJson,
+  sleep,
+  type Timer,
+} from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
 import { DISRUPTION_TARGET, KUBELET_CONDITIONS } from "./conditions.ts";
 
-/** All pods of a node fail together when the API server is down, and must not flood it with retries when it recovers. */
+/**
+ * All pods of a node fail together when the API server is down, and must not flood it with retries
+ * when it recovers.
+ */
 const RETRY = { initialMs: 300, maxMs: 5_000, jitter: 0.5 };
 /**
- * The minimum interval between two corrections of the same pod, as upstream. It prevents a hot loop with a client that keeps overwriting
- * the status.
+ * The minimum interval between two corrections of the same pod, as upstream. It prevents a hot loop
+ * with a client that keeps overwriting the status.
  */
 const CORRECTION_MS = 10_000;
 
@@ -41,8 +52,9 @@ interface Entry {
 }
 
 /**
- * Caches the statuses of this node's pods and syncs them to the API server. Different pods are written concurrently, but each pod has at
- * most one write in flight, which carries its latest status.
+ * Caches the statuses of this node's pods and syncs them to the API server. Different pods are
+ * written concurrently, but each pod has at most one write in flight, which carries its latest
+ * status.
  */
 export class StatusManager {
   private readonly deps: StatusManagerDeps;
@@ -57,13 +69,17 @@ export class StatusManager {
     this.shutdown = shutdown;
   }
 
-  /** Returns a pod's newest status. It contains the conditions that other clients have set, since readiness gates refer to them. */
+  /**
+   * Returns a pod's newest status. It contains the conditions that other clients have set, since
+   * readiness gates refer to them.
+   */
   current(pod: Pod): PodStatus {
     const known = this.entries.get(pod.metadata.uid)?.status;
     const apiStatus = this.deps.apiPod(pod)?.status;
     if (known) return apiStatus ? withUnownedConditions(known, apiStatus) : known;
-    // A static pod may have the same UID as an earlier one if its manifest was changed and then reverted. The mirror pod may still have the
-    // earlier pod's terminal phase, which must not terminate the new one.
+    // A static pod may have the same UID as an earlier one if its manifest was changed and then
+    // reverted. The mirror pod may still have the earlier pod's terminal phase, which must not
+    // terminate the new one.
     if (isStaticPod(pod) && isTerminalPhase(apiStatus?.phase)) return pod.status ?? {};
     return apiStatus ?? pod.status ?? {};
   }
@@ -80,21 +96,27 @@ export class StatusManager {
     this.scheduleWrite(pod.metadata.uid);
   }
 
-  /** Writes all statuses that the API doesn't have yet. It is called when the API or a mirror pod becomes available. */
+  /**
+   * Writes all statuses that the API doesn't have yet. It is called when the API or a mirror pod
+   * becomes available.
+   */
   resync(): void {
     for (const uid of this.entries.keys()) this.scheduleWrite(uid);
   }
 
   /**
-   * Compares a pod from the API with the kubelet's cached status, and rewrites the latter if another client has changed it. For example,
-   * the pods of an unreachable node are marked as unready.
+   * Compares a pod from the API with the kubelet's cached status, and rewrites the latter if
+   * another client has changed it. For example, the pods of an unreachable node are marked as
+   * unready.
    */
   reconcile(uid: string, observed: Pod): void {
     const entry = this.entries.get(uid);
-    // Another client may have changed the status right after the write, whose response is still in flight.
+    // Another client may have changed the status right after the write, whose response is still in
+    // flight.
     if (entry?.writing) entry.seen = observed;
     if (!entry?.written || entry.writing || entry.writtenUid !== observed.metadata.uid) return;
-    if (Number(observed.metadata.resourceVersion) <= Number(entry.version)) return; // caused by the kubelet's last write, or older than that
+    // caused by the kubelet's last write, or older than that
+    if (Number(observed.metadata.resourceVersion) <= Number(entry.version)) return;
     if (statusFingerprint(observed.status) === statusFingerprint(entry.status)) return;
     const { clock } = this.deps;
     const waitMs = entry.correctedMs + CORRECTION_MS - clock.monotonic();
@@ -109,13 +131,15 @@ export class StatusManager {
 
   private correct(uid: string, entry: Entry): void {
     entry.correction = undefined;
-    const now = this.entries.get(uid) === entry && !this.shutdown.aborted && this.deps.apiPod(entry.pod);
+    const now =
+      this.entries.get(uid) === entry && !this.shutdown.aborted && this.deps.apiPod(entry.pod);
     if (now) this.reconcile(uid, now);
   }
 
   /** Resolves when the newest status is written, or if the API doesn't have the pod. */
   async flush(uid: string): Promise<void> {
-    for (let entry = this.entries.get(uid); entry?.writing; entry = this.entries.get(uid)) await entry.writing;
+    for (let entry = this.entries.get(uid); entry?.writing; entry = this.entries.get(uid))
+      await entry.writing;
   }
 
   forget(uid: string): void {
@@ -152,8 +176,14 @@ export class StatusManager {
       const target = this.deps.apiPod(entry.pod);
       if (!target) return; // the mirror pod doesn't exist yet; `resync` is called when it does
       const status = entry.status;
-      const base = entry.writtenUid === target.metadata.uid ? entry.written! : (target.status ?? {});
-      if (isDeepStrictEqual(plain(kubeletOwnedStatus(base, status)), plain(kubeletOwnedStatus(status, status)))) {
+      const base =
+        entry.writtenUid === target.metadata.uid ? entry.written! : (target.status ?? {});
+      if (
+        isDeepStrictEqual(
+          plain(kubeletOwnedStatus(base, status)),
+          plain(kubeletOwnedStatus(status, status)),
+        )
+      ) {
         entry.written = status;
         entry.writtenUid = target.metadata.uid;
         return;
@@ -164,7 +194,10 @@ export class StatusManager {
         entry.writtenUid = target.metadata.uid;
       } catch (error) {
         if (isNotFound(error) || (isOfAnotherPod(error) && !isStaticPod(entry.pod))) return;
-        this.deps.log.warn("could not write pod status", { pod: podKey(entry.pod), error: (error as Error).message });
+        this.deps.log.warn("could not write pod status", {
+          pod: podKey(entry.pod),
+          error: (error as Error).message,
+        });
         await sleep(this.deps.clock, retries.next(""), this.shutdown);
       }
       if (entry.status === entry.written) return;
@@ -177,34 +210,66 @@ export class StatusManager {
         .filter((key) => !(key in status) && !UNOWNED_FIELDS.has(key))
         .map((key) => [key, null]),
     );
-    const conditions = kubeletConditions(status, status).map((condition) => ({ reason: null, message: null, ...condition }));
+    const conditions = kubeletConditions(status, status).map((condition) => ({
+      reason: null,
+      message: null,
+      ...condition,
+    }));
     const lists = {
-      conditions: [...conditions, ...deleteDirectives("type", kubeletConditions(base, status), conditions)],
-      ...(status.podIPs ? { podIPs: [...status.podIPs, ...deleteDirectives("ip", base.podIPs, status.podIPs)] } : {}),
-      ...(status.hostIPs ? { hostIPs: [...status.hostIPs, ...deleteDirectives("ip", base.hostIPs, status.hostIPs)] } : {}),
+      conditions: [
+        ...conditions,
+        ...deleteDirectives("type", kubeletConditions(base, status), conditions),
+      ],
+      ...(status.podIPs
+        ? { podIPs: [...status.podIPs, ...deleteDirectives("ip", base.podIPs, status.podIPs)] }
+        : {}),
+      ...(status.hostIPs
+        ? { hostIPs: [...status.hostIPs, ...deleteDirectives("ip", base.hostIPs, status.hostIPs)] }
+        : {}),
     };
-    const body = { metadata: { uid: target.metadata.uid }, status: { ...removed, ...status, ...lists } };
+    const body = {
+      metadata: { uid: target.metadata.uid },
+      status: { ...removed, ...status, ...lists },
+    };
     const options = { namespace: target.metadata.namespace, subresource: "status" };
-    // This kind of patch merges the lists above, so conditions that another client sets at the same time aren't lost.
-    return this.deps.client!.patch(Pods, target.metadata.name, { type: "strategic", body }, options);
+    // This kind of patch merges the lists above, so conditions that another client sets at the same
+    // time aren't lost.
+    return this.deps.client!.patch(
+      Pods,
+      target.metadata.name,
+      { type: "strategic", body },
+      options,
+    );
   }
 }
 
 /**
- * Whether the API now has another pod of this name. The kubelet may not have observed that yet, if its API server lags behind the others.
- * It stops writing then, because the original pod no longer exists.
+ * Whether the API now has another pod of this name. The kubelet may not have observed that yet, if
+ * its API server lags behind the others. It stops writing then, because the original pod no longer
+ * exists.
  */
 const isOfAnotherPod = (error: unknown): boolean =>
   isApiError(error, "Conflict") ||
-  (isApiError(error, "Invalid") && !!error.status.details?.causes?.some(({ field }) => field === "metadata.uid"));
+  (isApiError(error, "Invalid") &&
+    !!error.status.details?.causes?.some(({ field }) => field === "metadata.uid"));
 
 /** Fields of a pod's status that other clients write. */
-const UNOWNED_FIELDS = new Set(["nominatedNodeName", "resize", "resourceClaimStatuses", "extendedResourceClaimStatus"]);
+const UNOWNED_FIELDS = new Set([
+  "nominatedNodeName",
+  "resize",
+  "resourceClaimStatuses",
+  "extendedResourceClaimStatus",
+]);
 
-/** Returns the kubelet-owned conditions of a status. DISRUPTION_TARGET counts only if the kubelet's `local` status has it. */
+/**
+ * Returns the kubelet-owned conditions of a status. DISRUPTION_TARGET counts only if the kubelet's
+ * `local` status has it.
+ */
 function kubeletConditions({ conditions = [] }: PodStatus, local: PodStatus) {
   const disrupted = local.conditions?.some(({ type }) => type === DISRUPTION_TARGET);
-  return conditions.filter(({ type }) => KUBELET_CONDITIONS.includes(type) || (disrupted && type === DISRUPTION_TARGET));
+  return conditions.filter(
+    ({ type }) => KUBELET_CONDITIONS.includes(type) || (disrupted && type === DISRUPTION_TARGET),
+  );
 }
 
 const kubeletOwnedStatus = (status: PodStatus, local: PodStatus): PodStatus => ({
@@ -215,20 +280,33 @@ const kubeletOwnedStatus = (status: PodStatus, local: PodStatus): PodStatus => (
 /** Adds the conditions of other clients as the API has them. */
 function withUnownedConditions(status: PodStatus, apiStatus: PodStatus): PodStatus {
   const local = kubeletConditions(status, status);
-  const unowned = (apiStatus.conditions ?? []).filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !local.some((o) => o.type === c.type));
+  const unowned = (apiStatus.conditions ?? []).filter(
+    (c) => !KUBELET_CONDITIONS.includes(c.type) && !local.some((o) => o.type === c.type),
+  );
   return { ...status, conditions: [...local, ...unowned] };
 }
 
-/** Returns the strategic merge patch directives that delete the removed items of a list. `key` is the merge key. */
+/**
+ * Returns the strategic merge patch directives that delete the removed items of a list. `key` is
+ * the merge key.
+ */
 const deleteDirectives = <K extends string>(
   key: K,
   before: readonly { [key in K]?: string }[] = [],
   now: readonly { [key in K]?: string }[],
-) => before.filter((old) => !now.some((item) => item[key] === old[key])).map((old) => ({ [key]: old[key], $patch: "delete" }));
+) =>
+  before
+    .filter((old) => !now.some((item) => item[key] === old[key]))
+    .map((old) => ({ [key]: old[key], $patch: "delete" }));
 
-/** Returns a fingerprint of the status fields that matter to other clients. The API server may normalize other fields. */
+/**
+ * Returns a fingerprint of the status fields that matter to other clients. The API server may
+ * normalize other fields.
+ */
 function statusFingerprint(status: PodStatus | undefined): string {
-  const conditions = (status?.conditions ?? []).filter((c) => KUBELET_CONDITIONS.includes(c.type)).map((c) => `${c.type}=${c.status}`);
+  const conditions = (status?.conditions ?? [])
+    .filter((c) => KUBELET_CONDITIONS.includes(c.type))
+    .map((c) => `${c.type}=${c.status}`);
   return [status?.phase, ...conditions.sort()].join(" ");
 }
 

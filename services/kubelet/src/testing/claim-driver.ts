@@ -10,20 +10,33 @@ import { RegistrationService } from "@flotilla/rpc/plugin-registration";
  * @param instance distinguishes several instances of the driver
  * @param fails returns why a claim can't be prepared or unprepared now, or "" if it can
  */
-export async function startClaimDriver(root: string, name: string, fails: (call: string) => string = () => "", instance = "") {
+export async function startClaimDriver(
+  root: string,
+  name: string,
+  fails: (call: string) => string = () => "",
+  instance = "",
+) {
   const calls: string[] = [];
   const handler = (call: string, claims: Claim[], devices: Device[]) => {
     const error = fails(call);
     if (!error) calls.push(...claims.map((claim) => `${call} ${claim.name}`));
     return { claims: Object.fromEntries(claims.map(({ uid }) => [uid, { devices, error }])) };
   };
-  const device = { requestNames: ["one"], poolName: "n1", deviceName: "gpu-0", cdiDeviceIds: [`${name}/gpu=gpu-0`] };
+  const device = {
+    requestNames: ["one"],
+    poolName: "n1",
+    deviceName: "gpu-0",
+    cdiDeviceIds: [`${name}/gpu=gpu-0`],
+  };
   const driver = {
     nodePrepareResources: ({ claims }: { claims: Claim[] }) => handler("prepare", claims, [device]),
     nodeUnprepareResources: ({ claims }: { claims: Claim[] }) => handler("unprepare", claims, []),
   };
   const watchers = new Set<ResponseStream<any>>();
-  const health = { nodeWatchResources: (_request: object, replies: ResponseStream<any>) => void watchers.add(replies) };
+  const health = {
+    nodeWatchResources: (_request: object, replies: ResponseStream<any>) =>
+      void watchers.add(replies),
+  };
   const dir = join(root, "plugins_registry");
   mkdirSync(dir, { recursive: true });
   const socket = join(dir, `${name}${instance}-reg.sock`);
@@ -42,7 +55,11 @@ export async function startClaimDriver(root: string, name: string, fails: (call:
   };
   const server = await startServer({
     address: `unix://${socket}`,
-    services: [bind(DRAPluginService, driver), bind(DRAResourceHealthService, health), bind(RegistrationService, registration)],
+    services: [
+      bind(DRAPluginService, driver),
+      bind(DRAResourceHealthService, health),
+      bind(RegistrationService, registration),
+    ],
   });
   return {
     calls,
@@ -50,7 +67,9 @@ export async function startClaimDriver(root: string, name: string, fails: (call:
     /** Reports the device's health to the kubelet. */
     report(health: HealthStatus, message: string) {
       const device = { poolName: "n1", deviceName: "gpu-0" };
-      const devices = [{ device, health, message, lastUpdatedTime: 0, healthCheckTimeoutSeconds: 0 }];
+      const devices = [
+        { device, health, message, lastUpdatedTime: 0, healthCheckTimeoutSeconds: 0 },
+      ];
       for (const watcher of watchers) watcher.send({ devices });
     },
     async stop() {

@@ -16,7 +16,10 @@ export interface DriverOptions {
   before?(call: string): void;
 }
 
-/** Starts a minimal storage driver. Each of its volumes is a directory with a file that contains the volume's ID. */
+/**
+ * Starts a minimal storage driver. Each of its volumes is a directory with a file that contains the
+ * volume's ID.
+ */
 export async function startCsiDriver(root: string, name: string, options: DriverOptions = {}) {
   const calls: string[] = [];
   const requests: any[] = [];
@@ -35,14 +38,22 @@ export async function startCsiDriver(root: string, name: string, options: Driver
         throw new RpcError(code, message);
       }
     };
-  const real = (path: string) => (options.kubeletDirectory ? path.replace(options.kubeletDirectory, root) : path);
+  const real = (path: string) =>
+    options.kubeletDirectory ? path.replace(options.kubeletDirectory, root) : path;
   const node = nodeCalls(name, options, handler, real);
   const dir = join(root, "plugins_registry");
   mkdirSync(dir, { recursive: true });
   const socket = join(dir, `${name}-reg.sock`);
-  const endpoint = options.kubeletDirectory ? socket.replace(root, options.kubeletDirectory) : socket;
+  const endpoint = options.kubeletDirectory
+    ? socket.replace(root, options.kubeletDirectory)
+    : socket;
   const registration = {
-    getInfo: handler("register", () => ({ type: "CSIPlugin", name, endpoint, supportedVersions: options.versions ?? ["1.0.0"] })),
+    getInfo: handler("register", () => ({
+      type: "CSIPlugin",
+      name,
+      endpoint,
+      supportedVersions: options.versions ?? ["1.0.0"],
+    })),
     notifyRegistrationStatus: handler("status", (status) => {
       statuses.push(status);
       return {};
@@ -65,7 +76,12 @@ export async function startCsiDriver(root: string, name: string, options: Driver
 
 type HandlerFactory = (call: string, reply?: (request: any) => object) => (request: any) => any;
 
-function nodeCalls(name: string, options: DriverOptions, handler: HandlerFactory, real: (path: string) => string) {
+function nodeCalls(
+  name: string,
+  options: DriverOptions,
+  handler: HandlerFactory,
+  real: (path: string) => string,
+) {
   const capability = (type: number) => ({ type: { $case: "rpc", value: { type } } });
   return {
     nodeGetInfo: handler("info", () => ({
@@ -73,7 +89,9 @@ function nodeCalls(name: string, options: DriverOptions, handler: HandlerFactory
       maxVolumesPerNode: options.maxVolumes ?? 0,
       accessibleTopology: options.topology && { segments: options.topology },
     })),
-    nodeGetCapabilities: handler("capabilities", () => ({ capabilities: [capability(1), ...(options.expands ? [capability(3)] : [])] })),
+    nodeGetCapabilities: handler("capabilities", () => ({
+      capabilities: [capability(1), ...(options.expands ? [capability(3)] : [])],
+    })),
     nodeStageVolume: handler("stage"),
     nodeUnstageVolume: handler("unstage"),
     nodePublishVolume: handler("publish", ({ targetPath, volumeId }) => {
@@ -81,7 +99,9 @@ function nodeCalls(name: string, options: DriverOptions, handler: HandlerFactory
       writeFileSync(join(real(targetPath), "name"), volumeId);
       return {};
     }),
-    nodeExpandVolume: handler("expand", ({ capacityRange }) => ({ capacityBytes: capacityRange.requiredBytes })),
+    nodeExpandVolume: handler("expand", ({ capacityRange }) => ({
+      capacityBytes: capacityRange.requiredBytes,
+    })),
     nodeUnpublishVolume: handler("unpublish", ({ targetPath }) => {
       rmSync(real(targetPath), { recursive: true, force: true });
       return {};

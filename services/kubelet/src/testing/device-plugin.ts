@@ -3,19 +3,38 @@ import { bind, Channel, type ResponseStream, type RunningServer, startServer } f
 import { DevicePluginService, RegistrationService } from "@flotilla/rpc/device-plugin";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 
-/** Starts a minimal device plugin. Each device adds a variable, a mount, a device file and an annotation to its container. */
-export async function startDevicePlugin(dir: string, resourceName: string, devices: Record<string, string>) {
+/**
+ * Starts a minimal device plugin. Each device adds a variable, a mount, a device file and an
+ * annotation to its container.
+ */
+export async function startDevicePlugin(
+  dir: string,
+  resourceName: string,
+  devices: Record<string, string>,
+) {
   const calls: string[] = [];
   const watchers = new Set<ResponseStream<any>>();
-  const list = () => ({ devices: Object.entries(devices).map(([ID, health]) => ({ ID, health, topology: undefined })) });
+  const list = () => ({
+    devices: Object.entries(devices).map(([ID, health]) => ({ ID, health, topology: undefined })),
+  });
   const handlers = {
-    getDevicePluginOptions: () => ({ preStartRequired: true, getPreferredAllocationAvailable: true }),
+    getDevicePluginOptions: () => ({
+      preStartRequired: true,
+      getPreferredAllocationAvailable: true,
+    }),
     listAndWatch(_request: object, replies: ResponseStream<any>) {
       watchers.add(replies);
       replies.send(list());
     },
     getPreferredAllocation: ({ containerRequests: [r] }: any) => ({
-      containerResponses: [{ deviceIDs: [...r.mustIncludeDeviceIDs, ...[...r.availableDeviceIDs].reverse()].slice(0, r.allocationSize) }],
+      containerResponses: [
+        {
+          deviceIDs: [...r.mustIncludeDeviceIDs, ...[...r.availableDeviceIDs].reverse()].slice(
+            0,
+            r.allocationSize,
+          ),
+        },
+      ],
     }),
     allocate: ({ containerRequests: [{ devicesIDs }] }: any) => {
       calls.push(`allocate ${devicesIDs}`);
@@ -25,7 +44,13 @@ export async function startDevicePlugin(dir: string, resourceName: string, devic
           {
             envs: { VISIBLE_DEVICES: ids },
             mounts: [{ containerPath: "/driver", hostPath: "/tmp", readOnly: true }],
-            devices: [{ containerPath: `/dev/toy-${devicesIDs[0]}`, hostPath: "/dev/null", permissions: "rw" }],
+            devices: [
+              {
+                containerPath: `/dev/toy-${devicesIDs[0]}`,
+                hostPath: "/dev/null",
+                permissions: "rw",
+              },
+            ],
             annotations: { "example.com/devices": ids },
           },
         ],
@@ -46,7 +71,12 @@ export async function startDevicePlugin(dir: string, resourceName: string, devic
     register(version = "v1beta1"): Promise<void> {
       const kubelet = new Channel(`unix://${join(dir, "kubelet.sock")}`, { clock: realClock });
       const options = { preStartRequired: true, getPreferredAllocationAvailable: true };
-      const registered = kubelet.call(RegistrationService.register, { version, endpoint, resourceName, options });
+      const registered = kubelet.call(RegistrationService.register, {
+        version,
+        endpoint,
+        resourceName,
+        options,
+      });
       return registered.then(() => {}).finally(() => kubelet.close());
     },
     set(id: string, health: string): void {

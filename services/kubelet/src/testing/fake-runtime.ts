@@ -41,16 +41,21 @@ export class FakeRuntime implements Runtime {
   private serial = 0;
   /** Whether the runtime reports events of containers, as newer ones do. */
   hasEvents = false;
-  private readonly watchers = new Set<{ onEvent: (event: cri.ContainerEventResponse) => void; fail: (error: RpcError) => void }>();
+  private readonly watchers = new Set<{
+    onEvent: (event: cri.ContainerEventResponse) => void;
+    fail: (error: RpcError) => void;
+  }>();
 
   watchContainers(onEvent: (event: cri.ContainerEventResponse) => void): Promise<never> {
-    if (!this.hasEvents) return Promise.reject(new RpcError(Code.UNIMPLEMENTED, "unknown method GetContainerEvents"));
+    if (!this.hasEvents)
+      return Promise.reject(new RpcError(Code.UNIMPLEMENTED, "unknown method GetContainerEvents"));
     return new Promise((_, fail) => this.watchers.add({ onEvent, fail }));
   }
 
   /** Breaks all event streams, as a runtime restart does. */
   breakEvents(): void {
-    for (const watcher of this.watchers) watcher.fail(new RpcError(Code.UNAVAILABLE, "the connection is broken"));
+    for (const watcher of this.watchers)
+      watcher.fail(new RpcError(Code.UNAVAILABLE, "the connection is broken"));
     this.watchers.clear();
   }
 
@@ -59,7 +64,11 @@ export class FakeRuntime implements Runtime {
   status = async () =>
     cri.StatusResponse.create({
       status: {
-        conditions: [{ type: "RuntimeReady", status: true }, { type: "NetworkReady", status: true }, ...this.moreConditions],
+        conditions: [
+          { type: "RuntimeReady", status: true },
+          { type: "NetworkReady", status: true },
+          ...this.moreConditions,
+        ],
       },
     });
 
@@ -67,7 +76,8 @@ export class FakeRuntime implements Runtime {
     this.calls.push(`run ${config.metadata?.name}`);
     if (this.failSandbox) throw new RpcError(Code.UNKNOWN, this.failSandbox);
     const id = `s${++this.serial}`;
-    const hostNetwork = config.linux?.securityContext?.namespaceOptions?.network === cri.NamespaceMode.NODE;
+    const hostNetwork =
+      config.linux?.securityContext?.namespaceOptions?.network === cri.NamespaceMode.NODE;
     const ip = hostNetwork ? "" : `10.244.0.${this.serial}`;
     this.sandboxes.set(id, { id, config, handler, ready: true, createdAtMs: Date.now(), ip });
     return id;
@@ -92,10 +102,15 @@ export class FakeRuntime implements Runtime {
   }
 
   listPodSandboxes = async (labels: Record<string, string> = {}) =>
-    [...this.sandboxes.values()].filter((s) => matches(s.config.labels, labels)).map((s) => cri.PodSandbox.create(this.sandbox(s)));
+    [...this.sandboxes.values()]
+      .filter((s) => matches(s.config.labels, labels))
+      .map((s) => cri.PodSandbox.create(this.sandbox(s)));
 
   private sandbox(s: FakeSandbox) {
-    const { READY, NOTREADY } = { READY: cri.PodSandboxState.SANDBOX_READY, NOTREADY: cri.PodSandboxState.SANDBOX_NOTREADY };
+    const { READY, NOTREADY } = {
+      READY: cri.PodSandboxState.SANDBOX_READY,
+      NOTREADY: cri.PodSandboxState.SANDBOX_NOTREADY,
+    };
     return {
       id: s.id,
       metadata: s.config.metadata,
@@ -125,7 +140,8 @@ export class FakeRuntime implements Runtime {
   async startContainer(id: string): Promise<void> {
     const c = this.containers.get(id)!;
     this.calls.push(`start ${c.config.metadata!.name}`);
-    if (c.config.command[0] === "/missing") throw new RpcError(Code.UNKNOWN, 'exec: "/missing": no such file or directory');
+    if (c.config.command[0] === "/missing")
+      throw new RpcError(Code.UNKNOWN, 'exec: "/missing": no such file or directory');
     c.state = cri.ContainerState.CONTAINER_RUNNING;
     c.startedAtMs = Date.now();
     const code = this.exits.get(c.config.metadata!.name);
@@ -143,16 +159,24 @@ export class FakeRuntime implements Runtime {
   exit(id: string, code: number): void {
     const c = this.containers.get(id)!;
     if (c.state !== cri.ContainerState.CONTAINER_RUNNING) return;
-    Object.assign(c, { state: cri.ContainerState.CONTAINER_EXITED, exitCode: code, finishedAtMs: Date.now() });
+    Object.assign(c, {
+      state: cri.ContainerState.CONTAINER_EXITED,
+      exitCode: code,
+      finishedAtMs: Date.now(),
+    });
     const containerEventType = cri.ContainerEventType.CONTAINER_STOPPED_EVENT;
-    for (const { onEvent } of this.watchers) onEvent(cri.ContainerEventResponse.create({ containerId: id, containerEventType }));
+    for (const { onEvent } of this.watchers)
+      onEvent(cri.ContainerEventResponse.create({ containerId: id, containerEventType }));
   }
 
   byName(name: string): FakeContainer | undefined {
     return [...this.containers.values()].filter((c) => c.config.metadata!.name === name).at(-1);
   }
 
-  async updatePodSandboxResources(id: string, resources: cri.LinuxContainerResources): Promise<void> {
+  async updatePodSandboxResources(
+    id: string,
+    resources: cri.LinuxContainerResources,
+  ): Promise<void> {
     const linux = this.sandboxes.get(id)?.config.linux;
     // Our runtimes only create a cgroup for a pod that starts with resources.
     if (!linux?.resources) throw new RpcError(Code.UNIMPLEMENTED, "the pod has no cgroup");
@@ -163,11 +187,14 @@ export class FakeRuntime implements Runtime {
   async updateContainerResources(id: string, linux: cri.LinuxContainerResources): Promise<void> {
     const c = this.containers.get(id);
     if (!c) throw NOT_FOUND;
-    this.calls.push(`update ${c.config.metadata!.name} ${linux.cpuQuota} ${linux.memoryLimitInBytes}`);
+    this.calls.push(
+      `update ${c.config.metadata!.name} ${linux.cpuQuota} ${linux.memoryLimitInBytes}`,
+    );
   }
 
   removeContainer = async (id: string) => void this.containers.delete(id);
-  reopenContainerLog = async (id: string) => void this.calls.push(`reopen log of ${this.containers.get(id)!.config.metadata!.name}`);
+  reopenContainerLog = async (id: string) =>
+    void this.calls.push(`reopen log of ${this.containers.get(id)!.config.metadata!.name}`);
   removeImage = async (id: string) => void this.images.delete(id);
 
   listContainers = async (labels: Record<string, string> = {}) =>
@@ -228,7 +255,9 @@ export class FakeRuntime implements Runtime {
   stats: cri.ContainerStats[] | undefined;
   listContainerStats = async () =>
     this.stats ??
-    [...this.containers.values()].filter((c) => c.state === cri.ContainerState.CONTAINER_RUNNING).map((c) => this.statsOf(c, 0));
+    [...this.containers.values()]
+      .filter((c) => c.state === cri.ContainerState.CONTAINER_RUNNING)
+      .map((c) => this.statsOf(c, 0));
   containerStats = async (id: string) => {
     const c = this.containers.get(id);
     return c && this.statsOf(c, this.layers.get(c.config.metadata!.name) ?? 0);
@@ -244,8 +273,11 @@ export class FakeRuntime implements Runtime {
   }
 
   imageStatus = async (image: string) =>
-    this.images.has(image) ? cri.Image.create({ id: image, repoTags: [image], size: 1000 }) : undefined;
-  listImages = async () => [...this.images].map((i) => cri.Image.create({ id: i, repoTags: [i], size: 1000 }));
+    this.images.has(image)
+      ? cri.Image.create({ id: image, repoTags: [image], size: 1000 })
+      : undefined;
+  listImages = async () =>
+    [...this.images].map((i) => cri.Image.create({ id: i, repoTags: [i], size: 1000 }));
 
   async pullImage(request: cri.PullImageRequest, signal?: AbortSignal): Promise<string> {
     const image = request.image!.image;

@@ -1,7 +1,15 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Event, Events, type Node, Nodes, type PodSpec, Pods, podQosClass } from "@flotilla/api";
+import {
+  type Event,
+  Events,
+  type Node,
+  Nodes,
+  type PodSpec,
+  Pods,
+  podQosClass,
+} from "@flotilla/api";
 import { type Logger, seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
@@ -36,7 +44,13 @@ export async function startHarness(options: HarnessOptions = {}) {
   };
   const informers = createInformerFactory({ ...deps, client: api });
   const kubelet = await createKubelet(
-    { ...deps, zPages: new ZPages(systemClock, "kubelet", {}), runtime, exec: options.exec ?? recorded, api: { client: api, informers } },
+    {
+      ...deps,
+      zPages: new ZPages(systemClock, "kubelet", {}),
+      runtime,
+      exec: options.exec ?? recorded,
+      api: { client: api, informers },
+    },
     { ...config(root), ...options.config },
   );
   return {
@@ -45,7 +59,8 @@ export async function startHarness(options: HarnessOptions = {}) {
     api,
     kubelet,
     commands,
-    pod: (name: string, namespace = "default") => api.all(Pods).find((p) => p.metadata.name === name && p.metadata.namespace === namespace),
+    pod: (name: string, namespace = "default") =>
+      api.all(Pods).find((p) => p.metadata.name === name && p.metadata.namespace === namespace),
     node: (): Node | undefined => api.all(Nodes).find((n) => n.metadata.name === NODE),
     events: (reason: string): Event[] => api.all(Events).filter((e) => e.reason === reason),
     async stop(keep = false) {
@@ -121,7 +136,8 @@ export function makePod(name: string, changes: Partial<PodSpec> = {}): Pod {
     kind: "Pod",
     metadata: { name, namespace: "default", uid: `uid-${name}`, labels: { app: name } },
     spec,
-    // The API server has set the class when the pod was created, and rejects a status with another one.
+    // The API server has set the class when the pod was created, and rejects a status with another
+    // one.
     status: { phase: "Pending", qosClass: podQosClass(spec) },
   };
 }

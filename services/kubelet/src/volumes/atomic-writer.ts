@@ -1,4 +1,17 @@
-import { chmod, chown, lchown, mkdir, readdir, readFile, readlink, rename, rm, symlink, unlink, writeFile } from "node:fs/promises";
+import {
+  chmod,
+  chown,
+  lchown,
+  mkdir,
+  readdir,
+  readFile,
+  readlink,
+  rename,
+  rm,
+  symlink,
+  unlink,
+  writeFile,
+} from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
 
@@ -10,17 +23,24 @@ export interface FileEntry {
 
 const DATA = "..data";
 
-/** Returns the name of the directory with the present files, or undefined if none were written yet. */
-const currentDataDir = (directory: string): Promise<string | undefined> => readlink(join(directory, DATA)).catch(undefinedIfMissing);
-
-/** Whether a symlink target is a directory that `writeAtomically` has created. Nothing else may be deleted. */
-const isVersion = (name: string): boolean => /^\.\.[^/]+$/.test(name);
-
-export const hasFiles = async (directory: string): Promise<boolean> => (await currentDataDir(directory)) !== undefined;
+/**
+ * Returns the name of the directory with the present files, or undefined if none were written yet.
+ */
+const currentDataDir = (directory: string): Promise<string | undefined> =>
+  readlink(join(directory, DATA)).catch(undefinedIfMissing);
 
 /**
- * Writes a set of files so that readers see either all old or all new ones. The files are in a timestamped directory, and a single rename
- * replaces the symlink to it:
+ * Whether a symlink target is a directory that `writeAtomically` has created. Nothing else may be
+ * deleted.
+ */
+const isVersion = (name: string): boolean => /^\.\.[^/]+$/.test(name);
+
+export const hasFiles = async (directory: string): Promise<boolean> =>
+  (await currentDataDir(directory)) !== undefined;
+
+/**
+ * Writes a set of files so that readers see either all old or all new ones. The files are in a
+ * timestamped directory, and a single rename replaces the symlink to it:
  *
  *   ..2026_01_01_12_00_00.7/config.yaml   the file
  *   ..data -> ..2026_01_01_12_00_00.7     replaced by one rename
@@ -46,7 +66,8 @@ export async function writeAtomically(
   const newDataDir = `..${version}`;
   await rm(join(directory, newDataDir), { recursive: true, force: true });
   await mkdir(join(directory, newDataDir), { mode: 0o755 });
-  for (const [path, entry] of files) await writeEntry(join(directory, newDataDir, path), entry, gid);
+  for (const [path, entry] of files)
+    await writeEntry(join(directory, newDataDir, path), entry, gid);
   const next = join(directory, "..data_tmp");
   await unlink(next).catch(undefinedIfMissing);
   await symlink(newDataDir, next);
@@ -66,8 +87,14 @@ async function writeEntry(path: string, entry: FileEntry, gid: number | undefine
   if (gid !== undefined || entry.uid !== undefined) await chown(path, entry.uid ?? 0, gid ?? 0);
 }
 
-async function linkNames(directory: string, names: Set<string>, gid: number | undefined): Promise<void> {
-  const entries = (await readdir(directory, { withFileTypes: true })).filter(({ name }) => !name.startsWith(".."));
+async function linkNames(
+  directory: string,
+  names: Set<string>,
+  gid: number | undefined,
+): Promise<void> {
+  const entries = (await readdir(directory, { withFileTypes: true })).filter(
+    ({ name }) => !name.startsWith(".."),
+  );
   const existing = new Set(entries.map(({ name }) => name));
   for (const name of names) {
     if (existing.has(name)) continue;
@@ -75,14 +102,23 @@ async function linkNames(directory: string, names: Set<string>, gid: number | un
     if (gid !== undefined) await lchown(join(directory, name), 0, gid);
   }
   // Anything that isn't a symlink is the mount point of another volume.
-  for (const entry of entries) if (entry.isSymbolicLink() && !names.has(entry.name)) await unlink(join(directory, entry.name));
+  for (const entry of entries)
+    if (entry.isSymbolicLink() && !names.has(entry.name)) await unlink(join(directory, entry.name));
 }
 
-async function hasSameFiles(directory: string, files: ReadonlyMap<string, FileEntry>): Promise<boolean> {
-  const existing = (await readdir(directory, { recursive: true, withFileTypes: true }).catch(undefinedIfMissing)) ?? [];
+async function hasSameFiles(
+  directory: string,
+  files: ReadonlyMap<string, FileEntry>,
+): Promise<boolean> {
+  const existing =
+    (await readdir(directory, { recursive: true, withFileTypes: true }).catch(
+      undefinedIfMissing,
+    )) ?? [];
   if (existing.filter((e) => e.isFile()).length !== files.size) return false;
   for (const [path, entry] of files) {
-    const data = await readFile(join(directory, path)).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "EACCES"));
+    const data = await readFile(join(directory, path)).catch(
+      ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "EACCES"),
+    );
     if (!data?.equals(entry.data)) return false;
   }
   return true;

@@ -1,8 +1,19 @@
-// Mounts a container's volumes through faultfs, a FUSE file system that injects disk faults (docs/design/disk-faults.md).
+// Mounts a container's volumes through faultfs, a FUSE file system that injects disk faults
+// (docs/design/disk-faults.md).
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, open, readdir, readFile, realpath, rm, stat, statfs, symlink } from "node:fs/promises";
+import {
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  realpath,
+  rm,
+  stat,
+  statfs,
+  symlink,
+} from "node:fs/promises";
 import { join, posix } from "node:path";
 import { createInterface } from "node:readline";
 import type { Container } from "@flotilla/api";
@@ -17,14 +28,18 @@ import { podDirectory } from "./plan.ts";
 /** Lists the mount paths whose volumes are prepared for disk faults, separated by commas. */
 const ANNOTATION = "flotilla.dev/disk-faults";
 /**
- * A fault requests the same with a file `faultfs.FAULT_ID` in the kubelet's root directory, which the node agent writes
- * (cluster/node-agent/src/faults/volume-fault.ts). Its first line is the Unix time in milliseconds at which it expires, and each
- * other one is `NAMESPACE/POD/CONTAINER:MOUNT_PATH`.
+ * A fault requests the same with a file `faultfs.FAULT_ID` in the kubelet's root directory, which
+ * the node agent writes (cluster/node-agent/src/faults/volume-fault.ts). Its first line is the Unix
+ * time in milliseconds at which it expires, and each other one is
+ * `NAMESPACE/POD/CONTAINER:MOUNT_PATH`.
  */
 const REQUEST_PREFIX = "faultfs.";
 /** One thread waits for requests, and the others run fsync. */
 const THREADS = "8";
-/** Each prepared volume has a process outside of its pod's limits, and any pod may have the annotation. */
+/**
+ * Each prepared volume has a process outside of its pod's limits, and any pod may have the
+ * annotation.
+ */
 const MAX_MOUNTS = { pod: 8, node: 32 };
 const MOUNT_POINT = /\/faultfs\/[^/]+\/\d+\/mount$/;
 
@@ -38,9 +53,10 @@ export interface FaultFsDeps {
 const normalize = (path: string): string => posix.resolve("/", path.trim());
 
 /**
- * Owns the directories `pods/UID/faultfs/CONTAINER/INDEX`, each with the mount point `mount`, the symlink `source`, the control socket
- * and a log. A faultfs process outlives both its container and the kubelet, so that a fault continues when they restart. It exits once it
- * is unmounted with the pod's other volumes.
+ * Owns the directories `pods/UID/faultfs/CONTAINER/INDEX`, each with the mount point `mount`, the
+ * symlink `source`, the control socket and a log. A faultfs process outlives both its container and
+ * the kubelet, so that a fault continues when they restart. It exits once it is unmounted with the
+ * pod's other volumes.
  */
 export class FaultFs {
   private readonly root: string;
@@ -53,14 +69,27 @@ export class FaultFs {
   }
 
   /**
-   * Returns the path from which a container that is about to start gets a volume, or undefined if it needs no faultfs.
+   * Returns the path from which a container that is about to start gets a volume, or undefined if
+   * it needs no faultfs.
    * @param source the volume's directory
-   * @param mustCheck whether a container could have put a symlink into that path, which faultfs then rejects
+   * @param mustCheck whether a container could have put a symlink into that path, which faultfs
+   *   then rejects
    * @throws StartError
    */
-  async mount(pod: Pod, container: Container, mount: VolumeMount, source: string, mustCheck: boolean): Promise<string | undefined> {
+  async mount(
+    pod: Pod,
+    container: Container,
+    mount: VolumeMount,
+    source: string,
+    mustCheck: boolean,
+  ): Promise<string | undefined> {
     const index = String(container.volumeMounts?.indexOf(mount));
-    const directory = join(podDirectory(this.root, pod.metadata.uid), "faultfs", container.name, index);
+    const directory = join(
+      podDirectory(this.root, pod.metadata.uid),
+      "faultfs",
+      container.name,
+      index,
+    );
     const target = join(directory, "mount");
     const hasDirectory = (await readdir(directory).catch(undefinedIfMissing)) !== undefined;
     const isWanted = await this.isWanted(pod, container, normalize(mount.mountPath));
@@ -72,7 +101,11 @@ export class FaultFs {
     try {
       requireFewer(MAX_MOUNTS.pod, "a pod", podDirectory(this.root, pod.metadata.uid));
       requireFewer(MAX_MOUNTS.node, "a node", join(this.root, "pods"));
-      await this.start(directory, mustCheck ? source : await realpath(source), normalize(mount.mountPath));
+      await this.start(
+        directory,
+        mustCheck ? source : await realpath(source),
+        normalize(mount.mountPath),
+      );
       return target;
     } catch (error) {
       const message = `failed to prepare volume "${mount.name}" for disk faults: ${formatError(error)}`;
@@ -80,13 +113,25 @@ export class FaultFs {
     }
   }
 
-  private async isWanted({ metadata, spec }: Pod, container: Container, mountPath: string): Promise<boolean> {
+  private async isWanted(
+    { metadata, spec }: Pod,
+    container: Container,
+    mountPath: string,
+  ): Promise<boolean> {
     const annotated = metadata.annotations?.[ANNOTATION]?.split(",").map(normalize) ?? [];
-    if (annotated.includes(mountPath) && spec.containers.some(({ name }) => name === container.name)) return true;
+    if (
+      annotated.includes(mountPath) &&
+      spec.containers.some(({ name }) => name === container.name)
+    )
+      return true;
     const files = (await readdir(this.root).catch(undefinedIfMissing)) ?? [];
     for (const file of files.filter((name) => name.startsWith(REQUEST_PREFIX))) {
-      const [expiresMs, ...mounts] = (await readFile(join(this.root, file), "utf8").catch(undefinedIfMissing))?.split("\n") ?? [];
-      const isListed = mounts.includes(`${metadata.namespace}/${metadata.name}/${container.name}:${mountPath}`);
+      const [expiresMs, ...mounts] =
+        (await readFile(join(this.root, file), "utf8").catch(undefinedIfMissing))?.split("\n") ??
+        [];
+      const isListed = mounts.includes(
+        `${metadata.namespace}/${metadata.name}/${container.name}:${mountPath}`,
+      );
       if (isListed && this.deps.clock.now() < Number(expiresMs)) return true;
     }
     return false;
@@ -94,18 +139,28 @@ export class FaultFs {
 
   private async start(directory: string, source: string, mountPath: string): Promise<void> {
     const { program } = this.deps;
-    if (!program) throw new Error("this node has no faultfs; with the Docker runtime, it needs node disks");
+    if (!program)
+      throw new Error("this node has no faultfs; with the Docker runtime, it needs node disks");
     await mkdir(join(directory, "mount"), { recursive: true, mode: 0o700 });
     await rm(join(directory, "source"), { force: true });
     await symlink(source, join(directory, "source"));
     await using log = await open(join(directory, "log"), "w");
     // The paths are relative, because that of a socket may only have 107 bytes.
-    const flags = [`--source=${source}`, "--target=mount", "--socket=control.sock", `--container-path=${mountPath}`];
-    const child = spawn("env", [`UV_THREADPOOL_SIZE=${THREADS}`, process.execPath, ...process.execArgv, program, ...flags], {
-      cwd: directory,
-      detached: true,
-      stdio: ["ignore", "pipe", log.fd],
-    });
+    const flags = [
+      `--source=${source}`,
+      "--target=mount",
+      "--socket=control.sock",
+      `--container-path=${mountPath}`,
+    ];
+    const child = spawn(
+      "env",
+      [`UV_THREADPOOL_SIZE=${THREADS}`, process.execPath, ...process.execArgv, program, ...flags],
+      {
+        cwd: directory,
+        detached: true,
+        stdio: ["ignore", "pipe", log.fd],
+      },
+    );
     await once(child, "spawn");
     child.unref();
     let problem = "faultfs exited unexpectedly";
@@ -115,10 +170,16 @@ export class FaultFs {
   }
 }
 
-/** A mount is left behind if its process is killed, and the directory of a subPath may have been replaced. */
+/**
+ * A mount is left behind if its process is killed, and the directory of a subPath may have been
+ * replaced.
+ */
 async function isServing(target: string, source: string): Promise<boolean> {
   if (!(await statfs(target).catch(ignoreErrorCodes("ENOTCONN", "ECONNABORTED")))) return false;
-  const [served, wanted] = await Promise.all([stat(target, { bigint: true }), stat(source, { bigint: true })]);
+  const [served, wanted] = await Promise.all([
+    stat(target, { bigint: true }),
+    stat(source, { bigint: true }),
+  ]);
   return served.ino === wanted.ino;
 }
 

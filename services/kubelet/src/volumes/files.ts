@@ -2,7 +2,13 @@ import type { ConfigMap, Secret } from "@flotilla/api";
 import { availableTo, fieldValue, type PodAddresses, resourceValue } from "../env/fields.ts";
 import type { ObjectSource } from "../env/resolve.ts";
 import { formatError } from "../errors.ts";
-import { ephemeralContainers, initContainers, mainContainers, type Pod, type Volume } from "../pods/pod.ts";
+import {
+  ephemeralContainers,
+  initContainers,
+  mainContainers,
+  type Pod,
+  type Volume,
+} from "../pods/pod.ts";
 import type { FileEntry } from "./atomic-writer.ts";
 import { safeRelative } from "./plan.ts";
 
@@ -17,8 +23,15 @@ type Items = { key: string; path: string; mode?: number }[] | undefined;
 type DownwardItems = NonNullable<NonNullable<Volume["downwardAPI"]>["items"]>;
 type Projection = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number];
 
-/** Returns the current files of a configMap, secret, downwardAPI or projected volume. @throws Error that names what is missing */
-export async function volumeFiles(pod: Pod, volume: Volume, sources: FileSources): Promise<Map<string, FileEntry>> {
+/**
+ * Returns the current files of a configMap, secret, downwardAPI or projected volume.
+ * @throws Error that names what is missing
+ */
+export async function volumeFiles(
+  pod: Pod,
+  volume: Volume,
+  sources: FileSources,
+): Promise<Map<string, FileEntry>> {
   const files = new Map<string, FileEntry>();
   const namespace = pod.metadata.namespace;
   if (volume.configMap) {
@@ -28,14 +41,23 @@ export async function volumeFiles(pod: Pod, volume: Volume, sources: FileSources
     const { secretName = "", items, optional, defaultMode } = volume.secret;
     await addSecret(files, namespace, secretName, items, optional, defaultMode, sources);
   } else if (volume.downwardAPI) {
-    addDownward(files, pod, volume.downwardAPI.items ?? [], volume.downwardAPI.defaultMode, sources);
+    addDownward(
+      files,
+      pod,
+      volume.downwardAPI.items ?? [],
+      volume.downwardAPI.defaultMode,
+      sources,
+    );
   } else {
     // All sources are tried, so that one event names everything that is missing.
     const errors: unknown[] = [];
     for (const source of volume.projected?.sources ?? []) {
-      await addProjection(files, pod, source, volume.projected?.defaultMode, sources).catch((error) => errors.push(error));
+      await addProjection(files, pod, source, volume.projected?.defaultMode, sources).catch(
+        (error) => errors.push(error),
+      );
     }
-    if (errors.length > 0) throw errors.length === 1 ? errors[0] : new Error(`[${errors.map(formatError).join(", ")}]`);
+    if (errors.length > 0)
+      throw errors.length === 1 ? errors[0] : new Error(`[${errors.map(formatError).join(", ")}]`);
   }
   return files;
 }
@@ -62,14 +84,27 @@ async function addProjection(
     // Only the pod's user and group may read its token, if they are known.
     const uid = userOf(pod);
     const isPrivate = uid !== undefined || pod.spec?.securityContext?.fsGroup !== undefined;
-    add(files, path, Buffer.from(await sources.token(pod, audience, expirationSeconds)), isPrivate ? 0o600 : mode, uid);
+    add(
+      files,
+      path,
+      Buffer.from(await sources.token(pod, audience, expirationSeconds)),
+      isPrivate ? 0o600 : mode,
+      uid,
+    );
   }
 }
 
-/** Returns the user as whom all containers of the pod run, or undefined if they differ or the images decide it. */
+/**
+ * Returns the user as whom all containers of the pod run, or undefined if they differ or the images
+ * decide it.
+ */
 function userOf(pod: Pod): number | undefined {
   const containers = [...initContainers(pod), ...mainContainers(pod), ...ephemeralContainers(pod)];
-  const users = new Set(containers.map(({ securityContext }) => securityContext?.runAsUser ?? pod.spec?.securityContext?.runAsUser));
+  const users = new Set(
+    containers.map(
+      ({ securityContext }) => securityContext?.runAsUser ?? pod.spec?.securityContext?.runAsUser,
+    ),
+  );
   return users.size === 1 ? [...users][0] : undefined;
 }
 
@@ -84,7 +119,14 @@ async function addConfigMap(
 ): Promise<void> {
   const map = await sources.objects.configMap(namespace, name);
   if (!map && !optional) throw new Error(`configmap "${name}" not found`);
-  addKeys(files, configMapData(map), "configmap references non-existent config key", items, optional, mode);
+  addKeys(
+    files,
+    configMapData(map),
+    "configmap references non-existent config key",
+    items,
+    optional,
+    mode,
+  );
 }
 
 async function addSecret(
@@ -103,7 +145,9 @@ async function addSecret(
 
 function configMapData(map: ConfigMap | undefined): Map<string, Buffer> {
   const text = Object.entries(map?.data ?? {}).map(([k, v]) => [k, Buffer.from(v)] as const);
-  const binary = Object.entries(map?.binaryData ?? {}).map(([k, v]) => [k, Buffer.from(v, "base64")] as const);
+  const binary = Object.entries(map?.binaryData ?? {}).map(
+    ([k, v]) => [k, Buffer.from(v, "base64")] as const,
+  );
   return new Map([...text, ...binary]);
 }
 
@@ -130,13 +174,21 @@ function addKeys(
   }
 }
 
-function addDownward(files: Map<string, FileEntry>, pod: Pod, items: DownwardItems, mode: number | undefined, sources: FileSources): void {
+function addDownward(
+  files: Map<string, FileEntry>,
+  pod: Pod,
+  items: DownwardItems,
+  mode: number | undefined,
+  sources: FileSources,
+): void {
   for (const item of items) {
     let value: string | undefined;
     if (item.fieldRef) value = fieldValue(pod, item.fieldRef.fieldPath, sources.addresses);
     else if (item.resourceFieldRef) {
       const { containerName } = item.resourceFieldRef;
-      const container = [...mainContainers(pod), ...initContainers(pod)].find((c) => c.name === containerName);
+      const container = [...mainContainers(pod), ...initContainers(pod)].find(
+        (c) => c.name === containerName,
+      );
       if (container)
         value = resourceValue(
           container,
@@ -149,7 +201,13 @@ function addDownward(files: Map<string, FileEntry>, pod: Pod, items: DownwardIte
   }
 }
 
-function add(files: Map<string, FileEntry>, path: string, data: Buffer, mode = 0o644, uid?: number): void {
+function add(
+  files: Map<string, FileEntry>,
+  path: string,
+  data: Buffer,
+  mode = 0o644,
+  uid?: number,
+): void {
   const clean = safeRelative(path);
   if (clean === undefined) throw new Error(`path "${path}" leaves the volume`);
   files.set(clean, { data, mode, ...(uid === undefined ? {} : { uid }) });

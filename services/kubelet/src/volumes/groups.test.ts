@@ -8,7 +8,11 @@ test("the group of a PersistentVolume is added to the sandbox and to all contain
   const k = await startHarness({ config: { podCIDRs: ["10.244.3.0/24"] } });
   t.after(() => k.stop());
   const metadata = { name: "data", namespace: "default" };
-  const [claim] = k.api.seed(PersistentVolumeClaims, { metadata, spec: { volumeName: "v" }, status: { phase: "Bound" } });
+  const [claim] = k.api.seed(PersistentVolumeClaims, {
+    metadata,
+    spec: { volumeName: "v" },
+    status: { phase: "Bound" },
+  });
   k.api.seed(PersistentVolumes, {
     metadata: { name: "v", annotations: { "pv.beta.kubernetes.io/gid": "1234" } },
     spec: { hostPath: { path: k.root }, claimRef: { ...metadata, uid: claim!.metadata.uid } },

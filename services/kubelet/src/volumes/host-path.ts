@@ -4,7 +4,10 @@ import { dirname, join, normalize } from "node:path";
 import { ignoreErrorCodes } from "@flotilla/base";
 
 /** Returns the node path of the innermost mount that contains a path on this node. */
-export function findMount(mounts: Readonly<Record<string, string>>, path: string): string | undefined {
+export function findMount(
+  mounts: Readonly<Record<string, string>>,
+  path: string,
+): string | undefined {
   const clean = normalize(path);
   const containsPath = (mount: string) => clean === mount || clean.startsWith(`${mount}/`);
   const [innermost] = Object.keys(mounts)
@@ -21,13 +24,21 @@ export function onHost(mounts: Readonly<Record<string, string>>, path: string): 
 
 /** Translates a host path to the path on this node. The inverse of `onHost`. */
 export const onNode = (mounts: Readonly<Record<string, string>>, path: string): string =>
-  onHost(Object.fromEntries(Object.entries(mounts).map(([nodePath, host]) => [host, nodePath])), path);
+  onHost(
+    Object.fromEntries(Object.entries(mounts).map(([nodePath, host]) => [host, nodePath])),
+    path,
+  );
 
 /**
- * Checks the type of a hostPath, and creates the file or directory for the *OrCreate types. @throws Error with upstream's message
+ * Checks the type of a hostPath, and creates the file or directory for the *OrCreate types.
+ * @throws Error with upstream's message
  * @param provisioned whether the directory belongs to a claim, and so must be world-writable
  */
-export async function prepareHostPath(path: string, type: string, provisioned = false): Promise<void> {
+export async function prepareHostPath(
+  path: string,
+  type: string,
+  provisioned = false,
+): Promise<void> {
   if (type === "") return;
   const found = await stat(path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
   const failed = (what: string) => new Error(`hostPath type check failed: ${path} is not ${what}`);
@@ -39,7 +50,8 @@ export async function prepareHostPath(path: string, type: string, provisioned = 
       } else if (!found.isDirectory()) throw failed("a directory");
       return;
     case "FileOrCreate":
-      if (!found && !existsSync(dirname(path))) throw new Error(`open ${path}: no such file or directory`);
+      if (!found && !existsSync(dirname(path)))
+        throw new Error(`open ${path}: no such file or directory`);
       if (!found) await writeFile(path, "", { mode: 0o644 });
       else if (!found.isFile()) throw failed("a file");
       return;
@@ -61,12 +73,17 @@ export async function prepareHostPath(path: string, type: string, provisioned = 
 }
 
 /**
- * Returns the device file that a path such as /dev/disk/by-id/… leads to, since runtimes don't accept symlinks.
+ * Returns the device file that a path such as /dev/disk/by-id/… leads to, since runtimes don't
+ * accept symlinks.
  * @throws Error if it isn't a block device
  */
 export async function blockDevice(path: string): Promise<string> {
   const found = await realpath(path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
-  if (!found) throw new Error(`path "${path}" does not exist: a volume with volumeMode Block needs a block device on this node`);
-  if (!(await stat(found)).isBlockDevice()) throw new Error(`path "${path}" is not a block device, as volumeMode Block needs one`);
+  if (!found)
+    throw new Error(
+      `path "${path}" does not exist: a volume with volumeMode Block needs a block device on this node`,
+    );
+  if (!(await stat(found)).isBlockDevice())
+    throw new Error(`path "${path}" is not a block device, as volumeMode Block needs one`);
   return found;
 }

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -20,20 +29,38 @@ const volumes = [
   { name: "config", configMap: { name: "c" } },
 ];
 const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
-const pod: Pod = { metadata: { name: "p", namespace: "n", uid: "u" }, spec: { containers: [{ name: "c", volumeMounts }], volumes } };
+const pod: Pod = {
+  metadata: { name: "p", namespace: "n", uid: "u" },
+  spec: { containers: [{ name: "c", volumeMounts }], volumes },
+};
 const objects = {
-  secret: async () => ({ metadata: { name: "p", namespace: "default", uid: "u" }, data: { k: btoa("v") } }),
+  secret: async () => ({
+    metadata: { name: "p", namespace: "default", uid: "u" },
+    data: { k: btoa("v") },
+  }),
   configMap: async () => ({ metadata: {} }),
 };
-const sources = { objects, addresses: { podIPs: [], hostIPs: [] }, allocatable: { memory: "1Mi" } } as unknown as VolumeSources;
+const sources = {
+  objects,
+  addresses: { podIPs: [], hostIPs: [] },
+  allocatable: { memory: "1Mi" },
+} as unknown as VolumeSources;
 
-/** Creates a kubelet root directory whose path contains a symlink. `kubelet` returns the volumes of a newly started kubelet. */
+/**
+ * Creates a kubelet root directory whose path contains a symlink. `kubelet` returns the volumes of
+ * a newly started kubelet.
+ */
 function setUpNode(t: TestContext) {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-memory-"));
   mkdirSync(join(dir, "real"));
   symlinkSync("real", join(dir, "link"));
   const kubelet = (exec: Exec, inMemory = true) => {
-    const deps = { clock: new FakeClock(), random: seededRandom(1), exec, keepsSecretsInMemory: () => inMemory };
+    const deps = {
+      clock: new FakeClock(),
+      random: seededRandom(1),
+      exec,
+      keepsSecretsInMemory: () => inMemory,
+    };
     return new VolumeManager(new LinuxMounter(deps, join(dir, "link")), () => {});
   };
   t.after(async () => {
@@ -52,7 +79,11 @@ test("all files but those of ConfigMaps get a tmpfs, and are written to the disk
   };
   const mounted = await kubelet(refuse).mount(pod, sources);
   await kubelet(refuse).mount(pod, sources);
-  assert.deepEqual(calls.sort(), ["-osize=1048576 downward", "-osize=1048576 projected", "-osize=1048576 secret"]);
+  assert.deepEqual(calls.sort(), [
+    "-osize=1048576 downward",
+    "-osize=1048576 projected",
+    "-osize=1048576 secret",
+  ]);
   assert.equal(readFileSync(join(mounted.get("secret")!.path, "k"), "utf8"), "v");
 });
 
@@ -75,14 +106,22 @@ test("a Secret is never written to disk, is restored after a reboot, and is unmo
   spawnSync("umount", [path]);
   assert.deepEqual([await isMountPoint(path), readdirSync(path)], [false, []]);
   await kubelet(systemExec).mount(pod, sources);
-  assert.deepEqual([await isMountPoint(path), readFileSync(join(path, "k"), "utf8"), statSync(path).mode & 0o7777], [true, "v", 0o1777]);
+  assert.deepEqual(
+    [await isMountPoint(path), readFileSync(join(path, "k"), "utf8"), statSync(path).mode & 0o7777],
+    [true, "v", 0o1777],
+  );
   await kubelet(systemExec).remove("u");
   assert.equal(existsSync(path), false);
 });
 
 test("a pod with a user namespace only gets a tmpfs if the kernel supports ID-mapped mounts for it", () => {
-  const own = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], hostUsers: false } };
-  const results = ["5.15.0-91-generic", "6.2.9", "6.3.0", "6.12.1"].map((kernel) => canUseTmpfs(own, kernel));
+  const own = {
+    metadata: { name: "p", namespace: "default", uid: "u" },
+    spec: { containers: [], hostUsers: false },
+  };
+  const results = ["5.15.0-91-generic", "6.2.9", "6.3.0", "6.12.1"].map((kernel) =>
+    canUseTmpfs(own, kernel),
+  );
   assert.deepEqual(results, [false, false, true, true]);
   assert.equal(canUseTmpfs(pod, "5.15.0"), true);
 });

@@ -8,7 +8,10 @@ import { expandDisk, mountDisk, mountLocal } from "./local.ts";
 
 const volume = { path: "/dev/disk", fsType: undefined, readOnly: false, mountOptions: [] };
 
-/** Fakes the commands for a disk with this content. Records all commands except those that only inspect the disk. */
+/**
+ * Fakes the commands for a disk with this content. Records all commands except those that only
+ * inspect the disk.
+ */
 function disk(content: string | Error) {
   const commands: string[] = [];
   const exec: Exec = async (command, args) => {
@@ -35,9 +38,18 @@ test("a disk isn't formatted if it has content, can't be read, or is only for re
   const broken = disk(new Error("no such device"));
   const empty = disk("");
   await mountDisk(used.exec, { ...volume, fsType: "xfs", mountOptions: ["noatime"] }, "/a");
-  await assert.rejects(mountDisk(broken.exec, volume, "/a"), /failed to mount device \/dev\/disk .* no such device/);
-  await assert.rejects(mountDisk(empty.exec, { ...volume, readOnly: true }, "/a"), /cannot mount unformatted disk/);
-  assert.deepEqual([...used.commands, ...broken.commands, ...empty.commands], ["mount -t xfs -o noatime,defaults /dev/disk /a"]);
+  await assert.rejects(
+    mountDisk(broken.exec, volume, "/a"),
+    /failed to mount device \/dev\/disk .* no such device/,
+  );
+  await assert.rejects(
+    mountDisk(empty.exec, { ...volume, readOnly: true }, "/a"),
+    /cannot mount unformatted disk/,
+  );
+  assert.deepEqual(
+    [...used.commands, ...broken.commands, ...empty.commands],
+    ["mount -t xfs -o noatime,defaults /dev/disk /a"],
+  );
 });
 
 test("a directory is only mounted if the volume has mount options, and a file is rejected", async (t) => {
@@ -46,14 +58,29 @@ test("a directory is only mounted if the volume has mount options, and a file is
   const { commands, exec } = disk("");
   const target = join(path, "target");
   assert.equal(await mountLocal(exec, { ...volume, path }, target), path);
-  assert.equal(await mountLocal(exec, { ...volume, path, mountOptions: ["noexec"] }, target), target);
+  assert.equal(
+    await mountLocal(exec, { ...volume, path, mountOptions: ["noexec"] }, target),
+    target,
+  );
   assert.deepEqual(commands, [`mount -o bind,noexec ${path} ${target}`]);
-  await assert.rejects(mountLocal(exec, { ...volume, path: "/dev/null" }, target), /only directory and block device/);
+  await assert.rejects(
+    mountLocal(exec, { ...volume, path: "/dev/null" }, target),
+    /only directory and block device/,
+  );
 });
 
 test("each file system is resized with its own tool", async () => {
   const { commands, exec } = disk("");
-  for (const fsType of [undefined, "ext3", "xfs", "btrfs"]) await expandDisk(exec, { ...volume, fsType }, "/a");
-  assert.deepEqual(commands, ["resize2fs /dev/disk", "resize2fs /dev/disk", "xfs_growfs -d /a", "btrfs filesystem resize max /a"]);
-  await assert.rejects(expandDisk(exec, { ...volume, fsType: "vfat" }, "/a"), /resize of format vfat is not supported/);
+  for (const fsType of [undefined, "ext3", "xfs", "btrfs"])
+    await expandDisk(exec, { ...volume, fsType }, "/a");
+  assert.deepEqual(commands, [
+    "resize2fs /dev/disk",
+    "resize2fs /dev/disk",
+    "xfs_growfs -d /a",
+    "btrfs filesystem resize max /a",
+  ]);
+  await assert.rejects(
+    expandDisk(exec, { ...volume, fsType: "vfat" }, "/a"),
+    /resize of format vfat is not supported/,
+  );
 });

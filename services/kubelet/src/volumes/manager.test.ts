@@ -11,15 +11,26 @@ test("a failed volume is reported after the others are set up, so that a retry d
     addPod: async () => {},
     removePod: async () => {},
     pods: () => [],
-    setUp: (_pod, { volume }) => (volume.name === "slow" ? slow.promise : Promise.reject(new Error("no driver"))),
+    setUp: (_pod, { volume }) =>
+      volume.name === "slow" ? slow.promise : Promise.reject(new Error("no driver")),
   };
   const names = ["broken", "slow"];
   const pod = makePod("web", {
-    containers: [{ name: "app", image: "app", volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })) }],
+    containers: [
+      {
+        name: "app",
+        image: "app",
+        volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })),
+      },
+    ],
     volumes: names.map((name) => ({ name, emptyDir: {} })),
   });
-  const mounted = new VolumeManager(mounter, () => {}).mount(pod, {} as VolumeSources); // an emptyDir reads no objects
-  assert.equal(await Promise.race([mounted.catch(() => "failed"), setImmediate("waiting")]), "waiting");
+  // An emptyDir reads no objects.
+  const mounted = new VolumeManager(mounter, () => {}).mount(pod, {} as VolumeSources);
+  assert.equal(
+    await Promise.race([mounted.catch(() => "failed"), setImmediate("waiting")]),
+    "waiting",
+  );
   slow.resolve("/slow");
   await assert.rejects(mounted, /SetUp failed for volume "broken" : no driver/);
 });

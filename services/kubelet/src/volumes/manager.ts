@@ -12,7 +12,10 @@ export interface MountedVolume {
   /** The path on this node, or "" if the volume is an image. */
   path: string;
   readOnly: boolean;
-  /** Set if the volume is on a read-only mount of the node, so that even the kubelet must not create anything in it. */
+  /**
+   * Set if the volume is on a read-only mount of the node, so that even the kubelet must not create
+   * anything in it.
+   */
   onReadOnlyMount?: true;
   /** Set if the path is a device file. */
   block?: true;
@@ -41,13 +44,22 @@ export interface VolumeMounter {
   /** Creates the pod's directory. */
   addPod(uid: string): Promise<void>;
   /**
-   * Creates or updates a volume, and returns its path. @throws Error, PodRejection
+   * Creates or updates a volume, and returns its path.
+   * @throws Error, PodRejection
    * @param isMounted whether this kubelet has set the volume up before
    */
-  setUp(pod: Pod, volume: ResolvedVolume, sources: VolumeSources, isMounted: boolean): Promise<string>;
+  setUp(
+    pod: Pod,
+    volume: ResolvedVolume,
+    sources: VolumeSources,
+    isMounted: boolean,
+  ): Promise<string>;
   /** Whether a volume is in a directory that the node may only read. */
   isOnReadOnlyMount?(pod: Pod, volume: Volume): boolean;
-  /** Unmounts the pod's volumes and removes its directory. @throws Error if a volume is still mounted */
+  /**
+   * Unmounts the pod's volumes and removes its directory.
+   * @throws Error if a volume is still mounted
+   */
   removePod(uid: string): Promise<void>;
   /** Lists the UIDs of all pods that have a directory. */
   pods(): string[];
@@ -56,8 +68,8 @@ export interface VolumeMounter {
 type Warn = (pod: Pod, reason: string, message: string) => void;
 
 /**
- * Creates the volumes of pods, updates their contents, and removes them (upstream: pkg/kubelet/volumemanager, which reconciles a
- * DesiredStateOfWorld with an ActualStateOfWorld).
+ * Creates the volumes of pods, updates their contents, and removes them (upstream:
+ * pkg/kubelet/volumemanager, which reconciles a DesiredStateOfWorld with an ActualStateOfWorld).
  */
 export class VolumeManager {
   /** The mounted claims by the UID of their pod. */
@@ -73,19 +85,33 @@ export class VolumeManager {
     this.warn = warn;
   }
 
-  /** Mounts the volumes that a pod uses and returns them by name. @throws SyncError (FailedMount or FailedMapVolume), PodRejection */
+  /**
+   * Mounts the volumes that a pod uses and returns them by name.
+   * @throws SyncError (FailedMount or FailedMapVolume), PodRejection
+   */
   async mount(pod: Pod, sources: VolumeSources): Promise<Map<string, MountedVolume>> {
     await this.mounter.addPod(pod.metadata.uid);
     const volumes = usedVolumes(pod);
-    const isOnReadOnlyMount = ({ volume }: ResolvedVolume) => this.mounter.isOnReadOnlyMount?.(pod, volume) ?? false;
+    const isOnReadOnlyMount = ({ volume }: ResolvedVolume) =>
+      this.mounter.isOnReadOnlyMount?.(pod, volume) ?? false;
     const found = await this.resolve(pod, volumes, sources);
-    const resolved = found.map((one) => ({ ...one, readOnly: one.readOnly || isOnReadOnlyMount(one) }));
-    const isMounted = ({ volume }: ResolvedVolume) => this.mounted.get(pod.metadata.uid)?.has(volume.name) ?? false;
+    const resolved = found.map((one) => ({
+      ...one,
+      readOnly: one.readOnly || isOnReadOnlyMount(one),
+    }));
+    const isMounted = ({ volume }: ResolvedVolume) =>
+      this.mounted.get(pod.metadata.uid)?.has(volume.name) ?? false;
     const paths = await allOrFirstError(
-      resolved.map((one) => this.mounter.setUp(pod, one, sources, isMounted(one)).catch((error) => this.failed(pod, one, error))),
+      resolved.map((one) =>
+        this.mounter
+          .setUp(pod, one, sources, isMounted(one))
+          .catch((error) => this.failed(pod, one, error)),
+      ),
     );
     // Block devices are omitted, because a device file doesn't report usage.
-    const claims = resolved.flatMap(({ persistent, block }, i) => (block ? [] : [{ ...persistent?.spec?.claimRef, path: paths[i]! }]));
+    const claims = resolved.flatMap(({ persistent, block }, i) =>
+      block ? [] : [{ ...persistent?.spec?.claimRef, path: paths[i]! }],
+    );
     this.claimed.set(
       pod.metadata.uid,
       claims.filter((claim): claim is MountedClaim => claim.name !== undefined),
@@ -106,8 +132,9 @@ export class VolumeManager {
   }
 
   /**
-   * Returns the path of a volume that only couldn't be updated, as after its ConfigMap was deleted. It keeps its old contents, so that
-   * the pod's containers can still be restarted. @throws SyncError or PodRejection if the pod doesn't have the volume yet
+   * Returns the path of a volume that only couldn't be updated, as after its ConfigMap was deleted.
+   * It keeps its old contents, so that the pod's containers can still be restarted.
+   * @throws SyncError or PodRejection if the pod doesn't have the volume yet
    */
   private failed(pod: Pod, { volume, persistent, block }: ResolvedVolume, error: unknown): string {
     if (error instanceof PodRejectionError) throw error;
@@ -127,12 +154,21 @@ export class VolumeManager {
   }
 
   /**
-   * Finds the sources of all volumes. If a claim can't be used yet, the whole pod waits, and the message names all such volumes.
+   * Finds the sources of all volumes. If a claim can't be used yet, the whole pod waits, and the
+   * message names all such volumes.
    * @throws SyncError
    */
-  private async resolve(pod: Pod, volumes: readonly Volume[], sources: VolumeSources): Promise<ResolvedVolume[]> {
-    const results = await Promise.allSettled(volumes.map((volume) => resolveVolume(pod, volume, sources.objects)));
-    const failed = volumes.filter((_, i) => results[i]!.status === "rejected").map(({ name }) => name);
+  private async resolve(
+    pod: Pod,
+    volumes: readonly Volume[],
+    sources: VolumeSources,
+  ): Promise<ResolvedVolume[]> {
+    const results = await Promise.allSettled(
+      volumes.map((volume) => resolveVolume(pod, volume, sources.objects)),
+    );
+    const failed = volumes
+      .filter((_, i) => results[i]!.status === "rejected")
+      .map(({ name }) => name);
     if (failed.length > 0) {
       const why = results.flatMap((r) => (r.status === "rejected" ? [formatError(r.reason)] : []));
       const names = `[${failed.join(" ")}]`;
@@ -142,7 +178,10 @@ export class VolumeManager {
     return results.map((r) => (r as PromiseFulfilledResult<ResolvedVolume>).value);
   }
 
-  /** Unmounts the volumes of a pod and removes its directory. @throws Error if a volume is still mounted */
+  /**
+   * Unmounts the volumes of a pod and removes its directory.
+   * @throws Error if a volume is still mounted
+   */
   remove(uid: string): Promise<void> {
     this.claimed.delete(uid);
     this.mounted.delete(uid);

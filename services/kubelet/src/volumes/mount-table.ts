@@ -1,7 +1,10 @@
 import { stat } from "node:fs/promises";
 import { dirname } from "node:path";
 
-/** Whether another file system begins at this directory. This is cheaper than reading the mount table, but misses bind mounts. */
+/**
+ * Whether another file system begins at this directory. This is cheaper than reading the mount
+ * table, but misses bind mounts.
+ */
 export async function isMountPoint(path: string): Promise<boolean> {
   const [self, parent] = await Promise.all([stat(path), stat(dirname(path))]);
   return self.dev !== parent.dev;

@@ -27,28 +27,53 @@ export interface MountInput {
 
 export interface ContainerMounts {
   mounts: cri.Mount[];
-  /** Paths on this node which a container could change by a symlink, so the runtime must not follow one there. */
+  /**
+   * Paths on this node which a container could change by a symlink, so the runtime must not follow
+   * one there.
+   */
   checkedPaths: string[];
 }
 
-/** Returns the mounts of a container's volumes, and of the /etc/hosts that the kubelet manages. @throws StartError */
-export async function containerMounts(pod: Pod, container: Container, input: MountInput): Promise<ContainerMounts> {
+/**
+ * Returns the mounts of a container's volumes, and of the /etc/hosts that the kubelet manages.
+ * @throws StartError
+ */
+export async function containerMounts(
+  pod: Pod,
+  container: Container,
+  input: MountInput,
+): Promise<ContainerMounts> {
   const mounts: cri.Mount[] = [];
   const checkedPaths: string[] = [];
   for (const mount of container.volumeMounts ?? []) {
     const volume = input.volumes.get(mount.name);
     if (!volume) {
-      throw new StartError("CreateContainerConfigError", `cannot find volume "${mount.name}" to mount into container "${container.name}"`);
+      throw new StartError(
+        "CreateContainerConfigError",
+        `cannot find volume "${mount.name}" to mount into container "${container.name}"`,
+      );
     }
     const recursiveReadOnly = isRecursivelyReadOnly(mount, input.hasRecursiveReadOnly ?? false);
     const subPath = getSubPath(mount, input.env);
     const containerPath = absoluteMountPath(mount.mountPath);
     if (volume.image) {
-      mounts.push({ ...plainMount(containerPath, ""), readonly: true, image: volume.image, imageSubPath: subPath ?? "" });
+      mounts.push({
+        ...plainMount(containerPath, ""),
+        readonly: true,
+        image: volume.image,
+        imageSubPath: subPath ?? "",
+      });
       continue;
     }
     const { path, mustCheck } = subPath
-      ? await input.files.subPath(pod, container, mount, volume.path, subPath, !volume.onReadOnlyMount)
+      ? await input.files.subPath(
+          pod,
+          container,
+          mount,
+          volume.path,
+          subPath,
+          !volume.onReadOnlyMount,
+        )
       : { path: volume.path, mustCheck: false };
     const faultFs = await input.files.faultFs?.(pod, container, mount, path, mustCheck);
     if (mustCheck && !faultFs) checkedPaths.push(path);
@@ -56,7 +81,8 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
       ...plainMount(containerPath, faultFs ?? path),
       readonly: mount.readOnly === true || volume.readOnly,
       recursiveReadOnly,
-      propagation: PROPAGATION[mount.mountPropagation ?? "None"] ?? cri.MountPropagation.PROPAGATION_PRIVATE,
+      propagation:
+        PROPAGATION[mount.mountPropagation ?? "None"] ?? cri.MountPropagation.PROPAGATION_PRIVATE,
     });
   }
   if (!mounts.some((m) => m.containerPath === "/etc/hosts")) {
@@ -67,20 +93,32 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
   return { mounts, checkedPaths };
 }
 
-/** Whether the mounts below a volume become read-only, too (KEP-3857). @throws StartError if they must, but the runtime can't do it */
-function isRecursivelyReadOnly({ name, recursiveReadOnly = "Disabled" }: VolumeMount, supported: boolean): boolean {
+/**
+ * Whether the mounts below a volume become read-only, too (KEP-3857).
+ * @throws StartError if they must, but the runtime can't do it
+ */
+function isRecursivelyReadOnly(
+  { name, recursiveReadOnly = "Disabled" }: VolumeMount,
+  supported: boolean,
+): boolean {
   if (recursiveReadOnly === "Enabled" && !supported) {
     const why = `volume "${name}" requested recursive read-only mode, but it is not supported by the runtime`;
-    throw new StartError("CreateContainerConfigError", `failed to resolve recursive read-only mode: ${why}`);
+    throw new StartError(
+      "CreateContainerConfigError",
+      `failed to resolve recursive read-only mode: ${why}`,
+    );
   }
   return supported && recursiveReadOnly !== "Disabled";
 }
 
 /**
- * Returns the path of the mount's subPath or subPathExpr, or undefined if it has none. @throws StartError if a variable in
- * subPathExpr has no value
+ * Returns the path of the mount's subPath or subPathExpr, or undefined if it has none.
+ * @throws StartError if a variable in subPathExpr has no value
  */
-export function getSubPath(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
+export function getSubPath(
+  mount: VolumeMount,
+  env: ReadonlyMap<string, string>,
+): string | undefined {
   if (!mount.subPathExpr) return mount.subPath || undefined;
   const missing = new Set<string>();
   const get = (name: string) => {
@@ -89,18 +127,35 @@ export function getSubPath(mount: VolumeMount, env: ReadonlyMap<string, string>)
     return value;
   };
   const path = expand(mount.subPathExpr, { get });
-  if (missing.size > 0) throw new StartError("CreateContainerConfigError", `missing value for ${[...missing].sort().join(", ")}`);
+  if (missing.size > 0)
+    throw new StartError(
+      "CreateContainerConfigError",
+      `missing value for ${[...missing].sort().join(", ")}`,
+    );
   return path || undefined;
 }
 
-/** Returns the devices of a container's raw block volumes. @throws StartError if such a volume doesn't exist */
-export function containerDevices(container: Container, volumes: ReadonlyMap<string, MountedVolume>): cri.Device[] {
+/**
+ * Returns the devices of a container's raw block volumes.
+ * @throws StartError if such a volume doesn't exist
+ */
+export function containerDevices(
+  container: Container,
+  volumes: ReadonlyMap<string, MountedVolume>,
+): cri.Device[] {
   return (container.volumeDevices ?? []).map(({ name, devicePath }) => {
     const volume = volumes.get(name);
     if (!volume?.block) {
-      throw new StartError("CreateContainerConfigError", `cannot find volume "${name}" to pass into container "${container.name}"`);
+      throw new StartError(
+        "CreateContainerConfigError",
+        `cannot find volume "${name}" to pass into container "${container.name}"`,
+      );
     }
-    return { containerPath: devicePath, hostPath: volume.path, permissions: volume.readOnly ? "r" : "mrw" };
+    return {
+      containerPath: devicePath,
+      hostPath: volume.path,
+      permissions: volume.readOnly ? "r" : "mrw",
+    };
   });
 }
 
@@ -108,7 +163,10 @@ export function plainMount(containerPath: string, hostPath: string): cri.Mount {
   return cri.Mount.create({ containerPath, hostPath });
 }
 
-/** Creates a new file for the container's termination message. Returns the mount for its terminationMessagePath. */
+/**
+ * Creates a new file for the container's termination message. Returns the mount for its
+ * terminationMessagePath.
+ */
 export async function terminationLog(
   files: Pick<HostFiles, "write">,
   root: string,

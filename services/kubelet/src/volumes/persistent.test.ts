@@ -48,16 +48,27 @@ const claim = (phase = "Bound"): PersistentVolumeClaim => ({
   status: { phase },
 });
 
-function mounting(found: PersistentVolumeClaim | undefined, spec: PersistentVolume["spec"], annotations = {}) {
+function mounting(
+  found: PersistentVolumeClaim | undefined,
+  spec: PersistentVolume["spec"],
+  annotations = {},
+) {
   const commands: string[] = [];
   const exec = async (command: string, args: string[]) => {
     commands.push([command, ...args].join(" "));
     return "";
   };
   const warnings: string[] = [];
-  const warn = (_: Pod, reason: string, message: string) => void warnings.push(`${reason} ${message}`);
-  const manager = new VolumeManager(new LinuxMounter({ clock: new FakeClock(), random: seededRandom(1), exec }, join(dir, "root")), warn);
-  const volume = { metadata: { name: "v", annotations }, spec: { ...spec, claimRef: { uid: "c" } } };
+  const warn = (_: Pod, reason: string, message: string) =>
+    void warnings.push(`${reason} ${message}`);
+  const manager = new VolumeManager(
+    new LinuxMounter({ clock: new FakeClock(), random: seededRandom(1), exec }, join(dir, "root")),
+    warn,
+  );
+  const volume = {
+    metadata: { name: "v", annotations },
+    spec: { ...spec, claimRef: { uid: "c" } },
+  };
   const none = async () => undefined;
   const objects = {
     claim: async () => found,
@@ -67,25 +78,48 @@ function mounting(found: PersistentVolumeClaim | undefined, spec: PersistentVolu
     csiDriver: none,
     attachment: none,
   };
-  const sources = { objects, addresses: { podIPs: [], hostIPs: [] }, allocatable: {}, token: async () => "" } as VolumeSources;
-  return { commands, warnings, sources, mount: async (pod: Pod) => (await manager.mount(pod, sources)).get("d") };
+  const sources = {
+    objects,
+    addresses: { podIPs: [], hostIPs: [] },
+    allocatable: {},
+    token: async () => "",
+  } as VolumeSources;
+  return {
+    commands,
+    warnings,
+    sources,
+    mount: async (pod: Pod) => (await manager.mount(pod, sources)).get("d"),
+  };
 }
 
 test("a pod waits for a claim that can't be used yet, and the event reports why", async () => {
-  const start = "Unable to attach or mount volumes: unmounted volumes=[d], unattached volumes=[], failed to process volumes=[d]";
+  const start =
+    "Unable to attach or mount volumes: unmounted volumes=[d], unattached volumes=[], failed to process volumes=[d]";
   const message = `${start}: error processing PVC n/data: PVC is not bound`;
-  await assert.rejects(mounting(claim("Pending"), {}).mount(usesClaim()), { reason: "FailedMount", message });
-  await assert.rejects(mounting(undefined, {}).mount(usesClaim()), /persistentvolumeclaims "data" not found/);
+  await assert.rejects(mounting(claim("Pending"), {}).mount(usesClaim()), {
+    reason: "FailedMount",
+    message,
+  });
+  await assert.rejects(
+    mounting(undefined, {}).mount(usesClaim()),
+    /persistentvolumeclaims "data" not found/,
+  );
   const terminating = claim();
   terminating.metadata.deletionTimestamp = "2026-01-01T00:00:00Z";
   const { mount } = mounting(terminating, { hostPath: { path: dir } });
   await assert.rejects(mount(usesClaim()), /PVC is being deleted/);
-  assert.ok(await mount({ ...usesClaim(), status: { phase: "Running" } }), "a pod that runs keeps its volume");
+  assert.ok(
+    await mount({ ...usesClaim(), status: { phase: "Running" } }),
+    "a pod that runs keeps its volume",
+  );
 });
 
 test("a deleted claim that waits for its pods can still be mounted", async () => {
   const terminating = claim();
-  Object.assign(terminating.metadata, { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: ["kubernetes.io/pvc-protection"] });
+  Object.assign(terminating.metadata, {
+    deletionTimestamp: "2026-01-01T00:00:00Z",
+    finalizers: ["kubernetes.io/pvc-protection"],
+  });
   assert.ok(await mounting(terminating, { hostPath: { path: dir } }).mount(usesClaim()));
 });
 
@@ -103,7 +137,10 @@ test("a downwardAPI volume has directories for the volumes that are mounted in i
   const pod = usesClaim();
   const items = [{ path: "labels", fieldRef: { fieldPath: "metadata.labels" } }];
   pod.spec!.volumes = [{ name: "d", downwardAPI: { items } }, { name: "e" }];
-  pod.spec!.containers[0]!.volumeMounts!.push({ name: "e", mountPath: "/d/in/side/" }, { name: "e", mountPath: "/data" });
+  pod.spec!.containers[0]!.volumeMounts!.push(
+    { name: "e", mountPath: "/d/in/side/" },
+    { name: "e", mountPath: "/data" },
+  );
   const { mount } = mounting(undefined, {});
   await mount(pod);
   pod.metadata.labels = { a: "b" };
@@ -123,7 +160,9 @@ test("a pod keeps its volume after the ConfigMap was deleted, and an event is re
   sources.objects.configMap = async () => undefined;
   assert.deepEqual(await mount(pod), volume);
   assert.ok(existsSync(join(volume!.path, "a")));
-  assert.deepEqual(warnings, ['FailedMount MountVolume.SetUp failed for volume "d" : configmap "settings" not found']);
+  assert.deepEqual(warnings, [
+    'FailedMount MountVolume.SetUp failed for volume "d" : configmap "settings" not found',
+  ]);
 });
 
 test("a failure to change the group of files doesn't fail the mount", async () => {
@@ -132,43 +171,67 @@ test("a failure to change the group of files doesn't fail the mount", async () =
 
 test("any user can write to a provisioned directory, and a missing local directory is an error", async () => {
   const path = join(dir, "volumes/v");
-  const created = mounting(claim(), { hostPath: { path, type: "DirectoryOrCreate" } }, { "pv.kubernetes.io/provisioned-by": "x" });
+  const created = mounting(
+    claim(),
+    { hostPath: { path, type: "DirectoryOrCreate" } },
+    { "pv.kubernetes.io/provisioned-by": "x" },
+  );
   assert.deepEqual(await created.mount(usesClaim(true)), { path, readOnly: true });
   assert.equal(statSync(path).mode & 0o777, 0o777);
-  await assert.rejects(mounting(claim(), { local: { path: join(dir, "none") } }).mount(usesClaim()), {
-    message: `MountVolume.SetUp failed for volume "v" : path "${dir}/none" does not exist`,
-  });
+  await assert.rejects(
+    mounting(claim(), { local: { path: join(dir, "none") } }).mount(usesClaim()),
+    {
+      message: `MountVolume.SetUp failed for volume "v" : path "${dir}/none" does not exist`,
+    },
+  );
 });
 
 test("a raw block volume is a device of the node, and a missing one leads to an event", async () => {
   const pod: Pod = {
     ...usesClaim(),
-    spec: { ...usesClaim().spec!, containers: [{ name: "c", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }] },
+    spec: {
+      ...usesClaim().spec!,
+      containers: [{ name: "c", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }],
+    },
   };
-  const mount = (path: string) => mounting(claim(), { local: { path }, volumeMode: "Block" }).mount(pod);
+  const mount = (path: string) =>
+    mounting(claim(), { local: { path }, volumeMode: "Block" }).mount(pod);
   const setUp = 'MapVolume.SetUpDevice failed for volume "v" : path';
   const reason = "FailedMapVolume";
   await assert.rejects(mount(`${dir}/none`), {
     reason,
     message: `${setUp} "${dir}/none" does not exist: a volume with volumeMode Block needs a block device on this node`,
   });
-  await assert.rejects(mount(dir), { reason, message: `${setUp} "${dir}" is not a block device, as volumeMode Block needs one` });
-  const device = readdirSync("/dev", { withFileTypes: true }).find((entry) => entry.isBlockDevice());
+  await assert.rejects(mount(dir), {
+    reason,
+    message: `${setUp} "${dir}" is not a block device, as volumeMode Block needs one`,
+  });
+  const device = readdirSync("/dev", { withFileTypes: true }).find((entry) =>
+    entry.isBlockDevice(),
+  );
   if (!device) return; // not every node has a block device
   symlinkSync(`/dev/${device.name}`, join(dir, "by-id"));
   const volume = await mount(join(dir, "by-id"));
   assert.deepEqual(volume, { path: `/dev/${device.name}`, readOnly: false, block: true });
   const devices = containerDevices(pod.spec!.containers[0]!, new Map([["d", volume!]]));
-  assert.deepEqual(devices, [{ containerPath: "/dev/x", hostPath: `/dev/${device.name}`, permissions: "mrw" }]);
+  assert.deepEqual(devices, [
+    { containerPath: "/dev/x", hostPath: `/dev/${device.name}`, permissions: "mrw" },
+  ]);
 });
 
 test("the kernel mounts an NFS share, and unsupported types of volumes are named in the error", async () => {
-  const nfs = mounting(claim(), { nfs: { server: "10.0.0.1", path: "/export" }, mountOptions: ["nfsvers=4.1"] });
+  const nfs = mounting(claim(), {
+    nfs: { server: "10.0.0.1", path: "/export" },
+    mountOptions: ["nfsvers=4.1"],
+  });
   const target = `${dir}/root/pods/u/volumes/kubernetes.io~nfs/d`;
   assert.deepEqual(await nfs.mount(usesClaim()), { path: target, readOnly: false });
   assert.deepEqual(nfs.commands, [`mount -t nfs -o nfsvers=4.1 10.0.0.1:/export ${target}`]);
   const iscsi = mounting(claim(), { iscsi: { targetPortal: "t", iqn: "i", lun: 0 } });
-  await assert.rejects(iscsi.mount(usesClaim()), /no volume plugin matched: this node cannot mount volumes of the type iscsi/);
+  await assert.rejects(
+    iscsi.mount(usesClaim()),
+    /no volume plugin matched: this node cannot mount volumes of the type iscsi/,
+  );
 });
 
 test("an emptyDir in a medium that this node doesn't have is rejected, such as the misspelled Memory", async () => {
@@ -192,7 +255,10 @@ test("a memory-backed emptyDir is mounted again after a reboot, but not at each 
 
 test("submounts become read-only if the pod requests it and the runtime supports it", async () => {
   const recursiveWith = async (recursiveReadOnly: string, hasRecursiveReadOnly: boolean) => {
-    const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/etc/hosts", readOnly: true, recursiveReadOnly }] };
+    const container = {
+      name: "c",
+      volumeMounts: [{ name: "d", mountPath: "/etc/hosts", readOnly: true, recursiveReadOnly }],
+    };
     const input = {
       root: dir,
       files: linuxFiles(dir),
@@ -200,7 +266,10 @@ test("submounts become read-only if the pod requests it and the runtime supports
       env: new Map(),
       hostsFile: "",
     };
-    const { mounts } = await containerMounts(usesClaim(), container as Container, { ...input, hasRecursiveReadOnly });
+    const { mounts } = await containerMounts(usesClaim(), container as Container, {
+      ...input,
+      hasRecursiveReadOnly,
+    });
     return mounts[0]!.recursiveReadOnly;
   };
   assert.equal(await recursiveWith("Enabled", true), true);
@@ -210,7 +279,10 @@ test("submounts become read-only if the pod requests it and the runtime supports
 });
 
 test("a mount that must be recursively read-only is rejected if the runtime can't do it", async () => {
-  const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/d", readOnly: true, recursiveReadOnly: "Enabled" }] };
+  const container = {
+    name: "c",
+    volumeMounts: [{ name: "d", mountPath: "/d", readOnly: true, recursiveReadOnly: "Enabled" }],
+  };
   const input = {
     root: dir,
     files: linuxFiles(dir),
@@ -218,19 +290,31 @@ test("a mount that must be recursively read-only is rejected if the runtime can'
     env: new Map(),
     hostsFile: "",
   };
-  const message = /^failed to resolve recursive read-only mode: volume "d" requested .* not supported by the runtime$/;
+  const message =
+    /^failed to resolve recursive read-only mode: volume "d" requested .* not supported by the runtime$/;
   await assert.rejects(containerMounts(usesClaim(), container as Container, input), { message });
 });
 
 test("an annotation for the group of a volume is ignored if it isn't a number", async () => {
   const groupFor = async (text: string) =>
-    (await mounting(claim(), { hostPath: { path: dir } }, { "pv.beta.kubernetes.io/gid": text }).mount(usesClaim()))!.group;
-  assert.deepEqual([await groupFor("0"), await groupFor(""), await groupFor("1e3")], [0, undefined, undefined]);
+    (await mounting(
+      claim(),
+      { hostPath: { path: dir } },
+      { "pv.beta.kubernetes.io/gid": text },
+    ).mount(usesClaim()))!.group;
+  assert.deepEqual(
+    [await groupFor("0"), await groupFor(""), await groupFor("1e3")],
+    [0, undefined, undefined],
+  );
 });
 
 test("the error for a share names a missing NFS client of the kernel only if this is the cause", async () => {
   const mount = (output: string) =>
-    mountNfs(() => Promise.reject(new Error(output)), { server: "s", path: "/", readOnly: false, mountOptions: [] }, join(dir, "share"));
+    mountNfs(
+      () => Promise.reject(new Error(output)),
+      { server: "s", path: "/", readOnly: false, mountOptions: [] },
+      join(dir, "share"),
+    );
   const lacking = " (this node's kernel has no NFS client)";
   for (const output of ["mount: /x: unknown filesystem type 'nfs'.", "mount.nfs: No such device"]) {
     await assert.rejects(mount(output), { message: `mount failed: ${output}${lacking}` });
@@ -249,10 +333,17 @@ test("the files of a volume get the fsGroup, but not the targets of its symlinks
   const gid = process.getgid!();
   await setOwnership(volume, gid, "Always");
   const mode = (path: string) => (statSync(path).mode & 0o7777).toString(8);
-  assert.deepEqual([mode(volume), mode(join(volume, "sub/file")), mode(outside)], ["2775", "660", "600"]);
+  assert.deepEqual(
+    [mode(volume), mode(join(volume, "sub/file")), mode(outside)],
+    ["2775", "660", "600"],
+  );
   chmodSync(join(volume, "sub/file"), 0o600);
   await setOwnership(volume, gid, "OnRootMismatch");
-  assert.equal(mode(join(volume, "sub/file")), "600", "the root already matches, so the recursive walk is skipped");
+  assert.equal(
+    mode(join(volume, "sub/file")),
+    "600",
+    "the root already matches, so the recursive walk is skipped",
+  );
 });
 
 test("a subPath can't escape its volume, and nothing is created outside of it", async () => {
@@ -268,7 +359,8 @@ test("a subPath can't escape its volume, and nothing is created outside of it", 
   assert.equal(await prepare("new/deep"), join(volume, "new/deep"));
   assert.equal(await prepare("inside/x"), join(volume, "real/x"));
   const configError = { message: 'failed to prepare subPath for volumeMount "d" of container "c"' };
-  for (const path of ["escape", "escape/new", "dangling", "dangling/new"]) await assert.rejects(prepare(path), configError, path);
+  for (const path of ["escape", "escape/new", "dangling", "dangling/new"])
+    await assert.rejects(prepare(path), configError, path);
   assert.equal(existsSync(join(dir, "outside/new")), false);
   await assert.rejects(prepare("/etc"), /must not be an absolute path/);
   await assert.rejects(prepare("a/../../x"), /must not contain '\.\.'/);
@@ -283,7 +375,9 @@ test("a subPath can't escape its volume, and nothing is created outside of it", 
     ),
     "p/z",
   );
-  assert.throws(() => getSubPath(expr, new Map([["POD", "p"]])), { message: "missing value for ZONE" });
+  assert.throws(() => getSubPath(expr, new Map([["POD", "p"]])), {
+    message: "missing value for ZONE",
+  });
 });
 
 test("the runtime gets a mount of the subPath, and a symlink that a container has put there since the check is rejected", async () => {
@@ -300,25 +394,42 @@ test("the runtime gets a mount of the subPath, and a symlink that a container ha
   renameSync(path, join(volume, "old"));
   symlinkSync(outside, path);
   const bound: string[] = [];
-  await mountSubPath(async (from, at) => void bound.push(`${await realpath(`/proc/self/fd/${from.fd}`)} at ${at}`), target, to);
+  await mountSubPath(
+    async (from, at) => void bound.push(`${await realpath(`/proc/self/fd/${from.fd}`)} at ${at}`),
+    target,
+    to,
+  );
   await target.close();
   assert.deepEqual(bound, [`${join(volume, "old")} at ${to}`]);
   assert.ok(statSync(to).isDirectory());
-  await assert.rejects(open(), { message: 'failed to prepare subPath for volumeMount "d" of container "c"' });
+  await assert.rejects(open(), {
+    message: 'failed to prepare subPath for volumeMount "d" of container "c"',
+  });
 });
 
 test("volumes in a read-only mount of the node are read-only, and nothing is created in it", async () => {
   const host = join(dir, "host");
   mkdirSync(join(host, "sub"), { recursive: true });
   const deps = { clock: new FakeClock(), random: seededRandom(1), exec: async () => "" };
-  const mounter = new LinuxMounter(deps, join(dir, "root"), { "/data": host, "/data/out": host }, ["/data"]);
+  const mounter = new LinuxMounter(deps, join(dir, "root"), { "/data": host, "/data/out": host }, [
+    "/data",
+  ]);
   const { sources } = mounting(undefined, {});
   const mountsOf = async (path: string, subPath = "") => {
     const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/d", subPath }] };
-    const pod: Pod = { ...usesClaim(), spec: { containers: [container], volumes: [{ name: "d", hostPath: { path } }] } };
+    const pod: Pod = {
+      ...usesClaim(),
+      spec: { containers: [container], volumes: [{ name: "d", hostPath: { path } }] },
+    };
     const volumes = await new VolumeManager(mounter, () => {}).mount(pod, sources);
     const root = join(dir, "root");
-    const { mounts } = await containerMounts(pod, container, { root, volumes, env: new Map(), hostsFile: "", files: linuxFiles(root) });
+    const { mounts } = await containerMounts(pod, container, {
+      root,
+      volumes,
+      env: new Map(),
+      hostsFile: "",
+      files: linuxFiles(root),
+    });
     return mounts[0];
   };
   assert.equal((await mountsOf("/data/sub"))?.readonly, true);

@@ -32,14 +32,21 @@ test("files appear, change and disappear together, because they are linked throu
 
 test("paths that escape the volume are rejected", () => {
   assert.equal(safeRelative("a/../b"), "b");
-  for (const path of ["..", "../x", "a/../../x", "/etc"]) assert.equal(safeRelative(path), undefined, path);
+  for (const path of ["..", "../x", "a/../../x", "/etc"])
+    assert.equal(safeRelative(path), undefined, path);
 });
 
-const pod = { metadata: { name: "p", namespace: "n", uid: "u", labels: { app: "x" } }, spec: { containers: [] } } as Pod;
+const pod = {
+  metadata: { name: "p", namespace: "n", uid: "u", labels: { app: "x" } },
+  spec: { containers: [] },
+} as Pod;
 
 test("a projected volume combines tokens, ConfigMaps and fields", async () => {
   const sources = {
-    objects: { configMap: async () => ({ metadata: {}, data: { "ca.crt": "CA" } }), secret: async () => undefined },
+    objects: {
+      configMap: async () => ({ metadata: {}, data: { "ca.crt": "CA" } }),
+      secret: async () => undefined,
+    },
     token: async (_pod: Pod, audience: string | undefined, s: number) => `token ${audience} ${s}`,
     addresses: { podIPs: [], hostIPs: [] },
     allocatable: {},
@@ -51,7 +58,11 @@ test("a projected volume combines tokens, ConfigMaps and fields", async () => {
       sources: [
         { serviceAccountToken: { path: "token", expirationSeconds: 3607 } },
         { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
-        { downwardAPI: { items: [{ path: "namespace", fieldRef: { fieldPath: "metadata.namespace" } }] } },
+        {
+          downwardAPI: {
+            items: [{ path: "namespace", fieldRef: { fieldPath: "metadata.namespace" } }],
+          },
+        },
       ],
     },
   };
@@ -60,11 +71,27 @@ test("a projected volume combines tokens, ConfigMaps and fields", async () => {
     [...files].map(([path, f]) => `${path}=${f.data} ${f.mode.toString(8)}`),
     ["token=token undefined 3607 600", "ca.crt=CA 600", "namespace=n 600"],
   );
-  const missing = { name: "v", projected: { sources: [{ secret: { name: "a" } }, { secret: { name: "b" } }] } };
-  await assert.rejects(volumeFiles(pod, missing, sources), { message: '[secret "a" not found, secret "b" not found]' });
+  const missing = {
+    name: "v",
+    projected: { sources: [{ secret: { name: "a" } }, { secret: { name: "b" } }] },
+  };
+  await assert.rejects(volumeFiles(pod, missing, sources), {
+    message: '[secret "a" not found, secret "b" not found]',
+  });
   const secret = { name: "s", secret: { secretName: "nope" } };
-  await assert.rejects(volumeFiles(pod, secret as never, sources), { message: 'secret "nope" not found' });
-  assert.equal((await volumeFiles(pod, { name: "s", secret: { secretName: "nope", optional: true } } as never, sources)).size, 0);
+  await assert.rejects(volumeFiles(pod, secret as never, sources), {
+    message: 'secret "nope" not found',
+  });
+  assert.equal(
+    (
+      await volumeFiles(
+        pod,
+        { name: "s", secret: { secretName: "nope", optional: true } } as never,
+        sources,
+      )
+    ).size,
+    0,
+  );
 });
 
 test("a token belongs to the user of the pod's containers if it is known, and no other user can read it", async () => {
@@ -74,7 +101,10 @@ test("a token belongs to the user of the pod's containers if it is known, and no
     addresses: { podIPs: [], hostIPs: [] },
     allocatable: {},
   };
-  const volume = { name: "v", projected: { defaultMode: 0o644, sources: [{ serviceAccountToken: { path: "token" } }] } };
+  const volume = {
+    name: "v",
+    projected: { defaultMode: 0o644, sources: [{ serviceAccountToken: { path: "token" } }] },
+  };
   for (const [securityContext, users, expected] of [
     [{}, [], "644 undefined"],
     [{ runAsUser: 5 }, [], "600 5"],
@@ -82,17 +112,29 @@ test("a token belongs to the user of the pod's containers if it is known, and no
     [{}, [7, 7], "600 7"],
     [{ fsGroup: 9 }, [], "600 undefined"],
   ] as const) {
-    const containers = users.length === 0 ? [{}] : users.map((runAsUser) => ({ securityContext: { runAsUser } }));
-    const files = await volumeFiles({ ...pod, spec: { containers, securityContext } } as never, volume as never, sources);
+    const containers =
+      users.length === 0 ? [{}] : users.map((runAsUser) => ({ securityContext: { runAsUser } }));
+    const files = await volumeFiles(
+      { ...pod, spec: { containers, securityContext } } as never,
+      volume as never,
+      sources,
+    );
     const { mode, uid } = files.get("token")!;
     assert.equal(`${mode.toString(8)} ${uid}`, expected);
   }
 });
 
 test("a downward API file can expose the resources of an init container", async () => {
-  const spec = { containers: [], initContainers: [{ name: "init", resources: { limits: { cpu: "2" } } }] };
-  const items = [{ path: "cpu", resourceFieldRef: { containerName: "init", resource: "limits.cpu" } }];
-  const files = await volumeFiles({ ...pod, spec }, { name: "v", downwardAPI: { items } }, { allocatable: {} } as never);
+  const spec = {
+    containers: [],
+    initContainers: [{ name: "init", resources: { limits: { cpu: "2" } } }],
+  };
+  const items = [
+    { path: "cpu", resourceFieldRef: { containerName: "init", resource: "limits.cpu" } },
+  ];
+  const files = await volumeFiles({ ...pod, spec }, { name: "v", downwardAPI: { items } }, {
+    allocatable: {},
+  } as never);
   assert.equal(String(files.get("cpu")!.data), "2");
 });
 
@@ -111,10 +153,25 @@ test("each volume type gets the right plan", () => {
 test("the size of a memory-backed emptyDir is bounded by its sizeLimit, its pod and its node", () => {
   const withLimits = (...limits: (string | undefined)[]): Pod => ({
     metadata: { name: "p", namespace: "default", uid: "u" },
-    spec: { containers: limits.map((memory, i) => ({ name: `c${i}`, resources: memory ? { limits: { memory } } : {} })) },
+    spec: {
+      containers: limits.map((memory, i) => ({
+        name: `c${i}`,
+        resources: memory ? { limits: { memory } } : {},
+      })),
+    },
   });
   const node = { memory: "100Mi" };
   const size = (pod: Pod, limit?: string) => memoryDirBytes(pod, limit, node) / 2 ** 20;
-  assert.deepEqual([size(withLimits(undefined)), size(withLimits(undefined), "10Mi"), size(withLimits(undefined), "1Gi")], [100, 10, 100]);
-  assert.deepEqual([size(withLimits("20Mi", "30Mi")), size(withLimits("20Mi", undefined))], [50, 100]);
+  assert.deepEqual(
+    [
+      size(withLimits(undefined)),
+      size(withLimits(undefined), "10Mi"),
+      size(withLimits(undefined), "1Gi"),
+    ],
+    [100, 10, 100],
+  );
+  assert.deepEqual(
+    [size(withLimits("20Mi", "30Mi")), size(withLimits("20Mi", undefined))],
+    [50, 100],
+  );
 });

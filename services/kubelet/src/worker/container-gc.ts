@@ -5,18 +5,29 @@ import { isRpcNotFound } from "../errors.ts";
 import type { Pod } from "../pods/pod.ts";
 import type { WorkerDeps } from "./deps.ts";
 
-/** The newest container and the one before are kept, for lastState and for `kubectl logs --previous`. */
+/**
+ * The newest container and the one before are kept, for lastState and for
+ * `kubectl logs --previous`.
+ */
 const KEPT_PER_CONTAINER = 2;
 
-/** Returns the dead containers beyond those that are kept, and the sandboxes that no container needs anymore. */
-export function collectableContainers(observed: ObservedPod): { containers: ObservedContainer[]; sandboxes: string[] } {
+/**
+ * Returns the dead containers beyond those that are kept, and the sandboxes that no container needs
+ * anymore.
+ */
+export function collectableContainers(observed: ObservedPod): {
+  containers: ObservedContainer[];
+  sandboxes: string[];
+} {
   const seen = new Map<string, number>();
   const containers = observed.containers.filter((c) => {
     const count = (seen.get(c.name) ?? 0) + 1;
     seen.set(c.name, count);
     return count > KEPT_PER_CONTAINER && c.state !== "running";
   });
-  const kept = new Set(observed.containers.filter((c) => !containers.includes(c)).map((c) => c.sandboxId));
+  const kept = new Set(
+    observed.containers.filter((c) => !containers.includes(c)).map((c) => c.sandboxId),
+  );
   const sandboxes = observed.sandboxes
     .slice(1)
     .filter((s) => !s.ready && !kept.has(s.id))
@@ -41,7 +52,9 @@ export async function removeContainer(
   container: ObservedContainer,
 ): Promise<void> {
   await deps.runtime.removeContainer(container.id);
-  await deps.host.files.removeLog(join(podLogDirectory(deps.logDirectory, pod), container.name, `${container.restartCount}.log`));
+  await deps.host.files.removeLog(
+    join(podLogDirectory(deps.logDirectory, pod), container.name, `${container.restartCount}.log`),
+  );
 }
 
 /** Removes everything of a deleted pod from the runtime and the log directory. */
@@ -54,8 +67,12 @@ export async function removePodFromRuntime(
     if (!isRpcNotFound(error)) throw error;
   };
   await deps.starts.remove(pod, async () => {
-    await Promise.all(observed.containers.map((c) => deps.runtime.removeContainer(c.id).catch(ignoreNotFound)));
-    await Promise.all(observed.sandboxes.map((s) => deps.runtime.removePodSandbox(s.id).catch(ignoreNotFound)));
+    await Promise.all(
+      observed.containers.map((c) => deps.runtime.removeContainer(c.id).catch(ignoreNotFound)),
+    );
+    await Promise.all(
+      observed.sandboxes.map((s) => deps.runtime.removePodSandbox(s.id).catch(ignoreNotFound)),
+    );
   });
   await deps.host.files.removeLogDirectory(podLogDirectory(deps.logDirectory, pod));
   await deps.podCache.observe(pod.metadata.uid);

@@ -18,18 +18,32 @@ const statusOf = (name: string) => h.pod(name)?.status?.containerStatuses?.[0];
 test("a container that fails its liveness probe is restarted twice before it has to wait", async () => {
   h.runtime.execCode = () => 1;
   const livenessProbe = { exec: { command: ["alive"] }, periodSeconds: 1, failureThreshold: 1 };
-  const container = { name: "dead", image: "app:v1", imagePullPolicy: "IfNotPresent", livenessProbe };
+  const container = {
+    name: "dead",
+    image: "app:v1",
+    imagePullPolicy: "IfNotPresent",
+    livenessProbe,
+  };
   await h.api.create(Pods, makePod("dead", { containers: [container] } as never));
-  await eventually("the back-off", () => statusOf("dead")?.state?.waiting?.reason === "CrashLoopBackOff");
+  await eventually(
+    "the back-off",
+    () => statusOf("dead")?.state?.waiting?.reason === "CrashLoopBackOff",
+  );
   assert.equal(statusOf("dead")!.restartCount, 2);
 });
 
 test("a container whose new image is missing doesn't begin with a backoff", async () => {
-  await h.api.create(Pods, makePod("changed", { containers: [{ name: "changed", image: "app:v1", imagePullPolicy: "Never" }] }));
+  await h.api.create(
+    Pods,
+    makePod("changed", {
+      containers: [{ name: "changed", image: "app:v1", imagePullPolicy: "Never" }],
+    }),
+  );
   await eventually("the start", () => statusOf("changed")?.state?.running);
   const body = [{ op: "replace", path: "/spec/containers/0/image", value: "missing:v9" }];
   await h.api.patch(Pods, "changed", { type: "json", body }, { namespace: "default" });
-  const attempts = () => h.events("ErrImageNeverPull").reduce((sum, { count = 1 }) => sum + count, 0);
+  const attempts = () =>
+    h.events("ErrImageNeverPull").reduce((sum, { count = 1 }) => sum + count, 0);
   await eventually("the second attempt", () => attempts() >= 2);
   assert.deepEqual(
     h.events("BackOff").filter(({ involvedObject }) => involvedObject.name === "changed"),
@@ -39,16 +53,33 @@ test("a container whose new image is missing doesn't begin with a backoff", asyn
 });
 
 test("a resize resets a container's backoff", async () => {
-  const containers = (memory: string) => [{ name: "hungry", image: "app:v1", resources: { limits: { memory }, requests: { memory } } }];
+  const containers = (memory: string) => [
+    { name: "hungry", image: "app:v1", resources: { limits: { memory }, requests: { memory } } },
+  ];
   await h.api.create(Pods, makePod("hungry", { containers: containers("16Mi") }));
   for (const restarts of [0, 1]) {
-    await eventually("the start", () => statusOf("hungry")?.state?.running && statusOf("hungry")!.restartCount === restarts);
+    await eventually(
+      "the start",
+      () => statusOf("hungry")?.state?.running && statusOf("hungry")!.restartCount === restarts,
+    );
     h.runtime.exit(h.runtime.byName("hungry")!.id, 137);
   }
-  await eventually("the back-off", () => h.events("BackOff").some(({ involvedObject }) => involvedObject.name === "hungry"));
+  await eventually("the back-off", () =>
+    h.events("BackOff").some(({ involvedObject }) => involvedObject.name === "hungry"),
+  );
   const body = { spec: { containers: containers("64Mi") } };
-  await h.api.patch(Pods, "hungry", { type: "strategic", body }, { namespace: "default", subresource: "resize" });
-  const second = await eventually("the restart", () => statusOf("hungry")!.restartCount === 2 && statusOf("hungry"));
-  const waitedMs = Date.parse(second.state!.running!.startedAt!) - Date.parse(second.lastState!.terminated!.finishedAt!);
+  await h.api.patch(
+    Pods,
+    "hungry",
+    { type: "strategic", body },
+    { namespace: "default", subresource: "resize" },
+  );
+  const second = await eventually(
+    "the restart",
+    () => statusOf("hungry")!.restartCount === 2 && statusOf("hungry"),
+  );
+  const waitedMs =
+    Date.parse(second.state!.running!.startedAt!) -
+    Date.parse(second.lastState!.terminated!.finishedAt!);
   assert.ok(waitedMs < BACKOFF_INITIAL_MS - 1_000, `it has waited for ${waitedMs} ms`);
 });

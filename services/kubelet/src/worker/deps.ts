@@ -28,19 +28,29 @@ export interface NodeInfo {
   /** The lowest oom_score_adj that containers can get on this node. */
   oomScoreAdjMin: number;
   runtimeName(): string;
-  /** Whether the runtime can do this for pods with this runtime handler. "" is the default handler. */
+  /**
+   * Whether the runtime can do this for pods with this runtime handler. "" is the default handler.
+   */
   hasFeature(handler: string, feature: "userNamespaces" | "recursiveReadOnlyMounts"): boolean;
-  /** Returns why this runtime handler can't enforce CPU and memory limits, or undefined if it can. */
+  /**
+   * Returns why this runtime handler can't enforce CPU and memory limits, or undefined if it can.
+   */
   limitsProblem(handler: string): string | undefined;
   /** Returns why pods can't get a network yet, or undefined if they can. */
   networkProblem(): string | undefined;
   clusterDomain: string;
-  /** @param omitted called with a message if the settings have more entries than resolv.conf may have */
+  /**
+   * @param omitted called with a message if the settings have more entries than resolv.conf may
+   *   have
+   */
   podDns(pod: Pod, omitted: (message: string) => void): DNSConfig;
   hostsFile(): string;
 }
 
-/** Reads API objects for pods. Falls back to cached versions where possible if the API server is unavailable. */
+/**
+ * Reads API objects for pods. Falls back to cached versions where possible if the API server is
+ * unavailable.
+ */
 export interface ApiReader extends ObjectSource, ClaimSource, CsiSource {
   services(pod: Pod): Promise<readonly Service[]>;
   runtimeClass(name: string): Promise<RuntimeClass | undefined>;
@@ -57,11 +67,20 @@ export interface StatusSink {
 }
 
 export interface EventSink {
-  emit(pod: Pod, type: "Normal" | "Warning", reason: string, message: string, container?: Container): void;
+  emit(
+    pod: Pod,
+    type: "Normal" | "Warning",
+    reason: string,
+    message: string,
+    container?: Container,
+  ): void;
 }
 
 /** The dependencies needed to kill a container. */
-export type KillDeps = Pick<WorkerDeps, "clock" | "events" | "host" | "log" | "node" | "podCache" | "runtime">;
+export type KillDeps = Pick<
+  WorkerDeps,
+  "clock" | "events" | "host" | "log" | "node" | "podCache" | "runtime"
+>;
 
 /** The dependencies that all pod workers share. */
 export interface WorkerDeps {
@@ -74,7 +93,10 @@ export interface WorkerDeps {
   images: ImageManager;
   volumes: VolumeManager;
   devices: Devices;
-  /** Prepares the devices of ResourceClaims. Undefined without an API server, or if the host can't run DRA plugins. */
+  /**
+   * Prepares the devices of ResourceClaims. Undefined without an API server, or if the host can't
+   * run DRA plugins.
+   */
   claims: DraManager | undefined;
   probes: ProbeManager;
   node: NodeInfo;

@@ -15,7 +15,10 @@ after(() => h.stop());
 const run = (name: string, reference: string) => {
   const volumeMounts = [{ name: "data", mountPath: "/data", subPath: "a" }];
   const container = { name, image: "app:v1", imagePullPolicy: "IfNotPresent", volumeMounts };
-  return h.api.create(Pods, makePod(name, { containers: [container], volumes: [{ name: "data", image: { reference } }] }));
+  return h.api.create(
+    Pods,
+    makePod(name, { containers: [container], volumes: [{ name: "data", image: { reference } }] }),
+  );
 };
 
 test("the image of a volume is pulled before the container is created, and the runtime mounts it", async () => {
@@ -24,7 +27,10 @@ test("the image of a volume is pulled before the container is created, and the r
   const calls = h.runtime.calls.filter((call) => /^(pull|create)/.test(call));
   assert.deepEqual(calls, ["pull data:v1", "create reads"]);
   const mount = h.runtime.byName("reads")!.config.mounts.find((m) => m.containerPath === "/data")!;
-  assert.deepEqual([mount.image!.image, mount.imageSubPath, mount.hostPath, mount.readonly], ["data:v1", "a", "", true]);
+  assert.deepEqual(
+    [mount.image!.image, mount.imageSubPath, mount.hostPath, mount.readonly],
+    ["data:v1", "a", "", true],
+  );
 });
 
 test("a container waits with an image error if the image of a volume can't be pulled", async () => {

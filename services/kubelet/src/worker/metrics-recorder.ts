@@ -11,12 +11,18 @@ export interface KubeletMetricsRecorder {
   podStarted(tookMs: number): void;
   /** Called after each attempt to create a pod's sandbox. */
   sandboxCreated(hasUserNamespace: boolean, failed: boolean): void;
-  /** Called after each attempt to start a container. `failure` is the reason, such as "ErrImagePull". */
+  /**
+   * Called after each attempt to start a container. `failure` is the reason, such as
+   * "ErrImagePull".
+   */
   containerStarted(type: ContainerType, failure?: string, hasUserNamespace?: boolean): void;
   containerTerminated(type: ContainerType, exitCode: number, reason: string): void;
   /** Called after each step of a pod worker. */
   podSynced(operation: PodOperation, tookMs: number): void;
-  /** Called when a pod is evicted, with the eviction signal or upstream's name for the exceeded limit. */
+  /**
+   * Called when a pod is evicted, with the eviction signal or upstream's name for the exceeded
+   * limit.
+   */
   evicted(signal: string): void;
 }
 

@@ -27,9 +27,15 @@ export type WorkerPhase =
   | { kind: "removed" };
 
 export interface WorkerCallbacks {
-  /** Called before each sync. It updates the mirror pod and allocates the pod's devices. It may also reject the pod. */
+  /**
+   * Called before each sync. It updates the mirror pod and allocates the pod's devices. It may also
+   * reject the pod.
+   */
   beforeSync(pod: Pod): Promise<void>;
-  /** Called when the pod's final status is written and everything is stopped, so that its object can be deleted from the API. */
+  /**
+   * Called when the pod's final status is written and everything is stopped, so that its object can
+   * be deleted from the API.
+   */
   confirmDeletion(pod: Pod): Promise<void>;
   removed(worker: PodWorker): void;
   /** Called when resources were freed, because this pod has terminated or was resized down. */
@@ -39,7 +45,8 @@ export interface WorkerCallbacks {
 }
 
 /**
- * Manages one pod on this node. A single loop starts, updates, terminates and removes it. Invariants:
+ * Manages one pod on this node. A single loop starts, updates, terminates and removes it.
+ * Invariants:
  * 1. At most one sync of a pod runs at a time.
  * 2. From the `terminating` phase on, no container of the pod is started.
  * 3. `confirmDeletion` is called only when no container of the pod runs.
@@ -86,7 +93,12 @@ export class PodWorker {
 
   /** Re-evaluates a pending resize, and starts it if it now fits. */
   retryResize(): void {
-    if (this.state.resources.decide(this.deps, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.wake();
+    if (
+      this.state.resources.decide(this.deps, this.pod, () =>
+        this.callbacks.otherActivePods(this.pod),
+      )
+    )
+      this.wake();
   }
 
   update(pod: Pod): void {
@@ -103,18 +115,23 @@ export class PodWorker {
     this.wake();
   }
 
-  /** Terminates the pod permanently. With a `failure`, its status becomes Failed with this reason. */
+  /**
+   * Terminates the pod permanently. With a `failure`, its status becomes Failed with this reason.
+   */
   terminate(graceSeconds: number, failure?: PodFailure): void {
     if (this.phase.kind === "syncing") {
       this.phase = { kind: "terminating", graceSeconds, failure };
       this.deps.probes.stopLiveness(this.pod.metadata.uid);
       this.current.abort();
     } else if (this.phase.kind === "terminating" && graceSeconds < this.phase.graceSeconds) {
-      // The new grace period is shorter than the one before, so the pod is stopped again without waiting.
+      // The new grace period is shorter than the one before, so the pod is stopped again without
+      // waiting.
       this.phase = { ...this.phase, graceSeconds };
       const observed = this.deps.podCache.peek(this.pod.metadata.uid);
       if (observed)
-        killPod(this.deps, this.pod, observed, graceSeconds).catch((error) => this.deps.log.warn("could not stop pod", { error }));
+        killPod(this.deps, this.pod, observed, graceSeconds).catch((error) =>
+          this.deps.log.warn("could not stop pod", { error }),
+        );
     }
     this.wake();
   }
@@ -147,26 +164,43 @@ export class PodWorker {
     const { clock, metrics } = this.deps;
     const startedMs = clock.monotonic();
     const { kind } = this.phase;
-    const operation = kind === "syncing" ? this.nextSync : kind === "terminating" ? "kill" : "terminated";
+    const operation =
+      kind === "syncing" ? this.nextSync : kind === "terminating" ? "kill" : "terminated";
     this.nextSync = "sync";
     return () => {
       // The steps of a terminated pod do nothing until it is deleted.
-      if (operation !== "terminated" || this.phase.kind === "removed") metrics?.podSynced(operation, clock.monotonic() - startedMs);
+      if (operation !== "terminated" || this.phase.kind === "removed")
+        metrics?.podSynced(operation, clock.monotonic() - startedMs);
     };
   }
 
-  /** Runs a step in a span with upstream's name (KEP-2831). Until the pod runs, its syncs continue the trace of its creation. */
+  /**
+   * Runs a step in a span with upstream's name (KEP-2831). Until the pod runs, its syncs continue
+   * the trace of its creation.
+   */
   private tracedStep(tracer: Tracer): Promise<number> {
     const { pod, phase } = this;
-    if (phase.kind !== "syncing" && phase.kind !== "terminating") return tracer.activate(undefined, () => this.step());
-    const isStarting = phase.kind === "syncing" && this.deps.status.current(pod).phase === "Pending";
+    if (phase.kind !== "syncing" && phase.kind !== "terminating")
+      return tracer.activate(undefined, () => this.step());
+    const isStarting =
+      phase.kind === "syncing" && this.deps.status.current(pod).phase === "Pending";
     const parent = isStarting ? getTraceparent(pod, this.deps.clock.now()) : undefined;
     const { namespace, name, uid } = pod.metadata;
-    const attributes = { "k8s.namespace.name": namespace, "k8s.pod.name": name, "k8s.pod.uid": uid };
-    return tracer.run(phase.kind === "syncing" ? "syncPod" : "syncTerminatingPod", { parent, attributes }, () => this.step());
+    const attributes = {
+      "k8s.namespace.name": namespace,
+      "k8s.pod.name": name,
+      "k8s.pod.uid": uid,
+    };
+    return tracer.run(
+      phase.kind === "syncing" ? "syncPod" : "syncTerminatingPod",
+      { parent, attributes },
+      () => this.step(),
+    );
   }
 
-  /** Does the work of the current phase. Resolves to the time until the next step in milliseconds. */
+  /**
+   * Does the work of the current phase. Resolves to the time until the next step in milliseconds.
+   */
   private async step(): Promise<number> {
     switch (this.phase.kind) {
       case "syncing":
@@ -191,7 +225,12 @@ export class PodWorker {
     }
     await this.callbacks.beforeSync(this.pod);
     if (this.phase.kind !== "syncing") return 0; // the pod was rejected or deleted in the meantime
-    if (this.state.resources.decide(this.deps, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.callbacks.freed();
+    if (
+      this.state.resources.decide(this.deps, this.pod, () =>
+        this.callbacks.otherActivePods(this.pod),
+      )
+    )
+      this.callbacks.freed();
     const result = await syncPod(this.deps, this.allocated, this.state, this.current.signal);
     if (result.kind === "again") return 0;
     if (result.kind === "wait") return Math.min(result.delayMs, untilDeadlineMs);
@@ -210,15 +249,25 @@ export class PodWorker {
     const phase = this.phase as Extract<WorkerPhase, { kind: "terminating" }>;
     const uid = this.pod.metadata.uid;
     const before = await this.deps.podCache.observe(uid);
-    await publish(this.deps, this.allocated, before, this.state, { failure: phase.failure, terminal: false });
-    await this.publishDuring(killPod(this.deps, this.pod, before, phase.graceSeconds), phase.failure);
+    await publish(this.deps, this.allocated, before, this.state, {
+      failure: phase.failure,
+      terminal: false,
+    });
+    await this.publishDuring(
+      killPod(this.deps, this.pod, before, phase.graceSeconds),
+      phase.failure,
+    );
     this.state.actedMs = this.deps.clock.monotonic();
     const after = await this.deps.podCache.observe(uid);
     if (after.containers.some((c) => c.state === "running")) return 100;
     this.deps.probes.retain(uid, new Set());
-    // This precedes the final status, after which the scheduler may allocate the devices to another pod.
+    // This precedes the final status, after which the scheduler may allocate the devices to another
+    // pod.
     await this.deps.claims?.release(uid);
-    await publish(this.deps, this.allocated, after, this.state, { failure: phase.failure, terminal: true });
+    await publish(this.deps, this.allocated, after, this.state, {
+      failure: phase.failure,
+      terminal: true,
+    });
     await this.deps.volumes.remove(uid);
     this.phase = { kind: "terminated" };
     this.callbacks.freed();
@@ -226,10 +275,14 @@ export class PodWorker {
   }
 
   /**
-   * Waits until the pod's containers have stopped. This may take the whole grace period, during which readiness probes and early container
-   * exits still change the pod's status. It must be published, because Services may still route to the pod.
+   * Waits until the pod's containers have stopped. This may take the whole grace period, during
+   * which readiness probes and early container exits still change the pod's status. It must be
+   * published, because Services may still route to the pod.
    */
-  private async publishDuring(stopping: Promise<void>, failure: PodFailure | undefined): Promise<void> {
+  private async publishDuring(
+    stopping: Promise<void>,
+    failure: PodFailure | undefined,
+  ): Promise<void> {
     const { clock, log, podCache, syncPeriodMs } = this.deps;
     const stopped = new AbortController();
     const stopDone = stopping.finally(() => stopped.abort());
@@ -242,9 +295,15 @@ export class PodWorker {
       if (stopped.signal.aborted) break;
       try {
         const observed = await podCache.observe(this.pod.metadata.uid);
-        await publish(this.deps, this.allocated, observed, this.state, { failure, terminal: false });
+        await publish(this.deps, this.allocated, observed, this.state, {
+          failure,
+          terminal: false,
+        });
       } catch (error) {
-        log.warn("could not publish the status of a terminating pod", { pod: this.pod.metadata.name, error: formatError(error) });
+        log.warn("could not publish the status of a terminating pod", {
+          pod: this.pod.metadata.name,
+          error: formatError(error),
+        });
       }
     }
     await stopDone;
@@ -267,10 +326,18 @@ export class PodWorker {
   private failed(error: unknown): number {
     if (error instanceof PodRejectionError) {
       this.deps.events.emit(this.pod, "Warning", error.reason, error.message);
-      this.terminate(getGracePeriod(this.pod), { reason: error.reason, message: `Pod was rejected: ${error.message}` });
+      this.terminate(getGracePeriod(this.pod), {
+        reason: error.reason,
+        message: `Pod was rejected: ${error.message}`,
+      });
       return 0;
     }
-    if (this.current.signal.aborted && this.phase.kind === "terminating" && !(error instanceof SyncError)) this.failures = 0;
+    if (
+      this.current.signal.aborted &&
+      this.phase.kind === "terminating" &&
+      !(error instanceof SyncError)
+    )
+      this.failures = 0;
     this.failures++;
     if (error instanceof SyncError) {
       this.deps.events.emit(this.pod, "Warning", error.reason, error.message);

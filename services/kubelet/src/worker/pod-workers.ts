@@ -16,7 +16,8 @@ export interface PodCallbacks {
 /**
  * Manages the workers of all pods on this node, by UID. Invariants:
  * 1. Each UID has at most one worker.
- * 2. Of two static pods with the same name, the newer one starts after the older one is removed, since their ports would conflict.
+ * 2. Of two static pods with the same name, the newer one starts after the older one is removed,
+ *    since their ports would conflict.
  */
 export class PodWorkers {
   private readonly workers = new Map<string, PodWorker>();
@@ -42,10 +43,13 @@ export class PodWorkers {
   }
 
   /**
-   * Returns the pods that should run or are terminating. Force-deleted pods are excluded, although they may take some time to terminate.
+   * Returns the pods that should run or are terminating. Force-deleted pods are excluded, although
+   * they may take some time to terminate.
    */
   active(): PodWorker[] {
-    return this.all().filter((w) => w.desired && (w.phase.kind === "syncing" || w.phase.kind === "terminating"));
+    return this.all().filter(
+      (w) => w.desired && (w.phase.kind === "syncing" || w.phase.kind === "terminating"),
+    );
   }
 
   /** Returns the pods that should continue to run. */
@@ -60,7 +64,10 @@ export class PodWorkers {
       .map((w) => w.allocated);
   }
 
-  /** The scheduler reassigns a pod's resources as soon as its final status is written, although its volumes may still be mounted. */
+  /**
+   * The scheduler reassigns a pod's resources as soon as its final status is written, although its
+   * volumes may still be mounted.
+   */
   private hasTerminalStatus({ phase, pod }: PodWorker): boolean {
     return phase.kind === "terminating" && isTerminalPhase(this.deps.status.current(pod).phase);
   }
@@ -68,7 +75,8 @@ export class PodWorkers {
   update(pod: Pod): void {
     const uid = pod.metadata.uid;
     const known = this.workers.get(uid);
-    // If a manifest was changed and then reverted, the new pod has the same UID as the old one, whose worker may still be terminating it.
+    // If a manifest was changed and then reverted, the new pod has the same UID as the old one,
+    // whose worker may still be terminating it.
     if (known && (known.desired || !isStaticPod(pod))) {
       known.update(pod);
       return;
@@ -83,8 +91,8 @@ export class PodWorkers {
   }
 
   /**
-   * Stops a pod that shouldn't run anymore. It is never synced, because a sync may need the API server, and this pod may be what
-   * keeps the API server from starting.
+   * Stops a pod that shouldn't run anymore. It is never synced, because a sync may need the API
+   * server, and this pod may be what keeps the API server from starting.
    */
   terminateOrphan(observed: ObservedPod): void {
     const worker = this.add(orphan(observed));
@@ -94,17 +102,24 @@ export class PodWorkers {
 
   /** Whether a pod with this UID has a worker, or will get one. */
   knows(uid: string): boolean {
-    return this.workers.has(uid) || [...this.waiting.values()].some((pod) => pod.metadata.uid === uid);
+    return (
+      this.workers.has(uid) || [...this.waiting.values()].some((pod) => pod.metadata.uid === uid)
+    );
   }
 
   /**
-   * Returns whether another pod with the same name still exists. If it has no worker, because its manifest was changed while the
-   * kubelet was down, it is stopped.
+   * Returns whether another pod with the same name still exists. If it has no worker, because its
+   * manifest was changed while the kubelet was down, it is stopped.
    */
   private terminateOlder(pod: Pod): boolean {
     const key = podKey(pod);
     for (const observed of this.deps.podCache.known()) {
-      if (observed.uid === pod.metadata.uid || `${observed.namespace}/${observed.name}` !== key || this.workers.has(observed.uid)) continue;
+      if (
+        observed.uid === pod.metadata.uid ||
+        `${observed.namespace}/${observed.name}` !== key ||
+        this.workers.has(observed.uid)
+      )
+        continue;
       this.terminateOrphan(observed);
     }
     return this.all().some((w) => podKey(w.pod) === key);
@@ -138,7 +153,9 @@ export class PodWorkers {
 
   /** Retries the pending resizes, in priority order. */
   private retryResizes(): void {
-    const waiting = this.all().flatMap((worker) => (worker.waiting ? [{ worker, ...worker.waiting }] : []));
+    const waiting = this.all().flatMap((worker) =>
+      worker.waiting ? [{ worker, ...worker.waiting }] : [],
+    );
     for (const { worker } of waiting.sort(comparePendingResizes)) worker.retryResize();
   }
 

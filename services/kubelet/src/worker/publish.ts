@@ -12,7 +12,10 @@ import { terminationMessage } from "./termination-message.ts";
 
 /** The state that a worker keeps for its pod between syncs. */
 export interface PodSyncState {
-  /** Why containers could not be started, by container name. If `reported` is set, the status has that instead. */
+  /**
+   * Why containers could not be started, by container name. If `reported` is set, the status has
+   * that instead.
+   */
   failures: Map<string, StartFailure & { reported?: StartFailure }>;
   /** The termination messages by container ID. */
   messages: Map<string, string>;
@@ -22,7 +25,10 @@ export interface PodSyncState {
   actedMs: number;
   /** When the pod's status was published first (monotonic). */
   seenMs: number | undefined;
-  /** When RestartAllContainers last removed all containers. Each container's backoff is counted from this time. */
+  /**
+   * When RestartAllContainers last removed all containers. Each container's backoff is counted from
+   * this time.
+   */
   restartedAllMs: number | undefined;
   /** The last status from before the kubelet began to stop the pod. */
   beforeTermination?: PodStatus;
@@ -39,10 +45,14 @@ export const createSyncState = (): PodSyncState => ({
 });
 
 /**
- * Records why a container could not be started. After a failed postStart hook, the status keeps reporting that failure during the backoff,
- * because no event or log has the hook's output.
+ * Records why a container could not be started. After a failed postStart hook, the status keeps
+ * reporting that failure during the backoff, because no event or log has the hook's output.
  */
-export function recordStartFailure({ failures }: PodSyncState, name: string, { reason, message }: StartFailure): void {
+export function recordStartFailure(
+  { failures }: PodSyncState,
+  name: string,
+  { reason, message }: StartFailure,
+): void {
   const before = failures.get(name);
   const cause = before?.reported ?? before;
   const hidesHook = reason === "CrashLoopBackOff" && cause?.reason === "PostStartHookError";
@@ -51,7 +61,10 @@ export function recordStartFailure({ failures }: PodSyncState, name: string, { r
 
 /** Starts and stops probes for the running containers, and then publishes the pod's status. */
 export async function publish(
-  deps: Pick<WorkerDeps, "claims" | "clock" | "devices" | "host" | "node" | "probes" | "status" | "metrics">,
+  deps: Pick<
+    WorkerDeps,
+    "claims" | "clock" | "devices" | "host" | "node" | "probes" | "status" | "metrics"
+  >,
   pod: Pod,
   observed: ObservedPod,
   syncState: PodSyncState,
@@ -74,15 +87,36 @@ export async function publish(
     ...containerStatusInput(deps, pod, syncState),
   });
   deps.status.set(pod, status);
-  if (status.phase === "Running" && previous.phase !== "Running") deps.metrics?.podStarted(deps.clock.monotonic() - syncState.seenMs);
-  countTerminations(deps.metrics, status.initContainerStatuses, previous.initContainerStatuses, "init_container");
-  countTerminations(deps.metrics, status.containerStatuses, previous.containerStatuses, "container");
-  countTerminations(deps.metrics, status.ephemeralContainerStatuses, previous.ephemeralContainerStatuses, "ephemeral_container");
+  if (status.phase === "Running" && previous.phase !== "Running")
+    deps.metrics?.podStarted(deps.clock.monotonic() - syncState.seenMs);
+  countTerminations(
+    deps.metrics,
+    status.initContainerStatuses,
+    previous.initContainerStatuses,
+    "init_container",
+  );
+  countTerminations(
+    deps.metrics,
+    status.containerStatuses,
+    previous.containerStatuses,
+    "container",
+  );
+  countTerminations(
+    deps.metrics,
+    status.ephemeralContainerStatuses,
+    previous.ephemeralContainerStatuses,
+    "ephemeral_container",
+  );
   return status;
 }
 
 /** Counts the containers that have terminated since the last status. */
-function countTerminations(metrics: KubeletMetricsRecorder | undefined, now: Statuses, before: Statuses, type: ContainerType): void {
+function countTerminations(
+  metrics: KubeletMetricsRecorder | undefined,
+  now: Statuses,
+  before: Statuses,
+  type: ContainerType,
+): void {
   for (const { name, state } of now ?? []) {
     if (!state?.terminated || before?.find((one) => one.name === name)?.state?.terminated) continue;
     metrics?.containerTerminated(type, state.terminated.exitCode, state.terminated.reason ?? "");
@@ -91,15 +125,22 @@ function countTerminations(metrics: KubeletMetricsRecorder | undefined, now: Sta
 
 type Statuses = PodStatus["containerStatuses"];
 
-function containerStatusInput(deps: Pick<WorkerDeps, "claims" | "devices" | "probes">, pod: Pod, syncState: PodSyncState) {
+function containerStatusInput(
+  deps: Pick<WorkerDeps, "claims" | "devices" | "probes">,
+  pod: Pod,
+  syncState: PodSyncState,
+) {
   return {
     devices: (container: Container) => [
       ...(deps.devices.health(pod, container.name) ?? []),
       ...(deps.claims?.health(pod, container) ?? []),
     ],
-    startFailure: (name: string) => syncState.failures.get(name)?.reported ?? syncState.failures.get(name),
-    started: (container: Container, id: string) => !container.startupProbe || deps.probes.startup(id) === true,
-    ready: (container: Container, id: string) => !container.readinessProbe || deps.probes.readiness(id) === true,
+    startFailure: (name: string) =>
+      syncState.failures.get(name)?.reported ?? syncState.failures.get(name),
+    started: (container: Container, id: string) =>
+      !container.startupProbe || deps.probes.startup(id) === true,
+    ready: (container: Container, id: string) =>
+      !container.readinessProbe || deps.probes.readiness(id) === true,
     resources: (id: string) => syncState.resources.appliedTo(id),
     terminationMessage: (_container: Container, id: string) => syncState.messages.get(id),
   };
@@ -115,6 +156,9 @@ async function readTerminationMessages(
   for (const id of syncState.messages.keys()) if (!ids.has(id)) syncState.messages.delete(id);
   for (const c of observed.containers) {
     if (c.state !== "exited" || syncState.messages.has(c.id)) continue;
-    syncState.messages.set(c.id, await terminationMessage({ clock: deps.clock, files: deps.host.files }, pod, c));
+    syncState.messages.set(
+      c.id,
+      await terminationMessage({ clock: deps.clock, files: deps.host.files }, pod, c),
+    );
   }
 }

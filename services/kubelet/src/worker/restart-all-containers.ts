@@ -8,8 +8,8 @@ import { type PodSyncState, publish } from "./publish.ts";
 const MESSAGE = "The container is removed because RestartAllContainers in place";
 
 /**
- * Kills containers immediately, without their preStop hooks, and removes them in order (KEP-5532). The sandbox keeps its IP and volumes, so
- * the next sync begins with the first init container.
+ * Kills containers immediately, without their preStop hooks, and removes them in order (KEP-5532).
+ * The sandbox keeps its IP and volumes, so the next sync begins with the first init container.
  */
 export async function restartAllContainers(
   deps: WorkerDeps,

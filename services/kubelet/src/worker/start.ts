@@ -12,7 +12,12 @@ import { formatError, getRuntimeMessage, StartError } from "../errors.ts";
 import { allStatuses, isCritical, type Pod, usesHostNetwork } from "../pods/pod.ts";
 import type { PodStarts } from "../starts/pod-starts.ts";
 import { type MountedVolume, volumeGroups } from "../volumes/manager.ts";
-import { containerDevices, containerMounts, plainMount, terminationLog } from "../volumes/mounts.ts";
+import {
+  containerDevices,
+  containerMounts,
+  plainMount,
+  terminationLog,
+} from "../volumes/mounts.ts";
 import { backoffSinceMs, checkBackoff } from "./crash-loop-backoff.ts";
 import type { KillDeps, WorkerDeps } from "./deps.ts";
 import { runHook } from "./hooks.ts";
@@ -37,7 +42,9 @@ export interface StartContext {
 }
 
 /**
- * Pulls the image of a container, then creates and starts it. Each step creates the same events as upstream. @throws StartError
+ * Pulls the image of a container, then creates and starts it. Each step creates the same events as
+ * upstream.
+ * @throws StartError
  * @param onCreated called with the ID of the new container
  */
 export async function startContainer(
@@ -48,49 +55,81 @@ export async function startContainer(
   context: StartContext,
   onCreated: (id: string) => void,
 ): Promise<void> {
-  const emit = (type: "Normal" | "Warning", reason: string, message: string) => deps.events.emit(pod, type, reason, message, container);
+  const emit = (type: "Normal" | "Warning", reason: string, message: string) =>
+    deps.events.emit(pod, type, reason, message, container);
   const resumed = await resumeStart(deps, container, observed, context);
   if (resumed) {
     onCreated(resumed.id);
-    if (resumed.state === "running" && container.lifecycle?.postStart) await postStart(deps, pod, container, resumed.id, context, emit);
+    if (resumed.state === "running" && container.lifecycle?.postStart)
+      await postStart(deps, pod, container, resumed.id, context, emit);
     return;
   }
-  checkBackoff(deps, pod, container, backoffSinceMs(context.beforeKills, container, context.restartedAllMs), emit);
+  checkBackoff(
+    deps,
+    pod,
+    container,
+    backoffSinceMs(context.beforeKills, container, context.restartedAllMs),
+    emit,
+  );
   const images = { ...context, pod, emit };
-  const ensured = deps.images.ensure({ ...images, image: container.image ?? "", pullPolicy: container.imagePullPolicy });
+  const ensured = deps.images.ensure({
+    ...images,
+    image: container.image ?? "",
+    pullPolicy: container.imagePullPolicy,
+  });
   const image = await ensured.catch((error: unknown) => {
     if (error instanceof StartError) emit("Warning", "Failed", `Error: ${error.reason}`);
     throw error;
   });
   const volumes = await withImageVolumes(deps, pod, container, images);
-  const containerId = await deps.starts.run(isCritical(pod) ? "critical" : "finish", context.signal, async () => {
-    const id = await create(deps, pod, container, observed, { ...context, volumes }, image, emit);
-    onCreated(id);
-    emit("Normal", "Created", "Container created");
-    try {
-      await context.starts.wait(deps.clock, deps.starts.limitMs, deps.runtime.startContainer(id));
-    } catch (error) {
-      const message = getRuntimeMessage(error);
-      emit("Warning", "Failed", `Error: ${message}`);
-      throw new StartError("RunContainerError", message, { cause: error });
-    }
-    emit("Normal", "Started", "Container started");
-    return id;
-  });
+  const containerId = await deps.starts.run(
+    isCritical(pod) ? "critical" : "finish",
+    context.signal,
+    async () => {
+      const id = await create(deps, pod, container, observed, { ...context, volumes }, image, emit);
+      onCreated(id);
+      emit("Normal", "Created", "Container created");
+      try {
+        await context.starts.wait(deps.clock, deps.starts.limitMs, deps.runtime.startContainer(id));
+      } catch (error) {
+        const message = getRuntimeMessage(error);
+        emit("Warning", "Failed", `Error: ${message}`);
+        throw new StartError("RunContainerError", message, { cause: error });
+      }
+      emit("Normal", "Started", "Container started");
+      return id;
+    },
+  );
   warnOfUnenforcedLimits(pod, container, deps.node.limitsProblem(context.runtimeHandler), emit);
-  if (container.lifecycle?.postStart) await postStart(deps, pod, container, containerId, context, emit);
-}
-
-/** Upstream's kubelet doesn't start without cgroups. Ours does, so that clusters run without root. */
-function warnOfUnenforcedLimits(pod: Pod, container: Container, problem: string | undefined, emit: Emit): void {
-  if (problem === undefined) return;
-  const limited = ["cpu", "memory"].filter((name) => container.resources?.limits?.[name] ?? pod.spec?.resources?.limits?.[name]);
-  if (limited.length > 0) emit("Warning", "LimitsNotEnforced", `This node can't enforce ${limited.join(" and ")} limits: ${problem}`);
+  if (container.lifecycle?.postStart)
+    await postStart(deps, pod, container, containerId, context, emit);
 }
 
 /**
- * Finishes the start of a container that has only been created. The previous kubelet may have exited while the runtime was starting it, and
- * a replacement would then run next to it. Returns undefined if there is no such container, or if it can't be started.
+ * Upstream's kubelet doesn't start without cgroups. Ours does, so that clusters run without root.
+ */
+function warnOfUnenforcedLimits(
+  pod: Pod,
+  container: Container,
+  problem: string | undefined,
+  emit: Emit,
+): void {
+  if (problem === undefined) return;
+  const limited = ["cpu", "memory"].filter(
+    (name) => container.resources?.limits?.[name] ?? pod.spec?.resources?.limits?.[name],
+  );
+  if (limited.length > 0)
+    emit(
+      "Warning",
+      "LimitsNotEnforced",
+      `This node can't enforce ${limited.join(" and ")} limits: ${problem}`,
+    );
+}
+
+/**
+ * Finishes the start of a container that has only been created. The previous kubelet may have
+ * exited while the runtime was starting it, and a replacement would then run next to it. Returns
+ * undefined if there is no such container, or if it can't be started.
  */
 async function resumeStart(
   deps: WorkerDeps,
@@ -101,11 +140,17 @@ async function resumeStart(
   const last = latest(observed, name);
   if (last?.state !== "created" || last.sandboxId !== context.sandboxId) return undefined;
   try {
-    await context.starts.wait(deps.clock, deps.starts.limitMs, deps.runtime.startContainer(last.id));
+    await context.starts.wait(
+      deps.clock,
+      deps.starts.limitMs,
+      deps.runtime.startContainer(last.id),
+    );
   } catch (error) {
-    // The runtime also refuses if the first start has finished meanwhile, so the container's state decides.
+    // The runtime also refuses if the first start has finished meanwhile, so the container's state
+    // decides.
     const isRejection = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
-    if (!isRejection) throw new StartError("RunContainerError", getRuntimeMessage(error), { cause: error });
+    if (!isRejection)
+      throw new StartError("RunContainerError", getRuntimeMessage(error), { cause: error });
   }
   const { containers } = await deps.podCache.fetch(observed.uid);
   return containers.find(({ id, state }) => id === last.id && state !== "created");
@@ -129,7 +174,9 @@ async function create(
     // As upstream, the container also runs without this link.
     void deps.host.files
       .linkLog(join(context.sandbox.logDirectory, config.logPath), id)
-      .catch((error) => deps.log.warn("could not link a container's log", { container: container.name, error }));
+      .catch((error) =>
+        deps.log.warn("could not link a container's log", { container: container.name, error }),
+      );
     return id;
   } catch (error) {
     const message = getRuntimeMessage(error);
@@ -166,7 +213,13 @@ async function buildConfig(
     files: deps.host.files,
     hasRecursiveReadOnly: deps.node.hasFeature(context.runtimeHandler, "recursiveReadOnlyMounts"),
   });
-  const log = await terminationLog(deps.host.files, deps.rootDirectory, pod, container, deps.random);
+  const log = await terminationLog(
+    deps.host.files,
+    deps.rootDirectory,
+    pod,
+    container,
+    deps.random,
+  );
   const last = latest(observed, container.name);
   const before = allStatuses(deps.status.current(pod)).find((s) => s.name === container.name);
   const hasRun = before?.containerID ?? before?.lastState?.terminated;
@@ -178,10 +231,15 @@ async function buildConfig(
     env: new Map([...devices.flatMap((d) => Object.entries(d.envs)), ...env]),
     mounts: [
       ...mounts,
-      ...devices.flatMap((d) => d.mounts).map((m) => ({ ...plainMount(m.containerPath, m.hostPath), readonly: m.readOnly })),
+      ...devices
+        .flatMap((d) => d.mounts)
+        .map((m) => ({ ...plainMount(m.containerPath, m.hostPath), readonly: m.readOnly })),
       log,
     ],
-    devices: [...devices.flatMap((d) => d.devices), ...containerDevices(container, context.volumes)],
+    devices: [
+      ...devices.flatMap((d) => d.devices),
+      ...containerDevices(container, context.volumes),
+    ],
     cdiDevices: (await deps.claims?.devicesOf(pod, container)) ?? [],
     image,
     imageRef: image.id || container.image!,
@@ -192,26 +250,43 @@ async function buildConfig(
     volumeGroups: volumeGroups(context.volumes),
     node: deps.node,
   });
-  Object.assign(config.annotations, ...devices.map((d) => d.annotations), { [ANNOTATION.terminationLog]: log.hostPath });
+  Object.assign(config.annotations, ...devices.map((d) => d.annotations), {
+    [ANNOTATION.terminationLog]: log.hostPath,
+  });
   return config;
 }
 
 /**
- * Returns the ID of the container whose processes an ephemeral container sees, or "". @throws StartError if that container
- * doesn't run
+ * Returns the ID of the container whose processes an ephemeral container sees, or "".
+ * @throws StartError if that container doesn't run
  */
 function targetOf(container: EphemeralContainer, observed: ObservedPod): string {
   const name = container.targetContainerName;
   if (!name) return "";
   const target = latest(observed, name);
   if (target?.state === "running") return target.id;
-  throw new StartError("CreateContainerConfigError", `unable to find target container ${JSON.stringify(name)}`);
+  throw new StartError(
+    "CreateContainerConfigError",
+    `unable to find target container ${JSON.stringify(name)}`,
+  );
 }
 
-async function postStart(deps: KillDeps, pod: Pod, container: Container, id: string, context: StartContext, emit: Emit): Promise<void> {
+async function postStart(
+  deps: KillDeps,
+  pod: Pod,
+  container: Container,
+  id: string,
+  context: StartContext,
+  emit: Emit,
+): Promise<void> {
   const podIP = context.podIPs[0] ?? deps.node.hostIPs()[0]!;
   try {
-    const hook = runHook(deps, container.lifecycle!.postStart!, { pod, container, containerId: id, podIP }, context.signal);
+    const hook = runHook(
+      deps,
+      container.lifecycle!.postStart!,
+      { pod, container, containerId: id, podIP },
+      context.signal,
+    );
     // The hook may take minutes, and the pod may be deleted in the meantime.
     await raceAbort(context.signal, hook);
   } catch (error) {
@@ -219,7 +294,14 @@ async function postStart(deps: KillDeps, pod: Pod, container: Container, id: str
     emit("Warning", "FailedPostStartHook", "PostStartHook failed");
     const now = await deps.podCache.observe(pod.metadata.uid);
     const running = now.containers.find((c) => c.id === id);
-    if (running) await killContainer(deps, pod, running, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), "FailedPostStartHook");
+    if (running)
+      await killContainer(
+        deps,
+        pod,
+        running,
+        Number(pod.spec?.terminationGracePeriodSeconds ?? 30),
+        "FailedPostStartHook",
+      );
     throw new StartError("PostStartHookError", formatError(error), { cause: error });
   }
 }

@@ -38,31 +38,50 @@ export type SyncResult =
 const BUSY_POLL_INTERVAL_MS = 1_000;
 
 /**
- * Runs one sync of a pod. It reads the state of the runtime, decides what has to be done, does it, and publishes the new status.
+ * Runs one sync of a pod. It reads the state of the runtime, decides what has to be done, does it,
+ * and publishes the new status.
  * @throws SyncError
  */
-export async function syncPod(deps: WorkerDeps, pod: Pod, state: PodSyncState, signal: AbortSignal): Promise<SyncResult> {
+export async function syncPod(
+  deps: WorkerDeps,
+  pod: Pod,
+  state: PodSyncState,
+  signal: AbortSignal,
+): Promise<SyncResult> {
   const { busy } = state.starts;
-  const observed = await deps.podCache.get(pod.metadata.uid, Math.max(state.actedMs, state.starts.endedMs));
+  const observed = await deps.podCache.get(
+    pod.metadata.uid,
+    Math.max(state.actedMs, state.starts.endedMs),
+  );
   const status = await publish(deps, pod, observed, state);
   if (busy) return { kind: "wait", delayMs: BUSY_POLL_INTERVAL_MS };
   if (isFinished(pod, status)) return { kind: "finished" };
   const problem = usesHostNetwork(pod) ? undefined : deps.node.networkProblem();
-  if (problem !== undefined && !hasRunning(observed)) throw new SyncError("NetworkNotReady", `network is not ready: ${problem}`);
+  if (problem !== undefined && !hasRunning(observed))
+    throw new SyncError("NetworkNotReady", `network is not ready: ${problem}`);
 
   const addresses = { podIPs: observed.sandboxes[0]?.ips ?? [], hostIPs: deps.node.hostIPs() };
   const prepare = () =>
     Promise.all([
-      deps.volumes.mount(pod, { objects: deps.api, token: deps.api.token, addresses, allocatable: deps.node.allocatable() }),
+      deps.volumes.mount(pod, {
+        objects: deps.api,
+        token: deps.api.token,
+        addresses,
+        allocatable: deps.node.allocatable(),
+      }),
       deps.api.services(pod),
       deps.api.pullSecrets(pod),
     ]);
-  // If hundreds of new pods requested their tokens and ConfigMaps at once, they would slow down the API server for users.
+  // If hundreds of new pods requested their tokens and ConfigMaps at once, they would slow down the
+  // API server for users.
   const isNew = observed.sandboxes.length === 0 && !isCritical(pod);
-  const [volumes, services, secrets] = await (isNew ? deps.starts.run("prepare", signal, prepare) : prepare());
+  const [volumes, services, secrets] = await (isNew
+    ? deps.starts.run("prepare", signal, prepare)
+    : prepare());
   warnOfMissingSecrets(deps, pod, secrets);
   if (await state.resources.apply(deps, pod, observed)) {
-    state.actedMs = deps.clock.monotonic(); // a container may have been stopped, so that it starts with its new resources
+    // A container may have been stopped, so that it starts with its new resources.
+    state.actedMs = deps.clock.monotonic();
     return { kind: "again" };
   }
   const actions = computePodActions(pod, observed, deps.probes);
@@ -73,22 +92,38 @@ export async function syncPod(deps: WorkerDeps, pod: Pod, state: PodSyncState, s
   }
 
   const prepared = { volumes, services, secrets, signal, restartedAllMs: state.restartedAllMs };
-  const { now, changed } = await executeActions(deps, pod, observed, state, actions, prepared).catch((error) => {
+  const { now, changed } = await executeActions(
+    deps,
+    pod,
+    observed,
+    state,
+    actions,
+    prepared,
+  ).catch((error) => {
     state.actedMs = deps.clock.monotonic(); // it isn't known how much was changed before the error
     throw error;
   });
   const after = await publish(deps, pod, now, state);
-  void garbageCollectPod(deps, pod, now).catch((error) => deps.log.debug("could not remove old containers", { error: formatError(error) }));
+  void garbageCollectPod(deps, pod, now).catch((error) =>
+    deps.log.debug("could not remove old containers", { error: formatError(error) }),
+  );
   if (isFinished(pod, after)) return { kind: "finished" };
-  // A container may have exited while it was being started. No event reports this, so it is checked here.
+  // A container may have exited while it was being started. No event reports this, so it is checked
+  // here.
   if (changed && !isNoop(computePodActions(pod, now, deps.probes))) return { kind: "again" };
   return { kind: "wait", delayMs: nextDelayMs(deps, pod, state, now) };
 }
 
 /** Images that need no credentials can still be pulled, so this doesn't stop the pod. */
-function warnOfMissingSecrets(deps: Pick<WorkerDeps, "events">, pod: Pod, found: readonly Secret[]): void {
+function warnOfMissingSecrets(
+  deps: Pick<WorkerDeps, "events">,
+  pod: Pod,
+  found: readonly Secret[],
+): void {
   const names = (pod.spec?.imagePullSecrets ?? []).map(({ name }) => name);
-  const missing = names.filter((name) => name && !found.some(({ metadata }) => metadata.name === name));
+  const missing = names.filter(
+    (name) => name && !found.some(({ metadata }) => metadata.name === name),
+  );
   if (missing.length === 0) return;
   const message = `Unable to retrieve some image pull secrets (${missing.join(", ")}); attempting to pull the image may not succeed.`;
   deps.events.emit(pod, "Warning", "FailedToRetrieveImagePullSecret", message);
@@ -100,7 +135,10 @@ function isNoop(actions: PodActions): boolean {
   return actions.kills.length + actions.init.length + actions.containers.length === 0;
 }
 
-type Prepared = Pick<StartContext, "volumes" | "services" | "secrets" | "signal" | "restartedAllMs">;
+type Prepared = Pick<
+  StartContext,
+  "volumes" | "services" | "secrets" | "signal" | "restartedAllMs"
+>;
 
 async function executeActions(
   deps: WorkerDeps,
@@ -113,7 +151,8 @@ async function executeActions(
   const uid = pod.metadata.uid;
   let sandboxId: string;
   let podIPs = observed.sandboxes[0]?.ips ?? [];
-  const attempt = actions.kind === "recreate" ? actions.attempt : (observed.sandboxes[0]?.attempt ?? 0);
+  const attempt =
+    actions.kind === "recreate" ? actions.attempt : (observed.sandboxes[0]?.attempt ?? 0);
   const hostname = sandboxHostname(deps, pod);
   const runtimeHandler = await runtimeHandlerOf(deps, pod);
   if (pod.spec?.hostUsers === false && !deps.node.hasFeature(runtimeHandler, "userNamespaces"))
@@ -121,17 +160,30 @@ async function executeActions(
   const sandbox = sandboxConfig(pod, attempt, {
     logRoot: deps.logDirectory,
     hostname,
-    dns: deps.node.podDns(pod, (message) => deps.events.emit(pod, "Warning", "DNSConfigForming", message)),
+    dns: deps.node.podDns(pod, (message) =>
+      deps.events.emit(pod, "Warning", "DNSConfigForming", message),
+    ),
     cgroupRoot: deps.cgroupRoot,
     users: deps.host.files.userNamespace(pod),
     volumeGroups: volumeGroups(prepared.volumes),
   });
   if (actions.kind === "recreate") {
     if (actions.kill) {
-      if (actions.create) deps.events.emit(pod, "Normal", "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.");
+      if (actions.create)
+        deps.events.emit(
+          pod,
+          "Normal",
+          "SandboxChanged",
+          "Pod sandbox changed, it will be killed and re-created.",
+        );
       await killPod(deps, pod, observed, getGracePeriod(pod));
     } else if (actions.attempt > 0) {
-      deps.events.emit(pod, "Normal", "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.");
+      deps.events.emit(
+        pod,
+        "Normal",
+        "SandboxChanged",
+        "Pod sandbox changed, it will be killed and re-created.",
+      );
     }
     if (!actions.create) return { now: await observeAfter(deps, uid, state), changed: false };
     await prepareClaims(deps, pod);
@@ -143,11 +195,26 @@ async function executeActions(
   } else {
     sandboxId = actions.sandboxId;
     const graceSeconds = Number(pod.spec?.terminationGracePeriodSeconds ?? 30);
-    await Promise.all(actions.kills.map((k) => killContainer(deps, pod, k.container, k.graceSeconds ?? graceSeconds, k.message)));
+    await Promise.all(
+      actions.kills.map((k) =>
+        killContainer(deps, pod, k.container, k.graceSeconds ?? graceSeconds, k.message),
+      ),
+    );
     for (const k of actions.kills) deps.probes.remove(k.container.id);
   }
-  const context: StartContext = { ...prepared, beforeKills: observed, starts: state.starts, sandboxId, sandbox, runtimeHandler, podIPs };
-  const base = actions.kind === "adjust" && actions.kills.length > 0 ? await deps.podCache.observe(uid) : observed;
+  const context: StartContext = {
+    ...prepared,
+    beforeKills: observed,
+    starts: state.starts,
+    sandboxId,
+    sandbox,
+    runtimeHandler,
+    podIPs,
+  };
+  const base =
+    actions.kind === "adjust" && actions.kills.length > 0
+      ? await deps.podCache.observe(uid)
+      : observed;
   const init = actions.kind === "recreate" ? (actions.init ? [actions.init] : []) : actions.init;
   const containers = actions.kind === "recreate" && actions.init ? [] : actions.containers;
   const started = await start(deps, pod, base, state, init, containers, context);
@@ -155,8 +222,15 @@ async function executeActions(
   return { now: await observeAfter(deps, uid, state), changed };
 }
 
-/** Reads the state of the pod after the kubelet has changed it. Earlier observations aren't used anymore. */
-function observeAfter(deps: Pick<WorkerDeps, "clock" | "podCache">, uid: string, state: PodSyncState): Promise<ObservedPod> {
+/**
+ * Reads the state of the pod after the kubelet has changed it. Earlier observations aren't used
+ * anymore.
+ */
+function observeAfter(
+  deps: Pick<WorkerDeps, "clock" | "podCache">,
+  uid: string,
+  state: PodSyncState,
+): Promise<ObservedPod> {
   state.actedMs = deps.clock.monotonic() - 1e-6;
   return deps.podCache.observe(uid);
 }
@@ -165,7 +239,11 @@ function sandboxHostname(deps: Pick<WorkerDeps, "node">, pod: Pod): string {
   try {
     return kernelHostname(pod, getHostname(pod, deps.node.name, deps.node.clusterDomain));
   } catch (error) {
-    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${formatError(error)}`, { cause: error });
+    throw new SyncError(
+      "FailedCreatePodSandBox",
+      `Failed to create pod sandbox: ${formatError(error)}`,
+      { cause: error },
+    );
   }
 }
 
@@ -175,10 +253,17 @@ function noUserNamespaces(deps: Pick<WorkerDeps, "node">, handler: string): Sync
   return new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${why}`);
 }
 
-/** Lets drivers prepare the devices that the pod claims. @throws SyncError */
+/**
+ * Lets drivers prepare the devices that the pod claims.
+ * @throws SyncError
+ */
 async function prepareClaims(deps: Pick<WorkerDeps, "claims">, pod: Pod): Promise<void> {
   await deps.claims?.prepare(pod).catch((error) => {
-    throw new SyncError("FailedPrepareDynamicResources", `Failed to prepare dynamic resources: ${formatError(error)}`, { cause: error });
+    throw new SyncError(
+      "FailedPrepareDynamicResources",
+      `Failed to prepare dynamic resources: ${formatError(error)}`,
+      { cause: error },
+    );
   });
 }
 
@@ -190,7 +275,12 @@ async function createSandbox(
   handler: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const start = () => state.starts.wait(deps.clock, 2 * deps.starts.limitMs, deps.runtime.runPodSandbox(config, handler));
+  const start = () =>
+    state.starts.wait(
+      deps.clock,
+      2 * deps.starts.limitMs,
+      deps.runtime.runPodSandbox(config, handler),
+    );
   const hasUserNamespace = pod.spec?.hostUsers === false;
   try {
     const id = await deps.starts.run(isCritical(pod) ? "critical" : "begin", signal, start);
@@ -199,7 +289,11 @@ async function createSandbox(
   } catch (error) {
     if (signal.aborted) throw error;
     deps.metrics?.sandboxCreated(hasUserNamespace, true);
-    throw new SyncError("FailedCreatePodSandBox", `Failed to create pod sandbox: ${formatError(error)}`, { cause: error });
+    throw new SyncError(
+      "FailedCreatePodSandBox",
+      `Failed to create pod sandbox: ${formatError(error)}`,
+      { cause: error },
+    );
   }
 }
 
@@ -208,7 +302,8 @@ async function runtimeHandlerOf(
   pod: Pod,
 ): Promise<string> {
   const name = pod.spec?.runtimeClassName;
-  if (!name) return (isStaticPod(pod) && deps.staticPodRuntimeHandler) || deps.defaultRuntimeHandler;
+  if (!name)
+    return (isStaticPod(pod) && deps.staticPodRuntimeHandler) || deps.defaultRuntimeHandler;
   const found = await deps.api.runtimeClass(name);
   if (found) return found.handler;
   const why = `failed to get sandbox runtime: RuntimeClass.node.k8s.io "${name}" not found`;
@@ -216,8 +311,9 @@ async function runtimeHandlerOf(
 }
 
 /**
- * Starts init containers one after another. The main containers start at the same time, unless one has a postStart hook, since
- * this has to finish before the next container starts. Returns the number of started containers.
+ * Starts init containers one after another. The main containers start at the same time, unless one
+ * has a postStart hook, since this has to finish before the next container starts. Returns the
+ * number of started containers.
  */
 async function start(
   deps: WorkerDeps,
@@ -230,20 +326,40 @@ async function start(
 ): Promise<number> {
   let started = 0;
   const typeOf = (container: Container) =>
-    init.includes(container) ? "init_container" : mainContainers(pod).includes(container) ? "container" : "ephemeral_container";
+    init.includes(container)
+      ? "init_container"
+      : mainContainers(pod).includes(container)
+        ? "container"
+        : "ephemeral_container";
   const one = async (container: Container) => {
     try {
-      if (typeOf(container) !== "ephemeral_container" && deps.restarts.isHeld(pod.metadata.uid, container.name)) {
-        throw new StartError("RunContainerError", "the fault pod-failure keeps this container stopped");
+      if (
+        typeOf(container) !== "ephemeral_container" &&
+        deps.restarts.isHeld(pod.metadata.uid, container.name)
+      ) {
+        throw new StartError(
+          "RunContainerError",
+          "the fault pod-failure keeps this container stopped",
+        );
       }
-      await startContainer(deps, pod, container, observed, context, (id) => state.resources.started(container, id));
+      await startContainer(deps, pod, container, observed, context, (id) =>
+        state.resources.started(container, id),
+      );
       state.failures.delete(container.name);
       deps.metrics?.containerStarted(typeOf(container));
       started++;
     } catch (error) {
       if (context.signal.aborted) return;
-      const known = error instanceof StartError ? error : new StartError("CreateContainerError", formatError(error));
-      if (!known.reason.endsWith("BackOff")) deps.metrics?.containerStarted(typeOf(container), known.reason, pod.spec?.hostUsers === false);
+      const known =
+        error instanceof StartError
+          ? error
+          : new StartError("CreateContainerError", formatError(error));
+      if (!known.reason.endsWith("BackOff"))
+        deps.metrics?.containerStarted(
+          typeOf(container),
+          known.reason,
+          pod.spec?.hostUsers === false,
+        );
       if (state.failures.get(container.name)?.message !== known.message) {
         deps.log.warn("container not started", {
           pod: describePod(pod),
@@ -265,11 +381,18 @@ async function start(
 
 /** How long to wait before another attempt to create or start a container. */
 const START_RETRY_MS = 10_000;
-const PULL_FAILURES: ReadonlySet<string> = new Set<PullReason>(["ErrImagePull", "RegistryUnavailable", "SignatureValidationFailed"]);
+const PULL_FAILURES: ReadonlySet<string> = new Set<PullReason>([
+  "ErrImagePull",
+  "RegistryUnavailable",
+  "SignatureValidationFailed",
+]);
 /** How long the status reports such a reason before it changes to ImagePullBackOff. */
 const PULL_ERROR_REPORT_MS = 3_000;
 
-/** Returns the delay until the next sync: the earliest of a restart backoff, a pull backoff and the regular sync period. */
+/**
+ * Returns the delay until the next sync: the earliest of a restart backoff, a pull backoff and the
+ * regular sync period.
+ */
 function nextDelayMs(
   deps: Pick<WorkerDeps, "clock" | "images" | "restarts" | "syncPeriodMs">,
   pod: Pod,
@@ -279,12 +402,17 @@ function nextDelayMs(
   let delayMs = Math.min(deps.syncPeriodMs, deps.images.remainingMs(pod.metadata.uid));
   for (const { reason } of state.failures.values()) {
     if (PULL_FAILURES.has(reason)) delayMs = Math.min(delayMs, PULL_ERROR_REPORT_MS);
-    else if (reason !== "CrashLoopBackOff" && reason !== "ImagePullBackOff") delayMs = Math.min(delayMs, START_RETRY_MS);
+    else if (reason !== "CrashLoopBackOff" && reason !== "ImagePullBackOff")
+      delayMs = Math.min(delayMs, START_RETRY_MS);
   }
   for (const container of [...initContainers(pod), ...mainContainers(pod)]) {
     const exitedMs = exitedAtMs(observed, container, state.restartedAllMs);
     if (exitedMs === undefined) continue;
-    const leftMs = deps.restarts.remainingMs(backoffKey(pod, container), exitedMs, deps.clock.now());
+    const leftMs = deps.restarts.remainingMs(
+      backoffKey(pod, container),
+      exitedMs,
+      deps.clock.now(),
+    );
     if (leftMs > 0) delayMs = Math.min(delayMs, leftMs);
   }
   return Math.max(delayMs, 10);

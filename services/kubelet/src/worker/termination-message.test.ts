@@ -14,17 +14,32 @@ const dir = mkdtempSync(join(tmpdir(), "termination-message-"));
 after(() => rmSync(dir, { recursive: true, force: true }));
 
 const TIME = "2026-01-01T00:00:00.000000000Z";
-const docker = (line: string) => `${JSON.stringify({ log: `${line}\n`, stream: "stdout", time: TIME })}\n`;
+const docker = (line: string) =>
+  `${JSON.stringify({ log: `${line}\n`, stream: "stdout", time: TIME })}\n`;
 const cri = (line: string) => `${TIME} stdout F ${line}\n`;
 
-async function messageOf(file: string, log: string, exitCode = 1, policy = "FallbackToLogsOnError", others = 0): Promise<string> {
+async function messageOf(
+  file: string,
+  log: string,
+  exitCode = 1,
+  policy = "FallbackToLogsOnError",
+  others = 0,
+): Promise<string> {
   const message = join(dir, "message");
   const logPath = join(dir, "log");
   writeFileSync(message, file);
   writeFileSync(logPath, log);
-  const containers = [{ name: "c", terminationMessagePolicy: policy }, ...Array(others).fill({ name: "other" })];
+  const containers = [
+    { name: "c", terminationMessagePolicy: policy },
+    ...Array(others).fill({ name: "other" }),
+  ];
   const pod = { spec: { containers } } as Pod;
-  const container = { name: "c", exitCode, logPath, annotations: { [ANNOTATION.terminationLog]: message } } as unknown as ObservedContainer;
+  const container = {
+    name: "c",
+    exitCode,
+    logPath,
+    annotations: { [ANNOTATION.terminationLog]: message },
+  } as unknown as ObservedContainer;
   return terminationMessage({ clock: new FakeClock(), files: linuxFiles(dir) }, pod, container);
 }
 
@@ -34,7 +49,8 @@ test("the message is the tail of the file, even if there is a log", async () => 
 });
 
 test("the log in either format explains the failure of a container that has left no message", async () => {
-  for (const format of [docker, cri]) assert.equal(await messageOf("", format("first") + format("why")), "first\nwhy\n");
+  for (const format of [docker, cri])
+    assert.equal(await messageOf("", format("first") + format("why")), "first\nwhy\n");
   assert.equal(await messageOf("", cri("why"), 0), "");
   assert.equal(await messageOf("", cri("why"), 1, "File"), "");
 });
@@ -42,7 +58,10 @@ test("the log in either format explains the failure of a container that has left
 test("the message contains at most 80 lines and 2048 bytes of the log", async () => {
   const lines = Array.from({ length: 100 }, (_, i) => `line ${i}`);
   assert.equal(await messageOf("", lines.map(docker).join("")), `${lines.slice(20).join("\n")}\n`);
-  assert.equal((await messageOf("", Array(50).fill("y".repeat(99)).map(cri).join(""))).length, 2048);
+  assert.equal(
+    (await messageOf("", Array(50).fill("y".repeat(99)).map(cri).join(""))).length,
+    2048,
+  );
 });
 
 test("all containers of a pod together have 12 KiB for their messages", async () => {

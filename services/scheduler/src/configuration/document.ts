@@ -19,7 +19,13 @@ export interface ExtenderDocument {
   bindVerb?: string;
   weight: number;
   enableHTTPS?: boolean;
-  tlsConfig?: { insecure?: boolean; serverName?: string; certFile?: string; keyFile?: string; caFile?: string };
+  tlsConfig?: {
+    insecure?: boolean;
+    serverName?: string;
+    certFile?: string;
+    keyFile?: string;
+    caFile?: string;
+  };
   httpTimeout: string;
   nodeCacheCapable?: boolean;
   managedResources?: { name: string; ignoredByScheduler?: boolean }[];

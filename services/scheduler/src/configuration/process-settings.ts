@@ -6,8 +6,8 @@ import type { ConfigurationDocument } from "./document.ts";
 type Election = NonNullable<ConfigurationDocument["leaderElection"]>;
 
 /**
- * Merges the leader election flags with the configuration file. A flag whose value differs from its default takes precedence over
- * the file.
+ * Merges the leader election flags with the configuration file. A flag whose value differs from its
+ * default takes precedence over the file.
  */
 export function withElection(
   flags: LeaderElectionFlags,
@@ -23,13 +23,20 @@ export function withElection(
     "leader-elect-resource-namespace": given.resourceNamespace,
   };
   const names = Object.keys(file) as (keyof LeaderElectionFlags)[];
-  const chosen = names.map((name) => [name, flags[name] === specs[name].default ? (file[name] ?? flags[name]) : flags[name]]);
+  const chosen = names.map((name) => [
+    name,
+    flags[name] === specs[name].default ? (file[name] ?? flags[name]) : flags[name],
+  ]);
   return Object.fromEntries(chosen);
 }
 
-const milliseconds = (text: string | undefined) => (text === undefined ? undefined : parseDuration(text));
+const milliseconds = (text: string | undefined) =>
+  text === undefined ? undefined : parseDuration(text);
 
-export const getBackoff = ({ podInitialBackoffSeconds, podMaxBackoffSeconds }: ConfigurationDocument): QueueBackoff => ({
+export const getBackoff = ({
+  podInitialBackoffSeconds,
+  podMaxBackoffSeconds,
+}: ConfigurationDocument): QueueBackoff => ({
   initialMs: podInitialBackoffSeconds * 1000,
   maxMs: podMaxBackoffSeconds * 1000,
 });

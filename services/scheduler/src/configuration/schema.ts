@@ -16,7 +16,10 @@ const pluginSet = object({
   disabled: list(object({ name: text }, ["name"])),
 });
 
-/** Extension points at which plugins can be enabled and disabled. The others always have upstream's defaults. */
+/**
+ * Extension points at which plugins can be enabled and disabled. The others always have upstream's
+ * defaults.
+ */
 export const SWITCHED_POINTS = ["multiPoint", "filter", "postFilter", "score"] as const;
 export const FIXED_POINTS = [
   "preEnqueue",
@@ -33,8 +36,14 @@ export const FIXED_POINTS = [
 const profile = object({
   schedulerName: { ...text, minLength: 1, default: "default-scheduler" },
   percentageOfNodesToScore: integer(0, 100),
-  plugins: object(Object.fromEntries([...SWITCHED_POINTS, ...FIXED_POINTS].map((point) => [point, pluginSet]))),
-  pluginConfig: list(object({ name: text, args: { type: "object", "x-kubernetes-preserve-unknown-fields": true } }, ["name"])),
+  plugins: object(
+    Object.fromEntries([...SWITCHED_POINTS, ...FIXED_POINTS].map((point) => [point, pluginSet])),
+  ),
+  pluginConfig: list(
+    object({ name: text, args: { type: "object", "x-kubernetes-preserve-unknown-fields": true } }, [
+      "name",
+    ]),
+  ),
 });
 
 const extender = object(
@@ -46,7 +55,13 @@ const extender = object(
     bindVerb: text,
     weight: integer(1, undefined, 1),
     enableHTTPS: flag,
-    tlsConfig: object({ insecure: flag, serverName: text, certFile: text, keyFile: text, caFile: text }),
+    tlsConfig: object({
+      insecure: flag,
+      serverName: text,
+      certFile: text,
+      keyFile: text,
+      caFile: text,
+    }),
     httpTimeout: { ...duration, default: "5s" },
     nodeCacheCapable: flag,
     managedResources: list(object({ name: text, ignoredByScheduler: flag }, ["name"])),
@@ -55,7 +70,10 @@ const extender = object(
   ["urlPrefix"],
 );
 
-/** The fields of KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) that have an effect here. */
+/**
+ * The fields of KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) that have an effect
+ * here.
+ */
 export const CONFIGURATION_SCHEMA: JsonSchema = object(
   {
     apiVersion: { ...text, enum: ["kubescheduler.config.k8s.io/v1"] },

@@ -2,12 +2,27 @@ import type { DeviceClass, Node, ResourceClaim } from "@flotilla/api";
 import { type Candidate, candidatesForAll, candidatesForCount } from "./candidates.ts";
 import { allows, type Chosen } from "./constraints.ts";
 import { commonNodes, type Pool, type PooledDevice, poolsOn } from "./pools.ts";
-import { listRequestOptions, type Option, ownerName, requestError, toleratesDevice, wantsAll } from "./request.ts";
-import { type AllocatedDevice, type Allocation, computeConsumption, type DeviceUsage } from "./usage.ts";
+import {
+  listRequestOptions,
+  type Option,
+  ownerName,
+  requestError,
+  toleratesDevice,
+  wantsAll,
+} from "./request.ts";
+import {
+  type AllocatedDevice,
+  type Allocation,
+  computeConsumption,
+  type DeviceUsage,
+} from "./usage.ts";
 
 /** The most devices that one claim can have (AllocationResultsMaxSize). */
 const MAX_RESULTS = 32;
-/** The search gives up after this many attempts. A few hundred equal devices and contradictory constraints would otherwise take hours. */
+/**
+ * The search gives up after this many attempts. A few hundred equal devices and contradictory
+ * constraints would otherwise take hours.
+ */
 const MAX_TRIES = 20_000;
 
 export interface DeviceSnapshot {
@@ -20,15 +35,19 @@ export interface DeviceSnapshot {
 }
 
 /**
- * Allocates devices on a node for all claims of a pod (KEP-4381). It is a depth-first search over the requests, which backtracks when the
- * remaining ones can't be satisfied:
+ * Allocates devices on a node for all claims of a pod (KEP-4381). It is a depth-first search over
+ * the requests, which backtracks when the remaining ones can't be satisfied:
  *
  *   claim 1: request a -> gpu-0, request b -> (nothing left with the same model as gpu-0)
  *            request a -> gpu-1, request b -> gpu-2   found
  *  Returns undefined if there is no solution.
  * @throws Error if a claim is invalid
  */
-export function allocate(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot): Allocation[] | undefined {
+export function allocate(
+  claims: readonly ResourceClaim[],
+  node: Node,
+  snapshot: DeviceSnapshot,
+): Allocation[] | undefined {
   const search = new Search(claims, node, snapshot);
   return search.run() ? search.allocations() : undefined;
 }
@@ -63,20 +82,35 @@ class Search {
   }
 
   run(): boolean {
-    const steps = this.claims.flatMap((state) => this.requestsOf(state.claim).map((options) => ({ state, options })));
+    const steps = this.claims.flatMap((state) =>
+      this.requestsOf(state.claim).map((options) => ({ state, options })),
+    );
     const satisfy = (step: number): boolean => {
       const next = steps[step];
-      return !next || next.options.some((option) => this.take(next.state, option, () => satisfy(step + 1)));
+      return (
+        !next ||
+        next.options.some((option) => this.take(next.state, option, () => satisfy(step + 1)))
+      );
     };
     return satisfy(0);
   }
 
-  /** Returns the options of each request. @throws Error if even the smallest of them need more devices than a claim can have */
+  /**
+   * Returns the options of each request.
+   * @throws Error if even the smallest of them need more devices than a claim can have
+   */
   private requestsOf(claim: ResourceClaim): Option[][] {
-    const requests = (claim.spec.devices?.requests ?? []).map((request) => listRequestOptions(claim, request, this.snapshot.deviceClass));
-    const least = requests.reduce((sum, options) => sum + Math.min(...options.map((option) => this.countOf(option))), 0);
+    const requests = (claim.spec.devices?.requests ?? []).map((request) =>
+      listRequestOptions(claim, request, this.snapshot.deviceClass),
+    );
+    const least = requests.reduce(
+      (sum, options) => sum + Math.min(...options.map((option) => this.countOf(option))),
+      0,
+    );
     if (least > MAX_RESULTS)
-      throw new Error(`${ownerName(claim)}: number of requested devices ${least} exceeds the claim limit of ${MAX_RESULTS}`);
+      throw new Error(
+        `${ownerName(claim)}: number of requested devices ${least} exceeds the claim limit of ${MAX_RESULTS}`,
+      );
     return requests;
   }
 
@@ -84,12 +118,15 @@ class Search {
     return wantsAll(option) ? this.candidates(option).length : Number(option.count ?? 1);
   }
 
-  /** Chooses all devices of an option, and then calls `rest`. Backtracks if `rest` returns false. */
+  /**
+   * Chooses all devices of an option, and then calls `rest`. Backtracks if `rest` returns false.
+   */
   private take(state: ClaimState, option: Option, rest: () => boolean): boolean {
     const candidates = this.candidates(option);
     const count = this.countOf(option);
     if (count === 0 || state.taken.length + count > MAX_RESULTS) return false;
-    // Candidates are tried in order, and each only after the one before it. So no set of devices is tried twice.
+    // Candidates are tried in order, and each only after the one before it. So no set of devices is
+    // tried twice.
     const choose = (left: number, from: number): boolean => {
       if (left === 0) return rest();
       for (let i = from; i <= candidates.length - left; i++) {
@@ -97,7 +134,8 @@ class Search {
         const undo = this.add(state, option, candidates[i]!);
         if (undo && choose(left - 1, i + 1)) return true;
         undo?.();
-        if (wantsAll(option)) return false; // the request is for all devices, so no other device can replace this one
+        // The request is for all devices, so no other device can replace this one.
+        if (wantsAll(option)) return false;
       }
       return false;
     };
@@ -106,32 +144,50 @@ class Search {
 
   private candidates(option: Option): Candidate[] {
     const known =
-      this.suitable.get(option) ?? (wantsAll(option) ? candidatesForAll : candidatesForCount)(this.pools, option, this.snapshot.usage);
+      this.suitable.get(option) ??
+      (wantsAll(option) ? candidatesForAll : candidatesForCount)(
+        this.pools,
+        option,
+        this.snapshot.usage,
+      );
     this.suitable.set(option, known);
     return known;
   }
 
-  /** An administrator can have the devices of other claims. Other requests of the same pod don't get the administrator's devices. */
+  /**
+   * An administrator can have the devices of other claims. Other requests of the same pod don't get
+   * the administrator's devices.
+   */
   private isOccupied(state: ClaimState, option: Option, pooled: PooledDevice): boolean {
     if (option.adminAccess) return state.taken.some((one) => one.pooled === pooled);
     return (
-      this.snapshot.usage.isOwned(pooled) || this.claims.some(({ taken }) => taken.some((one) => one.pooled === pooled && !one.consumed))
+      this.snapshot.usage.isOwned(pooled) ||
+      this.claims.some(({ taken }) => taken.some((one) => one.pooled === pooled && !one.consumed))
     );
   }
 
   /** Returns a function that undoes the choice, or undefined if the device can't be chosen. */
-  private add(state: ClaimState, option: Option, { pooled, error }: Candidate): (() => void) | undefined {
+  private add(
+    state: ClaimState,
+    option: Option,
+    { pooled, error }: Candidate,
+  ): (() => void) | undefined {
     const { usage } = this.snapshot;
     const others = state.taken;
     if (this.isOccupied(state, option, pooled)) return undefined;
     if (error) throw error;
     const consumed = computeConsumption(pooled.device, option.capacity?.requests);
     if (consumed === "refused" || !toleratesDevice(option, pooled)) return undefined;
-    if (!option.adminAccess && !(usage.hasCapacity(pooled, consumed) && usage.hasCounters(pooled))) return undefined;
+    if (!option.adminAccess && !(usage.hasCapacity(pooled, consumed) && usage.hasCounters(pooled)))
+      return undefined;
     const next = { request: option.fullName, pooled, option, consumed };
     const constraints = state.claim.spec.devices?.constraints ?? [];
     if (!constraints.every((constraint) => allows(constraint, others, next))) {
-      if (wantsAll(option)) throw requestError(option, `cannot add device ${pooled.id} because a claim constraint would not be satisfied`);
+      if (wantsAll(option))
+        throw requestError(
+          option,
+          `cannot add device ${pooled.id} because a claim constraint would not be satisfied`,
+        );
       return undefined;
     }
     if (!option.adminAccess) usage.take(pooled, consumed);
@@ -142,15 +198,26 @@ class Search {
     };
   }
 
-  /** Returns the result for each claim, and frees the devices again: the caller decides whether they are really used. */
+  /**
+   * Returns the result for each claim, and frees the devices again: the caller decides whether they
+   * are really used.
+   */
   allocations(): Allocation[] {
     return this.claims.map(({ claim, taken }) => {
       for (const { option, pooled, consumed } of taken)
-        if (!option.adminAccess) this.snapshot.usage.release(pooled, consumed as Exclude<typeof consumed, "refused">);
-      const nodeSelector = commonNodes(taken.map(({ pooled }) => (pooled.device.bindsToNode ? { nodeSelection: this.here } : pooled)));
+        if (!option.adminAccess)
+          this.snapshot.usage.release(pooled, consumed as Exclude<typeof consumed, "refused">);
+      const nodeSelector = commonNodes(
+        taken.map(({ pooled }) =>
+          pooled.device.bindsToNode ? { nodeSelection: this.here } : pooled,
+        ),
+      );
       const results = taken.map((one) => this.resultOf(one));
       const config = configOf(claim, taken);
-      return { devices: { results, ...(config.length > 0 ? { config } : {}) }, ...(nodeSelector ? { nodeSelector } : {}) } as Allocation;
+      return {
+        devices: { results, ...(config.length > 0 ? { config } : {}) },
+        ...(nodeSelector ? { nodeSelector } : {}),
+      } as Allocation;
     });
   }
 
@@ -164,22 +231,39 @@ class Search {
       ...(option.adminAccess ? { adminAccess: true } : {}),
       ...(option.tolerations?.length ? { tolerations: option.tolerations } : {}),
       ...(device.bindingConditions?.length
-        ? { bindingConditions: device.bindingConditions, bindingFailureConditions: device.bindingFailureConditions }
+        ? {
+            bindingConditions: device.bindingConditions,
+            bindingFailureConditions: device.bindingFailureConditions,
+          }
         : {}),
       ...(consumed ? { shareID: this.snapshot.newShareId(), consumedCapacity: consumed } : {}),
     } as AllocatedDevice;
   }
 }
 
-/** Collects the configuration for the drivers: first that of the classes, each once, and then the claim's own, which takes precedence. */
+/**
+ * Collects the configuration for the drivers: first that of the classes, each once, and then the
+ * claim's own, which takes precedence.
+ */
 function configOf(claim: ResourceClaim, taken: readonly Taken[]) {
   const used = new Map(taken.map(({ option }) => [option.fullName, option]));
-  const classes = new Map([...used.values()].map(({ deviceClass }) => [deviceClass.metadata.name, deviceClass]));
+  const classes = new Map(
+    [...used.values()].map(({ deviceClass }) => [deviceClass.metadata.name, deviceClass]),
+  );
   const fromClasses = [...classes.values()].flatMap((deviceClass) => {
-    const requests = [...used].filter(([, option]) => option.deviceClass === deviceClass).map(([name]) => name);
-    return (deviceClass.spec.config ?? []).map((config) => ({ source: "FromClass", requests, ...config }));
+    const requests = [...used]
+      .filter(([, option]) => option.deviceClass === deviceClass)
+      .map(([name]) => name);
+    return (deviceClass.spec.config ?? []).map((config) => ({
+      source: "FromClass",
+      requests,
+      ...config,
+    }));
   });
-  const isUsed = (name: string) => used.has(name) || [...used.keys()].some((one) => one.startsWith(`${name}/`));
-  const claimConfig = (claim.spec.devices?.config ?? []).filter(({ requests = [] }) => requests.length === 0 || requests.some(isUsed));
+  const isUsed = (name: string) =>
+    used.has(name) || [...used.keys()].some((one) => one.startsWith(`${name}/`));
+  const claimConfig = (claim.spec.devices?.config ?? []).filter(
+    ({ requests = [] }) => requests.length === 0 || requests.some(isUsed),
+  );
   return [...fromClasses, ...claimConfig.map((config) => ({ source: "FromClaim", ...config }))];
 }

@@ -9,12 +9,22 @@ import type { Allocation } from "./usage.ts";
 test("a claim is free for another node after its reservation is released", () => {
   const none = { list: () => [], get: () => undefined } as never;
   const dra = new DraManager(
-    { client: {} as never, clock: new FakeClock(), random: seededRandom(1), recorder: () => ({}) as never },
+    {
+      client: {} as never,
+      clock: new FakeClock(),
+      random: seededRandom(1),
+      recorder: () => ({}) as never,
+    },
     { claims: none, classes: none, slices: none },
   );
-  const claim = { metadata: { name: "gpu", namespace: "default", uid: "u", resourceVersion: "1" }, spec: {} } as Stored<ResourceClaim>;
+  const claim = {
+    metadata: { name: "gpu", namespace: "default", uid: "u", resourceVersion: "1" },
+    spec: {},
+  } as Stored<ResourceClaim>;
   const allocation: Allocation = { devices: { results: [] } };
-  const reservation = dra.reserve({ metadata: { name: "a" } } as Pod, "w1", [{ claim, allocation }]);
+  const reservation = dra.reserve({ metadata: { name: "a" } } as Pod, "w1", [
+    { claim, allocation },
+  ]);
   assert.equal(dra.allocationOf(claim), allocation);
   reservation.release();
   assert.equal(dra.allocationOf(claim), undefined);

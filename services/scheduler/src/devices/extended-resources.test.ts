@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { DeviceClasses, Nodes, type PodSpec, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
+import {
+  DeviceClasses,
+  Nodes,
+  type PodSpec,
+  Pods,
+  ResourceClaims,
+  ResourceSlices,
+} from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import { readConfiguration } from "../configuration/read.ts";
 import { DEFAULT_PLUGINS } from "../plugins/index.ts";
@@ -22,21 +29,29 @@ const gpuClass = (name: string, creationTimestamp = "2026-01-01T00:00:00Z") => (
 test("the newest class that offers a resource counts; every class also offers one of its own name", () => {
   const classes = [gpuClass("a"), gpuClass("new", "2026-02-01T00:00:00Z"), gpuClass("b")];
   const found = (name: string) => classOffering(name, classes.map(asStored))?.metadata.name;
-  assert.deepEqual([found(GPU), found("deviceclass.resource.kubernetes.io/b"), found("example.com/other")], ["new", "b", undefined]);
+  assert.deepEqual(
+    [found(GPU), found("deviceclass.resource.kubernetes.io/b"), found("example.com/other")],
+    ["new", "b", undefined],
+  );
 });
 
 test("init containers use the devices of later containers, and share one request for the rest", () => {
   const needsOf = (spec: PodSpec) => {
     const { requests, mappings } = deviceNeeds(spec, new Map([[GPU, gpuClass("gpu")]]));
     return {
-      requests: requests.map(({ name, exactly }) => `${name}: ${exactly!.count} ${exactly!.deviceClassName}`),
+      requests: requests.map(
+        ({ name, exactly }) => `${name}: ${exactly!.count} ${exactly!.deviceClassName}`,
+      ),
       mappings: mappings.map(({ containerName, requestName }) => `${containerName} ${requestName}`),
     };
   };
-  assert.deepEqual(needsOf({ containers: [container("a", 1), container("b", 2), { name: "c", image: "i" }] }), {
-    requests: ["container-0-request-1: 1 gpu", "container-1-request-1: 2 gpu"],
-    mappings: ["a container-0-request-1", "b container-1-request-1"],
-  });
+  assert.deepEqual(
+    needsOf({ containers: [container("a", 1), container("b", 2), { name: "c", image: "i" }] }),
+    {
+      requests: ["container-0-request-1: 1 gpu", "container-1-request-1: 2 gpu"],
+      mappings: ["a container-0-request-1", "b container-1-request-1"],
+    },
+  );
   const initContainers = [
     container("sidecar", 1, { restartPolicy: "Always" }),
     container("one", 1),
@@ -44,7 +59,11 @@ test("init containers use the devices of later containers, and share one request
     container("four", 4),
   ];
   assert.deepEqual(needsOf({ initContainers, containers: [container("main", 2)] }), {
-    requests: ["container-0-request-1: 1 gpu", "container-3-request-1: 2 gpu", "container-4-request-1: 2 gpu"],
+    requests: [
+      "container-0-request-1: 1 gpu",
+      "container-3-request-1: 2 gpu",
+      "container-4-request-1: 2 gpu",
+    ],
     mappings: [
       "sidecar container-0-request-1",
       "main container-4-request-1",
@@ -64,21 +83,36 @@ test("a pod that requests an extended resource gets devices of the class that of
   s.api.seed(DeviceClasses, gpuClass("gpu"));
   const pool = { name: "w2", generation: 1, resourceSliceCount: 1 };
   const devices = [{ name: "gpu-0" }, { name: "gpu-1" }];
-  s.api.seed(ResourceSlices, { metadata: { name: "w2-gpus" }, spec: { driver: "toy.example.com", nodeName: "w2", pool, devices } });
+  s.api.seed(ResourceSlices, {
+    metadata: { name: "w2-gpus" },
+    spec: { driver: "toy.example.com", nodeName: "w2", pool, devices },
+  });
   await s.start();
-  await Promise.all([s.pod("a", { containers: [container("c", 2)] }), s.pod("b", { containers: [container("c", 1)] })]);
+  await Promise.all([
+    s.pod("a", { containers: [container("c", 2)] }),
+    s.pod("b", { containers: [container("c", 1)] }),
+  ]);
   await s.pass(500);
   assert.deepEqual(s.where(), { a: "w2", b: "" });
   assert.match(s.events().join("\n"), /0\/2 nodes are available: 2 cannot allocate all claims/);
   const [claim, ...others] = s.api.all(ResourceClaims);
-  assert.deepEqual([others.length, claim!.status?.reservedFor?.map(({ name }) => name)], [0, ["a"]]);
+  assert.deepEqual(
+    [others.length, claim!.status?.reservedFor?.map(({ name }) => name)],
+    [0, ["a"]],
+  );
   assert.match(claim!.metadata.name!, /^a-extended-resources-/);
   const mapping = { containerName: "c", resourceName: GPU, requestName: "container-0-request-1" };
   const pod = s.api.all(Pods).find(({ metadata }) => metadata.name === "a")!;
-  assert.deepEqual(pod.status?.extendedResourceClaimStatus, { requestMappings: [mapping], resourceClaimName: claim!.metadata.name });
+  assert.deepEqual(pod.status?.extendedResourceClaimStatus, {
+    requestMappings: [mapping],
+    resourceClaimName: claim!.metadata.name,
+  });
 });
 
-/** Creates a pod that has a claim for the only device, but whose binds fail until `restore` is called. */
+/**
+ * Creates a pod that has a claim for the only device, but whose binds fail until `restore` is
+ * called.
+ */
 async function failingToBind(t: TestContext) {
   const s = setUp(t);
   s.node("w1");
@@ -118,7 +152,11 @@ test("a claim that was left by a failed attempt is replaced", async (t) => {
 test("a claim that was left by a failed attempt is deleted if the pod goes to a node that has the resource itself", async (t) => {
   const s = await failingToBind(t);
   await s.api.patch(Nodes, "w1", { type: "merge", body: { spec: { unschedulable: true } } });
-  s.api.seed(Nodes, { metadata: { name: "w2" }, spec: {}, status: { allocatable: { cpu: "4", pods: "10", [GPU]: "1" } } });
+  s.api.seed(Nodes, {
+    metadata: { name: "w2" },
+    spec: {},
+    status: { allocatable: { cpu: "4", pods: "10", [GPU]: "1" } },
+  });
   s.restore();
   await s.pass(15_000);
   assert.deepEqual([s.where(), s.api.all(ResourceClaims)], [{ a: "w2" }, []]);
@@ -128,7 +166,11 @@ test("a claim that was left by a failed attempt is deleted if the pod goes to a 
 test("a scoring strategy counts the devices that provide an extended resource", async (t) => {
   const args = { scoringStrategy: { type: "MostAllocated", resources: [{ name: GPU }] } };
   const profiles = [{ pluginConfig: [{ name: "NodeResourcesFit", args }] }];
-  const text = JSON.stringify({ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration", profiles });
+  const text = JSON.stringify({
+    apiVersion: "kubescheduler.config.k8s.io/v1",
+    kind: "KubeSchedulerConfiguration",
+    profiles,
+  });
   const s = setUp(t, readConfiguration(text, DEFAULT_PLUGINS));
   s.api.seed(DeviceClasses, gpuClass("gpu"));
   // Without a score for devices, the balance of CPU and memory would favor w1.
@@ -140,7 +182,10 @@ test("a scoring strategy counts the devices that provide an extended resource", 
     s.node(name, { cpu });
     const devices = Array.from({ length: count }, (_, index) => ({ name: `gpu-${index}` }));
     const pool = { name, generation: 1, resourceSliceCount: 1 };
-    s.api.seed(ResourceSlices, { metadata: { name }, spec: { driver: "toy.example.com", nodeName: name, pool, devices } });
+    s.api.seed(ResourceSlices, {
+      metadata: { name },
+      spec: { driver: "toy.example.com", nodeName: name, pool, devices },
+    });
   }
   await s.start();
   for (const [name, count] of [

@@ -14,18 +14,31 @@ import type { DeviceSnapshot } from "./allocate.ts";
 import { poolsOn } from "./pools.ts";
 import { isOfClass, type Request } from "./request.ts";
 
-export type Mapping = NonNullable<NonNullable<Pod["status"]>["extendedResourceClaimStatus"]>["requestMappings"][number];
+export type Mapping = NonNullable<
+  NonNullable<Pod["status"]>["extendedResourceClaimStatus"]
+>["requestMappings"][number];
 
-/** The requests of a claim for a pod's extended resources, and which containers get the devices of which request. */
+/**
+ * The requests of a claim for a pod's extended resources, and which containers get the devices of
+ * which request.
+ */
 export interface DeviceNeeds {
   requests: Request[];
   mappings: Mapping[];
 }
 
-/** Returns the class whose devices are offered as this extended resource. If there are several classes, the newest one counts. */
-export function classOffering(resource: string, classes: readonly Stored<DeviceClass>[]): Stored<DeviceClass> | undefined {
-  if (resource.startsWith(DEVICE_CLASS_PREFIX)) return classes.find(({ metadata }) => DEVICE_CLASS_PREFIX + metadata.name === resource);
-  const age = ({ metadata }: Stored<DeviceClass>) => [metadata.creationTimestamp ?? "", metadata.name] as const;
+/**
+ * Returns the class whose devices are offered as this extended resource. If there are several
+ * classes, the newest one counts.
+ */
+export function classOffering(
+  resource: string,
+  classes: readonly Stored<DeviceClass>[],
+): Stored<DeviceClass> | undefined {
+  if (resource.startsWith(DEVICE_CLASS_PREFIX))
+    return classes.find(({ metadata }) => DEVICE_CLASS_PREFIX + metadata.name === resource);
+  const age = ({ metadata }: Stored<DeviceClass>) =>
+    [metadata.creationTimestamp ?? "", metadata.name] as const;
   return classes
     .filter(({ spec }) => spec.extendedResourceName === resource)
     .sort((a, b) => age(b)[0].localeCompare(age(a)[0]) || age(a)[1].localeCompare(age(b)[1]))[0];
@@ -37,13 +50,26 @@ export interface ResourceUsage {
   used: number;
 }
 
-/** Counts the devices of a class that a node can use. If a selector of the class fails, there are none. */
-export function computeDeviceUsage(deviceClass: DeviceClass, node: Node, { pools, usage }: DeviceSnapshot): ResourceUsage {
+/**
+ * Counts the devices of a class that a node can use. If a selector of the class fails, there are
+ * none.
+ */
+export function computeDeviceUsage(
+  deviceClass: DeviceClass,
+  node: Node,
+  { pools, usage }: DeviceSnapshot,
+): ResourceUsage {
   try {
-    const devices = poolsOn(pools, node).flatMap((pool) => pool.devices.filter((device) => isOfClass(device, deviceClass)));
-    return { capacity: devices.length, used: devices.filter((device) => usage.isInUse(device)).length };
+    const devices = poolsOn(pools, node).flatMap((pool) =>
+      pool.devices.filter((device) => isOfClass(device, deviceClass)),
+    );
+    return {
+      capacity: devices.length,
+      used: devices.filter((device) => usage.isInUse(device)).length,
+    };
   } catch {
-    // A selector is the user's CEL and may fail in any way. The allocator evaluates it too, and reports the error for the pod.
+    // A selector is the user's CEL and may fail in any way. The allocator evaluates it too, and
+    // reports the error for the pod.
     return { capacity: 0, used: 0 };
   }
 }
@@ -56,7 +82,9 @@ export function extendedClaim({ metadata }: Pod, requests: Request[]): ResourceC
       generateName: `${name}-extended-resources-`,
       namespace,
       annotations: { [EXTENDED_RESOURCE_CLAIM]: "true" },
-      ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: name!, uid: uid!, controller: true }],
+      ownerReferences: [
+        { apiVersion: "v1", kind: "Pod", name: name!, uid: uid!, controller: true },
+      ],
     },
     spec: { devices: { requests } },
   };
@@ -76,8 +104,9 @@ interface ContainerNeed {
 }
 
 /**
- * Turns a pod's extended resources into requests for devices (KEP-5004). Every container gets a request of its own, except init
- * containers: they use devices of later containers first, and share one request for the rest.
+ * Turns a pod's extended resources into requests for devices (KEP-5004). Every container gets a
+ * request of its own, except init containers: they use devices of later containers first, and share
+ * one request for the rest.
  *
  *   init containers: 3 and 1 GPUs, container: 2 GPUs  →  a request for 2, and one for the third that the first init container needs
  *
@@ -91,11 +120,19 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
       const position = Object.keys(container.resources?.requests ?? {})
         .sort()
         .indexOf(resource);
-      const exactly = { deviceClassName: classes.get(resource)!.metadata.name!, allocationMode: "ExactCount", count };
+      const exactly = {
+        deviceClassName: classes.get(resource)!.metadata.name!,
+        allocationMode: "ExactCount",
+        count,
+      };
       return { name: `container-${index}-request-${position}`, exactly };
     };
     const map = ({ container }: ContainerNeed, { name }: Request) =>
-      needs.mappings.push({ containerName: container.name, resourceName: resource, requestName: name });
+      needs.mappings.push({
+        containerName: container.name,
+        resourceName: resource,
+        requestName: name,
+      });
     const longRunning = containerNeeds
       .filter(({ isShortLived }) => !isShortLived)
       .map((need) => ({ need, request: requestOf(need, need.requested) }));
@@ -105,7 +142,9 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
     let sharedCount = 0;
     for (const need of containerNeeds.filter(({ isShortLived }) => isShortLived)) {
       let missing = need.requested;
-      for (const { need: covering, request } of longRunning.filter((one) => one.need.index > need.index)) {
+      for (const { need: covering, request } of longRunning.filter(
+        (one) => one.need.index > need.index,
+      )) {
         if (missing <= 0) break;
         uses.push([need, request]);
         missing -= covering.requested;
@@ -126,7 +165,10 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
   return needs;
 }
 
-function containerNeedsOf({ initContainers = [], containers }: PodSpec, resource: string): ContainerNeed[] {
+function containerNeedsOf(
+  { initContainers = [], containers }: PodSpec,
+  resource: string,
+): ContainerNeed[] {
   return [...initContainers, ...containers]
     .map((container, index) => ({
       container,

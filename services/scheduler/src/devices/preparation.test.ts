@@ -12,19 +12,42 @@ async function waiting(t: TestContext) {
   s.node("w1");
   s.node("w2");
   s.api.seed(DeviceClasses, { metadata: { name: "gpu" }, spec: {} });
-  const conditions = { bindingConditions: ["Attached"], bindingFailureConditions: ["AttachFailed"] };
+  const conditions = {
+    bindingConditions: ["Attached"],
+    bindingFailureConditions: ["AttachFailed"],
+  };
   const pool = { name: "chassis", generation: 1, resourceSliceCount: 1 };
   const devices = [{ name: "gpu-0", bindsToNode: true, ...conditions }];
-  s.api.seed(ResourceSlices, { metadata: { name: "chassis" }, spec: { driver, allNodes: true, pool, devices } });
-  const requests = [{ name: "one", exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } }];
-  s.api.seed(ResourceClaims, { metadata: { namespace: "default", name: "gpu" }, spec: { devices: { requests } } });
+  s.api.seed(ResourceSlices, {
+    metadata: { name: "chassis" },
+    spec: { driver, allNodes: true, pool, devices },
+  });
+  const requests = [
+    { name: "one", exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } },
+  ];
+  s.api.seed(ResourceClaims, {
+    metadata: { namespace: "default", name: "gpu" },
+    spec: { devices: { requests } },
+  });
   await s.start();
-  await s.pod("train", { resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }], ...requesting("1") });
+  await s.pod("train", {
+    resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }],
+    ...requesting("1"),
+  });
   await s.pass();
   const claim = () => s.api.all(ResourceClaims)[0]!;
   const report = async (type: string, reason: string, message: string) => {
-    const condition = { type, status: "True", reason, message, lastTransitionTime: "2026-01-01T00:00:00Z" };
-    const status = { ...claim().status, devices: [{ driver, pool: "chassis", device: "gpu-0", conditions: [condition] }] };
+    const condition = {
+      type,
+      status: "True",
+      reason,
+      message,
+      lastTransitionTime: "2026-01-01T00:00:00Z",
+    };
+    const status = {
+      ...claim().status,
+      devices: [{ driver, pool: "chassis", device: "gpu-0", conditions: [condition] }],
+    };
     await s.api.updateStatus(ResourceClaims, { ...claim(), status });
     await s.pass(1_000);
   };
@@ -37,7 +60,9 @@ test("a pod is bound after its device was attached to the node, and the claim ca
   assert.deepEqual(s.where(), { train: "" });
   const { allocation } = s.claim().status!;
   const node = allocation!.nodeSelector!.nodeSelectorTerms[0]!.matchFields![0]!.values![0]!;
-  assert.deepEqual(s.events(), [`Normal BindingConditionsPending waiting for binding conditions for device on node ${node}`]);
+  assert.deepEqual(s.events(), [
+    `Normal BindingConditionsPending waiting for binding conditions for device on node ${node}`,
+  ]);
   assert.deepEqual(allocation!.devices!.results![0]!.bindingConditions, ["Attached"]);
   await s.report("Attached", "Done", "");
   assert.deepEqual(s.where(), { train: node });
@@ -47,11 +72,16 @@ test("the claim of a device that can't be attached is deallocated, and the pod i
   const s = await waiting(t);
   const allocated = s.claim().status!.allocation!.allocationTimestamp;
   await s.report("AttachFailed", "LinkDown", "port 3 is dark");
-  const why = 'running PreBind plugin "DynamicResources": device binding failed: claim=gpu, reason=LinkDown, message="port 3 is dark"';
+  const why =
+    'running PreBind plugin "DynamicResources": device binding failed: claim=gpu, reason=LinkDown, message="port 3 is dark"';
   assert.ok(s.events().includes(`Warning FailedScheduling ${why}`), s.events().join("\n"));
   await s.pass(11_000);
   assert.notEqual(s.claim().status!.allocation!.allocationTimestamp, allocated);
-  assert.equal(s.claim().status!.devices, undefined, "the failure belonged to the first allocation");
+  assert.equal(
+    s.claim().status!.devices,
+    undefined,
+    "the failure belonged to the first allocation",
+  );
   await s.report("Attached", "Done", "");
   assert.notEqual(s.where()["train"], "");
 });
@@ -87,7 +117,11 @@ test("the wait for a device is canceled when its pod is deleted", async (t) => {
 test("a pod that is preempted while it waits for its device releases the device, and is not deleted", async (t) => {
   const s = await waiting(t);
   const node = s.api.all(Pods)[0]!.status!.nominatedNodeName!;
-  await s.pod("boss", { priority: 9, nodeSelector: { "kubernetes.io/hostname": node }, ...requesting("4") });
+  await s.pod("boss", {
+    priority: 9,
+    nodeSelector: { "kubernetes.io/hostname": node },
+    ...requesting("4"),
+  });
   await s.pass();
   assert.deepEqual(s.claim().status, {});
   await s.pass(2_000);

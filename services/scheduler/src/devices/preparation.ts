@@ -1,11 +1,22 @@
-import { isApiError, isNotFound, type KubeObject, type Pod, type ResourceClaim, ResourceClaims, type Stored } from "@flotilla/api";
+import {
+  isApiError,
+  isNotFound,
+  type KubeObject,
+  type Pod,
+  type ResourceClaim,
+  ResourceClaims,
+  type Stored,
+} from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { getSchedulerName } from "../scheduler-name.ts";
 import { deviceId } from "./pools.ts";
 import type { AllocatedDevice, Allocation } from "./usage.ts";
 
-/** How long a driver can take, counted from the allocation (upstream's BindingTimeoutDefaultSeconds). */
+/**
+ * How long a driver can take, counted from the allocation (upstream's
+ * BindingTimeoutDefaultSeconds).
+ */
 const BINDING_TIMEOUT_MS = 600_000;
 const POLL_INTERVAL_MS = 1_000;
 
@@ -16,10 +27,12 @@ export interface PreparationDeps {
 }
 
 /**
- * Waits until the devices of a pod's claims are ready on the node. Some devices are only attached to a node when a pod needs them there,
- * such as GPUs that several nodes share over a network. They have binding conditions, which their driver sets in the claim's status
- * (KEP-5007). The pod is bound after that.
- * @throws Error if a device can't be prepared or the signal aborts. Its claim is then deallocated, so that the pod can get other devices.
+ * Waits until the devices of a pod's claims are ready on the node. Some devices are only attached
+ * to a node when a pod needs them there, such as GPUs that several nodes share over a network. They
+ * have binding conditions, which their driver sets in the claim's status (KEP-5007). The pod is
+ * bound after that.
+ * @throws Error if a device can't be prepared or the signal aborts. Its claim is then deallocated,
+ *   so that the pod can get other devices.
  * @throws ApiError if an API request fails. The claim keeps its devices.
  */
 export async function prepareDevices(
@@ -33,11 +46,14 @@ export async function prepareDevices(
   if (waiting.length === 0) return;
   const message = `waiting for binding conditions for device on node ${nodeName}`;
   const about = { ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" };
-  deps.recorder(getSchedulerName(pod)).event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
+  deps
+    .recorder(getSchedulerName(pod))
+    .event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
   try {
     for (const claim of waiting) await waitForBindingConditions(deps, claim, pod, signal);
   } catch (error) {
-    // After an API error the devices are still being prepared, and the next attempt resumes waiting for them.
+    // After an API error the devices are still being prepared, and the next attempt resumes waiting
+    // for them.
     if (isApiError(error)) throw error;
     for (const claim of claims) await deallocateIfUnused(deps.client, claim, pod);
     throw error;
@@ -51,10 +67,12 @@ async function waitForBindingConditions(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace, uid } = metadata;
-  const endMs = (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
+  const endMs =
+    (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
   for (;;) {
     const claim = await client.get(ResourceClaims, name, { namespace });
-    if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) throw new Error(`claim ${name} is no longer reserved for the pod`);
+    if (claim.metadata.uid !== uid || !isUsedBy(claim, pod))
+      throw new Error(`claim ${name} is no longer reserved for the pod`);
     if (isPrepared(claim)) return;
     if (clock.now() >= endMs) throw new Error(`device binding timeout: claim=${name}`);
     await sleep(clock, POLL_INTERVAL_MS, signal);
@@ -68,24 +86,41 @@ export const isUsedBy = ({ status }: ResourceClaim, pod: Pod): boolean =>
 const devicesToPrepare = (allocation: Allocation | undefined): AllocatedDevice[] =>
   (allocation?.devices?.results ?? []).filter(({ bindingConditions }) => bindingConditions?.length);
 
-/** Whether all binding conditions of a claim's devices are true. @throws Error if the driver reports a failure */
+/**
+ * Whether all binding conditions of a claim's devices are true.
+ * @throws Error if the driver reports a failure
+ */
 function isPrepared({ metadata, status }: ResourceClaim): boolean {
   return devicesToPrepare(status?.allocation).every((result) => {
-    const device = status?.devices?.find((one) => deviceId(one) === deviceId(result) && one.shareID === result.shareID);
+    const device = status?.devices?.find(
+      (one) => deviceId(one) === deviceId(result) && one.shareID === result.shareID,
+    );
     const fulfilled = (device?.conditions ?? []).filter((condition) => condition.status === "True");
     const failure = fulfilled.find(({ type }) => result.bindingFailureConditions?.includes(type));
-    if (failure) throw new Error(`device binding failed: claim=${metadata.name}, reason=${failure.reason}, message="${failure.message}"`);
-    return (result.bindingConditions ?? []).every((type) => fulfilled.some((condition) => condition.type === type));
+    if (failure)
+      throw new Error(
+        `device binding failed: claim=${metadata.name}, reason=${failure.reason}, message="${failure.message}"`,
+      );
+    return (result.bindingConditions ?? []).every((type) =>
+      fulfilled.some((condition) => condition.type === type),
+    );
   });
 }
 
 /** Deallocates a claim that no other pod uses. */
-async function deallocateIfUnused(client: ApiClient, { metadata }: Stored<ResourceClaim>, pod: Pod): Promise<void> {
+async function deallocateIfUnused(
+  client: ApiClient,
+  { metadata }: Stored<ResourceClaim>,
+  pod: Pod,
+): Promise<void> {
   const { name, namespace, uid } = metadata;
   try {
     const claim = await client.get(ResourceClaims, name, { namespace });
-    const others = (claim.status?.reservedFor ?? []).filter((user) => user.uid !== pod.metadata.uid);
-    if (claim.metadata.uid === uid && others.length === 0) await client.updateStatus(ResourceClaims, { ...claim, status: {} });
+    const others = (claim.status?.reservedFor ?? []).filter(
+      (user) => user.uid !== pod.metadata.uid,
+    );
+    if (claim.metadata.uid === uid && others.length === 0)
+      await client.updateStatus(ResourceClaims, { ...claim, status: {} });
   } catch (error) {
     if (!isNotFound(error)) throw error;
   }

@@ -4,15 +4,18 @@ import type { ExtenderDocument } from "../configuration/document.ts";
 import type { Rejection } from "../plugin.ts";
 import type { Preemption } from "../preempt.ts";
 
-/** An external service that takes part in scheduling decisions over HTTP (kube-scheduler's extender API, v1). */
+/**
+ * An external service that takes part in scheduling decisions over HTTP (kube-scheduler's extender
+ * API, v1).
+ */
 export interface Extender {
   /** Its address, for log messages. */
   readonly url: string;
   /** Whether scheduling continues without this extender if a call to it fails. */
   readonly ignorable: boolean;
   /**
-   * Whether the extender must be called for a pod with these resource requests: if it manages one of them, or if it has no list of managed
-   * resources.
+   * Whether the extender must be called for a pod with these resource requests: if it manages one
+   * of them, or if it has no list of managed resources.
    */
   concerns(resources: ReadonlyMap<string, number>): boolean;
   /** Resolves to the nodes that the extender rejects, with the reasons. */
@@ -42,8 +45,19 @@ interface MetaVictims {
 }
 
 /** @param post sends a JSON body to a verb of the extender and resolves to its response */
-export function createExtender(config: ExtenderDocument, post: (verb: string, body: unknown) => Promise<unknown>): Extender {
-  const { filterVerb, prioritizeVerb, preemptVerb, bindVerb, managedResources = [], weight, nodeCacheCapable } = config;
+export function createExtender(
+  config: ExtenderDocument,
+  post: (verb: string, body: unknown) => Promise<unknown>,
+): Extender {
+  const {
+    filterVerb,
+    prioritizeVerb,
+    preemptVerb,
+    bindVerb,
+    managedResources = [],
+    weight,
+    nodeCacheCapable,
+  } = config;
   const args = (pod: Pod, nodes: readonly NodeInfo[]) =>
     nodeCacheCapable
       ? { Pod: pod, Nodes: null, NodeNames: nodes.map(({ name }) => name) }
@@ -51,7 +65,9 @@ export function createExtender(config: ExtenderDocument, post: (verb: string, bo
   const extender: Extender = {
     url: config.urlPrefix,
     ignorable: config.ignorable === true,
-    concerns: (resources) => managedResources.length === 0 || managedResources.some(({ name }) => (resources.get(name) ?? 0) > 0),
+    concerns: (resources) =>
+      managedResources.length === 0 ||
+      managedResources.some(({ name }) => (resources.get(name) ?? 0) > 0),
   };
   if (filterVerb) {
     extender.filter = async (pod, nodes) => {
@@ -62,7 +78,9 @@ export function createExtender(config: ExtenderDocument, post: (verb: string, bo
   }
   if (prioritizeVerb) {
     extender.prioritize = async (pod, nodes) => {
-      const scores = (await post(prioritizeVerb, args(pod, nodes))) as { Host: string; Score: number }[] | null;
+      const scores = (await post(prioritizeVerb, args(pod, nodes))) as
+        | { Host: string; Score: number }[]
+        | null;
       return new Map((scores ?? []).map(({ Host, Score }) => [Host, Score * weight * SCALE]));
     };
   }
@@ -70,15 +88,23 @@ export function createExtender(config: ExtenderDocument, post: (verb: string, bo
     extender.preempt = async (pod, candidates) => {
       const victims = (shown: (victim: Pod) => unknown) =>
         Object.fromEntries(
-          candidates.map(({ node, victims, violations }) => [node.name, { Pods: victims.map(shown), NumPDBViolations: violations }]),
+          candidates.map(({ node, victims, violations }) => [
+            node.name,
+            { Pods: victims.map(shown), NumPDBViolations: violations },
+          ]),
         );
       const args = nodeCacheCapable
-        ? { NodeNameToVictims: null, NodeNameToMetaVictims: victims(({ metadata }) => ({ UID: metadata.uid })) }
+        ? {
+            NodeNameToVictims: null,
+            NodeNameToMetaVictims: victims(({ metadata }) => ({ UID: metadata.uid })),
+          }
         : { NodeNameToVictims: victims((victim) => victim), NodeNameToMetaVictims: null };
       const { NodeNameToMetaVictims } = (await post(preemptVerb, { Pod: pod, ...args })) as {
         NodeNameToMetaVictims?: Record<string, MetaVictims> | null;
       };
-      return Object.entries(NodeNameToMetaVictims ?? {}).map(([name, chosen]) => preemptionOf(name, chosen, candidates));
+      return Object.entries(NodeNameToMetaVictims ?? {}).map(([name, chosen]) =>
+        preemptionOf(name, chosen, candidates),
+      );
     };
   }
   if (bindVerb) {
@@ -91,27 +117,42 @@ export function createExtender(config: ExtenderDocument, post: (verb: string, bo
   return extender;
 }
 
-/** Converts an extender's response, which identifies pods only by uid. @throws Error if it names an unknown node or pod */
-function preemptionOf(name: string, { Pods, NumPDBViolations }: MetaVictims, candidates: readonly Preemption[]): Preemption {
+/**
+ * Converts an extender's response, which identifies pods only by uid.
+ * @throws Error if it names an unknown node or pod
+ */
+function preemptionOf(
+  name: string,
+  { Pods, NumPDBViolations }: MetaVictims,
+  candidates: readonly Preemption[],
+): Preemption {
   const node = candidates.find((candidate) => candidate.node.name === name)?.node;
-  if (!node) throw new Error(`extender claims to preempt pods on node ${name}, which is not a candidate`);
+  if (!node)
+    throw new Error(`extender claims to preempt pods on node ${name}, which is not a candidate`);
   const placed = new Map([...node.pods.values()].map(({ pod }) => [pod.metadata.uid, pod]));
   const victims = (Pods ?? []).map(({ UID }) => {
     const victim = placed.get(UID);
-    if (!victim) throw new Error(`extender claims to preempt pod (UID: ${UID}) on node ${name}, but the pod is not found on that node`);
+    if (!victim)
+      throw new Error(
+        `extender claims to preempt pod (UID: ${UID}) on node ${name}, but the pod is not found on that node`,
+      );
     return victim;
   });
   return { node, victims, violations: NumPDBViolations ?? 0 };
 }
 
 function rejectionsOf(nodes: readonly NodeInfo[], result: FilterResult): Map<string, Rejection> {
-  const kept = new Set(result.NodeNames ?? (result.Nodes?.items ?? []).map(({ metadata }) => metadata.name));
+  const kept = new Set(
+    result.NodeNames ?? (result.Nodes?.items ?? []).map(({ metadata }) => metadata.name),
+  );
   const refused = new Map<string, Rejection>();
   for (const { name } of nodes) {
     const unresolvable = result.FailedAndUnresolvableNodes?.[name];
     const reason = unresolvable ?? result.FailedNodes?.[name];
-    if (reason !== undefined) refused.set(name, { reasons: [reason], unresolvable: unresolvable !== undefined });
-    else if (!kept.has(name)) refused.set(name, { reasons: ["node(s) didn't pass an extender"], unresolvable: false });
+    if (reason !== undefined)
+      refused.set(name, { reasons: [reason], unresolvable: unresolvable !== undefined });
+    else if (!kept.has(name))
+      refused.set(name, { reasons: ["node(s) didn't pass an extender"], unresolvable: false });
   }
   return refused;
 }

@@ -4,7 +4,8 @@ import type { Preemption } from "../preempt.ts";
 import type { Extender } from "./extender.ts";
 
 /**
- * Returns the preemption candidates that remain after calling the extenders, which may remove nodes and change the victims.
+ * Returns the preemption candidates that remain after calling the extenders, which may remove nodes
+ * and change the victims.
  * @throws Error if the call to a non-ignorable extender fails
  */
 export async function processPreemptionWithExtenders(

@@ -4,8 +4,9 @@ import type { Cycle, Plugin, Rejection } from "../plugin.ts";
 import type { Extender } from "./extender.ts";
 
 /**
- * Calls the extenders with the nodes that passed all plugins. Their responses are returned as one more plugin, so that the final decision
- * uses the cluster's state after the responses have arrived.
+ * Calls the extenders with the nodes that passed all plugins. Their responses are returned as one
+ * more plugin, so that the final decision uses the cluster's state after the responses have
+ * arrived.
  * @throws Error if the call to a non-ignorable extender fails
  */
 export async function filterAndScoreWithExtenders(
@@ -19,7 +20,8 @@ export async function filterAndScoreWithExtenders(
   for (const extender of extenders) {
     if (!extender.filter || left.length === 0) continue;
     try {
-      for (const [name, rejection] of await extender.filter(pod, left)) rejections.set(name, rejection);
+      for (const [name, rejection] of await extender.filter(pod, left))
+        rejections.set(name, rejection);
     } catch (error) {
       if (!extender.ignorable) throw error;
       log.warn("skipping ignorable extender", { url: extender.url, why: (error as Error).message });
@@ -31,10 +33,14 @@ export async function filterAndScoreWithExtenders(
     extenders.map(async (extender) => {
       if (!extender.prioritize || left.length === 0) return;
       try {
-        for (const [name, score] of await extender.prioritize(pod, left)) scores.set(name, (scores.get(name) ?? 0) + score);
+        for (const [name, score] of await extender.prioritize(pod, left))
+          scores.set(name, (scores.get(name) ?? 0) + score);
       } catch (error) {
         // As upstream, an extender that fails to score is left out of the scores.
-        log.warn("extender failed to score nodes", { url: extender.url, why: (error as Error).message });
+        log.warn("extender failed to score nodes", {
+          url: extender.url,
+          why: (error as Error).message,
+        });
       }
     }),
   );
@@ -45,7 +51,9 @@ export async function filterAndScoreWithExtenders(
     begin: () => ({
       // Nodes that became feasible during the request have not been examined by the extenders.
       filter: ({ name }) =>
-        queried.has(name) ? rejections.get(name) : { reasons: ["node(s) not seen by the extenders yet"], unresolvable: true },
+        queried.has(name)
+          ? rejections.get(name)
+          : { reasons: ["node(s) not seen by the extenders yet"], unresolvable: true },
       score: ({ name }) => scores.get(name) ?? 0,
     }),
   };

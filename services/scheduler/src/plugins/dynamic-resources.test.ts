@@ -7,7 +7,9 @@ import { setUp } from "../testing/harness.ts";
 import { awaitsClaims } from "./dynamic-resources.ts";
 import { DEFAULT_PLUGINS } from "./index.ts";
 
-const uses = (resourceClaimName: string) => ({ resourceClaims: [{ name: "gpu", resourceClaimName }] });
+const uses = (resourceClaimName: string) => ({
+  resourceClaims: [{ name: "gpu", resourceClaimName }],
+});
 
 /** A scheduler with two nodes, of which w2 has a device. */
 async function withDevice(t: Parameters<typeof setUp>[0], config?: Parameters<typeof setUp>[1]) {
@@ -21,13 +23,24 @@ async function withDevice(t: Parameters<typeof setUp>[0], config?: Parameters<ty
     spec: { driver: "toy.example.com", nodeName: "w2", pool, devices: [{ name: "gpu-0" }] },
   });
   const claim = (name: string) => {
-    const requests = [{ name: "one", exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } }];
-    s.api.seed(ResourceClaims, { metadata: { namespace: "default", name }, spec: { devices: { requests } } });
+    const requests = [
+      { name: "one", exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } },
+    ];
+    s.api.seed(ResourceClaims, {
+      metadata: { namespace: "default", name },
+      spec: { devices: { requests } },
+    });
   };
   const stateOf = (name: string) => {
-    const { status, metadata } = s.api.all(ResourceClaims).find((one) => one.metadata.name === name)!;
+    const { status, metadata } = s.api
+      .all(ResourceClaims)
+      .find((one) => one.metadata.name === name)!;
     const devices = status?.allocation?.devices?.results?.map(({ device }) => device);
-    return { devices, users: status?.reservedFor?.map((user) => user.name), finalizers: metadata.finalizers };
+    return {
+      devices,
+      users: status?.reservedFor?.map((user) => user.name),
+      finalizers: metadata.finalizers,
+    };
   };
   await s.start();
   return { ...s, claim, stateOf };
@@ -69,12 +82,20 @@ test("the events of a pod whose devices can't be allocated give the reason", asy
   s.node("w1");
   await s.start();
   const rejectionsOf = () =>
-    s.events().flatMap((event) => /^Warning FailedScheduling 0\/1 nodes are available: (.*?)\. /.exec(event)?.[1] ?? []);
+    s
+      .events()
+      .flatMap(
+        (event) =>
+          /^Warning FailedScheduling 0\/1 nodes are available: (.*?)\. /.exec(event)?.[1] ?? [],
+      );
   await s.pod("own", uses("shared"));
   await s.pass();
   assert.deepEqual(rejectionsOf(), ['resourceclaim.resource.k8s.io "shared" not found']);
   const requests = [{ name: "one", exactly: { deviceClassName: "gpu" } }];
-  s.api.seed(ResourceClaims, { metadata: { namespace: "default", name: "shared" }, spec: { devices: { requests } } });
+  s.api.seed(ResourceClaims, {
+    metadata: { namespace: "default", name: "shared" },
+    spec: { devices: { requests } },
+  });
   await s.pass(2_000);
   assert.equal(rejectionsOf().at(-1), "request one: device class gpu does not exist");
   s.api.seed(DeviceClasses, { metadata: { name: "gpu" }, spec: {} });
@@ -95,13 +116,20 @@ test("a selector that fails for a device keeps the pod from all nodes, also from
       devices: [{ name: "gpu-0", attributes: { size: { string: "big" } } }],
     },
   });
-  const expression = '!("size" in device.attributes["toy.example.com"]) || device.attributes["toy.example.com"].size > 3';
-  const requests = [{ name: "one", exactly: { deviceClassName: "gpu", selectors: [{ cel: { expression } }] } }];
-  s.api.seed(ResourceClaims, { metadata: { namespace: "default", name: "picky" }, spec: { devices: { requests } } });
+  const expression =
+    '!("size" in device.attributes["toy.example.com"]) || device.attributes["toy.example.com"].size > 3';
+  const requests = [
+    { name: "one", exactly: { deviceClassName: "gpu", selectors: [{ cel: { expression } }] } },
+  ];
+  s.api.seed(ResourceClaims, {
+    metadata: { namespace: "default", name: "picky" },
+    spec: { devices: { requests } },
+  });
   const pod = await s.pod("a", uses("picky"));
   await s.pass();
   assert.deepEqual(s.where(), { a: "" });
-  const condition = s.api.all(Pods).find(({ metadata }) => metadata.name === pod.metadata.name)?.status?.conditions?.[0];
+  const condition = s.api.all(Pods).find(({ metadata }) => metadata.name === pod.metadata.name)
+    ?.status?.conditions?.[0];
   assert.equal(condition?.reason, "SchedulerError");
   assert.match(
     condition?.message ?? "",
@@ -113,19 +141,30 @@ test("no event is written for a pod while its claim has not been created from th
   const s = setUp(t);
   s.node("w1");
   await s.start();
-  const created = await s.pod("train", { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }] });
+  const created = await s.pod("train", {
+    resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }],
+  });
   await s.pass(5_000);
   assert.deepEqual(s.events(), []);
   const resourceClaimStatuses = [{ name: "gpu", resourceClaimName: "train-gpu-x" }];
-  await s.api.updateStatus(Pods, { ...created, status: { ...created.status, resourceClaimStatuses } });
+  await s.api.updateStatus(Pods, {
+    ...created,
+    status: { ...created.status, resourceClaimStatuses },
+  });
   await s.pass();
   assert.match(s.events()[0]!, /"train-gpu-x" not found/);
 });
 
 test("a pod waits for the claims of its templates, except for those that its status lists without a name", () => {
-  const spec = { containers: [], resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }] };
+  const spec = {
+    containers: [],
+    resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }],
+  };
   assert.equal(awaitsClaims({ metadata: {}, spec }), true);
-  assert.equal(awaitsClaims({ metadata: {}, spec, status: { resourceClaimStatuses: [{ name: "gpu" }] } }), false);
+  assert.equal(
+    awaitsClaims({ metadata: {}, spec, status: { resourceClaimStatuses: [{ name: "gpu" }] } }),
+    false,
+  );
 });
 
 test("a pod goes to the node that has the first of its alternatives, even if another one is emptier", async (t) => {
@@ -137,9 +176,17 @@ test("a pod goes to the node that has the first of its alternatives, even if ano
     metadata: { name: "w1-gpus" },
     spec: { driver: "big.example.com", nodeName: "w1", pool, devices: [{ name: "gpu-0" }] },
   });
-  const firstAvailable = ["big", "gpu"].map((name) => ({ name, deviceClassName: name, allocationMode: "ExactCount", count: 1 }));
+  const firstAvailable = ["big", "gpu"].map((name) => ({
+    name,
+    deviceClassName: name,
+    allocationMode: "ExactCount",
+    count: 1,
+  }));
   const requests = [{ name: "one", firstAvailable }];
-  s.api.seed(ResourceClaims, { metadata: { namespace: "default", name: "best" }, spec: { devices: { requests } } });
+  s.api.seed(ResourceClaims, {
+    metadata: { namespace: "default", name: "best" },
+    spec: { devices: { requests } },
+  });
   await s.pod("other", { nodeName: "w1" });
   await s.pass();
   await s.pod("a", uses("best"));
@@ -150,7 +197,11 @@ test("a pod goes to the node that has the first of its alternatives, even if ano
 /** Gives the claim "old" a device of a node that doesn't exist any more. */
 async function stranded(s: Awaited<ReturnType<typeof withDevice>>, users: string[] = []) {
   s.claim("old");
-  const nodeSelector = { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["gone"] }] }] };
+  const nodeSelector = {
+    nodeSelectorTerms: [
+      { matchFields: [{ key: "metadata.name", operator: "In", values: ["gone"] }] },
+    ],
+  };
   const results = [{ request: "one", driver: "toy.example.com", pool: "gone", device: "lost" }];
   const reservedFor = users.map((name) => ({ resource: "pods", name, uid: name }));
   const status = { allocation: { nodeSelector, devices: { results } }, reservedFor };
@@ -163,7 +214,10 @@ async function stranded(s: Awaited<ReturnType<typeof withDevice>>, users: string
 test("an unused claim whose devices fit no node gets other devices", async (t) => {
   const s = await withDevice(t);
   await stranded(s);
-  assert.match(s.events()[0]!, /2 resourceclaim not available on the node\. deallocation of ResourceClaim completed, preemption: /);
+  assert.match(
+    s.events()[0]!,
+    /2 resourceclaim not available on the node\. deallocation of ResourceClaim completed, preemption: /,
+  );
   assert.deepEqual([s.where(), s.stateOf("old").devices], [{ a: "w2" }, ["gpu-0"]]);
 });
 
@@ -175,8 +229,13 @@ test("a claim that another pod uses keeps its devices", async (t) => {
 });
 
 test("a claim keeps its devices if the profile turns postFilter off", async (t) => {
-  const document = { schedulerName: "default-scheduler", plugins: { postFilter: { disabled: [{ name: "DynamicResources" }] } } };
-  const s = await withDevice(t, { profiles: [buildProfile(document, "profiles[0]", DEFAULT_PLUGINS, 0)] });
+  const document = {
+    schedulerName: "default-scheduler",
+    plugins: { postFilter: { disabled: [{ name: "DynamicResources" }] } },
+  };
+  const s = await withDevice(t, {
+    profiles: [buildProfile(document, "profiles[0]", DEFAULT_PLUGINS, 0)],
+  });
   await stranded(s);
   assert.deepEqual(s.stateOf("old").devices, ["lost"]);
 });
@@ -210,12 +269,27 @@ test("a claim from an earlier attempt for extended resources is deleted if no no
 test("a pod can only use a claim from its template if it owns the claim", async (t) => {
   const s = await withDevice(t);
   s.claim("made");
-  const pod = await s.pod("a", { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }] });
-  await s.api.updateStatus(Pods, { ...pod, status: { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "made" }] } });
+  const pod = await s.pod("a", {
+    resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }],
+  });
+  await s.api.updateStatus(Pods, {
+    ...pod,
+    status: { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "made" }] },
+  });
   await s.pass();
-  assert.match(s.events()[0]!, /ResourceClaim default\/made was not created for Pod default\/a \(Pod is not owner\)/);
-  const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "a", uid: pod.metadata.uid, controller: true }];
-  await s.api.patch(ResourceClaims, "made", { type: "merge", body: { metadata: { ownerReferences } } }, { namespace: "default" });
+  assert.match(
+    s.events()[0]!,
+    /ResourceClaim default\/made was not created for Pod default\/a \(Pod is not owner\)/,
+  );
+  const ownerReferences = [
+    { apiVersion: "v1", kind: "Pod", name: "a", uid: pod.metadata.uid, controller: true },
+  ];
+  await s.api.patch(
+    ResourceClaims,
+    "made",
+    { type: "merge", body: { metadata: { ownerReferences } } },
+    { namespace: "default" },
+  );
   await s.pass(3_000);
   assert.deepEqual(s.where(), { a: "w2" });
 });

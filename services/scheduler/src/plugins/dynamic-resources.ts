@@ -1,4 +1,10 @@
-import { getControllerRef, type Node, type Pod, type ResourceClaim, type Stored } from "@flotilla/api";
+import {
+  getControllerRef,
+  type Node,
+  type Pod,
+  type ResourceClaim,
+  type Stored,
+} from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import { allOf, type Reservation } from "@flotilla/api/scheduling/index.ts";
 import { zip } from "@flotilla/base";
@@ -10,27 +16,38 @@ import type { Allocation } from "../devices/usage.ts";
 import { FilterError, normalizeByMax, type Plugin, type Rejection, reject } from "../plugin.ts";
 
 /**
- * Returns the names of the pod's claims. A name is undefined if the claim has not been created from its template yet. Claims that the pod's
- * status lists without a name aren't needed.
+ * Returns the names of the pod's claims. A name is undefined if the claim has not been created from
+ * its template yet. Claims that the pod's status lists without a name aren't needed.
  */
 function claimNames({ spec, status }: Pod): (string | undefined)[] {
   return (spec?.resourceClaims ?? []).flatMap(({ name, resourceClaimName }) => {
     const generated = status?.resourceClaimStatuses?.find((one) => one.name === name);
-    return generated && !generated.resourceClaimName ? [] : [resourceClaimName ?? generated?.resourceClaimName];
+    return generated && !generated.resourceClaimName
+      ? []
+      : [resourceClaimName ?? generated?.resourceClaimName];
   });
 }
 
-/** Whether a controller still has to create claims for the pod. Until then the pod cannot be scheduled. */
+/**
+ * Whether a controller still has to create claims for the pod. Until then the pod cannot be
+ * scheduled.
+ */
 export const awaitsClaims = (pod: Pod): boolean => claimNames(pod).includes(undefined);
 
 const classNames = ({ spec }: ResourceClaim): { request: string; className: string }[] =>
   (spec.devices?.requests ?? []).flatMap(({ name: request, exactly, firstAvailable = [] }) =>
     exactly
       ? [{ request, className: exactly.deviceClassName }]
-      : firstAvailable.map(({ name, deviceClassName }) => ({ request: `${request}/${name}`, className: deviceClassName })),
+      : firstAvailable.map(({ name, deviceClassName }) => ({
+          request: `${request}/${name}`,
+          className: deviceClassName,
+        })),
   );
 
-/** Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's text. */
+/**
+ * Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's
+ * text.
+ */
 function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] | string {
   const { namespace, uid } = pod.metadata;
   const claims: Stored<ResourceClaim>[] = [];
@@ -38,23 +55,32 @@ function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] | string {
     const claim = dra.claim(namespace!, name);
     if (!claim) return `resourceclaim.resource.k8s.io "${name}" not found`;
     if (claim.metadata.deletionTimestamp) return `resourceclaim "${name}" is being deleted`;
-    const isFromTemplate = pod.status?.resourceClaimStatuses?.some(({ resourceClaimName }) => resourceClaimName === name);
+    const isFromTemplate = pod.status?.resourceClaimStatuses?.some(
+      ({ resourceClaimName }) => resourceClaimName === name,
+    );
     if (isFromTemplate && getControllerRef(claim)?.uid !== uid)
       return `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`;
     if (!dra.canReserve(claim, pod)) return "resourceclaim in use";
     // A claim that has its devices no longer needs their classes.
-    const unknown = !dra.allocationOf(claim) && classNames(claim).find(({ className }) => !dra.deviceClass(className));
-    if (unknown) return `request ${unknown.request}: device class ${unknown.className} does not exist`;
+    const unknown =
+      !dra.allocationOf(claim) &&
+      classNames(claim).find(({ className }) => !dra.deviceClass(className));
+    if (unknown)
+      return `request ${unknown.request}: device class ${unknown.className} does not exist`;
     claims.push(claim);
   }
   return claims;
 }
 
 /**
- * Frees the devices of one claim of a pod for which no node was found, so that the next attempt can choose others. One claim may be
- * enough, so the others keep theirs for now.
+ * Frees the devices of one claim of a pod for which no node was found, so that the next attempt can
+ * choose others. One claim may be enough, so the others keep theirs for now.
  */
-function deallocateOneClaim(pod: Pod, unavailableClaims: readonly Stored<ResourceClaim>[], dra: DraManager): Promise<string> | undefined {
+function deallocateOneClaim(
+  pod: Pod,
+  unavailableClaims: readonly Stored<ResourceClaim>[],
+  dra: DraManager,
+): Promise<string> | undefined {
   const idle = unavailableClaims.find((claim) => dra.isIdle(claim, pod));
   if (idle) return dra.deallocate(idle).then(() => "deallocation of ResourceClaim completed");
   const [leftover] = dra.extendedClaimsOf(pod);
@@ -64,12 +90,17 @@ function deallocateOneClaim(pod: Pod, unavailableClaims: readonly Stored<Resourc
 /** The most alternatives that a request can list (FirstAvailableDeviceRequestMaxSize). */
 const MAX_ALTERNATIVES = 8;
 
-/** Scores each request with alternatives: the earlier the allocated one is in its list, the higher (KEP-4816). */
+/**
+ * Scores each request with alternatives: the earlier the allocated one is in its list, the higher
+ * (KEP-4816).
+ */
 function preference({ spec }: ResourceClaim, { devices }: Allocation): number {
   const granted = new Set(devices?.results?.map(({ request }) => request));
   let score = 0;
   for (const { name, firstAvailable = [] } of spec.devices?.requests ?? []) {
-    const rank = firstAvailable.findIndex((alternative) => granted.has(`${name}/${alternative.name}`));
+    const rank = firstAvailable.findIndex((alternative) =>
+      granted.has(`${name}/${alternative.name}`),
+    );
     if (rank >= 0) score += MAX_ALTERNATIVES - rank;
   }
   return score;
@@ -78,7 +109,10 @@ function preference({ spec }: ResourceClaim, { devices }: Allocation): number {
 /** Returns the rejection for a node on which no devices could be allocated. */
 function allocationFailure({ pools }: DeviceSnapshot, node: Node): Rejection {
   const isBroken = poolsOn(pools, node).some(({ complete, valid }) => complete && !valid);
-  return reject(isBroken ? "invalid resource pools were encountered" : "cannot allocate all claims", true);
+  return reject(
+    isBroken ? "invalid resource pools were encountered" : "cannot allocate all claims",
+    true,
+  );
 }
 
 interface Choice {
@@ -88,7 +122,10 @@ interface Choice {
   extended: { needs: DeviceNeeds; allocation: Allocation } | undefined;
 }
 
-/** Allows nodes on which devices for the pod's claims are free, and allocates them there (KEP-4381). Reasons have upstream's texts. */
+/**
+ * Allows nodes on which devices for the pod's claims are free, and allocates them there (KEP-4381).
+ * Reasons have upstream's texts.
+ */
 export const dynamicResources: Plugin = {
   name: "DynamicResources",
   retryOn: ["node-added", "node-changed", "claims-changed"],
@@ -96,7 +133,8 @@ export const dynamicResources: Plugin = {
     const claims = claimsOf(pod, dra);
     if (typeof claims === "string") return { preFilterRejection: claims };
     const offered = dra.offered(amounts.requested);
-    if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus) return {};
+    if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus)
+      return {};
     /** Claims whose current allocation has kept the pod from a node that would fit otherwise. */
     const unavailableClaims = new Set<Stored<ResourceClaim>>();
     const waiting = claims.filter((claim) => !dra.allocationOf(claim));
@@ -114,7 +152,9 @@ export const dynamicResources: Plugin = {
           if (!allocated) return allocationFailure(snapshot, node);
           fresh = allocated;
         }
-        const elsewhere = claims.filter((_, index) => existing[index] && !dra.isAvailableOn(node, existing[index]));
+        const elsewhere = claims.filter(
+          (_, index) => existing[index] && !dra.isAvailableOn(node, existing[index]),
+        );
         for (const claim of elsewhere) unavailableClaims.add(claim);
         if (elsewhere.length > 0) return reject("resourceclaim not available on the node", true);
         const allocations = existing.map((allocation) => allocation ?? fresh.shift()!);
@@ -128,7 +168,10 @@ export const dynamicResources: Plugin = {
       filter(node) {
         const choice = choose(node);
         if ("reasons" in choice) return choice;
-        const sum = zip(claims, choice.allocations).reduce((total, [claim, allocation]) => total + preference(claim, allocation), 0);
+        const sum = zip(claims, choice.allocations).reduce(
+          (total, [claim, allocation]) => total + preference(claim, allocation),
+          0,
+        );
         score.set(node, sum);
         return undefined;
       },
@@ -142,8 +185,14 @@ export const dynamicResources: Plugin = {
         const extendedReservation = extended
           ? dra.reserveExtended(pod, node.name, extended.needs, extended.allocation)
           : dra.dropExtended(pod);
-        const allocated = zip(claims, allocations).map(([claim, allocation]) => ({ claim, allocation }));
-        const reservations: Reservation[] = [...(extendedReservation ? [extendedReservation] : []), dra.reserve(pod, node.name, allocated)];
+        const allocated = zip(claims, allocations).map(([claim, allocation]) => ({
+          claim,
+          allocation,
+        }));
+        const reservations: Reservation[] = [
+          ...(extendedReservation ? [extendedReservation] : []),
+          dra.reserve(pod, node.name, allocated),
+        ];
         return allOf(reservations);
       },
     };

@@ -5,8 +5,8 @@ const MIN_BYTES = 23 * MB;
 const MAX_BYTES_PER_CONTAINER = 1000 * MB;
 
 /**
- * Prefers nodes that already have the pod's images. An image counts less if only few nodes have it, so that these don't attract
- * all the pods.
+ * Prefers nodes that already have the pod's images. An image counts less if only few nodes have it,
+ * so that these don't attract all the pods.
  */
 export const imageLocality: Plugin = {
   name: "ImageLocality",
@@ -15,14 +15,19 @@ export const imageLocality: Plugin = {
     const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
     const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
     const uses = [...containers.map((c) => c.image ?? ""), ...mounted].map(normalized);
-    const present = uses.map((image) => ({ image, nodes: snapshot.nodesWithImage(image) })).filter(({ nodes }) => nodes > 0);
+    const present = uses
+      .map((image) => ({ image, nodes: snapshot.nodesWithImage(image) }))
+      .filter(({ nodes }) => nodes > 0);
     if (present.length === 0) return {};
     const max = MAX_BYTES_PER_CONTAINER * containers.length;
     return {
       score({ images }) {
         let sum = 0;
-        for (const { image, nodes } of present) sum += ((images.get(image) ?? 0) * nodes) / snapshot.nodes.length;
-        return Math.floor((MAX_SCORE * (Math.min(Math.max(sum, MIN_BYTES), max) - MIN_BYTES)) / (max - MIN_BYTES));
+        for (const { image, nodes } of present)
+          sum += ((images.get(image) ?? 0) * nodes) / snapshot.nodes.length;
+        return Math.floor(
+          (MAX_SCORE * (Math.min(Math.max(sum, MIN_BYTES), max) - MIN_BYTES)) / (max - MIN_BYTES),
+        );
       },
     };
   },

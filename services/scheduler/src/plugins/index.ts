@@ -18,8 +18,8 @@ import { nodeName } from "./node-name.ts";
 import { balancedAllocation, nodeResourcesFit } from "./node-resources.ts";
 
 /**
- * The default plugins with upstream's order and weights. For each node, the filters run in this order until one rejects it. The
- * scores are multiplied by the weights and added up.
+ * The default plugins with upstream's order and weights. For each node, the filters run in this
+ * order until one rejects it. The scores are multiplied by the weights and added up.
  */
 export const DEFAULT_PLUGINS: readonly { plugin: Plugin; weight: number }[] = [
   { plugin: nodeUnschedulable, weight: 0 },

@@ -1,7 +1,10 @@
 import { featuresToRun } from "@flotilla/api";
 import { type Plugin, reject } from "../plugin.ts";
 
-/** Places pods that need a new feature of the kubelet only on nodes that declare this feature (KEP-5328). */
+/**
+ * Places pods that need a new feature of the kubelet only on nodes that declare this feature
+ * (KEP-5328).
+ */
 export const nodeDeclaredFeatures: Plugin = {
   name: "NodeDeclaredFeatures",
   retryOn: ["node-added", "node-changed"],

@@ -6,6 +6,11 @@ export const nodeName: Plugin = {
   begin({ pod }) {
     const requested = pod.spec.nodeName;
     if (!requested) return {};
-    return { filter: ({ name }) => (name === requested ? undefined : reject("node(s) didn't match the requested node name", true)) };
+    return {
+      filter: ({ name }) =>
+        name === requested
+          ? undefined
+          : reject("node(s) didn't match the requested node name", true),
+    };
   },
 };

@@ -5,8 +5,8 @@ import { type Instance, MAX_SCORE, type Plugin } from "../plugin.ts";
 import { createScorer, FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED } from "./resource-scores.ts";
 
 /**
- * Rejects nodes without capacity for the pod's requests or for another pod. By default it prefers nodes with more free resources
- * (LeastAllocated).
+ * Rejects nodes without capacity for the pod's requests or for another pod. By default it prefers
+ * nodes with more free resources (LeastAllocated).
  */
 export const nodeResourcesFit: Plugin = {
   name: "NodeResourcesFit",
@@ -15,11 +15,19 @@ export const nodeResourcesFit: Plugin = {
   settings: { schema: FIT_SCHEMA, apply: fit },
 };
 
-function fit({ scoringStrategy, ignoredResources = [], ignoredResourceGroups = [] }: FitArgs): Plugin["begin"] {
-  const isListed = (name: string) => ignoredResources.includes(name) || ignoredResourceGroups.includes(beforeFirst(name, "/"));
+function fit({
+  scoringStrategy,
+  ignoredResources = [],
+  ignoredResourceGroups = [],
+}: FitArgs): Plugin["begin"] {
+  const isListed = (name: string) =>
+    ignoredResources.includes(name) || ignoredResourceGroups.includes(beforeFirst(name, "/"));
   const counts = (name: string) => !isExtendedResourceName(name) || !isListed(name);
   return (cycle) => {
-    const requested = Array.from(cycle.amounts.requested, ([name, amount]) => ({ name, amount })).filter(({ name }) => counts(name));
+    const requested = Array.from(cycle.amounts.requested, ([name, amount]) => ({
+      name,
+      amount,
+    })).filter(({ name }) => counts(name));
     const offered = cycle.listers.devices.offered(cycle.amounts.requested);
     const isDevice = (name: string) => offered.has(name);
     return {
@@ -42,19 +50,32 @@ export const balancedAllocation: Plugin = {
         const cpuCapacity = node.allocatable("cpu");
         const memoryCapacity = node.allocatable("memory");
         if (cpuCapacity === 0 || memoryCapacity === 0) return UNCHANGED_BALANCE;
-        const before = balance(node.requested("cpu") / cpuCapacity, node.requested("memory") / memoryCapacity);
-        const after = balance((node.requested("cpu") + cpu) / cpuCapacity, (node.requested("memory") + memory) / memoryCapacity);
+        const before = balance(
+          node.requested("cpu") / cpuCapacity,
+          node.requested("memory") / memoryCapacity,
+        );
+        const after = balance(
+          (node.requested("cpu") + cpu) / cpuCapacity,
+          (node.requested("memory") + memory) / memoryCapacity,
+        );
         return Math.floor(UNCHANGED_BALANCE + (after - before) / 2);
       },
     };
   },
 };
 
-/** The balance changes by 50 points at most in either direction, so the scores range from 50 to 100. */
+/**
+ * The balance changes by 50 points at most in either direction, so the scores range from 50 to 100.
+ */
 const UNCHANGED_BALANCE = 0.75 * MAX_SCORE;
 
-/** Returns 100 if the same shares of CPU and memory are in use, and 50 if one is used up and the other is unused. */
+/**
+ * Returns 100 if the same shares of CPU and memory are in use, and 50 if one is used up and the
+ * other is unused.
+ */
 function balance(cpuShare: number, memoryShare: number): number {
   // The standard deviation of two values is half their difference.
-  return Math.floor((1 - Math.abs(Math.min(1, cpuShare) - Math.min(1, memoryShare)) / 2) * MAX_SCORE);
+  return Math.floor(
+    (1 - Math.abs(Math.min(1, cpuShare) - Math.min(1, memoryShare)) / 2) * MAX_SCORE,
+  );
 }

@@ -21,7 +21,10 @@ const CPU_AND_MEMORY = [
   { name: "cpu", weight: 1 },
   { name: "memory", weight: 1 },
 ];
-export const LEAST_ALLOCATED: ScoringStrategy = { type: "LeastAllocated", resources: CPU_AND_MEMORY };
+export const LEAST_ALLOCATED: ScoringStrategy = {
+  type: "LeastAllocated",
+  resources: CPU_AND_MEMORY,
+};
 
 const names = { type: "array", items: { type: "string" } };
 const between = (minimum: number, maximum: number) => ({ type: "integer", minimum, maximum });
@@ -35,7 +38,11 @@ export const FIT_SCHEMA: JsonSchema = {
       type: "object",
       default: {},
       properties: {
-        type: { type: "string", enum: ["LeastAllocated", "MostAllocated", "RequestedToCapacityRatio"], default: "LeastAllocated" },
+        type: {
+          type: "string",
+          enum: ["LeastAllocated", "MostAllocated", "RequestedToCapacityRatio"],
+          default: "LeastAllocated",
+        },
         resources: {
           type: "array",
           default: CPU_AND_MEMORY,
@@ -68,15 +75,20 @@ export const FIT_SCHEMA: JsonSchema = {
 /** Maps the percentage of a resource that would be in use to a score from 0 to 100. */
 type Curve = (usedPercent: number) => number;
 
-/** Returns a function that scores a node with the pod on it from 0 to 100, as the weighted mean over the strategy's resources. */
+/**
+ * Returns a function that scores a node with the pod on it from 0 to 100, as the weighted mean over
+ * the strategy's resources.
+ */
 export function createScorer(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInfo) => number {
   const { amounts } = cycle;
   const usageOn = usageLookup(cycle);
   const curve = curveOf(strategy);
   // With a shape, upstream leaves resources that score 0 out of the mean, and rounds it.
   const isShaped = strategy.type === "RequestedToCapacityRatio";
-  const requesting = (name: string) => (isEstimated(name) ? amounts.estimated[name] : (amounts.requested.get(name) ?? 0));
-  // Resources that the pod doesn't request are left out, except CPU and memory, which every pod needs.
+  const requesting = (name: string) =>
+    isEstimated(name) ? amounts.estimated[name] : (amounts.requested.get(name) ?? 0);
+  // Resources that the pod doesn't request are left out, except CPU and memory, which every pod
+  // needs.
   const counted = strategy.resources
     .map(({ name, weight }) => ({ name, weight, amount: requesting(name) }))
     .filter(({ name, amount }) => isEstimated(name) || amount > 0);
@@ -97,14 +109,21 @@ export function createScorer(strategy: ScoringStrategy, cycle: Cycle): (node: No
 }
 
 /**
- * Returns a function that gives a node's capacity and usage of a resource. If the node has none itself, the devices of a class may provide
- * it.
+ * Returns a function that gives a node's capacity and usage of a resource. If the node has none
+ * itself, the devices of a class may provide it.
  */
-function usageLookup({ pod, amounts, listers }: Cycle): (node: NodeInfo, name: string) => ResourceUsage {
+function usageLookup({
+  pod,
+  amounts,
+  listers,
+}: Cycle): (node: NodeInfo, name: string) => ResourceUsage {
   let snapshot: DeviceSnapshot | undefined;
   return (node, name) => {
     const capacity = node.allocatable(name);
-    const deviceClass = capacity === 0 && !isEstimated(name) ? listers.devices.offered(amounts.requested).get(name) : undefined;
+    const deviceClass =
+      capacity === 0 && !isEstimated(name)
+        ? listers.devices.offered(amounts.requested).get(name)
+        : undefined;
     if (!deviceClass) return { capacity, used: node.estimated(name) };
     snapshot ??= listers.devices.snapshot(pod);
     return computeDeviceUsage(deviceClass, node.node, snapshot);
@@ -125,16 +144,21 @@ function curveOf({ type, requestedToCapacityRatio }: ScoringStrategy): Curve {
 }
 
 /**
- * Interpolates linearly between the points of a shape, and is constant before the first and after the last. Scores in a shape
- * range from 0 to 10, so they are multiplied by 10.
+ * Interpolates linearly between the points of a shape, and is constant before the first and after
+ * the last. Scores in a shape range from 0 to 10, so they are multiplied by 10.
  */
 function brokenLinearFunction(shape: readonly { utilization: number; score: number }[]): Curve {
-  const points = shape.map(({ utilization, score }) => ({ at: utilization, score: (score * MAX_SCORE) / 10 }));
+  const points = shape.map(({ utilization, score }) => ({
+    at: utilization,
+    score: (score * MAX_SCORE) / 10,
+  }));
   return (used) => {
     const next = points.findIndex(({ at }) => used <= at);
     const to = points[next];
     if (!to) return points.at(-1)?.score ?? 0;
     const from = points[next - 1];
-    return from ? from.score + ((to.score - from.score) * (used - from.at)) / (to.at - from.at) : to.score;
+    return from
+      ? from.score + ((to.score - from.score) * (used - from.at)) / (to.at - from.at)
+      : to.score;
   };
 }

@@ -3,11 +3,15 @@ import { test } from "node:test";
 import { setUp } from "../testing/harness.ts";
 
 const gce = (pdName: string, readOnly = false) => ({ gcePersistentDisk: { pdName, readOnly } });
-const ebs = (volumeID: string, readOnly = false) => ({ awsElasticBlockStore: { volumeID, readOnly } });
+const ebs = (volumeID: string, readOnly = false) => ({
+  awsElasticBlockStore: { volumeID, readOnly },
+});
 const iscsi = (name: string, readOnly = false) => ({
   iscsi: { iqn: `iqn.2026-01.com.example:${name}`, targetPortal: "portal", lun: 0, readOnly },
 });
-const rbd = (monitors: string[], more = {}) => ({ rbd: { monitors, pool: "rbd", image: "a", ...more } });
+const rbd = (monitors: string[], more = {}) => ({
+  rbd: { monitors, pool: "rbd", image: "a", ...more },
+});
 const using = (source: object) => ({ volumes: [{ name: "v", ...source }] });
 
 test("two pods of a node only share a disk if both just read it, and never an EBS volume", async (t) => {
@@ -43,7 +47,10 @@ test("a pod whose disk is in use gets an event, and goes to a new node", async (
   await s.pod("first", { nodeName: "w1", ...using(iscsi("a")) });
   await s.pod("second", using(iscsi("a")));
   await s.start();
-  assert.match(s.events()[0]!, /available: 1 node\(s\) had no available disk\. .* 1 No preemption victims found/);
+  assert.match(
+    s.events()[0]!,
+    /available: 1 node\(s\) had no available disk\. .* 1 No preemption victims found/,
+  );
   s.node("w2");
   await s.pass(2_000);
   assert.equal(s.where()["second"], "w2");

@@ -18,7 +18,10 @@ interface NodeOptions {
 }
 
 /** Creates a scheduler with an in-memory API server and virtual time. */
-export function setUp(t: TestContext, config: SchedulerConfig = { profiles: [plainProfile("default-scheduler", DEFAULT_PLUGINS)] }) {
+export function setUp(
+  t: TestContext,
+  config: SchedulerConfig = { profiles: [plainProfile("default-scheduler", DEFAULT_PLUGINS)] },
+) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const deps = { clock, random: seededRandom(7), log: silentLogger, client: api };
@@ -38,7 +41,10 @@ export function setUp(t: TestContext, config: SchedulerConfig = { profiles: [pla
       scheduler.lead(term);
       await clock.advanceAsync(100);
     },
-    node(name: string, { cpu = "4", memory = "8Gi", pods = "110", taints, labels, unschedulable }: NodeOptions = {}) {
+    node(
+      name: string,
+      { cpu = "4", memory = "8Gi", pods = "110", taints, labels, unschedulable }: NodeOptions = {},
+    ) {
       const allocatable = { cpu, memory, pods };
       api.seed(Nodes, {
         metadata: { name, labels: { "kubernetes.io/hostname": name, ...labels } },
@@ -46,14 +52,20 @@ export function setUp(t: TestContext, config: SchedulerConfig = { profiles: [pla
         status: { allocatable, capacity: allocatable },
       });
     },
-    pod(name: string, spec: Partial<NonNullable<Pod["spec"]>> = {}, labels: Record<string, string> = {}) {
+    pod(
+      name: string,
+      spec: Partial<NonNullable<Pod["spec"]>> = {},
+      labels: Record<string, string> = {},
+    ) {
       return api.create(Pods, {
         metadata: { namespace: "default", name, labels },
         spec: { containers: [{ name: "c", image: "i" }], ...spec },
       });
     },
     where(): Record<string, string> {
-      return Object.fromEntries(api.all(Pods).map((p) => [p.metadata.name!, p.spec!.nodeName ?? ""]));
+      return Object.fromEntries(
+        api.all(Pods).map((p) => [p.metadata.name!, p.spec!.nodeName ?? ""]),
+      );
     },
     events(): string[] {
       return api.all(Events).map((e) => `${e.type} ${e.reason} ${e.message}`);
@@ -65,4 +77,6 @@ export function setUp(t: TestContext, config: SchedulerConfig = { profiles: [pla
 }
 
 /** Returns a pod's container list with this CPU request. */
-export const requesting = (cpu: string) => ({ containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }] });
+export const requesting = (cpu: string) => ({
+  containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }],
+});

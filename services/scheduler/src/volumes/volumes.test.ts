@@ -37,15 +37,26 @@ async function cluster(t: TestContext, volumes: PersistentVolume[] = []) {
   const stop = new AbortController();
   t.after(() => stop.abort());
   for (const name of ["w1", "w2"]) {
-    const labels = { "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": `zone-of-${name}` };
-    api.seed(Nodes, { metadata: { name, labels }, spec: {}, status: { allocatable: { cpu: "4", memory: "8Gi", pods: "110" } } });
+    const labels = {
+      "kubernetes.io/hostname": name,
+      "topology.kubernetes.io/zone": `zone-of-${name}`,
+    };
+    api.seed(Nodes, {
+      metadata: { name, labels },
+      spec: {},
+      status: { allocatable: { cpu: "4", memory: "8Gi", pods: "110" } },
+    });
   }
   const wait = { volumeBindingMode: "WaitForFirstConsumer" };
   api.seed(
     StorageClasses,
     { metadata: { name: "made" }, provisioner: "disks.example.com", ...wait },
     { metadata: { name: "by-hand" }, provisioner: "kubernetes.io/no-provisioner", ...wait },
-    { metadata: { name: "at-once" }, provisioner: "disks.example.com", volumeBindingMode: "Immediate" },
+    {
+      metadata: { name: "at-once" },
+      provisioner: "disks.example.com",
+      volumeBindingMode: "Immediate",
+    },
   );
   api.seed(PersistentVolumes, ...volumes);
   informers.start(stop.signal);
@@ -54,25 +65,41 @@ async function cluster(t: TestContext, volumes: PersistentVolume[] = []) {
   return {
     api,
     clock,
-    claim: (name: string, storageClassName: string, more: Partial<PersistentVolumeClaim["metadata"]> = {}, mode = "ReadWriteOnce") =>
+    claim: (
+      name: string,
+      storageClassName: string,
+      more: Partial<PersistentVolumeClaim["metadata"]> = {},
+      mode = "ReadWriteOnce",
+    ) =>
       api.create(PersistentVolumeClaims, {
         metadata: { name, namespace: "n", ...more },
-        spec: { storageClassName, accessModes: [mode], resources: { requests: { storage: "1Gi" } } },
+        spec: {
+          storageClassName,
+          accessModes: [mode],
+          resources: { requests: { storage: "1Gi" } },
+        },
       }),
     pod: (name: string, ...claims: string[]) =>
       api.create(Pods, {
         metadata: { name, namespace: "n" },
         spec: {
           containers: [{ name: "c", image: "i" }],
-          volumes: claims.map((claimName, i) => ({ name: `v${i}`, persistentVolumeClaim: { claimName } })),
+          volumes: claims.map((claimName, i) => ({
+            name: `v${i}`,
+            persistentVolumeClaim: { claimName },
+          })),
         },
       } as Pod),
-    placements: () => Object.fromEntries(api.all(Pods).map((p) => [p.metadata.name!, p.spec!.nodeName ?? ""])),
+    placements: () =>
+      Object.fromEntries(api.all(Pods).map((p) => [p.metadata.name!, p.spec!.nodeName ?? ""])),
     events: () => api.all(Events).map((e) => e.message),
     /** Binds a claim to a volume, as the volume controller does. */
     async bind(name: string, volumeName: string) {
       const claim = await api.get(PersistentVolumeClaims, name, { namespace: "n" });
-      const annotations = { ...claim.metadata.annotations, "pv.kubernetes.io/bind-completed": "yes" };
+      const annotations = {
+        ...claim.metadata.annotations,
+        "pv.kubernetes.io/bind-completed": "yes",
+      };
       await api.update(PersistentVolumeClaims, {
         ...claim,
         metadata: { ...claim.metadata, annotations },
@@ -83,7 +110,12 @@ async function cluster(t: TestContext, volumes: PersistentVolume[] = []) {
   };
 }
 
-const on = (name: string, node: string, storageClassName = "by-hand", labels = {}): PersistentVolume => ({
+const on = (
+  name: string,
+  node: string,
+  storageClassName = "by-hand",
+  labels = {},
+): PersistentVolume => ({
   metadata: { name, labels },
   spec: {
     storageClassName,
@@ -91,21 +123,31 @@ const on = (name: string, node: string, storageClassName = "by-hand", labels = {
     accessModes: ["ReadWriteOnce"],
     local: { path: "/x" },
     nodeAffinity: {
-      required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [node] }] }] },
+      required: {
+        nodeSelectorTerms: [
+          { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [node] }] },
+        ],
+      },
     },
   },
   status: { phase: "Available" },
 });
-const NOT_HELPFUL = "no new claims to deallocate, preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.";
+const NOT_HELPFUL =
+  "no new claims to deallocate, preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.";
 
 test("a pod whose claim is missing or must be bound first waits, and the event has upstream's text", async (t) => {
   const c = await cluster(t);
   await c.pod("a", "none");
   await c.clock.advanceAsync(100);
-  assert.deepEqual(c.events(), [`0/2 nodes are available: persistentvolumeclaim "none" not found. ${NOT_HELPFUL}`]);
+  assert.deepEqual(c.events(), [
+    `0/2 nodes are available: persistentvolumeclaim "none" not found. ${NOT_HELPFUL}`,
+  ]);
   await c.claim("none", "at-once");
   await c.clock.advanceAsync(3_000);
-  assert.equal(c.events().at(-1), `0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims. ${NOT_HELPFUL}`);
+  assert.equal(
+    c.events().at(-1),
+    `0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims. ${NOT_HELPFUL}`,
+  );
   await c.api.create(PersistentVolumes, on("v", "w2"));
   await c.bind("none", "v");
   await c.clock.advanceAsync(10_000);
@@ -121,7 +163,9 @@ test("each statically provisioned volume is reserved once, and the pod is placed
   await c.clock.advanceAsync(500);
   assert.equal(c.api.all(PersistentVolumes)[0]!.spec?.claimRef?.name, "a");
   assert.deepEqual(c.placements(), { a: "", b: "" }, "no pod is bound before its claim");
-  assert.deepEqual(c.events(), [`0/2 nodes are available: 2 node(s) didn't find available persistent volumes to bind. ${NOT_HELPFUL}`]);
+  assert.deepEqual(c.events(), [
+    `0/2 nodes are available: 2 node(s) didn't find available persistent volumes to bind. ${NOT_HELPFUL}`,
+  ]);
   await c.bind("a", "on-w2");
   assert.deepEqual(c.placements(), { a: "w2", b: "" });
 });
@@ -139,9 +183,14 @@ test("a volume is provisioned for the chosen node, and if that fails the pod is 
   const nominated = () => c.api.all(Pods)[0]!.status?.nominatedNodeName;
   assert.equal(nominated(), await selected(), "others can see where the pod is going");
   const claim = await c.api.get(PersistentVolumeClaims, "a", { namespace: "n" });
-  await c.api.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, annotations: {} } });
+  await c.api.update(PersistentVolumeClaims, {
+    ...claim,
+    metadata: { ...claim.metadata, annotations: {} },
+  });
   await c.clock.advanceAsync(100);
-  assert.deepEqual(c.events(), ['running PreBind plugin "VolumeBinding": binding volumes: provisioning failed for PVC "a"']);
+  assert.deepEqual(c.events(), [
+    'running PreBind plugin "VolumeBinding": binding volumes: provisioning failed for PVC "a"',
+  ]);
   assert.equal(nominated(), undefined);
   await c.clock.advanceAsync(5_000);
   const node = (await selected())!;
@@ -153,8 +202,12 @@ test("a volume is provisioned for the chosen node, and if that fails the pod is 
 test("a driver's volume limit and its free storage are respected", async (t) => {
   const c = await cluster(t);
   const drivers = [{ name: "disks.example.com", nodeID: "x", allocatable: { count: 1 } }];
-  for (const name of ["w1", "w2"]) await c.api.create(CSINodes, { metadata: { name }, spec: { drivers } });
-  await c.api.create(CSIDrivers, { metadata: { name: "disks.example.com" }, spec: { storageCapacity: true } });
+  for (const name of ["w1", "w2"])
+    await c.api.create(CSINodes, { metadata: { name }, spec: { drivers } });
+  await c.api.create(CSIDrivers, {
+    metadata: { name: "disks.example.com" },
+    spec: { storageCapacity: true },
+  });
   await c.api.create(CSIStorageCapacities, {
     metadata: { name: "room", namespace: "n" },
     storageClassName: "made",
@@ -167,10 +220,15 @@ test("a driver's volume limit and its free storage are respected", async (t) => 
     await c.pod(name, name);
     await c.clock.advanceAsync(100);
   }
-  const claims = c.api.all(PersistentVolumeClaims).map(({ metadata }) => metadata.annotations?.["volume.kubernetes.io/selected-node"]);
+  const claims = c.api
+    .all(PersistentVolumeClaims)
+    .map(({ metadata }) => metadata.annotations?.["volume.kubernetes.io/selected-node"]);
   assert.deepEqual(claims, ["w1", undefined]);
   const reasons = "1 node(s) did not have enough free storage, 1 node(s) exceed max volume count";
-  assert.ok(c.events().at(-1)!.startsWith(`0/2 nodes are available: ${reasons}.`), c.events().at(-1));
+  assert.ok(
+    c.events().at(-1)!.startsWith(`0/2 nodes are available: ${reasons}.`),
+    c.events().at(-1),
+  );
 });
 
 test("volumes are only used in their zone, and a ReadWriteOncePod claim by only one pod", async (t) => {
@@ -184,12 +242,18 @@ test("volumes are only used in their zone, and a ReadWriteOncePod claim by only 
   await c.pod("second", "a");
   await c.clock.advanceAsync(100);
   assert.deepEqual(c.placements(), { first: "w2", second: "" });
-  const inUse = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
-  assert.ok(c.events().at(-1)!.startsWith(`0/2 nodes are available: 2 ${inUse}.`), c.events().at(-1));
+  const inUse =
+    "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
+  assert.ok(
+    c.events().at(-1)!.startsWith(`0/2 nodes are available: 2 ${inUse}.`),
+    c.events().at(-1),
+  );
 });
 
 test("a volume with the beta label of a zone fits nodes that only have the GA label", async (t) => {
-  const old = on("old", "w1", "by-hand", { "failure-domain.beta.kubernetes.io/zone": "zone-of-w2" });
+  const old = on("old", "w1", "by-hand", {
+    "failure-domain.beta.kubernetes.io/zone": "zone-of-w2",
+  });
   delete old.spec!.nodeAffinity;
   const c = await cluster(t, [old]);
   await c.claim("a", "by-hand");
@@ -209,16 +273,24 @@ test("a volume limit of 0 is enforced, and an unreachable volume is reported wit
   await c.bind("a", "disk");
   await c.pod("a", "a");
   await c.clock.advanceAsync(100);
-  assert.match(c.events().at(-1)!, /: 1 node\(s\) didn't match PersistentVolume's node affinity, 1 node\(s\) exceed max volume count\./);
+  assert.match(
+    c.events().at(-1)!,
+    /: 1 node\(s\) didn't match PersistentVolume's node affinity, 1 node\(s\) exceed max volume count\./,
+  );
 });
 
 test("a volume that is still attached counts towards the limit until it is detached", async (t) => {
   const disks = ["old", "new"].map((name) => on(name, "w1"));
-  for (const { metadata, spec } of disks) spec!.csi = { driver: "disks.example.com", volumeHandle: metadata.name! };
+  for (const { metadata, spec } of disks)
+    spec!.csi = { driver: "disks.example.com", volumeHandle: metadata.name! };
   const c = await cluster(t, disks);
   const drivers = [{ name: "disks.example.com", nodeID: "x", allocatable: { count: 1 } }];
   await c.api.create(CSINodes, { metadata: { name: "w1" }, spec: { drivers } });
-  const spec = { attacher: "disks.example.com", nodeName: "w1", source: { persistentVolumeName: "old" } };
+  const spec = {
+    attacher: "disks.example.com",
+    nodeName: "w1",
+    source: { persistentVolumeName: "old" },
+  };
   await c.api.create(VolumeAttachments, { metadata: { name: "left" }, spec });
   await c.claim("a", "by-hand");
   await c.bind("a", "new");
@@ -238,16 +310,20 @@ test("a node gets separate reasons for bound and unbound claims", async (t) => {
   await c.bind("bound", "disk");
   await c.pod("a", "bound", "waiting");
   await c.clock.advanceAsync(100);
-  const reasons = "1 node(s) didn't match PersistentVolume's node affinity, 2 node(s) didn't find available persistent volumes to bind";
+  const reasons =
+    "1 node(s) didn't match PersistentVolume's node affinity, 2 node(s) didn't find available persistent volumes to bind";
   assert.deepEqual(c.events(), [`0/2 nodes are available: ${reasons}. ${NOT_HELPFUL}`]);
 });
 
 type Cluster = Awaited<ReturnType<typeof cluster>>;
 const DISRUPTIONS: Record<string, (c: Cluster) => Promise<unknown>> = {
   'failed to get node "w2": node "w2" not found': (c) => c.api.delete(Nodes, "w2"),
-  'pod does not exist any more: pod "a" not found': (c) => c.api.delete(Pods, "a", { namespace: "n" }),
-  'failed to check binding: persistentvolumes "v" not found': (c) => c.api.delete(PersistentVolumes, "v"),
-  'ClaimRef got reset for pv "v"': (c) => c.api.patch(PersistentVolumes, "v", { type: "merge", body: { spec: { claimRef: null } } }),
+  'pod does not exist any more: pod "a" not found': (c) =>
+    c.api.delete(Pods, "a", { namespace: "n" }),
+  'failed to check binding: persistentvolumes "v" not found': (c) =>
+    c.api.delete(PersistentVolumes, "v"),
+  'ClaimRef got reset for pv "v"': (c) =>
+    c.api.patch(PersistentVolumes, "v", { type: "merge", body: { spec: { claimRef: null } } }),
 };
 
 for (const [why, disrupt] of Object.entries(DISRUPTIONS)) {
@@ -282,7 +358,10 @@ test("the event of a pod whose claim is bound to a missing volume names the volu
   await c.bind("data", "lost");
   await c.pod("a", "data");
   await c.clock.advanceAsync(100);
-  assert.match(c.events().at(-1)!, /^0\/2 nodes are available: persistentvolume "lost" not found\./);
+  assert.match(
+    c.events().at(-1)!,
+    /^0\/2 nodes are available: persistentvolume "lost" not found\./,
+  );
   c.api.seed(PersistentVolumes, { metadata: { name: "lost" }, spec: {} });
   await c.clock.advanceAsync(2_000);
   assert.notEqual(c.placements()["a"], "");

@@ -8,7 +8,8 @@ import type { TestCluster } from "../../../support/cluster.ts";
 /** Tests changes to a running cluster with one control plane and two workers. */
 export function changesSuite(cluster: TestCluster): void {
   const args = async (component: string): Promise<string[]> =>
-    (await cluster.json("get", "pod", "-n", "kube-system", `${component}-cp1`)).spec.containers[0].args;
+    (await cluster.json("get", "pod", "-n", "kube-system", `${component}-cp1`)).spec.containers[0]
+      .args;
   const shows = (component: string, flag: string) =>
     eventually(`${component} shows ${flag}`, async () => (await args(component)).includes(flag));
 
@@ -16,21 +17,43 @@ export function changesSuite(cluster: TestCluster): void {
     await cluster.kubectl("config", "set-context", "--current", "--namespace=kube-public");
     const unknown = await cluster.tryFlotilla(["up", "--scheduler-flag", "nonsense=1"]);
     assert.match(unknown.stderr, /kube-scheduler rejected these flags .*unknown flag: --nonsense/);
-    const missing = await cluster.tryFlotilla(["up", "--apiserver-flag", "encryption-provider-config=/no/such/file"]);
-    assert.match(missing.stderr, /kube-apiserver rejected these flags .*open \/no\/such\/file: no such file or directory/);
+    const missing = await cluster.tryFlotilla([
+      "up",
+      "--apiserver-flag",
+      "encryption-provider-config=/no/such/file",
+    ]);
+    assert.match(
+      missing.stderr,
+      /kube-apiserver rejected these flags .*open \/no\/such\/file: no such file or directory/,
+    );
     const file = join(cluster.home, "encryption.yaml");
     writeFileSync(file, "kind: Nonsense\n");
-    const impossible = await cluster.tryFlotilla(["up", "--apiserver-flag", `encryption-provider-config=${file}`]);
+    const impossible = await cluster.tryFlotilla([
+      "up",
+      "--apiserver-flag",
+      `encryption-provider-config=${file}`,
+    ]);
     assert.match(impossible.stderr, /kube-apiserver on cp1 keeps crashing: .* rolled back/);
     await cluster.flotilla(["up", "--scheduler-flag", "v=1"]);
     await shows("kube-scheduler", "--v=1");
-    const namespace = await cluster.kubectl("config", "view", "--minify", "-o", "jsonpath={..namespace}");
+    const namespace = await cluster.kubectl(
+      "config",
+      "view",
+      "--minify",
+      "-o",
+      "jsonpath={..namespace}",
+    );
     assert.equal(namespace, "kube-public");
     await cluster.kubectl("config", "set-context", "--current", "--namespace=default");
   });
 
   test("an edited manifest takes effect, and stays through stop and start", async () => {
-    const file = join(cluster.home, "state", cluster.name, "nodes/cp1/etc/kubernetes/manifests/kube-scheduler.yaml");
+    const file = join(
+      cluster.home,
+      "state",
+      cluster.name,
+      "nodes/cp1/etc/kubernetes/manifests/kube-scheduler.yaml",
+    );
     const text = readFileSync(file, "utf8");
     await cluster.flotilla(["stop", "cp1"]);
     writeFileSync(file, text.replace("--v=1", "--v=0"));
@@ -45,8 +68,14 @@ export function changesSuite(cluster: TestCluster): void {
   test("a killed worker stays dead after up, and removed workers leave nothing behind", async () => {
     await cluster.flotilla(["kill", "worker2"]);
     await cluster.flotilla(["up"]);
-    assert.equal((await cluster.status()).nodes.find(({ name }) => name === "worker2")?.state, "dead");
+    assert.equal(
+      (await cluster.status()).nodes.find(({ name }) => name === "worker2")?.state,
+      "dead",
+    );
     await cluster.flotilla(["up", "--workers", "1"]);
-    assert.equal(await cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}"), "cp1 worker1");
+    assert.equal(
+      await cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}"),
+      "cp1 worker1",
+    );
   });
 }

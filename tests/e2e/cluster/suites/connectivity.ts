@@ -10,7 +10,8 @@ import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 import { run } from "../../../support/run.ts";
 
-const has = (program: string): boolean => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0;
+const has = (program: string): boolean =>
+  spawnSync("sh", ["-c", `command -v ${program}`]).status === 0;
 
 const POD = (image: string) => `
 apiVersion: v1
@@ -32,7 +33,8 @@ spec: {type: NodePort, selector: {app: reach}, ports: [{port: 80, targetPort: 80
 
 /**
  * Adds the tests for a cluster.
- * @returns a function that lists where the host's network still mentions the cluster, for the time after `down`
+ * @returns a function that lists where the host's network still mentions the cluster, for the time
+ *   after `down`
  */
 export function connectivitySuite(cluster: TestCluster, image: string): () => Promise<string[]> {
   const isRoot = cluster.uid === undefined;
@@ -50,7 +52,9 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
         return /Name:\s+host\.flotilla\.internal\s+Address: (\S+)/.exec(stdout)?.[1];
       });
       const url = `http://${joinHostPort(address, (server.address() as AddressInfo).port)}/`;
-      const reply = await eventually("the host responds", () => cluster.fastKubectl("exec", "reach", "--", "wget", "-qO-", url));
+      const reply = await eventually("the host responds", () =>
+        cluster.fastKubectl("exec", "reach", "--", "wget", "-qO-", url),
+      );
       assert.equal(reply, "from the host");
     } finally {
       server.close();
@@ -63,13 +67,20 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
     const get = async () => {
       // fetch() uses the system resolver for *.localhost, which not every system resolves.
       const host = `reach.${cluster.namespace}.svc.localhost`;
-      const [reply] = (await once(request({ port, headers: { host } }).end(), "response")) as [IncomingMessage];
+      const [reply] = (await once(request({ port, headers: { host } }).end(), "response")) as [
+        IncomingMessage,
+      ];
       return Buffer.concat(await reply.toArray()).toString();
     };
-    assert.equal(await eventually("the Service responds", async () => /^from inside/.exec(await get())?.[0]), "from inside");
+    assert.equal(
+      await eventually("the Service responds", async () => /^from inside/.exec(await get())?.[0]),
+      "from inside",
+    );
   });
 
-  test("the host reaches pods, services, node ports and host ports", { skip: !isRoot && "needs root" }, async () => {
+  test("the host reaches pods, services, node ports and host ports", {
+    skip: !isRoot && "needs root",
+  }, async () => {
     const pod = await cluster.json("get", "pod", "reach");
     const service = await cluster.json("get", "service", "reach");
     const { hostIP, podIP } = pod.status;
@@ -80,7 +91,8 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
       joinHostPort(hostIP, 8081),
     ];
     for (const address of addresses) {
-      const get = async () => (await fetch(`http://${address}/`, { signal: AbortSignal.timeout(5000) })).text();
+      const get = async () =>
+        (await fetch(`http://${address}/`, { signal: AbortSignal.timeout(5000) })).text();
       assert.equal(await eventually(`${address} responds`, get), "from inside\n");
     }
     link = /\bdev (\S+)/.exec((await run("ip", ["route", "get", hostIP])).stdout)![1]!;

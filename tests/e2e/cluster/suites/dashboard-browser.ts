@@ -30,9 +30,14 @@ async function visit(cluster: DashboardCluster, run: (page: Page) => Promise<voi
     await browser.close();
   }
 }
-const textOf = async (page: Page, what: string) => (await page.locator(what).first().textContent()) ?? "";
+const textOf = async (page: Page, what: string) =>
+  (await page.locator(what).first().textContent()) ?? "";
 const shows = (page: Page, what: string, text: RegExp, limitMs?: number) =>
-  eventually(`${what} shows ${text}`, async () => assert.match(await textOf(page, what), text) ?? true, limitMs);
+  eventually(
+    `${what} shows ${text}`,
+    async () => assert.match(await textOf(page, what), text) ?? true,
+    limitMs,
+  );
 const LEADS = /^etcd leader: (cp\d)/;
 
 export function dashboardBrowserSuite(cluster: DashboardCluster): void {
@@ -52,11 +57,17 @@ export function killLeaderFromDashboard(cluster: DashboardCluster): void {
       await shows(page, ".summary", summary);
       await shows(page, ".story select", /cp\d won term \d+/);
       await shows(page, ".explanation", /^Step 1 of/);
-      // On a busy host, etcd may hold further elections. The dashboard and the CLI eventually agree.
+      // On a busy host, etcd may hold further elections. The dashboard and the CLI eventually
+      // agree.
       await eventually("the page names the leader that the command names", async () => {
-        const { components } = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
+        const { components } = JSON.parse(
+          await cluster.flotilla(["status", "-o", "json"]),
+        ) as StatusReply;
         const leader = components.find(({ name, leader }) => leader && name.startsWith("etcd"));
-        return leader !== undefined && (await textOf(page, "h1")).startsWith(`etcd leader: ${leader.node}.`);
+        return (
+          leader !== undefined &&
+          (await textOf(page, "h1")).startsWith(`etcd leader: ${leader.node}.`)
+        );
       });
 
       const saved = page.waitForEvent("download");
@@ -78,22 +89,29 @@ export function labInDashboard(cluster: DashboardCluster): void {
         await shows(page, ".xterm-rows", output);
       };
       const answer = async (answers: Record<string, string>) => {
-        for (const [question, value] of Object.entries(answers)) await page.getByLabel(question).fill(value);
+        for (const [question, value] of Object.entries(answers))
+          await page.getByLabel(question).fill(value);
         await page.getByRole("button", { name: "Answer" }).click();
       };
       await page.getByRole("button", { name: "Labs", exact: true }).click();
       await page.getByRole("button", { name: "Start: etcd leader election" }).click();
-      assert.match(await textOf(page, "[role=status][data-ok]"), /flotilla lab start leader-election/); // or why it didn't start
+      assert.match(
+        await textOf(page, "[role=status][data-ok]"),
+        /flotilla lab start leader-election/,
+      ); // or why it didn't start
       await shows(page, ".current-step", /^Step 1 of 4: Find the leader/, PREPARED_MS);
-      await typeCommand(/container-runtime@worker\d/); // the last line, since the terminal is only a few rows high
+      // The last line, since the terminal is only a few rows high.
+      await typeCommand(/container-runtime@worker\d/);
       await shows(page, "h1", LEADS); // on a busy host, an etcd election may be in progress
       const leader = LEADS.exec(await textOf(page, "h1"))![1]!;
       await answer({ "On which node is the leader?": leader });
       await shows(page, ".current-step", /^Step 2 of 4/);
       await answer({ "Which node will lead next?": leader, "For how many seconds": "99" });
       await shows(page, ".current-step", /^Step 3 of 4/);
-      // The lab measures the gap between two writes, so it ignores an election that comes before its first one.
-      const configMaps = () => cluster.flotilla(["etcdctl", "get", "/registry/configmaps/", "--prefix", "--keys-only"]);
+      // The lab measures the gap between two writes, so it ignores an election that comes before
+      // its first one.
+      const configMaps = () =>
+        cluster.flotilla(["etcdctl", "get", "/registry/configmaps/", "--prefix", "--keys-only"]);
       await eventually("the lab is writing", async () => /\/lab-writes$/m.test(await configMaps()));
       await typeCommand(/killed/);
       await shows(page, ".current-step", /^Step 4 of 4/);
@@ -103,7 +121,10 @@ export function labInDashboard(cluster: DashboardCluster): void {
 
       const state = JSON.parse((await cluster.tryFlotilla(["lab", "check", "-o", "json"])).stdout);
       assert.deepEqual([state.lab, state.step], ["leader-election", "return"]);
-      assert.match(await cluster.flotilla(["lab", "answer", "now=follower", "--language", "en"]), /noted/);
+      assert.match(
+        await cluster.flotilla(["lab", "answer", "now=follower", "--language", "en"]),
+        /noted/,
+      );
       await shows(page, ".lab", /You completed this lab/);
       await cluster.flotilla(["lab", "stop"]);
       await page.getByRole("button", { name: "Start: etcd leader election" }).waitFor();

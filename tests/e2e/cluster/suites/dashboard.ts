@@ -18,7 +18,10 @@ import { WebSocket } from "ws";
 import type { TestCluster } from "../../../support/cluster.ts";
 import { type DashboardAccess, openDashboard } from "../../../support/dashboard-access.ts";
 
-/** Tests that the dashboard keeps reporting while the etcd leader and an API server are killed, and rejects unauthenticated clients. */
+/**
+ * Tests that the dashboard keeps reporting while the etcd leader and an API server are killed, and
+ * rejects unauthenticated clients.
+ */
 export function dashboardSuite(cluster: TestCluster): void {
   let page: DashboardAccess;
   let socket: WebSocket;
@@ -29,7 +32,9 @@ export function dashboardSuite(cluster: TestCluster): void {
 
   before(async () => {
     page = await openDashboard((await cluster.flotilla(["open", "--print"])).trim());
-    socket = new WebSocket(new URL("stream", page.url).href.replace(/^http/, "ws"), { headers: page.headers });
+    socket = new WebSocket(new URL("stream", page.url).href.replace(/^http/, "ws"), {
+      headers: page.headers,
+    });
     socket.on("message", (data) => {
       const frame = JSON.parse(String(data)) as Frame;
       table = applyFrame(table, frame);
@@ -47,7 +52,11 @@ export function dashboardSuite(cluster: TestCluster): void {
   };
 
   const post = async <T = ActionReply>(path: string, body: object): Promise<T> => {
-    const reply = await fetch(new URL(path, page.url), { method: "POST", headers: page.headers, body: JSON.stringify(body) });
+    const reply = await fetch(new URL(path, page.url), {
+      method: "POST",
+      headers: page.headers,
+      body: JSON.stringify(body),
+    });
     assert.equal(reply.status, 200, path);
     return (await reply.json()) as T;
   };
@@ -55,42 +64,67 @@ export function dashboardSuite(cluster: TestCluster): void {
   test("the dashboard shows the election after the etcd leader is killed, and the exit of an API server", async () => {
     const leader = await cluster.leaderOf("etcd");
     const { components } = await cluster.status();
-    const server = components.find(({ name, node }) => name.startsWith("kube-apiserver-") && node !== leader.node)!;
+    const server = components.find(
+      ({ name, node }) => name.startsWith("kube-apiserver-") && node !== leader.node,
+    )!;
     const reply = await post("act", { action: "kill", target: "etcd-leader" });
     assert.equal(reply.command, `flotilla kill etcd-leader --name ${cluster.name}`);
     process.kill(server.pid, "SIGKILL");
-    const seen = (type: string, key: string) => events.some((event) => event.type === type && Object.values(event).includes(key));
+    const seen = (type: string, key: string) =>
+      events.some((event) => event.type === type && Object.values(event).includes(key));
     await eventually(
       "both exits are seen",
-      () => seen("process-exited", `process/${leader.node}/etcd`) && seen("process-exited", `process/${server.node}/kube-apiserver`),
+      () =>
+        seen("process-exited", `process/${leader.node}/etcd`) &&
+        seen("process-exited", `process/${server.node}/kube-apiserver`),
     );
     await eventually("another member leads", () =>
-      events.some((event) => event.type === "role-changed" && event.role === "leader" && event.member !== `member/${leader.node}`),
+      events.some(
+        (event) =>
+          event.type === "role-changed" &&
+          event.role === "leader" &&
+          event.member !== `member/${leader.node}`,
+      ),
     );
     await eventually(
       "both run again",
-      () => seen("process-started", `process/${leader.node}/etcd`) && seen("process-started", `process/${server.node}/kube-apiserver`),
+      () =>
+        seen("process-started", `process/${leader.node}/etcd`) &&
+        seen("process-started", `process/${server.node}/kube-apiserver`),
     );
   });
 
   test("the dashboard knows the port on which its links open Services", async () => {
     const port = (await cluster.status()).config?.servicesPort;
     assert.ok(port);
-    await eventually("it is in the cluster's entry", () => [...listEntries(table, "cluster")][0]?.[1].servicesPort === port);
+    await eventually(
+      "it is in the cluster's entry",
+      () => [...listEntries(table, "cluster")][0]?.[1].servicesPort === port,
+    );
   });
 
   test("a request is traced from kubectl to the endpoints of its Service", async () => {
     await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=3");
     const served = await eventually("the request is seen", () =>
-      events.find((event) => event.type === "request" && event.verb === "patch" && event.name === "kube-dns"),
+      events.find(
+        (event) => event.type === "request" && event.verb === "patch" && event.name === "kube-dns",
+      ),
     );
     assert.ok(served.type === "request");
     await eventually("its pod becomes an endpoint", async () => {
       const { steps } = await get<Trace>(`trace?request=${served.id}`);
       const seen = steps.map(({ what }) => what);
-      return (["received", "written", "created", "scheduled", "container-started", "ready", "endpoint"] as const).every((what) =>
-        seen.includes(what),
-      );
+      return (
+        [
+          "received",
+          "written",
+          "created",
+          "scheduled",
+          "container-started",
+          "ready",
+          "endpoint",
+        ] as const
+      ).every((what) => seen.includes(what));
     });
     await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=2");
   });
@@ -100,7 +134,10 @@ export function dashboardSuite(cluster: TestCluster): void {
       text: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: page}\ndata: {a: b}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: page}\nstringData: {a: b}\n",
     });
     assert.deepEqual(created, {
-      done: { command: "kubectl apply --server-side -f FILE", message: "configmap/page applied, secret/page applied" },
+      done: {
+        command: "kubectl apply --server-side -f FILE",
+        message: "configmap/page applied, secret/page applied",
+      },
     });
     const yaml = async (type: string) => {
       const found = await get<Outcome<string>>(`yaml?type=${type}&namespace=default&name=page`);
@@ -111,7 +148,9 @@ export function dashboardSuite(cluster: TestCluster): void {
     const before = await yaml("v1/configmaps");
     const edit = (text: string) => post<Outcome<ActionReply>>("edit", { before, text });
     const refused = await edit(before.replace("a: b", "a/b: c"));
-    assert.ok("problem" in refused && /a valid config key must consist of/.test(refused.problem.message));
+    assert.ok(
+      "problem" in refused && /a valid config key must consist of/.test(refused.problem.message),
+    );
     await cluster.kubectl("label", "configmap", "page", "team=b");
     const conflict = await edit(before.replace("a: b", "a: c"));
     assert.ok("problem" in conflict);
@@ -120,8 +159,13 @@ export function dashboardSuite(cluster: TestCluster): void {
     const { data, metadata } = await cluster.json("get", "configmap", "page");
     assert.deepEqual([data, metadata.labels], [{ a: "c" }, { team: "b" }]);
     const found = await get<Explanation[]>("why?type=v1/configmaps&namespace=default&name=page");
-    const writers = found.flatMap(({ evidence }) => evidence.filter(({ kind }) => kind === "manager").map(({ name }) => name));
-    assert.ok(writers.includes("kubectl-label"), `the page explains who has written the object, not ${writers}`);
+    const writers = found.flatMap(({ evidence }) =>
+      evidence.filter(({ kind }) => kind === "manager").map(({ name }) => name),
+    );
+    assert.ok(
+      writers.includes("kubectl-label"),
+      `the page explains who has written the object, not ${writers}`,
+    );
     await cluster.fastKubectl("delete", "configmap/page", "secret/page");
   });
 
@@ -130,12 +174,21 @@ export function dashboardSuite(cluster: TestCluster): void {
       (await post("experiment", { file: "kubelet-killed.yaml" })).command,
       /^flotilla chaos run examples\/chaos\/kubelet-killed\.yaml/,
     );
-    await eventually("it has ended", async () => (await get<ExperimentRun>("experiment")).running === undefined, 600_000);
+    await eventually(
+      "it has ended",
+      async () => (await get<ExperimentRun>("experiment")).running === undefined,
+      600_000,
+    );
     const { text, view } = await get<ExperimentRun>("experiment");
     assert.match(view?.html ?? "", /<h1.*kubelet@worker1 was killed/s);
-    assert.match(text, /killed kubelet-worker1.*^(PASSED: |FAILED: |INCONCLUSIVE: the host was too busy)/ms);
+    assert.match(
+      text,
+      /killed kubelet-worker1.*^(PASSED: |FAILED: |INCONCLUSIVE: the host was too busy)/ms,
+    );
     const [report] = await get<ExperimentReport[]>("reports");
-    const reply = await fetch(new URL(`report?page=${report!.page}`, page.url), { headers: page.headers });
+    const reply = await fetch(new URL(`report?page=${report!.page}`, page.url), {
+      headers: page.headers,
+    });
     assert.match(await reply.text(), /<title>kubelet-killed: /);
   });
 
@@ -154,6 +207,11 @@ export function dashboardSuite(cluster: TestCluster): void {
     assert.equal((await fetch(new URL("table", page.url), { headers: foreign })).status, 403);
     const refused = new WebSocket(stream.href.replace(/^http/, "ws"), { headers: foreign });
     refused.on("error", () => {});
-    assert.equal(await new Promise((resolve) => refused.on("unexpected-response", (_request, { statusCode }) => resolve(statusCode))), 403);
+    assert.equal(
+      await new Promise((resolve) =>
+        refused.on("unexpected-response", (_request, { statusCode }) => resolve(statusCode)),
+      ),
+      403,
+    );
   });
 }

@@ -25,10 +25,12 @@ export function dualStackSuite(cluster: TestCluster, image: string): void {
     const { podIPs } = (await cluster.json("get", "pod", "both")).status;
     const { clusterIPs } = (await cluster.json("get", "service", "both")).spec;
     assert.deepEqual([podIPs.length, clusterIPs.length], [2, 2]);
-    const urls = [...podIPs.map(({ ip }: { ip: string }) => [ip, 8080]), ...clusterIPs.map((ip: string) => [ip, 80])].map(([ip, port]) =>
-      ip.includes(":") ? `http://[${ip}]:${port}/` : `http://${ip}:${port}/`,
-    );
-    for (const url of urls) await eventually(url, async () => (await (await fetch(url)).text()) === "hello\n");
+    const urls = [
+      ...podIPs.map(({ ip }: { ip: string }) => [ip, 8080]),
+      ...clusterIPs.map((ip: string) => [ip, 80]),
+    ].map(([ip, port]) => (ip.includes(":") ? `http://[${ip}]:${port}/` : `http://${ip}:${port}/`));
+    for (const url of urls)
+      await eventually(url, async () => (await (await fetch(url)).text()) === "hello\n");
     await cluster.fastKubectl("delete", "pod/both", "service/both", "--now");
   });
 }

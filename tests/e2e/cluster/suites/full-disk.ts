@@ -14,7 +14,12 @@ export function fullDiskSuite(cluster: TestCluster): void {
     const acknowledged: string[] = [];
     let writes = 0;
     const write = async (name: string) => {
-      const { code } = await cluster.tryKubectl(["create", "configmap", name, "--request-timeout=10s"]);
+      const { code } = await cluster.tryKubectl([
+        "create",
+        "configmap",
+        name,
+        "--request-timeout=10s",
+      ]);
       if (code === 0) acknowledged.push(name);
       return code === 0;
     };
@@ -27,7 +32,8 @@ export function fullDiskSuite(cluster: TestCluster): void {
     } finally {
       rmSync(ballast, { force: true });
     }
-    // A request whose response was lost may have created its object, so each attempt uses a new name.
+    // A request whose response was lost may have created its object, so each attempt uses a new
+    // name.
     await eventually("kubectl writes again", () => write(`room-${writes++}`), 300_000);
     // The test hasn't run the CLI so far, because that would itself have restarted flotillad.
     assert.ok((await flotilladPid(cluster)) > 0);
@@ -37,6 +43,9 @@ export function fullDiskSuite(cluster: TestCluster): void {
 }
 
 async function flotilladPid(cluster: TestCluster): Promise<number> {
-  const { stdout } = await run("pgrep", ["-f", `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${cluster.stateDir}/`]);
+  const { stdout } = await run("pgrep", [
+    "-f",
+    `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${cluster.stateDir}/`,
+  ]);
   return Number(stdout.trim().split("\n")[0]);
 }

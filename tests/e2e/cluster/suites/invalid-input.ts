@@ -5,7 +5,9 @@ import type { TestCluster } from "../../../support/cluster.ts";
 const pod = (name: string, spec: string, apiVersion = "v1") =>
   `apiVersion: ${apiVersion}\nkind: Pod\nmetadata: {name: ${name}}\nspec: ${spec}\n`;
 
-/** Errors that kubectl prints for wrong input: [name, kubectl arguments, standard input, stderr]. */
+/**
+ * Errors that kubectl prints for wrong input: [name, kubectl arguments, standard input, stderr].
+ */
 const CASES: [string, string[], string | undefined, RegExp][] = [
   [
     "unknown field",
@@ -19,18 +21,48 @@ const CASES: [string, string[], string | undefined, RegExp][] = [
     undefined,
     /metadata\.name: Invalid value: "Bad_Name": a lowercase RFC 1123 subdomain must consist of/,
   ],
-  ["missing required field", ["apply", "-f", "-"], pod("a", "{containers: [{name: a}]}"), /spec\.containers\[0\]\.image: Required value/],
-  ["no containers", ["apply", "-f", "-"], pod("a", "{containers: []}"), /spec\.containers: Required value/],
+  [
+    "missing required field",
+    ["apply", "-f", "-"],
+    pod("a", "{containers: [{name: a}]}"),
+    /spec\.containers\[0\]\.image: Required value/,
+  ],
+  [
+    "no containers",
+    ["apply", "-f", "-"],
+    pod("a", "{containers: []}"),
+    /spec\.containers: Required value/,
+  ],
   [
     "wrong type",
     ["apply", "--validate=false", "-f", "-"],
     pod("a", "{containers: [{name: 1, image: a}]}"),
     /cannot be handled as a Pod|cannot unmarshal number/,
   ],
-  ["unknown kind", ["apply", "-f", "-"], "apiVersion: v1\nkind: Podd\nmetadata: {name: a}\n", /no matches for kind "Podd" in version "v1"/],
-  ["not found", ["get", "pod", "nope"], undefined, /^Error from server \(NotFound\): pods "nope" not found/],
-  ["unknown resource", ["get", "nopes"], undefined, /the server doesn't have a resource type "nopes"/],
-  ["unknown namespace", ["create", "configmap", "x", "-n", "nope"], undefined, /namespaces "nope" not found/],
+  [
+    "unknown kind",
+    ["apply", "-f", "-"],
+    "apiVersion: v1\nkind: Podd\nmetadata: {name: a}\n",
+    /no matches for kind "Podd" in version "v1"/,
+  ],
+  [
+    "not found",
+    ["get", "pod", "nope"],
+    undefined,
+    /^Error from server \(NotFound\): pods "nope" not found/,
+  ],
+  [
+    "unknown resource",
+    ["get", "nopes"],
+    undefined,
+    /the server doesn't have a resource type "nopes"/,
+  ],
+  [
+    "unknown namespace",
+    ["create", "configmap", "x", "-n", "nope"],
+    undefined,
+    /namespaces "nope" not found/,
+  ],
   [
     "already there",
     ["create", "namespace", "default"],
@@ -44,7 +76,12 @@ const CASES: [string, string[], string | undefined, RegExp][] = [
     /Error from server \(Forbidden\): pods is forbidden: User "eve" cannot list resource "pods" in API group "" in the namespace "wrong-input"/,
   ],
   ["bad selector", ["get", "pods", "-l", "a=b=c"], undefined, /unable to parse|found '='|invalid/i],
-  ["bad field selector", ["get", "pods", "--field-selector", "spec.x=y"], undefined, /field label not supported: spec\.x/],
+  [
+    "bad field selector",
+    ["get", "pods", "--field-selector", "spec.x=y"],
+    undefined,
+    /field label not supported: spec\.x/,
+  ],
   [
     "bad quantity",
     ["apply", "-f", "-"],
@@ -76,10 +113,15 @@ export function wrongInputSuite(cluster: TestCluster): void {
         '{"spec":{"selector":{"matchLabels":{"a":"c"}},"template":{"metadata":{"labels":{"a":"c"}}}}}',
       ]);
       assert.equal(changed.code, 1);
-      assert.match(changed.stderr, /The Deployment "fixed" is invalid: spec\.selector: Invalid value: .*: field is immutable/s);
+      assert.match(
+        changed.stderr,
+        /The Deployment "fixed" is invalid: spec\.selector: Invalid value: .*: field is immutable/s,
+      );
       const stale = await cluster.json("get", "deployment", "fixed");
       await cluster.kubectl("label", "deployment", "fixed", "x=y");
-      const conflict = await cluster.tryKubectl(["replace", "-f", "-"], { stdin: JSON.stringify(stale) });
+      const conflict = await cluster.tryKubectl(["replace", "-f", "-"], {
+        stdin: JSON.stringify(stale),
+      });
       assert.equal(conflict.code, 1);
       assert.match(
         conflict.stderr,

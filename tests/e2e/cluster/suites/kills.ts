@@ -32,22 +32,32 @@ export function killsSuite(cluster: TestCluster): void {
 
   for (const victim of VICTIMS) {
     test(`SIGKILL of ${victim.what}: DockerCoins keeps mining, writes succeed, and the component restarts`, async () => {
-      url ||= (await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])).trim();
+      url ||= (
+        await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])
+      ).trim();
       const acknowledged: string[] = [];
-      const anyOf = async () => (await cluster.status()).components.find(({ name }) => name.startsWith(victim.component))!;
+      const anyOf = async () =>
+        (await cluster.status()).components.find(({ name }) => name.startsWith(victim.component))!;
       const target = await (victim.leader ? cluster.leaderOf(victim.component) : anyOf());
       const before = await eventually("the page responds", () => hashes(url));
       process.kill(target.pid, "SIGKILL");
 
       const marker = `kill-${victim.component}-${target.pid}`;
       await eventually("kubectl writes again", async () => {
-        const result = await cluster.tryKubectl(["create", "configmap", marker, "--request-timeout=5s"]);
+        const result = await cluster.tryKubectl([
+          "create",
+          "configmap",
+          marker,
+          "--request-timeout=5s",
+        ]);
         if (result.code === 0 || /AlreadyExists/.test(result.stderr)) acknowledged.push(marker);
         return acknowledged.length > 0;
       });
       await eventually("the hash count increases", async () => (await hashes(url)) > before + 2);
       await eventually(`${target.name} is back`, async () => {
-        const now = (await cluster.status()).components.find((c) => c.name === target.name && c.node === target.node);
+        const now = (await cluster.status()).components.find(
+          (c) => c.name === target.name && c.node === target.node,
+        );
         return now !== undefined && now.pid !== target.pid && now.state === "running";
       });
       if (acknowledged.length > 0) await cluster.fastKubectl("get", "configmap", ...acknowledged);
@@ -60,24 +70,55 @@ export function killsSuite(cluster: TestCluster): void {
       proof: /killed etcd-cp\d \(pid \d+\), the leader/,
       judged: /etcd: linearizable, watches complete and in order/,
     },
-    { name: "etcd-leader-hangs", proof: /paused etcd-cp\d \(pid \d+\)/, judged: /etcd: linearizable/ },
-    { name: "api-server-killed", proof: /killed kube-apiserver-cp\d/, judged: /API server watches: watches complete and in order/ },
-    { name: "dockercoins/coins-page-killed", proof: /webui-/, judged: /; [1-9]\d* of \d+ HTTP requests of the load visitors failed/ },
+    {
+      name: "etcd-leader-hangs",
+      proof: /paused etcd-cp\d \(pid \d+\)/,
+      judged: /etcd: linearizable/,
+    },
+    {
+      name: "api-server-killed",
+      proof: /killed kube-apiserver-cp\d/,
+      judged: /API server watches: watches complete and in order/,
+    },
+    {
+      name: "dockercoins/coins-page-killed",
+      proof: /webui-/,
+      judged: /; [1-9]\d* of \d+ HTTP requests of the load visitors failed/,
+    },
   ];
   for (const { name, proof, judged } of EXPERIMENTS) {
     test(`the experiment ${name} confirms its fault, judges its load, and passes`, async () => {
       const dir = mkdtempSync(join(tmpdir(), "flotilla-chaos-"));
       try {
         // The examples' limits assume an otherwise idle host.
-        const example = readFileSync(join(import.meta.dirname, `../../../../examples/chaos/${name}.yaml`), "utf8");
+        const example = readFileSync(
+          join(import.meta.dirname, `../../../../examples/chaos/${name}.yaml`),
+          "utf8",
+        );
         const file = join(dir, "experiment.yaml");
-        const relaxed = example.replaceAll(/(election|firstWrite|longestGap|rescheduling|recovery): \d+[sm]$/gm, "$1: 5m");
-        writeFileSync(file, relaxed.replaceAll(/(namespaces?: \[?)default/g, `$1${cluster.namespace}`));
-        const printed = await cluster.flotilla(["chaos", "run", file, "--runs", "1", "--report", dir]);
+        const relaxed = example.replaceAll(
+          /(election|firstWrite|longestGap|rescheduling|recovery): \d+[sm]$/gm,
+          "$1: 5m",
+        );
+        writeFileSync(
+          file,
+          relaxed.replaceAll(/(namespaces?: \[?)default/g, `$1${cluster.namespace}`),
+        );
+        const printed = await cluster.flotilla([
+          "chaos",
+          "run",
+          file,
+          "--runs",
+          "1",
+          "--report",
+          dir,
+        ]);
         assert.match(printed, proof);
         assert.match(printed, judged);
         assert.match(printed, /Failover shortcuts: early-election, /);
-        const report = readdirSync(dir).find((each) => each.startsWith(basename(name)) && each.endsWith(".json"))!;
+        const report = readdirSync(dir).find(
+          (each) => each.startsWith(basename(name)) && each.endsWith(".json"),
+        )!;
         assert.equal(JSON.parse(readFileSync(join(dir, report), "utf8")).verdict, "passed");
       } finally {
         rmSync(dir, { recursive: true });
@@ -88,16 +129,35 @@ export function killsSuite(cluster: TestCluster): void {
   test("a worker that loses power goes silent, its pods are replaced after the timeouts, and its synced data survives", async () => {
     const pods = await cluster.json("get", "pods", "-l", "app=worker");
     const victim: string = pods.items[0].spec.nodeName;
-    const checks = await observePowerFailure(cluster, BUSYBOX, victim, victim === "worker1" ? "worker2" : "worker1");
+    const checks = await observePowerFailure(
+      cluster,
+      BUSYBOX,
+      victim,
+      victim === "worker1" ? "worker2" : "worker1",
+    );
     await shortenTolerations(cluster, victim);
     await cluster.flotilla(["kill", victim]);
-    await cluster.fastKubectl("wait", `node/${victim}`, "--for=condition=Ready=Unknown", "--timeout=5m");
+    await cluster.fastKubectl(
+      "wait",
+      `node/${victim}`,
+      "--for=condition=Ready=Unknown",
+      "--timeout=5m",
+    );
     assert.match(await cluster.kubectl("get", "nodes"), new RegExp(`${victim}\\s+NotReady`));
     await eventually(
       "as many workers run elsewhere",
       async () => {
-        const now = await cluster.json("get", "pods", "-l", "app=worker", "--field-selector=status.phase=Running");
-        return now.items.filter((p: any) => p.spec.nodeName !== victim && !p.metadata.deletionTimestamp).length >= pods.items.length;
+        const now = await cluster.json(
+          "get",
+          "pods",
+          "-l",
+          "app=worker",
+          "--field-selector=status.phase=Running",
+        );
+        return (
+          now.items.filter((p: any) => p.spec.nodeName !== victim && !p.metadata.deletionTimestamp)
+            .length >= pods.items.length
+        );
       },
       300_000,
     );
@@ -116,7 +176,12 @@ export function killsSuite(cluster: TestCluster): void {
     try {
       // A request that timed out may still have created the object.
       await eventually("kubectl writes again", async () => {
-        const { code, stderr } = await cluster.tryKubectl(["create", "configmap", "paused", "--request-timeout=5s"]);
+        const { code, stderr } = await cluster.tryKubectl([
+          "create",
+          "configmap",
+          "paused",
+          "--request-timeout=5s",
+        ]);
         if (code === 0 || /AlreadyExists/.test(stderr)) return true;
         throw new Error(stderr);
       });
@@ -135,17 +200,34 @@ export function killsSuite(cluster: TestCluster): void {
     assert.equal((await cluster.json("get", "configmap", "kept")).data.a, "b");
     await cluster.kubectl("rollout", "status", "deploy/webui", "--timeout=5m");
     await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
-    url = (await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])).trim();
-    await eventually("the hash count is positive again", async () => (await hashes(url)) > 0, 300_000);
+    url = (
+      await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])
+    ).trim();
+    await eventually(
+      "the hash count is positive again",
+      async () => (await hashes(url)) > 0,
+      300_000,
+    );
   });
 }
 
-/** Lets the pods on a node be evicted ten seconds after it has failed. Those that tolerate that forever stay. */
+/**
+ * Lets the pods on a node be evicted ten seconds after it has failed. Those that tolerate that
+ * forever stay.
+ */
 async function shortenTolerations(cluster: TestCluster, node: string): Promise<void> {
-  const { items } = await cluster.json("get", "pods", "--all-namespaces", `--field-selector=spec.nodeName=${node}`);
+  const { items } = await cluster.json(
+    "get",
+    "pods",
+    "--all-namespaces",
+    `--field-selector=spec.nodeName=${node}`,
+  );
   for (const { metadata, spec } of items as Stored<Pod>[]) {
-    if (metadata.deletionTimestamp || !spec.tolerations?.some((each) => each.tolerationSeconds)) continue;
-    const tolerations = spec.tolerations.map((each) => (each.tolerationSeconds ? { ...each, tolerationSeconds: 10 } : each));
+    if (metadata.deletionTimestamp || !spec.tolerations?.some((each) => each.tolerationSeconds))
+      continue;
+    const tolerations = spec.tolerations.map((each) =>
+      each.tolerationSeconds ? { ...each, tolerationSeconds: 10 } : each,
+    );
     const patch = JSON.stringify({ spec: { tolerations } });
     const { code, stderr } = await cluster.tryFastKubectl([
       "patch",

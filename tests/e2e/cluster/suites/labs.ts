@@ -10,9 +10,13 @@ import { ROOT } from "../../../support/run.ts";
 const env = { ...FAST_STARTUP_ENV, PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
 
 /** Runs lab solutions with `flotilla lab test`. */
-const runLabTest = (cluster: TestCluster, ...args: string[]) => cluster.tryFlotilla(["lab", "test", ...args], { env });
+const runLabTest = (cluster: TestCluster, ...args: string[]) =>
+  cluster.tryFlotilla(["lab", "test", ...args], { env });
 
-/** Runs lab solutions: every step must be incomplete before its solution, and complete after it. `npm test -- --labs` runs all labs. */
+/**
+ * Runs lab solutions: every step must be incomplete before its solution, and complete after it.
+ * `npm test -- --labs` runs all labs.
+ */
 export function labSolutions(cluster: TestCluster, labs: string[]): void {
   for (const lab of labs) {
     test(`lab ${lab}: each step is completed by its solution, and not before`, async () => {
@@ -51,7 +55,8 @@ export function labsSuite(cluster: TestCluster): void {
   });
 
   test("a learner uses the CLI: start, answer, hint, check, results, stop", async () => {
-    const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args, "--student", "ana", "--language", "es"], { env });
+    const lab = (...args: string[]) =>
+      cluster.tryFlotilla(["lab", ...args, "--student", "ana", "--language", "es"], { env });
     const started = await lab("start", "leader-election");
     assert.equal(started.code, 0, started.stdout + started.stderr);
     assert.match(started.stdout, /Elección de líder en etcd[\s\S]*Paso 1 de 4: Encuentra al líder/);
@@ -72,10 +77,14 @@ export function labsSuite(cluster: TestCluster): void {
   });
 
   test("after two labs are started concurrently, stop restores kubectl's original namespace", async () => {
-    const namespace = () => cluster.kubectl("config", "view", "--minify", "-o", "jsonpath={..namespace}");
+    const namespace = () =>
+      cluster.kubectl("config", "view", "--minify", "-o", "jsonpath={..namespace}");
     const before = await namespace();
     const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args], { env });
-    const started = await Promise.all([lab("start", "leader-election"), lab("start", "two-leaders")]);
+    const started = await Promise.all([
+      lab("start", "leader-election"),
+      lab("start", "two-leaders"),
+    ]);
     assert.deepEqual(
       started.map(({ code }) => code),
       [0, 0],

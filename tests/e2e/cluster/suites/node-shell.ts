@@ -7,11 +7,14 @@ import type { TestCluster } from "../../../support/cluster.ts";
 
 /** Tests the files and tools in a node's shell. It restarts the kubelet of worker1. */
 export function nodeShellSuite(cluster: TestCluster): void {
-  const on = (node: string, script: string) => cluster.flotilla(["ssh", node], { stdin: `set -e\n${script}` });
+  const on = (node: string, script: string) =>
+    cluster.flotilla(["ssh", node], { stdin: `set -e\n${script}` });
   const unique = basename(cluster.home);
 
   test("a node's shell has its own hostname, processes and kubeadm's directories, and can't write to the host's /etc", async () => {
-    const files = ["/etc/kubernetes", "/etc", "/opt", "/run", "/var/lib/etcd", "/var/log"].map((directory) => join(directory, unique));
+    const files = ["/etc/kubernetes", "/etc", "/opt", "/run", "/var/lib/etcd", "/var/log"].map(
+      (directory) => join(directory, unique),
+    );
     const output = await on(
       "cp1",
       `hostname
@@ -23,14 +26,24 @@ export function nodeShellSuite(cluster: TestCluster): void {
     );
     assert.equal(output, "cp1\nread-only\nhostname-override=cp1\n");
     assert.deepEqual(files.filter(existsSync), []);
-    const missing = files.filter((file) => !existsSync(join(cluster.stateDir, cluster.name, "nodes/cp1", file)));
+    const missing = files.filter(
+      (file) => !existsSync(join(cluster.stateDir, cluster.name, "nodes/cp1", file)),
+    );
     assert.deepEqual(missing, []);
   });
 
   test("the host's files and global sysctls are read-only, and the node has its own HOME, /tmp and network sysctls", async () => {
     const canary = join(cluster.home, "canary");
     const state = join(cluster.stateDir, cluster.name);
-    const ofHost = ["/", "/usr/bin", "/dev", "/dev/shm", "/sys/kernel", "/proc/sys/vm/swappiness", "/proc/sysrq-trigger"];
+    const ofHost = [
+      "/",
+      "/usr/bin",
+      "/dev",
+      "/dev/shm",
+      "/sys/kernel",
+      "/proc/sys/vm/swappiness",
+      "/proc/sysrq-trigger",
+    ];
     writeFileSync(canary, "");
 
     const writable = await on(

@@ -40,14 +40,23 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
     const names: string[] = pods.items.map((pod: any) => pod.metadata.name);
     for (const part of ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"]) {
       for (const node of ["cp1", "cp2", "cp3"])
-        assert.ok(names.includes(`${part}-${node}`), `${part}-${node} is missing in ${names.join(" ")}`);
+        assert.ok(
+          names.includes(`${part}-${node}`),
+          `${part}-${node} is missing in ${names.join(" ")}`,
+        );
     }
     assert.equal(names.filter((name) => name.startsWith("kube-proxy-")).length, 6);
     assert.ok(
       names.some((name) => /dns/.test(name)),
       "no DNS pod",
     );
-    const log = await cluster.kubectl("logs", "-n", "kube-system", "kube-apiserver-cp1", "--tail=5");
+    const log = await cluster.kubectl(
+      "logs",
+      "-n",
+      "kube-system",
+      "kube-apiserver-cp1",
+      "--tail=5",
+    );
     assert.ok(log.trim().length > 0, "the API server's log is empty");
   });
 
@@ -56,18 +65,24 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
     until(async () => {
       const status = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
       assert.equal(status.nodes.length, 6);
-      assert.deepEqual(status.failoverShortcuts.slice(0, 3), ["early-election", "proposal-retry", "endpoint-retry"]);
+      assert.deepEqual(status.failoverShortcuts.slice(0, 3), [
+        "early-election",
+        "proposal-retry",
+        "endpoint-retry",
+      ]);
       const members = status.components.filter((c) => c.name.startsWith("etcd"));
       assert.equal(members.length, 3);
       assert.equal(members.filter((c) => c.leader).length, 1);
-      for (const component of status.components) assert.ok(component.pid > 1, `${component.name} on ${component.node} has no pid`);
+      for (const component of status.components)
+        assert.ok(component.pid > 1, `${component.name} on ${component.node} has no pid`);
     }));
 
   test("flotilla up is idempotent", async () => {
     const before = await cluster.status();
     await cluster.flotilla(["up"]);
     const after = await cluster.status();
-    const pids = (s: typeof before) => s.components.map((c) => `${c.name}@${c.node}:${c.pid}`).sort();
+    const pids = (s: typeof before) =>
+      s.components.map((c) => `${c.name}@${c.node}:${c.pid}`).sort();
     assert.deepEqual(pids(after), pids(before));
   });
 }

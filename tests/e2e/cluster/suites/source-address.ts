@@ -34,11 +34,23 @@ spec: {type: NodePort, externalTrafficPolicy: Local, selector: {app: source}, po
 /** Tests what Kubernetes' tutorial "Using Source IP" shows. */
 export function sourceAddressSuite(cluster: TestCluster, image: string): void {
   test("a pod behind a Service sees the addresses of its clients", async () => {
-    const clients = ["near", "far"].map((name, i) => pod(name, `worker${i + 1}`, image, "exec sleep 3600"));
+    const clients = ["near", "far"].map((name, i) =>
+      pod(name, `worker${i + 1}`, image, "exec sleep 3600"),
+    );
     await cluster.apply([pod("source", "worker1", image, SERVER), ...clients, SERVICE].join(""));
-    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/source", "pod/near", "pod/far", "--timeout=5m");
+    await cluster.fastKubectl(
+      "wait",
+      "--for=condition=Ready",
+      "pod/source",
+      "pod/near",
+      "pod/far",
+      "--timeout=5m",
+    );
     const { clusterIP, ports } = (await cluster.json("get", "service", "source")).spec;
-    /** Returns the source IP that the server sees. It retries, since the server and the Service may not be ready yet. */
+    /**
+     * Returns the source IP that the server sees. It retries, since the server and the Service may
+     * not be ready yet.
+     */
     const seenFrom = (name: string, address: string) =>
       eventually(`${address} responds to ${name}`, () =>
         cluster.fastKubectl("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`),
@@ -62,9 +74,18 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
     assert.notEqual(await seenFrom("source", clusterIP), podIP);
     if (cluster.uid === undefined) {
       const address = `${hostIP}:${ports[0].nodePort}`;
-      const seen = await eventually(`${address} responds to the host`, async () => (await fetch(`http://${address}/cgi-bin/ip`)).text());
+      const seen = await eventually(`${address} responds to the host`, async () =>
+        (await fetch(`http://${address}/cgi-bin/ip`)).text(),
+      );
       assert.equal(seen, hostIP.replace(/\d+$/, "254"), "the address of this host");
     }
-    await cluster.fastKubectl("delete", "service/source", "pod/source", "pod/near", "pod/far", "--now");
+    await cluster.fastKubectl(
+      "delete",
+      "service/source",
+      "pod/source",
+      "pod/near",
+      "pod/far",
+      "--now",
+    );
   });
 }

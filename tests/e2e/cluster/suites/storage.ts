@@ -3,7 +3,10 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import type { TestCluster } from "../../../support/cluster.ts";
 
-/** Tests a claim of the default StorageClass, from its first consumer until its directory is deleted. */
+/**
+ * Tests a claim of the default StorageClass, from its first consumer until its directory is
+ * deleted.
+ */
 export function storageSuite(cluster: TestCluster, image: string): void {
   const useClaim = (pod: string, command: string) =>
     cluster.apply(`
@@ -24,12 +27,23 @@ spec:
 
   test("a claim keeps data between pods, has its size if nodes have disks, and its directory is deleted with it", async () => {
     await useClaim("first", "echo dear diary > /d/page");
-    await cluster.fastKubectl("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/first", "--timeout=5m");
+    await cluster.fastKubectl(
+      "wait",
+      "--for=jsonpath={.status.phase}=Succeeded",
+      "pod/first",
+      "--timeout=5m",
+    );
     await useClaim("second", "cat /d/page; dd if=/dev/zero of=/d/big bs=1M count=5 2>&1; true");
-    await cluster.fastKubectl("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/second", "--timeout=5m");
+    await cluster.fastKubectl(
+      "wait",
+      "--for=jsonpath={.status.phase}=Succeeded",
+      "pod/second",
+      "--timeout=5m",
+    );
     const log = await cluster.kubectl("logs", "second");
     assert.match(log, /^dear diary\n/);
-    const isSized = (await cluster.json("get", "storageclass", "standard")).parameters.fsType === "ext4";
+    const isSized =
+      (await cluster.json("get", "storageclass", "standard")).parameters.fsType === "ext4";
     assert.match(log, isSized ? /No space left on device/ : /5\+0 records out/);
     const { spec } = await cluster.json("get", "pvc", "diary");
     const { path } = (await cluster.json("get", "pv", spec.volumeName)).spec.hostPath;

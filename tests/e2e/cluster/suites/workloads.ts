@@ -28,7 +28,13 @@ spec:
       return stdout === "db-1\ndb-1\n";
     });
     await cluster.kubectl("rollout", "status", "statefulset/db", "--timeout=5m");
-    await cluster.fastKubectl("delete", "statefulset/db", "pvc/data-db-0", "pvc/data-db-1", "--wait=false");
+    await cluster.fastKubectl(
+      "delete",
+      "statefulset/db",
+      "pvc/data-db-0",
+      "pvc/data-db-1",
+      "--wait=false",
+    );
   });
 
   test("objects in an ownerReference cycle are deleted, and the controllers keep working", async () => {
@@ -40,18 +46,35 @@ spec:
     }
     for (const [i, name] of names.entries()) {
       const owner = (i + 1) % names.length;
-      const ref = { apiVersion: "v1", kind: "ConfigMap", name: names[owner], uid: uids[owner], controller: true, blockOwnerDeletion: true };
-      await cluster.kubectl("patch", "configmap", name, "--type=merge", "-p", JSON.stringify({ metadata: { ownerReferences: [ref] } }));
+      const ref = {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        name: names[owner],
+        uid: uids[owner],
+        controller: true,
+        blockOwnerDeletion: true,
+      };
+      await cluster.kubectl(
+        "patch",
+        "configmap",
+        name,
+        "--type=merge",
+        "-p",
+        JSON.stringify({ metadata: { ownerReferences: [ref] } }),
+      );
     }
     await cluster.kubectl("delete", "configmap", "circle1", "--cascade=foreground", "--timeout=5m");
     await eventually(
       "all three are gone",
-      async () => (await cluster.tryFastKubectl(["get", "configmap", ...names])).stdout === "" || undefined,
+      async () =>
+        (await cluster.tryFastKubectl(["get", "configmap", ...names])).stdout === "" || undefined,
     );
     await cluster.kubectl("create", "namespace", "after-circle");
     await eventually(
       "a new namespace gets its service account",
-      async () => (await cluster.tryFastKubectl(["get", "serviceaccount", "default", "-n", "after-circle"])).code === 0 || undefined,
+      async () =>
+        (await cluster.tryFastKubectl(["get", "serviceaccount", "default", "-n", "after-circle"]))
+          .code === 0 || undefined,
     );
     await cluster.fastKubectl("delete", "namespace", "after-circle", "--wait=false");
   });

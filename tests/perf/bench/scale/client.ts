@@ -45,7 +45,10 @@ export class Client {
   }
 }
 
-/** Returns the first string member with this name and prefix in a line of JSON. Parsing whole objects would take CPU time from the control plane. */
+/**
+ * Returns the first string member with this name and prefix in a line of JSON. Parsing whole
+ * objects would take CPU time from the control plane.
+ */
 export function firstString(line: string, name: string, prefix = ""): string | undefined {
   const key = `"${name}":"`;
   const at = line.indexOf(key + prefix);
@@ -53,16 +56,25 @@ export function firstString(line: string, name: string, prefix = ""): string | u
 }
 
 /**
- * Passes each event of a watch to `onEvent` as a line of JSON, until that returns true. If the server closes the watch, it resumes after
- * the last event.
+ * Passes each event of a watch to `onEvent` as a line of JSON, until that returns true. If the
+ * server closes the watch, it resumes after the last event.
  * @param path includes a query with `watch=true`
  * @returns how often the server closed the watch
  */
-export async function watchUntil(server: BenchApiServer, path: string, onEvent: (line: string) => boolean): Promise<number> {
+export async function watchUntil(
+  server: BenchApiServer,
+  path: string,
+  onEvent: (line: string) => boolean,
+): Promise<number> {
   let version = "";
   const watchOnce = () =>
     new Promise<boolean>((resolve, reject) => {
-      const options = { host: "127.0.0.1", port: server.ports[0], path: `${path}&resourceVersion=${version}`, agent: false };
+      const options = {
+        host: "127.0.0.1",
+        port: server.ports[0],
+        path: `${path}&resourceVersion=${version}`,
+        agent: false,
+      };
       const watch = request({ ...options, ...server.identity }, (response) => {
         if (response.statusCode !== 200) reject(new Error(`GET ${path}: ${response.statusCode}`));
         let rest = "";

@@ -1,4 +1,5 @@
-// Creates Deployments with a Service each on a thousand nodes, and measures how soon all their pods are running.
+// Creates Deployments with a Service each on a thousand nodes, and measures how soon all their pods
+// are running.
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "@flotilla/testing";
 import { percentile, round, timedSeconds } from "../measure.ts";
@@ -15,11 +16,19 @@ const NAMESPACE = "scale";
 const SETUP_TIMEOUT_MS = 180_000;
 const PROBE_INTERVAL_MS = 100;
 
-/** @param spread whether each Deployment's pods must be spread over the zones, and must not share a node */
+/**
+ * @param spread whether each Deployment's pods must be spread over the zones, and must not share a
+ *   node
+ */
 export async function runDeployments(plane: ControlPlane, spread: boolean) {
   const { server } = plane;
   const open = (connections: number) => Client.open(server, connections);
-  const [user, kubelets, heartbeats, prober] = await Promise.all([open(1), open(32), open(32), open(1)]);
+  const [user, kubelets, heartbeats, prober] = await Promise.all([
+    open(1),
+    open(32),
+    open(32),
+    open(1),
+  ]);
   const done = new AbortController();
   try {
     await createNodes(kubelets, DEPLOYMENT_NODES, CAPACITY);
@@ -32,10 +41,19 @@ export async function runDeployments(plane: ControlPlane, spread: boolean) {
     const startedMs = performance.now();
     const elapsedSeconds = () => round((performance.now() - startedMs) / 1000, 1);
     const probes = probe(prober, done.signal);
-    const running = runPods(plane, kubelets).then((watchesClosed) => ({ runningSeconds: elapsedSeconds(), watchesClosed }));
+    const running = runPods(plane, kubelets).then((watchesClosed) => ({
+      runningSeconds: elapsedSeconds(),
+      watchesClosed,
+    }));
     const available = untilAvailable(plane).then(elapsedSeconds);
-    const finished = Promise.all([running, available, createApps(user, spread)]).finally(() => done.abort());
-    const [[{ runningSeconds, watchesClosed }, availableSeconds], getMs] = await Promise.all([finished, probes, renewals]);
+    const finished = Promise.all([running, available, createApps(user, spread)]).finally(() =>
+      done.abort(),
+    );
+    const [[{ runningSeconds, watchesClosed }, availableSeconds], getMs] = await Promise.all([
+      finished,
+      probes,
+      renewals,
+    ]);
     return {
       podsPerSecond: round(PODS / runningSeconds, 0),
       runningSeconds,
@@ -51,12 +69,21 @@ export async function runDeployments(plane: ControlPlane, spread: boolean) {
   }
 }
 
-/** Waits until the controller manager has created the namespace's service account, and removed the taints of all new nodes. */
+/**
+ * Waits until the controller manager has created the namespace's service account, and removed the
+ * taints of all new nodes.
+ */
 async function untilSchedulable(client: Client): Promise<void> {
   await client.send("POST", "/api/v1/namespaces", { metadata: { name: NAMESPACE } });
   const account = `/api/v1/namespaces/${NAMESPACE}/serviceaccounts/default`;
-  await eventually("the service account exists", () => client.send("GET", account).then(Boolean), SETUP_TIMEOUT_MS, 200);
-  const isUntainted = async () => !(await client.send("GET", "/api/v1/nodes")).body().includes("node.kubernetes.io/not-ready");
+  await eventually(
+    "the service account exists",
+    () => client.send("GET", account).then(Boolean),
+    SETUP_TIMEOUT_MS,
+    200,
+  );
+  const isUntainted = async () =>
+    !(await client.send("GET", "/api/v1/nodes")).body().includes("node.kubernetes.io/not-ready");
   await eventually("no node is tainted", isUntainted, SETUP_TIMEOUT_MS, 1000);
 }
 
@@ -65,9 +92,17 @@ async function createApps(client: Client, spread: boolean): Promise<void> {
     const metadata = { name: `app-${i}` };
     const labels = { app: metadata.name };
     const selector = { matchLabels: labels };
-    const containers = [{ name: "app", image: "app", resources: { requests: { cpu: "100m", memory: "100Mi" } } }];
-    const template = { metadata: { labels }, spec: { containers, ...(spread && spreading(selector)) } };
-    await client.send("POST", `/api/v1/namespaces/${NAMESPACE}/services`, { metadata, spec: { selector: labels, ports: [{ port: 80 }] } });
+    const containers = [
+      { name: "app", image: "app", resources: { requests: { cpu: "100m", memory: "100Mi" } } },
+    ];
+    const template = {
+      metadata: { labels },
+      spec: { containers, ...(spread && spreading(selector)) },
+    };
+    await client.send("POST", `/api/v1/namespaces/${NAMESPACE}/services`, {
+      metadata,
+      spec: { selector: labels, ports: [{ port: 80 }] },
+    });
     await client.send("POST", `/apis/apps/v1/namespaces/${NAMESPACE}/deployments`, {
       metadata,
       spec: { replicas: REPLICAS, selector, template },
@@ -77,23 +112,43 @@ async function createApps(client: Client, spread: boolean): Promise<void> {
 
 const spreading = (labelSelector: object) => ({
   topologySpreadConstraints: [
-    { maxSkew: 1, topologyKey: "topology.kubernetes.io/zone", whenUnsatisfiable: "DoNotSchedule", labelSelector },
+    {
+      maxSkew: 1,
+      topologyKey: "topology.kubernetes.io/zone",
+      whenUnsatisfiable: "DoNotSchedule",
+      labelSelector,
+    },
   ],
   affinity: {
-    podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "kubernetes.io/hostname", labelSelector }] },
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [
+        { topologyKey: "kubernetes.io/hostname", labelSelector },
+      ],
+    },
   },
 });
 
-/** Starts each pod as soon as it is bound. Resolves when all are running, to how often the server closed the watch. */
+/**
+ * Starts each pod as soon as it is bound. Resolves when all are running, to how often the server
+ * closed the watch.
+ */
 async function runPods({ server }: ControlPlane, kubelets: Client): Promise<number> {
   const selector = encodeURIComponent("spec.nodeName!=,status.phase=Pending");
   const starts: Promise<void>[] = [];
   const failure = Promise.withResolvers<never>();
-  const watch = watchUntil(server, `/api/v1/namespaces/${NAMESPACE}/pods?watch=true&fieldSelector=${selector}`, (line) => {
-    if (!line.startsWith('{"type":"ADDED"')) return false;
-    const name = firstString(line, "name", firstString(line, "generateName"))!;
-    return starts.push(startPod(kubelets, NAMESPACE, name, starts.length + 1).catch(failure.reject)) === PODS;
-  });
+  const watch = watchUntil(
+    server,
+    `/api/v1/namespaces/${NAMESPACE}/pods?watch=true&fieldSelector=${selector}`,
+    (line) => {
+      if (!line.startsWith('{"type":"ADDED"')) return false;
+      const name = firstString(line, "name", firstString(line, "generateName"))!;
+      return (
+        starts.push(
+          startPod(kubelets, NAMESPACE, name, starts.length + 1).catch(failure.reject),
+        ) === PODS
+      );
+    },
+  );
   const allStarted = watch.then(() => Promise.all(starts));
   await Promise.race([failure.promise, allStarted]);
   return watch;
@@ -102,17 +157,27 @@ async function runPods({ server }: ControlPlane, kubelets: Client): Promise<numb
 /** Waits until the controllers have caught up: each Deployment's status counts all of its pods. */
 async function untilAvailable({ server }: ControlPlane): Promise<void> {
   const available = new Set<string>();
-  await watchUntil(server, `/apis/apps/v1/namespaces/${NAMESPACE}/deployments?watch=true`, (line) => {
-    if (line.includes(`"availableReplicas":${REPLICAS}`)) available.add(firstString(line, "name")!);
-    return available.size === APPS;
-  });
+  await watchUntil(
+    server,
+    `/apis/apps/v1/namespaces/${NAMESPACE}/deployments?watch=true`,
+    (line) => {
+      if (line.includes(`"availableReplicas":${REPLICAS}`))
+        available.add(firstString(line, "name")!);
+      return available.size === APPS;
+    },
+  );
 }
 
-/** Reads a node ten times a second until the signal aborts, and resolves to the latencies in milliseconds. */
+/**
+ * Reads a node ten times a second until the signal aborts, and resolves to the latencies in
+ * milliseconds.
+ */
 async function probe(client: Client, signal: AbortSignal): Promise<number[]> {
   const tookMs: number[] = [];
   for (; !signal.aborted; await sleep(PROBE_INTERVAL_MS)) {
-    tookMs.push(1000 * (await timedSeconds(() => client.send("GET", `/api/v1/nodes/${nodeName(0)}`))));
+    tookMs.push(
+      1000 * (await timedSeconds(() => client.send("GET", `/api/v1/nodes/${nodeName(0)}`))),
+    );
   }
   return tookMs;
 }

@@ -1,5 +1,6 @@
-// Measures a whole cluster with thousands of hollow nodes: its start, its idle cost, and the start of ten pods on each node. Upstream's
-// kubemark needs a process for each node, so there is nothing to compare with on one host.
+// Measures a whole cluster with thousands of hollow nodes: its start, its idle cost, and the start
+// of ten pods on each node. Upstream's kubemark needs a process for each node, so there is nothing
+// to compare with on one host.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Node } from "@flotilla/api";
 import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
@@ -22,8 +23,17 @@ const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 export async function runHollow(nodes: number, controlPlanes: number) {
   const cluster = new TestCluster("bench-scale");
   try {
-    const size = ["--control-planes", String(controlPlanes), "--workers", "0", "--hollow-nodes", String(nodes)];
-    const readySeconds = await timedSeconds(() => cluster.flotilla(["up", ...size], { timeoutMs: PODS_TIMEOUT_MS }));
+    const size = [
+      "--control-planes",
+      String(controlPlanes),
+      "--workers",
+      "0",
+      "--hollow-nodes",
+      String(nodes),
+    ];
+    const readySeconds = await timedSeconds(() =>
+      cluster.flotilla(["up", ...size], { timeoutMs: PODS_TIMEOUT_MS }),
+    );
     const usage = used([], clusterUsage(cluster));
     const start = {
       readySeconds: round(readySeconds, 1),
@@ -33,19 +43,31 @@ export async function runHollow(nodes: number, controlPlanes: number) {
     const { cpuSeconds, memoryMb } = await usedDuring(cluster, () => sleep(IDLE_MS));
     const idle = { cores: round((cpuSeconds["total"]! * 1000) / IDLE_MS), cpuSeconds, memoryMb };
     console.error(`hollow: ${JSON.stringify({ start, idle })}`);
-    return { nodes, controlPlanes, start, idle, pods: await startPods(cluster, nodes * PODS_PER_NODE) };
+    return {
+      nodes,
+      controlPlanes,
+      start,
+      idle,
+      pods: await startPods(cluster, nodes * PODS_PER_NODE),
+    };
   } finally {
     await cluster.destroy();
   }
 }
 
-/** Waits until the controllers have written each new node twice: to remove its taint, and to annotate it with a TTL. */
+/**
+ * Waits until the controllers have written each new node twice: to remove its taint, and to
+ * annotate it with a TTL.
+ */
 async function untilSettled({ kubeconfig }: TestCluster): Promise<void> {
   const api = new ApiAccess(kubeconfig, { timeoutMs: 60_000 });
   const isSettled = ({ metadata, spec }: Node) =>
-    metadata.annotations?.["node.alpha.kubernetes.io/ttl"] !== undefined && !spec?.taints?.some(({ key }) => key.endsWith("/not-ready"));
+    metadata.annotations?.["node.alpha.kubernetes.io/ttl"] !== undefined &&
+    !spec?.taints?.some(({ key }) => key.endsWith("/not-ready"));
   const areSettled = async () => (await call(api, "GET", "/api/v1/nodes")).items.every(isSettled);
-  await eventually("the nodes are settled", areSettled, PODS_TIMEOUT_MS, SETTLE_POLL_MS).finally(() => api.close());
+  await eventually("the nodes are settled", areSettled, PODS_TIMEOUT_MS, SETTLE_POLL_MS).finally(
+    () => api.close(),
+  );
 }
 
 async function startPods(cluster: TestCluster, pods: number) {
@@ -56,7 +78,13 @@ async function startPods(cluster: TestCluster, pods: number) {
     await api.write("probe");
     const probes = Promise.all([
       probe(() => call(api, "GET", "/api/v1/nodes/hollow-1"), done.signal),
-      probe((n) => call(api, "PATCH", "/api/v1/namespaces/default/configmaps/probe", { data: { n: String(n) } }), done.signal),
+      probe(
+        (n) =>
+          call(api, "PATCH", "/api/v1/namespaces/default/configmaps/probe", {
+            data: { n: String(n) },
+          }),
+        done.signal,
+      ),
     ]);
     let availableSeconds = 0;
     const usage = await usedDuring(cluster, async () => {
@@ -72,7 +100,10 @@ async function startPods(cluster: TestCluster, pods: number) {
       get,
       patch,
       restarts: before.pids.filter((pid) => !isAlive(Number(pid))).length,
-      leaderChanges: after.transitions - before.leaders.transitions + Number(after.store !== before.leaders.store),
+      leaderChanges:
+        after.transitions -
+        before.leaders.transitions +
+        Number(after.store !== before.leaders.store),
       not_ready: after.notReady - before.leaders.notReady,
       statusSeconds: round(await timedSeconds(() => cluster.flotilla(["status"]))),
       whySeconds: round(await timedSeconds(() => cluster.flotilla(["why", "deployment/app-0"]))),
@@ -92,24 +123,36 @@ async function deploy(api: ApiAccess, pods: number): Promise<void> {
     const pod = {
       nodeSelector: { [HOLLOW_LABEL]: "true" },
       tolerations: [{ key: HOLLOW_LABEL, operator: "Exists" }],
-      containers: [{ name: "app", image: "app:1", resources: { requests: { cpu: "100m", memory: "100Mi" } } }],
+      containers: [
+        { name: "app", image: "app:1", resources: { requests: { cpu: "100m", memory: "100Mi" } } },
+      ],
     };
     const replicas = Math.min(REPLICAS, pods - i * REPLICAS);
-    await call(api, "POST", "/api/v1/namespaces/default/services", { metadata, spec: { selector: labels, ports: [{ port: 80 }] } });
+    await call(api, "POST", "/api/v1/namespaces/default/services", {
+      metadata,
+      spec: { selector: labels, ports: [{ port: 80 }] },
+    });
     await call(api, "POST", DEPLOYMENTS, {
       metadata,
-      spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
+      spec: {
+        replicas,
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: pod },
+      },
     });
   }
   const isAvailable = async () =>
-    (await call(api, "GET", DEPLOYMENTS)).items.every((each: any) => each.status.availableReplicas === each.spec.replicas);
+    (await call(api, "GET", DEPLOYMENTS)).items.every(
+      (each: any) => each.status.availableReplicas === each.spec.replicas,
+    );
   await eventually("all pods are available", isAvailable, PODS_TIMEOUT_MS, 2_000);
 }
 
 /** Resolves to the body of the response. Rejects if the status is not 2xx. */
 async function call(api: ApiAccess, method: string, path: string, body?: object) {
   const reply = await api.call(method, path, body);
-  if (reply.status >= 300) throw new Error(`${method} ${path}: ${reply.status} ${reply.body?.message}`);
+  if (reply.status >= 300)
+    throw new Error(`${method} ${path}: ${reply.status} ${reply.body?.message}`);
   return reply.body;
 }
 
@@ -119,7 +162,12 @@ async function probe(send: (n: number) => Promise<unknown>, signal: AbortSignal)
   let failed = 0;
   for (; !signal.aborted; await sleep(PROBE_INTERVAL_MS))
     tookMs.push(1000 * (await timedSeconds(() => send(tookMs.length).catch(() => failed++))));
-  return { calls: tookMs.length, failed, p50Ms: round(percentile(tookMs, 0.5), 0), p99Ms: round(percentile(tookMs, 0.99), 0) };
+  return {
+    calls: tookMs.length,
+    failed,
+    p50Ms: round(percentile(tookMs, 0.5), 0),
+    p99Ms: round(percentile(tookMs, 0.99), 0),
+  };
 }
 
 const componentPids = (cluster: TestCluster): string[] =>

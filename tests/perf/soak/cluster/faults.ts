@@ -35,9 +35,17 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
     deadline: `${pick(DURATION_SECONDS)}s`,
     [field]: spec,
   });
-  const once = (templateType: string, field: string, spec: object): FaultStep => ({ templateType, [field]: spec });
+  const once = (templateType: string, field: string, spec: object): FaultStep => ({
+    templateType,
+    [field]: spec,
+  });
   const nodeFault = (action: string, address: readonly string[], more: object = {}) =>
-    lasting("PhysicalMachineChaos", "physicalmachineChaos", { action, mode: "one", address, ...more });
+    lasting("PhysicalMachineChaos", "physicalmachineChaos", {
+      action,
+      mode: "one",
+      address,
+      ...more,
+    });
   const network = (spec: object) => lasting("NetworkChaos", "networkChaos", spec);
   const all = [...controlPlanes, ...workers];
   const packets = pick([
@@ -53,24 +61,55 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
   return [
     once("PodChaos", "podChaos", { action: "pod-kill", ...component() }),
     once("PodChaos", "podChaos", { action: "pod-kill", ...pod() }),
-    once("PodChaos", "podChaos", { action: "container-kill", containerNames: ["redis"], ...pod(["ledger"]) }),
-    once("PhysicalMachineChaos", "physicalmachineChaos", { action: "process", mode: "one", address: all, ...killed }),
+    once("PodChaos", "podChaos", {
+      action: "container-kill",
+      containerNames: ["redis"],
+      ...pod(["ledger"]),
+    }),
+    once("PhysicalMachineChaos", "physicalmachineChaos", {
+      action: "process",
+      mode: "one",
+      address: all,
+      ...killed,
+    }),
     lasting("PodChaos", "podChaos", { action: "pod-pause", ...component() }),
     lasting("PodChaos", "podChaos", { action: pick(["pod-pause", "pod-failure"]), ...pod() }),
-    network({ ...packets, direction: pick(["to", "from", "both"]), ...component(["etcd"]), target: membersOf("etcd") }),
-    network({ ...packets, direction: "both", ...component(["kube-apiserver"]), target: membersOf("etcd") }),
+    network({
+      ...packets,
+      direction: pick(["to", "from", "both"]),
+      ...component(["etcd"]),
+      target: membersOf("etcd"),
+    }),
+    network({
+      ...packets,
+      direction: "both",
+      ...component(["kube-apiserver"]),
+      target: membersOf("etcd"),
+    }),
     network({ ...packets, direction: "both", ...pod() }),
     nodeFault("power-off", all),
     nodeFault("pause", all),
     nodeFault("network-down", all),
     nodeFault("stale-reads", controlPlanes),
     nodeFault("certificate-expired", controlPlanes, { "certificate-expired": expired }),
-    lasting("IOChaos", "ioChaos", { ...pick(DISKS), volumePath: "/var/lib/etcd", ...component(["etcd"]) }),
+    lasting("IOChaos", "ioChaos", {
+      ...pick(DISKS),
+      volumePath: "/var/lib/etcd",
+      ...component(["etcd"]),
+    }),
     lasting("TimeChaos", "timeChaos", { timeOffset: pick(["10m", "-10m"]), ...component() }),
     lasting("TimeChaos", "timeChaos", { timeOffset: pick(["10m", "-10m"]), ...pod() }),
     lasting("DNSChaos", "dnsChaos", { action: pick(["error", "random"]), ...pod(["worker"]) }),
-    lasting("HTTPChaos", "httpChaos", { ...pick(HTTP_FAULTS), target: "Request", port: 80, ...pod(["rng", "hasher"]) }),
-    lasting("StressChaos", "stressChaos", { stressors: { cpu: { workers: 1, load: 50 } }, ...component() }),
+    lasting("HTTPChaos", "httpChaos", {
+      ...pick(HTTP_FAULTS),
+      target: "Request",
+      port: 80,
+      ...pod(["rng", "hasher"]),
+    }),
+    lasting("StressChaos", "stressChaos", {
+      stressors: { cpu: { workers: 1, load: 50 } },
+      ...component(),
+    }),
   ];
 }
 

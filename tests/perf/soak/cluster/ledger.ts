@@ -31,7 +31,10 @@ spec: {type: NodePort, selector: {app: ledger}, ports: [{port: 6379}]}
 const POLL_INTERVAL_MS = 50;
 const KEYS_AT_ONCE = 500;
 
-/** Writes numbered keys into Redis, one after another, and remembers which of them were acknowledged. */
+/**
+ * Writes numbered keys into Redis, one after another, and remembers which of them were
+ * acknowledged.
+ */
 export class LedgerClient {
   readonly acknowledged: number[] = [];
   failures = 0;
@@ -52,12 +55,17 @@ export class LedgerClient {
     await this.running;
   }
 
-  /** Returns the acknowledged numbers whose keys are missing or have another value. @throws Error if Redis doesn't respond */
+  /**
+   * Returns the acknowledged numbers whose keys are missing or have another value.
+   * @throws Error if Redis doesn't respond
+   */
   async lost(): Promise<number[]> {
     const lost: number[] = [];
     for (let i = 0; i < this.acknowledged.length; i += KEYS_AT_ONCE) {
       const numbers = this.acknowledged.slice(i, i + KEYS_AT_ONCE);
-      const values = await Promise.all(numbers.map((number) => this.redis.call("GET", keyOf(number))));
+      const values = await Promise.all(
+        numbers.map((number) => this.redis.call("GET", keyOf(number))),
+      );
       lost.push(...numbers.filter((number, n) => values[n] !== String(number)));
     }
     return lost;
@@ -66,7 +74,8 @@ export class LedgerClient {
   private async write(): Promise<void> {
     for (let number = 1; !this.stopped; number++) {
       try {
-        if ((await this.redis.call("SET", keyOf(number), number)) === "OK") this.acknowledged.push(number);
+        if ((await this.redis.call("SET", keyOf(number), number)) === "OK")
+          this.acknowledged.push(number);
       } catch {
         this.failures += 1; // the write may have taken effect or not
       }

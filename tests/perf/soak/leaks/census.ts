@@ -7,7 +7,10 @@ import type { Reading, Unit } from "./growth.ts";
 import { type ClusterProcess, findProcesses } from "./processes.ts";
 
 const HEAP_CHILD = fileURLToPath(new URL("heap-child.ts", import.meta.url));
-/** Directories up to this depth are counted separately, such as `nodes/worker1/var/lib/kubelet/pods`. */
+/**
+ * Directories up to this depth are counted separately, such as
+ * `nodes/worker1/var/lib/kubelet/pods`.
+ */
 const MAX_DEPTH = 6;
 const BLOCK_BYTES = 512;
 
@@ -19,15 +22,22 @@ export interface Census {
 
 /**
  * Counts everything that could grow with a cluster's history.
- * @param dirs the directories whose files are counted, filled by the first call. Directories created later count toward their parent.
+ * @param dirs the directories whose files are counted, filled by the first call. Directories
+ *   created later count toward their parent.
  * @param withCollections whether to also list the large in-memory collections of each process
  */
-export async function sampleResources(home: string, dirs: Set<string>, withCollections: boolean): Promise<Census> {
+export async function sampleResources(
+  home: string,
+  dirs: Set<string>,
+  withCollections: boolean,
+): Promise<Census> {
   const readings: Reading[] = [];
   const record = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
   const heaps = await heapsOf(findProcesses(home), withCollections);
   // Processes that have exited in the meantime, such as CLI commands, are skipped.
-  const all = findProcesses(home).map((one) => (heaps.has(one.pid) ? one : { ...one, name: undefined }));
+  const all = findProcesses(home).map((one) =>
+    heaps.has(one.pid) ? one : { ...one, name: undefined },
+  );
   // A restarted component is a new process and starts a new series.
   const nameOf = ({ name, pid }: ClusterProcess) => `${name} (${pid})`;
   for (const one of all) {
@@ -39,7 +49,8 @@ export async function sampleResources(home: string, dirs: Set<string>, withColle
     if (!isApiServer(one)) record(nameOf(one), "descriptors", one.descriptors);
     record(nameOf(one), "threads", one.threads);
   }
-  // A client that reconnects may reach another API server, so only their sum says whether connections are left behind.
+  // A client that reconnects may reach another API server, so only their sum says whether
+  // connections are left behind.
   const ofApiServers = all.filter(isApiServer).map(({ descriptors }) => descriptors);
   record(
     "all API servers",
@@ -51,20 +62,29 @@ export async function sampleResources(home: string, dirs: Set<string>, withColle
   for (const [node, one] of byNamespace(all, "network")) {
     for (const [unit, count] of await kernelObjects(one.pid)) record(node, unit, count);
   }
-  for (const [node, one] of byNamespace(all, "mounts")) record(node, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
+  for (const [node, one] of byNamespace(all, "mounts"))
+    record(node, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
   record("cluster", "cgroups", countDirs("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
   for (const [dir, { files, bytes }] of filesOf(home, dirs)) {
     record(dir, "files", files);
     record(dir, "disk space", bytes);
   }
-  const named = all.filter(({ pid }) => heaps.has(pid)).map((one) => [nameOf(one), heaps.get(one.pid)!] as const);
+  const named = all
+    .filter(({ pid }) => heaps.has(pid))
+    .map((one) => [nameOf(one), heaps.get(one.pid)!] as const);
   return { readings, heaps: new Map(named) };
 }
 
 const isApiServer = ({ name }: ClusterProcess): boolean => name?.startsWith("apiserver@") ?? false;
 
-/** Queries all Node.js processes of the cluster. One helper per network namespace queries them sequentially. */
-async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean): Promise<Map<number, HeapStats>> {
+/**
+ * Queries all Node.js processes of the cluster. One helper per network namespace queries them
+ * sequentially.
+ */
+async function heapsOf(
+  all: readonly ClusterProcess[],
+  withCollections: boolean,
+): Promise<Map<number, HeapStats>> {
   const components = all.filter(({ name }) => name);
   const groups = [...Map.groupBy(components, ({ network }) => network).values()];
   const options = withCollections ? ["--collections"] : [];
@@ -76,16 +96,24 @@ async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean)
     }),
   );
   const lines = responses.join("").split("\n").filter(Boolean);
-  return new Map(lines.map((line) => JSON.parse(line) as HeapStats).map((stats) => [stats.pid, stats]));
+  return new Map(
+    lines.map((line) => JSON.parse(line) as HeapStats).map((stats) => [stats.pid, stats]),
+  );
 }
 
 /** Returns one component per namespace, labeled with its node. Pod namespaces are ephemeral. */
-function byNamespace(all: readonly ClusterProcess[], kind: "network" | "mounts"): [string, ClusterProcess][] {
+function byNamespace(
+  all: readonly ClusterProcess[],
+  kind: "network" | "mounts",
+): [string, ClusterProcess][] {
   const groups = Map.groupBy(
     all.filter(({ name }) => name),
     (one) => one[kind],
   );
-  return [...groups.values()].map(([first]) => [`${first!.name!.split("@")[1] ?? "host"} (${first!.name})`, first!]);
+  return [...groups.values()].map(([first]) => [
+    `${first!.name!.split("@")[1] ?? "host"} (${first!.name})`,
+    first!,
+  ]);
 }
 
 const COUNTS = [
@@ -97,7 +125,14 @@ const COUNTS = [
 ] as const satisfies [Unit, string][];
 
 async function kernelObjects(pid: number): Promise<[Unit, number][]> {
-  const text = await ok("nsenter", ["-t", String(pid), "-n", "sh", "-c", COUNTS.map(([, command]) => command).join("; ")]);
+  const text = await ok("nsenter", [
+    "-t",
+    String(pid),
+    "-n",
+    "sh",
+    "-c",
+    COUNTS.map(([, command]) => command).join("; "),
+  ]);
   return text
     .trim()
     .split("\n")
@@ -110,10 +145,16 @@ const linesOf = (file: string): number => readFileSync(file, "utf8").split("\n")
 const countDirs = (path: string, namePrefix: string): number =>
   entriesOf(path)
     .filter((entry) => entry.isDirectory())
-    .map(({ name }) => (name.startsWith(namePrefix) ? 1 + countDirs(join(path, name), "") : countDirs(join(path, name), namePrefix)))
+    .map(({ name }) =>
+      name.startsWith(namePrefix)
+        ? 1 + countDirs(join(path, name), "")
+        : countDirs(join(path, name), namePrefix),
+    )
     .reduce((sum, count) => sum + count, 0);
 
-/** Counts the entries in the cluster's state directory and their disk usage, grouped by directory. */
+/**
+ * Counts the entries in the cluster's state directory and their disk usage, grouped by directory.
+ */
 function filesOf(home: string, dirs: Set<string>): Map<string, { files: number; bytes: number }> {
   const counts = new Map<string, { files: number; bytes: number }>();
   const isFirst = dirs.size === 0;
@@ -126,7 +167,9 @@ function filesOf(home: string, dirs: Set<string>): Map<string, { files: number; 
     for (const entry of entriesOf(dir)) {
       count.files += 1;
       if (entry.isDirectory()) walk(join(dir, entry.name), depth + 1, owner);
-      else count.bytes += (lstatSync(join(dir, entry.name), { throwIfNoEntry: false })?.blocks ?? 0) * BLOCK_BYTES;
+      else
+        count.bytes +=
+          (lstatSync(join(dir, entry.name), { throwIfNoEntry: false })?.blocks ?? 0) * BLOCK_BYTES;
     }
   };
   walk(home, 0, ".");

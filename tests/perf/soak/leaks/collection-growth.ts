@@ -17,10 +17,22 @@ export interface CollectionGrowth {
 
 /** Collections that grow up to a known size, recognized by their newest entry. */
 const LIMITED: readonly { sample: RegExp; max: number; what: string }[] = [
-  { sample: /\{type,entry,previous,revision\}/, max: 2_200, what: "the changes that an API server keeps for watches that reconnect" },
+  {
+    sample: /\{type,entry,previous,revision\}/,
+    max: 2_200,
+    what: "the changes that an API server keeps for watches that reconnect",
+  },
   { sample: /\{index,term,kind,data\}/, max: 20_001, what: "etcd's in-memory Raft log" },
-  { sample: /→ Object \{(name,namespace,count|messages,lastMs|tokens,atMs)/, max: 4_096, what: "events that may be repeated" },
-  { sample: /→ Object \{allowed,reason\}/, max: 20_000, what: "an API server's decisions about who may do what" },
+  {
+    sample: /→ Object \{(name,namespace,count|messages,lastMs|tokens,atMs)/,
+    max: 4_096,
+    what: "events that may be repeated",
+  },
+  {
+    sample: /→ Object \{allowed,reason\}/,
+    max: 20_000,
+    what: "an API server's decisions about who may do what",
+  },
 ];
 
 const MAX_ENTRIES_PER_THOUSAND = 50;
@@ -31,7 +43,9 @@ export function growingCollections(snapshots: readonly Snapshot[]): CollectionGr
   const found: CollectionGrowth[] = [];
   for (const [process, { collections }] of snapshots.at(-1)!.heaps) {
     for (const { id, kind, size, sample } of collections) {
-      const sizes = snapshots.map(({ heaps }) => heaps.get(process)?.collections.find((one) => one.id === id)?.size);
+      const sizes = snapshots.map(
+        ({ heaps }) => heaps.get(process)?.collections.find((one) => one.id === id)?.size,
+      );
       if (sizes.some((one) => one === undefined)) continue; // it is new, or was small before
       const isGrowing = snapshots.slice(1).every(({ pods }, i) => {
         const thousands = (pods - snapshots[i]!.pods) / 1000;

@@ -4,7 +4,10 @@ export interface Collection {
   id: number;
   kind: string;
   size: number;
-  /** The newest key, or the class of the newest entry, from which a developer recognizes the collection. */
+  /**
+   * The newest key, or the class of the newest entry, from which a developer recognizes the
+   * collection.
+   */
   sample: string;
 }
 
@@ -18,10 +21,13 @@ export interface HeapStats {
 }
 
 /**
- * Lists the large ones of some collections. Its text is sent to the observed process and called there with an array of all Maps,
- * for example, as `this`. So it must not use anything from outside.
+ * Lists the large ones of some collections. Its text is sent to the observed process and called
+ * there with an array of all Maps, for example, as `this`. So it must not use anything from
+ * outside.
  */
-export function listCollections(this: (Map<unknown, unknown> | Set<unknown> | unknown[])[]): Collection[] {
+export function listCollections(
+  this: (Map<unknown, unknown> | Set<unknown> | unknown[])[],
+): Collection[] {
   const MIN_SIZE = 20;
   const MAX_SAMPLE = 100;
   const where = globalThis as any;
@@ -36,7 +42,10 @@ export function listCollections(this: (Map<unknown, unknown> | Set<unknown> | un
         typeof thing === "object" && thing !== null
           ? `${thing.constructor?.name} {${Object.keys(thing).slice(0, 6)}}`
           : String(thing).slice(0, 60);
-      return `${nameOf(newest)}${value === undefined ? "" : ` → ${nameOf(value)}`}`.slice(0, MAX_SAMPLE);
+      return `${nameOf(newest)}${value === undefined ? "" : ` → ${nameOf(value)}`}`.slice(
+        0,
+        MAX_SAMPLE,
+      );
     } catch {
       return "?";
     }
@@ -55,7 +64,12 @@ export function listCollections(this: (Map<unknown, unknown> | Set<unknown> | un
     if (!(size >= MIN_SIZE) || one === (this as unknown)) continue;
     let id = known.ids.get(one);
     if (id === undefined) known.ids.set(one, (id = ++known.last));
-    found.push({ id, kind: Array.isArray(one) ? "array" : one instanceof Map ? "Map" : "Set", size, sample: sampleOf(one) });
+    found.push({
+      id,
+      kind: Array.isArray(one) ? "array" : one instanceof Map ? "Map" : "Set",
+      size,
+      sample: sampleOf(one),
+    });
   }
   return found.sort((a, b) => b.size - a.size).slice(0, 400);
 }

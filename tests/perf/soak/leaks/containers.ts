@@ -9,7 +9,10 @@ const POLL_INTERVAL_MS = 200;
 /** Half of the pods run to completion. The others serve HTTP until they are deleted. */
 const COMMANDS = [["true"], ["httpd", "-f", "-p", "80", "-h", "/www"]];
 
-/** A pod with everything that incomplete cleanup could leak on its node: several volume types, a token, and a probe. */
+/**
+ * A pod with everything that incomplete cleanup could leak on its node: several volume types, a
+ * token, and a probe.
+ */
 const podOf = (name: string, i: number) => ({
   metadata: { name, labels: { soak: "container" } },
   spec: {
@@ -37,19 +40,36 @@ const podOf = (name: string, i: number) => ({
   },
 });
 
-/** Runs pods with real containers, waits until each is ready or has terminated, and deletes them. */
-export async function runContainers(api: ApiAccess, namespace: string, prefix: string, count: number): Promise<void> {
+/**
+ * Runs pods with real containers, waits until each is ready or has terminated, and deletes them.
+ */
+export async function runContainers(
+  api: ApiAccess,
+  namespace: string,
+  prefix: string,
+  count: number,
+): Promise<void> {
   const pods = `/api/v1/namespaces/${namespace}/pods`;
-  const list = async (): Promise<any[]> => (await send(api, "GET", `${pods}?labelSelector=soak%3Dcontainer`)).items;
+  const list = async (): Promise<any[]> =>
+    (await send(api, "GET", `${pods}?labelSelector=soak%3Dcontainer`)).items;
   for (let i = 0; i < count; i++) await send(api, "POST", pods, podOf(`${prefix}-${i}`, i));
-  const isDone = ({ status }: any) => status.phase === "Succeeded" || status.containerStatuses?.[0]?.ready === true;
+  const isDone = ({ status }: any) =>
+    status.phase === "Succeeded" || status.containerStatuses?.[0]?.ready === true;
   const started = async () => {
     const all = await list();
     const failed = all.find(({ status }) => status.phase === "Failed");
-    if (failed) console.error(`${failed.metadata.name} has failed: ${JSON.stringify(failed.status.containerStatuses)}`);
+    if (failed)
+      console.error(
+        `${failed.metadata.name} has failed: ${JSON.stringify(failed.status.containerStatuses)}`,
+      );
     return all.every((pod) => isDone(pod) || pod === failed);
   };
   await eventually(`${count} pods with containers run`, started, TIMEOUT_MS, POLL_INTERVAL_MS);
   await send(api, "DELETE", `${pods}?labelSelector=soak%3Dcontainer`);
-  await eventually(`${count} pods with containers are gone`, async () => (await list()).length === 0, TIMEOUT_MS, POLL_INTERVAL_MS);
+  await eventually(
+    `${count} pods with containers are gone`,
+    async () => (await list()).length === 0,
+    TIMEOUT_MS,
+    POLL_INTERVAL_MS,
+  );
 }

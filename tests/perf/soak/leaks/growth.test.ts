@@ -7,7 +7,8 @@ import { computeGrowth, type Point, type Unit } from "./growth.ts";
 /** Points after each thousand pods. */
 const points = (unit: Unit, values: readonly number[], what = "kubelet@worker1"): Point[] =>
   values.map((value, i) => ({ pods: 1000 * (i + 1), readings: [{ what, unit, value }] }));
-const leaks = (...given: Parameters<typeof points>) => computeGrowth(points(...given)).some((growth) => growth.leaks);
+const leaks = (...given: Parameters<typeof points>) =>
+  computeGrowth(points(...given)).some((growth) => growth.leaks);
 
 test("what grows with every thousand pods is a leak, and noise or a cache that fills isn't", () => {
   const megabyte = 1e6;
@@ -61,10 +62,19 @@ test("a collection that grows between snapshots is reported with its newest entr
       size,
       sample: id === 2 ? "Object {index,term,kind,data}" : `pod-${id}`,
     }));
-    return { pods, heaps: new Map([["kubelet", { pid: 1, heapBytes: 0, bufferBytes: 0, collections }]]) };
+    return {
+      pods,
+      heaps: new Map([["kubelet", { pid: 1, heapBytes: 0, bufferBytes: 0, collections }]]),
+    };
   };
-  const found = growingCollections([snapshot(1000, [100, 50, 1000]), snapshot(2000, [1100, 60, 5000]), snapshot(3000, [2100, 55, 9000])]);
-  assert.deepEqual(found, [{ process: "kubelet", kind: "Map", sizes: [100, 1100, 2100], sample: "pod-0" }]);
+  const found = growingCollections([
+    snapshot(1000, [100, 50, 1000]),
+    snapshot(2000, [1100, 60, 5000]),
+    snapshot(3000, [2100, 55, 9000]),
+  ]);
+  assert.deepEqual(found, [
+    { process: "kubelet", kind: "Map", sizes: [100, 1100, 2100], sample: "pod-0" },
+  ]);
 });
 
 test("large collections are listed with their newest entry, even if the input includes the prototype of a Map subclass", () => {
@@ -72,6 +82,9 @@ test("large collections are listed with their newest entry, even if the input in
   const pods = new Map(Array.from({ length: 30 }, (_, i) => [`pod-${i}`, { uid: i }]));
   const find = () => listCollections.call([Special.prototype, pods, new Map()]);
   const [first, ...others] = find();
-  assert.deepEqual([first?.kind, first?.size, first?.sample, others], ["Map", 30, "pod-29 → Object {uid}", []]);
+  assert.deepEqual(
+    [first?.kind, first?.size, first?.sample, others],
+    ["Map", 30, "pod-29 → Object {uid}", []],
+  );
   assert.equal(find()[0]?.id, first?.id);
 });

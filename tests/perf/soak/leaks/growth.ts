@@ -1,4 +1,7 @@
-/** What is counted, and from which growth on it is a leak: per 1,000 pods, and in the whole run, since small numbers vary by chance. */
+/**
+ * What is counted, and from which growth on it is a leak: per 1,000 pods, and in the whole run,
+ * since small numbers vary by chance.
+ */
 const LIMITS = {
   heap: { perThousand: 100_000, total: 250_000, bytes: true },
   buffers: { perThousand: 300_000, total: 1_000_000, bytes: true },
@@ -18,17 +21,50 @@ const LIMITS = {
   keys: { perThousand: 5, total: 20, bytes: false },
 } as const;
 
-/** Caches of limited size, which fill in the first thousands of pods. Below this size a component's growth isn't a leak. */
+/**
+ * Caches of limited size, which fill in the first thousands of pods. Below this size a component's
+ * growth isn't a leak.
+ */
 const CACHES: readonly { component: RegExp; unit: string; bytes: number; what: string }[] = [
-  { component: /^apiserver@/, unit: "heap", bytes: 150e6, what: "2,200 changes of each busy resource, for watches that reconnect" },
-  { component: /^apiserver@/, unit: "buffers", bytes: 130e6, what: "the same changes as bytes, about 6 KB each" },
+  {
+    component: /^apiserver@/,
+    unit: "heap",
+    bytes: 150e6,
+    what: "2,200 changes of each busy resource, for watches that reconnect",
+  },
+  {
+    component: /^apiserver@/,
+    unit: "buffers",
+    bytes: 130e6,
+    what: "the same changes as bytes, about 6 KB each",
+  },
   { component: /^apiserver@/, unit: "resident memory", bytes: 500e6, what: "both" },
   { component: /^etcd@/, unit: "heap", bytes: 25e6, what: "20,000 entries of the log" },
-  { component: /^etcd@/, unit: "buffers", bytes: 70e6, what: "24 MB of the log, 16 MB of values, and what is being read and written" },
+  {
+    component: /^etcd@/,
+    unit: "buffers",
+    bytes: 70e6,
+    what: "24 MB of the log, 16 MB of values, and what is being read and written",
+  },
   { component: /^etcd@/, unit: "resident memory", bytes: 250e6, what: "both" },
-  { component: /^(kubelet|scheduler|controller-manager)@/, unit: "heap", bytes: 18e6, what: "4,096 events that may be repeated" },
-  { component: /\/etcd\/member$/, unit: "disk space", bytes: 520e6, what: "up to 200,000 entries of the log, 2 KB each" },
-  { component: /^recording/, unit: "disk space", bytes: 64e6, what: "the recording of the dashboard" },
+  {
+    component: /^(kubelet|scheduler|controller-manager)@/,
+    unit: "heap",
+    bytes: 18e6,
+    what: "4,096 events that may be repeated",
+  },
+  {
+    component: /\/etcd\/member$/,
+    unit: "disk space",
+    bytes: 520e6,
+    what: "up to 200,000 entries of the log, 2 KB each",
+  },
+  {
+    component: /^recording/,
+    unit: "disk space",
+    bytes: 64e6,
+    what: "the recording of the dashboard",
+  },
   { component: /^recording/, unit: "files", bytes: 1000, what: "its files" },
 ];
 
@@ -57,7 +93,10 @@ export interface Growth {
   leaks: boolean;
 }
 
-/** Returns the growth of everything that is there at the last point and has been for at least half of them, the fastest first. */
+/**
+ * Returns the growth of everything that is there at the last point and has been for at least half
+ * of them, the fastest first.
+ */
 export function computeGrowth(points: readonly Point[]): Growth[] {
   const series = new Map<string, { reading: Reading; xs: number[]; ys: number[] }>();
   for (const { pods, readings } of points) {
@@ -82,15 +121,25 @@ export function computeGrowth(points: readonly Point[]): Growth[] {
       const limit = LIMITS[unit];
       const total = perThousand * (xs.at(-1)! - xs[0]!);
       const grows = Math.min(perThousand, late) > limit.perThousand && total > limit.total;
-      const isCache = CACHES.some((cache) => cache.unit === unit && cache.component.test(what) && last <= cache.bytes);
+      const isCache = CACHES.some(
+        (cache) => cache.unit === unit && cache.component.test(what) && last <= cache.bytes,
+      );
       return { what, unit, first, last, perThousand, leaks: grows && !isCache };
     })
-    .sort((a, b) => b.perThousand / LIMITS[b.unit].perThousand - a.perThousand / LIMITS[a.unit].perThousand);
+    .sort(
+      (a, b) =>
+        b.perThousand / LIMITS[b.unit].perThousand - a.perThousand / LIMITS[a.unit].perThousand,
+    );
 }
 
-/** The median of the slopes between all pairs of points (Theil and Sen). A single outlier doesn't change it much. */
+/**
+ * The median of the slopes between all pairs of points (Theil and Sen). A single outlier doesn't
+ * change it much.
+ */
 function slope(xs: readonly number[], ys: readonly number[]): number {
-  const slopes = xs.flatMap((x, i) => xs.slice(i + 1).map((later, j) => (ys[i + 1 + j]! - ys[i]!) / (later - x))).sort((a, b) => a - b);
+  const slopes = xs
+    .flatMap((x, i) => xs.slice(i + 1).map((later, j) => (ys[i + 1 + j]! - ys[i]!) / (later - x)))
+    .sort((a, b) => a - b);
   const middle = slopes.length >> 1;
   return slopes.length % 2 === 1 ? slopes[middle]! : (slopes[middle - 1]! + slopes[middle]!) / 2;
 }
@@ -109,5 +158,11 @@ export function table(growths: readonly Growth[]): string {
   ]);
   const all = [["whose", "what", "first", "last", "per 1,000 pods"], ...rows];
   const widths = all[0]!.map((_, column) => Math.max(...all.map((row) => row[column]!.length)));
-  return all.map((row) => row.map((cell, i) => (i < 2 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join("  ")).join("\n");
+  return all
+    .map((row) =>
+      row
+        .map((cell, i) => (i < 2 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!)))
+        .join("  "),
+    )
+    .join("\n");
 }

@@ -1,7 +1,9 @@
-// Prints how much memory the objects of other Node processes need, after a garbage collection. The processes must be in the same
-// network namespace as this one, since it talks to their inspectors, which listen on 127.0.0.1.
+// Prints how much memory the objects of other Node processes need, after a garbage collection. The
+// processes must be in the same network namespace as this one, since it talks to their inspectors,
+// which listen on 127.0.0.1.
 //   node heap-child.ts [--collections] PID…
-// With --collections it also lists their large Maps, Sets and arrays, which takes a second for each process.
+// With --collections it also lists their large Maps, Sets and arrays, which takes a second for each
+// process.
 import { type Collection, type HeapStats, listCollections } from "./collections.ts";
 
 const INSPECTOR = "http://127.0.0.1:9229";
@@ -15,10 +17,13 @@ async function open(pid: number): Promise<string> {
   const endMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     try {
-      const [target] = (await (await fetch(`${INSPECTOR}/json/list`)).json()) as { webSocketDebuggerUrl: string }[];
+      const [target] = (await (await fetch(`${INSPECTOR}/json/list`)).json()) as {
+        webSocketDebuggerUrl: string;
+      }[];
       return target!.webSocketDebuggerUrl;
     } catch (error) {
-      if (performance.now() > endMs) throw new Error(`the inspector of ${pid} doesn't respond`, { cause: error });
+      if (performance.now() > endMs)
+        throw new Error(`the inspector of ${pid} doesn't respond`, { cause: error });
       await pause(50);
     }
   }
@@ -59,8 +64,14 @@ async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapS
   };
   const all = async (prototype: string): Promise<Collection[]> => {
     const objectGroup = "leaks";
-    const { result } = await call("Runtime.evaluate", { expression: `${prototype}.prototype`, objectGroup });
-    const { objects } = await call("Runtime.queryObjects", { prototypeObjectId: result.objectId, objectGroup });
+    const { result } = await call("Runtime.evaluate", {
+      expression: `${prototype}.prototype`,
+      objectGroup,
+    });
+    const { objects } = await call("Runtime.queryObjects", {
+      prototypeObjectId: result.objectId,
+      objectGroup,
+    });
     const found = await call("Runtime.callFunctionOn", {
       objectId: objects.objectId,
       functionDeclaration: String(listCollections),
@@ -69,14 +80,24 @@ async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapS
     await call("Runtime.releaseObjectGroup", { objectGroup });
     return found.result.value ?? [];
   };
-  const collections = withCollections ? [...(await all("Map")), ...(await all("Set")), ...(await all("Array"))] : [];
+  const collections = withCollections
+    ? [...(await all("Map")), ...(await all("Set")), ...(await all("Array"))]
+    : [];
   // The first collection runs finalizers, which make more garbage.
   for (let i = 0; i < 2; i++) await call("HeapProfiler.collectGarbage");
-  const { result } = await call("Runtime.evaluate", { expression: "process.memoryUsage()", returnByValue: true });
+  const { result } = await call("Runtime.evaluate", {
+    expression: "process.memoryUsage()",
+    returnByValue: true,
+  });
   await call("Runtime.evaluate", { expression: "void setTimeout(() => process._debugEnd(), 20)" });
   socket.close();
   await closed();
-  return { pid, heapBytes: result.value.heapUsed, bufferBytes: result.value.arrayBuffers, collections };
+  return {
+    pid,
+    heapBytes: result.value.heapUsed,
+    bufferBytes: result.value.arrayBuffers,
+    collections,
+  };
 }
 
 const pids = process.argv

@@ -3,7 +3,10 @@ import { basename } from "node:path";
 
 export interface ClusterProcess {
   pid: number;
-  /** Such as "kubelet@worker1", or undefined for what isn't a component of the cluster, such as containers of users. */
+  /**
+   * Such as "kubelet@worker1", or undefined for what isn't a component of the cluster, such as
+   * containers of users.
+   */
   name: string | undefined;
   threads: number;
   descriptors: number;
@@ -18,7 +21,9 @@ interface Found extends ClusterProcess {
   isOurs: boolean;
 }
 
-/** Returns the processes whose command line contains the cluster's directory, and their descendants. */
+/**
+ * Returns the processes whose command line contains the cluster's directory, and their descendants.
+ */
 export function findProcesses(home: string): ClusterProcess[] {
   const all = new Map(
     readdirSync("/proc")
@@ -28,7 +33,8 @@ export function findProcesses(home: string): ClusterProcess[] {
         return found ? [[found.pid, found] as const] : [];
       }),
   );
-  const isOurs = (one: Found | undefined): boolean => one !== undefined && (one.isOurs || isOurs(all.get(one.parent)));
+  const isOurs = (one: Found | undefined): boolean =>
+    one !== undefined && (one.isOurs || isOurs(all.get(one.parent)));
   return [...all.values()].filter((one) => one.pid !== process.pid && isOurs(one));
 }
 
@@ -37,8 +43,10 @@ function readProcess(pid: number, home: string): Found | undefined {
   try {
     const argv = readFileSync(`${dir}/cmdline`, "utf8").split("\0");
     const status = readFileSync(`${dir}/status`, "utf8");
-    const field = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
-    const bundle = basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
+    const field = (name: string) =>
+      Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
+    const bundle =
+      basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
     const isOurs = argv.some((arg) => arg.includes(home));
     const node = /\/nodes\/([^/]+)\//.exec(argv.join(" "))?.[1];
     return {

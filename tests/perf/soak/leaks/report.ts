@@ -4,16 +4,22 @@ import { type Growth, table } from "./growth.ts";
 const MAX_ROWS = 25;
 
 /** Says what leaks, and what has grown most within the limits. */
-export function formatReport(growths: readonly Growth[], collections: readonly CollectionGrowth[]): string {
+export function formatReport(
+  growths: readonly Growth[],
+  collections: readonly CollectionGrowth[],
+): string {
   const leaks = growths.filter((growth) => growth.leaks);
-  const others = growths.filter((growth) => !growth.leaks && growth.perThousand > 0).slice(0, MAX_ROWS);
+  const others = growths
+    .filter((growth) => !growth.leaks && growth.perThousand > 0)
+    .slice(0, MAX_ROWS);
   const count = leaks.length + collections.length;
   return [
     count === 0 ? "NOTHING LEAKS" : count === 1 ? "1 LEAK" : `${count} LEAKS`,
     ...(leaks.length > 0 ? ["", table(leaks)] : []),
     ...(collections.length > 0 ? ["", "Collections in memory that grow:"] : []),
     ...collections.map(
-      ({ process, kind, sizes, sample }) => `${process}: ${kind} with ${sizes.join(", then ")} entries; newest: ${sample}`,
+      ({ process, kind, sizes, sample }) =>
+        `${process}: ${kind} with ${sizes.join(", then ")} entries; newest: ${sample}`,
     ),
     ...(others.length > 0 ? ["", "Within the limits:", table(others)] : []),
     "",

@@ -9,8 +9,9 @@ const POLL_INTERVAL_MS = 100;
 const TIMEOUT_MS = 180_000;
 
 /**
- * Fake nodes. Their pods have no containers but are real to the control plane: the scheduler binds them, and this class reports their
- * status as a kubelet would. Two cores can process fifty such pods in the time of one with a container.
+ * Fake nodes. Their pods have no containers but are real to the control plane: the scheduler binds
+ * them, and this class reports their status as a kubelet would. Two cores can process fifty such
+ * pods in the time of one with a container.
  */
 export class SimulatedNodes {
   private readonly api: ApiAccess;
@@ -28,9 +29,16 @@ export class SimulatedNodes {
         metadata: { name, labels: { [LABEL]: "", "kubernetes.io/hostname": name } },
         spec: { taints: [{ key: LABEL, effect: "NoSchedule" }] },
       });
-      const conditions = [{ type: "Ready", status: "True", reason: "Simulated", lastTransitionTime: now() }];
-      await send(api, "PATCH", `/api/v1/nodes/${name}/status`, { status: { capacity: size, allocatable: size, conditions } });
-      await send(api, "POST", LEASES, { metadata: { name }, spec: { holderIdentity: name, leaseDurationSeconds: 40, renewTime: micro() } });
+      const conditions = [
+        { type: "Ready", status: "True", reason: "Simulated", lastTransitionTime: now() },
+      ];
+      await send(api, "PATCH", `/api/v1/nodes/${name}/status`, {
+        status: { capacity: size, allocatable: size, conditions },
+      });
+      await send(api, "POST", LEASES, {
+        metadata: { name },
+        spec: { holderIdentity: name, leaseDurationSeconds: 40, renewTime: micro() },
+      });
     }
     return new SimulatedNodes(api);
   }
@@ -46,13 +54,20 @@ export class SimulatedNodes {
     const deployments = `/apis/apps/v1/namespaces/${namespace}/deployments`;
     await send(this.api, "POST", deployments, {
       metadata: { name },
-      spec: { replicas: count, selector: { matchLabels: { app: name } }, template: { metadata: { labels }, spec } },
+      spec: {
+        replicas: count,
+        selector: { matchLabels: { app: name } },
+        template: { metadata: { labels }, spec },
+      },
     });
     const pods = `/api/v1/namespaces/${namespace}/pods`;
-    const list = async (): Promise<any[]> => (await send(this.api, "GET", `${pods}?labelSelector=app%3D${name}`)).items;
+    const list = async (): Promise<any[]> =>
+      (await send(this.api, "GET", `${pods}?labelSelector=app%3D${name}`)).items;
     const started = async () => {
       const all = await list();
-      const scheduled = all.filter(({ spec, status }) => spec.nodeName && status.phase === "Pending");
+      const scheduled = all.filter(
+        ({ spec, status }) => spec.nodeName && status.phase === "Pending",
+      );
       await Promise.all(scheduled.map((pod) => this.start(pod, eventsPerPod)));
       return all.length === count && all.every(({ status }) => status.phase === "Running");
     };
@@ -61,7 +76,11 @@ export class SimulatedNodes {
     const allDeleted = async () => {
       const all = await list();
       const terminating = all.filter(({ metadata }) => metadata.deletionTimestamp);
-      await Promise.all(terminating.map(({ metadata }) => this.api.call("DELETE", `${pods}/${metadata.name}?gracePeriodSeconds=0`)));
+      await Promise.all(
+        terminating.map(({ metadata }) =>
+          this.api.call("DELETE", `${pods}/${metadata.name}?gracePeriodSeconds=0`),
+        ),
+      );
       return all.length === 0;
     };
     await eventually(`${count} simulated pods are gone`, allDeleted, TIMEOUT_MS, POLL_INTERVAL_MS);
@@ -97,14 +116,31 @@ export class SimulatedNodes {
       phase: "Running",
       podIP,
       podIPs: [{ ip: podIP }],
-      conditions: ["Initialized", "ContainersReady", "Ready"].map((type) => ({ type, status: "True", lastTransitionTime: now() })),
-      containerStatuses: [{ name: "c", image: "soak/simulated:1", imageID: "soak", ready: true, started: true, restartCount: 0, state }],
+      conditions: ["Initialized", "ContainersReady", "Ready"].map((type) => ({
+        type,
+        status: "True",
+        lastTransitionTime: now(),
+      })),
+      containerStatuses: [
+        {
+          name: "c",
+          image: "soak/simulated:1",
+          imageID: "soak",
+          ready: true,
+          started: true,
+          restartCount: 0,
+          state,
+        },
+      ],
     };
-    await send(this.api, "PATCH", `/api/v1/namespaces/${namespace}/pods/${name}/status`, { status });
+    await send(this.api, "PATCH", `/api/v1/namespaces/${namespace}/pods/${name}/status`, {
+      status,
+    });
   }
 
   private async renew(): Promise<void> {
-    for (const name of NAMES) await send(this.api, "PATCH", `${LEASES}/${name}`, { spec: { renewTime: micro() } });
+    for (const name of NAMES)
+      await send(this.api, "PATCH", `${LEASES}/${name}`, { spec: { renewTime: micro() } });
   }
 }
 
@@ -115,17 +151,34 @@ const REASONS = ["Pulled", "Created", "Started", "Killing"];
 const micro = () => new Date().toISOString().replace("Z", "000Z");
 const now = () => new Date().toISOString().replace(/\.\d+/, "");
 
-/** How long a request is retried. On a busy host, all API servers may be unresponsive for many seconds. */
+/**
+ * How long a request is retried. On a busy host, all API servers may be unresponsive for many
+ * seconds.
+ */
 const RETRY_TIMEOUT_MS = 120_000;
 
-/** Sends a request, and retries if the server is busy or the etcd leader changes. @throws Error if the final status isn't 2xx */
-export async function send(api: ApiAccess, method: string, path: string, body?: object): Promise<any> {
+/**
+ * Sends a request, and retries if the server is busy or the etcd leader changes.
+ * @throws Error if the final status isn't 2xx
+ */
+export async function send(
+  api: ApiAccess,
+  method: string,
+  path: string,
+  body?: object,
+): Promise<any> {
   const beganMs = performance.now();
   for (let attempt = 1; ; attempt++) {
-    const reply = await api.call(method, path, body).catch((error: Error) => ({ status: 0, body: error.message }));
+    const reply = await api
+      .call(method, path, body)
+      .catch((error: Error) => ({ status: 0, body: error.message }));
     if (reply.status >= 200 && reply.status < 300) return reply.body;
     // An earlier attempt may have succeeded although its response was lost.
-    if (attempt > 1 && ((method === "POST" && reply.status === 409) || (method === "DELETE" && reply.status === 404))) return reply.body;
+    if (
+      attempt > 1 &&
+      ((method === "POST" && reply.status === 409) || (method === "DELETE" && reply.status === 404))
+    )
+      return reply.body;
     const isFinal = reply.status >= 400 && reply.status < 500 && reply.status !== 429;
     if (isFinal || performance.now() - beganMs > RETRY_TIMEOUT_MS)
       throw new Error(`${method} ${path}: ${reply.status} ${JSON.stringify(reply.body)}`);

@@ -12,7 +12,9 @@ const FAULTS = [
 ];
 const EVERY_SECONDS = 12;
 
-const containers = [{ name: "one", image: "busybox", command: ["sh", "-c", "echo begins; sleep 20"] }];
+const containers = [
+  { name: "one", image: "busybox", command: ["sh", "-c", "echo begins; sleep 20"] },
+];
 /** Three new pods every minute, which are deleted a minute after they finish. */
 const VISITORS = {
   apiVersion: "batch/v1",
@@ -21,7 +23,12 @@ const VISITORS = {
   spec: {
     schedule: "* * * * *",
     jobTemplate: {
-      spec: { parallelism: 3, completions: 3, ttlSecondsAfterFinished: 60, template: { spec: { restartPolicy: "Never", containers } } },
+      spec: {
+        parallelism: 3,
+        completions: 3,
+        ttlSecondsAfterFinished: 60,
+        template: { spec: { restartPolicy: "Never", containers } },
+      },
     },
   },
 };
@@ -32,7 +39,10 @@ const WEB = {
   spec: {
     replicas: 6,
     selector: { matchLabels: { app: "web" } },
-    template: { metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "web", image: "nginx" }] } },
+    template: {
+      metadata: { labels: { app: "web" } },
+      spec: { containers: [{ name: "web", image: "nginx" }] },
+    },
   },
 };
 
@@ -41,6 +51,9 @@ const WEB = {
  * @param speed the ratio of cluster time to real time, if the browser can keep up
  */
 export function busyHour(minutes: number, speed: number): string {
-  const steps = Array.from({ length: (minutes * 60) / EVERY_SECONDS }, (_, at) => `after ${EVERY_SECONDS}s ${FAULTS[at % FAULTS.length]}`);
+  const steps = Array.from(
+    { length: (minutes * 60) / EVERY_SECONDS },
+    (_, at) => `after ${EVERY_SECONDS}s ${FAULTS[at % FAULTS.length]}`,
+  );
   return JSON.stringify({ speed, objects: [WEB, VISITORS], steps });
 }

@@ -28,8 +28,14 @@ export function computeGrowth(snapshots: readonly Snapshot[]): Growth[] {
     const sizes = late.map(({ memory }) => memory[what]!);
     const beforeBytes = median(sizes.slice(0, quarter));
     const afterBytes = median(sizes.slice(-quarter));
-    return { what, beforeBytes, afterBytes, isFlat: afterBytes - beforeBytes < Math.max(NOISE_BYTES, beforeBytes * MAX_GROWTH) };
+    return {
+      what,
+      beforeBytes,
+      afterBytes,
+      isFlat: afterBytes - beforeBytes < Math.max(NOISE_BYTES, beforeBytes * MAX_GROWTH),
+    };
   });
 }
 
-const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
+const median = (values: readonly number[]): number =>
+  [...values].sort((a, b) => a - b)[values.length >> 1]!;

@@ -26,23 +26,35 @@ type Send = (method: "HeapProfiler.collectGarbage" | "Runtime.getHeapUsage") => 
 export async function openChromium(): Promise<MeasuredTab> {
   const browser = await launchBrowser();
   // At a higher speed, animations would use more CPU than the cluster.
-  const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, serviceWorkers: "block", reducedMotion: "reduce" });
+  const page = await browser.newPage({
+    viewport: { width: 1280, height: 900 },
+    serviceWorkers: "block",
+    reducedMotion: "reduce",
+  });
   const session = await page.context().newCDPSession(page);
   const worker = await workerOf(session);
   const usage = async (send: Send) => {
     await send("HeapProfiler.collectGarbage");
-    const { usedSize, embedderHeapUsedSize, backingStorageSize } = (await send("Runtime.getHeapUsage")) as HeapUsage;
+    const { usedSize, embedderHeapUsedSize, backingStorageSize } = (await send(
+      "Runtime.getHeapUsage",
+    )) as HeapUsage;
     return usedSize + embedderHeapUsedSize + backingStorageSize;
   };
   return {
     open: async (url) => void (await page.goto(url)),
     evaluate: async (expression) => String(await page.evaluate(expression)),
-    memory: async () => ({ page: await usage((method) => session.send(method)), cluster: await usage(worker) }),
+    memory: async () => ({
+      page: await usage((method) => session.send(method)),
+      cluster: await usage(worker),
+    }),
     close: () => browser.close(),
   };
 }
 
-/** Returns a function that sends a command of Chromium's protocol to the page's newest worker. Playwright has none for workers. */
+/**
+ * Returns a function that sends a command of Chromium's protocol to the page's newest worker.
+ * Playwright has none for workers.
+ */
 async function workerOf(session: CDPSession): Promise<Send> {
   const waiting = new Map<number, (result: unknown) => void>();
   let worker = "";
@@ -55,11 +67,18 @@ async function workerOf(session: CDPSession): Promise<Send> {
     waiting.get(response.id ?? 0)?.(response.result);
     waiting.delete(response.id ?? 0);
   });
-  await session.send("Target.setAutoAttach", { autoAttach: true, waitForDebuggerOnStart: false, flatten: false });
+  await session.send("Target.setAutoAttach", {
+    autoAttach: true,
+    waitForDebuggerOnStart: false,
+    flatten: false,
+  });
   return (method) =>
     new Promise((resolve) => {
       waiting.set(++id, resolve);
-      void session.send("Target.sendMessageToTarget", { sessionId: worker, message: JSON.stringify({ id, method }) });
+      void session.send("Target.sendMessageToTarget", {
+        sessionId: worker,
+        message: JSON.stringify({ id, method }),
+      });
     });
 }
 
@@ -75,8 +94,9 @@ export async function openFirefox(): Promise<MeasuredTab> {
 }
 
 /**
- * Runs in Firefox itself. Lets all processes collect their garbage, as the button on about:memory does, and adds up what is still in use.
- * The size of a process would say little, since Firefox keeps much of the memory that has been released, and the gaps in it.
+ * Runs in Firefox itself. Lets all processes collect their garbage, as the button on about:memory
+ * does, and adds up what is still in use. The size of a process would say little, since Firefox
+ * keeps much of the memory that has been released, and the gaps in it.
  */
 const MEMORY_OF_TAB = `(async () => {
   for (const request of ["child-gc-request", "child-cc-request", "child-mmu-request"]) Services.obs.notifyObservers(null, request);

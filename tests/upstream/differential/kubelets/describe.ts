@@ -14,8 +14,12 @@ const VOLATILE: [text: RegExp, placeholder: string][] = [
   [/(?<![a-mo-z])(ours|upstream)(?![a-z])/g, "<namespace>"],
   // Whether the token's volume was mounted by then is nondeterministic.
   [/<token volume> (?=v\b)|(?<=\bv) <token volume>/g, ""],
-  // If the whole pod ends with a container, upstream doesn't say why it stops the container. Ours does.
-  [/^(Container \S+ failed \w+ probe|Stopping container \S+|killing|The container is removed .*)$/g, "<why it is stopped>"],
+  // If the whole pod ends with a container, upstream doesn't say why it stops the container. Ours
+  // does.
+  [
+    /^(Container \S+ failed \w+ probe|Stopping container \S+|killing|The container is removed .*)$/g,
+    "<why it is stopped>",
+  ],
   [/\d+(?= characters requested)/g, "<length with the namespace>"],
   // Upstream's kubelet can't run the cluster's own pods of its node.
   [/(?<=requested: \d+, used: )\d+/g, "<used>"],
@@ -33,32 +37,47 @@ const TOO_LATE =
 /** Returns a pod's status without what each kubelet chooses itself. */
 export function statusLines({ metadata, status }: Json): string[] {
   if (status.resources?.limits?.memory === NO_LIMIT) delete status.resources.limits.memory;
-  // Upstream reads the resources of a whole pod from its cgroup, or from its spec, or finds none, depending on when the pod has ended.
+  // Upstream reads the resources of a whole pod from its cgroup, or from its spec, or finds none,
+  // depending on when the pod has ended.
   if (["Succeeded", "Failed"].includes(status.phase)) delete status.resources;
-  // Ours doesn't write the status again when a pod that has ended is deleted, and so its last generation isn't observed.
+  // Ours doesn't write the status again when a pod that has ended is deleted, and so its last
+  // generation isn't observed.
   if (metadata.deletionTimestamp && ["Succeeded", "Failed"].includes(status.phase)) {
     for (const each of [status, ...(status.conditions ?? [])]) delete each.observedGeneration;
   }
-  // When a rejected pod is deleted, upstream's kubelet reports its containers as waiting. Ours leaves the status unchanged.
-  if (metadata.deletionTimestamp && status.message?.startsWith("Pod was rejected")) return [`${metadata.name}: ${status.phase}`];
+  // When a rejected pod is deleted, upstream's kubelet reports its containers as waiting. Ours
+  // leaves the status unchanged.
+  if (metadata.deletionTimestamp && status.message?.startsWith("Pod was rejected"))
+    return [`${metadata.name}: ${status.phase}`];
   for (const list of ["containerStatuses", "initContainerStatuses"]) {
     for (const each of status[list] ?? []) {
-      // Ours reports the backoff immediately. Upstream reports the terminated state, and the backoff only after another sync.
-      if (each.lastState?.terminated && ["CrashLoopBackOff", "RunContainerError"].includes(each.state?.waiting?.reason))
+      // Ours reports the backoff immediately. Upstream reports the terminated state, and the
+      // backoff only after another sync.
+      if (
+        each.lastState?.terminated &&
+        ["CrashLoopBackOff", "RunContainerError"].includes(each.state?.waiting?.reason)
+      )
         each.state = each.lastState;
       if (each.state?.terminated) delete each.lastState;
       // How often a container has crashed by now depends on the moment.
       if (each.restartCount > 1) each.restartCount = "several";
     }
   }
-  return flat(JSON.parse(normalize(JSON.stringify(status))), "").map((line) => `${metadata.name}: ${line}`);
+  return flat(JSON.parse(normalize(JSON.stringify(status))), "").map(
+    (line) => `${metadata.name}: ${line}`,
+  );
 }
 
-/** Returns the different events about each pod. How often they were repeated depends on the time. */
+/**
+ * Returns the different events about each pod. How often they were repeated depends on the time.
+ */
 export function eventLines(events: readonly Json[]): string[] {
   const lines = events
     .filter(({ involvedObject, source, reportingComponent }) => {
-      return involvedObject.kind === "Pod" && (source?.component === "kubelet" || reportingComponent === "kubelet");
+      return (
+        involvedObject.kind === "Pod" &&
+        (source?.component === "kubelet" || reportingComponent === "kubelet")
+      );
     })
     .filter(({ message }) => !TOO_LATE.test(message))
     .map(({ involvedObject: { name, fieldPath = "" }, type, reason, message }) => {
@@ -67,4 +86,5 @@ export function eventLines(events: readonly Json[]): string[] {
   return [...new Set(lines)];
 }
 
-const normalize = (text: string): string => VOLATILE.reduce((soFar, [pattern, word]) => soFar.replace(pattern, word), text);
+const normalize = (text: string): string =>
+  VOLATILE.reduce((soFar, [pattern, word]) => soFar.replace(pattern, word), text);

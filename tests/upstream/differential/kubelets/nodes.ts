@@ -1,4 +1,5 @@
-// A cluster of Flotilla with containerd, in which upstream's kubelet takes over one of the two workers.
+// A cluster of Flotilla with containerd, in which upstream's kubelet takes over one of the two
+// workers.
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -42,37 +43,61 @@ export class Nodes {
     await buildBusybox();
     const archive = join(cluster.home, "busybox.tar");
     await ok("docker", ["save", BUSYBOX, "-o", archive]);
-    await cluster.flotilla(["up", "--runtime", "containerd", "--control-planes", "1", "--workers", "2"]);
+    await cluster.flotilla([
+      "up",
+      "--runtime",
+      "containerd",
+      "--control-planes",
+      "1",
+      "--workers",
+      "2",
+    ]);
     await cluster.flotilla(["image", "load", archive]);
     rmSync(archive);
     await this.replace(NODE_OF.upstream, binary);
   }
 
-  /** Pauses a node's kubelet and starts upstream's instead, with the same settings and credentials. */
+  /**
+   * Pauses a node's kubelet and starts upstream's instead, with the same settings and credentials.
+   */
   private async replace(node: string, binary: string): Promise<void> {
     const { cluster } = this;
-    const pidOf = async (name: string) => (await cluster.status()).components.find((each) => each.name === `${name}-${node}`)!.pid;
+    const pidOf = async (name: string) =>
+      (await cluster.status()).components.find((each) => each.name === `${name}-${node}`)!.pid;
     const argv = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
-    const flag = (name: string) => argv.find((arg) => arg.startsWith(`--${name}=`))!.slice(name.length + 3);
+    const flag = (name: string) =>
+      argv.find((arg) => arg.startsWith(`--${name}=`))!.slice(name.length + 3);
     const dir = join(cluster.home, "upstream-kubelet");
     mkdirSync(dir);
     const config = join(dir, "config.json");
     writeFileSync(config, JSON.stringify(configuration(dir, flag)));
     await cluster.flotilla(["pause", `kubelet@${node}`]);
-    // containerd hangs when an event subscriber stops reading. A restart drops the paused kubelet's subscription.
+    // containerd hangs when an event subscriber stops reading. A restart drops the paused kubelet's
+    // subscription.
     await cluster.flotilla(["restart", `containerd@${node}`]);
     const containerd = await eventually("the new containerd", () => pidOf("containerd"));
     const log = openSync(join(dir, "log"), "a");
-    const flags = ["kubeconfig", "hostname-override", "node-ip"].map((name) => `--${name}=${flag(name)}`);
+    const flags = ["kubeconfig", "hostname-override", "node-ip"].map(
+      (name) => `--${name}=${flag(name)}`,
+    );
     // What the kubelet mounts must be visible to containerd, so both are in the same namespaces.
     const inside = ["--target", String(containerd), "--net", "--uts", "--mount", "--"];
-    const args = [...inside, binary, `--config=${config}`, `--root-dir=${join(dir, "root")}`, `--cert-dir=${dir}`, ...flags];
+    const args = [
+      ...inside,
+      binary,
+      `--config=${config}`,
+      `--root-dir=${join(dir, "root")}`,
+      `--cert-dir=${dir}`,
+      ...flags,
+    ];
     this.kubelet = spawn("nsenter", args, { stdio: ["ignore", log, log] });
     await eventually(
       "upstream's kubelet has registered its node",
       async () => {
         if (this.kubelet!.exitCode !== null)
-          throw new Error(`upstream's kubelet exited:\n${readFileSync(join(dir, "log"), "utf8").slice(-3_000)}`);
+          throw new Error(
+            `upstream's kubelet exited:\n${readFileSync(join(dir, "log"), "utf8").slice(-3_000)}`,
+          );
         const { status } = await cluster.json("get", "node", node);
         const ready = status.conditions.find(({ type }: { type: string }) => type === "Ready");
         return status.daemonEndpoints.kubeletEndpoint.Port === PORT && ready.status === "True";

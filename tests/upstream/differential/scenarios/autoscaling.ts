@@ -42,7 +42,11 @@ export const AUTOSCALING: Scenario[] = [
         servers.set(ctx.side, await MetricsServer.start(ctx.side));
         const body = buildReplicatedSpec("d", 2);
         const resources = { requests: { cpu: "100m" } };
-        body.spec.template.spec.containers = ["c", "other"].map((name) => ({ name, image: "run", resources }));
+        body.spec.template.spec.containers = ["c", "other"].map((name) => ({
+          name,
+          image: "run",
+          resources,
+        }));
         await ctx.create(D, "d", body);
         await waitForStatus(ctx, D, "d", { readyReplicas: 2 });
         usage(ctx, { c: "60m", other: "900m" });
@@ -52,8 +56,16 @@ export const AUTOSCALING: Scenario[] = [
             scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "d" },
             minReplicas: 1,
             maxReplicas: 5,
-            metrics: [{ type: "ContainerResource", containerResource: { name: "cpu", container: "c", target } }],
-            behavior: { scaleUp: { tolerance: "300m", stabilizationWindowSeconds: 0 }, scaleDown: { stabilizationWindowSeconds: 0 } },
+            metrics: [
+              {
+                type: "ContainerResource",
+                containerResource: { name: "cpu", container: "c", target },
+              },
+            ],
+            behavior: {
+              scaleUp: { tolerance: "300m", stabilizationWindowSeconds: 0 },
+              scaleDown: { stabilizationWindowSeconds: 0 },
+            },
           },
         });
         await waitForUtilization(ctx, "h", 60);

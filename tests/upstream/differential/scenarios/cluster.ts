@@ -22,16 +22,27 @@ export const CLUSTER: Scenario[] = [
         await ctx.untilStatus(PDB, "most", { disruptionsAllowed: 2 });
       },
       async "unmanaged pods, and no pods"(ctx) {
-        await ctx.create("pods", "alone", { ...template("alone"), metadata: { labels: { app: "alone" } } });
-        await ctx.create(PDB, "unmanaged", { spec: { maxUnavailable: 1, selector: { matchLabels: { app: "alone" } } } });
-        await ctx.create(PDB, "none", { spec: { minAvailable: 1, selector: { matchLabels: { app: "none" } } } });
+        await ctx.create("pods", "alone", {
+          ...template("alone"),
+          metadata: { labels: { app: "alone" } },
+        });
+        await ctx.create(PDB, "unmanaged", {
+          spec: { maxUnavailable: 1, selector: { matchLabels: { app: "alone" } } },
+        });
+        await ctx.create(PDB, "none", {
+          spec: { minAvailable: 1, selector: { matchLabels: { app: "none" } } },
+        });
         await ctx.untilStatus(PDB, "none", { observedGeneration: 1, desiredHealthy: 1 });
       },
       async "evicted until the budget is used up"(ctx) {
         const pods = await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3Dd`);
         const statusCodes: number[] = [];
         for (const { metadata } of pods.slice(0, 3)) {
-          const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: metadata.name } };
+          const eviction = {
+            apiVersion: "policy/v1",
+            kind: "Eviction",
+            metadata: { name: metadata.name },
+          };
           const evicted = ctx.api.post(ctx.path("pods/eviction", metadata.name), eviction);
           statusCodes.push(await evicted.then(() => 201).catch((error) => error.status));
         }
@@ -47,12 +58,20 @@ export const CLUSTER: Scenario[] = [
           // A budget that the controller sees before the pod would get the event NoPods.
           await ctx.untilStatus(D, name, { replicas: 1 });
           await ctx.create(PDB, name, {
-            spec: { minAvailable: 1, unhealthyPodEvictionPolicy, selector: { matchLabels: { app: name } } },
+            spec: {
+              minAvailable: 1,
+              unhealthyPodEvictionPolicy,
+              selector: { matchLabels: { app: name } },
+            },
           });
           await ctx.untilStatus(PDB, name, { expectedPods: 1, observedGeneration: 1 });
           const [pod] = await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3D${name}`);
           await ctx.untilStatus("pods", pod.metadata.name, { phase: "Running" });
-          const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: pod.metadata.name } };
+          const eviction = {
+            apiVersion: "policy/v1",
+            kind: "Eviction",
+            metadata: { name: pod.metadata.name },
+          };
           const evicted = ctx.api.post(ctx.path("pods/eviction", pod.metadata.name), eviction);
           statusCodes.push(await evicted.then(() => "201").catch((error) => String(error.status)));
         }
@@ -76,16 +95,30 @@ export const CLUSTER: Scenario[] = [
         await ctx.waitForDeletion(D, "o");
       },
       async "a missing owner, and one of two owners deleted"(ctx) {
-        const owners = await Promise.all(["one", "two"].map((name) => ctx.create("configmaps", name, {})));
-        const reference = (name: string, uid: string) => ({ apiVersion: "v1", kind: "ConfigMap", name, uid });
-        const ownerReferences = owners.map(({ metadata }) => reference(metadata.name, metadata.uid));
+        const owners = await Promise.all(
+          ["one", "two"].map((name) => ctx.create("configmaps", name, {})),
+        );
+        const reference = (name: string, uid: string) => ({
+          apiVersion: "v1",
+          kind: "ConfigMap",
+          name,
+          uid,
+        });
+        const ownerReferences = owners.map(({ metadata }) =>
+          reference(metadata.name, metadata.uid),
+        );
         await ctx.create("configmaps", "owned", { metadata: { ownerReferences } });
         await ctx.create("configmaps", "lost", {
-          metadata: { ownerReferences: [reference("nobody", "11111111-2222-3333-4444-555555555555")] },
+          metadata: {
+            ownerReferences: [reference("nobody", "11111111-2222-3333-4444-555555555555")],
+          },
         });
         await ctx.waitForDeletion("configmaps", "lost");
         await ctx.remove("configmaps", "one");
-        await ctx.until("one owner is left", async () => (await ctx.get("configmaps", "owned")).metadata.ownerReferences.length === 1);
+        await ctx.until(
+          "one owner is left",
+          async () => (await ctx.get("configmaps", "owned")).metadata.ownerReferences.length === 1,
+        );
         await ctx.remove("configmaps", "two");
         await ctx.waitForDeletion("configmaps", "owned");
       },
@@ -108,19 +141,46 @@ export const CLUSTER: Scenario[] = [
             },
           },
         });
-        await ctx.create("resourcequotas", "best-effort", { spec: { hard: { pods: "3" }, scopes: ["BestEffort"] } });
-        await ctx.until("counted", async () => (await ctx.get("resourcequotas", "q")).status?.used?.pods !== undefined);
-        const resources = { requests: { cpu: "500m", memory: "1Mi" }, limits: { cpu: "1", memory: "100Mi" } };
-        await ctx.create("pods", "a", { spec: { containers: [{ name: "c", image: "run", resources }] } });
-        await ctx.create("pods", "done", { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "succeed", resources }] } });
-        await ctx.create("services", "s", { spec: { type: "NodePort", ports: [{ port: 80, nodePort: 31234 }], selector: { app: "x" } } });
+        await ctx.create("resourcequotas", "best-effort", {
+          spec: { hard: { pods: "3" }, scopes: ["BestEffort"] },
+        });
+        await ctx.until(
+          "counted",
+          async () => (await ctx.get("resourcequotas", "q")).status?.used?.pods !== undefined,
+        );
+        const resources = {
+          requests: { cpu: "500m", memory: "1Mi" },
+          limits: { cpu: "1", memory: "100Mi" },
+        };
+        await ctx.create("pods", "a", {
+          spec: { containers: [{ name: "c", image: "run", resources }] },
+        });
+        await ctx.create("pods", "done", {
+          spec: {
+            restartPolicy: "Never",
+            containers: [{ name: "c", image: "succeed", resources }],
+          },
+        });
+        await ctx.create("services", "s", {
+          spec: {
+            type: "NodePort",
+            ports: [{ port: 80, nodePort: 31234 }],
+            selector: { app: "x" },
+          },
+        });
         await ctx.create(D, "d", buildReplicatedSpec("d", 0));
-        await ctx.until("a terminated pod no longer counts", async () => (await ctx.get("resourcequotas", "q")).status.used.pods === "1");
+        await ctx.until(
+          "a terminated pod no longer counts",
+          async () => (await ctx.get("resourcequotas", "q")).status.used.pods === "1",
+        );
       },
       async "usage is released"(ctx) {
         await ctx.remove("pods", "a");
         await ctx.remove("services", "s");
-        await ctx.until("counted", async () => (await ctx.get("resourcequotas", "q")).status.used.services === "0");
+        await ctx.until(
+          "counted",
+          async () => (await ctx.get("resourcequotas", "q")).status.used.services === "0",
+        );
       },
       async "the default account comes back"(ctx) {
         const { metadata } = await ctx.get("serviceaccounts", "default");
@@ -132,8 +192,14 @@ export const CLUSTER: Scenario[] = [
       },
       async "a secret gets a token"(ctx) {
         const annotations = { "kubernetes.io/service-account.name": "default" };
-        await ctx.create("secrets", "token", { metadata: { annotations }, type: "kubernetes.io/service-account-token" });
-        await ctx.until("its token", async () => (await ctx.get("secrets", "token")).data?.token !== undefined);
+        await ctx.create("secrets", "token", {
+          metadata: { annotations },
+          type: "kubernetes.io/service-account-token",
+        });
+        await ctx.until(
+          "its token",
+          async () => (await ctx.get("secrets", "token")).data?.token !== undefined,
+        );
       },
     },
   },

@@ -4,7 +4,9 @@ import { buildPod, on, waitUntilRunning } from "./pods.ts";
 import { buildReplicatedSpec, template, waitForStatus } from "./templates.ts";
 
 const readySince = (ctx: ScenarioContext, name: string, lastTransitionTime: string) =>
-  ctx.patch("pods/status", name, { status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime }] } });
+  ctx.patch("pods/status", name, {
+    status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime }] },
+  });
 
 export const DELETION_ORDER: Scenario[] = [
   {
@@ -41,7 +43,9 @@ export const DELETION_ORDER: Scenario[] = [
         for (const { metadata } of await ctx.list("pods")) {
           const index = metadata.annotations["batch.kubernetes.io/job-completion-index"];
           await readySince(ctx, metadata.name, `2020-01-01T00:00:0${index}Z`);
-          await ctx.patch("pods", metadata.name, { metadata: { annotations: { "controller.kubernetes.io/pod-deletion-cost": index } } });
+          await ctx.patch("pods", metadata.name, {
+            metadata: { annotations: { "controller.kubernetes.io/pod-deletion-cost": index } },
+          });
         }
       },
       async "lower parallelism"(ctx) {

@@ -2,7 +2,12 @@ import type { Scenario } from "../scenario.ts";
 import { buildReplicatedSpec, newImage, templateChange, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
-const complete = (replicas: number) => ({ replicas, updatedReplicas: replicas, readyReplicas: replicas, availableReplicas: replicas });
+const complete = (replicas: number) => ({
+  replicas,
+  updatedReplicas: replicas,
+  readyReplicas: replicas,
+  availableReplicas: replicas,
+});
 
 export const DEPLOYMENTS: Scenario[] = [
   {
@@ -40,7 +45,9 @@ export const DEPLOYMENTS: Scenario[] = [
       },
       async "a new template and size meanwhile"(ctx) {
         await ctx.patch(D, "d", { spec: { paused: true } });
-        await ctx.patch(D, "d", { spec: { replicas: 3, ...(templateChange("2") as { spec: object }).spec } });
+        await ctx.patch(D, "d", {
+          spec: { replicas: 3, ...(templateChange("2") as { spec: object }).spec },
+        });
         await waitForStatus(ctx, D, "d", { replicas: 3, readyReplicas: 3, updatedReplicas: 0 });
       },
       async resumed(ctx) {
@@ -53,7 +60,13 @@ export const DEPLOYMENTS: Scenario[] = [
     name: "deployment: scaled during a rollout that hangs",
     steps: {
       async create(ctx) {
-        await ctx.create(D, "d", buildReplicatedSpec("d", 10, "run", { strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } }));
+        await ctx.create(
+          D,
+          "d",
+          buildReplicatedSpec("d", 10, "run", {
+            strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } },
+          }),
+        );
         await waitForStatus(ctx, D, "d", complete(10));
       },
       async "a template that never gets ready"(ctx) {
@@ -78,7 +91,11 @@ export const DEPLOYMENTS: Scenario[] = [
     name: "deployment: progress deadline, Recreate",
     steps: {
       async "never ready"(ctx) {
-        await ctx.create(D, "late", buildReplicatedSpec("late", 2, "unready", { progressDeadlineSeconds: 2 }));
+        await ctx.create(
+          D,
+          "late",
+          buildReplicatedSpec("late", 2, "unready", { progressDeadlineSeconds: 2 }),
+        );
         await ctx.untilCondition(D, "late", "Progressing", "False");
       },
       async fixed(ctx) {
@@ -86,7 +103,11 @@ export const DEPLOYMENTS: Scenario[] = [
         await waitForStatus(ctx, D, "late", complete(2));
       },
       async Recreate(ctx) {
-        await ctx.create(D, "again", buildReplicatedSpec("again", 2, "run", { strategy: { type: "Recreate" } }));
+        await ctx.create(
+          D,
+          "again",
+          buildReplicatedSpec("again", 2, "run", { strategy: { type: "Recreate" } }),
+        );
         await waitForStatus(ctx, D, "again", complete(2));
         await ctx.patch(D, "again", templateChange("2"));
         await waitForStatus(ctx, D, "again", complete(2));
@@ -101,12 +122,17 @@ export const DEPLOYMENTS: Scenario[] = [
       },
       async "until they have terminated"(ctx) {
         for (const { metadata } of await ctx.list("pods")) {
-          if (metadata.deletionTimestamp) await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
+          if (metadata.deletionTimestamp)
+            await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
         }
         await waitForStatus(ctx, D, "slow", { ...complete(1), terminatingReplicas: 0 });
       },
       async minReadySeconds(ctx) {
-        await ctx.create(D, "waits", buildReplicatedSpec("waits", 1, "run", { minReadySeconds: 3 }));
+        await ctx.create(
+          D,
+          "waits",
+          buildReplicatedSpec("waits", 1, "run", { minReadySeconds: 3 }),
+        );
         await waitForStatus(ctx, D, "waits", complete(1));
       },
     },

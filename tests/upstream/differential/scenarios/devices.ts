@@ -20,7 +20,9 @@ export const DEVICES: Scenario[] = [
       async "a claim for each pod"(ctx) {
         const { namespace } = ctx;
         await ctx.create("deviceclasses", namespace, {
-          spec: { selectors: [{ cel: { expression: `device.driver == "${namespace}.example.com"` } }] },
+          spec: {
+            selectors: [{ cel: { expression: `device.driver == "${namespace}.example.com"` } }],
+          },
         });
         await ctx.create("resourceslices", namespace, {
           spec: {
@@ -30,7 +32,8 @@ export const DEVICES: Scenario[] = [
             devices: ["a", "b", "c"].map((name) => ({ name })),
           },
         });
-        for (const count of [1, 2]) await ctx.create(TEMPLATES, `of-${count}`, { spec: { spec: devices(ctx, count) } });
+        for (const count of [1, 2])
+          await ctx.create(TEMPLATES, `of-${count}`, { spec: { spec: devices(ctx, count) } });
         await ctx.create("pods", "one", using({ resourceClaimTemplateName: "of-1" }));
         await waitUntilRunning(ctx, "one");
       },
@@ -55,13 +58,17 @@ export const DEVICES: Scenario[] = [
       async "an unused claim is deallocated"(ctx) {
         await ctx.remove("pods", "left");
         await ctx.remove("pods", "right");
-        await ctx.until("it is free", async () => (await ctx.get(CLAIMS, "shared")).status?.allocation === undefined);
+        await ctx.until(
+          "it is free",
+          async () => (await ctx.get(CLAIMS, "shared")).status?.allocation === undefined,
+        );
       },
       async "no such claim, no such template"(ctx) {
         await ctx.create("pods", "lost", using({ resourceClaimName: "nowhere" }));
         await ctx.create("pods", "blank", using({ resourceClaimTemplateName: "nowhere" }));
         await ctx.untilEvent("FailedResourceClaimCreation");
-        for (const resource of ["resourceslices", "deviceclasses"]) await ctx.remove(resource, ctx.namespace);
+        for (const resource of ["resourceslices", "deviceclasses"])
+          await ctx.remove(resource, ctx.namespace);
       },
     },
   },

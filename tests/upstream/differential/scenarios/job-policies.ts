@@ -14,11 +14,19 @@ const indexed = (completions: number, more: object = {}) => ({
 });
 
 /** Terminates the pod with this index. */
-async function terminateIndex(ctx: ScenarioContext, index: number, phase: "Succeeded" | "Failed"): Promise<void> {
+async function terminateIndex(
+  ctx: ScenarioContext,
+  index: number,
+  phase: "Succeeded" | "Failed",
+): Promise<void> {
   const selector = `labelSelector=batch.kubernetes.io%2Fjob-completion-index%3D${index}`;
-  const pods = async () => (await ctx.api.list(`${ctx.path("pods")}?${selector}`)).filter(({ status }: Json) => status.phase === "Running");
+  const pods = async () =>
+    (await ctx.api.list(`${ctx.path("pods")}?${selector}`)).filter(
+      ({ status }: Json) => status.phase === "Running",
+    );
   await ctx.until(`a pod with index ${index} runs`, async () => (await pods()).length > 0);
-  for (const { metadata } of await pods()) await ctx.patch("pods/status", metadata.name, { status: { phase } });
+  for (const { metadata } of await pods())
+    await ctx.patch("pods/status", metadata.name, { status: { phase } });
 }
 
 export const JOB_POLICIES: Scenario[] = [
@@ -47,19 +55,33 @@ export const JOB_POLICIES: Scenario[] = [
         await ctx.untilCondition(J, "fatal", "Failed");
       },
       async "an eviction that doesn't count"(ctx) {
-        const podFailurePolicy = { rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }] };
+        const podFailurePolicy = {
+          rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }],
+        };
         await ctx.create(J, "driven", job("driven", "run", { podFailurePolicy, backoffLimit: 0 }));
         const ofJob = () => ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3Ddriven`);
         await ctx.until("it runs", async () => (await ofJob())[0]?.status.phase === "Running");
         const [{ metadata }] = await ofJob();
-        const condition = { type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" };
-        await ctx.patch("pods/status", metadata.name, { status: { phase: "Failed", conditions: [condition] } });
+        const condition = {
+          type: "DisruptionTarget",
+          status: "True",
+          reason: "PreemptionByScheduler",
+        };
+        await ctx.patch("pods/status", metadata.name, {
+          status: { phase: "Failed", conditions: [condition] },
+        });
         await ctx.until("another one", async () =>
-          (await ofJob()).some((pod: Json) => pod.metadata.uid !== metadata.uid && pod.status.phase === "Running"),
+          (await ofJob()).some(
+            (pod: Json) => pod.metadata.uid !== metadata.uid && pod.status.phase === "Running",
+          ),
         );
       },
       async "a limit for each index"(ctx) {
-        await ctx.create(J, "each", job("each", "run", indexed(3, { backoffLimitPerIndex: 0, maxFailedIndexes: 2 })));
+        await ctx.create(
+          J,
+          "each",
+          job("each", "run", indexed(3, { backoffLimitPerIndex: 0, maxFailedIndexes: 2 })),
+        );
         await terminateIndex(ctx, 1, "Failed");
         await ctx.untilStatus(J, "each", { failedIndexes: "1" });
         await terminateIndex(ctx, 0, "Succeeded");
@@ -72,7 +94,11 @@ export const JOB_POLICIES: Scenario[] = [
         await ctx.create(
           J,
           "index",
-          job("index", "exit-7", indexed(2, { backoffLimitPerIndex: 3, maxFailedIndexes: 1, podFailurePolicy })),
+          job(
+            "index",
+            "exit-7",
+            indexed(2, { backoffLimitPerIndex: 3, maxFailedIndexes: 1, podFailurePolicy }),
+          ),
         );
         await ctx.untilCondition(J, "index", "Failed");
       },
@@ -95,10 +121,15 @@ export const JOB_POLICIES: Scenario[] = [
         await ctx.untilCount("pods", 0);
       },
       async "a replacement as soon as the pod is terminating"(ctx) {
-        for (const [name, podReplacementPolicy] of Object.entries({ soon: "TerminatingOrFailed", late: "Failed" })) {
+        for (const [name, podReplacementPolicy] of Object.entries({
+          soon: "TerminatingOrFailed",
+          late: "Failed",
+        })) {
           await ctx.create(J, name, job(name, "linger", { podReplacementPolicy }));
           await ctx.untilStatus(J, name, { ready: 1 });
-          const [{ metadata }] = await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3D${name}`);
+          const [{ metadata }] = await ctx.api.list(
+            `${ctx.path("pods")}?labelSelector=app%3D${name}`,
+          );
           await ctx.remove("pods", metadata.name);
         }
         await ctx.untilStatus(J, "soon", { terminating: 1, ready: 1 });
@@ -106,7 +137,8 @@ export const JOB_POLICIES: Scenario[] = [
       },
       async "or when it has terminated"(ctx) {
         for (const { metadata } of await ctx.list("pods")) {
-          if (metadata.deletionTimestamp) await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
+          if (metadata.deletionTimestamp)
+            await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
         }
         await ctx.untilStatus(J, "soon", { terminating: 0, ready: 1 });
         await ctx.untilStatus(J, "late", { terminating: 0, ready: 1 });

@@ -17,9 +17,15 @@ export const JOBS: Scenario[] = [
       async "until one succeeds"(ctx) {
         await ctx.create(J, "queue", job("queue", "run", { parallelism: 2 }));
         await ctx.untilStatus(J, "queue", { active: 2 });
-        await ctx.until("two run", async () => (await ctx.list("pods")).filter(({ status }) => status.phase === "Running").length === 2);
+        await ctx.until(
+          "two run",
+          async () =>
+            (await ctx.list("pods")).filter(({ status }) => status.phase === "Running").length ===
+            2,
+        );
         const pods = await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3Dqueue`);
-        for (const { metadata } of pods) await ctx.patch("pods/status", metadata.name, { status: { phase: "Succeeded" } });
+        for (const { metadata } of pods)
+          await ctx.patch("pods/status", metadata.name, { status: { phase: "Succeeded" } });
         await ctx.untilCondition(J, "queue", "Complete");
       },
       async "higher parallelism"(ctx) {
@@ -34,7 +40,11 @@ export const JOBS: Scenario[] = [
       },
       async "deleted with its pods"(ctx) {
         await ctx.remove(J, "j", { propagationPolicy: "Background" });
-        await ctx.until("its pods are gone", async () => (await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3Dj`)).length === 0);
+        await ctx.until(
+          "its pods are gone",
+          async () =>
+            (await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3Dj`)).length === 0,
+        );
       },
     },
   },
@@ -46,9 +56,13 @@ export const JOBS: Scenario[] = [
         await ctx.untilCondition(J, "f", "Failed");
       },
       async activeDeadlineSeconds(ctx) {
-        await ctx.create(J, "slow", job("slow", "run", { activeDeadlineSeconds: 2, parallelism: 2, completions: 2 }));
-        // Upstream checks the Job again after its deadline, but not if its first write of the status was rejected. The patch
-        // triggers that check.
+        await ctx.create(
+          J,
+          "slow",
+          job("slow", "run", { activeDeadlineSeconds: 2, parallelism: 2, completions: 2 }),
+        );
+        // Upstream checks the Job again after its deadline, but not if its first write of the
+        // status was rejected. The patch triggers that check.
         await ctx.until(
           "its deadline has passed",
           async () => Date.parse((await ctx.get(J, "slow")).status?.startTime) + 3_000 < Date.now(),
@@ -68,19 +82,31 @@ export const JOBS: Scenario[] = [
     steps: {
       async "every minute, and never"(ctx) {
         const jobTemplate = job("c", "succeed");
-        await ctx.create("cronjobs", "never", { spec: { schedule: "* * * * *", suspend: true, jobTemplate } });
-        await ctx.create("cronjobs", "far", { spec: { schedule: "* * * * *", timeZone: "Asia/Kathmandu", jobTemplate } });
+        await ctx.create("cronjobs", "never", {
+          spec: { schedule: "* * * * *", suspend: true, jobTemplate },
+        });
+        await ctx.create("cronjobs", "far", {
+          spec: { schedule: "* * * * *", timeZone: "Asia/Kathmandu", jobTemplate },
+        });
         await ctx.create("cronjobs", "c", {
-          spec: { schedule: "* * * * *", successfulJobsHistoryLimit: 1, concurrencyPolicy: "Forbid", jobTemplate },
+          spec: {
+            schedule: "* * * * *",
+            successfulJobsHistoryLimit: 1,
+            concurrencyPolicy: "Forbid",
+            jobTemplate,
+          },
         });
         await ctx.until(
           "a job is done",
-          async () => (await ctx.list(J)).filter(({ status }) => status.succeeded === 1).length === 2,
+          async () =>
+            (await ctx.list(J)).filter(({ status }) => status.succeeded === 1).length === 2,
           90_000,
         );
         await ctx.until(
           "both are reported",
-          async () => (await ctx.list("events")).filter(({ reason }) => reason === "SawCompletedJob").length === 2,
+          async () =>
+            (await ctx.list("events")).filter(({ reason }) => reason === "SawCompletedJob")
+              .length === 2,
         );
       },
       async "deleted with its jobs"(ctx) {

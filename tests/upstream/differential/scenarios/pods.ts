@@ -14,9 +14,12 @@ export const requesting = (cpu: string, more: object = {}) => ({
 });
 export const on = (node: string) => ({ nodeSelector: { [HOST]: node } });
 
-export const waitUntilRunning = (ctx: ScenarioContext, name: string) => ctx.untilStatus("pods", name, { phase: "Running" });
+export const waitUntilRunning = (ctx: ScenarioContext, name: string) =>
+  ctx.untilStatus("pods", name, { phase: "Running" });
 export async function waitUntilUnschedulable(ctx: ScenarioContext, name: string): Promise<void> {
   const hasEvent = async () =>
-    (await ctx.list("events")).some(({ reason, involvedObject }) => reason === "FailedScheduling" && involvedObject.name === name);
+    (await ctx.list("events")).some(
+      ({ reason, involvedObject }) => reason === "FailedScheduling" && involvedObject.name === name,
+    );
   await ctx.until(`${name} is unschedulable`, hasEvent);
 }

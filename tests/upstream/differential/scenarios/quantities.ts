@@ -1,8 +1,11 @@
-// What the controllers of workloads do if a quantity in the template is written differently but keeps its value.
+// What the controllers of workloads do if a quantity in the template is written differently but
+// keeps its value.
 import type { Scenario } from "../scenario.ts";
 import { buildReplicatedSpec, selector, template, waitForStatus } from "./templates.ts";
 
-const withMemory = (memory: string) => ({ containers: [{ name: "c", image: "run", resources: { requests: { memory } } }] });
+const withMemory = (memory: string) => ({
+  containers: [{ name: "c", image: "run", resources: { requests: { memory } } }],
+});
 const rewritten = { spec: { template: { spec: withMemory("1024") } } };
 
 export const QUANTITIES: Scenario[] = [
@@ -11,8 +14,14 @@ export const QUANTITIES: Scenario[] = [
     serial: true,
     steps: {
       async create(ctx) {
-        await ctx.create("daemonsets", "d", { spec: { selector: selector("d"), template: template("d", "run", withMemory("1Ki")) } });
-        await ctx.create("statefulsets", "s", buildReplicatedSpec("s", 1, "run", { template: template("s", "run", withMemory("1Ki")) }));
+        await ctx.create("daemonsets", "d", {
+          spec: { selector: selector("d"), template: template("d", "run", withMemory("1Ki")) },
+        });
+        await ctx.create(
+          "statefulsets",
+          "s",
+          buildReplicatedSpec("s", 1, "run", { template: template("s", "run", withMemory("1Ki")) }),
+        );
         await waitForStatus(ctx, "daemonsets", "d", { numberAvailable: 3 });
         await waitForStatus(ctx, "statefulsets", "s", { readyReplicas: 1 });
       },

@@ -4,7 +4,11 @@ import { buildReplicatedSpec, template, waitForStatus } from "./templates.ts";
 
 const RS = "replicasets";
 const RC = "replicationcontrollers";
-const ready = (replicas: number) => ({ replicas, readyReplicas: replicas, availableReplicas: replicas });
+const ready = (replicas: number) => ({
+  replicas,
+  readyReplicas: replicas,
+  availableReplicas: replicas,
+});
 const barePod = (app: string) => ({ ...template(app), metadata: { labels: { app } } });
 
 export const REPLICAS: Scenario[] = [
@@ -23,7 +27,10 @@ export const REPLICAS: Scenario[] = [
         await waitForStatus(ctx, RS, "r", ready(3));
       },
       async "a pod too many"(ctx) {
-        await ctx.create("pods", "extra", { ...barePod("r"), spec: { ...barePod("r").spec, schedulerName: "none" } });
+        await ctx.create("pods", "extra", {
+          ...barePod("r"),
+          spec: { ...barePod("r").spec, schedulerName: "none" },
+        });
         await ctx.waitForDeletion("pods", "extra");
       },
       async "scaled down"(ctx) {
@@ -45,7 +52,10 @@ export const REPLICAS: Scenario[] = [
     steps: {
       async "the quota is exceeded"(ctx) {
         await ctx.create("resourcequotas", "q", { spec: { hard: { pods: "1" } } });
-        await ctx.until("the quota is counted", async () => (await ctx.get("resourcequotas", "q")).status?.used?.pods === "0");
+        await ctx.until(
+          "the quota is counted",
+          async () => (await ctx.get("resourcequotas", "q")).status?.used?.pods === "0",
+        );
         await ctx.create(RS, "r", buildReplicatedSpec("r", 2));
         await ctx.untilCondition(RS, "r", "ReplicaFailure");
       },
@@ -67,7 +77,9 @@ export const REPLICAS: Scenario[] = [
         const [pod] = before;
         const isNew = (each: Json) => before.every((old) => old.metadata.uid !== each.metadata.uid);
         await ctx.patch("pods/status", pod.metadata.name, { status: { phase: "Failed" } });
-        await ctx.until("another pod", async () => (await ctx.list("pods")).some((each) => isNew(each)));
+        await ctx.until("another pod", async () =>
+          (await ctx.list("pods")).some((each) => isNew(each)),
+        );
         await waitForStatus(ctx, RC, "c", ready(2));
       },
       async "deleted in the foreground"(ctx) {

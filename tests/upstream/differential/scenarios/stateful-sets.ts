@@ -8,7 +8,11 @@ const set = (name: string, replicas: number, image = "run", more: object = {}) =
 const claims = [
   {
     metadata: { name: "data" },
-    spec: { accessModes: ["ReadWriteOnce"], storageClassName: "none", resources: { requests: { storage: "1Gi" } } },
+    spec: {
+      accessModes: ["ReadWriteOnce"],
+      storageClassName: "none",
+      resources: { requests: { storage: "1Gi" } },
+    },
   },
 ];
 
@@ -22,7 +26,10 @@ export const STATEFUL_SETS: Scenario[] = [
       },
       async "an update of the last pod alone"(ctx) {
         await ctx.patch(S, "s", {
-          spec: { updateStrategy: { rollingUpdate: { partition: 2 } }, ...(templateChange("2") as { spec: object }).spec },
+          spec: {
+            updateStrategy: { rollingUpdate: { partition: 2 } },
+            ...(templateChange("2") as { spec: object }).spec,
+          },
         });
         await waitForStatus(ctx, S, "s", { ...ready(3), updatedReplicas: 1 });
       },
@@ -52,7 +59,14 @@ export const STATEFUL_SETS: Scenario[] = [
     name: "stateful set: in parallel, OnDelete, claims",
     steps: {
       async "in parallel"(ctx) {
-        await ctx.create(S, "p", set("p", 3, "run", { podManagementPolicy: "Parallel", updateStrategy: { type: "OnDelete" } }));
+        await ctx.create(
+          S,
+          "p",
+          set("p", 3, "run", {
+            podManagementPolicy: "Parallel",
+            updateStrategy: { type: "OnDelete" },
+          }),
+        );
         await waitForStatus(ctx, S, "p", ready(3));
       },
       async "another template waits"(ctx) {
@@ -78,7 +92,11 @@ export const STATEFUL_SETS: Scenario[] = [
     name: "stateful set: first number, claims that go with their pods",
     steps: {
       async "from 3 on"(ctx) {
-        await ctx.create(S, "n", set("n", 2, "run", { ordinals: { start: 3 }, minReadySeconds: 1 }));
+        await ctx.create(
+          S,
+          "n",
+          set("n", 2, "run", { ordinals: { start: 3 }, minReadySeconds: 1 }),
+        );
         await waitForStatus(ctx, S, "n", { ...ready(2), availableReplicas: 2 });
       },
       async "from 2 on"(ctx) {
@@ -99,17 +117,33 @@ export const STATEFUL_SETS: Scenario[] = [
             },
           });
         }
-        const persistentVolumeClaimRetentionPolicy = { whenScaled: "Delete", whenDeleted: "Retain" };
-        await ctx.create(S, "c", set("c", 2, "run", { volumeClaimTemplates: claims, persistentVolumeClaimRetentionPolicy }));
+        const persistentVolumeClaimRetentionPolicy = {
+          whenScaled: "Delete",
+          whenDeleted: "Retain",
+        };
+        await ctx.create(
+          S,
+          "c",
+          set("c", 2, "run", {
+            volumeClaimTemplates: claims,
+            persistentVolumeClaimRetentionPolicy,
+          }),
+        );
         await waitForStatus(ctx, S, "c", ready(2));
         await ctx.patch(S, "c", { spec: { replicas: 1 } });
         await ctx.waitForDeletion("persistentvolumeclaims", "data-c-1");
       },
       async "or when it is deleted"(ctx) {
-        await ctx.patch(S, "c", { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: "Retain", whenDeleted: "Delete" } } });
+        await ctx.patch(S, "c", {
+          spec: {
+            persistentVolumeClaimRetentionPolicy: { whenScaled: "Retain", whenDeleted: "Delete" },
+          },
+        });
         await ctx.until(
           "the claim belongs to the set",
-          async () => (await ctx.get("persistentvolumeclaims", "data-c-0")).metadata.ownerReferences?.[0].kind === "StatefulSet",
+          async () =>
+            (await ctx.get("persistentvolumeclaims", "data-c-0")).metadata.ownerReferences?.[0]
+              .kind === "StatefulSet",
         );
         await ctx.remove(S, "c");
         await ctx.waitForDeletion("persistentvolumeclaims", "data-c-0");

@@ -1,6 +1,13 @@
 // Pending pods, and the cluster events that must requeue them.
 import type { Scenario, ScenarioContext } from "../scenario.ts";
-import { buildPod, HOST, on, requesting, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
+import {
+  buildPod,
+  HOST,
+  on,
+  requesting,
+  waitUntilRunning,
+  waitUntilUnschedulable,
+} from "./pods.ts";
 
 const RACK = "example.com/rack";
 
@@ -13,17 +20,30 @@ const spareNode = (ctx: ScenarioContext, name: string) =>
   });
 
 const waitForEventMessage = (ctx: ScenarioContext, text: string) =>
-  ctx.until(`an event says ${text}`, async () => (await ctx.list("events")).some(({ message }) => message.includes(text)));
+  ctx.until(`an event says ${text}`, async () =>
+    (await ctx.list("events")).some(({ message }) => message.includes(text)),
+  );
 
 /** Creates a pod that waits on this node for a volume that nobody creates. */
 async function awaitingVolume(ctx: ScenarioContext, name: string, node: string): Promise<void> {
-  const spec = { accessModes: ["ReadWriteOnce"], storageClassName: "never", resources: { requests: { storage: "1Gi" } } };
+  const spec = {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "never",
+    resources: { requests: { storage: "1Gi" } },
+  };
   await ctx.create("persistentvolumeclaims", name, { spec });
   await ctx.until(`claim ${name} waits`, async () =>
-    (await ctx.list("events")).some(({ reason, involvedObject }) => reason === "WaitForFirstConsumer" && involvedObject.name === name),
+    (await ctx.list("events")).some(
+      ({ reason, involvedObject }) =>
+        reason === "WaitForFirstConsumer" && involvedObject.name === name,
+    ),
   );
   const volumes = [{ name: "v", persistentVolumeClaim: { claimName: name } }];
-  await ctx.create("pods", name, buildPod({ ...on(node), volumes, tolerations: [{ operator: "Exists" }] }));
+  await ctx.create(
+    "pods",
+    name,
+    buildPod({ ...on(node), volumes, tolerations: [{ operator: "Exists" }] }),
+  );
   await ctx.until(`claim ${name} has a node`, async () => {
     const { metadata } = await ctx.get("persistentvolumeclaims", name);
     return metadata.annotations?.["volume.kubernetes.io/selected-node"] === node;
@@ -37,24 +57,37 @@ export const WAITING: Scenario[] = [
     comparesNodes: true,
     steps: {
       async "nothing, if the node must have two names"(ctx) {
-        const matchFields = ["n1", "n2"].map((name) => ({ key: "metadata.name", operator: "In", values: [name] }));
-        const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] } };
+        const matchFields = ["n1", "n2"].map((name) => ({
+          key: "metadata.name",
+          operator: "In",
+          values: [name],
+        }));
+        const nodeAffinity = {
+          requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] },
+        };
         await ctx.create("pods", "torn", buildPod({ affinity: { nodeAffinity } }));
         await waitUntilUnschedulable(ctx, "torn");
         await ctx.remove("pods", "torn");
       },
       async "a class of devices for the pod's resource"(ctx) {
-        const containers = [{ name: "c", image: "run", resources: { limits: { "example.com/toy": "1" } } }];
+        const containers = [
+          { name: "c", image: "run", resources: { limits: { "example.com/toy": "1" } } },
+        ];
         await ctx.create("pods", "toy", buildPod({ containers }));
         await waitUntilUnschedulable(ctx, "toy");
-        await ctx.create("deviceclasses", "toy", { spec: { extendedResourceName: "example.com/toy" } });
+        await ctx.create("deviceclasses", "toy", {
+          spec: { extendedResourceName: "example.com/toy" },
+        });
         await waitForEventMessage(ctx, "cannot allocate all claims");
         await ctx.remove("pods", "toy");
         await ctx.remove("deviceclasses", "toy");
       },
       async "its failure, if the pod is deleted and waits for a finalizer"(ctx) {
         const pod = buildPod({ nodeSelector: { [RACK]: "late" } });
-        await ctx.create("pods", "leaving", { ...pod, metadata: { finalizers: ["example.com/keep"] } });
+        await ctx.create("pods", "leaving", {
+          ...pod,
+          metadata: { finalizers: ["example.com/keep"] },
+        });
         await waitUntilUnschedulable(ctx, "leaving");
         await ctx.remove("pods", "leaving");
         // PodGC marks it as failed: ours immediately, upstream's within 20 seconds.
@@ -65,7 +98,9 @@ export const WAITING: Scenario[] = [
         await ctx.patch("nodes", "n1", { metadata: { labels: { [RACK]: "n1" } } });
         await spareNode(ctx, "empty");
         const labelSelector = { matchLabels: { app: "s" } };
-        const topologySpreadConstraints = [{ maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector }];
+        const topologySpreadConstraints = [
+          { maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector },
+        ];
         await ctx.create("pods", "first", buildPod({ topologySpreadConstraints }, { app: "s" }));
         await waitUntilRunning(ctx, "first");
         await ctx.create("pods", "second", buildPod({ topologySpreadConstraints }, { app: "s" }));
@@ -85,20 +120,37 @@ export const WAITING: Scenario[] = [
         await ctx.create(
           "pods",
           "boss",
-          buildPod(requesting("1", { ...on("left"), tolerations, priorityClassName: "boss" }), { app: "b" }),
+          buildPod(requesting("1", { ...on("left"), tolerations, priorityClassName: "boss" }), {
+            app: "b",
+          }),
         );
         await ctx.untilStatus("pods", "boss", { nominatedNodeName: "left" });
-        const spread = { maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector: { matchLabels: { app: "b" } } };
-        await ctx.create("pods", "two", buildPod(requesting("1", { tolerations, topologySpreadConstraints: [spread] }), { app: "b" }));
+        const spread = {
+          maxSkew: 1,
+          topologyKey: RACK,
+          whenUnsatisfiable: "DoNotSchedule",
+          labelSelector: { matchLabels: { app: "b" } },
+        };
+        await ctx.create(
+          "pods",
+          "two",
+          buildPod(requesting("1", { tolerations, topologySpreadConstraints: [spread] }), {
+            app: "b",
+          }),
+        );
         await waitUntilUnschedulable(ctx, "two");
       },
       async "these pods are deleted"(ctx) {
-        for (const name of ["two", "boss", "one", "victim"]) await ctx.remove("pods", name, { gracePeriodSeconds: 0 });
+        for (const name of ["two", "boss", "one", "victim"])
+          await ctx.remove("pods", name, { gracePeriodSeconds: 0 });
         for (const name of ["left", "right"]) await ctx.remove("nodes", name);
         await ctx.remove("priorityclasses", "boss");
       },
       async "the deletion of a pod that waits for its volume"(ctx) {
-        await ctx.create("storageclasses", "never", { provisioner: "example.com/never", volumeBindingMode: "WaitForFirstConsumer" });
+        await ctx.create("storageclasses", "never", {
+          provisioner: "example.com/never",
+          volumeBindingMode: "WaitForFirstConsumer",
+        });
         await awaitingVolume(ctx, "impatient", "n1");
         await ctx.remove("pods", "impatient");
         await waitForEventMessage(ctx, "pod does not exist any more");

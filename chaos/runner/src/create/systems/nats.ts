@@ -15,13 +15,25 @@ export const nats: System = {
     const [server] = servers;
     if (!/\bjetstream\b|\s--?js\b/.test(server.configuration))
       refuseUnsupported("neither its arguments nor its ConfigMaps enable JetStream");
-    if (/--tls|\btls"?\s*:?\s*\{/.test(server.configuration)) refuseUnsupported("the server uses TLS");
+    if (/--tls|\btls"?\s*:?\s*\{/.test(server.configuration))
+      refuseUnsupported("the server uses TLS");
     const addresses = await detector.addresses(servers, detector.port(server, PORT));
-    return { workload: { nats: { servers: addresses, replicas: Math.min(servers.length, MAX_REPLICAS), ...loginOf(server, detector) } } };
+    return {
+      workload: {
+        nats: {
+          servers: addresses,
+          replicas: Math.min(servers.length, MAX_REPLICAS),
+          ...loginOf(server, detector),
+        },
+      },
+    };
   },
 };
 
-/** Finds a token that the configuration takes from a variable, as in `token: $TOKEN` or `--auth $(TOKEN)`. */
+/**
+ * Finds a token that the configuration takes from a variable, as in `token: $TOKEN` or
+ * `--auth $(TOKEN)`.
+ */
 function loginOf(server: Server, detector: Detector): { token?: string } {
   const variable = /(?:\btoken"?\s*[:=]|--auth)[=\s]*\$\(?(\w+)/.exec(server.configuration)?.[1];
   const setting = variable && server.setting(variable);

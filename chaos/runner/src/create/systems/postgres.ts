@@ -15,30 +15,62 @@ export const postgres: System = {
   async propose(servers, detector) {
     const [server] = servers;
     const { imageName, configuration } = server;
-    const hasPatroni = /patroni|spilo/.test(imageName) || /\bpatroni\b|^PATRONI_/m.test(configuration);
-    if (hasPatroni) detector.notes.push("Patroni manages it, according to the image, the command or the variables.");
+    const hasPatroni =
+      /patroni|spilo/.test(imageName) || /\bpatroni\b|^PATRONI_/m.test(configuration);
+    if (hasPatroni)
+      detector.notes.push(
+        "Patroni manages it, according to the image, the command or the variables.",
+      );
     const { service, port } = await detector.routeToPrimary(servers, detector.port(server, PORT));
-    const login = await (server.pod.metadata.labels?.["cnpg.io/cluster"] ? cloudNativeLogin : loginOf)(server, detector);
-    // Spilo's own start script rejects unencrypted connections, and generates a self-signed certificate.
-    const needsTls = imageName.startsWith("spilo") && !server.container.command && !server.value("ALLOW_NOSSL");
-    if (needsTls) detector.notes.push("Clients use TLS, which Spilo requires, and don't verify its certificate.");
+    const login = await (server.pod.metadata.labels?.["cnpg.io/cluster"]
+      ? cloudNativeLogin
+      : loginOf)(server, detector);
+    // Spilo's own start script rejects unencrypted connections, and generates a self-signed
+    // certificate.
+    const needsTls =
+      imageName.startsWith("spilo") && !server.container.command && !server.value("ALLOW_NOSSL");
+    if (needsTls)
+      detector.notes.push(
+        "Clients use TLS, which Spilo requires, and don't verify its certificate.",
+      );
     return {
       workload: {
         ...(servers.length > 1 && { singlePrimary: true }),
-        postgres: { host: service, port, ...login, ...(needsTls && { tls: { insecureSkipVerify: true } }) },
+        postgres: {
+          host: service,
+          port,
+          ...login,
+          ...(needsTls && { tls: { insecureSkipVerify: true } }),
+        },
       },
       primary: { service },
       ...(hasPatroni &&
-        servers.length > 1 && { locksInApi: true, failoverSeconds: Number(/\bttl"?: *(\d+)/.exec(configuration)?.[1] ?? TTL_SECONDS) }),
+        servers.length > 1 && {
+          locksInApi: true,
+          failoverSeconds: Number(/\bttl"?: *(\d+)/.exec(configuration)?.[1] ?? TTL_SECONDS),
+        }),
     };
   },
 };
 
 async function loginOf(server: Server, detector: Detector) {
-  const user = server.setting("PATRONI_SUPERUSER_USERNAME", "PGUSER_SUPERUSER", "POSTGRES_USER", "POSTGRESQL_USERNAME");
+  const user = server.setting(
+    "PATRONI_SUPERUSER_USERNAME",
+    "PGUSER_SUPERUSER",
+    "POSTGRES_USER",
+    "POSTGRESQL_USERNAME",
+  );
   const named = server.setting("POSTGRES_DB", "POSTGRES_DATABASE", "POSTGRESQL_DATABASE");
-  const password = server.setting("PATRONI_SUPERUSER_PASSWORD", "PGPASSWORD_SUPERUSER", "POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD");
-  if (!user) detector.notes.push("Clients log in as postgres, because the server's variables name no other user.");
+  const password = server.setting(
+    "PATRONI_SUPERUSER_PASSWORD",
+    "PGPASSWORD_SUPERUSER",
+    "POSTGRES_PASSWORD",
+    "POSTGRESQL_PASSWORD",
+  );
+  if (!user)
+    detector.notes.push(
+      "Clients log in as postgres, because the server's variables name no other user.",
+    );
   return {
     username: user && detector.reference("username", user),
     password: await detector.password(server, password),
@@ -46,11 +78,23 @@ async function loginOf(server: Server, detector: Detector) {
   };
 }
 
-/** The pods have no credentials. The operator writes those of the application's user to the Secret CLUSTER-app. */
+/**
+ * The pods have no credentials. The operator writes those of the application's user to the Secret
+ * CLUSTER-app.
+ */
 async function cloudNativeLogin(server: Server, detector: Detector) {
   const name = `${server.pod.metadata.labels?.["cnpg.io/cluster"]}-app`;
-  if (!server.inventory.secretKeys.has(name)) refuseUnsupported(`CloudNativePG's Secret ${name} doesn't exist`);
+  if (!server.inventory.secretKeys.has(name))
+    refuseUnsupported(`CloudNativePG's Secret ${name} doesn't exist`);
   const field = (what: string, key: string) =>
-    detector.reference(what, { variable: key, secret: { name, key } }, "which CloudNativePG has written");
-  return { username: field("username", "username"), password: field("password", "password"), database: field("database", "dbname") };
+    detector.reference(
+      what,
+      { variable: key, secret: { name, key } },
+      "which CloudNativePG has written",
+    );
+  return {
+    username: field("username", "username"),
+    password: field("password", "password"),
+    database: field("database", "dbname"),
+  };
 }

@@ -27,7 +27,8 @@ export const redis: System = {
     const { imageName, configuration } = server;
     if (imageName.endsWith("-cluster") || /cluster-enabled\s+"?yes/.test(configuration))
       refuseUnsupported("the client doesn't support Redis Cluster");
-    if (/_TLS_ENABLED=(yes|true)|tls-port\s+"?[1-9]/.test(configuration)) refuseUnsupported("the server uses TLS");
+    if (/_TLS_ENABLED=(yes|true)|tls-port\s+"?[1-9]/.test(configuration))
+      refuseUnsupported("the server uses TLS");
     // redis-ha calls it AUTH.
     const setting = server.setting(...PASSWORD_VARIABLES, "AUTH");
     const password = await detector.password(server, setting);
@@ -35,22 +36,43 @@ export const redis: System = {
     const sentinels = sentinelsOf(servers);
     if (!isNonEmpty(sentinels)) {
       const route = await detector.routeToPrimary(servers, port);
-      return { workload: { redis: { host: route.service, port: route.port, password } }, primary: { service: route.service } };
+      return {
+        workload: { redis: { host: route.service, port: route.port, password } },
+        primary: { service: route.service },
+      };
     }
-    if (password && !setting) refuseUnsupported("no variable of the server has the password, with which redis-cli could ask for its role");
+    if (password && !setting)
+      refuseUnsupported(
+        "no variable of the server has the password, with which redis-cli could ask for its role",
+      );
     const { host, sentinel, failoverSeconds } = await proposeSentinel(sentinels, detector);
-    const primary = { container: server.container.name, command: ["sh", "-c", roleCommand(server, port, setting)] };
-    return { workload: { singlePrimary: true, redis: { host, password, sentinel } }, primary, failoverSeconds };
+    const primary = {
+      container: server.container.name,
+      command: ["sh", "-c", roleCommand(server, port, setting)],
+    };
+    return {
+      workload: { singlePrimary: true, redis: { host, password, sentinel } },
+      primary,
+      failoverSeconds,
+    };
   },
 };
 
-/** Sentinels are either sidecars, or pods of their own with the label of the same release or custom resource. */
+/**
+ * Sentinels are either sidecars, or pods of their own with the label of the same release or custom
+ * resource.
+ */
 function sentinelsOf([{ pod, inventory }]: NonEmpty<Server>): Server[] {
   const sidecars = Server.allOf(pod, inventory).filter(isSentinel);
   if (sidecars.length > 0) return sidecars;
   const all = inventory.pods.flatMap((other) => Server.allOf(other, inventory)).filter(isSentinel);
-  const own = all.filter((sentinel) => findInstance(pod) !== undefined && findInstance(sentinel.pod) === findInstance(pod));
-  const [unrelated] = all.filter((sentinel) => findInstance(sentinel.pod) === undefined || findInstance(pod) === undefined);
+  const own = all.filter(
+    (sentinel) =>
+      findInstance(pod) !== undefined && findInstance(sentinel.pod) === findInstance(pod),
+  );
+  const [unrelated] = all.filter(
+    (sentinel) => findInstance(sentinel.pod) === undefined || findInstance(pod) === undefined,
+  );
   if (own.length === 0 && unrelated) {
     refuseUnsupported(
       `no label such as app.kubernetes.io/instance tells whether the Sentinel ${unrelated.pod.metadata.name} monitors these servers`,
@@ -61,8 +83,13 @@ function sentinelsOf([{ pod, inventory }]: NonEmpty<Server>): Server[] {
 
 async function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector) {
   const { configuration } = sentinel;
-  detector.notes.push(`Sentinel runs in the container ${sentinel.container.name} of ${sentinel.pod.metadata.name}.`);
-  const { service, port } = await detector.route(sentinel.routesTo(detector.port(sentinel, SENTINEL_PORT)), "the Sentinels");
+  detector.notes.push(
+    `Sentinel runs in the container ${sentinel.container.name} of ${sentinel.pod.metadata.name}.`,
+  );
+  const { service, port } = await detector.route(
+    sentinel.routesTo(detector.port(sentinel, SENTINEL_PORT)),
+    "the Sentinels",
+  );
   const configured =
     sentinel.value("REDIS_MASTER_SET", "MASTER_GROUP_NAME") ??
     /sentinel (?:monitor|down-after-milliseconds) ([-\w.]+) /.exec(configuration)?.[1];
@@ -72,10 +99,20 @@ async function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector)
       ? `Its configuration calls the primary ${masterName}.`
       : `Its name for the primary wasn't found. The file has the usual ${masterName}; check masterName.`,
   );
-  const setting = sentinel.setting("REDIS_SENTINEL_PASSWORD", "SENTINELAUTH", ...PASSWORD_VARIABLES);
+  const setting = sentinel.setting(
+    "REDIS_SENTINEL_PASSWORD",
+    "SENTINELAUTH",
+    ...PASSWORD_VARIABLES,
+  );
   const password = setting && detector.reference("Sentinel password", setting);
-  const downAfterMs = Number(/down-after-milliseconds \S+ (\d+)/.exec(configuration)?.[1] ?? DOWN_AFTER_MS);
-  return { host: service, sentinel: { masterName, port, password }, failoverSeconds: Math.ceil(downAfterMs / 1000) };
+  const downAfterMs = Number(
+    /down-after-milliseconds \S+ (\d+)/.exec(configuration)?.[1] ?? DOWN_AFTER_MS,
+  );
+  return {
+    host: service,
+    sentinel: { masterName, port, password },
+    failoverSeconds: Math.ceil(downAfterMs / 1000),
+  };
 }
 
 /** A shell command that succeeds in the primary. */

@@ -9,11 +9,16 @@ export interface System {
   /** Its value for `--system`. */
   name: string;
   title: string;
-  /** Matches the names of its server images, but not those of its exporters, proxies and operators. */
+  /**
+   * Matches the names of its server images, but not those of its exporters, proxies and operators.
+   */
   image: RegExp;
   /** The port on which it serves clients by default. */
   port: number;
-  /** @param servers one for each replica @throws AnswerError if the built-in client can't test this setup */
+  /**
+   * @param servers one for each replica
+   * @throws AnswerError if the built-in client can't test this setup
+   */
   propose(servers: NonEmpty<Server>, detector: Detector): Promise<Proposal>;
 }
 
@@ -23,8 +28,14 @@ export interface Proposal {
   workload: Partial<WorkloadSpec>;
   /** How to tell which pod is the primary. */
   primary?: Pick<Role, "command" | "container" | "service">;
-  /** How long the system is configured to wait before it fails over. Missing if it isn't known to fail over. */
+  /**
+   * How long the system is configured to wait before it fails over. Missing if it isn't known to
+   * fail over.
+   */
   failoverSeconds?: number;
-  /** Whether it may keep its leader lock in the Kubernetes API, so that a primary that still reaches the API stays the primary. */
+  /**
+   * Whether it may keep its leader lock in the Kubernetes API, so that a primary that still reaches
+   * the API stays the primary.
+   */
   locksInApi?: boolean;
 }

@@ -18,24 +18,54 @@ export interface IoChaos extends PodTargets {
 }
 
 /** The operations that return a file's attributes. */
-const ATTRIBUTE_METHODS = ["lookup", "getattr", "setattr", "mknod", "mkdir", "symlink", "link", "create"];
+const ATTRIBUTE_METHODS = [
+  "lookup",
+  "getattr",
+  "setattr",
+  "mknod",
+  "mkdir",
+  "symlink",
+  "link",
+  "create",
+];
 const DATA_METHODS = ["read", "write"];
-/** Chaos Mesh also has forget, release, releasedir, access, getlk, setlk and bmap, which no process of a pod would wait for here. */
+/**
+ * Chaos Mesh also has forget, release, releasedir, access, getlk, setlk and bmap, which no process
+ * of a pod would wait for here.
+ */
 const METHODS = [
   ...DATA_METHODS,
-  ...["fsync", "flush", "open", "readlink", "unlink", "rmdir", "rename", "opendir", "readdir", "fsyncdir", "statfs"],
+  ...[
+    "fsync",
+    "flush",
+    "open",
+    "readlink",
+    "unlink",
+    "rmdir",
+    "rename",
+    "opendir",
+    "readdir",
+    "fsyncdir",
+    "statfs",
+  ],
   ...ATTRIBUTE_METHODS,
   ...["setxattr", "getxattr", "listxattr", "removexattr"],
 ];
 
 /** Chaos Mesh's examples have both spellings. */
-const inBothCases = (methods: readonly string[]): string[] => [...methods, ...methods.map((method) => method.toUpperCase())];
+const inBothCases = (methods: readonly string[]): string[] => [
+  ...methods,
+  ...methods.map((method) => method.toUpperCase()),
+];
 
 /** Returns the affected methods in lower case, or [] for all of them. */
 export const getMethods = ({ action, methods = [] }: IoChaos): string[] =>
   action === "full" ? ["write"] : methods.map((method) => method.toLowerCase());
 
-/** The API server only accepts rules with a bounded cost, so lists and strings with rules need a limit. */
+/**
+ * The API server only accepts rules with a bounded cost, so lists and strings with rules need a
+ * limit.
+ */
 const MAX_METHODS = 50;
 const PATH_MAX = 1024;
 /** FUSE takes this error to mean that the file system never supports an operation. */
@@ -45,15 +75,22 @@ const MAX_UINT32 = 2 ** 32 - 1;
 /** Each one is a write of its own. */
 const MAX_CORRUPTED_BYTES = 1000;
 
-const integer = (minimum: number, maximum = Number.MAX_SAFE_INTEGER): JsonSchema => ({ type: "integer", minimum, maximum });
+const integer = (minimum: number, maximum = Number.MAX_SAFE_INTEGER): JsonSchema => ({
+  type: "integer",
+  minimum,
+  maximum,
+});
 const path: JsonSchema = { type: "string", minLength: 1, maxLength: PATH_MAX };
 const time = (description: string) =>
   withDescription(
     description,
-    object({ sec: withDescription("Unix time in seconds.", integer(0)), nsec: withDescription("Nanoseconds.", integer(0, 999_999_999)) }, [
-      "sec",
-      "nsec",
-    ]),
+    object(
+      {
+        sec: withDescription("Unix time in seconds.", integer(0)),
+        nsec: withDescription("Nanoseconds.", integer(0, 999_999_999)),
+      },
+      ["sec", "nsec"],
+    ),
   );
 
 const ATTRIBUTES = object({
@@ -73,7 +110,10 @@ const ATTRIBUTES = object({
 const MISTAKE = object(
   {
     filling: withDescription("What replaces the data.", choice("zero", "random")),
-    maxOccurrences: withDescription("The maximum number of ranges that are replaced in one operation.", integer(1, 1000)),
+    maxOccurrences: withDescription(
+      "The maximum number of ranges that are replaced in one operation.",
+      integer(1, 1000),
+    ),
     maxLength: withDescription("The maximum length of a range, in bytes.", integer(1, 65_536)),
   },
   ["filling", "maxOccurrences", "maxLength"],
@@ -99,23 +139,44 @@ export const IO_CHAOS: JsonSchema = withDescription(
         "`latency` delays operations, `fault` makes them fail, `attrOverride` changes the attributes of files, and `mistake` the data that is read or written. Flotilla adds `full`, a disk without free space, and `corrupt` and `truncate`, which damage existing files once.",
         choice("latency", "fault", "attrOverride", "mistake", "full", "corrupt", "truncate"),
       ),
-      volumePath: withDescription("The `mountPath` of the volume.", { ...path, pattern: "^/[^\\n]*$" }),
-      containerNames: withDescription("The containers to target. Defaults to the first one that mounts the volume.", {
-        ...texts,
-        minItems: 1,
+      volumePath: withDescription("The `mountPath` of the volume.", {
+        ...path,
+        pattern: "^/[^\\n]*$",
       }),
-      path: withDescription("The affected files, as a glob of paths in the container with `*`, `?` and `**`. Defaults to all.", path),
+      containerNames: withDescription(
+        "The containers to target. Defaults to the first one that mounts the volume.",
+        {
+          ...texts,
+          minItems: 1,
+        },
+      ),
+      path: withDescription(
+        "The affected files, as a glob of paths in the container with `*`, `?` and `**`. Defaults to all.",
+        path,
+      ),
       methods: withDescription("The affected operations. Defaults to all.", {
         ...list(choice(...inBothCases(METHODS))),
         maxItems: MAX_METHODS,
       }),
-      percent: withDescription("The percentage of matching operations that are affected, or of files for `corrupt` and `truncate`.", {
-        ...integer(1, 100),
-        default: 100,
+      percent: withDescription(
+        "The percentage of matching operations that are affected, or of files for `corrupt` and `truncate`.",
+        {
+          ...integer(1, 100),
+          default: 100,
+        },
+      ),
+      delay: withDescription("The delay of each operation, for `latency`.", {
+        ...duration,
+        maxLength: 64,
       }),
-      delay: withDescription("The delay of each operation, for `latency`.", { ...duration, maxLength: 64 }),
-      errno: withDescription("The error for `fault`, such as 5 (EIO), 28 (ENOSPC) or 30 (EROFS).", integer(1, MAX_ERRNO)),
-      attr: withDescription("The attributes for `attrOverride`.", { ...ATTRIBUTES, minProperties: 1 }),
+      errno: withDescription(
+        "The error for `fault`, such as 5 (EIO), 28 (ENOSPC) or 30 (EROFS).",
+        integer(1, MAX_ERRNO),
+      ),
+      attr: withDescription("The attributes for `attrOverride`.", {
+        ...ATTRIBUTES,
+        minProperties: 1,
+      }),
       mistake: withDescription("How `mistake` changes the data.", MISTAKE),
       bytes: withDescription(
         "How many bytes of each file `corrupt` changes, or `truncate` removes from its end. Defaults to 1.",
@@ -132,7 +193,11 @@ export const IO_CHAOS: JsonSchema = withDescription(
       limitMethods("attrOverride", ATTRIBUTE_METHODS),
       limitMethods("mistake", DATA_METHODS),
       requires("path", isAction("corrupt", "truncate"), "the files to damage"),
-      forbids("bytes", `!(${isAction("corrupt", "truncate")})`, "only applies to the actions corrupt and truncate"),
+      forbids(
+        "bytes",
+        `!(${isAction("corrupt", "truncate")})`,
+        "only applies to the actions corrupt and truncate",
+      ),
       {
         rule: `!(${isAction("corrupt", "truncate")}) || !has(self.containerNames) || size(self.containerNames) == 1`,
         message: "may only name one container, because the damage is in the volume itself",

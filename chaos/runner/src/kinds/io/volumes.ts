@@ -9,44 +9,89 @@ import { getMethods, type IoChaos } from "./schema.ts";
 const ANNOTATION = "flotilla.dev/disk-faults";
 
 const normalize = (path: string): string => posix.resolve("/", path.trim());
-const mountPathsOf = ({ volumeMounts = [] }: Container): string[] => volumeMounts.map(({ mountPath }) => normalize(mountPath));
+const mountPathsOf = ({ volumeMounts = [] }: Container): string[] =>
+  volumeMounts.map(({ mountPath }) => normalize(mountPath));
 
-/** Returns those of the fault's containers that mount its volume. Only containers that keep running count. */
+/**
+ * Returns those of the fault's containers that mount its volume. Only containers that keep running
+ * count.
+ */
 export function mountsAt({ volumePath, containerNames }: IoChaos, { spec }: Pod): Container[] {
-  const sidecars = spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always") ?? [];
-  const found = [...(spec?.containers ?? []), ...sidecars].filter((each) => mountPathsOf(each).includes(normalize(volumePath)));
-  return containerNames ? found.filter(({ name }) => containerNames.includes(name)) : found.slice(0, 1);
+  const sidecars =
+    spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always") ?? [];
+  const found = [...(spec?.containers ?? []), ...sidecars].filter((each) =>
+    mountPathsOf(each).includes(normalize(volumePath)),
+  );
+  return containerNames
+    ? found.filter(({ name }) => containerNames.includes(name))
+    : found.slice(0, 1);
 }
 
-/** @param kind undefined only prepares the volume @throws NoTargetError if the pod has no such volume, or it can't have this fault */
+/**
+ * @param kind undefined only prepares the volume
+ * @throws NoTargetError if the pod has no such volume, or it can't have this fault
+ */
 export function volumeFault(spec: IoChaos, pod: Pod, kind: VolumeFault["kind"]): Fault {
   const volumePath = normalize(spec.volumePath);
   requireContainers(pod, spec.containerNames ?? []);
   const containers = mountsAt(spec, pod);
   if (containers.length < new Set(spec.containerNames ?? [""]).size) {
-    const all = pod.spec?.containers.flatMap((each) => mountPathsOf(each).map((path) => `${path} in ${each.name}`)) ?? [];
+    const all =
+      pod.spec?.containers.flatMap((each) =>
+        mountPathsOf(each).map((path) => `${path} in ${each.name}`),
+      ) ?? [];
     const where = spec.containerNames ? ` in ${spec.containerNames.join(" and ")}` : "";
-    throw new NoTargetError(`${getPodId(pod)} mounts no volume at ${volumePath}${where}; it has ${all.join(", ") || "none"}`);
+    throw new NoTargetError(
+      `${getPodId(pod)} mounts no volume at ${volumePath}${where}; it has ${all.join(", ") || "none"}`,
+    );
   }
   for (const container of containers) {
-    const problem = kind?.$case === "damage" ? damageProblem(pod, container, volumePath) : faultFsProblem(spec, pod, container, volumePath);
+    const problem =
+      kind?.$case === "damage"
+        ? damageProblem(pod, container, volumePath)
+        : faultFsProblem(spec, pod, container, volumePath);
     if (problem) throw new NoTargetError(`${getPodId(pod)}: ${problem}`);
   }
   const { namespace = "", name = "" } = pod.metadata;
-  const value = { node: pod.spec?.nodeName ?? "", namespace, pod: name, containers: containers.map(({ name }) => name), volumePath, kind };
+  const value = {
+    node: pod.spec?.nodeName ?? "",
+    namespace,
+    pod: name,
+    containers: containers.map(({ name }) => name),
+    volumePath,
+    kind,
+  };
   return { kind: { $case: "volume", value } };
 }
 
-function damageProblem({ spec }: Pod, { volumeMounts = [] }: Container, volumePath: string): string | undefined {
+function damageProblem(
+  { spec }: Pod,
+  { volumeMounts = [] }: Container,
+  volumePath: string,
+): string | undefined {
   const mount = volumeMounts.find(({ mountPath }) => normalize(mountPath) === volumePath);
   const isHostPath = spec?.volumes?.some(({ name, hostPath }) => name === mount?.name && hostPath);
-  return isHostPath ? `${volumePath} is a hostPath volume, whose files may not be the pod's; use a claim or an emptyDir` : undefined;
+  return isHostPath
+    ? `${volumePath} is a hostPath volume, whose files may not be the pod's; use a claim or an emptyDir`
+    : undefined;
 }
 
-function faultFsProblem(spec: IoChaos, pod: Pod, container: Container, volumePath: string): string | undefined {
-  if (pod.spec?.hostUsers === false) return "pods with hostUsers: false can't have FUSE mounts; use the action corrupt or truncate";
-  const isAnnotated = pod.metadata.annotations?.[ANNOTATION]?.split(",").map(normalize).includes(volumePath);
-  if (!isAnnotated && (container.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") !== "Always") {
+function faultFsProblem(
+  spec: IoChaos,
+  pod: Pod,
+  container: Container,
+  volumePath: string,
+): string | undefined {
+  if (pod.spec?.hostUsers === false)
+    return "pods with hostUsers: false can't have FUSE mounts; use the action corrupt or truncate";
+  const isAnnotated = pod.metadata.annotations?.[ANNOTATION]
+    ?.split(",")
+    .map(normalize)
+    .includes(volumePath);
+  if (
+    !isAnnotated &&
+    (container.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") !== "Always"
+  ) {
     return `its container can't be restarted to prepare the volume; create it with the annotation ${ANNOTATION}: ${volumePath}`;
   }
   // The kernel detaches the mounts below a name whose lookup fails.

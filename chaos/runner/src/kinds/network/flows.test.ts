@@ -9,7 +9,12 @@ import { networkChaos } from "../network-chaos.ts";
 
 const pod = (name: string, nodeName: string, podIP: string, more: object = {}): Stored<Pod> =>
   asStored({
-    metadata: { name, namespace: more && "system" in more ? "kube-system" : "default", uid: `uid-${name}`, labels: { app: name } },
+    metadata: {
+      name,
+      namespace: more && "system" in more ? "kube-system" : "default",
+      uid: `uid-${name}`,
+      labels: { app: name },
+    },
     spec: { nodeName, containers: [], ...more },
     status: { phase: "Running", podIPs: [{ ip: podIP }] },
   } as unknown as Pod);
@@ -38,7 +43,12 @@ const CONTEXT: FaultContext = {
   ],
   nodes: [],
   services: [
-    { namespace: "default", name: "db", addresses: ["10.96.0.5"], endpoints: [{ address: "10.244.4.2", port: 5432 }] },
+    {
+      namespace: "default",
+      name: "db",
+      addresses: ["10.96.0.5"],
+      endpoints: [{ address: "10.244.4.2", port: 5432 }],
+    },
     {
       namespace: "shop",
       name: "shared",
@@ -55,8 +65,18 @@ const CONTEXT: FaultContext = {
       endpoints: [0, 1].map((i) => ({ address: `10.244.7.${i}`, port: 0, hostname: `set-${i}` })),
     },
   ],
-  nodeStatuses: ["cp1", "cp2"].map((name, i) => ({ name, role: "", address: `172.30.0.${11 + i}`, state: "running", runtime: "" })),
-  components: [component("etcd", "cp1"), component("kube-scheduler", "cp1"), component("etcd", "cp2")],
+  nodeStatuses: ["cp1", "cp2"].map((name, i) => ({
+    name,
+    role: "",
+    address: `172.30.0.${11 + i}`,
+    state: "running",
+    runtime: "",
+  })),
+  components: [
+    component("etcd", "cp1"),
+    component("kube-scheduler", "cp1"),
+    component("etcd", "cp2"),
+  ],
   kill: never,
   injectOnce: never,
   now: () => 0,
@@ -96,12 +116,20 @@ function flows(
   });
 }
 
-const delayed = (from: string, to: string, direction: "to" | "from" | "both") => flows(from, to, direction, undefined, "delay").sort();
+const delayed = (from: string, to: string, direction: "to" | "from" | "both") =>
+  flows(from, to, direction, undefined, "delay").sort();
 
 test("packets between two pods are delayed at the first one, even through a Service that only the other backs", () => {
-  assert.deepEqual(delayed("web", "db", "to"), ["uid-web: pod > 10.244.4.2:", "uid-web: pod > 10.96.0.5:"]);
-  assert.deepEqual(delayed("web", "db", "from"), ["uid-web: 10.244.4.2: > pod", "uid-web: 10.96.0.5: > pod"]);
-  // The database sees its client's address, also through the Service. A second rule at the client would delay its responses twice.
+  assert.deepEqual(delayed("web", "db", "to"), [
+    "uid-web: pod > 10.244.4.2:",
+    "uid-web: pod > 10.96.0.5:",
+  ]);
+  assert.deepEqual(delayed("web", "db", "from"), [
+    "uid-web: 10.244.4.2: > pod",
+    "uid-web: 10.96.0.5: > pod",
+  ]);
+  // The database sees its client's address, also through the Service. A second rule at the client
+  // would delay its responses twice.
   assert.deepEqual(delayed("db", "web", "to"), ["uid-db: pod > 10.244.3.2:"]);
 });
 
@@ -119,9 +147,20 @@ test("pods that are both source and target are delayed once each way", () => {
 });
 
 test("a partition also has rules at a target behind a Service, which may have other endpoints", () => {
-  assert.deepEqual(flows("web", "db", "to"), ["uid-web: pod > 10.244.4.2:", "uid-web: pod > 10.96.0.5:", "uid-db: 10.244.3.2: > pod"]);
-  assert.deepEqual(flows("web", "db", "from"), ["uid-web: 10.244.4.2: > pod", "uid-web: 10.96.0.5: > pod", "uid-db: pod > 10.244.3.2:"]);
-  assert.deepEqual(flows("db", "web", "to"), ["uid-db: pod > 10.244.3.2:", "uid-web: 10.96.0.5: > pod"]);
+  assert.deepEqual(flows("web", "db", "to"), [
+    "uid-web: pod > 10.244.4.2:",
+    "uid-web: pod > 10.96.0.5:",
+    "uid-db: 10.244.3.2: > pod",
+  ]);
+  assert.deepEqual(flows("web", "db", "from"), [
+    "uid-web: 10.244.4.2: > pod",
+    "uid-web: 10.96.0.5: > pod",
+    "uid-db: pod > 10.244.3.2:",
+  ]);
+  assert.deepEqual(flows("db", "web", "to"), [
+    "uid-db: pod > 10.244.3.2:",
+    "uid-web: 10.96.0.5: > pod",
+  ]);
 });
 
 test("externalTargets can name Services and the pods of headless ones", () => {
@@ -140,7 +179,10 @@ test("packets between a component and a pod are matched at the pod, whichever wa
 });
 
 test("packets between components are matched between their nodes", () => {
-  assert.deepEqual(flows("etcd-cp1", "etcd-cp2", "both"), ["cp1:2379,2380 > cp2:2379,2380", "cp2:2379,2380 > cp1:2379,2380"]);
+  assert.deepEqual(flows("etcd-cp1", "etcd-cp2", "both"), [
+    "cp1:2379,2380 > cp2:2379,2380",
+    "cp2:2379,2380 > cp1:2379,2380",
+  ]);
   assert.throws(() => flows("etcd-cp1", "kube-scheduler-cp1", "both"), NoTargetError);
 });
 

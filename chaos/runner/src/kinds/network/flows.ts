@@ -9,11 +9,16 @@ type PodPeer = Extract<Peer, { kind: "pod" }>;
 type ComponentPeer = Extract<Peer, { kind: "component" }>;
 
 /**
- * The flows between one source and its peers. A pod's packets are matched at its own network interface. Packets between two components are
- * matched on the link between their nodes, and never if they share a node.
+ * The flows between one source and its peers. A pod's packets are matched at its own network
+ * interface. Packets between two components are matched on the link between their nodes, and never
+ * if they share a node.
  * @param others undefined for all traffic
  */
-export function flowsBetween(source: Peer, others: readonly Peer[] | undefined, direction: Direction): Flows {
+export function flowsBetween(
+  source: Peer,
+  others: readonly Peer[] | undefined,
+  direction: Direction,
+): Flows {
   if (source.kind === "outside") return { flows: [], podFlows: [] };
   if (!others) {
     return source.kind === "pod"
@@ -33,30 +38,57 @@ export function flowsBetween(source: Peer, others: readonly Peer[] | undefined, 
     return { flows: [], podFlows: groups.flatMap((group) => podFlows(source, group, direction)) };
   }
   return {
-    flows: peers.flatMap((other) => (other.kind === "component" ? nodeFlows(source, other, direction) : [])),
+    flows: peers.flatMap((other) =>
+      other.kind === "component" ? nodeFlows(source, other, direction) : [],
+    ),
     // The component has no interface of its own, so use the pod's.
     podFlows: peers.flatMap((other) =>
-      other.kind === "pod" ? podFlows(other, { addresses: [...source.addresses], ports: [...portsOf(source)] }, reverse(direction)) : [],
+      other.kind === "pod"
+        ? podFlows(
+            other,
+            { addresses: [...source.addresses], ports: [...portsOf(source)] },
+            reverse(direction),
+          )
+        : [],
     ),
   };
 }
 
-/** An API server also opens connections to pods, to webhooks for example. These have no known port. */
+/**
+ * An API server also opens connections to pods, to webhooks for example. These have no known port.
+ */
 const portsOf = (peer: Peer): readonly number[] =>
-  peer.kind === "pod" || (peer.kind === "component" && peer.component.component === "kube-apiserver") ? [] : peer.ports;
+  peer.kind === "pod" ||
+  (peer.kind === "component" && peer.component.component === "kube-apiserver")
+    ? []
+    : peer.ports;
 
-export const reverse = (direction: Direction): Direction => ({ to: "from", from: "to", both: "both" })[direction] as Direction;
+export const reverse = (direction: Direction): Direction =>
+  ({ to: "from", from: "to", both: "both" })[direction] as Direction;
 
 /** The flows on a pod's interface to and from its peers. */
-export function podFlows({ podRef }: PodPeer, other: Pick<PodFlow, "addresses" | "ports">, direction: Direction): PodFlow[] {
-  return { to: [false], from: [true], both: [false, true] }[direction].map((incoming) => ({ pod: podRef, incoming, ...other }));
+export function podFlows(
+  { podRef }: PodPeer,
+  other: Pick<PodFlow, "addresses" | "ports">,
+  direction: Direction,
+): PodFlow[] {
+  return { to: [false], from: [true], both: [false, true] }[direction].map((incoming) => ({
+    pod: podRef,
+    incoming,
+    ...other,
+  }));
 }
 
-function nodeFlows(source: ComponentPeer, target: ComponentPeer | undefined, direction: Direction): Flow[] {
+function nodeFlows(
+  source: ComponentPeer,
+  target: ComponentPeer | undefined,
+  direction: Direction,
+): Flow[] {
   const from = source.component.node;
   const to = target?.component.node ?? "";
   if (from === to) return [];
-  // Without a target, the component's outgoing connections can't be distinguished from others on its node.
+  // Without a target, the component's outgoing connections can't be distinguished from others on
+  // its node.
   const [sourcePorts, other] = target ? [[...source.ports], [...target.ports]] : [[], []];
   const forward = { from, to, fromPorts: sourcePorts, toPorts: other };
   const backward = { from: to, to: from, fromPorts: other, toPorts: sourcePorts };

@@ -7,15 +7,34 @@ import { choice, duration, object, withDescription } from "../schema.ts";
 /** The packet impairments, in Chaos Mesh's format. Percentages are strings. */
 export interface PacketSpec {
   action: (typeof ACTIONS)[number];
-  delay?: { latency: string; jitter: string; correlation: string; reorder?: { reorder: string; correlation: string; gap: number } };
+  delay?: {
+    latency: string;
+    jitter: string;
+    correlation: string;
+    reorder?: { reorder: string; correlation: string; gap: number };
+  };
   loss?: { loss: string; correlation: string };
   duplicate?: { duplicate: string; correlation: string };
   corrupt?: { corrupt: string; correlation: string };
   rate?: { rate: string };
-  bandwidth?: { rate: string; limit?: number; buffer?: number; peakrate?: number; minburst?: number };
+  bandwidth?: {
+    rate: string;
+    limit?: number;
+    buffer?: number;
+    peakrate?: number;
+    minburst?: number;
+  };
 }
 
-export const ACTIONS = ["partition", "delay", "loss", "duplicate", "corrupt", "bandwidth", "netem"] as const;
+export const ACTIONS = [
+  "partition",
+  "delay",
+  "loss",
+  "duplicate",
+  "corrupt",
+  "bandwidth",
+  "netem",
+] as const;
 /** The fields that `netem` can combine. */
 const NETEM = ["delay", "loss", "duplicate", "corrupt", "rate"] as const;
 
@@ -31,23 +50,36 @@ const BYTES: Record<string, number> = {
   gbps: 1e9,
   tbps: 1e12,
 };
-const percent: JsonSchema = withDescription('The percentage of packets to affect, as a string such as "12.5".', {
-  type: "string",
-  pattern: "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$",
-});
-const correlation: JsonSchema = withDescription("How much the outcome for a packet depends on that for the previous one, in percent.", {
-  ...percent,
-  default: "0",
-});
+const percent: JsonSchema = withDescription(
+  'The percentage of packets to affect, as a string such as "12.5".',
+  {
+    type: "string",
+    pattern: "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$",
+  },
+);
+const correlation: JsonSchema = withDescription(
+  "How much the outcome for a packet depends on that for the previous one, in percent.",
+  {
+    ...percent,
+    default: "0",
+  },
+);
 /** Chaos Mesh ignores the case of units, so "1Mbps" is a megabyte per second, as for tc. */
-const anyCase = (unit: string): string => [...unit].map((letter) => `[${letter}${letter.toUpperCase()}]`).join("");
-const rate: JsonSchema = withDescription("The rate with a unit of tc, such as `10mbit` (bits per second) or `1mbps` (bytes per second).", {
-  type: "string",
-  pattern: `^[1-9][0-9]* ?(${Object.keys(BYTES).map(anyCase).join("|")})$`,
-});
+const anyCase = (unit: string): string =>
+  [...unit].map((letter) => `[${letter}${letter.toUpperCase()}]`).join("");
+const rate: JsonSchema = withDescription(
+  "The rate with a unit of tc, such as `10mbit` (bits per second) or `1mbps` (bytes per second).",
+  {
+    type: "string",
+    pattern: `^[1-9][0-9]* ?(${Object.keys(BYTES).map(anyCase).join("|")})$`,
+  },
+);
 const bytes: JsonSchema = { type: "integer", minimum: 1 };
 
-/** Delays have millisecond resolution, so a shorter one would have no effect. Zero means no delay, as in the first step of a series. */
+/**
+ * Delays have millisecond resolution, so a shorter one would have no effect. Zero means no delay,
+ * as in the first step of a series.
+ */
 export const LATENCY_RULE: Rule = {
   rule: "duration(self.latency) == duration('0s') || duration(self.latency) >= duration('1ms')",
   message: "must be zero or at least a millisecond",
@@ -69,7 +101,10 @@ export const PACKET_FIELDS: Record<string, JsonSchema> = {
     object(
       {
         latency: withDescription("The delay of each packet: zero, or at least 1 ms.", duration),
-        jitter: withDescription("The random variation of the delay.", { ...duration, default: "0ms" }),
+        jitter: withDescription("The random variation of the delay.", {
+          ...duration,
+          default: "0ms",
+        }),
         correlation,
         reorder: withDescription(
           "Reorders packets by sending some without delay.",
@@ -77,7 +112,11 @@ export const PACKET_FIELDS: Record<string, JsonSchema> = {
             {
               reorder: percent,
               correlation,
-              gap: withDescription("The reordering distance in packets, as in tc-netem.", { type: "integer", minimum: 0, default: 0 }),
+              gap: withDescription("The reordering distance in packets, as in tc-netem.", {
+                type: "integer",
+                minimum: 0,
+                default: 0,
+              }),
             },
             ["reorder"],
           ),
@@ -87,9 +126,18 @@ export const PACKET_FIELDS: Record<string, JsonSchema> = {
       [LATENCY_RULE],
     ),
   ),
-  loss: withDescription("Drops packets.", object({ loss: percent, correlation }, ["loss"], [percentRule("loss")])),
-  duplicate: withDescription("Duplicates packets.", object({ duplicate: percent, correlation }, ["duplicate"], [percentRule("duplicate")])),
-  corrupt: withDescription("Corrupts packets.", object({ corrupt: percent, correlation }, ["corrupt"], [percentRule("corrupt")])),
+  loss: withDescription(
+    "Drops packets.",
+    object({ loss: percent, correlation }, ["loss"], [percentRule("loss")]),
+  ),
+  duplicate: withDescription(
+    "Duplicates packets.",
+    object({ duplicate: percent, correlation }, ["duplicate"], [percentRule("duplicate")]),
+  ),
+  corrupt: withDescription(
+    "Corrupts packets.",
+    object({ corrupt: percent, correlation }, ["corrupt"], [percentRule("corrupt")]),
+  ),
   rate: withDescription("Limits the rate, for `netem`.", object({ rate }, ["rate"])),
   bandwidth: withDescription(
     "Limits the bandwidth with a token bucket.",
@@ -98,11 +146,22 @@ export const PACKET_FIELDS: Record<string, JsonSchema> = {
         rate,
         limit: withDescription("The number of bytes that can wait in the queue.", bytes),
         buffer: withDescription("The size of the bucket, in bytes.", bytes),
-        peakrate: withDescription("The maximum rate of a burst, in bytes per second. Requires `minburst`.", bytes),
-        minburst: withDescription("The size of the peak rate bucket, in bytes. Requires `peakrate`.", bytes),
+        peakrate: withDescription(
+          "The maximum rate of a burst, in bytes per second. Requires `minburst`.",
+          bytes,
+        ),
+        minburst: withDescription(
+          "The size of the peak rate bucket, in bytes. Requires `peakrate`.",
+          bytes,
+        ),
       },
       ["rate"],
-      [{ rule: "has(self.peakrate) == has(self.minburst)", message: "peakrate and minburst only work together" }],
+      [
+        {
+          rule: "has(self.peakrate) == has(self.minburst)",
+          message: "peakrate and minburst only work together",
+        },
+      ],
     ),
   ),
 };
@@ -117,7 +176,9 @@ export const PACKET_RULES: Rule[] = [
     message: `${NETEM.join(" or ")}, for the action netem`,
     reason: "FieldValueRequired",
   },
-  ...NETEM.map((field) => forbids(field, `!(self.action in ['${field}', 'netem'])`, "does not apply to this action")),
+  ...NETEM.map((field) =>
+    forbids(field, `!(self.action in ['${field}', 'netem'])`, "does not apply to this action"),
+  ),
   forbids("bandwidth", "self.action != 'bandwidth'", "does not apply to this action"),
 ];
 
@@ -154,7 +215,8 @@ export function toPacketFault(spec: PacketSpec): Omit<NetworkFault, "flows" | "p
     delayMs: delay ? millis(delay.latency) : 0,
     jitterMs: delay ? millis(delay.jitter) : 0,
     rateBytes: limit ? bytesPerSecond(limit.rate) : 0,
-    // Undefined if unused, because a fault that only loses packets is then left to the kernel, without the fault agent.
+    // Undefined if unused, because a fault that only loses packets is then left to the kernel,
+    // without the fault agent.
     packets: Object.values(packets).some((value) => value > 0) ? packets : undefined,
   };
 }

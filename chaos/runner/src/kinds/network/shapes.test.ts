@@ -30,7 +30,8 @@ test("in a ring of any size, each member reaches a different majority, but not e
   for (let count = 4; count <= 9; count++) {
     const views = reachable("ring", count);
     assert.equal(new Set(views).size, count);
-    for (const view of views) assert.ok(view.length > count / 2 && view.length < count, `${view} of ${count}`);
+    for (const view of views)
+      assert.ok(view.length > count / 2 && view.length < count, `${view} of ${count}`);
   }
 });
 
@@ -39,6 +40,9 @@ test("an even number of members still has a majority", () => {
 });
 
 test("a shape that would cut nothing is rejected", () => {
-  assert.throws(() => reachable("ring", 3), /the shape ring needs at least 4 targets, but has \{a, b, c\}/);
+  assert.throws(
+    () => reachable("ring", 3),
+    /the shape ring needs at least 4 targets, but has \{a, b, c\}/,
+  );
   assert.throws(() => reachable("bridge", 2), /at least 3/);
 });

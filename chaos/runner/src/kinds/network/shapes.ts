@@ -1,4 +1,7 @@
-/** The partitions of Jepsen's nemeses (jepsen.nemesis: partition-random-node, partition-random-halves, majorities-ring and bridge). */
+/**
+ * The partitions of Jepsen's nemeses (jepsen.nemesis: partition-random-node,
+ * partition-random-halves, majorities-ring and bridge).
+ */
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { type FaultContext, NoTargetError } from "../fault-kind.ts";
 import { roleName } from "../roles.ts";
@@ -36,7 +39,10 @@ const twoSides = (membersMin: number, minority: Definition["minority"]): Definit
   },
 });
 
-/** How many members each one reaches in either direction of a ring: as few as make a majority together with itself. */
+/**
+ * How many members each one reaches in either direction of a ring: as few as make a majority
+ * together with itself.
+ */
 const reach = (count: number): number => Math.ceil(Math.floor(count / 2) / 2);
 
 /**
@@ -70,11 +76,17 @@ export const SHAPE_FIELDS: Record<string, JsonSchema> = {
     "Partitions the targets from each other, in both directions. `isolate-one` cuts one off, `majority-minority` makes two sides, `bridge` makes two sides that both reach one target, and in a `ring` each target reaches another majority. The seed assigns the positions.",
     choice(...Object.keys(SHAPES)),
   ),
-  around: roleName("With `shape`: a role whose holder is the isolated target, is in the minority, or is the bridge."),
+  around: roleName(
+    "With `shape`: a role whose holder is the isolated target, is in the minority, or is the bridge.",
+  ),
 };
 
 export const SHAPE_RULES: Rule[] = [
-  forbids("around", "!has(self.shape) || self.shape == 'ring'", "needs the shape isolate-one, majority-minority or bridge"),
+  forbids(
+    "around",
+    "!has(self.shape) || self.shape == 'ring'",
+    "needs the shape isolate-one, majority-minority or bridge",
+  ),
 ];
 
 export interface Partition<T> {
@@ -86,31 +98,58 @@ export interface Partition<T> {
   text: string;
 }
 
-/** Arranges members in a shape. Their order decides their positions. @throws NoTargetError if there are too few */
-export function partition<T>(shape: Shape, members: readonly T[], nameOf: (member: T) => string): Partition<T> {
+/**
+ * Arranges members in a shape. Their order decides their positions.
+ * @throws NoTargetError if there are too few
+ */
+export function partition<T>(
+  shape: Shape,
+  members: readonly T[],
+  nameOf: (member: T) => string,
+): Partition<T> {
   const { membersMin, minority, isCut, describe } = SHAPES[shape];
   const names = members.map(nameOf);
   const count = members.length;
-  if (count < membersMin) throw new NoTargetError(`the shape ${shape} needs at least ${membersMin} targets, but has ${group(names)}`);
+  if (count < membersMin)
+    throw new NoTargetError(
+      `the shape ${shape} needs at least ${membersMin} targets, but has ${group(names)}`,
+    );
   return {
     members: members.map((member, a) => ({
       member,
-      unreachable: members.filter((_, b) => a !== b && isCut(Math.min(a, b), Math.max(a, b), count)),
+      unreachable: members.filter(
+        (_, b) => a !== b && isCut(Math.min(a, b), Math.max(a, b), count),
+      ),
     })),
     minority: members.slice(0, minority(count)),
     text: describe(names),
   };
 }
 
-/** Moves the first member that holds the role to the front. @throws NoTargetError if none does */
-export function holderFirst<T>(members: readonly T[], role: string, isHolder: (member: T) => boolean): T[] {
+/**
+ * Moves the first member that holds the role to the front.
+ * @throws NoTargetError if none does
+ */
+export function holderFirst<T>(
+  members: readonly T[],
+  role: string,
+  isHolder: (member: T) => boolean,
+): T[] {
   const holder = members.find(isHolder);
-  if (holder === undefined) throw new NoTargetError(`the holder of the role ${role} is not among the targets`);
+  if (holder === undefined)
+    throw new NoTargetError(`the holder of the role ${role} is not among the targets`);
   return [holder, ...members.filter((member) => member !== holder)];
 }
 
-/** Restores the order that targets had when they were chosen, so that a resumed fault has the same shape. */
-export function inChosenOrder<T>(members: readonly T[], idOf: (member: T) => string, { chosen = [] }: FaultContext): T[] {
+/**
+ * Restores the order that targets had when they were chosen, so that a resumed fault has the same
+ * shape.
+ */
+export function inChosenOrder<T>(
+  members: readonly T[],
+  idOf: (member: T) => string,
+  { chosen = [] }: FaultContext,
+): T[] {
   const position = (member: T) => chosen.findIndex(({ id }) => id === idOf(member));
   return members.toSorted((a, b) => position(a) - position(b));
 }

@@ -13,10 +13,16 @@ import { ScheduleController } from "./controller.ts";
 const NAMESPACE = "default";
 const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 
-/** The fake API server takes the status of custom resources only as a subresource. Those of Schedules and faults have none. */
+/**
+ * The fake API server takes the status of custom resources only as a subresource. Those of
+ * Schedules and faults have none.
+ */
 class Api extends FakeApiClient {
   override patch: FakeApiClient["patch"] = (type, name, patch, options) =>
-    super.patch(type, name, patch, { ...options, ...("status" in (patch.body as object) ? { subresource: "status" } : {}) });
+    super.patch(type, name, patch, {
+      ...options,
+      ...("status" in (patch.body as object) ? { subresource: "status" } : {}),
+    });
 }
 
 /** A Schedule that is created at midnight. Its faults last ten seconds. */
@@ -27,7 +33,13 @@ async function setUp(spec: object) {
   const metadata = { name: "often", namespace: NAMESPACE };
   await api.create(Schedules, {
     metadata,
-    spec: { type: "PodChaos", concurrencyPolicy: "Forbid", historyLimit: 100, podChaos, ...spec } as never,
+    spec: {
+      type: "PodChaos",
+      concurrencyPolicy: "Forbid",
+      historyLimit: 100,
+      podChaos,
+      ...spec,
+    } as never,
   });
   const abortController = new AbortController();
   const started: string[] = [];
@@ -42,9 +54,19 @@ async function setUp(spec: object) {
     started,
     /** Starts the controller, as after downtime. */
     run() {
-      const deps = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: {} as RequestDeps };
+      const deps = {
+        clock,
+        random: seededRandom(1),
+        log: silentLogger,
+        api,
+        control: {} as Control,
+        requests: {} as RequestDeps,
+      };
       const informers = createInformerFactory({ client: api, ...deps });
-      const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
+      const events = createEventRecorder(
+        { client: api, clock, log: silentLogger },
+        { component: "test" },
+      );
       new ScheduleController({ ...deps, informers, events }).start(abortController.signal);
       informers.start(abortController.signal);
     },
@@ -61,7 +83,12 @@ async function setUp(spec: object) {
             experiment: { desiredPhase: "Stop", containerRecords: [] },
             conditions: [{ type: "AllRecovered", status: "True" }],
           };
-          await api.patch(PodChaos, fault.metadata.name!, { type: "merge", body: { status } }, { namespace: NAMESPACE });
+          await api.patch(
+            PodChaos,
+            fault.metadata.name!,
+            { type: "merge", body: { status } },
+            { namespace: NAMESPACE },
+          );
         }
       }
     },
@@ -71,7 +98,10 @@ async function setUp(spec: object) {
 }
 
 test("a run that misses startingDeadlineSeconds is skipped with an event, and the next one is on time", async () => {
-  const { run, advance, started, events, end } = await setUp({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
+  const { run, advance, started, events, end } = await setUp({
+    schedule: "0 * * * *",
+    startingDeadlineSeconds: 120,
+  });
   await advance(65);
   run();
   await advance(1);
@@ -85,7 +115,10 @@ test("a run that misses startingDeadlineSeconds is skipped with an event, and th
 });
 
 test("a run within its starting deadline starts immediately", async () => {
-  const { run, advance, started, events, end } = await setUp({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
+  const { run, advance, started, events, end } = await setUp({
+    schedule: "0 * * * *",
+    startingDeadlineSeconds: 120,
+  });
   await advance(61);
   run();
   await advance(1);
@@ -95,7 +128,10 @@ test("a run within its starting deadline starts immediately", async () => {
 });
 
 test("runs at a fixed interval are on time, despite other updates to the Schedule", async () => {
-  const { run, advance, started, events, end } = await setUp({ schedule: "@every 5m", startingDeadlineSeconds: 10 });
+  const { run, advance, started, events, end } = await setUp({
+    schedule: "@every 5m",
+    startingDeadlineSeconds: 10,
+  });
   run();
   await advance(21);
   assert.deepEqual(started, ["00:05:00", "00:10:00", "00:15:00", "00:20:00"]);
@@ -108,16 +144,26 @@ test("runs at a fixed interval are on time, despite other updates to the Schedul
 
 test("a run that waits for the previous fault is skipped after its starting deadline", async () => {
   const podChaos = { action: "pod-failure", mode: "one", selector: {}, duration: "90s" };
-  const { run, advance, started, events, end } = await setUp({ schedule: "* * * * *", startingDeadlineSeconds: 10, podChaos });
+  const { run, advance, started, events, end } = await setUp({
+    schedule: "* * * * *",
+    startingDeadlineSeconds: 10,
+    podChaos,
+  });
   run();
   await advance(5);
   assert.deepEqual(started, ["00:01:00", "00:03:00", "00:05:00"]);
-  assert.match(events().join(), /Forbid: often-\w+ is still running.*MissSchedule: the start of 2026-01-01T00:02:00Z is skipped/);
+  assert.match(
+    events().join(),
+    /Forbid: often-\w+ is still running.*MissSchedule: the start of 2026-01-01T00:02:00Z is skipped/,
+  );
   end();
 });
 
 test("runs past their starting deadline don't trigger the clock skew warning", async () => {
-  const { run, advance, events, end } = await setUp({ schedule: "* * * * *", startingDeadlineSeconds: 90 });
+  const { run, advance, events, end } = await setUp({
+    schedule: "* * * * *",
+    startingDeadlineSeconds: 90,
+  });
   await advance(200);
   run();
   await advance(1);

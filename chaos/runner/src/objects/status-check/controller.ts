@@ -1,7 +1,13 @@
 import { isNotFound, type Stored } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { MutationCache, Reconciler, type Result, selfKey } from "@flotilla/controller";
-import { advance, durationEndMs, initialStatus, nextCheckMs, type StatusCheckStatus } from "../../flow/status-check.ts";
+import {
+  advance,
+  durationEndMs,
+  initialStatus,
+  nextCheckMs,
+  type StatusCheckStatus,
+} from "../../flow/status-check.ts";
 import { checkHttp } from "../../watch/check-http.ts";
 import type { ControllerDeps } from "../deps.ts";
 import { type StatusCheckObject, StatusChecks } from "../types.ts";
@@ -12,12 +18,17 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
   const checks = informers.informer(StatusChecks);
   const mutationCache = new MutationCache(checks);
 
-  const write = async (check: Stored<StatusCheckObject>, status: StatusCheckStatus): Promise<void> => {
+  const write = async (
+    check: Stored<StatusCheckObject>,
+    status: StatusCheckStatus,
+  ): Promise<void> => {
     const { name, namespace } = check.metadata;
     const options = { namespace, subresource: "status" };
-    const written = await api.patch(StatusChecks, name, { type: "merge", body: { status } }, options).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    const written = await api
+      .patch(StatusChecks, name, { type: "merge", body: { status } }, options)
+      .catch((error) => {
+        if (!isNotFound(error)) throw error;
+      });
     if (written) mutationCache.mutation(written);
   };
 
@@ -30,7 +41,12 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
     const nowMs = clock.now();
     if (nowMs < Math.min(dueMs, endMs)) return { requeueAfterMs: Math.min(dueMs, endMs) - nowMs };
     const result = nowMs < endMs ? await checkHttp(spec, clock, requests) : undefined;
-    const next = advance(spec, status, result && { outcome: result.outcome, startedMs: nowMs }, clock.now());
+    const next = advance(
+      spec,
+      status,
+      result && { outcome: result.outcome, startedMs: nowMs },
+      clock.now(),
+    );
     if (result?.why) events.event(check, "Warning", "StatusCheckExecutionFailed", result.why);
     const completed = next.conditions.find(({ type }) => type === "Completed");
     if (completed?.status === "True") {
@@ -38,7 +54,9 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
     }
     await write(check, next);
     const nextMs = nextCheckMs(spec, next);
-    return nextMs === undefined ? undefined : { requeueAfterMs: Math.min(nextMs, endMs) - clock.now() };
+    return nextMs === undefined
+      ? undefined
+      : { requeueAfterMs: Math.min(nextMs, endMs) - clock.now() };
   };
 
   const reconciler = new Reconciler(deps, {

@@ -17,13 +17,26 @@ const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 async function setUp(templates: Template[], requests: Partial<RequestDeps> = {}) {
   const clock = new FakeClock(Date.UTC(2026, 0, 1));
   const api = new FakeApiClient(clock);
-  const deps = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: requests as RequestDeps };
+  const deps = {
+    clock,
+    random: seededRandom(1),
+    log: silentLogger,
+    api,
+    control: {} as Control,
+    requests: requests as RequestDeps,
+  };
   const informers = createInformerFactory({ client: api, ...deps });
-  const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
+  const events = createEventRecorder(
+    { client: api, clock, log: silentLogger },
+    { component: "test" },
+  );
   const abortController = new AbortController();
   new WorkflowController({ ...deps, informers, events }).start(abortController.signal);
   informers.start(abortController.signal);
-  await api.create(Workflows, { metadata: { name: "w", namespace: NAMESPACE }, spec: { entry: templates[0]!.name, templates } });
+  await api.create(Workflows, {
+    metadata: { name: "w", namespace: NAMESPACE },
+    spec: { entry: templates[0]!.name, templates },
+  });
   const advance = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) await clock.advanceAsync(1000);
   };
@@ -37,7 +50,9 @@ async function setUp(templates: Template[], requests: Partial<RequestDeps> = {})
       api
         .all(WorkflowNodes)
         .find(({ spec }) => spec.templateName === template)!
-        .status!.conditions!.map(({ type, status, reason }) => `${type} ${status} ${reason}`.trim()),
+        .status!.conditions!.map(({ type, status, reason }) =>
+          `${type} ${status} ${reason}`.trim(),
+        ),
     workflow: async () => (await api.get(Workflows, "w", { namespace: NAMESPACE })).status!,
     end: () => abortController.abort(),
   };
@@ -61,7 +76,10 @@ test("a Workflow creates the faults of its steps one after another, and deletes 
   assert.deepEqual(conditions("all"), ["Accomplished False"]);
   await advance(10);
   assert.deepEqual(faults(), ["b"]);
-  assert.deepEqual(conditions("a"), ["ChaosInjected False", "DeadlineExceed True NodeDeadlineExceed"]);
+  assert.deepEqual(conditions("a"), [
+    "ChaosInjected False",
+    "DeadlineExceed True NodeDeadlineExceed",
+  ]);
   await advance(11);
   assert.deepEqual([faults(), conditions("all")], [[], ["Accomplished True"]]);
   const { startTime, endTime, conditions: all } = await workflow();
@@ -78,14 +96,25 @@ test("a Workflow creates the faults of its steps one after another, and deletes 
 });
 
 test("a node reports whether its fault took effect, even after it has ended", async () => {
-  const { api, advance, conditions, end } = await setUp([{ name: "all", templateType: "Serial", children: ["a"] }, fault("a", "5s")]);
+  const { api, advance, conditions, end } = await setUp([
+    { name: "all", templateType: "Serial", children: ["a"] },
+    fault("a", "5s"),
+  ]);
   const [{ metadata }] = api.all(PodChaos) as [ChaosObject];
   const body = { status: { conditions: [{ type: "AllInjected", status: "True" }] } };
-  await api.patch(PodChaos, metadata.name!, { type: "merge", body }, { namespace: NAMESPACE, subresource: "status" });
+  await api.patch(
+    PodChaos,
+    metadata.name!,
+    { type: "merge", body },
+    { namespace: NAMESPACE, subresource: "status" },
+  );
   await advance(1);
   assert.deepEqual(conditions("a"), ["ChaosInjected True ChaosCRCreated"]);
   await advance(6);
-  assert.deepEqual(conditions("a"), ["ChaosInjected True ChaosCRCreated", "DeadlineExceed True NodeDeadlineExceed"]);
+  assert.deepEqual(conditions("a"), [
+    "ChaosInjected True ChaosCRCreated",
+    "DeadlineExceed True NodeDeadlineExceed",
+  ]);
   end();
 });
 
@@ -105,7 +134,13 @@ test("the abort annotation aborts a Workflow", async () => {
 
 test("a status check that fails aborts its Workflow if the template requests it", async () => {
   const http = { url: "http://web", method: "GET", criteria: { statusCode: "200" } } as const;
-  const thresholds = { timeoutSeconds: 1, intervalSeconds: 1, failureThreshold: 1, successThreshold: 1, recordsHistoryLimit: 1 };
+  const thresholds = {
+    timeoutSeconds: 1,
+    intervalSeconds: 1,
+    failureThreshold: 1,
+    successThreshold: 1,
+    recordsHistoryLimit: 1,
+  };
   const statusCheck = { mode: "Synchronous", type: "HTTP", http, ...thresholds } as const;
   const { api, faults, advance, conditions, end } = await setUp([
     { name: "all", templateType: "Parallel", children: ["a", "check"] },
@@ -114,10 +149,18 @@ test("a status check that fails aborts its Workflow if the template requests it"
   ]);
   const [check] = api.all(StatusChecks);
   const body = { status: { conditions: [{ type: "Completed", status: "True" }] } };
-  await api.patch(StatusChecks, check!.metadata.name!, { type: "merge", body }, { namespace: NAMESPACE, subresource: "status" });
+  await api.patch(
+    StatusChecks,
+    check!.metadata.name!,
+    { type: "merge", body },
+    { namespace: NAMESPACE, subresource: "status" },
+  );
   await advance(2);
   assert.deepEqual(faults(), []);
-  assert.deepEqual(conditions("check"), ["Accomplished True StatusCheckCompleted", "Aborted True StatusCheckNotExceedSuccessThreshold"]);
+  assert.deepEqual(conditions("check"), [
+    "Accomplished True StatusCheckCompleted",
+    "Aborted True StatusCheckNotExceedSuccessThreshold",
+  ]);
   assert.equal(api.all(Workflows)[0]!.metadata.annotations?.[ABORT], "true");
   end();
 });
@@ -130,14 +173,24 @@ const task: Template = {
 };
 
 const endTask = (api: FakeApiClient, status: object) =>
-  api.patch(Pods, api.all(Pods)[0]!.metadata.name!, { type: "merge", body: { status } }, { namespace: NAMESPACE, subresource: "status" });
+  api.patch(
+    Pods,
+    api.all(Pods)[0]!.metadata.name!,
+    { type: "merge", body: { status } },
+    { namespace: NAMESPACE, subresource: "status" },
+  );
 
 test("a fault ends at its deadline although it keeps the log of a task from being read", async () => {
   let isReachable = false;
   const readLog = async () => (isReachable ? "" : assert.fail("the node is unreachable"));
   const all = { name: "all", templateType: "Parallel", children: ["a", "check"] };
-  const { api, faults, advance, end } = await setUp([all, fault("a", "5s"), task, fault("b", "1h")], { readLog });
-  await endTask(api, { containerStatuses: [{ name: "check", state: { terminated: { exitCode: 1 } } }] });
+  const { api, faults, advance, end } = await setUp(
+    [all, fault("a", "5s"), task, fault("b", "1h")],
+    { readLog },
+  );
+  await endTask(api, {
+    containerStatuses: [{ name: "check", state: { terminated: { exitCode: 1 } } }],
+  });
   await advance(8);
   assert.deepEqual(faults(), []);
   isReachable = true;

@@ -11,7 +11,14 @@ import {
 } from "@flotilla/api";
 import { assert, errorMessage, rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
-import { controllerRef, MutationCache, Reconciler, type Result, selfKey, semanticEqual } from "@flotilla/controller";
+import {
+  controllerRef,
+  MutationCache,
+  Reconciler,
+  type Result,
+  selfKey,
+  semanticEqual,
+} from "@flotilla/controller";
 import type { TaskResult } from "../../flow/branches.ts";
 import { planWorkflow, type Step, type WorkflowPlan } from "../../flow/plan.ts";
 import { taskPodSpec } from "../../flow/task-pod.ts";
@@ -41,9 +48,16 @@ const LOG_RETRY_MS = 2000;
 /** What branches see of a task whose container never ran. */
 const NO_EXIT_CODE = -1;
 
-const KINDS: readonly ResourceType[] = [...CHAOS_TYPES.values(), Schedules, StatusChecks] as ResourceType[];
+const KINDS: readonly ResourceType[] = [
+  ...CHAOS_TYPES.values(),
+  Schedules,
+  StatusChecks,
+] as ResourceType[];
 
-/** Applies the plans of `planWorkflow`. It stores steps as WorkflowNodes, and creates objects for their work. */
+/**
+ * Applies the plans of `planWorkflow`. It stores steps as WorkflowNodes, and creates objects for
+ * their work.
+ */
 export class WorkflowController {
   private readonly deps: ControllerDeps;
   private readonly ownNodes: MutationCache<WorkflowNodeObject>;
@@ -58,7 +72,9 @@ export class WorkflowController {
   start(signal: AbortSignal): Reconciler {
     const { informers } = this.deps;
     const workflows = informers.informer(Workflows);
-    const states = [...KINDS, WorkflowNodes as ResourceType].map((type) => informers.informer(type));
+    const states = [...KINDS, WorkflowNodes as ResourceType].map((type) =>
+      informers.informer(type),
+    );
     const pods = this.pods();
     const reconciler = new Reconciler(this.deps, {
       name: Workflows.resource,
@@ -67,13 +83,17 @@ export class WorkflowController {
       reconcile: async (key) => {
         const { name, namespace } = splitKey(key);
         const workflow = workflows.lister.get(name, namespace);
-        return workflow && !workflow.metadata.deletionTimestamp ? this.reconcile(workflow) : undefined;
+        return workflow && !workflow.metadata.deletionTimestamp
+          ? this.reconcile(workflow)
+          : undefined;
       },
     });
     const byLabel = ({ metadata: { labels, namespace } }: Pick<KubeObject, "metadata">) =>
       labels?.[WORKFLOW_LABEL] ? objectKey({ name: labels[WORKFLOW_LABEL], namespace }) : undefined;
     reconciler.watch(workflows, selfKey);
-    informers.informer(WorkflowNodes).subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name) });
+    informers
+      .informer(WorkflowNodes)
+      .subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name) });
     for (const state of states) reconciler.watch(state, byLabel);
     reconciler.watch(pods, byLabel);
     reconciler.start(signal);
@@ -89,20 +109,38 @@ export class WorkflowController {
     const errors = new FieldErrors();
     validateWorkflow(workflow.spec, "spec", errors, { faultsNeedEnd: false });
     if (!errors.empty) {
-      events.event(workflow, "Warning", "InvalidWorkflow", errors.list.map(({ field, message }) => `${field}: ${message}`).join(", "));
+      events.event(
+        workflow,
+        "Warning",
+        "InvalidWorkflow",
+        errors.list.map(({ field, message }) => `${field}: ${message}`).join(", "),
+      );
       return undefined;
     }
     const { name, namespace } = workflow.metadata;
     const selector = { matchLabels: { [WORKFLOW_LABEL]: name } };
-    const list = <T>(type: ResourceType<T>) => informers.informer(type).lister.list({ namespace, selector });
+    const list = <T>(type: ResourceType<T>) =>
+      informers.informer(type).lister.list({ namespace, selector });
     const pods = this.pods().lister.list({ namespace, selector });
-    const created = new Map([...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels?.[CONTROLLED_BY], object as Stored]));
+    const created = new Map(
+      [...KINDS.flatMap(list), ...pods].map((object) => [
+        object.metadata.labels?.[CONTROLLED_BY],
+        object as Stored,
+      ]),
+    );
     const hasAllResults = await this.readResults(pods);
     const states = new Map(
       list(WorkflowNodes).map((listed): [string, NodeState] => {
         const node = this.ownNodes.latest(listed);
         const nodeName = node.metadata.name;
-        return [nodeName, { node, created: created.get(nodeName), branches: getBranches(node, this.results.get(nodeName)) }];
+        return [
+          nodeName,
+          {
+            node,
+            created: created.get(nodeName),
+            branches: getBranches(node, this.results.get(nodeName)),
+          },
+        ];
       }),
     );
     const plan = planWorkflow({
@@ -117,20 +155,41 @@ export class WorkflowController {
     if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
     const status = statusOf(workflow, plan, states.get(plan.entry.name)?.node, clock.now());
     if (!semanticEqual(status, workflow.status ?? {})) {
-      await api.patch(Workflows, name, { type: "merge", body: { status } }, { namespace, subresource: "status" }).catch(ignoreMissing);
+      await api
+        .patch(
+          Workflows,
+          name,
+          { type: "merge", body: { status } },
+          { namespace, subresource: "status" },
+        )
+        .catch(ignoreMissing);
     }
-    const waitsMs = [plan.nextMs === undefined ? [] : plan.nextMs - clock.now(), hasAllResults ? [] : LOG_RETRY_MS].flat();
+    const waitsMs = [
+      plan.nextMs === undefined ? [] : plan.nextMs - clock.now(),
+      hasAllResults ? [] : LOG_RETRY_MS,
+    ].flat();
     return waitsMs.length > 0 ? { requeueAfterMs: Math.min(...waitsMs) } : undefined;
   }
 
-  /** An aborted Workflow is also Accomplished. As in Chaos Mesh, the annotation shows that a status check has aborted it. */
-  private async markAborted({ metadata: { name, namespace, annotations } }: Stored<WorkflowObject>): Promise<void> {
+  /**
+   * An aborted Workflow is also Accomplished. As in Chaos Mesh, the annotation shows that a status
+   * check has aborted it.
+   */
+  private async markAborted({
+    metadata: { name, namespace, annotations },
+  }: Stored<WorkflowObject>): Promise<void> {
     if (annotations?.[ABORT] === "true") return;
     const body = { metadata: { annotations: { [ABORT]: "true" } } };
-    await this.deps.api.patch(Workflows, name, { type: "merge", body }, { namespace }).catch(ignoreMissing);
+    await this.deps.api
+      .patch(Workflows, name, { type: "merge", body }, { namespace })
+      .catch(ignoreMissing);
   }
 
-  private async applyPlan(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, states: ReadonlyMap<string, NodeState>): Promise<void> {
+  private async applyPlan(
+    workflow: Stored<WorkflowObject>,
+    plan: WorkflowPlan,
+    states: ReadonlyMap<string, NodeState>,
+  ): Promise<void> {
     const { api, clock } = this.deps;
     const stateOf = ({ name }: Step) => states.get(name)!;
     for (const planned of plan.steps) {
@@ -141,8 +200,15 @@ export class WorkflowController {
     }
     for (const slot of plan.begin) {
       const parent = slot.parent && stateOf(slot.parent).node;
-      const owner = parent ? controllerRef(WorkflowNodes, parent) : controllerRef(Workflows, workflow);
-      const metadata = this.metadataOf(workflow, slot.name, owner, parent?.metadata.name ?? workflow.metadata.name);
+      const owner = parent
+        ? controllerRef(WorkflowNodes, parent)
+        : controllerRef(Workflows, workflow);
+      const metadata = this.metadataOf(
+        workflow,
+        slot.name,
+        owner,
+        parent?.metadata.name ?? workflow.metadata.name,
+      );
       const spec = nodeSpec(workflow.spec, workflow.metadata.name, slot, clock.now());
       await api.create(WorkflowNodes, { metadata, spec }).catch(ignoreExisting);
     }
@@ -152,44 +218,75 @@ export class WorkflowController {
       if (!created) continue;
       const { kind, metadata } = created;
       const type = KINDS.find((each) => each.kind === (kind ?? node.status?.chaosResource?.kind))!;
-      if (!metadata.deletionTimestamp) await api.delete(type, metadata.name, { namespace: metadata.namespace }).catch(ignoreMissing);
+      if (!metadata.deletionTimestamp)
+        await api
+          .delete(type, metadata.name, { namespace: metadata.namespace })
+          .catch(ignoreMissing);
     }
   }
 
-  /** Creates the fault, schedule, status check or pod of a node. It has the name of the node, so that there is only one. */
-  private async createWork(workflow: Stored<WorkflowObject>, node: Stored<WorkflowNodeObject>): Promise<void> {
+  /**
+   * Creates the fault, schedule, status check or pod of a node. It has the name of the node, so
+   * that there is only one.
+   */
+  private async createWork(
+    workflow: Stored<WorkflowObject>,
+    node: Stored<WorkflowNodeObject>,
+  ): Promise<void> {
     const { api, events } = this.deps;
     const { name } = node.metadata;
     const { type, task, statusCheck, schedule } = node.spec;
     const metadata = this.metadataOf(workflow, name, controllerRef(WorkflowNodes, node), name);
     if (type === "Task") {
       assert(task, "a validated step of type Task has a task");
-      const pod = { metadata: { ...metadata, labels: { ...task.labels, ...metadata.labels } }, spec: taskPodSpec(task) } as Pod;
+      const pod = {
+        metadata: { ...metadata, labels: { ...task.labels, ...metadata.labels } },
+        spec: taskPodSpec(task),
+      } as Pod;
       await api.create(Pods, pod).catch(ignoreExisting);
       return;
     }
     const resource = KINDS.find(({ kind }) => kind === type)!;
     const spec = statusCheck ?? schedule ?? node.spec[faultKind(type).field];
     await api.create(resource, { metadata, spec } as KubeObject).catch(ignoreExisting);
-    events.event(node, "Normal", "ChaosCustomResourceCreated", `Create CustomResource ${resource.kind} ${name}`);
-    await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: getApiVersion(resource), kind: resource.kind, name } });
+    events.event(
+      node,
+      "Normal",
+      "ChaosCustomResourceCreated",
+      `Create CustomResource ${resource.kind} ${name}`,
+    );
+    await this.writeNode(node, {
+      ...node.status,
+      chaosResource: { apiGroup: getApiVersion(resource), kind: resource.kind, name },
+    });
   }
 
-  private metadataOf({ metadata }: Stored<WorkflowObject>, name: string, owner: ReturnType<typeof controllerRef>, controlledBy: string) {
+  private metadataOf(
+    { metadata }: Stored<WorkflowObject>,
+    name: string,
+    owner: ReturnType<typeof controllerRef>,
+    controlledBy: string,
+  ) {
     const labels = { [WORKFLOW_LABEL]: metadata.name, [CONTROLLED_BY]: controlledBy };
     return { name, namespace: metadata.namespace, labels, ownerReferences: [owner] };
   }
 
-  private async writeNode(node: Stored<WorkflowNodeObject>, status: WorkflowNodeStatus): Promise<void> {
+  private async writeNode(
+    node: Stored<WorkflowNodeObject>,
+    status: WorkflowNodeStatus,
+  ): Promise<void> {
     const { name, namespace } = node.metadata;
     const options = { namespace, subresource: "status" };
-    const written = await this.deps.api.patch(WorkflowNodes, name, { type: "merge", body: { status } }, options).catch(ignoreMissing);
+    const written = await this.deps.api
+      .patch(WorkflowNodes, name, { type: "merge", body: { status } }, options)
+      .catch(ignoreMissing);
     if (written) this.ownNodes.mutation(written);
   }
 
   /**
-   * Reads the exit codes and logs of terminated tasks. Resolves to false if a log can't be read yet. That must not block the rest of the
-   * workflow, because one of its faults may be the cause and must still be healed at its deadline.
+   * Reads the exit codes and logs of terminated tasks. Resolves to false if a log can't be read
+   * yet. That must not block the rest of the workflow, because one of its faults may be the cause
+   * and must still be healed at its deadline.
    */
   private async readResults(pods: readonly Stored<Pod>[]): Promise<boolean> {
     let isComplete = true;
@@ -200,14 +297,22 @@ export class WorkflowController {
       const exitCode = status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
       if (exitCode === undefined) {
         // The pod was rejected or evicted before its container ran.
-        if (status?.phase === "Failed") this.results.set(node, { exitCode: NO_EXIT_CODE, stdout: "" });
+        if (status?.phase === "Failed")
+          this.results.set(node, { exitCode: NO_EXIT_CODE, stdout: "" });
         continue;
       }
       try {
-        const log = await this.deps.requests.readLog(metadata.namespace, metadata.name, container.name);
+        const log = await this.deps.requests.readLog(
+          metadata.namespace,
+          metadata.name,
+          container.name,
+        );
         this.results.set(node, { exitCode, stdout: log.trim() });
       } catch (error) {
-        this.deps.log.warn("can't read the log of a task", { pod: objectKey(metadata), error: errorMessage(error) });
+        this.deps.log.warn("can't read the log of a task", {
+          pod: objectKey(metadata),
+          error: errorMessage(error),
+        });
         isComplete = false;
       }
     }
@@ -224,7 +329,11 @@ function statusOf(
 ): WorkflowStatus {
   if (!root) return status;
   const startTime = status.startTime ?? root.spec.startTime;
-  const accomplished = { type: "Accomplished", status: step?.end ? "True" : "False", reason: "" } as const;
+  const accomplished = {
+    type: "Accomplished",
+    status: step?.end ? "True" : "False",
+    reason: "",
+  } as const;
   return {
     entryNode: name,
     startTime,

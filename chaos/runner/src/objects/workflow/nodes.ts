@@ -5,7 +5,13 @@ import type { EndReason, Step, StepSlot, Work, WorkflowPlan } from "../../flow/p
 import { isTrue } from "../../flow/status-check.ts";
 import type { Workflow } from "../../flow/types.ts";
 import { durationToMs } from "../../kinds/duration.ts";
-import type { ChaosObject, NodeCondition, StatusCheckObject, WorkflowNodeObject, WorkflowNodeStatus } from "../types.ts";
+import type {
+  ChaosObject,
+  NodeCondition,
+  StatusCheckObject,
+  WorkflowNodeObject,
+  WorkflowNodeStatus,
+} from "../types.ts";
 
 const REASONS = { Aborted: "WorkflowAborted", DeadlineExceed: "NodeDeadlineExceed" } as const;
 const ENDS = ["Aborted", "DeadlineExceed", "Accomplished"] as const satisfies EndReason[];
@@ -19,7 +25,9 @@ export function getStep({ metadata, spec, status }: Stored<WorkflowNodeObject>):
     type: spec.type,
     children: spec.children ?? [],
     deadlineMs: spec.deadline ? Date.parse(spec.deadline) : undefined,
-    end: ENDS.find((end) => status?.conditions?.some(({ type, status }) => type === end && status === "True")),
+    end: ENDS.find((end) =>
+      status?.conditions?.some(({ type, status }) => type === end && status === "True"),
+    ),
   };
 }
 
@@ -35,14 +43,22 @@ export interface NodeState {
 }
 
 /** Returns the state of a node's work. */
-export function getWork({ node: { spec, status }, created, branches }: NodeState): Work | undefined {
+export function getWork({
+  node: { spec, status },
+  created,
+  branches,
+}: NodeState): Work | undefined {
   if (!created && !status?.chaosResource && !branches) return undefined;
   if (spec.type === "Task") {
-    const next = branches?.branches.flatMap(({ target, evaluationResult }) => (evaluationResult === "True" ? [target] : []));
+    const next = branches?.branches.flatMap(({ target, evaluationResult }) =>
+      evaluationResult === "True" ? [target] : [],
+    );
     // The pod stays, so that its log can be read.
     return { needsCleanup: false, ...(next ? { end: "Accomplished", next } : {}) };
   }
-  const { completed, failed } = outcomeOf(spec.type === "StatusCheck" ? (created as StatusCheckObject) : undefined);
+  const { completed, failed } = outcomeOf(
+    spec.type === "StatusCheck" ? (created as StatusCheckObject) : undefined,
+  );
   const end = failed && spec.abortWithStatusCheck ? "Aborted" : "Accomplished";
   return { needsCleanup: created !== undefined, ...(completed ? { end } : {}) };
 }
@@ -54,7 +70,10 @@ function outcomeOf(check: StatusCheckObject | undefined): { completed: boolean; 
 }
 
 /** Returns which steps follow a task; undefined if it hasn't ended. */
-export function getBranches({ spec, status }: WorkflowNodeObject, result: TaskResult | undefined): Branches | undefined {
+export function getBranches(
+  { spec, status }: WorkflowNodeObject,
+  result: TaskResult | undefined,
+): Branches | undefined {
   if (!result || status?.conditionalBranchesStatus) return status?.conditionalBranchesStatus;
   const branches = (spec.conditionalBranches ?? []).map((branch) => ({
     target: branch.target,
@@ -68,7 +87,10 @@ export function nodeStatus(
   { node: { spec, status }, created, branches }: NodeState,
   { children, end }: Pick<WorkflowPlan["steps"][number], "children" | "end">,
 ): WorkflowNodeStatus {
-  const names = (ended: boolean) => children.flatMap(({ name, step }) => (step && (step.end !== undefined) === ended ? [{ name }] : []));
+  const names = (ended: boolean) =>
+    children.flatMap(({ name, step }) =>
+      step && (step.end !== undefined) === ended ? [{ name }] : [],
+    );
   return {
     ...status,
     ...(children.length > 0 ? { activeChildren: names(false), finishedChildren: names(true) } : {}),
@@ -97,11 +119,15 @@ function conditionsOf(
       return [];
     case "StatusCheck": {
       const { completed, failed } = outcomeOf(created as StatusCheckObject | undefined);
-      const aborted = abortWithStatusCheck ? [condition("Aborted", failed, "StatusCheckNotExceedSuccessThreshold")] : [];
+      const aborted = abortWithStatusCheck
+        ? [condition("Aborted", failed, "StatusCheckNotExceedSuccessThreshold")]
+        : [];
       return [condition("Accomplished", completed, "StatusCheckCompleted"), ...aborted];
     }
     default: {
-      const injected = (created as ChaosObject | undefined)?.status?.conditions?.find((each) => each.type === "AllInjected");
+      const injected = (created as ChaosObject | undefined)?.status?.conditions?.find(
+        (each) => each.type === "AllInjected",
+      );
       return [condition("ChaosInjected", injected?.status === "True", "ChaosCRCreated")];
     }
   }
@@ -109,13 +135,25 @@ function conditionsOf(
 
 /** Adds the condition for why a node ended, unless it is already present. */
 function withEnd(conditions: NodeCondition[], end: EndReason | undefined): NodeCondition[] {
-  if (!end || end === "Accomplished" || conditions.some(({ type, status }) => type === end && status === "True")) return conditions;
+  if (
+    !end ||
+    end === "Accomplished" ||
+    conditions.some(({ type, status }) => type === end && status === "True")
+  )
+    return conditions;
   return [...conditions.filter(({ type }) => type !== end), condition(end, true, REASONS[end])];
 }
 
 /** The spec of a new node. Its deadline is never later than its parent's. */
-export function nodeSpec({ templates }: Workflow, workflowName: string, { template, parent }: StepSlot, nowMs: number) {
-  const { name, templateType, deadline, ...fields } = templates.find((each) => each.name === template)!;
+export function nodeSpec(
+  { templates }: Workflow,
+  workflowName: string,
+  { template, parent }: StepSlot,
+  nowMs: number,
+) {
+  const { name, templateType, deadline, ...fields } = templates.find(
+    (each) => each.name === template,
+  )!;
   const ends = [deadline ? nowMs + durationToMs(deadline) : [], parent?.deadlineMs ?? []].flat();
   return {
     ...fields,

@@ -11,9 +11,15 @@ export interface StepDeps {
   clock: Clock;
   control: Control;
   requests: RequestDeps;
-  /** Takes a snapshot of the cluster, from which faults select their targets. It first waits until these roles are resolved. */
+  /**
+   * Takes a snapshot of the cluster, from which faults select their targets. It first waits until
+   * these roles are resolved.
+   */
   context: (roles: readonly string[], signal: AbortSignal) => Promise<FaultContext>;
-  /** Resolves to true once a role has moved away from its current holders, or to false when `signal` aborts. */
+  /**
+   * Resolves to true once a role has moved away from its current holders, or to false when `signal`
+   * aborts.
+   */
   waitForFailover: (role: string, signal: AbortSignal) => Promise<boolean>;
   /** Whether a fault has been injected in this run. */
   hasInjected: () => boolean;
@@ -21,13 +27,19 @@ export interface StepDeps {
   onInjection: (injection: Injection) => Promise<InjectionCallbacks>;
   /** Reports progress to the user. */
   progress: (text: string, atMs?: number) => void;
-  /** Called for everything that keeps the experiment from passing, but doesn't abort the workflow. */
+  /**
+   * Called for everything that keeps the experiment from passing, but doesn't abort the workflow.
+   */
   report: (finding: Finding) => void;
-  /** Aborts when the step must stop, with an `EndReason` as its reason. The step then heals its faults. */
+  /**
+   * Aborts when the step must stop, with an `EndReason` as its reason. The step then heals its
+   * faults.
+   */
   signal: AbortSignal;
   /** Names the experiment in `flotilla chaos ls`. */
   owner: string;
 }
 
 /** Whether a step was stopped by its own or an ancestor's deadline, rather than by an abort. */
-export const hasTimedOut = (signal: AbortSignal): boolean => signal.reason === ("DeadlineExceed" satisfies EndReason);
+export const hasTimedOut = (signal: AbortSignal): boolean =>
+  signal.reason === ("DeadlineExceed" satisfies EndReason);

@@ -16,7 +16,12 @@ for (const [what, status] of Object.entries({
   test(`a fault waits for a ${what} that an earlier fault has taken down`, async () => {
     const cluster = new SimulatedCluster();
     const setStatus = (status: object) =>
-      cluster.api.patch(Pods, "web-1", { type: "merge", body: { status } }, { namespace: "default", subresource: "status" });
+      cluster.api.patch(
+        Pods,
+        "web-1",
+        { type: "merge", body: { status } },
+        { namespace: "default", subresource: "status" },
+      );
     const injectedMs: number[] = [];
     cluster.onFault = () => {
       if (injectedMs.push(cluster.clock.monotonic()) > 1) return;

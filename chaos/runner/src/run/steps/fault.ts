@@ -13,7 +13,10 @@ const SEARCH_MS = 5000;
 const SEARCH_AFTER_FAULT_MS = 60_000;
 const SEARCH_INTERVAL_MS = 200;
 
-/** Injects a fault into its targets, waits for its deadline, and heals it. Resolves to the proofs that it took effect. */
+/**
+ * Injects a fault into its targets, waits for its deadline, and heals it. Resolves to the proofs
+ * that it took effect.
+ */
 export async function runFault(template: Template, deps: StepDeps): Promise<RunResult["proofs"]> {
   const kind = faultKind(template.templateType);
   const startMs = deps.clock.monotonic();
@@ -21,39 +24,63 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
   const injections = await findTargets(kind, template, deps);
   const over = new AbortController();
   // This notes the role's holders, which the injection may already change.
-  const failover = untilFailover ? deps.waitForFailover(untilFailover, over.signal).finally(() => over.abort()) : undefined;
+  const failover = untilFailover
+    ? deps.waitForFailover(untilFailover, over.signal).finally(() => over.abort())
+    : undefined;
   // Wait for all injections even if some fail, so that the successful ones are healed.
-  const results = await Promise.allSettled(injections.map((injection) => inject(injection, startMs, deps)));
+  const results = await Promise.allSettled(
+    injections.map((injection) => inject(injection, startMs, deps)),
+  );
   const injected = results.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = results.find((each) => each.status === "rejected");
   const stopped = AbortSignal.any(injected.flatMap((fault) => fault.stopped ?? []));
-  if (deadline && !failure) await sleep(deps.clock, durationToMs(deadline), AbortSignal.any([deps.signal, stopped, over.signal]));
+  if (deadline && !failure)
+    await sleep(
+      deps.clock,
+      durationToMs(deadline),
+      AbortSignal.any([deps.signal, stopped, over.signal]),
+    );
   over.abort();
   const proofs = await Promise.all(injected.map(({ end }) => end()));
   if (failure) throw failure.reason;
   if (stopped.aborted) throw new Error("the fault was healed manually before it expired");
   if ((await failover) === false) {
-    deps.report({ kind: "unproven", reason: `no other pod took over the role ${untilFailover} while step ${name} lasted` });
+    deps.report({
+      kind: "unproven",
+      reason: `no other pod took over the role ${untilFailover} while step ${name} lasted`,
+    });
   }
   return proofs;
 }
 
-/** Retries if there is no target, since a leader election may be in progress. @throws NoTargetError, UnresolvedRoleError */
-async function findTargets(kind: FaultKind<unknown>, template: Template, deps: StepDeps): Promise<Injection[]> {
+/**
+ * Retries if there is no target, since a leader election may be in progress.
+ * @throws NoTargetError, UnresolvedRoleError
+ */
+async function findTargets(
+  kind: FaultKind<unknown>,
+  template: Template,
+  deps: StepDeps,
+): Promise<Injection[]> {
   const { clock, context, signal } = deps;
   const isAfterFault = deps.hasInjected();
   const searchMs = isAfterFault ? SEARCH_AFTER_FAULT_MS : SEARCH_MS;
   const spec = template[kind.field];
   const roles = roleReferences(kind.schema, spec).map(({ name }) => name);
   if (template.untilFailover) roles.push(template.untilFailover);
-  for (const endMs = clock.monotonic() + searchMs; ; await sleep(clock, SEARCH_INTERVAL_MS, signal)) {
+  for (
+    const endMs = clock.monotonic() + searchMs;
+    ;
+    await sleep(clock, SEARCH_INTERVAL_MS, signal)
+  ) {
     try {
       const injections = kind.injections(spec, await context(roles, signal));
       const mayRestart = isAfterFault && injections.some(({ isTargetDown }) => isTargetDown);
       if (!mayRestart || clock.monotonic() > endMs) return injections;
       if (signal.aborted) return [];
     } catch (error) {
-      if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > endMs) throw error;
+      if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > endMs)
+        throw error;
     }
   }
 }
@@ -65,8 +92,15 @@ interface InjectedFault {
   stopped?: AbortSignal;
 }
 
-/** Injects the fault into one target. @param startMs when the step began */
-async function inject(injection: Injection, startMs: number, deps: StepDeps): Promise<InjectedFault> {
+/**
+ * Injects the fault into one target.
+ * @param startMs when the step began
+ */
+async function inject(
+  injection: Injection,
+  startMs: number,
+  deps: StepDeps,
+): Promise<InjectedFault> {
   const { control, clock, owner, progress } = deps;
   const { what } = injection;
   const watched = await deps.onInjection(injection);
@@ -82,7 +116,8 @@ async function inject(injection: Injection, startMs: number, deps: StepDeps): Pr
   const end = async () => {
     const endMs = clock.monotonic();
     const { effect, tookEffect, lostBecause } = await fault.release();
-    if (lostBecause) deps.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
+    if (lostBecause)
+      deps.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
     const healMs = clock.monotonic() - endMs;
     watched.healed();
     progress(`healed ${what}: ${effect}`);

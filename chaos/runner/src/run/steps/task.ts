@@ -11,28 +11,47 @@ const NAMESPACE = "default";
 const POLL_INTERVAL_MS = 250;
 /** The log can't be read while a fault hits the pod's node or the API server. */
 const LOG_TIMEOUT_MS = 120_000;
-/** Without a deadline, nothing else ends the wait for an image that can't be pulled or a pod that can't be scheduled. */
+/**
+ * Without a deadline, nothing else ends the wait for an image that can't be pulled or a pod that
+ * can't be scheduled.
+ */
 const START_TIMEOUT_MINUTES = 5;
 
-type TaskOutcome = { state: "exited"; exitCode: number } | { state: "lost"; why: string } | { state: "stopped"; lastSeen: string };
+type TaskOutcome =
+  | { state: "exited"; exitCode: number }
+  | { state: "lost"; why: string }
+  | { state: "stopped"; lastSeen: string };
 
 /**
  * Runs a task's pod to completion. Resolves to the names of the templates that follow.
  *
- * A nonzero exit code fails the experiment, unless a branch's expression matches it. A branch without an expression follows any result, so
- * it doesn't handle a failure. The workflow continues in either case, as in Chaos Mesh.
+ * A nonzero exit code fails the experiment, unless a branch's expression matches it. A branch
+ * without an expression follows any result, so it doesn't handle a failure. The workflow continues
+ * in either case, as in Chaos Mesh.
  */
-export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, deps: StepDeps): Promise<string[]> {
+export async function runTask(
+  { name, task, deadline, conditionalBranches = [] }: Template,
+  deps: StepDeps,
+): Promise<string[]> {
   const { requests, progress, report, clock, signal } = deps;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
   assert(task, "a validated step of type Task has a task");
-  const metadata = { name: pod, namespace: NAMESPACE, ...(task.labels ? { labels: task.labels } : {}) };
+  const metadata = {
+    name: pod,
+    namespace: NAMESPACE,
+    ...(task.labels ? { labels: task.labels } : {}),
+  };
   await requests.api.create(Pods, { metadata, spec: taskPodSpec(task) } as Pod);
   try {
     const outcome = await waitForTask(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, deps);
     if (outcome.state !== "exited") {
-      if (outcome.state === "lost") report({ kind: "unavailable", reason: `task ${name} did not finish: ${outcome.why}` });
-      else if (hasTimedOut(signal)) report({ kind: "unavailable", reason: `task ${name} missed its deadline: ${outcome.lastSeen}` });
+      if (outcome.state === "lost")
+        report({ kind: "unavailable", reason: `task ${name} did not finish: ${outcome.why}` });
+      else if (hasTimedOut(signal))
+        report({
+          kind: "unavailable",
+          reason: `task ${name} missed its deadline: ${outcome.lastSeen}`,
+        });
       return [];
     }
     const { exitCode } = outcome;
@@ -47,17 +66,25 @@ export async function runTask({ name, task, deadline, conditionalBranches = [] }
     progress(summary);
     const taken = conditionalBranches.filter((branch) => holds(branch, { exitCode, stdout }));
     const isHandled = taken.some(({ expression }) => expression);
-    if (exitCode !== 0 && !isHandled) report({ kind: "wrong", reason: summary, output: boundedOutput(stdout) });
+    if (exitCode !== 0 && !isHandled)
+      report({ kind: "wrong", reason: summary, output: boundedOutput(stdout) });
     return taken.map(({ target }) => target);
   } finally {
-    await requests.api.delete(Pods, pod, { namespace: NAMESPACE, gracePeriodSeconds: 0 }).catch((error) => {
-      if (!isNotFound(error)) progress(`the pod ${pod} could not be deleted: ${errorMessage(error)}`);
-    });
+    await requests.api
+      .delete(Pods, pod, { namespace: NAMESPACE, gracePeriodSeconds: 0 })
+      .catch((error) => {
+        if (!isNotFound(error))
+          progress(`the pod ${pod} could not be deleted: ${errorMessage(error)}`);
+      });
   }
 }
 
 /** Failed requests are retried, since an API server may be the target of a fault. */
-async function waitForTask(name: string, startMinutes: number, { requests, clock, signal }: StepDeps): Promise<TaskOutcome> {
+async function waitForTask(
+  name: string,
+  startMinutes: number,
+  { requests, clock, signal }: StepDeps,
+): Promise<TaskOutcome> {
   let lastSeen = "its pod was just created";
   const startByMs = clock.monotonic() + startMinutes * 60_000;
   for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
@@ -66,10 +93,17 @@ async function waitForTask(name: string, startMinutes: number, { requests, clock
       const { containerStatuses, phase, message, reason } = pod.status ?? {};
       const exitCode = containerStatuses?.[0]?.state?.terminated?.exitCode;
       if (exitCode !== undefined) return { state: "exited", exitCode };
-      if (phase === "Failed") return { state: "lost", why: `its pod failed: ${message ?? reason ?? "no reason is given"}` };
+      if (phase === "Failed")
+        return {
+          state: "lost",
+          why: `its pod failed: ${message ?? reason ?? "no reason is given"}`,
+        };
       lastSeen = phase === "Running" ? "it was still running" : unreadyPod(pod);
       if ((phase ?? "Pending") === "Pending" && clock.monotonic() > startByMs) {
-        return { state: "lost", why: `its pod did not start within ${startMinutes} minutes: ${lastSeen}` };
+        return {
+          state: "lost",
+          why: `its pod did not start within ${startMinutes} minutes: ${lastSeen}`,
+        };
       }
     } catch (error) {
       if (isNotFound(error)) return { state: "lost", why: "its pod was deleted" };
@@ -79,9 +113,17 @@ async function waitForTask(name: string, startMinutes: number, { requests, clock
   return { state: "stopped", lastSeen };
 }
 
-async function readLog(pod: string, container: string, deps: StepDeps): Promise<{ stdout: string } | { error: string }> {
+async function readLog(
+  pod: string,
+  container: string,
+  deps: StepDeps,
+): Promise<{ stdout: string } | { error: string }> {
   const { requests, clock, signal } = deps;
-  for (const endMs = clock.monotonic() + LOG_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+  for (
+    const endMs = clock.monotonic() + LOG_TIMEOUT_MS;
+    ;
+    await sleep(clock, POLL_INTERVAL_MS, signal)
+  ) {
     try {
       return { stdout: (await requests.readLog(NAMESPACE, pod, container)).trim() };
     } catch (error) {

@@ -1,11 +1,18 @@
-import { getSourceRanges, isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, type Node, type Service } from "@flotilla/api";
+import {
+  getSourceRanges,
+  isExternallyAccessible,
+  KUBE_PROXY_HEALTH_PORT,
+  type Node,
+  type Service,
+} from "@flotilla/api";
 import { getIpFamily, type IpFamily, joinHostPort } from "@flotilla/base";
 import { toIpv6 } from "@flotilla/cluster-spec";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
 
 /**
- * Plans on which addresses and ports the load balancer listens, and to which node ports it forwards. Nodes are reached by the IP family
- * of the address. Services whose address is not in `addresses` belong to another load balancer.
+ * Plans on which addresses and ports the load balancer listens, and to which node ports it
+ * forwards. Nodes are reached by the IP family of the address. Services whose address is not in
+ * `addresses` belong to another load balancer.
  * @param host the host's IPv4 address in the cluster's network
  */
 export function planLoadBalancers(
@@ -17,7 +24,12 @@ export function planLoadBalancers(
   const targets = (family: IpFamily) =>
     nodes
       .filter(isExternallyAccessible)
-      .flatMap((node) => node.status?.addresses?.find((a) => a.type === "InternalIP" && getIpFamily(a.address) === family)?.address ?? [])
+      .flatMap(
+        (node) =>
+          node.status?.addresses?.find(
+            (a) => a.type === "InternalIP" && getIpFamily(a.address) === family,
+          )?.address ?? [],
+      )
       .sort();
   const rules = services.flatMap((service) =>
     (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) =>
@@ -27,11 +39,20 @@ export function planLoadBalancers(
   return rules.sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-function rulesOf(service: Service, address: string, targets: readonly string[], host: string): LoadBalancerRule[] {
+function rulesOf(
+  service: Service,
+  address: string,
+  targets: readonly string[],
+  host: string,
+): LoadBalancerRule[] {
   const { metadata, spec = {} } = service;
   const sources = getSourceRanges(service);
-  const seconds = spec.sessionAffinity === "ClientIP" ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds : undefined;
-  // Only the host's address is preserved: nodes would reply to each other directly and bypass the load balancer.
+  const seconds =
+    spec.sessionAffinity === "ClientIP"
+      ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds
+      : undefined;
+  // Only the host's address is preserved: nodes would reply to each other directly and bypass the
+  // load balancer.
   const preserveSource =
     spec.externalTrafficPolicy === "Local"
       ? { preserveSource: [getIpFamily(address) === "IPv6" ? `${toIpv6(host)}/128` : `${host}/32`] }

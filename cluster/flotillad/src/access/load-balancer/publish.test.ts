@@ -39,14 +39,24 @@ async function relay(t: TestContext) {
 test("the relay gets the rules after each change, and again after it was restarted", async (t) => {
   const { path, lines, disconnect } = await relay(t);
   const api = new FakeApiClient(systemClock);
-  api.seed(Nodes, { metadata: { name: "a" }, status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }] } });
-  const publisher = publishLoadBalancers({ clock: systemClock, random: systemRandom, log: silentLogger }, api, path, {
-    ...DEFAULT_NETWORK,
-    nodeSubnet: "172.30.0.0/24",
+  api.seed(Nodes, {
+    metadata: { name: "a" },
+    status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }] },
   });
+  const publisher = publishLoadBalancers(
+    { clock: systemClock, random: systemRandom, log: silentLogger },
+    api,
+    path,
+    {
+      ...DEFAULT_NETWORK,
+      nodeSubnet: "172.30.0.0/24",
+    },
+  );
   t.after(() => publisher.stop());
   const lastIs = (what: string, matches: RegExp, count: number) =>
-    eventually(what, async () => (lines.length >= count && matches.test(lines.at(-1)!) ? true : undefined));
+    eventually(what, async () =>
+      lines.length >= count && matches.test(lines.at(-1)!) ? true : undefined,
+    );
   await lastIs("no rules at first", /^\[\]$/, 1);
   api.seed(Services, {
     metadata: { name: "web", namespace: "d" },

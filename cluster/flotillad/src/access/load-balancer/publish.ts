@@ -13,7 +13,8 @@ interface PublisherDeps {
 }
 
 /**
- * Sends the rules for LoadBalancer Services to the relay, which has no API access. If this process exits, the relay keeps the last rules.
+ * Sends the rules for LoadBalancer Services to the relay, which has no API access. If this process
+ * exits, the relay keeps the last rules.
  */
 export function publishLoadBalancers(
   { clock, random, log }: PublisherDeps,
@@ -28,9 +29,18 @@ export function publishLoadBalancers(
   const pool = new Set(loadBalancerAddresses(network));
   const relay = new RuleChannel({ clock, log }, relaySocket);
 
-  const send = () => relay.send(planLoadBalancers(services.lister.list(), nodes.lister.list(), pool, getHostAddress(network, "IPv4")));
+  const send = () =>
+    relay.send(
+      planLoadBalancers(
+        services.lister.list(),
+        nodes.lister.list(),
+        pool,
+        getHostAddress(network, "IPv4"),
+      ),
+    );
   informers.start(stopped.signal);
-  // Wait for the informers to sync: incomplete rules would make the relay close ports that are in use.
+  // Wait for the informers to sync: incomplete rules would make the relay close ports that are in
+  // use.
   void informers.synced().then(() => {
     if (stopped.signal.aborted) return;
     services.subscribe({ add: send, update: send, delete: send });

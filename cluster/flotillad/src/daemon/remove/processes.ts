@@ -2,7 +2,13 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { isAlive, type ProcessId, readNamespaceId, readStat, signal } from "@flotilla/process/proc.ts";
+import {
+  isAlive,
+  type ProcessId,
+  readNamespaceId,
+  readStat,
+  signal,
+} from "@flotilla/process/proc.ts";
 import {
   allPids,
   cgroupProcesses,
@@ -15,14 +21,20 @@ import {
 } from "@flotilla/supervisor";
 
 const POLL_INTERVAL_MS = 50;
-/** A process that is blocked in the kernel, for example on a dead network file system, doesn't even exit on SIGKILL. */
+/**
+ * A process that is blocked in the kernel, for example on a dead network file system, doesn't even
+ * exit on SIGKILL.
+ */
 const EXIT_TIMEOUT_MS = 120_000;
 
-export const entriesIn = (directory: string): string[] => inspect(() => readdirSync(directory)) ?? [];
+export const entriesIn = (directory: string): string[] =>
+  inspect(() => readdirSync(directory)) ?? [];
 export const nodeNames = (layout: Layout): string[] => entriesIn(join(layout.state, "nodes"));
 
 /**
- * Kills the processes that `find` returns until none remain, since a process may fork before it is killed. @throws Error if one survives
+ * Kills the processes that `find` returns until none remain, since a process may fork before it is
+ * killed.
+ * @throws Error if one survives
  */
 export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<void> {
   const deadlineMs = clock.monotonic() + EXIT_TIMEOUT_MS;
@@ -30,7 +42,10 @@ export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<vo
   for (let found = findOthers(); found.length > 0; found = findOthers()) {
     for (const id of found) signal(id, "SIGKILL");
     do {
-      if (clock.monotonic() > deadlineMs) throw new Error(`these processes can't be killed: ${found.map(({ pid }) => pid).join(", ")}`);
+      if (clock.monotonic() > deadlineMs)
+        throw new Error(
+          `these processes can't be killed: ${found.map(({ pid }) => pid).join(", ")}`,
+        );
       await sleep(clock, POLL_INTERVAL_MS);
       found = found.filter(isAlive);
     } while (found.length > 0);
@@ -51,7 +66,8 @@ export function findDaemon(layout: Layout, log: Logger): ProcessId[] {
 function isDaemon(pid: number, state: string): boolean {
   const argv = inspect(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"))?.split("\0") ?? [];
   const script = argv.slice(1).find((arg) => !arg.startsWith("-"));
-  if (script === undefined || basename(script) !== "flotillad.mjs" || argv.includes("--remove")) return false;
+  if (script === undefined || basename(script) !== "flotillad.mjs" || argv.includes("--remove"))
+    return false;
   const path = argv.find((arg) => arg.startsWith("--state-dir="))?.slice("--state-dir=".length);
   return path !== undefined && seesDirectory(pid, path, state);
 }
@@ -59,7 +75,12 @@ function isDaemon(pid: number, state: string): boolean {
 /** Finds the processes that flotillad started, by their record files or their owner labels. */
 export function findSupervised(layout: Layout, log: Logger): ProcessId[] {
   const initDirectory = join(layout.namespaces, "processes");
-  const directories = [layout.run, layout.namespaces, initDirectory, ...nodeNames(layout).map((name) => layout.node(name).run)];
+  const directories = [
+    layout.run,
+    layout.namespaces,
+    initDirectory,
+    ...nodeNames(layout).map((name) => layout.node(name).run),
+  ];
   const files = directories.flatMap((directory) =>
     entriesIn(directory)
       .filter((name) => name.endsWith(".json"))
@@ -82,27 +103,44 @@ function recorded(files: readonly string[], log: Logger): ProcessId[] {
 }
 
 /**
- * Finds the processes in the cluster's network namespaces and cgroups: containers, and shells on its nodes. Call it before anything
- * is killed, because a pod's namespace can only be identified while its pause process runs. The result finds them again later.
+ * Finds the processes in the cluster's network namespaces and cgroups: containers, and shells on
+ * its nodes. Call it before anything is killed, because a pod's namespace can only be identified
+ * while its pause process runs. The result finds them again later.
  */
-export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[]): () => ProcessId[] {
+export function findInNamespaces(
+  layout: Layout,
+  supervised: readonly ProcessId[],
+): () => ProcessId[] {
   const pods = nodeNames(layout).flatMap((name) => nodeProcesses(undefined, layout.node(name).cri));
-  // Without root, the namespaces are only mounted in the mount namespace of the cluster's own processes.
+  // Without root, the namespaces are only mounted in the mount namespace of the cluster's own
+  // processes.
   const roots = ["", ...supervised.filter(isAlive).map(({ pid }) => `/proc/${pid}/root`)];
   const files = entriesIn(layout.namespaces).filter((name) => name.endsWith(".net"));
-  const networks = new Set(roots.flatMap((root) => files.flatMap((name) => networkAt(root + join(layout.namespaces, name)) ?? [])));
+  const networks = new Set(
+    roots.flatMap((root) =>
+      files.flatMap((name) => networkAt(root + join(layout.namespaces, name)) ?? []),
+    ),
+  );
   for (const pid of ["self", 1] as const) networks.delete(readNamespaceId(pid, "net") ?? "");
-  const inNetworks = () => allPids().flatMap((pid) => (networks.has(readNamespaceId(pid, "net") ?? "") && readStat(pid)) || []);
+  const inNetworks = () =>
+    allPids().flatMap(
+      (pid) => (networks.has(readNamespaceId(pid, "net") ?? "") && readStat(pid)) || [],
+    );
   // The kernel reuses the inode numbers of deleted namespaces, so these must not be cached.
   const found = [...pods, ...inNetworks()];
   return () => [
     ...found,
-    ...nodeNames(layout).flatMap((name) => nodeProcesses(networkAt(join(layout.namespaces, `${name}.net`)), layout.node(name).cri)),
+    ...nodeNames(layout).flatMap((name) =>
+      nodeProcesses(networkAt(join(layout.namespaces, `${name}.net`)), layout.node(name).cri),
+    ),
     ...cgroupProcesses(layout.scope ?? layout.cgroup),
   ];
 }
 
-/** Identifies the network namespace that is mounted on a file. After a reboot it is an ordinary file, and the result is undefined. */
+/**
+ * Identifies the network namespace that is mounted on a file. After a reboot it is an ordinary
+ * file, and the result is undefined.
+ */
 function networkAt(file: string): string | undefined {
   const stat = inspect(() => statSync(file));
   return stat && stat.dev === statSync("/proc/self/ns/net").dev ? `net:[${stat.ino}]` : undefined;

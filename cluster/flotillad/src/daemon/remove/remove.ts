@@ -4,9 +4,19 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, DEFAULT_NETWORK, type Network } from "@flotilla/cluster-spec";
 import { removeTree } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
-import { claimDirectory, readOwnership, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
+import {
+  claimDirectory,
+  readOwnership,
+  removeOwnedDirectory,
+} from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
-import { type Docker, removeCgroups, removeContainers, UserScope, unmountForRemoval } from "@flotilla/supervisor";
+import {
+  type Docker,
+  removeCgroups,
+  removeContainers,
+  UserScope,
+  unmountForRemoval,
+} from "@flotilla/supervisor";
 import { removeSharedImages } from "../../cluster/index.ts";
 import { readState } from "../../config/index.ts";
 import type { Uplink } from "../../egress/index.ts";
@@ -25,22 +35,33 @@ export interface RemovalDeps {
 
 const LOCK_ATTEMPTS = 5;
 
-/** Firewall rules are matched by the name of the cluster's link. Without a spec, both IP families are cleaned up. */
-const ANY_NETWORK: Network = { ...DEFAULT_NETWORK, ipv6: { podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" } };
+/**
+ * Firewall rules are matched by the name of the cluster's link. Without a spec, both IP families
+ * are cleaned up.
+ */
+const ANY_NETWORK: Network = {
+  ...DEFAULT_NETWORK,
+  ipv6: { podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" },
+};
 
 /**
- * Deletes a cluster: its processes, containers, host link and firewall rules, mounts, cgroups and files.
+ * Deletes a cluster: its processes, containers, host link and firewall rules, mounts, cgroups and
+ * files.
  *
  * Invariants:
- * 1. It needs neither a working flotillad nor the content of any file. Every resource is tagged with the cluster's path or ID.
- * 2. Nothing happens unless the state directory has the marker, and no file is deleted while something is mounted inside it.
+ * 1. It needs neither a working flotillad nor the content of any file. Every resource is tagged
+ *    with the cluster's path or ID.
+ * 2. Nothing happens unless the state directory has the marker, and no file is deleted while
+ *    something is mounted inside it.
  * 3. The marker is deleted last, so a failed or interrupted removal can be retried.
- * @throws ForeignDirectoryError if the directory isn't a cluster, or Error if something can't be removed
+ * @throws ForeignDirectoryError if the directory isn't a cluster, or Error if something can't be
+ *   removed
  */
 export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<void> {
   const { clock, log } = deps;
   if (readOwnership(layout.state, CLUSTER_DIRECTORY) === "unused") return;
-  // Mark a directory created by an earlier version, which would be unrecognizable once some of its files are deleted.
+  // Mark a directory created by an earlier version, which would be unrecognizable once some of its
+  // files are deleted.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(layout.state, CLUSTER_DIRECTORY));
   const spec = readSpecIfIntact(layout, log);
   const supervised = () => [...findDaemon(layout, log), ...findSupervised(layout, log)];
@@ -65,13 +86,17 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
 async function lockOutDaemons(layout: Layout, { clock, log }: RemovalDeps): Promise<void> {
   // If the path is too long for the lock, it is too long for any flotillad.
   const lock = () =>
-    acquireSingletonLock(singletonLockName(layout.state), layout.controlSocket, clock).catch(ignoreErrorCodes("EINVAL", "ENAMETOOLONG"));
+    acquireSingletonLock(singletonLockName(layout.state), layout.controlSocket, clock).catch(
+      ignoreErrorCodes("EINVAL", "ENAMETOOLONG"),
+    );
   for (let attempts = 0; attempts < LOCK_ATTEMPTS; attempts++) {
     // Another command may have started a flotillad meanwhile.
     await killAll(clock, () => findDaemon(layout, log));
     if (!(await acceptsConnections(layout.controlSocket)) && (await lock()) !== false) return;
   }
-  throw new Error("the cluster's flotillad runs in another container or as another user; delete the cluster from there");
+  throw new Error(
+    "the cluster's flotillad runs in another container or as another user; delete the cluster from there",
+  );
 }
 
 function readSpecIfIntact(layout: Layout, log: Logger): ClusterSpec | undefined {
@@ -84,7 +109,11 @@ function readSpecIfIntact(layout: Layout, log: Logger): ClusterSpec | undefined 
 }
 
 /** Resolves to the Docker engine that ran the cluster's pods, if that is known. */
-async function removeDockerContainers(layout: Layout, spec: ClusterSpec | undefined, deps: RemovalDeps): Promise<Docker | undefined> {
+async function removeDockerContainers(
+  layout: Layout,
+  spec: ClusterSpec | undefined,
+  deps: RemovalDeps,
+): Promise<Docker | undefined> {
   if (spec && spec.runtime !== "docker") return undefined;
   const docker = deps.docker(spec?.dockerEndpoint);
   const labels = clusterLabels(basename(layout.state), layout);
@@ -92,6 +121,7 @@ async function removeDockerContainers(layout: Layout, spec: ClusterSpec | undefi
     await removeContainers({ ...deps, docker }, labels);
     return spec && docker;
   }
-  if (spec) deps.log.warn("Docker is not running, so the containers with these labels remain", { labels });
+  if (spec)
+    deps.log.warn("Docker is not running, so the containers with these labels remain", { labels });
   return undefined;
 }

@@ -9,15 +9,22 @@ const CONTAINER_TIMEOUT_MS = 35_000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Waits until each control plane node of a new cluster has a container, because their number can't be changed later.
+ * Waits until each control plane node of a new cluster has a container, because their number can't
+ * be changed later.
  * @throws Error that names those without one
  */
-export async function waitForControlPlaneContainers(layout: Layout, spec: ClusterSpec, clock: Clock): Promise<void> {
+export async function waitForControlPlaneContainers(
+  layout: Layout,
+  spec: ClusterSpec,
+  clock: Clock,
+): Promise<void> {
   const deadlineMs = clock.monotonic() + CONTAINER_TIMEOUT_MS;
   const names = listControlPlanes(spec).map(({ name }) => name);
 
   for (;;) {
-    const isPresent = await Promise.all(names.map((name) => acceptsConnections(layout.agentSocket(name))));
+    const isPresent = await Promise.all(
+      names.map((name) => acceptsConnections(layout.agentSocket(name))),
+    );
     const missing = names.filter((_, index) => !isPresent[index]);
     if (missing.length === 0) return;
 
@@ -30,18 +37,27 @@ export async function waitForControlPlaneContainers(layout: Layout, spec: Cluste
   }
 }
 
-/** @throws Error if too few containers run for a quorum, or with the finding of `flotilla doctor` if no running node can be reached */
+/**
+ * @throws Error if too few containers run for a quorum, or with the finding of `flotilla doctor` if
+ *   no running node can be reached
+ */
 export async function checkContainers(cluster: Cluster): Promise<void> {
   const controlPlanes = listControlPlanes(cluster.spec).map(({ name }) => name);
   const missing = controlPlanes.filter((name) => cluster.node(name)?.container === "absent");
   if (missing.length * 2 >= controlPlanes.length) {
-    throw new Error(`etcd has no quorum, because no container runs for ${missing.join(", ")}. Start those services too`);
+    throw new Error(
+      `etcd has no quorum, because no container runs for ${missing.join(", ")}. Start those services too`,
+    );
   }
 
   const running = cluster.all().filter(({ state }) => state === "running");
-  const verdict = nodeNetwork({ nodeProbes: await probeNodes(running.map(({ context }) => context.node)) });
+  const verdict = nodeNetwork({
+    nodeProbes: await probeNodes(running.map(({ context }) => context.node)),
+  });
 
   if (verdict.status === "error") {
-    throw new Error(`this host can't run the cluster:\n ✗ ${formatFinding({ name: "node-network", ...verdict })}`);
+    throw new Error(
+      `this host can't run the cluster:\n ✗ ${formatFinding({ name: "node-network", ...verdict })}`,
+    );
   }
 }

@@ -5,7 +5,14 @@ import type { ChangeRequest, ClusterSpec, Install, Layout } from "@flotilla/clus
 import type { ClusterConfig } from "@flotilla/rpc/control";
 import type { Docker } from "@flotilla/supervisor";
 import { initialSpec } from "../../config/index.ts";
-import { type DockerFacts, diagnose, dockerProblem, type Finding, inspectDocker, inspectHost } from "../../doctor/index.ts";
+import {
+  type DockerFacts,
+  diagnose,
+  dockerProblem,
+  type Finding,
+  inspectDocker,
+  inspectHost,
+} from "../../doctor/index.ts";
 import { clusterRanges, routedRanges } from "../../egress/index.ts";
 import { dockerCgroupProblem, dockerResourceProblem } from "../../nodes/index.ts";
 
@@ -25,7 +32,8 @@ interface PlannedCluster {
 }
 
 /**
- * Chooses the runtime and the CIDRs of a new cluster to suit this host, and checks the host for it. It changes nothing.
+ * Chooses the runtime and the CIDRs of a new cluster to suit this host, and checks the host for it.
+ * It changes nothing.
  * @param reserved more CIDRs to avoid
  * @throws SpecError
  */
@@ -43,12 +51,26 @@ export async function planCluster(
   ]);
   const taken = [...routes, ...reserved, ...clusterRanges(dirname(layout.state))];
   const initial = initialSpec(config, requested, requestedRuntime ?? "docker", taken);
-  const cgroupProblem = docker?.state === "running" ? dockerCgroupProblem(docker.engine.cgroupDriver) : undefined;
+  const cgroupProblem =
+    docker?.state === "running" ? dockerCgroupProblem(docker.engine.cgroupDriver) : undefined;
   const preferred = cgroupProblem ? { ...initial, dockerCgroupProblem: cgroupProblem } : initial;
-  const noDocker = docker && (dockerProblem(docker, deps.isRoot)?.message ?? dockerResourceProblem(preferred));
-  const spec: ClusterSpec = noDocker && !requestedRuntime ? { ...initial, runtime: "process" } : preferred;
-  const facts = await inspectHost({ ...deps, path: deps.install.path, layout, spec, isRunning: false, docker });
-  return { spec, runtimeNote: requestedRuntime ? "" : (noDocker ?? `at ${config.dockerEndpoint}`), findings: diagnose(facts) };
+  const noDocker =
+    docker && (dockerProblem(docker, deps.isRoot)?.message ?? dockerResourceProblem(preferred));
+  const spec: ClusterSpec =
+    noDocker && !requestedRuntime ? { ...initial, runtime: "process" } : preferred;
+  const facts = await inspectHost({
+    ...deps,
+    path: deps.install.path,
+    layout,
+    spec,
+    isRunning: false,
+    docker,
+  });
+  return {
+    spec,
+    runtimeNote: requestedRuntime ? "" : (noDocker ?? `at ${config.dockerEndpoint}`),
+    findings: diagnose(facts),
+  };
 }
 
 /** Checks the host for an existing cluster. */
@@ -60,11 +82,30 @@ export async function checkCluster(
   runningNodes: ClusterSpec["nodes"] = [],
 ): Promise<Finding[]> {
   const docker = await dockerFor(layout, spec.runtime, spec.dockerEndpoint, deps);
-  return diagnose(await inspectHost({ ...deps, path: deps.install.path, layout, spec, isRunning, docker, runningNodes }));
+  return diagnose(
+    await inspectHost({
+      ...deps,
+      path: deps.install.path,
+      layout,
+      spec,
+      isRunning,
+      docker,
+      runningNodes,
+    }),
+  );
 }
 
-async function dockerFor(layout: Layout, runtime: string, endpoint: string, deps: PreflightDeps): Promise<DockerFacts | undefined> {
+async function dockerFor(
+  layout: Layout,
+  runtime: string,
+  endpoint: string,
+  deps: PreflightDeps,
+): Promise<DockerFacts | undefined> {
   if (runtime !== "docker") return undefined;
-  const local = { kernel: release(), mounts: readFileSync("/proc/self/mountinfo", "utf8"), stateDir: layout.state };
+  const local = {
+    kernel: release(),
+    mounts: readFileSync("/proc/self/mountinfo", "utf8"),
+    stateDir: layout.state,
+  };
   return inspectDocker(endpoint, deps.connectDocker(endpoint), local);
 }

@@ -11,11 +11,18 @@ const RESTART_KUBELET = { action: NodeServiceRequest_Action.RESTART, name: "kube
 const KUBELET_MIN_UPTIME_MS = 1500;
 
 /**
- * Applies a new spec to a running cluster. Control plane nodes are restarted one at a time, so that the API stays available, and then the
- * kubelets. If a component doesn't come back, the spec is rolled back.
+ * Applies a new spec to a running cluster. Control plane nodes are restarted one at a time, so that
+ * the API stays available, and then the kubelets. If a component doesn't come back, the spec is
+ * rolled back.
  * @throws Error that names the component and the reason
  */
-export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec, steps: Steps, timeoutMs: number): Promise<void> {
+export async function rollOut(
+  cluster: Cluster,
+  clock: Clock,
+  spec: ClusterSpec,
+  steps: Steps,
+  timeoutMs: number,
+): Promise<void> {
   const before = cluster.spec;
   const running = cluster.all().filter((node) => node.state === "running");
   const settings = new Map(running.map((node) => [node, node.kubeletSettings]));
@@ -37,22 +44,33 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
       touched.push(name);
       cluster.prepare(name, false);
     }
-    await steps.step("kubelets", `Restarting the kubelet of ${changed.map(({ name }) => name).join(", ")}`, () =>
-      Promise.all(changed.map((node) => restartKubelet(cluster, clock, node))),
+    await steps.step(
+      "kubelets",
+      `Restarting the kubelet of ${changed.map(({ name }) => name).join(", ")}`,
+      () => Promise.all(changed.map((node) => restartKubelet(cluster, clock, node))),
     );
   } catch (error) {
     cluster.change(before);
     await configureAll();
     for (const name of touched) cluster.prepare(name, false);
     for (const node of running)
-      if (settings.get(node) !== node.kubeletSettings) await node.call(NodeAgentService.services, RESTART_KUBELET);
+      if (settings.get(node) !== node.kubeletSettings)
+        await node.call(NodeAgentService.services, RESTART_KUBELET);
     if (running.length > 0) await cluster.setFixedPorts(before);
     throw new Error(`${(error as Error).message}. The change was rolled back`, { cause: error });
   }
 }
 
-/** Writes a control plane node's manifests and waits until the changed components have restarted. */
-async function restartPods(cluster: Cluster, clock: Clock, node: NodeHandle, steps: Steps, timeoutMs: number): Promise<void> {
+/**
+ * Writes a control plane node's manifests and waits until the changed components have restarted.
+ */
+async function restartPods(
+  cluster: Cluster,
+  clock: Clock,
+  node: NodeHandle,
+  steps: Steps,
+  timeoutMs: number,
+): Promise<void> {
   const pids = new Map((await node.components()).map(({ component, pid }) => [component, pid]));
   const checkAbort = cluster.watchFailures();
   const { written } = cluster.prepare(node.name, false);
@@ -60,7 +78,9 @@ async function restartPods(cluster: Cluster, clock: Clock, node: NodeHandle, ste
   const { address } = node.context.node;
   const attempt = async () => {
     const now = (await node.components()).filter(({ component }) => written.includes(component));
-    const pending = now.find(({ component, pid, state }) => state !== "running" || pid === pids.get(component));
+    const pending = now.find(
+      ({ component, pid, state }) => state !== "running" || pid === pids.get(component),
+    );
     if (pending) throw new Error(`${pending.component} on ${node.name} is not running yet`);
     return readyzOnNode(cluster.layout.forwardSocket, address, cluster.ca);
   };
@@ -70,7 +90,8 @@ async function restartPods(cluster: Cluster, clock: Clock, node: NodeHandle, ste
 }
 
 async function restartKubelet(cluster: Cluster, clock: Clock, node: NodeHandle): Promise<void> {
-  const kubelet = async () => (await node.components()).find(({ component }) => component === "kubelet");
+  const kubelet = async () =>
+    (await node.components()).find(({ component }) => component === "kubelet");
   await node.call(NodeAgentService.services, RESTART_KUBELET);
   const started = await kubelet();
   await sleep(clock, KUBELET_MIN_UPTIME_MS);

@@ -15,11 +15,18 @@ interface WaitDeps {
 }
 
 /** Deletes the objects of hollow nodes that were removed, and waits until the others are Ready. */
-export async function waitForHollowNodes(cluster: Cluster, deps: WaitDeps, steps: Steps, timeoutMs: number): Promise<void> {
+export async function waitForHollowNodes(
+  cluster: Cluster,
+  deps: WaitDeps,
+  steps: Steps,
+  timeoutMs: number,
+): Promise<void> {
   const deadlineMs = deps.clock.monotonic() + timeoutMs;
   const { leavingHollow: leaving } = cluster.state;
   if (leaving)
-    await steps.step("hollow-leave", `Removing ${leaving.length} hollow node(s)`, () => deleteObjects(cluster, deps, deadlineMs));
+    await steps.step("hollow-leave", `Removing ${leaving.length} hollow node(s)`, () =>
+      deleteObjects(cluster, deps, deadlineMs),
+    );
   const count = cluster.hollow.list().filter(({ state }) => state === "running").length;
   if (count === 0) return;
   const progress = (ready: number) => `Hollow nodes Ready: ${ready} of ${count}`;
@@ -29,11 +36,19 @@ export async function waitForHollowNodes(cluster: Cluster, deps: WaitDeps, steps
 }
 
 /** Waits until all hollow nodes without a fault are Ready. */
-export async function hollowNodesReady(cluster: Cluster, deps: WaitDeps, deadlineMs: number, report = (_starting: number) => {}) {
+export async function hollowNodesReady(
+  cluster: Cluster,
+  deps: WaitDeps,
+  deadlineMs: number,
+  report = (_starting: number) => {},
+) {
   const attempt = async () => {
     const starting = await cluster.hollow.starting();
     report(starting);
-    if (starting > 0) throw new Error(`${starting} hollow node(s) not Ready; see: flotilla logs ${HOLLOW_COMPONENT}`);
+    if (starting > 0)
+      throw new Error(
+        `${starting} hollow node(s) not Ready; see: flotilla logs ${HOLLOW_COMPONENT}`,
+      );
     return true;
   };
   await pollUntil(deps.clock, deadlineMs, POLL_INTERVAL_MS, attempt, abortCheck(deps));
@@ -45,7 +60,10 @@ const abortCheck =
     if (signal.aborted) throw new StartupAbortedError();
   };
 
-/** The nodes aren't drained. As after a cloud has deleted an instance, the pod garbage collector deletes their pods. */
+/**
+ * The nodes aren't drained. As after a cloud has deleted an instance, the pod garbage collector
+ * deletes their pods.
+ */
 async function deleteObjects(cluster: Cluster, deps: WaitDeps, deadlineMs: number): Promise<void> {
   const client = cluster.apiClient();
   const remove = async (name: string) => {
@@ -58,7 +76,8 @@ async function deleteObjects(cluster: Cluster, deps: WaitDeps, deadlineMs: numbe
   // A real node may have taken one of the names since.
   const names = (cluster.state.leavingHollow ?? []).filter((name) => !cluster.node(name)).values();
   const worker = async () => {
-    for (const name of names) await retryUnavailable(deps.clock, deadlineMs, () => remove(name), abortCheck(deps));
+    for (const name of names)
+      await retryUnavailable(deps.clock, deadlineMs, () => remove(name), abortCheck(deps));
   };
   await allOrFirstError(Array.from({ length: CONCURRENT_DELETIONS }, worker));
   cluster.state.leavingHollow = undefined;

@@ -9,10 +9,13 @@ const MAX_NAMES = 5;
 
 /** A pod whose containers may not restart has failed, and its controller replaces it. */
 const isPending = ({ metadata, status }: Pod): boolean =>
-  !metadata.deletionTimestamp && !["Succeeded", "Failed"].includes(status?.phase ?? "") && !isConditionTrue(status?.conditions, "Ready");
+  !metadata.deletionTimestamp &&
+  !["Succeeded", "Failed"].includes(status?.phase ?? "") &&
+  !isConditionTrue(status?.conditions, "Ready");
 
 /**
- * Waits until each pod with one of these UIDs is Ready, has terminated, is deleted, or was denied access to the host.
+ * Waits until each pod with one of these UIDs is Ready, has terminated, is deleted, or was denied
+ * access to the host.
  * @throws Error at the deadline, with their names
  */
 export async function waitForPods(
@@ -30,12 +33,16 @@ export async function waitForPods(
   if (deps.deniesHostAccess) events.start(done.signal);
 
   const skipDeniedPods = () => {
-    const denials = events.lister.list().filter(({ message }) => message?.includes(HOST_ACCESS_DENIED));
+    const denials = events.lister
+      .list()
+      .filter(({ message }) => message?.includes(HOST_ACCESS_DENIED));
     const denied = new Set(denials.map(({ involvedObject }) => involvedObject?.uid));
     for (const { metadata } of pods.lister.list().filter(isPending)) {
       const { uid, namespace, name } = metadata;
       if (!denied.has(uid) || !awaited.delete(uid)) continue;
-      steps.info(`Warning: a pod needs access to this host, and won't start. See: kubectl describe pod -n ${namespace} ${name}`);
+      steps.info(
+        `Warning: a pod needs access to this host, and won't start. See: kubectl describe pod -n ${namespace} ${name}`,
+      );
     }
   };
 
@@ -44,13 +51,20 @@ export async function waitForPods(
       const poll = async () => {
         if (!pods.hasSynced()) throw new Error("the API server has not listed the pods");
         skipDeniedPods();
-        const pending = pods.lister.list().filter((pod) => awaited.has(pod.metadata.uid) && isPending(pod));
+        const pending = pods.lister
+          .list()
+          .filter((pod) => awaited.has(pod.metadata.uid) && isPending(pod));
         const names = pending.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
         report(`Pods restarted: ${awaited.size - names.length} of ${awaited.size}`);
-        if (names.length > 0) throw new Error(`not Ready: ${names.slice(0, MAX_NAMES).join(", ")}${names.length > MAX_NAMES ? ", …" : ""}`);
+        if (names.length > 0)
+          throw new Error(
+            `not Ready: ${names.slice(0, MAX_NAMES).join(", ")}${names.length > MAX_NAMES ? ", …" : ""}`,
+          );
         return true;
       };
-      return pollUntil(deps.clock, deadlineMs, POLL_INTERVAL_MS, poll, async () => deps.signal.throwIfAborted());
+      return pollUntil(deps.clock, deadlineMs, POLL_INTERVAL_MS, poll, async () =>
+        deps.signal.throwIfAborted(),
+      );
     });
   } finally {
     done.abort();

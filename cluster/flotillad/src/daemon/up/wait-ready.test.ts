@@ -15,7 +15,10 @@ test("waiting for a node is canceled when the cluster is stopped", async () => {
     apiClient: () => ({ list: async () => ({ items: [] }) }),
   } as unknown as Cluster;
   const stopping = new AbortController();
-  const waiting = assert.rejects(waitForNode(cluster, clock, "worker1", 120_000, stopping.signal), StartupAbortedError);
+  const waiting = assert.rejects(
+    waitForNode(cluster, clock, "worker1", 120_000, stopping.signal),
+    StartupAbortedError,
+  );
   await clock.advanceAsync(1000);
   stopping.abort();
   await clock.advanceAsync(120_000);

@@ -7,17 +7,32 @@ import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
 import { describeNodes, drain, removeNode } from "../../nodes/index.ts";
-import { nodesReady, pollUntil, queryDns, readyz, readyzOnNode, retryUnavailable, StartupAbortedError } from "./wait.ts";
+import {
+  nodesReady,
+  pollUntil,
+  queryDns,
+  readyz,
+  readyzOnNode,
+  retryUnavailable,
+  StartupAbortedError,
+} from "./wait.ts";
 
-/** Whether the built-in DNS addon is expected to run. Users may have deleted it or scaled it to 0 to install another one. */
+/**
+ * Whether the built-in DNS addon is expected to run. Users may have deleted it or scaled it to 0 to
+ * install another one.
+ */
 async function hasDns(client: ApiClient): Promise<boolean> {
-  const found = await client.get(Deployments, "kube-dns", { namespace: "kube-system" }).catch((error) => {
-    if (!isNotFound(error)) throw error;
-  });
+  const found = await client
+    .get(Deployments, "kube-dns", { namespace: "kube-system" })
+    .catch((error) => {
+      if (!isNotFound(error)) throw error;
+    });
   return found !== undefined && found.spec?.replicas !== 0;
 }
 
-/** Returns a function that rejects once the cluster is being stopped, or a component keeps crashing. */
+/**
+ * Returns a function that rejects once the cluster is being stopped, or a component keeps crashing.
+ */
 function abortCheck(cluster: Cluster, signal: AbortSignal): () => Promise<void> {
   const failures = cluster.watchFailures();
   return async () => {
@@ -27,14 +42,27 @@ function abortCheck(cluster: Cluster, signal: AbortSignal): () => Promise<void> 
 }
 
 /** Waits until a node that was just started is Ready. */
-export async function waitForNode(cluster: Cluster, clock: Clock, name: string, timeoutMs: number, signal: AbortSignal): Promise<void> {
+export async function waitForNode(
+  cluster: Cluster,
+  clock: Clock,
+  name: string,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<void> {
   const { spec, state, layout, ca } = cluster;
   // Without a running control plane node there is no API to query.
   if (listControlPlanes(spec).every((node) => state.down.includes(node.name))) return;
   const deadlineMs = clock.monotonic() + timeoutMs;
   const checkAbort = abortCheck(cluster, signal);
   const { role, address } = listNodes(spec).find((node) => node.name === name)!;
-  if (role === "control-plane") await pollUntil(clock, deadlineMs, 100, () => readyzOnNode(layout.forwardSocket, address, ca), checkAbort);
+  if (role === "control-plane")
+    await pollUntil(
+      clock,
+      deadlineMs,
+      100,
+      () => readyzOnNode(layout.forwardSocket, address, ca),
+      checkAbort,
+    );
   await nodesReady(cluster.apiClient(), clock, [name], deadlineMs, () => {}, checkAbort);
 }
 
@@ -46,8 +74,8 @@ interface WaitDeps {
 }
 
 /**
- * Completes startup and waits until the cluster is usable: the API is ready, addons are installed, removed nodes are drained and deleted,
- * all nodes are Ready, and DNS resolves.
+ * Completes startup and waits until the cluster is usable: the API is ready, addons are installed,
+ * removed nodes are drained and deleted, all nodes are Ready, and DNS resolves.
  */
 export async function waitUntilReady(
   cluster: Cluster,
@@ -72,12 +100,22 @@ export async function waitUntilReady(
     pollUntil(clock, deadlineMs, 100, () => readyz("127.0.0.1", spec.apiPort, ca), checkAbort),
   );
   const client = cluster.apiClient();
-  const what = spec.federation ? "Applying the federation's API types" : "Applying kube-proxy, DNS and runtime classes";
+  const what = spec.federation
+    ? "Applying the federation's API types"
+    : "Applying kube-proxy, DNS and runtime classes";
   const kept = await steps.step("addons", what, () =>
-    retryUnavailable(clock, deadlineMs, () => installAddons(client, clock, spec, layout, install), checkAbort),
+    retryUnavailable(
+      clock,
+      deadlineMs,
+      () => installAddons(client, clock, spec, layout, install),
+      checkAbort,
+    ),
   );
   for (const message of kept) steps.info(message);
-  if (kept.length > 0) steps.info(`To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`);
+  if (kept.length > 0)
+    steps.info(
+      `To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,
+    );
   for (const name of toRemove) {
     await steps.step("leave", `Draining and removing ${name}`, async () => {
       if (!isDown(name)) await drain(client, clock, name, deadlineMs);
@@ -96,6 +134,9 @@ export async function waitUntilReady(
     );
   }
   if (!(await retryUnavailable(clock, deadlineMs, () => hasDns(client), checkAbort))) return;
-  const lookup = () => queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);
-  await steps.step("dns", "Waiting for cluster DNS", () => pollUntil(clock, deadlineMs, 100, lookup, checkAbort));
+  const lookup = () =>
+    queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);
+  await steps.step("dns", "Waiting for cluster DNS", () =>
+    pollUntil(clock, deadlineMs, 100, lookup, checkAbort),
+  );
 }

@@ -7,7 +7,11 @@ import { nodesReady, retryUnavailable, StartupAbortedError } from "./wait.ts";
 
 test("a request that times out on overloaded API servers is retried", async () => {
   const clock = new FakeClock();
-  const responses = [apiError("ServiceUnavailable", "no response within 10000 ms"), apiError("Timeout", "no response"), "a response"];
+  const responses = [
+    apiError("ServiceUnavailable", "no response within 10000 ms"),
+    apiError("Timeout", "no response"),
+    "a response",
+  ];
   const result = retryUnavailable(clock, 60_000, async () => {
     const next = responses.shift();
     if (typeof next !== "string") throw next;
@@ -19,7 +23,9 @@ test("a request that times out on overloaded API servers is retried", async () =
 
 test("the timeout error includes the last error", async () => {
   const clock = new FakeClock();
-  const result = retryUnavailable(clock, 60_000, () => Promise.reject(apiError("ServiceUnavailable", "no response within 10000 ms")));
+  const result = retryUnavailable(clock, 60_000, () =>
+    Promise.reject(apiError("ServiceUnavailable", "no response within 10000 ms")),
+  );
   const refused = assert.rejects(result, /timed out; last error: no response within 10000 ms/);
   await clock.advanceAsync(61_000);
   await refused;

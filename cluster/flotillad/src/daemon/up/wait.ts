@@ -18,7 +18,10 @@ export class StartupAbortedError extends Error {
   }
 }
 
-/** Polls `attempt` until it returns a value. @throws Error at the deadline, with the last attempt's error */
+/**
+ * Polls `attempt` until it returns a value.
+ * @throws Error at the deadline, with the last attempt's error
+ */
 export async function pollUntil<T>(
   clock: Clock,
   deadlineMs: number,
@@ -42,7 +45,8 @@ export async function pollUntil<T>(
 }
 
 /**
- * Retries API requests while the servers are overloaded or unavailable. Other errors are thrown immediately.
+ * Retries API requests while the servers are overloaded or unavailable. Other errors are thrown
+ * immediately.
  * @param send must be idempotent: it may be retried even if an earlier call took effect
  */
 export async function retryUnavailable<T>(
@@ -55,7 +59,8 @@ export async function retryUnavailable<T>(
     try {
       return { value: await send() };
     } catch (error) {
-      if (isApiError(error, "ServiceUnavailable", "Timeout", "ServerTimeout", "TooManyRequests")) throw error;
+      if (isApiError(error, "ServiceUnavailable", "Timeout", "ServerTimeout", "TooManyRequests"))
+        throw error;
       return { error };
     }
   };
@@ -64,15 +69,26 @@ export async function retryUnavailable<T>(
   return result.value;
 }
 
-/** Calls an API server's /readyz, over `socket` if provided. Rejects with the reason if it isn't ready. */
-export function readyz(host: string, port: number, ca: string, socket?: Socket): Promise<true | undefined> {
+/**
+ * Calls an API server's /readyz, over `socket` if provided. Rejects with the reason if it isn't
+ * ready.
+ */
+export function readyz(
+  host: string,
+  port: number,
+  ca: string,
+  socket?: Socket,
+): Promise<true | undefined> {
   return new Promise((resolve, reject) => {
     const through = socket && { createConnection: () => connectTls({ socket, host, ca }) };
-    const req = request({ host, port, path: "/readyz", ca, timeout: 2000, ...(through ?? { agent: false }) }, (response) => {
-      response.resume();
-      if (response.statusCode === 200) resolve(true);
-      else reject(new Error(`/readyz returned ${response.statusCode}`));
-    });
+    const req = request(
+      { host, port, path: "/readyz", ca, timeout: 2000, ...(through ?? { agent: false }) },
+      (response) => {
+        response.resume();
+        if (response.statusCode === 200) resolve(true);
+        else reject(new Error(`/readyz returned ${response.statusCode}`));
+      },
+    );
     req.on("timeout", () => req.destroy(new Error("/readyz: no response in 2 s")));
     req.on("error", reject);
     req.end();
@@ -80,7 +96,11 @@ export function readyz(host: string, port: number, ca: string, socket?: Socket):
 }
 
 /** Calls /readyz on one control plane node's API server, bypassing the load balancer. */
-export async function readyzOnNode(forwardSocket: string, address: string, ca: string): Promise<true | undefined> {
+export async function readyzOnNode(
+  forwardSocket: string,
+  address: string,
+  ca: string,
+): Promise<true | undefined> {
   const socket = await connectInside(forwardSocket, `${address}:${API_PORT}`);
   return readyz(address, API_PORT, ca, socket);
 }
@@ -106,18 +126,33 @@ export async function nodesReady(
   };
   await pollUntil(clock, deadlineMs, 150, poll, checkAbort).catch((error) => {
     if (error instanceof ComponentFailedError || error instanceof StartupAbortedError) throw error;
-    throw new Error(`${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``, {
-      cause: error,
-    });
+    throw new Error(
+      `${missing.join(", ")} not Ready (${(error as Error).message}); see \`flotilla logs kubelet@${missing[0]}\``,
+      {
+        cause: error,
+      },
+    );
   });
 }
 
-/** Resolves a name with a DNS server in the cluster, over TCP (RFC 1035, section 4.2.2), in the server's IP family. */
-export async function queryDns(forwardSocket: string, server: string, name: string): Promise<string[] | undefined> {
+/**
+ * Resolves a name with a DNS server in the cluster, over TCP (RFC 1035, section 4.2.2), in the
+ * server's IP family.
+ */
+export async function queryDns(
+  forwardSocket: string,
+  server: string,
+  name: string,
+): Promise<string[] | undefined> {
   const socket = await connectInside(forwardSocket, joinHostPort(server, 53));
   const type = getIpFamily(server) === "IPv6" ? "AAAA" : "A";
   try {
-    const query = encode({ type: "query", id: 1, flags: RECURSION_DESIRED, questions: [{ type, name }] });
+    const query = encode({
+      type: "query",
+      id: 1,
+      flags: RECURSION_DESIRED,
+      questions: [{ type, name }],
+    });
     const size = Buffer.alloc(2);
     size.writeUInt16BE(query.length);
     socket.write(Buffer.concat([size, query]));

@@ -13,7 +13,10 @@ import type { Cluster } from "../../cluster/index.ts";
 const METRICS_PORT = 10249;
 const TIMEOUT_MS = 1500;
 
-/** Collects the rate of connections to each Service's endpoints from the nodes' kube-proxies, while the dashboard is open. */
+/**
+ * Collects the rate of connections to each Service's endpoints from the nodes' kube-proxies, while
+ * the dashboard is open.
+ */
 export function connections({ clock, live, log }: Sources): Collector<Cluster> {
   let readings = new Map<string, { counts: EndpointCount[]; atMs: number }>();
   return {
@@ -39,7 +42,9 @@ export function connections({ clock, live, log }: Sources): Collector<Cluster> {
         }
       };
       const running = cluster.all().filter(({ state }) => state === "running");
-      const rates = await Promise.all(running.map(({ name, context }) => read(name, context.node.address)));
+      const rates = await Promise.all(
+        running.map(({ name, context }) => read(name, context.node.address)),
+      );
       readings = after;
       setConnectionRates(live, rates.flat());
     },

@@ -7,11 +7,27 @@ import { processes } from "./processes.ts";
 test("a process exit is reported even if its successor runs by the next poll", () => {
   const events: ClusterEvent[] = [];
   const clock = { now: () => 10_000, monotonic: () => 0 };
-  const live = { table: new Map(), get() {}, set() {}, report: (event: ClusterEvent) => events.push(event) };
+  const live = {
+    table: new Map(),
+    get() {},
+    set() {},
+    report: (event: ClusterEvent) => events.push(event),
+  };
   const collector = processes({ clock, live, nodes: new Map(), sinceMs: 5000 } as never);
   const poll = (pid: number, startedMs: number) => {
-    const etcd = NodeComponent.create({ component: "etcd", state: NodeComponent_State.RUNNING, pid, startedMs });
-    const node = { name: "cp1", state: "running", context: { node: {} }, agent: { watchFast() {} }, knownComponents: () => [etcd] };
+    const etcd = NodeComponent.create({
+      component: "etcd",
+      state: NodeComponent_State.RUNNING,
+      pid,
+      startedMs,
+    });
+    const node = {
+      name: "cp1",
+      state: "running",
+      context: { node: {} },
+      agent: { watchFast() {} },
+      knownComponents: () => [etcd],
+    };
     collector.poll({ all: () => [node], hollow: { list: () => [] } } as never);
   };
 

@@ -7,10 +7,16 @@ import { componentState } from "../../nodes/index.ts";
 import { nodeRecorder } from "./nodes.ts";
 
 const STATIC_PODS = new Set<string>(CONTROL_PLANE_COMPONENTS);
-/** Polls that are closer together than this show that a browser is connected, or that a fault is about to be injected. */
+/**
+ * Polls that are closer together than this show that a browser is connected, or that a fault is
+ * about to be injected.
+ */
 const FAST_POLL_MS = 1000;
 
-/** Collects the nodes and the processes of the cluster's components. It only reads what the nodes' agents have reported. */
+/**
+ * Collects the nodes and the processes of the cluster's components. It only reads what the nodes'
+ * agents have reported.
+ */
 export function processes(sources: Sources): Collector<Cluster> {
   const { clock, live } = sources;
   const known = new Map<Key<"process">, ProcessEntry>();
@@ -25,7 +31,9 @@ export function processes(sources: Sources): Collector<Cluster> {
       for (const node of cluster.all()) {
         node.agent.watchFast(clock.monotonic() - polledMs < FAST_POLL_MS);
         // Components that run in regular pods, such as kube-proxy, are shown as pods.
-        for (const component of node.knownComponents().filter((each) => each.service || STATIC_PODS.has(each.component))) {
+        for (const component of node
+          .knownComponents()
+          .filter((each) => each.service || STATIC_PODS.has(each.component))) {
           const key: Key<"process"> = `process/${node.name}/${component.component}`;
           existing.add(key);
           known.set(key, record(sources, key, known.get(key), component));
@@ -41,7 +49,10 @@ export function processes(sources: Sources): Collector<Cluster> {
   };
 }
 
-/** Records a component's state, and reports whether it has exited or started since the last poll. It may have done both. */
+/**
+ * Records a component's state, and reports whether it has exited or started since the last poll. It
+ * may have done both.
+ */
 function record(
   { clock, live, sinceMs }: Sources,
   key: Key<"process">,
@@ -59,7 +70,13 @@ function record(
     state === "exited" || isSame
       ? { pid: 0, ...before, state, restarts: now.restarts }
       : { state, pid: now.pid, startedAt: now.startedMs, restarts: now.restarts };
-  if (!before || before.state !== state || before.restarts !== now.restarts || before.pid !== entry.pid) live.set(key, entry);
+  if (
+    !before ||
+    before.state !== state ||
+    before.restarts !== now.restarts ||
+    before.pid !== entry.pid
+  )
+    live.set(key, entry);
   if (state !== "exited" && !isSame && now.startedMs >= sinceMs) {
     live.report({ type: "process-started", at: now.startedMs, process: key, pid: now.pid });
   }

@@ -4,14 +4,18 @@ import { requestEvent, Tail } from "@flotilla/dashboard-server";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import type { Cluster } from "../../cluster/index.ts";
 
-/** Collects write requests from the API servers' audit logs. Only writes are audited, so this is cheap. */
+/**
+ * Collects write requests from the API servers' audit logs. Only writes are audited, so this is
+ * cheap.
+ */
 export function requests({ live }: Sources): Collector<Cluster> {
   const logs = new Map<string, Tail>();
   let isFirst = true;
   const close = () => {
     for (const log of logs.values()) log.close();
     logs.clear();
-    isFirst = true; // the logs outlive a stop or a restore of the cluster, and their lines have been reported
+    // The logs outlive a stop or a restore of the cluster, and their lines have been reported.
+    isFirst = true;
   };
   return {
     name: "requests",

@@ -1,7 +1,14 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { type Clock, joinHostPort, type Logger, type Random } from "@flotilla/base";
-import { ClientAliases, createSockets, Listeners, type LoadBalancerRule, newCounts, type Rule } from "@flotilla/forwarding";
+import {
+  ClientAliases,
+  createSockets,
+  Listeners,
+  type LoadBalancerRule,
+  newCounts,
+  type Rule,
+} from "@flotilla/forwarding";
 import { makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { parseBackend } from "../backends.ts";
@@ -14,8 +21,9 @@ interface LoadBalancersDeps {
 }
 
 /**
- * Implements LoadBalancer Services: listens on their external addresses and forwards to their node ports. The rules arrive on a Unix
- * socket. Each line is the full set as JSON and replaces the previous one; the response is one line too.
+ * Implements LoadBalancer Services: listens on their external addresses and forwards to their node
+ * ports. The rules arrive on a Unix socket. Each line is the full set as JSON and replaces the
+ * previous one; the response is one line too.
  */
 export class LoadBalancers {
   private readonly listeners: Listeners;
@@ -29,7 +37,11 @@ export class LoadBalancers {
     this.log = deps.log;
     const sourceAddresses = new ClientAliases({ ...deps, nft: runNft, makeLocal });
     // Like HAProxy with `option redispatch`, the load balancer tries another node.
-    this.listeners = new Listeners(createSockets(deps.clock, newCounts()), { ...deps, sourceAddresses, retry: true });
+    this.listeners = new Listeners(createSockets(deps.clock, newCounts()), {
+      ...deps,
+      sourceAddresses,
+      retry: true,
+    });
     this.health = new NodeHealth(deps.clock, () => this.sync(), httpHealthCheck(deps.clock));
   }
 
@@ -58,7 +70,11 @@ export class LoadBalancers {
     } catch (error) {
       return `ERROR ${(error as Error).message}`;
     }
-    this.health.watch(new Set(this.rules.flatMap((rule) => rule.backends.map((backend) => healthAddress(rule, backend)))));
+    this.health.watch(
+      new Set(
+        this.rules.flatMap((rule) => rule.backends.map((backend) => healthAddress(rule, backend))),
+      ),
+    );
     this.sync();
     this.log.info("load balancers changed", { ports: this.rules.length });
     return "OK";
@@ -69,13 +85,17 @@ export class LoadBalancers {
   }
 }
 
-const healthAddress = ({ healthPort }: LoadBalancerRule, backend: string): string => joinHostPort(parseBackend(backend).host, healthPort);
+const healthAddress = ({ healthPort }: LoadBalancerRule, backend: string): string =>
+  joinHostPort(parseBackend(backend).host, healthPort);
 
 /**
- * Omits the nodes that fail their health check. If all fail, all are used (fail open): a node without endpoints refuses connections anyway,
- * and one with terminating endpoints may still serve.
+ * Omits the nodes that fail their health check. If all fail, all are used (fail open): a node
+ * without endpoints refuses connections anyway, and one with terminating endpoints may still serve.
  */
-export function planRules(rules: readonly LoadBalancerRule[], isHealthy: (address: string) => boolean): Map<string, Rule> {
+export function planRules(
+  rules: readonly LoadBalancerRule[],
+  isHealthy: (address: string) => boolean,
+): Map<string, Rule> {
   return new Map(
     rules.map((rule) => {
       const healthy = rule.backends.filter((backend) => isHealthy(healthAddress(rule, backend)));

@@ -1,10 +1,15 @@
 import { Agent, request } from "node:http";
 import type { Clock, Timer } from "@flotilla/base";
 
-/** Health check interval. It is shorter after a node's first failure, so that the node is removed soon. */
+/**
+ * Health check interval. It is shorter after a node's first failure, so that the node is removed
+ * soon.
+ */
 const PERIOD_MS = { stable: 5_000, suspicious: 1_000 };
 const TIMEOUT_MS = 1_000;
-/** A node is removed after this many consecutive failures, so that one slow response has no effect. */
+/**
+ * A node is removed after this many consecutive failures, so that one slow response has no effect.
+ */
 const MAX_FAILURES = 2;
 
 /** Returns the HTTP status code of an address (host:port). Rejects on timeout. */
@@ -13,7 +18,8 @@ export type HealthCheck = (address: string) => Promise<number>;
 /**
  * Health checks nodes periodically, as cloud load balancers do.
  *
- * Owns the number of consecutive failures of each address (host:port). An address is healthy until it fails.
+ * Owns the number of consecutive failures of each address (host:port). An address is healthy until
+ * it fails.
  */
 export class NodeHealth {
   private readonly failures = new Map<string, number>();
@@ -31,7 +37,8 @@ export class NodeHealth {
 
   /** Sets the addresses to check. Without any, no timer runs. */
   watch(addresses: ReadonlySet<string>): void {
-    for (const address of this.failures.keys()) if (!addresses.has(address)) this.failures.delete(address);
+    for (const address of this.failures.keys())
+      if (!addresses.has(address)) this.failures.delete(address);
     for (const address of addresses) if (!this.failures.has(address)) this.failures.set(address, 0);
     if (addresses.size === 0) this.stop();
     else if (!this.timer) this.arm();
@@ -47,8 +54,13 @@ export class NodeHealth {
   }
 
   private arm(): void {
-    const suspicious = [...this.failures.values()].some((count) => count > 0 && count < MAX_FAILURES);
-    this.timer = this.clock.setTimeout(() => void this.check(), PERIOD_MS[suspicious ? "suspicious" : "stable"]);
+    const suspicious = [...this.failures.values()].some(
+      (count) => count > 0 && count < MAX_FAILURES,
+    );
+    this.timer = this.clock.setTimeout(
+      () => void this.check(),
+      PERIOD_MS[suspicious ? "suspicious" : "stable"],
+    );
   }
 
   private async check(): Promise<void> {

@@ -24,12 +24,18 @@ const rule = (port: number, ...backends: string[]): LoadBalancerRule => ({
 
 test("nodes that fail their health check get no connections, unless all of them fail it", () => {
   const backends = (...unhealthy: string[]) => {
-    const rules = planRules([rule(80, "10.0.0.1:30080", "10.0.0.2:30080")], (address) => !unhealthy.includes(address));
+    const rules = planRules(
+      [rule(80, "10.0.0.1:30080", "10.0.0.2:30080")],
+      (address) => !unhealthy.includes(address),
+    );
     return rules.get("TCP 127.0.0.1:80")!.backends;
   };
   assert.deepEqual(backends(), ["10.0.0.1:30080", "10.0.0.2:30080"]);
   assert.deepEqual(backends("10.0.0.1:10256"), ["10.0.0.2:30080"]);
-  assert.deepEqual(backends("10.0.0.1:10256", "10.0.0.2:10256"), ["10.0.0.1:30080", "10.0.0.2:30080"]);
+  assert.deepEqual(backends("10.0.0.1:10256", "10.0.0.2:10256"), [
+    "10.0.0.1:30080",
+    "10.0.0.2:30080",
+  ]);
 });
 
 test("a node is unhealthy after two failed checks, and healthy after one that succeeds", async () => {
@@ -59,9 +65,16 @@ test("a node is unhealthy after two failed checks, and healthy after one that su
 
 test("the relay listens for a Service when it gets the rule, and stops when the rule is removed", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-services-"));
-  const backend = createServer((socket) => socket.on("error", () => {}).end("hello")).listen(0, "127.0.0.1");
+  const backend = createServer((socket) => socket.on("error", () => {}).end("hello")).listen(
+    0,
+    "127.0.0.1",
+  );
   await new Promise((resolve) => backend.once("listening", resolve));
-  const balancers = new LoadBalancers({ clock: systemClock, random: systemRandom, log: silentLogger });
+  const balancers = new LoadBalancers({
+    clock: systemClock,
+    random: systemRandom,
+    log: silentLogger,
+  });
   await balancers.serve(join(dir, "services.sock"));
   const control = connect(join(dir, "services.sock"));
   t.after(() => {
@@ -84,8 +97,14 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
       socket.on("error", (error) => resolve((error as NodeJS.ErrnoException).code!));
       socket.on("end", () => resolve(got));
     });
-  const is = (expected: string) => eventually(expected, async () => ((await roundTrip()) === expected ? true : undefined));
-  assert.equal(await send(JSON.stringify([rule(port, `127.0.0.1:${(backend.address() as AddressInfo).port}`)])), "OK");
+  const is = (expected: string) =>
+    eventually(expected, async () => ((await roundTrip()) === expected ? true : undefined));
+  assert.equal(
+    await send(
+      JSON.stringify([rule(port, `127.0.0.1:${(backend.address() as AddressInfo).port}`)]),
+    ),
+    "OK",
+  );
   await is("hello");
   assert.match(await send("no JSON"), /^ERROR /);
   await is("hello");
@@ -96,7 +115,11 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
 test("the relay survives a flotillad that disconnects before reading the response", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-services-"));
   const path = join(dir, "services.sock");
-  const balancers = new LoadBalancers({ clock: systemClock, random: systemRandom, log: silentLogger });
+  const balancers = new LoadBalancers({
+    clock: systemClock,
+    random: systemRandom,
+    log: silentLogger,
+  });
   await balancers.serve(path);
   t.after(() => {
     balancers.stop();

@@ -35,7 +35,14 @@ function scratch(t: TestContext) {
     return join(dir, path);
   };
   const input = join(dir, "archive");
-  return { dir, target, input, write, unpack: (limits: Partial<UnpackJob> = {}) => unpackArchive({ input, target, ...LIMITS, ...limits }) };
+  return {
+    dir,
+    target,
+    input,
+    write,
+    unpack: (limits: Partial<UnpackJob> = {}) =>
+      unpackArchive({ input, target, ...LIMITS, ...limits }),
+  };
 }
 
 test("volumes keep their links, modes and holes, and of a node's other files only those of users are packed", async (t) => {
@@ -61,8 +68,14 @@ test("volumes keep their links, modes and holes, and of a node's other files onl
   assert.deepEqual(await unpack(), { nodeFiles: ["nodes/cp1/etc/kubernetes/mine.yaml"] });
   const stat = (name: string) => statSync(join(target, VOLUME, name));
   assert.equal(statSync(input).mode & 0o777, 0o600);
-  assert.deepEqual(readdirSync(join(target, "nodes/cp1/etc"), { recursive: true }), ["kubernetes", "kubernetes/mine.yaml"]);
-  assert.deepEqual([stat("file").mode & 0o777, stat("hard").ino, stat("empty").isDirectory()], [0o640, stat("file").ino, true]);
+  assert.deepEqual(readdirSync(join(target, "nodes/cp1/etc"), { recursive: true }), [
+    "kubernetes",
+    "kubernetes/mine.yaml",
+  ]);
+  assert.deepEqual(
+    [stat("file").mode & 0o777, stat("hard").ino, stat("empty").isDirectory()],
+    [0o640, stat("file").ino, true],
+  );
   assert.deepEqual([stat("sparse").size, stat("sparse").blocks], [8 * 2 ** 20, 0]);
   assert.equal(readlinkSync(join(target, VOLUME, "soft")), "/etc/passwd");
   assert.deepEqual(readdirSync(join(target, "images/0/bin")), ["app", "sh"]);
@@ -70,12 +83,19 @@ test("volumes keep their links, modes and holes, and of a node's other files onl
 });
 
 const directory = (name: string): TestEntry => [{ name, type: "directory" }];
-const PARENTS = VOLUME.split("/").map((_, at, names) => directory(names.slice(0, at + 1).join("/")));
-const link = (type: "symlink" | "link", name: string, linkname: string): TestEntry => [{ name, type, linkname }];
+const PARENTS = VOLUME.split("/").map((_, at, names) =>
+  directory(names.slice(0, at + 1).join("/")),
+);
+const link = (type: "symlink" | "link", name: string, linkname: string): TestEntry => [
+  { name, type, linkname },
+];
 
 /** `outside` is a directory with the file "victim". */
 const ATTACKS: Record<string, [entries: (outside: string) => TestEntry[], error: RegExp]> = {
-  "a path with ..": [() => [[`${VOLUME}/../../../../../../../outside/victim`, "x"]], /not a valid relative path/],
+  "a path with ..": [
+    () => [[`${VOLUME}/../../../../../../../outside/victim`, "x"]],
+    /not a valid relative path/,
+  ],
   "an absolute path": [(outside) => [[`${outside}/victim`, "x"]], /not a valid relative path/],
   "a write through a symlink": [
     (outside) => [link("symlink", `${VOLUME}/out`, outside), [`${VOLUME}/out/victim`, "x"]],
@@ -85,32 +105,70 @@ const ATTACKS: Record<string, [entries: (outside: string) => TestEntry[], error:
     (outside) => [link("symlink", `${VOLUME}/out`, `${outside}/victim`), [`${VOLUME}/out`, "x"]],
     /EEXIST/,
   ],
-  "a directory that replaces a symlink": [(outside) => [link("symlink", `${VOLUME}/out`, outside), directory(`${VOLUME}/out`)], /EEXIST/],
-  "a volume that is a symlink": [(outside) => [link("symlink", `${VOLUME}2`, outside)], /must be a directory/],
-  "a symlink among a node's files": [(outside) => [link("symlink", "nodes/cp1/etc", outside)], /must be a regular file or a directory/],
-  "a symlink as etcd's keys": [(outside) => [link("symlink", "etcd.jsonl", `${outside}/victim`)], /doesn't belong/],
-  "a hard link to the host": [(outside) => [link("link", `${VOLUME}/out`, `${outside}/victim`)], /outside of its volume/],
-  "a hard link to etcd's keys": [() => [["etcd.jsonl", ""], link("link", `${VOLUME}/out`, "etcd.jsonl")], /outside of its volume/],
-  "a device": [() => [[{ name: `${VOLUME}/disk`, type: "block-device", devmajor: 8 }]], /is a block-device/],
-  "a named pipe among a node's files": [() => [[{ name: "nodes/cp1/pipe", type: "fifo" }]], /must be a regular file or a directory/],
+  "a directory that replaces a symlink": [
+    (outside) => [link("symlink", `${VOLUME}/out`, outside), directory(`${VOLUME}/out`)],
+    /EEXIST/,
+  ],
+  "a volume that is a symlink": [
+    (outside) => [link("symlink", `${VOLUME}2`, outside)],
+    /must be a directory/,
+  ],
+  "a symlink among a node's files": [
+    (outside) => [link("symlink", "nodes/cp1/etc", outside)],
+    /must be a regular file or a directory/,
+  ],
+  "a symlink as etcd's keys": [
+    (outside) => [link("symlink", "etcd.jsonl", `${outside}/victim`)],
+    /doesn't belong/,
+  ],
+  "a hard link to the host": [
+    (outside) => [link("link", `${VOLUME}/out`, `${outside}/victim`)],
+    /outside of its volume/,
+  ],
+  "a hard link to etcd's keys": [
+    () => [["etcd.jsonl", ""], link("link", `${VOLUME}/out`, "etcd.jsonl")],
+    /outside of its volume/,
+  ],
+  "a device": [
+    () => [[{ name: `${VOLUME}/disk`, type: "block-device", devmajor: 8 }]],
+    /is a block-device/,
+  ],
+  "a named pipe among a node's files": [
+    () => [[{ name: "nodes/cp1/pipe", type: "fifo" }]],
+    /must be a regular file or a directory/,
+  ],
   "a raw path with ..": [
     () => [[{ name: `${VOLUME}/a`, pax: { "FLOTILLA.path": btoa("../outside/victim") } }, "x"]],
     /not a valid relative path/,
   ],
   "an attribute of overlayfs": [
-    () => [[{ name: `${VOLUME}/a`, pax: { [`FLOTILLA.xattr.${btoa("trusted.overlay.redirect")}`]: btoa("/etc") } }, "x"]],
+    () => [
+      [
+        {
+          name: `${VOLUME}/a`,
+          pax: { [`FLOTILLA.xattr.${btoa("trusted.overlay.redirect")}`]: btoa("/etc") },
+        },
+        "x",
+      ],
+    ],
     /extended attribute that belongs to the host/,
   ],
   "a snapshot.json": [() => [["snapshot.json", "{}"]], /doesn't belong/],
   "too many keys": [() => [["etcd.jsonl", "x".repeat(1001)]], /is larger than/],
-  "too many files": [() => Array.from({ length: 100 }, (_, n): TestEntry => [`${VOLUME}/${n}`, ""]), /more than 100 files/],
+  "too many files": [
+    () => Array.from({ length: 100 }, (_, n): TestEntry => [`${VOLUME}/${n}`, ""]),
+    /more than 100 files/,
+  ],
 };
 
 for (const [name, [entries, error]] of Object.entries(ATTACKS)) {
   test(`an archive with ${name} is rejected`, async (t) => {
     const { input, write, unpack } = scratch(t);
     const victim = write("outside/victim", "intact");
-    writeFileSync(input, zstdCompressSync(await createLayer(...PARENTS, ...entries(dirname(victim)))));
+    writeFileSync(
+      input,
+      zstdCompressSync(await createLayer(...PARENTS, ...entries(dirname(victim)))),
+    );
     await assert.rejects(unpack(), error);
     assert.deepEqual([readFileSync(victim, "utf8"), statSync(victim).nlink], ["intact", 1]);
   });
@@ -118,7 +176,10 @@ for (const [name, [entries, error]] of Object.entries(ATTACKS)) {
 
 test("expansion is limited, also after the last entry", async (t) => {
   const zeros = Buffer.alloc(4 * 2 ** 20);
-  for (const tar of [await createLayer(...PARENTS, [`${VOLUME}/bomb`, zeros]), Buffer.concat([await createLayer(...PARENTS), zeros])]) {
+  for (const tar of [
+    await createLayer(...PARENTS, [`${VOLUME}/bomb`, zeros]),
+    Buffer.concat([await createLayer(...PARENTS), zeros]),
+  ]) {
     const { input, unpack } = scratch(t);
     writeFileSync(input, zstdCompressSync(tar));
     await assert.rejects(unpack({ maxBytes: 2 ** 21 }), /needs more than/);

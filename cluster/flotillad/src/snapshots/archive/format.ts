@@ -15,18 +15,26 @@ export const MANIFEST = "manifest.jsonl";
 export const SUMMARY = "snapshot.json";
 export const MAX_PATH_BYTES = 3072;
 
-/** Whether an extended attribute belongs to the file. Others belong to the host, such as SELinux labels and overlayfs' redirects. */
+/**
+ * Whether an extended attribute belongs to the file. Others belong to the host, such as SELinux
+ * labels and overlayfs' redirects.
+ */
 export const isPortableXattr = (name: string): boolean =>
-  /^(user\.(?!overlay\.)[^\0]+|security\.capability|system\.posix_acl_(access|default))$/.test(name);
+  /^(user\.(?!overlay\.)[^\0]+|security\.capability|system\.posix_acl_(access|default))$/.test(
+    name,
+  );
 
 const CLAIM_VOLUMES = "var/lib/volumes/*";
 export const EMPTY_DIR_VOLUMES = "var/lib/kubelet/pods/*/volumes/kubernetes.io~empty-dir/*";
 
 /** The directories that only containers access. */
-const CONTENT_ROOTS = ["images/*", `nodes/*/${CLAIM_VOLUMES}`, `nodes/*/${EMPTY_DIR_VOLUMES}`].map((pattern) => pattern.split("/"));
+const CONTENT_ROOTS = ["images/*", `nodes/*/${CLAIM_VOLUMES}`, `nodes/*/${EMPTY_DIR_VOLUMES}`].map(
+  (pattern) => pattern.split("/"),
+);
 
 /**
- * - "content": inside a volume or an image. Its symlinks are resolved in containers, so they may point anywhere
+ * - "content": inside a volume or an image. Its symlinks are resolved in containers, so they may
+ *   point anywhere
  * - "root": the directory of a volume or an image
  * - "parent": a directory above those
  * - "node-file": anything else on a node. Processes that run outside of containers read it
@@ -35,7 +43,9 @@ export type Zone = "content" | "root" | "parent" | "node-file" | "unknown";
 
 export function getZone(path: string): Zone {
   const names = path.split("/");
-  const root = CONTENT_ROOTS.find((pattern) => pattern.every((name, at) => at >= names.length || name === "*" || name === names[at]));
+  const root = CONTENT_ROOTS.find((pattern) =>
+    pattern.every((name, at) => at >= names.length || name === "*" || name === names[at]),
+  );
   if (!root) return names[0] === "nodes" ? "node-file" : "unknown";
   if (names.length === root.length) return "root";
   return names.length > root.length ? "content" : "parent";

@@ -1,5 +1,6 @@
-// Converts between a file's metadata and its tar header. tar-stream truncates large IDs and times, and only knows UTF-8 names, so the exact
-// values are in pax records (POSIX.1-2001). The records that begin with "FLOTILLA." have bytes in base64.
+// Converts between a file's metadata and its tar header. tar-stream truncates large IDs and times,
+// and only knows UTF-8 names, so the exact values are in pax records (POSIX.1-2001). The records
+// that begin with "FLOTILLA." have bytes in base64.
 
 import { isUtf8 } from "node:buffer";
 import { NS_PER_SECOND } from "@flotilla/linux/files.ts";
@@ -24,14 +25,27 @@ const XATTR_PREFIX = "FLOTILLA.xattr.";
 /** tar-stream replaces the mode 0 with a default. It doesn't write this bit. */
 const MODE_IS_SET = 0o10000;
 
-export function encodeHeader({ mtimeNs, xattrs, ...header }: FileHeader): Partial<Header> & { name: string } {
-  const pax: Record<string, string> = { uid: String(header.uid), gid: String(header.gid), mtime: formatTime(mtimeNs) };
+export function encodeHeader({
+  mtimeNs,
+  xattrs,
+  ...header
+}: FileHeader): Partial<Header> & { name: string } {
+  const pax: Record<string, string> = {
+    uid: String(header.uid),
+    gid: String(header.gid),
+    mtime: formatTime(mtimeNs),
+  };
 
-  for (const [key, path] of Object.entries({ [RAW_NAME]: header.name, [RAW_LINKNAME]: header.linkname })) {
+  for (const [key, path] of Object.entries({
+    [RAW_NAME]: header.name,
+    [RAW_LINKNAME]: header.linkname,
+  })) {
     const bytes = encodePath(path);
     if (!isUtf8(bytes)) pax[key] = bytes.toString("base64");
   }
-  for (const [name, value] of xattrs) pax[XATTR_PREFIX + Buffer.from(name, "latin1").toString("base64url")] = value.toString("base64");
+  for (const [name, value] of xattrs)
+    pax[XATTR_PREFIX + Buffer.from(name, "latin1").toString("base64url")] =
+      value.toString("base64");
 
   return { ...header, mode: header.mode | MODE_IS_SET, mtime: new Date(0), pax };
 }
@@ -65,6 +79,7 @@ function formatTime(timeNs: bigint): string {
 
 function parseTime(text: string): bigint {
   const [, seconds, fraction = ""] = /^(-?\d{1,19})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
-  if (seconds === undefined) throw new Error(`it has a file with the invalid time ${JSON.stringify(text.slice(0, 40))}`);
+  if (seconds === undefined)
+    throw new Error(`it has a file with the invalid time ${JSON.stringify(text.slice(0, 40))}`);
   return BigInt(seconds + fraction.padEnd(9, "0"));
 }

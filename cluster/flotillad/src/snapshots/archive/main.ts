@@ -1,12 +1,19 @@
-// Packs, unpacks or checksums a snapshot. It is a separate process, because without root it must run in a user namespace.
-// Usage: snapshot-archive pack|unpack|checksum|verify. It reads the job from stdin and prints the result, both in JSON.
+// Packs, unpacks or checksums a snapshot. It is a separate process, because without root it must
+// run in a user namespace.
+// Usage: snapshot-archive pack|unpack|checksum|verify. It reads the job from stdin and prints the
+// result, both in JSON.
 import { text } from "node:stream/consumers";
 import { errorMessage } from "@flotilla/base";
 import { verifyManifest, writeManifest } from "./manifest.ts";
 import { packArchive } from "./pack.ts";
 import { unpackArchive } from "./unpack.ts";
 
-const VERBS = { pack: packArchive, unpack: unpackArchive, checksum: writeManifest, verify: verifyManifest };
+const VERBS = {
+  pack: packArchive,
+  unpack: unpackArchive,
+  checksum: writeManifest,
+  verify: verifyManifest,
+};
 
 try {
   const job = JSON.parse(await text(process.stdin));

@@ -1,8 +1,19 @@
-// manifest.jsonl has the line [PATH, SHA-256] for each file and directory of a snapshot. The lines are in the order of a sorted depth-first
-// walk, so a directory is compared with its manifest in one pass.
+// manifest.jsonl has the line [PATH, SHA-256] for each file and directory of a snapshot. The lines
+// are in the order of a sorted depth-first walk, so a directory is compared with its manifest in
+// one pass.
 
 import { createHash, type Hash } from "node:crypto";
-import { closeSync, constants, createReadStream, createWriteStream, existsSync, lstatSync, openSync, readSync, renameSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  lstatSync,
+  openSync,
+  readSync,
+  renameSync,
+} from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { pipeline } from "node:stream/promises";
@@ -13,8 +24,9 @@ import { isPortableXattr, MANIFEST, SUMMARY } from "./format.ts";
 export interface ManifestJob {
   directory: string;
   /**
-   * Whether checksums also cover modes, owners and extended attributes. Those of an export don't, because a host without root may not have
-   * all owners. None cover times, which backup tools round.
+   * Whether checksums also cover modes, owners and extended attributes. Those of an export don't,
+   * because a host without root may not have all owners. None cover times, which backup tools
+   * round.
    */
   coversAttributes: boolean;
 }
@@ -33,7 +45,8 @@ const chunk = Buffer.alloc(CHUNK_BYTES);
 /** Adds a manifest to a directory. It appears when it is complete. */
 export async function writeManifest({ directory, coversAttributes }: ManifestJob): Promise<void> {
   function* lines() {
-    for (const path of walk(directory)) yield `${formatLine(path, checksumFile(join(directory, path), coversAttributes))}\n`;
+    for (const path of walk(directory))
+      yield `${formatLine(path, checksumFile(join(directory, path), coversAttributes))}\n`;
   }
 
   await pipeline(lines(), createWriteStream(join(directory, PARTIAL_MANIFEST), { flush: true }));
@@ -46,9 +59,17 @@ export function formatManifest(checksums: ReadonlyMap<string, string>): string {
   return sorted.map(([path, checksum]) => `${formatLine(path, checksum)}\n`).join("");
 }
 
-/** Compares a directory with its manifest. The manifest may be untrusted, so its paths are never opened. */
-export async function verifyManifest({ directory, coversAttributes }: ManifestJob): Promise<VerifyResult> {
-  const report = (path: string, problem: string) => ({ damage: `${JSON.stringify(path.slice(0, 300))} ${problem}` });
+/**
+ * Compares a directory with its manifest. The manifest may be untrusted, so its paths are never
+ * opened.
+ */
+export async function verifyManifest({
+  directory,
+  coversAttributes,
+}: ManifestJob): Promise<VerifyResult> {
+  const report = (path: string, problem: string) => ({
+    damage: `${JSON.stringify(path.slice(0, 300))} ${problem}`,
+  });
   if (!existsSync(join(directory, MANIFEST))) return report(MANIFEST, "is missing");
 
   const paths = walk(directory);
@@ -61,7 +82,8 @@ export async function verifyManifest({ directory, coversAttributes }: ManifestJo
       const found = paths.next().value;
       if (found === undefined || isWalkedBefore(listed, found)) return report(listed, "is missing");
       if (found !== listed) return report(found, "is not in the manifest");
-      if (line !== formatLine(found, checksumFile(join(directory, found), coversAttributes))) return report(found, "has changed");
+      if (line !== formatLine(found, checksumFile(join(directory, found), coversAttributes)))
+        return report(found, "has changed");
     }
   } finally {
     input.destroy();
@@ -87,16 +109,24 @@ export function checksumFile(path: string, coversAttributes: boolean): string {
   return hash.digest("hex");
 }
 
-/** Returns the checksum, without attributes, of a file that isn't on a disk. `type` is `S_IFREG` or `S_IFDIR`. */
+/**
+ * Returns the checksum, without attributes, of a file that isn't on a disk. `type` is `S_IFREG` or
+ * `S_IFDIR`.
+ */
 export function checksumContents(type: number, data = Buffer.alloc(0)): string {
   const hash = startHash(type, data.length);
-  for (let offset = 0; offset < data.length; offset += CHUNK_BYTES) hashChunk(hash, offset, data.subarray(offset, offset + CHUNK_BYTES));
+  for (let offset = 0; offset < data.length; offset += CHUNK_BYTES)
+    hashChunk(hash, offset, data.subarray(offset, offset + CHUNK_BYTES));
   return hash.digest("hex");
 }
 
-const startHash = (type: number, size: number): Hash => createHash("sha256").update(`${type} ${size}\n`);
+const startHash = (type: number, size: number): Hash =>
+  createHash("sha256").update(`${type} ${size}\n`);
 
-/** Chunks of zeros are left out. So holes needn't be read, and a copy that fills them has the same checksum. */
+/**
+ * Chunks of zeros are left out. So holes needn't be read, and a copy that fills them has the same
+ * checksum.
+ */
 function hashChunk(hash: Hash, offset: number, data: Buffer): void {
   if (!data.equals(ZEROS.subarray(0, data.length))) hash.update(`${offset}\n`).update(data);
 }
@@ -104,7 +134,11 @@ function hashChunk(hash: Hash, offset: number, data: Buffer): void {
 function hashData(hash: Hash, file: Buffer): void {
   const fd = openSync(file, "r");
   try {
-    for (let offset = seekData(fd, 0); offset !== undefined; offset = seekData(fd, offset + CHUNK_BYTES)) {
+    for (
+      let offset = seekData(fd, 0);
+      offset !== undefined;
+      offset = seekData(fd, offset + CHUNK_BYTES)
+    ) {
       offset -= offset % CHUNK_BYTES;
       hashChunk(hash, offset, chunk.subarray(0, readSync(fd, chunk, 0, CHUNK_BYTES, offset)));
     }
@@ -123,7 +157,8 @@ function* walk(root: string, directory = ""): Generator<string, undefined> {
   }
 }
 
-const isWalkedBefore = (a: string, b: string): boolean => a.replaceAll("/", "\0") < b.replaceAll("/", "\0");
+const isWalkedBefore = (a: string, b: string): boolean =>
+  a.replaceAll("/", "\0") < b.replaceAll("/", "\0");
 
 const formatLine = (path: string, checksum: string): string =>
   // JSON allows these two line separators in a string, but readline splits at them.

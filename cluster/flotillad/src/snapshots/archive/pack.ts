@@ -1,4 +1,10 @@
-import { type BigIntStats, createReadStream, createWriteStream, constants as fsConstants, lstatSync } from "node:fs";
+import {
+  type BigIntStats,
+  createReadStream,
+  createWriteStream,
+  constants as fsConstants,
+  lstatSync,
+} from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createZstdCompress } from "node:zlib";
@@ -41,15 +47,33 @@ interface Entry {
 
 const CHUNK_BYTES = 2 ** 20;
 
-/** Writes an archive to a new file that only its owner can read. Sockets are left out, since nothing can listen on them again. */
-export async function packArchive({ output, description, keys, trees }: PackJob): Promise<PackResult> {
+/**
+ * Writes an archive to a new file that only its owner can read. Sockets are left out, since nothing
+ * can listen on them again.
+ */
+export async function packArchive({
+  output,
+  description,
+  keys,
+  trees,
+}: PackJob): Promise<PackResult> {
   const archive = pack();
-  const compress = createZstdCompress({ chunkSize: CHUNK_BYTES, params: { [constants.ZSTD_c_checksumFlag]: 1 } });
-  const writing = pipeline(archive, compress, createWriteStream(output, { flags: "wx", mode: 0o600, flush: true }));
+  const compress = createZstdCompress({
+    chunkSize: CHUNK_BYTES,
+    params: { [constants.ZSTD_c_checksumFlag]: 1 },
+  });
+  const writing = pipeline(
+    archive,
+    compress,
+    createWriteStream(output, { flags: "wx", mode: 0o600, flush: true }),
+  );
   const packer = new Packer(archive);
   const add = async () => {
     archive.entry({ name: DESCRIPTION }, description);
-    packer.checksums.set(DESCRIPTION, checksumContents(fsConstants.S_IFREG, Buffer.from(description)));
+    packer.checksums.set(
+      DESCRIPTION,
+      checksumContents(fsConstants.S_IFREG, Buffer.from(description)),
+    );
     await packer.add({ path: KEYS, source: keys, stats: lstatSync(keys, { bigint: true }) });
 
     for (const name of ["images", "nodes"]) {
@@ -65,11 +89,18 @@ export async function packArchive({ output, description, keys, trees }: PackJob)
   return { omitted: packer.omitted };
 }
 
-/** Outside of volumes and images, it skips what belongs to the host or to Flotilla: symlinks, and directories without files. */
+/**
+ * Outside of volumes and images, it skips what belongs to the host or to Flotilla: symlinks, and
+ * directories without files.
+ */
 function* walk(tree: Tree, path: string): Generator<Entry> {
   const source = locate(tree.layers, path);
   if (source === undefined || tree.exclude.includes(path)) return;
-  const entry = { path: join(tree.path, path), source, stats: lstatSync(encodePath(source), { bigint: true }) };
+  const entry = {
+    path: join(tree.path, path),
+    source,
+    stats: lstatSync(encodePath(source), { bigint: true }),
+  };
   const zone = getZone(entry.path);
   if (!entry.stats.isDirectory()) {
     if (zone === "content" || (zone === "node-file" && entry.stats.isFile())) yield entry;
@@ -101,8 +132,10 @@ class Packer {
   async add(entry: Entry): Promise<void> {
     const { path, source, stats } = entry;
     if (stats.isSocket()) return;
-    if (stats.isCharacterDevice() || stats.isBlockDevice()) return void this.omitted.push(`the device file ${path}`);
-    if (encodePath(path).length > MAX_PATH_BYTES) throw new Error(`${path.slice(0, 200)}… is longer than ${MAX_PATH_BYTES} bytes`);
+    if (stats.isCharacterDevice() || stats.isBlockDevice())
+      return void this.omitted.push(`the device file ${path}`);
+    if (encodePath(path).length > MAX_PATH_BYTES)
+      throw new Error(`${path.slice(0, 200)}… is longer than ${MAX_PATH_BYTES} bytes`);
 
     const header = this.readHeader(entry);
     const first = this.findFirstLink(entry);
@@ -110,19 +143,24 @@ class Packer {
 
     if (first) return this.addHeader({ ...header, type: "link", linkname: first });
     if (stats.isDirectory()) return this.addHeader({ ...header, type: "directory" });
-    if (stats.isSymbolicLink()) return this.addHeader({ ...header, type: "symlink", linkname: readLink(source) });
+    if (stats.isSymbolicLink())
+      return this.addHeader({ ...header, type: "symlink", linkname: readLink(source) });
     if (stats.isFIFO()) return this.addHeader({ ...header, type: "fifo" });
 
     const size = Number(stats.size);
     const sink = this.archive.entry(encodeHeader({ ...header, type: "file", size }));
-    await pipeline(createReadStream(encodePath(source), { highWaterMark: Math.min(CHUNK_BYTES, size + 1) }), sink as NodeJS.WritableStream);
+    await pipeline(
+      createReadStream(encodePath(source), { highWaterMark: Math.min(CHUNK_BYTES, size + 1) }),
+      sink as NodeJS.WritableStream,
+    );
   }
 
   private readHeader({ path, source, stats }: Entry): Omit<FileHeader, "type"> {
     const xattrs = readXattrs(encodePath(source));
     for (const [name] of xattrs) {
       // With SELinux, every file has a label, and gets a new one wherever it is unpacked.
-      if (!isPortableXattr(name) && name !== "security.selinux") this.omitted.push(`the attribute ${name} of ${path}`);
+      if (!isPortableXattr(name) && name !== "security.selinux")
+        this.omitted.push(`the attribute ${name} of ${path}`);
     }
 
     return {
@@ -137,7 +175,10 @@ class Packer {
     };
   }
 
-  /** Returns the earlier path in this volume or image that an entry is a hard link to. It must be called for each entry in turn. */
+  /**
+   * Returns the earlier path in this volume or image that an entry is a hard link to. It must be
+   * called for each entry in turn.
+   */
   private findFirstLink({ path, stats }: Entry): string | undefined {
     const zone = getZone(path);
     if (zone === "root") this.root = path;
@@ -150,6 +191,11 @@ class Packer {
   }
 
   private addHeader(header: FileHeader): Promise<void> {
-    return new Promise((resolve, reject) => void this.archive.entry(encodeHeader(header), (error) => (error ? reject(error) : resolve())));
+    return new Promise(
+      (resolve, reject) =>
+        void this.archive.entry(encodeHeader(header), (error) =>
+          error ? reject(error) : resolve(),
+        ),
+    );
   }
 }

@@ -24,7 +24,10 @@ export interface UnpackJob {
   input: string;
   /** An empty directory that no other process writes to. */
   target: string;
-  /** The limit for the decompressed archive. Each entry counts as a block of the disk, in addition to its data. */
+  /**
+   * The limit for the decompressed archive. Each entry counts as a block of the disk, in addition
+   * to its data.
+   */
   maxBytes: number;
   maxEntries: number;
   maxKeysBytes: number;
@@ -44,8 +47,10 @@ const ZEROS = Buffer.alloc(BLOCK_BYTES);
 
 /**
  * Unpacks an untrusted archive. Invariants:
- * 1. An entry's parent is a directory that an earlier entry has created, and no entry replaces another. So no symlink is ever followed.
- * 2. Only volumes and images have named pipes, symlinks and hard links, and a hard link stays inside its volume or image.
+ * 1. An entry's parent is a directory that an earlier entry has created, and no entry replaces
+ *    another. So no symlink is ever followed.
+ * 2. Only volumes and images have named pipes, symlinks and hard links, and a hard link stays
+ *    inside its volume or image.
  * 3. There are no device files or sockets, and no extended attributes that belong to the host.
  * @throws Error that names the entry
  */
@@ -59,9 +64,15 @@ export async function unpackArchive(job: UnpackJob): Promise<UnpackResult> {
     }
   }
   const source = createReadStream(job.input, { highWaterMark: CHUNK_BYTES });
-  const reading = pipeline(source, createZstdDecompress({ chunkSize: CHUNK_BYTES }), counted, archive as NodeJS.WritableStream);
+  const reading = pipeline(
+    source,
+    createZstdDecompress({ chunkSize: CHUNK_BYTES }),
+    counted,
+    archive as NodeJS.WritableStream,
+  );
   const add = async () => {
-    for await (const entry of archive) await unpacker.add(decodeHeader(entry.header), entry as AsyncIterable<Buffer>);
+    for await (const entry of archive)
+      await unpacker.add(decodeHeader(entry.header), entry as AsyncIterable<Buffer>);
   };
   // If an entry is rejected, reading fails too, with a message that says nothing.
   const [added, read] = await Promise.allSettled([add(), reading]);
@@ -85,12 +96,15 @@ class Unpacker {
   count(bytes: number): void {
     this.sizeBytes += bytes;
     if (this.sizeBytes > this.job.maxBytes)
-      throw new Error(`it needs more than the ${siBytes(this.job.maxBytes)} that the disk has room for`);
+      throw new Error(
+        `it needs more than the ${siBytes(this.job.maxBytes)} that the disk has room for`,
+      );
   }
 
   async add(header: FileHeader, data: AsyncIterable<Buffer>): Promise<void> {
     const path = header.type === "directory" ? header.name.replace(/\/$/, "") : header.name;
-    if (++this.entries > this.job.maxEntries) throw new Error(`it has more than ${this.job.maxEntries} files`);
+    if (++this.entries > this.job.maxEntries)
+      throw new Error(`it has more than ${this.job.maxEntries} files`);
     this.count(BLOCK_BYTES);
     const problem = this.problemOf(path, header);
     if (problem) throw new Error(`${JSON.stringify(path.slice(0, 200))} ${problem}`);
@@ -123,12 +137,18 @@ class Unpacker {
     return encodePath(join(this.job.target, path));
   }
 
-  private problemOf(path: string, { type, size, linkname, xattrs }: FileHeader): string | undefined {
+  private problemOf(
+    path: string,
+    { type, size, linkname, xattrs }: FileHeader,
+  ): string | undefined {
     const isNormal = path.split("/").every((name) => name !== "" && name !== "." && name !== "..");
-    if (!isNormal || path.includes("\0") || encodePath(path).length > MAX_PATH_BYTES) return "is not a valid relative path";
-    if (path.includes("/") && !this.directories.has(dirname(path))) return "is not in a directory of the archive";
+    if (!isNormal || path.includes("\0") || encodePath(path).length > MAX_PATH_BYTES)
+      return "is not a valid relative path";
+    if (path.includes("/") && !this.directories.has(dirname(path)))
+      return "is not in a directory of the archive";
     if (type !== "file" && size > 0) return "has data, but is not a regular file";
-    if (!xattrs.every(([name]) => isPortableXattr(name))) return "has an extended attribute that belongs to the host";
+    if (!xattrs.every(([name]) => isPortableXattr(name)))
+      return "has an extended attribute that belongs to the host";
     switch (getZone(path)) {
       case "unknown": {
         const maxBytes = new Map([
@@ -143,11 +163,18 @@ class Unpacker {
       case "root":
         return type === "directory" ? undefined : "must be a directory";
       case "node-file":
-        return type === "directory" || type === "file" ? undefined : "must be a regular file or a directory";
+        return type === "directory" || type === "file"
+          ? undefined
+          : "must be a regular file or a directory";
       case "content":
         if (!path.startsWith(`${this.content.root}/`)) return "is out of order";
-        if (type === "link") return this.content.files.has(linkname) ? undefined : "is a hard link to a file outside of its volume";
-        return ["directory", "file", "symlink", "fifo"].includes(type) ? undefined : `is a ${type ?? "special file"}`;
+        if (type === "link")
+          return this.content.files.has(linkname)
+            ? undefined
+            : "is a hard link to a file outside of its volume";
+        return ["directory", "file", "symlink", "fifo"].includes(type)
+          ? undefined
+          : `is a ${type ?? "special file"}`;
     }
   }
 
@@ -175,7 +202,9 @@ async function writeSparse(file: Buffer, data: AsyncIterable<Buffer>): Promise<v
   }
 }
 
-/** Returns the ranges of a chunk that aren't blocks of zeros. The chunk is at `offset` in its file. */
+/**
+ * Returns the ranges of a chunk that aren't blocks of zeros. The chunk is at `offset` in its file.
+ */
 function findDataRanges(chunk: Buffer, offset: number): { start: number; end: number }[] {
   const ranges: { start: number; end: number }[] = [];
   for (let start = 0, end = 0; start < chunk.length; start = end) {

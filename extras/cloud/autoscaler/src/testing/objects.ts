@@ -16,12 +16,21 @@ export const pod = (name: string, cpu: string, nodeName?: string, more: object =
       name,
       namespace: "d",
       labels: { app: "web" },
-      ownerReferences: [{ kind: "ReplicaSet", name: "r", uid: "r", controller: true, apiVersion: "apps/v1" }],
+      ownerReferences: [
+        { kind: "ReplicaSet", name: "r", uid: "r", controller: true, apiVersion: "apps/v1" },
+      ],
     },
-    spec: { containers: [{ name: "c", resources: { requests: { cpu } } }], ...(nodeName ? { nodeName } : {}), ...more },
+    spec: {
+      containers: [{ name: "c", resources: { requests: { cpu } } }],
+      ...(nodeName ? { nodeName } : {}),
+      ...more,
+    },
     status: nodeName
       ? { phase: "Running" }
-      : { phase: "Pending", conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] },
+      : {
+          phase: "Pending",
+          conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }],
+        },
   }) as Pod;
 
 export const group = (id: string, target: number, max: number, cpu = "1"): Group => ({

@@ -4,7 +4,9 @@ import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { findInstance, isUninitialized, planLifecycle, SHUTDOWN } from "./plan.ts";
 
-/** Removes nodes whose instance doesn't exist any more, and taints those whose instance is stopped. */
+/**
+ * Removes nodes whose instance doesn't exist any more, and taints those whose instance is stopped.
+ */
 export function startNodeLifecycleController(context: CloudContext): Reconciler {
   const { client, cloud, config, informers } = context;
   const nodes = informers.informer(Nodes);
@@ -22,13 +24,20 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
       if (action.kind === "delete") {
         const message = `Deleting node ${name} because it does not exist in the cloud provider`;
         recorder.event(node, "Normal", "DeletingNode", message);
-        await tolerateNotFound(client.delete(Nodes, name, { preconditions: { uid: node.metadata.uid } }));
+        await tolerateNotFound(
+          client.delete(Nodes, name, { preconditions: { uid: node.metadata.uid } }),
+        );
         return undefined;
       }
       if (action.kind === "taint") {
         const { resourceVersion } = node.metadata;
         const taints = action.taints.length > 0 ? action.taints : null;
-        await tolerateNotFound(client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } }));
+        await tolerateNotFound(
+          client.patch(Nodes, name, {
+            type: "merge",
+            body: { metadata: { resourceVersion }, spec: { taints } },
+          }),
+        );
       }
       return requeue;
     },

@@ -11,7 +11,10 @@ const CONTROL_PLANE = { key: "node-role.kubernetes.io/control-plane", effect: "N
 const node = (name: string, ready: "True" | "False" | "Unknown" = "True"): Node => ({
   metadata: { name },
   spec: { taints: [{ key: UNINITIALIZED, value: "true", effect: "NoSchedule" }, CONTROL_PLANE] },
-  status: { conditions: [{ type: "Ready", status: ready }], addresses: [{ type: "Hostname", address: name }] },
+  status: {
+    conditions: [{ type: "Ready", status: ready }],
+    addresses: [{ type: "Hostname", address: name }],
+  },
 });
 
 function setUp() {
@@ -20,7 +23,10 @@ function setUp() {
   const keys = (name: string) => (find(name)?.spec?.taints ?? []).map(({ key }) => key);
   const setReady = async (name: string, status: string) => {
     const found = find(name)!;
-    await c.api.updateStatus(Nodes, { ...found, status: { ...found.status, conditions: [{ type: "Ready", status }] } } as Node);
+    await c.api.updateStatus(Nodes, {
+      ...found,
+      status: { ...found.status, conditions: [{ type: "Ready", status }] },
+    } as Node);
   };
   return { ...c, find, keys, setReady };
 }
@@ -65,13 +71,18 @@ test("a node is deleted with its instance, but not while it is Ready", async () 
   c.cloud.objects.instances = [instance("a")];
   c.api.seed(Nodes, node("a"));
   await c.run();
-  c.cloud.objects.instances = [instance("a", { id: "i-new" })]; // another instance with the same name
+  // Another instance with the same name.
+  c.cloud.objects.instances = [instance("a", { id: "i-new" })];
   await c.run(10_000);
   assert.ok(c.find("a"));
   await c.setReady("a", "Unknown");
   await c.run(6_000);
   assert.equal(c.find("a"), undefined);
-  assert.ok(c.events().includes("DeletingNode: Deleting node a because it does not exist in the cloud provider"));
+  assert.ok(
+    c
+      .events()
+      .includes("DeletingNode: Deleting node a because it does not exist in the cloud provider"),
+  );
   c.stop.abort();
 });
 

@@ -19,7 +19,8 @@ export function startRouteController(context: CloudContext): Reconciler {
     reconcile: async () => {
       const existing = nodes.lister.list();
       const { create, remove } = planRoutes(existing, await cloud.list("routes"));
-      for (const id of remove) await cloud.delete("routes", id); // first, because the CIDR may have been reassigned to another node
+      // first, because the CIDR may have been reassigned to another node
+      for (const id of remove) await cloud.delete("routes", id);
       const failed = new Map<string, string>();
       for (const { node, instance, destination } of create) {
         await cloud.create("routes", { instance, destination }).catch((error: Error) => {
@@ -29,7 +30,8 @@ export function startRouteController(context: CloudContext): Reconciler {
           if (object) recorder.event(object, "Warning", "FailedToCreateRoute", message);
         });
       }
-      for (const node of withoutCondition(existing)) await report(node, failed.get(node.metadata.name));
+      for (const node of withoutCondition(existing))
+        await report(node, failed.get(node.metadata.name));
       return { requeueAfterMs: config.routeReconciliationPeriodMs };
     },
   });
@@ -42,16 +44,27 @@ export function startRouteController(context: CloudContext): Reconciler {
       type: "NetworkUnavailable",
       status,
       reason: failure === undefined ? "RouteCreated" : "NoRouteCreated",
-      message: failure === undefined ? "RouteController created a route" : "RouteController failed to create a route",
+      message:
+        failure === undefined
+          ? "RouteController created a route"
+          : "RouteController failed to create a route",
       lastHeartbeatTime: rfc3339(clock.now()),
       lastTransitionTime: transitionTime(old, status, clock.now()),
     };
     const body = { status: { conditions: [condition] } };
-    await tolerateNotFound(client.patch(Nodes, node.metadata.name, { type: "strategic", body }, { subresource: "status" }));
+    await tolerateNotFound(
+      client.patch(
+        Nodes,
+        node.metadata.name,
+        { type: "strategic", body },
+        { subresource: "status" },
+      ),
+    );
   }
 
   controller.watch(nodes, () => ALL, {
-    changed: ({ spec }: Node, old: Node) => spec?.providerID !== old.spec?.providerID || spec?.podCIDR !== old.spec?.podCIDR,
+    changed: ({ spec }: Node, old: Node) =>
+      spec?.providerID !== old.spec?.providerID || spec?.podCIDR !== old.spec?.podCIDR,
   });
   return controller;
 }

@@ -8,19 +8,29 @@ export interface RoutePlan {
 }
 
 /** Returns a node's pod CIDRs. */
-const podCidrsOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
+const podCidrsOf = ({ spec }: Node): string[] =>
+  spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
 
-/** Diffs the cloud's routes against the nodes: each pod CIDR must be routed to its node's instance. Pure. */
+/**
+ * Diffs the cloud's routes against the nodes: each pod CIDR must be routed to its node's instance.
+ * Pure.
+ */
 export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Route[]): RoutePlan {
   const desired = nodes.flatMap((node) => {
     const instance = parseInstanceId(node.spec?.providerID);
-    return instance ? podCidrsOf(node).map((destination) => ({ node: node.metadata.name, instance, destination })) : [];
+    return instance
+      ? podCidrsOf(node).map((destination) => ({ node: node.metadata.name, instance, destination }))
+      : [];
   });
-  const isSame = (a: Pick<Route, "instance" | "destination">, b: Pick<Route, "instance" | "destination">) =>
-    a.instance === b.instance && a.destination === b.destination;
+  const isSame = (
+    a: Pick<Route, "instance" | "destination">,
+    b: Pick<Route, "instance" | "destination">,
+  ) => a.instance === b.instance && a.destination === b.destination;
   return {
     create: desired.filter((one) => !routes.some((route) => isSame(one, route))),
-    remove: routes.flatMap((route) => (desired.some((one) => isSame(one, route)) ? [] : [route.id])),
+    remove: routes.flatMap((route) =>
+      desired.some((one) => isSame(one, route)) ? [] : [route.id],
+    ),
   };
 }
 
@@ -30,5 +40,7 @@ export const withoutCondition = (nodes: readonly Stored<Node>[]): Stored<Node>[]
     (node) =>
       parseInstanceId(node.spec?.providerID) !== undefined &&
       podCidrsOf(node).length > 0 &&
-      !node.status?.conditions?.some(({ type, status }) => type === "NetworkUnavailable" && status === "False"),
+      !node.status?.conditions?.some(
+        ({ type, status }) => type === "NetworkUnavailable" && status === "False",
+      ),
   );

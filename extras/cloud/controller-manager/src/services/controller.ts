@@ -1,4 +1,12 @@
-import { isExternallyAccessible, jsonEqual, type Node, Nodes, type Service, Services, type Stored } from "@flotilla/api";
+import {
+  isExternallyAccessible,
+  jsonEqual,
+  type Node,
+  Nodes,
+  type Service,
+  Services,
+  type Stored,
+} from "@flotilla/api";
 import { type EventRecorder, objectKey, splitKey } from "@flotilla/client";
 import type { LoadBalancerSpec } from "@flotilla/cloud-api";
 import { Reconciler, selfKey } from "@flotilla/controller";
@@ -6,7 +14,10 @@ import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { buildBalancerSpec, FINALIZER, getBalancerId, wantsLoadBalancer } from "./plan.ts";
 
-/** Provisions a cloud load balancer for each Service of type LoadBalancer, and deletes it with the Service. */
+/**
+ * Provisions a cloud load balancer for each Service of type LoadBalancer, and deletes it with the
+ * Service.
+ */
 export function startServiceController(context: CloudContext): Reconciler {
   const { config, informers } = context;
   const services = informers.informer(Services);
@@ -34,7 +45,8 @@ export function startServiceController(context: CloudContext): Reconciler {
   // All nodes are backends, except those that a user or an autoscaler has excluded.
   controller.watch(nodes, loadBalancerServiceKeys, {
     changed: (node: Node, old: Node) =>
-      node.spec?.providerID !== old.spec?.providerID || isExternallyAccessible(node) !== isExternallyAccessible(old),
+      node.spec?.providerID !== old.spec?.providerID ||
+      isExternallyAccessible(node) !== isExternallyAccessible(old),
   });
   return controller;
 }
@@ -58,39 +70,65 @@ class Balancers {
   async ensure(service: Stored<Service>, nodes: readonly Node[]): Promise<void> {
     const key = objectKey(service.metadata);
     const finalizers = service.metadata.finalizers ?? [];
-    const isComplete = finalizers.includes(FINALIZER) && (service.status?.loadBalancer?.ingress ?? []).length > 0;
+    const isComplete =
+      finalizers.includes(FINALIZER) && (service.status?.loadBalancer?.ingress ?? []).length > 0;
     await this.withFailureEvent(service, "ensure", async () => {
       const spec = buildBalancerSpec(service, nodes);
       const before = isComplete ? this.applied.get(key) : undefined;
       if (jsonEqual(before, spec)) return;
-      const isOnlyHosts = before !== undefined && jsonEqual({ ...before, instances: [] }, { ...spec, instances: [] });
-      if (!isOnlyHosts) this.recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
+      const isOnlyHosts =
+        before !== undefined && jsonEqual({ ...before, instances: [] }, { ...spec, instances: [] });
+      if (!isOnlyHosts)
+        this.recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
       // Add the finalizer first, or the load balancer could leak if the Service is deleted now.
-      if (!finalizers.includes(FINALIZER)) await this.setFinalizers(service, [...finalizers, FINALIZER]);
+      if (!finalizers.includes(FINALIZER))
+        await this.setFinalizers(service, [...finalizers, FINALIZER]);
       // After a failure from here on, the cloud's state is unknown.
       this.forget(key);
-      const { addresses } = await this.deps.cloud.put("load-balancers", getBalancerId(service), spec);
-      // The load balancer terminates connections and opens new ones to the node ports, so the ipMode is Proxy.
+      const { addresses } = await this.deps.cloud.put(
+        "load-balancers",
+        getBalancerId(service),
+        spec,
+      );
+      // The load balancer terminates connections and opens new ones to the node ports, so the
+      // ipMode is Proxy.
       const ingress = addresses.map((ip) => ({ ip, ipMode: "Proxy" }));
-      if (!jsonEqual(service.status?.loadBalancer?.ingress, ingress)) await this.setIngress(service, ingress);
+      if (!jsonEqual(service.status?.loadBalancer?.ingress, ingress))
+        await this.setIngress(service, ingress);
       this.applied.set(key, spec);
-      if (isOnlyHosts) this.recorder.event(service, "Normal", "UpdatedLoadBalancer", "Updated load balancer with new hosts");
+      if (isOnlyHosts)
+        this.recorder.event(
+          service,
+          "Normal",
+          "UpdatedLoadBalancer",
+          "Updated load balancer with new hosts",
+        );
       else this.recorder.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
     });
   }
 
   async release(service: Stored<Service>): Promise<void> {
     this.recorder.event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
-    await this.withFailureEvent(service, "delete", () => this.deps.cloud.delete("load-balancers", getBalancerId(service)));
+    await this.withFailureEvent(service, "delete", () =>
+      this.deps.cloud.delete("load-balancers", getBalancerId(service)),
+    );
     this.forget(objectKey(service.metadata));
-    const current = service.status?.loadBalancer?.ingress ? await this.setIngress(service, null) : service;
+    const current = service.status?.loadBalancer?.ingress
+      ? await this.setIngress(service, null)
+      : service;
     const finalizers = (service.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
     await tolerateNotFound(this.setFinalizers(current, finalizers));
     this.recorder.event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
   }
 
-  /** Runs `fn`. On failure, records a warning event and rethrows, so that the Service is requeued. */
-  private async withFailureEvent(service: Service, verb: "ensure" | "delete", fn: () => Promise<void>): Promise<void> {
+  /**
+   * Runs `fn`. On failure, records a warning event and rethrows, so that the Service is requeued.
+   */
+  private async withFailureEvent(
+    service: Service,
+    verb: "ensure" | "delete",
+    fn: () => Promise<void>,
+  ): Promise<void> {
     try {
       await fn();
     } catch (error) {
@@ -109,6 +147,11 @@ class Balancers {
   private setIngress({ metadata }: Service, ingress: object[] | null): Promise<Service> {
     const { name = "", namespace = "" } = metadata;
     const body = { status: { loadBalancer: { ingress } } };
-    return this.deps.client.patch(Services, name, { type: "merge", body }, { namespace, subresource: "status" });
+    return this.deps.client.patch(
+      Services,
+      name,
+      { type: "merge", body },
+      { namespace, subresource: "status" },
+    );
   }
 }

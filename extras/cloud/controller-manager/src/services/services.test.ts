@@ -7,27 +7,44 @@ import { FINALIZER, getBalancerId } from "./plan.ts";
 
 const service = (spec: Service["spec"] = {}): Service => ({
   metadata: { name: "web", namespace: "d", uid: "1234-5678" },
-  spec: { type: "LoadBalancer", ipFamilies: ["IPv4"], ports: [{ port: 80, nodePort: 30080, protocol: "TCP" }], ...spec },
+  spec: {
+    type: "LoadBalancer",
+    ipFamilies: ["IPv4"],
+    ports: [{ port: 80, nodePort: 30080, protocol: "TCP" }],
+    ...spec,
+  },
 });
-const node = (name: string) => ({ metadata: { name }, spec: { providerID: `flotilla:///eu-1a/i-${name}` } });
+const node = (name: string) => ({
+  metadata: { name },
+  spec: { providerID: `flotilla:///eu-1a/i-${name}` },
+});
 
 async function setUp() {
   const c = startControllers([startServiceController]);
   c.api.seed(Nodes, node("a"), node("b"));
   await c.run(); // otherwise the controller may see a Service before the second node
-  return { ...c, web: () => c.api.all(Services)[0], balancer: () => c.cloud.objects["load-balancers"][0] };
+  return {
+    ...c,
+    web: () => c.api.all(Services)[0],
+    balancer: () => c.cloud.objects["load-balancers"][0],
+  };
 }
 
 test("a Service gets a load balancer with all nodes as backends, which is deleted with it", async () => {
   const c = await setUp();
   c.api.seed(Services, service());
   await c.run();
-  assert.deepEqual(c.web()!.status!.loadBalancer!.ingress, [{ ip: "172.30.0.200", ipMode: "Proxy" }]);
+  assert.deepEqual(c.web()!.status!.loadBalancer!.ingress, [
+    { ip: "172.30.0.200", ipMode: "Proxy" },
+  ]);
   assert.deepEqual(c.web()!.metadata.finalizers, [FINALIZER]);
   assert.equal(c.balancer().id, getBalancerId(c.web()!));
   assert.deepEqual(c.balancer().instances, ["i-a", "i-b"]);
   assert.deepEqual(c.balancer().listeners, [{ protocol: "TCP", port: 80, instancePort: 30080 }]);
-  assert.deepEqual(c.events(), ["EnsuringLoadBalancer: Ensuring load balancer", "EnsuredLoadBalancer: Ensured load balancer"]);
+  assert.deepEqual(c.events(), [
+    "EnsuringLoadBalancer: Ensuring load balancer",
+    "EnsuredLoadBalancer: Ensured load balancer",
+  ]);
   await c.api.delete(Services, "web", { namespace: "d" });
   await c.run();
   assert.deepEqual([c.web(), c.balancer()], [undefined, undefined]);
@@ -64,7 +81,10 @@ test("externalTrafficPolicy Local, source ranges and session affinity are applie
   );
   await c.run();
   const { healthPort, preserveClientIp, sourceRanges, affinitySeconds } = c.balancer();
-  assert.deepEqual([healthPort, preserveClientIp, sourceRanges, affinitySeconds], [31000, true, ["10.0.0.0/8"], 10_800]);
+  assert.deepEqual(
+    [healthPort, preserveClientIp, sourceRanges, affinitySeconds],
+    [31000, true, ["10.0.0.0/8"], 10_800],
+  );
   c.stop.abort();
 });
 
@@ -73,7 +93,13 @@ test("a cloud error is recorded as an event and retried", async () => {
   c.cloud.refuse = 1;
   c.api.seed(Services, service());
   await c.run(5_000);
-  assert.ok(c.events().includes("SyncLoadBalancerFailed: Error syncing load balancer: failed to ensure load balancer: Rate exceeded"));
+  assert.ok(
+    c
+      .events()
+      .includes(
+        "SyncLoadBalancerFailed: Error syncing load balancer: failed to ensure load balancer: Rate exceeded",
+      ),
+  );
   assert.equal(c.web()!.status!.loadBalancer!.ingress!.length, 1);
   c.stop.abort();
 });
@@ -85,10 +111,17 @@ test("changing a Service's type deletes its load balancer, and a Service of anot
   await c.api.update(Services, { ...c.web()!, spec: { ...c.web()!.spec, type: "NodePort" } });
   await c.run();
   assert.deepEqual(
-    [c.balancer(), c.web()!.status!.loadBalancer!.ingress, c.web()!.metadata.finalizers?.length ?? 0],
+    [
+      c.balancer(),
+      c.web()!.status!.loadBalancer!.ingress,
+      c.web()!.metadata.finalizers?.length ?? 0,
+    ],
     [undefined, undefined, 0],
   );
-  await c.api.update(Services, { ...c.web()!, spec: { ...c.web()!.spec, type: "LoadBalancer", loadBalancerClass: "example.com/fast" } });
+  await c.api.update(Services, {
+    ...c.web()!,
+    spec: { ...c.web()!.spec, type: "LoadBalancer", loadBalancerClass: "example.com/fast" },
+  });
   await c.run();
   assert.equal(c.balancer(), undefined);
   c.stop.abort();
@@ -99,7 +132,8 @@ test("a load balancer is reapplied if the response to an update was lost and the
   c.api.seed(Services, service());
   await c.run();
   const { put } = c.cloud;
-  c.cloud.put = (...request) => put(...request).then(() => Promise.reject(new Error("socket hang up")));
+  c.cloud.put = (...request) =>
+    put(...request).then(() => Promise.reject(new Error("socket hang up")));
   c.api.seed(Nodes, node("c"));
   await c.run();
   c.cloud.put = put;

@@ -27,12 +27,15 @@ export class FakeCloud implements Cloud {
   /** The number of upcoming requests to reject. */
   refuse = 0;
 
-  list = async (resource: ResourceName): Promise<any[]> => this.handle(() => [...this.objects[resource]]);
-  find = async (resource: ResourceName, id: string): Promise<any> => this.handle(() => this.objects[resource].find((one) => one.id === id));
+  list = async (resource: ResourceName): Promise<any[]> =>
+    this.handle(() => [...this.objects[resource]]);
+  find = async (resource: ResourceName, id: string): Promise<any> =>
+    this.handle(() => this.objects[resource].find((one) => one.id === id));
   create = async (resource: ResourceName, spec: any): Promise<any> =>
     this.handle(() => {
       // As in the cloud provider, creating a volume is idempotent.
-      const same = resource === "volumes" && this.objects.volumes.find(({ name }) => name === spec.name);
+      const same =
+        resource === "volumes" && this.objects.volumes.find(({ name }) => name === spec.name);
       if (same) return same;
       const created = { id: `${resource}-${JSON.stringify(spec)}`, ...spec };
       this.objects[resource].push(created);
@@ -48,7 +51,12 @@ export class FakeCloud implements Cloud {
     this.handle(() => {
       this.objects[resource] = this.objects[resource].filter((one) => one.id !== id);
     });
-  act = async (resource: ResourceName, id: string, _action: string, _body: object = {}): Promise<any> => this.find(resource, id);
+  act = async (
+    resource: ResourceName,
+    id: string,
+    _action: string,
+    _body: object = {},
+  ): Promise<any> => this.find(resource, id);
 
   private handle<T>(operation: () => T): T {
     if (this.refuse > 0) {

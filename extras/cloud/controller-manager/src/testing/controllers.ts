@@ -7,7 +7,10 @@ import { type CloudController, type CloudManagerConfig, defaultConfig } from "..
 import { FakeCloud } from "./cloud.ts";
 
 /** Starts controllers with a fake clock, a fake API client and a fake cloud. */
-export function startControllers(start: readonly CloudController["start"][], config: Partial<CloudManagerConfig> = {}) {
+export function startControllers(
+  start: readonly CloudController["start"][],
+  config: Partial<CloudManagerConfig> = {},
+) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const cloud = new FakeCloud();
@@ -16,7 +19,14 @@ export function startControllers(start: readonly CloudController["start"][], con
   const informers = createInformerFactory(deps);
   const recorder = (component: string) => createEventRecorder(deps, { component });
   for (const one of start) {
-    one({ ...deps, cloud, informers, recorder, config: { ...defaultConfig, ...config }, signal: stop.signal }).start(stop.signal);
+    one({
+      ...deps,
+      cloud,
+      informers,
+      recorder,
+      config: { ...defaultConfig, ...config },
+      signal: stop.signal,
+    }).start(stop.signal);
   }
   informers.start(stop.signal);
   const run = async (deltaMs = 50) => {

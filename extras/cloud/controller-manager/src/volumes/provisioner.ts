@@ -32,19 +32,44 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
       if (!claim) return;
       const className = getStorageClass(claim) ?? "";
       const storageClass = classes.lister.get(className);
-      const step = planProvision(claim, storageClass, nodes.lister.get(claim.metadata.annotations?.[SELECTED_NODE] ?? ""));
+      const step = planProvision(
+        claim,
+        storageClass,
+        nodes.lister.get(claim.metadata.annotations?.[SELECTED_NODE] ?? ""),
+      );
       if (step.kind === "none" || !storageClass) return;
       const failed = (why: string) =>
-        recorder.event(claim, "Warning", "ProvisioningFailed", `failed to provision volume with StorageClass "${className}": ${why}`);
+        recorder.event(
+          claim,
+          "Warning",
+          "ProvisioningFailed",
+          `failed to provision volume with StorageClass "${className}": ${why}`,
+        );
       if (step.kind === "refuse") return failed(step.why);
-      recorder.event(claim, "Normal", "Provisioning", `External provisioner is provisioning volume for claim "${key}"`);
+      recorder.event(
+        claim,
+        "Normal",
+        "Provisioning",
+        `External provisioner is provisioning volume for claim "${key}"`,
+      );
       try {
         const { sizeBytes, zone } = step;
-        const disk = await cloud.create("volumes", { name: step.name, sizeBytes, ...(zone ? { zone } : {}) });
-        await client.create(PersistentVolumes, volumeFor(claim, storageClass, disk)).catch((error) => {
-          if (!isAlreadyExists(error)) throw error;
+        const disk = await cloud.create("volumes", {
+          name: step.name,
+          sizeBytes,
+          ...(zone ? { zone } : {}),
         });
-        recorder.event(claim, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${disk.name}`);
+        await client
+          .create(PersistentVolumes, volumeFor(claim, storageClass, disk))
+          .catch((error) => {
+            if (!isAlreadyExists(error)) throw error;
+          });
+        recorder.event(
+          claim,
+          "Normal",
+          "ProvisioningSucceeded",
+          `Successfully provisioned volume ${disk.name}`,
+        );
       } catch (error) {
         failed((error as Error).message);
         throw error;
@@ -53,7 +78,10 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
   });
   controller.watch(claims, selfKey);
   // A claim may reach the cache before its class or its node.
-  const unbound = () => claims.lister.list().flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
+  const unbound = () =>
+    claims.lister
+      .list()
+      .flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
   controller.watch(classes, unbound, { on: ["add"] });
   controller.watch(nodes, unbound, { on: ["add"] });
   return controller;
@@ -68,7 +96,12 @@ export function startDiskRemover(context: CloudContext): Reconciler {
   const removeFinalizer = async (volume: PersistentVolume): Promise<void> => {
     const { name = "", resourceVersion } = volume.metadata;
     const finalizers = (volume.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
-    await tolerateNotFound(client.patch(PersistentVolumes, name, { type: "merge", body: { metadata: { finalizers, resourceVersion } } }));
+    await tolerateNotFound(
+      client.patch(PersistentVolumes, name, {
+        type: "merge",
+        body: { metadata: { finalizers, resourceVersion } },
+      }),
+    );
   };
   const controller = new Reconciler(context, {
     name: "cloud_disk_remove",
@@ -76,7 +109,8 @@ export function startDiskRemover(context: CloudContext): Reconciler {
     reconcile: async (name) => {
       const cached = volumes.lister.get(name);
       if (!cached || planRemoval(cached) === "none") return;
-      // Read from the API server: deletion is irreversible, and the cache may miss a change of the reclaim policy.
+      // Read from the API server: deletion is irreversible, and the cache may miss a change of the
+      // reclaim policy.
       const volume = await client.get(PersistentVolumes, name).catch(ignoreNotFound);
       const removal = volume ? planRemoval(volume) : "none";
       if (removal === "none" || !volume?.spec.csi) return;
@@ -88,7 +122,9 @@ export function startDiskRemover(context: CloudContext): Reconciler {
         throw error;
       }
       await removeFinalizer(volume);
-      await tolerateNotFound(client.delete(PersistentVolumes, name, { preconditions: { uid: volume.metadata.uid } }));
+      await tolerateNotFound(
+        client.delete(PersistentVolumes, name, { preconditions: { uid: volume.metadata.uid } }),
+      );
     },
   });
   controller.watch(volumes, selfKey);

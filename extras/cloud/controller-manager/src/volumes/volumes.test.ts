@@ -20,9 +20,17 @@ const claim = (spec: object = {}) => ({
     name: "data",
     namespace: "d",
     uid: "u1",
-    annotations: { "volume.kubernetes.io/storage-provisioner": DISK_DRIVER, "volume.kubernetes.io/selected-node": "a" },
+    annotations: {
+      "volume.kubernetes.io/storage-provisioner": DISK_DRIVER,
+      "volume.kubernetes.io/selected-node": "a",
+    },
   },
-  spec: { accessModes: ["ReadWriteOnce"], storageClassName: "cloud-disk", resources: { requests: { storage: "3Gi" } }, ...spec },
+  spec: {
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "cloud-disk",
+    resources: { requests: { storage: "3Gi" } },
+    ...spec,
+  },
 });
 
 function setUp() {
@@ -43,9 +51,18 @@ test("a claim gets a disk in its node's zone, which is deleted once the volume i
   const [disk] = c.cloud.objects.volumes;
   assert.deepEqual([disk.name, disk.sizeBytes, disk.zone], ["pvc-u1", 3 * 2 ** 30, "eu-1b"]);
   const { spec } = c.volume()!;
-  assert.deepEqual([spec!.capacity, spec!.csi], [{ storage: "3Gi" }, { driver: DISK_DRIVER, volumeHandle: disk.id }]);
-  assert.deepEqual(spec!.nodeAffinity!.required!.nodeSelectorTerms[0]!.matchExpressions![0]!.values, ["eu-1b"]);
-  await c.api.updateStatus(PersistentVolumes, { ...c.volume()!, status: { phase: "Released" } } as PersistentVolume);
+  assert.deepEqual(
+    [spec!.capacity, spec!.csi],
+    [{ storage: "3Gi" }, { driver: DISK_DRIVER, volumeHandle: disk.id }],
+  );
+  assert.deepEqual(
+    spec!.nodeAffinity!.required!.nodeSelectorTerms[0]!.matchExpressions![0]!.values,
+    ["eu-1b"],
+  );
+  await c.api.updateStatus(PersistentVolumes, {
+    ...c.volume()!,
+    status: { phase: "Released" },
+  } as PersistentVolume);
   await c.run();
   assert.deepEqual([c.cloud.objects.volumes, c.volume()], [[], undefined]);
   c.stop.abort();
@@ -55,7 +72,10 @@ test("unsupported claims are rejected with the reason", async () => {
   const c = setUp();
   c.api.seed(PersistentVolumeClaims, claim({ accessModes: ["ReadWriteMany"] }));
   await c.run();
-  assert.match(c.events()[0]!, /^ProvisioningFailed: .*ReadWriteMany is not supported: a disk is attached to one instance at a time/);
+  assert.match(
+    c.events()[0]!,
+    /^ProvisioningFailed: .*ReadWriteMany is not supported: a disk is attached to one instance at a time/,
+  );
   c.stop.abort();
 });
 
@@ -68,7 +88,8 @@ test("a disk is attached for a VolumeAttachment, which keeps its finalizer until
   c.cloud.act = async (_resource, _id, action, body: { instance?: string } = {}) => {
     requested.push(`${action} ${body.instance ?? ""}`);
     if (action === "attach") Object.assign(disk, { state: "attached", instance: body.instance });
-    else Object.assign(disk, isStuck ? { state: "detaching" } : { state: "available", instance: "" });
+    else
+      Object.assign(disk, isStuck ? { state: "detaching" } : { state: "available", instance: "" });
     return { ...disk } as never;
   };
   c.api.seed(PersistentVolumes, {
@@ -96,9 +117,15 @@ test("a disk isn't deleted based on a stale reclaim policy in the cache", async 
   const c = setUp();
   c.api.seed(PersistentVolumeClaims, claim());
   await c.run();
-  const released = await c.api.updateStatus(PersistentVolumes, { ...c.volume()!, status: { phase: "Released" } } as PersistentVolume);
+  const released = await c.api.updateStatus(PersistentVolumes, {
+    ...c.volume()!,
+    status: { phase: "Released" },
+  } as PersistentVolume);
   c.api.holdEvents(PersistentVolumes);
-  await c.api.update(PersistentVolumes, { ...released, spec: { ...released.spec, persistentVolumeReclaimPolicy: "Retain" } });
+  await c.api.update(PersistentVolumes, {
+    ...released,
+    spec: { ...released.spec, persistentVolumeReclaimPolicy: "Retain" },
+  });
   await c.run();
   assert.equal(c.cloud.objects.volumes.length, 1);
   c.stop.abort();

@@ -1,7 +1,9 @@
 import type { Hypervisor, VirtualMachine } from "../hypervisor.ts";
 
 /** A fake flotillad that creates nodes instantly. */
-export function fakeHypervisor(names: readonly string[] = []): Hypervisor & { all: VirtualMachine[]; fail?: string } {
+export function fakeHypervisor(
+  names: readonly string[] = [],
+): Hypervisor & { all: VirtualMachine[]; fail?: string } {
   const make = (name: string, i: number, labels: Record<string, string> = {}): VirtualMachine => ({
     name,
     labels,

@@ -28,23 +28,39 @@ export interface KindRules {
   /** Sets the replica count in place. */
   setReplicas?(object: AnyObject, replicas: number): void;
   health?(object: AnyObject): Health;
-  /** Returns the status of the object in the federation. Without this rule, only the ResourceBinding shows it. */
+  /**
+   * Returns the status of the object in the federation. Without this rule, only the ResourceBinding
+   * shows it.
+   */
   aggregate?(object: AnyObject, members: readonly MemberStatus[]): Record<string, unknown>;
 }
 
 /** Sums status counters. A counter is omitted if no cluster reports it, as in a single cluster. */
-export function sumCounters(members: readonly MemberStatus[], names: readonly string[]): Record<string, number> {
+export function sumCounters(
+  members: readonly MemberStatus[],
+  names: readonly string[],
+): Record<string, number> {
   return Object.fromEntries(
     names.flatMap((name) => {
-      const counts = members.flatMap(({ status }) => (typeof status[name] === "number" ? [status[name] as number] : []));
+      const counts = members.flatMap(({ status }) =>
+        typeof status[name] === "number" ? [status[name] as number] : [],
+      );
       return counts.length > 0 ? [[name, counts.reduce((a, b) => a + b, 0)]] : [];
     }),
   );
 }
 
-/** The generation that all clusters have observed. `kubectl rollout status` uses it to check that the counts belong to the latest spec. */
-export const observedGeneration = ({ metadata, status }: AnyObject, members: readonly MemberStatus[]): Record<string, unknown> => {
-  const generation = members.every(({ isCurrent }) => isCurrent) ? metadata.generation : status?.observedGeneration;
+/**
+ * The generation that all clusters have observed. `kubectl rollout status` uses it to check that
+ * the counts belong to the latest spec.
+ */
+export const observedGeneration = (
+  { metadata, status }: AnyObject,
+  members: readonly MemberStatus[],
+): Record<string, unknown> => {
+  const generation = members.every(({ isCurrent }) => isCurrent)
+    ? metadata.generation
+    : status?.observedGeneration;
   return generation === undefined ? {} : { observedGeneration: generation };
 };
 

@@ -1,10 +1,14 @@
 import { healthy, type KindRules } from "./rules.ts";
 
-/** The addresses of a load balancer in each cluster become those of the Service in the federation. Their host name is the cluster's name. */
+/**
+ * The addresses of a load balancer in each cluster become those of the Service in the federation.
+ * Their host name is the cluster's name.
+ */
 export const service: KindRules = {
   apiVersion: "v1",
   kind: "Service",
-  health: ({ spec, status = {} }) => healthy(spec.type !== "LoadBalancer" || (status.loadBalancer?.ingress ?? []).length > 0),
+  health: ({ spec, status = {} }) =>
+    healthy(spec.type !== "LoadBalancer" || (status.loadBalancer?.ingress ?? []).length > 0),
   aggregate: ({ spec }, members) => {
     if (spec.type !== "LoadBalancer") return { loadBalancer: {} };
     const ingress = members.flatMap(({ cluster, status }) =>

@@ -1,7 +1,19 @@
 import { healthy, type KindRules, observedGeneration, sumCounters } from "./rules.ts";
 
-const DEPLOYMENT_COUNTS = ["replicas", "updatedReplicas", "readyReplicas", "availableReplicas", "unavailableReplicas"];
-const STATEFUL_COUNTS = ["replicas", "updatedReplicas", "readyReplicas", "availableReplicas", "currentReplicas"];
+const DEPLOYMENT_COUNTS = [
+  "replicas",
+  "updatedReplicas",
+  "readyReplicas",
+  "availableReplicas",
+  "unavailableReplicas",
+];
+const STATEFUL_COUNTS = [
+  "replicas",
+  "updatedReplicas",
+  "readyReplicas",
+  "availableReplicas",
+  "currentReplicas",
+];
 const DAEMON_COUNTS = [
   ...["currentNumberScheduled", "numberMisscheduled", "desiredNumberScheduled", "numberReady"],
   ...["updatedNumberScheduled", "numberAvailable", "numberUnavailable"],
@@ -26,7 +38,10 @@ export const deployment: KindRules = {
   apiVersion: "apps/v1",
   kind: "Deployment",
   ...replicated,
-  aggregate: (object, members) => ({ ...observedGeneration(object, members), ...sumCounters(members, DEPLOYMENT_COUNTS) }),
+  aggregate: (object, members) => ({
+    ...observedGeneration(object, members),
+    ...sumCounters(members, DEPLOYMENT_COUNTS),
+  }),
 };
 
 export const statefulSet: KindRules = {
@@ -34,7 +49,11 @@ export const statefulSet: KindRules = {
   kind: "StatefulSet",
   ...replicated,
   // `status.replicas` is required for StatefulSets, even if it is 0.
-  aggregate: (object, members) => ({ ...observedGeneration(object, members), replicas: 0, ...sumCounters(members, STATEFUL_COUNTS) }),
+  aggregate: (object, members) => ({
+    ...observedGeneration(object, members),
+    replicas: 0,
+    ...sumCounters(members, STATEFUL_COUNTS),
+  }),
 };
 
 export const daemonSet: KindRules = {

@@ -13,7 +13,10 @@ export interface ApiAccess {
   kinds(): Promise<ResourceType<KubeObject>[]>;
   /** Returns the version of Kubernetes, such as "v1.36.2". */
   version(): Promise<string>;
-  /** Rejects with ServiceUnavailable if the server is unreachable, and with another error if it reports that it isn't ready. */
+  /**
+   * Rejects with ServiceUnavailable if the server is unreachable, and with another error if it
+   * reports that it isn't ready.
+   */
   ready(): Promise<void>;
   close(): void;
 }
@@ -30,9 +33,15 @@ export function connectRest(clock: Clock, config: ClientConfig): ApiAccess {
   return {
     client,
     kinds: () => discoverKinds(rest),
-    version: async () => (await callRest<{ gitVersion: string }>(rest, { method: "GET", path: "/version" })).gitVersion,
+    version: async () =>
+      (await callRest<{ gitVersion: string }>(rest, { method: "GET", path: "/version" }))
+        .gitVersion,
     async ready() {
-      const { body } = await open(rest, { method: "GET", path: "/readyz", accept: "*/*" }, READY_TIMEOUT_MS);
+      const { body } = await open(
+        rest,
+        { method: "GET", path: "/readyz", accept: "*/*" },
+        READY_TIMEOUT_MS,
+      );
       for await (const _ of body); // drain the body, so that the connection can be reused
     },
     close: () => client.close(),

@@ -2,7 +2,9 @@ import { getApiVersion, type KubeObject, type ResourceType } from "@flotilla/api
 import type { Clock } from "@flotilla/base";
 import type { ApiAccess } from "./access.ts";
 
-/** Minimum time between discovery requests for a missing kind, which may have been installed since. */
+/**
+ * Minimum time between discovery requests for a missing kind, which may have been installed since.
+ */
 const DISCOVERY_TTL_MS = 5_000;
 
 /** Caches API discovery, and refreshes it on a miss. */
@@ -18,8 +20,15 @@ export class Kinds {
   }
 
   /** Returns undefined if the server doesn't have this kind. */
-  async find({ apiVersion, kind }: { apiVersion?: string; kind?: string }): Promise<ResourceType<KubeObject> | undefined> {
-    const lookUp = () => this.known.find((type) => type.kind === kind && getApiVersion(type) === apiVersion);
+  async find({
+    apiVersion,
+    kind,
+  }: {
+    apiVersion?: string;
+    kind?: string;
+  }): Promise<ResourceType<KubeObject> | undefined> {
+    const lookUp = () =>
+      this.known.find((type) => type.kind === kind && getApiVersion(type) === apiVersion);
     const found = lookUp();
     if (found || this.clock.monotonic() - this.refreshedMs < DISCOVERY_TTL_MS) return found;
     await this.refresh();

@@ -13,7 +13,9 @@ import { MANAGED } from "../names.ts";
 import type { ApiAccess } from "./access.ts";
 import { Kinds } from "./kinds.ts";
 
-/** How long a controller waits for a member's caches to sync. The informers keep retrying afterward. */
+/**
+ * How long a controller waits for a member's caches to sync. The informers keep retrying afterward.
+ */
 const CACHE_SYNC_TIMEOUT_MS = 5_000;
 
 export interface MemberDeps {
@@ -51,7 +53,10 @@ export class Member {
     return this.informers.informer(type, { labelSelector: `${MANAGED.label}=${MANAGED.value}` });
   }
 
-  /** Waits for these caches to sync. @throws ApiError on timeout, for example if the cluster has just failed */
+  /**
+   * Waits for these caches to sync.
+   * @throws ApiError on timeout, for example if the cluster has just failed
+   */
   async waitForCacheSync(caches: readonly InformerSync[]): Promise<void> {
     const done = new AbortController();
     await Promise.race([
@@ -60,7 +65,11 @@ export class Member {
     ]);
     done.abort();
     const unsynced = caches.find((cache) => !cache.hasSynced());
-    if (unsynced) throw apiError("ServiceUnavailable", `cluster ${this.name} has not listed its ${unsynced.type.resource} yet`);
+    if (unsynced)
+      throw apiError(
+        "ServiceUnavailable",
+        `cluster ${this.name} has not listed its ${unsynced.type.resource} yet`,
+      );
   }
 
   close(): void {
@@ -69,7 +78,10 @@ export class Member {
   }
 }
 
-/** Called for each member once it is connected, and again if its address or credentials have changed. */
+/**
+ * Called for each member once it is connected, and again if its address or credentials have
+ * changed.
+ */
 type JoinListener = (member: Member) => void;
 
 /** Owns the connections to the members. The cluster controller opens and closes them. */
@@ -96,20 +108,27 @@ export class Members {
   }
 
   /**
-   * Returns the connection to a cluster, reconnecting if its address or credentials have changed. @throws ApiError, or Error if credentials
-   * are missing
+   * Returns the connection to a cluster, reconnecting if its address or credentials have changed.
+   * @throws ApiError, or Error if credentials are missing
    */
   async connect({ metadata, spec }: Stored<Cluster>): Promise<Member> {
     const name = metadata.name;
-    if (!spec.apiEndpoint || !spec.secretRef) throw new Error("spec.apiEndpoint and spec.secretRef are needed");
-    const secret = await this.deps.client.get(Secrets, spec.secretRef.name, { namespace: spec.secretRef.namespace });
+    if (!spec.apiEndpoint || !spec.secretRef)
+      throw new Error("spec.apiEndpoint and spec.secretRef are needed");
+    const secret = await this.deps.client.get(Secrets, spec.secretRef.name, {
+      namespace: spec.secretRef.namespace,
+    });
     const read = (key: string) => Buffer.from(secret.data?.[key] ?? "", "base64").toString("utf8");
     const token = read("token");
-    if (!token) throw new Error(`Secret ${spec.secretRef.namespace}/${spec.secretRef.name} has no token`);
+    if (!token)
+      throw new Error(`Secret ${spec.secretRef.namespace}/${spec.secretRef.name} has no token`);
     const config: ClientConfig = {
       server: spec.apiEndpoint,
       grpcServers: [],
-      tls: { ...(read("caBundle") ? { ca: read("caBundle") } : {}), insecureSkipVerify: spec.insecureSkipTLSVerification === true },
+      tls: {
+        ...(read("caBundle") ? { ca: read("caBundle") } : {}),
+        insecureSkipVerify: spec.insecureSkipTLSVerification === true,
+      },
       credentials: { kind: "token", token },
       userAgent: "federation",
     };

@@ -5,7 +5,10 @@ import type { FederationContext } from "../context.ts";
 import { isReserved, WORK_FINALIZER, workName, worksNamespace } from "../names.ts";
 import { manifestFor } from "../works/manifest.ts";
 
-/** Propagates each namespace to all clusters, so that objects and Services have the same names everywhere. */
+/**
+ * Propagates each namespace to all clusters, so that objects and Services have the same names
+ * everywhere.
+ */
 export function startNamespaceController(context: FederationContext): Reconciler {
   const { client, informers } = context;
   const namespaces = informers.informer(Namespaces);
@@ -24,7 +27,11 @@ export function startNamespaceController(context: FederationContext): Reconciler
         const existing = works.lister.get(at.name, at.namespace);
         const isDesired = found && !metadata.deletionTimestamp;
         if (isDesired && !existing) {
-          const object: KubeObject = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels: labelsOf(found) } };
+          const object: KubeObject = {
+            apiVersion: "v1",
+            kind: "Namespace",
+            metadata: { name, labels: labelsOf(found) },
+          };
           const manifest = manifestFor(object, { resource }, metadata.name, at);
           await client.create(Works, {
             metadata: { ...at, finalizers: [WORK_FINALIZER] },
@@ -40,12 +47,16 @@ export function startNamespaceController(context: FederationContext): Reconciler
   // A recreated namespace gets its new Work once the old one is deleted.
   controller.watch(works, namespaceIn, { on: ["add", "delete"] });
   controller.watch(clusters, () => namespaces.lister.list().map(({ metadata }) => metadata.name), {
-    changed: (cluster, old) => cluster.metadata.deletionTimestamp !== old.metadata.deletionTimestamp,
+    changed: (cluster, old) =>
+      cluster.metadata.deletionTimestamp !== old.metadata.deletionTimestamp,
   });
   return controller;
 }
 
-/** Returns the name of the namespace that a Work creates, or undefined if it creates none. A user's Work may lack any field. */
+/**
+ * Returns the name of the namespace that a Work creates, or undefined if it creates none. A user's
+ * Work may lack any field.
+ */
 const namespaceIn = ({ spec }: Work): string | undefined =>
   spec?.workload?.manifests?.find(({ kind }) => kind === "Namespace")?.metadata?.name;
 

@@ -19,10 +19,15 @@ import { choosePolicy } from "./select.ts";
 /** How often to retry a kind that a policy selects but the API server doesn't serve. */
 const MISSING_KIND_MS = 10_000;
 
-/** Creates a ResourceBinding for each object that a policy selects, and schedules it to clusters. */
+/**
+ * Creates a ResourceBinding for each object that a policy selects, and schedules it to clusters.
+ */
 export function startPlacementController(context: FederationContext): Reconciler {
   const { client, clock, informers, templates } = context;
-  const policies = [informers.informer(PropagationPolicies), informers.informer(ClusterPropagationPolicies)];
+  const policies = [
+    informers.informer(PropagationPolicies),
+    informers.informer(ClusterPropagationPolicies),
+  ];
   const clusters = informers.informer(Clusters);
   const bindings = bindingCaches(informers);
   const controller = new Reconciler(context, {
@@ -32,12 +37,16 @@ export function startPlacementController(context: FederationContext): Reconciler
     reconcile: async (key): Promise<Result> => {
       const { ref, meta } = parseKey(key);
       // A key without a name stands for a kind, whose CRD may be installed later.
-      if (!meta.name) return (await templates.watch(ref)) ? undefined : { requeueAfterMs: MISSING_KIND_MS };
+      if (!meta.name)
+        return (await templates.watch(ref)) ? undefined : { requeueAfterMs: MISSING_KIND_MS };
       if (meta.namespace && isReserved(meta.namespace)) return undefined;
       const object = await templates.findByKey(key);
       const binding = bindings.get(bindingName({ ...ref, ...meta }), meta.namespace);
       if (!object || object.metadata.deletionTimestamp) {
-        if (binding) await client.delete(bindingType(meta.namespace), binding.metadata.name, meta).catch(ignoreNotFound);
+        if (binding)
+          await client
+            .delete(bindingType(meta.namespace), binding.metadata.name, meta)
+            .catch(ignoreNotFound);
         return undefined;
       }
       const policy = choosePolicy(
@@ -46,7 +55,13 @@ export function startPlacementController(context: FederationContext): Reconciler
         getPolicy(binding),
       );
       if (!policy && !binding) return undefined;
-      const plan = planBinding({ object, policy, binding, clusters: clusters.lister.list(), nowMs: clock.now() });
+      const plan = planBinding({
+        object,
+        policy,
+        binding,
+        clusters: clusters.lister.list(),
+        nowMs: clock.now(),
+      });
       await write(context, binding, plan.binding, plan.status);
       return plan.nextMs === Infinity ? undefined : { requeueAfterMs: plan.nextMs - clock.now() };
     },
@@ -62,17 +77,36 @@ async function write(
   status: NonNullable<ResourceBinding["status"]>,
 ): Promise<void> {
   const type = bindingType(binding.metadata.namespace);
-  const isSame = before && jsonEqual(before.spec, binding.spec) && jsonEqual(before.metadata.annotations, binding.metadata.annotations);
-  const stored = isSame ? before : before ? await client.update(type, binding) : await client.create(type, binding);
+  const isSame =
+    before &&
+    jsonEqual(before.spec, binding.spec) &&
+    jsonEqual(before.metadata.annotations, binding.metadata.annotations);
+  const stored = isSame
+    ? before
+    : before
+      ? await client.update(type, binding)
+      : await client.create(type, binding);
   const next = { ...status, schedulerObservedGeneration: Number(stored.metadata.generation) };
   if (jsonEqual(stored.status, next)) return;
   const written = await client.updateStatus(type, { ...stored, status: next });
-  const [old, now] = [before?.status, next].map((each) => findCondition(each?.conditions, "Scheduled"));
+  const [old, now] = [before?.status, next].map((each) =>
+    findCondition(each?.conditions, "Scheduled"),
+  );
   if (now?.status === "False" && now.message !== old?.message) {
     recorder.event(written, "Warning", "ScheduleBindingFailed", now.message ?? "");
-  } else if (now?.status === "True" && next.lastScheduledTime !== before?.status?.lastScheduledTime) {
-    const result = (binding.spec.clusters ?? []).map(({ name, replicas }) => (replicas === undefined ? name : `${name}:${replicas}`));
-    recorder.event(written, "Normal", "ScheduleBindingSucceed", `Binding has been scheduled successfully. Result: {${result.join(", ")}}`);
+  } else if (
+    now?.status === "True" &&
+    next.lastScheduledTime !== before?.status?.lastScheduledTime
+  ) {
+    const result = (binding.spec.clusters ?? []).map(({ name, replicas }) =>
+      replicas === undefined ? name : `${name}:${replicas}`,
+    );
+    recorder.event(
+      written,
+      "Normal",
+      "ScheduleBindingSucceed",
+      `Binding has been scheduled successfully. Result: {${result.join(", ")}}`,
+    );
   }
 }
 
@@ -89,7 +123,8 @@ function addEventHandlers(
     for (const key of templates.keys()) controller.queue.add(key);
   };
   // A policy may select a kind that is not watched yet. Once it is, its objects arrive as changes.
-  const watch = (ref: { apiVersion?: string; kind?: string }) => controller.queue.add(templateKey(ref, { name: "" }));
+  const watch = (ref: { apiVersion?: string; kind?: string }) =>
+    controller.queue.add(templateKey(ref, { name: "" }));
   for (const informer of policies) {
     const onPolicy = (policy: PropagationPolicy) => {
       policy.spec.resourceSelectors.forEach(watch);

@@ -8,14 +8,18 @@ function oneByOne(replicas: number, weights: readonly Weight[]): number[] {
   const shares = weights.map((weight) => ({ ...weight, count: 0 }));
   for (let i = 0; i < replicas; i++) {
     const [next] = shares.toSorted(
-      (a, b) => b.weight * (2 * a.count + 1) - a.weight * (2 * b.count + 1) || a.count - b.count || (a.name < b.name ? -1 : 1),
+      (a, b) =>
+        b.weight * (2 * a.count + 1) - a.weight * (2 * b.count + 1) ||
+        a.count - b.count ||
+        (a.name < b.name ? -1 : 1),
     );
     next!.count++;
   }
   return shares.map(({ count }) => count);
 }
 
-const countsOf = (replicas: number, weights: readonly Weight[]) => divideByWeight(replicas, weights).map((target) => target.replicas);
+const countsOf = (replicas: number, weights: readonly Weight[]) =>
+  divideByWeight(replicas, weights).map((target) => target.replicas);
 
 test("the result is that of assigning one replica at a time", () => {
   const random = seededRandom(1);
@@ -25,7 +29,11 @@ test("the result is that of assigning one replica at a time", () => {
       weight: 1 + randomInt(random, 10 ** randomInt(random, 4)),
     }));
     const replicas = randomInt(random, 200);
-    assert.deepEqual(countsOf(replicas, weights), oneByOne(replicas, weights), JSON.stringify({ replicas, weights }));
+    assert.deepEqual(
+      countsOf(replicas, weights),
+      oneByOne(replicas, weights),
+      JSON.stringify({ replicas, weights }),
+    );
   }
 });
 

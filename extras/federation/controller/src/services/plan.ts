@@ -1,4 +1,10 @@
-import { type Condition, type EndpointSlice, type KubeObject, replaceCondition, type Service } from "@flotilla/api";
+import {
+  type Condition,
+  type EndpointSlice,
+  type KubeObject,
+  replaceCondition,
+  type Service,
+} from "@flotilla/api";
 import type { ServiceExport, ServiceImport } from "@flotilla/federation-api";
 
 /** Label on the objects of an imported Service: the Service's name (KEP-1645). */
@@ -9,8 +15,12 @@ const SLICE_MANAGER = "endpointslice.kubernetes.io/managed-by";
 const MANAGER = "federation.flotilla.dev";
 const MANAGED_BY = "app.kubernetes.io/managed-by";
 
-/** Whether the federation has written an object for an import. Other implementations of KEP-1645 use the same names and labels. */
-export const isImported = ({ metadata }: KubeObject): boolean => metadata.labels?.[MANAGED_BY] === MANAGER;
+/**
+ * Whether the federation has written an object for an import. Other implementations of KEP-1645 use
+ * the same names and labels.
+ */
+export const isImported = ({ metadata }: KubeObject): boolean =>
+  metadata.labels?.[MANAGED_BY] === MANAGER;
 
 /** One cluster's export of a Service. */
 export interface ServiceSource {
@@ -28,8 +38,12 @@ type Port = ServiceImport["spec"]["ports"][number];
 function invalid(service: Service | undefined): { reason: string; message: string } | undefined {
   if (!service) return { reason: "NoService", message: "there is no Service of this name" };
   if (service.spec?.type === "ExternalName")
-    return { reason: "InvalidServiceType", message: "a Service of type ExternalName can't be exported" };
-  if (service.spec?.clusterIP === "None") return { reason: "InvalidServiceType", message: "headless Services can't be exported here" };
+    return {
+      reason: "InvalidServiceType",
+      message: "a Service of type ExternalName can't be exported",
+    };
+  if (service.spec?.clusterIP === "None")
+    return { reason: "InvalidServiceType", message: "headless Services can't be exported here" };
   return undefined;
 }
 
@@ -41,7 +55,8 @@ const portsOf = ({ spec }: Service): Port[] =>
     port,
   }));
 
-const samePort = (a: Port, b: Port): boolean => a.port === b.port && a.protocol === b.protocol && a.appProtocol === b.appProtocol;
+const samePort = (a: Port, b: Port): boolean =>
+  a.port === b.port && a.protocol === b.protocol && a.appProtocol === b.appProtocol;
 
 export interface ServicePlan {
   /** The conditions of the export in each cluster. */
@@ -51,12 +66,19 @@ export interface ServicePlan {
 }
 
 /**
- * Merges the same-named Services of all exporting clusters. The ports are the union; if two with the same name conflict, the older export
- * wins. Pure.
+ * Merges the same-named Services of all exporting clusters. The ports are the union; if two with
+ * the same name conflict, the older export wins. Pure.
  */
-export function planService(name: string, namespace: string, sources: readonly ServiceSource[], nowMs: number): ServicePlan {
+export function planService(
+  name: string,
+  namespace: string,
+  sources: readonly ServiceSource[],
+  nowMs: number,
+): ServicePlan {
   const age = ({ metadata }: ServiceExport) => metadata.creationTimestamp ?? "";
-  const ordered = [...sources].sort((a, b) => (age(a.export) + a.cluster < age(b.export) + b.cluster ? -1 : 1));
+  const ordered = [...sources].sort((a, b) =>
+    age(a.export) + a.cluster < age(b.export) + b.cluster ? -1 : 1,
+  );
   const ports: Port[] = [];
   const conditions = new Map<string, Condition[]>();
   const valid: ServiceSource[] = [];
@@ -68,7 +90,10 @@ export function planService(name: string, namespace: string, sources: readonly S
       for (const port of portsOf(source.service)) {
         const known = ports.find((other) => (other.name ?? "") === (port.name ?? ""));
         if (!known) ports.push(port);
-        else if (!samePort(known, port)) conflicts.push(`port "${port.name ?? ""}" is ${known.port}/${known.protocol} in an older export`);
+        else if (!samePort(known, port))
+          conflicts.push(
+            `port "${port.name ?? ""}" is ${known.port}/${known.protocol} in an older export`,
+          );
       }
     }
     const set = (type: string, isTrue: boolean, reason: string, message = "") => ({
@@ -80,26 +105,42 @@ export function planService(name: string, namespace: string, sources: readonly S
     const next = [
       set("Valid", !problem, problem?.reason ?? "Valid", problem?.message),
       set("Ready", !problem, problem ? "Failed" : "Exported", problem?.message),
-      set("Conflict", conflicts.length > 0, conflicts.length > 0 ? "PortConflict" : "NoConflicts", conflicts.join("; ")),
+      set(
+        "Conflict",
+        conflicts.length > 0,
+        conflicts.length > 0 ? "PortConflict" : "NoConflicts",
+        conflicts.join("; "),
+      ),
     ];
     const before = source.export.status?.conditions;
     conditions.set(
       source.cluster,
-      next.reduce<Condition[]>((list, condition) => replaceCondition(list, condition, nowMs), before ?? []),
+      next.reduce<Condition[]>(
+        (list, condition) => replaceCondition(list, condition, nowMs),
+        before ?? [],
+      ),
     );
   }
   if (valid.length === 0) return { conditions };
   const slices = valid
     .filter(({ isReady }) => isReady)
-    .flatMap((source) => source.slices.map((slice) => importedSlice(slice, source.cluster, name, namespace)));
-  return { conditions, imported: { ports, clusters: valid.map(({ cluster }) => cluster).sort(), slices } };
+    .flatMap((source) =>
+      source.slices.map((slice) => importedSlice(slice, source.cluster, name, namespace)),
+    );
+  return {
+    conditions,
+    imported: { ports, clusters: valid.map(({ cluster }) => cluster).sort(), slices },
+  };
 }
 
 export const derivedName = (name: string): string => `derived-${name}`;
 
 const labelsFor = (name: string) => ({ [IMPORTED_NAME]: name, [MANAGED_BY]: MANAGER });
 
-/** Copies an EndpointSlice from another cluster. Node and pod references are dropped, since they could match local objects. */
+/**
+ * Copies an EndpointSlice from another cluster. Node and pod references are dropped, since they
+ * could match local objects.
+ */
 const importedSlice = (
   { metadata, addressType, endpoints, ports }: EndpointSlice,
   cluster: string,
@@ -109,29 +150,59 @@ const importedSlice = (
   metadata: {
     name: `imported-${cluster}-${metadata.name}`,
     namespace,
-    labels: { ...labelsFor(name), [SOURCE_CLUSTER]: cluster, [SLICE_OF]: derivedName(name), [SLICE_MANAGER]: MANAGER },
+    labels: {
+      ...labelsFor(name),
+      [SOURCE_CLUSTER]: cluster,
+      [SLICE_OF]: derivedName(name),
+      [SLICE_MANAGER]: MANAGER,
+    },
   },
   addressType,
-  endpoints: (endpoints ?? []).map(({ addresses, conditions }) => ({ addresses, ...(conditions ? { conditions } : {}) })),
+  endpoints: (endpoints ?? []).map(({ addresses, conditions }) => ({
+    addresses,
+    ...(conditions ? { conditions } : {}),
+  })),
   ports: ports ?? [],
 });
 
 /** The local Service that backs an import and provides its cluster IP. */
-export const derivedService = (name: string, namespace: string, ports: readonly Port[]): Service => ({
+export const derivedService = (
+  name: string,
+  namespace: string,
+  ports: readonly Port[],
+): Service => ({
   metadata: { name: derivedName(name), namespace, labels: labelsFor(name) },
   spec: { type: "ClusterIP", ports: ports.map((port) => ({ ...port })) },
 });
 
-export const serviceImport = (name: string, namespace: string, ports: readonly Port[], { spec }: Service): ServiceImport => ({
+export const serviceImport = (
+  name: string,
+  namespace: string,
+  ports: readonly Port[],
+  { spec }: Service,
+): ServiceImport => ({
   metadata: { name, namespace, labels: labelsFor(name) },
-  spec: { type: "ClusterSetIP", ips: spec?.clusterIPs ?? [], ports: ports.map((port) => ({ ...port })) },
+  spec: {
+    type: "ClusterSetIP",
+    ips: spec?.clusterIPs ?? [],
+    ports: ports.map((port) => ({ ...port })),
+  },
 });
 
-/** Whether an object has all these fields with these values. It may have more, which its API server has set. */
+/**
+ * Whether an object has all these fields with these values. It may have more, which its API server
+ * has set.
+ */
 export function covers(live: unknown, desired: unknown): boolean {
   if (typeof desired !== "object" || desired === null) return live === desired;
   if (typeof live !== "object" || live === null) return Object.keys(desired).length === 0;
   if (Array.isArray(desired))
-    return Array.isArray(live) && live.length === desired.length && desired.every((each, i) => covers(live[i], each));
-  return Object.entries(desired).every(([key, value]) => value === undefined || covers((live as KubeObject)[key], value));
+    return (
+      Array.isArray(live) &&
+      live.length === desired.length &&
+      desired.every((each, i) => covers(live[i], each))
+    );
+  return Object.entries(desired).every(
+    ([key, value]) => value === undefined || covers((live as KubeObject)[key], value),
+  );
 }

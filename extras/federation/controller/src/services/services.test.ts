@@ -11,13 +11,19 @@ async function exporting() {
   const f = startFederation({ madrid: 8, berlin: 8 });
   const madrid = f.members.get("madrid")!;
   const berlin = f.members.get("berlin")!;
-  madrid.client.seed(Services, { metadata: { name: "web", ...AT }, spec: { clusterIP: "10.0.0.1", ports: [{ port: 80 }] } } as Service);
+  madrid.client.seed(Services, {
+    metadata: { name: "web", ...AT },
+    spec: { clusterIP: "10.0.0.1", ports: [{ port: 80 }] },
+  } as Service);
   await f.run(5);
   await madrid.client.create(ServiceExports, { metadata: { name: "web", ...AT } });
   await f.run(10);
   const imported = () => berlin.client.all(Services).map(({ metadata }) => metadata.uid);
   assert.equal(imported().length, 1);
-  /** Forces a reconnect to madrid and blocks reads of its Services. @returns a function that unblocks them */
+  /**
+   * Forces a reconnect to madrid and blocks reads of its Services.
+   * @returns a function that unblocks them
+   */
   const reconnect = async () => {
     const allow = madrid.client.react("create", "customresourcedefinitions", () => {
       throw apiError("InternalError", "not now");
@@ -25,7 +31,12 @@ async function exporting() {
     const body = { data: { token: Buffer.from("new").toString("base64") } };
     await f.api.patch(Secrets, "madrid", { type: "merge", body }, { namespace: "karmada-cluster" });
     await f.run(20);
-    await berlin.client.patch(ServiceImports, "web", { type: "merge", body: { metadata: { annotations: { a: "b" } } } }, AT);
+    await berlin.client.patch(
+      ServiceImports,
+      "web",
+      { type: "merge", body: { metadata: { annotations: { a: "b" } } } },
+      AT,
+    );
     await f.run(5);
     return allow;
   };

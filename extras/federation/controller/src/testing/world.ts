@@ -31,7 +31,16 @@ import { createFederation } from "../app.ts";
 import { defaultConfig } from "../context.ts";
 import type { ApiAccess } from "../members/access.ts";
 
-const KINDS = [Deployments, ConfigMaps, Services, Namespaces, Pods, Nodes, ServiceExports, ServiceImports] as ResourceType<KubeObject>[];
+const KINDS = [
+  Deployments,
+  ConfigMaps,
+  Services,
+  Namespaces,
+  Pods,
+  Nodes,
+  ServiceExports,
+  ServiceImports,
+] as ResourceType<KubeObject>[];
 
 /** A member cluster with a fake API client. `serve` makes its Deployments ready. */
 export class FakeMember implements ApiAccess {
@@ -45,13 +54,18 @@ export class FakeMember implements ApiAccess {
     this.client.react("*", "*", () => {
       if (this.isDown) throw apiError("ServiceUnavailable", "connect ECONNREFUSED");
     });
-    const status = { allocatable: { cpu: String(capacity), pods: "110" }, conditions: [{ type: "Ready", status: "True" }] };
+    const status = {
+      allocatable: { cpu: String(capacity), pods: "110" },
+      conditions: [{ type: "Ready", status: "True" }],
+    };
     this.client.seed(Nodes, { metadata: { name: "worker1" }, status } as Node);
     this.client.seed(Namespaces, { metadata: { name: "default" } });
   }
 
   private respond<T>(value: T): Promise<T> {
-    return this.isDown ? Promise.reject(apiError("ServiceUnavailable", "connect ECONNREFUSED")) : Promise.resolve(value);
+    return this.isDown
+      ? Promise.reject(apiError("ServiceUnavailable", "connect ECONNREFUSED"))
+      : Promise.resolve(value);
   }
 
   kinds = () => this.respond(KINDS);
@@ -71,15 +85,26 @@ export class FakeMember implements ApiAccess {
     for (const one of this.client.all(Deployments)) {
       const replicas = one.spec!.replicas!;
       const observedGeneration = one.metadata.generation!;
-      if (one.status?.observedGeneration === observedGeneration && one.status?.replicas === replicas) continue;
-      const status = { observedGeneration, replicas, updatedReplicas: replicas, readyReplicas: replicas, availableReplicas: replicas };
+      if (
+        one.status?.observedGeneration === observedGeneration &&
+        one.status?.replicas === replicas
+      )
+        continue;
+      const status = {
+        observedGeneration,
+        replicas,
+        updatedReplicas: replicas,
+        readyReplicas: replicas,
+        availableReplicas: replicas,
+      };
       await this.client.updateStatus(Deployments, { ...one, status });
     }
   }
 
   /** The number of replicas of a Deployment, or undefined if the cluster doesn't have it. */
   replicas(name = "web"): number | undefined {
-    return this.client.all(Deployments).find(({ metadata }) => metadata.name === name)?.spec?.replicas;
+    return this.client.all(Deployments).find(({ metadata }) => metadata.name === name)?.spec
+      ?.replicas;
   }
 }
 
@@ -95,10 +120,16 @@ export const deployment = (replicas: number, name = "web"): Deployment => ({
   },
 });
 
-export const configMap = (name: string): ConfigMap => ({ metadata: { name, namespace: "default" }, data: { a: "b" } });
+export const configMap = (name: string): ConfigMap => ({
+  metadata: { name, namespace: "default" },
+  data: { a: "b" },
+});
 
 /** A policy for all Deployments and ConfigMaps of the namespace default. */
-export const policy = (placement: PropagationPolicy["spec"]["placement"], name = "all"): PropagationPolicy => ({
+export const policy = (
+  placement: PropagationPolicy["spec"]["placement"],
+  name = "all",
+): PropagationPolicy => ({
   metadata: { name, namespace: "default" },
   spec: {
     resourceSelectors: [
@@ -109,21 +140,41 @@ export const policy = (placement: PropagationPolicy["spec"]["placement"], name =
   },
 });
 
-const definitionOf = ({ group, version, resource: plural, kind }: ResourceType<unknown>): CustomResourceDefinition => ({
+const definitionOf = ({
+  group,
+  version,
+  resource: plural,
+  kind,
+}: ResourceType<unknown>): CustomResourceDefinition => ({
   metadata: { name: `${plural}.${group}` },
   spec: {
     group,
     scope: "Namespaced",
     names: { plural, kind, singular: kind.toLowerCase(), listKind: `${kind}List` },
-    versions: [{ name: version, served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+    versions: [
+      {
+        name: version,
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: "object" } },
+      },
+    ],
   },
 });
 
-/** Starts all federation controllers with a fake clock and fake members. @param capacities the CPUs of each cluster */
+/**
+ * Starts all federation controllers with a fake clock and fake members.
+ * @param capacities the CPUs of each cluster
+ */
 export function startFederation(capacities: Record<string, number>) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const members = new Map(Object.entries(capacities).map(([name, capacity]) => [name, new FakeMember(name, clock, capacity)]));
+  const members = new Map(
+    Object.entries(capacities).map(([name, capacity]) => [
+      name,
+      new FakeMember(name, clock, capacity),
+    ]),
+  );
   const stop = new AbortController();
   const federation = createFederation(
     {
@@ -148,13 +199,21 @@ export function startFederation(capacities: Record<string, number>) {
   const rejoin = (name: string) =>
     api.seed(Clusters, {
       metadata: { name },
-      spec: { syncMode: "Push", apiEndpoint: `https://${name}`, secretRef: { name, namespace: "karmada-cluster" } },
+      spec: {
+        syncMode: "Push",
+        apiEndpoint: `https://${name}`,
+        secretRef: { name, namespace: "karmada-cluster" },
+      },
     });
   for (const name of members.keys()) {
-    api.seed(Secrets, { metadata: { name, namespace: "karmada-cluster" }, data: { token: Buffer.from("t").toString("base64") } });
+    api.seed(Secrets, {
+      metadata: { name, namespace: "karmada-cluster" },
+      data: { token: Buffer.from("t").toString("base64") },
+    });
     rejoin(name);
   }
-  for (const type of [ServiceExports, ServiceImports]) api.seed(CustomResourceDefinitions, definitionOf(type));
+  for (const type of [ServiceExports, ServiceImports])
+    api.seed(CustomResourceDefinitions, definitionOf(type));
   const running = federation.run(stop.signal);
   /** Advances time while healthy clusters roll out their Deployments. */
   const run = async (seconds = 1) => {
@@ -170,8 +229,10 @@ export function startFederation(capacities: Record<string, number>) {
     rejoin,
     run,
     /** The replicas of the Deployment "web" by cluster. */
-    replicas: (name?: string) => Object.fromEntries([...members].map(([cluster, member]) => [cluster, member.replicas(name)])),
-    binding: (name = "web-deployment") => api.all(ResourceBindings).find(({ metadata }) => metadata.name === name),
+    replicas: (name?: string) =>
+      Object.fromEntries([...members].map(([cluster, member]) => [cluster, member.replicas(name)])),
+    binding: (name = "web-deployment") =>
+      api.all(ResourceBindings).find(({ metadata }) => metadata.name === name),
     cluster: (name: string) => api.all(Clusters).find(({ metadata }) => metadata.name === name),
     apply: (one: PropagationPolicy) => api.create(PropagationPolicies, one),
     async end() {

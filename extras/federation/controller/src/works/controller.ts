@@ -1,7 +1,13 @@
 import { ignoreNotFound, JsonPatchError, jsonEqual, type KubeObject } from "@flotilla/api";
 import { objectKey } from "@flotilla/client";
 import { Reconciler, selfKey } from "@flotilla/controller";
-import { ClusterOverridePolicies, Clusters, OverridePolicies, type Work, Works } from "@flotilla/federation-api";
+import {
+  ClusterOverridePolicies,
+  Clusters,
+  OverridePolicies,
+  type Work,
+  Works,
+} from "@flotilla/federation-api";
 import { bindingCaches } from "../bindings.ts";
 import type { FederationContext } from "../context.ts";
 import { BINDING_NAME, BINDING_NAMESPACE, bindingName } from "../names.ts";
@@ -24,10 +30,16 @@ export function startWorkController(context: FederationContext): Reconciler {
   const bindings = bindingCaches(informers);
   const clusters = informers.informer(Clusters);
   const works = informers.informer(Works, { indexers: BY_BINDING });
-  const overrides = [informers.informer(ClusterOverridePolicies), informers.informer(OverridePolicies)];
+  const overrides = [
+    informers.informer(ClusterOverridePolicies),
+    informers.informer(OverridePolicies),
+  ];
 
   const act = async ({ kind, work }: WorkAction): Promise<void> => {
-    if (kind === "delete") await client.delete(Works, work.metadata.name, { namespace: work.metadata.namespace }).catch(ignoreNotFound);
+    if (kind === "delete")
+      await client
+        .delete(Works, work.metadata.name, { namespace: work.metadata.namespace })
+        .catch(ignoreNotFound);
     else if (kind === "create") await client.create(Works, work);
     else await client.update(Works, work);
   };
@@ -47,24 +59,47 @@ export function startWorkController(context: FederationContext): Reconciler {
       if (!object) return; // the binding is deleted with its object
       const policies = overrides.flatMap(({ lister }) => lister.list());
       try {
-        const input = { binding, object, clusters: clusters.lister.list(), overrides: policies, works: existing };
+        const input = {
+          binding,
+          object,
+          clusters: clusters.lister.list(),
+          overrides: policies,
+          works: existing,
+        };
         for (const action of planWorks(input)) await act(action);
       } catch (error) {
         if (!(error instanceof JsonPatchError || error instanceof OverrideError)) throw error;
         // Not retried: only a change to the policy or the object helps, and both requeue the key.
-        recorder.event(object, "Warning", "ApplyOverridePolicyFailed", `An override doesn't fit this object: ${error.message}`);
+        recorder.event(
+          object,
+          "Warning",
+          "ApplyOverridePolicyFailed",
+          `An override doesn't fit this object: ${error.message}`,
+        );
       }
     },
   });
   for (const informer of bindings.informers) controller.watch(informer, selfKey);
-  controller.watch(works, getBindingKey, { changed: (work, old) => !jsonEqual(work.spec, old.spec) });
+  controller.watch(works, getBindingKey, {
+    changed: (work, old) => !jsonEqual(work.spec, old.spec),
+  });
   templates.onChange((key) => {
     const { ref, meta } = parseKey(key);
-    controller.queue.add(objectKey({ name: bindingName({ ...ref, ...meta }), ...(meta.namespace ? { namespace: meta.namespace } : {}) }));
+    controller.queue.add(
+      objectKey({
+        name: bindingName({ ...ref, ...meta }),
+        ...(meta.namespace ? { namespace: meta.namespace } : {}),
+      }),
+    );
   });
-  const requeueAll = (): string[] => bindings.informers.flatMap(({ lister }) => lister.list().map(({ metadata }) => objectKey(metadata)));
+  const requeueAll = (): string[] =>
+    bindings.informers.flatMap(({ lister }) =>
+      lister.list().map(({ metadata }) => objectKey(metadata)),
+    );
   for (const informer of overrides) controller.watch(informer, requeueAll);
-  controller.watch(clusters, requeueAll, { changed: (cluster, old) => !jsonEqual(labelsAndSpec(cluster), labelsAndSpec(old)) });
+  controller.watch(clusters, requeueAll, {
+    changed: (cluster, old) => !jsonEqual(labelsAndSpec(cluster), labelsAndSpec(old)),
+  });
   return controller;
 }
 

@@ -14,15 +14,28 @@ import { Clusters, type ManifestStatus, type Work, Works } from "@flotilla/feder
 import type { FederationContext } from "../context.ts";
 import { type AnyObject, rulesFor } from "../interpreter/index.ts";
 import type { Member } from "../members/members.ts";
-import { clusterOfWorks, TEMPLATE_GENERATION, WORK_FINALIZER, WORK_NAME, WORK_NAMESPACE } from "../names.ts";
+import {
+  clusterOfWorks,
+  TEMPLATE_GENERATION,
+  WORK_FINALIZER,
+  WORK_NAME,
+  WORK_NAMESPACE,
+} from "../names.ts";
 import { CONFLICT_RESOLUTION } from "./manifest.ts";
-import { belongsTo, isDeletedWithWork, isNamespace, releasePatch, withOrigin } from "./ownership.ts";
+import {
+  belongsTo,
+  isDeletedWithWork,
+  isNamespace,
+  releasePatch,
+  withOrigin,
+} from "./ownership.ts";
 
 /** Retry interval for an unreachable cluster. Its recovery requeues the Work earlier. */
 const RETRY_MS = 10_000;
 
 /** Changes with an object's spec. Objects without a generation use their resourceVersion. */
-const versionOf = ({ metadata }: KubeObject): string => `${metadata.uid} ${metadata.generation ?? metadata.resourceVersion}`;
+const versionOf = ({ metadata }: KubeObject): string =>
+  `${metadata.uid} ${metadata.generation ?? metadata.resourceVersion}`;
 
 /** Applies each Work's manifests to its cluster, and writes their status back to the Work. */
 export function startExecutionController(context: FederationContext): Reconciler {
@@ -41,7 +54,10 @@ export function startExecutionController(context: FederationContext): Reconciler
       if (!work || !cluster) return executor.forget(key);
       const isReady = isConditionTrue(clusters.lister.get(cluster)?.status?.conditions, "Ready");
       if (work.metadata.deletionTimestamp)
-        return executor.remove(work, members.get(cluster), { isReady, isTerminating: isTerminating(cluster) });
+        return executor.remove(work, members.get(cluster), {
+          isReady,
+          isTerminating: isTerminating(cluster),
+        });
       const member = members.get(cluster);
       if (!member) return undefined; // requeued when it connects
       try {
@@ -55,10 +71,15 @@ export function startExecutionController(context: FederationContext): Reconciler
     },
   });
   const isTerminating = (name: string): boolean =>
-    clusters.lister.get(name)?.metadata.deletionTimestamp !== undefined || !clusters.lister.get(name);
+    clusters.lister.get(name)?.metadata.deletionTimestamp !== undefined ||
+    !clusters.lister.get(name);
   controller.watch(works, selfKey);
   const worksOf = (cluster: string) =>
-    works.lister.list().flatMap(({ metadata }) => (clusterOfWorks(metadata.namespace) === cluster ? [objectKey(metadata)] : []));
+    works.lister
+      .list()
+      .flatMap(({ metadata }) =>
+        clusterOfWorks(metadata.namespace) === cluster ? [objectKey(metadata)] : [],
+      );
   controller.watch(clusters, ({ metadata }) => worksOf(metadata.name), {
     changed: (cluster, old) =>
       !jsonEqual(cluster.status?.conditions, old.status?.conditions) ||
@@ -116,13 +137,15 @@ class Executor {
     if (!this.subscribed.has(informer)) {
       this.subscribed.add(informer);
       const onEvent = (object: KubeObject) => {
-        const { [WORK_NAME]: work, [WORK_NAMESPACE]: workNamespace } = object.metadata.annotations ?? {};
+        const { [WORK_NAME]: work, [WORK_NAMESPACE]: workNamespace } =
+          object.metadata.annotations ?? {};
         if (work && workNamespace) enqueue(`${workNamespace}/${work}`);
       };
       informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
     }
     const cached = informer.lister.get(name, namespace);
-    const appliedVersion = (live: KubeObject) => `${metadata.uid} ${metadata.generation} ${versionOf(live)}`;
+    const appliedVersion = (live: KubeObject) =>
+      `${metadata.uid} ${metadata.generation} ${versionOf(live)}`;
     if (cached && this.applied.get(key) === appliedVersion(cached)) return { live: cached };
     const at = namespace ? { namespace } : {};
     const { client } = member.access;
@@ -136,13 +159,22 @@ class Executor {
         refused: `${manifest.kind} ${objectKey(manifest.metadata)} exists in the cluster already; conflictResolution: Overwrite in the policy takes it over`,
       };
     }
-    const body = { ...withOrigin(manifest, existing, key), apiVersion: getApiVersion(type), kind: type.kind };
+    const body = {
+      ...withOrigin(manifest, existing, key),
+      apiVersion: getApiVersion(type),
+      kind: type.kind,
+    };
     try {
       // Unlike apply, create fails if another client has just created the namespace.
       const live =
         !existing && isNamespace(manifest)
           ? await client.create(type, body)
-          : await client.patch(type, name, { type: "apply", body }, { ...at, fieldManager: "federation", force: true });
+          : await client.patch(
+              type,
+              name,
+              { type: "apply", body },
+              { ...at, fieldManager: "federation", force: true },
+            );
       this.applied.set(key, appliedVersion(live));
       return { live };
     } catch (error) {
@@ -151,18 +183,33 @@ class Executor {
     }
   }
 
-  private async writeStatus(work: Work, manifestStatuses: ManifestStatus[], failure: string | undefined): Promise<void> {
+  private async writeStatus(
+    work: Work,
+    manifestStatuses: ManifestStatus[],
+    failure: string | undefined,
+  ): Promise<void> {
     const applied = failure
-      ? { type: "Applied", status: "False", reason: "AppliedFailed", message: `Failed to apply all manifests: ${failure}` }
-      : { type: "Applied", status: "True", reason: "AppliedSuccessful", message: "Manifest has been successfully applied" };
+      ? {
+          type: "Applied",
+          status: "False",
+          reason: "AppliedFailed",
+          message: `Failed to apply all manifests: ${failure}`,
+        }
+      : {
+          type: "Applied",
+          status: "True",
+          reason: "AppliedSuccessful",
+          message: "Manifest has been successfully applied",
+        };
     const conditions = replaceCondition(work.status?.conditions, applied, this.context.clock.now());
     const status = { conditions, ...(manifestStatuses.length > 0 ? { manifestStatuses } : {}) };
-    if (!jsonEqual(work.status, status)) await this.context.client.updateStatus(Works, { ...work, status });
+    if (!jsonEqual(work.status, status))
+      await this.context.client.updateStatus(Works, { ...work, status });
   }
 
   /**
-   * Deletes or releases the objects of a Work, and then removes its finalizer. If the cluster leaves the federation and can't be reached,
-   * the objects stay there.
+   * Deletes or releases the objects of a Work, and then removes its finalizer. If the cluster
+   * leaves the federation and can't be reached, the objects stay there.
    */
   async remove(
     work: Work,
@@ -174,14 +221,18 @@ class Executor {
     if (isReady || !isTerminating) {
       if (!member) return { requeueAfterMs: RETRY_MS };
       try {
-        for (const manifest of work.spec.workload.manifests) await removeFrom(member, manifest, objectKey(work.metadata), isTerminating);
+        for (const manifest of work.spec.workload.manifests)
+          await removeFrom(member, manifest, objectKey(work.metadata), isTerminating);
       } catch (error) {
         if (isApiError(error, "ServiceUnavailable")) return { requeueAfterMs: RETRY_MS };
         throw error;
       }
     }
     const body = {
-      metadata: { finalizers: finalizers.filter((one) => one !== WORK_FINALIZER), resourceVersion: work.metadata.resourceVersion },
+      metadata: {
+        finalizers: finalizers.filter((one) => one !== WORK_FINALIZER),
+        resourceVersion: work.metadata.resourceVersion,
+      },
     };
     await this.context.client.patch(Works, name, { type: "merge", body }, { namespace });
     return this.forget(objectKey(work.metadata));
@@ -189,7 +240,12 @@ class Executor {
 }
 
 /** Deletes or releases an object in a cluster, unless this Work doesn't own it. */
-async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work: string, isTerminating: boolean): Promise<void> {
+async function removeFrom(
+  { access, kinds }: Member,
+  manifest: KubeObject,
+  work: string,
+  isTerminating: boolean,
+): Promise<void> {
   const type = await kinds.find(manifest);
   if (!type) return;
   const { name = "", namespace } = manifest.metadata;
@@ -198,22 +254,44 @@ async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work:
   if (!live || !belongsTo(live, work)) return;
   if (isDeletedWithWork(manifest, live, isTerminating)) {
     const preconditions = { uid: live.metadata.uid };
-    await access.client.delete(type, name, { ...at, preconditions, propagationPolicy: "Background" }).catch(ignoreNotFound);
+    await access.client
+      .delete(type, name, { ...at, preconditions, propagationPolicy: "Background" })
+      .catch(ignoreNotFound);
   } else {
-    await access.client.patch(type, name, { type: "merge", body: releasePatch(live) }, at).catch(ignoreNotFound);
+    await access.client
+      .patch(type, name, { type: "merge", body: releasePatch(live) }, at)
+      .catch(ignoreNotFound);
   }
 }
 
-function statusOf(ordinal: number, type: ResourceType<KubeObject>, live: AnyObject): ManifestStatus {
+function statusOf(
+  ordinal: number,
+  type: ResourceType<KubeObject>,
+  live: AnyObject,
+): ManifestStatus {
   const { name = "", namespace, generation, annotations } = live.metadata;
   const { group, version, kind, resource } = type;
   const object = { ...live, apiVersion: getApiVersion(type), kind };
   const template = Number(annotations?.[TEMPLATE_GENERATION] ?? 0);
   const { conditions: _, ...status } = live.status ?? {};
   return {
-    identifier: { ordinal, group, version, kind, resource, ...(namespace ? { namespace } : {}), name },
+    identifier: {
+      ordinal,
+      group,
+      version,
+      kind,
+      resource,
+      ...(namespace ? { namespace } : {}),
+      name,
+    },
     ...(live.status
-      ? { status: { ...status, ...(generation === undefined ? {} : { generation }), resourceTemplateGeneration: template } }
+      ? {
+          status: {
+            ...status,
+            ...(generation === undefined ? {} : { generation }),
+            resourceTemplateGeneration: template,
+          },
+        }
       : {}),
     health: rulesFor(object).health?.(object) ?? "Healthy",
   };

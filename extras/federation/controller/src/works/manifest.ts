@@ -16,7 +16,12 @@ export function withoutServerFields(object: KubeObject): AnyObject {
   const { [LAST_APPLIED]: __, ...keptAnnotations } = annotations;
   const pruned: AnyObject = {
     ...rest,
-    metadata: { name, ...(namespace ? { namespace } : {}), ...(labels ? { labels: { ...labels } } : {}), annotations: keptAnnotations },
+    metadata: {
+      name,
+      ...(namespace ? { namespace } : {}),
+      ...(labels ? { labels: { ...labels } } : {}),
+      annotations: keptAnnotations,
+    },
   };
   // Each cluster allocates its own cluster IP.
   if (object.apiVersion === "v1" && object.kind === "Service" && pruned.spec.clusterIP !== "None") {
@@ -28,7 +33,8 @@ export function withoutServerFields(object: KubeObject): AnyObject {
 
 /**
  * Returns the manifest for one cluster.
- * @param override runs before the federation adds its labels and annotations, so that it can't remove or forge them
+ * @param override runs before the federation adds its labels and annotations, so that it can't
+ *   remove or forge them
  */
 export function manifestFor(
   object: KubeObject,
@@ -39,7 +45,8 @@ export function manifestFor(
 ): KubeObject {
   const pruned = withoutServerFields(object);
   const target = (spec.clusters ?? []).find(({ name }) => name === cluster);
-  if (isDivided(spec) && target?.replicas !== undefined) rulesFor(object).setReplicas?.(pruned, target.replicas);
+  if (isDivided(spec) && target?.replicas !== undefined)
+    rulesFor(object).setReplicas?.(pruned, target.replicas);
   const manifest = override(pruned);
   manifest.metadata.labels = { ...manifest.metadata.labels, [MANAGED.label]: MANAGED.value };
   manifest.metadata.annotations = {

@@ -16,23 +16,41 @@ const MAX_COST = 5_000_000;
 /** What it costs to visit one container. */
 const CONTAINER_COST = 20;
 
-/** Bounds the work of overrides, which can otherwise grow with the product of the policy's size and the object's. */
+/**
+ * Bounds the work of overrides, which can otherwise grow with the product of the policy's size and
+ * the object's.
+ */
 class Budget {
   private left = MAX_COST;
 
   spend(cost: number): void {
     this.left -= cost;
-    if (this.left < 0) throw new OverrideError("the overrides of this object are too expensive; use fewer or smaller rules");
+    if (this.left < 0)
+      throw new OverrideError(
+        "the overrides of this object are too expensive; use fewer or smaller rules",
+      );
   }
 }
 
-const identityOf = ({ apiVersion, kind, metadata }: Partial<KubeObject>) => [apiVersion, kind, metadata?.name, metadata?.namespace];
+const identityOf = ({ apiVersion, kind, metadata }: Partial<KubeObject>) => [
+  apiVersion,
+  kind,
+  metadata?.name,
+  metadata?.namespace,
+];
 
 /** The JSON pointer to the pod spec of a Pod or a workload. */
 const podPath = ({ kind }: KubeObject): string =>
-  kind === "Pod" ? "/spec" : kind === "CronJob" ? "/spec/jobTemplate/spec/template/spec" : "/spec/template/spec";
+  kind === "Pod"
+    ? "/spec"
+    : kind === "CronJob"
+      ? "/spec/jobTemplate/spec/template/spec"
+      : "/spec/template/spec";
 
-/** Returns the value at a JSON pointer. It follows only own properties, so it never reaches a prototype. */
+/**
+ * Returns the value at a JSON pointer. It follows only own properties, so it never reaches a
+ * prototype.
+ */
 function valueAt(object: unknown, path: string): unknown {
   let value = object;
   for (const part of path.split("/").slice(1)) {
@@ -48,7 +66,11 @@ function containersOf(object: KubeObject, field: "containers" | "initContainers"
   return Array.isArray(containers) ? containers : [];
 }
 
-function overrideImages(object: KubeObject, rules: Overriders["imageOverrider"], budget: Budget): void {
+function overrideImages(
+  object: KubeObject,
+  rules: Overriders["imageOverrider"],
+  budget: Budget,
+): void {
   for (const { predicate, ...change } of rules ?? []) {
     const override = (image: string) => {
       budget.spend(CONTAINER_COST + image.length + (change.value?.length ?? 0));
@@ -56,17 +78,26 @@ function overrideImages(object: KubeObject, rules: Overriders["imageOverrider"],
     };
     if (predicate) {
       const image = valueAt(object, predicate.path);
-      if (typeof image !== "string") throw new OverrideError(`there is no image at ${predicate.path}`);
+      if (typeof image !== "string")
+        throw new OverrideError(`there is no image at ${predicate.path}`);
       applyJsonPatch(object, [{ op: "replace", path: predicate.path, value: override(image) }]);
       continue;
     }
-    for (const container of [...containersOf(object, "initContainers"), ...containersOf(object, "containers")]) {
+    for (const container of [
+      ...containersOf(object, "initContainers"),
+      ...containersOf(object, "containers"),
+    ]) {
       container.image = override(container.image ?? "");
     }
   }
 }
 
-function overrideList(object: KubeObject, field: "command" | "args", rules: Overriders["argsOverrider"], budget: Budget): void {
+function overrideList(
+  object: KubeObject,
+  field: "command" | "args",
+  rules: Overriders["argsOverrider"],
+  budget: Budget,
+): void {
   for (const { containerName, operator, value = [] } of rules ?? []) {
     const values = new Set(value);
     for (const container of containersOf(object, "containers")) {
@@ -74,12 +105,17 @@ function overrideList(object: KubeObject, field: "command" | "args", rules: Over
       if (container.name !== containerName) continue;
       const before = container[field] ?? [];
       budget.spend(before.length + JSON.stringify(value).length);
-      container[field] = operator === "add" ? [...before, ...value] : before.filter((each) => !values.has(each));
+      container[field] =
+        operator === "add" ? [...before, ...value] : before.filter((each) => !values.has(each));
     }
   }
 }
 
-function overrideMap(object: KubeObject, field: "labels" | "annotations", rules: Overriders["labelsOverrider"]): void {
+function overrideMap(
+  object: KubeObject,
+  field: "labels" | "annotations",
+  rules: Overriders["labelsOverrider"],
+): void {
   for (const { operator, value } of rules ?? []) {
     object.metadata[field] ??= {};
     const map = object.metadata[field];
@@ -107,22 +143,32 @@ function applyOverriders(object: KubeObject, rules: Overriders, budget: Budget):
 }
 
 /**
- * Applies the override policies for one cluster. Later ones win; the order is cluster-scoped before namespaced, less specific selector
- * first, then name.
+ * Applies the override policies for one cluster. Later ones win; the order is cluster-scoped before
+ * namespaced, less specific selector first, then name.
  * @throws JsonPatchError if an operation can't be applied, OverrideError if it isn't allowed
  */
-export function withOverrides(object: KubeObject, policies: readonly Stored<OverridePolicy>[], cluster: Stored<Cluster>): KubeObject {
+export function withOverrides(
+  object: KubeObject,
+  policies: readonly Stored<OverridePolicy>[],
+  cluster: Stored<Cluster>,
+): KubeObject {
   const ranked = policies
     .map((policy) => {
       const { resourceSelectors } = policy.spec;
       const { namespace } = policy.metadata;
       const inScope = namespace === undefined || namespace === object.metadata.namespace;
-      return { policy, precision: resourceSelectors?.length ? bestPrecision(resourceSelectors, object, namespace) : Number(inScope) };
+      return {
+        policy,
+        precision: resourceSelectors?.length
+          ? bestPrecision(resourceSelectors, object, namespace)
+          : Number(inScope),
+      };
     })
     .filter(({ precision }) => precision > 0)
     .sort(
       (a, b) =>
-        Number(a.policy.metadata.namespace !== undefined) - Number(b.policy.metadata.namespace !== undefined) ||
+        Number(a.policy.metadata.namespace !== undefined) -
+          Number(b.policy.metadata.namespace !== undefined) ||
         a.precision - b.precision ||
         (a.policy.metadata.name < b.policy.metadata.name ? -1 : 1),
     );
@@ -133,9 +179,12 @@ export function withOverrides(object: KubeObject, policies: readonly Stored<Over
   const budget = new Budget();
   for (const { overriders } of rules) {
     applyOverriders(changed, overriders, budget);
-    // The federation is an administrator of its members. With another identity, a policy could write any object there.
+    // The federation is an administrator of its members. With another identity, a policy could
+    // write any object there.
     if (!jsonEqual(identityOf(changed), identityOf(object))) {
-      throw new OverrideError("an override must not change apiVersion, kind, metadata.name or metadata.namespace");
+      throw new OverrideError(
+        "an override must not change apiVersion, kind, metadata.name or metadata.namespace",
+      );
     }
   }
   return changed;

@@ -9,26 +9,49 @@ import { withOverrides } from "./overrides.ts";
 
 test("one component of an image reference is overridden", () => {
   const cases: [string, Parameters<typeof overrideImage>[1], string][] = [
-    ["nginx", { component: "Registry", operator: "add", value: "example.com" }, "example.com/nginx"],
-    ["example.com/a/nginx:1", { component: "Registry", operator: "replace", value: "localhost:5000" }, "localhost:5000/a/nginx:1"],
+    [
+      "nginx",
+      { component: "Registry", operator: "add", value: "example.com" },
+      "example.com/nginx",
+    ],
+    [
+      "example.com/a/nginx:1",
+      { component: "Registry", operator: "replace", value: "localhost:5000" },
+      "localhost:5000/a/nginx:1",
+    ],
     ["example.com/a/nginx:1", { component: "Registry", operator: "remove" }, "a/nginx:1"],
-    ["localhost:5000/nginx:1", { component: "Repository", operator: "replace", value: "b/web" }, "localhost:5000/b/web:1"],
+    [
+      "localhost:5000/nginx:1",
+      { component: "Repository", operator: "replace", value: "b/web" },
+      "localhost:5000/b/web:1",
+    ],
     ["nginx", { component: "Tag", operator: "replace", value: "2" }, "nginx:2"],
     ["nginx:1", { component: "Tag", operator: "add", value: "-alpine" }, "nginx:1-alpine"],
     ["nginx:1", { component: "Tag", operator: "remove" }, "nginx"],
-    ["localhost:5000/nginx", { component: "Tag", operator: "add", value: "1" }, "localhost:5000/nginx:1"],
+    [
+      "localhost:5000/nginx",
+      { component: "Tag", operator: "add", value: "1" },
+      "localhost:5000/nginx:1",
+    ],
     ["nginx:1", { component: "Tag", operator: "replace", value: "sha256:ab" }, "nginx@sha256:ab"],
     ["nginx@sha256:ab", { component: "Tag", operator: "replace", value: "2" }, "nginx:2"],
   ];
-  for (const [image, change, expected] of cases) assert.equal(overrideImage(image, change), expected, `${image} ${JSON.stringify(change)}`);
+  for (const [image, change, expected] of cases)
+    assert.equal(overrideImage(image, change), expected, `${image} ${JSON.stringify(change)}`);
 });
 
-const madrid: Stored<Cluster> = asStored<Cluster>({ metadata: { name: "madrid" }, spec: { syncMode: "Push" } });
+const madrid: Stored<Cluster> = asStored<Cluster>({
+  metadata: { name: "madrid" },
+  spec: { syncMode: "Push" },
+});
 const web = (): KubeObject => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
   metadata: { name: "web", namespace: "d", labels: { app: "web" } },
-  spec: { replicas: 2, template: { spec: { containers: [{ name: "c", image: "web:1", args: ["--a"] }] } } },
+  spec: {
+    replicas: 2,
+    template: { spec: { containers: [{ name: "c", image: "web:1", args: ["--a"] }] } },
+  },
 });
 const override = (
   name: string,
@@ -51,16 +74,38 @@ test("override policies customize an object per cluster", () => {
         argsOverrider: [{ containerName: "c", operator: "add", value: ["--b"] }],
         labelsOverrider: [{ operator: "add", value: { city: "madrid" } }],
       }),
-      override("global", { plaintext: [{ path: "/spec/replicas", operator: "replace", value: 9 }] }, ["madrid"], ""),
-      override("elsewhere", { plaintext: [{ path: "/spec/replicas", operator: "replace", value: 7 }] }, ["berlin"]),
-      override("other", { plaintext: [{ path: "/spec/replicas", operator: "replace", value: 7 }] }, ["madrid"], "e"),
+      override(
+        "global",
+        { plaintext: [{ path: "/spec/replicas", operator: "replace", value: 9 }] },
+        ["madrid"],
+        "",
+      ),
+      override(
+        "elsewhere",
+        { plaintext: [{ path: "/spec/replicas", operator: "replace", value: 7 }] },
+        ["berlin"],
+      ),
+      override(
+        "other",
+        { plaintext: [{ path: "/spec/replicas", operator: "replace", value: 7 }] },
+        ["madrid"],
+        "e",
+      ),
     ],
     madrid,
   );
   assert.equal(changed.spec.replicas, 5, "the policy of the namespace has the last word");
-  assert.deepEqual(changed.spec.template.spec.containers, [{ name: "c", image: "example.com/web:1", args: ["--a", "--b"] }]);
+  assert.deepEqual(changed.spec.template.spec.containers, [
+    { name: "c", image: "example.com/web:1", args: ["--a", "--b"] },
+  ]);
   assert.deepEqual(changed.metadata.labels, { app: "web", city: "madrid" });
-  assert.throws(() => withOverrides(web(), [override("x", { plaintext: [{ path: "/no/such", operator: "remove" }] })], madrid));
+  assert.throws(() =>
+    withOverrides(
+      web(),
+      [override("x", { plaintext: [{ path: "/no/such", operator: "remove" }] })],
+      madrid,
+    ),
+  );
 });
 
 test("server-populated fields are not propagated", () => {
@@ -86,14 +131,28 @@ test("server-populated fields are not propagated", () => {
 });
 
 test("an override can't change which object is written", () => {
-  for (const path of ["/apiVersion", "/kind", "/metadata/name", "/metadata/namespace", "/metadata"]) {
+  for (const path of [
+    "/apiVersion",
+    "/kind",
+    "/metadata/name",
+    "/metadata/namespace",
+    "/metadata",
+  ]) {
     for (const operator of ["replace", "remove"] as const) {
       const policy = override("x", { plaintext: [{ path, operator, value: "other" }] });
-      assert.throws(() => withOverrides(web(), [policy], madrid), /must not change/, `${operator} ${path}`);
+      assert.throws(
+        () => withOverrides(web(), [policy], madrid),
+        /must not change/,
+        `${operator} ${path}`,
+      );
     }
   }
   const predicate = { path: "/metadata/namespace" };
-  const policy = override("x", { imageOverrider: [{ predicate, component: "Repository", operator: "replace", value: "kube-system" }] });
+  const policy = override("x", {
+    imageOverrider: [
+      { predicate, component: "Repository", operator: "replace", value: "kube-system" },
+    ],
+  });
   assert.throws(() => withOverrides(web(), [policy], madrid), /must not change/);
 });
 
@@ -101,11 +160,18 @@ test("an image override only follows the object's own fields", () => {
   const change = (path: string) =>
     withOverrides(
       web(),
-      [override("x", { imageOverrider: [{ predicate: { path }, component: "Tag", operator: "replace", value: "2" }] })],
+      [
+        override("x", {
+          imageOverrider: [
+            { predicate: { path }, component: "Tag", operator: "replace", value: "2" },
+          ],
+        }),
+      ],
       madrid,
     );
   assert.match(JSON.stringify(change("/spec/template/spec/containers/0/image")), /"web:2"/);
-  for (const path of ["/__proto__/polluted", "/constructor/name", "/spec/replicas"]) assert.throws(() => change(path), /no image at/);
+  for (const path of ["/__proto__/polluted", "/constructor/name", "/spec/replicas"])
+    assert.throws(() => change(path), /no image at/);
 });
 
 test("overrides don't modify the cached policy", () => {

@@ -18,7 +18,8 @@ const WAIT_MS = 180_000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Compares the page with the golden screenshot of this name. With UPDATE_TESTDATA=1, writes it instead.
+ * Compares the page with the golden screenshot of this name. With UPDATE_TESTDATA=1, writes it
+ * instead.
  * @param take takes a screenshot of the page, which may still be loading
  */
 export async function checkScreenshot(name: string, take: () => Promise<Buffer>): Promise<void> {
@@ -46,7 +47,9 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
   writeFileSync(actualFile, taken);
   writeFileSync(difference, differenceBetween(expected, PNG.sync.read(taken)));
   const [was, is] = [file, actualFile].map((path) => relative(ROOT, path));
-  throw new Error(`the page no longer looks as in ${was} but as in ${is} (${differs}). If it should, run ${UPDATE_COMMAND}`);
+  throw new Error(
+    `the page no longer looks as in ${was} but as in ${is} (${differs}). If it should, run ${UPDATE_COMMAND}`,
+  );
 }
 
 /** The timeline is redrawn once a second. */

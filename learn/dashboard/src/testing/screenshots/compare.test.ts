@@ -20,12 +20,14 @@ function changed({ x, y, width, height }: Area, color: (x: number, y: number) =>
   const copy = new PNG({ width: image.width, height: image.height });
   copy.data.set(image.data);
   for (let row = y; row < y + height; row++) {
-    for (let column = x; column < x + width; column++) copy.data.set(color(column, row), (row * image.width + column) * 4);
+    for (let column = x; column < x + width; column++)
+      copy.data.set(color(column, row), (row * image.width + column) * 4);
   }
   return copy;
 }
 const at = (x: number, y: number): Color => {
-  const start = (Math.min(y, image.height - 1) * image.width + Math.max(0, Math.min(x, image.width - 1))) * 4;
+  const start =
+    (Math.min(y, image.height - 1) * image.width + Math.max(0, Math.min(x, image.width - 1))) * 4;
   return [...image.data.subarray(start, start + 4)];
 };
 
@@ -42,10 +44,23 @@ test("letters and edges may be drawn a little differently, and a pixel away", ()
 const DEFECTS: [string, PNG][] = [
   ["a button is missing", changed({ x: 690, y: 60, width: 150, height: 48 }, () => at(680, 60))],
   ["a pod is missing", changed({ x: 440, y: 428, width: 116, height: 26 }, () => at(440, 470))],
-  ["the flag is blue", changed({ x: 386, y: 190, width: 30, height: 30 }, (x, y) => [...at(x, y).slice(0, 3).reverse(), 255])],
-  ["a text covers another one", changed({ x: 24, y: 100, width: 400, height: 20 }, (x, y) => at(x, y - 30))],
-  ["a column has moved", changed({ x: 200, y: 240, width: 140, height: 240 }, (x, y) => at(x - 8, y))],
+  [
+    "the flag is blue",
+    changed({ x: 386, y: 190, width: 30, height: 30 }, (x, y) => [
+      ...at(x, y).slice(0, 3).reverse(),
+      255,
+    ]),
+  ],
+  [
+    "a text covers another one",
+    changed({ x: 24, y: 100, width: 400, height: 20 }, (x, y) => at(x, y - 30)),
+  ],
+  [
+    "a column has moved",
+    changed({ x: 200, y: 240, width: 140, height: 240 }, (x, y) => at(x - 8, y)),
+  ],
 ];
 for (const [what, defect] of DEFECTS) {
-  test(`detects that ${what}`, () => assert.ok(measureDifference(image, defect) > LIMIT, `${measureDifference(image, defect)}`));
+  test(`detects that ${what}`, () =>
+    assert.ok(measureDifference(image, defect) > LIMIT, `${measureDifference(image, defect)}`));
 }

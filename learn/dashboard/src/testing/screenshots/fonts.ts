@@ -4,12 +4,18 @@ import type { Page } from "playwright-core";
 /** The widest of the common fonts: text that fits in these fits everywhere. */
 const FONTS = ["dejavu-sans-latin-400", "dejavu-sans-latin-700", "dejavu-mono-latin-400"];
 
-/** Makes a page use fonts from npm instead of the host's, so that text has the same size everywhere. */
+/**
+ * Makes a page use fonts from npm instead of the host's, so that text has the same size everywhere.
+ */
 export async function useBundledFonts(page: Page): Promise<void> {
   for (const font of FONTS) {
     const [, family] = /^(dejavu-\w+)-/.exec(font)!;
-    const path = fileURLToPath(import.meta.resolve(`@fontsource/${family}/files/${font}-normal.woff2`));
-    await page.route(`**/fonts/${font}`, (route) => route.fulfill({ path, contentType: "font/woff2" }));
+    const path = fileURLToPath(
+      import.meta.resolve(`@fontsource/${family}/files/${font}-normal.woff2`),
+    );
+    await page.route(`**/fonts/${font}`, (route) =>
+      route.fulfill({ path, contentType: "font/woff2" }),
+    );
   }
   await page.addInitScript(() => {
     const sheet = new CSSStyleSheet();

@@ -1,5 +1,5 @@
-// The views that are screenshot-tested. To add one, list it here and write its screenshots: UPDATE_TESTDATA=1 node --test
-// learn/dashboard/src/screenshots.test.ts
+// The views that are screenshot-tested. To add one, list it here and write its screenshots:
+// UPDATE_TESTDATA=1 node --test learn/dashboard/src/screenshots.test.ts
 import type { Page } from "playwright-core";
 import type { FakeSize } from "../fake-cluster.ts";
 import type { FakeServer } from "../fake-server.ts";
@@ -31,7 +31,12 @@ export const SCENES: Scene[] = [
       server.cluster.act({ action: "kill", target: "worker3" });
       server.cluster.act({ action: "pause", target: "scheduler-leader" });
       server.cluster.inject({ action: "cut", targets: ["cp1", "cp3"], durationMs: 60_000 });
-      server.cluster.inject({ action: "delay", targets: ["cp2", "worker1"], delayMs: 100, durationMs: 60_000 });
+      server.cluster.inject({
+        action: "delay",
+        targets: ["cp2", "worker1"],
+        delayMs: 100,
+        durationMs: 60_000,
+      });
       server.pass(3200); // the killed node's pods are being replaced
     },
   },
@@ -69,7 +74,10 @@ export const SCENES: Scene[] = [
     async show(page) {
       await page.locator(".find input").fill("deployment/web");
       await page.getByRole("button", { name: "workload/default/Deployment/web" }).click();
-      await page.locator(".details .event-list button", { hasText: "kubectl: patch" }).last().click();
+      await page
+        .locator(".details .event-list button", { hasText: "kubectl: patch" })
+        .last()
+        .click();
       await page.locator(".trace").waitFor();
     },
   },

@@ -4,7 +4,10 @@ import type { PNG } from "pngjs";
 const COLORS = 16;
 const SIGNATURE = Buffer.from("89504e470d0a1a0a", "hex");
 
-/** Encodes a PNG with a 16-color palette, at a quarter of the size. pngjs can read this format but not write it. */
+/**
+ * Encodes a PNG with a 16-color palette, at a quarter of the size. pngjs can read this format but
+ * not write it.
+ */
 export function writeSmall({ width, height, data }: PNG): Buffer {
   const pixels = new Uint32Array(width * height).map((_, at) => data.readUInt32BE(at * 4) >>> 8);
   const counts = new Map<number, number>();
@@ -44,14 +47,21 @@ function nearest(color: number, palette: readonly number[]): number {
   return distances.indexOf(Math.min(...distances));
 }
 
-/** Picks frequent colors and very distinct ones, since a few red pixels may be the point of a screenshot. */
+/**
+ * Picks frequent colors and very distinct ones, since a few red pixels may be the point of a
+ * screenshot.
+ */
 function choose(counts: ReadonlyMap<number, number>): number[] {
   const chosen: number[] = [];
   const scores = new Map([...counts].map(([color, count]) => [color, Math.sqrt(count)]));
   while (chosen.length < Math.min(COLORS, counts.size)) {
     const [best] = [...scores].reduce((a, b) => (b[1] > a[1] ? b : a));
     chosen.push(best);
-    for (const [color, count] of counts) scores.set(color, Math.sqrt(count) * Math.min(...chosen.map((other) => distance(color, other))));
+    for (const [color, count] of counts)
+      scores.set(
+        color,
+        Math.sqrt(count) * Math.min(...chosen.map((other) => distance(color, other))),
+      );
   }
   return chosen;
 }

@@ -7,7 +7,13 @@ import { type Call, command } from "../../command.ts";
 import { CommandError, throwAll, usageError } from "../../errors.ts";
 import { bool, text } from "../../flags/flag.ts";
 import { FILE_FLAGS, hasFileArguments, readFiles } from "../../objects/files.ts";
-import { printsObjects, resultPrinter, VALIDATE, writeFlags, writeQuery } from "../../objects/write.ts";
+import {
+  printsObjects,
+  resultPrinter,
+  VALIDATE,
+  writeFlags,
+  writeQuery,
+} from "../../objects/write.ts";
 import { createPrinter } from "../../print/output.ts";
 import { viewLastApplied } from "./view-last-applied.ts";
 
@@ -29,7 +35,10 @@ export const apply = command({
   examples: [
     ["kubectl apply -f web.yaml", "The objects in a file"],
     ["kubectl apply --server-side -f web.yaml", "The same, but the server merges them"],
-    ["kubectl apply --prune -l app=web -f web.yaml", "The same, and delete what was in the file before and has the label"],
+    [
+      "kubectl apply --prune -l app=web -f web.yaml",
+      "The same, and delete what was in the file before and has the label",
+    ],
     ["cat web.yaml | kubectl apply -f -", "The objects in the standard input"],
   ],
   flags: FLAGS,
@@ -41,14 +50,20 @@ export const apply = command({
     check(call);
     const pruned = flags.prune ? await prunedKinds(call) : [];
     const { found, errors } = await readFiles(env, kinds, flags, context, flags.selector);
-    if (found.length === 0 && errors.length === 0) throw new CommandError("no objects passed to apply");
-    const report = await resultPrinter({ ...call, flags: printsObjects(call) ? { ...flags, output: "" } : flags });
+    if (found.length === 0 && errors.length === 0)
+      throw new CommandError("no objects passed to apply");
+    const report = await resultPrinter({
+      ...call,
+      flags: printsObjects(call) ? { ...flags, output: "" } : flags,
+    });
     const objects: KubeObject[] = [];
     for (const each of found) {
       try {
         const { object, outcome } = await applyOne(call, each);
         if (object.metadata.deletionTimestamp)
-          call.printErr(`Warning: Detected changes to resource ${each.name} which is currently being deleted.\n`);
+          call.printErr(
+            `Warning: Detected changes to resource ${each.name} which is currently being deleted.\n`,
+          );
         objects.push(object);
         if (!printsObjects(call)) report(object, outcome);
       } catch (error) {
@@ -59,28 +74,46 @@ export const apply = command({
     if (printsObjects(call)) {
       const print = await createPrinter(flags, env.files, [], "given");
       const items = objects.map(deeplySorted);
-      call.print(print(items.length === 1 ? (items[0] as object) : { kind: "List", apiVersion: "v1", metadata: {}, items }));
+      call.print(
+        print(
+          items.length === 1
+            ? (items[0] as object)
+            : { kind: "List", apiVersion: "v1", metadata: {}, items },
+        ),
+      );
     }
     if (!flags.prune) return;
-    const namespaces = new Set(found.flatMap(({ kind, namespace }) => (kind.namespaced && namespace ? [namespace] : [])));
+    const namespaces = new Set(
+      found.flatMap(({ kind, namespace }) => (kind.namespaced && namespace ? [namespace] : [])),
+    );
     if (context.explicitNamespace) namespaces.add(context.namespace);
     await prune(call, pruned, objects, namespaces, await resultPrinter(call));
   },
 });
 
 function check({ flags }: ApplyCall): void {
-  if (flags["force-conflicts"] && !flags["server-side"]) throw new CommandError("--force-conflicts only works with --server-side");
+  if (flags["force-conflicts"] && !flags["server-side"])
+    throw new CommandError("--force-conflicts only works with --server-side");
   if (flags["dry-run"] === "client" && flags["server-side"])
-    throw new CommandError("--dry-run=client doesn't work with --server-side (did you mean --dry-run=server instead?)");
+    throw new CommandError(
+      "--dry-run=client doesn't work with --server-side (did you mean --dry-run=server instead?)",
+    );
   checkPrune(flags);
 }
 
 async function applyOne(call: ApplyCall, found: Parameters<typeof applyObject>[1]) {
   const { flags, given } = call;
   if (found.name === "" && found.object.metadata.generateName)
-    throw new CommandError(`from ${found.object.metadata.generateName}: cannot use generate name with apply`);
+    throw new CommandError(
+      `from ${found.object.metadata.generateName}: cannot use generate name with apply`,
+    );
   const query = writeQuery(call);
-  if (!flags["server-side"]) return applyObject(call as unknown as Call, found, query, flags["dry-run"] === "client"); // it needs no flags
+  if (!flags["server-side"])
+    // It needs no flags.
+    return applyObject(call as unknown as Call, found, query, flags["dry-run"] === "client");
   const fieldManager = given("field-manager") ? flags["field-manager"] : "kubectl";
-  return { object: await applyOnServer(call, found, { ...query, fieldManager }, flags["force-conflicts"]), outcome: "serverside-applied" };
+  return {
+    object: await applyOnServer(call, found, { ...query, fieldManager }, flags["force-conflicts"]),
+    outcome: "serverside-applied",
+  };
 }

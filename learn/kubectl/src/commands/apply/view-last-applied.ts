@@ -21,17 +21,28 @@ export const viewLastApplied = command({
   },
   async run(call) {
     const { args, path, flags } = call;
-    const { found, errors } = await findTargets(call, args, { all: flags.all, selector: flags.selector });
+    const { found, errors } = await findTargets(call, args, {
+      all: flags.all,
+      selector: flags.selector,
+    });
     throwAll(errors);
     const write = {
       yaml: yamlText,
-      json: (value: unknown) => `${prettyJson(value).replace(/^( +)/gm, (space) => space.slice(space.length / 2))}\n`,
+      json: (value: unknown) =>
+        `${prettyJson(value).replace(/^( +)/gm, (space) => space.slice(space.length / 2))}\n`,
     };
     const format = write[flags.output as keyof typeof write];
-    if (!format) throw usageError(path, `Unexpected -o output mode: ${flags.output}, the flag 'output' must be one of yaml|json`);
+    if (!format)
+      throw usageError(
+        path,
+        `Unexpected -o output mode: ${flags.output}, the flag 'output' must be one of yaml|json`,
+      );
     for (const { object, name } of found) {
       const text = object.metadata.annotations?.[LAST_APPLIED];
-      if (text === undefined) throw new CommandError(`no last-applied-configuration annotation found on resource: ${name}`);
+      if (text === undefined)
+        throw new CommandError(
+          `no last-applied-configuration annotation found on resource: ${name}`,
+        );
       call.print(format(readJson(text)));
     }
   },

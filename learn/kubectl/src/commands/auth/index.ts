@@ -18,8 +18,12 @@ const whoAmI = command({
   usage: "",
   flags: OUTPUT_FLAGS,
   async run({ server, flags, env, print }) {
-    const response = await server.request("/apis/authentication.k8s.io/v1/selfsubjectreviews", { method: "POST", body: REVIEW });
-    if (flags.output !== "") return print((await createPrinter(flags, env.files, [], "declared"))(response));
+    const response = await server.request("/apis/authentication.k8s.io/v1/selfsubjectreviews", {
+      method: "POST",
+      body: REVIEW,
+    });
+    if (flags.output !== "")
+      return print((await createPrinter(flags, env.files, [], "declared"))(response));
     const { username, uid, groups = [], extra = {} }: UserInfo = response.status.userInfo;
     const rows = [
       ["ATTRIBUTE", "VALUE"],

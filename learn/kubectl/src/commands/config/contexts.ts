@@ -24,7 +24,10 @@ export const getContexts = command({
     ["kubectl config get-contexts", "All contexts"],
     ["kubectl config get-contexts my-context", "One of them"],
   ],
-  flags: { "no-headers": bool("Don't print headers."), output: text("name shows only the names.", "o") },
+  flags: {
+    "no-headers": bool("Don't print headers."),
+    output: text("name shows only the names.", "o"),
+  },
   async run(call) {
     const { args, flags, print } = call;
     if (!["", "name"].includes(flags.output))
@@ -37,7 +40,9 @@ export const getContexts = command({
     const shown = all.filter(({ name }) => args.length === 0 || args.includes(name));
     if (flags.output === "name") for (const { name } of shown) print(`${name}\n`);
     else {
-      const head = flags["no-headers"] ? [] : [["CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE"]];
+      const head = flags["no-headers"]
+        ? []
+        : [["CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE"]];
       const rows = shown.map(({ name, context: { cluster, user, namespace } }) => [
         name === current ? "*" : "",
         name,
@@ -45,7 +50,14 @@ export const getContexts = command({
         user,
         namespace,
       ]);
-      print(alignColumns([...head, ...rows].map((cells) => `${cells.map((cell) => cell ?? "").join("\t")}\n`).join(""), TABLE));
+      print(
+        alignColumns(
+          [...head, ...rows]
+            .map((cells) => `${cells.map((cell) => cell ?? "").join("\t")}\n`)
+            .join(""),
+          TABLE,
+        ),
+      );
     }
     throwAll(missing.map((name) => new CommandError(`context ${name} not found`)));
   },
@@ -71,8 +83,14 @@ export const useContext = command({
 export const setContext = command({
   name: "set-context",
   summary: "Change a context, or add one",
-  usage: "[NAME | --current] [--cluster=cluster_nickname] [--user=user_nickname] [--namespace=namespace]",
-  examples: [["kubectl config set-context --current --namespace=shop", "Work in the namespace shop from now on"]],
+  usage:
+    "[NAME | --current] [--cluster=cluster_nickname] [--user=user_nickname] [--namespace=namespace]",
+  examples: [
+    [
+      "kubectl config set-context --current --namespace=shop",
+      "Work in the namespace shop from now on",
+    ],
+  ],
   flags: {
     cluster: text("The cluster of the context."),
     current: bool("Modify the current context."),
@@ -84,12 +102,19 @@ export const setContext = command({
     checkCount(call, args.length <= 1);
     const config = await readConfig(call);
     const name = flags.current ? config["current-context"] : (args[0] ?? "");
-    if (flags.current && args.length > 0) throw new CommandError("you cannot specify both a context name and --current");
+    if (flags.current && args.length > 0)
+      throw new CommandError("you cannot specify both a context name and --current");
     if (name === "")
-      throw new CommandError(flags.current ? "no current context is set" : "you must specify a non-empty context name or --current");
+      throw new CommandError(
+        flags.current
+          ? "no current context is set"
+          : "you must specify a non-empty context name or --current",
+      );
     const before = config.contexts?.find((each) => each.name === name);
     const changes = Object.fromEntries(
-      (["cluster", "user", "namespace"] as const).flatMap((key) => (given(key) ? [[key, flags[key]]] : [])),
+      (["cluster", "user", "namespace"] as const).flatMap((key) =>
+        given(key) ? [[key, flags[key]]] : [],
+      ),
     );
     const context = { cluster: "", user: "", ...before?.context, ...changes };
     const others = (config.contexts ?? []).filter((each) => each !== before);
@@ -109,9 +134,12 @@ export const renameContext = command({
     const config = await readConfig(call);
     const contexts = config.contexts ?? [];
     const failed = `cannot rename the context ${JSON.stringify(from)}`;
-    if (!contexts.some(({ name }) => name === from)) throw new CommandError(`${failed}, it's not in ${getKubeconfigPath(call)}`);
+    if (!contexts.some(({ name }) => name === from))
+      throw new CommandError(`${failed}, it's not in ${getKubeconfigPath(call)}`);
     if (contexts.some(({ name }) => name === to))
-      throw new CommandError(`${failed}, the context ${JSON.stringify(to)} already exists in ${getKubeconfigPath(call)}`);
+      throw new CommandError(
+        `${failed}, the context ${JSON.stringify(to)} already exists in ${getKubeconfigPath(call)}`,
+      );
     const renamed = contexts.map((each) => (each.name === from ? { ...each, name: to } : each));
     const current = config["current-context"] === from ? to : config["current-context"];
     await writeConfig(call, { ...config, contexts: renamed, "current-context": current });
@@ -127,7 +155,11 @@ const namesCommand = (list: "clusters" | "users") =>
     usage: "",
     flags: {},
     async run(call) {
-      call.print(["NAME", ...((await readConfig(call))[list] ?? []).map(({ name }) => name)].map((name) => `${name}\n`).join(""));
+      call.print(
+        ["NAME", ...((await readConfig(call))[list] ?? []).map(({ name }) => name)]
+          .map((name) => `${name}\n`)
+          .join(""),
+      );
     },
   });
 
@@ -147,11 +179,17 @@ const deleteCommand = (what: "cluster" | "context" | "user") =>
       if (left.length === (config[list]?.length ?? 0))
         throw new CommandError(`cannot delete ${what} ${name}, not in ${getKubeconfigPath(call)}`);
       if (what === "context" && config["current-context"] === name)
-        call.printErr('warning: this removed your active context, use "kubectl config use-context" to select a different one\n');
+        call.printErr(
+          'warning: this removed your active context, use "kubectl config use-context" to select a different one\n',
+        );
       await writeConfig(call, { ...config, [list]: left });
       call.print(`deleted ${what} ${name} from ${getKubeconfigPath(call)}\n`);
     },
   });
 
 export const LISTS = [namesCommand("clusters"), namesCommand("users")];
-export const DELETIONS = [deleteCommand("cluster"), deleteCommand("context"), deleteCommand("user")];
+export const DELETIONS = [
+  deleteCommand("cluster"),
+  deleteCommand("context"),
+  deleteCommand("user"),
+];

@@ -1,5 +1,13 @@
 import { command } from "../../command.ts";
-import { currentContext, DELETIONS, getContexts, LISTS, renameContext, setContext, useContext } from "./contexts.ts";
+import {
+  currentContext,
+  DELETIONS,
+  getContexts,
+  LISTS,
+  renameContext,
+  setContext,
+  useContext,
+} from "./contexts.ts";
 import { view } from "./view.ts";
 
 export const config = command({
@@ -7,5 +15,14 @@ export const config = command({
   summary: "Change kubeconfig files",
   usage: "SUBCOMMAND",
   flags: {},
-  subcommands: [currentContext, ...DELETIONS, ...LISTS, getContexts, renameContext, setContext, useContext, view],
+  subcommands: [
+    currentContext,
+    ...DELETIONS,
+    ...LISTS,
+    getContexts,
+    renameContext,
+    setContext,
+    useContext,
+    view,
+  ],
 });

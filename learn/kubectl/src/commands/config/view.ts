@@ -24,9 +24,15 @@ export const view = command({
   async run(call) {
     const { flags, env, print } = call;
     const config = await readConfig(call);
-    const chosen = flags.minify ? minified(config, flags.context || config["current-context"]) : config;
+    const chosen = flags.minify
+      ? minified(config, flags.context || config["current-context"])
+      : config;
     const shown = flags.raw ? chosen : withoutSecrets(chosen);
-    print((await createPrinter({ ...flags, output: flags.output || "yaml" }, env.files, [], "given"))(shown));
+    print(
+      (await createPrinter({ ...flags, output: flags.output || "yaml" }, env.files, [], "given"))(
+        shown,
+      ),
+    );
   },
 });
 
@@ -50,7 +56,10 @@ function minified(config: CompleteConfig, current: string): CompleteConfig {
 function withoutSecrets(config: CompleteConfig): CompleteConfig {
   const hidden = (entry: Record<string, unknown>) =>
     Object.fromEntries(
-      Object.entries(entry).map(([name, value]) => [name, DATA.test(name) ? "DATA+OMITTED" : SECRETS.test(name) ? "REDACTED" : value]),
+      Object.entries(entry).map(([name, value]) => [
+        name,
+        DATA.test(name) ? "DATA+OMITTED" : SECRETS.test(name) ? "REDACTED" : value,
+      ]),
     );
   return {
     ...config,

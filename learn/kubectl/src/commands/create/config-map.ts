@@ -41,7 +41,10 @@ const checkKey =
   (name: string): CheckKey =>
   (key, taken) => {
     const problems = configKeyErrors(key);
-    if (problems.length > 0) throw new CommandError(`${quote(key)} is not a valid key name for a ConfigMap: ${problems.join(",")}`);
+    if (problems.length > 0)
+      throw new CommandError(
+        `${quote(key)} is not a valid key name for a ConfigMap: ${problems.join(",")}`,
+      );
     const existing = taken.get(key);
     const field = existing && textOf(existing) === undefined ? "BinaryData" : "Data";
     if (taken.has(key))

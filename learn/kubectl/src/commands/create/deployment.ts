@@ -20,7 +20,8 @@ export const deployment = generator({
   required: ["image"],
   failure: "deployment: ",
   make({ flags, env }, name, command) {
-    if (flags.image.length > 1 && command.length > 0) throw new CommandError("cannot specify multiple --image options and command");
+    if (flags.image.length > 1 && command.length > 0)
+      throw new CommandError("cannot specify multiple --image options and command");
     const labels = { app: name };
     const containers = flags.image.map((image, at) => ({
       name: containerName(image, () => randomName(env.random)),
@@ -44,7 +45,10 @@ export const deployment = generator({
   },
 });
 
-/** "quay.io/team/web:1" becomes "web". Invalid characters are replaced, and a random suffix then prevents collisions. */
+/**
+ * "quay.io/team/web:1" becomes "web". Invalid characters are replaced, and a random suffix then
+ * prevents collisions.
+ */
 function containerName(image: string, suffix: () => string): string {
   const name = beforeFirst(beforeFirst(afterLast(image, "/"), ":"), "@");
   return /[_.]/.test(name) ? `${name.replace(/[_.]/g, "-")}-${suffix()}` : name;

@@ -3,7 +3,13 @@ import { CommandError, throwAll, usageError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
 import { FILE_FLAGS, hasFileArguments, readFiles, readTexts } from "../../objects/files.ts";
 import { LAST_APPLIED, lastApplied } from "../../objects/last-applied.ts";
-import { createFlags, createObject, resultPrinter, withSource, writeQuery } from "../../objects/write.ts";
+import {
+  createFlags,
+  createObject,
+  resultPrinter,
+  withSource,
+  writeQuery,
+} from "../../objects/write.ts";
 import { clusterRoleBinding, roleBinding } from "./bindings.ts";
 import { configMap } from "./config-map.ts";
 import { cronJob } from "./cron-job.ts";
@@ -26,7 +32,10 @@ export const create = command({
   usage: "-f FILE",
   examples: [
     ["kubectl create -f web.yaml", "The objects in a file"],
-    ["kubectl create deployment web --image=nginx --dry-run=client -o yaml", "Only print what would be created"],
+    [
+      "kubectl create deployment web --image=nginx --dry-run=client -o yaml",
+      "Only print what would be created",
+    ],
   ],
   flags: {
     ...createFlags("kubectl-create"),
@@ -35,7 +44,18 @@ export const create = command({
     selector: text("Only the objects of the file with these labels.", "l"),
   },
   subcommands: [
-    ...[clusterRole, clusterRoleBinding, configMap, cronJob, deployment, ingress, job, namespace, disruptionBudget, priorityClass],
+    ...[
+      clusterRole,
+      clusterRoleBinding,
+      configMap,
+      cronJob,
+      deployment,
+      ingress,
+      job,
+      namespace,
+      disruptionBudget,
+      priorityClass,
+    ],
     ...[quota, role, roleBinding, secret, service, serviceAccount, token],
   ],
   async run(call) {
@@ -43,7 +63,8 @@ export const create = command({
     if (args.length > 0) throw usageError(path, `Unexpected args: [${args.join(" ")}]`);
     if (!hasFileArguments(flags)) throw new CommandError("must specify one of -f and -k");
     if (flags.raw !== "") {
-      if (flags.filename.length !== 1) throw new CommandError("--raw can only use a single local file or stdin");
+      if (flags.filename.length !== 1)
+        throw new CommandError("--raw can only use a single local file or stdin");
       const [file] = await readTexts(env, flags);
       return call.print(await server.requestText(flags.raw, { method: "POST", body: file?.text }));
     }
@@ -51,9 +72,15 @@ export const create = command({
     const { found, errors } = await readFiles(env, kinds, flags, context, flags.selector);
     for (const each of found) {
       try {
-        const annotated = flags["save-config"] || each.object.metadata.annotations?.[LAST_APPLIED] !== undefined;
+        const annotated =
+          flags["save-config"] || each.object.metadata.annotations?.[LAST_APPLIED] !== undefined;
         const object = annotated ? lastApplied(each.object) : each.object;
-        report(flags["dry-run"] === "client" ? object : await createObject(server, { ...each, object }, writeQuery(call)), "created");
+        report(
+          flags["dry-run"] === "client"
+            ? object
+            : await createObject(server, { ...each, object }, writeQuery(call)),
+          "created",
+        );
       } catch (error) {
         errors.push(withSource(error, "creating", each.source));
       }

@@ -20,11 +20,16 @@ export const ingress = generator({
   usage: "NAME --rule=HOST/PATH=SERVICE:PORT[,tls[=SECRET]]",
   examples: [
     ["kubectl create ingress site --rule='example.com/*=web:80'", "All requests for a host"],
-    ["kubectl create ingress site --rule='example.com/*=web:80,tls=cert'", "With the certificate in a secret"],
+    [
+      "kubectl create ingress site --rule='example.com/*=web:80,tls=cert'",
+      "With the certificate in a secret",
+    ],
   ],
   flags: {
     class: text("The ingress class."),
-    rule: repeated("A host and a path with its backend service. A path that ends with * is a prefix match. May be repeated."),
+    rule: repeated(
+      "A host and a path with its backend service. A path that ends with * is a prefix match. May be repeated.",
+    ),
     "default-backend": text("The service for all other requests, such as web:80."),
     annotation: repeated("An annotation, as key=value. May be repeated."),
   },
@@ -37,7 +42,10 @@ export const ingress = generator({
       );
     const rules = flags.rule.map(ruleOf);
     for (const annotation of flags.annotation)
-      if (!annotation.includes("=")) throw new CommandError(`annotation ${annotation} is invalid and should be in format key=[value]`);
+      if (!annotation.includes("="))
+        throw new CommandError(
+          `annotation ${annotation} is invalid and should be in format key=[value]`,
+        );
     if (fallback !== "" && fallback.split(":").length !== 2)
       throw new CommandError("default-backend should be in format servicename:serviceport");
     const annotations = Object.fromEntries(flags.annotation.map(parsePair));
@@ -49,20 +57,30 @@ export const ingress = generator({
       ...(rules.length > 0 ? { rules: byHost(rules) } : {}),
     };
     const metadata = { name, ...(flags.annotation.length > 0 ? { annotations } : {}) };
-    return { kind: "Ingress", apiVersion: "networking.k8s.io/v1", metadata, spec, status: { loadBalancer: {} } };
+    return {
+      kind: "Ingress",
+      apiVersion: "networking.k8s.io/v1",
+      metadata,
+      spec,
+      status: { loadBalancer: {} },
+    };
   },
 });
 
 function ruleOf(text: string): Rule {
   const [matched, host = "", path = "", backend = "", tls, secret = ""] = RULE.exec(text) ?? [];
   if (matched === undefined)
-    throw new CommandError(`rule ${text} is invalid and should be in format host/path=svcname:svcport[,tls[=secret]]`);
+    throw new CommandError(
+      `rule ${text} is invalid and should be in format host/path=svcname:svcport[,tls[=secret]]`,
+    );
   return { host, path, backend, tls: tls !== undefined, secret };
 }
 
 function backendOf(text: string): object {
   const [name = "", port = ""] = text.split(":");
-  return { service: { name, port: /^\d+$/.test(port) ? { number: Number(port) } : { name: port } } };
+  return {
+    service: { name, port: /^\d+$/.test(port) ? { number: Number(port) } : { name: port } },
+  };
 }
 
 function byHost(rules: readonly Rule[]): object[] {
@@ -88,7 +106,10 @@ function tlsOf(rules: readonly Rule[]): { hosts?: string[]; secretName?: string 
     const same = entries.find(({ secretName = "" }) => secretName === secret);
     if (same) same.hosts = [...(same.hosts ?? []), host];
     else if (host !== "" || secret !== "")
-      entries.push({ ...(host === "" ? {} : { hosts: [host] }), ...(secret === "" ? {} : { secretName: secret }) });
+      entries.push({
+        ...(host === "" ? {} : { hosts: [host] }),
+        ...(secret === "" ? {} : { secretName: secret }),
+      });
   }
   return entries;
 }

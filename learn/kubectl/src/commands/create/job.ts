@@ -12,26 +12,41 @@ export const job = generator({
     ["kubectl create job once --image=busybox -- date", "A job with a command"],
     ["kubectl create job now --from=cronjob/report", "Run a cron job now"],
   ],
-  flags: { image: text("The image."), from: text("The cron job whose template is used, such as cronjob/report.") },
+  flags: {
+    image: text("The image."),
+    from: text("The cron job whose template is used, such as cronjob/report."),
+  },
   failure: "job: ",
   async make(call, name, command): Promise<KubeObject> {
     const { image, from } = call.flags;
-    if ((image === "") === (from === "")) throw new CommandError("either --image or --from must be specified");
-    if (command.length > 0 && from !== "") throw new CommandError("cannot specify --from and command");
+    if ((image === "") === (from === ""))
+      throw new CommandError("either --image or --from must be specified");
+    if (command.length > 0 && from !== "")
+      throw new CommandError("cannot specify --from and command");
     const type = { kind: "Job", apiVersion: "batch/v1" };
     if (image !== "") {
       const container = { name, image, ...(command.length > 0 ? { command } : {}), resources: {} };
       const template = { metadata: {}, spec: { containers: [container], restartPolicy: "Never" } };
       return { ...type, metadata: { name }, spec: { template }, status: {} };
     }
-    const { found, errors } = await findTargets({ ...call, flags: { filename: [], recursive: false } }, [from]);
+    const { found, errors } = await findTargets(
+      { ...call, flags: { filename: [], recursive: false } },
+      [from],
+    );
     throwAll(errors);
     const [source] = found;
     if (!source) throw new CommandError("from must be an existing cronjob");
-    if (source.kind.kind !== "CronJob") throw new CommandError(`unknown object type *v1.${source.kind.kind}`);
+    if (source.kind.kind !== "CronJob")
+      throw new CommandError(`unknown object type *v1.${source.kind.kind}`);
     const cronJob = source.object as CronJob;
     const { metadata: template, spec } = cronJob.spec.jobTemplate;
-    const owner = { apiVersion: "batch/v1", kind: "CronJob", name: cronJob.metadata.name!, uid: cronJob.metadata.uid!, controller: true };
+    const owner = {
+      apiVersion: "batch/v1",
+      kind: "CronJob",
+      name: cronJob.metadata.name!,
+      uid: cronJob.metadata.uid!,
+      controller: true,
+    };
     const metadata = {
       name,
       ...(template?.labels ? { labels: template.labels } : {}),

@@ -8,5 +8,11 @@ export const namespace = generator({
   examples: [["kubectl create namespace demo", "A namespace with this name"]],
   flags: {},
   global: true,
-  make: (_, name) => ({ kind: "Namespace", apiVersion: "v1", metadata: { name }, spec: {}, status: {} }),
+  make: (_, name) => ({
+    kind: "Namespace",
+    apiVersion: "v1",
+    metadata: { name },
+    spec: {},
+    status: {},
+  }),
 });

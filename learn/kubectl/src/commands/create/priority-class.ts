@@ -6,12 +6,21 @@ export const priorityClass = generator({
   aliases: ["pc"],
   summary: "Create a priority class",
   usage: "NAME --value=VALUE --global-default=BOOL [--dry-run=server|client|none]",
-  examples: [["kubectl create priorityclass high --value=1000 --description='comes first'", "A priority above the usual one"]],
+  examples: [
+    [
+      "kubectl create priorityclass high --value=1000 --description='comes first'",
+      "A priority above the usual one",
+    ],
+  ],
   flags: {
     value: int("Pods with a higher value come first."),
     "global-default": bool("Whether pods without a priority have this one."),
     description: text("What the priority is for."),
-    "preemption-policy": text("The preemption policy: PreemptLowerPriority or Never.", undefined, "PreemptLowerPriority"),
+    "preemption-policy": text(
+      "The preemption policy: PreemptLowerPriority or Never.",
+      undefined,
+      "PreemptLowerPriority",
+    ),
   },
   global: true,
   failure: "priorityclass: ",

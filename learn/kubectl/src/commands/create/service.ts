@@ -5,7 +5,9 @@ import { CommandError } from "../../errors.ts";
 import { int, list, text } from "../../flags/flag.ts";
 import { generator } from "./generator.ts";
 
-const TCP = { tcp: list("A port, or a port and the container's port, such as 80:8080. May be repeated.") };
+const TCP = {
+  tcp: list("A port, or a port and the container's port, such as 80:8080. May be repeated."),
+};
 
 interface ServiceOptions {
   readonly tcp: readonly string[];
@@ -15,8 +17,13 @@ interface ServiceOptions {
 }
 
 /** @throws CommandError if a port is invalid */
-function serviceOf(name: string, type: string, { tcp, clusterIP = "", nodePort = 0, externalName }: ServiceOptions): KubeObject {
-  if (clusterIP === "None" && type !== "ClusterIP") throw new CommandError("ClusterIP=None can only be used with ClusterIP service type");
+function serviceOf(
+  name: string,
+  type: string,
+  { tcp, clusterIP = "", nodePort = 0, externalName }: ServiceOptions,
+): KubeObject {
+  if (clusterIP === "None" && type !== "ClusterIP")
+    throw new CommandError("ClusterIP=None can only be used with ClusterIP service type");
   if (clusterIP !== "None" && tcp.length === 0 && type !== "ExternalName")
     throw new CommandError("at least one tcp port specifier must be provided");
   const labels = { app: name };
@@ -33,12 +40,19 @@ function serviceOf(name: string, type: string, { tcp, clusterIP = "", nodePort =
     type,
     ...(externalName ? { externalName } : {}),
   };
-  return { kind: "Service", apiVersion: "v1", metadata: { name, labels }, spec, status: { loadBalancer: {} } };
+  return {
+    kind: "Service",
+    apiVersion: "v1",
+    metadata: { name, labels },
+    spec,
+    status: { loadBalancer: {} },
+  };
 }
 
 function portsOf(spec: string): { port: number; targetPort: number | string } {
   const [first = "", second] = spec.split(":");
-  if (!/^\d+$/.test(first)) throw new CommandError(`strconv.ParseUint: parsing ${JSON.stringify(first)}: invalid syntax`);
+  if (!/^\d+$/.test(first))
+    throw new CommandError(`strconv.ParseUint: parsing ${JSON.stringify(first)}: invalid syntax`);
   const port = Number(first);
   if (second === undefined) return { port, targetPort: port };
   const number = /^-?\d+$/.test(second);
@@ -55,7 +69,8 @@ const clusterIP = generator({
   summary: "Create a ClusterIP service",
   flags: { ...TCP, clusterip: text("The cluster IP, or None for a headless service.") },
   failure: "ClusterIP service: ",
-  make: ({ flags }, name) => serviceOf(name, "ClusterIP", { tcp: flags.tcp, clusterIP: flags.clusterip }),
+  make: ({ flags }, name) =>
+    serviceOf(name, "ClusterIP", { tcp: flags.tcp, clusterIP: flags.clusterip }),
 });
 
 const nodePort = generator({
@@ -64,7 +79,8 @@ const nodePort = generator({
   summary: "Create a NodePort service",
   flags: { ...TCP, "node-port": int("The port on the nodes. 0 lets the server choose one.") },
   failure: "NodePort service: ",
-  make: ({ flags }, name) => serviceOf(name, "NodePort", { tcp: flags.tcp, nodePort: flags["node-port"] }),
+  make: ({ flags }, name) =>
+    serviceOf(name, "NodePort", { tcp: flags.tcp, nodePort: flags["node-port"] }),
 });
 
 const loadBalancer = generator({
@@ -85,7 +101,8 @@ const externalName = generator({
   failure: "ExternalName service: ",
   make({ flags }, name) {
     const host = flags["external-name"];
-    if (dns1123SubdomainErrors(host).length > 0) throw new CommandError(`invalid service external name ${host}`);
+    if (dns1123SubdomainErrors(host).length > 0)
+      throw new CommandError(`invalid service external name ${host}`);
     return serviceOf(name, "ExternalName", { tcp: flags.tcp, externalName: host });
   },
 });

@@ -7,21 +7,34 @@ import { findTargets } from "../../objects/targets.ts";
 import { patchObject, resultPrinter, writeFlags } from "../../objects/write.ts";
 
 const { "dry-run": dryRun } = writeFlags("");
-export const NODE_FLAGS = { "dry-run": dryRun, selector: text("Only nodes with these labels.", "l") };
+export const NODE_FLAGS = {
+  "dry-run": dryRun,
+  selector: text("Only nodes with these labels.", "l"),
+};
 
 type NodeCall = Call<typeof NODE_FLAGS>;
 
 /** Results for nodes and pods are always printed in the default format. */
 export const createReporter = (call: NodeCall) => {
-  const flags = { output: "", template: "", "allow-missing-template-keys": true, "show-managed-fields": false };
+  const flags = {
+    output: "",
+    template: "",
+    "allow-missing-template-keys": true,
+    "show-managed-fields": false,
+  };
   return resultPrinter({ ...call, flags: { ...flags, "dry-run": call.flags["dry-run"] } });
 };
 
 /** @throws CommandError unless nodes are given either by name or by selector */
-export async function resolveNodes(call: NodeCall, usage: string): Promise<readonly ResourceInfo[]> {
+export async function resolveNodes(
+  call: NodeCall,
+  usage: string,
+): Promise<readonly ResourceInfo[]> {
   const { args, flags, path } = call;
-  if (args.length === 0 && !call.given("selector")) throw usageError(path, `USAGE: ${usage} [flags]`);
-  if (args.length > 0 && flags.selector !== "") throw usageError(path, "error: cannot specify both a node name and a --selector option");
+  if (args.length === 0 && !call.given("selector"))
+    throw usageError(path, `USAGE: ${usage} [flags]`);
+  if (args.length > 0 && flags.selector !== "")
+    throw usageError(path, "error: cannot specify both a node name and a --selector option");
   const names = args.map((name) => (name.includes("/") ? name : `nodes/${name}`));
   const { found, errors } = await findTargets(
     { ...call, flags: { filename: [], recursive: false } },
@@ -33,7 +46,11 @@ export async function resolveNodes(call: NodeCall, usage: string): Promise<reado
 }
 
 /** Marks the nodes as unschedulable or schedulable. */
-export async function setCordon(call: NodeCall, nodes: readonly ResourceInfo[], cordoned: boolean): Promise<void> {
+export async function setCordon(
+  call: NodeCall,
+  nodes: readonly ResourceInfo[],
+  cordoned: boolean,
+): Promise<void> {
   const { flags, server, printErr } = call;
   const report = await createReporter(call);
   const verb = cordoned ? "cordon" : "uncordon";
@@ -48,12 +65,18 @@ export async function setCordon(call: NodeCall, nodes: readonly ResourceInfo[], 
       if (flags["dry-run"] !== "client") await patchObject(server, node, "strategic", patch, query);
       report(node.object, `${verb}ed`);
     } catch (error) {
-      printErr(`error: unable to ${verb} node ${JSON.stringify(node.name)}: ${formatError(error)}\n`);
+      printErr(
+        `error: unable to ${verb} node ${JSON.stringify(node.name)}: ${formatError(error)}\n`,
+      );
     }
   }
 }
 
-const cordonCommand = (name: string, summary: string, cordoned: boolean): Command<typeof NODE_FLAGS> =>
+const cordonCommand = (
+  name: string,
+  summary: string,
+  cordoned: boolean,
+): Command<typeof NODE_FLAGS> =>
   command({
     name,
     summary,

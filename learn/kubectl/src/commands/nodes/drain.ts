@@ -1,7 +1,13 @@
 import { isApiError, isNotFound, type Pod } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
 import { type Call, command } from "../../command.ts";
-import { AggregateCommandError, CommandError, formatError, PlainError, throwAll } from "../../errors.ts";
+import {
+  AggregateCommandError,
+  CommandError,
+  formatError,
+  PlainError,
+  throwAll,
+} from "../../errors.ts";
 import { bool, duration, int, text } from "../../flags/flag.ts";
 import type { ResourceInfo } from "../../objects/found.ts";
 import { deadline } from "../../wait/deadline.ts";
@@ -27,7 +33,9 @@ export const drain = command({
   name: "drain",
   summary: "Drain nodes in preparation for maintenance",
   usage: "NODE",
-  examples: [["kubectl drain worker1 --ignore-daemonsets", "All pods except for those of daemon sets"]],
+  examples: [
+    ["kubectl drain worker1 --ignore-daemonsets", "All pods except for those of daemon sets"],
+  ],
   flags: FLAGS,
   async run(call) {
     const { printErr } = call;
@@ -40,12 +48,16 @@ export const drain = command({
         await drainNode(call, node);
         report(node.object, "drained");
       } catch (error) {
-        printErr(`error: unable to drain node ${JSON.stringify(node.name)} due to error: ${formatError(error)}, continuing command...\n`);
+        printErr(
+          `error: unable to drain node ${JSON.stringify(node.name)} due to error: ${formatError(error)}, continuing command...\n`,
+        );
         pending.push({ name: node.name, error });
       }
     }
     if (pending.length === 0) return;
-    printErr(`There are pending nodes to be drained:\n${pending.map(({ name }) => ` ${name}\n`).join("")}`);
+    printErr(
+      `There are pending nodes to be drained:\n${pending.map(({ name }) => ` ${name}\n`).join("")}`,
+    );
     throwAll(pending.map(({ error }) => new PlainError(formatError(error))));
   },
 });
@@ -53,10 +65,14 @@ export const drain = command({
 async function drainNode(call: DrainCall, node: ResourceInfo): Promise<void> {
   const { flags, print, printErr } = call;
   const { pods, warnings, errors } = await podsForDeletion(call, node.name);
-  if (errors.length > 0) throw new AggregateCommandError(errors.map((error) => new CommandError(error)));
+  if (errors.length > 0)
+    throw new AggregateCommandError(errors.map((error) => new CommandError(error)));
   if (warnings.length > 0) printErr(`Warning: ${warnings.join("; ")}\n`);
   if (flags["dry-run"] === "client")
-    return pods.forEach(({ metadata }) => void print(`evicting pod ${metadata.namespace}/${metadata.name} (dry run)\n`));
+    return pods.forEach(
+      ({ metadata }) =>
+        void print(`evicting pod ${metadata.namespace}/${metadata.name} (dry run)\n`),
+    );
   const remainingMs = deadline(call.env, flags.timeout);
   const results = await Promise.allSettled(pods.map((pod) => remove(call, pod, remainingMs)));
   const failed = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
@@ -75,25 +91,41 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
     ...(flags["grace-period"] < 0 ? {} : { gracePeriodSeconds: flags["grace-period"] }),
     ...(dry ? { dryRun: ["All"] } : {}),
   };
-  const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace }, deleteOptions };
+  const eviction = {
+    apiVersion: "policy/v1",
+    kind: "Eviction",
+    metadata: { name, namespace },
+    deleteOptions,
+  };
   for (;;) {
     if (evicts) print(`evicting pod ${namespace}/${name}${dry ? " (server dry run)" : ""}\n`);
-    if (remainingMs() <= 0) throw new CommandError(`error when evicting ${id}: global timeout reached: ${flags.timeout / 1000}s`);
+    if (remainingMs() <= 0)
+      throw new CommandError(
+        `error when evicting ${id}: global timeout reached: ${flags.timeout / 1000}s`,
+      );
     try {
       if (evicts) await server.request(`${path}/eviction`, { method: "POST", body: eviction });
-      else await server.request(path, { method: "DELETE", body: { apiVersion: "v1", kind: "DeleteOptions", ...deleteOptions } });
+      else
+        await server.request(path, {
+          method: "DELETE",
+          body: { apiVersion: "v1", kind: "DeleteOptions", ...deleteOptions },
+        });
       break;
     } catch (error) {
       if (isNotFound(error)) return;
       if (!isApiError(error, "TooManyRequests"))
-        throw new CommandError(`error when evicting ${id}: ${formatError(error)}`, 1, { cause: error });
+        throw new CommandError(`error when evicting ${id}: ${formatError(error)}`, 1, {
+          cause: error,
+        });
       printErr(`error when evicting ${id} (will retry after 5s): ${formatError(error)}\n`);
       await sleep(env.clock, RETRY_MS, env.signal);
     }
   }
   if (dry) return;
   const isDeleted = async () => {
-    const now = await server.request<Pod>(path).catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
+    const now = await server
+      .request<Pod>(path)
+      .catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
     return now?.metadata.uid !== uid;
   };
   while (!(await isDeleted())) {
@@ -103,5 +135,8 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
       );
     await sleep(env.clock, POLL_MS, env.signal);
   }
-  (await createReporter(call))({ ...pod, apiVersion: "v1", kind: "Pod" }, evicts ? "evicted" : "deleted");
+  (await createReporter(call))(
+    { ...pod, apiVersion: "v1", kind: "Pod" },
+    evicts ? "evicted" : "deleted",
+  );
 }

@@ -2,7 +2,9 @@ import { isNotFound, type Pod } from "@flotilla/api";
 import { formatError } from "../../errors.ts";
 import type { DrainCall } from "./drain.ts";
 
-/** The drain filter's result for one pod. Without a warning or error, nothing is printed about it. */
+/**
+ * The drain filter's result for one pod. Without a warning or error, nothing is printed about it.
+ */
 interface PodDeleteStatus {
   readonly remove: boolean;
   readonly warning?: string;
@@ -10,16 +12,34 @@ interface PodDeleteStatus {
 }
 const REMOVE: PodDeleteStatus = { remove: true };
 
-/** Returns the pods to delete from a node, and warnings and errors that group the affected pods by reason. */
-export async function podsForDeletion(call: DrainCall, node: string): Promise<{ pods: Pod[]; warnings: string[]; errors: string[] }> {
-  const query = { fieldSelector: `spec.nodeName=${node}`, labelSelector: call.flags["pod-selector"] };
+/**
+ * Returns the pods to delete from a node, and warnings and errors that group the affected pods by
+ * reason.
+ */
+export async function podsForDeletion(
+  call: DrainCall,
+  node: string,
+): Promise<{ pods: Pod[]; warnings: string[]; errors: string[] }> {
+  const query = {
+    fieldSelector: `spec.nodeName=${node}`,
+    labelSelector: call.flags["pod-selector"],
+  };
   const { items } = await call.server.request<{ items: Pod[] }>("/api/v1/pods", { query });
   const results: { pod: Pod; verdict: PodDeleteStatus }[] = [];
   for (const pod of items) results.push({ pod, verdict: await deleteStatusOf(pod, call) });
   const grouped = (field: "warning" | "error"): [string, string][] => {
     const groups = Map.groupBy(results, ({ verdict }) => verdict[field]);
     return [...groups].flatMap(([text, members]) =>
-      text === undefined ? [] : [[text, members.map(({ pod: { metadata } }) => `${metadata.namespace}/${metadata.name}`).join(", ")]],
+      text === undefined
+        ? []
+        : [
+            [
+              text,
+              members
+                .map(({ pod: { metadata } }) => `${metadata.namespace}/${metadata.name}`)
+                .join(", "),
+            ],
+          ],
     );
   };
   return {
@@ -43,13 +63,17 @@ async function deleteStatusOf(pod: Pod, { flags, server }: DrainCall): Promise<P
       return isNotFound(missing) && flags.force
         ? { remove: true, warning: formatError(missing) }
         : { remove: false, error: formatError(missing) };
-    if (!flags["ignore-daemonsets"]) return { remove: false, error: "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)" };
+    if (!flags["ignore-daemonsets"])
+      return { remove: false, error: "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)" };
     return { remove: false, warning: "ignoring DaemonSet-managed Pods" };
   }
   if (metadata.annotations?.["kubernetes.io/config.mirror"] !== undefined) return { remove: false };
   if (isTerminal) return REMOVE;
   if (spec?.volumes?.some(({ emptyDir }) => emptyDir) && !flags["delete-emptydir-data"])
-    return { remove: false, error: "Pods with local storage (use --delete-emptydir-data to override)" };
+    return {
+      remove: false,
+      error: "Pods with local storage (use --delete-emptydir-data to override)",
+    };
   if (owner) return REMOVE;
   if (flags.force) return { remove: true, warning: "deleting Pods that declare no controller" };
   return { remove: false, error: "Pods that declare no controller (use --force to override)" };

@@ -24,18 +24,30 @@ export const history = command({
   },
   async run(call) {
     const { args, flags, env, server } = call;
-    if (args.length === 0 && !hasFileArguments(flags)) throw new CommandError("required resource not specified");
-    if (flags.revision < 0) throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
-    const print = flags.output === "" ? undefined : await createPrinter(flags, env.files, [], "declared");
-    await forEach(await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }), async (found) => {
-      const revisions = await listRevisions(reader(server), found);
-      const chosen = revisions.filter(({ number }) => flags.revision === 0 || number === flags.revision);
-      if (flags.revision > 0 && chosen.length === 0) throw new CommandError("unable to find the specified revision");
-      if (print) return chosen.forEach(({ source }) => void call.print(print(source)));
-      const title = flags.revision > 0 ? `with revision #${flags.revision}` : "";
-      const text = flags.revision > 0 && chosen[0] ? templateText(chosen[0], env.clock.now()) : overview(revisions);
-      call.print(`${formatObjectName(found.object)} ${title}\n${text}\n`);
-    });
+    if (args.length === 0 && !hasFileArguments(flags))
+      throw new CommandError("required resource not specified");
+    if (flags.revision < 0)
+      throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
+    const print =
+      flags.output === "" ? undefined : await createPrinter(flags, env.files, [], "declared");
+    await forEach(
+      await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }),
+      async (found) => {
+        const revisions = await listRevisions(reader(server), found);
+        const chosen = revisions.filter(
+          ({ number }) => flags.revision === 0 || number === flags.revision,
+        );
+        if (flags.revision > 0 && chosen.length === 0)
+          throw new CommandError("unable to find the specified revision");
+        if (print) return chosen.forEach(({ source }) => void call.print(print(source)));
+        const title = flags.revision > 0 ? `with revision #${flags.revision}` : "";
+        const text =
+          flags.revision > 0 && chosen[0]
+            ? templateText(chosen[0], env.clock.now())
+            : overview(revisions);
+        call.print(`${formatObjectName(found.object)} ${title}\n${text}\n`);
+      },
+    );
   },
 });
 

@@ -16,7 +16,12 @@ function checkDeployment({ kind }: KubeObject, what: string): void {
 const pause = changeCommand({
   name: "pause",
   summary: "Stop a deployment from rolling out changes",
-  examples: [["kubectl rollout pause deployment/web", "Changes of the template wait until the deployment is resumed"]],
+  examples: [
+    [
+      "kubectl rollout pause deployment/web",
+      "Changes of the template wait until the deployment is resumed",
+    ],
+  ],
   done: "paused",
   patch(object) {
     checkDeployment(object, "pausing");
@@ -40,12 +45,15 @@ const resume = changeCommand({
 const restart = changeCommand({
   name: "restart",
   summary: "Replace all pods of a workload by new ones",
-  examples: [["kubectl rollout restart deployment/web", "New pods, in the same way as after a change"]],
+  examples: [
+    ["kubectl rollout restart deployment/web", "New pods, in the same way as after a change"],
+  ],
   done: "restarted",
   patch(object, { env }) {
     if (!["Deployment", "DaemonSet", "StatefulSet"].some((kind) => kind === object.kind))
       throw new CommandError("restarting is not supported");
-    if (isPaused(object)) throw new CommandError("can't restart paused deployment (run rollout resume first)");
+    if (isPaused(object))
+      throw new CommandError("can't restart paused deployment (run rollout resume first)");
     const annotations = { "kubectl.kubernetes.io/restartedAt": rfc3339(env.clock.now()) };
     return { spec: { template: { metadata: { annotations } } } };
   },

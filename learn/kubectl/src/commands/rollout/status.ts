@@ -21,9 +21,14 @@ export const status = command({
   },
   async run(call) {
     const { args, flags, namespace } = call;
-    if (args.length === 0 && !hasFileArguments(flags)) throw new CommandError("required resource not specified");
-    if (flags.revision < 0) throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
-    const { found, errors } = await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true });
+    if (args.length === 0 && !hasFileArguments(flags))
+      throw new CommandError("required resource not specified");
+    if (flags.revision < 0)
+      throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
+    const { found, errors } = await findTargets(call, args, {
+      selector: flags.selector,
+      selectAllByDefault: true,
+    });
     throwAll(errors);
     if (found.length === 0) call.printErr(`No resources found in ${namespace} namespace.\n`);
     for (const each of found) {

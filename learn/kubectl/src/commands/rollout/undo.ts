@@ -31,15 +31,19 @@ export const undo = command({
   flags: FLAGS,
   async run(call) {
     const { args, flags } = call;
-    if (args.length === 0 && !hasFileArguments(flags)) throw new CommandError("required resource not specified");
-    await forEach(await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }), async (found) => {
-      if (found.object.metadata.annotations?.[LAST_APPLIED] !== undefined)
-        call.printErr(
-          `Warning: resource ${found.kind.resource}/${found.name} was previously managed with 'kubectl apply'. Rolling back will not update the ${LAST_APPLIED} annotation, which may cause unexpected behavior on future 'kubectl apply' operations. Consider using 'kubectl apply' with your previous configuration file instead.\n`,
-        );
-      const done = await rollBack(call, found);
-      (await resultPrinter(call, "declared"))(found.object, done);
-    });
+    if (args.length === 0 && !hasFileArguments(flags))
+      throw new CommandError("required resource not specified");
+    await forEach(
+      await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }),
+      async (found) => {
+        if (found.object.metadata.annotations?.[LAST_APPLIED] !== undefined)
+          call.printErr(
+            `Warning: resource ${found.kind.resource}/${found.name} was previously managed with 'kubectl apply'. Rolling back will not update the ${LAST_APPLIED} annotation, which may cause unexpected behavior on future 'kubectl apply' operations. Consider using 'kubectl apply' with your previous configuration file instead.\n`,
+          );
+        const done = await rollBack(call, found);
+        (await resultPrinter(call, "declared"))(found.object, done);
+      },
+    );
   },
 });
 
@@ -48,12 +52,16 @@ async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
   const { flags, server, env } = call;
   const requested = flags["to-revision"];
   const revisions = await listRevisions(reader(server), found);
-  const target = requested === 0 ? revisions.at(-2) : revisions.find(({ number }) => number === requested);
+  const target =
+    requested === 0 ? revisions.at(-2) : revisions.find(({ number }) => number === requested);
   if (!target) {
-    if (requested !== 0) throw new CommandError(`unable to find specified revision ${requested} in history`);
+    if (requested !== 0)
+      throw new CommandError(`unable to find specified revision ${requested} in history`);
     const isDeployment = found.kind.kind === "Deployment";
     throw new CommandError(
-      isDeployment ? `no rollout history found for deployment ${JSON.stringify(found.name)}` : "no last revision to roll back to",
+      isDeployment
+        ? `no rollout history found for deployment ${JSON.stringify(found.name)}`
+        : "no last revision to roll back to",
     );
   }
   if (flags["dry-run"] === "client") {
@@ -62,27 +70,47 @@ async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
     return out.raw;
   }
   if ((found.object as Deployment).spec?.paused)
-    throw new CommandError("you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume' and try again");
-  if (target.current) return `skipped rollback (current template already matches revision ${requested})`;
+    throw new CommandError(
+      "you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume' and try again",
+    );
+  if (target.current)
+    return `skipped rollback (current template already matches revision ${requested})`;
   await restore(call, found, target).catch((error) => {
-    throw new CommandError(`failed restoring revision ${requested}: ${formatError(error)}`, 1, { cause: error });
+    throw new CommandError(`failed restoring revision ${requested}: ${formatError(error)}`, 1, {
+      cause: error,
+    });
   });
   return "rolled back";
 }
 
 /** Annotations that describe the Deployment itself. All others are restored from the revision. */
 const OWN_ANNOTATIONS = [
-  ...[LAST_APPLIED, REVISION, "deployment.kubernetes.io/revision-history", "deployment.kubernetes.io/desired-replicas"],
+  ...[
+    LAST_APPLIED,
+    REVISION,
+    "deployment.kubernetes.io/revision-history",
+    "deployment.kubernetes.io/desired-replicas",
+  ],
   ...["deployment.kubernetes.io/max-replicas", "deprecated.deployment.rollback.to"],
 ];
 
-async function restore({ flags, server }: UndoCall, found: ResourceInfo, { source }: Revision): Promise<void> {
+async function restore(
+  { flags, server }: UndoCall,
+  found: ResourceInfo,
+  { source }: Revision,
+): Promise<void> {
   const query = flags["dry-run"] === "server" ? { dryRun: "All" } : {};
-  if (found.kind.kind !== "Deployment") return void (await patchObject(server, found, "strategic", source["data"], query));
+  if (found.kind.kind !== "Deployment")
+    return void (await patchObject(server, found, "strategic", source["data"], query));
   const { spec, metadata } = source as Deployment;
   const pick = (annotations: Record<string, string> | undefined, keepOwned: boolean) =>
-    Object.entries(annotations ?? {}).filter(([key]) => OWN_ANNOTATIONS.includes(key) === keepOwned);
-  const annotations = Object.fromEntries([...pick(found.object.metadata.annotations, true), ...pick(metadata.annotations, false)]);
+    Object.entries(annotations ?? {}).filter(
+      ([key]) => OWN_ANNOTATIONS.includes(key) === keepOwned,
+    );
+  const annotations = Object.fromEntries([
+    ...pick(found.object.metadata.annotations, true),
+    ...pick(metadata.annotations, false),
+  ]);
   const operations = [
     { op: "replace", path: "/spec/template", value: withoutHash(spec?.template) },
     { op: "replace", path: "/metadata/annotations", value: annotations },

@@ -1,4 +1,7 @@
-/** The flags shared by `set image`, `set env` and the others, which modify objects and send the difference as a patch. */
+/**
+ * The flags shared by `set image`, `set env` and the others, which modify objects and send the
+ * difference as a patch.
+ */
 import { cloneJson, type KubeObject, type PodSpec } from "@flotilla/api";
 import { differences } from "../../apply/client-side.ts";
 import type { Call } from "../../command.ts";
@@ -16,16 +19,24 @@ export const SET_FLAGS = {
   local: bool("Only change the objects in the files, without contacting the server."),
   selector: text("Only objects with these labels.", "l"),
 };
-type SetCall = Pick<Call, "env" | "server" | "kinds" | "namespace" | "context" | "print"> & { readonly flags: Values<typeof SET_FLAGS> };
+type SetCall = Pick<Call, "env" | "server" | "kinds" | "namespace" | "context" | "print"> & {
+  readonly flags: Values<typeof SET_FLAGS>;
+};
 
-export const ONE_RESOURCE = "one or more resources must be specified as <resource> <name> or <resource>/<name>";
+export const ONE_RESOURCE =
+  "one or more resources must be specified as <resource> <name> or <resource>/<name>";
 
 export function checkLocal({ flags }: SetCall): void {
   if (flags.local && flags["dry-run"] === "server")
-    throw new CommandError("cannot specify --local and --dry-run=server - did you mean --dry-run=client?");
+    throw new CommandError(
+      "cannot specify --local and --dry-run=server - did you mean --dry-run=client?",
+    );
 }
 
-export async function resolveTargets(call: SetCall, resources: readonly string[]): Promise<readonly ResourceInfo[]> {
+export async function resolveTargets(
+  call: SetCall,
+  resources: readonly string[],
+): Promise<readonly ResourceInfo[]> {
   const { env, kinds, flags, context } = call;
   const { found, errors } = flags.local
     ? await readFiles(env, kinds, flags, context)
@@ -41,12 +52,19 @@ export interface Change {
   readonly failure: string;
   /** Whether objects that don't change are written and reported, too. */
   readonly always?: boolean;
-  /** Changes a copy of the object. @throws CommandError */
+  /**
+   * Changes a copy of the object.
+   * @throws CommandError
+   */
   change(object: KubeObject, found: ResourceInfo): void;
 }
 
 /** Patches each object, and reports those that changed. */
-export async function changeAll(call: SetCall, targets: readonly ResourceInfo[], { done, failure, always, change }: Change): Promise<void> {
+export async function changeAll(
+  call: SetCall,
+  targets: readonly ResourceInfo[],
+  { done, failure, always, change }: Change,
+): Promise<void> {
   const { flags, server } = call;
   const report = await resultPrinter(call, "declared");
   const errors: unknown[] = [];
@@ -79,10 +97,16 @@ export class PartialUpdateError extends PlainError {
 }
 
 interface Templated extends KubeObject {
-  readonly spec?: PodSpec & { readonly template?: { readonly spec?: PodSpec }; readonly jobTemplate?: Templated };
+  readonly spec?: PodSpec & {
+    readonly template?: { readonly spec?: PodSpec };
+    readonly jobTemplate?: Templated;
+  };
 }
 
-/** Returns the pod spec in a workload or a pod. @throws CommandError if there is none */
+/**
+ * Returns the pod spec in a workload or a pod.
+ * @throws CommandError if there is none
+ */
 export function getPodSpec(object: KubeObject): PodSpec {
   const { spec } = object as Templated;
   if (object.kind === "Pod" && spec) return spec;
@@ -95,7 +119,12 @@ export function getPodSpec(object: KubeObject): PodSpec {
 }
 
 /** Finds containers by name. * is a wildcard. */
-export function matching<T extends { readonly name: string }>(containers: readonly T[] = [], pattern: string): T[] {
-  const expression = new RegExp(`^${pattern.replace(/[.+^${}()|[\]\\]/g, "\\$&").replaceAll("*", ".*")}$`);
+export function matching<T extends { readonly name: string }>(
+  containers: readonly T[] = [],
+  pattern: string,
+): T[] {
+  const expression = new RegExp(
+    `^${pattern.replace(/[.+^${}()|[\]\\]/g, "\\$&").replaceAll("*", ".*")}$`,
+  );
   return containers.filter(({ name }) => expression.test(name));
 }

@@ -5,7 +5,15 @@ import { CommandError } from "../../errors.ts";
 import { bool, list, repeated, text } from "../../flags/flag.ts";
 import { hasFileArguments } from "../../objects/files.ts";
 import { findTargets } from "../../objects/targets.ts";
-import { changeAll, checkLocal, getPodSpec, matching, ONE_RESOURCE, resolveTargets, SET_FLAGS } from "./change.ts";
+import {
+  changeAll,
+  checkLocal,
+  getPodSpec,
+  matching,
+  ONE_RESOURCE,
+  resolveTargets,
+  SET_FLAGS,
+} from "./change.ts";
 
 const FLAGS = {
   ...SET_FLAGS,
@@ -21,7 +29,8 @@ type EnvCall = Call<typeof FLAGS>;
 type EnvVar = NonNullable<Container["env"]>[number];
 type EnvVarSource = NonNullable<EnvVar["valueFrom"]>;
 
-const isVariable = (arg: string): boolean => arg.includes("=") || (arg.endsWith("-") && arg !== "-");
+const isVariable = (arg: string): boolean =>
+  arg.includes("=") || (arg.endsWith("-") && arg !== "-");
 
 export const env = command({
   name: "env",
@@ -31,7 +40,10 @@ export const env = command({
     ["kubectl set env deployment/web COLOR=blue", "Set a variable"],
     ["kubectl set env deployment/web COLOR-", "Remove it"],
     ["kubectl set env deployment/web --list", "Show all variables"],
-    ["kubectl set env deployment/web --from=configmap/settings", "A variable for each key of a config map"],
+    [
+      "kubectl set env deployment/web --from=configmap/settings",
+      "A variable for each key of a config map",
+    ],
   ],
   flags: FLAGS,
   async run(call) {
@@ -40,12 +52,18 @@ export const env = command({
     const resources = first < 0 ? args : args.slice(0, first);
     const changes = first < 0 ? [] : args.slice(first);
     const stray = changes.find((arg) => !isVariable(arg));
-    if (stray !== undefined) throw new CommandError(`all resources must be specified before environment changes: ${stray}`);
+    if (stray !== undefined)
+      throw new CommandError(
+        `all resources must be specified before environment changes: ${stray}`,
+      );
     checkLocal(call);
     if (!hasFileArguments(flags) && resources.length === 0) throw new CommandError(ONE_RESOURCE);
-    if (flags.list && flags.output !== "") throw new CommandError("--list and --output may not be specified together");
+    if (flags.list && flags.output !== "")
+      throw new CommandError("--list and --output may not be specified together");
     if (flags.keys.length > 0 && flags.from === "")
-      throw new CommandError("when specifying --keys, a configmap or secret must be provided with --from");
+      throw new CommandError(
+        "when specifying --keys, a configmap or secret must be provided with --from",
+      );
     const { added, removed } = readVariables([...flags.env, ...changes]);
     added.push(...(await variablesFrom(call)));
     for (const variable of added) variable.name = flags.prefix + variable.name;
@@ -54,14 +72,22 @@ export const env = command({
       failure: "failed to patch env update to pod template:",
       change(object) {
         const { containers, initContainers } = getPodSpec(object);
-        const chosen = [...matching(containers, flags.containers), ...matching(initContainers, flags.containers)];
+        const chosen = [
+          ...matching(containers, flags.containers),
+          ...matching(initContainers, flags.containers),
+        ];
         const id = `${object.kind}/${object.metadata.name}`;
         if (chosen.length === 0)
-          call.printErr(`Warning: ${id} does not have any containers matching ${JSON.stringify(flags.containers)}\n`);
+          call.printErr(
+            `Warning: ${id} does not have any containers matching ${JSON.stringify(flags.containers)}\n`,
+          );
         for (const container of chosen) {
           if (!flags.overwrite) rejectDuplicates(container, added);
           const variables = changed(container.env ?? [], added, removed);
-          if (flags.list) print(`# ${object.kind} ${object.metadata.name}, container ${container.name}\n${listed(variables)}`);
+          if (flags.list)
+            print(
+              `# ${object.kind} ${object.metadata.name}, container ${container.name}\n${listed(variables)}`,
+            );
           else if (variables.length > 0) container.env = variables;
           else delete container.env;
         }
@@ -77,12 +103,17 @@ function readVariables(texts: readonly string[]): { added: EnvVar[]; removed: st
     const at = each.indexOf("=");
     const name = at < 0 ? each.slice(0, -1) : each.slice(0, at);
     if (at >= 0 && envVarNameErrors(name).length > 0)
-      throw new CommandError(`${JSON.stringify(name)} is not a valid key name: ${envVarNameErrors(name).join(";")}`);
+      throw new CommandError(
+        `${JSON.stringify(name)} is not a valid key name: ${envVarNameErrors(name).join(";")}`,
+      );
     if (at < 0) removed.push(name);
     else added.set(name, { name, value: each.slice(at + 1) });
   }
   const both = removed.find((name) => added.has(name));
-  if (both !== undefined) throw new CommandError("can not both modify and remove the same environment variable in the same command");
+  if (both !== undefined)
+    throw new CommandError(
+      "can not both modify and remove the same environment variable in the same command",
+    );
   return { added: [...added.values()], removed };
 }
 
@@ -105,26 +136,45 @@ async function variablesFrom(call: EnvCall): Promise<EnvVar[]> {
 }
 
 function rejectDuplicates({ env = [] }: Container, added: readonly EnvVar[]): void {
-  const taken = env.find(({ name, value }) => added.some((each) => each.name === name && each.value !== value));
-  if (taken) throw new CommandError(`'${taken.name}' already has a value (${taken.value ?? ""}), and --overwrite is false`);
+  const taken = env.find(({ name, value }) =>
+    added.some((each) => each.name === name && each.value !== value),
+  );
+  if (taken)
+    throw new CommandError(
+      `'${taken.name}' already has a value (${taken.value ?? ""}), and --overwrite is false`,
+    );
 }
 
 /** Variables that exist stay where they are. */
-function changed(before: readonly EnvVar[], added: readonly EnvVar[], removed: readonly string[]): EnvVar[] {
-  const kept = before.filter(({ name }) => !removed.includes(name)).map((each) => added.find(({ name }) => name === each.name) ?? each);
+function changed(
+  before: readonly EnvVar[],
+  added: readonly EnvVar[],
+  removed: readonly string[],
+): EnvVar[] {
+  const kept = before
+    .filter(({ name }) => !removed.includes(name))
+    .map((each) => added.find(({ name }) => name === each.name) ?? each);
   return [...kept, ...added.filter(({ name }) => !kept.some((each) => each.name === name))];
 }
 
 function listed(variables: readonly EnvVar[]): string {
   return variables
-    .map(({ name, value = "", valueFrom }) => (valueFrom ? `# ${name} from ${sourceText(valueFrom)}\n` : `${name}=${value}\n`))
+    .map(({ name, value = "", valueFrom }) =>
+      valueFrom ? `# ${name} from ${sourceText(valueFrom)}\n` : `${name}=${value}\n`,
+    )
     .join("");
 }
 
-function sourceText({ configMapKeyRef: map, secretKeyRef: secret, fieldRef, resourceFieldRef: resource }: EnvVarSource): string {
+function sourceText({
+  configMapKeyRef: map,
+  secretKeyRef: secret,
+  fieldRef,
+  resourceFieldRef: resource,
+}: EnvVarSource): string {
   if (map) return `configmap ${map.name}, key ${map.key}`;
   if (secret) return `secret ${secret.name}, key ${secret.key}`;
   if (fieldRef) return `field path ${fieldRef.fieldPath}`;
-  if (resource) return `resource field ${resource.containerName ? `${resource.containerName}/` : ""}${resource.resource}`;
+  if (resource)
+    return `resource field ${resource.containerName ? `${resource.containerName}/` : ""}${resource.resource}`;
   return "invalid valueFrom";
 }

@@ -2,22 +2,37 @@ import { command } from "../../command.ts";
 import { CommandError, throwAll } from "../../errors.ts";
 import { hasFileArguments } from "../../objects/files.ts";
 import { splitPairs } from "../../objects/pairs.ts";
-import { changeAll, checkLocal, getPodSpec, ONE_RESOURCE, PartialUpdateError, resolveTargets, SET_FLAGS } from "./change.ts";
+import {
+  changeAll,
+  checkLocal,
+  getPodSpec,
+  ONE_RESOURCE,
+  PartialUpdateError,
+  resolveTargets,
+  SET_FLAGS,
+} from "./change.ts";
 
 export const image = command({
   name: "image",
   summary: "Change the images of containers",
-  usage: "(-f FILENAME | TYPE NAME) CONTAINER_NAME_1=CONTAINER_IMAGE_1 ... CONTAINER_NAME_N=CONTAINER_IMAGE_N",
+  usage:
+    "(-f FILENAME | TYPE NAME) CONTAINER_NAME_1=CONTAINER_IMAGE_1 ... CONTAINER_NAME_N=CONTAINER_IMAGE_N",
   examples: [
     ["kubectl set image deployment/web nginx=nginx:1.29", "Another image for the container nginx"],
-    ["kubectl set image deployments,statefulsets --all '*=busybox:2'", "The same image for all containers"],
+    [
+      "kubectl set image deployments,statefulsets --all '*=busybox:2'",
+      "The same image for all containers",
+    ],
   ],
   flags: SET_FLAGS,
   async run(call) {
     const { args, flags } = call;
     const { resources, pairs } = splitPairs(args, "image");
     const images = pairs.map(imageOf);
-    const targets = resources.length === 0 && !hasFileArguments(flags) ? [] : await resolveTargets(call, resources);
+    const targets =
+      resources.length === 0 && !hasFileArguments(flags)
+        ? []
+        : await resolveTargets(call, resources);
     const problems = [
       flags.all && flags.selector !== "" && "cannot set --all and --selector at the same time",
       resources.length === 0 && !hasFileArguments(flags) && ONE_RESOURCE,
@@ -26,7 +41,9 @@ export const image = command({
         images.some(([name]) => name === "*") &&
         "all containers are already specified by *, but saw more than one container_name=container_image pairs",
     ];
-    throwAll(problems.filter((problem) => problem !== false).map((problem) => new CommandError(problem)));
+    throwAll(
+      problems.filter((problem) => problem !== false).map((problem) => new CommandError(problem)),
+    );
     checkLocal(call);
     await changeAll(call, targets, {
       done: "image updated",
@@ -34,12 +51,18 @@ export const image = command({
       change(object) {
         const { containers, initContainers = [] } = getPodSpec(object);
         const missing = images.filter(([name, value]) => {
-          const found = [...containers, ...initContainers].filter((container) => name === "*" || container.name === name);
+          const found = [...containers, ...initContainers].filter(
+            (container) => name === "*" || container.name === name,
+          );
           for (const container of found) container.image = value;
           return found.length === 0;
         });
         if (missing.length > 0)
-          throw new PartialUpdateError(missing.map(([name]) => `error: unable to find container named ${JSON.stringify(name)}`).join("\n"));
+          throw new PartialUpdateError(
+            missing
+              .map(([name]) => `error: unable to find container named ${JSON.stringify(name)}`)
+              .join("\n"),
+          );
       },
     });
   },

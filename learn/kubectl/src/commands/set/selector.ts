@@ -11,7 +11,10 @@ export const selector = command({
   summary: "Set the selector of a service",
   usage: "(-f FILENAME | TYPE NAME) EXPRESSIONS [--resource-version=version]",
   examples: [["kubectl set selector service web app=web,tier=front", "Pods with both labels"]],
-  flags: { ...FLAGS, "resource-version": text("Only change the service if this is still its version.") },
+  flags: {
+    ...FLAGS,
+    "resource-version": text("Only change the service if this is still its version."),
+  },
   async run(call) {
     const { args, flags } = call;
     const expression = args.at(-1);
@@ -23,8 +26,10 @@ export const selector = command({
       failure: "",
       always: true,
       change(object) {
-        if (object.kind !== "Service") throw new CommandError("setting a selector is only supported for Services");
-        if (matchExpressions) throw new CommandError("match expression not supported on this object");
+        if (object.kind !== "Service")
+          throw new CommandError("setting a selector is only supported for Services");
+        if (matchExpressions)
+          throw new CommandError("match expression not supported on this object");
         const { "resource-version": resourceVersion } = flags;
         if (resourceVersion !== "") object.metadata.resourceVersion = resourceVersion;
         object["spec"] = { ...(object["spec"] as object), selector: matchLabels };

@@ -9,7 +9,12 @@ export const serviceAccount = command({
   aliases: ["sa"],
   summary: "Change the service account of pods",
   usage: "(-f FILENAME | TYPE NAME) SERVICE_ACCOUNT",
-  examples: [["kubectl set serviceaccount deployment web robot", "Pods of the deployment act as the account robot"]],
+  examples: [
+    [
+      "kubectl set serviceaccount deployment web robot",
+      "Pods of the deployment act as the account robot",
+    ],
+  ],
   flags: FLAGS,
   async run(call) {
     const { args } = call;

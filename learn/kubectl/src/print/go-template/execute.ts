@@ -6,7 +6,14 @@ import { sprint } from "../go-printf.ts";
 import { quote } from "../go-text.ts";
 import { GoNumber, getGoType, isTrue, toGoNumber } from "../go-values.ts";
 import { callFunction } from "./functions.ts";
-import { type Command, type ErrorNode, formatNode, type Node, type Operand, type Pipe } from "./nodes.ts";
+import {
+  type Command,
+  type ErrorNode,
+  formatNode,
+  type Node,
+  type Operand,
+  type Pipe,
+} from "./nodes.ts";
 import { NAME, type Template } from "./parse.ts";
 
 /** The maximum depth of template calls. */
@@ -16,7 +23,10 @@ const MAX_DEPTH = 100_000;
 export interface Value {
   /** Undefined if the path doesn't exist. */
   readonly data: unknown;
-  /** Whether it comes directly from an object or a list. Go then only knows it as an `interface {}`, and errors say so. */
+  /**
+   * Whether it comes directly from an object or a list. Go then only knows it as an `interface {}`,
+   * and errors say so.
+   */
   readonly isMember: boolean;
 }
 
@@ -48,7 +58,10 @@ export function executeGoTemplate(template: Template, root: unknown, strict: boo
     if (error instanceof TemplateError) return { text: run.text, failure: error.message };
     // Infinite recursion overflows the stack.
     if (error instanceof RangeError)
-      return { text: run.text, failure: `template: ${NAME}: exceeded maximum template depth (${MAX_DEPTH})` };
+      return {
+        text: run.text,
+        failure: `template: ${NAME}: exceeded maximum template depth (${MAX_DEPTH})`,
+      };
     throw error;
   }
 }
@@ -68,7 +81,11 @@ class Run {
   }
 
   /** @returns "break" or "continue" to propagate to the enclosing loop */
-  nodes(nodes: readonly Node[], dot: Value, variables: Variable[]): "break" | "continue" | undefined {
+  nodes(
+    nodes: readonly Node[],
+    dot: Value,
+    variables: Variable[],
+  ): "break" | "continue" | undefined {
     for (const node of nodes) {
       const jump = this.node(node, dot, variables);
       if (jump) return jump;
@@ -83,14 +100,16 @@ class Run {
         return undefined;
       case "print": {
         const { data } = this.pipe(node.pipe, dot, variables);
-        if (node.pipe.variables.length === 0) this.text += data === undefined ? "<no value>" : sprint([data]);
+        if (node.pipe.variables.length === 0)
+          this.text += data === undefined ? "<no value>" : sprint([data]);
         return undefined;
       }
       case "if":
       case "with": {
         const inner = [...variables];
         const value = this.pipe(node.pipe, dot, inner);
-        if (isTrue(value.data)) return this.nodes(node.list, node.type === "with" ? value : dot, inner);
+        if (isTrue(value.data))
+          return this.nodes(node.list, node.type === "with" ? value : dot, inner);
         return this.nodes(node.fallback, dot, inner);
       }
       case "range":
@@ -111,7 +130,11 @@ class Run {
     }
   }
 
-  private range(node: Extract<Node, { type: "range" }>, dot: Value, outer: readonly Variable[]): "break" | "continue" | undefined {
+  private range(
+    node: Extract<Node, { type: "range" }>,
+    dot: Value,
+    outer: readonly Variable[],
+  ): "break" | "continue" | undefined {
     const { pipe, list, fallback } = node;
     const variables = [...outer];
     const { data } = this.pipe(pipe, dot, variables);
@@ -127,10 +150,12 @@ class Run {
 
   private entriesOf(data: unknown, variables: number): [Value, Value][] {
     if (data === undefined) return [];
-    if (Array.isArray(data)) return data.map((item, at) => [rootValue(new GoNumber(at, "int")), member(item)]);
+    if (Array.isArray(data))
+      return data.map((item, at) => [rootValue(new GoNumber(at, "int")), member(item)]);
     const number = toGoNumber(data);
     if (number && number.type !== "float64") {
-      if (variables > 1) throw this.error(`can't use ${sprint([data])} to iterate over more than one variable`);
+      if (variables > 1)
+        throw this.error(`can't use ${sprint([data])} to iterate over more than one variable`);
       return Array.from({ length: Math.max(0, Number(number.value)) }, (_, at) => [
         rootValue(undefined),
         rootValue(new GoNumber(at, number.type)),
@@ -143,13 +168,15 @@ class Run {
   }
 
   private assign(variables: readonly Variable[], name: string, value: Value): void {
-    variables.findLast((each) => each.name === name)!.value = value; // the parser has checked that it exists
+    // The parser has checked that it exists.
+    variables.findLast((each) => each.name === name)!.value = value;
   }
 
   private pipe(pipe: Pipe, dot: Value, variables: Variable[]): Value {
     this.errorNode = pipe;
     let last: Value | undefined;
-    for (const command of pipe.commands) last = rootValue(this.command(command, dot, variables, last).data ?? undefined);
+    for (const command of pipe.commands)
+      last = rootValue(this.command(command, dot, variables, last).data ?? undefined);
     for (const name of pipe.variables) {
       if (pipe.assigns) this.assign(variables, name, last!);
       else variables.push({ name, value: last! });
@@ -158,9 +185,16 @@ class Run {
   }
 
   /** @param last the result of the command before it, which becomes the last argument */
-  private command(command: Command, dot: Value, variables: Variable[], last: Value | undefined): Value {
-    const [first, ...rest] = command.words as [Operand, ...Operand[]]; // the parser accepts no empty commands
-    if (first.type === "function") return this.call(first.name, command, first, rest, dot, variables, last);
+  private command(
+    command: Command,
+    dot: Value,
+    variables: Variable[],
+    last: Value | undefined,
+  ): Value {
+    // The parser accepts no empty commands.
+    const [first, ...rest] = command.words as [Operand, ...Operand[]];
+    if (first.type === "function")
+      return this.call(first.name, command, first, rest, dot, variables, last);
     const hasArguments = rest.length > 0 || last !== undefined;
     if (first.type === "nil") {
       this.errorNode = first;
@@ -169,12 +203,19 @@ class Run {
     const names = "names" in first ? first.names : [];
     if (hasArguments && names.length === 0) {
       this.errorNode = first.type === "pipe" ? this.errorNode : first;
-      throw this.error(`can't give argument to non-function ${first.type === "pipe" ? `(${formatNode(first)})` : formatNode(first)}`);
+      throw this.error(
+        `can't give argument to non-function ${first.type === "pipe" ? `(${formatNode(first)})` : formatNode(first)}`,
+      );
     }
     return this.operand(first, dot, variables, hasArguments);
   }
 
-  private operand(operand: Operand, dot: Value, variables: Variable[], hasArguments = false): Value {
+  private operand(
+    operand: Operand,
+    dot: Value,
+    variables: Variable[],
+    hasArguments = false,
+  ): Value {
     if (operand.type === "pipe") return this.pipe(operand, dot, variables);
     this.errorNode = operand;
     switch (operand.type) {
@@ -193,14 +234,22 @@ class Run {
         return this.fieldChain(operand.names, value, hasArguments);
       }
       case "chain": {
-        if (operand.from.type === "nil") throw this.error(`indirection through explicit nil in ${formatNode(operand)}`);
-        return this.fieldChain(operand.names, this.operand(operand.from, dot, variables), hasArguments);
+        if (operand.from.type === "nil")
+          throw this.error(`indirection through explicit nil in ${formatNode(operand)}`);
+        return this.fieldChain(
+          operand.names,
+          this.operand(operand.from, dot, variables),
+          hasArguments,
+        );
       }
     }
   }
 
   private fieldChain(names: readonly string[], from: Value, hasArguments: boolean): Value {
-    return names.reduce((value, name, at) => this.field(value, name, hasArguments && at === names.length - 1), from);
+    return names.reduce(
+      (value, name, at) => this.field(value, name, hasArguments && at === names.length - 1),
+      from,
+    );
   }
 
   private field({ data, isMember }: Value, name: string, hasArguments: boolean): Value {
@@ -210,7 +259,8 @@ class Run {
     }
     const type = isMember ? "interface {}" : getGoType(data);
     if (data === null) throw this.error(`nil pointer evaluating ${type}.${name}`);
-    if (!isObject(data) || data instanceof GoNumber) throw this.error(`can't evaluate field ${name} in type ${type}`);
+    if (!isObject(data) || data instanceof GoNumber)
+      throw this.error(`can't evaluate field ${name} in type ${type}`);
     if (hasArguments) throw this.error(`${name} is not a method but has arguments`);
     if (Object.hasOwn(data, name)) return member(data[name]);
     if (this.strict) throw this.error(`map has no entry for key ${quote(name)}`);

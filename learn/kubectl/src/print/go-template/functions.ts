@@ -27,7 +27,10 @@ class FunctionError extends Error {
   override name = "FunctionError";
 }
 
-/** A parameter's type. "value" distinguishes missing (undefined) from nil (null), and "any" uses null for both. */
+/**
+ * A parameter's type. "value" distinguishes missing (undefined) from nil (null), and "any" uses
+ * null for both.
+ */
 type Parameter = "value" | "any" | "string";
 
 interface GoFunction {
@@ -47,7 +50,11 @@ const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   len: { parameters: ["value"], run: length },
   call: { parameters: ["value"], more: "value", run: () => undefined },
   print: { parameters: [], more: "any", run: (...values) => sprint(values) },
-  println: { parameters: [], more: "any", run: (...values) => `${values.map((value) => sprint([value])).join(" ")}\n` },
+  println: {
+    parameters: [],
+    more: "any",
+    run: (...values) => `${values.map((value) => sprint([value])).join(" ")}\n`,
+  },
   printf: { parameters: ["string"], more: "any", run: printf },
   html: { parameters: [], more: "any", run: (...values) => escapedHtml(textOfAll(values)) },
   js: { parameters: [], more: "any", run: (...values) => escapedJs(textOfAll(values)) },
@@ -65,18 +72,26 @@ const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
 export const isFunction = (name: string): boolean => Object.hasOwn(FUNCTIONS, name);
 
 /** @param last the result of the command before it, which becomes the last argument */
-export function callFunction(name: string, given: readonly Argument[], last: Value | undefined, errors: CallErrors): Value {
+export function callFunction(
+  name: string,
+  given: readonly Argument[],
+  last: Value | undefined,
+  errors: CallErrors,
+): Value {
   const { parameters, more, run } = FUNCTIONS[name]!; // the parser rejects unknown functions
   const count = given.length + (last ? 1 : 0);
   if (more ? count < parameters.length : count !== parameters.length) {
-    const requested = more ? `at least ${parameters.length} got ${given.length}` : `${parameters.length} got ${count}`;
+    const requested = more
+      ? `at least ${parameters.length} got ${given.length}`
+      : `${parameters.length} got ${count}`;
     throw errors.error(`wrong number of args for ${name}: want ${requested}`);
   }
   const typeAt = (at: number): Parameter => parameters[at] ?? more!;
   if (name === "and" || name === "or") return firstThat(name === "or", given, last);
   const values = given.map((argument, at) => argumentOf(argument, typeAt(at), errors));
   if (last) values.push(converted(last, typeAt(given.length), errors));
-  if (name === "call") throw errors.failed(uncallable(values[0], given[0]?.text ?? sprint([values[0]])));
+  if (name === "call")
+    throw errors.failed(uncallable(values[0], given[0]?.text ?? sprint([values[0]])));
   try {
     const data = run(...values);
     return { data, isMember: name === "index" };
@@ -85,7 +100,10 @@ export function callFunction(name: string, given: readonly Argument[], last: Val
   }
 }
 
-/** `and` returns the first value that is false, `or` the first that is true, and both the last one if there is none. */
+/**
+ * `and` returns the first value that is false, `or` the first that is true, and both the last one
+ * if there is none.
+ */
 function firstThat(requested: boolean, given: readonly Argument[], last: Value | undefined): Value {
   let value: Value = { data: undefined, isMember: false };
   for (const argument of given) {
@@ -96,7 +114,9 @@ function firstThat(requested: boolean, given: readonly Argument[], last: Value |
 }
 
 const uncallable = (value: unknown, text: string): string =>
-  value === undefined || value === null ? "call of nil" : `non-function ${text} of type ${getGoType(value)}`;
+  value === undefined || value === null
+    ? "call of nil"
+    : `non-function ${text} of type ${getGoType(value)}`;
 
 function argumentOf(argument: Argument, type: Parameter, errors: CallErrors): unknown {
   const value = argument.read();
@@ -110,7 +130,9 @@ function converted({ data }: Value, type: Parameter, errors: CallErrors): unknow
   if (type === "any") return data ?? null;
   if (type === "value" || typeof data === "string") return data;
   throw errors.error(
-    data === undefined ? "invalid value; expected string" : `wrong type for value; expected string; got ${getGoType(data)}`,
+    data === undefined
+      ? "invalid value; expected string"
+      : `wrong type for value; expected string; got ${getGoType(data)}`,
   );
 }
 
@@ -118,11 +140,13 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const ON_ZERO_VALUE = "on zero Value";
 
 function length(value: unknown): GoNumber {
-  if (value === undefined) throw new FunctionError(`reflect: call of reflect.Value.Type ${ON_ZERO_VALUE}`);
+  if (value === undefined)
+    throw new FunctionError(`reflect: call of reflect.Value.Type ${ON_ZERO_VALUE}`);
   if (value === null) throw new FunctionError("len of nil pointer");
   if (typeof value === "string") return new GoNumber(bytesOf(value).length, "int");
   if (Array.isArray(value)) return new GoNumber(value.length, "int");
-  if (isObject(value) && !(value instanceof GoNumber)) return new GoNumber(Object.keys(value).length, "int");
+  if (isObject(value) && !(value instanceof GoNumber))
+    return new GoNumber(Object.keys(value).length, "int");
   throw new FunctionError(`len of type ${getGoType(value)}`);
 }
 
@@ -141,17 +165,22 @@ function index(value: unknown, ...keys: unknown[]): unknown {
       if (at === from.length) throw new FunctionError("reflect: slice index out of range");
       return from[at];
     }
-    if (!isObject(from) || from instanceof GoNumber) throw new FunctionError(`can't index item of type ${getGoType(from)}`);
-    if (key === undefined || key === null) throw new FunctionError("value is nil; should be of type string");
-    if (typeof key !== "string") throw new FunctionError(`value has type ${getGoType(key)}; should be string`);
+    if (!isObject(from) || from instanceof GoNumber)
+      throw new FunctionError(`can't index item of type ${getGoType(from)}`);
+    if (key === undefined || key === null)
+      throw new FunctionError("value is nil; should be of type string");
+    if (typeof key !== "string")
+      throw new FunctionError(`value has type ${getGoType(key)}; should be string`);
     return Object.hasOwn(from, key) ? from[key] : null;
   }, value);
 }
 
 function positionOf(key: unknown, length: number): number {
   const number = toGoNumber(key);
-  if (key === undefined || key === null) throw new FunctionError("cannot index slice/array with nil");
-  if (!number || number.type === "float64") throw new FunctionError(`cannot index slice/array with type ${getGoType(key)}`);
+  if (key === undefined || key === null)
+    throw new FunctionError("cannot index slice/array with nil");
+  if (!number || number.type === "float64")
+    throw new FunctionError(`cannot index slice/array with type ${getGoType(key)}`);
   const at = Number(number.value);
   if (at < 0 || at > length) throw new FunctionError(`index out of range: ${at}`);
   return at;
@@ -160,10 +189,14 @@ function positionOf(key: unknown, length: number): number {
 function slice(value: unknown, ...ends: unknown[]): unknown {
   if (value === undefined || value === null) throw new FunctionError("slice of untyped nil");
   if (ends.length > 3) throw new FunctionError(`too many slice indexes: ${ends.length}`);
-  if (typeof value === "string" && ends.length === 3) throw new FunctionError("cannot 3-index slice a string");
-  if (typeof value !== "string" && !Array.isArray(value)) throw new FunctionError(`can't slice item of type ${getGoType(value)}`);
+  if (typeof value === "string" && ends.length === 3)
+    throw new FunctionError("cannot 3-index slice a string");
+  if (typeof value !== "string" && !Array.isArray(value))
+    throw new FunctionError(`can't slice item of type ${getGoType(value)}`);
   const all = typeof value === "string" ? bytesOf(value) : value;
-  const [from = 0, to = all.length, limit = Number.POSITIVE_INFINITY] = ends.map((end) => positionOf(end, all.length));
+  const [from = 0, to = all.length, limit = Number.POSITIVE_INFINITY] = ends.map((end) =>
+    positionOf(end, all.length),
+  );
   if (from > to) throw new FunctionError(`invalid slice index: ${from} > ${to}`);
   if (to > limit) throw new FunctionError(`invalid slice index: ${to} > ${limit}`);
   const part = all.slice(from, to);
@@ -188,10 +221,20 @@ function equal(value: unknown, ...others: unknown[]): boolean {
     const isNullish = (one: unknown) => one === undefined || one === null;
     if (isNullish(value) || isNullish(other)) return isNullish(value) && isNullish(other);
     if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
-      throw new FunctionError(`incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`);
+      throw new FunctionError(
+        `incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`,
+      );
     if (kind === undefined) {
       if (getGoType(value) !== getGoType(other))
-        throw new FunctionError(printf("non-comparable types %s: %v, %s: %v", value, getGoType(value), getGoType(other), other));
+        throw new FunctionError(
+          printf(
+            "non-comparable types %s: %v, %s: %v",
+            value,
+            getGoType(value),
+            getGoType(other),
+            other,
+          ),
+        );
       throw new FunctionError(printf("non-comparable type %s: %v", other, getGoType(other)));
     }
     return plain(value) === plain(other);
@@ -203,9 +246,12 @@ const plain = (value: unknown): unknown => toGoNumber(value)?.value ?? value;
 function less(value: unknown, other: unknown): boolean {
   const kind = comparableKind(value);
   const otherKind = comparableKind(other);
-  if (kind === undefined || otherKind === undefined) throw new FunctionError("invalid type for comparison");
+  if (kind === undefined || otherKind === undefined)
+    throw new FunctionError("invalid type for comparison");
   if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
-    throw new FunctionError(`incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`);
+    throw new FunctionError(
+      `incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`,
+    );
   if (kind === "boolean") throw new FunctionError("invalid type for comparison");
   return (plain(value) as number) < (plain(other) as number);
 }
@@ -217,7 +263,8 @@ function exists(value: unknown, ...path: unknown[]): boolean {
     if (typeof found === "string" || Array.isArray(found)) {
       const at = toGoNumber(key);
       const items = typeof found === "string" ? bytesOf(found) : found;
-      if (!at || at.type === "float64" || Number(at.value) < 0 || Number(at.value) >= items.length) return false;
+      if (!at || at.type === "float64" || Number(at.value) < 0 || Number(at.value) >= items.length)
+        return false;
       found = items[Number(at.value)];
     } else if (isObject(found) && !(found instanceof GoNumber) && typeof key === "string")
       found = Object.hasOwn(found, key) ? found[key] : null;
@@ -237,14 +284,25 @@ function decoded(text: string): string {
   return new TextDecoder().decode(fromBase64(clean));
 }
 
-const textOfAll = (values: readonly unknown[]): string => sprint(values.map((value) => value ?? "<no value>"));
+const textOfAll = (values: readonly unknown[]): string =>
+  sprint(values.map((value) => value ?? "<no value>"));
 
-const HTML: Record<string, string> = { "\0": "\ufffd", '"': "&#34;", "'": "&#39;", "&": "&amp;", "<": "&lt;", ">": "&gt;" };
-const escapedHtml = (text: string): string => text.replace(/[\0"'&<>]/g, (char) => HTML[char] ?? char);
+const HTML: Record<string, string> = {
+  "\0": "\ufffd",
+  '"': "&#34;",
+  "'": "&#39;",
+  "&": "&amp;",
+  "<": "&lt;",
+  ">": "&gt;",
+};
+const escapedHtml = (text: string): string =>
+  text.replace(/[\0"'&<>]/g, (char) => HTML[char] ?? char);
 
 const hex = (code: number): string => code.toString(16).toUpperCase().padStart(4, "0");
 const escapedJs = (text: string): string =>
-  text.replace(/[\\'"]/g, "\\$&").replace(/[<>&=\x00-\x1f\x7f-\xa0\u2028\u2029]/g, (char) => `\\u${hex(char.charCodeAt(0))}`);
+  text
+    .replace(/[\\'"]/g, "\\$&")
+    .replace(/[<>&=\x00-\x1f\x7f-\xa0\u2028\u2029]/g, (char) => `\\u${hex(char.charCodeAt(0))}`);
 
 const escapedQuery = (text: string): string =>
   encodeURIComponent(text)

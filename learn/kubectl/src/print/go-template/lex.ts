@@ -28,7 +28,19 @@ export interface Token {
   readonly line: number;
 }
 
-const KEYWORDS = ["block", "break", "continue", "define", "else", "end", "if", "nil", "range", "template", "with"];
+const KEYWORDS = [
+  "block",
+  "break",
+  "continue",
+  "define",
+  "else",
+  "end",
+  "if",
+  "nil",
+  "range",
+  "template",
+  "with",
+];
 
 const WORD = "[\\p{L}\\p{Nd}_]";
 /** The tokens inside an action. The first matching pattern wins. */
@@ -140,7 +152,12 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } | 
     const [text] = pattern.exec(input) ?? [];
     if (!text) continue;
     const end = at + text.length;
-    if (type === "space") return { type, end: /^[ \t\r\n]-\}\}/.test(input.slice(end - 1, end + 3)) && text.length > 1 ? end - 1 : end };
+    if (type === "space")
+      return {
+        type,
+        end:
+          /^[ \t\r\n]-\}\}/.test(input.slice(end - 1, end + 3)) && text.length > 1 ? end - 1 : end,
+      };
     if (type === "number") {
       WORD_HERE.lastIndex = end;
       const [next] = WORD_HERE.exec(input) ?? [];
@@ -156,7 +173,9 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } | 
   const char = input.charAt(at);
   return (
     UNFINISHED[char] ??
-    (/[\x20-\x7e]/.test(char) ? { type: "mark", end: at + 1 } : `unrecognized character in action: ${codePoint(input, at)}`)
+    (/[\x20-\x7e]/.test(char)
+      ? { type: "mark", end: at + 1 }
+      : `unrecognized character in action: ${codePoint(input, at)}`)
   );
 }
 

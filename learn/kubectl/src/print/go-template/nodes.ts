@@ -6,7 +6,12 @@ export type Node =
   | Control<"if">
   | Control<"with">
   | Control<"range">
-  | { readonly type: "template"; readonly at: number; readonly name: string; readonly pipe: Pipe | undefined }
+  | {
+      readonly type: "template";
+      readonly at: number;
+      readonly name: string;
+      readonly pipe: Pipe | undefined;
+    }
   | { readonly type: "break" | "continue" };
 
 interface Control<Type> {
@@ -37,11 +42,26 @@ export interface Command {
 export type Operand =
   | Pipe
   | { readonly type: "dot" | "nil"; readonly at: number }
-  | { readonly type: "constant"; readonly at: number; readonly text: string; readonly value: unknown }
+  | {
+      readonly type: "constant";
+      readonly at: number;
+      readonly text: string;
+      readonly value: unknown;
+    }
   | { readonly type: "function"; readonly at: number; readonly name: string }
   | { readonly type: "field"; readonly at: number; readonly names: readonly string[] }
-  | { readonly type: "variable"; readonly at: number; readonly name: string; readonly names: readonly string[] }
-  | { readonly type: "chain"; readonly at: number; readonly from: Operand; readonly names: readonly string[] };
+  | {
+      readonly type: "variable";
+      readonly at: number;
+      readonly name: string;
+      readonly names: readonly string[];
+    }
+  | {
+      readonly type: "chain";
+      readonly at: number;
+      readonly from: Operand;
+      readonly names: readonly string[];
+    };
 
 /** A node that an error can refer to. */
 export type ErrorNode = Operand | Command | Extract<Node, { type: "template" }>;
@@ -50,7 +70,10 @@ export type ErrorNode = Operand | Command | Extract<Node, { type: "template" }>;
 export function formatNode(node: ErrorNode): string {
   switch (node.type) {
     case "pipe": {
-      const variables = node.variables.length === 0 ? "" : `${node.variables.join(", ")} ${node.assigns ? "=" : ":="} `;
+      const variables =
+        node.variables.length === 0
+          ? ""
+          : `${node.variables.join(", ")} ${node.assigns ? "=" : ":="} `;
       return variables + node.commands.map(formatNode).join(" | ");
     }
     case "command":
@@ -74,5 +97,6 @@ export function formatNode(node: ErrorNode): string {
   }
 }
 
-const inCommand = (operand: Operand): string => (operand.type === "pipe" ? `(${formatNode(operand)})` : formatNode(operand));
+const inCommand = (operand: Operand): string =>
+  operand.type === "pipe" ? `(${formatNode(operand)})` : formatNode(operand);
 const fields = (names: readonly string[]): string => names.map((name) => `.${name}`).join("");

@@ -15,14 +15,26 @@ export interface Template {
 /** The template's name in error messages. */
 export const NAME = "output";
 
-/** Parses a Go template. @throws CommandError with the message of Go's text/template */
+/**
+ * Parses a Go template.
+ * @throws CommandError with the message of Go's text/template
+ */
 export function parseGoTemplate(text: string): Template {
   const parser = new Parser(lex(text));
   return { text, nodes: parser.parse(), defined: parser.defined };
 }
 
 type End = "end" | "else";
-const OPERANDS: readonly TokenType[] = ["bool", "char", "dot", "field", "identifier", "number", "string", "variable"];
+const OPERANDS: readonly TokenType[] = [
+  "bool",
+  "char",
+  "dot",
+  "field",
+  "identifier",
+  "number",
+  "string",
+  "variable",
+];
 const LITERALS: readonly string[] = ["constant", "dot", "nil"];
 
 class Parser {
@@ -42,7 +54,11 @@ class Parser {
   parse(): Node[] {
     const nodes: Node[] = [];
     while (this.peek().type !== "end") {
-      if (this.peek().type === "open" && this.isKeyword("define", this.token(this.afterSpace(this.next + 1)))) this.define();
+      if (
+        this.peek().type === "open" &&
+        this.isKeyword("define", this.token(this.afterSpace(this.next + 1)))
+      )
+        this.define();
       else {
         const node = this.textOrAction();
         if (node === "end" || node === "else") throw this.error(`unexpected {{${node}}}`);
@@ -67,9 +83,11 @@ class Parser {
     const { nodes, end } = this.list();
     [this.variables, this.ranges] = [variables, ranges];
     if (end !== "end") throw this.error(`unexpected {{${end}}} in ${context}`);
-    const isEmpty = (list: readonly Node[]) => list.every((node) => node.type === "text" && node.text.trim() === "");
+    const isEmpty = (list: readonly Node[]) =>
+      list.every((node) => node.type === "text" && node.text.trim() === "");
     const before = this.defined.get(name);
-    if (before && !isEmpty(before) && !isEmpty(nodes)) throw this.error(`template: multiple definition of template ${quote(name)}`);
+    if (before && !isEmpty(before) && !isEmpty(nodes))
+      throw this.error(`template: multiple definition of template ${quote(name)}`);
     if (!before || isEmpty(before)) this.defined.set(name, nodes);
   }
 
@@ -110,7 +128,11 @@ class Parser {
         return text;
       case "else":
         // The parser of the control structure reads the word after it: {{else if …}}.
-        if (!this.isKeyword("if", this.peekNonSpace()) && !this.isKeyword("with", this.peekNonSpace())) this.expectClose("else");
+        if (
+          !this.isKeyword("if", this.peekNonSpace()) &&
+          !this.isKeyword("with", this.peekNonSpace())
+        )
+          this.expectClose("else");
         return text;
       case "break":
       case "continue": {
@@ -179,12 +201,15 @@ class Parser {
     for (;;) {
       const token = this.nextNonSpace();
       if (token.type === end || (end === ")" && token.text === end)) break;
-      if (!OPERANDS.includes(token.type) && token.text !== "(" && token.text !== "nil") throw this.unexpected(token, context);
+      if (!OPERANDS.includes(token.type) && token.text !== "(" && token.text !== "nil")
+        throw this.unexpected(token, context);
       this.back();
       commands.push(this.command());
     }
     if (commands.length === 0) throw this.error(`missing value for ${context}`);
-    const literal = commands.findIndex(({ words: [first] }, stage) => stage > 0 && first && LITERALS.includes(first.type));
+    const literal = commands.findIndex(
+      ({ words: [first] }, stage) => stage > 0 && first && LITERALS.includes(first.type),
+    );
     if (literal > 0) throw this.error(`non executable command in pipeline stage ${literal + 1}`);
     return { type: "pipe", at, variables, assigns, commands };
   }
@@ -206,9 +231,11 @@ class Parser {
       variables.push(text);
       this.variables.push(text);
       if (after !== ",") return { variables, assigns: after === "=" };
-      if (context !== "range" || variables.length > 1) throw this.error(`too many declarations in ${context}`);
+      if (context !== "range" || variables.length > 1)
+        throw this.error(`too many declarations in ${context}`);
       const next = this.peekNonSpace();
-      if (next.type !== "variable" && next.type !== "close" && next.text !== ")") throw this.error("range can only initialize variables");
+      if (next.type !== "variable" && next.type !== "close" && next.text !== ")")
+        throw this.error("range can only initialize variables");
     }
   }
 
@@ -235,8 +262,11 @@ class Parser {
     const names: string[] = [];
     while (this.peek().type === "field") names.push(this.take().text.slice(1));
     if (LITERALS.includes(term.type))
-      throw this.error(`unexpected . after term ${quote("text" in term ? term.text : term.type === "dot" ? "." : "nil")}`);
-    if (term.type === "field" || term.type === "variable") return { ...term, at, names: [...term.names, ...names] };
+      throw this.error(
+        `unexpected . after term ${quote("text" in term ? term.text : term.type === "dot" ? "." : "nil")}`,
+      );
+    if (term.type === "field" || term.type === "variable")
+      return { ...term, at, names: [...term.names, ...names] };
     return { type: "chain", at, from: term, names };
   }
 
@@ -278,12 +308,16 @@ class Parser {
     if (text.startsWith("'")) {
       const value = unquote(text);
       const code = value?.codePointAt(0);
-      if (code === undefined || value !== String.fromCodePoint(code)) throw this.error(`malformed character constant: ${text}`);
+      if (code === undefined || value !== String.fromCodePoint(code))
+        throw this.error(`malformed character constant: ${text}`);
       return new GoNumber(code, "int");
     }
     const value = Number(text.replaceAll("_", "").replace(/^([-+]?)0(\d+)$/, "$10o$2"));
-    const signed = /^[-+]0[xob]/i.test(text) ? Number(text.slice(1)) * (text[0] === "-" ? -1 : 1) : value;
-    if (Number.isNaN(signed) || !/\d/.test(text)) throw this.error(`illegal number syntax: ${quote(text)}`);
+    const signed = /^[-+]0[xob]/i.test(text)
+      ? Number(text.slice(1)) * (text[0] === "-" ? -1 : 1)
+      : value;
+    if (Number.isNaN(signed) || !/\d/.test(text))
+      throw this.error(`illegal number syntax: ${quote(text)}`);
     return new GoNumber(signed, /^[-+]?0x/i.test(text) || !/[.eE]/.test(text) ? "int" : "float64");
   }
 
@@ -292,7 +326,8 @@ class Parser {
     if (token.type !== "close") throw this.unexpected(token, context);
   }
 
-  private readonly isKeyword = (word: string, { type, text }: Token): boolean => type === "keyword" && text === word;
+  private readonly isKeyword = (word: string, { type, text }: Token): boolean =>
+    type === "keyword" && text === word;
 
   private token(at: number): Token {
     return this.tokens[Math.min(at, this.tokens.length - 1)]!;
@@ -330,7 +365,9 @@ class Parser {
     const { type, text, line } = token;
     if (type !== "error") return this.error(`unexpected ${tokenText(token)} in ${context}`);
     if (this.actionLine === 0 || this.actionLine === line) return this.error(text);
-    return this.error(`${text}${text.endsWith(" action") ? "" : " in action"} started at ${NAME}:${this.actionLine}`);
+    return this.error(
+      `${text}${text.endsWith(" action") ? "" : " in action"} started at ${NAME}:${this.actionLine}`,
+    );
   }
 
   private error(message: string): CommandError {

@@ -1,6 +1,9 @@
 import { compareQuantity, parseQuantity } from "@flotilla/api";
 
-/** Compares values for --sort-by. Strings that are both quantities, such as "100m" and "2", are compared numerically. */
+/**
+ * Compares values for --sort-by. Strings that are both quantities, such as "100m" and "2", are
+ * compared numerically.
+ */
 export function compareValues(left: unknown, right: unknown): number {
   if (typeof left === "string" && typeof right === "string") {
     const a = quantityOf(left);
@@ -8,7 +11,9 @@ export function compareValues(left: unknown, right: unknown): number {
     if (a && b) return compareQuantity(a, b);
   }
   if (Array.isArray(left) && Array.isArray(right)) {
-    const at = left.findIndex((item, index) => index < right.length && compareValues(item, right[index]) !== 0);
+    const at = left.findIndex(
+      (item, index) => index < right.length && compareValues(item, right[index]) !== 0,
+    );
     return at < 0 ? 0 : compareValues(left[at], right[at]);
   }
   return (left as string) < (right as string) ? -1 : (left as string) > (right as string) ? 1 : 0;

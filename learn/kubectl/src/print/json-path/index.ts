@@ -9,7 +9,11 @@ export { type Part, parseTemplate } from "@flotilla/api/json-path/parse.ts";
 export { compareValues } from "./compare.ts";
 
 /** Prints a template with the values of an object. Objects and lists appear as JSON. */
-export const printTemplate = (parts: readonly Part[], root: unknown, options: FindOptions): string =>
+export const printTemplate = (
+  parts: readonly Part[],
+  root: unknown,
+  options: FindOptions,
+): string =>
   findAll(parts, root, options)
     .map((values) => values.map(textOf).join(" "))
     .join("");
@@ -21,16 +25,25 @@ export const printAsJson = (parts: readonly Part[], root: unknown, options: Find
     .join("");
 
 const textOf = (value: unknown): string =>
-  value === null ? "null" : Array.isArray(value) || isObject(value) ? compactJson(value) : goText(value);
+  value === null
+    ? "null"
+    : Array.isArray(value) || isObject(value)
+      ? compactJson(value)
+      : goText(value);
 
 const RELAXED = /^\{\.?([^{}]+)\}$|^\.?([^{}]+)$/;
 
-/** Accepts a path with or without braces and a leading dot, as --sort-by and custom columns do. @throws Error */
+/**
+ * Accepts a path with or without braces and a leading dot, as --sort-by and custom columns do.
+ * @throws Error
+ */
 export function relaxedPath(text: string): string {
   if (text === "") return text;
   const [, braced, bare] = RELAXED.exec(text) ?? [];
   if (braced === undefined && bare === undefined)
-    throw new Error("unexpected path string, expected a 'name1.name2' or '.name1.name2' or '{name1.name2}' or '{.name1.name2}'");
+    throw new Error(
+      "unexpected path string, expected a 'name1.name2' or '.name1.name2' or '{name1.name2}' or '{.name1.name2}'",
+    );
   return `{.${braced ?? bare}}`;
 }
 

@@ -1,5 +1,12 @@
 import { readJson } from "@flotilla/base";
-import { type Host, type HostFiles, type HostStats, parseEnvFile, parseManifest, streamFrom } from "@flotilla/kubelet/core";
+import {
+  type Host,
+  type HostFiles,
+  type HostStats,
+  parseEnvFile,
+  parseManifest,
+  streamFrom,
+} from "@flotilla/kubelet/core";
 import { type SimulatedRuntime, simulatedHardware } from "@flotilla/kubelet/simulated";
 import { Directory, File, type FileTree } from "@flotilla/shell";
 import type { SimulatedMounter } from "./volumes.ts";
@@ -23,14 +30,28 @@ export interface SimulatedHostDeps {
 const GIB = 2 ** 30;
 const RESOURCES = { cpus: 4, memoryBytes: 8 * GIB, diskBytes: 100 * GIB };
 
-/** A node whose disk is in memory. It has no devices, CSI or DRA plugins, and its pod network is always ready. */
-export const simulatedHost = ({ node, disk, mounter, reach, runtime, staticPods }: SimulatedHostDeps): Host => ({
+/**
+ * A node whose disk is in memory. It has no devices, CSI or DRA plugins, and its pod network is
+ * always ready.
+ */
+export const simulatedHost = ({
+  node,
+  disk,
+  mounter,
+  reach,
+  runtime,
+  staticPods,
+}: SimulatedHostDeps): Host => ({
   ...simulatedHardware(node),
   resources: RESOURCES,
   files: filesOn(disk, runtime),
   stats: statsOf(disk),
   probeClient: reach,
-  restartFaults: { suspendsBackoff: (nowMs) => staticPods?.suspendsBackoff(nowMs) ?? false, holds: () => false, watch() {} },
+  restartFaults: {
+    suspendsBackoff: (nowMs) => staticPods?.suspendsBackoff(nowMs) ?? false,
+    holds: () => false,
+    watch() {},
+  },
   createMounter: () => mounter,
   async watchStaticPods({ clock, podCache }, deliver) {
     if (!staticPods) return deliver([]);
@@ -53,19 +74,27 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
       load: () => (disk.find(path) ? readJson<T>(disk.read(path)) : undefined),
       save: (state: T) => disk.put(path, new File(JSON.stringify(state))),
     }),
-    variableInFile: async (volume, path, key) => parseEnvFile(disk.read(`${volume}/${path}`), key).get(key),
+    variableInFile: async (volume, path, key) =>
+      parseEnvFile(disk.read(`${volume}/${path}`), key).get(key),
     async subPath(_pod, _container, _mount, volume, subPath) {
-      if (subPath.split("/").includes("..")) throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
+      if (subPath.split("/").includes(".."))
+        throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
       const path = `${volume}/${subPath}`;
       if (!disk.find(path)) disk.mkdirAll(path);
       return { path, mustCheck: false };
     },
-    // The kubelet rejects pods with user namespaces before it calls this, because the runtime doesn't report that feature.
+    // The kubelet rejects pods with user namespaces before it calls this, because the runtime
+    // doesn't report that feature.
     userNamespace: () => undefined,
     async streamLog(path, options, deps, signal) {
-      const state = [...runtime.containers.values()].findLast(({ logPath }) => logPath === path)?.state;
+      const state = [...runtime.containers.values()].findLast(
+        ({ logPath }) => logPath === path,
+      )?.state;
       const log = state && state.kind !== "created" ? state.task.log : undefined;
-      if (!log) throw Object.assign(new Error(`open ${path}: no such file or directory`), { code: "ENOENT" });
+      if (!log)
+        throw Object.assign(new Error(`open ${path}: no such file or directory`), {
+          code: "ENOENT",
+        });
       await streamFrom(log, options, deps, signal);
     },
     async linkLog() {},
@@ -78,12 +107,17 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
 const statsOf = (disk: FileTree): HostStats => ({
   observe: async () => new Map(),
   cgroup: async () => undefined,
-  disk: async () => ({ capacityBytes: RESOURCES.diskBytes, availableBytes: RESOURCES.diskBytes - sizeOf(disk.root, "bytes") }),
-  directorySizes: async (paths, _followLinks, unit) => new Map(paths.map((path) => [path, sizeOf(disk.find(path), unit)])),
+  disk: async () => ({
+    capacityBytes: RESOURCES.diskBytes,
+    availableBytes: RESOURCES.diskBytes - sizeOf(disk.root, "bytes"),
+  }),
+  directorySizes: async (paths, _followLinks, unit) =>
+    new Map(paths.map((path) => [path, sizeOf(disk.find(path), unit)])),
 });
 
 function sizeOf(entry: File | Directory | undefined, unit: "bytes" | "inodes"): number {
-  if (entry instanceof Directory) return [...entry.entries.values()].reduce((sum, child) => sum + sizeOf(child, unit), 0);
+  if (entry instanceof Directory)
+    return [...entry.entries.values()].reduce((sum, child) => sum + sizeOf(child, unit), 0);
   if (!entry) return 0;
   return unit === "bytes" ? Buffer.byteLength(entry.text) : 1;
 }

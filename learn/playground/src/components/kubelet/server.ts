@@ -20,9 +20,13 @@ import type { SimProcess } from "../../virtual/process.ts";
 import type { KubeletServer } from "./kubelet-server.ts";
 
 const GET = ["GET"];
-const COMMANDS = ["exec", "attach"].map((kind): Route => ({ methods: GET, path: `/${kind}/:namespace/:pod/:container` }));
+const COMMANDS = ["exec", "attach"].map(
+  (kind): Route => ({ methods: GET, path: `/${kind}/:namespace/:pod/:container` }),
+);
 
-/** Serves the kubelet endpoints that the API server calls: logs, exec, attach and the stats summary. */
+/**
+ * Serves the kubelet endpoints that the API server calls: logs, exec, attach and the stats summary.
+ */
 export function kubeletServer(
   process: SimProcess,
   { components }: Kubelet,
@@ -32,8 +36,16 @@ export function kubeletServer(
   const logs = containerLogsHandler(components, components.workerDeps.host.files.streamLog);
   const routes: Route[] = [
     { methods: GET, path: "/containerLogs/:namespace/:pod/:container", handler: logs },
-    { methods: GET, path: "/stats/summary", handler: async (_, response) => respondJson(response, buildStatsSummary(runtime)) },
-    { methods: GET, path: "/healthz", handler: async (_, response) => respond(response, TEXT, "ok") },
+    {
+      methods: GET,
+      path: "/stats/summary",
+      handler: async (_, response) => respondJson(response, buildStatsSummary(runtime)),
+    },
+    {
+      methods: GET,
+      path: "/healthz",
+      handler: async (_, response) => respond(response, TEXT, "ok"),
+    },
   ];
   const read = (url: string, routes: readonly Route[]) => {
     const [path = "", query] = url.split("?");
@@ -61,10 +73,16 @@ export function kubeletServer(
       const container = containers.find(id)!;
       const argv = query.getAll("command");
       const why = container.startError(argv[0]);
-      if (why) return client.finish(apiError("InternalError", `failed to create task for container: ${why}`).status);
+      if (why)
+        return client.finish(
+          apiError("InternalError", `failed to create task for container: ${why}`).status,
+        );
       client.finish(exitStatus(await runFor(client, container, argv, query.get("tty") === "1")));
     } catch (error) {
-      client.finish(apiError("InternalError", `unable to upgrade connection: ${errorResponse(error).text}`).status);
+      client.finish(
+        apiError("InternalError", `unable to upgrade connection: ${errorResponse(error).text}`)
+          .status,
+      );
     }
   };
   return {
@@ -90,7 +108,9 @@ export function buildStatsSummary(runtime: SimulatedRuntime) {
       podRef: { name, namespace },
       containers: runtime
         .containersOf((pod) => pod.uid === uid)
-        .flatMap(({ name, state }) => (state.kind === "running" ? [{ name, ...state.task.usage() }] : [])),
+        .flatMap(({ name, state }) =>
+          state.kind === "running" ? [{ name, ...state.task.usage() }] : [],
+        ),
     }));
   const all = [SYSTEM, ...pods.flatMap((pod) => pod.containers)];
   const sum = (of: "cores" | "memoryBytes") => all.reduce((sum, each) => sum + each[of], 0);
@@ -98,7 +118,10 @@ export function buildStatsSummary(runtime: SimulatedRuntime) {
     node: usage(sum("cores"), sum("memoryBytes")),
     pods: pods.map((pod) => ({
       ...pod,
-      containers: pod.containers.map(({ name, cores, memoryBytes }) => ({ name, ...usage(cores, memoryBytes) })),
+      containers: pod.containers.map(({ name, cores, memoryBytes }) => ({
+        name,
+        ...usage(cores, memoryBytes),
+      })),
     })),
   };
 }

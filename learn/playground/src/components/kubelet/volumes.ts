@@ -1,14 +1,25 @@
-import { type Pod, planVolume, podDirectory, type VolumeMounter, volumeFiles } from "@flotilla/kubelet/core";
+import {
+  type Pod,
+  planVolume,
+  podDirectory,
+  type VolumeMounter,
+  volumeFiles,
+} from "@flotilla/kubelet/core";
 import { withoutCredentials } from "@flotilla/kubelet/simulated";
 import { Directory, File, type FileTree } from "@flotilla/shell";
 
 type SetUp = Parameters<VolumeMounter["setUp"]>;
 
-/** Sets up volumes as directories on a node's disk in memory. Files have no owners or modes there. */
+/**
+ * Sets up volumes as directories on a node's disk in memory. Files have no owners or modes there.
+ */
 export class SimulatedMounter implements VolumeMounter {
   private readonly disk: FileTree;
   private readonly root: string;
-  /** The paths of the files that were written into each volume. Anything else in it is the mount point of another volume. */
+  /**
+   * The paths of the files that were written into each volume. Anything else in it is the mount
+   * point of another volume.
+   */
   private readonly written = new WeakMap<Directory, string[]>();
 
   /** @param root the kubelet's root directory */
@@ -36,7 +47,9 @@ export class SimulatedMounter implements VolumeMounter {
         this.write(plan.path, await volumeFiles(pod, withoutCredentials(volume), sources));
         return plan.path;
       default:
-        throw new Error(`no volume plugin matched: simulated nodes cannot mount ${"plugin" in plan ? plan.plugin : plan.kind} volumes`);
+        throw new Error(
+          `no volume plugin matched: simulated nodes cannot mount ${"plugin" in plan ? plan.plugin : plan.kind} volumes`,
+        );
     }
   }
 
@@ -55,12 +68,17 @@ export class SimulatedMounter implements VolumeMounter {
     return path;
   }
 
-  /** Replaces the files instead of changing them, so that a subPath mount keeps its old content, as on Linux. */
+  /**
+   * Replaces the files instead of changing them, so that a subPath mount keeps its old content, as
+   * on Linux.
+   */
   private write(directory: string, files: ReadonlyMap<string, { data: Buffer }>): void {
     const { disk } = this;
     const dir = disk.mkdirAll(directory);
-    for (const name of this.written.get(dir) ?? []) if (disk.find(`${directory}/${name}`)) disk.remove(`${directory}/${name}`);
-    for (const [name, { data }] of files) disk.put(`${directory}/${name}`, new File(data.toString()));
+    for (const name of this.written.get(dir) ?? [])
+      if (disk.find(`${directory}/${name}`)) disk.remove(`${directory}/${name}`);
+    for (const [name, { data }] of files)
+      disk.put(`${directory}/${name}`, new File(data.toString()));
     this.written.set(dir, [...files.keys()]);
   }
 }

@@ -1,4 +1,5 @@
-// The test image of Kubernetes, which the tutorial "Hello Minikube" uses. Only some of its subcommands are simulated.
+// The test image of Kubernetes, which the tutorial "Hello Minikube" uses. Only some of its
+// subcommands are simulated.
 import { type Process, UsageError } from "@flotilla/shell";
 import type { HttpResponse } from "../../network/pod-network.ts";
 import type { ContainerApi, ContainerProgram, Image } from "../image.ts";
@@ -6,21 +7,31 @@ import { untilStopped } from "./servers.ts";
 
 type Subcommand = (process: Process, api: ContainerApi) => Promise<number>;
 
-/** Returns the value of a subcommand's only simulated flag. @throws UsageError if there are others */
+/**
+ * Returns the value of a subcommand's only simulated flag.
+ * @throws UsageError if there are others
+ */
 function portOf({ args }: Process, flag: string, fallback: number): number {
   const text = args.slice(1).join("=");
   const port = text === "" ? String(fallback) : new RegExp(`^--${flag}=(\\d+)$`).exec(text)?.[1];
-  if (port === undefined) throw new UsageError(`the playground only simulates: agnhost ${args[0]} [--${flag}=PORT]`);
+  if (port === undefined)
+    throw new UsageError(`the playground only simulates: agnhost ${args[0]} [--${flag}=PORT]`);
   return Number(port);
 }
 
 /** Writes a line in klog's format. */
 function log({ system, errors, pid }: Process, text: string): void {
   const time = new Date(system.clock.now()).toISOString();
-  errors.write(`I${time.slice(5, 7)}${time.slice(8, 10)} ${time.slice(11, 23)}000 ${String(pid).padStart(7)} log.go:245] ${text}\n`);
+  errors.write(
+    `I${time.slice(5, 7)}${time.slice(8, 10)} ${time.slice(11, 23)}000 ${String(pid).padStart(7)} log.go:245] ${text}\n`,
+  );
 }
 
-const plainText = (body: string): HttpResponse => ({ status: 200, headers: { "content-type": "text/plain; charset=utf-8" }, body });
+const plainText = (body: string): HttpResponse => ({
+  status: 200,
+  headers: { "content-type": "text/plain; charset=utf-8" },
+  body,
+});
 
 const netexec: Subcommand = (process, api) => {
   const { clock, hostname } = process.system;
@@ -36,7 +47,9 @@ const netexec: Subcommand = (process, api) => {
       if (path === "/clientip") return plainText(`${client}:${EPHEMERAL_PORT}`);
       if (path === "/healthz") return plainText("");
       const now = new Date(clock.now()).toISOString().slice(0, -1).replace("T", " ");
-      return plainText(`NOW: ${now} +0000 UTC m=+${((clock.monotonic() - startedMs) / 1000).toFixed(9)}`);
+      return plainText(
+        `NOW: ${now} +0000 UTC m=+${((clock.monotonic() - startedMs) / 1000).toFixed(9)}`,
+      );
     },
   });
   log(process, `Started HTTP server on port ${port}`);
@@ -73,7 +86,10 @@ const agnhost: ContainerProgram = {
   names: ["agnhost", "/agnhost"],
   run(process, api) {
     const subcommand = SUBCOMMANDS.get(process.args[0] ?? "");
-    if (!subcommand) throw new UsageError(`the playground only simulates these subcommands: ${[...SUBCOMMANDS.keys()].join(", ")}`);
+    if (!subcommand)
+      throw new UsageError(
+        `the playground only simulates these subcommands: ${[...SUBCOMMANDS.keys()].join(", ")}`,
+      );
     return subcommand(process, api);
   },
 };

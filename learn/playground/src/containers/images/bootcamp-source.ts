@@ -1,7 +1,9 @@
 export const PORT = 8080;
 
 /** The file that the tutorial looks at. It does in Node.js what bootcamp.ts simulates. */
-export const bootcampSource = (version: number): string => `const { createServer } = require("http");
+export const bootcampSource = (
+  version: number,
+): string => `const { createServer } = require("http");
 
 const pod = process.env.HOSTNAME;
 const started = new Date();

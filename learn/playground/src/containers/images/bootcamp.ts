@@ -6,7 +6,8 @@ import { bootcampSource, PORT } from "./bootcamp-source.ts";
 const node = (version: number): ContainerProgram => ({
   names: ["node"],
   run(process, api) {
-    if (process.path(process.args[0] ?? "") !== "/server.js") throw new UsageError("this simulated Node.js can only run /server.js");
+    if (process.path(process.args[0] ?? "") !== "/server.js")
+      throw new UsageError("this simulated Node.js can only run /server.js");
     const { clock, hostname } = process.system;
     const startedMs = clock.now();
     const timeOf = (ms: number) => new Date(ms).toISOString();
@@ -22,8 +23,11 @@ const node = (version: number): ContainerProgram => ({
         return { status: 200, headers: { "content-type": "text/plain" }, body };
       },
     });
-    process.output.write(`Kubernetes Bootcamp App Started At: ${timeOf(startedMs)} | Running On:  ${hostname} \n\n`);
-    // As in the real image, PID 1 doesn't handle SIGTERM, so a deleted pod is Terminating for its whole grace period.
+    process.output.write(
+      `Kubernetes Bootcamp App Started At: ${timeOf(startedMs)} | Running On:  ${hostname} \n\n`,
+    );
+    // As in the real image, PID 1 doesn't handle SIGTERM, so a deleted pod is Terminating for its
+    // whole grace period.
     return process.unlessKilled(new Promise<never>(() => {}));
   },
 });

@@ -17,7 +17,9 @@ const HEIGHT = 140;
 const speedsOf = (samples: readonly Sample[]): number[] =>
   samples.flatMap((sample, at) => {
     const earlier = samples[Math.max(0, at - SMOOTHING_SAMPLES)];
-    return earlier && sample.now > earlier.now ? [(sample.hashes - earlier.hashes) / (sample.now - earlier.now)] : [];
+    return earlier && sample.now > earlier.now
+      ? [(sample.hashes - earlier.hashes) / (sample.now - earlier.now)]
+      : [];
   });
 
 /** @param problem plain text without markup, or "" */

@@ -1,5 +1,5 @@
-// The DockerCoins sample application: worker gets random bytes from rng and their hash from hasher, and counts in Redis. webui shows the
-// counts.
+// The DockerCoins sample application: worker gets random bytes from rng and their hash from hasher,
+// and counts in Redis. webui shows the counts.
 import { createHash } from "node:crypto";
 import { NetworkError } from "../../network/pod-network.ts";
 import type { ContainerProgram, Image } from "../image.ts";
@@ -14,7 +14,10 @@ const REPORT_MS = 1000;
 const RETRY_MS = 1000;
 const BYTES = 32;
 const MAX_BYTES = 65_536;
-/** The Play with Kubernetes workshop slows the worker down like this in v0.2, so that the rollout shows in the graph. */
+/**
+ * The Play with Kubernetes workshop slows the worker down like this in v0.2, so that the rollout
+ * shows in the graph.
+ */
 const SLOW_PAUSE_MS = 1000;
 const MAX_SAMPLES = 65;
 
@@ -27,10 +30,15 @@ const rng: ContainerProgram = {
     api.listen(process, 80, {
       async http({ method, path }, client) {
         const size = Math.min(MAX_BYTES, Number(/^\/(\d+)$/.exec(path)?.[1] ?? 0));
-        process.errors.write(`${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" 200 -\n`);
+        process.errors.write(
+          `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" 200 -\n`,
+        );
         if (size === 0) return { status: 200, body: `RNG running on ${hostname}\n` };
         await new Promise<void>((resolve) => void clock.setTimeout(resolve, WORK_MS));
-        return { status: 200, body: hex(Uint8Array.from({ length: size }, () => random.next() * 256)) };
+        return {
+          status: 200,
+          body: hex(Uint8Array.from({ length: size }, () => random.next() * 256)),
+        };
       },
     });
     process.output.write("rng listens on port 80\n");
@@ -67,7 +75,8 @@ const worker = (pauseMs: number): ContainerProgram => ({
     while (!stopped.now) {
       try {
         const bytes = (await api.http("rng", 80, { path: `/${BYTES}` })).body;
-        const hash = (await api.http("hasher", 80, { method: "POST", path: "/", body: bytes })).body;
+        const hash = (await api.http("hasher", 80, { method: "POST", path: "/", body: bytes }))
+          .body;
         if (hash.startsWith("0")) {
           await api.command("redis", 6379, ["HSET", "wallet", hash, bytes]);
           process.output.write(`coin found: ${hash.slice(0, 8)}…\n`);
@@ -92,7 +101,8 @@ const worker = (pauseMs: number): ContainerProgram => ({
 const webui: ContainerProgram = {
   names: ["webui"],
   run(process, api) {
-    const count = async (...argv: string[]) => Number(/\d+/.exec(await api.command("redis", 6379, argv))?.[0] ?? 0);
+    const count = async (...argv: string[]) =>
+      Number(/\d+/.exec(await api.command("redis", 6379, argv))?.[0] ?? 0);
     const { clock } = process.system;
     const sample = async (): Promise<Sample> => ({
       coins: await count("HLEN", "wallet"),
@@ -107,12 +117,18 @@ const webui: ContainerProgram = {
         let problem = "";
         try {
           const latest = await sample();
-          samples = [...samples.filter(({ hashes }) => hashes <= latest.hashes), latest].slice(-MAX_SAMPLES);
+          samples = [...samples.filter(({ hashes }) => hashes <= latest.hashes), latest].slice(
+            -MAX_SAMPLES,
+          );
         } catch (error) {
           if (!(error instanceof NetworkError)) throw error;
           problem = `Can't reach redis: ${error.message}`;
         }
-        return { status: 200, headers: { "content-type": "text/html", refresh: "1" }, body: speedPage(samples, problem) };
+        return {
+          status: 200,
+          headers: { "content-type": "text/html", refresh: "1" },
+          body: speedPage(samples, problem),
+        };
       },
     });
     process.output.write("webui listens on port 80\n");
@@ -120,7 +136,11 @@ const webui: ContainerProgram = {
   },
 };
 
-const serviceImage = (name: string, program: ContainerProgram, tags = /^(latest|v0\.[12])$/): Image => ({
+const serviceImage = (
+  name: string,
+  program: ContainerProgram,
+  tags = /^(latest|v0\.[12])$/,
+): Image => ({
   names: [`dockercoins/${name}`],
   tags,
   sizeMb: 25,

@@ -16,7 +16,9 @@ const LIMITS = { snapshotCount: 10_000, maxLogEntries: 5000, maxSegmentBytes: 8 
 const POLL_INTERVAL_MS = 20;
 
 const flagsOf = ({ args }: Process): Record<string, string> =>
-  Object.fromEntries(args.map((arg) => arg.replace(/^--?/, "").split(/=(.*)/s) as [string, string]));
+  Object.fromEntries(
+    args.map((arg) => arg.replace(/^--?/, "").split(/=(.*)/s) as [string, string]),
+  );
 
 /** Serves /health and the other HTTP endpoints. */
 function httpHandler(member: SimMember): (request: HttpRequest) => Promise<HttpResponse> {
@@ -32,7 +34,10 @@ function httpHandler(member: SimMember): (request: HttpRequest) => Promise<HttpR
         resolve({ status, body: Buffer.concat(chunks).toString() });
       });
       // The handler only uses members that these fakes implement.
-      handle(new FakeRequest({ path, method, headers: {} }) as unknown as IncomingMessage, response as unknown as ServerResponse);
+      handle(
+        new FakeRequest({ path, method, headers: {} }) as unknown as IncomingMessage, // a fake
+        response as unknown as ServerResponse, // a fake
+      );
     });
 }
 
@@ -42,7 +47,9 @@ const server: ContainerProgram = {
     const flags = flagsOf(process);
     const { hostname, files, clock } = process.system;
     if ((flags["initial-cluster"] ?? "").includes(",")) {
-      process.errors.write("etcd in a playground pod supports only one member. On your own computer, `npm start` starts real nodes\n");
+      process.errors.write(
+        "etcd in a playground pod supports only one member. On your own computer, `npm start` starts real nodes\n",
+      );
       return 1;
     }
     const name = `${hostname}-${address}`;
@@ -85,7 +92,10 @@ function dataIn(dir: Directory, prefix: string): Record<string, string> {
   return found;
 }
 
-/** Runs etcdctl in a process. @param args defaults to the process's arguments */
+/**
+ * Runs etcdctl in a process.
+ * @param args defaults to the process's arguments
+ */
 export function etcdctl(process: Process, dial: Dial, args = process.args): Promise<number> {
   const { input, output, errors, signal, system } = process;
   const deps: Parameters<typeof runEtcdctl>[0] = {
@@ -94,7 +104,12 @@ export function etcdctl(process: Process, dial: Dial, args = process.args): Prom
     print: (text) => output.write(text.toString()),
     printErr: (text) => errors.write(text),
     input: async () => Buffer.from(await input.all()),
-    run: (argv, env) => createShell(process, "sh").runProgram(argv, { input, output, errors }, new Map(Object.entries(env))),
+    run: (argv, env) =>
+      createShell(process, "sh").runProgram(
+        argv,
+        { input, output, errors },
+        new Map(Object.entries(env)),
+      ),
     async save(file, chunks) {
       let text = "";
       for await (const chunk of chunks) text += chunk.toString("latin1");
@@ -109,8 +124,13 @@ export const etcdctlProgram: ContainerProgram = {
   names: ["etcdctl"],
   run(process, { dial }) {
     const endpoints = process.variables.get("ETCDCTL_ENDPOINTS");
-    const hasEndpoints = endpoints === undefined || process.args.some((arg) => arg.startsWith("--endpoints"));
-    return etcdctl(process, dial, hasEndpoints ? process.args : [`--endpoints=${endpoints}`, ...process.args]);
+    const hasEndpoints =
+      endpoints === undefined || process.args.some((arg) => arg.startsWith("--endpoints"));
+    return etcdctl(
+      process,
+      dial,
+      hasEndpoints ? process.args : [`--endpoints=${endpoints}`, ...process.args],
+    );
   },
 };
 

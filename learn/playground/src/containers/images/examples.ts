@@ -11,7 +11,10 @@ const helloApp: ContainerProgram = {
     api.listen(process, port, {
       http: () => {
         process.errors.write("Serving request: /\n");
-        return { status: 200, body: `Hello, world!\nVersion: ${variables.get("VERSION")}\nHostname: ${system.hostname}\n` };
+        return {
+          status: 200,
+          body: `Hello, world!\nVersion: ${variables.get("VERSION")}\nHostname: ${system.hostname}\n`,
+        };
       },
     });
     process.errors.write(`Server listening on port ${port}\n`);
@@ -20,7 +23,10 @@ const helloApp: ContainerProgram = {
 };
 
 export const HELLO_APP: Image = {
-  names: ["gcr.io/google-samples/hello-app", "us-docker.pkg.dev/google-samples/containers/gke/hello-app"],
+  names: [
+    "gcr.io/google-samples/hello-app",
+    "us-docker.pkg.dev/google-samples/containers/gke/hello-app",
+  ],
   tags: /^[12]\.0$/,
   sizeMb: 12,
   args: ["hello-app"],
@@ -30,7 +36,8 @@ export const HELLO_APP: Image = {
 const httpEcho: ContainerProgram = {
   names: ["http-echo"],
   run(process, api) {
-    const option = (name: string) => new RegExp(`(?:^| )--?${name}[= ](.*?)(?= --?\\w+[= ]|$)`).exec(process.args.join(" "))?.[1];
+    const option = (name: string) =>
+      new RegExp(`(?:^| )--?${name}[= ](.*?)(?= --?\\w+[= ]|$)`).exec(process.args.join(" "))?.[1];
     const text = option("text") ?? process.variables.get("ECHO_TEXT");
     if (text === undefined) {
       process.errors.write("Missing -text option!\n");
@@ -106,7 +113,12 @@ const elasticsearch: ContainerProgram = {
   names: ["elasticsearch"],
   async run(process, api) {
     const name = randomItem(process.system.random, NODE_NAMES);
-    const about = { name, cluster_name: "elasticsearch", version: { number: "2.4.6" }, tagline: "You Know, for Search" };
+    const about = {
+      name,
+      cluster_name: "elasticsearch",
+      version: { number: "2.4.6" },
+      tagline: "You Know, for Search",
+    };
     await process.sleep(2000);
     api.listen(process, 9200, {
       http: ({ path }) =>
@@ -144,7 +156,9 @@ const stress: ContainerProgram = {
     api.setMemory(process, Number(size) * (UNITS[unit] ?? 1));
     api.setCpu(process, Number(/(?:--cpu|-c|-cpus)[= ](\d+)/.exec(line)?.[1] ?? 0));
     const seconds = /(?:--timeout|-t)[= ](\d+)/.exec(line)?.[1];
-    await (seconds === undefined ? process.unlessKilled(new Promise(() => {})) : process.sleep(Number(seconds) * 1000));
+    await (seconds === undefined
+      ? process.unlessKilled(new Promise(() => {}))
+      : process.sleep(Number(seconds) * 1000));
     return 0;
   },
 };
@@ -158,7 +172,13 @@ export const STRESS: Image = {
 };
 
 /** A database that only starts if it has a password, and then accepts connections. */
-const database = (names: readonly string[], binary: string, port: number, variable: string, missing: string): Image => ({
+const database = (
+  names: readonly string[],
+  binary: string,
+  port: number,
+  variable: string,
+  missing: string,
+): Image => ({
   names,
   tags: /^(latest|\d+(\.\d+){0,2})(-(alpine|bookworm|oracle))?$/,
   sizeMb: 150,

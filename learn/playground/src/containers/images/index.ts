@@ -10,7 +10,10 @@ import { HTTPD, NGINX } from "./nginx.ts";
 import { REDIS } from "./redis.ts";
 import { PAUSE, SHELLS } from "./shells.ts";
 
-/** All images that pods can use in the browser. To add one, write a constant as in nginx.ts and a line here. */
+/**
+ * All images that pods can use in the browser. To add one, write a constant as in nginx.ts and a
+ * line here.
+ */
 export const IMAGES: readonly Image[] = [
   NGINX,
   HTTPD,
@@ -35,5 +38,8 @@ export const IMAGES: readonly Image[] = [
 export function findImage(name: string, images: readonly Image[] = IMAGES): Image | undefined {
   const reference = parseImageReference(name);
   if (!reference) return undefined;
-  return images.find(({ names, tags }) => names.includes(familiarName(reference)) && tags.test(reference.tag ?? "latest"));
+  return images.find(
+    ({ names, tags }) =>
+      names.includes(familiarName(reference)) && tags.test(reference.tag ?? "latest"),
+  );
 }

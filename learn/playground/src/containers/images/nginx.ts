@@ -20,21 +20,30 @@ const nginx: ContainerProgram = {
   async run(process, api) {
     const { files, clock } = process.system;
     const notice = (text: string) => {
-      const time = new Date(clock.now()).toISOString().slice(0, 19).replace("T", " ").replaceAll("-", "/");
+      const time = new Date(clock.now())
+        .toISOString()
+        .slice(0, 19)
+        .replace("T", " ")
+        .replaceAll("-", "/");
       process.errors.write(`${time} [notice] ${process.pid}#${process.pid}: ${text}\n`);
     };
     const config = files.find("/etc/nginx/conf.d/default.conf");
     const text = config instanceof File ? config.text : "";
-    const setting = (name: string, fallback: string) => new RegExp(`^\\s*${name}\\s+([^;\\s]+)`, "m").exec(text)?.[1] ?? fallback;
+    const setting = (name: string, fallback: string) =>
+      new RegExp(`^\\s*${name}\\s+([^;\\s]+)`, "m").exec(text)?.[1] ?? fallback;
     const root = setting("root", "/usr/share/nginx/html");
     await process.sleep(START_MS);
     api.listen(process, Number(setting("listen", "80")), {
       http({ method, path, headers }, client) {
-        const name = beforeFirst(path, "?").replace(/(%[\da-f]{2})+/gi, (text) => Buffer.from(text.replaceAll("%", ""), "hex").toString());
+        const name = beforeFirst(path, "?").replace(/(%[\da-f]{2})+/gi, (text) =>
+          Buffer.from(text.replaceAll("%", ""), "hex").toString(),
+        );
         const found = files.find(root + name);
         const file = found instanceof Directory ? files.find(`${root}${name}/index.html`) : found;
         const response =
-          file instanceof File ? { status: 200, body: file.text } : errorPage(found ? 403 : 404, found ? "Forbidden" : "Not Found");
+          file instanceof File
+            ? { status: 200, body: file.text }
+            : errorPage(found ? 403 : 404, found ? "Forbidden" : "Not Found");
         const agent = headers["user-agent"] ?? "-";
         const line = `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" ${response.status} ${response.body.length} "-" "${agent}" "-"`;
         process.output.write(`${line}\n`);
@@ -53,7 +62,10 @@ export const NGINX: Image = {
   sizeMb: 60,
   args: ["nginx", "-g", "daemon off;"],
   files: {
-    "/usr/share/nginx/html/index.html": page("Welcome to nginx!", "<p>This web server runs in a simulated container, in your browser.</p>"),
+    "/usr/share/nginx/html/index.html": page(
+      "Welcome to nginx!",
+      "<p>This web server runs in a simulated container, in your browser.</p>",
+    ),
   },
   programs: [nginx],
 };
@@ -70,7 +82,10 @@ const httpd: ContainerProgram = {
         const response =
           file instanceof File
             ? { status: 200, body: file.text }
-            : { status: 404, body: page("Not Found", "<p>The requested URL was not found on this server.</p>") };
+            : {
+                status: 404,
+                body: page("Not Found", "<p>The requested URL was not found on this server.</p>"),
+              };
         process.output.write(
           `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" ${response.status} ${response.body.length}\n`,
         );
@@ -87,6 +102,8 @@ export const HTTPD: Image = {
   tags: /^(latest|alpine|2(\.4(\.\d+)?)?)(-alpine)?$/,
   sizeMb: 55,
   args: ["httpd-foreground"],
-  files: { "/usr/local/apache2/htdocs/index.html": "<html><body><h1>It works!</h1></body></html>\n" },
+  files: {
+    "/usr/local/apache2/htdocs/index.html": "<html><body><h1>It works!</h1></body></html>\n",
+  },
   programs: [httpd],
 };

@@ -76,16 +76,22 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     data.set(key, rest);
     return first === undefined ? null : [first];
   },
-  LRANGE: (data, key, from = "0", to = "-1") => listOf(data, key).slice(Number(from), to === "-1" ? undefined : Number(to) + 1),
+  LRANGE: (data, key, from = "0", to = "-1") =>
+    listOf(data, key).slice(Number(from), to === "-1" ? undefined : Number(to) + 1),
 };
 
-/** Formats a reply as redis-cli does in a terminal. Unless `isList` is set, a one-element array is a bulk string. */
+/**
+ * Formats a reply as redis-cli does in a terminal. Unless `isList` is set, a one-element array is a
+ * bulk string.
+ */
 function formatReply(reply: Reply, isList: boolean): string {
   if (reply === null) return "(nil)";
   if (typeof reply === "number") return `(integer) ${reply}`;
   if (typeof reply === "string") return reply;
   if (reply.length === 0) return "(empty array)";
-  return isList ? reply.map((text, at) => `${at + 1}) ${JSON.stringify(text)}`).join("\n") : JSON.stringify(reply[0]);
+  return isList
+    ? reply.map((text, at) => `${at + 1}) ${JSON.stringify(text)}`).join("\n")
+    : JSON.stringify(reply[0]);
 }
 
 const LISTS = ["KEYS", "HGETALL", "LRANGE"];
@@ -99,7 +105,9 @@ const server: ContainerProgram = {
       process.output.write(`${process.pid}:M ${day} ${month} ${year} ${time}.${ms} * ${text}\n`);
     };
     const saved = files.find(DUMP_FILE);
-    const data = new Map<string, Value>(saved instanceof File && saved.text !== "" ? JSON.parse(saved.text) : []);
+    const data = new Map<string, Value>(
+      saved instanceof File && saved.text !== "" ? JSON.parse(saved.text) : [],
+    );
     const port = Number(/--port (\d+)/.exec(process.args.join(" "))?.[1] ?? PORT);
     await process.sleep(100);
     api.listen(process, port, {
@@ -109,7 +117,10 @@ const server: ContainerProgram = {
         // A command's parameters without a default value are required, except that of PING.
         if (rest.length === 0 && command.length > 1 && command !== COMMANDS["PING"])
           return `(error) ERR wrong number of arguments for '${name.toLowerCase()}' command`;
-        return formatReply(command(data, ...(rest as [string])), LISTS.includes(name.toUpperCase()));
+        return formatReply(
+          command(data, ...(rest as [string])),
+          LISTS.includes(name.toUpperCase()),
+        );
       },
     });
     log("Ready to accept connections tcp");

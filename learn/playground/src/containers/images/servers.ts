@@ -1,6 +1,9 @@
 import type { Process } from "@flotilla/shell";
 
-/** Resolves with exit code 0 shortly after SIGTERM, SIGINT or SIGQUIT, like a server that shuts down gracefully. */
+/**
+ * Resolves with exit code 0 shortly after SIGTERM, SIGINT or SIGQUIT, like a server that shuts down
+ * gracefully.
+ */
 export function untilStopped(process: Process, onStop = () => {}): Promise<number> {
   return process.unlessKilled(
     new Promise((resolve) => {
@@ -15,7 +18,10 @@ export function untilStopped(process: Process, onStop = () => {}): Promise<numbe
 
 const SHUTDOWN_MS = 50;
 
-/** The parts of a time in UTC, as servers write them into their logs: "21", "Dec", "2026", "18:00:05" and "042". */
+/**
+ * The parts of a time in UTC, as servers write them into their logs: "21", "Dec", "2026",
+ * "18:00:05" and "042".
+ */
 export function timeParts(nowMs: number): Record<"day" | "month" | "year" | "time" | "ms", string> {
   const [, day = "", month = "", year = "", time = ""] = new Date(nowMs).toUTCString().split(" ");
   return { day, month, year, time, ms: String(nowMs % 1000).padStart(3, "0") };

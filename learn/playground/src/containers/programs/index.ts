@@ -13,4 +13,13 @@ const hostname: ContainerProgram = {
 };
 
 /** The utilities of every image with a shell that need the network or resource accounting. */
-export const CONTAINER_PROGRAMS: readonly ContainerProgram[] = [wget, curl, nslookup, nc, ping, httpd, hostname, dd];
+export const CONTAINER_PROGRAMS: readonly ContainerProgram[] = [
+  wget,
+  curl,
+  nslookup,
+  nc,
+  ping,
+  httpd,
+  hostname,
+  dd,
+];

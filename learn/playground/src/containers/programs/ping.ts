@@ -14,7 +14,8 @@ export const ping: ContainerProgram = {
     const { given, rest } = parseOptions(process, "4nqc:i:W:w:");
     const numberOf = (letter: string, fallback: number) => {
       const text = given.get(letter);
-      if (text !== undefined && !(Number(text) > 0 && Number(text) <= MAX_SECONDS)) throw new UsageError(`invalid number '${text}'`);
+      if (text !== undefined && !(Number(text) > 0 && Number(text) <= MAX_SECONDS))
+        throw new UsageError(`invalid number '${text}'`);
       return Number(text ?? fallback);
     };
     const count = numberOf("c", Number.POSITIVE_INFINITY);
@@ -22,7 +23,10 @@ export const ping: ContainerProgram = {
     const lingerMs = numberOf("W", LINGER_SECONDS) * 1000;
     const deadlineMs = numberOf("w", 0) * 1000;
     const [host] = rest;
-    if (host === undefined) throw new UsageError("usage: ping [-q] [-c COUNT] [-i SECONDS] [-W SECONDS] [-w SECONDS] HOST");
+    if (host === undefined)
+      throw new UsageError(
+        "usage: ping [-q] [-c COUNT] [-i SECONDS] [-W SECONDS] [-w SECONDS] HOST",
+      );
     const [address] = api.resolve(host);
     const { output, system } = process;
     const { clock } = system;
@@ -43,18 +47,27 @@ export const ping: ContainerProgram = {
         stats.minMs = Math.min(stats.minMs, timeMs);
         stats.maxMs = Math.max(stats.maxMs, timeMs);
         stats.sumMs += timeMs;
-        if (!given.has("q")) output.write(`64 bytes from ${address}: seq=${sequence} ttl=64 time=${timeMs.toFixed(3)} ms\n`);
+        if (!given.has("q"))
+          output.write(
+            `64 bytes from ${address}: seq=${sequence} ttl=64 time=${timeMs.toFixed(3)} ms\n`,
+          );
         if (++stats.received >= count) stop();
       });
-      await process.unlessKilled(sleep(clock, stats.sent < count ? intervalMs : lingerMs, stopped.signal));
+      await process.unlessKilled(
+        sleep(clock, stats.sent < count ? intervalMs : lingerMs, stopped.signal),
+      );
     }
     deadline?.cancel();
 
     const { sent, received, minMs, maxMs, sumMs } = stats;
     const loss = Math.floor((100 * (sent - received)) / sent);
-    output.write(`\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${loss}% packet loss\n`);
+    output.write(
+      `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${loss}% packet loss\n`,
+    );
     if (received === 0) return 1;
-    output.write(`round-trip min/avg/max = ${[minMs, sumMs / received, maxMs].map((ms) => ms.toFixed(3)).join("/")} ms\n`);
+    output.write(
+      `round-trip min/avg/max = ${[minMs, sumMs / received, maxMs].map((ms) => ms.toFixed(3)).join("/")} ms\n`,
+    );
     return 0;
   },
 };

@@ -27,27 +27,49 @@ interface Target {
   readonly path: string;
 }
 
-/** Parses a URL, whose scheme is optional. @throws UsageError */
+/**
+ * Parses a URL, whose scheme is optional.
+ * @throws UsageError
+ */
 export function parseTarget(text: string): Target {
-  const [, scheme = "http", host, port, path = "/"] = /^(?:(\w+):\/\/)?(\[[\da-f:]+\]|[^/:?]+)(?::(\d+))?([/?].*)?$/.exec(text) ?? [];
+  const [, scheme = "http", host, port, path = "/"] =
+    /^(?:(\w+):\/\/)?(\[[\da-f:]+\]|[^/:?]+)(?::(\d+))?([/?].*)?$/.exec(text) ?? [];
   if (host === undefined) throw new UsageError(`bad address '${text}'`);
-  return { host, port: Number(port ?? (scheme === "https" ? 443 : 80)), path: path.startsWith("/") ? path : `/${path}` };
+  return {
+    host,
+    port: Number(port ?? (scheme === "https" ? 443 : 80)),
+    path: path.startsWith("/") ? path : `/${path}`,
+  };
 }
 
 /** Parses lines such as "Accept: text/plain". */
 const headersOf = (lines: readonly string[]): Record<string, string> =>
-  Object.fromEntries(lines.map((line) => [beforeFirst(line, ":").toLowerCase(), line.slice(line.indexOf(":") + 1).trim()]));
+  Object.fromEntries(
+    lines.map((line) => [
+      beforeFirst(line, ":").toLowerCase(),
+      line.slice(line.indexOf(":") + 1).trim(),
+    ]),
+  );
 
 /** Thrown when a request has taken too long. */
 class RequestTimeoutError extends NetworkError {}
 
-/** Waits for a response, with an optional timeout. @throws NetworkError */
-async function awaitResponse(process: Process, seconds: string | undefined, response: Promise<HttpResponse>): Promise<HttpResponse> {
+/**
+ * Waits for a response, with an optional timeout.
+ * @throws NetworkError
+ */
+async function awaitResponse(
+  process: Process,
+  seconds: string | undefined,
+  response: Promise<HttpResponse>,
+): Promise<HttpResponse> {
   response.catch(() => {}); // it may be rejected after the timeout
   if (seconds === undefined) return process.unlessKilled(response);
   try {
     const { clock } = process.system;
-    return await withTimeout(clock, Number(seconds) * 1000, (signal) => process.unlessKilled(raceAbort(signal, response)));
+    return await withTimeout(clock, Number(seconds) * 1000, (signal) =>
+      process.unlessKilled(raceAbort(signal, response)),
+    );
   } catch (error) {
     throw (error as Error).name === "TimeoutError" ? new RequestTimeoutError("timed out") : error;
   }
@@ -92,10 +114,15 @@ export const wget: ContainerProgram = {
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       return fail(
-        error instanceof RequestTimeoutError ? "download timed out" : `can't connect to remote host (${address}): ${error.message}`,
+        error instanceof RequestTimeoutError
+          ? "download timed out"
+          : `can't connect to remote host (${address}): ${error.message}`,
       );
     }
-    if (response.status >= 400) return fail(`server returned error: HTTP/1.1 ${response.status} ${REASONS[response.status] ?? ""}`);
+    if (response.status >= 400)
+      return fail(
+        `server returned error: HTTP/1.1 ${response.status} ${REASONS[response.status] ?? ""}`,
+      );
     const file = flags.get("O") ?? (path.split("/").at(-1) || "index.html");
     if (flags.has("s")) log("remote file exists\n");
     else if (file === "-") process.output.write(response.body);
@@ -147,33 +174,49 @@ export const curl: ContainerProgram = {
     try {
       const headers = { host, "user-agent": "curl/8.17.0", accept: "*/*", ...headersOf(all("H")) };
       const body = flags.get("d");
-      const method = flags.get("X") ?? (flags.has("I") ? "HEAD" : body === undefined ? "GET" : "POST");
+      const method =
+        flags.get("X") ?? (flags.has("I") ? "HEAD" : body === undefined ? "GET" : "POST");
       const send = (to: string) =>
-        awaitResponse(process, flags.get("m"), api.http(host, port, { method, path: to, headers, body: body ?? "" }));
+        awaitResponse(
+          process,
+          flags.get("m"),
+          api.http(host, port, { method, path: to, headers, body: body ?? "" }),
+        );
       response = await send(path);
       // Simulated servers only redirect to their own paths, and only once.
       const location = response.headers?.["location"];
       if (flags.has("L") && location !== undefined) response = await send(location);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      if (error instanceof RequestTimeoutError) return fail(28, `Connection timed out after ${took().replace("ms", "milliseconds")}`);
-      return fail(7, `Failed to connect to ${host} port ${port} after ${took()}: Could not connect to server`);
+      if (error instanceof RequestTimeoutError)
+        return fail(28, `Connection timed out after ${took().replace("ms", "milliseconds")}`);
+      return fail(
+        7,
+        `Failed to connect to ${host} port ${port} after ${took()}: Could not connect to server`,
+      );
     }
     const { status, headers = {}, body } = response;
-    if (status >= 400 && flags.has("f")) return fail(22, `The requested URL returned error: ${status}`);
-    const lines = Object.entries({ "content-length": String(Buffer.byteLength(body)), ...headers }).map(
-      ([name, value]) => `${name}: ${value}`,
-    );
+    if (status >= 400 && flags.has("f"))
+      return fail(22, `The requested URL returned error: ${status}`);
+    const lines = Object.entries({
+      "content-length": String(Buffer.byteLength(body)),
+      ...headers,
+    }).map(([name, value]) => `${name}: ${value}`);
     const head =
-      flags.has("i") || flags.has("I") ? `${[`HTTP/1.1 ${status} ${REASONS[status] ?? ""}`, ...lines].join("\r\n")}\r\n\r\n` : "";
+      flags.has("i") || flags.has("I")
+        ? `${[`HTTP/1.1 ${status} ${REASONS[status] ?? ""}`, ...lines].join("\r\n")}\r\n\r\n`
+        : "";
     const text = head + (flags.has("I") ? "" : body);
     const file = flags.get("o");
     const { files } = process.system;
     if (file !== undefined) files.write(process.path(file), "");
-    const write = (more: string) => (file === undefined ? process.output.write(more) : files.append(process.path(file), more));
+    const write = (more: string) =>
+      file === undefined ? process.output.write(more) : files.append(process.path(file), more);
     write(text);
     await response.stream?.(write, process.signal);
-    process.output.write((flags.get("w") ?? "").replace("%{http_code}", String(status)).replaceAll("\\n", "\n"));
+    process.output.write(
+      (flags.get("w") ?? "").replace("%{http_code}", String(status)).replaceAll("\\n", "\n"),
+    );
     return 0;
   },
 };
@@ -186,7 +229,8 @@ export const nslookup: ContainerProgram = {
     if (name === undefined) throw new UsageError("usage: nslookup HOST");
     process.output.write(`Server:\t\t${NAME_SERVER}\nAddress:\t${NAME_SERVER}:53\n\n`);
     try {
-      for (const address of api.resolve(name)) process.output.write(`Name:\t${name}\nAddress: ${address}\n`);
+      for (const address of api.resolve(name))
+        process.output.write(`Name:\t${name}\nAddress: ${address}\n`);
       process.output.write("\n");
       return 0;
     } catch (error) {

@@ -5,18 +5,28 @@ import { ClusterConfig, type StatusReply } from "@flotilla/rpc/control";
 import { getShortcuts } from "../../components/failover.ts";
 import { act, needsRealCluster } from "../../nodes/actions.ts";
 import { getLogName } from "../../nodes/component.ts";
-import { etcdLeader, findTarget, getComponentStatus, listComponents, type Status } from "../../nodes/targets.ts";
+import {
+  etcdLeader,
+  findTarget,
+  getComponentStatus,
+  listComponents,
+  type Status,
+} from "../../nodes/targets.ts";
 import type { Playground } from "../playground.ts";
 import { urlOfService } from "./service-url.ts";
 
 const LEADER_ELECTED = ["etcd", "kube-scheduler", "kube-controller-manager"];
 
-/** The control backend of the simulated cluster. Operations that need real nodes are rejected with a hint. */
+/**
+ * The control backend of the simulated cluster. Operations that need real nodes are rejected with a
+ * hint.
+ */
 export function controlBackend(playground: Playground): ControlBackend {
   const { clock, cluster, faults, observation, simulator } = playground;
   const { live, recording } = observation;
   const uidOf = async (pod: Key<"pod">) =>
-    ((await recording.object(pod, clock.now())) as { metadata: { uid: string } } | undefined)?.metadata.uid;
+    ((await recording.object(pod, clock.now())) as { metadata: { uid: string } } | undefined)
+      ?.metadata.uid;
   const unsupported = (what: string) => () => {
     throw needsRealCluster(what);
   };
@@ -44,10 +54,14 @@ export function controlBackend(playground: Playground): ControlBackend {
       });
     },
     async *logs({ target: text, tailLines, previous }) {
-      if (previous) throw new UsageError("here a component's log has all earlier runs; omit --previous");
+      if (previous)
+        throw new UsageError("here a component's log has all earlier runs; omit --previous");
       const target = findTarget(cluster, live, text);
-      if (target.kind !== "components") throw new UsageError(`specify a component, such as kubelet@${text}`);
-      const lines = target.components.flatMap((component) => simulator.linesOf(getLogName(component)));
+      if (target.kind !== "components")
+        throw new UsageError(`specify a component, such as kubelet@${text}`);
+      const lines = target.components.flatMap((component) =>
+        simulator.linesOf(getLogName(component)),
+      );
       const tail = tailLines < 0 ? lines : lines.slice(Math.max(0, lines.length - tailLines));
       yield Buffer.from(tail.map((line) => `${line.text}\n`).join(""));
     },
@@ -58,7 +72,10 @@ export function controlBackend(playground: Playground): ControlBackend {
   };
 }
 
-/** Identifies a component's leader by its node and a suffix that changes with each term, such as "cp1_7". */
+/**
+ * Identifies a component's leader by its node and a suffix that changes with each term, such as
+ * "cp1_7".
+ */
 async function leaderOf(playground: Playground, component: string): Promise<string | undefined> {
   if (component !== "etcd") return leaseHolder(playground.clock, playground.apiClient(), component);
   const node = etcdLeader(playground.cluster);
@@ -68,11 +85,18 @@ async function leaderOf(playground: Playground, component: string): Promise<stri
 async function statusOfCluster(playground: Playground): Promise<StatusReply> {
   const { cluster, spec } = playground;
   const leaders = await Promise.all(
-    LEADER_ELECTED.map(async (component) => `${component}-${(await leaderOf(playground, component))?.split("_")[0]}`),
+    LEADER_ELECTED.map(
+      async (component) => `${component}-${(await leaderOf(playground, component))?.split("_")[0]}`,
+    ),
   );
   const isLeader = ({ name, state }: Status) => state === "running" && leaders.includes(name);
   return {
-    config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "simulated", failover: spec.failover }),
+    config: ClusterConfig.create({
+      name: spec.name,
+      apiPort: spec.apiPort,
+      runtime: "simulated",
+      failover: spec.failover,
+    }),
     state: "running",
     server: `https://${spec.name}:${spec.apiPort}`,
     nodes: cluster.nodes.map(({ facts, state }) => ({ ...facts, state, runtime: "simulated" })),

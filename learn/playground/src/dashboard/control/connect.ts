@@ -13,7 +13,13 @@ export function connectControl(playground: Playground): Channel {
   const known = channels.get(playground);
   if (known) return known;
   const { simulator, cluster } = playground;
-  const process = new SimProcess({ simulator, network: cluster.network, name: "flotillad", url: URL, ended() {} });
+  const process = new SimProcess({
+    simulator,
+    network: cluster.network,
+    name: "flotillad",
+    url: URL,
+    ended() {},
+  });
   process.listen([bind(ControlService, controlHandlers(controlBackend(playground)))]);
   const channel = new Channel(URL, { clock: process.clock, dial: process.dial });
   channels.set(playground, channel);

@@ -27,7 +27,8 @@ const UNSUPPORTED_COMMANDS = ["up", "down", "image", "open", "kubeconfig", "time
 
 const POWER_HOOKS = { stopped: async () => "this tab", started: async () => {} };
 
-const endpointsOf = ({ cluster }: Playground): string => [...cluster.members.values()].map(({ url }) => url).join(",");
+const endpointsOf = ({ cluster }: Playground): string =>
+  [...cluster.members.values()].map(({ url }) => url).join(",");
 const dialEtcd =
   ({ cluster }: Playground): Dial =>
   (target, _tls, events) =>
@@ -38,7 +39,11 @@ export const flotillaProgram = (playground: Playground): Program => ({
   names: ["flotilla", "./flotilla"],
   async run(process) {
     const { args, input, output, errors } = process;
-    if (args[0] === "etcdctl") return etcdctl(process, dialEtcd(playground), [`--endpoints=${endpointsOf(playground)}`, ...args.slice(1)]);
+    if (args[0] === "etcdctl")
+      return etcdctl(process, dialEtcd(playground), [
+        `--endpoints=${endpointsOf(playground)}`,
+        ...args.slice(1),
+      ]);
     let code = 0;
     const context = {
       hostEnv: { command: "flotilla", isTerminal: false },
@@ -48,11 +53,13 @@ export const flotillaProgram = (playground: Playground): Program => ({
       selected: { cluster: "flotilla" },
       rewriteHints: (text: string) => text,
       withCluster: <T>({ output }: CommonOptions, work: (session: CommandSession) => Promise<T>) =>
-        work(createSession(playground, output === "json" ? "json" : "text")).catch((error: unknown) => {
-          if (!isProgrammingError(error)) throw error;
-          process.system.reportBug(error);
-          throw new Error(INTERNAL_ERROR, { cause: error });
-        }),
+        work(createSession(playground, output === "json" ? "json" : "text")).catch(
+          (error: unknown) => {
+            if (!isProgrammingError(error)) throw error;
+            process.system.reportBug(error);
+            throw new Error(INTERNAL_ERROR, { cause: error });
+          },
+        ),
     };
     const add = (program: Command) => {
       statusCommands(program, context);
@@ -65,21 +72,33 @@ export const flotillaProgram = (playground: Playground): Program => ({
         withApi: (_, work) => work(explainDeps(playground)),
       });
       drillCommands(program, async (command, options) => {
-        if (!playground.drills) throw new UsageError("a saved file has no drills; open the playground itself");
+        if (!playground.drills)
+          throw new UsageError("a saved file has no drills; open the playground itself");
         const { print, printErr } = context;
-        const terminal = { json: options["output"] === "json", colors: false, program: "flotilla", print, printErr };
+        const terminal = {
+          json: options["output"] === "json",
+          colors: false,
+          program: "flotilla",
+          print,
+          printErr,
+        };
         const language = resolveLanguage(options["language"], playground.language);
         code = await playground.drills.run(command, language, options["student"], terminal);
       });
       faultCommands(program.command("chaos").summary("Inject a fault for a limited time"), context);
-      const ssh = program.command("ssh <node> [command...]").summary("Run a command on a node").passThroughOptions();
+      const ssh = program
+        .command("ssh <node> [command...]")
+        .summary("Run a command on a node")
+        .passThroughOptions();
       ssh.action(async (nodeName: string, words: string[]) => {
         if (words.length === 0) throw needsRealCluster("A terminal on a node");
         const command = words.length === 1 ? ["sh", "-c", ...words] : words;
         code = await nodeContainer(playground, nodeName).start(command, { input, output, errors });
       });
       for (const name of UNSUPPORTED_COMMANDS) {
-        const command = program.command(`${name} [words...]`, { hidden: true }).allowUnknownOption();
+        const command = program
+          .command(`${name} [words...]`, { hidden: true })
+          .allowUnknownOption();
         command.action(() => {
           throw needsRealCluster(`\`flotilla ${name}\``);
         });

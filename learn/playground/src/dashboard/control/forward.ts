@@ -15,7 +15,10 @@ export function forwardFrom(playground: Playground): NonNullable<Environment["fo
   return ({ spec, status }, { local, remote, onConnection, onLost }) => {
     // The kubelet connects from inside of the pod.
     const inside = { address: status!.podIP!, node: spec.nodeName!, enter: runInline };
-    const connect = async <T>(client: string, use: (server: Server) => T | Promise<T> | undefined): Promise<T> => {
+    const connect = async <T>(
+      client: string,
+      use: (server: Server) => T | Promise<T> | undefined,
+    ): Promise<T> => {
       if (client !== OUTSIDE.address) throw new NetworkError("Connection refused");
       onConnection();
       try {
@@ -31,7 +34,8 @@ export function forwardFrom(playground: Playground): NonNullable<Environment["fo
     };
     return listen(playground, local, {
       http: (request, client) => connect(client, ({ http }) => http?.(request, inside.address)),
-      command: (argv, client) => connect(client, (server) => server.command?.(argv, inside.address)),
+      command: (argv, client) =>
+        connect(client, (server) => server.command?.(argv, inside.address)),
     });
   };
 }
@@ -49,8 +53,15 @@ export function serveFrom(playground: Playground): NonNullable<Environment["serv
   };
 }
 
-/** @param requested 0 means any port @throws NetworkError if the port is in use or invalid */
-function listen({ cluster, simulator }: Playground, requested: number, server: Server): { port: number; close(): void } {
+/**
+ * @param requested 0 means any port
+ * @throws NetworkError if the port is in use or invalid
+ */
+function listen(
+  { cluster, simulator }: Playground,
+  requested: number,
+  server: Server,
+): { port: number; close(): void } {
   if (requested < 0 || requested > MAX_PORT) throw new NetworkError("Invalid argument");
   const port = requested || Math.floor(simulator.between(EPHEMERAL_FROM, EPHEMERAL_TO));
   return { port, close: cluster.pods.listen(OUTSIDE, port, server) };

@@ -33,14 +33,19 @@ export const shellContainer = (
   });
 
 /**
- * Returns the environment of `flotilla ssh`: a node that, on the control plane, has a copy of etcd's current data directory.
+ * Returns the environment of `flotilla ssh`: a node that, on the control plane, has a copy of
+ * etcd's current data directory.
  * @throws UsageError if the node isn't running
  */
 export function nodeContainer(playground: Playground, name: string): Container {
   const node = playground.cluster.node(name);
-  if (node?.state !== "running") throw new UsageError(`there is no running node "${name}"; see them with: flotilla status`);
+  if (node?.state !== "running")
+    throw new UsageError(`there is no running node "${name}"; see them with: flotilla status`);
   const data = new FileTree();
-  for (const [path, text] of Object.entries(playground.cluster.members.get(name)?.disk.save() ?? {})) data.put(path, new File(text));
+  for (const [path, text] of Object.entries(
+    playground.cluster.members.get(name)?.disk.save() ?? {},
+  ))
+    data.put(path, new File(text));
   return shellContainer(
     playground,
     name,

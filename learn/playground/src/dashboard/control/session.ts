@@ -6,7 +6,10 @@ import type { Playground } from "../playground.ts";
 import { connectControl } from "./connect.ts";
 
 /** The session that `flotilla` commands run with. */
-export const createSession = (playground: Playground, output: "text" | "json" = "text"): CommandSession => ({
+export const createSession = (
+  playground: Playground,
+  output: "text" | "json" = "text",
+): CommandSession => ({
   settings: { name: "flotilla", output, stateDir: "" },
   control: new Control(connectControl(playground)),
   resolveNamespace: async (namespace) => namespace ?? (getNamespace(playground.home) || "default"),
@@ -16,5 +19,9 @@ export const createSession = (playground: Playground, output: "text" | "json" = 
 export const explainDeps = (playground: Playground): ExplainDeps => ({
   clock: playground.clock,
   api: playground.apiClient(),
-  rest: { http: playground.http, userAgent: "flotilla", tokens: { current: () => playground.token, invalidate() {} } },
+  rest: {
+    http: playground.http,
+    userAgent: "flotilla",
+    tokens: { current: () => playground.token, invalidate() {} },
+  },
 });

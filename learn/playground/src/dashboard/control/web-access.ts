@@ -15,19 +15,26 @@ const networkOf = (playground: Playground) => shellContainer(playground, "laptop
 /** The network clients of the simulated host. */
 export function webPrograms(playground: Playground): Program[] {
   const network = networkOf(playground);
-  return [curl, wget, ping].map(({ names, run }) => ({ names, run: (process) => run(process, network) }));
+  return [curl, wget, ping].map(({ names, run }) => ({
+    names,
+    run: (process) => run(process, network),
+  }));
 }
 
 /** Loads a page for the preview window. */
 export async function loadPage(playground: Playground, url: string): Promise<PreviewPage> {
   try {
     const { host, port, path } = parseTarget(url);
-    const pending = networkOf(playground).http(host, port, { path, headers: { host, "user-agent": "Mozilla/5.0", accept: "*/*" } });
+    const pending = networkOf(playground).http(host, port, {
+      path,
+      headers: { host, "user-agent": "Mozilla/5.0", accept: "*/*" },
+    });
     const response = await raceTimeout(playground.clock, PAGE_TIMEOUT_MS, pending);
     if (!response) return { problem: "Connection timed out" };
     return { status: response.status, headers: { ...response.headers }, body: response.body };
   } catch (error) {
-    if (error instanceof NetworkError || error instanceof UsageError) return { problem: error.message };
+    if (error instanceof NetworkError || error instanceof UsageError)
+      return { problem: error.message };
     throw error;
   }
 }

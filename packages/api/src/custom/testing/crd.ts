@@ -4,9 +4,13 @@ import type { CustomResourceDefinition } from "../crd.ts";
 import type { JsonSchema } from "../structural.ts";
 
 /** Dependencies with no validation rules and no conversion webhook. */
-export const deps = { rules: () => undefined, converter: () => async (objects: readonly KubeObject[]) => objects };
+export const deps = {
+  rules: () => undefined,
+  converter: () => async (objects: readonly KubeObject[]) => objects,
+};
 
-export const texts = (errors: FieldErrors): string[] => errors.list.map(({ field, message }) => `${field}: ${message}`);
+export const texts = (errors: FieldErrors): string[] =>
+  errors.list.map(({ field, message }) => `${field}: ${message}`);
 
 /** Returns the CustomResourceDefinition things.example.com, whose only version has this schema. */
 export const createCrd = (openAPIV3Schema: JsonSchema): CustomResourceDefinition =>

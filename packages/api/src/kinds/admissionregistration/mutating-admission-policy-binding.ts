@@ -5,16 +5,19 @@ import { reservedNameWarnings } from "./reserved-names.ts";
 import { defaultMatchResources } from "./rules.ts";
 import { type MutatingAdmissionPolicyBinding, MutatingAdmissionPolicyBindings } from "./types.ts";
 
-export const mutatingAdmissionPolicyBindings = defineResource<MutatingAdmissionPolicyBinding>(MutatingAdmissionPolicyBindings, {
-  categories: ["api-extensions"],
-  table: bindingColumns,
-  defaults({ spec }) {
-    if (spec?.matchResources) defaultMatchResources(spec.matchResources);
+export const mutatingAdmissionPolicyBindings = defineResource<MutatingAdmissionPolicyBinding>(
+  MutatingAdmissionPolicyBindings,
+  {
+    categories: ["api-extensions"],
+    table: bindingColumns,
+    defaults({ spec }) {
+      if (spec?.matchResources) defaultMatchResources(spec.matchResources);
+    },
+    strategy: {
+      tracksGeneration: true,
+      allowUnconditionalUpdate: false,
+      warnings: reservedNameWarnings,
+      validate: validateMutatingPolicyBinding,
+    },
   },
-  strategy: {
-    tracksGeneration: true,
-    allowUnconditionalUpdate: false,
-    warnings: reservedNameWarnings,
-    validate: validateMutatingPolicyBinding,
-  },
-});
+);

@@ -7,11 +7,21 @@ import { MutatingAdmissionPolicies } from "./types.ts";
 
 export const mutatingAdmissionPolicies = defineResource(MutatingAdmissionPolicies, {
   categories: ["api-extensions"],
-  table: [nameColumn(), column("Mutations", ({ spec }) => spec?.mutations?.length ?? 0, { type: "integer" }), paramKindColumn, ageColumn()],
+  table: [
+    nameColumn(),
+    column("Mutations", ({ spec }) => spec?.mutations?.length ?? 0, { type: "integer" }),
+    paramKindColumn,
+    ageColumn(),
+  ],
   defaults(policy) {
     const spec = (policy.spec ??= {});
     spec.failurePolicy ??= "Fail";
     if (spec.matchConstraints) defaultMatchResources(spec.matchConstraints);
   },
-  strategy: { tracksGeneration: true, allowUnconditionalUpdate: false, warnings: reservedNameWarnings, validate: validateMutatingPolicy },
+  strategy: {
+    tracksGeneration: true,
+    allowUnconditionalUpdate: false,
+    warnings: reservedNameWarnings,
+    validate: validateMutatingPolicy,
+  },
 });

@@ -1,4 +1,7 @@
-/** Table columns of admission policies and their bindings. Validating and mutating ones have the same. */
+/**
+ * Table columns of admission policies and their bindings. Validating and mutating ones have the
+ * same.
+ */
 import { ageColumn, column, nameColumn } from "../../define.ts";
 import type { LabelSelector } from "../../types.ts";
 import { UNSET } from "../cells.ts";
@@ -9,8 +12,10 @@ import type {
   ValidatingAdmissionPolicyBinding,
 } from "./types.ts";
 
-export const paramKindColumn = column("ParamKind", ({ spec }: ValidatingAdmissionPolicy | MutatingAdmissionPolicy) =>
-  spec?.paramKind ? `${spec.paramKind.apiVersion ?? ""}/${spec.paramKind.kind ?? ""}` : UNSET,
+export const paramKindColumn = column(
+  "ParamKind",
+  ({ spec }: ValidatingAdmissionPolicy | MutatingAdmissionPolicy) =>
+    spec?.paramKind ? `${spec.paramKind.apiVersion ?? ""}/${spec.paramKind.kind ?? ""}` : UNSET,
 );
 
 type Binding = ValidatingAdmissionPolicyBinding | MutatingAdmissionPolicyBinding;
@@ -22,7 +27,10 @@ export const bindingColumns = [
   ageColumn(),
 ];
 
-/** Shows the parameters of a binding: namespace and name such as "team-a/limits" (the namespace may be "*"), or a selector. */
+/**
+ * Shows the parameters of a binding: namespace and name such as "team-a/limits" (the namespace may
+ * be "*"), or a selector.
+ */
 function paramRef({ spec }: Binding): string {
   const ref = spec?.paramRef;
   if (ref?.name) return `${ref.namespace || "*"}/${ref.name}`;
@@ -35,7 +43,8 @@ function selectorAsInGo({ matchLabels = {}, matchExpressions = [] }: LabelSelect
     .sort()
     .map((key) => `${key}: ${matchLabels[key]},`);
   const expressions = matchExpressions.map(
-    ({ key, operator, values = [] }) => `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(" ")}],},`,
+    ({ key, operator, values = [] }) =>
+      `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(" ")}],},`,
   );
   return `&LabelSelector{MatchLabels:map[string]string{${labels.join("")}},MatchExpressions:[]LabelSelectorRequirement{${expressions.join("")}},}`;
 }

@@ -53,7 +53,8 @@ export function validateRule(rule: AdmissionRule, field: string, errors: FieldEr
   const { operations = [], apiGroups = [], apiVersions = [], resources = [], scope } = rule;
   validateWildcardExclusive(operations, `${field}.operations`, "operations", errors);
   operations.forEach((operation, index) => {
-    if (!OPERATIONS.includes(operation)) errors.notSupported(`${field}.operations[${index}]`, operation, OPERATIONS);
+    if (!OPERATIONS.includes(operation))
+      errors.notSupported(`${field}.operations[${index}]`, operation, OPERATIONS);
   });
   validateWildcardExclusive(apiGroups, `${field}.apiGroups`, "API groups", errors);
   validateWildcardExclusive(apiVersions, `${field}.apiVersions`, "API versions", errors);
@@ -61,10 +62,16 @@ export function validateRule(rule: AdmissionRule, field: string, errors: FieldEr
     if (version === "") errors.required(`${field}.apiVersions[${index}]`);
   });
   validateResources(resources, `${field}.resources`, errors);
-  if (scope !== undefined && !SCOPES.includes(scope)) errors.notSupported(`${field}.scope`, scope, SCOPES);
+  if (scope !== undefined && !SCOPES.includes(scope))
+    errors.notSupported(`${field}.scope`, scope, SCOPES);
 }
 
-function validateWildcardExclusive(values: readonly string[], field: string, what: string, errors: FieldErrors): void {
+function validateWildcardExclusive(
+  values: readonly string[],
+  field: string,
+  what: string,
+  errors: FieldErrors,
+): void {
   if (values.length === 0) errors.required(field);
   else if (values.length > 1 && values.includes("*")) {
     errors.invalid(field, values, `if '*' is present, must not specify other ${what}`);
@@ -83,10 +90,18 @@ function validateResources(resources: readonly string[], field: string, errors: 
     const resource = entry.slice(0, slash);
     const subresource = entry.slice(slash + 1);
     if (anySubresource.has(resource)) {
-      errors.invalid(`${field}[${index}]`, entry, `if '${resource}/*' is present, must not specify ${entry}`);
+      errors.invalid(
+        `${field}[${index}]`,
+        entry,
+        `if '${resource}/*' is present, must not specify ${entry}`,
+      );
     }
     if (ofAnyResource.has(subresource)) {
-      errors.invalid(`${field}[${index}]`, entry, `if '*/${subresource}' is present, must not specify ${entry}`);
+      errors.invalid(
+        `${field}[${index}]`,
+        entry,
+        `if '*/${subresource}' is present, must not specify ${entry}`,
+      );
     }
     if (subresource === "*") anySubresource.add(resource);
     if (resource === "*") ofAnyResource.add(subresource);
@@ -97,12 +112,21 @@ function validateResources(resources: readonly string[], field: string, errors: 
   // Upstream only checks the last entry without a subresource.
   const last = resources.findLast((entry) => entry !== "" && !entry.includes("/"));
   if (resources.includes("*") && last !== "*") {
-    errors.invalid(field, resources, "if '*' is present, must not specify other resources without subresources");
+    errors.invalid(
+      field,
+      resources,
+      "if '*' is present, must not specify other resources without subresources",
+    );
   }
 }
 
-export function validateMatchConditions(conditions: readonly MatchCondition[], field: string, errors: FieldErrors): void {
-  if (conditions.length > MAX_MATCH_CONDITIONS) errors.tooMany(field, conditions.length, MAX_MATCH_CONDITIONS);
+export function validateMatchConditions(
+  conditions: readonly MatchCondition[],
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (conditions.length > MAX_MATCH_CONDITIONS)
+    errors.tooMany(field, conditions.length, MAX_MATCH_CONDITIONS);
   const names = new Set<string>();
   for (const [index, { name, expression }] of conditions.entries()) {
     const at = `${field}[${index}]`;
@@ -115,9 +139,14 @@ export function validateMatchConditions(conditions: readonly MatchCondition[], f
   }
 }
 
-export function validateMatchResources(match: MatchResources, field: string, errors: FieldErrors): void {
+export function validateMatchResources(
+  match: MatchResources,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (match.matchPolicy === undefined) errors.required(`${field}.matchPolicy`);
-  else if (!MATCH_POLICIES.includes(match.matchPolicy)) errors.notSupported(`${field}.matchPolicy`, match.matchPolicy, MATCH_POLICIES);
+  else if (!MATCH_POLICIES.includes(match.matchPolicy))
+    errors.notSupported(`${field}.matchPolicy`, match.matchPolicy, MATCH_POLICIES);
   for (const name of ["namespaceSelector", "objectSelector"] as const) {
     if (match[name] === undefined) errors.required(`${field}.${name}`);
     else validateLabelSelector(match[name], `${field}.${name}`, errors);

@@ -1,14 +1,25 @@
-import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusOnlySubresource,
+} from "../../define.ts";
 import { paramKindColumn } from "./policy-columns.ts";
 import { reservedNameWarnings } from "./reserved-names.ts";
 import { defaultMatchResources } from "./rules.ts";
 import { ValidatingAdmissionPolicies, type ValidatingAdmissionPolicy } from "./types.ts";
-import { validateValidatingPolicy, validateValidatingPolicyStatus } from "./validating-policy-validation.ts";
+import {
+  validateValidatingPolicy,
+  validateValidatingPolicyStatus,
+} from "./validating-policy-validation.ts";
 
 export const validatingAdmissionPolicies = defineResource(ValidatingAdmissionPolicies, {
   categories: ["api-extensions"],
   subresources: [
-    statusOnlySubresource<ValidatingAdmissionPolicy>("ValidatingAdmissionPolicy", { validateUpdate: validateValidatingPolicyStatus }),
+    statusOnlySubresource<ValidatingAdmissionPolicy>("ValidatingAdmissionPolicy", {
+      validateUpdate: validateValidatingPolicyStatus,
+    }),
   ],
   table: [
     nameColumn(),
@@ -21,5 +32,10 @@ export const validatingAdmissionPolicies = defineResource(ValidatingAdmissionPol
     spec.failurePolicy ??= "Fail";
     if (spec.matchConstraints) defaultMatchResources(spec.matchConstraints);
   },
-  strategy: { tracksGeneration: true, allowUnconditionalUpdate: false, warnings: reservedNameWarnings, validate: validateValidatingPolicy },
+  strategy: {
+    tracksGeneration: true,
+    allowUnconditionalUpdate: false,
+    warnings: reservedNameWarnings,
+    validate: validateValidatingPolicy,
+  },
 });

@@ -1,4 +1,7 @@
 import { ValidatingWebhookConfigurations } from "./types.ts";
 import { webhookConfigurations } from "./webhook-configuration.ts";
 
-export const validatingWebhookConfigurations = webhookConfigurations(ValidatingWebhookConfigurations, () => {});
+export const validatingWebhookConfigurations = webhookConfigurations(
+  ValidatingWebhookConfigurations,
+  () => {},
+);

@@ -9,10 +9,17 @@ import { defaultWebhook, validateWebhooks, type Webhook } from "./webhook-valida
 
 type Configuration = KubeObject & { webhooks?: Webhook[] };
 
-export function webhookConfigurations(type: ResourceType<Configuration>, defaultOwn: (webhook: Webhook) => void): ResourceDefinition {
+export function webhookConfigurations(
+  type: ResourceType<Configuration>,
+  defaultOwn: (webhook: Webhook) => void,
+): ResourceDefinition {
   return defineResource(type, {
     categories: ["api-extensions"],
-    table: [nameColumn(), column("Webhooks", ({ webhooks = [] }) => webhooks.length, { type: "integer" }), ageColumn()],
+    table: [
+      nameColumn(),
+      column("Webhooks", ({ webhooks = [] }) => webhooks.length, { type: "integer" }),
+      ageColumn(),
+    ],
     defaults({ webhooks = [] }) {
       for (const webhook of webhooks) {
         defaultWebhook(webhook);

@@ -1,5 +1,11 @@
 import { rfc3339 } from "@flotilla/base";
-import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusOnlySubresource,
+} from "../../define.ts";
 import { FieldErrors } from "../../field-error.ts";
 import { findCondition } from "../../meta/conditions.ts";
 import { dns1035LabelErrors, dns1123SubdomainErrors, pathSegmentErrors } from "../../names.ts";
@@ -14,7 +20,9 @@ export const apiServices = defineResource(APIServices, {
   subresources: [statusOnlySubresource("APIService")],
   table: [
     nameColumn(),
-    column("Service", ({ spec }) => (spec?.service ? `${spec.service.namespace ?? ""}/${spec.service.name ?? ""}` : "Local")),
+    column("Service", ({ spec }) =>
+      spec?.service ? `${spec.service.namespace ?? ""}/${spec.service.name ?? ""}` : "Local",
+    ),
     column("Available", available),
     ageColumn(),
   ],
@@ -31,7 +39,10 @@ export const apiServices = defineResource(APIServices, {
   },
 });
 
-/** Returns the condition of an APIService without a service, whose group this API server serves itself. */
+/**
+ * Returns the condition of an APIService without a service, whose group this API server serves
+ * itself.
+ */
 const alwaysAvailable = (nowMs: number) => ({
   type: "Available",
   status: "True",
@@ -48,32 +59,62 @@ function available({ status }: APIService): string {
 
 function validateApiService(service: APIService, errors: FieldErrors): void {
   const spec: Partial<NonNullable<APIService["spec"]>> = service.spec ?? {};
-  const { group = "", version = "", groupPriorityMinimum = 0, versionPriority = 0, caBundle = "" } = spec;
+  const {
+    group = "",
+    version = "",
+    groupPriorityMinimum = 0,
+    versionPriority = 0,
+    caBundle = "",
+  } = spec;
   const name = `${version}.${group}`;
-  if (service.metadata.name && service.metadata.name !== name && pathSegmentErrors(service.metadata.name).length === 0) {
+  if (
+    service.metadata.name &&
+    service.metadata.name !== name &&
+    pathSegmentErrors(service.metadata.name).length === 0
+  ) {
     const found = new FieldErrors();
-    found.invalid("metadata.name", service.metadata.name, `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`);
+    found.invalid(
+      "metadata.name",
+      service.metadata.name,
+      `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`,
+    );
     // This is a rule for names, so it comes before those for the other metadata.
     errors.insert(found, ({ field }) => !/^metadata\.(generateName|name)$/.test(field));
   }
-  if (group === "" && version !== "v1") errors.required("spec.group", "only v1 may have an empty group and it better be legacy kube");
+  if (group === "" && version !== "v1")
+    errors.required("spec.group", "only v1 may have an empty group and it better be legacy kube");
   if (group !== "") errors.invalidEach("spec.group", group, dns1123SubdomainErrors(group));
   errors.invalidEach("spec.version", version, dns1035LabelErrors(version));
   if (groupPriorityMinimum <= 0 || groupPriorityMinimum > MAX_GROUP_PRIORITY) {
-    errors.invalid("spec.groupPriorityMinimum", groupPriorityMinimum, `must be positive and less than ${MAX_GROUP_PRIORITY}`);
+    errors.invalid(
+      "spec.groupPriorityMinimum",
+      groupPriorityMinimum,
+      `must be positive and less than ${MAX_GROUP_PRIORITY}`,
+    );
   }
   if (versionPriority <= 0 || versionPriority > MAX_VERSION_PRIORITY) {
-    errors.invalid("spec.versionPriority", versionPriority, `must be positive and less than ${MAX_VERSION_PRIORITY}`);
+    errors.invalid(
+      "spec.versionPriority",
+      versionPriority,
+      `must be positive and less than ${MAX_VERSION_PRIORITY}`,
+    );
   }
   const insecure = spec.insecureSkipTLSVerify ?? false;
   if (!spec.service) {
     const bytes = `${Math.floor((caBundle.replace(/=+$/, "").length * 3) / 4)} bytes`;
-    if (caBundle !== "") errors.invalid("spec.caBundle", bytes, "local APIServices may not have a caBundle");
-    if (insecure) errors.invalid("spec.insecureSkipTLSVerify", true, "local APIServices may not have insecureSkipTLSVerify");
+    if (caBundle !== "")
+      errors.invalid("spec.caBundle", bytes, "local APIServices may not have a caBundle");
+    if (insecure)
+      errors.invalid(
+        "spec.insecureSkipTLSVerify",
+        true,
+        "local APIServices may not have insecureSkipTLSVerify",
+      );
     return;
   }
   if (!spec.service.namespace) errors.required("spec.service.namespace");
   if (!spec.service.name) errors.required("spec.service.name");
   validateServicePort(spec.service.port ?? 0, "spec.service.port", errors);
-  if (insecure && caBundle !== "") errors.invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present");
+  if (insecure && caBundle !== "")
+    errors.invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present");
 }

@@ -3,4 +3,10 @@ import { resourceType } from "../../resource-type.ts";
 import type { Obj } from "../../types.ts";
 
 export type APIService = Obj<k8s.V1APIService>;
-export const APIServices = resourceType<APIService>("apiregistration.k8s.io", "v1", "apiservices", "APIService", false);
+export const APIServices = resourceType<APIService>(
+  "apiregistration.k8s.io",
+  "v1",
+  "apiservices",
+  "APIService",
+  false,
+);

@@ -7,7 +7,12 @@ import { NONE } from "../cells.ts";
 import { type ControllerRevision, ControllerRevisions } from "./types.ts";
 
 export const controllerRevisions = defineResource(ControllerRevisions, {
-  table: [nameColumn(), column("Controller", controller), column("Revision", ({ revision }) => revision ?? 0), ageColumn()],
+  table: [
+    nameColumn(),
+    column("Controller", controller),
+    column("Revision", ({ revision }) => revision ?? 0),
+    ageColumn(),
+  ],
   strategy: {
     validate: ({ revision }, errors) => nonNegative("revision", revision, errors),
     validateCreate({ data }, errors) {

@@ -1,11 +1,21 @@
-import { ageColumn, defineResource, nameColumn, scaleSubresource, statusSubresource } from "../../define.ts";
+import {
+  ageColumn,
+  defineResource,
+  nameColumn,
+  scaleSubresource,
+  statusSubresource,
+} from "../../define.ts";
 import { immutable, nonNegative } from "../../validation/common.ts";
 import { defaultPodTemplate } from "../core/pod-spec/defaults.ts";
 import { workloadWarnings } from "../core/pod-spec/warnings/index.ts";
 import { countColumn, templateColumns } from "../core/workload/columns.ts";
 import { podNameWarnings } from "../core/workload/name-warnings.ts";
 import { replicasScale } from "../core/workload/scale.ts";
-import { validateReplicaStatus, validateSelectorAndTemplate, withCounts } from "../core/workload/validation.ts";
+import {
+  validateReplicaStatus,
+  validateSelectorAndTemplate,
+  withCounts,
+} from "../core/workload/validation.ts";
 import { type ReplicaSet, ReplicaSets } from "./types.ts";
 
 const COUNTS = ["replicas"];
@@ -15,7 +25,9 @@ export const replicaSets = defineResource(ReplicaSets, {
   categories: ["all"],
   subresources: [
     scaleSubresource(),
-    statusSubresource<ReplicaSet>("ReplicaSet", { validateUpdate: (set, _old, errors) => validateReplicaStatus(set, errors) }),
+    statusSubresource<ReplicaSet>("ReplicaSet", {
+      validateUpdate: (set, _old, errors) => validateReplicaStatus(set, errors),
+    }),
   ],
   scale: replicasScale,
   table: [
@@ -44,7 +56,11 @@ export const replicaSets = defineResource(ReplicaSets, {
       // Upstream's message for ReplicaSets says "deployment" as well.
       validateSelectorAndTemplate("deployment", "ReplicaSet", set.spec ?? {}, errors);
     },
-    warnings: (set, old) => [...podNameWarnings(set, old), ...workloadWarnings(set, old, set.spec?.template)],
-    validateUpdate: (set, old, errors) => immutable("spec.selector", set.spec?.selector, old.spec?.selector, errors),
+    warnings: (set, old) => [
+      ...podNameWarnings(set, old),
+      ...workloadWarnings(set, old, set.spec?.template),
+    ],
+    validateUpdate: (set, old, errors) =>
+      immutable("spec.selector", set.spec?.selector, old.spec?.selector, errors),
   },
 });

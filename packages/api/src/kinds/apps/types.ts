@@ -3,7 +3,12 @@ import { resourceType } from "../../resource-type.ts";
 import type { Namespaced, Obj, WithSpec } from "../../types.ts";
 
 export type ControllerRevision = Namespaced<Obj<k8s.V1ControllerRevision>>;
-export const ControllerRevisions = resourceType<ControllerRevision>("apps", "v1", "controllerrevisions", "ControllerRevision");
+export const ControllerRevisions = resourceType<ControllerRevision>(
+  "apps",
+  "v1",
+  "controllerrevisions",
+  "ControllerRevision",
+);
 
 export type DaemonSet = Namespaced<WithSpec<Obj<k8s.V1DaemonSet>>>;
 export const DaemonSets = resourceType<DaemonSet>("apps", "v1", "daemonsets", "DaemonSet");

@@ -1,6 +1,14 @@
-/** Authorization reviews. The result is returned in the response to the create request, and nothing is stored. */
+/**
+ * Authorization reviews. The result is returned in the response to the create request, and nothing
+ * is stored.
+ */
 import { defineResource } from "../../define.ts";
-import { LocalSubjectAccessReviews, SelfSubjectAccessReviews, SelfSubjectRulesReviews, SubjectAccessReviews } from "./types.ts";
+import {
+  LocalSubjectAccessReviews,
+  SelfSubjectAccessReviews,
+  SelfSubjectRulesReviews,
+  SubjectAccessReviews,
+} from "./types.ts";
 
 export const localSubjectAccessReviews = defineResource(LocalSubjectAccessReviews);
 export const selfSubjectAccessReviews = defineResource(SelfSubjectAccessReviews);

@@ -2,7 +2,12 @@ import type * as k8s from "@kubernetes/client-node";
 import { virtualType } from "../../resource-type.ts";
 import type { Obj } from "../../types.ts";
 
-export const LocalSubjectAccessReviews = virtualType("authorization.k8s.io", "v1", "localsubjectaccessreviews", "LocalSubjectAccessReview");
+export const LocalSubjectAccessReviews = virtualType(
+  "authorization.k8s.io",
+  "v1",
+  "localsubjectaccessreviews",
+  "LocalSubjectAccessReview",
+);
 
 export const SelfSubjectAccessReviews = virtualType(
   "authorization.k8s.io",

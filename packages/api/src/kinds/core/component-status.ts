@@ -9,7 +9,9 @@ export const componentStatuses = defineResource(ComponentStatuses, {
   verbs: ["get", "list"],
   table: [
     nameColumn(),
-    column("Status", (component) => (healthy(component)?.status === "True" ? "Healthy" : "Unhealthy")),
+    column("Status", (component) =>
+      healthy(component)?.status === "True" ? "Healthy" : "Unhealthy",
+    ),
     column("Message", (component) => healthy(component)?.message ?? ""),
     column("Error", (component) => healthy(component)?.error ?? ""),
   ],

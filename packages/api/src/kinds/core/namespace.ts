@@ -28,7 +28,11 @@ export const namespaces = defineResource(Namespaces, {
     },
     statusSubresource<Namespace>("Namespace", { validateUpdate: validateStatus }),
   ],
-  table: [nameColumn(), column("Status", (namespace) => namespace.status?.phase ?? ""), ageColumn()],
+  table: [
+    nameColumn(),
+    column("Status", (namespace) => namespace.status?.phase ?? ""),
+    ageColumn(),
+  ],
   defaults(namespace) {
     (namespace.status ??= {}).phase ||= "Active";
     const { name } = namespace.metadata;
@@ -38,7 +42,9 @@ export const namespaces = defineResource(Namespaces, {
     nameErrors: (name, prefix) => dns1123LabelErrors(asPrefix(name, prefix)),
     prepareForCreate(namespace) {
       const finalizers = namespace.spec?.finalizers ?? [];
-      namespace.spec = { finalizers: finalizers.includes("kubernetes") ? finalizers : [...finalizers, "kubernetes"] };
+      namespace.spec = {
+        finalizers: finalizers.includes("kubernetes") ? finalizers : [...finalizers, "kubernetes"],
+      };
       namespace.status = { phase: "Active" };
       const { name } = namespace.metadata;
       if (name) namespace.metadata.labels = { ...namespace.metadata.labels, [NAME_LABEL]: name };
@@ -46,7 +52,8 @@ export const namespaces = defineResource(Namespaces, {
     prepareForUpdate(namespace, old) {
       if (old.spec) namespace.spec = old.spec;
     },
-    validate: ({ spec }, errors) => validateFinalizerNames(spec?.finalizers ?? [], "spec.finalizers", errors),
+    validate: ({ spec }, errors) =>
+      validateFinalizerNames(spec?.finalizers ?? [], "spec.finalizers", errors),
     holdsDeletion: (namespace) => (namespace.spec?.finalizers?.length ?? 0) > 0,
     markDeleted(namespace) {
       // A namespace has no grace period: its controller decides when it is empty.
@@ -57,7 +64,11 @@ export const namespaces = defineResource(Namespaces, {
   selectableFields: { "status.phase": (namespace) => namespace.status?.phase ?? "" },
 });
 
-function validateStatus({ metadata, status }: Namespace, _old: Namespace, errors: FieldErrors): void {
+function validateStatus(
+  { metadata, status }: Namespace,
+  _old: Namespace,
+  errors: FieldErrors,
+): void {
   const isDeleted = metadata.deletionTimestamp !== undefined;
   const phase = isDeleted ? "Terminating" : "Active";
   if (status?.phase === phase) return;

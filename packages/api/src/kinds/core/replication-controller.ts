@@ -1,4 +1,11 @@
-import { ageColumn, defineResource, nameColumn, scaleSubresource, statusSubresource, wideColumn } from "../../define.ts";
+import {
+  ageColumn,
+  defineResource,
+  nameColumn,
+  scaleSubresource,
+  statusSubresource,
+  wideColumn,
+} from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
 import { asSent } from "../../schema/as-sent.ts";
 import { matchesLabels } from "../../selectors.ts";
@@ -11,7 +18,11 @@ import { containerImages, containerNames, countColumn } from "./workload/columns
 import { keepTemplateLabels } from "./workload/labels.ts";
 import { podNameWarnings } from "./workload/name-warnings.ts";
 import { replicasScale } from "./workload/scale.ts";
-import { validateReplicaStatus, validateWorkloadTemplate, withCounts } from "./workload/validation.ts";
+import {
+  validateReplicaStatus,
+  validateWorkloadTemplate,
+  withCounts,
+} from "./workload/validation.ts";
 
 const COUNTS = ["replicas"];
 
@@ -29,7 +40,10 @@ export const replicationControllers = defineResource(ReplicationControllers, {
     // The selector of a ReplicationController is a plain map of labels, which Scale shows as text.
     get(controller) {
       const { selector, ...spec } = controller.spec ?? {};
-      return replicasScale.get({ ...controller, spec: { ...spec, selector: { matchLabels: selector } } });
+      return replicasScale.get({
+        ...controller,
+        spec: { ...spec, selector: { matchLabels: selector } },
+      });
     },
     path: replicasScale.path,
     set: replicasScale.set,
@@ -59,7 +73,10 @@ export const replicationControllers = defineResource(ReplicationControllers, {
   strategy: {
     tracksGeneration: true,
     prepareForCreate(controller) {
-      controller.status = withCounts<NonNullable<ReplicationController["status"]>>(undefined, COUNTS);
+      controller.status = withCounts<NonNullable<ReplicationController["status"]>>(
+        undefined,
+        COUNTS,
+      );
     },
     orphansByDefault: true,
     validate,
@@ -72,14 +89,19 @@ export const replicationControllers = defineResource(ReplicationControllers, {
   selectableFields: { "status.replicas": (controller) => String(controller.status?.replicas ?? 0) },
 });
 
-const isEmpty = (labels: Record<string, string> | undefined): boolean => Object.keys(labels ?? {}).length === 0;
+const isEmpty = (labels: Record<string, string> | undefined): boolean =>
+  Object.keys(labels ?? {}).length === 0;
 
 function validate({ spec }: ReplicationController, errors: FieldErrors): void {
   nonNegative("spec.minReadySeconds", spec?.minReadySeconds, errors);
   if (isEmpty(spec?.selector)) errors.required("spec.selector");
   nonNegative("spec.replicas", spec?.replicas, errors);
   if (!spec?.template) return errors.required("spec.template");
-  if (spec.selector && !isEmpty(spec.selector) && !matchesLabels(spec.selector, spec.template.metadata?.labels ?? {})) {
+  if (
+    spec.selector &&
+    !isEmpty(spec.selector) &&
+    !matchesLabels(spec.selector, spec.template.metadata?.labels ?? {})
+  ) {
     errors.invalid(
       "spec.template.metadata.labels",
       asSent(spec.template.metadata, "labels"),

@@ -54,14 +54,28 @@ export const secrets = defineResource(Secrets, {
 });
 
 /** Checks what a secret of each built-in type must have (upstream: ValidateSecret). */
-function validateType({ type = "", metadata }: Secret, data: Record<string, string>, errors: FieldErrors): void {
+function validateType(
+  { type = "", metadata }: Secret,
+  data: Record<string, string>,
+  errors: FieldErrors,
+): void {
   const registry = REGISTRY_KEYS.get(type);
   if (registry !== undefined) validateRegistries(data[registry], `data[${registry}]`, errors);
-  if (type === "kubernetes.io/ssh-auth" && !data["ssh-privatekey"]) errors.required("data[ssh-privatekey]");
-  if (type === "kubernetes.io/tls") for (const key of ["tls.crt", "tls.key"]) if (data[key] === undefined) errors.required(`data[${key}]`);
-  if (type === "kubernetes.io/service-account-token" && !metadata.annotations?.["kubernetes.io/service-account.name"])
+  if (type === "kubernetes.io/ssh-auth" && !data["ssh-privatekey"])
+    errors.required("data[ssh-privatekey]");
+  if (type === "kubernetes.io/tls")
+    for (const key of ["tls.crt", "tls.key"])
+      if (data[key] === undefined) errors.required(`data[${key}]`);
+  if (
+    type === "kubernetes.io/service-account-token" &&
+    !metadata.annotations?.["kubernetes.io/service-account.name"]
+  )
     errors.required("metadata.annotations[kubernetes.io/service-account.name]");
-  if (type === "kubernetes.io/basic-auth" && data["username"] === undefined && data["password"] === undefined) {
+  if (
+    type === "kubernetes.io/basic-auth" &&
+    data["username"] === undefined &&
+    data["password"] === undefined
+  ) {
     errors.required("data[username]");
     errors.required("data[password]");
   }
@@ -73,18 +87,26 @@ function validateRegistries(encoded: string | undefined, field: string, errors: 
   const reject = (why: string) => errors.invalid(field, "<secret contents redacted>", why);
   try {
     const value = parseJson(bodyText(fromBase64(encoded)));
-    if (value !== null && !isObject(value)) reject(`json: cannot unmarshal ${goKind(value)} into Go value of type map[string]interface {}`);
+    if (value !== null && !isObject(value))
+      reject(
+        `json: cannot unmarshal ${goKind(value)} into Go value of type map[string]interface {}`,
+      );
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     reject(error.message);
   }
 }
 
-/** Moves stringData into data, as base64 of its UTF-8 bytes. Clients can write stringData but never read it. */
+/**
+ * Moves stringData into data, as base64 of its UTF-8 bytes. Clients can write stringData but never
+ * read it.
+ */
 function mergeStringData(secret: Secret): void {
   const { stringData } = secret;
   if (stringData === undefined) return;
-  const nulls = [...(sentNullBytes(secret.data) ?? [])].filter((key) => !Object.hasOwn(stringData, key));
+  const nulls = [...(sentNullBytes(secret.data) ?? [])].filter(
+    (key) => !Object.hasOwn(stringData, key),
+  );
   secret.data = { ...secret.data };
   for (const key of nulls) recordNullBytes(secret.data, key);
   for (const [key, text] of Object.entries(stringData)) {

@@ -5,7 +5,13 @@ import type { Namespaced, Obj, Wire, WithSpec } from "../../types.ts";
 export const Bindings = virtualType("", "v1", "bindings", "Binding");
 
 export type ComponentStatus = Obj<k8s.V1ComponentStatus>;
-export const ComponentStatuses = virtualType<ComponentStatus>("", "v1", "componentstatuses", "ComponentStatus", false);
+export const ComponentStatuses = virtualType<ComponentStatus>(
+  "",
+  "v1",
+  "componentstatuses",
+  "ComponentStatus",
+  false,
+);
 
 export type ConfigMap = Namespaced<Obj<k8s.V1ConfigMap>>;
 export const ConfigMaps = resourceType<ConfigMap>("", "v1", "configmaps", "ConfigMap");
@@ -26,10 +32,21 @@ export type Node = Obj<k8s.V1Node>;
 export const Nodes = resourceType<Node>("", "v1", "nodes", "Node", false);
 
 export type PersistentVolumeClaim = Namespaced<WithSpec<Obj<k8s.V1PersistentVolumeClaim>>>;
-export const PersistentVolumeClaims = resourceType<PersistentVolumeClaim>("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim");
+export const PersistentVolumeClaims = resourceType<PersistentVolumeClaim>(
+  "",
+  "v1",
+  "persistentvolumeclaims",
+  "PersistentVolumeClaim",
+);
 
 export type PersistentVolume = WithSpec<Obj<k8s.V1PersistentVolume>>;
-export const PersistentVolumes = resourceType<PersistentVolume>("", "v1", "persistentvolumes", "PersistentVolume", false);
+export const PersistentVolumes = resourceType<PersistentVolume>(
+  "",
+  "v1",
+  "persistentvolumes",
+  "PersistentVolume",
+  false,
+);
 
 export type Pod = Namespaced<WithSpec<Obj<k8s.V1Pod>>>;
 export type PodSpec = Wire<k8s.V1PodSpec>;
@@ -46,16 +63,31 @@ export type PodTemplate = Namespaced<Obj<k8s.V1PodTemplate>>;
 export const PodTemplates = resourceType<PodTemplate>("", "v1", "podtemplates", "PodTemplate");
 
 export type ReplicationController = Namespaced<WithSpec<Obj<k8s.V1ReplicationController>>>;
-export const ReplicationControllers = resourceType<ReplicationController>("", "v1", "replicationcontrollers", "ReplicationController");
+export const ReplicationControllers = resourceType<ReplicationController>(
+  "",
+  "v1",
+  "replicationcontrollers",
+  "ReplicationController",
+);
 
 export type ResourceQuota = Namespaced<Obj<k8s.V1ResourceQuota>>;
-export const ResourceQuotas = resourceType<ResourceQuota>("", "v1", "resourcequotas", "ResourceQuota");
+export const ResourceQuotas = resourceType<ResourceQuota>(
+  "",
+  "v1",
+  "resourcequotas",
+  "ResourceQuota",
+);
 
 export type Secret = Namespaced<Obj<k8s.V1Secret>>;
 export const Secrets = resourceType<Secret>("", "v1", "secrets", "Secret");
 
 export type ServiceAccount = Namespaced<Obj<k8s.V1ServiceAccount>>;
-export const ServiceAccounts = resourceType<ServiceAccount>("", "v1", "serviceaccounts", "ServiceAccount");
+export const ServiceAccounts = resourceType<ServiceAccount>(
+  "",
+  "v1",
+  "serviceaccounts",
+  "ServiceAccount",
+);
 
 export type Service = Namespaced<WithSpec<Obj<k8s.V1Service>>>;
 export type ServiceSpec = Wire<k8s.V1ServiceSpec>;

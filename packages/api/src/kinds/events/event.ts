@@ -1,10 +1,17 @@
 import { EventsV1 } from "./types.ts";
-/** events.k8s.io/v1 shows the same stored events as core/v1, but with newer names of fields. `kubectl events` reads it. */
+/**
+ * events.k8s.io/v1 shows the same stored events as core/v1, but with newer names of fields.
+ * `kubectl events` reads it.
+ */
 
 import { defineResource } from "../../define.ts";
 import type { KubeObject } from "../../types.ts";
 import { events as coreEvents } from "../core/event/definition.ts";
-import { validateEvent, validateNewEvent, validateNewEventUpdate } from "../core/event/validation.ts";
+import {
+  validateEvent,
+  validateNewEvent,
+  validateNewEventUpdate,
+} from "../core/event/validation.ts";
 import type { Event } from "../core/types.ts";
 
 /** Names of fields in events.k8s.io/v1, each with its name in core/v1. */
@@ -44,13 +51,16 @@ export const eventsV1 = defineResource(EventsV1, {
     checksMetadata: "second",
     validate: (event, errors) => validateEvent(stored(event), errors, "reportingController"),
     validateCreate: (event, errors) => validateNewEvent(stored(event), errors),
-    validateUpdate: (event, old, errors) => validateNewEventUpdate(stored(event), stored(old), errors),
+    validateUpdate: (event, old, errors) =>
+      validateNewEventUpdate(stored(event), stored(old), errors),
   },
   selectableFields: Object.fromEntries(
     Object.entries(coreEvents.selectableFields)
       .filter(([label]) => label !== "source")
       .map(([label, value]) => [
-        label.replace("involvedObject", "regarding").replace("reportingComponent", "reportingController"),
+        label
+          .replace("involvedObject", "regarding")
+          .replace("reportingComponent", "reportingController"),
         (obj: KubeObject) => value(rename(obj, RENAMED) as Event),
       ]),
   ),

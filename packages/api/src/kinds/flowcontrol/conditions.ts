@@ -2,7 +2,10 @@ import type { FieldErrors } from "../../field-error.ts";
 import { repeatedIndexes } from "../../validation/repeats.ts";
 
 /** Each condition must have a type, and no type may occur twice. */
-export function validateConditions(conditions: readonly { type?: string }[], errors: FieldErrors): void {
+export function validateConditions(
+  conditions: readonly { type?: string }[],
+  errors: FieldErrors,
+): void {
   const repeated = repeatedIndexes(conditions.map(({ type }) => type));
   for (const [index, { type }] of conditions.entries()) {
     const at = `status.conditions[${index}].type`;

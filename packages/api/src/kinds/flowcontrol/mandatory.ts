@@ -1,4 +1,7 @@
-/** The mandatory, immutable flowcontrol.apiserver.k8s.io objects of every cluster (upstream: apis/flowcontrol/bootstrap). */
+/**
+ * The mandatory, immutable flowcontrol.apiserver.k8s.io objects of every cluster (upstream:
+ * apis/flowcontrol/bootstrap).
+ */
 
 const group = (name: string) => ({ kind: "Group" as const, group: { name } });
 const ALL = ["*"];
@@ -6,7 +9,9 @@ const ALL = ["*"];
 /** Returns a rule that matches every request of the given subjects. */
 export const matchAllRule = <S>(...subjects: S[]) => ({
   subjects,
-  resourceRules: [{ verbs: ALL, apiGroups: ALL, resources: ALL, clusterScope: true, namespaces: ALL }],
+  resourceRules: [
+    { verbs: ALL, apiGroups: ALL, resources: ALL, clusterScope: true, namespaces: ALL },
+  ],
   nonResourceRules: [{ verbs: ALL, nonResourceURLs: ALL }],
 });
 
@@ -19,7 +24,11 @@ export const MANDATORY_LEVELS = [
     metadata: { name: "catch-all" },
     spec: {
       type: "Limited" as const,
-      limited: { nominalConcurrencyShares: 5, lendablePercent: 0, limitResponse: { type: "Reject" as const } },
+      limited: {
+        nominalConcurrencyShares: 5,
+        lendablePercent: 0,
+        limitResponse: { type: "Reject" as const },
+      },
     },
   },
 ];

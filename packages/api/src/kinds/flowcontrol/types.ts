@@ -3,7 +3,13 @@ import { resourceType } from "../../resource-type.ts";
 import type { Obj } from "../../types.ts";
 
 export type FlowSchema = Obj<k8s.V1FlowSchema>;
-export const FlowSchemas = resourceType<FlowSchema>("flowcontrol.apiserver.k8s.io", "v1", "flowschemas", "FlowSchema", false);
+export const FlowSchemas = resourceType<FlowSchema>(
+  "flowcontrol.apiserver.k8s.io",
+  "v1",
+  "flowschemas",
+  "FlowSchema",
+  false,
+);
 
 export type PriorityLevelConfiguration = Obj<k8s.V1PriorityLevelConfiguration>;
 export const PriorityLevelConfigurations = resourceType<PriorityLevelConfiguration>(

@@ -7,11 +7,22 @@ export interface NodeMetrics extends KubeObject {
   window: string;
   usage: Record<string, string>;
 }
-export const NodeMetricsResource = virtualType<NodeMetrics>("metrics.k8s.io", "v1beta1", "nodes", "NodeMetrics", false);
+export const NodeMetricsResource = virtualType<NodeMetrics>(
+  "metrics.k8s.io",
+  "v1beta1",
+  "nodes",
+  "NodeMetrics",
+  false,
+);
 
 export interface PodMetrics extends KubeObject {
   timestamp: string;
   window: string;
   containers: { name: string; usage: Record<string, string> }[];
 }
-export const PodMetricsResource = virtualType<PodMetrics>("metrics.k8s.io", "v1beta1", "pods", "PodMetrics");
+export const PodMetricsResource = virtualType<PodMetrics>(
+  "metrics.k8s.io",
+  "v1beta1",
+  "pods",
+  "PodMetrics",
+);

@@ -19,7 +19,8 @@ export const ingressClasses = defineResource(IngressClasses, {
     tracksGeneration: true,
     checksUpdateFirst: true,
     validate: validateIngressClass,
-    validateUpdate: ({ spec }, old, errors) => immutable("spec.controller", spec?.controller ?? "", old.spec?.controller ?? "", errors),
+    validateUpdate: ({ spec }, old, errors) =>
+      immutable("spec.controller", spec?.controller ?? "", old.spec?.controller ?? "", errors),
   },
 });
 

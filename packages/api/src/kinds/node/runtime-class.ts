@@ -9,14 +9,19 @@ import { validateTolerations } from "../core/pod-spec/validation/tolerations.ts"
 import { RuntimeClasses } from "./types.ts";
 
 export const runtimeClasses = defineResource(RuntimeClasses, {
-  table: [nameColumn(), column("Handler", (runtimeClass) => runtimeClass.handler ?? ""), ageColumn()],
+  table: [
+    nameColumn(),
+    column("Handler", (runtimeClass) => runtimeClass.handler ?? ""),
+    ageColumn(),
+  ],
   strategy: {
     allowCreateOnUpdate: true,
     allowUnconditionalUpdate: false,
     validate({ handler = "", overhead, scheduling }, errors) {
       if (handler === "") errors.required("handler");
       else errors.invalidEach("handler", handler, dns1123LabelErrors(handler));
-      if (overhead?.podFixed) validateRequirements({ limits: overhead.podFixed }, "overhead", errors);
+      if (overhead?.podFixed)
+        validateRequirements({ limits: overhead.podFixed }, "overhead", errors);
       validateLabels(scheduling?.nodeSelector, "scheduling.nodeSelector", errors);
       const { tolerations = [] } = scheduling ?? {};
       validateTolerations(tolerations, "scheduling.tolerations", errors);
@@ -24,12 +29,19 @@ export const runtimeClasses = defineResource(RuntimeClasses, {
       tolerations.forEach((toleration, index) => {
         const { key, operator, value, effect } = toleration;
         const id = JSON.stringify([key, operator, value, effect]);
-        if (seen.has(id)) errors.duplicate(`scheduling.tolerations[${index}]`, internalForm("core/v1.Toleration", toleration));
+        if (seen.has(id))
+          errors.duplicate(
+            `scheduling.tolerations[${index}]`,
+            internalForm("core/v1.Toleration", toleration),
+          );
         seen.add(id);
       });
     },
-    validateUpdate: (runtimeClass, old, errors) => immutable("handler", runtimeClass.handler, old.handler, errors),
+    validateUpdate: (runtimeClass, old, errors) =>
+      immutable("handler", runtimeClass.handler, old.handler, errors),
     warnings: ({ scheduling }) =>
-      Object.keys(scheduling?.nodeSelector ?? {}).flatMap((key) => oldLabelWarnings("scheduling.nodeSelector", key)),
+      Object.keys(scheduling?.nodeSelector ?? {}).flatMap((key) =>
+        oldLabelWarnings("scheduling.nodeSelector", key),
+      ),
   },
 });

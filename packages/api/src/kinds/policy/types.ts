@@ -3,4 +3,9 @@ import { resourceType } from "../../resource-type.ts";
 import type { Namespaced, Obj } from "../../types.ts";
 
 export type PodDisruptionBudget = Namespaced<Obj<k8s.V1PodDisruptionBudget>>;
-export const PodDisruptionBudgets = resourceType<PodDisruptionBudget>("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget");
+export const PodDisruptionBudgets = resourceType<PodDisruptionBudget>(
+  "policy",
+  "v1",
+  "poddisruptionbudgets",
+  "PodDisruptionBudget",
+);

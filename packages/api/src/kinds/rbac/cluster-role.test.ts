@@ -3,6 +3,8 @@ import { rejects } from "../testing/causes.ts";
 rejects("ClusterRole", [
   [
     { aggregationRule: {} },
-    ["aggregationRule.clusterRoleSelectors: Required value: at least one clusterRoleSelector required if aggregationRule is non-nil"],
+    [
+      "aggregationRule.clusterRoleSelectors: Required value: at least one clusterRoleSelector required if aggregationRule is non-nil",
+    ],
   ],
 ]);

@@ -4,7 +4,9 @@ import type { RoleBinding } from "./types.ts";
 
 type Binding = KubeObject & Pick<RoleBinding, "subjects">;
 
-/** The columns with the users, groups and service accounts of a binding, which appear with -o wide. */
+/**
+ * The columns with the users, groups and service accounts of a binding, which appear with -o wide.
+ */
 export const subjectColumns = <T extends Binding>(): TableColumn<T>[] => [
   wideColumn("Users", (binding: T) => names(binding, "User")),
   wideColumn("Groups", (binding: T) => names(binding, "Group")),
@@ -13,5 +15,7 @@ export const subjectColumns = <T extends Binding>(): TableColumn<T>[] => [
 
 function names(binding: Binding, kind: string): string {
   const subjects = (binding.subjects ?? []).filter((subject) => subject.kind === kind);
-  return subjects.map(({ name, namespace }) => (kind === "ServiceAccount" ? `${namespace ?? ""}/${name}` : name)).join(", ");
+  return subjects
+    .map(({ name, namespace }) => (kind === "ServiceAccount" ? `${namespace ?? ""}/${name}` : name))
+    .join(", ");
 }

@@ -12,10 +12,21 @@ export const ClusterRoleBindings = resourceType<ClusterRoleBinding>(
 );
 
 export type ClusterRole = Obj<k8s.V1ClusterRole>;
-export const ClusterRoles = resourceType<ClusterRole>("rbac.authorization.k8s.io", "v1", "clusterroles", "ClusterRole", false);
+export const ClusterRoles = resourceType<ClusterRole>(
+  "rbac.authorization.k8s.io",
+  "v1",
+  "clusterroles",
+  "ClusterRole",
+  false,
+);
 
 export type RoleBinding = Namespaced<Obj<k8s.V1RoleBinding>>;
-export const RoleBindings = resourceType<RoleBinding>("rbac.authorization.k8s.io", "v1", "rolebindings", "RoleBinding");
+export const RoleBindings = resourceType<RoleBinding>(
+  "rbac.authorization.k8s.io",
+  "v1",
+  "rolebindings",
+  "RoleBinding",
+);
 
 export type Role = Namespaced<Obj<k8s.V1Role>>;
 export const Roles = resourceType<Role>("rbac.authorization.k8s.io", "v1", "roles", "Role");

@@ -1,4 +1,7 @@
-/** Validates the status of a ResourceClaim: its allocation, its consumers, and the device statuses reported by drivers. */
+/**
+ * Validates the status of a ResourceClaim: its allocation, its consumers, and the device statuses
+ * reported by drivers.
+ */
 
 import type { FieldErrors } from "../../field-error.ts";
 import { jsonEqual } from "../../json-equal.ts";
@@ -9,7 +12,14 @@ import { interfaceAddressErrors } from "../../validation/ip.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
 import { validateBindingConditions } from "./device.ts";
-import { MAX_ITEMS, requestNames, validateConfiguration, validateDriverData, validateReference, validateReferences } from "./devices.ts";
+import {
+  MAX_ITEMS,
+  requestNames,
+  validateConfiguration,
+  validateDriverData,
+  validateReference,
+  validateReferences,
+} from "./devices.ts";
 import { dnsLabel, poolName, validateList } from "./lists.ts";
 import type { ResourceClaim } from "./types.ts";
 
@@ -28,19 +38,36 @@ export const formatDeviceKey = ({ driver, pool, device, shareID }: DeviceKey): s
   `${driver}/${pool}/${device}${shareID === undefined ? "" : `/${shareID}`}`;
 
 /** Returns a key in the form in which upstream's errors show it. */
-const shownKey = ({ driver, pool, device, shareID = "" }: DeviceKey) => ({ Driver: driver, Pool: pool, Device: device, ShareID: shareID });
+const shownKey = ({ driver, pool, device, shareID = "" }: DeviceKey) => ({
+  Driver: driver,
+  Pool: pool,
+  Device: device,
+  ShareID: shareID,
+});
 
 /** Returns the keys of the devices that were allocated to the claim. */
 export const getAllocatedDevices = ({ status }: ResourceClaim): Set<string> =>
   new Set((status?.allocation?.devices?.results ?? []).map(formatDeviceKey));
 
-export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors: FieldErrors): void {
+export function validateStatus(
+  claim: ResourceClaim,
+  old: ResourceClaim,
+  errors: FieldErrors,
+): void {
   const { spec, status = {} } = claim;
   const { allocation, reservedFor = [], devices = [] } = status;
   const consumer = (one: (typeof reservedFor)[number], at: string) => {
-    for (const name of ["resource", "name", "uid"] as const) if (!one[name]) errors.required(`${at}.${name}`);
+    for (const name of ["resource", "name", "uid"] as const)
+      if (!one[name]) errors.required(`${at}.${name}`);
   };
-  validateList(reservedFor, "status.reservedFor", MAX_CONSUMERS, errors, consumer, ({ uid }) => uid);
+  validateList(
+    reservedFor,
+    "status.reservedFor",
+    MAX_CONSUMERS,
+    errors,
+    consumer,
+    ({ uid }) => uid,
+  );
   const allocatedDevices = getAllocatedDevices(claim);
   validateList(
     devices,
@@ -53,18 +80,33 @@ export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors:
   );
   validateConsumers(claim, old, errors);
   const before = old.status?.allocation;
-  if (before && allocation) immutableStruct("resource/v1.AllocationResult", "status.allocation", allocation, before, errors);
-  else if (allocation) validateAllocation(allocation, requestNames(spec?.devices ?? {}), "status.allocation", errors);
+  if (before && allocation)
+    immutableStruct(
+      "resource/v1.AllocationResult",
+      "status.allocation",
+      allocation,
+      before,
+      errors,
+    );
+  else if (allocation)
+    validateAllocation(allocation, requestNames(spec?.devices ?? {}), "status.allocation", errors);
 }
 
-function validateDeviceStatus(one: DeviceStatus, allocatedDevices: ReadonlySet<string>, at: string, errors: FieldErrors): void {
+function validateDeviceStatus(
+  one: DeviceStatus,
+  allocatedDevices: ReadonlySet<string>,
+  at: string,
+  errors: FieldErrors,
+): void {
   driverName(one.driver, `${at}.driver`, errors);
   poolName(one.pool, `${at}.pool`, errors);
   dnsLabel(one.device, `${at}.device`, errors);
   if (one.shareID !== undefined) validateShareId(one.shareID, `${at}.shareID`, errors);
-  if (!allocatedDevices.has(formatDeviceKey(one))) errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
+  if (!allocatedDevices.has(formatDeviceKey(one)))
+    errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
   const { conditions = [], data, networkData } = one;
-  if (conditions.length > MAX_CONDITIONS) errors.tooMany(`${at}.conditions`, conditions.length, MAX_CONDITIONS);
+  if (conditions.length > MAX_CONDITIONS)
+    errors.tooMany(`${at}.conditions`, conditions.length, MAX_CONDITIONS);
   validateConditions(conditions, `${at}.conditions`, errors);
   if (data !== undefined && data !== null) validateDriverData(data, `${at}.data`, errors);
   if (networkData) validateNetwork(networkData, `${at}.networkData`, errors);
@@ -75,19 +117,31 @@ function validateNetwork(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (byteLength(interfaceName) > MAX_INTERFACE_BYTES) errors.tooLong(`${field}.interfaceName`, MAX_INTERFACE_BYTES);
-  if (byteLength(hardwareAddress) > MAX_HARDWARE_ADDRESS_BYTES) errors.tooLong(`${field}.hardwareAddress`, MAX_HARDWARE_ADDRESS_BYTES);
-  const address = (text: string, at: string) => errors.invalidEach(at, text, interfaceAddressErrors(text));
+  if (byteLength(interfaceName) > MAX_INTERFACE_BYTES)
+    errors.tooLong(`${field}.interfaceName`, MAX_INTERFACE_BYTES);
+  if (byteLength(hardwareAddress) > MAX_HARDWARE_ADDRESS_BYTES)
+    errors.tooLong(`${field}.hardwareAddress`, MAX_HARDWARE_ADDRESS_BYTES);
+  const address = (text: string, at: string) =>
+    errors.invalidEach(at, text, interfaceAddressErrors(text));
   validateList(ips, `${field}.ips`, MAX_ADDRESSES, errors, address, (text) => text);
 }
 
-function validateConsumers({ metadata, status = {} }: ResourceClaim, old: ResourceClaim, errors: FieldErrors): void {
+function validateConsumers(
+  { metadata, status = {} }: ResourceClaim,
+  old: ResourceClaim,
+  errors: FieldErrors,
+): void {
   const { allocation, reservedFor = [] } = status;
   if (reservedFor.length === 0) return;
   const isNew = (one: object) => !old.status?.reservedFor?.some((before) => jsonEqual(before, one));
-  if (!allocation) errors.forbidden("status.reservedFor", "may not be specified when `getAllocatedDevices` is not set");
+  if (!allocation)
+    errors.forbidden(
+      "status.reservedFor",
+      "may not be specified when `getAllocatedDevices` is not set",
+    );
   else if (metadata.deletionTimestamp && reservedFor.some(isNew)) {
-    const problem = "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set";
+    const problem =
+      "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set";
     errors.forbidden("status.reservedFor", problem);
   }
 }
@@ -99,31 +153,46 @@ function validateAllocation(
   field: string,
   errors: FieldErrors,
 ): void {
-  validateList(devices?.results ?? [], `${field}.devices.results`, MAX_ITEMS, errors, (result, at) => {
-    validateReference(result.request, names, `${at}.request`, errors);
-    driverName(result.driver, `${at}.driver`, errors);
-    poolName(result.pool, `${at}.pool`, errors);
-    dnsLabel(result.device, `${at}.device`, errors);
-    validateBindingConditions(result, at, errors);
-    if (result.shareID !== undefined) validateShareId(result.shareID, `${at}.shareID`, errors);
-  });
+  validateList(
+    devices?.results ?? [],
+    `${field}.devices.results`,
+    MAX_ITEMS,
+    errors,
+    (result, at) => {
+      validateReference(result.request, names, `${at}.request`, errors);
+      driverName(result.driver, `${at}.driver`, errors);
+      poolName(result.pool, `${at}.pool`, errors);
+      dnsLabel(result.device, `${at}.device`, errors);
+      validateBindingConditions(result, at, errors);
+      if (result.shareID !== undefined) validateShareId(result.shareID, `${at}.shareID`, errors);
+    },
+  );
   // The configurations of the class and those of the claim.
-  validateList(devices?.config ?? [], `${field}.devices.config`, 2 * MAX_ITEMS, errors, (config, at) => {
-    if (!config.source) errors.required(`${at}.source`);
-    else if (!SOURCES.includes(config.source)) errors.notSupported(`${at}.source`, config.source, SOURCES);
-    validateReferences(config.requests, names, `${at}.requests`, errors);
-    validateConfiguration(config, at, errors);
-  });
+  validateList(
+    devices?.config ?? [],
+    `${field}.devices.config`,
+    2 * MAX_ITEMS,
+    errors,
+    (config, at) => {
+      if (!config.source) errors.required(`${at}.source`);
+      else if (!SOURCES.includes(config.source))
+        errors.notSupported(`${at}.source`, config.source, SOURCES);
+      validateReferences(config.requests, names, `${at}.requests`, errors);
+      validateConfiguration(config, at, errors);
+    },
+  );
   if (nodeSelector) validateNodeSelector(nodeSelector, `${field}.nodeSelector`, errors);
 }
 
 const UUID_LENGTHS = [32, 36, 38, 45];
 const UUID = /^(urn:uuid:|.)?[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}.?$|^[0-9a-f]{32}$/i;
-const NORMALIZED = "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters";
+const NORMALIZED =
+  "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters";
 
 /** Other forms of a UUID are well-formed, too, but only one of them is accepted. */
 function validateShareId(id: string, field: string, errors: FieldErrors): void {
-  if (!UUID_LENGTHS.includes(id.length)) errors.invalid(field, id, `error validating uid: invalid UUID length: ${id.length}`);
+  if (!UUID_LENGTHS.includes(id.length))
+    errors.invalid(field, id, `error validating uid: invalid UUID length: ${id.length}`);
   else if (!UUID.test(id)) errors.invalid(field, id, "error validating uid: invalid UUID format");
   else if (id.length !== 36 || id !== id.toLowerCase()) errors.invalid(field, id, NORMALIZED);
 }

@@ -11,9 +11,14 @@ export const deviceClasses = defineResource(DeviceClasses, {
     tracksGeneration: true,
     validate({ spec }, errors) {
       validateSelectors(spec?.selectors ?? [], "spec.selectors", errors);
-      validateList(spec?.config ?? [], "spec.config", MAX_ITEMS, errors, (one, at) => validateConfiguration(one, at, errors));
+      validateList(spec?.config ?? [], "spec.config", MAX_ITEMS, errors, (one, at) =>
+        validateConfiguration(one, at, errors),
+      );
       const { extendedResourceName: name } = spec ?? {};
-      if (name !== undefined && (!isExtendedResourceName(name) || qualifiedNameErrors(`requests.${name}`).length > 0))
+      if (
+        name !== undefined &&
+        (!isExtendedResourceName(name) || qualifiedNameErrors(`requests.${name}`).length > 0)
+      )
         errors.invalid("spec.extendedResourceName", name, "must be a valid extended resource name");
     },
   },

@@ -25,15 +25,36 @@ const SEMVER =
   /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?$/;
 
 /** @param choosesNodes whether node selection is per device instead of per slice */
-export function validateDevice(device: Device, choosesNodes: boolean, field: string, errors: FieldErrors): void {
-  const { name, attributes = {}, capacity = {}, allowMultipleAllocations, taints = [], consumesCounters = [] } = device;
+export function validateDevice(
+  device: Device,
+  choosesNodes: boolean,
+  field: string,
+  errors: FieldErrors,
+): void {
+  const {
+    name,
+    attributes = {},
+    capacity = {},
+    allowMultipleAllocations,
+    taints = [],
+    consumesCounters = [],
+  } = device;
   dnsLabel(name, `${field}.name`, errors);
   const count = Object.keys(attributes).length + Object.keys(capacity).length;
   if (count > MAX_PROPERTIES) {
-    errors.invalid(field, count, `the total number of attributes and capacities must not exceed ${MAX_PROPERTIES}`);
+    errors.invalid(
+      field,
+      count,
+      `the total number of attributes and capacities must not exceed ${MAX_PROPERTIES}`,
+    );
   }
   const values = Object.keys(attributes).length;
-  if (values > MAX_VALUES) errors.invalid(field, values, `the total number of attribute values must not exceed ${MAX_VALUES}`);
+  if (values > MAX_VALUES)
+    errors.invalid(
+      field,
+      values,
+      `the total number of attribute values must not exceed ${MAX_VALUES}`,
+    );
   for (const [key, attribute] of Object.entries(attributes)) {
     attributeName(key, `${field}.attributes`, errors);
     validateAttribute(attribute, `${field}.attributes[${key}]`, errors);
@@ -42,7 +63,8 @@ export function validateDevice(device: Device, choosesNodes: boolean, field: str
     const at = `${field}.capacity[${key}]`;
     attributeName(key, `${field}.capacity`, errors);
     if (!requestPolicy) continue;
-    if (allowMultipleAllocations) validateRequestPolicy(requestPolicy, value, `${at}.requestPolicy`, errors);
+    if (allowMultipleAllocations)
+      validateRequestPolicy(requestPolicy, value, `${at}.requestPolicy`, errors);
     else errors.forbidden(`${at}.requestPolicy`, "allowMultipleAllocations must be true");
   }
   validateTaints(taints, `${field}.taints`, errors);
@@ -51,12 +73,23 @@ export function validateDevice(device: Device, choosesNodes: boolean, field: str
     validateCounters(counters, `${at}.counters`, errors);
   };
   const bySet = ({ counterSet }: { counterSet: string }) => counterSet;
-  validateList(consumesCounters, `${field}.consumesCounters`, MAX_CONSUMED_SETS, errors, consumed, bySet);
+  validateList(
+    consumesCounters,
+    `${field}.consumesCounters`,
+    MAX_CONSUMED_SETS,
+    errors,
+    consumed,
+    bySet,
+  );
   validateNodes(device, choosesNodes, field, errors);
   validateBindingConditions(device, field, errors);
 }
 
-export function validateCounters(counters: Record<string, unknown> | undefined, field: string, errors: FieldErrors): void {
+export function validateCounters(
+  counters: Record<string, unknown> | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   const names = Object.keys(counters ?? {});
   if (names.length === 0) errors.required(field);
   else if (names.length > MAX_COUNTERS) errors.tooMany(field, names.length, MAX_COUNTERS);
@@ -65,17 +98,33 @@ export function validateCounters(counters: Record<string, unknown> | undefined, 
 
 function validateAttribute(attribute: Attribute, field: string, errors: FieldErrors): void {
   const { string, version } = attribute;
-  if (byteLength(string ?? "") > MAX_VALUE_BYTES) errors.tooLong(`${field}.string`, MAX_VALUE_BYTES);
+  if (byteLength(string ?? "") > MAX_VALUE_BYTES)
+    errors.tooLong(`${field}.string`, MAX_VALUE_BYTES);
   if (version !== undefined && !SEMVER.test(version)) {
-    errors.invalid(`${field}.version`, version, "must be a string compatible with semver.org spec 2.0.0");
+    errors.invalid(
+      `${field}.version`,
+      version,
+      "must be a string compatible with semver.org spec 2.0.0",
+    );
   }
-  if (byteLength(version ?? "") > MAX_VALUE_BYTES) errors.tooLong(`${field}.version`, MAX_VALUE_BYTES);
+  if (byteLength(version ?? "") > MAX_VALUE_BYTES)
+    errors.tooLong(`${field}.version`, MAX_VALUE_BYTES);
   const values = Object.values(attribute).filter((value) => value !== undefined).length;
   if (values === 0) errors.invalid(field, "", "exactly one value must be specified");
-  else if (values > 1) errors.invalid(field, internalForm("resource/v1.DeviceAttribute", attribute), "exactly one value must be specified");
+  else if (values > 1)
+    errors.invalid(
+      field,
+      internalForm("resource/v1.DeviceAttribute", attribute),
+      "exactly one value must be specified",
+    );
 }
 
-function validateNodes({ nodeName, nodeSelector, allNodes }: Device, chooses: boolean, field: string, errors: FieldErrors): void {
+function validateNodes(
+  { nodeName, nodeSelector, allNodes }: Device,
+  chooses: boolean,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (!chooses) {
     const given = [nodeName, nodeSelector, allNodes].filter((value) => value !== undefined).length;
     const rule =
@@ -84,9 +133,11 @@ function validateNodes({ nodeName, nodeSelector, allNodes }: Device, chooses: bo
     return;
   }
   if (nodeName === "") errors.invalid(`${field}.nodeName`, "", "must not be empty");
-  else if (nodeName !== undefined) errors.invalidEach(`${field}.nodeName`, nodeName, dns1123SubdomainErrors(nodeName));
+  else if (nodeName !== undefined)
+    errors.invalidEach(`${field}.nodeName`, nodeName, dns1123SubdomainErrors(nodeName));
   if (nodeSelector) validateNodeSelector(nodeSelector, `${field}.nodeSelector`, errors);
-  if (allNodes === false) errors.invalid(`${field}.allNodes`, allNodes, "must be either unset or set to true");
+  if (allNodes === false)
+    errors.invalid(`${field}.allNodes`, allNodes, "must be either unset or set to true");
   const rule =
     "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
   const given = namesOfSet({ nodeName, nodeSelector, allNodes });
@@ -94,7 +145,10 @@ function validateNodes({ nodeName, nodeSelector, allNodes }: Device, chooses: bo
   else if (given.length > 1) errors.invalid(field, `{${given.join(", ")}}`, rule);
 }
 
-/** Returns the names of the fields that choose nodes, in the form in which upstream's messages list them. */
+/**
+ * Returns the names of the fields that choose nodes, in the form in which upstream's messages list
+ * them.
+ */
 export const namesOfSet = (fields: Record<string, unknown>): string[] =>
   Object.keys(fields).flatMap((name) => (fields[name] ? [`\`${name}\``] : []));
 
@@ -104,17 +158,24 @@ export function validateBindingConditions(
   errors: FieldErrors,
 ): void {
   const { bindingConditions = [], bindingFailureConditions = [] } = device;
-  const check = (name: string, at: string) => errors.invalidEach(at, name, qualifiedNameErrors(name));
+  const check = (name: string, at: string) =>
+    errors.invalidEach(at, name, qualifiedNameErrors(name));
   const conditions = new Set(bindingConditions);
   const lists = Object.entries({ bindingConditions, bindingFailureConditions });
-  for (const [list, names] of lists) validateList(names, `${field}.${list}`, MAX_BINDING_CONDITIONS, errors, check);
+  for (const [list, names] of lists)
+    validateList(names, `${field}.${list}`, MAX_BINDING_CONDITIONS, errors, check);
   for (const [list, names] of lists) {
     const repeated = repeatedIndexes(names);
     names.forEach((name, index) => {
       const at = `${field}.${list}[${index}]`;
       if (repeated.has(index)) errors.duplicate(at, name);
       const overlaps = list === "bindingFailureConditions" && conditions.has(name);
-      if (overlaps) errors.invalid(at, name, "bindingFailureConditions must not overlap with bindingConditions");
+      if (overlaps)
+        errors.invalid(
+          at,
+          name,
+          "bindingFailureConditions must not overlap with bindingConditions",
+        );
     });
   }
   if (bindingConditions.length === 0 && bindingFailureConditions.length > 0)

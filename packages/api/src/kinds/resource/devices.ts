@@ -18,7 +18,8 @@ export const MAX_ITEMS = 32;
 const MAX_ALTERNATIVES = 8;
 const MAX_EXPRESSION_BYTES = 10 * 1024;
 const MAX_DATA_BYTES = 10 * 1024;
-const NOT_A_REQUEST = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
+const NOT_A_REQUEST =
+  "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 const EXACTLY_ONE = "exactly one of `exactly` or `firstAvailable` is required";
 
 const byName = ({ name }: { name: string }) => name;
@@ -34,17 +35,35 @@ export function defaultRequests(devices: DeviceClaim | undefined): void {
   }
 }
 
-export function validateDeviceClaim(devices: DeviceClaim, field: string, errors: FieldErrors): void {
+export function validateDeviceClaim(
+  devices: DeviceClaim,
+  field: string,
+  errors: FieldErrors,
+): void {
   const { requests = [], constraints = [], config = [] } = devices;
   const names = requestNames(devices);
-  const refer = (list: readonly string[] | undefined, at: string) => validateReferences(list, names, `${at}.requests`, errors);
-  validateList(requests, `${field}.requests`, MAX_ITEMS, errors, (request, at) => validateRequest(request, at, errors), byName);
+  const refer = (list: readonly string[] | undefined, at: string) =>
+    validateReferences(list, names, `${at}.requests`, errors);
+  validateList(
+    requests,
+    `${field}.requests`,
+    MAX_ITEMS,
+    errors,
+    (request, at) => validateRequest(request, at, errors),
+    byName,
+  );
   validateList(constraints, `${field}.constraints`, MAX_ITEMS, errors, (constraint, at) => {
     refer(constraint.requests, at);
     const { matchAttribute, distinctAttribute } = constraint;
-    if (matchAttribute !== undefined) attributeName(matchAttribute, `${at}.matchAttribute`, errors, true);
-    else if (distinctAttribute !== undefined) attributeName(distinctAttribute, `${at}.distinctAttribute`, errors, true);
-    else errors.required(at, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set');
+    if (matchAttribute !== undefined)
+      attributeName(matchAttribute, `${at}.matchAttribute`, errors, true);
+    else if (distinctAttribute !== undefined)
+      attributeName(distinctAttribute, `${at}.distinctAttribute`, errors, true);
+    else
+      errors.required(
+        at,
+        'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
+      );
   });
   validateList(config, `${field}.config`, MAX_ITEMS, errors, (one, at) => {
     refer(one.requests, at);
@@ -59,16 +78,31 @@ export function validateReferences(
   field: string,
   errors: FieldErrors,
 ): void {
-  validateList(list ?? [], field, MAX_ITEMS, errors, (name, at) => validateReference(name, names, at, errors), byItself);
+  validateList(
+    list ?? [],
+    field,
+    MAX_ITEMS,
+    errors,
+    (name, at) => validateReference(name, names, at, errors),
+    byItself,
+  );
 }
 
-export function validateReference(name: string, names: ReadonlySet<string>, field: string, errors: FieldErrors): void {
+export function validateReference(
+  name: string,
+  names: ReadonlySet<string>,
+  field: string,
+  errors: FieldErrors,
+): void {
   const parts = name.split("/");
   if (parts.length <= 2) for (const part of parts) dnsLabel(part, field, errors);
   if (!names.has(name)) errors.invalid(field, name, NOT_A_REQUEST);
 }
 
-/** Returns the names of a claim's requests, such as "gpu". Alternatives within a request have names such as "gpu/large". */
+/**
+ * Returns the names of a claim's requests, such as "gpu". Alternatives within a request have names
+ * such as "gpu/large".
+ */
 export function requestNames({ requests = [] }: DeviceClaim): Set<string> {
   return new Set(
     requests.flatMap(({ name, firstAvailable = [] }) => [
@@ -78,38 +112,70 @@ export function requestNames({ requests = [] }: DeviceClaim): Set<string> {
   );
 }
 
-function validateRequest({ name, exactly, firstAvailable = [] }: Request, field: string, errors: FieldErrors): void {
+function validateRequest(
+  { name, exactly, firstAvailable = [] }: Request,
+  field: string,
+  errors: FieldErrors,
+): void {
   dnsLabel(name, `${field}.name`, errors);
-  if (exactly && firstAvailable.length > 0) return errors.invalid(field, null, `${EXACTLY_ONE}, but multiple fields are set`);
+  if (exactly && firstAvailable.length > 0)
+    return errors.invalid(field, null, `${EXACTLY_ONE}, but multiple fields are set`);
   if (!exactly && firstAvailable.length === 0) return errors.required(field, EXACTLY_ONE);
   if (exactly) return validateOne(exactly, `${field}.exactly`, errors);
   const alternative = (one: Wire<k8s.V1DeviceSubRequest>, at: string) => {
     dnsLabel(one.name, `${at}.name`, errors);
     validateOne(one, at, errors);
   };
-  validateList(firstAvailable, `${field}.firstAvailable`, MAX_ALTERNATIVES, errors, alternative, byName);
+  validateList(
+    firstAvailable,
+    `${field}.firstAvailable`,
+    MAX_ALTERNATIVES,
+    errors,
+    alternative,
+    byName,
+  );
 }
 
 function validateOne(request: OneRequest, field: string, errors: FieldErrors): void {
   const { deviceClassName, selectors = [], allocationMode: mode, count = 0 } = request;
   if (!deviceClassName) errors.required(`${field}.deviceClassName`);
-  else errors.invalidEach(`${field}.deviceClassName`, deviceClassName, dns1123SubdomainErrors(deviceClassName));
+  else
+    errors.invalidEach(
+      `${field}.deviceClassName`,
+      deviceClassName,
+      dns1123SubdomainErrors(deviceClassName),
+    );
   validateSelectors(selectors, `${field}.selectors`, errors);
-  if (mode === "All" && count !== 0) errors.invalid(`${field}.count`, count, "must not be specified when allocationMode is 'All'");
-  else if (mode === "ExactCount" && count <= 0) errors.invalid(`${field}.count`, count, "must be greater than zero");
-  else if (mode !== "All" && mode !== "ExactCount") errors.notSupported(`${field}.allocationMode`, mode, ["All", "ExactCount"]);
+  if (mode === "All" && count !== 0)
+    errors.invalid(`${field}.count`, count, "must not be specified when allocationMode is 'All'");
+  else if (mode === "ExactCount" && count <= 0)
+    errors.invalid(`${field}.count`, count, "must be greater than zero");
+  else if (mode !== "All" && mode !== "ExactCount")
+    errors.notSupported(`${field}.allocationMode`, mode, ["All", "ExactCount"]);
   validateTolerations(request.tolerations ?? [], `${field}.tolerations`, errors);
 }
 
-/** Validates selectors, except for whether their expressions are valid CEL, which the API server does. */
-export function validateSelectors(selectors: readonly Selector[], field: string, errors: FieldErrors): void {
+/**
+ * Validates selectors, except for whether their expressions are valid CEL, which the API server
+ * does.
+ */
+export function validateSelectors(
+  selectors: readonly Selector[],
+  field: string,
+  errors: FieldErrors,
+): void {
   validateList(selectors, field, MAX_ITEMS, errors, ({ cel }, at) => {
     if (!cel) errors.required(`${at}.cel`);
-    else if (byteLength(cel.expression ?? "") > MAX_EXPRESSION_BYTES) errors.tooLong(`${at}.cel.expression`, MAX_EXPRESSION_BYTES);
+    else if (byteLength(cel.expression ?? "") > MAX_EXPRESSION_BYTES)
+      errors.tooLong(`${at}.cel.expression`, MAX_EXPRESSION_BYTES);
   });
 }
 
-export function validateConfiguration({ opaque }: Configuration, field: string, errors: FieldErrors): void {
+export function validateConfiguration(
+  { opaque }: Configuration,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (!opaque) return errors.required(`${field}.opaque`);
   driverName(opaque.driver, `${field}.opaque.driver`, errors);
   const { parameters } = opaque as { parameters?: unknown };

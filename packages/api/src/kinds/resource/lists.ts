@@ -1,4 +1,7 @@
-/** Rules for lists and names that the kinds of resource.k8s.io share (upstream: pkg/apis/resource/validation). */
+/**
+ * Rules for lists and names that the kinds of resource.k8s.io share (upstream:
+ * pkg/apis/resource/validation).
+ */
 
 import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../names.ts";
@@ -55,7 +58,12 @@ export function poolName(name: string | undefined, field: string, errors: FieldE
  * Validates the name of an attribute, such as "model" or "gpu.example.com/model".
  * @param full whether the name must have a domain
  */
-export function attributeName(name: string, field: string, errors: FieldErrors, full = false): void {
+export function attributeName(
+  name: string,
+  field: string,
+  errors: FieldErrors,
+  full = false,
+): void {
   const [first = "", second] = name.split("/");
   const id = second ?? first;
   if (second !== undefined && !first) errors.invalid(field, "", "the domain must not be empty");
@@ -65,5 +73,10 @@ export function attributeName(name: string, field: string, errors: FieldErrors, 
     if (byteLength(id) > MAX_IDENTIFIER_BYTES) errors.tooLong(field, MAX_IDENTIFIER_BYTES);
     if (!C_IDENTIFIER.test(id)) errors.invalid(field, id, C_IDENTIFIER_RULE);
   }
-  if (full && second === undefined) errors.invalid(field, name, "a fully qualified name must be a domain and a name separated by a slash");
+  if (full && second === undefined)
+    errors.invalid(
+      field,
+      name,
+      "a fully qualified name must be a domain and a name separated by a slash",
+    );
 }

@@ -1,4 +1,10 @@
-import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusOnlySubresource,
+} from "../../define.ts";
 import { immutableStruct } from "../../validation/common.ts";
 import { formatDeviceKey, getAllocatedDevices, validateStatus } from "./claim-status.ts";
 import { defaultRequests, validateDeviceClaim } from "./devices.ts";
@@ -7,16 +13,24 @@ import { type ResourceClaim, ResourceClaims } from "./types.ts";
 
 /** A pod's request for devices. The status lists the allocated devices (KEP-4381). */
 export const resourceClaims = defineResource(ResourceClaims, {
-  subresources: [statusOnlySubresource<ResourceClaim>("ResourceClaim", { prepareForUpdate: dropReleased, validateUpdate: validateStatus })],
+  subresources: [
+    statusOnlySubresource<ResourceClaim>("ResourceClaim", {
+      prepareForUpdate: dropReleased,
+      validateUpdate: validateStatus,
+    }),
+  ],
   table: [nameColumn(), column("State", state), ageColumn()],
   defaults({ spec, status }) {
     defaultRequests(spec?.devices);
-    for (const { tolerations } of status?.allocation?.devices?.results ?? []) defaultTolerations(tolerations);
+    for (const { tolerations } of status?.allocation?.devices?.results ?? [])
+      defaultTolerations(tolerations);
   },
   strategy: {
     // The spec can't change, so it isn't checked again.
-    validateCreate: ({ spec }, errors) => validateDeviceClaim(spec?.devices ?? {}, "spec.devices", errors),
-    validateUpdate: ({ spec }, old, errors) => immutableStruct("resource/v1.ResourceClaimSpec", "spec", spec, old.spec, errors),
+    validateCreate: ({ spec }, errors) =>
+      validateDeviceClaim(spec?.devices ?? {}, "spec.devices", errors),
+    validateUpdate: ({ spec }, old, errors) =>
+      immutableStruct("resource/v1.ResourceClaimSpec", "spec", spec, old.spec, errors),
   },
 });
 
@@ -35,6 +49,8 @@ function dropReleased(claim: ResourceClaim, old: ResourceClaim): void {
   if (!status?.devices) return;
   const now = getAllocatedDevices(claim);
   const before = getAllocatedDevices(old);
-  status.devices = status.devices.filter((device) => now.has(formatDeviceKey(device)) || !before.has(formatDeviceKey(device)));
+  status.devices = status.devices.filter(
+    (device) => now.has(formatDeviceKey(device)) || !before.has(formatDeviceKey(device)),
+  );
   if (status.devices.length === 0) delete status.devices;
 }

@@ -42,7 +42,8 @@ export const resourceSlices = defineResource(ResourceSlices, {
       errors.insert(found, ({ field }) => !/^(metadata|spec\.driver|spec\.pool)/.test(field));
     },
   },
-  unsupportedFieldMessage: (label) => `field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: ${label}`,
+  unsupportedFieldMessage: (label) =>
+    `field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: ${label}`,
   selectableFields: {
     "spec.nodeName": ({ spec }) => spec?.nodeName ?? "",
     "spec.driver": ({ spec }) => spec?.driver ?? "",
@@ -52,20 +53,40 @@ export const resourceSlices = defineResource(ResourceSlices, {
 const upperCaseDriver = (driver: string): string[] =>
   driver === driver.toLowerCase()
     ? []
-    : [`spec.driver: driver names should be lowercase; ${JSON.stringify(driver)} contains uppercase characters`];
+    : [
+        `spec.driver: driver names should be lowercase; ${JSON.stringify(driver)} contains uppercase characters`,
+      ];
 
 function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
-  const { driver, pool, nodeName, nodeSelector, allNodes, perDeviceNodeSelection, devices, sharedCounters } = (spec ?? {}) as Partial<
-    typeof spec
-  >;
+  const {
+    driver,
+    pool,
+    nodeName,
+    nodeSelector,
+    allNodes,
+    perDeviceNodeSelection,
+    devices,
+    sharedCounters,
+  } = (spec ?? {}) as Partial<typeof spec>;
   driverName(driver, "spec.driver", errors);
   poolName(pool?.name, "spec.pool.name", errors);
   if ((pool?.resourceSliceCount ?? 0) <= 0) {
-    errors.invalid("spec.pool.resourceSliceCount", pool?.resourceSliceCount ?? 0, "must be greater than zero");
+    errors.invalid(
+      "spec.pool.resourceSliceCount",
+      pool?.resourceSliceCount ?? 0,
+      "must be greater than zero",
+    );
   }
-  if ((pool?.generation ?? 0) < 0) errors.invalid("spec.pool.generation", pool?.generation, "must be greater than or equal to zero");
-  if (nodeName === "") errors.invalid("spec.nodeName", "", "must be either unset or set to a non-empty string");
-  else if (nodeName !== undefined) errors.invalidEach("spec.nodeName", nodeName, dns1123SubdomainErrors(nodeName));
+  if ((pool?.generation ?? 0) < 0)
+    errors.invalid(
+      "spec.pool.generation",
+      pool?.generation,
+      "must be greater than or equal to zero",
+    );
+  if (nodeName === "")
+    errors.invalid("spec.nodeName", "", "must be either unset or set to a non-empty string");
+  else if (nodeName !== undefined)
+    errors.invalidEach("spec.nodeName", nodeName, dns1123SubdomainErrors(nodeName));
   if (nodeSelector) {
     validateNodeSelector(nodeSelector, "spec.nodeSelector", errors);
     const { nodeSelectorTerms: terms } = nodeSelector;
@@ -73,24 +94,48 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
       const shown = terms?.length
         ? terms.map((term) => internalForm("core/v1.NodeSelectorTerm", term))
         : asSent(nodeSelector, "nodeSelectorTerms");
-      errors.invalid("spec.nodeSelector.nodeSelectorTerms", shown, "must have exactly one node selector term");
+      errors.invalid(
+        "spec.nodeSelector.nodeSelectorTerms",
+        shown,
+        "must have exactly one node selector term",
+      );
     }
   }
   for (const [name, value] of Object.entries({ allNodes, perDeviceNodeSelection }))
-    if (value === false) errors.invalid(`spec.${name}`, false, "must be either unset or set to true");
+    if (value === false)
+      errors.invalid(`spec.${name}`, false, "must be either unset or set to true");
   const given = namesOfSet({ nodeName, nodeSelector, allNodes, perDeviceNodeSelection });
-  const rule = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
+  const rule =
+    "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
   if (given.length === 0) errors.required("spec", rule);
-  else if (given.length > 1) errors.invalid("spec", `{${given.join(", ")}}`, `${rule}, but multiple fields are set`);
+  else if (given.length > 1)
+    errors.invalid("spec", `{${given.join(", ")}}`, `${rule}, but multiple fields are set`);
   if (isSent(spec, "sharedCounters") && isSent(spec, "devices"))
     errors.invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed");
-  const large = devices?.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length);
-  const check = (device: Device, at: string) => validateDevice(device, perDeviceNodeSelection === true, at, errors);
+  const large = devices?.some(
+    ({ taints, consumesCounters }) => taints?.length || consumesCounters?.length,
+  );
+  const check = (device: Device, at: string) =>
+    validateDevice(device, perDeviceNodeSelection === true, at, errors);
   const byName = ({ name }: { name: string }) => name;
-  validateList(devices ?? [], "spec.devices", large ? MAX_LARGE_DEVICES : MAX_DEVICES, errors, check, byName);
+  validateList(
+    devices ?? [],
+    "spec.devices",
+    large ? MAX_LARGE_DEVICES : MAX_DEVICES,
+    errors,
+    check,
+    byName,
+  );
   const checkSet = ({ name, counters }: NonNullable<typeof sharedCounters>[number], at: string) => {
     labelName(name, `${at}.name`, errors);
     validateCounters(counters, `${at}.counters`, errors);
   };
-  validateList(sharedCounters ?? [], "spec.sharedCounters", MAX_COUNTER_SETS, errors, checkSet, byName);
+  validateList(
+    sharedCounters ?? [],
+    "spec.sharedCounters",
+    MAX_COUNTER_SETS,
+    errors,
+    checkSet,
+    byName,
+  );
 }

@@ -2,7 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cloneJson } from "../../json-equal.ts";
 import { beforeCreate, beforeUpdate } from "../../lifecycle.ts";
-import { collectCauses, context, createCauses, getDefinition, make, rejects, type Tree } from "../testing/causes.ts";
+import {
+  collectCauses,
+  context,
+  createCauses,
+  getDefinition,
+  make,
+  rejects,
+  type Tree,
+} from "../testing/causes.ts";
 
 const slice = (device: Tree, more: Tree = {}): Tree => ({
   spec: {
@@ -14,7 +22,9 @@ const slice = (device: Tree, more: Tree = {}): Tree => ({
   },
 });
 const claim = (request: Tree): Tree => ({
-  spec: { devices: { requests: [{ name: "gpu", exactly: { deviceClassName: "gpu", ...request } }] } },
+  spec: {
+    devices: { requests: [{ name: "gpu", exactly: { deviceClassName: "gpu", ...request } }] },
+  },
 });
 
 const C_IDENTIFIER =
@@ -37,7 +47,10 @@ rejects("ResourceSlice", [
     ],
   ],
   [
-    slice({ capacity: { memory: { value: "8Gi", requestPolicy: { default: "1Gi" } } }, allNodes: true }),
+    slice({
+      capacity: { memory: { value: "8Gi", requestPolicy: { default: "1Gi" } } },
+      allNodes: true,
+    }),
     [
       "spec.devices[0].capacity[memory].requestPolicy: Forbidden: allowMultipleAllocations must be true",
       "spec.devices[0]: Invalid value: null: `nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true in the ResourceSlice spec",
@@ -48,7 +61,10 @@ rejects("ResourceSlice", [
       allowMultipleAllocations: true,
       capacity: {
         memory: { value: "8Gi", requestPolicy: { default: "3Gi", validValues: ["1Gi", "16Gi"] } },
-        bandwidth: { value: "10", requestPolicy: { default: "2", validRange: { min: "1", max: "9", step: "2" } } },
+        bandwidth: {
+          value: "10",
+          requestPolicy: { default: "2", validRange: { min: "1", max: "9", step: "2" } },
+        },
       },
     }),
     [
@@ -58,7 +74,10 @@ rejects("ResourceSlice", [
     ],
   ],
   [
-    slice({ consumesCounters: [{ counterSet: "memory", counters: {} }], bindingConditions: ["ready"] }, { sharedCounters: [] }),
+    slice(
+      { consumesCounters: [{ counterSet: "memory", counters: {} }], bindingConditions: ["ready"] },
+      { sharedCounters: [] },
+    ),
     [
       'spec: Invalid value: "": only one of `sharedCounters` or `devices` is allowed',
       "spec.devices[0].consumesCounters[0].counters: Required value",
@@ -69,7 +88,10 @@ rejects("ResourceSlice", [
 
 rejects("ResourceSlice", [
   [
-    slice({ name: "d", capacity: { "a b": { value: "1" } } }, { allNodes: true, perDeviceNodeSelection: false }),
+    slice(
+      { name: "d", capacity: { "a b": { value: "1" } } },
+      { allNodes: true, perDeviceNodeSelection: false },
+    ),
     [
       "spec.perDeviceNodeSelection: Invalid value: false: must be either unset or set to true",
       'spec: Invalid value: "{`nodeName`, `allNodes`}": exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required, but multiple fields are set',
@@ -80,7 +102,13 @@ rejects("ResourceSlice", [
 
 rejects("ResourceClaim", [
   [
-    { spec: { devices: { requests: [{ name: "a", exactly: { deviceClassName: "gpu", count: -1 } }, { name: "a" }] } } },
+    {
+      spec: {
+        devices: {
+          requests: [{ name: "a", exactly: { deviceClassName: "gpu", count: -1 } }, { name: "a" }],
+        },
+      },
+    },
     [
       "spec.devices.requests[0].exactly.count: Invalid value: -1: must be greater than zero",
       "spec.devices.requests[1]: Required value: exactly one of `exactly` or `firstAvailable` is required",
@@ -99,12 +127,17 @@ rejects("ResourceClaim", [
 rejects("DeviceClass", [
   [
     { spec: { extendedResourceName: "kubernetes.io/gpu" } },
-    ['spec.extendedResourceName: Invalid value: "kubernetes.io/gpu": must be a valid extended resource name'],
+    [
+      'spec.extendedResourceName: Invalid value: "kubernetes.io/gpu": must be a valid extended resource name',
+    ],
   ],
 ]);
 
 test("a taint gets the time at which it was added, and a toleration the operator Equal", () => {
-  const object: any = make("ResourceSlice", slice({ taints: [{ key: "broken", effect: "NoExecute" }] }));
+  const object: any = make(
+    "ResourceSlice",
+    slice({ taints: [{ key: "broken", effect: "NoExecute" }] }),
+  );
   beforeCreate(getDefinition("ResourceSlice"), object, { ...context, nowMs: Date.UTC(2026, 0, 1) });
   assert.equal(object.spec.devices[0].taints[0].timeAdded, "2026-01-01T00:00:00Z");
   const tolerating = claim({ tolerations: [{ key: "broken", value: "x" }] });
@@ -115,12 +148,21 @@ test("a taint gets the time at which it was added, and a toleration the operator
 
 test("a device's status is dropped when the device is deallocated", () => {
   const gpu = { driver: "gpu.example.com", pool: "p", device: "d0" };
-  const status = { allocation: { devices: { results: [{ request: "gpu", ...gpu }] } }, devices: [gpu] };
+  const status = {
+    allocation: { devices: { results: [{ request: "gpu", ...gpu }] } },
+    devices: [gpu],
+  };
   const old: any = { ...make("ResourceClaim", claim({})), status };
-  const write = (object: any) => collectCauses(() => beforeUpdate(getDefinition("ResourceClaim"), "status", object, old, context));
+  const write = (object: any) =>
+    collectCauses(() =>
+      beforeUpdate(getDefinition("ResourceClaim"), "status", object, old, context),
+    );
   const released = { ...cloneJson(old), status: { devices: [gpu] } };
   assert.deepEqual([write(released), released.status], [[], {}]);
-  const foreign = { ...cloneJson(old), status: { ...status, devices: [gpu, { ...gpu, device: "d1" }] } };
+  const foreign = {
+    ...cloneJson(old),
+    status: { ...status, devices: [gpu, { ...gpu, device: "d1" }] },
+  };
   assert.deepEqual(write(foreign), [
     'status.devices[1]: Invalid value: {"Driver":"gpu.example.com","Pool":"p","Device":"d1","ShareID":""}: must be an allocated device in the claim',
   ]);

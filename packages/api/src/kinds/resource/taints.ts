@@ -1,4 +1,7 @@
-/** Taints with which drivers mark devices, and the tolerations by which requests accept them (KEP-5055). */
+/**
+ * Taints with which drivers mark devices, and the tolerations by which requests accept them
+ * (KEP-5055).
+ */
 
 import { rfc3339 } from "@flotilla/base";
 import type * as k8s from "@kubernetes/client-node";
@@ -14,9 +17,13 @@ type Toleration = Wire<k8s.V1DeviceToleration>;
 const MAX_TAINTS = 16;
 const EFFECTS = ["NoExecute", "NoSchedule", "None"];
 
-/** Sets timeAdded on taints that lack it. Tolerations with `tolerationSeconds` expire relative to it. */
+/**
+ * Sets timeAdded on taints that lack it. Tolerations with `tolerationSeconds` expire relative to
+ * it.
+ */
 export function stampTaints({ spec }: ResourceSlice, nowMs: number): void {
-  for (const taint of (spec?.devices ?? []).flatMap(({ taints = [] }) => taints)) taint.timeAdded ??= rfc3339(nowMs);
+  for (const taint of (spec?.devices ?? []).flatMap(({ taints = [] }) => taints))
+    taint.timeAdded ??= rfc3339(nowMs);
 }
 
 export function validateTaints(taints: readonly Taint[], field: string, errors: FieldErrors): void {
@@ -32,13 +39,18 @@ export function defaultTolerations(tolerations: readonly Toleration[] = []): voi
   for (const toleration of tolerations) toleration.operator ||= "Equal";
 }
 
-export function validateTolerations(tolerations: readonly Toleration[], field: string, errors: FieldErrors): void {
+export function validateTolerations(
+  tolerations: readonly Toleration[],
+  field: string,
+  errors: FieldErrors,
+): void {
   tolerations.forEach(({ key, operator, value, effect }, index) => {
     const at = `${field}[${index}]`;
     if (key) errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
     if (operator === "Exists") {
       if (value) errors.invalid(`${at}.value`, value, "must be empty for operator `Exists`");
-    } else if (operator === "Equal") errors.invalidEach(`${at}.value`, value ?? "", labelValueErrors(value ?? ""));
+    } else if (operator === "Equal")
+      errors.invalidEach(`${at}.value`, value ?? "", labelValueErrors(value ?? ""));
     else errors.notSupported(`${at}.operator`, operator, ["Equal", "Exists"]);
     if (effect && !EFFECTS.includes(effect)) errors.notSupported(`${at}.effect`, effect, EFFECTS);
   });

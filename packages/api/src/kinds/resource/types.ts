@@ -3,10 +3,21 @@ import { resourceType } from "../../resource-type.ts";
 import type { Namespaced, Obj } from "../../types.ts";
 
 export type DeviceClass = Obj<k8s.V1DeviceClass>;
-export const DeviceClasses = resourceType<DeviceClass>("resource.k8s.io", "v1", "deviceclasses", "DeviceClass", false);
+export const DeviceClasses = resourceType<DeviceClass>(
+  "resource.k8s.io",
+  "v1",
+  "deviceclasses",
+  "DeviceClass",
+  false,
+);
 
 export type ResourceClaim = Namespaced<Obj<k8s.ResourceV1ResourceClaim>>;
-export const ResourceClaims = resourceType<ResourceClaim>("resource.k8s.io", "v1", "resourceclaims", "ResourceClaim");
+export const ResourceClaims = resourceType<ResourceClaim>(
+  "resource.k8s.io",
+  "v1",
+  "resourceclaims",
+  "ResourceClaim",
+);
 
 export type ResourceClaimTemplate = Namespaced<Obj<k8s.V1ResourceClaimTemplate>>;
 export const ResourceClaimTemplates = resourceType<ResourceClaimTemplate>(
@@ -17,4 +28,10 @@ export const ResourceClaimTemplates = resourceType<ResourceClaimTemplate>(
 );
 
 export type ResourceSlice = Obj<k8s.V1ResourceSlice>;
-export const ResourceSlices = resourceType<ResourceSlice>("resource.k8s.io", "v1", "resourceslices", "ResourceSlice", false);
+export const ResourceSlices = resourceType<ResourceSlice>(
+  "resource.k8s.io",
+  "v1",
+  "resourceslices",
+  "ResourceSlice",
+  false,
+);

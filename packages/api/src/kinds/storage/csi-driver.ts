@@ -17,8 +17,13 @@ export const csiDrivers = defineResource(CSIDrivers, {
     column("AttachRequired", ({ spec }) => spec?.attachRequired ?? true, { type: "boolean" }),
     column("PodInfoOnMount", ({ spec }) => spec?.podInfoOnMount ?? false, { type: "boolean" }),
     column("StorageCapacity", ({ spec }) => spec?.storageCapacity ?? false, { type: "boolean" }),
-    column("TokenRequests", ({ spec }) => spec?.tokenRequests?.map(({ audience }) => audience).join(",") ?? "<unset>"),
-    column("RequiresRepublish", ({ spec }) => spec?.requiresRepublish ?? false, { type: "boolean" }),
+    column(
+      "TokenRequests",
+      ({ spec }) => spec?.tokenRequests?.map(({ audience }) => audience).join(",") ?? "<unset>",
+    ),
+    column("RequiresRepublish", ({ spec }) => spec?.requiresRepublish ?? false, {
+      type: "boolean",
+    }),
     column("Modes", ({ spec }) => (spec?.volumeLifecycleModes ?? []).join(",") || "<none>"),
     ageColumn(),
   ],
@@ -38,10 +43,17 @@ export const csiDrivers = defineResource(CSIDrivers, {
     warnings({ spec }, old) {
       const { tokenRequests = [], serviceAccountTokenInSecrets: inSecrets } = spec ?? {};
       const isNew = !jsonEqual(old?.spec?.tokenRequests ?? [], tokenRequests);
-      return isNew && tokenRequests.length > 0 && inSecrets === undefined ? [TOKENS_IN_SECRETS] : [];
+      return isNew && tokenRequests.length > 0 && inSecrets === undefined
+        ? [TOKENS_IN_SECRETS]
+        : [];
     },
     validate({ spec }, errors) {
-      optionalOneOf("spec.fsGroupPolicy", spec?.fsGroupPolicy, ["File", "None", "ReadWriteOnceWithFSType"], errors);
+      optionalOneOf(
+        "spec.fsGroupPolicy",
+        spec?.fsGroupPolicy,
+        ["File", "None", "ReadWriteOnceWithFSType"],
+        errors,
+      );
       const audiences = new Set<string>();
       (spec?.tokenRequests ?? []).forEach(({ audience, expirationSeconds }, index) => {
         const at = `spec.tokenRequests[${index}]`;
@@ -51,16 +63,27 @@ export const csiDrivers = defineResource(CSIDrivers, {
         }
         audiences.add(audience);
         if (expirationSeconds !== undefined && expirationSeconds < MIN_TOKEN_SECONDS) {
-          errors.invalid(`${at}.expirationSeconds`, expirationSeconds, "may not specify a duration less than 10 minutes");
+          errors.invalid(
+            `${at}.expirationSeconds`,
+            expirationSeconds,
+            "may not specify a duration less than 10 minutes",
+          );
         }
         if (expirationSeconds !== undefined && expirationSeconds > MAX_TOKEN_SECONDS) {
-          errors.invalid(`${at}.expirationSeconds`, expirationSeconds, "may not specify a duration larger than 2^32 seconds");
+          errors.invalid(
+            `${at}.expirationSeconds`,
+            expirationSeconds,
+            "may not specify a duration larger than 2^32 seconds",
+          );
         }
       });
       for (const mode of spec?.volumeLifecycleModes ?? []) {
         optionalOneOf("spec.volumeLifecycleModes", mode, ["Persistent", "Ephemeral"], errors);
       }
-      const { nodeAllocatableUpdatePeriodSeconds: periodSeconds, serviceAccountTokenInSecrets: inSecrets } = spec ?? {};
+      const {
+        nodeAllocatableUpdatePeriodSeconds: periodSeconds,
+        serviceAccountTokenInSecrets: inSecrets,
+      } = spec ?? {};
       if (periodSeconds !== undefined && periodSeconds < MIN_LIMIT_PERIOD_SECONDS) {
         const problem = `must be greater than or equal to ${MIN_LIMIT_PERIOD_SECONDS} seconds`;
         errors.invalid("spec.nodeAllocatableUpdatePeriodSeconds", periodSeconds, problem);
@@ -72,7 +95,12 @@ export const csiDrivers = defineResource(CSIDrivers, {
     },
     validateUpdate({ spec }, old, errors) {
       immutable(ATTACH_REQUIRED, spec?.attachRequired, old.spec?.attachRequired, errors);
-      immutable("spec.volumeLifecycleModes", spec?.volumeLifecycleModes, old.spec?.volumeLifecycleModes, errors);
+      immutable(
+        "spec.volumeLifecycleModes",
+        spec?.volumeLifecycleModes,
+        old.spec?.volumeLifecycleModes,
+        errors,
+      );
     },
   },
 });

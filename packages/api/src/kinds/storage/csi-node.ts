@@ -11,17 +11,26 @@ import { type CSINode, CSINodes } from "./types.ts";
 const MAX_NODE_ID_BYTES = 256;
 
 export const csiNodes = defineResource(CSINodes, {
-  table: [nameColumn(), column("Drivers", ({ spec }) => spec?.drivers?.length ?? 0, { type: "integer" }), ageColumn()],
+  table: [
+    nameColumn(),
+    column("Drivers", ({ spec }) => spec?.drivers?.length ?? 0, { type: "integer" }),
+    ageColumn(),
+  ],
   strategy: {
     allowUnconditionalUpdate: false,
     validate,
     validateUpdate({ spec }, old, errors) {
-      // Drivers can be added or removed, but only their volume limit is mutable. An empty list equals a missing one.
+      // Drivers can be added or removed, but only their volume limit is mutable. An empty list
+      // equals a missing one.
       const byName = groupBy(spec?.drivers ?? [], ({ name }) => name);
       for (const { allocatable: _, ...before } of old.spec?.drivers ?? []) {
         for (const { allocatable: __, ...driver } of byName.get(before.name) ?? []) {
           if (!jsonEqual({ topologyKeys: [], ...driver }, { topologyKeys: [], ...before }))
-            errors.invalid("spec.drivers", internalForm("storage/v1.CSINodeDriver", driver), FIELD_IMMUTABLE);
+            errors.invalid(
+              "spec.drivers",
+              internalForm("storage/v1.CSINodeDriver", driver),
+              FIELD_IMMUTABLE,
+            );
         }
       }
     },
@@ -35,7 +44,11 @@ function validate({ spec }: CSINode, errors: FieldErrors): void {
     csiDriverName(driver.name, `${at}.name`, errors);
     if (!driver.nodeID) errors.required(`${at}.nodeID`);
     else if (byteLength(driver.nodeID) > MAX_NODE_ID_BYTES) {
-      errors.invalid(`${at}.nodeID`, driver.nodeID, `must be ${MAX_NODE_ID_BYTES} characters or less`);
+      errors.invalid(
+        `${at}.nodeID`,
+        driver.nodeID,
+        `must be ${MAX_NODE_ID_BYTES} characters or less`,
+      );
     }
     nonNegative(`${at}.allocatable.count`, driver.allocatable?.count, errors);
     if (names.has(driver.name)) errors.duplicate(`${at}.name`, driver.name);

@@ -12,15 +12,20 @@ export const csiStorageCapacities = defineResource(CSIStorageCapacities, {
       const { storageClassName: name = "", capacity } = object;
       validateLabelSelector(object.nodeTopology, "nodeTopology", errors);
       errors.invalidEach("storageClassName", name, dns1123SubdomainErrors(name));
-      if (capacity !== undefined && parseQuantity(capacity).nanos < 0n) errors.invalid("capacity", capacity, NON_NEGATIVE);
+      if (capacity !== undefined && parseQuantity(capacity).nanos < 0n)
+        errors.invalid("capacity", capacity, NON_NEGATIVE);
     },
     validateUpdate(object, old, errors) {
       immutable("nodeTopology", object.nodeTopology, old.nodeTopology, errors);
       immutable("storageClassName", object.storageClassName, old.storageClassName, errors);
     },
     warnings: ({ nodeTopology: { matchExpressions = [], matchLabels = {} } = {} }) => [
-      ...matchExpressions.flatMap(({ key }, index) => namedOldLabelWarnings(`nodeTopology.matchExpressions[${index}].key`, key)),
-      ...Object.keys(matchLabels).flatMap((key) => oldLabelWarnings(`nodeTopology.matchLabels.${key}`, key)),
+      ...matchExpressions.flatMap(({ key }, index) =>
+        namedOldLabelWarnings(`nodeTopology.matchExpressions[${index}].key`, key),
+      ),
+      ...Object.keys(matchLabels).flatMap((key) =>
+        oldLabelWarnings(`nodeTopology.matchLabels.${key}`, key),
+      ),
     ],
   },
 });

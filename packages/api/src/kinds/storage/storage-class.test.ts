@@ -1,6 +1,9 @@
 import { rejects, type Tree } from "../testing/causes.ts";
 
-const topology = (...matchLabelExpressions: Tree[]): Tree => ({ provisioner: "p", allowedTopologies: [{ matchLabelExpressions }] });
+const topology = (...matchLabelExpressions: Tree[]): Tree => ({
+  provisioner: "p",
+  allowedTopologies: [{ matchLabelExpressions }],
+});
 
 rejects("StorageClass", [
   [

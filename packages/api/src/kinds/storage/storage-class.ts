@@ -28,7 +28,9 @@ export const storageClasses = defineResource(StorageClasses, {
     validate,
     warnings: ({ allowedTopologies = [] }) =>
       allowedTopologies.flatMap(({ matchLabelExpressions = [] }, index) =>
-        matchLabelExpressions.flatMap(({ key }, i) => oldLabelWarnings(`allowedTopologies[${index}].matchLabelExpressions[${i}].key`, key)),
+        matchLabelExpressions.flatMap(({ key }, i) =>
+          oldLabelWarnings(`allowedTopologies[${index}].matchLabelExpressions[${i}].key`, key),
+        ),
       ),
     validateUpdate(storageClass, old, errors) {
       if (!jsonEqual(storageClass.parameters, old.parameters))
@@ -43,15 +45,28 @@ function validate(storageClass: StorageClass, errors: FieldErrors): void {
   const { provisioner, parameters = {} } = storageClass;
   validateProvisioner(provisioner, "provisioner", errors);
   validateParameters(parameters, errors);
-  optionalOneOf("reclaimPolicy", storageClass.reclaimPolicy || undefined, ["Delete", "Retain"], errors);
+  optionalOneOf(
+    "reclaimPolicy",
+    storageClass.reclaimPolicy || undefined,
+    ["Delete", "Retain"],
+    errors,
+  );
   if (storageClass.volumeBindingMode === undefined) errors.required("volumeBindingMode");
-  optionalOneOf("volumeBindingMode", storageClass.volumeBindingMode, ["Immediate", "WaitForFirstConsumer"], errors);
+  optionalOneOf(
+    "volumeBindingMode",
+    storageClass.volumeBindingMode,
+    ["Immediate", "WaitForFirstConsumer"],
+    errors,
+  );
   validateTopologies(storageClass.allowedTopologies ?? [], errors);
 }
 
 type Topology = NonNullable<StorageClass["allowedTopologies"]>[number];
 
-/** A label may occur only once in a term, and no two terms may allow the same values, in whatever order. */
+/**
+ * A label may occur only once in a term, and no two terms may allow the same values, in whatever
+ * order.
+ */
 function validateTopologies(terms: readonly Topology[], errors: FieldErrors): void {
   const seen = new Set<string>();
   terms.forEach((term, index) => {
@@ -75,6 +90,8 @@ function validateTopologies(terms: readonly Topology[], errors: FieldErrors): vo
 
 /** Returns a key that is equal for all terms that allow the same values. */
 function allowedBy({ matchLabelExpressions = [] }: Topology): string {
-  const values = new Map(matchLabelExpressions.map(({ key = "", values = [] }) => [key, [...new Set(values)].sort()]));
+  const values = new Map(
+    matchLabelExpressions.map(({ key = "", values = [] }) => [key, [...new Set(values)].sort()]),
+  );
   return JSON.stringify([...values].sort(([a], [b]) => (a < b ? -1 : 1)));
 }

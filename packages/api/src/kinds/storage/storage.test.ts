@@ -16,7 +16,13 @@ rejects("VolumeAttachment", [
       spec: {
         attacher: "csi.example.com",
         nodeName: "n",
-        source: { inlineVolumeSpec: { accessModes: ["ReadWriteOnce"], hostPath: { path: "/x" }, capacity: { storage: "1Gi" } } },
+        source: {
+          inlineVolumeSpec: {
+            accessModes: ["ReadWriteOnce"],
+            hostPath: { path: "/x" },
+            capacity: { storage: "1Gi" },
+          },
+        },
       },
     },
     [
@@ -35,7 +41,15 @@ rejects("CSINode", [
 
 rejects("PersistentVolume", [
   [
-    { spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], csi: {}, nfs: { server: "s", path: "/" }, volumeMode: "" } },
+    {
+      spec: {
+        capacity: { storage: "1Gi" },
+        accessModes: ["ReadWriteOnce"],
+        csi: {},
+        nfs: { server: "s", path: "/" },
+        volumeMode: "",
+      },
+    },
     [
       "spec.csi: Forbidden: may not specify more than 1 volume type",
       'spec.volumeMode: Unsupported value: "": supported values: "Block", "Filesystem"',
@@ -45,7 +59,8 @@ rejects("PersistentVolume", [
 
 test("only the volume limit of a node's driver may change", () => {
   const node = { spec: { drivers: [{ name: "a", nodeID: "1" }] } };
-  const changed = (change: object) => update("CSINode", node, ({ spec }) => Object.assign(spec.drivers[0], change)).causes;
+  const changed = (change: object) =>
+    update("CSINode", node, ({ spec }) => Object.assign(spec.drivers[0], change)).causes;
   assert.deepEqual(changed({ allocatable: { count: 3 } }), []);
   assert.deepEqual(changed({ allocatable: { count: 3 }, topologyKeys: [] }), []);
   assert.deepEqual(changed({ nodeID: "2" }), [
@@ -56,7 +71,11 @@ test("only the volume limit of a node's driver may change", () => {
 test("the secret for expansion may be added to a volume later, and the other fields of its source never change", () => {
   const csi = { driver: "d", volumeHandle: "h" };
   const volume = { spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], csi } };
-  const changed = (change: object) => update("PersistentVolume", volume, ({ spec }) => Object.assign(spec.csi, change)).causes;
+  const changed = (change: object) =>
+    update("PersistentVolume", volume, ({ spec }) => Object.assign(spec.csi, change)).causes;
   assert.deepEqual(changed({ controllerExpandSecretRef: { name: "s", namespace: "n" } }), []);
-  assert.match(changed({ volumeHandle: "other" })[0]!, /^spec\.persistentvolumesource: Forbidden: /);
+  assert.match(
+    changed({ volumeHandle: "other" })[0]!,
+    /^spec\.persistentvolumesource: Forbidden: /,
+  );
 });

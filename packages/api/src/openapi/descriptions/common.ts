@@ -1,4 +1,7 @@
-/** Descriptions of fields and types that are the same in several groups. A group's own descriptions take precedence. */
+/**
+ * Descriptions of fields and types that are the same in several groups. A group's own descriptions
+ * take precedence.
+ */
 export default `
 apiVersion: Group and version of the schema that this object follows, such as "apps/v1".
 kind: Name of the type that this object is of, in CamelCase. Immutable.

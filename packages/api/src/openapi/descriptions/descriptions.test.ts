@@ -20,7 +20,13 @@ test("every type and field that explain can show has a description", () => {
     visit(schema);
     if (findStruct(`${schema}List`)) visit(`${schema}List`);
   }
-  for (const type of ["meta/v1.DeleteOptions", "meta/v1.Status", "autoscaling/v1.Scale", "policy/v1.Eviction"]) visit(type);
+  for (const type of [
+    "meta/v1.DeleteOptions",
+    "meta/v1.Status",
+    "autoscaling/v1.Scale",
+    "policy/v1.Eviction",
+  ])
+    visit(type);
   visit("authentication/v1.TokenRequest");
   assert.deepEqual(undocumented, []);
   assert.ok(seen.size > 400, `only ${seen.size} types`);
@@ -35,5 +41,6 @@ const EXAMPLES: [string, string | undefined, RegExp][] = [
   ["rbac/v1.Subject", "kind", /^User, Group or ServiceAccount/],
 ];
 for (const [type, field, expected] of EXAMPLES) {
-  test(`description of ${type} ${field ?? ""}`, () => assert.match(describeType(type, field) ?? "", expected));
+  test(`description of ${type} ${field ?? ""}`, () =>
+    assert.match(describeType(type, field) ?? "", expected));
 }

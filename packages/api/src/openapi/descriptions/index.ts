@@ -1,4 +1,7 @@
-/** Finds the descriptions of types and fields. They are only loaded when a client requests a document. */
+/**
+ * Finds the descriptions of types and fields. They are only loaded when a client requests a
+ * document.
+ */
 import { DESCRIPTIONS } from "../../kinds/descriptions.ts";
 import common from "./common.ts";
 import meta from "./meta-v1.ts";
@@ -29,11 +32,15 @@ const COMMON = parse(common);
 
 function typesOf(group: string): Map<string, TypeText> {
   let types = groups.get(group);
-  if (!types) groups.set(group, (types = parse(group === "meta" ? meta : (DESCRIPTIONS[group] ?? ""))));
+  if (!types)
+    groups.set(group, (types = parse(group === "meta" ? meta : (DESCRIPTIONS[group] ?? ""))));
   return types;
 }
 
-/** Returns the description of a type ("core/v1.PodSpec") or of one of its fields, or undefined if there is none. */
+/**
+ * Returns the description of a type ("core/v1.PodSpec") or of one of its fields, or undefined if
+ * there is none.
+ */
 export function describeType(full: string, field?: string): string | undefined {
   const types = typesOf(full.slice(0, full.indexOf("/")));
   const bare = full.slice(full.lastIndexOf(".") + 1);

@@ -1,10 +1,19 @@
 import { getOrInsert } from "@flotilla/base";
 import { type LabelMatcher, labelSelectorMatcher, type Pod } from "../../index.ts";
 import type { NodeInfo } from "../node-info.ts";
-import { type Cycle, type Instance, type Listers, MAX_SCORE, type Plugin, reject } from "../plugin.ts";
+import {
+  type Cycle,
+  type Instance,
+  type Listers,
+  MAX_SCORE,
+  type Plugin,
+  reject,
+} from "../plugin.ts";
 
 type ApiTerm = NonNullable<
-  NonNullable<NonNullable<NonNullable<Pod["spec"]>["affinity"]>["podAffinity"]>["requiredDuringSchedulingIgnoredDuringExecution"]
+  NonNullable<
+    NonNullable<NonNullable<Pod["spec"]>["affinity"]>["podAffinity"]
+  >["requiredDuringSchedulingIgnoredDuringExecution"]
 >[number];
 
 interface Term {
@@ -22,7 +31,9 @@ interface Terms {
   preferred: { term: Term; weight: number }[];
 }
 
-/** A count or a weight for each topology domain, which is a label of nodes with one of its values. */
+/**
+ * A count or a weight for each topology domain, which is a label of nodes with one of its values.
+ */
 class Domains {
   private readonly byKey = new Map<string, Map<string, number>>();
 
@@ -54,7 +65,9 @@ class Domains {
 
 /** InterPodAffinityArgs of KubeSchedulerConfiguration. */
 interface Args {
-  /** Weight with which the required affinity of a running pod attracts matching pods to its domain. */
+  /**
+   * Weight with which the required affinity of a running pod attracts matching pods to its domain.
+   */
   hardPodAffinityWeight: number;
   ignorePreferredTermsOfExistingPods?: boolean;
 }
@@ -82,24 +95,34 @@ function affinity(args: Args): Plugin["begin"] {
     const excluded = existingAntiAffinityDomains(cycle);
     const instance: Instance = {};
     if (affinityTerms.length + antiAffinityTerms.length > 0 || !excluded.isEmpty) {
-      // A nominated pod may never be bound, so it counts for anti-affinity but can't satisfy affinity.
-      const satisfiesAffinity = (other: Pod) => Boolean(other.spec.nodeName) && affinityTerms.every((t) => t.matches(other, listers));
-      const required = affinityTerms.map(({ key, selector }) => new Domains().add(key, snapshot.countPods(selector, satisfiesAffinity)));
+      // A nominated pod may never be bound, so it counts for anti-affinity but can't satisfy
+      // affinity.
+      const satisfiesAffinity = (other: Pod) =>
+        Boolean(other.spec.nodeName) && affinityTerms.every((t) => t.matches(other, listers));
+      const required = affinityTerms.map(({ key, selector }) =>
+        new Domains().add(key, snapshot.countPods(selector, satisfiesAffinity)),
+      );
       const avoided = new Domains();
       for (const term of antiAffinityTerms) avoided.add(term.key, podsMatching(cycle, term));
-      // The first pod of a group with affinity to itself would never find a match, so it may run anywhere.
-      const first = required.every(({ isEmpty }) => isEmpty) && affinityTerms.every((t) => t.matches(pod, listers));
+      // The first pod of a group with affinity to itself would never find a match, so it may run
+      // anywhere.
+      const first =
+        required.every(({ isEmpty }) => isEmpty) &&
+        affinityTerms.every((t) => t.matches(pod, listers));
       instance.filter = (node) => {
         const missing = affinityTerms.some((t) => !(t.key in node.labels));
         const unmatched = required.some((domains) => domains.sumAt(node) === 0);
-        if (missing || (unmatched && !first)) return reject("node(s) didn't match pod affinity rules", true);
+        if (missing || (unmatched && !first))
+          return reject("node(s) didn't match pod affinity rules", true);
         if (avoided.sumAt(node) > 0) return reject("node(s) didn't match pod anti-affinity rules");
-        if (excluded.sumAt(node) > 0) return reject("node(s) didn't satisfy existing pods anti-affinity rules");
+        if (excluded.sumAt(node) > 0)
+          return reject("node(s) didn't satisfy existing pods anti-affinity rules");
         return undefined;
       };
     }
     const scores = preferredDomains(cycle, args);
-    if (!scores.isEmpty) Object.assign(instance, { score: (node: NodeInfo) => scores.sumAt(node), normalize });
+    if (!scores.isEmpty)
+      Object.assign(instance, { score: (node: NodeInfo) => scores.sumAt(node), normalize });
     return instance;
   };
 }
@@ -111,7 +134,9 @@ function termsOf(pod: Pod): Terms {
   return getOrInsert(parsed, pod, () => {
     const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
     const required = (rules: typeof podAffinity) =>
-      (rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) => toTerm(term, pod));
+      (rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) =>
+        toTerm(term, pod),
+      );
     const preferred = (rules: typeof podAffinity, sign: 1 | -1) =>
       (rules?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((w) => ({
         term: toTerm(w.podAffinityTerm, pod),
@@ -126,15 +151,20 @@ function termsOf(pod: Pod): Terms {
 }
 
 function toTerm(term: ApiTerm, { metadata: { namespace: own } }: Pod): Term {
-  // The API server has put matchLabelKeys into the selector, with the values that the labels had when the pod was created.
+  // The API server has put matchLabelKeys into the selector, with the values that the labels had
+  // when the pod was created.
   const selector = labelSelectorMatcher(term.labelSelector);
   const names = term.namespaces ?? [];
   const bySelector = term.namespaceSelector && labelSelectorMatcher(term.namespaceSelector);
   const inScope = (namespace: string, listers: Listers) => {
     if (names.length === 0 && !bySelector) return namespace === own;
-    return names.includes(namespace) || (bySelector?.matches(listers.namespace(namespace)?.metadata.labels) ?? false);
+    return (
+      names.includes(namespace) ||
+      (bySelector?.matches(listers.namespace(namespace)?.metadata.labels) ?? false)
+    );
   };
-  const matches = ({ metadata }: Pod, listers: Listers) => selector.matches(metadata.labels) && inScope(metadata.namespace!, listers);
+  const matches = ({ metadata }: Pod, listers: Listers) =>
+    selector.matches(metadata.labels) && inScope(metadata.namespace!, listers);
   return { key: term.topologyKey, selector, matches };
 }
 
@@ -145,14 +175,15 @@ const podsMatching = ({ snapshot, listers }: Cycle, term: Term): ReadonlyMap<Nod
 function existingAntiAffinityDomains({ pod, snapshot, listers }: Cycle): Domains {
   const domains = new Domains();
   for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
-    for (const term of termsOf(other).antiAffinity) if (term.matches(pod, listers)) domains.add(term.key, counts);
+    for (const term of termsOf(other).antiAffinity)
+      if (term.matches(pod, listers)) domains.add(term.key, counts);
   }
   return domains;
 }
 
 /**
- * Adds up by domain the weights of this pod's preferences for others, and of other pods' preferences and required affinity for
- * this one.
+ * Adds up by domain the weights of this pod's preferences for others, and of other pods'
+ * preferences and required affinity for this one.
  */
 function preferredDomains(cycle: Cycle, args: Args): Domains {
   const { pod, snapshot, listers } = cycle;
@@ -163,8 +194,10 @@ function preferredDomains(cycle: Cycle, args: Args): Domains {
   for (const { term, weight } of own) domains.add(term.key, podsMatching(cycle, term), weight);
   for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
     const { preferred, affinity: required } = termsOf(other);
-    for (const { term, weight } of preferred) if (term.matches(pod, listers)) domains.add(term.key, counts, weight);
-    for (const term of required) if (term.matches(pod, listers)) domains.add(term.key, counts, args.hardPodAffinityWeight);
+    for (const { term, weight } of preferred)
+      if (term.matches(pod, listers)) domains.add(term.key, counts, weight);
+    for (const term of required)
+      if (term.matches(pod, listers)) domains.add(term.key, counts, args.hardPodAffinityWeight);
   }
   return domains;
 }
@@ -172,5 +205,7 @@ function preferredDomains(cycle: Cycle, args: Args): Domains {
 function normalize(scores: readonly number[]): number[] {
   const min = Math.min(...scores);
   const max = Math.max(...scores);
-  return scores.map((score) => (max === min ? 0 : Math.floor((MAX_SCORE * (score - min)) / (max - min))));
+  return scores.map((score) =>
+    max === min ? 0 : Math.floor((MAX_SCORE * (score - min)) / (max - min)),
+  );
 }

@@ -22,5 +22,9 @@ export const nodePorts: Plugin = {
 
 /** Whether two host ports conflict. The address 0.0.0.0 conflicts with every other. */
 function conflict(a: HostPort, b: HostPort): boolean {
-  return a.port === b.port && a.protocol === b.protocol && (a.ip === b.ip || a.ip === "0.0.0.0" || b.ip === "0.0.0.0");
+  return (
+    a.port === b.port &&
+    a.protocol === b.protocol &&
+    (a.ip === b.ip || a.ip === "0.0.0.0" || b.ip === "0.0.0.0")
+  );
 }

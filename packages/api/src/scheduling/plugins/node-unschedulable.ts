@@ -3,13 +3,18 @@ import { type Plugin, reject } from "../plugin.ts";
 
 const TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
-/** Rejects cordoned nodes, except for pods that tolerate the taint node.kubernetes.io/unschedulable. */
+/**
+ * Rejects cordoned nodes, except for pods that tolerate the taint node.kubernetes.io/unschedulable.
+ */
 export const nodeUnschedulable: Plugin = {
   name: "NodeUnschedulable",
   retryOn: ["node-added", "node-changed"],
   begin({ pod }) {
     const tolerated = (pod.spec.tolerations ?? []).some((t) => toleratesTaint(t, TAINT));
     if (tolerated) return {};
-    return { filter: ({ unschedulable }) => (unschedulable ? reject("node(s) were unschedulable", true) : undefined) };
+    return {
+      filter: ({ unschedulable }) =>
+        unschedulable ? reject("node(s) were unschedulable", true) : undefined,
+    };
   },
 };

@@ -5,7 +5,10 @@ import type { NodeInfo } from "../node-info.ts";
 import { type Plugin, reject } from "../plugin.ts";
 import type { VolumeCatalog } from "../volume-catalog.ts";
 
-/** Rejects nodes that cannot attach more volumes. Each storage driver has a limit, which the node's CSINode contains. */
+/**
+ * Rejects nodes that cannot attach more volumes. Each storage driver has a limit, which the node's
+ * CSINode contains.
+ */
 export const nodeVolumeLimits: Plugin = {
   name: "NodeVolumeLimits",
   retryOn: ["node-added", "node-changed", "pod-removed", "volumes-changed"],
@@ -15,14 +18,20 @@ export const nodeVolumeLimits: Plugin = {
     const attached = attachedByNode(catalog);
     return {
       filter(node) {
-        const limits = (catalog.csiNode(node.name)?.spec?.drivers ?? []).flatMap(({ name, allocatable }) => {
-          const volumes = requested.get(name);
-          return volumes && allocatable?.count !== undefined ? [{ name, volumes, limit: allocatable.count }] : [];
-        });
+        const limits = (catalog.csiNode(node.name)?.spec?.drivers ?? []).flatMap(
+          ({ name, allocatable }) => {
+            const volumes = requested.get(name);
+            return volumes && allocatable?.count !== undefined
+              ? [{ name, volumes, limit: allocatable.count }]
+              : [];
+          },
+        );
         if (limits.length === 0) return undefined;
         const existing = volumesByDriver(podsOn(node), catalog);
         const over = limits.some(({ name, volumes, limit }) => {
-          const attachedHandles = (attached.get(node.name) ?? []).filter(({ driver }) => driver === name).map(({ handle }) => handle);
+          const attachedHandles = (attached.get(node.name) ?? [])
+            .filter(({ driver }) => driver === name)
+            .map(({ handle }) => handle);
           const before = new Set([...(existing.get(name) ?? []), ...attachedHandles]);
           const after = new Set([...before, ...volumes]);
           return after.size > before.size && after.size > limit;
@@ -34,7 +43,8 @@ export const nodeVolumeLimits: Plugin = {
 };
 
 /**
- * Returns the attached volumes of each node. A volume counts toward the limit after its pod is deleted, until the driver has detached it.
+ * Returns the attached volumes of each node. A volume counts toward the limit after its pod is
+ * deleted, until the driver has detached it.
  */
 function attachedByNode(catalog: VolumeCatalog): Map<string, { driver: string; handle: string }[]> {
   const found = new Map<string, { driver: string; handle: string }[]>();
@@ -49,12 +59,13 @@ function attachedByNode(catalog: VolumeCatalog): Map<string, { driver: string; h
 const podsOn = (node: NodeInfo): Pod[] => [...node.pods.values()].map(({ pod }) => pod);
 
 /**
- * Returns the volumes of the pods by driver. A volume that several pods share is counted once, and one that doesn't exist yet is
- * identified by its claim.
+ * Returns the volumes of the pods by driver. A volume that several pods share is counted once, and
+ * one that doesn't exist yet is identified by its claim.
  */
 function volumesByDriver(pods: readonly Pod[], catalog: VolumeCatalog): Map<string, Set<string>> {
   const found = new Map<string, Set<string>>();
-  const add = (driver: string, volume: string) => found.set(driver, (found.get(driver) ?? new Set()).add(volume));
+  const add = (driver: string, volume: string) =>
+    found.set(driver, (found.get(driver) ?? new Set()).add(volume));
   for (const pod of pods) {
     const namespace = pod.metadata.namespace!;
     for (const { name } of listClaimNames(pod)) {

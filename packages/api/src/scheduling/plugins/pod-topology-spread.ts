@@ -23,24 +23,38 @@ interface Constraint {
   matcher: LabelMatcher;
   honorAffinity: boolean;
   honorTaints: boolean;
-  /** True for upstream's default constraints. Nodes without the topology label are not excluded by these. */
+  /**
+   * True for upstream's default constraints. Nodes without the topology label are not excluded by
+   * these.
+   */
   system: boolean;
 }
 
 type ApiConstraint = NonNullable<NonNullable<Pod["spec"]>["topologySpreadConstraints"]>[number];
 
-/** PodTopologySpreadArgs of KubeSchedulerConfiguration: constraints for pods that have none of their own. */
+/**
+ * PodTopologySpreadArgs of KubeSchedulerConfiguration: constraints for pods that have none of their
+ * own.
+ */
 interface Args {
   defaultingType: "System" | "List";
   defaultConstraints?: ApiConstraint[];
 }
 
 /**
- * Spreads similar pods over topology domains, by the pod's own constraints or, if it has none, by default over nodes and zones.
+ * Spreads similar pods over topology domains, by the pod's own constraints or, if it has none, by
+ * default over nodes and zones.
  */
 export const podTopologySpread: Plugin = {
   name: "PodTopologySpread",
-  retryOn: ["node-added", "node-changed", "node-removed", "pod-added", "pod-changed", "pod-removed"],
+  retryOn: [
+    "node-added",
+    "node-changed",
+    "node-removed",
+    "pod-added",
+    "pod-changed",
+    "pod-removed",
+  ],
   begin: spread({ defaultingType: "System" }),
   settings: {
     schema: {
@@ -77,14 +91,26 @@ function spread(args: Args): Plugin["begin"] {
   };
 }
 
-function constraintsOf({ pod, listers }: Cycle, { defaultingType, defaultConstraints = [] }: Args): Constraint[] {
+function constraintsOf(
+  { pod, listers }: Cycle,
+  { defaultingType, defaultConstraints = [] }: Args,
+): Constraint[] {
   const podConstraints = pod.spec.topologySpreadConstraints ?? [];
   if (podConstraints.length > 0)
-    return podConstraints.map((c) => toConstraint(c, withLabelKeys(c.labelSelector, c.matchLabelKeys ?? [], pod)));
+    return podConstraints.map((c) =>
+      toConstraint(c, withLabelKeys(c.labelSelector, c.matchLabelKeys ?? [], pod)),
+    );
   const matcher = defaultMatcher(pod, listers);
   if (!matcher) return [];
   if (defaultingType === "List") return defaultConstraints.map((c) => toConstraint(c, matcher));
-  const common = { minDomains: 1, honorAffinity: true, honorTaints: false, hard: false, matcher, system: true };
+  const common = {
+    minDomains: 1,
+    honorAffinity: true,
+    honorTaints: false,
+    hard: false,
+    matcher,
+    system: true,
+  };
   return [
     { ...common, key: HOSTNAME, maxSkew: 3 },
     { ...common, key: ZONE, maxSkew: 5 },
@@ -103,13 +129,22 @@ const toConstraint = (c: ApiConstraint, matcher: LabelMatcher): Constraint => ({
 });
 
 /** Adds the pod's values of the labels in `matchLabelKeys` to the selector. */
-function withLabelKeys(selector: Parameters<typeof labelSelectorMatcher>[0], keys: readonly string[], pod: Pod): LabelMatcher {
+function withLabelKeys(
+  selector: Parameters<typeof labelSelectorMatcher>[0],
+  keys: readonly string[],
+  pod: Pod,
+): LabelMatcher {
   const labels = pod.metadata.labels ?? {};
   const added = Object.fromEntries(Object.entries(labels).filter(([key]) => keys.includes(key)));
-  return labelSelectorMatcher(selector && { ...selector, matchLabels: { ...selector.matchLabels, ...added } });
+  return labelSelectorMatcher(
+    selector && { ...selector, matchLabels: { ...selector.matchLabels, ...added } },
+  );
 }
 
-/** Combines the selectors of the pod's services and of its controller. Returns undefined if nothing selects the pod. */
+/**
+ * Combines the selectors of the pod's services and of its controller. Returns undefined if nothing
+ * selects the pod.
+ */
 function defaultMatcher(pod: Pod, listers: Cycle["listers"]): LabelMatcher | undefined {
   const labels = pod.metadata.labels ?? {};
   const namespace = pod.metadata.namespace!;
@@ -134,22 +169,34 @@ function ownerSelector(pod: Pod, listers: Cycle["listers"]): LabelSelector | und
     case "StatefulSet":
       return listers.statefulSet(namespace, owner.name)?.spec?.selector;
     case "ReplicationController":
-      return { matchLabels: listers.replicationController(namespace, owner.name)?.spec?.selector ?? {} };
+      return {
+        matchLabels: listers.replicationController(namespace, owner.name)?.spec?.selector ?? {},
+      };
     default:
       return undefined;
   }
 }
 
 /** Returns how many pods that count for the constraint are on each node that has any. */
-function matchingPods({ pod, snapshot }: Cycle, { matcher }: Constraint): ReadonlyMap<NodeInfo, number> {
-  if (matcher.empty) return new Map(); // as upstream, although an empty selector matches all pods elsewhere
+function matchingPods(
+  { pod, snapshot }: Cycle,
+  { matcher }: Constraint,
+): ReadonlyMap<NodeInfo, number> {
+  // As upstream, although an empty selector matches all pods elsewhere.
+  if (matcher.empty) return new Map();
   const { namespace } = pod.metadata;
-  return snapshot.countPods(matcher, (other) => other.metadata.namespace === namespace && !isPodTerminating(other));
+  return snapshot.countPods(
+    matcher,
+    (other) => other.metadata.namespace === namespace && !isPodTerminating(other),
+  );
 }
 
 function matchesInclusionPolicies(node: NodeInfo, constraint: Constraint, pod: Pod): boolean {
   if (constraint.honorAffinity && !matchesNodeAffinity(pod.spec, node.node)) return false;
-  return !constraint.honorTaints || !findUntoleratedTaint(node.taints, pod.spec.tolerations, ["NoSchedule", "NoExecute"]);
+  return (
+    !constraint.honorTaints ||
+    !findUntoleratedTaint(node.taints, pod.spec.tolerations, ["NoSchedule", "NoExecute"])
+  );
 }
 
 function hardFilter(cycle: Cycle, constraints: Constraint[]): NonNullable<Instance["filter"]> {
@@ -170,16 +217,24 @@ function hardFilter(cycle: Cycle, constraints: Constraint[]): NonNullable<Instan
   return (node) => {
     for (const { constraint, domains, minCount, self } of states) {
       const domain = node.labels[constraint.key];
-      if (domain === undefined) return reject("node(s) didn't match pod topology spread constraints (missing required label)", true);
+      if (domain === undefined)
+        return reject(
+          "node(s) didn't match pod topology spread constraints (missing required label)",
+          true,
+        );
       const skew = (domains.get(domain) ?? 0) + self - (Number.isFinite(minCount) ? minCount : 0);
-      if (skew > constraint.maxSkew) return reject("node(s) didn't match pod topology spread constraints");
+      if (skew > constraint.maxSkew)
+        return reject("node(s) didn't match pod topology spread constraints");
     }
     return undefined;
   };
 }
 
 /** Gives domains with fewer matching pods a higher score. */
-function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "beforeScores" | "score" | "normalize"> {
+function softScore(
+  cycle: Cycle,
+  constraints: Constraint[],
+): Pick<Instance, "beforeScores" | "score" | "normalize"> {
   const requiredKeys = constraints.filter(({ system }) => !system).map(({ key }) => key);
   const isCounted = ({ labels }: NodeInfo) => requiredKeys.every((key) => key in labels);
   let scorers: DomainScore[] = [];
@@ -198,7 +253,8 @@ function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "bef
       const valid = scores.filter((_, i) => counted[i]);
       const max = Math.max(...valid);
       const min = Math.min(...valid);
-      const scaled = (score: number) => (max === 0 ? MAX_SCORE : Math.floor((MAX_SCORE * (max + min - score)) / max));
+      const scaled = (score: number) =>
+        max === 0 ? MAX_SCORE : Math.floor((MAX_SCORE * (max + min - score)) / max);
       return scores.map((score, i) => (counted[i] ? scaled(score) : 0));
     },
   };
@@ -208,7 +264,8 @@ function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "bef
 type DomainScore = (node: NodeInfo) => number;
 
 /**
- * The weight of each matching pod grows with the logarithm of the number of domains in which the pod could run.
+ * The weight of each matching pod grows with the logarithm of the number of domains in which the
+ * pod could run.
  * @param isCounted whether the pods of a node count
  * @param scored the nodes on which the pod could run
  */
@@ -230,7 +287,11 @@ function domainScorer(
   for (const [node, count] of pods) {
     const domain = node.labels[key];
     const before = domain === undefined ? undefined : counts.get(domain);
-    if (before !== undefined && isCounted(node) && matchesInclusionPolicies(node, constraint, cycle.pod))
+    if (
+      before !== undefined &&
+      isCounted(node) &&
+      matchesInclusionPolicies(node, constraint, cycle.pod)
+    )
       counts.set(domain, before + count);
   }
   const weight = Math.log(counts.size + 2);

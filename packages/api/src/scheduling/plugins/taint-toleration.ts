@@ -12,12 +12,15 @@ export const taintToleration: Plugin = {
     return {
       filter({ taints }) {
         const taint = findUntoleratedTaint(taints, tolerations, HARD_EFFECTS);
-        // Upstream no longer names the taints, because a user who can read the pod may not be allowed to read nodes.
+        // Upstream no longer names the taints, because a user who can read the pod may not be
+        // allowed to read nodes.
         return taint && reject("node(s) had untolerated taint(s)", true);
       },
       score({ taints }) {
         let untolerated = 0;
-        for (const taint of taints) if (taint.effect === "PreferNoSchedule" && !soft.some((s) => toleratesTaint(s, taint))) untolerated++;
+        for (const taint of taints)
+          if (taint.effect === "PreferNoSchedule" && !soft.some((s) => toleratesTaint(s, taint)))
+            untolerated++;
         return untolerated;
       },
       normalize: (scores) => normalizeByMax(scores).map((score) => MAX_SCORE - score),

@@ -20,7 +20,8 @@ const NODE_AFFINITY_CONFLICT = "node(s) didn't match PersistentVolume's node aff
 const MISSING = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
 
 /**
- * Allows nodes on which the pod's volumes are available or can be provisioned. WaitForFirstConsumer claims are bound for the chosen node.
+ * Allows nodes on which the pod's volumes are available or can be provisioned. WaitForFirstConsumer
+ * claims are bound for the chosen node.
  */
 export const volumeBinding: Plugin = {
   name: "VolumeBinding",
@@ -33,19 +34,31 @@ export const volumeBinding: Plugin = {
     return {
       filter(node) {
         const choice = choose(waiting, node, catalog);
-        const reasons = [...boundReasons(bound, node, catalog), ...("reasons" in choice ? choice.reasons : [])];
+        const reasons = [
+          ...boundReasons(bound, node, catalog),
+          ...("reasons" in choice ? choice.reasons : []),
+        ];
         return reasons.length > 0 ? { reasons, unresolvable: true } : undefined;
       },
       reserve(node) {
         const choice = choose(waiting, node, catalog);
-        return "reasons" in choice || waiting.length === 0 ? undefined : catalog.reserve?.(choice, pod, node);
+        return "reasons" in choice || waiting.length === 0
+          ? undefined
+          : catalog.reserve?.(choice, pod, node);
       },
     };
   },
 };
 
-/** Returns why the node cannot use the volumes of bound claims. As in upstream, only the first such claim gives a reason. */
-function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, catalog: VolumeCatalog): string[] {
+/**
+ * Returns why the node cannot use the volumes of bound claims. As in upstream, only the first such
+ * claim gives a reason.
+ */
+function boundReasons(
+  claims: readonly PersistentVolumeClaim[],
+  node: NodeInfo,
+  catalog: VolumeCatalog,
+): string[] {
   for (const claim of claims) {
     const volume = catalog.volume(claim.spec.volumeName!);
     if (!volume) return [MISSING];
@@ -54,16 +67,29 @@ function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, 
   return [];
 }
 
-/** Matches existing volumes to the claims on this node, smallest claim first. The remaining claims need dynamic provisioning. */
-function choose(claims: readonly PersistentVolumeClaim[], node: NodeInfo, catalog: VolumeCatalog): VolumeChoice | Rejection {
+/**
+ * Matches existing volumes to the claims on this node, smallest claim first. The remaining claims
+ * need dynamic provisioning.
+ */
+function choose(
+  claims: readonly PersistentVolumeClaim[],
+  node: NodeInfo,
+  catalog: VolumeCatalog,
+): VolumeChoice | Rejection {
   const taken = new Set<string>();
-  const choice = { bindings: [] as VolumeChoice["bindings"][number][], provisions: [] as PersistentVolumeClaim[] };
+  const choice = {
+    bindings: [] as VolumeChoice["bindings"][number][],
+    provisions: [] as PersistentVolumeClaim[],
+  };
   const bySize = (a: PersistentVolumeClaim, b: PersistentVolumeClaim) =>
     compareQuantity(parseQuantity(storageRequest(a)), parseQuantity(storageRequest(b)));
   for (const claim of claims.toSorted(bySize)) {
     const selectedNode = catalog.nodeOf(claim);
     if (selectedNode !== undefined && selectedNode !== node.name) return reject(NO_VOLUME, true);
-    const volume = selectedNode === undefined ? findVolumeFor(claim, catalog.volumesFor(claim), { node: node.node, taken }) : undefined;
+    const volume =
+      selectedNode === undefined
+        ? findVolumeFor(claim, catalog.volumesFor(claim), { node: node.node, taken })
+        : undefined;
     if (volume) {
       taken.add(volume.metadata.name!);
       choice.bindings.push({ claim, volume });
@@ -82,6 +108,9 @@ function canProvision(storageClass: StorageClass, node: NodeInfo): boolean {
   if (storageClass.provisioner === NO_PROVISIONER) return false;
   const terms = storageClass.allowedTopologies ?? [];
   const allows = ({ matchLabelExpressions = [] }: (typeof terms)[number]) =>
-    matchesNodeSelectorTerm({ matchExpressions: matchLabelExpressions.map((e) => ({ ...e, operator: "In" })) }, node.node);
+    matchesNodeSelectorTerm(
+      { matchExpressions: matchLabelExpressions.map((e) => ({ ...e, operator: "In" })) },
+      node.node,
+    );
   return terms.length === 0 || terms.some(allows);
 }

@@ -11,7 +11,10 @@ const LABELS = [
 /** Old volumes keep their beta labels, which newer nodes don't have. */
 const successorOf = (label: string) => label.replace("failure-domain.beta.", "topology.");
 
-/** Allows volumes with a zone or region label only on nodes of that zone or region. Several zones are separated by "__". */
+/**
+ * Allows volumes with a zone or region label only on nodes of that zone or region. Several zones
+ * are separated by "__".
+ */
 export const volumeZone: Plugin = {
   name: "VolumeZone",
   retryOn: ["node-added", "node-changed", "volumes-changed"],
@@ -20,19 +23,26 @@ export const volumeZone: Plugin = {
       const volumeName = catalog.claim(pod.metadata.namespace!, name)?.spec?.volumeName;
       return volumeName ? [{ volumeName, ephemeral, volume: catalog.volume(volumeName) }] : [];
     });
-    // As in upstream, the missing volume of an ephemeral claim is reported by the VolumeBinding plugin instead.
+    // As in upstream, the missing volume of an ephemeral claim is reported by the VolumeBinding
+    // plugin instead.
     const missing = volumes.find(({ volume, ephemeral }) => !volume && !ephemeral);
-    if (missing) return { preFilterRejection: `persistentvolume "${missing.volumeName}" not found` };
+    if (missing)
+      return { preFilterRejection: `persistentvolume "${missing.volumeName}" not found` };
     const requested = volumes.flatMap(({ volume }) => {
       const labels = volume?.metadata.labels ?? {};
-      return LABELS.flatMap((label) => (labels[label] ? [{ label, zones: new Set(labels[label].split("__")) }] : []));
+      return LABELS.flatMap((label) =>
+        labels[label] ? [{ label, zones: new Set(labels[label].split("__")) }] : [],
+      );
     });
     if (requested.length === 0) return {};
     return {
       filter(node) {
         // Nodes without these labels belong to a cluster with a single zone.
         if (!LABELS.some((label) => label in node.labels)) return undefined;
-        const zoneConflict = requested.some(({ label, zones }) => !zones.has(node.labels[label] ?? node.labels[successorOf(label)] ?? ""));
+        const zoneConflict = requested.some(
+          ({ label, zones }) =>
+            !zones.has(node.labels[label] ?? node.labels[successorOf(label)] ?? ""),
+        );
         return zoneConflict ? reject("node(s) had no available volume zone", true) : undefined;
       },
     };

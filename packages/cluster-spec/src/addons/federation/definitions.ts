@@ -11,7 +11,8 @@ const column = (name: string, jsonPath: string, priority?: number) => ({
   jsonPath,
   ...(priority ? { priority } : {}),
 });
-const condition = (name: string, type: string) => column(name, `.status.conditions[?(@.type=="${type}")].status`);
+const condition = (name: string, type: string) =>
+  column(name, `.status.conditions[?(@.type=="${type}")].status`);
 const AGE = { ...age, name: "AGE" };
 
 interface Options {
@@ -24,9 +25,18 @@ interface Options {
   global?: true;
 }
 
-function definition(kind: string, fields: Record<string, Schema>, options: Options): CustomResourceDefinition {
+function definition(
+  kind: string,
+  fields: Record<string, Schema>,
+  options: Options,
+): CustomResourceDefinition {
   const { group, plural, version = "v1alpha1", shortNames, columns, global } = options;
-  const schema = object({ apiVersion: { type: "string" }, kind: { type: "string" }, metadata: { type: "object" }, ...fields });
+  const schema = object({
+    apiVersion: { type: "string" },
+    kind: { type: "string" },
+    metadata: { type: "object" },
+    ...fields,
+  });
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
@@ -34,7 +44,14 @@ function definition(kind: string, fields: Record<string, Schema>, options: Optio
     spec: {
       group,
       scope: global ? "Cluster" : "Namespaced",
-      names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase(), shortNames, categories: ["karmada-io"] },
+      names: {
+        kind,
+        listKind: `${kind}List`,
+        plural,
+        singular: kind.toLowerCase(),
+        shortNames,
+        categories: ["karmada-io"],
+      },
       versions: [
         {
           name: version,
@@ -49,17 +66,31 @@ function definition(kind: string, fields: Record<string, Schema>, options: Optio
   } as CustomResourceDefinition;
 }
 
-const policyColumns = [column("CONFLICT-RESOLUTION", ".spec.conflictResolution"), column("PRIORITY", ".spec.priority"), AGE];
-const bindingColumns = [condition("SCHEDULED", "Scheduled"), condition("FULLYAPPLIED", "FullyApplied"), AGE];
+const policyColumns = [
+  column("CONFLICT-RESOLUTION", ".spec.conflictResolution"),
+  column("PRIORITY", ".spec.priority"),
+  AGE,
+];
+const bindingColumns = [
+  condition("SCHEDULED", "Scheduled"),
+  condition("FULLYAPPLIED", "FullyApplied"),
+  AGE,
+];
 const POLICY = "policy.karmada.io";
 const WORK = "work.karmada.io";
 const SERVICES = "multicluster.x-k8s.io";
 
-export const ClusterTaintPolicies = resourceType(POLICY, "v1alpha1", "clustertaintpolicies", "ClusterTaintPolicy", false);
+export const ClusterTaintPolicies = resourceType(
+  POLICY,
+  "v1alpha1",
+  "clustertaintpolicies",
+  "ClusterTaintPolicy",
+  false,
+);
 
 /**
- * The federation CRDs: Karmada's, and those for multi-cluster Services (KEP-1645). The schemas only have the implemented fields, so the API
- * server warns about all others, and kubectl rejects them.
+ * The federation CRDs: Karmada's, and those for multi-cluster Services (KEP-1645). The schemas only
+ * have the implemented fields, so the API server warns about all others, and kubectl rejects them.
  */
 export const federationApi: CustomResourceDefinition[] = [
   definition("Cluster", cluster, {
@@ -67,8 +98,17 @@ export const federationApi: CustomResourceDefinition[] = [
     plural: "clusters",
     global: true,
     columns: [
-      ...[column("Version", ".status.kubernetesVersion"), column("Mode", ".spec.syncMode"), condition("Ready", "Ready"), age],
-      ...[column("Zones", ".spec.zones[*]", 1), column("Region", ".spec.region", 1), column("Provider", ".spec.provider", 1)],
+      ...[
+        column("Version", ".status.kubernetesVersion"),
+        column("Mode", ".spec.syncMode"),
+        condition("Ready", "Ready"),
+        age,
+      ],
+      ...[
+        column("Zones", ".spec.zones[*]", 1),
+        column("Region", ".spec.region", 1),
+        column("Provider", ".spec.provider", 1),
+      ],
       column("API-Endpoint", ".spec.apiEndpoint", 1),
     ],
   }),
@@ -85,7 +125,12 @@ export const federationApi: CustomResourceDefinition[] = [
     global: true,
     columns: policyColumns,
   }),
-  definition("OverridePolicy", overridePolicy, { group: POLICY, plural: "overridepolicies", shortNames: ["op"], columns: [age] }),
+  definition("OverridePolicy", overridePolicy, {
+    group: POLICY,
+    plural: "overridepolicies",
+    shortNames: ["op"],
+    columns: [age],
+  }),
   definition("ClusterOverridePolicy", overridePolicy, {
     group: POLICY,
     plural: "clusteroverridepolicies",
@@ -93,7 +138,12 @@ export const federationApi: CustomResourceDefinition[] = [
     global: true,
     columns: [age],
   }),
-  definition("ClusterTaintPolicy", clusterTaintPolicy, { group: POLICY, plural: "clustertaintpolicies", global: true, columns: [age] }),
+  definition("ClusterTaintPolicy", clusterTaintPolicy, {
+    group: POLICY,
+    plural: "clustertaintpolicies",
+    global: true,
+    columns: [age],
+  }),
   definition("ResourceBinding", resourceBinding, {
     group: WORK,
     plural: "resourcebindings",
@@ -113,9 +163,18 @@ export const federationApi: CustomResourceDefinition[] = [
     group: WORK,
     plural: "works",
     shortNames: ["wk"],
-    columns: [column("WORKLOAD-KIND", ".spec.workload.manifests[*].kind"), condition("APPLIED", "Applied"), AGE],
+    columns: [
+      column("WORKLOAD-KIND", ".spec.workload.manifests[*].kind"),
+      condition("APPLIED", "Applied"),
+      AGE,
+    ],
   }),
-  definition("ServiceExport", serviceExport, { group: SERVICES, plural: "serviceexports", shortNames: ["svcex"], columns: [age] }),
+  definition("ServiceExport", serviceExport, {
+    group: SERVICES,
+    plural: "serviceexports",
+    shortNames: ["svcex"],
+    columns: [age],
+  }),
   definition("ServiceImport", serviceImport, {
     group: SERVICES,
     plural: "serviceimports",
@@ -124,7 +183,9 @@ export const federationApi: CustomResourceDefinition[] = [
   }),
 ];
 
-/** Fails objects over from an unhealthy cluster to others. Users can change or delete this policy. */
+/**
+ * Fails objects over from an unhealthy cluster to others. Users can change or delete this policy.
+ */
 export const failoverPolicy = {
   apiVersion: `${POLICY}/v1alpha1`,
   kind: "ClusterTaintPolicy",

@@ -1,4 +1,14 @@
-import { integer, list, map, object, oneOf, type Schema, selector, text, withDefault } from "../gateway-api/schema.ts";
+import {
+  integer,
+  list,
+  map,
+  object,
+  oneOf,
+  type Schema,
+  selector,
+  text,
+  withDefault,
+} from "../gateway-api/schema.ts";
 
 const string = text(253);
 const anything: Schema = { "x-kubernetes-preserve-unknown-fields": true };
@@ -8,7 +18,11 @@ export const affinity = object({
   labelSelector: selector,
   fieldSelector: object({
     matchExpressions: list(
-      object({ "key!": oneOf(["provider", "region", "zone"]), "operator!": oneOf(["In", "NotIn"]), values: list(string, 64) }),
+      object({
+        "key!": oneOf(["provider", "region", "zone"]),
+        "operator!": oneOf(["In", "NotIn"]),
+        values: list(string, 64),
+      }),
       16,
     ),
   }),
@@ -64,7 +78,11 @@ export const propagationPolicy: Record<string, Schema> = {
 
 const plain = oneOf(["add", "remove", "replace"]);
 const argOverriders = list(
-  object({ "containerName!": string, "operator!": oneOf(["add", "remove"]), value: list({ type: "string" }, 256) }),
+  object({
+    "containerName!": string,
+    "operator!": oneOf(["add", "remove"]),
+    value: list({ type: "string" }, 256),
+  }),
   64,
 );
 const pairs = list(object({ "operator!": plain, "value!": map({ type: "string" }, 256) }), 64);
@@ -76,7 +94,10 @@ export const overridePolicy: Record<string, Schema> = {
       object({
         targetCluster: affinity,
         "overriders!": object({
-          plaintext: list(object({ "path!": { type: "string" }, "operator!": plain, value: anything }), 256),
+          plaintext: list(
+            object({ "path!": { type: "string" }, "operator!": plain, value: anything }),
+            256,
+          ),
           imageOverrider: list(
             object({
               predicate: object({ "path!": { type: "string" } }),
@@ -108,8 +129,16 @@ export const clusterTaintPolicy: Record<string, Schema> = {
     targetClusters: affinity,
     addOnConditions: list(conditionMatch, 16),
     removeOnConditions: list(conditionMatch, 16),
-    "taints!": list(object({ "key!": { type: "string" }, value: { type: "string" }, "effect!": oneOf(["NoSchedule", "NoExecute"]) }), 16, {
-      minItems: 1,
-    }),
+    "taints!": list(
+      object({
+        "key!": { type: "string" },
+        value: { type: "string" },
+        "effect!": oneOf(["NoSchedule", "NoExecute"]),
+      }),
+      16,
+      {
+        minItems: 1,
+      },
+    ),
   }),
 };

@@ -21,8 +21,18 @@ interface Options {
   columns: object[];
 }
 
-function definition(kind: string, fields: Record<string, Schema>, options: Options): CustomResourceDefinition {
-  const { plural, shortNames, scope = "Namespaced", versions = ["v1", "v1beta1"], columns } = options;
+function definition(
+  kind: string,
+  fields: Record<string, Schema>,
+  options: Options,
+): CustomResourceDefinition {
+  const {
+    plural,
+    shortNames,
+    scope = "Namespaced",
+    versions = ["v1", "v1beta1"],
+    columns,
+  } = options;
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
@@ -38,13 +48,25 @@ function definition(kind: string, fields: Record<string, Schema>, options: Optio
     spec: {
       group: GROUP,
       scope,
-      names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase(), shortNames, categories: ["gateway-api"] },
+      names: {
+        kind,
+        listKind: `${kind}List`,
+        plural,
+        singular: kind.toLowerCase(),
+        shortNames,
+        categories: ["gateway-api"],
+      },
       versions: versions.map((name, i) => ({
         name,
         served: true,
         storage: i === 0,
         schema: {
-          openAPIV3Schema: object({ apiVersion: { type: "string" }, kind: { type: "string" }, metadata: { type: "object" }, ...fields }),
+          openAPIV3Schema: object({
+            apiVersion: { type: "string" },
+            kind: { type: "string" },
+            metadata: { type: "object" },
+            ...fields,
+          }),
         },
         ...("status" in fields ? { subresources: { status: {} } } : {}),
         additionalPrinterColumns: columns,
@@ -53,7 +75,10 @@ function definition(kind: string, fields: Record<string, Schema>, options: Optio
   } as CustomResourceDefinition;
 }
 
-/** The standard kinds of the Gateway API. Controllers that users install need them, too, so the schemas are complete. */
+/**
+ * The standard kinds of the Gateway API. Controllers that users install need them, too, so the
+ * schemas are complete.
+ */
 export const gatewayApi: CustomResourceDefinition[] = [
   definition("GatewayClass", gatewayClass, {
     plural: "gatewayclasses",
@@ -69,10 +94,19 @@ export const gatewayApi: CustomResourceDefinition[] = [
   definition("Gateway", gateway, {
     plural: "gateways",
     shortNames: ["gtw"],
-    columns: [column("Class", ".spec.gatewayClassName"), column("Address", ".status.addresses[*].value"), condition("Programmed"), age],
+    columns: [
+      column("Class", ".spec.gatewayClassName"),
+      column("Address", ".status.addresses[*].value"),
+      condition("Programmed"),
+      age,
+    ],
   }),
   definition("HTTPRoute", httpRoute, { plural: "httproutes", columns: [hostnames, age] }),
-  definition("GRPCRoute", grpcRoute, { plural: "grpcroutes", versions: ["v1"], columns: [hostnames, age] }),
+  definition("GRPCRoute", grpcRoute, {
+    plural: "grpcroutes",
+    versions: ["v1"],
+    columns: [hostnames, age],
+  }),
   definition("ReferenceGrant", referenceGrant, {
     plural: "referencegrants",
     shortNames: ["refgrant"],

@@ -34,22 +34,41 @@ const headerChange = object({
 });
 
 const pathChange = rules(
-  object({ "type!": oneOf(["ReplaceFullPath", "ReplacePrefixMatch"]), replaceFullPath: text(1024), replacePrefixMatch: text(1024) }),
-  ["has(self.replaceFullPath) == (self.type == 'ReplaceFullPath')", "replaceFullPath belongs to the type ReplaceFullPath"],
-  ["has(self.replacePrefixMatch) == (self.type == 'ReplacePrefixMatch')", "replacePrefixMatch belongs to the type ReplacePrefixMatch"],
+  object({
+    "type!": oneOf(["ReplaceFullPath", "ReplacePrefixMatch"]),
+    replaceFullPath: text(1024),
+    replacePrefixMatch: text(1024),
+  }),
+  [
+    "has(self.replaceFullPath) == (self.type == 'ReplaceFullPath')",
+    "replaceFullPath belongs to the type ReplaceFullPath",
+  ],
+  [
+    "has(self.replacePrefixMatch) == (self.type == 'ReplacePrefixMatch')",
+    "replacePrefixMatch belongs to the type ReplacePrefixMatch",
+  ],
 );
 
-const backend = { group: withDefault(group, ""), kind: withDefault(kind, "Service"), "name!": name, namespace, port };
-const NEEDS_PORT: Rule = ["self.group != '' || self.kind != 'Service' || has(self.port)", "a reference to a Service needs a port"];
+const backend = {
+  group: withDefault(group, ""),
+  kind: withDefault(kind, "Service"),
+  "name!": name,
+  namespace,
+  port,
+};
+const NEEDS_PORT: Rule = [
+  "self.group != '' || self.kind != 'Service' || has(self.port)",
+  "a reference to a Service needs a port",
+];
 
 const mirror = rules(
   object({
     "backendRef!": rules(object(backend), NEEDS_PORT),
     percent: integer(0, 100),
-    fraction: rules(object({ "numerator!": integer(0), denominator: withDefault(integer(1), 100) }), [
-      "self.numerator <= self.denominator",
-      "the numerator can't be greater than the denominator",
-    ]),
+    fraction: rules(
+      object({ "numerator!": integer(0), denominator: withDefault(integer(1), 100) }),
+      ["self.numerator <= self.denominator", "the numerator can't be greater than the denominator"],
+    ),
   }),
   ["!(has(self.percent) && has(self.fraction))", "only one of percent and fraction is possible"],
 );
@@ -91,7 +110,10 @@ const HTTP_FILTERS: typeof COMMON = {
 function filters(types: typeof COMMON): Schema {
   const fields = Object.fromEntries(Object.values(types));
   const matching = Object.entries(types).map(
-    ([type, [field]]): Rule => [`has(self.${field}) == (self.type == '${type}')`, `the field ${field} belongs to the type ${type}`],
+    ([type, [field]]): Rule => [
+      `has(self.${field}) == (self.type == '${type}')`,
+      `the field ${field} belongs to the type ${type}`,
+    ],
   );
   return list(rules(object({ "type!": oneOf(Object.keys(types)), ...fields }), ...matching), 16);
 }
@@ -110,8 +132,14 @@ const httpMatch = object({
         type: withDefault(oneOf(["Exact", "PathPrefix", "RegularExpression"]), "PathPrefix"),
         value: withDefault(text(1024), "/"),
       }),
-      ["self.type == 'RegularExpression' || self.value.startsWith('/')", "the path must begin with /"],
-      ["self.type == 'RegularExpression' || !self.value.contains('//')", "the path must not contain //"],
+      [
+        "self.type == 'RegularExpression' || self.value.startsWith('/')",
+        "the path must begin with /",
+      ],
+      [
+        "self.type == 'RegularExpression' || !self.value.contains('//')",
+        "the path must not contain //",
+      ],
       [
         "self.type == 'RegularExpression' || !self.value.matches('(/[.][.]?(/|$))|%2[fF]|#')",
         "the path must not contain /./, /../, %2f or #",
@@ -125,10 +153,14 @@ const httpMatch = object({
 });
 
 const grpcMatch = object({
-  method: rules(object({ type: withDefault(oneOf(["Exact", "RegularExpression"]), "Exact"), service: text(1024), method: text(1024) }), [
-    "has(self.service) || has(self.method)",
-    "service or method is needed",
-  ]),
+  method: rules(
+    object({
+      type: withDefault(oneOf(["Exact", "RegularExpression"]), "Exact"),
+      service: text(1024),
+      method: text(1024),
+    }),
+    ["has(self.service) || has(self.method)", "service or method is needed"],
+  ),
   headers: keyed("name", value(4096), 16),
 });
 
@@ -142,20 +174,39 @@ const parent = object({
 });
 
 const status = object({
-  "parents!": list(object({ "parentRef!": parent, "controllerName!": controllerName, "conditions!": conditions }), 32),
+  "parents!": list(
+    object({ "parentRef!": parent, "controllerName!": controllerName, "conditions!": conditions }),
+    32,
+  ),
 });
 
 function route(description: string, rule: Schema, more: Schema): Record<string, Schema> {
   const fields = {
-    parentRefs: { ...list(parent, 32), description: "The Gateways through which the requests come." },
-    hostnames: { ...list(hostname, 16), description: "The hosts of the requests. Without any, all hosts of the Gateway." },
+    parentRefs: {
+      ...list(parent, 32),
+      description: "The Gateways through which the requests come.",
+    },
+    hostnames: {
+      ...list(hostname, 16),
+      description: "The hosts of the requests. Without any, all hosts of the Gateway.",
+    },
     rules: list(rule, 16, more),
   };
   return { "spec!": object(fields, { description }), status };
 }
 
 const backends = (types: typeof COMMON) =>
-  list(rules(object({ ...backend, weight: withDefault(integer(0, 1_000_000), 1), filters: filters(types) }), NEEDS_PORT), 16);
+  list(
+    rules(
+      object({
+        ...backend,
+        weight: withDefault(integer(0, 1_000_000), 1),
+        filters: filters(types),
+      }),
+      NEEDS_PORT,
+    ),
+    16,
+  );
 
 const ALL_PATHS = [{ path: { type: "PathPrefix", value: "/" } }];
 
@@ -182,6 +233,11 @@ export const httpRoute = route(
 
 export const grpcRoute = route(
   "Which gRPC calls go to which services.",
-  object({ name: sectionName, matches: list(grpcMatch, 64), filters: filters(COMMON), backendRefs: backends(COMMON) }),
+  object({
+    name: sectionName,
+    matches: list(grpcMatch, 64),
+    filters: filters(COMMON),
+    backendRefs: backends(COMMON),
+  }),
   {},
 );

@@ -17,8 +17,16 @@ export function object(fields: Record<string, Schema>, more: Schema = {}): Schem
   return { type: "object", ...(required.length > 0 ? { required } : {}), properties, ...more };
 }
 
-export const text = (maxLength: number, more: Schema = {}): Schema => ({ type: "string", maxLength, ...more });
-export const oneOf = (values: readonly string[], more: Schema = {}): Schema => ({ type: "string", enum: values, ...more });
+export const text = (maxLength: number, more: Schema = {}): Schema => ({
+  type: "string",
+  maxLength,
+  ...more,
+});
+export const oneOf = (values: readonly string[], more: Schema = {}): Schema => ({
+  type: "string",
+  enum: values,
+  ...more,
+});
 export const integer = (minimum: number, maximum?: number, more: Schema = {}): Schema => ({
   type: "integer",
   format: "int32",
@@ -27,7 +35,11 @@ export const integer = (minimum: number, maximum?: number, more: Schema = {}): S
   ...more,
 });
 export const flag: Schema = { type: "boolean" };
-export const map = (values: Schema, maxProperties: number): Schema => ({ type: "object", additionalProperties: values, maxProperties });
+export const map = (values: Schema, maxProperties: number): Schema => ({
+  type: "object",
+  additionalProperties: values,
+  maxProperties,
+});
 
 export const list = (items: Schema, maxItems: number, more: Schema = {}): Schema => ({
   type: "array",
@@ -38,8 +50,13 @@ export const list = (items: Schema, maxItems: number, more: Schema = {}): Schema
 });
 /** A list of type map, so that server-side apply merges its items by key. */
 export const keyed = (key: string, items: Schema, maxItems: number, more: Schema = {}): Schema =>
-  list(items, maxItems, { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": [key], ...more });
-export const set = (items: Schema, maxItems: number): Schema => list(items, maxItems, { "x-kubernetes-list-type": "set" });
+  list(items, maxItems, {
+    "x-kubernetes-list-type": "map",
+    "x-kubernetes-list-map-keys": [key],
+    ...more,
+  });
+export const set = (items: Schema, maxItems: number): Schema =>
+  list(items, maxItems, { "x-kubernetes-list-type": "set" });
 
 const LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const SUBDOMAIN = `${LABEL}(\\.${LABEL})*`;
@@ -52,12 +69,18 @@ export const kind = text(63, { minLength: 1, pattern: "^[a-zA-Z]([-a-zA-Z0-9]*[a
 export const sectionName = text(253, { minLength: 1, pattern: `^${SUBDOMAIN}$` });
 export const preciseHost = sectionName;
 export const hostname = text(253, { minLength: 1, pattern: `^(\\*\\.)?${SUBDOMAIN}$` });
-export const controllerName = text(253, { minLength: 1, pattern: `^${SUBDOMAIN}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$` });
+export const controllerName = text(253, {
+  minLength: 1,
+  pattern: `^${SUBDOMAIN}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$`,
+});
 export const port = integer(1, 65_535);
 export const headerName = text(256, { minLength: 1, pattern: TOKEN });
 export const token = headerName;
 export const duration: Schema = { type: "string", pattern: "^([0-9]{1,5}(h|m|s|ms)){1,4}$" };
-export const withDefault = (schema: Schema, value: unknown): Schema => ({ ...schema, default: value });
+export const withDefault = (schema: Schema, value: unknown): Schema => ({
+  ...schema,
+  default: value,
+});
 
 const condition = object({
   "type!": text(316),
@@ -86,7 +109,11 @@ export const selector: Schema = object(
   {
     matchLabels: { type: "object", additionalProperties: { type: "string" } },
     matchExpressions: list(
-      object({ "key!": { type: "string" }, "operator!": { type: "string" }, values: list({ type: "string" }, 1024) }),
+      object({
+        "key!": { type: "string" },
+        "operator!": { type: "string" },
+        values: list({ type: "string" }, 1024),
+      }),
       1024,
     ),
   },

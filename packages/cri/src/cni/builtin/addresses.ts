@@ -1,6 +1,9 @@
 import { addressAt, countAddresses, type IpRange, parseCidr } from "@flotilla/base";
 
-/** Parses the pod CIDR. @throws Error unless it is a CIDR with at least four addresses */
+/**
+ * Parses the pod CIDR.
+ * @throws Error unless it is a CIDR with at least four addresses
+ */
 export function parseSubnet(text: string): IpRange {
   const range = parseCidr(text);
   if (!range || countAddresses(range) < 4n) throw new Error(`invalid subnet "${text}"`);
@@ -15,7 +18,8 @@ export function getGateway(subnet: IpRange): string {
 /** Yields every allocatable address in round-robin order, starting after `last`. */
 export function* candidates(subnet: IpRange, last: bigint | undefined): Generator<string> {
   const first = 2n;
-  const end = subnet.bits === 32 ? countAddresses(subnet) - 1n : countAddresses(subnet); // excludes the IPv4 broadcast address
+  // excludes the IPv4 broadcast address
+  const end = subnet.bits === 32 ? countAddresses(subnet) - 1n : countAddresses(subnet);
   const after = last === undefined ? first : last - subnet.address + 1n;
   const start = after >= first && after < end ? after : first;
   for (let n = start; n < end; n++) yield addressAt(subnet, n);

@@ -23,17 +23,21 @@ interface IpamConf {
   ranges?: Range[][];
 }
 
-/** Returns the first range of each set. The built-in plugin is only used for sets with one range. */
+/**
+ * Returns the first range of each set. The built-in plugin is only used for sets with one range.
+ */
 export function getRanges(conf: PluginConf): Range[] {
   const { ranges, subnet } = (conf["ipam"] ?? {}) as IpamConf;
   return ranges ? ranges.flatMap((set) => set.slice(0, 1)) : subnet ? [{ subnet }] : [];
 }
 
-const dataDirOf = (conf: PluginConf): string => join((conf["ipam"] as IpamConf | undefined)?.dataDir ?? DEFAULT_DIR, String(conf["name"]));
+const dataDirOf = (conf: PluginConf): string =>
+  join((conf["ipam"] as IpamConf | undefined)?.dataDir ?? DEFAULT_DIR, String(conf["name"]));
 
 /**
- * Allocates one address from each range to a container. The on-disk layout matches the host-local plugin, so the two are interchangeable:
- * each address is a file that holds the container ID and interface name. Creating that file reserves the address.
+ * Allocates one address from each range to a container. The on-disk layout matches the host-local
+ * plugin, so the two are interchangeable: each address is a file that holds the container ID and
+ * interface name. Creating that file reserves the address.
  */
 export function reserve(conf: PluginConf, attachment: Attachment): Lease[] {
   const ranges = getRanges(conf);
@@ -51,7 +55,8 @@ function reserveFrom(range: Range, index: number, dir: string, attachment: Attac
   const gateway = range.gateway || getGateway(subnet);
   const last = join(dir, `last_reserved_ip.${index}`);
   mkdirSync(dir, { recursive: true });
-  // A lease appears together with its content, so an empty one can only be left from a power failure.
+  // A lease appears together with its content, so an empty one can only be left from a power
+  // failure.
   const lease = join(dir, `.lease-${process.pid}`);
   rmSync(lease, { force: true });
   writeFileSync(lease, `${attachment.containerId}\r\n${attachment.ifName}`);
@@ -64,7 +69,9 @@ function reserveFrom(range: Range, index: number, dir: string, attachment: Attac
   } finally {
     rmSync(lease);
   }
-  throw new Error(`failed to allocate for range ${index}: no IP addresses available in range set: ${range.subnet}`);
+  throw new Error(
+    `failed to allocate for range ${index}: no IP addresses available in range set: ${range.subnet}`,
+  );
 }
 
 function tryLink(file: string, name: string): boolean {
@@ -77,13 +84,19 @@ function tryLink(file: string, name: string): boolean {
   }
 }
 
-/** Frees the container's addresses, if it has any, and those whose owner was lost in a power failure. */
+/**
+ * Frees the container's addresses, if it has any, and those whose owner was lost in a power
+ * failure.
+ */
 export function release(conf: PluginConf, attachment: Attachment): void {
   const dir = dataDirOf(conf);
   for (const name of unlessErrorCode(["ENOENT", "ENOTDIR"], () => readdirSync(dir)) ?? []) {
     if (!parseIp(name)) continue;
-    const [id, ifName] = unlessErrorCode(["ENOENT"], () => readFileSync(join(dir, name), "utf8"))?.split(/\r?\n/) ?? [];
-    const isOwn = id === attachment.containerId && (ifName === undefined || ifName === attachment.ifName);
+    const [id, ifName] =
+      unlessErrorCode(["ENOENT"], () => readFileSync(join(dir, name), "utf8"))?.split(/\r?\n/) ??
+      [];
+    const isOwn =
+      id === attachment.containerId && (ifName === undefined || ifName === attachment.ifName);
     if (isOwn || id === "") rmSync(join(dir, name), { force: true });
   }
 }

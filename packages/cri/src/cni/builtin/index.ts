@@ -8,6 +8,7 @@ export const builtinPlugins: Record<string, BuiltinPlugin> = {
   portmap: { supports: portmapSupports, run: portmapPlugin },
   loopback: {
     supports: () => true,
-    run: async (command, conf: PluginConf) => (command === "ADD" ? ((conf["prevResult"] as CniResult) ?? {}) : undefined),
+    run: async (command, conf: PluginConf) =>
+      command === "ADD" ? ((conf["prevResult"] as CniResult) ?? {}) : undefined,
   },
 };

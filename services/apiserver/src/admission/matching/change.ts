@@ -2,8 +2,8 @@ import { applyDefaults, cloneJson, type KubeObject, type ResourceDefinition } fr
 import { objectAs } from "../../storage/views.ts";
 
 /**
- * Lets a webhook or policy change the object in the version of `view`, and then fills in defaults. The caller's object is changed
- * in place. Returns whether it has changed.
+ * Lets a webhook or policy change the object in the version of `view`, and then fills in defaults.
+ * The caller's object is changed in place. Returns whether it has changed.
  */
 export async function mutateInVersion(
   requestDefinition: ResourceDefinition,

@@ -20,19 +20,53 @@ export function buildBindings(
     oldObject: versioned.old ?? null,
     request: admissionRequest(attributes, versioned),
     authorizer: new AuthorizerValue(access),
-    "authorizer.requestResource": new ResourceCheck(access, { group, version, resource, subresource, namespace, name }),
+    "authorizer.requestResource": new ResourceCheck(access, {
+      group,
+      version,
+      resource,
+      subresource,
+      namespace,
+      name,
+    }),
   };
 }
 
-/** Exposes the server's authorizer to CEL. Selectors aren't passed on, so a check may deny what is only allowed with a selector. */
+/**
+ * Exposes the server's authorizer to CEL. Selectors aren't passed on, so a check may deny what is
+ * only allowed with a selector.
+ */
 function accessOf(authorizer: Authorizer, user: User): Access {
   return {
-    check({ verb, group = "", version = "*", resource = "", subresource = "", namespace = "", name = "", path }) {
+    check({
+      verb,
+      group = "",
+      version = "*",
+      resource = "",
+      subresource = "",
+      namespace = "",
+      name = "",
+      path,
+    }) {
       const isResource = path === undefined;
-      return authorizer.authorize({ user, verb, group, version, resource, subresource, namespace, name, path: path ?? "", isResource });
+      return authorizer.authorize({
+        user,
+        verb,
+        group,
+        version,
+        resource,
+        subresource,
+        namespace,
+        name,
+        path: path ?? "",
+        isResource,
+      });
     },
     as(namespace, name) {
-      const groups = ["system:serviceaccounts", `system:serviceaccounts:${namespace}`, "system:authenticated"];
+      const groups = [
+        "system:serviceaccounts",
+        `system:serviceaccounts:${namespace}`,
+        "system:authenticated",
+      ];
       return accessOf(authorizer, { name: `system:serviceaccount:${namespace}:${name}`, groups });
     },
   };

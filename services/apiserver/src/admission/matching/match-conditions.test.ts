@@ -4,7 +4,9 @@ import { MatchConditions } from "./match-conditions.ts";
 
 const object = { metadata: { name: "x" }, list: Array.from({ length: 500 }, (_, index) => index) };
 const check = (...expressions: string[]) =>
-  new MatchConditions(expressions.map((expression, index) => ({ name: `c${index}`, expression }))).check(() => ({
+  new MatchConditions(
+    expressions.map((expression, index) => ({ name: `c${index}`, expression })),
+  ).check(() => ({
     object,
     oldObject: null,
   }));
@@ -17,14 +19,24 @@ test("all conditions must be true; a false one decides even if others fail", () 
     [["object.metadata.name == 'x'", "oldObject == null"], "match"],
     [["object.metadata.name == 'x'", "oldObject != null"], "no match"],
     [["object.nope == 1", "false"], "no match"],
-    [["object.nope == 1"], { error: "expression 'object.nope == 1' resulted in error: no such key: nope" }],
-    [["object.nope"], { error: "expression 'object.nope' resulted in error: must evaluate to bool but got dyn" }],
+    [
+      ["object.nope == 1"],
+      { error: "expression 'object.nope == 1' resulted in error: no such key: nope" },
+    ],
+    [
+      ["object.nope"],
+      { error: "expression 'object.nope' resulted in error: must evaluate to bool but got dyn" },
+    ],
   ] as const)
     assert.deepEqual(check(...expressions), expected, expressions.join());
 });
 
 test("conditions share a cost budget", () => {
-  assert.match((check(EXPENSIVE) as { error: string }).error, /actual cost limit exceeded$/, "one alone may cost a million");
+  assert.match(
+    (check(EXPENSIVE) as { error: string }).error,
+    /actual cost limit exceeded$/,
+    "one alone may cost a million",
+  );
   const affordable = "object.list.all(a, object.list.exists(b, b == 60))";
   assert.equal(check(affordable), "match");
   const verdict = check(...Array.from({ length: 20 }, () => affordable));

@@ -9,10 +9,16 @@ export interface MatchCondition {
 
 export type Verdict = "match" | "no match" | { error: string };
 
-/** Maximum cost of all conditions of one webhook or policy together (upstream's RuntimeCELCostBudgetMatchConditions). */
+/**
+ * Maximum cost of all conditions of one webhook or policy together (upstream's
+ * RuntimeCELCostBudgetMatchConditions).
+ */
 const MAX_CONDITIONS_COST = 2_500_000;
 
-/** The match conditions of a webhook or policy (KEP-3716). They are compiled when they are first needed. */
+/**
+ * The match conditions of a webhook or policy (KEP-3716). They are compiled when they are first
+ * needed.
+ */
 export class MatchConditions {
   private readonly conditions: readonly MatchCondition[];
   private readonly compile: (expression: string) => Compiled;
@@ -27,7 +33,10 @@ export class MatchConditions {
     return this.conditions.length === 0;
   }
 
-  /** Returns "match" if all conditions are true. A single false one means "no match", even if others fail with an error. */
+  /**
+   * Returns "match" if all conditions are true. A single false one means "no match", even if others
+   * fail with an error.
+   */
   check(bindings: () => Record<string, unknown>): Verdict {
     if (this.empty) return "match";
     this.programs ??= this.conditions.map(({ expression = "" }) => this.compile(expression));

@@ -5,7 +5,9 @@ import { attributesFor, type What } from "../testing/fixture.ts";
 import { matchedView, namespaceMatches, objectMatches, type Rule, ruleMatches } from "./rules.ts";
 
 const rule = (text: string): Rule => {
-  const [operations, apiGroups, apiVersions, resources, scope] = text.split(" ").map((part) => (part === "core" ? "" : part));
+  const [operations, apiGroups, apiVersions, resources, scope] = text
+    .split(" ")
+    .map((part) => (part === "core" ? "" : part));
   const list = (part: string | undefined) => (part ?? "").split(",");
   return {
     operations: list(operations),
@@ -37,7 +39,11 @@ check(true, "* * * * Namespaced", { resource: "pods" });
 
 test("matchPolicy Equivalent also matches rules for another version; Exact does not", () => {
   const definitions = builtinDefinitions();
-  const attributes = attributesFor({ group: "autoscaling", version: "v1", resource: "horizontalpodautoscalers" });
+  const attributes = attributesFor({
+    group: "autoscaling",
+    version: "v1",
+    resource: "horizontalpodautoscalers",
+  });
   const rules = [rule("* autoscaling v2 horizontalpodautoscalers")];
   assert.equal(matchedView(definitions, rules, "Equivalent", attributes)?.version, "v2");
   assert.equal(matchedView(definitions, rules, "Exact", attributes), undefined);
@@ -53,7 +59,28 @@ test("selectors match the labels of the old or new object, or those of its names
   const pod = attributesFor({ resource: "pods" });
   assert.equal(namespaceMatches(selector, pod, labeled, plain, undefined), true);
   assert.equal(namespaceMatches(selector, pod, plain, labeled, undefined), false);
-  assert.equal(namespaceMatches(selector, attributesFor({ resource: "nodes" }), undefined, plain, undefined), true);
-  assert.equal(namespaceMatches(selector, attributesFor({ resource: "namespaces" }), undefined, labeled, undefined), true);
-  assert.equal(namespaceMatches(selector, attributesFor({ resource: "namespaces" }), undefined, plain, undefined), false);
+  assert.equal(
+    namespaceMatches(selector, attributesFor({ resource: "nodes" }), undefined, plain, undefined),
+    true,
+  );
+  assert.equal(
+    namespaceMatches(
+      selector,
+      attributesFor({ resource: "namespaces" }),
+      undefined,
+      labeled,
+      undefined,
+    ),
+    true,
+  );
+  assert.equal(
+    namespaceMatches(
+      selector,
+      attributesFor({ resource: "namespaces" }),
+      undefined,
+      plain,
+      undefined,
+    ),
+    false,
+  );
 });

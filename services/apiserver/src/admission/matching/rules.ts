@@ -2,7 +2,10 @@ import type { Definitions, KubeObject, LabelMatcher, ResourceDefinition } from "
 import { has } from "../../request/patterns.ts";
 import { type AdmissionAttributes, isReview } from "../plugin.ts";
 
-/** A rule of a webhook or policy. It names the operations and resources to which the webhook or policy applies. */
+/**
+ * A rule of a webhook or policy. It names the operations and resources to which the webhook or
+ * policy applies.
+ */
 export interface Rule {
   operations?: string[];
   apiGroups?: string[];
@@ -15,11 +18,19 @@ export interface Rule {
 
 const GROUP = "admissionregistration.k8s.io";
 
-/** Admission configuration objects are exempt from webhooks and policies. Otherwise a broken one could block its own fix. */
-export const isExempt = ({ definition }: AdmissionAttributes): boolean => definition.group === GROUP;
+/**
+ * Admission configuration objects are exempt from webhooks and policies. Otherwise a broken one
+ * could block its own fix.
+ */
+export const isExempt = ({ definition }: AdmissionAttributes): boolean =>
+  definition.group === GROUP;
 
-/** Token and access reviews are also exempt from policies (but not from webhooks), so that a broken policy can't lock out all users. */
-export const isExemptFromPolicies = (attributes: AdmissionAttributes): boolean => isExempt(attributes) || isReview(attributes);
+/**
+ * Token and access reviews are also exempt from policies (but not from webhooks), so that a broken
+ * policy can't lock out all users.
+ */
+export const isExemptFromPolicies = (attributes: AdmissionAttributes): boolean =>
+  isExempt(attributes) || isReview(attributes);
 
 type View = Pick<ResourceDefinition, "group" | "version" | "resource">;
 
@@ -28,13 +39,18 @@ export function ruleMatches(rule: Rule, attributes: AdmissionAttributes, view: V
     has(rule.operations, attributes.operation) &&
     has(rule.apiGroups, view.group) &&
     has(rule.apiVersions, view.version) &&
-    (rule.resources ?? []).some((pattern) => resourceMatches(pattern, view.resource, attributes.subresource)) &&
+    (rule.resources ?? []).some((pattern) =>
+      resourceMatches(pattern, view.resource, attributes.subresource),
+    ) &&
     scopeMatches(rule.scope ?? "*", attributes) &&
     (!rule.resourceNames?.length || rule.resourceNames.includes(attributes.name))
   );
 }
 
-/** The pattern "pods" doesn't match subresources of pods. "pods/*" matches both the pods and their subresources. */
+/**
+ * The pattern "pods" doesn't match subresources of pods. "pods/*" matches both the pods and their
+ * subresources.
+ */
 function resourceMatches(pattern: string, resource: string, subresource: string): boolean {
   const [name, sub = ""] = pattern.split("/") as [string, string?];
   return (name === "*" || name === resource) && (sub === "*" || sub === subresource);
@@ -45,8 +61,9 @@ function scopeMatches(scope: string, { definition }: AdmissionAttributes): boole
 }
 
 /**
- * Returns the version in which the rules match the request: its own or, unless matchPolicy is Exact, another group or version
- * that serves the same objects. Returns undefined if no rule matches.
+ * Returns the version in which the rules match the request: its own or, unless matchPolicy is
+ * Exact, another group or version that serves the same objects. Returns undefined if no rule
+ * matches.
  */
 export function matchedView(
   definitions: Definitions,
@@ -57,23 +74,44 @@ export function matchedView(
   const { definition } = attributes;
   if (rules.some((rule) => ruleMatches(rule, attributes, definition))) return definition;
   if (matchPolicy === "Exact") return undefined;
-  return viewsOf(definitions, definition).find((view) => rules.some((rule) => ruleMatches(rule, attributes, view)));
+  return viewsOf(definitions, definition).find((view) =>
+    rules.some((rule) => ruleMatches(rule, attributes, view)),
+  );
 }
 
 /** Returns the other groups and versions that serve the same stored objects. */
 function viewsOf(definitions: Definitions, definition: ResourceDefinition): ResourceDefinition[] {
   if (!definition.storage) return [];
   const { group, resource } = definition.storage;
-  return definitions.all().filter((other) => other !== definition && other.storage?.group === group && other.storage.resource === resource);
+  return definitions
+    .all()
+    .filter(
+      (other) =>
+        other !== definition &&
+        other.storage?.group === group &&
+        other.storage.resource === resource,
+    );
 }
 
-/** Whether the labels match before or after the request. An object without metadata matches only the empty selector. */
-export function objectMatches(selector: LabelMatcher, object: KubeObject | undefined, old: KubeObject | undefined): boolean {
+/**
+ * Whether the labels match before or after the request. An object without metadata matches only the
+ * empty selector.
+ */
+export function objectMatches(
+  selector: LabelMatcher,
+  object: KubeObject | undefined,
+  old: KubeObject | undefined,
+): boolean {
   if (selector.empty) return true;
-  return [object, old].some((one) => one?.metadata !== undefined && selector.matches(one.metadata.labels));
+  return [object, old].some(
+    (one) => one?.metadata !== undefined && selector.matches(one.metadata.labels),
+  );
 }
 
-/** Whether the labels of the object's namespace match, or a Namespace's own labels. Other cluster-scoped objects always match. */
+/**
+ * Whether the labels of the object's namespace match, or a Namespace's own labels. Other
+ * cluster-scoped objects always match.
+ */
 export function namespaceMatches(
   selector: LabelMatcher,
   attributes: AdmissionAttributes,
@@ -83,6 +121,7 @@ export function namespaceMatches(
 ): boolean {
   if (selector.empty) return true;
   const { definition } = attributes;
-  if (definition.group === "" && definition.resource === "namespaces") return selector.matches((object ?? old)?.metadata?.labels);
+  if (definition.group === "" && definition.resource === "namespaces")
+    return selector.matches((object ?? old)?.metadata?.labels);
   return !definition.namespaced || selector.matches(namespace?.metadata.labels);
 }

@@ -9,7 +9,10 @@ export interface VersionedObjects {
   old: KubeObject | undefined;
 }
 
-/** Converts the objects of a request. The bodies of subresources such as Eviction have only one version. */
+/**
+ * Converts the objects of a request. The bodies of subresources such as Eviction have only one
+ * version.
+ */
 export async function toVersionedObjects(
   { definition, subresource }: AdmissionAttributes,
   view: ResourceDefinition,

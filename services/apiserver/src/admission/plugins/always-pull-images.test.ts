@@ -13,16 +13,22 @@ test("container and volume images are always pulled, regardless of the pod's pul
     ],
   });
   assert.deepEqual(
-    [spec["containers"][0].imagePullPolicy, spec["initContainers"][0].imagePullPolicy, spec["volumes"][0].image.pullPolicy],
+    [
+      spec["containers"][0].imagePullPolicy,
+      spec["initContainers"][0].imagePullPolicy,
+      spec["volumes"][0].image.pullPolicy,
+    ],
     ["Always", "Always", "Always"],
   );
 });
 
 test("an update only sets the pull policy if it adds a new image", async () => {
-  const pod = (image: string) => buildPod({ containers: [{ name: "c", image, imagePullPolicy: "Never" }] });
+  const pod = (image: string) =>
+    buildPod({ containers: [{ name: "c", image, imagePullPolicy: "Never" }] });
   const same = pod("a");
   const other = pod("b");
-  for (const object of [same, other]) await admit(alwaysPullImages(), { ...PODS, operation: "UPDATE" }, object, pod("a"));
+  for (const object of [same, other])
+    await admit(alwaysPullImages(), { ...PODS, operation: "UPDATE" }, object, pod("a"));
   assert.deepEqual(same, pod("a"));
   assert.deepEqual(other.spec.containers, [{ name: "c", image: "b", imagePullPolicy: "Always" }]);
 });

@@ -5,5 +5,8 @@ import { alwaysAdmit, alwaysDeny } from "./always.ts";
 
 test("AlwaysAdmit admits every object, AlwaysDeny none", async () => {
   assert.equal(await admit(alwaysAdmit(), PODS, buildPod({})), "");
-  assert.match(await admit(alwaysDeny(), PODS, buildPod({})), /admission control is denying all modifications/);
+  assert.match(
+    await admit(alwaysDeny(), PODS, buildPod({})),
+    /admission control is denying all modifications/,
+  );
 });

@@ -3,7 +3,11 @@ import { test } from "node:test";
 import { createCsr } from "@flotilla/pki";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { admit, type What } from "../testing/fixture.ts";
-import { certificateApproval, certificateSigning, certificateSubjectRestriction } from "./certificates.ts";
+import {
+  certificateApproval,
+  certificateSigning,
+  certificateSubjectRestriction,
+} from "./certificates.ts";
 
 const REQUESTS: What = { resource: "certificatesigningrequests", group: "certificates.k8s.io" };
 const SIGNER = "kubernetes.io/kube-apiserver-client";
@@ -16,7 +20,9 @@ const requestOf = (status: object = {}, request = "", signerName = SIGNER) => ({
 /** Allows a verb on a signer, written as "approve example.com/a". */
 const allowing = (...granted: string[]): Authorizer => ({
   authorize: ({ verb, name }) =>
-    granted.includes(`${verb} ${name}`) ? { allowed: true, reason: "" } : { allowed: false, denied: false, reason: "" },
+    granted.includes(`${verb} ${name}`)
+      ? { allowed: true, reason: "" }
+      : { allowed: false, denied: false, reason: "" },
   rulesFor: () => [],
 });
 
@@ -54,9 +60,12 @@ test("writing a certificate or condition requires the sign permission", async ()
 test("client certificates for the group system:masters are rejected", async () => {
   const pem = (der: string) => {
     const lines = Buffer.from(der).toString("base64");
-    return Buffer.from(`-----BEGIN CERTIFICATE REQUEST-----\n${lines}\n-----END CERTIFICATE REQUEST-----\n`).toString("base64");
+    return Buffer.from(
+      `-----BEGIN CERTIFICATE REQUEST-----\n${lines}\n-----END CERTIFICATE REQUEST-----\n`,
+    ).toString("base64");
   };
-  const send = (der: string, signer = SIGNER) => admit(certificateSubjectRestriction(), REQUESTS, requestOf({}, pem(der), signer));
+  const send = (der: string, signer = SIGNER) =>
+    admit(certificateSubjectRestriction(), REQUESTS, requestOf({}, pem(der), signer));
   assert.match(await send("O=system:masters"), /signer with system:masters group is not allowed/);
   assert.equal(await send("O=developers"), "");
   assert.equal(await send("O=system:masters", "example.com/own"), "");
@@ -65,11 +74,18 @@ test("client certificates for the group system:masters are rejected", async () =
 test("neither text in front of the request nor another encoding hides the group system:masters", async () => {
   const send = (before: string, organization: string) => {
     const { csr } = createCsr({ commonName: "jane", organizations: [organization] });
-    return admit(certificateSubjectRestriction(), REQUESTS, requestOf({}, Buffer.from(before + csr).toString("base64")));
+    return admit(
+      certificateSubjectRestriction(),
+      REQUESTS,
+      requestOf({}, Buffer.from(before + csr).toString("base64")),
+    );
   };
   for (const before of ["a\n", "ab\n", "abc\n", "a=\n"]) {
     assert.match(await send(before, "system:masters"), /system:masters group is not allowed/);
     assert.equal(await send(before, "developers"), "");
   }
-  assert.match(await send("", "system:masters".replace(/./g, "\0$&")), /system:masters group is not allowed/);
+  assert.match(
+    await send("", "system:masters".replace(/./g, "\0$&")),
+    /system:masters group is not allowed/,
+  );
 });

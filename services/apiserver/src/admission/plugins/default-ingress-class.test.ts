@@ -9,8 +9,15 @@ const classOf = (name: string, creationTimestamp: string, value?: string) => ({
   metadata: { name, creationTimestamp, ...(value ? { annotations: { [DEFAULT]: value } } : {}) },
 });
 
-async function classFor(store: MemoryStore, spec: object, annotations = {}): Promise<string | undefined> {
-  const ingress = { metadata: { name: "x", annotations }, spec: spec as { ingressClassName?: string } };
+async function classFor(
+  store: MemoryStore,
+  spec: object,
+  annotations = {},
+): Promise<string | undefined> {
+  const ingress = {
+    metadata: { name: "x", annotations },
+    spec: spec as { ingressClassName?: string },
+  };
   assert.equal(await admit(defaultIngressClass({ store }), INGRESSES, ingress), "");
   return ingress.spec.ingressClassName;
 }

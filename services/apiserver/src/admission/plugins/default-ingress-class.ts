@@ -12,8 +12,16 @@ export function defaultIngressClass({ store }: { store: CacheReader }): Admissio
       if (definition.group !== "networking.k8s.io" || definition.resource !== "ingresses") return;
       if (operation !== "CREATE" || subresource !== "") return;
       const ingress = object as KubeObject & Ingress;
-      if (!ingress.spec || ingress.spec.ingressClassName !== undefined || object.metadata.annotations?.[OLD_CLASS] !== undefined) return;
-      const found = newestDefault(cachedObjects(store, "ingressclasses", ""), DEFAULT_INGRESS_CLASS);
+      if (
+        !ingress.spec ||
+        ingress.spec.ingressClassName !== undefined ||
+        object.metadata.annotations?.[OLD_CLASS] !== undefined
+      )
+        return;
+      const found = newestDefault(
+        cachedObjects(store, "ingressclasses", ""),
+        DEFAULT_INGRESS_CLASS,
+      );
       if (found) ingress.spec.ingressClassName = found.metadata.name;
     },
   };

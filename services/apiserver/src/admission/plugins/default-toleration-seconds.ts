@@ -2,7 +2,8 @@ import type { Pod } from "@flotilla/api";
 import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
 /**
- * Adds tolerations that keep pods on a not-ready or unreachable node for a limited time (default five minutes), unless they have their own.
+ * Adds tolerations that keep pods on a not-ready or unreachable node for a limited time (default
+ * five minutes), unless they have their own.
  */
 export function defaultTolerationSeconds({
   tolerations,
@@ -20,9 +21,14 @@ export function defaultTolerationSeconds({
       const { spec } = object as Pod;
       if (!spec) return;
       for (const [key, tolerationSeconds] of taints) {
-        const tolerated = (spec.tolerations ?? []).some((t) => (!t.key || t.key === key) && (!t.effect || t.effect === "NoExecute"));
+        const tolerated = (spec.tolerations ?? []).some(
+          (t) => (!t.key || t.key === key) && (!t.effect || t.effect === "NoExecute"),
+        );
         if (tolerated) continue;
-        spec.tolerations = [...(spec.tolerations ?? []), { key, operator: "Exists", effect: "NoExecute", tolerationSeconds }];
+        spec.tolerations = [
+          ...(spec.tolerations ?? []),
+          { key, operator: "Exists", effect: "NoExecute", tolerationSeconds },
+        ];
       }
     },
   };

@@ -7,7 +7,13 @@ export function denyServiceExternalIPs(): AdmissionPlugin {
   return {
     name: "DenyServiceExternalIPs",
     validate({ definition, subresource, name }, object, old) {
-      if (definition.group !== "" || definition.resource !== "services" || subresource !== "" || !object) return;
+      if (
+        definition.group !== "" ||
+        definition.resource !== "services" ||
+        subresource !== "" ||
+        !object
+      )
+        return;
       const ips = (service: unknown) => (service as Service | undefined)?.spec?.externalIPs ?? [];
       const before = new Set(ips(old));
       if (ips(object).some((ip) => !before.has(ip)))

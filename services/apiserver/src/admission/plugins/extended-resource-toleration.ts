@@ -1,7 +1,10 @@
 import type { Pod } from "@flotilla/api";
 import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
-/** Nodes with extended resources are often tainted to repel other pods. Pods that request the resource get the matching toleration. */
+/**
+ * Nodes with extended resources are often tainted to repel other pods. Pods that request the
+ * resource get the matching toleration.
+ */
 export function extendedResourceToleration(): AdmissionPlugin {
   return {
     name: "ExtendedResourceToleration",
@@ -9,10 +12,14 @@ export function extendedResourceToleration(): AdmissionPlugin {
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
       const { spec } = object as Pod;
       if (!spec) return;
-      const names = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((c) => Object.keys(c.resources?.requests ?? {}));
+      const names = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((c) =>
+        Object.keys(c.resources?.requests ?? {}),
+      );
       for (const key of [...new Set(names)].sort()) {
         if (!key.includes("/") || key.includes("kubernetes.io/")) continue;
-        const known = spec.tolerations?.some((t) => t.key === key && t.operator === "Exists" && !t.effect);
+        const known = spec.tolerations?.some(
+          (t) => t.key === key && t.operator === "Exists" && !t.effect,
+        );
         if (!known) spec.tolerations = [...(spec.tolerations ?? []), { key, operator: "Exists" }];
       }
     },

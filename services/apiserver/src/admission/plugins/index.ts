@@ -10,7 +10,11 @@ import { mutatingWebhooks } from "../webhooks/mutating.ts";
 import { validatingWebhooks } from "../webhooks/validating.ts";
 import { alwaysAdmit, alwaysDeny } from "./always.ts";
 import { alwaysPullImages } from "./always-pull-images.ts";
-import { certificateApproval, certificateSigning, certificateSubjectRestriction } from "./certificates.ts";
+import {
+  certificateApproval,
+  certificateSigning,
+  certificateSubjectRestriction,
+} from "./certificates.ts";
 import { defaultIngressClass } from "./default-ingress-class.ts";
 import { defaultStorageClass } from "./default-storage-class.ts";
 import { defaultTolerationSeconds } from "./default-toleration-seconds.ts";
@@ -46,8 +50,9 @@ interface Registered {
 }
 
 /**
- * All plugins, in upstream's execution order. To add one, create a file and a test in this directory and register it here. ResourceQuota
- * runs after all others that inspect the object, so that none of them rejects a request that has already been charged.
+ * All plugins, in upstream's execution order. To add one, create a file and a test in this
+ * directory and register it here. ResourceQuota runs after all others that inspect the object, so
+ * that none of them rejects a request that has already been charged.
  */
 export const PLUGINS: readonly Registered[] = [
   { create: alwaysAdmit, byDefault: false },

@@ -5,8 +5,17 @@ import { limitPodHardAntiAffinityTopology } from "./limit-pod-hard-anti-affinity
 
 test("required anti-affinity may only use the hostname topology key", async () => {
   const antiAffinePod = (topologyKey: string) =>
-    buildPod({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: {} }] } } });
+    buildPod({
+      affinity: {
+        podAntiAffinity: {
+          requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: {} }],
+        },
+      },
+    });
   const plugin = limitPodHardAntiAffinityTopology();
   assert.equal(await admit(plugin, PODS, antiAffinePod("kubernetes.io/hostname")), "");
-  assert.match(await admit(plugin, PODS, antiAffinePod("zone")), /has TopologyKey zone but only key kubernetes.io\/hostname is allowed/);
+  assert.match(
+    await admit(plugin, PODS, antiAffinePod("zone")),
+    /has TopologyKey zone but only key kubernetes.io\/hostname is allowed/,
+  );
 });

@@ -11,7 +11,9 @@ export function limitPodHardAntiAffinityTopology(): AdmissionPlugin {
     validate(attributes, object) {
       if (!isPod(attributes) || !object) return;
       const { podAntiAffinity } = (object as Pod).spec?.affinity ?? {};
-      const wrong = podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.find(({ topologyKey }) => topologyKey !== HOSTNAME);
+      const wrong = podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.find(
+        ({ topologyKey }) => topologyKey !== HOSTNAME,
+      );
       if (!wrong) return;
       const why = `affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey ${wrong.topologyKey} but only key ${HOSTNAME} is allowed`;
       throw forbidden(attributes.definition, attributes.name, why);

@@ -6,7 +6,10 @@ type Toleration = NonNullable<PodSpec["tolerations"]>[number];
 const MAX_COMPARED = 500;
 
 /** Merges two lists, dropping each toleration that another one subsumes. */
-export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
+export function mergeTolerations(
+  first: readonly Toleration[],
+  second: readonly Toleration[],
+): Toleration[] {
   const byText = new Map([...first, ...second].map((one) => [textOf(one), { ...one }]));
   const all = [...byText.values()];
   if (all.length > MAX_COMPARED) return all;
@@ -17,15 +20,28 @@ export function mergeTolerations(first: readonly Toleration[], second: readonly 
   return kept;
 }
 
-const textOf = ({ key = "", operator = "", value = "", effect = "", tolerationSeconds }: Toleration): string =>
-  JSON.stringify([key, operator, value, effect, String(tolerationSeconds)]);
+const textOf = ({
+  key = "",
+  operator = "",
+  value = "",
+  effect = "",
+  tolerationSeconds,
+}: Toleration): string => JSON.stringify([key, operator, value, effect, String(tolerationSeconds)]);
 
 /** Whether `wide` tolerates every taint that `narrow` does, and for at least as long. */
 function isSuperset(wide: Toleration, narrow: Toleration): boolean {
   const anyValue = wide.operator === "Exists";
   if ((wide.key ?? "") !== (narrow.key ?? "") && !(anyValue && !wide.key)) return false;
   if (wide.effect && wide.effect !== narrow.effect) return false;
-  if (wide.effect === "NoExecute" && (narrow.tolerationSeconds ?? Infinity) > (wide.tolerationSeconds ?? Infinity)) return false;
+  if (
+    wide.effect === "NoExecute" &&
+    (narrow.tolerationSeconds ?? Infinity) > (wide.tolerationSeconds ?? Infinity)
+  )
+    return false;
   if (anyValue) return true;
-  return (wide.operator || "Equal") === "Equal" && narrow.operator === "Equal" && (wide.value ?? "") === (narrow.value ?? "");
+  return (
+    (wide.operator || "Equal") === "Equal" &&
+    narrow.operator === "Equal" &&
+    (wide.value ?? "") === (narrow.value ?? "")
+  );
 }

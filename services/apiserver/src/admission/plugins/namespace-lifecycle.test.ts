@@ -10,8 +10,15 @@ test("objects are only created in a namespace that exists and isn't being delete
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } });
   assert.equal(await admit(plugin, PODS, buildPod({})), "");
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Terminating" } });
-  assert.match(await admit(plugin, PODS, buildPod({})), /unable to create new content in namespace ns because it is being terminated/);
-  assert.equal(await admit(plugin, { ...PODS, operation: "UPDATE" }, buildPod({}), buildPod({})), "", "existing objects can still change");
+  assert.match(
+    await admit(plugin, PODS, buildPod({})),
+    /unable to create new content in namespace ns because it is being terminated/,
+  );
+  assert.equal(
+    await admit(plugin, { ...PODS, operation: "UPDATE" }, buildPod({}), buildPod({})),
+    "",
+    "existing objects can still change",
+  );
 });
 
 test("a newly created namespace is found even if the cache is stale", async () => {
@@ -22,7 +29,12 @@ test("a newly created namespace is found even if the cache is stale", async () =
 
 test("system namespaces can't be deleted", async () => {
   const remove = (name: string) =>
-    admit(namespaceLifecycle({ store: new MemoryStore() }), { resource: "namespaces", operation: "DELETE", name }, undefined, {});
+    admit(
+      namespaceLifecycle({ store: new MemoryStore() }),
+      { resource: "namespaces", operation: "DELETE", name },
+      undefined,
+      {},
+    );
   assert.match(await remove("kube-system"), /this namespace may not be deleted/);
   assert.equal(await remove("mine"), "");
 });

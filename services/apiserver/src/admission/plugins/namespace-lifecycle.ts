@@ -5,12 +5,19 @@ import { type AdmissionPlugin, forbiddenError, isReview } from "../plugin.ts";
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
 const NAMESPACES = { group: "", resource: "namespaces" };
 
-/** Rejects creation in a missing or terminating namespace, and deletion of the system namespaces. */
+/**
+ * Rejects creation in a missing or terminating namespace, and deletion of the system namespaces.
+ */
 export function namespaceLifecycle({ store }: { store: CacheReader }): AdmissionPlugin {
   return {
     name: "NamespaceLifecycle",
     validate({ operation, definition, name }) {
-      if (operation === "DELETE" && definition.group === "" && definition.resource === "namespaces" && IMMORTAL.has(name)) {
+      if (
+        operation === "DELETE" &&
+        definition.group === "" &&
+        definition.resource === "namespaces" &&
+        IMMORTAL.has(name)
+      ) {
         throw forbidden(definition, name, "this namespace may not be deleted");
       }
     },
@@ -30,7 +37,13 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
       const error = forbiddenError(attributes, object, why);
       error.status.details = {
         ...error.status.details,
-        causes: [{ reason: "NamespaceTerminating", message: `namespace ${namespace} is being terminated`, field: "metadata.namespace" }],
+        causes: [
+          {
+            reason: "NamespaceTerminating",
+            message: `namespace ${namespace} is being terminated`,
+            field: "metadata.namespace",
+          },
+        ],
       };
       throw error;
     },

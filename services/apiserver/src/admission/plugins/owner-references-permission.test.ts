@@ -6,9 +6,19 @@ import { admit, PODS } from "../testing/fixture.ts";
 import { ownerReferencesPermission } from "./owner-references-permission.ts";
 
 test("setting ownerReferences requires delete permission; blockOwnerDeletion requires permission on finalizers", async () => {
-  const owner = (more: object = {}) => ({ apiVersion: "apps/v1", kind: "ReplicaSet", name: "r", uid: "1", ...more });
-  const owned = (...ownerReferences: object[]) => ({ metadata: { name: "x", ownerReferences } }) as KubeObject;
-  const denied = ownerReferencesPermission({ authorizer: alwaysDeny, definitions: builtinDefinitions() });
+  const owner = (more: object = {}) => ({
+    apiVersion: "apps/v1",
+    kind: "ReplicaSet",
+    name: "r",
+    uid: "1",
+    ...more,
+  });
+  const owned = (...ownerReferences: object[]) =>
+    ({ metadata: { name: "x", ownerReferences } }) as KubeObject;
+  const denied = ownerReferencesPermission({
+    authorizer: alwaysDeny,
+    definitions: builtinDefinitions(),
+  });
   const update = { ...PODS, operation: "UPDATE" as const };
   assert.match(
     await admit(denied, update, owned(owner()), owned()),
@@ -16,10 +26,22 @@ test("setting ownerReferences requires delete permission; blockOwnerDeletion req
   );
   assert.equal(await admit(denied, update, owned(owner()), owned(owner())), "");
   assert.equal(await admit(denied, PODS, owned(owner())), "");
-  assert.match(await admit(denied, PODS, owned(owner({ blockOwnerDeletion: true }))), /refers to a resource you can't set finalizers on/);
-  const allowed = ownerReferencesPermission({ authorizer: alwaysAllow, definitions: builtinDefinitions() });
-  assert.equal(await admit(allowed, update, owned(owner({ blockOwnerDeletion: true })), owned()), "");
+  assert.match(
+    await admit(denied, PODS, owned(owner({ blockOwnerDeletion: true }))),
+    /refers to a resource you can't set finalizers on/,
+  );
+  const allowed = ownerReferencesPermission({
+    authorizer: alwaysAllow,
+    definitions: builtinDefinitions(),
+  });
+  assert.equal(
+    await admit(allowed, update, owned(owner({ blockOwnerDeletion: true })), owned()),
+    "",
+  );
   const unknown = owned(owner({ kind: "Nothing", blockOwnerDeletion: true }));
   assert.equal(await admit(allowed, PODS, unknown), "");
-  assert.match(await admit(denied, PODS, unknown), /cannot find RESTMapping for APIVersion apps\/v1 Kind Nothing/);
+  assert.match(
+    await admit(denied, PODS, unknown),
+    /cannot find RESTMapping for APIVersion apps\/v1 Kind Nothing/,
+  );
 });

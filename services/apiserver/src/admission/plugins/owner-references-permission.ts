@@ -1,4 +1,10 @@
-import { type Definitions, groupVersion, jsonEqual, type KubeObject, type ResourceDefinition } from "@flotilla/api";
+import {
+  type Definitions,
+  groupVersion,
+  jsonEqual,
+  type KubeObject,
+  type ResourceDefinition,
+} from "@flotilla/api";
 import { buildCheckAttributes } from "../../authz/attributes.ts";
 import type { Attributes, Authorizer } from "../../authz/authorizer.ts";
 import { forbidden } from "../../request/errors.ts";
@@ -9,9 +15,10 @@ type Owner = NonNullable<KubeObject["metadata"]["ownerReferences"]>[number];
 const ALL_FINALIZERS = { group: "*", resource: "*", subresource: "finalizers", name: "*" };
 
 /**
- * An owner reference lets the garbage collector delete an object. So users who change the references of an existing object must
- * be allowed to delete it. With `blockOwnerDeletion`, the object also delays the deletion of its owner. So users who set it must
- * be allowed to update the owner's finalizers (upstream's OwnerReferencesPermissionEnforcement).
+ * An owner reference lets the garbage collector delete an object. So users who change the
+ * references of an existing object must be allowed to delete it. With `blockOwnerDeletion`, the
+ * object also delays the deletion of its owner. So users who set it must be allowed to update the
+ * owner's finalizers (upstream's OwnerReferencesPermissionEnforcement).
  */
 export function ownerReferencesPermission({
   authorizer,
@@ -31,15 +38,27 @@ export function ownerReferencesPermission({
         const decision = authorizer.authorize(requested);
         if (!decision.allowed) throw reject(`${why}: ${decision.reason}, <nil>`);
       };
-      if (attributes.operation !== "CREATE") checkAccess(deleteCheck(attributes), "cannot set an ownerRef on a resource you can't delete");
+      if (attributes.operation !== "CREATE")
+        checkAccess(
+          deleteCheck(attributes),
+          "cannot set an ownerRef on a resource you can't delete",
+        );
       const blocking = newlyBlocking(owners, ownersOf(old));
-      // A user who may update all finalizers can also reference an owner of an unknown kind, such as an extension server's.
-      if (blocking.length === 0 || authorizer.authorize(buildCheckAttributes(attributes.user, "update", ALL_FINALIZERS)).allowed) return;
+      // A user who may update all finalizers can also reference an owner of an unknown kind, such
+      // as an extension server's.
+      if (
+        blocking.length === 0 ||
+        authorizer.authorize(buildCheckAttributes(attributes.user, "update", ALL_FINALIZERS))
+          .allowed
+      )
+        return;
       for (const owner of blocking) {
         const kinds = kindsOf(definitions, owner);
         if (kinds.length === 0) {
           const what = `APIVersion ${owner.apiVersion} Kind ${owner.kind}`;
-          throw reject(`cannot set blockOwnerDeletion in this case because cannot find RESTMapping for ${what}: no matches for kind`);
+          throw reject(
+            `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for ${what}: no matches for kind`,
+          );
         }
         for (const kind of kinds)
           checkAccess(
@@ -51,24 +70,50 @@ export function ownerReferencesPermission({
   };
 }
 
-const ownersOf = (object: KubeObject | undefined): readonly Owner[] => object?.metadata?.ownerReferences ?? [];
+const ownersOf = (object: KubeObject | undefined): readonly Owner[] =>
+  object?.metadata?.ownerReferences ?? [];
 
 const newlyBlocking = (owners: readonly Owner[], before: readonly Owner[]): Owner[] =>
-  owners.filter((owner) => owner.blockOwnerDeletion && !before.find(({ uid }) => uid === owner.uid)?.blockOwnerDeletion);
+  owners.filter(
+    (owner) =>
+      owner.blockOwnerDeletion && !before.find(({ uid }) => uid === owner.uid)?.blockOwnerDeletion,
+  );
 
 const kindsOf = (definitions: Definitions, { apiVersion, kind }: Owner): ResourceDefinition[] =>
-  definitions.all().filter((one) => one.kind === kind && groupVersion(one.group, one.version) === apiVersion && one.storage !== undefined);
+  definitions
+    .all()
+    .filter(
+      (one) =>
+        one.kind === kind &&
+        groupVersion(one.group, one.version) === apiVersion &&
+        one.storage !== undefined,
+    );
 
-function deleteCheck({ user, definition, namespace, name, subresource }: AdmissionAttributes): Attributes {
+function deleteCheck({
+  user,
+  definition,
+  namespace,
+  name,
+  subresource,
+}: AdmissionAttributes): Attributes {
   const { group, resource } = definition;
   return buildCheckAttributes(user, "delete", { group, resource, subresource, namespace, name });
 }
 
-/** Returns the check whether the user may update the owner's finalizers. A namespaced owner is in the object's own namespace. */
+/**
+ * Returns the check whether the user may update the owner's finalizers. A namespaced owner is in
+ * the object's own namespace.
+ */
 function finalizersCheck(
   { user, namespace }: AdmissionAttributes,
   { group, resource, namespaced }: ResourceDefinition,
   { name }: Owner,
 ): Attributes {
-  return buildCheckAttributes(user, "update", { group, resource, subresource: "finalizers", name, ...(namespaced ? { namespace } : {}) });
+  return buildCheckAttributes(user, "update", {
+    group,
+    resource,
+    subresource: "finalizers",
+    name,
+    ...(namespaced ? { namespace } : {}),
+  });
 }

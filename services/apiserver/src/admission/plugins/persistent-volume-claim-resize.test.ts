@@ -18,7 +18,16 @@ test("a claim may only grow if it is bound and its class can expand volumes", as
   const plugin = persistentVolumeClaimResize({ store });
   assert.equal(await admit(plugin, update, claim("2Gi", "wide"), claim("1Gi", "wide")), "");
   assert.equal(await admit(plugin, update, claim("1024Mi", "fix"), claim("1Gi", "fix")), "");
-  assert.match(await admit(plugin, update, claim("2Gi", "wide"), claim("1Gi", undefined)), /must support resize/);
-  assert.match(await admit(plugin, update, claim("2Gi", "fix"), claim("1Gi", "fix")), /must support resize/);
-  assert.match(await admit(plugin, update, claim("2Gi", "wide"), claim("1Gi", "wide", "Pending")), /Only bound persistent volume claims/);
+  assert.match(
+    await admit(plugin, update, claim("2Gi", "wide"), claim("1Gi", undefined)),
+    /must support resize/,
+  );
+  assert.match(
+    await admit(plugin, update, claim("2Gi", "fix"), claim("1Gi", "fix")),
+    /must support resize/,
+  );
+  assert.match(
+    await admit(plugin, update, claim("2Gi", "wide"), claim("1Gi", "wide", "Pending")),
+    /Only bound persistent volume claims/,
+  );
 });

@@ -15,17 +15,24 @@ export function persistentVolumeClaimResize({ store }: { store: CacheReader }): 
       const claim = object as PersistentVolumeClaim;
       const before = old as PersistentVolumeClaim;
       if (bytesOf(claim) <= bytesOf(before)) return;
-      if (before.status?.phase !== "Bound") throw forbidden(definition, name, "Only bound persistent volume claims can be expanded");
+      if (before.status?.phase !== "Bound")
+        throw forbidden(definition, name, "Only bound persistent volume claims can be expanded");
       const className = classOf(claim);
       // A claim without a class may get one later, but that class hasn't provisioned its volume.
-      const found = className === "" || className !== classOf(before) ? undefined : cachedObject(store, "storageclasses", "", className);
+      const found =
+        className === "" || className !== classOf(before)
+          ? undefined
+          : cachedObject(store, "storageclasses", "", className);
       if (found?.allowVolumeExpansion) return;
-      const why = "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize";
+      const why =
+        "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize";
       throw forbidden(definition, name, why);
     },
   };
 }
 
-const bytesOf = ({ spec }: PersistentVolumeClaim): bigint => parseQuantity(spec?.resources?.requests?.["storage"] ?? "0").nanos;
+const bytesOf = ({ spec }: PersistentVolumeClaim): bigint =>
+  parseQuantity(spec?.resources?.requests?.["storage"] ?? "0").nanos;
 
-const classOf = ({ metadata, spec }: PersistentVolumeClaim): string => metadata.annotations?.[BETA_CLASS] ?? spec?.storageClassName ?? "";
+const classOf = ({ metadata, spec }: PersistentVolumeClaim): string =>
+  metadata.annotations?.[BETA_CLASS] ?? spec?.storageClassName ?? "";

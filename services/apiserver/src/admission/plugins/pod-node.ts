@@ -30,9 +30,19 @@ function boundPodPlugin(
 ): AdmissionPlugin {
   return {
     name,
-    validate(attributes: AdmissionAttributes, object: KubeObject | undefined, before: KubeObject | undefined) {
+    validate(
+      attributes: AdmissionAttributes,
+      object: KubeObject | undefined,
+      before: KubeObject | undefined,
+    ) {
       const { operation, definition, subresource } = attributes;
-      if (operation !== "UPDATE" || definition.group !== "" || definition.resource !== "pods" || !appliesTo(subresource)) return;
+      if (
+        operation !== "UPDATE" ||
+        definition.group !== "" ||
+        definition.resource !== "pods" ||
+        !appliesTo(subresource)
+      )
+        return;
       const pod = object as Pod;
       const old = before as Pod;
       const nodeName = pod.spec?.nodeName;
@@ -42,13 +52,18 @@ function boundPodPlugin(
         if (cause) (error.status.details ??= {}).causes = [{ reason: cause }];
         throw error;
       };
-      const node = () => cachedObject(store, "nodes", "", nodeName) ?? reject(`node ${JSON.stringify(nodeName)} not found`);
+      const node = () =>
+        cachedObject(store, "nodes", "", nodeName) ??
+        reject(`node ${JSON.stringify(nodeName)} not found`);
       check({ pod, old, node, reject });
     },
   };
 }
 
-/** Rejects changes of a running pod that need a feature which its kubelet hasn't declared in the node's status (KEP-5328). */
+/**
+ * Rejects changes of a running pod that need a feature which its kubelet hasn't declared in the
+ * node's status (KEP-5328).
+ */
 export const nodeDeclaredFeatureValidator = ({ store }: { store: CacheReader }): AdmissionPlugin =>
   boundPodPlugin(
     "NodeDeclaredFeatureValidator",
@@ -60,11 +75,15 @@ export const nodeDeclaredFeatureValidator = ({ store }: { store: CacheReader }):
       const { metadata, status } = node();
       const missing = needed.filter((feature) => !status?.declaredFeatures?.includes(feature));
       if (missing.length === 0) return;
-      reject(`pod update requires features ${missing.join(", ")} which are not available on node ${JSON.stringify(metadata.name)}`);
+      reject(
+        `pod update requires features ${missing.join(", ")} which are not available on node ${JSON.stringify(metadata.name)}`,
+      );
     },
   );
 
-/** Rejects a resize beyond the node's allocatable resources, since the kubelet could never apply it. */
+/**
+ * Rejects a resize beyond the node's allocatable resources, since the kubelet could never apply it.
+ */
 export const podResizeValidator = ({ store }: { store: CacheReader }): AdmissionPlugin =>
   boundPodPlugin(
     "PodResizeValidator",
@@ -76,11 +95,20 @@ export const podResizeValidator = ({ store }: { store: CacheReader }): Admission
       const why = `pod resize is only supported on linux nodes, node ${JSON.stringify(metadata.name)} is ${JSON.stringify(os)}`;
       if (os !== "linux") reject(why, "UnsupportedPlatform");
       const requests = podRequests(pod.spec);
-      const insufficient = [["cpu", quantityMilliValue] as const, ["memory", quantityValue] as const].flatMap(([name, amount]) => {
+      const insufficient = [
+        ["cpu", quantityMilliValue] as const,
+        ["memory", quantityValue] as const,
+      ].flatMap(([name, amount]) => {
         const requested = amount(requests[name]);
         const allocatable = amount(status?.allocatable?.[name]);
-        return requested > allocatable ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`] : [];
+        return requested > allocatable
+          ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`]
+          : [];
       });
-      if (insufficient.length > 0) reject(`node didn't have enough allocatable resources: ${insufficient.join("; ")}`, "NodeCapacity");
+      if (insufficient.length > 0)
+        reject(
+          `node didn't have enough allocatable resources: ${insufficient.join("; ")}`,
+          "NodeCapacity",
+        );
     },
   );

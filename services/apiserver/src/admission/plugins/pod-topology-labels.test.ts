@@ -6,7 +6,9 @@ import { podTopologyLabels } from "./pod-topology-labels.ts";
 const ZONE = "topology.kubernetes.io/zone";
 
 test("a pod gets the zone of its node, through its binding or when it is created with a nodeName", async () => {
-  const store = new MemoryStore().seed("nodes", { metadata: { name: "n1", labels: { [ZONE]: "a", other: "x" } } });
+  const store = new MemoryStore().seed("nodes", {
+    metadata: { name: "n1", labels: { [ZONE]: "a", other: "x" } },
+  });
   const binding = { metadata: { name: "p" }, target: { kind: "Node", name: "n1" } };
   const created = { metadata: { labels: { [ZONE]: "wrong", app: "x" } }, spec: { nodeName: "n1" } };
   await admit(podTopologyLabels({ store }), { resource: "pods", subresource: "binding" }, binding);

@@ -4,20 +4,27 @@ import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
 const TOPOLOGY = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
 
-/** Copies the zone and region labels of a pod's node to the pod, so that the downward API can expose them (KEP-4742). */
+/**
+ * Copies the zone and region labels of a pod's node to the pod, so that the downward API can expose
+ * them (KEP-4742).
+ */
 export function podTopologyLabels({ store }: { store: CacheReader }): AdmissionPlugin {
   const copy = async (nodeName: string | undefined, object: KubeObject) => {
     if (!nodeName) return;
     if (!cachedObject(store, "nodes", "", nodeName)) await store.waitUntilFresh();
     const labels = cachedObject(store, "nodes", "", nodeName)?.metadata.labels ?? {};
-    const known = TOPOLOGY.flatMap((name) => (labels[name] === undefined ? [] : [[name, labels[name]]]));
-    if (known.length > 0) object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(known) };
+    const known = TOPOLOGY.flatMap((name) =>
+      labels[name] === undefined ? [] : [[name, labels[name]]],
+    );
+    if (known.length > 0)
+      object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(known) };
   };
   return {
     name: "PodTopologyLabels",
     mutate(attributes, object) {
       const { definition, subresource, operation } = attributes;
-      if (operation !== "CREATE" || definition.group !== "" || definition.resource !== "pods") return;
+      if (operation !== "CREATE" || definition.group !== "" || definition.resource !== "pods")
+        return;
       // When a pod is bound to a node, it gets the labels of the binding.
       const target = object["target"] as { kind?: string; name?: string } | undefined;
       if (subresource === "binding" && target?.kind === "Node") return copy(target.name, object);

@@ -10,7 +10,11 @@ test("priority: a class must exist, even if it is called `constructor`; the lowe
     await admit(plugin, PODS, buildPod({ priorityClassName: "constructor" })),
     /no PriorityClass with name constructor was found/,
   );
-  const classOf = (name: string, value: number, more: object = {}) => ({ metadata: { name }, value, ...more });
+  const classOf = (name: string, value: number, more: object = {}) => ({
+    metadata: { name },
+    value,
+    ...more,
+  });
   store.seed(
     "priorityclasses",
     classOf("high", 9, { globalDefault: true }),
@@ -23,8 +27,14 @@ test("priority: a class must exist, even if it is called `constructor`; the lowe
     /computed Never from the given PriorityClass name/,
   );
   const CLASSES = { resource: "priorityclasses", group: "scheduling.k8s.io" };
-  assert.match(await admit(plugin, CLASSES, classOf("third", 1, { globalDefault: true })), /is already marked as default/);
+  assert.match(
+    await admit(plugin, CLASSES, classOf("third", 1, { globalDefault: true })),
+    /is already marked as default/,
+  );
   assert.equal(await admit(plugin, CLASSES, classOf("third", 1)), "");
   const deletion = { ...CLASSES, operation: "DELETE" as const, name: "system-node-critical" };
-  assert.match(await admit(plugin, deletion), /this is a system priority class and cannot be deleted/);
+  assert.match(
+    await admit(plugin, deletion),
+    /this is a system priority class and cannot be deleted/,
+  );
 });

@@ -1,4 +1,10 @@
-import { apiError, type ClusterRole, jsonEqual, type KubeObject, type RoleBinding } from "@flotilla/api";
+import {
+  apiError,
+  type ClusterRole,
+  jsonEqual,
+  type KubeObject,
+  type RoleBinding,
+} from "@flotilla/api";
 import { buildCheckAttributes } from "../../authz/attributes.ts";
 import { ALL_RULES, type Authorizer, type PolicyRule } from "../../authz/authorizer.ts";
 import { NO_LIST } from "../../authz/node.ts";
@@ -12,10 +18,16 @@ import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 const GROUP = "rbac.authorization.k8s.io";
 
 /**
- * Prevents privilege escalation: users can't grant permissions that they don't hold, by writing a role or by binding one. This can't be
- * disabled.
+ * Prevents privilege escalation: users can't grant permissions that they don't hold, by writing a
+ * role or by binding one. This can't be disabled.
  */
-export function rbacEscalation({ store, authorizer }: { store: EtcdStore; authorizer: Authorizer }): AdmissionPlugin {
+export function rbacEscalation({
+  store,
+  authorizer,
+}: {
+  store: EtcdStore;
+  authorizer: Authorizer;
+}): AdmissionPlugin {
   return {
     name: "RBACEscalation",
     precheck(original, object, old) {
@@ -24,7 +36,8 @@ export function rbacEscalation({ store, authorizer }: { store: EtcdStore; author
       const attributes = { ...original, name: old ? original.name : (object.metadata.name ?? "") };
       if (old && isOnlyMutatingGcFields(object, old)) return;
       const { resource } = attributes.definition;
-      if (resource === "roles" || resource === "clusterroles") checkRole(authorizer, attributes, object, old);
+      if (resource === "roles" || resource === "clusterroles")
+        checkRole(authorizer, attributes, object, old);
       if (resource === "rolebindings" || resource === "clusterrolebindings")
         return checkBinding(store, authorizer, attributes, object as RoleBinding);
     },
@@ -32,30 +45,55 @@ export function rbacEscalation({ store, authorizer }: { store: EtcdStore; author
 }
 
 /**
- * Whether an update changes nothing but owner references and finalizers. The garbage collector does that to roles that it couldn't
- * grant.
+ * Whether an update changes nothing but owner references and finalizers. The garbage collector does
+ * that to roles that it couldn't grant.
  */
 function isOnlyMutatingGcFields(object: KubeObject, old: KubeObject): boolean {
   const rest = ({ metadata, ...body }: KubeObject) => {
-    const { ownerReferences: _, finalizers: __, managedFields: ___, resourceVersion: ____, ...meta } = metadata;
+    const {
+      ownerReferences: _,
+      finalizers: __,
+      managedFields: ___,
+      resourceVersion: ____,
+      ...meta
+    } = metadata;
     return { ...body, metadata: meta };
   };
   return jsonEqual(rest(object), rest(old));
 }
 
-/** Every update is checked, even one that only changes labels, since labels can add the role's rules to an aggregated role. */
-function checkRole(authorizer: Authorizer, attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined): void {
+/**
+ * Every update is checked, even one that only changes labels, since labels can add the role's rules
+ * to an aggregated role.
+ */
+function checkRole(
+  authorizer: Authorizer,
+  attributes: AdmissionAttributes,
+  object: KubeObject,
+  old: KubeObject | undefined,
+): void {
   const { definition, name, requestedName } = attributes;
-  // A request to create a role has no name in its path, so permissions for certain names don't apply to it.
-  if (allows(authorizer, attributes, "escalate", definition.resource, old ? name : requestedName)) return;
+  // A request to create a role has no name in its path, so permissions for certain names don't
+  // apply to it.
+  if (allows(authorizer, attributes, "escalate", definition.resource, old ? name : requestedName))
+    return;
   checkCovered(authorizer, attributes, rulesOf(object));
   if (!isAggregated(object) && !(old && isAggregated(old))) return;
   // An aggregated role can get any permission later, so its author must have them all.
-  const missing = findUncoveredRules(authorizer.rulesFor(attributes.user, attributes.namespace), ALL_RULES);
-  if (missing.length > 0) throw forbidden(definition, name, "must have cluster-admin privileges to use the aggregationRule");
+  const missing = findUncoveredRules(
+    authorizer.rulesFor(attributes.user, attributes.namespace),
+    ALL_RULES,
+  );
+  if (missing.length > 0)
+    throw forbidden(
+      definition,
+      name,
+      "must have cluster-admin privileges to use the aggregationRule",
+    );
 }
 
-const isAggregated = (role: KubeObject): boolean => ((role as ClusterRole).aggregationRule?.clusterRoleSelectors ?? []).length > 0;
+const isAggregated = (role: KubeObject): boolean =>
+  ((role as ClusterRole).aggregationRule?.clusterRoleSelectors ?? []).length > 0;
 
 async function checkBinding(
   store: EtcdStore,
@@ -68,27 +106,41 @@ async function checkBinding(
   if (kind !== "ClusterRole" && kind !== "Role") return;
   const resource = kind === "ClusterRole" ? "clusterroles" : "roles";
   if (allows(authorizer, attributes, "bind", resource, name)) return;
-  if (kind === "Role" && !attributes.definition.namespaced) throw apiError("BadRequest", "Namespace parameter required.");
+  if (kind === "Role" && !attributes.definition.namespaced)
+    throw apiError("BadRequest", "Namespace parameter required.");
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
-  const find = () => cachedObject(store, resource, kind === "ClusterRole" ? "" : attributes.namespace, name);
+  const find = () =>
+    cachedObject(store, resource, kind === "ClusterRole" ? "" : attributes.namespace, name);
   // The role may have just been created through another API server.
   if (!find()) await store.waitUntilFresh();
   const role = find();
   // Upstream names the missing role together with the resource of the binding.
   if (!role) throw notFound(attributes.definition, name);
-  // The rules of an aggregated role count even before a controller has written them into it, since the authorizer grants them
-  // already.
+  // The rules of an aggregated role count even before a controller has written them into it, since
+  // the authorizer grants them already.
   const all = isAggregated(role) ? cachedObjects(store, "clusterroles", "") : [];
   checkCovered(authorizer, attributes, effectiveRules(role as ClusterRole, all));
 }
 
 const rulesOf = (role: KubeObject): PolicyRule[] => (role["rules"] ?? []) as PolicyRule[];
 
-function allows(authorizer: Authorizer, { user, namespace }: AdmissionAttributes, verb: string, resource: string, name: string): boolean {
-  return authorizer.authorize(buildCheckAttributes(user, verb, { group: GROUP, resource, namespace, name })).allowed;
+function allows(
+  authorizer: Authorizer,
+  { user, namespace }: AdmissionAttributes,
+  verb: string,
+  resource: string,
+  name: string,
+): boolean {
+  return authorizer.authorize(
+    buildCheckAttributes(user, verb, { group: GROUP, resource, namespace, name }),
+  ).allowed;
 }
 
-function checkCovered(authorizer: Authorizer, attributes: AdmissionAttributes, requested: PolicyRule[]): void {
+function checkCovered(
+  authorizer: Authorizer,
+  attributes: AdmissionAttributes,
+  requested: PolicyRule[],
+): void {
   const { user, namespace, definition, name } = attributes;
   const missing = findUncoveredRules(authorizer.rulesFor(user, namespace), requested);
   if (missing.length === 0) return;
@@ -100,9 +152,14 @@ function checkCovered(authorizer: Authorizer, attributes: AdmissionAttributes, r
   );
 }
 
-/** Names the roles that are bound to the user but don't exist. Unlike the authorizer's reasons, this message has the kinds in the plural. */
+/**
+ * Names the roles that are bound to the user but don't exist. Unlike the authorizer's reasons, this
+ * message has the kinds in the plural.
+ */
 function missingRoles(authorizer: Authorizer, { user, namespace }: AdmissionAttributes): string {
-  const problems = (authorizer.problemsOf?.(user, namespace) ?? []).filter((problem) => problem !== NO_LIST);
+  const problems = (authorizer.problemsOf?.(user, namespace) ?? []).filter(
+    (problem) => problem !== NO_LIST,
+  );
   if (problems.length === 0) return "";
   return `; resolution errors: [${aggregate(problems.map((problem) => problem.replace(`.${GROUP}`, `s.${GROUP}`)))}]`;
 }

@@ -13,10 +13,14 @@ import { type CacheReader, cachedObject } from "../../storage/cached.ts";
 import { type AdmissionPlugin, forbiddenError, isPod } from "../plugin.ts";
 import { mergeTolerations } from "./merge-tolerations.ts";
 
-const NO_OVERHEAD = "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
+const NO_OVERHEAD =
+  "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
 const OTHER_OVERHEAD = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 
-/** Checks that a pod's RuntimeClass exists, and copies the overhead, node selector and tolerations of the class to the pod. */
+/**
+ * Checks that a pod's RuntimeClass exists, and copies the overhead, node selector and tolerations
+ * of the class to the pod.
+ */
 export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin {
   const find = (name: string) => cachedObject(store, "runtimeclasses", "", name);
   return {
@@ -31,7 +35,12 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       if (problems.length > 0) throw errorWithoutReason(invalidName(name, problems));
       if (!find(name)) await store.waitUntilFresh();
       const found = find(name);
-      if (!found) throw forbiddenError(attributes, object, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
+      if (!found)
+        throw forbiddenError(
+          attributes,
+          object,
+          `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`,
+        );
       const conflict = conflictOf(spec, found);
       if (conflict) throw forbiddenError(attributes, object, conflict);
       copyClass(spec, found);
@@ -40,8 +49,10 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
       const spec = (object as Pod).spec;
       const overhead = spec.runtimeClassName ? find(spec.runtimeClassName)?.overhead : undefined;
-      if (overhead && !sameResources(spec.overhead, overhead.podFixed)) throw forbiddenError(attributes, object, OTHER_OVERHEAD);
-      if (!overhead && isSent(spec, "overhead")) throw forbiddenError(attributes, object, NO_OVERHEAD);
+      if (overhead && !sameResources(spec.overhead, overhead.podFixed))
+        throw forbiddenError(attributes, object, OTHER_OVERHEAD);
+      if (!overhead && isSent(spec, "overhead"))
+        throw forbiddenError(attributes, object, NO_OVERHEAD);
     },
   };
 }
@@ -51,7 +62,12 @@ function conflictOf(
   { overhead: podOverhead = {}, nodeSelector = {} }: PodSpec,
   { overhead, scheduling }: RuntimeClass,
 ): string | undefined {
-  if (overhead && Object.keys(podOverhead).length > 0 && !sameResources(podOverhead, overhead.podFixed)) return OTHER_OVERHEAD;
+  if (
+    overhead &&
+    Object.keys(podOverhead).length > 0 &&
+    !sameResources(podOverhead, overhead.podFixed)
+  )
+    return OTHER_OVERHEAD;
   for (const [key, value] of Object.entries(scheduling?.nodeSelector ?? {})) {
     if (!Object.hasOwn(nodeSelector, key) || nodeSelector[key] === value) continue;
     return `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${nodeSelector[key]}`;
@@ -62,7 +78,8 @@ function conflictOf(
 function copyClass(spec: PodSpec, { overhead, scheduling }: RuntimeClass): void {
   if (overhead?.podFixed) spec.overhead = { ...overhead.podFixed };
   if (!scheduling) return;
-  if (scheduling.nodeSelector) spec.nodeSelector = { ...spec.nodeSelector, ...scheduling.nodeSelector };
+  if (scheduling.nodeSelector)
+    spec.nodeSelector = { ...spec.nodeSelector, ...scheduling.nodeSelector };
   const tolerations = mergeTolerations(spec.tolerations ?? [], scheduling.tolerations ?? []);
   if (tolerations.length > 0) spec.tolerations = tolerations;
 }
@@ -71,5 +88,8 @@ function copyClass(spec: PodSpec, { overhead, scheduling }: RuntimeClass): void 
 const sameResources = (a: ResourceList = {}, b: ResourceList = {}): boolean =>
   Object.keys(a).length === Object.keys(b).length &&
   Object.entries(a).every(
-    ([name, amount]) => Object.hasOwn(b, name) && b[name] !== undefined && parseQuantity(amount).nanos === parseQuantity(b[name]).nanos,
+    ([name, amount]) =>
+      Object.hasOwn(b, name) &&
+      b[name] !== undefined &&
+      parseQuantity(amount).nanos === parseQuantity(b[name]).nanos,
   );

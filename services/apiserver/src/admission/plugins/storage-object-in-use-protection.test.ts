@@ -10,5 +10,8 @@ test("a new claim gets the finalizer that protects it, but only once; other kind
     await admit(storageObjectInUseProtection(), { resource: "persistentvolumeclaims" }, claim);
     await admit(storageObjectInUseProtection(), { resource: "configmaps" }, map);
   }
-  assert.deepEqual([claim.metadata.finalizers, map.metadata.finalizers], [["a", "kubernetes.io/pvc-protection"], ["a"]]);
+  assert.deepEqual(
+    [claim.metadata.finalizers, map.metadata.finalizers],
+    [["a", "kubernetes.io/pvc-protection"], ["a"]],
+  );
 });

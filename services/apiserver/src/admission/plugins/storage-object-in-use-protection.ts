@@ -8,15 +8,21 @@ const FINALIZERS: Record<string, string> = {
 };
 
 /**
- * Adds finalizers that keep volumes, claims and VolumeAttributesClasses from being deleted while they are in use. The protection
- * controllers remove them afterwards.
+ * Adds finalizers that keep volumes, claims and VolumeAttributesClasses from being deleted while
+ * they are in use. The protection controllers remove them afterwards.
  */
 export function storageObjectInUseProtection(): AdmissionPlugin {
   return {
     name: "StorageObjectInUseProtection",
     mutate({ definition, operation, subresource }, { metadata }) {
       const finalizer = FINALIZERS[`${definition.group}/${definition.resource}`];
-      if (!finalizer || operation !== "CREATE" || subresource !== "" || metadata.finalizers?.includes(finalizer)) return;
+      if (
+        !finalizer ||
+        operation !== "CREATE" ||
+        subresource !== "" ||
+        metadata.finalizers?.includes(finalizer)
+      )
+        return;
       metadata.finalizers = [...(metadata.finalizers ?? []), finalizer];
     },
   };

@@ -5,9 +5,14 @@ import { podSecurity } from "./pod-security.ts";
 import { NO_SETTINGS } from "./settings.ts";
 
 const labels = (modes: Record<string, string>) =>
-  Object.fromEntries(Object.entries(modes).map(([mode, level]) => [`pod-security.kubernetes.io/${mode}`, level]));
-const namespace = (modes: Record<string, string>) => ({ metadata: { name: "ns", labels: labels(modes) } });
-const pluginFor = (modes: Record<string, string>) => podSecurity({ store: new MemoryStore().seed("namespaces", namespace(modes)) });
+  Object.fromEntries(
+    Object.entries(modes).map(([mode, level]) => [`pod-security.kubernetes.io/${mode}`, level]),
+  );
+const namespace = (modes: Record<string, string>) => ({
+  metadata: { name: "ns", labels: labels(modes) },
+});
+const pluginFor = (modes: Record<string, string>) =>
+  podSecurity({ store: new MemoryStore().seed("namespaces", namespace(modes)) });
 
 const SAFE = {
   runAsNonRoot: true,
@@ -22,12 +27,21 @@ const container = (securityContext?: object, more: object = {}) => ({
   ...more,
 });
 const pod = (spec: object) => ({ metadata: { name: "x", namespace: "ns" }, spec });
-const one = (securityContext?: object, more: object = {}) => ({ containers: [container(securityContext, more)] });
+const one = (securityContext?: object, more: object = {}) => ({
+  containers: [container(securityContext, more)],
+});
 
 function check(level: string, spec: object, expected: string, version = "latest"): void {
   test(`${level}:${version}: ${JSON.stringify(spec)}`, async () => {
-    const response = await admit(pluginFor({ enforce: level, "enforce-version": version }), { resource: "pods" }, pod(spec));
-    assert.equal(response, expected && `pods "x" is forbidden: violates PodSecurity "${level}:${version}": ${expected}`);
+    const response = await admit(
+      pluginFor({ enforce: level, "enforce-version": version }),
+      { resource: "pods" },
+      pod(spec),
+    );
+    assert.equal(
+      response,
+      expected && `pods "x" is forbidden: violates PodSecurity "${level}:${version}": ${expected}`,
+    );
   });
 }
 
@@ -44,16 +58,28 @@ check(
 );
 
 const unmasked = 'procMount (container "c" must not set securityContext.procMount to "Unmasked")';
-const userNamespaced = { ...one({ ...SAFE, procMount: "Unmasked", runAsNonRoot: false, runAsUser: 0 }), hostUsers: false };
+const userNamespaced = {
+  ...one({ ...SAFE, procMount: "Unmasked", runAsNonRoot: false, runAsUser: 0 }),
+  hostUsers: false,
+};
 check("baseline", userNamespaced, unmasked, "v1.34");
 check("baseline", userNamespaced, "", "v1.35");
 check("baseline", { ...userNamespaced, hostUsers: true }, unmasked, "v1.35");
 check("restricted", userNamespaced, unmasked, "v1.35");
-check("restricted", { ...one(SAFE), volumes: [{ name: "v", image: { reference: "data" } }] }, "", "v1.30");
+check(
+  "restricted",
+  { ...one(SAFE), volumes: [{ name: "v", image: { reference: "data" } }] },
+  "",
+  "v1.30",
+);
 
 check("privileged", one({ privileged: true }), "");
 check("baseline", one(), "");
-check("baseline", one({ privileged: true }), 'privileged (container "c" must not set securityContext.privileged=true)');
+check(
+  "baseline",
+  one({ privileged: true }),
+  'privileged (container "c" must not set securityContext.privileged=true)',
+);
 check(
   "baseline",
   {
@@ -71,12 +97,18 @@ check(
 );
 check(
   "baseline",
-  { ...one({ seccompProfile: { type: "Unconfined" }, procMount: "Unmasked" }), securityContext: { sysctls: [{ name: "kernel.msgmax" }] } },
+  {
+    ...one({ seccompProfile: { type: "Unconfined" }, procMount: "Unmasked" }),
+    securityContext: { sysctls: [{ name: "kernel.msgmax" }] },
+  },
   'procMount (container "c" must not set securityContext.procMount to "Unmasked"), seccompProfile (container "c" must not set securityContext.seccompProfile.type to "Unconfined"), forbidden sysctls (kernel.msgmax)',
 );
 check(
   "baseline",
-  { ...one({ appArmorProfile: { type: "Unconfined" } }), securityContext: { seLinuxOptions: { type: "spc_t", user: "u" } } },
+  {
+    ...one({ appArmorProfile: { type: "Unconfined" } }),
+    securityContext: { seLinuxOptions: { type: "spc_t", user: "u" } },
+  },
   'forbidden AppArmor profile (container "c" must not set AppArmor profile type to "Unconfined"), seLinuxOptions (pod set forbidden securityContext.seLinuxOptions: type "spc_t"; user may not be set)',
 );
 check("restricted", one(SAFE), "");
@@ -110,9 +142,20 @@ test("an older version of a level has fewer checks", async () => {
 test("warn and audit only report violations; workloads are never rejected", async () => {
   const plugin = pluginFor({ enforce: "restricted", warn: "baseline", audit: "baseline" });
   const [warnings, annotations]: [string[], Record<string, string>] = [[], {}];
-  const deployment = { metadata: { name: "x" }, spec: { template: pod(one({ privileged: true })) } };
-  assert.equal(await admit(plugin, { group: "apps", resource: "deployments", warnings, annotations }, deployment), "");
-  const expected = 'would violate PodSecurity "baseline:latest": privileged (container "c" must not set securityContext.privileged=true)';
+  const deployment = {
+    metadata: { name: "x" },
+    spec: { template: pod(one({ privileged: true })) },
+  };
+  assert.equal(
+    await admit(
+      plugin,
+      { group: "apps", resource: "deployments", warnings, annotations },
+      deployment,
+    ),
+    "",
+  );
+  const expected =
+    'would violate PodSecurity "baseline:latest": privileged (container "c" must not set securityContext.privileged=true)';
   assert.deepEqual(warnings, [expected]);
   assert.deepEqual(annotations, { "pod-security.kubernetes.io/audit-violations": expected });
 });
@@ -120,12 +163,23 @@ test("warn and audit only report violations; workloads are never rejected", asyn
 test("without a warn level, warnings for workloads use the enforce level", async () => {
   const warned = async (labels: Record<string, string>) => {
     const warnings: string[] = [];
-    const deployment = { metadata: { name: "x" }, spec: { template: pod(one({ privileged: true })) } };
-    await admit(pluginFor(labels), { group: "apps", resource: "deployments", warnings }, deployment);
+    const deployment = {
+      metadata: { name: "x" },
+      spec: { template: pod(one({ privileged: true })) },
+    };
+    await admit(
+      pluginFor(labels),
+      { group: "apps", resource: "deployments", warnings },
+      deployment,
+    );
     return warnings.map((text) => text.split('"')[1]);
   };
-  assert.deepEqual(await warned({ enforce: "baseline", "enforce-version": "v1.30" }), ["baseline:v1.30"]);
-  assert.deepEqual(await warned({ enforce: "baseline", "warn-version": "v1.31" }), ["baseline:v1.31"]);
+  assert.deepEqual(await warned({ enforce: "baseline", "enforce-version": "v1.30" }), [
+    "baseline:v1.30",
+  ]);
+  assert.deepEqual(await warned({ enforce: "baseline", "warn-version": "v1.31" }), [
+    "baseline:v1.31",
+  ]);
   assert.deepEqual(await warned({ enforce: "baseline", warn: "privileged" }), []);
 });
 
@@ -133,14 +187,29 @@ test("an update of a pod is only checked if it changes an image", async () => {
   const plugin = pluginFor({ enforce: "baseline" });
   const bad = one({ privileged: true });
   const update = { resource: "pods", operation: "UPDATE" as const };
-  assert.equal(await admit(plugin, update, { ...pod(bad), metadata: { name: "x", labels: { a: "b" } } }, pod(bad)), "");
-  assert.match(await admit(plugin, update, pod(one({ privileged: true }, { image: "other" })), pod(bad)), /violates PodSecurity/);
+  assert.equal(
+    await admit(
+      plugin,
+      update,
+      { ...pod(bad), metadata: { name: "x", labels: { a: "b" } } },
+      pod(bad),
+    ),
+    "",
+  );
+  assert.match(
+    await admit(plugin, update, pod(one({ privileged: true }, { image: "other" })), pod(bad)),
+    /violates PodSecurity/,
+  );
 });
 
 test("a namespace's labels must have known levels and versions", async () => {
   const plugin = pluginFor({});
   assert.equal(
-    await admit(plugin, { resource: "namespaces", name: "ns" }, namespace({ enforce: "strict", "warn-version": "v2" })),
+    await admit(
+      plugin,
+      { resource: "namespaces", name: "ns" },
+      namespace({ enforce: "strict", "warn-version": "v2" }),
+    ),
     'Namespace "ns" is invalid: [metadata.labels[pod-security.kubernetes.io/enforce]: Invalid value: "strict": must be one of privileged, baseline, restricted, metadata.labels[pod-security.kubernetes.io/warn-version]: Invalid value: "v2": must be "latest" or "v1.x"]',
   );
 });
@@ -148,12 +217,21 @@ test("a namespace's labels must have known levels and versions", async () => {
 test("tightening a namespace's level warns about existing pods that violate it", async () => {
   const store = new MemoryStore().seed(
     "pods",
-    ...["a", "b", "c"].map((name) => ({ metadata: { name, namespace: "ns" }, spec: one({ privileged: true }) })),
-    { metadata: { name: "d", namespace: "ns" }, spec: one({ seccompProfile: { type: "Unconfined" } }) },
+    ...["a", "b", "c"].map((name) => ({
+      metadata: { name, namespace: "ns" },
+      spec: one({ privileged: true }),
+    })),
+    {
+      metadata: { name: "d", namespace: "ns" },
+      spec: one({ seccompProfile: { type: "Unconfined" } }),
+    },
   );
   const warnings: string[] = [];
   const what = { resource: "namespaces", name: "ns", operation: "UPDATE" as const, warnings };
-  assert.equal(await admit(podSecurity({ store }), what, namespace({ enforce: "baseline" }), namespace({})), "");
+  assert.equal(
+    await admit(podSecurity({ store }), what, namespace({ enforce: "baseline" }), namespace({})),
+    "",
+  );
   assert.deepEqual(warnings, [
     'existing pods in namespace "ns" violate the new PodSecurity enforce level "baseline:latest"',
     "a (and 2 other pods): privileged",
@@ -164,7 +242,10 @@ test("tightening a namespace's level warns about existing pods that violate it",
 test("pods of an exempt runtime class aren't named in these warnings, and exempt users get the warnings, too", async () => {
   const store = new MemoryStore().seed(
     "pods",
-    { metadata: { name: "a", namespace: "ns" }, spec: { ...one({ privileged: true }), runtimeClassName: "sandbox" } },
+    {
+      metadata: { name: "a", namespace: "ns" },
+      spec: { ...one({ privileged: true }), runtimeClassName: "sandbox" },
+    },
     { metadata: { name: "b", namespace: "ns" }, spec: one({ privileged: true }) },
   );
   const exemptions = { usernames: ["jane"], runtimeClasses: ["sandbox"], namespaces: [] };
@@ -177,8 +258,17 @@ test("pods of an exempt runtime class aren't named in these warnings, and exempt
 
 test("labels on an exempt namespace produce a warning that they are ignored", async () => {
   const exemptions = { ...NO_SETTINGS.exemptions, namespaces: ["ns"] };
-  const plugin = podSecurity({ store: new MemoryStore(), settings: { podSecurity: { ...NO_SETTINGS, exemptions } } });
+  const plugin = podSecurity({
+    store: new MemoryStore(),
+    settings: { podSecurity: { ...NO_SETTINGS, exemptions } },
+  });
   const warnings: string[] = [];
-  await admit(plugin, { resource: "namespaces", name: "ns", warnings }, namespace({ enforce: "restricted" }));
-  assert.deepEqual(warnings, ['namespace "ns" is exempt from Pod Security, and the policy (enforce=restricted:latest) will be ignored']);
+  await admit(
+    plugin,
+    { resource: "namespaces", name: "ns", warnings },
+    namespace({ enforce: "restricted" }),
+  );
+  assert.deepEqual(warnings, [
+    'namespace "ns" is exempt from Pod Security, and the policy (enforce=restricted:latest) will be ignored',
+  ]);
 });

@@ -9,14 +9,24 @@ import { findExemption, ignoredLabels, NO_SETTINGS, type PodSecuritySettings } f
 import { getTemplate, templatePath } from "./templates.ts";
 
 /** Subresources of pods that don't change the pod's spec. */
-const IGNORED_SUBRESOURCES = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
+const IGNORED_SUBRESOURCES = new Set([
+  "exec",
+  "attach",
+  "binding",
+  "eviction",
+  "log",
+  "portforward",
+  "proxy",
+  "status",
+]);
 /** At most this many existing pods are checked when a namespace gets a stricter level. */
 const MAX_CHECKED_PODS = 3_000;
 const AUDIT = "pod-security.kubernetes.io/";
 
 /**
- * Applies the Pod Security Standards that the namespace's labels choose (KEP-2579). `enforce` rejects pods that violate its level. `warn`
- * and `audit` only report them, and also report workloads whose pods would violate their level.
+ * Applies the Pod Security Standards that the namespace's labels choose (KEP-2579). `enforce`
+ * rejects pods that violate its level. `warn` and `audit` only report them, and also report
+ * workloads whose pods would violate their level.
  */
 export function podSecurity({
   store,
@@ -33,19 +43,31 @@ export function podSecurity({
       if (!object || (operation !== "CREATE" && operation !== "UPDATE")) return;
       const core = definition.group === "";
       if (core && definition.resource === "namespaces") {
-        if (subresource === "") checkNamespace(store, config, attributes, object as Namespace, old as Namespace | undefined);
+        if (subresource === "")
+          checkNamespace(
+            store,
+            config,
+            attributes,
+            object as Namespace,
+            old as Namespace | undefined,
+          );
         return;
       }
-      const isPodWrite = core && definition.resource === "pods" && !IGNORED_SUBRESOURCES.has(subresource);
+      const isPodWrite =
+        core && definition.resource === "pods" && !IGNORED_SUBRESOURCES.has(subresource);
       if (!isPodWrite && (subresource !== "" || templatePath(definition) === undefined)) return;
       const subject = isPodWrite ? (object as Pod as Subject) : getTemplate(definition, object);
-      if (!subject || (isPodWrite && old && !isSignificantUpdate(object as Pod, old as Pod))) return;
+      if (!subject || (isPodWrite && old && !isSignificantUpdate(object as Pod, old as Pod)))
+        return;
       const exemption = findExemption(config, attributes, subject);
       if (exemption) {
         attributes.annotations[`${AUDIT}exempt`] = exemption;
         return;
       }
-      const { policy } = parsePolicy(cachedNamespace(store, namespace)?.metadata.labels, config.defaults);
+      const { policy } = parsePolicy(
+        cachedNamespace(store, namespace)?.metadata.labels,
+        config.defaults,
+      );
       evaluatePod(attributes, policy, subject, isPodWrite);
     },
   };
@@ -55,7 +77,12 @@ export function podSecurity({
  * Reports violations as warnings and audit annotations.
  * @throws ApiError Forbidden if `enforced` is set and the pod violates the level of `enforce`.
  */
-function evaluatePod(attributes: AdmissionAttributes, policy: Policy, subject: Subject, enforced: boolean): void {
+function evaluatePod(
+  attributes: AdmissionAttributes,
+  policy: Policy,
+  subject: Subject,
+  enforced: boolean,
+): void {
   const { enforce, audit, warn } = policy;
   const { annotations } = attributes;
   if (enforced) annotations[`${AUDIT}enforce-policy`] = formatLevel(enforce);
@@ -69,12 +96,17 @@ function evaluatePod(attributes: AdmissionAttributes, policy: Policy, subject: S
   };
   const violates = (levelVersion: LevelVersion) =>
     `PodSecurity ${JSON.stringify(formatLevel(levelVersion))}: ${formatDetails(findings(levelVersion))}`;
-  if (findings(audit).length > 0) annotations[`${AUDIT}audit-violations`] = `would violate ${violates(audit)}`;
-  if (enforced && findings(enforce).length > 0) throw forbidden(attributes.definition, attributes.name, `violates ${violates(enforce)}`);
+  if (findings(audit).length > 0)
+    annotations[`${AUDIT}audit-violations`] = `would violate ${violates(audit)}`;
+  if (enforced && findings(enforce).length > 0)
+    throw forbidden(attributes.definition, attributes.name, `violates ${violates(enforce)}`);
   if (findings(warn).length > 0) attributes.warnings.push(`would violate ${violates(warn)}`);
 }
 
-/** Whether an update changes an image or adds a container. Other updates of a running pod are allowed under any level. */
+/**
+ * Whether an update changes an image or adds a container. Other updates of a running pod are
+ * allowed under any level.
+ */
 function isSignificantUpdate(pod: Pod, old: Pod): boolean {
   const images = ({ spec }: Pod) => (spec ? listContainers(spec).map(({ image }) => image) : []);
   return !jsonEqual(images(pod), images(old));
@@ -89,21 +121,32 @@ function checkNamespace(
 ): void {
   const { policy, errors } = parsePolicy(namespace.metadata.labels, settings.defaults);
   const before = old && parsePolicy(old.metadata.labels, settings.defaults);
-  const texts = (list: typeof errors) => list.list.map(({ field, message }) => field + message).join();
+  const texts = (list: typeof errors) =>
+    list.list.map(({ field, message }) => field + message).join();
   if (!errors.empty && (!before || texts(errors) !== texts(before.errors))) {
     throw invalidError("", "Namespace", attributes.name, errors);
   }
   if (before && !mayRejectMore(policy.enforce, before.policy.enforce)) return;
   const { name, warnings } = attributes;
-  if (settings.exemptions.namespaces.includes(name)) warnings.push(...ignoredLabels(settings, name, policy, namespace.metadata.labels));
+  if (settings.exemptions.namespaces.includes(name))
+    warnings.push(...ignoredLabels(settings, name, policy, namespace.metadata.labels));
   else if (before) warnings.push(...existingViolations(store, settings, name, policy.enforce));
 }
 
 const mayRejectMore = (next: LevelVersion, old: LevelVersion): boolean =>
-  next.level !== "privileged" && (next.minor !== old.minor || LEVELS.indexOf(next.level) > LEVELS.indexOf(old.level));
+  next.level !== "privileged" &&
+  (next.minor !== old.minor || LEVELS.indexOf(next.level) > LEVELS.indexOf(old.level));
 
-/** Returns warnings about existing pods that violate the new level. Pods with the same violations share a line. */
-function existingViolations(store: CacheReader, { exemptions }: PodSecuritySettings, namespace: string, level: LevelVersion): string[] {
+/**
+ * Returns warnings about existing pods that violate the new level. Pods with the same violations
+ * share a line.
+ */
+function existingViolations(
+  store: CacheReader,
+  { exemptions }: PodSecuritySettings,
+  namespace: string,
+  level: LevelVersion,
+): string[] {
   const byReason = new Map<string, string[]>();
   for (const pod of cachedObjects(store, "pods", namespace).slice(0, MAX_CHECKED_PODS)) {
     if (exemptions.runtimeClasses.includes(pod.spec?.runtimeClassName ?? "")) continue;
@@ -114,7 +157,10 @@ function existingViolations(store: CacheReader, { exemptions }: PodSecuritySetti
   }
   if (byReason.size === 0) return [];
   const lines = [...byReason].map(([reasons, [first, ...others]]) => {
-    const more = others.length === 0 ? "" : ` (and ${others.length} other ${others.length === 1 ? "pod" : "pods"})`;
+    const more =
+      others.length === 0
+        ? ""
+        : ` (and ${others.length} other ${others.length === 1 ? "pod" : "pods"})`;
     return `${first}${more}: ${reasons}`;
   });
   const head = `existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${JSON.stringify(formatLevel(level))}`;

@@ -14,9 +14,16 @@ import {
 } from "./check.ts";
 
 /** Types of volumes that give a pod no direct access to its host or to storage in the network. */
-const VOLUMES = new Set("configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret".split(" "));
+const VOLUMES = new Set(
+  "configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret".split(
+    " ",
+  ),
+);
 
-/** Checks of the level "restricted" of the Pod Security Standards. They harden pods further than those of the baseline level. */
+/**
+ * Checks of the level "restricted" of the Pod Security Standards. They harden pods further than
+ * those of the baseline level.
+ */
 export const RESTRICTED: Check[] = [
   {
     id: "allowPrivilegeEscalation",
@@ -38,15 +45,32 @@ export const RESTRICTED: Check[] = [
     overrides: ["capabilities_baseline"],
     find({ spec }, minor) {
       if (isWindows(spec, minor)) return undefined;
-      const disallowed = (add: string[] | undefined) => (add ?? []).filter((capability) => capability !== "NET_BIND_SERVICE");
-      const missingDropAll = containersWhere(spec, (context) => !(context?.capabilities?.drop ?? []).includes("ALL"));
-      const adding = containersWhere(spec, (context) => disallowed(context?.capabilities?.add).length > 0);
-      const added = sortUnique(adding.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)));
+      const disallowed = (add: string[] | undefined) =>
+        (add ?? []).filter((capability) => capability !== "NET_BIND_SERVICE");
+      const missingDropAll = containersWhere(
+        spec,
+        (context) => !(context?.capabilities?.drop ?? []).includes("ALL"),
+      );
+      const adding = containersWhere(
+        spec,
+        (context) => disallowed(context?.capabilities?.add).length > 0,
+      );
+      const added = sortUnique(
+        adding.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)),
+      );
       const details = [
-        ...(missingDropAll.length > 0 ? [`${naming(missingDropAll)} must set securityContext.capabilities.drop=["ALL"]`] : []),
-        ...(adding.length > 0 ? [`${naming(adding)} must not include ${quoteNames(added)} in securityContext.capabilities.add`] : []),
+        ...(missingDropAll.length > 0
+          ? [`${naming(missingDropAll)} must set securityContext.capabilities.drop=["ALL"]`]
+          : []),
+        ...(adding.length > 0
+          ? [
+              `${naming(adding)} must not include ${quoteNames(added)} in securityContext.capabilities.add`,
+            ]
+          : []),
       ];
-      return details.length > 0 ? { reason: "unrestricted capabilities", detail: details.join("; ") } : undefined;
+      return details.length > 0
+        ? { reason: "unrestricted capabilities", detail: details.join("; ") }
+        : undefined;
     },
   },
   {
@@ -61,7 +85,10 @@ export const RESTRICTED: Check[] = [
     overrides: ["hostPathVolumes"],
     find({ spec }) {
       const bad = (spec.volumes ?? [])
-        .map((volume) => ({ name: volume.name, type: Object.keys(volume).find((field) => field !== "name") ?? "unknown" }))
+        .map((volume) => ({
+          name: volume.name,
+          type: Object.keys(volume).find((field) => field !== "name") ?? "unknown",
+        }))
         .filter(({ type }) => !VOLUMES.has(type));
       if (bad.length === 0) return undefined;
       const types = sortUnique(bad.map(({ type }) => type));
@@ -84,8 +111,11 @@ export const RESTRICTED: Check[] = [
       );
       const reason = "runAsNonRoot != true";
       if (who) return { reason, detail: `${who} must not set securityContext.runAsNonRoot=false` };
-      const unset = pod === true ? [] : containersWhere(spec, (context) => context?.runAsNonRoot === undefined);
-      return unset.length > 0 ? { reason, detail: `pod or ${naming(unset)} must set securityContext.runAsNonRoot=true` } : undefined;
+      const unset =
+        pod === true ? [] : containersWhere(spec, (context) => context?.runAsNonRoot === undefined);
+      return unset.length > 0
+        ? { reason, detail: `pod or ${naming(unset)} must set securityContext.runAsNonRoot=true` }
+        : undefined;
     },
   },
   {
@@ -107,7 +137,8 @@ export const RESTRICTED: Check[] = [
     find({ spec }, minor) {
       if (isWindows(spec, minor)) return undefined;
       const reason = "seccompProfile";
-      const bad = (profile: { type?: string } | undefined) => profile !== undefined && !VALID_SECCOMP.has(profile.type ?? "");
+      const bad = (profile: { type?: string } | undefined) =>
+        profile !== undefined && !VALID_SECCOMP.has(profile.type ?? "");
       const pod = spec.securityContext?.seccompProfile;
       const containers = containersWhere(spec, (context) => bad(context?.seccompProfile));
       const who = setters(bad(pod), containers);
@@ -116,11 +147,19 @@ export const RESTRICTED: Check[] = [
           ...(pod && bad(pod) ? [pod.type] : []),
           ...containers.flatMap((c) => c.securityContext?.seccompProfile?.type ?? []),
         ]);
-        return { reason, detail: `${who} must not set securityContext.seccompProfile.type to ${quoteNames(values)}` };
+        return {
+          reason,
+          detail: `${who} must not set securityContext.seccompProfile.type to ${quoteNames(values)}`,
+        };
       }
-      const unset = pod ? [] : listContainers(spec).filter(({ securityContext }) => !securityContext?.seccompProfile);
+      const unset = pod
+        ? []
+        : listContainers(spec).filter(({ securityContext }) => !securityContext?.seccompProfile);
       if (unset.length === 0) return undefined;
-      return { reason, detail: `pod or ${naming(unset)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"` };
+      return {
+        reason,
+        detail: `pod or ${naming(unset)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`,
+      };
     },
   },
 ];

@@ -1,4 +1,7 @@
-/** Finds the policies that apply to a request, with their bindings and parameters, for validating and mutating policies alike. */
+/**
+ * Finds the policies that apply to a request, with their bindings and parameters, for validating
+ * and mutating policies alike.
+ */
 import type {
   Definitions,
   KubeObject,
@@ -61,9 +64,17 @@ export function compiledOnce<P extends object, C>(compile: (policy: P) => C): (p
   };
 }
 
-export async function listApplications<P extends Policy, B extends Binding, C extends CompiledMatch>(
+export async function listApplications<
+  P extends Policy,
+  B extends Binding,
+  C extends CompiledMatch,
+>(
   deps: PolicyDeps,
-  { policies, bindings, compile }: { policies: readonly P[]; bindings: readonly B[]; compile: (policy: P) => C },
+  {
+    policies,
+    bindings,
+    compile,
+  }: { policies: readonly P[]; bindings: readonly B[]; compile: (policy: P) => C },
   request: PolicyRequest,
 ): Promise<(Application<P, B, C> | Misconfigured<P, B>)[]> {
   const found: (Application<P, B, C> | Misconfigured<P, B>)[] = [];
@@ -82,10 +93,19 @@ export async function listApplications<P extends Policy, B extends Binding, C ex
       const resources = binding.spec?.matchResources;
       if (resources && !viewOfMatch(deps, compileConstraints(resources), request)) continue;
       try {
-        const params = await findParams(deps.store, kind, binding.spec?.paramRef, request.attributes);
+        const params = await findParams(
+          deps.store,
+          kind,
+          binding.spec?.paramRef,
+          request.attributes,
+        );
         found.push(...params.map((param) => ({ policy, binding, compiled, view, param })));
       } catch (error) {
-        found.push({ policy, binding, error: `failed to configure binding: ${(error as Error).message}` });
+        found.push({
+          policy,
+          binding,
+          error: `failed to configure binding: ${(error as Error).message}`,
+        });
       }
     }
   }
@@ -93,8 +113,8 @@ export async function listApplications<P extends Policy, B extends Binding, C ex
 }
 
 /**
- * Returns the group and version in which the constraints match the request, or undefined if they don't match. A binding's
- * constraints may have no rules. Then they match every resource.
+ * Returns the group and version in which the constraints match the request, or undefined if they
+ * don't match. A binding's constraints may have no rules. Then they match every resource.
  */
 function viewOfMatch(
   deps: PolicyDeps,
@@ -102,24 +122,40 @@ function viewOfMatch(
   { attributes, object, old }: PolicyRequest,
 ): ResourceDefinition | undefined {
   const { rules, excluded, matchPolicy, namespaceSelector, objectSelector } = constraints;
-  if (excluded.length > 0 && matchedView(deps.definitions, excluded, matchPolicy, attributes)) return undefined;
-  const view = rules.length === 0 ? attributes.definition : matchedView(deps.definitions, rules, matchPolicy, attributes);
+  if (excluded.length > 0 && matchedView(deps.definitions, excluded, matchPolicy, attributes))
+    return undefined;
+  const view =
+    rules.length === 0
+      ? attributes.definition
+      : matchedView(deps.definitions, rules, matchPolicy, attributes);
   if (!view || !objectMatches(objectSelector, object, old)) return undefined;
-  return namespaceMatches(namespaceSelector, attributes, namespaceOf(deps, attributes), object, old) ? view : undefined;
+  return namespaceMatches(namespaceSelector, attributes, namespaceOf(deps, attributes), object, old)
+    ? view
+    : undefined;
 }
 
 const namespaceOf = ({ store }: PolicyDeps, { definition, namespace }: AdmissionAttributes) =>
   definition.namespaced ? cachedNamespace(store, namespace) : undefined;
 
-/** Returns the CEL variables for a policy's expressions, except for the policy's own `variables`. */
+/**
+ * Returns the CEL variables for a policy's expressions, except for the policy's own `variables`.
+ */
 export async function namesFor(
   deps: PolicyDeps,
   { attributes, object, old }: PolicyRequest,
   { view, param }: { view: ResourceDefinition; param: KubeObject | null },
 ): Promise<Record<string, unknown>> {
-  const names = buildBindings(deps.authorizer, attributes, await toVersionedObjects(attributes, view, object, old));
+  const names = buildBindings(
+    deps.authorizer,
+    attributes,
+    await toVersionedObjects(attributes, view, object, old),
+  );
   const namespace = namespaceOf(deps, attributes);
-  return { ...names, namespaceObject: namespace ? namespaceForCel(namespace) : null, params: param };
+  return {
+    ...names,
+    namespaceObject: namespace ? namespaceForCel(namespace) : null,
+    params: param,
+  };
 }
 
 /** Expressions don't see a namespace's type, field managers and owners. */

@@ -1,10 +1,18 @@
-import { type LabelMatcher, labelSelectorMatcher, type MutatingAdmissionPolicy, type ValidatingAdmissionPolicy } from "@flotilla/api";
+import {
+  type LabelMatcher,
+  labelSelectorMatcher,
+  type MutatingAdmissionPolicy,
+  type ValidatingAdmissionPolicy,
+} from "@flotilla/api";
 import { DYN } from "@flotilla/cel";
 import { type Compiled, type PatchType, PolicyCompiler } from "@flotilla/kube-cel";
 import { MatchConditions } from "../matching/match-conditions.ts";
 import type { Rule } from "../matching/rules.ts";
 
-/** A compiled validation. If `check` didn't compile, the policy's failurePolicy decides whether requests fail. */
+/**
+ * A compiled validation. If `check` didn't compile, the policy's failurePolicy decides whether
+ * requests fail.
+ */
 export interface Validation {
   check: Compiled;
   message: string | undefined;
@@ -45,16 +53,27 @@ export interface CompiledMutation extends CompiledMatch {
 type AnyPolicy = ValidatingAdmissionPolicy | MutatingAdmissionPolicy;
 type MatchResources = NonNullable<NonNullable<AnyPolicy["spec"]>["matchConstraints"]>;
 
-/** Creates the compiler for a policy's expressions. Objects and parameters have no static type, since they can be of any kind. */
+/**
+ * Creates the compiler for a policy's expressions. Objects and parameters have no static type,
+ * since they can be of any kind.
+ */
 export const compilerFor = ({ spec }: AnyPolicy): PolicyCompiler =>
   new PolicyCompiler({ object: DYN, params: spec?.paramKind ? DYN : undefined });
 
-/** Compiles the fields that all policies share. This comes first, since the other expressions may use the variables. */
+/**
+ * Compiles the fields that all policies share. This comes first, since the other expressions may
+ * use the variables.
+ */
 function compileMatch({ spec = {} }: AnyPolicy, compiler: PolicyCompiler): CompiledMatch {
   return {
     constraints: compileConstraints(spec.matchConstraints ?? {}),
-    conditions: new MatchConditions(spec.matchConditions ?? [], (expression) => compiler.condition(expression)),
-    variables: (spec.variables ?? []).map(({ name = "", expression = "" }) => ({ name, value: compiler.variable(name, expression) })),
+    conditions: new MatchConditions(spec.matchConditions ?? [], (expression) =>
+      compiler.condition(expression),
+    ),
+    variables: (spec.variables ?? []).map(({ name = "", expression = "" }) => ({
+      name,
+      value: compiler.variable(name, expression),
+    })),
   };
 }
 
@@ -69,7 +88,10 @@ export function compileValidation(policy: ValidatingAdmissionPolicy): CompiledVa
       messageExpression: messageExpression ? compiler.message(messageExpression) : undefined,
       reason,
     })),
-    auditAnnotations: auditAnnotations.map(({ key, valueExpression }) => ({ key, value: compiler.annotation(valueExpression) })),
+    auditAnnotations: auditAnnotations.map(({ key, valueExpression }) => ({
+      key,
+      value: compiler.annotation(valueExpression),
+    })),
   };
 }
 
@@ -86,9 +108,21 @@ export function compileMutation(policy: MutatingAdmissionPolicy): CompiledMutati
 
 type MutationSpec = NonNullable<NonNullable<MutatingAdmissionPolicy["spec"]>["mutations"]>[number];
 
-/** Returns the expression of a mutation, or "" if its patchType is unknown. The policy's own validation rejects an unknown type. */
-export function patchExpression({ patchType, applyConfiguration, jsonPatch }: MutationSpec): string {
-  const patch = patchType === "JSONPatch" ? jsonPatch : patchType === "ApplyConfiguration" ? applyConfiguration : undefined;
+/**
+ * Returns the expression of a mutation, or "" if its patchType is unknown. The policy's own
+ * validation rejects an unknown type.
+ */
+export function patchExpression({
+  patchType,
+  applyConfiguration,
+  jsonPatch,
+}: MutationSpec): string {
+  const patch =
+    patchType === "JSONPatch"
+      ? jsonPatch
+      : patchType === "ApplyConfiguration"
+        ? applyConfiguration
+        : undefined;
   return patch?.expression ?? "";
 }
 

@@ -2,7 +2,10 @@ import { type Budget, CostError, EvaluationError, LazyObject, type Value } from 
 import type { Compiled } from "@flotilla/kube-cel";
 import type { CompiledMatch, CompiledValidation, Validation } from "./compiled.ts";
 
-/** Maximum cost of a policy's expressions for one object and one parameter (upstream's RuntimeCELCostBudget). */
+/**
+ * Maximum cost of a policy's expressions for one object and one parameter (upstream's
+ * RuntimeCELCostBudget).
+ */
 const MAX_POLICY_COST = 10_000_000;
 const MAX_MESSAGE_BYTES = 5 * 1024;
 const MAX_ANNOTATION_LENGTH = 10 * 1024;
@@ -12,9 +15,15 @@ export interface Failure {
   index: number;
   message: string;
   reason: string | undefined;
-  /** Whether evaluation failed with an error instead of returning `false`. The failurePolicy then applies. */
+  /**
+   * Whether evaluation failed with an error instead of returning `false`. The failurePolicy then
+   * applies.
+   */
   errored: boolean;
-  /** Set for errors outside of the validations. They reject the request even if the binding only warns or audits. */
+  /**
+   * Set for errors outside of the validations. They reject the request even if the binding only
+   * warns or audits.
+   */
   denies?: true;
 }
 
@@ -24,12 +33,18 @@ export interface Findings {
 }
 
 /** Evaluates all validations of a policy for one object and one parameter. */
-export function evaluatePolicy(policy: CompiledValidation, activation: Record<string, unknown>): Findings {
+export function evaluatePolicy(
+  policy: CompiledValidation,
+  activation: Record<string, unknown>,
+): Findings {
   try {
     return findingsOf(policy, activation, { left: MAX_POLICY_COST });
   } catch (error) {
     if (!(error instanceof CostBudgetError)) throw error;
-    return { failures: [{ index: -1, message: error.message, reason: undefined, errored: true }], annotations: [] };
+    return {
+      failures: [{ index: -1, message: error.message, reason: undefined, errored: true }],
+      annotations: [],
+    };
   }
 }
 
@@ -37,7 +52,11 @@ export function evaluatePolicy(policy: CompiledValidation, activation: Record<st
  * Evaluates one mutation of a policy. Each mutation has a separate cost budget.
  * @throws Error with upstream's message if the expression fails.
  */
-export function evaluatePatch(policy: CompiledMatch, patch: Compiled, activation: Record<string, unknown>): Value {
+export function evaluatePatch(
+  policy: CompiledMatch,
+  patch: Compiled,
+  activation: Record<string, unknown>,
+): Value {
   if ("error" in patch) throw new Error(patch.error);
   const budget: Budget = { left: MAX_POLICY_COST };
   try {
@@ -51,11 +70,17 @@ export function evaluatePatch(policy: CompiledMatch, patch: Compiled, activation
 class CostBudgetError extends Error {
   override name = "CostBudgetError";
   constructor() {
-    super("validation failed due to running out of cost budget, no further validation rules will be run");
+    super(
+      "validation failed due to running out of cost budget, no further validation rules will be run",
+    );
   }
 }
 
-function findingsOf(policy: CompiledValidation, activation: Record<string, unknown>, budget: Budget): Findings {
+function findingsOf(
+  policy: CompiledValidation,
+  activation: Record<string, unknown>,
+  budget: Budget,
+): Findings {
   const bindings = withVariables(policy, activation, budget);
   const failures = policy.validations
     .map((validation, index) => validate(validation, index, bindings, budget))
@@ -64,31 +89,55 @@ function findingsOf(policy: CompiledValidation, activation: Record<string, unkno
   for (const { key, value } of policy.auditAnnotations) {
     try {
       const found = run(value, bindings, budget);
-      if (typeof found === "string" && found.trim() !== "") annotations.push({ key, value: found.trim().slice(0, MAX_ANNOTATION_LENGTH) });
+      if (typeof found === "string" && found.trim() !== "")
+        annotations.push({ key, value: found.trim().slice(0, MAX_ANNOTATION_LENGTH) });
     } catch (error) {
       if (error instanceof CostBudgetError) throw error;
-      failures.push({ index: -1, message: failed(value, error), reason: undefined, errored: true, denies: true });
+      failures.push({
+        index: -1,
+        message: failed(value, error),
+        reason: undefined,
+        errored: true,
+        denies: true,
+      });
     }
   }
   return { failures, annotations };
 }
 
-/** Adds the policy's variables. Each is only evaluated when it is first used, and its cost counts towards the policy's budget. */
-function withVariables({ variables }: CompiledMatch, activation: Record<string, unknown>, budget: Budget): Record<string, unknown> {
+/**
+ * Adds the policy's variables. Each is only evaluated when it is first used, and its cost counts
+ * towards the policy's budget.
+ */
+function withVariables(
+  { variables }: CompiledMatch,
+  activation: Record<string, unknown>,
+  budget: Budget,
+): Record<string, unknown> {
   const bindings: Record<string, unknown> = { ...activation };
   const compute = ({ name, value }: CompiledMatch["variables"][number]): Value => {
     try {
       return run(value, bindings, budget);
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
-      throw new EvaluationError(`composited variable ${JSON.stringify(name)} fails to evaluate: ${error.message}`, { cause: error });
+      throw new EvaluationError(
+        `composited variable ${JSON.stringify(name)} fails to evaluate: ${error.message}`,
+        { cause: error },
+      );
     }
   };
-  bindings["variables"] = new LazyObject(new Map(variables.map((variable) => [variable.name, () => compute(variable)])));
+  bindings["variables"] = new LazyObject(
+    new Map(variables.map((variable) => [variable.name, () => compute(variable)])),
+  );
   return bindings;
 }
 
-function validate(validation: Validation, index: number, bindings: Record<string, unknown>, budget: Budget): Failure | undefined {
+function validate(
+  validation: Validation,
+  index: number,
+  bindings: Record<string, unknown>,
+  budget: Budget,
+): Failure | undefined {
   const { check, reason } = validation;
   try {
     if (run(check, bindings, budget) === true) return undefined;
@@ -112,16 +161,22 @@ const failed = ({ expression }: Compiled, error: unknown): string =>
   `expression '${expression}' resulted in error: ${(error as Error).message}`;
 
 /**
- * Returns the result of messageExpression if it is a short single line, or else `message`, or else a default that quotes the expression.
+ * Returns the result of messageExpression if it is a short single line, or else `message`, or else
+ * a default that quotes the expression.
  */
-function messageOf({ check, message, messageExpression }: Validation, bindings: Record<string, unknown>, budget: Budget): string {
+function messageOf(
+  { check, message, messageExpression }: Validation,
+  bindings: Record<string, unknown>,
+  budget: Budget,
+): string {
   if (messageExpression) {
     try {
       const result = run(messageExpression, bindings, budget);
       const text = typeof result === "string" ? result.trim() : "";
       if (text !== "" && !text.includes("\n") && text.length <= MAX_MESSAGE_BYTES) return text;
     } catch {
-      // An error in messageExpression isn't reported to the client, as in upstream. The next best message is used.
+      // An error in messageExpression isn't reported to the client, as in upstream. The next best
+      // message is used.
     }
   }
   return message?.trim() || `failed expression: ${check.expression.trim()}`;

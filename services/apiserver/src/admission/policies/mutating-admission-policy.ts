@@ -1,10 +1,21 @@
-import { ApiError, type KubeObject, type MutatingAdmissionPolicy, type MutatingAdmissionPolicyBinding } from "@flotilla/api";
+import {
+  ApiError,
+  type KubeObject,
+  type MutatingAdmissionPolicy,
+  type MutatingAdmissionPolicyBinding,
+} from "@flotilla/api";
 import { cachedObjects } from "../../storage/cached.ts";
 import { mutateInVersion } from "../matching/change.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
 import { type AdmissionPlugin, forbiddenError } from "../plugin.ts";
 import { MutationRounds, type Reinvocation } from "../reinvocation.ts";
-import { compiledOnce, listApplications, namesFor, type PolicyDeps, type PolicyRequest } from "./applications.ts";
+import {
+  compiledOnce,
+  listApplications,
+  namesFor,
+  type PolicyDeps,
+  type PolicyRequest,
+} from "./applications.ts";
 import { type CompiledMutation, compileMutation, type Mutation } from "./compiled.ts";
 import { evaluatePatch } from "./evaluate.ts";
 import { applyMutationResult } from "./patch.ts";
@@ -25,7 +36,13 @@ export function mutatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
 
 async function mutateAll(
   deps: PolicyDeps,
-  configured: Parameters<typeof listApplications<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, CompiledMutation>>[1],
+  configured: Parameters<
+    typeof listApplications<
+      MutatingAdmissionPolicy,
+      MutatingAdmissionPolicyBinding,
+      CompiledMutation
+    >
+  >[1],
   request: MutatedRequest,
 ): Promise<void> {
   const { attributes, object } = request;
@@ -40,10 +57,18 @@ async function mutateAll(
     const { found, applied } = await mutate(deps, application, request, reinvocation);
     isPatched ||= applied > 0;
     if (policy.spec?.failurePolicy === "Ignore") continue;
-    const by = binding ? `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'` : `policy "${policy.metadata.name}"`;
-    problems.push(...found.map(({ message, reason }) => ({ message: `${by} denied request: ${message}`, reason })));
+    const by = binding
+      ? `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'`
+      : `policy "${policy.metadata.name}"`;
+    problems.push(
+      ...found.map(({ message, reason }) => ({
+        message: `${by} denied request: ${message}`,
+        reason,
+      })),
+    );
   }
-  // As in upstream, any patch causes a second round, even if it changes nothing. So a policy with IfNeeded also sees its own changes.
+  // As in upstream, any patch causes a second round, even if it changes nothing. So a policy with
+  // IfNeeded also sees its own changes.
   if (isPatched) reinvocation.repeat();
   reinvocation.end(object);
   const [first, ...others] = problems;
@@ -51,7 +76,13 @@ async function mutateAll(
 }
 
 type Applied = Awaited<
-  ReturnType<typeof listApplications<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, CompiledMutation>>
+  ReturnType<
+    typeof listApplications<
+      MutatingAdmissionPolicy,
+      MutatingAdmissionPolicyBinding,
+      CompiledMutation
+    >
+  >
 >[number];
 
 /** Why a policy couldn't be applied. */
@@ -62,20 +93,27 @@ interface Problem {
 
 type MutatedRequest = PolicyRequest & { object: KubeObject };
 
-/** Applies a policy's mutations one after the other, and counts those that don't fail. They change the request's object in place. */
+/**
+ * Applies a policy's mutations one after the other, and counts those that don't fail. They change
+ * the request's object in place.
+ */
 async function mutate(
   deps: PolicyDeps,
   application: Applied,
   request: MutatedRequest,
   reinvocation: Reinvocation,
 ): Promise<{ found: Problem[]; applied: number }> {
-  if ("error" in application) return { found: [{ message: application.error, reason: "Forbidden" }], applied: 0 };
+  if ("error" in application)
+    return { found: [{ message: application.error, reason: "Forbidden" }], applied: 0 };
   const { policy, binding, compiled, param } = application;
   const names = compiled.conditions.empty ? {} : await namesFor(deps, request, application);
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return { found: [], applied: 0 };
-  if (verdict !== "match") return { found: [{ message: verdict.error, reason: "Invalid" }], applied: 0 };
-  const id = [policy, binding, param].map((one) => `${one?.metadata.namespace ?? ""}/${one?.metadata.name ?? ""}`).join(" ");
+  if (verdict !== "match")
+    return { found: [{ message: verdict.error, reason: "Invalid" }], applied: 0 };
+  const id = [policy, binding, param]
+    .map((one) => `${one?.metadata.namespace ?? ""}/${one?.metadata.name ?? ""}`)
+    .join(" ");
   if (!reinvocation.isDue(id)) return { found: [], applied: 0 };
   const problems: Problem[] = [];
   let changed = false;
@@ -100,21 +138,34 @@ async function applyMutation(
 ): Promise<boolean> {
   const { attributes, object } = request;
   const { objectDefinition, definition } = attributes;
-  const value = evaluatePatch(application.compiled, patch, await namesFor(deps, request, application));
+  const value = evaluatePatch(
+    application.compiled,
+    patch,
+    await namesFor(deps, request, application),
+  );
   const view = objectDefinition ?? application.view;
   return mutateInVersion(objectDefinition ?? definition, view, object, (versioned) =>
     applyMutationResult(patchType, view, versioned, value),
   );
 }
 
-/** Creates an error with the message of the first problem and all problems as causes. Its code is always 403, as in upstream. */
-function rejection({ attributes, object }: PolicyRequest, problems: readonly [Problem, ...Problem[]]): ApiError {
+/**
+ * Creates an error with the message of the first problem and all problems as causes. Its code is
+ * always 403, as in upstream.
+ */
+function rejection(
+  { attributes, object }: PolicyRequest,
+  problems: readonly [Problem, ...Problem[]],
+): ApiError {
   const [{ message, reason }] = problems;
   const { status } = forbiddenError(attributes, object, "");
   return new ApiError({
     ...status,
     message,
     reason,
-    details: { ...status.details, causes: problems.map((problem) => ({ message: problem.message })) },
+    details: {
+      ...status.details,
+      causes: problems.map((problem) => ({ message: problem.message })),
+    },
   });
 }

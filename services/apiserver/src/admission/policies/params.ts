@@ -15,7 +15,10 @@ import type { AdmissionAttributes } from "../plugin.ts";
 type ParamKind = NonNullable<ValidatingAdmissionPolicy["spec"]>["paramKind"];
 type ParamRef = NonNullable<ValidatingAdmissionPolicyBinding["spec"]>["paramRef"];
 
-/** Returns the definition of a policy's parameters, or upstream's message if the server doesn't have their kind. */
+/**
+ * Returns the definition of a policy's parameters, or upstream's message if the server doesn't have
+ * their kind.
+ */
 export function paramDefinition(
   definitions: Definitions,
   { apiVersion = "", kind = "" }: NonNullable<ParamKind>,
@@ -24,13 +27,17 @@ export function paramDefinition(
   const group = slash < 0 ? "" : apiVersion.slice(0, slash);
   const version = apiVersion.slice(slash + 1);
   const definition = definitions.findKind(group, version, kind);
-  return definition?.storage ? definition : `failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`;
+  return definition?.storage
+    ? definition
+    : `failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`;
 }
 
 /**
- * Returns the parameters with which a binding applies its policy, or [null] if the policy takes none. The list is empty if no parameter was
- * found and the binding allows that. Then the policy doesn't apply.
- * @throws Error with upstream's message if the reference is invalid, or if no parameter was found and the binding forbids that.
+ * Returns the parameters with which a binding applies its policy, or [null] if the policy takes
+ * none. The list is empty if no parameter was found and the binding allows that. Then the policy
+ * doesn't apply.
+ * @throws Error with upstream's message if the reference is invalid, or if no parameter was found
+ *   and the binding forbids that.
  */
 export async function findParams(
   store: EtcdStore,
@@ -39,7 +46,12 @@ export async function findParams(
   attributes: AdmissionAttributes,
 ): Promise<(KubeObject | null)[]> {
   if (!definition || !reference) return [null];
-  const found = await find(store, definition, reference, namespaceOf(definition, reference, attributes));
+  const found = await find(
+    store,
+    definition,
+    reference,
+    namespaceOf(definition, reference, attributes),
+  );
   if (found.length === 0 && reference.parameterNotFoundAction === "Deny") {
     throw new Error("no params found for policy binding with `Deny` parameterNotFoundAction");
   }
@@ -47,16 +59,24 @@ export async function findParams(
 }
 
 /**
- * Returns the namespace of the parameters: the one that the binding names, or else that of the object. It is "" for
- * cluster-scoped kinds.
+ * Returns the namespace of the parameters: the one that the binding names, or else that of the
+ * object. It is "" for cluster-scoped kinds.
  */
-function namespaceOf(definition: ResourceDefinition, reference: NonNullable<ParamRef>, attributes: AdmissionAttributes): string {
+function namespaceOf(
+  definition: ResourceDefinition,
+  reference: NonNullable<ParamRef>,
+  attributes: AdmissionAttributes,
+): string {
   if (!definition.namespaced) {
-    if (reference.namespace) throw new Error("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
+    if (reference.namespace)
+      throw new Error("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
     return "";
   }
   const namespace = reference.namespace || requestNamespace(attributes);
-  if (namespace === "") throw new Error("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources");
+  if (namespace === "")
+    throw new Error(
+      "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources",
+    );
   return namespace;
 }
 
@@ -69,9 +89,14 @@ async function find(
   const cache = getCache({ store }, definition);
   if (name) {
     const entry = cache.get(getStorageKey(definition, namespace, name));
-    return Array.from(await toServedEntries(definition, entry ? [entry] : []), ({ object }) => object);
+    return Array.from(
+      await toServedEntries(definition, entry ? [entry] : []),
+      ({ object }) => object,
+    );
   }
   const matcher = labelSelectorMatcher(selector);
   const all = await toServedEntries(definition, [...cache.scan(keyPrefix(definition, namespace))]);
-  return Array.from(all, ({ object }) => object).filter(({ metadata }) => matcher.matches(metadata.labels));
+  return Array.from(all, ({ object }) => object).filter(({ metadata }) =>
+    matcher.matches(metadata.labels),
+  );
 }

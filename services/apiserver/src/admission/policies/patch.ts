@@ -1,22 +1,42 @@
-import { applyOperations, cloneJson, JsonPatchError, type KubeObject, mergeConfiguration, type ResourceDefinition } from "@flotilla/api";
+import {
+  applyOperations,
+  cloneJson,
+  JsonPatchError,
+  type KubeObject,
+  mergeConfiguration,
+  type ResourceDefinition,
+} from "@flotilla/api";
 import { toJson, type Value } from "@flotilla/cel";
 import { type PatchType, typeNameErrors } from "@flotilla/kube-cel";
 
 /**
  * Applies the result of a mutation's expression to an object, and returns the changed object.
- * @throws Error with upstream's message if the patch can't be applied, and ApiError if the result isn't a valid object of the kind.
+ * @throws Error with upstream's message if the patch can't be applied, and ApiError if the result
+ *   isn't a valid object of the kind.
  */
-export function applyMutationResult(patchType: PatchType, definition: ResourceDefinition, object: KubeObject, value: Value): KubeObject {
+export function applyMutationResult(
+  patchType: PatchType,
+  definition: ResourceDefinition,
+  object: KubeObject,
+  value: Value,
+): KubeObject {
   // This comes first, because it rejects values that are too large to visit.
   const json = toJson(value);
   const mismatches = typeNameErrors(value);
   if (mismatches.length > 0) throw new Error(`type mismatch: ${mismatches.join("\n")}`);
-  // The patch may alias values of the request's object. Clone it, so that they aren't mutated along with the object.
+  // The patch may alias values of the request's object. Clone it, so that they aren't mutated along
+  // with the object.
   const patch = cloneJson(json) as object;
-  return patchType === "JSONPatch" ? applyJsonPatch(definition, object, patch) : applyConfiguration(definition, object, patch);
+  return patchType === "JSONPatch"
+    ? applyJsonPatch(definition, object, patch)
+    : applyConfiguration(definition, object, patch);
 }
 
-function applyConfiguration(definition: ResourceDefinition, object: KubeObject, configuration: object): KubeObject {
+function applyConfiguration(
+  definition: ResourceDefinition,
+  object: KubeObject,
+  configuration: object,
+): KubeObject {
   try {
     return mergeConfiguration(definition, object, configuration);
   } catch (error) {
@@ -24,7 +44,11 @@ function applyConfiguration(definition: ResourceDefinition, object: KubeObject, 
   }
 }
 
-function applyJsonPatch(definition: ResourceDefinition, object: KubeObject, operations: object): KubeObject {
+function applyJsonPatch(
+  definition: ResourceDefinition,
+  object: KubeObject,
+  operations: object,
+): KubeObject {
   try {
     return applyOperations(definition, object, operations, "Strict");
   } catch (error) {

@@ -9,7 +9,13 @@ import { forbidden } from "../../request/errors.ts";
 import { cachedObjects } from "../../storage/cached.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
-import { compiledOnce, listApplications, namesFor, type PolicyDeps, type PolicyRequest } from "./applications.ts";
+import {
+  compiledOnce,
+  listApplications,
+  namesFor,
+  type PolicyDeps,
+  type PolicyRequest,
+} from "./applications.ts";
 import { type CompiledValidation, compileValidation } from "./compiled.ts";
 import { evaluatePolicy, type Failure } from "./evaluate.ts";
 
@@ -22,7 +28,9 @@ interface Decision extends Failure {
   actions: string[];
 }
 
-/** The values of each audit annotation. A policy can produce several, one per binding and parameter. */
+/**
+ * The values of each audit annotation. A policy can produce several, one per binding and parameter.
+ */
 type AuditAnnotations = Map<string, Set<string>>;
 
 /** Runs ValidatingAdmissionPolicies (KEP-3488). */
@@ -41,7 +49,13 @@ export function validatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
 
 async function validateAll(
   deps: PolicyDeps,
-  configured: Parameters<typeof listApplications<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>[1],
+  configured: Parameters<
+    typeof listApplications<
+      ValidatingAdmissionPolicy,
+      ValidatingAdmissionPolicyBinding,
+      CompiledValidation
+    >
+  >[1],
   request: PolicyRequest,
 ): Promise<void> {
   const decisions: Decision[] = [];
@@ -53,19 +67,41 @@ async function validateAll(
     );
     for (const failure of counted) {
       const actions = (failure.denies ? undefined : binding?.spec?.validationActions) ?? ["Deny"];
-      decisions.push({ ...failure, policy: policy.metadata.name!, binding: binding?.metadata.name, actions });
+      decisions.push({
+        ...failure,
+        policy: policy.metadata.name!,
+        binding: binding?.metadata.name,
+        actions,
+      });
     }
   }
-  for (const [key, values] of collected) request.attributes.annotations[key] = [...values].join(", ");
+  for (const [key, values] of collected)
+    request.attributes.annotations[key] = [...values].join(", ");
   publish(request.attributes, decisions);
 }
 
 type Applied = Awaited<
-  ReturnType<typeof listApplications<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>
+  ReturnType<
+    typeof listApplications<
+      ValidatingAdmissionPolicy,
+      ValidatingAdmissionPolicyBinding,
+      CompiledValidation
+    >
+  >
 >[number];
 
-async function failuresOf(deps: PolicyDeps, application: Applied, request: PolicyRequest, collected: AuditAnnotations): Promise<Failure[]> {
-  const errored = (message: string): Failure => ({ index: -1, message, reason: undefined, errored: true });
+async function failuresOf(
+  deps: PolicyDeps,
+  application: Applied,
+  request: PolicyRequest,
+  collected: AuditAnnotations,
+): Promise<Failure[]> {
+  const errored = (message: string): Failure => ({
+    index: -1,
+    message,
+    reason: undefined,
+    errored: true,
+  });
   if ("error" in application) return [{ ...errored(application.error), denies: true }];
   const { policy, compiled } = application;
   const names = await namesFor(deps, request, application);
@@ -81,14 +117,17 @@ async function failuresOf(deps: PolicyDeps, application: Applied, request: Polic
 }
 
 /**
- * Converts failures to warnings, audit annotations or a rejection, according to each binding's validationActions.
+ * Converts failures to warnings, audit annotations or a rejection, according to each binding's
+ * validationActions.
  * @throws ApiError for the first failure with the action Deny.
  */
 function publish(attributes: AdmissionAttributes, decisions: readonly Decision[]): void {
   const audited = decisions.filter(({ actions }) => actions.includes("Audit"));
   for (const { policy, binding, message, actions } of decisions) {
     if (actions.includes("Warn")) {
-      attributes.warnings.push(`Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding}': ${message}`);
+      attributes.warnings.push(
+        `Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding}': ${message}`,
+      );
     }
   }
   if (audited.length > 0) {
@@ -105,7 +144,10 @@ function publish(attributes: AdmissionAttributes, decisions: readonly Decision[]
   if (denied) throw rejection(attributes, denied);
 }
 
-function rejection({ definition, name }: AdmissionAttributes, { policy, binding, message, reason = "Invalid" }: Decision): ApiError {
+function rejection(
+  { definition, name }: AdmissionAttributes,
+  { policy, binding, message, reason = "Invalid" }: Decision,
+): ApiError {
   const withBinding = binding === undefined ? "" : ` with binding '${binding}'`;
   const why = `ValidatingAdmissionPolicy '${policy}'${withBinding} denied request: ${message}`;
   const { status } = forbidden(definition, name, why);

@@ -1,4 +1,11 @@
-import { chargeQuota, type KubeObject, overdrawQuota, type ResourceList, type ResourceQuota, refundQuota } from "@flotilla/api";
+import {
+  chargeQuota,
+  type KubeObject,
+  overdrawQuota,
+  type ResourceList,
+  type ResourceQuota,
+  refundQuota,
+} from "@flotilla/api";
 import { type Attempt, compareAndSwap } from "../../storage/compare-and-swap.ts";
 import { type Entry, encodeForStorage } from "../../storage/entry.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
@@ -14,9 +21,11 @@ interface QuotaChange {
 }
 
 /**
- * QuotaLedger updates status.used of ResourceQuotas for admission. It reserves usage before the object is written, by compare-and-swap on
- * the quota itself, so that concurrent API servers can't exceed the hard limit.
- * 1. This server has at most one write per quota in flight. Charges that arrive in the meantime are batched into the next write.
+ * QuotaLedger updates status.used of ResourceQuotas for admission. It reserves usage before the
+ * object is written, by compare-and-swap on the quota itself, so that concurrent API servers can't
+ * exceed the hard limit.
+ * 1. This server has at most one write per quota in flight. Charges that arrive in the meantime are
+ *    batched into the next write.
  * 2. A charge is only rejected after reading the quota from etcd, since the cache may be stale.
  */
 export class QuotaLedger {
@@ -69,17 +78,37 @@ export class QuotaLedger {
     const attempt = async (entry: Entry | undefined): Promise<Attempt<Rejection[]>> => {
       if (!entry) return { result: [] };
       const { object, rejections, changed } = apply(entry, batch);
-      if (!changed) return { result: rejections, unchanged: rejections.some((rejection) => rejection !== undefined) };
-      const written = await this.store.swap(key, entry.revision, encodeForStorage(object), entry.lease);
+      if (!changed)
+        return {
+          result: rejections,
+          unchanged: rejections.some((rejection) => rejection !== undefined),
+        };
+      const written = await this.store.swap(
+        key,
+        entry.revision,
+        encodeForStorage(object),
+        entry.lease,
+      );
       return written.ok ? { result: rejections } : { newer: written.current };
     };
-    const rejections = await compareAndSwap(this.store, key, attempt, () => new Error(`quota ${key} changes too often`));
+    const rejections = await compareAndSwap(
+      this.store,
+      key,
+      attempt,
+      () => new Error(`quota ${key} changes too often`),
+    );
     for (const [i, change] of batch.entries()) change.resolve(rejections[i]);
   }
 }
 
-/** Applies the charges and refunds in their order to a copy of the quota. Those that don't fit are rejected. */
-function apply(entry: Entry, batch: QuotaChange[]): { object: KubeObject; rejections: Rejection[]; changed: boolean } {
+/**
+ * Applies the charges and refunds in their order to a copy of the quota. Those that don't fit are
+ * rejected.
+ */
+function apply(
+  entry: Entry,
+  batch: QuotaChange[],
+): { object: KubeObject; rejections: Rejection[]; changed: boolean } {
   const quota = entry.object as ResourceQuota;
   const hard = quota.status?.hard ?? {};
   let used = quota.status?.used ?? {};
@@ -88,11 +117,18 @@ function apply(entry: Entry, batch: QuotaChange[]): { object: KubeObject; reject
     const result =
       kind === "charge"
         ? chargeQuota(entry.name, hard, used, delta)
-        : { ok: true as const, used: (kind === "refund" ? refundQuota : overdrawQuota)(used, delta) };
+        : {
+            ok: true as const,
+            used: (kind === "refund" ? refundQuota : overdrawQuota)(used, delta),
+          };
     if (!result.ok) return result.message;
     changed = true;
     used = result.used;
     return undefined;
   });
-  return { object: { ...entry.object, status: { ...quota.status, used } } as KubeObject, rejections, changed };
+  return {
+    object: { ...entry.object, status: { ...quota.status, used } } as KubeObject,
+    rejections,
+    changed,
+  };
 }

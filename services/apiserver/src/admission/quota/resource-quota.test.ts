@@ -24,18 +24,26 @@ const pod = (cpu?: string) => ({
 const PODS: What = { resource: "pods" };
 
 test("admitted pods are charged; those that don't fit are rejected", async () => {
-  const { plugin, usedOf } = fixture(quota({ pods: "2", "requests.cpu": "1" }, { pods: "1", "requests.cpu": "0" }));
+  const { plugin, usedOf } = fixture(
+    quota({ pods: "2", "requests.cpu": "1" }, { pods: "1", "requests.cpu": "0" }),
+  );
   assert.equal(await admit(plugin, PODS, pod("300m")), "");
   assert.deepEqual(usedOf("q"), { pods: "2", "requests.cpu": "300m" });
   assert.equal(
     await admit(plugin, PODS, pod("800m")),
     'pods "x" is forbidden: exceeded quota: q, requested: pods=1,requests.cpu=800m, used: pods=2,requests.cpu=300m, limited: pods=2,requests.cpu=1',
   );
-  assert.equal(await admit(plugin, PODS, pod()), 'pods "x" is forbidden: failed quota: q: must specify requests.cpu for: c');
+  assert.equal(
+    await admit(plugin, PODS, pod()),
+    'pods "x" is forbidden: failed quota: q: must specify requests.cpu for: c',
+  );
 });
 
 test("a resource whose usage hasn't been counted yet can't be used", async () => {
-  const { plugin } = fixture({ ...quota({ secrets: "1" }, {}), status: { hard: { secrets: "1" } } });
+  const { plugin } = fixture({
+    ...quota({ secrets: "1" }, {}),
+    status: { hard: { secrets: "1" } },
+  });
   assert.equal(
     await admit(plugin, { resource: "secrets" }, { metadata: {} }),
     'secrets "x" is forbidden: status unknown for quota: q, resources: secrets',
@@ -58,17 +66,24 @@ test("of many concurrent pods exactly as many as fit are admitted, with few writ
 });
 
 test("two servers together never admit more than the quota allows", async () => {
-  const { plugin, store, usedOf } = fixture(quota({ "count/configmaps": "25" }, { "count/configmaps": "0" }));
+  const { plugin, store, usedOf } = fixture(
+    quota({ "count/configmaps": "25" }, { "count/configmaps": "0" }),
+  );
   const other = resourceQuota({ store, clock: new FakeClock() });
   const responses = await Promise.all(
-    Array.from({ length: 60 }, (_, i) => admit(i % 2 ? plugin : other, { resource: "configmaps" }, { metadata: {} })),
+    Array.from({ length: 60 }, (_, i) =>
+      admit(i % 2 ? plugin : other, { resource: "configmaps" }, { metadata: {} }),
+    ),
   );
   assert.equal(responses.filter((response) => response === "").length, 25);
   assert.deepEqual(usedOf("q"), { "count/configmaps": "25" });
 });
 
 test("if the second quota rejects, the first one is refunded", async () => {
-  const { plugin, usedOf } = fixture(quota({ pods: "5" }, { pods: "0" }, "a"), quota({ pods: "1" }, { pods: "1" }, "b"));
+  const { plugin, usedOf } = fixture(
+    quota({ pods: "5" }, { pods: "0" }, "a"),
+    quota({ pods: "1" }, { pods: "1" }, "b"),
+  );
   assert.match(await admit(plugin, PODS, pod()), /exceeded quota: b/);
   assert.deepEqual([usedOf("a"), usedOf("b")], [{ pods: "0" }, { pods: "1" }]);
 });
@@ -89,10 +104,23 @@ test("an update is charged the difference", async () => {
       { "services.nodeports": "1", services: "1", "count/services": "1" },
     ),
   );
-  const service = (ports: number) => ({ metadata: { namespace: "ns" }, spec: { type: "NodePort", ports: Array(ports).fill({ port: 1 }) } });
-  assert.equal(await admit(plugin, { resource: "services", operation: "UPDATE" }, service(3), service(1)), "");
-  assert.deepEqual(usedOf("q"), { "services.nodeports": "3", services: "1", "count/services": "1" });
-  assert.match(await admit(plugin, { resource: "services", operation: "UPDATE" }, service(4), service(3)), /services.nodeports=1, used/);
+  const service = (ports: number) => ({
+    metadata: { namespace: "ns" },
+    spec: { type: "NodePort", ports: Array(ports).fill({ port: 1 }) },
+  });
+  assert.equal(
+    await admit(plugin, { resource: "services", operation: "UPDATE" }, service(3), service(1)),
+    "",
+  );
+  assert.deepEqual(usedOf("q"), {
+    "services.nodeports": "3",
+    services: "1",
+    "count/services": "1",
+  });
+  assert.match(
+    await admit(plugin, { resource: "services", operation: "UPDATE" }, service(4), service(3)),
+    /services.nodeports=1, used/,
+  );
 });
 
 test("a pod that gets a deadline is charged to the quota for terminating pods", async () => {
@@ -100,7 +128,10 @@ test("a pod that gets a deadline is charged to the quota for terminating pods", 
     ...quota({ pods: "1" }, { pods }, name),
     spec: { hard: { pods: "1" }, scopes: [scope] },
   });
-  const { plugin, usedOf } = fixture(scoped("ending", "Terminating", "0"), scoped("staying", "NotTerminating", "1"));
+  const { plugin, usedOf } = fixture(
+    scoped("ending", "Terminating", "0"),
+    scoped("staying", "NotTerminating", "1"),
+  );
   const terminating = { ...pod(), spec: { ...pod().spec, activeDeadlineSeconds: 60 } };
   const UPDATE: What = { ...PODS, operation: "UPDATE" };
   assert.equal(await admit(plugin, UPDATE, pod(), pod()), "");
@@ -111,7 +142,9 @@ test("a pod that gets a deadline is charged to the quota for terminating pods", 
 });
 
 test("a claim that changes its class is charged to the quota of the new class", async () => {
-  const scopeSelector = { matchExpressions: [{ scopeName: "VolumeAttributesClass", operator: "In", values: ["gold"] }] };
+  const scopeSelector = {
+    matchExpressions: [{ scopeName: "VolumeAttributesClass", operator: "In", values: ["gold"] }],
+  };
   const hard = { persistentvolumeclaims: "1", "requests.storage": "5Gi" };
   const gold = quota(hard, { persistentvolumeclaims: "0", "requests.storage": "0" });
   const { plugin, usedOf } = fixture({ ...gold, spec: { hard, scopeSelector } });
@@ -127,10 +160,19 @@ test("a claim that changes its class is charged to the quota of the new class", 
 });
 
 test("the status of a claim is charged even beyond the limit, because its volume has grown already", async () => {
-  const { plugin, usedOf } = fixture(quota({ "requests.storage": "5Gi" }, { "requests.storage": "1Gi" }));
-  const claim = { metadata: { name: "x", namespace: "ns" }, spec: { resources: { requests: { storage: "1Gi" } } } };
+  const { plugin, usedOf } = fixture(
+    quota({ "requests.storage": "5Gi" }, { "requests.storage": "1Gi" }),
+  );
+  const claim = {
+    metadata: { name: "x", namespace: "ns" },
+    spec: { resources: { requests: { storage: "1Gi" } } },
+  };
   const grown = { ...claim, status: { allocatedResources: { storage: "9Gi" } } };
-  const what: What = { resource: "persistentvolumeclaims", operation: "UPDATE", subresource: "status" };
+  const what: What = {
+    resource: "persistentvolumeclaims",
+    operation: "UPDATE",
+    subresource: "status",
+  };
   assert.equal(await admit(plugin, { ...what, dryRun: true }, grown, claim), "");
   assert.deepEqual(usedOf("q"), { "requests.storage": "1Gi" });
   assert.equal(await admit(plugin, what, grown, claim), "");

@@ -12,27 +12,59 @@ const VALIDATING = "validating.webhook.admission.k8s.io/";
 export interface Invocation {
   type: HookType;
   hook: Hook;
-  /** The position among all mutating webhooks, or among the validating ones that are called for this request. */
+  /**
+   * The position among all mutating webhooks, or among the validating ones that are called for this
+   * request.
+   */
   index: number;
 }
 
 /** The first value of a key wins, even if an update is retried. */
-function annotate({ annotations, rounds }: AdmissionAttributes, prefix: string, { index }: Invocation, value: string): void {
+function annotate(
+  { annotations, rounds }: AdmissionAttributes,
+  prefix: string,
+  { index }: Invocation,
+  value: string,
+): void {
   annotations[`${prefix}round_${rounds?.round ?? 0}_index_${index}`] ??= value;
 }
 
-const namesOf = ({ hook }: Invocation) => ({ configuration: hook.configuration, webhook: hook.name });
+const namesOf = ({ hook }: Invocation) => ({
+  configuration: hook.configuration,
+  webhook: hook.name,
+});
 
-export const annotateMutation = (attributes: AdmissionAttributes, invocation: Invocation, mutated: boolean): void =>
+export const annotateMutation = (
+  attributes: AdmissionAttributes,
+  invocation: Invocation,
+  mutated: boolean,
+): void =>
   annotate(attributes, MUTATION, invocation, JSON.stringify({ ...namesOf(invocation), mutated }));
 
-export const annotatePatch = (attributes: AdmissionAttributes, invocation: Invocation, patch: unknown[]): void =>
-  annotate(attributes, PATCH_ANNOTATION, invocation, JSON.stringify({ ...namesOf(invocation), patch, patchType: "JSONPatch" }));
+export const annotatePatch = (
+  attributes: AdmissionAttributes,
+  invocation: Invocation,
+  patch: unknown[],
+): void =>
+  annotate(
+    attributes,
+    PATCH_ANNOTATION,
+    invocation,
+    JSON.stringify({ ...namesOf(invocation), patch, patchType: "JSONPatch" }),
+  );
 
 export const annotateFailedOpen = (attributes: AdmissionAttributes, invocation: Invocation): void =>
-  annotate(attributes, `failed-open.${invocation.type === "admit" ? MUTATION : VALIDATING}`, invocation, invocation.hook.name);
+  annotate(
+    attributes,
+    `failed-open.${invocation.type === "admit" ? MUTATION : VALIDATING}`,
+    invocation,
+    invocation.hook.name,
+  );
 
-/** Adds the annotations from a webhook's response under its name. Those with invalid keys are omitted. */
+/**
+ * Adds the annotations from a webhook's response under its name. Those with invalid keys are
+ * omitted.
+ */
 export function annotateResponse(
   { annotations }: AdmissionAttributes,
   { hook }: Invocation,

@@ -1,4 +1,12 @@
-import { type ApiError, apiError, cloneJson, type Definitions, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
+import {
+  type ApiError,
+  apiError,
+  cloneJson,
+  type Definitions,
+  type KubeObject,
+  type ResourceDefinition,
+  withNulls,
+} from "@flotilla/api";
 import { type Clock, type Logger, type Random, type Tracer, uuid } from "@flotilla/base";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { type WebhookClient, WebhookError } from "../../network/webhook-client.ts";
@@ -8,7 +16,13 @@ import { forbiddenError } from "../plugin.ts";
 import { annotateFailedOpen, annotateResponse, type Invocation } from "./annotations.ts";
 import type { Hook, Selection, Subject } from "./hooks.ts";
 import type { HookType, WebhookMetrics } from "./metrics.ts";
-import { type AdmissionResponse, deniedBy, type ReviewVersion, readReview, reviewBody } from "./review.ts";
+import {
+  type AdmissionResponse,
+  deniedBy,
+  type ReviewVersion,
+  readReview,
+  reviewBody,
+} from "./review.ts";
 
 export interface WebhookDeps {
   store: CacheReader;
@@ -23,14 +37,18 @@ export interface WebhookDeps {
 }
 
 const TIMEOUT_DEFAULT_SECONDS = 10;
-const SPAN_NAMES: Record<HookType, string> = { admit: "Call mutating webhook", validating: "Call validating webhook" };
+const SPAN_NAMES: Record<HookType, string> = {
+  admit: "Call mutating webhook",
+  validating: "Call validating webhook",
+};
 
 export const internalError = (message: string): ApiError =>
   apiError("InternalError", `Internal error occurred: ${message}`, { causes: [{ message }] });
 
 /**
  * Calls a webhook. Returns undefined if the call failed and the webhook's failurePolicy is Ignore.
- * @throws ApiError with the webhook's rejection, or InternalError if the call failed and the failurePolicy is Fail.
+ * @throws ApiError with the webhook's rejection, or InternalError if the call failed and the
+ *   failurePolicy is Fail.
  */
 export async function callWebhook(
   deps: WebhookDeps,
@@ -47,16 +65,31 @@ export async function callWebhook(
     if (ignore) return undefined;
     throw forbiddenError(attributes, object, verdict.error);
   }
-  if (attributes.dryRun && webhook.sideEffects !== "None" && webhook.sideEffects !== "NoneOnDryRun") {
-    throw apiError("BadRequest", `admission webhook ${JSON.stringify(name)} does not support dry run`);
+  if (
+    attributes.dryRun &&
+    webhook.sideEffects !== "None" &&
+    webhook.sideEffects !== "NoneOnDryRun"
+  ) {
+    throw apiError(
+      "BadRequest",
+      `admission webhook ${JSON.stringify(name)} does not support dry run`,
+    );
   }
   const startedMs = clock.monotonic();
   let response: AdmissionResponse;
   try {
     const { view } = versioned;
-    const request = admissionRequest(attributes, { view, object: asSent(view, versioned.object), old: asSent(view, versioned.old) });
+    const request = admissionRequest(attributes, {
+      view,
+      object: asSent(view, versioned.object),
+      old: asSent(view, versioned.old),
+    });
     const post = () => postReview(deps, type, hook, request);
-    response = await (deps.tracer?.child(SPAN_NAMES[type], { kind: "client", attributes: { webhook: name } }, post) ?? post());
+    response = await (deps.tracer?.child(
+      SPAN_NAMES[type],
+      { kind: "client", attributes: { webhook: name } },
+      post,
+    ) ?? post());
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     const failure = `failed calling webhook ${JSON.stringify(name)}: ${error.message}`;
@@ -82,7 +115,11 @@ export async function callWebhook(
 }
 
 /** Runs calls of webhooks, and excludes the time that they take from the request's latency SLI. */
-export async function excludeFromSli<T>({ clock }: WebhookDeps, { attributes }: Subject, calls: () => Promise<T>): Promise<T> {
+export async function excludeFromSli<T>(
+  { clock }: WebhookDeps,
+  { attributes }: Subject,
+  calls: () => Promise<T>,
+): Promise<T> {
   const startedMs = clock.monotonic();
   try {
     return await calls();
@@ -92,7 +129,8 @@ export async function excludeFromSli<T>({ clock }: WebhookDeps, { attributes }: 
 }
 
 /** Unset lists and timestamps are sent as null wherever upstream does so. */
-const asSent = (view: ResourceDefinition, object: KubeObject | undefined) => object && withNulls(view, cloneJson(object), false);
+const asSent = (view: ResourceDefinition, object: KubeObject | undefined) =>
+  object && withNulls(view, cloneJson(object), false);
 
 async function postReview(
   deps: WebhookDeps,
@@ -100,10 +138,20 @@ async function postReview(
   { webhook }: Hook,
   request: Record<string, unknown>,
 ): Promise<AdmissionResponse> {
-  const version = webhook.admissionReviewVersions.find((known): known is ReviewVersion => known === "v1" || known === "v1beta1");
-  if (!version) throw new WebhookError("response", "webhook does not accept known AdmissionReview versions (v1, v1beta1)");
+  const version = webhook.admissionReviewVersions.find(
+    (known): known is ReviewVersion => known === "v1" || known === "v1beta1",
+  );
+  if (!version)
+    throw new WebhookError(
+      "response",
+      "webhook does not accept known AdmissionReview versions (v1, v1beta1)",
+    );
   const uid = uuid(deps.random);
   const timeoutMs = (webhook.timeoutSeconds ?? TIMEOUT_DEFAULT_SECONDS) * 1000;
-  const response = await deps.webhooks.post(webhook.clientConfig, reviewBody(version, uid, request), timeoutMs);
+  const response = await deps.webhooks.post(
+    webhook.clientConfig,
+    reviewBody(version, uid, request),
+    timeoutMs,
+  );
   return readReview(version, uid, type === "admit", response);
 }

@@ -30,7 +30,10 @@ export interface Hook {
 
 type Configurations = "mutatingwebhookconfigurations" | "validatingwebhookconfigurations";
 
-/** Lists the webhooks of one kind of configuration, by configuration name. The list is rebuilt when a configuration changes. */
+/**
+ * Lists the webhooks of one kind of configuration, by configuration name. The list is rebuilt when
+ * a configuration changes.
+ */
 export class Hooks {
   private readonly store: CacheReader;
   private readonly resource: Configurations;
@@ -47,7 +50,9 @@ export class Hooks {
     const version = `${cache.lastRevision}.${cache.size}`;
     if (version !== this.builtAt) {
       this.known = cachedObjects(this.store, this.resource, "").flatMap((configuration) =>
-        (configuration.webhooks ?? []).map((webhook: Webhook, i: number) => prepare(configuration.metadata.name, i, webhook)),
+        (configuration.webhooks ?? []).map((webhook: Webhook, i: number) =>
+          prepare(configuration.metadata.name, i, webhook),
+        ),
       );
       this.builtAt = version;
     }
@@ -75,12 +80,16 @@ export interface Subject {
 export interface Selection {
   /** The request's objects, in the version in which the webhook gets them. */
   versioned: VersionedObjects;
-  /** Result of the match conditions: "match", or the error of a condition that couldn't be evaluated. */
+  /**
+   * Result of the match conditions: "match", or the error of a condition that couldn't be
+   * evaluated.
+   */
   verdict: Exclude<Verdict, "no match">;
 }
 
 /**
- * Returns the versioned objects to send to the webhook, or undefined if it doesn't match this request.
+ * Returns the versioned objects to send to the webhook, or undefined if it doesn't match this
+ * request.
  * @throws ApiError if the objects can't be converted into the webhook's version
  */
 export function selects(
@@ -92,10 +101,15 @@ export function selects(
   const { webhook } = hook;
   const view = matchedView(deps.definitions, webhook.rules ?? [], webhook.matchPolicy, attributes);
   if (!view || !objectMatches(hook.objectSelector, object, old)) return undefined;
-  const namespace = attributes.definition.namespaced ? cachedNamespace(deps.store, attributes.namespace) : undefined;
-  if (!namespaceMatches(hook.namespaceSelector, attributes, namespace, object, old)) return undefined;
+  const namespace = attributes.definition.namespaced
+    ? cachedNamespace(deps.store, attributes.namespace)
+    : undefined;
+  if (!namespaceMatches(hook.namespaceSelector, attributes, namespace, object, old))
+    return undefined;
   return toVersionedObjects(attributes, view, object, old).then((versioned) => {
-    const verdict = hook.conditions.check(() => buildBindings(deps.authorizer, attributes, versioned));
+    const verdict = hook.conditions.check(() =>
+      buildBindings(deps.authorizer, attributes, versioned),
+    );
     return verdict === "no match" ? undefined : { versioned, verdict };
   });
 }

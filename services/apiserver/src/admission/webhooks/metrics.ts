@@ -31,11 +31,23 @@ export class WebhookMetrics {
     });
   }
 
-  observe(name: string, type: HookType, operation: string, rejected: boolean, seconds: number): void {
+  observe(
+    name: string,
+    type: HookType,
+    operation: string,
+    rejected: boolean,
+    seconds: number,
+  ): void {
     this.duration.observe({ name, type, operation, rejected: String(rejected) }, seconds);
   }
 
-  reject(name: string, type: HookType, operation: string, error: "no_error" | "calling_webhook_error", code: number): void {
+  reject(
+    name: string,
+    type: HookType,
+    operation: string,
+    error: "no_error" | "calling_webhook_error",
+    code: number,
+  ): void {
     this.rejections.inc({ name, type, operation, error_type: error, rejection_code: code });
   }
 

@@ -16,10 +16,22 @@ import { mutatingWebhooks } from "./mutating.ts";
 
 const definitions = builtinDefinitions();
 
-/** Counts the calls to a webhook that matches all pod operations, during the admission of one request. */
-async function calls(operation: AdmissionAttributes["operation"], subresource: string, stats?: RequestStats): Promise<number> {
+/**
+ * Counts the calls to a webhook that matches all pod operations, during the admission of one
+ * request.
+ */
+async function calls(
+  operation: AdmissionAttributes["operation"],
+  subresource: string,
+  stats?: RequestStats,
+): Promise<number> {
   const clock = new FakeClock();
-  const rule = { operations: ["*"], apiGroups: ["*"], apiVersions: ["*"], resources: ["pods", "pods/*"] };
+  const rule = {
+    operations: ["*"],
+    apiGroups: ["*"],
+    apiVersions: ["*"],
+    resources: ["pods", "pods/*"],
+  };
   const hook = {
     name: "h.example.com",
     clientConfig: { url: "https://h" },
@@ -27,17 +39,27 @@ async function calls(operation: AdmissionAttributes["operation"], subresource: s
     admissionReviewVersions: ["v1"],
     sideEffects: "None",
   };
-  const store = new MemoryStore().seed("mutatingwebhookconfigurations", { metadata: { name: "h" }, webhooks: [hook] } as KubeObject);
+  const store = new MemoryStore().seed("mutatingwebhookconfigurations", {
+    metadata: { name: "h" },
+    webhooks: [hook],
+  } as KubeObject);
   let count = 0;
   const webhooks = {
     post: async (_: unknown, { request }: { request: { uid: string } }) => {
       count++;
       clock.advance(250);
-      return { kind: "AdmissionReview", apiVersion: "admission.k8s.io/v1", response: { uid: request.uid, allowed: true } };
+      return {
+        kind: "AdmissionReview",
+        apiVersion: "admission.k8s.io/v1",
+        response: { uid: request.uid, allowed: true },
+      };
     },
   };
   const deps = { clock, random: seededRandom(1), log: silentLogger, definitions };
-  const authorizer: Authorizer = { authorize: () => ({ allowed: true, reason: "" }), rulesFor: () => [] };
+  const authorizer: Authorizer = {
+    authorize: () => ({ allowed: true, reason: "" }),
+    rulesFor: () => [],
+  };
   const admission = createAdmission([
     mutatingWebhooks({
       ...deps,
@@ -47,15 +69,25 @@ async function calls(operation: AdmissionAttributes["operation"], subresource: s
       store: store as unknown as EtcdStore,
     }),
   ]);
-  const attributes = { ...attributesFor({ resource: "pods", operation, subresource, name: "web" }), stats };
+  const attributes = {
+    ...attributesFor({ resource: "pods", operation, subresource, name: "web" }),
+    stats,
+  };
   const object = { kind: "Pod", apiVersion: "v1", metadata: { name: "web" } };
   if (operation !== "DELETE") await admission.mutate(attributes, object, undefined);
-  await admission.validate(attributes, operation === "DELETE" ? undefined : object, operation === "DELETE" ? object : undefined);
+  await admission.validate(
+    attributes,
+    operation === "DELETE" ? undefined : object,
+    operation === "DELETE" ? object : undefined,
+  );
   return count;
 }
 
 test("each request calls a webhook once, whether it writes a pod, evicts it or deletes it", async () => {
-  assert.deepEqual([await calls("CREATE", ""), await calls("CREATE", "eviction"), await calls("DELETE", "")], [1, 1, 1]);
+  assert.deepEqual(
+    [await calls("CREATE", ""), await calls("CREATE", "eviction"), await calls("DELETE", "")],
+    [1, 1, 1],
+  );
 });
 
 test("the time of a webhook is reported, so that the latency SLI can exclude it", async () => {

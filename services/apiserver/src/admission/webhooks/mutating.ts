@@ -1,4 +1,10 @@
-import { applyOperations, JsonPatchError, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
+import {
+  applyOperations,
+  JsonPatchError,
+  type KubeObject,
+  type ResourceDefinition,
+  withNulls,
+} from "@flotilla/api";
 import { mutateInVersion } from "../matching/change.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { MutationRounds } from "../reinvocation.ts";
@@ -7,8 +13,9 @@ import { callWebhook, excludeFromSli, internalError, type WebhookDeps } from "./
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
 /**
- * Calls the mutating webhooks one after the other. Each sees the changes of those before it. If one changes the object, the earlier plugins
- * and the earlier webhooks with the reinvocationPolicy IfNeeded run once more.
+ * Calls the mutating webhooks one after the other. Each sees the changes of those before it. If one
+ * changes the object, the earlier plugins and the earlier webhooks with the reinvocationPolicy
+ * IfNeeded run once more.
  */
 export function mutatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
   const hooks = new Hooks(deps.store, "mutatingwebhookconfigurations");
@@ -51,15 +58,24 @@ async function mutateAll(
 }
 
 /** Calls one webhook and applies its patch. Returns whether the object changed. */
-async function mutateBy(deps: WebhookDeps, invocation: Invocation, selection: Selection, subject: Subject): Promise<boolean> {
+async function mutateBy(
+  deps: WebhookDeps,
+  invocation: Invocation,
+  selection: Selection,
+  subject: Subject,
+): Promise<boolean> {
   const { attributes, object } = subject;
   let changed = false;
   try {
-    const patch = (await excludeFromSli(deps, subject, () => callWebhook(deps, invocation, selection, subject)))?.patch;
+    const patch = (
+      await excludeFromSli(deps, subject, () => callWebhook(deps, invocation, selection, subject))
+    )?.patch;
     if (!patch) return false;
     if (!object) {
       const name = JSON.stringify(invocation.hook.name);
-      throw internalError(`admission webhook ${name} attempted to modify the object, which is not supported for this operation`);
+      throw internalError(
+        `admission webhook ${name} attempted to modify the object, which is not supported for this operation`,
+      );
     }
     changed = await patchInPlace(attributes, selection.versioned.view, object, patch);
     annotatePatch(attributes, invocation, patch);
@@ -78,8 +94,12 @@ async function patchInPlace(
   patch: unknown[],
 ): Promise<boolean> {
   try {
-    return await mutateInVersion(objectDefinition ?? definition, objectDefinition ?? view, object, (versioned) =>
-      applyOperations(objectDefinition ?? view, withNulls(view, versioned, false), patch),
+    return await mutateInVersion(
+      objectDefinition ?? definition,
+      objectDefinition ?? view,
+      object,
+      (versioned) =>
+        applyOperations(objectDefinition ?? view, withNulls(view, versioned, false), patch),
     );
   } catch (error) {
     if (!(error instanceof JsonPatchError)) throw error;

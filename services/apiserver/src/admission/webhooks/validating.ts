@@ -3,7 +3,10 @@ import type { AdmissionPlugin } from "../plugin.ts";
 import { callWebhook, excludeFromSli, type WebhookDeps } from "./call.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
-/** Calls all validating webhooks in parallel. If several deny the request, the first in configuration order wins. */
+/**
+ * Calls all validating webhooks in parallel. If several deny the request, the first in
+ * configuration order wins.
+ */
 export function validatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
   const hooks = new Hooks(deps.store, "validatingwebhookconfigurations");
   return {
@@ -24,9 +27,13 @@ async function callAll(
   selecting: (Promise<Selection | undefined> | undefined)[],
   subject: Subject,
 ): Promise<void> {
-  const called = zip(hooks, await Promise.all(selecting)).flatMap(([hook, selection]) => (selection ? [{ hook, selection }] : []));
+  const called = zip(hooks, await Promise.all(selecting)).flatMap(([hook, selection]) =>
+    selection ? [{ hook, selection }] : [],
+  );
   const callAll = () =>
-    called.map(({ hook, selection }, index) => callWebhook(deps, { type: "validating", hook, index }, selection, subject));
+    called.map(({ hook, selection }, index) =>
+      callWebhook(deps, { type: "validating", hook, index }, selection, subject),
+    );
   const settled = await excludeFromSli(deps, subject, () => Promise.allSettled(callAll()));
   const denied = settled.find((one) => one.status === "rejected");
   if (denied) throw denied.reason;

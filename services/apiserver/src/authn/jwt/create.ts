@@ -23,7 +23,10 @@ interface Provider {
   userOf(claims: Claims): User;
 }
 
-/** Authenticates tokens of OpenID Connect issuers, and decides which paths allow anonymous requests (KEP-3331, KEP-4633). */
+/**
+ * Authenticates tokens of OpenID Connect issuers, and decides which paths allow anonymous requests
+ * (KEP-3331, KEP-4633).
+ */
 export class JwtAuthenticator {
   private readonly deps: { clock: Clock; log: Logger; getJson: GetJson };
   private readonly settings: AuthenticationSettings;
@@ -33,7 +36,11 @@ export class JwtAuthenticator {
   private anonymous: AuthenticationDocument["anonymous"];
 
   /** @throws ConfigFileError if the configuration is invalid */
-  constructor(deps: { clock: Clock; log: Logger; getJson?: GetJson }, settings: AuthenticationSettings, ownIssuers: readonly string[]) {
+  constructor(
+    deps: { clock: Clock; log: Logger; getJson?: GetJson },
+    settings: AuthenticationSettings,
+    ownIssuers: readonly string[],
+  ) {
     this.deps = { getJson, ...deps };
     this.settings = settings;
     this.ownIssuers = ownIssuers;
@@ -45,7 +52,10 @@ export class JwtAuthenticator {
         this.use(parseAuthenticationDocument(text));
         deps.log.info("loaded new authentication config");
       },
-      onError: (error) => deps.log.error("failed to reload the authentication config, keeping the previous one", { error }),
+      onError: (error) =>
+        deps.log.error("failed to reload the authentication config, keeping the previous one", {
+          error,
+        }),
     });
   }
 
@@ -59,8 +69,13 @@ export class JwtAuthenticator {
 
   /** Whether anonymous requests to this path are allowed. */
   allowsAnonymous(path: string): boolean {
-    const { enabled, conditions = [] } = this.anonymous ?? { enabled: this.settings.anonymous ?? true };
-    return enabled && (conditions.length === 0 || conditions.some((condition) => condition.path === path));
+    const { enabled, conditions = [] } = this.anonymous ?? {
+      enabled: this.settings.anonymous ?? true,
+    };
+    return (
+      enabled &&
+      (conditions.length === 0 || conditions.some((condition) => condition.path === path))
+    );
   }
 
   readonly authenticate = async (token: string): Promise<User | undefined> => {

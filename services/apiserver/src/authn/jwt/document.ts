@@ -21,7 +21,12 @@ export interface JwtDocument {
     audiences: string[];
     audienceMatchPolicy?: string;
   };
-  claimValidationRules?: { claim?: string; requiredValue?: string; expression?: string; message?: string }[];
+  claimValidationRules?: {
+    claim?: string;
+    requiredValue?: string;
+    expression?: string;
+    message?: string;
+  }[];
   claimMappings: {
     username: PrefixedClaimOrExpression;
     groups?: PrefixedClaimOrExpression;
@@ -31,7 +36,10 @@ export interface JwtDocument {
   userValidationRules?: { expression: string; message?: string }[];
 }
 
-/** The file of `--authentication-config` (AuthenticationConfiguration in apiserver.config.k8s.io, KEP-3331). */
+/**
+ * The file of `--authentication-config` (AuthenticationConfiguration in apiserver.config.k8s.io,
+ * KEP-3331).
+ */
 export interface AuthenticationDocument {
   jwt?: JwtDocument[];
   /** Anonymous authentication. Without conditions, it applies to all paths. */
@@ -42,11 +50,19 @@ const text = { type: "string" };
 
 const jwt = object(
   {
-    issuer: object({ url: text, discoveryURL: text, certificateAuthority: text, audiences: list(text), audienceMatchPolicy: text }, [
-      "url",
-      "audiences",
-    ]),
-    claimValidationRules: list(object({ claim: text, requiredValue: text, expression: text, message: text })),
+    issuer: object(
+      {
+        url: text,
+        discoveryURL: text,
+        certificateAuthority: text,
+        audiences: list(text),
+        audienceMatchPolicy: text,
+      },
+      ["url", "audiences"],
+    ),
+    claimValidationRules: list(
+      object({ claim: text, requiredValue: text, expression: text, message: text }),
+    ),
     claimMappings: object(
       {
         username: object({ claim: text, prefix: text, expression: text }),
@@ -63,10 +79,16 @@ const jwt = object(
 
 const SCHEMA = object(
   {
-    apiVersion: { ...text, enum: ["v1", "v1beta1", "v1alpha1"].map((version) => `apiserver.config.k8s.io/${version}`) },
+    apiVersion: {
+      ...text,
+      enum: ["v1", "v1beta1", "v1alpha1"].map((version) => `apiserver.config.k8s.io/${version}`),
+    },
     kind: { ...text, enum: ["AuthenticationConfiguration"] },
     jwt: { ...list(jwt), maxItems: 64 },
-    anonymous: object({ enabled: { type: "boolean" }, conditions: list(object({ path: text }, ["path"])) }, ["enabled"]),
+    anonymous: object(
+      { enabled: { type: "boolean" }, conditions: list(object({ path: text }, ["path"])) },
+      ["enabled"],
+    ),
   },
   ["apiVersion", "kind"],
 );
@@ -74,4 +96,5 @@ const SCHEMA = object(
 export const WHAT = "the authentication configuration";
 
 /** @throws ConfigFileError that names every field that is unknown or has a wrong type */
-export const parseAuthenticationDocument = (file: string): AuthenticationDocument => readConfigFile(file, SCHEMA, WHAT);
+export const parseAuthenticationDocument = (file: string): AuthenticationDocument =>
+  readConfigFile(file, SCHEMA, WHAT);

@@ -11,11 +11,17 @@ export const getJson: GetJson = async (url, certificateAuthority) => {
   const http = createNodeHttp(origin, { ca: certificateAuthority });
   try {
     const headers = { accept: "application/json" };
-    const { status, body } = await http.request({ method: "GET", path: pathname + search, headers, timeoutMs: TIMEOUT_MS });
+    const { status, body } = await http.request({
+      method: "GET",
+      path: pathname + search,
+      headers,
+      timeoutMs: TIMEOUT_MS,
+    });
     const chunks: Uint8Array[] = [];
     let size = 0;
     for await (const chunk of body) {
-      if ((size += chunk.length) > MAX_BYTES) throw new Error(`the response is longer than ${MAX_BYTES} bytes`);
+      if ((size += chunk.length) > MAX_BYTES)
+        throw new Error(`the response is longer than ${MAX_BYTES} bytes`);
       chunks.push(chunk);
     }
     if (status !== 200) throw new Error(`status ${status}`);

@@ -4,13 +4,28 @@ import { compactVerify, decodeJwt, decodeProtectedHeader } from "jose";
 import type { JwtDocument } from "./document.ts";
 import type { Claims } from "./mapping.ts";
 
-/** All algorithms of JWTs that upstream allows. Algorithms with a shared secret aren't among them. */
-export const ALGORITHMS = ["ES256", "ES384", "ES512", "PS256", "PS384", "PS512", "RS256", "RS384", "RS512"] as const;
+/**
+ * All algorithms of JWTs that upstream allows. Algorithms with a shared secret aren't among them.
+ */
+export const ALGORITHMS = [
+  "ES256",
+  "ES384",
+  "ES512",
+  "PS256",
+  "PS384",
+  "PS512",
+  "RS256",
+  "RS384",
+  "RS512",
+] as const;
 
 /** Tolerated clock skew of issuers. */
 const CLOCK_SKEW_SECONDS = 300;
 
-/** Gets a JSON document. @throws Error if there is none */
+/**
+ * Gets a JSON document.
+ * @throws Error if there is none
+ */
 export type GetJson = (url: string, certificateAuthority: string | undefined) => Promise<unknown>;
 
 interface Key {
@@ -19,8 +34,9 @@ interface Key {
 }
 
 /**
- * Checks the tokens of one issuer. The issuer's keys are fetched when the first token arrives, since the issuer may itself run in
- * this cluster, and again when a token was signed with an unknown key.
+ * Checks the tokens of one issuer. The issuer's keys are fetched when the first token arrives,
+ * since the issuer may itself run in this cluster, and again when a token was signed with an
+ * unknown key.
  */
 export class Issuer {
   private readonly clock: Clock;
@@ -31,7 +47,12 @@ export class Issuer {
   /** The in-flight request for keys, which concurrent tokens share. */
   private fetching: Promise<void> | undefined;
 
-  constructor(clock: Clock, getJson: GetJson, document: JwtDocument["issuer"], algorithms: readonly string[]) {
+  constructor(
+    clock: Clock,
+    getJson: GetJson,
+    document: JwtDocument["issuer"],
+    algorithms: readonly string[],
+  ) {
     this.clock = clock;
     this.getJson = getJson;
     this.document = document;
@@ -47,17 +68,28 @@ export class Issuer {
     }
   }
 
-  /** Returns the claims of a valid token. @throws Error that says what is wrong with the token */
+  /**
+   * Returns the claims of a valid token.
+   * @throws Error that says what is wrong with the token
+   */
   async verify(token: string): Promise<Claims> {
-    const claims = (await this.payload(token)) ?? (await this.fetchKeys().then(() => this.payload(token)));
-    if (!claims) throw new Error("failed to verify signature: no key of the issuer has signed the token");
+    const claims =
+      (await this.payload(token)) ?? (await this.fetchKeys().then(() => this.payload(token)));
+    if (!claims)
+      throw new Error("failed to verify signature: no key of the issuer has signed the token");
     const now = this.clock.now() / 1000;
-    const { exp = 0, nbf = 0, aud = [] } = claims as { exp?: number; nbf?: number; aud?: string | string[] };
+    const {
+      exp = 0,
+      nbf = 0,
+      aud = [],
+    } = claims as { exp?: number; nbf?: number; aud?: string | string[] };
     if (issuerOf(claims) !== this.document.url) throw new Error("the token has another issuer");
     if (exp <= now) throw new Error("token is expired");
     if (nbf > now + CLOCK_SKEW_SECONDS) throw new Error("the token is not valid yet");
     if (![aud].flat().some((audience) => this.document.audiences.includes(audience)))
-      throw new Error(`expected audience in ${JSON.stringify(this.document.audiences)} got ${JSON.stringify(aud)}`);
+      throw new Error(
+        `expected audience in ${JSON.stringify(this.document.audiences)} got ${JSON.stringify(aud)}`,
+      );
     return claims;
   }
 
@@ -65,7 +97,9 @@ export class Issuer {
   private async payload(token: string): Promise<Claims | undefined> {
     const { alg = "", kid } = decodeProtectedHeader(token);
     if (!this.algorithms.includes(alg))
-      throw new Error(`id token signed with unsupported algorithm, expected ${this.algorithms} got ${alg}`);
+      throw new Error(
+        `id token signed with unsupported algorithm, expected ${this.algorithms} got ${alg}`,
+      );
     for (const { id, key } of this.keys) {
       if (kid && id !== kid) continue;
       const payload = await compactVerify(token, key, { algorithms: [alg] }).then(
@@ -87,20 +121,35 @@ export class Issuer {
   private async loadKeys(): Promise<void> {
     const { url, discoveryURL, certificateAuthority } = this.document;
     const address = discoveryURL ?? `${url.replace(/\/$/, "")}/.well-known/openid-configuration`;
-    const { issuer, jwks_uri } = (await this.getJson(address, certificateAuthority)) as { issuer?: unknown; jwks_uri?: unknown };
-    if (issuer !== url) throw new Error(`issuer did not match the issuer returned by provider, expected "${url}" got "${issuer}"`);
-    const { keys = [] } = (await this.getJson(String(jwks_uri), certificateAuthority)) as { keys?: JsonWebKey[] };
+    const { issuer, jwks_uri } = (await this.getJson(address, certificateAuthority)) as {
+      issuer?: unknown;
+      jwks_uri?: unknown;
+    };
+    if (issuer !== url)
+      throw new Error(
+        `issuer did not match the issuer returned by provider, expected "${url}" got "${issuer}"`,
+      );
+    const { keys = [] } = (await this.getJson(String(jwks_uri), certificateAuthority)) as {
+      keys?: JsonWebKey[];
+    };
     this.keys = keys.filter(({ use = "sig" }) => use === "sig").flatMap((jwk) => keyOf(jwk) ?? []);
   }
 }
 
 /** Some of Google's tokens name it without "https://". */
-const issuerOf = ({ iss }: Claims): unknown => (iss === "accounts.google.com" ? `https://${iss}` : iss);
+const issuerOf = ({ iss }: Claims): unknown =>
+  iss === "accounts.google.com" ? `https://${iss}` : iss;
 
-/** Returns undefined for keys of a kind that Node doesn't know, since an issuer may publish keys for other purposes too. */
+/**
+ * Returns undefined for keys of a kind that Node doesn't know, since an issuer may publish keys for
+ * other purposes too.
+ */
 function keyOf(jwk: JsonWebKey): Key | undefined {
   try {
-    return { id: jwk["kid"] as string | undefined, key: createPublicKey({ key: jwk, format: "jwk" }) };
+    return {
+      id: jwk["kid"] as string | undefined,
+      key: createPublicKey({ key: jwk, format: "jwk" }),
+    };
   } catch {
     return undefined;
   }

@@ -10,9 +10,15 @@ export type Claims = Readonly<Record<string, unknown>>;
  * Returns a function that maps a token's claims to a user.
  * @param document has been validated
  */
-export function userMapper({ claimMappings, claimValidationRules = [], userValidationRules = [] }: JwtDocument): (claims: Claims) => User {
+export function userMapper({
+  claimMappings,
+  claimValidationRules = [],
+  userValidationRules = [],
+}: JwtDocument): (claims: Claims) => User {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
-  const nameOf = username.claim ? claimedName(username.claim) : stringExpression("username", username.expression!);
+  const nameOf = username.claim
+    ? claimedName(username.claim)
+    : stringExpression("username", username.expression!);
   const uidClaim = uid.claim;
   const uidOf = uidClaim
     ? (claims: Claims) => stringClaim(claims, uidClaim)
@@ -20,16 +26,25 @@ export function userMapper({ claimMappings, claimValidationRules = [], userValid
       ? stringExpression("uid", uid.expression)
       : undefined;
   const groupsOf = groupReader(groups);
-  const extras = extra.map(({ key, valueExpression }) => ({ key, valuesOf: stringListExpression("extra", valueExpression) }));
+  const extras = extra.map(({ key, valueExpression }) => ({
+    key,
+    valuesOf: stringListExpression("extra", valueExpression),
+  }));
   const checks = claimValidationRules.map(({ claim, requiredValue = "", expression, message }) =>
-    claim ? requiredClaim(claim, requiredValue) : condition(compileForClaims(expression!), "claims", message),
+    claim
+      ? requiredClaim(claim, requiredValue)
+      : condition(compileForClaims(expression!), "claims", message),
   );
-  const userChecks = userValidationRules.map(({ expression, message }) => condition(compileForUser(expression), "user", message));
+  const userChecks = userValidationRules.map(({ expression, message }) =>
+    condition(compileForUser(expression), "user", message),
+  );
   return (claims) => {
     const name = (username.prefix ?? "") + nameOf(claims);
     const id = uidOf?.(claims);
     const values = Object.fromEntries(
-      extras.map(({ key, valuesOf }) => [key, valuesOf(claims)] as const).filter(([, texts]) => texts.length > 0),
+      extras
+        .map(({ key, valuesOf }) => [key, valuesOf(claims)] as const)
+        .filter(([, texts]) => texts.length > 0),
     );
     const user: User = {
       name,
@@ -38,7 +53,8 @@ export function userMapper({ claimMappings, claimValidationRules = [], userValid
       ...(Object.keys(values).length > 0 ? { extra: values } : {}),
     };
     for (const check of checks) check(claims);
-    for (const check of userChecks) check({ username: name, uid: id ?? "", groups: user.groups, extra: values });
+    for (const check of userChecks)
+      check({ username: name, uid: id ?? "", groups: user.groups, extra: values });
     return user;
   };
 }
@@ -53,19 +69,29 @@ function stringClaim(claims: Claims, claim: string): string {
 function claimedName(claim: string): (claims: Claims) => string {
   return (claims) => {
     const verified = claims["email_verified"];
-    if (claim === "email" && verified !== undefined && verified !== true) throw new Error("email not verified");
+    if (claim === "email" && verified !== undefined && verified !== true)
+      throw new Error("email not verified");
     return stringClaim(claims, claim);
   };
 }
 
-function groupReader({ claim, prefix = "", expression }: PrefixedClaimOrExpression): (claims: Claims) => string[] {
+function groupReader({
+  claim,
+  prefix = "",
+  expression,
+}: PrefixedClaimOrExpression): (claims: Claims) => string[] {
   if (expression) return stringListExpression("groups", expression);
   return (claims) => {
     const groups = claim ? claims[claim] : undefined;
-    if (claim && groups === undefined && claim in ((claims["_claim_names"] as object | undefined) ?? {}))
+    if (
+      claim &&
+      groups === undefined &&
+      claim in ((claims["_claim_names"] as object | undefined) ?? {})
+    )
       throw new Error(`claim ${claim} is a distributed claim, which this server does not resolve`);
     const list = [groups ?? []].flat();
-    if (!list.every((group) => typeof group === "string")) throw new Error(`claim ${claim} must be a string or a list of strings`);
+    if (!list.every((group) => typeof group === "string"))
+      throw new Error(`claim ${claim} must be a string or a list of strings`);
     return list.map((group) => prefix + group);
   };
 }
@@ -73,13 +99,21 @@ function groupReader({ claim, prefix = "", expression }: PrefixedClaimOrExpressi
 function requiredClaim(claim: string, expected: string): (claims: Claims) => void {
   return (claims) => {
     const value = stringClaim(claims, claim);
-    if (value !== expected) throw new Error(`required claim ${claim} value does not match. Got = ${value}, want = ${expected}`);
+    if (value !== expected)
+      throw new Error(
+        `required claim ${claim} value does not match. Got = ${value}, want = ${expected}`,
+      );
   };
 }
 
-function condition(compiled: Compiled, variable: "claims" | "user", message = ""): (value: object) => void {
+function condition(
+  compiled: Compiled,
+  variable: "claims" | "user",
+  message = "",
+): (value: object) => void {
   return (value) => {
-    if (run(compiled, variable, value) !== true) throw new Error(`validation expression '${compiled.expression}' failed: ${message}`);
+    if (run(compiled, variable, value) !== true)
+      throw new Error(`validation expression '${compiled.expression}' failed: ${message}`);
   };
 }
 

@@ -3,10 +3,20 @@ import { FieldErrors } from "@flotilla/api";
 import { validateDomainPath } from "@flotilla/api/validation/common.ts";
 import { readsField } from "@flotilla/cel";
 import { type Compiled, compileForClaims, compileForUser } from "@flotilla/kube-cel";
-import type { AuthenticationDocument, ClaimOrExpression, JwtDocument, PrefixedClaimOrExpression } from "./document.ts";
+import type {
+  AuthenticationDocument,
+  ClaimOrExpression,
+  JwtDocument,
+  PrefixedClaimOrExpression,
+} from "./document.ts";
 
-/** @param ownIssuers the issuers of service account tokens, whose tokens only this server may accept */
-export function validateAuthentication({ jwt = [], anonymous }: AuthenticationDocument, ownIssuers: readonly string[]): FieldErrors {
+/**
+ * @param ownIssuers the issuers of service account tokens, whose tokens only this server may accept
+ */
+export function validateAuthentication(
+  { jwt = [], anonymous }: AuthenticationDocument,
+  ownIssuers: readonly string[],
+): FieldErrors {
   const errors = new FieldErrors();
   const unique = uniqueness(errors);
   for (const [i, one] of jwt.entries()) {
@@ -19,22 +29,40 @@ export function validateAuthentication({ jwt = [], anonymous }: AuthenticationDo
   }
   const { enabled, conditions = [] } = anonymous ?? {};
   if (!enabled && conditions.length > 0)
-    errors.invalid("anonymous.conditions", conditions, "enabled should be set to true when conditions are defined");
+    errors.invalid(
+      "anonymous.conditions",
+      conditions,
+      "enabled should be set to true when conditions are defined",
+    );
   return errors;
 }
 
-function validateIssuer(issuer: JwtDocument["issuer"], field: string, ownIssuers: readonly string[], errors: FieldErrors): void {
+function validateIssuer(
+  issuer: JwtDocument["issuer"],
+  field: string,
+  ownIssuers: readonly string[],
+  errors: FieldErrors,
+): void {
   const { url, discoveryURL, certificateAuthority, audiences, audienceMatchPolicy = "" } = issuer;
   if (url === "") errors.required(`${field}.url`);
   else validateUrl(url, `${field}.url`, errors);
   if (ownIssuers.includes(url))
-    errors.invalid(`${field}.url`, url, `URL must not overlap with disallowed issuers: [${ownIssuers.join(" ")}]`);
+    errors.invalid(
+      `${field}.url`,
+      url,
+      `URL must not overlap with disallowed issuers: [${ownIssuers.join(" ")}]`,
+    );
   if (discoveryURL) {
     if (url.replace(/\/+$/, "") === discoveryURL.replace(/\/+$/, ""))
-      errors.invalid(`${field}.discoveryURL`, discoveryURL, "discoveryURL must be different from URL");
+      errors.invalid(
+        `${field}.discoveryURL`,
+        discoveryURL,
+        "discoveryURL must be different from URL",
+      );
     validateUrl(discoveryURL, `${field}.discoveryURL`, errors);
   }
-  if (audiences.length === 0) errors.required(`${field}.audiences`, `at least one ${field}.audiences is required`);
+  if (audiences.length === 0)
+    errors.required(`${field}.audiences`, `at least one ${field}.audiences is required`);
   const unique = uniqueness(errors);
   for (const [i, audience] of audiences.entries()) {
     if (audience === "") errors.required(`${field}.audiences[${i}]`);
@@ -48,14 +76,19 @@ function validateIssuer(issuer: JwtDocument["issuer"], field: string, ownIssuers
       `audienceMatchPolicy must be ${many ? "MatchAny for multiple audiences" : "empty or MatchAny for single audience"}`,
     );
   if (certificateAuthority && !isCertificate(certificateAuthority))
-    errors.invalid(`${field}.certificateAuthority`, "<omitted>", "data does not contain any valid RSA or ECDSA certificates");
+    errors.invalid(
+      `${field}.certificateAuthority`,
+      "<omitted>",
+      "data does not contain any valid RSA or ECDSA certificates",
+    );
 }
 
 function validateUrl(text: string, field: string, errors: FieldErrors): void {
   const url = URL.parse(text);
   if (!url) return errors.invalid(field, text, "not a URL");
   if (url.protocol !== "https:") errors.invalid(field, text, "URL scheme must be https");
-  if (url.username || url.password) errors.invalid(field, text, "URL must not contain a username or password");
+  if (url.username || url.password)
+    errors.invalid(field, text, "URL must not contain a username or password");
   if (url.search) errors.invalid(field, text, "URL must not contain a query");
   if (url.hash) errors.invalid(field, text, "URL must not contain a fragment");
 }
@@ -69,16 +102,26 @@ function isCertificate(pem: string): boolean {
   }
 }
 
-function validateRules({ claimValidationRules = [], userValidationRules = [] }: JwtDocument, field: string, errors: FieldErrors): void {
+function validateRules(
+  { claimValidationRules = [], userValidationRules = [] }: JwtDocument,
+  field: string,
+  errors: FieldErrors,
+): void {
   const unique = uniqueness(errors);
   for (const [i, { claim, requiredValue, expression, message }] of claimValidationRules.entries()) {
     const at = `${field}.claimValidationRules[${i}]`;
     if (claim && expression) errors.invalid(at, claim, "claim and expression can't both be set");
     else if (claim) {
-      if (message) errors.invalid(`${at}.message`, message, "may not be specified when claim is set");
+      if (message)
+        errors.invalid(`${at}.message`, message, "may not be specified when claim is set");
       unique("claim", `${at}.claim`, claim);
     } else if (expression) {
-      if (requiredValue) errors.invalid(`${at}.requiredValue`, requiredValue, "may not be specified when expression is set");
+      if (requiredValue)
+        errors.invalid(
+          `${at}.requiredValue`,
+          requiredValue,
+          "may not be specified when expression is set",
+        );
       unique("claim expression", `${at}.expression`, expression);
       validateExpression(compileForClaims(expression, ["bool"]), `${at}.expression`, errors);
     } else errors.required(at, "claim or expression is required");
@@ -91,10 +134,16 @@ function validateRules({ claimValidationRules = [], userValidationRules = [] }: 
   }
 }
 
-function validateMappings({ claimMappings, claimValidationRules = [] }: JwtDocument, field: string, errors: FieldErrors): void {
+function validateMappings(
+  { claimMappings, claimValidationRules = [] }: JwtDocument,
+  field: string,
+  errors: FieldErrors,
+): void {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
-  if (!username.claim && !username.expression) errors.required(`${field}.username`, "claim or expression is required");
-  for (const [name, mapping] of Object.entries({ username, groups })) validatePrefixed(mapping, `${field}.${name}`, errors);
+  if (!username.claim && !username.expression)
+    errors.required(`${field}.username`, "claim or expression is required");
+  for (const [name, mapping] of Object.entries({ username, groups }))
+    validatePrefixed(mapping, `${field}.${name}`, errors);
   validateSource(uid, `${field}.uid`, errors);
   const unique = uniqueness(errors);
   for (const [i, { key, valueExpression }] of extra.entries()) {
@@ -102,16 +151,28 @@ function validateMappings({ claimMappings, claimValidationRules = [] }: JwtDocum
     validateDomainPath(key, `${at}.key`, errors);
     if (key !== key.toLowerCase()) errors.invalid(`${at}.key`, key, "must be lowercase");
     if (/^([^/]*\.)?(kubernetes|k8s)\.io\//.test(key))
-      errors.invalid(`${at}.key`, key, "k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use");
+      errors.invalid(
+        `${at}.key`,
+        key,
+        "k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use",
+      );
     unique("key", `${at}.key`, key);
     if (valueExpression === "") errors.required(`${at}.valueExpression`);
     else validateExpression(compileForClaims(valueExpression), `${at}.valueExpression`, errors);
   }
   // Expressions with errors can't be examined.
-  if (!errors.empty || !username.expression || !readsField(username.expression, "claims", "email")) return;
-  // Many issuers let users enter any email address. An unverified one must not be usable to assume another user's name.
-  const checks = [username.expression, ...extra.map((one) => one.valueExpression), ...claimValidationRules.map((one) => one.expression)];
-  if (!checks.some((expression) => expression && readsField(expression, "claims", "email_verified")))
+  if (!errors.empty || !username.expression || !readsField(username.expression, "claims", "email"))
+    return;
+  // Many issuers let users enter any email address. An unverified one must not be usable to assume
+  // another user's name.
+  const checks = [
+    username.expression,
+    ...extra.map((one) => one.valueExpression),
+    ...claimValidationRules.map((one) => one.expression),
+  ];
+  if (
+    !checks.some((expression) => expression && readsField(expression, "claims", "email_verified"))
+  )
     errors.invalid(
       `${field}.username.expression`,
       username.expression,
@@ -119,18 +180,30 @@ function validateMappings({ claimMappings, claimValidationRules = [] }: JwtDocum
     );
 }
 
-function validatePrefixed(mapping: PrefixedClaimOrExpression, field: string, errors: FieldErrors): void {
+function validatePrefixed(
+  mapping: PrefixedClaimOrExpression,
+  field: string,
+  errors: FieldErrors,
+): void {
   const { claim, expression, prefix } = mapping;
   validateSource(mapping, field, errors);
   if (expression && !claim && prefix !== undefined)
     errors.invalid(`${field}.prefix`, prefix, "may not be specified when expression is set");
   if (claim && !expression && prefix === undefined)
-    errors.required(`${field}.prefix`, "prefix is required when claim is set. It can be set to an empty string to disable prefixing");
+    errors.required(
+      `${field}.prefix`,
+      "prefix is required when claim is set. It can be set to an empty string to disable prefixing",
+    );
 }
 
-function validateSource({ claim, expression }: ClaimOrExpression, field: string, errors: FieldErrors): void {
+function validateSource(
+  { claim, expression }: ClaimOrExpression,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (claim && expression) errors.invalid(field, "", "claim and expression can't both be set");
-  else if (expression) validateExpression(compileForClaims(expression), `${field}.expression`, errors);
+  else if (expression)
+    validateExpression(compileForClaims(expression), `${field}.expression`, errors);
 }
 
 function validateExpression(compiled: Compiled, field: string, errors: FieldErrors): void {

@@ -8,16 +8,29 @@ const DELETED_LEEWAY_MS = 60_000;
 
 type BoundKind = "nodes" | "pods" | "secrets" | "serviceaccounts";
 
-/** Returns the user of a TokenRequest token, or undefined if an object to which it is bound no longer exists (KEP-1205). */
-export function boundUser(store: Pick<CacheReader, "cache">, claims: Claims, nowMs: number): User | undefined {
+/**
+ * Returns the user of a TokenRequest token, or undefined if an object to which it is bound no
+ * longer exists (KEP-1205).
+ */
+export function boundUser(
+  store: Pick<CacheReader, "cache">,
+  claims: Claims,
+  nowMs: number,
+): User | undefined {
   const bound = claims["kubernetes.io"];
   if (!bound?.namespace || !bound.serviceaccount) return undefined;
   const { namespace, serviceaccount, pod, secret, node } = bound;
-  /** Whether the object still exists. A pod that is being deleted may need its token while it shuts down. */
+  /**
+   * Whether the object still exists. A pod that is being deleted may need its token while it shuts
+   * down.
+   */
   const exists = (resource: BoundKind, within: string, { name, uid }: Reference): boolean => {
     const metadata = cachedObject(store, resource, within, name)?.metadata;
     if (!metadata || metadata.uid !== uid) return false;
-    return metadata.deletionTimestamp === undefined || Date.parse(metadata.deletionTimestamp) + DELETED_LEEWAY_MS >= nowMs;
+    return (
+      metadata.deletionTimestamp === undefined ||
+      Date.parse(metadata.deletionTimestamp) + DELETED_LEEWAY_MS >= nowMs
+    );
   };
   if (!exists("serviceaccounts", namespace, serviceaccount)) return undefined;
   if (secret && !exists("secrets", namespace, secret)) return undefined;
@@ -37,7 +50,11 @@ function extraOf({ jti }: Claims, { pod, node }: BoundClaims): Record<string, st
   };
 }
 
-export function serviceAccountUser(namespace: string, { name, uid }: Reference, extra?: Record<string, string[]>): User {
+export function serviceAccountUser(
+  namespace: string,
+  { name, uid }: Reference,
+  extra?: Record<string, string[]>,
+): User {
   return {
     name: `system:serviceaccount:${namespace}:${name}`,
     ...(uid ? { uid } : {}),

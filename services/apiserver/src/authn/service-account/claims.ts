@@ -44,7 +44,12 @@ export interface TokenSpec {
   node?: Reference | undefined;
 }
 
-export function buildClaims(spec: TokenSpec, issuer: string, nowMs: number, random: Random): Claims & { jti: string } {
+export function buildClaims(
+  spec: TokenSpec,
+  issuer: string,
+  nowMs: number,
+  random: Random,
+): Claims & { jti: string } {
   const now = Math.floor(nowMs / 1000);
   const { namespace, serviceAccount, pod, secret, node, warnAfterSeconds } = spec;
   return {

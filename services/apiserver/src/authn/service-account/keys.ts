@@ -11,11 +11,18 @@ export interface TokenKey {
 /** @param pem a public key, a private key or a certificate */
 export const verifyingKey = (pem: string): TokenKey => tokenKey(createPublicKey(pem));
 
-export const signingKey = (pem: string): TokenKey => ({ ...verifyingKey(pem), key: createPrivateKey(pem) });
+export const signingKey = (pem: string): TokenKey => ({
+  ...verifyingKey(pem),
+  key: createPrivateKey(pem),
+});
 
 function tokenKey(key: KeyObject): TokenKey {
   const der = key.export({ type: "spki", format: "der" });
-  return { id: createHash("sha256").update(der).digest("base64url"), key, algorithm: algorithmOf(key) };
+  return {
+    id: createHash("sha256").update(der).digest("base64url"),
+    key,
+    algorithm: algorithmOf(key),
+  };
 }
 
 function algorithmOf(key: KeyObject): string {

@@ -14,17 +14,29 @@ const CLAIMS = {
 };
 
 /**
- * Authenticates with the token of the Secret `old`. Returns the user's name, the Secrets marked as used, and the annotations and warnings.
+ * Authenticates with the token of the Secret `old`. Returns the user's name, the Secrets marked as
+ * used, and the annotations and warnings.
  */
-async function use(secret: object, { account = {}, claims = {} }: { account?: object; claims?: object } = {}) {
+async function use(
+  secret: object,
+  { account = {}, claims = {} }: { account?: object; claims?: object } = {},
+) {
   const { make, store, send, used } = tokenFixture();
   const token = signToken({ ...CLAIMS, ...claims });
   const metadata = { name: "old", namespace: "ns", uid: "s2", ...secret };
   store.seed("secrets", { metadata, data: { token: Buffer.from(token).toString("base64") } });
-  store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" }, ...account });
+  store.seed("serviceaccounts", {
+    metadata: { name: "default", namespace: "ns", uid: "a1" },
+    ...account,
+  });
   const output: AuthenticationOutput = { annotations: {}, warnings: [] };
   const user = await send(make(), token, output);
-  return { user: user?.name, used, annotations: output.annotations, warnings: output.warnings.length };
+  return {
+    user: user?.name,
+    used,
+    annotations: output.annotations,
+    warnings: output.warnings.length,
+  };
 }
 
 const ANNOTATION = "authentication.k8s.io/legacy-token";
@@ -49,17 +61,26 @@ test("the client of a token that old clusters have generated gets a warning", as
 });
 
 test("an invalidated token is rejected, but its use is recorded", async () => {
-  assert.deepEqual(await use({ labels: { "kubernetes.io/legacy-token-invalid-since": "2025-01-01" } }), {
-    user: undefined,
-    used: ["old"],
-    annotations: { ...SUBJECT, [`${ANNOTATION}-invalidated`]: "old/ns" },
-    warnings: 0,
-  });
+  assert.deepEqual(
+    await use({ labels: { "kubernetes.io/legacy-token-invalid-since": "2025-01-01" } }),
+    {
+      user: undefined,
+      used: ["old"],
+      annotations: { ...SUBJECT, [`${ANNOTATION}-invalidated`]: "old/ns" },
+      warnings: 0,
+    },
+  );
 });
 
 test("a token is rejected if its Secret is being deleted, or if it names another account than its subject", async () => {
   const refused = { user: undefined, used: [], warnings: 0 };
-  assert.deepEqual(await use({ deletionTimestamp: "2025-01-01T00:00:00Z" }), { ...refused, annotations: SUBJECT });
+  assert.deepEqual(await use({ deletionTimestamp: "2025-01-01T00:00:00Z" }), {
+    ...refused,
+    annotations: SUBJECT,
+  });
   const sub = "system:serviceaccount:kube-system:admin";
-  assert.deepEqual(await use({}, { claims: { sub } }), { ...refused, annotations: { [ANNOTATION]: sub } });
+  assert.deepEqual(await use({}, { claims: { sub } }), {
+    ...refused,
+    annotations: { [ANNOTATION]: sub },
+  });
 });

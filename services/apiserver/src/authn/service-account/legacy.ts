@@ -15,16 +15,35 @@ export interface LegacyToken {
   account: ServiceAccount;
 }
 
-/** Returns undefined if the Secret or service account was deleted, or if the Secret now holds another token. */
-export function findLegacy(store: Pick<CacheReader, "cache">, claims: Claims, token: string): LegacyToken | undefined {
+/**
+ * Returns undefined if the Secret or service account was deleted, or if the Secret now holds
+ * another token.
+ */
+export function findLegacy(
+  store: Pick<CacheReader, "cache">,
+  claims: Claims,
+  token: string,
+): LegacyToken | undefined {
   const claim = (name: string) => claims[`kubernetes.io/serviceaccount/${name}`] ?? "";
   const namespace = claim("namespace");
   const name = claim("service-account.name");
   const secret = cachedObject(store, "secrets", namespace, claim("secret.name"));
   const account = cachedObject(store, "serviceaccounts", namespace, name);
-  if (!secret || secret.metadata.deletionTimestamp || !constantTimeEqual(secret.data?.["token"] ?? "", token)) return undefined;
-  if (!account || account.metadata.deletionTimestamp || account.metadata.uid !== claim("service-account.uid")) return undefined;
-  return claims.sub === `system:serviceaccount:${namespace}:${name}` ? { secret, account } : undefined;
+  if (
+    !secret ||
+    secret.metadata.deletionTimestamp ||
+    !constantTimeEqual(secret.data?.["token"] ?? "", token)
+  )
+    return undefined;
+  if (
+    !account ||
+    account.metadata.deletionTimestamp ||
+    account.metadata.uid !== claim("service-account.uid")
+  )
+    return undefined;
+  return claims.sub === `system:serviceaccount:${namespace}:${name}`
+    ? { secret, account }
+    : undefined;
 }
 
 function constantTimeEqual(base64: string, text: string): boolean {
@@ -34,10 +53,14 @@ function constantTimeEqual(base64: string, text: string): boolean {
 }
 
 /**
- * Returns the token's user, or undefined if the token was invalidated. Adds an audit annotation and a client warning about the non-expiring
- * token (KEP-2799).
+ * Returns the token's user, or undefined if the token was invalidated. Adds an audit annotation and
+ * a client warning about the non-expiring token (KEP-2799).
  */
-export function acceptLegacy({ secret, account }: LegacyToken, output: AuthenticationOutput, metrics: TokenMetrics): User | undefined {
+export function acceptLegacy(
+  { secret, account }: LegacyToken,
+  output: AuthenticationOutput,
+  metrics: TokenMetrics,
+): User | undefined {
   const { name = "", namespace = "" } = secret.metadata;
   if (secret.metadata.labels?.[INVALID_SINCE]) {
     output.annotations[`${AUDIT}-invalidated`] = `${name}/${namespace}`;
@@ -53,5 +76,8 @@ export function acceptLegacy({ secret, account }: LegacyToken, output: Authentic
     output.annotations[`${AUDIT}-manual-secret`] = name;
     metrics.manual.inc();
   }
-  return serviceAccountUser(namespace, { name: account.metadata.name!, uid: account.metadata.uid! });
+  return serviceAccountUser(namespace, {
+    name: account.metadata.name!,
+    uid: account.metadata.uid!,
+  });
 }

@@ -4,7 +4,12 @@ import type { User } from "../../request/call.ts";
 import type { AuthenticationOutput } from "../authenticator.ts";
 import { tokenFixture } from "./testing/fixture.ts";
 
-const SPEC = { namespace: "ns", serviceAccount: { name: "default", uid: "a1" }, audiences: ["api"], expirationSeconds: 3600 };
+const SPEC = {
+  namespace: "ns",
+  serviceAccount: { name: "default", uid: "a1" },
+  audiences: ["api"],
+  expirationSeconds: 3600,
+};
 const POD = { name: "web", uid: "p1" };
 const NODE = { name: "w1", uid: "n1" };
 
@@ -14,8 +19,14 @@ test("tokens of a former issuer are accepted while it is still configured; new t
   const { make } = tokenFixture();
   const { token } = await make("https://old").issue(SPEC);
   const authenticatedName = async (...issuers: string[]) =>
-    nameOf((await make(...issuers).authenticate(token, ["api"], { annotations: {}, warnings: [] }))?.user);
-  assert.equal(await authenticatedName("https://new", "https://old"), "system:serviceaccount:ns:default");
+    nameOf(
+      (await make(...issuers).authenticate(token, ["api"], { annotations: {}, warnings: [] }))
+        ?.user,
+    );
+  assert.equal(
+    await authenticatedName("https://new", "https://old"),
+    "system:serviceaccount:ns:default",
+  );
   assert.equal(make("https://new", "https://old").issuer, "https://new");
   assert.equal(await authenticatedName("https://new"), undefined);
 });
@@ -43,7 +54,9 @@ test("a pod keeps its token for a minute after its grace period, and the node of
   const tokens = make();
   const { token } = await tokens.issue({ ...SPEC, pod: POD, node: NODE });
   store.unseed("nodes", "w1");
-  store.seed("pods", { metadata: { ...POD, namespace: "ns", deletionTimestamp: new Date(clock.now()).toISOString() } });
+  store.seed("pods", {
+    metadata: { ...POD, namespace: "ns", deletionTimestamp: new Date(clock.now()).toISOString() },
+  });
   clock.advance(59_000);
   assert.ok(await send(tokens, token));
   clock.advance(2_000);
@@ -66,10 +79,17 @@ test("the user of a token has its ID, its pod and its node as extra fields", asy
 test("a stale token is accepted, annotated in the audit log and counted", async () => {
   const { make, send, clock, registry } = tokenFixture();
   const tokens = make();
-  const { token } = await tokens.issue({ ...SPEC, pod: POD, expirationSeconds: 100_000, warnAfterSeconds: 3607 });
+  const { token } = await tokens.issue({
+    ...SPEC,
+    pod: POD,
+    expirationSeconds: 100_000,
+    warnAfterSeconds: 3607,
+  });
   const counted = async () => {
     const values = await Promise.all(
-      ["valid", "stale"].map((kind) => registry.getSingleMetric(`serviceaccount_${kind}_tokens_total`)!.get()),
+      ["valid", "stale"].map((kind) =>
+        registry.getSingleMetric(`serviceaccount_${kind}_tokens_total`)!.get(),
+      ),
     );
     return values.map((metric) => metric.values[0]!.value);
   };
@@ -80,7 +100,10 @@ test("a stale token is accepted, annotated in the audit log and counted", async 
   clock.advance(5_000);
   assert.ok(await send(tokens, token, output));
   const text = "subject: system:serviceaccount:ns:default, seconds after warning threshold: 5";
-  assert.deepEqual([output.annotations, await counted()], [{ "authentication.k8s.io/stale-token": text }, [1, 1]]);
+  assert.deepEqual(
+    [output.annotations, await counted()],
+    [{ "authentication.k8s.io/stale-token": text }, [1, 1]],
+  );
   clock.advance(100_000_000);
   assert.equal(await send(tokens, token), undefined);
 });

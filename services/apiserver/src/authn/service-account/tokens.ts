@@ -18,7 +18,10 @@ export interface ServiceAccountKeys {
   /** Contents of PEM files with public keys, private keys or certificates. */
   verify: string[];
   sign: string | undefined;
-  /** New tokens name the first issuer. Tokens of the others are accepted too, so that the issuer can be changed. */
+  /**
+   * New tokens name the first issuer. Tokens of the others are accepted too, so that the issuer can
+   * be changed.
+   */
   issuers: string[];
   audiences: string[];
 }
@@ -32,7 +35,10 @@ export interface TokenDeps {
   used(secret: Secret): void;
 }
 
-/** Issues and checks service account tokens: those of the TokenRequest API, and the older kind that is kept in Secrets. */
+/**
+ * Issues and checks service account tokens: those of the TokenRequest API, and the older kind that
+ * is kept in Secrets.
+ */
 export class ServiceAccountTokens {
   private readonly deps: TokenDeps;
   private readonly keys: TokenKey[];
@@ -46,18 +52,24 @@ export class ServiceAccountTokens {
     this.deps = deps;
     this.keys = verify.map(verifyingKey);
     this.signer = sign === undefined ? undefined : signingKey(sign);
-    if (sign !== undefined && !this.keys.some((key) => key.id === this.signer?.id)) this.keys.push(verifyingKey(sign));
+    if (sign !== undefined && !this.keys.some((key) => key.id === this.signer?.id))
+      this.keys.push(verifyingKey(sign));
     this.issuers = issuers;
     this.issuer = issuers[0]!;
     this.audiences = audiences;
   }
 
-  /** Returns the token and its ID. @throws Error when no signing key is configured. */
+  /**
+   * Returns the token and its ID.
+   * @throws Error when no signing key is configured.
+   */
   async issue(spec: TokenSpec): Promise<{ token: string; id: string }> {
     if (!this.signer) throw new Error("no --service-account-signing-key-file");
     const claims = buildClaims(spec, this.issuer, this.deps.clock.now(), this.deps.random);
     const header = { alg: this.signer.algorithm, kid: this.signer.id };
-    const token = await new CompactSign(Buffer.from(JSON.stringify(claims))).setProtectedHeader(header).sign(this.signer.key);
+    const token = await new CompactSign(Buffer.from(JSON.stringify(claims)))
+      .setProtectedHeader(header)
+      .sign(this.signer.key);
     return { token, id: claims.jti };
   }
 
@@ -69,10 +81,17 @@ export class ServiceAccountTokens {
         jwks_uri: `${server}/openid/v1/jwks`,
         response_types_supported: ["id_token"],
         subject_types_supported: ["public"],
-        id_token_signing_alg_values_supported: [...new Set(this.keys.map(({ algorithm }) => algorithm))],
+        id_token_signing_alg_values_supported: [
+          ...new Set(this.keys.map(({ algorithm }) => algorithm)),
+        ],
       },
       keys: {
-        keys: this.keys.map(({ id, key, algorithm }) => ({ use: "sig", kid: id, alg: algorithm, ...key.export({ format: "jwk" }) })),
+        keys: this.keys.map(({ id, key, algorithm }) => ({
+          use: "sig",
+          kid: id,
+          alg: algorithm,
+          ...key.export({ format: "jwk" }),
+        })),
       },
     };
   }
@@ -88,7 +107,9 @@ export class ServiceAccountTokens {
     const tokenAudiences = legacy ? this.audiences : [claims.aud ?? []].flat();
     const audiences = requested.filter((audience) => tokenAudiences.includes(audience));
     if (audiences.length === 0) return undefined;
-    const user = legacy ? await this.legacyUser(claims, token, output) : await this.boundUser(claims, output);
+    const user = legacy
+      ? await this.legacyUser(claims, token, output)
+      : await this.boundUser(claims, output);
     return user && { user, audiences };
   };
 
@@ -131,7 +152,11 @@ export class ServiceAccountTokens {
     return user;
   }
 
-  private async legacyUser(claims: Claims, token: string, output: AuthenticationOutput): Promise<User | undefined> {
+  private async legacyUser(
+    claims: Claims,
+    token: string,
+    output: AuthenticationOutput,
+  ): Promise<User | undefined> {
     const { store, metrics, used } = this.deps;
     output.annotations["authentication.k8s.io/legacy-token"] = claims.sub;
     metrics.legacy.inc();
@@ -141,7 +166,10 @@ export class ServiceAccountTokens {
     return acceptLegacy(found, output, metrics);
   }
 
-  /** On a cache miss, syncs the cache and retries, since the objects may have just been created through another API server. */
+  /**
+   * On a cache miss, syncs the cache and retries, since the objects may have just been created
+   * through another API server.
+   */
   private async find<T>(lookup: () => T | undefined): Promise<T | undefined> {
     const found = lookup();
     if (found) return found;

@@ -1,12 +1,15 @@
-// Runs the cost fuzzer in a separate process, so that no other work is measured. Prints its result as JSON. Usage: child.ts search
-// PLAN_AS_JSON | child.ts measure ID SIZE_BYTES
+// Runs the cost fuzzer in a separate process, so that no other work is measured. Prints its result
+// as JSON. Usage: child.ts search PLAN_AS_JSON | child.ts measure ID SIZE_BYTES
 import { readFileSync, writeFileSync } from "node:fs";
 import { readJson } from "@flotilla/base";
 import { measure } from "./measure.ts";
 import { getInput, search } from "./search.ts";
 
 const memoryMb = (field: string): number =>
-  Math.round(Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync("/proc/self/status", "utf8"))![1]) / 1024);
+  Math.round(
+    Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync("/proc/self/status", "utf8"))![1]) /
+      1024,
+  );
 
 async function measureWithMemory(id: string, sizeBytes: number): Promise<object> {
   const input = getInput(id);
@@ -23,5 +26,8 @@ async function measureWithMemory(id: string, sizeBytes: number): Promise<object>
 }
 
 const [command, first = "", second] = process.argv.slice(2);
-const result = command === "search" ? await search(readJson(first)) : await measureWithMemory(first, Number(second));
+const result =
+  command === "search"
+    ? await search(readJson(first))
+    : await measureWithMemory(first, Number(second));
 process.stdout.write(JSON.stringify(result));

@@ -7,7 +7,10 @@ export interface Request {
   body?: string | Uint8Array;
 }
 
-/** Returns requests of about this size. Only the last is measured; the others create the objects that it needs. */
+/**
+ * Returns requests of about this size. Only the last is measured; the others create the objects
+ * that it needs.
+ */
 export type Build = (sizeBytes: number) => Request[];
 
 /** One pattern of hostile input, at any size. */
@@ -32,8 +35,12 @@ export const times = <T>(count: number, make: (index: number) => T): T[] =>
 /** Returns a short name that is valid almost everywhere, and different for each index. */
 export const generateName = (index: number): string => `k${index.toString(36)}`;
 
-export const buildMap = (count: number, value: (index: number) => unknown): Record<string, unknown> =>
+export const buildMap = (
+  count: number,
+  value: (index: number) => unknown,
+): Record<string, unknown> =>
   Object.fromEntries(times(count, (index) => [generateName(index), value(index)]));
 
 /** Repeats the unit until it has about this size. */
-export const pump = (unit: string, sizeBytes: number): string => unit.repeat(Math.max(1, sizeBytes / unit.length));
+export const pump = (unit: string, sizeBytes: number): string =>
+  unit.repeat(Math.max(1, sizeBytes / unit.length));

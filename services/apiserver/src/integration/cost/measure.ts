@@ -1,5 +1,12 @@
-/** Measures what a request costs an API server: its real decoding, admission, validation and rendering, with a store in memory. */
-import { builtinDefinitions, type CustomResourceDefinition, customDefinitions } from "@flotilla/api";
+/**
+ * Measures what a request costs an API server: its real decoding, admission, validation and
+ * rendering, with a store in memory.
+ */
+import {
+  builtinDefinitions,
+  type CustomResourceDefinition,
+  customDefinitions,
+} from "@flotilla/api";
 import { type Logger, silentLogger } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import { createAdmission } from "../../admission/admission.ts";
@@ -33,7 +40,9 @@ export interface Cost {
 /** etcd's default limit. */
 const MAX_STORED_BYTES = 1.5 * 1024 * 1024;
 
-/** The custom resource Thing has a free-form `spec`, and a `checked` field with a schema and rules. */
+/**
+ * The custom resource Thing has a free-form `spec`, and a `checked` field with a schema and rules.
+ */
 export const THINGS = "/apis/example.com/v1/namespaces/ns/things";
 
 const strings = { type: "array", items: { type: "string" } };
@@ -44,7 +53,11 @@ const THING_SCHEMA = {
     checked: {
       type: "object",
       properties: {
-        set: { ...strings, "x-kubernetes-list-type": "set", "x-kubernetes-validations": [{ rule: "self == oldSelf" }] },
+        set: {
+          ...strings,
+          "x-kubernetes-list-type": "set",
+          "x-kubernetes-validations": [{ rule: "self == oldSelf" }],
+        },
         lists: { type: "object", additionalProperties: strings },
         text: { type: "string", "x-kubernetes-validations": [{ rule: "self.trim() != ''" }] },
       },
@@ -63,24 +76,41 @@ function createServerContext(): ServerContext {
   store.seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } });
   const swap = store.swap.bind(store);
   store.swap = async (key, revision, value, ...rest) => {
-    if (value.length > MAX_STORED_BYTES) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
+    if (value.length > MAX_STORED_BYTES)
+      throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
     return swap(key, revision, value, ...rest);
   };
   clock.monotonic = cpuTimeMs;
   const devices = { namespaceOf: () => undefined, authorize: ctx.authorizer.authorize };
-  const definitions = builtinDefinitions((each) => withDeviceChecks(withExpressionChecks(withRuleChecks(each)), devices));
+  const definitions = builtinDefinitions((each) =>
+    withDeviceChecks(withExpressionChecks(withRuleChecks(each)), devices),
+  );
   const names = { plural: "things", singular: "thing", kind: "Thing", listKind: "ThingList" };
-  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: THING_SCHEMA } }];
-  const crd = { metadata: { name: "things.example.com" }, spec: { group: "example.com", scope: "Namespaced", names, versions } };
-  const custom = customDefinitions(crd as CustomResourceDefinition, { rules: compileRules, converter: () => async (objects) => objects });
+  const versions = [
+    { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: THING_SCHEMA } },
+  ];
+  const crd = {
+    metadata: { name: "things.example.com" },
+    spec: { group: "example.com", scope: "Namespaced", names, versions },
+  };
+  const custom = customDefinitions(crd as CustomResourceDefinition, {
+    rules: compileRules,
+    converter: () => async (objects) => objects,
+  });
   for (const definition of custom) definitions.add(definition);
   // The plugins that are left in need no network and no metrics.
   const admissionDeps = { ...ctx, definitions, tolerations: {} } as unknown as AdmissionDeps;
-  const admission = createAdmission(enabledPlugins(admissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]));
+  const admission = createAdmission(
+    enabledPlugins(admissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]),
+  );
   return { ...ctx, definitions, admission };
 }
 
-async function serve(ctx: ServerContext, request: Request, body: Uint8Array): Promise<Pick<Cost, "code" | "bug">> {
+async function serve(
+  ctx: ServerContext,
+  request: Request,
+  body: Uint8Array,
+): Promise<Pick<Cost, "code" | "bug">> {
   const { pathname, searchParams } = new URL(request.uri, "http://server");
   const call = {
     info: parseRequestInfo(request.method, pathname, searchParams),
@@ -109,10 +139,15 @@ async function serve(ctx: ServerContext, request: Request, body: Uint8Array): Pr
   }
 }
 
-const bytesOf = ({ body = "" }: Request): Uint8Array => (typeof body === "string" ? Buffer.from(body) : body);
+const bytesOf = ({ body = "" }: Request): Uint8Array =>
+  typeof body === "string" ? Buffer.from(body) : body;
 
 /** @param onReady is called when only the measured request is left */
-export async function measure({ build }: Input, sizeBytes: number, onReady?: () => void): Promise<Cost> {
+export async function measure(
+  { build }: Input,
+  sizeBytes: number,
+  onReady?: () => void,
+): Promise<Cost> {
   const ctx = createServerContext();
   const requests = build(sizeBytes);
   const request = requests.pop()!;

@@ -19,32 +19,55 @@ export class Client {
   constructor(dir: string, port: number) {
     const file = (name: string) => readFileSync(join(dir, name));
     this.port = port;
-    this.agent = new Agent({ keepAlive: true, ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") });
+    this.agent = new Agent({
+      keepAlive: true,
+      ca: file("ca.crt"),
+      cert: file("admin.crt"),
+      key: file("admin.key"),
+    });
   }
 
   send(step: Step): Promise<ApiResponse> {
     const { method, path, body, type, accept, as } = step;
     const sent = body === undefined || typeof body === "string" ? body : JSON.stringify(body);
     const headers = {
-      ...(sent === undefined ? {} : { "content-type": type ?? "application/json", "content-length": Buffer.byteLength(sent) }),
+      ...(sent === undefined
+        ? {}
+        : {
+            "content-type": type ?? "application/json",
+            "content-length": Buffer.byteLength(sent),
+          }),
       ...(accept === undefined ? {} : { accept }),
       ...(as === undefined ? {} : { "impersonate-user": as }),
     };
     return new Promise((resolve, reject) => {
-      const call = request({ host: "127.0.0.1", port: this.port, method, path, headers, agent: this.agent }, (response) => {
-        let text = "";
-        response.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
-        response.on("end", () => {
-          const { "content-type": contentType = "", warning } = response.headers;
-          resolve({ status: response.statusCode!, type: contentType, warning: String(warning ?? ""), body: parsed(text) });
-        });
-      });
+      const call = request(
+        { host: "127.0.0.1", port: this.port, method, path, headers, agent: this.agent },
+        (response) => {
+          let text = "";
+          response.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
+          response.on("end", () => {
+            const { "content-type": contentType = "", warning } = response.headers;
+            resolve({
+              status: response.statusCode!,
+              type: contentType,
+              warning: String(warning ?? ""),
+              body: parsed(text),
+            });
+          });
+        },
+      );
       call.on("error", (error: NodeJS.ErrnoException) => {
-        // A server may close an idle connection just as it is reused. It hasn't received the request in that case.
+        // A server may close an idle connection just as it is reused. It hasn't received the
+        // request in that case.
         if (call.reusedSocket && error.code === "ECONNRESET") resolve(this.send(step));
         // A Go server closes the connection if a request makes it panic.
-        else if (error.code === "ECONNRESET") resolve({ status: 500, type: "", warning: "", body: NO_RESPONSE });
-        else reject(new Error(`${method} ${path} at port ${this.port}: ${error.message}`, { cause: error }));
+        else if (error.code === "ECONNRESET")
+          resolve({ status: 500, type: "", warning: "", body: NO_RESPONSE });
+        else
+          reject(
+            new Error(`${method} ${path} at port ${this.port}: ${error.message}`, { cause: error }),
+          );
       });
       call.end(sent);
     });

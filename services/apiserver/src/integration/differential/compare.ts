@@ -1,4 +1,7 @@
-/** A normalized response. Server-generated values, such as UIDs and timestamps, are replaced by placeholders. */
+/**
+ * A normalized response. Server-generated values, such as UIDs and timestamps, are replaced by
+ * placeholders.
+ */
 export interface ApiResponse {
   status: number;
   type: string;
@@ -21,11 +24,14 @@ const GENERATED: readonly [RegExp, string][] = [
   [/\b10\.(9[6-9]|10\d|11[01])\.\d+\.\d+\b/g, "<service address>"],
 ];
 const ALLOCATED_PORT_FIELDS = new Set(["nodePort", "healthCheckNodePort"]);
-const isNodePort = (value: unknown) => typeof value === "number" && value >= 30_000 && value <= 32_767;
+const isNodePort = (value: unknown) =>
+  typeof value === "number" && value >= 30_000 && value <= 32_767;
 
 type Item = Record<string, unknown>;
 
-const distinct = (items: Item[]): Item[] => [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+const distinct = (items: Item[]): Item[] => [
+  ...new Map(items.map((item) => [JSON.stringify(item), item])).values(),
+];
 const sortedBy = (items: Item[], ...keys: string[]): Item[] => {
   const textOf = (item: Item) => keys.map((key) => item[key]).join(" ");
   return [...items].sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
@@ -33,7 +39,8 @@ const sortedBy = (items: Item[], ...keys: string[]): Item[] => {
 
 /** Normalizers applied to some lists before comparison. */
 const LISTS: Record<string, (items: Item[]) => Item[]> = {
-  // Upstream names the same cause again when it checks metadata twice. It finds the conflicts of several managers in any order.
+  // Upstream names the same cause again when it checks metadata twice. It finds the conflicts of
+  // several managers in any order.
   causes(causes) {
     const areConflicts = causes.every(({ reason }) => reason === "FieldManagerConflict");
     return areConflicts ? sortedBy(causes, "message", "field") : distinct(causes);
@@ -42,12 +49,14 @@ const LISTS: Record<string, (items: Item[]) => Item[]> = {
   nonResourceRules: (rules) => sortedBy(rules, "nonResourceURLs", "verbs"),
   resourceRules: (rules) => sortedBy(rules, "apiGroups", "resources", "verbs", "resourceNames"),
   // The order depends on the second in which each manager wrote.
-  managedFields: (entries) => sortedBy(entries, "operation", "manager", "apiVersion", "subresource"),
+  managedFields: (entries) =>
+    sortedBy(entries, "operation", "manager", "apiVersion", "subresource"),
 };
 
 export function normal(value: unknown, key = ""): unknown {
   if (typeof value === "string") {
-    if ((key === "resourceVersion" || key === "continue") && value !== "") return `<${key === "continue" ? key : "version"}>`;
+    if ((key === "resourceVersion" || key === "continue") && value !== "")
+      return `<${key === "continue" ? key : "version"}>`;
     return GENERATED.reduce((text, [pattern, name]) => text.replace(pattern, name), value);
   }
   if (ALLOCATED_PORT_FIELDS.has(key) && isNodePort(value)) return "<port>";
@@ -56,7 +65,9 @@ export function normal(value: unknown, key = ""): unknown {
     return LISTS[key]?.(items as Item[]) ?? items;
   }
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, normal(inner, name)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, inner]) => [name, normal(inner, name)]),
+  );
 }
 
 /** Returns a line for each difference, such as `.spec.replicas: expected=1 actual=2`. */
@@ -66,14 +77,19 @@ export function differences(expected: ApiResponse, actual: ApiResponse): string[
   return found;
 }
 
-const isMap = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null && !Array.isArray(value);
+const isMap = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 function walk(expected: unknown, actual: unknown, path: string, found: string[]): void {
   if (JSON.stringify(expected) === JSON.stringify(actual)) return;
   if (isMap(expected) && isMap(actual)) {
     for (const name of new Set([...Object.keys(expected), ...Object.keys(actual)]))
       walk(expected[name], actual[name], `${path}.${name}`, found);
-  } else if (Array.isArray(expected) && Array.isArray(actual) && expected.length === actual.length) {
+  } else if (
+    Array.isArray(expected) &&
+    Array.isArray(actual) &&
+    expected.length === actual.length
+  ) {
     for (const [at, item] of expected.entries()) walk(item, actual[at], `${path}[${at}]`, found);
   } else found.push(`${path}: theirs=${JSON.stringify(expected)} ours=${JSON.stringify(actual)}`);
 }

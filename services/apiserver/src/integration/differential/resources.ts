@@ -6,7 +6,8 @@ export const NAMESPACE = "apidiff";
 /** Limits use a separate namespace, since they would mutate the pods of other cases. */
 const LIMITS = "apidiff-limits";
 const LIMITED = "apidiff-limited";
-const namespaceOf = (kind: string): string => (kind === "LimitRange" || kind === "ResourceQuota" ? LIMITS : NAMESPACE);
+const namespaceOf = (kind: string): string =>
+  kind === "LimitRange" || kind === "ResourceQuota" ? LIMITS : NAMESPACE;
 
 export interface Resource {
   /** The URL of the collection, such as `/api/v1/namespaces/apidiff/pods`. */
@@ -28,21 +29,27 @@ export async function discover(client: Client): Promise<Map<string, Resource>> {
     const { resources } = (await get(base)) as { resources: Discovered[] };
     for (const { name, kind, namespaced, verbs } of resources) {
       if (name.includes("/") || !verbs.includes("create")) continue;
-      found.set(`${groupVersion}/${kind}`, { path: `${base}${namespaced ? `/namespaces/${namespaceOf(kind)}` : ""}/${name}` });
+      found.set(`${groupVersion}/${kind}`, {
+        path: `${base}${namespaced ? `/namespaces/${namespaceOf(kind)}` : ""}/${name}`,
+      });
     }
   };
   await add("v1", "/api/v1");
   const { groups } = (await get("/apis")) as { groups: { versions: { groupVersion: string }[] }[] };
-  for (const { versions } of groups) for (const { groupVersion } of versions) await add(groupVersion, `/apis/${groupVersion}`);
+  for (const { versions } of groups)
+    for (const { groupVersion } of versions) await add(groupVersion, `/apis/${groupVersion}`);
   return found;
 }
 
 /** Returns where the same objects are created in a namespace with a quota and limits. */
-export const inLimits = ({ path }: Resource): Resource => ({ path: path.replace(`/namespaces/${NAMESPACE}/`, `/namespaces/${LIMITED}/`) });
+export const inLimits = ({ path }: Resource): Resource => ({
+  path: path.replace(`/namespaces/${NAMESPACE}/`, `/namespaces/${LIMITED}/`),
+});
 
 /**
- * Each object either fits or doesn't, whatever else is in the namespace, because requests come in another order at each server. No
- * controller copies the quota into its status, from which the server reads it.
+ * Each object either fits or doesn't, whatever else is in the namespace, because requests come in
+ * another order at each server. No controller copies the quota into its status, from which the
+ * server reads it.
  */
 const HARD = {
   "count/configmaps": "0",
@@ -52,18 +59,33 @@ const HARD = {
   "limits.memory": "1Ei",
   "requests.storage": "0",
 };
-const DEFAULTS = { type: "Container", default: { cpu: "2" }, defaultRequest: { cpu: "1" }, max: { cpu: "3" }, min: { memory: "1Mi" } };
+const DEFAULTS = {
+  type: "Container",
+  default: { cpu: "2" },
+  defaultRequest: { cpu: "1" },
+  max: { cpu: "3" },
+  min: { memory: "1Mi" },
+};
 
 /** Creates the namespaces, with the service account that pods need. */
 export async function prepare(client: Client): Promise<void> {
-  const post = (path: string, body: object) => client.send({ method: "POST", path: `/api/v1/namespaces${path}`, body });
+  const post = (path: string, body: object) =>
+    client.send({ method: "POST", path: `/api/v1/namespaces${path}`, body });
   for (const name of [NAMESPACE, LIMITS, LIMITED]) {
     await post("", { metadata: { name } });
     await post(`/${name}/serviceaccounts`, { metadata: { name: "default" } });
   }
-  await post(`/${LIMITED}/limitranges`, { metadata: { name: "limits" }, spec: { limits: [DEFAULTS] } });
+  await post(`/${LIMITED}/limitranges`, {
+    metadata: { name: "limits" },
+    spec: { limits: [DEFAULTS] },
+  });
   await post(`/${LIMITED}/resourcequotas`, { metadata: { name: "quota" }, spec: { hard: HARD } });
   const used = Object.fromEntries(Object.keys(HARD).map((name) => [name, "0"]));
   const path = `/api/v1/namespaces/${LIMITED}/resourcequotas/quota/status`;
-  await client.send({ method: "PATCH", path, body: { status: { hard: HARD, used } }, type: "application/merge-patch+json" });
+  await client.send({
+    method: "PATCH",
+    path,
+    body: { status: { hard: HARD, used } },
+    type: "application/merge-patch+json",
+  });
 }

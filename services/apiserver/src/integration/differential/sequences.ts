@@ -15,11 +15,29 @@ const MAPS = `${NAMESPACE}/configmaps`;
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/diff/deployments";
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
-const get = (path: string, accept?: string): Step => ({ method: "GET", path, ...(accept ? { accept } : {}) });
-const post = (path: string, body: unknown, type?: string): Step => ({ method: "POST", path, body, ...(type ? { type } : {}) });
+const get = (path: string, accept?: string): Step => ({
+  method: "GET",
+  path,
+  ...(accept ? { accept } : {}),
+});
+const post = (path: string, body: unknown, type?: string): Step => ({
+  method: "POST",
+  path,
+  body,
+  ...(type ? { type } : {}),
+});
 const put = (path: string, body: unknown): Step => ({ method: "PUT", path, body });
-const remove = (path: string, body?: unknown): Step => ({ method: "DELETE", path, ...(body ? { body } : {}) });
-const patch = (kind: string) => (path: string, body: unknown) => ({ method: "PATCH", path, body, type: `application/${kind}` });
+const remove = (path: string, body?: unknown): Step => ({
+  method: "DELETE",
+  path,
+  ...(body ? { body } : {}),
+});
+const patch = (kind: string) => (path: string, body: unknown) => ({
+  method: "PATCH",
+  path,
+  body,
+  type: `application/${kind}`,
+});
 const merge = patch("merge-patch+json");
 const strategic = patch("strategic-merge-patch+json");
 const json = patch("json-patch+json");
@@ -38,11 +56,16 @@ const named = (metadata: object, spec: object) => ({
   spec,
 });
 const containers = (...list: object[]) => ({ spec: { template: { spec: { containers: list } } } });
-const template = { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "a", image: "i", ports: [{ containerPort: 80 }] }] } };
+const template = {
+  metadata: { labels: { app: "d" } },
+  spec: { containers: [{ name: "a", image: "i", ports: [{ containerPort: 80 }] }] },
+};
 const spec = { selector: { matchLabels: { app: "d" } }, template };
 
 export const SEQUENCES: Record<string, Step[]> = {
-  setup: [post("/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: "diff" } })],
+  setup: [
+    post("/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: "diff" } }),
+  ],
   "options and identity": [
     post(MAPS, map("a", { x: "1" }, { labels: { l: "1" }, generateName: "g-" })),
     post(MAPS, map("a", { x: "1" })),
@@ -86,7 +109,9 @@ export const SEQUENCES: Record<string, Step[]> = {
     strategic(`${DEPLOYMENTS}/d`, containers({ image: "no key" })),
     strategic(`${DEPLOYMENTS}/d`, containers({ name: "b", $patch: "delete" })),
     strategic(`${DEPLOYMENTS}/d`, containers({ name: "a", env: [{ name: "A", value: "1" }] })),
-    strategic(`${DEPLOYMENTS}/d`, { spec: { strategy: { $retainKeys: ["type"], type: "Recreate" } } }),
+    strategic(`${DEPLOYMENTS}/d`, {
+      spec: { strategy: { $retainKeys: ["type"], type: "Recreate" } },
+    }),
     strategic(`${DEPLOYMENTS}/d`, { spec: { replicas: null } }),
     remove(`${DEPLOYMENTS}/d`),
   ],

@@ -19,5 +19,6 @@ for (const bad of [
   Buffer.from('{"v":"meta.k8s.io/v1","rv":1,"start":"../secrets"}').toString("base64url"),
   Buffer.from('{"v":"meta.k8s.io/v1","rv":-2,"start":"a"}').toString("base64url"),
 ]) {
-  test(`rejects ${JSON.stringify(bad)}`, () => assert.throws(() => decodeContinue(bad), { message: /continue key is not valid/ }));
+  test(`rejects ${JSON.stringify(bad)}`, () =>
+    assert.throws(() => decodeContinue(bad), { message: /continue key is not valid/ }));
 }

@@ -1,7 +1,10 @@
 import { apiError, goKind, parseJson } from "@flotilla/api";
 
 export interface ContinueToken {
-  /** All pages of a list are read at this revision. LATEST means that the remaining pages are read at the latest revision. */
+  /**
+   * All pages of a list are read at this revision. LATEST means that the remaining pages are read
+   * at the latest revision.
+   */
   revision: number;
   /** The last key of the previous page, without the list's prefix. */
   after: string;
@@ -9,13 +12,15 @@ export interface ContinueToken {
 
 const VERSION = "meta.k8s.io/v1";
 /**
- * Stands for the latest revision in a token. It is used if the revision of the first pages was compacted, so the remaining pages may be
- * inconsistent with them.
+ * Stands for the latest revision in a token. It is used if the revision of the first pages was
+ * compacted, so the remaining pages may be inconsistent with them.
  */
 export const LATEST = -1;
 
 export function encodeContinue({ revision, after }: ContinueToken): string {
-  return Buffer.from(JSON.stringify({ v: VERSION, rv: revision, start: after })).toString("base64url");
+  return Buffer.from(JSON.stringify({ v: VERSION, rv: revision, start: after })).toString(
+    "base64url",
+  );
 }
 
 /** @throws ApiError BadRequest if this server didn't create the token */
@@ -24,10 +29,12 @@ export function decodeContinue(text: string): ContinueToken {
   if (v !== VERSION) throw invalid(`server does not recognize this encoded version ${v ?? ""}`);
   if (!Number.isSafeInteger(rv) || rv === 0 || (rv as number) < LATEST)
     throw invalid(`incorrect encoded start resourceVersion (version ${VERSION})`);
-  if (typeof start !== "string" || start === "") throw invalid(`encoded start key empty (version ${VERSION})`);
+  if (typeof start !== "string" || start === "")
+    throw invalid(`encoded start key empty (version ${VERSION})`);
   // A name, such as a role's, may contain two dots, so only entire path segments are rejected.
   const segments = start.replace(/^\//, "").split("/");
-  if (segments.some((segment) => segment === "" || segment === "." || segment === "..")) throw invalid(start);
+  if (segments.some((segment) => segment === "" || segment === "." || segment === ".."))
+    throw invalid(start);
   return { revision: rv as number, after: start };
 }
 
@@ -40,12 +47,17 @@ const MEMBERS = [
 
 function parse(text: string): Record<string, unknown> {
   const token = decodeJson(text) ?? {};
-  if (goKind(token) !== "object") throw invalid(`json: cannot unmarshal ${goKind(token)} into Go value of type storage.continueToken`);
+  if (goKind(token) !== "object")
+    throw invalid(
+      `json: cannot unmarshal ${goKind(token)} into Go value of type storage.continueToken`,
+    );
   const members = token as Record<string, unknown>;
   for (const [name, requested, goType] of MEMBERS) {
     const found = goKind(members[name] ?? undefined);
     if (found !== requested && found !== "undefined")
-      throw invalid(`json: cannot unmarshal ${found} into Go struct field continueToken.${name} of type ${goType}`);
+      throw invalid(
+        `json: cannot unmarshal ${found} into Go struct field continueToken.${name} of type ${goType}`,
+      );
   }
   return members;
 }
@@ -53,7 +65,8 @@ function parse(text: string): Record<string, unknown> {
 function decodeJson(text: string): unknown {
   const wrong = text.search(/[^\w-]/);
   // A single character at the end is too short for a byte.
-  if (wrong >= 0 || text.length % 4 === 1) throw invalid(`illegal base64 data at input byte ${wrong >= 0 ? wrong : text.length - 1}`);
+  if (wrong >= 0 || text.length % 4 === 1)
+    throw invalid(`illegal base64 data at input byte ${wrong >= 0 ? wrong : text.length - 1}`);
   try {
     return parseJson(Buffer.from(text, "base64url").toString());
   } catch (error) {
@@ -61,4 +74,5 @@ function decodeJson(text: string): unknown {
   }
 }
 
-const invalid = (why: string) => apiError("BadRequest", `invalid continue token: continue key is not valid: ${why}`);
+const invalid = (why: string) =>
+  apiError("BadRequest", `invalid continue token: continue key is not valid: ${why}`);

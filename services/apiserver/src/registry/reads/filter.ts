@@ -24,7 +24,12 @@ export interface Filter {
 }
 
 /** @throws ApiError BadRequest if a selector can't be parsed */
-export function createFilter(def: ResourceDefinition, namespace: string, name: string, query: URLSearchParams): Filter {
+export function createFilter(
+  def: ResourceDefinition,
+  namespace: string,
+  name: string,
+  query: URLSearchParams,
+): Filter {
   const labels: LabelMatcher = parseLabelSelector(query.get("labelSelector") ?? "");
   const fields: FieldMatcher = parseFieldSelector(def, query.get("fieldSelector") ?? "");
   if (name !== "" && !fields.empty && fields.exact("metadata.name") !== name) {
@@ -42,22 +47,40 @@ export function createFilter(def: ResourceDefinition, namespace: string, name: s
       if (!entry.key.startsWith(prefix)) return false;
       if (empty) return true;
       const { object } = entry;
-      return (name === "" || object.metadata.name === name) && labels.matches(object.metadata.labels) && fields.matches(object);
+      return (
+        (name === "" || object.metadata.name === name) &&
+        labels.matches(object.metadata.labels) &&
+        fields.matches(object)
+      );
     },
   };
 }
 
-function lookupOf(def: ResourceDefinition, labels: LabelMatcher, fields: FieldMatcher): Lookup | undefined {
-  // The field of a custom resource needn't be a string, and other versions of an object may have it elsewhere.
-  const nodeName = def.custom || def.storage?.fromStored ? undefined : fields.exact("spec.nodeName");
+function lookupOf(
+  def: ResourceDefinition,
+  labels: LabelMatcher,
+  fields: FieldMatcher,
+): Lookup | undefined {
+  // The field of a custom resource needn't be a string, and other versions of an object may have it
+  // elsewhere.
+  const nodeName =
+    def.custom || def.storage?.fromStored ? undefined : fields.exact("spec.nodeName");
   if (nodeName !== undefined) return { nodeName };
   // A webhook that converts objects may change their labels.
   return def.storage?.convert ? undefined : labels.exact;
 }
 
-/** Returns the cached objects that may match, in the order of their keys, from the first one after the key `after`. */
-export function findCandidates(cache: WatchCache, { key, lookup, prefix }: Filter, after = ""): Iterable<Entry> {
-  if (key === undefined) return lookup ? cache.lookUp(lookup, prefix, after) : cache.scan(prefix, after);
+/**
+ * Returns the cached objects that may match, in the order of their keys, from the first one after
+ * the key `after`.
+ */
+export function findCandidates(
+  cache: WatchCache,
+  { key, lookup, prefix }: Filter,
+  after = "",
+): Iterable<Entry> {
+  if (key === undefined)
+    return lookup ? cache.lookUp(lookup, prefix, after) : cache.scan(prefix, after);
   const entry = key > after && cache.get(key);
   return entry ? [entry] : [];
 }

@@ -9,13 +9,19 @@ import type { ServerContext } from "../context.ts";
 import { parseRevision } from "./revision.ts";
 
 export async function get(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
-  const entry = await getEntry(ctx, def, call.info.namespace, call.info.name, call.query.get("resourceVersion"));
+  const entry = await getEntry(
+    ctx,
+    def,
+    call.info.namespace,
+    call.info.name,
+    call.query.get("resourceVersion"),
+  );
   return entryReply(200, def, entry);
 }
 
 /**
- * Returns the latest version of an object. With a resourceVersion, returns that version or any later one, and "0" means any version that is
- * cached.
+ * Returns the latest version of an object. With a resourceVersion, returns that version or any
+ * later one, and "0" means any version that is cached.
  * @throws ApiError NotFound
  */
 export async function getEntry(

@@ -11,15 +11,25 @@ const map = (name: string, labels = {}, namespace = "ns") => ({
   apiVersion: "v1",
   metadata: { name, namespace, labels },
 });
-const names = (list: { metadata: { name: string } }[]) => list.map(({ metadata }) => metadata.name).join(" ");
+const names = (list: { metadata: { name: string } }[]) =>
+  list.map(({ metadata }) => metadata.name).join(" ");
 
 test("a list has the objects of the namespace that match, sorted by name", async () => {
   const { store, request: send } = apiFixture();
-  store.seed("configmaps", map("c", { app: "x" }), map("a", { app: "x" }), map("b"), map("a", { app: "x" }, "other"));
+  store.seed(
+    "configmaps",
+    map("c", { app: "x" }),
+    map("a", { app: "x" }),
+    map("b"),
+    map("a", { app: "x" }, "other"),
+  );
   assert.equal(names(await send("GET", MAPS)), "a b c");
   assert.equal(names(await send("GET", `${MAPS}?labelSelector=app%3Dx`)), "a c");
   assert.equal(names(await send("GET", `${MAPS}?fieldSelector=metadata.name%3Db`)), "b");
-  assert.equal(names(await send("GET", "/api/v1/configmaps?fieldSelector=metadata.name%3Da")), "a a");
+  assert.equal(
+    names(await send("GET", "/api/v1/configmaps?fieldSelector=metadata.name%3Da")),
+    "a a",
+  );
 });
 
 test("a page has a remainingItemCount, and its token continues after it", async () => {
@@ -38,7 +48,10 @@ test("a page has a remainingItemCount, and its token continues after it", async 
 
 test("with a selector, a page is filled with matches, and has no remainingItemCount", async () => {
   const { store, send } = apiFixture();
-  store.seed("configmaps", ...["a", "b", "c", "d", "e"].map((name, i) => map(name, i % 2 === 0 ? { app: "x" } : {})));
+  store.seed(
+    "configmaps",
+    ...["a", "b", "c", "d", "e"].map((name, i) => map(name, i % 2 === 0 ? { app: "x" } : {})),
+  );
   const page = async (query: string) => {
     const reply = await send("GET", `${MAPS}?labelSelector=app%3Dx&limit=2${query}`);
     assert.ok(reply.type === "list");
@@ -55,14 +68,23 @@ test("a list that accepts any version comes in one page, and a limit counts for 
   store.seed("configmaps", ...["a", "b", "c"].map((name) => map(name)));
   assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=0`)), "a b c");
   assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=${store.revision}`)), "a");
-  assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=1&resourceVersionMatch=NotOlderThan`)), "a");
+  assert.equal(
+    names(await send("GET", `${MAPS}?limit=1&resourceVersion=1&resourceVersionMatch=NotOlderThan`)),
+    "a",
+  );
 });
 
 test("options that contradict each other are rejected", async () => {
   const { request: send } = apiFixture();
   for (const [query, error] of [
-    ["resourceVersionMatch=Exact", /resourceVersionMatch is forbidden unless resourceVersion is provided/],
-    ["resourceVersionMatch=Exact&resourceVersion=0", /"exact" is forbidden for resourceVersion "0"/],
+    [
+      "resourceVersionMatch=Exact",
+      /resourceVersionMatch is forbidden unless resourceVersion is provided/,
+    ],
+    [
+      "resourceVersionMatch=Exact&resourceVersion=0",
+      /"exact" is forbidden for resourceVersion "0"/,
+    ],
     ["resourceVersionMatch=Newest&resourceVersion=1", /Unsupported value: "Newest"/],
     ["sendInitialEvents=true", /sendInitialEvents is forbidden for list/],
     ["resourceVersion=x", /^BadRequest: invalid resource version/],
@@ -90,7 +112,10 @@ test("a token expires with its revision, even if no object has changed, and the 
   );
   assert.equal(error.reason, "Expired");
   const rest = await page(error.metadata.continue);
-  assert.deepEqual([rest.found, rest.remainingItemCount, rest.resourceVersion], ["b", 1, String(store.revision)]);
+  assert.deepEqual(
+    [rest.found, rest.remainingItemCount, rest.resourceVersion],
+    ["b", 1, String(store.revision)],
+  );
 });
 
 test("an object that is written while a webhook converts a list keeps its spec", async () => {

@@ -1,4 +1,10 @@
-import { type ApiError, apiError, FieldErrors, isApiError, type ResourceDefinition } from "@flotilla/api";
+import {
+  type ApiError,
+  apiError,
+  FieldErrors,
+  isApiError,
+  type ResourceDefinition,
+} from "@flotilla/api";
 import type { Call } from "../../request/call.ts";
 import type { ListMetadata, Reply } from "../../request/reply.ts";
 import type { Entry } from "../../storage/entry.ts";
@@ -10,24 +16,35 @@ import { decodeContinue, encodeContinue, LATEST } from "./continue-token.ts";
 import { createFilter, type Filter, findCandidates } from "./filter.ts";
 import { parseRevision } from "./revision.ts";
 
-/** Minimum page size for etcd reads. With a selective filter, smaller pages would cost one request per match. */
+/**
+ * Minimum page size for etcd reads. With a selective filter, smaller pages would cost one request
+ * per match.
+ */
 const MIN_ETCD_PAGE = 500;
 
 interface Plan {
   /** 0 means any revision that is cached. */
   revision: number;
-  /** Whether the list must return the objects exactly as they were at `revision`, not at a later one. */
+  /**
+   * Whether the list must return the objects exactly as they were at `revision`, not at a later
+   * one.
+   */
   exact: boolean;
   after: string;
   limit: number;
 }
 
-export async function list(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Extract<Reply, { type: "list" }>> {
+export async function list(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+): Promise<Extract<Reply, { type: "list" }>> {
   const filter = createFilter(def, call.info.namespace, "", call.query);
   const plan = await planOf(ctx, def, call.query, filter);
   const cache = getCache(ctx, def);
   // The cache can also serve a past revision, if no object of this resource has changed since.
-  const isCached = () => !plan.exact || (plan.revision >= cache.lastRevision && plan.revision <= ctx.store.revision);
+  const isCached = () =>
+    !plan.exact || (plan.revision >= cache.lastRevision && plan.revision <= ctx.store.revision);
   const read = async () => {
     if (plan.exact && isCached()) await ctx.store.checkKept(plan.revision);
     // An object may have changed during the etcd request, so check the cache again.
@@ -45,9 +62,13 @@ export async function list(ctx: ServerContext, call: Call, def: ResourceDefiniti
   return { type: "list", definition: def, entries: page.entries, metadata };
 }
 
-/** Returns the error for a page whose revision was compacted. It contains a token for continuing the list at the latest revision. */
+/**
+ * Returns the error for a page whose revision was compacted. It contains a token for continuing the
+ * list at the latest revision.
+ */
 function tooOld(filter: Filter, plan: Plan): ApiError {
-  if (plan.after === "") return apiError("Expired", "The resourceVersion for the provided list is too old.");
+  if (plan.after === "")
+    return apiError("Expired", "The resourceVersion for the provided list is too old.");
   const message = [
     "The provided continue parameter is too old to display a consistent list result.",
     "You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results.",
@@ -55,11 +76,18 @@ function tooOld(filter: Filter, plan: Plan): ApiError {
     "first chunk was returned and now may show up in the list.",
   ].join(" ");
   const error = apiError("Expired", message);
-  error.status.metadata = { continue: encodeContinue({ revision: LATEST, after: plan.after.slice(filter.prefix.length) }) };
+  error.status.metadata = {
+    continue: encodeContinue({ revision: LATEST, after: plan.after.slice(filter.prefix.length) }),
+  };
   return error;
 }
 
-async function planOf(ctx: ServerContext, def: ResourceDefinition, query: URLSearchParams, filter: Filter): Promise<Plan> {
+async function planOf(
+  ctx: ServerContext,
+  def: ResourceDefinition,
+  query: URLSearchParams,
+  filter: Filter,
+): Promise<Plan> {
   const limit = readInteger(query, "limit") ?? 0;
   readInteger(query, "timeoutSeconds");
   const match = query.get("resourceVersionMatch") ?? "";
@@ -67,7 +95,11 @@ async function planOf(ctx: ServerContext, def: ResourceDefinition, query: URLSea
   checkMatch(query, match);
   const revision = parseRevision(query.get("resourceVersion"));
   if (token) {
-    if (revision) throw apiError("BadRequest", "specifying resource version is not allowed when using continue");
+    if (revision)
+      throw apiError(
+        "BadRequest",
+        "specifying resource version is not allowed when using continue",
+      );
     const { revision: at, after } = decodeContinue(token);
     if (at !== LATEST) return { revision: at, exact: true, after: filter.prefix + after, limit };
     await ctx.store.waitUntilFresh();
@@ -75,8 +107,10 @@ async function planOf(ctx: ServerContext, def: ResourceDefinition, query: URLSea
   }
   if (revision === undefined) await ctx.store.waitUntilFresh();
   else if (revision > 0) await ctx.store.waitForRevision(revision);
-  // resourceVersion=0 means that any version will do. As in upstream's watch cache, such a list comes in one page.
-  if (revision === 0) return { revision: 0, exact: false, after: "", limit: def.strategy.isUncached ? limit : 0 };
+  // resourceVersion=0 means that any version will do. As in upstream's watch cache, such a list
+  // comes in one page.
+  if (revision === 0)
+    return { revision: 0, exact: false, after: "", limit: def.strategy.isUncached ? limit : 0 };
   const exact = match === "Exact" || (match === "" && limit > 0 && revision !== undefined);
   return { revision: revision ?? 0, exact, after: "", limit };
 }
@@ -86,13 +120,17 @@ function checkMatch(query: URLSearchParams, match: string): void {
   const errors = new FieldErrors();
   const forbid = (why: string) => errors.forbidden("resourceVersionMatch", why);
   if (match !== "") {
-    if (!query.get("resourceVersion")) forbid("resourceVersionMatch is forbidden unless resourceVersion is provided");
-    if (query.get("continue")) forbid("resourceVersionMatch is forbidden when continue is provided");
-    if (match !== "Exact" && match !== "NotOlderThan") errors.notSupported("resourceVersionMatch", match, ["Exact", "NotOlderThan", ""]);
+    if (!query.get("resourceVersion"))
+      forbid("resourceVersionMatch is forbidden unless resourceVersion is provided");
+    if (query.get("continue"))
+      forbid("resourceVersionMatch is forbidden when continue is provided");
+    if (match !== "Exact" && match !== "NotOlderThan")
+      errors.notSupported("resourceVersionMatch", match, ["Exact", "NotOlderThan", ""]);
     if (match === "Exact" && query.get("resourceVersion") === "0")
       forbid('resourceVersionMatch "exact" is forbidden for resourceVersion "0"');
   }
-  if (query.get("sendInitialEvents") !== null) errors.forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
+  if (query.get("sendInitialEvents") !== null)
+    errors.forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
   if (!errors.empty) throw invalidOptions("ListOptions", errors);
 }
 
@@ -104,10 +142,15 @@ interface Page {
 }
 
 /**
- * Reads a page from the cache. All its objects are taken from the cache before anything is awaited, so they belong to the list's
- * revision, even if a webhook then takes long to convert them.
+ * Reads a page from the cache. All its objects are taken from the cache before anything is awaited,
+ * so they belong to the list's revision, even if a webhook then takes long to convert them.
  */
-async function cachePage(ctx: ServerContext, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
+async function cachePage(
+  ctx: ServerContext,
+  def: ResourceDefinition,
+  filter: Filter,
+  plan: Plan,
+): Promise<Page> {
   const cache = getCache(ctx, def);
   const stored = findCandidates(cache, filter, plan.after);
   if (filter.empty) {
@@ -133,11 +176,19 @@ function choosePage(candidates: Iterable<Entry>, filter: Filter, plan: Plan): Pa
   return { entries, more: false, last: "" };
 }
 
-async function etcdPage(ctx: ServerContext, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
+async function etcdPage(
+  ctx: ServerContext,
+  def: ResourceDefinition,
+  filter: Filter,
+  plan: Plan,
+): Promise<Page> {
   const entries: Entry[] = [];
   let after = plan.after;
   for (;;) {
-    const size = plan.limit > 0 ? Math.max(plan.limit - entries.length, filter.empty ? 1 : MIN_ETCD_PAGE) : MIN_ETCD_PAGE;
+    const size =
+      plan.limit > 0
+        ? Math.max(plan.limit - entries.length, filter.empty ? 1 : MIN_ETCD_PAGE)
+        : MIN_ETCD_PAGE;
     const page = await ctx.store.readPage(filter.prefix, after, size, plan.revision);
     const views = [...(await toServedEntries(def, page.entries))];
     for (const [index, entry] of views.entries()) {

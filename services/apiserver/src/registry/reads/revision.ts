@@ -1,6 +1,9 @@
 import { apiError } from "@flotilla/api";
 
-/** Returns undefined if there is no text. @throws ApiError BadRequest if the text isn't a number */
+/**
+ * Returns undefined if there is no text.
+ * @throws ApiError BadRequest if the text isn't a number
+ */
 export function parseRevision(text: string | null | undefined): number | undefined {
   if (!text) return undefined;
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(Number(text))) {

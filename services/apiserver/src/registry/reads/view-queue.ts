@@ -2,7 +2,10 @@ import type { ResourceDefinition } from "@flotilla/api";
 import type { Entry } from "../../storage/entry.ts";
 import { toServedEntries } from "../../storage/views.ts";
 
-/** Maximum number of changes queued for conversion. Beyond that the watch is closed, and its client resumes from its last event. */
+/**
+ * Maximum number of changes queued for conversion. Beyond that the watch is closed, and its client
+ * resumes from its last event.
+ */
 const MAX_WAITING = 10_000;
 
 interface Step {
@@ -11,8 +14,9 @@ interface Step {
 }
 
 /**
- * Delivers objects to a watch in the client's API version, in the order in which they were added. This is normally synchronous. While a
- * webhook converts some objects, later ones are queued, and then converted as a batch:
+ * Delivers objects to a watch in the client's API version, in the order in which they were added.
+ * This is normally synchronous. While a webhook converts some objects, later ones are queued, and
+ * then converted as a batch:
  *
  *   changes    a ───── b ─ c ──── d
  *   webhook    |── a ──|── b, c ──|── d ──|      (b and c arrived while a was being converted)
@@ -29,12 +33,18 @@ export class ViewQueue {
     this.watch = watch;
   }
 
-  /** Whether the client uses the version in which the objects are stored, so that they needn't be added here. */
+  /**
+   * Whether the client uses the version in which the objects are stored, so that they needn't be
+   * added here.
+   */
   get unchanged(): boolean {
     return !this.def.storage?.fromStored;
   }
 
-  /** Whether everything that was added has been sent. Otherwise a bookmark would promise events that the client hasn't got yet. */
+  /**
+   * Whether everything that was added has been sent. Otherwise a bookmark would promise events that
+   * the client hasn't got yet.
+   */
   get idle(): boolean {
     return !this.converting;
   }

@@ -42,7 +42,10 @@ test("a watch sees only its namespace, and with a name in its path only that obj
   const { store, watch } = apiFixture();
   const all = await watch("/api/v1/configmaps?watch=true");
   const one = await watch("/api/v1/watch/namespaces/ns/configmaps/a");
-  store.seed("configmaps", map("a"), map("b"), { ...map("a"), metadata: { name: "a", namespace: "other" } });
+  store.seed("configmaps", map("a"), map("b"), {
+    ...map("a"),
+    metadata: { name: "a", namespace: "other" },
+  });
   assert.deepEqual([all.seen, one.seen], [["ADDED a", "ADDED b", "ADDED a"], ["ADDED a"]]);
 });
 
@@ -51,25 +54,35 @@ test("a watch from an expired revision gets an error and is closed, so its clien
   store.seed("configmaps", map("a"), map("b"));
   store.cache("configmaps").forgetHistory();
   const { seen, sink } = await watch(`${MAPS}&resourceVersion=2`);
-  assert.deepEqual([seen, sink.ended], [[`ERROR too old resource version: 2 (${store.revision})`], true]);
+  assert.deepEqual(
+    [seen, sink.ended],
+    [[`ERROR too old resource version: 2 (${store.revision})`], true],
+  );
 });
 
 test("a streaming list ends with a bookmark, and then continues as a watch", async () => {
   const { store, watch } = apiFixture();
   store.seed("configmaps", map("a"));
   const { revision } = store;
-  const { seen } = await watch(`${MAPS}&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`);
+  const { seen } = await watch(
+    `${MAPS}&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`,
+  );
   store.seed("configmaps", map("b"));
   assert.deepEqual(seen, ["ADDED a", `BOOKMARK ${revision}`, "ADDED b"]);
 });
 
 test("a watch is closed after timeoutSeconds, with a final bookmark", async () => {
   const { store, clock, watch } = apiFixture();
-  const { seen, sink } = await watch(`${MAPS}&timeoutSeconds=5&allowWatchBookmarks=true&resourceVersion=${store.revision}`);
+  const { seen, sink } = await watch(
+    `${MAPS}&timeoutSeconds=5&allowWatchBookmarks=true&resourceVersion=${store.revision}`,
+  );
   await clock.advanceAsync(4_999);
   assert.equal(sink.ended, false);
   await clock.advanceAsync(1);
-  assert.deepEqual([seen, sink.ended, store.cache("configmaps").watchers], [[`BOOKMARK ${store.revision}`], true, 0]);
+  assert.deepEqual(
+    [seen, sink.ended, store.cache("configmaps").watchers],
+    [[`BOOKMARK ${store.revision}`], true, 0],
+  );
 });
 
 test("with a selector, an object that begins or ceases to match is added or deleted", async () => {
@@ -93,7 +106,13 @@ test("while a webhook converts an object, later changes wait and keep their orde
     webhook.respond();
     await flush();
   }
-  assert.deepEqual(seen, ["ADDED a:80", "ADDED b:80", "MODIFIED a:81", "ADDED c:80", "DELETED b:80"]);
+  assert.deepEqual(seen, [
+    "ADDED a:80",
+    "ADDED b:80",
+    "MODIFIED a:81",
+    "ADDED c:80",
+    "DELETED b:80",
+  ]);
   assert.deepEqual(webhook.sizes, [1, 4], "what came meanwhile is converted together");
 });
 

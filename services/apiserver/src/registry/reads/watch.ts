@@ -17,7 +17,9 @@ const BOOKMARK_PERIOD_MS = 60_000;
 
 interface Plan {
   filter: Filter;
-  /** Whether the watch begins with an ADDED event for each existing object, followed by a bookmark. */
+  /**
+   * Whether the watch begins with an ADDED event for each existing object, followed by a bookmark.
+   */
   initial: boolean;
   bookmarks: boolean;
   /** Only later events are sent. This is ignored if `initial` is true. */
@@ -25,9 +27,17 @@ interface Plan {
   timeoutMs: number;
 }
 
-export async function watch(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function watch(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+): Promise<Reply> {
   const plan = await planOf(ctx, call, def);
-  return { type: "watch", definition: def, source: { start: (sink) => startWatch(ctx, def, plan, sink) } };
+  return {
+    type: "watch",
+    definition: def,
+    source: { start: (sink) => startWatch(ctx, def, plan, sink) },
+  };
 }
 
 async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Plan> {
@@ -47,7 +57,11 @@ async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): 
     initial,
     bookmarks: isTrue(query.get("allowWatchBookmarks")),
     revision: revision || ctx.store.revision,
-    timeoutMs: 1_000 * (seconds > 0 ? seconds : ctx.minRequestTimeoutSeconds + randomInt(ctx.random, ctx.minRequestTimeoutSeconds)),
+    timeoutMs:
+      1_000 *
+      (seconds > 0
+        ? seconds
+        : ctx.minRequestTimeoutSeconds + randomInt(ctx.random, ctx.minRequestTimeoutSeconds)),
   };
 }
 
@@ -56,19 +70,28 @@ function checkMatch(query: URLSearchParams, sendInitial: string | null): void {
   const errors = new FieldErrors();
   const forbid = (why: string) => errors.forbidden("resourceVersionMatch", why);
   const match = query.get("resourceVersionMatch") ?? "";
-  if (sendInitial !== null && match !== "NotOlderThan") forbid("sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
+  if (sendInitial !== null && match !== "NotOlderThan")
+    forbid("sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
   if (match !== "") {
-    if (sendInitial === null) forbid("resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
-    if (match !== "NotOlderThan") errors.notSupported("resourceVersionMatch", match, ["NotOlderThan"]);
-    if (query.get("continue")) forbid("resourceVersionMatch is forbidden when continue is provided");
+    if (sendInitial === null)
+      forbid("resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
+    if (match !== "NotOlderThan")
+      errors.notSupported("resourceVersionMatch", match, ["NotOlderThan"]);
+    if (query.get("continue"))
+      forbid("resourceVersionMatch is forbidden when continue is provided");
   }
   if (!errors.empty) throw invalidOptions("ListOptions", errors);
 }
 
 /**
- * Backfills older changes from etcd if a watch starts before the cached history. If they were compacted, the watch fails when it starts.
+ * Backfills older changes from etcd if a watch starts before the cached history. If they were
+ * compacted, the watch fails when it starts.
  */
-async function backfillHistory(ctx: ServerContext, def: ResourceDefinition, revision: number): Promise<void> {
+async function backfillHistory(
+  ctx: ServerContext,
+  def: ResourceDefinition,
+  revision: number,
+): Promise<void> {
   if (revision >= getCache(ctx, def).forgottenRevision) return;
   try {
     await ctx.store.backfillHistory(storageName(def), revision);
@@ -77,8 +100,16 @@ async function backfillHistory(ctx: ServerContext, def: ResourceDefinition, revi
   }
 }
 
-/** Serves a client's watch. The client receives each matching change exactly once and in order, or else the watch is closed. */
-function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sink: WatchSink): () => void {
+/**
+ * Serves a client's watch. The client receives each matching change exactly once and in order, or
+ * else the watch is closed.
+ */
+function startWatch(
+  ctx: ServerContext,
+  def: ResourceDefinition,
+  plan: Plan,
+  sink: WatchSink,
+): () => void {
   const cache = getCache(ctx, def);
   const timers: Timer[] = [];
   let unsubscribe = () => {};
@@ -100,7 +131,11 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
   const views = new ViewQueue(def, {
     flush: () => sink.flush(),
     end(error) {
-      if (error !== undefined) ctx.log.warn("closing a watch because its objects can't be converted", { resource: def.resource, error });
+      if (error !== undefined)
+        ctx.log.warn("closing a watch because its objects can't be converted", {
+          resource: def.resource,
+          error,
+        });
       closeWatch();
     },
   });
@@ -123,7 +158,10 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     if (!entry.key.startsWith(plan.filter.prefix)) return;
     try {
       if (views.unchanged) return deliver(change, entry, previous);
-      views.add(previous && !plan.filter.empty ? [entry, previous] : [entry], ([now, before]) => now && deliver(change, now, before));
+      views.add(
+        previous && !plan.filter.empty ? [entry, previous] : [entry],
+        ([now, before]) => now && deliver(change, now, before),
+      );
     } catch (error) {
       // The value can't be read. The client learns that from its next list.
       closeWatch();
@@ -192,6 +230,7 @@ function eventFor(
   const matched = previous !== undefined && filter.matches(previous);
   if (type === "DELETED") return matched ? { type, entry } : undefined;
   if (filter.matches(entry)) return { type: matched ? "MODIFIED" : "ADDED", entry };
-  // DELETED contains the object's last version that matched, with the resourceVersion of this change.
+  // DELETED contains the object's last version that matched, with the resourceVersion of this
+  // change.
   return matched ? { type: "DELETED", entry: entryAt(previous, revision) } : undefined;
 }

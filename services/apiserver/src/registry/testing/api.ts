@@ -1,4 +1,11 @@
-import { type Convert, type CustomResourceDefinition, customDefinitions, isApiError, type KubeObject, type Status } from "@flotilla/api";
+import {
+  type Convert,
+  type CustomResourceDefinition,
+  customDefinitions,
+  isApiError,
+  type KubeObject,
+  type Status,
+} from "@flotilla/api";
 import type { Call } from "../../request/call.ts";
 import type { EventType, Reply, StoredObject, WatchSink } from "../../request/reply.ts";
 import { parseRequestInfo } from "../../request/request-info.ts";
@@ -10,7 +17,12 @@ export function apiFixture(special: SpecialOperations = new Map()) {
   const fixture = serverFixture();
   const { ctx } = fixture;
 
-  const send = (method: string, uri: string, body?: object, contentType = "application/json"): Promise<Reply> => {
+  const send = (
+    method: string,
+    uri: string,
+    body?: object,
+    contentType = "application/json",
+  ): Promise<Reply> => {
     const { pathname, searchParams } = new URL(uri, "http://server");
     const bytes = body ? Buffer.from(JSON.stringify(body)) : Buffer.alloc(0);
     const call = {
@@ -27,7 +39,12 @@ export function apiFixture(special: SpecialOperations = new Map()) {
   };
 
   /** Sends a request. Returns the object or the list's items, or the error's reason and message. */
-  const request = async (method: string, uri: string, body?: object, contentType?: string): Promise<any> => {
+  const request = async (
+    method: string,
+    uri: string,
+    body?: object,
+    contentType?: string,
+  ): Promise<any> => {
     try {
       const reply = await send(method, uri, body, contentType);
       if (reply.type === "list") return reply.entries.map(({ object }) => object);
@@ -38,8 +55,15 @@ export function apiFixture(special: SpecialOperations = new Map()) {
     }
   };
 
-  /** Opens a watch. `seen` gets a line for each event. A `slow` client's send buffer overflows from the start. */
-  const watch = async (uri: string, show: (object: KubeObject) => unknown = ({ metadata }) => metadata.name, slow = false) => {
+  /**
+   * Opens a watch. `seen` gets a line for each event. A `slow` client's send buffer overflows from
+   * the start.
+   */
+  const watch = async (
+    uri: string,
+    show: (object: KubeObject) => unknown = ({ metadata }) => metadata.name,
+    slow = false,
+  ) => {
     const reply = await send("GET", uri);
     if (reply.type !== "watch") throw new Error("no watch");
     const seen: string[] = [];
@@ -82,7 +106,10 @@ class MemorySink implements WatchSink {
   }
 }
 
-/** A conversion webhook that blocks until `respond` is called, so that tests can change objects during a conversion. */
+/**
+ * A conversion webhook that blocks until `respond` is called, so that tests can change objects
+ * during a conversion.
+ */
 export class ConversionWebhook {
   /** Whether requests complete without blocking. */
   open = true;
@@ -96,10 +123,19 @@ export class ConversionWebhook {
     if (!this.open) await new Promise<void>((resolve) => this.waiting.push(resolve));
     return objects.map((object) => {
       const apiVersion = `example.com/${version}`;
-      const { address, host, port } = object["spec"] as { address?: string; host?: string; port?: number };
+      const { address, host, port } = object["spec"] as {
+        address?: string;
+        host?: string;
+        port?: number;
+      };
       if (object.apiVersion === apiVersion) return object;
       const [name, number] = (address ?? "").split(":");
-      return { ...object, apiVersion, spec: version === "v2" ? { address: `${host}:${port}` } : { host: name, port: Number(number) } };
+      return {
+        ...object,
+        apiVersion,
+        spec:
+          version === "v2" ? { address: `${host}:${port}` } : { host: name, port: Number(number) },
+      };
     });
   }
 
@@ -110,13 +146,17 @@ export class ConversionWebhook {
 }
 
 /** Serves the kind Host, whose objects are stored as v1. The webhook converts them into v2. */
-export function serveHosts({ ctx }: Pick<ReturnType<typeof serverFixture>, "ctx">): ConversionWebhook {
+export function serveHosts({
+  ctx,
+}: Pick<ReturnType<typeof serverFixture>, "ctx">): ConversionWebhook {
   const webhook = new ConversionWebhook();
   const version = (name: string, storage: boolean, properties: object) => ({
     name,
     storage,
     served: true,
-    schema: { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } } },
+    schema: {
+      openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } },
+    },
   });
   const text = { type: "string" };
   const crd = {
@@ -126,11 +166,18 @@ export function serveHosts({ ctx }: Pick<ReturnType<typeof serverFixture>, "ctx"
       scope: "Namespaced",
       names: { plural: "hosts", singular: "host", kind: "Host", listKind: "HostList" },
       conversion: { strategy: "Webhook" },
-      versions: [version("v1", true, { host: text, port: { type: "integer" } }), version("v2", false, { address: text })],
+      versions: [
+        version("v1", true, { host: text, port: { type: "integer" } }),
+        version("v2", false, { address: text }),
+      ],
     },
   };
-  const deps = { rules: () => undefined, converter: (): Convert => (objects, version) => webhook.convert(objects, version) };
-  for (const definition of customDefinitions(crd as unknown as CustomResourceDefinition, deps)) ctx.definitions.add(definition);
+  const deps = {
+    rules: () => undefined,
+    converter: (): Convert => (objects, version) => webhook.convert(objects, version),
+  };
+  for (const definition of customDefinitions(crd as unknown as CustomResourceDefinition, deps))
+    ctx.definitions.add(definition);
   return webhook;
 }
 

@@ -6,7 +6,10 @@ import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { MemoryStore } from "../../storage/testing/memory-store.ts";
 import type { ServerContext, SyncedServerContext } from "../context.ts";
 
-/** Creates what the server's own controllers need to run in tests: a fake clock, a store in memory, and no admission. */
+/**
+ * Creates what the server's own controllers need to run in tests: a fake clock, a store in memory,
+ * and no admission.
+ */
 export function serverFixture() {
   const clock = new FakeClock();
   const store = new MemoryStore();
@@ -17,11 +20,18 @@ export function serverFixture() {
     definitions: builtinDefinitions(),
     store: store as unknown as EtcdStore,
     authorizer: { ...alwaysAllow }, // tests may replace its decisions
-    admission: { mutate: async () => {}, validate: async () => {}, close() {} } as unknown as ServerContext["admission"],
+    admission: {
+      mutate: async () => {},
+      validate: async () => {},
+      close() {},
+    } as unknown as ServerContext["admission"],
     hooks: new Map(),
     minRequestTimeoutSeconds: 1,
   } satisfies ServerContext as ServerContext as SyncedServerContext; // the caches of this store are always filled
-  /** Advances the clock by `deltaMs` in small steps, so that pending storage requests complete in between. */
+  /**
+   * Advances the clock by `deltaMs` in small steps, so that pending storage requests complete in
+   * between.
+   */
   const run = async (deltaMs: number) => {
     for (let step = 0; step < 20; step++) {
       await clock.advanceAsync(deltaMs / 20);

@@ -22,20 +22,38 @@ export interface ServicesOptions {
 }
 
 /** A server whose Services get addresses, node ports and quota. */
-export function servicesFixture({ random, hard, cidr, ports, before = [], after = [] }: ServicesOptions) {
+export function servicesFixture({
+  random,
+  hard,
+  cidr,
+  ports,
+  before = [],
+  after = [],
+}: ServicesOptions) {
   const api = apiFixture();
   const { ctx, store } = api;
   store.seed("servicecidrs", { metadata: { name: "kubernetes" }, spec: { cidrs: [cidr] } });
   const used = Object.fromEntries(Object.keys(hard).map((each) => [each, "0"]));
-  store.seed("resourcequotas", { metadata: { name: "a", namespace: "ns" }, spec: { hard }, status: { hard, used } });
+  store.seed("resourcequotas", {
+    metadata: { name: "a", namespace: "ns" },
+    spec: { hard },
+    status: { hard, used },
+  });
   const nodePorts = new Allocator(ctx.store, random, numberRecords("node-ports"), ports);
-  const hook = serviceHook({ families: ["IPv4"], addresses: new ServiceAddresses({ ...ctx, random }), ports: nodePorts });
+  const hook = serviceHook({
+    families: ["IPv4"],
+    addresses: new ServiceAddresses({ ...ctx, random }),
+    ports: nodePorts,
+  });
   Object.assign(ctx, {
     admission: createAdmission([...before, resourceQuota(ctx), ...after]),
     hooks: new Map([["services", hook]]),
   });
   const recorded = (resource: string, pool = "") =>
-    Array.from(store.cache(resource).scan(resourcePrefix(resource, pool)), ({ name }) => name).sort();
+    Array.from(
+      store.cache(resource).scan(resourcePrefix(resource, pool)),
+      ({ name }) => name,
+    ).sort();
   /** Everything that is reserved for Services at the moment. */
   const reserved = () => ({
     ports: recorded("allocations", "node-ports"),

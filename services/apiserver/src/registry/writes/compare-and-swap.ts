@@ -20,5 +20,7 @@ export function compareAndSwap<T>(
     if (!stored) throw notFound(def, name);
     return attempt(stored);
   };
-  return swapKey(store, getStorageKey(def, namespace, name), change, () => conflict(def, name, MODIFIED));
+  return swapKey(store, getStorageKey(def, namespace, name), change, () =>
+    conflict(def, name, MODIFIED),
+  );
 }

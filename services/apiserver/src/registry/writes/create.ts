@@ -38,8 +38,13 @@ import { runValidation, withLimitedRegexes } from "./validated.ts";
 /** How many generated names are tried when others already have them (upstream since 1.30). */
 const MAX_GENERATED_NAMES = 8;
 
-export async function create(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
-  if (call.info.name !== "" || (def.namespaced && call.info.namespace === "")) throw methodNotAllowed();
+export async function create(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+): Promise<Reply> {
+  if (call.info.name !== "" || (def.namespaced && call.info.namespace === ""))
+    throw methodNotAllowed();
   const options = writeOptions(call);
   const body = await call.body();
   const pace = pacer(ctx.clock);
@@ -53,19 +58,25 @@ export async function create(ctx: ServerContext, call: Call, def: ResourceDefini
 }
 
 export function getDecodeOptions(call: Call, options: WriteOptions) {
-  return { ...(call.contentType ? { contentType: call.contentType } : {}), fieldValidation: options.fieldValidation };
+  return {
+    ...(call.contentType ? { contentType: call.contentType } : {}),
+    fieldValidation: options.fieldValidation,
+  };
 }
 
 /**
  * Creates an object that an update or a server-side apply was sent for, but that doesn't exist yet.
  * @throws ApiError Forbidden if the user may only update or patch such objects
  */
-export function createInstead(...[ctx, call, def, decoded, options]: Parameters<typeof createObject>): Promise<Reply> {
+export function createInstead(
+  ...[ctx, call, def, decoded, options]: Parameters<typeof createObject>
+): Promise<Reply> {
   const info = { ...call.info, verb: "create" };
   const decision = ctx.authorizer.authorize(buildAttributes(call.user, info, call.query));
   if (!decision.allowed) throw accessDenied(call.user, info, decision.reason);
   checkVersion(decoded.object.metadata);
-  // The client may still have the resourceVersion of an object that has since been deleted. A dry run echoes it, as in upstream.
+  // The client may still have the resourceVersion of an object that has since been deleted. A dry
+  // run echoes it, as in upstream.
   if (!options.dryRun) delete decoded.object.metadata.resourceVersion;
   return createObject(ctx, call, def, decoded, options);
 }
@@ -73,7 +84,9 @@ export function createInstead(...[ctx, call, def, decoded, options]: Parameters<
 /** @throws ApiError without a reason if the version isn't a number */
 export function checkVersion({ resourceVersion }: ObjectMeta): void {
   if (resourceVersion && !/^\d+$/.test(resourceVersion))
-    throw errorWithoutReason(`strconv.ParseUint: parsing ${JSON.stringify(resourceVersion)}: invalid syntax`);
+    throw errorWithoutReason(
+      `strconv.ParseUint: parsing ${JSON.stringify(resourceVersion)}: invalid syntax`,
+    );
 }
 
 /** Creates an object that is already decoded. */
@@ -88,7 +101,9 @@ async function createObject(
   const generated = !object.metadata.name && !!object.metadata.generateName;
   for (let attempt = 1; ; attempt++) {
     try {
-      return await reserving((reservation) => createOnce(ctx, call, def, generated ? cloneJson(object) : object, options, reservation));
+      return await reserving((reservation) =>
+        createOnce(ctx, call, def, generated ? cloneJson(object) : object, options, reservation),
+      );
     } catch (error) {
       if (!generated || !isAlreadyExists(error) || attempt >= MAX_GENERATED_NAMES) throw error;
     }
@@ -118,9 +133,11 @@ async function createOnce(
   dedupOwners(object, call.warnings, false);
   applyDefaults(def, object);
   await pace();
-  // This comes before admission and the strategy, so that the fields they add belong to no field manager.
+  // This comes before admission and the strategy, so that the fields they add belong to no field
+  // manager.
   const write = { manager: options.manager, nowMs: context.nowMs };
-  if (!options.applied && spansVersions(def, object)) await trackAcrossVersions(def, object, undefined, write);
+  if (!options.applied && spansVersions(def, object))
+    await trackAcrossVersions(def, object, undefined, write);
   else if (!options.applied) trackManagedFields(def, object, undefined, write);
   await pace();
   await ctx.admission.mutate(attributes, object, undefined);
@@ -136,22 +153,37 @@ async function createOnce(
   );
   await pace();
   if (options.dryRun) {
-    if (getCache(ctx, def).get(getStorageKey(def, object.metadata.namespace ?? "", object.metadata.name!)))
+    if (
+      getCache(ctx, def).get(
+        getStorageKey(def, object.metadata.namespace ?? "", object.metadata.name!),
+      )
+    )
       throw existsError(ctx, def, object);
     await findHook(ctx.hooks, def)?.beforeDryRun?.(object, undefined);
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
   requireNoVersion(object.metadata);
   recordTrace(ctx, def, object);
-  const result = await writeObject(ctx, def, object, { reservation, mayDropManagers: !options.applied, draft });
+  const result = await writeObject(ctx, def, object, {
+    reservation,
+    mayDropManagers: !options.applied,
+    draft,
+  });
   if (!result.ok) throw existsError(ctx, def, object);
   return entryReply(201, def, await toServedEntry(def, result.entry));
 }
 
-function existsError(ctx: ServerContext, def: ResourceDefinition, { metadata }: KubeObject): ApiError {
+function existsError(
+  ctx: ServerContext,
+  def: ResourceDefinition,
+  { metadata }: KubeObject,
+): ApiError {
   const name = metadata.name!;
   const error = alreadyExists(def, name);
-  if (getCache(ctx, def).get(getStorageKey(def, metadata.namespace ?? "", name))?.object.metadata.deletionTimestamp)
+  if (
+    getCache(ctx, def).get(getStorageKey(def, metadata.namespace ?? "", name))?.object.metadata
+      .deletionTimestamp
+  )
     error.status.message = `object is being deleted: ${error.status.message}`;
   return error;
 }

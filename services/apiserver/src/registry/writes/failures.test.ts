@@ -9,7 +9,8 @@ const SERVICES = "/api/v1/namespaces/ns/services";
 const APPLY = "application/apply-patch+yaml";
 const MERGE = "application/merge-patch+json";
 
-const portsOf = (count: number) => Array.from({ length: count }, (_, i) => ({ name: `p${i}`, port: i + 1 }));
+const portsOf = (count: number) =>
+  Array.from({ length: count }, (_, i) => ({ name: `p${i}`, port: i + 1 }));
 const service = (name: string, spec: object = {}, metadata: object = {}) => ({
   kind: "Service",
   apiVersion: "v1",
@@ -17,7 +18,10 @@ const service = (name: string, spec: object = {}, metadata: object = {}) => ({
   spec: { type: "NodePort", ports: portsOf(2), ...spec },
 });
 
-/** A namespace with the Services `one`, which has the node port 30001, and `two`, which gets more ports from the requests below. */
+/**
+ * A namespace with the Services `one`, which has the node port 30001, and `two`, which gets more
+ * ports from the requests below.
+ */
 async function setup() {
   const late = { name: "Late", refuses: false };
   const reject = () => {
@@ -30,7 +34,11 @@ async function setup() {
     ports: { first: 30_000, last: 30_999, reserved: 0 },
     after: [{ name: late.name, validate: reject }],
   });
-  await fixture.request("POST", SERVICES, service("one", { ports: [{ port: 1, nodePort: 30_001 }] }));
+  await fixture.request(
+    "POST",
+    SERVICES,
+    service("one", { ports: [{ port: 1, nodePort: 30_001 }] }),
+  );
   await fixture.request("POST", SERVICES, service("two", { ports: portsOf(1) }));
   return { ...fixture, late };
 }
@@ -56,7 +64,9 @@ const notWritten = (w: Setup) => {
 const alwaysConflicts = ({ store }: Setup) => {
   const { swap } = store;
   store.swap = async (key, revision, ...rest) =>
-    isService(key) ? { ok: false, current: store.cache("services").get(key) } : swap.call(store, key, revision, ...rest);
+    isService(key)
+      ? { ok: false, current: store.cache("services").get(key) }
+      : swap.call(store, key, revision, ...rest);
 };
 const lateRejection = ({ late }: Setup) => {
   late.refuses = true;
@@ -67,13 +77,47 @@ const THREE = service("three");
 const LARGE = service("three", { ports: portsOf(150) });
 const TAKEN = service("three", { ports: [{ port: 1, nodePort: 30_001 }] });
 const GROWN = service("two", { ports: portsOf(3) });
-const CLASHING = service("two", { ports: [...portsOf(1), { name: "x", port: 9, nodePort: 30_001 }] });
+const CLASHING = service("two", {
+  ports: [...portsOf(1), { name: "x", port: 9, nodePort: 30_001 }],
+});
 const RIVAL = { ...service("three", { clusterIP: "None", type: "ClusterIP" }) };
 
-const FAILURES: [what: string, method: string, uri: string, body: object, type: string, arrange: (w: Setup) => void, error: RegExp][] = [
-  ["create: it is invalid", "POST", SERVICES, service("three", { ports: [{}] }), "", nothing, /^Invalid/],
-  ["create: a plugin rejects it after it was charged", "POST", SERVICES, THREE, "", lateRejection, /^Forbidden/],
-  ["create: its port belongs to another Service", "POST", SERVICES, TAKEN, "", nothing, /already allocated/],
+const FAILURES: [
+  what: string,
+  method: string,
+  uri: string,
+  body: object,
+  type: string,
+  arrange: (w: Setup) => void,
+  error: RegExp,
+][] = [
+  [
+    "create: it is invalid",
+    "POST",
+    SERVICES,
+    service("three", { ports: [{}] }),
+    "",
+    nothing,
+    /^Invalid/,
+  ],
+  [
+    "create: a plugin rejects it after it was charged",
+    "POST",
+    SERVICES,
+    THREE,
+    "",
+    lateRejection,
+    /^Forbidden/,
+  ],
+  [
+    "create: its port belongs to another Service",
+    "POST",
+    SERVICES,
+    TAKEN,
+    "",
+    nothing,
+    /already allocated/,
+  ],
   ["create: the name is taken", "POST", SERVICES, service("one"), "", nothing, /^AlreadyExists/],
   [
     "create: another client takes the name first",
@@ -85,16 +129,88 @@ const FAILURES: [what: string, method: string, uri: string, body: object, type: 
     /^AlreadyExists/,
   ],
   ["create: etcd fails", "POST", SERVICES, THREE, "", notWritten, /etcd is unavailable/],
-  ["create: etcd fails after some of very many ports were recorded", "POST", SERVICES, LARGE, "", notWritten, /etcd is unavailable/],
-  ["create: conflicts exhaust the retries", "POST", SERVICES, THREE, "", alwaysConflicts, /^ServerTimeout/],
-  ["update: a plugin rejects it after it was charged", "PUT", `${SERVICES}/two`, GROWN, "", lateRejection, /^Forbidden/],
-  ["update: its port belongs to another Service", "PUT", `${SERVICES}/two`, CLASHING, "", nothing, /already allocated/],
+  [
+    "create: etcd fails after some of very many ports were recorded",
+    "POST",
+    SERVICES,
+    LARGE,
+    "",
+    notWritten,
+    /etcd is unavailable/,
+  ],
+  [
+    "create: conflicts exhaust the retries",
+    "POST",
+    SERVICES,
+    THREE,
+    "",
+    alwaysConflicts,
+    /^ServerTimeout/,
+  ],
+  [
+    "update: a plugin rejects it after it was charged",
+    "PUT",
+    `${SERVICES}/two`,
+    GROWN,
+    "",
+    lateRejection,
+    /^Forbidden/,
+  ],
+  [
+    "update: its port belongs to another Service",
+    "PUT",
+    `${SERVICES}/two`,
+    CLASHING,
+    "",
+    nothing,
+    /already allocated/,
+  ],
   ["update: etcd fails", "PUT", `${SERVICES}/two`, GROWN, "", notWritten, /etcd is unavailable/],
-  ["update: conflicts exhaust the retries", "PUT", `${SERVICES}/two`, GROWN, "", alwaysConflicts, /^ServerTimeout/],
-  ["patch: its port belongs to another Service", "PATCH", `${SERVICES}/two`, { spec: CLASHING.spec }, MERGE, nothing, /already allocated/],
-  ["patch: etcd fails", "PATCH", `${SERVICES}/two`, { spec: GROWN.spec }, MERGE, notWritten, /etcd is unavailable/],
-  ["apply: its port belongs to another Service", "PATCH", `${SERVICES}/three?fieldManager=m`, TAKEN, APPLY, nothing, /already allocated/],
-  ["apply: etcd fails", "PATCH", `${SERVICES}/two?fieldManager=m&force=true`, GROWN, APPLY, notWritten, /etcd is unavailable/],
+  [
+    "update: conflicts exhaust the retries",
+    "PUT",
+    `${SERVICES}/two`,
+    GROWN,
+    "",
+    alwaysConflicts,
+    /^ServerTimeout/,
+  ],
+  [
+    "patch: its port belongs to another Service",
+    "PATCH",
+    `${SERVICES}/two`,
+    { spec: CLASHING.spec },
+    MERGE,
+    nothing,
+    /already allocated/,
+  ],
+  [
+    "patch: etcd fails",
+    "PATCH",
+    `${SERVICES}/two`,
+    { spec: GROWN.spec },
+    MERGE,
+    notWritten,
+    /etcd is unavailable/,
+  ],
+  [
+    "apply: its port belongs to another Service",
+    "PATCH",
+    `${SERVICES}/three?fieldManager=m`,
+    TAKEN,
+    APPLY,
+    nothing,
+    /already allocated/,
+  ],
+  [
+    "apply: etcd fails",
+    "PATCH",
+    `${SERVICES}/two?fieldManager=m&force=true`,
+    GROWN,
+    APPLY,
+    notWritten,
+    /etcd is unavailable/,
+  ],
   ["delete: a plugin rejects it", "DELETE", `${SERVICES}/two`, {}, "", lateRejection, /^Forbidden/],
   ["delete: etcd fails", "DELETE", `${SERVICES}/two`, {}, "", notWritten, /etcd is unavailable/],
 ];
@@ -116,16 +232,27 @@ test("a conflict releases what was reserved for the old version", async () => {
   const w = await setup();
   const two = await w.request("GET", `${SERVICES}/two`);
   const before = w.reserved();
-  beforeWrite(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);
-  assert.match(await w.request("PUT", `${SERVICES}/two`, { ...two, spec: { ...two.spec, ports: portsOf(3) } }), /^Conflict/);
+  beforeWrite(({ store }) =>
+    store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }),
+  )(w);
+  assert.match(
+    await w.request("PUT", `${SERVICES}/two`, { ...two, spec: { ...two.spec, ports: portsOf(3) } }),
+    /^Conflict/,
+  );
   assert.deepEqual(w.reserved(), before);
 });
 
 test("a write that is retried after a conflict is charged once", async () => {
   const w = await setup();
   const two = await w.request("GET", `${SERVICES}/two`);
-  beforeWrite(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);
-  assert.equal((await w.request("PATCH", `${SERVICES}/two`, { spec: { ports: portsOf(3) } }, MERGE)).spec.ports.length, 3);
+  beforeWrite(({ store }) =>
+    store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }),
+  )(w);
+  assert.equal(
+    (await w.request("PATCH", `${SERVICES}/two`, { spec: { ports: portsOf(3) } }, MERGE)).spec.ports
+      .length,
+    3,
+  );
   const { quota, ports } = w.reserved();
   assert.deepEqual([quota, ports.length], [{ services: "2", "services.nodeports": "4" }, 4]);
 });

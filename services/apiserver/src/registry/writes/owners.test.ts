@@ -4,7 +4,12 @@ import type { KubeObject } from "@flotilla/api";
 import { dedupOwners } from "./owners.ts";
 
 const owner = (uid: string, name = "a") => ({ apiVersion: "v1", kind: "Pod", name, uid });
-const cases: [what: string, owners: ReturnType<typeof owner>[] | undefined, left: number, warned: boolean][] = [
+const cases: [
+  what: string,
+  owners: ReturnType<typeof owner>[] | undefined,
+  left: number,
+  warned: boolean,
+][] = [
   ["no owners", undefined, 0, false],
   ["two owners", [owner("1"), owner("2")], 2, false],
   ["the same twice", [owner("1"), owner("2"), owner("1")], 2, true],

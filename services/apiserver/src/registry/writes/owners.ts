@@ -6,13 +6,15 @@ export function dedupOwners(object: KubeObject, warnings: string[], afterAdmissi
   if (owners === undefined || owners.length < 2) return;
   const repeated = new Set<string>();
   const seen = new Set<string>();
-  const unique = owners.filter(({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }) => {
-    const text = JSON.stringify([apiVersion, kind, name, uid, controller, blockOwnerDeletion]);
-    const before = seen.has(text);
-    if (before) repeated.add(uid);
-    seen.add(text);
-    return !before;
-  });
+  const unique = owners.filter(
+    ({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }) => {
+      const text = JSON.stringify([apiVersion, kind, name, uid, controller, blockOwnerDeletion]);
+      const before = seen.has(text);
+      if (before) repeated.add(uid);
+      seen.add(text);
+      return !before;
+    },
+  );
   if (repeated.size === 0) return;
   object.metadata.ownerReferences = unique;
   const when = afterAdmission ? " after mutating admission happens" : "";

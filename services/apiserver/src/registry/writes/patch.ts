@@ -29,7 +29,11 @@ const TYPES: Record<string, PatchType> = {
 };
 export const APPLY = "application/apply-patch+yaml";
 
-export async function patch(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function patch(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+): Promise<Reply> {
   const { namespace, name } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const contentType = mediaType(call.contentType);
@@ -39,7 +43,12 @@ export async function patch(ctx: ServerContext, call: Call, def: ResourceDefinit
   const body = await call.body();
   return modify(ctx, call, def, options, (current) => {
     const warn = (problem: string) => call.warnings.push(problem);
-    const { object, warnings } = applyPatch(def, current, { type, body, fieldValidation: options.fieldValidation, warn });
+    const { object, warnings } = applyPatch(def, current, {
+      type,
+      body,
+      fieldValidation: options.fieldValidation,
+      warn,
+    });
     call.warnings.push(...warnings);
     checkIdentity(def, object, { namespace, name });
     return { object };
@@ -57,13 +66,21 @@ export function parsePatchType(contentType: string, def?: ResourceDefinition): P
   // Custom resources have no merge strategies.
   const known = Object.keys(TYPES).filter((each) => !def?.custom || TYPES[each] !== "strategic");
   if (type && known.includes(contentType)) return type;
-  // For an unknown patch type, upstream lists the accepted types only if the object is a custom resource.
+  // For an unknown patch type, upstream lists the accepted types only if the object is a custom
+  // resource.
   const accepted = [...known, APPLY].join(", ");
   const unknown = `the body of the request was in an unknown format - accepted media types include: ${accepted}`;
-  throw def?.custom ? apiError("UnsupportedMediaType", unknown) : apiError("UnsupportedMediaType", "415: Unsupported Media Type", {});
+  throw def?.custom
+    ? apiError("UnsupportedMediaType", unknown)
+    : apiError("UnsupportedMediaType", "415: Unsupported Media Type", {});
 }
 
-async function apply(ctx: ServerContext, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Reply> {
+async function apply(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+  options: WriteOptions,
+): Promise<Reply> {
   const { namespace, name, subresource } = call.info;
   const body = await call.body();
   const request = {
@@ -81,16 +98,27 @@ async function apply(ctx: ServerContext, call: Call, def: ResourceDefinition, op
   const update = () =>
     modify(ctx, call, def, options, (current) => {
       const timed = { ...request, nowMs: ctx.clock.now() };
-      if (spansVersions(def, current)) return applyAcrossVersions(def, current, timed).then(accepted);
+      if (spansVersions(def, current))
+        return applyAcrossVersions(def, current, timed).then(accepted);
       return applyInSteps(def, current, timed, pacer(ctx.clock)).then(accepted);
     });
   if (subresource !== "") return update();
   const create = async () => {
-    const { object, warnings } = await applyInSteps(def, undefined, { ...request, nowMs: ctx.clock.now() }, pacer(ctx.clock));
+    const { object, warnings } = await applyInSteps(
+      def,
+      undefined,
+      { ...request, nowMs: ctx.clock.now() },
+      pacer(ctx.clock),
+    );
     call.warnings.push(...warnings);
     // An apply with a UID targets one specific object, which must not be recreated.
     const { uid } = object.metadata;
-    if (uid) throw conflict(def, name, `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`);
+    if (uid)
+      throw conflict(
+        def,
+        name,
+        `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`,
+      );
     checkIdentity(def, object, { namespace, name });
     return createInstead(ctx, call, def, { object }, { ...options, applied: true });
   };

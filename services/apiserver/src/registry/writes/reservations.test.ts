@@ -33,8 +33,13 @@ function setup(seed: number) {
   });
   const { store } = api;
   const hard = { "services.loadbalancers": "0" };
-  store.seed("resourcequotas", { metadata: { name: "b", namespace: "ns" }, spec: { hard }, status: { hard, used: hard } });
-  // The quota controller recalculates usage when a Service is deleted or loses ports. This is what it would subtract.
+  store.seed("resourcequotas", {
+    metadata: { name: "b", namespace: "ns" },
+    spec: { hard },
+    status: { hard, used: hard },
+  });
+  // The quota controller recalculates usage when a Service is deleted or loses ports. This is what
+  // it would subtract.
   const released = { services: 0, ports: 0 };
   store.cache("services").subscribe(store.revision, ({ type, entry, previous }) => {
     if (type === "DELETED") released.services++;
@@ -42,7 +47,8 @@ function setup(seed: number) {
     if (previous) released.ports += Math.max(0, nodePortCount(previous.object) - now);
   });
   // Writes of quota don't fail, since only the quota controller could then correct it.
-  store.faults = (key) => (!key.includes("/resourcequotas/") && happens(0.1) ? "not written" : undefined);
+  store.faults = (key) =>
+    !key.includes("/resourcequotas/") && happens(0.1) ? "not written" : undefined;
   const pick = <T>(all: readonly T[]): T => all[randomInt(random, all.length)]!;
   return { ...api, random, happens, pick, released };
 }
@@ -63,8 +69,17 @@ function service({ happens, random, pick }: Setup) {
   }));
   const address = happens(0.3) ? { clusterIP: `10.96.0.${1 + randomInt(random, 6)}` } : {};
   const type = pick(["NodePort", "NodePort", "ClusterIP", "LoadBalancer"]);
-  const spec = { type, ...address, ports: type === "ClusterIP" ? ports.map(({ name, port }) => ({ name, port })) : ports };
-  return { kind: "Service", apiVersion: "v1", metadata: { name: pick(NAMES), namespace: "ns" }, spec };
+  const spec = {
+    type,
+    ...address,
+    ports: type === "ClusterIP" ? ports.map(({ name, port }) => ({ name, port })) : ports,
+  };
+  return {
+    kind: "Service",
+    apiVersion: "v1",
+    metadata: { name: pick(NAMES), namespace: "ns" },
+    spec,
+  };
 }
 
 async function client(w: Setup): Promise<void> {
@@ -78,7 +93,12 @@ async function client(w: Setup): Promise<void> {
       ["POST", SERVICES + dryRun, expected],
       ["PUT", uri + dryRun, expected],
       ["PATCH", uri + dryRun, patch, "application/merge-patch+json"],
-      ["PATCH", `${uri}${dryRun || "?"}&fieldManager=me&force=true`, expected, "application/apply-patch+yaml"],
+      [
+        "PATCH",
+        `${uri}${dryRun || "?"}&fieldManager=me&force=true`,
+        expected,
+        "application/apply-patch+yaml",
+      ],
       ["DELETE", uri + dryRun],
     ] as [string, string, object?, string?][]);
     // An etcd failure isn't an ApiError.
@@ -93,10 +113,22 @@ function check({ store, released, reserved }: Setup, seed: number): void {
   const { quota, ...records } = reserved();
   assert.equal(new Set(ports).size, ports.length, `seed ${seed}: no port belongs to two Services`);
   assert.deepEqual(records.ports, ports, `seed ${seed}: node ports`);
-  assert.deepEqual(records.addresses, services.flatMap(listIpAddressNames).sort(), `seed ${seed}: addresses`);
+  assert.deepEqual(
+    records.addresses,
+    services.flatMap(listIpAddressNames).sort(),
+    `seed ${seed}: addresses`,
+  );
   const counted = services.reduce((sum, one) => sum + nodePortCount(one), 0);
-  assert.equal(Number(quota["services"]), services.length + released.services, `seed ${seed}: quota of Services`);
-  assert.equal(Number(quota["services.nodeports"]), counted + released.ports, `seed ${seed}: quota of node ports`);
+  assert.equal(
+    Number(quota["services"]),
+    services.length + released.services,
+    `seed ${seed}: quota of Services`,
+  );
+  assert.equal(
+    Number(quota["services.nodeports"]),
+    counted + released.ports,
+    `seed ${seed}: quota of node ports`,
+  );
 }
 
 test("whatever fails, addresses and ports belong to the Services that exist, and quota is charged for them", async () => {

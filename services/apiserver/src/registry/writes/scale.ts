@@ -32,35 +32,59 @@ import { modify } from "./update.ts";
 const { schema, group, version, kind } = scales;
 const SCALE = { schema, group, version, kind };
 
-/** Stands for the replicas of a custom resource that has none, so that a patch which names no number doesn't scale it to zero. */
+/**
+ * Stands for the replicas of a custom resource that has none, so that a patch which names no number
+ * doesn't scale it to zero.
+ */
 const NO_REPLICAS = -(2 ** 31);
 
-const replicasOf = (scale: KubeObject) => (scale["spec"] as { replicas?: number } | undefined)?.replicas;
+const replicasOf = (scale: KubeObject) =>
+  (scale["spec"] as { replicas?: number } | undefined)?.replicas;
 
 /** Handles get, update and patch of …/scale, which exposes an object as an autoscaling/v1 Scale. */
-export async function scale(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function scale(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+): Promise<Reply> {
   const view = def.scale;
   if (!view) throw methodNotAllowed();
   if (call.info.verb === "get") {
-    const entry = await getEntry(ctx, def, call.info.namespace, call.info.name, call.query.get("resourceVersion")).catch((error) => {
+    const entry = await getEntry(
+      ctx,
+      def,
+      call.info.namespace,
+      call.info.name,
+      call.query.get("resourceVersion"),
+    ).catch((error) => {
       throw isNotFound(error) && !def.custom ? notFound(scaleOf(def), call.info.name) : error;
     });
     const problem = view.whyUnreadable?.(entry.object);
-    if (problem) throw apiError("InternalError", `Internal error occurred: ${problem}`, { causes: [{ message: problem }] });
+    if (problem)
+      throw apiError("InternalError", `Internal error occurred: ${problem}`, {
+        causes: [{ message: problem }],
+      });
     return asScale(view.get(entry.object));
   }
   const isApply = mediaType(call.contentType) === APPLY;
   const options = writeOptions(call, isApply);
   const change = await changeOf(ctx, call, def, options);
-  // Admission plugins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
-  const admitting: ServerContext = { ...ctx, admission: scaleAdmission(ctx.admission, view, scales) };
+  // Admission plugins and webhooks read and change the Scale that the client sent, not the object
+  // to which it belongs.
+  const admitting: ServerContext = {
+    ...ctx,
+    admission: scaleAdmission(ctx.admission, view, scales),
+  };
   const reply = await modify(admitting, call, def, options, (current) => {
     const currentScale = scaleWithManagers(def, current);
     // An apply would conflict with this placeholder.
     if (!isApply && view.whyUnreadable?.(current)) currentScale["spec"] = { replicas: NO_REPLICAS };
     const desired = change(currentScale);
     if (def.custom && replicasOf(desired) === NO_REPLICAS)
-      throw apiError("BadRequest", `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`);
+      throw apiError(
+        "BadRequest",
+        `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`,
+      );
     // The validation of a custom resource checks the number where it is stored.
     if (!def.custom) checkScale(def, desired, current, call.info.verb);
     const object = cloneJson(current);
@@ -77,7 +101,12 @@ export async function scale(ctx: ServerContext, call: Call, def: ResourceDefinit
 /** Returns the desired Scale, with its managers, for the current one. */
 type Change = (current: KubeObject) => KubeObject;
 
-async function changeOf(ctx: ServerContext, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Change> {
+async function changeOf(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+  options: WriteOptions,
+): Promise<Change> {
   const { manager, force, fieldValidation } = options;
   const body = await call.body();
   const written = () => ({ manager, subresource: "scale", nowMs: ctx.clock.now() });
@@ -87,11 +116,23 @@ async function changeOf(ctx: ServerContext, call: Call, def: ResourceDefinition,
     return object;
   };
   const contentType = mediaType(call.contentType);
-  if (contentType === APPLY) return (current) => accepted(applyServerSide(scales, current, { body, force, fieldValidation, ...written() }));
-  const sent = call.info.verb === "update" ? accepted(decodeAs(SCALE, body, getDecodeOptions(call, options))) : undefined;
+  if (contentType === APPLY)
+    return (current) =>
+      accepted(applyServerSide(scales, current, { body, force, fieldValidation, ...written() }));
+  const sent =
+    call.info.verb === "update"
+      ? accepted(decodeAs(SCALE, body, getDecodeOptions(call, options)))
+      : undefined;
   const next: Change = sent
     ? () => sent
-    : (current) => accepted(applyPatch(scales, current, { type: parsePatchType(contentType, def), body, fieldValidation }));
+    : (current) =>
+        accepted(
+          applyPatch(scales, current, {
+            type: parsePatchType(contentType, def),
+            body,
+            fieldValidation,
+          }),
+        );
   return (current) => {
     const desired = cloneJson(next(current));
     // Zero is omitted (omitempty), so a manager that scales to zero doesn't own the field.
@@ -102,7 +143,12 @@ async function changeOf(ctx: ServerContext, call: Call, def: ResourceDefinition,
 }
 
 /** Clients sent a Scale, so the error is about a Scale and not about the scaled object. */
-function checkScale(def: ResourceDefinition, scale: KubeObject, current: KubeObject, verb: string): void {
+function checkScale(
+  def: ResourceDefinition,
+  scale: KubeObject,
+  current: KubeObject,
+  verb: string,
+): void {
   const { name = "", uid } = scale.metadata;
   const errors = new FieldErrors();
   validateMeta(scales, scale.metadata, errors);
@@ -113,6 +159,14 @@ function checkScale(def: ResourceDefinition, scale: KubeObject, current: KubeObj
 }
 
 /** Names the subresource for error messages. */
-const scaleOf = ({ group, resource }: ResourceDefinition) => ({ group, resource: `${resource}/scale` });
+const scaleOf = ({ group, resource }: ResourceDefinition) => ({
+  group,
+  resource: `${resource}/scale`,
+});
 
-const asScale = (object: KubeObject): Reply => ({ type: "object", code: 200, definition: scales, object });
+const asScale = (object: KubeObject): Reply => ({
+  type: "object",
+  code: 200,
+  definition: scales,
+  object,
+});

@@ -19,7 +19,13 @@ import {
 import { admissionAttributes } from "../../admission/attributes.ts";
 import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Call } from "../../request/call.ts";
-import { conflict, describeMismatch, failedPrecondition, MODIFIED, methodNotAllowed } from "../../request/errors.ts";
+import {
+  conflict,
+  describeMismatch,
+  failedPrecondition,
+  MODIFIED,
+  methodNotAllowed,
+} from "../../request/errors.ts";
 import { entryReply, type Reply } from "../../request/reply.ts";
 import type { RequestInfo } from "../../request/request-info.ts";
 import type { Attempt } from "../../storage/compare-and-swap.ts";
@@ -49,7 +55,11 @@ export type Transform = (
   current: KubeObject,
 ) => Promise<{ object: KubeObject; applied?: boolean }> | { object: KubeObject; applied?: boolean };
 
-export async function update(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function update(
+  ctx: ServerContext,
+  call: Call,
+  def: ResourceDefinition,
+): Promise<Reply> {
   const { namespace, name, subresource } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const options = writeOptions(call);
@@ -58,7 +68,8 @@ export async function update(ctx: ServerContext, call: Call, def: ResourceDefini
     const decoded = decodeBody(def, body, getDecodeOptions(call, options));
     warnings.push(...decoded.warnings);
     checkIdentity(def, decoded.object, { namespace, name });
-    // Upstream removes duplicate owners from the body of a PUT immediately, but from the result of a patch only after admission.
+    // Upstream removes duplicate owners from the body of a PUT immediately, but from the result of
+    // a patch only after admission.
     dedupOwners(decoded.object, warnings, false);
     return decoded.object;
   };
@@ -76,13 +87,21 @@ export async function update(ctx: ServerContext, call: Call, def: ResourceDefini
   return upsert(write, () => {
     const decoded = next();
     const { uid } = decoded.object.metadata;
-    if (uid) throw uidMismatch(def, name, upstreamKey(def, getStorageKey(def, namespace, name), options.dryRun), uid, "");
+    if (uid)
+      throw uidMismatch(
+        def,
+        name,
+        upstreamKey(def, getStorageKey(def, namespace, name), options.dryRun),
+        uid,
+        "",
+      );
     return createInstead(ctx, call, def, decoded, options);
   });
 }
 
 /**
- * Updates an object. `transform` returns the new version, which then passes defaulting, admission and validation like any update.
+ * Updates an object. `transform` returns the new version, which then passes defaulting, admission
+ * and validation like any update.
  */
 export async function modify(
   ctx: ServerContext,
@@ -96,7 +115,9 @@ export async function modify(
   return compareAndSwap(ctx, def, namespace, name, (stored) => {
     // The client gets only the warnings of the last attempt.
     call.warnings.length = warnings;
-    return reserving((reservation) => attemptUpdate(ctx, call, def, options, transform, stored, reservation));
+    return reserving((reservation) =>
+      attemptUpdate(ctx, call, def, options, transform, stored, reservation),
+    );
   });
 }
 
@@ -112,8 +133,8 @@ async function attemptUpdate(
   const { namespace, name, subresource } = call.info;
   const entry = await toServedEntry(def, stored);
   const pace = pacer(ctx.clock);
-  // Strategies copy fields of the old object into the new one and mutate them. So this is a copy, since other requests read the same cached
-  // entry.
+  // Strategies copy fields of the old object into the new one and mutate them. So this is a copy,
+  // since other requests read the same cached entry.
   const hasUnset = UNSET.some((text) => entry.json.includes(text));
   const old = hasUnset ? withoutUnset(def, entry.object) : cloneJson(entry.object);
   await pace();
@@ -122,22 +143,46 @@ async function attemptUpdate(
   const { dryRun } = options;
   checkPreconditions(def, object, upstreamKey(def, stored.key, dryRun), old, call.info);
   const context = writeContext(ctx, namespace, call);
-  const attributes = admissionAttributes(call, { operation: "UPDATE", definition: def, namespace, name, subresource, dryRun, reservation });
+  const attributes = admissionAttributes(call, {
+    operation: "UPDATE",
+    definition: def,
+    namespace,
+    name,
+    subresource,
+    dryRun,
+    reservation,
+  });
   applyDefaults(def, object);
-  const write = { manager: options.manager, nowMs: context.nowMs, ...(subresource === "" ? {} : { subresource }) };
+  const write = {
+    manager: options.manager,
+    nowMs: context.nowMs,
+    ...(subresource === "" ? {} : { subresource }),
+  };
   // As in create, fields that admission and the strategy add belong to no field manager.
-  if (!applied && spansVersions(def, object, old)) await trackAcrossVersions(def, object, old, write);
+  if (!applied && spansVersions(def, object, old))
+    await trackAcrossVersions(def, object, old, write);
   else if (!applied) trackManagedFields(def, object, old, write);
   await pace();
   await ctx.admission.mutate(attributes, object, old);
   await pace();
-  // A no-op write keeps the managedFields timestamps, because it isn't stored. A dry run returns the same timestamps.
-  if (dryRun && old.metadata.managedFields && equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object)))
+  // A no-op write keeps the managedFields timestamps, because it isn't stored. A dry run returns
+  // the same timestamps.
+  if (
+    dryRun &&
+    old.metadata.managedFields &&
+    equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object))
+  )
     object.metadata.managedFields = old.metadata.managedFields;
   dedupOwners(object, call.warnings, true);
-  const validate = () => withLimitedRegexes(() => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context));
+  const validate = () =>
+    withLimitedRegexes(() =>
+      beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context),
+    );
   if (subresource !== "") call.warnings.push(...validate());
-  const draft = subresource === "" ? await runValidation(ctx, def, object, old, attributes, validate) : undefined;
+  const draft =
+    subresource === ""
+      ? await runValidation(ctx, def, object, old, attributes, validate)
+      : undefined;
   await pace();
   await ctx.admission.validate(attributes, draft?.object ?? object, old);
   await pace();
@@ -156,22 +201,36 @@ async function attemptUpdate(
     return { result: reply(withNulls(def, { ...object, metadata }, !removes)), unchanged: false };
   }
   if (removes) return removeFinalized(ctx, def, stored, old, draft?.object ?? object, reply);
-  // An update that changes nothing is not written, unless the stored value is encrypted with an old key and so needs a new one, or
-  // upstream would fill in defaults now.
+  // An update that changes nothing is not written, unless the stored value is encrypted with an old
+  // key and so needs a new one, or upstream would fill in defaults now.
   const isSame =
     equalIgnoringTimestamps(object, entry.object) ||
-    (hasUnset && equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object)));
+    (hasUnset &&
+      equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object)));
   const persistsDefaults = stored.isFirst && def.strategy.hasUnpersistedDefaults?.(old) === true;
-  const mustBeWritten = stored.stale || persistsDefaults || def.strategy.isAlwaysWritten?.(object) === true;
+  const mustBeWritten =
+    stored.stale || persistsDefaults || def.strategy.isAlwaysWritten?.(object) === true;
   if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
   recordTrace(ctx, def, object, old);
-  const result = await writeObject(ctx, def, object, { stored, old, reservation, mayDropManagers: !applied, draft });
+  const result = await writeObject(ctx, def, object, {
+    stored,
+    old,
+    reservation,
+    mayDropManagers: !applied,
+    draft,
+  });
   if (!result.ok) return { newer: result.current };
   return { result: entryReply(200, def, await toServedEntry(def, result.entry)), unchanged: false };
 }
 
 /** @param uid the UID that the client expects. The object has `actual` instead, or doesn't exist */
-function uidMismatch(def: ResourceDefinition, name: string, key: string, uid: string, actual: string): ApiError {
+function uidMismatch(
+  def: ResourceDefinition,
+  name: string,
+  key: string,
+  uid: string,
+  actual: string,
+): ApiError {
   return failedPrecondition(def, name, key, describeMismatch("UID", uid, actual));
 }
 
@@ -191,7 +250,10 @@ function checkPreconditions(
   checkVersion(object.metadata);
   if (resourceVersion && resourceVersion !== "0") {
     if (resourceVersion !== old.metadata.resourceVersion) throw conflict(def, name, MODIFIED);
-  } else if (def.strategy.allowUnconditionalUpdate === false && (subresource === "" || subresource === "status")) {
+  } else if (
+    def.strategy.allowUnconditionalUpdate === false &&
+    (subresource === "" || subresource === "status")
+  ) {
     const message = "Invalid value: 0: must be specified for an update";
     throw apiError(
       "Invalid",
@@ -216,19 +278,30 @@ async function removeFinalized(
 ): Promise<Attempt<Reply>> {
   const result = await removeObject(ctx, def, stored, old);
   if (!result.ok) return { newer: result.current };
-  const removed = { ...object, metadata: { ...object.metadata, resourceVersion: String(result.revision) } };
+  const removed = {
+    ...object,
+    metadata: { ...object.metadata, resourceVersion: String(result.revision) },
+  };
   return { result: reply(withNulls(def, removed, false)), unchanged: false };
 }
 
 /**
- * Returns whether two versions of an object are equal. Times in managedFields are ignored, since every update writes new ones. What isn't
- * stored doesn't count either.
+ * Returns whether two versions of an object are equal. Times in managedFields are ignored, since
+ * every update writes new ones. What isn't stored doesn't count either.
  */
 function equalIgnoringTimestamps(object: KubeObject, old: KubeObject): boolean {
-  const strip = ({ resourceVersion: _, selfLink: __, managedFields, ...metadata }: KubeObject["metadata"]) => ({
+  const strip = ({
+    resourceVersion: _,
+    selfLink: __,
+    managedFields,
+    ...metadata
+  }: KubeObject["metadata"]) => ({
     ...metadata,
     managedFields: (managedFields ?? []).map(({ time: ___, ...rest }) => rest),
   });
   // Most updates change something outside of the metadata, which is faster to detect.
-  return jsonEqual({ ...object, metadata: old.metadata }, old) && jsonEqual(strip(object.metadata), strip(old.metadata));
+  return (
+    jsonEqual({ ...object, metadata: old.metadata }, old) &&
+    jsonEqual(strip(object.metadata), strip(old.metadata))
+  );
 }

@@ -5,12 +5,26 @@ import { seededRandom } from "@flotilla/base";
 import { servicesFixture } from "../testing/services.ts";
 
 const SERVICES = "/api/v1/namespaces/ns/services";
-const service = (name: string, spec: object = {}) => ({ metadata: { name }, spec: { type: "NodePort", ports: [{ port: 80 }], ...spec } });
+const service = (name: string, spec: object = {}) => ({
+  metadata: { name },
+  spec: { type: "NodePort", ports: [{ port: 80 }], ...spec },
+});
 
 function fixture(validate: (service: Service) => Promise<void> | void) {
-  const before = [{ name: "test", validate: (_: unknown, object: KubeObject | undefined) => validate(object as Service) }];
+  const before = [
+    {
+      name: "test",
+      validate: (_: unknown, object: KubeObject | undefined) => validate(object as Service),
+    },
+  ];
   const ports = { first: 30_000, last: 30_100, reserved: 0 };
-  return servicesFixture({ random: seededRandom(1), hard: { services: "9" }, cidr: "10.96.0.0/24", ports, before });
+  return servicesFixture({
+    random: seededRandom(1),
+    hard: { services: "9" },
+    cidr: "10.96.0.0/24",
+    ports,
+    before,
+  });
 }
 
 test("validating admission sees the address, the IP family and the node port that a Service gets", async () => {
@@ -25,7 +39,9 @@ test("a Service gets another address if the chosen one is taken during admission
   let taken: string | undefined;
   const { request: send, reserved } = fixture(async ({ metadata, spec }) => {
     if (metadata.name === "a")
-      taken = ((await send("POST", SERVICES, service("b", { clusterIP: spec?.clusterIP }))) as Service).spec?.clusterIP;
+      taken = (
+        (await send("POST", SERVICES, service("b", { clusterIP: spec?.clusterIP }))) as Service
+      ).spec?.clusterIP;
   });
   const { spec } = (await send("POST", SERVICES, service("a"))) as Service;
   assert.notEqual(spec?.clusterIP, taken);

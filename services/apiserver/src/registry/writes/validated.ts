@@ -5,9 +5,10 @@ import { getCache, getStorageKey } from "../../storage/keys.ts";
 import type { ServerContext } from "../context.ts";
 
 /**
- * Runs `validate`, and appends its warnings to `warnings`. Upstream allocates a Service's addresses and ports first, so an allocation error
- * takes precedence over other errors, quota and warnings.
- * @returns for a Service, a copy with the addresses and ports that it will get. Validating admission has to see them.
+ * Runs `validate`, and appends its warnings to `warnings`. Upstream allocates a Service's addresses
+ * and ports first, so an allocation error takes precedence over other errors, quota and warnings.
+ * @returns for a Service, a copy with the addresses and ports that it will get. Validating
+ *   admission has to see them.
  */
 export async function runValidation(
   ctx: ServerContext,
@@ -32,8 +33,10 @@ export async function runValidation(
   let draft: Draft | undefined;
   if (hook && reserve) {
     const { namespace = "", name = "" } = object.metadata;
-    // Creating an existing object must fail with AlreadyExists, not with an error about its own address being allocated.
-    const alreadyExists = !old && getCache(ctx, def).get(getStorageKey(def, namespace, name)) !== undefined;
+    // Creating an existing object must fail with AlreadyExists, not with an error about its own
+    // address being allocated.
+    const alreadyExists =
+      !old && getCache(ctx, def).get(getStorageKey(def, namespace, name)) !== undefined;
     draft = await createDraft(hook, object, old, dryRun).catch((error) => {
       if (!alreadyExists) throw error;
       return undefined;
@@ -44,8 +47,10 @@ export async function runValidation(
 }
 
 /**
- * Runs a validation with a limit on its regular expressions: schema patterns and those of CEL, compiled and matched.
- * @throws ApiError RequestEntityTooLarge if the limit is exceeded, regardless of the validation's result
+ * Runs a validation with a limit on its regular expressions: schema patterns and those of CEL,
+ * compiled and matched.
+ * @throws ApiError RequestEntityTooLarge if the limit is exceeded, regardless of the validation's
+ *   result
  */
 export function withLimitedRegexes<T>(validate: () => T): T {
   const budget = new RegexBudget();

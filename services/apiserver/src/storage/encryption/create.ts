@@ -20,7 +20,8 @@ export interface Encryption {
 
 /**
  * Returns undefined if there is no configuration.
- * @throws Error if the configuration is invalid, since the server would otherwise store secrets unencrypted
+ * @throws Error if the configuration is invalid, since the server would otherwise store secrets
+ *   unencrypted
  */
 export function createEncryption(
   { clock, random, log }: { clock: Clock; random: Random; log: Logger },
@@ -33,18 +34,24 @@ export function createEncryption(
       transformer.replace(parseEncryptionConfig(text, random));
       log.info("loaded new encryption config");
     },
-    onError: (error) => log.error("failed to reload the encryption config, keeping the previous one", { error }),
+    onError: (error) =>
+      log.error("failed to reload the encryption config, keeping the previous one", { error }),
   });
-  return { transformer, start: () => void (config.reload && reload.start()), stop: () => reload.stop() };
+  return {
+    transformer,
+    start: () => void (config.reload && reload.start()),
+    stop: () => reload.stop(),
+  };
 }
 
 /**
- * Maps the resource segment of an etcd key to its group and resource. For custom resources it contains the group. Unknown names without a
- * group are assigned to the core group.
+ * Maps the resource segment of an etcd key to its group and resource. For custom resources it
+ * contains the group. Unknown names without a group are assigned to the core group.
  */
 function groupResourceOf(storageResource: string): GroupResource {
   for (const { storage } of BUILTIN_RESOURCES)
-    if (storage?.resource === storageResource) return { group: storage.group, resource: storage.resource };
+    if (storage?.resource === storageResource)
+      return { group: storage.group, resource: storage.resource };
   const dot = storageResource.lastIndexOf(".");
   return dot < 0
     ? { group: "", resource: storageResource }

@@ -14,10 +14,17 @@ const groupResources: Record<string, { group: string; resource: string }> = {
 };
 const groupResourceOf = (storageResource: string) => groupResources[storageResource]!;
 const config = (resources: string[], ...providers: unknown[]) =>
-  JSON.stringify({ kind: "EncryptionConfiguration", apiVersion: "apiserver.config.k8s.io/v1", resources: [{ resources, providers }] });
-const aesgcm = (...keys: [string, number][]) => ({ aesgcm: { keys: keys.map(([name, fill]) => ({ name, secret: key(fill) })) } });
+  JSON.stringify({
+    kind: "EncryptionConfiguration",
+    apiVersion: "apiserver.config.k8s.io/v1",
+    resources: [{ resources, providers }],
+  });
+const aesgcm = (...keys: [string, number][]) => ({
+  aesgcm: { keys: keys.map(([name, fill]) => ({ name, secret: key(fill) })) },
+});
 const identity = { identity: {} };
-const transformer = (text: string) => new Transformer(parseEncryptionConfig(text, random), groupResourceOf);
+const transformer = (text: string) =>
+  new Transformer(parseEncryptionConfig(text, random), groupResourceOf);
 const KEY = `${resourcePrefix("secrets", "default")}a`;
 const VALUE = Buffer.from('{"kind":"Secret"}');
 
@@ -45,35 +52,55 @@ test("a value can only be decrypted under its own etcd key, unmodified, and with
   changed[changed.length - 1]! ^= 1;
   const otherKey = transformer(config(["secrets"], aesgcm(["key1", 9])));
   const none = transformer(config(["secrets"], identity));
-  assert.throws(() => first.open("secrets", KEY.replace(/a$/, "b"), sealed), /unable to transform key/);
+  assert.throws(
+    () => first.open("secrets", KEY.replace(/a$/, "b"), sealed),
+    /unable to transform key/,
+  );
   assert.throws(() => first.open("secrets", KEY, changed), /unable to transform key/);
   assert.throws(() => first.open("secrets", KEY, VALUE), /no matching prefix found/);
   assert.throws(() => otherKey.open("secrets", KEY, sealed), /unable to transform key/);
-  assert.throws(() => none.open("secrets", KEY, sealed), /identity transformer tried to read encrypted data/);
+  assert.throws(
+    () => none.open("secrets", KEY, sealed),
+    /identity transformer tried to read encrypted data/,
+  );
 });
 
 test("a rule can name single resources, all resources of a group, or all resources", () => {
   const sealedBy = (resources: string[]) =>
     Object.keys(groupResources).filter(
-      (storageResource) => transformer(config(resources, aesgcm(["k", 1]))).seal(storageResource, KEY, VALUE) !== VALUE,
+      (storageResource) =>
+        transformer(config(resources, aesgcm(["k", 1]))).seal(storageResource, KEY, VALUE) !==
+        VALUE,
     );
   assert.deepEqual(sealedBy(["secrets"]), ["secrets"]);
   assert.deepEqual(sealedBy(["*."]), ["secrets"]);
-  assert.deepEqual(sealedBy(["*.apps", "widgets.example.com"]), ["deployments", "example.com.widgets"]);
+  assert.deepEqual(sealedBy(["*.apps", "widgets.example.com"]), [
+    "deployments",
+    "example.com.widgets",
+  ]);
   assert.deepEqual(sealedBy(["*.*"]), Object.keys(groupResources));
 });
 
 test("a key's name may have non-ASCII letters", () => {
   const named = transformer(config(["secrets"], aesgcm(["ключ", 1]), identity));
-  assert.deepEqual(named.open("secrets", KEY, named.seal("secrets", KEY, VALUE)), { value: VALUE, stale: false });
+  assert.deepEqual(named.open("secrets", KEY, named.seal("secrets", KEY, VALUE)), {
+    value: VALUE,
+    stale: false,
+  });
   assert.throws(
-    () => parseEncryptionConfig(config(["secrets"], { constructor: { keys: [{ name: "k", secret: key(1) }] } }), random),
+    () =>
+      parseEncryptionConfig(
+        config(["secrets"], { constructor: { keys: [{ name: "k", secret: key(1) }] } }),
+        random,
+      ),
     /Unsupported value/,
   );
 });
 
 test("AES-CBC decrypts the data of older clusters", () => {
-  const cbc = transformer(config(["secrets"], { aescbc: { keys: [{ name: "k", secret: key(3) }] } }));
+  const cbc = transformer(
+    config(["secrets"], { aescbc: { keys: [{ name: "k", secret: key(3) }] } }),
+  );
   assert.deepEqual(cbc.open("secrets", KEY, cbc.seal("secrets", KEY, VALUE)).value, VALUE);
 });
 
@@ -85,11 +112,15 @@ test("the error for an invalid configuration names the field, but contains no se
     [config(["secrets", "secrets"], identity), /multiple times/],
     [config(["secrets"], {}), /exactly one provider/],
     [config(["secrets"], { rot13: {} }), /Unsupported value: "rot13"/],
-    [config(["secrets"], { aesgcm: { keys: [{ name: "a:b", secret: key(1) }] } }), /must not contain ':'/],
+    [
+      config(["secrets"], { aesgcm: { keys: [{ name: "a:b", secret: key(1) }] } }),
+      /must not contain ':'/,
+    ],
     [
       config(["secrets"], { aesgcm: { keys: [{ name: "k", secret: key(1, 5) }] } }),
       /"REDACTED": secret is not of the expected length, got 5/,
     ],
   ];
-  for (const [text, message] of wrong) assert.throws(() => parseEncryptionConfig(text, random), message, text);
+  for (const [text, message] of wrong)
+    assert.throws(() => parseEncryptionConfig(text, random), message, text);
 });

@@ -2,7 +2,10 @@ import { apiError } from "@flotilla/api";
 import type { Rule } from "./config.ts";
 import { IDENTITY, type Provider, SEALED } from "./provider.ts";
 
-/** A resource and its API group. For example, "deployments" in etcd keys are the deployments of the group apps. */
+/**
+ * A resource and its API group. For example, "deployments" in etcd keys are the deployments of the
+ * group apps.
+ */
 export interface GroupResource {
   group: string;
   resource: string;
@@ -18,8 +21,8 @@ export interface Opened {
 }
 
 /**
- * Encrypts values before they are written to etcd, and decrypts those that are read. The first provider of a resource encrypts. Each
- * provider decrypts the values that have its prefix.
+ * Encrypts values before they are written to etcd, and decrypts those that are read. The first
+ * provider of a resource encrypts. Each provider decrypts the values that have its prefix.
  */
 export class Transformer {
   private rules: readonly Rule[];
@@ -51,16 +54,26 @@ export class Transformer {
   open(storageResource: string, key: string, value: Buffer): Opened {
     const providers = this.providersOf(storageResource);
     for (const [index, provider] of providers.entries()) {
-      if (provider === IDENTITY && providers.length > 1 && value.subarray(0, SEALED.length).equals(SEALED)) continue;
-      // The prefix is compared as bytes, since a key's name may contain characters of more than one byte.
+      if (
+        provider === IDENTITY &&
+        providers.length > 1 &&
+        value.subarray(0, SEALED.length).equals(SEALED)
+      )
+        continue;
+      // The prefix is compared as bytes, since a key's name may contain characters of more than one
+      // byte.
       const prefix = Buffer.from(provider.prefix);
       if (!value.subarray(0, prefix.length).equals(prefix)) continue;
       try {
-        return { value: provider.open(value.subarray(prefix.length), Buffer.from(key)), stale: index > 0 };
+        return {
+          value: provider.open(value.subarray(prefix.length), Buffer.from(key)),
+          stale: index > 0,
+        };
       } catch (error) {
         // While a key is being replaced, the old and the new one may have
         // the same name. So the next provider with this prefix is tried.
-        if (!providers.slice(index + 1).some(({ prefix }) => prefix === provider.prefix)) throw unreadable(key, error as Error);
+        if (!providers.slice(index + 1).some(({ prefix }) => prefix === provider.prefix))
+          throw unreadable(key, error as Error);
       }
     }
     throw unreadable(key, new Error("no matching prefix found"));
@@ -70,7 +83,9 @@ export class Transformer {
     let found = this.known.get(storageResource);
     if (!found) {
       const groupResource = this.groupResourceOf(storageResource);
-      found = this.rules.find(({ resources }) => resources.some((pattern) => matches(pattern, groupResource)))?.providers ?? [IDENTITY];
+      found = this.rules.find(({ resources }) =>
+        resources.some((pattern) => matches(pattern, groupResource)),
+      )?.providers ?? [IDENTITY];
       this.known.set(storageResource, found);
     }
     return found;
@@ -80,9 +95,13 @@ export class Transformer {
 function matches(pattern: string, { group, resource }: GroupResource): boolean {
   if (pattern === "*.*") return true;
   const dot = pattern.indexOf(".");
-  const [name, patternGroup] = dot < 0 ? [pattern, ""] : [pattern.slice(0, dot), pattern.slice(dot + 1)];
+  const [name, patternGroup] =
+    dot < 0 ? [pattern, ""] : [pattern.slice(0, dot), pattern.slice(dot + 1)];
   return patternGroup === group && (name === "*" || name === resource);
 }
 
 const unreadable = (key: string, error: Error): Error =>
-  apiError("InternalError", `Internal error occurred: unable to transform key ${JSON.stringify(key)}: ${error.message}`);
+  apiError(
+    "InternalError",
+    `Internal error occurred: unable to transform key ${JSON.stringify(key)}: ${error.message}`,
+  );

@@ -16,18 +16,24 @@ import { EtcdClient } from "./client.ts";
 
 const env = { nowMs: Date.now(), random: systemRandom };
 const { ca } = createClusterCas(env);
-const pair = (usages: ["server"] | ["client"]) => issue(ca, { subject: { commonName: "m" }, altNames: ["127.0.0.1"], usages }, env);
+const pair = (usages: ["server"] | ["client"]) =>
+  issue(ca, { subject: { commonName: "m" }, altNames: ["127.0.0.1"], usages }, env);
 
 const seven = bind(KVService, { range: () => RangeResponse.create({ count: 7 }) });
 
 test("connects with mutual TLS", async () => {
   const server = await startServer({
     address: "127.0.0.1:0",
-    tls: { options: { ca: ca.cert, ...pair(["server"]), requestCert: true, rejectUnauthorized: true } },
+    tls: {
+      options: { ca: ca.cert, ...pair(["server"]), requestCert: true, rejectUnauthorized: true },
+    },
     services: [seven],
   });
   const servers = [`https://127.0.0.1:${server.port}`];
-  const client = new EtcdClient(systemClock, silentLogger, { servers, tls: { ca: ca.cert, ...pair(["client"]) } });
+  const client = new EtcdClient(systemClock, silentLogger, {
+    servers,
+    tls: { ca: ca.cert, ...pair(["client"]) },
+  });
   try {
     assert.equal((await client.range(RangeRequest.create({ key: Buffer.from("a") }))).count, 7);
   } finally {
@@ -40,8 +46,14 @@ test("keeps a lease alive over a stream, and then closes the stream", async () =
   const leaseKeepAlive = (stream: BidiStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>) => {
     stream.onRequest = ({ ID }) => stream.send(LeaseKeepAliveResponse.create({ ID, TTL: 42 }));
   };
-  const server = await startServer({ address: "127.0.0.1:0", services: [bind(LeaseService, { leaseKeepAlive })] });
-  const client = new EtcdClient(systemClock, silentLogger, { servers: [`http://127.0.0.1:${server.port}`], tls: {} });
+  const server = await startServer({
+    address: "127.0.0.1:0",
+    services: [bind(LeaseService, { leaseKeepAlive })],
+  });
+  const client = new EtcdClient(systemClock, silentLogger, {
+    servers: [`http://127.0.0.1:${server.port}`],
+    tls: {},
+  });
   try {
     assert.deepEqual(await Promise.all([client.keepAlive("7"), client.keepAlive("8")]), [42, 42]);
   } finally {
@@ -57,7 +69,10 @@ test("uses the next member if one doesn't respond", async () => {
     services: [seven],
   });
   // Connections to port 1 are refused at once.
-  const client = new EtcdClient(systemClock, silentLogger, { servers: ["http://127.0.0.1:1", `http://127.0.0.1:${server.port}`], tls: {} });
+  const client = new EtcdClient(systemClock, silentLogger, {
+    servers: ["http://127.0.0.1:1", `http://127.0.0.1:${server.port}`],
+    tls: {},
+  });
   try {
     assert.equal((await client.range(RangeRequest.create({ key: Buffer.from("a") }))).count, 7);
   } finally {

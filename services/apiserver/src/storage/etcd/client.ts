@@ -1,5 +1,13 @@
 import { type Clock, type Logger, sleep, type Tracer } from "@flotilla/base";
-import { Channel, Code, type Dial, hotPathDial, type RpcError, type TlsFiles, type UnaryMethod } from "@flotilla/rpc";
+import {
+  Channel,
+  Code,
+  type Dial,
+  hotPathDial,
+  type RpcError,
+  type TlsFiles,
+  type UnaryMethod,
+} from "@flotilla/rpc";
 import {
   KVService,
   LeaseService,
@@ -14,7 +22,10 @@ import {
 } from "@flotilla/rpc/etcd";
 
 export interface EtcdConfig {
-  /** Addresses such as "https://host:2379". A member is used until it fails, beginning with the first one. */
+  /**
+   * Addresses such as "https://host:2379". A member is used until it fails, beginning with the
+   * first one.
+   */
   servers: string[];
   tls: TlsFiles;
   /** Opens the connections. By default they use real sockets. */
@@ -25,8 +36,8 @@ export interface EtcdConfig {
 }
 
 /**
- * Timeout of the first attempts. It doubles after each round of all members. It matters only for members that hang, since connections to a
- * killed one fail immediately.
+ * Timeout of the first attempts. It doubles after each round of all members. It matters only for
+ * members that hang, since connections to a killed one fail immediately.
  */
 const ATTEMPT_MS = 1_000;
 const MAX_ATTEMPT_MS = 5_000;
@@ -37,10 +48,20 @@ const ROUND_DELAY_MS = 25;
 const MAX_ROUND_DELAY_MS = 250;
 
 /** Retryable errors: another member may succeed, or the same one shortly after. */
-const RETRIABLE = new Set<Code>([Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.UNKNOWN, Code.ABORTED, Code.INTERNAL]);
+const RETRIABLE = new Set<Code>([
+  Code.UNAVAILABLE,
+  Code.DEADLINE_EXCEEDED,
+  Code.CANCELLED,
+  Code.UNKNOWN,
+  Code.ABORTED,
+  Code.INTERNAL,
+]);
 
-/** Whether a failed write may have been applied nevertheless, because only its response was lost. */
-export const isOutcomeUnknown = (error: unknown): boolean => RETRIABLE.has((error as RpcError).code);
+/**
+ * Whether a failed write may have been applied nevertheless, because only its response was lost.
+ */
+export const isOutcomeUnknown = (error: unknown): boolean =>
+  RETRIABLE.has((error as RpcError).code);
 
 /** Whether etcd rejected a write because of its size. */
 export function isTooLarge(error: unknown): boolean {
@@ -64,13 +85,19 @@ class Endpoint {
 
   constructor(address: string, { tls, dial, tracer }: EtcdConfig, clock: Clock) {
     this.address = address;
-    this.channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial: dial ?? hotPathDial, tracer });
+    this.channel = new Channel(address.includes("://") ? address : `http://${address}`, {
+      clock,
+      tls,
+      dial: dial ?? hotPathDial,
+      tracer,
+    });
   }
 }
 
 /**
- * Sends requests to etcd, failing over to the next member on errors. All requests must therefore be safe to retry, like reads and
- * conditional transactions. If `attempts` is more than 1, an earlier attempt may have been applied too.
+ * Sends requests to etcd, failing over to the next member on errors. All requests must therefore be
+ * safe to retry, like reads and conditional transactions. If `attempts` is more than 1, an earlier
+ * attempt may have been applied too.
  */
 export class EtcdClient {
   private readonly clock: Clock;
@@ -106,7 +133,10 @@ export class EtcdClient {
     }
   }
 
-  /** Creates a lease that expires after `ttlSeconds` unless it is renewed. @returns its ID */
+  /**
+   * Creates a lease that expires after `ttlSeconds` unless it is renewed.
+   * @returns its ID
+   */
   async grantLease(ttlSeconds: number): Promise<string> {
     const { response } = await this.call(LeaseService.leaseGrant, { TTL: ttlSeconds, ID: "0" });
     return response.ID;
@@ -117,7 +147,10 @@ export class EtcdClient {
     await this.call(LeaseService.leaseRevoke, { ID: id });
   }
 
-  /** Renews a lease. Resolves to the seconds until it expires, or to 0 if it has expired already. Rejects if the member doesn't respond. */
+  /**
+   * Renews a lease. Resolves to the seconds until it expires, or to 0 if it has expired already.
+   * Rejects if the member doesn't respond.
+   */
   keepAlive(id: string): Promise<number> {
     const { channel, address } = this.endpoint;
     return new Promise((resolve, reject) => {
@@ -128,14 +161,24 @@ export class EtcdClient {
         this.failOver(address);
         reject(result);
       };
-      const limit = this.clock.setTimeout(() => done(new Error(`no response within ${ATTEMPT_MS} ms`)), ATTEMPT_MS);
+      const limit = this.clock.setTimeout(
+        () => done(new Error(`no response within ${ATTEMPT_MS} ms`)),
+        ATTEMPT_MS,
+      );
       const stream = channel.stream(LeaseService.leaseKeepAlive, ({ TTL }) => done(TTL), done);
       stream.write({ ID: id });
     });
   }
 
-  /** Opens a watch on the current member. `onClose` is called once with the reason when the watch terminates, unless it was canceled. */
-  watch(create: Partial<WatchCreateRequest>, data: (response: WatchResponse) => void, onClose: (error: Error) => void): EtcdWatch {
+  /**
+   * Opens a watch on the current member. `onClose` is called once with the reason when the watch
+   * terminates, unless it was canceled.
+   */
+  watch(
+    create: Partial<WatchCreateRequest>,
+    data: (response: WatchResponse) => void,
+    onClose: (error: Error) => void,
+  ): EtcdWatch {
     const { channel, address } = this.endpoint;
     let open = true;
     const onResponse = (response: WatchResponse) => void (open && data(response));
@@ -154,16 +197,23 @@ export class EtcdClient {
     };
   }
 
-  /** Uses the next member from now on, unless another request has already switched away from `address`. */
+  /**
+   * Uses the next member from now on, unless another request has already switched away from
+   * `address`.
+   */
   failOver(address: string): void {
-    if (this.endpoint.address === address) this.current = (this.current + 1) % this.endpoints.length;
+    if (this.endpoint.address === address)
+      this.current = (this.current + 1) % this.endpoints.length;
   }
 
   close(): void {
     for (const endpoint of this.endpoints) endpoint.channel.close();
   }
 
-  /** A single failed member is logged only for debugging. If all members fail, a warning is logged, but not for every request. */
+  /**
+   * A single failed member is logged only for debugging. If all members fail, a warning is logged,
+   * but not for every request.
+   */
   private report(attempts: number, endpoint: string, why: string): void {
     if (attempts < this.endpoints.length) this.log.debug("etcd request failed", { endpoint, why });
     else if (this.clock.monotonic() - this.warnedMs >= WARN_PERIOD_MS) {
@@ -172,7 +222,10 @@ export class EtcdClient {
     }
   }
 
-  private async call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<{ response: R; attempts: number }> {
+  private async call<Q, R>(
+    method: UnaryMethod<Q, R>,
+    request: Q,
+  ): Promise<{ response: R; attempts: number }> {
     const deadline = this.clock.monotonic() + MAX_CALL_MS;
     for (let attempts = 1; ; attempts++) {
       const endpoint = this.endpoint;
@@ -186,7 +239,8 @@ export class EtcdClient {
         if (!RETRIABLE.has(code) || this.clock.monotonic() >= deadline) throw error;
         this.failOver(endpoint.address);
         this.report(attempts, endpoint.address, message);
-        if (attempts % this.endpoints.length === 0) await sleep(this.clock, Math.min(ROUND_DELAY_MS * 2 ** round, MAX_ROUND_DELAY_MS));
+        if (attempts % this.endpoints.length === 0)
+          await sleep(this.clock, Math.min(ROUND_DELAY_MS * 2 ** round, MAX_ROUND_DELAY_MS));
       }
     }
   }

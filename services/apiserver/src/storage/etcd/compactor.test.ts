@@ -13,10 +13,22 @@ function fakeStore() {
     const succeeded = expected.value === state.version;
     if (succeeded) state.version++;
     state.revision += 10;
-    const range = { response: { $case: "responseRange", value: { kvs: [{ version: state.version }] } } };
-    return { response: { header: { revision: state.revision }, succeeded, responses: [range] } as TxnResponse, attempts: 1 };
+    const range = {
+      response: { $case: "responseRange", value: { kvs: [{ version: state.version }] } },
+    };
+    return {
+      response: {
+        header: { revision: state.revision },
+        succeeded,
+        responses: [range],
+      } as TxnResponse,
+      attempts: 1,
+    };
   };
-  return { state, client: { txn, compact: async (revision: number) => void state.compacted.push(revision) } };
+  return {
+    state,
+    client: { txn, compact: async (revision: number) => void state.compacted.push(revision) },
+  };
 }
 
 test("compacts up to the revision of one interval ago, once per interval for all replicas together", async () => {
@@ -27,5 +39,9 @@ test("compacts up to the revision of one interval ago, once per interval for all
   for (let round = 0; round < 5; round++) await clock.advanceAsync(1_000);
   assert.equal(state.version, 5, "one round per interval");
   assert.ok(state.compacted.length >= 2 && state.compacted.length <= 4);
-  assert.ok(state.compacted.every((revision, i) => revision < state.revision && (i === 0 || revision > state.compacted[i - 1]!)));
+  assert.ok(
+    state.compacted.every(
+      (revision, i) => revision < state.revision && (i === 0 || revision > state.compacted[i - 1]!),
+    ),
+  );
 });

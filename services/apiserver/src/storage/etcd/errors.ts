@@ -10,4 +10,6 @@ export const tooLargeVersion = (revision: number, current: number): ApiError =>
 
 /** Converts etcd's "compacted" error to Expired. Other errors are returned unchanged. */
 export const asExpired = (error: unknown, revision: number): unknown =>
-  /compacted/.test((error as Error).message) ? apiError("Expired", `revision ${revision} has been compacted`) : error;
+  /compacted/.test((error as Error).message)
+    ? apiError("Expired", `revision ${revision} has been compacted`)
+    : error;

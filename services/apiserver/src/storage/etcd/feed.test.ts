@@ -20,10 +20,16 @@ async function started(t: TestContext) {
     },
     failOver() {},
   };
-  const feed = new Feed(client, clock, silentLogger, { load() {}, put() {}, remove() {}, reached() {} });
+  const feed = new Feed(client, clock, silentLogger, {
+    load() {},
+    put() {},
+    remove() {},
+    reached() {},
+  });
   await feed.start();
   t.after(() => feed.stop());
-  const deliver = (modRevision: number) => store.watches.at(-1)!(WatchResponse.create({ events: [{ kv: { modRevision } }] }));
+  const deliver = (modRevision: number) =>
+    store.watches.at(-1)!(WatchResponse.create({ events: [{ kv: { modRevision } }] }));
   const catchUp = () => feed.catchUp((revision) => feed.waitFor(revision, WAIT_MS));
   return { clock, store, feed, deliver, catchUp };
 }
@@ -65,7 +71,10 @@ test("a stalled watch is reopened, with a longer timeout for each further member
 
 const WRITE = { key: Buffer.from("a"), value: Buffer.from("1"), modRevision: 11 };
 
-/** Starts a feed that has delivered one write, at revision 11. `restart` closes its watch, and changes etcd's state. */
+/**
+ * Starts a feed that has delivered one write, at revision 11. `restart` closes its watch, and
+ * changes etcd's state.
+ */
 async function startedWithWrite(t: TestContext) {
   const clock = new FakeClock();
   let etcd: { revision: number; write?: typeof WRITE | "compacted" } = { revision: 10 };
@@ -74,7 +83,11 @@ async function startedWithWrite(t: TestContext) {
     async range({ revision }) {
       const header = { revision: etcd.revision };
       if (revision === 0) return RangeResponse.create({ header });
-      if (etcd.write === "compacted") throw new RpcError(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
+      if (etcd.write === "compacted")
+        throw new RpcError(
+          Code.OUT_OF_RANGE,
+          "etcdserver: mvcc: required revision has been compacted",
+        );
       return RangeResponse.create({ header, kvs: etcd.write ? [etcd.write] : [] });
     },
     watch(_, data, ended) {
@@ -84,7 +97,13 @@ async function startedWithWrite(t: TestContext) {
     failOver() {},
   };
   const reasons: string[] = [];
-  const sink = { load() {}, put() {}, remove() {}, reached() {}, rolledBack: (reason: string) => void reasons.push(reason) };
+  const sink = {
+    load() {},
+    put() {},
+    remove() {},
+    reached() {},
+    rolledBack: (reason: string) => void reasons.push(reason),
+  };
   const feed = new Feed(client, clock, silentLogger, sink);
   await feed.start();
   t.after(() => feed.stop());
@@ -110,7 +129,10 @@ test("a read fails instead of using a cache that is ahead of etcd", async (t) =>
 for (const [what, state] of [
   ["is behind", { revision: 5 }],
   ["has overtaken the cache without its last write", { revision: 500 }],
-  ["has another write at the same revision", { revision: 11, write: { ...WRITE, value: Buffer.from("2") } }],
+  [
+    "has another write at the same revision",
+    { revision: 11, write: { ...WRITE, value: Buffer.from("2") } },
+  ],
 ] as const) {
   test(`a restore is noticed if etcd ${what}`, async (t) => {
     const { reasons, watches } = await (await startedWithWrite(t)).restart(state);
@@ -120,6 +142,9 @@ for (const [what, state] of [
 
 for (const write of [WRITE, "compacted"] as const) {
   test(`an ordinary restart of etcd is not a restore, if the last write is ${write === WRITE ? "present" : write}`, async (t) => {
-    assert.deepEqual(await (await startedWithWrite(t)).restart({ revision: 11, write }), { reasons: [], watches: 2 });
+    assert.deepEqual(await (await startedWithWrite(t)).restart({ revision: 11, write }), {
+      reasons: [],
+      watches: 2,
+    });
   });
 }

@@ -9,15 +9,18 @@ import { isRegistryKey } from "./history.ts";
 import { getRevision, prefixEnd } from "./requests.ts";
 
 export interface FeedSink {
-  /** Replaces the whole content by that at `revision`. If it is called again, some changes in between were lost. */
+  /**
+   * Replaces the whole content by that at `revision`. If it is called again, some changes in
+   * between were lost.
+   */
   load(revision: number, values: KeyValue[]): void;
   put(kv: KeyValue): void;
   remove(key: Buffer, revision: number): void;
   /** Called when all changes up to `revision` have been delivered. */
   reached(revision: number): void;
   /**
-   * Called once if etcd lost changes that were already delivered, because it was restored from a snapshot. The feed has stopped by then.
-   * Without this callback, restores aren't detected.
+   * Called once if etcd lost changes that were already delivered, because it was restored from a
+   * snapshot. The feed has stopped by then. Without this callback, restores aren't detected.
    */
   rolledBack?: ((reason: string) => void) | undefined;
 }
@@ -25,11 +28,15 @@ export interface FeedSink {
 const PAGE = 2_000;
 const RECONNECT_MS = 20;
 const MAX_RECONNECT_MS = 250;
-/** How often a read from etcd checks that the watch isn't behind, unless clients have caused such a read. */
+/**
+ * How often a read from etcd checks that the watch isn't behind, unless clients have caused such a
+ * read.
+ */
 const PROBE_PERIOD_MS = 2_000;
 /**
- * A lagging watch that delivers nothing for this many consecutive checks is reopened on another member. Checks are counted rather than
- * time, because this process may have been too busy to read data that arrived long ago.
+ * A lagging watch that delivers nothing for this many consecutive checks is reopened on another
+ * member. Checks are counted rather than time, because this process may have been too busy to read
+ * data that arrived long ago.
  */
 const MAX_LAG_CHECKS = 3;
 const LAG_CHECK_PERIOD_MS = 100;
@@ -38,11 +45,15 @@ const KEYS_END = prefixEnd(ETCD_PREFIX);
 
 export type FeedClient = Pick<EtcdClient, "range" | "watch" | "failOver">;
 
-type State = { phase: "loading" } | { phase: "watching"; cancel: () => void; address: string } | { phase: "stopped" };
+type State =
+  | { phase: "loading" }
+  | { phase: "watching"; cancel: () => void; address: string }
+  | { phase: "stopped" };
 
 /**
- * Feed owns the server's only etcd watch, and the caches own the objects that it delivers. It watches all keys, including those of other
- * etcd clients. So its revision advances with every write, and it is always clear whether the cache has reached a given revision.
+ * Feed owns the server's only etcd watch, and the caches own the objects that it delivers. It
+ * watches all keys, including those of other etcd clients. So its revision advances with every
+ * write, and it is always clear whether the cache has reached a given revision.
  * 1. Changes are delivered in revision order, and a revision is never split.
  * 2. `revision` never decreases.
  */
@@ -54,7 +65,10 @@ export class Feed {
   private state: State = { phase: "loading" };
   private waiters: { revision: number; resolve: () => void }[] = [];
   private compacted = false;
-  /** The latest write that was delivered. As long as etcd has the same history, it has this write too. */
+  /**
+   * The latest write that was delivered. As long as etcd has the same history, it has this write
+   * too.
+   */
   private lastWrite: KeyValue | undefined;
   private lastSyncedMs = 0;
   private probes: Timer | undefined;
@@ -67,18 +81,25 @@ export class Feed {
     this.sink = sink;
   }
 
-  /** Resolves when everything has been loaded for the first time. If etcd doesn't respond, it waits indefinitely. */
+  /**
+   * Resolves when everything has been loaded for the first time. If etcd doesn't respond, it waits
+   * indefinitely.
+   */
   async start(): Promise<void> {
     for (let failures = 0; this.revision === 0 && !this.stopped; failures++) {
       try {
         await this.load();
       } catch (error) {
-        this.log.warn("etcd is unavailable, retrying", { error: (error as Error).message, failures });
+        this.log.warn("etcd is unavailable, retrying", {
+          error: (error as Error).message,
+          failures,
+        });
         await sleep(this.clock, MAX_RECONNECT_MS);
       }
     }
     void this.run();
-    if (!this.stopped) this.probes = this.clock.setInterval(() => void this.probe(), PROBE_PERIOD_MS);
+    if (!this.stopped)
+      this.probes = this.clock.setInterval(() => void this.probe(), PROBE_PERIOD_MS);
   }
 
   stop(): void {
@@ -108,8 +129,9 @@ export class Feed {
   }
 
   /**
-   * Resolves to true when all changes up to `revision` have been delivered, or to false after `timeoutMs`. The revision comes from a
-   * client and may not exist, so a timeout doesn't imply a stalled watch.
+   * Resolves to true when all changes up to `revision` have been delivered, or to false after
+   * `timeoutMs`. The revision comes from a client and may not exist, so a timeout doesn't imply a
+   * stalled watch.
    */
   waitFor(revision: number, timeoutMs: number): Promise<boolean> {
     if (this.revision >= revision) return Promise.resolve(true);
@@ -129,26 +151,36 @@ export class Feed {
     return this.state.phase === "stopped";
   }
 
-  /** Reads etcd's revision. The read is linearizable, so it can't be lower than any revision seen before. @throws Error if it is */
+  /**
+   * Reads etcd's revision. The read is linearizable, so it can't be lower than any revision seen
+   * before.
+   * @throws Error if it is
+   */
   private async currentRevision(): Promise<number> {
     const seen = this.revision;
-    const revision = getRevision(await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })));
-    if (revision < seen && this.sink.rolledBack) throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);
+    const revision = getRevision(
+      await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })),
+    );
+    if (revision < seen && this.sink.rolledBack)
+      throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);
     return revision;
   }
 
   /**
-   * Checks that etcd still has the history that was delivered. Its revision is not enough, because new writes or `--bump-revision` may have
-   * raised it since a restore. If the history is compacted, the watch detects that and triggers a relist.
+   * Checks that etcd still has the history that was delivered. Its revision is not enough, because
+   * new writes or `--bump-revision` may have raised it since a restore. If the history is
+   * compacted, the watch detects that and triggers a relist.
    * @throws Error if the history differs, or etcd doesn't respond
    */
   private async checkHistory(): Promise<void> {
     await this.currentRevision();
     if (!this.lastWrite) return;
     const { key, value, modRevision } = this.lastWrite;
-    const response = await this.client.range(RangeRequest.create({ key, revision: modRevision })).catch((error) => {
-      if (!(error instanceof RpcError && error.code === Code.OUT_OF_RANGE)) throw error;
-    });
+    const response = await this.client
+      .range(RangeRequest.create({ key, revision: modRevision }))
+      .catch((error) => {
+        if (!(error instanceof RpcError && error.code === Code.OUT_OF_RANGE)) throw error;
+      });
     if (!response) return;
     const [stored] = response.kvs;
     if (stored?.modRevision === modRevision && stored.value.equals(value)) return;
@@ -160,21 +192,26 @@ export class Feed {
       this.stop();
       this.sink.rolledBack?.(reason);
     }
-    return apiError("ServiceUnavailable", `etcd was restored from a snapshot: ${reason}`, { retryAfterSeconds: 1 });
+    return apiError("ServiceUnavailable", `etcd was restored from a snapshot: ${reason}`, {
+      retryAfterSeconds: 1,
+    });
   }
 
   private async load(): Promise<void> {
     const values: KeyValue[] = [];
     let revision = 0;
     for (let key: Buffer = FIRST_KEY; ; ) {
-      const page = await this.client.range(RangeRequest.create({ key, rangeEnd: KEYS_END, limit: PAGE, revision }));
+      const page = await this.client.range(
+        RangeRequest.create({ key, rangeEnd: KEYS_END, limit: PAGE, revision }),
+      );
       revision ||= getRevision(page);
       for (const kv of page.kvs) values.push(kv);
       const last = page.kvs.at(-1);
       if (!page.more || !last) break;
       key = Buffer.concat([last.key, EVERYTHING]);
     }
-    for (const kv of values) if (kv.modRevision > (this.lastWrite?.modRevision ?? 0)) this.lastWrite = kv;
+    for (const kv of values)
+      if (kv.modRevision > (this.lastWrite?.modRevision ?? 0)) this.lastWrite = kv;
     this.sink.load(revision, values);
     this.lastSyncedMs = this.clock.monotonic();
     this.advance(revision);
@@ -193,7 +230,11 @@ export class Feed {
         this.log.debug("etcd watch closed", { error: (error as Error).message });
       }
       if (this.revision > before) failures = 0;
-      if (!this.stopped) await sleep(this.clock, Math.min(RECONNECT_MS * 2 ** Math.min(failures, 8), MAX_RECONNECT_MS));
+      if (!this.stopped)
+        await sleep(
+          this.clock,
+          Math.min(RECONNECT_MS * 2 ** Math.min(failures, 8), MAX_RECONNECT_MS),
+        );
     }
   }
 
@@ -209,7 +250,11 @@ export class Feed {
         this.client.failOver(watch.address);
         reject(error);
       };
-      const watch = this.client.watch({ key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: this.revision + 1 }, onResponse, fail);
+      const watch = this.client.watch(
+        { key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: this.revision + 1 },
+        onResponse,
+        fail,
+      );
       const cancel = () => {
         watch.cancel();
         reject(new Error("cancelled"));
@@ -242,8 +287,9 @@ export class Feed {
   }
 
   /**
-   * Fails over from members whose watch stalls before a revision that etcd has confirmed. The timeout doubles for each further member,
-   * since all of them may be slow, and a new watch has to catch up first.
+   * Fails over from members whose watch stalls before a revision that etcd has confirmed. The
+   * timeout doubles for each further member, since all of them may be slow, and a new watch has to
+   * catch up first.
    */
   private checkProgress(targetRevision: number): Timer {
     let seen = { state: this.state, revision: this.revision };
@@ -254,7 +300,11 @@ export class Feed {
       idle = state === seen.state && revision === seen.revision ? idle + 1 : 0;
       seen = { state, revision };
       if (idle < maxIdle || state.phase !== "watching") return;
-      this.log.warn("etcd watch is stalled, reopening it", { member: state.address, at: revision, requested: targetRevision });
+      this.log.warn("etcd watch is stalled, reopening it", {
+        member: state.address,
+        at: revision,
+        requested: targetRevision,
+      });
       maxIdle *= 2;
       this.client.failOver(state.address);
       state.cancel();

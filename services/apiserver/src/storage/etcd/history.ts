@@ -13,21 +13,31 @@ export interface PastChange {
   revision: number;
   /** The new value, or undefined if the key was deleted. */
   value: KeyValue | undefined;
-  /** The value before. It is undefined if the key is new, or if the old value has been compacted. */
+  /**
+   * The value before. It is undefined if the key is new, or if the old value has been compacted.
+   */
   previous: KeyValue | undefined;
 }
 
-/** If there are more changes, the client must list the objects again, which costs less than reading so much history. */
+/**
+ * If there are more changes, the client must list the objects again, which costs less than reading
+ * so much history.
+ */
 const MAX_CHANGES = 20_000;
 const MAX_BYTES = 64 * 1024 * 1024;
 const MAX_REPLAY_MS = 5_000;
 
 /**
- * Reads all changes to API objects after `from` up to `to` from etcd's history. It watches all keys, so the change at `to` is certain to
- * arrive, and proves that the history is complete.
+ * Reads all changes to API objects after `from` up to `to` from etcd's history. It watches all
+ * keys, so the change at `to` is certain to arrive, and proves that the history is complete.
  * @throws ApiError Expired if etcd has compacted the changes, or if there are too many
  */
-export function replay(client: EtcdClient, clock: Clock, from: number, to: number): Promise<PastChange[]> {
+export function replay(
+  client: EtcdClient,
+  clock: Clock,
+  from: number,
+  to: number,
+): Promise<PastChange[]> {
   const changes: PastChange[] = [];
   let bytes = 0;
   const expired = () => apiError("Expired", `too old resource version: ${from} (${to})`);
@@ -48,12 +58,21 @@ export function replay(client: EtcdClient, clock: Clock, from: number, to: numbe
         bytes += kv.value.length;
         if (!isRegistryKey(kv.key)) continue;
         const deleted = type === Event_EventType.DELETE;
-        changes.push({ key: kv.key, revision: kv.modRevision, value: deleted ? undefined : kv, previous: prevKv });
+        changes.push({
+          key: kv.key,
+          revision: kv.modRevision,
+          value: deleted ? undefined : kv,
+          previous: prevKv,
+        });
       }
       if (changes.length > MAX_CHANGES || bytes > MAX_BYTES) return finish(expired());
       if (response.events.some(({ kv }) => kv?.modRevision === to)) finish(changes);
     };
-    const watch = client.watch({ key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: from + 1, prevKv: true }, onResponse, finish);
+    const watch = client.watch(
+      { key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: from + 1, prevKv: true },
+      onResponse,
+      finish,
+    );
   });
 }
 
@@ -61,11 +80,20 @@ const REGISTRY_PREFIX = Buffer.from(ETCD_PREFIX);
 
 /** Returns whether a key is under the API server's prefix, since other clients may share etcd. */
 export function isRegistryKey(key: Buffer): boolean {
-  return key.length > REGISTRY_PREFIX.length && key.compare(REGISTRY_PREFIX, 0, REGISTRY_PREFIX.length, 0, REGISTRY_PREFIX.length) === 0;
+  return (
+    key.length > REGISTRY_PREFIX.length &&
+    key.compare(REGISTRY_PREFIX, 0, REGISTRY_PREFIX.length, 0, REGISTRY_PREFIX.length) === 0
+  );
 }
 
-/** Returns the change as a cache records it. @throws ApiError Expired if etcd no longer has the object that was deleted */
-export function toCacheChange({ revision, value, previous }: PastChange, entryOf: (kv: KeyValue) => Entry): Change {
+/**
+ * Returns the change as a cache records it.
+ * @throws ApiError Expired if etcd no longer has the object that was deleted
+ */
+export function toCacheChange(
+  { revision, value, previous }: PastChange,
+  entryOf: (kv: KeyValue) => Entry,
+): Change {
   const before = previous && entryOf(previous);
   if (!value) {
     if (!before) throw apiError("Expired", `too old resource version: ${revision}`);

@@ -9,7 +9,11 @@ test("reads that arrive while a request to etcd is running share the next one", 
   const read = (name: string) => index.waitUntilFresh().then(() => order.push(name));
   const first = read("first");
   const later = [read("second"), read("third")];
-  assert.equal(requests.length, 1, "only the first read has sent a request, and later reads can't reuse it");
+  assert.equal(
+    requests.length,
+    1,
+    "only the first read has sent a request, and later reads can't reuse it",
+  );
   requests[0]!();
   await first;
   await Promise.resolve();

@@ -1,7 +1,8 @@
 /**
- * Makes reads from the cache linearizable: a read waits until the cache has everything that was written before the read began. All reads
- * that arrive while a request to etcd is running share the next request. So there is only one request per round trip, however many reads
- * there are (the idea of Raft's ReadIndex):
+ * Makes reads from the cache linearizable: a read waits until the cache has everything that was
+ * written before the read began. All reads that arrive while a request to etcd is running share the
+ * next request. So there is only one request per round trip, however many reads there are (the idea
+ * of Raft's ReadIndex):
  *
  *   requests to etcd        |── 1 ──|── 2 ──|
  *   reads                   a  b c d        (a waits for 1; b, c and d wait for 2)

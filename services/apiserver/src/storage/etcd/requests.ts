@@ -11,12 +11,17 @@ import {
 } from "@flotilla/rpc/etcd";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 
-/** Empty messages with all their fields. Copying them is faster than completing each new message. */
+/**
+ * Empty messages with all their fields. Copying them is faster than completing each new message.
+ */
 const RANGE = RangeRequest.create();
 const PUT = PutRequest.create();
 const COMPARE = Compare.create();
 
-/** A change of one key that is only made if the key still has this revision, where 0 means that it doesn't exist. */
+/**
+ * A change of one key that is only made if the key still has this revision, where 0 means that it
+ * doesn't exist.
+ */
 export interface Step {
   key: string;
   revision: number;
@@ -25,7 +30,10 @@ export interface Step {
   lease?: string;
 }
 
-/** Returns a transaction that makes all changes or, if one of the keys has another revision, none. Then it reads the first key. */
+/**
+ * Returns a transaction that makes all changes or, if one of the keys has another revision, none.
+ * Then it reads the first key.
+ */
 export function buildGuardedTxn(steps: readonly [Step, ...Step[]]): TxnRequest {
   const firstKey = Buffer.from(steps[0].key);
   const keyed = steps.map((step, i) => ({ step, key: i === 0 ? firstKey : Buffer.from(step.key) }));
@@ -45,8 +53,11 @@ const unchanged = (key: Buffer, { revision }: Step): Compare => ({
 });
 
 function change(key: Buffer, { value, lease }: Step): RequestOp {
-  if (!value) return { request: { $case: "requestDeleteRange", value: DeleteRangeRequest.create({ key }) } };
-  return { request: { $case: "requestPut", value: { ...PUT, key, value, lease: lease ?? PUT.lease } } };
+  if (!value)
+    return { request: { $case: "requestDeleteRange", value: DeleteRangeRequest.create({ key }) } };
+  return {
+    request: { $case: "requestPut", value: { ...PUT, key, value, lease: lease ?? PUT.lease } },
+  };
 }
 
 /** Returns the value that a rejected `buildGuardedTxn` transaction has read. */
@@ -56,7 +67,8 @@ export function getCurrentValue(response: TxnResponse): KeyValue | undefined {
 }
 
 /** Returns the revision in a response's header, which etcd always sets. */
-export const getRevision = ({ header }: { header?: { revision: number } | undefined }): number => header!.revision;
+export const getRevision = ({ header }: { header?: { revision: number } | undefined }): number =>
+  header!.revision;
 
 export function prefixEnd(prefix: string): Buffer {
   const end = Buffer.from(prefix);

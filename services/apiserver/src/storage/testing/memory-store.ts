@@ -65,7 +65,8 @@ export class MemoryStore implements Used {
   }
 
   async checkKept(revision: number): Promise<void> {
-    if (revision < this.oldestKept) throw apiError("Expired", `revision ${revision} has been compacted`);
+    if (revision < this.oldestKept)
+      throw apiError("Expired", `revision ${revision} has been compacted`);
   }
 
   async read(key: string): Promise<Entry | undefined> {
@@ -80,7 +81,8 @@ export class MemoryStore implements Used {
     lease?: string,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<WriteResult> {
-    if (!(await this.change([{ key, revision, value }, ...auxiliaryWrites], lease))) return { ok: false, current: this.current(key) };
+    if (!(await this.change([{ key, revision, value }, ...auxiliaryWrites], lease)))
+      return { ok: false, current: this.current(key) };
     return { ok: true, entry: this.current(key)! };
   }
 
@@ -93,7 +95,8 @@ export class MemoryStore implements Used {
     revision = this.current(key)?.revision ?? 0,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): ReturnType<EtcdStore["remove"]> {
-    if (!(await this.change([{ key, revision, value: undefined }, ...auxiliaryWrites]))) return { ok: false, current: this.current(key) };
+    if (!(await this.change([{ key, revision, value: undefined }, ...auxiliaryWrites])))
+      return { ok: false, current: this.current(key) };
     return { ok: true, revision: this.revision };
   }
 
@@ -123,7 +126,9 @@ export class MemoryStore implements Used {
 
   /** Removes an object as if a client had deleted it. */
   unseed(resource: string, name: string, namespace?: string): void {
-    this.apply([{ key: resourcePrefix(resource, namespace) + name, revision: 0, value: undefined }]);
+    this.apply([
+      { key: resourcePrefix(resource, namespace) + name, revision: 0, value: undefined },
+    ]);
   }
 
   private current(key: string): Entry | undefined {
@@ -139,7 +144,8 @@ export class MemoryStore implements Used {
   private async change(changes: readonly AuxiliaryWrite[], lease?: string): Promise<boolean> {
     await new Promise(setImmediate);
     const keys = new Set(changes.map(({ key }) => key));
-    if (keys.size < changes.length) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request");
+    if (keys.size < changes.length)
+      throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request");
     const fault = this.faults(changes[0]!.key);
     if (fault === "not written") throw new RpcError(Code.RESOURCE_EXHAUSTED, "etcd is unavailable");
     if (changes.some(({ key, revision }) => this.revisionOf(key) !== revision)) return false;

@@ -1,4 +1,7 @@
-/** The system calls that the profile RuntimeDefault allows without conditions, including their 32-bit variants. */
+/**
+ * The system calls that the profile RuntimeDefault allows without conditions, including their
+ * 32-bit variants.
+ */
 export const ALLOWED_SYSCALLS = `
   _llseek _newselect accept accept4 access adjtimex alarm arch_prctl arm_fadvise64_64 arm_sync_file_range bind breakpoint brk cacheflush
   cachestat capget capset chdir chmod chown chown32 clock_adjtime clock_adjtime64 clock_getres clock_getres_time64 clock_gettime

@@ -20,13 +20,20 @@ export function capabilitySet(requested: Capability | undefined): string[] {
   const names = (list: string[]) => list.map((name) => name.toLowerCase().replace(/^cap_/, ""));
   const add = names(requested?.addCapabilities ?? []);
   const drop = names(requested?.dropCapabilities ?? []);
-  // As in containerd, what is dropped wins, except that single capabilities can be added after dropping ALL.
-  const set = new Set([...(drop.includes("all") ? [] : add.includes("all") ? ALL : DEFAULT), ...add]);
+  // As in containerd, what is dropped wins, except that single capabilities can be added after
+  // dropping ALL.
+  const set = new Set([
+    ...(drop.includes("all") ? [] : add.includes("all") ? ALL : DEFAULT),
+    ...add,
+  ]);
   for (const name of drop) set.delete(name);
   return [...set].filter((name) => ALL.includes(name));
 }
 
-/** Returns the capabilities in this process's bounding set. @param status the text of /proc/self/status */
+/**
+ * Returns the capabilities in this process's bounding set.
+ * @param status the text of /proc/self/status
+ */
 export function boundingSet(status: string): string[] {
   const bits = BigInt(`0x${/^CapBnd:\s*(\w+)$/m.exec(status)?.[1] ?? "0"}`);
   return ALL.filter((_, number) => (bits >> BigInt(number)) & 1n);

@@ -9,11 +9,14 @@ export interface Volume {
   isFile: boolean;
   readonly: boolean;
   nodev: boolean;
-  /** The flags of the mount that `source` is on. crun would clear those that config.json doesn't repeat. */
+  /**
+   * The flags of the mount that `source` is on. crun would clear those that config.json doesn't
+   * repeat.
+   */
   inherited: readonly MountFlag[];
   /**
-   * Whether the start fails if `source` contains a symlink. Containers can write to its parent directories, and could otherwise swap in a
-   * symlink after the kubelet has checked the path.
+   * Whether the start fails if `source` contains a symlink. Containers can write to its parent
+   * directories, and could otherwise swap in a symlink after the kubelet has checked the path.
    */
   noSymlinks: boolean;
   /** Whether the owners of its files are shifted into the pod's user namespace. */
@@ -21,7 +24,10 @@ export interface Volume {
   propagation: MountPropagation;
 }
 
-/** The ID mapping of a pod's user namespace (KEP-127): IDs 0 to `length - 1` map to unprivileged node IDs starting at `first`. */
+/**
+ * The ID mapping of a pod's user namespace (KEP-127): IDs 0 to `length - 1` map to unprivileged
+ * node IDs starting at `first`.
+ */
 export interface IdRange {
   first: number;
   length: number;
@@ -31,14 +37,22 @@ export interface User {
   uid: number;
   gid: number;
   /**
-   * The supplementary groups: those of the security context, and those of the image's /etc/group that list the user as a member.
+   * The supplementary groups: those of the security context, and those of the image's /etc/group
+   * that list the user as a member.
    */
   groups: number[];
   home: string;
 }
 
 /** The device files that every container has, with their major and minor numbers. */
-export const DEVICES = { null: [1, 3], zero: [1, 5], full: [1, 7], random: [1, 8], urandom: [1, 9], tty: [5, 0] } as const;
+export const DEVICES = {
+  null: [1, 3],
+  zero: [1, 5],
+  full: [1, 7],
+  random: [1, 8],
+  urandom: [1, 9],
+  tty: [5, 0],
+} as const;
 
 /** What the node's kernel and the runtime's own privileges allow. */
 export interface NodeFacts {
@@ -95,8 +109,13 @@ export const BUNDLE = {
 };
 
 /**
- * Whether device files that the container creates must be unusable, since they would expose the node's disks. containerd uses a device
- * cgroup for this, which a node may not have, so all writable mounts get the flag nodev instead. In a user namespace, mknod(2) fails anyway.
+ * Whether device files that the container creates must be unusable, since they would expose the
+ * node's disks. containerd uses a device cgroup for this, which a node may not have, so all
+ * writable mounts get the flag nodev instead. In a user namespace, mknod(2) fails anyway.
  */
-export const needsNodev = ({ security, node, ids }: Pick<SpecInput, "security" | "node" | "ids">): boolean =>
+export const needsNodev = ({
+  security,
+  node,
+  ids,
+}: Pick<SpecInput, "security" | "node" | "ids">): boolean =>
   !security?.privileged && !node.inUserNamespace && !ids;

@@ -12,18 +12,24 @@ export interface PauseInput {
   node: NodeFacts;
   config: PodSandboxConfig;
   ids: IdRange | undefined;
-  /** The path of the binary on the node. It has the same one in the container, because that is how a node's pods are found in /proc. */
+  /**
+   * The path of the binary on the node. It has the same one in the container, because that is how a
+   * node's pods are found in /proc.
+   */
   binary: string;
 }
 
-export const sharesPids = (config: PodSandboxConfig): boolean => config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.POD;
+export const sharesPids = (config: PodSandboxConfig): boolean =>
+  config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.POD;
 
 /**
- * Returns the config.json of a pod's pause container, which creates the pod's namespaces. A container with CAP_SYS_PTRACE can take it over
- * if the pod shares a PID namespace, so it has no privileges, and no file but its own read-only binary.
+ * Returns the config.json of a pod's pause container, which creates the pod's namespaces. A
+ * container with CAP_SYS_PTRACE can take it over if the pod shares a PID namespace, so it has no
+ * privileges, and no file but its own read-only binary.
  */
 export function pauseSpec({ node, config, ids, binary }: PauseInput): Spec {
-  const hasNetwork = config.linux?.securityContext?.namespaceOptions?.network !== NamespaceMode.NODE;
+  const hasNetwork =
+    config.linux?.securityContext?.namespaceOptions?.network !== NamespaceMode.NODE;
   const types: NamespaceType[] = ["mount", "ipc"];
   if (hasNetwork) types.push("network", "uts");
   if (sharesPids(config)) types.push("pid");
@@ -43,12 +49,22 @@ export function pauseSpec({ node, config, ids, binary }: PauseInput): Spec {
       capabilities: { bounding: [], effective: [], permitted: [] },
       noNewPrivileges: true,
     },
-    mounts: [{ destination: binary, type: "bind", source: BUNDLE.volume(0), options: ["bind", "ro", "nosuid", "nodev"] }],
+    mounts: [
+      {
+        destination: binary,
+        type: "bind",
+        source: BUNDLE.volume(0),
+        options: ["bind", "ro", "nosuid", "nodev"],
+      },
+    ],
     linux: {
       namespaces: types.map((type) => ({ type })),
       uidMappings: idMappings(ids),
       gidMappings: idMappings(ids),
-      sysctl: { ...(hasNetwork ? defaultSysctls(node.inUserNamespace || ids !== undefined) : {}), ...config.linux?.sysctls },
+      sysctl: {
+        ...(hasNetwork ? defaultSysctls(node.inUserNamespace || ids !== undefined) : {}),
+        ...config.linux?.sysctls,
+      },
       rootfsPropagation: "rprivate",
       maskedPaths: [],
       readonlyPaths: [],
@@ -56,7 +72,10 @@ export function pauseSpec({ node, config, ids, binary }: PauseInput): Spec {
   };
 }
 
-/** As in containerd 2, all users may listen on ports below 1024, and may ping. A user namespace doesn't have all those groups. */
+/**
+ * As in containerd 2, all users may listen on ports below 1024, and may ping. A user namespace
+ * doesn't have all those groups.
+ */
 const defaultSysctls = (inUserNamespace: boolean): Record<string, string> => ({
   "net.ipv4.ip_unprivileged_port_start": "0",
   ...(inUserNamespace ? {} : { "net.ipv4.ping_group_range": "0 2147483647" }),

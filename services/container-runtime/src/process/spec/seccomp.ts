@@ -22,7 +22,10 @@ const SYSCALLS_BY_CAPABILITY: Record<string, string> = {
 };
 
 const ARCHITECTURES: Record<string, { seccomp: string[]; names: string[] }> = {
-  x64: { seccomp: ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"], names: ["amd64", "x86_64"] },
+  x64: {
+    seccomp: ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"],
+    names: ["amd64", "x86_64"],
+  },
   arm64: { seccomp: ["SCMP_ARCH_AARCH64", "SCMP_ARCH_ARM"], names: ["arm64", "aarch64"] },
 };
 
@@ -36,7 +39,8 @@ const PERSONALITIES = [0x0, 0x8, 0x20000, 0x20008, 0xffffffff];
 const AF_VSOCK = 40;
 
 /**
- * Returns the profile RuntimeDefault. Like containerd's (contrib/seccomp), it lists the allowed calls, and all others fail with EPERM.
+ * Returns the profile RuntimeDefault. Like containerd's (contrib/seccomp), it lists the allowed
+ * calls, and all others fail with EPERM.
  * @param arch as in `process.arch`
  * @param capabilities the container's, in lower case and without "CAP_"
  */
@@ -47,8 +51,12 @@ export function defaultProfile(arch: string, capabilities: readonly string[]): S
     action: ALLOW,
     args: [{ index: 0, value, valueTwo: 0, op: `SCMP_CMP_${op}` }],
   });
-  // The flags of clone3 are in memory, which a filter can't read. After ENOSYS, libraries use clone.
-  const noNamespaces = [allowIf("clone", "MASKED_EQ", NEW_NAMESPACES), { names: ["clone3"], action: ERRNO, errnoRet: ENOSYS }];
+  // The flags of clone3 are in memory, which a filter can't read. After ENOSYS, libraries use
+  // clone.
+  const noNamespaces = [
+    allowIf("clone", "MASKED_EQ", NEW_NAMESPACES),
+    { names: ["clone3"], action: ERRNO, errnoRet: ENOSYS },
+  ];
   return {
     defaultAction: ERRNO,
     architectures: ARCHITECTURES[arch]?.seccomp ?? [],
@@ -63,7 +71,12 @@ export function defaultProfile(arch: string, capabilities: readonly string[]): S
 
 /** A profile file: linux.seccomp of the OCI runtime specification, with Docker's extensions. */
 interface ProfileFile extends Omit<Seccomp, "syscalls"> {
-  syscalls?: (Partial<SeccompRule> & { action: string; name?: string; includes?: Conditions; excludes?: Conditions })[];
+  syscalls?: (Partial<SeccompRule> & {
+    action: string;
+    name?: string;
+    includes?: Conditions;
+    excludes?: Conditions;
+  })[];
 }
 
 interface Conditions {
@@ -72,11 +85,18 @@ interface Conditions {
 }
 
 /**
- * Parses the file of a Localhost profile, and keeps the rules that apply to this architecture and these capabilities.
+ * Parses the file of a Localhost profile, and keeps the rules that apply to this architecture and
+ * these capabilities.
  * @throws CriError if the profile can't be applied as written
  */
-export function fileProfile(arch: string, path: string, text: string, capabilities: readonly string[]): Seccomp {
-  const invalid = (why: string) => criErrors.invalid(`cannot load seccomp profile "${path}": ${why}`);
+export function fileProfile(
+  arch: string,
+  path: string,
+  text: string,
+  capabilities: readonly string[],
+): Seccomp {
+  const invalid = (why: string) =>
+    criErrors.invalid(`cannot load seccomp profile "${path}": ${why}`);
   let profile: ProfileFile;
   try {
     profile = JSON.parse(text);
@@ -89,8 +109,10 @@ export function fileProfile(arch: string, path: string, text: string, capabiliti
   }
   const has = (name: string) => capabilities.includes(name.toLowerCase().replace(/^cap_/, ""));
   const isCurrent = (name: string) => ARCHITECTURES[arch]?.names.includes(name) ?? false;
-  const isIncluded = ({ caps = [], arches = [] }: Conditions = {}) => caps.every(has) && (arches.length === 0 || arches.some(isCurrent));
-  const isExcluded = ({ caps = [], arches = [] }: Conditions = {}) => caps.some(has) || arches.some(isCurrent);
+  const isIncluded = ({ caps = [], arches = [] }: Conditions = {}) =>
+    caps.every(has) && (arches.length === 0 || arches.some(isCurrent));
+  const isExcluded = ({ caps = [], arches = [] }: Conditions = {}) =>
+    caps.some(has) || arches.some(isCurrent);
   const rules = syscalls
     .filter(({ includes, excludes }) => isIncluded(includes) && !isExcluded(excludes))
     .map(({ names = [], name, action, errnoRet, args }) => ({

@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { DeepPartial } from "@flotilla/rpc";
-import { LinuxContainerSecurityContext, MountPropagation, NamespaceMode, SecurityProfile_ProfileType } from "@flotilla/rpc/cri";
+import {
+  LinuxContainerSecurityContext,
+  MountPropagation,
+  NamespaceMode,
+  SecurityProfile_ProfileType,
+} from "@flotilla/rpc/cri";
 import { boundingSet } from "./capabilities.ts";
 import type { NodeFacts, SpecInput, Volume } from "./input.ts";
 import { defaultProfile, fileProfile } from "./seccomp.ts";
@@ -18,10 +23,16 @@ const NODE: NodeFacts = {
   mountBinary: "/bin/mount",
 };
 
-function specOf(security: DeepPartial<LinuxContainerSecurityContext> = {}, more: Partial<SpecInput> = {}): Spec {
+function specOf(
+  security: DeepPartial<LinuxContainerSecurityContext> = {},
+  more: Partial<SpecInput> = {},
+): Spec {
   return containerSpec({
     node: NODE,
-    security: LinuxContainerSecurityContext.create({ namespaceOptions: { pid: NamespaceMode.CONTAINER }, ...security }),
+    security: LinuxContainerSecurityContext.create({
+      namespaceOptions: { pid: NamespaceMode.CONTAINER },
+      ...security,
+    }),
     args: ["app", "-v"],
     env: { A: "b=c" },
     cwd: "/work",
@@ -49,8 +60,10 @@ const volume = (at: string, more: Partial<Volume> = {}): Volume => ({
   propagation: MountPropagation.PROPAGATION_PRIVATE,
   ...more,
 });
-const namespaces = ({ linux }: Spec) => linux.namespaces.map(({ type, path }) => (path ? `${type}=${path}` : type));
-const mountAt = ({ mounts }: Spec, path: string) => mounts.findLast(({ destination }) => destination === path);
+const namespaces = ({ linux }: Spec) =>
+  linux.namespaces.map(({ type, path }) => (path ? `${type}=${path}` : type));
+const mountAt = ({ mounts }: Spec, path: string) =>
+  mounts.findLast(({ destination }) => destination === path);
 
 test("a container gets its process, the pod's namespaces, and containerd's default mounts", () => {
   const spec = specOf();
@@ -74,8 +87,17 @@ test("a container gets its process, the pod's namespaces, and containerd's defau
     "ipc=/bundle/namespace-ipc",
   ]);
   assert.deepEqual(
-    spec.mounts.filter(({ type }) => type !== "bind").map(({ destination, type }) => `${destination} ${type}`),
-    ["/sys sysfs", "/sys/fs/cgroup cgroup", "/dev tmpfs", "/dev/pts devpts", "/dev/mqueue mqueue", "/proc proc"],
+    spec.mounts
+      .filter(({ type }) => type !== "bind")
+      .map(({ destination, type }) => `${destination} ${type}`),
+    [
+      "/sys sysfs",
+      "/sys/fs/cgroup cgroup",
+      "/dev tmpfs",
+      "/dev/pts devpts",
+      "/dev/mqueue mqueue",
+      "/proc proc",
+    ],
   );
   assert.ok(mountAt(spec, "/sys/fs/cgroup")?.options.includes("ro"));
 });
@@ -87,16 +109,25 @@ test("only unprivileged containers on cgroup v2 get a cgroup namespace", () => {
 
 test("a container shares the PID namespace of its pod or its node", () => {
   const pids = (spec: Spec) => namespaces(spec).filter((name) => name.startsWith("pid"));
-  assert.deepEqual(pids(specOf({ namespaceOptions: { pid: NamespaceMode.POD } }, { joins: ["pid"] })), ["pid=/bundle/namespace-pid"]);
+  assert.deepEqual(
+    pids(specOf({ namespaceOptions: { pid: NamespaceMode.POD } }, { joins: ["pid"] })),
+    ["pid=/bundle/namespace-pid"],
+  );
   assert.deepEqual(pids(specOf({ namespaceOptions: { pid: NamespaceMode.NODE } })), []);
 });
 
 test("a privileged container gets the runtime's own capabilities, a writable /sys, and no masks or seccomp", () => {
   const node = { ...NODE, capabilities: ["chown", "sys_admin"] };
   const seccomp = { profileType: SecurityProfile_ProfileType.RuntimeDefault };
-  const spec = specOf({ privileged: true, maskedPaths: ["/proc/kcore"], readonlyPaths: ["/proc/sys"], seccomp }, { node });
+  const spec = specOf(
+    { privileged: true, maskedPaths: ["/proc/kcore"], readonlyPaths: ["/proc/sys"], seccomp },
+    { node },
+  );
   assert.deepEqual(spec.process.capabilities.effective, ["CAP_CHOWN", "CAP_SYS_ADMIN"]);
-  assert.deepEqual([spec.linux.maskedPaths, spec.linux.readonlyPaths, spec.linux.seccomp, spec.hooks], [[], [], undefined, undefined]);
+  assert.deepEqual(
+    [spec.linux.maskedPaths, spec.linux.readonlyPaths, spec.linux.seccomp, spec.hooks],
+    [[], [], undefined, undefined],
+  );
   assert.ok(mountAt(spec, "/sys")?.options.includes("rw"));
   assert.deepEqual(specOf({}, { node }).process.capabilities.bounding, ["CAP_CHOWN"]);
 });
@@ -104,11 +135,18 @@ test("a privileged container gets the runtime's own capabilities, a writable /sy
 test("device files that root creates in /dev or in the root file system are unusable", () => {
   assert.ok(mountAt(specOf(), "/dev")?.options.includes("nodev"));
   assert.ok(specOf().hooks?.createContainer[0]?.args.includes("remount,bind,nodev"));
-  assert.ok(specOf({ readonlyRootfs: true }).hooks?.createContainer[0]?.args.includes("remount,bind,nodev,ro"));
+  assert.ok(
+    specOf({ readonlyRootfs: true }).hooks?.createContainer[0]?.args.includes(
+      "remount,bind,nodev,ro",
+    ),
+  );
 });
 
 test("volumes are mounted before /proc, and a volume at /dev replaces the default mounts there", () => {
-  const { mounts } = specOf({}, { volumes: [volume("/dev"), volume("/proc/meminfo"), volume("/data", { readonly: true })] });
+  const { mounts } = specOf(
+    {},
+    { volumes: [volume("/dev"), volume("/proc/meminfo"), volume("/data", { readonly: true })] },
+  );
   assert.deepEqual(
     mounts.slice(2).map(({ destination, source }) => `${destination} ${source}`),
     ["/dev volume-0", "/data volume-2", "/proc proc", "/proc/meminfo volume-1"],
@@ -117,14 +155,17 @@ test("volumes are mounted before /proc, and a volume at /dev replaces the defaul
 });
 
 test("rootfsPropagation follows the mount propagation of the volumes", () => {
-  const of = (...all: MountPropagation[]) => specOf({}, { volumes: all.map((propagation) => volume("/a", { propagation })) });
+  const of = (...all: MountPropagation[]) =>
+    specOf({}, { volumes: all.map((propagation) => volume("/a", { propagation })) });
   const {
     PROPAGATION_PRIVATE: none,
     PROPAGATION_HOST_TO_CONTAINER: hostToContainer,
     PROPAGATION_BIDIRECTIONAL: bidirectional,
   } = MountPropagation;
   assert.deepEqual(
-    [of(), of(none, hostToContainer), of(hostToContainer, bidirectional)].map(({ linux }) => linux.rootfsPropagation),
+    [of(), of(none, hostToContainer), of(hostToContainer, bidirectional)].map(
+      ({ linux }) => linux.rootfsPropagation,
+    ),
     ["rprivate", "rslave", "rshared"],
   );
 });
@@ -149,7 +190,9 @@ test("a rootless node bind-mounts file systems that it can't mount, and omits un
 test("the default seccomp profile allows common syscalls, and others only with their capability", () => {
   const allowed = (...capabilities: string[]) => {
     const { syscalls } = defaultProfile("x64", capabilities);
-    return syscalls.filter(({ action, args }) => action === "SCMP_ACT_ALLOW" && !args).flatMap(({ names }) => names);
+    return syscalls
+      .filter(({ action, args }) => action === "SCMP_ACT_ALLOW" && !args)
+      .flatMap(({ names }) => names);
   };
   assert.equal(defaultProfile("x64", []).defaultAction, "SCMP_ACT_ERRNO");
   for (const call of ["read", "execve", "openat2"]) assert.ok(allowed().includes(call), call);
@@ -171,9 +214,12 @@ test("a profile file keeps the rules for this architecture and these capabilitie
     { names: ["mount"], action, includes: { caps: ["CAP_SYS_ADMIN"] } },
     { names: ["open"], action, excludes: { arches: ["amd64"] } },
   ];
-  const profile = fileProfile("x64", "p.json", JSON.stringify({ defaultAction: "SCMP_ACT_ERRNO", defaultErrnoRet: 38, syscalls }), [
-    "chown",
-  ]);
+  const profile = fileProfile(
+    "x64",
+    "p.json",
+    JSON.stringify({ defaultAction: "SCMP_ACT_ERRNO", defaultErrnoRet: 38, syscalls }),
+    ["chown"],
+  );
   assert.deepEqual(JSON.parse(JSON.stringify(profile)), {
     defaultAction: "SCMP_ACT_ERRNO",
     defaultErrnoRet: 38,
@@ -182,6 +228,12 @@ test("a profile file keeps the rules for this architecture and these capabilitie
       { names: ["ioctl"], action, args },
     ],
   });
-  assert.throws(() => fileProfile("x64", "p.json", "{", []), /cannot load seccomp profile "p.json"/);
-  assert.throws(() => fileProfile("x64", "p.json", '{"defaultAction": "SCMP_ACT_NOTIFY"}', []), /SCMP_ACT_NOTIFY is not supported/);
+  assert.throws(
+    () => fileProfile("x64", "p.json", "{", []),
+    /cannot load seccomp profile "p.json"/,
+  );
+  assert.throws(
+    () => fileProfile("x64", "p.json", '{"defaultAction": "SCMP_ACT_NOTIFY"}', []),
+    /SCMP_ACT_NOTIFY is not supported/,
+  );
 });

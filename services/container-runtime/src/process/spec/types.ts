@@ -1,4 +1,5 @@
-// The part of config.json that is used here (OCI runtime specification 1.0.2: config.md and config-linux.md).
+// The part of config.json that is used here (OCI runtime specification 1.0.2: config.md and
+// config-linux.md).
 
 export interface Spec {
   ociVersion: string;
@@ -9,7 +10,10 @@ export interface Spec {
   mounts: SpecMount[];
   hooks?: { createContainer: { path: string; args: string[]; env: string[] }[] };
   linux: {
-    /** A namespace without a path is created for the container. Of kinds that aren't listed, it inherits the node's. */
+    /**
+     * A namespace without a path is created for the container. Of kinds that aren't listed, it
+     * inherits the node's.
+     */
     namespaces: { type: NamespaceType; path?: string }[];
     uidMappings?: IdMapping[];
     gidMappings?: IdMapping[];
@@ -60,6 +64,9 @@ export interface SeccompRule {
   names: string[];
   action: string;
   errnoRet?: number;
-  /** With SCMP_CMP_MASKED_EQ, `value` is the mask and `valueTwo` what the masked argument is compared with. */
+  /**
+   * With SCMP_CMP_MASKED_EQ, `value` is the mask and `valueTwo` what the masked argument is
+   * compared with.
+   */
   args?: { index: number; value: number; valueTwo?: number; op: string }[];
 }

@@ -12,8 +12,8 @@ const notLeader = () => new RpcError(Code.UNKNOWN, "election: not leader");
 const leaderMissing = () => new RpcError(Code.UNKNOWN, '"leader" field must be provided');
 
 /**
- * Serves v3electionpb.Election. Candidates queue as for a lock: the first one leads, and the value of its key is what it
- * proclaims.
+ * Serves v3electionpb.Election. Candidates queue as for a lock: the first one leads, and the value
+ * of its key is what it proclaims.
  */
 export function serveElection(router: Router, c: ApiContext): void {
   const method = serveCalls(router, c, "v3electionpb.Election");
@@ -66,13 +66,26 @@ export function serveElection(router: Router, c: ApiContext): void {
  * Returns once this candidate leads.
  * @throws RpcError after withdrawing the candidate
  */
-async function campaign(session: Session, name: Buffer, requested: string, value: string): Promise<pb.LeaderKey> {
+async function campaign(
+  session: Session,
+  name: Buffer,
+  requested: string,
+  value: string,
+): Promise<pb.LeaderKey> {
   const lease = await session.lease(requested);
   const prefix = getPrefix(name);
   const key = contenderKey(prefix, lease);
-  const entered = await session.txn(ifCreatedAt(key, 0, { yes: [{ put: key, value, lease }], no: [{ get: key }] }));
-  const known = entered.responses[0]?.kind === "range" ? entered.responses[0].range.kvs[0] : undefined;
-  const leader = { name, key: Buffer.from(key, "latin1"), rev: known?.create ?? entered.revision, lease };
+  const entered = await session.txn(
+    ifCreatedAt(key, 0, { yes: [{ put: key, value, lease }], no: [{ get: key }] }),
+  );
+  const known =
+    entered.responses[0]?.kind === "range" ? entered.responses[0].range.kvs[0] : undefined;
+  const leader = {
+    name,
+    key: Buffer.from(key, "latin1"),
+    rev: known?.create ?? entered.revision,
+    lease,
+  };
   try {
     // A candidate that campaigns again with another value replaces its earlier one.
     if (known && known.value !== value) await proclaim(session, leader, value);
@@ -85,9 +98,15 @@ async function campaign(session: Session, name: Buffer, requested: string, value
   }
 }
 
-async function proclaim(session: Session, { key, rev, lease }: pb.LeaderKey, value: string): Promise<void> {
+async function proclaim(
+  session: Session,
+  { key, rev, lease }: pb.LeaderKey,
+  value: string,
+): Promise<void> {
   const selfKey = key.toString("latin1");
-  const { succeeded } = await session.txn(ifCreatedAt(selfKey, rev, { yes: [{ put: selfKey, value, lease }] }));
+  const { succeeded } = await session.txn(
+    ifCreatedAt(selfKey, rev, { yes: [{ put: selfKey, value, lease }] }),
+  );
   if (!succeeded) throw notLeader();
 }
 
@@ -96,16 +115,27 @@ async function resign(session: Session, { key, rev }: pb.LeaderKey): Promise<voi
   await session.txn(ifCreatedAt(selfKey, rev, { yes: [{ delete: selfKey }] }));
 }
 
-/** Sends the current leader, then everything that it and its successors proclaim, until the call ends. */
+/**
+ * Sends the current leader, then everything that it and its successors proclaim, until the call
+ * ends.
+ */
 async function observe(session: Session, prefix: string, call: StreamCall): Promise<void> {
-  const send = (kv: Version) => call.send(encode(pb.LeaderResponse, { header: buildResponseHeader(session.c), kv: toWire(kv) }));
+  const send = (kv: Version) =>
+    call.send(
+      encode(pb.LeaderResponse, { header: buildResponseHeader(session.c), kv: toWire(kv) }),
+    );
   const { stateMachine } = session.c.replica;
   call.open();
   for (;;) {
     const leader = await session.oldest(prefix);
     if (!leader) {
-      // The next key that is put belongs to the next leader, which the next round of the loop looks up.
-      await session.next({ key: prefix, end: getRangeEnd(prefix) }, stateMachine.store.revision + 1, "put");
+      // The next key that is put belongs to the next leader, which the next round of the loop looks
+      // up.
+      await session.next(
+        { key: prefix, end: getRangeEnd(prefix) },
+        stateMachine.store.revision + 1,
+        "put",
+      );
       continue;
     }
     send(leader);

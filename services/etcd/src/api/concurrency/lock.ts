@@ -8,8 +8,8 @@ import { serveCalls } from "./serve.ts";
 import { type Session, waitForTurn } from "./session.ts";
 
 /**
- * Serves v3lockpb.Lock. A lock is a key that lives as long as its owner's lease. The key that was created first owns the lock,
- * and the others wait in the order of their create revisions.
+ * Serves v3lockpb.Lock. A lock is a key that lives as long as its owner's lease. The key that was
+ * created first owns the lock, and the others wait in the order of their create revisions.
  */
 export function serveLock(router: Router, c: ApiContext): void {
   const method = serveCalls(router, c, "v3lockpb.Lock");
@@ -41,11 +41,15 @@ async function acquire(session: Session, prefix: string, requested: string): Pro
     }),
   );
   const [ownResult, first] = result.responses;
-  const created = result.succeeded || ownResult?.kind !== "range" ? result.revision : ownResult.range.kvs[0]!.create;
+  const created =
+    result.succeeded || ownResult?.kind !== "range"
+      ? result.revision
+      : ownResult.range.kvs[0]!.create;
   if (first?.kind === "range" && first.range.kvs[0]?.create === created) return key;
   try {
     await waitForTurn(session, prefix, created);
-    // The lease may have expired during the wait, which deletes the key and with it the position in the queue.
+    // The lease may have expired during the wait, which deletes the key and with it the position in
+    // the queue.
     if (!(await session.get(key))) throw new RpcError(Code.UNKNOWN, "mutex: session is expired");
     return key;
   } catch (error) {
@@ -56,4 +60,9 @@ async function acquire(session: Session, prefix: string, requested: string): Pro
 }
 
 const release = ({ c, authInfo }: Session, key: string) =>
-  proposeAsync(c, authInfo, "delete", encode(DeleteRangeRequest, { key: Buffer.from(key, "latin1") }));
+  proposeAsync(
+    c,
+    authInfo,
+    "delete",
+    encode(DeleteRangeRequest, { key: Buffer.from(key, "latin1") }),
+  );

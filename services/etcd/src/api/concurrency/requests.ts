@@ -1,8 +1,17 @@
 import type { Bytes } from "@flotilla/mvcc";
 import { type DeepPartial, encode } from "@flotilla/rpc";
-import { Compare_CompareTarget, RangeRequest_SortOrder, RangeRequest_SortTarget, type RequestOp, TxnRequest } from "@flotilla/rpc/etcd";
+import {
+  Compare_CompareTarget,
+  RangeRequest_SortOrder,
+  RangeRequest_SortTarget,
+  type RequestOp,
+  TxnRequest,
+} from "@flotilla/rpc/etcd";
 
-/** The operations of a transaction (etcdserverpb.TxnRequest): `yes` if its comparison holds, otherwise `no`. */
+/**
+ * The operations of a transaction (etcdserverpb.TxnRequest): `yes` if its comparison holds,
+ * otherwise `no`.
+ */
 export interface Branches {
   readonly yes: readonly Step[];
   readonly no?: readonly Step[];
@@ -16,12 +25,18 @@ export type Step =
   | { delete: Bytes };
 
 /**
- * Builds a transaction that runs `yes` if `key` was created at `revision`, otherwise `no`. Revision 0 means that the key doesn't
- * exist.
+ * Builds a transaction that runs `yes` if `key` was created at `revision`, otherwise `no`. Revision
+ * 0 means that the key doesn't exist.
  */
 export function ifCreatedAt(key: Bytes, revision: number, { yes, no = [] }: Branches): Buffer {
   return encode(TxnRequest, {
-    compare: [{ target: Compare_CompareTarget.CREATE, key: bytesOf(key), targetUnion: { $case: "createRevision", value: revision } }],
+    compare: [
+      {
+        target: Compare_CompareTarget.CREATE,
+        key: bytesOf(key),
+        targetUnion: { $case: "createRevision", value: revision },
+      },
+    ],
     success: yes.map((step) => ({ request: requestOf(step) })),
     failure: no.map((step) => ({ request: requestOf(step) })),
   });
@@ -30,9 +45,14 @@ export function ifCreatedAt(key: Bytes, revision: number, { yes, no = [] }: Bran
 const bytesOf = (text: Bytes): Buffer => Buffer.from(text, "latin1");
 
 function requestOf(step: Step): DeepPartial<RequestOp["request"]> {
-  if ("put" in step) return { $case: "requestPut", value: { key: bytesOf(step.put), value: bytesOf(step.value), lease: step.lease } };
+  if ("put" in step)
+    return {
+      $case: "requestPut",
+      value: { key: bytesOf(step.put), value: bytesOf(step.value), lease: step.lease },
+    };
   if ("get" in step) return { $case: "requestRange", value: { key: bytesOf(step.get) } };
-  if ("delete" in step) return { $case: "requestDeleteRange", value: { key: bytesOf(step.delete) } };
+  if ("delete" in step)
+    return { $case: "requestDeleteRange", value: { key: bytesOf(step.delete) } };
   return {
     $case: "requestRange",
     value: {
@@ -46,12 +66,17 @@ function requestOf(step: Step): DeepPartial<RequestOp["request"]> {
 }
 
 /**
- * Returns the exclusive end of the range of keys with this prefix. Prefixes here end in "/", so the last byte can be raised by
- * one.
+ * Returns the exclusive end of the range of keys with this prefix. Prefixes here end in "/", so the
+ * last byte can be raised by one.
  */
-export const getRangeEnd = (prefix: Bytes): Bytes => prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+export const getRangeEnd = (prefix: Bytes): Bytes =>
+  prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 
 export const getPrefix = (name: Buffer): Bytes => `${name.toString("latin1")}/`;
 
-/** The key of a lock's or an election's contender: the prefix and its lease in hexadecimal. So each lease is one contender. */
-export const contenderKey = (prefix: Bytes, lease: string): Bytes => prefix + BigInt(lease).toString(16);
+/**
+ * The key of a lock's or an election's contender: the prefix and its lease in hexadecimal. So each
+ * lease is one contender.
+ */
+export const contenderKey = (prefix: Bytes, lease: string): Bytes =>
+  prefix + BigInt(lease).toString(16);

@@ -8,7 +8,10 @@ import { type ApiContext, linearizable, proposeAsync } from "../context.ts";
 import { newLeaseId } from "../lease.ts";
 import { getRangeEnd } from "./requests.ts";
 
-/** The lease TTL in seconds for a caller that provides no lease (the default of etcd's concurrency package). */
+/**
+ * The lease TTL in seconds for a caller that provides no lease (the default of etcd's concurrency
+ * package).
+ */
 const SESSION_TTL_SECONDS = 60;
 
 /** The client has disconnected or canceled its call. */
@@ -36,11 +39,19 @@ export class Session {
     for (const cancel of [...this.watching]) cancel();
   }
 
-  /** Returns the caller's own lease, or grants a new one. Nothing renews a new lease, so it expires by itself. */
+  /**
+   * Returns the caller's own lease, or grants a new one. Nothing renews a new lease, so it expires
+   * by itself.
+   */
   async lease(requested: string): Promise<string> {
     if (requested !== "0") return requested;
     const ID = newLeaseId(this.c);
-    await proposeAsync(this.c, this.authInfo, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_SECONDS, ID }));
+    await proposeAsync(
+      this.c,
+      this.authInfo,
+      "lease-grant",
+      encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_SECONDS, ID }),
+    );
     return ID;
   }
 
@@ -62,14 +73,20 @@ export class Session {
   }
 
   async newestUpTo(prefix: Bytes, maxCreateRevision: number): Promise<Version | undefined> {
-    return (await this.range({ key: prefix, end: getRangeEnd(prefix) }, maxCreateRevision, true))[0];
+    return (
+      await this.range({ key: prefix, end: getRangeEnd(prefix) }, maxCreateRevision, true)
+    )[0];
   }
 
   /**
    * Returns the first event on these keys from revision `start` on.
    * @throws CanceledError if the call closes first
    */
-  next(keys: { key: Bytes; end: Bytes | undefined }, start: number, expected: "put" | "delete" | "any"): Promise<Version | "compacted"> {
+  next(
+    keys: { key: Bytes; end: Bytes | undefined },
+    start: number,
+    expected: "put" | "delete" | "any",
+  ): Promise<Version | "compacted"> {
     const { watch } = this.c.replica.stateMachine;
     return new Promise((resolve, reject) => {
       if (this.closed) return reject(new CanceledError());
@@ -82,14 +99,22 @@ export class Session {
       const cancel = () => done(undefined);
       const watcher = watch.watch(
         { ...keys, start, noPut: expected === "delete", noDelete: expected === "put" },
-        { writable: () => true, events: (_w, versions) => done(versions[0]!), compacted: () => done("compacted") },
+        {
+          writable: () => true,
+          events: (_w, versions) => done(versions[0]!),
+          compacted: () => done("compacted"),
+        },
       );
       this.watching.add(cancel);
       if (watcher.state === "behind") this.c.replica.schedule();
     });
   }
 
-  private async range(keys: { key: Bytes; end: Bytes | undefined }, maxCreateRevision: number, descending: boolean): Promise<Version[]> {
+  private async range(
+    keys: { key: Bytes; end: Bytes | undefined },
+    maxCreateRevision: number,
+    descending: boolean,
+  ): Promise<Version[]> {
     await linearizable(this.c);
     const { store, auth } = this.c.replica.stateMachine;
     auth.requireRead(this.authInfo, keys);
@@ -113,12 +138,16 @@ export class Session {
 }
 
 /**
- * Waits until no key with this prefix is left that was created before revision `own`. Each contender watches only the one right
- * before it, so that a deletion wakes one of them and not all:
+ * Waits until no key with this prefix is left that was created before revision `own`. Each
+ * contender watches only the one right before it, so that a deletion wakes one of them and not all:
  *
  *   first ◄─ second ◄─ third
  */
-export async function waitForTurn(session: Session, prefix: Bytes, ownRevision: number): Promise<void> {
+export async function waitForTurn(
+  session: Session,
+  prefix: Bytes,
+  ownRevision: number,
+): Promise<void> {
   for (;;) {
     const before = await session.newestUpTo(prefix, ownRevision - 1);
     if (!before) return;

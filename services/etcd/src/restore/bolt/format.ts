@@ -1,6 +1,6 @@
 /**
- * The file format of bbolt, etcd's database, as far as snapshots need it. A database is a B+ tree of pages, and all numbers are
- * little-endian:
+ * The file format of bbolt, etcd's database, as far as snapshots need it. A database is a B+ tree
+ * of pages, and all numbers are little-endian:
  *
  *   page     id u64 | flags u16 | count u16 | overflow u32 | elements | data
  *   meta     magic u32 | version u32 | page size u32 | flags u32 | root u64 | sequence u64 |
@@ -8,9 +8,9 @@
  *   leaf     flags u32 (1: a bucket) | position u32 | key size u32 | value size u32
  *   branch   position u32 | key size u32 | page u64
  *
- * A position counts from the start of its element. A page with an overflow of n is as long as n + 1 pages. The value of a bucket
- * consists of the number of its root page and a sequence number. If the root page is 0, the bucket's only page follows inside the
- * value.
+ * A position counts from the start of its element. A page with an overflow of n is as long as n + 1
+ * pages. The value of a bucket consists of the number of its root page and a sequence number. If
+ * the root page is 0, the bucket's only page follows inside the value.
  */
 export const PAGE_BYTES = 4096;
 export const PAGE_HEADER_BYTES = 16;

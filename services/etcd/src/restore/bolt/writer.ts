@@ -13,7 +13,9 @@ import {
   VERSION,
 } from "./format.ts";
 
-/** The items of a bucket, sorted by key. The writer first reads all sizes, and later each item once. */
+/**
+ * The items of a bucket, sorted by key. The writer first reads all sizes, and later each item once.
+ */
 export interface Bucket {
   readonly name: string;
   readonly count: number;
@@ -40,13 +42,15 @@ interface Plan {
 
 const FREELIST_PAGE = 2;
 const ROOT_PAGE = 3;
-/** Each branch needs at least two children, so that every level has fewer pages than the one below. */
+/**
+ * Each branch needs at least two children, so that every level has fewer pages than the one below.
+ */
 const MIN_CHILDREN = 2;
 const CHUNK_BYTES = 256 << 10;
 
 /**
- * Yields a database with these buckets, which must be sorted by name, in sequential chunks. The database is meant to be read-only, so its
- * pages are full and its freelist is empty.
+ * Yields a database with these buckets, which must be sorted by name, in sequential chunks. The
+ * database is meant to be read-only, so its pages are full and its freelist is empty.
  */
 export function* writeBolt(buckets: readonly Bucket[]): Generator<Buffer> {
   let next = ROOT_PAGE + 1;
@@ -79,20 +83,30 @@ function planOf(bucket: Bucket, first: number): Plan {
   const branches: Run[][] = [];
   for (let below = leaves; below.length > 1; below = branches.at(-1)!) {
     const children = below;
-    const keySize = (i: number) => BRANCH_ELEMENT_BYTES + firstKey(bucket, leaves, branches, branches.length, i).length;
+    const keySize = (i: number) =>
+      BRANCH_ELEMENT_BYTES + firstKey(bucket, leaves, branches, branches.length, i).length;
     branches.push(splitIntoPages(children.length, after(children), keySize, MIN_CHILDREN));
   }
   return { bucket, leaves, branches, root: (branches.at(-1) ?? leaves)[0]!.page };
 }
 
 /** Returns the smallest key below the i-th page of a level. Level 0 consists of the leaves. */
-function firstKey(bucket: Bucket, leaves: Run[], branches: Run[][], level: number, i: number): Buffer {
+function firstKey(
+  bucket: Bucket,
+  leaves: Run[],
+  branches: Run[][],
+  level: number,
+  i: number,
+): Buffer {
   let at = i;
   for (let l = level; l > 0; l--) at = branches[l - 1]![at]!.from;
   return bucket.key(leaves[at]!.from);
 }
 
-/** Distributes `count` elements over pages. There is at least one page, and all except the last have at least `min` elements. */
+/**
+ * Distributes `count` elements over pages. There is at least one page, and all except the last have
+ * at least `min` elements.
+ */
 function splitIntoPages(count: number, first: number, size: (i: number) => number, min = 1): Run[] {
   const runs: Run[] = [];
   let page = first;
@@ -131,7 +145,8 @@ function* writeBucket({ bucket, leaves, branches }: Plan): Generator<Buffer> {
   for (const run of leaves) yield* keep(leafPage(bucket, run));
   for (const [level, runs] of branches.entries()) {
     const children = level === 0 ? leaves : branches[level - 1]!;
-    for (const run of runs) yield* keep(branchPage(run, children, (i) => firstKey(bucket, leaves, branches, level, i)));
+    for (const run of runs)
+      yield* keep(branchPage(run, children, (i) => firstKey(bucket, leaves, branches, level, i)));
   }
   if (bytes > 0) yield Buffer.concat(pages);
 }
@@ -170,11 +185,25 @@ function writeBucketList(head: Buffer, plans: Plan[]): void {
   for (const [i, { bucket, root }] of plans.entries()) {
     const value = Buffer.alloc(BUCKET_HEADER_BYTES);
     value.writeBigUInt64LE(BigInt(root), 0);
-    data += writeLeafElement(page, PAGE_HEADER_BYTES + i * LEAF_ELEMENT_BYTES, data, BUCKET_FLAG, Buffer.from(bucket.name), value);
+    data += writeLeafElement(
+      page,
+      PAGE_HEADER_BYTES + i * LEAF_ELEMENT_BYTES,
+      data,
+      BUCKET_FLAG,
+      Buffer.from(bucket.name),
+      value,
+    );
   }
 }
 
-function writeLeafElement(out: Buffer, element: number, data: number, flags: number, key: Buffer, value: Buffer): number {
+function writeLeafElement(
+  out: Buffer,
+  element: number,
+  data: number,
+  flags: number,
+  key: Buffer,
+  value: Buffer,
+): number {
   out.writeUInt32LE(flags, element);
   out.writeUInt32LE(data - element, element + 4);
   out.writeUInt32LE(key.length, element + 8);
@@ -184,14 +213,24 @@ function writeLeafElement(out: Buffer, element: number, data: number, flags: num
   return key.length + value.length;
 }
 
-function writePageHeader(out: Buffer, at: number, id: number, flags: number, count: number, pages: number): void {
+function writePageHeader(
+  out: Buffer,
+  at: number,
+  id: number,
+  flags: number,
+  count: number,
+  pages: number,
+): void {
   out.writeBigUInt64LE(BigInt(id), at);
   out.writeUInt16LE(flags, at + 8);
   out.writeUInt16LE(count, at + 10);
   out.writeUInt32LE(pages - 1, at + 12);
 }
 
-/** Writes one of the two meta pages. They differ only in their transaction number, and a reader uses the newest valid one. */
+/**
+ * Writes one of the two meta pages. They differ only in their transaction number, and a reader uses
+ * the newest valid one.
+ */
 function writeMeta(head: Buffer, page: number, end: number): void {
   const at = page * PAGE_BYTES;
   writePageHeader(head, at, page, FLAGS.meta, 0, 1);

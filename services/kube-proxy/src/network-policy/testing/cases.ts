@@ -16,27 +16,51 @@ export interface Step {
 }
 
 /**
- * The cases of upstream's end-to-end tests for NetworkPolicy (test/e2e/network/netpol). The namespaces x, y and z have the pods a,
- * b and c each. Every pod serves the ports 80 and 81 with TCP and UDP, by the names serve-80-tcp and so on. IP(x/a) stands for
- * the address of a pod. Connections of a pod to itself don't count.
+ * The cases of upstream's end-to-end tests for NetworkPolicy (test/e2e/network/netpol). The
+ * namespaces x, y and z have the pods a, b and c each. Every pod serves the ports 80 and 81 with
+ * TCP and UDP, by the names serve-80-tcp and so on. IP(x/a) stands for the address of a pod.
+ * Connections of a pod to itself don't count.
  */
 export const CASES: Record<string, Step[]> = {
-  "default-deny-ingress": [{ policies: { "x/deny": deny("Ingress") }, port: 80, expect: ["* > x/* no"] }],
-  "default-deny-ingress, UDP": [{ policies: { "x/deny": deny("Ingress") }, port: 80, protocol: "UDP", expect: ["* > x/* no"] }],
-  "default-deny-all": [{ policies: { "x/deny": deny("Ingress", "Egress") }, port: 80, expect: ["* > x/* no", "x/* > * no"] }],
+  "default-deny-ingress": [
+    { policies: { "x/deny": deny("Ingress") }, port: 80, expect: ["* > x/* no"] },
+  ],
+  "default-deny-ingress, UDP": [
+    { policies: { "x/deny": deny("Ingress") }, port: 80, protocol: "UDP", expect: ["* > x/* no"] },
+  ],
+  "default-deny-all": [
+    {
+      policies: { "x/deny": deny("Ingress", "Egress") },
+      port: 80,
+      expect: ["* > x/* no", "x/* > * no"],
+    },
+  ],
   "from pods of the same namespace": [
-    { policies: { "x/p": ingress(pod("a"), [{ podSelector: pod("b") }]) }, port: 80, expect: ["* > x/a no", "x/b > x/a yes"] },
+    {
+      policies: { "x/p": ingress(pod("a"), [{ podSelector: pod("b") }]) },
+      port: 80,
+      expect: ["* > x/a no", "x/b > x/a yes"],
+    },
   ],
   "allowed for one target, denied for the others": [
     {
-      policies: { "x/deny": deny("Ingress"), "x/allow": ingress(pod("a"), [{ podSelector: {}, namespaceSelector: {} }]) },
+      policies: {
+        "x/deny": deny("Ingress"),
+        "x/allow": ingress(pod("a"), [{ podSelector: {}, namespaceSelector: {} }]),
+      },
       port: 80,
       expect: ["* > x/* no", "* > x/a yes"],
     },
   ],
-  "from pods in all namespaces": [{ policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: {} }]) }, port: 80, expect: [] }],
+  "from pods in all namespaces": [
+    { policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: {} }]) }, port: 80, expect: [] },
+  ],
   "only from another namespace": [
-    { policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: ns("y") }]) }, port: 80, expect: ["x/* > x/a no", "z/* > x/a no"] },
+    {
+      policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: ns("y") }]) },
+      port: 80,
+      expect: ["x/* > x/a no", "z/* > x/a no"],
+    },
   ],
   "podSelector with matchExpressions": [
     {
@@ -54,14 +78,23 @@ export const CASES: Record<string, Step[]> = {
   ],
   "podSelector or namespaceSelector": [
     {
-      policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: expression("ns", "NotIn", "x") }, { podSelector: pod("b") }]) },
+      policies: {
+        "x/p": ingress(pod("a"), [
+          { namespaceSelector: expression("ns", "NotIn", "x") },
+          { podSelector: pod("b") },
+        ]),
+      },
       port: 80,
       expect: ["x/c > x/a no"],
     },
   ],
   "podSelector and namespaceSelector": [
     {
-      policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: expression("ns", "NotIn", "x"), podSelector: pod("b") }]) },
+      policies: {
+        "x/p": ingress(pod("a"), [
+          { namespaceSelector: expression("ns", "NotIn", "x"), podSelector: pod("b") },
+        ]),
+      },
       port: 80,
       expect: ["* > x/a no", "y/b > x/a yes", "z/b > x/a yes"],
     },
@@ -69,7 +102,12 @@ export const CASES: Record<string, Step[]> = {
   "several pods in several namespaces": [
     {
       policies: {
-        "x/p": ingress(pod("a"), [{ namespaceSelector: expression("ns", "NotIn", "x"), podSelector: expression("pod", "In", "b", "c") }]),
+        "x/p": ingress(pod("a"), [
+          {
+            namespaceSelector: expression("ns", "NotIn", "x"),
+            podSelector: expression("pod", "In", "b", "c"),
+          },
+        ]),
       },
       port: 80,
       expect: ["x/* > x/a no", "y/a > x/a no", "z/a > x/a no"],
@@ -77,14 +115,18 @@ export const CASES: Record<string, Step[]> = {
   ],
   "any of several podSelectors": [
     {
-      policies: { "x/p": ingress(pod("a"), [{ podSelector: pod("b") }, { podSelector: pod("c") }]) },
+      policies: {
+        "x/p": ingress(pod("a"), [{ podSelector: pod("b") }, { podSelector: pod("c") }]),
+      },
       port: 80,
       expect: ["* > x/a no", "x/b > x/a yes", "x/c > x/a yes"],
     },
   ],
   "one pod of another namespace": [
     {
-      policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: ns("y"), podSelector: pod("a") }]) },
+      policies: {
+        "x/p": ingress(pod("a"), [{ namespaceSelector: ns("y"), podSelector: pod("a") }]),
+      },
       port: 80,
       expect: ["* > x/a no", "y/a > x/a yes"],
     },
@@ -92,10 +134,19 @@ export const CASES: Record<string, Step[]> = {
   "ports, and overlapping policies": [
     { policies: { "x/81": onPort(81) }, port: 81, expect: ["* > x/a no", "y/* > x/a yes"] },
     { policies: { "x/81": onPort(81) }, port: 80, expect: ["* > x/a no"] },
-    { policies: { "x/81": onPort(81), "x/80": onPort(80) }, port: 80, expect: ["* > x/a no", "y/* > x/a yes"] },
+    {
+      policies: { "x/81": onPort(81), "x/80": onPort(80) },
+      port: 80,
+      expect: ["* > x/a no", "y/* > x/a yes"],
+    },
   ],
   "ports of UDP": [
-    { policies: { "x/81": onPort(81, "UDP") }, port: 81, protocol: "UDP", expect: ["* > x/a no", "y/* > x/a yes"] },
+    {
+      policies: { "x/81": onPort(81, "UDP") },
+      port: 81,
+      protocol: "UDP",
+      expect: ["* > x/a no", "y/* > x/a yes"],
+    },
     { policies: { "x/81": onPort(81, "UDP") }, port: 81, expect: ["* > x/a no"] },
   ],
   "allow-all": [
@@ -103,23 +154,47 @@ export const CASES: Record<string, Step[]> = {
     { policies: { "x/all": ingress({}) }, port: 81, expect: [] },
   ],
   "ingress to a named port": [
-    { policies: { "x/p": ingress({}, undefined, [{ port: "serve-81-tcp" }]) }, port: 81, expect: [] },
-    { policies: { "x/p": ingress({}, undefined, [{ port: "serve-81-tcp" }]) }, port: 80, expect: ["* > x/* no"] },
+    {
+      policies: { "x/p": ingress({}, undefined, [{ port: "serve-81-tcp" }]) },
+      port: 81,
+      expect: [],
+    },
+    {
+      policies: { "x/p": ingress({}, undefined, [{ port: "serve-81-tcp" }]) },
+      port: 80,
+      expect: ["* > x/* no"],
+    },
   ],
   "ingress from a namespace to a named port": [
-    { policies: { "x/p": onPort("serve-80-tcp") }, port: 80, expect: ["* > x/a no", "y/* > x/a yes"] },
+    {
+      policies: { "x/p": onPort("serve-80-tcp") },
+      port: 80,
+      expect: ["* > x/a no", "y/* > x/a yes"],
+    },
     { policies: { "x/p": onPort("serve-80-tcp") }, port: 81, expect: ["* > x/a no"] },
   ],
   "egress to a named port": [
-    { policies: { "x/p": egress({}, undefined, [{ port: "serve-80-tcp" }]) }, port: 80, expect: [] },
-    { policies: { "x/p": egress({}, undefined, [{ port: "serve-80-tcp" }]) }, port: 81, expect: ["x/* > * no"] },
+    {
+      policies: { "x/p": egress({}, undefined, [{ port: "serve-80-tcp" }]) },
+      port: 80,
+      expect: [],
+    },
+    {
+      policies: { "x/p": egress({}, undefined, [{ port: "serve-80-tcp" }]) },
+      port: 81,
+      expect: ["x/* > * no"],
+    },
   ],
   "an updated policy": [
     { policies: { "x/p": ingress({}) }, port: 81, expect: [] },
     { policies: { "x/p": deny("Ingress") }, port: 81, expect: ["* > x/* no"] },
   ],
   "updated labels of a namespace": [
-    { policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: labels("ns2", "updated") }]) }, port: 80, expect: ["* > x/a no"] },
+    {
+      policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: labels("ns2", "updated") }]) },
+      port: 80,
+      expect: ["* > x/a no"],
+    },
     {
       policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: labels("ns2", "updated") }]) },
       labels: { y: { ns2: "updated" } },
@@ -128,7 +203,11 @@ export const CASES: Record<string, Step[]> = {
     },
   ],
   "updated labels of a client": [
-    { policies: { "x/p": ingress(pod("a"), [{ podSelector: labels("pod2", "updated") }]) }, port: 80, expect: ["* > x/a no"] },
+    {
+      policies: { "x/p": ingress(pod("a"), [{ podSelector: labels("pod2", "updated") }]) },
+      port: 80,
+      expect: ["* > x/a no"],
+    },
     {
       policies: { "x/p": ingress(pod("a"), [{ podSelector: labels("pod2", "updated") }]) },
       labels: { "x/b": { pod2: "updated" } },
@@ -137,7 +216,11 @@ export const CASES: Record<string, Step[]> = {
     },
   ],
   "updated labels of a target": [
-    { policies: { "x/p": { ...deny("Ingress"), podSelector: labels("target", "isolated") } }, port: 80, expect: [] },
+    {
+      policies: { "x/p": { ...deny("Ingress"), podSelector: labels("target", "isolated") } },
+      port: 80,
+      expect: [],
+    },
     {
       policies: { "x/p": { ...deny("Ingress"), podSelector: labels("target", "isolated") } },
       labels: { "x/a": { target: "isolated" } },
@@ -146,13 +229,29 @@ export const CASES: Record<string, Step[]> = {
     },
   ],
   "nothing from other namespaces": [
-    { policies: { "x/p": ingress({}, [{ podSelector: {} }]) }, port: 80, expect: ["y/* > x/* no", "z/* > x/* no"] },
+    {
+      policies: { "x/p": ingress({}, [{ podSelector: {} }]) },
+      port: 80,
+      expect: ["y/* > x/* no", "z/* > x/* no"],
+    },
   ],
-  "no egress from a pod": [{ policies: { "x/p": { ...deny("Egress"), podSelector: pod("a") } }, port: 80, expect: ["x/a > * no"] }],
-  "no egress from a namespace": [{ policies: { "x/p": deny("Egress") }, port: 80, expect: ["x/* > * no"] }],
+  "no egress from a pod": [
+    {
+      policies: { "x/p": { ...deny("Egress"), podSelector: pod("a") } },
+      port: 80,
+      expect: ["x/a > * no"],
+    },
+  ],
+  "no egress from a namespace": [
+    { policies: { "x/p": deny("Egress") }, port: 80, expect: ["x/* > * no"] },
+  ],
   "ingress and egress in one policy": [80, 81].map((port) => ({
     policies: {
-      "x/p": { ...ingress(pod("a"), [{ podSelector: pod("b") }]), egress: [{ ports: [{ port: 80 }] }], policyTypes: ["Ingress", "Egress"] },
+      "x/p": {
+        ...ingress(pod("a"), [{ podSelector: pod("b") }]),
+        egress: [{ ports: [{ port: 80 }] }],
+        policyTypes: ["Ingress", "Egress"],
+      },
     },
     port,
     expect: ["* > x/a no", ...(port === 81 ? ["x/a > * no"] : []), "x/b > x/a yes"],
@@ -169,66 +268,136 @@ export const CASES: Record<string, Step[]> = {
     },
   ],
   "any port of one protocol": [
-    { policies: { "x/p": ingress(pod("a"), undefined, [{ protocol: "TCP" }]) }, port: 80, expect: [] },
-    { policies: { "x/p": ingress(pod("a"), undefined, [{ protocol: "TCP" }]) }, port: 80, protocol: "UDP", expect: ["* > x/a no"] },
+    {
+      policies: { "x/p": ingress(pod("a"), undefined, [{ protocol: "TCP" }]) },
+      port: 80,
+      expect: [],
+    },
+    {
+      policies: { "x/p": ingress(pod("a"), undefined, [{ protocol: "TCP" }]) },
+      port: 80,
+      protocol: "UDP",
+      expect: ["* > x/a no"],
+    },
   ],
   "an allow-all policy for ingress wins": [
-    { policies: { "x/80": ingress({}, undefined, [{ port: 80 }]) }, port: 81, expect: ["* > x/* no"] },
-    { policies: { "x/80": ingress({}, undefined, [{ port: 80 }]), "x/all": ingress({}) }, port: 81, expect: [] },
-  ],
-  "an allow-all policy for egress wins": [
-    { policies: { "x/80": egress({}, undefined, [{ port: 80 }]) }, port: 81, expect: ["x/* > * no"] },
-    { policies: { "x/80": egress({}, undefined, [{ port: 80 }]), "x/all": egress({}) }, port: 81, expect: [] },
-  ],
-  "a deleted policy": [
-    { policies: { "x/deny": deny("Ingress", "Egress") }, port: 80, expect: ["* > x/* no", "x/* > * no"] },
-    { policies: {}, port: 80, expect: [] },
-  ],
-  "egress to an ipBlock": [
-    { policies: { "x/p": egress(pod("a"), [{ ipBlock: { cidr: "IP(y/b)/32" } }]) }, port: 80, expect: ["x/a > * no", "x/a > y/b yes"] },
-  ],
-  "an exception from an ipBlock, and an update that allows it": [
     {
-      policies: { "x/p": egress(pod("a"), [{ ipBlock: { cidr: "0.0.0.0/4", except: ["IP(x/b)/32"] } }]) },
-      port: 80,
-      expect: ["x/a > x/b no"],
-    },
-    { policies: { "x/p": egress(pod("a"), [{ ipBlock: { cidr: "IP(x/b)/32" } }]) }, port: 80, expect: ["x/a > * no", "x/a > x/b yes"] },
-  ],
-  "ingress and egress of one pod are independent": [
-    { policies: { "x/out": egress(pod("a")) }, port: 80, expect: [] },
-    { policies: { "x/out": egress(pod("a")), "x/in": { ...deny("Ingress"), podSelector: pod("a") } }, port: 80, expect: ["* > x/a no"] },
-  ],
-  "SCTP isn't mistaken for TCP": [
-    {
-      policies: { "x/deny": deny("Ingress"), "x/p": ingress(pod("a"), undefined, [{ port: 81, protocol: "SCTP" }]) },
+      policies: { "x/80": ingress({}, undefined, [{ port: 80 }]) },
       port: 81,
       expect: ["* > x/* no"],
     },
-    { policies: { "x/p": ingress(pod("a"), undefined, [{ port: 80, protocol: "SCTP" }]) }, port: 81, expect: ["* > x/a no"] },
+    {
+      policies: { "x/80": ingress({}, undefined, [{ port: 80 }]), "x/all": ingress({}) },
+      port: 81,
+      expect: [],
+    },
+  ],
+  "an allow-all policy for egress wins": [
+    {
+      policies: { "x/80": egress({}, undefined, [{ port: 80 }]) },
+      port: 81,
+      expect: ["x/* > * no"],
+    },
+    {
+      policies: { "x/80": egress({}, undefined, [{ port: 80 }]), "x/all": egress({}) },
+      port: 81,
+      expect: [],
+    },
+  ],
+  "a deleted policy": [
+    {
+      policies: { "x/deny": deny("Ingress", "Egress") },
+      port: 80,
+      expect: ["* > x/* no", "x/* > * no"],
+    },
+    { policies: {}, port: 80, expect: [] },
+  ],
+  "egress to an ipBlock": [
+    {
+      policies: { "x/p": egress(pod("a"), [{ ipBlock: { cidr: "IP(y/b)/32" } }]) },
+      port: 80,
+      expect: ["x/a > * no", "x/a > y/b yes"],
+    },
+  ],
+  "an exception from an ipBlock, and an update that allows it": [
+    {
+      policies: {
+        "x/p": egress(pod("a"), [{ ipBlock: { cidr: "0.0.0.0/4", except: ["IP(x/b)/32"] } }]),
+      },
+      port: 80,
+      expect: ["x/a > x/b no"],
+    },
+    {
+      policies: { "x/p": egress(pod("a"), [{ ipBlock: { cidr: "IP(x/b)/32" } }]) },
+      port: 80,
+      expect: ["x/a > * no", "x/a > x/b yes"],
+    },
+  ],
+  "ingress and egress of one pod are independent": [
+    { policies: { "x/out": egress(pod("a")) }, port: 80, expect: [] },
+    {
+      policies: {
+        "x/out": egress(pod("a")),
+        "x/in": { ...deny("Ingress"), podSelector: pod("a") },
+      },
+      port: 80,
+      expect: ["* > x/a no"],
+    },
+  ],
+  "SCTP isn't mistaken for TCP": [
+    {
+      policies: {
+        "x/deny": deny("Ingress"),
+        "x/p": ingress(pod("a"), undefined, [{ port: 81, protocol: "SCTP" }]),
+      },
+      port: 81,
+      expect: ["* > x/* no"],
+    },
+    {
+      policies: { "x/p": ingress(pod("a"), undefined, [{ port: 80, protocol: "SCTP" }]) },
+      port: 81,
+      expect: ["* > x/a no"],
+    },
   ],
   "the label that every namespace has": [
     {
-      policies: { "x/p": ingress(pod("a"), [{ namespaceSelector: labels("kubernetes.io/metadata.name", "y") }]) },
+      policies: {
+        "x/p": ingress(pod("a"), [
+          { namespaceSelector: labels("kubernetes.io/metadata.name", "y") },
+        ]),
+      },
       port: 80,
       expect: ["x/* > x/a no", "z/* > x/a no"],
     },
     {
-      policies: { "x/p": egress(pod("a"), [{ namespaceSelector: expression("kubernetes.io/metadata.name", "NotIn", "y") }]) },
+      policies: {
+        "x/p": egress(pod("a"), [
+          { namespaceSelector: expression("kubernetes.io/metadata.name", "NotIn", "y") },
+        ]),
+      },
       port: 80,
       expect: ["x/a > y/* no"],
     },
   ],
   "a range of ports": [
-    { policies: { "x/p": ingress(pod("a"), undefined, [{ port: 70, endPort: 80 }]) }, port: 80, expect: [] },
-    { policies: { "x/p": ingress(pod("a"), undefined, [{ port: 70, endPort: 80 }]) }, port: 81, expect: ["* > x/a no"] },
+    {
+      policies: { "x/p": ingress(pod("a"), undefined, [{ port: 70, endPort: 80 }]) },
+      port: 80,
+      expect: [],
+    },
+    {
+      policies: { "x/p": ingress(pod("a"), undefined, [{ port: 70, endPort: 80 }]) },
+      port: 81,
+      expect: ["* > x/a no"],
+    },
   ],
 };
 
 /** Whether a case expects that a connection is allowed. */
 export function expectsAllowed({ expect }: Step, from: string, to: string): boolean {
   let allowed = true;
-  const matches = (pattern: string, pod: string) => pattern === "*" || pattern === pod || pattern === `${pod.split("/")[0]}/*`;
+  const matches = (pattern: string, pod: string) =>
+    pattern === "*" || pattern === pod || pattern === `${pod.split("/")[0]}/*`;
   for (const line of expect) {
     const [client, , server, verdict] = line.split(" ") as [string, string, string, string];
     if (matches(client, from) && matches(server, to)) allowed = verdict === "yes";
@@ -252,10 +421,18 @@ function deny(...policyTypes: string[]): Spec {
   return { podSelector: {}, policyTypes };
 }
 function ingress(podSelector: Spec["podSelector"], from?: object[], ports?: object[]): Spec {
-  return { podSelector, policyTypes: ["Ingress"], ingress: [{ ...(from ? { from } : {}), ...(ports ? { ports } : {}) }] } as Spec;
+  return {
+    podSelector,
+    policyTypes: ["Ingress"],
+    ingress: [{ ...(from ? { from } : {}), ...(ports ? { ports } : {}) }],
+  } as Spec;
 }
 function egress(podSelector: Spec["podSelector"], to?: object[], ports?: object[]): Spec {
-  return { podSelector, policyTypes: ["Egress"], egress: [{ ...(to ? { to } : {}), ...(ports ? { ports } : {}) }] } as Spec;
+  return {
+    podSelector,
+    policyTypes: ["Egress"],
+    egress: [{ ...(to ? { to } : {}), ...(ports ? { ports } : {}) }],
+  } as Spec;
 }
 function onPort(port: number | string, protocol = "TCP"): Spec {
   return ingress(pod("a"), [{ namespaceSelector: ns("y") }], [{ port, protocol }]);

@@ -3,11 +3,15 @@ import { type Handler, respondJson } from "../http.ts";
 
 const duration = (ms: number): string => `${ms / 1000}s`;
 
-/** /configz: returns the kubelet's configuration, with the field names of KubeletConfiguration (kubelet.config.k8s.io/v1beta1). */
+/**
+ * /configz: returns the kubelet's configuration, with the field names of KubeletConfiguration
+ * (kubelet.config.k8s.io/v1beta1).
+ */
 export const configzHandler =
   (config: KubeletConfig): Handler =>
   async (_request, response) => {
-    const { authentication, authorization, address, port, healthzAddress, healthzPort } = config.server;
+    const { authentication, authorization, address, port, healthzAddress, healthzPort } =
+      config.server;
     const { imageCollection: images, logRotation: logs } = config;
     const kubeletconfig = {
       enableServer: port >= 0,
@@ -21,7 +25,10 @@ export const configzHandler =
       healthzPort,
       authentication: {
         x509: {},
-        webhook: { enabled: authentication.webhook.enabled, cacheTTL: duration(authentication.webhook.cacheTTLMs) },
+        webhook: {
+          enabled: authentication.webhook.enabled,
+          cacheTTL: duration(authentication.webhook.cacheTTLMs),
+        },
         anonymous: { enabled: authentication.anonymous },
       },
       authorization: {

@@ -16,7 +16,12 @@ const READ = ["GET", "HEAD"];
 const STREAM = ["GET", "POST"];
 
 /** Returns all routes of the kubelet server. The paths with a UID are legacy forms. */
-export function createRoutes(kubelet: Kubelet, config: KubeletConfig, metrics: readonly Route[], zPages: ZPages): Route[] {
+export function createRoutes(
+  kubelet: Kubelet,
+  config: KubeletConfig,
+  metrics: readonly Route[],
+  zPages: ZPages,
+): Route[] {
   const { components } = kubelet;
   const exec = commandHandler(components, "exec");
   const attach = commandHandler(components, "attach");
@@ -30,9 +35,21 @@ export function createRoutes(kubelet: Kubelet, config: KubeletConfig, metrics: r
     { methods: READ, path: "/runningpods", handler: runningPodsHandler(components.workerDeps) },
     { methods: READ, path: "/configz", handler: configzHandler(config) },
     ...metrics,
-    { methods: READ, path: "/metrics/slis", handler: async (_, response) => respond(response, EXPOSITION, await health.text()) },
-    { methods: READ, path: "/logs/*", handler: systemLogsHandler(config.podLogsDirectory, config.enableSystemLogQuery) },
-    { methods: READ, path: "/containerLogs/:namespace/:pod/:container", handler: containerLogsHandler(components, streamLog) },
+    {
+      methods: READ,
+      path: "/metrics/slis",
+      handler: async (_, response) => respond(response, EXPOSITION, await health.text()),
+    },
+    {
+      methods: READ,
+      path: "/logs/*",
+      handler: systemLogsHandler(config.podLogsDirectory, config.enableSystemLogQuery),
+    },
+    {
+      methods: READ,
+      path: "/containerLogs/:namespace/:pod/:container",
+      handler: containerLogsHandler(components, streamLog),
+    },
     { methods: STREAM, path: "/exec/:namespace/:pod/:container", upgrade: exec },
     { methods: STREAM, path: "/exec/:namespace/:pod/:uid/:container", upgrade: exec },
     { methods: STREAM, path: "/attach/:namespace/:pod/:container", upgrade: attach },
@@ -61,7 +78,10 @@ const healthChecks = (kubelet: Kubelet, metrics: HealthMetrics): Handler => {
   const checks = [
     { name: "ping", check: () => undefined },
     { name: "log", check: () => undefined },
-    { name: "syncloop", check: () => (kubelet.healthy() ? undefined : "the container runtime is not responding") },
+    {
+      name: "syncloop",
+      check: () => (kubelet.healthy() ? undefined : "the container runtime is not responding"),
+    },
   ];
   return async ({ path, query }, response) => {
     const { code, body } = healthPage(path, checks, query, metrics);

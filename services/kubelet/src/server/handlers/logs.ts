@@ -14,20 +14,34 @@ import { type Handler, HttpError, TEXT } from "../http.ts";
  * @param stream reads the log at a path
  */
 export const containerLogsHandler =
-  (components: HandlerDeps & { readonly status: Pick<KubeletComponents["status"], "current"> }, stream: typeof streamLog): Handler =>
+  (
+    components: HandlerDeps & { readonly status: Pick<KubeletComponents["status"], "current"> },
+    stream: typeof streamLog,
+  ): Handler =>
   async ({ params, query, signal }, response) => {
     const { clock, podCache } = components.workerDeps;
     const options = logOptions(query, clock.now());
     const pod = findPod(components, params);
     const container = params.container!;
     if (!allContainers(pod).some(({ name }) => name === container))
-      throw new HttpError(404, `container ${JSON.stringify(container)} not found in pod ${JSON.stringify(params.pod)}`);
-    const id = logContainerId(pod, allStatuses(components.status.current(pod)), container, isTrue(query.get("previous")));
-    const withId = ({ containers }: { containers: readonly ObservedContainer[] }) => containers.find((each) => each.id === id);
+      throw new HttpError(
+        404,
+        `container ${JSON.stringify(container)} not found in pod ${JSON.stringify(params.pod)}`,
+      );
+    const id = logContainerId(
+      pod,
+      allStatuses(components.status.current(pod)),
+      container,
+      isTrue(query.get("previous")),
+    );
+    const withId = ({ containers }: { containers: readonly ObservedContainer[] }) =>
+      containers.find((each) => each.id === id);
     const uid = pod.metadata.uid;
-    // A container that has just started and exited may be in the status, but not yet in the pod cache.
+    // A container that has just started and exited may be in the status, but not yet in the pod
+    // cache.
     const found = withId(await podCache.get(uid, 0)) ?? withId(await podCache.fetch(uid));
-    const lost = () => apiError("BadRequest", `the log of container "${container}" is no longer on this node`);
+    const lost = () =>
+      apiError("BadRequest", `the log of container "${container}" is no longer on this node`);
     if (!found?.logPath) throw lost();
     const running = async () => withId(await podCache.get(uid, 0))?.state === "running";
     const start = () => {
@@ -43,7 +57,11 @@ export const containerLogsHandler =
     response.end();
   };
 
-function writeWithBackpressure(response: ServerResponse, data: Buffer, signal: AbortSignal): Promise<void> {
+function writeWithBackpressure(
+  response: ServerResponse,
+  data: Buffer,
+  signal: AbortSignal,
+): Promise<void> {
   return new Promise((resolve) => {
     if (response.write(data)) return resolve();
     const done = () => {
@@ -56,11 +74,19 @@ function writeWithBackpressure(response: ServerResponse, data: Buffer, signal: A
   });
 }
 
-const isTrue = (value: string | null): boolean => value !== null && value !== "0" && value.toLowerCase() !== "false";
+const isTrue = (value: string | null): boolean =>
+  value !== null && value !== "0" && value.toLowerCase() !== "false";
 
-const STREAMS: Record<string, LogStreamName | undefined> = { All: undefined, Stdout: "stdout", Stderr: "stderr" };
+const STREAMS: Record<string, LogStreamName | undefined> = {
+  All: undefined,
+  Stdout: "stdout",
+  Stderr: "stderr",
+};
 
-/** Parses the parameters of PodLogOptions. `tail` is an older name of `tailLines`. @throws HttpError */
+/**
+ * Parses the parameters of PodLogOptions. `tail` is an older name of `tailLines`.
+ * @throws HttpError
+ */
 export function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
   const number = (name: string, min: number): number | undefined => {
     const text = query.get(name);
@@ -74,12 +100,14 @@ export function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
   const sinceMs = sinceTime ? Date.parse(sinceTime) : sinceSeconds && nowMs - sinceSeconds * 1000;
   const stream = query.get("stream") || "All";
   if (Number.isNaN(sinceMs)) throw new HttpError(400, '{"message": "Unable to decode query."}');
-  if ((sinceTime && sinceSeconds) || !Object.hasOwn(STREAMS, stream)) throw new HttpError(422, '{"message": "Invalid request."}');
+  if ((sinceTime && sinceSeconds) || !Object.hasOwn(STREAMS, stream))
+    throw new HttpError(422, '{"message": "Invalid request."}');
   return {
     follow: isTrue(query.get("follow")),
     timestamps: isTrue(query.get("timestamps")),
     sinceMs,
-    tailLines: number("tailLines", 0) ?? (query.get("tail") === "all" ? undefined : number("tail", 0)),
+    tailLines:
+      number("tailLines", 0) ?? (query.get("tail") === "all" ? undefined : number("tail", 0)),
     limitBytes: number("limitBytes", 1),
     stream: STREAMS[stream],
   };

@@ -15,12 +15,20 @@ export const podsHandler =
     respondJson(response, list(pods));
   };
 
-/** /runningpods/: lists everything that the runtime runs, including pods that the kubelet doesn't know. */
+/**
+ * /runningpods/: lists everything that the runtime runs, including pods that the kubelet doesn't
+ * know.
+ */
 export const runningPodsHandler =
   ({ runtime }: Pick<WorkerDeps, "runtime">): Handler =>
   async (_request, response) => {
-    const containers = (await runtime.listContainers()).filter(({ state }) => state === ContainerState.CONTAINER_RUNNING);
-    const pods = new Map<string, { metadata: object; spec: { containers: object[] }; status: object }>();
+    const containers = (await runtime.listContainers()).filter(
+      ({ state }) => state === ContainerState.CONTAINER_RUNNING,
+    );
+    const pods = new Map<
+      string,
+      { metadata: object; spec: { containers: object[] }; status: object }
+    >();
     for (const { labels, image, metadata } of containers) {
       const uid = labels[LABEL.podUid];
       if (!uid) continue;
@@ -29,7 +37,11 @@ export const runningPodsHandler =
         spec: { containers: [] },
         status: {},
       };
-      known.spec.containers.push({ name: labels[LABEL.containerName] ?? metadata?.name, image: image?.image, resources: {} });
+      known.spec.containers.push({
+        name: labels[LABEL.containerName] ?? metadata?.name,
+        image: image?.image,
+        resources: {},
+      });
       pods.set(uid, known);
     }
     respondJson(response, list([...pods.values()]));

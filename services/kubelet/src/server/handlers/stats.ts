@@ -12,7 +12,10 @@ import { UsageSource } from "../stats/source.ts";
 import { buildStatsSummary } from "../stats/summary.ts";
 import { VolumeMetrics } from "../stats/volume-metrics.ts";
 
-/** Returns the routes that expose the resource usage of the node and its pods. metrics-server and Prometheus scrape them. */
+/**
+ * Returns the routes that expose the resource usage of the node and its pods. metrics-server and
+ * Prometheus scrape them.
+ */
 export function statsRoutes(
   deps: Pick<WorkerDeps, "clock" | "runtime" | "podCache" | "volumes">,
   config: KubeletConfig,
@@ -23,7 +26,12 @@ export function statsRoutes(
   const volumes = new VolumeMetrics(deps.clock);
   const { cpus, memoryBytes } = readResources(config);
   const machineInfo = { ...readMachineInfo(config.nodeName), cpus, memoryBytes };
-  const input = { nodeName: config.nodeName, startedAtMs: deps.clock.now(), memoryBytes, rootDirectory: config.rootDirectory };
+  const input = {
+    nodeName: config.nodeName,
+    startedAtMs: deps.clock.now(),
+    memoryBytes,
+    rootDirectory: config.rootDirectory,
+  };
   const methods = ["GET", "HEAD"];
   return [
     {
@@ -31,7 +39,15 @@ export function statsRoutes(
       path: "/stats/summary",
       handler: async ({ query }, response) => {
         const onlyCpuAndMemory = ["true", "1"].includes(query.get("only_cpu_and_memory") ?? "");
-        respondJson(response, await buildStatsSummary(await usage.read(), await processes.read(), input, onlyCpuAndMemory));
+        respondJson(
+          response,
+          await buildStatsSummary(
+            await usage.read(),
+            await processes.read(),
+            input,
+            onlyCpuAndMemory,
+          ),
+        );
       },
     },
     {
@@ -42,16 +58,22 @@ export function statsRoutes(
         respond(response, EXPOSITION, `${await metrics.registry.metrics()}${exposition(families)}`);
       },
     },
-    { methods, path: "/metrics/probes", handler: async (_, response) => respond(response, EXPOSITION, await metrics.probes.metrics()) },
+    {
+      methods,
+      path: "/metrics/probes",
+      handler: async (_, response) => respond(response, EXPOSITION, await metrics.probes.metrics()),
+    },
     {
       methods,
       path: "/metrics/cadvisor",
-      handler: async (_, response) => respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machineInfo)),
+      handler: async (_, response) =>
+        respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machineInfo)),
     },
     {
       methods,
       path: "/metrics/resource",
-      handler: async (_, response) => respond(response, EXPOSITION, resourceMetrics(await usage.read())),
+      handler: async (_, response) =>
+        respond(response, EXPOSITION, resourceMetrics(await usage.read())),
     },
   ];
 }

@@ -5,7 +5,10 @@ import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { findRunning, findSandbox, type RuntimeHandlerDeps } from "../find.ts";
 import { type HandlerRequest, HttpError, type UpgradeHandler } from "../http.ts";
 
-/** /exec and /attach: proxy the client to the runtime's streaming server. The kubelet doesn't inspect the data. */
+/**
+ * /exec and /attach: proxy the client to the runtime's streaming server. The kubelet doesn't
+ * inspect the data.
+ */
 export const commandHandler =
   (components: RuntimeHandlerDeps, kind: "exec" | "attach"): UpgradeHandler =>
   async (call, socket, head) => {
@@ -13,7 +16,12 @@ export const commandHandler =
     const requested = (name: string) => query.get(name) === "1";
     const tty = requested("tty");
     // A terminal combines stdout and stderr into one output.
-    const streams = { stdin: requested("input"), stdout: requested("output"), stderr: requested("error") && !tty, tty };
+    const streams = {
+      stdin: requested("input"),
+      stdout: requested("output"),
+      stderr: requested("error") && !tty,
+      tty,
+    };
     if (!streams.stdin && !streams.stdout && !streams.stderr)
       throw new HttpError(400, "you must specify at least 1 of stdin, stdout, stderr");
     const { id } = await findRunning(components, params);
@@ -24,7 +32,10 @@ export const commandHandler =
     await toRuntime(url, call, socket, head);
   };
 
-/** /portForward: connects the client to ports of a pod, including those that only listen on its loopback address. */
+/**
+ * /portForward: connects the client to ports of a pod, including those that only listen on its
+ * loopback address.
+ */
 export const portForwardHandler =
   (components: RuntimeHandlerDeps): UpgradeHandler =>
   async (call, socket, head) => {
@@ -34,22 +45,37 @@ export const portForwardHandler =
     await toRuntime(await components.workerDeps.runtime.portForward(id, ports), call, socket, head);
   };
 
-/** Returns the port numbers from the query. WebSocket clients have to send them there, because their channels contain none. */
+/**
+ * Returns the port numbers from the query. WebSocket clients have to send them there, because their
+ * channels contain none.
+ */
 function portsOf(query: URLSearchParams): number[] {
   const texts = query.getAll("port").flatMap((text) => text.split(","));
   if (texts.length === 0) throw new HttpError(400, 'query parameter "port" is required');
   return texts.map((text) => {
     const port = Number(text);
-    if (!/^\d+$/.test(text) || port > 65_535) throw new HttpError(400, `unable to parse ${JSON.stringify(text)} as a port`);
+    if (!/^\d+$/.test(text) || port > 65_535)
+      throw new HttpError(400, `unable to parse ${JSON.stringify(text)} as a port`);
     if (port < 1) throw new HttpError(400, `port ${JSON.stringify(text)} must be > 0`);
     return port;
   });
 }
 
 /** Proxies a connection to a URL of the runtime's streaming server. */
-function toRuntime(url: string, { request }: HandlerRequest, socket: Duplex, head: Buffer): Promise<void> {
-  const kept = Object.entries(request.headers).filter(([name]) => !HOP_BY_HOP.has(name) && name !== "authorization" && name !== "host");
-  const headers: OutgoingHttpHeaders = { ...Object.fromEntries(kept), connection: "Upgrade", upgrade: request.headers.upgrade };
+function toRuntime(
+  url: string,
+  { request }: HandlerRequest,
+  socket: Duplex,
+  head: Buffer,
+): Promise<void> {
+  const kept = Object.entries(request.headers).filter(
+    ([name]) => !HOP_BY_HOP.has(name) && name !== "authorization" && name !== "host",
+  );
+  const headers: OutgoingHttpHeaders = {
+    ...Object.fromEntries(kept),
+    connection: "Upgrade",
+    upgrade: request.headers.upgrade,
+  };
   const options = { method: request.method, headers };
   const outgoing: ClientRequest = url.startsWith("https:")
     ? httpsRequest(url, { ...options, rejectUnauthorized: false })

@@ -1,4 +1,7 @@
-/** A metric family in the Prometheus text format, for values that are read on each scrape and have per-sample timestamps. */
+/**
+ * A metric family in the Prometheus text format, for values that are read on each scrape and have
+ * per-sample timestamps.
+ */
 export interface Family {
   name: string;
   help: string;
@@ -14,7 +17,8 @@ export interface Sample {
 
 export const EXPOSITION = "text/plain; version=0.0.4; charset=utf-8";
 
-const quote = (text: string): string => text.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n");
+const quote = (text: string): string =>
+  text.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n");
 
 /** Formats metrics as text. A metric without samples is omitted. */
 export function exposition(families: readonly Family[]): string {

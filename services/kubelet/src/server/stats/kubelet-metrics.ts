@@ -6,11 +6,17 @@ import type { ProbeOutcome } from "../../probes/manager.ts";
 import type { ContainerType, PodOperation } from "../../worker/metrics-recorder.ts";
 
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-/** Upstream's buckets for the duration of runtime operations, from 5 milliseconds to about 12 minutes. */
+/**
+ * Upstream's buckets for the duration of runtime operations, from 5 milliseconds to about 12
+ * minutes.
+ */
 const OPERATION_SECONDS = Array.from({ length: 14 }, (_, power) => 0.005 * 2.5 ** power);
 
 /** Upstream's buckets for the time until a pod runs, up to one hour. */
-const POD_START_SECONDS = [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600];
+const POD_START_SECONDS = [
+  0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800,
+  2700, 3600,
+];
 
 /** Upstream's names for the calls of the runtime. */
 const OPERATIONS: Partial<Record<keyof Runtime, string>> = {
@@ -91,9 +97,21 @@ export class KubeletMetrics {
     SECONDS,
     ["operation_type"],
   );
-  private readonly evictions = this.counter("kubelet_evictions", "Evicted pods, by eviction signal.", ["eviction_signal"]);
-  private readonly pods = this.counter("kubelet_started_pods_total", "Cumulative number of pods started", []);
-  private readonly podErrors = this.counter("kubelet_started_pods_errors_total", "Cumulative number of errors when starting pods", []);
+  private readonly evictions = this.counter(
+    "kubelet_evictions",
+    "Evicted pods, by eviction signal.",
+    ["eviction_signal"],
+  );
+  private readonly pods = this.counter(
+    "kubelet_started_pods_total",
+    "Cumulative number of pods started",
+    [],
+  );
+  private readonly podErrors = this.counter(
+    "kubelet_started_pods_errors_total",
+    "Cumulative number of errors when starting pods",
+    [],
+  );
   private readonly userNamespacedPods = this.counter(
     "kubelet_started_user_namespaced_pods_total",
     "Cumulative number of pods with user namespaces started.",
@@ -104,25 +122,26 @@ export class KubeletMetrics {
     "Cumulative number of errors when starting pods with user namespaces.",
     [],
   );
-  private readonly containers = this.counter("kubelet_started_containers_total", "Cumulative number of containers started", [
-    "container_type",
-  ]);
+  private readonly containers = this.counter(
+    "kubelet_started_containers_total",
+    "Cumulative number of containers started",
+    ["container_type"],
+  );
   private readonly containerErrors = this.counter(
     "kubelet_started_containers_errors_total",
     "Cumulative number of errors when starting containers",
     ["container_type", "code"],
   );
-  private readonly terminations = this.counter("kubelet_terminated_containers_total", "Cumulative number of container terminations.", [
-    "container_type",
-    "exit_code",
-    "reason",
-  ]);
-  private readonly requests = this.counter("kubelet_http_requests_total", "Number of the http requests received since the server started", [
-    "long_running",
-    "method",
-    "path",
-    "server_type",
-  ]);
+  private readonly terminations = this.counter(
+    "kubelet_terminated_containers_total",
+    "Cumulative number of container terminations.",
+    ["container_type", "exit_code", "reason"],
+  );
+  private readonly requests = this.counter(
+    "kubelet_http_requests_total",
+    "Number of the http requests received since the server started",
+    ["long_running", "method", "path", "server_type"],
+  );
   private readonly requestSeconds = this.histogram(
     "kubelet_http_requests_duration_seconds",
     "Duration in seconds to serve http requests",
@@ -139,7 +158,10 @@ export class KubeletMetrics {
   constructor(clock: Clock, nodeName: string) {
     this.clock = clock;
     registerProcessMetrics(this.registry);
-    this.gauge("kubelet_node_name", "The node's name. The count is always 1.", ["node"]).set({ node: nodeName }, 1);
+    this.gauge("kubelet_node_name", "The node's name. The count is always 1.", ["node"]).set(
+      { node: nodeName },
+      1,
+    );
     registerBuildInfo(this.registry);
   }
 
@@ -161,7 +183,8 @@ export class KubeletMetrics {
       registers,
       collect() {
         this.reset();
-        for (const [state, count] of Object.entries(running().containers)) this.set({ container_state: state }, count);
+        for (const [state, count] of Object.entries(running().containers))
+          this.set({ container_state: state }, count);
       },
     });
   }
@@ -170,7 +193,9 @@ export class KubeletMetrics {
   timed(runtime: Runtime): Runtime {
     const wrapped: Record<string, unknown> = {};
     for (const [method, operation_type] of Object.entries(OPERATIONS)) {
-      const call = (runtime[method as keyof Runtime] as (...args: unknown[]) => Promise<unknown>).bind(runtime);
+      const call = (
+        runtime[method as keyof Runtime] as (...args: unknown[]) => Promise<unknown>
+      ).bind(runtime);
       wrapped[method] = async (...args: unknown[]) => {
         const startedMs = this.clock.monotonic();
         this.operations.inc({ operation_type });
@@ -180,17 +205,24 @@ export class KubeletMetrics {
           this.errors.inc({ operation_type });
           throw error;
         } finally {
-          this.operationSeconds.observe({ operation_type }, (this.clock.monotonic() - startedMs) / 1000);
+          this.operationSeconds.observe(
+            { operation_type },
+            (this.clock.monotonic() - startedMs) / 1000,
+          );
         }
       };
     }
-    // The runtime creates and removes a pod's cgroup as part of its sandbox, so only updates are separate operations.
+    // The runtime creates and removes a pod's cgroup as part of its sandbox, so only updates are
+    // separate operations.
     const updateCgroup: Runtime["updatePodSandboxResources"] = async (...args) => {
       const startedMs = this.clock.monotonic();
       try {
         return await runtime.updatePodSandboxResources(...args);
       } finally {
-        this.cgroupSeconds.observe({ operation_type: "update" }, (this.clock.monotonic() - startedMs) / 1000);
+        this.cgroupSeconds.observe(
+          { operation_type: "update" },
+          (this.clock.monotonic() - startedMs) / 1000,
+        );
       }
     };
     wrapped["updatePodSandboxResources"] = updateCgroup;
@@ -201,7 +233,8 @@ export class KubeletMetrics {
   relisted(tookMs: number): void {
     const nowMs = this.clock.monotonic();
     this.relistSeconds.observe(tookMs / 1000);
-    if (this.relistedMs !== undefined) this.relistInterval.observe((nowMs - this.relistedMs) / 1000);
+    if (this.relistedMs !== undefined)
+      this.relistInterval.observe((nowMs - this.relistedMs) / 1000);
     this.relistedMs = nowMs;
   }
 
@@ -233,7 +266,11 @@ export class KubeletMetrics {
         this.set((notAfterMs - clock.now()) / 1000);
       },
     });
-    const errors = this.counter("kubelet_certificate_manager_client_expiration_renew_errors", "Failed renewals of the certificate.", []);
+    const errors = this.counter(
+      "kubelet_certificate_manager_client_expiration_renew_errors",
+      "Failed renewals of the certificate.",
+      [],
+    );
     return () => errors.inc();
   }
 
@@ -292,7 +329,12 @@ export class KubeletMetrics {
     return new Gauge({ name, help, labelNames, registers: [this.registry] });
   }
 
-  private histogram(name: string, help: string, buckets: number[], labelNames: string[]): Histogram {
+  private histogram(
+    name: string,
+    help: string,
+    buckets: number[],
+    labelNames: string[],
+  ): Histogram {
     return new Histogram({ name, help, buckets, labelNames, registers: [this.registry] });
   }
 }

@@ -21,8 +21,14 @@ test("a volume that fails to mount is desired but not actual, and the volumes of
   };
   const mounter = measuredMounter(inner, clock, registry);
   const setUp = (volume: Volume) =>
-    mounter.setUp({ metadata: { uid: "u" } } as Pod, { volume, readOnly: false, block: false }, {} as VolumeSources, false);
-  const samples = async (name: string) => (await registry.metrics()).split("\n").filter((line) => line.startsWith(name));
+    mounter.setUp(
+      { metadata: { uid: "u" } } as Pod,
+      { volume, readOnly: false, block: false },
+      {} as VolumeSources,
+      false,
+    );
+  const samples = async (name: string) =>
+    (await registry.metrics()).split("\n").filter((line) => line.startsWith(name));
   assert.equal(await setUp({ name: "a", emptyDir: {} }), "/data");
   await assert.rejects(setUp({ name: "b", secret: { secretName: "s" } }), /no such secret/);
   assert.deepEqual(await samples("volume_manager_total_volumes"), [

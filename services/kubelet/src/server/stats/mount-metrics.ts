@@ -31,8 +31,15 @@ interface VolumeState {
   actual_state_of_world: boolean;
 }
 
-/** Returns the same mounter, but its volumes are counted and its mounts are timed, with the metrics of upstream's volume manager. */
-export function measuredMounter(mounter: VolumeMounter, clock: Clock, registry: Registry): VolumeMounter {
+/**
+ * Returns the same mounter, but its volumes are counted and its mounts are timed, with the metrics
+ * of upstream's volume manager.
+ */
+export function measuredMounter(
+  mounter: VolumeMounter,
+  clock: Clock,
+  registry: Registry,
+): VolumeMounter {
   /** By pod UID, and then by an ID that the pods which share a PersistentVolume have in common. */
   const pods = new Map<string, Map<string, VolumeState>>();
   const duration = new Histogram({
@@ -74,7 +81,12 @@ export function measuredMounter(mounter: VolumeMounter, clock: Clock, registry: 
         status = "success";
         return path;
       } finally {
-        const labels = { migrated: "false", operation_name: "volume_mount", status, volume_plugin: plugin };
+        const labels = {
+          migrated: "false",
+          operation_name: "volume_mount",
+          status,
+          volume_plugin: plugin,
+        };
         duration.observe(labels, (clock.monotonic() - startedMs) / 1000);
       }
     },

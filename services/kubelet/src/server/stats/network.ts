@@ -13,9 +13,13 @@ interface Counters {
   dropped: number;
 }
 
-/** Returns the counters of the network interfaces in a process's network namespace, except for loopback. */
+/**
+ * Returns the counters of the network interfaces in a process's network namespace, except for
+ * loopback.
+ */
 export async function readNetwork(pid: number, proc = "/proc"): Promise<InterfaceCounters[]> {
-  const text = await readFile(`${proc}/${pid}/net/dev`, "utf8").catch(() => ""); // the process may have exited
+  // The process may have exited.
+  const text = await readFile(`${proc}/${pid}/net/dev`, "utf8").catch(() => "");
   return text.split("\n").flatMap((line) => {
     const [, name, rest] = /^\s*([^:\s]+):\s*(.*)$/.exec(line) ?? [];
     if (!name || rest === undefined || name === "lo") return [];

@@ -3,9 +3,18 @@ import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
 /** /metrics/resource: returns the few metrics that metrics-server needs. */
 export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsage): string {
-  const family = (name: string, type: Family["type"], help: string, samples: Sample[]): Family => ({ name, type, help, samples });
+  const family = (name: string, type: Family["type"], help: string, samples: Sample[]): Family => ({
+    name,
+    type,
+    help,
+    samples,
+  });
   const ofPod = (value: (pod: PodUsage) => number): Sample[] =>
-    pods.map((pod) => ({ labels: { namespace: pod.namespace, pod: pod.name }, value: value(pod), atMs }));
+    pods.map((pod) => ({
+      labels: { namespace: pod.namespace, pod: pod.name },
+      value: value(pod),
+      atMs,
+    }));
   const ofContainer = (value: (container: ContainerUsage) => number): Sample[] =>
     pods.flatMap((pod) =>
       pod.containers.map((each) => ({
@@ -14,7 +23,8 @@ export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsag
         atMs,
       })),
     );
-  const sum = (pod: PodUsage, of: (container: ContainerUsage) => number) => pod.containers.reduce((total, each) => total + of(each), 0);
+  const sum = (pod: PodUsage, of: (container: ContainerUsage) => number) =>
+    pod.containers.reduce((total, each) => total + of(each), 0);
   const node = (value: number): Sample[] => [{ labels: {}, value, atMs }];
   return exposition([
     family(
@@ -35,8 +45,18 @@ export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsag
       "Start time of the container since unix epoch in seconds",
       ofContainer((c) => c.startedAtMs / 1000),
     ),
-    family("node_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed by the node in core-seconds", node(cpuNs / 1e9)),
-    family("node_memory_working_set_bytes", "gauge", "Current working set of the node in bytes", node(workingSetBytes)),
+    family(
+      "node_cpu_usage_seconds_total",
+      "counter",
+      "Cumulative cpu time consumed by the node in core-seconds",
+      node(cpuNs / 1e9),
+    ),
+    family(
+      "node_memory_working_set_bytes",
+      "gauge",
+      "Current working set of the node in bytes",
+      node(workingSetBytes),
+    ),
     family(
       "pod_cpu_usage_seconds_total",
       "counter",
@@ -49,8 +69,11 @@ export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsag
       "Current working set of the pod in bytes",
       ofPod((pod) => sum(pod, (c) => c.workingSetBytes)),
     ),
-    family("resource_scrape_error", "gauge", "1 if there was an error while getting container metrics, 0 otherwise", [
-      { labels: {}, value: 0 },
-    ]),
+    family(
+      "resource_scrape_error",
+      "gauge",
+      "1 if there was an error while getting container metrics, 0 otherwise",
+      [{ labels: {}, value: 0 }],
+    ),
   ]);
 }

@@ -38,7 +38,10 @@ interface Totals {
   workingSetBytes: number;
 }
 
-/** The totals are those of the node's cgroup, or without one those of its pods. The host's would include other nodes. */
+/**
+ * The totals are those of the node's cgroup, or without one those of its pods. The host's would
+ * include other nodes.
+ */
 export interface NodeUsage extends Totals {
   atMs: number;
   /** The CPU time includes terminated pods. */
@@ -62,8 +65,8 @@ interface Sample {
 type UsageDeps = Pick<WorkerDeps, "clock" | "podCache" | "runtime">;
 
 /**
- * Measures the resources that the pods of this node use, with the counters of the runtime and the kernel. Calls at the same time
- * share one result.
+ * Measures the resources that the pods of this node use, with the counters of the runtime and the
+ * kernel. Calls at the same time share one result.
  */
 export class UsageSource {
   private readonly deps: UsageDeps;
@@ -96,7 +99,8 @@ export class UsageSource {
     const rates = this.advance(stats);
     const pods = await this.pods(stats, rates);
     const containers = pods.flatMap((pod) => pod.containers);
-    const sum = (of: (container: ContainerUsage) => number) => containers.reduce((total, container) => total + of(container), 0);
+    const sum = (of: (container: ContainerUsage) => number) =>
+      containers.reduce((total, container) => total + of(container), 0);
     const allPods = {
       cpuNs: this.totalNs,
       cpuNanoCores: sum((container) => container.cpuNanoCores),
@@ -104,23 +108,43 @@ export class UsageSource {
     };
     const node = this.last?.node;
     const cgroup = node && this.nodeCgroup ? await readCgroupAt(this.nodeCgroup) : undefined;
-    return { atMs: clock.now(), ...(node ?? allPods), allPods, cgroup, pressures: cgroup?.pressures ?? (await nodePressures()), pods };
+    return {
+      atMs: clock.now(),
+      ...(node ?? allPods),
+      allPods,
+      cgroup,
+      pressures: cgroup?.pressures ?? (await nodePressures()),
+      pods,
+    };
   }
 
-  /** Reads the node's cgroup. @param seconds the time since the last sample */
+  /**
+   * Reads the node's cgroup.
+   * @param seconds the time since the last sample
+   */
   private nodeTotals(seconds: number): Totals | undefined {
     const usage = this.nodeCgroup ? readUsage(this.nodeCgroup) : undefined;
     if (!usage) return undefined;
     const usedNs = Math.max(0, usage.cpuNs - (this.last?.node?.cpuNs ?? usage.cpuNs));
-    return { cpuNs: usage.cpuNs, cpuNanoCores: Math.round(usedNs / seconds), workingSetBytes: usage.memoryBytes };
+    return {
+      cpuNs: usage.cpuNs,
+      cpuNanoCores: Math.round(usedNs / seconds),
+      workingSetBytes: usage.memoryBytes,
+    };
   }
 
-  /** Takes a new sample. Returns the CPU usage of each container since the last one, in nanocores. */
+  /**
+   * Takes a new sample. Returns the CPU usage of each container since the last one, in nanocores.
+   */
   private advance(stats: readonly cri.ContainerStats[]): Map<string, number> {
     const before = this.last;
     const atMs = this.deps.clock.monotonic();
     const seconds = Math.max(0.001, (atMs - (before?.atMs ?? atMs)) / 1000);
-    const now: Sample = { atMs, cpuNs: new Map(stats.map((each) => [idOf(each), cpuOf(each)])), node: this.nodeTotals(seconds) };
+    const now: Sample = {
+      atMs,
+      cpuNs: new Map(stats.map((each) => [idOf(each), cpuOf(each)])),
+      node: this.nodeTotals(seconds),
+    };
     this.last = now;
     const rates = new Map<string, number>();
     for (const [id, cpuNs] of now.cpuNs) {
@@ -131,7 +155,10 @@ export class UsageSource {
     return rates;
   }
 
-  private async pods(stats: readonly cri.ContainerStats[], rates: ReadonlyMap<string, number>): Promise<PodUsage[]> {
+  private async pods(
+    stats: readonly cri.ContainerStats[],
+    rates: ReadonlyMap<string, number>,
+  ): Promise<PodUsage[]> {
     for (const id of this.processes.keys()) if (!rates.has(id)) this.processes.delete(id);
     const pods = new Map<string, PodUsage>();
     const add = async (each: cri.ContainerStats): Promise<void> => {
@@ -162,11 +189,15 @@ export class UsageSource {
         cpuNs: cpuOf(each),
         cpuNanoCores: rates.get(id) ?? 0,
         workingSetBytes: Number(each.memory?.workingSetBytes?.value ?? 0),
-        writable: { bytes: Number(each.writableLayer?.usedBytes?.value ?? 0), inodes: Number(each.writableLayer?.inodesUsed?.value ?? 0) },
+        writable: {
+          bytes: Number(each.writableLayer?.usedBytes?.value ?? 0),
+          inodes: Number(each.writableLayer?.inodesUsed?.value ?? 0),
+        },
         cgroup,
       });
       // All containers of a pod share its network namespace. A hostNetwork pod has no pod IP.
-      if (pid !== undefined && cgroup && sandbox && sandbox.ips.length > 0) pod.interfaces = await readNetwork(pid);
+      if (pid !== undefined && cgroup && sandbox && sandbox.ips.length > 0)
+        pod.interfaces = await readNetwork(pid);
     };
     await Promise.all(stats.map(add));
     return [...pods.values()];
@@ -177,11 +208,13 @@ export class UsageSource {
     try {
       if (!this.processes.has(id)) this.processes.set(id, await this.deps.runtime.mainProcess(id));
     } catch {
-      // Nothing is cached, so the container only lacks these statistics until the runtime responds again.
+      // Nothing is cached, so the container only lacks these statistics until the runtime responds
+      // again.
     }
     return this.processes.get(id);
   }
 }
 
 const idOf = (stats: cri.ContainerStats): string => stats.attributes?.id ?? "";
-const cpuOf = (stats: cri.ContainerStats): number => Number(stats.cpu?.usageCoreNanoSeconds?.value ?? 0);
+const cpuOf = (stats: cri.ContainerStats): number =>
+  Number(stats.cpu?.usageCoreNanoSeconds?.value ?? 0);

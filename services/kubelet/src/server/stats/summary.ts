@@ -32,10 +32,13 @@ export async function buildStatsSummary(
     cpu: cpu(each.cpuNanoCores, each.cpuNs, each.cgroup?.pressures?.cpu),
     memory: { time, ...memoryOf([each]), psi: each.cgroup?.pressures?.memory },
     ...io(each.cgroup?.pressures?.io),
-    ...(disk && { rootfs: { ...disk, usedBytes: each.writable.bytes, inodesUsed: each.writable.inodes } }),
+    ...(disk && {
+      rootfs: { ...disk, usedBytes: each.writable.bytes, inodesUsed: each.writable.inodes },
+    }),
   });
   const pod = (each: PodUsage) => {
-    const sum = (of: (container: ContainerUsage) => number) => each.containers.reduce((total, one) => total + of(one), 0);
+    const sum = (of: (container: ContainerUsage) => number) =>
+      each.containers.reduce((total, one) => total + of(one), 0);
     return {
       podRef: { name: each.name, namespace: each.namespace, uid: each.uid },
       startTime: rfc3339(Math.min(...each.containers.map(({ startedAtMs }) => startedAtMs))),
@@ -49,9 +52,19 @@ export async function buildStatsSummary(
     };
   };
   const available = Math.max(0, input.memoryBytes - usage.workingSetBytes);
-  const podsMemory = { time, availableBytes: available, ...memoryOf(usage.pods.flatMap(({ containers }) => containers)) };
+  const podsMemory = {
+    time,
+    availableBytes: available,
+    ...memoryOf(usage.pods.flatMap(({ containers }) => containers)),
+  };
   const memory = usage.cgroup ? { ...podsMemory, ...memoryOf([usage]) } : podsMemory;
-  const systemContainer = ({ name, startedAtMs, cpuNanoCores, cpuNs, memoryBytes }: ProcessUsage) => ({
+  const systemContainer = ({
+    name,
+    startedAtMs,
+    cpuNanoCores,
+    cpuNs,
+    memoryBytes,
+  }: ProcessUsage) => ({
     name,
     startTime: rfc3339(startedAtMs),
     cpu: cpu(cpuNanoCores, cpuNs),
@@ -84,11 +97,14 @@ const cpuAt = (time: string) => (cpuNanoCores: number, cpuNs: number, psi?: Pres
 });
 
 /**
- * Returns what these containers use together. Clients expect all of these fields. If a container's cgroup can't be read, only its working
- * set is known, which then also counts as its usage.
+ * Returns what these containers use together. Clients expect all of these fields. If a container's
+ * cgroup can't be read, only its working set is known, which then also counts as its usage.
  */
-function memoryOf<T extends Pick<ContainerUsage, "cgroup" | "workingSetBytes">>(containers: readonly T[]): object {
-  const sum = (of: (container: T) => number | undefined) => containers.reduce((total, one) => total + (of(one) ?? 0), 0);
+function memoryOf<T extends Pick<ContainerUsage, "cgroup" | "workingSetBytes">>(
+  containers: readonly T[],
+): object {
+  const sum = (of: (container: T) => number | undefined) =>
+    containers.reduce((total, one) => total + (of(one) ?? 0), 0);
   return {
     usageBytes: sum((one) => one.cgroup?.memory.usage ?? one.workingSetBytes),
     workingSetBytes: sum((one) => one.workingSetBytes),

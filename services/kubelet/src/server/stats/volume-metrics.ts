@@ -16,7 +16,10 @@ const METRICS: [name: string, help: string, of: (stats: StatsFs) => number][] = 
   ["used_bytes", "Number of used bytes in the volume", (fs) => (fs.blocks - fs.bfree) * fs.bsize],
 ];
 
-/** Measures the usage of PVC volumes. At most one call per volume is in flight, so that calls to an unresponsive server don't pile up. */
+/**
+ * Measures the usage of PVC volumes. At most one call per volume is in flight, so that calls to an
+ * unresponsive server don't pile up.
+ */
 export class VolumeMetrics {
   private readonly clock: Clock;
   private readonly inFlight = new Map<string, Promise<StatsFs | undefined>>();
@@ -27,14 +30,23 @@ export class VolumeMetrics {
 
   async families(claims: readonly MountedClaim[]): Promise<Family[]> {
     // Pods that use the same claim share its values.
-    const unique = [...new Map(claims.map((claim) => [`${claim.namespace}/${claim.name}`, claim])).values()];
+    const unique = [
+      ...new Map(claims.map((claim) => [`${claim.namespace}/${claim.name}`, claim])).values(),
+    ];
     const stats = await Promise.all(unique.map(({ path }) => this.statVolume(path)));
     return METRICS.map(([name, help, of]) => ({
       name: `kubelet_volume_stats_${name}`,
       help,
       type: "gauge",
       samples: unique.flatMap((claim, i) =>
-        stats[i] ? [{ labels: { namespace: claim.namespace, persistentvolumeclaim: claim.name }, value: of(stats[i]) }] : [],
+        stats[i]
+          ? [
+              {
+                labels: { namespace: claim.namespace, persistentvolumeclaim: claim.name },
+                value: of(stats[i]),
+              },
+            ]
+          : [],
       ),
     }));
   }

@@ -4,7 +4,12 @@ import type { Pod } from "../../pods/pod.ts";
 import { comparePendingResizes, type PendingResize } from "./order.ts";
 
 const pod = (cpu: string, priority: number, limits?: object) =>
-  ({ spec: { priority, containers: [{ name: "c", resources: { requests: { cpu, memory: "1Mi" }, limits } }] } }) as unknown as Pod;
+  ({
+    spec: {
+      priority,
+      containers: [{ name: "c", resources: { requests: { cpu, memory: "1Mi" }, limits } }],
+    },
+  }) as unknown as Pod;
 const waiting = (sinceMs: number, wants: string, priority = 0, limits?: object): PendingResize => ({
   desired: pod(wants, priority, limits),
   allocated: pod("2", priority, limits),

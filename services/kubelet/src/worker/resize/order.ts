@@ -21,8 +21,8 @@ function needsNoMoreResources({ desired, allocated }: PendingResize): boolean {
 }
 
 /**
- * Sorts waiting pods. Those that need nothing more come first. The others are sorted by priority, then by QoS class, then by the
- * time that they have waited.
+ * Sorts waiting pods. Those that need nothing more come first. The others are sorted by priority,
+ * then by QoS class, then by the time that they have waited.
  */
 export function comparePendingResizes(a: PendingResize, b: PendingResize): number {
   const priority = ({ desired }: PendingResize) => desired.spec?.priority ?? 0;

@@ -14,19 +14,25 @@ interface Target {
 }
 
 /**
- * Resizes the pod-level cgroup. This takes two steps, because a child cgroup can't exceed its parent. Example for a change from 200m to
- * 100m CPU:
+ * Resizes the pod-level cgroup. This takes two steps, because a child cgroup can't exceed its
+ * parent. Example for a change from 200m to 100m CPU:
  *
  * 1. `widen`: the pod has 200m, the larger of the two
  * 2. the containers get their new limits
  * 3. `finalize`: the pod has 100m
  */
 export class PodCgroup {
-  /** The cgroup's resources during a resize. Otherwise undefined, and the cgroup has the allocated resources. */
+  /**
+   * The cgroup's resources during a resize. Otherwise undefined, and the cgroup has the allocated
+   * resources.
+   */
   private actual: PodCgroupResources | undefined;
   private isKnown = true;
 
-  /** Records that the cgroup may differ from the allocated resources, so that `finalize` sets them once. */
+  /**
+   * Records that the cgroup may differ from the allocated resources, so that `finalize` sets them
+   * once.
+   */
   markUnknown(): void {
     this.isKnown = false;
   }
@@ -50,13 +56,24 @@ export class PodCgroup {
   }
 }
 
-/** A resource that has had no limit gets none yet, because a container's old limit may be above the pod's first one. */
+/**
+ * A resource that has had no limit gets none yet, because a container's old limit may be above the
+ * pod's first one.
+ */
 function largerOf(actual: PodCgroupResources, requested: PodCgroupResources): PodCgroupResources {
-  const limits = Object.entries(maxResourceLists(actual.limits, requested.limits)).filter(([name]) => name in actual.limits);
-  return { requests: maxResourceLists(actual.requests, requested.requests), limits: Object.fromEntries(limits) };
+  const limits = Object.entries(maxResourceLists(actual.limits, requested.limits)).filter(
+    ([name]) => name in actual.limits,
+  );
+  return {
+    requests: maxResourceLists(actual.requests, requested.requests),
+    limits: Object.fromEntries(limits),
+  };
 }
 
-async function update({ runtime, sandboxId, isNeeded }: Target, { requests, limits }: PodCgroupResources): Promise<void> {
+async function update(
+  { runtime, sandboxId, isNeeded }: Target,
+  { requests, limits }: PodCgroupResources,
+): Promise<void> {
   if (sandboxId === undefined) return;
   try {
     await runtime.updatePodSandboxResources(sandboxId, cgroupSettings(requests, limits));

@@ -1,4 +1,10 @@
-import { type Container, type Int64, jsonEqual, quantityValue, type ResourceList } from "@flotilla/api";
+import {
+  type Container,
+  type Int64,
+  jsonEqual,
+  quantityValue,
+  type ResourceList,
+} from "@flotilla/api";
 import { linuxResources } from "../../containers/resources.ts";
 import type { ObservedContainer, ObservedPod } from "../../cri/observed.ts";
 import { formatError } from "../../errors.ts";
@@ -21,9 +27,10 @@ import { PodCgroup } from "./pod-cgroup.ts";
 
 /**
  * Manages the in-place resize of a running pod. Invariants:
- * 1. `allocated` changes only atomically, to the desired resources, and only if they fit on the node.
- * 2. `applied` holds the actual resources of the running containers and the pod. While it differs from `allocated`, the resize is in
- *   progress.
+ * 1. `allocated` changes only atomically, to the desired resources, and only if they fit on the
+ *    node.
+ * 2. `applied` holds the actual resources of the running containers and the pod. While it differs
+ *    from `allocated`, the resize is in progress.
  */
 export class PodResources {
   /** Why the resize is pending. Undefined if none is. */
@@ -55,10 +62,15 @@ export class PodResources {
   }
 
   /**
-   * Allocates the desired resources if they fit on the node. Returns whether the allocation has changed.
+   * Allocates the desired resources if they fit on the node. Returns whether the allocation has
+   * changed.
    * @param others returns the other pods on the node
    */
-  decide(deps: Pick<WorkerDeps, "clock" | "events" | "node" | "status">, desired: Pod, others: () => readonly Pod[]): boolean {
+  decide(
+    deps: Pick<WorkerDeps, "clock" | "events" | "node" | "status">,
+    desired: Pod,
+    others: () => readonly Pod[],
+  ): boolean {
     if (!this.allocated) {
       const status = deps.status.current(desired);
       this.allocated = initialAllocation(desired, status);
@@ -71,7 +83,8 @@ export class PodResources {
     }
     const rejection = checkResize(desired, others(), deps.node.allocatable());
     if (rejection) {
-      if (!jsonEqual(rejection, this.pending)) recordResizeEvent(deps, desired, "Warning", rejection.reason, rejection.message);
+      if (!jsonEqual(rejection, this.pending))
+        recordResizeEvent(deps, desired, "Warning", rejection.reason, rejection.message);
       if (!this.pending) this.sinceMs = deps.clock.monotonic();
       this.pending = rejection;
       return false;
@@ -85,8 +98,9 @@ export class PodResources {
   }
 
   /**
-   * Applies the allocated resources to the sandbox and the running containers. Returns true if something was changed, if a container must
-   * be restarted, or if the status must report a failure.
+   * Applies the allocated resources to the sandbox and the running containers. Returns true if
+   * something was changed, if a container must be restarted, or if the status must report a
+   * failure.
    */
   async apply(deps: KillDeps, desired: Pod, observed: ObservedPod): Promise<boolean> {
     const pod = this.pod(desired);
@@ -106,9 +120,11 @@ export class PodResources {
         const requested = this.allocated?.get(current.name);
         if (!container || !requested) continue;
         // After a kubelet restart, the container's actual resources are taken from its status.
-        if (!this.applied.has(current.id) && !this.progress) this.applied.set(current.id, requested);
+        if (!this.applied.has(current.id) && !this.progress)
+          this.applied.set(current.id, requested);
         // A container without a limit inherits that of the pod, which has changed.
-        const inherits = podLevel !== undefined && !(requested.limits?.["cpu"] && requested.limits["memory"]);
+        const inherits =
+          podLevel !== undefined && !(requested.limits?.["cpu"] && requested.limits["memory"]);
         if (jsonEqual(this.applied.get(current.id), requested) && !inherits) continue;
         await this.change(deps, pod, container, current, requested);
         changed = true;
@@ -119,7 +135,8 @@ export class PodResources {
     } catch (error) {
       const message = formatError(error);
       const isFirst = this.progress?.error === undefined;
-      if (this.progress?.error !== message) recordResizeEvent(deps, pod, "Warning", "error", message);
+      if (this.progress?.error !== message)
+        recordResizeEvent(deps, pod, "Warning", "error", message);
       this.progress = { generation: pod.metadata.generation, ...this.progress, error: message };
       return changed || isFirst;
     }
@@ -135,40 +152,77 @@ export class PodResources {
   private unappliedPodLevelResources(sandboxId: string | undefined): Requirements | undefined {
     const requested = this.allocated?.get(POD_LEVEL);
     if (!requested) return undefined;
-    // A new sandbox gets the allocated resources. After a kubelet restart they come from the status.
-    if (sandboxId === undefined || (!this.applied.has(POD_LEVEL) && !this.progress)) this.applied.set(POD_LEVEL, requested);
+    // A new sandbox gets the allocated resources. After a kubelet restart they come from the
+    // status.
+    if (sandboxId === undefined || (!this.applied.has(POD_LEVEL) && !this.progress))
+      this.applied.set(POD_LEVEL, requested);
     return jsonEqual(this.applied.get(POD_LEVEL), requested) ? undefined : requested;
   }
 
-  private async change(deps: KillDeps, pod: Pod, container: Container, current: ObservedContainer, requested: Requirements): Promise<void> {
+  private async change(
+    deps: KillDeps,
+    pod: Pod,
+    container: Container,
+    current: ObservedContainer,
+    requested: Requirements,
+  ): Promise<void> {
     const before = this.applied.get(current.id);
     // The pod-level change is applied last, so `applied` still has its old limits.
-    if (needsRestart(container, inherited(before, this.applied.get(POD_LEVEL)), inherited(requested, pod.spec?.resources))) {
+    if (
+      needsRestart(
+        container,
+        inherited(before, this.applied.get(POD_LEVEL)),
+        inherited(requested, pod.spec?.resources),
+      )
+    ) {
       const message = `Container ${container.name} resize requires restart`;
-      await killContainer(deps, pod, current, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), message);
+      await killContainer(
+        deps,
+        pod,
+        current,
+        Number(pod.spec?.terminationGracePeriodSeconds ?? 30),
+        message,
+      );
     } else {
       await validateMemoryResize(deps, [current.id], before, requested);
-      await deps.runtime.updateContainerResources(current.id, linuxResources(pod, container, deps.node));
+      await deps.runtime.updateContainerResources(
+        current.id,
+        linuxResources(pod, container, deps.node),
+      );
     }
     this.applied.set(current.id, requested);
   }
 }
 
-/** Returns a container's resources, with the pod-level limits filling in those that it doesn't set. */
-const inherited = (containerResources: Requirements | undefined, pod: Requirements | undefined): Requirements => ({
+/**
+ * Returns a container's resources, with the pod-level limits filling in those that it doesn't set.
+ */
+const inherited = (
+  containerResources: Requirements | undefined,
+  pod: Requirements | undefined,
+): Requirements => ({
   ...containerResources,
   limits: { ...pod?.limits, ...containerResources?.limits },
 });
 
 /** Whether the container's resizePolicy requires a restart if one of these resources changes. */
-function needsRestart(container: Container, before: Requirements, requested: Requirements): boolean {
+function needsRestart(
+  container: Container,
+  before: Requirements,
+  requested: Requirements,
+): boolean {
   const of = (r: Requirements, name: string) => [r.requests?.[name], r.limits?.[name]];
   return (container.resizePolicy ?? []).some(
-    (p) => p.restartPolicy === "RestartContainer" && !jsonEqual(of(before, p.resourceName), of(requested, p.resourceName)),
+    (p) =>
+      p.restartPolicy === "RestartContainer" &&
+      !jsonEqual(of(before, p.resourceName), of(requested, p.resourceName)),
   );
 }
 
-/** Rejects a memory limit below the current usage, since the kernel would kill a process. @throws Error */
+/**
+ * Rejects a memory limit below the current usage, since the kernel would kill a process.
+ * @throws Error
+ */
 async function validateMemoryResize(
   deps: Pick<WorkerDeps, "runtime">,
   ids: readonly string[],
@@ -176,11 +230,21 @@ async function validateMemoryResize(
   requested: Requirements,
 ): Promise<void> {
   const limit = quantityValue((requested.limits as ResourceList | undefined)?.["memory"]);
-  const limitBefore = quantityValue((before?.limits as ResourceList | undefined)?.["memory"]) || Number.POSITIVE_INFINITY;
+  const limitBefore =
+    quantityValue((before?.limits as ResourceList | undefined)?.["memory"]) ||
+    Number.POSITIVE_INFINITY;
   if (limit === 0 || limit >= limitBefore) return;
-  const stats = (await deps.runtime.listContainerStats()).filter((s) => ids.includes(s.attributes?.id ?? ""));
-  const used = stats.reduce((sum, { memory }) => sum + Number(memory?.workingSetBytes?.value ?? 0), 0);
-  if (used > limit) throw new Error(`attempting to set container memory limit (${limit}) below current usage (${used})`);
+  const stats = (await deps.runtime.listContainerStats()).filter((s) =>
+    ids.includes(s.attributes?.id ?? ""),
+  );
+  const used = stats.reduce(
+    (sum, { memory }) => sum + Number(memory?.workingSetBytes?.value ?? 0),
+    0,
+  );
+  if (used > limit)
+    throw new Error(
+      `attempting to set container memory limit (${limit}) below current usage (${used})`,
+    );
 }
 
 const REASONS = {
@@ -198,7 +262,10 @@ function recordResizeEvent(
   what: keyof typeof REASONS,
   error?: string,
 ): void {
-  const summaryOf = ({ name, resources }: Container) => ({ name, resources: { limits: resources?.limits, requests: resources?.requests } });
+  const summaryOf = ({ name, resources }: Container) => ({
+    name,
+    resources: { limits: resources?.limits, requests: resources?.requests },
+  });
   const summary = {
     initContainers: initContainers(pod).length > 0 ? initContainers(pod).map(summaryOf) : undefined,
     containers: mainContainers(pod).map(summaryOf),

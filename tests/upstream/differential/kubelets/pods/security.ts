@@ -17,7 +17,10 @@ const CONTEXTS: Record<string, [pod: object, container: object]> = {
   "one-more": [{}, { capabilities: { add: ["NET_ADMIN"] } }],
   "only-one": [{}, { capabilities: { drop: ["ALL"], add: ["NET_BIND_SERVICE"] } }],
   seccomp: [{ seccompProfile: { type: "RuntimeDefault" } }, {}],
-  "seccomp-lifted": [{ seccompProfile: { type: "RuntimeDefault" } }, { seccompProfile: { type: "Unconfined" } }],
+  "seccomp-lifted": [
+    { seccompProfile: { type: "RuntimeDefault" } },
+    { seccompProfile: { type: "Unconfined" } },
+  ],
   "app-armor": [{}, { appArmorProfile: { type: "Localhost", localhostProfile: "nothing" } }],
 };
 
@@ -33,27 +36,46 @@ const RESOURCES: Record<string, [pod: object | undefined, container: object]> = 
   tiny: [undefined, { requests: { cpu: "1m" } }],
   both: [undefined, { requests: small, limits: large }],
   "of-the-pod": [{ requests: { cpu: "10m", memory: "40Mi" }, limits: large }, {}],
-  "of-the-pod-and-its-container": [{ requests: small, limits: large }, { limits: { memory: "30Mi" } }],
+  "of-the-pod-and-its-container": [
+    { requests: small, limits: large },
+    { limits: { memory: "30Mi" } },
+  ],
 };
 
-const sysctl = (name: string, value: string) => ({ securityContext: { sysctls: [{ name, value }] } });
+const sysctl = (name: string, value: string) => ({
+  securityContext: { sysctls: [{ name, value }] },
+});
 const requesting = (requests: object) => ({ resources: { requests, limits: requests } });
 const required = (matchExpressions: object[]) => ({
-  affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] } } },
+  affinity: {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+    },
+  },
 });
 
 export const SECURITY: Pods = {
-  ...each("rights", CONTEXTS, ([ofPod, securityContext]) => printing(PRINT_PRIVILEGES, { securityContext: ofPod }, { securityContext })),
+  ...each("rights", CONTEXTS, ([ofPod, securityContext]) =>
+    printing(PRINT_PRIVILEGES, { securityContext: ofPod }, { securityContext }),
+  ),
   "read-only-root": printing("touch /x", {}, { securityContext: { readOnlyRootFilesystem: true } }),
   "hidden-parts-of-proc": printing(
     "grep -e ' /proc/' -e ' /sys/[a-e]' -e ' /sys/firm' /proc/mounts | busybox cut -d ' ' -f 2 | busybox sort",
   ),
   "shared-processes": printing("cat /proc/1/comm", { shareProcessNamespace: true }),
-  "safe-setting": printing("cat /proc/sys/kernel/shm_rmid_forced", sysctl("kernel.shm_rmid_forced", "1")),
-  "safe-setting-with-slashes": printing("cat /proc/sys/net/ipv4/tcp_keepalive_time", sysctl("net/ipv4/tcp_keepalive_time", "99")),
+  "safe-setting": printing(
+    "cat /proc/sys/kernel/shm_rmid_forced",
+    sysctl("kernel.shm_rmid_forced", "1"),
+  ),
+  "safe-setting-with-slashes": printing(
+    "cat /proc/sys/net/ipv4/tcp_keepalive_time",
+    sysctl("net/ipv4/tcp_keepalive_time", "99"),
+  ),
   "unknown-setting": pod(FOREVER, sysctl("vm.swappiness", "1")),
 
-  ...each("limits", RESOURCES, ([ofPod, resources]) => printing(LIMITS, { resources: ofPod }, { resources })),
+  ...each("limits", RESOURCES, ([ofPod, resources]) =>
+    printing(LIMITS, { resources: ofPod }, { resources }),
+  ),
   "too-much-memory-wanted": pod(FOREVER, {}, requesting({ memory: "1000Ti" })),
   "no-such-device": pod(FOREVER, {}, requesting({ "example.com/nothing": "1" })),
   "init-too-large": pod(FOREVER, { initContainers: [init("exit 0", requesting({ cpu: "1000" }))] }),
@@ -62,6 +84,9 @@ export const SECURITY: Pods = {
   "wrong-affinity": pod(FOREVER, required([{ key: "disk", operator: "Exists" }])),
   "right-affinity": pod(FOREVER, required([{ key: "disk", operator: "DoesNotExist" }])),
   "one-of-two-images-missing": {
-    containers: [container(FOREVER), container(FOREVER, { name: "other", image: "x:1", imagePullPolicy: "Never" })],
+    containers: [
+      container(FOREVER),
+      container(FOREVER, { name: "other", image: "x:1", imagePullPolicy: "Never" }),
+    ],
   },
 };

@@ -4,11 +4,18 @@ import { defaultWebhookClient } from "../../../validation/webhook-client.ts";
 import { type CustomResourceDefinition, CustomResourceDefinitions } from "../types.ts";
 import { validateCrd, validateCrdStatus, validateCrdUpdate, validateNewCrd } from "./validation.ts";
 
-/** The kind CustomResourceDefinition. The API server turns its objects into further kinds (custom/definition.ts). */
+/**
+ * The kind CustomResourceDefinition. The API server turns its objects into further kinds
+ * (custom/definition.ts).
+ */
 export const customResourceDefinitions = defineResource(CustomResourceDefinitions, {
   shortNames: ["crd", "crds"],
   categories: ["api-extensions"],
-  subresources: [statusSubresource<CustomResourceDefinition>("CustomResourceDefinition", { validateUpdate: validateCrdStatus })],
+  subresources: [
+    statusSubresource<CustomResourceDefinition>("CustomResourceDefinition", {
+      validateUpdate: validateCrdStatus,
+    }),
+  ],
   table: [nameColumn(), createdColumn()],
   defaults({ spec }) {
     if (!spec) return;
@@ -32,7 +39,8 @@ export const customResourceDefinitions = defineResource(CustomResourceDefinition
     validateCreate: validateNewCrd,
     validateUpdate: validateCrdUpdate,
     warnings: formatWarnings,
-    // The CRD's custom resources are deleted first, so it can't be removed from etcd before it is marked for deletion.
+    // The CRD's custom resources are deleted first, so it can't be removed from etcd before it is
+    // marked for deletion.
     holdsDeletion: ({ metadata }) => metadata.deletionTimestamp === undefined,
     markDeleted: addCleanupFinalizer,
   },
@@ -45,15 +53,25 @@ function addCleanupFinalizer(crd: CustomResourceDefinition): void {
   const { metadata, status } = crd;
   delete metadata.deletionGracePeriodSeconds;
   const conditions = status?.conditions ?? [];
-  const message = "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
+  const message =
+    "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
   const lastTransitionTime = metadata.deletionTimestamp!;
-  const terminating = { type: "Terminating", status: "True", lastTransitionTime, reason: "InstanceDeletionPending", message };
+  const terminating = {
+    type: "Terminating",
+    status: "True",
+    lastTransitionTime,
+    reason: "InstanceDeletionPending",
+    message,
+  };
   crd.status = {
     ...emptyStatus(),
     ...status,
-    conditions: conditions.some(({ type }) => type === terminating.type) ? conditions : [...conditions, terminating],
+    conditions: conditions.some(({ type }) => type === terminating.type)
+      ? conditions
+      : [...conditions, terminating],
   };
-  if (!metadata.finalizers?.includes(INSTANCES_FINALIZER)) metadata.finalizers = [...(metadata.finalizers ?? []), INSTANCES_FINALIZER];
+  if (!metadata.finalizers?.includes(INSTANCES_FINALIZER))
+    metadata.finalizers = [...(metadata.finalizers ?? []), INSTANCES_FINALIZER];
 }
 
 type Status = NonNullable<CustomResourceDefinition["status"]>;
@@ -61,8 +79,8 @@ type Status = NonNullable<CustomResourceDefinition["status"]>;
 const emptyStatus = (): Status => ({ acceptedNames: { plural: "", kind: "" }, storedVersions: [] });
 
 /**
- * Adds the storage version to status.storedVersions, which lists every version that objects may still be stored in. A storage migration
- * removes old versions from the list.
+ * Adds the storage version to status.storedVersions, which lists every version that objects may
+ * still be stored in. A storage migration removes old versions from the list.
  */
 function recordStoredVersions(crd: CustomResourceDefinition): void {
   const status = { ...emptyStatus(), ...crd.status };

@@ -1,4 +1,10 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+} from "../../../define.ts";
 import { annotatedNumber } from "../../../meta/annotations.ts";
 import { semanticEqual } from "../../../schema/semantic-equal.ts";
 import { immutable } from "../../../validation/common.ts";
@@ -10,8 +16,16 @@ import { withCounts } from "../../core/workload/validation.ts";
 import { type DaemonSet, DaemonSets } from "../types.ts";
 import { validateDaemonSet, validateDaemonSetStatus } from "./validation.ts";
 
-const COUNTS = ["currentNumberScheduled", "desiredNumberScheduled", "numberMisscheduled", "numberReady"];
-/** This annotation counts changes of the template. Old clients read it, because extensions/v1beta1 had a field for it. */
+const COUNTS = [
+  "currentNumberScheduled",
+  "desiredNumberScheduled",
+  "numberMisscheduled",
+  "numberReady",
+];
+/**
+ * This annotation counts changes of the template. Old clients read it, because extensions/v1beta1
+ * had a field for it.
+ */
 const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
 export const daemonSets = defineResource(DaemonSets, {
@@ -37,7 +51,10 @@ export const daemonSets = defineResource(DaemonSets, {
   ],
   defaults(set) {
     set.status = withCounts(set.status, COUNTS);
-    setTemplateGeneration(set, annotatedNumber(set.metadata.annotations?.[TEMPLATE_GENERATION] ?? "0", "DaemonSet"));
+    setTemplateGeneration(
+      set,
+      annotatedNumber(set.metadata.annotations?.[TEMPLATE_GENERATION] ?? "0", "DaemonSet"),
+    );
     const { spec } = set;
     if (!spec) return;
     spec.revisionHistoryLimit ??= 10;
@@ -48,7 +65,8 @@ export const daemonSets = defineResource(DaemonSets, {
       spec.updateStrategy.rollingUpdate.maxUnavailable ??= 1;
     }
     if (spec.updateStrategy.rollingUpdate) {
-      // With type "OnDelete" upstream sets no default, but these fields aren't optional in its internal type.
+      // With type "OnDelete" upstream sets no default, but these fields aren't optional in its
+      // internal type.
       spec.updateStrategy.rollingUpdate.maxUnavailable ??= 0;
       spec.updateStrategy.rollingUpdate.maxSurge ??= 0;
     }
@@ -64,17 +82,25 @@ export const daemonSets = defineResource(DaemonSets, {
       setTemplateGeneration(set, Number.isSafeInteger(given) && given > 1 ? given : 1);
     },
     prepareForUpdate(set, old) {
-      const isSame = semanticEqual("core/v1.PodTemplateSpec", set.spec?.template, old.spec?.template);
+      const isSame = semanticEqual(
+        "core/v1.PodTemplateSpec",
+        set.spec?.template,
+        old.spec?.template,
+      );
       setTemplateGeneration(set, templateGeneration(old) + (isSame ? 0 : 1));
     },
     validate: validateDaemonSet,
     warnings: (set, old) =>
-      old && templateGeneration(set) === templateGeneration(old) ? [] : workloadWarnings(set, old, set.spec?.template),
-    validateUpdate: (set, old, errors) => immutable("spec.selector", set.spec?.selector, old.spec?.selector, errors),
+      old && templateGeneration(set) === templateGeneration(old)
+        ? []
+        : workloadWarnings(set, old, set.spec?.template),
+    validateUpdate: (set, old, errors) =>
+      immutable("spec.selector", set.spec?.selector, old.spec?.selector, errors),
   },
 });
 
-const templateGeneration = ({ metadata }: DaemonSet): number => Number(metadata.annotations?.[TEMPLATE_GENERATION] ?? 0);
+const templateGeneration = ({ metadata }: DaemonSet): number =>
+  Number(metadata.annotations?.[TEMPLATE_GENERATION] ?? 0);
 
 function setTemplateGeneration({ metadata }: DaemonSet, generation: number | bigint): void {
   metadata.annotations = { ...metadata.annotations, [TEMPLATE_GENERATION]: String(generation) };

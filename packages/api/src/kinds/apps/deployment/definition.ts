@@ -1,4 +1,11 @@
-import { ageColumn, column, defineResource, nameColumn, scaleSubresource, statusSubresource } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  scaleSubresource,
+  statusSubresource,
+} from "../../../define.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { semanticEqual } from "../../../schema/semantic-equal.ts";
 import { immutable } from "../../../validation/common.ts";
@@ -16,7 +23,10 @@ export const deployments = defineResource(Deployments, {
   categories: ["all"],
   subresources: [
     scaleSubresource(),
-    { ...statusSubresource<Deployment>("Deployment", { validateUpdate: validateDeploymentStatus }), fixedMetadata: ["labels"] },
+    {
+      ...statusSubresource<Deployment>("Deployment", { validateUpdate: validateDeploymentStatus }),
+      fixedMetadata: ["labels"],
+    },
   ],
   scale: replicasScale,
   table: [
@@ -49,7 +59,11 @@ export const deployments = defineResource(Deployments, {
       !semanticEqual("apps/v1.DeploymentSpec", deployment.spec, old.spec) ||
       !jsonEqual(deployment.metadata.annotations, old.metadata.annotations),
     validate: validateDeployment,
-    validateUpdate: (deployment, old, errors) => immutable("spec.selector", deployment.spec?.selector, old.spec?.selector, errors),
-    warnings: (deployment, old) => [...podNameWarnings(deployment, old), ...workloadWarnings(deployment, old, deployment.spec?.template)],
+    validateUpdate: (deployment, old, errors) =>
+      immutable("spec.selector", deployment.spec?.selector, old.spec?.selector, errors),
+    warnings: (deployment, old) => [
+      ...podNameWarnings(deployment, old),
+      ...workloadWarnings(deployment, old, deployment.spec?.template),
+    ],
   },
 });

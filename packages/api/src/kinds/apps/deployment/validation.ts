@@ -24,10 +24,21 @@ export function validateDeployment(deployment: Deployment, errors: FieldErrors):
   validateStrategy(spec.strategy, errors);
   nonNegative("spec.minReadySeconds", spec.minReadySeconds, errors);
   nonNegative("spec.revisionHistoryLimit", spec.revisionHistoryLimit, errors);
-  nonNegative("spec.rollback.version", Number(deployment.metadata.annotations?.[ROLLBACK_TO] ?? 0), errors);
+  nonNegative(
+    "spec.rollback.version",
+    Number(deployment.metadata.annotations?.[ROLLBACK_TO] ?? 0),
+    errors,
+  );
   nonNegative("spec.progressDeadlineSeconds", spec.progressDeadlineSeconds, errors);
-  if (spec.progressDeadlineSeconds !== undefined && spec.progressDeadlineSeconds <= (spec.minReadySeconds ?? 0)) {
-    errors.invalid("spec.progressDeadlineSeconds", spec.progressDeadlineSeconds, "must be greater than minReadySeconds");
+  if (
+    spec.progressDeadlineSeconds !== undefined &&
+    spec.progressDeadlineSeconds <= (spec.minReadySeconds ?? 0)
+  ) {
+    errors.invalid(
+      "spec.progressDeadlineSeconds",
+      spec.progressDeadlineSeconds,
+      "must be greater than minReadySeconds",
+    );
   }
 }
 
@@ -39,12 +50,29 @@ function validateStrategy(strategy: Spec["strategy"], errors: FieldErrors): void
     return;
   }
   if (strategy?.type !== "RollingUpdate")
-    return errors.notSupported("spec.strategy", internalForm("apps/v1.DeploymentStrategy", strategy ?? {}), ["Recreate", "RollingUpdate"]);
-  const unavailable = countOrPercent(`${at}.maxUnavailable`, rolling?.maxUnavailable as IntOrString, errors);
+    return errors.notSupported(
+      "spec.strategy",
+      internalForm("apps/v1.DeploymentStrategy", strategy ?? {}),
+      ["Recreate", "RollingUpdate"],
+    );
+  const unavailable = countOrPercent(
+    `${at}.maxUnavailable`,
+    rolling?.maxUnavailable as IntOrString,
+    errors,
+  );
   const surge = countOrPercent(`${at}.maxSurge`, rolling?.maxSurge as IntOrString, errors);
   if (unavailable === 0 && surge === 0)
-    errors.invalid(`${at}.maxUnavailable`, rolling?.maxUnavailable, "may not be 0 when `maxSurge` is 0");
-  atMostHundredPercent(`${at}.maxUnavailable`, rolling?.maxUnavailable as IntOrString, unavailable, errors);
+    errors.invalid(
+      `${at}.maxUnavailable`,
+      rolling?.maxUnavailable,
+      "may not be 0 when `maxSurge` is 0",
+    );
+  atMostHundredPercent(
+    `${at}.maxUnavailable`,
+    rolling?.maxUnavailable as IntOrString,
+    unavailable,
+    errors,
+  );
 }
 
 const COUNTS = [
@@ -52,7 +80,11 @@ const COUNTS = [
   ...["availableReplicas", "unavailableReplicas", "terminatingReplicas"],
 ];
 
-export function validateDeploymentStatus(deployment: Deployment, old: Deployment, errors: FieldErrors): void {
+export function validateDeploymentStatus(
+  deployment: Deployment,
+  old: Deployment,
+  errors: FieldErrors,
+): void {
   const status = deployment.status as Record<string, unknown> | undefined;
   nonNegativeCounts(status, [...COUNTS, "collisionCount"], errors);
   atMostReplicas(status, ["updatedReplicas", "readyReplicas", "availableReplicas"], errors);

@@ -1,4 +1,11 @@
-import { ageColumn, column, defineResource, nameColumn, scaleSubresource, statusSubresource } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  scaleSubresource,
+  statusSubresource,
+} from "../../../define.ts";
 import { asPrefix, dns1123LabelErrors } from "../../../names.ts";
 import { defaultClaimTemplate } from "../../core/persistent-volume-claim/defaults.ts";
 import { claimSpecWarnings } from "../../core/persistent-volume-claim/warnings.ts";
@@ -8,14 +15,21 @@ import { templateColumns } from "../../core/workload/columns.ts";
 import { replicasScale } from "../../core/workload/scale.ts";
 import { withCounts } from "../../core/workload/validation.ts";
 import { type StatefulSet, StatefulSets } from "../types.ts";
-import { validateStatefulSet, validateStatefulSetStatus, validateStatefulSetUpdate } from "./validation.ts";
+import {
+  validateStatefulSet,
+  validateStatefulSetStatus,
+  validateStatefulSetUpdate,
+} from "./validation.ts";
 
 const COUNTS = ["replicas", "availableReplicas"];
 
 export const statefulSets = defineResource(StatefulSets, {
   shortNames: ["sts"],
   categories: ["all"],
-  subresources: [scaleSubresource(), statusSubresource<StatefulSet>("StatefulSet", { validateUpdate: validateStatefulSetStatus })],
+  subresources: [
+    scaleSubresource(),
+    statusSubresource<StatefulSet>("StatefulSet", { validateUpdate: validateStatefulSetStatus }),
+  ],
   scale: replicasScale,
   table: [
     nameColumn(),
@@ -65,7 +79,9 @@ export const statefulSets = defineResource(StatefulSets, {
           claimSpecWarnings(spec, `spec.volumeClaimTemplates[${index}]${old ? ".Spec" : ""}`),
         ),
         ...(history < 0
-          ? ["spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended"]
+          ? [
+              "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended",
+            ]
           : []),
       ];
     },

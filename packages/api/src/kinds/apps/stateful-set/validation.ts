@@ -12,24 +12,57 @@ import type { StatefulSet } from "../types.ts";
 type Spec = NonNullable<StatefulSet["spec"]>;
 
 const RETENTION = ["Retain", "Delete"];
-const MUTABLE = ["replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit"] as const;
+const MUTABLE = [
+  "replicas",
+  "ordinals",
+  "template",
+  "updateStrategy",
+  "revisionHistoryLimit",
+] as const;
 const MUTABLE_LAST = ["persistentVolumeClaimRetentionPolicy", "minReadySeconds"] as const;
 
-/** @param isNew claims and the name of the Service are checked for new sets only, because earlier versions accepted other values */
-export function validateStatefulSet({ spec }: StatefulSet, isNew: boolean, errors: FieldErrors): void {
+/**
+ * @param isNew claims and the name of the Service are checked for new sets only, because earlier
+ *   versions accepted other values
+ */
+export function validateStatefulSet(
+  { spec }: StatefulSet,
+  isNew: boolean,
+  errors: FieldErrors,
+): void {
   const given: Partial<Spec> = spec ?? {};
   validateManagement(given.podManagementPolicy, errors);
   validateStrategy(given.updateStrategy, errors);
   const { whenDeleted, whenScaled } = given.persistentVolumeClaimRetentionPolicy ?? {};
-  optionalOneOf("spec.persistentVolumeClaimRetentionPolicy.whenDeleted", whenDeleted, RETENTION, errors);
-  optionalOneOf("spec.persistentVolumeClaimRetentionPolicy.whenScaled", whenScaled, RETENTION, errors);
+  optionalOneOf(
+    "spec.persistentVolumeClaimRetentionPolicy.whenDeleted",
+    whenDeleted,
+    RETENTION,
+    errors,
+  );
+  optionalOneOf(
+    "spec.persistentVolumeClaimRetentionPolicy.whenScaled",
+    whenScaled,
+    RETENTION,
+    errors,
+  );
   if (isNew) validateClaims(given, errors);
   nonNegative("spec.replicas", given.replicas, errors);
   nonNegative("spec.minReadySeconds", given.minReadySeconds, errors);
   nonNegative("spec.ordinals.start", given.ordinals?.start, errors);
-  if (isNew && given.serviceName) errors.invalidEach("spec.serviceName", given.serviceName, dns1123LabelErrors(given.serviceName));
+  if (isNew && given.serviceName)
+    errors.invalidEach(
+      "spec.serviceName",
+      given.serviceName,
+      dns1123LabelErrors(given.serviceName),
+    );
   const template = templateOfPods(given);
-  validateSelectorAndTemplate("statefulset", "StatefulSet", { ...given, replicas: 0, ...(template ? { template } : {}) }, errors);
+  validateSelectorAndTemplate(
+    "statefulset",
+    "StatefulSet",
+    { ...given, replicas: 0, ...(template ? { template } : {}) },
+    errors,
+  );
 }
 
 function validateClaims({ volumeClaimTemplates = [] }: Partial<Spec>, errors: FieldErrors): void {
@@ -39,10 +72,13 @@ function validateClaims({ volumeClaimTemplates = [] }: Partial<Spec>, errors: Fi
 }
 
 /**
- * Returns the template as its pods will have it. The controller chooses their hostnames. Each claim template adds a volume of its
- * name, which replaces a volume of the template with the same name.
+ * Returns the template as its pods will have it. The controller chooses their hostnames. Each claim
+ * template adds a volume of its name, which replaces a volume of the template with the same name.
  */
-function templateOfPods({ template, volumeClaimTemplates }: Partial<Spec>): Spec["template"] | undefined {
+function templateOfPods({
+  template,
+  volumeClaimTemplates,
+}: Partial<Spec>): Spec["template"] | undefined {
   if (!template?.spec) return template;
   const { hostname: _, subdomain: __, ...spec } = template.spec;
   const claims = new Set((volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? ""));
@@ -69,7 +105,8 @@ function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors)
         internalForm("apps/v1.RollingUpdateStatefulSetStrategy", rollingUpdate),
         "only allowed for updateStrategy 'RollingUpdate'",
       );
-  } else if (type === "RollingUpdate") nonNegative("spec.updateStrategy.rollingUpdate.partition", rollingUpdate?.partition, errors);
+  } else if (type === "RollingUpdate")
+    nonNegative("spec.updateStrategy.rollingUpdate.partition", rollingUpdate?.partition, errors);
   else
     errors.invalid(
       "spec.updateStrategy",
@@ -78,7 +115,11 @@ function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors)
     );
 }
 
-export function validateStatefulSetUpdate(set: StatefulSet, old: StatefulSet, errors: FieldErrors): void {
+export function validateStatefulSetUpdate(
+  set: StatefulSet,
+  old: StatefulSet,
+  errors: FieldErrors,
+): void {
   const restored = { ...set.spec };
   const all = [...MUTABLE, ...MUTABLE_LAST];
   for (const field of all) Object.assign(restored, { [field]: old.spec?.[field] });
@@ -87,21 +128,46 @@ export function validateStatefulSetUpdate(set: StatefulSet, old: StatefulSet, er
     .slice(0, -1)
     .map((name) => `'${name}'`)
     .join(", ")} and '${all.at(-1)}'`;
-  errors.forbidden("spec", `updates to statefulset spec for fields other than ${names} are forbidden`);
+  errors.forbidden(
+    "spec",
+    `updates to statefulset spec for fields other than ${names} are forbidden`,
+  );
 }
 
-const COUNTS = ["readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"] as const;
+const COUNTS = [
+  "readyReplicas",
+  "currentReplicas",
+  "updatedReplicas",
+  "availableReplicas",
+] as const;
 
-export function validateStatefulSetStatus({ status }: StatefulSet, old: StatefulSet, errors: FieldErrors): void {
+export function validateStatefulSetStatus(
+  { status }: StatefulSet,
+  old: StatefulSet,
+  errors: FieldErrors,
+): void {
   const replicas = status?.replicas ?? 0;
   for (const name of ["replicas", ...COUNTS, "observedGeneration", "collisionCount"] as const) {
     nonNegative(`status.${name}`, status?.[name], errors);
   }
   for (const name of COUNTS) {
-    if ((status?.[name] ?? 0) > replicas) errors.invalid(`status.${name}`, status?.[name] ?? 0, "cannot be greater than status.replicas");
+    if ((status?.[name] ?? 0) > replicas)
+      errors.invalid(
+        `status.${name}`,
+        status?.[name] ?? 0,
+        "cannot be greater than status.replicas",
+      );
   }
   if ((status?.availableReplicas ?? 0) > (status?.readyReplicas ?? 0)) {
-    errors.invalid("status.availableReplicas", status?.availableReplicas, "cannot be greater than status.readyReplicas");
+    errors.invalid(
+      "status.availableReplicas",
+      status?.availableReplicas,
+      "cannot be greater than status.readyReplicas",
+    );
   }
-  notDecremented(status as Record<string, unknown>, old.status as Record<string, unknown> | undefined, errors);
+  notDecremented(
+    status as Record<string, unknown>,
+    old.status as Record<string, unknown> | undefined,
+    errors,
+  );
 }

@@ -7,7 +7,10 @@ export const ANNOTATIONS = {
   behavior: `${PREFIX}behavior`,
 } as const;
 
-/** Upstream reserves these two annotations for version v1 as well, but neither reads nor writes them. */
+/**
+ * Upstream reserves these two annotations for version v1 as well, but neither reads nor writes
+ * them.
+ */
 export const UNUSED_ANNOTATIONS = [`${PREFIX}scale-down-tolerance`, `${PREFIX}scale-up-tolerance`];
 
 /** Objects in version v2 have none of these. */

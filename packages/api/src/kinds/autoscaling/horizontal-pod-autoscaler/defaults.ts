@@ -37,7 +37,14 @@ export function defaultMetrics(spec: NonNullable<HorizontalPodAutoscaler["spec"]
   spec.metrics = [{ type: "Resource", resource: { name: "cpu", target } }];
 }
 
-/** An empty list of policies gets no default, because it is an error. The others are copied, so that autoscalers share no objects. */
+/**
+ * An empty list of policies gets no default, because it is an error. The others are copied, so that
+ * autoscalers share no objects.
+ */
 function withDefaults(rules: Rules | undefined, { policies = [], ...defaults }: Rules): Rules {
-  return { ...defaults, policies: hasSentEmpty(rules, "policies") ? [] : policies.map((policy) => ({ ...policy })), ...rules };
+  return {
+    ...defaults,
+    policies: hasSentEmpty(rules, "policies") ? [] : policies.map((policy) => ({ ...policy })),
+    ...rules,
+  };
 }

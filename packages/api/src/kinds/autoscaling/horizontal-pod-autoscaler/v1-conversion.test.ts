@@ -12,25 +12,51 @@ const V2: HorizontalPodAutoscaler = {
     minReplicas: 1,
     maxReplicas: 3,
     metrics: [
-      { type: "Pods", pods: { metric: { name: "m" }, target: { type: "AverageValue", averageValue: "1k" } } },
+      {
+        type: "Pods",
+        pods: { metric: { name: "m" }, target: { type: "AverageValue", averageValue: "1k" } },
+      },
       {
         type: "Object",
-        object: { describedObject: { kind: "Service", name: "s" }, metric: { name: "q" }, target: { type: "Value", value: "5" } },
+        object: {
+          describedObject: { kind: "Service", name: "s" },
+          metric: { name: "q" },
+          target: { type: "Value", value: "5" },
+        },
       },
       {
         type: "External",
-        external: { metric: { name: "e", selector: { matchLabels: { a: "b" } } }, target: { type: "Value", value: "2" } },
+        external: {
+          metric: { name: "e", selector: { matchLabels: { a: "b" } } },
+          target: { type: "Value", value: "2" },
+        },
       },
-      { type: "Resource", resource: { name: "memory", target: { type: "AverageValue", averageValue: "1Gi" } } },
-      { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 50 } } },
+      {
+        type: "Resource",
+        resource: { name: "memory", target: { type: "AverageValue", averageValue: "1Gi" } },
+      },
+      {
+        type: "Resource",
+        resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 50 } },
+      },
     ],
-    behavior: { scaleDown: { stabilizationWindowSeconds: 60, policies: [{ type: "Pods", value: 1, periodSeconds: 15 }] } },
+    behavior: {
+      scaleDown: {
+        stabilizationWindowSeconds: 60,
+        policies: [{ type: "Pods", value: 1, periodSeconds: 15 }],
+      },
+    },
   },
   status: {
     currentReplicas: 2,
     desiredReplicas: 3,
     conditions: [{ type: "AbleToScale", status: "True" }],
-    currentMetrics: [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: 70, averageValue: "7m" } } }],
+    currentMetrics: [
+      {
+        type: "Resource",
+        resource: { name: "cpu", current: { averageUtilization: 70, averageValue: "7m" } },
+      },
+    ],
   },
 };
 
@@ -40,13 +66,19 @@ test("v1 shows CPU as fields and keeps the rest in annotations", () => {
   const { spec, status, metadata } = fromV2(V2);
   assert.equal(spec?.targetCPUUtilizationPercentage, 50);
   assert.equal(status?.currentCPUUtilizationPercentage, 70);
-  const names = Object.keys(metadata.annotations ?? {}).map((key) => key.replace("autoscaling.alpha.kubernetes.io/", ""));
+  const names = Object.keys(metadata.annotations ?? {}).map((key) =>
+    key.replace("autoscaling.alpha.kubernetes.io/", ""),
+  );
   assert.deepEqual(names.sort(), ["behavior", "conditions", "current-metrics", "metrics", "mine"]);
 });
 
 test("an annotation without valid JSON is ignored", () => {
   const metadata = { name: "a", annotations: { "autoscaling.alpha.kubernetes.io/metrics": "{" } };
-  const spec = { scaleTargetRef: { kind: "Deployment", name: "d" }, maxReplicas: 1, targetCPUUtilizationPercentage: 9 };
+  const spec = {
+    scaleTargetRef: { kind: "Deployment", name: "d" },
+    maxReplicas: 1,
+    targetCPUUtilizationPercentage: 9,
+  };
   assert.deepEqual(
     toV2({ metadata, spec }).spec?.metrics?.map(({ type }) => type),
     ["Resource"],

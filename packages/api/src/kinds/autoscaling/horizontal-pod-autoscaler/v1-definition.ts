@@ -1,7 +1,14 @@
 import { dropAnnotations } from "../../../meta/annotations.ts";
-import { type HorizontalPodAutoscaler, HorizontalPodAutoscalersV1, type HorizontalPodAutoscalerV1 } from "../types.ts";
+import {
+  type HorizontalPodAutoscaler,
+  HorizontalPodAutoscalersV1,
+  type HorizontalPodAutoscalerV1,
+} from "../types.ts";
 import { ANNOTATIONS, UNUSED_ANNOTATIONS } from "./annotations.ts";
-/** autoscaling/v1 shows the same stored objects as v2. It has a field for the CPU target, and annotations for everything else. */
+/**
+ * autoscaling/v1 shows the same stored objects as v2. It has a field for the CPU target, and
+ * annotations for everything else.
+ */
 
 import { defineResource, statusSubresource } from "../../../define.ts";
 import type { KubeObject } from "../../../types.ts";
@@ -15,19 +22,37 @@ const v2 = (autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutoscaler => t
 const SPEC_ANNOTATIONS = [ANNOTATIONS.metrics, ANNOTATIONS.behavior];
 const STATUS_ANNOTATIONS = [ANNOTATIONS.currentMetrics, ANNOTATIONS.conditions];
 
-/** Some annotations are parts of the spec or of the status. A request that can't change such a part keeps them as they are in `old`. */
-function keepAnnotations(keys: readonly string[], { metadata }: HorizontalPodAutoscalerV1, old?: HorizontalPodAutoscalerV1): void {
-  const userAnnotations = Object.entries(metadata.annotations ?? {}).filter(([key]) => !keys.includes(key));
-  const kept = Object.entries(old?.metadata.annotations ?? {}).filter(([key]) => keys.includes(key));
-  if (userAnnotations.length + kept.length > 0) metadata.annotations = Object.fromEntries([...userAnnotations, ...kept]);
+/**
+ * Some annotations are parts of the spec or of the status. A request that can't change such a part
+ * keeps them as they are in `old`.
+ */
+function keepAnnotations(
+  keys: readonly string[],
+  { metadata }: HorizontalPodAutoscalerV1,
+  old?: HorizontalPodAutoscalerV1,
+): void {
+  const userAnnotations = Object.entries(metadata.annotations ?? {}).filter(
+    ([key]) => !keys.includes(key),
+  );
+  const kept = Object.entries(old?.metadata.annotations ?? {}).filter(([key]) =>
+    keys.includes(key),
+  );
+  if (userAnnotations.length + kept.length > 0)
+    metadata.annotations = Object.fromEntries([...userAnnotations, ...kept]);
   else delete metadata.annotations;
 }
 
-/** The current CPU utilization also appears in an annotation. As in upstream, the field's manager also owns that annotation. */
+/**
+ * The current CPU utilization also appears in an annotation. As in upstream, the field's manager
+ * also owns that annotation.
+ */
 function annotateUtilization(autoscaler: HorizontalPodAutoscalerV1): void {
   const { metadata, status } = autoscaler;
   if (status?.currentCPUUtilizationPercentage === undefined) return;
-  metadata.annotations = { ...fromV2(toV2({ ...autoscaler, metadata: {} })).metadata.annotations, ...metadata.annotations };
+  metadata.annotations = {
+    ...fromV2(toV2({ ...autoscaler, metadata: {} })).metadata.annotations,
+    ...metadata.annotations,
+  };
 }
 
 export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscalersV1, {
@@ -48,7 +73,8 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
   subresources: [
     statusSubresource<HorizontalPodAutoscalerV1>("HorizontalPodAutoscaler", {
       prepareForUpdate: (autoscaler, old) => keepAnnotations(SPEC_ANNOTATIONS, autoscaler, old),
-      validateUpdate: (autoscaler, old, errors) => validateAutoscalerStatus(v2(autoscaler), v2(old), errors),
+      validateUpdate: (autoscaler, old, errors) =>
+        validateAutoscalerStatus(v2(autoscaler), v2(old), errors),
     }),
   ],
   table: horizontalPodAutoscalers.columns.map((column, index) => ({
@@ -61,7 +87,8 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
     const { spec } = autoscaler;
     if (!spec) return;
     spec.minReplicas ??= 1;
-    if (!v2(autoscaler).spec?.metrics) spec.targetCPUUtilizationPercentage = CPU_UTILIZATION_PERCENT;
+    if (!v2(autoscaler).spec?.metrics)
+      spec.targetCPUUtilizationPercentage = CPU_UTILIZATION_PERCENT;
   },
   strategy: {
     prepareForCreate(autoscaler) {
@@ -70,6 +97,7 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
     },
     prepareForUpdate: (autoscaler, old) => keepAnnotations(STATUS_ANNOTATIONS, autoscaler, old),
     validateCreate: (autoscaler, errors) => validateAutoscaler(v2(autoscaler), undefined, errors),
-    validateUpdate: (autoscaler, old, errors) => validateAutoscaler(v2(autoscaler), v2(old), errors),
+    validateUpdate: (autoscaler, old, errors) =>
+      validateAutoscaler(v2(autoscaler), v2(old), errors),
   },
 });

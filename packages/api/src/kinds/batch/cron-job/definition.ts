@@ -1,4 +1,11 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+  wideColumn,
+} from "../../../define.ts";
 import { formatAge } from "../../../duration.ts";
 import { formatLabelSelector } from "../../../selectors.ts";
 import { NONE, UNSET } from "../../cells.ts";
@@ -15,9 +22,15 @@ export const cronJobs = defineResource(CronJobs, {
     nameColumn(),
     column("Schedule", ({ spec }) => spec?.schedule ?? ""),
     column("Timezone", ({ spec }) => spec?.timeZone ?? NONE),
-    column("Suspend", ({ spec }) => (spec?.suspend === undefined ? UNSET : spec.suspend ? "True" : "False"), { type: "boolean" }),
+    column(
+      "Suspend",
+      ({ spec }) => (spec?.suspend === undefined ? UNSET : spec.suspend ? "True" : "False"),
+      { type: "boolean" },
+    ),
     column("Active", ({ status }) => status?.active?.length ?? 0, { type: "integer" }),
-    column("Last Schedule", ({ status }, nowMs) => (status?.lastScheduleTime ? formatAge(status.lastScheduleTime, nowMs) : NONE)),
+    column("Last Schedule", ({ status }, nowMs) =>
+      status?.lastScheduleTime ? formatAge(status.lastScheduleTime, nowMs) : NONE,
+    ),
     ageColumn(),
     wideColumn("Containers", ({ spec }) => containerNames(spec?.jobTemplate?.spec?.template?.spec)),
     wideColumn("Images", ({ spec }) => containerImages(spec?.jobTemplate?.spec?.template?.spec)),

@@ -3,12 +3,17 @@ import { type LocalTime, Zone } from "./zone.ts";
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60_000;
-/** Some schedules never fire, such as "30 February". The search stops after this many years, as in robfig/cron. */
+/**
+ * Some schedules never fire, such as "30 February". The search stops after this many years, as in
+ * robfig/cron.
+ */
 const MAX_YEARS = 5;
 /** If more runs than this were missed, an event warns the user. */
 const MAX_MISSED = 100;
 
-/** Computes the scheduled times of a cron expression, with the rules of github.com/robfig/cron (v3). */
+/**
+ * Computes the scheduled times of a cron expression, with the rules of github.com/robfig/cron (v3).
+ */
 export class Schedule {
   private readonly rule: CronSchedule | CronInterval;
   readonly zone: Zone;
@@ -44,13 +49,18 @@ export class Schedule {
     return undefined;
   }
 
-  /** Returns the latest scheduled time after `afterMs` and not after `nowMs`. `tooMany` is true if there were more than MAX_MISSED. */
+  /**
+   * Returns the latest scheduled time after `afterMs` and not after `nowMs`. `tooMany` is true if
+   * there were more than MAX_MISSED.
+   */
   latest(afterMs: number, nowMs: number): { dueMs?: number; tooMany: boolean } {
     const { last, count } = this.scan(afterMs, nowMs, MAX_MISSED + 1);
     const tooMany = count > MAX_MISSED;
-    if (!tooMany || last === undefined) return { ...(last === undefined ? {} : { dueMs: last }), tooMany };
+    if (!tooMany || last === undefined)
+      return { ...(last === undefined ? {} : { dueMs: last }), tooMany };
     const rule = this.rule;
-    if ("everyMs" in rule) return { dueMs: last + Math.floor((nowMs - last) / rule.everyMs) * rule.everyMs, tooMany };
+    if ("everyMs" in rule)
+      return { dueMs: last + Math.floor((nowMs - last) / rule.everyMs) * rule.everyMs, tooMany };
     // Only the last one counts, so search backwards from now with a window that doubles each time.
     for (let backMs = MINUTE_MS; nowMs - backMs > last; backMs *= 2) {
       const near = this.scan(nowMs - backMs, nowMs, Number.POSITIVE_INFINITY);
@@ -59,10 +69,18 @@ export class Schedule {
     return { dueMs: this.scan(last, nowMs, Number.POSITIVE_INFINITY).last ?? last, tooMany };
   }
 
-  private scan(afterMs: number, untilMs: number, countMax: number): { last: number | undefined; count: number } {
+  private scan(
+    afterMs: number,
+    untilMs: number,
+    countMax: number,
+  ): { last: number | undefined; count: number } {
     let last: number | undefined;
     let count = 0;
-    for (let atMs = this.nextMs(afterMs); atMs !== undefined && atMs <= untilMs && count < countMax; atMs = this.nextMs(atMs)) {
+    for (
+      let atMs = this.nextMs(afterMs);
+      atMs !== undefined && atMs <= untilMs && count < countMax;
+      atMs = this.nextMs(atMs)
+    ) {
       last = atMs;
       count++;
     }
@@ -70,7 +88,10 @@ export class Schedule {
   }
 }
 
-/** Whether the day of the month or the day of the week matches. If one of them is a star, both must match. */
+/**
+ * Whether the day of the month or the day of the week matches. If one of them is a star, both must
+ * match.
+ */
 function dayMatches(rule: CronSchedule, { day, weekday }: LocalTime): boolean {
   const ofMonth = rule.daysOfMonth.has(day);
   const ofWeek = rule.daysOfWeek.has(weekday);

@@ -8,7 +8,10 @@ import { jobSpecWarnings, validateJobSpec } from "../job/validation.ts";
 import type { CronJob } from "../types.ts";
 import { CronError, isTimeZone, parseCron } from "./schedule.ts";
 
-/** A Job's name consists of its CronJob's name and an 11-character timestamp suffix, and must have at most 63 characters. */
+/**
+ * A Job's name consists of its CronJob's name and an 11-character timestamp suffix, and must have
+ * at most 63 characters.
+ */
 const MAX_NAME_BYTES = 52;
 const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
 const ZONE_IN_SCHEDULE = "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";
@@ -19,11 +22,14 @@ export function validateCronJob(job: CronJob, errors: FieldErrors): void {
   nonNegative("spec.startingDeadlineSeconds", spec.startingDeadlineSeconds, errors);
   validateTimeZone(spec.timeZone, "spec.timeZone", errors);
   oneOf("spec.concurrencyPolicy", spec.concurrencyPolicy, ["Allow", "Forbid", "Replace"], errors);
-  const template: Partial<NonNullable<typeof spec.jobTemplate>["spec"]> = spec.jobTemplate?.spec ?? {};
+  const template: Partial<NonNullable<typeof spec.jobTemplate>["spec"]> =
+    spec.jobTemplate?.spec ?? {};
   const at = "spec.jobTemplate.spec";
   validateJobSpec(template ?? {}, at, errors);
-  if (template?.selector) errors.invalid(`${at}.selector`, template.selector, "`selector` will be auto-generated");
-  if (template?.manualSelector) errors.notSupported(`${at}.manualSelector`, template.manualSelector, ["nil", "false"]);
+  if (template?.selector)
+    errors.invalid(`${at}.selector`, template.selector, "`selector` will be auto-generated");
+  if (template?.manualSelector)
+    errors.notSupported(`${at}.manualSelector`, template.manualSelector, ["nil", "false"]);
   nonNegative("spec.successfulJobsHistoryLimit", spec.successfulJobsHistoryLimit, errors);
   nonNegative("spec.failedJobsHistoryLimit", spec.failedJobsHistoryLimit, errors);
   if (byteLength(job.metadata.name ?? "") > MAX_NAME_BYTES) {
@@ -46,16 +52,25 @@ function validateTimeZone(zone: string | undefined, field: string, errors: Field
   if (zone === undefined) return;
   if (zone === "") return errors.invalid(field, zone, "timeZone must be nil or non-empty string");
   if (zone.toLowerCase() === "local") {
-    return errors.invalid(field, zone, "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones");
+    return errors.invalid(
+      field,
+      zone,
+      "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones",
+    );
   }
   if (!zone.split("/").every((part) => ZONE_PART.test(part)) || !isTimeZone(zone))
     errors.invalidIfNew(field, zone, [`unknown time zone ${zone}`]);
 }
 
-/** A time zone inside the schedule is forbidden in new objects. Older ones that have one may keep it, with a warning. */
+/**
+ * A time zone inside the schedule is forbidden in new objects. Older ones that have one may keep
+ * it, with a warning.
+ */
 export function validateCronJobUpdate(job: CronJob, old: CronJob, errors: FieldErrors): void {
   if (!old.spec?.schedule?.includes("TZ") || job.spec?.timeZone !== undefined) return;
-  const kept = errors.list.filter(({ field, message }) => !(field === "spec.schedule" && message.endsWith(ZONE_IN_SCHEDULE)));
+  const kept = errors.list.filter(
+    ({ field, message }) => !(field === "spec.schedule" && message.endsWith(ZONE_IN_SCHEDULE)),
+  );
   errors.list.length = 0;
   errors.append(kept);
 }
@@ -67,5 +82,9 @@ export function cronJobWarnings(job: CronJob, old?: CronJob): string[] {
         "cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details",
       ]
     : [];
-  return [...podNameWarnings(job, old), ...jobSpecWarnings(job, old, job.spec?.jobTemplate?.spec, "spec.jobTemplate.spec"), ...zone];
+  return [
+    ...podNameWarnings(job, old),
+    ...jobSpecWarnings(job, old, job.spec?.jobTemplate?.spec, "spec.jobTemplate.spec"),
+    ...zone,
+  ];
 }

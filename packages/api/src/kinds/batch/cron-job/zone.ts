@@ -8,7 +8,10 @@ export interface LocalTime {
   minute: number;
 }
 
-/** The time zone database's placeholder for unconfigured systems. It is equivalent to UTC, but Intl doesn't support it. */
+/**
+ * The time zone database's placeholder for unconfigured systems. It is equivalent to UTC, but Intl
+ * doesn't support it.
+ */
 export const FACTORY_ZONE = "Factory";
 
 /** Converts between UTC and the local time of one time zone, including daylight saving time. */
@@ -34,8 +37,16 @@ export class Zone {
   /** Returns the local time as if it were UTC. */
   private shiftedMs(atMs: number): number {
     const parts = this.format.formatToParts(atMs);
-    const part = (name: Intl.DateTimeFormatPartTypes) => Number(parts.find(({ type }) => type === name)?.value);
-    return Date.UTC(part("year"), part("month") - 1, part("day"), part("hour"), part("minute"), part("second"));
+    const part = (name: Intl.DateTimeFormatPartTypes) =>
+      Number(parts.find(({ type }) => type === name)?.value);
+    return Date.UTC(
+      part("year"),
+      part("month") - 1,
+      part("day"),
+      part("hour"),
+      part("minute"),
+      part("second"),
+    );
   }
 
   local(atMs: number): LocalTime {
@@ -51,8 +62,8 @@ export class Zone {
   }
 
   /**
-   * Returns the first instant of a day, which is after midnight if daylight saving time begins at midnight. Out-of-range days and months
-   * roll over.
+   * Returns the first instant of a day, which is after midnight if daylight saving time begins at
+   * midnight. Out-of-range days and months roll over.
    */
   startOfDayMs(year: number, month: number, day: number): number {
     const targetMs = Date.UTC(year, month - 1, day);
@@ -68,7 +79,8 @@ export class Zone {
     const shiftedMs = this.shiftedMs(atMs);
     const offset = Math.round((shiftedMs - Math.floor(atMs / 1000) * 1000) / 60_000);
     const pad = (value: number) => String(Math.floor(Math.abs(value))).padStart(2, "0");
-    const suffix = offset === 0 ? "Z" : `${offset < 0 ? "-" : "+"}${pad(offset / 60)}:${pad(offset % 60)}`;
+    const suffix =
+      offset === 0 ? "Z" : `${offset < 0 ? "-" : "+"}${pad(offset / 60)}:${pad(offset % 60)}`;
     return new Date(shiftedMs).toISOString().slice(0, 19) + suffix;
   }
 }

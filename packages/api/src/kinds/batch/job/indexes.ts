@@ -1,8 +1,8 @@
 /** Parses the index lists of Indexed Jobs, such as "0-2,5". */
 
 /**
- * Returns the number of indexes in a list such as "0-2,5" (here 4), or an error message. They must be ascending and less than
- * `completions`.
+ * Returns the number of indexes in a list such as "0-2,5" (here 4), or an error message. They must
+ * be ascending and less than `completions`.
  */
 export function countIndexes(text: string, completions: number): number | string {
   if (text === "") return 0;
@@ -19,7 +19,10 @@ export function countIndexes(text: string, completions: number): number | string
   return total;
 }
 
-/** Returns the first index that is in both lists. Malformed intervals are skipped, since `countIndexes` reports them. */
+/**
+ * Returns the first index that is in both lists. Malformed intervals are skipped, since
+ * `countIndexes` reports them.
+ */
 export function firstShared(one: string, other: string, completions: number): number | undefined {
   const a = intervalsOf(one, completions);
   const b = intervalsOf(other, completions);
@@ -50,9 +53,12 @@ function parseInterval(part: string, completions: number): Interval | string {
   if (limits.length > 2)
     return `the fragment ${JSON.stringify(part)} violates the requirement that an index interval can have at most two parts separated by '-'`;
   for (const limit of limits) {
-    if (!/^[+]?\d+$/.test(limit)) return `cannot convert string to integer for index: ${JSON.stringify(limit)}`;
+    if (!/^[+]?\d+$/.test(limit))
+      return `cannot convert string to integer for index: ${JSON.stringify(limit)}`;
     if (Number(limit) >= completions) return `too large index: ${JSON.stringify(limit)}`;
   }
   const [low, high = low] = limits.map(Number) as [number, number?];
-  return limits.length === 2 && low >= high ? `non-increasing order, previous: ${low}, current: ${high}` : { low, high };
+  return limits.length === 2 && low >= high
+    ? `non-increasing order, previous: ${low}, current: ${high}`
+    : { low, high };
 }

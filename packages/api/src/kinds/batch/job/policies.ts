@@ -21,9 +21,15 @@ const ACTIONS = ["Count", "FailIndex", "FailJob", "Ignore"];
 const OPERATORS = ["In", "NotIn"];
 const STATUSES = ["False", "True", "Unknown"];
 
-const list = (values: readonly string[]): string => `[${values.map((value) => JSON.stringify(value)).join(" ")}]`;
+const list = (values: readonly string[]): string =>
+  `[${values.map((value) => JSON.stringify(value)).join(" ")}]`;
 
-function requiredOneOf(field: string, value: string | undefined, supported: readonly string[], errors: FieldErrors): void {
+function requiredOneOf(
+  field: string,
+  value: string | undefined,
+  supported: readonly string[],
+  errors: FieldErrors,
+): void {
   if (!value) errors.required(field, `valid values: ${list(supported)}`);
   else if (!supported.includes(value)) errors.notSupported(field, value, supported);
 }
@@ -31,28 +37,40 @@ function requiredOneOf(field: string, value: string | undefined, supported: read
 export function validatePodFailurePolicy(spec: JobSpec, field: string, errors: FieldErrors): void {
   const rules = spec.podFailurePolicy?.rules ?? [];
   const pod = spec.template?.spec;
-  const names = new Set([...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].map(({ name }) => name));
+  const names = new Set(
+    [...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].map(({ name }) => name),
+  );
   if (rules.length > MAX_RULES) errors.tooMany(`${field}.rules`, rules.length, MAX_RULES);
   rules.forEach((rule, index) => {
     validateRule(rule, spec, names, `${field}.rules[${index}]`, errors);
   });
 }
 
-function validateRule(rule: FailureRule, spec: JobSpec, names: ReadonlySet<string>, field: string, errors: FieldErrors): void {
+function validateRule(
+  rule: FailureRule,
+  spec: JobSpec,
+  names: ReadonlySet<string>,
+  field: string,
+  errors: FieldErrors,
+): void {
   requiredOneOf(`${field}.action`, rule.action, ACTIONS, errors);
   if (rule.action === "FailIndex" && spec.backoffLimitPerIndex === undefined) {
     errors.invalid(`${field}.action`, rule.action, "requires the backoffLimitPerIndex to be set");
   }
   const patterns = rule.onPodConditions ?? [];
   if (rule.onExitCodes) validateExitCodes(rule.onExitCodes, names, `${field}.onExitCodes`, errors);
-  if (patterns.length > MAX_PATTERNS) errors.tooMany(`${field}.onPodConditions`, patterns.length, MAX_PATTERNS);
+  if (patterns.length > MAX_PATTERNS)
+    errors.tooMany(`${field}.onPodConditions`, patterns.length, MAX_PATTERNS);
   patterns.forEach(({ type, status }, index) => {
     const at = `${field}.onPodConditions[${index}]`;
     errors.invalidEach(`${at}.type`, type ?? "", qualifiedNameErrors(type ?? ""));
     requiredOneOf(`${at}.status`, status, STATUSES, errors);
   });
   if (rule.onExitCodes && patterns.length > 0) {
-    errors.invalidOmitValue(field, "specifying both OnExitCodes and OnPodConditions is not supported");
+    errors.invalidOmitValue(
+      field,
+      "specifying both OnExitCodes and OnPodConditions is not supported",
+    );
   }
   if (!rule.onExitCodes && patterns.length === 0) {
     errors.invalidOmitValue(field, "specifying one of OnExitCodes and OnPodConditions is required");
@@ -61,36 +79,60 @@ function validateRule(rule: FailureRule, spec: JobSpec, names: ReadonlySet<strin
 
 type ExitCodes = NonNullable<FailureRule["onExitCodes"]>;
 
-function validateExitCodes(codes: ExitCodes, names: ReadonlySet<string>, field: string, errors: FieldErrors): void {
+function validateExitCodes(
+  codes: ExitCodes,
+  names: ReadonlySet<string>,
+  field: string,
+  errors: FieldErrors,
+): void {
   const { operator, containerName } = codes;
   const values = codes.values ?? [];
   requiredOneOf(`${field}.operator`, operator, OPERATORS, errors);
   if (containerName !== undefined && !names.has(containerName)) {
-    errors.invalid(`${field}.containerName`, containerName, "must be one of the container or initContainer names in the pod template");
+    errors.invalid(
+      `${field}.containerName`,
+      containerName,
+      "must be one of the container or initContainer names in the pod template",
+    );
   }
-  if (values.length === 0) errors.invalid(`${field}.values`, asSent(codes, "values"), "at least one value is required");
-  else if (values.length > MAX_EXIT_CODES) errors.tooMany(`${field}.values`, values.length, MAX_EXIT_CODES);
+  if (values.length === 0)
+    errors.invalid(`${field}.values`, asSent(codes, "values"), "at least one value is required");
+  else if (values.length > MAX_EXIT_CODES)
+    errors.tooMany(`${field}.values`, values.length, MAX_EXIT_CODES);
   const repeated = repeatedIndexes(values);
   values.forEach((value, index) => {
-    if (operator === "In" && value === 0) errors.invalid(`${field}.values[${index}]`, value, "must not be 0 for the In operator");
+    if (operator === "In" && value === 0)
+      errors.invalid(`${field}.values[${index}]`, value, "must not be 0 for the In operator");
     if (repeated.has(index)) errors.duplicate(`${field}.values[${index}]`, value);
   });
-  if (zip(values, values.slice(1)).some(([value, next]) => value > next)) errors.invalid(`${field}.values`, values, "must be ordered");
+  if (zip(values, values.slice(1)).some(([value, next]) => value > next))
+    errors.invalid(`${field}.values`, values, "must be ordered");
 }
 
 export function validateSuccessPolicy(spec: JobSpec, field: string, errors: FieldErrors): void {
   if (spec.completionMode !== "Indexed")
-    return errors.invalid(field, internalForm("batch/v1.SuccessPolicy", spec.successPolicy), "requires indexed completion mode");
+    return errors.invalid(
+      field,
+      internalForm("batch/v1.SuccessPolicy", spec.successPolicy),
+      "requires indexed completion mode",
+    );
   const rules = spec.successPolicy?.rules ?? [];
   const completions = spec.completions ?? 0;
-  if (rules.length === 0) errors.required(`${field}.rules`, "at least one rules must be specified when the successPolicy is specified");
+  if (rules.length === 0)
+    errors.required(
+      `${field}.rules`,
+      "at least one rules must be specified when the successPolicy is specified",
+    );
   if (rules.length > MAX_RULES) errors.tooMany(`${field}.rules`, rules.length, MAX_RULES);
   rules.forEach(({ succeededCount: count, succeededIndexes: indexes }, index) => {
     const at = `${field}.rules[${index}]`;
     if (count === undefined && indexes === undefined) {
       errors.required(at, "at least one of succeededCount or succeededIndexes must be specified");
     }
-    const total = indexes === undefined ? undefined : validateIndexes(indexes, completions, `${at}.succeededIndexes`, errors);
+    const total =
+      indexes === undefined
+        ? undefined
+        : validateIndexes(indexes, completions, `${at}.succeededIndexes`, errors);
     nonNegative(`${at}.succeededCount`, count, errors);
     if (count !== undefined && count > completions) {
       const problem = `must be less than or equal to ${completions} (the number of specified completions)`;
@@ -104,7 +146,12 @@ export function validateSuccessPolicy(spec: JobSpec, field: string, errors: Fiel
 }
 
 /** Returns the number of indexes in the list, or 0 if it fails to parse. */
-function validateIndexes(text: string, completions: number, field: string, errors: FieldErrors): number {
+function validateIndexes(
+  text: string,
+  completions: number,
+  field: string,
+  errors: FieldErrors,
+): number {
   if (byteLength(text) > MAX_INDEXES_BYTES) errors.tooLong(field, MAX_INDEXES_BYTES);
   const total = countIndexes(text, completions);
   if (typeof total === "number") return total;

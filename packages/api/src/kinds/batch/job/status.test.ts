@@ -4,7 +4,11 @@ import { beforeCreate, beforeUpdate } from "../../../lifecycle.ts";
 import { collectCauses, context, getDefinition, make, type Tree } from "../../testing/causes.ts";
 
 const TRUE = (...types: string[]) => types.map((type) => ({ type, status: "True" }));
-const DONE = { startTime: "2026-01-01T00:00:00Z", completionTime: "2026-01-01T00:01:00Z", succeeded: 1 };
+const DONE = {
+  startTime: "2026-01-01T00:00:00Z",
+  completionTime: "2026-01-01T00:01:00Z",
+  succeeded: 1,
+};
 const COMPLETE = { ...DONE, conditions: TRUE("SuccessCriteriaMet", "Complete") };
 const INDEXED = { completionMode: "Indexed", completions: 5, parallelism: 1 };
 const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
@@ -14,23 +18,53 @@ function causes(before: Tree, after: Tree, spec: Tree = {}): string[] {
   const def = getDefinition("Job");
   const job = make("Job", { spec: { template, ...spec } });
   beforeCreate(def, job, context);
-  return collectCauses(() => beforeUpdate(def, "status", { ...structuredClone(job), status: after }, { ...job, status: before }, context));
+  return collectCauses(() =>
+    beforeUpdate(
+      def,
+      "status",
+      { ...structuredClone(job), status: after },
+      { ...job, status: before },
+      context,
+    ),
+  );
 }
 
 test("a status as the job controller writes it is accepted", () => {
   assert.deepEqual(causes({}, { startTime: DONE.startTime, active: 1, ready: 1 }), []);
   assert.deepEqual(causes({ startTime: DONE.startTime, active: 1 }, COMPLETE), []);
   const { startTime } = DONE;
-  assert.deepEqual(causes({ startTime, active: 1 }, { startTime, failed: 1, conditions: TRUE("FailureTarget", "Failed") }), []);
+  assert.deepEqual(
+    causes(
+      { startTime, active: 1 },
+      { startTime, failed: 1, conditions: TRUE("FailureTarget", "Failed") },
+    ),
+    [],
+  );
   assert.deepEqual(causes({}, { completedIndexes: "0-2,4" }, INDEXED), []);
 });
 
 test("a finished job must have a consistent status, and stays finished", () => {
   for (const [before, after, problem] of [
-    [COMPLETE, { ...COMPLETE, succeeded: 0 }, "status.succeeded: Invalid value: 0: cannot decrease the succeeded counter"],
-    [{}, { ...COMPLETE, active: 1 }, "status.active: Invalid value: 1: active>0 is invalid for finished job"],
-    [{}, { ...COMPLETE, startTime: undefined }, "status.startTime: Required value: startTime is required for finished job"],
-    [{}, { ...COMPLETE, completionTime: undefined }, "status.completionTime: Required value: completionTime is required for Complete jobs"],
+    [
+      COMPLETE,
+      { ...COMPLETE, succeeded: 0 },
+      "status.succeeded: Invalid value: 0: cannot decrease the succeeded counter",
+    ],
+    [
+      {},
+      { ...COMPLETE, active: 1 },
+      "status.active: Invalid value: 1: active>0 is invalid for finished job",
+    ],
+    [
+      {},
+      { ...COMPLETE, startTime: undefined },
+      "status.startTime: Required value: startTime is required for finished job",
+    ],
+    [
+      {},
+      { ...COMPLETE, completionTime: undefined },
+      "status.completionTime: Required value: completionTime is required for Complete jobs",
+    ],
     [
       COMPLETE,
       { ...DONE, conditions: TRUE("SuccessCriteriaMet"), completionTime: undefined },
@@ -56,5 +90,8 @@ test("an index is either completed or failed", () => {
     'status.completedIndexes: Invalid value: "7": error parsing completedIndexes: too large index: "7"',
   ]);
   // Existing errors aren't reported again.
-  assert.deepEqual(causes({ completedIndexes: "7" }, { completedIndexes: "7", active: 1 }, spec), []);
+  assert.deepEqual(
+    causes({ completedIndexes: "7" }, { completedIndexes: "7", active: 1 }, spec),
+    [],
+  );
 });

@@ -1,6 +1,7 @@
 /**
- * Validates Job status updates (upstream: ValidateJobUpdateStatus). External controllers can write the status too, so it must be
- * consistent, and a finished Job must stay finished (KEP-4368). Unchanged fields aren't revalidated.
+ * Validates Job status updates (upstream: ValidateJobUpdateStatus). External controllers can write
+ * the status too, so it must be consistent, and a finished Job must stay finished (KEP-4368).
+ * Unchanged fields aren't revalidated.
  */
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
@@ -15,7 +16,10 @@ const COUNTS = ["active", "succeeded", "failed", "ready", "terminating"] as cons
 /** Once one of these conditions is true, it stays so. */
 const TERMINAL = ["Failed", "Complete", "FailureTarget"] as const;
 
-type Conditions = Record<"Complete" | "Failed" | "FailureTarget" | "SuccessCriteriaMet" | "finished", boolean>;
+type Conditions = Record<
+  "Complete" | "Failed" | "FailureTarget" | "SuccessCriteriaMet" | "finished",
+  boolean
+>;
 
 /** What the rules compare. */
 interface Transition {
@@ -44,17 +48,28 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
   validateCounts(transition, errors);
   validateSuccess(transition, errors);
   for (const type of TERMINAL)
-    if (before[type] && !now[type]) errors.invalidOmitValue("status.conditions", `cannot disable the terminal ${type}=True condition`);
+    if (before[type] && !now[type])
+      errors.invalidOmitValue(
+        "status.conditions",
+        `cannot disable the terminal ${type}=True condition`,
+      );
   validateProgress(transition, old.status ?? {}, errors);
   if (before.SuccessCriteriaMet && !now.SuccessCriteriaMet)
-    errors.invalidOmitValue("status.conditions", "cannot disable the SuccessCriteriaMet=True condition");
+    errors.invalidOmitValue(
+      "status.conditions",
+      "cannot disable the SuccessCriteriaMet=True condition",
+    );
   if (before.Complete && !before.SuccessCriteriaMet && now.SuccessCriteriaMet)
-    errors.invalidOmitValue("status.conditions", "cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions");
+    errors.invalidOmitValue(
+      "status.conditions",
+      "cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions",
+    );
 }
 
 function conditionsOf({ status }: Job): Conditions {
   // A type may be in the list more than once, and then one true entry is enough.
-  const isTrue = (type: string) => (status?.conditions ?? []).some((each) => each.type === type && each.status === "True");
+  const isTrue = (type: string) =>
+    (status?.conditions ?? []).some((each) => each.type === type && each.status === "True");
   const Complete = isTrue("Complete");
   const Failed = isTrue("Failed");
   return {
@@ -81,16 +96,31 @@ function validateUncounted({ uncountedTerminatedPods: pods }: Status, errors: Fi
 function validateCompletion({ status, now, changed }: Transition, errors: FieldErrors): void {
   const { startTime, completionTime } = status;
   const reject = (problem: string) => errors.invalidOmitValue("status.conditions", problem);
-  if (now.Complete && now.Failed && changed("Complete", "Failed")) reject("cannot set Complete=True and Failed=true conditions");
+  if (now.Complete && now.Failed && changed("Complete", "Failed"))
+    reject("cannot set Complete=True and Failed=true conditions");
   if (now.Complete && now.FailureTarget && changed("Complete", "FailureTarget"))
     reject("cannot set Complete=True and FailureTarget=true conditions");
   if (changed("Complete", "completionTime")) {
     if (completionTime && !now.Complete)
-      errors.invalid("status.completionTime", completionTime, "cannot set completionTime when there is no Complete=True condition");
-    if (!completionTime && now.Complete) errors.required("status.completionTime", "completionTime is required for Complete jobs");
+      errors.invalid(
+        "status.completionTime",
+        completionTime,
+        "cannot set completionTime when there is no Complete=True condition",
+      );
+    if (!completionTime && now.Complete)
+      errors.required("status.completionTime", "completionTime is required for Complete jobs");
   }
-  if (startTime && completionTime && Date.parse(completionTime) < Date.parse(startTime) && changed("startTime", "completionTime"))
-    errors.invalid("status.completionTime", completionTime, "must be equal to or after `startTime`");
+  if (
+    startTime &&
+    completionTime &&
+    Date.parse(completionTime) < Date.parse(startTime) &&
+    changed("startTime", "completionTime")
+  )
+    errors.invalid(
+      "status.completionTime",
+      completionTime,
+      "must be equal to or after `startTime`",
+    );
   if (now.Failed && !now.FailureTarget && changed("Failed", "failedIndexes"))
     reject("cannot set Failed=True condition without the FailureTarget=true condition");
   if (now.Complete && !now.SuccessCriteriaMet && changed("Complete", "SuccessCriteriaMet"))
@@ -101,11 +131,15 @@ function validateCompletion({ status, now, changed }: Transition, errors: FieldE
 function validatePods({ spec, status, now, changed }: Transition, errors: FieldErrors): void {
   if (!now.finished) return;
   const { active = 0, startTime, uncountedTerminatedPods: uncounted } = status;
-  if (active > 0 && changed("finished", "active")) errors.invalid("status.active", active, "active>0 is invalid for finished job");
+  if (active > 0 && changed("finished", "active"))
+    errors.invalid("status.active", active, "active>0 is invalid for finished job");
   const neverStarts = spec.suspend === true && spec.completions === 0;
   if (!startTime && !neverStarts && changed("finished", "startTime"))
     errors.required("status.startTime", "startTime is required for finished job");
-  if ((uncounted?.failed?.length || uncounted?.succeeded?.length) && changed("finished", "uncountedTerminatedPods"))
+  if (
+    (uncounted?.failed?.length || uncounted?.succeeded?.length) &&
+    changed("finished", "uncountedTerminatedPods")
+  )
     errors.invalid("status.uncountedTerminatedPods", uncounted, "must be empty for finished job");
 }
 
@@ -115,19 +149,34 @@ function validateIndexes({ spec, status, changed }: Transition, errors: FieldErr
   const parse = (name: "completedIndexes" | "failedIndexes", text: string) => {
     if (completions === undefined) return;
     const total = countIndexes(text, completions);
-    if (typeof total === "string") errors.invalid(`status.${name}`, text, `error parsing ${name}: ${total}`);
+    if (typeof total === "string")
+      errors.invalid(`status.${name}`, text, `error parsing ${name}: ${total}`);
   };
   const isCompletedNew = changed("completedIndexes");
   const isFailedNew = changed("failedIndexes");
   if (isCompletedNew) parse("completedIndexes", completed);
-  if (isFailedNew && backoffLimitPerIndex !== undefined && failed !== undefined) parse("failedIndexes", failed);
+  if (isFailedNew && backoffLimitPerIndex !== undefined && failed !== undefined)
+    parse("failedIndexes", failed);
   if (isCompletedNew && completed !== "" && completionMode !== "Indexed")
-    errors.invalid("status.completedIndexes", completed, "cannot set non-empty completedIndexes when non-indexed completion mode");
+    errors.invalid(
+      "status.completedIndexes",
+      completed,
+      "cannot set non-empty completedIndexes when non-indexed completion mode",
+    );
   if (isFailedNew && failed !== undefined && backoffLimitPerIndex === undefined)
-    errors.invalid("status.failedIndexes", failed, "cannot set non-null failedIndexes when backoffLimitPerIndex is null");
+    errors.invalid(
+      "status.failedIndexes",
+      failed,
+      "cannot set non-null failedIndexes when backoffLimitPerIndex is null",
+    );
   if ((isCompletedNew || isFailedNew) && completions !== undefined && failed !== undefined) {
     const both = firstShared(completed, failed, completions);
-    if (both !== undefined) errors.invalid("status.failedIndexes", failed, `failedIndexes and completedIndexes overlap at index: ${both}`);
+    if (both !== undefined)
+      errors.invalid(
+        "status.failedIndexes",
+        failed,
+        `failedIndexes and completedIndexes overlap at index: ${both}`,
+      );
   }
 }
 
@@ -141,8 +190,10 @@ function validateCounts({ status, now, changed }: Transition, errors: FieldError
 
 function validateSuccess({ spec, now }: Transition, errors: FieldErrors): void {
   const reject = (problem: string) => errors.invalidOmitValue("status.conditions", problem);
-  if (now.SuccessCriteriaMet && now.Failed) reject("cannot set SuccessCriteriaMet=True and Failed=true conditions");
-  if (now.SuccessCriteriaMet && now.FailureTarget) reject("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
+  if (now.SuccessCriteriaMet && now.Failed)
+    reject("cannot set SuccessCriteriaMet=True and Failed=true conditions");
+  if (now.SuccessCriteriaMet && now.FailureTarget)
+    reject("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
   if (spec.successPolicy && now.Complete && !now.SuccessCriteriaMet)
     reject("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True");
 }
@@ -150,7 +201,8 @@ function validateSuccess({ spec, now }: Transition, errors: FieldErrors): void {
 /** The succeeded and failed counters never decrease, and a Job's timestamps are set only once. */
 function validateProgress({ spec, status }: Transition, before: Status, errors: FieldErrors): void {
   const { failed = 0, succeeded = 0, startTime, completionTime } = status;
-  if (failed < (before.failed ?? 0)) errors.invalid("status.failed", failed, "cannot decrease the failed counter");
+  if (failed < (before.failed ?? 0))
+    errors.invalid("status.failed", failed, "cannot decrease the failed counter");
   // An indexed job can be scaled down, which removes indexes that have succeeded.
   const isScalable = spec.completionMode === "Indexed" && spec.completions === spec.parallelism;
   if (succeeded < (before.succeeded ?? 0) && !isScalable)
@@ -158,7 +210,13 @@ function validateProgress({ spec, status }: Transition, before: Status, errors: 
   if (completionTime && before.completionTime && completionTime !== before.completionTime)
     errors.invalid("status.completionTime", completionTime, FIELD_IMMUTABLE);
   const wasSuspended = isConditionTrue(before.conditions, "Suspended");
-  const isResuming = wasSuspended && status.conditions?.some(({ type, status: value }) => type === "Suspended" && value === "False");
+  const isResuming =
+    wasSuspended &&
+    status.conditions?.some(({ type, status: value }) => type === "Suspended" && value === "False");
   if (before.startTime && startTime !== before.startTime && spec.suspend !== true && !isResuming)
-    errors.invalid("status.startTime", startTime ?? null, "field is immutable for unsuspended job once set");
+    errors.invalid(
+      "status.startTime",
+      startTime ?? null,
+      "field is immutable for unsuspended job once set",
+    );
 }

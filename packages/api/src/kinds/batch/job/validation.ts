@@ -30,7 +30,13 @@ const MAX_FAILED_INDEXES = 100_000;
 const MAX_COMPLETIONS_SOFT = 100_000;
 const MAX_PARALLELISM_ABOVE_SOFT = 10_000;
 const MAX_MANAGED_BY_BYTES = 63;
-const COUNTS = ["parallelism", "completions", "activeDeadlineSeconds", "backoffLimit", "ttlSecondsAfterFinished"] as const;
+const COUNTS = [
+  "parallelism",
+  "completions",
+  "activeDeadlineSeconds",
+  "backoffLimit",
+  "ttlSecondsAfterFinished",
+] as const;
 const INDEX_COUNTS = ["backoffLimitPerIndex", "maxFailedIndexes"] as const;
 /** Fields that never change, with the types of those that are structs. */
 const IMMUTABLE = {
@@ -58,13 +64,20 @@ export function validateJob(job: Job, errors: FieldErrors): void {
   validateHostNames(job, errors);
 }
 
-/** An Indexed Job's pod hostname is the Job's name plus the index, so the last index gives the longest one. */
+/**
+ * An Indexed Job's pod hostname is the Job's name plus the index, so the last index gives the
+ * longest one.
+ */
 function validateHostNames({ metadata: { name = "" }, spec }: Job, errors: FieldErrors): void {
   const { completionMode, completions = 0 } = spec ?? {};
   if (completionMode !== "Indexed" || completions <= 0) return;
   const longest = `${name}-${completions - 1}`;
   if (dns1123LabelErrors(longest).length > 0)
-    errors.invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${longest}`);
+    errors.invalid(
+      "metadata.name",
+      name,
+      `will not able to create pod with invalid DNS label: ${longest}`,
+    );
 }
 
 function validateGeneratedLabels({ metadata, spec }: Job, errors: FieldErrors): void {
@@ -80,16 +93,21 @@ function validateGeneratedLabels({ metadata, spec }: Job, errors: FieldErrors): 
   for (const [key, value] of Object.entries(expected)) {
     const field = `spec.template.metadata.labels[${key}]`;
     if (labels[key] === undefined) errors.required(field, `must be '${value}'`);
-    else if (labels[key] !== value) errors.invalid(field, asSent(spec.template?.metadata, "labels"), `must be '${value}'`);
+    else if (labels[key] !== value)
+      errors.invalid(field, asSent(spec.template?.metadata, "labels"), `must be '${value}'`);
   }
   if (isUsableSelector(spec.selector) && !matchesLabelSelector(spec.selector, expected)) {
     errors.invalid("spec.selector", spec.selector, "`selector` not auto-generated");
   }
 }
 
-/** Validates everything but the selector. The rules are the same for a job and for the template of a CronJob. */
+/**
+ * Validates everything but the selector. The rules are the same for a job and for the template of a
+ * CronJob.
+ */
 export function validateJobSpec(spec: Partial<JobSpec>, field: string, errors: FieldErrors): void {
-  for (const name of [...COUNTS, ...INDEX_COUNTS]) nonNegative(`${field}.${name}`, spec[name], errors);
+  for (const name of [...COUNTS, ...INDEX_COUNTS])
+    nonNegative(`${field}.${name}`, spec[name], errors);
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined) {
     errors.required(`${field}.backoffLimitPerIndex`, "when maxFailedIndexes is specified");
   }
@@ -122,25 +140,41 @@ function validateCompletionMode(spec: Partial<JobSpec>, field: string, errors: F
     }
     return;
   }
-  if (completions === undefined) errors.required(`${field}.completions`, "when completion mode is Indexed");
+  if (completions === undefined)
+    errors.required(`${field}.completions`, "when completion mode is Indexed");
   if (parallelism > MAX_INDEXED_PARALLELISM) {
     const problem = `must be less than or equal to ${MAX_INDEXED_PARALLELISM} when completion mode is Indexed`;
     errors.invalid(`${field}.parallelism`, parallelism, problem);
   }
   if (failed !== undefined && completions !== undefined && failed > completions) {
-    errors.invalid(`${field}.maxFailedIndexes`, failed, "must be less than or equal to completions");
+    errors.invalid(
+      `${field}.maxFailedIndexes`,
+      failed,
+      "must be less than or equal to completions",
+    );
   }
   if (failed !== undefined && failed > MAX_FAILED_INDEXES) {
-    errors.invalid(`${field}.maxFailedIndexes`, failed, `must be less than or equal to ${MAX_FAILED_INDEXES}`);
+    errors.invalid(
+      `${field}.maxFailedIndexes`,
+      failed,
+      `must be less than or equal to ${MAX_FAILED_INDEXES}`,
+    );
   }
   if (spec.backoffLimitPerIndex === undefined || (completions ?? 0) <= MAX_COMPLETIONS_SOFT) return;
   const above = `completions are above ${MAX_COMPLETIONS_SOFT} and used with backoff limit per index`;
   if (failed === undefined)
-    errors.required(`${field}.maxFailedIndexes`, `must be specified when completions is above ${MAX_COMPLETIONS_SOFT}`);
+    errors.required(
+      `${field}.maxFailedIndexes`,
+      `must be specified when completions is above ${MAX_COMPLETIONS_SOFT}`,
+    );
   const counts = { parallelism, maxFailedIndexes: failed ?? 0 };
   for (const [name, count] of Object.entries(counts)) {
     if (count > MAX_PARALLELISM_ABOVE_SOFT)
-      errors.invalid(`${field}.${name}`, count, `must be less than or equal to ${MAX_PARALLELISM_ABOVE_SOFT} when ${above}`);
+      errors.invalid(
+        `${field}.${name}`,
+        count,
+        `must be less than or equal to ${MAX_PARALLELISM_ABOVE_SOFT} when ${above}`,
+      );
   }
 }
 
@@ -148,7 +182,8 @@ function validateRestartPolicy(spec: Partial<JobSpec>, field: string, errors: Fi
   const policy = spec.template?.spec?.restartPolicy;
   // Defaulting turns an empty policy into "Always", so both mean that the user gave none.
   if (!policy || policy === "Always") errors.required(field, 'valid values: "OnFailure", "Never"');
-  else if (policy !== "OnFailure" && policy !== "Never") errors.notSupported(field, policy, ["OnFailure", "Never"]);
+  else if (policy !== "OnFailure" && policy !== "Never")
+    errors.notSupported(field, policy, ["OnFailure", "Never"]);
   else if (spec.podFailurePolicy && policy !== "Never") {
     errors.invalid(field, policy, 'only "Never" is supported when podFailurePolicy is specified');
   }
@@ -159,38 +194,65 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
   const before = old.spec;
   validateCompletionsUpdate(spec, before, errors);
   immutable("spec.selector", spec.selector, before.selector, errors);
-  if (!isSuspendedWithoutPods(old)) immutableStruct("core/v1.PodTemplateSpec", "spec.template", spec.template, before.template, errors);
-  else if (!semanticEqual("core/v1.PodSpec", maskMutableFields(spec.template.spec!, before.template.spec!), before.template.spec)) {
-    errors.invalid("spec.template.spec", internalForm("core/v1.PodSpec", spec.template.spec), "field is immutable");
+  if (!isSuspendedWithoutPods(old))
+    immutableStruct(
+      "core/v1.PodTemplateSpec",
+      "spec.template",
+      spec.template,
+      before.template,
+      errors,
+    );
+  else if (
+    !semanticEqual(
+      "core/v1.PodSpec",
+      maskMutableFields(spec.template.spec!, before.template.spec!),
+      before.template.spec,
+    )
+  ) {
+    errors.invalid(
+      "spec.template.spec",
+      internalForm("core/v1.PodSpec", spec.template.spec),
+      "field is immutable",
+    );
   }
   for (const name of Object.keys(IMMUTABLE) as (keyof typeof IMMUTABLE)[]) {
     const type = IMMUTABLE[name];
     if (type === undefined) immutable(`spec.${name}`, spec[name], before[name], errors);
-    else immutableStruct(type, `spec.${name}`, spec[name] as object | undefined, before[name], errors);
-  }
-}
-
-/** Completions are immutable, except in an indexed job whose parallelism changes to the same number (KEP-3715). */
-function validateCompletionsUpdate(spec: JobSpec, before: JobSpec, errors: FieldErrors): void {
-  if (jsonEqual(spec.completions, before.completions)) return;
-  if (spec.completionMode !== "Indexed") return immutable("spec.completions", spec.completions, before.completions, errors);
-  if (spec.completions !== undefined && spec.completions !== spec.parallelism) {
-    errors.invalid("spec.completions", spec.completions, "can only be modified in tandem with spec.parallelism");
+    else
+      immutableStruct(type, `spec.${name}`, spec[name] as object | undefined, before[name], errors);
   }
 }
 
 /**
- * Returns whether a job is suspended and has no pods. In this state the resources and the placement of its next pods may
- * change (KEP-2926, KEP-5440).
+ * Completions are immutable, except in an indexed job whose parallelism changes to the same number
+ * (KEP-3715).
+ */
+function validateCompletionsUpdate(spec: JobSpec, before: JobSpec, errors: FieldErrors): void {
+  if (jsonEqual(spec.completions, before.completions)) return;
+  if (spec.completionMode !== "Indexed")
+    return immutable("spec.completions", spec.completions, before.completions, errors);
+  if (spec.completions !== undefined && spec.completions !== spec.parallelism) {
+    errors.invalid(
+      "spec.completions",
+      spec.completions,
+      "can only be modified in tandem with spec.parallelism",
+    );
+  }
+}
+
+/**
+ * Returns whether a job is suspended and has no pods. In this state the resources and the placement
+ * of its next pods may change (KEP-2926, KEP-5440).
  */
 function isSuspendedWithoutPods({ spec, status }: Job): boolean {
-  const stopped = status?.startTime === undefined || isConditionTrue(status.conditions, "Suspended");
+  const stopped =
+    status?.startTime === undefined || isConditionTrue(status.conditions, "Suspended");
   return spec?.suspend === true && stopped && !status?.active;
 }
 
 /**
- * Returns the new pod spec with the old values in the fields that are mutable while a Job is suspended without pods. Of the affinities,
- * only node affinity is mutable.
+ * Returns the new pod spec with the old values in the fields that are mutable while a Job is
+ * suspended without pods. Of the affinities, only node affinity is mutable.
  */
 function maskMutableFields(spec: PodSpec, before: PodSpec): PodSpec {
   const { nodeSelector, tolerations, schedulingGates } = before;
@@ -199,22 +261,41 @@ function maskMutableFields(spec: PodSpec, before: PodSpec): PodSpec {
   const isSet = Object.keys(others).length > 0 || before.affinity !== undefined;
   const affinity = isSet ? { ...others, ...(nodeAffinity ? { nodeAffinity } : {}) } : undefined;
   const containers = withResourcesOf(spec.containers ?? [], before.containers);
-  const initContainers = spec.initContainers && withResourcesOf(spec.initContainers, before.initContainers ?? []);
-  return { ...spec, affinity, nodeSelector, tolerations, schedulingGates, containers, initContainers } as PodSpec;
+  const initContainers =
+    spec.initContainers && withResourcesOf(spec.initContainers, before.initContainers ?? []);
+  return {
+    ...spec,
+    affinity,
+    nodeSelector,
+    tolerations,
+    schedulingGates,
+    containers,
+    initContainers,
+  } as PodSpec;
 }
 
 const withResourcesOf = (containers: Container[], before: Container[]): Container[] =>
   containers.map((container, i) =>
-    container.name === before[i]?.name ? ({ ...container, resources: before[i].resources } as Container) : container,
+    container.name === before[i]?.name
+      ? ({ ...container, resources: before[i].resources } as Container)
+      : container,
   );
 
 /** @param job the Job or CronJob that contains the spec */
-export function jobSpecWarnings(job: KubeObject, old: KubeObject | undefined, spec: JobSpec | undefined, field: string): string[] {
+export function jobSpecWarnings(
+  job: KubeObject,
+  old: KubeObject | undefined,
+  spec: JobSpec | undefined,
+  field: string,
+): string[] {
   if (old && old.metadata.generation === job.metadata.generation) return [];
   const warnings = workloadWarnings(job, old, spec?.template, `${field}.template`);
-  const huge = (spec?.completions ?? 0) > MAX_COMPLETIONS_SOFT && (spec?.parallelism ?? 0) > MAX_PARALLELISM_ABOVE_SOFT;
+  const huge =
+    (spec?.completions ?? 0) > MAX_COMPLETIONS_SOFT &&
+    (spec?.parallelism ?? 0) > MAX_PARALLELISM_ABOVE_SOFT;
   if (spec?.completionMode === "Indexed" && huge) {
-    const problem = "Kubernetes might not be able to track completedIndexes when a big number of indexes fail";
+    const problem =
+      "Kubernetes might not be able to track completedIndexes when a big number of indexes fail";
     warnings.unshift(
       `${field}: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, ${problem}`,
     );

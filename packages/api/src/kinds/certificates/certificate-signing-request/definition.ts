@@ -1,5 +1,11 @@
 import { rfc3339 } from "@flotilla/base";
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+} from "../../../define.ts";
 import { humanDuration } from "../../../duration.ts";
 import type { FieldErrors } from "../../../field-error.ts";
 import { pathSegmentErrors } from "../../../names.ts";
@@ -7,7 +13,12 @@ import { hasSentEmpty } from "../../../schema/as-sent.ts";
 import { repeatedIndexes } from "../../../validation/repeats.ts";
 import { NONE } from "../../cells.ts";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "../types.ts";
-import { DECISIONS, validateRequest, validateSignerName, validateStatusChange } from "./validation.ts";
+import {
+  DECISIONS,
+  validateRequest,
+  validateSignerName,
+  validateStatusChange,
+} from "./validation.ts";
 
 const MIN_EXPIRATION_SECONDS = 600;
 
@@ -46,7 +57,9 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
     ageColumn(),
     column("SignerName", (csr) => csr.spec?.signerName ?? NONE),
     column("Requestor", (csr) => csr.spec?.username ?? ""),
-    column("RequestedDuration", (csr) => (csr.spec?.expirationSeconds ? humanDuration(csr.spec.expirationSeconds * 1000) : NONE)),
+    column("RequestedDuration", (csr) =>
+      csr.spec?.expirationSeconds ? humanDuration(csr.spec.expirationSeconds * 1000) : NONE,
+    ),
     column("Condition", condition),
   ],
   strategy: {
@@ -61,7 +74,13 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
       // The requester's identity comes from authentication, overriding whatever the client sent.
       const { uid: _, groups: __, extra: ___, ...requested } = csr.spec;
       const { username, uid, groups, extra } = user;
-      csr.spec = { ...requested, username, ...(uid ? { uid } : {}), ...(groups ? { groups } : {}), ...(extra ? { extra } : {}) };
+      csr.spec = {
+        ...requested,
+        username,
+        ...(uid ? { uid } : {}),
+        ...(groups ? { groups } : {}),
+        ...(extra ? { extra } : {}),
+      };
     },
     prepareForUpdate(csr, old) {
       csr.spec = old.spec;
@@ -70,7 +89,10 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
       validateRequest(spec?.request, errors);
       validateUsages(spec?.usages ?? [], errors);
       validateSignerName(spec?.signerName, errors);
-      if (spec?.expirationSeconds !== undefined && spec.expirationSeconds < MIN_EXPIRATION_SECONDS) {
+      if (
+        spec?.expirationSeconds !== undefined &&
+        spec.expirationSeconds < MIN_EXPIRATION_SECONDS
+      ) {
         errors.invalid(
           "spec.expirationSeconds",
           spec.expirationSeconds,
@@ -82,9 +104,34 @@ export const certificateSigningRequests = defineResource(CertificateSigningReque
   selectableFields: { "spec.signerName": (csr) => csr.spec?.signerName ?? "" },
 });
 
-const USAGES = ["any", "cert sign", "client auth", "code signing", "content commitment", "crl sign", "data encipherment"].concat(
-  ["decipher only", "digital signature", "email protection", "encipher only", "ipsec end system", "ipsec tunnel", "ipsec user"],
-  ["key agreement", "key encipherment", "microsoft sgc", "netscape sgc", "ocsp signing", "s/mime", "server auth", "signing"],
+const USAGES = [
+  "any",
+  "cert sign",
+  "client auth",
+  "code signing",
+  "content commitment",
+  "crl sign",
+  "data encipherment",
+].concat(
+  [
+    "decipher only",
+    "digital signature",
+    "email protection",
+    "encipher only",
+    "ipsec end system",
+    "ipsec tunnel",
+    "ipsec user",
+  ],
+  [
+    "key agreement",
+    "key encipherment",
+    "microsoft sgc",
+    "netscape sgc",
+    "ocsp signing",
+    "s/mime",
+    "server auth",
+    "signing",
+  ],
   ["timestamping"],
 );
 
@@ -102,16 +149,28 @@ function validateUsages(usages: readonly string[], errors: FieldErrors): void {
 /** Shows the conditions, such as "Approved,Issued" or "Denied", or "Pending" if there is none. */
 function condition(csr: CertificateSigningRequest): string {
   const types = (csr.status?.conditions ?? []).map(({ type }) => type);
-  const words = [types.includes("Denied") ? "Denied" : types.includes("Approved") ? "Approved" : "Pending"];
+  const words = [
+    types.includes("Denied") ? "Denied" : types.includes("Approved") ? "Approved" : "Pending",
+  ];
   if (types.includes("Failed")) words.push("Failed");
   if (csr.status?.certificate) words.push("Issued");
   return words.join(",");
 }
 
-/** Fills in missing condition timestamps. A condition whose status is unchanged keeps its transition time. */
-function withTimestamps(csr: CertificateSigningRequest, old: CertificateSigningRequest, nowMs: number) {
-  const keyOf = ({ type, status }: { type: string; status: string }) => JSON.stringify([type, status]);
-  const before = new Map((old.status?.conditions ?? []).toReversed().map((each) => [keyOf(each), each]));
+/**
+ * Fills in missing condition timestamps. A condition whose status is unchanged keeps its transition
+ * time.
+ */
+function withTimestamps(
+  csr: CertificateSigningRequest,
+  old: CertificateSigningRequest,
+  nowMs: number,
+) {
+  const keyOf = ({ type, status }: { type: string; status: string }) =>
+    JSON.stringify([type, status]);
+  const before = new Map(
+    (old.status?.conditions ?? []).toReversed().map((each) => [keyOf(each), each]),
+  );
   const now = rfc3339(nowMs);
   return (csr.status?.conditions ?? []).map((each) => {
     const same = before.get(keyOf(each));
@@ -123,9 +182,17 @@ function withTimestamps(csr: CertificateSigningRequest, old: CertificateSigningR
   });
 }
 
-/** What a signer sends about an existing approval or denial is ignored, since older clients drop fields that they don't know. */
-function keepDecisions({ status }: CertificateSigningRequest, old: CertificateSigningRequest): void {
+/**
+ * What a signer sends about an existing approval or denial is ignored, since older clients drop
+ * fields that they don't know.
+ */
+function keepDecisions(
+  { status }: CertificateSigningRequest,
+  old: CertificateSigningRequest,
+): void {
   if (!status?.conditions) return;
   const decisions = (old.status?.conditions ?? []).filter(({ type }) => DECISIONS.includes(type));
-  status.conditions = status.conditions.map((each) => decisions.find(({ type }) => type === each.type) ?? each);
+  status.conditions = status.conditions.map(
+    (each) => decisions.find(({ type }) => type === each.type) ?? each,
+  );
 }

@@ -1,6 +1,11 @@
 /** Validates Endpoints. Special addresses that would route back to the node itself are rejected. */
 import type { FieldErrors } from "../../../field-error.ts";
-import { dns1123LabelErrors, dns1123SubdomainErrors, portNumberErrors, qualifiedNameErrors } from "../../../names.ts";
+import {
+  dns1123LabelErrors,
+  dns1123SubdomainErrors,
+  portNumberErrors,
+  qualifiedNameErrors,
+} from "../../../names.ts";
 import { oneOf } from "../../../validation/common.ts";
 import { ipErrors, specialIpErrors } from "../../../validation/ip.ts";
 import type { Endpoints } from "../types.ts";
@@ -14,7 +19,8 @@ export const PROTOCOLS = ["SCTP", "TCP", "UDP"];
 export function validateEndpoints({ subsets = [] }: Endpoints, errors: FieldErrors): void {
   subsets.forEach(({ addresses = [], notReadyAddresses = [], ports = [] }, index) => {
     const at = `subsets[${index}]`;
-    if (addresses.length === 0 && notReadyAddresses.length === 0) errors.required(at, "must specify `addresses` or `notReadyAddresses`");
+    if (addresses.length === 0 && notReadyAddresses.length === 0)
+      errors.required(at, "must specify `addresses` or `notReadyAddresses`");
     for (const [name, list] of Object.entries({ addresses, notReadyAddresses })) {
       list.forEach((address, i) => {
         validateAddress(address, `${at}.${name}[${i}]`, errors);
@@ -26,10 +32,15 @@ export function validateEndpoints({ subsets = [] }: Endpoints, errors: FieldErro
   });
 }
 
-function validateAddress({ ip = "", hostname, nodeName }: Partial<Address>, field: string, errors: FieldErrors): void {
+function validateAddress(
+  { ip = "", hostname, nodeName }: Partial<Address>,
+  field: string,
+  errors: FieldErrors,
+): void {
   errors.invalidIfNew(`${field}.ip`, ip, ipErrors(ip));
   if (hostname) errors.invalidEach(`${field}.hostname`, hostname, dns1123LabelErrors(hostname));
-  if (nodeName !== undefined) errors.invalidEach(`${field}.nodeName`, nodeName, dns1123SubdomainErrors(nodeName));
+  if (nodeName !== undefined)
+    errors.invalidEach(`${field}.nodeName`, nodeName, dns1123SubdomainErrors(nodeName));
   errors.invalidEach(`${field}.ip`, ip, specialIpErrors(ip));
 }
 
@@ -43,5 +54,6 @@ function validatePort(
   else if (needsName) errors.required(`${field}.name`);
   errors.invalidEach(`${field}.port`, port, portNumberErrors(port));
   oneOf(`${field}.protocol`, protocol, PROTOCOLS, errors);
-  if (appProtocol !== undefined) errors.invalidEach(`${field}.appProtocol`, appProtocol, qualifiedNameErrors(appProtocol));
+  if (appProtocol !== undefined)
+    errors.invalidEach(`${field}.appProtocol`, appProtocol, qualifiedNameErrors(appProtocol));
 }

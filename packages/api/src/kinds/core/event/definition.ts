@@ -47,14 +47,21 @@ export const events = defineResource(Events, {
 const firstSeen = (event: Event): string | undefined => event.firstTimestamp ?? event.eventTime;
 
 function lastSeen(event: Event, nowMs: number): string {
-  return formatAge(event.series ? event.series.lastObservedTime : (event.lastTimestamp ?? firstSeen(event)), nowMs);
+  return formatAge(
+    event.series ? event.series.lastObservedTime : (event.lastTimestamp ?? firstSeen(event)),
+    nowMs,
+  );
 }
 
 function target({ involvedObject: { kind = "", name = "" } = {} }: Event): string {
   return name === "" ? kind.toLowerCase() : `${kind.toLowerCase()}/${name}`;
 }
 
-function source({ source: { component, host } = {}, reportingComponent, reportingInstance }: Event): string {
+function source({
+  source: { component, host } = {},
+  reportingComponent,
+  reportingInstance,
+}: Event): string {
   const instance = host || reportingInstance;
   return `${component || reportingComponent || ""}${instance ? `, ${instance}` : ""}`;
 }

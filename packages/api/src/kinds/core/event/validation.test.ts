@@ -14,6 +14,10 @@ const event = (more: Tree): Tree => ({
 rejects("Event", [
   [
     event({ reason: "", series: { count: 1 } }),
-    ["reason: Required value", 'series.count: Invalid value: "": should be at least 2', "series.lastObservedTime: Required value"],
+    [
+      "reason: Required value",
+      'series.count: Invalid value: "": should be at least 2',
+      "series.lastObservedTime: Required value",
+    ],
   ],
 ]);

@@ -8,7 +8,8 @@ export const limitRanges = defineResource(LimitRanges, {
   defaults(range) {
     for (const limit of range.spec?.limits ?? []) {
       if (limit.type !== "Container") continue;
-      // The default limit is the maximum if it is not given. The default request is the default limit, or else the minimum.
+      // The default limit is the maximum if it is not given. The default request is the default
+      // limit, or else the minimum.
       const limits = { ...limit.max, ...limit.default };
       const requests = { ...limit.min, ...limits, ...limit.defaultRequest };
       if (Object.keys(limits).length > 0) limit.default = limits;

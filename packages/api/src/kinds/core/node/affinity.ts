@@ -1,4 +1,7 @@
-/** Matches nodes against a pod's nodeSelector and required node affinity (upstream: component-helpers nodeaffinity). */
+/**
+ * Matches nodes against a pod's nodeSelector and required node affinity (upstream:
+ * component-helpers nodeaffinity).
+ */
 import { matchesLabels, matchesRequirement, type SelectorOperator } from "../../../selectors.ts";
 import type { Node, PodSpec } from "../types.ts";
 
@@ -13,12 +16,22 @@ export interface NodeSelectorTerm {
   matchFields?: NodeSelectorRequirement[];
 }
 
-const OPERATORS: Record<string, SelectorOperator> = { In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!", Gt: "gt", Lt: "lt" };
+const OPERATORS: Record<string, SelectorOperator> = {
+  In: "in",
+  NotIn: "notin",
+  Exists: "exists",
+  DoesNotExist: "!",
+  Gt: "gt",
+  Lt: "lt",
+};
 
 export function matchesNodeAffinity(spec: PodSpec, node: Node): boolean {
   if (spec.nodeSelector && !matchesLabels(spec.nodeSelector, node.metadata.labels)) return false;
   const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  return required === undefined || required.nodeSelectorTerms.some((term) => matchesNodeSelectorTerm(term, node));
+  return (
+    required === undefined ||
+    required.nodeSelectorTerms.some((term) => matchesNodeSelectorTerm(term, node))
+  );
 }
 
 /** Returns whether the node matches the term. An empty term matches nothing. */
@@ -33,7 +46,13 @@ export function matchesNodeSelectorTerm(term: NodeSelectorTerm, node: Node): boo
   );
 }
 
-function matches({ key, operator, values }: NodeSelectorRequirement, labels: Record<string, string> | undefined): boolean {
+function matches(
+  { key, operator, values }: NodeSelectorRequirement,
+  labels: Record<string, string> | undefined,
+): boolean {
   const known = OPERATORS[operator];
-  return known !== undefined && matchesRequirement({ key, operator: known, values: values ?? [] }, labels);
+  return (
+    known !== undefined &&
+    matchesRequirement({ key, operator: known, values: values ?? [] }, labels)
+  );
 }

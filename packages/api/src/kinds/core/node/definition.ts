@@ -1,8 +1,20 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+  wideColumn,
+} from "../../../define.ts";
 import { cidrWarnings } from "../../../validation/ip-warnings.ts";
 import { NONE } from "../../cells.ts";
 import { type Node, Nodes } from "../types.ts";
-import { syncPodCidrs, validateNode, validateNodeStatus, validateNodeUpdate } from "./validation.ts";
+import {
+  syncPodCidrs,
+  validateNode,
+  validateNodeStatus,
+  validateNodeUpdate,
+} from "./validation.ts";
 
 const ROLE_PREFIX = "node-role.kubernetes.io/";
 const UNKNOWN = "<unknown>";
@@ -10,7 +22,12 @@ const UNKNOWN = "<unknown>";
 export const nodes = defineResource(Nodes, {
   shortNames: ["no"],
   subresources: [
-    { name: "proxy", kind: "NodeProxyOptions", verbs: ["create", "delete", "get", "patch", "update"], style: "connect" },
+    {
+      name: "proxy",
+      kind: "NodeProxyOptions",
+      verbs: ["create", "delete", "get", "patch", "update"],
+      style: "connect",
+    },
     statusSubresource("Node", { validateUpdate: validateNodeStatus }),
   ],
   table: [
@@ -23,7 +40,10 @@ export const nodes = defineResource(Nodes, {
     wideColumn("External-IP", (node) => address(node, "ExternalIP")),
     wideColumn("OS-Image", (node) => node.status?.nodeInfo?.osImage || UNKNOWN),
     wideColumn("Kernel-Version", kernel),
-    wideColumn("Container-Runtime", (node) => node.status?.nodeInfo?.containerRuntimeVersion || UNKNOWN),
+    wideColumn(
+      "Container-Runtime",
+      (node) => node.status?.nodeInfo?.containerRuntimeVersion || UNKNOWN,
+    ),
   ],
   defaults(node) {
     const { status } = node;
@@ -40,8 +60,12 @@ export const nodes = defineResource(Nodes, {
     validate: validateNode,
     validateUpdate: validateNodeUpdate,
     warnings: ({ spec = {} }) => [
-      ...(spec.externalID ? ["spec.externalID: this field is deprecated, and is unused by Kubernetes"] : []),
-      ...(spec.podCIDRs ?? []).flatMap((cidr, index) => cidrWarnings(cidr, `spec.podCIDRs[${index}]`)),
+      ...(spec.externalID
+        ? ["spec.externalID: this field is deprecated, and is unused by Kubernetes"]
+        : []),
+      ...(spec.podCIDRs ?? []).flatMap((cidr, index) =>
+        cidrWarnings(cidr, `spec.podCIDRs[${index}]`),
+      ),
     ],
   },
   selectableFields: { "spec.unschedulable": (node) => String(node.spec?.unschedulable ?? false) },
@@ -57,7 +81,8 @@ function status(node: Node): string {
 function roles(node: Node): string {
   const found = new Set<string>();
   for (const [key, value] of Object.entries(node.metadata.labels ?? {})) {
-    if (key.startsWith(ROLE_PREFIX) && key.length > ROLE_PREFIX.length) found.add(key.slice(ROLE_PREFIX.length));
+    if (key.startsWith(ROLE_PREFIX) && key.length > ROLE_PREFIX.length)
+      found.add(key.slice(ROLE_PREFIX.length));
     else if (key === "kubernetes.io/role" && value !== "") found.add(value);
   }
   return found.size > 0 ? [...found].sort().join(",") : NONE;

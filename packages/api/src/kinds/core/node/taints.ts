@@ -17,7 +17,10 @@ export interface Toleration {
   tolerationSeconds?: Int64;
 }
 
-/** A toleration without effect tolerates every effect, and one with operator Exists and no key tolerates every key. */
+/**
+ * A toleration without effect tolerates every effect, and one with operator Exists and no key
+ * tolerates every key.
+ */
 export function toleratesTaint(toleration: Toleration, taint: Taint): boolean {
   if (toleration.effect && toleration.effect !== taint.effect) return false;
   if (toleration.key && toleration.key !== taint.key) return false;
@@ -37,5 +40,9 @@ export function findUntoleratedTaint(
   tolerations: readonly Toleration[] | undefined,
   effects: readonly string[],
 ): Taint | undefined {
-  return taints?.find((taint) => effects.includes(taint.effect) && !tolerations?.some((toleration) => toleratesTaint(toleration, taint)));
+  return taints?.find(
+    (taint) =>
+      effects.includes(taint.effect) &&
+      !tolerations?.some((toleration) => toleratesTaint(toleration, taint)),
+  );
 }

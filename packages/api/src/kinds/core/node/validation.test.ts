@@ -8,17 +8,27 @@ const LABEL_VALUE =
 rejects("Node", [
   [
     { spec: { taints: [{ key: "k", value: "a b" }] } },
-    [`metadata.taints[0].value: Invalid value: "a b": ${LABEL_VALUE}`, "metadata.taints[0].effect: Required value"],
+    [
+      `metadata.taints[0].value: Invalid value: "a b": ${LABEL_VALUE}`,
+      "metadata.taints[0].effect: Required value",
+    ],
   ],
   [
     { spec: { podCIDR: "10.0.0.0" } },
-    ['spec.podCIDRs[0]: Invalid value: "10.0.0.0": must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)'],
+    [
+      'spec.podCIDRs[0]: Invalid value: "10.0.0.0": must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)',
+    ],
   ],
 ]);
 
 rejects("Node", [
   [
-    { status: { capacity: { memory: "-1", "example.com/a": "500m" }, declaredFeatures: ["B", "A", "A"] } },
+    {
+      status: {
+        capacity: { memory: "-1", "example.com/a": "500m" },
+        declaredFeatures: ["B", "A", "A"],
+      },
+    },
     [
       'status.capacity.memory: Invalid value: "-1": must be greater than or equal to 0',
       'status.capacity.example.com/a: Invalid value: "500m": must be an integer',
@@ -40,10 +50,17 @@ test("a node's identifying fields are immutable", () => {
     update("Node", { spec: before }, (node) => {
       node.spec = after;
     }).causes;
-  assert.deepEqual(causes({}, { externalID: "x" }), ["spec.externalID: Forbidden: may not be updated"]);
-  assert.deepEqual(causes({ externalID: "x" }, {}), ["spec.externalID: Forbidden: may not be updated"]);
+  assert.deepEqual(causes({}, { externalID: "x" }), [
+    "spec.externalID: Forbidden: may not be updated",
+  ]);
+  assert.deepEqual(causes({ externalID: "x" }, {}), [
+    "spec.externalID: Forbidden: may not be updated",
+  ]);
   assert.deepEqual(causes({ podCIDR: "10.0.0.0/24" }, { podCIDR: "10.0.1.0/24" }), [
     'spec.podCIDRs: Forbidden: node updates may not change podCIDR except from "" to valid',
   ]);
-  assert.deepEqual(causes({}, { unschedulable: true, taints: [{ key: "a", effect: "NoExecute" }] }), []);
+  assert.deepEqual(
+    causes({}, { unschedulable: true, taints: [{ key: "a", effect: "NoExecute" }] }),
+    [],
+  );
 });

@@ -35,12 +35,21 @@ test("a claim's request can shrink only if its volume hasn't reached that size y
     return errors.list.map(({ field }) => field);
   };
   assert.deepEqual(rejected(claim("2Gi", "1Gi"), claim("3Gi", "1Gi")), []);
-  assert.deepEqual(rejected(claim("1Gi", "2Gi"), claim("3Gi", "2Gi")), ["spec.resources.requests.storage"]);
-  assert.deepEqual(rejected(claim("1Gi"), claim("3Gi")), ["spec"]); // an unbound claim can't change at all
+  assert.deepEqual(rejected(claim("1Gi", "2Gi"), claim("3Gi", "2Gi")), [
+    "spec.resources.requests.storage",
+  ]);
+  // An unbound claim can't change at all.
+  assert.deepEqual(rejected(claim("1Gi"), claim("3Gi")), ["spec"]);
 });
 
 test("dataSource and dataSourceRef must refer to the same source", () => {
-  const body = (sources: Tree) => ({ spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...sources } });
+  const body = (sources: Tree) => ({
+    spec: {
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: "1Gi" } },
+      ...sources,
+    },
+  });
   const stored = (sources: Tree) => {
     const claim = make("PersistentVolumeClaim", body(sources)) as PersistentVolumeClaim;
     beforeCreate(getDefinition("PersistentVolumeClaim"), claim, context);
@@ -50,23 +59,44 @@ test("dataSource and dataSourceRef must refer to the same source", () => {
   const custom = { apiGroup: "example.com", kind: "Backup", name: "b" };
   assert.deepEqual(stored({ dataSource: other }), [other, other]);
   assert.deepEqual(stored({ dataSourceRef: custom }), [custom, custom]);
-  assert.deepEqual(stored({ dataSource: custom }), [undefined, undefined], "only dataSourceRef may name other kinds");
-  assert.deepEqual(stored({ dataSourceRef: { ...other, namespace: "far" } }), [undefined, undefined], "cross-namespace refs are dropped");
-  const causes = createCauses("PersistentVolumeClaim", body({ dataSource: other, dataSourceRef: { ...other, name: "third" } }));
+  assert.deepEqual(
+    stored({ dataSource: custom }),
+    [undefined, undefined],
+    "only dataSourceRef may name other kinds",
+  );
+  assert.deepEqual(
+    stored({ dataSourceRef: { ...other, namespace: "far" } }),
+    [undefined, undefined],
+    "cross-namespace refs are dropped",
+  );
+  const causes = createCauses(
+    "PersistentVolumeClaim",
+    body({ dataSource: other, dataSourceRef: { ...other, name: "third" } }),
+  );
   assert.deepEqual(causes, ["spec: Invalid value: {}: must match dataSourceRef"]);
 });
 
 test("a claim of 500m, which is half a byte, gets a warning", () => {
-  const claim = make("PersistentVolumeClaim", { spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "500m" } } } });
+  const claim = make("PersistentVolumeClaim", {
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "500m" } } },
+  });
   assert.deepEqual(beforeCreate(getDefinition("PersistentVolumeClaim"), claim, context), [
     'spec.resources.requests[storage]: fractional byte value "500m" is invalid, must be an integer',
   ]);
 });
 
 test("the Recycle reclaim policy causes a warning", () => {
-  const hostPath = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/data" } };
+  const hostPath = {
+    capacity: { storage: "1Gi" },
+    accessModes: ["ReadWriteOnce"],
+    hostPath: { path: "/data" },
+  };
   const warnings = (spec: Tree) =>
-    beforeCreate(getDefinition("PersistentVolume"), make("PersistentVolume", { spec: { ...hostPath, ...spec } }), context);
+    beforeCreate(
+      getDefinition("PersistentVolume"),
+      make("PersistentVolume", { spec: { ...hostPath, ...spec } }),
+      context,
+    );
   assert.deepEqual(warnings({}), []);
   assert.match(
     warnings({ persistentVolumeReclaimPolicy: "Recycle" })[0]!,

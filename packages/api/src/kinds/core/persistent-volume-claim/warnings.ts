@@ -6,11 +6,17 @@ const CLASS_ANNOTATION = 'deprecated since v1.8; use "storageClassName" attribut
 
 export function claimWarnings({ metadata, spec }: PersistentVolumeClaim): string[] {
   const hasOldClass = metadata.annotations?.[OLD_CLASS] !== undefined;
-  return [...(hasOldClass ? [`metadata.annotations[${OLD_CLASS}]: ${CLASS_ANNOTATION}`] : []), ...claimSpecWarnings(spec, "spec")];
+  return [
+    ...(hasOldClass ? [`metadata.annotations[${OLD_CLASS}]: ${CLASS_ANNOTATION}`] : []),
+    ...claimSpecWarnings(spec, "spec"),
+  ];
 }
 
 /** @param field path of the spec, which may be in a pod's volume */
-export const claimSpecWarnings = (spec: PersistentVolumeClaim["spec"] | undefined, field: string): string[] =>
+export const claimSpecWarnings = (
+  spec: PersistentVolumeClaim["spec"] | undefined,
+  field: string,
+): string[] =>
   (["requests", "limits"] as const).flatMap((kind) =>
     fractionalByteWarnings(spec?.resources?.[kind], ["storage"], `${field}.resources.${kind}`),
   );

@@ -1,5 +1,12 @@
 import { rfc3339 } from "@flotilla/base";
-import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+  wideColumn,
+} from "../../../define.ts";
 import { UNSET } from "../../cells.ts";
 import { formatAccessModes } from "../persistent-volume-claim/access-modes.ts";
 import { OLD_CLASS } from "../persistent-volume-claim/validation.ts";
@@ -27,9 +34,16 @@ export const persistentVolumes = defineResource(PersistentVolumes, {
     column("Capacity", ({ spec }) => spec?.capacity?.["storage"] ?? "0"),
     column("Access Modes", ({ spec }) => formatAccessModes(spec?.accessModes)),
     column("Reclaim Policy", ({ spec }) => spec?.persistentVolumeReclaimPolicy ?? ""),
-    column("Status", ({ metadata, status }) => (metadata.deletionTimestamp === undefined ? (status?.phase ?? "") : "Terminating")),
-    column("Claim", ({ spec }) => (spec?.claimRef ? `${spec.claimRef.namespace ?? ""}/${spec.claimRef.name ?? ""}` : "")),
-    column("StorageClass", ({ metadata, spec }) => metadata.annotations?.[OLD_CLASS] ?? spec?.storageClassName ?? ""),
+    column("Status", ({ metadata, status }) =>
+      metadata.deletionTimestamp === undefined ? (status?.phase ?? "") : "Terminating",
+    ),
+    column("Claim", ({ spec }) =>
+      spec?.claimRef ? `${spec.claimRef.namespace ?? ""}/${spec.claimRef.name ?? ""}` : "",
+    ),
+    column(
+      "StorageClass",
+      ({ metadata, spec }) => metadata.annotations?.[OLD_CLASS] ?? spec?.storageClassName ?? "",
+    ),
     column("VolumeAttributesClass", ({ spec }) => spec?.volumeAttributesClassName ?? UNSET),
     column("Reason", ({ status }) => status?.reason ?? ""),
     ageColumn(),

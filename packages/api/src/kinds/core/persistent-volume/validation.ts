@@ -10,7 +10,13 @@ import { FIELD_IMMUTABLE, immutable, optionalOneOf } from "../../../validation/c
 import { VOLUME_MODES, validateModes } from "../persistent-volume-claim/validation.ts";
 import { validateNodeSelector } from "../pod-spec/validation/affinity.ts";
 import { noBacksteps } from "../pod-spec/validation/paths.ts";
-import { COMMON_SOURCES, csiDriverName, iscsi, portalName, type SourceCheck } from "../pod-spec/validation/volume-sources.ts";
+import {
+  COMMON_SOURCES,
+  csiDriverName,
+  iscsi,
+  portalName,
+  type SourceCheck,
+} from "../pod-spec/validation/volume-sources.ts";
 import type { PersistentVolume } from "../types.ts";
 
 type VolumeSpec = NonNullable<PersistentVolume["spec"]>;
@@ -23,7 +29,10 @@ const SOURCES = (
   "vsphereVolume photonPersistentDisk portworxVolume azureDisk scaleIO local storageos csi"
 ).split(" ");
 
-/** The beta annotation that preceded spec.mountOptions. Allowed only for the sources that supported mount options at the time. */
+/**
+ * The beta annotation that preceded spec.mountOptions. Allowed only for the sources that supported
+ * mount options at the time.
+ */
 export const OLD_MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
 const WITH_OLD_MOUNT_OPTIONS = (
   "gcePersistentDisk awsElasticBlockStore glusterfs nfs rbd quobyte cephfs iscsi cinder azureFile vsphereVolume " +
@@ -31,37 +40,71 @@ const WITH_OLD_MOUNT_OPTIONS = (
 ).split(" ");
 
 /** Returns the names of the volume's sources, such as "hostPath" or "csi". */
-const sourcesOf = (spec: VolumeSpec): string[] => SOURCES.filter((name) => spec[name as keyof VolumeSpec] !== undefined);
+const sourcesOf = (spec: VolumeSpec): string[] =>
+  SOURCES.filter((name) => spec[name as keyof VolumeSpec] !== undefined);
 
-export function validatePersistentVolume({ metadata, spec = {} }: PersistentVolume, errors: FieldErrors): void {
+export function validatePersistentVolume(
+  { metadata, spec = {} }: PersistentVolume,
+  errors: FieldErrors,
+): void {
   validateModesOf(spec, "spec", errors);
   const { capacity = {} } = spec;
   if (Object.keys(capacity).length === 0) errors.required("spec.capacity");
   if (capacity["storage"] === undefined || Object.keys(capacity).length > 1)
     errors.notSupported("spec.capacity", asSent(spec, "capacity"), ["storage"]);
   for (const [name, text] of Object.entries(capacity)) {
-    if (quantityValue(text) < 0) errors.invalid(`spec.capacity[${name}]`, Number(quantityValue(text)), "must be a valid resource quantity");
-    if (quantityValue(text) <= 0) errors.invalid(`spec.capacity[${name}]`, text, "must be greater than zero");
+    if (quantityValue(text) < 0)
+      errors.invalid(
+        `spec.capacity[${name}]`,
+        Number(quantityValue(text)),
+        "must be a valid resource quantity",
+      );
+    if (quantityValue(text) <= 0)
+      errors.invalid(`spec.capacity[${name}]`, text, "must be greater than zero");
   }
-  optionalOneOf("spec.persistentVolumeReclaimPolicy", spec.persistentVolumeReclaimPolicy, RECLAIM, errors);
+  optionalOneOf(
+    "spec.persistentVolumeReclaimPolicy",
+    spec.persistentVolumeReclaimPolicy,
+    RECLAIM,
+    errors,
+  );
   const { nodeAffinity } = spec;
-  if (nodeAffinity?.required) validateNodeSelector(nodeAffinity.required, "spec.nodeAffinity.required", errors);
-  else if (nodeAffinity) errors.required("spec.nodeAffinity.required", "must specify required node constraints");
+  if (nodeAffinity?.required)
+    validateNodeSelector(nodeAffinity.required, "spec.nodeAffinity.required", errors);
+  else if (nodeAffinity)
+    errors.required("spec.nodeAffinity.required", "must specify required node constraints");
   validateSource(spec, "spec", errors, metadata.name);
   if (spec.storageClassName)
-    errors.invalidEach("spec.storageClassName", spec.storageClassName, dns1123SubdomainErrors(spec.storageClassName));
+    errors.invalidEach(
+      "spec.storageClassName",
+      spec.storageClassName,
+      dns1123SubdomainErrors(spec.storageClassName),
+    );
   optionalOneOf("spec.volumeMode", spec.volumeMode, VOLUME_MODES, errors);
   validateAttributesClass(spec, "spec", errors);
-  if (metadata.annotations?.[OLD_MOUNT_OPTIONS] !== undefined && !sourcesOf(spec).some((name) => WITH_OLD_MOUNT_OPTIONS.includes(name))) {
-    errors.forbidden(`metadata.annotations.${OLD_MOUNT_OPTIONS}`, "may not specify mount options for this volume type");
+  if (
+    metadata.annotations?.[OLD_MOUNT_OPTIONS] !== undefined &&
+    !sourcesOf(spec).some((name) => WITH_OLD_MOUNT_OPTIONS.includes(name))
+  ) {
+    errors.forbidden(
+      `metadata.annotations.${OLD_MOUNT_OPTIONS}`,
+      "may not specify mount options for this volume type",
+    );
   }
 }
 
 const INLINE = "in the context of inline volumes";
 
-/** Validates a volume that a VolumeAttachment describes itself, instead of naming a PersistentVolume. */
+/**
+ * Validates a volume that a VolumeAttachment describes itself, instead of naming a
+ * PersistentVolume.
+ */
 export function validateInlineVolume(spec: VolumeSpec, at: string, errors: FieldErrors): void {
-  const forbid = (name: keyof VolumeSpec, isSet: boolean, detail = `may not be specified ${INLINE}`) => {
+  const forbid = (
+    name: keyof VolumeSpec,
+    isSet: boolean,
+    detail = `may not be specified ${INLINE}`,
+  ) => {
     if (isSet) errors.forbidden(`${at}.${name}`, detail);
   };
   forbid("claimRef", spec.claimRef !== undefined);
@@ -69,7 +112,11 @@ export function validateInlineVolume(spec: VolumeSpec, at: string, errors: Field
   if (!spec.csi) errors.required(`${at}.csi`, `has to be specified ${INLINE}`);
   validateModesOf(spec, at, errors);
   const { persistentVolumeReclaimPolicy: policy, volumeMode } = spec;
-  forbid("persistentVolumeReclaimPolicy", !!policy && policy !== "Retain", `may only be Retain ${INLINE}`);
+  forbid(
+    "persistentVolumeReclaimPolicy",
+    !!policy && policy !== "Retain",
+    `may only be Retain ${INLINE}`,
+  );
   forbid("nodeAffinity", spec.nodeAffinity !== undefined);
   validateSource(spec, at, errors);
   forbid("storageClassName", !!spec.storageClassName);
@@ -82,28 +129,42 @@ function validateModesOf({ accessModes = [] }: VolumeSpec, at: string, errors: F
   validateModes(accessModes, `${at}.accessModes`, errors);
 }
 
-function validateAttributesClass({ volumeAttributesClassName: name, csi }: VolumeSpec, at: string, errors: FieldErrors): void {
+function validateAttributesClass(
+  { volumeAttributesClassName: name, csi }: VolumeSpec,
+  at: string,
+  errors: FieldErrors,
+): void {
   const field = `${at}.volumeAttributesClassName`;
   if (name === undefined) return;
   if (name === "") errors.required(field, "an empty string is disallowed");
   else errors.invalidEach(field, name, dns1123SubdomainErrors(name));
-  if (!csi) errors.required(`${at}.csi`, "has to be specified when using volumeAttributesClassName");
+  if (!csi)
+    errors.required(`${at}.csi`, "has to be specified when using volumeAttributesClassName");
 }
 
 function validateSource(spec: VolumeSpec, at: string, errors: FieldErrors, volume = ""): void {
   const [first, ...others] = sourcesOf(spec);
   if (first === undefined) return errors.required(at, "must specify a volume type");
   const source = spec[first as keyof VolumeSpec];
-  if (first === "iscsi" && spec.iscsi) portalName(volume, spec.iscsi, `${at}.iscsi.targetportal`, spec.iscsi.targetPortal, errors);
+  if (first === "iscsi" && spec.iscsi)
+    portalName(volume, spec.iscsi, `${at}.iscsi.targetportal`, spec.iscsi.targetPortal, errors);
   (PV_SOURCES[first] ?? COMMON_SOURCES[first])?.(source, `${at}.${first}`, errors);
-  if (first === "local" && !spec.nodeAffinity) errors.required(`${at}.nodeAffinity`, "Local volume requires node affinity");
+  if (first === "local" && !spec.nodeAffinity)
+    errors.required(`${at}.nodeAffinity`, "Local volume requires node affinity");
   for (const extra of others) {
     // Upstream doesn't count a FlexVolume as an extra source, and spells cephfs differently.
     if (extra === "flexVolume") COMMON_SOURCES[extra]?.(spec.flexVolume, `${at}.${extra}`, errors);
-    else errors.forbidden(`${at}.${extra === "cephfs" ? "cephFS" : extra}`, "may not specify more than 1 volume type");
+    else
+      errors.forbidden(
+        `${at}.${extra === "cephfs" ? "cephFS" : extra}`,
+        "may not specify more than 1 volume type",
+      );
   }
   if (isRoot(spec.hostPath?.path ?? "") && spec.persistentVolumeReclaimPolicy === "Recycle") {
-    errors.forbidden(`${at}.persistentVolumeReclaimPolicy`, "may not be 'recycle' for a hostPath mount of '/'");
+    errors.forbidden(
+      `${at}.persistentVolumeReclaimPolicy`,
+      "may not be 'recycle' for a hostPath mount of '/'",
+    );
   }
 }
 
@@ -122,7 +183,8 @@ const withNamespace =
   (name: string): SourceCheck =>
   (source, field, errors) => {
     COMMON_SOURCES[name]?.(source, field, errors);
-    if (source.secretRef && !source.secretRef.namespace) errors.required(`${field}.secretRef.namespace`);
+    if (source.secretRef && !source.secretRef.namespace)
+      errors.required(`${field}.secretRef.namespace`);
   };
 
 /** Rules for sources that pods don't have, or have in another form. */
@@ -139,7 +201,9 @@ const PV_SOURCES: Readonly<Record<string, SourceCheck>> = {
     const { endpointsNamespace: namespace } = source;
     if (namespace === undefined) return;
     const problems =
-      namespace === "" ? ["if the endpointnamespace is set, it must be a valid namespace name"] : dns1123LabelErrors(namespace);
+      namespace === ""
+        ? ["if the endpointnamespace is set, it must be a valid namespace name"]
+        : dns1123LabelErrors(namespace);
     errors.invalidEach(`${field}.endpointsNamespace`, namespace, problems);
   },
   iscsi: (source, field, errors) => iscsi(source, field, errors, true),
@@ -151,7 +215,12 @@ const PV_SOURCES: Readonly<Record<string, SourceCheck>> = {
 };
 
 type CsiSource = NonNullable<VolumeSpec["csi"]>;
-const SECRETS = ["controllerPublishSecretRef", "controllerExpandSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef"] as const;
+const SECRETS = [
+  "controllerPublishSecretRef",
+  "controllerExpandSecretRef",
+  "nodePublishSecretRef",
+  "nodeExpandSecretRef",
+] as const;
 
 function validateCsi(csi: CsiSource, field: string, errors: FieldErrors): void {
   csiDriverName(csi.driver, `${field}.driver`, errors);
@@ -162,12 +231,22 @@ function validateCsi(csi: CsiSource, field: string, errors: FieldErrors): void {
     if (!ref.name) errors.required(`${field}.${name}.name`);
     else errors.invalidEach(`${field}.${name}.name`, ref.name, dns1123SubdomainErrors(ref.name));
     if (!ref.namespace) errors.required(`${field}.${name}.namespace`);
-    else errors.invalidEach(`${field}.${name}.namespace`, ref.namespace, dns1123LabelErrors(ref.namespace));
+    else
+      errors.invalidEach(
+        `${field}.${name}.namespace`,
+        ref.namespace,
+        dns1123LabelErrors(ref.namespace),
+      );
   }
 }
 
-export function validatePersistentVolumeUpdate({ spec }: PersistentVolume, old: PersistentVolume, errors: FieldErrors): void {
-  const source = (of: VolumeSpec = {}) => Object.fromEntries(sourcesOf(of).map((name) => [name, of[name as keyof VolumeSpec]]));
+export function validatePersistentVolumeUpdate(
+  { spec }: PersistentVolume,
+  old: PersistentVolume,
+  errors: FieldErrors,
+): void {
+  const source = (of: VolumeSpec = {}) =>
+    Object.fromEntries(sourcesOf(of).map((name) => [name, of[name as keyof VolumeSpec]]));
   const before = source(old.spec);
   const now = source(spec);
   // This secret may be added later.
@@ -177,7 +256,10 @@ export function validatePersistentVolumeUpdate({ spec }: PersistentVolume, old: 
   }
   if (!jsonEqual(now, before)) {
     const difference = internalDifference("core/v1.PersistentVolumeSource", before, now);
-    errors.forbidden("spec.persistentvolumesource", `spec.persistentvolumesource is immutable after creation\n${difference}`);
+    errors.forbidden(
+      "spec.persistentvolumesource",
+      `spec.persistentvolumesource is immutable after creation\n${difference}`,
+    );
   }
   immutable("volumeMode", spec?.volumeMode, old.spec?.volumeMode, errors);
   const affinity = old.spec?.nodeAffinity;
@@ -187,8 +269,14 @@ export function validatePersistentVolumeUpdate({ spec }: PersistentVolume, old: 
       internalForm("core/v1.VolumeNodeAffinity", spec?.nodeAffinity),
       `${FIELD_IMMUTABLE}, except for updating from beta label to GA`,
     );
-  if (old.spec?.volumeAttributesClassName !== undefined && spec?.volumeAttributesClassName === undefined) {
-    errors.forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden");
+  if (
+    old.spec?.volumeAttributesClassName !== undefined &&
+    spec?.volumeAttributesClassName === undefined
+  ) {
+    errors.forbidden(
+      "spec.volumeAttributesClassName",
+      "update from non-nil value to nil is forbidden",
+    );
   }
 }
 
@@ -204,9 +292,14 @@ const BETA_LABELS = new Map([
 type Affinity = NonNullable<VolumeSpec["nodeAffinity"]>;
 
 const expressionsOf = (affinity: Affinity | undefined) =>
-  (affinity?.required?.nodeSelectorTerms ?? []).flatMap(({ matchExpressions = [] }) => matchExpressions);
+  (affinity?.required?.nodeSelectorTerms ?? []).flatMap(
+    ({ matchExpressions = [] }) => matchExpressions,
+  );
 
-/** Returns the old affinity with the new names of those beta labels that the update renames. It needn't rename all of them. */
+/**
+ * Returns the old affinity with the new names of those beta labels that the update renames. It
+ * needn't rename all of them.
+ */
 function withRenamedLabels(old: Affinity, updated: Affinity | undefined): Affinity {
   const copy = cloneJson(old);
   const requested = expressionsOf(updated);

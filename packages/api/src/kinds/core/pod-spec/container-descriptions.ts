@@ -1,4 +1,7 @@
-/** Descriptions of everything about containers in pods: commands, environment, probes, resources and states. */
+/**
+ * Descriptions of everything about containers in pods: commands, environment, probes, resources and
+ * states.
+ */
 export default `
 Container: One container of a pod.
   name: Name of the container, unique in the pod.

@@ -42,7 +42,9 @@ test("a minimal pod gets upstream's defaults, and defaulting is idempotent", () 
   defaultPodSpec(spec);
   defaultPodOnly(spec);
   assert.deepEqual(spec, once);
-  assert.deepEqual(spec.containers[0]!.ports, [{ containerPort: 80, protocol: "TCP", hostPort: 80 }]);
+  assert.deepEqual(spec.containers[0]!.ports, [
+    { containerPort: 80, protocol: "TCP", hostPort: 80 },
+  ]);
   assert.deepEqual(spec.containers[0]!.livenessProbe, {
     httpGet: { port: 80, path: "/", scheme: "HTTP" },
     timeoutSeconds: 1,

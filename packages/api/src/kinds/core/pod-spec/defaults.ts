@@ -8,9 +8,14 @@ import { defaultVolumeSources } from "./volume-source-defaults.ts";
 const DEFAULT_MODE = 0o644;
 const TOKEN_EXPIRATION_SECONDS = 3600;
 
-/** Init containers used to be declared in these annotations. They are removed, so that an old kubelet can't run unvalidated containers. */
+/**
+ * Init containers used to be declared in these annotations. They are removed, so that an old
+ * kubelet can't run unvalidated containers.
+ */
 const INIT_ANNOTATIONS = ["alpha", "beta"].flatMap((stage) =>
-  ["init-containers", "init-container-statuses"].map((name) => `pod.${stage}.kubernetes.io/${name}`),
+  ["init-containers", "init-container-statuses"].map(
+    (name) => `pod.${stage}.kubernetes.io/${name}`,
+  ),
 );
 
 /** Sets the defaults that pods and their templates share. */
@@ -44,7 +49,8 @@ function defaultContainer(container: Container): void {
     if (valueFrom?.resourceFieldRef) valueFrom.resourceFieldRef.divisor ??= "0";
     if (valueFrom?.fileKeyRef) valueFrom.fileKeyRef.optional ??= false;
   }
-  for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe]) if (probe) defaultProbe(probe);
+  for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe])
+    if (probe) defaultProbe(probe);
   const unused = container.lifecycle && sentDisabledFields(container.lifecycle);
   if (container.lifecycle && unused && Object.keys(container.lifecycle).length === 0) {
     // Drop a lifecycle whose only field is behind a disabled feature gate.
@@ -58,7 +64,10 @@ function defaultContainer(container: Container): void {
 const HOST = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
 const COMPONENT = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
 const DIGEST = "sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}";
-/** An image reference: registry, path, tag and digest (distribution/reference). Upstream infers no tag for anything else. */
+/**
+ * An image reference: registry, path, tag and digest (distribution/reference). Upstream infers no
+ * tag for anything else.
+ */
 const IMAGE = new RegExp(
   `^(?:(?:${HOST}(?:\\.${HOST})*|\\[[a-fA-F0-9:]+\\])(?::\\d+)?/)?${COMPONENT}(?:/${COMPONENT})*(?::\\w[\\w.-]{0,127})?(?:@(?:${DIGEST}))?$`,
 );
@@ -66,14 +75,16 @@ const IMAGE = new RegExp(
 const MAX_NAME = 255;
 
 /**
- * Returns the default pull policy. An image with the tag "latest", or with no tag, is always pulled, because that tag moves. A digest
- * without a tag is immutable.
+ * Returns the default pull policy. An image with the tag "latest", or with no tag, is always
+ * pulled, because that tag moves. A digest without a tag is immutable.
  */
 function pullPolicyOf(image = ""): "Always" | "IfNotPresent" {
   if (image.length > MAX_NAME || !IMAGE.test(image)) return "IfNotPresent";
   const [name = "", digest] = image.split("@");
   const [, tag] = name.slice(name.lastIndexOf("/") + 1).split(":");
-  return tag === "latest" || (tag === undefined && digest === undefined) ? "Always" : "IfNotPresent";
+  return tag === "latest" || (tag === undefined && digest === undefined)
+    ? "Always"
+    : "IfNotPresent";
 }
 
 function defaultProbe(probe: Probe): void {
@@ -99,17 +110,23 @@ function defaultVolume(volume: Volume): void {
     volume.downwardAPI.defaultMode ??= DEFAULT_MODE;
     defaultDownwardItems(volume.downwardAPI.items);
   }
-  // A template may leave out the reference, so that it can be filled in later. "Always" would be a wrong guess then.
-  if (volume.image) volume.image.pullPolicy ||= volume.image.reference ? pullPolicyOf(volume.image.reference) : "IfNotPresent";
+  // A template may leave out the reference, so that it can be filled in later. "Always" would be a
+  // wrong guess then.
+  if (volume.image)
+    volume.image.pullPolicy ||= volume.image.reference
+      ? pullPolicyOf(volume.image.reference)
+      : "IfNotPresent";
   if (volume.projected) {
     volume.projected.defaultMode ??= DEFAULT_MODE;
     for (const source of volume.projected.sources ?? []) {
-      if (source.serviceAccountToken) source.serviceAccountToken.expirationSeconds ??= TOKEN_EXPIRATION_SECONDS;
+      if (source.serviceAccountToken)
+        source.serviceAccountToken.expirationSeconds ??= TOKEN_EXPIRATION_SECONDS;
       defaultDownwardItems(source.downwardAPI?.items);
     }
   }
   defaultVolumeSources(volume);
-  if (volume.ephemeral?.volumeClaimTemplate) volume.ephemeral.volumeClaimTemplate.spec.volumeMode ??= "Filesystem";
+  if (volume.ephemeral?.volumeClaimTemplate)
+    volume.ephemeral.volumeClaimTemplate.spec.volumeMode ??= "Filesystem";
 }
 
 interface DownwardItem {
@@ -124,7 +141,10 @@ function defaultDownwardItems(items: DownwardItem[] | undefined): void {
   }
 }
 
-/** Defaults pod-level resources. A missing request becomes the containers' aggregate request, or else the pod's limit. */
+/**
+ * Defaults pod-level resources. A missing request becomes the containers' aggregate request, or
+ * else the pod's limit.
+ */
 function defaultPodResources(spec: PodSpec, resources: NonNullable<PodSpec["resources"]>): void {
   if (Object.keys({ ...resources.requests, ...resources.limits }).length === 0) return;
   // Huge pages that the pod requests itself don't get a limit from its containers.
@@ -135,13 +155,18 @@ function defaultPodResources(spec: PodSpec, resources: NonNullable<PodSpec["reso
   if (Object.keys(limits).length === 0) return;
   resources.limits = limits;
   // Huge pages can't be overcommitted, so their request always equals the limit.
-  const requested = Object.entries(containerResources(spec, "requests")).filter(([name]) => name === "cpu" || name === "memory");
+  const requested = Object.entries(containerResources(spec, "requests")).filter(
+    ([name]) => name === "cpu" || name === "memory",
+  );
   const limited = Object.entries(limits).filter(([name]) => isPodLevelResource(name));
   const requests = { ...Object.fromEntries([...limited, ...requested]), ...resources.requests };
   if (Object.keys(requests).length > 0) resources.requests = requests;
 }
 
-/** Sets the defaults that pods have but templates don't: requests from limits, service links, and host ports. */
+/**
+ * Sets the defaults that pods have but templates don't: requests from limits, service links, and
+ * host ports.
+ */
 export function defaultPodOnly(spec: PodSpec): void {
   for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
     const { resources } = container;

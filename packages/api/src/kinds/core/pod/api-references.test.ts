@@ -21,7 +21,10 @@ for (const [spec, expected] of [
   [projected({ serviceAccountToken: { path: "t" } }), "serviceaccounts (via projected volumes)"],
 ] as const) {
   test(`a static pod with ${JSON.stringify(spec)} refers to ${expected ?? "nothing"}`, () => {
-    const pod = { metadata: { name: "p" }, spec: { containers: [{ name: "c" }], ...spec } } as unknown as Pod;
+    const pod = {
+      metadata: { name: "p" },
+      spec: { containers: [{ name: "c" }], ...spec },
+    } as unknown as Pod;
     assert.equal(referencesOfStaticPod(pod), expected);
   });
 }

@@ -6,7 +6,8 @@ const containersOf = ({ initContainers = [], containers, ephemeralContainers = [
   ...ephemeralContainers,
 ];
 
-const given = (names: (string | undefined)[]): string[] => names.filter((name) => name !== undefined && name !== "") as string[];
+const given = (names: (string | undefined)[]): string[] =>
+  names.filter((name) => name !== undefined && name !== "") as string[];
 
 /** Returns the names of all Secrets to which a pod refers. */
 export function listSecretNames(spec: PodSpec): string[] {
@@ -14,13 +15,21 @@ export function listSecretNames(spec: PodSpec): string[] {
   return given([
     ...(spec.imagePullSecrets ?? []).map(({ name }) => name),
     ...containers.flatMap(({ envFrom = [] }) => envFrom.map(({ secretRef }) => secretRef?.name)),
-    ...containers.flatMap(({ env = [] }) => env.map(({ valueFrom }) => valueFrom?.secretKeyRef?.name)),
+    ...containers.flatMap(({ env = [] }) =>
+      env.map(({ valueFrom }) => valueFrom?.secretKeyRef?.name),
+    ),
     ...(spec.volumes ?? []).flatMap((volume) => [
       volume.secret?.secretName,
       volume.azureFile?.secretName,
-      ...[volume.cephfs, volume.cinder, volume.flexVolume, volume.rbd, volume.scaleIO, volume.iscsi, volume.storageos].map(
-        (source) => source?.secretRef?.name,
-      ),
+      ...[
+        volume.cephfs,
+        volume.cinder,
+        volume.flexVolume,
+        volume.rbd,
+        volume.scaleIO,
+        volume.iscsi,
+        volume.storageos,
+      ].map((source) => source?.secretRef?.name),
       volume.csi?.nodePublishSecretRef?.name,
       ...(volume.projected?.sources ?? []).map(({ secret }) => secret?.name),
     ]),
@@ -31,8 +40,12 @@ export function listSecretNames(spec: PodSpec): string[] {
 export function listConfigMapNames(spec: PodSpec): string[] {
   const containers = containersOf(spec);
   return given([
-    ...containers.flatMap(({ envFrom = [] }) => envFrom.map(({ configMapRef }) => configMapRef?.name)),
-    ...containers.flatMap(({ env = [] }) => env.map(({ valueFrom }) => valueFrom?.configMapKeyRef?.name)),
+    ...containers.flatMap(({ envFrom = [] }) =>
+      envFrom.map(({ configMapRef }) => configMapRef?.name),
+    ),
+    ...containers.flatMap(({ env = [] }) =>
+      env.map(({ valueFrom }) => valueFrom?.configMapKeyRef?.name),
+    ),
     ...(spec.volumes ?? []).flatMap(({ configMap, projected }) => [
       configMap?.name,
       ...(projected?.sources ?? []).map((source) => source.configMap?.name),
@@ -41,8 +54,9 @@ export function listConfigMapNames(spec: PodSpec): string[] {
 }
 
 /**
- * Returns the type of API object that a static pod refers to, if any. It must not refer to any: it runs without an API server, and a node
- * could otherwise read any Secret by claiming that a static pod needs it.
+ * Returns the type of API object that a static pod refers to, if any. It must not refer to any: it
+ * runs without an API server, and a node could otherwise read any Secret by claiming that a static
+ * pod needs it.
  */
 export function referencesOfStaticPod({ spec }: Pod): string | undefined {
   if (!spec) return undefined;

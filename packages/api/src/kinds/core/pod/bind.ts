@@ -4,15 +4,25 @@ import type { KubeObject } from "../../../types.ts";
 import type { Pod } from "../types.ts";
 
 /** Returns why a pod can't be assigned to a node, or undefined if it can. */
-export function bindingProblem({ metadata: { name, deletionTimestamp }, spec }: Pod): string | undefined {
+export function bindingProblem({
+  metadata: { name, deletionTimestamp },
+  spec,
+}: Pod): string | undefined {
   if (deletionTimestamp) return `pod ${name} is being deleted, cannot be assigned to a host`;
-  if (spec?.nodeName) return `pod ${name} is already assigned to node ${JSON.stringify(spec.nodeName)}`;
-  if ((spec?.schedulingGates ?? []).length > 0) return `pod ${name} has non-empty .spec.schedulingGates`;
+  if (spec?.nodeName)
+    return `pod ${name} is already assigned to node ${JSON.stringify(spec.nodeName)}`;
+  if ((spec?.schedulingGates ?? []).length > 0)
+    return `pod ${name} has non-empty .spec.schedulingGates`;
   return undefined;
 }
 
 /** Returns the pod with its node set, and with the annotations and labels of the binding. */
-export function boundPod(current: Pod, binding: Pick<KubeObject, "metadata">, node: string, nowMs: number): Pod {
+export function boundPod(
+  current: Pod,
+  binding: Pick<KubeObject, "metadata">,
+  node: string,
+  nowMs: number,
+): Pod {
   const pod = cloneJson(current);
   pod.spec.nodeName = node;
   const { annotations, labels } = binding.metadata ?? {};
@@ -24,6 +34,9 @@ export function boundPod(current: Pod, binding: Pick<KubeObject, "metadata">, no
   const { nominatedNodeName: _, ...status } = pod.status ?? {};
   const { conditions = [] } = status;
   const at = conditions.findIndex(({ type }) => type === condition.type);
-  pod.status = { ...status, conditions: at < 0 ? [...conditions, condition] : conditions.with(at, condition) };
+  pod.status = {
+    ...status,
+    conditions: at < 0 ? [...conditions, condition] : conditions.with(at, condition),
+  };
   return pod;
 }

@@ -15,15 +15,30 @@ export interface PodSummary {
 
 export function summarizePod(pod: Pod, nowMs: number): PodSummary {
   const { spec, status } = pod;
-  const sidecars = new Set((spec?.initContainers ?? []).filter(isSidecar).map((container) => container.name));
+  const sidecars = new Set(
+    (spec?.initContainers ?? []).filter(isSidecar).map((container) => container.name),
+  );
   let reason = status?.reason || status?.phase || "";
-  if (status?.conditions?.some(({ type, reason: why }) => type === "PodScheduled" && why === "SchedulingGated")) reason = "SchedulingGated";
-  const init = initProgress(status?.initContainerStatuses ?? [], sidecars, spec?.initContainers ?? []);
+  if (
+    status?.conditions?.some(
+      ({ type, reason: why }) => type === "PodScheduled" && why === "SchedulingGated",
+    )
+  )
+    reason = "SchedulingGated";
+  const init = initProgress(
+    status?.initContainerStatuses ?? [],
+    sidecars,
+    spec?.initContainers ?? [],
+  );
   let ready = init.ready;
   let restarts = init.restarts;
   if (init.reason !== undefined) reason = init.reason;
   if (init.reason === undefined || isConditionTrue(status?.conditions, "Initialized")) {
-    const main = mainProgress(status?.containerStatuses ?? [], reason, isConditionTrue(status?.conditions, "Ready"));
+    const main = mainProgress(
+      status?.containerStatuses ?? [],
+      reason,
+      isConditionTrue(status?.conditions, "Ready"),
+    );
     reason = main.reason;
     ready += main.ready;
     restarts = mergeRestarts(init.sidecarRestarts, main.restarts);
@@ -44,7 +59,8 @@ interface Restarts {
 const NO_RESTARTS: Restarts = { count: 0, last: undefined };
 
 function countRestart(sum: Restarts, status: ContainerStatus): Restarts {
-  const finished = status.lastState?.terminated?.finishedAt ?? undefined; // an unset time is stored as null
+  // An unset time is stored as null.
+  const finished = status.lastState?.terminated?.finishedAt ?? undefined;
   return mergeRestarts(sum, { count: status.restartCount ?? 0, last: finished });
 }
 
@@ -54,7 +70,9 @@ function mergeRestarts(a: Restarts, b: Restarts): Restarts {
 }
 
 function restartsText({ count, last }: Restarts, nowMs: number): string {
-  return count !== 0 && last !== undefined ? `${count} (${formatAge(last, nowMs)} ago)` : String(count);
+  return count !== 0 && last !== undefined
+    ? `${count} (${formatAge(last, nowMs)} ago)`
+    : String(count);
 }
 
 interface InitProgress {
@@ -65,8 +83,17 @@ interface InitProgress {
   sidecarRestarts: Restarts;
 }
 
-function initProgress(statuses: readonly ContainerStatus[], sidecars: ReadonlySet<string>, declared: readonly Container[]): InitProgress {
-  const progress: InitProgress = { reason: undefined, ready: 0, restarts: NO_RESTARTS, sidecarRestarts: NO_RESTARTS };
+function initProgress(
+  statuses: readonly ContainerStatus[],
+  sidecars: ReadonlySet<string>,
+  declared: readonly Container[],
+): InitProgress {
+  const progress: InitProgress = {
+    reason: undefined,
+    ready: 0,
+    restarts: NO_RESTARTS,
+    sidecarRestarts: NO_RESTARTS,
+  };
   for (const [index, status] of statuses.entries()) {
     const sidecar = sidecars.has(status.name);
     progress.restarts = countRestart(progress.restarts, status);
@@ -78,7 +105,8 @@ function initProgress(statuses: readonly ContainerStatus[], sidecars: ReadonlySe
       continue;
     }
     if (terminated) progress.reason = `Init:${terminated.reason || exitText(terminated)}`;
-    else if (waiting?.reason && waiting.reason !== "PodInitializing") progress.reason = `Init:${waiting.reason}`;
+    else if (waiting?.reason && waiting.reason !== "PodInitializing")
+      progress.reason = `Init:${waiting.reason}`;
     else progress.reason = `Init:${index}/${declared.length}`;
     break;
   }
@@ -111,6 +139,7 @@ function mainProgress(
     }
   }
   // One container that has completed must not hide that another one still runs or has failed.
-  if (reason === "Completed") reason = running && podReady ? "Running" : (failure ?? (running ? "NotReady" : reason));
+  if (reason === "Completed")
+    reason = running && podReady ? "Running" : (failure ?? (running ? "NotReady" : reason));
   return { reason, ready, restarts };
 }

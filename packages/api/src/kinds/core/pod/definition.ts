@@ -1,11 +1,22 @@
 import { rfc3339 } from "@flotilla/base";
-import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+  wideColumn,
+} from "../../../define.ts";
 import type { SubresourceDefinition } from "../../../definition.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
 import type { RowCondition } from "../../../table-types.ts";
 import { ipWarnings } from "../../../validation/ip-warnings.ts";
 import { NONE } from "../../cells.ts";
-import { appArmorWarnings, applyAppArmorAnnotations, listContainers } from "../pod-spec/app-armor.ts";
+import {
+  appArmorWarnings,
+  applyAppArmorAnnotations,
+  listContainers,
+} from "../pod-spec/app-armor.ts";
 import { defaultPodOnly, defaultPodTemplate } from "../pod-spec/defaults.ts";
 import { podQosClass } from "../pod-spec/resources.ts";
 import { type Pod, Pods } from "../types.ts";
@@ -14,15 +25,27 @@ import { mergeLabelKeys } from "./match-label-keys.ts";
 import { keepAllButResources, keepMetadata, validatePodResize } from "./resize.ts";
 import { isPodTerminal } from "./state.ts";
 import { validatePodStatusUpdate } from "./status-validation.ts";
-import { podWarnings, validateEphemeralUpdate, validatePod, validatePodCreate, validatePodUpdate } from "./validation.ts";
+import {
+  podWarnings,
+  validateEphemeralUpdate,
+  validatePod,
+  validatePodCreate,
+  validatePodUpdate,
+} from "./validation.ts";
 
-const completed = (reason: string, message: string) => [{ type: "Completed", status: "True", reason, message }];
+const completed = (reason: string, message: string) => [
+  { type: "Completed", status: "True", reason, message },
+];
 const TERMINAL_CONDITIONS: Record<string, RowCondition[]> = {
   Succeeded: completed("Succeeded", "The pod has completed successfully."),
   Failed: completed("Failed", "The pod failed."),
 };
 
-const connect = (name: string, kind: string, verbs: SubresourceDefinition["verbs"]): SubresourceDefinition => ({
+const connect = (
+  name: string,
+  kind: string,
+  verbs: SubresourceDefinition["verbs"],
+): SubresourceDefinition => ({
   name,
   kind,
   verbs,
@@ -52,7 +75,14 @@ export const pods = defineResource(Pods, {
         validateUpdate: validateEphemeralUpdate,
       },
     },
-    { name: "eviction", kind: "Eviction", group: "policy", version: "v1", verbs: ["create"], style: "create" },
+    {
+      name: "eviction",
+      kind: "Eviction",
+      group: "policy",
+      version: "v1",
+      verbs: ["create"],
+      style: "create",
+    },
     connect("exec", "PodExecOptions", ["create", "get"]),
     connect("log", "Pod", ["get"]),
     connect("portforward", "PodPortForwardOptions", ["create", "get"]),
@@ -90,7 +120,8 @@ export const pods = defineResource(Pods, {
   defaults(pod) {
     pod.spec ??= { containers: [] };
     syncAddresses(pod);
-    if ((pod.spec.terminationGracePeriodSeconds ?? 0) < 0) pod.spec.terminationGracePeriodSeconds = 1;
+    if ((pod.spec.terminationGracePeriodSeconds ?? 0) < 0)
+      pod.spec.terminationGracePeriodSeconds = 1;
     defaultPodOnly(pod.spec);
     defaultPodTemplate(pod);
   },
@@ -100,14 +131,25 @@ export const pods = defineResource(Pods, {
     prepareForCreate(pod, { nowMs }, warn) {
       mergeLabelKeys(pod);
       const { annotations = {} } = pod.metadata;
-      for (const text of listContainers(pod.spec).flatMap((each) => appArmorWarnings(each, pod.spec, annotations, ""))) warn(text);
+      for (const text of listContainers(pod.spec).flatMap((each) =>
+        appArmorWarnings(each, pod.spec, annotations, ""),
+      ))
+        warn(text);
       applyAppArmorAnnotations(pod.spec, annotations);
       pod.status = { phase: "Pending", qosClass: podQosClass(pod.spec) };
       const gated = (pod.spec?.schedulingGates?.length ?? 0) > 0;
       if (gated) {
         const message = "Scheduling is blocked due to non-empty scheduling gates";
         const lastTransitionTime = rfc3339(nowMs);
-        pod.status.conditions = [{ type: "PodScheduled", status: "False", reason: "SchedulingGated", message, lastTransitionTime }];
+        pod.status.conditions = [
+          {
+            type: "PodScheduled",
+            status: "False",
+            reason: "SchedulingGated",
+            message,
+            lastTransitionTime,
+          },
+        ];
       }
     },
     validate: validatePod,
@@ -135,25 +177,33 @@ export const pods = defineResource(Pods, {
   },
 });
 
-/** podIP is the first of podIPs. If they differ, podIP wins, since old kubelets only know that one. */
+/**
+ * podIP is the first of podIPs. If they differ, podIP wins, since old kubelets only know that one.
+ */
 function syncAddresses({ status }: Pod): void {
-  if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP) status.podIPs = [{ ip: status.podIP }];
+  if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP)
+    status.podIPs = [{ ip: status.podIP }];
   else if (status?.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip;
 }
 
 function addressWarnings({ status }: Pod): string[] {
   return (["podIPs", "hostIPs"] as const).flatMap((list) =>
-    (status?.[list] ?? []).flatMap(({ ip = "" }, index) => ipWarnings(ip, `status.${list}[${index}].ip`)),
+    (status?.[list] ?? []).flatMap(({ ip = "" }, index) =>
+      ipWarnings(ip, `status.${list}[${index}].ip`),
+    ),
   );
 }
 
-/** Keeps the stored observedGenerations (KEP-5067) if an older client sends a status without them. */
+/**
+ * Keeps the stored observedGenerations (KEP-5067) if an older client sends a status without them.
+ */
 function keepObservedGenerations({ status }: Pod, old: Pod): void {
   if (!status) return;
   if (old.status?.observedGeneration) status.observedGeneration ||= old.status.observedGeneration;
   const before = [...(old.status?.conditions ?? [])];
   for (const condition of status.conditions ?? []) {
-    // A type may occur more than once: the first new condition is matched with the first stored one, and so on.
+    // A type may occur more than once: the first new condition is matched with the first stored
+    // one, and so on.
     const at = before.findIndex(({ type }) => type === condition.type);
     const [same] = at < 0 ? [] : before.splice(at, 1);
     if (same?.observedGeneration) condition.observedGeneration ||= same.observedGeneration;

@@ -8,10 +8,15 @@ const nowMs = Date.parse("2026-01-01T00:01:00Z");
 /** Deletes a pod with this metadata and returns the outcome. */
 function deleted(metadata: Tree, gracePeriodSeconds?: number, spec: Tree = { nodeName: "n" }) {
   const pod = make("Pod", { metadata, spec: { containers: [{ name: "c", image: "i" }], ...spec } });
-  const { action, object } = beforeDelete(getDefinition("Pod"), pod, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }, {
-    ...context,
-    nowMs,
-  });
+  const { action, object } = beforeDelete(
+    getDefinition("Pod"),
+    pod,
+    gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds },
+    {
+      ...context,
+      nowMs,
+    },
+  );
   return [action, object.metadata.deletionTimestamp, object.metadata.deletionGracePeriodSeconds];
 }
 

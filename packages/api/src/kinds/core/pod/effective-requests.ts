@@ -9,42 +9,59 @@ type Resources = Container["resources"];
 type ReportedResources = Pick<ContainerStatus, "allocatedResources" | "resources">;
 
 /** Returns the effective resources, given those in the spec and those reported in the status. */
-type Rule = (resources: Resources, reported: ReportedResources | undefined, isInfeasible: boolean) => Resources;
+type Rule = (
+  resources: Resources,
+  reported: ReportedResources | undefined,
+  isInfeasible: boolean,
+) => Resources;
 
 /**
- * Returns the pod's spec with the requests that are reserved for it on its node. For each resource this is the maximum of the desired,
- * allocated and actual values. The desired value is ignored if the resize is infeasible.
+ * Returns the pod's spec with the requests that are reserved for it on its node. For each resource
+ * this is the maximum of the desired, allocated and actual values. The desired value is ignored if
+ * the resize is infeasible.
  */
 export function withEffectiveRequests(pod: Pod): PodSpec {
   const { resources } = pod.spec;
   return {
     ...withContainers(pod, effectiveRequests),
-    ...(resources ? { resources: effectiveRequests(resources, pod.status, isResizeInfeasible(pod)) } : {}),
+    ...(resources
+      ? { resources: effectiveRequests(resources, pod.status, isResizeInfeasible(pod)) }
+      : {}),
   };
 }
 
 /**
- * Returns the pod's spec with the requests and limits that its containers hold, as quotas count them. As in upstream, pod-level resources
- * are taken from the spec.
+ * Returns the pod's spec with the requests and limits that its containers hold, as quotas count
+ * them. As in upstream, pod-level resources are taken from the spec.
  */
 export const withEffectiveContainerResources = (pod: Pod): PodSpec =>
   withContainers(pod, (resources, reported, isInfeasible) =>
     effectiveLimits(effectiveRequests(resources, reported, isInfeasible), reported, isInfeasible),
   );
 
-const isResizeInfeasible = ({ status }: Pod): boolean => findCondition(status?.conditions, "PodResizePending")?.reason === "Infeasible";
+const isResizeInfeasible = ({ status }: Pod): boolean =>
+  findCondition(status?.conditions, "PodResizePending")?.reason === "Infeasible";
 
 const effectiveRequests: Rule = (resources, reported, isInfeasible) => {
   const desired = (resources?.requests ?? {}) as ResourceList;
   const allocated = reported?.allocatedResources ?? {};
   const actual = reported?.resources?.requests;
   if (!actual || (jsonEqual(desired, actual) && jsonEqual(desired, allocated))) return resources;
-  return { ...resources, requests: maxResourceLists(maxResourceLists(isInfeasible ? {} : desired, allocated), actual) };
+  return {
+    ...resources,
+    requests: maxResourceLists(maxResourceLists(isInfeasible ? {} : desired, allocated), actual),
+  };
 };
 
 const effectiveLimits: Rule = (resources, reported, isInfeasible) => {
   if (!reported?.resources) return resources;
-  return { ...resources, limits: maxResourceLists(isInfeasible ? {} : (resources?.limits ?? {}), reported.resources.limits ?? {}) };
+  return {
+    ...resources,
+    limits: maxResourceLists(
+      isInfeasible ? {} : (resources?.limits ?? {}),
+      reported.resources.limits ?? {},
+    ),
+  };
 };
 
 function withContainers(pod: Pod, effective: Rule): PodSpec {
@@ -60,7 +77,11 @@ function withContainers(pod: Pod, effective: Rule): PodSpec {
     containers: spec.containers.map((c) => of(c, status?.containerStatuses)),
     // Non-sidecar init containers exit before most resizes, so their spec is used.
     ...(spec.initContainers
-      ? { initContainers: spec.initContainers.map((c) => (isSidecar(c) ? of(c, status?.initContainerStatuses) : c)) }
+      ? {
+          initContainers: spec.initContainers.map((c) =>
+            isSidecar(c) ? of(c, status?.initContainerStatuses) : c,
+          ),
+        }
       : {}),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Some terms of a pod select "pods with the same value of this label" (KEP-3633, KEP-3243). The values of a new pod's own
- * labels are written into the selectors of these terms.
+ * Some terms of a pod select "pods with the same value of this label" (KEP-3633, KEP-3243). The
+ * values of a new pod's own labels are written into the selectors of these terms.
  */
 import type { LabelSelector } from "../../../types.ts";
 import type { Pod, PodSpec } from "../types.ts";
@@ -15,16 +15,24 @@ export function mergeLabelKeys({ spec, metadata: { labels = {} } }: Pod): void {
   for (const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } of termsOf(spec)) {
     if (!labelSelector) continue;
     const requirements = (keys: readonly string[], operator: string) =>
-      keys.flatMap((key) => (labels[key] === undefined ? [] : [{ key, operator, values: [labels[key]] }]));
-    const added = [...requirements(matchLabelKeys, "In"), ...requirements(mismatchLabelKeys, "NotIn")];
-    if (added.length > 0) labelSelector.matchExpressions = [...(labelSelector.matchExpressions ?? []), ...added];
+      keys.flatMap((key) =>
+        labels[key] === undefined ? [] : [{ key, operator, values: [labels[key]] }],
+      );
+    const added = [
+      ...requirements(matchLabelKeys, "In"),
+      ...requirements(mismatchLabelKeys, "NotIn"),
+    ];
+    if (added.length > 0)
+      labelSelector.matchExpressions = [...(labelSelector.matchExpressions ?? []), ...added];
   }
 }
 
 function termsOf({ topologySpreadConstraints = [], affinity }: PodSpec): Term[] {
   const affinities = [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((of) => [
     ...(of?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
-    ...(of?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
+    ...(of?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
+      ({ podAffinityTerm }) => podAffinityTerm,
+    ),
   ]);
   return [...topologySpreadConstraints, ...affinities];
 }

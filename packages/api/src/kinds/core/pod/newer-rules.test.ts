@@ -1,16 +1,40 @@
-/** Tests rules for fields that Kubernetes got after 1.20, with whose API server the older rules are compared. */
+/**
+ * Tests rules for fields that Kubernetes got after 1.20, with whose API server the older rules are
+ * compared.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeUpdate } from "../../../lifecycle.ts";
-import { collectCauses, context, createCauses, getDefinition, make, rejects, type Tree, update } from "../../testing/causes.ts";
+import {
+  collectCauses,
+  context,
+  createCauses,
+  getDefinition,
+  make,
+  rejects,
+  type Tree,
+  update,
+} from "../../testing/causes.ts";
 
-const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({ spec: { containers: [{ name: "c", image: "i", ...container }], ...spec } });
+const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({
+  spec: { containers: [{ name: "c", image: "i", ...container }], ...spec },
+});
 const mounted = (mount: Tree): Tree =>
-  pod({ volumes: [{ name: "v", emptyDir: {} }] }, { volumeMounts: [{ name: "v", mountPath: "/v", ...mount }] });
+  pod(
+    { volumes: [{ name: "v", emptyDir: {} }] },
+    { volumeMounts: [{ name: "v", mountPath: "/v", ...mount }] },
+  );
 const withPodAffinity = (term: Tree): Tree =>
-  pod({ affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "zone", ...term }] } } });
+  pod({
+    affinity: {
+      podAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "zone", ...term }],
+      },
+    },
+  });
 const TERM = "spec.affinity.podAffinity.requiredDuringSchedulingIgnoredDuringExecution[0]";
-const sysctl = (name: string, spec: Tree): Tree => pod({ ...spec, securityContext: { sysctls: [{ name, value: "1" }] } });
+const sysctl = (name: string, spec: Tree): Tree =>
+  pod({ ...spec, securityContext: { sysctls: [{ name, value: "1" }] } });
 const onNodes = (...terms: Tree[]): Tree => ({
   nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms } },
 });
@@ -28,7 +52,10 @@ rejects("Pod", [
     ],
   ],
   [
-    pod({ terminationGracePeriodSeconds: 5 }, { lifecycle: { postStart: { sleep: { seconds: -1 } }, preStop: { sleep: { seconds: 6 } } } }),
+    pod(
+      { terminationGracePeriodSeconds: 5 },
+      { lifecycle: { postStart: { sleep: { seconds: -1 } }, preStop: { sleep: { seconds: 6 } } } },
+    ),
     [
       "spec.containers[0].lifecycle.postStart.sleep: Invalid value: -1: must be non-negative and less than terminationGracePeriodSeconds (5)",
       "spec.containers[0].lifecycle.preStop.sleep: Invalid value: 6: must be non-negative and less than terminationGracePeriodSeconds (5)",
@@ -43,14 +70,22 @@ rejects("Pod", [
   ],
   [
     mounted({ recursiveReadOnly: "Yes" }),
-    ['spec.containers[0].volumeMounts.recursiveReadOnly: Unsupported value: "Yes": supported values: "Disabled", "Enabled", "IfPossible"'],
+    [
+      'spec.containers[0].volumeMounts.recursiveReadOnly: Unsupported value: "Yes": supported values: "Disabled", "Enabled", "IfPossible"',
+    ],
   ],
   [
     pod({ securityContext: { seLinuxChangePolicy: "Never" } }),
-    ['spec.securityContext.seLinuxChangePolicy: Unsupported value: "Never": supported values: "Recursive"'],
+    [
+      'spec.securityContext.seLinuxChangePolicy: Unsupported value: "Never": supported values: "Recursive"',
+    ],
   ],
   [
-    pod({ nodeName: "n", schedulingGates: [{ name: "g" }], ephemeralContainers: [{ name: "e", image: "i" }] }),
+    pod({
+      nodeName: "n",
+      schedulingGates: [{ name: "g" }],
+      ephemeralContainers: [{ name: "e", image: "i" }],
+    }),
     [
       "spec.ephemeralContainers: Forbidden: cannot be set on create",
       "spec.nodeName: Forbidden: cannot be set until all schedulingGates have been cleared",
@@ -58,16 +93,26 @@ rejects("Pod", [
   ],
   [
     sysctl("net/ipv4/tcp_rmem", { hostNetwork: true }),
-    ["spec.securityContext.sysctls[0].name: Invalid value: \"net/ipv4/tcp_rmem\": may not be specified when 'hostNetwork' is true"],
+    [
+      "spec.securityContext.sysctls[0].name: Invalid value: \"net/ipv4/tcp_rmem\": may not be specified when 'hostNetwork' is true",
+    ],
   ],
   [
     sysctl("kernel.shmmax", { hostIPC: true }),
-    ["spec.securityContext.sysctls[0].name: Invalid value: \"kernel.shmmax\": may not be specified when 'hostIPC' is true"],
+    [
+      "spec.securityContext.sysctls[0].name: Invalid value: \"kernel.shmmax\": may not be specified when 'hostIPC' is true",
+    ],
   ],
-  [withPodAffinity({ matchLabelKeys: ["a"] }), [`${TERM}.matchLabelKeys: Forbidden: must not be specified when labelSelector is not set`]],
+  [
+    withPodAffinity({ matchLabelKeys: ["a"] }),
+    [`${TERM}.matchLabelKeys: Forbidden: must not be specified when labelSelector is not set`],
+  ],
   [
     withPodAffinity({
-      labelSelector: { matchLabels: { a: "b" }, matchExpressions: [{ key: "a", operator: "In", values: ["c"] }] },
+      labelSelector: {
+        matchLabels: { a: "b" },
+        matchExpressions: [{ key: "a", operator: "In", values: ["c"] }],
+      },
       matchLabelKeys: ["a", "c"],
       mismatchLabelKeys: ["c"],
     }),
@@ -78,10 +123,15 @@ rejects("Pod", [
   ],
   [
     pod({ os: { name: "linux" }, securityContext: { windowsOptions: { runAsUserName: "x" } } }),
-    ["spec.securityContext.windowsOptions: Forbidden: windows options cannot be set for a linux pod"],
+    [
+      "spec.securityContext.windowsOptions: Forbidden: windows options cannot be set for a linux pod",
+    ],
   ],
   [
-    pod({ os: { name: "windows" }, hostPID: true, securityContext: { fsGroup: 1 } }, { securityContext: { privileged: true } }),
+    pod(
+      { os: { name: "windows" }, hostPID: true, securityContext: { fsGroup: 1 } },
+      { securityContext: { privileged: true } },
+    ),
     [
       "spec.hostPID: Forbidden: cannot be set for a windows pod",
       "spec.securityContext.fsGroup: Forbidden: cannot be set for a windows pod",
@@ -103,7 +153,8 @@ test("values that older servers accepted are tolerated on update, but not on cre
 });
 
 test("a gated pod's node selection may be narrowed, but not widened", () => {
-  const gated = (affinity?: Tree) => pod({ schedulingGates: [{ name: "g" }], ...(affinity ? { affinity } : {}) });
+  const gated = (affinity?: Tree) =>
+    pod({ schedulingGates: [{ name: "g" }], ...(affinity ? { affinity } : {}) });
   const change = (from: Tree | undefined, to: Tree | undefined, spec: Tree = gated(from)) =>
     update("Pod", spec, (object) => {
       object.spec.affinity = to;
@@ -111,9 +162,21 @@ test("a gated pod's node selection may be narrowed, but not widened", () => {
   const zone = hasLabel("zone", "a");
   const disk = hasLabel("disk", "ssd");
   assert.equal(change(undefined, onNodes({ matchExpressions: [zone] })), 0);
-  assert.equal(change(onNodes({ matchExpressions: [zone] }), onNodes({ matchExpressions: [zone, disk] })), 0);
-  assert.equal(change(onNodes({ matchExpressions: [zone] }), onNodes({ matchExpressions: [disk] })), 1);
-  assert.equal(change(onNodes({ matchExpressions: [zone] }), onNodes({ matchExpressions: [zone] }, { matchExpressions: [disk] })), 1);
+  assert.equal(
+    change(onNodes({ matchExpressions: [zone] }), onNodes({ matchExpressions: [zone, disk] })),
+    0,
+  );
+  assert.equal(
+    change(onNodes({ matchExpressions: [zone] }), onNodes({ matchExpressions: [disk] })),
+    1,
+  );
+  assert.equal(
+    change(
+      onNodes({ matchExpressions: [zone] }),
+      onNodes({ matchExpressions: [zone] }, { matchExpressions: [disk] }),
+    ),
+    1,
+  );
   assert.equal(change(onNodes({ matchExpressions: [zone] }), undefined), 1);
   assert.equal(change(undefined, onNodes({ matchExpressions: [zone] }), pod()), 1); // without gates
 });

@@ -1,4 +1,7 @@
-/** Resizes pods in place (KEP-1287, KEP-5419). Only cpu and memory of a pod and of its containers may change. */
+/**
+ * Resizes pods in place (KEP-1287, KEP-5419). Only cpu and memory of a pod and of its containers
+ * may change.
+ */
 import { zip } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
@@ -14,8 +17,8 @@ const RESIZABLE = ["cpu", "memory"];
 const ONLY_RESIZABLE = "only cpu and memory resources are mutable";
 
 /**
- * Resets the new pod to the old one except for the requested resources. Lists with different or reordered containers are left as they are,
- * for `validatePodResize` to reject.
+ * Resets the new pod to the old one except for the requested resources. Lists with different or
+ * reordered containers are left as they are, for `validatePodResize` to reject.
  */
 export function keepAllButResources(pod: Pod, old: Pod): void {
   const spec: PodSpec = { ...old.spec };
@@ -24,19 +27,32 @@ export function keepAllButResources(pod: Pod, old: Pod): void {
     const before = old.spec?.[list] ?? [];
     if (!haveSameNames(requested, before)) spec[list] = requested;
     else if (before.length > 0)
-      spec[list] = zip(requested, before).map(([expected, c]) => withMembersOf(expected, c, ["resources", "resizePolicy"]));
+      spec[list] = zip(requested, before).map(([expected, c]) =>
+        withMembersOf(expected, c, ["resources", "resizePolicy"]),
+      );
   }
   pod.spec = withMembersOf(pod.spec, spec, ["resources"]);
   keepMetadata(pod, old);
   pod.status = old.status;
 }
 
-/** Restores the metadata that clients may write. The field managers stay, since they record this request. */
+/**
+ * Restores the metadata that clients may write. The field managers stay, since they record this
+ * request.
+ */
 export function keepMetadata(pod: Pod, old: Pod): void {
-  pod.metadata = withMembersOf(old.metadata, pod.metadata, ["labels", "annotations", "finalizers", "ownerReferences"]);
+  pod.metadata = withMembersOf(old.metadata, pod.metadata, [
+    "labels",
+    "annotations",
+    "finalizers",
+    "ownerReferences",
+  ]);
 }
 
-/** Returns a copy of `base` whose named members are those of `source`. They are missing if `source` doesn't have them. */
+/**
+ * Returns a copy of `base` whose named members are those of `source`. They are missing if `source`
+ * doesn't have them.
+ */
 function withMembersOf<T extends object>(source: T, base: T, names: readonly (keyof T)[]): T {
   const copy = { ...base };
   for (const name of names) {
@@ -54,10 +70,15 @@ function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
   for (const list of LISTS) {
     const requested = pod.spec?.[list] ?? [];
     const before = old.spec?.[list] ?? [];
-    if (requested.length !== before.length) errors.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
+    if (requested.length !== before.length)
+      errors.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
     else
       before.forEach(({ name }, i) => {
-        if (requested[i]?.name !== name) errors.forbidden(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`);
+        if (requested[i]?.name !== name)
+          errors.forbidden(
+            `spec.${list}[${i}].name`,
+            `${list} may not be renamed or reordered on resize`,
+          );
       });
   }
   return LISTS.every((list) => haveSameNames(pod.spec?.[list] ?? [], old.spec?.[list] ?? []));
@@ -67,46 +88,73 @@ export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void
   const spec = pod.spec;
   const before = old.spec;
   if (isMirrorPod(old)) return errors.forbidden("[]", "static pods cannot be resized");
-  if (before.os?.name === "windows") return errors.forbidden("[]", "windows pods cannot be resized");
+  if (before.os?.name === "windows")
+    return errors.forbidden("[]", "windows pods cannot be resized");
   validatePod(pod, errors);
   const qosClass = podQosClass(before);
-  if (podQosClass(spec) !== qosClass) errors.invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing");
+  if (podQosClass(spec) !== qosClass)
+    errors.invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing");
   if (!isSupported(old)) errors.forbidden("spec", "Pod running on node without support for resize");
   checkPodLevel(spec, before, errors);
   if (!checkOrder(pod, old, errors)) return;
   for (const list of LISTS.toReversed())
-    for (const [index, [container, previous]] of zip(spec[list] ?? [], before[list] ?? []).entries())
+    for (const [index, [container, previous]] of zip(
+      spec[list] ?? [],
+      before[list] ?? [],
+    ).entries())
       checkNoneRemoved(container, previous, `spec.${list}[${index}].resources`, "resource", errors);
   zip(spec.containers, before.containers).forEach(([container, previous]) => {
     if (!isOnlyResized(container, previous)) errors.forbidden("spec", ONLY_RESIZABLE);
   });
-  zip(spec.initContainers ?? [], before.initContainers ?? []).forEach(([container, previous], index) => {
-    checkInitContainer(container, previous, `spec.initContainers[${index}]`, errors);
-  });
+  zip(spec.initContainers ?? [], before.initContainers ?? []).forEach(
+    ([container, previous], index) => {
+      checkInitContainer(container, previous, `spec.initContainers[${index}]`, errors);
+    },
+  );
 }
 
-/** Returns whether the pod's kubelet supports resizing. If it does, the status of a running container has its resources. */
+/**
+ * Returns whether the pod's kubelet supports resizing. If it does, the status of a running
+ * container has its resources.
+ */
 function isSupported({ status }: Pod): boolean {
   const running = status?.containerStatuses?.find(({ state }) => state?.running);
   return !running || running.resources !== undefined;
 }
 
 function checkPodLevel(spec: PodSpec, before: PodSpec, errors: FieldErrors): void {
-  const isEmpty = ({ resources }: PodSpec) => Object.keys({ ...resources?.requests, ...resources?.limits }).length === 0;
+  const isEmpty = ({ resources }: PodSpec) =>
+    Object.keys({ ...resources?.requests, ...resources?.limits }).length === 0;
   if (isEmpty(spec) && isEmpty(before)) {
-    if (errors.empty && !jsonEqual(spec.resources, before.resources)) errors.forbidden("spec", ONLY_RESIZABLE);
-  } else if (!spec.resources) errors.forbidden("spec.resources", "pod-level resources cannot be removed");
+    if (errors.empty && !jsonEqual(spec.resources, before.resources))
+      errors.forbidden("spec", ONLY_RESIZABLE);
+  } else if (!spec.resources)
+    errors.forbidden("spec.resources", "pod-level resources cannot be removed");
   else {
     checkNoneRemoved(spec, before, "spec.resources", "pod-level resource", errors);
     if (!isOnlyResized(spec, before)) errors.forbidden("spec", `${ONLY_RESIZABLE} at pod-level`);
   }
 }
 
-function checkInitContainer(container: Container, old: Container, field: string, errors: FieldErrors): void {
-  if (!isOnlyResized(container, old)) errors.forbidden(field, "only cpu and memory resources for init or sidecar containers are mutable");
-  const restarts = container.resizePolicy?.some(({ restartPolicy }) => restartPolicy === "RestartContainer");
+function checkInitContainer(
+  container: Container,
+  old: Container,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (!isOnlyResized(container, old))
+    errors.forbidden(
+      field,
+      "only cpu and memory resources for init or sidecar containers are mutable",
+    );
+  const restarts = container.resizePolicy?.some(
+    ({ restartPolicy }) => restartPolicy === "RestartContainer",
+  );
   if (restarts && !isSidecar(container) && !jsonEqual(container, old))
-    errors.forbidden(field, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized");
+    errors.forbidden(
+      field,
+      "non-sidecar init containers with a resize policy of RestartContainer cannot be resized",
+    );
 }
 
 /** A container, or the pod spec for pod-level resources. */
@@ -115,21 +163,27 @@ interface WithResources {
   resizePolicy?: Container["resizePolicy"];
 }
 
-function checkNoneRemoved(now: WithResources, old: WithResources, field: string, what: string, errors: FieldErrors): void {
+function checkNoneRemoved(
+  now: WithResources,
+  old: WithResources,
+  field: string,
+  what: string,
+  errors: FieldErrors,
+): void {
   for (const kind of ["requests", "limits"] as const) {
-    const removed = Object.keys(old.resources?.[kind] ?? {}).some((name) => now.resources?.[kind]?.[name] === undefined);
+    const removed = Object.keys(old.resources?.[kind] ?? {}).some(
+      (name) => now.resources?.[kind]?.[name] === undefined,
+    );
     if (removed) errors.forbidden(`${field}.${kind}`, `${what} ${kind} cannot be removed`);
   }
 }
 
 /** Returns whether only cpu and memory differ. */
 function isOnlyResized(now: WithResources, old: WithResources): boolean {
-  const rest = ({ resources: { requests, limits, ...others } = {}, resizePolicy = [] }: WithResources) => [
-    others,
-    without(requests),
-    without(limits),
-    resizePolicy,
-  ];
+  const rest = ({
+    resources: { requests, limits, ...others } = {},
+    resizePolicy = [],
+  }: WithResources) => [others, without(requests), without(limits), resizePolicy];
   return jsonEqual(rest(now), rest(old));
 }
 

@@ -1,6 +1,7 @@
 /**
- * Checks that terminated containers that won't be restarted stay terminated (upstream: ValidateContainerStateTransition). A stale status
- * can arrive late, for example because an API server was paused while handling the request, and must not resurrect a finished pod.
+ * Checks that terminated containers that won't be restarted stay terminated (upstream:
+ * ValidateContainerStateTransition). A stale status can arrive late, for example because an API
+ * server was paused while handling the request, and must not resurrect a finished pod.
  */
 
 import type { FieldErrors } from "../../../field-error.ts";
@@ -11,15 +12,29 @@ type Statuses = NonNullable<NonNullable<Pod["status"]>["containerStatuses"]>;
 
 export function validateStateTransitions(pod: Pod, old: Pod, errors: FieldErrors): void {
   const spec = old.spec ?? ({} as PodSpec);
-  const containers = new Map((spec.containers ?? []).map((container) => [container.name, container]));
+  const containers = new Map(
+    (spec.containers ?? []).map((container) => [container.name, container]),
+  );
   if ([...(spec.initContainers ?? []), ...containers.values()].some(restartsAll)) return;
   const mayRestart = (name: string, exitCode: number) => {
     const container = containers.get(name);
     return container !== undefined && restartsAfter(spec, container, exitCode);
   };
-  compare(pod.status?.containerStatuses, old.status?.containerStatuses, "status.containerStatuses", mayRestart, errors);
+  compare(
+    pod.status?.containerStatuses,
+    old.status?.containerStatuses,
+    "status.containerStatuses",
+    mayRestart,
+    errors,
+  );
   const { ephemeralContainerStatuses: now } = pod.status ?? {};
-  compare(now, old.status?.ephemeralContainerStatuses, "status.ephemeralContainerStatuses", () => false, errors);
+  compare(
+    now,
+    old.status?.ephemeralContainerStatuses,
+    "status.ephemeralContainerStatuses",
+    () => false,
+    errors,
+  );
 }
 
 function compare(
@@ -32,7 +47,13 @@ function compare(
   const byName = firstByName(now);
   (before ?? []).forEach(({ name, state }, index) => {
     const same = byName.get(name);
-    if (!state?.terminated || !same || same.state?.terminated || mayRestart(name, state.terminated.exitCode ?? 0)) return;
+    if (
+      !state?.terminated ||
+      !same ||
+      same.state?.terminated ||
+      mayRestart(name, state.terminated.exitCode ?? 0)
+    )
+      return;
     errors.forbidden(`${field}[${index}].state`, "may not be transitioned to non-terminated state");
   });
 }
@@ -40,8 +61,15 @@ function compare(
 const restartsAll = ({ restartPolicyRules = [] }: Container): boolean =>
   restartPolicyRules.some(({ action }) => action === "RestartAllContainers");
 
-/** Whether the container is restarted after this exit code, by its own rules and policy or by the pod's. */
-function restartsAfter(spec: PodSpec, { restartPolicy, restartPolicyRules = [] }: Container, exitCode: number): boolean {
+/**
+ * Whether the container is restarted after this exit code, by its own rules and policy or by the
+ * pod's.
+ */
+function restartsAfter(
+  spec: PodSpec,
+  { restartPolicy, restartPolicyRules = [] }: Container,
+  exitCode: number,
+): boolean {
   const matches = ({ operator, values = [] }: { operator?: string; values?: number[] } = {}) =>
     values.includes(exitCode) === (operator !== "NotIn");
   if (restartPolicyRules.some(({ exitCodes }) => matches(exitCodes))) return true;

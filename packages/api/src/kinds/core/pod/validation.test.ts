@@ -6,16 +6,28 @@ import { createCauses, make, type Tree, update } from "../../testing/causes.ts";
 import type { Pod } from "../types.ts";
 import { keepAllButResources, validatePodResize } from "./resize.ts";
 
-const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({ spec: { containers: [{ name: "c", image: "i", ...container }], ...spec } });
+const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({
+  spec: { containers: [{ name: "c", image: "i", ...container }], ...spec },
+});
 const volume = (source: Tree): Tree => pod({ volumes: [{ name: "v", ...source }] });
 const nodeTerm = (requirement: Tree): Tree =>
-  pod({ affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [requirement] } } } });
-const NODE_TERM = "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0]";
+  pod({
+    affinity: {
+      nodeAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [requirement] },
+      },
+    },
+  });
+const NODE_TERM =
+  "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0]";
 const NOT_IP = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
 
 const INVALID: [body: Tree, causes: string[]][] = [
   [
-    pod({ hostUsers: false, hostNetwork: true, hostPID: true }, { volumeDevices: [{ name: "v", devicePath: "/dev/x" }] }),
+    pod(
+      { hostUsers: false, hostNetwork: true, hostPID: true },
+      { volumeDevices: [{ name: "v", devicePath: "/dev/x" }] },
+    ),
     [
       'spec.containers[0].volumeDevices[0].name: Not found: "v"',
       "spec.hostNetwork: Forbidden: when `hostUsers` is false",
@@ -23,14 +35,25 @@ const INVALID: [body: Tree, causes: string[]][] = [
       "spec.containers[0].volumeDevices: Forbidden: when `hostUsers` is false",
     ],
   ],
-  [volume({ emptyDir: {}, secret: { secretName: "s" } }), ["spec.volumes[0].secret: Forbidden: may not specify more than 1 volume type"]],
-  [volume({ hostPath: { path: "/a/../b" } }), ["spec.volumes[0].hostPath.path: Invalid value: \"/a/../b\": must not contain '..'"]],
   [
-    volume({ nfs: { path: "x" } }),
-    ["spec.volumes[0].nfs.server: Required value", 'spec.volumes[0].nfs.path: Invalid value: "x": must be an absolute path'],
+    volume({ emptyDir: {}, secret: { secretName: "s" } }),
+    ["spec.volumes[0].secret: Forbidden: may not specify more than 1 volume type"],
   ],
   [
-    volume({ projected: { sources: [{ serviceAccountToken: { path: "t", expirationSeconds: 5 } }] } }),
+    volume({ hostPath: { path: "/a/../b" } }),
+    ["spec.volumes[0].hostPath.path: Invalid value: \"/a/../b\": must not contain '..'"],
+  ],
+  [
+    volume({ nfs: { path: "x" } }),
+    [
+      "spec.volumes[0].nfs.server: Required value",
+      'spec.volumes[0].nfs.path: Invalid value: "x": must be an absolute path',
+    ],
+  ],
+  [
+    volume({
+      projected: { sources: [{ serviceAccountToken: { path: "t", expirationSeconds: 5 } }] },
+    }),
     [
       "spec.volumes[0].projected.sources[0].serviceAccountToken.expirationSeconds: Invalid value: 5: may not specify a duration less than 10 minutes",
       "spec.volumes[0].projected.sources[0].serviceAccountToken: Forbidden: must not be specified when serviceAccountName is not set",
@@ -43,9 +66,15 @@ const INVALID: [body: Tree, causes: string[]][] = [
       'spec.volumes[0].downwardAPI.fieldRef.fieldPath: Unsupported value: "spec.nodeName": supported values: "metadata.annotations", "metadata.labels", "metadata.name", "metadata.namespace", "metadata.uid"',
     ],
   ],
-  [pod({}, { volumeMounts: [{ name: "v", mountPath: "/v" }] }), ['spec.containers[0].volumeMounts[0].name: Not found: "v"']],
   [
-    pod({ volumes: [{ name: "v", emptyDir: {} }] }, { volumeMounts: [{ name: "v", mountPath: "/v", subPath: "../x" }] }),
+    pod({}, { volumeMounts: [{ name: "v", mountPath: "/v" }] }),
+    ['spec.containers[0].volumeMounts[0].name: Not found: "v"'],
+  ],
+  [
+    pod(
+      { volumes: [{ name: "v", emptyDir: {} }] },
+      { volumeMounts: [{ name: "v", mountPath: "/v", subPath: "../x" }] },
+    ),
     ["spec.containers[0].volumeMounts.subPath: Invalid value: \"../x\": must not contain '..'"],
   ],
   [
@@ -62,7 +91,15 @@ const INVALID: [body: Tree, causes: string[]][] = [
     ],
   ],
   [
-    pod({}, { restartPolicyRules: [{ action: "Stop", exitCodes: { operator: "In", values: [1, 1] } }, { action: "Restart" }] }),
+    pod(
+      {},
+      {
+        restartPolicyRules: [
+          { action: "Stop", exitCodes: { operator: "In", values: [1, 1] } },
+          { action: "Restart" },
+        ],
+      },
+    ),
     [
       "spec.containers[0].restartPolicy: Required value: must specify restartPolicy when restart rules are used",
       'spec.containers[0].restartPolicyRules[0].action: Unsupported value: "Stop": supported values: "Restart", "RestartAllContainers"',
@@ -70,15 +107,24 @@ const INVALID: [body: Tree, causes: string[]][] = [
     ],
   ],
   [
-    pod({ restartPolicy: "Never" }, { resizePolicy: [{ resourceName: "cpu", restartPolicy: "RestartContainer" }] }),
-    ["spec.containers[0].resizePolicy: Invalid value: \"RestartContainer\": must be 'NotRequired' when pod `restartPolicy` is 'Never'"],
+    pod(
+      { restartPolicy: "Never" },
+      { resizePolicy: [{ resourceName: "cpu", restartPolicy: "RestartContainer" }] },
+    ),
+    [
+      "spec.containers[0].resizePolicy: Invalid value: \"RestartContainer\": must be 'NotRequired' when pod `restartPolicy` is 'Never'",
+    ],
   ],
   [{ spec: { resources: { limits: { cpu: "1" } } } }, ["spec.containers: Required value"]],
   [volume({ image: {} }), ["spec.volumes[0].image.reference: Required value"]],
   [
     pod(
       { volumes: [{ name: "v", configMap: { name: "c" } }] },
-      { env: [{ name: "A", valueFrom: { fileKeyRef: { volumeName: "v", path: "../f", key: "A" } } }] },
+      {
+        env: [
+          { name: "A", valueFrom: { fileKeyRef: { volumeName: "v", path: "../f", key: "A" } } },
+        ],
+      },
     ),
     [
       "spec.containers[0].env[0].valueFrom.fileKeyRef.path: Invalid value: \"../f\": must not contain '..'",
@@ -104,8 +150,19 @@ const INVALID: [body: Tree, causes: string[]][] = [
     ],
   ],
   [
-    pod({ topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", matchLabelKeys: ["a"] }] }),
-    ["spec.topologySpreadConstraints[0].matchLabelKeys: Forbidden: must not be specified when labelSelector is not set"],
+    pod({
+      topologySpreadConstraints: [
+        {
+          maxSkew: 1,
+          topologyKey: "zone",
+          whenUnsatisfiable: "DoNotSchedule",
+          matchLabelKeys: ["a"],
+        },
+      ],
+    }),
+    [
+      "spec.topologySpreadConstraints[0].matchLabelKeys: Forbidden: must not be specified when labelSelector is not set",
+    ],
   ],
   [
     pod({}, { securityContext: { runAsUser: -1, seccompProfile: { type: "Localhost" } } }),
@@ -125,19 +182,32 @@ const INVALID: [body: Tree, causes: string[]][] = [
     }),
     ['spec.securityContext.sysctls[1].name: Duplicate value: "a.b"'],
   ],
-  [pod({ dnsPolicy: "None" }), ["spec.dnsConfig: Required value: must provide `dnsConfig` when `dnsPolicy` is None"]],
-  [pod({ dnsConfig: { nameservers: ["dns"] } }), [`spec.dnsConfig.nameservers[0]: Invalid value: "dns": ${NOT_IP}`]],
-  [pod({ hostAliases: [{ ip: "x", hostnames: ["h"] }] }), [`spec.hostAliases[0].ip: Invalid value: "x": ${NOT_IP}`]],
+  [
+    pod({ dnsPolicy: "None" }),
+    ["spec.dnsConfig: Required value: must provide `dnsConfig` when `dnsPolicy` is None"],
+  ],
+  [
+    pod({ dnsConfig: { nameservers: ["dns"] } }),
+    [`spec.dnsConfig.nameservers[0]: Invalid value: "dns": ${NOT_IP}`],
+  ],
+  [
+    pod({ hostAliases: [{ ip: "x", hostnames: ["h"] }] }),
+    [`spec.hostAliases[0].ip: Invalid value: "x": ${NOT_IP}`],
+  ],
   [
     nodeTerm({ matchExpressions: [{ key: "cores", operator: "Gt", values: ["1", "2"] }] }),
-    [`${NODE_TERM}.matchExpressions[0].values: Required value: must be specified single value when \`operator\` is 'Lt' or 'Gt'`],
+    [
+      `${NODE_TERM}.matchExpressions[0].values: Required value: must be specified single value when \`operator\` is 'Lt' or 'Gt'`,
+    ],
   ],
   [
     nodeTerm({ matchFields: [{ key: "spec.x", operator: "In", values: ["a"] }] }),
     [`${NODE_TERM}.matchFields[0].key: Invalid value: "spec.x": not a valid field selector key`],
   ],
   [
-    pod({ topologySpreadConstraints: [{ maxSkew: 0, topologyKey: "z", whenUnsatisfiable: "Maybe" }] }),
+    pod({
+      topologySpreadConstraints: [{ maxSkew: 0, topologyKey: "z", whenUnsatisfiable: "Maybe" }],
+    }),
     [
       "spec.topologySpreadConstraints[0].maxSkew: Invalid value: 0: must be greater than zero",
       'spec.topologySpreadConstraints[0].whenUnsatisfiable: Unsupported value: "Maybe": supported values: "DoNotSchedule", "ScheduleAnyway"',
@@ -145,21 +215,36 @@ const INVALID: [body: Tree, causes: string[]][] = [
   ],
   [
     pod({ tolerations: [{ key: "k", operator: "Exists", effect: "Sometimes" }] }),
-    ['spec.tolerations[0].effect: Unsupported value: "Sometimes": supported values: "NoSchedule", "PreferNoSchedule", "NoExecute"'],
+    [
+      'spec.tolerations[0].effect: Unsupported value: "Sometimes": supported values: "NoSchedule", "PreferNoSchedule", "NoExecute"',
+    ],
   ],
-  [pod({}, { image: " i" }), ['spec.containers[0].image: Invalid value: " i": must not have leading or trailing whitespace']],
+  [
+    pod({}, { image: " i" }),
+    ['spec.containers[0].image: Invalid value: " i": must not have leading or trailing whitespace'],
+  ],
 ];
 
-for (const [body, expected] of INVALID) test(`a pod: ${expected[0]}`, () => assert.deepEqual(createCauses("Pod", body), expected));
+for (const [body, expected] of INVALID)
+  test(`a pod: ${expected[0]}`, () => assert.deepEqual(createCauses("Pod", body), expected));
 
 test("a pod without containers is rejected", () => {
   const { causes } = update("Pod", pod(), (object) => delete object.spec.containers);
-  assert.deepEqual(causes, ["spec.containers: Required value", "spec.containers: Forbidden: pod updates may not add or remove containers"]);
+  assert.deepEqual(causes, [
+    "spec.containers: Required value",
+    "spec.containers: Forbidden: pod updates may not add or remove containers",
+  ]);
 });
 
 test("volumes get their sources' defaults", () => {
   const { spec } = make("Pod", volume({ rbd: { monitors: ["m"], image: "i" } })) as any;
-  assert.deepEqual(spec.volumes[0].rbd, { monitors: ["m"], image: "i", pool: "rbd", user: "admin", keyring: "/etc/ceph/keyring" });
+  assert.deepEqual(spec.volumes[0].rbd, {
+    monitors: ["m"],
+    image: "i",
+    pool: "rbd",
+    user: "admin",
+    keyring: "/etc/ceph/keyring",
+  });
 });
 
 test("counts that clients rely on are written even if they are zero", () => {
@@ -168,12 +253,18 @@ test("counts that clients rely on are written even if they are zero", () => {
   const { object } = update("DaemonSet", body, (set) => {
     set.spec.template.spec.containers[0].image = "j";
   });
-  assert.deepEqual(object.status, { currentNumberScheduled: 0, desiredNumberScheduled: 0, numberMisscheduled: 0, numberReady: 0 });
+  assert.deepEqual(object.status, {
+    currentNumberScheduled: 0,
+    desiredNumberScheduled: 0,
+    numberMisscheduled: 0,
+    numberReady: 0,
+  });
   assert.equal(object.metadata.annotations["deprecated.daemonset.template.generation"], "2");
 });
 
 test("a resize changes cpu and memory, and rejects other changes with a reason", () => {
-  const of = (resources: Tree, status: Tree = {}) => make("Pod", { ...pod({}, { resources }), status }) as Pod;
+  const of = (resources: Tree, status: Tree = {}) =>
+    make("Pod", { ...pod({}, { resources }), status }) as Pod;
   const causes = (before: Tree, now: Tree, status: Tree = {}): string[] => {
     const old = of(before, status);
     const next = of(now);
@@ -203,7 +294,8 @@ test("a resize changes cpu and memory, and rejects other changes with a reason",
 });
 
 test("a resize rejects different or reordered containers", () => {
-  const of = (...names: string[]) => make("Pod", { spec: { containers: names.map((name) => ({ name, image: "i" })) } }) as Pod;
+  const of = (...names: string[]) =>
+    make("Pod", { spec: { containers: names.map((name) => ({ name, image: "i" })) } }) as Pod;
   const causes = (before: Pod, next: Pod): string[] => {
     keepAllButResources(next, before);
     const errors = new FieldErrors();
@@ -211,7 +303,12 @@ test("a resize rejects different or reordered containers", () => {
     return errors.list.map(({ field, message }) => `${field}: ${message}`);
   };
   const reordered = "Forbidden: containers may not be renamed or reordered on resize";
-  assert.deepEqual(causes(of("a", "b"), of("b", "a")), [`spec.containers[0].name: ${reordered}`, `spec.containers[1].name: ${reordered}`]);
-  assert.deepEqual(causes(of("a"), of("a", "b")), ["spec.containers: Forbidden: containers may not be added or removed on resize"]);
+  assert.deepEqual(causes(of("a", "b"), of("b", "a")), [
+    `spec.containers[0].name: ${reordered}`,
+    `spec.containers[1].name: ${reordered}`,
+  ]);
+  assert.deepEqual(causes(of("a"), of("a", "b")), [
+    "spec.containers: Forbidden: containers may not be added or removed on resize",
+  ]);
   assert.deepEqual(causes(of("a", "b"), of("a", "b")), []);
 });

@@ -10,7 +10,11 @@ import { dropUnset } from "../../../schema/unset.ts";
 import type { Int64 } from "../../../types.ts";
 import { firstByName } from "../../../validation/repeats.ts";
 import { validateAppArmorUpdate } from "../pod-spec/app-armor.ts";
-import { MIRROR_ANNOTATION, validatePodAnnotations, validateProfilesAgree } from "../pod-spec/validation/annotations.ts";
+import {
+  MIRROR_ANNOTATION,
+  validatePodAnnotations,
+  validateProfilesAgree,
+} from "../pod-spec/validation/annotations.ts";
 import { validateImage } from "../pod-spec/validation/container.ts";
 import { validatePodSpec } from "../pod-spec/validation/index.ts";
 import { podTemplateWarnings } from "../pod-spec/warnings/index.ts";
@@ -35,23 +39,33 @@ function forbidAccountTokens({ volumes = [] }: PodSpec, errors: FieldErrors): vo
   volumes.forEach(({ projected }, index) => {
     (projected?.sources ?? []).forEach(({ serviceAccountToken }, at) => {
       const field = `spec.volumes[${index}].projected.sources[${at}].serviceAccountToken`;
-      if (serviceAccountToken) errors.forbidden(field, "must not be specified when serviceAccountName is not set");
+      if (serviceAccountToken)
+        errors.forbidden(field, "must not be specified when serviceAccountName is not set");
     });
   });
 }
 
-/** Validates rules that apply only on create. Stored pods may violate them, for example with whitespace around an image name. */
+/**
+ * Validates rules that apply only on create. Stored pods may violate them, for example with
+ * whitespace around an image name.
+ */
 export function validatePodCreate({ metadata, spec }: Pod, errors: FieldErrors): void {
   for (const list of ["containers", "initContainers"] as const) validateImages(spec, list, errors);
-  if (spec?.ephemeralContainers?.length) errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
+  if (spec?.ephemeralContainers?.length)
+    errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
   if (spec?.nodeName && spec.schedulingGates?.length) {
     errors.forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared");
   }
   if (spec) validateProfilesAgree(metadata.annotations ?? {}, spec, "spec", errors);
 }
 
-function validateImages(spec: PodSpec | undefined, list: "containers" | "initContainers", errors: FieldErrors): void {
-  for (const [index, container] of (spec?.[list] ?? []).entries()) validateImage(container, `spec.${list}[${index}]`, errors);
+function validateImages(
+  spec: PodSpec | undefined,
+  list: "containers" | "initContainers",
+  errors: FieldErrors,
+): void {
+  for (const [index, container] of (spec?.[list] ?? []).entries())
+    validateImage(container, `spec.${list}[${index}]`, errors);
 }
 
 export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
@@ -68,8 +82,14 @@ export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void
   const masked = maskMutable(spec, before);
   validateGatesUpdate(spec, before, errors);
   if ((before.schedulingGates ?? []).length > 0) maskGated(masked, spec, before, errors);
-  if (!jsonEqual(masked, before) && !semanticEqual("core/v1.PodSpec", withoutEmpties(masked), before))
-    errors.forbidden("spec", `${MUTABLE_TEXT}\n${internalDifference("core/v1.PodSpec", before, masked)}`);
+  if (
+    !jsonEqual(masked, before) &&
+    !semanticEqual("core/v1.PodSpec", withoutEmpties(masked), before)
+  )
+    errors.forbidden(
+      "spec",
+      `${MUTABLE_TEXT}\n${internalDifference("core/v1.PodSpec", before, masked)}`,
+    );
 }
 
 /** Clients may send empty lists, which upstream's comparison treats as equal to missing ones. */
@@ -85,7 +105,10 @@ function validateFixedAnnotations(pod: Pod, old: Pod, errors: FieldErrors): void
   validateAppArmorUpdate(annotations, before, errors);
   if (annotations[MIRROR_ANNOTATION] === before[MIRROR_ANNOTATION]) return;
   const what = before[MIRROR_ANNOTATION] === undefined ? "add" : "remove or update";
-  errors.forbidden(`metadata.annotations[${MIRROR_ANNOTATION}]`, `may not ${what} mirror pod annotation`);
+  errors.forbidden(
+    `metadata.annotations[${MIRROR_ANNOTATION}]`,
+    `may not ${what} mirror pod annotation`,
+  );
 }
 
 /** An update of the status may change annotations, too, so it must follow their rules. */
@@ -96,19 +119,29 @@ export function validateAnnotationsUpdate(pod: Pod, old: Pod, errors: FieldError
 }
 
 /** Returns false if the deadline is invalid, in which case upstream stops validating. */
-function validateDeadline(deadline: Int64 | undefined, before: Int64 | undefined, errors: FieldErrors): boolean {
+function validateDeadline(
+  deadline: Int64 | undefined,
+  before: Int64 | undefined,
+  errors: FieldErrors,
+): boolean {
   const field = "spec.activeDeadlineSeconds";
   if (deadline === undefined) {
-    if (before !== undefined) errors.invalid(field, undefined, "must not update from a positive integer to nil value");
+    if (before !== undefined)
+      errors.invalid(field, undefined, "must not update from a positive integer to nil value");
     return true;
   }
-  if (deadline < 0 || deadline > MAX_INT32) errors.invalid(field, deadline, `must be between 0 and ${MAX_INT32}, inclusive`);
-  else if (before !== undefined && before < deadline) errors.invalid(field, deadline, "must be less than or equal to previous value");
+  if (deadline < 0 || deadline > MAX_INT32)
+    errors.invalid(field, deadline, `must be between 0 and ${MAX_INT32}, inclusive`);
+  else if (before !== undefined && before < deadline)
+    errors.invalid(field, deadline, "must be less than or equal to previous value");
   else return true;
   return false;
 }
 
-/** The new spec with the old values in all mutable fields. If it differs from the old spec, an immutable field was changed. */
+/**
+ * The new spec with the old values in all mutable fields. If it differs from the old spec, an
+ * immutable field was changed.
+ */
 function maskMutable(spec: PodSpec, before: PodSpec): PodSpec {
   const masked = Object.assign(copyAsSent(spec), {
     containers: restoreImages(spec.containers, before.containers),
@@ -116,35 +149,52 @@ function maskMutable(spec: PodSpec, before: PodSpec): PodSpec {
     tolerations: before.tolerations,
     schedulingGates: before.schedulingGates,
   });
-  if (spec.initContainers) masked.initContainers = restoreImages(spec.initContainers, before.initContainers ?? []);
+  if (spec.initContainers)
+    masked.initContainers = restoreImages(spec.initContainers, before.initContainers ?? []);
   if ((before.terminationGracePeriodSeconds ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1) {
     masked.terminationGracePeriodSeconds = before.terminationGracePeriodSeconds;
   }
   return masked;
 }
 
-function restoreImages(containers: readonly Container[], before: readonly Container[]): Container[] {
-  return containers.map((container, index) => Object.assign(copyAsSent(container), { image: before[index]?.image }));
+function restoreImages(
+  containers: readonly Container[],
+  before: readonly Container[],
+): Container[] {
+  return containers.map((container, index) =>
+    Object.assign(copyAsSent(container), { image: before[index]?.image }),
+  );
 }
 
 function validateTolerationsUpdate(spec: PodSpec, before: PodSpec, errors: FieldErrors): void {
   const existing = new Set(spec.tolerations?.map(withoutSeconds));
   const kept = (before.tolerations ?? []).every((known) => existing.has(withoutSeconds(known)));
-  if (!kept) errors.forbidden("spec.tolerations", "existing toleration can not be modified except its tolerationSeconds");
+  if (!kept)
+    errors.forbidden(
+      "spec.tolerations",
+      "existing toleration can not be modified except its tolerationSeconds",
+    );
 }
 
-function withoutSeconds({ key, operator, value, effect }: NonNullable<PodSpec["tolerations"]>[number]): string {
+function withoutSeconds({
+  key,
+  operator,
+  value,
+  effect,
+}: NonNullable<PodSpec["tolerations"]>[number]): string {
   return JSON.stringify([key, operator, value, effect]);
 }
 
 export function validateEphemeralUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
-  if (isMirrorPod(old)) return errors.forbidden("[]", "static pods do not support ephemeral containers");
+  if (isMirrorPod(old))
+    return errors.forbidden("[]", "static pods do not support ephemeral containers");
   validatePod(pod, errors);
   const added = firstByName(pod.spec?.ephemeralContainers);
   (old.spec?.ephemeralContainers ?? []).forEach((container) => {
     const now = added.get(container.name);
     const what = `existing ephemeral containers ${JSON.stringify(container.name)}`;
-    if (now === undefined) errors.forbidden("spec.ephemeralContainers", `${what} may not be removed\n`);
+    if (now === undefined)
+      errors.forbidden("spec.ephemeralContainers", `${what} may not be removed\n`);
     else if (!jsonEqual(now, container)) {
       const difference = internalDifference("core/v1.EphemeralContainer", container, now);
       errors.forbidden("spec.ephemeralContainers", `${what} may not be changed\n${difference}`);
@@ -152,9 +202,13 @@ export function validateEphemeralUpdate(pod: Pod, old: Pod, errors: FieldErrors)
   });
 }
 
-/** Returns warnings for a new pod. Updates get none, since they mostly come from controllers and kubelets. */
+/**
+ * Returns warnings for a new pod. Updates get none, since they mostly come from controllers and
+ * kubelets.
+ */
 export function podWarnings(pod: Pod, old?: Pod): string[] {
   if (old) return [];
-  const why = "this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended";
+  const why =
+    "this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended";
   return [...nameWarnings(pod, why), ...podTemplateWarnings(pod, "")];
 }

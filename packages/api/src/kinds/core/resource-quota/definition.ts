@@ -1,16 +1,36 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+} from "../../../define.ts";
 import { compareQuantity, parseQuantity } from "../../../quantity.ts";
 import { type ResourceQuota, ResourceQuotas } from "../types.ts";
 import { validateQuota, validateQuotaStatus, validateQuotaUpdate } from "./validation.ts";
 
 export const resourceQuotas = defineResource(ResourceQuotas, {
   shortNames: ["quota"],
-  subresources: [statusSubresource<ResourceQuota>("ResourceQuota", { validateUpdate: validateQuotaStatus })],
-  table: [nameColumn(), column("Request", (quota) => usage(quota, false)), column("Limit", (quota) => usage(quota, true)), ageColumn()],
-  strategy: { validate: validateQuota, validateUpdate: validateQuotaUpdate, warnings: (quota, old) => (old ? [] : warnings(quota)) },
+  subresources: [
+    statusSubresource<ResourceQuota>("ResourceQuota", { validateUpdate: validateQuotaStatus }),
+  ],
+  table: [
+    nameColumn(),
+    column("Request", (quota) => usage(quota, false)),
+    column("Limit", (quota) => usage(quota, true)),
+    ageColumn(),
+  ],
+  strategy: {
+    validate: validateQuota,
+    validateUpdate: validateQuotaUpdate,
+    warnings: (quota, old) => (old ? [] : warnings(quota)),
+  },
 });
 
-/** Warns about a quota that allows more requests than limits, since no pod can request more than its limit. */
+/**
+ * Warns about a quota that allows more requests than limits, since no pod can request more than its
+ * limit.
+ */
 function warnings({ spec }: ResourceQuota): string[] {
   const hard = spec?.hard ?? {};
   return ["cpu", "memory", "ephemeral-storage"].flatMap((resource) => {
@@ -18,12 +38,15 @@ function warnings({ spec }: ResourceQuota): string[] {
     const name = isShort ? resource : `requests.${resource}`;
     const request = hard[name];
     const limit = hard[`limits.${resource}`];
-    if (!request || !limit || compareQuantity(parseQuantity(request), parseQuantity(limit)) <= 0) return [];
+    if (!request || !limit || compareQuantity(parseQuantity(request), parseQuantity(limit)) <= 0)
+      return [];
     return [`ResourceQuota ${name} (${request}) should be less than limits.${resource} (${limit})`];
   });
 }
 
-/** Shows the usage, such as "pods: 1/10, requests.cpu: 100m/1". Limits have a column of their own. */
+/**
+ * Shows the usage, such as "pods: 1/10, requests.cpu: 100m/1". Limits have a column of their own.
+ */
 function usage({ status }: ResourceQuota, limits: boolean): string {
   return Object.keys(status?.hard ?? {})
     .filter((name) => name.startsWith("limits.") === limits)

@@ -1,4 +1,11 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource, wideColumn } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+  wideColumn,
+} from "../../../define.ts";
 import { asPrefix, dns1123LabelErrors } from "../../../names.ts";
 import { loadBalancerWarnings } from "../../../validation/ip-warnings.ts";
 import { balancerAddresses, formatLabels, NONE } from "../../cells.ts";
@@ -15,8 +22,16 @@ export const services = defineResource(Services, {
   categories: ["all"],
   verbs: ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"],
   subresources: [
-    { name: "proxy", kind: "ServiceProxyOptions", verbs: ["create", "delete", "get", "patch", "update"], style: "connect" },
-    statusSubresource<Service>("Service", { validateUpdate: validateServiceStatus, warnings: loadBalancerWarnings }),
+    {
+      name: "proxy",
+      kind: "ServiceProxyOptions",
+      verbs: ["create", "delete", "get", "patch", "update"],
+      style: "connect",
+    },
+    statusSubresource<Service>("Service", {
+      validateUpdate: validateServiceStatus,
+      warnings: loadBalancerWarnings,
+    }),
   ],
   table: [
     nameColumn(),
@@ -41,11 +56,13 @@ export const services = defineResource(Services, {
     if (isExternallyAccessible(spec)) spec.externalTrafficPolicy ||= "Cluster";
     if (spec.type === "LoadBalancer") {
       spec.allocateLoadBalancerNodePorts ??= true;
-      for (const ingress of service.status?.loadBalancer?.ingress ?? []) if (ingress.ip) ingress.ipMode ??= "VIP";
+      for (const ingress of service.status?.loadBalancer?.ingress ?? [])
+        if (ingress.ip) ingress.ipMode ??= "VIP";
     }
     for (const port of spec.ports ?? []) {
       port.protocol ||= "TCP";
-      if (port.targetPort === undefined || port.targetPort === 0 || port.targetPort === "") port.targetPort = port.port ?? 0;
+      if (port.targetPort === undefined || port.targetPort === 0 || port.targetPort === "")
+        port.targetPort = port.port ?? 0;
     }
   },
   strategy: {
@@ -71,9 +88,11 @@ export const services = defineResource(Services, {
     validateUpdate: validateServiceUpdate,
     warnings: serviceWarnings,
   },
-  // The policy means nothing for an ExternalName. It counts again if the Service gets another type by a patch.
+  // The policy means nothing for an ExternalName. It counts again if the Service gets another type
+  // by a patch.
   withoutHidden(service) {
-    if (service.spec?.type !== "ExternalName" || service.spec.internalTrafficPolicy === undefined) return service;
+    if (service.spec?.type !== "ExternalName" || service.spec.internalTrafficPolicy === undefined)
+      return service;
     const { internalTrafficPolicy: _, ...spec } = service.spec;
     return { ...service, spec };
   },
@@ -93,5 +112,12 @@ function externalIp(service: Service): string {
 
 function ports(service: Service): string {
   const all = service.spec?.ports ?? [];
-  return all.map(({ port, nodePort, protocol }) => `${port}${nodePort ? `:${nodePort}` : ""}/${protocol ?? "TCP"}`).join(",") || NONE;
+  return (
+    all
+      .map(
+        ({ port, nodePort, protocol }) =>
+          `${port}${nodePort ? `:${nodePort}` : ""}/${protocol ?? "TCP"}`,
+      )
+      .join(",") || NONE
+  );
 }

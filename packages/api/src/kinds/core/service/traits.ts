@@ -1,13 +1,21 @@
-/** Predicates on a Service, for validation, defaulting, and the allocation of cluster IPs and node ports. */
+/**
+ * Predicates on a Service, for validation, defaulting, and the allocation of cluster IPs and node
+ * ports.
+ */
 import type { Service } from "../types.ts";
 
 type Spec = NonNullable<Service["spec"]>;
 
 /** A headless service has endpoints but no cluster IP. */
 export const isHeadless = ({ clusterIP, clusterIPs }: Spec): boolean =>
-  clusterIPs === undefined ? clusterIP === "None" : clusterIPs.length === 1 && clusterIPs[0] === "None";
+  clusterIPs === undefined
+    ? clusterIP === "None"
+    : clusterIPs.length === 1 && clusterIPs[0] === "None";
 
-/** Whether Services of this type have a cluster IP (or "None"). Includes unknown types, which validation rejects. */
+/**
+ * Whether Services of this type have a cluster IP (or "None"). Includes unknown types, which
+ * validation rejects.
+ */
 export const needsClusterIp = ({ type }: Spec): boolean => type !== "ExternalName";
 
 /** Whether the Service needs an internalTrafficPolicy. */
@@ -19,8 +27,13 @@ export const needsNodePorts = ({ type, allocateLoadBalancerNodePorts }: Spec): b
   type === "NodePort" || (type === "LoadBalancer" && allocateLoadBalancerNodePorts !== false);
 
 export const isExternallyAccessible = ({ type, externalIPs }: Spec): boolean =>
-  type === "LoadBalancer" || type === "NodePort" || (type === "ClusterIP" && (externalIPs ?? []).length > 0);
+  type === "LoadBalancer" ||
+  type === "NodePort" ||
+  (type === "ClusterIP" && (externalIPs ?? []).length > 0);
 
-/** Returns whether the service gets a health check port, by which load balancers find the nodes that have its endpoints. */
+/**
+ * Returns whether the service gets a health check port, by which load balancers find the nodes that
+ * have its endpoints.
+ */
 export const needsHealthCheck = ({ type, externalTrafficPolicy }: Spec): boolean =>
   type === "LoadBalancer" && externalTrafficPolicy === "Local";

@@ -1,7 +1,16 @@
-/** Updates of a Service by clients that leave out allocated fields, or send fields that the new type doesn't have. */
+/**
+ * Updates of a Service by clients that leave out allocated fields, or send fields that the new type
+ * doesn't have.
+ */
 import { jsonEqual } from "../../../json-equal.ts";
 import type { Service } from "../types.ts";
-import { isExternallyAccessible, isHeadless, needsClusterIp, needsHealthCheck, needsNodePorts } from "./traits.ts";
+import {
+  isExternallyAccessible,
+  isHeadless,
+  needsClusterIp,
+  needsHealthCheck,
+  needsNodePorts,
+} from "./traits.ts";
 
 type Spec = NonNullable<Service["spec"]>;
 
@@ -9,23 +18,40 @@ type Spec = NonNullable<Service["spec"]>;
 export function keepAllocated(spec: Spec, before: Spec): void {
   if (needsClusterIp(spec) && needsClusterIp(before)) {
     if (!spec.clusterIP && before.clusterIP) spec.clusterIP = before.clusterIP;
-    if (isUnset(spec.clusterIPs) && spec.clusterIP === before.clusterIP && before.clusterIPs) spec.clusterIPs = before.clusterIPs;
+    if (isUnset(spec.clusterIPs) && spec.clusterIP === before.clusterIP && before.clusterIPs)
+      spec.clusterIPs = before.clusterIPs;
     const keepsAddresses = jsonEqual(spec.clusterIPs, before.clusterIPs);
-    if (isUnset(spec.ipFamilies) && before.ipFamilies && keepsAddresses && !mayLoseFamily(spec, before))
+    if (
+      isUnset(spec.ipFamilies) &&
+      before.ipFamilies &&
+      keepsAddresses &&
+      !mayLoseFamily(spec, before)
+    )
       spec.ipFamilies = before.ipFamilies;
     spec.ipFamilyPolicy ??= before.ipFamilyPolicy as string;
     if (spec.ipFamilyPolicy === undefined) delete spec.ipFamilyPolicy;
   }
   // With allocateLoadBalancerNodePorts=false, node ports that the client omits are released.
   if (needsNodePorts(spec) && needsNodePorts(before)) keepNodePorts(spec, before);
-  if (needsHealthCheck(spec) && needsHealthCheck(before) && !spec.healthCheckNodePort && before.healthCheckNodePort) {
+  if (
+    needsHealthCheck(spec) &&
+    needsHealthCheck(before) &&
+    !spec.healthCheckNodePort &&
+    before.healthCheckNodePort
+  ) {
     spec.healthCheckNodePort = before.healthCheckNodePort;
   }
 }
 
-/** A headless Service without a selector has both families in any cluster. With its first selector, it gets those of the cluster. */
+/**
+ * A headless Service without a selector has both families in any cluster. With its first selector,
+ * it gets those of the cluster.
+ */
 const mayLoseFamily = (spec: Spec, before: Spec): boolean =>
-  isHeadless(before) && before.ipFamilies?.length === 2 && !hasSelector(before) && hasSelector(spec);
+  isHeadless(before) &&
+  before.ipFamilies?.length === 2 &&
+  !hasSelector(before) &&
+  hasSelector(spec);
 
 const hasSelector = ({ selector = {} }: Spec): boolean => Object.keys(selector).length > 0;
 
@@ -34,14 +60,17 @@ const hasNodePorts = ({ type }: Spec): boolean => type === "NodePort" || type ==
 /** A port that has kept its name keeps its node port, too, even if its number has changed. */
 function keepNodePorts(spec: Spec, before: Spec): void {
   const now = new Set(nodePortsOf(spec));
-  const allocated = new Map((before.ports ?? []).map(({ name = "", nodePort }) => [name, nodePort]));
+  const allocated = new Map(
+    (before.ports ?? []).map(({ name = "", nodePort }) => [name, nodePort]),
+  );
   for (const port of spec.ports ?? []) {
     const nodePort = allocated.get(port.name ?? "");
     if (!port.nodePort && nodePort && !now.has(nodePort)) port.nodePort = nodePort;
   }
 }
 
-const isUnset = (list: readonly unknown[] | undefined): boolean => list === undefined || list.length === 0;
+const isUnset = (list: readonly unknown[] | undefined): boolean =>
+  list === undefined || list.length === 0;
 
 /** Keeps clusterIP and clusterIPs equal when a client that knows only one of them changes it. */
 export function normalizeClusterIps(spec: Spec, before: Spec | undefined): void {
@@ -52,10 +81,14 @@ export function normalizeClusterIps(spec: Spec, before: Spec | undefined): void 
   if ((spec.clusterIP ?? "") === (before.clusterIP ?? "")) return;
   const untouched = jsonEqual(spec.clusterIPs ?? [], before.clusterIPs ?? []);
   if (!spec.clusterIP && untouched) delete spec.clusterIPs;
-  else if (spec.clusterIP && (untouched || isUnset(spec.clusterIPs))) spec.clusterIPs = [spec.clusterIP];
+  else if (spec.clusterIP && (untouched || isUnset(spec.clusterIPs)))
+    spec.clusterIPs = [spec.clusterIP];
 }
 
-/** Removes fields that only the old type has. A field that the client has changed stays, so that validation reports it. */
+/**
+ * Removes fields that only the old type has. A field that the client has changed stays, so that
+ * validation reports it.
+ */
 export function dropTypeDependentFields(spec: Spec, before: Spec): void {
   if (lost(needsClusterIp) && spec.clusterIP === before.clusterIP) {
     const same = jsonEqual(spec.clusterIPs ?? [], before.clusterIPs ?? []);
@@ -63,16 +96,20 @@ export function dropTypeDependentFields(spec: Spec, before: Spec): void {
     if (same) delete spec.clusterIPs;
   }
   if (lost(needsClusterIp) && jsonEqual(spec.ipFamilies, before.ipFamilies)) delete spec.ipFamilies;
-  if (lost(needsClusterIp) && spec.ipFamilyPolicy === before.ipFamilyPolicy) delete spec.ipFamilyPolicy;
+  if (lost(needsClusterIp) && spec.ipFamilyPolicy === before.ipFamilyPolicy)
+    delete spec.ipFamilyPolicy;
   const allocated = new Set(nodePortsOf(before));
   if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => allocated.has(port)))
     for (const port of spec.ports ?? []) delete port.nodePort;
-  if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort) delete spec.healthCheckNodePort;
+  if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort)
+    delete spec.healthCheckNodePort;
   if (lost(isLoadBalancer)) {
-    if (spec.allocateLoadBalancerNodePorts === before.allocateLoadBalancerNodePorts) delete spec.allocateLoadBalancerNodePorts;
+    if (spec.allocateLoadBalancerNodePorts === before.allocateLoadBalancerNodePorts)
+      delete spec.allocateLoadBalancerNodePorts;
     if (spec.loadBalancerClass === before.loadBalancerClass) delete spec.loadBalancerClass;
   }
-  if (lost(isExternallyAccessible) && spec.externalTrafficPolicy === before.externalTrafficPolicy) delete spec.externalTrafficPolicy;
+  if (lost(isExternallyAccessible) && spec.externalTrafficPolicy === before.externalTrafficPolicy)
+    delete spec.externalTrafficPolicy;
 
   function lost(has: (spec: Spec) => boolean): boolean {
     return has(before) && !has(spec);
@@ -80,4 +117,5 @@ export function dropTypeDependentFields(spec: Spec, before: Spec): void {
 }
 
 const isLoadBalancer = ({ type }: Spec): boolean => type === "LoadBalancer";
-const nodePortsOf = ({ ports }: Spec): number[] => (ports ?? []).flatMap(({ nodePort }) => nodePort ?? []);
+const nodePortsOf = ({ ports }: Spec): number[] =>
+  (ports ?? []).flatMap(({ nodePort }) => nodePort ?? []);

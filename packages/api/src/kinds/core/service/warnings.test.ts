@@ -6,21 +6,36 @@ import { serviceWarnings } from "./warnings.ts";
 const warningsOf = (spec: Service["spec"]) => serviceWarnings({ metadata: {}, spec });
 
 test("a service without deprecated or ignored fields gets no warning", () => {
-  assert.deepEqual(warningsOf({ type: "ClusterIP", clusterIP: "None", sessionAffinity: "None" }), []);
   assert.deepEqual(
-    warningsOf({ type: "LoadBalancer", clusterIP: "10.96.0.7", loadBalancerIP: "1.2.3.4", sessionAffinity: "ClientIP" }),
+    warningsOf({ type: "ClusterIP", clusterIP: "None", sessionAffinity: "None" }),
+    [],
+  );
+  assert.deepEqual(
+    warningsOf({
+      type: "LoadBalancer",
+      clusterIP: "10.96.0.7",
+      loadBalancerIP: "1.2.3.4",
+      sessionAffinity: "ClientIP",
+    }),
     [],
   );
 });
 
 test("externalIPs is deprecated", () => {
-  assert.deepEqual(warningsOf({ type: "ClusterIP", clusterIP: "10.96.0.7", externalIPs: ["1.2.3.4"] }), [
-    "spec.externalIPs is deprecated and may no longer be implemented in some clusters",
-  ]);
+  assert.deepEqual(
+    warningsOf({ type: "ClusterIP", clusterIP: "10.96.0.7", externalIPs: ["1.2.3.4"] }),
+    ["spec.externalIPs is deprecated and may no longer be implemented in some clusters"],
+  );
 });
 
 test("fields that a headless service ignores cause warnings", () => {
-  const spec = { type: "ClusterIP", clusterIP: "None", loadBalancerIP: "1.2.3.5", externalIPs: ["1.2.3.4"], sessionAffinity: "ClientIP" };
+  const spec = {
+    type: "ClusterIP",
+    clusterIP: "None",
+    loadBalancerIP: "1.2.3.5",
+    externalIPs: ["1.2.3.4"],
+    sessionAffinity: "ClientIP",
+  };
   assert.deepEqual(warningsOf(spec), [
     "spec.loadBalancerIP is ignored for headless services",
     "spec.externalIPs is ignored for headless services",
@@ -32,7 +47,8 @@ test("externalName applies only to ExternalName services, and externalIPs doesn'
   assert.deepEqual(warningsOf({ type: "ClusterIP", externalName: "x.com" }), [
     'spec.externalName is ignored when spec.type is not "ExternalName"',
   ]);
-  assert.deepEqual(warningsOf({ type: "ExternalName", externalName: "x.com", externalIPs: ["1.2.3.4"] }), [
-    'spec.externalIPs is ignored when spec.type is "ExternalName"',
-  ]);
+  assert.deepEqual(
+    warningsOf({ type: "ExternalName", externalName: "x.com", externalIPs: ["1.2.3.4"] }),
+    ['spec.externalIPs is ignored when spec.type is "ExternalName"'],
+  );
 });

@@ -3,7 +3,8 @@ import { formatLabelSelector } from "../../../selectors.ts";
 import type { KubeObject, LabelSelector } from "../../../types.ts";
 import type { PodSpec, PodTemplateSpec } from "../types.ts";
 
-export const containerNames = (spec: PodSpec | undefined): string => (spec?.containers ?? []).map((container) => container.name).join(",");
+export const containerNames = (spec: PodSpec | undefined): string =>
+  (spec?.containers ?? []).map((container) => container.name).join(",");
 export const containerImages = (spec: PodSpec | undefined): string =>
   (spec?.containers ?? []).map((container) => container.image ?? "").join(",");
 
@@ -16,5 +17,7 @@ export const templateColumns = <T extends Workload>(): TableColumn<T>[] => [
   wideColumn("Selector", (obj) => formatLabelSelector(obj.spec?.selector)),
 ];
 
-export const countColumn = <T extends KubeObject>(name: string, count: (obj: T) => number | undefined): TableColumn<T> =>
-  column(name, (obj: T) => count(obj) ?? 0, { type: "integer" });
+export const countColumn = <T extends KubeObject>(
+  name: string,
+  count: (obj: T) => number | undefined,
+): TableColumn<T> => column(name, (obj: T) => count(obj) ?? 0, { type: "integer" });

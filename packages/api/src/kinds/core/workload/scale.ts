@@ -20,7 +20,10 @@ export const replicasScale: ScaleView = {
       metadata: { name, namespace, uid, resourceVersion, creationTimestamp },
       // Zero is omitted, as upstream does.
       spec: obj.spec?.replicas ? { replicas: obj.spec.replicas } : {},
-      status: { replicas: obj.status?.replicas ?? 0, selector: formatLabelSelector(obj.spec?.selector) },
+      status: {
+        replicas: obj.status?.replicas ?? 0,
+        selector: formatLabelSelector(obj.spec?.selector),
+      },
     };
   },
   set(obj: Scalable, scale: KubeObject): void {
@@ -28,12 +31,18 @@ export const replicasScale: ScaleView = {
   },
 };
 
-/** autoscaling/v1 Scale, the kind of the subresource "scale". It is defined for its table columns; there is no resource "scales". */
-export const scales: ResourceDefinition<Scalable> = defineResource(virtualType<Scalable>("autoscaling", "v1", "scales", "Scale"), {
-  table: [
-    nameColumn(),
-    column("Desired", ({ spec }) => spec?.replicas ?? 0, { type: "integer" }),
-    column("Available", ({ status }) => status?.replicas ?? 0, { type: "integer" }),
-    ageColumn(),
-  ],
-});
+/**
+ * autoscaling/v1 Scale, the kind of the subresource "scale". It is defined for its table columns;
+ * there is no resource "scales".
+ */
+export const scales: ResourceDefinition<Scalable> = defineResource(
+  virtualType<Scalable>("autoscaling", "v1", "scales", "Scale"),
+  {
+    table: [
+      nameColumn(),
+      column("Desired", ({ spec }) => spec?.replicas ?? 0, { type: "integer" }),
+      column("Available", ({ status }) => status?.replicas ?? 0, { type: "integer" }),
+      ageColumn(),
+    ],
+  },
+);

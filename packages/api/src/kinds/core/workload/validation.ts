@@ -1,9 +1,17 @@
-/** Validation shared by all workloads: the selector must match the template, and the status counts must be consistent. */
+/**
+ * Validation shared by all workloads: the selector must match the template, and the status counts
+ * must be consistent.
+ */
 import type { FieldErrors } from "../../../field-error.ts";
 import { asSent } from "../../../schema/as-sent.ts";
 import { matchesLabelSelector } from "../../../selectors.ts";
 import type { LabelSelector } from "../../../types.ts";
-import { isEmptySelector, isUsableSelector, nonNegative, validateLabelSelector } from "../../../validation/common.ts";
+import {
+  isEmptySelector,
+  isUsableSelector,
+  nonNegative,
+  validateLabelSelector,
+} from "../../../validation/common.ts";
 import { validatePodTemplate } from "../pod-spec/validation/index.ts";
 import type { PodTemplateSpec } from "../types.ts";
 
@@ -18,15 +26,22 @@ interface WorkloadSpec {
  * @param kind name of the kind in upstream's messages about selectors
  * @param owner its name in the messages about templates
  */
-export function validateSelectorAndTemplate(kind: string, owner: string, spec: WorkloadSpec, errors: FieldErrors): void {
+export function validateSelectorAndTemplate(
+  kind: string,
+  owner: string,
+  spec: WorkloadSpec,
+  errors: FieldErrors,
+): void {
   const { selector, template } = spec;
   if (!selector) errors.required("spec.selector");
   else {
     validateLabelSelector(selector, "spec.selector", errors);
-    if (isEmptySelector(selector)) errors.invalid("spec.selector", selector, `empty selector is invalid for ${kind}`);
+    if (isEmptySelector(selector))
+      errors.invalid("spec.selector", selector, `empty selector is invalid for ${kind}`);
   }
   if (selector && !isUsableSelector(selector)) {
-    if (kind !== "statefulset") return errors.invalid("spec.selector", selector, "invalid label selector");
+    if (kind !== "statefulset")
+      return errors.invalid("spec.selector", selector, "invalid label selector");
     errors.invalid("spec.selector", selector, "");
     return validateRestarts(owner, template, errors);
   }
@@ -35,34 +50,62 @@ export function validateSelectorAndTemplate(kind: string, owner: string, spec: W
 }
 
 /** The selector must match the template's labels. A missing selector matches nothing. */
-export function requireMatch(selector: LabelSelector | undefined, template: PodTemplateSpec | undefined, errors: FieldErrors): void {
+export function requireMatch(
+  selector: LabelSelector | undefined,
+  template: PodTemplateSpec | undefined,
+  errors: FieldErrors,
+): void {
   if (selector && matchesLabelSelector(selector, template?.metadata?.labels ?? {})) return;
-  errors.invalid("spec.template.metadata.labels", asSent(template?.metadata, "labels"), "`selector` does not match template `labels`");
+  errors.invalid(
+    "spec.template.metadata.labels",
+    asSent(template?.metadata, "labels"),
+    "`selector` does not match template `labels`",
+  );
 }
 
 /** Validates a template whose restartPolicy must be Always. */
-export function validateWorkloadTemplate(owner: string, { template }: WorkloadSpec, errors: FieldErrors): void {
+export function validateWorkloadTemplate(
+  owner: string,
+  { template }: WorkloadSpec,
+  errors: FieldErrors,
+): void {
   validatePodTemplate(template, "spec.template", errors);
   validateRestarts(owner, template, errors);
 }
 
-function validateRestarts(owner: string, template: PodTemplateSpec | undefined, errors: FieldErrors): void {
+function validateRestarts(
+  owner: string,
+  template: PodTemplateSpec | undefined,
+  errors: FieldErrors,
+): void {
   const { restartPolicy, activeDeadlineSeconds } = template?.spec ?? {};
-  if (restartPolicy && restartPolicy !== "Always") errors.notSupported("spec.template.spec.restartPolicy", restartPolicy, ["Always"]);
+  if (restartPolicy && restartPolicy !== "Always")
+    errors.notSupported("spec.template.spec.restartPolicy", restartPolicy, ["Always"]);
   if (activeDeadlineSeconds !== undefined) {
-    errors.forbidden("spec.template.spec.activeDeadlineSeconds", `activeDeadlineSeconds in ${owner} is not Supported`);
+    errors.forbidden(
+      "spec.template.spec.activeDeadlineSeconds",
+      `activeDeadlineSeconds in ${owner} is not Supported`,
+    );
   }
 }
 
 type Counts = { readonly [name: string]: unknown } | undefined;
-const numberIn = (status: Counts, name: string): number => (status?.[name] as number | undefined) ?? 0;
+const numberIn = (status: Counts, name: string): number =>
+  (status?.[name] as number | undefined) ?? 0;
 
 /** None of these counts may be negative. Errors come in the order of `names`. */
-export function nonNegativeCounts(status: Counts, names: readonly string[], errors: FieldErrors): void {
-  for (const name of names) nonNegative(`status.${name}`, status?.[name] as number | undefined, errors);
+export function nonNegativeCounts(
+  status: Counts,
+  names: readonly string[],
+  errors: FieldErrors,
+): void {
+  for (const name of names)
+    nonNegative(`status.${name}`, status?.[name] as number | undefined, errors);
 }
 
-/** Adds these counts as 0 if they are missing: upstream always writes them, and clients rely on it. */
+/**
+ * Adds these counts as 0 if they are missing: upstream always writes them, and clients rely on it.
+ */
 export function withCounts<S extends object>(status: S | undefined, names: readonly string[]): S {
   const counts = (status ?? {}) as Record<string, unknown>;
   for (const name of names) counts[name] ??= 0;
@@ -70,16 +113,22 @@ export function withCounts<S extends object>(status: S | undefined, names: reado
 }
 
 /** None of these counts may exceed status.replicas. */
-export function atMostReplicas(status: Counts, names: readonly string[], errors: FieldErrors): void {
+export function atMostReplicas(
+  status: Counts,
+  names: readonly string[],
+  errors: FieldErrors,
+): void {
   for (const name of names) {
     const count = numberIn(status, name);
-    if (count > numberIn(status, "replicas")) errors.invalid(`status.${name}`, count, "cannot be greater than status.replicas");
+    if (count > numberIn(status, "replicas"))
+      errors.invalid(`status.${name}`, count, "cannot be greater than status.replicas");
   }
 }
 
 export function availableAtMostReady(status: Counts, text: string, errors: FieldErrors): void {
   const available = numberIn(status, "availableReplicas");
-  if (available > numberIn(status, "readyReplicas")) errors.invalid("status.availableReplicas", available, text);
+  if (available > numberIn(status, "readyReplicas"))
+    errors.invalid("status.availableReplicas", available, text);
 }
 
 /** status.collisionCount must never decrease. */

@@ -1,4 +1,10 @@
-import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusOnlySubresource,
+} from "../../../define.ts";
 import { findCondition } from "../../../meta/conditions.ts";
 import { NONE } from "../../cells.ts";
 import { validateConditions } from "../conditions.ts";
@@ -10,7 +16,8 @@ const PRECEDENCE = 1000;
 export const flowSchemas = defineResource(FlowSchemas, {
   subresources: [
     statusOnlySubresource<FlowSchema>("FlowSchema", {
-      validateUpdate: ({ status }, _old, errors) => validateConditions(status?.conditions ?? [], errors),
+      validateUpdate: ({ status }, _old, errors) =>
+        validateConditions(status?.conditions ?? [], errors),
     }),
   ],
   table: [
@@ -21,7 +28,11 @@ export const flowSchemas = defineResource(FlowSchemas, {
     ageColumn(),
     column(
       "MissingPL",
-      ({ status }) => findCondition(status?.conditions as { type: string; status?: string }[] | undefined, "Dangling")?.status ?? "?",
+      ({ status }) =>
+        findCondition(
+          status?.conditions as { type: string; status?: string }[] | undefined,
+          "Dangling",
+        )?.status ?? "?",
     ),
   ],
   defaults({ spec }) {

@@ -1,4 +1,10 @@
-import { ageColumn, column, defineResource, nameColumn, statusOnlySubresource } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusOnlySubresource,
+} from "../../../define.ts";
 import { NONE } from "../../cells.ts";
 import { validateConditions } from "../conditions.ts";
 import { type PriorityLevelConfiguration, PriorityLevelConfigurations } from "../types.ts";
@@ -9,13 +15,17 @@ const queuing = ({ spec }: PriorityLevelConfiguration) => spec?.limited?.limitRe
 export const priorityLevelConfigurations = defineResource(PriorityLevelConfigurations, {
   subresources: [
     statusOnlySubresource<PriorityLevelConfiguration>("PriorityLevelConfiguration", {
-      validateUpdate: ({ status }, _old, errors) => validateConditions(status?.conditions ?? [], errors),
+      validateUpdate: ({ status }, _old, errors) =>
+        validateConditions(status?.conditions ?? [], errors),
     }),
   ],
   table: [
     nameColumn(),
     column("Type", ({ spec }) => spec?.type ?? ""),
-    column("NominalConcurrencyShares", ({ spec }) => spec?.limited?.nominalConcurrencyShares ?? NONE),
+    column(
+      "NominalConcurrencyShares",
+      ({ spec }) => spec?.limited?.nominalConcurrencyShares ?? NONE,
+    ),
     column("Queues", (level) => queuing(level)?.queues ?? NONE),
     column("HandSize", (level) => queuing(level)?.handSize ?? NONE),
     column("QueueLengthLimit", (level) => queuing(level)?.queueLengthLimit ?? NONE),

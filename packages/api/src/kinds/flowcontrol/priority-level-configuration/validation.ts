@@ -1,4 +1,7 @@
-/** Validates PriorityLevelConfigurations (upstream: pkg/apis/flowcontrol/validation, ValidatePriorityLevelConfiguration). */
+/**
+ * Validates PriorityLevelConfigurations (upstream: pkg/apis/flowcontrol/validation,
+ * ValidatePriorityLevelConfiguration).
+ */
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { validateConditions } from "../conditions.ts";
@@ -12,11 +15,18 @@ const MAX_ENTROPY_BITS = 60;
 /** Only version v1beta3 had a use for this annotation. */
 const PRESERVE_ZERO = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
 
-export function validatePriorityLevel({ metadata, spec, status }: PriorityLevelConfiguration, errors: FieldErrors): void {
+export function validatePriorityLevel(
+  { metadata, spec, status }: PriorityLevelConfiguration,
+  errors: FieldErrors,
+): void {
   if (metadata.annotations?.[PRESERVE_ZERO] !== undefined)
     errors.forbidden("metadata.annotations", `annotation '${PRESERVE_ZERO}' is forbidden`);
   if ((metadata.name === "exempt") !== (spec?.type === "Exempt"))
-    errors.invalid("spec.type", spec?.type ?? "", "must be 'Exempt' if and only if `name` is 'exempt'");
+    errors.invalid(
+      "spec.type",
+      spec?.type ?? "",
+      "must be 'Exempt' if and only if `name` is 'exempt'",
+    );
   if (spec?.type === "Exempt") {
     if (spec.limited) errors.forbidden("spec.limited", "must be nil if the type is not Limited");
     if (spec.exempt) validateShares(spec.exempt, "spec.exempt", errors);
@@ -29,13 +39,24 @@ export function validatePriorityLevel({ metadata, spec, status }: PriorityLevelC
   validateConditions(status?.conditions ?? [], errors);
 }
 
-/** The mandatory levels can't be changed, except for the field `exempt` of the level "exempt", which says how much it lends. */
-function validateMandatory(name: string | undefined, spec: PriorityLevelConfiguration["spec"], errors: FieldErrors): void {
+/**
+ * The mandatory levels can't be changed, except for the field `exempt` of the level "exempt", which
+ * says how much it lends.
+ */
+function validateMandatory(
+  name: string | undefined,
+  spec: PriorityLevelConfiguration["spec"],
+  errors: FieldErrors,
+): void {
   const fixed = MANDATORY_LEVELS.find((one) => one.metadata.name === name)?.spec;
   if (!fixed) return;
   const isExempt = name === "exempt";
   if (jsonEqual(isExempt ? { ...spec, exempt: fixed.exempt } : spec, fixed)) return;
-  errors.invalid("spec", spec, `spec of '${name}' ${isExempt ? "except the 'spec.exempt' field " : ""}must equal the fixed value`);
+  errors.invalid(
+    "spec",
+    spec,
+    `spec of '${name}' ${isExempt ? "except the 'spec.exempt' field " : ""}must equal the fixed value`,
+  );
 }
 
 type Shares = { nominalConcurrencyShares?: number; lendablePercent?: number };
@@ -45,12 +66,22 @@ function validateShares(shares: Shares, field: string, errors: FieldErrors): voi
   validateLendable(shares, field, errors);
 }
 
-function validateNominal({ nominalConcurrencyShares: nominal = 0 }: Shares, field: string, errors: FieldErrors): void {
-  if (nominal < 0) errors.invalid(`${field}.nominalConcurrencyShares`, nominal, "must be a non-negative integer");
+function validateNominal(
+  { nominalConcurrencyShares: nominal = 0 }: Shares,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (nominal < 0)
+    errors.invalid(`${field}.nominalConcurrencyShares`, nominal, "must be a non-negative integer");
 }
 
-function validateLendable({ lendablePercent: lendable = 0 }: Shares, field: string, errors: FieldErrors): void {
-  if (lendable < 0 || lendable > 100) errors.invalid(`${field}.lendablePercent`, lendable, "must be between 0 and 100, inclusive");
+function validateLendable(
+  { lendablePercent: lendable = 0 }: Shares,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (lendable < 0 || lendable > 100)
+    errors.invalid(`${field}.lendablePercent`, lendable, "must be between 0 and 100, inclusive");
 }
 
 function validateLimited(limited: Limited, errors: FieldErrors): void {
@@ -59,7 +90,11 @@ function validateLimited(limited: Limited, errors: FieldErrors): void {
   validateLendable(limited, "spec.limited", errors);
   const borrowing = limited.borrowingLimitPercent;
   if (borrowing !== undefined && borrowing < 0) {
-    errors.invalid("spec.limited.borrowingLimitPercent", borrowing, "if specified, must be a non-negative integer");
+    errors.invalid(
+      "spec.limited.borrowingLimitPercent",
+      borrowing,
+      "if specified, must be a non-negative integer",
+    );
   }
 }
 
@@ -67,20 +102,29 @@ function validateResponse(response: Limited["limitResponse"], errors: FieldError
   const at = "spec.limited.limitResponse";
   const { type, queuing } = response ?? {};
   if (type === "Reject") {
-    if (queuing) errors.forbidden(`${at}.queuing`, "must be nil if limited.limitResponse.type is not Limited");
+    if (queuing)
+      errors.forbidden(`${at}.queuing`, "must be nil if limited.limitResponse.type is not Limited");
   } else if (type !== "Queue") errors.notSupported(`${at}.type`, type ?? "", ["Queue", "Reject"]);
-  else if (!queuing) errors.required(`${at}.queuing`, "must not be empty if limited.limitResponse.type is Limited");
+  else if (!queuing)
+    errors.required(`${at}.queuing`, "must not be empty if limited.limitResponse.type is Limited");
   else validateQueuing(queuing, `${at}.queuing`, errors);
 }
 
 type Queuing = NonNullable<NonNullable<Limited["limitResponse"]>["queuing"]>;
 
-function validateQueuing({ queues = 0, handSize = 0, queueLengthLimit = 0 }: Queuing, field: string, errors: FieldErrors): void {
-  if (queueLengthLimit <= 0) errors.invalid(`${field}.queueLengthLimit`, queueLengthLimit, "must be positive");
+function validateQueuing(
+  { queues = 0, handSize = 0, queueLengthLimit = 0 }: Queuing,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (queueLengthLimit <= 0)
+    errors.invalid(`${field}.queueLengthLimit`, queueLengthLimit, "must be positive");
   if (queues <= 0) errors.invalid(`${field}.queues`, queues, "must be positive");
-  else if (queues > MAX_QUEUES) errors.invalid(`${field}.queues`, queues, `must not be greater than ${MAX_QUEUES}`);
+  else if (queues > MAX_QUEUES)
+    errors.invalid(`${field}.queues`, queues, `must not be greater than ${MAX_QUEUES}`);
   if (handSize <= 0) errors.invalid(`${field}.handSize`, handSize, "must be positive");
-  else if (handSize > queues) errors.invalid(`${field}.handSize`, handSize, `should not be greater than queues (${queues})`);
+  else if (handSize > queues)
+    errors.invalid(`${field}.handSize`, handSize, `should not be greater than queues (${queues})`);
   else {
     const bits = entropyBits(queues, handSize);
     if (bits > MAX_ENTROPY_BITS) {
@@ -91,7 +135,8 @@ function validateQueuing({ queues = 0, handSize = 0, queueLengthLimit = 0 }: Que
 }
 
 /**
- * Returns how many bits of a hash are needed to choose `hand` of `deck` queues. Shuffle sharding chooses them by a single
- * hash of 64 bits. If more bits were needed, some queues would never be chosen.
+ * Returns how many bits of a hash are needed to choose `hand` of `deck` queues. Shuffle sharding
+ * chooses them by a single hash of 64 bits. If more bits were needed, some queues would never be
+ * chosen.
  */
 const entropyBits = (deck: number, hand: number): number => Math.ceil(hand * Math.log2(deck));

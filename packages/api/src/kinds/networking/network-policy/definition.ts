@@ -8,17 +8,24 @@ import { validateNetworkPolicy } from "./validation.ts";
 
 export const networkPolicies = defineResource(NetworkPolicies, {
   shortNames: ["netpol"],
-  table: [nameColumn(), column("Pod-Selector", ({ spec }) => formatLabelSelector(spec?.podSelector)), ageColumn()],
+  table: [
+    nameColumn(),
+    column("Pod-Selector", ({ spec }) => formatLabelSelector(spec?.podSelector)),
+    ageColumn(),
+  ],
   defaults({ spec }) {
     if (!spec) return;
-    for (const { ports } of [...(spec.ingress ?? []), ...(spec.egress ?? [])]) for (const port of ports ?? []) port.protocol ??= "TCP";
-    if ((spec.policyTypes ?? []).length === 0) spec.policyTypes = (spec.egress ?? []).length > 0 ? ["Ingress", "Egress"] : ["Ingress"];
+    for (const { ports } of [...(spec.ingress ?? []), ...(spec.egress ?? [])])
+      for (const port of ports ?? []) port.protocol ??= "TCP";
+    if ((spec.policyTypes ?? []).length === 0)
+      spec.policyTypes = (spec.egress ?? []).length > 0 ? ["Ingress", "Egress"] : ["Ingress"];
   },
   strategy: {
     tracksGeneration: true,
     validate: validateNetworkPolicy,
     warnings,
-    // Upstream's comparison takes an empty list or map for a change, since the stored policy has none.
+    // Upstream's comparison takes an empty list or map for a change, since the stored policy has
+    // none.
     specChanged: ({ spec }, old) => !jsonEqual(spec, old.spec) || hasSentEmpties(spec),
   },
 });
@@ -32,6 +39,8 @@ function warnings({ spec }: NetworkPolicy): string[] {
   );
   return [...sources, ...targets].flatMap(([field, block]) => [
     ...cidrWarnings(block?.cidr ?? "", `${field}.cidr`),
-    ...(block?.except ?? []).flatMap((cidr, index) => cidrWarnings(cidr, `${field}.except[${index}]`)),
+    ...(block?.except ?? []).flatMap((cidr, index) =>
+      cidrWarnings(cidr, `${field}.except[${index}]`),
+    ),
   ]);
 }

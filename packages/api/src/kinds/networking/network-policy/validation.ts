@@ -22,13 +22,20 @@ export function validateNetworkPolicy({ spec }: NetworkPolicy, errors: FieldErro
     validateRule(rule.ports, rule.to, `spec.egress[${index}]`, "to", errors);
   });
   const types = spec?.policyTypes ?? [];
-  if (types.length > TYPES.length) return errors.invalid("spec.policyTypes", types, "may not specify more than two policyTypes");
+  if (types.length > TYPES.length)
+    return errors.invalid("spec.policyTypes", types, "may not specify more than two policyTypes");
   types.forEach((type, index) => {
     if (!TYPES.includes(type)) errors.notSupported(`spec.policyTypes[${index}]`, type, TYPES);
   });
 }
 
-function validateRule(ports: Port[] | undefined, peers: Peer[] | undefined, field: string, list: string, errors: FieldErrors): void {
+function validateRule(
+  ports: Port[] | undefined,
+  peers: Peer[] | undefined,
+  field: string,
+  list: string,
+  errors: FieldErrors,
+): void {
   (ports ?? []).forEach((port, index) => {
     validatePort(port, `${field}.ports[${index}]`, errors);
   });
@@ -38,7 +45,8 @@ function validateRule(ports: Port[] | undefined, peers: Peer[] | undefined, fiel
 }
 
 function validatePort({ protocol, port, endPort }: Port, field: string, errors: FieldErrors): void {
-  if (protocol !== undefined && !PROTOCOLS.includes(protocol)) errors.notSupported(`${field}.protocol`, protocol, PROTOCOLS);
+  if (protocol !== undefined && !PROTOCOLS.includes(protocol))
+    errors.notSupported(`${field}.protocol`, protocol, PROTOCOLS);
   const at = `${field}.endPort`;
   if (typeof port === "number") {
     errors.invalidEach(`${field}.port`, port, portNumberErrors(port));
@@ -46,21 +54,34 @@ function validatePort({ protocol, port, endPort }: Port, field: string, errors: 
     if (endPort < port) errors.invalid(at, port, "must be greater than or equal to `port`");
     errors.invalidEach(at, endPort, portNumberErrors(endPort));
   } else if (typeof port === "string") {
-    if (endPort !== undefined) errors.invalid(at, endPort, "may not be specified when `port` is non-numeric");
+    if (endPort !== undefined)
+      errors.invalid(at, endPort, "may not be specified when `port` is non-numeric");
     errors.invalidEach(`${field}.port`, port, portNameErrors(port));
-  } else if (endPort !== undefined) errors.invalid(at, endPort, "may not be specified when `port` is not specified");
+  } else if (endPort !== undefined)
+    errors.invalid(at, endPort, "may not be specified when `port` is not specified");
 }
 
-function validatePeer({ podSelector, namespaceSelector, ipBlock }: Peer, field: string, errors: FieldErrors): void {
+function validatePeer(
+  { podSelector, namespaceSelector, ipBlock }: Peer,
+  field: string,
+  errors: FieldErrors,
+): void {
   validateLabelSelector(podSelector, `${field}.podSelector`, errors);
   validateLabelSelector(namespaceSelector, `${field}.namespaceSelector`, errors);
   if (ipBlock) validateBlock(ipBlock, `${field}.ipBlock`, errors);
-  const count = [podSelector, namespaceSelector, ipBlock].filter((part) => part !== undefined).length;
+  const count = [podSelector, namespaceSelector, ipBlock].filter(
+    (part) => part !== undefined,
+  ).length;
   if (count === 0) errors.required(field, "must specify a peer");
-  else if (count > 1 && ipBlock) errors.forbidden(field, "may not specify both ipBlock and another peer");
+  else if (count > 1 && ipBlock)
+    errors.forbidden(field, "may not specify both ipBlock and another peer");
 }
 
-function validateBlock({ cidr, except = [] }: NonNullable<Peer["ipBlock"]>, field: string, errors: FieldErrors): void {
+function validateBlock(
+  { cidr, except = [] }: NonNullable<Peer["ipBlock"]>,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (!cidr) return errors.required(`${field}.cidr`);
   errors.invalidIfNew(`${field}.cidr`, cidr, cidrErrors(cidr));
   const block = parseCidr(cidr);
@@ -68,6 +89,7 @@ function validateBlock({ cidr, except = [] }: NonNullable<Peer["ipBlock"]>, fiel
   except.forEach((text, index) => {
     const part = parseCidr(text);
     errors.invalidIfNew(`${field}.except[${index}]`, text, cidrErrors(text));
-    if (part && !isStrictSubset(part, block)) errors.invalid(`${field}.except[${index}]`, text, "must be a strict subset of `cidr`");
+    if (part && !isStrictSubset(part, block))
+      errors.invalid(`${field}.except[${index}]`, text, "must be a strict subset of `cidr`");
   });
 }

@@ -1,4 +1,10 @@
-import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
+import {
+  ageColumn,
+  column,
+  defineResource,
+  nameColumn,
+  statusSubresource,
+} from "../../../define.ts";
 import { type IntOrString, isPercent } from "../../../int-or-string.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { pathSegmentErrors } from "../../../names.ts";
@@ -23,7 +29,9 @@ export const podDisruptionBudgets = defineResource(PodDisruptionBudgets, {
     nameColumn(),
     column("Min Available", ({ spec }) => String(spec?.minAvailable ?? "N/A")),
     column("Max Unavailable", ({ spec }) => String(spec?.maxUnavailable ?? "N/A")),
-    column("Allowed Disruptions", ({ status }) => status?.disruptionsAllowed ?? 0, { type: "integer" }),
+    column("Allowed Disruptions", ({ status }) => status?.disruptionsAllowed ?? 0, {
+      type: "integer",
+    }),
     ageColumn(),
   ],
   strategy: {
@@ -32,7 +40,12 @@ export const podDisruptionBudgets = defineResource(PodDisruptionBudgets, {
     nameErrors: pathSegmentErrors,
     tracksGeneration: true,
     prepareForCreate(budget) {
-      budget.status = { currentHealthy: 0, desiredHealthy: 0, disruptionsAllowed: 0, expectedPods: 0 };
+      budget.status = {
+        currentHealthy: 0,
+        desiredHealthy: 0,
+        disruptionsAllowed: 0,
+        expectedPods: 0,
+      };
     },
     validate({ spec }, errors) {
       const { minAvailable, maxUnavailable, selector, unhealthyPodEvictionPolicy } = spec ?? {};
@@ -43,13 +56,22 @@ export const podDisruptionBudgets = defineResource(PodDisruptionBudgets, {
           "minAvailable and maxUnavailable cannot be both set",
         );
       }
-      for (const [name, value] of Object.entries({ minAvailable, maxUnavailable }) as [string, IntOrString | undefined][]) {
+      for (const [name, value] of Object.entries({ minAvailable, maxUnavailable }) as [
+        string,
+        IntOrString | undefined,
+      ][]) {
         if (value === undefined) continue;
         const count = countOrPercent(`spec.${name}`, value, errors);
-        if (count > 100 && isPercent(value)) errors.invalid(`spec.${name}`, value, "must not be greater than 100%");
+        if (count > 100 && isPercent(value))
+          errors.invalid(`spec.${name}`, value, "must not be greater than 100%");
       }
       validateLabelSelector(selector, "spec.selector", errors);
-      optionalOneOf("spec.unhealthyPodEvictionPolicy", unhealthyPodEvictionPolicy, ["AlwaysAllow", "IfHealthyBudget"], errors);
+      optionalOneOf(
+        "spec.unhealthyPodEvictionPolicy",
+        unhealthyPodEvictionPolicy,
+        ["AlwaysAllow", "IfHealthyBudget"],
+        errors,
+      );
     },
   },
 });

@@ -7,7 +7,10 @@ import { claimViolations } from "./violations.ts";
 
 const plugin = (...limits: object[]) =>
   limitRanger({
-    store: new MemoryStore().seed("limitranges", { metadata: { name: "l", namespace: "ns" }, spec: { limits } }),
+    store: new MemoryStore().seed("limitranges", {
+      metadata: { name: "l", namespace: "ns" },
+      spec: { limits },
+    }),
   });
 const pod = (...resources: object[]) => ({
   metadata: { name: "x", namespace: "ns" } as Pod["metadata"],
@@ -16,11 +19,19 @@ const pod = (...resources: object[]) => ({
 
 function check(name: string, limit: object, resources: object[], expected: string): void {
   test(name, async () => {
-    assert.equal(await admit(plugin(limit), { resource: "pods" }, pod(...resources)), expected && `pods "x" is forbidden: ${expected}`);
+    assert.equal(
+      await admit(plugin(limit), { resource: "pods" }, pod(...resources)),
+      expected && `pods "x" is forbidden: ${expected}`,
+    );
   });
 }
 
-check("within its limits", { type: "Container", max: { cpu: "2" } }, [{ limits: { cpu: "2" }, requests: { cpu: "1" } }], "");
+check(
+  "within its limits",
+  { type: "Container", max: { cpu: "2" } },
+  [{ limits: { cpu: "2" }, requests: { cpu: "1" } }],
+  "",
+);
 check(
   "over the maximum",
   { type: "Container", max: { cpu: "500m" } },
@@ -53,7 +64,11 @@ check(
 );
 
 test("missing requests and limits are filled in, and listed in an annotation", async () => {
-  const limits = { type: "Container", default: { cpu: "1", memory: "1Gi" }, defaultRequest: { cpu: "100m" } };
+  const limits = {
+    type: "Container",
+    default: { cpu: "1", memory: "1Gi" },
+    defaultRequest: { cpu: "100m" },
+  };
   const object = pod({ limits: { memory: "2Gi" } }, {});
   assert.equal(await admit(plugin(limits), { resource: "pods" }, object), "");
   assert.deepEqual(
@@ -70,8 +85,16 @@ test("missing requests and limits are filled in, and listed in an annotation", a
 });
 
 test("only the requests of claims are checked", () => {
-  const range = { metadata: {}, spec: { limits: [{ type: "PersistentVolumeClaim", min: { storage: "1Gi" }, max: { storage: "2Gi" } }] } };
-  const claim = (storage: string) => ({ metadata: {}, spec: { resources: { requests: { storage } } } });
+  const range = {
+    metadata: {},
+    spec: {
+      limits: [{ type: "PersistentVolumeClaim", min: { storage: "1Gi" }, max: { storage: "2Gi" } }],
+    },
+  };
+  const claim = (storage: string) => ({
+    metadata: {},
+    spec: { resources: { requests: { storage } } },
+  });
   assert.deepEqual(
     ["1Gi", "512Mi", "3Gi"].flatMap((storage) => claimViolations(range, claim(storage))),
     [
@@ -83,20 +106,35 @@ test("only the requests of claims are checked", () => {
 
 test("updates of a pod are not checked, since they can't change its resources", async () => {
   const strict = plugin({ type: "Container", max: { memory: "1Gi" } });
-  assert.equal(await admit(strict, { resource: "pods", operation: "UPDATE" }, pod({}), pod({})), "");
+  assert.equal(
+    await admit(strict, { resource: "pods", operation: "UPDATE" }, pod({}), pod({})),
+    "",
+  );
 });
 
 test("pod overhead doesn't count toward the pod's min and max", async () => {
   const { metadata, spec } = pod({ requests: { cpu: "1" }, limits: { cpu: "1" } });
   const heavy = { metadata, spec: { ...spec, overhead: { cpu: "250m" } } };
-  assert.equal(await admit(plugin({ type: "Pod", max: { cpu: "1" } }), { resource: "pods" }, heavy), "");
-  assert.match(await admit(plugin({ type: "Pod", min: { cpu: "1100m" } }), { resource: "pods" }, heavy), /but request is 1$/);
+  assert.equal(
+    await admit(plugin({ type: "Pod", max: { cpu: "1" } }), { resource: "pods" }, heavy),
+    "",
+  );
+  assert.match(
+    await admit(plugin({ type: "Pod", min: { cpu: "1100m" } }), { resource: "pods" }, heavy),
+    /but request is 1$/,
+  );
 });
 
 test("a resize gets the defaults, too", async () => {
   const resized = pod({ requests: { cpu: "200m" } });
   const resize = { resource: "pods", operation: "UPDATE" as const, subresource: "resize" };
   const limits = { type: "Container", default: { cpu: "1" }, max: { cpu: "1" } };
-  assert.equal(await admit(plugin(limits), resize, resized, pod({ requests: { cpu: "100m" } })), "");
-  assert.deepEqual(resized.spec.containers[0]!.resources, { requests: { cpu: "200m" }, limits: { cpu: "1" } });
+  assert.equal(
+    await admit(plugin(limits), resize, resized, pod({ requests: { cpu: "100m" } })),
+    "",
+  );
+  assert.deepEqual(resized.spec.containers[0]!.resources, {
+    requests: { cpu: "200m" },
+    limits: { cpu: "1" },
+  });
 });

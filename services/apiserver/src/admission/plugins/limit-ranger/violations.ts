@@ -25,7 +25,10 @@ export function podViolations(range: LimitRange, pod: Pod): string[] {
   });
 }
 
-/** Returns how the claim violates the LimitRange. Only requests are checked, since claims have no limits. */
+/**
+ * Returns how the claim violates the LimitRange. Only requests are checked, since claims have no
+ * limits.
+ */
 export function claimViolations(range: LimitRange, claim: PersistentVolumeClaim): string[] {
   const requests = claim.spec?.resources?.requests ?? {};
   return (range.spec?.limits ?? [])
@@ -35,7 +38,9 @@ export function claimViolations(range: LimitRange, claim: PersistentVolumeClaim)
       ...each(item.max, (name, max) => {
         const usage = `maximum ${name} usage per ${item.type} is ${max}`;
         if (requests[name] === undefined) return `${usage}.  No request is specified`;
-        return nanos(requests[name]) > nanos(max) ? `${usage}, but request is ${requests[name]}` : undefined;
+        return nanos(requests[name]) > nanos(max)
+          ? `${usage}, but request is ${requests[name]}`
+          : undefined;
       }),
     ]);
 }
@@ -44,36 +49,63 @@ function itemViolations(item: Item, requests: ResourceList, limits: ResourceList
   return [
     ...each(item.min, (name, min) => belowMin(item.type, name, min, requests, limits)),
     ...each(item.max, (name, max) => aboveMax(item.type, name, max, requests, limits)),
-    ...each(item.maxLimitRequestRatio, (name, ratio) => aboveRatio(item.type, name, ratio, requests, limits)),
+    ...each(item.maxLimitRequestRatio, (name, ratio) =>
+      aboveRatio(item.type, name, ratio, requests, limits),
+    ),
   ];
 }
 
-function each(list: ResourceList | undefined, check: (name: string, bound: string) => string | undefined): string[] {
+function each(
+  list: ResourceList | undefined,
+  check: (name: string, bound: string) => string | undefined,
+): string[] {
   const bounds = Object.entries(list ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
   return bounds.map(([name, bound]) => check(name, bound)).filter((found) => found !== undefined);
 }
 
 const nanos = (text: string): bigint => parseQuantity(text).nanos;
 
-function belowMin(type: string, name: string, min: string, requests: ResourceList, limits: ResourceList): string | undefined {
+function belowMin(
+  type: string,
+  name: string,
+  min: string,
+  requests: ResourceList,
+  limits: ResourceList,
+): string | undefined {
   const usage = `minimum ${name} usage per ${type} is ${min}`;
   const request = requests[name];
   const limit = limits[name];
   if (request === undefined) return `${usage}.  No request is specified`;
   if (nanos(request) < nanos(min)) return `${usage}, but request is ${request}`;
-  return limit !== undefined && nanos(limit) < nanos(min) ? `${usage}, but limit is ${limit}` : undefined;
+  return limit !== undefined && nanos(limit) < nanos(min)
+    ? `${usage}, but limit is ${limit}`
+    : undefined;
 }
 
-function aboveMax(type: string, name: string, max: string, requests: ResourceList, limits: ResourceList): string | undefined {
+function aboveMax(
+  type: string,
+  name: string,
+  max: string,
+  requests: ResourceList,
+  limits: ResourceList,
+): string | undefined {
   const usage = `maximum ${name} usage per ${type} is ${max}`;
   const request = requests[name];
   const limit = limits[name];
   if (limit === undefined) return `${usage}.  No limit is specified`;
   if (nanos(limit) > nanos(max)) return `${usage}, but limit is ${limit}`;
-  return request !== undefined && nanos(request) > nanos(max) ? `${usage}, but request is ${request}` : undefined;
+  return request !== undefined && nanos(request) > nanos(max)
+    ? `${usage}, but request is ${request}`
+    : undefined;
 }
 
-function aboveRatio(type: string, name: string, max: string, requests: ResourceList, limits: ResourceList): string | undefined {
+function aboveRatio(
+  type: string,
+  name: string,
+  max: string,
+  requests: ResourceList,
+  limits: ResourceList,
+): string | undefined {
   const bound = `${name} max limit to request ratio per ${type} is ${max}`;
   const request = nanos(requests[name] ?? "0");
   const limit = nanos(limits[name] ?? "0");

@@ -10,7 +10,10 @@ import { ServiceAccountTokens } from "../tokens.ts";
 
 const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 
-/** Creates a store with a service account, a pod, a Secret and a node, and issuers of tokens that all have the same key. */
+/**
+ * Creates a store with a service account, a pod, a Secret and a node, and issuers of tokens that
+ * all have the same key.
+ */
 export function tokenFixture() {
   const clock = new FakeClock();
   const registry = new Registry();

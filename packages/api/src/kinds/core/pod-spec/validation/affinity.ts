@@ -1,6 +1,11 @@
 /** Validates the rules about where a pod may run: affinity, topology spread and node selectors. */
 import type { FieldErrors } from "../../../../field-error.ts";
-import { dns1123LabelErrors, dns1123SubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../../../../names.ts";
+import {
+  dns1123LabelErrors,
+  dns1123SubdomainErrors,
+  labelValueErrors,
+  qualifiedNameErrors,
+} from "../../../../names.ts";
 import { validateLabelSelector } from "../../../../validation/common.ts";
 import type { PodSpec } from "../../types.ts";
 
@@ -18,15 +23,23 @@ const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 const NOT_AN_OPERATOR = "not a valid selector operator";
 const MAX_WEIGHT = 100;
 
-export function validateAffinity(affinity: PodSpec["affinity"], field: string, errors: FieldErrors): void {
-  if (affinity?.nodeAffinity) validateNodeAffinity(affinity.nodeAffinity, `${field}.nodeAffinity`, errors);
-  if (affinity?.podAffinity) validatePodAffinity(affinity.podAffinity, `${field}.podAffinity`, errors);
-  if (affinity?.podAntiAffinity) validatePodAffinity(affinity.podAntiAffinity, `${field}.podAntiAffinity`, errors);
+export function validateAffinity(
+  affinity: PodSpec["affinity"],
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (affinity?.nodeAffinity)
+    validateNodeAffinity(affinity.nodeAffinity, `${field}.nodeAffinity`, errors);
+  if (affinity?.podAffinity)
+    validatePodAffinity(affinity.podAffinity, `${field}.podAffinity`, errors);
+  if (affinity?.podAntiAffinity)
+    validatePodAffinity(affinity.podAntiAffinity, `${field}.podAntiAffinity`, errors);
 }
 
 function validateWeight(weight: number | undefined, field: string, errors: FieldErrors): void {
   const value = weight ?? 0;
-  if (value <= 0 || value > MAX_WEIGHT) errors.invalid(`${field}.weight`, value, "must be in the range 1-100");
+  if (value <= 0 || value > MAX_WEIGHT)
+    errors.invalid(`${field}.weight`, value, "must be in the range 1-100");
 }
 
 function validateNodeAffinity(affinity: NodeAffinity, field: string, errors: FieldErrors): void {
@@ -40,16 +53,29 @@ function validateNodeAffinity(affinity: NodeAffinity, field: string, errors: Fie
 }
 
 /** Validates a node selector of a pod or in the node affinity of a PersistentVolume. */
-export function validateNodeSelector(selector: NodeSelector, field: string, errors: FieldErrors): void {
+export function validateNodeSelector(
+  selector: NodeSelector,
+  field: string,
+  errors: FieldErrors,
+): void {
   const terms = selector.nodeSelectorTerms ?? [];
-  if (terms.length === 0) errors.required(`${field}.nodeSelectorTerms`, "must have at least one node selector term");
+  if (terms.length === 0)
+    errors.required(`${field}.nodeSelectorTerms`, "must have at least one node selector term");
   terms.forEach((term, index) => {
     validateNodeTerm(term, `${field}.nodeSelectorTerms[${index}]`, errors, true);
   });
 }
 
-/** @param isRequired whether the values must be valid label values. No node can match others, so the pod would never be scheduled */
-function validateNodeTerm(term: NodeTerm, field: string, errors: FieldErrors, isRequired: boolean): void {
+/**
+ * @param isRequired whether the values must be valid label values. No node can match others, so the
+ *   pod would never be scheduled
+ */
+function validateNodeTerm(
+  term: NodeTerm,
+  field: string,
+  errors: FieldErrors,
+  isRequired: boolean,
+): void {
   (term.matchExpressions ?? []).forEach((requirement, index) => {
     const at = `${field}.matchExpressions[${index}]`;
     validateExpression(requirement, at, errors);
@@ -62,19 +88,32 @@ function validateNodeTerm(term: NodeTerm, field: string, errors: FieldErrors, is
   });
 }
 
-function validateExpression({ key = "", operator = "", values = [] }: Partial<Requirement>, field: string, errors: FieldErrors): void {
+function validateExpression(
+  { key = "", operator = "", values = [] }: Partial<Requirement>,
+  field: string,
+  errors: FieldErrors,
+): void {
   switch (operator) {
     case "In":
     case "NotIn":
-      if (values.length === 0) errors.required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'");
+      if (values.length === 0)
+        errors.required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'");
       break;
     case "Exists":
     case "DoesNotExist":
-      if (values.length > 0) errors.forbidden(`${field}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'");
+      if (values.length > 0)
+        errors.forbidden(
+          `${field}.values`,
+          "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
+        );
       break;
     case "Gt":
     case "Lt":
-      if (values.length !== 1) errors.required(`${field}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'");
+      if (values.length !== 1)
+        errors.required(
+          `${field}.values`,
+          "must be specified single value when `operator` is 'Lt' or 'Gt'",
+        );
       break;
     default:
       errors.invalid(`${field}.operator`, operator, NOT_AN_OPERATOR);
@@ -88,11 +127,16 @@ function validateFieldRequirement(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (operator !== "In" && operator !== "NotIn") errors.invalid(`${field}.operator`, operator, NOT_AN_OPERATOR);
+  if (operator !== "In" && operator !== "NotIn")
+    errors.invalid(`${field}.operator`, operator, NOT_AN_OPERATOR);
   else if (values.length !== 1) {
-    errors.required(`${field}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector");
+    errors.required(
+      `${field}.values`,
+      "must be only one value when `operator` is 'In' or 'NotIn' for node field selector",
+    );
   }
-  if (key !== "metadata.name") return errors.invalid(`${field}.key`, key, "not a valid field selector key");
+  if (key !== "metadata.name")
+    return errors.invalid(`${field}.key`, key, "not a valid field selector key");
   values.forEach((value, index) => {
     errors.invalidEach(`${field}.values[${index}]`, value, dns1123SubdomainErrors(value));
   });
@@ -112,7 +156,8 @@ function validatePodAffinity(affinity: PodAffinity, field: string, errors: Field
 function validatePodTerm(term: Partial<PodTerm>, field: string, errors: FieldErrors): void {
   validateLabelSelector(term.labelSelector, `${field}.labelSelector`, errors);
   validateLabelSelector(term.namespaceSelector, `${field}.namespaceSelector`, errors);
-  for (const namespace of term.namespaces ?? []) errors.invalidEach(`${field}.namespace`, namespace, dns1123LabelErrors(namespace));
+  for (const namespace of term.namespaces ?? [])
+    errors.invalidEach(`${field}.namespace`, namespace, dns1123LabelErrors(namespace));
   const { topologyKey = "" } = term;
   validateLabelKeys(term, field, errors);
   if (topologyKey === "") errors.required(`${field}.topologyKey`, "can not be empty");
@@ -123,23 +168,38 @@ const ACTIONS = ["DoNotSchedule", "ScheduleAnyway"];
 const POSITIVE = "must be greater than zero";
 const ONLY_HARD = "can only use minDomains if whenUnsatisfiable=DoNotSchedule, not";
 
-export function validateSpread(constraints: readonly Spread[], field: string, errors: FieldErrors): void {
+export function validateSpread(
+  constraints: readonly Spread[],
+  field: string,
+  errors: FieldErrors,
+): void {
   const pairOf = (topologyKey?: string, action?: string) => JSON.stringify([topologyKey, action]);
-  const lastIndexes = new Map(constraints.map((each, index) => [pairOf(each.topologyKey, each.whenUnsatisfiable), index]));
+  const lastIndexes = new Map(
+    constraints.map((each, index) => [pairOf(each.topologyKey, each.whenUnsatisfiable), index]),
+  );
   constraints.forEach((constraint, index) => {
     const at = `${field}[${index}]`;
-    const { maxSkew = 0, topologyKey, whenUnsatisfiable: action = "", minDomains } = constraint as Partial<Spread>;
+    const {
+      maxSkew = 0,
+      topologyKey,
+      whenUnsatisfiable: action = "",
+      minDomains,
+    } = constraint as Partial<Spread>;
     if (maxSkew <= 0) errors.invalid(`${at}.maxSkew`, maxSkew, POSITIVE);
     if (!topologyKey) errors.required(`${at}.topologyKey`, "can not be empty");
     if (!ACTIONS.includes(action)) errors.notSupported(`${at}.whenUnsatisfiable`, action, ACTIONS);
     const isDuplicate = (lastIndexes.get(pairOf(topologyKey, action)) ?? -1) > index;
-    if (isDuplicate) errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`);
-    if (minDomains !== undefined && minDomains <= 0) errors.invalid(`${at}.minDomains`, minDomains, POSITIVE);
-    if (minDomains !== undefined && action !== "DoNotSchedule") errors.invalid(`${at}.minDomains`, minDomains, `${ONLY_HARD} ${action}`);
+    if (isDuplicate)
+      errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`);
+    if (minDomains !== undefined && minDomains <= 0)
+      errors.invalid(`${at}.minDomains`, minDomains, POSITIVE);
+    if (minDomains !== undefined && action !== "DoNotSchedule")
+      errors.invalid(`${at}.minDomains`, minDomains, `${ONLY_HARD} ${action}`);
     for (const name of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const) {
       const policy = constraint[name];
       const known = ["Honor", "Ignore"];
-      if (policy !== undefined && !known.includes(policy)) errors.notSupported(`${at}.${name}`, policy, known);
+      if (policy !== undefined && !known.includes(policy))
+        errors.notSupported(`${at}.${name}`, policy, known);
     }
     validateLabelKeys(constraint, at, errors);
     validateLabelSelector(constraint.labelSelector, `${at}.labelSelector`, errors);
@@ -147,29 +207,42 @@ export function validateSpread(constraints: readonly Spread[], field: string, er
 }
 
 /**
- * The selector of a new pod already has a requirement for each of its `matchLabelKeys`, because `mergeLabelKeys` has added it. So only
- * a second one shows that the user has put the same key into both. Upstream's message about that names the index, but not the field.
+ * The selector of a new pod already has a requirement for each of its `matchLabelKeys`, because
+ * `mergeLabelKeys` has added it. So only a second one shows that the user has put the same key into
+ * both. Upstream's message about that names the index, but not the field.
  */
 function validateLabelKeys(
-  { matchLabelKeys = [], mismatchLabelKeys = [], labelSelector }: Pick<PodTerm, "matchLabelKeys" | "mismatchLabelKeys" | "labelSelector">,
+  {
+    matchLabelKeys = [],
+    mismatchLabelKeys = [],
+    labelSelector,
+  }: Pick<PodTerm, "matchLabelKeys" | "mismatchLabelKeys" | "labelSelector">,
   field: string,
   errors: FieldErrors,
 ): void {
   for (const [name, keys] of Object.entries({ matchLabelKeys, mismatchLabelKeys })) {
     if (keys.length === 0) continue;
-    if (!labelSelector) errors.forbidden(`${field}.${name}`, "must not be specified when labelSelector is not set");
-    else for (const [index, key] of keys.entries()) errors.invalidEach(`${field}.${name}[${index}]`, key, qualifiedNameErrors(key));
+    if (!labelSelector)
+      errors.forbidden(`${field}.${name}`, "must not be specified when labelSelector is not set");
+    else
+      for (const [index, key] of keys.entries())
+        errors.invalidEach(`${field}.${name}[${index}]`, key, qualifiedNameErrors(key));
   }
   const keyIndexes = new Map(matchLabelKeys.map((key, index) => [key, index]));
   const mismatched = new Set(mismatchLabelKeys);
   const selected = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
   for (const { key } of labelSelector?.matchExpressions ?? []) {
     const index = keyIndexes.get(key) ?? -1;
-    if (index >= 0 && selected.has(key)) errors.invalid(`${field}[${index}]`, key, "exists in both matchLabelKeys and labelSelector");
+    if (index >= 0 && selected.has(key))
+      errors.invalid(`${field}[${index}]`, key, "exists in both matchLabelKeys and labelSelector");
     selected.add(key);
   }
   matchLabelKeys.forEach((key, index) => {
     if (mismatched.has(key))
-      errors.invalid(`${field}.matchLabelKeys[${index}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys");
+      errors.invalid(
+        `${field}.matchLabelKeys[${index}]`,
+        key,
+        "exists in both matchLabelKeys and mismatchLabelKeys",
+      );
   });
 }

@@ -10,7 +10,11 @@ import { validateDevices, validateMounts } from "./mounts.ts";
 import { validateHandlers } from "./probe.ts";
 import { validateUsedClaims } from "./resource-claims.ts";
 import { validateRequirements } from "./resources.ts";
-import { validateInitRestartPolicy, validateResizePolicy, validateRestartPolicy } from "./restart-policy.ts";
+import {
+  validateInitRestartPolicy,
+  validateResizePolicy,
+  validateRestartPolicy,
+} from "./restart-policy.ts";
 import { validateContainerSecurity } from "./security-context.ts";
 
 const PULL_POLICIES = ["Always", "IfNotPresent", "Never"];
@@ -32,13 +36,20 @@ export interface ContainerScope {
   graceSeconds: Int64 | undefined;
 }
 
-export function validateContainer(container: Container, field: string, scope: ContainerScope, errors: FieldErrors): void {
+export function validateContainer(
+  container: Container,
+  field: string,
+  scope: ContainerScope,
+  errors: FieldErrors,
+): void {
   validateCommon(container, field, scope, errors);
   if (scope.kind === "init") validateInitRestartPolicy(container, field, errors);
   if (scope.kind === "ephemeral") validateImage(container, field, errors);
   validateUniqueName(container.name ?? "", `${field}.name`, scope, errors);
-  // Init containers run one after another, so two of them may use the same host port. Upstream's message always has the index 0.
-  if (scope.kind === "init") uniqueHostPorts([container], field.slice(0, field.lastIndexOf("[")), errors);
+  // Init containers run one after another, so two of them may use the same host port. Upstream's
+  // message always has the index 0.
+  if (scope.kind === "init")
+    uniqueHostPorts([container], field.slice(0, field.lastIndexOf("[")), errors);
   if (scope.kind === "main" || (scope.kind === "init" && isSidecar(container))) {
     validateHandlers(container, scope.graceSeconds, field, errors);
   } else if (scope.kind === "init") validateInit(container, field, errors);
@@ -46,31 +57,61 @@ export function validateContainer(container: Container, field: string, scope: Co
 }
 
 /** Checks what is the same for all kinds of containers. */
-function validateCommon(container: Container, field: string, scope: ContainerScope, errors: FieldErrors): void {
-  if (container.name) errors.invalidEach(`${field}.name`, container.name, dns1123LabelErrors(container.name));
+function validateCommon(
+  container: Container,
+  field: string,
+  scope: ContainerScope,
+  errors: FieldErrors,
+): void {
+  if (container.name)
+    errors.invalidEach(`${field}.name`, container.name, dns1123LabelErrors(container.name));
   else errors.required(`${field}.name`);
   if (!container.image) errors.required(`${field}.image`);
-  oneOf(`${field}.terminationMessagePolicy`, container.terminationMessagePolicy, MESSAGE_POLICIES, errors);
+  oneOf(
+    `${field}.terminationMessagePolicy`,
+    container.terminationMessagePolicy,
+    MESSAGE_POLICIES,
+    errors,
+  );
   validatePorts(container, `${field}.ports`, errors);
   validateEnv(container, field, errors);
   validateMounts(container, `${field}.volumeMounts`, scope.volumes, errors);
   validateDevices(container, `${field}.volumeDevices`, scope.volumes, errors);
   oneOf(`${field}.imagePullPolicy`, container.imagePullPolicy, PULL_POLICIES, errors);
   validateRequirements(container.resources ?? {}, `${field}.resources`, errors);
-  validateUsedClaims(container.resources?.claims ?? [], scope.claims, `${field}.resources.claims`, errors);
+  validateUsedClaims(
+    container.resources?.claims ?? [],
+    scope.claims,
+    `${field}.resources.claims`,
+    errors,
+  );
   validateResizePolicy(container, scope.restartPolicy, `${field}.resizePolicy`, errors);
-  validateContainerSecurity(container.securityContext, `${field}.securityContext`, scope.hostUsers, errors);
+  validateContainerSecurity(
+    container.securityContext,
+    `${field}.securityContext`,
+    scope.hostUsers,
+    errors,
+  );
 }
 
 /** Two containers without a name count as equal, too, but not two init containers. */
-function validateUniqueName(name: string, field: string, { names, kind }: ContainerScope, errors: FieldErrors): void {
+function validateUniqueName(
+  name: string,
+  field: string,
+  { names, kind }: ContainerScope,
+  errors: FieldErrors,
+): void {
   if (names.has(name)) errors.duplicate(field, name);
   if (name !== "" || kind !== "init") names.add(name);
 }
 
 function validateInit(container: Container, field: string, errors: FieldErrors): void {
   for (const name of ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] as const) {
-    if (container[name]) errors.forbidden(`${field}.${name}`, "may not be set for init containers without restartPolicy=Always");
+    if (container[name])
+      errors.forbidden(
+        `${field}.${name}`,
+        "may not be set for init containers without restartPolicy=Always",
+      );
   }
   for (const [index, { restartPolicy }] of (container.resizePolicy ?? []).entries()) {
     if (restartPolicy !== "RestartContainer") continue;
@@ -90,13 +131,23 @@ function validatePorts(container: Container, field: string, errors: FieldErrors)
       names.add(port.name);
     }
     if (!port.containerPort) errors.required(`${at}.containerPort`);
-    else errors.invalidEach(`${at}.containerPort`, port.containerPort, portNumberErrors(port.containerPort));
-    if (port.hostPort) errors.invalidEach(`${at}.hostPort`, port.hostPort, portNumberErrors(port.hostPort));
+    else
+      errors.invalidEach(
+        `${at}.containerPort`,
+        port.containerPort,
+        portNumberErrors(port.containerPort),
+      );
+    if (port.hostPort)
+      errors.invalidEach(`${at}.hostPort`, port.hostPort, portNumberErrors(port.hostPort));
     oneOf(`${at}.protocol`, port.protocol, PROTOCOLS, errors);
   });
 }
 
-export function uniqueHostPorts(containers: readonly Container[], field: string, errors: FieldErrors): void {
+export function uniqueHostPorts(
+  containers: readonly Container[],
+  field: string,
+  errors: FieldErrors,
+): void {
   const taken = new Set<string>();
   containers.forEach(({ ports = [] }, index) => {
     ports.forEach(({ protocol, hostIP = "", hostPort }, at) => {
@@ -108,7 +159,11 @@ export function uniqueHostPorts(containers: readonly Container[], field: string,
   });
 }
 
-/** Templates may have such images, since some tools use whitespace as a placeholder for an image that they inject later. */
+/**
+ * Templates may have such images, since some tools use whitespace as a placeholder for an image
+ * that they inject later.
+ */
 export function validateImage({ image = "" }: Container, field: string, errors: FieldErrors): void {
-  if (image !== image.trim()) errors.invalid(`${field}.image`, image, "must not have leading or trailing whitespace");
+  if (image !== image.trim())
+    errors.invalid(`${field}.image`, image, "must not have leading or trailing whitespace");
 }

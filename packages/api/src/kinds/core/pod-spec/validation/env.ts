@@ -1,7 +1,12 @@
 /** Validates the environment variables of a container. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { subdomainName } from "../../../../meta/validate.ts";
-import { configKeyErrors, dns1123LabelErrors, dns1123SubdomainErrors, envVarNameErrors } from "../../../../names.ts";
+import {
+  configKeyErrors,
+  dns1123LabelErrors,
+  dns1123SubdomainErrors,
+  envVarNameErrors,
+} from "../../../../names.ts";
 import type { Container, PodSpec } from "../../types.ts";
 import { ENV_FIELDS, validateFieldRef, validateResourceRef } from "./field-ref.ts";
 import { noBacksteps } from "./paths.ts";
@@ -16,12 +21,16 @@ export function validateEnv(container: Container, field: string, errors: FieldEr
     const at = `${field}.env[${index}]`;
     if (!variable.name) errors.required(`${at}.name`);
     else errors.invalidEach(`${at}.name`, variable.name, envVarNameErrors(variable.name));
-    if (variable.valueFrom) validateSource(variable.valueFrom, variable.value, `${at}.valueFrom`, errors);
+    if (variable.valueFrom)
+      validateSource(variable.valueFrom, variable.value, `${at}.valueFrom`, errors);
   });
   (container.envFrom ?? []).forEach((source, index) => {
     const at = `${field}.envFrom[${index}]`;
-    if (source.prefix) errors.invalidEach(`${at}.prefix`, source.prefix, envVarNameErrors(source.prefix));
-    const refs = (["configMapRef", "secretRef"] as const).filter((name) => source[name] !== undefined);
+    if (source.prefix)
+      errors.invalidEach(`${at}.prefix`, source.prefix, envVarNameErrors(source.prefix));
+    const refs = (["configMapRef", "secretRef"] as const).filter(
+      (name) => source[name] !== undefined,
+    );
     for (const name of refs) {
       const ref = source[name]?.name;
       if (!ref) errors.required(`${at}.${name}.name`);
@@ -29,15 +38,29 @@ export function validateEnv(container: Container, field: string, errors: FieldEr
       else errors.invalidEach(`${at}.${name}.name`, ref, subdomainName(ref, ref !== "-"));
     }
     // Upstream's message names the list, without the index of the item.
-    if (refs.length === 0) errors.invalid(`${field}.envFrom`, "", "must specify one of: `configMapRef` or `secretRef`");
+    if (refs.length === 0)
+      errors.invalid(`${field}.envFrom`, "", "must specify one of: `configMapRef` or `secretRef`");
     if (refs.length > 1) errors.invalid(`${field}.envFrom`, "", ONLY_ONE);
   });
 }
 
-const SOURCES = ["fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef"] as const;
+const SOURCES = [
+  "fieldRef",
+  "resourceFieldRef",
+  "configMapKeyRef",
+  "secretKeyRef",
+  "fileKeyRef",
+] as const;
 
-/** Validates a variable whose value is in a file. An earlier container has written this file into a volume of the pod (KEP-3721). */
-function validateFileRef({ key, volumeName, path }: FileRef, field: string, errors: FieldErrors): void {
+/**
+ * Validates a variable whose value is in a file. An earlier container has written this file into a
+ * volume of the pod (KEP-3721).
+ */
+function validateFileRef(
+  { key, volumeName, path }: FileRef,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (!key) errors.required(`${field}.key`);
   else errors.invalidEach(`${field}.key`, key, envVarNameErrors(key));
   if (!volumeName) errors.required(`${field}.volumeName`);
@@ -56,26 +79,41 @@ export function validateFileVolumes(spec: PodSpec, field: string, errors: FieldE
         const volume = (spec.volumes ?? []).findLast(({ name }) => name === volumeName);
         const fieldPath = `${field}.${list}[${index}].env[${at}].valueFrom.fileKeyRef.volumeName`;
         if (!volume) errors.notFound(fieldPath, volumeName);
-        else if (!volume.emptyDir) errors.invalid(fieldPath, volumeName, "referenced volume must be of type emptyDir");
+        else if (!volume.emptyDir)
+          errors.invalid(fieldPath, volumeName, "referenced volume must be of type emptyDir");
       }
     }
   }
 }
 
-function validateSource(source: EnvSource, value: string | undefined, field: string, errors: FieldErrors): void {
+function validateSource(
+  source: EnvSource,
+  value: string | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (source.fieldRef) validateFieldRef(source.fieldRef, ENV_FIELDS, `${field}.fieldRef`, errors);
-  if (source.resourceFieldRef) validateResourceRef(source.resourceFieldRef, false, `${field}.resourceFieldRef`, errors);
+  if (source.resourceFieldRef)
+    validateResourceRef(source.resourceFieldRef, false, `${field}.resourceFieldRef`, errors);
   for (const name of ["configMapKeyRef", "secretKeyRef"] as const) {
     const ref = source[name];
     if (!ref) continue;
-    errors.invalidEach(`${field}.${name}.name`, ref.name ?? "", dns1123SubdomainErrors(ref.name ?? ""));
+    errors.invalidEach(
+      `${field}.${name}.name`,
+      ref.name ?? "",
+      dns1123SubdomainErrors(ref.name ?? ""),
+    );
     if (!ref.key) errors.required(`${field}.${name}.key`);
     else errors.invalidEach(`${field}.${name}.key`, ref.key, configKeyErrors(ref.key));
   }
   if (source.fileKeyRef) validateFileRef(source.fileKeyRef, `${field}.fileKeyRef`, errors);
   const set = SOURCES.filter((name) => source[name] !== undefined).length;
   if (set === 0)
-    errors.invalid(field, "", "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`");
+    errors.invalid(
+      field,
+      "",
+      "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`",
+    );
   else if (value) errors.invalid(field, "", "may not be specified when `value` is not empty");
   else if (set > 1) errors.invalid(field, "", ONLY_ONE);
 }

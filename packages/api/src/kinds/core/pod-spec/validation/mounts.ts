@@ -1,4 +1,7 @@
-/** Validates volumeMounts and volumeDevices, which expose the pod's volumes to a container as directories or block devices. */
+/**
+ * Validates volumeMounts and volumeDevices, which expose the pod's volumes to a container as
+ * directories or block devices.
+ */
 import type { FieldErrors } from "../../../../field-error.ts";
 import type { Container, Volume } from "../../types.ts";
 import { descendingPath } from "./paths.ts";
@@ -9,9 +12,16 @@ type Volumes = ReadonlyMap<string, Volume>;
 const PROPAGATIONS = ["Bidirectional", "HostToContainer", "None"];
 const RECURSIONS = ["Disabled", "Enabled", "IfPossible"];
 
-export function validateMounts(container: Container, field: string, volumes: Volumes, errors: FieldErrors): void {
+export function validateMounts(
+  container: Container,
+  field: string,
+  volumes: Volumes,
+  errors: FieldErrors,
+): void {
   // If a volume has several devices, upstream only checks the last one here.
-  const devices = new Map((container.volumeDevices ?? []).map(({ name, devicePath }) => [name, devicePath]));
+  const devices = new Map(
+    (container.volumeDevices ?? []).map(({ name, devicePath }) => [name, devicePath]),
+  );
   const devicePaths = new Set(devices.values());
   const paths = new Set<string>();
   (container.volumeMounts ?? []).forEach((mount, index) => {
@@ -19,11 +29,17 @@ export function validateMounts(container: Container, field: string, volumes: Vol
     if (!mount.name) errors.required(`${at}.name`);
     if (!volumes.has(mount.name)) errors.notFound(`${at}.name`, mount.name ?? "");
     if (!mount.mountPath) errors.required(`${at}.mountPath`);
-    if (paths.has(mount.mountPath)) errors.invalid(`${at}.mountPath`, mount.mountPath, "must be unique");
+    if (paths.has(mount.mountPath))
+      errors.invalid(`${at}.mountPath`, mount.mountPath, "must be unique");
     paths.add(mount.mountPath);
-    if (devices.has(mount.name)) errors.invalid(`${at}.name`, mount.name, "must not already exist in volumeDevices");
+    if (devices.has(mount.name))
+      errors.invalid(`${at}.name`, mount.name, "must not already exist in volumeDevices");
     if (devicePaths.has(mount.mountPath)) {
-      errors.invalid(`${at}.mountPath`, mount.mountPath, "must not already exist as a path in volumeDevices");
+      errors.invalid(
+        `${at}.mountPath`,
+        mount.mountPath,
+        "must not already exist as a path in volumeDevices",
+      );
     }
     validateSubPaths(mount, field, at, errors);
     validatePropagation(mount, container, `${field}.mountPropagation`, errors);
@@ -32,22 +48,43 @@ export function validateMounts(container: Container, field: string, volumes: Vol
 }
 
 /** Upstream's messages about sub-paths name the list of mounts, without the index of the mount. */
-function validateSubPaths({ subPath, subPathExpr }: Mount, field: string, at: string, errors: FieldErrors): void {
+function validateSubPaths(
+  { subPath, subPathExpr }: Mount,
+  field: string,
+  at: string,
+  errors: FieldErrors,
+): void {
   if (subPath) descendingPath(subPath, `${field}.subPath`, errors);
   if (!subPathExpr) return;
-  if (subPath) errors.invalid(`${at}.subPathExpr`, subPathExpr, "subPathExpr and subPath are mutually exclusive");
+  if (subPath)
+    errors.invalid(
+      `${at}.subPathExpr`,
+      subPathExpr,
+      "subPathExpr and subPath are mutually exclusive",
+    );
   descendingPath(subPathExpr, `${field}.subPathExpr`, errors);
 }
 
-function validatePropagation({ mountPropagation: mode }: Mount, container: Container, field: string, errors: FieldErrors): void {
+function validatePropagation(
+  { mountPropagation: mode }: Mount,
+  container: Container,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (mode === undefined) return;
   if (!PROPAGATIONS.includes(mode)) errors.notSupported(field, mode, PROPAGATIONS);
   if (mode === "Bidirectional" && !container.securityContext?.privileged) {
-    errors.forbidden(field, "Bidirectional mount propagation is available only to privileged containers");
+    errors.forbidden(
+      field,
+      "Bidirectional mount propagation is available only to privileged containers",
+    );
   }
 }
 
-/** Only a read-only mount can also make the file systems below it read-only, and only if none are mounted there later. */
+/**
+ * Only a read-only mount can also make the file systems below it read-only, and only if none are
+ * mounted there later.
+ */
 function validateRecursion(
   { recursiveReadOnly: mode, readOnly, mountPropagation = "None" }: Mount,
   field: string,
@@ -56,12 +93,20 @@ function validateRecursion(
   if (mode === undefined || mode === "Disabled") return;
   if (!RECURSIONS.includes(mode)) return errors.notSupported(field, mode, RECURSIONS);
   if (!readOnly) errors.forbidden(field, "may only be specified when readOnly is true");
-  if (mountPropagation !== "None") errors.forbidden(field, "may only be specified when mountPropagation is None or not specified");
+  if (mountPropagation !== "None")
+    errors.forbidden(field, "may only be specified when mountPropagation is None or not specified");
 }
 
-export function validateDevices(container: Container, field: string, volumes: Volumes, errors: FieldErrors): void {
+export function validateDevices(
+  container: Container,
+  field: string,
+  volumes: Volumes,
+  errors: FieldErrors,
+): void {
   // If a volume has several mounts, upstream only checks the last one here.
-  const mounts = new Map((container.volumeMounts ?? []).map(({ name, mountPath }) => [name, mountPath]));
+  const mounts = new Map(
+    (container.volumeMounts ?? []).map(({ name, mountPath }) => [name, mountPath]),
+  );
   const mountPaths = new Set(mounts.values());
   const names = new Set<string>();
   const paths = new Set<string>();
@@ -71,14 +116,20 @@ export function validateDevices(container: Container, field: string, volumes: Vo
     if (!name) errors.required(`${at}.name`);
     if (names.has(name)) errors.invalid(`${at}.name`, name, "must be unique");
     if (volume && !volume.persistentVolumeClaim && !volume.ephemeral) {
-      errors.invalid(`${at}.name`, name, "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode");
+      errors.invalid(
+        `${at}.name`,
+        name,
+        "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode",
+      );
     }
     if (!volume) errors.notFound(`${at}.name`, name);
     if (!path) errors.required(`${at}.devicePath`);
     if (paths.has(path)) errors.invalid(`${at}.devicePath`, path, "must be unique");
-    if (path.split("/").includes("..")) errors.invalid(`${at}.devicePath`, path, "can not contain backsteps ('..')");
+    if (path.split("/").includes(".."))
+      errors.invalid(`${at}.devicePath`, path, "can not contain backsteps ('..')");
     else paths.add(path);
-    if (mounts.has(name)) errors.invalid(`${at}.name`, name, "must not already exist in volumeMounts");
+    if (mounts.has(name))
+      errors.invalid(`${at}.name`, name, "must not already exist in volumeMounts");
     if (mountPaths.has(path)) {
       errors.invalid(`${at}.devicePath`, path, "must not already exist as a path in volumeMounts");
     }

@@ -14,10 +14,14 @@ export function descendingPath(path: string, field: string, errors: FieldErrors)
   noBacksteps(path, field, errors);
 }
 
-/** The name of a file must not begin with "..", because the kubelet writes files of its own with such names into the volume. */
+/**
+ * The name of a file must not begin with "..", because the kubelet writes files of its own with
+ * such names into the volume.
+ */
 export function nonReservedPath(path: string, field: string, errors: FieldErrors): void {
   descendingPath(path, field, errors);
-  if (path.startsWith("..") && !path.startsWith("../")) errors.invalid(field, path, "must not start with '..'");
+  if (path.startsWith("..") && !path.startsWith("../"))
+    errors.invalid(field, path, "must not start with '..'");
 }
 
 export function validateMode(mode: number | undefined, field: string, errors: FieldErrors): void {
@@ -31,7 +35,11 @@ export interface KeyToPath {
   mode?: number;
 }
 
-export function validateItems(items: readonly KeyToPath[] | undefined, field: string, errors: FieldErrors): void {
+export function validateItems(
+  items: readonly KeyToPath[] | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   (items ?? []).forEach((item, index) => {
     const at = `${field}[${index}]`;
     if (!item.key) errors.required(`${at}.key`);

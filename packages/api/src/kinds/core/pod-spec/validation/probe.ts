@@ -7,13 +7,23 @@ import type { Container, Probe } from "../../types.ts";
 
 interface Handler {
   exec?: { command?: string[] };
-  httpGet?: { path?: string; port: number | string; scheme?: string; httpHeaders?: { name: string }[] };
+  httpGet?: {
+    path?: string;
+    port: number | string;
+    scheme?: string;
+    httpHeaders?: { name: string }[];
+  };
   tcpSocket?: { port: number | string };
   grpc?: { port: number };
   sleep?: { seconds: number };
 }
 
-export function validateHandlers(container: Container, graceSeconds: Int64 | undefined, field: string, errors: FieldErrors): void {
+export function validateHandlers(
+  container: Container,
+  graceSeconds: Int64 | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   for (const name of ["postStart", "preStop"] as const) {
     const hook = container.lifecycle?.[name] as Handler | undefined;
     if (!hook) continue;
@@ -29,24 +39,45 @@ export function validateHandlers(container: Container, graceSeconds: Int64 | und
     if (name === "readinessProbe") {
       const grace = probe.terminationGracePeriodSeconds;
       if (grace !== undefined)
-        errors.invalid(`${field}.${name}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes");
-    } else if (probe.successThreshold !== 1) errors.invalid(`${field}.${name}.successThreshold`, probe.successThreshold, "must be 1");
+        errors.invalid(
+          `${field}.${name}.terminationGracePeriodSeconds`,
+          grace,
+          "must not be set for readinessProbes",
+        );
+    } else if (probe.successThreshold !== 1)
+      errors.invalid(`${field}.${name}.successThreshold`, probe.successThreshold, "must be 1");
   }
 }
 
 /** A hook that sleeps longer than the pod's grace period would be killed before it finishes. */
-function validateSleep(seconds: number, graceSeconds: Int64 | undefined, field: string, errors: FieldErrors): void {
+function validateSleep(
+  seconds: number,
+  graceSeconds: Int64 | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (graceSeconds === undefined || (seconds >= 0 && seconds <= graceSeconds)) return;
-  errors.invalid(field, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`);
+  errors.invalid(
+    field,
+    seconds,
+    `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`,
+  );
 }
 
-const NUMBERS = ["initialDelaySeconds", "timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold"] as const;
+const NUMBERS = [
+  "initialDelaySeconds",
+  "timeoutSeconds",
+  "periodSeconds",
+  "successThreshold",
+  "failureThreshold",
+] as const;
 
 function validateProbe(probe: Probe, field: string, errors: FieldErrors): void {
   validateHandler(probe as Handler, field, errors);
   for (const name of NUMBERS) nonNegative(`${field}.${name}`, probe[name], errors);
   const grace = probe.terminationGracePeriodSeconds;
-  if (grace !== undefined && grace <= 0) errors.invalid(`${field}.terminationGracePeriodSeconds`, grace, "must be greater than 0");
+  if (grace !== undefined && grace <= 0)
+    errors.invalid(`${field}.terminationGracePeriodSeconds`, grace, "must be greater than 0");
 }
 
 const KINDS = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const;
@@ -55,10 +86,16 @@ function validateHandler(handler: Handler, field: string, errors: FieldErrors): 
   const [first, ...more] = KINDS.filter((kind) => handler[kind] !== undefined);
   if (first === undefined) errors.required(field, "must specify a handler type");
   else validateAction(first, handler, `${field}.${first}`, errors);
-  for (const extra of more) errors.forbidden(`${field}.${extra}`, "may not specify more than 1 handler type");
+  for (const extra of more)
+    errors.forbidden(`${field}.${extra}`, "may not specify more than 1 handler type");
 }
 
-function validateAction(kind: (typeof KINDS)[number], handler: Handler, field: string, errors: FieldErrors): void {
+function validateAction(
+  kind: (typeof KINDS)[number],
+  handler: Handler,
+  field: string,
+  errors: FieldErrors,
+): void {
   const { exec, httpGet, tcpSocket, grpc } = handler;
   if (kind === "exec" && (exec?.command ?? []).length === 0) errors.required(`${field}.command`);
   if (kind === "tcpSocket" && tcpSocket) validatePort(tcpSocket.port, `${field}.port`, errors);
@@ -67,12 +104,18 @@ function validateAction(kind: (typeof KINDS)[number], handler: Handler, field: s
   const { path, port, scheme, httpHeaders = [] } = httpGet;
   if (!path) errors.required(`${field}.path`);
   validatePort(port, `${field}.port`, errors);
-  if (scheme !== "HTTP" && scheme !== "HTTPS") errors.notSupported(`${field}.scheme`, scheme, ["HTTP", "HTTPS"]);
-  for (const { name } of httpHeaders) errors.invalidEach(`${field}.httpHeaders`, name ?? "", headerNameErrors(name ?? ""));
+  if (scheme !== "HTTP" && scheme !== "HTTPS")
+    errors.notSupported(`${field}.scheme`, scheme, ["HTTP", "HTTPS"]);
+  for (const { name } of httpHeaders)
+    errors.invalidEach(`${field}.httpHeaders`, name ?? "", headerNameErrors(name ?? ""));
 }
 
 /** Validates a port, which is a number or the name of a container's port. */
-export function validatePort(port: number | string | undefined, field: string, errors: FieldErrors): void {
+export function validatePort(
+  port: number | string | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (typeof port === "string") errors.invalidEach(field, port, portNameErrors(port));
   else errors.invalidEach(field, port ?? 0, portNumberErrors(port ?? 0));
 }

@@ -11,7 +11,11 @@ type DownwardFile = NonNullable<NonNullable<Volume["downwardAPI"]>["items"]>[num
 const MIN_TOKEN_SECONDS = 600;
 const MAX_TOKEN_SECONDS = 2 ** 32;
 
-export function validateDownwardApi(volume: NonNullable<Volume["downwardAPI"]>, field: string, errors: FieldErrors): void {
+export function validateDownwardApi(
+  volume: NonNullable<Volume["downwardAPI"]>,
+  field: string,
+  errors: FieldErrors,
+): void {
   validateMode(volume.defaultMode, `${field}.defaultMode`, errors);
   // Upstream's messages name the volume, without the index of the item.
   for (const file of volume.items ?? []) validateFile(file, field, errors);
@@ -22,8 +26,14 @@ function validateFile(file: DownwardFile, field: string, errors: FieldErrors): v
   nonReservedPath(file.path ?? "", `${field}.path`, errors);
   if (file.fieldRef) {
     validateFieldRef(file.fieldRef, FILE_FIELDS, `${field}.fieldRef`, errors);
-    if (file.resourceFieldRef) errors.invalid(field, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously");
-  } else if (file.resourceFieldRef) validateResourceRef(file.resourceFieldRef, true, `${field}.resourceFieldRef`, errors);
+    if (file.resourceFieldRef)
+      errors.invalid(
+        field,
+        "resource",
+        "fieldRef and resourceFieldRef can not be specified simultaneously",
+      );
+  } else if (file.resourceFieldRef)
+    validateResourceRef(file.resourceFieldRef, true, `${field}.resourceFieldRef`, errors);
   else errors.required(field, "one of fieldRef and resourceFieldRef is required");
   validateMode(file.mode, `${field}.mode`, errors);
 }
@@ -44,7 +54,13 @@ export function validateProjected(volume: Projected, field: string, errors: Fiel
 
 type ClaimPath = (path: string | undefined, owner: string) => void;
 
-function validateProjection(source: Source, at: string, field: string, claim: ClaimPath, errors: FieldErrors): void {
+function validateProjection(
+  source: Source,
+  at: string,
+  field: string,
+  claim: ClaimPath,
+  errors: FieldErrors,
+): void {
   for (const name of ["secret", "configMap"] as const) {
     const projection = source[name];
     if (!projection) continue;
@@ -58,14 +74,22 @@ function validateProjection(source: Source, at: string, field: string, claim: Cl
   }
   // As in upstream, a token may have the path of another file.
   if (source.serviceAccountToken) validateToken(source.serviceAccountToken, at, field, errors);
-  if (Object.keys(source).length > 1) errors.forbidden(at, "may not specify more than 1 volume type per source");
+  if (Object.keys(source).length > 1)
+    errors.forbidden(at, "may not specify more than 1 volume type per source");
 }
 
-function validateToken(token: NonNullable<Source["serviceAccountToken"]>, at: string, field: string, errors: FieldErrors): void {
+function validateToken(
+  token: NonNullable<Source["serviceAccountToken"]>,
+  at: string,
+  field: string,
+  errors: FieldErrors,
+): void {
   const seconds = token.expirationSeconds ?? 0;
   const expiration = `${at}.serviceAccountToken.expirationSeconds`;
-  if (seconds < MIN_TOKEN_SECONDS) errors.invalid(expiration, seconds, "may not specify a duration less than 10 minutes");
-  if (seconds > MAX_TOKEN_SECONDS) errors.invalid(expiration, seconds, "may not specify a duration larger than 2^32 seconds");
+  if (seconds < MIN_TOKEN_SECONDS)
+    errors.invalid(expiration, seconds, "may not specify a duration less than 10 minutes");
+  if (seconds > MAX_TOKEN_SECONDS)
+    errors.invalid(expiration, seconds, "may not specify a duration larger than 2^32 seconds");
   if (!token.path) errors.required(`${field}.path`);
   else nonReservedPath(token.path, `${field}.path`, errors);
 }

@@ -37,8 +37,14 @@ export function validateResourceClaims(
         "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`",
       );
     }
-    if (claimName !== undefined) errors.invalidEach(`${at}.resourceClaimName`, claimName, dns1123SubdomainErrors(claimName));
-    if (template !== undefined) errors.invalidEach(`${at}.resourceClaimTemplateName`, template, dns1123SubdomainErrors(template));
+    if (claimName !== undefined)
+      errors.invalidEach(`${at}.resourceClaimName`, claimName, dns1123SubdomainErrors(claimName));
+    if (template !== undefined)
+      errors.invalidEach(
+        `${at}.resourceClaimTemplateName`,
+        template,
+        dns1123SubdomainErrors(template),
+      );
   });
   return names;
 }
@@ -46,10 +52,15 @@ export function validateResourceClaims(
 type UsedClaims = NonNullable<NonNullable<Container["resources"]>["claims"]>;
 
 /**
- * Checks that a container only uses claims of its pod, and none of them twice. It can use a whole claim, or only some of the claim's
- * requests, but not both.
+ * Checks that a container only uses claims of its pod, and none of them twice. It can use a whole
+ * claim, or only some of the claim's requests, but not both.
  */
-export function validateUsedClaims(used: UsedClaims, known: ReadonlySet<string>, field: string, errors: FieldErrors): void {
+export function validateUsedClaims(
+  used: UsedClaims,
+  known: ReadonlySet<string>,
+  field: string,
+  errors: FieldErrors,
+): void {
   const seen = new Set<string>();
   /** How many of the keys in `seen` begin with each name. */
   const counts = new Map<string, number>();
@@ -64,13 +75,17 @@ export function validateUsedClaims(used: UsedClaims, known: ReadonlySet<string>,
     else {
       if (request) errors.invalidEach(`${at}.request`, request, dns1123LabelErrors(request));
       if (seen.has(key)) errors.duplicate(at, key);
-      else if (!request) for (let left = counts.get(name) ?? 0; left > 0; left--) errors.duplicate(at, name);
+      else if (!request)
+        for (let left = counts.get(name) ?? 0; left > 0; left--) errors.duplicate(at, name);
       const claim = beforeFirst(key, "/");
       if (!seen.has(key)) counts.set(claim, (counts.get(claim) ?? 0) + 1);
       seen.add(key);
     }
     if (!known.has(name)) {
-      const names = known.size === 0 ? " which is empty" : `: ${errors.isFull ? "" : [...known].sort().join(", ")}`;
+      const names =
+        known.size === 0
+          ? " which is empty"
+          : `: ${errors.isFull ? "" : [...known].sort().join(", ")}`;
       errors.notFound(at, name, `must be one of the names in pod.spec.resourceClaims${names}`);
     }
   }

@@ -18,11 +18,13 @@ const MAX_SYSCTL_BYTES = 253;
 const SYSCTL_SEGMENT = "[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
 const SYSCTL = `^(${SYSCTL_SEGMENT}[\\./])*${SYSCTL_SEGMENT}$`;
 const SYSCTL_RE = new RegExp(SYSCTL);
-const IPC_SYSCTL = /^(kernel\.(sem|shm(all|max|mni|_rmid_forced)?|msg(max|mnb|mni)?)$|fs\.mqueue\.)/;
+const IPC_SYSCTL =
+  /^(kernel\.(sem|shm(all|max|mni|_rmid_forced)?|msg(max|mnb|mni)?)$|fs\.mqueue\.)/;
 const MAX_PROFILE_BYTES = 4095;
 
 export function validateId(field: string, id: number | undefined, errors: FieldErrors): void {
-  if (id !== undefined && (id < 0 || id > MAX_ID)) errors.invalid(field, id, `must be between 0 and ${MAX_ID}, inclusive`);
+  if (id !== undefined && (id < 0 || id > MAX_ID))
+    errors.invalid(field, id, `must be between 0 and ${MAX_ID}, inclusive`);
 }
 
 export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldErrors): void {
@@ -35,30 +37,56 @@ export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldE
     validateId(`${at}.supplementalGroups[${index}]`, group, errors);
   });
   if (spec.shareProcessNamespace && spec.hostPID) {
-    errors.invalid(`${at}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled");
+    errors.invalid(
+      `${at}.shareProcessNamespace`,
+      true,
+      "ShareProcessNamespace and HostPID cannot both be enabled",
+    );
   }
   validateSysctls(context.sysctls ?? [], spec, `${at}.sysctls`, errors);
   const change = context.fsGroupChangePolicy;
   const policies = ["Always", "OnRootMismatch"];
-  if (change !== undefined && !policies.includes(change)) errors.notSupported(`${at}.fsGroupChangePolicy`, change, policies);
+  if (change !== undefined && !policies.includes(change))
+    errors.notSupported(`${at}.fsGroupChangePolicy`, change, policies);
   validateSeccomp(context.seccompProfile, `${at}.seccompProfile`, errors);
   validateWindowsOptions(context.windowsOptions, `${at}.windowsOptions`, errors);
   validateAppArmor(context.appArmorProfile, `${at}.appArmorProfile`, errors);
-  optionalOneOf(`${at}.supplementalGroupsPolicy`, context.supplementalGroupsPolicy, ["Merge", "Strict"], errors);
-  errors.oneOfIfUnused(`${at}.seLinuxChangePolicy`, context.seLinuxChangePolicy, ["Recursive"], ["MountOption", "Recursive"]);
+  optionalOneOf(
+    `${at}.supplementalGroupsPolicy`,
+    context.supplementalGroupsPolicy,
+    ["Merge", "Strict"],
+    errors,
+  );
+  errors.oneOfIfUnused(
+    `${at}.seLinuxChangePolicy`,
+    context.seLinuxChangePolicy,
+    ["Recursive"],
+    ["MountOption", "Recursive"],
+  );
 }
 
 /** Validates the ports of containers that use the host network. */
-export function validateHostNetwork(containers: readonly Container[], field: string, errors: FieldErrors): void {
+export function validateHostNetwork(
+  containers: readonly Container[],
+  field: string,
+  errors: FieldErrors,
+): void {
   containers.forEach(({ ports = [] }, index) => {
     ports.forEach(({ hostPort, containerPort }, at) => {
       if (!hostPort || hostPort === containerPort) return;
-      errors.invalid(`${field}[${index}].ports[${at}].hostPort`, hostPort, "must match `containerPort` when `hostNetwork` is true");
+      errors.invalid(
+        `${field}[${index}].ports[${at}].hostPort`,
+        hostPort,
+        "must match `containerPort` when `hostNetwork` is true",
+      );
     });
   });
 }
 
-/** A pod in its own user namespace can't use host namespaces or volume devices. The field names are upstream's. */
+/**
+ * A pod in its own user namespace can't use host namespaces or volume devices. The field names are
+ * upstream's.
+ */
 export function validateHostUsers(spec: PodSpec, field: string, errors: FieldErrors): void {
   const why = "when `hostUsers` is false";
   if (spec.hostNetwork) errors.forbidden(`${field}.hostNetwork`, why);
@@ -66,7 +94,8 @@ export function validateHostUsers(spec: PodSpec, field: string, errors: FieldErr
   if (spec.hostIPC) errors.forbidden(`${field}.HostIPC`, why);
   for (const list of ["initContainers", "containers", "ephemeralContainers"] as const)
     for (const [index, { volumeDevices = [] }] of (spec[list] ?? []).entries())
-      if (volumeDevices.length > 0) errors.forbidden(`${field}.${list}[${index}].volumeDevices`, why);
+      if (volumeDevices.length > 0)
+        errors.forbidden(`${field}.${list}[${index}].volumeDevices`, why);
 }
 
 function validateSysctls(
@@ -78,28 +107,42 @@ function validateSysctls(
   const names = new Set<string>();
   sysctls.forEach(({ name }, index) => {
     const at = `${field}[${index}].name`;
-    // "net/ipv4/x" and "net.ipv4.x" are the same sysctl. The first separator determines the notation.
-    const normal = /^[^.]*\//.test(name ?? "") ? name.replace(/[./]/g, (mark) => (mark === "." ? "/" : ".")) : (name ?? "");
+    // "net/ipv4/x" and "net.ipv4.x" are the same sysctl. The first separator determines the
+    // notation.
+    const normal = /^[^.]*\//.test(name ?? "")
+      ? name.replace(/[./]/g, (mark) => (mark === "." ? "/" : "."))
+      : (name ?? "");
     if (!name) errors.required(at);
     else if (byteLength(name) > MAX_SYSCTL_BYTES || !SYSCTL_RE.test(name)) {
-      errors.invalid(at, name, `must have at most ${MAX_SYSCTL_BYTES} characters and match regex ${SYSCTL}`);
+      errors.invalid(
+        at,
+        name,
+        `must have at most ${MAX_SYSCTL_BYTES} characters and match regex ${SYSCTL}`,
+      );
     } else if (names.has(name)) errors.duplicate(at, name);
     names.add(name);
     // In a host namespace, these sysctls would affect the entire node.
-    if (hostNetwork && normal.startsWith("net.")) errors.invalidIfNew(at, name, ["may not be specified when 'hostNetwork' is true"]);
-    if (hostIPC && IPC_SYSCTL.test(normal)) errors.invalidIfNew(at, name, ["may not be specified when 'hostIPC' is true"]);
+    if (hostNetwork && normal.startsWith("net."))
+      errors.invalidIfNew(at, name, ["may not be specified when 'hostNetwork' is true"]);
+    if (hostIPC && IPC_SYSCTL.test(normal))
+      errors.invalidIfNew(at, name, ["may not be specified when 'hostIPC' is true"]);
   });
 }
 
 const SECCOMP_TYPES = ["Localhost", "RuntimeDefault", "Unconfined"];
 
-function validateSeccomp(profile: SeccompProfile | undefined, field: string, errors: FieldErrors): void {
+function validateSeccomp(
+  profile: SeccompProfile | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (!profile) return;
   const { type, localhostProfile: path } = profile;
   if (!type) errors.required(`${field}.type`, "type is required when seccompProfile is set");
   else if (!SECCOMP_TYPES.includes(type)) errors.notSupported(`${field}.type`, type, SECCOMP_TYPES);
   if (type === "Localhost") {
-    if (path === undefined) errors.required(`${field}.localhostProfile`, "must be set when seccomp type is Localhost");
+    if (path === undefined)
+      errors.required(`${field}.localhostProfile`, "must be set when seccomp type is Localhost");
     else descendingPath(path, `${field}.localhostProfile`, errors);
   } else if (path !== undefined) {
     errors.invalid(
@@ -110,17 +153,31 @@ function validateSeccomp(profile: SeccompProfile | undefined, field: string, err
   }
 }
 
-function validateAppArmor(profile: AppArmorProfile | undefined, field: string, errors: FieldErrors): void {
+function validateAppArmor(
+  profile: AppArmorProfile | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
   if (!profile) return;
   const { type, localhostProfile: path } = profile;
   if (!type) errors.required(`${field}.type`, "type is required when appArmorProfile is set");
   else if (!SECCOMP_TYPES.includes(type)) errors.notSupported(`${field}.type`, type, SECCOMP_TYPES);
   else if (type !== "Localhost") {
-    if (path !== undefined) errors.invalid(`${field}.localhostProfile`, path, "can only be set when AppArmor type is Localhost");
-  } else if (!path) errors.required(`${field}.localhostProfile`, "must be set when AppArmor type is Localhost");
+    if (path !== undefined)
+      errors.invalid(
+        `${field}.localhostProfile`,
+        path,
+        "can only be set when AppArmor type is Localhost",
+      );
+  } else if (!path)
+    errors.required(`${field}.localhostProfile`, "must be set when AppArmor type is Localhost");
   else {
-    if (path !== path.trim()) errors.invalidIfNew(`${field}.localhostProfile`, path, ["must not be padded with whitespace"]);
-    if (byteLength(path) > MAX_PROFILE_BYTES) errors.tooLong(`${field}.localhostProfile`, MAX_PROFILE_BYTES);
+    if (path !== path.trim())
+      errors.invalidIfNew(`${field}.localhostProfile`, path, [
+        "must not be padded with whitespace",
+      ]);
+    if (byteLength(path) > MAX_PROFILE_BYTES)
+      errors.tooLong(`${field}.localhostProfile`, MAX_PROFILE_BYTES);
   }
 }
 

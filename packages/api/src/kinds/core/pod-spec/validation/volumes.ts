@@ -8,7 +8,13 @@ import { validateClaimSpec } from "../../persistent-volume-claim/validation.ts";
 import type { Pod, Volume } from "../../types.ts";
 import { type KeyToPath, validateItems, validateMode } from "./paths.ts";
 import { validateDownwardApi, validateProjected } from "./projected.ts";
-import { azureFileInPod, COMMON_SOURCES, csiDriverName, portalName, type SourceCheck } from "./volume-sources.ts";
+import {
+  azureFileInPod,
+  COMMON_SOURCES,
+  csiDriverName,
+  portalName,
+  type SourceCheck,
+} from "./volume-sources.ts";
 
 interface Files {
   defaultMode?: number;
@@ -47,7 +53,10 @@ const csi: SourceCheck = (source: NonNullable<Volume["csi"]>, field, errors) => 
   else errors.invalidEach(`${field}.name`, name, dns1123SubdomainErrors(name));
 };
 
-/** The metadata of a claim that its template can't set. In the second list, an empty value counts as set, too. */
+/**
+ * The metadata of a claim that its template can't set. In the second list, an empty value counts as
+ * set, too.
+ */
 const FIXED_VALUES = [
   "name",
   "generateName",
@@ -58,23 +67,40 @@ const FIXED_VALUES = [
   "generation",
   "creationTimestamp",
 ] as const;
-const FIXED_OPTIONS = ["deletionTimestamp", "deletionGracePeriodSeconds", "ownerReferences", "finalizers", "managedFields"];
+const FIXED_OPTIONS = [
+  "deletionTimestamp",
+  "deletionGracePeriodSeconds",
+  "ownerReferences",
+  "finalizers",
+  "managedFields",
+];
 
-const ephemeral: SourceCheck = ({ volumeClaimTemplate: template }: NonNullable<Volume["ephemeral"]>, field, errors) => {
+const ephemeral: SourceCheck = (
+  { volumeClaimTemplate: template }: NonNullable<Volume["ephemeral"]>,
+  field,
+  errors,
+) => {
   const at = `${field}.volumeClaimTemplate`;
   if (!template) return errors.required(at);
   const { metadata } = template;
   validateAnnotations(metadata?.annotations, `${at}.metadata.annotations`, errors);
   validateLabels(metadata?.labels, `${at}.metadata.labels`, errors);
-  for (const name of [...FIXED_VALUES.filter((each) => metadata?.[each]), ...FIXED_OPTIONS.filter((each) => isSent(metadata, each))])
+  for (const name of [
+    ...FIXED_VALUES.filter((each) => metadata?.[each]),
+    ...FIXED_OPTIONS.filter((each) => isSent(metadata, each)),
+  ])
     errors.forbidden(`${at}.metadata.${SPELLINGS[name] ?? name}`, "cannot be set");
   validateClaimSpec(template.spec ?? {}, `${at}.spec`, errors);
 };
 
-/** Validates an image volume. Only pods need the reference; a template may omit it, to be filled in when the pod is created. */
+/**
+ * Validates an image volume. Only pods need the reference; a template may omit it, to be filled in
+ * when the pod is created.
+ */
 const image: SourceCheck = ({ pullPolicy }: { pullPolicy?: string }, field, errors) => {
   const policies = ["Always", "IfNotPresent", "Never"];
-  if (pullPolicy && !policies.includes(pullPolicy)) errors.notSupported(`${field}.pullPolicy`, pullPolicy, policies);
+  if (pullPolicy && !policies.includes(pullPolicy))
+    errors.notSupported(`${field}.pullPolicy`, pullPolicy, policies);
 };
 
 const CHECKS: Readonly<Record<string, SourceCheck>> = {
@@ -91,15 +117,51 @@ const CHECKS: Readonly<Record<string, SourceCheck>> = {
   image,
 };
 
-/** Upstream's order of the sources: if a volume has two, the error is about the one that comes later in this list. */
-const ORDER = ["emptyDir", "hostPath", "gitRepo", "gcePersistentDisk", "awsElasticBlockStore", "secret", "nfs", "iscsi"].concat(
-  ["glusterfs", "flocker", "persistentVolumeClaim", "rbd", "cinder", "cephfs", "quobyte", "downwardAPI", "fc", "flexVolume"],
-  ["configMap", "azureFile", "vsphereVolume", "photonPersistentDisk", "portworxVolume", "azureDisk", "storageos", "projected"],
+/**
+ * Upstream's order of the sources: if a volume has two, the error is about the one that comes later
+ * in this list.
+ */
+const ORDER = [
+  "emptyDir",
+  "hostPath",
+  "gitRepo",
+  "gcePersistentDisk",
+  "awsElasticBlockStore",
+  "secret",
+  "nfs",
+  "iscsi",
+].concat(
+  [
+    "glusterfs",
+    "flocker",
+    "persistentVolumeClaim",
+    "rbd",
+    "cinder",
+    "cephfs",
+    "quobyte",
+    "downwardAPI",
+    "fc",
+    "flexVolume",
+  ],
+  [
+    "configMap",
+    "azureFile",
+    "vsphereVolume",
+    "photonPersistentDisk",
+    "portworxVolume",
+    "azureDisk",
+    "storageos",
+    "projected",
+  ],
   ["scaleIO", "csi", "ephemeral", "image"],
 );
 
 /** Fields whose names upstream's messages spell differently. */
-const SPELLINGS: Readonly<Record<string, string>> = { cephfs: "cephFS", downwardAPI: "downwarAPI", uid: "uID" };
+const SPELLINGS: Readonly<Record<string, string>> = {
+  cephfs: "cephFS",
+  downwardAPI: "downwarAPI",
+  uid: "uID",
+};
 
 /** Validates the volumes, and returns by name those that containers may mount. */
 export function validateVolumes(
@@ -109,15 +171,22 @@ export function validateVolumes(
   errors: FieldErrors,
 ): Map<string, Volume> {
   const valid = new Map<string, Volume>();
-  const created = new Set(pod?.name ? volumes.filter((volume) => volume.ephemeral).map(({ name }) => `${pod.name}-${name}`) : []);
+  const created = new Set(
+    pod?.name
+      ? volumes.filter((volume) => volume.ephemeral).map(({ name }) => `${pod.name}-${name}`)
+      : [],
+  );
   volumes.forEach((volume, index) => {
     const at = `${field}[${index}]`;
     const before = errors.list.length;
     const source = validateSource(volume, at, errors);
-    if (source === "image" && pod && !volume.image?.reference) errors.required(`${at}.image.reference`);
+    if (source === "image" && pod && !volume.image?.reference)
+      errors.required(`${at}.image.reference`);
     if (source === "ephemeral" && pod?.name && volume.name) {
       const claimed = `${pod.name}-${volume.name}`;
-      const problems = dns1123SubdomainErrors(claimed).map((problem) => `PVC name ${JSON.stringify(claimed)}: ${problem}`);
+      const problems = dns1123SubdomainErrors(claimed).map(
+        (problem) => `PVC name ${JSON.stringify(claimed)}: ${problem}`,
+      );
       errors.invalidEach(`${at}.name`, volume.name, problems);
     }
     if (!volume.name) errors.required(`${at}.name`);
@@ -125,7 +194,8 @@ export function validateVolumes(
       errors.invalidEach(`${at}.name`, volume.name, dns1123LabelErrors(volume.name));
       if (valid.has(volume.name)) errors.duplicate(`${at}.name`, volume.name);
     }
-    // A volume with errors is left out, so that its mounts are reported as "not found", as upstream does.
+    // A volume with errors is left out, so that its mounts are reported as "not found", as upstream
+    // does.
     if (errors.list.length === before) valid.set(volume.name, volume);
     const { claimName = "" } = volume.persistentVolumeClaim ?? {};
     if (created.has(claimName)) {
@@ -142,9 +212,14 @@ function validateSource(volume: Volume, field: string, errors: FieldErrors): str
   for (const name of ORDER) {
     const source = volume[name as keyof Volume];
     if (source === undefined) continue;
-    if (found) errors.forbidden(`${field}.${SPELLINGS[name] ?? name}`, "may not specify more than 1 volume type");
+    if (found)
+      errors.forbidden(
+        `${field}.${SPELLINGS[name] ?? name}`,
+        "may not specify more than 1 volume type",
+      );
     else CHECKS[name]!(source, `${field}.${name}`, errors);
-    if (name === "iscsi" && volume.iscsi) portalName(volume.name ?? "", volume.iscsi, `${field}.name`, volume.name ?? "", errors);
+    if (name === "iscsi" && volume.iscsi)
+      portalName(volume.name ?? "", volume.iscsi, `${field}.name`, volume.name ?? "", errors);
     found ??= name;
   }
   if (!found) errors.required(field, "must specify a volume type");

@@ -10,7 +10,12 @@ const problems = (options: Parameters<typeof validateWindowsOptions>[0]): string
 };
 
 test("Windows user names are local or domain-qualified", () => {
-  for (const user of ["ContainerUser", "EXAMPLE\\jane", "example.com\\jane", "NT AUTHORITY\\SYSTEM"])
+  for (const user of [
+    "ContainerUser",
+    "EXAMPLE\\jane",
+    "example.com\\jane",
+    "NT AUTHORITY\\SYSTEM",
+  ])
     assert.deepEqual(problems({ runAsUserName: user }), [], user);
   const rejected: Record<string, string> = {
     "": "runAsUserName cannot be an empty string",
@@ -21,11 +26,19 @@ test("Windows user names are local or domain-qualified", () => {
     "a\nb": "runAsUserName cannot contain control characters",
   };
   for (const [user, why] of Object.entries(rejected))
-    assert.deepEqual(problems({ runAsUserName: user }), [`w.runAsUserName: Invalid value: ${JSON.stringify(user)}: ${why}`]);
+    assert.deepEqual(problems({ runAsUserName: user }), [
+      `w.runAsUserName: Invalid value: ${JSON.stringify(user)}: ${why}`,
+    ]);
 });
 
 test("a credential spec is an object name, or a string of up to 64 KiB", () => {
-  assert.match(problems({ gmsaCredentialSpecName: "/a" })[0]!, /^w\.gmsaCredentialSpecName: Invalid value: "\/a": a lowercase RFC 1123/);
-  assert.match(problems({ gmsaCredentialSpec: "x".repeat(65 * 1024) })[0]!, /size must be under 64 KiB$/);
+  assert.match(
+    problems({ gmsaCredentialSpecName: "/a" })[0]!,
+    /^w\.gmsaCredentialSpecName: Invalid value: "\/a": a lowercase RFC 1123/,
+  );
+  assert.match(
+    problems({ gmsaCredentialSpec: "x".repeat(65 * 1024) })[0]!,
+    /size must be under 64 KiB$/,
+  );
   assert.deepEqual(problems({ gmsaCredentialSpecName: "a", gmsaCredentialSpec: "{}" }), []);
 });

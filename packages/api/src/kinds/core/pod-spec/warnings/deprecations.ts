@@ -12,7 +12,10 @@ type NodeSelectorTerm = NonNullable<
 
 const SYSCTLS = 'non-functional in v1.11+; use the "sysctls" field instead';
 const ANNOTATIONS = new Map([
-  ["scheduler.alpha.kubernetes.io/critical-pod", 'non-functional in v1.16+; use the "priorityClassName" field instead'],
+  [
+    "scheduler.alpha.kubernetes.io/critical-pod",
+    'non-functional in v1.16+; use the "priorityClassName" field instead',
+  ],
   ["security.alpha.kubernetes.io/sysctls", SYSCTLS],
   ["security.alpha.kubernetes.io/unsafe-sysctls", SYSCTLS],
 ]);
@@ -31,32 +34,56 @@ const VOLUMES = new Map([
 ]);
 
 /** @param root path of the pod or template with a trailing dot, or "" */
-export function deprecations(spec: PodSpec, annotations: Readonly<Record<string, string>>, root: string): string[] {
-  const found = (field: string, why: string | undefined) => (why === undefined ? [] : [`${root}${field}: ${why}`]);
-  const { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution: preferred = [] } =
-    spec.affinity?.nodeAffinity ?? {};
+export function deprecations(
+  spec: PodSpec,
+  annotations: Readonly<Record<string, string>>,
+  root: string,
+): string[] {
+  const found = (field: string, why: string | undefined) =>
+    why === undefined ? [] : [`${root}${field}: ${why}`];
+  const {
+    requiredDuringSchedulingIgnoredDuringExecution: required,
+    preferredDuringSchedulingIgnoredDuringExecution: preferred = [],
+  } = spec.affinity?.nodeAffinity ?? {};
   const nodes = `${root}spec.affinity.nodeAffinity`;
   return [
-    ...Object.keys(spec.nodeSelector ?? {}).flatMap((key) => oldLabelWarnings(`${root}spec.nodeSelector[${key}]`, key)),
+    ...Object.keys(spec.nodeSelector ?? {}).flatMap((key) =>
+      oldLabelWarnings(`${root}spec.nodeSelector[${key}]`, key),
+    ),
     ...(required?.nodeSelectorTerms ?? []).flatMap((term, i) =>
-      deprecatedTermLabels(term, `${nodes}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`),
+      deprecatedTermLabels(
+        term,
+        `${nodes}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`,
+      ),
     ),
     ...preferred.flatMap(({ preference }, i) =>
-      termWarnings(preference, `${nodes}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`),
+      termWarnings(
+        preference,
+        `${nodes}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`,
+      ),
     ),
     ...(spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey, labelSelector }, i) => {
       const at = `${root}spec.topologySpreadConstraints[${i}]`;
-      return [...namedOldLabelWarnings(`${at}.topologyKey`, topologyKey), ...(labelSelector ? [] : [nullSelector(at)])];
+      return [
+        ...namedOldLabelWarnings(`${at}.topologyKey`, topologyKey),
+        ...(labelSelector ? [] : [nullSelector(at)]),
+      ];
     }),
-    ...[...ANNOTATIONS].flatMap(([key, why]) => found(`metadata.annotations[${key}]`, annotations[key] === undefined ? undefined : why)),
+    ...[...ANNOTATIONS].flatMap(([key, why]) =>
+      found(`metadata.annotations[${key}]`, annotations[key] === undefined ? undefined : why),
+    ),
     ...(spec.volumes ?? []).flatMap((volume, i) => [
       ...deprecatedSources(volume, `${root}spec.volumes[${i}]`),
-      ...claimSpecWarnings(volume.ephemeral?.volumeClaimTemplate?.spec, `${root}spec.volumes[${i}].ephemeral.volumeClaimTemplate.spec`),
+      ...claimSpecWarnings(
+        volume.ephemeral?.volumeClaimTemplate?.spec,
+        `${root}spec.volumes[${i}].ephemeral.volumeClaimTemplate.spec`,
+      ),
     ]),
   ];
 }
 
-export const nullSelector = (field: string): string => `${field}.labelSelector: a null labelSelector results in matching no pod`;
+export const nullSelector = (field: string): string =>
+  `${field}.labelSelector: a null labelSelector results in matching no pod`;
 
 /**
  * Warns about the annotation that named a seccomp profile before pods had a field for it.
@@ -69,8 +96,12 @@ export function seccompWarnings(
   container?: string,
 ): string[] {
   const key =
-    container === undefined ? "seccomp.security.alpha.kubernetes.io/pod" : `container.seccomp.security.alpha.kubernetes.io/${container}`;
-  return annotations[key] === undefined || securityContext?.seccompProfile ? [] : [`${root}metadata.annotations[${key}]: ${SECCOMP}`];
+    container === undefined
+      ? "seccomp.security.alpha.kubernetes.io/pod"
+      : `container.seccomp.security.alpha.kubernetes.io/${container}`;
+  return annotations[key] === undefined || securityContext?.seccompProfile
+    ? []
+    : [`${root}metadata.annotations[${key}]: ${SECCOMP}`];
 }
 
 /** Preferences may have invalid values, which match no node. */
@@ -78,18 +109,28 @@ const termWarnings = (term: NodeSelectorTerm, field: string): string[] =>
   (term.matchExpressions ?? []).flatMap((expression, i) => [
     ...namedOldLabelWarnings(`${field}.matchExpressions[${i}].key`, expression.key),
     ...(expression.values ?? []).flatMap((value, at) =>
-      labelValueErrors(value).map((problem) => `${field}.matchExpressions[${i}].values[${at}]: ${value} is invalid, ${problem}`),
+      labelValueErrors(value).map(
+        (problem) =>
+          `${field}.matchExpressions[${i}].values[${at}]: ${value} is invalid, ${problem}`,
+      ),
     ),
   ]);
 
 /** Warns about deprecated node labels in a node affinity term. */
-export const deprecatedTermLabels = ({ matchExpressions = [] }: NodeSelectorTerm, field: string): string[] =>
-  matchExpressions.flatMap(({ key }, i) => namedOldLabelWarnings(`${field}.matchExpressions[${i}].key`, key));
+export const deprecatedTermLabels = (
+  { matchExpressions = [] }: NodeSelectorTerm,
+  field: string,
+): string[] =>
+  matchExpressions.flatMap(({ key }, i) =>
+    namedOldLabelWarnings(`${field}.matchExpressions[${i}].key`, key),
+  );
 
 /** Warns about deprecated and removed volume plugins. */
 export const deprecatedSources = (volume: object, field: string): string[] =>
   Object.keys(volume).flatMap((source) => {
     const why = VOLUMES.get(source);
     // Upstream's message spells the field differently.
-    return why === undefined ? [] : [`${field}.${source === "storageos" ? "storageOS" : source}: ${why}`];
+    return why === undefined
+      ? []
+      : [`${field}.${source === "storageos" ? "storageOS" : source}: ${why}`];
   });

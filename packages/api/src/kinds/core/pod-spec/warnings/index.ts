@@ -1,4 +1,7 @@
-/** Warnings for pod settings that are accepted but have no effect, or probably not the intended one (upstream: pkg/api/pod/warnings.go). */
+/**
+ * Warnings for pod settings that are accepted but have no effect, or probably not the intended one
+ * (upstream: pkg/api/pod/warnings.go).
+ */
 import type { KubeObject } from "../../../../types.ts";
 import { fractionalByteWarnings } from "../../../../validation/fractional-bytes.ts";
 import { ipWarnings } from "../../../../validation/ip-warnings.ts";
@@ -17,7 +20,9 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
   const at = `${root}spec`;
   const annotations = metadata?.annotations ?? {};
   const containers = LISTS.flatMap((list) =>
-    (spec[list] ?? []).map((container, index): ContainerWithPath => [`${at}.${list}[${index}]`, container]),
+    (spec[list] ?? []).map(
+      (container, index): ContainerWithPath => [`${at}.${list}[${index}]`, container],
+    ),
   );
   const graceSeconds = spec.terminationGracePeriodSeconds ?? 0;
   const names = (spec.imagePullSecrets ?? []).map(({ name }) => name ?? "");
@@ -29,7 +34,9 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
       (index) => `${at}.hostAliases[${index}].ip: duplicate ip`,
     ),
     ...repeated(names, (index) => `${at}.imagePullSecrets[${index}].name: duplicate name`),
-    ...names.flatMap((name, index) => (name === "" ? [`${at}.imagePullSecrets[${index}].name: invalid empty name ""`] : [])),
+    ...names.flatMap((name, index) =>
+      name === "" ? [`${at}.imagePullSecrets[${index}].name: invalid empty name ""`] : [],
+    ),
     ...fractionalByteWarnings(spec.overhead, BYTES, `${at}.overhead`),
     ...seccompWarnings(spec, annotations, root),
     ...containers.flatMap(([fieldPath, container]) => [
@@ -41,15 +48,24 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
     ]),
     ...portWarnings(containers),
     ...(graceSeconds < 0
-      ? [`${at}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`]
+      ? [
+          `${at}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`,
+        ]
       : []),
     ...nullSelectorWarnings(spec, at),
-    ...(spec.dnsConfig?.nameservers ?? []).flatMap((ip, index) => ipWarnings(ip, `${at}.dnsConfig.nameservers[${index}]`)),
-    ...(spec.hostAliases ?? []).flatMap(({ ip = "" }, index) => ipWarnings(ip, `${at}.hostAliases[${index}].ip`)),
+    ...(spec.dnsConfig?.nameservers ?? []).flatMap((ip, index) =>
+      ipWarnings(ip, `${at}.dnsConfig.nameservers[${index}]`),
+    ),
+    ...(spec.hostAliases ?? []).flatMap(({ ip = "" }, index) =>
+      ipWarnings(ip, `${at}.hostAliases[${index}].ip`),
+    ),
   ];
 }
 
-/** Returns warnings about a workload's template when it is created or its spec has changed, but not if controllers write it. */
+/**
+ * Returns warnings about a workload's template when it is created or its spec has changed, but not
+ * if controllers write it.
+ */
 export function workloadWarnings(
   object: KubeObject,
   old: KubeObject | undefined,
@@ -66,21 +82,32 @@ const firstIndexes = (names: readonly string[]): Map<string, number> =>
 
 function repeated(names: readonly string[], text: (index: number) => string): string[] {
   const first = firstIndexes(names);
-  return names.flatMap((name, index) => (first.get(name) !== index ? [`${text(index)} ${JSON.stringify(name)}`] : []));
+  return names.flatMap((name, index) =>
+    first.get(name) !== index ? [`${text(index)} ${JSON.stringify(name)}`] : [],
+  );
 }
 
 /** A term without a selector means no pod at all. Many users expect all pods. */
 function nullSelectorWarnings({ affinity }: PodSpec, at: string): string[] {
   const terms = (["podAffinity", "podAntiAffinity"] as const).flatMap((kind) => [
     ...(affinity?.[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map(
-      (term, index) => [`affinity.${kind}.requiredDuringSchedulingIgnoredDuringExecution[${index}]`, term] as const,
+      (term, index) =>
+        [
+          `affinity.${kind}.requiredDuringSchedulingIgnoredDuringExecution[${index}]`,
+          term,
+        ] as const,
     ),
     ...(affinity?.[kind]?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
       ({ podAffinityTerm }, index) =>
-        [`affinity.${kind}.preferredDuringSchedulingIgnoredDuringExecution[${index}].podAffinityTerm`, podAffinityTerm] as const,
+        [
+          `affinity.${kind}.preferredDuringSchedulingIgnoredDuringExecution[${index}].podAffinityTerm`,
+          podAffinityTerm,
+        ] as const,
     ),
   ]);
-  return terms.flatMap(([field, { labelSelector }]) => (labelSelector ? [] : [nullSelector(`${at}.${field}`)]));
+  return terms.flatMap(([field, { labelSelector }]) =>
+    labelSelector ? [] : [nullSelector(`${at}.${field}`)],
+  );
 }
 
 const BYTES = ["memory", "ephemeral-storage"];
@@ -91,13 +118,18 @@ const fractionalBytes = ({ resources }: Container, fieldPath: string): string[] 
     ),
   );
 
-/** The last of two variables with the same name counts, which is only useful if it refers to the first: PATH=/x:$(PATH). */
+/**
+ * The last of two variables with the same name counts, which is only useful if it refers to the
+ * first: PATH=/x:$(PATH).
+ */
 function shadowedEnvWarnings({ env = [] }: Container, fieldPath: string): string[] {
   const first = firstIndexes(env.map(({ name }) => name));
   return env.flatMap(({ name, value = "", valueFrom }, index) => {
     if (first.get(name) === index) return [];
     const reference = `$(${name})`;
     if (!valueFrom && value !== reference && value.includes(reference)) return [];
-    return [`${fieldPath}.env[${index}]: hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`];
+    return [
+      `${fieldPath}.env[${index}]: hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`,
+    ];
   });
 }

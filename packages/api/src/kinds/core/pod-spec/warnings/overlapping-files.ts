@@ -1,4 +1,7 @@
-/** Warns about overlapping paths in a volume: equal paths, or one that is a parent directory of another. */
+/**
+ * Warns about overlapping paths in a volume: equal paths, or one that is a parent directory of
+ * another.
+ */
 import type { Volume } from "../../types.ts";
 
 interface File {
@@ -13,7 +16,8 @@ const paths = (items: readonly { path?: string }[] | undefined, source?: string)
 export function overlappingFiles(volumes: readonly Volume[]): string[] {
   return volumes.flatMap(({ name, configMap, secret, downwardAPI, projected }) => {
     const named = (kind: string, of: string | undefined) => `${kind} ${JSON.stringify(of ?? "")}`;
-    if (configMap) return overlaps(name, named("ConfigMap", configMap.name), paths(configMap.items));
+    if (configMap)
+      return overlaps(name, named("ConfigMap", configMap.name), paths(configMap.items));
     if (secret) return overlaps(name, named("Secret", secret.secretName), paths(secret.items));
     if (downwardAPI) return overlaps(name, "DownwardAPI", paths(downwardAPI.items));
     const sources = projected?.sources ?? [];
@@ -37,7 +41,10 @@ export function overlappingFiles(volumes: readonly Volume[]): string[] {
 type Source = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number];
 
 function trustBundleFile(bundle: Source["clusterTrustBundle"]): File[] {
-  return paths(bundle && [bundle], `ClusterTrustBundle ${JSON.stringify(bundle?.name ?? bundle?.signerName ?? "")}`);
+  return paths(
+    bundle && [bundle],
+    `ClusterTrustBundle ${JSON.stringify(bundle?.name ?? bundle?.signerName ?? "")}`,
+  );
 }
 
 function certificateFiles(certificate: Source["podCertificate"]): File[] {
@@ -49,19 +56,26 @@ function certificateFiles(certificate: Source["podCertificate"]): File[] {
   ];
 }
 
-/** A volume may have 100,000 files. These limits keep the work and the number of warnings from being quadratic. */
+/**
+ * A volume may have 100,000 files. These limits keep the work and the number of warnings from being
+ * quadratic.
+ */
 const MAX_COMPARED = 250;
 const MAX_WARNINGS = 100;
 
 function overlaps(volume: string, kind: string, files: readonly File[]): string[] {
-  const formatted = ({ path, source }: File) => `${JSON.stringify(path)}${source ? ` (${source})` : ""}`;
-  const isWithin = ({ path }: File, outer: File) => (path[outer.path.length] ?? "/") === "/" && path.startsWith(outer.path);
+  const formatted = ({ path, source }: File) =>
+    `${JSON.stringify(path)}${source ? ` (${source})` : ""}`;
+  const isWithin = ({ path }: File, outer: File) =>
+    (path[outer.path.length] ?? "/") === "/" && path.startsWith(outer.path);
   const warnings: string[] = [];
   const earlier: File[] = [];
   for (const file of files.filter(({ path }) => path)) {
     if (warnings.length >= MAX_WARNINGS) break;
     for (const other of earlier.filter((one) => isWithin(file, one) || isWithin(one, file)))
-      warnings.push(`volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${formatted(file)} with ${formatted(other)}`);
+      warnings.push(
+        `volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${formatted(file)} with ${formatted(other)}`,
+      );
     if (earlier.length < MAX_COMPARED) earlier.push(file);
   }
   return warnings;
